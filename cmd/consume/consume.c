@@ -230,6 +230,16 @@ on_lost(struct receiver *r, const struct rmq_event *e)
 }
 
 static void
+on_stopped(struct receiver *r)
+{
+	r->last = rmq_now();
+	if (r->ending < ENDING_STOPPING)	/* see bookmark.c */
+		rmq_resume_consuming(r->mq);
+	else
+		ending_reach(&r->ending, ENDING_STOPPED);
+}
+
+static void
 on_event(struct receiver *r, const struct rmq_event *e)
 {
 	switch (e->type) {
@@ -240,19 +250,14 @@ on_event(struct receiver *r, const struct rmq_event *e)
 		on_delivered(r, &e->delivery);
 		break;
 	case RMQ_STOPPED:
-		r->last = rmq_now();
-		if (r->ending < ENDING_STOPPING)	/* see bookmark.c */
-			rmq_resume_consuming(r->mq);
-		else
-			ending_reach(&r->ending, ENDING_STOPPED);
+		on_stopped(r);
 		break;
 	case RMQ_DIFFERS:
 		declare_warn_differs(e);
 		break;
 	case RMQ_MADE:
 		if (r->what->tells_made && isatty(STDERR_FILENO))
-			tool_warn("created queue '%.*s', which was not there", (int)e->text.len,
-			    (const char *)e->text.data);
+			tool_warn("created queue '%.*s', which was not there", RMQ_TEXT(e->text));
 		break;
 	case RMQ_LOST:
 		on_lost(r, e);

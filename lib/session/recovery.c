@@ -184,6 +184,14 @@ again_in_order(struct rmq *mq)
 	mq->retry_at = rmq_now();
 }
 
+static void
+again_later(struct rmq *mq, const struct rmq_error *e)
+{
+	snprintf(mq->trouble, sizeof mq->trouble, "%s", e->text);
+	mq->state = SESSION_WAITING;
+	mq->retry_at = rmq_now() + backoff(mq);
+}
+
 /* Who refused us said more than who does not answer. */
 static void
 fail_for_good(struct rmq *mq, const struct rmq_error *e)
@@ -193,6 +201,16 @@ fail_for_good(struct rmq *mq, const struct rmq_error *e)
 	if (silent && !mq->was_ready && mq->hopeless > 0)
 		e = &mq->refusal;
 	session_fail(mq, e->status, e->code, "%s", e->text);
+}
+
+static void
+forget_connection(struct rmq *mq, const struct rmq_error *e)
+{
+	publisher_restart(&mq->publisher, mq->state == SESSION_SETTING_UP && is_refusal(e));
+	channel_forget(mq);
+	topology_reset(mq, true);
+	mq->blocked_told = mq->reopened = false;
+	mq->blocked_deadline = mq->confirm_deadline = SESSION_NEVER;
 }
 
 void
@@ -210,11 +228,7 @@ recovery_down(struct rmq *mq)
 	}
 	mq->one_consumer = mq->one_consumer || strstr(e.text, "consumers per channel") != NULL;
 	suspect_record(mq, &e);
-	publisher_restart(&mq->publisher, mq->state == SESSION_SETTING_UP && is_refusal(&e));
-	channel_forget(mq);
-	topology_reset(mq, true);
-	mq->blocked_told = mq->reopened = false;
-	mq->blocked_deadline = mq->confirm_deadline = SESSION_NEVER;
+	forget_connection(mq, &e);
 	if (voids)
 		session_lost(mq, e.text, false);
 	if (was_up)
@@ -224,17 +238,12 @@ recovery_down(struct rmq *mq)
 		session_stopped(mq);
 	if (mq->was_ready && mq->deadline == SESSION_NEVER && limits_matter(mq))
 		mq->deadline = session_after(mq->config.retry_limit);
-	if (again) {
+	if (again)
 		again_in_order(mq);
-		return;
-	}
-	if (!worth_another_try(mq, &e) || rmq_now() >= mq->deadline) {
+	else if (worth_another_try(mq, &e) && rmq_now() < mq->deadline)
+		again_later(mq, &e);
+	else
 		fail_for_good(mq, &e);
-		return;
-	}
-	snprintf(mq->trouble, sizeof mq->trouble, "%s", e.text);
-	mq->state = SESSION_WAITING;
-	mq->retry_at = rmq_now() + backoff(mq);
 }
 
 /* A connection that leads nowhere is dropped without a word: its goodbye might wait for the broker for a minute. */
@@ -305,4 +314,3 @@ recovery_timers(struct rmq *mq, bool unread)
 	    !connection_timers(&mq->connection, now, !publisher_in_record(&mq->publisher)))
 		recovery_down(mq);
 }
-
