@@ -128,7 +128,7 @@ struct worker {
 	bool		 closing;	/* the goodbye is said */
 	bool		 failed;	/* the session */
 
-	/* What was asked for, which never changes. */
+	/* These are options, not states: they never change, so they have no place among the stages. */
 	bool		 hold_fixed;	/* by --prefetch or a small count */
 	bool		 chats;
 	bool		 writes;	/* to a file or our standard output */
