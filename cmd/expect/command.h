@@ -9,7 +9,7 @@
 #include <sys/types.h>
 
 #include "expect/result.h"
-#include "process/spawn.h"
+#include "process/job.h"
 
 /* All zero is none. */
 struct command {

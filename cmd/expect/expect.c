@@ -9,7 +9,7 @@
 #include "broker/loop.h"
 #include "expect/reports.h"
 #include "expect/watch.h"
-#include "process/spawn.h"
+#include "process/job.h"
 #include "tool/tool.h"
 
 enum { JUDGED_AHEAD = 100 };	/* messages in hand, where each takes a process */

@@ -11,7 +11,7 @@
 
 #include "broker/duplicate.h"
 #include "expect/judge.h"
-#include "process/spawn.h"
+#include "process/job.h"
 #include "tool/tool.h"
 #include "tool/words.h"
 

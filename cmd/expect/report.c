@@ -7,7 +7,7 @@
 #include "broker/connect.h"
 #include "broker/status.h"
 #include "expect/watch.h"
-#include "process/spawn.h"
+#include "process/job.h"
 #include "tool/tool.h"
 
 static void

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/batch.h. */
-#include "process/spawn.h"
+#include "process/job.h"
 #include "tool/tool.h"
 #include "worker/batch.h"
 #include "worker/turns.h"

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "message/consumer.h"
-#include "process/spawn.h"
+#include "process/job.h"
 #include "tool/tool.h"
 #include "worker/batch.h"
 #include "worker/job/exit_map.h"

@@ -9,7 +9,7 @@
 #include "broker/status.h"
 #include "message/declare.h"
 #include "output/progress.h"
-#include "process/spawn.h"
+#include "process/job.h"
 #include "tool/tool.h"
 #include "worker/notify.h"
 #include "worker/results.h"

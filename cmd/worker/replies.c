@@ -15,7 +15,7 @@
 #include <string.h>
 
 #include "broker/status.h"
-#include "process/spawn.h"
+#include "process/job.h"
 #include "tool/tool.h"
 #include "worker/results.h"
 #include "worker/worker.h"

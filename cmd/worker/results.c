@@ -12,7 +12,7 @@
 
 #include "broker/loop.h"
 #include "output/progress.h"
-#include "process/spawn.h"
+#include "process/job.h"
 #include "tool/tool.h"
 #include "worker/results.h"
 #include "worker/worker.h"

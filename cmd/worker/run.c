@@ -9,7 +9,7 @@
 
 #include "message/headers.h"
 #include "message/origin.h"
-#include "process/spawn.h"
+#include "process/job.h"
 #include "tool/tool.h"
 #include "worker/results.h"
 #include "worker/worker.h"

@@ -24,8 +24,8 @@ foreach(source IN LISTS unit_tests)
 endforeach()
 
 # Commands are started as well where vfork() is but another name of fork().
-add_unit_test(test_spawn_fork process/test_spawn.c ${PROJECT_SOURCE_DIR}/cmd/process/spawn.c)
-target_compile_definitions(test_spawn_fork PRIVATE vfork=fork)
+add_unit_test(test_job_fork process/test_job.c ${PROJECT_SOURCE_DIR}/cmd/process/job.c)
+target_compile_definitions(test_job_fork PRIVATE vfork=fork)
 
 # And signals are caught as well where they need a handler.
 add_unit_test(test_loop_pipe broker/test_loop.c ${PROJECT_SOURCE_DIR}/cmd/broker/signals_pipe.c)

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "broker/duplicate.h"
-#include "process/spawn.h"
+#include "process/job.h"
 #include "worker/job/tasks.h"
 
 struct task *

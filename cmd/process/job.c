@@ -27,7 +27,7 @@
 
 #include "broker/helper.h"
 #include "broker/loop.h"
-#include "process/spawn.h"
+#include "process/job.h"
 
 extern char **environ;
 

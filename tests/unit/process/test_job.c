@@ -17,7 +17,7 @@
 
 #include <cmocka.h>
 
-#include "process/spawn.h"
+#include "process/job.h"
 
 extern char **environ;
 
