@@ -66,16 +66,3 @@ link_event(struct link *l, const struct rmq_event *e)
 		return NULL;
 	}
 }
-
-void
-ending_reach(enum ending *ending, enum ending to)
-{
-	if (*ending < to)
-		*ending = to;
-}
-
-void
-ending_lost(enum ending *ending)
-{
-	ending_reach(ending, *ending >= ENDING_CLOSING ? ENDING_CLOSED : ENDING_STOPPED);
-}

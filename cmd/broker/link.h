@@ -27,18 +27,6 @@ struct link {
 /* What is to be said of it, until the next event; NULL: nothing. */
 const char *link_event(struct link *, const struct rmq_event *);
 
-/* How far a consumer is on its way to the end. */
-enum ending {
-	ENDING_NOT,
-	ENDING_STOPPING,	/* the broker is to send no more */
-	ENDING_STOPPED,		/* and does not */
-	ENDING_CLOSING,		/* all is settled, and the goodbye is said */
-	ENDING_CLOSED
-};
-
-void	ending_reach(enum ending *, enum ending);	/* it never goes back */
-void	ending_lost(enum ending *);	/* the connection: nothing more comes, and no answer to the goodbye */
-
 /* Of the last acknowledgements nobody answered, and why. */
 #define LINK_DOUBT "cannot tell whether the last acknowledgements arrived: %s"
 

@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 #include "broker/empty.h"
+#include "broker/ending.h"
 #include "broker/giveback.h"
 #include "broker/link.h"
 #include "broker/rate.h"

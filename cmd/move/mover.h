@@ -22,6 +22,7 @@
 #include <rmq.h>
 
 #include "broker/empty.h"
+#include "broker/ending.h"
 #include "broker/giveback.h"
 #include "broker/link.h"
 #include "broker/rate.h"

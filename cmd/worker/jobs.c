@@ -4,7 +4,6 @@
  * it by what became of that.
  */
 #include <signal.h>
-#include <string.h>
 
 #include "message/consumer.h"
 #include "process/job.h"
@@ -61,7 +60,7 @@ jobs_take(struct worker *w, const struct rmq_delivery *d)
 	worn = giveback_look(&w->back, d, q->name);
 	keep = worn || q->copies.state == COPIES_ON || turns_taken();
 	w->active = rmq_now();
-	if (memmem(d->properties.data, d->properties.len, STREAM_OFFSET, sizeof STREAM_OFFSET - 1) == NULL)
+	if (!rmq_bytes_contain(d->properties, STREAM_OFFSET))
 		q->voice = EMPTY_COUNTS;
 	empty_found(&w->empty);
 	if (!may_take(w)) {

@@ -59,6 +59,12 @@ rmq_bytes(const char *s)
 	return (struct rmq_bytes){ s == NULL ? 0 : strlen(s), s };
 }
 
+bool
+rmq_bytes_contain(struct rmq_bytes bytes, const char *s)
+{
+	return bytes.data != NULL && memmem(bytes.data, bytes.len, s, strlen(s)) != NULL;
+}
+
 int64_t
 rmq_now(void)
 {

@@ -16,9 +16,4 @@ void	error_set(struct rmq_error *, enum rmq_status, int code, const char *fmt, v
 	    __attribute__((format(printf, 4, 0)));
 void	error_clear(struct rmq_error *);	/* NULL: there is nothing to clear */
 
-/* Brokers say in words what their reply codes do not tell apart. */
-bool	bytes_contain(struct rmq_bytes, const char *words);
-/* A refusal that passes by itself: a limit is reached, the node of a queue is down. */
-bool	refusal_passes(int code, struct rmq_bytes text);
-
 #endif

@@ -36,7 +36,7 @@ const struct property property_list[] = {
 };
 
 const void *
-property_of(const struct rmq_properties *from, const struct property *p)
+properties_field(const struct rmq_properties *from, const struct property *p)
 {
 	const void *field = (const char *)from + p->ours;
 
@@ -69,7 +69,7 @@ static bool
 put(amqp_basic_properties_t *to, const struct rmq_properties *from, struct rmq_error *e)
 {
 	for (const struct property *p = property_list; p->name != NULL; p++) {
-		const void *field = property_of(from, p);
+		const void *field = properties_field(from, p);
 		void *theirs = (char *)to + p->theirs;
 		const struct rmq_bytes *s = field;
 

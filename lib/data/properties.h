@@ -23,7 +23,7 @@ struct property {
 extern const struct property property_list[];
 
 /* Where its value is, of headers the table; NULL: it is absent. */
-const void *property_of(const struct rmq_properties *, const struct property *);
+const void *properties_field(const struct rmq_properties *, const struct property *);
 
 /* How many bytes were written to out, -1: the message can never be sent (or not within room). */
 ssize_t	 properties_encode(const struct rmq_properties *, void *out, size_t room, struct rmq_error *);

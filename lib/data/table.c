@@ -178,7 +178,7 @@ rmq_table_get(const struct rmq_table *t, const char *name, struct rmq_buffer *te
 	case AMQP_FIELD_KIND_F64:
 		return number_add_double(text, entry->value.value.f64);
 	default:
-		return integer_type_by_kind(entry->value.kind) != NULL &&
+		return value_type_by_kind(entry->value.kind) != NULL &&
 		    number_add_integer(text, value_integer(&entry->value));
 	}
 }

@@ -54,7 +54,7 @@ rmq_type_by_name(const char *name, enum rmq_type *type)
 }
 
 const struct integer_type *
-integer_type_by_kind(uint8_t kind)
+value_type_by_kind(uint8_t kind)
 {
 	for (size_t i = 0; i < sizeof integer_types / sizeof integer_types[0]; i++)
 		if (integer_types[i].kind == kind)
@@ -63,7 +63,7 @@ integer_type_by_kind(uint8_t kind)
 }
 
 const struct integer_type *
-integer_type_by_name(const char *name)
+value_type_by_name(const char *name)
 {
 	for (size_t i = 0; i < sizeof integer_types / sizeof integer_types[0]; i++)
 		if (strcmp(integer_types[i].name, name) == 0)
@@ -151,7 +151,7 @@ parse_bool(amqp_field_value_t *v, const char *text, struct rmq_error *e)
 static bool
 parse_integer(amqp_field_value_t *v, const char *text, struct rmq_error *e)
 {
-	const struct integer_type *t = integer_type_by_kind(v->kind);
+	const struct integer_type *t = value_type_by_kind(v->kind);
 	int64_t n;
 
 	if (!number_parse_integer(text, t->min, t->max, &n))

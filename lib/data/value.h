@@ -14,8 +14,8 @@ struct integer_type {
 	int64_t		 min, max;
 };
 
-const struct integer_type *integer_type_by_kind(uint8_t kind);
-const struct integer_type *integer_type_by_name(const char *);
+const struct integer_type *value_type_by_kind(uint8_t kind);
+const struct integer_type *value_type_by_name(const char *);
 
 void	 value_set_integer(amqp_field_value_t *, int64_t);	/* its kind is set already */
 int64_t	 value_integer(const amqp_field_value_t *);

@@ -37,7 +37,7 @@ most_held(const struct rmq *mq, struct rmq_bytes properties)
 
 	if (prefetch == SIZE_MAX)
 		return SIZE_MAX;
-	return TIMES * prefetch + SLACK + (bytes_contain(properties, "x-stream-offset") ? CHUNK : 0);
+	return TIMES * prefetch + SLACK + (rmq_bytes_contain(properties, "x-stream-offset") ? CHUNK : 0);
 }
 
 /* A limit that was lowered meanwhile counts from the next channel on. */

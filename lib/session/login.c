@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Passwords that change, and tokens that end: when the next one is asked for, and what becomes of it. */
 #include "base/error.h"
+#include "base/refusal.h"
 #include "session/session.h"
 
 enum { LEAST_PAUSE = 1000, PAUSE_AT_END = 10000 };	/* ms until the next one is asked for */

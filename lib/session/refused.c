@@ -22,8 +22,8 @@ publish_status(int code)
 static bool
 took_too_long(int code, struct rmq_bytes text)
 {
-	return code == AMQP_PRECONDITION_FAILED && bytes_contain(text, "acknowledgement") &&
-	    bytes_contain(text, "timed out");
+	return code == AMQP_PRECONDITION_FAILED && rmq_bytes_contain(text, "acknowledgement") &&
+	    rmq_bytes_contain(text, "timed out");
 }
 
 /* It is too large, or has a property that the broker does not like; or an exchange that it chose itself. */
@@ -99,7 +99,7 @@ comes_late(const struct rmq *mq, amqp_method_number_t id, struct rmq_bytes text)
 	bool opening = mq->nawaited > 0 && mq->awaited[0].reply == AMQP_CHANNEL_OPEN_OK_METHOD;
 
 	return mq->reopened && ((opening && id != AMQP_CHANNEL_OPEN_METHOD) ||
-	    bytes_contain(text, "no previously declared queue"));
+	    rmq_bytes_contain(text, "no previously declared queue"));
 }
 
 void

@@ -75,7 +75,7 @@ rmq_read_from(struct rmq *mq, unsigned consumer, uint64_t offset)
 static bool
 leave_out_offset(struct step *s, struct rmq_bytes text)
 {
-	bool wrong = s->offset != 0 && bytes_contain(text, OFFSET);
+	bool wrong = s->offset != 0 && rmq_bytes_contain(text, OFFSET);
 
 	if (wrong)
 		s->offset = 0;
@@ -85,7 +85,7 @@ leave_out_offset(struct step *s, struct rmq_bytes text)
 bool
 subscription_leave_out(struct step *s, struct rmq_bytes text)
 {
-	if (s->optional == NULL || !bytes_contain(text, s->optional))
+	if (s->optional == NULL || !rmq_bytes_contain(text, s->optional))
 		return leave_out_offset(s, text);
 	rmq_table_remove(s->arguments, s->optional);
 	s->optional = NULL;
@@ -162,7 +162,7 @@ subscription_meant(struct rmq *mq, struct step *asked, struct rmq_bytes text)
 		if (asked->kind != STEP_CONSUME || s->kind != STEP_CONSUME || s->queue == NULL)
 			continue;
 		snprintf(queue, sizeof queue, "queue '%s' in vhost", s->queue);
-		if (bytes_contain(text, queue))
+		if (rmq_bytes_contain(text, queue))
 			return s;
 	}
 	return asked;

@@ -199,8 +199,9 @@ verb(const struct step *s)
 static bool
 is_stream(struct rmq_bytes text)
 {
-	return bytes_contain(text, "'x-queue-type'") &&
-	    (bytes_contain(text, "current is 'stream'") || bytes_contain(text, "current is the value 'stream'"));
+	return rmq_bytes_contain(text, "'x-queue-type'") &&
+	    (rmq_bytes_contain(text, "current is 'stream'") ||
+	    rmq_bytes_contain(text, "current is the value 'stream'"));
 }
 
 static bool
@@ -217,13 +218,13 @@ failed(struct rmq *mq, const struct step *s, enum rmq_status status, int code, s
 {
 	const char *advice = "";
 
-	if (code == AMQP_PRECONDITION_FAILED && s->kind == STEP_QUEUE && bytes_contain(text, "'durable'"))
+	if (code == AMQP_PRECONDITION_FAILED && s->kind == STEP_QUEUE && rmq_bytes_contain(text, "'durable'"))
 		return not_durable(mq, s, code, text);
 	if (s->denied && code == AMQP_NOT_FOUND)
 		advice = ", and this user may not declare it";
 	if (code == AMQP_PRECONDITION_FAILED && s->no_stream && is_stream(text))
 		advice = " (a stream gives nothing back and nothing away: receive --offset=first reads it)";
-	if (s->kind == STEP_CONSUME && bytes_contain(text, "invalid arg 'x-stream-offset' for queue"))
+	if (s->kind == STEP_CONSUME && rmq_bytes_contain(text, "invalid arg 'x-stream-offset' for queue"))
 		advice = " (only a stream has offsets)";
 	return session_fail(mq, status, code, "cannot %s '%s': %.*s%s", verb(s), subject(s),
 	    (int)text.len, (const char *)text.data, advice);
@@ -282,12 +283,12 @@ differs(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 		subscribe_first(mq, s);
 		return true;
 	}
-	if (s->kind == STEP_CONSUME && !bytes_contain(text, "invalid arg"))
+	if (s->kind == STEP_CONSUME && !rmq_bytes_contain(text, "invalid arg"))
 		return ask_again(mq, s, RMQ_CONFIG, code, text);
 	if (!wanted || s->passive || s->kind == STEP_BIND || s->kind == STEP_CONSUME ||
-	    (s->kind == STEP_EXCHANGE && bytes_contain(text, "unknown exchange type")))
+	    (s->kind == STEP_EXCHANGE && rmq_bytes_contain(text, "unknown exchange type")))
 		return failed(mq, s, RMQ_CONFIG, code, text);
-	if ((s->kind == STEP_EXCHANGE || s->declare == RMQ_MAKE_OR_FIND) && bytes_contain(text, vital))
+	if ((s->kind == STEP_EXCHANGE || s->declare == RMQ_MAKE_OR_FIND) && rmq_bytes_contain(text, vital))
 		return failed(mq, s, RMQ_CONFIG, code, text);
 	if (s->no_stream && is_stream(text))
 		return failed(mq, s, RMQ_CONFIG, code, text);

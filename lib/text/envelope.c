@@ -31,7 +31,7 @@ write_properties(struct rmq_buffer *b, const struct rmq_properties *from)
 	const char *before = "{\"";
 
 	for (const struct property *p = property_list; p->name != NULL; p++) {
-		const void *field = property_of(from, p);
+		const void *field = properties_field(from, p);
 
 		if (field == NULL)
 			continue;

@@ -71,7 +71,7 @@ read_octet(const struct json_reader *r, const char *name, const json_t *json, ui
 {
 	amqp_field_value_t v;
 
-	if (!json_read_integer(r, name, json, integer_type_by_kind(AMQP_FIELD_KIND_U8), &v))
+	if (!json_read_integer(r, name, json, value_type_by_kind(AMQP_FIELD_KIND_U8), &v))
 		return false;
 	*out = v.value.u8;
 	return true;

@@ -159,7 +159,7 @@ write_typed_unsigned(struct rmq_buffer *b, const char *name, uint64_t n)
 static bool
 write_typed_integer(struct rmq_buffer *b, const amqp_field_value_t *v)
 {
-	const struct integer_type *type = integer_type_by_kind(v->kind);
+	const struct integer_type *type = value_type_by_kind(v->kind);
 
 	return type != NULL && open_typed(b, type->name) &&
 	    number_add_integer(b, value_integer(v)) && json_add_text(b, "}");

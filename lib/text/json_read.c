@@ -169,7 +169,7 @@ static bool
 typed_value(const struct json_reader *r, const char *key, json_t *json, unsigned depth,
     amqp_field_value_t *v)
 {
-	const struct integer_type *type = integer_type_by_name(key + 1);
+	const struct integer_type *type = value_type_by_name(key + 1);
 
 	if (type != NULL)
 		return json_read_integer(r, key, json, type, v);

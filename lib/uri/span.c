@@ -102,12 +102,12 @@ span_decode(struct span from, struct rmq_error *e)
 	}
 	if (decode_into(text, from, e))
 		return text;
-	wipe_free(text);
+	span_wipe_free(text);
 	return NULL;
 }
 
 void
-wipe_free(char *secret)
+span_wipe_free(char *secret)
 {
 	if (secret != NULL)
 		explicit_bzero(secret, strlen(secret));

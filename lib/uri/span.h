@@ -19,7 +19,7 @@ bool		 span_skip(struct span *, char);		/* false: it begins with another byte */
 struct span	 span_cut(struct span *, const char *stops);	/* what is before the first of these; the rest stays */
 bool		 span_number(struct span, int min, int max, int *);	/* digits and nothing else */
 char		*span_decode(struct span, struct rmq_error *);	/* free it; NULL: error */
-void		 wipe_free(char *secret);
+void		 span_wipe_free(char *secret);
 
 /* parameters is what follows the question mark */
 bool		 uri_parse_query(struct rmq_uri *, struct span parameters, struct rmq_error *);

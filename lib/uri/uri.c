@@ -244,12 +244,12 @@ rmq_uri_free(struct rmq_uri *u)
 		free(u->hosts[--u->nhosts].name);
 	free(u->hosts);
 	free(u->user);
-	wipe_free(u->password);
+	span_wipe_free(u->password);
 	free(u->vhost);
 	free(u->cacertfile);
 	free(u->certfile);
 	free(u->keyfile);
-	wipe_free(u->key_password);
+	span_wipe_free(u->key_password);
 	free(u->server_name);
 	free(u->connection_name);
 	*u = (struct rmq_uri){ 0 };

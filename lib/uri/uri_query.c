@@ -145,7 +145,7 @@ parse_value(struct rmq_uri *u, const struct parameter *p, struct span s, struct 
 	if ((value = span_decode(s, e)) == NULL)
 		return false;
 	ok = set(u, p, &value, e);
-	wipe_free(value);
+	span_wipe_free(value);
 	return ok;
 }
 
@@ -170,7 +170,7 @@ parse_parameter(struct rmq_uri *u, struct span query, struct span s, bool seen[]
 		return false;
 	if ((i = find(name)) == NPARAMETERS)
 		unknown(query, name, e);
-	wipe_free(name);
+	span_wipe_free(name);
 	if (i == NPARAMETERS)
 		return false;
 	if (seen[i] && parameters[i].how_often == ONCE)
@@ -208,7 +208,7 @@ uri_next_secret(struct span *rest)
 		name = span_decode(span_cut(&value, "="), NULL);
 		span_skip(&value, '=');
 		secret = name == NULL || strcmp(name, "password") == 0;
-		wipe_free(name);
+		span_wipe_free(name);
 		if (secret && value.len > 0)
 			return value;
 	}

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/refusal.h"
 #include "data/table.h"
 #include "wire/handshake.h"
 
@@ -257,9 +258,9 @@ handshake_close_status(int code, struct rmq_bytes reply)
 	case AMQP_NOT_IMPLEMENTED:
 		return RMQ_CONFIG;
 	case AMQP_COMMAND_INVALID:
-		return bytes_contain(reply, "unknown exchange type") ? RMQ_CONFIG : RMQ_PROTOCOL;
+		return rmq_bytes_contain(reply, "unknown exchange type") ? RMQ_CONFIG : RMQ_PROTOCOL;
 	case AMQP_INTERNAL_ERROR:
-		return bytes_contain(reply, "deprecated") ? RMQ_CONFIG : RMQ_UNAVAILABLE;
+		return rmq_bytes_contain(reply, "deprecated") ? RMQ_CONFIG : RMQ_UNAVAILABLE;
 	default:
 		return RMQ_PROTOCOL;
 	}

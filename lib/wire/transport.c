@@ -18,7 +18,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "wire/resolve.h"
+#include "wire/resolver.h"
 #include "wire/tls.h"
 #include "wire/transport.h"
 

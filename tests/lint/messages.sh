@@ -44,7 +44,7 @@ function check_text(file, text, part, i, n, longest) {
 }
 function check(file, code, text) {
 	gsub(/'\''\\?"'\''/, "", code)
-	gsub(/(bytes_contain|strstr)\([^,]*, *"[^"]*"/, "", code)	# what a broker says
+	gsub(/(rmq_bytes_contain|strstr)\([^,]*, *"[^"]*"/, "", code)	# what a broker says
 	gsub(/" *PRI[a-zA-Z0-9]+ *"/, "d", code)	# a conversion in the middle,
 	gsub(/" *PRI[a-zA-Z0-9]+/, "d\"", code)		# at the end
 	gsub(/" +"/, "", code)				# a text in several pieces

@@ -14,14 +14,7 @@
 #include <poll.h>
 
 #include "worker/job/lines.h"
-
-enum { TAIL_SIZE = 1024 };
-
-/* The last KiB of what a command said; all zero is nothing. */
-struct tail {
-	size_t	 len;
-	char	 text[TAIL_SIZE];
-};
+#include "worker/job/tail.h"
 
 struct command_pipe {
 	struct command_pipe	*next;
@@ -40,9 +33,6 @@ struct pipes {
 	struct pollfd	*fds;
 	size_t		 nfds, room;
 };
-
-void	 tail_keep(struct tail *, const char *data, size_t len);
-char	*tail_text(const struct tail *);	/* at most TAIL_SIZE bytes, escaped; to be freed; NULL: nothing */
 
 void	pipes_free(struct pipes *);
 /* A new one, and the end to write to, which is the command's; NULL: no memory or no descriptors, see errno. */

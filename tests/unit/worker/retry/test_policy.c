@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Failed messages: delays and their queues, exit statuses, failures in a row,
- * and the last words of a command.
+ * Failed messages: delays and their queues, exit statuses, failures in a row.
  */
 #include <setjmp.h>
 #include <signal.h>
@@ -14,7 +13,6 @@
 #include <cmocka.h>
 
 #include "worker/job/exit_map.h"
-#include "worker/job/pipes.h"
 #include "worker/retry/breaker.h"
 #include "worker/retry/policy.h"
 
@@ -206,44 +204,6 @@ breaker_lets_go(void **state)
 	assert_true(breaker_holds(&b, now, now));
 }
 
-static char *
-words(const char *data, size_t len)
-{
-	struct tail t = { 0 };
-
-	tail_keep(&t, data, len / 2);
-	tail_keep(&t, data + len / 2, len - len / 2);
-	return tail_text(&t);
-}
-
-static void
-last_words_are_kept(void **state)
-{
-	char data[8000];
-	static const char end[] = { 'e', 'n', 'd' };
-	char *text;
-
-	(void)state;
-	assert_null(words("", 0));
-	assert_null(words("\n", 1));
-	text = words("no such file\n", 13);
-	assert_string_equal(text, "no such file");
-	free(text);
-	text = words("a\nb\033", 4);
-	assert_string_equal(text, "a\\nb\\033");
-	free(text);
-	memset(data, 'x', sizeof data);
-	text = words(data, sizeof data);
-	assert_int_equal(strlen(text), TAIL_SIZE);
-	free(text);
-	memset(data, '\377', sizeof data);
-	memcpy(data + sizeof data - sizeof end, end, sizeof end);
-	text = words(data, sizeof data);
-	assert_in_range(strlen(text), TAIL_SIZE - 4, TAIL_SIZE);
-	assert_string_equal(text + strlen(text) - 3, "end");
-	free(text);
-}
-
 static void
 pauses_grow_and_end(void **state)
 {
@@ -294,7 +254,6 @@ main(void)
 		cmocka_unit_test(exits_have_meanings),
 		cmocka_unit_test(breaker_opens_for_different_messages),
 		cmocka_unit_test(breaker_lets_go),
-		cmocka_unit_test(last_words_are_kept),
 		cmocka_unit_test(pauses_grow_and_end),
 		cmocka_unit_test(messages_are_known_again),
 	};

@@ -2,8 +2,8 @@
 /*
  * Host names to addresses without blocking the caller.
  */
-#ifndef RMQ_RESOLVE_H
-#define RMQ_RESOLVE_H
+#ifndef RMQ_RESOLVER_H
+#define RMQ_RESOLVER_H
 
 #include <netdb.h>
 

@@ -21,7 +21,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "wire/resolve.h"
+#include "wire/resolver.h"
 
 /* A static program breaks on the modules of another glibc, which nsswitch.conf may name. */
 #if defined(STATIC_LINK) && defined(__GLIBC__)

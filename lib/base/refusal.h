@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: MIT */
+/* Brokers say in words what their reply codes do not tell apart. */
+#ifndef RMQ_REFUSAL_H
+#define RMQ_REFUSAL_H
+
+#include <rmq.h>
+
+/* A refusal that passes by itself: a limit is reached, the node of a queue is down. */
+bool	refusal_passes(int code, struct rmq_bytes text);
+
+#endif
