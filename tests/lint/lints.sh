@@ -40,6 +40,21 @@ finds rooms.sh 'cmd/ includes amqp.h' "$tmp"
 plant lib/base/a.c '	printf("x");'
 finds rooms.sh 'lib/ prints' "$tmp"
 
+function_of() { # TYPE NAME LINES
+	printf '%s\n%s(void)\n{\n' "$1" "$2"
+	seq -f '	f(%g);' $(($3 - 4))
+	echo '}'
+}
+
+plant cmd/tool/tasks.c "$(function_of void task_keep 40; function_of void tool_end 5; function_of 'static void' odd 5)"
+sh "$here/functions.sh" "$tmp" || bad=1
+plant cmd/tool/a.c "$(function_of 'static void' odd 41)"
+finds functions.sh 'a.c:2: odd() has 41 lines, more than 40' "$tmp"
+plant lib/base/a.c "$(function_of void error_set 5)"
+finds functions.sh 'a.c:2: error_set() is not named after' "$tmp"
+echo 'void	error_set(void);' >>"$tmp/lib/base/error.h"
+sh "$here/functions.sh" "$tmp" || bad=1
+
 mkdir "$tmp/tests"
 echo 'cannot do this' >"$tmp/tests/a.bats"
 plant cmd/tool/a.c '	f("cannot do this: %" PRIu32 " is wrong in every way", 1);'
