@@ -67,7 +67,7 @@ static void
 refused_connection(struct rmq *mq, int code, struct rmq_bytes text, const char *what)
 {
 	connection_down(&mq->connection, handshake_close_status(code, text), code, "cannot %s: %.*s", what,
-	    (int)text.len, (const char *)text.data);
+	    RMQ_TEXT(text));
 }
 
 static void
@@ -111,7 +111,7 @@ refused_channel(struct rmq *mq, const amqp_channel_close_t *close)
 	amqp_channel_close_ok_t ok = { 0 };
 	const char *said = mq->refused_text;
 
-	snprintf(mq->refused_text, sizeof mq->refused_text, "%.*s", (int)text.len, (const char *)text.data);
+	snprintf(mq->refused_text, sizeof mq->refused_text, "%.*s", RMQ_TEXT(text));
 	if (comes_late(mq, id, text))
 		return;
 	if (mq->nawaited > 0 && mq->awaited[0].reply == AMQP_CHANNEL_OPEN_OK_METHOD) {

@@ -210,7 +210,7 @@ not_durable(struct rmq *mq, const struct step *s, int code, struct rmq_bytes tex
 	const char *or = s->accept != NULL ? ", or accept it with " : "";
 
 	return session_fail(mq, RMQ_CONFIG, code, "cannot %s '%s': %.*s (delete the queue or use another one%s%s)",
-	    verb(s), subject(s), (int)text.len, (const char *)text.data, or, s->accept != NULL ? s->accept : "");
+	    verb(s), subject(s), RMQ_TEXT(text), or, s->accept != NULL ? s->accept : "");
 }
 
 static bool
@@ -227,7 +227,7 @@ failed(struct rmq *mq, const struct step *s, enum rmq_status status, int code, s
 	if (s->kind == STEP_CONSUME && rmq_bytes_contain(text, "invalid arg 'x-stream-offset' for queue"))
 		advice = " (only a stream has offsets)";
 	return session_fail(mq, status, code, "cannot %s '%s': %.*s%s", verb(s), subject(s),
-	    (int)text.len, (const char *)text.data, advice);
+	    RMQ_TEXT(text), advice);
 }
 
 /*
@@ -257,7 +257,7 @@ ask_again(struct rmq *mq, struct step *s, enum rmq_status status, int code, stru
 {
 	subscribe_first(mq, s);
 	return connection_down(&mq->connection, status, code, "cannot %s '%s': %.*s", verb(s), subject(s),
-	    (int)text.len, (const char *)text.data);
+	    RMQ_TEXT(text));
 }
 
 /* Once: whoever sees it does not want to hear of it with every connection. */

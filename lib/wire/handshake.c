@@ -127,8 +127,7 @@ on_start(struct connection *c, const amqp_connection_start_t *start)
 	if (!has_word(start->mechanisms, mechanism))
 		return connection_down(c, RMQ_DENIED, 0, "cannot log in: the broker does not offer %s", mechanism);
 	if (table_string(&start->server_properties, "version", &version))
-		snprintf(c->server_version, sizeof c->server_version, "%.*s", (int)version.len,
-		    (const char *)version.data);
+		snprintf(c->server_version, sizeof c->server_version, "%.*s", RMQ_TEXT(version));
 	c->heard.plain = has_word(start->mechanisms, "PLAIN");
 	c->heard.external = has_word(start->mechanisms, "EXTERNAL");
 	c->state = CONNECTION_TUNING;
