@@ -191,6 +191,21 @@ loop_wait(struct rmq *const *sessions, size_t nsessions, struct pollfd *fds, siz
 		reach_look(sessions[0]);
 }
 
+bool
+loop_await(struct rmq *mq, enum rmq_event_type type)
+{
+	struct rmq_event e;
+
+	for (;;) {
+		while (rmq_next(mq, &e))
+			if (e.type == type)
+				return true;
+		if (rmq_failed(mq))
+			return false;
+		loop_wait(&mq, 1, NULL, 0, -1);
+	}
+}
+
 int
 loop_goodbye(struct rmq *mq)
 {

@@ -27,6 +27,8 @@ int	loop_signal(void);
  * calls rmq_io() on each session.  Sessions may be NULL, and the caller's pollfds may have fd -1.
  */
 void	loop_wait(struct rmq *const *sessions, size_t nsessions, struct pollfd *fds, size_t nfds, int64_t deadline);
+/* Waits for an event that has a time limit in the session, and drops those before it; false: the session failed. */
+bool	loop_await(struct rmq *, enum rmq_event_type);
 /* All is settled, so what goes wrong while the session says goodbye does not matter, and nobody hears of it. */
 int	loop_goodbye(struct rmq *);	/* the signal that cut it short, or 0 */
 int64_t	loop_earlier(int64_t a, int64_t b);	/* of two times; negative: none */

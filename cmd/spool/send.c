@@ -198,18 +198,13 @@ static bool
 is_fault_of_place(struct sending *s)
 {
 	enum rmq_status status = rmq_error(s->mq)->status;
-	bool ready = false;
-	struct rmq_event e;
 	struct rmq *mq;
+	bool ready;
 
 	if (s->link.was_up || (status != RMQ_NO_DESTINATION && status != RMQ_DENIED && status != RMQ_CONFIG))
 		return false;
 	mq = connect_open(&s->f->config);
-	while (!ready && !rmq_failed(mq)) {
-		loop_wait(&mq, 1, NULL, 0, -1);
-		while (rmq_next(mq, &e))
-			ready = ready || e.type == RMQ_READY;
-	}
+	ready = loop_await(mq, RMQ_READY);
 	if (ready)
 		look_at_signal(s, loop_goodbye(mq));
 	rmq_free(mq);

@@ -80,19 +80,10 @@ declare_main(struct setup *s, enum rmq_declare how)
 static bool
 carry_out(struct setup *s)
 {
-	struct rmq_event e;
-	bool done = false;
-
-	while (!done && !rmq_failed(s->mq)) {
-		while (rmq_next(s->mq, &e)) {
-			if (e.type == RMQ_READY)
-				rmq_close(s->mq);
-			done = done || e.type == RMQ_CLOSED;
-		}
-		if (!done && !rmq_failed(s->mq))
-			loop_wait(&s->mq, 1, NULL, 0, -1);
-	}
-	return done;
+	if (!loop_await(s->mq, RMQ_READY))
+		return false;
+	rmq_close(s->mq);
+	return loop_await(s->mq, RMQ_CLOSED);
 }
 
 static int
