@@ -2,7 +2,7 @@
 /*
  * opt - one table entry per option
  *
- * From an entry come the parsing, the line of --help, the paragraph of the
+ * From an entry come the parsing, the line of --help=all, the paragraph of the
  * manual and the completion.  Nothing here knows AMQP.
  *
  *	static const struct opt options[] = {
@@ -51,7 +51,7 @@ struct opt {
 	int64_t		 value;		/* for opt_value; for an optional argument left out */
 	bool		 many;		/* can be given again, and then adds something */
 	const char *const *choices;	/* for opt_choice: words, then NULL */
-	bool		 common;	/* -h shows it too */
+	bool		 common;	/* --help shows it, not only --help=all */
 	const char	*ours;	/* its name now; without .set the option is refused, and this says what to do */
 };
 

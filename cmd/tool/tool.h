@@ -70,7 +70,7 @@ struct tool {
 	const struct opt	*groups[TOOL_GROUPS];	/* ended by NULL; --help and --version are added */
 	const struct opt *const	*brief;			/* the first group that is in --help too; NULL: all are */
 	struct alias		 aliases[9];
-	const char		*examples[3];	/* for -h, ended by NULL; "@" is the program's name */
+	const char		*examples[3];	/* for --help, ended by NULL; "@" is the program's name */
 	bool			 runs_operands;	/* they are a command, which has options of its own */
 	const char		*commands;	/* that may be the first operand, for shells: "name\thelp\n" of each */
 };
