@@ -93,8 +93,9 @@ add(struct line *l, const char *fmt, ...)
 static void
 add_time(struct line *l, double secs)
 {
-	static const struct { int64_t secs; const char *name; } units[] = {
-		{ 24 * 60 * 60, "d" }, { 60 * 60, "h" }, { 60, "min" }, { 1, "s" } }, *u = units;
+	static const struct unit { int secs; const char *name; } units[] = {
+		{ 24 * 60 * 60, "d" }, { 60 * 60, "h" }, { 60, "min" }, { 1, "s" } };
+	const struct unit *u = units;
 	int64_t t = secs < INT32_MAX ? (int64_t)secs : INT32_MAX;
 
 	while (u->secs > 1 && t < u->secs)
