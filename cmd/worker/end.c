@@ -99,7 +99,8 @@ hurry(struct worker *w, const char *why)
 	case LEAVING:
 		giveback_hurry(&w->back, why);
 		tool_warn(LINK_DOUBT, why);
-		/* FALLTHROUGH */
+		w->stage = stage_after(w->stage, STAGE_HURRY);
+		break;
 	default:
 		w->stage = stage_after(w->stage, STAGE_HURRY);
 	}
