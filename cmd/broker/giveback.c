@@ -1,17 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /* See broker/giveback.h. */
 #include <stdlib.h>
-#include <string.h>
 
 #include "broker/duplicate.h"
 #include "broker/giveback.h"
-#include "broker/version.h"
-#include "message/headers.h"
+#include "broker/wear.h"
 #include "message/label.h"
 #include "tool/tool.h"
 
 enum {
-	WORN = 10,		/* half of what a quorum queue allows by default */
 	LIMIT = 5 * 1000,	/* ms for a copy, when the program ends */
 	PAUSE = 1000		/* ms before the next try */
 };
@@ -36,40 +33,6 @@ giveback_begin(struct giveback *g, const struct rmq_config *config, struct rmq *
 	outbox_prepare(&g->outbox, config, "messages on their way back");
 }
 
-/* Does a return by basic.nack count in this queue?  Its machine may be older than the node that we speak to. */
-static bool
-counts(const struct giveback *g, const struct rmq_table *headers)
-{
-	return !version_reaches(g->mq, 4, 3) || !headers_have(headers, "x-acquired-count");
-}
-
-/* Since 4.3 a queue drops at any return what has failed more often than it allows, and that comes along from others. */
-static bool
-died_of_failures(const struct rmq_table *headers)
-{
-	struct rmq_bytes why;
-
-	return headers_have(headers, "x-acquired-count") && rmq_table_string(headers, "x-last-death-reason", &why) &&
-	    why.len == strlen("delivery_limit") && memcmp(why.data, "delivery_limit", why.len) == 0;
-}
-
-enum wear { FRESH, WORN_BY_FAILURES, WORN_BY_RETURNS };
-
-static enum wear
-wear(const struct giveback *g, const struct rmq_delivery *d)
-{
-	struct rmq_properties p;
-	struct rmq_error e = { 0 };
-	bool by_returns;
-
-	if (!d->redelivered || !rmq_decode_properties(g->mq, d, &p, &e))
-		return FRESH;
-	if (headers_number(p.headers, "x-delivery-count", INT64_MAX) < (died_of_failures(p.headers) ? 1 : WORN))
-		return FRESH;
-	by_returns = counts(g, p.headers) || headers_have(p.headers, "x-last-death-queue");
-	return by_returns ? WORN_BY_RETURNS : WORN_BY_FAILURES;
-}
-
 static struct giveback_item *
 new_item(const struct rmq_delivery *d, const char *queue)
 {
@@ -88,7 +51,7 @@ new_item(const struct rmq_delivery *d, const char *queue)
 bool
 giveback_look(struct giveback *g, const struct rmq_delivery *d, const char *queue)
 {
-	enum wear how = wear(g, d);
+	enum wear how = wear_of(g->mq, d);
 	struct giveback_item *i;
 
 	if (how != WORN_BY_RETURNS)
