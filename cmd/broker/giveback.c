@@ -102,14 +102,23 @@ forget_tag(struct giveback *g, uint64_t tag)
 		forget(g, i);
 }
 
+static void
+forget_up_to(struct giveback *g, uint64_t tag)
+{
+	struct giveback_item *i, *following;
+
+	for (i = TAILQ_FIRST(&g->items); i != NULL && i->delivery.tag <= tag; i = following) {
+		following = TAILQ_NEXT(i, next);
+		forget(g, i);
+	}
+}
+
 bool
 giveback_ack(struct giveback *g, uint64_t tag, bool all_before)
 {
-	struct giveback_item *i;
-
-	while (all_before && (i = TAILQ_FIRST(&g->items)) != NULL && i->delivery.tag <= tag)
-		forget(g, i);
-	if (!all_before)
+	if (all_before)
+		forget_up_to(g, tag);
+	else
 		forget_tag(g, tag);
 	return rmq_ack(g->mq, tag, all_before);
 }
@@ -315,8 +324,7 @@ giveback_deadline(const struct giveback *g)
 void
 giveback_lost(struct giveback *g)
 {
-	while (!TAILQ_EMPTY(&g->items))
-		forget(g, TAILQ_FIRST(&g->items));
+	forget_up_to(g, UINT64_MAX);
 	g->last = g->rest = 0;
 	if (g->outbox.mq != NULL && rmq_counts(g->outbox.mq).unsettled > 0)
 		outbox_free(&g->outbox);
@@ -356,7 +364,6 @@ giveback_hurry(struct giveback *g, const char *why)
 void
 giveback_free(struct giveback *g)
 {
-	while (!TAILQ_EMPTY(&g->items))
-		forget(g, TAILQ_FIRST(&g->items));
+	forget_up_to(g, UINT64_MAX);
 	outbox_free(&g->outbox);
 }

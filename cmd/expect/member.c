@@ -87,7 +87,8 @@ member_find(json_t *at, const char *path)
 	struct step s;
 
 	for (path = first_step(path); at != NULL && *path != '\0'; ) {
-		path = read_step(path, &s);
+		if ((path = read_step(path, &s)) == NULL)
+			return NULL;
 		at = s.name[0] != '\0' ? json_object_get(at, s.name) : json_array_get(at, s.index);
 	}
 	return at;

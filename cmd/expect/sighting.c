@@ -52,7 +52,7 @@ distance(const struct trait *t, const struct feature *f)
 		return 0;
 	if (t->kind == TRAIT_JUDGE)
 		return 1;	/* all else is as expected */
-	return f->found == FOUND_NOTHING ? 2 * WHOLE : difference(t->value, &f->came);
+	return f->found == FOUND_NOTHING ? 2 * (size_t)WHOLE : difference(t->value, &f->came);
 }
 
 void

@@ -87,12 +87,13 @@ add_member(const struct opt *o, char *arg)
 		wrong = needs;
 	if (wrong == NULL)
 		wrong = read_value(value, &t.json);
-	if (wrong != NULL) {
-		free(path);
-		return wrong;
+	if (wrong == NULL) {
+		t.value = rmq_bytes(json_dumps(t.json, SHOWN));
+		wrong = t.value.data != NULL ? add(&t) : opt_no_memory;
 	}
-	t.value = rmq_bytes(json_dumps(t.json, SHOWN));
-	return t.value.data != NULL ? add(&t) : opt_no_memory;
+	if (wrong != NULL)
+		free(path);
+	return wrong;
 }
 
 static const char *
@@ -105,13 +106,14 @@ add_header(const struct opt *o, char *arg)
 	(void)o;
 	if (wrong == NULL)
 		wrong = field_find(&t.field, name);
-	if (wrong != NULL) {
-		free(name);
-		return wrong;
+	if (wrong == NULL) {
+		t.name = name;
+		t.value = rmq_bytes(value);
+		wrong = add(&t);
 	}
-	t.name = name;
-	t.value = rmq_bytes(value);
-	return add(&t);
+	if (wrong != NULL)
+		free(name);
+	return wrong;
 }
 
 static const char *

@@ -29,7 +29,7 @@ static const char *const task_types[] = { "quorum", "classic", NULL };
 
 #define QUEUE_ENTRIES(types) \
 	DECLARE_ENTRIES("queue"), \
-	{ 0, "queue-type", "TYPE", set_queue_type, NULL, "type of the queue, if it is created", .choices = types }, \
+	{ 0, "queue-type", "TYPE", set_queue_type, NULL, "type of the queue, if it is created", .choices = (types) }, \
 	{ 'x', "exclusive", NULL, opt_flag, &declare_options.exclusive, \
 	    "declare an exclusive queue, for this connection only" }
 

@@ -158,6 +158,13 @@ await_room(struct sending *s)
 	return s->f->sig == 0 && !rmq_failed(s->mq);
 }
 
+/* Its place is not known before it was read. */
+static bool
+may_be_for(const struct item *it, const char *place)
+{
+	return it->place == NULL || strcmp(it->place, place) == 0;
+}
+
 /* The next message for this place that is not settled, and reads it. */
 static bool
 find_next(struct flush *f, const char *place, size_t *i)
@@ -165,8 +172,7 @@ find_next(struct flush *f, const char *place, size_t *i)
 	for (; *i < f->shelf.count; ++*i) {
 		struct item *it = &f->items[*i];
 
-		if (it->fate <= SENT && (it->place == NULL || strcmp(it->place, place) == 0) && item_load(f, *i) &&
-		    strcmp(it->place, place) == 0)
+		if (it->fate <= SENT && may_be_for(it, place) && item_load(f, *i) && may_be_for(it, place))
 			return true;
 	}
 	return false;

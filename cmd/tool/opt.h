@@ -40,7 +40,7 @@ struct opt;
  */
 typedef const char *opt_set(const struct opt *, char *);
 
-struct opt {
+struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is that in which tables are read */
 	int		 key;	/* short letter, or 0 */
 	const char	*name;	/* long name; "url|uri": the others work, the first is shown */
 	const char	*arg;	/* what its argument is called; "[SECS]": optional; NULL: a flag */

@@ -127,6 +127,7 @@ renew(struct once *o)
 	int fd = -1;
 
 	for (size_t i = 0; good && i < o->count; i++)
+		/* NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): remember() counts only what it stored */
 		good = rmq_buffer_add(&text, o->lines[i], strlen(o->lines[i])) && rmq_buffer_add(&text, "\n", 1);
 	if (good && rmq_buffer_add(&text, "", 1))
 		fd = save_locked(o->path, text.data, 0600);

@@ -27,12 +27,13 @@ is_old_token(int code, struct rmq_bytes text)
 static struct rmq_bytes
 without_names(struct rmq_bytes text, char said[static REPLY_TEXT])
 {
+	static const char after[] = { ' ', ':', ',', '.', ';', ')' };
 	const char *p = text.data;
 	bool in_name = false;
 	size_t n = 0;
 
 	for (size_t i = 0; i < text.len && n < REPLY_TEXT; i++)
-		if (p[i] == '\'' && (!in_name || i + 1 == text.len || memchr(" :,.;)", p[i + 1], 6) != NULL))
+		if (p[i] == '\'' && (!in_name || i + 1 == text.len || memchr(after, p[i + 1], sizeof after) != NULL))
 			in_name = !in_name;
 		else if (!in_name)
 			said[n++] = p[i];

@@ -57,7 +57,7 @@ clean_up(void)
 	char command[PATH_MAX];
 
 	snprintf(command, sizeof command, "rm -rf '%s'", folder);
-	FUZZ_CHECK(system(command) == 0);
+	FUZZ_CHECK(system(command) == 0);	/* NOLINT(cert-env33-c): the name is from mkdtemp() */
 }
 
 static void
@@ -75,7 +75,7 @@ set_up(void)
 	snprintf(input_file, sizeof input_file, "%s/input", folder);
 	snprintf(checkpoint_file, sizeof checkpoint_file, "%s/checkpoint", folder);
 	for (int i = 0; i < LINES; i++)
-		strcat(text, line);
+		strlcat(text, line, sizeof text);
 	write_file(input_file, text, strlen(text));
 }
 

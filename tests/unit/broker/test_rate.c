@@ -83,7 +83,7 @@ test_in_hand(void **state)
 	assert_int_equal(rate_in_hand(0), INT64_MAX);
 	assert_int_equal(rate_in_hand(1), 1);
 	assert_in_range(rate_in_hand(1000), 50, 70);
-	assert_in_range(rate_in_hand(500 * 1000), 25000, 35000);
+	assert_in_range(rate_in_hand(500000), 25000, 35000);
 }
 
 int

@@ -75,7 +75,7 @@ assert_prints(const char *spec, const char *expected, size_t len)
 	assert_memory_equal(got, expected, len);
 }
 
-#define PRINTS(spec, literal) assert_prints(spec, literal, sizeof literal - 1)
+#define PRINTS(spec, literal) assert_prints(spec, literal, sizeof(literal) - 1)
 
 static void
 letters_of_the_delivery(void **state)

@@ -10,7 +10,7 @@
 
 #include "publish/replay.h"
 
-enum { FAR = 3600000 };
+#define FAR INT64_C(3600000)
 #define NOON INT64_C(1795417200000)
 
 static void
@@ -31,7 +31,7 @@ test_distances_are_divided(void **state)
 	struct replay r;
 
 	(void)state;
-	replay_start(&r, 10 * 1000);
+	replay_start(&r, 10000);
 	assert_true(replay_ready(&r, NOON));
 	assert_false(replay_ready(&r, NOON + FAR));
 	assert_int_equal(replay_time(&r), r.at + FAR / 10);

@@ -123,12 +123,13 @@ test_tags_in_disorder(void **state)
 static void
 test_answers_that_nobody_reads(void **state)
 {
-	static uint8_t flow[13 * 1000];
+	static const uint8_t frame[] = { 1, 0, 1, 0, 0, 0, 5, 0, 20, 0, 20, 1, 0xce };
+	static uint8_t flow[1000 * sizeof frame];
 	struct peer p;
 
 	(void)state;
-	for (size_t i = 0; i < sizeof flow; i += 13)
-		memcpy(flow + i, "\x01\x00\x01\x00\x00\x00\x05\x00\x14\x00\x14\x01\xce", 13);
+	for (size_t i = 0; i < sizeof flow; i += sizeof frame)
+		memcpy(flow + i, frame, sizeof frame);
 	peer_open(&p, &(struct rmq_config){ 0 });
 	peer_ready(&p);
 	p.deaf = true;

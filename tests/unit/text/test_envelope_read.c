@@ -174,59 +174,60 @@ unknown_names_are_refused(void **state)
 	refused("{\"payload\":\"x\",\"properties\":{\"headers\":{\"h\":{\"$strange\":1}}}}", "unknown type $strange");
 }
 
+static const struct {
+	const char *members, *why;
+} wrong_types[] = {
+	{ "\"exchange\":null", "exchange takes a string or {\"$binary\":...}" },
+	{ "\"exchange\":{}", "exchange takes a string" },
+	{ "\"exchange\":{\"$bytes\":\"\"}", "exchange takes a string" },
+	{ "\"exchange\":{\"$binary\":\"\",\"x\":1}", "exchange takes a string" },
+	{ "\"exchange\":{\"$binary\":1}", "$binary takes a string of base64" },
+	{ "\"routing_key\":1", "routing_key takes a string" },
+	{ "\"routing_key\":{\"$binary\":\"=\"}", "$binary takes a string of base64" },
+	{ "\"redelivered\":\"no\"", "redelivered takes true or false" },
+	{ "\"delivery_tag\":\"1\"", "delivery_tag takes an integer from 0 on" },
+	{ "\"delivery_tag\":-1", "delivery_tag takes an integer" },
+	{ "\"message_count\":1.0", "message_count takes an integer" },
+	{ "\"queue\":[]", "queue takes a string" },
+	{ "\"properties\":null", "properties takes an object" },
+	{ "\"properties\":[1]", "properties takes an object" },
+	{ "\"properties\":\"\"", "properties takes an object" },
+	{ "\"properties\":{\"headers\":[]}", "headers takes an object" },
+	{ "\"properties\":{\"headers\":null}", "headers takes an object" },
+	{ "\"properties\":{\"headers\":{\"$int8\":1}}", "headers takes an object of headers, not a single value" },
+	{ "\"properties\":{\"headers\":{\"n\":{\"$float\":\"1\"}}}", "$float takes a finite number" },
+	{ "\"properties\":{\"headers\":{\"n\":{\"$decimal\":[1]}}}",
+	    "$decimal takes [scale, value], at most 255 and 4294967295" },
+	{ "\"properties\":{\"headers\":{\"n\":{\"$table\":1}}}", "$table takes [[name, value], ...]" },
+	{ "\"properties\":{\"headers\":{\"n\":{\"$table\":[[1,2]]}}}", "a name in $table takes a string" },
+	{ "\"properties\":{\"headers\":{\"n\":{\"$int8\":128}}}", "$int8 takes an integer from -128 to 127" },
+	{ "\"properties\":{\"content_type\":5}", "content_type takes a string" },
+	{ "\"properties\":{\"expiration\":60000}", "expiration takes a string" },
+	{ "\"properties\":{\"delivery_mode\":\"2\"}", "delivery_mode takes an integer from 0 to 255" },
+	{ "\"properties\":{\"delivery_mode\":2.0}", "delivery_mode takes an integer from 0 to 255" },
+	{ "\"properties\":{\"priority\":256}", "priority takes an integer from 0 to 255" },
+	{ "\"properties\":{\"priority\":-1}", "priority takes an integer from 0 to 255" },
+	{ "\"properties\":{\"timestamp\":-1}",
+	    "timestamp takes an integer from 0 to 18446744073709551615, as a string from 2^63 on" },
+	{ "\"properties\":{\"timestamp\":1.5}", "timestamp takes an integer from 0" },
+	{ "\"properties\":{\"timestamp\":\"now\"}", "timestamp takes an integer from 0" },
+	{ "\"payload_encoding\":\"utf8\"", "payload_encoding takes \"string\" or \"base64\"" },
+	{ "\"payload_encoding\":\"string\\u0000\"", "payload_encoding takes" },
+	{ "\"payload_encoding\":null", "payload_encoding takes" },
+	{ "\"payload_encoding\":\"base64\"", "payload takes a string of base64" },
+	{ "\"payload_bytes\":\"1\"", "payload_bytes takes an integer" },
+	{ "\"payload_bytes\":2", "payload has 1 bytes, payload_bytes says 2" },
+};
+
 static void
 other_types_are_refused(void **state)
 {
-	static const struct {
-		const char *members, *why;
-	} cases[] = {
-		{ "\"exchange\":null", "exchange takes a string or {\"$binary\":...}" },
-		{ "\"exchange\":{}", "exchange takes a string" },
-		{ "\"exchange\":{\"$bytes\":\"\"}", "exchange takes a string" },
-		{ "\"exchange\":{\"$binary\":\"\",\"x\":1}", "exchange takes a string" },
-		{ "\"exchange\":{\"$binary\":1}", "$binary takes a string of base64" },
-		{ "\"routing_key\":1", "routing_key takes a string" },
-		{ "\"routing_key\":{\"$binary\":\"=\"}", "$binary takes a string of base64" },
-		{ "\"redelivered\":\"no\"", "redelivered takes true or false" },
-		{ "\"delivery_tag\":\"1\"", "delivery_tag takes an integer from 0 on" },
-		{ "\"delivery_tag\":-1", "delivery_tag takes an integer" },
-		{ "\"message_count\":1.0", "message_count takes an integer" },
-		{ "\"queue\":[]", "queue takes a string" },
-		{ "\"properties\":null", "properties takes an object" },
-		{ "\"properties\":[1]", "properties takes an object" },
-		{ "\"properties\":\"\"", "properties takes an object" },
-		{ "\"properties\":{\"headers\":[]}", "headers takes an object" },
-		{ "\"properties\":{\"headers\":null}", "headers takes an object" },
-		{ "\"properties\":{\"headers\":{\"$int8\":1}}", "headers takes an object of headers, not a single value" },
-		{ "\"properties\":{\"headers\":{\"n\":{\"$float\":\"1\"}}}", "$float takes a finite number" },
-		{ "\"properties\":{\"headers\":{\"n\":{\"$decimal\":[1]}}}",
-		    "$decimal takes [scale, value], at most 255 and 4294967295" },
-		{ "\"properties\":{\"headers\":{\"n\":{\"$table\":1}}}", "$table takes [[name, value], ...]" },
-		{ "\"properties\":{\"headers\":{\"n\":{\"$table\":[[1,2]]}}}", "a name in $table takes a string" },
-		{ "\"properties\":{\"headers\":{\"n\":{\"$int8\":128}}}", "$int8 takes an integer from -128 to 127" },
-		{ "\"properties\":{\"content_type\":5}", "content_type takes a string" },
-		{ "\"properties\":{\"expiration\":60000}", "expiration takes a string" },
-		{ "\"properties\":{\"delivery_mode\":\"2\"}", "delivery_mode takes an integer from 0 to 255" },
-		{ "\"properties\":{\"delivery_mode\":2.0}", "delivery_mode takes an integer from 0 to 255" },
-		{ "\"properties\":{\"priority\":256}", "priority takes an integer from 0 to 255" },
-		{ "\"properties\":{\"priority\":-1}", "priority takes an integer from 0 to 255" },
-		{ "\"properties\":{\"timestamp\":-1}",
-		    "timestamp takes an integer from 0 to 18446744073709551615, as a string from 2^63 on" },
-		{ "\"properties\":{\"timestamp\":1.5}", "timestamp takes an integer from 0" },
-		{ "\"properties\":{\"timestamp\":\"now\"}", "timestamp takes an integer from 0" },
-		{ "\"payload_encoding\":\"utf8\"", "payload_encoding takes \"string\" or \"base64\"" },
-		{ "\"payload_encoding\":\"string\\u0000\"", "payload_encoding takes" },
-		{ "\"payload_encoding\":null", "payload_encoding takes" },
-		{ "\"payload_encoding\":\"base64\"", "payload takes a string of base64" },
-		{ "\"payload_bytes\":\"1\"", "payload_bytes takes an integer" },
-		{ "\"payload_bytes\":2", "payload has 1 bytes, payload_bytes says 2" },
-	};
 	char text[200];
 
 	(void)state;
-	for (size_t i = 0; i < COUNT(cases); i++) {
-		snprintf(text, sizeof text, "{\"payload\":\"x\",%s}", cases[i].members);
-		refused(text, cases[i].why);
+	for (size_t i = 0; i < COUNT(wrong_types); i++) {
+		snprintf(text, sizeof text, "{\"payload\":\"x\",%s}", wrong_types[i].members);
+		refused(text, wrong_types[i].why);
 	}
 	refused("{\"payload\":1}", "payload takes a string");
 	refused("{\"payload\":{\"$binary\":\"\"}}", "payload takes a string");

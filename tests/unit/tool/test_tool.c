@@ -340,8 +340,8 @@ marks_that_reorder(void **state)
 		int len = c < 0x800 ? snprintf(text, sizeof text, "%c%c", 0xc0 | c >> 6, 0x80 | (c & 63)) :
 		    snprintf(text, sizeof text, "%c%c%c", 0xe0 | c >> 12, 0x80 | (c >> 6 & 63), 0x80 | (c & 63));
 
-		for (int j = 0; j < len; j++)
-			snprintf(escaped + 4 * j, sizeof escaped - 4 * (size_t)j, "\\%03o", (unsigned char)text[j]);
+		for (size_t j = 0; j < (size_t)len; j++)
+			snprintf(escaped + 4 * j, sizeof escaped - 4 * j, "\\%03o", (unsigned char)text[j]);
 		escapes(text, (size_t)len, escaped);
 	}
 }
