@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* Passwords that change, and tokens that end: when the next one is asked for, and what becomes of it. */
-#include "base/error.h"
 #include "base/refusal.h"
 #include "session/session.h"
 
