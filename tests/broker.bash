@@ -206,6 +206,7 @@ on_small_disk() { # MOUNT-OPTIONS WORDS [ARG...]
 		eval "$words"' bash "$@"
 }
 
+# A depth counts ready messages. 0 does not say that they are done: a consumer or a retry queue may have them.
 depth() { peer depth "$@"; }                     # QUEUE
 await_depth() { peer await-depth "$@"; }         # SECS N QUEUE
 await_consumers() { peer await-consumers "$@"; } # SECS N QUEUE

@@ -125,10 +125,10 @@ cut_connections() {
 	END
 	chmod +x look
 	TOKEN=$(token 3) spawn worker worker -v -u "$url" -q "$name" --password-command ./look \
-		-- sh -c 'cat /proc/[0-9]*/cmdline /proc/self/environ 2>/dev/null | tr "\0" "\n" >>seen'
+		-- sh -c 'cat /proc/[0-9]*/cmdline /proc/self/environ 2>/dev/null | tr "\0" "\n" >>seen; touch ran'
 	await 60 has_tokens 3
 	send -q "$name" x
-	await_depth 10 0 "$name"
+	await 10 test -e ran
 	kill "$worker_pid"
 	expect_status 0 worker
 	cut -d. -f3 tokens >secret

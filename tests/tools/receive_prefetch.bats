@@ -50,7 +50,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 	stop_after 8000 recv.out
 	[ "$(prefetch)" -ge 256 ]
 	kill -CONT "$recv_pid"
-	await_depth 60 0 "$q"
+	await 60 has_lines 20000 recv.out
 	kill -TERM "$recv_pid"
 	expect_status 0 recv
 	cmp recv.out "$wanted"
@@ -125,7 +125,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 	stop_after 8000 recv.out
 	[ "$(prefetch)" -eq 64 ]
 	kill -CONT "$recv_pid"
-	await_depth 60 0 "$q"
+	await 60 has_lines 20000 recv.out
 	cmp recv.out "$wanted"
 }
 

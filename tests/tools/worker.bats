@@ -360,7 +360,7 @@ all_gone() { # FILE
 	put long short short short short short short
 	await 10 eval '[ "$(cat a.log b.log 2>/dev/null | grep -c short)" -eq 6 ]'
 	touch go
-	await_depth 10 0 "$queue"
+	await 10 grep -qs long a.log b.log
 	if grep -q long a.log; then
 		lines_are 6 short b.log
 	else

@@ -113,10 +113,10 @@ note='paste -s -d " " >>log'
 @test "a status for all: 75 puts them off, stop ends the worker" {
 	worker --setup -q "$queue"
 	put 1 2
-	spawn w worker -q "$queue" --batch 2 --hold 1 --delays 100ms sh -c "$note; [ -e go ] || exit 75"
+	spawn w worker -q "$queue" --batch 2 --hold 1 --delays 100ms sh -c '[ -e go ] || exit 75; cat >>log'
 	await 30 eval '[ "$(grep -c "command put it off with exit status 75" w.err)" -ge 2 ]'
 	touch go
-	await_depth 30 0 "$queue"
+	await 30 lines_are 2 log
 	kill -TERM "$w_pid"
 	expect_status 0 w 30
 	put 3 4
