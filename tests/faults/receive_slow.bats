@@ -41,8 +41,11 @@ stop_reading() { # TYPE
 	spawn stuck bash -c 'exec receive "$@" >fifo' receive -q "$q" -p 500 --heartbeat 1
 	await_depth 10 0 "$q"
 	await 20 gives_up_on "$q"
+	be_patient
 	exec 8<fifo 7>&-
 	cat <&8 >got 3>&- &
+	# The news comes behind all hundred messages. Who is stopped before it has subscribed again ends with 75.
+	await_log '^receive: the broker took its messages back: .*; subscribed again$' stuck.err
 	await 60 eval '[ "$(sort -u got | wc -l)" -ge 100 ]'
 	kill -TERM "$stuck_pid"
 	expect_status 0 stuck
