@@ -17,33 +17,32 @@
 #include "wire/tls.h"
 
 #ifdef TLS_MODULE
-static void *
-open_beside_program(void)
+static bool
+find_beside_program(char path[static PATH_MAX + sizeof TLS_MODULE])
 {
-	char path[PATH_MAX + sizeof TLS_MODULE];
 	ssize_t len = readlink("/proc/self/exe", path, PATH_MAX);
 	char *slash;
 
 	if (len <= 0 || len == PATH_MAX)
-		return NULL;
+		return false;
 	path[len] = '\0';
 	if ((slash = strrchr(path, '/')) == NULL)
-		return NULL;
+		return false;
 	memcpy(slash + 1, TLS_MODULE, sizeof TLS_MODULE);
-	return dlopen(path, RTLD_NOW | RTLD_LOCAL);
+	return access(path, F_OK) == 0;
 }
 
 const struct tls_api *
 rmq_tls_load(struct rmq_error *e)
 {
 	static const struct tls_api *api;
+	char path[PATH_MAX + sizeof TLS_MODULE];
 	void *module;
 
 	if (api != NULL)
 		return api;
-	if (((module = open_beside_program()) == NULL &&
-	    (module = dlopen(TLS_MODULE_INSTALLED, RTLD_NOW | RTLD_LOCAL)) == NULL) ||
-	    (api = dlsym(module, "rmq_tls_api")) == NULL)
+	module = dlopen(find_beside_program(path) ? path : TLS_MODULE_INSTALLED, RTLD_NOW | RTLD_LOCAL);
+	if (module == NULL || (api = dlsym(module, "rmq_tls_api")) == NULL)
 		rmq_fail(e, RMQ_CONFIG, 0, "cannot load TLS: %s", dlerror());
 	return api;
 }

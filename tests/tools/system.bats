@@ -49,6 +49,18 @@ with_few_descriptors() { # MESSAGE COMMAND...
 	[ "$status" -eq 64 ] || [[ $output == *LeakSanitizer* ]]
 }
 
+@test "a module for TLS that cannot be loaded is named" {
+	local built module
+	built=$(dirname "$(command -v send)")/..
+	module=$(cd "$built" && find . -path './lib*/rmq-tools/rmq-tls.so')
+	[ -n "$module" ] || skip "TLS is part of the program"
+	install -D "$built/bin/send" moved/bin/send
+	install -D /dev/null "moved/$module"
+	spawn_turns 0 stranger
+	run -78 moved/bin/send -u "amqps://127.0.0.1:$port" -k -q q x
+	[[ $output == *"cannot load TLS: "*/moved/bin/../lib*/rmq-tls.so* ]]
+}
+
 @test "a program without its module for TLS: 78" {
 	cp "$(command -v send)" .
 	spawn_turns 0 stranger
