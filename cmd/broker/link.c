@@ -25,7 +25,7 @@ up(struct link *l)
 	l->up = l->was_up = true;
 	l->taken_back = false;
 	if (taken_back)
-		return say(l, "the broker took its messages back: %s; subscribed again", l->lost);
+		return say(l, "%s: %s; subscribed again", l->loss, l->lost);
 	return !again ? NULL : say(l, "reconnected after %.1f s", (double)(rmq_now() - l->heard_at) / 1000);
 }
 
@@ -36,9 +36,10 @@ lost(struct link *l, const struct rmq_event *e)
 	l->taken_back = e->taken_back;
 	l->heard_at = e->heard_at;
 	l->blocked[0] = '\0';
+	l->loss = e->taken_back ? "the broker took its messages back" : "the connection was lost";
 	snprintf(l->lost, sizeof l->lost, "%.*s", RMQ_TEXT(e->text));
 	if (l->taken_back)
-		return say(l, "the broker took its messages back: %s; subscribing again", l->lost);
+		return say(l, "%s: %s; subscribing again", l->loss, l->lost);
 	return say(l, "%s; connecting again", l->lost);
 }
 

@@ -19,7 +19,8 @@ struct link {
 	bool	 was_up;	/* at least once */
 	bool	 taken_back;	/* what was delivered, while the connection stands */
 	int64_t	 heard_at;	/* when the last byte came over the connection that was lost */
-	char	 lost[256];	/* why the last one was; "": none */
+	const char *loss;	/* what was lost last, the connection or the messages, in words; NULL: nothing */
+	char	 lost[256];	/* and why */
 	char	 blocked[256];	/* why the broker takes no messages; "": it does */
 	char	 words[320];
 };

@@ -73,7 +73,7 @@ has_trouble(const struct receiver *r)
 static int
 report_doubt(const struct receiver *r)
 {
-	const char *why = r->in_doubt ? "the connection was lost" : "there was no time to ask";
+	const char *why = r->in_doubt ? r->link.loss : "there was no time to ask";
 
 	tool_warn(LINK_DOUBT, has_trouble(r) ? r->trouble : why);
 	return EX_TEMPFAIL;

@@ -205,8 +205,7 @@ report_end(struct mover *m)
 		move_fail(m, EX_FEWER, "cannot look at all messages of queue '%s': %" PRId64 " that stay are held, "
 		    "and no more can be (see --prefetch)", m->plan->source, m->plan->prefetch);
 	if (m->doubt || (m->ending < ENDING_CLOSED && m->moved > 0))
-		move_fail(m, EX_TEMPFAIL, LINK_DOUBT,
-		    m->doubt ? "the connection was lost" : "there was no time to ask");
+		move_fail(m, EX_TEMPFAIL, LINK_DOUBT, m->doubt ? m->source_link.loss : "there was no time to ask");
 	if (m->signal != SIGINT && m->plan->count >= 0 && m->wanted < (uint64_t)m->plan->count)
 		move_fail(m, EX_FEWER, "cannot move %" PRId64 " message%s of queue '%s': %s %" PRIu64,
 		    m->plan->count, m->plan->count == 1 ? "" : "s", m->plan->source,
@@ -250,7 +249,7 @@ move_report(struct mover *m, const struct rmq_error *from, const struct rmq_erro
 		m->status = EX_TEMPFAIL;
 	free(m->ring);
 	if (m->again > 0)
-		tool_warn("warning: the connection was lost, and %" PRIu64 " message%s may have been %s twice",
+		tool_warn("warning: %s, and %" PRIu64 " message%s may have been %s twice", m->source_link.loss,
 		    m->again, m->again == 1 ? "" : "s", m->plan->discard ? "written" : "moved");
 	if (connect_verbose || (m->plan->discard && !m->plan->dry_run) ||
 	    ((m->status != EX_OK || m->signal != 0) && has_worked(m)))

@@ -77,8 +77,16 @@ def blocks(data, first, left=0):
     return play
 
 
-def loses_source():
-    """The source's connection goes while the target has the message, which is confirmed when the source is back."""
+def hang_up(liar):
+    liar.hang_up()
+
+
+def take_back(liar):
+    liar.refuse(406, "PRECONDITION_FAILED - delivery acknowledgement on channel 1 timed out")
+
+
+def loses_source(harm):
+    """The source is harmed while the target has the message, which is confirmed when the source is back."""
     published, back = threading.Event(), threading.Event()
 
     def play(liar):
@@ -89,7 +97,7 @@ def loses_source():
                 return
             liar.say(TASK)
             published.wait(10)
-            liar.hang_up()
+            harm(liar)
 
         def confirm(_):
             published.set()
@@ -102,19 +110,36 @@ def loses_source():
     return play
 
 
+def at_cancel(harm):
+    """One message; who then wants no more is harmed."""
+    def play(liar):
+        liar.subscribe()
+        liar.say(TASK)
+        liar.serve(instead={wire.CANCEL: lambda _: harm(liar)})
+    return play
+
+
+DOUBT = "cannot tell whether the last acknowledgements arrived: "
+MOVE_ONE = ["move", "-c", "1", "a", "b"]
 ONCE = ["--attempts", "1", "-W", "3", "--", "false"]
 REPLY = ["worker", "--reply", "-q", "q", "-c", "1", "-W", "4", "--", "cat"]
 
 SCENES = [
     Scene("move: a copy comes back, and the connection is lost", ["move", "a", "b"], returns_then_goes(), 0, lines=3),
-    Scene("move: the source is lost over what the target has", ["move", "a", "b"], loses_source(), 0,
+    Scene("move: the source is lost over what the target has", ["move", "a", "b"], loses_source(hang_up), 0,
           "the connection was lost, and 1 message may have been moved twice", lines=5),
+    Scene("move: the source takes back what the target has", ["move", "a", "b"], loses_source(take_back), 0,
+          "the broker took its messages back, and 1 message may have been moved twice", lines=5),
+    Scene("move: the source is lost at the end", MOVE_ONE, at_cancel(hang_up), 75,
+          DOUBT + "the connection was lost", lines=3),
+    Scene("move: the consumer timeout at the end", MOVE_ONE, at_cancel(take_back), 75,
+          DOUBT + "the broker took its messages back", lines=3),
     Scene("worker: no connection for failed messages", ["worker", "-q", "q", *ONCE], denies(TASK, 2), 77,
           "cannot move failed messages: .*only one", lines=5),
     Scene("worker: a queue whose name leaves no room for .dead", ["worker", "-q", "q" * 253, *ONCE], serves(TASK), 0,
           "return to their queue without limit: the queue's name is too long", lines=5),
     Scene("worker: no connection for replies", REPLY, denies(REQUEST, 1), 77, "cannot send replies: .*only one",
           lines=5),
-    Scene("worker: a reply that costs the connection", REPLY, serves(REQUEST, publish=lambda liar: liar.hang_up()), 0,
+    Scene("worker: a reply that costs the connection", REPLY, serves(REQUEST, publish=hang_up), 0,
           "cannot send the reply to 'caller': the connection was lost twice over it; the request is done", lines=5),
 ]

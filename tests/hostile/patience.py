@@ -4,7 +4,7 @@
 import time
 
 import wire
-from beside import WORN, blocks
+from beside import DOUBT, WORN, at_cancel, blocks, take_back
 from floods import tagged
 from scene import RECEIVE, RECEIVE_2, SEND, Scene
 
@@ -68,6 +68,8 @@ def keeps_all(liar):
 
 
 SCENES = [
+    Scene("receive: the consumer timeout at the end", ["receive", "-q", "q", "-c", "1"], at_cancel(take_back), 75,
+          DOUBT + "the broker took its messages back", out=b"x\n"),
     Scene("silence, send without an option", SEND, lambda liar: None, 69, "no answer from .*: timed out"),
     Scene("silence, receive without an option", RECEIVE, lambda liar: None, 69, "no answer from .*: timed out"),
     *(Scene(f"a dead broker, heartbeat {secs}", RECEIVE + ["--heartbeat", "1"], dead(secs), 69,
