@@ -7,6 +7,7 @@ import time
 
 import wire
 from frames import headers, short
+from liar import Liar
 from scene import Scene
 
 TASK = wire.message(1, b"x")
@@ -77,10 +78,6 @@ def blocks(data, first, left=0):
     return play
 
 
-def hang_up(liar):
-    liar.hang_up()
-
-
 def take_back(liar):
     liar.refuse(406, "PRECONDITION_FAILED - delivery acknowledgement on channel 1 timed out")
 
@@ -126,11 +123,11 @@ REPLY = ["worker", "--reply", "-q", "q", "-c", "1", "-W", "4", "--", "cat"]
 
 SCENES = [
     Scene("move: a copy comes back, and the connection is lost", ["move", "a", "b"], returns_then_goes(), 0, lines=3),
-    Scene("move: the source is lost over what the target has", ["move", "a", "b"], loses_source(hang_up), 0,
+    Scene("move: the source is lost over what the target has", ["move", "a", "b"], loses_source(Liar.hang_up), 0,
           "the connection was lost, and 1 message may have been moved twice", lines=5),
     Scene("move: the source takes back what the target has", ["move", "a", "b"], loses_source(take_back), 0,
           "the broker took its messages back, and 1 message may have been moved twice", lines=5),
-    Scene("move: the source is lost at the end", MOVE_ONE, at_cancel(hang_up), 75,
+    Scene("move: the source is lost at the end", MOVE_ONE, at_cancel(Liar.hang_up), 75,
           DOUBT + "the connection was lost", lines=3),
     Scene("move: the consumer timeout at the end", MOVE_ONE, at_cancel(take_back), 75,
           DOUBT + "the broker took its messages back", lines=3),
@@ -140,6 +137,6 @@ SCENES = [
           "return to their queue without limit: the queue's name is too long", lines=5),
     Scene("worker: no connection for replies", REPLY, denies(REQUEST, 1), 77, "cannot send replies: .*only one",
           lines=5),
-    Scene("worker: a reply that costs the connection", REPLY, serves(REQUEST, publish=hang_up), 0,
+    Scene("worker: a reply that costs the connection", REPLY, serves(REQUEST, publish=Liar.hang_up), 0,
           "cannot send the reply to 'caller': the connection was lost twice over it; the request is done", lines=5),
 ]
