@@ -38,6 +38,7 @@ static const struct tool tool = {
 	.name = "fleet",
 	.about = "list, pause and drain running workers",
 	.operands = "NAME [list | pause | resume | drain]",
+	.name_operands = true,
 	.groups = { options, opt_connect },
 	.examples = { "@ prod", "@ --select queue=tasks prod pause" },
 };

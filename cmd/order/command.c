@@ -173,10 +173,11 @@ command_run(const struct commands *commands, int argc, char **argv)
 	static const struct opt none[] = { { 0 } };
 	static char name[256];
 	const struct command *c = argc > 1 ? find(commands, argv[1]) : NULL;
-	struct tool tool = { .name = commands->program };
+	struct tool tool = { .name = commands->program, .name_operands = true };
 
 	if (c == NULL)
 		no_command(commands, argc, argv);
+	tool.subcommand = c->name;
 	tool.about = c->about;
 	tool.operands = c->operands;
 	tool.groups[0] = c->options != NULL ? c->options : none;

@@ -1,21 +1,25 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * Parsing.  Long names are not abbreviated, so that none means something else
- * tomorrow, and what is given where only one makes sense is not silently lost.
- */
+/* Parsing.  Long names are written in full, except as abbreviation.h allows. */
 
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "tool/abbreviation.h"
 #include "tool/opt.h"
 #include "tool/spelling.h"
 
+struct given {
+	const struct opt	*option;
+	const char		*value;
+};
+
 struct parser {
 	const struct opt *const	*groups;
+	const char		*command;
 	char			**next, **end;	/* the words that are not yet looked at */
-	const struct opt	**given;	/* options that were found, once each */
-	size_t			 ngiven;
+	struct given		*given;		/* the last value of each option with .warn_override */
 	struct opt_error	*error;
 };
 
@@ -164,49 +168,34 @@ remember(const struct opt *o)
 static const char *
 label(const struct opt *o)
 {
-	static char labels[2][64];
-	static int turn;
-	char *text = labels[turn = !turn];
+	static char text[64];
 
 	if (o->name != NULL)
-		snprintf(text, sizeof *labels, "--%.*s", (int)strcspn(o->name, "|"), o->name);
+		snprintf(text, sizeof text, "--%.*s", (int)strcspn(o->name, "|"), o->name);
 	else
-		snprintf(text, sizeof *labels, "-%c", o->key);
+		snprintf(text, sizeof text, "-%c", o->key);
 	return text;
 }
 
-/* What is stored in the same place would be stored over. */
-static bool
-excludes(const struct opt *a, const struct opt *b)
+static void
+warn_of_override(struct parser *p, const struct opt *o, const char *value)
 {
-	bool same_flag = a == b && a->arg == NULL;
+	struct given *g = p->given;
 
-	return !a->many && !same_flag && (a == b || (a->to != NULL && a->to == b->to));
+	while (g->option != NULL && g->option != o)
+		g++;
+	if (g->option != NULL && strcmp(g->value, value) != 0)
+		p->error->warn("warning: %s is given more than once: using '%s', not '%s'", label(o), value, g->value);
+	*g = (struct given){ o, value };
 }
 
-static int
-note(struct parser *p, const struct opt *o)
-{
-	size_t i;
-
-	for (i = 0; i < p->ngiven; i++) {
-		if (excludes(o, p->given[i]))
-			return o == p->given[i] ? complain(p, "%s can be given only once", label(o)) :
-			    complain(p, "%s and %s exclude each other", label(p->given[i]), label(o));
-		if (o == p->given[i])
-			return 0;
-	}
-	p->given[p->ngiven++] = o;
-	return 0;
-}
-
-/* What is said of a name from elsewhere, or of one from before, which still works in this release. */
+/* Refuses another tool's option with a hint.  A former name works, and is mentioned only on a terminal. */
 static int
 redirect(struct parser *p, const struct opt *o, const char *name, size_t len)
 {
 	if (o->set == NULL)
 		return complain(p, "unknown option %.*s: %s", (int)len, name, o->ours);
-	if (p->error->warn != NULL)
+	if (p->error->warn != NULL && isatty(STDERR_FILENO))
 		p->error->warn("%.*s is now %s", (int)len, name, o->ours);
 	return 0;
 }
@@ -218,10 +207,10 @@ apply(struct parser *p, const struct opt *o, bool spelled, char *value)
 	const char *wrong, *shown = value != NULL ? value : "";
 	char letter[3] = { '-', (char)o->key };
 
-	if (note(p, o) == -1)
-		return -1;
 	wrong = o->set(o, value);
 	if (wrong == NULL) {
+		if (o->warn_override && p->error->warn != NULL)
+			warn_of_override(p, o, shown);
 		remember(o);
 		return 0;
 	}
@@ -274,12 +263,20 @@ unknown(struct parser *p, const char *word, size_t len)
 	return complain(p, "unknown option %.*s, did you mean --%.*s?", (int)len, word, (int)guesslen, meant);
 }
 
+static const struct opt *
+resolve_long(const struct parser *p, const char *name, size_t len)
+{
+	if (p->command != NULL)
+		abbreviation_expand(p->command, &name, &len);
+	return find_long(p->groups, name, len);
+}
+
 static int
 parse_long(struct parser *p, char *word)
 {
 	size_t len = strcspn(word, "=");
 	char *value = word[len] == '=' ? word + len + 1 : NULL;
-	const struct opt *o = find_long(p->groups, word + 2, len - 2);
+	const struct opt *o = resolve_long(p, word + 2, len - 2);
 
 	if (o == NULL)
 		return unknown(p, word, len);
@@ -316,35 +313,67 @@ parse_short(struct parser *p, char *letters)
 		value = letters[1] != '\0' ? letters + 1 : take_value(p, o);
 		if (value == NULL && *o->arg != '[')
 			return complain(p, "-%c: needs an argument", *letters);
-		return apply(p, o, false, value);
+		if (apply(p, o, false, value) == -1)
+			return -1;
+		/* popt, which amqp-tools uses, drops this "="; getopt keeps it. */
+		if (letters[1] == '=' && letters[2] != '\0' && p->error->warn != NULL)
+			p->error->warn("warning: the '=' after %s is part of the value: write %s %s", letter, letter,
+			    o->arg);
+		break;
 	}
 	return 0;
 }
 
-static int
-parse(struct parser *p)
+/* After an operand, a word such as the routing key "-1", which begins with no option's letter, is an operand too. */
+static bool
+is_operand(const struct parser *p, const char *word, bool after_operand)
 {
-	char *word;
-	int result = 0;
+	const struct opt *o;
 
-	while (result == 0 && p->next < p->end && p->next[0][0] == '-' && p->next[0][1] != '\0') {
+	if (word[0] != '-' || word[1] == '\0')
+		return true;
+	if (!after_operand || word[1] == '-')
+		return false;
+	o = find_short(p->groups, word[1]);
+	return o == NULL || (o->set == NULL && word[2] != '\0');
+}
+
+/* Leaves p->next at the first operand.  Skipped operands are collected in the slots of words already parsed. */
+static int
+parse(struct parser *p, bool permute)
+{
+	char **skipped = p->next, *word;
+	size_t n = 0;
+
+	while (p->next < p->end && (permute || !is_operand(p, *p->next, false))) {
 		word = *p->next++;
-		if (strcmp(word, "--") == 0)
+		if (is_operand(p, word, n > 0))
+			skipped[n++] = word;
+		else if (strcmp(word, "--") == 0)
 			break;
-		result = word[1] == '-' ? parse_long(p, word) : parse_short(p, word + 1);
+		else if ((word[1] == '-' ? parse_long(p, word) : parse_short(p, word + 1)) == -1)
+			return -1;
 	}
-	return result;
+	p->next -= n;
+	memmove(p->next, skipped, n * sizeof *skipped);
+	return 0;
+}
+
+int
+opt_parse_command(const struct opt_syntax *syntax, int argc, char *argv[], struct opt_error *error)
+{
+	struct parser p = { syntax->groups, syntax->command, .next = argv + 1, .end = argv + argc, .error = error };
+	int result;
+
+	p.given = calloc(count(p.groups) + 1, sizeof *p.given);
+	error->no_memory = p.given == NULL;
+	result = p.given != NULL ? parse(&p, syntax->permute) : complain(&p, "%s", opt_no_memory);
+	free(p.given);
+	return result == 0 ? (int)(p.next - argv) : -1;
 }
 
 int
 opt_parse(const struct opt *const *groups, int argc, char *argv[], struct opt_error *error)
 {
-	struct parser p = { .groups = groups, .next = argv + 1, .end = argv + argc, .error = error };
-	int result;
-
-	p.given = calloc(count(groups) + 1, sizeof *p.given);
-	error->no_memory = p.given == NULL;
-	result = p.given != NULL ? parse(&p) : complain(&p, "%s", opt_no_memory);
-	free(p.given);
-	return result == 0 ? (int)(p.next - argv) : -1;
+	return opt_parse_command(&(struct opt_syntax){ .groups = groups }, argc, argv, error);
 }

@@ -50,6 +50,7 @@ struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is t
 	int64_t		 min, max;	/* limits for numbers; both 0: anything from 0 on */
 	int64_t		 value;		/* for opt_value; for an optional argument left out */
 	bool		 many;		/* can be given again, and then adds something */
+	bool		 warn_override;	/* a destination or an input: warn when another value replaces it */
 	const char *const *choices;	/* for opt_choice: words, then NULL */
 	bool		 common;	/* --help shows it, not only --help=all */
 	const char	*ours;	/* its name now; without .set the option is refused, and this says what to do */
@@ -79,7 +80,7 @@ bool	opt_is_time(const char *);
 struct opt_error {
 	char text[320];
 	bool no_memory;		/* so it is nobody's mistake */
-	void (*warn)(const char *fmt, ...) __attribute__((format(printf, 1, 2)));	/* of old names; NULL: silent */
+	void (*warn)(const char *fmt, ...) __attribute__((format(printf, 1, 2)));	/* NULL: silent */
 };
 
 extern const char opt_no_memory[];	/* what a setter says then */
@@ -87,11 +88,20 @@ extern const char opt_no_memory[];	/* what a setter says then */
 /*
  * Parses argv[1] and on up to the first operand or after "--", and returns the
  * place of the first operand; or -1 and what is wrong.  Groups end with NULL.
- * An option that has a value or shares its place with others is given once,
- * unless it is marked as one of many.
+ * A later option overrides an earlier one with the same `to', so a setter
+ * replaces what it stored before, unless the option is marked as one of many.
  */
 int	opt_parse(const struct opt *const *groups, int argc, char *argv[],
 	    struct opt_error *);
+
+struct opt_syntax {
+	const struct opt *const	*groups;
+	const char		*command;	/* selects the abbreviations: "send", "queue stat"; NULL: none */
+	bool			 permute;	/* options may follow operands, which are moved to the end of argv */
+};
+
+/* As opt_parse(), for a program's command line. */
+int	opt_parse_command(const struct opt_syntax *syntax, int argc, char *argv[], struct opt_error *error);
 
 /* For settings from elsewhere, which options stand above: the one with this long name, or NULL, */
 const struct opt *opt_find(const struct opt *const *groups, const char *name, size_t len);

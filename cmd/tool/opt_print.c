@@ -188,6 +188,8 @@ mdoc_option(const struct opt *o, FILE *out)
 	text[0] = (char)toupper((unsigned char)text[0]);
 	mdoc_text(text, out);
 	fputs(".\n", out);
+	if (o->many && strstr(text, "repeated") == NULL)
+		fputs("Can be repeated.\n", out);
 }
 
 /* Each run of options between headings is a list of its own. */

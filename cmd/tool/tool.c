@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #include "tool/escape.h"
+#include "tool/foreign.h"
 #include "tool/help.h"
 #include "tool/tool.h"
 
@@ -38,7 +39,8 @@ static const struct opt standard[] = {
 	{ 0 }
 };
 
-static const struct opt	*groups[TOOL_GROUPS + 1];
+static const struct opt	*groups[TOOL_GROUPS + 2];
+static char		 command[64];	/* "send", "queue stat": whatever name it was called by */
 static struct self	 self = { .name = "rmq-tools", .groups = groups };
 
 void (*tool_make_room)(void);
@@ -220,10 +222,20 @@ find_name(const char *path)
 	if (path == NULL || *path == '\0')
 		path = self.tool->name;
 	self.name = skip_prefix(slash != NULL ? slash + 1 : path, "lt-");
-	name = skip_prefix(self.name, PROGRAM_PREFIX);
+	name = skip_prefix(skip_prefix(self.name, "rmq "), PROGRAM_PREFIX);	/* rmq(1) passes "rmq send" */
 	for (a = self.tool->aliases; a->name != NULL; a++)
 		if (same_name(name, a->name))
 			self.alias = a;
+}
+
+static void
+name_command(const struct tool *tool)
+{
+	strlcpy(command, tool->name, sizeof command);
+	if (tool->subcommand != NULL) {
+		strlcat(command, " ", sizeof command);
+		strlcat(command, tool->subcommand, sizeof command);
+	}
 }
 
 static void
@@ -235,14 +247,16 @@ collect_groups(void)
 	assert(self.tool->groups[TOOL_GROUPS - 1] == NULL);
 	for (g = self.tool->groups; *g != NULL; g++)
 		groups[n++] = *g;
-	groups[n] = standard;
+	groups[n++] = standard;
+	groups[n] = foreign_options(command);
 }
 
 static int
 parse(int argc, char *argv[])
 {
 	struct opt_error error = { .warn = tool_warn };
-	int first = opt_parse(self.groups, argc, argv, &error);
+	const struct opt_syntax syntax = { self.groups, command, self.tool->name_operands };
+	int first = opt_parse_command(&syntax, argc, argv, &error);
 
 	if (first == -1 && error.no_memory)
 		tool_fail(EX_OSERR, "%s", error.text);
@@ -279,12 +293,14 @@ keep_memory(void)
 static void
 warn_of_late_options(char **operand)
 {
+	const struct opt *const foreign[] = { foreign_options(command), NULL };
 	bool runs = self.tool->runs_operands;
 
 	for (; *operand != NULL && strcmp(*operand, "--") != 0; operand++) {
 		int len = (int)strcspn(*operand, "=");
 
-		if (!opt_is_option(self.groups, *operand) || (runs && (*operand)[1] != '-'))
+		if (!opt_is_option(self.groups, *operand) || opt_is_option(foreign, *operand) ||
+		    (runs && (*operand)[1] != '-'))
 			continue;
 		if (runs)
 			tool_warn("warning: '%.*s' is given to the command, not to %s: "
@@ -308,12 +324,13 @@ tool_start(const struct tool *tool, int *argc, char ***argv)
 	if (has_more_rights_than_its_caller())
 		tool_fail(EX_USAGE, "refuses to run with more rights than its caller");
 	keep_memory_private();
+	name_command(tool);
 	collect_groups();
 	if (self.alias != NULL)
 		parse_alias();
 	if (*argc > 0)
 		first = parse(*argc, *argv);
-	if (first > 0 && strcmp((*argv)[first - 1], "--") != 0)
+	if (first > 0 && !tool->name_operands && strcmp((*argv)[first - 1], "--") != 0)
 		warn_of_late_options(*argv + first);
 	*argc -= first;
 	*argv += first;

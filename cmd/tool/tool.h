@@ -65,6 +65,7 @@ enum { TOOL_GROUPS = 12 };	/* at most, with the NULL */
 
 struct tool {
 	const char		*name;
+	const char		*subcommand;	/* "declare" in "queue declare", or NULL */
 	const char		*about;		/* one line, lower case, no full stop */
 	const char		*operands;	/* for the usage line */
 	const struct opt	*groups[TOOL_GROUPS];	/* ended by NULL; --help and --version are added */
@@ -72,6 +73,7 @@ struct tool {
 	struct alias		 aliases[9];
 	const char		*examples[3];	/* for --help, ended by NULL; "@" is the program's name */
 	bool			 runs_operands;	/* they are a command, which has options of its own */
+	bool			 name_operands;	/* they are names, so options may follow them */
 	const char		*commands;	/* that may be the first operand, for shells: "name\thelp\n" of each */
 };
 
@@ -79,7 +81,7 @@ struct tool {
  * Makes the process sane (descriptors 0 to 2 open, not setuid, unreadable for other programs), finds the
  * alias, parses the options of the alias and then the user's, and leaves the
  * operands: argv[0] is the first one.  Answers --help and --version itself.
- * An option that stands among the operands is warned of, unless "--" was before it.
+ * An option that stands among operands other than names is warned of, unless "--" was before it.
  */
 void	tool_start(const struct tool *, int *argc, char ***argv);
 

@@ -15,9 +15,7 @@ load ../broker
 		return 1
 	done <<-'END'
 		send --password=x x|--password: the command line is no place for one; use AMQP_URL, --password-file or --ask-password
-		send --password-file=input --ask-password x|--password-file and --ask-password exclude each other
 		send --password-command=' ' x|--password-command= : not a command
-		send --password-command=a --ask-password x|--password-command and --ask-password exclude each other
 		send --server=a/b x|cannot use --server: it is not HOST or HOST:PORT
 		send --server=a:b x|cannot use --server: port is not a number between 1 and 65535
 		send --sasl=external x|cannot log in by certificate: that needs an amqps:// URL
@@ -27,7 +25,6 @@ load ../broker
 		send --confirm x|unknown option --confirm: the broker confirms every message
 		send --mandatory x|unknown option --mandatory: use --require-route
 		send --delay 98d x|--delay=98d: must be 0 to 97d
-		send --delay 1 --at 17:30 x|--delay and --at exclude each other
 		send --at soon x|--at=soon: not a time (17:30, 2027-01-31, "2027-01-31 17:30")
 		send --at 2027-02-30 x|--at=2027-02-30: not a time
 		send --at 17:30:00Z x|--at=17:30:00Z: not a time
@@ -78,7 +75,6 @@ load ../broker
 		move --filter "$(printf %0256d 0)=x" a b|too long: at most 255 bytes
 		move --filter =x a b|--filter==x: has no name
 		move --unset exchange a b|--unset=exchange: not a header or property
-		move --drop-expiration a b|unknown option --drop-expiration: use --unset expiration
 		move --discard a b|needs one target: a queue, --exchange, --to-origin or --discard
 		move --discard= a|--discard=: needs the name of a file
 		move --discard --target-url amqp://b a|--discard has no target, and so no --target-url
@@ -120,7 +116,6 @@ load ../broker
 		expect -e a --body-json .total true|--body-json=.total: needs PATH=VALUE, with a path like .items[0].id
 		expect -e a --body-json .a=$'\xff' true|--body-json=.a=\377: neither JSON nor UTF-8
 		expect -e a -H region true|-H region: needs NAME=VALUE
-		expect -e a --none --count 2 true|--none and --count exclude each other
 		expect -e a --judge ' ' true|--judge= : not a command
 		expect -e a --tap=0 true|--tap=0: must be 1 to 2147483647
 		worker --exit-map=0 true|needs STATUS=ACTION

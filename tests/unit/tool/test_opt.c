@@ -149,21 +149,15 @@ letters_bundle(void **state)
 }
 
 static void
-refuses(const char *complaint, const char *a, const char *b)
-{
-	assert_int_equal(run(a, b, NULL), -1);
-	assert_string_equal(error.text, complaint);
-}
-
-static void
-what_may_be_given_once_is_not_lost(void **state)
+a_later_option_overrides(void **state)
 {
 	(void)state;
-	refuses("--queue can be given only once", "-qa", "--queue=b");
-	refuses("--queue can be given only once", "-qa", "-qa");
-	refuses("--wait can be given only once", "--wait", "--wait=3");
-	refuses("--null and --delimiter exclude each other", "-0", "-D,");
-	refuses("--any and --quiet-number exclude each other", "--any=1", "-n2");
+	assert_int_equal(run("-qa", "--queue=b", "--wait=3", "--wait", "-0", "-D,", "--any=1", "-n2", NULL), 9);
+	assert_string_equal(queue, "b");
+	assert_int_equal(wait_time, 60000);
+	assert_int_equal(delimiter, ',');
+	assert_int_equal(any, 2);
+	assert_int_equal(run("--any=x", "--any=1", NULL), -1);
 	assert_int_equal(run("-l", "--lines", "-ll0", "-0", "-CC", NULL), 6);
 }
 
@@ -433,29 +427,14 @@ help_in_short(void **state)
 	    "  -q, --queue=NAME            use this queue\n");
 }
 
-static char warning[128];
-
-static void __attribute__((format(printf, 1, 2)))
-keep_warning(const char *fmt, ...)
-{
-	va_list ap;
-
-	va_start(ap, fmt);
-	vsnprintf(warning, sizeof warning, fmt, ap);
-	va_end(ap);
-}
-
 static void
-old_names_work_and_are_told_of(void **state)
+old_names_work(void **state)
 {
 	(void)state;
-	error.warn = keep_warning;
 	assert_int_equal(run("-a3", NULL), 2);
 	assert_int_equal(any, 3);
-	assert_string_equal(warning, "-a is now --any");
-	refuses("--any and --anything exclude each other", "--any=1", "--anything=2");
-	assert_string_equal(warning, "--anything is now --any");
-	error.warn = NULL;
+	assert_int_equal(run("--any=1", "--anything=2", NULL), 3);
+	assert_int_equal(any, 2);
 }
 
 static void
@@ -484,7 +463,7 @@ manual(void **state)
 	    ".Bl -tag -width Ds\n"
 	    ".It Fl u , Fl -url , Fl -uri Ns = Ns Ar URL\nConnect to this broker.\n"
 	    ".It Fl q , Fl -queue Ns = Ns Ar NAME\nUse this queue.\n"
-	    ".It Fl r , Fl -routing-key Ns = Ns Ar KEY\nRoute by this key.\n"
+	    ".It Fl r , Fl -routing-key Ns = Ns Ar KEY\nRoute by this key.\nCan be repeated.\n"
 	    ".It Fl p , Fl -prefetch , Fl -prefetch-count Ns = Ns Ar N\nHold at most N of those messages that nobody has acknowledged.\n"
 	    ".It Fl -any Ns = Ns Ar N\nAny number from 0 on.\n"
 	    ".It Fl -heartbeat Ns = Ns Ar SECS\nAsk for signs of life.\n"
@@ -526,7 +505,7 @@ main(void)
 		cmocka_unit_test_setup_teardown(operands_end_options, reset, reset),
 		cmocka_unit_test_setup_teardown(flags, reset, reset),
 		cmocka_unit_test_setup_teardown(letters_bundle, reset, reset),
-		cmocka_unit_test_setup_teardown(what_may_be_given_once_is_not_lost, reset, reset),
+		cmocka_unit_test_setup_teardown(a_later_option_overrides, reset, reset),
 		cmocka_unit_test_setup_teardown(each_call_counts_anew, reset, reset),
 		cmocka_unit_test_setup_teardown(other_long_names, reset, reset),
 		cmocka_unit_test_setup_teardown(no_abbreviations, reset, reset),
@@ -544,7 +523,7 @@ main(void)
 		cmocka_unit_test_setup_teardown(secrets_leave_the_arguments, reset, reset),
 		cmocka_unit_test_setup_teardown(help, reset, reset),
 		cmocka_unit_test_setup_teardown(help_in_short, reset, reset),
-		cmocka_unit_test_setup_teardown(old_names_work_and_are_told_of, reset, reset),
+		cmocka_unit_test_setup_teardown(old_names_work, reset, reset),
 		cmocka_unit_test_setup_teardown(names_from_elsewhere, reset, reset),
 		cmocka_unit_test_setup_teardown(manual, reset, reset),
 		cmocka_unit_test_setup_teardown(completion, reset, reset),

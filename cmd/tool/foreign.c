@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: MIT */
+/* See foreign.h. */
+
+#include <string.h>
+
+#include "tool/foreign.h"
+
+#define CONNECTION \
+	{ 's', NULL, .ours = "use --server" }, \
+	{ 0, "ssl", .ours = "use an amqps:// URL" }
+
+static const struct opt connection[] = { CONNECTION, { 0 } };
+
+/* amqp-publish */
+static const struct opt sender[] = {
+	CONNECTION,
+	{ 0, "line-buffered", .ours = "use --lines, which strips the newline" },
+	{ 0 }
+};
+
+/* amqp-consume, without and with a command */
+static const struct opt receiver[] = {
+	CONNECTION,
+	{ 'e', "exchange", .ours = "use receive-logs -e, or bind the queue with 'queue bind'" },
+	{ 'r', "routing-key", .ours = "use receive-logs -e, or bind the queue with 'queue bind'" },
+	{ 0 }
+};
+
+static const struct opt subscriber[] = {
+	CONNECTION,
+	{ 'r', "routing-key", .ours = "routing keys are operands" },
+	{ 0 }
+};
+
+static const struct opt worker[] = {
+	CONNECTION,
+	{ 'e', "exchange", .ours = "bind the queue first: queue bind QUEUE EXCHANGE KEY" },
+	{ 'r', "routing-key", .ours = "bind the queue first: queue bind QUEUE EXCHANGE KEY" },
+	{ 'A', "no-ack", .ours = "a worker acknowledges after its command; --exit-map can drop failed messages" },
+	{ 0 }
+};
+
+/* amqp-declare-queue */
+static const struct opt declaration[] = {
+	CONNECTION,
+	{ 'q', "queue", .ours = "the queue's name is an operand" },
+	{ 'd', NULL, .ours = "queues are durable without it" },
+	{ 0 }
+};
+
+/* amqp-delete-queue */
+static const struct opt deletion[] = {
+	CONNECTION,
+	{ 'q', "queue", .ours = "the queue's name is an operand" },
+	{ 'e', NULL, .ours = "use --if-empty" },
+	{ 0 }
+};
+
+static const struct {
+	const char		*command;
+	const struct opt	*options;
+} hints[] = {
+	{ "send", sender },
+	{ "work-publish", sender },
+	{ "emit-log", sender },
+	{ "receive", receiver },
+	{ "receive-logs", subscriber },
+	{ "worker", worker },
+	{ "queue declare", declaration },
+	{ "queue delete", deletion },
+};
+
+const struct opt *
+foreign_options(const char *command)
+{
+	for (size_t i = 0; i < sizeof hints / sizeof *hints; i++)
+		if (strcmp(hints[i].command, command) == 0)
+			return hints[i].options;
+	return connection;
+}
