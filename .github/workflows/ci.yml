@@ -35,6 +35,16 @@ jobs:
           persist-credentials: false
       - run: scripts/test --preset ${{ matrix.preset }}
 
+  lint:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    container: debian:12.15-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: scripts/lint
+
   rabbitmq:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
