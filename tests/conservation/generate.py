@@ -1,0 +1,145 @@
+# SPDX-License-Identifier: MIT
+"""Draws scenarios. The first choice of each list is the simplest, which is where shrinking ends.
+
+Only the exceptions in docs/guarantees.md are avoided; each has a comment here.
+"""
+
+from dataclasses import replace
+
+from hypothesis import strategies
+
+from scenario import Scenario, Step
+
+FILTERS = ["--filter k=b", "--filter k=a", "--filter k=neither"]
+SIGTERM_STATUS = 143
+
+
+def words(*parts):
+    return " ".join(part for part in parts if part)
+
+
+class Generator:
+    def __init__(self, draw, queue, without):
+        self.draw, self.queue, self.without = draw, queue, without
+        self.limit = self.newer(f"--delivery-limit {queue.delivery_limit}") if queue.delivery_limit else ""
+        self.next_number = 1001
+
+    def pick(self, *choices):
+        return self.draw(strategies.sampled_from(choices))
+
+    def newer(self, option):
+        """The option, unless the programs under test predate it."""
+        return "" if option.split()[0].lstrip("-") in self.without else option
+
+    def prefetch(self):
+        return self.pick("", "", "-p 1", "-p 7")
+
+    def ending(self, *extra):
+        endings = ["empty", "count", "time", "term", *extra]
+        # A lost connection counts as a delivery, and past the limit only a dead-letter exchange keeps the message.
+        if not self.queue.delivery_limit or self.queue.dead_letters:
+            endings.append("cut")
+        return self.pick(*endings)
+
+    def step(self, command, ending, tail="", **traits):
+        """Makes a command that would run until its queue is empty end in the given way."""
+        if ending == "empty":
+            return Step(words(command, tail), **traits)
+        traits.pop("drains", None)
+        n = self.pick(1, 2, 5, 11)
+        line, statuses = {
+            "count": (f"{command} -c {n}", (0, 1)),
+            "jobs": (f"{command} --max-jobs {n}", (0,)),
+            # On a busy machine the limit can pass before the connection is open.
+            "time": (f"{command} --rate 30 -W 0.3", (0, 1, 69, 75)),
+            "term": (f"interrupt.py term {n} {command}", (0, 1, 75, SIGTERM_STATUS)),
+            "pause": (f"interrupt.py pause {n} {command}", (0,)),
+            "cut": (f"interrupt.py cut {n} {command}", (0, 69, 75)),
+            "reader": (f"{command} | reader.sh {n}", (1,)),
+        }[ending]
+        return Step(words(line, tail), statuses, fault=ending == "cut", **traits)
+
+    def receive(self):
+        ending = self.ending("reader")
+        command = words("receive -q $q --until-empty", self.limit, self.prefetch())
+        return self.step(command, ending, self.pick(">>processed", "| cat >>processed"), drains=True)
+
+    def peek(self):
+        command = words("receive -q $q --peek", self.limit, self.pick("", *FILTERS))
+        return self.step(command, self.ending("reader"), ">/dev/null", read_only=True)
+
+    def dry_run(self):
+        command = words("move --dry-run", self.limit, self.pick("", *FILTERS))
+        return self.step(command, self.ending(), "$q $q.moved >/dev/null", read_only=True)
+
+    def move(self):
+        selection = self.pick("", *FILTERS)
+        command = words("move", self.limit, selection or self.prefetch(), self.pick("", self.newer("--transform cat")))
+        return self.step(command, self.ending(), "$q $q.moved", drains=not selection)
+
+    def move_back(self):
+        return self.step("move", self.ending(), "$q.moved $q", ordered=False)
+
+    def restore(self):
+        backup = words("receive -q $q --until-empty -J", self.limit, self.pick("", "-c 5"), ">backup; status_in 0 1;")
+        cut = self.pick("", "interrupt.py cut 1")
+        return Step(words(backup, cut, "send -J -f backup", self.newer("--restore")), fault=bool(cut), ordered=False)
+
+    def numbers(self, count):
+        self.next_number += count
+        return range(self.next_number - count, self.next_number)
+
+    def publish(self):
+        numbers, cut = self.numbers(10), self.pick("", "interrupt.py cut 1")
+        command = words(f"seq {numbers[0]} {numbers[-1]} |", cut, "send -l -e $q --message-id auto")
+        return Step(command, fault=bool(cut), publishes=numbers)
+
+    def spool(self):
+        numbers, how = self.numbers(2), self.pick("", "term", "cut")
+        saves = [f"interrupt.py offline 0 emit_log -e $q -W 0.1 --spool spool {n}; status_in 0;" for n in numbers]
+        attempt = f"interrupt.py {how} 1 spool flush spool;" if how else ""
+        return Step(words(*saves, attempt, "spool flush spool"), fault=how == "cut", publishes=numbers)
+
+    def worker(self, *endings):
+        mode = self.pick("", "-P4 --order-by header:k", "-P4", "--batch 4,0.05", "--once once", "-p 10")
+        resident = "" if "--batch" in mode else self.pick("", self.newer("--resident"))
+        behaviour = "ok" if endings else self.pick("ok", "ok", "flaky", "later", "poison")
+        retries = "" if behaviour == "ok" else self.pick("--delays 50ms --hold 0", "--delays 50ms")
+        ending = self.pick(*endings) if endings else self.ending("jobs", "pause")
+        if ending == "count" and ("--order-by" in mode or "--batch" in mode):
+            ending = "jobs"
+        command = words("worker -q $q --until-empty", self.limit, mode, resident, retries)
+        handler = f"-- handler.sh {'resident' if resident else 'lines'} {behaviour}"
+        ordered = "--order-by" in mode or (mode != "-P4" and behaviour == "ok")
+        return self.step(command, ending, handler, ordered=ordered, drains=behaviour == "ok")
+
+    def read_stream(self):
+        command = words("receive -q $q --offset next --checkpoint offset --until-empty", self.prefetch())
+        return self.step(command, self.ending("reader"), ">>processed")
+
+    def repeated(self, step):
+        """Often enough to pass the default delivery limit of 20, for steps that are quick and requeue messages."""
+        slow = "--rate" in step.command or "pause" in step.command or self.queue.name == "stream"
+        if step.fault or step.publishes or step.drains or slow:
+            return step
+        return replace(step, repeats=self.pick(1, 1, 25))
+
+    def sequence(self, *kinds):
+        return [self.repeated(getattr(self, self.pick(*kinds))()) for _ in range(self.pick(1, 2, 3, 4))]
+
+    def steps(self):
+        if self.queue.name == "stream":
+            return [*self.sequence("read_stream", "read_stream", "publish", "spool"),
+                    Step("receive -q $q --offset next --checkpoint offset --until-empty >>processed")]
+        if self.queue.name == "auto-delete":
+            # Such a queue is deleted when a consumer exits, so only the last step consumes, and takes everything.
+            return [*self.sequence("peek", "dry_run", "publish"), self.worker("empty", "pause")]
+        return self.sequence("receive", "peek", "dry_run", "move", "move_back", "restore", "publish",
+                             "spool", "worker", "worker", "worker")
+
+
+@strategies.composite
+def scenarios(draw, queues, without):
+    queue = draw(strategies.sampled_from(queues))
+    generator = Generator(draw, queue, without)
+    return Scenario(queue, generator.pick(6, 30, 100), tuple(generator.steps()))

@@ -1,0 +1,38 @@
+#!/bin/sh
+# SPDX-License-Identifier: MIT
+# A job that appends each message's number to ./processed.
+#
+# usage: handler.sh lines|resident ok|flaky|later|poison
+#   Multiples of 7 fail once (flaky), are postponed once (later), or are refused and noted in ./refused (poison).
+
+behaviour=$2
+
+failure() { # NUMBER: sets status
+	status=0
+	[ $(($1 % 7)) -eq 0 ] || return 0
+	case $behaviour in
+	poison) status=65; echo "$1" >>refused ;;
+	flaky) [ -e "tried.$1" ] || { status=1; : >"tried.$1"; } ;;
+	later) [ -e "tried.$1" ] || { status=75; : >"tried.$1"; } ;;
+	esac
+}
+
+if [ "$1" = resident ]; then
+	while read -r id envelope; do
+		number=${envelope##*\"payload\":\"}
+		number=${number%%\"*}
+		failure "$number"
+		[ "$status" -ne 0 ] || echo "$number" >>processed
+		echo "$id $status" >&3
+	done
+	exit 0
+fi
+
+# A batch has its effect as a whole or not at all.
+set --
+while read -r number || [ -n "$number" ]; do
+	failure "$number"
+	[ "$status" -eq 0 ] || exit "$status"
+	set -- "$@" "$number"
+done
+printf '%s\n' "$@" >>processed

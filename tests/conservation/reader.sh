@@ -1,0 +1,12 @@
+#!/bin/sh
+# SPDX-License-Identifier: MIT
+# A reader that copies N lines and then fails. The shell reads a pipe bytewise, so it buffers nothing.
+#
+# usage: reader.sh N
+
+left=$1
+while [ "$left" -gt 0 ] && read -r line; do
+	echo "$line"
+	left=$((left - 1))
+done
+exit 1

@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: MIT
+"""A scenario is a queue and a sequence of commands. It runs as the same shell script that a failure prints.
+
+$q names both the queue under test and its fanout exchange; $q.bystander is bound to that exchange too.
+Commands append what they process to ./processed, or move it to $q.moved or $q.dead.
+"""
+
+from dataclasses import dataclass
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+QUORUM = "--queue-type quorum"
+DEAD_LETTERS = "--dead-letter-exchange '' --dead-letter-routing-key"
+
+
+@dataclass(frozen=True)
+class Queue:
+    name: str
+    options: str = ""
+    quorum: bool = False
+    delivery_limit: int = 0  # a low one, which the user knows and states
+    dead_letters: bool = False
+    ordered: bool = True
+    url_variable: str = ""  # names a prepared virtual host; without it, the queue is left out
+
+
+QUEUES = [
+    Queue("classic"),
+    Queue("quorum", QUORUM, quorum=True),
+    Queue("stream", "--queue-type stream"),
+    Queue("auto-delete", "--auto-delete"),
+    Queue("single-active", "--single-active-consumer"),
+    Queue("single-active-quorum", f"{QUORUM} --single-active-consumer", quorum=True),
+    Queue("priority", "--max-priority 5"),
+    Queue("unlimited", f"{QUORUM} --delivery-limit -1", quorum=True),
+    Queue("low-limit", f"{QUORUM} --delivery-limit 2", quorum=True, delivery_limit=2),
+    Queue("low-limit-dead-letters", f"{QUORUM} --delivery-limit 2 {DEAD_LETTERS} $q.dead",
+          quorum=True, delivery_limit=2, dead_letters=True),
+    Queue("chain-end", QUORUM, quorum=True, ordered=False),
+    Queue("policy", QUORUM, quorum=True, delivery_limit=3, url_variable="POLICY_URL"),
+    Queue("default-type", quorum=True, url_variable="DEFAULT_TYPE_URL"),
+]
+
+
+@dataclass(frozen=True)
+class Step:
+    command: str
+    statuses: tuple = (0,)
+    repeats: int = 1
+    fault: bool = False  # a cut connection, after which duplicates are allowed
+    ordered: bool = True  # keeps the order of the messages of each key
+    read_only: bool = False
+    drains: bool = False
+    publishes: range = range(0)
+
+    def line(self):
+        line = f"{self.command}; status_in {' '.join(map(str, self.statuses))}"
+        return line if self.repeats == 1 else f"for _ in $(seq {self.repeats}); do {line}; done"
+
+
+@dataclass(frozen=True)
+class Scenario:
+    queue: Queue
+    count: int
+    steps: tuple
+
+    def published(self):
+        return [*range(1, self.count + 1), *(number for step in self.steps for number in step.publishes)]
+
+    def blocks(self):
+        """The initial messages as (header k, first, last): a block of b between two blocks of a."""
+        third = self.count // 3
+        return [("a", 1, third), ("b", third + 1, 2 * third), ("a", 2 * third + 1, self.count)]
+
+    def key(self, number):
+        return next((key for key, first, last in self.blocks() if first <= number <= last), None)
+
+    def declarations(self):
+        yield "exchange declare $q fanout"
+        yield f"queue declare {self.queue.options} $q"
+        yield "for name in bystander moved; do queue declare --queue-type classic $q.$name; done"
+        yield "queue bind $q.bystander $q"
+        if self.queue.dead_letters or any("--delays" in step.command for step in self.steps):
+            yield "worker --setup -q $q --delays 50ms --hold 0"
+        if self.queue.name == "chain-end":
+            yield f"queue declare --message-ttl 0 {DEAD_LETTERS} $q $q.first; queue bind $q.first $q"
+        else:
+            yield "queue bind $q $q"
+        if self.queue.name == "stream":
+            yield "receive -q $q --offset next --checkpoint offset --idle-timeout 0.2"
+
+    def lines(self, name):
+        yield f"set -e -o pipefail; q={name}; PATH={HERE}:$PATH"
+        yield 'status_in() { local s=$?; [[ " $* " == *" $s "* ]] || { echo "line $BASH_LINENO: $s"; exit 1; }; }'
+        if self.queue.url_variable:
+            yield f"export AMQP_URL=${self.queue.url_variable}  # see conservation.bats"
+        yield from self.declarations()
+        for key, first, last in self.blocks():
+            priority = " --priority 3" if self.queue.name == "priority" and key == "b" else ""
+            yield f"seq {first} {last} | send -l -e $q -H k={key} --message-id auto{priority}"
+        if self.queue.name == "chain-end":
+            yield f"queue wait --messages {self.count} $q"
+        yield "set +e"
+        yield from (step.line() for step in self.steps)
+
+    def script(self, name):
+        return "\n".join(self.lines(name)) + "\n"
