@@ -56,7 +56,7 @@ foreach(file IN LISTS scenarios)
   get_filename_component(folder ${file} DIRECTORY)
   get_filename_component(label ${folder} NAME)
   set(limit 600)
-  if(label STREQUAL faults)
+  if(label MATCHES "faults|conservation")
     set(limit 1800) # scripts/test --soak kills for a long time
   endif()
   add_test(NAME ${label}_${name} COMMAND ${BATS} ${file})
@@ -70,3 +70,4 @@ foreach(file IN LISTS scenarios)
       ENVIRONMENT "${environment};RMQ_TEST_HARMS=1")
   endif()
 endforeach()
+set_property(TEST tools_smoke APPEND PROPERTY LABELS smoke) # scripts/test --quick
