@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See broker/giveback.h. */
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "broker/duplicate.h"
@@ -56,6 +57,8 @@ giveback_look(struct giveback *g, const struct rmq_delivery *d, const char *queu
 
 	if (how != WORN_BY_RETURNS)
 		g->last = d->tag;
+	if ((d->redelivered || g->browsing) && g->counting == NULL && wear_count(g->mq, d) >= 0)
+		g->counting = queue;
 	if (how == FRESH)
 		return false;
 	i = new_item(d, queue);
@@ -79,10 +82,11 @@ find(const struct giveback *g, uint64_t tag)
 {
 	struct giveback_item *i;
 
-	TAILQ_FOREACH(i, &g->items, next)
-		if (i->delivery.tag == tag)
-			return i;
-	return NULL;
+	if ((i = TAILQ_FIRST(&g->items)) != NULL && i->delivery.tag < tag)
+		TAILQ_FOREACH_REVERSE(i, &g->items, giveback_items, next)
+			if (i->delivery.tag <= tag)
+				break;
+	return i != NULL && i->delivery.tag == tag ? i : NULL;
 }
 
 bool
@@ -134,10 +138,23 @@ giveback_drop(struct giveback *g, uint64_t tag, bool rejected)
 static void
 tell(struct giveback *g, const struct giveback_item *i)
 {
+	int64_t count = wear_count(g->mq, &i->delivery);
+
 	if (!g->told)
 		tool_warn("warning: queue '%s' may drop what is given back too often; "
-		    "copies of what came back %d times go to its end instead", i->queue, WORN);
+		    "copies of what came back %" PRId64 " times go to its end instead", i->queue,
+		    count > 0 ? count : 0);
 	g->told = true;
+}
+
+static void
+warn_unknown_limit(struct giveback *g)
+{
+	if (g->counting == NULL || g->limit_warned || wear_limit_stated() || !wear_nack_counts(g->mq))
+		return;
+	g->limit_warned = true;
+	tool_warn("warning: queue '%s' counts each requeue, and drops messages if its delivery limit is below %" PRId64
+	    "; state the limit with --delivery-limit", g->counting, wear_threshold());
 }
 
 static void
@@ -163,6 +180,7 @@ giveback_return(struct giveback *g, uint64_t tag, bool failed)
 		return true;
 	}
 	forget_tag(g, tag);
+	warn_unknown_limit(g);
 	return rejects ? rmq_reject(g->mq, tag, true) : rmq_nack(g->mq, tag, false, true);
 }
 
@@ -173,11 +191,14 @@ giveback_reject(struct giveback *g, uint64_t tag)
 	return rmq_reject(g->mq, tag, true);
 }
 
+/* Closing the channel keeps the order, which basic.nack may not; so that is used only where it saves a count. */
 static void
 return_rest(struct giveback *g)
 {
 	if (g->rest != 0 && g->leaving == 0) {
-		rmq_nack(g->mq, g->rest, true, true);
+		warn_unknown_limit(g);
+		if (!wear_nack_counts(g->mq) && wear_limit() >= 0)
+			rmq_nack(g->mq, g->rest, true, true);
 		g->rest = 0;
 	}
 }

@@ -49,6 +49,9 @@ struct giveback {
 	bool		 unable;	/* the broker takes no copies from us */
 	bool		 told;		/* that there are copies */
 	bool		 failed;	/* something that is worn went back as it was */
+	bool		 browsing;	/* set by callers that requeue on purpose: warn on first deliveries too */
+	const char	*counting;	/* a queue that was seen to count deliveries, or NULL */
+	bool		 limit_warned;
 };
 
 /* The configuration is that of the session, which may be another one later. */
@@ -67,7 +70,10 @@ bool	giveback_drop(struct giveback *, uint64_t tag, bool rejected);	/* lost to i
 bool	giveback_return(struct giveback *, uint64_t tag, bool failed);
 /* The attempt failed, and what that leads to is the queue's own affair: this always counts. */
 bool	giveback_reject(struct giveback *, uint64_t tag);
-/* All that is worn, and when that is settled all up to the tag of a message that is not; 0: there is none. */
+/*
+ * All that is worn, and when that is settled all up to the tag of a message that is not; 0: there is none.
+ * The session must be closed afterwards: the rest may be left for that to requeue.
+ */
 void	giveback_return_all(struct giveback *, uint64_t last);
 
 void	giveback_run(struct giveback *, int64_t now);
