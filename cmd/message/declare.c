@@ -14,8 +14,6 @@ struct declare_options declare_options;
 static const char *const declare_words[] = { "auto", "strict", "passive", "none", NULL };
 static const char *const types[] = { "quorum", "classic", "stream", NULL };
 
-static const char *const task_types[] = { "quorum", "classic", NULL };
-
 #define DECLARE_ENTRIES(whose) \
 	{ .help = "Declaration" }, \
 	{ 0, "declare", "HOW", opt_choice, &declare_options.how, \
@@ -40,7 +38,7 @@ const struct opt opt_declare[] = {
 };
 
 const struct opt opt_declare_tasks[] = {
-	QUEUE_ENTRIES(task_types),
+	QUEUE_ENTRIES(types),
 	{ 0, "durable", NULL, opt_flag, &declare_options.durable, "no effect: queues are always durable" },
 	{ 0 }
 };
@@ -56,6 +54,14 @@ const struct opt opt_declare_exchange[] = {
 	{ 0, "durable", NULL, opt_flag, &declare_options.durable, "declare a durable exchange" },
 	{ 0 }
 };
+
+bool
+declare_is_given(void)
+{
+	const struct opt *const groups[] = { opt_declare, NULL };
+
+	return opt_is_given(opt_find(groups, "declare", strlen("declare")));
+}
 
 /* Exchanges that the broker owns must not be declared; the one without a name not even asked for. */
 enum rmq_declare

@@ -26,6 +26,7 @@ extern struct declare_options declare_options;
 
 /* Of RMQ_DIFFERS: a line that what is there is used as it is. */
 void	declare_warn_differs(const struct rmq_event *);
+bool	declare_is_given(void);	/* --declare or -d; the default does not count */
 /* What --declare means for this queue or exchange, if "auto" means `automatic` for this program. */
 enum rmq_declare declare_how(const char *name, enum rmq_declare automatic);
 
