@@ -175,6 +175,7 @@ struct rmq_delivery;
 
 struct rmq_envelope {
 	struct rmq_bytes exchange, routing_key;	/* both at most 255 bytes; absent if they are not named */
+	struct rmq_bytes queue;			/* that it was received from; likewise */
 	struct rmq_properties properties;
 	struct rmq_bytes body;
 	int64_t		 received_at;		/* ms since 1970, 0: it does not say */
@@ -191,7 +192,7 @@ struct rmq_envelope *rmq_envelope_new(void);	/* NULL: no memory */
 void	 rmq_envelope_free(struct rmq_envelope *);
 /*
  * What is parsed belongs to the envelope until the next call.  Only payload
- * must be there.  redelivered, delivery_tag, queue and message_count are not
+ * must be there.  redelivered, delivery_tag, attempt and message_count are not
  * used, payload_bytes must be true, and every other name is an error.  A
  * mistake is RMQ_BAD_RECORD; "column 9: ..." is one in the first line of text,
  * "line 2 column 9: ..." in another one.

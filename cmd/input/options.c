@@ -17,7 +17,7 @@ const struct opt opt_input[] = {
 	    "one message per record that ends with BYTE" },
 	{ 'J', "json", NULL, set_json, NULL, "one JSON envelope per line (receive -J)", .common = true },
 	{ 'f', "file", "FILE", opt_string, &input_options.file,
-	    "read FILE instead of standard input", .common = true },
+	    "read FILE instead of standard input", .common = true, .warn_override = true },
 	{ 0, "max-message", "SIZE", opt_bytes, &input_options.max_message,
 	    "refuse larger messages (default: 128MiB)", .max = INT64_C(1) << 40 },
 	{ 0 }

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See source.h. */
 
-#include <sys/stat.h>
-
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -23,15 +21,6 @@ add(struct input *in, const char *text, size_t len)
 		tool_fail(EX_OSERR, "cannot keep the message: out of memory");
 }
 
-/* A terminal and /dev/null, which stands for what is closed too, are character devices. */
-static bool
-has_standard_input(void)
-{
-	struct stat st;
-
-	return fstat(STDIN_FILENO, &st) == 0 && !S_ISCHR(st.st_mode);
-}
-
 /* Words are an input that is already at its end. */
 static void
 take_words(struct input *in, const struct source_default *otherwise, int argc, char *argv[])
@@ -39,7 +28,7 @@ take_words(struct input *in, const struct source_default *otherwise, int argc, c
 	int i;
 
 	*in = (struct input){ .fd = -1, .whole = true, .at_end = true };
-	if (argc == 0 && (otherwise->text == NULL || has_standard_input()))
+	if (argc == 0 && otherwise->text == NULL)
 		tool_usage("nothing to send: %s", otherwise->ways);
 	if (argc == 0)
 		add(in, otherwise->text, strlen(otherwise->text));

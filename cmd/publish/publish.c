@@ -175,7 +175,7 @@ open_files(struct sender *s)
 int
 publish(struct rmq *mq, const struct target *target, const char *default_text, int argc, char *argv[])
 {
-	const struct source_default otherwise = { target->chosen ? NULL : default_text, "words, - or -l" };
+	const struct source_default otherwise = { default_text, "words, - or -l" };
 	struct sender s = {
 		.mq = mq,
 		.target = target,

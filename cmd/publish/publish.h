@@ -28,6 +28,8 @@ struct target {
 	bool		 show_key;	/* in chat: 'key':'body' */
 	bool		 chosen;	/* the user named it, so the text is the user's too */
 	sender_prepare	*prepare;	/* what is done to each message before it is sent, or NULL */
+	/* Changes each envelope after it is parsed, or NULL.  false: it is a bad record. */
+	bool		(*rewrite_envelope)(struct rmq_envelope *envelope, struct rmq_error *why);
 };
 
 /* own_exchanges: each envelope names its own, so one that cannot be used is the fault of its record. */
@@ -37,7 +39,7 @@ void	publish_declare_queue(struct rmq *, const struct rmq_queue *);
 void	publish_declare_exchange(struct rmq *, const struct rmq_exchange *);
 /*
  * Sends the operands, joined by blanks, or what the options of opt_input and the
- * operand "-" name, or the default text if the target was not chosen: see source.h.
+ * operand "-" name, or the default text: see source.h.
  * Frees the session.  The exit status.
  */
 int	publish(struct rmq *, const struct target *, const char *default_text, int argc, char *argv[]);

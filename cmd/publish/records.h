@@ -9,7 +9,7 @@
 
 struct input_record {
 	uint64_t	 end;		/* where in the input */
-	bool		 returned;	/* its message came back, which may be sent again before it is settled */
+	bool		 returned;	/* its message came back */
 	bool		 given_up;
 };
 

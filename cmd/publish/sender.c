@@ -44,7 +44,7 @@ sender_chats(const struct sender *s)
 	return s->single && (s->chat == CHAT_ALWAYS || (s->chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
 }
 
-/* A message that came back ends the input too, unless it is lost with its connection and sent again. */
+/* A message that came back ends the input too. */
 bool
 sender_is_fed(const struct sender *s)
 {

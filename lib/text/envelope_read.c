@@ -180,7 +180,7 @@ check_size(const struct json_reader *r, const json_t *json, size_t size)
 
 static const struct member {
 	const char	*name;
-	enum { TO_READ, FLAG, COUNT, NAME, OBJECT, TIME } type;
+	enum { TO_READ, FLAG, COUNT, OBJECT, TIME } type;
 } members[] = {
 	{ "exchange", TO_READ },
 	{ "routing_key", TO_READ },
@@ -188,9 +188,10 @@ static const struct member {
 	{ "payload_encoding", TO_READ },
 	{ "properties", OBJECT },
 	{ "payload_bytes", COUNT },
-	{ "queue", NAME },
+	{ "queue", TO_READ },
 	{ "redelivered", FLAG },
 	{ "delivery_tag", COUNT },
+	{ "attempt", COUNT },
 	{ "received_at", TIME },
 	{ "message_count", COUNT },	/* the management API says how many are left */
 	{ NULL }
@@ -207,7 +208,6 @@ static bool
 check_member(const struct json_reader *r, const char *name, const json_t *json)
 {
 	const struct member *m = members;
-	struct rmq_bytes bytes;
 
 	while (m->name != NULL && strcmp(m->name, name) != 0)
 		m++;
@@ -221,7 +221,7 @@ check_member(const struct json_reader *r, const char *name, const json_t *json)
 		return json_refuse(r, name, "an integer from 0 on");
 	if (m->type == TIME && !(json_number_value(json) > 0 && json_number_value(json) < no_time))
 		return json_refuse(r, name, "seconds since 1970");
-	return m->type != NAME || json_read_bytes(r, name, json, &bytes);
+	return true;
 }
 
 static bool
@@ -256,6 +256,7 @@ read_message(struct parsed *p, const struct json_reader *r)
 	to->received_at = (int64_t)(json_number_value(json_object_get(p->json, "received_at")) * 1000 + 0.5);
 	return read_address(r, "exchange", p->json, &to->exchange) &&
 	    read_address(r, "routing_key", p->json, &to->routing_key) &&
+	    read_address(r, "queue", p->json, &to->queue) &&
 	    read_properties(p, r, json_object_get(p->json, "properties")) &&
 	    read_payload(r, p->json, &to->body) && check_size(r, p->json, to->body.len);
 }
