@@ -98,6 +98,7 @@ const char	*rmq_trouble(const struct rmq *);
  */
 bool		 rmq_hint(const struct rmq *, struct rmq_hint *);
 const char	*rmq_server_version(const struct rmq *);	/* "4.3.6"; "" before it is known */
+const char	*rmq_user(const struct rmq *mq);		/* login name of the first URI */
 
 /*
  * Passwords that change, and tokens that end.  With new_passwords the session asks for today's before each attempt to
@@ -129,7 +130,7 @@ void		 rmq_stocked(struct rmq *, bool);
 enum rmq_event_type {
 	RMQ_READY,		/* connected, everything declared, consumers too (each time anew) */
 	RMQ_DELIVERED,		/* a message */
-	RMQ_RETURNED,		/* a mandatory record that no queue wanted; its confirm has still to come */
+	RMQ_RETURNED,		/* a mandatory record was unroutable; final, reported with its confirm */
 	RMQ_NACKED,		/* a record the broker did not take; it is sent again unless it is given_up */
 	RMQ_REFUSED,		/* a record that the broker never takes: text says why; its neighbours are safe */
 	RMQ_SUBSCRIBED,		/* a consumer that was asked for after RMQ_READY is there now */
@@ -187,7 +188,7 @@ struct rmq_queue {
 	enum rmq_declare declare;
 	bool		 transient, exclusive, auto_delete;
 	bool		 no_stream;		/* MAKE_OR_FIND: a stream will not do */
-	bool		 denied_will_do;	/* FIND_OR_MAKE without the permission to: go on */
+	bool		 denied_will_do;	/* go on if the user may not look it up; not for RMQ_MAKE */
 	const char	*accept;		/* how users accept one that is less durable, for the error; or NULL */
 	const struct rmq_table *arguments;
 };
@@ -238,7 +239,8 @@ const char	*rmq_named_queue(const struct rmq *);	/* of the queue without a name;
 /*
  * Orders: done once, in turn, after the topology; each is answered by one
  * RMQ_ANSWERED.  A refusal (404, 403, 406) is an answer, not the session's failure.
- * One whose answer a lost connection took away is given again.
+ * If the connection is lost before the answer, a look is repeated.  A purge, delete or
+ * unbind is not, since it could destroy something newer: the session fails with RMQ_UNCONFIRMED.
  */
 void		 rmq_look_at_queue(struct rmq *, const char *queue);	/* is it there, and what is in it */
 void		 rmq_purge_queue(struct rmq *, const char *queue);
@@ -249,9 +251,10 @@ void		 rmq_unbind(struct rmq *, const struct rmq_binding *);
 
 /*
  * Publishing.  https://www.rabbitmq.com/docs/confirms#publisher-confirms
- * A record is settled when the broker has confirmed it; one that came back
- * first counts as returned.  What a lost connection left unsettled is sent
- * again, so the broker may get it twice.
+ * Each record has one final outcome.  A failure is one event: RMQ_RETURNED,
+ * RMQ_REFUSED, or RMQ_NACKED with given_up.  Once rmq_next() has returned false,
+ * every other record up to settled_through is confirmed.  What a lost connection
+ * left unsettled is sent again, so the broker may get it twice.
  * What the broker does not take (a queue is full, or its node down) is sent
  * again after pauses that grow, others meanwhile; a queue that took it before
  * another one did not gets it twice.
@@ -286,8 +289,6 @@ bool		 rmq_can_publish(const struct rmq *);	/* there is room in the window, and 
 /* false: the message can never be sent as it is, nothing was taken; the error says why. */
 bool		 rmq_publish(struct rmq *, const struct rmq_message *, struct rmq_error *);
 struct rmq_counts rmq_counts(const struct rmq *);
-/* Is the record with this cookie still to be confirmed?  Not to be asked for each one: it looks for it. */
-bool		 rmq_is_unsettled(const struct rmq *, uint64_t cookie);
 
 /*
  * Consuming.  https://www.rabbitmq.com/docs/confirms#consumer-acknowledgements

@@ -40,27 +40,12 @@ message_of(const struct outbox *o, uint64_t cookie)
 }
 
 static void
-mark(struct outbox *o, const struct rmq_event *e)
+mark(struct outbox *o, uint64_t cookie, enum outbox_outcome failure)
 {
-	struct outbox_message *l = message_of(o, e->cookie);
+	struct outbox_message *l = message_of(o, cookie);
 
-	if (l == NULL)
-		return;
-	l->returned = l->returned || e->type == RMQ_RETURNED;
-	l->refused = l->refused || e->type == RMQ_REFUSED;
-	l->not_taken = l->not_taken || e->given_up;
-	if (e->type == RMQ_REFUSED)
-		snprintf(o->refused, sizeof o->refused, "%.*s", RMQ_TEXT(e->text));
-}
-
-/* What is sent again may have a queue by then. */
-static void
-forget_returned(struct outbox *o)
-{
-	struct outbox_message *l;
-
-	LIST_FOREACH(l, &o->messages, next)
-		l->returned = l->returned && !rmq_is_unsettled(o->mq, l->cookie);
+	if (l != NULL)
+		l->failure = failure;
 }
 
 /* True: the session has ended. */
@@ -72,12 +57,17 @@ handle(struct outbox *o, const struct rmq_event *e)
 	switch (e->type) {
 	case RMQ_LOST:
 		o->lost = true;
-		forget_returned(o);
 		break;
 	case RMQ_RETURNED:
+		mark(o, e->cookie, OUTBOX_NO_QUEUE);
+		break;
 	case RMQ_NACKED:
+		if (e->given_up)
+			mark(o, e->cookie, OUTBOX_NOT_TAKEN);
+		break;
 	case RMQ_REFUSED:
-		mark(o, e);
+		mark(o, e->cookie, OUTBOX_REFUSED);
+		snprintf(o->refused, sizeof o->refused, "%.*s", RMQ_TEXT(e->text));
 		break;
 	case RMQ_BLOCKED:
 		tool_warn("%s; %s are held", words, o->many);
@@ -128,13 +118,9 @@ outbox_address(struct outbox *o, struct outbox_message *l)
 enum outbox_outcome
 outbox_outcome(const struct outbox *o, const struct outbox_message *l)
 {
-	if (l->refused)
-		return OUTBOX_REFUSED;
-	if (o->mq == NULL || l->cookie > rmq_counts(o->mq).settled_through)
-		return OUTBOX_UNDER_WAY;
-	if (l->returned)
-		return OUTBOX_NO_QUEUE;
-	return l->not_taken ? OUTBOX_NOT_TAKEN : OUTBOX_ARRIVED;
+	if (l->failure != OUTBOX_UNDER_WAY)
+		return l->failure;
+	return o->mq != NULL && l->cookie <= rmq_counts(o->mq).settled_through ? OUTBOX_ARRIVED : OUTBOX_UNDER_WAY;
 }
 
 void

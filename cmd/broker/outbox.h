@@ -23,7 +23,7 @@ enum outbox_outcome { OUTBOX_UNDER_WAY, OUTBOX_ARRIVED, OUTBOX_NOT_TAKEN, OUTBOX
 struct outbox_message {
 	LIST_ENTRY(outbox_message) next;
 	uint64_t	 cookie;	/* of the message; 0: it is not sent */
-	bool		 returned, refused, not_taken;
+	enum outbox_outcome failure;	/* OUTBOX_UNDER_WAY: none was reported */
 };
 
 struct outbox {

@@ -75,9 +75,6 @@ on_target_event(struct mover *m, const struct rmq_event *e)
 	case RMQ_READY:
 		consume(m);
 		break;
-	case RMQ_LOST:
-		move_forget_returned(m);
-		break;
 	case RMQ_RETURNED:
 		on_returned(m, e);
 		break;

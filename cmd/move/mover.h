@@ -137,7 +137,6 @@ void	move_name(struct mover *, enum move_stay, struct rmq_bytes id, struct rmq_b
 void	move_settle(struct mover *);	/* acknowledges what is confirmed */
 void	move_give_back(struct mover *);	/* all that is not acknowledged, once */
 void	move_disown(struct mover *);	/* all tags are void */
-void	move_forget_returned(struct mover *);	/* the connection to the target was lost */
 
 void	move_stop(struct mover *);	/* takes no more messages */
 void	move_give_back_late(struct mover *);	/* the same, without waiting for anything */

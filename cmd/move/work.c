@@ -228,21 +228,6 @@ move_give_back_late(struct mover *m)
 	giveback_hurry(&m->back, "there is no time to wait for it");
 }
 
-/* What is sent again may have a queue by then. */
-void
-move_forget_returned(struct mover *m)
-{
-	for (size_t i = 0; i < m->count; i++) {
-		struct moving *p = moving(m, i);
-
-		if (!p->failed || !rmq_is_unsettled(m->to, p->cookie))
-			continue;
-		p->failed = false;
-		if (m->returned > 0)	/* the source may have been lost since */
-			m->returned--;
-	}
-}
-
 /* What is on its way will be in both places; what was held is delivered again. */
 void
 move_disown(struct mover *m)

@@ -62,23 +62,6 @@ on_returned(struct sender *s, const struct rmq_event *e)
 	records_at(&s->records, e->cookie)->returned = true;
 }
 
-/* What was not confirmed is sent again, and may have a queue by then. */
-static void
-forget_returned(struct sender *s)
-{
-	if (s->first_returned > s->settled)
-		s->first_returned = 0;
-	for (uint64_t n = s->settled + 1; n <= s->in.records; n++) {
-		struct input_record *r = records_at(&s->records, n);
-
-		r->returned = r->returned && !rmq_is_unsettled(s->mq, n);
-		if (r->returned)
-			note_first(&s->first_returned, n);
-	}
-	if (s->first_returned == 0 && s->target->route == ROUTE_YES)
-		s->returned[0] = '\0';
-}
-
 /* Told once for each time of trouble, whoever caused it. */
 static void
 on_nacked(struct sender *s, const struct rmq_event *e)
@@ -107,8 +90,6 @@ on_link(struct sender *s, const struct rmq_event *e)
 {
 	const char *words = link_event(&s->link, e);
 
-	if (e->type == RMQ_LOST)
-		forget_returned(s);
 	if (words != NULL && (s->talk || (e->type == RMQ_BLOCKED && s->spool == NULL)))
 		tool_warn("%s", words);
 }

@@ -33,15 +33,6 @@ mark(struct sending *s, const struct rmq_event *e, enum fate fate)
 	it->fate = fate;
 }
 
-/* It is sent again, and may have a queue by then. */
-static void
-forget_returned(struct sending *s)
-{
-	for (size_t i = s->settled; i < s->sent; i++)
-		if (s->f->items[i].fate == RETURNED && rmq_is_unsettled(s->mq, i + 1))
-			s->f->items[i].fate = SENT;
-}
-
 static void
 on_event(struct sending *s, const struct rmq_event *e)
 {
@@ -51,8 +42,6 @@ on_event(struct sending *s, const struct rmq_event *e)
 		tool_warn("%s", words);
 	if (e->type == RMQ_READY && s->f->sig == 0)
 		s->deadline = rmq_now() + s->f->limit;
-	else if (e->type == RMQ_LOST)
-		forget_returned(s);
 	else if (e->type == RMQ_REFUSED)
 		mark(s, e, REFUSED);
 	else if (e->type == RMQ_NACKED && e->given_up) {

@@ -85,21 +85,17 @@ delivered(struct rmq *mq, const amqp_basic_deliver_t *d, const struct content_he
 	return true;
 }
 
-static bool
-returned(struct rmq *mq, const amqp_basic_return_t *r, const struct content_header *h, struct rmq_bytes body,
-    struct rmq_event *ev)
+static void
+returned(struct rmq *mq, const amqp_basic_return_t *r, const struct content_header *h, struct rmq_bytes body)
 {
 	const struct returned m = {
+		.code = r->reply_code, .text = bytes_from_amqp(r->reply_text),
 		.exchange = bytes_from_amqp(r->exchange), .routing_key = bytes_from_amqp(r->routing_key),
 		.properties = h->properties, .body = body,
 	};
 
-	*ev = (struct rmq_event){
-		.type = RMQ_RETURNED, .code = r->reply_code, .text = bytes_from_amqp(r->reply_text),
-		.exchange = m.exchange, .routing_key = m.routing_key,
-	};
-	return publisher_returned(&mq->publisher, &m, &ev->cookie) ||
-	    session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a message came back that was not sent");
+	if (!publisher_returned(&mq->publisher, &m))
+		session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a message came back that was not sent");
 }
 
 /* False: it failed, or there is nothing to tell. */
@@ -114,7 +110,8 @@ complete(struct rmq *mq, struct rmq_bytes method, const struct content_header *h
 		return session_failed(mq);
 	if (codec_method_id(method) == AMQP_BASIC_DELIVER_METHOD)
 		return delivered(mq, decoded, h, body, ev);
-	return returned(mq, decoded, h, body, ev);
+	returned(mq, decoded, h, body);
+	return false;
 }
 
 static bool

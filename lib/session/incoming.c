@@ -41,15 +41,9 @@ on_reply(struct rmq *mq, amqp_method_number_t id, void *method)
 }
 
 static void
-on_nacked_record(void *arg, uint64_t cookie, bool given_up)
-{
-	session_event(arg, (struct rmq_event){ .type = RMQ_NACKED, .cookie = cookie, .given_up = given_up });
-}
-
-static void
 on_confirm(struct rmq *mq, uint64_t tag, bool multiple, bool ack)
 {
-	if (!publisher_confirm(&mq->publisher, tag, multiple, ack, on_nacked_record, mq, &mq->error))
+	if (!publisher_confirm(&mq->publisher, tag, multiple, ack, session_publish_event, mq, &mq->error))
 		session_failed(mq);
 	else
 		limits_confirmed(mq);

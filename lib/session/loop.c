@@ -32,6 +32,12 @@ rmq_server_version(const struct rmq *mq)
 	return mq->connection.server_version;
 }
 
+const char *
+rmq_user(const struct rmq *mq)
+{
+	return mq->config.uris[0].user;
+}
+
 static void
 leave(struct rmq *mq)
 {
@@ -101,6 +107,8 @@ rmq_io(struct rmq *mq, short revents)
 		return;
 	unread = !mq->looked && mq->connection.in_end > mq->connection.in_start;
 	mq->paused = mq->looked = false;
+	if (mq->told == mq->events.len)
+		recycle_amqp_pool(&mq->event_pool);
 	if (mq->state != SESSION_WAITING && connection_input(&mq->connection, revents))
 		handshake_guess(&mq->connection);
 	if (session_is_down(mq))
@@ -317,12 +325,6 @@ rmq_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e)
 		return false;
 	limits_accepted(mq);
 	return true;
-}
-
-bool
-rmq_is_unsettled(const struct rmq *mq, uint64_t cookie)
-{
-	return publisher_is_unsettled(&mq->publisher, cookie);
 }
 
 struct rmq_counts

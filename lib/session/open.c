@@ -38,6 +38,7 @@ rmq_open(const struct rmq_config *config)
 	mq->config = *config;
 	set_defaults(&mq->config);
 	init_amqp_pool(&mq->pool, 4096);
+	init_amqp_pool(&mq->event_pool, 4096);
 	mq->qos_took = SESSION_NEVER;
 	connection_init(&mq->connection, &mq->config);
 	publisher_init(&mq->publisher, &mq->config);
@@ -64,6 +65,7 @@ rmq_free(struct rmq *mq)
 	rmq_buffer_free(&mq->content.body);
 	rmq_table_free(mq->headers);
 	empty_amqp_pool(&mq->pool);
+	empty_amqp_pool(&mq->event_pool);
 	free(mq->awaited);
 	rmq_buffer_free(&mq->events);
 	free(mq);

@@ -53,6 +53,26 @@ orders_reset(struct rmq *mq)
 		mq->orders->sent = false;
 }
 
+const char *
+orders_in_doubt(const struct rmq *mq)
+{
+	if (mq->orders == NULL || !mq->orders->sent)
+		return NULL;
+	switch (mq->orders->method) {
+	case AMQP_QUEUE_PURGE_METHOD:
+		return "the queue was purged";
+	case AMQP_QUEUE_DELETE_METHOD:
+		return "the queue was deleted";
+	case AMQP_EXCHANGE_DELETE_METHOD:
+		return "the exchange was deleted";
+	case AMQP_QUEUE_UNBIND_METHOD:
+	case AMQP_EXCHANGE_UNBIND_METHOD:
+		return "the binding was removed";
+	default:
+		return NULL;
+	}
+}
+
 static void
 answer(struct rmq *mq, struct rmq_event ev)
 {

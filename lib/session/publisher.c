@@ -231,21 +231,32 @@ widen(struct publisher *p)
 		doubled(&p->window_bytes, p->window_most_bytes);
 }
 
+/* A failure is reported before the record is settled: without the event it would pass for delivered. */
 static bool
-nacked(struct publisher *p, uint64_t i, bool *given_up, struct rmq_error *e)
+settle(struct publisher *p, uint64_t i, bool ack, publisher_report *report, void *arg)
 {
-	if (!nacked_keep(p, i, given_up))
-		return rmq_no_memory(e);
-	if (*given_up) {
+	struct record *r = record_at(p, i);
+	bool given_up;
+
+	if (ack) {
+		if (r->flags & RECORD_RETURNED && !report(arg, publisher_return_event(p, r)))
+			return false;
+		confirmed(p, r);
+		return true;
+	}
+	if (!nacked_keep(p, i, &given_up) ||
+	    !report(arg, (struct rmq_event){ .type = RMQ_NACKED, .cookie = r->cookie, .given_up = given_up }))
+		return false;
+	if (given_up) {
 		p->counts.nacked++;
-		done(p, record_at(p, i));
+		done(p, r);
 	}
 	return true;
 }
 
 bool
-publisher_confirm(struct publisher *p, uint64_t tag, bool multiple, bool ack,
-    void (*on_nack)(void *, uint64_t cookie, bool given_up), void *arg, struct rmq_error *e)
+publisher_confirm(struct publisher *p, uint64_t tag, bool multiple, bool ack, publisher_report *report, void *arg,
+    struct rmq_error *e)
 {
 	uint64_t last = multiple && tag == 0 ? p->unsent - 1 : p->tag_base + tag - 1;
 	uint64_t i = multiple ? p->first : last;
@@ -254,20 +265,9 @@ publisher_confirm(struct publisher *p, uint64_t tag, bool multiple, bool ack,
 	    (!multiple && record_at(p, i)->flags & RECORD_DONE))
 		return rmq_fail(e, RMQ_PROTOCOL, 0, "broken AMQP: a confirm for tag %llu that was not expected",
 		    (unsigned long long)tag);
-	for (; i <= last; i++) {
-		struct record *r = record_at(p, i);
-		bool given_up;
-
-		if (r->flags & RECORD_DONE)
-			continue;
-		if (ack) {
-			confirmed(p, r);
-			continue;
-		}
-		if (!nacked(p, i, &given_up, e))
-			return false;
-		on_nack(arg, r->cookie, given_up);
-	}
+	for (; i <= last; i++)
+		if (!(record_at(p, i)->flags & RECORD_DONE) && !settle(p, i, ack, report, arg))
+			return rmq_no_memory(e);
 	if (ack)
 		widen(p);
 	forget_settled(p);
@@ -352,15 +352,6 @@ publisher_reopen(struct publisher *p, bool ignored)
 	p->ending = publisher_in_record(p);
 	if (!p->ending)
 		publisher_restart(p, ignored);
-}
-
-bool
-publisher_is_unsettled(const struct publisher *p, uint64_t cookie)
-{
-	for (uint64_t i = p->first; i < p->next; i++)
-		if (record_at(p, i)->cookie == cookie && !(record_at(p, i)->flags & RECORD_DONE))
-			return true;
-	return false;
 }
 
 /* Without nacked records, the first is the oldest. */

@@ -58,6 +58,8 @@ struct publisher {
 	size_t		 frame_max;
 	uint64_t	 last_cookie;
 	struct rmq_counts counts;
+	int		 return_code;	/* of the latest basic.return; RabbitMQ has only 312 NO_ROUTE */
+	char		 return_text[256];
 };
 
 void	publisher_init(struct publisher *, const struct rmq_config *);
@@ -84,14 +86,18 @@ struct pieces {
 void	publisher_gather(const struct publisher *, struct pieces *, bool one_record);
 void	publisher_sent(struct publisher *, size_t);
 
-/* Calls on_nack for each record that the broker refused. */
-bool	publisher_confirm(struct publisher *, uint64_t tag, bool multiple, bool ack,
-	    void (*on_nack)(void *, uint64_t cookie, bool given_up), void *, struct rmq_error *);
-/* The record that came back; false: none is like this. */
+/* Receives RMQ_NACKED or RMQ_RETURNED; the strings are valid during the call.  False: no memory. */
+typedef bool publisher_report(void *arg, struct rmq_event ev);
+
+bool	publisher_confirm(struct publisher *, uint64_t tag, bool multiple, bool ack, publisher_report *report,
+	    void *arg, struct rmq_error *);
+/* Marks the record that came back, to be reported with its confirm; false: none is like this. */
 struct returned {
-	struct rmq_bytes exchange, routing_key, properties, body;
+	int		 code;
+	struct rmq_bytes text, exchange, routing_key, properties, body;
 };
-bool	publisher_returned(struct publisher *, const struct returned *, uint64_t *cookie);
+bool	publisher_returned(struct publisher *, const struct returned *);
+struct rmq_event publisher_return_event(const struct publisher *p, const struct record *r);
 /*
  * The broker has closed the channel over one record.  1: this one (it is given up), 0: it can be any of
  * several, which will be sent one by one on the next channel, -1: there is none that it can be.
@@ -99,7 +105,6 @@ bool	publisher_returned(struct publisher *, const struct returned *, uint64_t *c
 int	publisher_refused(struct publisher *, uint64_t *cookie);
 /* The broker broke down, perhaps over a record.  True: over this one, again and again; it is given up. */
 bool	publisher_crashed(struct publisher *, uint64_t *cookie);
-bool	publisher_is_unsettled(const struct publisher *, uint64_t cookie);
 struct rmq_counts publisher_counts(const struct publisher *);
 
 #endif

@@ -233,6 +233,15 @@ exchange_in(const char *head)
 	return (const uint8_t *)head + FRAME_START + 6;
 }
 
+void
+record_target(const char *head, struct rmq_bytes *exchange, struct rmq_bytes *routing_key)
+{
+	const uint8_t *name = exchange_in(head), *key = name + 1 + name[0];
+
+	*exchange = (struct rmq_bytes){ name[0], name + 1 };
+	*routing_key = (struct rmq_bytes){ key[0], key + 1 };
+}
+
 bool
 record_same_target(const char *head, const char *other)
 {

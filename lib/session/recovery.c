@@ -213,6 +213,18 @@ forget_connection(struct rmq *mq, const struct rmq_error *e)
 	mq->blocked_deadline = mq->confirm_deadline = SESSION_NEVER;
 }
 
+/* Fails the session if a destructive order may have been carried out, so that it is not sent again. */
+static bool
+fail_order_in_doubt(struct rmq *mq, const struct rmq_error *e)
+{
+	const char *effect = orders_in_doubt(mq);
+
+	if (effect == NULL || (is_refusal(e) && e->code != AMQP_INTERNAL_ERROR))
+		return false;
+	session_fail(mq, RMQ_UNCONFIRMED, e->code, "cannot tell whether %s: %s", effect, e->text);
+	return true;
+}
+
 void
 recovery_down(struct rmq *mq)
 {
@@ -220,7 +232,7 @@ recovery_down(struct rmq *mq)
 	bool was_up = mq->state == SESSION_READY || is_replacing(mq), again = guessed_wrong(mq, &e);
 	bool voids = was_up || mq->delivered;
 
-	if (mq->state >= SESSION_CLOSED)
+	if (mq->state >= SESSION_CLOSED || fail_order_in_doubt(mq, &e))
 		return;
 	if (mq->state == SESSION_LEAVING) {
 		down_while_leaving(mq, &e);

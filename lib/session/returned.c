@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Which record came back: basic.return has all of a message, but no delivery tag. */
+#include <stdio.h>
+
 #include "session/publisher.h"
 #include "session/record.h"
 
@@ -32,7 +34,7 @@ find_returned(struct publisher *p, const struct returned *m, uint64_t *at)
 }
 
 bool
-publisher_returned(struct publisher *p, const struct returned *m, uint64_t *cookie)
+publisher_returned(struct publisher *p, const struct returned *m)
 {
 	uint64_t at = 0;
 	struct record *r = find_returned(p, m, &at);
@@ -41,6 +43,18 @@ publisher_returned(struct publisher *p, const struct returned *m, uint64_t *cook
 		return false;
 	r->flags |= RECORD_RETURNED;
 	p->return_hint = at + 1;
-	*cookie = r->cookie;
+	p->return_code = m->code;
+	snprintf(p->return_text, sizeof p->return_text, "%.*s", RMQ_TEXT(m->text));
 	return true;
+}
+
+struct rmq_event
+publisher_return_event(const struct publisher *p, const struct record *r)
+{
+	struct rmq_event ev = {
+		.type = RMQ_RETURNED, .cookie = r->cookie, .code = p->return_code, .text = rmq_bytes(p->return_text),
+	};
+
+	record_target(record_bytes(p, r), &ev.exchange, &ev.routing_key);
+	return ev;
 }

@@ -48,6 +48,28 @@ session_event(struct rmq *mq, struct rmq_event ev)
 		session_no_memory(mq);
 }
 
+static bool
+copy_to_event_pool(struct rmq *mq, struct rmq_bytes *bytes)
+{
+	void *copy;
+
+	if (bytes->data == NULL)
+		return true;
+	if ((copy = amqp_pool_alloc(&mq->event_pool, bytes->len + 1)) == NULL)
+		return session_no_memory(mq);
+	bytes->data = memcpy(copy, bytes->data, bytes->len);
+	return true;
+}
+
+bool
+session_publish_event(void *session, struct rmq_event ev)
+{
+	if (copy_to_event_pool(session, &ev.exchange) && copy_to_event_pool(session, &ev.routing_key) &&
+	    copy_to_event_pool(session, &ev.text))
+		session_event(session, ev);
+	return !rmq_failed(session);
+}
+
 bool
 session_put(struct rmq *mq, amqp_method_number_t id, void *method)
 {

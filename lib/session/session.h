@@ -142,6 +142,7 @@ struct rmq {
 
 	struct rmq_buffer events;		/* each is a struct rmq_event */
 	size_t		 told;			/* bytes of them that rmq_next() has handed out */
+	amqp_pool_t	 event_pool;		/* the strings of RMQ_RETURNED events */
 	char		 lost_text[512], refused_text[256];
 	char		 trouble[512];		/* why there is no connection; "": there is one */
 };
@@ -153,6 +154,7 @@ bool	session_failed(struct rmq *);		/* its error says why */
 bool	session_no_memory(struct rmq *);
 bool	session_takes_name(struct rmq *, const char *);	/* else it fails: the name is too long */
 void	session_event(struct rmq *, struct rmq_event);
+bool	session_publish_event(void *session, struct rmq_event ev);	/* a publisher_report; copies the strings */
 void	session_lost(struct rmq *, const char *why, bool taken_back);	/* tells it; tags are void */
 bool	session_put(struct rmq *, amqp_method_number_t, void *method);	/* on the channel; false: it is down */
 bool	session_is_down(const struct rmq *);	/* its connection is, and nothing was done about it yet */
@@ -206,6 +208,7 @@ void	orders_run(struct rmq *);		/* sends the first, if the channel is ready and 
 void	orders_reset(struct rmq *);		/* the channel is gone */
 void	orders_answered(struct rmq *, amqp_method_number_t reply, void *method);
 void	orders_refused(struct rmq *, int code);	/* refused_text says why */
+const char *orders_in_doubt(const struct rmq *mq);	/* effect of an unanswered destructive order, or NULL */
 void	orders_free(struct rmq *);
 
 /* delivery.c: messages that come in, and what is said of them; both as incoming_next() */

@@ -319,7 +319,7 @@ test_order_without_answer(void **state)
 
 	(void)state;
 	peer_listen(&p, &(struct rmq_config){ .retry_limit = 10000 });
-	rmq_purge_queue(p.mq, "q");
+	rmq_look_at_queue(p.mq, "q");
 	peer_accept(&p);
 	peer_ready(&p);
 	for (int i = 0; i < 200 && !rmq_failed(p.mq); i++) {

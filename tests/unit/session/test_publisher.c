@@ -331,21 +331,23 @@ test_returns(void **state)
 	for (int i = 0; i < 5; i++)
 		peer_expect_publish(&p, &c);
 	peer_return(&p, 312, "logs", "k", rmq_bytes("a"));
-	ev = peer_event(&p, RMQ_RETURNED);
-	assert_int_equal(ev->cookie, 1);
-	assert_int_equal(ev->code, 312);
-	assert_string_equal(ev->text, "NO_ROUTE");
-	assert_string_equal(ev->routing_key, "k");
 	peer_return(&p, 312, "logs", "k", rmq_bytes("a"));
-	assert_int_equal(peer_event(&p, RMQ_RETURNED)->cookie, 3);
 	peer_return(&p, 312, "logs", "k", rmq_bytes("b"));
-	assert_int_equal(peer_event(&p, RMQ_RETURNED)->cookie, 2);
 	peer_return(&p, 312, "logs", "k", rmq_bytes(""));
-	assert_int_equal(peer_event(&p, RMQ_RETURNED)->cookie, 4);
 	peer_counts(&p, 0, 0, 0, 5);
+	peer_no_event(&p);
 	peer_ack(&p, 3, true);
+	for (uint64_t cookie = 1; cookie <= 3; cookie++) {
+		ev = peer_event(&p, RMQ_RETURNED);
+		assert_int_equal(ev->cookie, cookie);
+		assert_int_equal(ev->code, 312);
+		assert_string_equal(ev->text, "NO_ROUTE");
+		assert_string_equal(ev->routing_key, "k");
+	}
 	peer_counts(&p, 0, 3, 0, 2);
 	peer_ack(&p, 5, true);
+	assert_int_equal(peer_event(&p, RMQ_RETURNED)->cookie, 4);
+	peer_no_event(&p);
 	peer_counts(&p, 1, 4, 0, 0);
 	assert_int_equal(rmq_counts(p.mq).settled_through, 5);
 	peer_return(&p, 312, "logs", "other", rmq_bytes("a"));
@@ -369,8 +371,8 @@ test_returned_large(void **state)
 	peer_expect_publish(&p, &c);
 	peer_expect_publish(&p, &c);
 	peer_return(&p, 312, "logs", "k", body);
-	assert_int_equal(peer_event(&p, RMQ_RETURNED)->cookie, 2);
 	peer_ack(&p, 2, true);
+	assert_int_equal(peer_event(&p, RMQ_RETURNED)->cookie, 2);
 	peer_counts(&p, 1, 1, 0, 0);
 	peer_content_free(&c);
 	peer_close(&p);

@@ -34,7 +34,7 @@ test_unsettled_again(void **state)
 	for (int i = 0; i < 6; i++)
 		peer_expect_publish(&p, &c);
 	peer_return(&p, 312, "logs", "k5", rmq_bytes("k5"));
-	peer_event(&p, RMQ_RETURNED);
+	peer_no_event(&p);
 	peer_ack(&p, 2, true);
 	peer_ack(&p, 6, false);
 	peer_counts(&p, 3, 0, 0, 3);
