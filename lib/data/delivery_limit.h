@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * A negative x-delivery-limit means "unlimited" since RabbitMQ 4.0.  Older brokers compare it with the delivery count
+ * and drop a message at its first requeue; there a queue without the argument is unlimited.
+ */
+#ifndef RMQ_DELIVERY_LIMIT_H
+#define RMQ_DELIVERY_LIMIT_H
+
+#include <rmq_data.h>
+
+/* Removes a negative limit from queue arguments (may be NULL) if this broker would misread it. */
+void	delivery_limit_adapt(struct rmq_table *arguments, const char *version);
+/* True if a declaration without a limit was refused because the existing queue has such a misread one. */
+bool	delivery_limit_is_harmful(struct rmq_bytes refusal, const char *version);
+
+#endif
