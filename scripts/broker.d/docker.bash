@@ -79,6 +79,12 @@ docker_tls_url() {
 	echo "amqps://guest:guest@localhost:$((port + 5000))"
 }
 
+docker_management_url() {
+	# shellcheck source=/dev/null
+	. "$dir/docker.env"
+	[[ $RABBITMQ_TAG == *management* ]] && echo "http://127.0.0.1:$RABBITMQ_MGMT_PORT"
+}
+
 docker_can() {
 	:
 }

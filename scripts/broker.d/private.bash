@@ -33,6 +33,7 @@ private_configure() { # PORT SBIN
 	echo '[].' | tee "$dir/advanced.config" >"$dir/enabled_plugins"
 	: >"$dir/env.conf"
 	private_settings "$1" >"$dir/rabbitmq.conf"
+	[ "${BROKER_MANAGEMENT:-}" = no ] || private_enable_management $(($1 + 2500))
 	private_environment "$1" "$2" >"$dir/env"
 	[ -z "${BROKER_JOIN:-}" ] || private_join "$1" || return
 	echo "$1" >"$dir/port"
@@ -51,6 +52,13 @@ private_settings() { # PORT
 	echo "ssl_options.keyfile = $dir/tls/server.key"
 	echo "ssl_options.verify = verify_peer"
 	echo "ssl_options.fail_if_no_peer_cert = false"
+}
+
+# Plugins start before the AMQP listener, so a node that answers AMQP answers HTTP too.
+private_enable_management() { # PORT
+	echo '[rabbitmq_management].' >"$dir/enabled_plugins"
+	printf 'management.tcp.%s\n' 'ip = 127.0.0.1' "port = $1" >>"$dir/rabbitmq.conf"
+	echo "http://127.0.0.1:$1" >"$dir/management-url"
 }
 
 # A node that is started for the first time joins the one that is up there. Nodes of a cluster share a cookie and an epmd.
@@ -135,6 +143,10 @@ private_url() {
 
 private_tls_url() {
 	[ -d "$dir/tls" ] && echo "amqps://guest:guest@localhost:$(($(<"$dir/port") + 5000))"
+}
+
+private_management_url() {
+	cat "$dir/management-url" 2>/dev/null
 }
 
 private_can() {

@@ -42,6 +42,10 @@ url_tls_url() {
 	[ -n "${BROKER_TLS_URL:-}" ] && echo "$BROKER_TLS_URL"
 }
 
+url_management_url() {
+	[ -n "${BROKER_MANAGEMENT_URL:-}" ] && echo "$BROKER_MANAGEMENT_URL"
+}
+
 url_can() { # CONTROL
 	local command="BROKER_${1^^}"
 	[ -n "${!command:-}" ]
