@@ -6,11 +6,13 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sysexits.h>
 #include <unistd.h>
 
 #include "broker/connect.h"
 #include "broker/context.h"
+#include "broker/overrides.h"
 #include "broker/password.h"
 #include "broker/renewal.h"
 #include "broker/urls.h"
@@ -19,20 +21,18 @@
 
 enum { SECOND = 1000, DEFAULT_WAIT = 60 * SECOND };
 
-static opt_set add_url, name_context, refuse_password, set_password_from, set_retry_time;
+static opt_set add_url, name_context, refuse_password, set_management_url, set_password_from, set_retry_time;
+static opt_set set_abbreviated_password_file;
 
 static struct opt_list	 given;			/* URLs, copies: what stood in argv is hidden */
-static const char	*context, *server, *vhost, *username, *connection_name;
+static const char	*context, *management_url;
+static struct overrides	 overrides = { .sasl = SASL_UNSET };
 static struct password_from password_from;
-static const char	*tls_ca, *tls_cert, *tls_key;
-static int64_t		 port, heartbeat, connect_timeout, wait_time, retry_time;
-static bool		 insecure;
+static int64_t		 connect_timeout, wait_time, retry_time;
 static bool		 in_file;		/* options come from there */
 bool			 connect_verbose;
-static int		 sasl = -1;
 
 static const char *const sasl_words[] = { "plain", "external", NULL };
-enum { SASL_PLAIN, SASL_EXTERNAL };
 
 const struct opt opt_connect[] = {
 	{ .help = "Connection" },
@@ -41,27 +41,29 @@ const struct opt opt_connect[] = {
 	    .many = true, .common = true },
 	{ 0, "context", "NAME", name_context, &context,
 	    "name of a URL in the configuration file (default: $AMQP_CONTEXT)" },
-	{ 0, "server", "HOST[:PORT]", opt_string, &server, "host to connect to", .max = 1024 },
-	{ 0, "port", "PORT", opt_number, &port, "port to connect to", .min = 1, .max = UINT16_MAX },
-	{ 0, "vhost", "NAME", opt_string, &vhost, "virtual host", .max = 255 },
-	{ 0, "username", "NAME", opt_string, &username, "user name", .max = 255 },
+	{ 0, "server", "HOST[:PORT]", opt_string, &overrides.server, "host to connect to", .max = 1024 },
+	{ 0, "port", "PORT", opt_number, &overrides.port, "port to connect to", .min = 1, .max = UINT16_MAX },
+	{ 0, "vhost", "NAME", opt_string, &overrides.vhost, "virtual host", .max = 255 },
+	{ 0, "username", "NAME", opt_string, &overrides.username, "user name", .max = 255 },
 	{ 0, "password-file", "FILE", set_password_from, &password_from,
 	    "read the password from FILE, which only you may read, or from a pipe", .value = PASSWORD_OF_FILE },
 	{ 0, "password-command", "COMMAND", set_password_from, &password_from,
 	    "take the first line that COMMAND prints as the password", .value = PASSWORD_OF_COMMAND },
 	{ 0, "password", "[PASSWORD]", refuse_password, NULL, NULL },
+	{ 0, "pa|pas|pass|passw|passwo|passwor", "FILE", set_abbreviated_password_file, &password_from,
+	    .value = PASSWORD_OF_FILE },
 	{ 0, "ask-password", NULL, set_password_from, &password_from, "prompt for the password",
 	    .value = PASSWORD_OF_TERMINAL },
-	{ 0, "sasl", "HOW", opt_choice, &sasl, "log in with a password or a client certificate",
+	{ 0, "sasl", "HOW", opt_choice, &overrides.sasl, "log in with a password or a client certificate",
 	    .choices = sasl_words },
-	{ 0, "tls-ca", "FILE", opt_string, &tls_ca, "CA certificates to trust instead of the system's" },
-	{ 0, "tls-cert", "FILE", opt_string, &tls_cert, "client certificate" },
-	{ 0, "tls-key", "FILE", opt_string, &tls_key, "private key of the client certificate" },
-	{ 0, "cacert|cafile|tls-ca-file", "FILE", opt_string, &tls_ca, .ours = "--tls-ca" },
-	{ 0, "cert", "FILE", opt_string, &tls_cert, .ours = "--tls-cert" },
-	{ 0, "key", "FILE", opt_string, &tls_key, .ours = "--tls-key" },
-	{ 'k', "insecure", NULL, opt_flag, &insecure, "do not verify the broker's certificate" },
-	{ 0, "heartbeat", "SECS", opt_seconds, &heartbeat, "heartbeat interval (default: 30)",
+	{ 0, "tls-ca", "FILE", opt_string, &overrides.tls_ca, "CA certificates to trust instead of the system's" },
+	{ 0, "tls-cert", "FILE", opt_string, &overrides.tls_cert, "client certificate" },
+	{ 0, "tls-key", "FILE", opt_string, &overrides.tls_key, "private key of the client certificate" },
+	{ 0, "cacert|cafile|tls-ca-file", "FILE", opt_string, &overrides.tls_ca, .ours = "--tls-ca" },
+	{ 0, "cert", "FILE", opt_string, &overrides.tls_cert, .ours = "--tls-cert" },
+	{ 0, "key", "FILE", opt_string, &overrides.tls_key, .ours = "--tls-key" },
+	{ 'k', "insecure", NULL, opt_flag, &overrides.insecure, "do not verify the broker's certificate" },
+	{ 0, "heartbeat", "SECS", opt_seconds, &overrides.heartbeat, "heartbeat interval (default: 30)",
 	    .min = SECOND, .max = INT64_C(65535) * SECOND },
 	{ 0, "connect-timeout", "SECS", opt_seconds, &connect_timeout,
 	    "time limit for the first connection (default: 10)",
@@ -70,8 +72,10 @@ const struct opt opt_connect[] = {
 	    .min = 1, .max = INT64_C(86400) * SECOND, .value = DEFAULT_WAIT },
 	{ 0, "retry-time", "SECS", set_retry_time, NULL,
 	    "time limit for reconnecting, or \"forever\"" },
-	{ 0, "connection-name", "NAME", opt_string, &connection_name,
+	{ 0, "connection-name", "NAME", opt_string, &overrides.connection_name,
 	    "connection name shown in the management UI", .max = 255 },
+	{ 0, "management-url", "URL", set_management_url, &management_url,
+	    "management plugin, for queue list and exchange list (default: $AMQP_MANAGEMENT_URL)" },
 	{ 'v', "verbose", NULL, opt_flag, &connect_verbose, "report connections; senders also count what was sent" },
 	{ 0, "host|hostname", .ours = "use --server" },
 	{ 0, "user", .ours = "use --username" },
@@ -95,6 +99,21 @@ add_url(const struct opt *o, char *arg)
 	(void)o;
 	urls_hide(arg);
 	return wrong;
+}
+
+/* Keeps a copy, and hides a login in the process's arguments. */
+static const char *
+set_management_url(const struct opt *o, char *arg)
+{
+	static char *copy;
+
+	(void)o;
+	free(copy);
+	copy = check(strdup(arg));
+	management_url = urls_trim(copy);
+	if (strchr(arg, '@') != NULL)
+		memset(arg, 'x', strlen(arg));
+	return NULL;
 }
 
 static const char *
@@ -122,6 +141,13 @@ set_password_from(const struct opt *o, char *arg)
 		return "not a command";
 	password_from = (struct password_from){ (enum password_source)o->value, arg };
 	return NULL;
+}
+
+/* What names no file is probably the password itself, which an error must not repeat. */
+static const char *
+set_abbreviated_password_file(const struct opt *o, char *arg)
+{
+	return !in_file && access(arg, F_OK) == 0 ? set_password_from(o, arg) : refuse_password(o, arg);
 }
 
 /* Zero must stay what it says, though zero asks the session for its default. */
@@ -154,24 +180,19 @@ take_urls(const char *list, const char *from, int status)
 		    "cannot use the URL of %s: %s", from, error.text);
 }
 
-/* Of an address without more than HOST:PORT. */
+/* Whether the command line, or a more specific part of the file, has settled this option through another one. */
 static bool
-has_port(const char *address)
+is_overridden(const struct opt *o)
 {
-	const char *bracket = strrchr(address, ']');
-
-	return strchr(bracket != NULL ? bracket : address, ':') != NULL;
+	return (o->to == &overrides.port && overrides_server_has_port(&overrides)) ||
+	    (o->to == &wait_time && connect_timeout != 0) ||
+	    (o->to == &management_url && (overrides.server != NULL || given.count > 0));
 }
 
-/*
- * What --url and the variables say is whole, and nothing of a file is mixed into it.  Nor is there anything of it where
- * an option here says the same in another way.
- */
+/* What --url and the variables say is whole, and nothing of a file is mixed into it. */
 static void
 use_context(void)
 {
-	bool own_port = server != NULL && has_port(server) && port == 0;
-	bool own_limit = connect_timeout != 0 && wait_time == 0;
 	static const struct opt *const groups[] = { opt_connect, NULL };
 	const char *named = context != NULL ? context : getenv(context_variable);
 
@@ -180,9 +201,25 @@ use_context(void)
 	if (given.count > 0 || (context == NULL && urls_variable() != NULL))
 		return;
 	in_file = true;
-	context_use(named != NULL && *named != '\0' ? named : NULL, groups);
-	port = own_port ? 0 : port;
-	wait_time = own_limit ? 0 : wait_time;
+	context_use(named != NULL && *named != '\0' ? named : NULL, groups, is_overridden);
+}
+
+/* The variable goes with AMQP_URL: where options name another broker, it would get the wrong login. */
+static void
+find_management_url(void)
+{
+	char *variable = getenv("AMQP_MANAGEMENT_URL");
+	bool elsewhere = context != NULL || (urls_variable() != NULL && (given.count > 0 || overrides.server != NULL));
+
+	if (management_url == NULL && !elsewhere && variable != NULL && *variable != '\0')
+		management_url = urls_trim(check(strdup(variable)));
+	overrides.https = management_url != NULL && strncasecmp(management_url, "https://", 8) == 0;
+}
+
+const char *
+connect_management_url(void)
+{
+	return management_url;
 }
 
 static void
@@ -199,120 +236,6 @@ collect_urls(void)
 	urls_hide_variables();
 	if (urls.count == 0)
 		take_urls("amqp://guest:guest@localhost", "default", EX_SOFTWARE);
-}
-
-/* What single options change. */
-
-static void
-replace(char **field, const char *value)
-{
-	if (value == NULL)
-		return;
-	if (*field != NULL)
-		explicit_bzero(*field, strlen(*field));
-	free(*field);
-	*field = check(strdup(value));
-}
-
-static void
-free_hosts(struct rmq_uri *u)
-{
-	size_t i;
-
-	for (i = 0; i < u->nhosts; i++)
-		free(u->hosts[i].name);
-	free(u->hosts);
-}
-
-/* An address without all that is not a host; a port that it does not have stays what it was. */
-static void
-replace_hosts(struct rmq_uri *u)
-{
-	struct rmq_error error = { 0 };
-	struct rmq_uri other;
-	char url[1100];
-	size_t i;
-
-	snprintf(url, sizeof url, "%s://%s", u->tls ? "amqps" : "amqp", server);
-	if (strpbrk(server, "/?#@") != NULL)
-		tool_fail(EX_USAGE, "cannot use --server: it is not HOST or HOST:PORT");
-	if (!rmq_uri_parse(&other, url, &error))
-		tool_fail(error.status == RMQ_SYSTEM ? EX_OSERR : EX_USAGE, "cannot use --server: %s", error.text);
-	for (i = 0; i < other.nhosts && !has_port(server); i++)
-		other.hosts[i].port = u->hosts[0].port;
-	free_hosts(u);
-	u->hosts = other.hosts;
-	u->nhosts = other.nhosts;
-	other.hosts = NULL;
-	other.nhosts = 0;
-	rmq_uri_free(&other);
-}
-
-/* A password is one user's: with another name it is not sent. */
-static void
-refine_login(struct rmq_uri *u, const char *password)
-{
-	if (username != NULL && strcmp(u->user, username) != 0 && *u->user != '\0')
-		replace(&u->password, "");
-	replace(&u->user, username);
-	replace(&u->password, password);
-	if (sasl != -1)
-		u->external = sasl == SASL_EXTERNAL;
-	if (u->external && !u->tls)
-		tool_fail(EX_USAGE, "cannot log in by certificate: that needs an amqps:// URL");
-}
-
-static void
-refine_tls(struct rmq_uri *u)
-{
-	const char *option = tls_ca != NULL ? "--tls-ca" : tls_cert != NULL ? "--tls-cert" :
-	    tls_key != NULL ? "--tls-key" : insecure ? "--insecure" : NULL;
-
-	if (option != NULL && !u->tls)
-		tool_fail(EX_USAGE, "cannot use %s: it is for amqps:// URLs, and this one is amqp://", option);
-	replace(&u->cacertfile, tls_ca);
-	replace(&u->certfile, tls_cert);
-	replace(&u->keyfile, tls_key);
-	if (insecure)
-		u->verify = 0;
-}
-
-static void
-refine_times(struct rmq_uri *u)
-{
-	if (heartbeat != 0)
-		u->heartbeat = -1;
-}
-
-static void
-refine(struct rmq_uri *u, const char *password)
-{
-	size_t i;
-
-	if (server != NULL)
-		replace_hosts(u);
-	for (i = 0; i < u->nhosts && port != 0; i++)
-		u->hosts[i].port = (uint16_t)port;
-	replace(&u->vhost, vhost);
-	refine_login(u, password);
-	refine_tls(u);
-	refine_times(u);
-	if (connection_name != NULL)
-		replace(&u->connection_name, connection_name);
-}
-
-/* The one that was asked for is one user's, and no other one's broker gets it. */
-static void
-refine_all(const char *password)
-{
-	char *user = check(strdup(urls.uris[0].user));
-
-	for (size_t i = 0; i < urls.count; i++) {
-		bool same = username != NULL || strcmp(urls.uris[i].user, user) == 0;
-
-		refine(&urls.uris[i], same ? password : NULL);
-	}
-	free(user);
 }
 
 void
@@ -334,7 +257,7 @@ find_password(void)
 	case PASSWORD_OF_URL:
 		return NULL;
 	case PASSWORD_OF_TERMINAL:
-		return password_ask(username != NULL ? username : urls.uris[0].user);
+		return password_ask(overrides.username != NULL ? overrides.username : urls.uris[0].user);
 	default:
 		return renewal_first(&password_from);
 	}
@@ -370,8 +293,11 @@ connect_config(const char *program)
 
 	use_context();
 	collect_urls();
+	find_management_url();
 	password = find_password();
-	refine_all(password);
+	if (password != NULL)
+		password_warn(password);
+	overrides_apply(&overrides, &urls, password);
 	connect_warn(&urls);
 	if (password != NULL)
 		explicit_bzero(password, strlen(password));
@@ -379,10 +305,11 @@ connect_config(const char *program)
 	return (struct rmq_config){
 		.uris = urls.uris,
 		.nuris = urls.count,
-		.name = connection_name == NULL && program != NULL ? default_name(program) : connection_name,
+		.name = overrides.connection_name == NULL && program != NULL ? default_name(program) :
+		    overrides.connection_name,
 		.product = "rmq-tools",
 		.version = tool_version,
-		.heartbeat = heartbeat,
+		.heartbeat = overrides.heartbeat,
 		.first_limit = first_limit(),
 		.retry_limit = retry_time,
 		.new_passwords = renewal_begin(&urls),

@@ -17,6 +17,7 @@ extern bool connect_verbose;
  * program: after which the connection is called, NULL: it has no name unless one was given.
  */
 struct rmq_config connect_config(const char *program);
+const char *connect_management_url(void);	/* after connect_config(); NULL if none is configured */
 struct urls;
 void	connect_warn(const struct urls *);	/* if a certificate there is not verified */
 struct rmq *connect_open(const struct rmq_config *);	/* a session; without memory for it the program ends */

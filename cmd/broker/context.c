@@ -9,7 +9,9 @@
 #include <unistd.h>
 
 #include "broker/context.h"
+#include "broker/ini.h"
 #include "broker/private.h"
+#include "tool/encoding.h"
 #include "tool/tool.h"
 
 enum { MOST_BYTES = 64 * 1024, FILE_TIME = 1000 };
@@ -18,7 +20,7 @@ enum { ADDRESSES = 1, CERTIFICATES = 2 };	/* lines that a context of its own bro
 const char context_variable[] = "AMQP_CONTEXT";
 
 static char	 path[PATH_MAX] = "the configuration file";
-static char	**lines;		/* of the file, without blanks at their ends */
+static struct ini_line *lines;
 static size_t	 nlines;
 
 /* https://specifications.freedesktop.org/basedir-spec/latest/ */
@@ -67,9 +69,11 @@ read_file(const char *name)
 	}
 	if (n == -1 && name != NULL)
 		tool_fail(EX_CONFIG, "cannot use context '%s': cannot read %s: %s", name, path, why);
-	if (n == -1 || n > MOST_BYTES || memchr(text, '\0', (size_t)n) != NULL)
+	if (n == -1 || (why = encoding_problem(text, (size_t)n)) != NULL)
+		tool_fail(EX_CONFIG, "cannot read %s: %s", path, why);
+	if (n > MOST_BYTES || memchr(text, '\0', (size_t)n) != NULL)
 		tool_fail(EX_CONFIG, "cannot read %s: %s", path,
-		    n == -1 ? why : n > MOST_BYTES ? "it is longer than 65536 bytes" : "it has a NUL byte");
+		    n > MOST_BYTES ? "it is longer than 65536 bytes" : "it has a NUL byte");
 	text[n] = '\0';
 	return text;
 }
@@ -77,12 +81,9 @@ read_file(const char *name)
 static void
 split(char *text)
 {
-	char *line, *end;
+	struct ini_line line = { 0 };
 
-	while ((line = strsep(&text, "\n")) != NULL) {
-		line += strspn(line, " \t");
-		for (end = line + strlen(line); end > line && strchr(" \t\r", end[-1]) != NULL;)
-			*--end = '\0';
+	while (ini_next(&text, &line)) {
 		lines = check(reallocarray(lines, nlines + 1, sizeof *lines));
 		lines[nlines++] = line;
 	}
@@ -91,7 +92,7 @@ split(char *text)
 static size_t
 end_of_part(size_t i)
 {
-	while (i < nlines && *lines[i] != '[')
+	while (i < nlines && lines[i].kind != INI_SECTION)
 		i++;
 	return i;
 }
@@ -100,56 +101,72 @@ end_of_part(size_t i)
 static size_t
 find_context(const char *name)
 {
-	size_t len = strlen(name), i;
+	size_t first = 0;
 
-	for (i = 0; i < nlines; i++)
-		if (lines[i][0] == '[' && strncmp(lines[i] + 1, name, len) == 0 && strcmp(lines[i] + 1 + len, "]") == 0)
-			return i + 1;
-	tool_fail(EX_CONFIG, "cannot use context '%s': %s has no line [%s]", name, path, name);
+	for (size_t i = 0; i < nlines; i++) {
+		if (lines[i].kind != INI_SECTION || lines[i].name == NULL || strcmp(lines[i].name, name) != 0)
+			continue;
+		if (first == 0)
+			first = i + 1;
+		else
+			tool_warn("warning: [%s] is repeated in line %zu of %s; only the section in line %zu is used",
+			    name, lines[i].number, path, lines[first - 1].number);
+	}
+	if (first == 0)
+		tool_fail(EX_CONFIG, "cannot use context '%s': %s has no line [%s]", name, path, name);
+	return first;
 }
 
-static void
-wipe(char *line)
+static const struct opt *
+find_option(const struct ini_line *line, const struct opt *const *groups)
 {
-	explicit_bzero(line, strlen(line));
+	return line->name != NULL ? opt_find(groups, line->name, strlen(line->name)) : NULL;
+}
+
+static bool
+takes(const struct opt *o, const char *argument)
+{
+	return o != NULL && o->arg != NULL && strcmp(o->arg, argument) == 0;
 }
 
 /* "vhost = shop" as --vhost=shop.  A line that is no such pair may be a secret, so it is not shown. */
 static char *
-to_option(const char *line, size_t number, const struct opt *const *groups)
+to_option(const struct ini_line *line, const struct opt *o)
 {
-	size_t name = strcspn(line, "= \t"), value = name + strspn(line + name, " \t");
+	const char *value = "", *prefix = "", *home = getenv("HOME");
 	char *option;
 
-	if ((line[value] != '=' && (line[value] != '\0' || opt_find(groups, line, name) == NULL)) ||
-	    memchr(line, ':', name) != NULL)
-		tool_fail(EX_CONFIG, "cannot use line %zu of %s: it is not NAME = VALUE", number, path);
-	value += line[value] == '=';
-	value += strspn(line + value, " \t");
-	if (asprintf(&option, "--%.*s%s%s", (int)name, line, strchr(line, '=') != NULL ? "=" : "", line + value) == -1)
+	if (line->kind == INI_MALFORMED || (line->value == NULL && o == NULL))
+		tool_fail(EX_CONFIG, "cannot use line %zu of %s: it is not NAME = VALUE", line->number, path);
+	if (line->value != NULL)
+		value = ini_value(line->value, takes(o, "COMMAND") || strcmp(line->name, "connection-name") == 0);
+	if ((takes(o, "FILE") || takes(o, "COMMAND")) && strncmp(value, "~/", 2) == 0 && home != NULL) {
+		prefix = home;
+		value++;
+	}
+	if (asprintf(&option, "--%s%s%s%s", line->name, line->value != NULL ? "=" : "", prefix, value) == -1)
 		check(NULL);
 	return option;
 }
 
 /* What a setter keeps of an option lives as long as the process. */
 static void
-use_line(size_t i, const struct opt *const *groups)
+use_line(const struct ini_line *line, const struct opt *const *groups)
 {
 	static struct opt_list options;
 	struct opt_error error = { .warn = tool_warn };
-	char *option = to_option(lines[i], i + 1, groups);
+	char *option = to_option(line, find_option(line, groups));
 
-	wipe(lines[i]);
 	if (opt_strings(&(struct opt){ .to = &options }, option) != NULL)
 		check(NULL);
 	if (opt_parse(groups, 2, (char *[]){ option, option, NULL }, &error) == -1)
-		tool_fail(EX_CONFIG, "cannot use line %zu of %s: %s", i + 1, path, error.text);
+		tool_fail(EX_CONFIG, "cannot use line %zu of %s: %s", line->number, path, error.text);
 }
 
 static bool
 begins_with(const char *line, const char *name)
 {
-	return strncmp(line, name, strlen(name)) == 0;
+	return line != NULL && strncmp(line, name, strlen(name)) == 0;
 }
 
 /* What says where a broker is, and who logs in there. */
@@ -178,20 +195,21 @@ is_for_tls(const char *line)
 
 /* Lines of one part may add to each other, but not to what stands above them. */
 static void
-use_part(size_t first, unsigned without, const struct opt *const *groups)
+use_part(size_t first, unsigned without, const struct opt *const *groups, bool (*is_overridden)(const struct opt *))
 {
-	size_t end = end_of_part(first), i;
+	size_t end = end_of_part(first), kept = first, i;
 	const struct opt *o;
 
 	for (i = first; i < end; i++) {
-		o = opt_find(groups, lines[i], strcspn(lines[i], "= \t"));
-		if ((o != NULL && opt_is_given(o)) || ((without & ADDRESSES) && is_address(lines[i])) ||
-		    ((without & CERTIFICATES) && is_for_tls(lines[i])))
-			wipe(lines[i]);
+		o = find_option(&lines[i], groups);
+		if ((o != NULL && (opt_is_given(o) || is_overridden(o))) ||
+		    ((without & ADDRESSES) && is_address(lines[i].name)) ||
+		    ((without & CERTIFICATES) && is_for_tls(lines[i].name)))
+			continue;
+		lines[kept++] = lines[i];
 	}
-	for (i = first; i < end; i++)
-		if (*lines[i] != '\0' && *lines[i] != '#')
-			use_line(i, groups);
+	for (i = first; i < kept; i++)
+		use_line(&lines[i], groups);
 }
 
 static bool
@@ -205,7 +223,7 @@ static bool
 has_url(size_t first)
 {
 	for (size_t i = first; i < end_of_part(first); i++)
-		if (is_url(lines[i]))
+		if (is_url(lines[i].name))
 			return true;
 	return false;
 }
@@ -215,13 +233,14 @@ static bool
 is_plain(size_t first)
 {
 	for (size_t i = first; i < end_of_part(first); i++)
-		if (is_url(lines[i]) && strcasestr(lines[i], "amqps://") != NULL)
+		if (lines[i].value != NULL && (is_url(lines[i].name) || begins_with(lines[i].name, "management-url")) &&
+		    strcasestr(lines[i].value, "s://") != NULL)
 			return false;
 	return has_url(first);
 }
 
 void
-context_use(const char *name, const struct opt *const *groups)
+context_use(const char *name, const struct opt *const *groups, bool (*is_overridden)(const struct opt *))
 {
 	char *text = read_file(name);
 	unsigned without = 0;		/* of the part for all */
@@ -234,9 +253,9 @@ context_use(const char *name, const struct opt *const *groups)
 	if (name != NULL) {
 		first = find_context(name);
 		without = (has_url(first) ? ADDRESSES : 0) | (is_plain(first) ? CERTIFICATES : 0);
-		use_part(first, 0, groups);
+		use_part(first, 0, groups, is_overridden);
 	}
-	use_part(0, without, groups);
+	use_part(0, without, groups, is_overridden);
 	explicit_bzero(text, len);
 	free(text);
 	free(lines);

@@ -16,7 +16,8 @@ extern const char context_variable[];	/* names a context, too */
 /*
  * Sets the options that were not given; NULL is no context, what is for all alone.  Exits 78 with a message if there is
  * no such context, or the file is wrong; that there is none is nothing to speak of without a context.
+ * `is_overridden' is asked before each part of the file is applied, and names further options to skip in it.
  */
-void	context_use(const char *name, const struct opt *const *groups);
+void	context_use(const char *name, const struct opt *const *groups, bool (*is_overridden)(const struct opt *o));
 
 #endif

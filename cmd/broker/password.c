@@ -9,6 +9,7 @@
 
 #include "broker/password.h"
 #include "broker/private.h"
+#include "tool/encoding.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
 
@@ -22,9 +23,7 @@ mistake(const char *text, size_t len)
 		return "it is longer than 65536 bytes";
 	if (memchr(text, '\0', len) != NULL)
 		return "it has a NUL byte";
-	if (memchr(text, '\r', len) != NULL)
-		return "it has a carriage return, as files from Windows do";
-	if (memchr(text, '\n', len) != NULL)
+	if (memchr(text, '\n', len) != NULL || memchr(text, '\r', len) != NULL)
 		return "it has more than one line";
 	return NULL;
 }
@@ -32,9 +31,13 @@ mistake(const char *text, size_t len)
 char *
 password_take(char *text, size_t len, const char **wrong)
 {
+	size_t start = encoding_bom_length(text, len), end = len;
 	char *copy = NULL;
 
-	if ((*wrong = mistake(text, len)) == NULL && (copy = strndup(text, len)) == NULL)
+	while (end > start && (text[end - 1] == '\n' || text[end - 1] == '\r'))
+		end--;
+	if ((*wrong = encoding_problem(text, len)) == NULL && (*wrong = mistake(text + start, end - start)) == NULL &&
+	    (copy = strndup(text + start, end - start)) == NULL)
 		*wrong = "out of memory";
 	explicit_bzero(text, len);
 	return copy;
@@ -43,18 +46,27 @@ password_take(char *text, size_t len, const char **wrong)
 char *
 password_from_file(const char *path, int64_t ms, struct rmq_error *e)
 {
-	static char text[PASSWORD_LONGEST + 2];		/* a newline, and one too many */
+	static char text[PASSWORD_LONGEST + 6];		/* a BOM, CRLF, and one too many */
 	char *password = NULL;
 	const char *wrong;
 	ssize_t n = private_read(path, text, sizeof text, ms, &wrong);
 
-	if (n > 0 && text[n - 1] == '\n')
-		n--;
 	if (n >= 0)
 		password = password_take(text, (size_t)n, &wrong);
 	if (password == NULL)
 		rmq_fail(e, RMQ_CONFIG, 0, "cannot read password file '%s': %s", path, wrong);
 	return password;
+}
+
+void
+password_warn(const char *password)
+{
+	size_t len = strlen(password);
+
+	if (len > 0 && ((unsigned char)password[0] <= ' ' || (unsigned char)password[len - 1] <= ' '))
+		tool_warn("warning: the password begins or ends with a blank or control character");
+	else if (!rmq_utf8(rmq_bytes(password)))
+		tool_warn("warning: the password is not UTF-8");
 }
 
 char *

@@ -9,10 +9,12 @@
 
 enum { PASSWORD_LONGEST = 64 * 1024 };
 
-/* A copy of the text, which is wiped; NULL: that is no password, and what is wrong with it. */
+/* A copy of the text without BOM and line ends; the text is wiped.  NULL: it is no password, and `wrong' says why. */
 char	*password_take(char *text, size_t len, const char **wrong);
 /* The one line of a private file, without its newline; a pipe's end is awaited for `ms'.  NULL: the error says why. */
 char	*password_from_file(const char *path, int64_t ms, struct rmq_error *);
+/* Warns of what an editor may have done to it, but which can also be part of a real password. */
+void	 password_warn(const char *password);
 char	*password_ask(const char *user);	/* exits 78 with a message if there is nobody to ask */
 
 #endif

@@ -7,6 +7,9 @@
 #include <strings.h>
 
 #include "broker/urls.h"
+#include "tool/encoding.h"
+
+#define WHITE_SPACE " \t\r\n"
 
 const char *const urls_variables[] = { "AMQP_URL", "RABBITMQ_URL", "CLOUDAMQP_URL", NULL };
 
@@ -32,6 +35,27 @@ urls_hide_variables(void)
 			urls_hide(value);
 }
 
+static char *
+trim_white_space(char *text)
+{
+	for (char *end = text + strlen(text); end > text && strchr(WHITE_SPACE, end[-1]) != NULL;)
+		*--end = '\0';
+	return text + strspn(text, WHITE_SPACE);
+}
+
+char *
+urls_trim(char *text)
+{
+	char *end;
+
+	text = trim_white_space(text + encoding_bom_length(text, strlen(text)));
+	end = *text == '"' || *text == '\'' ? strchr(text + 1, *text) : NULL;
+	if (end == NULL || end[1] != '\0')
+		return text;
+	*end = '\0';
+	return trim_white_space(text + 1);
+}
+
 static bool
 add(struct urls *urls, const char *url, struct rmq_error *error)
 {
@@ -50,11 +74,12 @@ add(struct urls *urls, const char *url, struct rmq_error *error)
 static char *
 cut(char *list)
 {
-	char *comma = list;
+	char *comma = list, *url;
 
 	while ((comma = strchr(comma, ',')) != NULL) {
 		comma++;
-		if (strncasecmp(comma, "amqp://", 7) == 0 || strncasecmp(comma, "amqps://", 8) == 0) {
+		url = comma + strspn(comma, WHITE_SPACE "\"'");
+		if (strncasecmp(url, "amqp://", 7) == 0 || strncasecmp(url, "amqps://", 8) == 0) {
 			comma[-1] = '\0';
 			return comma;
 		}
@@ -84,9 +109,9 @@ urls_add(struct urls *urls, const char *list, struct rmq_error *error)
 
 	if (copy == NULL)
 		return rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");
-	for (url = copy; url != NULL && ok; url = next) {
+	for (url = urls_trim(copy); url != NULL && ok; url = next) {
 		next = cut(url);
-		ok = add(urls, url, error);
+		ok = add(urls, urls_trim(url), error);
 	}
 	explicit_bzero(copy, len);
 	free(copy);

@@ -4,6 +4,7 @@
 #define URLS_H
 
 #include <stddef.h>
+#include <stdio.h>
 
 #include <rmq.h>
 
@@ -20,7 +21,13 @@ struct urls {
 bool	urls_add(struct urls *, const char *list, struct rmq_error *);
 /* Overwrites what is secret in a list that was copied, as rmq_uri_hide() does, so that argv does not show it. */
 void	urls_hide(char *list);
+/* Removes, in place, what an environment file leaves around a URL: a BOM, white space, a pair of quotes. */
+char	*urls_trim(char *text);
 
+/* The list from which urls_add() makes these addresses again, secrets included.  To be freed; NULL: no memory. */
+char	*urls_format(const struct rmq_uri *uris, size_t count);
+void	urls_put_encoded(FILE *out, const char *text);	/* percent-encoded */
+void	urls_put_host(FILE *out, const char *name, unsigned port);	/* HOST:PORT, IPv6 in brackets */
 
 /* Where a list may stand in the environment, in order; ends with NULL. */
 extern const char *const urls_variables[];

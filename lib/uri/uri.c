@@ -51,13 +51,84 @@ parse_scheme(struct rmq_uri *u, struct span *rest, struct rmq_error *e)
 }
 
 static bool
+ambiguous(struct rmq_error *e)
+{
+	return wrong(e, "it is not clear where the password ends "
+	    "(in a password write / as %2f, ? as %3f and @ as %40; in a virtual host write @ as %40)");
+}
+
+/* Whether it starts with NAME:TEXT, where TEXT cannot be a port and so must be a password. */
+static bool
+starts_with_login(struct span authority)
+{
+	struct span port;
+	int n;
+
+	(void)span_cut(&authority, ":[");
+	if (!span_skip(&authority, ':'))
+		return false;
+	port = span_cut(&authority, ",");
+	return port.len > 0 && !span_number(port, 1, UINT16_MAX, &n);
+}
+
+/* Whether the @ at the end of this text may belong to the value of a parameter. */
+static bool
+ends_in_parameter(struct span text)
+{
+	(void)span_cut(&text, "?");
+	return span_has(text, '=');
+}
+
+/* A bare / ? or # in a password is accepted where the address has no other reading. */
+static bool
+split_user_info(struct parts *parts, struct span *rest, struct rmq_error *e)
+{
+	struct span tail = *rest, authority = span_cut(&tail, "/?#");
+	bool unescaped = !span_has(authority, '@') && span_has(tail, '@') && starts_with_login(authority);
+
+	if (span_has(authority, '@') || unescaped) {
+		parts->user_info = span_cut(rest, "@");
+		parts->has_user_info = span_skip(rest, '@');
+	}
+	if (unescaped && (span_has(*rest, '@') || ends_in_parameter(parts->user_info)))
+		return ambiguous(e);
+	return true;
+}
+
+/* Whether NAME:NUMBER is a broker's address rather than a user and the start of a password. */
+static bool
+is_evident_host(struct span hosts)
+{
+	struct span name = span_cut(&hosts, ":");
+	int port;
+
+	if (!span_skip(&hosts, ':') || span_number(span_cut(&hosts, ","), 5671, 5672, &port))
+		return true;
+	return name.len == 0 || *name.p == '[' || strncasecmp(name.p, "localhost:", 10) == 0 ||
+	    (span_has(name, '.') && strspn(name.p, "0123456789.") == name.len);
+}
+
+/* In user:12/ab@host and user:a@b/c@host:5672, host and virtual host, which messages show, would be the password. */
+static bool
+may_hold_password(const struct parts *parts)
+{
+	struct span path = parts->path;
+
+	if (!span_has(path, '@'))
+		return false;
+	if (!parts->has_user_info)
+		return !is_evident_host(parts->hosts);
+	(void)span_cut(&path, "@");
+	return span_has(path, '/') || (span_has(path, ':') && !span_has(parts->hosts, ':'));
+}
+
+static bool
 split(struct parts *parts, struct span rest, struct rmq_error *e)
 {
-	*parts = (struct parts){ .hosts = span_cut(&rest, "/?#") };
-	if (span_has(parts->hosts, '@')) {
-		parts->user_info = span_cut(&parts->hosts, "@");
-		parts->has_user_info = span_skip(&parts->hosts, '@');
-	}
+	*parts = (struct parts){ 0 };
+	if (!split_user_info(parts, &rest, e))
+		return false;
+	parts->hosts = span_cut(&rest, "/?#");
 	if (span_has(parts->hosts, '@'))
 		return wrong(e, "an @ in a user name or password is written as %40");
 	parts->path = span_cut(&rest, "?#");
@@ -65,7 +136,7 @@ split(struct parts *parts, struct span rest, struct rmq_error *e)
 		parts->query = span_cut(&rest, "#");
 	if (rest.len > 0)
 		return wrong(e, "a fragment is not allowed (a # itself is written as %23)");
-	return true;
+	return !may_hold_password(parts) || ambiguous(e);
 }
 
 /* A user without a password has an empty one; the default password is for the default user alone. */
@@ -197,7 +268,7 @@ static bool
 parse_vhost(struct rmq_uri *u, struct span path, struct rmq_error *e)
 {
 	span_skip(&path, '/');
-	if (span_has(path, '/'))
+	if (path.len > 1 && span_has(path, '/'))	/* Celery writes the virtual host / as // */
 		return wrong(e, "a / in the name of a virtual host is written as %2f");
 	if ((u->vhost = span_decode(path.len == 0 ? span("/") : path, e)) == NULL)
 		return false;
@@ -266,12 +337,12 @@ cross_out(char *from, const char *end)
 static void
 hide_secrets(char *text, char *authority)
 {
-	struct span rest = span(authority), secret;
+	struct parts parts;
+	struct span secret;
 	char *colon, *at;
 
-	(void)span_cut(&rest, "?");
-	span_skip(&rest, '?');
-	while ((secret = uri_next_secret(&rest)).len > 0)
+	split(&parts, span(authority), NULL);
+	while ((secret = uri_next_secret(&parts.query)).len > 0)
 		cross_out(text + (secret.p - text), secret.p + secret.len);
 	colon = strchr(authority, ':');
 	at = strrchr(authority, '@');

@@ -75,6 +75,22 @@ check_one(const char *text)
 }
 
 static void
+check_formatted(const struct rmq_uri *u)
+{
+	char *text = urls_format(u, 1);
+	struct rmq_uri again;
+
+	FUZZ_CHECK(text != NULL);
+	if (strlen(text) <= 8192) {
+		FUZZ_CHECK(rmq_uri_parse(&again, text, NULL));
+		FUZZ_CHECK(strcmp(again.password, u->password) == 0 && strcmp(again.vhost, u->vhost) == 0);
+		FUZZ_CHECK(again.nhosts == u->nhosts && strcmp(again.hosts[0].name, u->hosts[0].name) == 0);
+		rmq_uri_free(&again);
+	}
+	free(text);
+}
+
+static void
 check_list(const char *text)
 {
 	struct rmq_error error = { 0 };
@@ -84,8 +100,10 @@ check_list(const char *text)
 		FUZZ_CHECK(*error.text != '\0' && !has_secret(error.text));
 	else
 		check_hidden(&urls, text);
-	for (size_t i = 0; i < urls.count; i++)
+	for (size_t i = 0; i < urls.count; i++) {
+		check_formatted(&urls.uris[i]);
 		rmq_uri_free(&urls.uris[i]);
+	}
 	free(urls.uris);
 }
 

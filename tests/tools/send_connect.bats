@@ -136,8 +136,6 @@ refuses_password() { # FILE REASON
 	refuses_password password "it is empty"
 	echo >password
 	refuses_password password "it is empty"
-	printf 'guest\r\n' >password
-	refuses_password password "it has a carriage return, as files from Windows do"
 	printf 'guest\nlogin: guest\n' >password
 	refuses_password password "it has more than one line"
 	printf 'gue\0st' >password
@@ -213,17 +211,14 @@ interrupts() { # PARENT
 @test "certificates need an amqps URL" {
 	local option
 
-	for option in --tls-ca=x --tls-cert=x --tls-key=x --insecure; do
+	for option in --tls-ca=x --tls-cert=x --tls-key=x; do
 		run -64 send "$option" y
 		[ "$output" = "send: cannot use ${option%=x}: it is for amqps:// URLs, and this one is amqp://" ]
 	done
 	for option in cacert=--tls-ca cert=--tls-cert key=--tls-key; do
 		run -64 send "--${option%=*}" x y
-		[ "${lines[0]}" = "send: --${option%=*} is now ${option#*=}" ]
-		[[ ${lines[1]} == "send: cannot use ${option#*=}: "* ]]
+		[[ $output == "send: cannot use ${option#*=}: "* ]]
 	done
-	run -64 send -k -u amqp://guest:S3CRET@127.0.0.1:1 y
-	[ "$output" = "send: cannot use --insecure: it is for amqps:// URLs, and this one is amqp://" ]
 	run -64 send --sasl=external y
 	run -64 send --sasl=magic y
 }

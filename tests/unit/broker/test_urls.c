@@ -128,9 +128,9 @@ test_what_is_no_address_is_hidden_whole(void **state)
 	(void)state;
 	hides("me:pw@host", "xxxxxxxxxx");
 	hides("amqp:/u:pw@h", "xxxxxxxxxxxx");
-	hides("amqp://u:a/b@h/", "amqp://xxxxxxxx");
-	hides("amqp://u:a?x@h/", "amqp://xxxxxxxx");
-	hides("amqp://u:a#x@h/", "amqp://xxxxxxxx");
+	hides("amqp://u:1/b@h/", "amqp://xxxxxxxx");
+	hides("amqp://u:1?x@h/", "amqp://xxxxxxxx");
+	hides("amqp://u:1#x@h/", "amqp://xxxxxxxx");
 	hides("amqp://u:1/x@h", "amqp://u:xxx@h");
 	hides("amqp://u:a@b@h/", "amqp://xxxxxxxx");
 	hides("amqps://h/?Password=abc", "amqps://xxxxxxxxxxxxxxx");

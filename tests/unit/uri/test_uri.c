@@ -14,6 +14,8 @@
 #include <rmq.h>
 
 #define COUNT(a)	(sizeof (a) / sizeof (a)[0])
+#define AMBIGUOUS	"it is not clear where the password ends " \
+	"(in a password write / as %2f, ? as %3f and @ as %40; in a virtual host write @ as %40)"
 
 /* In order: scheme, user, password, hosts, virtual host. */
 static const struct {
@@ -33,6 +35,14 @@ static const struct {
 	{ "amqp://h/%2fa%2fb", "amqp guest guest h:5672 /a/b" },
 	{ "amqp://h/v", "amqp guest guest h:5672 v" },
 	{ "amqp://h/a:b@c", "amqp guest guest h:5672 a:b@c" },
+	{ "amqp://h//", "amqp guest guest h:5672 /" },
+	{ "amqp://u:pa/ss@h", "amqp u pa/ss h:5672 /" },
+	{ "amqp://u:p?q#r@h:7/v?heartbeat=5", "amqp u p?q#r h:7 v" },
+	{ "amqp://h:5672/a@b", "amqp guest guest h:5672 a@b" },
+	{ "amqp://localhost:7/a@b", "amqp guest guest localhost:7 a@b" },
+	{ "amqp://10.0.0.1:7/a@b", "amqp guest guest 10.0.0.1:7 a@b" },
+	{ "amqp://u:p@h/a@b", "amqp u p h:5672 a@b" },
+	{ "amqp://h:7?connection_name=a@b", "amqp guest guest h:7 /" },
 	{ "amqp://h/a+b", "amqp guest guest h:5672 a+b" },
 	{ "amqp://h/%c3%A9", "amqp guest guest h:5672 \303\251" },
 	{ "amqp://h/\303\251", "amqp guest guest h:5672 \303\251" },
@@ -86,7 +96,6 @@ static const struct {
 	{ "amqp://h:-1", "port is not a number between 1 and 65535" },
 	{ "amqp://h:5672x", "port is not a number between 1 and 65535" },
 	{ "amqp://h:%35", "port is not a number between 1 and 65535" },
-	{ "amqp://u:pa/ss@h", "port is not a number between 1 and 65535" },
 	{ "amqp://h: 5672", "a blank or control character in an address is written as % and two hexadecimal digits" },
 	{ "amqp://h\n", "a blank or control character in an address is written as % and two hexadecimal digits" },
 	{ " amqp://h", "a blank or control character in an address is written as % and two hexadecimal digits" },
@@ -104,11 +113,15 @@ static const struct {
 	{ "amqp://h/a%00b", "%00 is not allowed" },
 	{ "amqp://h%00", "%00 is not allowed" },
 	{ "amqp://u:p@ss@h", "an @ in a user name or password is written as %40" },
+	{ "amqp://guest:12/Secret@host", AMBIGUOUS },
+	{ "amqp://u:/p@h", AMBIGUOUS },
+	{ "amqp://u:a/b@c@h", AMBIGUOUS },
+	{ "amqp://u:a@b/c@h:7", AMBIGUOUS },
+	{ "amqp://u:a@b/c@h/v", AMBIGUOUS },
+	{ "amqps://h:x?password=a@b", AMBIGUOUS },
 	{ "amqp://h#f", "a fragment is not allowed (a # itself is written as %23)" },
 	{ "amqp://h/v#", "a fragment is not allowed (a # itself is written as %23)" },
 	{ "amqp://h?heartbeat=1#f", "a fragment is not allowed (a # itself is written as %23)" },
-	{ "amqp://u:p#q@h", "a fragment is not allowed (a # itself is written as %23)" },
-	{ "amqp://h//", "a / in the name of a virtual host is written as %2f" },
 	{ "amqp://h/a/b", "a / in the name of a virtual host is written as %2f" },
 	{ "amqp://h/v/", "a / in the name of a virtual host is written as %2f" },
 	{ "amqp://::1", "a host has more than one : (an IPv6 address stands in brackets)" },

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * ini - the syntax of the configuration file
+ *
+ * inih is not used because it reads existing files differently: an indented line continues the previous value,
+ * ':' separates a name from its value, and " ;" cuts a command short.  These rules and its limit of 200 bytes a line,
+ * too few for a token, can be changed at run time only in some distributions' builds.
+ */
+#ifndef INI_H
+#define INI_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+enum ini_kind { INI_SECTION, INI_SETTING, INI_MALFORMED };
+
+struct ini_line {
+	enum ini_kind	 kind;
+	size_t		 number;	/* counted from 1 */
+	char		*name;		/* NULL in a malformed line or section header */
+	char		*value;		/* as written, see ini_value(); NULL if there is no '=' */
+};
+
+/*
+ * Cuts the next line that is neither blank nor a comment out of `*text', which it modifies and advances.
+ * `line' starts as all zero and is passed to every call.  Returns false at the end.
+ */
+bool	 ini_next(char **text, struct ini_line *line);
+
+/*
+ * Removes the quotes around a value and the comment after it, in place.  Without quotes a comment starts with
+ * a '#' or ';' that is a word by itself, and `free_text' has none.
+ */
+char	*ini_value(char *value, bool free_text);
+
+#endif
