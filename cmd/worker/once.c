@@ -11,12 +11,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tool/encoding.h"
 #include "tool/save.h"
 #include "tool/tool.h"
 #include "tool/trust.h"
 #include "worker/once.h"
 
 enum { SPELT = sizeof "\\x00", MOST = 2 * ONCE_KEPT, CHUNK = 64 * 1024 };	/* bytes, lines, bytes */
+enum { SECTOR = 512 };
 
 static const char head[] = "# queues and message-ids of what worker --once has done\n";
 
@@ -140,6 +142,17 @@ renew(struct once *o)
 	return true;
 }
 
+/* Removes the bytes of a failed append: a truncated id could be that of another message. */
+static bool
+undo_append(struct once *o, size_t written)
+{
+	int error = errno;
+
+	if (ftruncate(o->fd, lseek(o->fd, 0, SEEK_END) - (off_t)written) == 0)
+		errno = error;
+	return false;
+}
+
 static bool
 append(struct once *o)
 {
@@ -149,7 +162,7 @@ append(struct once *o)
 	while (done < o->fresh.len) {
 		n = write(o->fd, o->fresh.data + done, o->fresh.len - done);
 		if (n == -1 && errno != EINTR)
-			return false;
+			return undo_append(o, done);
 		if (n > 0)
 			done += (size_t)n;
 	}
@@ -180,39 +193,75 @@ read_all(int fd, struct rmq_buffer *text)
 	return n == 0 && rmq_buffer_add(text, "", 1);
 }
 
-/* False: errno tells why, or it is 0 and the file is not ours. */
+/* A write that a crash interrupted ends at a sector boundary or in NULs; any other last line was saved by an editor. */
 static bool
-load(struct once *o, struct rmq_buffer *text)
+repair_end(struct once *o, char *text, size_t size)
 {
-	char *line, *end;
+	size_t len = strlen(text);
+	char *newline = strrchr(text, '\n');
 
-	if (!read_all(o->fd, text))
-		return false;
-	errno = 0;
-	if (strncmp(text->data, head, strlen(head)) != 0)
-		return false;
-	for (line = text->data + strlen(head); (end = strchr(line, '\n')) != NULL; line = end + 1) {
-		*end = '\0';
-		if (!remember(o, line))
-			return false;
-	}
-	return ftruncate(o->fd, line - text->data) == 0;
+	if (len == size && text[len - 1] == '\n')
+		return true;
+	if (newline == NULL || (len == size && size % SECTOR != 0))
+		return write(o->fd, "\n", 1) == 1;
+	tool_warn("warning: '%s' ends in an incomplete line, which is removed", o->path);
+	newline[1] = '\0';
+	return ftruncate(o->fd, newline + 1 - text) == 0;
 }
 
+/* A CR in a name or id is written as \x0d, so a literal one is a line end. */
 static bool
+remember_lines(struct once *o, char *text)
+{
+	size_t malformed = 0;
+	char *line;
+
+	while ((line = strsep(&text, "\r\n")) != NULL) {
+		if (strchr(line, '\t') == NULL)
+			malformed += *line != '\0' && *line != '#';
+		else if (!remember(o, line))
+			return false;
+	}
+	if (malformed > 0)
+		tool_warn("warning: '%s': lines without a tab between queue and id are ignored: %zu",
+		    o->path, malformed);
+	return true;
+}
+
+/* Returns NULL, or why the file cannot be used. */
+static const char *
+load(struct once *o, char *text, size_t size)
+{
+	const char *problem = encoding_problem(text, size);
+	char *start = text + encoding_bom_length(text, size);
+	size_t head_len = strlen(head) - 1;
+
+	if (problem != NULL)
+		return problem;
+	start += strspn(start, "\r\n");
+	if (start == text + size)
+		return renew(o) ? NULL : strerror(errno);
+	if (strncmp(start, head, head_len) != 0)
+		return "it is no file of --once";
+	if (strcspn(start, "\r\n") != head_len)
+		return "blanks or other text were added to the end of its first line";
+	return repair_end(o, text, size) && remember_lines(o, start) ? NULL : strerror(errno);
+}
+
+static const char *
 begin(struct once *o)
 {
 	struct rmq_buffer text = { 0 };
+	const char *why;
 	struct stat st;
-	bool good;
 
 	if ((o->lines = calloc(MOST, sizeof *o->lines)) == NULL || !take(o) || fstat(o->fd, &st) == -1)
-		return false;
+		return errno == EWOULDBLOCK ? "another worker has it" : strerror(errno);
 	if (st.st_size == 0)
-		return renew(o);
-	good = load(o, &text);
+		return renew(o) ? NULL : strerror(errno);
+	why = read_all(o->fd, &text) ? load(o, text.data, text.len - 1) : strerror(errno);
 	rmq_buffer_free(&text);
-	return good;
+	return why;
 }
 
 void
@@ -221,13 +270,8 @@ once_open(struct once *o, const char *path)
 	const char *why;
 
 	o->path = path;
-	if (path == NULL || begin(o))
-		return;
-	if (errno == EWOULDBLOCK)
-		why = "another worker has it";
-	else
-		why = errno != 0 ? strerror(errno) : "it is no file of --once";
-	tool_fail(EX_CANTCREAT, "cannot use '%s': %s", path, why);
+	if (path != NULL && (why = begin(o)) != NULL)
+		tool_fail(EX_CANTCREAT, "cannot use '%s': %s", path, why);
 }
 
 void

@@ -98,7 +98,7 @@ lines_are() { # N FILE
 	kill -KILL "$w_pid"
 	await_end "$w_pid"
 	tail -n +2 state | cut -f 2 >noted
-	printf '%s\thalf' "$queue" >>state
+	printf '%s\thalf\0\0' "$queue" >>state
 	await_consumers 30 0 "$queue"
 	run -0 worker -q "$queue" -P 4 --once state --until-empty sh -c 'echo "$AMQP_MESSAGE_ID" >>log'
 	[ "$(sort -u log | wc -l)" -eq 60 ]
@@ -131,6 +131,44 @@ lines_are() { # N FILE
 	[ "$(cat mine)" = precious ]
 	run -73 worker -q "$queue" --once none/state true
 	[ "$output" = "worker: cannot use 'none/state': No such file or directory" ]
+}
+
+@test "a file saved by an editor gives the clean file's result, also after more is appended" {
+	put 1 2
+	worker -q "$queue" -c 2 --once clean true
+	sed 's/$/\r/' clean >crlf
+	tr '\n' '\r' <clean >cr
+	head -c -1 clean >unterminated
+	{ printf '\xef\xbb\xbf' && head -c -2 crlf; } >notepad
+	for file in crlf cr unterminated notepad; do
+		put 1 2 3 1 2 3
+		[ "$(worker -q "$queue" -c 3 --once $file cat)" = 3 ]
+		[ "$(worker -q "$queue" -c 3 --once $file cat)" = "" ]
+	done
+}
+
+@test "a file that cannot be read as it was written names the cause" {
+	put 1
+	worker -q "$queue" -c 1 --once clean true
+	iconv -t UTF-16 clean >wide
+	run -73 worker -q "$queue" --once wide true
+	[[ $output == *UTF-16* ]]
+	sed 's/$/ /' clean >padded
+	run -73 worker -q "$queue" --once padded true
+	[[ $output == *"blanks or other text were added to the end of its first line" ]]
+	expand clean >blanks
+	run -0 worker -q "$queue" --until-empty --once blanks true
+	[ "$output" = "worker: warning: 'blanks': lines without a tab between queue and id are ignored: 1" ]
+}
+
+@test "an id that a crash cut at a sector boundary is not taken for a shorter one" {
+	put 0 1
+	worker -q "$queue" -c 1 --once state true
+	padding=$((512 - $(wc -c <state) - ${#queue} - 4))
+	printf '#%*s\n%s\t1' "$padding" "" "$queue" >>state
+	run -0 --separate-stderr worker -q "$queue" -c 1 --once state cat
+	[ "$output" = 1 ]
+	[ "$stderr" = "worker: warning: 'state' ends in an incomplete line, which is removed" ]
 }
 
 @test "what cannot be noted is not acknowledged: 74" {

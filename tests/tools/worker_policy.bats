@@ -471,7 +471,7 @@ all_gone() { # FILE
 	run -0 worker -q "$queue" --max-jobs 1 false
 	run -0 --separate-stderr worker -q "$queue" --max-time 500ms cat
 	[ "$output" = 3 ]
-	[ "$stderr" = "worker: --max-time is now --timeout" ]
+	[ "$stderr" = "" ]
 }
 
 # Signals
