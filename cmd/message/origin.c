@@ -41,7 +41,7 @@ origin_note(struct rmq_table *headers, const struct rmq_delivery *d, const char 
 
 	if (origin_known(d, headers, queue))
 		return true;
-	cc = text_of_cc(headers);
+	cc = rmq_table_has(headers, "CC") ? text_of_cc(headers) : NULL;
 	noted = headers_set(headers, "x-origin-exchange", d->exchange, e) &&
 	    headers_set(headers, "x-origin-routing-key", d->routing_key, e) &&
 	    headers_set(headers, "x-origin-queue", rmq_bytes(queue), e) &&
