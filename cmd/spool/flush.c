@@ -86,8 +86,6 @@ conclude(struct flush *f)
 	if (f->nacked > 0)
 		flush_fail(f, EX_TEMPFAIL, "the broker does not take %zu of the messages, which wait: a queue is full, "
 		    "or its node is down", f->nacked);
-	if (f->unheard > 0)
-		tool_warn("warning: nobody received %ju of the messages", (uintmax_t)f->unheard);
 	if (connect_verbose)
 		tool_warn("delivered=%zu set-aside=%zu", f->delivered, f->aside);
 	if (f->sig != 0 && f->status != EX_TEMPFAIL && store_waits(f->dir))

@@ -30,7 +30,6 @@ struct flush {
 
 	size_t		 delivered, aside;
 	size_t		 nacked, left;	/* stay where they are; left: all of these */
-	uint64_t	 unheard;	/* delivered, but nobody received them */
 	int		 status;	/* of the first failure */
 	int		 sig;
 	bool		 over;		/* what waits now waits for the next flush */

@@ -49,10 +49,8 @@ on_event(struct sending *s, const struct rmq_event *e)
 		s->f->nacked++;
 		s->f->left++;
 	}
-	else if (e->type == RMQ_RETURNED && s->route == ROUTE_YES)
-		mark(s, e, RETURNED);
 	else if (e->type == RMQ_RETURNED)
-		s->f->unheard++;
+		mark(s, e, RETURNED);
 }
 
 static void

@@ -69,8 +69,8 @@ waiting() { find kept/new -type f | wc -l; }
 	keep work-publish --spool kept -q "$q" --queue-type=quorum task
 	keep emit_log_direct --spool kept -e "$q-logs" --durable --arg alternate-exchange=amq.match error x
 	keep send --spool kept -q "$q" hello
-	run -0 spool flush kept
-	[ "$output" = "spool flush: warning: nobody received 1 of the messages" ]
+	run -1 spool flush kept
+	[[ $output == 'spool flush: set aside '*': no queue takes it: NO_ROUTE' ]]
 	[ "$(depth "$q")" = 2 ]
 	run -78 queue declare --queue-type=classic "$q"
 	emit_log_direct -e "$q-logs" --declare=strict --durable --arg alternate-exchange=amq.match error x
