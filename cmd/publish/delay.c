@@ -108,8 +108,11 @@ delay_start(struct rmq *mq, const struct target *target)
 	if (declare_options.exclusive)
 		tool_usage("an exclusive queue does not live long enough for --delay and --at");
 	name_destination(target);
+	if (declare_options.how == DECLARE_NONE)
+		return;
 	if (*target->exchange == '\0')
-		rmq_declare_queue(mq, &(struct rmq_queue){ .name = target->routing_key, .declare = RMQ_FIND });
+		rmq_declare_queue(mq, &(struct rmq_queue){
+		    .name = target->routing_key, .declare = RMQ_FIND, .denied_will_do = true });
 	declare_destination(mq, target);
 	for (int power = 0; power <= first_power(due_seconds()); power++)
 		declare_power(mq, power);
