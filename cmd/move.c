@@ -26,8 +26,9 @@ static struct urls target_urls;
 static const struct opt options[] = {
 	{ .help = "Target" },
 	{ 'e', "exchange", "NAME", name_set, &plan.exchange, "exchange to publish to, instead of a queue",
-	    .common = true },
-	{ 0, "routing-key", "KEY", name_set, &plan.routing_key, "routing key, instead of each message's own" },
+	    .common = true, .warn_override = true },
+	{ 0, "routing-key", "KEY", name_set, &plan.routing_key, "routing key, instead of each message's own",
+	    .warn_override = true },
 	{ 0, "to-origin", "[WHERE]", set_origin, NULL,
 	    "move dead letters back to the queue they died in, or with \"exchange\" to where they were published",
 	    .common = true },
@@ -48,6 +49,7 @@ static const struct opt options[] = {
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &plan.prefetch,
 	    "unacknowledged messages at most (default: 500; 10000 with --filter or --dry-run)",
 	    .min = 1, .max = UINT16_MAX },
+	{ 0, "force", NULL, opt_flag, &(bool){ false } },	/* accepted for old scripts; has no effect */
 	{ 0 }
 };
 
@@ -55,6 +57,7 @@ static const struct tool tool = {
 	.name = "move",
 	.about = "move messages from a queue to another place",
 	.operands = "SOURCE [TARGET]",
+	.name_operands = true,
 	.groups = { options, opt_route, opt_change, opt_unset, opt_connect },
 	.examples = { "@ tasks.dead tasks", "@ --dry-run --to-origin tasks.dead" },
 };

@@ -10,11 +10,11 @@
 static struct field	*gone;
 static size_t		 ngone;
 
-static opt_set add_unset;
+static opt_set add_unset, unset_expiration;
 
 const struct opt opt_unset[] = {
 	{ 0, "unset", "NAME", add_unset, NULL, "remove a header or property", .many = true },
-	{ 0, "drop-expiration", .ours = "use --unset expiration" },
+	{ 0, "drop-expiration", NULL, unset_expiration, .ours = "--unset expiration" },
 	{ 0 }
 };
 
@@ -33,6 +33,15 @@ add_unset(const struct opt *o, char *arg)
 		wrong = "not a header or property";
 	ngone += wrong == NULL;
 	return wrong;
+}
+
+static const char *
+unset_expiration(const struct opt *o, char *arg)
+{
+	static char name[] = "expiration";
+
+	(void)arg;
+	return add_unset(o, name);
 }
 
 bool
