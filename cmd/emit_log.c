@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "broker/connect.h"
+#include "input/default.h"
 #include "input/options.h"
 #include "message/declare.h"
 #include "message/name.h"
@@ -35,7 +36,7 @@ static const struct opt options[] = {
 	{ 0, "type", "TYPE", opt_choice, &type, "exchange type (default: the program name's, or fanout)",
 	    .choices = types, .common = true },
 	{ 'e', "exchange", "NAME", name_set, &exchange,
-	    "exchange (default: logs, or TYPE_logs)", .common = true },
+	    "exchange (default: logs, or TYPE_logs)", .common = true, .warn_override = true },
 	{ 0 }
 };
 
@@ -98,6 +99,16 @@ name_target(struct target *target)
 	target->name = name;
 }
 
+static void
+check_default(const struct target *target, int words)
+{
+	struct destination_options destination = { .exchange = exchange };
+
+	if (type != FANOUT)
+		destination.operands = type == HEADERS ? "NAME=VALUE --" : target->routing_key;
+	default_check(words, &destination, "-l");
+}
+
 int
 main(int argc, char *argv[])
 {
@@ -108,7 +119,7 @@ main(int argc, char *argv[])
 	tool_start(&tool, &argc, &argv);
 	taken = take_key(&target, argc, argv) + take_headers(argc, argv);
 	logger_start(&target, severity_keys[type], taken > 0);
-	target.chosen = exchange != NULL || taken > 0 || logger_has_priority();
+	check_default(&target, argc - taken);
 	if (exchange == NULL)
 		exchange = exchanges[type];
 	target.exchange = exchange;

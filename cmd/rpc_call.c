@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "broker/connect.h"
+#include "input/default.h"
 #include "input/options.h"
 #include "input/source.h"
 #include "message/name.h"
@@ -27,10 +28,12 @@ static struct call what = { .exchange = "", .limit = -1 };
 
 static const struct opt options[] = {
 	{ .help = "Request" },
-	{ 'q', "queue", "NAME", name_set, &queue, "queue to send the request to (default: rpc_queue)", .common = true },
-	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange to send it to instead" },
-	{ 'r', "routing-key", "KEY", name_set, &routing_key, "routing key" },
-	{ 'f', "file", "FILE", opt_string, &input_options.file, "read the request from FILE", .common = true },
+	{ 'q', "queue", "NAME", name_set, &queue, "queue to send the request to (default: rpc_queue)", .common = true,
+	    .warn_override = true },
+	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange to send it to instead", .warn_override = true },
+	{ 'r', "routing-key", "KEY", name_set, &routing_key, "routing key", .warn_override = true },
+	{ 'f', "file", "FILE", opt_string, &input_options.file, "read the request from FILE", .common = true,
+	    .warn_override = true },
 	{ 0, "max-message", "SIZE", opt_bytes, &input_options.max_message,
 	    "refuse larger requests (default: 128MiB)", .max = INT64_C(1) << 40 },
 	{ .help = "Reply" },
@@ -81,11 +84,11 @@ choose_target(void)
 static struct rmq_bytes
 read_request(struct input *in, int argc, char *argv[])
 {
-	bool chosen = queue != NULL || exchange != NULL || routing_key != NULL;
-	const struct source_default otherwise = { chosen ? NULL : "30", "words, - or -f" };
+	const struct source_default otherwise = { "30", "words, - or -f" };
 	struct rmq_bytes body = { 0 };
 	enum input_status got;
 
+	default_check(argc, &(struct destination_options){ queue, exchange, routing_key, NULL }, "-f FILE");
 	source_open(in, &otherwise, argc, argv);
 	while ((got = input_next(in, &body)) == INPUT_MORE)
 		input_await(in);

@@ -11,21 +11,27 @@
 #include <stdio.h>
 
 #include "broker/connect.h"
+#include "input/default.h"
 #include "input/options.h"
 #include "message/declare.h"
 #include "message/name.h"
 #include "message/properties.h"
 #include "publish/due.h"
 #include "publish/publish.h"
+#include "publish/restore.h"
 #include "tool/tool.h"
 
 static const char *queue, *exchange, *routing_key;
+static bool restore;
 
 static const struct opt options[] = {
 	{ .help = "Destination" },
-	{ 'q', "queue", "NAME", name_set, &queue, "queue to send to (default: hello)", .common = true },
-	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange to send to instead", .common = true },
-	{ 'r', "routing-key", "KEY", name_set, &routing_key, "routing key", .common = true },
+	{ 'q', "queue", "NAME", name_set, &queue, "queue to send to (default: hello)", .common = true,
+	    .warn_override = true },
+	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange to send to instead", .common = true,
+	    .warn_override = true },
+	{ 'r', "routing-key", "KEY", name_set, &routing_key, "routing key", .common = true, .warn_override = true },
+	{ 0, "restore", NULL, opt_flag, &restore, "with -J: send each message only to the queue it was taken from" },
 	{ 0 }
 };
 
@@ -85,6 +91,8 @@ leave_to_envelopes(struct target *target)
 {
 	target->routing_key = routing_key;
 	target->name = "the broker";
+	if (routing_key == NULL)
+		target->rewrite_envelope = restore_suggest;
 }
 
 int
@@ -97,17 +105,25 @@ main(int argc, char *argv[])
 	tool_start(&tool, &argc, &argv);
 	if (queue != NULL && (exchange != NULL || routing_key != NULL))
 		tool_usage("--queue excludes --exchange and --routing-key");
+	if (restore && !input_options.json)
+		tool_usage("--restore needs --json");
+	if (restore && (exchange != NULL || routing_key != NULL))
+		tool_usage("--restore excludes --exchange and --routing-key");
 	target.route = route_wish(ROUTE_YES);
-	target.chosen = queue != NULL || exchange != NULL || routing_key != NULL;
 	if (declare_options.arguments != NULL && (exchange != NULL || routing_key != NULL))
 		tool_usage("--arg and --queue-type are for a queue that is declared: --queue");
+	default_check(argc, &(struct destination_options){ queue, exchange, routing_key, NULL }, "-l");
 	by_envelopes = input_options.json && queue == NULL && exchange == NULL;
-	mq = publish_open(by_envelopes);
+	mq = publish_open(by_envelopes && !restore);
 	if (exchange != NULL)
 		find_exchange(mq, &target);
 	else if (by_envelopes)
 		leave_to_envelopes(&target);
 	else
 		find_queue(mq, &target);
+	if (restore) {
+		restore_start(rmq_user(mq), queue);
+		target.rewrite_envelope = restore_envelope;
+	}
 	return tool_end(publish(mq, &target, "Hello World!", argc, argv));
 }

@@ -31,6 +31,7 @@ static const struct tool tool = {
 	    "\n  retry DIR [ID]    let refused messages wait again"
 	    "\n  drop DIR ID       remove a message",
 	.operands = "COMMAND DIR [ID]",
+	.name_operands = true,
 	.groups = { spool_options, opt_connect },
 	.examples = { "@ flush outgoing", "@ status outgoing" },
 	.commands = "flush\tsend what waits\nstatus\tcount what waits, list what was set aside\n"

@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #include "broker/connect.h"
+#include "input/default.h"
 #include "input/options.h"
 #include "message/declare.h"
 #include "message/name.h"
@@ -23,7 +24,7 @@ static const char *queue;
 static const struct opt options[] = {
 	{ .help = "Destination" },
 	{ 'q', "queue", "NAME", name_set, &queue, "queue to put tasks into (default: task_queue)",
-	    .common = true },
+	    .common = true, .warn_override = true },
 	{ 0 }
 };
 
@@ -32,7 +33,7 @@ static const struct tool tool = {
 	.about = "put tasks into a durable queue",
 	.operands = "[WORD ... | -]",
 	.groups = { options, opt_due, opt_route, opt_input, opt_delivery, opt_message, opt_publish,
-	    opt_declare_tasks, opt_connect },
+	    opt_declare, opt_connect },
 	.examples = { "@ -q tasks 'resize 17.jpg'", "ls *.jpg | @ -q pictures -l" },
 	.aliases = { { .name = "new-task" } },
 };
@@ -46,7 +47,7 @@ main(int argc, char *argv[])
 
 	tool_start(&tool, &argc, &argv);
 	target.route = route_wish(ROUTE_YES);
-	target.chosen = queue != NULL;
+	default_check(argc, &(struct destination_options){ .queue = queue }, "-l");
 	if (queue == NULL)
 		queue = "task_queue";
 	snprintf(name, sizeof name, "queue '%s'", queue);
@@ -57,6 +58,7 @@ main(int argc, char *argv[])
 		.name = queue,
 		.declare = declare_how(queue, RMQ_MAKE_OR_FIND),
 		.exclusive = declare_options.exclusive,
+		.denied_will_do = true,
 		.accept = DECLARE_ACCEPT,
 		.arguments = declare_options.arguments,
 	});

@@ -6,18 +6,21 @@
 #include <unistd.h>
 
 #include "input/options.h"
+#include "input/source.h"
 #include "message/headers.h"
+#include "message/properties.h"
 #include "message/severity.h"
 #include "publish/logger.h"
 #include "tool/tool.h"
 
 enum { UNASKED = -1, PREFIX_MOST = sizeof "<191>" - 1 };
 
-static opt_set set_priority, set_own_id;
+static opt_set set_priority, set_tag, set_own_id;
 
 static int		 priority = UNASKED;
+static int		 key_priority = SEVERITY_USER_NOTICE;	/* implied by the KEY operand */
 static bool		 by_prefix;
-static const char	*id;
+static const char	*id, *tag;
 static enum logger_key	 key_from;
 static struct rmq_table	*headers;	/* of the last message */
 static int		 headers_for = UNASKED;
@@ -26,6 +29,7 @@ const struct opt opt_logger[] = {
 	{ .help = "As logger(1)" },
 	{ 'p', "severity", "SEVERITY", set_priority, &priority,
 	    "severity, such as error or kern.critical; replaces KEY", .common = true },
+	{ 't', "tag", "TAG", set_tag, &tag, "name of the program that logs; sets --app-id" },
 	{ 'i', NULL, NULL, set_own_id, &id, "add the number of this process" },
 	{ 0, "id", "ID", opt_string, &id, "add this number of a process, such as $$" },
 	{ 0, "prio-prefix", NULL, opt_flag, &by_prefix,
@@ -39,6 +43,17 @@ set_priority(const struct opt *o, char *arg)
 	(void)o;
 	priority = severity_parse(arg, strlen(arg));
 	return priority != UNASKED ? NULL : "not a severity (error, kern.critical)";
+}
+
+static const char *
+set_tag(const struct opt *o, char *arg)
+{
+	static const struct opt *const groups[] = { opt_message, NULL };
+	const struct opt *app_id = opt_find(groups, "app-id", strlen("app-id"));
+
+	(void)o;
+	tag = arg;
+	return app_id->set(app_id, arg);
 }
 
 static const char *
@@ -112,7 +127,7 @@ static bool
 mark(struct rmq_message *m, struct rmq_error *why)
 {
 	static struct rmq_properties properties;
-	int p = by_prefix ? take_prefix(&m->body) : priority != UNASKED ? priority : SEVERITY_USER_NOTICE;
+	int p = by_prefix ? take_prefix(&m->body) : priority != UNASKED ? priority : key_priority;
 
 	properties = *m->properties;
 	if (p != headers_for && !make_headers(properties.headers, p, why))
@@ -125,16 +140,30 @@ mark(struct rmq_message *m, struct rmq_error *why)
 	return true;
 }
 
+/* logger(1) has no KEY operand, so its users may have meant the word as text. */
+static void
+use_key(const char *key)
+{
+	size_t len = strlen(key);
+
+	key_priority = severity_of_key(key, len);
+	if (source_is_one_shot() && strchr(key, '.') == NULL && severity_parse(key, len) == UNASKED)
+		tool_warn("warning: '%s' is the routing key, not a part of the message; with -p SEVERITY all operands "
+		    "are the message", key);
+}
+
 void
 logger_start(struct target *target, enum logger_key from, bool has_key)
 {
-	if (priority == UNASKED && !by_prefix && id == NULL)
+	if (priority == UNASKED && !by_prefix && id == NULL && (tag == NULL || input_options.json))
 		return;
 	if (input_options.json)
 		tool_usage("--json excludes --severity, --id and --prio-prefix");
 	if (by_prefix && !input_options.lines)
 		tool_usage("--prio-prefix is for lines: -l");
 	target->prepare = mark;
+	if (has_key && from != LOGGER_NO_KEY)
+		use_key(target->routing_key);
 	if (has_key || (priority == UNASKED && !by_prefix))
 		return;
 	key_from = from;

@@ -14,7 +14,7 @@
 
 #include "publish/publish.h"
 
-/* -p/--severity, -i/--id, --prio-prefix */
+/* -p/--severity, -t/--tag, -i/--id, --prio-prefix */
 extern const struct opt opt_logger[];
 
 enum logger_key { LOGGER_NO_KEY, LOGGER_SEVERITY, LOGGER_FACILITY_AND_SEVERITY };

@@ -61,17 +61,6 @@ expect_lines() { # NAME LINE...
 	expect_lines sub ":A report" ":--" ":x"
 }
 
-@test "no text in place of what was meant" {
-	run -64 emit_log < <(echo line)
-	[ "$output" = "emit_log: nothing to send: words, - or -l (see emit_log --help)" ]
-	run -64 emit_log -e logs </dev/null
-	run -64 emit_log_direct error </dev/null
-	run -64 emit_log_topic kern.critical </dev/null
-	[ "$output" = "emit_log_topic: nothing to send: words, - or -l (see emit_log_topic --help)" ]
-	run -64 emit_log_topic < <(echo line)
-	run -64 emit_log_headers format=pdf -- </dev/null
-}
-
 @test "headers: what is not a pair is a usage error" {
 	run -64 emit_log_headers word
 	[ "$output" = "emit_log_headers: header 'word': needs NAME=VALUE (see emit_log_headers --help)" ]

@@ -122,8 +122,6 @@ for line in sys.stdin:
 	[ "$output" = "rpc-call: --queue excludes --exchange and --routing-key (see rpc-call --help)" ]
 	run -64 rpc-call -e a --require-server
 	[ "$output" = "rpc-call: --require-server needs a queue, not an exchange (see rpc-call --help)" ]
-	run -64 rpc-call -q a </dev/null
-	[ "$output" = "rpc-call: nothing to send: words, - or -f (see rpc-call --help)" ]
 	run -64 rpc-call < <(echo 30)
 	run -64 rpc-call -W 0
 	run -64 rpc-call -J --raw

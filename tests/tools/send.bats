@@ -18,27 +18,6 @@ teardown() { end_spawned; }
 	drop hello
 }
 
-@test "without operands it says nothing in place of what was meant" {
-	local nothing='send: nothing to send: words, - or -l (see send --help)'
-	declare_queue meant
-	run -64 send -q meant </dev/null
-	[ "$output" = "$nothing" ]
-	run -64 send -e amq.fanout </dev/null
-	run -64 send -r meant </dev/null
-	run -64 send -q meant <<<'{"id":17}'
-	[ "$output" = "$nothing" ]
-	run -64 send < <(echo '{"id":17}')
-	[ "$output" = "$nothing" ]
-	printf 'a\nb\n' >"$BATS_TEST_TMPDIR/lines"
-	while read -r line; do
-		run -64 send
-		[ "$output" = "$nothing" ]
-		send -q meant "$line"
-	done <"$BATS_TEST_TMPDIR/lines"
-	[ "$(depth meant)" = 2 ]
-	run ! depth hello
-}
-
 @test "words are joined with one blank" {
 	run -0 send -q words one "two  three" four
 	[ "$(get_pika words)" = "one two  three four" ]

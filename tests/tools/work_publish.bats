@@ -23,13 +23,6 @@ teardown() { end_spawned; }
 	[ "$(get_pika task_queue)" = "Hello World!" ]
 }
 
-@test "without operands it says nothing in place of what was meant" {
-	run -64 work-publish -q task_queue </dev/null
-	[ "$output" = "work-publish: nothing to send: words, - or -l (see work-publish --help)" ]
-	run -64 work-publish < <(echo task)
-	[ "$output" = "work-publish: nothing to send: words, - or -l (see work-publish --help)" ]
-}
-
 @test "tasks are persistent unless --transient" {
 	work-publish a
 	work-publish --transient b

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: MIT */
+/* See default.h. */
+#include <sys/stat.h>
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "input/default.h"
+#include "input/source.h"
+#include "tool/tool.h"
+
+enum { COMMAND_SIZE = 1024 };
+
+/* A terminal is a character device, as is /dev/null, which also replaces a closed descriptor. */
+static bool
+has_standard_input(void)
+{
+	struct stat st;
+
+	return fstat(STDIN_FILENO, &st) == 0 && !S_ISCHR(st.st_mode);
+}
+
+static void
+append(char command[COMMAND_SIZE], const char *option, const char *value)
+{
+	size_t len = strlen(command);
+
+	if (value != NULL)
+		snprintf(command + len, COMMAND_SIZE - len, " %s%s", option, *value != '\0' ? value : "\"\"");
+}
+
+static _Noreturn void
+suggest_input(const struct destination_options *destination, const char *other_input)
+{
+	char command[COMMAND_SIZE], operands[COMMAND_SIZE] = "";
+
+	strlcpy(command, tool_name(), sizeof command);
+	append(command, "-q ", destination->queue);
+	append(command, "-e ", destination->exchange);
+	append(command, "-r ", destination->routing_key);
+	append(operands, "", destination->operands);
+	tool_usage("nothing to send: standard input is read only on request; use '%s%s -' or '%s %s%s'", command,
+	    operands, command, other_input, operands);
+}
+
+void
+default_check(int words, const struct destination_options *destination, const char *other_input)
+{
+	if (words > 0 || !source_is_one_shot())
+		return;
+	if (has_standard_input())
+		suggest_input(destination, other_input);
+	if (destination->queue != NULL || destination->exchange != NULL || destination->routing_key != NULL)
+		tool_warn("warning: no message was given; sending the default text");
+}

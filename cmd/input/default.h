@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: MIT */
+/* default - a sender that was given no message sends the tutorials' default text */
+#ifndef INPUT_DEFAULT_H
+#define INPUT_DEFAULT_H
+
+/* Where the user said that messages should go; NULL: not given. */
+struct destination_options {
+	const char	*queue, *exchange, *routing_key;
+	const char	*operands;	/* what precedes the message's words, such as a key */
+};
+
+/*
+ * Does nothing if there are words or an input option.  Otherwise exits 64 if standard input is a pipe or a file,
+ * which the user probably meant to send, and warns if an option chose the destination.  Standard input is not read.
+ * other_input is the option to suggest besides "-".
+ */
+void	default_check(int words, const struct destination_options *destination, const char *other_input);
+
+#endif

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: MIT */
+/* See restore.h. */
+#include <stdio.h>
+#include <string.h>
+
+#include "message/name.h"
+#include "message/republish.h"
+#include "publish/restore.h"
+#include "tool/tool.h"
+
+static const char	*publisher, *target_queue;
+static struct rmq_table	*headers;	/* of the latest envelope */
+
+void
+restore_start(const char *user, const char *queue)
+{
+	publisher = user;
+	target_queue = queue;
+}
+
+bool
+restore_envelope(struct rmq_envelope *envelope, struct rmq_error *why)
+{
+	const struct rmq_delivery origin = { .exchange = envelope->exchange, .routing_key = envelope->routing_key };
+	struct rmq_bytes source = envelope->queue.len > 0 ? envelope->queue : rmq_bytes(target_queue);
+	char name[NAME_BYTES + 1];
+	const struct republish how = {
+		.origin = origin.routing_key.data != NULL ? &origin : NULL, .queue = name, .user = publisher,
+	};
+
+	if (source.len == 0)
+		return rmq_fail(why, RMQ_BAD_RECORD, 0, "it does not name the queue that it came from (use --queue)");
+	snprintf(name, sizeof name, "%.*s", RMQ_TEXT(source));
+	rmq_table_free(headers);
+	headers = republish_prepare(&envelope->properties, &how, why);
+	envelope->exchange = rmq_bytes("");
+	envelope->routing_key = target_queue != NULL ? rmq_bytes(target_queue) : source;
+	return headers != NULL;
+}
+
+/* What came from a server-named queue is a recording of an exchange, not a backup. */
+static bool
+is_backup(const struct rmq_envelope *envelope)
+{
+	static const char prefix[] = "amq.gen-";
+	struct rmq_bytes queue = envelope->queue;
+
+	return queue.len > 0 && (queue.len < strlen(prefix) || memcmp(queue.data, prefix, strlen(prefix)) != 0);
+}
+
+static bool
+may_reach_other_queues(const struct rmq_envelope *envelope)
+{
+	struct rmq_bytes queue = envelope->queue, key = envelope->routing_key;
+
+	return envelope->exchange.len > 0 || key.len != queue.len || memcmp(key.data, queue.data, key.len) != 0 ||
+	    (envelope->properties.headers != NULL && rmq_table_has(envelope->properties.headers, "CC"));
+}
+
+bool
+restore_suggest(struct rmq_envelope *envelope, struct rmq_error *why)
+{
+	static bool warned;
+
+	(void)why;
+	if (!warned && is_backup(envelope) && may_reach_other_queues(envelope)) {
+		tool_warn("warning: replaying messages of queue '%.*s' to their exchange, so other queues may get them "
+		    "again; --restore sends them to that queue only", RMQ_TEXT(envelope->queue));
+		warned = true;
+	}
+	return true;
+}

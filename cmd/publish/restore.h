@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * restore - send envelopes back to the queue that they were taken from
+ *
+ * A replay publishes to the original exchange, so every bound queue gets the message again.  A restore goes through
+ * the default exchange and reaches one queue.  The two envelope functions are for target.rewrite_envelope.
+ */
+#ifndef RESTORE_H
+#define RESTORE_H
+
+#include <rmq.h>
+
+/* user publishes the messages; queue replaces the one that each envelope names, unless it is NULL. */
+void	restore_start(const char *user, const char *queue);
+/* The new headers are valid until the next call. */
+bool	restore_envelope(struct rmq_envelope *envelope, struct rmq_error *why);
+/* For a replay: changes nothing, and warns once if the input looks like a queue's backup. */
+bool	restore_suggest(struct rmq_envelope *envelope, struct rmq_error *why);
+
+#endif

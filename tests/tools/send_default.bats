@@ -1,0 +1,78 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# Senders without a message, and emit-log with a tag but no severity.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=send_default_$BATS_TEST_NUMBER
+}
+
+warning='warning: no message was given; sending the default text'
+
+bind_to() { # TYPE KEY [ARGUMENTS]
+	queue declare "$q"
+	peer exchange "$1_logs" "$1"
+	peer bind "$q" "$1_logs" "${@:2}"
+}
+
+@test "a key without words sends the default text silently" {
+	bind_to topic kern.critical
+	bind_to direct error
+	bind_to headers '' '{"format": "pdf"}'
+	{ emit_log_topic kern.critical && emit_log_direct error && emit_log_headers format=pdf; } </dev/null 2>err
+	[ ! -s err ]
+	run -0 receive -q "$q" -c 3 -W 30 -F '%r:%s\n'
+	[ "$output" = $'kern.critical:Hello World!\nerror:Hello World!\n:Hello World!' ]
+}
+
+@test "a destination without words sends the default text with a warning" {
+	run -0 send -q "$q" </dev/null
+	[ "$output" = "send: $warning" ]
+	run -0 send -e '' -r "$q" </dev/null
+	[ "$output" = "send: $warning" ]
+	run -0 work-publish -q "$q" </dev/null
+	[ "$output" = "work-publish: $warning" ]
+	[ "$(get_pika "$q" 3 | uniq)" = 'Hello World!' ]
+	spawn server worker --reply -q "$q" cat
+	await_consumers 30 1 "$q"
+	rpc_client -q "$q" </dev/null >out 2>err
+	[ "$(cat out err)" = $'30\n'"rpc_client: $warning" ]
+}
+
+@test "unread standard input is a usage error that suggests two commands" {
+	local nothing='nothing to send: standard input is read only on request; use'
+	run -64 send -q "$q" < <(echo hi)
+	[ "$output" = "send: $nothing 'send -q $q -' or 'send -q $q -l' (see send --help)" ]
+	run ! depth "$q"
+	run -64 work-publish <<<hi
+	[[ $output == *"$nothing 'work-publish -' or 'work-publish -l'"* ]]
+	run -64 emit_log_topic a.b <<<hi
+	[[ $output == *"$nothing 'emit_log_topic a.b -' or 'emit_log_topic -l a.b'"* ]]
+	run -64 rpc-call <<<hi
+	[[ $output == *"$nothing 'rpc-call -' or 'rpc-call -f FILE'"* ]]
+}
+
+@test "a sender in a read loop leaves the loop's input alone" {
+	printf 'a\nb\n' >input
+	while read -r line; do
+		run -64 send
+		send -q "$q" "$line"
+	done <input
+	[ "$(get_pika "$q" 2)" = $'a\nb' ]
+}
+
+@test "a tag without a severity is sent, and a word taken as the key is reported" {
+	bind_to topic '#'
+	run -0 emit_log_topic -t backup Disk full
+	[ "$output" = "emit_log_topic: warning: 'Disk' is the routing key, not a part of the message; with -p SEVERITY all operands are the message" ]
+	run -0 emit_log_topic -t backup cron.error Disk full
+	[ -z "$output" ]
+	run -0 receive -q "$q" -c 2 -W 30 -F '%r %{app-id} %{severity} %s\n'
+	[ "$output" = $'Disk backup notice full\ncron.error backup error Disk full' ]
+}

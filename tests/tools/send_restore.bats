@@ -1,0 +1,85 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# send -J --restore: a backup returns to its queue and to no other.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=send_restore_$BATS_TEST_NUMBER
+}
+
+# Three messages reach two queues; those of $q.mail end up in the file "backup".
+back_up() {
+	peer exchange "$q" fanout '{"durable": true}'
+	for name in bill mail; do
+		queue declare "$q.$name"
+		queue bind "$q.$name" "$q"
+	done
+	seq 3 | send -l -e "$q" -r order.new
+	receive -q "$q.mail" --until-empty -J >backup
+}
+
+@test "only the source queue is refilled, and the origin survives a second round" {
+	back_up
+	run -0 send -J --restore -f backup
+	[ -z "$output" ]
+	receive -q "$q.mail" --until-empty -J >again
+	send -J --restore -f again
+	[ "$(depth "$q.bill")" = 3 ]
+	run -0 receive -q "$q.mail" --until-empty -F '%s %{x-origin-exchange} %{x-origin-routing-key}\n'
+	[ "$output" = "$(printf "%s $q order.new\n" 1 2 3)" ]
+}
+
+@test "without --restore a backup is replayed, with one warning" {
+	back_up
+	run -0 send -J -f backup
+	[ "$output" = "send: warning: replaying messages of queue '$q.mail' to their exchange, so other queues may get them again; --restore sends them to that queue only" ]
+	[ "$(depth "$q.bill")" = 6 ]
+	run -0 send -J -e "$q" -f backup
+	[ -z "$output" ]
+	run -0 send -J < <(sed "s/$q.mail/amq.gen-x/" backup)
+	[ -z "$output" ]
+}
+
+@test "a missing queue is 67, and --queue chooses another" {
+	back_up
+	queue delete "$q.mail"
+	run -67 send -J --restore -f backup
+	send -J --restore -q "$q.new" -f backup
+	[ "$(get_pika "$q.new" 3)" = "$(seq 3)" ]
+	[ "$(depth "$q.bill")" = 3 ]
+}
+
+@test "CC and another user's id are kept as headers only" {
+	queue declare "$q"
+	queue declare "$q.cc"
+	printf '{"queue":"%s","exchange":"","routing_key":"%s","payload":"x","properties":%s}\n' "$q" "$q" \
+		"{\"user_id\":\"alice\",\"headers\":{\"CC\":[\"$q.cc\"]}}" | send -J --restore
+	[ "$(depth "$q.cc")" = 0 ]
+	run -0 peer get-json "$q"
+	[[ $output == *"\"x-origin-cc\": [\"$q.cc\"]"*'"x-origin-user-id": "alice"'* ]]
+}
+
+@test "a restored message is not dropped as a dead-letter cycle" {
+	queue declare "$q.dead"
+	queue declare --dead-letter-exchange= --dead-letter-routing-key="$q.dead" "$q"
+	queue declare --message-ttl=0 --dead-letter-exchange= --dead-letter-routing-key="$q" "$q.wait"
+	send -q "$q" --expiration 0 x
+	receive -q "$q.dead" -c 1 -W 30 -J >backup
+	send -J --restore -q "$q.wait" -f backup
+	[ "$(get_pika "$q")" = x ]
+}
+
+@test "what cannot be restored is refused" {
+	run -64 send --restore x
+	[[ $output == *'--restore needs --json'* ]]
+	run -64 send -J --restore -e x </dev/null
+	[[ $output == *'--restore excludes --exchange and --routing-key'* ]]
+	run -65 send -J --restore <<<'{"exchange":"amq.topic","payload":"x"}'
+	[[ $output == *'it does not name the queue that it came from (use --queue)'* ]]
+}
