@@ -1,33 +1,25 @@
 /* SPDX-License-Identifier: MIT */
 /* See rate.h. */
 
-#include <string.h>
-
 #include <rmq.h>
 
 #include "broker/rate.h"
+#include "tool/quantity.h"
 
 /* A millisecond is worth `limit`. */
-enum { COST = 1000000, FULL_AFTER = 100, ONE_A_MINUTE = 1000 / 60 };	/* .., ms, a limit */
+enum { COST = QUANTITY_RATE_PERIOD, FULL_AFTER = 100, ONE_A_MINUTE = COST / 60000 };	/* .., ms, a limit */
 
 bool
 rate_thousandths(int64_t *to, const char *arg, const char *unit)
 {
-	const struct opt it = { .to = to, .min = 1, .max = INT64_C(1000000000) * 1000 };
-	size_t len = strspn(arg, "0123456789.");
-	char number[32];
-
-	if ((arg[len] != '\0' && strcmp(arg + len, unit) != 0) || len >= sizeof number)
-		return false;
-	memcpy(number, arg, len);
-	number[len] = '\0';
-	return opt_seconds(&it, number) == NULL;
+	(void)unit;
+	return quantity_pace(arg, to) == NULL;
 }
 
 const char *
 rate_set(const struct opt *o, char *arg)
 {
-	return rate_thousandths(o->to, arg, "/s") ? NULL : "not a rate (100, 0.5, 100/s)";
+	return quantity_rate(arg, o->to);
 }
 
 int64_t

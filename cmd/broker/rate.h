@@ -15,12 +15,12 @@
 #include "tool/opt.h"
 
 struct rate {
-	int64_t	 limit;		/* thousandths of a message a second; 0: none */
-	int64_t	 credit;	/* a message costs a million */
+	int64_t	 limit;		/* messages per QUANTITY_RATE_PERIOD; 0: none */
+	int64_t	 credit;	/* a message costs QUANTITY_RATE_PERIOD */
 	int64_t	 at;		/* rmq_now() when that was so */
 };
 
-opt_set	rate_set;	/* int64_t, a limit: "100", "0.5", "100/s" */
+opt_set	rate_set;	/* int64_t, a limit: "100", "0.5", "100/min" */
 /* The same with another unit behind the number, or none: it is kept as seconds are in milliseconds. */
 bool	rate_thousandths(int64_t *, const char *arg, const char *unit);
 

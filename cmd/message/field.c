@@ -124,6 +124,16 @@ field_is_there(const struct field *f, const struct rmq_properties *p, const stru
 }
 
 bool
+field_is_string(const struct field *f, const struct rmq_properties *p)
+{
+	struct rmq_bytes string;
+
+	if (f->property == NULL)
+		return rmq_table_string(p->headers, f->header, &string);
+	return f->property->kind == TEXT || f->property->kind == EXCHANGE || f->property->kind == ROUTING_KEY;
+}
+
+bool
 field_can_go(const struct field *f)
 {
 	return f->property == NULL || f->property->kind < EXCHANGE;

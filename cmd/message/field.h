@@ -25,6 +25,7 @@ bool	field_is_there(const struct field *, const struct rmq_properties *, const s
  * void.
  */
 struct rmq_bytes field_text(const struct field *, const struct rmq_properties *, const struct rmq_delivery *);
+bool	field_is_string(const struct field *field, const struct rmq_properties *properties);	/* not NULL */
 bool	field_can_go(const struct field *);	/* false: it belongs to the delivery */
 void	field_remove(const struct field *, struct rmq_properties *, struct rmq_table *headers);
 

@@ -16,4 +16,9 @@ const char *pairs_add(struct rmq_table **, const char *spec);
 const char *pairs_add_argument(struct rmq_table **, const char *spec);
 const char *pairs_add_typed(struct rmq_table **, const char *name, enum rmq_type, const char *value);
 
+/* For other grammars that accept these spellings. */
+struct rmq_bytes pairs_trim(const char *text, size_t len);	/* without surrounding blanks */
+struct rmq_bytes pairs_type_word(struct rmq_bytes name);	/* the WORD of NAME:WORD, or absent */
+bool	pairs_strip_type(struct rmq_bytes *name, enum rmq_type *type);	/* removes it if it names a type */
+
 #endif

@@ -9,6 +9,8 @@
 #include "message/pairs.h"
 #include "message/properties.h"
 #include "message/trace.h"
+#include "tool/date.h"
+#include "tool/quantity.h"
 
 enum { SHORT = 255, PERSISTENT = 2 };	/* bytes that most properties can have; a delivery mode */
 
@@ -47,7 +49,7 @@ const struct opt opt_message[] = {
 	{ 0, "message-id", "ID", set_message_id, NULL,
 	    "message identifier; \"auto\": a new UUID each (default), \"none\"", .max = SHORT },
 	{ 0, "timestamp", "TIME", set_timestamp, NULL,
-	    "seconds since 1970, \"now\" (default) or \"none\"", .max = INT64_MAX },
+	    "a date, seconds since 1970, \"now\" (default) or \"none\"", .max = INT64_MAX },
 	{ 0, "no-trace", NULL, opt_unflag, &traces, "do not add TRACEPARENT and TRACESTATE as headers" },
 	{ 'm', "message", .ours = "the message goes last, after all options" },
 	{ 'b', "body", .ours = "the message goes last, after all options" },
@@ -81,7 +83,7 @@ const struct opt opt_change[] = {
 	{ .help = "Changes to the copies" },
 	PROPERTIES,
 	{ 0, "message-id", "ID", set_message_id, NULL, "message identifier; \"auto\": a new UUID each", .max = SHORT },
-	{ 0, "timestamp", "TIME", set_timestamp, NULL, "seconds since 1970, or \"now\"", .max = INT64_MAX },
+	{ 0, "timestamp", "TIME", set_timestamp, NULL, "a date, seconds since 1970, or \"now\"", .max = INT64_MAX },
 	REPLY_TO(0),
 	{ 0, "persistent", NULL, opt_value, &delivery_mode, "they survive a broker restart", .value = 2 },
 	{ 0, "transient", NULL, opt_value, &delivery_mode, "they are lost when the broker restarts", .value = 1 },
@@ -125,8 +127,7 @@ set_expiration(const struct opt *o, char *arg)
 {
 	int64_t ms = 0;
 	const struct opt it = { .to = &ms, .min = o->min, .max = o->max };
-	bool plain = arg[strspn(arg, "0123456789")] == '\0';
-	const char *wrong = plain ? opt_number(&it, arg) : opt_seconds(&it, arg);
+	const char *wrong = opt_milliseconds(&it, arg);
 
 	snprintf(expiration, sizeof expiration, "%jd", (intmax_t)ms);
 	return wrong;
@@ -145,16 +146,15 @@ set_message_id(const struct opt *o, char *arg)
 static const char *
 set_timestamp(const struct opt *o, char *arg)
 {
-	int64_t n = 0;
-	const struct opt it = { .to = &n, .min = o->min, .max = o->max };
-	const char *wrong;
+	struct date date;
 
 	which_time = strcmp(arg, "now") == 0 ? NEW : strcmp(arg, "none") == 0 ? NONE : GIVEN;
 	if (which_time != GIVEN)
 		return NULL;
-	wrong = opt_number(&it, arg);
-	properties.timestamp = (uint64_t)n;
-	return wrong != NULL ? "must be seconds since 1970, now or none" : NULL;
+	if (!date_parse_argument(arg, &date) || date.seconds > (uint64_t)o->max)
+		return "must be seconds since 1970, now or none, or a date like 2026-11-23T07:00:00Z";
+	properties.timestamp = date.seconds;
+	return NULL;
 }
 
 /* Random bytes are asked for in bulk: on some systems each call is a system call. */
@@ -239,12 +239,7 @@ fill_properties(struct rmq_properties *p, bool replace)
 static bool
 has_header(const char *name)
 {
-	size_t i, len = strlen(name);
-
-	for (i = 0; i < header_specs.count; i++)
-		if (strncmp(header_specs.items[i], name, len) == 0 && strchr(":=", header_specs.items[i][len]) != NULL)
-			return true;
-	return false;
+	return rmq_table_has(headers, name);
 }
 
 static bool

@@ -2,12 +2,12 @@
 /* See due.h. */
 
 #include <stdio.h>
-#include <string.h>
 #include <time.h>
 
 #include <rmq.h>
 
 #include "publish/due.h"
+#include "tool/date.h"
 
 #define MOST (INT64_C(86400000) * DUE_DAYS)	/* ms */
 
@@ -21,7 +21,7 @@ static struct {
 const struct opt opt_due[] = {
 	{ 0, "delay", "TIME", set_delay, &due, "let the messages arrive after this time: 30, 10m, 2h, 1d",
 	    .max = MOST, .common = true },
-	{ 0, "at", "TIME", set_at, &due, "let them arrive at HH:MM[:SS], or YYYY-MM-DD [HH:MM[:SS]]" },
+	{ 0, "at", "TIME", set_at, &due, "let them arrive at HH:MM[:SS], an ISO 8601 date, or seconds since 1970" },
 	{ 0 }
 };
 
@@ -32,32 +32,6 @@ set_delay(const struct opt *o, char *arg)
 
 	due.how = AFTER;
 	return opt_seconds(&it, arg);
-}
-
-static bool
-read_clock(const char *text, struct tm *tm)
-{
-	const char *end = strptime(text, "%H:%M", tm);
-
-	if (end != NULL && *end == ':')
-		end = strptime(end, ":%S", tm);
-	return end != NULL && *end == '\0';
-}
-
-/* A date alone is the beginning of that day; of the days that the calendar lacks mktime() would make others. */
-static bool
-read_date(const char *text, time_t *t)
-{
-	struct tm tm = { .tm_isdst = -1 };
-	const char *end = strptime(text, "%Y-%m-%d", &tm);
-	int day = tm.tm_mday;
-
-	if (end == NULL || (*end != '\0' && strchr(" T", *end) == NULL))
-		return false;
-	if (*end != '\0' && !read_clock(end + 1, &tm))
-		return false;
-	*t = mktime(&tm);
-	return tm.tm_mday == day;
 }
 
 static time_t
@@ -77,8 +51,7 @@ read_time_of_day(const char *text, time_t *t)
 
 	if (localtime_r(&now, &shown) == NULL)
 		return false;
-	shown.tm_sec = 0;
-	if (!read_clock(text, &shown))
+	if (!date_parse_clock(text, &shown))
 		return false;
 	tm = shown;
 	*t = mktime(&tm);
@@ -95,14 +68,18 @@ set_at(const struct opt *o, char *arg)
 {
 	static char too_late[40];
 	struct timespec now;
+	struct date date = { 0 };
 	int64_t from_now;
 	time_t t;
 
 	(void)o;
-	if (!read_date(arg, &t) && !read_time_of_day(arg, &t))
+	if (read_time_of_day(arg, &t))
+		date.seconds = (uint64_t)t;
+	else if (!date_parse_argument(arg, &date))
 		return "not a time (17:30, 2027-01-31, \"2027-01-31 17:30\")";
 	clock_gettime(CLOCK_REALTIME, &now);
-	from_now = ((int64_t)t - (int64_t)now.tv_sec) * 1000 - now.tv_nsec / 1000000;
+	from_now = date.seconds > INT64_MAX / 1000 ? INT64_MAX :
+	    ((int64_t)date.seconds - now.tv_sec) * 1000 + date.nanoseconds / 1000000 - now.tv_nsec / 1000000;
 	snprintf(too_late, sizeof too_late, "more than %d days from now", DUE_DAYS);
 	if (from_now <= 0 || from_now > MOST)
 		return from_now <= 0 ? "is over" : too_late;

@@ -5,26 +5,13 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "tool/opt.h"
+#include "tool/quantity.h"
 
 const char opt_no_memory[] = "out of memory";
 
-struct unit {
-	const char	*name;
-	int64_t		 factor;
-};
-
-static const struct unit time_units[] = {
-	{ "", 1000 }, { "ms", 1 }, { "s", 1000 }, { "m", 60000 },
-	{ "h", 3600000 }, { "d", 86400000 }, { NULL, 0 }
-};
-
-static const struct unit byte_units[] = {
-	{ "", 1 }, { "k", 1 << 10 }, { "KiB", 1 << 10 }, { "M", 1 << 20 },
-	{ "MiB", 1 << 20 }, { "G", 1 << 30 }, { "GiB", 1 << 30 }, { NULL, 0 }
-};
+typedef void formatter(int64_t value, char *text, size_t size);
 
 const char *
 opt_flag(const struct opt *o, char *arg)
@@ -88,26 +75,20 @@ opt_strings(const struct opt *o, char *arg)
 	return NULL;
 }
 
-/* In the largest unit that has no fraction: 90000 is "90s". */
 static void
-scale(const struct unit *units, int64_t n, char *text, size_t size)
+format_number(int64_t n, char *text, size_t size)
 {
-	const struct unit *u, *best = NULL;
-
-	for (u = units; u != NULL && u->name != NULL; u++)
-		if (n % u->factor == 0 && (best == NULL || (n != 0 && u->factor >= best->factor)))
-			best = u;
-	snprintf(text, size, "%jd%s", (intmax_t)(best != NULL ? n / best->factor : n), best != NULL ? best->name : "");
+	snprintf(text, size, "%jd", (intmax_t)n);
 }
 
 /* "must be 1 to 65535", "must be 1s or more" */
 static const char *
-must_be_within(const struct opt *o, int64_t max, const struct unit *units)
+must_be_within(const struct opt *o, int64_t max, formatter *format)
 {
 	char least[32], most[32];
 
-	scale(units, o->min, least, sizeof least);
-	scale(units, max, most, sizeof most);
+	format(o->min, least, sizeof least);
+	format(max, most, sizeof most);
 	if (max >= INT64_MAX / 2)
 		snprintf(complaint, sizeof complaint, "must be %s or more", least);
 	else
@@ -115,14 +96,14 @@ must_be_within(const struct opt *o, int64_t max, const struct unit *units)
 	return complaint;
 }
 
-/* Stores a number if it is within the entry's limits; units: those it was given in, NULL: none. */
+/* Stores a number if it is within the entry's limits. */
 static const char *
-store(const struct opt *o, int64_t n, const struct unit *units)
+store(const struct opt *o, int64_t n, formatter *format)
 {
 	int64_t max = o->min == 0 && o->max == 0 ? INT64_MAX : o->max;
 
 	if (n < o->min || n > max)
-		return must_be_within(o, max, units);
+		return must_be_within(o, max, format);
 	*(int64_t *)o->to = n;
 	return NULL;
 }
@@ -134,80 +115,47 @@ opt_number(const struct opt *o, char *arg)
 	int64_t n;
 
 	if (arg == NULL)
-		return store(o, o->value, NULL);
+		return store(o, o->value, format_number);
 	n = strtonum(arg, INT64_MIN, INT64_MAX, &wrong);
 	if (wrong == NULL)
-		return store(o, n, NULL);
+		return store(o, n, format_number);
 	return strcmp(wrong, "invalid") == 0 ? "not a whole number" : wrong;
 }
 
-/* Reads digits with at most one point among them, in thousandths; what is beyond those is dropped. */
 static const char *
-thousandths(const char *s, int64_t *n)
+store_quantity(const struct opt *o, const char *arg, const char *(*parse)(const char *, int64_t *), formatter *format)
 {
-	const char *point = NULL;
-	int places = 0;
+	int64_t n = o->value;
+	const char *wrong = arg != NULL ? parse(arg, &n) : NULL;
 
-	for (*n = 0; isdigit((unsigned char)*s) || (*s == '.' && point == NULL); s++) {
-		if (*s == '.')
-			point = s;
-		else if (places < 3) {
-			if (*n > (INT64_MAX - 9) / 10)
-				return NULL;
-			*n = *n * 10 + (*s - '0');
-			places += point != NULL;
-		}
-	}
-	for (; places < 3; places++) {
-		if (*n > INT64_MAX / 10)
-			return NULL;
-		*n *= 10;
-	}
-	return s;
-}
-
-static const char *
-store_scaled(const struct opt *o, const char *arg, const struct unit *units, const char *wrong)
-{
-	const struct unit *unit = units;
-	const char *end;
-	int64_t n;
-
-	if (arg == NULL)
-		return store(o, o->value, units);
-	if (!isdigit((unsigned char)*arg))
-		return wrong;
-	end = thousandths(arg, &n);
-	if (end == NULL)
-		return "too large";
-	while (unit->name != NULL && strcasecmp(unit->name, end) != 0)
-		unit++;
-	if (unit->name == NULL)
-		return wrong;
-	if (n > INT64_MAX / unit->factor)
-		return "too large";
-	return store(o, n * unit->factor / 1000, units);
+	return wrong != NULL ? wrong : store(o, n, format);
 }
 
 const char *
 opt_seconds(const struct opt *o, char *arg)
 {
-	return store_scaled(o, arg, time_units, "not a time (5, 500ms, 2m)");
+	return store_quantity(o, arg, quantity_duration, quantity_format_duration);
 }
 
+const char *
+opt_milliseconds(const struct opt *o, char *arg)
+{
+	return store_quantity(o, arg, quantity_milliseconds, quantity_format_duration);
+}
+
+/* After an optional argument, "5 minutes" is message text. */
 bool
 opt_is_time(const char *word)
 {
 	int64_t ms;
-	const struct opt any = { .to = &ms };
 
-	return store_scaled(&any, word, time_units, "") == NULL;
+	return strchr(word, ' ') == NULL && quantity_duration(word, &ms) == NULL;
 }
 
 const char *
 opt_bytes(const struct opt *o, char *arg)
 {
-	return store_scaled(o, arg, byte_units, "not a size (4096, 64k, 1.5M)");
+	return store_quantity(o, arg, quantity_size, quantity_format_size);
 }
 
 /* "must be fanout, direct or topic" */

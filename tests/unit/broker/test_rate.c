@@ -9,6 +9,9 @@
 #include <cmocka.h>
 
 #include "broker/rate.h"
+#include "tool/quantity.h"
+
+#define PER_SECOND (QUANTITY_RATE_PERIOD / 1000)
 
 static int
 take_all(struct rate *r)
@@ -40,7 +43,7 @@ test_the_first_goes_at_once(void **state)
 	int64_t first;
 
 	(void)state;
-	rate_start(&r, 500);
+	rate_start(&r, PER_SECOND / 2);
 	assert_int_equal(rate_time(&r), -1);
 	assert_true(rate_ready(&r));
 	first = r.at;
@@ -55,7 +58,7 @@ test_time_fills_up_to_a_tenth(void **state)
 	struct rate r;
 
 	(void)state;
-	rate_start(&r, 1000000);
+	rate_start(&r, 1000 * PER_SECOND);
 	take_all(&r);
 	r.at -= 20;
 	assert_in_range(take_all(&r), 20, 40);
@@ -69,7 +72,7 @@ test_the_highest_limit(void **state)
 	struct rate r;
 
 	(void)state;
-	rate_start(&r, INT64_C(1000000000) * 1000);
+	rate_start(&r, INT64_C(1000000000) * PER_SECOND);
 	r.at -= INT64_C(1) << 40;
 	assert_true(rate_ready(&r));
 	assert_int_equal(rate_time(&r), -1);
@@ -82,8 +85,8 @@ test_in_hand(void **state)
 	(void)state;
 	assert_int_equal(rate_in_hand(0), INT64_MAX);
 	assert_int_equal(rate_in_hand(1), 1);
-	assert_in_range(rate_in_hand(1000), 50, 70);
-	assert_in_range(rate_in_hand(500000), 25000, 35000);
+	assert_in_range(rate_in_hand(PER_SECOND), 50, 70);
+	assert_in_range(rate_in_hand(500 * PER_SECOND), 25000, 35000);
 }
 
 int
