@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: MIT */
+/* See capture.h. */
+
+#include <sys/wait.h>
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <unistd.h>
+
+#include "match/capture.h"
+#include "match/memory.h"
+
+enum { READ_SIZE = 64 * 1024, MAX_POLL_MS = 50 };
+enum { READS_PER_POLL = 32 };	/* more than a pipe holds, yet an endless writer cannot starve the caller */
+
+bool
+capture_start(struct capture *c, struct job job, struct capture_options options, struct job_error *error)
+{
+	int ends[2];
+	pid_t pid;
+
+	c->output.len = 0;
+	if (pipe2(ends, O_CLOEXEC) == -1) {
+		*error = (struct job_error){ JOB_NO_RESOURCES, errno };
+		return false;
+	}
+	job.output = ends[1];
+	job.errors = options.with_errors ? ends[1] : -1;
+	pid = job_start(&job, error);
+	close(ends[1]);
+	if (pid == -1) {
+		close(ends[0]);
+		return false;
+	}
+	fcntl(ends[0], F_SETFL, O_NONBLOCK);
+	*c = (struct capture){ .options = options, .pid = pid, .fd = ends[0], .output = c->output };
+	c->started_at = c->active_at = rmq_now();
+	return true;
+}
+
+static void
+close_output(struct capture *c)
+{
+	if (c->fd != -1)
+		close(c->fd);
+	c->fd = -1;
+}
+
+static void
+read_output(struct capture *c)
+{
+	for (int i = 0; i < READS_PER_POLL && c->fd != -1; i++) {
+		ssize_t n;
+
+		match_require_memory(rmq_buffer_reserve(&c->output, READ_SIZE));
+		if ((n = read(c->fd, c->output.data + c->output.len, READ_SIZE)) == -1)
+			return;
+		c->active_at = rmq_now();
+		c->output.len += (size_t)n;
+		if (c->options.tail_only && c->output.len > CAPTURE_TAIL)
+			rmq_buffer_drop(&c->output, c->output.len - CAPTURE_TAIL);
+		if (n == 0)
+			close_output(c);
+	}
+}
+
+/* Output that is kept whole must reach its end: a child of the command may still be writing it. */
+enum capture_state
+capture_poll(struct capture *c)
+{
+	read_output(c);
+	if (c->output.len > (size_t)CAPTURE_MAX_MIB << 20) {
+		capture_kill(c);
+		return CAPTURE_TOO_LARGE;
+	}
+	if ((c->fd == -1 || c->options.tail_only) && waitpid(c->pid, &c->status, WNOHANG) == c->pid) {
+		read_output(c);
+		close_output(c);
+		c->pid = 0;
+		return CAPTURE_EXITED;
+	}
+	if (c->options.timeout_ms == 0 || rmq_now() < c->started_at + c->options.timeout_ms)
+		return CAPTURE_RUNNING;
+	capture_kill(c);
+	return CAPTURE_TIMED_OUT;
+}
+
+/* The exit normally follows the end of the output at once; otherwise the interval backs off. */
+int64_t
+capture_deadline(const struct capture *c)
+{
+	int64_t now = rmq_now(), backoff_ms = now - c->active_at + 1;
+
+	return now + (c->fd == -1 && backoff_ms < MAX_POLL_MS ? backoff_ms : MAX_POLL_MS);
+}
+
+/* A command that we may not signal, such as sudo, is not waited for. */
+void
+capture_kill(struct capture *c)
+{
+	if (c->pid == 0)
+		return;
+	close_output(c);
+	job_kill(c->pid, SIGKILL);
+	if (kill(c->pid, SIGKILL) == 0)
+		while (waitpid(c->pid, &c->status, 0) == -1 && errno == EINTR)
+			;
+	c->pid = 0;
+}

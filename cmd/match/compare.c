@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: MIT */
+/* See compare.h. */
+
+#include <fnmatch.h>
+#include <locale.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "match/compare.h"
+#include "match/memory.h"
+#include "match/scan.h"
+#include "tool/date.h"
+#include "tool/escape.h"
+
+#define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
+
+struct number {
+	double		 value;
+	struct rmq_bytes digits;	/* of an integer, without leading zeros; else absent */
+};
+
+int
+compare_bytes(struct rmq_bytes a, struct rmq_bytes b)
+{
+	size_t common = a.len < b.len ? a.len : b.len;
+	int order = common > 0 ? memcmp(a.data, b.data, common) : 0;
+
+	return order != 0 ? ORDER(order, 0) : ORDER(a.len, b.len);
+}
+
+/* A copy to be freed.  Each NUL becomes another control character, so that it does not end the text. */
+static char *
+to_string(struct rmq_bytes text)
+{
+	struct rmq_buffer copy = { 0 };
+
+	match_append(&copy, text.data, text.len);
+	for (size_t i = strlen(copy.data); i < copy.len; i += strlen(copy.data + i))
+		copy.data[i] = '\001';
+	return copy.data;
+}
+
+/* Surrounding white space is allowed, because bodies often end with a newline. */
+static bool
+parse_number(const char *text, struct number *number)
+{
+	static const char space[] = " \t\r\n";
+	char *end;
+
+	text += strspn(text, space);
+	number->value = strtod(text, &end);
+	if (end == text || end != text + strspn(text, "0123456789+-.eE") || end[strspn(end, space)] != '\0')
+		return false;
+	text += strspn(text, "+-0");
+	number->digits = (struct rmq_bytes){ strspn(text, "0123456789"), text };
+	text += number->digits.len;
+	if (text + strspn(text, ".0") != end)
+		number->digits = rmq_bytes(NULL);
+	return true;
+}
+
+/* Rounding preserves order, so the digits matter only if the doubles are equal. */
+static int
+order_numbers(const struct number *a, const struct number *b)
+{
+	int order = ORDER(a->value, b->value);
+
+	if (order != 0 || a->digits.data == NULL || b->digits.data == NULL)
+		return order;
+	if ((order = ORDER(a->digits.len, b->digits.len)) == 0)
+		order = compare_bytes(a->digits, b->digits);
+	return a->value < 0 ? -order : order;
+}
+
+bool
+compare_numbers(struct rmq_bytes a, struct rmq_bytes b, int *order)
+{
+	char *left = to_string(a), *right = to_string(b);
+	struct number x, y;
+	bool valid = parse_number(left, &x) && parse_number(right, &y);
+
+	if (valid)
+		*order = order_numbers(&x, &y);
+	free(left);
+	free(right);
+	return valid;
+}
+
+bool
+compare_dates(struct rmq_bytes a, struct rmq_bytes b, int *order)
+{
+	char *left = to_string(a), *right = to_string(b);
+	struct date x, y;
+	bool valid = date_parse(left, &x) && date_parse(right, &y) && !date_is_milliseconds(&x);
+
+	if (valid)
+		*order = x.seconds != y.seconds ? ORDER(x.seconds, y.seconds) : ORDER(x.nanoseconds, y.nanoseconds);
+	free(left);
+	free(right);
+	return valid;
+}
+
+static bool
+equal_arrays(struct rmq_bytes a, struct rmq_bytes b)
+{
+	struct scan_item x = { 0 }, y = { 0 };
+
+	while (scan_next(a, &x))
+		if (!scan_next(b, &y) || !compare_json_equal(x.value, y.value))
+			return false;
+	return !scan_next(b, &y);
+}
+
+/* Does b have every key of a, and with check_values the same value there? */
+static bool
+has_members(struct rmq_bytes a, struct rmq_bytes b, bool check_values)
+{
+	struct rmq_buffer storage = { 0 };
+	struct scan_item item = { 0 };
+	bool has = true;
+
+	while (has && scan_next(a, &item)) {
+		struct rmq_bytes name = scan_text(item.key, &storage), other = scan_member(b, name);
+
+		has = other.data != NULL;
+		if (has && check_values && scan_member(a, name).data == item.value.data)
+			has = compare_json_equal(other, item.value);
+	}
+	rmq_buffer_free(&storage);
+	return has;
+}
+
+static bool
+equal_texts(struct rmq_bytes a, struct rmq_bytes b)
+{
+	struct rmq_buffer left = { 0 }, right = { 0 };
+	bool equal = compare_bytes(scan_text(a, &left), scan_text(b, &right)) == 0;
+
+	rmq_buffer_free(&left);
+	rmq_buffer_free(&right);
+	return equal;
+}
+
+bool
+compare_json_equal(struct rmq_bytes a, struct rmq_bytes b)
+{
+	int order;
+
+	if (scan_type(a) != scan_type(b))
+		return false;
+	switch (scan_type(a)) {
+	case SCAN_OBJECT:
+		return has_members(a, b, false) && has_members(b, a, true);
+	case SCAN_ARRAY:
+		return equal_arrays(a, b);
+	case SCAN_NUMBER:
+		return compare_numbers(a, b, &order) && order == 0;
+	default:
+		return equal_texts(a, b);
+	}
+}
+
+/* Binary data is matched bytewise: in a multibyte locale, fnmatch() may fail on it. */
+bool
+compare_glob(struct rmq_bytes text, const char *pattern)
+{
+	static locale_t bytewise;
+	char *string = to_string(text);
+	int result;
+
+	escape_locale();
+	if (!rmq_utf8(text)) {
+		if (bytewise == (locale_t)0)
+			bytewise = match_allocated(newlocale(LC_ALL_MASK, "C", (locale_t)0));
+		uselocale(bytewise);
+	}
+	result = fnmatch(pattern, string, 0);
+	uselocale(LC_GLOBAL_LOCALE);
+	free(string);
+	return result == 0;
+}

@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: MIT */
+/* The grammar of conditions; see condition.h. */
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "match/condition.h"
+#include "match/memory.h"
+#include "message/pairs.h"
+
+struct symbol {
+	const char	*text;
+	enum condition_test test;
+};
+
+/* Longest first; the last one matches at the end of the text. */
+static const struct symbol symbols[] = {
+	{ "==", TEST_EQUAL }, { "!=", TEST_EQUAL }, { "!~", TEST_GLOB }, { "<=", TEST_LESS_EQUAL },
+	{ ">=", TEST_GREATER_EQUAL }, { "=", TEST_EQUAL }, { "~", TEST_GLOB }, { "<", TEST_LESS },
+	{ ">", TEST_GREATER }, { "", TEST_PRESENT }
+};
+
+static const char blanks[] = " \t";
+static const char needs_operator[] = "the operator must be one of = == != ~ !~ < <= > >=";
+
+static const char *
+find_operator(const char *text)
+{
+	const char *at = text + selector_span(text, "=~<>");
+
+	return at > text && at[-1] == '!' && (*at == '=' || *at == '~') ? at - 1 : at;
+}
+
+static const struct symbol *
+symbol_at(const char *text)
+{
+	const struct symbol *symbol = symbols;
+
+	while (strncmp(text, symbol->text, strlen(symbol->text)) != 0)
+		symbol++;
+	return symbol;
+}
+
+/* True for the rest of "!==", "=~", "=<" or "<>", but not for values such as "~/file" and "<id@host>". */
+static bool
+continues_operator(const char *value)
+{
+	if (*value == '~')
+		return value[1] != '/';
+	if (*value == '<')
+		return strpbrk(value, ">*") == NULL;
+	return *value == '=' || *value == '>' || (*value == '!' && value[1] == ' ');
+}
+
+static const char *
+check_order(const struct condition *c)
+{
+	enum operand_kind kind = c->operand.kind;
+
+	if (c->test >= TEST_LESS && (kind == OPERAND_JSON || (kind == OPERAND_TEXT && !c->operand.typed)))
+		return "< and > need a number, a date, or text in quotes";
+	return NULL;
+}
+
+/* In "header:time=1" and ".dc:time=1" the word after the colon is part of the name. */
+static bool
+strip_type(struct rmq_bytes *name, enum rmq_type *type)
+{
+	struct rmq_bytes rest = *name;
+
+	if (*(const char *)name->data == '.' || !pairs_strip_type(&rest, type) ||
+	    (rest.len == strlen("header") && memcmp(rest.data, "header", rest.len) == 0))
+		return false;
+	*name = rest;
+	return true;
+}
+
+static const char *
+parse_operator_form(struct condition *c, const char *text, bool fields_only)
+{
+	const char *at = find_operator(text), *value = at + strlen(symbol_at(at)->text), *wrong;
+	struct rmq_bytes name = pairs_trim(text, (size_t)(at - text));
+
+	c->test = symbol_at(at)->test;
+	c->negated ^= *at == '!';
+	if ((wrong = selector_parse(&c->selector, name.data, name.len, fields_only)) != NULL)
+		return wrong;
+	if (c->test == TEST_PRESENT)
+		return strncmp(text, "header:", strlen("header:")) != 0 && selector_span(text, blanks) < name.len ?
+		    needs_operator : NULL;
+	if (continues_operator(value))
+		return needs_operator;
+	return operand_parse(&c->operand, value, c->selector.kind == SELECTOR_PATH && c->test != TEST_GLOB);
+}
+
+static const char *
+parse_typed_form(struct condition *c, struct rmq_bytes name, enum rmq_type type, const char *at, bool fields_only)
+{
+	const char *value = at + strlen(symbol_at(at)->text);
+	const char *wrong = selector_parse(&c->selector, name.data, name.len, fields_only);
+
+	c->test = symbol_at(at)->test;
+	c->negated ^= *at == '!';
+	if (isblank((unsigned char)at[-1]))
+		value += strspn(value, blanks);
+	return wrong != NULL ? wrong : operand_parse_typed(&c->operand, value, type);
+}
+
+static const char *
+parse_colon_form(struct condition *c, const char *text, const char *colon, bool fields_only)
+{
+	const char *wrong = selector_parse(&c->selector, text, (size_t)(colon - text), fields_only);
+
+	c->test = TEST_EQUAL;
+	if (wrong != NULL)
+		return wrong;
+	return operand_parse(&c->operand, colon + 1 + (colon[1] == ' '), c->selector.kind == SELECTOR_PATH);
+}
+
+/* The colon of NAME: VALUE, or NULL.  In "urn:id=1", "a:1!=2" and ".dc:title" a colon is part of the name. */
+static const char *
+find_colon(const char *text, const char *at, struct rmq_bytes name)
+{
+	const char *start = text + (strncmp(text, "header:", strlen("header:")) == 0 ? strlen("header:") : 0);
+	const char *colon = start + selector_span(start, ":");
+
+	if (colon >= at || colon == start)
+		return NULL;
+	if (colon[1] == ' ')
+		return colon;
+	if (*text == '.' || start != text || *at == '!' || (*at != '\0' && pairs_type_word(name).data != NULL))
+		return NULL;
+	return colon;
+}
+
+static void
+add_alternative(struct condition *c, const char *text)
+{
+	c->alternative = match_allocated(calloc(1, sizeof *c));
+	c->alternative->negated = c->negated;
+	if (parse_operator_form(c->alternative, text, true) != NULL || check_order(c->alternative) != NULL) {
+		condition_free(c->alternative);
+		c->alternative = NULL;
+	}
+}
+
+static const char *
+parse(struct condition *c, const char *text, bool fields_only)
+{
+	const char *at = find_operator(text), *colon;
+	struct rmq_bytes name = pairs_trim(text, (size_t)(at - text));
+	enum rmq_type type;
+
+	if (*at != '\0' && strip_type(&name, &type)) {
+		add_alternative(c, text);
+		return parse_typed_form(c, name, type, at, fields_only);
+	}
+	if ((colon = find_colon(text, at, name)) != NULL) {
+		add_alternative(c, text);
+		return parse_colon_form(c, text, colon, fields_only);
+	}
+	return parse_operator_form(c, text, fields_only);
+}
+
+struct condition *
+condition_parse(const char *text, bool fields_only, const char **wrong)
+{
+	struct condition *c = match_allocated(calloc(1, sizeof *c));
+
+	text += strspn(text, blanks);
+	c->negated = *text == '!';
+	text += c->negated;
+	if ((*wrong = parse(c, text + strspn(text, blanks), fields_only)) == NULL && (*wrong = check_order(c)) == NULL)
+		return c;
+	condition_free(c);
+	return NULL;
+}
+
+void
+condition_free(struct condition *c)
+{
+	if (c == NULL)
+		return;
+	condition_free(c->alternative);
+	selector_free(&c->selector);
+	operand_free(&c->operand);
+	free(c);
+}

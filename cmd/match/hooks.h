@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * hooks - run --judge and --transform on deliveries without blocking
+ *
+ * Deliveries are queued with hooks_submit() and come out of hooks_next() in the same order.  One command runs at a
+ * time, with the body as its standard input and the environment of process/environ.h.  The judge selects a message
+ * with status 0 and skips it with 1; the output of the transform replaces the body of a selected message.  Nothing
+ * is acknowledged here, and no signal is used.
+ *
+ *	while (hooks_next(hooks, mq, &result))
+ *		handle(&result);
+ *	deadline = loop_earlier(deadline, hooks_prepare(hooks, &fd));
+ *	loop_wait(&mq, 1, &fd, 1, deadline);
+ *
+ * All functions but hooks_submit() accept NULL for "no hooks".  Lack of memory ends the program.
+ */
+#ifndef MATCH_HOOKS_H
+#define MATCH_HOOKS_H
+
+#include <rmq.h>
+
+#include "tool/opt.h"
+
+struct hooks_config {
+	char		**judge, **transform;	/* argument vectors; NULL: none */
+	int64_t		 timeout_ms;		/* for one command; 0: the caller has its own limit */
+	bool		 capture_errors;	/* the judge's standard error is part of its output */
+};
+
+extern const struct opt opt_hooks[];		/* --judge, --transform, --command-timeout; no heading */
+const struct hooks_config *hooks_options(void);	/* what they have set */
+
+enum hooks_outcome { HOOKS_SELECTED, HOOKS_SKIPPED, HOOKS_FAILED };
+
+/* Valid until the next hooks_next(), hooks_cancel() or hooks_free(). */
+struct hooks_result {
+	enum hooks_outcome outcome;
+	struct rmq_delivery delivery;	/* the original */
+	struct rmq_bytes body;		/* the output of the transform, or else the original body */
+	struct rmq_bytes judge_output;	/* its last few kilobytes, without the final newline */
+	const char	*error;		/* HOOKS_FAILED: one line */
+	/* HOOKS_FAILED: EX_DATAERR if the transform failed on this message; with any other status, stop. */
+	int		 status;
+};
+
+struct hooks *hooks_open(const struct hooks_config *config);	/* NULL if there is no command */
+void	hooks_free(struct hooks *hooks);
+/* Copies the delivery and the queue's name.  With skip no command runs; the delivery only keeps its place in order. */
+void	hooks_submit(struct hooks *hooks, const struct rmq_delivery *delivery, const char *queue, bool skip);
+size_t	hooks_pending(const struct hooks *hooks);	/* submitted, and not yet returned */
+/* Starts and reaps commands; false if no result is ready.  Calls rmq_decode_properties() on the session. */
+bool	hooks_next(struct hooks *hooks, struct rmq *mq, struct hooks_result *result);
+/* Sets the descriptor to poll (or -1) and returns when to call hooks_next() at the latest (or -1). */
+int64_t	hooks_prepare(const struct hooks *hooks, struct pollfd *fd);
+/* Kills the running command.  All pending deliveries then come out of hooks_next() at once, as skipped. */
+void	hooks_cancel(struct hooks *hooks);
+
+#endif

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT */
+/* match - select messages with --filter; condition.h has the grammar */
+#ifndef MATCH_H
+#define MATCH_H
+
+#include <rmq.h>
+
+#include "tool/opt.h"
+
+/* All zero is an empty list, which selects every message. */
+struct match_list {
+	struct condition **items;
+	size_t		 count;
+};
+
+opt_set	match_add;	/* struct match_list: appends a condition */
+/*
+ * True if every condition holds.  A message on which one cannot be decided is not selected; the first such message
+ * causes a warning.  The properties are NULL if they could not be decoded.
+ */
+bool	match_all(const struct match_list *list, const struct rmq_properties *properties,
+	    const struct rmq_delivery *delivery);
+
+#endif

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: MIT */
+/* memory - allocation for the matcher; a failure ends the program, because no answer would be safe */
+#ifndef MATCH_MEMORY_H
+#define MATCH_MEMORY_H
+
+#include <rmq.h>
+
+void	*match_allocated(void *pointer) __attribute__((returns_nonnull));
+void	 match_require_memory(bool allocated);
+/* Appends, and keeps a NUL after the contents.  Returns all of the contents. */
+struct rmq_bytes match_append(struct rmq_buffer *buffer, const void *data, size_t len);
+
+#endif

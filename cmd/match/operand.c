@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: MIT */
+/* See operand.h. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "match/compare.h"
+#include "match/memory.h"
+#include "match/operand.h"
+#include "match/scan.h"
+#include "message/pairs.h"
+#include "tool/date.h"
+#include "tool/encoding.h"
+
+struct rmq_bytes
+operand_text(const struct operand *operand)
+{
+	return (struct rmq_bytes){ operand->text.len, operand->text.data };
+}
+
+static void
+set_json(struct operand *operand, struct rmq_bytes json)
+{
+	struct rmq_buffer storage = { 0 };
+	struct rmq_bytes text = scan_text(json, &storage);
+
+	match_append(&operand->text, text.data, text.len);
+	rmq_buffer_free(&storage);
+	if (scan_type(json) == SCAN_STRING)
+		operand->typed = true;
+	else
+		operand->kind = scan_type(json) == SCAN_NUMBER ? OPERAND_NUMBER : OPERAND_JSON;
+}
+
+static bool
+is_quoted(const char *text, size_t len)
+{
+	return len >= 2 && (*text == '"' || *text == '\'') && memchr(text + 1, *text, len - 1) == text + len - 1;
+}
+
+/* "eu && n > 3" is a second condition; "salt and pepper" is a value. */
+static bool
+has_second_condition(const char *text)
+{
+	static const char *const connectives[] = { "&&", "||", " and ", " or " };
+	const char *found;
+
+	for (size_t i = 0; i < sizeof connectives / sizeof *connectives; i++)
+		if ((found = strcasestr(text, connectives[i])) != NULL && strpbrk(found, "=~<>") != NULL)
+			return true;
+	return strstr(text, " && ") != NULL || strstr(text, " || ") != NULL;
+}
+
+static enum operand_kind
+guess_kind(struct rmq_bytes text)
+{
+	struct date date;
+	int order;
+
+	if (compare_numbers(text, text, &order))
+		return OPERAND_NUMBER;
+	return date_parse(text.data, &date) ? OPERAND_DATE : OPERAND_TEXT;
+}
+
+const char *
+operand_parse(struct operand *operand, const char *text, bool json)
+{
+	struct rmq_bytes value = pairs_trim(text, encoding_line_length(text, strlen(text)));
+	struct rmq_bytes document = scan_document(value);
+
+	if (json && !rmq_utf8(value))
+		return "neither JSON nor UTF-8";
+	if (json && document.data != NULL) {
+		set_json(operand, document);
+		return NULL;
+	}
+	operand->verbatim = match_allocated(strdup(text));
+	if (is_quoted(value.data, value.len)) {
+		operand->typed = true;
+		match_append(&operand->text, (const char *)value.data + 1, value.len - 2);
+		return NULL;
+	}
+	if (document.data == NULL && has_second_condition(text))
+		return "one condition only: repeat the option, use --judge, or quote the value";
+	operand->kind = guess_kind(match_append(&operand->text, value.data, value.len));
+	return NULL;
+}
+
+static enum operand_kind
+kind_of_type(enum rmq_type type)
+{
+	if (type == RMQ_STRING || type == RMQ_BYTES)
+		return OPERAND_TEXT;
+	return type == RMQ_TIMESTAMP ? OPERAND_DATE : type == RMQ_BOOL ? OPERAND_JSON : OPERAND_NUMBER;
+}
+
+/* The value takes the same way through a table as that of -H, so both have the same text. */
+const char *
+operand_parse_typed(struct operand *operand, const char *text, enum rmq_type type)
+{
+	struct rmq_table *table = NULL;
+	struct rmq_buffer storage = { 0 };
+	const char *wrong = pairs_add_typed(&table, "value", type, text);
+
+	operand->typed = true;
+	if (wrong == NULL && type != RMQ_JSON && type != RMQ_VOID) {
+		match_require_memory(rmq_table_get(table, "value", &storage));
+		match_append(&operand->text, storage.data, storage.len);
+		operand->kind = kind_of_type(type);
+	} else if (wrong == NULL) {
+		match_require_memory(rmq_table_json(table, &storage));
+		set_json(operand, scan_member((struct rmq_bytes){ storage.len, storage.data }, rmq_bytes("value")));
+	}
+	rmq_buffer_free(&storage);
+	rmq_table_free(table);
+	return wrong;
+}
+
+void
+operand_free(struct operand *operand)
+{
+	rmq_buffer_free(&operand->text);
+	free(operand->verbatim);
+}

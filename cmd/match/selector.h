@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * selector - names one value of a message
+ *
+ *	body			the whole body
+ *	.customer.id		a path into a JSON body; see path.h
+ *	NAME			a property or else a header; see message/field.h
+ *	header:NAME		a header, even if NAME would mean something else
+ *	header:"NAME"		a header with any name, as a JSON string; "header:" may be left out
+ */
+#ifndef MATCH_SELECTOR_H
+#define MATCH_SELECTOR_H
+
+#include <rmq.h>
+
+#include "match/path.h"
+#include "message/field.h"
+#include "tool/opt.h"
+
+struct selector {
+	enum { SELECTOR_FIELD, SELECTOR_BODY, SELECTOR_PATH } kind;
+	char		*name;		/* as the user wrote it */
+	struct field	 field;
+	struct path	 path;
+	struct rmq_buffer header;	/* a quoted name, decoded */
+	struct rmq_buffer json, text;	/* storage for the last value */
+	bool		 warned;	/* that it hides a header of the same name */
+};
+
+struct selector_value {
+	enum {
+		SELECTED_NOTHING,
+		SELECTED_NOT_JSON,	/* the selector is a path, and the body is not JSON */
+		SELECTED_STRING,
+		SELECTED_SCALAR,	/* a number, a boolean, or null in a body */
+		SELECTED_STRUCTURE	/* an object, a table, an array, or a void header */
+	} kind;
+	struct rmq_bytes text;		/* a string without quotes, anything else as compact JSON; or absent */
+	struct rmq_bytes json;		/* for paths and structures, else absent */
+};
+
+struct selector_list {
+	struct selector	*items;
+	size_t		 count;
+};
+
+/* The length of text up to the first of the delimiters that is outside a quoted name. */
+size_t	selector_span(const char *text, const char *delimiters);
+/*
+ * Returns NULL, or what is wrong; call selector_free() in both cases.  Surrounding blanks are ignored.  With
+ * fields_only, every name is that of a property or header.
+ */
+const char *selector_parse(struct selector *selector, const char *text, size_t len, bool fields_only);
+void	selector_free(struct selector *selector);
+opt_set	selector_set_list;	/* struct selector_list: replaced by FIELD[,FIELD...] */
+
+/* Borrows from the message, and from the selector until its next use.  The properties may be NULL. */
+struct selector_value selector_get(struct selector *selector, const struct rmq_properties *properties,
+	    const struct rmq_delivery *delivery);
+
+#endif
