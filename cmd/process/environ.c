@@ -60,8 +60,8 @@ present(struct rmq_bytes b)
 }
 
 /* Which attempt at this message the command is, as far as anybody counted. */
-static uint64_t
-attempt(const struct environ_source *from)
+unsigned
+environ_attempt(const struct environ_source *from)
 {
 	const struct rmq_table *headers = from->properties->headers;
 	int64_t before;
@@ -71,7 +71,7 @@ attempt(const struct environ_source *from)
 	if ((before = headers_number(headers, "x-attempt", INT32_MAX)) == -1 &&
 	    (before = headers_number(headers, "x-delivery-count", INT32_MAX)) == -1)
 		before = from->delivery->redelivered;
-	return (uint64_t)before + 1;
+	return (unsigned)before + 1;
 }
 
 static bool
@@ -127,29 +127,32 @@ add_properties(struct environ *e, const struct rmq_properties *p)
 }
 
 /* What the message had before it failed for the first time. */
-static bool
-add_origin(struct environ *e, const char *name, const struct environ_source *from, const char *header,
-    struct rmq_bytes now)
+static struct rmq_bytes
+origin(const struct environ_source *from, const char *header, struct rmq_bytes now)
 {
-	struct rmq_buffer text = { 0 };
-	bool added;
+	struct rmq_bytes noted;
 
-	if (!from->came_back || !rmq_table_get(from->properties->headers, header, &text))
-		return add(e, name, present(now));
-	added = add(e, name, present((struct rmq_bytes){ text.len, text.data }));
-	rmq_buffer_free(&text);
-	return added;
+	return present(from->came_back && rmq_table_string(from->properties->headers, header, &noted) ? noted : now);
+}
+
+struct rmq_delivery
+environ_original(const struct environ_source *from)
+{
+	struct rmq_delivery d = *from->delivery;
+
+	d.exchange = origin(from, "x-origin-exchange", d.exchange);
+	d.routing_key = origin(from, "x-origin-routing-key", d.routing_key);
+	return d;
 }
 
 static bool
 add_message(struct environ *e, const struct environ_source *from)
 {
-	const struct rmq_delivery *d = from->delivery;
+	const struct rmq_delivery d = environ_original(from);
 
-	return add_origin(e, "AMQP_ROUTING_KEY", from, "x-origin-routing-key", d->routing_key) &&
-	    add_origin(e, "AMQP_EXCHANGE", from, "x-origin-exchange", d->exchange) &&
-	    add(e, "AMQP_REDELIVERED", rmq_bytes(d->redelivered ? "1" : "0")) &&
-	    add_number(e, "AMQP_ATTEMPT", attempt(from)) && add_properties(e, from->properties);
+	return add(e, "AMQP_ROUTING_KEY", d.routing_key) && add(e, "AMQP_EXCHANGE", d.exchange) &&
+	    add(e, "AMQP_REDELIVERED", rmq_bytes(d.redelivered ? "1" : "0")) &&
+	    add_number(e, "AMQP_ATTEMPT", environ_attempt(from)) && add_properties(e, from->properties);
 }
 
 static bool
@@ -230,15 +233,6 @@ environ_make(struct environ *e, const struct environ_source *from)
 		return false;
 	list(e);
 	return true;
-}
-
-const char *
-environ_value(const struct environ *e, const char *name)
-{
-	for (char **var = e->vars; var != NULL && *var != NULL; var++)
-		if (is(*var, name))
-			return *var + strlen(name) + 1;
-	return NULL;
 }
 
 void

@@ -40,7 +40,11 @@ struct environ_source {
 };
 
 bool	environ_make(struct environ *, const struct environ_source *);	/* false: no memory */
-const char *environ_value(const struct environ *, const char *name);	/* NULL: there is no such variable */
 void	environ_free(struct environ *);
+
+/* Facts about a single message, also for uses other than an environment. */
+unsigned environ_attempt(const struct environ_source *from);
+/* The delivery with the exchange and routing key that it had before it was first copied. */
+struct rmq_delivery environ_original(const struct environ_source *from);
 
 #endif

@@ -73,7 +73,7 @@ arrived(struct worker *w, struct task *t)
 	log_outcome(w, t, t->failure.delay == POLICY_DEAD ? "dead" : "retry");
 	if (t->failure.delay == POLICY_DEAD)
 		policy_succeeded(&w->policy, t->message);	/* who moves it back wants it tried anew */
-	tasks_remove(&w->tasks, t);
+	schedule_remove(&w->schedule, t);
 }
 
 static void
@@ -83,7 +83,7 @@ check_outcome(struct worker *w, struct task *t, int64_t now)
 
 	if (!t->owned && outcome != OUTBOX_UNDER_WAY && outcome != OUTBOX_ARRIVED) {
 		log_outcome(w, t, "lost");
-		tasks_remove(&w->tasks, t);
+		schedule_remove(&w->schedule, t);
 		return;
 	}
 	switch (outcome) {
@@ -125,8 +125,8 @@ check_session(struct worker *w, struct worker_queue *q)
 	w->obstacle = status_of(error->status);
 	outbox_free(&q->copies.outbox);
 	q->copies.state = COPIES_OFF;
-	TAILQ_FOREACH_SAFE(t, &w->tasks, next, following)
-		if (t->queue == q && t->state == TASK_COPYING)
+	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_COPYING, following)
+		if (t->queue == q)
 			settle_reject(w, t);
 }
 
@@ -140,9 +140,7 @@ copying_run(struct worker *w, int64_t now)
 		copies_run(&q->copies);
 		check_session(w, q);
 	}
-	TAILQ_FOREACH_SAFE(t, &w->tasks, next, following) {
-		if (t->state != TASK_COPYING)
-			continue;
+	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_COPYING, following) {
 		if (t->outgoing.cookie != 0)
 			check_outcome(w, t, now);
 		else

@@ -14,7 +14,7 @@ worker_ask_time(const struct worker *w)
 {
 	bool may_take = w->consuming && worker_works(w) && !(w->against & (AGAINST_COUNT | AGAINST_PAUSE));
 
-	if (!limit_options.until_empty || !may_take || !TAILQ_EMPTY(&w->tasks) || !giveback_done(&w->back))
+	if (!limit_options.until_empty || !may_take || !schedule_empty(&w->schedule) || !giveback_done(&w->back))
 		return -1;
 	return empty_time(&w->empty, w->active);
 }
@@ -54,7 +54,7 @@ worker_answered(struct worker *w, const struct rmq_event *e)
 		return;
 	q = &w->queues[w->nqueues - w->empty.waiting];
 	q->keeps = e->code == 0 && e->consumers == 0 && w->consuming ? e->messages : 0;
-	nothing = TAILQ_EMPTY(&w->tasks) && empty_says(e, &q->voice, w->active);
+	nothing = schedule_empty(&w->schedule) && empty_says(e, &q->voice, w->active);
 	if (!empty_answered(&w->empty, nothing) || !w->consuming || worker_paused(w))
 		return;
 	if ((q = that_gives_none(w)) != NULL)

@@ -56,7 +56,7 @@ leaves_rest(const struct worker *w)
 
 	if (!turns_in_order())
 		return false;
-	TAILQ_FOREACH(t, &w->tasks, next)
+	SCHEDULE_FOREACH(t, &w->schedule)
 		if (t->worn)
 			return false;
 	return true;
@@ -110,7 +110,7 @@ hurry(struct worker *w, const char *why)
 static void
 tell_what_runs(const struct worker *w)
 {
-	size_t running = tasks_count(&w->tasks, TASK_RUNNING);
+	size_t running = runner_active(w->runner);
 
 	if (running > 0)
 		tool_warn("waiting %.3g s at most for %zu running command%s; interrupt again to end %s",
@@ -141,7 +141,7 @@ pause_or_resume(struct worker *w)
 	w->against ^= AGAINST_PAUSE;
 	tool_warn(worker_paused(w) ? "paused" : "going on");
 	if (!worker_paused(w)) {
-		if (!turns_in_order() && w->serving != NOT_SUBSCRIBED && tasks_at_work(&w->tasks) >= w->jobs)
+		if (!turns_in_order() && w->serving != NOT_SUBSCRIBED && schedule_at_work(&w->schedule) >= w->jobs)
 			w->against |= AGAINST_BUSY;	/* a new consumer gets a message at once */
 		worker_resume(w);
 		if (turns_in_order() || (w->against & AGAINST_BUSY))	/* else the next subscription does */
@@ -160,7 +160,7 @@ worker_caught(struct worker *w, int sig)
 {
 	switch (sig) {
 	case SIGCHLD:
-		jobs_reap(w);
+		runner_reap(w->runner);
 		break;
 	case SIGUSR1:
 		pause_or_resume(w);
@@ -184,7 +184,7 @@ limit(const struct worker *w)
 		return -1;
 	if (limit_options.timeout >= 0)
 		when = w->began + limit_options.timeout;
-	if (idle >= 0 && w->consuming && !worker_paused(w) && TAILQ_EMPTY(&w->tasks) &&
+	if (idle >= 0 && w->consuming && !worker_paused(w) && schedule_empty(&w->schedule) &&
 	    giveback_done(&w->back))
 		when = loop_earlier(when, w->active + idle);
 	return when;
@@ -196,9 +196,9 @@ jobs_end_at(const struct worker *w)
 {
 	const struct task *t;
 
-	if (!worker_has_begun_all(w) || tasks_at_work(&w->tasks) > 0)
+	if (!worker_has_begun_all(w) || schedule_at_work(&w->schedule) > 0)
 		return -1;
-	TAILQ_FOREACH(t, &w->tasks, next)
+	SCHEDULE_FOREACH(t, &w->schedule)
 		if (t->state == TASK_COPYING || t->state == TASK_REPLYING)
 			return w->active + LEAVE_MS;
 	return w->active;
@@ -207,15 +207,16 @@ jobs_end_at(const struct worker *w)
 int64_t
 worker_deadline(const struct worker *w)
 {
-	int64_t when = loop_earlier(loop_earlier(tasks_deadline(&w->tasks), limit(w)), worker_ask_time(w));
+	int64_t when = loop_earlier(loop_earlier(schedule_deadline(&w->schedule), limit(w)), worker_ask_time(w));
 
 	when = loop_earlier(when, giveback_deadline(&w->back));
+	when = loop_earlier(when, runner_deadline(w->runner));
 	when = loop_earlier(when, notify_time());
 	when = loop_earlier(when, hold_time(w));
 	when = loop_earlier(when, worker_works(w) ? jobs_end_at(w) : -1);
 	when = loop_earlier(when, jobs_time(w));
 	when = loop_earlier(when, progress_time());
-	if (tasks_count(&w->tasks, TASK_WAITING) > 0)
+	if (schedule_count(&w->schedule, TASK_WAITING) > 0)
 		when = loop_earlier(when, rate_time(&w->rate));
 	if (w->breaker.open && w->breaker.until > rmq_now())
 		when = loop_earlier(when, w->breaker.until);
@@ -245,10 +246,12 @@ worker_check_limits(struct worker *w, int64_t now)
 {
 	int64_t when = limit(w);
 
-	if ((w->against & AGAINST_BUSY) && tasks_at_work(&w->tasks) < w->jobs) {
+	if ((w->against & AGAINST_BUSY) && schedule_at_work(&w->schedule) < w->jobs) {
 		w->against &= ~AGAINST_BUSY;
 		worker_resume(w);
 	}
+	if (runner_failure(w->runner) != 0)
+		worker_stop(w, runner_failure(w->runner));
 	if (w->obstacle != 0)
 		worker_stop(w, w->obstacle);
 	if (worker_has_begun_all(w) && worker_works(w))
@@ -257,7 +260,7 @@ worker_check_limits(struct worker *w, int64_t now)
 		w->against |= AGAINST_COUNT;
 		rmq_stop_consuming(w->mq);
 	}
-	if (((w->against & AGAINST_COUNT) && TAILQ_EMPTY(&w->tasks)) || (when != -1 && when <= now))
+	if (((w->against & AGAINST_COUNT) && schedule_empty(&w->schedule)) || (when != -1 && when <= now))
 		worker_stop(w, EX_OK);
 }
 
@@ -269,7 +272,7 @@ leave(struct worker *w)
 		return;
 	if (leaves_rest(w))
 		settle_leave_rest(w);
-	if (!TAILQ_EMPTY(&w->tasks))
+	if (!schedule_empty(&w->schedule))
 		return;
 	if (w->stage < LEAVING) {
 		enter(w, STAGE_IDLE, LEAVE_MS);

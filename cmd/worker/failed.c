@@ -25,9 +25,8 @@ static void
 rest(struct worker *w, struct task *t, int64_t pause, bool again)
 {
 	log_outcome(w, t, again ? "retry" : "requeued");
-	t->state = TASK_RESTING;
 	t->again = again;
-	t->until = rmq_now() + pause;
+	schedule_rest(&w->schedule, t, rmq_now() + pause);
 }
 
 /* Who counts messages, or commands, wants an answer and no second try. */
@@ -83,7 +82,7 @@ failed_go_back(struct worker *w, struct task *t, const char *what)
 }
 
 static void
-send_copy(struct task *t, const char *what, int64_t delay)
+send_copy(struct worker *w, struct task *t, const char *what, int64_t delay)
 {
 	char target[POLICY_NAME];
 
@@ -92,7 +91,7 @@ send_copy(struct task *t, const char *what, int64_t delay)
 	if (t->errors != NULL && t->failure.said == NULL)
 		t->failure.said = tail_text(&t->errors->tail);
 	t->failure.delay = delay;
-	t->state = TASK_COPYING;
+	schedule_move(&w->schedule, t, TASK_COPYING);
 	t->until = 0;
 	outbox_forget(&t->outgoing);
 }
@@ -115,8 +114,8 @@ failed_wait_until(const struct worker *w)
 
 	if (w->breaker.open || delay == POLICY_DEAD)
 		return -1;
-	TAILQ_FOREACH(t, &w->tasks, next)
-		if (t->state == TASK_WAITING && could_move(t)) {
+	SCHEDULE_FOREACH_IN(t, &w->schedule, TASK_WAITING)
+		if (could_move(t)) {
 			since = loop_earlier(since, t->until);
 			n++;
 		}
@@ -131,12 +130,12 @@ failed_move_tried(struct worker *w)
 	char what[400];
 	struct task *t;
 
-	TAILQ_FOREACH(t, &w->tasks, next) {
+	SCHEDULE_FOREACH(t, &w->schedule) {
 		if (!could_move(t) || delay == POLICY_DEAD)
 			continue;
 		t->attempt -= !t->put_off;	/* the next one was counted already */
 		snprintf(what, sizeof what, "%s: no job is free for it here", task_called(t));
-		send_copy(t, what, delay);
+		send_copy(w, t, what, delay);
 	}
 }
 
@@ -206,7 +205,7 @@ follow_policy(struct worker *w, struct task *t, const char *what)
 	if (policy_native() && delay != POLICY_DEAD)
 		leave_to_queue(w, t, what);
 	else if (!policy_held(delay))
-		send_copy(t, what, delay);
+		send_copy(w, t, what, delay);
 	else if (counts(w))
 		failed_go_back(w, t, what);
 	else
@@ -261,7 +260,7 @@ failed_attempt(struct worker *w, struct task *t, const char *fmt, ...)
 	if (!t->owned) {
 		tool_warn("%s", what);
 		log_outcome(w, t, "lost");
-		tasks_remove(&w->tasks, t);
+		schedule_remove(&w->schedule, t);
 	} else if (t->queue->copies.state == COPIES_ON && t->attempt > 0)
 		follow_policy(w, t, what);
 	else

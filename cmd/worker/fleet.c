@@ -82,13 +82,14 @@ queues(const struct worker *w)
 }
 
 static json_t *
-command(const struct task *t, int64_t now)
+command(const struct runner_job *job, int64_t now)
 {
+	const struct task *t = job->owner;
 	bool has_id = t->content != 0;
 
 	return json_pack("{s:o, s:o, s:o, s:I, s:f}", "message_id", value_text(has_id ? t->label : NULL),
 	    "routing_key", value_text(has_id ? NULL : t->label), "queue", value_text(t->queue->name),
-	    "attempt", (json_int_t)(t->attempt > 0 ? t->attempt : 1), "seconds", (double)(now - t->started) / 1000);
+	    "attempt", (json_int_t)(t->attempt > 0 ? t->attempt : 1), "seconds", (double)(now - job->started) / 1000);
 }
 
 /* Those that run the longest, if there are many. */
@@ -97,11 +98,11 @@ commands(const struct worker *w)
 {
 	json_t *all = json_array();
 	int64_t now = rmq_now();
-	const struct task *t;
+	const struct runner_job *job;
 
-	TAILQ_FOREACH(t, &w->tasks, next)
-		if (t->state == TASK_RUNNING && json_array_size(all) < MOST_COMMANDS)
-			json_array_append_new(all, command(t, now));
+	RUNNER_FOREACH(job, w->runner)
+		if (json_array_size(all) < MOST_COMMANDS)
+			json_array_append_new(all, command(job, now));
 	return all;
 }
 
@@ -114,7 +115,7 @@ describe(const struct worker *w)
 	gethostname(host, sizeof host - 1);
 	return json_pack("{s:o, s:I, s:o, s:o, s:s, s:I, s:I, s:I, s:I, s:o}", "host", value_text(host),
 	    "pid", (json_int_t)getpid(), "started", value_text(w->fleet.since), "queues", queues(w),
-	    "state", state(w), "running", (json_int_t)tasks_count(&w->tasks, TASK_RUNNING),
+	    "state", state(w), "running", (json_int_t)runner_active(w->runner),
 	    "jobs", (json_int_t)w->jobs, "succeeded", (json_int_t)w->succeeded, "failed", (json_int_t)w->fallen,
 	    "commands", commands(w));
 }

@@ -79,9 +79,10 @@ waits_in_vain(const struct worker *w)
 static bool
 has_too_many(const struct worker *w)
 {
-	size_t waiting = tasks_count(&w->tasks, TASK_WAITING), resting = tasks_count(&w->tasks, TASK_RESTING);
+	size_t waiting = schedule_count(&w->schedule, TASK_WAITING);
+	size_t resting = schedule_count(&w->schedule, TASK_RESTING);
 
-	return waits_in_vain(w) && waiting + resting + tasks_at_work(&w->tasks) > w->hold;
+	return waits_in_vain(w) && waiting + resting + schedule_at_work(&w->schedule) > w->hold;
 }
 
 int64_t
@@ -89,7 +90,7 @@ hold_time(const struct worker *w)
 {
 	int64_t soon = w->pace.last + LONG * span(w), tried;
 
-	if (w->hold_fixed || !worker_works(w) || tasks_at_work(&w->tasks) == 0)
+	if (w->hold_fixed || !worker_works(w) || schedule_at_work(&w->schedule) == 0)
 		return -1;
 	if (w->pace.ahead > 0 || has_too_many(w))
 		return soon;
@@ -120,9 +121,9 @@ check_long_jobs(struct worker *w, int64_t now)
 }
 
 static size_t
-wanted(const struct worker *w, const struct worker_queue *q)
+wanted(const struct worker *w, unsigned i)
 {
-	size_t resting = queues_resting(w, q), n;
+	size_t resting = schedule_count_lane(&w->schedule, i, TASK_RESTING), n;
 
 	if (resting > MOST_RESTING)
 		resting = MOST_RESTING;
@@ -134,9 +135,9 @@ static void
 adjust(struct worker *w, unsigned i)
 {
 	struct worker_queue *q = &w->queues[i];
-	size_t n = wanted(w, q);
+	size_t n = wanted(w, i);
 	/* Nobody would run them; and a new consumer has all its credit, whatever rests of those before it. */
-	bool in_vain = w->breaker.open || (w->pace.ahead == 0 && tasks_at_work(&w->tasks) >= w->jobs);
+	bool in_vain = w->breaker.open || (w->pace.ahead == 0 && schedule_at_work(&w->schedule) >= w->jobs);
 
 	if (n == q->hold || (n > q->hold && in_vain) || (n < q->hold && 2 * n > q->hold && n > 8))
 		return;

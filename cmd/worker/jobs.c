@@ -6,7 +6,6 @@
 #include <signal.h>
 
 #include "message/consumer.h"
-#include "process/job.h"
 #include "tool/tool.h"
 #include "worker/batch.h"
 #include "worker/job/exit_map.h"
@@ -20,7 +19,7 @@ probes(const struct worker *w)
 {
 	const struct task *t;
 
-	TAILQ_FOREACH(t, &w->tasks, next)
+	SCHEDULE_FOREACH(t, &w->schedule)
 		if ((t->state == TASK_RUNNING || t->state == TASK_WRITING) && t->started > w->breaker.opened)
 			return true;
 	return false;
@@ -30,10 +29,12 @@ probes(const struct worker *w)
 static bool
 job_is_free(const struct worker *w)
 {
-	size_t running = tasks_at_work(&w->tasks);
+	size_t running = schedule_at_work(&w->schedule);
 	bool due = rate_time(&w->rate) < 0;
 
-	if (w->obstacle != 0 || worker_paused(w) || worker_has_begun_all(w) || results_choked(w))
+	if (w->obstacle != 0 || runner_failure(w->runner) != 0)
+		return false;
+	if (worker_paused(w) || worker_has_begun_all(w) || results_choked(w))
 		return false;
 	if (w->breaker.open)
 		return due && running < w->jobs && !probes(w) && rmq_now() >= w->breaker.until;
@@ -68,14 +69,16 @@ jobs_take(struct worker *w, const struct rmq_delivery *d)
 		return;
 	}
 	w->taken++;
-	if ((t = tasks_add(&w->tasks, d)) == NULL || (keep && !task_keep(t, d)))
+	if ((t = task_new(d)) == NULL || (keep && !task_keep(t, d)))
 		tool_fail(EX_OSERR, "cannot take a message: out of memory");
 	t->queue = q;
 	t->worn = worn;
 	t->since = w->active;
 	if (turns_taken())
 		turns_enter(w, t);
-	else if (job_is_free(w) && tasks_first(&w->tasks, TASK_WAITING) == t) {
+	if (!schedule_add(&w->schedule, t, d->consumer))
+		tool_fail(EX_OSERR, "cannot take a message: out of memory");
+	if (!turns_taken() && schedule_count(&w->schedule, TASK_WAITING) == 1 && job_is_free(w)) {
 		rate_spend(&w->rate);
 		run_command(w, t, keep ? &t->delivery : d);
 	} else if (!keep && !task_keep(t, d))
@@ -87,9 +90,7 @@ next_task(const struct worker *w)
 {
 	if (!worker_works(w))
 		return NULL;
-	if (!turns_taken())
-		return tasks_first(&w->tasks, TASK_WAITING);
-	return turns_options.batch > 0 ? batch_next(w) : tasks_next(&w->tasks);
+	return turns_options.batch > 0 ? batch_next(w) : schedule_next(&w->schedule);
 }
 
 void
@@ -118,16 +119,16 @@ jobs_time(const struct worker *w)
 }
 
 static void
-settle_by_exit(struct worker *w, struct task *t, int status)
+settle_by_exit(struct worker *w, struct task *t)
 {
-	enum exit_action action = exit_map_action(status);
+	enum exit_action action = exit_map_action(t->result);
 	char how[64];
 
-	if (action == ACTION_ACK) {
+	if (action == ACTION_ACK || w->command == NULL) {
 		settle_success(w, t);
 		return;
 	}
-	job_describe(status, how, sizeof how);
+	result_describe(t->result, how, sizeof how);
 	if (action == ACTION_DEAD)
 		t->failure.reason = "exit";
 	switch (action) {
@@ -155,31 +156,30 @@ settle_by_exit(struct worker *w, struct task *t, int status)
 static void
 settle(struct worker *w, struct task *t)
 {
-	if (results_lost(w, t) || (!t->owned && (t->timed_out || t->reply != NULL)))
+	if (results_lost(w, t) || (!t->owned && (t->result.reason != REASON_NONE || t->reply != NULL)))
 		settle_nack(w, t);
 	else if (t->reply != NULL)
-		replies_outcome(t);
-	else if (t->timed_out)
+		replies_outcome(w, t);
+	else if (t->result.reason != REASON_NONE)
 		failed_attempt(w, t, "command did not end within %.3g s", (double)policy_options.job_timeout / 1000);
 	else
-		settle_by_exit(w, t, t->failure.status);
+		settle_by_exit(w, t);
 }
 
 static bool
 has_failed(const struct task *t)
 {
-	enum exit_action action = exit_map_action(t->failure.status);
+	enum exit_action action = exit_map_action(t->result);
 
 	bool can_be_late = t->queue->copies.state == COPIES_ON && !policy_native();
 
-	return t->timed_out || action == ACTION_RETRY || action == ACTION_DEAD ||
-	    (action == ACTION_LATER && !can_be_late);
+	return action == ACTION_RETRY || action == ACTION_DEAD || (action == ACTION_LATER && !can_be_late);
 }
 
 void
 jobs_settle(struct worker *w, struct task *t)
 {
-	if (t->batch == 0 || results_lost(w, t) || (!t->owned && t->timed_out))
+	if (t->joined == NULL || results_lost(w, t) || (!t->owned && t->result.reason != REASON_NONE))
 		settle(w, t);
 	else if (has_failed(t))
 		batch_split(w, t);
@@ -188,17 +188,15 @@ jobs_settle(struct worker *w, struct task *t)
 }
 
 static void
-ended(struct worker *w, struct task *t, int status)
+ended(struct worker *w, struct task *t, const struct runner_job *job)
 {
 	bool all;
 
-	w->active = rmq_now();
-	t->failure.status = status;
-	hold_ended(w, w->active);
+	t->result = job->result;
+	if (w->command != NULL)
+		hold_ended(w, w->active);
 	log_ended(t);
-	if (t->timed_out || w->stage == STOPPING || w->stage == KILLING)
-		job_kill(t->pid, SIGKILL);
-	t->state = TASK_WRITING;
+	schedule_move(&w->schedule, t, TASK_WRITING);
 	all = results_ended(w, t);
 	if (w->stage == STOPPING || w->stage == KILLING)
 		settle_nack(w, t);
@@ -207,36 +205,24 @@ ended(struct worker *w, struct task *t, int status)
 }
 
 void
-jobs_reap(struct worker *w)
+jobs_collect(struct worker *w, int64_t now)
 {
-	struct task *t;
-	int status;
+	const struct runner_job *job;
 
-	while ((t = tasks_ended(&w->tasks, &status)) != NULL)
-		ended(w, t, status);
-}
-
-/* First it is asked to end. */
-static void
-time_is_over(struct task *t, int64_t now)
-{
-	job_kill(t->pid, t->timed_out ? SIGKILL : SIGTERM);
-	t->until = t->timed_out ? 0 : now + policy_options.kill_after;
-	t->timed_out = true;
+	runner_run(w->runner, now);
+	while ((job = runner_next(w->runner)) != NULL) {
+		w->active = now;
+		ended(w, job->owner, job);
+	}
 }
 
 static void
-is_due(struct worker *w, struct task *t, int64_t now)
+is_due(struct worker *w, struct task *t)
 {
-	if (t->state == TASK_RUNNING && t->pid != 0) {
-		time_is_over(t, now);
-	} else if (t->state == TASK_RUNNING) {
-		results_chat(w, " [x] Done", rmq_bytes(""));
-		settle_done(w, t, true);
-	} else if (t->state == TASK_COPYING) {
+	if (t->state == TASK_COPYING) {
 		t->until = 0;
 	} else if (t->again && (!worker_paused(w) || turns_in_order())) {
-		t->state = TASK_WAITING;
+		schedule_move(&w->schedule, t, TASK_WAITING);
 	} else {
 		settle_reject(w, t);
 	}
@@ -247,46 +233,28 @@ jobs_due(struct worker *w, int64_t now)
 {
 	struct task *t;
 
-	while ((t = tasks_due(&w->tasks, now)) != NULL) {
+	while ((t = schedule_due(&w->schedule, now)) != NULL) {
 		if (t->state != TASK_COPYING)
 			w->active = now;
-		is_due(w, t, now);
+		is_due(w, t);
 	}
-}
-
-static struct task *
-without_command(const struct worker *w)
-{
-	struct task *t;
-
-	TAILQ_FOREACH(t, &w->tasks, next)
-		if (t->state != TASK_JOINED && t->state != TASK_WAITING && (t->pid == 0 || t->state != TASK_RUNNING))
-			return t;
-	return NULL;
 }
 
 void
 jobs_end(struct worker *w, int sig)
 {
+	static const enum task_state idle[] = { TASK_WRITING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING };
 	struct task *t;
 
-	tasks_kill(&w->tasks, sig);
-	while ((t = without_command(w)) != NULL)
-		settle_nack(w, t);
+	runner_cancel(w->runner, sig, -1);
+	for (size_t i = 0; i < sizeof idle / sizeof *idle; i++)
+		while ((t = schedule_first(&w->schedule, idle[i])) != NULL)
+			settle_nack(w, t);
 }
 
 void
 jobs_lost(struct worker *w)
 {
-	struct task *t;
-
-	if (policy_options.on_lost != ON_LOST_KILL)
-		return;
-	TAILQ_FOREACH(t, &w->tasks, next)
-		if (t->state == TASK_RUNNING && !t->timed_out && !t->owned) {
-			if (t->pid != 0)
-				time_is_over(t, rmq_now());
-			else
-				t->until = rmq_now();
-		}
+	if (policy_options.on_lost == ON_LOST_KILL)
+		runner_cancel(w->runner, SIGTERM, policy_options.kill_after);
 }

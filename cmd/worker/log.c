@@ -10,7 +10,6 @@
 
 #include "tool/tool.h"
 #include "worker/results.h"
-#include "worker/turns.h"
 #include "worker/worker.h"
 
 void
@@ -40,33 +39,29 @@ now_ms(void)
 	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-/* What the command is told; false: no memory. */
+/* NULL for a value that is absent or contains a NUL.  False: no memory. */
 static bool
-told(const struct worker *w, const char *name, char **value)
+copy_text(struct rmq_bytes value, char **copy)
 {
-	const char *found = environ_value(&w->environ, name);
-
-	*value = found != NULL ? strdup(found) : NULL;
-	return found == NULL || *value != NULL;
+	if (value.data == NULL || memchr(value.data, '\0', value.len) != NULL)
+		return true;
+	return (*copy = strndup(value.data, value.len)) != NULL;
 }
 
 /* All that have this command. */
 static bool
-name_batch(const struct worker *w, const struct task *t, struct rmq_buffer *names)
+name_batch(const struct task *t, struct rmq_buffer *names)
 {
-	const struct task *other;
-
-	TAILQ_FOREACH(other, &w->tasks, next)
-		if ((other == t || (t->batch != 0 && other->batch == t->batch)) &&
-		    !rmq_buffer_add(names, other->label, strlen(other->label) + 1))
+	for (; t != NULL; t = t->joined)
+		if (!rmq_buffer_add(names, t->label, strlen(t->label) + 1))
 			return false;
 	return true;
 }
 
 bool
-log_begin(struct worker *w, struct task *t, size_t sent)
+log_begin(struct worker *w, struct task *t, const struct runner_request *request)
 {
-	const char *attempt;
+	const struct environ_source *message = &request->message;
 	struct job_record *r;
 
 	if (work_output_options.joblog == NULL)
@@ -76,13 +71,13 @@ log_begin(struct worker *w, struct task *t, size_t sent)
 		return false;
 	r->seq = (uint64_t)w->started + 1;
 	r->queue = t->queue->name;
-	attempt = environ_value(&w->environ, "AMQP_ATTEMPT");
-	r->attempt = attempt != NULL ? (unsigned)strtoul(attempt, NULL, 10) : t->attempt;
+	r->attempt = message->delivery != NULL ? environ_attempt(message) : t->attempt;
 	r->started = now_ms();
-	r->sent = sent;
-	if (turns_options.batch > 0)
-		return name_batch(w, t, &r->batch);
-	return told(w, "AMQP_MESSAGE_ID", &r->message_id) && told(w, "AMQP_ROUTING_KEY", &r->routing_key);
+	r->sent = request->input.len;
+	if (message->delivery == NULL)
+		return name_batch(t, &r->batch);
+	return copy_text(message->properties->message_id, &r->message_id) &&
+	    copy_text(environ_original(message).routing_key, &r->routing_key);
 }
 
 void
@@ -99,8 +94,8 @@ log_outcome(struct worker *w, struct task *t, const char *outcome)
 
 	if (r == NULL)
 		return;
-	if (t->failure.status != -1) {
-		r->status = t->failure.status;
+	if (t->result.kind != RESULT_NONE) {
+		r->result = t->result;
 		r->received = task_output_size(t);
 		r->outcome = outcome;
 		joblog_write(&w->log, r);
@@ -114,7 +109,7 @@ log_lost(struct worker *w)
 {
 	struct task *t;
 
-	TAILQ_FOREACH(t, &w->tasks, next)
+	SCHEDULE_FOREACH(t, &w->schedule)
 		if (t->state == TASK_REPLYING || (t->state == TASK_COPYING && t->outgoing.cookie == 0))
 			log_outcome(w, t, "lost");
 }

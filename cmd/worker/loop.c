@@ -26,7 +26,7 @@ tell_loss(const struct worker *w, const char *words)
 {
 	const char *running = "";
 
-	if (tasks_count(&w->tasks, TASK_RUNNING) > 0)
+	if (schedule_count(&w->schedule, TASK_RUNNING) > 0)
 		running = "; the messages of running commands will be delivered again";
 	tool_warn("%s%s", words, running);
 }
@@ -35,9 +35,9 @@ tell_loss(const struct worker *w, const char *words)
 static void
 disown(struct worker *w)
 {
-	worker_take_again(w, (int64_t)tasks_owned(&w->tasks));
+	worker_take_again(w, (int64_t)schedule_owned(&w->schedule));
 	log_lost(w);
-	tasks_disown(&w->tasks);
+	schedule_disown(&w->schedule);
 	giveback_lost(&w->back);
 	jobs_lost(w);
 }
@@ -52,7 +52,7 @@ note_overdue(struct worker *w)
 	int64_t now = rmq_now(), until = 0;
 	const struct task *t;
 
-	TAILQ_FOREACH(t, &w->tasks, next) {
+	SCHEDULE_FOREACH(t, &w->schedule) {
 		if (!t->owned || t->attempt == 0)
 			continue;
 		if (until == 0)
@@ -65,7 +65,7 @@ note_overdue(struct worker *w)
 static void
 lost(struct worker *w, const struct rmq_event *e)
 {
-	bool was_up = w->link.up || tasks_owned(&w->tasks) > 0;
+	bool was_up = w->link.up || schedule_owned(&w->schedule) > 0;
 	bool over = w->closing || (w->stage == LEAVING && !e->taken_back);
 	const char *words = link_event(&w->link, e);
 
@@ -82,7 +82,7 @@ lost(struct worker *w, const struct rmq_event *e)
 	}
 	w->consuming = false;
 	w->against &= ~AGAINST_BUSY;
-	if (tasks_at_work(&w->tasks) >= w->jobs) {
+	if (schedule_at_work(&w->schedule) >= w->jobs) {
 		w->against |= AGAINST_BUSY;
 		rmq_stop_consuming(w->mq);
 	}
@@ -100,7 +100,7 @@ ready(struct worker *w, const struct rmq_event *e)
 		tool_warn("%s", words);
 	if (first) {
 		worker_introduce(w);
-		results_chat(w, " [*] Waiting for messages. To exit press CTRL+C", rmq_bytes(""));
+		results_chat(w, " [*] Waiting for messages. To exit press CTRL+C\n");
 	}
 	empty_found(&w->empty);
 	if (w->serving == SUBSCRIBED)
@@ -187,8 +187,8 @@ check_session(struct worker *w)
 static bool
 stocked(const struct worker *w)
 {
-	size_t waiting = tasks_count(&w->tasks, TASK_WAITING);
-	size_t resting = tasks_count(&w->tasks, TASK_RESTING);
+	size_t waiting = schedule_count(&w->schedule, TASK_WAITING);
+	size_t resting = schedule_count(&w->schedule, TASK_RESTING);
 
 	return !turns_taken() && waiting > 0 && 2 * waiting + w->jobs + resting > w->hold;
 }
@@ -242,6 +242,7 @@ worker_run(struct worker *w)
 		while ((sig = loop_signal()) != 0)
 			worker_caught(w, sig);
 		now = rmq_now();
+		jobs_collect(w, now);
 		results_settle(w);
 		while ((t = results_written(w)) != NULL) {
 			w->active = now;
@@ -275,9 +276,8 @@ worker_begin(struct worker *w, int notify_fd)
 	loop_catch(SIGCHLD);
 	loop_catch(SIGUSR1);
 	loop_catch(SIGUSR2);
-	TAILQ_INIT(&w->tasks);
 	w->sessions = calloc(w->nqueues + OWN_SESSIONS, sizeof *w->sessions);
-	if (w->sessions == NULL)
+	if (w->sessions == NULL || !schedule_open(&w->schedule, w->nqueues))
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
 	w->began = rmq_now();
 	outbox_prepare(&w->replies, w->config, "replies");
@@ -287,6 +287,7 @@ worker_begin(struct worker *w, int notify_fd)
 	once_open(&w->once, turns_options.once);
 	rate_start(&w->rate, turns_options.rate);
 	w->finished.places = w->load > FINISHED ? w->load : FINISHED;
+	run_open(w);
 	open_session(w);
 	fleet_begin(w);
 }
@@ -295,13 +296,14 @@ void
 worker_free(struct worker *w)
 {
 	fleet_end(w);
+	runner_close(w->runner);
+	schedule_close(&w->schedule);
 	outbox_free(&w->replies);
 	giveback_free(&w->back);
 	rmq_free(w->mq);
 	queues_free(w);
 	free(w->sessions);
 	pipes_free(&w->pipes);
-	environ_free(&w->environ);
 	results_end(w);
 	log_close(w);
 	once_close(&w->once);

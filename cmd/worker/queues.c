@@ -44,17 +44,6 @@ queues_share(struct worker *w, size_t hold, bool all)
 	}
 }
 
-size_t
-queues_resting(const struct worker *w, const struct worker_queue *q)
-{
-	const struct task *t;
-	size_t n = 0;
-
-	TAILQ_FOREACH(t, &w->tasks, next)
-		n += t->queue == q && t->state == TASK_RESTING;
-	return n;
-}
-
 void
 queues_look(struct worker *w, const struct rmq_config *config)
 {

@@ -29,7 +29,6 @@ struct worker_queue {
 /* Those that were asked for, or the other one.  A wrong name ends the program. */
 void	queues_choose(struct worker *, const struct opt_list *, const char *otherwise);
 void	queues_share(struct worker *, size_t hold, bool all);	/* all: each has as much, else they divide it */
-size_t	queues_resting(const struct worker *, const struct worker_queue *);
 
 /* The configuration is that of the worker's first session. */
 void	queues_look(struct worker *, const struct rmq_config *);	/* whether failed messages have places */

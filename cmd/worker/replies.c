@@ -8,14 +8,11 @@
  * amq.rabbitmq.reply-to.  A reply that was under way when the connection was
  * lost is sent alone the next time, and given up if that happens again.
  */
-#include <sys/wait.h>
-
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "broker/status.h"
-#include "process/job.h"
 #include "tool/tool.h"
 #include "worker/results.h"
 #include "worker/worker.h"
@@ -25,39 +22,38 @@ enum { MOST_LOSSES = 2 };
 static bool
 is_under_way(const struct task *t)
 {
-	return t->state == TASK_REPLYING && t->outgoing.cookie != 0;
+	return t->outgoing.cookie != 0;
 }
 
 void
-replies_send(struct task *t, const char *error)
+replies_send(struct worker *w, struct task *t, const char *error)
 {
 	if (error != NULL)
 		strlcpy(t->reply->error, error, sizeof t->reply->error);
-	t->state = TASK_REPLYING;
+	schedule_move(&w->schedule, t, TASK_REPLYING);
 	t->until = 0;
 	outbox_forget(&t->outgoing);
 }
 
 /* A command that we ended has not done its work, whatever it says. */
 void
-replies_outcome(struct task *t)
+replies_outcome(struct worker *w, struct task *t)
 {
-	int status = t->failure.status;
 	char how[64], why[64] = "";
 
-	t->reply->outcome = (struct outcome){ .status = WIFEXITED(status) ? WEXITSTATUS(status) : -1,
-	    .signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0 };
-	if (t->timed_out) {
+	t->reply->outcome = (struct outcome){ .status = result_has_status(t->result) ? t->result.code : -1,
+	    .signal = t->result.kind == RESULT_SIGNALED ? t->result.code : 0 };
+	if (t->result.reason != REASON_NONE) {
 		if (t->reply->outcome.signal == 0)
 			t->reply->outcome = (struct outcome){ .status = -1, .signal = SIGTERM };
 		snprintf(why, sizeof why, "command did not end within %.3g s",
 		    (double)policy_options.job_timeout / 1000);
 		tool_warn("%s: %s; the caller is told", task_called(t), why);
-	} else if (!job_succeeded(status)) {
-		job_describe(status, how, sizeof how);
+	} else if (t->reply->outcome.status != 0) {
+		result_describe(t->result, how, sizeof how);
 		tool_warn("%s: command failed with %s; the caller is told", task_called(t), how);
 	}
-	replies_send(t, why[0] != '\0' ? why : NULL);
+	replies_send(w, t, why[0] != '\0' ? why : NULL);
 }
 
 static void
@@ -104,7 +100,7 @@ send_without_body(struct worker *w, struct task *t, const char *why)
 	}
 	strlcat(text, why, sizeof text);
 	t->reply->no_body = true;
-	replies_send(t, text);
+	replies_send(w, t, text);
 }
 
 static void
@@ -154,13 +150,13 @@ send_replies(struct worker *w)
 	size_t under_way = 0;
 	bool suspect = false;
 
-	TAILQ_FOREACH(t, &w->tasks, next)
+	SCHEDULE_FOREACH_IN(t, &w->schedule, TASK_REPLYING)
 		if (is_under_way(t)) {
 			under_way++;
 			suspect = suspect || t->reply->losses > 0;
 		}
-	TAILQ_FOREACH_SAFE(t, &w->tasks, next, following) {
-		if (t->state != TASK_REPLYING || t->outgoing.cookie != 0)
+	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_REPLYING, following) {
+		if (t->outgoing.cookie != 0)
 			continue;
 		if (suspect || (t->reply->losses > 0 && under_way > 0) || !outbox_has_room(&w->replies))
 			return;
@@ -179,7 +175,7 @@ check_loss(struct worker *w)
 	if (!w->replies.lost || w->replies.closing)
 		return;
 	outbox_free(&w->replies);
-	TAILQ_FOREACH_SAFE(t, &w->tasks, next, following) {
+	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_REPLYING, following) {
 		if (!is_under_way(t))
 			continue;
 		outbox_forget(&t->outgoing);
@@ -199,9 +195,8 @@ check_error(struct worker *w)
 	tool_warn("cannot send replies: %s", error->text);
 	w->obstacle = status_of(error->status);
 	outbox_free(&w->replies);
-	TAILQ_FOREACH_SAFE(t, &w->tasks, next, following)
-		if (t->state == TASK_REPLYING)
-			settle_nack(w, t);
+	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_REPLYING, following)
+		settle_nack(w, t);
 }
 
 void
@@ -210,7 +205,7 @@ replies_run(struct worker *w)
 	struct task *t, *following;
 
 	outbox_run(&w->replies);
-	TAILQ_FOREACH_SAFE(t, &w->tasks, next, following)
+	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_REPLYING, following)
 		if (is_under_way(t))
 			check_outcome(w, t);
 	check_loss(w);

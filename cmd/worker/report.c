@@ -13,13 +13,14 @@
 #include "worker/worker.h"
 
 static void
-report_task(const struct task *t, int64_t now)
+report_job(const struct runner_job *job, int64_t now)
 {
+	const struct task *t = job->owner;
 	char pid[32] = "";
 
-	if (t->pid != 0)
-		snprintf(pid, sizeof pid, "process %ld, ", (long)t->pid);
-	tool_warn("running for %.1f s: %s%s, attempt %u%s", (double)(now - t->started) / 1000, pid,
+	if (job->pid != 0)
+		snprintf(pid, sizeof pid, "process %ld, ", (long)job->pid);
+	tool_warn("running for %.1f s: %s%s, attempt %u%s", (double)(now - job->started) / 1000, pid,
 	    task_called(t), t->attempt > 0 ? t->attempt : 1,
 	    t->owned ? "" : ", no longer ours");
 }
@@ -27,18 +28,17 @@ report_task(const struct task *t, int64_t now)
 void
 worker_report(const struct worker *w, int64_t now)
 {
-	const struct task *t;
+	const struct runner_job *job;
 
 	tool_warn("%zu running, %zu waiting, %zu resting, %zu being written, %zu being moved, %zu being answered; "
 	    "%" PRId64 " commands since %.0f s, %" PRId64 " succeeded%s%s",
-	    tasks_count(&w->tasks, TASK_RUNNING), tasks_count(&w->tasks, TASK_WAITING),
-	    tasks_count(&w->tasks, TASK_RESTING), tasks_count(&w->tasks, TASK_WRITING),
-	    tasks_count(&w->tasks, TASK_COPYING), tasks_count(&w->tasks, TASK_REPLYING), w->started,
+	    runner_active(w->runner), schedule_count(&w->schedule, TASK_WAITING),
+	    schedule_count(&w->schedule, TASK_RESTING), schedule_count(&w->schedule, TASK_WRITING),
+	    schedule_count(&w->schedule, TASK_COPYING), schedule_count(&w->schedule, TASK_REPLYING), w->started,
 	    (double)(now - w->began) / 1000, w->succeeded, worker_paused(w) ? "; paused" : "",
 	    w->breaker.open ? "; one at a time" : "");
-	TAILQ_FOREACH(t, &w->tasks, next)
-		if (t->state == TASK_RUNNING)
-			report_task(t, now);
+	RUNNER_FOREACH(job, w->runner)
+		report_job(job, now);
 }
 
 /* Who sees nothing happen should know what it waits for; a worker that ends by itself tells how. */
@@ -71,7 +71,7 @@ worker_show(const struct worker *w)
 	    .counts = {
 		{ (uint64_t)w->succeeded, "done" },
 		{ (uint64_t)w->fallen, "failed" },
-		{ tasks_count(&w->tasks, TASK_RUNNING), "running" } },
+		{ runner_active(w->runner), "running" } },
 	    .at = (uint64_t)w->succeeded, .size = w->count >= 0 ? (uint64_t)w->count : 0 });
 }
 

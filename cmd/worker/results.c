@@ -84,7 +84,7 @@ nameless_file(void)
 
 /* The message, and how many others have the same command; NULL: no tags. */
 static const char *
-tag_of(const struct worker *w, const struct task *t)
+tag_of(const struct task *t)
 {
 	static char tag[TASK_LABEL + 24];
 	const char *name = t->label[0] != '\0' ? t->label : "-";
@@ -93,10 +93,10 @@ tag_of(const struct worker *w, const struct task *t)
 
 	if (!work_output_options.tag)
 		return NULL;
-	if (t->batch == 0)
+	if (t->joined == NULL)
 		return name;
-	TAILQ_FOREACH(other, &w->tasks, next)
-		others += other != t && other->batch == t->batch;
+	for (other = t->joined; other != NULL; other = other->joined)
+		others++;
 	snprintf(tag, sizeof tag, "%s+%zu", name, others);
 	return tag;
 }
@@ -104,7 +104,7 @@ tag_of(const struct worker *w, const struct task *t)
 static bool
 open_file(struct worker *w, struct task *t, int *fd)
 {
-	if (!lines_begin(&t->output.lines, &w->out, tag_of(w, t), true) || (t->output.file = nameless_file()) == -1)
+	if (!lines_begin(&t->output.lines, &w->out, tag_of(t), true) || (t->output.file = nameless_file()) == -1)
 		return false;
 	return (*fd = fcntl(t->output.file, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)) != -1;
 }
@@ -116,22 +116,23 @@ open_output(struct worker *w, struct task *t, int *fd)
 		return open_file(w, t, fd);
 	if (w->output == OUTPUT_OURS)
 		return true;
-	return (t->output.pipe = pipe_open(&w->pipes, &w->out, tag_of(w, t), fd)) != NULL;
+	return (t->output.pipe = pipe_open(&w->pipes, &w->out, tag_of(t), fd)) != NULL;
 }
 
 bool
-results_open(struct worker *w, struct task *t, struct job *job)
+results_open(struct worker *w, struct task *t, struct runner_request *request)
 {
 	bool shows = progress_time() != -1;	/* on the same terminal: then lines come whole */
 	bool errors = shows || work_output_options.tag || t->queue->copies.state == COPIES_ON;
-	const char *tag = tag_of(w, t);
+	const char *tag = tag_of(t);
 
-	job->output = job->errors = -1;
+	if (w->command == NULL)
+		return true;
 	if (tag == NULL && shows)
 		tag = "";
-	if (!open_output(w, t, &job->output))
+	if (!open_output(w, t, &request->output))
 		return false;
-	return !errors || (t->errors = pipe_open(&w->pipes, &w->err, tag, &job->errors)) != NULL;
+	return !errors || (t->errors = pipe_open(&w->pipes, &w->err, tag, &request->errors)) != NULL;
 }
 
 /* All of it was added: it is there when the record that ends here is. */
@@ -174,8 +175,8 @@ next_piece(const struct worker *w)
 
 	if (w->output != OUTPUT_PIECE)
 		return NULL;
-	TAILQ_FOREACH(t, &w->tasks, next) {
-		if (t->state != TASK_WRITING || t->output.cookie != 0)
+	SCHEDULE_FOREACH_IN(t, &w->schedule, TASK_WRITING) {
+		if (t->output.cookie != 0)
 			continue;
 		if (t->output.begun)
 			return t;
@@ -241,7 +242,7 @@ close_streams(struct worker *w)
 {
 	struct task *t;
 
-	TAILQ_FOREACH(t, &w->tasks, next)
+	SCHEDULE_FOREACH(t, &w->schedule)
 		if (t->output.pipe != NULL && t->output.pipe->fd != -1 && !is_written(w, t)) {
 			t->output.lost = true;
 			pipe_close(t->output.pipe);
@@ -278,9 +279,8 @@ results_settle(struct worker *w)
 	if (!w->writes)
 		return;
 	if (w->output == OUTPUT_LINES)
-		TAILQ_FOREACH(t, &w->tasks, next)
-			if (t->state == TASK_WRITING)
-				add_rest_of_lines(w, t);
+		SCHEDULE_FOREACH_IN(t, &w->schedule, TASK_WRITING)
+			add_rest_of_lines(w, t);
 	add_pieces(w);
 	output_io(&w->out, 0);
 	check_error(w);
@@ -292,8 +292,8 @@ results_written(const struct worker *w)
 	struct task *t;
 
 	if (w->writes)
-		TAILQ_FOREACH(t, &w->tasks, next)
-			if (t->state == TASK_WRITING && (is_written(w, t) || results_lost(w, t)))
+		SCHEDULE_FOREACH_IN(t, &w->schedule, TASK_WRITING)
+			if (is_written(w, t) || results_lost(w, t))
 				return t;
 	return NULL;
 }
@@ -324,12 +324,10 @@ results_pending(const struct worker *w)
 }
 
 void
-results_chat(struct worker *w, const char *what, struct rmq_bytes body)
+results_chat(struct worker *w, const char *line)
 {
 	if (!w->chats)
 		return;
-	output_add(&w->out, what, strlen(what));
-	output_show(&w->out, body.data, body.len);
-	output_add(&w->out, "\n", 1);
+	output_add(&w->out, line, strlen(line));
 	output_end(&w->out, 0);
 }

@@ -26,7 +26,7 @@
 
 #include "tool/opt.h"
 
-struct job;
+struct runner_request;
 struct task;
 struct worker;
 
@@ -44,7 +44,7 @@ void	results_begin(struct worker *);
 void	results_end(struct worker *);
 
 /* What its next command writes to, output and errors, to be closed by the caller; -1: ours.  False: see errno. */
-bool	results_open(struct worker *, struct task *, struct job *);
+bool	results_open(struct worker *, struct task *, struct runner_request *);
 /* Its command has ended: is all that it wrote where it has to be?  Else its task has to wait. */
 bool	results_ended(struct worker *, struct task *);
 bool	results_lost(const struct worker *, const struct task *);	/* it will never be there */
@@ -52,7 +52,7 @@ bool	results_lost(const struct worker *, const struct task *);	/* it will never 
 /* For the loop: writes what can be written, and then those whose output is there, one after the other. */
 void	results_settle(struct worker *);
 struct task *results_written(const struct worker *);	/* to be settled; NULL: none */
-void	results_chat(struct worker *, const char *what, struct rmq_bytes body);
+void	results_chat(struct worker *, const char *line);
 /* Then what to wait for, so many places of an array, and what came of that. */
 enum { RESULTS_FDS = 2 };
 void	results_poll(const struct worker *, struct pollfd *);

@@ -9,44 +9,37 @@
 
 #include "message/headers.h"
 #include "message/origin.h"
-#include "process/job.h"
 #include "tool/tool.h"
 #include "worker/results.h"
 #include "worker/worker.h"
 
-enum { NOT_EXECUTABLE = 126, NOT_FOUND = 127, DOT_MS = 1000, MOST_OVERDUE = 2 };
+enum { MOST_OVERDUE = 2 };
 
-static int
-status_of(enum job_fault fault)
+void
+run_open(struct worker *w)
 {
-	switch (fault) {
-	case JOB_NOT_FOUND:
-		return NOT_FOUND;
-	case JOB_NOT_EXECUTABLE:
-		return NOT_EXECUTABLE;
-	default:
-		return EX_OSERR;
-	}
+	const struct runner_config config = {
+		.argv = w->command,
+		.jobs = w->jobs,
+		.timeout_ms = policy_options.job_timeout,
+		.kill_after_ms = policy_options.kill_after,
+		.chat = w->chats ? &w->out : NULL,
+	};
+
+	w->runner = w->command != NULL ? runner_open_spawn(&config) : runner_open_pretend(&config);
 }
 
 static void
-not_started(struct worker *w, struct task *t, const struct job_error *why)
+not_started(struct worker *w, struct task *t, int error)
 {
-	if (why->fault == JOB_TOO_LARGE && t->reply != NULL) {
-		tool_warn("%s: cannot run %s: %s; the caller is told", task_called(t), w->command[0],
-		    strerror(why->code));
+	if (w->obstacle != 0 || runner_failure(w->runner) != 0) {
+		settle_nack(w, t);
+	} else if (t->reply != NULL) {
+		tool_warn("%s: cannot run %s: %s; the caller is told", task_called(t), w->command[0], strerror(error));
 		t->reply->outcome.status = -1;
-		replies_send(t, strerror(why->code));
-		return;
-	}
-	if (why->fault == JOB_TOO_LARGE && t->batch == 0) {
-		failed_attempt(w, t, "cannot run %s: %s", w->command[0], strerror(why->code));
-		return;
-	}
-	if (w->obstacle == 0)
-		tool_warn("cannot run %s: %s", w->command[0], strerror(why->code));
-	w->obstacle = status_of(why->fault);
-	settle_nack(w, t);
+		replies_send(w, t, strerror(error));
+	} else
+		failed_attempt(w, t, "cannot run %s: %s", w->command[0], strerror(error));
 }
 
 /* How often its command was run, as the headers say. */
@@ -80,17 +73,27 @@ look_at(struct task *t, const struct rmq_delivery *d, const struct rmq_propertie
 	t->attempt = run_attempts_before(p->headers) + 1;
 }
 
+static bool
+is_terminated(const struct worker *w, const struct task *t)
+{
+	const struct runner_job *job;
+
+	RUNNER_FOREACH(job, w->runner)
+		if (job->owner == t)
+			return job->result.reason != REASON_NONE;
+	return t->result.reason != REASON_NONE;
+}
+
 /* The same message, which the broker has taken back while its command ran, or its copy was on its way. */
 static struct task *
 older_self(const struct worker *w, const struct task *t)
 {
-	struct task *other;
+	struct task *other = NULL;
 
-	TAILQ_FOREACH(other, &w->tasks, next)
-		if (other->queue == t->queue && !other->owned && !other->timed_out && other->content == t->content &&
-		    strcmp(other->label, t->label) == 0)
-			return other;
-	return NULL;
+	do
+		other = schedule_find_disowned(&w->schedule, t, other);
+	while (other != NULL && is_terminated(w, other));
+	return other;
 }
 
 /* What is done already, or being done, is not done once more. */
@@ -112,7 +115,7 @@ known(struct worker *w, struct task *t, const struct rmq_delivery *d)
 		return false;
 	other->tag = t->tag;
 	other->owned = true;
-	tasks_remove(&w->tasks, t);
+	schedule_remove(&w->schedule, t);
 	return true;
 }
 
@@ -123,36 +126,35 @@ forget_last_attempt(struct task *t)
 		pipe_release(t->errors);
 	t->errors = NULL;
 	task_release_output(t);
-	t->timed_out = t->again = t->put_off = false;
-	t->pid = 0;
-	t->failure.status = -1;
+	t->again = t->put_off = false;
+	t->result = (struct result){ .kind = RESULT_NONE };
 }
 
 void
-run_launch(struct worker *w, struct task *t, struct rmq_bytes input)
+run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input)
 {
-	struct job job = { .argv = w->command, .env = w->environ.vars, .input = input, .output = -1,
-	    .errors = -1 };
-	struct job_error why = { JOB_NO_RESOURCES, ENOMEM };
+	struct runner_request request = { .owner = t, .message = *message, .input = input, .output = -1, .errors = -1 };
+	int error;
 
 	forget_last_attempt(t);
-	if (!log_begin(w, t, input.len) || !results_open(w, t, &job))
-		why.code = errno;
-	else
-		t->pid = job_start(&job, &why);
-	if (job.errors != -1)
-		close(job.errors);
-	if (job.output != -1)
-		close(job.output);
-	if (t->pid <= 0) {
-		t->pid = 0;
-		not_started(w, t, &why);
+	if (log_begin(w, t, &request) && results_open(w, t, &request)) {
+		error = runner_start(w->runner, &request);
+	} else {
+		error = errno;
+		tool_warn("cannot run %s: %s", w->command[0], strerror(error));
+		w->obstacle = EX_OSERR;
+	}
+	if (request.errors != -1)
+		close(request.errors);
+	if (request.output != -1)
+		close(request.output);
+	if (error != 0) {
+		not_started(w, t, error);
 		return;
 	}
 	w->started++;
-	t->state = TASK_RUNNING;
 	t->started = rmq_now();
-	t->until = policy_options.job_timeout > 0 ? t->started + policy_options.job_timeout : 0;
+	schedule_move(&w->schedule, t, TASK_RUNNING);
 }
 
 bool
@@ -192,32 +194,14 @@ run(struct worker *w, struct task *t, const struct rmq_delivery *d)
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
 	from.attempt = t->queue->copies.state == COPIES_ON ? t->attempt : 0;
 	from.came_back = origin_known(d, properties.headers, queue);
-	if (!environ_make(&w->environ, &from))
-		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
-	run_launch(w, t, d->body);
-}
-
-/* A second for each dot, as https://www.rabbitmq.com/tutorials/tutorial-two-python has it. */
-static void
-pretend(struct worker *w, struct task *t, struct rmq_bytes body)
-{
-	const char *text = body.data;
-	int64_t dots = 0;
-
-	for (size_t i = 0; i < body.len; i++)
-		dots += text[i] == '.';
-	results_chat(w, " [x] Received ", body);
-	w->started++;
-	t->state = TASK_RUNNING;
-	t->started = rmq_now();
-	t->until = t->started + dots * DOT_MS;
+	run_launch(w, t, &from, d->body);
 }
 
 void
 run_command(struct worker *w, struct task *t, const struct rmq_delivery *d)
 {
 	if (w->command == NULL)
-		pretend(w, t, d->body);
+		run_launch(w, t, &(struct environ_source){ .delivery = d }, d->body);
 	else
 		run(w, t, d);
 }

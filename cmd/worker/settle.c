@@ -38,7 +38,7 @@ went_back(struct worker *w, struct task *t, const char *how)
 {
 	log_outcome(w, t, how);
 	empty_gave_back(&w->empty);
-	tasks_remove(&w->tasks, t);
+	schedule_remove(&w->schedule, t);
 }
 
 void
@@ -69,15 +69,10 @@ settle_delay(struct worker *w, struct task *t)
 void
 settle_nack(struct worker *w, struct task *t)
 {
-	struct task *other, *following;
-	uint64_t batch = t->batch;
-
-	settle_turn_down(w, t, ACTION_NACK_REQUEUE);
-	if (batch == 0)
-		return;
-	TAILQ_FOREACH_SAFE(other, &w->tasks, next, following)
-		if (other->batch == batch)
-			settle_turn_down(w, other, ACTION_NACK_REQUEUE);
+	for (struct task *rest; t != NULL; t = rest) {
+		rest = schedule_unjoin(t);
+		settle_turn_down(w, t, ACTION_NACK_REQUEUE);
+	}
 }
 
 void
@@ -99,9 +94,9 @@ settle_done(struct worker *w, struct task *t, bool succeeded)
 		policy_succeeded(&w->policy, t->message);
 	} else
 		worker_take_again(w, t->owned);
-	if (succeeded && t->failure.status != -1 && breaker_succeeded(&w->breaker))
+	if (succeeded && t->result.kind != RESULT_NONE && breaker_succeeded(&w->breaker))
 		tool_warn("a command succeeded: going on");
-	tasks_remove(&w->tasks, t);
+	schedule_remove(&w->schedule, t);
 }
 
 void
@@ -113,13 +108,13 @@ settle_success(struct worker *w, struct task *t)
 	}
 	if (!once_add(&w->once, t->once))
 		tool_fail(EX_OSERR, "cannot acknowledge a message: out of memory");
-	t->state = TASK_NOTING;
+	schedule_move(&w->schedule, t, TASK_NOTING);
 }
 
 void
 settle_noted(struct worker *w)
 {
-	struct task *t = w->once.path != NULL ? tasks_first(&w->tasks, TASK_NOTING) : NULL;
+	struct task *t = schedule_first(&w->schedule, TASK_NOTING);
 	bool noted;
 
 	if (t == NULL)
@@ -131,7 +126,7 @@ settle_noted(struct worker *w)
 	}
 	if (!noted)
 		worker_stop(w, EX_IOERR);
-	for (; t != NULL; t = tasks_first(&w->tasks, TASK_NOTING))
+	for (; t != NULL; t = schedule_first(&w->schedule, TASK_NOTING))
 		if (noted)
 			settle_done(w, t, true);
 		else
@@ -141,12 +136,12 @@ settle_noted(struct worker *w)
 void
 settle_nack_waiting(struct worker *w)
 {
-	size_t n = tasks_count(&w->tasks, TASK_WAITING);
+	size_t n = schedule_count(&w->schedule, TASK_WAITING);
 	struct task *t;
 
-	while ((t = tasks_next(&w->tasks)) != NULL)
+	while ((t = schedule_next(&w->schedule)) != NULL)
 		settle_nack(w, t);
-	worker_take_again(w, (int64_t)(n - tasks_count(&w->tasks, TASK_WAITING)));
+	worker_take_again(w, (int64_t)(n - schedule_count(&w->schedule, TASK_WAITING)));
 }
 
 static bool
@@ -161,7 +156,7 @@ settle_untried(const struct worker *w)
 	const struct task *t;
 	size_t n = 0;
 
-	TAILQ_FOREACH(t, &w->tasks, next)
+	SCHEDULE_FOREACH_IN(t, &w->schedule, TASK_WAITING)
 		n += is_untried(t);
 	return n;
 }
@@ -172,7 +167,7 @@ settle_nack_untried(struct worker *w)
 	struct task *t, *following;
 	size_t n = settle_untried(w);
 
-	TAILQ_FOREACH_SAFE(t, &w->tasks, next, following)
+	SCHEDULE_FOREACH_SAFE(t, &w->schedule, following)
 		if (is_untried(t))
 			settle_turn_down(w, t, ACTION_NACK_REQUEUE);
 	worker_take_again(w, (int64_t)n);
@@ -190,7 +185,7 @@ settle_give_back(struct worker *w)
 	struct task *t, *following;
 
 	settle_nack_waiting(w);
-	TAILQ_FOREACH_SAFE(t, &w->tasks, next, following)
+	SCHEDULE_FOREACH_SAFE(t, &w->schedule, following)
 		if (may_be_given_back(t))
 			settle_reject(w, t);
 }
@@ -198,12 +193,12 @@ settle_give_back(struct worker *w)
 void
 settle_leave_rest(struct worker *w)
 {
-	struct task *t;
+	struct task *t, *following;
 
-	TAILQ_FOREACH(t, &w->tasks, next)
+	SCHEDULE_FOREACH(t, &w->schedule)
 		if (t->state != TASK_WAITING && !may_be_given_back(t))
 			return;
-	while ((t = TAILQ_FIRST(&w->tasks)) != NULL)
+	SCHEDULE_FOREACH_SAFE(t, &w->schedule, following)
 		went_back(w, t, "requeued");
 	w->consuming = false;
 }

@@ -34,18 +34,6 @@ first_name(void)
 	return turns_options.batch > 0 ? "--batch" : "--order-by";
 }
 
-static bool
-requeues(void)
-{
-	for (int status = 0; status < 256; status++) {
-		enum exit_action action = exit_map_action(status << 8); /* as waitpid() has it */
-
-		if (action == ACTION_REJECT_REQUEUE || action == ACTION_NACK_REQUEUE)
-			return true;
-	}
-	return false;
-}
-
 /* What failed must not leave, or those behind it would overtake it: all its pauses are spent here. */
 static void
 begin_order(const struct worker *w, int64_t *prefetch)
@@ -56,7 +44,7 @@ begin_order(const struct worker *w, int64_t *prefetch)
 		tool_usage("--order-by and --count exclude each other");
 	if (policy_native())
 		tool_usage("--order-by and --retry-type=native exclude each other");
-	if (requeues())
+	if (exit_map_requeues())
 		tool_usage("--order-by excludes an --exit-map that requeues");
 	policy_options.hold = INT64_MAX;
 	if (*prefetch == 0)

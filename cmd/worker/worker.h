@@ -12,10 +12,10 @@
  *	end.c		limits, signals and the end
  *	fleet.c		the same from elsewhere, for who may
  *	jobs.c		a message from its delivery until its command has ended
- *	turns.c		whose command may start
+ *	turns.c		the keys by which schedule/ decides whose command may start
  *	batch.c		several messages for one command
  *	settle.c	what settles it, and the wish to stop
- *	run.c		the start of its command
+ *	run.c		the start of its command, by runner/
  *	results.c	where the output of the command goes
  *	log.c		what is written down of it
  *	failed.c	what becomes of the message when it failed
@@ -32,7 +32,6 @@
 #include "broker/link.h"
 #include "broker/rate.h"
 #include "output/output.h"
-#include "process/environ.h"
 #include "worker/finished.h"
 #include "worker/fleet.h"
 #include "worker/job/exit_map.h"
@@ -44,6 +43,8 @@
 #include "worker/reply.h"
 #include "worker/retry/breaker.h"
 #include "worker/retry/policy.h"
+#include "worker/runner/runner.h"
+#include "worker/schedule/schedule.h"
 #include "worker/stage.h"
 
 enum output_mode { OUTPUT_OURS, OUTPUT_LINES, OUTPUT_PIECE };	/* see worker/results.h */
@@ -92,7 +93,7 @@ struct worker {
 	int64_t		 count;		/* messages to take, -1: no limit */
 	int64_t		 max_jobs;	/* commands to start, 0: no limit */
 
-	struct environ	 environ;
+	struct runner	*runner;
 	struct policy	 policy;
 	struct breaker	 breaker;
 	struct rate	 rate;		/* of commands that begin */
@@ -100,10 +101,9 @@ struct worker {
 	struct giveback	 back;
 	struct fleet	 fleet;		/* --fleet */
 	struct empty	 empty;		/* --until-empty */
-	struct tasks	 tasks;
+	struct schedule	 schedule;
 	struct finished	 finished;
 	struct once	 once;		/* the same, on the disk */
-	uint64_t	 batches;	/* begun, started or not */
 	struct pipes	 pipes;
 	enum output_mode output;	/* of commands */
 	struct output	 out, err;	/* our standard output and error; out only if something is written to it here */
@@ -169,8 +169,8 @@ int	worker_verdict(const struct worker *);		/* the exit status, or an end by a s
 void	jobs_take(struct worker *, const struct rmq_delivery *);
 void	jobs_start(struct worker *);		/* what waits, while jobs are free */
 int64_t	jobs_time(const struct worker *);	/* when one more may start if nothing comes, -1: never */
-void	jobs_reap(struct worker *);		/* commands that have ended */
-void	jobs_due(struct worker *, int64_t now);	/* what has rested, pretended or run long enough */
+void	jobs_collect(struct worker *w, int64_t now);	/* the results of the runner */
+void	jobs_due(struct worker *, int64_t now);	/* what has rested long enough */
 void	jobs_settle(struct worker *, struct task *);	/* its command has ended, and its output is where it belongs */
 void	settle_noted(struct worker *);		/* what the file of --once is to know */
 void	settle_nack_waiting(struct worker *);	/* what does not run */
@@ -189,10 +189,11 @@ void	settle_nack(struct worker *, struct task *);	/* it goes back: not its fault
 void	settle_reject(struct worker *, struct task *);	/* it goes back: its attempt failed */
 void	settle_delay(struct worker *, struct task *);	/* the same, to a queue that delays it */
 
+void	run_open(struct worker *w);	/* the runner that the options ask for */
 void	run_command(struct worker *, struct task *, const struct rmq_delivery *);	/* the next attempt at it */
 /* The parts of it.  False: its command is not to run, and it is settled. */
 bool	run_look(struct worker *, struct task *, const struct rmq_delivery *, struct rmq_properties *);
-void	run_launch(struct worker *, struct task *, struct rmq_bytes input);	/* with w->environ */
+void	run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input);
 unsigned run_attempts_before(const struct rmq_table *headers);
 
 /* One attempt failed; t->failure.reason: it must not be tried again. */
@@ -204,14 +205,14 @@ void	failed_go_back(struct worker *, struct task *, const char *what);	/* after 
 void	copying_run(struct worker *, int64_t now);	/* sends copies, and acknowledges what was confirmed */
 
 /* The task's reply is sent, and then the request acknowledged; error: what went wrong beside the command, or NULL. */
-void	replies_send(struct task *, const char *error);
-void	replies_outcome(struct task *);	/* as the command ended */
+void	replies_send(struct worker *w, struct task *t, const char *error);
+void	replies_outcome(struct worker *w, struct task *t);	/* as the command ended */
 void	replies_run(struct worker *);
 
 /* The job log, from the start of a command to what became of its message.  Without --joblog nothing happens here. */
 void	log_open(struct worker *);		/* or ends the program */
 void	log_close(struct worker *);
-bool	log_begin(struct worker *, struct task *, size_t sent);	/* before its command; false: no memory */
+bool	log_begin(struct worker *w, struct task *t, const struct runner_request *request);	/* false: no memory */
 void	log_ended(struct task *);		/* its command, just now */
 void	log_outcome(struct worker *, struct task *, const char *outcome);	/* what became of its message */
 void	log_lost(struct worker *);	/* of what is forgotten with its tag, before it is */

@@ -55,7 +55,7 @@ check_exit_map(char *text)
 
 	exit_map_set(&o, text);
 	for (int status = 0; status < 256; status++)
-		FUZZ_CHECK(exit_map_action(status << 8) <= ACTION_STOP);
+		FUZZ_CHECK(exit_map_action((struct result){ .kind = RESULT_EXITED, .code = status }) <= ACTION_STOP);
 }
 
 static void

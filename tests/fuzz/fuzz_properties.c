@@ -87,13 +87,13 @@ check_environ(const struct rmq_delivery *d, const struct rmq_properties *p, bool
 {
 	struct environ_source source = { .delivery = d, .properties = p, .queue = "q", .came_back = came_back };
 	struct environ made = { 0 };
-	const char *headers;
 
 	FUZZ_CHECK(environ_make(&made, &source));
-	for (char **v = made.vars; *v != NULL; v++)
+	for (char **v = made.vars; *v != NULL; v++) {
 		FUZZ_CHECK(strchr(*v, '=') != NULL);
-	if ((headers = environ_value(&made, "AMQP_HEADERS")) != NULL)
-		check_printable(headers, strlen(headers));
+		if (strncmp(*v, "AMQP_HEADERS=", strlen("AMQP_HEADERS=")) == 0)
+			check_printable(*v, strlen(*v));
+	}
 	environ_free(&made);
 }
 

@@ -2,8 +2,6 @@
 /*
  * The map from exit statuses to actions.
  */
-#include <sys/wait.h>
-
 #include <stdlib.h>
 #include <string.h>
 
@@ -71,7 +69,16 @@ exit_map_set(const struct opt *o, char *arg)
 }
 
 enum exit_action
-exit_map_action(int status)
+exit_map_action(struct result result)
 {
-	return WIFEXITED(status) ? (enum exit_action)map[WEXITSTATUS(status)] : on_signal;
+	if (result.reason != REASON_NONE)
+		return ACTION_RETRY;
+	return result_has_status(result) ? (enum exit_action)map[result.code] : on_signal;
+}
+
+bool
+exit_map_requeues(void)
+{
+	return memchr(map, ACTION_REJECT_REQUEUE, sizeof map) != NULL ||
+	    memchr(map, ACTION_NACK_REQUEUE, sizeof map) != NULL;
 }

@@ -11,6 +11,7 @@
 #define EXITS_H
 
 #include "tool/opt.h"
+#include "worker/job/result.h"
 
 enum exit_action {
 	ACTION_RETRY,
@@ -25,6 +26,7 @@ enum exit_action {
 };
 
 opt_set	exit_map_set;
-enum exit_action exit_map_action(int status);	/* that of waitpid() */
+enum exit_action exit_map_action(struct result result);
+bool	exit_map_requeues(void);	/* for any status */
 
 #endif

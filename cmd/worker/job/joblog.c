@@ -3,7 +3,6 @@
  * The lines of a job log, and their file.
  */
 #include <sys/stat.h>
-#include <sys/wait.h>
 
 #include <errno.h>
 #include <fcntl.h>
@@ -22,18 +21,6 @@
 #include "worker/job/values.h"
 
 #define HEADER "Seq\tHost\tStarttime\tJobRuntime\tSend\tReceive\tExitval\tSignal\tCommand\n"
-
-static int
-exit_of(int status)
-{
-	return WIFEXITED(status) ? WEXITSTATUS(status) : 0;
-}
-
-static int
-signal_of(int status)
-{
-	return WIFSIGNALED(status) ? WTERMSIG(status) : 0;
-}
 
 /* The words of the command with blanks between; false: no memory. */
 static bool
@@ -74,13 +61,15 @@ called(const struct job_record *r)
 static char *
 parallel_line(const struct joblog *log, const struct job_record *r)
 {
+	bool killed = r->result.kind == RESULT_SIGNALED;
 	char *safe = called(r), *line = NULL;
 
 	if (safe == NULL)
 		return NULL;
 	if (asprintf(&line, "%" PRIu64 "\t:\t%" PRId64 ".%03d\t%10.3f\t%" PRIu64 "\t%" PRId64 "\t%d\t%d\t%s # %s\n",
 	    r->seq, r->started / 1000, (int)(r->started % 1000), (double)r->ms / 1000, r->sent,
-	    r->received > 0 ? r->received : 0, exit_of(r->status), signal_of(r->status), log->command, safe) == -1)
+	    r->received > 0 ? r->received : 0, killed ? 0 : r->result.code, killed ? r->result.code : 0,
+	    log->command, safe) == -1)
 		line = NULL;
 	free(safe);
 	return line;
@@ -132,7 +121,7 @@ add_batch(json_t *json, const struct rmq_buffer *names)
 static char *
 json_line(const struct joblog *log, const struct job_record *r)
 {
-	bool killed = WIFSIGNALED(r->status);
+	bool killed = r->result.kind == RESULT_SIGNALED;
 	char *line = NULL, *whole = NULL;
 	json_t *json;
 
@@ -142,7 +131,7 @@ json_line(const struct joblog *log, const struct job_record *r)
 	    "attempt", (json_int_t)r->attempt, "started", timestamp(r->started),
 	    "seconds", (double)r->ms / 1000, "sent", (json_int_t)r->sent,
 	    "received", r->received >= 0 ? json_integer(r->received) : json_null(),
-	    killed ? "signal" : "exit", killed ? signal_of(r->status) : exit_of(r->status),
+	    killed ? "signal" : "exit", r->result.code,
 	    "outcome", r->outcome, "command", words(log->argv));
 	if (json != NULL && (r->batch.len == 0 || add_batch(json, &r->batch)))
 		line = json_dumps(json, JSON_COMPACT | JSON_REAL_PRECISION(15));

@@ -16,6 +16,8 @@
 
 #include <rmq.h>
 
+#include "worker/job/result.h"
+
 struct joblog {
 	int		 fd;
 	const char	*path;
@@ -36,7 +38,7 @@ struct job_record {
 	int64_t		 ms;		/* it took */
 	uint64_t	 sent;		/* bytes of standard input */
 	int64_t		 received;	/* bytes of standard output, -1: not known */
-	int		 status;	/* as waitpid() has it */
+	struct result	 result;
 	const char	*outcome;
 };
 

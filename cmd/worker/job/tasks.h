@@ -12,6 +12,7 @@
 #define TASKS_H
 
 #include <sys/queue.h>
+#include <sys/tree.h>
 #include <sys/types.h>
 
 #include <rmq.h>
@@ -20,6 +21,7 @@
 #include "message/label.h"
 #include "worker/job/joblog.h"
 #include "worker/job/pipes.h"
+#include "worker/job/result.h"
 
 /*
  * WRITING: its command has ended, but its output is not yet where it has to be.  NOTING: it has succeeded, and the file
@@ -28,13 +30,25 @@
 enum task_state {
 	TASK_WAITING, TASK_RUNNING, TASK_WRITING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING, TASK_JOINED
 };
+enum { TASK_STATES = TASK_JOINED + 1 };
+
+enum task_key { TASK_KEY_ORDER, TASK_KEY_ONCE, TASK_KEYS };
+
+/* A task's entries in the indexes of worker/schedule; private to that folder. */
+struct task_place {
+	TAILQ_ENTRY(task)	 all, same_state, same_key[TASK_KEYS];
+	struct key_group	*groups[TASK_KEYS];
+	RB_ENTRY(task)		 node;
+	int64_t			 rank;
+	uint64_t		 sequence;
+	unsigned		 lane;
+};
 
 /* What is to be said of it on a copy. */
 struct failure {
 	int64_t	 delay;			/* where the copy goes: to this delay's queue, or POLICY_DEAD */
 	const char *reason;		/* for the dead */
 	int64_t	 first, last;		/* seconds since 1970 */
-	int	 status;		/* of the command, as waitpid() has it; -1: there was none */
 	char	*said;			/* the end of its standard error; NULL: nothing */
 };
 
@@ -54,8 +68,8 @@ enum { TASK_LABEL = 256 };
 struct worker_queue;
 
 struct task {
-	TAILQ_ENTRY(task)	 next;
-	enum task_state		 state;
+	struct task_place	 place;
+	enum task_state		 state;		/* changed only by worker/schedule */
 	struct worker_queue	*queue;		/* it came from */
 	uint64_t		 tag;
 	bool			 owned;		/* the tag is good */
@@ -67,10 +81,9 @@ struct task {
 	unsigned		 attempt;	/* which one it is now; 0: not looked at yet */
 	unsigned		 later;		/* how often it was put off; 0: not looked at yet, or never */
 	bool			 put_off;	/* this attempt was: it does not count */
-	pid_t			 pid;		/* of the command; 0: nothing but time runs */
 	int64_t			 started;
-	int64_t			 until;		/* the end of a rest, pretended work, or a command's time; 0: none */
-	bool			 timed_out;	/* the command's time is over */
+	int64_t			 until;		/* the end of a rest, or of the pause before a copy; 0: none */
+	struct result		 result;	/* of the last attempt */
 	bool			 again;		/* when it has rested: the next attempt here */
 	int64_t			 held_since;	/* by an open breaker; 0: it is not */
 	int64_t			 no_queue_since;	/* its copy comes back; 0: it does not */
@@ -81,8 +94,8 @@ struct task {
 	struct reply		*reply;		/* that it wants, or NULL */
 	char			*once;		/* its line in the file of --once, or NULL */
 	char			*key;		/* of --order-by, or NULL */
-	uint64_t		 batch;		/* the same for all whose command is one; 0: it has its own */
-	bool			 alone;		/* and is to have its own */
+	struct task		*joined;	/* the next of its batch, or NULL */
+	bool			 alone;		/* it joins no batch */
 	struct outbox_message	 outgoing;	/* the copy or the reply */
 	struct rmq_delivery	 delivery;	/* if there is a copy */
 	char			*copy;
@@ -90,26 +103,12 @@ struct task {
 
 TAILQ_HEAD(tasks, task);
 
-struct task	*tasks_add(struct tasks *, const struct rmq_delivery *);	/* waiting; NULL: no memory */
+struct task	*task_new(const struct rmq_delivery *d);	/* NULL: no memory */
 bool		 task_keep(struct task *, const struct rmq_delivery *);		/* for longer than it is borrowed */
 const char	*task_called(const struct task *);	/* in a line for people; good until the next one */
 void		 task_forget_record(struct task *);
 void		 task_release_output(struct task *);
-void		 tasks_remove(struct tasks *, struct task *);
-
-size_t		 tasks_count(const struct tasks *, enum task_state);
-size_t		 tasks_owned(const struct tasks *);
-size_t		 tasks_at_work(const struct tasks *);	/* each is one of the jobs at once */
-struct task	*tasks_first(const struct tasks *, enum task_state);	/* NULL: none */
-/* The first that waits for its command, and for no other message: none before it has the same id or key. */
-struct task	*tasks_next(const struct tasks *);
-bool		 tasks_hold_back(const struct tasks *, const struct task *);
-struct task	*tasks_due(const struct tasks *, int64_t now);		/* one whose time has come */
-struct task	*tasks_ended(const struct tasks *, int *status);	/* one whose command has ended */
-int64_t		 tasks_deadline(const struct tasks *);			/* of the next that will be due, -1: none */
-void		 tasks_kill(const struct tasks *, int sig);
-/* Forgets all but what runs or is being written, and copies that were sent. */
-void		 tasks_disown(struct tasks *);
+void		 task_free(struct task *t);
 /* Bytes that its command wrote to its standard output so far; -1: not known, as it is ours. */
 int64_t		 task_output_size(const struct task *);
 

@@ -2,8 +2,6 @@
 /*
  * Looking for queues, and publishing copies into them.
  */
-#include <sys/wait.h>
-
 #include <stdio.h>
 
 #include "message/headers.h"
@@ -109,12 +107,12 @@ set_origin(struct copy *c, const struct rmq_delivery *d, const struct rmq_proper
 }
 
 static void
-set_end(struct copy *c, const struct failure *f)
+set_end(struct copy *c, struct result result, const struct failure *f)
 {
-	if (f->status != -1 && WIFSIGNALED(f->status))
-		set_number(c, "x-last-signal", RMQ_INT32, WTERMSIG(f->status));
-	else if (f->status != -1)
-		set_number(c, "x-last-exit", RMQ_INT32, WEXITSTATUS(f->status));
+	if (result.kind == RESULT_SIGNALED)
+		set_number(c, "x-last-signal", RMQ_INT32, result.code);
+	else if (result_has_status(result))
+		set_number(c, "x-last-exit", RMQ_INT32, result.code);
 	if (f->said != NULL)
 		set(c, "x-last-error", RMQ_STRING, f->said);
 	if (f->delay == POLICY_DEAD)
@@ -138,7 +136,7 @@ set_headers(struct copy *c, const struct task *t, const struct rmq_properties *p
 		set_number(c, "x-first-failed-at", RMQ_TIMESTAMP, t->failure.first);
 	if (t->failure.last != 0)
 		set_number(c, "x-last-failed-at", RMQ_TIMESTAMP, t->failure.last);
-	set_end(c, &t->failure);
+	set_end(c, t->result, &t->failure);
 }
 
 static bool

@@ -6,27 +6,29 @@
 
 /* A command runs, after short ones. */
 static void
-begin(struct worker *w, struct task *t, struct peer *p)
+begin(struct worker *w, struct peer *p)
 {
+	struct task *t = task_new(&(struct rmq_delivery){ .tag = 1 });
+
 	peer_open(p, &(struct rmq_config){ 0 });
-	*t = (struct task){ .state = TASK_RUNNING };
 	*w = (struct worker){ .mq = p->mq, .jobs = 1, .hold = 10, .pace = { .ahead = 9, .last = 1000 } };
-	TAILQ_INIT(&w->tasks);
-	TAILQ_INSERT_TAIL(&w->tasks, t, next);
+	assert_true(schedule_open(&w->schedule, 1));
+	assert_true(schedule_add(&w->schedule, t, 0));
+	schedule_move(&w->schedule, t, TASK_RUNNING);
 }
 
 static void
 what_was_taken_ahead_has_a_time(void **state)
 {
 	struct worker w;
-	struct task t;
 	struct peer p;
 
 	(void)state;
-	begin(&w, &t, &p);
+	begin(&w, &p);
 	assert_in_range(hold_time(&w), 1001, 2000);
 	w.pace.ahead = 0;
 	assert_int_equal(hold_time(&w), -1);
+	schedule_close(&w.schedule);
 	peer_close(&p);
 }
 
@@ -34,13 +36,13 @@ static void
 a_fixed_prefetch_has_none(void **state)
 {
 	struct worker w;
-	struct task t;
 	struct peer p;
 
 	(void)state;
-	begin(&w, &t, &p);
+	begin(&w, &p);
 	w.hold_fixed = true;
 	assert_int_equal(hold_time(&w), -1);
+	schedule_close(&w.schedule);
 	peer_close(&p);
 }
 

@@ -25,7 +25,8 @@
 #define HEADER "Seq\tHost\tStarttime\tJobRuntime\tSend\tReceive\tExitval\tSignal\tCommand\n"
 #define LINE "2\t:\t1795450447.680\t     0.007\t5\t2\t3\t0\techo a; exit 3 # m-1\n"
 
-enum { EXIT_3 = 3 << 8, KILLED = SIGKILL };
+static const struct result exit_3 = { .kind = RESULT_EXITED, .code = 3 };
+static const struct result killed = { .kind = RESULT_SIGNALED, .code = SIGKILL };
 
 static char path[64];
 static struct joblog joblog;
@@ -37,7 +38,7 @@ a_record(void)
 	static char id[] = "m-1", key[] = "tasks";
 
 	return (struct job_record){ .seq = 2, .message_id = id, .routing_key = key, .queue = "tasks", .attempt = 1,
-	    .started = INT64_C(1795450447680), .ms = 7, .sent = 5, .received = 2, .status = EXIT_3,
+	    .started = INT64_C(1795450447680), .ms = 7, .sent = 5, .received = 2, .result = exit_3,
 	    .outcome = "retry" };
 }
 
@@ -92,7 +93,7 @@ lines_are_those_of_parallel(void **state)
 	assert_string_equal(contents(), HEADER LINE);
 	joblog_close(&joblog);
 	open_log(false, argv);
-	r.status = KILLED;
+	r.result = killed;
 	r.received = -1;
 	r.message_id = NULL;
 	joblog_write(&joblog, &r);
@@ -142,7 +143,7 @@ json_has_it_all(void **state)
 	r.message_id = NULL;
 	r.routing_key = (char[]){ "\xff" };
 	r.received = -1;
-	r.status = KILLED;
+	r.result = killed;
 	json = json_of(&r);
 	assert_true(json_is_null(json_object_get(json, "message_id")));
 	assert_string_equal(json_string_value(json_object_get(json, "routing_key")), "\\377");

@@ -16,7 +16,10 @@
 #include "worker/retry/breaker.h"
 #include "worker/retry/policy.h"
 
-enum { LIMIT = 10, EXITED = 8 };	/* bits of a status of waitpid() below that of exit() */
+enum { LIMIT = 10 };
+
+#define EXITED(status) ((struct result){ .kind = RESULT_EXITED, .code = (status) })
+#define KILLED ((struct result){ .kind = RESULT_SIGNALED, .code = SIGKILL })
 
 static struct opt
 option(const char *name)
@@ -142,23 +145,23 @@ static void
 exits_have_meanings(void **state)
 {
 	(void)state;
-	assert_int_equal(exit_map_action(0), ACTION_ACK);
-	assert_int_equal(exit_map_action(65 << EXITED), ACTION_DEAD);
-	assert_int_equal(exit_map_action(100 << EXITED), ACTION_DEAD);
-	assert_int_equal(exit_map_action(75 << EXITED), ACTION_LATER);
-	assert_int_equal(exit_map_action(3 << EXITED), ACTION_RETRY);
-	assert_int_equal(exit_map_action(SIGKILL), ACTION_RETRY);
+	assert_int_equal(exit_map_action(EXITED(0)), ACTION_ACK);
+	assert_int_equal(exit_map_action(EXITED(65)), ACTION_DEAD);
+	assert_int_equal(exit_map_action(EXITED(100)), ACTION_DEAD);
+	assert_int_equal(exit_map_action(EXITED(75)), ACTION_LATER);
+	assert_int_equal(exit_map_action(EXITED(3)), ACTION_RETRY);
+	assert_int_equal(exit_map_action(KILLED), ACTION_RETRY);
 	assert_null(set("exit-map", "3=reject,65=retry"));
-	assert_int_equal(exit_map_action(3 << EXITED), ACTION_REJECT);
-	assert_int_equal(exit_map_action(65 << EXITED), ACTION_RETRY);
+	assert_int_equal(exit_map_action(EXITED(3)), ACTION_REJECT);
+	assert_int_equal(exit_map_action(EXITED(65)), ACTION_RETRY);
 	assert_null(set("exit-map", "strict,9=ack"));
-	assert_int_equal(exit_map_action(0), ACTION_ACK);
-	assert_int_equal(exit_map_action(1 << EXITED), ACTION_STOP);
-	assert_int_equal(exit_map_action(4 << EXITED), ACTION_REJECT_REQUEUE);
-	assert_int_equal(exit_map_action(5 << EXITED), ACTION_NACK);
-	assert_int_equal(exit_map_action(6 << EXITED), ACTION_NACK_REQUEUE);
-	assert_int_equal(exit_map_action(9 << EXITED), ACTION_ACK);
-	assert_int_equal(exit_map_action(SIGKILL), ACTION_STOP);
+	assert_int_equal(exit_map_action(EXITED(0)), ACTION_ACK);
+	assert_int_equal(exit_map_action(EXITED(1)), ACTION_STOP);
+	assert_int_equal(exit_map_action(EXITED(4)), ACTION_REJECT_REQUEUE);
+	assert_int_equal(exit_map_action(EXITED(5)), ACTION_NACK);
+	assert_int_equal(exit_map_action(EXITED(6)), ACTION_NACK_REQUEUE);
+	assert_int_equal(exit_map_action(EXITED(9)), ACTION_ACK);
+	assert_int_equal(exit_map_action(KILLED), ACTION_STOP);
 	assert_non_null(set("exit-map", "1"));
 	assert_non_null(set("exit-map", "256=ack"));
 	assert_non_null(set("exit-map", "1=maybe"));

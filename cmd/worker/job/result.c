@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: MIT */
+/* See worker/job/result.h. */
+#include <sys/wait.h>
+
+#include <stdio.h>
+#include <string.h>
+
+#include "worker/job/result.h"
+
+struct result
+result_of_wait(int wait_status, enum result_reason reason)
+{
+	if (WIFSIGNALED(wait_status))
+		return (struct result){ RESULT_SIGNALED, WTERMSIG(wait_status), reason };
+	return (struct result){ RESULT_EXITED, WEXITSTATUS(wait_status), reason };
+}
+
+bool
+result_has_status(struct result result)
+{
+	return result.kind == RESULT_EXITED || result.kind == RESULT_ANSWERED;
+}
+
+void
+result_describe(struct result result, char *text, size_t size)
+{
+	if (result.kind == RESULT_SIGNALED)
+		snprintf(text, size, "signal %d (%s)", result.code, strsignal(result.code));
+	else
+		snprintf(text, size, "%sstatus %d", result.kind == RESULT_EXITED ? "exit " : "", result.code);
+}

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: MIT */
+/* result - how one attempt at a message ended, whichever runner made it */
+#ifndef RESULT_H
+#define RESULT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+enum result_kind {
+	RESULT_NONE,		/* the attempt was not made, or has not ended */
+	RESULT_EXITED,		/* the code is an exit status */
+	RESULT_SIGNALED,	/* the code is a signal */
+	RESULT_ANSWERED		/* the code is a status that means what an exit status means */
+};
+
+/* Why an attempt failed regardless of its code. */
+enum result_reason {
+	REASON_NONE,
+	REASON_TIMEOUT,
+	REASON_CANCELLED
+};
+
+struct result {
+	enum result_kind	 kind;
+	int			 code;
+	enum result_reason	 reason;
+};
+
+struct result	result_of_wait(int wait_status, enum result_reason reason);
+bool		result_has_status(struct result result);
+/* "exit status 3", "signal 9 (Killed)" or "status 3". */
+void		result_describe(struct result result, char *text, size_t size);
+
+#endif

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: MIT */
+/* backend - what a kind of runner implements, and what runner.c offers to it */
+#ifndef BACKEND_H
+#define BACKEND_H
+
+#include "process/job.h"
+#include "worker/runner/runner.h"
+
+TAILQ_HEAD(runner_jobs, runner_job);
+
+struct runner_ops {
+	int	(*start)(struct runner *r, const struct runner_request *request);
+	void	(*cancel)(struct runner *r, int sig, int64_t kill_after_ms);
+	/* An active job has reached its deadline. */
+	void	(*expired)(struct runner *r, struct runner_job *job);
+
+	/* The rest is optional. */
+	void	(*exited)(struct runner *r, pid_t pid, int wait_status);
+};
+
+/* The first member of a backend's own state. */
+struct runner {
+	const struct runner_ops	*ops;
+	struct runner_config	 config;
+	struct environ		 environ;
+	struct runner_jobs	 active, ended;
+	size_t			 nactive;
+	struct runner_job	*returned;	/* by the last runner_next() */
+	int			 failure;
+};
+
+void	*backend_alloc(size_t count, size_t size);	/* zeroed; ends the program if there is no memory */
+void	*backend_open(size_t size, const struct runner_ops *ops, const struct runner_config *config);
+struct runner_job *backend_job(const struct runner_request *request);
+/* Work on the job begins now, and so does its time limit. */
+void	 backend_activate(struct runner *r, struct runner_job *job, pid_t pid);
+void	 backend_finish(struct runner *r, struct runner_job *job, struct result result);	/* an active job */
+void	 backend_cannot_run(struct runner *r, const struct job_error *why);
+
+#endif

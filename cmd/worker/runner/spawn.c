@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: MIT */
+/* A process for each request: the input is its standard input, and the message is described in its environment. */
+#include <signal.h>
+
+#include "tool/tool.h"
+#include "worker/runner/backend.h"
+
+static int
+start(struct runner *r, const struct runner_request *request)
+{
+	struct job process = { .argv = r->config.argv, .input = request->input, .output = request->output,
+	    .errors = request->errors };
+	struct job_error why;
+	pid_t pid;
+
+	if (!environ_make(&r->environ, &request->message))
+		tool_fail(EX_OSERR, "cannot run %s: out of memory", r->config.argv[0]);
+	process.env = r->environ.vars;
+	if ((pid = job_start(&process, &why)) > 0) {
+		backend_activate(r, backend_job(request), pid);
+		return 0;
+	}
+	if (why.fault != JOB_TOO_LARGE || request->message.delivery == NULL)
+		backend_cannot_run(r, &why);
+	return why.code;
+}
+
+static void
+terminate(struct runner_job *job, enum result_reason reason, int sig, int64_t kill_after_ms)
+{
+	job_kill(job->pid, sig);
+	job->result.reason = reason;
+	job->deadline = kill_after_ms >= 0 ? rmq_now() + kill_after_ms : -1;
+}
+
+static void
+cancel(struct runner *r, int sig, int64_t kill_after_ms)
+{
+	struct runner_job *job;
+
+	TAILQ_FOREACH(job, &r->active, link)
+		if (job->result.reason == REASON_NONE || sig == SIGKILL)
+			terminate(job, REASON_CANCELLED, sig, kill_after_ms);
+}
+
+static void
+expired(struct runner *r, struct runner_job *job)
+{
+	if (job->result.reason == REASON_NONE)
+		terminate(job, REASON_TIMEOUT, SIGTERM, r->config.kill_after_ms);
+	else
+		terminate(job, job->result.reason, SIGKILL, -1);
+}
+
+static void
+exited(struct runner *r, pid_t pid, int wait_status)
+{
+	struct runner_job *job;
+
+	TAILQ_FOREACH(job, &r->active, link)
+		if (job->pid == pid)
+			break;
+	if (job == NULL)
+		return;
+	if (job->result.reason != REASON_NONE)
+		job_kill(pid, SIGKILL);		/* the rest of its process group */
+	backend_finish(r, job, result_of_wait(wait_status, job->result.reason));
+}
+
+struct runner *
+runner_open_spawn(const struct runner_config *config)
+{
+	static const struct runner_ops ops = { .start = start, .cancel = cancel, .expired = expired, .exited = exited };
+
+	return backend_open(sizeof(struct runner), &ops, config);
+}
