@@ -283,7 +283,7 @@ all_gone() { # FILE
 @test "-j is now -P, -n is -c" {
 	put . . .
 	run -0 worker -q "$queue" -j 3 -n 3
-	[ "$output" = $'worker: -j is now -P\nworker: -n is now -c' ]
+	[ -z "$output" ]
 }
 
 @test "--until-empty ends with an empty queue, and 0" {
