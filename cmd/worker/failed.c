@@ -73,10 +73,12 @@ failed_go_back(struct worker *w, struct task *t, const char *what)
 		settle_reject(w, t);
 		return;
 	}
+	if (t->requested_ms > 0)
+		pause = loop_earlier(t->requested_ms, PATIENCE);
 	if (w->breaker.open && w->breaker.pause > pause)
 		pause = w->breaker.pause;
-	tool_warn("%s; %s in %" PRId64 " s", what, stays ? "trying again" : "it goes back to its queue",
-	    pause / 1000);
+	tool_warn("%s; %s in %.3g s", what, stays ? "trying again" : "it goes back to its queue",
+	    (double)pause / 1000);
 	tell_no_policy(t->queue);
 	rest(w, t, pause, stays);
 }
@@ -165,6 +167,20 @@ hold(struct worker *w, struct task *t, const char *what, int64_t delay)
 	rest(w, t, delay, true);
 }
 
+/* A short delay is exact.  A longer one takes the shortest retry queue that is long enough, else the longest. */
+static int64_t
+nearest_delay(int64_t requested_ms)
+{
+	int64_t best = POLICY_DEAD, delay;
+
+	if (policy_held(requested_ms))
+		return loop_earlier(requested_ms, PATIENCE);
+	for (size_t i = 0; (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
+		if (best < requested_ms ? delay > best : delay >= requested_ms && delay < best)
+			best = delay;
+	return best != POLICY_DEAD ? best : policy_options.hold;
+}
+
 /* Pauses that would be spent here are not for who counts: then the message waits in a queue. */
 static int64_t
 pause_of(const struct worker *w, struct task *t)
@@ -175,6 +191,8 @@ pause_of(const struct worker *w, struct task *t)
 		delay = policy_later(++t->later);
 	else
 		delay = t->failure.reason != NULL ? POLICY_DEAD : policy_delay(t->attempt);
+	if (delay != POLICY_DEAD && t->requested_ms > 0)
+		delay = nearest_delay(t->requested_ms);
 	if (delay == POLICY_DEAD && t->failure.reason == NULL)
 		t->failure.reason = "attempts";
 	if (counts(w) && policy_held(delay) && policy_queued_delay(0) != POLICY_DEAD)

@@ -81,6 +81,7 @@ struct task {
 	unsigned		 attempt;	/* which one it is now; 0: not looked at yet */
 	unsigned		 later;		/* how often it was put off; 0: not looked at yet, or never */
 	bool			 put_off;	/* this attempt was: it does not count */
+	int64_t			 requested_ms;	/* the delay that this attempt asked for; 0: none */
 	int64_t			 started;
 	int64_t			 until;		/* the end of a rest, or of the pause before a copy; 0: none */
 	struct result		 result;	/* of the last attempt */
