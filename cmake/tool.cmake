@@ -94,26 +94,27 @@ function(add_tool tool)
   set_property(GLOBAL APPEND PROPERTY TOOL_NAMES ${PROGRAM_PREFIX}${tool} ${links})
 
   if(MANPAGES)
-    add_page(${tool} ${links})
+    add_page(${tool} ${tool} ${PROGRAM_PREFIX}${tool} ${links})
   endif()
 endfunction()
 
-# The manual: prose from man/TOOL.1.in, @OPTIONS@ from the program itself.
-function(add_page tool)
+# The manual: prose from man/TOOL.1.in, @OPTIONS@ from the program itself, which `target` builds.
+# It is installed as `name`, with links under the further names.
+function(add_page tool target name)
   set(dir ${CMAKE_BINARY_DIR}/man)
-  set(page ${dir}/${PROGRAM_PREFIX}${tool}.1)
+  set(page ${dir}/${name}.1)
   set(prose ${PROJECT_SOURCE_DIR}/man/${tool}.1.in)
   set(script ${PROJECT_SOURCE_DIR}/cmake/page.cmake)
   file(MAKE_DIRECTORY ${dir})
   add_custom_command(OUTPUT ${page}
-    COMMAND ${tool} --help=mdoc > ${page}.options
+    COMMAND ${target} --help=mdoc > ${page}.options
     COMMAND ${CMAKE_COMMAND} -DIN=${prose} -DOUT=${page} -DPREFIX=${PROGRAM_PREFIX}
       -DOPTIONS=${page}.options -P ${script}
-    DEPENDS ${tool} ${prose} ${script} VERBATIM)
+    DEPENDS ${target} ${prose} ${script} VERBATIM)
   add_custom_target(${tool}-page ALL DEPENDS ${page})
   install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
   list(TRANSFORM ARGN APPEND .1)
-  install_links(${dir} ${CMAKE_INSTALL_MANDIR}/man1 ${PROGRAM_PREFIX}${tool}.1 ${ARGN})
+  install_links(${dir} ${CMAKE_INSTALL_MANDIR}/man1 ${name}.1 ${ARGN})
 endfunction()
 
 # Pages that belong to no single program.

@@ -2,6 +2,7 @@
 /* See help.h. */
 
 #include <stdio.h>
+#include <string.h>
 
 #include "tool/help.h"
 
@@ -90,9 +91,13 @@ print_examples(const struct self *self)
 void
 help_brief(const struct self *self)
 {
+	bool through_rmq = strcmp(self->name, "rmq") == 0 || strncmp(self->name, "rmq ", 4) == 0;
+
 	print_usage(self);
-	printf("\n");
+	if (self->tool->groups[0] != NULL)
+		printf("\n");
 	opt_brief(self->tool->brief != NULL ? self->tool->brief : self->groups, stdout);
 	print_examples(self);
-	printf("\n--help=all lists all options; man " PROGRAM_PREFIX "%s tells the rest\n", self->tool->name);
+	printf("\n--help=all lists all options; %s%s tells the rest\n",
+	    through_rmq ? "rmq help " : "man " PROGRAM_PREFIX, self->tool->name);
 }

@@ -64,3 +64,12 @@ spelling_near(const char *word, const char *const *words, size_t n, char *text, 
 	}
 	return *text != '\0';
 }
+
+bool
+spelling_same_name(const char *a, const char *b)
+{
+	for (; *a != '\0' && *b != '\0'; a++, b++)
+		if (*a != *b && !(*a == '_' && *b == '-'))
+			return false;
+	return *a == *b;
+}

@@ -19,4 +19,7 @@ size_t	spelling_tolerance(size_t len);
 /* Those of the words that may have been meant: "delete", "declare or delete"; false: none. */
 bool	spelling_near(const char *word, const char *const *words, size_t n, char *text, size_t size);
 
+/* Are two program names equal, when the first may have "_" for "-"? */
+bool	spelling_same_name(const char *a, const char *b);
+
 #endif

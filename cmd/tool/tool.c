@@ -23,6 +23,7 @@
 #include "tool/escape.h"
 #include "tool/foreign.h"
 #include "tool/help.h"
+#include "tool/spelling.h"
 #include "tool/tool.h"
 
 enum { MAX_ALIAS_ARGS = 5, KEPT_BLOCK = 8 << 20, KEPT_MEMORY = 16 << 20 };
@@ -49,6 +50,18 @@ const char *
 tool_name(void)
 {
 	return self.name;
+}
+
+void
+tool_set_name(const char *name)
+{
+	self.name = name;
+}
+
+bool
+tool_is_standard_option(const char *word)
+{
+	return opt_is_option((const struct opt *const[]){ standard, NULL }, word);
 }
 
 /* The hint is ours; the text may have been a broker's. */
@@ -202,15 +215,6 @@ skip_prefix(const char *s, const char *prefix)
 	return strncmp(s, prefix, len) == 0 ? s + len : s;
 }
 
-static bool
-same_name(const char *a, const char *b)
-{
-	for (; *a != '\0' && *b != '\0'; a++, b++)
-		if (*a != *b && !(*a == '_' && *b == '-'))
-			return false;
-	return *a == *b;
-}
-
 /* libtool puts lt- before the name of a program that is not yet installed. */
 static void
 find_name(const char *path)
@@ -224,7 +228,7 @@ find_name(const char *path)
 	self.name = skip_prefix(slash != NULL ? slash + 1 : path, "lt-");
 	name = skip_prefix(skip_prefix(self.name, "rmq "), PROGRAM_PREFIX);	/* rmq(1) passes "rmq send" */
 	for (a = self.tool->aliases; a->name != NULL; a++)
-		if (same_name(name, a->name))
+		if (spelling_same_name(name, a->name))
 			self.alias = a;
 }
 

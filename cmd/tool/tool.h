@@ -92,6 +92,10 @@ extern const char tool_version[];	/* of all programs: "1.2.3" */
 
 /* The name the program was called by, without its directory. */
 const char *tool_name(void);
+void	tool_set_name(const char *name);	/* for messages before tool_start() */
+
+/* Is the word --help, --version, or one of their letters? */
+bool	tool_is_standard_option(const char *word);
 
 /*
  * One line on standard error, "name: text", whatever bytes the text has:

@@ -43,6 +43,18 @@ completes() { # SHELL
 	[ "$output" = mkfifo ]
 	run -0 "in_$1" 'send --file=zeb'
 	[[ $output == *zebra.txt ]]
+	run -0 "in_$1" 'rmq fle'
+	[ "$output" = fleet ]
+	run -0 "in_$1" 'rmq help fle'
+	[ "$output" = fleet ]
+	run -0 "in_$1" 'rmq queue pur'
+	[ "$output" = purge ]
+	run -0 "in_$1" 'rmq queue stat --js'
+	[ "$output" = --json ]
+	run -0 "in_$1" 'rmq emit_log_topic --chec'
+	[ "$output" = --checkpoint= ]
+	run -0 "in_$1" 'rmq worker -q tasks -- mkfif'
+	[ "$output" = mkfifo ]
 }
 
 @test "bash" {
@@ -77,6 +89,12 @@ completes() { # SHELL
 		worker_-q_tasks_--_mkfif mkfifo
 		send_--chec --checkpoint=
 		send_--file=zeb zebra.txt
+		rmq_fle fleet
+		rmq_help_fle fleet
+		rmq_queue_pur purge
+		rmq_queue_stat_--js --json
+		rmq_emit-log-topic_--chec --checkpoint=
+		rmq_worker_-q_tasks_--_mkfif mkfifo
 	EOS
 }
 

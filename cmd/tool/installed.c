@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: MIT */
+/* See installed.h. */
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tool/installed.h"
+
+static char path[2 * PATH_MAX];
+
+static const char *
+bin_directory(const char *argv0)
+{
+	static char self[PATH_MAX];
+
+	if (realpath("/proc/self/exe", self) == NULL && (strchr(argv0, '/') == NULL || realpath(argv0, self) == NULL))
+		return INSTALLED_BINDIR;
+	*strrchr(self, '/') = '\0';
+	return self;
+}
+
+const char *
+installed_program(const char *argv0, const char *name)
+{
+	snprintf(path, sizeof path, "%s/" PROGRAM_PREFIX "%s", bin_directory(argv0), name);
+	return path;
+}
+
+/* Looks in an installation, where packages compress pages, and then in a build folder. */
+static bool
+find_page(const char *bin, const char *prefix, const char *name, char section)
+{
+	static const char *const suffixes[] = { "", ".gz", ".bz2", ".xz", ".zst" };
+
+	for (size_t i = 0; i < sizeof suffixes / sizeof *suffixes; i++) {
+		snprintf(path, sizeof path, "%s/%s/man%c/%s%s.%c%s", bin, BINDIR_TO_MANDIR, section, prefix, name,
+		    section, suffixes[i]);
+		if (access(path, R_OK) == 0)
+			return true;
+	}
+	snprintf(path, sizeof path, "%s/../man/%s%s.%c", bin, prefix, name, section);
+	return access(path, R_OK) == 0;
+}
+
+const char *
+installed_page(const char *argv0, const char *name)
+{
+	const char *bin = bin_directory(argv0);
+	bool full_name = strncmp(name, "rmq", 3) == 0;
+	const char *program = full_name ? "" : PROGRAM_PREFIX, *topic = full_name ? "" : "rmq-tools-";
+
+	if (find_page(bin, program, name, '1') || find_page(bin, topic, name, '7') || find_page(bin, topic, name, '5'))
+		return path;
+	return NULL;
+}

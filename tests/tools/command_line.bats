@@ -1,0 +1,131 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# Repeated, abbreviated and renamed options, options after operands, and the options of amqp-tools.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=line_$BATS_TEST_NUMBER
+}
+
+@test "a repeated option overrides the earlier one, silently" {
+	run -0 send -q "$q" -q "$q" -W 1ms -W 60 --transient -p --priority 1 --priority 2 -H a=1 -H b=2 \
+		--queue-type=stream --queue-type=classic x
+	[ -z "$output" ]
+	run -0 receive -q "$q" -c 5 -n 1 -W 60 -F %s -F '%m %P %h'
+	[ "$output" = '2 2 {"a":"1","b":"2"}' ]
+}
+
+@test "two destinations or input files get a warning, and the last one is used" {
+	echo a >first
+	echo b >second
+	run -0 send -q unused -q "$q" -l -f first -f second
+	[ "${lines[0]}" = "send: warning: --queue is given more than once: using '$q', not 'unused'" ]
+	[ "${lines[1]}" = "send: warning: --file is given more than once: using 'second', not 'first'" ]
+	[ "$(receive -q "$q" --until-empty)" = b ]
+	run -67 queue stat unused
+	for pair in send:-{e,r} work-publish:-{q,f} emit-log:-{e,f} rpc-call:-{q,e,r,f} move:-e; do
+		run -0 "${pair%:*}" "${pair#*:}" a "${pair#*:}" b --version
+		[[ $output == *"using 'b', not 'a'"* ]]
+	done
+}
+
+@test "a worker serves every queue that is given" {
+	send -q "$q.a" a
+	send -q "$q.b" b
+	run -0 worker -q "$q.a" -q "$q.b" -c 2 -W 60 cat
+	[[ $output == ab || $output == ba ]]
+}
+
+@test "an abbreviation keeps its meaning beside newer options, which have none" {
+	printf a,b | send -q "$q" --del , # --delay is newer than --delimiter
+	run -0 receive -q "$q" --until --time 60 --cou 2
+	[ "$output" = $'a\nb' ]
+	run -64 send --dela 5 x
+	[[ $output == *'did you mean --delay?'* ]]
+	run -64 receive --no
+}
+
+@test "a prefix of --password takes a file, and never shows a password" {
+	for option in --password --passw --pass; do
+		run -64 send "$option=hunter2" x
+		[[ $output == *'the command line is no place for one'* && $output != *hunter2* ]]
+	done
+	(umask 077 && echo wrong >password)
+	run -77 send -q "$q" --pass password x
+}
+
+@test "former names are mentioned on a terminal only" {
+	run -0 worker -j 2 -n 1 --max-time 5 --cacert ca.pem --version
+	[ "$output" = "$(worker --version)" ]
+	run -0 on_terminal 'worker -j 2 --cacert ca.pem --version'
+	[[ $output == *'-j is now -P'*'--cacert is now --tls-ca'* ]]
+}
+
+@test "options may follow operands that are names" {
+	run -0 queue declare "$q" --queue-type=quorum
+	[ -z "$output" ]
+	declare_queue "$q" '{"x-queue-type": "quorum"}'
+	run -67 exchange declare "$q" --must-exist topic
+	seq 3 | send -q "$q.from" -l
+	move "$q.from" -c2 "$q" -W 60
+	queue wait "$q" --messages 2
+	[ "$(receive -q "$q.from" --until-empty)" = 3 ]
+	run -67 fleet "$q" list -c 1
+	run -0 spool flush . --version
+	spawn logs receive_logs_topic 'a.*' -c 1 'b.*' --chat=always
+	await_log Waiting logs.out
+	emit_log_topic b.x hello
+	expect_status 0 logs
+	run -64 queue bind "$q" amq.topic --mtach=any
+	[[ $output == *'did you mean --match?'* ]]
+}
+
+@test "a name may begin with a dash" {
+	queue declare "$q"
+	queue bind "$q" amq.direct -1
+	queue bind "$q" -W 60 amq.direct -- -v
+	send -e amq.direct -r -1 one
+	send -e amq.direct -r -v two
+	[ "$(receive -q "$q" --until-empty)" = $'one\ntwo' ]
+}
+
+@test "options in a message or a command are left alone" {
+	send -q "$q" ls -l
+	run -0 worker -q "$q" -c 1 xargs echo -c 2 --exchange
+	[ "$output" = '-c 2 --exchange ls -l' ]
+}
+
+@test "-q=NAME keeps the equals sign, with a warning" {
+	run -0 send -q="$q" x
+	[ "$output" = "send: warning: the '=' after -q is part of the value: write -q NAME" ]
+	run -0 receive -q "=$q" -c 1 -D=
+	[ "$output" = x= ]
+}
+
+@test "the options of amqp-tools get a hint" {
+	while IFS='|' read -r words hint; do
+		read -ra command <<<"$words"
+		run -64 "${command[@]}"
+		[[ $output == *": $hint"* ]]
+	done <<-'END'
+		send -b hello|the message goes last
+		send -s localhost|use --server
+		send --line-buffered|use --lines
+		receive --ssl|use an amqps:// URL
+		receive -e logs|use receive-logs -e
+		receive-logs -r key|routing keys are operands
+		worker -A cat|a worker acknowledges after its command
+		worker -e logs cat|bind the queue first
+		worker --routing-key=key cat|bind the queue first
+		queue declare -q jobs|the queue's name is an operand
+		queue declare jobs -d|queues are durable without it
+		queue delete --queue=jobs|the queue's name is an operand
+		queue delete -e jobs|use --if-empty
+	END
+}
