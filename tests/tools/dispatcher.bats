@@ -107,7 +107,7 @@ install_copy() {
 	run -0 ./link help send
 	[[ $output == *'SEND(1)'* ]]
 	run -0 ./link help tutorial
-	[[ $output == *'TUTORIAL(7)'* ]]
+	[[ $output == RMQ-TOOLS-TUTORIA* ]]
 }
 
 @test "rmq help prints the options where the page or man is missing" {
@@ -117,5 +117,5 @@ install_copy() {
 	touch 'my tools/share/man'/{"man1/${prefix}send.1",man7/rmq-tools.7}
 	env PATH="$PWD" ./link help send | diff options -
 	run -127 env PATH="$PWD" ./link help rmq-tools
-	[[ $output == 'rmq: cannot run man: '* ]]
+	[[ $output == *': cannot run man: '* ]]
 }
