@@ -131,7 +131,7 @@ test_what_is_no_address_is_hidden_whole(void **state)
 	hides("amqp://u:1/b@h/", "amqp://xxxxxxxx");
 	hides("amqp://u:1?x@h/", "amqp://xxxxxxxx");
 	hides("amqp://u:1#x@h/", "amqp://xxxxxxxx");
-	hides("amqp://u:1/x@h", "amqp://u:xxx@h");
+	hides("amqp://u:a/x@h", "amqp://u:xxx@h");
 	hides("amqp://u:a@b@h/", "amqp://xxxxxxxx");
 	hides("amqps://h/?Password=abc", "amqps://xxxxxxxxxxxxxxx");
 	hides("amqps://h/?password=a&password=b", "amqps://xxxxxxxxxxxxxxxxxxxxxxxx");
