@@ -7,7 +7,7 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include "fleet/screen.h"
+#include "tool/screen.h"
 
 enum { USUAL_HEIGHT = 24 };
 
