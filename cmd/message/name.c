@@ -6,6 +6,7 @@
 #include <rmq.h>
 
 #include "message/name.h"
+#include "tool/encoding.h"
 #include "tool/tool.h"
 
 const char *
@@ -13,6 +14,11 @@ name_wrong(const char *name, size_t len)
 {
 	if (len > NAME_BYTES)
 		return "too long: at most 255 bytes";
+	/* Brokers strip a CR from the name in a declaration, but not from a routing key. */
+	if (len > 0 && (name[len - 1] == '\r' || name[len - 1] == '\n'))
+		return "ends with a carriage return or newline; check for Windows line endings";
+	if (encoding_bom_length(name, len) > 0)
+		return "starts with a byte order mark (BOM)";
 	return rmq_utf8((struct rmq_bytes){ len, name }) ? NULL : "not UTF-8";
 }
 

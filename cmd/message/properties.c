@@ -10,7 +10,6 @@
 #include "message/properties.h"
 #include "message/trace.h"
 #include "tool/date.h"
-#include "tool/quantity.h"
 
 enum { SHORT = 255, PERSISTENT = 2 };	/* bytes that most properties can have; a delivery mode */
 
@@ -70,13 +69,7 @@ const struct opt opt_message[] = {
 	{ letter, "reply-to", "QUEUE", opt_string, &reply_to, "queue for replies", .max = SHORT }
 
 const struct opt opt_delivery[] = { PERSISTENCE('p'), REPLY_TO('t'), { 0 } };
-const struct opt opt_log_delivery[] = {
-	PERSISTENCE(0),
-	REPLY_TO(0),
-	{ 't', "tag", "TAG", opt_string, &app_id, "name of the program that logs; the same as --app-id",
-	    .max = SHORT },
-	{ 0 }
-};
+const struct opt opt_log_delivery[] = { PERSISTENCE(0), REPLY_TO(0), { 0 } };
 const struct opt opt_request[] = { PERSISTENCE('p'), { 0 } };
 
 const struct opt opt_change[] = {

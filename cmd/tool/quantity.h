@@ -11,8 +11,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "tool/opt.h"
-
 /* Rates count events per this many ms (ten days), so that both 0.001/s and 1/d are whole numbers. */
 #define QUANTITY_RATE_PERIOD INT64_C(864000000)
 
@@ -26,8 +24,6 @@ const char *quantity_size(const char *text, int64_t *bytes);
 const char *quantity_rate(const char *text, int64_t *per_period);
 /* 2, 0.5x.  From 0.001 to 10^9. */
 const char *quantity_pace(const char *text, int64_t *thousandths);
-
-opt_set	opt_milliseconds;	/* int64_t: as opt_seconds, but parsed by quantity_milliseconds() */
 
 /* In the largest unit that needs no fraction: 90000 ms is "90s". */
 void	quantity_format_duration(int64_t ms, char *text, size_t size);

@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Numbers and dates to text and back.
+ * Numbers to text and back.
  */
-#include <ctype.h>
 #include <errno.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/number.h"
 
@@ -124,76 +122,4 @@ number_parse_float(const char *s, float *n)
 		return false;
 	*n = strtof(s, &end);
 	return *end == '\0' && isfinite(*n);
-}
-
-/* d stands for a digit, T for what may stand between date and time. */
-static bool
-has_shape(const char *s, const char *shape)
-{
-	for (; *shape != '\0'; s++, shape++)
-		if (*shape == 'd' ? !isdigit((unsigned char)*s) :
-		    *shape == 'T' ? *s == '\0' || strchr("Tt ", *s) == NULL : *s != *shape)
-			return false;
-	return true;
-}
-
-static int
-two_digits(const char *s)
-{
-	return (s[0] - '0') * 10 + s[1] - '0';
-}
-
-/* False: there is no such day. */
-static bool
-parse_day(const char *s, int64_t *seconds)
-{
-	int day = two_digits(s + 8), month = two_digits(s + 5);
-	int year = two_digits(s) * 100 + two_digits(s + 2);
-	struct tm t = { .tm_year = year - 1900, .tm_mon = month - 1, .tm_mday = day };
-
-	*seconds = timegm(&t);
-	return t.tm_mday == day && t.tm_mon == month - 1;
-}
-
-static bool
-parse_clock(const char *s, int64_t *seconds)
-{
-	int64_t h = two_digits(s), m = two_digits(s + 3), sec = two_digits(s + 6);
-
-	*seconds += h * 3600 + m * 60 + sec;
-	return h <= 23 && m <= 59 && sec <= 60;
-}
-
-static bool
-parse_zone(const char *s, int64_t *seconds)
-{
-	int64_t h, m;
-
-	if (strcasecmp(s, "Z") == 0)
-		return true;
-	if ((*s != '+' && *s != '-') || !has_shape(s + 1, "dd:dd") || s[6] != '\0')
-		return false;
-	h = two_digits(s + 1);
-	m = two_digits(s + 4);
-	*seconds -= (*s == '-' ? -1 : 1) * (h * 3600 + m * 60);
-	return h <= 23 && m <= 59;
-}
-
-bool
-number_parse_time(const char *s, uint64_t *n)
-{
-	int64_t seconds;
-	const char *rest = s + strlen("0000-00-00T00:00:00");
-
-	if (number_parse_unsigned(s, n))
-		return true;
-	if (!has_shape(s, "dddd-dd-ddTdd:dd:dd") ||
-	    !parse_day(s, &seconds) || !parse_clock(s + 11, &seconds))
-		return false;
-	if (*rest == '.' && isdigit((unsigned char)rest[1]))
-		rest += 1 + strspn(rest + 1, "0123456789");
-	if (!parse_zone(rest, &seconds) || seconds < 0)
-		return false;
-	*n = (uint64_t)seconds;
-	return true;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Numbers and dates to text and back.  The point is the decimal separator:
+ * Numbers to text and back.  The point is the decimal separator:
  * whoever uses the library leaves LC_NUMERIC at "C".
  */
 #ifndef RMQ_NUMBER_H
@@ -19,7 +19,5 @@ bool	 number_parse_integer(const char *, int64_t min, int64_t max, int64_t *);
 bool	 number_parse_unsigned(const char *, uint64_t *);
 bool	 number_parse_double(const char *, double *);
 bool	 number_parse_float(const char *, float *);
-/* Seconds since 1970, or a date-time of RFC 3339 (parts of a second are dropped). */
-bool	 number_parse_time(const char *, uint64_t *);
 
 #endif

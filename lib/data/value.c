@@ -170,14 +170,6 @@ parse_unsigned(amqp_field_value_t *v, const char *text, struct rmq_error *e)
 }
 
 static bool
-parse_time(amqp_field_value_t *v, const char *text, struct rmq_error *e)
-{
-	return number_parse_time(text, &v->value.u64) ||
-	    rmq_fail(e, RMQ_USAGE, 0, "'%s' is neither seconds since 1970 nor a date "
-		"like 2026-11-23T07:00:00Z", text);
-}
-
-static bool
 parse_real(amqp_field_value_t *v, const char *text, struct rmq_error *e)
 {
 	bool ok = v->kind == AMQP_FIELD_KIND_F32 ?
@@ -198,12 +190,11 @@ value_parse(amqp_field_value_t *v, amqp_pool_t *pool, enum rmq_type type, const 
 	case RMQ_BOOL:
 		return parse_bool(v, text, e);
 	case RMQ_UINT64:
+	case RMQ_TIMESTAMP:
 		return parse_unsigned(v, text, e);
 	case RMQ_FLOAT:
 	case RMQ_DOUBLE:
 		return parse_real(v, text, e);
-	case RMQ_TIMESTAMP:
-		return parse_time(v, text, e);
 	case RMQ_VOID:
 		return text == NULL || *text == '\0' ||
 		    rmq_fail(e, RMQ_USAGE, 0, "a void has no value");

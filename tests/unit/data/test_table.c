@@ -67,7 +67,7 @@ types_become_bytes_and_json(void **state)
 	round_trip(RMQ_DOUBLE, "-0.0", ENTRY("\x0b", "d\x80\0\0\0\0\0\0\0"), "{\"n\":-0.0}");
 	round_trip(RMQ_DOUBLE, "0.30000000000000004", ENTRY("\x0b", "d\x3f\xd3\x33\x33\x33\x33\x33\x34"),
 	    "{\"n\":0.30000000000000004}");
-	round_trip(RMQ_TIMESTAMP, "1970-01-02T00:00:00Z", ENTRY("\x0b", "T\0\0\0\0\0\1\x51\x80"),
+	round_trip(RMQ_TIMESTAMP, "86400", ENTRY("\x0b", "T\0\0\0\0\0\1\x51\x80"),
 	    "{\"n\":{\"$timestamp\":86400}}");
 	round_trip(RMQ_VOID, "", ENTRY("\3", "V"), "{\"n\":null}");
 	round_trip(RMQ_VOID, NULL, ENTRY("\3", "V"), "{\"n\":null}");
@@ -163,39 +163,6 @@ errors_in_json_name_the_place(void **state)
 	assert_false(rmq_table_set(t, "n", RMQ_JSON, "{\n  \"a\": ?\n}", &e));
 	assert_non_null(strstr(e.text, "line 2 column 8: "));
 	rmq_table_free(t);
-}
-
-static void
-dates_become_seconds(void **state)
-{
-	static const struct {
-		const char	*text;
-		uint64_t	 seconds;
-	} good[] = {
-		{ "0", 0 }, { "1700000000", 1700000000 }, { "18446744073709551615", UINT64_MAX },
-		{ "1970-01-01T00:00:00Z", 0 }, { "2026-11-23T07:00:00Z", 1795417200 }, { "2026-11-23t07:00:00z", 1795417200 },
-		{ "2026-11-23 07:00:00.123456+00:00", 1795417200 }, { "2026-11-23T08:30:00+01:30", 1795417200 },
-		{ "2026-11-22T23:00:00-08:00", 1795417200 }, { "2024-02-29T00:00:00Z", 1709164800 },
-		{ "2016-12-31T23:59:60Z", 1483228800 }, { "9999-12-31T23:59:59Z", 253402300799 },
-	};
-	static const char *const bad[] = {
-		"", "x", "2026-11-23", "2026-11-23T07:00:00", "2026-11-23T07:00Z", "2026-02-29T00:00:00Z", "2026-00-10T00:00:00Z",
-		"2026-13-10T00:00:00Z", "2026-01-00T00:00:00Z", "2026-01-32T00:00:00Z", "2026-01-01T24:00:00Z",
-		"2026-01-01T00:60:00Z", "2026-01-01T00:00:61Z", "2026-01-01T00:00:00.Z", "2026-01-01T00:00:00+24:00",
-		"2026-01-01T00:00:00+00:60", "2026-01-01T00:00:00+0000", "2026-01-01T00:00:00Zx", "2026-01-01T00:00:00+00:00x",
-		"1969-12-31T23:59:59Z", "1970-01-01T00:00:00+00:01", "-026-01-01T00:00:00Z", "2026-1-01T00:00:00Z", "1e9", "-5",
-		"18446744073709551616",
-	};
-	uint64_t n;
-
-	(void)state;
-	for (size_t i = 0; i < COUNT(good); i++) {
-		assert_true(number_parse_time(good[i].text, &n));
-		assert_int_equal(n, good[i].seconds);
-	}
-	for (size_t i = 0; i < COUNT(bad); i++)
-		if (number_parse_time(bad[i], &n))
-			fail_msg("accepted: '%s'", bad[i]);
 }
 
 static void
@@ -407,7 +374,6 @@ main(void)
 		cmocka_unit_test(json_becomes_bytes_and_json_again),
 		cmocka_unit_test(bad_values_are_refused),
 		cmocka_unit_test(errors_in_json_name_the_place),
-		cmocka_unit_test(dates_become_seconds),
 		cmocka_unit_test(types_have_names),
 		cmocka_unit_test(entries_are_set_replaced_and_got),
 		cmocka_unit_test(entries_are_removed),

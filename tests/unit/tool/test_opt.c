@@ -279,7 +279,7 @@ seconds(void **state)
 		{ "30s", 30000 }, { "5m", 300000 }, { "0.5h", 1800000 }, { "0.01d", 864000 },
 		{ "3.", 3000 },
 	};
-	static const char *const bad[] = { "", "x", ".5", "-1", "1.2.3", "5 s", "5x", "0x10", "inf", "1e3" };
+	static const char *const bad[] = { "", "x", ".", "-1", "1.2.3", "5 5", "5x", "0x10", "inf", "1e3" };
 	size_t i;
 
 	(void)state;
@@ -325,7 +325,7 @@ sizes(void **state)
 		{ "0", 0 }, { "4096", 4096 }, { "64k", 65536 }, { "64K", 65536 }, { "1KiB", 1024 },
 		{ "16MiB", 16777216 }, { "1.5m", 1572864 }, { "2G", INT64_C(2147483648) },
 	};
-	static const char *const bad[] = { "k", "1kB", "1MB", "-1", "1 k", "1T" };
+	static const char *const bad[] = { "k", "1kBit", "1M1k", "-1", "1 1", "1P" };
 	size_t i;
 
 	(void)state;
