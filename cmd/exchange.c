@@ -2,7 +2,7 @@
 /*
  * exchange - declare, bind, check and delete exchanges
  *
- * As queue, the first operand is a command, and all of it is AMQP.
+ * As queue, the first operand is a command, and only list needs the management plugin.
  */
 #include "exchange/exchange.h"
 #include "order/command.h"
@@ -11,7 +11,7 @@
 
 static const struct commands commands = {
 	.program = "exchange",
-	.about = "declare, bind, check and delete exchanges",
+	.about = "declare, bind, list, check and delete exchanges",
 	.all = {
 		{ "declare", "NAME TYPE", 1, 2, "create one, or check its settings",
 		    exchange_declare_options, exchange_declare },
@@ -20,6 +20,7 @@ static const struct commands commands = {
 		{ "unbind", "DEST SOURCE [KEY]", 2, 3, "remove a binding", order_binding_options, exchange_unbind },
 		{ "delete", "NAME", 1, 1, "delete an exchange and its bindings",
 		    exchange_delete_options, exchange_delete },
+		{ "list", "[GLOB]", 0, 1, "list exchanges and their bindings", exchange_list_options, exchange_list },
 		{ "stat", "NAME ...", 1, INT32_MAX, "print those that exist", NULL, exchange_stat },
 	},
 	.examples = { "@ declare shop topic", "@ bind shop amq.topic 'order.#'" },

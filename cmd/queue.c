@@ -3,7 +3,7 @@
  * queue - declare queues, bind, empty, delete, look at and wait for them
  *
  * The first operand is a command, which has options and operands of its own.
- * All of it is AMQP: no management plugin is asked.
+ * Only list needs the management plugin; the rest is AMQP.
  */
 #include "order/command.h"
 #include "order/order.h"
@@ -22,6 +22,7 @@ static const struct commands commands = {
 		{ "unbind", "QUEUE EXCHANGE [KEY]", 2, 3, "remove a binding", order_binding_options, queue_unbind },
 		{ "delete", "NAME", 1, 1, "delete a queue and its messages", queue_delete_options, queue_delete },
 		{ "purge", "NAME", 1, 1, "drop all ready messages; print how many", NULL, queue_purge },
+		{ "list", "[GLOB]", 0, 1, "list queues with backlog and rates", queue_list_options, queue_list },
 		{ "stat", "NAME ...", 1, INT32_MAX, "print name, ready messages, consumers",
 		    queue_stat_options, queue_stat },
 		{ "wait", "[NAME]", 0, 1, "wait for a broker, queue or messages", queue_wait_options, queue_wait },

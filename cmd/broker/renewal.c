@@ -81,6 +81,14 @@ keep(char *password)
 	free(password);
 }
 
+bool
+renewal_refresh(void)
+{
+	if (urls != NULL)
+		keep(renewal_first(&from));
+	return urls != NULL;
+}
+
 /* False: it is on its way.  NULL: there is none. */
 static bool
 find_next(char **password, struct rmq_error *e)

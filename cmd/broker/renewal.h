@@ -24,6 +24,8 @@ struct password_from {
 char	*renewal_first(const struct password_from *);
 /* Later ones go into these URLs.  False: that one was the last, what was read is a pipe. */
 bool	renewal_begin(struct urls *);
+/* Without a session: waits for the next one as for the first, and puts it into the URLs.  False if there is none. */
+bool	renewal_refresh(void);
 
 /* For the loop, before it waits: gives the sessions what they want. */
 void	renewal_serve(struct rmq *const *sessions, size_t n);

@@ -22,6 +22,7 @@ static const struct {
 	{ "remove", "delete", NULL },
 	{ "clear", "purge", NULL },
 	{ "empty", "purge", NULL },
+	{ "ls", "list", NULL },
 	{ "show", "stat", NULL },
 	{ "info", "stat", NULL },
 	{ "status", "stat", NULL },
@@ -131,14 +132,11 @@ ours(const struct commands *commands, const char *word)
 static _Noreturn void
 unknown(const struct commands *commands, const char *word)
 {
-	const char *kind = commands->program, *use = ours(commands, word);
+	const char *use = ours(commands, word);
 	const char *names[COMMANDS];
 	char near[128];
 	size_t n;
 
-	if (strcmp(word, "list") == 0 || strcmp(word, "ls") == 0)
-		tool_usage("there is no command '%s': AMQP cannot list %ss; "
-		    "rabbitmqctl list_%ss or the management UI can", word, kind, kind);
 	if (use != NULL)
 		tool_usage("there is no command '%s': use %s", word, use);
 	for (n = 0; commands->all[n].name != NULL; n++)

@@ -24,6 +24,7 @@ struct order_session {
 	int64_t		 limit;		/* ms, of -W or else the command's own */
 	int64_t		 deadline;	/* of -W; negative: there was none */
 	bool		 late;		/* an answer did not come in time */
+	bool		 reports_loss;	/* warn when the connection is lost */
 };
 
 /* limit: ms to be connected, and for each answer, if the user does not say otherwise. */
@@ -48,6 +49,7 @@ int	order_close(struct order_session *, int status);
 
 /* -W, whose default each program tells. */
 extern int64_t order_timeout;
+int64_t	order_deadline(void);		/* that far from now; negative without -W */
 #define ORDER_TIME_OPTIONS(about) \
 	{ .help = "Time" }, \
 	{ 'W', "timeout", "SECS", opt_seconds, &order_timeout, about, \

@@ -11,16 +11,20 @@
 
 int64_t order_timeout = -1;
 
+int64_t
+order_deadline(void)
+{
+	return order_timeout >= 0 ? rmq_now() + order_timeout : -1;
+}
+
 void
 order_open(struct order_session *s, const char *kind, int64_t limit)
 {
 	struct rmq_config config = connect_config(kind);
 
-	*s = (struct order_session){ .kind = kind, .limit = limit, .deadline = -1 };
-	if (order_timeout >= 0) {
+	*s = (struct order_session){ .kind = kind, .limit = limit, .deadline = order_deadline() };
+	if (order_timeout >= 0)
 		s->limit = order_timeout;
-		s->deadline = rmq_now() + order_timeout;
-	}
 	if (config.first_limit == 0 || (order_timeout >= 0 && config.first_limit > order_timeout))
 		config.first_limit = s->limit;
 	if (config.retry_limit == 0)
@@ -36,6 +40,8 @@ next(struct order_session *s, struct rmq_event *e)
 		return false;
 	if (e->type == RMQ_READY || e->type == RMQ_LOST)
 		s->connected = e->type == RMQ_READY;
+	if (e->type == RMQ_LOST && s->reports_loss)
+		tool_warn("%s", link_event(&(struct link){ .up = true, .was_up = true }, e));
 	if (e->type == RMQ_DIFFERS)
 		declare_warn_differs(e);
 	return true;

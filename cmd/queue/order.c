@@ -1,32 +1,19 @@
 /* SPDX-License-Identifier: MIT */
-/* queue delete, queue purge, queue stat */
+/* queue delete, queue purge */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
 #include "broker/status.h"
 #include "order/order.h"
 #include "queue/queue.h"
-#include "tool/escape.h"
 #include "tool/tool.h"
 
-typedef void print_queue(const char *name, const struct rmq_event *);
-
-static bool if_empty, if_unused, json;
-static int name_width = sizeof "queue" - 1;	/* of the longest */
+static bool if_empty, if_unused;
 
 const struct opt queue_delete_options[] = {
 	{ .help = "For delete" },
 	{ 0, "if-empty", NULL, opt_flag, &if_empty, "only if it has no ready messages", .common = true },
 	{ 0, "if-unused", NULL, opt_flag, &if_unused, "only if it has no consumers", .common = true },
-	{ 0 }
-};
-
-const struct opt queue_stat_options[] = {
-	{ .help = "For stat" },
-	{ 'J', "json", NULL, opt_flag, &json, "print one JSON object per line", .common = true },
 	{ 0 }
 };
 
@@ -98,60 +85,4 @@ queue_purge(char **operands)
 	else
 		printf("%" PRIu32 "\n", e.messages);
 	return order_close(&s, status);
-}
-
-static void
-print_json(const char *name, const struct rmq_event *e)
-{
-	struct rmq_table *t = rmq_table_new();
-	struct rmq_buffer line = { 0 };
-	struct rmq_error error;
-
-	if (t == NULL || !rmq_table_set(t, "queue", RMQ_STRING, name, &error) ||
-	    !rmq_table_set_integer(t, "messages", RMQ_INT64, e->messages, &error) ||
-	    !rmq_table_set_integer(t, "consumers", RMQ_INT64, e->consumers, &error) ||
-	    !rmq_table_json(t, &line))
-		tool_fail(EX_OSERR, "cannot print what is in queue '%s': out of memory", name);
-	printf("%.*s\n", (int)line.len, line.data);
-	rmq_buffer_free(&line);
-	rmq_table_free(t);
-}
-
-static void
-print_text(const char *name, const struct rmq_event *e)
-{
-	printf("%s %" PRIu32 " %" PRIu32 "\n", name, e->messages, e->consumers);
-}
-
-/* For people.  The name comes from our own command line, so it is escaped only here, where it could do harm. */
-static void
-print_row(const char *name, const struct rmq_event *e)
-{
-	static bool headed;
-	char *safe = escape(name, strlen(name));
-
-	if (!headed)
-		printf("%-*s  ready  consumers\n", name_width, "queue");
-	headed = true;
-	printf("%-*s  %5" PRIu32 "  %9" PRIu32 "\n", name_width, safe != NULL ? safe : "", e->messages, e->consumers);
-	free(safe);
-}
-
-static print_queue *
-choose_print(char **names)
-{
-	for (; *names != NULL; names++)
-		if ((int)strlen(*names) > name_width)
-			name_width = (int)strlen(*names);
-	return json ? print_json : isatty(STDOUT_FILENO) ? print_row : print_text;
-}
-
-int
-queue_stat(char **operands)
-{
-	struct order_session s;
-	print_queue *print = choose_print(operands);
-
-	order_open(&s, "queue", LINK_ONE_SHOT);
-	return order_close(&s, order_stat(&s, operands, rmq_look_at_queue, print));
 }

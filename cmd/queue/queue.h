@@ -6,12 +6,14 @@
 #include "tool/opt.h"
 
 extern const struct opt queue_declare_options[], queue_delete_options[], queue_stat_options[], queue_wait_options[];
+extern const struct opt queue_list_options[];
 
 int	queue_declare(char **operands);
 int	queue_bind(char **operands);
 int	queue_unbind(char **operands);
 int	queue_delete(char **operands);
 int	queue_purge(char **operands);
+int	queue_list(char **operands);
 int	queue_stat(char **operands);
 int	queue_wait(char **operands);
 

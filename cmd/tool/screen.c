@@ -8,13 +8,31 @@
 #include <unistd.h>
 
 #include "tool/screen.h"
+#include "tool/tool.h"
 
-enum { USUAL_HEIGHT = 24 };
+enum { USUAL_HEIGHT = 24, USUAL_WIDTH = 80 };
 
 #define UP	"\033[%zuA"	/* so many lines */
 #define CLEAR	"\r\033[J"	/* to the end of the screen */
 #define CUT	"\033[?7l"	/* lines at the edge, */
 #define WRAP	"\033[?7h"	/* or not */
+
+static size_t shown;	/* lines to overwrite */
+
+int
+screen_width(void)
+{
+	struct winsize w;
+
+	return ioctl(STDOUT_FILENO, TIOCGWINSZ, &w) == 0 && w.ws_col > 0 ? w.ws_col : USUAL_WIDTH;
+}
+
+/* A warning moves the cursor, so the next frame starts below it. */
+static void
+keep_frame(void)
+{
+	shown = 0;
+}
 
 /* The cursor has the last one. */
 static size_t
@@ -40,9 +58,9 @@ count_lines(const char *text)
 void
 screen_show(const char *text)
 {
-	static size_t shown;
 	size_t n = count_lines(text), room = height(), len;
 
+	tool_make_room = keep_frame;
 	if (shown > 0)
 		printf(UP, shown);
 	fputs(CLEAR CUT, stdout);

@@ -5,5 +5,6 @@
 
 /* On standard output, in place of those that were shown before; as many as there is room for. */
 void	screen_show(const char *text);
+int	screen_width(void);
 
 #endif

@@ -37,8 +37,8 @@ setup() {
 	[ "$output" = "queue: there is no command 'stats', did you mean stat? (see queue --help)" ]
 	run -64 queue de
 	[ "$output" = "queue: there is no command 'de', did you mean declare or delete? (see queue --help)" ]
-	run -64 queue list
-	[[ $output == "queue: there is no command 'list': AMQP cannot list queues; "* ]]
+	run -64 queue ls
+	[[ $output == "queue: there is no command 'ls': use list "* ]]
 	run -64 queue rm "$q"
 	[ "$output" = "queue: there is no command 'rm': use delete (see queue --help)" ]
 	run -64 queue --if-empty delete "$q"
@@ -103,7 +103,7 @@ setup() {
 	run -0 queue declare --if-missing --max-length 5 "$q"
 	run -0 queue declare --must-exist --max-length 5 "$q"
 	run -0 queue declare --declare=auto "$q"
-	[ "$output" = "queue declare: --declare is now --if-missing or --must-exist" ]
+	[ -z "$output" ]
 }
 
 @test "--must-exist makes nothing: a missing queue is 67" {

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: MIT */
+/* See routes.h. */
+
+#include "exchange/routes.h"
+#include "management/api.h"
+#include "management/pages.h"
+#include "management/text.h"
+
+static json_t *
+arguments_of(const json_t *row)
+{
+	json_t *arguments = json_object_get(row, "arguments");
+
+	return json_is_object(arguments) ? json_incref(arguments) : json_object();
+}
+
+static json_t *
+to_exchange(const char *name, const json_t *row)
+{
+	return json_pack("{s:s,s:s,s:b,s:b,s:b,s:O?,s:o,s:[]}", "exchange", name, "type", text_member(row, "type"),
+	    "durable", json_is_true(json_object_get(row, "durable")),
+	    "auto_delete", json_is_true(json_object_get(row, "auto_delete")),
+	    "internal", json_is_true(json_object_get(row, "internal")),
+	    "policy", json_object_get(row, "policy"), "arguments", arguments_of(row), "bindings");
+}
+
+static void
+add_binding(json_t *exchange, const char *type, const char *destination, const json_t *row)
+{
+	json_t *binding = json_pack("{s:s,s:s,s:s,s:o}", "destination_type", type, "destination", destination,
+	    "routing_key", text_member(row, "routing_key"), "arguments", arguments_of(row));
+
+	if (json_array_append_new(json_object_get(exchange, "bindings"), binding) == -1)
+		text_check(NULL);
+}
+
+/* The API has no pages for bindings. */
+static void
+add_bindings(json_t *exchanges)
+{
+	json_t *rows = api_get("bindings", "columns=source,destination_type,destination,routing_key,arguments");
+	json_t *row, *source;
+	size_t i;
+
+	if (!json_is_array(rows))
+		api_reject_reply("bindings");
+	json_array_foreach(rows, i, row)
+		if ((source = json_object_get(exchanges, text_member(row, "source"))) != NULL)
+			add_binding(source, text_member(row, "destination_type"), text_member(row, "destination"), row);
+	json_decref(rows);
+}
+
+static void
+add_alternate(json_t *exchange)
+{
+	const char *name = text_member(json_object_get(exchange, "arguments"), "alternate-exchange");
+
+	if (*name != '\0')
+		add_binding(exchange, "alternate", name, NULL);
+}
+
+json_t *
+routes_fetch(void)
+{
+	json_t *rows = pages_fetch("exchanges", "disable_stats=true", NULL), *row;
+	json_t *exchanges = text_check(json_object()), *exchange;
+	const char *name;
+
+	json_object_foreach(rows, name, row)
+		if (*name != '\0' && json_object_set_new(exchanges, name, to_exchange(name, row)) == -1)
+			text_check(NULL);
+	json_decref(rows);
+	add_bindings(exchanges);
+	json_object_foreach(exchanges, name, exchange)
+		add_alternate(exchange);
+	return exchanges;
+}
+
+char *
+routes_arguments(const json_t *binding)
+{
+	const json_t *arguments = json_object_get(binding, "arguments");
+
+	if (json_object_size(arguments) == 0)
+		return NULL;
+	return text_check(json_dumps(arguments, JSON_COMPACT | JSON_SORT_KEYS));
+}

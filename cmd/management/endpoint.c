@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: MIT */
+/* See endpoint.h. */
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "broker/urls.h"
+#include "management/endpoint.h"
+#include "management/text.h"
+#include "tool/tool.h"
+
+enum { HTTP_PORT = 15672, HTTPS_PORT = 15671 };
+
+static char *
+address(const char *prefix, const char *host, bool tls)
+{
+	struct text text;
+
+	fputs(prefix, text_open(&text));
+	urls_put_host(text.out, host, tls ? HTTPS_PORT : HTTP_PORT);
+	return text_close(&text);
+}
+
+/* As over AMQP, the certificate is checked against the URL's server_name_indication if it has one. */
+static struct endpoint
+derive(const struct rmq_uri *u, const char *host)
+{
+	const char *scheme = u->tls ? "https://" : "http://";
+	const char *name = u->server_name != NULL && *u->server_name != '\0' ? u->server_name : host;
+
+	return (struct endpoint){
+		.url = address(scheme, name, u->tls),
+		.label = address(scheme, host, u->tls),
+		.connect_to = address("::", host, u->tls),
+		.broker = u,
+	};
+}
+
+static _Noreturn void
+refuse(const char *reason)
+{
+	tool_fail(EX_CONFIG, "cannot use the management URL: %s", reason);
+}
+
+static size_t
+scheme_length(const struct rmq_uri *u, const char *url)
+{
+	if (strncasecmp(url, "https://", strlen("https://")) == 0) {
+		if (!u->tls && u->verify == 0)
+			tool_warn("warning: the broker's certificate is not verified");
+		return strlen("https://");
+	}
+	if (strncasecmp(url, "http://", strlen("http://")) != 0)
+		refuse("it must begin with http:// or https://");
+	if (u->tls)
+		refuse("the login of an amqps:// URL is never sent over http://");
+	return strlen("http://");
+}
+
+static void
+remove_suffix(char *text, const char *suffix)
+{
+	size_t len = strlen(text), n = strlen(suffix);
+
+	if (len > n && strcmp(text + len - n, suffix) == 0)
+		text[len - n] = '\0';
+}
+
+/* Also accepts what a browser's address bar shows ("/#/queues"), and a final "/api". */
+static struct endpoint
+parse(const struct rmq_uri *u, const char *url)
+{
+	size_t scheme = scheme_length(u, url);
+	char *copy = text_check(strdup(url)), *host = copy + scheme, *at = strrchr(host, '@');
+	struct text label;
+
+	if (at != NULL && at != host + strcspn(host, "/?#@"))
+		refuse("a / ? # or @ in its password must be percent-encoded");
+	host = at != NULL ? at + 1 : host;
+	host[strcspn(host, "?#")] = '\0';
+	if (*host == '\0' || *host == '/')
+		refuse("it names no host");
+	remove_suffix(host, "/");
+	remove_suffix(host, "/api");
+	fprintf(text_open(&label), "%.*s%s", (int)scheme, url, host);
+	return (struct endpoint){ .url = copy, .label = text_close(&label), .broker = u };
+}
+
+struct endpoint *
+endpoint_list(const struct rmq_config *config, const char *url, size_t *count)
+{
+	struct endpoint *list = NULL;
+
+	*count = 0;
+	if (url != NULL) {
+		list = text_check(malloc(sizeof *list));
+		list[(*count)++] = parse(config->uris, url);
+		return list;
+	}
+	for (const struct rmq_uri *u = config->uris; u < config->uris + config->nuris; u++) {
+		list = text_check(reallocarray(list, *count + u->nhosts, sizeof *list));
+		for (size_t i = 0; i < u->nhosts; i++)
+			list[(*count)++] = derive(u, u->hosts[i].name);
+	}
+	return list;
+}

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: MIT */
+/* See http.h. */
+
+#include "management/http.h"
+#include "tool/tool.h"
+
+#define NEEDS_LIBCURL "cannot use the management API without libcurl: %s"
+
+#ifdef LIBCURL_FILE
+#include <curl/curl.h>
+#include <dlfcn.h>
+#include <string.h>
+
+enum { MAX_BODY = 64 * 1024 * 1024 };
+
+static struct {
+	CURL		*(*init)(void);
+	CURLcode	 (*setopt)(CURL *, CURLoption, ...);
+	CURLcode	 (*perform)(CURL *);
+	CURLcode	 (*getinfo)(CURL *, CURLINFO, ...);
+	void		 (*reset)(CURL *);
+	const char	*(*strerror)(CURLcode);
+} curl;
+
+static CURL		*handle;	/* keeps the connection open between requests */
+static struct rmq_buffer body;
+
+/* ISO C has no conversion from dlsym()'s result to a function pointer. */
+static void
+resolve(void *library, const char *name, void *function_pointer)
+{
+	void *address = library != NULL ? dlsym(library, name) : NULL;
+
+	if (address == NULL)
+		tool_fail(EX_UNAVAILABLE, NEEDS_LIBCURL, dlerror());
+	memcpy(function_pointer, &address, sizeof address);
+}
+
+static void
+load(void)
+{
+	void *library = dlopen(LIBCURL_FILE, RTLD_LAZY | RTLD_LOCAL);
+
+	resolve(library, "curl_easy_init", &curl.init);
+	resolve(library, "curl_easy_setopt", &curl.setopt);
+	resolve(library, "curl_easy_perform", &curl.perform);
+	resolve(library, "curl_easy_getinfo", &curl.getinfo);
+	resolve(library, "curl_easy_reset", &curl.reset);
+	resolve(library, "curl_easy_strerror", &curl.strerror);
+	if ((handle = curl.init()) == NULL)
+		tool_fail(EX_OSERR, "cannot start libcurl: out of memory");
+}
+
+static size_t
+receive(char *data, size_t size, size_t count, void *error)
+{
+	size_t len = size * count;
+
+	if (len > MAX_BODY - body.len)
+		rmq_fail(error, RMQ_PROTOCOL, 0, "the reply is larger than 64 MiB");
+	else if (!rmq_buffer_add(&body, data, len))
+		rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");
+	else
+		return len;
+	return 0;
+}
+
+static void
+set_login(const struct http_request *r)
+{
+	if (strchr(r->url, '@') != NULL)
+		return;
+	if (r->bearer) {
+		curl.setopt(handle, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
+		curl.setopt(handle, CURLOPT_XOAUTH2_BEARER, r->broker->password);
+	} else {
+		curl.setopt(handle, CURLOPT_USERNAME, r->broker->user);
+		curl.setopt(handle, CURLOPT_PASSWORD, r->broker->password);
+	}
+}
+
+static void
+set_tls(const struct rmq_uri *u)
+{
+	if (u->cacertfile != NULL) {
+		curl.setopt(handle, CURLOPT_CAINFO, u->cacertfile);
+		curl.setopt(handle, CURLOPT_CAPATH, (char *)NULL);
+	}
+	curl.setopt(handle, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
+	curl.setopt(handle, CURLOPT_SSLCERT, u->certfile);
+	curl.setopt(handle, CURLOPT_SSLKEY, u->keyfile);
+	curl.setopt(handle, CURLOPT_KEYPASSWD, u->key_password != NULL ? u->key_password : "");	/* never prompt */
+	curl.setopt(handle, CURLOPT_SSL_VERIFYPEER, u->verify != 0 ? 1L : 0L);
+	curl.setopt(handle, CURLOPT_SSL_VERIFYHOST, u->verify != 0 ? 2L : 0L);
+}
+
+static enum rmq_status
+classify(CURLcode code)
+{
+	switch (code) {
+	case CURLE_COULDNT_RESOLVE_HOST:
+	case CURLE_COULDNT_RESOLVE_PROXY:
+		return RMQ_NO_HOST;
+	case CURLE_COULDNT_CONNECT:
+	case CURLE_OPERATION_TIMEDOUT:
+	case CURLE_GOT_NOTHING:
+	case CURLE_PARTIAL_FILE:
+	case CURLE_SEND_ERROR:
+	case CURLE_RECV_ERROR:
+		return RMQ_UNAVAILABLE;
+	case CURLE_URL_MALFORMAT:
+	case CURLE_SSL_CACERT_BADFILE:
+	case CURLE_SSL_CERTPROBLEM:
+		return RMQ_CONFIG;
+	case CURLE_OUT_OF_MEMORY:
+		return RMQ_SYSTEM;
+	default:
+		return RMQ_PROTOCOL;
+	}
+}
+
+static const char *
+describe(CURLcode code, const char *details)
+{
+	if (code == CURLE_COULDNT_CONNECT)
+		return "nothing listens there (enable the plugin rabbitmq_management, or use --management-url)";
+	if (code == CURLE_UNSUPPORTED_PROTOCOL)
+		return "the reply is not HTTP (is that the AMQP port, or one for https?)";
+	return *details != '\0' ? details : curl.strerror(code);
+}
+
+bool
+http_get(const struct http_request *request, struct http_response *response, struct rmq_error *error)
+{
+	struct curl_slist connect_to = { (char *)request->connect_to, NULL };
+	char details[CURL_ERROR_SIZE] = "";
+	CURLcode code;
+
+	if (handle == NULL)
+		load();
+	body.len = 0;
+	curl.setopt(handle, CURLOPT_URL, request->url);
+	if (request->connect_to != NULL) {
+		curl.setopt(handle, CURLOPT_CONNECT_TO, &connect_to);
+		curl.setopt(handle, CURLOPT_PROXY, "");
+	}
+	curl.setopt(handle, CURLOPT_USERAGENT, "rmq-tools");
+	curl.setopt(handle, CURLOPT_CONNECTTIMEOUT_MS, (long)request->connect_timeout_ms);
+	curl.setopt(handle, CURLOPT_TIMEOUT_MS, (long)request->timeout_ms);
+	curl.setopt(handle, CURLOPT_WRITEFUNCTION, receive);
+	curl.setopt(handle, CURLOPT_WRITEDATA, error);
+	curl.setopt(handle, CURLOPT_ERRORBUFFER, details);
+	set_login(request);
+	set_tls(request->broker);
+	code = curl.perform(handle);
+	*response = (struct http_response){ .body = { body.len, body.data } };
+	curl.getinfo(handle, CURLINFO_RESPONSE_CODE, &response->status);
+	curl.reset(handle);
+	return code == CURLE_OK || rmq_fail(error, classify(code), 0, "%s", describe(code, details));
+}
+#else
+#define NOT_BUILT "this build was made without it"
+
+bool
+http_get(const struct http_request *request, struct http_response *response, struct rmq_error *error)
+{
+	(void)request;
+	(void)response;
+	(void)error;
+	tool_fail(EX_UNAVAILABLE, NEEDS_LIBCURL, NOT_BUILT);
+}
+#endif

@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: MIT */
+/* pages - a whole list from the management API, which hands out at most 500 rows at a time */
+#ifndef PAGES_H
+#define PAGES_H
+
+#include <jansson.h>
+
+/* An object from name to row, in the broker's order, of the rows whose name matches `glob' (NULL: all). */
+json_t	*pages_fetch(const char *resource, const char *query, const char *glob);
+
+#endif

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: MIT */
+/* See text.h. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "management/text.h"
+#include "tool/escape.h"
+#include "tool/tool.h"
+
+void *
+text_check(void *allocation)
+{
+	if (allocation == NULL)
+		tool_fail(EX_OSERR, "cannot make the list: out of memory");
+	return allocation;
+}
+
+FILE *
+text_open(struct text *text)
+{
+	return text->out = text_check(open_memstream(&text->data, &text->len));
+}
+
+char *
+text_close(struct text *text)
+{
+	return text_check(!ferror(text->out) && fclose(text->out) == 0 ? text->data : NULL);
+}
+
+const char *
+text_member(const json_t *object, const char *name)
+{
+	const char *value = json_string_value(json_object_get(object, name));
+
+	return value != NULL ? value : "";
+}
+
+void
+text_print(const char *field, bool terminal)
+{
+	if (terminal) {
+		char *safe = text_check(escape(field, strlen(field)));
+
+		fputs(safe, stdout);
+		free(safe);
+		return;
+	}
+	for (; *field != '\0'; field++)
+		if (*field == '\t' || *field == '\n' || *field == '\r')
+			fputs(*field == '\t' ? "\\t" : *field == '\n' ? "\\n" : "\\r", stdout);
+		else
+			putchar(*field);
+}
+
+void
+text_print_json(json_t *value, bool terminal)
+{
+	size_t flags = JSON_COMPACT | JSON_REAL_PRECISION(15) | (terminal ? JSON_ENSURE_ASCII : 0);
+	char *line = text_check(json_dumps(value, flags));
+
+	puts(line);
+	free(line);
+	json_decref(value);
+}

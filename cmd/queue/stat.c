@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: MIT */
+/* queue stat: the counts that AMQP reports for named queues */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "management/text.h"
+#include "order/order.h"
+#include "queue/live.h"
+#include "queue/queue.h"
+#include "tool/escape.h"
+#include "tool/tool.h"
+
+typedef void print_queue(const char *name, const struct rmq_event *);
+
+static bool	json;
+static int64_t	interval_ms;
+static int	name_width = sizeof "queue" - 1;	/* of the longest */
+
+static struct row	*rows;	/* of the live view's next frame */
+static size_t		 nrows;
+
+const struct opt queue_stat_options[] = {
+	{ .help = "For stat" },
+	{ 'J', "json", NULL, opt_flag, &json, "print one JSON object per line", .common = true },
+	LIVE_OPTION(&interval_ms, 2),
+	{ 0 }
+};
+
+static void
+print_json(const char *name, const struct rmq_event *e)
+{
+	struct rmq_table *t = rmq_table_new();
+	struct rmq_buffer line = { 0 };
+	struct rmq_error error;
+
+	if (t == NULL || !rmq_table_set(t, "queue", RMQ_STRING, name, &error) ||
+	    !rmq_table_set_integer(t, "messages", RMQ_INT64, e->messages, &error) ||
+	    !rmq_table_set_integer(t, "consumers", RMQ_INT64, e->consumers, &error) ||
+	    !rmq_table_json(t, &line))
+		tool_fail(EX_OSERR, "cannot print what is in queue '%s': out of memory", name);
+	printf("%.*s\n", (int)line.len, line.data);
+	rmq_buffer_free(&line);
+	rmq_table_free(t);
+}
+
+static void
+print_text(const char *name, const struct rmq_event *e)
+{
+	printf("%s %" PRIu32 " %" PRIu32 "\n", name, e->messages, e->consumers);
+}
+
+/* For people.  The name comes from our own command line, so it is escaped only here, where it could do harm. */
+static void
+print_row(const char *name, const struct rmq_event *e)
+{
+	static bool headed;
+	char *safe = escape(name, strlen(name));
+
+	if (!headed)
+		printf("%-*s  ready  consumers\n", name_width, "queue");
+	headed = true;
+	printf("%-*s  %5" PRIu32 "  %9" PRIu32 "\n", name_width, safe != NULL ? safe : "", e->messages, e->consumers);
+	free(safe);
+}
+
+static print_queue *
+choose_print(char **names)
+{
+	for (; *names != NULL; names++)
+		if ((int)strlen(*names) > name_width)
+			name_width = (int)strlen(*names);
+	return json ? print_json : isatty(STDOUT_FILENO) ? print_row : print_text;
+}
+
+static void
+collect_row(const char *name, const struct rmq_event *e)
+{
+	rows = text_check(reallocarray(rows, nrows + 1, sizeof *rows));
+	rows[nrows++] = (struct row){ name, .metrics = { [ROW_READY] = e->messages, [ROW_CONSUMERS] = e->consumers } };
+}
+
+/* Here -W ends the view between two refreshes, and does not cut an answer short. */
+static int
+watch(struct order_session *s, char **names, print_queue *print)
+{
+	int64_t deadline = s->deadline;
+	bool live = print == print_row;
+	int status;
+
+	s->deadline = -1;
+	s->limit = LINK_ONE_SHOT;
+	s->reports_loss = true;
+	do {
+		nrows = 0;
+		status = order_stat(s, names, rmq_look_at_queue, live ? collect_row : print);
+		if (status != EX_OK || rmq_failed(s->mq))
+			break;
+		if (live)
+			live_show(rows, nrows, true);
+		live_flush();
+	} while (order_pause(s, interval_ms, deadline));
+	return status;
+}
+
+int
+queue_stat(char **operands)
+{
+	struct order_session s;
+	print_queue *print = choose_print(operands);
+
+	order_open(&s, "queue", LINK_ONE_SHOT);
+	if (interval_ms > 0)
+		return order_close(&s, watch(&s, operands, print));
+	return order_close(&s, order_stat(&s, operands, rmq_look_at_queue, print));
+}

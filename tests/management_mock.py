@@ -1,0 +1,75 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MIT
+"""A management API with the faults that a real broker does not show on demand.
+
+usage: management_mock.py ADDRESS PORT [CERTIFICATES]
+
+Prints its port, then each request's path and Authorization header. The path's first segment selects the behaviour.
+With a directory of certificates it speaks TLS and requires a client certificate.
+"""
+
+import http.server
+import json
+import socketserver
+import ssl
+import sys
+import urllib.parse
+
+
+def page(names, number):
+    items = [{"name": name, "type": "classic"} for name in names[(number - 1) * 500:number * 500]]
+    if not items:
+        return 400, json.dumps({"error": "page_out_of_range"})
+    return 200, json.dumps({"items": items, "page_count": (len(names) + 499) // 500, "filtered_count": len(names)})
+
+
+def reply(behaviour, number, requests, login):
+    names = [f"q{i:04}" for i in range(1200)]
+    stats = {"publish_details": {"rate": 2.4}, "ack_details": {"rate": 1}, "deliver_no_ack_details": {"rate": 0.5}}
+    fine = page(["q"], number)
+    return {
+        "rates": (200, json.dumps({"items": [{"name": "q", "message_stats": stats}], "page_count": 1})),
+        "shrinks-once": page(names[requests > 1:], number),
+        "shrinks": page(names[requests:], number),
+        "endless": (200, '{"items": [], "page_count": 2001}'),
+        "huge": (200, " " * (65 << 20) if behaviour == "huge" else ""),
+        "html": (200, "<html>"),
+        "other": (200, '{"status": "ok"}'),
+        "redirect": (302, ""),
+        "down": (503, ""),
+        "flaky": (503, "") if requests == 2 else fine,
+        "expires": (401, "") if requests > 1 and login.endswith(".old") or "Basic" in login else fine,
+    }.get(behaviour, fine)
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    requests = 0
+
+    def do_GET(self):
+        url = urllib.parse.urlsplit(self.path)
+        number = int(urllib.parse.parse_qs(url.query)["page"][0])
+        login = self.headers["Authorization"]
+        Handler.requests += 1
+        print(url.path, login, flush=True)
+        status, body = reply(url.path.split("/")[1], number, Handler.requests, login)
+        self.send_response(status)
+        self.send_header("Location", "/followed?page=1")
+        self.send_header("Content-Length", len(body))
+        self.end_headers()
+        self.wfile.write(body.encode())
+
+
+def main(address, port, certificates=None):
+    socketserver.TCPServer.allow_reuse_address = True
+    server = socketserver.TCPServer((address, int(port)), Handler)
+    if certificates:
+        context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=f"{certificates}/ca.pem")
+        context.load_cert_chain(f"{certificates}/server.pem", f"{certificates}/server.key")
+        context.verify_mode = ssl.CERT_REQUIRED
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+    print(server.server_address[1], flush=True)
+    server.serve_forever()
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: MIT
+# How listings find the management API, log in there, and deal with wrong replies. Needs no broker.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	# The default ports are used on a loopback address where no real broker is likely to be.
+	host=127.58.70.$((1 + RANDOM % 250))
+	export AMQP_URL=amqp://me:pw@$host no_proxy='*' XDG_CONFIG_HOME=$PWD
+	unset AMQP_MANAGEMENT_URL AMQP_CONTEXT
+	umask 077
+	spawn mock /usr/bin/python3 "$tests/management_mock.py" 127.0.0.1 0
+	await 5 test -s mock.out
+	api=http://127.0.0.1:$(cat mock.out)
+}
+
+teardown() { end_spawned; }
+
+serve_default_port() { # PORT [CERTIFICATES]
+	spawn default /usr/bin/python3 "$tests/management_mock.py" "$host" "$@"
+	await 5 grep -q . default.out default.err
+	[ -s default.out ] || skip "cannot listen on $host:$1"
+}
+
+last_request() { tail -n 1 mock.out; }
+
+fails() { # STATUS BEHAVIOUR REASON
+	run "-$1" queue list -W 60 --management-url "$api/$2"
+	[ "$output" = "queue list: cannot list queues at $api/$2: $3" ]
+}
+
+@test "the address is derived from the AMQP URL, and each host is tried" {
+	serve_default_port 15672
+	run -0 queue list -u "amqp://me:pw@$host:1/a%2Fb"
+	[ "$(tail -n 1 default.out)" = "/api/queues/a%2Fb Basic bWU6cHc=" ]
+	spawn second /usr/bin/python3 "$tests/management_mock.py" "${host/.70./.71.}" 15672
+	await 5 test -s second.out
+	kill "$default_pid"
+	await_end "$default_pid"
+	run -0 queue list -u "$AMQP_URL,${host/.70./.71.}"
+	run -69 queue list
+	[[ $output == *"$host:15672: nothing listens there (enable the plugin rabbitmq_management, or use --management-url)" ]]
+}
+
+@test "amqps means https, with the same TLS options" {
+	"$broker" certs tls
+	serve_default_port 15671 tls
+	chmod 600 tls/client.key
+	client=(--tls-cert tls/client.pem --tls-key tls/client.key)
+	named="amqps://me:pw@$host?server_name_indication=localhost"
+	run -76 queue list -u "$named" "${client[@]}" --tls-ca tls/other-ca.pem
+	run -76 queue list -u "amqps://me:pw@$host" "${client[@]}" --tls-ca tls/ca.pem
+	[ "$(wc -l <default.out)" -eq 1 ]
+	run -0 queue list -u "$named" "${client[@]}" --tls-ca tls/ca.pem
+	run -0 queue list -k "${client[@]}" --management-url "https://$host:15671"
+	[ "${lines[0]}" = "queue list: warning: the broker's certificate is not verified" ]
+	run -78 queue list -u "$named" --management-url "$api"
+	[[ $output == *"the login of an amqps:// URL is never sent over http://" ]]
+}
+
+@test "a whole URL comes from an option, the environment or a context" {
+	mkdir rmq-tools
+	printf '%s\n' "management-url = $api/global" '[a]' "url = $AMQP_URL" "management-url = $api/context/api/" \
+		'[b]' "url = $AMQP_URL" >rmq-tools/config
+	export AMQP_MANAGEMENT_URL=$api/variable
+	run -0 queue list -v
+	[[ $output == "queue list: GET $api/variable/api/queues/%2F?page=1&page_size=500&"* ]]
+	queue list --management-url "$api/option/#/queues"
+	[[ $(last_request) == /option/api/queues/* ]]
+	queue list --context a
+	[[ $(last_request) == /context/api/queues/* ]]
+	# The login for one broker does not go to the API of another.
+	serve_default_port 15672
+	queue list --context b
+	queue list -u "$AMQP_URL/other"
+	[ "$(grep -c ^/api/ default.out)" -eq 2 ]
+}
+
+@test "a login in the management URL is used and never shown" {
+	run -69 queue list --management-url "http://ops:a%2Fb@${api#*//}/down"
+	[[ $output == "queue list: cannot list queues at $api/down: "* ]]
+	[[ $(last_request) == *" Basic $(printf ops:a/b | base64)" ]]
+	run -78 queue list --management-url "http://ops:a/b@${api#*//}"
+	[ "$output" = "queue list: cannot use the management URL: a / ? # or @ in its password must be percent-encoded" ]
+	run -78 queue list --management-url "${api#*//}"
+	[[ $output == *"it must begin with http:// or https://" ]]
+	run -78 queue list --management-url http://
+	[[ $output == *"it names no host" ]]
+}
+
+@test "a token is a bearer token, and is fetched again when it is refused" {
+	token=e30.$(printf '{"exp":4102444800}' | base64)
+	echo "if [ -e asked ]; then echo $token.new; else touch asked; echo $token.old; fi" >token.sh
+	spawn list queue list --watch=100ms --management-url "$api/expires" --password-command 'sh token.sh'
+	await_log "Bearer $token.new" mock.out
+}
+
+@test "replies that are not the API's each get a clear line" {
+	fails 76 html "the reply is not from RabbitMQ's management API; check --management-url (HTTP 200)"
+	fails 76 other "the reply is not from RabbitMQ's management API; check --management-url"
+	fails 76 huge "the reply is larger than 64 MiB"
+	fails 69 down "the server reports an error (HTTP 503)"
+	fails 76 redirect "redirects are not followed; give the final address to --management-url"
+	[[ $(last_request) == /redirect/* ]]
+	run -76 queue list --management-url "$api/endless"
+	[ "$output" = "queue list: cannot list more than 1000000 queues" ]
+}
+
+@test "absent statistics are unknown, and the rate out counts what left the queue" {
+	run -0 queue list --management-url "$api/rates"
+	[ "$output" = $'q\tunknown\tunknown\tunknown\tunknown\t2.4\t1.5' ]
+	run -0 queue list -J --management-url "$api/rates"
+	[[ $output == *'"ready":null,"unacked":null,"consumers":null,"rate_in":2.4,"rate_out":1.5}' ]]
+	run -0 on_terminal "queue list --management-url $api"
+	[ "${lines[1]}" = 'q      classic      ?        ?          ?     ?      ?' ]
+}
+
+@test "no row is missed when a queue is deleted between two pages" {
+	queue list --management-url "$api/shrinks-once" | cut -f 1 | diff - <(seq -f q%04g 1199)
+	run -0 --separate-stderr queue list --management-url "$api/shrinks"
+	[ "$stderr" = "queue list: warning: queues are being deleted, so the list may be incomplete" ]
+}
+
+@test "--watch outlasts an outage and says so" {
+	spawn list queue list --watch=100ms --management-url "$api/flaky"
+	await 5 awk 'END { exit NR < 2 }' list.out
+	[[ $(cat list.err) == *"(HTTP 503); trying again" ]]
+}
+
+@test "an unusable libcurl is named" {
+	: >libcurl.so.4
+	LD_LIBRARY_PATH=$PWD run -69 queue list --management-url "$api"
+	[[ $output == "queue list: cannot use the management API without libcurl: "*libcurl.so.4* ]]
+}
