@@ -211,6 +211,7 @@ struct rmq_consumer {
 	const char	*queue;			/* NULL: the one the broker named */
 	uint16_t	 prefetch;		/* 0: no limit; https://www.rabbitmq.com/docs/consumer-prefetch */
 	bool		 no_ack, exclusive;
+	bool		 browse;		/* see rmq_queue_type() */
 	const struct rmq_table *arguments;
 	const char	*optional;		/* one of these, for queues that know it; a constant, or NULL */
 };
@@ -219,6 +220,16 @@ void		 rmq_declare_queue(struct rmq *, const struct rmq_queue *);
 void		 rmq_declare_exchange(struct rmq *, const struct rmq_exchange *);
 void		 rmq_bind(struct rmq *, const struct rmq_binding *);
 void		 rmq_consume(struct rmq *, const struct rmq_consumer *);
+/*
+ * A browsing consumer reads a classic queue with basic.get, so it neither triggers auto-delete nor waits for a single
+ * active consumer.  Once it has found the queue empty, it continues only when rmq_look_at_queue() reports messages;
+ * that answer counts it as a consumer.  Not for use with no_ack, exclusive, a stream offset or rmq_prefetch().
+ * The queue type is known for browsing consumers only, by their first delivery; that of a stream stays unknown.
+ */
+enum rmq_queue_type { RMQ_QUEUE_UNKNOWN, RMQ_QUEUE_CLASSIC, RMQ_QUEUE_QUORUM };
+enum rmq_queue_type rmq_queue_type(const struct rmq *mq, unsigned consumer);
+/* After RMQ_READY: true if declaring this exchange has shown that it is not durable. */
+bool		 rmq_exchange_is_transient(const struct rmq *mq, const char *exchange);
 /*
  * From now on n messages of the n-th rmq_consume(), from 0, may be in hand, but never fewer than its prefetch: further
  * consumers are added, or cancelled; what these delivered stays in hand and counts no more.  Few steps are better than

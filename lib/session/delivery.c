@@ -98,6 +98,18 @@ returned(struct rmq *mq, const amqp_basic_return_t *r, const struct content_head
 		session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a message came back that was not sent");
 }
 
+/* basic.get-ok is reported as a delivery to the browsing consumer. */
+static bool
+fetched(struct rmq *mq, const amqp_basic_get_ok_t *ok, const struct content_header *h, struct rmq_bytes body,
+    struct rmq_event *ev)
+{
+	const struct step *step = browse_answered(mq, ok);
+
+	return step != NULL && delivered(mq, &(amqp_basic_deliver_t){
+	    .consumer_tag = text_to_amqp(step->tag), .delivery_tag = ok->delivery_tag, .redelivered = ok->redelivered,
+	    .exchange = ok->exchange, .routing_key = ok->routing_key }, h, body, ev);
+}
+
 /* False: it failed, or there is nothing to tell. */
 static bool
 complete(struct rmq *mq, struct rmq_bytes method, const struct content_header *h, struct rmq_bytes body,
@@ -110,6 +122,8 @@ complete(struct rmq *mq, struct rmq_bytes method, const struct content_header *h
 		return session_failed(mq);
 	if (codec_method_id(method) == AMQP_BASIC_DELIVER_METHOD)
 		return delivered(mq, decoded, h, body, ev);
+	if (codec_method_id(method) == AMQP_BASIC_GET_OK_METHOD)
+		return fetched(mq, decoded, h, body, ev);
 	returned(mq, decoded, h, body);
 	return false;
 }
@@ -244,6 +258,7 @@ settle(struct rmq *mq, uint64_t tag, bool all_before, amqp_method_number_t id, v
 	if (tag >> TAG_BITS != mq->epoch || mq->state >= SESSION_LEAVING || !connection_usable(&mq->connection))
 		return false;
 	held_settle(&mq->held, channel_tag(tag), all_before);
+	browse_settled(mq, channel_tag(tag), all_before);
 	return session_put(mq, id, method);
 }
 

@@ -93,6 +93,9 @@ on_method(struct rmq *mq, amqp_method_number_t id, void *method)
 	case AMQP_BASIC_NACK_METHOD:
 		on_confirm(mq, nack->delivery_tag, nack->multiple, false);
 		break;
+	case AMQP_BASIC_GET_EMPTY_METHOD:
+		browse_answered(mq, NULL);
+		break;
 	case AMQP_BASIC_CANCEL_METHOD:
 		on_cancel(mq, method);
 		break;
@@ -151,7 +154,8 @@ starts_content(const struct frame *f)
 {
 	amqp_method_number_t id = codec_method_id(f->payload);
 
-	return f->type == FRAME_METHOD && (id == AMQP_BASIC_DELIVER_METHOD || id == AMQP_BASIC_RETURN_METHOD);
+	return f->type == FRAME_METHOD &&
+	    (id == AMQP_BASIC_DELIVER_METHOD || id == AMQP_BASIC_GET_OK_METHOD || id == AMQP_BASIC_RETURN_METHOD);
 }
 
 /* Behind their channel.close brokers send what was on its way, until they have our answer. */

@@ -290,6 +290,7 @@ rmq_flush(struct rmq *mq)
 {
 	if (mq->closing && !session_is_down(mq))
 		close_when_settled(mq);
+	browse_request(mq);
 	if (is_connected(mq) && !held_back(mq))
 		write_all(mq);
 }

@@ -10,6 +10,7 @@
 struct order {
 	struct order	*next;
 	bool		 sent;
+	bool		 denied;		/* known in advance; sending it would close the channel */
 	amqp_method_number_t method;
 	struct rmq_buffer frame;		/* with the method, as it is sent */
 };
@@ -31,11 +32,22 @@ orders_free(struct rmq *mq)
 		drop_first(mq);
 }
 
+static void
+answer(struct rmq *mq, struct rmq_event ev)
+{
+	drop_first(mq);
+	mq->deadline = SESSION_NEVER;
+	ev.type = RMQ_ANSWERED;
+	session_event(mq, ev);
+}
+
 void
 orders_run(struct rmq *mq)
 {
-	struct order *o = mq->orders;
+	struct order *o;
 
+	while ((o = mq->orders) != NULL && o->denied)
+		answer(mq, (struct rmq_event){ .code = AMQP_ACCESS_REFUSED, .text = rmq_bytes("ACCESS_REFUSED") });
 	if (mq->state != SESSION_READY || o == NULL || o->sent)
 		return;
 	o->sent = true;
@@ -73,15 +85,6 @@ orders_in_doubt(const struct rmq *mq)
 	}
 }
 
-static void
-answer(struct rmq *mq, struct rmq_event ev)
-{
-	drop_first(mq);
-	mq->deadline = SESSION_NEVER;
-	ev.type = RMQ_ANSWERED;
-	session_event(mq, ev);
-}
-
 void
 orders_answered(struct rmq *mq, amqp_method_number_t reply, void *method)
 {
@@ -92,7 +95,7 @@ orders_answered(struct rmq *mq, amqp_method_number_t reply, void *method)
 
 	if (reply == AMQP_QUEUE_DECLARE_OK_METHOD) {
 		ev.messages = declared->message_count;
-		ev.consumers = declared->consumer_count;
+		ev.consumers = declared->consumer_count + browse_counted(mq, declared);
 	} else if (reply == AMQP_QUEUE_PURGE_OK_METHOD) {
 		ev.messages = purged->message_count;
 	} else if (reply == AMQP_QUEUE_DELETE_OK_METHOD) {
@@ -123,6 +126,7 @@ give(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 		end = &(*end)->next;
 	*end = o;
 	o->method = id;
+	o->denied = id == AMQP_QUEUE_DECLARE_METHOD && permission_denies_look(mq, name);
 	if (codec_put_method(&o->frame, CHANNEL, id, method, &mq->error))
 		orders_run(mq);
 	else

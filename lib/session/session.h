@@ -35,6 +35,18 @@ struct more {
 	bool		 unwanted;		/* to be cancelled when it does */
 };
 
+/* State of a browsing consumer: see session/browse.c. */
+struct browse {
+	bool		 enabled;
+	bool		 probing;		/* subscribe with a stream offset, to learn the type */
+	enum rmq_queue_type type;
+	uint32_t	 in_flight;		/* unanswered basic.get requests */
+	uint32_t	 ready;			/* messages in the queue, as last reported */
+	struct held	 unsettled;
+};
+
+#define STEP_OFFSET "x-stream-offset"	/* https://www.rabbitmq.com/docs/streams#consuming */
+
 enum step_kind { STEP_QUEUE, STEP_EXCHANGE, STEP_BIND, STEP_CONSUME };
 
 /* One thing to be done on a channel before it is ready. */
@@ -47,6 +59,7 @@ struct step {
 	bool		 passive;		/* this time, do not declare */
 	bool		 skipped;		/* may not be done, need not be */
 	bool		 denied;		/* may not be declared, so that it must be there */
+	bool		 other_durability;	/* it exists, and its durable flag is not the declared one */
 	unsigned	 tries;
 	char		*queue, *exchange, *routing_key, *type;
 	char		*destination;		/* bind: this exchange; NULL: the queue */
@@ -62,6 +75,7 @@ struct step {
 	size_t		 nmore;
 	unsigned	 serial;		/* of the last of them */
 	unsigned	 consumer;
+	struct browse	 browse;
 	uint64_t	 offset;		/* consume: where to go on in a stream; 0: as the arguments say */
 	struct rmq_table *arguments;
 	const char	*optional;		/* consume: one of them, which not every queue knows; NULL: none */
@@ -192,6 +206,20 @@ void	more_adjust(struct rmq *, struct step *);	/* as many messages in hand as ar
 void	more_ready(struct rmq *);		/* the channel is: all of them */
 void	more_there(struct rmq *, struct step *);	/* consume-ok of the next one */
 bool	more_stop(struct rmq *, struct step *);
+
+/* browse.c: consumers that use basic.get */
+bool	browse_uses_get(const struct step *s);
+bool	browse_probe_refused(struct rmq *mq, struct step *s, struct rmq_bytes text);	/* false: another refusal */
+void	browse_reset(struct step *s, bool connection_lost);
+void	browse_request(struct rmq *mq);		/* as many messages as the prefetch allows */
+/* Handles get-ok, or get-empty if ok is NULL.  Returns the step that asked, or NULL if the session has failed. */
+struct step *browse_answered(struct rmq *mq, const amqp_basic_get_ok_t *ok);
+void	browse_settled(struct rmq *mq, uint64_t tag, bool all_before);
+uint32_t browse_counted(struct rmq *mq, const amqp_queue_declare_ok_t *counts);	/* returns the queue's browsers */
+
+/* permission.c: passive declares that the broker denies */
+bool	permission_can_skip(const struct rmq *mq, const struct step *declaration);
+bool	permission_denies_look(const struct rmq *mq, const char *queue);
 
 /* topology.c: the steps that set a channel up */
 bool	topology_looks_first(const struct step *);	/* before it declares a queue, if it does */

@@ -110,6 +110,8 @@ rmq_consume(struct rmq *mq, const struct rmq_consumer *c)
 	s->no_ack = c->no_ack;
 	s->exclusive = c->exclusive;
 	s->optional = c->optional;
+	s->browse.enabled = c->browse;
+	browse_reset(s, true);
 	subscription_name(s);
 	added(mq, s, copy_name(mq, &s->queue, c->queue));
 }
@@ -120,6 +122,18 @@ rmq_named_queue(const struct rmq *mq)
 	return mq->named_queue;
 }
 
+bool
+rmq_exchange_is_transient(const struct rmq *mq, const char *exchange)
+{
+	const struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->kind == STEP_EXCHANGE && s->done && strcmp(s->exchange, exchange) == 0)
+			return s->passive ? s->durable && s->other_durability : !s->durable;
+	return false;
+}
+
+/* A browser is cancelled too: the broker ignores the unknown tag, and its cancel-ok follows the last get-ok. */
 void
 rmq_stop_consuming(struct rmq *mq)
 {
@@ -172,6 +186,7 @@ steps_free(struct rmq *mq)
 		free(s->type);
 		free(s->accept);
 		free(s->difference);
+		held_free(&s->browse.unsettled);
 		rmq_table_free(s->arguments);
 		free(s);
 	}

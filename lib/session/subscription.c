@@ -5,8 +5,6 @@
 
 #include "session/session.h"
 
-#define OFFSET "x-stream-offset"	/* https://www.rabbitmq.com/docs/streams#consuming */
-
 /* Until the broker has told its name, "" means the queue that was declared last on this channel. */
 const char *
 subscription_queue(const struct rmq *mq, const struct step *s)
@@ -24,17 +22,27 @@ subscription_name(struct step *s)
 		snprintf(s->tag, sizeof s->tag, "c%u.%u", s->consumer, s->subscriptions - 1);
 }
 
+static bool
+set_offset(struct rmq_table *arguments, uint64_t offset)
+{
+	amqp_field_value_t next = { .kind = AMQP_FIELD_KIND_UTF8, .value.bytes = text_to_amqp("next") };
+	struct rmq_error e = { 0 };
+
+	if (offset == 0)
+		return table_put(arguments, rmq_bytes(STEP_OFFSET), &next);
+	return rmq_table_set_integer(arguments, STEP_OFFSET, RMQ_INT64, (int64_t)offset, &e);
+}
+
 /* The step's own, or a copy that has another offset. */
 static struct rmq_table *
 choose_arguments(struct rmq *mq, const struct step *s)
 {
 	struct rmq_table *t;
-	struct rmq_error e;
 
-	if (s->offset == 0)
+	if (s->offset == 0 && !s->browse.probing)
 		return s->arguments;
 	t = rmq_table_copy(s->arguments);
-	if (t != NULL && rmq_table_set_integer(t, OFFSET, RMQ_INT64, (int64_t)s->offset, &e))
+	if (t != NULL && set_offset(t, s->offset))
 		return t;
 	rmq_table_free(t);
 	session_no_memory(mq);
@@ -75,7 +83,7 @@ rmq_read_from(struct rmq *mq, unsigned consumer, uint64_t offset)
 static bool
 leave_out_offset(struct step *s, struct rmq_bytes text)
 {
-	bool wrong = s->offset != 0 && rmq_bytes_contain(text, OFFSET);
+	bool wrong = s->offset != 0 && rmq_bytes_contain(text, STEP_OFFSET);
 
 	if (wrong)
 		s->offset = 0;

@@ -76,7 +76,11 @@ send_consume(struct rmq *mq, struct step *s)
 		return false;
 	s->asked = true;
 	s->nmore = 0;
-	return subscription_send(mq, s, s->tag, s->prefetch);
+	if (!browse_uses_get(s))
+		return subscription_send(mq, s, s->tag, s->prefetch);
+	if (mq->state == SESSION_READY)
+		session_event(mq, (struct rmq_event){ .type = RMQ_SUBSCRIBED });
+	return s->done = true;
 }
 
 bool
@@ -121,10 +125,11 @@ topology_reset(struct rmq *mq, bool connection_lost)
 			s->done = s->asked = false;
 		s->nmore = 0;
 		s->most = s->wanted;
+		browse_reset(s, connection_lost);
 		if (connection_lost) {
 			s->tries = 0;
 			s->passive = topology_looks_first(s);
-			s->check_first = s->denied = false;
+			s->check_first = s->denied = s->other_durability = false;
 		}
 	}
 	mq->qos_at = 0;
@@ -279,6 +284,8 @@ differs(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 	bool wanted = s->declare == RMQ_FIND_OR_MAKE || s->declare == RMQ_MAKE_OR_FIND;
 	const char *vital = s->kind == STEP_EXCHANGE ? "'type'" : "'durable'";
 
+	if (browse_probe_refused(mq, s, text))
+		return true;
 	if (s->kind == STEP_CONSUME && subscription_leave_out(s, text)) {
 		subscribe_first(mq, s);
 		return true;
@@ -293,6 +300,7 @@ differs(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 	if (s->no_stream && is_stream(text))
 		return failed(mq, s, RMQ_CONFIG, code, text);
 	tell_difference(mq, s, text);
+	s->other_durability = rmq_bytes_contain(text, "arg 'durable'");
 	return s->passive = true;
 }
 
@@ -313,11 +321,15 @@ declares_first(const struct step *s)
 	    (s->kind == STEP_QUEUE && s->declare == RMQ_FIND_OR_MAKE && !topology_looks_first(s));
 }
 
-/* To look needs no permission: what is there will do. */
+/* A passive declare needs fewer permissions: what is there will do. */
 static bool
 denied(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 {
-	if (s->declare == RMQ_FIND_OR_MAKE && s->denied_will_do)
+	if (s->check_first) {
+		s->check_first = false;
+		return true;
+	}
+	if (permission_can_skip(mq, s))
 		return s->skipped = true;
 	if (!declares_first(s) || s->passive)
 		return failed(mq, s, RMQ_DENIED, code, text);

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Declarations that the user has no permission for.
+ *
+ * RabbitMQ 4.2.6 and 4.3.0 require the configure permission even for a passive declare; later versions require any
+ * permission on the resource.  https://github.com/rabbitmq/rabbitmq-server/pull/16272
+ */
+#include <string.h>
+
+#include "session/session.h"
+
+static bool
+same_name(const char *a, const char *b)
+{
+	return a != NULL && b != NULL && strcmp(a, b) == 0;
+}
+
+/* A binding or a subscription fails by itself if the resource is missing. */
+static bool
+checked_by_use(const struct rmq *mq, const struct step *declaration)
+{
+	const struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if ((s->kind == STEP_BIND || s->kind == STEP_CONSUME) &&
+		    (same_name(s->queue, declaration->queue) || same_name(s->exchange, declaration->exchange)))
+			return true;
+	return false;
+}
+
+bool
+permission_can_skip(const struct rmq *mq, const struct step *declaration)
+{
+	if (!declaration->passive)
+		return declaration->declare == RMQ_FIND_OR_MAKE && declaration->denied_will_do;
+	return declaration->denied_will_do || checked_by_use(mq, declaration);
+}
+
+bool
+permission_denies_look(const struct rmq *mq, const char *queue)
+{
+	const struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->kind == STEP_QUEUE && s->skipped && s->passive && same_name(s->queue, queue))
+			return true;
+	return false;
+}
