@@ -239,7 +239,7 @@ bool		 rmq_exchange_is_transient(const struct rmq *mq, const char *exchange);
  */
 void		 rmq_prefetch(struct rmq *, unsigned consumer, uint16_t n);
 /*
- * From its next subscription on the n-th rmq_consume() reads its stream from this offset, at least 1, whatever its
+ * From its next subscription on the n-th rmq_consume() reads its stream from this offset, whatever its
  * arguments say; or as they say, should the broker know no offsets there.
  */
 void		 rmq_read_from(struct rmq *, unsigned consumer, uint64_t offset);
@@ -315,6 +315,8 @@ bool		 rmq_reject(struct rmq *, uint64_t tag, bool requeue);
  * delivery stays where it is.  False: the body came in one frame and has no buffer of its own, nothing was done.
  */
 bool		 rmq_take_body(struct rmq *, const struct rmq_delivery *, struct rmq_buffer *);
+/* Ends the n-th rmq_consume() for good, after its first delivery or RMQ_LOST.  Deliveries in transit still arrive. */
+void		 rmq_cancel(struct rmq *mq, unsigned consumer);
 void		 rmq_stop_consuming(struct rmq *);	/* what was delivered can still be settled */
 void		 rmq_resume_consuming(struct rmq *);	/* after RMQ_STOPPED; before it, nothing happens */
 /* The result borrows from the session until the next call of this function on it. */

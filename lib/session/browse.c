@@ -81,7 +81,7 @@ browse_request(struct rmq *mq)
 	if (mq->state != SESSION_READY || mq->stopping || mq->closing)
 		return;
 	TAILQ_FOREACH(s, &mq->steps, next)
-		if (browse_uses_get(s))
+		if (browse_uses_get(s) && !s->skipped)
 			request(mq, s);
 }
 

@@ -76,7 +76,8 @@ struct step {
 	unsigned	 serial;		/* of the last of them */
 	unsigned	 consumer;
 	struct browse	 browse;
-	uint64_t	 offset;		/* consume: where to go on in a stream; 0: as the arguments say */
+	uint64_t	 offset;		/* consume: where to go on in a stream, */
+	bool		 has_offset;		/* or else as the arguments say */
 	struct rmq_table *arguments;
 	const char	*optional;		/* consume: one of them, which not every queue knows; NULL: none */
 	char		*difference;		/* of what is there, as it was told */

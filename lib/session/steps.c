@@ -133,6 +133,20 @@ rmq_exchange_is_transient(const struct rmq *mq, const char *exchange)
 	return false;
 }
 
+void
+rmq_cancel(struct rmq *mq, unsigned consumer)
+{
+	struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next) {
+		if (s->kind != STEP_CONSUME || s->consumer != consumer || s->skipped)
+			continue;
+		s->skipped = true;
+		if (s->done && !mq->stopping && mq->state < SESSION_LEAVING && more_stop(mq, s))
+			subscription_cancel(mq, s->tag);
+	}
+}
+
 /* A browser is cancelled too: the broker ignores the unknown tag, and its cancel-ok follows the last get-ok. */
 void
 rmq_stop_consuming(struct rmq *mq)
@@ -145,7 +159,7 @@ rmq_stop_consuming(struct rmq *mq)
 	mq->stopping = true;
 	awaited_hurry(mq);
 	TAILQ_FOREACH(s, &mq->steps, next) {
-		if (!s->asked)
+		if (!s->asked || s->skipped)
 			continue;
 		if (s->done && (!more_stop(mq, s) || !subscription_cancel(mq, s->tag)))
 			return;
@@ -164,7 +178,7 @@ rmq_resume_consuming(struct rmq *mq)
 		return;
 	mq->stopping = mq->stopped = false;
 	TAILQ_FOREACH(s, &mq->steps, next) {
-		if (s->kind != STEP_CONSUME)
+		if (s->kind != STEP_CONSUME || s->skipped)
 			continue;
 		s->done = s->asked = false;
 		subscription_name(s);	/* a quorum queue knows the old one as long as a message of it is in hand */

@@ -23,14 +23,14 @@ subscription_name(struct step *s)
 }
 
 static bool
-set_offset(struct rmq_table *arguments, uint64_t offset)
+set_offset(struct rmq_table *arguments, const struct step *s)
 {
 	amqp_field_value_t next = { .kind = AMQP_FIELD_KIND_UTF8, .value.bytes = text_to_amqp("next") };
 	struct rmq_error e = { 0 };
 
-	if (offset == 0)
+	if (!s->has_offset)
 		return table_put(arguments, rmq_bytes(STEP_OFFSET), &next);
-	return rmq_table_set_integer(arguments, STEP_OFFSET, RMQ_INT64, (int64_t)offset, &e);
+	return rmq_table_set_integer(arguments, STEP_OFFSET, RMQ_INT64, (int64_t)s->offset, &e);
 }
 
 /* The step's own, or a copy that has another offset. */
@@ -39,10 +39,10 @@ choose_arguments(struct rmq *mq, const struct step *s)
 {
 	struct rmq_table *t;
 
-	if (s->offset == 0 && !s->browse.probing)
+	if (!s->has_offset && !s->browse.probing)
 		return s->arguments;
 	t = rmq_table_copy(s->arguments);
-	if (t != NULL && set_offset(t, s->offset))
+	if (t != NULL && set_offset(t, s))
 		return t;
 	rmq_table_free(t);
 	session_no_memory(mq);
@@ -75,18 +75,20 @@ rmq_read_from(struct rmq *mq, unsigned consumer, uint64_t offset)
 	struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next)
-		if (s->kind == STEP_CONSUME && s->consumer == consumer)
+		if (s->kind == STEP_CONSUME && s->consumer == consumer) {
 			s->offset = offset;
+			s->has_offset = true;
+		}
 }
 
 /* What was copied from a stream to another queue has such a header there, too. */
 static bool
 leave_out_offset(struct step *s, struct rmq_bytes text)
 {
-	bool wrong = s->offset != 0 && rmq_bytes_contain(text, STEP_OFFSET);
+	bool wrong = s->has_offset && rmq_bytes_contain(text, STEP_OFFSET);
 
 	if (wrong)
-		s->offset = 0;
+		s->has_offset = false;
 	return wrong;
 }
 
