@@ -11,6 +11,7 @@
 
 #include "output/format.h"
 #include "output/syslog.h"
+#include "output/terminal.h"
 
 enum { SPARE = 1024 * 1024, WIDEST = 1000 };	/* a larger buffer is given back; blanks and text of a letter */
 
@@ -329,6 +330,8 @@ put(struct format *f, const struct format_piece *p, const struct received *r, st
 	pad(out, p->left ? 0 : blanks);
 	if (p->letter->get == get_body)
 		output_lend(out, text.data, text.len);
+	else if (p->letter->get == get_envelope || p->letter->get == get_headers)
+		terminal_show_json(out, text);
 	else
 		output_show(out, text.data, text.len);
 	pad(out, p->left ? blanks : 0);

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* See output.h. */
 
-#include <sys/ioctl.h>
-
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "output/marks.h"
 #include "output/output.h"
 #include "output/progress.h"
 #include "output/sink.h"
@@ -18,7 +17,6 @@ enum {
 	GATHER = 64 * 1024,		/* bytes that go to write(2) together */
 	LARGE = 16 * 1024,		/* from here on a piece is written from where it lies */
 	SPARE = 1024 * 1024,		/* a larger buffer is given back once it is empty */
-	SYNC_MS = 200,
 	ESCAPE_STEP = 4096
 };
 
@@ -39,6 +37,13 @@ output_open_folder(struct output *out, struct folder *folder, unsigned group)
 }
 
 void
+output_track_reader(struct output *out, bool will_exit)
+{
+	out->reader.tracked = out->pipe;
+	out->reader.will_exit = will_exit;
+}
+
+void
 output_close(struct output *out)
 {
 	if (out->kind == OUTPUT_STREAM)
@@ -49,24 +54,6 @@ output_close(struct output *out)
 	rmq_buffer_free(&out->buffer);
 	free(out->marks);
 	*out = (struct output){ .fd = -1 };
-}
-
-/* Takes what is complete from the ring of marks. */
-static void
-note_written(struct output *out)
-{
-	while (out->nmarks > 0 && out->marks[out->first].at <= out->written) {
-		struct output_mark m = out->marks[out->first];
-		uint64_t *cookie = out->sync ? &out->unsynced : &out->settled;
-
-		out->first = (out->first + 1) & (out->room - 1);
-		out->nmarks--;
-		out->boundary = m.at;
-		if (m.cookie != 0)
-			*cookie = m.cookie;
-		if (out->sync && out->nunsynced++ == 0)
-			out->sync_at = rmq_now() + SYNC_MS;
-	}
 }
 
 static bool
@@ -89,7 +76,8 @@ output_fail(struct output *out, int error)
 	if (out->error != 0)
 		return;
 	out->error = error;
-	note_written(out);
+	reader_measure(&out->reader, out->fd, out->written);
+	marks_advance(out);
 	sink_drop_torn(out);
 	(void)sync_file(out);
 }
@@ -154,7 +142,7 @@ write_buffer(struct output *out)
 		out->sent = 0;
 		empty(b);
 	}
-	note_written(out);
+	marks_advance(out);
 }
 
 static void
@@ -273,23 +261,6 @@ output_keep(struct output *out, struct rmq_buffer *from)
 	out->lent.data = out->lender.data;
 }
 
-static bool
-grow_marks(struct output *out)
-{
-	size_t i, room = out->room == 0 ? 64 : out->room * 2;
-	struct output_mark *marks = calloc(room, sizeof *marks);
-
-	if (marks == NULL)
-		return false;
-	for (i = 0; i < out->nmarks; i++)
-		marks[i] = out->marks[(out->first + i) & (out->room - 1)];
-	free(out->marks);
-	out->marks = marks;
-	out->room = room;
-	out->first = 0;
-	return true;
-}
-
 void
 output_wish(struct output *out, struct rmq_bytes name)
 {
@@ -323,12 +294,10 @@ output_end(struct output *out, uint64_t cookie)
 		end_file(out);
 	if (out->error != 0)
 		return;
-	if (out->nmarks == out->room && !grow_marks(out)) {
+	if (!marks_add(out, cookie)) {
 		output_fail(out, ENOMEM);
 		return;
 	}
-	out->marks[(out->first + out->nmarks++) & (out->room - 1)] =
-	    (struct output_mark){ out->added, cookie };
 	if (out->kind == OUTPUT_FOLDER || (waiting(out) >= GATHER && !out->blocked))
 		write_buffer(out);
 }
@@ -336,11 +305,7 @@ output_end(struct output *out, uint64_t cookie)
 size_t
 output_unread(const struct output *out)
 {
-	int n = 0;
-
-	if (!out->pipe || ioctl(out->fd, FIONREAD, &n) == -1)
-		return 0;
-	return (size_t)n;
+	return out->pipe ? reader_unread(out->fd) : 0;
 }
 
 bool
@@ -364,7 +329,9 @@ output_events(const struct output *out)
 int64_t
 output_deadline(const struct output *out)
 {
-	return out->error == 0 && out->nunsynced > 0 ? out->sync_at : -1;
+	if (out->error != 0)
+		return -1;
+	return out->nunsynced > 0 ? out->sync_at : reader_deadline(&out->reader, out->written);
 }
 
 static void
@@ -378,15 +345,45 @@ sync_due(struct output *out, bool now)
 		out->error = errno;
 }
 
+/* If the reader took the last records before it left, the caller gets one turn to finish without an error. */
+static void
+reader_left(struct output *out)
+{
+	bool was_pending = output_pending(out);
+
+	reader_measure(&out->reader, out->fd, out->written);
+	marks_advance(out);
+	if (!was_pending || output_pending(out))
+		output_fail(out, EPIPE);
+}
+
+static void
+check_reader(struct output *out)
+{
+	bool wrote = out->written > out->reader.written;
+
+	if (!out->reader.tracked || out->error != 0)
+		return;
+	reader_measure(&out->reader, out->fd, out->written);
+	if (!out->blocked)
+		reader_check_stall(&out->reader, out->fd);
+	marks_advance(out);
+	if (wrote && !out->blocked && out->nmarks >= out->group) {
+		reader_wait_briefly(&out->reader, out->fd);
+		marks_advance(out);
+	}
+}
+
 void
 output_io(struct output *out, short revents)
 {
 	if (revents & POLLOUT)
 		out->blocked = false;
 	if ((revents & (POLLERR | POLLHUP)) && !(revents & POLLOUT) && out->error == 0)
-		output_fail(out, EPIPE);
+		reader_left(out);
 	if (out->error == 0)
 		write_buffer(out);
+	check_reader(out);
 	sync_due(out, false);
 }
 

@@ -18,7 +18,8 @@
  * sticks: from then on nothing is written, and what was settled stays so.  A
  * regular file then ends with a complete record, if nobody else wrote to it.
  * In a folder each record is a file of its own, and settled when the folder
- * was synced after it.
+ * was synced after it.  After output_track_reader(), a record in a pipe is
+ * settled only when it has been read; see reader.h.
  *
  * SIGPIPE must be ignored; a reader that went away is the error EPIPE, and is
  * noticed even while there is nothing to write.
@@ -33,6 +34,7 @@
 #include <rmq.h>
 
 #include "output/folder.h"
+#include "output/reader.h"
 
 enum output_kind {
 	OUTPUT_FILE,		/* regular: written at once, then synced */
@@ -60,6 +62,7 @@ struct output {
 	int64_t		 torn_at;	/* where an incomplete record had to be left in the file, or -1 */
 	uint64_t	 settled;	/* cookie of the last settled record that had one */
 
+	struct reader	 reader;	/* of a pipe */
 	bool		 blocked;	/* the reader takes no more for now */
 	struct rmq_bytes lent;		/* the rest of a large piece; it comes before the buffer */
 	struct rmq_buffer lender;	/* where that lies, once it is ours */
@@ -67,7 +70,7 @@ struct output {
 	size_t		 sent;		/* of the buffer: bytes before this are written */
 	uint64_t	 added, written; /* bytes since the beginning */
 	uint64_t	 boundary;	/* end of the last record that is written */
-	struct output_mark *marks;	/* a ring: records that are not written yet */
+	struct output_mark *marks;	/* a ring: records that are not written, or not read, yet */
 	size_t		 first, nmarks, room;
 	uint64_t	 unsynced;	/* cookie of the last record that waits for a sync */
 	unsigned	 nunsynced;
@@ -78,6 +81,11 @@ struct output {
 void	output_open(struct output *, int fd, bool sync, unsigned group);
 /* Each record becomes a file; the folder outlives the output and says whether files are synced. */
 void	output_open_folder(struct output *, struct folder *, unsigned group);
+/*
+ * For callers that acknowledge what is settled; no effect unless the output is a pipe.  They must also wake up at
+ * output_deadline().  will_exit: the program ends by itself or is stopping; call again when that changes.
+ */
+void	output_track_reader(struct output *out, bool will_exit);
 void	output_close(struct output *);
 
 void	output_add(struct output *, const void *, size_t);
@@ -96,7 +104,7 @@ size_t	output_unread(const struct output *);		/* written to a pipe, and not read
 bool	output_full(const struct output *);		/* add no more for now */
 bool	output_pending(const struct output *);		/* something is not settled yet */
 short	output_events(const struct output *);		/* for poll() */
-int64_t	output_deadline(const struct output *);		/* of the next sync, -1 if none */
+int64_t	output_deadline(const struct output *);		/* of the next sync or check of the reader; -1: none */
 void	output_io(struct output *, short revents);	/* writes what can be written, syncs what is due */
 void	output_finish(struct output *);			/* the same, and does not wait for more to sync */
 

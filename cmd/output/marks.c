@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: MIT */
+/* See marks.h. */
+
+#include <stdlib.h>
+
+#include "output/marks.h"
+
+enum { SYNC_MS = 200 };
+
+static bool
+grow_marks(struct output *out)
+{
+	size_t i, room = out->room == 0 ? 64 : out->room * 2;
+	struct output_mark *marks = calloc(room, sizeof *marks);
+
+	if (marks == NULL)
+		return false;
+	for (i = 0; i < out->nmarks; i++)
+		marks[i] = out->marks[(out->first + i) & (out->room - 1)];
+	free(out->marks);
+	out->marks = marks;
+	out->room = room;
+	out->first = 0;
+	return true;
+}
+
+bool
+marks_add(struct output *out, uint64_t cookie)
+{
+	if (out->nmarks == out->room && !grow_marks(out))
+		return false;
+	out->marks[(out->first + out->nmarks++) & (out->room - 1)] = (struct output_mark){ out->added, cookie };
+	return true;
+}
+
+void
+marks_advance(struct output *out)
+{
+	uint64_t delivered = out->reader.tracked ? out->reader.delivered : out->written;
+
+	while (out->nmarks > 0 && out->marks[out->first].at <= delivered) {
+		struct output_mark m = out->marks[out->first];
+		uint64_t *cookie = out->sync ? &out->unsynced : &out->settled;
+
+		out->first = (out->first + 1) & (out->room - 1);
+		out->nmarks--;
+		out->boundary = m.at;
+		if (m.cookie != 0)
+			*cookie = m.cookie;
+		if (out->sync && out->nunsynced++ == 0)
+			out->sync_at = rmq_now() + SYNC_MS;
+	}
+}

@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: MIT */
+/* See reader.h. */
+
+#include <sys/ioctl.h>
+
+#include <time.h>
+
+#include <rmq.h>
+
+#include "output/ancestor.h"
+#include "output/reader.h"
+#include "tool/tool.h"
+
+enum {
+	BRIEF_WAIT_NS = 10000, BRIEF_WAITS = 3,
+	MAX_POLL_MS = 100,
+	SLOW_MS = 50,
+	FIRST_READ_MS = 3000,	/* an ancestor that has read nothing by then is taken to wait for our exit */
+	NEXT_READ_MS = 30000,	/* the same between two reads, where it is more likely to be busy */
+	WARN_MS = 10000
+};
+
+size_t
+reader_unread(int fd)
+{
+	int n = 0;
+
+	return ioctl(fd, FIONREAD, &n) == -1 ? 0 : (size_t)n;
+}
+
+void
+reader_measure(struct reader *reader, int fd, uint64_t written)
+{
+	uint64_t unread;
+	int64_t now;
+
+	if (!reader->tracked || reader->read == written)
+		return;
+	unread = reader_unread(fd);
+	now = rmq_now();
+	if (reader->read == reader->written)
+		reader->stalled_since = now;
+	if (reader->read + unread < written) {
+		reader->read = written - unread;
+		reader->stalled_since = now;
+	}
+	if (reader->read >= reader->backlog_end) {
+		reader->backlog_end = written;
+		reader->backlog_since = now;
+	}
+	if (reader->read > reader->delivered)
+		reader->delivered = reader->read;
+	reader->written = written;
+}
+
+bool
+reader_pending(const struct reader *reader)
+{
+	return reader->delivered < reader->written;
+}
+
+bool
+reader_is_slow(const struct reader *reader)
+{
+	return reader_pending(reader) && rmq_now() - reader->backlog_since >= SLOW_MS;
+}
+
+void
+reader_wait_briefly(struct reader *reader, int fd)
+{
+	for (int i = 0; i < BRIEF_WAITS && reader_pending(reader) && !reader_is_slow(reader); i++) {
+		nanosleep(&(struct timespec){ .tv_nsec = BRIEF_WAIT_NS }, NULL);
+		reader_measure(reader, fd, reader->written);
+	}
+}
+
+void
+reader_check_stall(struct reader *reader, int fd)
+{
+	int64_t stalled_ms;
+
+	if (!reader->will_exit || !reader_pending(reader))
+		return;
+	stalled_ms = rmq_now() - reader->stalled_since;
+	if (stalled_ms < (reader->read == 0 ? FIRST_READ_MS : NEXT_READ_MS))
+		return;
+	if (reader->kind == READER_UNKNOWN)
+		reader->kind = ancestor_reads_pipe(fd) ? READER_ANCESTOR : READER_OTHER;
+	if (reader->kind == READER_ANCESTOR) {
+		reader->delivered = reader->written;
+	} else if (reader->read == 0 && stalled_ms >= WARN_MS && !reader->warned) {
+		tool_warn("waiting for standard output to be read");
+		reader->warned = true;
+	}
+}
+
+int64_t
+reader_deadline(const struct reader *reader, uint64_t written)
+{
+	int64_t now, interval_ms;
+
+	if (!reader->tracked || reader->delivered == written)
+		return -1;
+	now = rmq_now();
+	if (written > reader->written)
+		return now;
+	interval_ms = 1 + (now - reader->stalled_since) / 4;
+	return now + (interval_ms < MAX_POLL_MS ? interval_ms : MAX_POLL_MS);
+}
