@@ -254,6 +254,9 @@ const char	*rmq_named_queue(const struct rmq *);	/* of the queue without a name;
  * unbind is not, since it could destroy something newer: the session fails with RMQ_UNCONFIRMED.
  */
 void		 rmq_look_at_queue(struct rmq *, const char *queue);	/* is it there, and what is in it */
+/* Durable declarations of something known to exist: a refusal names the first property that differs. */
+void		 rmq_probe_queue(struct rmq *mq, const char *queue);
+void		 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type);
 void		 rmq_purge_queue(struct rmq *, const char *queue);
 void		 rmq_delete_queue(struct rmq *, const char *queue, bool if_unused, bool if_empty);
 void		 rmq_look_at_exchange(struct rmq *, const char *exchange);	/* is it there */
@@ -307,6 +310,8 @@ struct rmq_counts rmq_counts(const struct rmq *);
  * and return false.  The broker then delivers the message again.
  */
 bool		 rmq_ack(struct rmq *, uint64_t tag, bool all_before);
+/* How many of these ascending tags, from the first on, one ack with all_before settles without settling any other. */
+size_t		 rmq_ack_span(const struct rmq *mq, const uint64_t *tags, size_t ntags);
 /* nack: given back, not the message's fault; reject: the attempt failed, which counts from RabbitMQ 4.3 on. */
 bool		 rmq_nack(struct rmq *, uint64_t tag, bool all_before, bool requeue);
 bool		 rmq_reject(struct rmq *, uint64_t tag, bool requeue);

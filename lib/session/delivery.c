@@ -270,6 +270,12 @@ rmq_ack(struct rmq *mq, uint64_t tag, bool all_before)
 	return settle(mq, tag, all_before, AMQP_BASIC_ACK_METHOD, &ack);
 }
 
+size_t
+rmq_ack_span(const struct rmq *mq, const uint64_t *tags, size_t ntags)
+{
+	return held_prefix(&mq->held, (uint64_t)mq->epoch << TAG_BITS, tags, ntags);
+}
+
 bool
 rmq_nack(struct rmq *mq, uint64_t tag, bool all_before, bool requeue)
 {

@@ -92,6 +92,21 @@ held_settle(struct held *h, uint64_t tag, bool all_before)
 		h->first = h->end = 0;
 }
 
+size_t
+held_prefix(const struct held *h, uint64_t epoch_bits, const uint64_t *tags, size_t ntags)
+{
+	size_t n = 0;
+
+	for (size_t i = h->first; i < h->end && n < ntags; i++) {
+		if (is_settled(h->tags[i]))
+			continue;
+		if ((epoch_bits | h->tags[i]) != tags[n])
+			break;
+		n++;
+	}
+	return n;
+}
+
 void
 held_clear(struct held *h)
 {

@@ -141,6 +141,20 @@ rmq_look_at_queue(struct rmq *mq, const char *queue)
 }
 
 void
+rmq_probe_queue(struct rmq *mq, const char *queue)
+{
+	give(mq, queue, AMQP_QUEUE_DECLARE_METHOD,
+	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue), .durable = 1 });
+}
+
+void
+rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type)
+{
+	give(mq, exchange, AMQP_EXCHANGE_DECLARE_METHOD,
+	    &(amqp_exchange_declare_t){ .exchange = text_to_amqp(exchange), .type = text_to_amqp(type), .durable = 1 });
+}
+
+void
 rmq_purge_queue(struct rmq *mq, const char *queue)
 {
 	give(mq, queue, AMQP_QUEUE_PURGE_METHOD, &(amqp_queue_purge_t){ .queue = text_to_amqp(queue) });

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "data/delivery_limit.h"
 #include "session/session.h"
 
 enum { MOST_TRIES = 5 };
@@ -19,9 +20,11 @@ send_queue(struct rmq *mq, struct step *s)
 {
 	amqp_queue_declare_t d = {
 		.queue = text_to_amqp(s->queue), .passive = s->passive, .durable = s->durable,
-		.exclusive = s->exclusive, .auto_delete = s->auto_delete, .arguments = *table_amqp(s->arguments),
+		.exclusive = s->exclusive, .auto_delete = s->auto_delete,
 	};
 
+	delivery_limit_adapt(s->arguments, rmq_server_version(mq));
+	d.arguments = *table_amqp(s->arguments);
 	return awaited_ask(mq, AMQP_QUEUE_DECLARE_METHOD, &d, s);
 }
 
@@ -284,6 +287,10 @@ differs(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 	bool wanted = s->declare == RMQ_FIND_OR_MAKE || s->declare == RMQ_MAKE_OR_FIND;
 	const char *vital = s->kind == STEP_EXCHANGE ? "'type'" : "'durable'";
 
+	if (s->kind == STEP_QUEUE && !s->passive && delivery_limit_is_harmful(text, rmq_server_version(mq))) {
+		tell_difference(mq, s, text);	/* declared by an earlier release */
+		return s->passive = true;
+	}
 	if (browse_probe_refused(mq, s, text))
 		return true;
 	if (s->kind == STEP_CONSUME && subscription_leave_out(s, text)) {
