@@ -13,8 +13,8 @@
 #include "broker/loop.h"
 #include "broker/status.h"
 #include "fleet/fleet.h"
-#include "fleet/screen.h"
 #include "fleet/table.h"
+#include "tool/screen.h"
 #include "tool/tool.h"
 
 /* https://www.rabbitmq.com/docs/direct-reply-to */
