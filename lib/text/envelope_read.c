@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "data/properties.h"
 #include "data/value.h"
+#include "text/foreign.h"
 #include "text/json.h"
 
 enum { SHORT_STRING = 255 };
@@ -77,11 +78,21 @@ read_octet(const struct json_reader *r, const char *name, const json_t *json, ui
 	return true;
 }
 
+/* How the management API writes an object without members. */
+static bool
+is_empty_array(const json_t *json)
+{
+	return json_is_array(json) && json_array_size(json) == 0;
+}
+
 static bool
 read_headers(struct parsed *p, const struct json_reader *r, json_t *json)
 {
 	amqp_field_value_t v;
 
+	p->envelope.properties.headers = &p->headers;
+	if (is_empty_array(json))
+		return true;
 	if (!json_is_object(json))
 		return json_refuse(r, "headers", "an object");
 	if (!json_read_value(r, json, 0, &v))
@@ -90,7 +101,6 @@ read_headers(struct parsed *p, const struct json_reader *r, json_t *json)
 		return json_refuse(r, "headers", "an object of headers, not a single value");
 	p->headers.table = v.value.table;
 	p->headers.room = v.value.table.num_entries;
-	p->envelope.properties.headers = &p->headers;
 	return true;
 }
 
@@ -158,8 +168,6 @@ read_payload(const struct json_reader *r, const json_t *json, struct rmq_bytes *
 	const json_t *payload = json_object_get(json, "payload");
 	const json_t *encoding = json_object_get(json, "payload_encoding");
 
-	if (payload == NULL)
-		return rmq_fail(r->error, r->bad, 0, "there is no payload");
 	if (encoding == NULL || is_text(encoding, "string"))
 		return read_text(r, payload, body);
 	if (is_text(encoding, "base64"))
@@ -197,13 +205,6 @@ static const struct member {
 	{ NULL }
 };
 
-/* How the management API writes an object without members. */
-static bool
-is_empty_array(const json_t *json)
-{
-	return json_is_array(json) && json_array_size(json) == 0;
-}
-
 static bool
 check_member(const struct json_reader *r, const char *name, const json_t *json)
 {
@@ -212,7 +213,7 @@ check_member(const struct json_reader *r, const char *name, const json_t *json)
 	while (m->name != NULL && strcmp(m->name, name) != 0)
 		m++;
 	if (m->name == NULL)
-		return rmq_fail(r->error, r->bad, 0, "unknown member '%s'", name);
+		return rmq_fail(r->error, r->bad, 0, "unknown member '%s'; if these are not envelopes, use -l", name);
 	if (m->type == OBJECT && !json_is_object(json) && !is_empty_array(json))
 		return json_refuse(r, name, "an object");
 	if (m->type == FLAG && !json_is_boolean(json))
@@ -247,11 +248,23 @@ read_address(const struct json_reader *r, const char *name, const json_t *object
 }
 
 static bool
+convert_if_foreign(struct parsed *p, const struct json_reader *r)
+{
+	json_t *original = p->json;
+
+	if (!json_is_object(original) || json_object_get(original, "payload") != NULL)
+		return true;
+	p->json = foreign_convert(r, original);
+	json_decref(original);
+	return p->json != NULL;
+}
+
+static bool
 read_message(struct parsed *p, const struct json_reader *r)
 {
 	struct rmq_envelope *to = &p->envelope;
 
-	if (!check_members(r, p->json))
+	if (!convert_if_foreign(p, r) || !check_members(r, p->json))
 		return false;
 	to->received_at = (int64_t)(json_number_value(json_object_get(p->json, "received_at")) * 1000 + 0.5);
 	return read_address(r, "exchange", p->json, &to->exchange) &&

@@ -249,6 +249,19 @@ misplaced(const struct json_reader *r, unsigned line, unsigned column, const cha
 	return rmq_fail(r->error, r->bad, 0, "line %u column %u: %s", line, column, what);
 }
 
+/* Stops counting once the result is above JSON_DEPTH. */
+static unsigned
+count_brackets(struct rmq_bytes text, char bracket)
+{
+	const char *start = text.data, *p;
+	unsigned n = 0;
+
+	for (size_t i = 0; i < text.len && n <= JSON_DEPTH; i = (size_t)(p - start) + 1, n++)
+		if ((p = memchr(start + i, bracket, text.len - i)) == NULL)
+			break;
+	return n;
+}
+
 /* jansson recurses into the text, 2048 levels deep; so deep our stack need not be. */
 static bool
 check_nesting(const struct json_reader *r, struct rmq_bytes text)
@@ -281,7 +294,7 @@ json_open(const struct json_reader *r, struct rmq_bytes text)
 	json_error_t why = { .text = "" };
 	json_t *json;
 
-	if (!check_nesting(r, text))
+	if (count_brackets(text, '{') + count_brackets(text, '[') > JSON_DEPTH && !check_nesting(r, text))
 		return NULL;
 	json = json_loadb(text.data, text.len, FLAGS, &why);
 	/* Memory that it did not get jansson may call a mistake in the text: what is wrong is so twice. */

@@ -192,7 +192,7 @@ static const struct {
 	{ "\"properties\":null", "properties takes an object" },
 	{ "\"properties\":[1]", "properties takes an object" },
 	{ "\"properties\":\"\"", "properties takes an object" },
-	{ "\"properties\":{\"headers\":[]}", "headers takes an object" },
+	{ "\"properties\":{\"headers\":[1]}", "headers takes an object" },
 	{ "\"properties\":{\"headers\":null}", "headers takes an object" },
 	{ "\"properties\":{\"headers\":{\"$int8\":1}}", "headers takes an object of headers, not a single value" },
 	{ "\"properties\":{\"headers\":{\"n\":{\"$float\":\"1\"}}}", "$float takes a finite number" },
