@@ -7,10 +7,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "input/input.h"
+#include "tool/encoding.h"
 
 enum { PIECE = 128 * 1024 };	/* what one read(2) asks for */
 
@@ -60,14 +62,52 @@ bytes_of(const struct input *in, const struct found *f)
 	return (struct rmq_bytes){ f->len, f->len > 0 ? in->buffer.data + in->taken : "" };
 }
 
+static struct splitter_text
+unread(const struct input *in)
+{
+	size_t len = in->buffer.len - in->taken;
+
+	return (struct splitter_text){ len > 0 ? in->buffer.data + in->taken : "", len, in->at_end };
+}
+
+static bool
+uses_splitter(const struct input *in)
+{
+	return in->json && in->delimiter == '\n';
+}
+
+static void
+consume(struct input *in, size_t len)
+{
+	in->end += len;
+	in->taken += len;
+	in->searched = in->taken;
+}
+
+static void
+consume_json(struct input *in, size_t len)
+{
+	const char *p = unread(in).data, *end = p + len;
+
+	for (; p < end && (p = memchr(p, '\n', (size_t)(end - p))) != NULL; p++)
+		in->lines++;
+	consume(in, len);
+}
+
 static void
 hand_out(struct input *in, size_t len, size_t delimiter)
 {
 	in->records++;
 	in->start = in->end;
-	in->end += len + delimiter;
-	in->taken += len + delimiter;
-	in->searched = in->taken;
+	in->consecutive = in->record_line == in->lines ? in->consecutive + 1 : 0;
+	in->record_line = in->lines + 1;
+	if (uses_splitter(in)) {
+		consume_json(in, len + delimiter);
+		splitter_consumed(&in->splitter);
+	} else {
+		consume(in, len + delimiter);
+		in->lines++;
+	}
 }
 
 /* What is left when there are no more bytes: the last record, or the whole. */
@@ -81,23 +121,100 @@ find_rest(const struct input *in, struct found *f)
 	return found(in, left, 0, f);
 }
 
+/* Returns the last byte of the next delimiter, or NULL. */
+static const char *
+search(const struct input *in)
+{
+	const char *data = in->buffer.data, *end;
+
+	for (size_t i = in->searched; i < in->buffer.len; i = (size_t)(end - data) + 1) {
+		end = memchr(data + i, in->delimiter, in->buffer.len - i);
+		if (end == NULL || !in->crlf || (end > data + in->taken && end[-1] == '\r'))
+			return end;
+	}
+	return NULL;
+}
+
+/* The bytes of an incomplete record, without a CR that may be the first half of its delimiter. */
+static size_t
+partial_length(const struct input *in)
+{
+	struct splitter_text text = unread(in);
+
+	return text.len - (in->crlf && !text.final && text.len > 0 && text.data[text.len - 1] == '\r' ? 1 : 0);
+}
+
+static enum input_status
+incomplete(const struct input *in)
+{
+	if (partial_length(in) > in->max_message)
+		return INPUT_TOO_LONG;
+	return in->error != 0 ? INPUT_FAILED : INPUT_MORE;
+}
+
+static enum input_status
+malformed(struct input *in, size_t at)
+{
+	snprintf(in->problem, sizeof in->problem, "not a JSON envelope: unexpected byte 0x%02x at offset %ju",
+	    (unsigned char)unread(in).data[at], (uintmax_t)(in->end + at));
+	return INPUT_MALFORMED;
+}
+
+static enum input_status
+invalid(struct input *in, const char *problem)
+{
+	strlcpy(in->problem, problem, sizeof in->problem);
+	return INPUT_INVALID;
+}
+
+static enum input_status
+find_delimited(struct input *in, struct found *f)
+{
+	const char *end = in->whole ? NULL : search(in), *nul;
+	size_t delimiter = in->crlf ? 2 : 1, fresh = in->buffer.len - in->searched;
+
+	if (end != NULL)
+		return found(in, (size_t)(end + 1 - in->buffer.data) - delimiter - in->taken, delimiter, f);
+	if (in->json && fresh > 0 && (nul = memchr(in->buffer.data + in->searched, '\0', fresh)) != NULL)
+		return malformed(in, (size_t)(nul - unread(in).data));
+	in->searched = in->buffer.len;
+	return in->at_end ? find_rest(in, f) : incomplete(in);
+}
+
+/* A short malformed line of text is awaited and handed out: the parser has a better message for it. */
+static enum input_status
+find_json(struct input *in, struct found *f)
+{
+	struct splitter *s = &in->splitter;
+	struct splitter_text text;
+
+	if (s->state == SPLITTER_BETWEEN)
+		consume_json(in, splitter_find_start(s, unread(in)));
+	text = unread(in);
+	if (s->state == SPLITTER_BETWEEN && text.final)
+		return s->in_array ? invalid(in, "it ends in the middle of a JSON array") : INPUT_END;
+	if (s->state != SPLITTER_BETWEEN && splitter_find_end(s, text))
+		return found(in, s->scanned - s->trailer, s->trailer, f);
+	if (s->state == SPLITTER_MALFORMED && (text.data[s->unexpected] == '\0' || text.len - s->unexpected > PIECE))
+		return malformed(in, s->unexpected);
+	return incomplete(in);
+}
+
 static enum input_status
 find(struct input *in, struct found *f)
 {
-	const char *end = NULL;
-
 	if (in->whole && in->records > 0)
 		return INPUT_END;
-	if (in->buffer.len > in->searched && !in->whole)
-		end = memchr(in->buffer.data + in->searched, in->delimiter, in->buffer.len - in->searched);
-	if (end != NULL)
-		return found(in, (size_t)(end - in->buffer.data) - in->taken, 1, f);
-	in->searched = in->buffer.len;
-	if (in->buffer.len - in->taken > in->max_message)
-		return INPUT_TOO_LONG;
-	if (in->error != 0)
-		return INPUT_FAILED;
-	return in->at_end ? find_rest(in, f) : INPUT_MORE;
+	if (in->end == 0) {
+		const char *problem = in->text ? encoding_problem(in->buffer.data, in->buffer.len) : NULL;
+		size_t bom = in->json || in->crlf ? encoding_bom_length(in->buffer.data, in->buffer.len) : 0;
+
+		if (problem != NULL)
+			return invalid(in, problem);
+		if (bom > 0)
+			consume(in, bom);
+	}
+	return uses_splitter(in) ? find_json(in, f) : find_delimited(in, f);
 }
 
 enum input_status
@@ -124,33 +241,80 @@ input_peek(struct input *in, struct rmq_bytes *record)
 	return status;
 }
 
-bool
-input_seek(struct input *in, uint64_t offset, uint64_t records)
+struct input_position
+input_position(const struct input *in)
 {
-	if (lseek(in->fd, (off_t)offset, SEEK_SET) == -1)
+	return (struct input_position){ in->end, in->lines, in->splitter.in_array };
+}
+
+uint64_t
+input_line(const struct input *in, uint64_t number)
+{
+	if (number > in->records)
+		return in->lines + 1;
+	return in->records - number <= in->consecutive ? in->record_line - (in->records - number) : 0;
+}
+
+struct rmq_bytes
+input_delimiter(const struct input *in)
+{
+	return in->crlf ? rmq_bytes("\r\n") : (struct rmq_bytes){ in->whole ? 0 : 1, &in->delimiter };
+}
+
+void
+input_restart(struct input *in, struct input_position position)
+{
+	in->buffer.len = in->taken = in->searched = 0;
+	in->at_end = false;
+	in->start = in->end = position.offset;
+	in->lines = position.lines;
+	in->record_line = in->consecutive = 0;
+	in->splitter = (struct splitter){ .in_array = position.in_array };
+}
+
+bool
+input_seek(struct input *in, struct input_position position, uint64_t records)
+{
+	if (lseek(in->fd, (off_t)position.offset, SEEK_SET) == -1)
 		return false;
-	in->start = in->end = offset;
+	input_restart(in, position);
 	in->records = records;
 	return true;
+}
+
+/* Both return true for the last piece, which they leave to hand_out(). */
+static bool
+skip_json(struct input *in, size_t *len)
+{
+	bool last = splitter_find_end(&in->splitter, unread(in));
+
+	*len = in->splitter.scanned;
+	if (!last) {
+		consume_json(in, *len);
+		splitter_consumed(&in->splitter);
+	}
+	return last;
+}
+
+static bool
+skip_delimited(struct input *in, size_t *len)
+{
+	const char *end = search(in);
+
+	*len = end != NULL ? (size_t)(end + 1 - unread(in).data) : partial_length(in);
+	if (end != NULL || in->at_end)
+		return true;
+	consume(in, *len);
+	return false;
 }
 
 enum input_status
 input_skip(struct input *in, struct rmq_bytes *piece)
 {
-	const char *from = in->buffer.data + in->taken, *end = NULL;
-	size_t left = in->buffer.len - in->taken;
-
-	if (left > 0)
-		end = memchr(from, in->delimiter, left);
-	if (end != NULL)
-		left = (size_t)(end - from) + 1;
-	*piece = (struct rmq_bytes){ left, from };
-	in->end += left;
-	in->taken += left;
-	in->searched = in->taken;
-	if (end == NULL && !in->at_end)
+	piece->data = unread(in).data;
+	if (!(uses_splitter(in) ? skip_json(in, &piece->len) : skip_delimited(in, &piece->len)))
 		return in->error != 0 ? INPUT_FAILED : INPUT_MORE;
-	in->records++;
+	hand_out(in, piece->len, 0);
 	return INPUT_RECORD;
 }
 

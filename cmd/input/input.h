@@ -5,7 +5,8 @@
  * Bytes are read in large pieces and cut at a delimiter, or kept whole until
  * the end.  A record borrows its bytes: they stay until the next input_read().
  * NUL bytes, carriage returns and records of any length are left as they are;
- * a last record without a delimiter is a record too.
+ * a last record without a delimiter is a record too.  JSON that has a newline
+ * for its delimiter is cut where each object ends: see splitter.h.
  *
  *	while ((what = input_next(&in, &record)) == INPUT_RECORD)
  *		...
@@ -17,12 +18,23 @@
 
 #include <rmq.h>
 
+#include "input/splitter.h"
+
 enum input_status {
 	INPUT_RECORD,
 	INPUT_MORE,		/* nothing whole is there: poll, then input_read() */
 	INPUT_END,
 	INPUT_TOO_LONG,		/* record number .records + 1 is longer than .max_message */
+	INPUT_MALFORMED,	/* that record cannot be JSON, and its end is not in sight: see .problem */
+	INPUT_INVALID,		/* the input as a whole is wrong: see .problem */
 	INPUT_FAILED		/* a read failed: see .error */
+};
+
+/* A point between two records, with all that is needed to resume reading there. */
+struct input_position {
+	uint64_t	 offset;
+	uint64_t	 lines;		/* delimiters before it */
+	bool		 in_array;	/* between the elements of a JSON array */
 };
 
 struct input {
@@ -30,9 +42,14 @@ struct input {
 	const char	*name;		/* for messages */
 	bool		 whole;		/* all of it is one record */
 	unsigned char	 delimiter;
+	bool		 crlf;		/* the delimiter, a newline, counts only together with a CR before it */
+	bool		 text;		/* UTF-16 and UTF-32 are refused */
+	bool		 json;
 	size_t		 max_message;
 	uint64_t	 records;	/* that were handed out */
 	uint64_t	 start, end;	/* offsets of the last record and of what follows it */
+	uint64_t	 lines;		/* delimiters before .end */
+	char		 problem[128];
 
 	struct rmq_buffer buffer;	/* the only record of a whole input may be taken away with it */
 
@@ -41,6 +58,9 @@ struct input {
 	size_t		 searched;	/* bytes in front that have no delimiter left */
 	int		 error;		/* errno of the read that failed */
 	bool		 at_end;
+	struct splitter	 splitter;
+	uint64_t	 record_line;	/* on which the last record began */
+	uint64_t	 consecutive;	/* records before that one which each began one line earlier */
 };
 
 /* NULL or "-": standard input.  false: errno tells why. */
@@ -48,9 +68,15 @@ bool	input_open(struct input *, const char *file);
 enum input_status input_next(struct input *, struct rmq_bytes *record);
 /* What input_next() would say, and hand out if record is not NULL. */
 enum input_status input_peek(struct input *, struct rmq_bytes *record);
-/* Begins at this offset, behind so many records.  false: errno tells why. */
-bool	input_seek(struct input *, uint64_t offset, uint64_t records);
-/* The next piece of a record that is too long.  INPUT_RECORD: it was the last one, INPUT_MORE: there are more. */
+struct input_position input_position(const struct input *in);
+/* The line on which a record begins, or 0 if that is no longer known.  number: at most .records + 1. */
+uint64_t input_line(const struct input *in, uint64_t number);
+struct rmq_bytes input_delimiter(const struct input *in);	/* empty for a whole input */
+/* Drops what is buffered; the next bytes are those at this position. */
+void	input_restart(struct input *in, struct input_position position);
+/* Begins at this position, behind so many records.  false: errno tells why. */
+bool	input_seek(struct input *, struct input_position, uint64_t records);
+/* The next piece of a record that is too long or malformed.  INPUT_RECORD: it was the last, INPUT_MORE: it was not. */
 enum input_status input_skip(struct input *, struct rmq_bytes *piece);
 void	input_read(struct input *);	/* once; blocks unless poll() said otherwise */
 void	input_await(struct input *);	/* the same, and waits even if the descriptor does not block */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* -l, -0, -D, -J, -f, --max-message. */
 
+#include <string.h>
+
 #include "input/options.h"
 
 static opt_set set_delimiter, set_json;
@@ -14,8 +16,8 @@ const struct opt opt_input[] = {
 	{ '0', "null", NULL, set_delimiter, &input_options.delimiter, "one message per NUL-terminated record",
 	    .value = '\0' },
 	{ 'D', "delimiter", "BYTE", set_delimiter, &input_options.delimiter,
-	    "one message per record that ends with BYTE" },
-	{ 'J', "json", NULL, set_json, NULL, "one JSON envelope per line (receive -J)", .common = true },
+	    "one message per record that ends with BYTE, or with \\r\\n" },
+	{ 'J', "json", NULL, set_json, NULL, "one message per JSON envelope (receive -J)", .common = true },
 	{ 'f', "file", "FILE", opt_string, &input_options.file,
 	    "read FILE instead of standard input", .common = true, .warn_override = true },
 	{ 0, "max-message", "SIZE", opt_bytes, &input_options.max_message,
@@ -28,10 +30,13 @@ set_delimiter(const struct opt *o, char *arg)
 {
 	int byte = (int)o->value;
 	const struct opt it = { .to = &byte };
-	const char *wrong = arg != NULL ? opt_delimiter(&it, arg) : NULL;
+	bool crlf = arg != NULL && (strcmp(arg, "\\r\\n") == 0 || strcmp(arg, "\r\n") == 0);
+	const char *wrong = arg != NULL && !crlf ? opt_delimiter(&it, arg) : NULL;
 
 	input_options.lines = true;
-	input_options.delimiter = (unsigned char)byte;
+	input_options.delimiter = crlf ? '\n' : (unsigned char)byte;
+	input_options.crlf = crlf;
+	input_options.binary = o->key != 'l' && !crlf;
 	return wrong;
 }
 

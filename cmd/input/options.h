@@ -16,6 +16,8 @@ struct input_options {
 	bool		 lines;		/* -l, -0, -D or -J */
 	bool		 json;		/* -J: each is an envelope */
 	unsigned char	 delimiter;
+	bool		 crlf;		/* -D '\r\n' */
+	bool		 binary;	/* -0, or -D with one byte: the input need not be text */
 	int64_t		 max_message;
 };
 extern struct input_options input_options;

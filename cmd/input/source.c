@@ -9,6 +9,7 @@
 
 #include "input/options.h"
 #include "input/source.h"
+#include "tool/encoding.h"
 #include "tool/tool.h"
 
 /* How long a line can be for a body of one byte, and for what goes with it: "\u0000" is six bytes. */
@@ -45,6 +46,9 @@ open_input(struct input *in)
 	*in = (struct input){
 		.whole = !input_options.lines,
 		.delimiter = input_options.delimiter,
+		.crlf = input_options.crlf && !input_options.json,
+		.text = input_options.json || (input_options.lines && !input_options.binary),
+		.json = input_options.json,
 	};
 	if (!input_open(in, input_options.file))
 		tool_fail(EX_NOINPUT, "cannot read '%s': %s", input_options.file, strerror(errno));
@@ -78,10 +82,26 @@ const char *
 source_place(const struct input *in, uint64_t number)
 {
 	static char place[1024];
+	uintmax_t line = in->delimiter == '\n' ? input_line(in, number) : 0;
 
 	if (in->whole)
 		return in->name != NULL ? in->name : "the message";
-	snprintf(place, sizeof place, "%s %ju of %s", in->delimiter == '\n' ? "line" : "message",
-	    (uintmax_t)number, in->name);
+	if (line == 0)
+		snprintf(place, sizeof place, "message %ju of %s", (uintmax_t)number, in->name);
+	else if (in->json && line < number && in->splitter.in_array)
+		snprintf(place, sizeof place, "message %ju in line %ju of %s", (uintmax_t)number, line, in->name);
+	else
+		snprintf(place, sizeof place, "line %ju of %s", line, in->name);
 	return place;
+}
+
+void
+source_hint(const struct input *in, struct rmq_bytes first)
+{
+	if (!in->text || in->json || in->crlf)
+		return;
+	if (encoding_line_length(first.data, first.len) < first.len && isatty(STDERR_FILENO))
+		tool_warn("hint: %s has CRLF line ends and -l keeps the CR; -D '\\r\\n' strips it", in->name);
+	else if (encoding_bom_length(first.data, first.len) > 0 && isatty(STDERR_FILENO))
+		tool_warn("hint: %s starts with a byte order mark, which -l keeps in the first message", in->name);
 }

@@ -22,5 +22,7 @@ void	source_open(struct input *, const struct source_default *, int argc, char *
 bool	source_is_one_shot(void);
 /* "line 3 of standard input": the record of that number, from 1 on. */
 const char *source_place(const struct input *, uint64_t number);
+/* On a terminal, points out a CR or a BOM that -l leaves in the first line. */
+void	source_hint(const struct input *in, struct rmq_bytes first);
 
 #endif

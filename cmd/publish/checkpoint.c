@@ -16,6 +16,8 @@ enum { HEAD = CHECKPOINT_HEAD, TAIL = 64, PAUSE = 1000 };	/* bytes, bytes, ms */
 
 struct saved {
 	json_int_t	 version, device, inode, size, offset, records;
+	json_int_t	 lines;		/* absent, like in_array, while each line is one record */
+	int		 in_array;
 	const char	*head, *tail;	/* hexadecimal; up to the size, and to the offset */
 };
 
@@ -43,13 +45,15 @@ take_state(const struct checkpoint *c, json_t *json, struct saved *s)
 {
 	json_error_t e;
 
-	if (json_unpack_ex(json, &e, JSON_STRICT, "{s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:s}", "version", &s->version,
-	    "device", &s->device, "inode", &s->inode, "size", &s->size, "offset", &s->offset, "records", &s->records,
-	    "head", &s->head, "tail", &s->tail) == -1)
+	s->lines = json_integer_value(json_object_get(json, "records"));
+	if (json_unpack_ex(json, &e, JSON_STRICT, "{s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:s, s?I, s?b}",
+	    "version", &s->version, "device", &s->device, "inode", &s->inode, "size", &s->size, "offset", &s->offset,
+	    "records", &s->records, "head", &s->head, "tail", &s->tail, "lines", &s->lines,
+	    "in_array", &s->in_array) == -1)
 		state_refuse(&c->state, "it is broken: %s", e.text);
 	if (s->version != 1)
 		state_refuse(&c->state, "it is of another version");
-	if (s->offset < 0 || s->records < 0 || s->offset > s->size || s->records > s->offset)
+	if (s->offset < 0 || s->records < 0 || s->lines < 0 || s->offset > s->size || s->records > s->offset)
 		state_refuse(&c->state, "it is broken: its numbers do not agree");
 	if (strlen(s->head) != 2 * (size_t)(s->size < HEAD ? s->size : HEAD) ||
 	    strlen(s->tail) != 2 * (size_t)(s->offset < TAIL ? s->offset : TAIL))
@@ -79,9 +83,10 @@ check_file(const struct checkpoint *c, const struct saved *s, const struct stat 
 }
 
 static bool
-write_state(struct checkpoint *c, uint64_t offset, uint64_t records)
+write_state(struct checkpoint *c, struct input_position position, uint64_t records)
 {
-	char head[2 * HEAD + 1], tail[2 * TAIL + 1], text[4 * HEAD];
+	char head[2 * HEAD + 1], tail[2 * TAIL + 1], layout[64] = "", text[4 * HEAD];
+	uint64_t offset = position.offset;
 	size_t tail_len = offset < TAIL ? (size_t)offset : TAIL;
 	struct stat st;
 
@@ -99,10 +104,13 @@ write_state(struct checkpoint *c, uint64_t offset, uint64_t records)
 		return false;
 	}
 	strlcpy(c->head, head, sizeof c->head);
+	if (position.lines != records || position.in_array)
+		snprintf(layout, sizeof layout, " \"lines\": %ju, \"in_array\": %s,", (uintmax_t)position.lines,
+		    position.in_array ? "true" : "false");
 	snprintf(text, sizeof text, "{\"version\": 1, \"device\": %jd, \"inode\": %jd, \"size\": %jd, "
-	    "\"offset\": %ju, \"records\": %ju,\n\"head\": \"%s\",\n\"tail\": \"%s\"}\n",
+	    "\"offset\": %ju, \"records\": %ju,%s\n\"head\": \"%s\",\n\"tail\": \"%s\"}\n",
 	    (intmax_t)st.st_dev, (intmax_t)st.st_ino, (intmax_t)st.st_size, (uintmax_t)offset, (uintmax_t)records,
-	    head, tail);
+	    layout, head, tail);
 	return state_save(&c->state, text);
 }
 
@@ -114,7 +122,8 @@ resume(struct checkpoint *c, json_t *json, const struct stat *st, struct input *
 	take_state(c, json, &s);
 	check_file(c, &s, st);
 	strlcpy(c->head, s.head, sizeof c->head);
-	if (!input_seek(in, (uint64_t)s.offset, (uint64_t)s.records))
+	if (!input_seek(in, (struct input_position){ (uint64_t)s.offset, (uint64_t)s.lines, s.in_array },
+	    (uint64_t)s.records))
 		tool_fail(EX_IOERR, "cannot read '%s': %s", in->name, strerror(errno));
 	c->offset = (uint64_t)s.offset;
 }
@@ -132,7 +141,7 @@ checkpoint_open(struct checkpoint *c, const char *path, struct input *in)
 		tool_usage("--checkpoint needs a regular file of --file, and -l, -0, -D or -J");
 	if ((json = state_open(&c->state, path, in->name)) != NULL)
 		resume(c, json, &st, in);
-	else if (!write_state(c, 0, 0))
+	else if (!write_state(c, input_position(in), 0))
 		tool_fail(EX_CANTCREAT, "cannot write checkpoint '%s': %s", path, strerror(errno));
 	json_decref(json);
 }
@@ -144,12 +153,12 @@ checkpoint_time(const struct checkpoint *c, uint64_t offset)
 }
 
 bool
-checkpoint_save(struct checkpoint *c, uint64_t offset, uint64_t records)
+checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records)
 {
-	if (c->state.path == NULL || offset == c->offset)
+	if (c->state.path == NULL || position.offset == c->offset)
 		return true;
-	if (!write_state(c, offset, records))
+	if (!write_state(c, position, records))
 		return false;
-	c->offset = offset;
+	c->offset = position.offset;
 	return true;
 }

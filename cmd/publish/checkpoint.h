@@ -28,7 +28,7 @@ struct checkpoint {
 void	checkpoint_open(struct checkpoint *, const char *path, struct input *);
 /* When checkpoint_save() has something to save, at most once a second; -1: never. */
 int64_t	checkpoint_time(const struct checkpoint *, uint64_t offset);
-/* All before the offset, so many records, is done.  false: errno tells why. */
-bool	checkpoint_save(struct checkpoint *, uint64_t offset, uint64_t records);
+/* All before the position, so many records, is done.  false: errno tells why. */
+bool	checkpoint_save(struct checkpoint *, struct input_position, uint64_t records);
 
 #endif

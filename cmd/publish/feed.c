@@ -60,8 +60,7 @@ static void
 no_memory(struct sender *s, uint64_t number)
 {
 	sender_fail(s, EX_OSERR, "cannot send %s: out of memory", source_place(&s->in, number));
-	s->first_failed = number;
-	s->resume_at = s->in.start;
+	ledger_note_failed(s, number);
 }
 
 static void
@@ -70,10 +69,12 @@ publish_record(struct sender *s, struct rmq_bytes record)
 	uint64_t number = s->in.records;
 	struct rmq_error why = { 0 };
 
-	if (!records_put(&s->records, number, s->in.end, s->settled) || !rejects_keep(&s->rejects, &s->in, record)) {
+	if (!rejects_keep(&s->rejects, record) || !ledger_add(s)) {
 		no_memory(s, number);
 		return;
 	}
+	if (number == 1)
+		source_hint(&s->in, record);
 	if (!s->in.whole)
 		memory_expect(record.len);
 	s->message.cookie = number;
@@ -101,27 +102,29 @@ skip_record(struct sender *s)
 		sender_fail(s, EX_IOERR, "cannot write reject file '%s': %s", s->rejects.name, strerror(errno));
 	if (s->next != INPUT_RECORD)
 		return false;
-	if (!records_put(&s->records, s->in.records, s->in.end, s->settled))
+	if (!ledger_add(s))
 		no_memory(s, s->in.records);
 	else if (!written)
 		ledger_note_failed(s, s->in.records);
 	return true;
 }
 
-/* Skipping begins when all before is settled: what is kept of the input must have no gap.  false: not yet. */
+/* Skipping begins when all before is settled: no other record may come between its pieces.  false: not yet. */
 static bool
 on_too_long(struct sender *s)
 {
 	const char *place = source_place(&s->in, s->in.records + 1);
-	char why[80];
+	char why[sizeof s->in.problem];
 
-	snprintf(why, sizeof why, "longer than %zu bytes (see --max-message)", s->in.max_message);
+	if (s->next == INPUT_MALFORMED)
+		strlcpy(why, s->in.problem, sizeof why);
+	else
+		snprintf(why, sizeof why, "longer than %zu bytes (see --max-message)", s->in.max_message);
 	if (s->skip && !s->in.whole) {
 		if (rmq_counts(s->mq).unsettled > 0)
 			return false;
 		tool_warn("cannot send %s: %s", place, why);
 		ledger_note_rejected(s, s->in.records + 1, EX_DATAERR);
-		rejects_forget(&s->rejects, s->in.end);
 		s->skipping = true;
 	} else {
 		sender_fail(s, EX_DATAERR, "cannot send %s: %s", place, why);
@@ -145,12 +148,17 @@ feed_one(struct sender *s)
 		publish_record(s, record);
 		return true;
 	case INPUT_TOO_LONG:
+	case INPUT_MALFORMED:
 		return on_too_long(s);
+	case INPUT_INVALID:
+		sender_fail(s, EX_DATAERR, "cannot read %s: %s", s->in.name, s->in.problem);
+		return false;
 	case INPUT_FAILED:
 		sender_fail(s, s->in.error == ENOMEM ? EX_OSERR : EX_IOERR, "cannot read %s: %s", s->in.name,
 		    strerror(s->in.error));
 		return false;
-	case INPUT_END:
+	case INPUT_END:	/* blank lines and "]" after the last record are done when it is */
+		records_at(&s->records, s->in.records)->end = input_position(&s->in);
 		s->fed = true;
 		return false;
 	default:

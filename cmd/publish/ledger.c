@@ -7,6 +7,15 @@
 #include "publish/sender.h"
 #include "tool/tool.h"
 
+bool
+ledger_add(struct sender *s)
+{
+	if (!records_put(&s->records, s->in.records, input_position(&s->in), s->settled))
+		return false;
+	records_at(&s->records, s->in.records)->kept_end = rejects_offset(&s->rejects);
+	return true;
+}
+
 /* The input can be resumed at the first record that was neither delivered nor set aside. */
 void
 ledger_note_failed(struct sender *s, uint64_t number)
@@ -20,9 +29,9 @@ ledger_note_failed(struct sender *s, uint64_t number)
 static bool
 write_reject(struct sender *s, uint64_t number)
 {
-	uint64_t start = records_at(&s->records, number - 1)->end;
+	uint64_t start = records_at(&s->records, number - 1)->kept_end;
 
-	if (rejects_write(&s->rejects, start, records_at(&s->records, number)->end))
+	if (rejects_write(&s->rejects, start, records_at(&s->records, number)->kept_end))
 		return true;
 	sender_fail(s, EX_IOERR, "cannot write reject file '%s': %s", s->rejects.name, strerror(errno));
 	return false;
@@ -70,12 +79,18 @@ done(const struct sender *s)
 	return s->first_failed != 0 && s->first_failed <= s->settled ? s->first_failed - 1 : s->settled;
 }
 
-uint64_t
-ledger_next_offset(const struct sender *s)
+static struct input_position
+next_position(const struct sender *s)
 {
 	uint64_t number = done(s);
 
 	return s->first_failed == number + 1 ? s->resume_at : records_at(&s->records, number)->end;
+}
+
+uint64_t
+ledger_next_offset(const struct sender *s)
+{
+	return next_position(s).offset;
 }
 
 /* What was set aside must be on the disk before a checkpoint passes it. */
@@ -84,7 +99,7 @@ ledger_save_checkpoint(struct sender *s)
 {
 	if (!rejects_sync(&s->rejects))
 		sender_fail(s, EX_IOERR, "cannot write reject file '%s': %s", s->rejects.name, strerror(errno));
-	else if (checkpoint_save(&s->checkpoint, ledger_next_offset(s), done(s)))
+	else if (checkpoint_save(&s->checkpoint, next_position(s), done(s)))
 		return;
 	else if (errno == ESTALE)
 		sender_fail(s, EX_IOERR, "cannot go on with '%s': it was written anew while it was read", s->in.name);
@@ -114,5 +129,5 @@ ledger_settle(struct sender *s)
 		s->deadline = -1;
 	while (s->settled < last)
 		settle(s, ++s->settled);
-	rejects_forget(&s->rejects, records_at(&s->records, s->settled)->end);
+	rejects_forget(&s->rejects, records_at(&s->records, s->settled)->kept_end);
 }

@@ -167,8 +167,7 @@ open_files(struct sender *s)
 	rejects_open(&s->rejects, reject_file, &s->in);
 	checkpoint_open(&s->checkpoint, checkpoint, &s->in);
 	s->settled = s->in.records;
-	if (!records_put(&s->records, s->settled, s->in.end, s->settled) ||
-	    (input_options.json && (s->envelope = rmq_envelope_new()) == NULL))
+	if (!ledger_add(s) || (input_options.json && (s->envelope = rmq_envelope_new()) == NULL))
 		tool_fail(EX_OSERR, "cannot keep messages: out of memory");
 }
 

@@ -27,7 +27,7 @@ grow(struct records *r, uint64_t oldest, uint64_t number)
 }
 
 bool
-records_put(struct records *r, uint64_t number, uint64_t end, uint64_t oldest)
+records_put(struct records *r, uint64_t number, struct input_position end, uint64_t oldest)
 {
 	if (number - oldest >= r->size && !grow(r, oldest, number))
 		return false;

@@ -7,8 +7,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "input/input.h"
+
 struct input_record {
-	uint64_t	 end;		/* where in the input */
+	struct input_position end;	/* where in the input */
+	uint64_t	 kept_end;	/* and in what is kept for the reject file */
 	bool		 returned;	/* its message came back */
 	bool		 given_up;
 };
@@ -19,7 +22,7 @@ struct records {
 };
 
 /* Nobody will ask for records before `oldest`.  false: no memory. */
-bool	 records_put(struct records *, uint64_t number, uint64_t end, uint64_t oldest);
+bool	 records_put(struct records *, uint64_t number, struct input_position end, uint64_t oldest);
 struct input_record *records_at(const struct records *, uint64_t number);	/* which was put */
 void	 records_free(struct records *);
 

@@ -27,7 +27,7 @@ is_input(const struct rejects *r, const struct input *in)
 void
 rejects_open(struct rejects *r, const char *name, const struct input *in)
 {
-	*r = (struct rejects){ .name = name, .fd = -1, .delimiter = in->whole ? -1 : in->delimiter };
+	*r = (struct rejects){ .name = name, .fd = -1, .delimiter = input_delimiter(in) };
 	if (name == NULL)
 		return;
 	r->fd = trust_open(name, O_WRONLY | O_CREAT | O_APPEND, 0600);
@@ -38,16 +38,16 @@ rejects_open(struct rejects *r, const char *name, const struct input *in)
 }
 
 bool
-rejects_keep(struct rejects *r, const struct input *in, struct rmq_bytes record)
+rejects_keep(struct rejects *r, struct rmq_bytes record)
 {
-	char delimiter = (char)in->delimiter;
+	return r->name == NULL || (rmq_buffer_add(&r->input, record.data, record.len) &&
+	    rmq_buffer_add(&r->input, r->delimiter.data, r->delimiter.len));
+}
 
-	if (r->name == NULL)
-		return true;
-	if (r->input.len == 0)
-		r->from = in->start;
-	return rmq_buffer_add(&r->input, record.data, record.len) &&
-	    (in->end - in->start == record.len || rmq_buffer_add(&r->input, &delimiter, 1));
+uint64_t
+rejects_offset(const struct rejects *r)
+{
+	return r->from + r->input.len;
 }
 
 void
@@ -80,25 +80,25 @@ write_all(struct rejects *r, const char *bytes, size_t len)
 static bool
 begin(struct rejects *r)
 {
-	char delimiter = (char)r->delimiter;
-	bool cut = !r->begun && r->delimiter != -1 && save_is_cut(r->name, r->delimiter);
+	const unsigned char *delimiter = r->delimiter.data;
+	bool cut = !r->begun && r->delimiter.len > 0 && save_is_cut(r->name, delimiter[r->delimiter.len - 1]);
 
 	r->begun = true;
-	return !cut || write_all(r, &delimiter, 1);
+	return !cut || write_all(r, r->delimiter.data, r->delimiter.len);
 }
 
 bool
 rejects_write_piece(struct rejects *r, struct rmq_bytes piece, bool last)
 {
 	const char *bytes = piece.data;
-	char delimiter = (char)r->delimiter;
-	bool ended = piece.len > 0 && bytes[piece.len - 1] == delimiter;
+	size_t len = r->delimiter.len;
+	bool ended = len == 0 || (piece.len >= len && memcmp(bytes + piece.len - len, r->delimiter.data, len) == 0);
 
 	if (r->name == NULL)
 		return true;
 	if (!begin(r) || !write_all(r, bytes, piece.len))
 		return false;
-	return !last || ended || r->delimiter == -1 || write_all(r, &delimiter, 1);
+	return !last || ended || write_all(r, r->delimiter.data, len);
 }
 
 bool

@@ -12,8 +12,8 @@
 struct rejects {
 	const char	*name;		/* NULL: there is no such file, and all of this does nothing */
 	int		 fd;
-	int		 delimiter;	/* that each record ends with, -1: none */
-	struct rmq_buffer input;	/* its bytes from `from` on */
+	struct rmq_bytes delimiter;	/* that each record ends with */
+	struct rmq_buffer input;	/* the kept records with their delimiters, from offset `from` on */
 	uint64_t	 from;
 	bool		 begun;		/* the file ends with a whole record, or with ours */
 	bool		 written;	/* and not synced */
@@ -23,7 +23,8 @@ struct rejects {
 /* Exits 64 or 73 with a message if that cannot be.  name may be NULL. */
 void	rejects_open(struct rejects *, const char *name, const struct input *);
 /* Keeps the record that the input just gave.  false: no memory. */
-bool	rejects_keep(struct rejects *, const struct input *, struct rmq_bytes record);
+bool	rejects_keep(struct rejects *, struct rmq_bytes record);
+uint64_t rejects_offset(const struct rejects *r);	/* of the end of the last record that was kept */
 void	rejects_forget(struct rejects *, uint64_t before);	/* an offset */
 /* Writes one record that was kept, by its offsets, with a delimiter at its end.  false: errno tells why. */
 bool	rejects_write(struct rejects *, uint64_t start, uint64_t end);

@@ -57,7 +57,7 @@ struct sender {
 	uint64_t		 first_rejected;	/* the first record that was skipped with a word, 0: none */
 	int			 rejected_status;	/* exit status that it would have ended the run with */
 	uint64_t		 first_failed;	/* the first record that was neither delivered nor set aside, 0: none */
-	uint64_t		 resume_at;	/* where in the input that one begins */
+	struct input_position	 resume_at;	/* where in the input that one begins */
 	uint64_t		 first_returned, first_nacked;	/* the first record, 0: none */
 	char			 returned[64];	/* why the first one came back */
 	char			 returned_to[600];	/* and where it was to go */
@@ -91,6 +91,7 @@ bool	watch_has_work(const struct sender *);	/* is there anything that a limit of
 
 /* ledger.c: what became of each record, and where in the input to go on */
 
+bool	ledger_add(struct sender *s);	/* the record that the input gave last; false: no memory */
 /* A record will never be delivered: it is set aside, or ends the run with this status. */
 void	ledger_reject(struct sender *, uint64_t number, int status, const char *why, size_t len);
 /* The status of them all is that of the first one in the input. */

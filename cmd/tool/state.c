@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tool/encoding.h"
 #include "tool/save.h"
 #include "tool/state.h"
 #include "tool/tool.h"
@@ -75,6 +76,26 @@ take(struct state *s, struct stat *st)
 	}
 }
 
+/* The file may have been through an editor. */
+static void
+skip_bom(const struct state *s)
+{
+	char start[16];
+	ssize_t n = read(s->fd, start, sizeof start);
+	const char *problem = n == -1 ? strerror(errno) : encoding_problem(start, (size_t)n);
+
+	if (problem != NULL)
+		state_refuse(s, "%s", problem);
+	(void)lseek(s->fd, (off_t)encoding_bom_length(start, (size_t)n), SEEK_SET);
+}
+
+/* json_loadfd() would make a system call for each byte. */
+static size_t
+read_block(void *buffer, size_t size, void *fd)
+{
+	return (size_t)read(*(int *)fd, buffer, size);
+}
+
 json_t *
 state_open(struct state *s, const char *path, const char *what)
 {
@@ -84,7 +105,8 @@ state_open(struct state *s, const char *path, const char *what)
 
 	*s = (struct state){ .path = path, .what = what };
 	take(s, &st);
-	json = json_loadfd(s->fd, JSON_REJECT_DUPLICATES, &e);
+	skip_bom(s);
+	json = json_load_callback(read_block, &s->fd, JSON_REJECT_DUPLICATES, &e);
 	if (json == NULL && st.st_size > 0)
 		state_refuse(s, "it is broken: %s", e.text);
 	return json;

@@ -67,7 +67,7 @@ END
 }
 
 @test "a bad envelope: 65 with line and column, and nothing after it" {
-	for bad in '{"payload":"x"' '' '[]' '{"payload":1}' '{"payload":"x","routing":"y"}' '{"payload":"x","payload":"y"}' \
+	for bad in '{"payload":"x"' 'x' '[1]' '{"payload":1}' '{"payload":"x","routing":"y"}' '{"payload":"x","payload":"y"}' \
 		'{"payload":"x","properties":{"priority":256}}' '{"payload":"x","payload_bytes":2}'; do
 		drop bad
 		run -65 send -J -q bad < <(printf '{"payload":"one"}\n%s\n{"payload":"three"}\n' "$bad")

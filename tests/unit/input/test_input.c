@@ -340,7 +340,7 @@ test_seek(void **state)
 
 	(void)state;
 	assert_int_equal(write(in.fd, "one\ntwo\n", 8), 8);
-	assert_true(input_seek(&in, 4, 1));
+	assert_true(input_seek(&in, (struct input_position){ 4, 1 }, 1));
 	input_read(&in);
 	expect(&in, "two", 3);
 	assert_int_equal(in.records, 2);
