@@ -67,8 +67,15 @@ def collect(broker, scenario, name, folder):
 def order_is_promised(scenario, version):
     if not scenario.queue.ordered or any(step.fault or not step.ordered for step in scenario.steps):
         return False
+    if not scenario.queue.quorum:
+        return True
     # A quorum queue redelivers in the order of the returns, which only --order-by allows for.
-    return not scenario.queue.quorum or all("--order-by" in step.command for step in scenario.steps)
+    if not all("--order-by" in step.command for step in scenario.steps):
+        return False
+    # Before 4.3 each requeue counts, and from half of the delivery limit on a copy goes to the end of the queue.
+    requeues = sum(step.repeats for step in scenario.steps if "--max-jobs" not in step.command and not step.drains)
+    limit = scenario.queue.delivery_limit or 20
+    return version >= (4, 3) or limit < 0 or requeues < limit // 2
 
 
 def out_of_order(scenario, numbers):

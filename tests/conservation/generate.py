@@ -37,7 +37,7 @@ class Generator:
     def ending(self, *extra):
         endings = ["empty", "count", "time", "term", *extra]
         # A lost connection counts as a delivery, and past the limit only a dead-letter exchange keeps the message.
-        if not self.queue.delivery_limit or self.queue.dead_letters:
+        if self.queue.delivery_limit <= 0 or self.queue.dead_letters:
             endings.append("cut")
         return self.pick(*endings)
 

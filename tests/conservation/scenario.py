@@ -18,7 +18,7 @@ class Queue:
     name: str
     options: str = ""
     quorum: bool = False
-    delivery_limit: int = 0  # a low one, which the user knows and states
+    delivery_limit: int = 0  # which the user knows and states; 0: the default, -1: none
     dead_letters: bool = False
     ordered: bool = True
     url_variable: str = ""  # names a prepared virtual host; without it, the queue is left out
@@ -32,7 +32,7 @@ QUEUES = [
     Queue("single-active", "--single-active-consumer"),
     Queue("single-active-quorum", f"{QUORUM} --single-active-consumer", quorum=True),
     Queue("priority", "--max-priority 5"),
-    Queue("unlimited", f"{QUORUM} --delivery-limit -1", quorum=True),
+    Queue("unlimited", f"{QUORUM} --delivery-limit -1", quorum=True, delivery_limit=-1),
     Queue("low-limit", f"{QUORUM} --delivery-limit 2", quorum=True, delivery_limit=2),
     Queue("low-limit-dead-letters", f"{QUORUM} --delivery-limit 2 {DEAD_LETTERS} $q.dead",
           quorum=True, delivery_limit=2, dead_letters=True),
