@@ -7,13 +7,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "message/age.h"
 #include "message/name.h"
 #include "message/pairs.h"
 #include "order/order.h"
 #include "queue/queue.h"
 #include "tool/tool.h"
 
-static opt_set set_text, set_number, set_size, set_ms, set_true, set_choice, set_any, refuse_exclusive;
+static opt_set set_text, set_number, set_size, set_ms, set_age, set_true, set_choice, set_any, refuse_exclusive;
 
 static int how;			/* index into declares */
 static bool transient, auto_delete;
@@ -47,9 +48,9 @@ const struct opt queue_declare_options[] = {
 	{ 0, "transient", NULL, opt_flag, &transient, "the queue is lost when the broker restarts" },
 	{ 0, "auto-delete", NULL, opt_flag, &auto_delete, "delete the queue when its last consumer leaves" },
 	{ 0, "dead-letter-exchange", "NAME", set_text, ARGUMENT("x-dead-letter-exchange"),
-	    "dead-letter exchange", .max = NAME_BYTES, .common = true },
+	    "dead-letter exchange", .common = true },
 	{ 0, "dead-letter-routing-key", "KEY", set_text, ARGUMENT("x-dead-letter-routing-key"),
-	    "routing key of dead letters, instead of their own", .max = NAME_BYTES, .common = true },
+	    "routing key of dead letters, instead of their own", .common = true },
 	{ 0, "dead-letter-strategy", "HOW", set_choice, ARGUMENT("x-dead-letter-strategy"),
 	    "how safely a quorum queue passes dead letters on", .choices = strategies },
 	{ 0, "message-ttl", "MS", set_ms, ARGUMENT("x-message-ttl"),
@@ -67,7 +68,7 @@ const struct opt queue_declare_options[] = {
 	    .min = 1, .max = 255 },
 	{ 0, "single-active-consumer", NULL, set_true, ARGUMENT("x-single-active-consumer"),
 	    "deliver to one consumer at a time" },
-	{ 0, "max-age", "AGE", set_text, ARGUMENT("x-max-age"), "age at which a stream drops messages: 7D, 12h" },
+	{ 0, "max-age", "AGE", set_age, ARGUMENT("x-max-age"), "age at which a stream drops messages: 7d, 12h" },
 	{ 0, "arg", "NAME=VALUE", set_any, NULL,
 	    "any other argument; NAME:TYPE=VALUE for other types than string, number and boolean",
 	    .many = true, .common = true },
@@ -84,7 +85,7 @@ set(const struct opt *o, enum rmq_type type, const char *value)
 static const char *
 set_text(const struct opt *o, char *arg)
 {
-	const char *wrong = o->max > 0 ? name_wrong(arg, strlen(arg)) : NULL;
+	const char *wrong = name_wrong(arg, strlen(arg));
 
 	return wrong != NULL ? wrong : set(o, RMQ_STRING, arg);
 }
@@ -118,9 +119,13 @@ set_size(const struct opt *o, char *arg)
 static const char *
 set_ms(const struct opt *o, char *arg)
 {
-	bool plain = arg[strspn(arg, "0123456789")] == '\0';
+	return set_as(o, opt_milliseconds, arg);
+}
 
-	return set_as(o, plain ? opt_number : opt_seconds, arg);
+static const char *
+set_age(const struct opt *o, char *arg)
+{
+	return age_add(&arguments, o->to, arg);
 }
 
 static const char *
