@@ -9,7 +9,8 @@ ARG BASE=debian:trixie-slim
 
 FROM ${BASE} AS build
 RUN apt-get update && apt-get install -y --no-install-recommends \
-	gcc libc6-dev cmake ninja-build pkg-config librabbitmq-dev libjansson-dev libbsd-dev libssl-dev
+	gcc libc6-dev cmake ninja-build pkg-config librabbitmq-dev libjansson-dev libbsd-dev libssl-dev \
+	zlib1g-dev libcurl4-openssl-dev
 COPY . /src
 RUN cmake -S /src --preset release -B /build -DCMAKE_INSTALL_PREFIX=/usr \
 	-DMANPAGES=OFF -DUNITS=OFF -DBUILD_TESTING=OFF && \
@@ -17,10 +18,10 @@ RUN cmake -S /src --preset release -B /build -DCMAKE_INSTALL_PREFIX=/usr \
 
 FROM ${BASE}
 LABEL org.opencontainers.image.title="rmq-tools" \
-	org.opencontainers.image.description="RabbitMQ from the shell, without losing a message" \
+	org.opencontainers.image.description="RabbitMQ from the shell, with confirms and acknowledgements" \
 	org.opencontainers.image.licenses="MIT"
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libssl3 && \
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libssl3 libcurl4 zlib1g && \
 	rm -rf /var/lib/apt/lists/* /var/cache/apt/*
 COPY --from=build /out /
 USER 65534:65534
-CMD ["send", "--help"]
+CMD ["rmq"]

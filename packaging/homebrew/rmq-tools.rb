@@ -4,7 +4,7 @@
 #   export HOMEBREW_RMQ_TOOLS=$PWD/rmq-tools-0.3.0.tar.gz    # which scripts/dist has made on Linux
 #   brew install --formula ./packaging/homebrew/rmq-tools.rb
 class RmqTools < Formula
-  desc "RabbitMQ from the shell, without losing a message"
+  desc "RabbitMQ from the shell, with confirms and acknowledgements"
   homepage "https://www.rabbitmq.com/tutorials"
   url "file://#{ENV.fetch("HOMEBREW_RMQ_TOOLS")}"
   version "0.3.0"
@@ -16,6 +16,9 @@ class RmqTools < Formula
   depends_on "jansson"
   depends_on "openssl@3"
   depends_on "rabbitmq-c"
+
+  uses_from_macos "curl"
+  uses_from_macos "zlib"
 
   on_linux do
     depends_on "libbsd"

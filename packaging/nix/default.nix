@@ -8,7 +8,7 @@ pkgs.stdenv.mkDerivation {
   src = pkgs.lib.cleanSource ../..;
 
   nativeBuildInputs = with pkgs; [ cmake ninja pkg-config ];
-  buildInputs = with pkgs; [ jansson libbsd openssl rabbitmq-c ];
+  buildInputs = with pkgs; [ curl jansson libbsd openssl rabbitmq-c zlib ];
 
   # Folders below the prefix: programs look for their TLS module from where they are.
   cmakeFlags = [
@@ -16,14 +16,15 @@ pkgs.stdenv.mkDerivation {
     "-DCMAKE_INSTALL_LIBDIR=lib"
     "-DCMAKE_INSTALL_LIBEXECDIR=libexec"
     "-DSTATIC_CODEC=OFF"
+    "-DLIBCURL_FILE=${pkgs.curl.out}/lib/libcurl${pkgs.stdenv.hostPlatform.extensions.sharedLibrary}"
     "-DBUILD_TESTING=OFF"
     "-DPROGRAM_PREFIX=amqp-"
     "-DPLAIN_NAMES=ON"
   ];
 
   meta = {
-    description = "RabbitMQ from the shell, without losing a message";
+    description = "RabbitMQ from the shell, with confirms and acknowledgements";
     license = pkgs.lib.licenses.mit;
-    mainProgram = "amqp-send";
+    mainProgram = "rmq";
   };
 }
