@@ -105,7 +105,7 @@ enum rmq_type {			/* by AMQP's letters */
 	RMQ_STRING = 'S', RMQ_BYTES = 'x', RMQ_BOOL = 't', RMQ_INT8 = 'b', RMQ_UINT8 = 'B', RMQ_INT16 = 's',
 	RMQ_UINT16 = 'u', RMQ_INT32 = 'I', RMQ_UINT32 = 'i', RMQ_INT64 = 'l', RMQ_UINT64 = 'L',
 	RMQ_FLOAT = 'f', RMQ_DOUBLE = 'd',
-	RMQ_TIMESTAMP = 'T',	/* text: seconds since 1970, or RFC 3339 */
+	RMQ_TIMESTAMP = 'T',	/* text: seconds since 1970 */
 	RMQ_VOID = 'V',
 	RMQ_JSON = 0		/* text: a JSON value; objects become tables, arrays arrays */
 };
@@ -130,6 +130,7 @@ bool	 rmq_type_by_name(const char *name, enum rmq_type *);	/* "int", "bool", "ti
 /*
  * Where a message was before it was first dead-lettered; false: it never was, or its headers do not tell all of it.
  * https://www.rabbitmq.com/docs/dlx#effects
+ * If it first expired, as in a retry queue, and a consumer failed it later, that failure counts as the first death.
  */
 bool	 rmq_table_death(const struct rmq_table *, struct rmq_bytes *exchange, struct rmq_bytes *routing_key,
 	    struct rmq_bytes *queue);
@@ -159,6 +160,9 @@ struct rmq_properties {
 	uint8_t		 priority;
 	uint64_t	 timestamp;		/* seconds since 1970 */
 };
+
+/* Decodes RFC 4648 base64 into `out', which has room for text.len bytes; false: it is not base64. */
+bool	 rmq_base64_decode(struct rmq_bytes text, uint8_t *out, size_t *len);
 
 /*
  * JSON envelopes: one message is one object, and nothing of it is lost.

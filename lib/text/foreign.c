@@ -4,9 +4,9 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "base/error.h"
-#include "base/number.h"
 #include "text/foreign.h"
 
 #define RECIPE "see 'Dumps of other tools' in rmq-tools-cookbook(7)"
@@ -46,19 +46,32 @@ is_zero_value(const json_t *value)
 	return json_is_null(value) || (json_is_integer(value) && json_integer_value(value) == 0);
 }
 
+/* The one form in which Go writes a time: 2026-01-31T10:00:00[.123]Z, or with +01:00. */
+static bool
+read_go_time(const char *text, time_t *seconds, double *fraction)
+{
+	struct tm tm = { 0 }, zone = { 0 };
+	char *rest = text != NULL ? strptime(text, "%Y-%m-%dT%H:%M:%S", &tm) : NULL;
+	const char *end;
+
+	if (rest == NULL)
+		return false;
+	*fraction = *rest == '.' ? strtod(rest, &rest) : 0;
+	end = *rest == 'Z' ? rest + 1 : *rest == '+' || *rest == '-' ? strptime(rest + 1, "%H:%M", &zone) : NULL;
+	*seconds = timegm(&tm) + (time_t)(*rest == '-' ? 60 : -60) * (zone.tm_hour * 60 + zone.tm_min);
+	return end != NULL && *end == '\0' && *fraction < 1;
+}
+
 static bool
 convert_time(const struct json_reader *r, const struct mapping *m, const json_t *value, json_t *to)
 {
-	const char *text = json_string_value(value), *fraction;
-	uint64_t seconds;
+	time_t seconds;
+	double fraction;
 	json_t *number;
 
-	if (text == NULL || !number_parse_time(text, &seconds))
+	if (!read_go_time(json_string_value(value), &seconds, &fraction))
 		return json_refuse(r, m->theirs, "a date and time");
-	if (m->kind == RECEIVED_AT && (fraction = strchr(text, '.')) != NULL)
-		number = json_real((double)seconds + strtod(fraction, NULL));
-	else
-		number = json_integer((json_int_t)seconds);
+	number = m->kind == RECEIVED_AT ? json_real((double)seconds + fraction) : json_integer(seconds);
 	return json_object_set_new(to, m->ours, number) == 0 || rmq_no_memory(r->error);
 }
 

@@ -35,8 +35,8 @@ base64_digit(char c)
 }
 
 /* Every digit is six bits; a byte is written as soon as there are eight. */
-static bool
-decode_base64(struct rmq_bytes s, uint8_t *out, size_t *len)
+bool
+rmq_base64_decode(struct rmq_bytes s, uint8_t *out, size_t *len)
 {
 	const char *p = s.data;
 	size_t digits = s.len;
@@ -70,7 +70,7 @@ json_read_base64(const struct json_reader *r, const char *name, const json_t *js
 	amqp_pool_alloc_bytes(r->pool, s.len / 4 * 3 + 3, &room);
 	if (room.bytes == NULL)
 		return rmq_no_memory(r->error);
-	if (!decode_base64(s, room.bytes, &room.len))
+	if (!rmq_base64_decode(s, room.bytes, &room.len))
 		return json_refuse(r, name, "a string of base64");
 	*out = bytes_from_amqp(room);
 	return true;
