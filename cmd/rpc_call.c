@@ -84,12 +84,11 @@ choose_target(void)
 static struct rmq_bytes
 read_request(struct input *in, int argc, char *argv[])
 {
-	const struct source_default otherwise = { "30", "words, - or -f" };
 	struct rmq_bytes body = { 0 };
 	enum input_status got;
 
 	default_check(argc, &(struct destination_options){ queue, exchange, routing_key, NULL }, "-f FILE");
-	source_open(in, &otherwise, argc, argv);
+	source_open(in, "30", argc, argv);
 	while ((got = input_next(in, &body)) == INPUT_MORE)
 		input_await(in);
 	if (got == INPUT_TOO_LONG)

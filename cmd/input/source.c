@@ -24,15 +24,13 @@ add(struct input *in, const char *text, size_t len)
 
 /* Words are an input that is already at its end. */
 static void
-take_words(struct input *in, const struct source_default *otherwise, int argc, char *argv[])
+take_words(struct input *in, const char *default_text, int argc, char *argv[])
 {
 	int i;
 
 	*in = (struct input){ .fd = -1, .whole = true, .at_end = true };
-	if (argc == 0 && otherwise->text == NULL)
-		tool_usage("nothing to send: %s", otherwise->ways);
 	if (argc == 0)
-		add(in, otherwise->text, strlen(otherwise->text));
+		add(in, default_text, strlen(default_text));
 	for (i = 0; i < argc; i++) {
 		if (i > 0)
 			add(in, " ", 1);
@@ -55,14 +53,14 @@ open_input(struct input *in)
 }
 
 void
-source_open(struct input *in, const struct source_default *otherwise, int argc, char *argv[])
+source_open(struct input *in, const char *default_text, int argc, char *argv[])
 {
 	bool dash = argc == 1 && strcmp(argv[0], "-") == 0;
 
 	if (dash && input_options.file != NULL)
 		tool_usage("- and --file exclude each other");
 	if (!dash && !input_options.lines && input_options.file == NULL)
-		take_words(in, otherwise, argc, argv);
+		take_words(in, default_text, argc, argv);
 	else if (argc > 0 && !dash)
 		tool_usage("words and -l, -0, -D, -J or -f exclude each other");
 	else

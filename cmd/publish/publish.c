@@ -14,11 +14,13 @@
 #include "broker/loop.h"
 #include "input/options.h"
 #include "message/declare.h"
+#include "message/headers.h"
 #include "output/options.h"
 #include "output/progress.h"
 #include "publish/delay.h"
 #include "publish/due.h"
 #include "publish/sender.h"
+#include "tool/quantity.h"
 #include "tool/tool.h"
 
 enum { SPOOL_LIMIT = 3000 };	/* ms, in place of LINK_ONE_SHOT: the message is safe in any case */
@@ -65,7 +67,7 @@ static const char *
 set_pace(const struct opt *o, char *arg)
 {
 	(void)o;
-	return rate_thousandths(&pace, arg, "x") ? NULL : "not a pace (1x, 10x, 0.5x)";
+	return quantity_pace(arg, &pace);
 }
 
 static int64_t
@@ -89,7 +91,8 @@ publish_open(bool own_exchanges)
 	if (time_limit >= 0 && time_limit < config.first_limit)
 		config.first_limit = time_limit;
 	first_limit = config.first_limit;
-	if (eager && source_is_one_shot())
+	/* What a delivery limit means depends on the version of the broker, so its greeting has to be awaited. */
+	if (eager && source_is_one_shot() && !headers_have(declare_options.arguments, "x-delivery-limit"))
 		eager_recall(&config);
 	return connect_open(&config);
 }
@@ -174,7 +177,6 @@ open_files(struct sender *s)
 int
 publish(struct rmq *mq, const struct target *target, const char *default_text, int argc, char *argv[])
 {
-	const struct source_default otherwise = { default_text, "words, - or -l" };
 	struct sender s = {
 		.mq = mq,
 		.target = target,
@@ -190,7 +192,7 @@ publish(struct rmq *mq, const struct target *target, const char *default_text, i
 		.chat = chat,
 	};
 
-	source_open(&s.in, &otherwise, argc, argv);
+	source_open(&s.in, default_text, argc, argv);
 	open_files(&s);
 	delay_start(mq, target);
 	s.single = source_is_one_shot();

@@ -26,7 +26,6 @@ struct target {
 	const char	*name;		/* for messages: "queue 'hello'" */
 	enum route	 route;		/* what it means that no queue gets a message */
 	bool		 show_key;	/* in chat: 'key':'body' */
-	bool		 chosen;	/* the user named it, so the text is the user's too */
 	sender_prepare	*prepare;	/* what is done to each message before it is sent, or NULL */
 	/* Changes each envelope after it is parsed, or NULL.  false: it is a bad record. */
 	bool		(*rewrite_envelope)(struct rmq_envelope *envelope, struct rmq_error *why);
