@@ -38,7 +38,8 @@ add_binding(json_t *exchange, const char *type, const char *destination, const j
 static void
 add_bindings(json_t *exchanges)
 {
-	json_t *rows = api_get("bindings", "columns=source,destination_type,destination,routing_key,arguments");
+	json_t *rows = api_get("bindings",
+	    "sort=destination&columns=source,destination_type,destination,routing_key,arguments");
 	json_t *row, *source;
 	size_t i;
 

@@ -4,6 +4,7 @@
  * https://www.rabbitmq.com/tutorials/amqp-concepts#exchange-headers
  */
 #include "message/pairs.h"
+#include "order/durability.h"
 #include "order/order.h"
 #include "tool/tool.h"
 
@@ -61,7 +62,8 @@ order_bind(struct rmq_binding b, char **source)
 
 	open_session(&s, &b, source);
 	rmq_bind(s.mq, &b);
-	order_await(&s, RMQ_READY, -1, &e);
+	if (order_await(&s, RMQ_READY, -1, &e))
+		durability_check_binding(&s, &b);
 	return order_close(&s, EX_OK);
 }
 

@@ -24,6 +24,7 @@ struct order_session {
 	int64_t		 limit;		/* ms, of -W or else the command's own */
 	int64_t		 deadline;	/* of -W; negative: there was none */
 	bool		 late;		/* an answer did not come in time */
+	bool		 succeeded;	/* the work is done, so a failure of the session no longer counts */
 	bool		 reports_loss;	/* warn when the connection is lost */
 };
 

@@ -147,7 +147,7 @@ order_close(struct order_session *s, int status)
 {
 	const struct rmq_error *error = rmq_error(s->mq);
 
-	if (rmq_failed(s->mq) && status == EX_OK) {
+	if (rmq_failed(s->mq) && status == EX_OK && !s->succeeded) {
 		tool_warn("%s", error->text);
 		status = status_of(error->status);
 	} else if (s->connected && !s->late) {

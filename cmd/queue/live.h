@@ -14,7 +14,7 @@ void	live_flush(void);
 
 #define LIVE_OPTION(interval_ms, default_seconds) \
 	{ 0, "watch", "[SECS]", opt_seconds, interval_ms, \
-	    "refresh every SECS (default: " #default_seconds ") until interrupted, or for the time of -W", \
+	    .help = "refresh every SECS (default: " #default_seconds ") until interrupted, or for the time of -W", \
 	    .min = 100, .max = INT32_MAX, .value = INT64_C(1000) * (default_seconds), .common = true }
 
 #endif

@@ -36,7 +36,8 @@ sends_silently() { # OPTION...
 
 @test "a password that could be a port and a virtual host is not shown" {
 	run -64 send -u "amqp://guest:12/Secret@${AMQP_URL##*@}" x
-	[[ $output == *"it is not clear where the password ends"* && $output != *Secret* && $output != *12* ]]
+	[[ $output == *"it is not clear where the password ends (in a password write / as %2f, "* ]]
+	[[ $output != *Secret* && $output != *12* ]]
 }
 
 @test "the configuration may have a BOM, CRLF, comments, quotes and ~" {

@@ -76,15 +76,15 @@ for i in range(1, 1201):
 	diff tree - <<-'END'
 		orders (topic)
 		├─ # → exchange audit (headers)
-		│  ├─ → exchange orders (topic) ...
-		│  └─ {"region":"eu","x-match":"all"} → queue bill
+		│  ├─ {"region":"eu","x-match":"all"} → queue bill
+		│  └─ → exchange orders (topic) ...
 		└─ → alternate lost (missing)
 	END
 	LC_ALL=C on_terminal 'exchange list orders' | grep -Fx '|- # -> exchange audit (headers)'
 	[ "$(exchange list 'ord*' | tr '\t\n' ',;')" = 'orders,topic,durable,exchange,audit,#,;orders,topic,durable,alternate,lost,,;' ]
 	[ "$(exchange list amq.direct | tr '\t' ,)" = amq.direct,direct,durable,,,, ]
 	exchange list -J audit >audit.json
-	[ "$(json '[b["destination"] for b in it["bindings"]]' audit.json)" = '["orders", "bill"]' ]
+	[ "$(json '[b["destination"] for b in it["bindings"]]' audit.json)" = '["bill", "orders"]' ]
 }
 
 @test "a missing tag, a wrong login, virtual host or port are each named" {

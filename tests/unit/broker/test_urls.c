@@ -136,7 +136,7 @@ test_what_is_no_address_is_hidden_whole(void **state)
 	hides("amqps://h/?Password=abc", "amqps://xxxxxxxxxxxxxxx");
 	hides("amqps://h/?password=a&password=b", "amqps://xxxxxxxxxxxxxxxxxxxxxxxx");
 	hides("http://u:p@h", "http://xxxxx");
-	hides("amqp://a:b@c,amqp://u:p/q@h", "amqp://a:x@c,amqp://xxxxxxx");
+	hides("amqp://a:b@c,amqp://u:1/q@h", "amqp://a:x@c,amqp://xxxxxxx");
 }
 
 int

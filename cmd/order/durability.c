@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: MIT */
+/* See durability.h. */
+
+#include <stdio.h>
+#include <string.h>
+
+#include "broker/version.h"
+#include "message/name.h"
+#include "order/durability.h"
+#include "tool/tool.h"
+
+enum durability { UNKNOWN, DURABLE, TRANSIENT };
+
+/* The broker compares an exchange's type first, then durability, then the rest. */
+static enum durability
+await_durability(struct order_session *s, struct rmq_event *e)
+{
+	if (!order_answer(s, e)) {
+		*e = (struct rmq_event){ 0 };
+		return UNKNOWN;
+	}
+	if (rmq_bytes_contain(e->text, "inequivalent arg 'type'"))
+		return UNKNOWN;
+	if (rmq_bytes_contain(e->text, "inequivalent arg 'durable'"))
+		return TRANSIENT;
+	return e->code == 0 || rmq_bytes_contain(e->text, "inequivalent arg") ? DURABLE : UNKNOWN;
+}
+
+static enum durability
+of_queue(struct order_session *s, const char *name)
+{
+	struct rmq_event e;
+
+	rmq_probe_queue(s->mq, name);
+	return await_durability(s, &e);
+}
+
+/* The exchange must exist.  If `likely_type' is wrong, the refusal names the right one. */
+static enum durability
+of_exchange(struct order_session *s, const char *name, const char *likely_type)
+{
+	char refusal[NAME_BYTES + 1], type[64];
+	enum durability durability;
+	struct rmq_event e;
+	const char *current;
+
+	if (*name == '\0' || strncmp(name, "amq.", 4) == 0)
+		return DURABLE;
+	rmq_probe_exchange(s->mq, name, likely_type);
+	if ((durability = await_durability(s, &e)) != UNKNOWN || e.text.data == NULL)
+		return durability;
+	snprintf(refusal, sizeof refusal, "%.*s", RMQ_TEXT(e.text));
+	current = strstr(refusal, "but current is '");
+	if (current == NULL || sscanf(current, "%*[^']%*[']%63[^']", type) != 1)
+		return UNKNOWN;
+	rmq_probe_exchange(s->mq, name, type);
+	return await_durability(s, &e);
+}
+
+/* From RabbitMQ 4.3 on, transient exchanges survive a restart. */
+static bool
+begin_check(struct order_session *s)
+{
+	s->succeeded = true;
+	return !version_reaches(s->mq, 4, 3);
+}
+
+static const char *
+guess_type(const struct rmq_binding *b)
+{
+	if (b->arguments != NULL)
+		return "headers";
+	return *b->routing_key == '\0' ? "fanout" : strpbrk(b->routing_key, ".*#") != NULL ? "topic" : "direct";
+}
+
+void
+durability_check_binding(struct order_session *s, const struct rmq_binding *binding)
+{
+	const char *name = binding->queue != NULL ? binding->queue : binding->destination;
+
+	if (!begin_check(s) || of_exchange(s, binding->exchange, guess_type(binding)) != TRANSIENT)
+		return;
+	if ((binding->queue != NULL ? of_queue(s, name) : of_exchange(s, name, "topic")) == DURABLE)
+		tool_warn("warning: exchange '%s' is transient: a broker restart removes it, and the binding of "
+		    "durable %s '%s' with it", binding->exchange, s->kind, name);
+}
+
+void
+durability_check_dead_letters(struct order_session *s, const char *queue, const struct rmq_table *arguments)
+{
+	char exchange[NAME_BYTES + 1];
+	struct rmq_bytes name;
+	struct rmq_event e;
+
+	if (!rmq_table_string(arguments, "x-dead-letter-exchange", &name) || name.len == 0 || !begin_check(s))
+		return;
+	snprintf(exchange, sizeof exchange, "%.*s", RMQ_TEXT(name));
+	rmq_look_at_exchange(s->mq, exchange);
+	if (order_answer(s, &e) && e.code == 0 && of_exchange(s, exchange, "fanout") == TRANSIENT)
+		tool_warn("warning: exchange '%s' is transient: after a broker restart the dead letters of queue '%s' "
+		    "are dropped", exchange, queue);
+}
