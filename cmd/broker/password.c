@@ -28,14 +28,24 @@ mistake(const char *text, size_t len)
 	return NULL;
 }
 
+/* The length without the final line end and any blank lines after it. */
+static size_t
+without_final_lines(const char *text, size_t len)
+{
+	for (size_t i = len; i > 0; i--)
+		if (text[i - 1] == '\n' || text[i - 1] == '\r')
+			len = i - 1;
+		else if (text[i - 1] != ' ' && text[i - 1] != '\t')
+			break;
+	return len;
+}
+
 char *
 password_take(char *text, size_t len, const char **wrong)
 {
-	size_t start = encoding_bom_length(text, len), end = len;
+	size_t start = encoding_bom_length(text, len), end = without_final_lines(text, len);
 	char *copy = NULL;
 
-	while (end > start && (text[end - 1] == '\n' || text[end - 1] == '\r'))
-		end--;
 	if ((*wrong = encoding_problem(text, len)) == NULL && (*wrong = mistake(text + start, end - start)) == NULL &&
 	    (copy = strndup(text + start, end - start)) == NULL)
 		*wrong = "out of memory";

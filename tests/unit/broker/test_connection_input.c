@@ -75,7 +75,7 @@ passwords_survive_any_editor(void **state)
 	(void)state;
 	for (int i = 0; i < ROUNDS; i++) {
 		random_word(word, "a #;\"'\t");
-		snprintf(file, sizeof file, "%s%s%s", ONE_OF("", BOM), word, ONE_OF("", "\n", "\r\n", "\r", "\r\n\r\n"));
+		snprintf(file, sizeof file, "%s%s%s", ONE_OF("", BOM), word, ONE_OF("", "\n", "\r\n", "\r", "\n \r\n"));
 		password = password_take(file, strlen(file), &wrong);
 		assert_non_null(password);
 		assert_string_equal(password, word);
