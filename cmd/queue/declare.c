@@ -10,6 +10,7 @@
 #include "message/age.h"
 #include "message/name.h"
 #include "message/pairs.h"
+#include "order/durability.h"
 #include "order/order.h"
 #include "queue/queue.h"
 #include "tool/tool.h"
@@ -177,6 +178,7 @@ queue_declare(char **operands)
 	    .accept = "--if-missing",
 	    .arguments = arguments,
 	});
-	order_await(&s, RMQ_READY, -1, &e);
+	if (order_await(&s, RMQ_READY, -1, &e) && !transient)
+		durability_check_dead_letters(&s, operands[0], arguments);
 	return order_close(&s, EX_OK);
 }
