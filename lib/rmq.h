@@ -320,7 +320,7 @@ bool		 rmq_reject(struct rmq *, uint64_t tag, bool requeue);
  * delivery stays where it is.  False: the body came in one frame and has no buffer of its own, nothing was done.
  */
 bool		 rmq_take_body(struct rmq *, const struct rmq_delivery *, struct rmq_buffer *);
-/* Ends the n-th rmq_consume() for good, after its first delivery or RMQ_LOST.  Deliveries in transit still arrive. */
+/* Ends the n-th rmq_consume() for good, if there is one.  Deliveries in transit still arrive. */
 void		 rmq_cancel(struct rmq *mq, unsigned consumer);
 void		 rmq_stop_consuming(struct rmq *);	/* what was delivered can still be settled */
 void		 rmq_resume_consuming(struct rmq *);	/* after RMQ_STOPPED; before it, nothing happens */

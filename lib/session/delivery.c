@@ -67,7 +67,8 @@ delivered(struct rmq *mq, const amqp_basic_deliver_t *d, const struct content_he
 	/* The rest of a channel may come when the next one, of the same number, is open: the broker takes it back. */
 	if (step == NULL && mq->reopened)
 		return false;
-	if (step == NULL || !step->done)
+	/* A stream with two consumers on this channel may deliver to the second ahead of its consume-ok. */
+	if (step == NULL || !(step->done || (step->asked && rmq_bytes_contain(h->properties, STEP_OFFSET))))
 		return session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a delivery for an unknown consumer");
 	if (!step->no_ack && !hold(mq, d->delivery_tag, h->properties))
 		return false;

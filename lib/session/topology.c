@@ -173,7 +173,7 @@ topology_done(struct rmq *mq, struct step *s, amqp_method_number_t reply, void *
 		    (const char *)declared->queue.bytes);
 	if (s->kind == STEP_QUEUE && s->declare == RMQ_FIND_OR_MAKE && topology_looks_first(s) && !s->passive)
 		session_event(mq, (struct rmq_event){ .type = RMQ_MADE, .text = rmq_bytes(s->queue) });
-	if (s->kind == STEP_CONSUME && mq->stopping)
+	if (s->kind == STEP_CONSUME && (mq->stopping || s->skipped))
 		subscription_cancel(mq, s->tag);
 	else if (s->kind == STEP_CONSUME && mq->state == SESSION_READY) {
 		session_event(mq, (struct rmq_event){ .type = RMQ_SUBSCRIBED });
