@@ -8,7 +8,9 @@
 
 #include "broker/connect.h"
 #include "broker/limits.h"
+#include "broker/wear.h"
 #include "consume/consume.h"
+#include "match/hooks.h"
 #include "message/declare.h"
 #include "message/name.h"
 #include "output/options.h"
@@ -26,22 +28,26 @@ static const struct opt options[] = {
 static const struct tool tool = {
 	.name = "receive",
 	.about = "print the messages of a queue",
-	.groups = { options, opt_consume, opt_consumer, opt_stream, opt_peek, opt_limit, opt_output, opt_declare,
-	    opt_connect },
+	.groups = { options, opt_consume, opt_hooks, opt_consumer, opt_delivery_limit, opt_stream, opt_peek, opt_limit,
+	    opt_output, opt_declare, opt_connect },
 	.examples = { "@ -q orders --until-empty", "@ -q orders -J -c 2 > orders.json" },
 };
 
-/* Who only wants what is there gets no new queue, nor who reads a stream. */
+/* Who only wants what is there gets no new queue without --declare, nor who reads a stream. */
 static void
 declare(struct rmq *mq, const char *name)
 {
 	bool exclusive = declare_options.exclusive;
-	bool there = limit_options.until_empty || consume_finds_stream();
+	bool there = (limit_options.until_empty && !declare_is_given()) || consume_finds_stream();
 	enum rmq_declare automatic = there ? RMQ_FIND : RMQ_FIND_OR_MAKE;
+	enum rmq_declare how = declare_how(name, exclusive ? RMQ_MAKE : automatic);
 
+	/* --until-empty polls with passive declares; if these are denied, that must be known before any delivery. */
+	if (how == RMQ_ASSUME && limit_options.until_empty)
+		how = RMQ_FIND;
 	rmq_declare_queue(mq, &(struct rmq_queue){
 	    .name = name,
-	    .declare = declare_how(name, exclusive ? RMQ_MAKE : automatic),
+	    .declare = how,
 	    .transient = exclusive,
 	    .exclusive = exclusive,
 	    .arguments = declare_options.arguments,

@@ -11,8 +11,10 @@
 
 #include "broker/connect.h"
 #include "broker/limits.h"
+#include "broker/wear.h"
 #include "consume/consume.h"
 #include "consume/tap.h"
+#include "match/hooks.h"
 #include "message/declare.h"
 #include "message/name.h"
 #include "message/pairs.h"
@@ -48,8 +50,9 @@ static const struct tool tool = {
 	.name = "receive-logs",
 	.about = "print what is published to an exchange",
 	.operands = "[KEY ... | NAME=VALUE ...]",
-	.groups = { options, opt_consume, opt_consumer, opt_stream, opt_limit, opt_output, opt_declare_tap,
-	    opt_connect },
+	.name_operands = true,
+	.groups = { options, opt_consume, opt_hooks, opt_consumer, opt_delivery_limit, opt_stream, opt_limit,
+	    opt_output, opt_declare_tap, opt_connect },
 	.examples = { "@", "@ --type=topic '#'" },
 	.aliases = {
 		{ "receive-logs-direct", { "--type=direct" }, "SEVERITY ...", "@ warning error" },
@@ -61,8 +64,7 @@ static const struct tool tool = {
 static const char *
 set_syslog(const struct opt *o, char *arg)
 {
-	(void)o;
-	(void)arg;
+	(void)o, (void)arg;
 	output_options.format = "%y\\n";
 	return NULL;
 }
@@ -130,6 +132,7 @@ main(int argc, char *argv[])
 		.line = type == FANOUT ? "%s" : "%r:%s",
 		.chat = type == FANOUT ? " [x] %s" : " [x] %r:%s",
 		.waiting = " [*] Waiting for logs. To exit press CTRL+C\n",
+		.bound_to = queue != NULL && !declare_options.exclusive ? exchange : NULL,
 		.misses = queue == NULL,
 	};
 	mq = consume_open(tool.name, &what);

@@ -2,8 +2,8 @@
 /*
  * --checkpoint: a file that says where in its stream the next run goes on.
  *
- * It has the offset after the last message that was written, and synced in a file.  Until there was one the next run
- * begins as this one did.
+ * It has the offset after the last message that was written, and synced in a file.  Until there was one it has the
+ * offset at which the first run began: see probe.c.
  *
  * A stream that was made anew sends nothing before it has come as far, and one that drops what is old may have dropped
  * more than was read.  So reading begins with the last message that was written, which has to come first.  If nothing
@@ -33,7 +33,8 @@ const char *bookmark_file;
 
 static struct state	 state;
 static const char	*vhost;
-static uint64_t		 saved;		/* offset; 0: none */
+static uint64_t		 saved;		/* offset */
+static bool		 positioned;	/* the file has one */
 static int64_t		 saved_at;
 static uint64_t		 begin;		/* what is before this offset was written earlier; 0: nothing was */
 static int		 error;		/* errno of the save that failed */
@@ -63,6 +64,7 @@ take(json_t *json)
 	if (strcmp(queue, state.what) != 0 || strcmp(its_vhost, vhost) != 0)
 		state_refuse(&state, "it is of queue '%s' in virtual host '%s'", queue, its_vhost);
 	saved = (uint64_t)offset;
+	positioned = json_object_get(json, "offset") != NULL;
 }
 
 /* false: errno tells why. */
@@ -73,7 +75,7 @@ write_state(uint64_t offset)
 	char *text = NULL;
 	bool ok;
 
-	if (offset > 0)
+	if (positioned)
 		json_object_set_new(json, "offset", json_integer((json_int_t)offset));
 	text = json_dumps(json, JSON_PRESERVE_ORDER);
 	json_decref(json);
@@ -83,24 +85,22 @@ write_state(uint64_t offset)
 	return ok;
 }
 
-/*
- * Where the user said is for the first run alone; without a word that misses nothing.  A broker that filters may leave
- * out the message that was written last.
- */
+/* Where the user said is for the first run alone; without a word that misses nothing. */
 static void
-choose_offset(bool filtered)
+choose_offset(void)
 {
 	const char *wrong = NULL;
 
 	begin = saved;
-	awaited = saved > 0 && !filtered ? LAST : ANY;
-	if (saved > 0 || !headers_have(consumer_arguments, STREAM_OFFSET))
+	if (positioned)
+		awaited = saved > 0 ? LAST : FIRST;
+	if (positioned || !headers_have(consumer_arguments, STREAM_OFFSET))
 		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_STRING, "first");
 	if (wrong != NULL)
 		tool_fail(EX_OSERR, "cannot receive: %s", wrong);
 }
 
-/* 0: from the first message on, as the arguments say. */
+/* 0: from the first message on. */
 static uint64_t
 next_offset(void)
 {
@@ -126,7 +126,7 @@ read_again(struct receiver *r)
 }
 
 void
-bookmark_open(const struct consume *what, const struct rmq_config *config, bool filtered)
+bookmark_open(const struct consume *what, const struct rmq_config *config)
 {
 	json_t *json;
 
@@ -143,7 +143,22 @@ bookmark_open(const struct consume *what, const struct rmq_config *config, bool 
 	else if (!write_state(0))
 		tool_fail(EX_CANTCREAT, "cannot write checkpoint '%s': %s", bookmark_file, strerror(errno));
 	json_decref(json);
-	choose_offset(filtered);
+	choose_offset();
+}
+
+bool
+bookmark_lacks_position(void)
+{
+	return bookmark_file != NULL && !positioned;
+}
+
+void
+bookmark_set_position(uint64_t offset)
+{
+	positioned = true;
+	if (!write_state(offset))
+		error = errno;
+	saved = offset;
 }
 
 /* Offsets have gaps, so nobody knows whether there was a message. */
@@ -221,9 +236,7 @@ bookmark_save(uint64_t offset)
 {
 	if (bookmark_time(offset) < 0)
 		return;
-	if (!write_state(offset))
-		error = errno;
-	saved = offset;
+	bookmark_set_position(offset);
 	saved_at = rmq_now();
 }
 

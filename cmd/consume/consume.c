@@ -4,7 +4,7 @@
  * more and all that was taken is settled; closing, until the broker said that
  * it has the acknowledgements.  When and how it ends is in end.c, whether there
  * is more in empty.c; stream.c and bookmark.c are about streams, peek.c is about
- * --peek.  receiver.c is below them all.
+ * --peek, deliver.c about each message.  receiver.c is below them all.
  */
 
 #include <stdio.h>
@@ -16,6 +16,7 @@
 #include "broker/loop.h"
 #include "consume/consume.h"
 #include "consume/receiver.h"
+#include "consume/summary.h"
 #include "message/declare.h"
 #include "output/print.h"
 #include "output/progress.h"
@@ -34,8 +35,8 @@ const struct opt opt_consume[] = {
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &prefetch,
 	    "unacknowledged messages at most (default: adapts)",
 	    .min = 1, .max = UINT16_MAX },
-	{ 0, "filter", "EXPR", filter_add, &receiver_filters,
-	    "only messages with NAME=VALUE, NAME~GLOB or NAME; \"!\" negates", .many = true },
+	{ 0, "filter", "EXPR", match_add, &receiver_filters,
+	    "only messages that match, such as region=eu or .total>100; see rmq-tools(7)", .many = true },
 	{ 0, "rate", "N[/s]", rate_set, &rate, "messages per second at most" },
 	{ 'A', "no-ack", NULL, opt_flag, &no_ack, "receive without acknowledgements; what is not printed is lost" },
 	{ 0, "auto-ack", .ours = "use --no-ack" },
@@ -52,8 +53,7 @@ check_options(const struct consume *what)
 		tool_usage("--no-ack and --peek exclude each other");
 	if (no_ack && stream_expected())
 		tool_usage("a stream needs acknowledgements: it has no --no-ack");
-	if (peek_only && limit_options.count > UINT16_MAX)
-		tool_usage("--peek can look at %d messages at most", UINT16_MAX);
+	peek_check();
 	limit_options.until_empty = limit_options.until_empty || peek_only;
 }
 
@@ -63,7 +63,7 @@ consume_open(const char *program, const struct consume *what)
 	config = connect_config(program);
 	check_options(what);
 	print_choose(what->line, what->chat);
-	bookmark_open(what, &config, stream_filtered());
+	bookmark_open(what, &config);
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
 	return connect_open(&config);
@@ -73,10 +73,12 @@ consume_open(const char *program, const struct consume *what)
 static void
 choose_prefetch(struct receiver *r)
 {
-	bool chooses = receiver_filters.count > 0;
+	bool chooses = receiver_selects();
 	int64_t count = chooses ? -1 : limit_options.count;
 	int otherwise = chooses && peek_only ? PREFETCH_CHOOSING : PREFETCH;
 
+	if (summary_wanted() && !stream_expected())
+		otherwise = UINT16_MAX;
 	r->prefetch = (uint64_t)(prefetch > 0 ? prefetch : otherwise);
 	if (count >= 0 && (count < (int64_t)r->prefetch || (peek_only && prefetch == 0)))
 		r->prefetch = (uint64_t)count;
@@ -96,6 +98,15 @@ subscribe(struct receiver *r)
 		    .queue = r->what->queues[i], .prefetch = (uint16_t)r->sources[i].pace.first, .no_ack = no_ack,
 		    .browse = peek_only && !stream_expected(), .arguments = consumer_arguments });
 	bookmark_start(r);
+	probe_start(r);
+}
+
+static bool
+has_limit(void)
+{
+	const struct limit_options *o = &limit_options;
+
+	return o->until_empty || o->count >= 0 || o->timeout >= 0 || o->idle_timeout >= 0;
 }
 
 static void
@@ -112,7 +123,11 @@ start(struct receiver *r)
 	rate_start(&r->rate, rate);
 	loop_catch_end();
 	giveback_begin(&r->back, &config, r->mq);
+	r->back.browsing = peek_only;
+	r->hooks = hooks_open(hooks_options());
 	print_open(&r->out, &r->folder, sync_files && !no_ack && !peek_only, pace_group(r));
+	if (!no_ack && !peek_only && !r->what->misses)
+		output_track_reader(&r->out, has_limit());
 	progress_start(r->out.kind == OUTPUT_FOLDER || progress_beside_output());
 	subscribe(r);
 }
@@ -120,62 +135,13 @@ start(struct receiver *r)
 /* Events. */
 
 static void
-print(struct receiver *r, const struct rmq_delivery *d, uint64_t cookie)
+warn_transient(const struct receiver *r)
 {
-	print_message(&r->out, r->mq, d, receiver_queue(r, d->consumer), cookie);
-	r->taken++;
-	rate_spend(&r->rate);
-	if (limit_options.count >= 0 && r->taken >= (uint64_t)limit_options.count)
-		receiver_stop(r);
-}
+	const char *exchange = r->what->bound_to;
 
-/* What the output is to say once the message is written. */
-static uint64_t
-take(const struct receiver *r, struct source *s, const struct rmq_delivery *d)
-{
-	if (bookmark_file == NULL)
-		return r->takes ? d->tag : 0;
-	s->tag = d->tag;
-	return (uint64_t)s->offset + 1;
-}
-
-/* What is left out is done with, where nobody else would get it.  A copy looks as if it came from a stream. */
-static bool
-leaves_out(struct receiver *r, const struct source *s, const struct rmq_delivery *d)
-{
-	bool stream = s->stream && (!peek_only || stream_expected());
-
-	if (!stream && !r->what->misses)
-		return false;
-	if (stream && bookmark_file != NULL)
-		bookmark_left_out(r, (uint64_t)s->offset);
-	if (!r->no_ack)
-		rmq_ack(r->mq, d->tag, false);
-	return true;
-}
-
-/* What comes after the end, or is left out, is only counted: say_goodbye() gives it back. */
-static void
-on_delivered(struct receiver *r, const struct rmq_delivery *d)
-{
-	struct source *s = &r->sources[d->consumer];
-	bool wanted = stream_wants(r, s, d) && receiver_wants(r, d);
-	uint64_t cookie;
-
-	s->held++;
-	empty_found(&r->empty);
-	pace_came(r, d);
-	if (!wanted && leaves_out(r, s, d))
-		return;
-	if (!r->no_ack && !s->stream)
-		giveback_look(&r->back, d, receiver_queue(r, d->consumer));
-	if (!wanted)
-		return;
-	cookie = take(r, s, d);
-	if (r->ending < ENDING_STOPPING) {
-		peek_warn(r, d);
-		print(r, d, cookie);
-	}
+	if (exchange != NULL && rmq_exchange_is_transient(r->mq, exchange))
+		tool_warn("warning: exchange '%s' is transient: a broker restart can drop its binding to queue '%s'; "
+		    "use an exchange created with --durable", exchange, r->what->queues[0]);
 }
 
 static void
@@ -184,6 +150,9 @@ on_ready(struct receiver *r, const struct rmq_event *e)
 	bool first = !r->link.was_up, misses = r->what->misses || stream_misses(r);
 	const char *words = link_event(&r->link, e);
 
+	if (first)
+		warn_transient(r);
+	probe_ready(r);
 	if (first && r->ending < ENDING_STOPPING && !peek_only && !limit_options.until_empty)
 		print_chat(&r->out, r->what->waiting);
 	if (!first && words != NULL)
@@ -208,8 +177,20 @@ forget_tags(struct receiver *r)
 {
 	giveback_lost(&r->back);
 	for (size_t i = 0; i < r->what->nqueues; i++)
-		r->sources[i].held = 0;
+		r->sources[i].held = r->sources[i].dropped = 0;
 	pace_lost(r);
+}
+
+/* A queue delivers everything again, while a stream continues where it was. */
+static void
+expect_redelivery(struct receiver *r)
+{
+	if (summary_wanted() && !stream_expected()) {
+		deliver_cancel(r);
+		summary_reset();
+		r->taken = 0;
+	}
+	r->taken_at_loss = r->no_ack ? 0 : r->taken + hooks_pending(r->hooks);
 }
 
 /*
@@ -227,6 +208,8 @@ on_lost(struct receiver *r, const struct rmq_event *e)
 	forget_tags(r);
 	if (r->ending >= ENDING_STOPPING)
 		ending_lost(&r->ending);
+	else
+		expect_redelivery(r);
 }
 
 static void
@@ -237,6 +220,15 @@ on_stopped(struct receiver *r)
 		rmq_resume_consuming(r->mq);
 	else
 		ending_reach(&r->ending, ENDING_STOPPED);
+}
+
+static void
+on_delivered(struct receiver *r, const struct rmq_delivery *d)
+{
+	if (d->consumer >= r->what->nqueues)
+		probe_delivered(r, d);
+	else if (deliver_message(r, d))
+		r->active = true;
 }
 
 static void
@@ -278,13 +270,13 @@ on_event(struct receiver *r, const struct rmq_event *e)
 	}
 }
 
-/* While the reader is slow, or the next one is not due, deliveries stay in the session. */
+/* While the reader is slow, a command runs, or the next one is not due, deliveries stay in the session. */
 static bool
 holds(struct receiver *r)
 {
 	bool due = rate_ready(&r->rate);
 
-	return r->ending < ENDING_STOPPING && (!due || output_full(&r->out));
+	return r->ending < ENDING_STOPPING && (!due || output_full(&r->out) || hooks_pending(r->hooks) > 0);
 }
 
 /* A session that wants to be called at once has something else to tell, and that comes first. */
@@ -292,16 +284,15 @@ static void
 take_events(struct receiver *r)
 {
 	struct rmq_event e;
-	bool some = false;
 
-	while (!holds(r) && rmq_next(r->mq, &e)) {
+	r->active = false;
+	deliver_results(r);
+	while (!holds(r) && rmq_next(r->mq, &e))
 		on_event(r, &e);
-		some = some || e.type == RMQ_DELIVERED;
-	}
 	if (holds(r) && rmq_pending(r->mq) && rmq_next(r->mq, &e))
 		on_event(r, &e);
 	r->held = holds(r);
-	if (some || r->held)
+	if (r->active || receiver_is_busy(r))
 		r->last = rmq_now();
 }
 
@@ -317,22 +308,24 @@ wait_for_more(struct receiver *r)
 {
 	struct rmq *const sessions[] = { rmq_failed(r->mq) ? NULL : r->mq, r->back.outbox.mq };
 	int64_t deadline = loop_earlier(output_deadline(&r->out), receiver_deadline(r)), count = limit_options.count;
+	struct pollfd fds[2];
 
+	deadline = loop_earlier(deadline, loop_earlier(hooks_prepare(r->hooks, &fds[1]), probe_deadline()));
 	deadline = loop_earlier(deadline, receiver_ask_time(r));
 	deadline = loop_earlier(deadline, pace_time(r));
 	if (r->ending < ENDING_STOPPING)
 		deadline = loop_earlier(deadline, rate_time(&r->rate));
 	if (r->held && !holds(r))
 		deadline = 0;		/* what was held can be taken now */
-	r->poll.fd = r->out.error == 0 && !reader_may_go(r) ? r->out.fd : -1;
-	r->poll.events = output_events(&r->out);
-	r->poll.revents = 0;
+	fds[0] = (struct pollfd){
+	    .fd = r->out.error == 0 && !reader_may_go(r) ? r->out.fd : -1, .events = output_events(&r->out) };
 	deadline = loop_earlier(deadline, giveback_deadline(&r->back));
 	deadline = loop_earlier(deadline, loop_earlier(bookmark_time(r->out.settled), bookmark_deadline(r)));
 	progress_tell(&(struct progress_state){
 	    .counts = { { r->taken, "received" } }, .at = r->taken, .size = count >= 0 ? (uint64_t)count : 0 });
 	deadline = loop_earlier(deadline, progress_time());
-	loop_wait(sessions, 2, &r->poll, 1, deadline);
+	loop_wait(sessions, 2, fds, 2, deadline);
+	r->revents = fds[0].revents;
 }
 
 int
@@ -360,6 +353,8 @@ consume(struct rmq *mq, const struct consume *what)
 	receiver_give_back_late(&r);
 	error = *rmq_error(mq);
 	snprintf(r.trouble, sizeof r.trouble, "%s", rmq_trouble(mq));
+	hooks_free(r.hooks);
+	summary_reset();
 	giveback_free(&r.back);
 	rmq_free(mq);
 	status = receiver_report(&r, &error);

@@ -3,8 +3,8 @@
  * consume - what the receivers share: from a subscription to standard output
  *
  * A message is acknowledged after it was written (and synced, in a regular
- * file).  What was delivered and is not to be printed goes back to its queue,
- * and with --peek all of it.
+ * file; and read, in a pipe).  What was delivered and is not to be printed
+ * goes back to its queue, and with --peek all of it.
  * While the reader of standard output is slow no more is taken, and the
  * connection stays alive.
  *
@@ -26,7 +26,7 @@
 /* How messages are received; opt_output and opt_limit count too. */
 extern const struct opt opt_consume[];
 extern const struct opt opt_stream[];	/* --offset, --checkpoint, --stream-filter, --match-unfiltered */
-extern const struct opt opt_peek[];	/* --peek */
+extern const struct opt opt_peek[];	/* --peek, --count-by */
 
 struct consume {
 	const char *const *queues;	/* a NULL among them is the one that the broker named */
@@ -34,6 +34,7 @@ struct consume {
 	const char	*line;		/* the format of a message for programs */
 	const char	*chat;		/* and for people */
 	const char	*waiting;	/* tells people that the subscription stands */
+	const char	*bound_to;	/* the exchange that a durable queue is bound to, or NULL */
 	bool		 misses;	/* what is published while the connection is away never comes */
 	bool		 tells_made;	/* people hear of a queue that was not there: its name may be mistyped */
 };

@@ -9,13 +9,26 @@
 #include "consume/receiver.h"
 #include "tool/tool.h"
 
+enum { LOCKED_MS = 2000 };	/* how long a peek waits for the first message of a queue that has some */
+
+/* A stream that is being fed is never quiet, so a queue whose messages have offsets is asked at once. */
+static bool
+suspects_stream(const struct receiver *r)
+{
+	for (size_t i = 0; i < r->what->nqueues; i++)
+		if (r->sources[i].stream && r->sources[i].voice == EMPTY_UNKNOWN)
+			return !stream_has_offset();
+	return false;
+}
+
 int64_t
 receiver_ask_time(const struct receiver *r)
 {
-	if (!limit_options.until_empty || !r->link.up || r->ending >= ENDING_STOPPING || output_full(&r->out) ||
-	    r->held || bookmark_deadline(r) >= 0)
+	if (!limit_options.until_empty || !r->link.up || r->ending >= ENDING_STOPPING || bookmark_deadline(r) >= 0)
 		return -1;
-	return empty_time(&r->empty, r->last);
+	if (suspects_stream(r))
+		return empty_time(&r->empty, 0);
+	return receiver_is_busy(r) ? -1 : empty_time(&r->empty, r->last);
 }
 
 void
@@ -32,30 +45,35 @@ receiver_ask(struct receiver *r)
 
 /* Who only looks does not wait for what another consumer will get. */
 static bool
-gives_none(const struct receiver *r, const struct source *s, const struct rmq_event *e)
+gives_none(const struct receiver *r, struct source *s, const struct rmq_event *e)
 {
-	bool silent = e->messages == 0 && e->consumers == 0 && s->voice == EMPTY_COUNTS;	/* which was said */
+	int64_t limit = peek_only && e->messages > 0 && s->held == 0 ? LOCKED_MS : EMPTY_STALL;
 
-	if (!peek_only || s->held >= r->prefetch || (e->messages == 0 && !silent) || rmq_now() < r->last + EMPTY_STALL)
+	if (rmq_now() < r->last + limit)
 		return false;
-	if (!silent && r->empty.rounds > 0)	/* the broker is asked twice */
+	if (e->messages > 0 && !s->locked) {
 		tool_warn("queue '%s' has %" PRIu32 " messages but sends none: "
 		    "another consumer is its single active one",
 		    receiver_queue(r, (size_t)(s - r->sources)), e->messages);
-	return true;
+		s->locked = true;
+	}
+	return peek_only;
 }
 
 static bool
 is_empty(const struct receiver *r, struct source *s, const struct rmq_event *e)
 {
-	bool looked_through = peek_only && s->held >= r->prefetch;
+	bool looked_through = peek_only && s->held - s->dropped >= r->prefetch;
 	bool empty;
 
-	if (s->seen && !s->stream)
+	if (e->code == 0 && s->seen && !s->stream)
 		s->voice = EMPTY_COUNTS;
 	empty = empty_says(e, &s->voice, r->last);
-	if (e->code != 0 || s->voice == EMPTY_SILENT)
-		return empty;
+	if (s->stream && s->voice == EMPTY_SILENT && !stream_has_offset())
+		s->at_end = true;	/* without an offset, reading began at the end */
+	if (e->code != 0 || s->voice == EMPTY_SILENT || s->at_end)
+		return empty || s->at_end;
+	s->shared = e->consumers > 1;
 	s->rest = looked_through ? e->messages : 0;
 	return empty || looked_through || gives_none(r, s, e);
 }
@@ -69,6 +87,7 @@ receiver_answered(struct receiver *r, const struct rmq_event *e)
 	if (r->empty.waiting == 0 || r->ending >= ENDING_STOPPING)
 		return;
 	s = &r->sources[r->what->nqueues - r->empty.waiting];
-	if (empty_answered(&r->empty, is_empty(r, s, e)))
+	r->drained = empty_answered(&r->empty, is_empty(r, s, e) && hooks_pending(r->hooks) == 0);
+	if (r->drained)
 		receiver_stop(r);
 }

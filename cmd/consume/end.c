@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* When a receiver ends, and what it says then. */
 
+#include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
 
@@ -22,7 +23,7 @@ static int64_t
 idle_end(const struct receiver *r)
 {
 	int64_t idle = limit_options.idle_timeout;
-	bool waits = r->link.up && !r->held && !output_full(&r->out) && bookmark_deadline(r) < 0;
+	bool waits = r->link.up && !receiver_is_busy(r) && bookmark_deadline(r) < 0;
 
 	return idle >= 0 && waits ? r->last + idle : -1;
 }
@@ -88,24 +89,45 @@ report_few(const struct receiver *r)
 	return EX_FEWER;
 }
 
+static int
+report_repeats(const struct receiver *r)
+{
+	tool_warn("%s, and %" PRIu64 " of the %" PRIu64 " printed messages may be duplicates", r->link.loss, r->repeats,
+	    r->taken);
+	return EX_TEMPFAIL;
+}
+
 /* Fewer messages than were asked for, or none because there was no broker. */
 static int
 report_limits(const struct receiver *r)
 {
 	int64_t count = limit_options.count;
+	int status;
 
 	if (!r->link.was_up && r->signal == 0) {
 		tool_warn("cannot receive messages: no connection before the time limit%s%s",
 		    has_trouble(r) ? ": " : "", r->trouble);
 		return EX_UNAVAILABLE;
 	}
+	status = peek_report(r);
 	if (count >= 0 && r->taken < (uint64_t)count)
 		return report_few(r);
+	if (count >= 0 && r->repeats > 0)
+		return report_repeats(r);
 	if (has_trouble(r))
 		tool_warn("there is no connection at the end: %s", r->trouble);
-	else if (count < 0 && r->signal == 0)
-		peek_report_rest(r);
-	return EX_OK;
+	return status;
+}
+
+/* A reader that leaves after it has read everything, as head(1) may, needs no comment. */
+static int
+report_output(const struct receiver *r)
+{
+	const struct reader *reader = &r->out.reader;
+
+	if (r->out.error == EPIPE && reader->tracked && (reader_pending(reader) || reader->read == 0))
+		tool_warn("the reader of standard output has exited; unread messages stay in the queue");
+	return print_failed(&r->out);
 }
 
 int
@@ -114,7 +136,7 @@ receiver_report(const struct receiver *r, const struct rmq_error *error)
 	int status;
 
 	if (r->out.error != 0)
-		return print_failed(&r->out);
+		return report_output(r);
 	if ((status = bookmark_report(r)) != EX_OK)
 		return status;
 	if (error->status != RMQ_OK) {
@@ -127,5 +149,7 @@ receiver_report(const struct receiver *r, const struct rmq_error *error)
 		return EX_TEMPFAIL;
 	if (r->signal == SIGINT)
 		loop_die(SIGINT);
-	return report_limits(r);
+	if (r->command_status != 0)
+		peek_report(r);
+	return r->command_status != 0 ? r->command_status : report_limits(r);
 }

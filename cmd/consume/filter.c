@@ -9,16 +9,24 @@
 #include "consume/receiver.h"
 #include "tool/tool.h"
 
-struct filters receiver_filters;
+struct match_list receiver_filters;
+
+bool
+receiver_selects(void)
+{
+	return receiver_filters.count > 0 || hooks_options()->judge != NULL;
+}
 
 void
 receiver_check_filters(const struct consume *what)
 {
-	if (receiver_filters.count == 0 || peek_only || what->misses)
+	const char *option = receiver_filters.count > 0 ? "filter" : "judge";
+
+	if (!receiver_selects() || peek_only || what->misses)
 		return;
 	if (!stream_expected())
-		tool_usage("--filter would also take what it leaves out: use move --filter, receive --peek, or "
-		    "--offset of a stream");
+		tool_usage("--%s would also take what it leaves out: use move --%s, receive --peek, or "
+		    "--offset of a stream", option, option);
 	stream_insist();
 }
 
@@ -32,5 +40,5 @@ receiver_wants(const struct receiver *r, const struct rmq_delivery *d)
 	if (receiver_filters.count == 0)
 		return true;
 	decoded = rmq_decode_properties(r->mq, d, &p, &error);
-	return filter_all(&receiver_filters, decoded ? &p : NULL, d);
+	return match_all(&receiver_filters, decoded ? &p : NULL, d);
 }

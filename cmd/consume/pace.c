@@ -165,7 +165,9 @@ grown(const struct pace *p)
 static int64_t
 behind(const struct receiver *r, const struct pace *p)
 {
-	return grown(p) && r->out.blocked && r->link.up && r->ending < ENDING_STOPPING ? p->since + LONG * span(r) : -1;
+	bool slow = r->out.blocked || reader_is_slow(&r->out.reader);
+
+	return grown(p) && slow && r->link.up && r->ending < ENDING_STOPPING ? p->since + LONG * span(r) : -1;
 }
 
 /* When the others are cancelled. */

@@ -2,40 +2,81 @@
 /*
  * --peek: everything is printed, nothing taken.
  *
- * A message that is given back keeps its place.  Brokers before 4.3 count
- * that in a quorum queue as an attempt to deliver it, so after some looks a
- * copy goes to the end of the queue instead: see broker/giveback.h.
+ * The queue is browsed (see rmq.h), and all messages are requeued at the end.
+ * Brokers before 4.3 count that in a quorum queue as an attempt to deliver
+ * them: see broker/giveback.h.
  */
 
 #include <inttypes.h>
 
+#include "broker/limits.h"
 #include "consume/receiver.h"
+#include "consume/summary.h"
+#include "output/options.h"
 #include "tool/tool.h"
 
 bool peek_only;
+static bool force;	/* accepted for old scripts; a peek no longer refuses any message */
 
 const struct opt opt_peek[] = {
 	{ 0, "peek", NULL, opt_flag, &peek_only, "print the queue's messages, take nothing",
 	    .common = true },
+	{ 0, "count-by", "FIELDS", summary_set_fields, NULL,
+	    "with --peek, count the messages by the values of FIELD[,FIELD...]", .common = false },
+	{ 0, "force", NULL, opt_flag, &force, .help = NULL },
 	{ 0 }
 };
 
-/* From 4.3 on looks are counted apart. */
 void
-peek_warn(struct receiver *r, const struct rmq_delivery *d)
+peek_check(void)
 {
-	if (r->warned || !peek_only || !d->redelivered || receiver_header(r, d, "x-delivery-count") < 0 ||
-	    receiver_header(r, d, "x-acquired-count") >= 0)
-		return;
-	tool_warn("warning: in this quorum queue each look counts as an attempt to deliver a message");
-	r->warned = true;
+	const struct output_options *o = &output_options;
+
+	if (peek_only && limit_options.count > UINT16_MAX)
+		tool_usage("--peek can look at %d messages at most", UINT16_MAX);
+	if (summary_wanted() && !peek_only)
+		tool_usage("--count-by needs --peek");
+	if (summary_wanted() && (o->format != NULL || o->directory != NULL || o->raw || o->timestamps))
+		tool_usage("--count-by prints no messages: it has no --format, --raw, --timestamps or --output-dir");
 }
 
-void
-peek_report_rest(const struct receiver *r)
+/* Returns true if part of the queue was not examined. */
+static bool
+report_unseen(const struct receiver *r, const struct source *s, const char *queue)
 {
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		if (peek_only && r->sources[i].rest > 0)
-			tool_warn("queue '%s' has %" PRIu32 " more messages; --prefetch says how many to look at",
-			    r->what->queues[i], r->sources[i].rest);
+	const char *lead = summary_wanted() ? "the counts are incomplete: " : "";
+	const char *advice = r->prefetch < UINT16_MAX ? "--prefetch says how many to look at" :
+	    "no more can be looked at";
+	uint64_t unacknowledged = s->held - s->dropped;
+
+	if (s->rest > 0)
+		tool_warn("%squeue '%s' has %" PRIu32 " more messages; %s", lead, queue, s->rest, advice);
+	else if (s->voice != EMPTY_COUNTS && !s->at_end && unacknowledged >= r->prefetch)
+		tool_warn("%squeue '%s' may have more messages; %s", lead, queue, advice);
+	else if (s->voice == EMPTY_SILENT && !stream_has_offset())
+		tool_warn("%squeue '%s' seems to be a stream; --offset=first reads it from the start", lead, queue);
+	else
+		return false;
+	return true;
+}
+
+int
+peek_report(const struct receiver *r)
+{
+	bool unseen = false, locked = false;
+
+	if (summary_wanted() && !r->drained) {
+		tool_warn("the counts may be incomplete: stopped after %" PRIu64 " messages", r->taken);
+		return limit_options.count >= 0 ? EX_OK : EX_FEWER;
+	}
+	for (size_t i = 0; i < r->what->nqueues && peek_only && r->drained; i++) {
+		const struct source *s = &r->sources[i];
+
+		unseen = report_unseen(r, s, r->what->queues[i]) || unseen;
+		locked = locked || s->locked;
+		if (summary_wanted() && s->shared && !s->locked)
+			tool_warn("warning: messages that the consumers of queue '%s' are working on are not counted",
+			    r->what->queues[i]);
+	}
+	return locked || (unseen && summary_wanted()) ? EX_FEWER : EX_OK;
 }

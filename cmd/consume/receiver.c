@@ -20,9 +20,17 @@ receiver_stop(struct receiver *r)
 	if (r->ending >= ENDING_STOPPING)
 		return;
 	ending_reach(&r->ending, ENDING_STOPPING);
+	if (r->out.reader.tracked)
+		output_track_reader(&r->out, true);
 	rmq_stop_consuming(r->mq);	/* without a connection too: the next one is not to subscribe */
 	if (!r->link.up && !has_messages(r))
 		ending_reach(&r->ending, ENDING_STOPPED);
+}
+
+bool
+receiver_is_busy(const struct receiver *r)
+{
+	return r->held || output_full(&r->out) || reader_pending(&r->out.reader);
 }
 
 const char *

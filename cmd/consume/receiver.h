@@ -13,8 +13,9 @@
 #include "broker/link.h"
 #include "broker/rate.h"
 #include "consume/consume.h"
+#include "match/hooks.h"
+#include "match/match.h"
 #include "message/consumer.h"
-#include "message/filter.h"
 #include "output/output.h"
 
 /* How many messages of a queue may be in hand, and how fast they are taken: see consume/pace.c. */
@@ -31,12 +32,17 @@ struct pace {
 struct source {
 	struct pace	 pace;
 	uint64_t	 held;		/* delivered on this connection */
+	uint64_t	 dropped;	/* of these: acknowledged without being printed */
 	bool		 seen;		/* it sent a message */
 	bool		 stream;	/* known when it did, unless it has copies from one */
 	enum empty_voice voice;		/* can it be asked whether it is empty? */
 	int64_t		 offset;	/* of the last message of a stream, */
 	uint64_t	 tag;		/* and its tag, if the stream has a bookmark */
 	uint32_t	 rest;		/* --peek: messages beyond the prefetch */
+	int64_t		 end;		/* --until-empty: the first offset published after the start */
+	bool		 at_end;	/* the stream was read up to there */
+	bool		 shared;	/* the queue has other consumers */
+	bool		 locked;	/* it has messages, but sends them to a single active consumer only */
 };
 
 struct receiver {
@@ -46,11 +52,15 @@ struct receiver {
 	struct rmq	*mq;
 	struct output	 out;
 	struct folder	 folder;	/* --output-dir */
-	struct pollfd	 poll;		/* of the output */
+	short		 revents;	/* of the output */
 	struct giveback	 back;
 	struct rate	 rate;
+	struct hooks	*hooks;		/* --judge, --transform; NULL: neither */
+	int		 command_status;	/* exit status for the last failure of these, or 0 */
 
 	uint64_t	 taken;		/* messages given to the output */
+	uint64_t	 taken_at_loss;	/* of these: before the last lost connection */
+	uint64_t	 repeats;	/* of these: redelivered after a loss, so perhaps printed twice */
 	uint64_t	 acked;		/* the last tag that was acknowledged */
 	int64_t		 acked_at;
 	int64_t		 end_at;	/* --timeout; negative: none */
@@ -58,9 +68,10 @@ struct receiver {
 	char		 trouble[512];	/* at the end: why there is no connection; "": there is one */
 
 	struct empty	 empty;		/* --until-empty */
-	bool		 warned;	/* of attempts that count */
+	bool		 drained;	/* that is what ended the run */
 
 	struct link	 link;
+	bool		 active;	/* a message came in this turn */
 	bool		 held;		/* deliveries stayed in the session */
 	enum ending	 ending;
 	bool		 no_ack;	/* the broker forgets what it sends */
@@ -73,6 +84,7 @@ struct receiver {
 void	receiver_stop(struct receiver *);	/* takes no more messages */
 void	receiver_give_back(struct receiver *);		/* what is in hand, once */
 void	receiver_give_back_late(struct receiver *);	/* the same, without waiting for anything */
+bool	receiver_is_busy(const struct receiver *r);	/* so a lack of deliveries says nothing about the queues */
 const char *receiver_queue(const struct receiver *, size_t source);
 /* A number among the headers; -1: there is none of that name. */
 int64_t	receiver_header(const struct receiver *, const struct rmq_delivery *, const char *name);
@@ -81,6 +93,19 @@ int64_t	receiver_header(const struct receiver *, const struct rmq_delivery *, co
 int64_t	receiver_ask_time(const struct receiver *);	/* negative: there is nothing to ask */
 void	receiver_ask(struct receiver *);		/* if it is time to */
 void	receiver_answered(struct receiver *, const struct rmq_event *);
+
+/* deliver.c */
+bool	deliver_message(struct receiver *r, const struct rmq_delivery *d);	/* false: past a stream's end */
+void	deliver_results(struct receiver *r);	/* of --judge and --transform; at every turn */
+void	deliver_cancel(struct receiver *r);	/* the running command; its message stays unacknowledged */
+
+/* probe.c */
+void	probe_start(struct receiver *r);	/* after the main subscriptions */
+void	probe_ready(const struct receiver *r);	/* on RMQ_READY */
+void	probe_delivered(struct receiver *r, const struct rmq_delivery *d);	/* to a consumer that is no source */
+bool	probe_admits(struct receiver *r, struct source *s);	/* for each message of a stream; false: past the end */
+int64_t	probe_deadline(void);			/* for probe_save(); -1: none */
+void	probe_save(struct receiver *r);		/* a new checkpoint's position, when it is due */
 
 /* pace.c */
 void	pace_begin(struct receiver *, uint64_t n, bool fixed);	/* fixed, or not more at first */
@@ -92,14 +117,16 @@ void	pace_lost(struct receiver *);		/* on the next connection it begins anew */
 unsigned pace_group(const struct receiver *);	/* records that are synced together */
 
 /* filter.c */
-extern struct filters receiver_filters;			/* --filter */
+extern struct match_list receiver_filters;		/* --filter */
+bool	receiver_selects(void);				/* --filter or --judge */
 void	receiver_check_filters(const struct consume *);	/* exits 64 where messages would be lost */
 bool	receiver_wants(const struct receiver *, const struct rmq_delivery *);
 
 /* stream.c */
 void	stream_check(void);				/* the options; exits 64 */
 bool	stream_expected(void);				/* the user says that it is one */
-bool	stream_filtered(void);				/* and wants only some of its messages */
+bool	stream_has_offset(void);			/* so the broker refuses any other queue */
+bool	stream_offset_is_relative(void);		/* to the time of the subscription: next, last, an age */
 void	stream_insist(void);				/* the broker refuses what is none */
 bool	stream_misses(const struct receiver *);		/* what is published while it is away may not come */
 /* Of each delivery: false if it was filtered out. */
@@ -108,7 +135,9 @@ bool	stream_wants(struct receiver *, struct source *, const struct rmq_delivery 
 /* bookmark.c: --checkpoint, and what its place is called there: the offset after the last message that was written */
 extern const char *bookmark_file;		/* NULL: there is none */
 /* Exits 64, 73 or 78 with a message if it cannot be used. */
-void	bookmark_open(const struct consume *, const struct rmq_config *, bool filtered);
+void	bookmark_open(const struct consume *, const struct rmq_config *);
+bool	bookmark_lacks_position(void);		/* there is a checkpoint, and it has no offset yet */
+void	bookmark_set_position(uint64_t offset);	/* saves where the first run began */
 void	bookmark_start(const struct receiver *);	/* once it has subscribed */
 /* Of each message: it was written by an earlier run. */
 bool	bookmark_passed(struct receiver *, uint64_t offset);
@@ -122,8 +151,8 @@ int	bookmark_report(const struct receiver *);	/* says so: the exit status, 0: it
 
 /* peek.c */
 extern bool peek_only;		/* --peek: nothing is taken */
-void	peek_warn(struct receiver *, const struct rmq_delivery *);	/* of looks that count */
-void	peek_report_rest(const struct receiver *);
+void	peek_check(void);			/* the options; exits 64 */
+int	peek_report(const struct receiver *r);	/* says what was not seen; the exit status */
 
 /* settle.c */
 void	receiver_settle(struct receiver *);	/* at every turn */

@@ -2,6 +2,7 @@
 /* What was written is acknowledged; at the end, what is in hand goes back and the connection closes. */
 
 #include "consume/receiver.h"
+#include "consume/summary.h"
 
 static void
 say_goodbye(struct receiver *r)
@@ -23,6 +24,7 @@ go_on(struct receiver *r)
 	if (r->sources->tag != r->acked)
 		rmq_ack(r->mq, r->sources->tag, true);
 	r->acked = r->sources->tag;
+	probe_save(r);
 	if (rmq_now() >= bookmark_time(r->out.settled))
 		bookmark_save(r->out.settled);
 	if (!bookmark_good(r))
@@ -42,15 +44,17 @@ acknowledge(struct receiver *r)
 void
 receiver_settle(struct receiver *r)
 {
-	output_io(&r->out, r->poll.revents);
+	if (r->ending >= ENDING_STOPPING)
+		summary_print(&r->out);
+	output_io(&r->out, r->revents);
 	if (r->ending >= ENDING_STOPPING)
 		output_finish(&r->out);
+	if (r->out.error != 0)
+		receiver_stop(r);	/* first, or the acknowledgements would bring more messages */
 	if (bookmark_file != NULL)
 		go_on(r);
 	else
 		acknowledge(r);
-	if (r->out.error != 0)
-		receiver_stop(r);
 	if (r->ending >= ENDING_STOPPED && r->ending < ENDING_CLOSING && !output_pending(&r->out))
 		say_goodbye(r);
 }

@@ -4,12 +4,11 @@
  * https://www.rabbitmq.com/docs/streams#consuming
  */
 
-#include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "consume/receiver.h"
+#include "message/age.h"
 #include "message/declare.h"
 #include "message/headers.h"
 #include "message/pairs.h"
@@ -31,37 +30,20 @@ const struct opt opt_stream[] = {
 	{ 0 }
 };
 
-/* 7D, 1h: https://www.rabbitmq.com/docs/streams#consuming-offsets has these units. */
-static bool
-is_age(const char *s)
-{
-	size_t digits = strspn(s, "0123456789");
-
-	return digits > 0 && strchr("YMDhms", s[digits]) != NULL && s[digits] != '\0' && s[digits + 1] == '\0';
-}
-
-static const char *
-type_of_offset(const char *s)
-{
-	if (strcmp(s, "first") == 0 || strcmp(s, "last") == 0 || strcmp(s, "next") == 0 || is_age(s))
-		return "string";
-	return s[strspn(s, "0123456789")] == '\0' ? "int64" : "time";
-}
-
+/* A bare number is an offset, so an epoch needs its "@". */
 static const char *
 set_offset(const struct opt *o, char *arg)
 {
-	static const char wrong[] = "not first, last, next, an offset, a time (2026-11-23T07:00:00Z) or an age (1h)";
-	size_t len = strlen(arg);
-	char pair[128];
+	const char *wrong = NULL;
 
 	(void)o;
-	if (len > 0 && arg[len - 1] == 'd')
-		arg[len - 1] = 'D';	/* a day elsewhere in these programs */
-	if (len == 0 || len > 64)
-		return wrong;
-	snprintf(pair, sizeof pair, STREAM_OFFSET ":%s=%s", type_of_offset(arg), arg);
-	return pairs_add(&consumer_arguments, pair) == NULL ? NULL : wrong;
+	if (strcmp(arg, "first") == 0 || strcmp(arg, "last") == 0 || strcmp(arg, "next") == 0)
+		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_STRING, arg);
+	else if (arg[strspn(arg, "0123456789+. \t\r\n")] == '\0')
+		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_INT64, arg);
+	else if (age_add(&consumer_arguments, STREAM_OFFSET, arg) != NULL)
+		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_TIMESTAMP, arg);
+	return wrong == NULL ? NULL : "not first, last, next, an offset, a time (2026-11-23T07:00:00Z) or an age (1h)";
 }
 
 /* With an offset, though it be the default, it does. */
@@ -88,10 +70,11 @@ add_filter(void)
 	return wrong;
 }
 
+/* A checkpoint has to see every offset to notice what retention has dropped, so then the broker does not filter. */
 void
 stream_check(void)
 {
-	const char *wrong = filter != NULL ? add_filter() : NULL;
+	const char *wrong = filter != NULL && bookmark_file == NULL ? add_filter() : NULL;
 
 	if (wrong != NULL)
 		tool_usage("--stream-filter: %s", wrong);
@@ -122,9 +105,18 @@ consume_finds_stream(void)
 }
 
 bool
-stream_filtered(void)
+stream_has_offset(void)
 {
-	return filter != NULL;
+	return rmq_table_has(consumer_arguments, STREAM_OFFSET);
+}
+
+bool
+stream_offset_is_relative(void)
+{
+	struct rmq_bytes word;
+
+	return rmq_table_string(consumer_arguments, STREAM_OFFSET, &word) &&
+	    (word.len != strlen("first") || memcmp(word.data, "first", word.len) != 0);
 }
 
 /* From what is the end when it subscribes. */
@@ -142,7 +134,7 @@ follows(void)
 bool
 stream_misses(const struct receiver *r)
 {
-	if (!stream_expected() || !follows())
+	if (!stream_expected() || !follows() || bookmark_file != NULL)
 		return false;
 	for (size_t i = 0; i < r->what->nqueues; i++)
 		if (!r->sources[i].seen)

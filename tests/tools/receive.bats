@@ -209,9 +209,9 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 @test "no more than the prefetch is held" {
 	send_many
 	spawn_stuck -p 5
-	await 10 eval '[ "$(depth "$q")" -lt 95 ]'
+	await_depth 10 95 "$q"
 	await_consumers 5 1 "$q"
-	[ "$(depth "$q")" -ge 70 ]
+	[ "$(depth "$q")" -eq 95 ]
 }
 
 @test "a slow reader does not cost the connection" {
@@ -309,14 +309,12 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	cat <(head -c 1020 part) rest | cmp - <(seq 1000 2999)
 }
 
-@test "a reader that goes away ends it, quietly" {
-	seq 1000 | send -q "$q" -l
-	run -0 --separate-stderr bash -c "receive -q $q -p 1 | head -n 1; echo \${PIPESTATUS[0]}"
+@test "a reader that has read everything and goes away ends it, quietly" {
+	send -q "$q" 1
+	run -0 --separate-stderr bash -c "receive -q $q | head -n 1; echo \${PIPESTATUS[0]}"
 	[ "$output" = $'1\n141' ]
 	[ -z "$stderr" ]
-	receive -q "$q" --until-empty >rest
-	[ "$(tail -n 1 rest)" = 1000 ]
-	[ "$(wc -l <rest)" -gt 900 ]
+	[ "$(depth "$q")" -eq 0 ]
 }
 
 @test "with SIGPIPE ignored that is 74" {
@@ -429,7 +427,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 @test "what is acknowledged was written: the rest of a pipe that was closed is in the queue" {
 	local first
 	send_many
-	run -0 bash -c "receive -q $q | head -n 3 | cut -c 1-9"
+	run -0 --separate-stderr bash -c "receive -q $q | head -n 3 | cut -c 1-9"
 	[ "${#lines[@]}" -eq 3 ]
 	receive -q "$q" --until-empty >rest
 	first=$(head -n 1 rest)

@@ -41,7 +41,7 @@ read_on() { # OPTION...
 	rm state
 	read_on --offset next --until-empty | cmp - /dev/null
 	seq 100 104 | send -q "$q" -l
-	read_on --offset 1h -c 1 | cmp - <(seq 0 0)
+	read_on --offset 1h -c 1 | cmp - <(seq 100 100)
 }
 
 @test "into files of a folder, and with a filter" {
@@ -52,7 +52,7 @@ read_on() { # OPTION...
 }
 
 @test "a reader that goes away: what it did not get comes again" {
-	run -0 bash -c "receive -q $q --checkpoint state -p 1 | head -n 1"
+	run -0 --separate-stderr bash -c "receive -q $q --checkpoint state -p 1 | head -n 1"
 	[ "$output" = 0 ]
 	read_on --until-empty >rest
 	next=$(head -n 1 rest)

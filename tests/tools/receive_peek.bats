@@ -37,16 +37,6 @@ holds() { # FIRST LAST
 	holds 1 300
 }
 
-@test "who is not the single active consumer of a queue does not wait for its messages" {
-	queue declare --single-active-consumer "$q"
-	spawn active worker -q "$q" sleep 60
-	await_consumers 5 1 "$q"
-	seq 3 | send -q "$q" -l
-	await_depth 5 2 "$q"
-	run -0 look
-	[ "$output" = "receive: queue '$q' has 2 messages but sends none: another consumer is its single active one" ]
-}
-
 @test "an empty queue" {
 	send -q "$q" one
 	receive -q "$q" -c 1
@@ -139,18 +129,18 @@ spawn_looker() { # MESSAGES
 	counts_looks || skip "this broker counts looks apart"
 	declare_queue "$q" '{"x-queue-type": "quorum"}'
 	send -q "$q" 1
-	[ "$(look 2>&1)" = 1 ]
+	[ "$(look)" = 1 ]
 	for _ in {2..10}; do
 		run -0 --separate-stderr look
 		[ "$output" = 1 ]
-		[ "$stderr" = "receive: warning: in this quorum queue each look counts as an attempt to deliver a message" ]
+		[ "$stderr" = "receive: warning: queue '$q' counts each requeue, and drops messages if its delivery limit is below 10; state the limit with --delivery-limit" ]
 	done
 	run -0 --separate-stderr look
 	[ "$output" = 1 ]
-	[ "${stderr_lines[1]}" = "receive: warning: queue '$q' may drop what is given back too often; copies of what came back 10 times go to its end instead" ]
+	[ "${stderr_lines[0]}" = "receive: warning: queue '$q' may drop what is given back too often; copies of what came back 10 times go to its end instead" ]
 	run -0 --separate-stderr look
 	[ "$output" = 1 ]
-	[ -z "$stderr" ]
+	[[ $stderr != *copies* ]]
 	holds 1 1
 }
 

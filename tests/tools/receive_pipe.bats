@@ -1,0 +1,98 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# A message in a pipe is acknowledged when it has been read.
+
+# Variables are assigned by spawn and by bats; single-quoted scripts are for other shells.
+# shellcheck disable=SC2154,SC2016
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=receive_pipe_$BATS_TEST_NUMBER
+}
+
+exited='receive: the reader of standard output has exited; unread messages stay in the queue'
+
+# Run a pipeline and exit with the status of its first command.
+pipeline() { bash -c "$1"'; exit "${PIPESTATUS[0]}"'; }
+
+@test "a reader that exits without reading takes nothing" {
+	seq 1000 | send -q "$q" -l
+	run -141 pipeline "receive -q $q --until-empty | until read -t 0; do sleep 0.05; done"
+	[ "$output" = "$exited" ]
+	run -74 pipeline "trap '' PIPE; receive -q $q -c 5 | true"
+	[ "${lines[0]}" = "$exited" ]
+	receive -q "$q" --until-empty | cmp - <(seq 1000)
+}
+
+@test "exactly the messages that were read whole are acknowledged" {
+	for type in classic quorum; do
+		seq 1000 | send -q "$q.$type" -l --queue-type="$type"
+		run -141 pipeline "receive -q $q.$type --until-empty | dd bs=1 count=23 status=none of=got"
+		[ "$(cat got)" = "$(seq 11)" ] # the last one without its newline
+		await_depth 10 990 "$q.$type"
+		receive -q "$q.$type" --until-empty | cmp - <(seq 11 1000)
+	done
+}
+
+@test "a checkpoint does not pass unread messages" {
+	seq 100 | send -q "$q" -l --queue-type=stream
+	run -141 pipeline "receive -q $q --checkpoint state | { read; read; }"
+	receive -q "$q" --checkpoint state -c 98 -W 30 | cmp - <(seq 3 100)
+}
+
+@test "a parent that reads only after the exit gets everything" {
+	seq 1000 | send -q "$q" -l
+	/usr/bin/python3 -c 'import subprocess, sys
+child = subprocess.Popen(sys.argv[1:], stdout=subprocess.PIPE)
+assert child.wait(60) == 0
+sys.stdout.buffer.write(child.stdout.read())' timeout 100 receive -q "$q" --until-empty >got
+	seq 1000 | cmp - got
+	[ "$(depth "$q")" -eq 0 ]
+}
+
+@test "a stalled pipeline is waited for, and that is no idle time" {
+	seq 200 | send -q "$q" -l
+	mkfifo fifo
+	spawn reader bash -c 'exec <fifo; until [ -e go ]; do sleep 0.1; done; exec cat'
+	spawn recv bash -c 'exec receive -q "$0" -c 200 --idle-timeout 5 >fifo' "$q"
+	await_log '^receive: waiting for standard output to be read$' recv.err
+	[ "$(depth "$q")" -eq 136 ]
+	touch go
+	expect_status 0 recv
+	expect_status 0 reader
+	seq 200 | cmp - reader.out
+}
+
+@test "--count met by redeliveries after a cut connection is 75" {
+	seq 7 | send -q "$q" -l
+	mkfifo fifo
+	spawn_proxy
+	spawn reader bash -c 'exec <fifo; read -rn 13 -d x; touch seen; until [ -e go ]; do sleep 0.1; done; exec cat'
+	spawn recv bash -c 'exec receive -q "$0" -u "$1" -c 8 >fifo' "$q" "$through$past$vhost"
+	await 10 test -e seen
+	kill -KILL "$proxy_pid"
+	await_log reconnected recv.err
+	touch go
+	expect_status 75 recv
+	[ "$(tail -n 1 recv.err)" = 'receive: the connection was lost, and 1 of the 8 printed messages may be duplicates' ]
+}
+
+@test "JSON on a terminal is valid in any locale, and has no control characters" {
+	text=$'Gr\xc3\xb6\xc3\x9fe \xf0\x9f\x90\x87 \x7f \xc2\x9b \xe2\x80\xae'
+	escaped='Gr\u00f6\u00dfe \ud83d\udc07 \u007f \u009b \u202e'
+	send -q "$q" -H "h=$text" "$text"
+	run -0 on_terminal "LC_ALL=C receive -q $q --peek -F '%h'"
+	[ "$output" = "{\"h\":\"$escaped\"}" ]
+	for locale in C C.UTF-8; do
+		on_terminal "LC_ALL=$locale receive -q $q --peek -J" >got
+		[ "$(json 'it["properties"]["headers"]["h"]' got)" = "\"$escaped\"" ]
+		grep -qF '\u007f \u009b \u202e' got
+	done
+	grep -q 'Größe' got
+}
