@@ -14,7 +14,8 @@
 #include "output/options.h"
 #include "tool/tool.h"
 
-static struct expect what = { .count = 1, .within = 10000 };
+static struct expect what = { .within = 10000 };
+static int64_t at_least = -1, exactly = -1;
 static int chat;
 
 static const struct opt options[] = {
@@ -25,9 +26,10 @@ static const struct opt options[] = {
 	{ 'W', "within|timeout", "SECS", opt_seconds, &what.within,
 	    "time limit for the message and the command (default: 10)",
 	    .min = 1, .max = UINT32_MAX, .common = true },
-	{ 'c', "count", "N", opt_number, &what.count, "so many messages must fit (default: 1)",
+	{ 'c', "count", "N", opt_number, &at_least, "at least so many messages must fit (default: 1)",
 	    .min = 1, .max = INT64_MAX, .common = true },
-	{ 0, "none", NULL, opt_number, &what.count, "no message may fit, for the whole time", .common = true },
+	{ 0, "exactly", "N", opt_number, &exactly, "so many must fit and no more, for the whole time", .common = true },
+	{ 0, "none", NULL, opt_number, &exactly, "no message may fit, for the whole time", .common = true },
 	{ 0, "chat", "WHEN", opt_choice, &chat, "without a command, tell when it is listening (default: auto)",
 	    .choices = chat_words },
 	{ 0 }
@@ -50,6 +52,10 @@ main(int argc, char *argv[])
 		tool_usage("needs an exchange: -e NAME");
 	if (*what.exchange == '\0')
 		tool_usage("the default exchange cannot be bound to");
+	if (at_least >= 0 && exactly >= 0)
+		tool_usage("--%s and --count exclude each other", exactly == 0 ? "none" : "exactly");
+	what.exact = exactly >= 0;
+	what.count = what.exact ? exactly : at_least >= 0 ? at_least : 1;
 	what.command = argv;
 	what.chats = argc == 0 && (chat == CHAT_ALWAYS || (chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
 	return tool_end(expect(tool.name, &what));

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "broker/loop.h"
+#include "broker/urls.h"
 #include "expect/command.h"
 #include "tool/tool.h"
 
@@ -24,7 +25,7 @@ copy_environment(void)
 
 	while (environ[n] != NULL)
 		n++;
-	copy = calloc(n + 1, sizeof *copy);
+	copy = calloc(n + 2, sizeof *copy);	/* with room for AMQP_URL */
 	for (size_t i = 0; i < n && copy != NULL; i++)
 		if ((copy[i] = strdup(environ[i])) == NULL)
 			return NULL;
@@ -39,6 +40,37 @@ command_prepare(struct command *c, char **argv)
 	c->argv = argv;
 	if ((c->env = copy_environment()) == NULL)
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", *argv);
+}
+
+/* Its place in the environment, or the NULL at the end. */
+static char **
+find_variable(char **env, const char *name)
+{
+	size_t len = strlen(name);
+
+	while (*env != NULL && (strncmp(*env, name, len) != 0 || (*env)[len] != '='))
+		env++;
+	return env;
+}
+
+/* Sets AMQP_URL, and those of its synonyms that the command might read instead. */
+void
+command_set_broker(struct command *c, const struct rmq_config *config)
+{
+	char *url, **variable;
+
+	if (c->argv == NULL)
+		return;
+	url = urls_format(config->uris, config->nuris);
+	for (const char *const *name = urls_variables; *name != NULL; name++) {
+		variable = find_variable(c->env, *name);
+		if (*variable == NULL && name != urls_variables)
+			continue;
+		free(*variable);
+		if (url == NULL || asprintf(variable, "%s=%s", *name, url) == -1)
+			tool_fail(EX_OSERR, "cannot run %s: out of memory", *c->argv);
+	}
+	free(url);
 }
 
 static int
@@ -56,7 +88,7 @@ status_of_fault(enum job_fault fault)
 	return EX_OSERR;
 }
 
-void
+static void
 command_launch(struct command *c, const struct job *job, struct result *result)
 {
 	struct job_error why;

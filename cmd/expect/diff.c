@@ -87,11 +87,23 @@ cut_same_lines(struct rmq_bytes *a, struct rmq_bytes *b)
 	b->len -= whole;
 }
 
+/* Moves an offset back to the start of its UTF-8 sequence. */
+static size_t
+character_start(struct rmq_bytes line, size_t at)
+{
+	const unsigned char *bytes = line.data;
+
+	for (int i = 0; i < 3 && at > 0 && at < line.len && (bytes[at] & 0xc0) == 0x80; i++)
+		at--;
+	return at;
+}
+
 static void
 print_line(const struct part *p, size_t number, struct rmq_bytes line, size_t from)
 {
 	bool cut = line.len - from > MOST_BYTES;
-	char *text = escape((const char *)line.data + from, cut ? MOST_BYTES : line.len - from);
+	size_t start = character_start(line, from), end = cut ? character_start(line, from + MOST_BYTES) : line.len;
+	char *text = escape((const char *)line.data + start, end - start);
 
 	fprintf(p->to, "%c %s", p->sign, p->name);
 	if (number > 0)

@@ -3,11 +3,13 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "broker/connect.h"
 #include "broker/loop.h"
 #include "expect/reports.h"
+#include "expect/routing.h"
 #include "expect/watch.h"
 #include "process/job.h"
 #include "tool/tool.h"
@@ -18,7 +20,7 @@ enum { MOMENT = 20, LAST_LOOK = 2000 };	/* ms */
 static const char everything[] = "#";
 
 static void
-bind_queue(struct rmq *mq, const struct expect *what, bool judged)
+bind_queue(struct rmq *mq, const struct expect *what)
 {
 	const struct opt_list *keys = &what->keys;
 
@@ -27,7 +29,39 @@ bind_queue(struct rmq *mq, const struct expect *what, bool judged)
 	for (size_t i = 0; i == 0 || i < keys->count; i++)
 		rmq_bind(mq, &(struct rmq_binding){
 		    .exchange = what->exchange, .routing_key = keys->count > 0 ? keys->items[i] : everything });
-	rmq_consume(mq, &(struct rmq_consumer){ .no_ack = !judged, .prefetch = judged ? JUDGED_AHEAD : 0 });
+}
+
+/* With an exact count, a binding that misses messages would pass the test. */
+static void
+subscribe(struct watch *w, enum routing routing)
+{
+	const struct expect *what = w->what;
+	bool needs_patterns = what->exact && routing_needs_patterns(&what->keys), judged = w->judge != NULL;
+
+	if (needs_patterns && routing == ROUTING_EXACT) {
+		result_fail(&w->result, EX_USAGE, "cannot watch '%s': a direct exchange has no patterns; "
+		    "name each routing key with -r", what->exchange);
+		return;
+	}
+	if (needs_patterns && routing == ROUTING_UNKNOWN)
+		tool_warn("warning: the broker does not tell the type of '%s'; if it is direct, "
+		    "name each routing key with -r", what->exchange);
+	if (routing == ROUTING_IGNORES_KEYS || routing == ROUTING_UNKNOWN)
+		traits_require_keys(&what->keys);
+	rmq_consume(w->mq, &(struct rmq_consumer){ .no_ack = !judged, .prefetch = judged ? JUDGED_AHEAD : 0 });
+	w->subscribing = true;
+}
+
+/* The query may cost the channel, so the subscription waits for its answer. */
+static void
+find_routing(struct watch *w)
+{
+	enum routing routing = routing_of_name(w->what->exchange);
+
+	if (routing == ROUTING_UNKNOWN && (w->what->exact || w->what->keys.count > 0))
+		routing_query(w->mq, w->what->exchange);
+	else
+		subscribe(w, routing);
 }
 
 static void
@@ -49,9 +83,12 @@ take_events(struct watch *w)
 
 	while (!watch_is_deaf(w) && rmq_next(w->mq, &e)) {
 		link_event(&w->link, &e);
-		if (e.type == RMQ_READY)
+		drain_event(&w->drain, &e);
+		if (e.type == RMQ_ANSWERED && !w->subscribing)
+			subscribe(w, routing_of_answer(&e));
+		else if ((e.type == RMQ_READY || e.type == RMQ_SUBSCRIBED) && w->subscribing && w->deadline < 0)
 			begin(w);
-		else if (e.type == RMQ_DELIVERED)
+		else if (e.type == RMQ_DELIVERED && !w->drain.complete)
 			watch_look(w, &e.delivery);
 	}
 	watch_judge(w);
@@ -63,14 +100,14 @@ is_over(const struct watch *w)
 	if (w->result.why != NULL || w->command.status != 0)
 		return true;
 	if (watch_is_sure(w))
-		return w->what->count == 0 || w->command.pid == 0;
+		return w->what->exact || w->command.pid == 0;
 	return watch_is_deaf(w);
 }
 
 static void
 end_commands(struct watch *w)
 {
-	command_end(&w->judge.command);
+	hooks_cancel(w->judge);
 	command_end(&w->command);
 }
 
@@ -82,7 +119,6 @@ check_signals(struct watch *w)
 	while ((sig = loop_signal()) != 0)
 		if (sig == SIGCHLD) {
 			command_reap(&w->command);
-			command_reap(&w->judge.command);
 		} else {
 			rmq_free(w->mq);
 			end_commands(w);
@@ -105,6 +141,16 @@ is_late(const struct watch *w, uint64_t before, int64_t *last)
 }
 
 static void
+wait_until(struct watch *w, int64_t deadline)
+{
+	struct pollfd judge;
+
+	deadline = loop_earlier(deadline, hooks_prepare(w->judge, &judge));
+	loop_wait(&w->mq, watch_is_deaf(w) ? 0 : 1, &judge, 1, deadline);
+	check_signals(w);
+}
+
+static void
 run(struct watch *w)
 {
 	int64_t last = -1;
@@ -112,9 +158,41 @@ run(struct watch *w)
 
 	for (take_events(w); !is_over(w) && !is_late(w, before, &last); take_events(w)) {
 		before = w->came;
-		loop_wait(&w->mq, watch_is_deaf(w) ? 0 : 1, NULL, 0, last < 0 ? w->deadline : rmq_now() + MOMENT);
-		check_signals(w);
+		wait_until(w, last < 0 ? w->deadline : rmq_now() + MOMENT);
 	}
+}
+
+/* An exact count that is about to pass needs proof that no message is still on its way. */
+static void
+confirm_count(struct watch *w)
+{
+	int64_t deadline = rmq_now() + DRAIN_TIMEOUT_MS;
+
+	if (!w->what->exact || w->fit != (uint64_t)w->what->count || w->command.pid != 0 || hooks_pending(w->judge) > 0)
+		return;
+	while (!is_over(w) && (!w->drain.complete || hooks_pending(w->judge) > 0) && rmq_now() < deadline) {
+		if (hooks_pending(w->judge) == 0)
+			drain_request(&w->drain, w->mq);
+		wait_until(w, deadline);
+		take_events(w);
+	}
+}
+
+/* If options choose the broker, the command cannot find it in the environment that it inherits. */
+static struct rmq_config
+configure(const char *program, struct command *command)
+{
+	static const char *const names[] = { "url", "context", "server", "port", "vhost" };
+	static const struct opt *const groups[] = { opt_connect, NULL };
+	struct rmq_config config;
+	bool chosen = false;
+
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+		chosen = chosen || opt_is_given(opt_find(groups, names[i], strlen(names[i])));
+	config = connect_config(program);
+	if (chosen)
+		command_set_broker(command, &config);
+	return config;
 }
 
 int
@@ -127,21 +205,23 @@ expect(const char *program, const struct expect *what)
 	job_setup();
 	loop_catch(SIGCHLD);
 	command_prepare(&w.command, what->command);
-	judge_prepare(&w.judge, w.traits->judge);
+	w.judge = hooks_open(&(struct hooks_config){ .judge = w.traits->judge, .capture_errors = true });
 	reports_begin(what);
-	config = connect_config(program);
+	config = configure(program, &w.command);
 	loop_catch_end();
 	w.mq = connect_open(&config);
-	bind_queue(w.mq, what, judge_is_there(&w.judge));
+	bind_queue(w.mq, what);
+	find_routing(&w);
 	run(&w);
+	confirm_count(&w);
 	watch_report(&w);
 	result_tell(&w.result);
 	status = reports_end(&w.result);
-	if (!watch_is_deaf(&w))
+	if (!watch_is_deaf(&w) && !w.drain.in_flight)
 		loop_goodbye(w.mq);
 	rmq_free(w.mq);
 	end_commands(&w);
-	judge_free(&w.judge);
+	hooks_free(w.judge);
 	command_free(&w.command);
 	sighting_free(&w.nearest, w.traits);
 	result_free(&w.result);

@@ -21,7 +21,8 @@ extern const struct opt opt_reports[];	/* --tap, --junit, --name */
 struct expect {
 	const char	*exchange;
 	struct opt_list	 keys;		/* of the bindings */
-	int64_t		 count;		/* messages that must fit; 0: none may */
+	int64_t		 count;		/* messages that must fit */
+	bool		 exact;		/* no more than that may fit */
 	int64_t		 within;	/* ms from the binding on */
 	char		**command;	/* ended by NULL, which may be the first */
 	bool		 chats;		/* people, or a script, hear when the binding stands */

@@ -2,6 +2,7 @@
 /* What is said of a test that has not passed. */
 
 #include <inttypes.h>
+#include <locale.h>
 #include <stdio.h>
 
 #include "broker/connect.h"
@@ -38,19 +39,43 @@ report_missing(struct watch *w)
 }
 
 static void
-report_messages(struct watch *w)
+print_difference(const struct watch *w, struct rmq_buffer *text)
 {
-	FILE *to;
+	FILE *to = result_open(text);
 
-	if (w->what->count > 0)
-		report_missing(w);
-	else
-		result_fail(&w->result, EX_FEWER, "a message came that should not:");
-	if (w->came > 0 && w->nearest.features == NULL)
-		return;
-	to = result_open(&w->result);
 	sighting_print(&w->nearest, w->traits, to);
 	fclose(to);
+}
+
+/* What gets escaped depends on the locale, but XML is UTF-8 in any locale. */
+static void
+report_difference(struct watch *w)
+{
+	locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+
+	print_difference(w, &w->result.difference);
+	uselocale(utf8);
+	print_difference(w, &w->result.difference_utf8);
+	uselocale(LC_GLOBAL_LOCALE);
+	if (utf8 != (locale_t)0)
+		freelocale(utf8);
+}
+
+static void
+report_messages(struct watch *w)
+{
+	if (w->undecided)
+		result_fail(&w->result, EX_FEWER, "cannot tell whether a message fits: its body is not JSON "
+		    "(--filter . ignores such messages):");
+	else if (w->fit < (uint64_t)w->what->count)
+		report_missing(w);
+	else if (w->what->count > 0)
+		result_fail(&w->result, EX_FEWER, "more messages fit than the %" PRId64 " expected; the extra one:",
+		    w->what->count);
+	else
+		result_fail(&w->result, EX_FEWER, "a message came that should not:");
+	if (w->came == 0 || w->nearest.features != NULL)
+		report_difference(w);
 }
 
 static void
@@ -69,7 +94,7 @@ static void
 report_judge(struct watch *w)
 {
 	result_fail(&w->result, EX_FEWER, "the judge still runs after %g s: it had decided on %" PRIu64
-	    " messages before", (double)w->what->within / 1000, w->judge.decided);
+	    " messages before", (double)w->what->within / 1000, w->judged);
 }
 
 void
@@ -83,13 +108,16 @@ watch_report(struct watch *w)
 		report_command(w);
 	else if (!sure && watch_is_deaf(w))
 		report_deaf(w);
-	else if (!sure && judge_is_busy(&w->judge))
+	else if (!sure && hooks_pending(w->judge) > 0)
 		report_judge(w);
-	else if (sure == (w->what->count == 0))
+	else if ((sure && w->what->exact) || w->fit < (uint64_t)w->what->count)
 		report_messages(w);
 	else if (w->command.pid != 0)
 		result_fail(&w->result, EX_FEWER, "the command still runs after %g s: it is ended",
 		    (double)w->what->within / 1000);
+	else if (w->what->exact && !w->drain.complete)
+		result_fail(&w->result, EX_TEMPFAIL, "cannot tell what came: the broker did not confirm within %d s "
+		    "that all messages were delivered", DRAIN_TIMEOUT_MS / 1000);
 	else if (connect_verbose)
 		tool_warn("%" PRIu64 " of %" PRIu64 " messages fit", w->fit, w->came);
 }

@@ -112,7 +112,7 @@ static void
 print_tap(const struct result *r)
 {
 	char *why = r->why != NULL ? escape(r->why, strlen(r->why)) : NULL;
-	const char *line = r->difference;
+	const char *line = r->difference.data;
 
 	if (tap == TAP_ALONE)
 		puts("1..1");

@@ -28,9 +28,9 @@ result_fail(struct result *r, int status, const char *fmt, ...)
 }
 
 FILE *
-result_open(struct result *r)
+result_open(struct rmq_buffer *text)
 {
-	FILE *to = open_memstream(&r->difference, &r->len);
+	FILE *to = open_memstream(&text->data, &text->len);
 
 	if (to == NULL)
 		fail_for_memory();
@@ -42,13 +42,14 @@ result_tell(const struct result *r)
 {
 	if (r->why != NULL)
 		tool_warn("%s", r->why);
-	if (r->difference != NULL)
-		fputs(r->difference, stderr);
+	if (r->difference.data != NULL)
+		fputs(r->difference.data, stderr);
 }
 
 void
 result_free(struct result *r)
 {
 	free(r->why);
-	free(r->difference);
+	rmq_buffer_free(&r->difference);
+	rmq_buffer_free(&r->difference_utf8);
 }

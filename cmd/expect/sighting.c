@@ -1,35 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* See sighting.h. */
 
-#include <errno.h>
 #include <stdlib.h>
 
 #include "expect/diff.h"
-#include "expect/member.h"
 #include "expect/sighting.h"
 #include "tool/tool.h"
 
 enum { WHOLE = 1000 };	/* as far as a value can be from another one; to have none is further */
-
-static bool
-is_json_wanted(const struct traits *traits)
-{
-	for (size_t i = 0; i < traits->count; i++)
-		if (traits->all[i].kind == TRAIT_MEMBER)
-			return true;
-	return false;
-}
-
-/* NULL: it is none. */
-static json_t *
-read_json(struct rmq_bytes body)
-{
-	json_t *json = member_read(body);
-
-	if (json == NULL && errno == ENOMEM)
-		tool_fail(EX_OSERR, "cannot look at a message: out of memory");
-	return json;
-}
 
 /* By what is not the same in the middle. */
 static uint64_t
@@ -52,7 +30,7 @@ distance(const struct trait *t, const struct feature *f)
 		return 0;
 	if (t->kind == TRAIT_JUDGE)
 		return 1;	/* all else is as expected */
-	return f->found == FOUND_NOTHING ? 2 * (size_t)WHOLE : difference(t->value, &f->came);
+	return f->found != FOUND_OTHER ? 2 * (size_t)WHOLE : difference(t->value, &f->came);
 }
 
 void
@@ -67,15 +45,21 @@ sighting_take(struct sighting *s, const struct traits *traits, struct rmq *mq, c
 		tool_fail(EX_OSERR, "cannot look at a message: out of memory");
 	if (rmq_decode_properties(mq, d, &properties, &error))
 		a.properties = &properties;
-	if (is_json_wanted(traits))
-		a.json = read_json(d->body);
 	s->distance = 0;
 	for (size_t i = 0; i < traits->count; i++) {
 		s->features[i].came.len = 0;
 		s->features[i].found = trait_look(&traits->all[i], &a, &s->features[i].came);
 		s->distance += distance(&traits->all[i], &s->features[i]);
 	}
-	json_decref(a.json);
+}
+
+bool
+sighting_is_undecided(const struct sighting *s, const struct traits *traits)
+{
+	for (size_t i = 0; i < traits->count; i++)
+		if (s->features[i].found == FOUND_OTHER || s->features[i].found == FOUND_NOTHING)
+			return false;
+	return s->distance > 0;
 }
 
 static void
@@ -86,7 +70,7 @@ print_feature(const struct trait *t, const struct feature *f, FILE *to)
 	if (f->found == FOUND_SAME)
 		diff_show_same(to, t->name, came);
 	else if (f->found != FOUND_NOT_ASKED)
-		diff_show(to, t->name, t->value, f->found == FOUND_OTHER ? came : rmq_bytes(NULL));
+		diff_show(to, t->name, t->value, f->found != FOUND_NOTHING ? came : rmq_bytes(NULL));
 }
 
 void

@@ -1,19 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 /* See trait.h. */
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "expect/expect.h"
-#include "expect/member.h"
+#include "expect/routing.h"
 #include "expect/trait.h"
-#include "tool/tool.h"
+#include "match/compare.h"
+#include "match/memory.h"
 #include "tool/words.h"
 
-enum { SHOWN = JSON_ENCODE_ANY | JSON_COMPACT | JSON_SORT_KEYS | JSON_REAL_PRECISION(15) };
-
-static opt_set set_body, add_member, add_header, set_judge;
+static opt_set set_body, add_member, add_header, add_filter, set_judge;
 
 static struct traits traits;
 
@@ -26,148 +24,133 @@ const struct opt opt_traits[] = {
 	{ 'H', "header", "NAME=VALUE", add_header, NULL,
 	    "a header or property has this value; can be repeated",
 	    .many = true, .common = true },
+	{ 0, "filter", "EXPR", add_filter, NULL, "any condition, such as .total>40 or body~*error*; can be repeated",
+	    .many = true },
 	{ 0, "judge", "COMMAND", set_judge, NULL, "COMMAND decides on it: 0 is yes, 1 is no", .common = true },
 	{ 0 }
 };
 
-static const char *
-add(const struct trait *t)
+/* There are many conditions, but one trait of each other kind. */
+static struct trait *
+find_or_add(enum trait_kind kind, const char *name)
 {
-	struct trait *all = reallocarray(traits.all, traits.count + 1, sizeof *all);
-
-	if (all == NULL)
-		return opt_no_memory;
-	all[traits.count++] = *t;
-	traits.all = all;
-	return NULL;
+	for (size_t i = 0; i < traits.count && kind != TRAIT_CONDITION; i++)
+		if (traits.all[i].kind == kind)
+			return &traits.all[i];
+	traits.all = match_allocated(reallocarray(traits.all, traits.count + 1, sizeof *traits.all));
+	traits.all[traits.count] = (struct trait){ kind, name };
+	return &traits.all[traits.count++];
 }
 
 static const char *
 set_body(const struct opt *o, char *arg)
 {
 	(void)o;
-	return add(&(struct trait){ TRAIT_BODY, "body", .value = rmq_bytes(arg) });
+	find_or_add(TRAIT_BODY, "body")->value = rmq_bytes(arg);
+	return NULL;
 }
 
-/* A copy of the name, and where the value begins.  NULL, or what is wrong. */
 static const char *
-split(const char *pair, const char *needs, char **name, const char **value)
+add_condition(const char *text, bool fields_only)
 {
-	size_t len = strcspn(pair, "=");
+	const char *wrong;
+	struct condition *condition = condition_parse(text, fields_only, &wrong);
+	struct trait *t;
 
-	*name = NULL;
-	if (pair[len] == '\0' || len == 0)
-		return needs;
-	*value = pair + len + 1;
-	return (*name = strndup(pair, len)) != NULL ? NULL : opt_no_memory;
-}
-
-/* What is no JSON is a string. */
-static const char *
-read_value(const char *text, json_t **value)
-{
-	if ((*value = member_read(rmq_bytes(text))) == NULL && errno != ENOMEM)
-		*value = json_string(text);
-	if (*value == NULL)
-		return errno == ENOMEM ? opt_no_memory : "neither JSON nor UTF-8";
+	if (condition == NULL)
+		return wrong;
+	t = find_or_add(TRAIT_CONDITION, condition->selector.name);
+	t->condition = condition;
+	t->value = rmq_bytes(condition_describe(condition));
 	return NULL;
 }
 
 static const char *
 add_member(const struct opt *o, char *arg)
 {
-	static const char needs[] = "needs PATH=VALUE, with a path like .items[0].id";
-	struct trait t = { TRAIT_MEMBER };
-	char *path;
-	const char *value, *wrong = split(arg, needs, &path, &value);
-
 	(void)o;
-	t.name = path;
-	if (wrong == NULL && !member_is_path(path))
-		wrong = needs;
-	if (wrong == NULL)
-		wrong = read_value(value, &t.json);
-	if (wrong == NULL) {
-		t.value = rmq_bytes(json_dumps(t.json, SHOWN));
-		wrong = t.value.data != NULL ? add(&t) : opt_no_memory;
-	}
-	if (wrong != NULL)
-		free(path);
-	return wrong;
+	if (arg[strspn(arg, "! \t")] != '.')
+		return "needs PATH=VALUE, with a path like .items[0].id";
+	return add_condition(arg, false);
 }
 
 static const char *
 add_header(const struct opt *o, char *arg)
 {
-	struct trait t = { TRAIT_HEADER };
-	char *name;
-	const char *value, *wrong = split(arg, "needs NAME=VALUE", &name, &value);
-
 	(void)o;
-	if (wrong == NULL)
-		wrong = field_find(&t.field, name);
-	if (wrong == NULL) {
-		t.name = name;
-		t.value = rmq_bytes(value);
-		wrong = add(&t);
-	}
-	if (wrong != NULL)
-		free(name);
-	return wrong;
+	return add_condition(arg, true);
 }
 
 static const char *
+add_filter(const struct opt *o, char *arg)
+{
+	(void)o;
+	return add_condition(arg, false);
+}
+
+/* Unlike in match/hooks_options.c, quotes are ordinary characters: scripts for earlier releases rely on that. */
+static const char *
 set_judge(const struct opt *o, char *arg)
 {
+	static char *words;
+
 	(void)o;
 	if (words_are_none(arg))
 		return "not a command";
-	traits.judge = arg;
-	return add(&(struct trait){ TRAIT_JUDGE, "judge", .value = rmq_bytes(arg) });
-}
-
-static bool
-have(enum trait_kind kind)
-{
-	for (size_t i = 0; i < traits.count; i++)
-		if (traits.all[i].kind == kind)
-			return true;
-	return false;
+	free(traits.judge);
+	free(words);
+	words = match_allocated(strdup(arg));
+	traits.judge = match_allocated(words_split(words));
+	find_or_add(TRAIT_JUDGE, "judge")->value = rmq_bytes(arg);
+	return NULL;
 }
 
 const struct traits *
 traits_given(void)
 {
-	struct trait key = { TRAIT_HEADER, "routing-key" }, body = { TRAIT_BODY, "body" };
-
-	field_find(&key.field, key.name);
-	if (add(&key) != NULL || (!have(TRAIT_BODY) && add(&body) != NULL))
-		tool_fail(EX_OSERR, "cannot expect a message: out of memory");
+	find_or_add(TRAIT_ROUTING_KEY, "routing-key");
+	find_or_add(TRAIT_BODY, "body");
 	return &traits;
 }
 
-/* With a NUL behind it, so that even nothing lies somewhere. */
+void
+traits_require_keys(const struct opt_list *keys)
+{
+	struct trait *t = find_or_add(TRAIT_ROUTING_KEY, "routing-key");
+	struct rmq_buffer shown = { 0 };
+
+	t->keys = keys;
+	for (size_t i = 0; i < keys->count; i++) {
+		if (i > 0)
+			match_append(&shown, " or ", strlen(" or "));
+		t->value = match_append(&shown, keys->items[i], strlen(keys->items[i]));
+	}
+}
+
 static void
 put(struct rmq_buffer *to, struct rmq_bytes text)
 {
-	if (!rmq_buffer_add(to, text.data, text.len) || !rmq_buffer_add(to, "", 1))
-		tool_fail(EX_OSERR, "cannot look at a message: out of memory");
-	to->len--;
+	match_append(to, text.data, text.len);
 }
 
+/* A JSON string is shown in quotes, to tell "17" from 17. */
 static enum finding
-look_at_member(const struct trait *t, json_t *body, struct rmq_buffer *came)
+look_at_condition(const struct trait *t, const struct arrival *a, struct rmq_buffer *came)
 {
-	json_t *value = body != NULL ? member_find(body, t->name) : NULL;
-	char *text;
+	struct selector_value value;
+	enum condition_verdict verdict = condition_evaluate(t->condition, a->properties, a->delivery, &value);
+	bool quoted = value.kind == SELECTED_STRING && value.json.data != NULL;
 
-	if (value == NULL)
-		return FOUND_NOTHING;
-	if ((text = json_dumps(value, SHOWN)) == NULL)
-		tool_fail(EX_OSERR, "cannot look at a message: out of memory");
-	put(came, rmq_bytes(text));
-	free(text);
-	return member_same(value, t->json) ? FOUND_SAME : FOUND_OTHER;
+	if (value.text.data == NULL)
+		value.text = rmq_bytes(value.kind == SELECTED_NOT_JSON ? "(the body is not JSON)" : "(absent)");
+	put(came, rmq_bytes(quoted ? "\"" : ""));
+	put(came, value.text);
+	put(came, rmq_bytes(quoted ? "\"" : ""));
+	if (verdict == CONDITION_TRUE)
+		return FOUND_SAME;
+	if (verdict == CONDITION_NOT_JSON)
+		return FOUND_NOT_JSON;
+	return value.kind == SELECTED_NOTHING ? FOUND_NOTHING : FOUND_OTHER;
 }
 
 static enum finding
@@ -184,18 +167,18 @@ look_at_ruling(const struct trait *t, const struct ruling *ruling, struct rmq_bu
 enum finding
 trait_look(const struct trait *t, const struct arrival *a, struct rmq_buffer *came)
 {
-	struct rmq_bytes text = a->delivery->body;
+	const struct rmq_delivery *d = a->delivery;
 
-	if (t->kind == TRAIT_MEMBER)
-		return look_at_member(t, a->json, came);
-	if (t->kind == TRAIT_JUDGE)
+	switch (t->kind) {
+	case TRAIT_CONDITION:
+		return look_at_condition(t, a, came);
+	case TRAIT_JUDGE:
 		return look_at_ruling(t, a->ruling, came);
-	if (t->kind == TRAIT_HEADER)
-		text = field_text(&t->field, a->properties, a->delivery);
-	if (text.data == NULL && t->kind == TRAIT_HEADER)
-		return FOUND_NOTHING;
-	put(came, text);
-	if (t->value.data == NULL || (text.len == t->value.len && memcmp(came->data, t->value.data, text.len) == 0))
-		return FOUND_SAME;
-	return FOUND_OTHER;
+	case TRAIT_ROUTING_KEY:
+		put(came, d->routing_key);
+		return t->keys == NULL || routing_matches(t->keys, d->routing_key) ? FOUND_SAME : FOUND_OTHER;
+	default:
+		put(came, d->body);
+		return t->value.data == NULL || compare_bytes(d->body, t->value) == 0 ? FOUND_SAME : FOUND_OTHER;
+	}
 }

@@ -6,25 +6,24 @@
 #ifndef EXPECT_TRAIT_H
 #define EXPECT_TRAIT_H
 
-#include <jansson.h>
 #include <rmq.h>
 
-#include "message/field.h"
+#include "match/condition.h"
 
-enum trait_kind { TRAIT_BODY, TRAIT_MEMBER, TRAIT_HEADER, TRAIT_JUDGE };
+enum trait_kind { TRAIT_BODY, TRAIT_CONDITION, TRAIT_ROUTING_KEY, TRAIT_JUDGE };
 
 struct trait {
 	enum trait_kind	 kind;
 	const char	*name;		/* "body", ".total", "region" */
 	struct rmq_bytes value;		/* as it is shown; absent: it may be anything, and people want to see it */
-	json_t		*json;		/* of TRAIT_MEMBER: the same */
-	struct field	 field;		/* of TRAIT_HEADER */
+	struct condition *condition;	/* of TRAIT_CONDITION */
+	const struct opt_list *keys;	/* of TRAIT_ROUTING_KEY; NULL: the broker has checked it */
 };
 
 struct traits {
 	struct trait	*all;
 	size_t		 count;
-	const char	*judge;		/* its words; NULL: there is none */
+	char		**judge;	/* its words; NULL: there is none */
 };
 
 /* What the judge decided on a message. */
@@ -37,14 +36,14 @@ struct ruling {
 struct arrival {
 	const struct rmq_delivery *delivery;
 	const struct rmq_properties *properties;
-	json_t		*json;		/* its body; NULL: that is no JSON, or no trait asks for it */
 	const struct ruling *ruling;	/* NULL: the judge was not asked */
 };
 
-enum finding { FOUND_NOTHING, FOUND_OTHER, FOUND_SAME, FOUND_NOT_ASKED };
+enum finding { FOUND_NOTHING, FOUND_OTHER, FOUND_SAME, FOUND_NOT_ASKED, FOUND_NOT_JSON };
 
 /* With --body, --body-json, --header and --judge, and then with what people want to see in any case. */
 const struct traits *traits_given(void);
+void	traits_require_keys(const struct opt_list *keys);	/* for an exchange that ignores binding keys */
 /* Puts into the empty buffer what the message has there. */
 enum finding trait_look(const struct trait *, const struct arrival *, struct rmq_buffer *came);
 

@@ -2,16 +2,19 @@
 /* See watch.h. */
 #include "expect/watch.h"
 
-/* With --none the one that is shown fits, and else it does not: the first of those that are equally near. */
+/* Keeps the message to show: the one that fails an exact count, or else the first of the nearest mismatches. */
 static void
 count(struct watch *w, struct sighting *now)
 {
 	struct sighting before = w->nearest;
 	bool fits = now->distance == 0, is_first = before.features == NULL;
 
+	if (w->what->exact && watch_is_sure(w))
+		return;
 	w->came++;
 	w->fit += fits;
-	if (fits == (w->what->count == 0) && (is_first || now->distance < before.distance)) {
+	w->undecided = w->what->exact && sighting_is_undecided(now, w->traits);
+	if ((w->what->exact && watch_is_sure(w)) || (!fits && (is_first || now->distance < before.distance))) {
 		w->nearest = *now;
 		*now = before;
 	}
@@ -22,11 +25,11 @@ static void
 look(struct watch *w, const struct rmq_delivery *d, const struct ruling *ruling)
 {
 	static struct sighting now;
-	bool judged = judge_is_there(&w->judge);
+	bool judged = w->judge != NULL;
 
 	sighting_take(&now, w->traits, w->mq, d, ruling);
 	if (judged && ruling == NULL && now.distance == 0) {
-		judge_add(&w->judge, d);
+		hooks_submit(w->judge, d, rmq_named_queue(w->mq), false);
 		return;
 	}
 	count(w, &now);
@@ -43,17 +46,15 @@ watch_look(struct watch *w, const struct rmq_delivery *d)
 void
 watch_judge(struct watch *w)
 {
-	const struct rmq_delivery *d;
-	struct ruling ruling;
+	struct hooks_result r;
 
-	if (w->result.why != NULL)
-		return;
-	if ((d = judge_ruling(&w->judge, &ruling, &w->result)) != NULL) {
-		look(w, d, &ruling);
-		judge_end(&w->judge);
-	}
-	if (w->result.why == NULL)
-		judge_begin(&w->judge, w->mq, &w->result);
+	while (w->result.why == NULL && hooks_next(w->judge, w->mq, &r))
+		if (r.outcome == HOOKS_FAILED)
+			result_fail(&w->result, r.status, "%s", r.error);
+		else {
+			w->judged++;
+			look(w, &r.delivery, &(struct ruling){ r.outcome == HOOKS_SELECTED, r.judge_output });
+		}
 }
 
 bool
@@ -65,5 +66,7 @@ watch_is_deaf(const struct watch *w)
 bool
 watch_is_sure(const struct watch *w)
 {
-	return w->fit > 0 && w->fit >= (uint64_t)w->what->count;
+	if (w->what->exact)
+		return w->undecided || w->fit > (uint64_t)w->what->count;
+	return w->fit >= (uint64_t)w->what->count;
 }

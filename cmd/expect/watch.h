@@ -5,10 +5,11 @@
 
 #include "broker/link.h"
 #include "expect/command.h"
+#include "expect/drain.h"
 #include "expect/expect.h"
-#include "expect/judge.h"
 #include "expect/result.h"
 #include "expect/sighting.h"
+#include "match/hooks.h"
 
 struct watch {
 	const struct expect *what;
@@ -16,17 +17,20 @@ struct watch {
 	struct rmq	*mq;
 	struct link	 link;
 	struct command	 command;
-	struct judge	 judge;
+	struct hooks	*judge;		/* NULL: none */
+	struct drain	 drain;
 	struct result	 result;	/* a reason in it ends the test */
+	bool		 subscribing;	/* the consumer has been requested */
 	int64_t		 deadline;	/* negative: the binding does not stand yet */
-	uint64_t	 came, fit;	/* messages */
-	struct sighting	 nearest;	/* of those that do not fit; with --none, one that does */
+	uint64_t	 came, fit, judged;	/* messages */
+	bool		 undecided;	/* an exact count is unknown, because a body is not JSON */
+	struct sighting	 nearest;	/* of those that do not fit; or the one that fails an exact count */
 };
 
 void	watch_look(struct watch *, const struct rmq_delivery *);
 void	watch_judge(struct watch *);		/* what it has decided, and the next message for it */
 bool	watch_is_deaf(const struct watch *);	/* what comes from now on is lost to us */
-/* No other message would change the result: enough of them fit, or with --none one did. */
+/* No other message would change the result: enough of them fit, or an exact count has failed. */
 bool	watch_is_sure(const struct watch *);
 void	watch_report(struct watch *);		/* the result, once nothing more is waited for */
 

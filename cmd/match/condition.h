@@ -39,6 +39,8 @@ enum condition_verdict {
 /* Returns NULL and sets *wrong if the text is invalid.  For fields_only see selector_parse(). */
 struct condition *condition_parse(const char *text, bool fields_only, const char **wrong);
 void	condition_free(struct condition *condition);
+/* What it asks of the value, for people: "eu", "not eu", ">= 3", "(present)".  To be freed. */
+char	*condition_describe(const struct condition *condition);
 /* Also stores the value that was tested.  The properties may be NULL. */
 enum condition_verdict condition_evaluate(struct condition *condition, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery, struct selector_value *value);

@@ -177,6 +177,21 @@ condition_parse(const char *text, bool fields_only, const char **wrong)
 	return NULL;
 }
 
+char *
+condition_describe(const struct condition *c)
+{
+	static const char *const prefixes[] = { [TEST_EQUAL] = "", [TEST_GLOB] = "~ ", [TEST_LESS] = "< ",
+	    [TEST_LESS_EQUAL] = "<= ", [TEST_GREATER] = "> ", [TEST_GREATER_EQUAL] = ">= " };
+	const char *quote = c->selector.kind == SELECTOR_PATH && c->operand.kind == OPERAND_TEXT ? "\"" : "";
+	char *text;
+
+	if (c->test == TEST_PRESENT)
+		return match_allocated(strdup(c->negated ? "(absent)" : "(present)"));
+	match_require_memory(asprintf(&text, "%s%s%s%s%s", c->negated ? "not " : "", prefixes[c->test], quote,
+	    c->operand.text.data, quote) != -1);
+	return text;
+}
+
 void
 condition_free(struct condition *c)
 {

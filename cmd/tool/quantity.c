@@ -169,7 +169,8 @@ quantity_rate(const char *text, int64_t *per_period)
 	if (interval == 0 || term.unit_len > 0 || !multiply(&term, QUANTITY_RATE_PERIOD, per_period))
 		return wrong;
 	*per_period /= interval;
-	return *per_period > 0 && *per_period <= QUANTITY_RATE_PERIOD / SECOND * BILLION ? NULL : wrong;
+	return *per_period >= QUANTITY_RATE_PERIOD / DAY &&
+	    *per_period <= QUANTITY_RATE_PERIOD / SECOND * BILLION ? NULL : wrong;
 }
 
 const char *

@@ -20,7 +20,7 @@ const char *quantity_duration(const char *text, int64_t *ms);
 const char *quantity_milliseconds(const char *text, int64_t *ms);
 /* 4096, 64k, 1.5GiB, 1MB.  As in RabbitMQ and GNU tools, kB, MB, GB and TB are powers of 1000, the others of 1024. */
 const char *quantity_size(const char *text, int64_t *bytes);
-/* 100, 0.5/s, 100/min, 5/10s.  A bare number is per second.  Above zero, and at most 10^9 per second. */
+/* 100, 0.5/s, 100/min, 5/10s.  A bare number is per second.  From 1 per day to 10^9 per second. */
 const char *quantity_rate(const char *text, int64_t *per_period);
 /* 2, 0.5x.  From 0.001 to 10^9. */
 const char *quantity_pace(const char *text, int64_t *thousandths);

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: MIT */
+/* See drain.h. */
+
+#include "expect/drain.h"
+
+void
+drain_request(struct drain *drain, struct rmq *mq)
+{
+	if (drain->in_flight || drain->complete)
+		return;
+	drain->in_flight = true;
+	rmq_look_at_queue(mq, rmq_named_queue(mq));
+}
+
+/* A refusal is no proof: the request stays in flight until the caller's time limit. */
+void
+drain_event(struct drain *drain, const struct rmq_event *event)
+{
+	if (event->type == RMQ_DELIVERED && drain->backlog > 0)
+		drain->backlog--;
+	if (event->type != RMQ_ANSWERED || !drain->in_flight || event->code != 0)
+		return;
+	drain->in_flight = false;
+	if (++drain->answers == 2)
+		drain->backlog = drain->depth;
+	drain->complete = drain->answers >= 2 && (drain->depth == 0 || drain->backlog == 0);
+	drain->depth = event->messages;
+}

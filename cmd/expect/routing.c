@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: MIT */
+/* See routing.h. */
+
+#include <string.h>
+
+#include "expect/routing.h"
+#include "message/name.h"
+
+enum { PRECONDITION_FAILED = 406, MAX_WORDS = NAME_BYTES + 1 };
+
+struct words {
+	struct rmq_bytes items[MAX_WORDS];
+	size_t		 count;
+};
+
+static const struct {
+	const char	*predefined, *refusal;
+	enum routing	 routing;
+} types[] = {
+	{ "amq.direct", "current is 'direct'", ROUTING_EXACT },
+	{ "amq.fanout", "current is 'fanout'", ROUTING_IGNORES_KEYS },
+	{ "amq.headers", "current is 'headers'", ROUTING_IGNORES_KEYS },
+	{ "amq.topic", "current is '", ROUTING_BY_BROKER },
+};
+
+enum routing
+routing_of_name(const char *exchange)
+{
+	for (size_t i = 0; i < sizeof types / sizeof *types; i++)
+		if (strcmp(exchange, types[i].predefined) == 0)
+			return types[i].routing;
+	return ROUTING_UNKNOWN;
+}
+
+void
+routing_query(struct rmq *mq, const char *exchange)
+{
+	rmq_probe_exchange(mq, exchange, "topic");
+}
+
+/* With a long name, the broker cuts the text off before the type ends. */
+enum routing
+routing_of_answer(const struct rmq_event *answer)
+{
+	struct rmq_bytes text = answer->text;
+
+	if (answer->code == 0 || (answer->code == PRECONDITION_FAILED && !rmq_bytes_contain(text, "arg 'type'")))
+		return ROUTING_BY_BROKER;
+	for (size_t i = 0; i < sizeof types / sizeof *types; i++)
+		if (rmq_bytes_contain(text, types[i].refusal) && ((const char *)text.data)[text.len - 1] == '\'')
+			return types[i].routing;
+	return ROUTING_UNKNOWN;
+}
+
+/* The empty key has no words. */
+static void
+split(struct rmq_bytes key, struct words *words)
+{
+	const char *text = key.data;
+	size_t start = 0;
+
+	words->count = 0;
+	for (size_t i = 0; key.len > 0 && i <= key.len && words->count < MAX_WORDS; i++)
+		if (i == key.len || text[i] == '.') {
+			words->items[words->count++] = (struct rmq_bytes){ i - start, text + start };
+			start = i + 1;
+		}
+}
+
+static bool
+is_wildcard(struct rmq_bytes word, char wildcard)
+{
+	return word.len == 1 && *(const char *)word.data == wildcard;
+}
+
+bool
+routing_needs_patterns(const struct opt_list *keys)
+{
+	struct words words;
+
+	for (size_t i = 0; i < keys->count; i++) {
+		split(rmq_bytes(keys->items[i]), &words);
+		for (size_t j = 0; j < words.count; j++)
+			if (is_wildcard(words.items[j], '#') || is_wildcard(words.items[j], '*'))
+				return true;
+	}
+	return keys->count == 0;
+}
+
+static bool
+word_matches(struct rmq_bytes pattern, struct rmq_bytes word)
+{
+	return is_wildcard(pattern, '*') || (pattern.len == word.len && memcmp(pattern.data, word.data, word.len) == 0);
+}
+
+static bool
+pattern_matches(const struct words *pattern, const struct words *key)
+{
+	bool covers[MAX_WORDS + 1] = { true };	/* the pattern so far matches this many words of the key */
+
+	for (size_t i = 0; i < pattern->count; i++)
+		if (is_wildcard(pattern->items[i], '#')) {
+			for (size_t n = 1; n <= key->count; n++)
+				covers[n] = covers[n] || covers[n - 1];
+		} else {
+			for (size_t n = key->count; n > 0; n--)
+				covers[n] = covers[n - 1] && word_matches(pattern->items[i], key->items[n - 1]);
+			covers[0] = false;
+		}
+	return covers[key->count];
+}
+
+bool
+routing_matches(const struct opt_list *keys, struct rmq_bytes routing_key)
+{
+	struct words pattern, key;
+
+	split(routing_key, &key);
+	for (size_t i = 0; i < keys->count; i++) {
+		split(rmq_bytes(keys->items[i]), &pattern);
+		if (pattern_matches(&pattern, &key))
+			return true;
+	}
+	return keys->count == 0;
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT */
+/* routing - what the keys of -r mean on each type of exchange */
+#ifndef EXPECT_ROUTING_H
+#define EXPECT_ROUTING_H
+
+#include <rmq.h>
+
+#include "tool/opt.h"
+
+enum routing {
+	ROUTING_UNKNOWN,
+	ROUTING_EXACT,		/* direct: a pattern binds nothing */
+	ROUTING_IGNORES_KEYS,	/* fanout and headers: every message arrives */
+	ROUTING_BY_BROKER	/* topic, and the types of plugins */
+};
+
+enum routing routing_of_name(const char *exchange);	/* known for the predefined exchanges */
+/* AMQP cannot ask for a type, but the refusal to declare another one names it.  Needs the configure permission. */
+void	routing_query(struct rmq *mq, const char *exchange);
+enum routing routing_of_answer(const struct rmq_event *answer);
+
+bool	routing_needs_patterns(const struct opt_list *keys);	/* also true without keys, which means "#" */
+/* As a topic exchange would decide: "*" is one word, "#" any number.  Keys have at most 255 bytes. */
+bool	routing_matches(const struct opt_list *keys, struct rmq_bytes routing_key);
+
+#endif
