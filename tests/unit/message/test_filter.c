@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "match/match.h"
 #include "message/field.h"
-#include "message/filter.h"
 
 static struct rmq_table *headers;
 static struct rmq_properties properties;
@@ -55,13 +55,13 @@ tear_down(void **state)
 static bool
 fits(const char *text)
 {
-	static struct filters one[100], *next = one;
+	static struct match_list one[100], *next = one;
 	const struct opt o = { .to = next };
 	char *arg = strdup(text);
 
-	assert_null(filter_add(&o, arg));
+	assert_null(match_add(&o, arg));
 	free(arg);
-	return filter_all(next++, &properties, &delivery);
+	return match_all(next++, &properties, &delivery);
 }
 
 static void
@@ -103,32 +103,32 @@ names_of_properties_and_headers(void **state)
 static void
 what_has_no_properties(void **state)
 {
-	static struct filters all;
+	static struct match_list all;
 	const struct opt o = { .to = &all };
 	char key[] = "routing-key~shop*", type[] = "type";
 
 	(void)state;
-	assert_null(filter_add(&o, key));
-	assert_true(filter_all(&all, NULL, &delivery));
-	assert_null(filter_add(&o, type));
-	assert_false(filter_all(&all, NULL, &delivery));
-	assert_true(filter_all(&all, &properties, &delivery));
+	assert_null(match_add(&o, key));
+	assert_true(match_all(&all, NULL, &delivery));
+	assert_null(match_add(&o, type));
+	assert_false(match_all(&all, NULL, &delivery));
+	assert_true(match_all(&all, &properties, &delivery));
 }
 
 static void
 what_is_no_filter(void **state)
 {
 	static char wrong[][12] = { "", "!", "=x", "!=x", "~x", "header:", "header:=x" };
-	static struct filters all;
+	static struct match_list all;
 	const struct opt o = { .to = &all };
 	char name[300];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++)
-		assert_string_equal(filter_add(&o, wrong[i]), "has no name");
+		assert_string_equal(match_add(&o, wrong[i]), "has no name");
 	memset(name, 'x', sizeof name);
 	name[256] = '\0';
-	assert_string_equal(filter_add(&o, name), "too long: at most 255 bytes");
+	assert_string_equal(match_add(&o, name), "too long: at most 255 bytes");
 }
 
 static void

@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: MIT */
+/* Conditions: each operator, field and spelling, what is refused, and exact numbers. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "match/condition.h"
+#include "message/pairs.h"
+#include "seeded.h"
+
+#define ASSERT_ALL(verdict, ...) assert_all(verdict, (const char *const []){ __VA_ARGS__, NULL })
+#define REFUSES(reason, ...) assert_refused(reason, (const char *const []){ __VA_ARGS__, NULL })
+
+static const char *const header_specs[] = { "region=eu", "n:int=5", "count=10", "ratio:double=5", "f:float=0.1",
+	"ok:bool=1", "at:time=2026-11-23T07:00:00Z", "tags:json=[\"a\", 2]", "nothing:void=", "Name = value",
+	"Colon: a=b", "tight:x", "link:http://host/?a=b", "My Header=1", "urn:id:string=1", "version=1.10",
+	"etag=\"abc\"", "padded= x ", "reference=<id@host>", "file=~/x", "dish=salt and pepper", "m:int = 7",
+	"big:uint64=18446744073709551615", "raw:bytes=ab", "rule:string=>a && b", "time=1", "doc={\"a\":1}" };
+
+static struct rmq_properties properties = { .has = RMQ_HAS_TIMESTAMP, .timestamp = 1795417200 };
+static struct rmq_delivery delivery;
+
+static int
+set_up(void **state)
+{
+	static const char *const odd_names[] = { "a>b", "a=b", "!x", "a[0]", ".dot", "body", "dc:time", " " };
+	struct rmq_table *headers = NULL;
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(header_specs); i++)
+		assert_null(pairs_add(&headers, header_specs[i]));
+	for (size_t i = 0; i < COUNT(odd_names); i++)
+		assert_null(pairs_add_typed(&headers, odd_names[i], RMQ_STRING, "1"));
+	properties.headers = headers;
+	return 0;
+}
+
+static void
+assert_all(enum condition_verdict expected, const char *const *texts)
+{
+	for (; *texts != NULL; texts++) {
+		struct selector_value value;
+		const char *wrong;
+		struct condition *condition = condition_parse(*texts, false, &wrong);
+
+		if (condition == NULL)
+			fail_msg("%s: %s", *texts, wrong);
+		if (condition_evaluate(condition, &properties, &delivery, &value) != expected)
+			fail_msg("%s: the verdict is not %d", *texts, expected);
+		condition_free(condition);
+	}
+}
+
+static void
+assert_refused(const char *reason, const char *const *texts)
+{
+	const char *wrong;
+
+	for (; *texts != NULL; texts++)
+		if (condition_parse(*texts, false, &wrong) != NULL || strstr(wrong, reason) == NULL)
+			fail_msg("%s: not refused with: %s", *texts, reason);
+}
+
+static void
+every_header_spelling_matches_its_header(void **state)
+{
+	char negated[80];
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(header_specs); i++) {
+		snprintf(negated, sizeof negated, "!%s", header_specs[i]);
+		ASSERT_ALL(CONDITION_TRUE, header_specs[i]);
+		ASSERT_ALL(CONDITION_FALSE, negated);
+	}
+}
+
+static void
+operators_on_headers_and_properties(void **state)
+{
+	(void)state;
+	ASSERT_ALL(CONDITION_TRUE, "region==eu", " region = eu ", "region= eu", "region ~ e?", "region != us", "n>3",
+	    "n >= 5", "n<=5", "n<10", "count>9", "n=5.0", "ratio=5", "count:int=010", "! absent", "region>'a'",
+	    "big>18446744073709551614", "timestamp>2026-11-20", "at=2026-11-23T08:00+01", "header:region: eu");
+	ASSERT_ALL(CONDITION_FALSE, "region != eu", "region!=\"eu\"", "region != 'eu'", "region!=eu\r", "region !~ e*",
+	    "region!~'e*'", "n>5", "n<5", "absent<1", "version=1.1", "n:int!=5", "region: us", "region:us",
+	    "tags:json=[\"a\"]", "tags~*", "timestamp<2026-11-23T07:00:00Z");
+	ASSERT_ALL(CONDITION_WRONG_TYPE, "region>3", "!region>3", "tags>1", "big>2026-01-01");
+}
+
+static void
+headers_with_odd_names(void **state)
+{
+	(void)state;
+	ASSERT_ALL(CONDITION_TRUE, "header:\"a>b\"=1", "\"a=b\" = 1", "header:!x", "header:a[0]=1", "header:.dot=1",
+	    "header:body=1", "\" \"", "urn:id", "urn:id=1", "header:urn:id", "dc:time=1", "header:time=1",
+	    "header:My Header", "urn:other!=1");
+	ASSERT_ALL(CONDITION_FALSE, "!urn:id", "urn:id!=1", "dc:time!=1", "body=1");
+}
+
+static void
+paths_into_the_body(void **state)
+{
+	(void)state;
+	delivery.body = rmq_bytes("\xef\xbb\xbf{\"customer\": {\"id\": \"c17\", \"zip\": \"10115\"}, \"total\": 42.0,"
+	    "\"e\": [[12], {\"b=c\": null}], \"\\u00e4\": \"\\u00f6\\n\", \"id\": 1234567890123456788, \"dc:int\": 1,"
+	    "\"huge\": 123456789012345678901234567890, \"code\": \"007\", \"twice\": 1, \"twice\": 2,"
+	    "\"at\": \"2026-11-23T07:00:00.5Z\"}\r\n");
+	ASSERT_ALL(CONDITION_TRUE, ".", ".customer.id=c17", ".customer.id == \"c17\"", ".customer.id='c17'",
+	    ".total=42", ".total=4.2e1", ".total>41.5", ".e[0][0]=12", ".e[1].\"b=c\"=null", ".[\"e\"].[1]",
+	    ".\xc3\xa4=\"\xc3\xb6\\n\"", ".customer={\"zip\":\"10115\", \"id\":\"c17\"}", ".e[0]=[12.0]", ".code=007",
+	    ".customer.zip>9999", ".customer~*c17*", ".id=1234567890123456788", ".huge>123456789012345678901234567889",
+	    ".twice=2", ".dc:int=1", ".absent!=1", ".at>2026-11-23T08:00:00+01:00", "body~*c17*", ".total: 42");
+	ASSERT_ALL(CONDITION_FALSE, ".id=1234567890123456789", ".customer.id!=c17", "body!~*c17*", ".e[2]", ".e.a",
+	    ".customer[0]", ".total.a", ".customer={\"id\":\"c17\"}", ".e[0]=[12,1]", ".e[0]=[]", ".e[0]={}", ".code=7",
+	    ".customer={\"zip\":\"10115\",\"id\":\"c17\",\"a\":1}", ".e[1].\"b=c\"=false");
+	ASSERT_ALL(CONDITION_WRONG_TYPE, ".customer.zip=10115", ".customer.zip!=10115", ".twice!=\"2\"");
+}
+
+static void
+bodies_that_are_not_json(void **state)
+{
+	(void)state;
+	delivery.body = (struct rmq_bytes){ 7, "\xff\0 c17\0" };
+	ASSERT_ALL(CONDITION_NOT_JSON, ".a=1", ".a!=1", "!.a");
+	ASSERT_ALL(CONDITION_TRUE, "!.", "body~*c17?");
+	delivery.body = rmq_bytes(NULL);
+	ASSERT_ALL(CONDITION_TRUE, "!.", "body=");
+}
+
+static void
+anything_else_is_refused(void **state)
+{
+	(void)state;
+	REFUSES("the operator must be one of = == != ~ !~ < <= > >=", "a===1", "a!==1", "a<>1", "a=>1", "a=<1", "a=~x",
+	    "a~=x", "a>>1", "a =! 1", "region eq eu");
+	REFUSES("not a property, a header, body or a .path; write an unusual header as header:\"NAME\"", "(a!=1)",
+	    "not a=1", "!!a", "a ! = 1", "a^=x", "$.a!=1", "body.id!=1", "headers.a!=1", "{\"a\":1}", "'a!=1'", "a,b");
+	REFUSES("not a path like .items[0].id or .\"any name\"", "..", ".a.", ".a..b", ".a[", ".a[]", ".a[x]", ".a[-1]",
+	    ".a[0", ".a[0]b", ".a b", ".a | length", ".\"a", ".\"a\"b", ".*!=1");
+	REFUSES("one condition only: repeat the option, use --judge, or quote the value", "a!=1 && b!=2",
+	    "a != 1 AND b > 2", "a=1||b=2", ".a!=1 or .b=2", "a!=1 && b");
+	REFUSES("< and > need a number, a date, or text in quotes", "n>", "n>3x", "1<n<5", ".a>true", "n>0x10");
+	REFUSES("a name cannot contain NUL", "\"\\u0000\"");
+	REFUSES("is not an integer", "n:int=x");
+}
+
+static void
+selector_lists(void **state)
+{
+	static struct selector_list list;
+	const struct opt option = { .to = &list };
+	char incomplete[] = "a,", fields[] = "n, .\"a,b\",tags";
+	static const char *const expected[] = { "5", "[1,\" \"]", "[\"a\",2]" };
+
+	(void)state;
+	delivery.body = rmq_bytes("{\"a,b\": [ 1, \" \" ]}");
+	assert_string_equal(selector_set_list(&option, incomplete), "has no name");
+	assert_null(selector_set_list(&option, fields));
+	assert_int_equal(list.count, COUNT(expected));
+	for (size_t i = 0; i < COUNT(expected); i++) {
+		struct rmq_bytes text = selector_get(&list.items[i], &properties, &delivery).text;
+
+		assert_int_equal(text.len, strlen(expected[i]));
+		assert_memory_equal(text.data, expected[i], text.len);
+	}
+}
+
+static void
+random_neighbouring_integers_compare_as_in_c(void **state)
+{
+	static const char *const symbols[] = { "=", "==", "!=", "<", "<=", ">", ">=" }, *const gaps[] = { "", " ", "\t" };
+	static char body[80], text[80];
+
+	(void)state;
+	for (int round = 0; round < 10000; round++) {
+		intmax_t a = (seeded_below(INT64_MAX - 1) >> seeded_below(63)) * (round % 2 == 0 ? 1 : -1);
+		intmax_t b = a + seeded_below(3) - 1;
+		const bool holds[] = { a == b, a == b, a != b, a < b, a <= b, a > b, a >= b };
+		int64_t i = seeded_below(COUNT(symbols));
+
+		snprintf(body, sizeof body, "{\"n\":%jd,\"huge\":99999999999999999999}", a);
+		snprintf(text, sizeof text, ".n%s%s%s%jd", PICK(gaps), symbols[i], gaps[round % 3], b);
+		delivery.body = rmq_bytes(body);
+		ASSERT_ALL(holds[i] ? CONDITION_TRUE : CONDITION_FALSE, text);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(every_header_spelling_matches_its_header),
+		cmocka_unit_test(operators_on_headers_and_properties),
+		cmocka_unit_test(headers_with_odd_names),
+		cmocka_unit_test(paths_into_the_body),
+		cmocka_unit_test(bodies_that_are_not_json),
+		cmocka_unit_test(anything_else_is_refused),
+		cmocka_unit_test(selector_lists),
+		cmocka_unit_test(random_neighbouring_integers_compare_as_in_c),
+	};
+
+	return cmocka_run_group_tests(tests, set_up, NULL);
+}
