@@ -9,7 +9,13 @@
 enum { PATIENCE = 700 };	/* ms */
 
 static int64_t	 late_at;	/* 0: nobody has asked yet; negative: that is settled */
-static bool	 reached;
+static bool	 reached, always_warn;
+
+void
+reach_always_warn(void)
+{
+	always_warn = true;
+}
 
 int64_t
 reach_time(void)
@@ -28,7 +34,7 @@ look_for_answer(const struct rmq *mq)
 	if (!answered && rmq_now() < late_at)
 		return;
 	late_at = -1;
-	if (!answered && (connect_verbose || isatty(STDERR_FILENO)))
+	if (!answered && (always_warn || connect_verbose || isatty(STDERR_FILENO)))
 		tool_warn("%s; still trying (-u or AMQP_URL says where, --wait how long)", rmq_trouble(mq));
 }
 

@@ -14,7 +14,7 @@
 #include "input/input.h"
 #include "tool/encoding.h"
 
-enum { PIECE = 128 * 1024 };	/* what one read(2) asks for */
+enum { MAX_MALFORMED_TEXT = 64 * 1024 };	/* bytes awaited after the first impossible one */
 
 /* A directory opens well and only then cannot be read. */
 static bool
@@ -195,7 +195,8 @@ find_json(struct input *in, struct found *f)
 		return s->in_array ? invalid(in, "it ends in the middle of a JSON array") : INPUT_END;
 	if (s->state != SPLITTER_BETWEEN && splitter_find_end(s, text))
 		return found(in, s->scanned - s->trailer, s->trailer, f);
-	if (s->state == SPLITTER_MALFORMED && (text.data[s->unexpected] == '\0' || text.len - s->unexpected > PIECE))
+	if (s->state == SPLITTER_MALFORMED &&
+	    (text.data[s->unexpected] == '\0' || text.len - s->unexpected > MAX_MALFORMED_TEXT))
 		return malformed(in, s->unexpected);
 	return incomplete(in);
 }
@@ -327,17 +328,25 @@ move_to_front(struct input *in)
 	in->taken = 0;
 }
 
+char *
+input_reserve(struct input *in)
+{
+	move_to_front(in);
+	if (rmq_buffer_reserve(&in->buffer, INPUT_READ_SIZE))
+		return in->buffer.data + in->buffer.len;
+	in->error = ENOMEM;
+	return NULL;
+}
+
 void
 input_read(struct input *in)
 {
+	char *space = input_reserve(in);
 	ssize_t n;
 
-	move_to_front(in);
-	if (!rmq_buffer_reserve(&in->buffer, PIECE)) {
-		in->error = ENOMEM;
+	if (space == NULL)
 		return;
-	}
-	n = read(in->fd, in->buffer.data + in->buffer.len, PIECE);
+	n = read(in->fd, space, INPUT_READ_SIZE);
 	if (n > 0)
 		in->buffer.len += (size_t)n;
 	else if (n == 0)

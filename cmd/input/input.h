@@ -20,6 +20,8 @@
 
 #include "input/splitter.h"
 
+enum { INPUT_READ_SIZE = 128 * 1024 };	/* what one read(2) asks for */
+
 enum input_status {
 	INPUT_RECORD,
 	INPUT_MORE,		/* nothing whole is there: poll, then input_read() */
@@ -79,6 +81,8 @@ bool	input_seek(struct input *, struct input_position, uint64_t records);
 /* The next piece of a record that is too long or malformed.  INPUT_RECORD: it was the last, INPUT_MORE: it was not. */
 enum input_status input_skip(struct input *, struct rmq_bytes *piece);
 void	input_read(struct input *);	/* once; blocks unless poll() said otherwise */
+/* For a caller that reads by itself, and sets .buffer.len, .at_end or .error: INPUT_READ_SIZE bytes, or NULL. */
+char	*input_reserve(struct input *in);
 void	input_await(struct input *);	/* the same, and waits even if the descriptor does not block */
 uint64_t input_size(const struct input *);	/* bytes in all; 0: it is no regular file */
 void	input_close(struct input *);

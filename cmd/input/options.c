@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* -l, -0, -D, -J, -f, --max-message. */
+/* -l, -0, -D, -J, -f, --follow, --max-message. */
 
 #include <string.h>
 
@@ -7,7 +7,9 @@
 
 static opt_set set_delimiter, set_json;
 
-struct input_options input_options = { .delimiter = '\n', .max_message = INT64_C(128) << 20 };
+struct input_options input_options = { .follow = INPUT_FOLLOW_NO, .delimiter = '\n', .max_message = INT64_C(128) << 20 };
+
+static const char *const follow_words[] = { "forever", "once", NULL };
 
 const struct opt opt_input[] = {
 	{ .help = "Input" },
@@ -20,6 +22,9 @@ const struct opt opt_input[] = {
 	{ 'J', "json", NULL, set_json, NULL, "one message per JSON envelope (receive -J)", .common = true },
 	{ 'f', "file", "FILE", opt_string, &input_options.file,
 	    "read FILE instead of standard input", .common = true, .warn_override = true },
+	{ 0, "follow", "[HOW]", opt_choice, &input_options.follow,
+	    "follow --file as it grows and is rotated; once stops at its end", .choices = follow_words,
+	    .value = INPUT_FOLLOW_FOREVER },
 	{ 0, "max-message", "SIZE", opt_bytes, &input_options.max_message,
 	    "refuse larger messages (default: 128MiB)", .max = INT64_C(1) << 40 },
 	{ 0 }

@@ -8,11 +8,14 @@
 
 #include "tool/opt.h"
 
-/* -l, -0, -D, -J, -f, --max-message */
+/* -l, -0, -D, -J, -f, --follow, --max-message */
 extern const struct opt opt_input[];
+
+enum { INPUT_FOLLOW_NO = -1, INPUT_FOLLOW_FOREVER, INPUT_FOLLOW_ONCE };
 
 struct input_options {
 	const char	*file;		/* -f */
+	int		 follow;
 	bool		 lines;		/* -l, -0, -D or -J */
 	bool		 json;		/* -J: each is an envelope */
 	unsigned char	 delimiter;

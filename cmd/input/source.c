@@ -42,13 +42,15 @@ static void
 open_input(struct input *in)
 {
 	*in = (struct input){
+		.fd = -1,
+		.name = input_options.file,
 		.whole = !input_options.lines,
 		.delimiter = input_options.delimiter,
 		.crlf = input_options.crlf && !input_options.json,
 		.text = input_options.json || (input_options.lines && !input_options.binary),
 		.json = input_options.json,
 	};
-	if (!input_open(in, input_options.file))
+	if (input_options.follow == INPUT_FOLLOW_NO && !input_open(in, input_options.file))
 		tool_fail(EX_NOINPUT, "cannot read '%s': %s", input_options.file, strerror(errno));
 }
 

@@ -8,7 +8,7 @@
 /*
  * The operands joined by blanks; or the input that "-" and the options of
  * opt_input ask for; or the default text.  Exits 64
- * or 66 with a message if that cannot be.
+ * or 66 with a message if that cannot be.  A file to follow is only named, not opened.
  */
 void	source_open(struct input *, const char *default_text, int argc, char *argv[]);
 /* Is it one message that needs nothing to be waited for but the broker? */

@@ -45,6 +45,8 @@ take_state(const struct checkpoint *c, json_t *json, struct saved *s)
 {
 	json_error_t e;
 
+	if (json_object_get(json, "files") != NULL)
+		state_refuse(&c->state, "it was written with --follow; use --follow or --follow=once");
 	s->lines = json_integer_value(json_object_get(json, "records"));
 	if (json_unpack_ex(json, &e, JSON_STRICT, "{s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:s, s?I, s?b}",
 	    "version", &s->version, "device", &s->device, "inode", &s->inode, "size", &s->size, "offset", &s->offset,
@@ -146,17 +148,40 @@ checkpoint_open(struct checkpoint *c, const char *path, struct input *in)
 	json_decref(json);
 }
 
+void
+checkpoint_open_followed(struct checkpoint *c, const char *path, const char *file, struct follow *follow)
+{
+	json_t *json;
+
+	*c = (struct checkpoint){ .follow = follow, .saved_at = rmq_now() };
+	if (path != NULL && (json = state_open(&c->state, path, file)) != NULL) {
+		follow_resume(follow, &c->state, json);
+		json_decref(json);
+	}
+	follow_start(follow);
+	if (path != NULL && !follow_is_saved(follow) && !follow_save(follow, &c->state))
+		tool_fail(EX_CANTCREAT, "cannot write checkpoint '%s': %s", path, strerror(errno));
+}
+
+static bool
+is_up_to_date(const struct checkpoint *c, uint64_t offset)
+{
+	return c->state.path == NULL || (c->follow != NULL ? follow_is_saved(c->follow) : offset == c->offset);
+}
+
 int64_t
 checkpoint_time(const struct checkpoint *c, uint64_t offset)
 {
-	return c->state.path == NULL || offset == c->offset ? -1 : c->saved_at + PAUSE;
+	return is_up_to_date(c, offset) ? -1 : c->saved_at + PAUSE;
 }
 
 bool
 checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records)
 {
-	if (c->state.path == NULL || position.offset == c->offset)
+	if (is_up_to_date(c, position.offset))
 		return true;
+	if (c->follow != NULL)
+		return follow_save(c->follow, &c->state);
 	if (!write_state(c, position, records))
 		return false;
 	c->offset = position.offset;

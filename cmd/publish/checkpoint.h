@@ -8,6 +8,7 @@
 #ifndef CHECKPOINT_H
 #define CHECKPOINT_H
 
+#include "follow/follow.h"
 #include "input/input.h"
 #include "tool/state.h"
 
@@ -16,6 +17,7 @@ enum { CHECKPOINT_HEAD = 1024 };	/* bytes that tell files from each other */
 struct checkpoint {
 	struct state	 state;		/* without a path all of this does nothing */
 	const struct input *in;
+	struct follow	*follow;	/* provides the content in place of .in, or NULL */
 	uint64_t	 offset;	/* that is in the file */
 	int64_t		 saved_at;
 	char		 head[2 * CHECKPOINT_HEAD + 1];	/* of the file as it is read, hexadecimal */
@@ -26,6 +28,8 @@ struct checkpoint {
  * or 78 with a message if that cannot be.
  */
 void	checkpoint_open(struct checkpoint *, const char *path, struct input *);
+/* The same for a file that is followed, which is started. */
+void	checkpoint_open_followed(struct checkpoint *c, const char *path, const char *file, struct follow *follow);
 /* When checkpoint_save() has something to save, at most once a second; -1: never. */
 int64_t	checkpoint_time(const struct checkpoint *, uint64_t offset);
 /* All before the position, so many records, is done.  false: errno tells why. */

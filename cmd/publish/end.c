@@ -173,6 +173,7 @@ discard(struct sender *s)
 	rmq_envelope_free(s->envelope);
 	records_free(&s->records);
 	rejects_close(&s->rejects);
+	follow_close(s->follow);
 	input_close(&s->in);
 }
 

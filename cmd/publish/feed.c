@@ -157,9 +157,9 @@ feed_one(struct sender *s)
 		sender_fail(s, s->in.error == ENOMEM ? EX_OSERR : EX_IOERR, "cannot read %s: %s", s->in.name,
 		    strerror(s->in.error));
 		return false;
-	case INPUT_END:	/* blank lines and "]" after the last record are done when it is */
-		records_at(&s->records, s->in.records)->end = input_position(&s->in);
-		s->fed = true;
+	case INPUT_END:
+		ledger_extend(s);
+		s->fed = s->follow == NULL;
 		return false;
 	default:
 		return false;
@@ -212,16 +212,66 @@ feed_is_due(const struct sender *s)
 	return !sender_is_fed(s) && (!rmq_failed(s->mq) || (s->spool != NULL && s->counts.accepted == 0));
 }
 
+static bool
+awaits_input(const struct sender *s)
+{
+	return !sender_is_fed(s) && s->next == INPUT_MORE && sender_has_room(s);
+}
+
+static enum follow_demand
+demand_of(const struct sender *s)
+{
+	if (!awaits_input(s))
+		return FOLLOW_NOTHING;
+	if (s->skipping)
+		return FOLLOW_REST_OF_RECORD;
+	return s->settled == s->in.records ? FOLLOW_ANY_FILE : FOLLOW_SAME_FILE;
+}
+
+static void
+feed_followed(struct sender *s)
+{
+	enum follow_demand demand;
+
+	if (s->next == INPUT_END && !s->fed)	/* that was only the end of a rotated file */
+		s->next = INPUT_MORE;
+	if (s->counts.unsettled == 0)	/* records that were set aside are followed by no confirm */
+		ledger_settle(s);
+	demand = demand_of(s);
+	if (demand >= FOLLOW_SAME_FILE)
+		ledger_extend(s);
+	follow_step(s->follow, demand);
+	if (demand == FOLLOW_ANY_FILE)	/* the input may be in another file now */
+		ledger_extend(s);
+	if (follow_is_done(s->follow)) {
+		s->next = INPUT_END;
+		s->fed = true;
+	}
+}
+
 void
 feed_session(struct sender *s)
 {
 	while (feed_is_due(s) && may_feed(s) && feed_one(s))
 		;
 	s->counts = rmq_counts(s->mq);
+	if (s->follow != NULL)
+		feed_followed(s);
 }
 
-bool
-feed_awaits_input(const struct sender *s)
+int
+feed_fd(const struct sender *s)
 {
-	return !sender_is_fed(s) && s->next == INPUT_MORE && sender_has_room(s);
+	if (s->follow != NULL)
+		return follow_fd(s->follow);
+	return awaits_input(s) ? s->in.fd : -1;
+}
+
+void
+feed_readable(struct sender *s)
+{
+	if (s->follow != NULL)
+		follow_notified(s->follow);
+	else
+		input_read(&s->in);
 }

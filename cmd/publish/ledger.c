@@ -93,6 +93,21 @@ ledger_next_offset(const struct sender *s)
 	return next_position(s).offset;
 }
 
+static void
+confirm_followed(const struct sender *s)
+{
+	if (s->follow != NULL)
+		follow_confirm(s->follow, next_position(s));
+}
+
+/* Blank lines and "]" after the last record are done when it is. */
+void
+ledger_extend(struct sender *s)
+{
+	records_at(&s->records, s->in.records)->end = input_position(&s->in);
+	confirm_followed(s);
+}
+
 /* What was set aside must be on the disk before a checkpoint passes it. */
 void
 ledger_save_checkpoint(struct sender *s)
@@ -130,4 +145,5 @@ ledger_settle(struct sender *s)
 	while (s->settled < last)
 		settle(s, ++s->settled);
 	rejects_forget(&s->rejects, records_at(&s->records, s->settled)->kept_end);
+	confirm_followed(s);
 }

@@ -12,6 +12,7 @@
 #include "broker/connect.h"
 #include "broker/eager.h"
 #include "broker/loop.h"
+#include "broker/reach.h"
 #include "input/options.h"
 #include "message/declare.h"
 #include "message/headers.h"
@@ -76,6 +77,23 @@ one_shot_limit(void)
 	return spool != NULL ? SPOOL_LIMIT : LINK_ONE_SHOT;
 }
 
+static bool
+is_following(void)
+{
+	return input_options.follow != INPUT_FOLLOW_NO;
+}
+
+/* The file is the buffer, so only a limit that the user has set applies. */
+static void
+wait_without_limit(struct rmq_config *config)
+{
+	if (config->first_limit == 0)
+		config->first_limit = time_limit;
+	if (config->retry_limit == 0)
+		config->retry_limit = -1;
+	reach_always_warn();
+}
+
 struct rmq *
 publish_open(bool own_exchanges)
 {
@@ -86,6 +104,8 @@ publish_open(bool own_exchanges)
 	config.own_exchanges = own_exchanges;
 	config.window_messages = (size_t)window;
 	config.max_message = (size_t)input_options.max_message;	/* what comes back is as large */
+	if (is_following())
+		wait_without_limit(&config);
 	if (config.first_limit == 0)
 		config.first_limit = one_shot_limit();
 	if (time_limit >= 0 && time_limit < config.first_limit)
@@ -136,11 +156,11 @@ run(struct sender *s)
 		if (is_over(s))
 			return;
 		set_deadline(s);
-		input.fd = feed_awaits_input(s) ? s->in.fd : -1;
+		input.fd = feed_fd(s);
 		input.revents = 0;
 		loop_wait(&s->mq, 1, &input, 1, watch_next_time(s));
 		if (input.revents != 0)
-			input_read(&s->in);
+			feed_readable(s);
 		watch_events(s);
 		watch_signals(s);
 		tell_progress(s);
@@ -168,18 +188,33 @@ open_files(struct sender *s)
 		tool_usage("--pace needs --json: only envelopes say when they were received");
 	s->skip = on_error == SKIP;
 	rejects_open(&s->rejects, reject_file, &s->in);
-	checkpoint_open(&s->checkpoint, checkpoint, &s->in);
+	if (is_following()) {
+		s->follow = follow_open(&s->in, input_options.follow == INPUT_FOLLOW_ONCE);
+		checkpoint_open_followed(&s->checkpoint, checkpoint, s->in.name, s->follow);
+	} else {
+		checkpoint_open(&s->checkpoint, checkpoint, &s->in);
+	}
 	s->settled = s->in.records;
 	if (!ledger_add(s) || (input_options.json && (s->envelope = rmq_envelope_new()) == NULL))
 		tool_fail(EX_OSERR, "cannot keep messages: out of memory");
 }
 
+/* A followed file is rotated away, so its checkpoint passes an unroutable line only if the user says so. */
+static struct target
+effective_target(struct target target)
+{
+	if (is_following() && checkpoint != NULL)
+		target.route = route_wish(ROUTE_YES);
+	return target;
+}
+
 int
 publish(struct rmq *mq, const struct target *target, const char *default_text, int argc, char *argv[])
 {
+	const struct target effective = effective_target(*target);
 	struct sender s = {
 		.mq = mq,
-		.target = target,
+		.target = &effective,
 		.message = {
 			.exchange = rmq_bytes(target->exchange),
 			.routing_key = rmq_bytes(target->routing_key),
@@ -188,7 +223,7 @@ publish(struct rmq *mq, const struct target *target, const char *default_text, i
 		.prepare = due_later() ? delay_message : target->prepare,
 		.next = INPUT_MORE,
 		.report = report,
-		.talk = connect_verbose || isatty(STDERR_FILENO),
+		.talk = connect_verbose || is_following() || isatty(STDERR_FILENO),
 		.chat = chat,
 	};
 

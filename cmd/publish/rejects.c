@@ -20,7 +20,8 @@ is_input(const struct rejects *r, const struct input *in)
 {
 	struct stat a, b;
 
-	return fstat(r->fd, &a) == 0 && fstat(in->fd, &b) == 0 && S_ISREG(a.st_mode) &&
+	return fstat(r->fd, &a) == 0 && S_ISREG(a.st_mode) &&
+	    (in->fd == -1 && in->name != NULL ? stat(in->name, &b) : fstat(in->fd, &b)) == 0 &&
 	    a.st_dev == b.st_dev && a.st_ino == b.st_ino;
 }
 

@@ -25,6 +25,7 @@ struct sender {
 	struct rmq_message	 message;	/* the next one, and what all have in common */
 	sender_prepare		*prepare;	/* what is done to it first, or NULL */
 	struct input		 in;
+	struct follow		*follow;	/* fills the input, or NULL */
 	enum input_status	 next;		/* what input_next() said last */
 	bool			 single;	/* one message, with a deadline */
 	bool			 skip;		/* a record that fails is set aside, and the others go on */
@@ -75,7 +76,8 @@ bool	sender_has_room(const struct sender *);	/* for one record more */
 /* feed.c: from the input to the session */
 void	feed_session(struct sender *);		/* as long as it takes records */
 bool	feed_is_due(const struct sender *);	/* there is more to feed, or to keep */
-bool	feed_awaits_input(const struct sender *);
+int	feed_fd(const struct sender *s);	/* to poll for more input, or -1 */
+void	feed_readable(struct sender *s);	/* poll() reported it */
 
 /* keep.c: what no broker takes now */
 void	keep_start(struct sender *, const char *dir);	/* exits 64 or 73 if that cannot be */
@@ -92,6 +94,7 @@ bool	watch_has_work(const struct sender *);	/* is there anything that a limit of
 /* ledger.c: what became of each record, and where in the input to go on */
 
 bool	ledger_add(struct sender *s);	/* the record that the input gave last; false: no memory */
+void	ledger_extend(struct sender *s);	/* the last record ends where the input stands now */
 /* A record will never be delivered: it is set aside, or ends the run with this status. */
 void	ledger_reject(struct sender *, uint64_t number, int status, const char *why, size_t len);
 /* The status of them all is that of the first one in the input. */

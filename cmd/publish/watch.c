@@ -203,5 +203,7 @@ watch_next_time(const struct sender *s)
 
 	if (!sender_is_fed(s) && sender_has_room(s))
 		next = loop_earlier(next, loop_earlier(rate_time(&s->rate), replay_time(&s->replay)));
+	if (s->follow != NULL)
+		next = loop_earlier(next, follow_time(s->follow));
 	return loop_earlier(next, checkpoint_time(&s->checkpoint, ledger_next_offset(s)));
 }

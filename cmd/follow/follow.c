@@ -1,0 +1,308 @@
+/* SPDX-License-Identifier: MIT */
+/* See follow.h. */
+
+#include <sys/resource.h>
+
+#include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "follow/dirwatch.h"
+#include "follow/follow.h"
+#include "follow/snapshot.h"
+#include "tool/tool.h"
+
+enum {
+	SCAN_MS = 1000,		/* also catches changes that are not notified, as on NFS */
+	POLL_MS = 20		/* without notifications, and after one that was about another file */
+};
+
+struct follow {
+	struct input	*in;
+	char		 name[PATH_MAX];	/* in->name points here */
+	struct tracker	 tracker;
+	struct segment	*current;	/* that the input reads, or NULL */
+	bool		 leaving;	/* it was read to its end, and another one waits for its turn */
+	bool		 once, done;
+
+	int		 watch_fd;
+	bool		 watching;	/* the descriptor reports changes */
+	bool		 notified;	/* and did so before this step */
+	bool		 waiting;	/* for it to do so */
+	int64_t		 step_at, scan_at;
+};
+
+/* Each rotated file that is yet to be sent is held open. */
+static void
+raise_descriptor_limit(void)
+{
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
+		limit.rlim_cur = limit.rlim_max;
+		(void)setrlimit(RLIMIT_NOFILE, &limit);
+	}
+}
+
+struct follow *
+follow_open(struct input *in, bool once)
+{
+	struct follow *f;
+	struct stat st;
+
+	if (in->whole || in->name == NULL || strcmp(in->name, "-") == 0 || *in->name == '\0' ||
+	    (stat(in->name, &st) == 0 && !S_ISREG(st.st_mode)))
+		tool_usage("--follow needs a regular file of --file, and -l, -0, -D or -J");
+	if (stat(in->name, &st) == -1 && errno == ENOENT) {
+		tool_warn("'%s' does not exist yet%s", in->name, once ? "" : "; waiting for it");
+	} else {
+		struct logfile file;
+
+		if (!logfile_open(&file, in->name, false) && errno != ENOENT)
+			tool_fail(EX_NOINPUT, "cannot read '%s': %s", in->name, strerror(errno));
+		logfile_close(&file);
+	}
+	if ((f = malloc(sizeof *f)) == NULL)
+		tool_fail(EX_OSERR, "cannot follow a file: out of memory");
+	*f = (struct follow){ .in = in, .once = once, .watch_fd = once ? -1 : dirwatch_open() };
+	tracker_init(&f->tracker, in->name);
+	f->tracker.changed = true;
+	raise_descriptor_limit();
+	return f;
+}
+
+void
+follow_resume(struct follow *f, const struct state *state, struct json_t *json)
+{
+	struct rmq_error why = { 0 };
+	struct stat st;
+
+	f->tracker.changed = false;
+	if (fstat(state->fd, &st) == -1)
+		state_refuse(state, "%s", strerror(errno));
+	if (!snapshot_read(&f->tracker, json, logfile_info(&st).mtime_ns, &why))
+		state_refuse(state, "%s", why.text);
+}
+
+static void
+name_input(struct follow *f)
+{
+	if (f->current == NULL)
+		return;
+	strlcpy(f->name, f->current->path, sizeof f->name);
+	f->in->name = f->name;
+}
+
+static void
+scan(struct follow *f)
+{
+	if (!f->tracker.stale)
+		tracker_prune(&f->tracker, f->current);
+	if (!tracker_scan(&f->tracker))
+		f->in->error = errno;
+	f->watching = dirwatch_add(f->watch_fd, f->tracker.listing.directory);
+	f->scan_at = rmq_now() + SCAN_MS;
+	name_input(f);
+}
+
+void
+follow_start(struct follow *f)
+{
+	for (scan(f); f->in->error == 0 && f->tracker.stale; scan(f))
+		(void)poll(NULL, 0, POLL_MS);
+	if (f->in->error != 0)
+		tool_fail(EX_NOINPUT, "cannot read the files beside '%s': %s", f->tracker.path, strerror(f->in->error));
+	tracker_prune(&f->tracker, NULL);
+}
+
+static bool
+has_partial_record(const struct follow *f, const struct segment *s)
+{
+	return s == f->current ? s->read_offset > f->in->end : s->file.open && s->read_offset > s->confirmed.offset;
+}
+
+static bool
+has_work(const struct follow *f, const struct segment *s)
+{
+	return segment_has_unread(s) || (has_partial_record(f, s) && segment_is_finished(s));
+}
+
+/* In turns, so that a writer that still appends to a rotated file does not hold up the live one. */
+static struct segment *
+next_with_work(const struct follow *f)
+{
+	struct segment *s = f->current;
+
+	while (s != NULL && (s = TAILQ_NEXT(s, link)) != NULL)
+		if (has_work(f, s))
+			return s;
+	for (s = TAILQ_FIRST(&f->tracker.segments); s != NULL && s != f->current; s = TAILQ_NEXT(s, link))
+		if (has_work(f, s))
+			return s;
+	return NULL;
+}
+
+/* An unterminated line of the old segment is dropped from the input, and read again at its next turn. */
+static void
+switch_to(struct follow *f, struct segment *s)
+{
+	f->current = s;
+	f->leaving = false;
+	s->read_offset = s->confirmed.offset;
+	s->exhausted = false;
+	input_restart(f->in, s->confirmed);
+	name_input(f);
+}
+
+static void
+read_current(struct follow *f)
+{
+	char *space = input_reserve(f->in);
+	ssize_t n;
+
+	if (space == NULL)
+		return;
+	if ((n = segment_read(f->current, space, INPUT_READ_SIZE)) >= 0)
+		f->in->buffer.len += (size_t)n;
+	else if (errno == ESTALE)
+		f->tracker.stale = true;
+	else
+		f->in->error = errno;
+	f->tracker.changed = f->tracker.changed || f->current->exhausted;
+}
+
+/* Returns false if there was nothing to do. */
+static bool
+feed_input(struct follow *f, enum follow_demand demand)
+{
+	struct segment *s = f->current, *next;
+
+	if (f->in->at_end)
+		input_restart(f->in, input_position(f->in));
+	if (s != NULL && !f->leaving && segment_has_unread(s)) {
+		read_current(f);
+		return true;
+	}
+	if (s != NULL && !segment_has_unread(s) && segment_is_finished(s) &&
+	    (has_partial_record(f, s) || demand == FOLLOW_REST_OF_RECORD)) {
+		f->in->at_end = true;
+		return true;
+	}
+	next = demand != FOLLOW_REST_OF_RECORD ? next_with_work(f) : NULL;
+	f->leaving = next != NULL;
+	if (next == NULL || demand != FOLLOW_ANY_FILE)
+		return false;
+	switch_to(f, next);
+	return true;
+}
+
+/* --follow=once waits the few seconds until a rotated file is finished, if its last line depends on that. */
+static bool
+has_reached_end(struct follow *f, enum follow_demand demand)
+{
+	const struct segment *s;
+
+	scan(f);
+	if (f->tracker.stale || f->in->error != 0)
+		return false;
+	if (demand == FOLLOW_REST_OF_RECORD)
+		return !segment_has_successor(f->current);
+	TAILQ_FOREACH(s, &f->tracker.segments, link)
+		if (!(s == f->current && s->live) &&
+		    (has_work(f, s) || (has_partial_record(f, s) && segment_has_successor(s))))
+			return false;
+	return true;
+}
+
+void
+follow_step(struct follow *f, enum follow_demand demand)
+{
+	int64_t now = rmq_now();
+	bool notified = f->notified;
+
+	f->notified = f->waiting = false;
+	if (demand != FOLLOW_NOTHING || now >= f->scan_at) {
+		tracker_check(&f->tracker);
+		if (f->tracker.stale || now >= f->scan_at)
+			scan(f);
+	}
+	f->step_at = f->scan_at;
+	if (demand == FOLLOW_NOTHING)
+		return;
+	if (f->in->error != 0 || (!f->tracker.stale && feed_input(f, demand)))
+		f->step_at = now;
+	else if (f->leaving && !f->tracker.stale)
+		return;		/* the confirms end the wait */
+	else if (f->once && has_reached_end(f, demand))
+		f->done = true;
+	else if (f->tracker.stale || notified || !f->watching)
+		f->step_at = now + POLL_MS;
+	else
+		f->waiting = true;
+}
+
+int
+follow_fd(const struct follow *f)
+{
+	return f->waiting ? f->watch_fd : -1;
+}
+
+int64_t
+follow_time(const struct follow *f)
+{
+	return f->step_at;
+}
+
+void
+follow_notified(struct follow *f)
+{
+	dirwatch_drain(f->watch_fd);
+	f->notified = true;
+}
+
+bool
+follow_is_done(const struct follow *f)
+{
+	return f->done;
+}
+
+void
+follow_confirm(struct follow *f, struct input_position position)
+{
+	if (f->current == NULL || f->current->confirmed.offset == position.offset)
+		return;
+	f->current->confirmed = position;
+	f->tracker.changed = true;
+}
+
+bool
+follow_is_saved(const struct follow *f)
+{
+	return !f->tracker.changed;
+}
+
+bool
+follow_save(struct follow *f, struct state *state)
+{
+	char *text = snapshot_write(&f->tracker);
+	bool saved = text != NULL && state_save(state, text);
+	int error = text != NULL ? errno : ENOMEM;
+
+	free(text);
+	f->tracker.changed = !saved;
+	errno = error;
+	return saved;
+}
+
+void
+follow_close(struct follow *f)
+{
+	if (f == NULL)
+		return;
+	tracker_free(&f->tracker);
+	if (f->watch_fd != -1)
+		close(f->watch_fd);
+	free(f);
+}

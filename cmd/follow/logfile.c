@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: MIT */
+/* See logfile.h. */
+
+#include <sys/param.h>
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "follow/gzip.h"
+#include "follow/logfile.h"
+
+#ifdef __APPLE__
+#define st_mtim st_mtimespec
+#define st_ctim st_ctimespec
+#endif
+
+enum { BLOCK = 16 * 1024 };
+
+static int64_t
+nanoseconds(struct timespec t)
+{
+	return MAX(0, MIN(t.tv_sec, INT64_MAX / NS_PER_SECOND - 1)) * NS_PER_SECOND + t.tv_nsec;
+}
+
+struct file_info
+logfile_info(const struct stat *st)
+{
+	return (struct file_info){
+		.device = (uint64_t)st->st_dev,
+		.inode = st->st_ino,
+		.size = (uint64_t)st->st_size,
+		.mtime_ns = nanoseconds(st->st_mtim),
+		.ctime_ns = nanoseconds(st->st_ctim),
+		.deleted = st->st_nlink == 0,
+	};
+}
+
+bool
+logfile_same_inode(const struct file_info *a, const struct file_info *b)
+{
+	return a->device == b->device && a->inode == b->inode;
+}
+
+/* ISIZE: https://www.rfc-editor.org/rfc/rfc1952#section-2.3.1 */
+static uint64_t
+size_in_trailer(int fd, off_t file_size)
+{
+	unsigned char b[4];
+
+	if (pread(fd, b, sizeof b, file_size - (off_t)sizeof b) != sizeof b)
+		return 0;
+	return b[0] | (uint64_t)b[1] << 8 | (uint64_t)b[2] << 16 | (uint64_t)b[3] << 24;
+}
+
+bool
+logfile_stat(struct logfile *file)
+{
+	struct stat st;
+
+	if (fstat(file->fd, &st) == -1)
+		return false;
+	file->info = logfile_info(&st);
+	if (file->compressed)
+		file->info.size = size_in_trailer(file->fd, st.st_size);
+	return true;
+}
+
+bool
+logfile_open(struct logfile *file, const char *path, bool compressed)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
+
+	*file = (struct logfile){ .open = fd != -1, .compressed = compressed, .fd = fd };
+	if (file->open && !logfile_stat(file))
+		logfile_close(file);
+	return file->open;
+}
+
+static bool
+start_stream(struct logfile *file)
+{
+	int fd;
+
+	logfile_end_stream(file);
+	if (lseek(file->fd, 0, SEEK_SET) == -1 || (fd = fcntl(file->fd, F_DUPFD_CLOEXEC, 0)) == -1)
+		return false;
+	if ((file->stream = gzip_api()->open(fd, "rb")) == NULL) {
+		close(fd);
+		errno = ENOMEM;
+	}
+	return file->stream != NULL;
+}
+
+static ssize_t
+read_stream(struct logfile *file, void *buffer, size_t len)
+{
+	int n = gzip_api()->read(file->stream, buffer, (unsigned)len), code;
+
+	if (n > 0) {
+		file->stream_offset += (uint64_t)n;
+		return n;
+	}
+	gzip_api()->error(file->stream, &code);
+	if (code == Z_OK)
+		return 0;
+	if (code != Z_ERRNO)
+		errno = code == Z_MEM_ERROR ? ENOMEM : EBADMSG;
+	return -1;
+}
+
+ssize_t
+logfile_read(struct logfile *file, void *buffer, size_t len, uint64_t offset)
+{
+	if (!file->compressed)
+		return pread(file->fd, buffer, len, (off_t)offset);
+	if ((file->stream == NULL || offset < file->stream_offset) && !start_stream(file))
+		return -1;
+	while (file->stream_offset < offset) {
+		static char skipped[BLOCK];
+		ssize_t n = read_stream(file, skipped, (size_t)MIN(offset - file->stream_offset, BLOCK));
+
+		if (n <= 0)
+			return n;
+	}
+	return read_stream(file, buffer, len);
+}
+
+bool
+logfile_is_prefix(struct logfile *part, struct logfile *whole, uint64_t from)
+{
+	char ours[BLOCK], theirs[BLOCK];
+	ssize_t n;
+
+	for (; (n = logfile_read(part, ours, BLOCK, from)) > 0; from += (uint64_t)n)
+		if (logfile_read(whole, theirs, (size_t)n, from) != n || memcmp(ours, theirs, (size_t)n) != 0)
+			break;
+	logfile_end_stream(part);
+	return n <= 0;
+}
+
+void
+logfile_end_stream(struct logfile *file)
+{
+	if (file->stream != NULL)
+		gzip_api()->close(file->stream);
+	file->stream = NULL;
+	file->stream_offset = 0;
+}
+
+void
+logfile_close(struct logfile *file)
+{
+	logfile_end_stream(file);
+	if (file->open)
+		close(file->fd);
+	file->open = false;
+}

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: MIT */
+/* logfile - reads a plain or gzip-compressed file at offsets of its uncompressed content */
+#ifndef LOGFILE_H
+#define LOGFILE_H
+
+#include <sys/types.h>
+#include <sys/stat.h>
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define NS_PER_SECOND INT64_C(1000000000)
+
+struct file_info {
+	uint64_t	 device, inode;
+	uint64_t	 size;		/* of an open gzip file: what its trailer says, which is modulo 2^32 */
+	int64_t		 mtime_ns, ctime_ns;
+	bool		 deleted;
+};
+
+/* Zeroed, it is closed. */
+struct logfile {
+	bool		 open, compressed;
+	int		 fd;
+	struct file_info info;
+	struct gzFile_s	*stream;	/* NULL until it is needed */
+	uint64_t	 stream_offset;
+};
+
+struct file_info logfile_info(const struct stat *st);
+bool	logfile_same_inode(const struct file_info *a, const struct file_info *b);
+
+bool	logfile_open(struct logfile *file, const char *path, bool compressed);	/* false: errno tells why */
+bool	logfile_stat(struct logfile *file);	/* updates .info; false: errno tells why */
+/*
+ * As pread(2); EBADMSG if the compressed data is damaged.  In a compressed file, reading backwards starts to
+ * decompress from its beginning.
+ */
+ssize_t	logfile_read(struct logfile *file, void *buffer, size_t len, uint64_t offset);
+bool	logfile_is_prefix(struct logfile *part, struct logfile *whole, uint64_t from);
+void	logfile_end_stream(struct logfile *file);	/* frees zlib's memory until the next read */
+void	logfile_close(struct logfile *file);
+
+#endif

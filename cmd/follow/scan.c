@@ -1,0 +1,235 @@
+/* SPDX-License-Identifier: MIT */
+/* See scan.h. */
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "follow/scan.h"
+
+static bool
+open_candidate(struct candidate *c)
+{
+	const struct listing_entry *e = c->entry;
+
+	if (e->format == LISTING_UNSUPPORTED)
+		c->error = ENOTSUP;
+	else if (!logfile_open(&c->file, e->path, e->format == LISTING_GZIP) ||
+	    !fingerprint_extend(&c->fingerprint, &c->file))
+		c->error = errno;
+	else if (!logfile_same_inode(&c->file.info, &e->info))
+		c->error = ENOENT;
+	logfile_end_stream(&c->file);
+	if (c->error != 0)
+		logfile_close(&c->file);
+	errno = c->error == ENOENT ? EAGAIN : c->error;
+	return c->error == 0 || c->error == ENOTSUP || c->error == EACCES || c->error == EBADMSG;
+}
+
+/* A compressor removes its input when the archive is complete.  An older archive may have the same name by chance. */
+static bool
+is_unfinished_archive(const struct scan *scan, const struct candidate *c)
+{
+	const char *path = c->entry->path;
+	size_t len;
+
+	if (c->entry->format == LISTING_PLAIN)
+		return false;
+	len = (size_t)(strrchr(path, '.') - path);
+	for (const struct candidate *input = scan->candidates; input < scan->candidates + scan->count; input++)
+		if (strncmp(input->entry->path, path, len) == 0 && input->entry->path[len] == '\0')
+			return c->fingerprint.head.len == 0 || input->fingerprint.head.len == 0 ||
+			    fingerprint_heads_agree(&c->fingerprint, &input->fingerprint);
+	return false;
+}
+
+static void
+ignore_unfinished_archives(struct scan *scan)
+{
+	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
+		if (c->entry->kind == LISTING_ROTATED && is_unfinished_archive(scan, c)) {
+			logfile_close(&c->file);
+			c->error = 0;
+		}
+}
+
+/* The live file comes first: if it is found truncated, the copy that is opened after it is complete. */
+bool
+scan_open(struct scan *scan, const struct listing *listing)
+{
+	*scan = (struct scan){ .candidates = calloc(listing->count + 1, sizeof scan->candidates[0]) };
+	if (scan->candidates == NULL)
+		return false;
+	scan->count = listing->count;
+	for (size_t i = 0; i < listing->count; i++) {
+		scan->candidates[i].entry = &listing->entries[i];
+		if (listing->entries[i].kind == LISTING_LIVE)
+			scan->live = &scan->candidates[i];
+	}
+	if (scan->live != NULL && !open_candidate(scan->live))
+		return false;
+	for (size_t i = 0; i < listing->count; i++) {
+		bool is_live = scan->live != NULL &&
+		    logfile_same_inode(&listing->entries[i].info, &scan->live->entry->info);
+
+		if (!is_live && !open_candidate(&scan->candidates[i]))
+			return false;
+	}
+	ignore_unfinished_archives(scan);
+	return true;
+}
+
+static bool
+has_same_size(const struct segment *s, const struct candidate *c)
+{
+	return (uint32_t)s->seen.size == (uint32_t)c->file.info.size;
+}
+
+/* An archive of the same size that was not written later is trusted without decompressing all of it. */
+static bool
+has_content(const struct segment *s, struct candidate *c)
+{
+	if (!fingerprint_heads_agree(&s->fingerprint, &c->fingerprint))
+		return false;
+	if (c->file.compressed && has_same_size(s, c) && c->file.info.mtime_ns <= s->seen.mtime_ns)
+		return true;
+	return fingerprint_matches(&s->fingerprint, &c->file);
+}
+
+/* While its own file exists, even in another directory, a segment is in no other. */
+static bool
+may_have_moved(const struct segment *s)
+{
+	return !s->file.open || s->file.compressed || s->file.info.deleted;
+}
+
+/* An inode that is not held open may have been reused for the new live file. */
+static bool
+is_same_file(const struct segment *s, struct candidate *c)
+{
+	return logfile_same_inode(&s->seen, &c->file.info) &&
+	    (c->entry->kind != LISTING_LIVE || s->live || s->file.open) && has_content(s, c);
+}
+
+static bool
+is_unmodified_copy(const struct segment *s, struct candidate *c)
+{
+	return may_have_moved(s) && has_same_size(s, c) && s->seen.mtime_ns == c->file.info.mtime_ns &&
+	    has_content(s, c);
+}
+
+static bool
+is_full_copy(const struct segment *s, struct candidate *c)
+{
+	return may_have_moved(s) &&
+	    (c->entry->kind != LISTING_LIVE || (s->live && c->file.info.size >= s->seen.size)) && has_content(s, c);
+}
+
+/* Lines were written, and read here, after the copy was made and before the original was truncated or deleted. */
+static bool
+is_short_copy(const struct segment *s, struct candidate *c)
+{
+	return may_have_moved(s) && c->entry->kind == LISTING_ROTATED &&
+	    fingerprint_heads_agree(&s->fingerprint, &c->fingerprint) &&
+	    c->file.info.size < fingerprint_end(&s->fingerprint) &&
+	    c->file.info.mtime_ns - (s->live ? NS_PER_SECOND : 0) <= s->seen.mtime_ns;
+}
+
+/* Nothing of an empty segment was sent, so among the log's own files a reused inode does no harm. */
+static bool
+was_empty(const struct segment *s, struct candidate *c)
+{
+	if (!logfile_same_inode(&s->seen, &c->file.info))
+		return false;
+	if (s->file.open)
+		return c->fingerprint.head.len == 0 || s->fingerprint.head.len == 0;
+	return s->fingerprint.head.len == 0 && s->live && c->entry->kind == LISTING_LIVE;
+}
+
+typedef bool match_rule(const struct segment *s, struct candidate *c);
+
+static void
+match_segment(struct scan *scan, struct segment *s, match_rule *rule)
+{
+	if (s->gone || scan_find(scan, s) != NULL)
+		return;
+	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
+		if (c->segment == NULL && c->file.open && rule(s, c)) {
+			c->segment = s;
+			return;
+		}
+}
+
+/* If the original was written after the copy and has not grown, it was truncated and got the same text again. */
+static bool
+is_copy_of(struct candidate *c, struct candidate *original)
+{
+	const struct file_info *ours = &c->file.info, *theirs = &original->file.info;
+
+	if (ours->size == theirs->size && theirs->mtime_ns > ours->mtime_ns)
+		return false;
+	return logfile_is_prefix(&c->file, &original->file, c->fingerprint.head.offset);
+}
+
+/* Until its original is truncated or deleted, a copy is not a segment of its own. */
+static bool
+is_pending_copy(const struct scan *scan, struct candidate *c)
+{
+	for (struct candidate *other = scan->candidates; other < scan->candidates + scan->count; other++) {
+		bool is_source = other == scan->live ||
+		    (other->entry->kind == LISTING_SIMILAR && other->segment != NULL);
+
+		if (is_source && other->file.open && is_copy_of(c, other))
+			return true;
+	}
+	return false;
+}
+
+/* The strongest evidence first, since several files may have the same content. */
+void
+scan_match(struct scan *scan, struct segments *segments)
+{
+	static match_rule *const rules[] = { is_same_file, is_unmodified_copy, is_full_copy, is_short_copy, was_empty };
+	struct segment *s;
+
+	TAILQ_FOREACH(s, segments, link)
+		segment_refresh(s);
+	for (size_t i = 0; i < sizeof rules / sizeof rules[0]; i++)
+		TAILQ_FOREACH_REVERSE(s, segments, segments, link)
+			match_segment(scan, s, rules[i]);
+	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
+		if (c->segment == NULL && c->file.open && c->entry->kind != LISTING_SIMILAR)
+			c->is_new = c == scan->live || (c->fingerprint.head.len > 0 && !is_pending_copy(scan, c));
+}
+
+bool
+scan_is_consistent(struct scan *scan, const struct listing *before, const struct listing *after)
+{
+	struct candidate *live = scan->live;
+	uint64_t size;
+
+	if (!listing_same_files(before, after))
+		return false;
+	if (live == NULL || !live->file.open)
+		return true;
+	size = live->file.info.size;
+	return logfile_stat(&live->file) && live->file.info.size >= size &&
+	    fingerprint_matches(&live->fingerprint, &live->file);
+}
+
+struct candidate *
+scan_find(const struct scan *scan, const struct segment *segment)
+{
+	for (size_t i = 0; i < scan->count; i++)
+		if (scan->candidates[i].segment == segment)
+			return &scan->candidates[i];
+	return NULL;
+}
+
+void
+scan_close(struct scan *scan)
+{
+	for (size_t i = 0; i < scan->count; i++)
+		logfile_close(&scan->candidates[i].file);
+	free(scan->candidates);
+}

@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: MIT */
+/* See snapshot.h. */
+
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "follow/snapshot.h"
+
+enum { VERSION = 2 };
+
+static const char digits[] = "0123456789abcdef";
+
+struct saved_segment {
+	json_int_t	 device, inode, size, mtime_ns, offset, lines, head_offset, tail_offset;
+	int		 live, in_array, exhausted;
+	const char	*head, *tail;
+};
+
+static bool
+broken(struct rmq_error *why, const char *what)
+{
+	return rmq_fail(why, RMQ_CONFIG, 0, "it is broken: %s", what);
+}
+
+static bool
+decode_sample(struct sample *sample, const char *hex, json_int_t offset)
+{
+	size_t len = strspn(hex, digits);
+
+	if (hex[len] != '\0' || len % 2 != 0 || len / 2 > SAMPLE_SIZE || offset < 0)
+		return false;
+	sample->offset = (uint64_t)offset;
+	for (sample->len = 0; *hex != '\0'; hex += 2)
+		sample->bytes[sample->len++] =
+		    (unsigned char)((strchr(digits, hex[0]) - digits) << 4 | (strchr(digits, hex[1]) - digits));
+	return true;
+}
+
+static bool
+restore_segment(struct tracker *t, const struct saved_segment *saved, struct rmq_error *why)
+{
+	struct segment *s = segment_append(&t->segments);
+
+	if (saved->size < 0 || saved->offset < 0 || saved->lines < 0 || (saved->offset > 0 && *saved->head == '\0'))
+		return broken(why, "its numbers do not agree");
+	s->seen = (struct file_info){ (uint64_t)saved->device, (uint64_t)saved->inode, (uint64_t)saved->size,
+	    saved->mtime_ns };
+	s->confirmed = (struct input_position){ (uint64_t)saved->offset, (uint64_t)saved->lines, saved->in_array };
+	s->read_offset = s->confirmed.offset;
+	s->live = saved->live;
+	s->exhausted = saved->exhausted;
+	return (decode_sample(&s->fingerprint.head, saved->head, saved->head_offset) &&
+	    decode_sample(&s->fingerprint.tail, saved->tail, saved->tail_offset)) || broken(why, "a sample is invalid");
+}
+
+static bool
+read_version_1(struct tracker *t, json_t *json, int64_t saved_ns, struct rmq_error *why)
+{
+	struct saved_segment s = { .live = true };
+	json_error_t e;
+
+	if (json_unpack_ex(json, &e, 0, "{s:I, s:I, s:I, s:I, s:I, s?I, s?b, s:s, s:s}", "device", &s.device,
+	    "inode", &s.inode, "size", &s.size, "offset", &s.offset, "records", &s.lines, "lines", &s.lines,
+	    "in_array", &s.in_array, "head", &s.head, "tail", &s.tail) == -1)
+		return broken(why, e.text);
+	if (s.offset > 0)
+		s.tail_offset = s.offset - (json_int_t)(strlen(s.tail) / 2);
+	t->history_ns = saved_ns;
+	t->changed = true;
+	return restore_segment(t, &s, why);
+}
+
+static bool
+read_segment(struct tracker *t, json_t *json, struct rmq_error *why)
+{
+	struct saved_segment s;
+	json_error_t e;
+
+	if (json_unpack_ex(json, &e, JSON_STRICT, "{s:b, s:I, s:I, s:b, s:I, s:I, s:I, s:I, s:I, s:s, s:I, s:s, s:b}",
+	    "live", &s.live, "offset", &s.offset, "lines", &s.lines, "in_array", &s.in_array, "device", &s.device,
+	    "inode", &s.inode, "size", &s.size, "mtime_ns", &s.mtime_ns, "head_offset", &s.head_offset, "head", &s.head,
+	    "tail_offset", &s.tail_offset, "tail", &s.tail, "exhausted", &s.exhausted) == -1)
+		return broken(why, e.text);
+	return restore_segment(t, &s, why);
+}
+
+bool
+snapshot_read(struct tracker *t, json_t *json, int64_t saved_ns, struct rmq_error *why)
+{
+	json_int_t version, horizon_ns;
+	json_t *files;
+	json_error_t e;
+
+	if (json_unpack_ex(json, &e, 0, "{s:I}", "version", &version) == -1)
+		return broken(why, e.text);
+	if (version == 1)
+		return read_version_1(t, json, saved_ns, why);
+	if (version != VERSION)
+		return rmq_fail(why, RMQ_CONFIG, 0, "it is of another version");
+	if (json_unpack_ex(json, &e, 0, "{s:I, s:[]}", "horizon_ns", &horizon_ns, "files") == -1)
+		return broken(why, e.text);
+	t->horizon_ns = horizon_ns;
+	t->history_ns = 0;
+	files = json_object_get(json, "files");
+	for (size_t i = 0; i < json_array_size(files); i++)
+		if (!read_segment(t, json_array_get(files, i), why))
+			return false;
+	return true;
+}
+
+static json_t *
+encode_sample(const struct sample *sample)
+{
+	char hex[2 * SAMPLE_SIZE] = "";
+
+	for (size_t i = 0; i < sample->len; i++) {
+		hex[2 * i] = digits[sample->bytes[i] >> 4];
+		hex[2 * i + 1] = digits[sample->bytes[i] & 15];
+	}
+	return json_stringn_nocheck(hex, 2 * sample->len);
+}
+
+static json_t *
+write_segment(const struct segment *s)
+{
+	const struct fingerprint *fp = &s->fingerprint;
+
+	return json_pack("{s:b, s:I, s:I, s:b, s:I, s:I, s:I, s:I, s:I, s:o, s:I, s:o, s:b}",
+	    "live", s->live, "offset", (json_int_t)s->confirmed.offset, "lines", (json_int_t)s->confirmed.lines,
+	    "in_array", s->confirmed.in_array, "device", (json_int_t)s->seen.device, "inode", (json_int_t)s->seen.inode,
+	    "size", (json_int_t)s->seen.size, "mtime_ns", (json_int_t)s->seen.mtime_ns,
+	    "head_offset", (json_int_t)fp->head.offset, "head", encode_sample(&fp->head),
+	    "tail_offset", (json_int_t)fp->tail.offset, "tail", encode_sample(&fp->tail),
+	    "exhausted", s->exhausted && segment_is_sent(s));
+}
+
+char *
+snapshot_write(const struct tracker *t)
+{
+	json_t *json = json_pack("{s:i, s:I, s:[]}", "version", VERSION, "horizon_ns", (json_int_t)t->horizon_ns,
+	    "files");
+	const struct segment *s;
+	bool ok = json != NULL;
+	char *body, *text = NULL;
+
+	TAILQ_FOREACH(s, &t->segments, link)
+		if (ok && !(s->gone && segment_is_sent(s)))
+			ok = json_array_append_new(json_object_get(json, "files"), write_segment(s)) == 0;
+	body = ok ? json_dumps(json, JSON_INDENT(1)) : NULL;
+	if (body != NULL && asprintf(&text, "%s\n", body) == -1)
+		text = NULL;
+	free(body);
+	json_decref(json);
+	return text;
+}

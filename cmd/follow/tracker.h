@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * tracker - keeps the list of a log's segments in step with its directory
+ *
+ * A rotated file that holds no known segment has not been sent.  To keep the list short, the oldest segments are
+ * dropped once they are sent, and files that were not modified after them are ignored.
+ */
+#ifndef TRACKER_H
+#define TRACKER_H
+
+#include "follow/listing.h"
+#include "follow/segment.h"
+
+struct tracker {
+	const char	*path;
+	struct segments	 segments;
+	int64_t		 horizon_ns;	/* siblings that were not modified after this are ignored */
+	int64_t		 history_ns;	/* for the first scan: files rotated before this are not to be sent */
+	bool		 stale;		/* a scan is needed before anything is read */
+	bool		 changed;	/* since the checkpoint was saved */
+
+	struct listing	 listing;	/* of the last scan */
+	int64_t		 reported_ns;	/* mtime of the newest unreadable sibling that was reported */
+	bool		 live_unreadable;
+};
+
+void	tracker_init(struct tracker *t, const char *path);
+/* Looks at the open files and at the log's name; sets .stale if there was a rotation. */
+void	tracker_check(struct tracker *t);
+/* Reads the directory, and reports lines that are lost.  Leaves .stale set if it is to be repeated.  false: errno. */
+bool	tracker_scan(struct tracker *t);
+/* Closes and forgets what is no longer needed; `current` stays in the list. */
+void	tracker_prune(struct tracker *t, const struct segment *current);
+void	tracker_free(struct tracker *t);
+
+#endif

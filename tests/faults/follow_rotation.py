@@ -1,0 +1,180 @@
+# SPDX-License-Identifier: MIT
+"""Numbered lines are written, rotated by logrotate and sent by --follow, in all modes side by side.
+
+usage: follow_rotation.py ROTATIONS BROKER-KILLS
+
+Senders are stopped and restarted at random; with BROKER-KILLS above 0 also by SIGKILL. RMQ_SEED repeats the choices.
+"""
+
+import collections
+import concurrent.futures
+import grp
+import gzip
+import json
+import os
+import pathlib
+import pwd
+import random
+import signal
+import subprocess
+import sys
+import time
+
+from killed_broker import BROKER, PEACE
+
+SEED = int(os.environ.get("RMQ_SEED", random.randrange(1 << 30)))
+MODES = {
+    "create": ["create"],
+    "copytruncate": ["copytruncate"],
+    "dateext": ["create", "dateext", "dateformat -%Y%m%d-%s"],
+    "compress": ["create", "compress"],
+    "delaycompress": ["nocreate", "compress", "delaycompress"],
+    "copytruncate-compress": ["copytruncate", "compress"],
+}
+
+
+def line(number):
+    """64 bytes: a line that crossed a page could be cut by logrotate's own copy."""
+    return b"%09d %s\n" % (number, b"x" * 53)
+
+
+class Run:
+    """One sender process."""
+
+    def __init__(self, log, how):
+        self.confirmed_before = log.checkpointed()
+        self.killed = self.lost_broker = False
+        self.errors = log.directory / f"errors-{len(log.runs)}"
+        with self.errors.open("w") as errors:
+            self.process = subprocess.Popen(
+                ["send", "-q", log.queue, "-l", "-f", log.path, "--follow=" + how, "--checkpoint", log.state,
+                 "--app-id", str(len(log.runs))], stderr=errors)
+
+    def stop(self, sig):
+        assert self.process.poll() is None, self.errors.read_text()
+        self.killed = sig == signal.SIGKILL
+        self.process.send_signal(sig)
+        self.process.wait(PEACE)
+
+
+class Log:
+    def __init__(self, mode, with_kills):
+        self.mode, self.with_kills = mode, with_kills
+        self.random = random.Random(f"{SEED} {mode}")
+        self.queue = f"{mode}.{os.getpid()}"
+        self.directory = pathlib.Path(mode).absolute()
+        self.directory.mkdir(0o755)
+        self.path, self.state, self.config = (self.directory / name for name in ("app.log", "state", "config"))
+        owner = f"su {pwd.getpwuid(os.getuid()).pw_name} {grp.getgrgid(os.getgid()).gr_name}"
+        self.config.write_text("\n".join([f'"{self.path}" {{', "rotate 1000", owner, *MODES[mode], "}\n"]))
+        self.config.chmod(0o644)
+        self.written = self.rotations = 0
+        self.runs = []
+        subprocess.run(["queue", "declare", self.queue], check=True, stdout=subprocess.DEVNULL)
+        self.catch_up()
+
+    def checkpointed(self):
+        files = json.loads(self.state.read_text())["files"] if self.state.exists() else []
+        return {int(bytes.fromhex(file["head"])[:9]) + i for file in files for i in range(file["lines"])}
+
+    def catch_up(self):
+        run = Run(self, "once")
+        self.runs.append(run)
+        assert run.process.wait(PEACE) == 0, run.errors.read_text()
+
+    def write_line(self, file):
+        """In two parts, in the modes in which logrotate cannot separate them."""
+        self.written += 1
+        text = line(self.written)
+        cut = self.random.randrange(len(text)) if self.mode in ("create", "dateext", "delaycompress") else 0
+        file.write(text[:cut])
+        time.sleep(0.002)
+        file.write(text[cut:])
+
+    def disturb(self):
+        if self.runs[-1].process.returncode is not None:
+            self.runs.append(Run(self, "forever"))
+        elif self.random.random() < 0.7:
+            self.runs[-1].stop(signal.SIGKILL if self.with_kills else signal.SIGTERM)
+
+    def write_for(self, file, seconds):
+        end = time.monotonic() + seconds
+        while time.monotonic() < end:
+            self.write_line(file)
+            if self.random.random() < 0.002:
+                self.disturb()
+
+    def rotate(self):
+        """The writer goes on during the rotation and reopens late. A name of dateext is unique for a second."""
+        with self.path.open("ab", buffering=0) as file:
+            self.write_line(file)
+            self.write_for(file, 1.1 if self.mode == "dateext" else self.random.uniform(0, 1.5))
+            logrotate = subprocess.Popen(["logrotate", "-f", "-s", self.directory / "status", self.config])
+            while logrotate.poll() is None:
+                self.write_line(file)
+            assert logrotate.returncode == 0
+            self.write_for(file, self.random.uniform(0, 0.1))
+        self.rotations += 1
+
+    def work(self, rotations, broker_kills):
+        self.disturb()
+        try:
+            while self.rotations < rotations or not broker_kills.done():
+                self.rotate()
+            if self.runs[-1].process.returncode is None:
+                self.runs[-1].stop(signal.SIGTERM)
+            self.catch_up()
+        finally:
+            self.runs[-1].process.kill()
+
+    def in_files(self):
+        texts = (gzip.decompress(path.read_bytes()) if path.suffix == ".gz" else path.read_bytes()
+                 for path in self.directory.glob("app.log*"))
+        return {int(text[:9]) for content in texts for text in content.splitlines()}
+
+    def arrived(self):
+        """For each line, the runs that sent it."""
+        senders = collections.defaultdict(list)
+        output = subprocess.check_output(["receive", "-q", self.queue, "--until-empty", "-F", r"%{app_id} %s\n"])
+        for message in output.splitlines(keepends=True):
+            run, text = message.split(b" ", 1)
+            assert text == line(int(text[:9])), f"{self.mode}: torn line {text}"
+            senders[int(text[:9])].append(int(run))
+        return {number: [self.runs[i] for i in sorted(runs)] for number, runs in senders.items()}
+
+    def check(self):
+        for run in self.runs:
+            errors = run.errors.read_text()
+            assert "warning" not in errors and errors.count("still trying") <= 1, f"{self.mode}: {errors}"
+            run.lost_broker = self.with_kills and "connecting again" in errors
+        expected, arrived = self.in_files(), self.arrived()
+        assert expected and expected <= set(arrived), f"{self.mode}: lost {sorted(expected - set(arrived))}"
+        for number, runs in arrived.items():
+            for first, second in zip(runs, runs[1:]):
+                explained = first.lost_broker or (first.killed and first is not second)
+                assert explained and number not in second.confirmed_before, f"{self.mode}: {number} came twice"
+        print(f"{self.mode}: {self.rotations} rotations, {len(self.runs)} runs, {len(expected)} lines,",
+              sum(len(runs) - 1 for runs in arrived.values()), "duplicates")
+
+
+def kill_broker(times):
+    choices = random.Random(SEED)
+    for _ in range(times):
+        time.sleep(choices.uniform(2, 4))  # a queue that is younger may not survive
+        for command in "kill", "start":
+            subprocess.run([BROKER, command], check=True, stdout=subprocess.DEVNULL)
+
+
+def main(rotations, kills):
+    print("RMQ_SEED", SEED, file=sys.stderr)
+    logs = [Log(mode, kills > 0) for mode in MODES]
+    with concurrent.futures.ThreadPoolExecutor(len(logs) + 1) as pool:
+        killer = pool.submit(kill_broker, kills)
+        for job in [killer] + [pool.submit(log.work, rotations, killer) for log in logs]:
+            job.result()
+    for log in logs:
+        log.check()
+
+
+if __name__ == "__main__":
+    main(int(sys.argv[1]), int(sys.argv[2]))

@@ -1,0 +1,304 @@
+# SPDX-License-Identifier: MIT
+# --follow: a log that grows and is rotated, while the sender runs and while it does not.
+# shellcheck disable=SC2154 # spawn sets sender_pid
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=follow.$BATS_TEST_NUMBER
+	queue declare "$q" >/dev/null
+}
+
+once() { send -q "$q" -l -f app.log --follow=once --checkpoint state "$@"; }
+quietly_once() { once "$@" 2>said && diff /dev/null said; }
+start() { spawn sender send -q "$q" -l -f app.log --follow --checkpoint state "$@"; }
+lines_of() { [ $# -eq 0 ] || printf '%s\n' "$@"; }
+queue_has() { diff <(lines_of "$@") <(receive -q "$q" --until-empty); }
+arrives() { diff <(lines_of "$@") <(receive -q "$q" -c $# -W 60); }
+
+stop() {
+	kill "$sender_pid"
+	expect_status 143 sender
+}
+
+rotate() { # DIRECTIVE...
+	printf '%s\n' "$PWD/app.log {" 'rotate 30' "su $(id -un) $(id -gn)" "$@" '}' >rotate.conf
+	chmod 644 rotate.conf
+	PATH=$PATH:/usr/sbin logrotate -f -s rotate.state rotate.conf
+}
+
+# Three rotations between two runs.
+catches_up() { # DIRECTIVE...
+	echo 'before the first run' >app.log
+	rotate "$@"
+	echo 1 >>app.log
+	quietly_once
+	for n in 2 3 4; do
+		echo "$n" >>app.log
+		rotate "$@"
+	done
+	echo 5 >>app.log
+	quietly_once
+	quietly_once
+	queue_has 1 2 3 4 5
+}
+
+@test "rotations between runs: create" { catches_up create; }
+@test "rotations between runs: copytruncate" { catches_up copytruncate; }
+@test "rotations between runs: compress" { catches_up create compress; }
+@test "rotations between runs: delaycompress" { catches_up nocreate compress delaycompress; }
+@test "rotations between runs: copytruncate and compress" { catches_up copytruncate compress; }
+@test "rotations between runs: extension" { catches_up create 'extension .log'; }
+
+@test "a file that does not exist yet is awaited, a half-written line is held back, and waiting is idle" {
+	run -0 once
+	[ "$output" = "send: 'app.log' does not exist yet" ]
+	start
+	await_log 'does not exist yet; waiting for it' sender.err
+	printf 'one\n{"amount":12' >app.log
+	arrives one
+	sleeps "$sender_pid"
+	printf '34}\nthr' >>app.log
+	arrives '{"amount":1234}'
+	stop
+	quietly_once
+	echo ee >>app.log
+	quietly_once
+	queue_has three
+}
+
+@test "an unterminated line is sent when its file is finished" {
+	printf 'one\ncompressed' >app.log
+	once
+	rotate create compress
+	printf renamed >app.log
+	rotate create
+	echo last >app.log
+	quietly_once
+	receive -q "$q" --until-empty | sort | diff - <(lines_of compressed last one renamed)
+}
+
+@test "a writer that keeps the renamed file open is followed, also after a restart" {
+	exec 7>>app.log
+	printf 'one\ntw' >&7
+	start
+	arrives one
+	rotate create
+	echo o >&7
+	arrives two
+	echo new >>app.log
+	arrives new
+	echo late >&7
+	arrives late
+	stop
+	echo later >&7
+	quietly_once
+	queue_has later
+}
+
+@test "lines appended to a file that was compressed and deleted still arrive, once" {
+	exec 7>>app.log
+	echo one >&7
+	start
+	arrives one
+	rotate create compress
+	echo late >&7
+	arrives late
+	stop
+	quietly_once
+	queue_has
+}
+
+@test "a copy is not sent twice, and may lack the last lines before the truncation" {
+	echo one >app.log
+	once
+	cp app.log app.log.1
+	echo two >>app.log
+	quietly_once
+	echo 'three, and longer than before' >app.log
+	quietly_once
+	queue_has one two 'three, and longer than before'
+}
+
+@test "the NULs that copytruncate leaves without O_APPEND are skipped" {
+	exec 7>app.log
+	for n in 1 2 3 4; do
+		echo "$n" >&7
+		[ "$n" = 3 ] || quietly_once
+		rotate copytruncate compress
+	done
+	queue_has 1 2 3 4
+}
+
+@test "files with the same long banner, or the same content, are told apart" {
+	banner=$(printf '%02000d' 0)
+	for line in a b b c; do
+		lines_of "$banner" "$line" >>app.log
+		quietly_once
+		queue_has "$banner" "$line"
+		rotate create compress
+	done
+}
+
+@test "a log whose inodes have changed is not sent again" {
+	mkdir old
+	cd old
+	echo 1 >app.log
+	once
+	rotate create
+	echo 2 >app.log
+	once
+	cp -R . ../new
+	cd ../new
+	echo 3 >>app.log
+	quietly_once
+	queue_has 1 2 3
+}
+
+@test "unrelated siblings are not sent; the followed file is found under an unusual name" {
+	echo 1 >app.log
+	once
+	for name in app.log.bak app-2.log app.log2 app.err secret; do echo "$name" >"$name"; done
+	ln -s secret app.log.1
+	mkfifo app.log.2
+	echo 2 >>app.log
+	mv app.log app.log.old
+	echo 3 >app.log
+	quietly_once
+	queue_has 1 2 3
+}
+
+@test "a link to the log is followed to its directory" {
+	mkdir real
+	ln -s real/0.log app.log
+	echo 1 >app.log
+	once
+	echo 2 >>app.log
+	mv real/0.log real/0.log.20260131-100000
+	echo 3 >app.log
+	quietly_once
+	queue_has 1 2 3
+}
+
+@test "lines that cannot be recovered are reported once, and the sender goes on" {
+	echo one >app.log
+	once
+	echo two >app.log
+	run -0 once
+	[ "$output" = "send: warning: 'app.log' was truncated or rotated, and its old content is in no readable file beside it; any lines after byte 4 cannot be recovered" ]
+	quietly_once
+	echo unknown >app.log.1.xz
+	echo three >>app.log
+	run -0 once
+	[ "$output" = "send: warning: cannot read 'app.log.1.xz': not in gzip format, or damaged; its lines are not sent" ]
+	quietly_once
+	queue_has one two three
+	seq 20000 | gzip | head -c 20000 >app.log.2.gz
+	run -0 once
+	[[ $output == "send: warning: 'app.log.2.gz' is damaged; its lines after byte "*" cannot be recovered" ]]
+	quietly_once
+	arrives 1 2 3
+}
+
+@test "files that expired unseen are reported" {
+	echo 1 >app.log
+	rotate create
+	once
+	for n in 2 3; do
+		echo "$n" >app.log
+		rotate create 'rotate 1'
+	done
+	run -0 once
+	[ "$output" = "send: warning: no file that the checkpoint knows is left; lines older than 'app.log.1' may be missing" ]
+	queue_has 3
+}
+
+@test "the checkpoint does not grow with the number of rotated files" {
+	: >app.log
+	once
+	for day in {10..29}; do
+		echo "$day" >"app.log-202001$day"
+		touch -t "202001${day}0000" "app.log-202001$day"
+	done
+	quietly_once
+	quietly_once
+	queue_has {10..29}
+	[ "$(jq '.files | length' state)" = 8 ]
+}
+
+@test "a checkpoint written without --follow opens, also after a rotation" {
+	echo old >app.log
+	rotate create
+	echo 1 >app.log
+	printf '{"version": 1, "device": 1, "inode": 1, "size": 2, "offset": 2, "records": 1,\n"head": "310a",\n"tail": "310a"}\n' >state
+	echo 2 >>app.log
+	rotate create
+	echo 3 >app.log
+	rotate copytruncate
+	echo 4 >app.log
+	quietly_once
+	queue_has 2 3 4
+	run -78 send -q "$q" -l -f app.log --checkpoint state
+	[[ $output == *": it was written with --follow; use --follow or --follow=once" ]]
+	sed -i 's/"head": "/&x/' state
+	run -78 once
+	[[ $output == *": it is broken: a sample is invalid" ]]
+}
+
+@test "the checkpoint passes an unroutable line only if the user allows it" {
+	ship() { emit_log_topic -l -f app.log --follow=once --checkpoint state "$@" app.info; }
+	echo dropped >app.log
+	run -0 ship --require-route=warn
+	echo 1 >>app.log
+	rotate create
+	echo 2 >app.log
+	run -67 ship
+	queue bind "$q" topic_logs app.info
+	run -0 ship
+	queue_has 1 2
+}
+
+@test "bad records are named by their own file and line, and go to the reject file" {
+	echo '{"payload":"1"}' >app.log
+	once -J
+	printf '\nbad\n{"payload":"2"}\n\n' >>app.log
+	rotate create compress
+	printf '{"payload":"3"}\n{\n"payload":' >app.log
+	run -65 once -J --on-error=skip --reject-file rejects
+	[[ ${lines[0]} == "send: cannot send line 3 of app.log.1.gz: "* ]]
+	echo '"4"}' >>app.log
+	quietly_once -J
+	printf '%0300000d' 0 >>app.log
+	rotate create compress
+	echo 5 >app.log
+	run -65 once --max-message 100 --on-error=skip --reject-file rejects
+	printf 'bad\n%0300000d\n' 0 | cmp - rejects
+	queue_has 1 2 3 4 5
+}
+
+@test "what cannot be followed is refused" {
+	for arguments in word -l '-f app.log' '-l -f .' '-l -f -'; do
+		# shellcheck disable=SC2086 # several arguments
+		run -64 send --follow $arguments
+		[[ $output == "send: --follow needs a regular file of --file, and -l, -0, -D or -J"* ]]
+	done
+	run -64 once --reject-file app.log
+	for n in {1..40}; do echo "$n" >"app.log.$n"; done
+	run -66 bash -c 'ulimit -n 30; send -l -f app.log --follow=once'
+	[[ $output == "send: cannot read the files beside 'app.log': "* ]]
+}
+
+@test "zlib is loaded only for a compressed file" {
+	cc -shared -x c -o libz.so.1 /dev/null || skip "no C compiler"
+	ldd "$(command -v send)" | grep -q libc || skip "a static program"
+	echo 1 >app.log
+	LD_LIBRARY_PATH=$PWD quietly_once
+	rotate create compress
+	LD_LIBRARY_PATH=$PWD run -78 once
+	[[ $output == "send: cannot load zlib: "* ]]
+}
