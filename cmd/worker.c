@@ -21,6 +21,7 @@
 #include "message/name.h"
 #include "output/options.h"
 #include "tool/tool.h"
+#include "worker/input_options.h"
 #include "worker/results.h"
 #include "worker/retry/setup.h"
 #include "worker/turns.h"
@@ -63,7 +64,7 @@ static const struct tool tool = {
 	.about = "run a command for each message of a queue",
 	.operands = "[--] [command [argument ...]]",
 	.runs_operands = true,
-	.groups = { options, opt_turns, opt_fleet, opt_consumer, opt_work_output, opt_policy, opt_limit,
+	.groups = { options, opt_turns, opt_fleet, opt_consumer, opt_work_input, opt_work_output, opt_policy, opt_limit,
 	    opt_declare_tasks, opt_connect, NULL },
 	.examples = { "@ -q tasks -P 4 -- ./resize", "@ --setup -q tasks" },
 	.aliases = {
@@ -122,6 +123,7 @@ take_options(struct worker *w, char **command)
 	w->grace = grace;
 	w->max_jobs = max_jobs;
 	w->chats = w->command == NULL && (chat == CHAT_ALWAYS || (chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
+	w->resident = work_input_options.resident;
 	w->replies_to = reply;
 }
 
@@ -140,6 +142,7 @@ main(int argc, char *argv[])
 		tool_usage("--reply needs a command");
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
+	worker_check_input(*argv != NULL);
 	turns_begin(&w, &prefetch);
 	share_prefetch(&w);
 	worker_begin(&w, (int)notify_fd);

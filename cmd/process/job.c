@@ -37,6 +37,7 @@ struct start {
 	char *const	*argv;
 	int		 input;		/* becomes descriptor 0 */
 	int		 output, errors; /* become descriptors 1 and 2, -1: that stays */
+	int		 answers;	/* becomes descriptor 3, -1: that is closed */
 	int		 report;	/* a pipe that takes errno if there is no exec, -1: it stays in `error' */
 	volatile int	 error;
 	volatile bool	 shared;	/* the child wrote this, and we can see it */
@@ -192,7 +193,7 @@ become(struct start *s)
 {
 	s->shared = true;
 	if (setpgid(0, 0) == 0 && replace(STDIN_FILENO, s->input) && replace(STDOUT_FILENO, s->output) &&
-	    replace(STDERR_FILENO, s->errors) && die_with(s->parent)) {
+	    replace(STDERR_FILENO, s->errors) && replace(STDERR_FILENO + 1, s->answers) && die_with(s->parent)) {
 		forget_signals();
 		loop_leave_to_child();
 		execvp(s->argv[0], s->argv);
@@ -269,7 +270,7 @@ static pid_t
 start(const struct job *job, int input)
 {
 	struct start s = { .argv = job->argv, .input = input, .output = job->output, .errors = job->errors,
-	    .report = -1, .parent = getpid() };
+	    .answers = job->answers > 0 ? job->answers : -1, .report = -1, .parent = getpid() };
 	pid_t pid = launch_told(&s, job->env);
 
 	if (pid == -1 || s.error == 0)
@@ -304,11 +305,11 @@ job_start(const struct job *job, struct job_error *why)
 	pid_t pid;
 	int fd = -1;
 
-	if (!job->has_our_input && (fd = input_file(job->input)) == -1) {
+	if (!job->has_our_input && job->requests == 0 && (fd = input_file(job->input)) == -1) {
 		*why = (struct job_error){ JOB_NO_RESOURCES, errno };
 		return -1;
 	}
-	if ((pid = start(job, fd)) == -1)
+	if ((pid = start(job, job->requests > 0 ? job->requests : fd)) == -1)
 		*why = (struct job_error){ fault_of_exec(errno), errno };
 	if (fd != -1)
 		close(fd);

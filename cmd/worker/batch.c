@@ -2,6 +2,8 @@
 /* See worker/batch.h. */
 #include "tool/tool.h"
 #include "worker/batch.h"
+#include "worker/input_options.h"
+#include "worker/runner/protocol.h"
 #include "worker/turns.h"
 #include "worker/worker.h"
 
@@ -25,13 +27,24 @@ batch_time(const struct worker *w)
 }
 
 static bool
+add_record(struct environ_source message, struct rmq_buffer *input)
+{
+	const struct rmq_bytes body = message.delivery->body;
+	const char end = work_input_options.batch_format == BATCH_NUL ? '\0' : '\n';
+
+	if (work_input_options.batch_format == BATCH_ENVELOPES)
+		return protocol_envelope(&message, input) && rmq_buffer_add(input, &end, 1);
+	return rmq_buffer_add(input, body.data, body.len) && rmq_buffer_add(input, &end, 1);
+}
+
+static bool
 add(struct worker *w, struct task *t, struct rmq_buffer *input)
 {
 	struct rmq_properties p;
 
 	if (!run_look(w, t, &t->delivery, &p))
 		return false;
-	if (!rmq_buffer_add(input, t->delivery.body.data, t->delivery.body.len) || !rmq_buffer_add(input, "\n", 1))
+	if (!add_record(run_message(w, t, &t->delivery, &p), input))
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
 	return true;
 }

@@ -2,9 +2,9 @@
 /*
  * batch - several messages are the input of one command
  *
- * They come from one queue, and each is followed by a newline.  The first of them has the command; the others are
- * TASK_JOINED and are chained to it.  What the command's status says is done with each of them, but if it failed
- * each is tried alone, and so is what failed before.
+ * They come from one queue, as bodies that end with a newline or a NUL, or as lines of envelopes.
+ * The first of them has the command; the others are TASK_JOINED and are chained to it.  What the command's status says
+ * is done with each of them, but if it failed each is tried alone, and so is what failed before.
  */
 #ifndef BATCH_H
 #define BATCH_H

@@ -5,6 +5,8 @@
  * As many as the jobs take, and one more for each that rests between attempts.  While jobs are shorter than a few
  * round trips, as many are taken ahead as would be done in that time.  When a job turns out to be long, what was taken
  * ahead goes back for others to take, and for a while nothing is.
+ *
+ * Resident handlers need thousands on a far link.  Their prefetch changes in large steps, because each adds a consumer.
  */
 #include "worker/worker.h"
 
@@ -16,10 +18,19 @@ enum {
 	DOUBT = 1000		/* ms, after that */
 };
 
+/* For resident handlers. */
+enum {
+	STEP = 8,			/* factor */
+	NEAR_AHEAD = 1024,		/* at most, where a round trip takes under FAR_MS */
+	FAR_AHEAD = 4096,
+	FAR_MS = 2,
+	AHEAD_BYTES = 4 * 1024 * 1024
+};
+
 static int64_t
 span(const struct worker *w)
 {
-	return SHORT + 4 * rmq_round_trip(w->mq);
+	return SHORT + 4 * (w->resident ? rmq_answer_time(w->mq) : rmq_round_trip(w->mq));
 }
 
 /* Few consumers, not one for each: halves of powers of two above the first few. */
@@ -33,6 +44,61 @@ rounded(size_t n)
 	return (n + step - 1) / step * step;
 }
 
+/* Each queue would give as many again at once as its first consumer may have. */
+static bool
+waits_in_vain(const struct worker *w)
+{
+	return settle_untried(w) > w->load * w->nqueues;
+}
+
+/* Idle time says nothing about the length of jobs. */
+void
+hold_taken(struct worker *w, size_t body_size, int64_t now)
+{
+	struct hold *h = &w->pace;
+
+	if (!w->resident)
+		return;
+	h->body_size = h->body_size == 0 ? body_size : (7 * h->body_size + body_size) / 8;
+	if (schedule_empty(&w->schedule) && now - h->last > span(w)) {
+		h->since = h->last = now;
+		h->ended = 0;
+	}
+}
+
+static size_t
+resident_limit(const struct worker *w)
+{
+	size_t n = rmq_answer_time(w->mq) < FAR_MS ? NEAR_AHEAD : FAR_AHEAD;
+
+	while (n > 1 && w->pace.body_size > AHEAD_BYTES / n)
+		n /= 2;
+	return n;
+}
+
+/* A step up when a whole prefetch was done within a span; steps down when little of it is used. */
+static void
+resident_ended(struct worker *w, int64_t now)
+{
+	struct hold *h = &w->pace;
+	int64_t took = now - h->since;
+
+	if (took >= LONG * span(w)) {
+		while (h->ahead > h->ended * (size_t)span(w) / (size_t)took * 2 * STEP)
+			h->ahead /= STEP;
+		if (h->ahead == 0 && !w->hold_fixed && waits_in_vain(w))
+			h->doubt_until = now + DOUBT;
+	} else if (h->ended <= h->ahead || h->ended < 2 * w->load) {
+		return;
+	} else if (took < span(w) && now >= h->doubt_until) {
+		h->ahead = STEP * (h->ahead > 0 ? h->ahead : 2 * w->load);
+	}
+	if (h->ahead > resident_limit(w))
+		h->ahead = resident_limit(w);
+	h->ended = 0;
+	h->since = now;
+}
+
 /* Called at each end of a command. */
 void
 hold_ended(struct worker *w, int64_t now)
@@ -42,7 +108,9 @@ hold_ended(struct worker *w, int64_t now)
 
 	h->last = now;
 	h->ended++;
-	if (took < span(w))
+	if (w->resident)
+		resident_ended(w, now);
+	if (w->resident || took < span(w))
 		return;
 	h->ahead = now < h->doubt_until ? 0 : h->ended * (size_t)span(w) / (size_t)took;
 	if (h->ahead <= w->load)
@@ -65,14 +133,9 @@ ahead(const struct worker *w)
 {
 	size_t n = w->pace.ahead;
 
-	return is_near(w->max_jobs, w->started, n) || is_near(w->count, w->taken, n) ? 0 : n;
-}
-
-/* Each queue would give as many again at once as its first consumer may have. */
-static bool
-waits_in_vain(const struct worker *w)
-{
-	return settle_untried(w) > w->load * w->nqueues;
+	while (n > 0 && (is_near(w->max_jobs, w->started, n) || is_near(w->count, w->taken, n)))
+		n = w->resident ? n / 4 : 0;
+	return n;
 }
 
 /* They may have been taken before it turned out that nothing is to be taken ahead any more. */

@@ -4,6 +4,8 @@
  * it by what became of that.
  */
 #include <signal.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "message/consumer.h"
 #include "tool/tool.h"
@@ -12,6 +14,8 @@
 #include "worker/results.h"
 #include "worker/turns.h"
 #include "worker/worker.h"
+
+enum { MAX_SHOWN = 200 };	/* bytes of an answer's text in a warning */
 
 /* What began before the breaker opened tells nothing of how it is now, and may take hours. */
 static bool
@@ -29,16 +33,15 @@ probes(const struct worker *w)
 static bool
 job_is_free(const struct worker *w)
 {
-	size_t running = schedule_at_work(&w->schedule);
 	bool due = rate_time(&w->rate) < 0;
 
-	if (w->obstacle != 0 || runner_failure(w->runner) != 0)
+	if (w->obstacle != 0 || schedule_at_work(&w->schedule) >= runner_capacity(w->runner))
 		return false;
 	if (worker_paused(w) || worker_has_begun_all(w) || results_choked(w))
 		return false;
 	if (w->breaker.open)
-		return due && running < w->jobs && !probes(w) && rmq_now() >= w->breaker.until;
-	return due && running < w->jobs;
+		return due && runner_has_room(w->runner) && !probes(w) && rmq_now() >= w->breaker.until;
+	return due && runner_has_room(w->runner);
 }
 
 static bool
@@ -59,7 +62,7 @@ jobs_take(struct worker *w, const struct rmq_delivery *d)
 	if (turns_in_order() && !worker_works(w))
 		return; /* see leaves_rest() */
 	worn = giveback_look(&w->back, d, q->name);
-	keep = worn || q->copies.state == COPIES_ON || turns_taken();
+	keep = worn || q->copies.state == COPIES_ON || turns_taken() || w->resident;
 	w->active = rmq_now();
 	if (!rmq_bytes_contain(d->properties, STREAM_OFFSET))
 		q->voice = EMPTY_COUNTS;
@@ -69,6 +72,7 @@ jobs_take(struct worker *w, const struct rmq_delivery *d)
 		return;
 	}
 	w->taken++;
+	hold_taken(w, d->body.len, w->active);
 	if ((t = task_new(d)) == NULL || (keep && !task_keep(t, d)))
 		tool_fail(EX_OSERR, "cannot take a message: out of memory");
 	t->queue = q;
@@ -99,7 +103,7 @@ jobs_start(struct worker *w)
 	struct task *t;
 
 	(void)rate_ready(&w->rate);	/* time has passed */
-	while (job_is_free(w) && (t = next_task(w)) != NULL) {
+	while ((t = next_task(w)) != NULL && job_is_free(w)) {
 		rate_spend(&w->rate);
 		if (turns_options.batch > 0)
 			batch_run(w, t);
@@ -122,13 +126,16 @@ static void
 settle_by_exit(struct worker *w, struct task *t)
 {
 	enum exit_action action = exit_map_action(t->result);
-	char how[64];
+	char how[300];
 
 	if (action == ACTION_ACK || w->command == NULL) {
 		settle_success(w, t);
 		return;
 	}
 	result_describe(t->result, how, sizeof how);
+	if (t->output.text.len > 0)
+		snprintf(how + strlen(how), sizeof how - strlen(how), " (%.*s)",
+		    t->output.text.len < MAX_SHOWN ? (int)t->output.text.len : MAX_SHOWN, t->output.text.data);
 	if (action == ACTION_DEAD)
 		t->failure.reason = "exit";
 	switch (action) {
@@ -152,6 +159,15 @@ settle_by_exit(struct worker *w, struct task *t)
 	}
 }
 
+static void
+settle_by_reason(struct worker *w, struct task *t)
+{
+	char why[128];
+
+	result_explain(t->result, policy_options.job_timeout, why, sizeof why);
+	failed_attempt(w, t, "%s", why);
+}
+
 /* A command that we ended has not done its work, whatever it says; a request that was lost is answered elsewhere. */
 static void
 settle(struct worker *w, struct task *t)
@@ -161,7 +177,7 @@ settle(struct worker *w, struct task *t)
 	else if (t->reply != NULL)
 		replies_outcome(w, t);
 	else if (t->result.reason != REASON_NONE)
-		failed_attempt(w, t, "command did not end within %.3g s", (double)policy_options.job_timeout / 1000);
+		settle_by_reason(w, t);
 	else
 		settle_by_exit(w, t);
 }
@@ -187,15 +203,54 @@ jobs_settle(struct worker *w, struct task *t)
 		batch_settle(w, t, settle);
 }
 
+/* From a resident handler: the reply, or the explanation that a copy of the message carries. */
 static void
-ended(struct worker *w, struct task *t, const struct runner_job *job)
+take_text(struct task *t, struct runner_job *job)
+{
+	struct tail tail;
+
+	free(t->failure.said);
+	t->failure.said = NULL;
+	if (job->text.len > 0 && t->reply == NULL) {
+		tail.len = 0;
+		tail_keep(&tail, job->text.data, job->text.len);
+		t->failure.said = tail_text(&tail);
+	}
+	if (job->result.kind == RESULT_ANSWERED) {
+		t->output.text = job->text;
+		job->text = (struct rmq_buffer){ 0 };
+	}
+}
+
+/* The runner never began it, so it counts neither as an attempt nor toward --max-jobs. */
+static void
+returned(struct worker *w, struct task *t)
+{
+	w->started--;
+	if (w->against & AGAINST_JOBS) {
+		w->against &= ~AGAINST_JOBS;
+		worker_resume(w);
+	}
+	if (!t->tried)
+		t->message = t->attempt = 0;
+	if (t->owned)
+		schedule_move(&w->schedule, t, TASK_WAITING);
+	else
+		schedule_remove(&w->schedule, t);
+}
+
+static void
+ended(struct worker *w, struct task *t, struct runner_job *job)
 {
 	bool all;
 
 	t->result = job->result;
+	t->requested_ms = job->requested_ms;
+	t->tried = true;
+	take_text(t, job);
 	if (w->command != NULL)
 		hold_ended(w, w->active);
-	log_ended(t);
+	log_ended(t, job);
 	schedule_move(&w->schedule, t, TASK_WRITING);
 	all = results_ended(w, t);
 	if (w->stage == STOPPING || w->stage == KILLING)
@@ -205,14 +260,27 @@ ended(struct worker *w, struct task *t, const struct runner_job *job)
 }
 
 void
+jobs_recall(struct worker *w)
+{
+	if (!worker_works(w))
+		(void)runner_stop(w->runner);
+	else if (worker_paused(w) || w->breaker.open)
+		runner_recall(w->runner);
+}
+
+void
 jobs_collect(struct worker *w, int64_t now)
 {
-	const struct runner_job *job;
+	struct runner_job *job;
 
 	runner_run(w->runner, now);
+	jobs_recall(w);
 	while ((job = runner_next(w->runner)) != NULL) {
 		w->active = now;
-		ended(w, job->owner, job);
+		if (job->result.kind == RESULT_NONE)
+			returned(w, job->owner);
+		else
+			ended(w, job->owner, job);
 	}
 }
 
@@ -255,6 +323,7 @@ jobs_end(struct worker *w, int sig)
 void
 jobs_lost(struct worker *w)
 {
+	runner_recall(w->runner);
 	if (policy_options.on_lost == ON_LOST_KILL)
 		runner_cancel(w->runner, SIGTERM, policy_options.kill_after);
 }

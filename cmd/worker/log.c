@@ -59,7 +59,7 @@ name_batch(const struct task *t, struct rmq_buffer *names)
 }
 
 bool
-log_begin(struct worker *w, struct task *t, const struct runner_request *request)
+log_begin(struct task *t, const struct runner_request *request)
 {
 	const struct environ_source *message = &request->message;
 	struct job_record *r;
@@ -69,10 +69,8 @@ log_begin(struct worker *w, struct task *t, const struct runner_request *request
 	task_forget_record(t);
 	if ((t->record = r = calloc(1, sizeof *r)) == NULL)
 		return false;
-	r->seq = (uint64_t)w->started + 1;
 	r->queue = t->queue->name;
 	r->attempt = message->delivery != NULL ? environ_attempt(message) : t->attempt;
-	r->started = now_ms();
 	r->sent = request->input.len;
 	if (message->delivery == NULL)
 		return name_batch(t, &r->batch);
@@ -81,10 +79,13 @@ log_begin(struct worker *w, struct task *t, const struct runner_request *request
 }
 
 void
-log_ended(struct task *t)
+log_ended(struct task *t, const struct runner_job *job)
 {
-	if (t->record != NULL)
-		t->record->ms = rmq_now() - t->started;
+	if (t->record == NULL)
+		return;
+	t->record->seq = job->sequence;
+	t->record->ms = rmq_now() - job->started;
+	t->record->started = now_ms() - t->record->ms;
 }
 
 void

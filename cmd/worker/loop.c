@@ -190,7 +190,24 @@ stocked(const struct worker *w)
 	size_t waiting = schedule_count(&w->schedule, TASK_WAITING);
 	size_t resting = schedule_count(&w->schedule, TASK_RESTING);
 
-	return !turns_taken() && waiting > 0 && 2 * waiting + w->jobs + resting > w->hold;
+	return !turns_taken() && !w->resident && waiting > 0 && 2 * waiting + w->jobs + resting > w->hold;
+}
+
+/* Waits for the runner, the output of commands, and the first `nsessions' sessions. */
+static void
+wait_for(struct worker *w, size_t nsessions, int64_t deadline)
+{
+	size_t own = RESULTS_FDS + runner_nfds(w->runner);
+	struct pollfd *fds = pipes_poll(&w->pipes, own);
+
+	if (fds == NULL)
+		tool_fail(EX_OSERR, "cannot wait for commands: out of memory");
+	results_poll(w, fds);
+	deadline = loop_earlier(deadline, runner_prepare(w->runner, fds + RESULTS_FDS));
+	loop_wait(w->sessions, nsessions, fds, own + w->pipes.nfds, deadline);
+	runner_polled(w->runner, fds + RESULTS_FDS);
+	pipes_read(&w->pipes, own);
+	results_io(w, fds);
 }
 
 static void
@@ -198,7 +215,6 @@ wait_for_more(struct worker *w)
 {
 	struct rmq **session = w->sessions;
 	const struct worker_queue *q;
-	struct pollfd *fds;
 
 	*session++ = w->failed ? NULL : w->mq;
 	*session++ = w->replies.mq;
@@ -207,15 +223,32 @@ wait_for_more(struct worker *w)
 		*session++ = q->copies.outbox.mq;
 	if (w->fleet.mq != NULL)
 		*session++ = w->fleet.mq;
-	if ((fds = pipes_poll(&w->pipes, RESULTS_FDS)) == NULL)
-		tool_fail(EX_OSERR, "cannot wait for commands: out of memory");
 	rmq_stocked(w->mq, stocked(w));
-	results_poll(w, fds);
+	jobs_recall(w);
 	worker_show(w);
-	loop_wait(w->sessions, (size_t)(session - w->sessions), fds, RESULTS_FDS + w->pipes.nfds,
-	    loop_earlier(worker_deadline(w), fleet_time(w)));
-	pipes_read(&w->pipes, RESULTS_FDS);
-	results_io(w, fds);
+	wait_for(w, (size_t)(session - w->sessions), loop_earlier(worker_deadline(w), fleet_time(w)));
+}
+
+/* All messages are settled, but resident handlers may still be cleaning up.  A signal cuts that short. */
+static void
+await_handlers(struct worker *w)
+{
+	int64_t limit_ms = w->grace + policy_options.kill_after, end = rmq_now() + limit_ms;
+	int sig;
+
+	if (runner_stop(w->runner) || !schedule_empty(&w->schedule))
+		return;
+	notify_stopping(limit_ms);
+	while ((!runner_stop(w->runner) || results_pending(w)) && rmq_now() < end) {
+		wait_for(w, 0, loop_earlier(end, notify_time()));
+		while ((sig = loop_signal()) != 0)
+			if (sig == SIGCHLD)
+				runner_reap(w->runner);
+			else if (sig != SIGUSR1 && sig != SIGUSR2)
+				return;
+		runner_run(w->runner, rmq_now());
+		notify_alive(rmq_now());
+	}
 }
 
 /* Not before it is known where failed messages can go. */
@@ -226,12 +259,25 @@ subscribe_when_possible(struct worker *w)
 		worker_subscribe(w);
 }
 
+static void
+settle_ended(struct worker *w, int64_t now)
+{
+	struct task *t;
+
+	jobs_collect(w, now);
+	results_settle(w);
+	while ((t = results_written(w)) != NULL) {
+		w->active = now;
+		jobs_settle(w, t);
+	}
+	settle_noted(w);
+}
+
 /* What became of the connection is known before what became of a command. */
 void
 worker_run(struct worker *w)
 {
 	struct rmq_event event;
-	struct task *t;
 	int64_t now;
 	int sig;
 
@@ -242,18 +288,13 @@ worker_run(struct worker *w)
 		while ((sig = loop_signal()) != 0)
 			worker_caught(w, sig);
 		now = rmq_now();
-		jobs_collect(w, now);
-		results_settle(w);
-		while ((t = results_written(w)) != NULL) {
-			w->active = now;
-			jobs_settle(w, t);
-		}
-		settle_noted(w);
+		settle_ended(w, now);
 		jobs_due(w, now);
 		jobs_start(w);
 		hold_adjust(w, now);
 		copying_run(w, now);
 		replies_run(w);
+		acks_send(&w->acks, &w->back);
 		giveback_run(&w->back, now);
 		subscribe_when_possible(w);
 		worker_ask(w, now);
@@ -265,6 +306,7 @@ worker_run(struct worker *w)
 		wait_for_more(w);
 	}
 	progress_clear();
+	await_handlers(w);
 }
 
 void
@@ -288,6 +330,8 @@ worker_begin(struct worker *w, int notify_fd)
 	rate_start(&w->rate, turns_options.rate);
 	w->finished.places = w->load > FINISHED ? w->load : FINISHED;
 	run_open(w);
+	if (w->finished.places < runner_capacity(w->runner))
+		w->finished.places = runner_capacity(w->runner);
 	open_session(w);
 	fleet_begin(w);
 }
@@ -299,6 +343,7 @@ worker_free(struct worker *w)
 	runner_close(w->runner);
 	schedule_close(&w->schedule);
 	outbox_free(&w->replies);
+	acks_free(&w->acks);
 	giveback_free(&w->back);
 	rmq_free(w->mq);
 	queues_free(w);

@@ -39,15 +39,16 @@ replies_send(struct worker *w, struct task *t, const char *error)
 void
 replies_outcome(struct worker *w, struct task *t)
 {
-	char how[64], why[64] = "";
+	char how[64], why[128] = "";
 
 	t->reply->outcome = (struct outcome){ .status = result_has_status(t->result) ? t->result.code : -1,
 	    .signal = t->result.kind == RESULT_SIGNALED ? t->result.code : 0 };
 	if (t->result.reason != REASON_NONE) {
-		if (t->reply->outcome.signal == 0)
+		if (t->result.reason == REASON_NO_ANSWER && t->result.code == 0)
+			t->reply->outcome.status = -1;
+		else if (t->result.reason != REASON_NO_ANSWER && t->reply->outcome.signal == 0)
 			t->reply->outcome = (struct outcome){ .status = -1, .signal = SIGTERM };
-		snprintf(why, sizeof why, "command did not end within %.3g s",
-		    (double)policy_options.job_timeout / 1000);
+		result_explain(t->result, policy_options.job_timeout, why, sizeof why);
 		tool_warn("%s: %s; the caller is told", task_called(t), why);
 	} else if (t->reply->outcome.status != 0) {
 		result_describe(t->result, how, sizeof how);
@@ -130,11 +131,12 @@ check_outcome(struct worker *w, struct task *t)
 static void
 send_reply(struct worker *w, struct task *t)
 {
+	const struct rmq_bytes text = { t->output.text.len, t->output.text.data };
 	bool has_body = !t->reply->no_body;
 	struct rmq_error error = { 0 };
 
 	outbox_address(&w->replies, &t->outgoing);
-	if (reply_publish(t->reply, w->replies.mq, t->output.file, t->outgoing.cookie, &error))
+	if (reply_publish(t->reply, w->replies.mq, t->output.file, text, t->outgoing.cookie, &error))
 		return;
 	tool_warn("%s: cannot send the reply: %s", task_called(t), error.text);
 	send_without_body(w, t, error.text);

@@ -87,7 +87,8 @@ publish(const struct reply *r, struct rmq *to, struct rmq_bytes body, const stru
 }
 
 bool
-reply_publish(const struct reply *r, struct rmq *to, int file, uint64_t cookie, struct rmq_error *e)
+reply_publish(const struct reply *r, struct rmq *to, int file, struct rmq_bytes text, uint64_t cookie,
+    struct rmq_error *e)
 {
 	const char *error = r->error[0] != '\0' ? r->error : NULL;
 	struct rmq_table *headers = rmq_table_new();
@@ -96,9 +97,11 @@ reply_publish(const struct reply *r, struct rmq *to, int file, uint64_t cookie, 
 
 	if (headers == NULL)
 		return rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
+	if (r->no_body)
+		text.len = 0;
 	good = outcome_set(headers, &r->outcome, error, e) &&
 	    (file == -1 || r->no_body || read_all(&body, file, e)) &&
-	    publish(r, to, (struct rmq_bytes){ body.len, body.data }, headers, cookie, e);
+	    publish(r, to, file == -1 ? text : (struct rmq_bytes){ body.len, body.data }, headers, cookie, e);
 	rmq_buffer_free(&body);
 	rmq_table_free(headers);
 	return good;

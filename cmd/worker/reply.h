@@ -29,7 +29,8 @@ struct reply {
 
 /* What a request says of the reply that it wants; NULL: none, or no memory. */
 struct reply *reply_wanted(const struct rmq_properties *);
-/* False: it can never be sent as it is.  body: a file, -1: none. */
-bool	reply_publish(const struct reply *, struct rmq *to, int body, uint64_t cookie, struct rmq_error *);
+/* False: it can never be sent as it is.  The body is in `file', or is `text' if that is -1. */
+bool	reply_publish(const struct reply *, struct rmq *to, int file, struct rmq_bytes text, uint64_t cookie,
+	    struct rmq_error *);
 
 #endif

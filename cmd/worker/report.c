@@ -28,11 +28,12 @@ report_job(const struct runner_job *job, int64_t now)
 void
 worker_report(const struct worker *w, int64_t now)
 {
+	size_t sent_ahead = schedule_count(&w->schedule, TASK_RUNNING) - runner_active(w->runner);
 	const struct runner_job *job;
 
 	tool_warn("%zu running, %zu waiting, %zu resting, %zu being written, %zu being moved, %zu being answered; "
 	    "%" PRId64 " commands since %.0f s, %" PRId64 " succeeded%s%s",
-	    runner_active(w->runner), schedule_count(&w->schedule, TASK_WAITING),
+	    runner_active(w->runner), schedule_count(&w->schedule, TASK_WAITING) + sent_ahead,
 	    schedule_count(&w->schedule, TASK_RESTING), schedule_count(&w->schedule, TASK_WRITING),
 	    schedule_count(&w->schedule, TASK_COPYING), schedule_count(&w->schedule, TASK_REPLYING), w->started,
 	    (double)(now - w->began) / 1000, w->succeeded, worker_paused(w) ? "; paused" : "",

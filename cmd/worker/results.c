@@ -126,7 +126,7 @@ results_open(struct worker *w, struct task *t, struct runner_request *request)
 	bool errors = shows || work_output_options.tag || t->queue->copies.state == COPIES_ON;
 	const char *tag = tag_of(t);
 
-	if (w->command == NULL)
+	if (w->command == NULL || w->resident)
 		return true;
 	if (tag == NULL && shows)
 		tag = "";

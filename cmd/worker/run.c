@@ -10,7 +10,9 @@
 #include "message/headers.h"
 #include "message/origin.h"
 #include "tool/tool.h"
+#include "worker/input_options.h"
 #include "worker/results.h"
+#include "worker/turns.h"
 #include "worker/worker.h"
 
 enum { MOST_OVERDUE = 2 };
@@ -24,9 +26,18 @@ run_open(struct worker *w)
 		.timeout_ms = policy_options.job_timeout,
 		.kill_after_ms = policy_options.kill_after,
 		.chat = w->chats ? &w->out : NULL,
+		.environment = { .queue = w->nqueues == 1 ? w->queues[0].name : NULL, .url = w->url },
+		.grace_ms = w->grace,
+		.recycle = work_input_options.recycle,
+		.send_ahead = turns_options.rate == 0,	/* a backlog would be worked off faster than the rate */
+		.pipes = &w->pipes,
+		.errors = &w->err,
 	};
 
-	w->runner = w->command != NULL ? runner_open_spawn(&config) : runner_open_pretend(&config);
+	if (w->resident)
+		w->runner = runner_open_resident(&config);
+	else
+		w->runner = w->command != NULL ? runner_open_spawn(&config) : runner_open_pretend(&config);
 }
 
 static void
@@ -133,11 +144,12 @@ forget_last_attempt(struct task *t)
 void
 run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input)
 {
-	struct runner_request request = { .owner = t, .message = *message, .input = input, .output = -1, .errors = -1 };
+	struct runner_request request = { .owner = t, .message = *message, .input = input, .output = -1, .errors = -1,
+	    .wants_reply = t->reply != NULL };
 	int error;
 
 	forget_last_attempt(t);
-	if (log_begin(w, t, &request) && results_open(w, t, &request)) {
+	if (log_begin(t, &request) && results_open(w, t, &request)) {
 		error = runner_start(w->runner, &request);
 	} else {
 		error = errno;
@@ -180,20 +192,26 @@ run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct 
 	return true;
 }
 
+struct environ_source
+run_message(const struct worker *w, const struct task *t, const struct rmq_delivery *d, const struct rmq_properties *p)
+{
+	return (struct environ_source){ .delivery = d, .properties = p, .queue = t->queue->name, .url = w->url,
+	    .attempt = t->queue->copies.state == COPIES_ON ? t->attempt : 0,
+	    .came_back = origin_known(d, p->headers, t->queue->name) };
+}
+
 static void
 run(struct worker *w, struct task *t, const struct rmq_delivery *d)
 {
 	struct rmq_properties properties;
-	const char *queue = t->queue->name;
-	struct environ_source from = { .delivery = d, .properties = &properties, .queue = queue, .url = w->url };
+	struct environ_source from;
 
 	if (!run_look(w, t, d, &properties))
 		return;
 	if (w->replies_to && t->reply == NULL && properties.reply_to.len > 0 &&
 	    (t->reply = reply_wanted(&properties)) == NULL)
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
-	from.attempt = t->queue->copies.state == COPIES_ON ? t->attempt : 0;
-	from.came_back = origin_known(d, properties.headers, queue);
+	from = run_message(w, t, d, &properties);
 	run_launch(w, t, &from, d->body);
 }
 

@@ -84,16 +84,13 @@ settle_reject(struct worker *w, struct task *t)
 void
 settle_done(struct worker *w, struct task *t, bool succeeded)
 {
-	bool acked = t->owned && giveback_ack(&w->back, t->tag, false);
-
-	log_outcome(w, t, acked ? "acked" : "lost");
-	if (!acked)
-		finished_add(&w->finished, t, succeeded);
-	if (acked) {
+	log_outcome(w, t, t->owned ? "acked" : "lost");
+	if (t->owned) {
+		acks_add(&w->acks, t->tag);
 		w->succeeded += succeeded;
 		policy_succeeded(&w->policy, t->message);
 	} else
-		worker_take_again(w, t->owned);
+		finished_add(&w->finished, t, succeeded);
 	if (succeeded && t->result.kind != RESULT_NONE && breaker_succeeded(&w->breaker))
 		tool_warn("a command succeeded: going on");
 	schedule_remove(&w->schedule, t);

@@ -8,7 +8,9 @@
 
 static opt_set set_batch, set_order;
 
-struct turns_options turns_options = { .batch_wait = 1000 };
+enum { BATCH_WAIT_MS = 1000 };
+
+struct turns_options turns_options;
 
 const struct opt opt_turns[] = {
 	{ 0, "once", "FILE", opt_string, &turns_options.once,
@@ -37,6 +39,7 @@ set_batch(const struct opt *o, char *arg)
 	char *copy = strdup(arg), *secs = copy, *n = strsep(&secs, ",");
 	const char *wrong = copy == NULL ? opt_no_memory : opt_number(&number, n);
 
+	turns_options.batch_wait = BATCH_WAIT_MS;
 	if (wrong == NULL && secs != NULL)
 		wrong = opt_seconds(&wait, secs);
 	free(copy);

@@ -32,6 +32,7 @@
 #include "broker/link.h"
 #include "broker/rate.h"
 #include "output/output.h"
+#include "worker/acks.h"
 #include "worker/finished.h"
 #include "worker/fleet.h"
 #include "worker/job/exit_map.h"
@@ -74,6 +75,7 @@ struct hold {
 	size_t		 ended;		/* commands, since then: */
 	int64_t		 since, last;	/* and the last one */
 	size_t		 ahead;		/* messages to take ahead */
+	size_t		 body_size;	/* moving average */
 	int64_t		 doubt_until;	/* nothing is taken ahead before */
 };
 
@@ -99,6 +101,7 @@ struct worker {
 	struct rate	 rate;		/* of commands that begin */
 	struct outbox	 replies;
 	struct giveback	 back;
+	struct acks	 acks;
 	struct fleet	 fleet;		/* --fleet */
 	struct empty	 empty;		/* --until-empty */
 	struct schedule	 schedule;
@@ -130,11 +133,13 @@ struct worker {
 
 	/* These are options, not states: they never change, so they have no place among the stages. */
 	bool		 hold_fixed;	/* by --prefetch or a small count */
+	bool		 resident;
 	bool		 chats;
 	bool		 writes;	/* to a file or our standard output */
 	bool		 replies_to;	/* who asked; what else is in the queue is an ordinary job */
 };
 
+void	hold_taken(struct worker *w, size_t body_size, int64_t now);	/* a message, before it is scheduled */
 void	hold_ended(struct worker *, int64_t now);	/* a command */
 void	hold_adjust(struct worker *, int64_t now);
 int64_t	hold_time(const struct worker *);		/* when to call again, -1: whenever something happens */
@@ -170,6 +175,7 @@ void	jobs_take(struct worker *, const struct rmq_delivery *);
 void	jobs_start(struct worker *);		/* what waits, while jobs are free */
 int64_t	jobs_time(const struct worker *);	/* when one more may start if nothing comes, -1: never */
 void	jobs_collect(struct worker *w, int64_t now);	/* the results of the runner */
+void	jobs_recall(struct worker *w);		/* what was sent ahead, if nothing more may start */
 void	jobs_due(struct worker *, int64_t now);	/* what has rested long enough */
 void	jobs_settle(struct worker *, struct task *);	/* its command has ended, and its output is where it belongs */
 void	settle_noted(struct worker *);		/* what the file of --once is to know */
@@ -194,6 +200,8 @@ void	run_command(struct worker *, struct task *, const struct rmq_delivery *);	/
 /* The parts of it.  False: its command is not to run, and it is settled. */
 bool	run_look(struct worker *, struct task *, const struct rmq_delivery *, struct rmq_properties *);
 void	run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input);
+struct environ_source run_message(const struct worker *w, const struct task *t, const struct rmq_delivery *d,
+	    const struct rmq_properties *p);	/* after run_look() */
 unsigned run_attempts_before(const struct rmq_table *headers);
 
 /* One attempt failed; t->failure.reason: it must not be tried again. */
@@ -212,8 +220,8 @@ void	replies_run(struct worker *);
 /* The job log, from the start of a command to what became of its message.  Without --joblog nothing happens here. */
 void	log_open(struct worker *);		/* or ends the program */
 void	log_close(struct worker *);
-bool	log_begin(struct worker *w, struct task *t, const struct runner_request *request);	/* false: no memory */
-void	log_ended(struct task *);		/* its command, just now */
+bool	log_begin(struct task *t, const struct runner_request *request);	/* false: no memory */
+void	log_ended(struct task *t, const struct runner_job *job);	/* its command, just now */
 void	log_outcome(struct worker *, struct task *, const char *outcome);	/* what became of its message */
 void	log_lost(struct worker *);	/* of what is forgotten with its tag, before it is */
 

@@ -29,3 +29,17 @@ result_describe(struct result result, char *text, size_t size)
 	else
 		snprintf(text, size, "%sstatus %d", result.kind == RESULT_EXITED ? "exit " : "", result.code);
 }
+
+void
+result_explain(struct result result, int64_t timeout_ms, char *text, size_t size)
+{
+	char how[64];
+
+	result_describe(result, how, sizeof how);
+	if (result.reason == REASON_NO_ANSWER)
+		snprintf(text, size, "handler ended with %s without answering", how);
+	else if (result.reason == REASON_PROTOCOL)
+		snprintf(text, size, "handler gave no valid answer");
+	else
+		snprintf(text, size, "command did not end within %.3g s", (double)timeout_ms / 1000);
+}

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 enum result_kind {
 	RESULT_NONE,		/* the attempt was not made, or has not ended */
@@ -17,7 +18,9 @@ enum result_kind {
 enum result_reason {
 	REASON_NONE,
 	REASON_TIMEOUT,
-	REASON_CANCELLED
+	REASON_CANCELLED,
+	REASON_NO_ANSWER,	/* a resident handler ended without one */
+	REASON_PROTOCOL		/* it sent something else */
 };
 
 struct result {
@@ -30,5 +33,7 @@ struct result	result_of_wait(int wait_status, enum result_reason reason);
 bool		result_has_status(struct result result);
 /* "exit status 3", "signal 9 (Killed)" or "status 3". */
 void		result_describe(struct result result, char *text, size_t size);
+/* The reason of a result that has one, in words. */
+void		result_explain(struct result result, int64_t timeout_ms, char *text, size_t size);
 
 #endif

@@ -58,6 +58,7 @@ task_release_output(struct task *t)
 		pipe_release(t->output.pipe);
 	if (t->output.file != -1)
 		close(t->output.file);
+	rmq_buffer_free(&t->output.text);
 	lines_free(&t->output.lines);
 	t->output = (struct task_output){ .file = -1 };
 }
@@ -83,6 +84,8 @@ task_output_size(const struct task *t)
 {
 	struct stat st;
 
+	if (t->output.text.len > 0)
+		return (int64_t)t->output.text.len;
 	if (t->output.pipe != NULL)
 		return (int64_t)t->output.pipe->received;
 	return t->output.file != -1 && fstat(t->output.file, &st) == 0 ? st.st_size : -1;

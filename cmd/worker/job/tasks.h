@@ -56,6 +56,7 @@ struct failure {
 struct task_output {
 	struct command_pipe	*pipe;	/* NULL: none */
 	int		 file;		/* see worker/results.h; -1: none */
+	struct rmq_buffer text;		/* instead of these: the text of a resident handler's answer */
 	struct lines	 lines;		/* of the file */
 	off_t		 done;		/* of the file: bytes before this are passed on */
 	bool		 lost;		/* somebody else's output cannot be written, so this one is not read */
@@ -80,6 +81,7 @@ struct task {
 	char			 label[TASK_LABEL];	/* its id, or else its routing key */
 	unsigned		 attempt;	/* which one it is now; 0: not looked at yet */
 	unsigned		 later;		/* how often it was put off; 0: not looked at yet, or never */
+	bool			 tried;		/* an attempt has ended in this worker */
 	bool			 put_off;	/* this attempt was: it does not count */
 	int64_t			 requested_ms;	/* the delay that this attempt asked for; 0: none */
 	int64_t			 started;

@@ -6,6 +6,8 @@
 #include "process/job.h"
 #include "worker/runner/runner.h"
 
+enum { BACKEND_NOT_EXECUTABLE = 126, BACKEND_NOT_FOUND = 127 };	/* exit statuses */
+
 TAILQ_HEAD(runner_jobs, runner_job);
 
 struct runner_ops {
@@ -16,6 +18,13 @@ struct runner_ops {
 
 	/* The rest is optional. */
 	void	(*exited)(struct runner *r, pid_t pid, int wait_status);
+	bool	(*has_room)(struct runner *r);
+	void	(*recall)(struct runner *r);
+	bool	(*stop)(struct runner *r);
+	int64_t	(*prepare)(struct runner *r, struct pollfd *fds);	/* returns the deadline for run() */
+	void	(*polled)(struct runner *r, const struct pollfd *fds);
+	void	(*run)(struct runner *r, int64_t now);
+	void	(*close)(struct runner *r);
 };
 
 /* The first member of a backend's own state. */
@@ -24,17 +33,18 @@ struct runner {
 	struct runner_config	 config;
 	struct environ		 environ;
 	struct runner_jobs	 active, ended;
-	size_t			 nactive;
+	size_t			 nactive, capacity, nfds;
 	struct runner_job	*returned;	/* by the last runner_next() */
+	uint64_t		 sequence;
 	int			 failure;
 };
 
-void	*backend_alloc(size_t count, size_t size);	/* zeroed; ends the program if there is no memory */
 void	*backend_open(size_t size, const struct runner_ops *ops, const struct runner_config *config);
 struct runner_job *backend_job(const struct runner_request *request);
 /* Work on the job begins now, and so does its time limit. */
 void	 backend_activate(struct runner *r, struct runner_job *job, pid_t pid);
 void	 backend_finish(struct runner *r, struct runner_job *job, struct result result);	/* an active job */
+void	 backend_return(struct runner *r, struct runner_job *job);	/* one that was never active */
 void	 backend_cannot_run(struct runner *r, const struct job_error *why);
 
 #endif

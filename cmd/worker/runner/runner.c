@@ -7,12 +7,10 @@
 #include "tool/tool.h"
 #include "worker/runner/backend.h"
 
-enum { NOT_EXECUTABLE = 126, NOT_FOUND = 127 };
-
-void *
-backend_alloc(size_t count, size_t size)
+static void *
+allocate(size_t size)
 {
-	void *memory = calloc(count, size);
+	void *memory = calloc(1, size);
 
 	if (memory == NULL)
 		tool_fail(EX_OSERR, "cannot run a job: out of memory");
@@ -22,10 +20,11 @@ backend_alloc(size_t count, size_t size)
 void *
 backend_open(size_t size, const struct runner_ops *ops, const struct runner_config *config)
 {
-	struct runner *r = backend_alloc(1, size);
+	struct runner *r = allocate(size);
 
 	r->ops = ops;
 	r->config = *config;
+	r->capacity = config->jobs;
 	TAILQ_INIT(&r->active);
 	TAILQ_INIT(&r->ended);
 	return r;
@@ -34,7 +33,7 @@ backend_open(size_t size, const struct runner_ops *ops, const struct runner_conf
 struct runner_job *
 backend_job(const struct runner_request *request)
 {
-	struct runner_job *job = backend_alloc(1, sizeof *job);
+	struct runner_job *job = allocate(sizeof *job);
 
 	job->owner = request->owner;
 	return job;
@@ -44,6 +43,7 @@ void
 backend_activate(struct runner *r, struct runner_job *job, pid_t pid)
 {
 	job->pid = pid;
+	job->sequence = ++r->sequence;
 	job->started = rmq_now();
 	job->deadline = r->config.timeout_ms > 0 ? job->started + r->config.timeout_ms : -1;
 	TAILQ_INSERT_TAIL(&r->active, job, link);
@@ -56,6 +56,12 @@ backend_finish(struct runner *r, struct runner_job *job, struct result result)
 	job->result = result;
 	TAILQ_REMOVE(&r->active, job, link);
 	r->nactive--;
+	backend_return(r, job);
+}
+
+void
+backend_return(struct runner *r, struct runner_job *job)
+{
 	TAILQ_INSERT_TAIL(&r->ended, job, link);
 }
 
@@ -65,9 +71,21 @@ backend_cannot_run(struct runner *r, const struct job_error *why)
 	if (r->failure == 0)
 		tool_warn("cannot run %s: %s", r->config.argv[0], strerror(why->code));
 	if (why->fault == JOB_NOT_FOUND)
-		r->failure = NOT_FOUND;
+		r->failure = BACKEND_NOT_FOUND;
 	else
-		r->failure = why->fault == JOB_NOT_EXECUTABLE ? NOT_EXECUTABLE : EX_OSERR;
+		r->failure = why->fault == JOB_NOT_EXECUTABLE ? BACKEND_NOT_EXECUTABLE : EX_OSERR;
+}
+
+size_t
+runner_capacity(const struct runner *r)
+{
+	return r->capacity;
+}
+
+bool
+runner_has_room(struct runner *r)
+{
+	return r->failure == 0 && (r->ops->has_room != NULL ? r->ops->has_room(r) : r->nactive < r->capacity);
 }
 
 int
@@ -86,6 +104,38 @@ void
 runner_cancel(struct runner *r, int sig, int64_t kill_after_ms)
 {
 	r->ops->cancel(r, sig, kill_after_ms);
+}
+
+void
+runner_recall(struct runner *r)
+{
+	if (r->ops->recall != NULL)
+		r->ops->recall(r);
+}
+
+bool
+runner_stop(struct runner *r)
+{
+	return r->ops->stop == NULL || r->ops->stop(r);
+}
+
+size_t
+runner_nfds(const struct runner *r)
+{
+	return r->nfds;
+}
+
+int64_t
+runner_prepare(struct runner *r, struct pollfd *fds)
+{
+	return r->ops->prepare != NULL ? r->ops->prepare(r, fds) : -1;
+}
+
+void
+runner_polled(struct runner *r, const struct pollfd *fds)
+{
+	if (r->ops->polled != NULL)
+		r->ops->polled(r, fds);
 }
 
 int64_t
@@ -118,19 +168,29 @@ runner_run(struct runner *r, int64_t now)
 {
 	struct runner_job *job, *following;
 
+	if (r->ops->run != NULL)
+		r->ops->run(r, now);
 	TAILQ_FOREACH_SAFE(job, &r->active, link, following)
 		if (job->deadline >= 0 && job->deadline <= now)
 			r->ops->expired(r, job);
 }
 
-const struct runner_job *
+static void
+free_job(struct runner_job *job)
+{
+	if (job != NULL)
+		rmq_buffer_free(&job->text);
+	free(job);
+}
+
+struct runner_job *
 runner_next(struct runner *r)
 {
 	struct runner_job *job = TAILQ_FIRST(&r->ended);
 
 	if (job != NULL)
 		TAILQ_REMOVE(&r->ended, job, link);
-	free(r->returned);
+	free_job(r->returned);
 	return r->returned = job;
 }
 
@@ -151,10 +211,12 @@ runner_close(struct runner *r)
 {
 	struct runner_job *job, *following;
 
+	if (r->ops->close != NULL)
+		r->ops->close(r);
 	TAILQ_CONCAT(&r->ended, &r->active, link);
 	TAILQ_FOREACH_SAFE(job, &r->ended, link, following)
-		free(job);
-	free(r->returned);
+		free_job(job);
+	free_job(r->returned);
 	environ_free(&r->environ);
 	free(r);
 }

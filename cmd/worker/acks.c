@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: MIT */
+/* See worker/acks.h. */
+#include <stdlib.h>
+
+#include "tool/tool.h"
+#include "worker/acks.h"
+
+void
+acks_add(struct acks *acks, uint64_t tag)
+{
+	if (acks->count == acks->size) {
+		acks->size = 2 * acks->size + 16;
+		if ((acks->tags = reallocarray(acks->tags, acks->size, sizeof *acks->tags)) == NULL)
+			tool_fail(EX_OSERR, "cannot acknowledge a message: out of memory");
+	}
+	acks->unsorted |= acks->count > 0 && tag < acks->tags[acks->count - 1];
+	acks->tags[acks->count++] = tag;
+}
+
+static int
+compare(const void *a, const void *b)
+{
+	const uint64_t *x = a, *y = b;
+
+	return *x < *y ? -1 : *x > *y;
+}
+
+void
+acks_send(struct acks *acks, struct giveback *back)
+{
+	size_t span;
+
+	if (acks->unsorted)
+		qsort(acks->tags, acks->count, sizeof *acks->tags, compare);
+	if ((span = rmq_ack_span(back->mq, acks->tags, acks->count)) > 0)
+		giveback_ack(back, acks->tags[span - 1], span > 1);
+	for (size_t i = span; i < acks->count; i++)
+		giveback_ack(back, acks->tags[i], false);
+	acks->count = 0;
+	acks->unsorted = false;
+}
+
+void
+acks_free(struct acks *acks)
+{
+	free(acks->tags);
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: MIT */
+/* See worker/input_options.h. */
+#include "tool/tool.h"
+#include "worker/input_options.h"
+#include "worker/results.h"
+#include "worker/turns.h"
+
+struct work_input_options work_input_options;
+
+const struct opt opt_work_input[] = {
+	{ .help = "Input of commands" },
+	{ 0, "resident", NULL, opt_flag, &work_input_options.resident, "keep commands running, one line per message",
+	    .common = true },
+	{ 0, "recycle", "N", opt_number, &work_input_options.recycle, "replace a resident command after N messages",
+	    .min = 1, .max = INT64_MAX },
+	{ '0', "null", NULL, opt_value, &work_input_options.batch_format,
+	    "with --batch: end each body with NUL instead of a newline", .value = BATCH_NUL },
+	{ 'J', "json", NULL, opt_value, &work_input_options.batch_format,
+	    "with --batch: one JSON envelope per line instead of bodies", .value = BATCH_ENVELOPES },
+	{ 0 }
+};
+
+static void
+check_resident(bool has_command)
+{
+	if (!has_command)
+		tool_usage("--resident needs a command");
+	if (turns_options.batch > 0)
+		tool_usage("--resident and --batch exclude each other");
+	if (work_output_options.tag || work_output_options.collect)
+		tool_usage("--resident and --%s exclude each other: a handler's output belongs to no single message",
+		    work_output_options.tag ? "tag" : "collect");
+}
+
+void
+worker_check_input(bool has_command)
+{
+	const struct work_input_options *o = &work_input_options;
+
+	if (o->resident)
+		check_resident(has_command);
+	else if (o->recycle > 0)
+		tool_usage("--recycle needs --resident");
+	if (o->batch_format != BATCH_LINES && turns_options.batch == 0)
+		tool_usage("--%s needs --batch", o->batch_format == BATCH_NUL ? "null" : "json");
+}

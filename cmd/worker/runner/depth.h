@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * depth - how many requests a resident handler may have in flight
+ *
+ * What a handler has read cannot be taken back, so it is sent only about as many as it answered in the last few
+ * milliseconds.  That is one at its start, after it was idle, and for a while after a slow job.
+ */
+#ifndef DEPTH_H
+#define DEPTH_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum { DEPTH_MAX = 256, DEPTH_SLOW_MS = 100 };
+
+/* All zero is the state of a new handler. */
+struct depth {
+	size_t	 answers, previous;	/* in this interval and in the one before */
+	int64_t	 interval;		/* its number */
+	int64_t	 single_until;
+};
+
+void	depth_answered(struct depth *depth, int64_t took_ms, int64_t now);
+size_t	depth_limit(const struct depth *depth, int64_t now);
+
+#endif

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: MIT */
+/* See worker/runner/protocol.h. */
+#include <string.h>
+
+#include "tool/opt.h"
+#include "tool/tool.h"
+#include "worker/runner/protocol.h"
+
+enum { MAX_DIGITS = 19, MAX_STATUS = 255 };
+
+bool
+protocol_envelope(const struct environ_source *message, struct rmq_buffer *out)
+{
+	static const char member[] = ",\"attempt\":";
+	const struct rmq_delivery original = environ_original(message);
+
+	if (!rmq_envelope_json(&original, message->queue, message->properties, out))
+		return false;
+	out->len--;	/* the closing brace */
+	return rmq_buffer_add(out, member, sizeof member - 1) &&
+	    rmq_buffer_add_decimal(out, environ_attempt(message)) && rmq_buffer_add(out, "}", 1);
+}
+
+bool
+protocol_request(uint64_t id, const struct environ_source *message, struct rmq_buffer *out)
+{
+	return rmq_buffer_add_decimal(out, id) && rmq_buffer_add(out, " ", 1) && protocol_envelope(message, out) &&
+	    rmq_buffer_add(out, "\n", 1);
+}
+
+static void
+skip(struct rmq_bytes *rest, size_t n)
+{
+	*rest = (struct rmq_bytes){ rest->len - n, (const char *)rest->data + n };
+}
+
+static bool
+take_prefix(struct rmq_bytes *rest, const char *prefix)
+{
+	size_t len = strlen(prefix);
+
+	if (rest->len < len || memcmp(rest->data, prefix, len) != 0)
+		return false;
+	skip(rest, len);
+	return true;
+}
+
+static bool
+take_number(struct rmq_bytes *rest, uint64_t *number)
+{
+	const char *s = rest->data;
+	size_t n = 0;
+
+	for (*number = 0; n < rest->len && n < MAX_DIGITS && s[n] >= '0' && s[n] <= '9'; n++)
+		*number = *number * 10 + (uint64_t)(s[n] - '0');
+	skip(rest, n);
+	return n > 0 && (rest->len == 0 || take_prefix(rest, " "));
+}
+
+static bool
+take_duration(struct rmq_bytes *rest, int64_t *ms)
+{
+	const char *s = rest->data, *blank = memchr(s, ' ', rest->len);
+	size_t len = blank != NULL ? (size_t)(blank - s) : rest->len;
+	char word[32] = "";
+
+	if (len >= sizeof word)
+		return false;
+	memcpy(word, s, len);
+	skip(rest, len + (blank != NULL));
+	return strlen(word) == len && opt_seconds(&(struct opt){ .to = ms }, word) == NULL;
+}
+
+static bool
+decode_text(struct rmq_bytes rest, struct rmq_buffer *text)
+{
+	if (!rmq_buffer_add(text, rest.data, rest.len))
+		tool_fail(EX_OSERR, "cannot read an answer: out of memory");
+	if (!take_prefix(&rest, "base64:") || rmq_base64_decode(rest, (uint8_t *)text->data, &text->len))
+		return true;
+	rmq_buffer_free(text);
+	return false;
+}
+
+const char *
+protocol_parse(struct rmq_bytes line, bool is_reply, struct protocol_answer *answer)
+{
+	uint64_t status;
+
+	*answer = (struct protocol_answer){ 0 };
+	if (line.len > 0 && ((const char *)line.data)[line.len - 1] == '\r')
+		line.len--;
+	if (!take_number(&line, &answer->id) || !take_number(&line, &status))
+		return "expected ID STATUS [TEXT]";
+	if (status > MAX_STATUS)
+		return "STATUS must be 0 to 255";
+	answer->status = (int)status;
+	if (status != 0 && !is_reply && take_prefix(&line, "after=") && !take_duration(&line, &answer->after_ms))
+		return "after= needs a duration such as 30s";
+	return line.len == 0 || decode_text(line, &answer->text) ? NULL : "TEXT is not valid base64";
+}
