@@ -87,16 +87,6 @@ url_to_pass(void)
 	return copy;
 }
 
-/* A count needs no more. */
-static void
-share_prefetch(struct worker *w)
-{
-	int64_t most = prefetch > 0 ? prefetch : (int64_t)w->load;
-
-	queues_share(w, (size_t)(w->count >= 0 && w->count < most ? w->count : most), prefetch == 0);
-	w->hold_fixed = prefetch > 0 || (w->count >= 0 && w->count <= (int64_t)w->load);
-}
-
 static int
 set_up_all(struct worker *w)
 {
@@ -133,6 +123,8 @@ main(int argc, char *argv[])
 	static struct worker w;
 
 	tool_start(&tool, &argc, &argv);
+	if (reply && *argv == NULL && queues.count == 0 && !policy_options.setup && !work_input_options.resident)
+		argv = replies_tutorial_command();
 	take_options(&w, argv);
 	config = connect_config(tool.name);
 	queues_choose(&w, &queues, reply ? "rpc_queue" : "task_queue");
@@ -144,7 +136,7 @@ main(int argc, char *argv[])
 		config.retry_limit = -1;
 	worker_check_input(*argv != NULL);
 	turns_begin(&w, &prefetch);
-	share_prefetch(&w);
+	hold_begin(&w, prefetch);
 	worker_begin(&w, (int)notify_fd);
 	worker_run(&w);
 	worker_free(&w);

@@ -27,6 +27,16 @@ enum {
 	AHEAD_BYTES = 4 * 1024 * 1024
 };
 
+/* A count needs no more. */
+void
+hold_begin(struct worker *w, int64_t prefetch)
+{
+	int64_t most = prefetch > 0 ? prefetch : (int64_t)w->load;
+
+	queues_share(w, (size_t)(w->count >= 0 && w->count < most ? w->count : most), prefetch == 0);
+	w->hold_fixed = prefetch > 0 || (w->count >= 0 && w->count <= (int64_t)w->load);
+}
+
 static int64_t
 span(const struct worker *w)
 {

@@ -183,74 +183,6 @@ check_session(struct worker *w)
 	worker_stop(w, status_of(error->status));
 }
 
-/* There is more than half of what may wait.  To be woken by each delivery costs a sixth with short commands. */
-static bool
-stocked(const struct worker *w)
-{
-	size_t waiting = schedule_count(&w->schedule, TASK_WAITING);
-	size_t resting = schedule_count(&w->schedule, TASK_RESTING);
-
-	return !turns_taken() && !w->resident && waiting > 0 && 2 * waiting + w->jobs + resting > w->hold;
-}
-
-/* Waits for the runner, the output of commands, and the first `nsessions' sessions. */
-static void
-wait_for(struct worker *w, size_t nsessions, int64_t deadline)
-{
-	size_t own = RESULTS_FDS + runner_nfds(w->runner);
-	struct pollfd *fds = pipes_poll(&w->pipes, own);
-
-	if (fds == NULL)
-		tool_fail(EX_OSERR, "cannot wait for commands: out of memory");
-	results_poll(w, fds);
-	deadline = loop_earlier(deadline, runner_prepare(w->runner, fds + RESULTS_FDS));
-	loop_wait(w->sessions, nsessions, fds, own + w->pipes.nfds, deadline);
-	runner_polled(w->runner, fds + RESULTS_FDS);
-	pipes_read(&w->pipes, own);
-	results_io(w, fds);
-}
-
-static void
-wait_for_more(struct worker *w)
-{
-	struct rmq **session = w->sessions;
-	const struct worker_queue *q;
-
-	*session++ = w->failed ? NULL : w->mq;
-	*session++ = w->replies.mq;
-	*session++ = w->back.outbox.mq;
-	QUEUES_FOREACH(q, w)
-		*session++ = q->copies.outbox.mq;
-	if (w->fleet.mq != NULL)
-		*session++ = w->fleet.mq;
-	rmq_stocked(w->mq, stocked(w));
-	jobs_recall(w);
-	worker_show(w);
-	wait_for(w, (size_t)(session - w->sessions), loop_earlier(worker_deadline(w), fleet_time(w)));
-}
-
-/* All messages are settled, but resident handlers may still be cleaning up.  A signal cuts that short. */
-static void
-await_handlers(struct worker *w)
-{
-	int64_t limit_ms = w->grace + policy_options.kill_after, end = rmq_now() + limit_ms;
-	int sig;
-
-	if (runner_stop(w->runner) || !schedule_empty(&w->schedule))
-		return;
-	notify_stopping(limit_ms);
-	while ((!runner_stop(w->runner) || results_pending(w)) && rmq_now() < end) {
-		wait_for(w, 0, loop_earlier(end, notify_time()));
-		while ((sig = loop_signal()) != 0)
-			if (sig == SIGCHLD)
-				runner_reap(w->runner);
-			else if (sig != SIGUSR1 && sig != SIGUSR2)
-				return;
-		runner_run(w->runner, rmq_now());
-		notify_alive(rmq_now());
-	}
-}
-
 /* Not before it is known where failed messages can go. */
 static void
 subscribe_when_possible(struct worker *w)
@@ -306,7 +238,7 @@ worker_run(struct worker *w)
 		wait_for_more(w);
 	}
 	progress_clear();
-	await_handlers(w);
+	wait_for_handlers(w);
 }
 
 void

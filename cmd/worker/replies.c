@@ -19,6 +19,20 @@
 
 enum { MOST_LOSSES = 2 };
 
+/* https://www.rabbitmq.com/tutorials/tutorial-six-python; fib(92) is the last that fits in 64 bits. */
+#define FIBONACCI \
+	"read -r n; case $n in [0-9]|[1-8][0-9]|9[0-2]) ;; *) exit 65;; esac; a=0 b=1; " \
+	"while [ $n -gt 0 ]; do a=$((a + b)); b=$((a - b)); n=$((n - 1)); done; printf %s $a"
+
+char **
+replies_tutorial_command(void)
+{
+	static char shell[] = "sh", option[] = "-c", script[] = FIBONACCI;
+	static char *argv[] = { shell, option, script, NULL };
+
+	return argv;
+}
+
 static bool
 is_under_way(const struct task *t)
 {

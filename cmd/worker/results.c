@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "broker/limits.h"
 #include "broker/loop.h"
 #include "output/progress.h"
 #include "process/job.h"
@@ -257,6 +258,8 @@ check_error(struct worker *w)
 	if (error == 0 || (w->told & TOLD_OUTPUT) || w->stage == LEAVING)
 		return;
 	w->told |= TOLD_OUTPUT;
+	if (error == EPIPE && reader_pending(&w->out.reader))
+		tool_warn("the reader left output unread; its messages go back to their queue");
 	if (error == EPIPE && loop_sigpipe_was_default())
 		w->signal = SIGPIPE;
 	else
@@ -271,6 +274,15 @@ results_choked(const struct worker *w)
 	return w->err.error == 0 && output_full(&w->err);
 }
 
+static bool
+will_exit(const struct worker *w)
+{
+	const struct limit_options *o = &limit_options;
+
+	return !worker_works(w) || w->count >= 0 || w->max_jobs > 0 || o->until_empty || o->timeout >= 0 ||
+	    o->idle_timeout >= 0;
+}
+
 void
 results_settle(struct worker *w)
 {
@@ -278,6 +290,8 @@ results_settle(struct worker *w)
 
 	if (!w->writes)
 		return;
+	if (w->output != OUTPUT_OURS)
+		output_track_reader(&w->out, will_exit(w));
 	if (w->output == OUTPUT_LINES)
 		SCHEDULE_FOREACH_IN(t, &w->schedule, TASK_WRITING)
 			add_rest_of_lines(w, t);
@@ -298,15 +312,18 @@ results_written(const struct worker *w)
 	return NULL;
 }
 
-void
+int64_t
 results_poll(const struct worker *w, struct pollfd *p)
 {
-	p[0] = (struct pollfd){ .fd = w->writes && w->out.error == 0 ? w->out.fd : -1 };
+	bool finished = w->stage >= LEAVING && !output_pending(&w->out);
+
+	p[0] = (struct pollfd){ .fd = w->writes && !finished && w->out.error == 0 ? w->out.fd : -1 };
 	p[1] = (struct pollfd){ .fd = w->err.error == 0 ? w->err.fd : -1 };
 	if (p[0].fd != -1)
 		p[0].events = next_piece(w) != NULL ? POLLOUT : output_events(&w->out);
 	if (p[1].fd != -1)
 		p[1].events = output_events(&w->err);
+	return p[0].fd != -1 ? output_deadline(&w->out) : -1;
 }
 
 void

@@ -6,7 +6,7 @@
  *	OUTPUT_LINES	a pipe, passed on to ours line by line, with tags
  *	OUTPUT_PIECE	a file, written to ours in one piece when the command has ended
  *
- * What passes through here is written before its message is settled: a task
+ * What passes through here is written, and read if ours is a pipe, before its message is settled: a task
  * whose command has ended is TASK_WRITING until then.  If our standard output
  * cannot be written, the message goes back and the worker ends.
  *
@@ -55,7 +55,7 @@ struct task *results_written(const struct worker *);	/* to be settled; NULL: non
 void	results_chat(struct worker *, const char *line);
 /* Then what to wait for, so many places of an array, and what came of that. */
 enum { RESULTS_FDS = 2 };
-void	results_poll(const struct worker *, struct pollfd *);
+int64_t	results_poll(const struct worker *, struct pollfd *);	/* returns a deadline, or -1 */
 void	results_io(struct worker *, const struct pollfd *);
 bool	results_choked(const struct worker *);		/* by who reads our standard error, and pauses */
 bool	results_pending(const struct worker *);		/* what commands said as errors is not written yet */

@@ -3,6 +3,7 @@
  * What the parts of a worker know of each other.
  *
  *	loop.c		its session, and what happens in each turn
+ *	wait.c		what it waits for between turns
  *	subscribe.c	for how many messages, and for how long
  *	queues.c	the queues that it serves
  *	hold.c		how many messages may be in hand
@@ -139,6 +140,7 @@ struct worker {
 	bool		 replies_to;	/* who asked; what else is in the queue is an ordinary job */
 };
 
+void	hold_begin(struct worker *w, int64_t prefetch);	/* 0: it adapts */
 void	hold_taken(struct worker *w, size_t body_size, int64_t now);	/* a message, before it is scheduled */
 void	hold_ended(struct worker *, int64_t now);	/* a command */
 void	hold_adjust(struct worker *, int64_t now);
@@ -147,6 +149,9 @@ int64_t	hold_time(const struct worker *);		/* when to call again, -1: whenever s
 void	worker_begin(struct worker *, int notify_fd);	/* with what the options say, opens all that it needs */
 void	worker_run(struct worker *);			/* until it is over */
 void	worker_free(struct worker *);
+
+void	wait_for_more(struct worker *w);	/* between two turns */
+void	wait_for_handlers(struct worker *w);	/* after the last */
 
 void	worker_subscribe(struct worker *);
 
@@ -216,6 +221,7 @@ void	copying_run(struct worker *, int64_t now);	/* sends copies, and acknowledge
 void	replies_send(struct worker *w, struct task *t, const char *error);
 void	replies_outcome(struct worker *w, struct task *t);	/* as the command ended */
 void	replies_run(struct worker *);
+char	**replies_tutorial_command(void);	/* for a server without a command or a queue */
 
 /* The job log, from the start of a command to what became of its message.  Without --joblog nothing happens here. */
 void	log_open(struct worker *);		/* or ends the program */
