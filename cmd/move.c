@@ -11,7 +11,8 @@
 
 #include "broker/connect.h"
 #include "broker/urls.h"
-#include "message/filter.h"
+#include "broker/wear.h"
+#include "match/hooks.h"
 #include "message/name.h"
 #include "message/properties.h"
 #include "move/change.h"
@@ -40,14 +41,14 @@ static const struct opt options[] = {
 	{ 'c', "count", "N", opt_number, &plan.count, "stop after N messages", .min = 1, .max = INT64_MAX,
 	    .common = true },
 	{ 'n', NULL, "N", opt_number, &plan.count, .ours = "-c", .min = 1, .max = INT64_MAX },
-	{ 0, "filter", "EXPR", filter_add, &plan.filters,
-	    "only messages with NAME=VALUE, NAME~GLOB or NAME; \"!\" negates", .many = true, .common = true },
+	{ 0, "filter", "EXPR", match_add, &plan.filters,
+	    "only messages with NAME=VALUE, .json.path>N, NAME~GLOB, ...", .many = true, .common = true },
 	{ 0, "dry-run", NULL, opt_flag, &plan.dry_run, "print what would go where, and move nothing",
 	    .common = true },
 	{ 0, "rate", "N[/s]", rate_set, &plan.rate, "messages per second at most" },
 	{ 'W', "timeout", "SECS", opt_seconds, &plan.timeout, "stop after this time", .common = true },
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &plan.prefetch,
-	    "unacknowledged messages at most (default: 500; 10000 with --filter or --dry-run)",
+	    "unacknowledged messages at most (default: 500; 65535 with --filter, --dry-run or a command)",
 	    .min = 1, .max = UINT16_MAX },
 	{ 0, "force", NULL, opt_flag, &(bool){ false } },	/* accepted for old scripts; has no effect */
 	{ 0 }
@@ -58,7 +59,7 @@ static const struct tool tool = {
 	.about = "move messages from a queue to another place",
 	.operands = "SOURCE [TARGET]",
 	.name_operands = true,
-	.groups = { options, opt_route, opt_change, opt_unset, opt_connect },
+	.groups = { options, opt_hooks, opt_route, opt_change, opt_unset, opt_delivery_limit, opt_connect },
 	.examples = { "@ tasks.dead tasks", "@ --dry-run --to-origin tasks.dead" },
 };
 
@@ -104,8 +105,8 @@ check_discard(void)
 	static const struct opt *const of_targets[] = { opt_route, opt_change, opt_unset };
 	const struct opt *o;
 
-	if (target_urls.count > 0)
-		tool_usage("--discard has no target, and so no --target-url");
+	if (target_urls.count > 0 || hooks_options()->transform != NULL)
+		tool_usage("--discard has no target, and so no --%s", target_urls.count ? "target-url" : "transform");
 	for (size_t i = 0; i < sizeof of_targets / sizeof *of_targets; i++)
 		if ((o = opt_given_of(of_targets[i])) != NULL)
 			tool_usage("--discard has no target, and so no --%s", o->name);

@@ -1,19 +1,16 @@
 /* SPDX-License-Identifier: MIT */
-/* When a move ends, and what is said then. */
+/* When a move ends. */
 #include <inttypes.h>
-#include <signal.h>
-#include <stdio.h>
-#include <stdlib.h>
 
-#include "broker/connect.h"
 #include "broker/loop.h"
 #include "broker/status.h"
 #include "move/discard.h"
-#include "move/preview.h"
+#include "move/intake.h"
 #include "output/progress.h"
 #include "tool/tool.h"
 
 enum { LAST_LOOK = 1000 };	/* ms past the time limit, to hear that nothing is left */
+enum { INACTIVE_MS = 2000 };	/* without a delivery, before another consumer is named as the cause */
 
 /* Is there nothing to do but to wait for messages? */
 static bool
@@ -22,7 +19,7 @@ is_quiet(const struct mover *m)
 	bool due = rate_time(&m->rate) < 0 || move_is_late(m);
 
 	return m->consuming && m->source_link.up && m->ending < ENDING_STOPPING && m->count == 0 && due &&
-	    (m->to == NULL || rmq_can_publish(m->to)) && !output_full(&m->shown);
+	    (m->to == NULL || rmq_can_publish(m->to)) && !output_full(&m->shown) && intake_is_empty(m);
 }
 
 /* When the source is to be asked whether it is empty, -1: not yet. */
@@ -79,6 +76,17 @@ check_stall(struct mover *m, uint32_t messages)
 		    source, messages);
 }
 
+/* The consumer count is no evidence: some brokers leave out the waiting ones. */
+static void
+warn_inactive(struct mover *m)
+{
+	if (m->warned_inactive || m->received > 0 || rmq_now() < m->delivered + INACTIVE_MS)
+		return;
+	m->warned_inactive = true;
+	tool_warn("warning: queue '%s' delivers nothing here; if it has a single active consumer, stop that one first",
+	    m->plan->source);
+}
+
 /* We are a consumer, but a quorum queue whose leader does not answer has none, and no messages either. */
 static bool
 is_silent(struct mover *m, const struct rmq_event *e)
@@ -92,12 +100,32 @@ is_silent(struct mover *m, const struct rmq_event *e)
 	return silent;
 }
 
+/* Some brokers demand the configure permission for a passive declare; then a time without deliveries is the end. */
+static void
+look_denied(struct mover *m, const struct rmq_event *e)
+{
+	enum empty_voice voice = EMPTY_SILENT;
+
+	if (!m->counted)
+		tool_warn("warning: this user may not count the messages of queue '%s', so those that come back are "
+		    "moved again", m->plan->source);
+	m->counted = true;
+	if (!empty_answered(&m->empty, m->count == 0 && !m->more && empty_says(e, &voice, m->active)))
+		return;
+	m->full = m->held >= (uint64_t)m->plan->prefetch;
+	move_stop(m);
+}
+
 /* The first answer was asked for before anything was taken. */
 void
 move_looked(struct mover *m, const struct rmq_event *e)
 {
 	bool first = !m->counted, quiet;
 
+	if (e->code == REPLY_ACCESS_REFUSED) {
+		look_denied(m, e);
+		return;
+	}
 	if (e->code != 0) {
 		move_fail(m, status_of_refusal(e->code, EX_CONFIG), "cannot find queue '%s': %.*s",
 		    m->plan->source, RMQ_TEXT(e->text));
@@ -108,7 +136,9 @@ move_looked(struct mover *m, const struct rmq_event *e)
 	m->more = e->messages > 0 || (m->more && move_is_late(m));	/* what came too late is in hand */
 	if (first)
 		m->size = e->messages;
-	if (empty_answered(&m->empty, quiet && e->messages == 0))
+	if (e->messages > 0)
+		warn_inactive(m);
+	if (empty_answered(&m->empty, quiet && !m->more))
 		move_stop(m);
 	else if (quiet && e->messages > 0)
 		check_stall(m, e->messages);
@@ -149,6 +179,7 @@ move_check_signals(struct mover *m)
 
 	while ((sig = loop_signal()) != 0) {
 		if (m->signal != 0) {
+			intake_close(m);
 			move_give_back_late(m);
 			rmq_free(m->from);
 			rmq_free(m->to);
@@ -158,103 +189,4 @@ move_check_signals(struct mover *m)
 		m->give_up_at = rmq_now() + LINK_GRACE;
 		move_stop(m);
 	}
-}
-
-static void
-report_session(struct mover *m, const struct rmq_error *e, bool doubt)
-{
-	if (e->status != RMQ_OK)
-		move_fail(m, status_in_doubt(e->status, doubt), "%s", e->text);
-}
-
-/* In both places, or not: this comes before all that is known. */
-static void
-report_unconfirmed(struct mover *m)
-{
-	if (m->count == 0 || m->plan->discard || m->target == TARGET_FAILED || m->status == EX_TEMPFAIL)
-		return;
-	tool_warn("cannot tell whether %zu message%s went to the target: not confirmed in time", (size_t)m->count,
-	    m->count == 1 ? "" : "s");
-	m->status = EX_TEMPFAIL;
-}
-
-static void
-report_stay(struct mover *m, enum move_stay what, int status, uint64_t n, const char *why)
-{
-	if (n > 0)
-		move_fail(m, status, "cannot move %" PRIu64 " message%s of queue '%s': %s (%s%s)", n, n == 1 ? "" : "s",
-		    m->plan->source, why, n == 1 ? "" : "the first is ", m->stays[what]);
-}
-
-static void
-report_messages(struct mover *m)
-{
-	report_stay(m, STAY_RETURNED, EX_NOUSER, m->plan->route == ROUTE_YES ? m->returned : 0,
-	    "no queue takes what goes there");
-	report_stay(m, STAY_REFUSED, m->refused_status, m->refused, m->why);
-	report_stay(m, STAY_NACKED, EX_TEMPFAIL, m->nacked,
-	    "the broker refused to take more, the target may be full");
-	report_stay(m, STAY_NOWHERE, EX_DATAERR, m->nowhere,
-	    "no header names another queue, in which it died");
-}
-
-static void
-report_end(struct mover *m)
-{
-	if (m->full)
-		move_fail(m, EX_FEWER, "cannot look at all messages of queue '%s': %" PRId64 " that stay are held, "
-		    "and no more can be (see --prefetch)", m->plan->source, m->plan->prefetch);
-	if (m->doubt || (m->ending < ENDING_CLOSED && m->moved > 0))
-		move_fail(m, EX_TEMPFAIL, LINK_DOUBT, m->doubt ? m->source_link.loss : "there was no time to ask");
-	if (m->signal != SIGINT && m->plan->count >= 0 && m->wanted < (uint64_t)m->plan->count)
-		move_fail(m, EX_FEWER, "cannot move %" PRId64 " message%s of queue '%s': %s %" PRIu64,
-		    m->plan->count, m->plan->count == 1 ? "" : "s", m->plan->source,
-		    m->signal != 0 ? "it was to end after" : "there were only", m->wanted);
-}
-
-static bool
-has_worked(const struct mover *m)
-{
-	return m->wanted + m->unmatched + m->nowhere + m->refused > 0;
-}
-
-static void
-summarize(struct mover *m)
-{
-	if (m->plan->dry_run)
-		tool_warn("would-move=%" PRIu64 " unmatched=%" PRIu64 " without-origin=%" PRIu64, m->wanted,
-		    m->unmatched, m->nowhere);
-	else if (m->plan->discard)
-		tool_warn("discarded %" PRIu64 " message%s of queue '%s'", m->moved, m->moved == 1 ? "" : "s",
-		    m->plan->source);
-	else
-		tool_warn("moved=%" PRIu64 " returned=%" PRIu64 " refused=%" PRIu64 " nacked=%" PRIu64
-		    " unmatched=%" PRIu64 " without-origin=%" PRIu64 " in-doubt=%" PRIu64,
-		    m->moved, m->returned, m->refused, m->nacked,
-		    m->unmatched, m->nowhere, m->again + m->count);
-}
-
-int
-move_report(struct mover *m, const struct rmq_error *from, const struct rmq_error *to)
-{
-	int shown = preview_close(m);
-
-	m->status = m->status == EX_OK ? shown : m->status;
-	report_session(m, to, m->count > 0);
-	report_session(m, from, m->count > 0 || m->moved > 0);
-	report_unconfirmed(m);
-	report_messages(m);
-	report_end(m);
-	if (m->back.failed && m->status == EX_OK)
-		m->status = EX_TEMPFAIL;
-	free(m->ring);
-	if (m->again > 0)
-		tool_warn("warning: %s, and %" PRIu64 " message%s may have been %s twice", m->source_link.loss,
-		    m->again, m->again == 1 ? "" : "s", m->plan->discard ? "written" : "moved");
-	if (connect_verbose || (m->plan->discard && !m->plan->dry_run) ||
-	    ((m->status != EX_OK || m->signal != 0) && has_worked(m)))
-		summarize(m);
-	if (m->signal == SIGINT && m->status == EX_OK)
-		loop_die(SIGINT);
-	return m->status;
 }

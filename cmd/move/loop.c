@@ -8,6 +8,7 @@
 #include "broker/loop.h"
 #include "broker/status.h"
 #include "move/discard.h"
+#include "move/intake.h"
 #include "move/preview.h"
 #include "output/progress.h"
 #include "tool/tool.h"
@@ -21,8 +22,6 @@ consume(struct mover *m)
 	m->consuming = true;
 	rmq_look_at_queue(m->from, m->plan->source);
 	empty_asked(&m->empty, 1);
-	rmq_consume(m->from, &(struct rmq_consumer){
-	    .queue = m->plan->source, .prefetch = (uint16_t)m->plan->prefetch });
 }
 
 /* The target. */
@@ -95,6 +94,18 @@ on_target_event(struct mover *m, const struct rmq_event *e)
 
 /* The source. */
 
+/* After a consumer timeout the same messages are examined again, so slow commands would never get past them. */
+static void
+check_progress(struct mover *m)
+{
+	bool stuck = m->moved == m->moved_at_timeout && m->count == 0 && rate_time(&m->rate) < 0;
+
+	m->moved_at_timeout = m->moved;
+	if (stuck && m->ending < ENDING_STOPPING && !intake_is_empty(m))
+		move_fail(m, EX_FEWER, "cannot get through queue '%s' before the broker takes its messages back: %s",
+		    m->plan->source, m->source_link.lost);
+}
+
 static void
 on_lost(struct mover *m, const char *words)
 {
@@ -104,7 +115,35 @@ on_lost(struct mover *m, const char *words)
 		m->doubt = m->moved > 0 || m->count > 0;
 		ending_lost(&m->ending);
 	}
+	if (m->source_link.taken_back && m->held > 0)
+		check_progress(m);
+	intake_cancel(m);
 	move_disown(m);
+}
+
+static void
+on_delivered(struct mover *m, const struct rmq_delivery *d)
+{
+	m->received++;
+	m->active = m->delivered = rmq_now();
+	m->more = move_is_late(m);
+	empty_found(&m->empty);
+	giveback_look(&m->back, d, m->plan->source);
+	intake_add(m, d);
+}
+
+/* Subscribes after the first answer, since deliveries would lower the count that it reports. */
+static void
+on_answered(struct mover *m, const struct rmq_event *e)
+{
+	bool first = !m->counted;
+
+	move_looked(m, e);
+	if (!first || m->ending >= ENDING_STOPPING)
+		return;
+	repeats_expect(&m->repeats, e->code == 0 ? e->messages : INT64_MAX);
+	rmq_consume(m->from, &(struct rmq_consumer){
+	    .queue = m->plan->source, .prefetch = (uint16_t)m->plan->prefetch, .browse = true });
 }
 
 static void
@@ -120,10 +159,10 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 			consume(m);
 		break;
 	case RMQ_DELIVERED:
-		move_take(m, &e->delivery);
+		on_delivered(m, &e->delivery);
 		break;
 	case RMQ_ANSWERED:
-		move_looked(m, e);
+		on_answered(m, e);
 		break;
 	case RMQ_STOPPED:
 		ending_reach(&m->ending, ENDING_STOPPED);
@@ -139,19 +178,6 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 	}
 }
 
-/*
- * While the target is full, deliveries stay in the session, and until the next one is due; with one of them on its way
- * the target has a limit of time.
- */
-static bool
-holds(struct mover *m)
-{
-	bool due = rate_ready(&m->rate);
-
-	return m->ending < ENDING_STOPPING && !move_is_late(m) &&
-	    (!due || (m->to != NULL && m->count > 0 && !rmq_can_publish(m->to)) || output_full(&m->shown));
-}
-
 /* A session that wants to be called at once has something else to tell, and that comes first. */
 static void
 take_events(struct mover *m)
@@ -160,9 +186,9 @@ take_events(struct mover *m)
 
 	while (m->to != NULL && rmq_next(m->to, &e))
 		on_target_event(m, &e);
-	while (!holds(m) && rmq_next(m->from, &e))
+	while (intake_has_room(m) && rmq_next(m->from, &e))
 		on_source_event(m, &e);
-	if (!holds(m))
+	if (intake_has_room(m))
 		return;
 	m->active = m->delivered = rmq_now();	/* what is held may be all that there is */
 	if (rmq_pending(m->from) && rmq_next(m->from, &e))
@@ -183,7 +209,7 @@ say_goodbye(struct mover *m)
 {
 	if (m->ending >= ENDING_CLOSING || m->ending < ENDING_STOPPED || (m->count > 0 && m->target != TARGET_FAILED))
 		return;
-	if (preview_pending(m))
+	if (preview_pending(m) || !intake_is_empty(m))
 		return;
 	move_give_back(m);
 	if (m->source_link.up && !giveback_done(&m->back))
@@ -214,14 +240,15 @@ static void
 wait_for_more(struct mover *m)
 {
 	const char *done = m->plan->discard ? "discarded" : "moved";
-	struct pollfd reader;
+	struct pollfd fds[2];
+	int64_t deadline = loop_earlier(move_deadline(m), intake_prepare(m, &fds[1]));
 	struct rmq *const sessions[] = { m->from, m->target == TARGET_FAILED ? NULL : m->to, m->back.outbox.mq };
 
 	progress_tell(&(struct progress_state){
 	    .counts = { { m->moved, done }, { m->count, "in flight" } }, .at = m->moved, .size = m->size });
-	preview_await(m, &reader);
-	loop_wait(sessions, 3, &reader, 1, move_deadline(m));
-	preview_run(m, reader.revents);
+	preview_await(m, &fds[0]);
+	loop_wait(sessions, 3, fds, 2, deadline);
+	preview_run(m, fds[0].revents);
 }
 
 int
@@ -232,6 +259,7 @@ move_run(struct mover *m)
 	for (;;) {
 		take_events(m);
 		check_target(m);
+		intake_run(m);
 		discard_run(m);
 		move_settle(m);
 		giveback_run(&m->back, rmq_now());
@@ -242,11 +270,13 @@ move_run(struct mover *m)
 		wait_for_more(m);
 		move_check_signals(m);
 	}
+	intake_close(m);
 	move_give_back_late(m);
 	from = *rmq_error(m->from);
 	if (m->to != NULL)
 		to = *rmq_error(m->to);
 	discard_close(m);
+	repeats_free(&m->repeats);
 	giveback_free(&m->back);
 	rmq_free(m->from);
 	rmq_free(m->to);

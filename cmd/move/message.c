@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* Which messages are moved, where to, and what of them a broker wrote and not the sender. */
-#include <inttypes.h>
-#include <stdlib.h>
+/* Where a message is moved to, and what of them a broker wrote and not the sender. */
+#include <stdio.h>
 #include <string.h>
 
-#include "message/headers.h"
+#include "broker/version.h"
+#include "message/name.h"
+#include "message/origin.h"
+#include "message/republish.h"
 #include "move/change.h"
 #include "move/mover.h"
 #include "move/origin.h"
@@ -38,6 +40,7 @@ to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_error *e
 		return doubt(&o, error);
 	if (kind == ORIGIN_UNKNOWN || same(o.queue, plan->source))
 		return MOVE_NOWHERE;
+	l->origin = o;
 	l->tried = kind == ORIGIN_WORKER;
 	l->message.exchange = question.to_queue ? rmq_bytes("") : o.exchange;
 	l->message.routing_key = question.to_queue ? o.queue : o.routing_key;
@@ -54,36 +57,6 @@ address(struct rmq_message *m, const struct move_plan *plan, const struct rmq_de
 		m->routing_key = plan->routing_key != NULL ? rmq_bytes(plan->routing_key) : d->routing_key;
 }
 
-/* A broker refuses a message that says it is from somebody else. */
-static bool
-keep_author(struct move_copy *l, const char *user, struct rmq_error *error)
-{
-	struct rmq_bytes *id = &l->properties.user_id;
-	char *text;
-	bool ok;
-
-	if (id->data == NULL || same(*id, user))
-		return true;
-	if ((l->headers == NULL && (l->headers = rmq_table_new()) == NULL) ||
-	    (text = strndup(id->data, id->len)) == NULL)
-		return false;
-	ok = rmq_table_set(l->headers, "x-origin-user-id", RMQ_STRING, text, error);
-	free(text);
-	*id = (struct rmq_bytes){ 0, NULL };
-	return ok;
-}
-
-static bool
-strip(struct move_copy *l, const struct rmq_table *headers, bool to_queue, struct rmq_error *error)
-{
-	if (headers == NULL)
-		return true;
-	if ((l->headers = rmq_table_copy(headers)) == NULL)
-		return false;
-	rmq_table_scrub(l->headers);
-	return !l->tried || origin_restore(l->headers, to_queue, error);
-}
-
 /* What a copy within this queue noted is no origin: see broker/giveback.h. */
 static void
 forget_source(struct rmq_table *headers, const char *source)
@@ -97,47 +70,53 @@ forget_source(struct rmq_table *headers, const char *source)
 	rmq_table_remove(headers, "x-origin-queue");
 }
 
+/* The default exchange replaces the routing key, so the original one goes into the headers. */
+static bool
+return_to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_error *error)
+{
+	const struct rmq_delivery first = { .exchange = l->origin.exchange, .routing_key = l->origin.routing_key };
+	char queue[NAME_BYTES + 1];
+
+	if (l->tried)
+		return origin_restore(l->headers, plan->origin == ORIGIN_QUEUE, error);
+	forget_source(l->headers, plan->source);
+	if (plan->origin != ORIGIN_QUEUE || origin_is_direct(&l->origin))
+		return true;
+	snprintf(queue, sizeof queue, "%.*s", RMQ_TEXT(l->origin.queue));
+	return origin_note(l->headers, &first, queue, error);
+}
+
 /* A table that had nothing but a broker's headers was not there before. */
 static bool
 rewrite(struct move_copy *l, const struct move_plan *plan, struct rmq_error *error)
 {
 	const struct rmq_table *old = l->properties.headers;
 
-	if (!strip(l, old, plan->origin == ORIGIN_QUEUE, error) || !keep_author(l, plan->user, error))
+	l->headers = republish_prepare(&l->properties, &(struct republish){ .user = plan->user }, error);
+	if (l->headers == NULL || (plan->origin != ORIGIN_NONE && !return_to_origin(l, plan, error)))
 		return false;
-	if (l->headers != NULL && plan->origin != ORIGIN_NONE)
-		forget_source(l->headers, plan->source);
-	l->properties.headers = l->headers;
 	if (!change_copy(&l->properties, l->headers))
 		return false;
-	if (old != NULL && rmq_table_count(old) > 0 && rmq_table_count(l->properties.headers) == 0)
+	if ((old == NULL || rmq_table_count(old) > 0) && rmq_table_count(l->properties.headers) == 0)
 		l->properties.headers = NULL;
 	l->message.properties = &l->properties;
 	return true;
-}
-
-static enum move_verdict
-judge(struct move_copy *l, const struct move_plan *plan, const struct rmq_delivery *d, struct rmq_error *error)
-{
-	if (!filter_all(&plan->filters, &l->properties, d))
-		return MOVE_OTHER;
-	if (plan->origin != ORIGIN_NONE)
-		return to_origin(l, plan, error);
-	address(&l->message, plan, d);
-	return MOVE_IT;
 }
 
 enum move_verdict
 move_prepare(struct move_copy *l, const struct move_plan *plan, struct rmq *mq, const struct rmq_delivery *d,
     struct rmq_error *error)
 {
-	enum move_verdict v;
+	enum move_verdict v = MOVE_IT;
 
 	*l = (struct move_copy){ .message = { .body = d->body, .mandatory = plan->route != ROUTE_NO } };
-	l->forgeable = strtoul(rmq_server_version(mq), NULL, 10) < FORGETS_PUBLISHERS;
+	l->forgeable = !version_reaches(mq, FORGETS_PUBLISHERS, 0);
 	if (!rmq_decode_properties(mq, d, &l->properties, error))
 		return MOVE_BAD;
-	v = judge(l, plan, d, error);
+	if (plan->origin != ORIGIN_NONE)
+		v = to_origin(l, plan, error);
+	else
+		address(&l->message, plan, d);
 	if (v != MOVE_IT || plan->discard || rewrite(l, plan, error))
 		return v;
 	rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");	/* if nothing better was said */

@@ -3,6 +3,7 @@
  * mover - messages on their way from a queue to another place
  *
  * start.c opens the sessions, loop.c turns, end.c knows when and how it ends,
+ * report.c says how it went, intake.c selects among the deliveries,
  * work.c has the messages in hand, message.c what becomes of one of them,
  * discard.c those that go nowhere, preview.c what is only shown; mover.c is
  * below them all.
@@ -26,9 +27,11 @@
 #include "broker/giveback.h"
 #include "broker/link.h"
 #include "broker/rate.h"
-#include "message/filter.h"
+#include "match/match.h"
 #include "message/label.h"
 #include "message/route.h"
+#include "move/origin.h"
+#include "move/repeats.h"
 #include "output/output.h"
 
 struct urls;
@@ -43,7 +46,7 @@ struct move_plan {
 	const char	*routing_key;	/* NULL: each message's own */
 	int		 origin;	/* enum move_origin */
 	enum route	 route;		/* ROUTE_YES: what no queue takes stays */
-	struct filters	 filters;
+	struct match_list filters;
 	bool		 dry_run;
 	bool		 discard;	/* there is no target: what fits is acknowledged, */
 	const char	*file;		/* and before that a line of this file; NULL: nothing */
@@ -57,7 +60,6 @@ struct move_plan {
 
 enum move_verdict {
 	MOVE_IT,
-	MOVE_OTHER,	/* the filters do not match */
 	MOVE_NOWHERE,	/* --to-origin, and it does not say where that is */
 	MOVE_BAD	/* the error says why */
 };
@@ -67,6 +69,7 @@ struct move_copy {
 	struct rmq_message message;
 	struct rmq_properties properties;
 	struct rmq_table *headers;	/* to be freed */
+	struct origin	 origin;	/* with --to-origin */
 	bool		 forgeable;	/* publishers may have written what its headers tell of deaths */
 	bool		 tried;		/* a worker did so, and counted its attempts */
 };
@@ -96,6 +99,8 @@ struct mover {
 	struct output	 file;		/* of --discard */
 	struct output	 shown;		/* of --dry-run */
 	struct rate	 rate;
+	struct intake	*intake;
+	struct repeats	 repeats;
 	bool		 talk;		/* was asked for, and never changes */
 
 	struct moving	*ring;	/* a ring, in the order of their cookies */
@@ -104,6 +109,9 @@ struct mover {
 
 	uint64_t	 wanted;	/* messages that were sent, or would be */
 	uint64_t	 moved, returned, refused, nacked, unmatched, nowhere, again;
+	uint64_t	 repeated, untransformed;	/* stay: moved before; --transform failed */
+	uint64_t	 moved_at_timeout;	/* when the broker last took its deliveries back */
+	uint64_t	 received;	/* deliveries on this channel */
 	uint64_t	 held;		/* messages that go back at the end */
 	uint64_t	 held_from;	/* the first tag of these, 0: none */
 	uint64_t	 held_to;	/* the last one that is not worn, 0: none */
@@ -113,6 +121,7 @@ struct mover {
 	enum target	 target;
 	bool		 consuming;	/* it was asked for */
 	bool		 counted;
+	bool		 warned_inactive;	/* that another consumer gets all messages */
 	enum ending	 ending;	/* of the source */
 	bool		 doubt;		/* the broker may not have got the last acknowledgements */
 	bool		 full;		/* no more can be held */
@@ -131,6 +140,7 @@ struct mover {
 void	move_fail(struct mover *, int status, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
 void	move_take(struct mover *, const struct rmq_delivery *);
+void	move_hold(struct mover *m, uint64_t tag);	/* it is requeued at the end */
 struct moving *move_find(struct mover *, uint64_t cookie);
 void	move_refused(struct mover *, int status, struct rmq_bytes why);	/* one more */
 void	move_name(struct mover *, enum move_stay, struct rmq_bytes id, struct rmq_bytes key);	/* if it is the first */

@@ -23,12 +23,11 @@ is_dead_queue_of(const char *name, struct rmq_bytes queue)
 }
 
 static bool
-worker_told(struct origin *o, const struct rmq_table *headers, const char *source)
+read_noted(struct origin *o, const struct rmq_table *headers)
 {
 	return rmq_table_string(headers, "x-origin-queue", &o->queue) &&
 	    rmq_table_string(headers, "x-origin-exchange", &o->exchange) &&
-	    rmq_table_string(headers, "x-origin-routing-key", &o->routing_key) &&
-	    is_dead_queue_of(source, o->queue);
+	    rmq_table_string(headers, "x-origin-routing-key", &o->routing_key);
 }
 
 static bool
@@ -48,14 +47,34 @@ only_waited(struct rmq_bytes queue)
 	return queue.len > len && memcmp(queue.data, PAUSE_DELAYS, len) == 0;
 }
 
-/* Where a message waited for its time is not where it came from. */
-static enum origin_kind
-find_after_delay(struct origin *o, const struct origin_question *q, const struct rmq_table *headers)
+/* Only the name tells a retry queue from a work queue whose messages expire. */
+static bool
+first_expired_waiting(struct rmq_bytes queue, const struct rmq_table *headers)
 {
-	if (!rmq_table_last_death(headers, &o->exchange, &o->routing_key, &o->queue) || only_waited(o->queue))
-		return ORIGIN_UNKNOWN;
-	o->last = o->queue;
-	return q->forgeable && !q->to_queue ? ORIGIN_DOUBTED : ORIGIN_BROKER;
+	struct rmq_bytes reason;
+
+	if (rmq_table_string(headers, "x-first-death-reason", &reason) && !same(reason, rmq_bytes("expired")))
+		return false;
+	return rmq_bytes_contain(queue, "retry") || rmq_bytes_contain(queue, "delay") ||
+	    rmq_bytes_contain(queue, "wait");
+}
+
+/* If the message that died was itself a copy, its headers have the exchange and key that it was published with. */
+static enum origin_kind
+resolve_copy(struct origin *o, const struct rmq_table *headers)
+{
+	struct origin noted = { 0 };
+
+	if (!origin_is_direct(o) || !read_noted(&noted, headers) || !same(noted.queue, o->queue))
+		return ORIGIN_BROKER;
+	*o = noted;
+	return ORIGIN_WORKER;
+}
+
+bool
+origin_is_direct(const struct origin *o)
+{
+	return o->exchange.len == 0 && same(o->routing_key, o->queue);
 }
 
 enum origin_kind
@@ -64,13 +83,14 @@ origin_find(struct origin *o, const struct origin_question *q, const struct rmq_
 	*o = (struct origin){ 0 };
 	if (headers == NULL)
 		return ORIGIN_UNKNOWN;
-	if (worker_told(o, headers, q->source))
+	if (read_noted(o, headers) && is_dead_queue_of(q->source, o->queue))
 		return ORIGIN_WORKER;
 	if (!rmq_table_death(headers, &o->exchange, &o->routing_key, &o->queue))
 		return ORIGIN_UNKNOWN;
-	if (only_waited(o->queue))
-		return find_after_delay(o, q, headers);
-	return q->forgeable && !agrees(o, headers, q->to_queue) ? ORIGIN_DOUBTED : ORIGIN_BROKER;
+	if (first_expired_waiting(o->queue, headers) &&
+	    (!rmq_table_last_death(headers, &o->exchange, &o->routing_key, &o->queue) || only_waited(o->queue)))
+		return ORIGIN_UNKNOWN;
+	return q->forgeable && !agrees(o, headers, q->to_queue) ? ORIGIN_DOUBTED : resolve_copy(o, headers);
 }
 
 bool

@@ -30,6 +30,7 @@ struct origin_question {
 	bool		 forgeable;	/* the broker keeps what publishers wrote into its history */
 };
 enum origin_kind origin_find(struct origin *, const struct origin_question *, const struct rmq_table *headers);
+bool	origin_is_direct(const struct origin *o);	/* published to its queue by the default exchange */
 /*
  * The headers of a worker's copy become those of a message that has not been tried.  It is then either what it was
  * before, or goes past all exchanges to its queue, whose worker tells its command the old exchange and key.

@@ -36,6 +36,16 @@ line(const struct move_plan *plan, const struct rmq_message *m)
 	return n == -1 ? NULL : text;
 }
 
+/* For terminals only: scripts read the plain lines. */
+static void
+add_id(struct output *out, struct rmq_bytes id)
+{
+	if (id.len == 0)
+		id = rmq_bytes("(no id)");
+	output_show(out, id.data, id.len);
+	output_add(out, ": ", 2);
+}
+
 void
 preview_add(struct mover *m, const struct move_copy *l)
 {
@@ -43,6 +53,8 @@ preview_add(struct mover *m, const struct move_copy *l)
 
 	if (text == NULL)
 		tool_fail(EX_OSERR, "cannot tell about a message: out of memory");
+	if (m->shown.escape)
+		add_id(&m->shown, l->properties.message_id);
 	output_add(&m->shown, text, strlen(text));
 	output_end(&m->shown, 0);
 	free(text);

@@ -6,17 +6,26 @@
 #include "broker/connect.h"
 #include "broker/loop.h"
 #include "broker/urls.h"
+#include "match/hooks.h"
 #include "move/discard.h"
+#include "move/intake.h"
 #include "move/preview.h"
 #include "output/progress.h"
 
-enum { PREFETCH = 500, PREFETCH_HOLDING = 10000 };
+enum { PREFETCH = 500, PREFETCH_HOLDING = UINT16_MAX };
+
+static bool
+leaves_messages(const struct move_plan *plan)
+{
+	return plan->dry_run || plan->filters.count > 0 || hooks_options()->judge != NULL ||
+	    hooks_options()->transform != NULL;
+}
 
 /* What is held cannot be moved, so it must not fill the room of what can. */
 static void
 choose_prefetch(struct move_plan *plan)
 {
-	bool holding = plan->dry_run || plan->filters.count > 0;
+	bool holding = leaves_messages(plan);
 
 	if (plan->prefetch == 0)
 		plan->prefetch = holding ? PREFETCH_HOLDING : PREFETCH;
@@ -31,7 +40,8 @@ static void
 find_target(struct rmq *mq, const struct move_plan *plan)
 {
 	if (plan->target != NULL)
-		rmq_declare_queue(mq, &(struct rmq_queue){ .name = plan->target, .declare = RMQ_FIND });
+		rmq_declare_queue(mq, &(struct rmq_queue){
+		    .name = plan->target, .declare = RMQ_FIND, .denied_will_do = plan->route == ROUTE_YES });
 	if (plan->exchange != NULL && *plan->exchange != '\0')
 		rmq_declare_exchange(mq, &(struct rmq_exchange){
 		    .name = plan->exchange, .type = "", .declare = RMQ_FIND });
@@ -53,7 +63,10 @@ open_sessions(struct mover *m, struct move_plan *plan, const char *program, cons
 	to.own_exchanges = plan->origin == ORIGIN_EXCHANGE;
 	plan->user = to.uris[0].user;
 	m->from = connect_open(&from);
+	rmq_declare_queue(m->from, &(struct rmq_queue){
+	    .name = plan->source, .declare = RMQ_FIND, .denied_will_do = true });
 	giveback_begin(&m->back, &from, m->from);
+	m->back.browsing = leaves_messages(plan);
 	if (plan->dry_run || plan->discard)
 		return;
 	m->to = connect_open(&to);
@@ -73,6 +86,7 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 	rate_start(&m.rate, plan->rate);
 	discard_open(&m);
 	preview_open(&m);
+	intake_open(&m);
 	open_sessions(&m, plan, program, target);
 	loop_catch_end();
 	return move_run(&m);

@@ -44,8 +44,8 @@ grow(struct mover *m)
 }
 
 /* It goes back at the end. */
-static void
-hold(struct mover *m, uint64_t tag)
+void
+move_hold(struct mover *m, uint64_t tag)
 {
 	m->held++;
 	if (m->held_from == 0 || tag < m->held_from)
@@ -79,7 +79,7 @@ cannot_send(struct mover *m, const struct move_copy *l, const struct rmq_deliver
 		tool_fail(EX_OSERR, "cannot move %s: %s", label_message(id, d->routing_key), why->text);
 	move_name(m, STAY_REFUSED, id, d->routing_key);
 	move_refused(m, EX_DATAERR, rmq_bytes(why->text));
-	hold(m, d->tag);
+	move_hold(m, d->tag);
 }
 
 /* What it may have to be called later. */
@@ -111,6 +111,7 @@ send_letter(struct mover *m, struct move_copy *l, const struct rmq_delivery *d)
 	struct rmq_error why = { 0 };
 
 	l->message.cookie = m->cookie + 1;
+	repeats_remember(&m->repeats, &l->message);
 	if (rmq_publish(m->to, &l->message, &why))
 		add(m, l, d);
 	else
@@ -124,7 +125,7 @@ move_one(struct mover *m, struct move_copy *l, const struct rmq_delivery *d)
 	rate_spend(&m->rate);
 	if (m->plan->dry_run) {
 		preview_add(m, l);
-		hold(m, d->tag);
+		move_hold(m, d->tag);
 	} else if (m->plan->discard) {
 		discard_write(m, d, &l->properties, m->cookie + 1);
 		add(m, l, d);
@@ -140,26 +141,14 @@ move_take(struct mover *m, const struct rmq_delivery *d)
 	struct rmq_error error = { 0 };
 	struct move_copy l;
 
-	m->active = m->delivered = rmq_now();
-	empty_found(&m->empty);
-	giveback_look(&m->back, d, m->plan->source);
-	m->more = move_is_late(m);
-	if (m->ending >= ENDING_STOPPING || m->more) {
-		hold(m, d->tag);
-		return;
-	}
 	switch (move_prepare(&l, m->plan, m->from, d, &error)) {
 	case MOVE_IT:
 		move_one(m, &l, d);
 		break;
-	case MOVE_OTHER:
-		m->unmatched++;
-		hold(m, d->tag);
-		break;
 	case MOVE_NOWHERE:
 		m->nowhere++;
 		move_name(m, STAY_NOWHERE, l.properties.message_id, d->routing_key);
-		hold(m, d->tag);
+		move_hold(m, d->tag);
 		break;
 	case MOVE_BAD:
 		cannot_send(m, &l, d, &error);
@@ -184,7 +173,7 @@ move_settle(struct mover *m)
 		if (!p.owned) {
 			m->again += !p.failed;
 		} else if (p.failed) {
-			hold(m, p.tag);
+			move_hold(m, p.tag);
 		} else if (m->held_from == 0 || p.tag < m->held_from) {
 			last = p.tag;
 		} else
@@ -232,10 +221,15 @@ move_give_back_late(struct mover *m)
 void
 move_disown(struct mover *m)
 {
+	uint64_t prefetch = (uint64_t)m->plan->prefetch;
+
+	/* Acknowledgements may be lost too, so up to a whole prefetch can be delivered again. */
+	repeats_expect(&m->repeats, m->received < prefetch ? m->received : prefetch);
+	m->received = 0;
 	for (size_t i = 0; i < m->count; i++)
 		moving(m, i)->owned = false;
 	if (m->ending < ENDING_STOPPING) {	/* they are looked at again */
-		m->unmatched = m->nowhere = m->refused = 0;
+		m->unmatched = m->nowhere = m->refused = m->repeated = m->untransformed = 0;
 		if (m->plan->route == ROUTE_YES)
 			m->returned = 0;
 		m->wanted = m->moved - m->again;

@@ -214,13 +214,20 @@ declare_mortal() {
 	[ "$(depth "$t")" = 0 ]
 }
 
+# More was taken than a pipe holds, and nothing more is.
+has_stalled() {
+	local left
+	left=$(depth "$q")
+	[ "$left" -lt 7500 ] && sleeps "$mover_pid" && [ "$(depth "$q")" = "$left" ]
+}
+
 @test "--dry-run and a reader who is slow, or takes nothing" {
 	seq 10000 | send -q "$q" -l
 	run -74 sh -c 'move --dry-run "$1" "$2" >/dev/full' sh "$q" "$t"
 	mkfifo reader
 	spawn mover sh -c 'exec move --dry-run --heartbeat 1 "$1" "$2" >reader' sh "$q" "$t"
 	exec 7<reader
-	await 10 eval '[ "$(depth "$q")" -eq 0 ]'
+	await 10 has_stalled
 	sleeps "$mover_pid"
 	kill -TERM "$mover_pid"
 	cat <&7 >shown
@@ -243,7 +250,7 @@ declare_mortal() {
 	mkfifo reader
 	spawn mover sh -c 'exec move --dry-run "$1" "$2" >reader' sh "$q" "$t"
 	exec 7<reader
-	await 10 eval '[ "$(depth "$q")" -eq 0 ]'
+	await 10 has_stalled
 	kill -TERM "$mover_pid"
 	expect_status 75 mover 30
 	exec 7<&-
@@ -260,7 +267,7 @@ declare_mortal() {
 	[ "$output" = "3 bytes to queue '$mortal'" ]
 	run -0 move --to-origin "$dead"
 	run -0 peer get-json "$mortal"
-	[[ $output == *'"body": "one"'*'"headers": {"n": 1}'*"\"routing_key\": \"$mortal\""* ]]
+	[[ $output == *'"body": "one"'*'"headers": {"n": 1, "x-origin-exchange": "amq.topic"'*"\"routing_key\": \"$mortal\""* ]]
 }
 
 @test "or to the exchange, with the key that they had" {
@@ -357,7 +364,7 @@ declare_mortal() {
 }
 
 @test "a time limit" {
-	queue declare --single-active-consumer "$q-sac"
+	queue declare --queue-type=quorum --single-active-consumer "$q-sac"
 	spawn holder worker -q "$q-sac" sleep 60
 	await_consumers 5 1 "$q-sac"
 	seq 2 | send -q "$q-sac" -l

@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: MIT */
+/* See intake.h. */
+#include <sys/queue.h>
+
+#include <stdlib.h>
+
+#include "broker/duplicate.h"
+#include "match/hooks.h"
+#include "move/intake.h"
+#include "tool/tool.h"
+
+enum { MAX_BACKLOG_BYTES = 64 << 20 };
+
+struct waiting {
+	STAILQ_ENTRY(waiting) next;
+	struct rmq_delivery delivery;
+	char		*bytes;		/* that the delivery points to */
+};
+
+struct intake {
+	STAILQ_HEAD(, waiting) backlog;
+	size_t		 backlog_bytes;
+	struct hooks	*hooks;		/* NULL without commands; has one delivery at most */
+};
+
+void
+intake_open(struct mover *m)
+{
+	if ((m->intake = calloc(1, sizeof *m->intake)) == NULL)
+		tool_fail(EX_OSERR, "cannot move a message: out of memory");
+	STAILQ_INIT(&m->intake->backlog);
+	m->intake->hooks = hooks_open(hooks_options());
+}
+
+static void
+push(struct intake *in, const struct rmq_delivery *d)
+{
+	struct waiting *w = malloc(sizeof *w);
+
+	if (w != NULL)
+		w->delivery = *d;
+	if (w == NULL || (w->bytes = duplicate_bytes(&w->delivery)) == NULL)
+		tool_fail(EX_OSERR, "cannot move a message: out of memory");
+	in->backlog_bytes += d->properties.len + d->body.len;
+	STAILQ_INSERT_TAIL(&in->backlog, w, next);
+}
+
+static void
+pop(struct intake *in)
+{
+	struct waiting *w = STAILQ_FIRST(&in->backlog);
+
+	STAILQ_REMOVE_HEAD(&in->backlog, next);
+	in->backlog_bytes -= w->delivery.properties.len + w->delivery.body.len;
+	free(w->bytes);
+	free(w);
+}
+
+static bool
+is_stopping(const struct mover *m)
+{
+	return m->ending >= ENDING_STOPPING || move_is_late(m);
+}
+
+/* A target that takes nothing is still given one message, which starts its time limit. */
+static bool
+target_is_full(const struct mover *m)
+{
+	return (m->to != NULL && m->count > 0 && !rmq_can_publish(m->to)) || output_full(&m->shown);
+}
+
+/* A working target has room again within a round trip, so reading ahead of it would only cost memory. */
+bool
+intake_has_room(const struct mover *m)
+{
+	bool stalled = m->to != NULL && (!m->target_link.up || m->target_link.blocked[0] != '\0');
+
+	return is_stopping(m) || (m->intake->backlog_bytes < MAX_BACKLOG_BYTES && (stalled || !target_is_full(m)));
+}
+
+bool
+intake_is_empty(const struct mover *m)
+{
+	return STAILQ_EMPTY(&m->intake->backlog) && hooks_pending(m->intake->hooks) == 0;
+}
+
+static bool
+can_start(struct mover *m)
+{
+	return rate_ready(&m->rate) && !is_stopping(m) && !target_is_full(m) && hooks_pending(m->intake->hooks) == 0;
+}
+
+static void
+start(struct mover *m, const struct rmq_delivery *d)
+{
+	if (m->intake->hooks != NULL)
+		hooks_submit(m->intake->hooks, d, m->plan->source, false);
+	else
+		move_take(m, d);
+}
+
+/* Undecodable properties pass, so that move_take() reports them. */
+static bool
+passes_filters(struct mover *m, const struct rmq_delivery *d)
+{
+	struct rmq_properties p;
+	struct rmq_error error;
+
+	return m->plan->filters.count == 0 || !rmq_decode_properties(m->from, d, &p, &error) ||
+	    match_all(&m->plan->filters, &p, d);
+}
+
+void
+intake_add(struct mover *m, const struct rmq_delivery *d)
+{
+	bool repeat = repeats_check(&m->repeats, m->from, d);
+
+	if (is_stopping(m)) {
+		move_hold(m, d->tag);
+	} else if (repeat) {
+		m->repeated++;
+		move_hold(m, d->tag);
+	} else if (!passes_filters(m, d)) {
+		m->unmatched++;
+		move_hold(m, d->tag);
+	} else if (intake_is_empty(m) && can_start(m)) {
+		start(m, d);
+	} else {
+		push(m->intake, d);
+	}
+}
+
+static void
+finish_commands(struct mover *m)
+{
+	struct hooks_result result;
+
+	if (is_stopping(m) || !hooks_next(m->intake->hooks, m->from, &result))
+		return;
+	if (result.outcome == HOOKS_SELECTED) {
+		result.delivery.body = result.body;
+		move_take(m, &result.delivery);
+		return;
+	}
+	move_hold(m, result.delivery.tag);
+	if (result.outcome == HOOKS_SKIPPED) {
+		m->unmatched++;
+	} else if (result.status == EX_DATAERR) {
+		m->untransformed++;
+		tool_warn("%s", result.error);
+	} else {
+		move_fail(m, result.status, "%s", result.error);
+	}
+}
+
+void
+intake_run(struct mover *m)
+{
+	struct intake *in = m->intake;
+
+	if (!intake_is_empty(m))
+		m->active = m->delivered = rmq_now();
+	finish_commands(m);
+	while (can_start(m) && !STAILQ_EMPTY(&in->backlog)) {
+		start(m, &STAILQ_FIRST(&in->backlog)->delivery);
+		pop(in);
+		finish_commands(m);
+	}
+	if (is_stopping(m) && !intake_is_empty(m)) {
+		m->more = true;
+		intake_cancel(m);
+	}
+}
+
+int64_t
+intake_prepare(const struct mover *m, struct pollfd *fd)
+{
+	int64_t deadline = hooks_prepare(m->intake->hooks, fd);
+
+	return is_stopping(m) && !intake_is_empty(m) ? rmq_now() : deadline;
+}
+
+void
+intake_cancel(struct mover *m)
+{
+	struct intake *in = m->intake;
+	struct hooks_result result;
+
+	hooks_cancel(in->hooks);
+	while (hooks_next(in->hooks, m->from, &result))
+		move_hold(m, result.delivery.tag);
+	for (; !STAILQ_EMPTY(&in->backlog); pop(in))
+		move_hold(m, STAILQ_FIRST(&in->backlog)->delivery.tag);
+}
+
+void
+intake_close(struct mover *m)
+{
+	intake_cancel(m);
+	hooks_free(m->intake->hooks);
+	free(m->intake);
+	m->intake = NULL;
+}

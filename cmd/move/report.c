@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: MIT */
+/* The errors, the summary and the exit status of a move. */
+#include <inttypes.h>
+#include <signal.h>
+#include <stdlib.h>
+
+#include "broker/connect.h"
+#include "broker/loop.h"
+#include "broker/status.h"
+#include "move/preview.h"
+#include "tool/tool.h"
+
+static void
+report_session(struct mover *m, const struct rmq_error *e, bool doubt)
+{
+	if (e->status != RMQ_OK)
+		move_fail(m, status_in_doubt(e->status, doubt), "%s", e->text);
+}
+
+/* In both places, or not: this comes before all that is known. */
+static void
+report_unconfirmed(struct mover *m)
+{
+	if (m->count == 0 || m->plan->discard || m->target == TARGET_FAILED || m->status == EX_TEMPFAIL)
+		return;
+	tool_warn("cannot tell whether %zu message%s went to the target: not confirmed in time", (size_t)m->count,
+	    m->count == 1 ? "" : "s");
+	m->status = EX_TEMPFAIL;
+}
+
+static void
+report_stay(struct mover *m, enum move_stay what, int status, uint64_t n, const char *why)
+{
+	if (n > 0)
+		move_fail(m, status, "cannot move %" PRIu64 " message%s of queue '%s': %s (%s%s)", n, n == 1 ? "" : "s",
+		    m->plan->source, why, n == 1 ? "" : "the first is ", m->stays[what]);
+}
+
+static void
+report_messages(struct mover *m)
+{
+	report_stay(m, STAY_RETURNED, EX_NOUSER, m->plan->route == ROUTE_YES ? m->returned : 0,
+	    "no queue takes what goes there");
+	report_stay(m, STAY_REFUSED, m->refused_status, m->refused, m->why);
+	report_stay(m, STAY_NACKED, EX_TEMPFAIL, m->nacked,
+	    "the broker refused to take more, the target may be full");
+	report_stay(m, STAY_NOWHERE, EX_DATAERR, m->nowhere,
+	    "no header names another queue, in which it died");
+	if (m->untransformed > 0)
+		move_fail(m, EX_DATAERR, "cannot move %" PRIu64 " message%s of queue '%s': the transform failed",
+		    m->untransformed, m->untransformed == 1 ? "" : "s", m->plan->source);
+	if (m->repeated > 0 && m->ending == ENDING_CLOSED)
+		tool_warn("warning: moved messages seem to come back to queue '%s'; they were left there",
+		    m->plan->source);
+}
+
+static void
+report_end(struct mover *m)
+{
+	if (m->full && m->repeated == 0)
+		move_fail(m, EX_FEWER, "cannot look at all messages of queue '%s': %" PRId64 " that stay are held, "
+		    "and no more can be (see --prefetch)", m->plan->source, m->plan->prefetch);
+	if (m->doubt || (m->ending < ENDING_CLOSED && m->moved > 0))
+		move_fail(m, EX_TEMPFAIL, LINK_DOUBT, m->doubt ? m->source_link.loss : "there was no time to ask");
+	if (m->signal != SIGINT && m->plan->count >= 0 && m->wanted < (uint64_t)m->plan->count)
+		move_fail(m, EX_FEWER, "cannot move %" PRId64 " message%s of queue '%s': %s %" PRIu64,
+		    m->plan->count, m->plan->count == 1 ? "" : "s", m->plan->source,
+		    m->signal != 0 ? "it was to end after" : "there were only", m->wanted);
+}
+
+static bool
+has_worked(const struct mover *m)
+{
+	return m->wanted + m->unmatched + m->nowhere + m->refused + m->untransformed > 0;
+}
+
+static void
+summarize_for_terminal(const struct mover *m)
+{
+	uint64_t examined = m->wanted + m->unmatched + m->nowhere + m->untransformed;
+	const char *verb = m->plan->discard ? "discarded" : "moved";
+
+	if (m->plan->dry_run)
+		verb = m->plan->discard ? "would discard" : "would move";
+	tool_warn("examined %" PRIu64 " message%s of queue '%s', %s %" PRIu64, examined, examined == 1 ? "" : "s",
+	    m->plan->source, verb, m->plan->dry_run ? m->wanted : m->moved);
+}
+
+static void
+summarize(struct mover *m)
+{
+	if (m->plan->dry_run)
+		tool_warn("would-move=%" PRIu64 " unmatched=%" PRIu64 " without-origin=%" PRIu64, m->wanted,
+		    m->unmatched, m->nowhere);
+	else if (m->plan->discard)
+		tool_warn("discarded %" PRIu64 " message%s of queue '%s'", m->moved, m->moved == 1 ? "" : "s",
+		    m->plan->source);
+	else
+		tool_warn("moved=%" PRIu64 " returned=%" PRIu64 " refused=%" PRIu64 " nacked=%" PRIu64
+		    " unmatched=%" PRIu64 " without-origin=%" PRIu64 " in-doubt=%" PRIu64,
+		    m->moved, m->returned, m->refused + m->untransformed, m->nacked,
+		    m->unmatched, m->nowhere, m->again + m->count);
+}
+
+int
+move_report(struct mover *m, const struct rmq_error *from, const struct rmq_error *to)
+{
+	int shown = preview_close(m);
+
+	m->status = m->status == EX_OK ? shown : m->status;
+	report_session(m, to, m->count > 0);
+	report_session(m, from, m->count > 0 || m->moved > 0);
+	report_unconfirmed(m);
+	report_messages(m);
+	report_end(m);
+	if (m->back.failed && m->status == EX_OK)
+		m->status = EX_TEMPFAIL;
+	free(m->ring);
+	if (m->again > 0)
+		tool_warn("warning: %s, and %" PRIu64 " message%s may have been %s twice", m->source_link.loss,
+		    m->again, m->again == 1 ? "" : "s", m->plan->discard ? "written" : "moved");
+	if (m->talk && !connect_verbose && m->status == EX_OK)
+		summarize_for_terminal(m);
+	else if (connect_verbose || (m->plan->discard && !m->plan->dry_run) ||
+	    ((m->status != EX_OK || m->signal != 0) && has_worked(m)))
+		summarize(m);
+	if (m->signal == SIGINT && m->status == EX_OK)
+		loop_die(SIGINT);
+	return m->status;
+}
