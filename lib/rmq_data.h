@@ -61,6 +61,24 @@ bool	 rmq_bytes_contain(struct rmq_bytes, const char *);	/* the string, without 
 int64_t	 rmq_now(void);				/* monotonic clock */
 
 /*
+ * Dates, as tools print them:
+ *
+ *	2026-11-23  2026-11-23 07:00		local time, as mktime(3) has it
+ *	2026-11-23T07:00:00.5+01:00		also with Z, UTC, +01 or +0100, and with a blank before the zone
+ *	20261123T070000Z			ISO 8601 basic format
+ *	1795417200  @1795417200.5		seconds since 1970
+ */
+struct rmq_date {
+	uint64_t	 seconds;	/* since 1970; earlier dates are refused */
+	uint32_t	 nanoseconds;
+};
+
+struct tm;
+
+bool	 rmq_date_parse(const char *text, struct rmq_date *date);
+bool	 rmq_date_parse_clock(const char *text, struct tm *tm);	/* HH:MM[:SS]; sets only these three members */
+
+/*
  * Addresses.  https://www.rabbitmq.com/docs/uri-spec and
  * https://www.rabbitmq.com/docs/uri-query-parameters: amqp://user:password@host:port/vhost?parameters
  * Deviations: several hosts may stand with commas between them, and an empty path ("/")

@@ -9,13 +9,6 @@
 /* A millisecond is worth `limit`. */
 enum { COST = QUANTITY_RATE_PERIOD, FULL_AFTER = 100, ONE_A_MINUTE = COST / 60000 };	/* .., ms, a limit */
 
-bool
-rate_thousandths(int64_t *to, const char *arg, const char *unit)
-{
-	(void)unit;
-	return quantity_pace(arg, to) == NULL;
-}
-
 const char *
 rate_set(const struct opt *o, char *arg)
 {

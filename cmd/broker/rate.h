@@ -21,8 +21,6 @@ struct rate {
 };
 
 opt_set	rate_set;	/* int64_t, a limit: "100", "0.5", "100/min" */
-/* The same with another unit behind the number, or none: it is kept as seconds are in milliseconds. */
-bool	rate_thousandths(int64_t *, const char *arg, const char *unit);
 
 /* As many messages as it lets go within a minute, and at least one: who holds more of them may hold them too long. */
 int64_t	rate_in_hand(int64_t limit);

@@ -90,8 +90,8 @@ bool
 compare_dates(struct rmq_bytes a, struct rmq_bytes b, int *order)
 {
 	char *left = to_string(a), *right = to_string(b);
-	struct date x, y;
-	bool valid = date_parse(left, &x) && date_parse(right, &y) && !date_is_milliseconds(&x);
+	struct rmq_date x, y;
+	bool valid = rmq_date_parse(left, &x) && rmq_date_parse(right, &y) && !date_is_milliseconds(&x);
 
 	if (valid)
 		*order = x.seconds != y.seconds ? ORDER(x.seconds, y.seconds) : ORDER(x.nanoseconds, y.nanoseconds);

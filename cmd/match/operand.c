@@ -9,7 +9,6 @@
 #include "match/operand.h"
 #include "match/scan.h"
 #include "message/pairs.h"
-#include "tool/date.h"
 #include "tool/encoding.h"
 
 struct rmq_bytes
@@ -54,12 +53,12 @@ has_second_condition(const char *text)
 static enum operand_kind
 guess_kind(struct rmq_bytes text)
 {
-	struct date date;
+	struct rmq_date date;
 	int order;
 
 	if (compare_numbers(text, text, &order))
 		return OPERAND_NUMBER;
-	return date_parse(text.data, &date) ? OPERAND_DATE : OPERAND_TEXT;
+	return rmq_date_parse(text.data, &date) ? OPERAND_DATE : OPERAND_TEXT;
 }
 
 const char *

@@ -18,7 +18,7 @@ const char *
 pairs_add_typed(struct rmq_table **table, const char *name, enum rmq_type type, const char *value)
 {
 	static struct rmq_error error;
-	struct date date;
+	struct rmq_date date;
 	char seconds[24];
 
 	if (type == RMQ_TIMESTAMP) {

@@ -140,7 +140,7 @@ set_message_id(const struct opt *o, char *arg)
 static const char *
 set_timestamp(const struct opt *o, char *arg)
 {
-	struct date date;
+	struct rmq_date date;
 
 	which_time = strcmp(arg, "now") == 0 ? NEW : strcmp(arg, "none") == 0 ? NONE : GIVEN;
 	if (which_time != GIVEN)

@@ -51,7 +51,7 @@ read_time_of_day(const char *text, time_t *t)
 
 	if (localtime_r(&now, &shown) == NULL)
 		return false;
-	if (!date_parse_clock(text, &shown))
+	if (!rmq_date_parse_clock(text, &shown))
 		return false;
 	tm = shown;
 	*t = mktime(&tm);
@@ -68,7 +68,7 @@ set_at(const struct opt *o, char *arg)
 {
 	static char too_late[40];
 	struct timespec now;
-	struct date date = { 0 };
+	struct rmq_date date = { 0 };
 	int64_t from_now;
 	time_t t;
 

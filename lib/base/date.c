@@ -8,12 +8,7 @@
 #include <strings.h>
 #include <time.h>
 
-#include "base/number.h"
-
-struct rmq_date {
-	uint64_t seconds;
-	uint32_t nanoseconds;
-};
+#include <rmq.h>
 
 static const char digits[] = "0123456789", blanks[] = " \t\r\n";
 
@@ -142,7 +137,7 @@ parse_epoch(const char *text, struct rmq_date *date)
 	return errno == 0 && at_end(text);
 }
 
-static bool
+bool
 rmq_date_parse(const char *text, struct rmq_date *date)
 {
 	text += strspn(text, blanks);
@@ -150,12 +145,8 @@ rmq_date_parse(const char *text, struct rmq_date *date)
 }
 
 bool
-number_parse_time(const char *text, uint64_t *seconds)
+rmq_date_parse_clock(const char *text, struct tm *tm)
 {
-	struct rmq_date date;
-
-	if (!rmq_date_parse(text, &date))
-		return false;
-	*seconds = date.seconds;
-	return true;
+	text += strspn(text, blanks);
+	return strchr(text, ':') != NULL && read_clock(&text, tm) >= 2 && at_end(text);
 }

@@ -19,6 +19,5 @@ bool	 number_parse_integer(const char *, int64_t min, int64_t max, int64_t *);
 bool	 number_parse_unsigned(const char *, uint64_t *);
 bool	 number_parse_double(const char *, double *);
 bool	 number_parse_float(const char *, float *);
-bool	 number_parse_time(const char *text, uint64_t *seconds);
 
 #endif

@@ -2,9 +2,7 @@
 /* See foreign.h.  rabtap's format: https://github.com/jandelgado/rabtap#json-message-format */
 
 #include <jansson.h>
-#include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/error.h"
 #include "text/foreign.h"
@@ -46,32 +44,16 @@ is_zero_value(const json_t *value)
 	return json_is_null(value) || (json_is_integer(value) && json_integer_value(value) == 0);
 }
 
-/* The one form in which Go writes a time: 2026-01-31T10:00:00[.123]Z, or with +01:00. */
-static bool
-read_go_time(const char *text, time_t *seconds, double *fraction)
-{
-	struct tm tm = { 0 }, zone = { 0 };
-	char *rest = text != NULL ? strptime(text, "%Y-%m-%dT%H:%M:%S", &tm) : NULL;
-	const char *end;
-
-	if (rest == NULL)
-		return false;
-	*fraction = *rest == '.' ? strtod(rest, &rest) : 0;
-	end = *rest == 'Z' ? rest + 1 : *rest == '+' || *rest == '-' ? strptime(rest + 1, "%H:%M", &zone) : NULL;
-	*seconds = timegm(&tm) + (time_t)(*rest == '-' ? 60 : -60) * (zone.tm_hour * 60 + zone.tm_min);
-	return end != NULL && *end == '\0' && *fraction < 1;
-}
-
 static bool
 convert_time(const struct json_reader *r, const struct mapping *m, const json_t *value, json_t *to)
 {
-	time_t seconds;
-	double fraction;
+	struct rmq_date date;
 	json_t *number;
 
-	if (!read_go_time(json_string_value(value), &seconds, &fraction))
+	if (!json_is_string(value) || !rmq_date_parse(json_string_value(value), &date) || date.seconds > INT64_MAX)
 		return json_refuse(r, m->theirs, "a date and time");
-	number = m->kind == RECEIVED_AT ? json_real((double)seconds + fraction) : json_integer(seconds);
+	number = m->kind == RECEIVED_AT ? json_real((double)date.seconds + date.nanoseconds / 1e9) :
+	    json_integer((json_int_t)date.seconds);
 	return json_object_set_new(to, m->ours, number) == 0 || rmq_no_memory(r->error);
 }
 

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* Dates, quantities, ages, headers and commands: what is accepted is in range, and survives being printed. */
 
+#include <time.h>
+
 #include "fuzz.h"
 #include "match/hooks.h"
 #include "message/age.h"
 #include "message/pairs.h"
-#include "tool/date.h"
 #include "tool/quantity.h"
 
 static void
@@ -30,15 +31,15 @@ check_quantities(const char *text)
 static void
 check_date(const char *text)
 {
-	struct date date, again;
+	struct rmq_date date, again;
 	struct tm tm;
 	char printed[32];
 
-	FUZZ_CHECK(!date_parse_clock(text, &tm) || !date_parse(text, &date));
-	if (!date_parse(text, &date) || date.seconds > INT32_MAX)
+	FUZZ_CHECK(!rmq_date_parse_clock(text, &tm) || !rmq_date_parse(text, &date));
+	if (!rmq_date_parse(text, &date) || date.seconds > INT32_MAX)
 		return;
 	strftime(printed, sizeof printed, "%FT%TZ", gmtime_r(&(time_t){ (time_t)date.seconds }, &tm));
-	FUZZ_CHECK(date_parse(printed, &again) && again.seconds == date.seconds && date.nanoseconds < 1000000000);
+	FUZZ_CHECK(rmq_date_parse(printed, &again) && again.seconds == date.seconds && date.nanoseconds < 1000000000);
 }
 
 int

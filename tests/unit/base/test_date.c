@@ -8,11 +8,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include <cmocka.h>
+#include <rmq.h>
 
 #include "seeded.h"
-#include "tool/date.h"
 
 static int
 set_up(void **state)
@@ -26,9 +27,9 @@ set_up(void **state)
 static void
 assert_date(const char *text, uint64_t seconds)
 {
-	struct date date;
+	struct rmq_date date;
 
-	if (!date_parse(text, &date) || date.seconds != seconds)
+	if (!rmq_date_parse(text, &date) || date.seconds != seconds)
 		fail_msg("%s is not %ju", text, (uintmax_t)seconds);
 }
 
@@ -65,11 +66,11 @@ invalid_dates(void **state)
 	    "2026-01-01T", "2026-01-01T24:00", "2026-01-01T00:60", "2026-01-01T00:00:61", "2026-01-01T10:30.5",
 	    "2026-01-01T00:00:00.Z", "2026-01-01T00:00+24:00", "2026-01-01T00:00+00:60", "2026-01-01T00:00+01:",
 	    "2026-01-01T00:00Zx", "2026-01-01 5:00 PM", "2026-01-01 05:00 CET", "1970-01-01T00:00:00+00:01" };
-	struct date date;
+	struct rmq_date date;
 
 	(void)state;
 	for (size_t i = 0; i < COUNT(texts); i++)
-		if (date_parse(texts[i], &date))
+		if (rmq_date_parse(texts[i], &date))
 			fail_msg("accepted: %s", texts[i]);
 }
 
