@@ -28,8 +28,11 @@ is_equal(const struct operand *operand, const struct selector_value *value)
 {
 	int order;
 
-	if (value->kind == SELECTED_STRUCTURE)
-		return operand->kind == OPERAND_JSON && compare_json_equal(value->json, operand_text(operand));
+	if (value->kind == SELECTED_STRUCTURE) {
+		struct rmq_bytes json = scan_document(operand_text(operand));
+
+		return json.data != NULL && compare_json_equal(value->json, json);
+	}
 	if (compare_bytes(value->text, operand_text(operand)) == 0 ||
 	    (operand->verbatim != NULL && compare_bytes(value->text, rmq_bytes(operand->verbatim)) == 0))
 		return true;
@@ -42,7 +45,8 @@ json_types_differ(const struct operand *operand, const struct selector_value *va
 {
 	if (value->kind != SELECTED_STRING)
 		return operand->kind == OPERAND_TEXT;
-	return operand->kind != OPERAND_TEXT && scan_document(operand_text(operand)).data != NULL;
+	return operand->kind != OPERAND_TEXT && operand->kind != OPERAND_DATE &&
+	    scan_document(operand_text(operand)).data != NULL;
 }
 
 static enum condition_verdict
@@ -106,7 +110,7 @@ condition_evaluate(struct condition *c, const struct rmq_properties *p, const st
 {
 	enum condition_verdict verdict;
 
-	if (c->alternative != NULL && field_is_there(&c->alternative->selector.field, p, d))
+	if (c->alternative != NULL && selector_get(&c->alternative->selector, p, d).text.data != NULL)
 		c = c->alternative;
 	*value = selector_get(&c->selector, p, d);
 	verdict = test(c, value);

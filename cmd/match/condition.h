@@ -24,7 +24,7 @@ struct condition {
 	enum condition_test test;
 	bool		 negated;
 	struct operand	 operand;
-	/* For "a:b", which means a=b: the reading that applies instead if the message has a header named "a:b". */
+	/* For "a:b", which means a=b: the reading that applies instead if the message has a field named "a:b". */
 	struct condition *alternative;
 };
 

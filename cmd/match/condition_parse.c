@@ -63,13 +63,13 @@ check_order(const struct condition *c)
 	return NULL;
 }
 
-/* In "header:time=1" and ".dc:time=1" the word after the colon is part of the name. */
+/* In "header:time=1" the word after the colon is part of the name. */
 static bool
 strip_type(struct rmq_bytes *name, enum rmq_type *type)
 {
 	struct rmq_bytes rest = *name;
 
-	if (*(const char *)name->data == '.' || !pairs_strip_type(&rest, type) ||
+	if (!pairs_strip_type(&rest, type) ||
 	    (rest.len == strlen("header") && memcmp(rest.data, "header", rest.len) == 0))
 		return false;
 	*name = rest;
@@ -139,7 +139,7 @@ add_alternative(struct condition *c, const char *text)
 {
 	c->alternative = match_allocated(calloc(1, sizeof *c));
 	c->alternative->negated = c->negated;
-	if (parse_operator_form(c->alternative, text, true) != NULL || check_order(c->alternative) != NULL) {
+	if (parse_operator_form(c->alternative, text, *text != '.') != NULL || check_order(c->alternative) != NULL) {
 		condition_free(c->alternative);
 		c->alternative = NULL;
 	}

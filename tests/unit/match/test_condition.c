@@ -90,7 +90,7 @@ operators_on_headers_and_properties(void **state)
 	    "big>18446744073709551614", "timestamp>2026-11-20", "at=2026-11-23T08:00+01", "header:region: eu");
 	ASSERT_ALL(CONDITION_FALSE, "region != eu", "region!=\"eu\"", "region != 'eu'", "region!=eu\r", "region !~ e*",
 	    "region!~'e*'", "n>5", "n<5", "absent<1", "version=1.1", "n:int!=5", "region: us", "region:us",
-	    "tags:json=[\"a\"]", "tags~*", "timestamp<2026-11-23T07:00:00Z");
+	    "tags:json=[\"a\"]", "tags!=[\"a\",2]", "tags~*", "timestamp<2026-11-23T07:00:00Z");
 	ASSERT_ALL(CONDITION_WRONG_TYPE, "region>3", "!region>3", "tags>1", "big>2026-01-01");
 }
 
@@ -116,7 +116,8 @@ paths_into_the_body(void **state)
 	    ".total=42", ".total=4.2e1", ".total>41.5", ".e[0][0]=12", ".e[1].\"b=c\"=null", ".[\"e\"].[1]",
 	    ".\xc3\xa4=\"\xc3\xb6\\n\"", ".customer={\"zip\":\"10115\", \"id\":\"c17\"}", ".e[0]=[12.0]", ".code=007",
 	    ".customer.zip>9999", ".customer~*c17*", ".id=1234567890123456788", ".huge>123456789012345678901234567889",
-	    ".twice=2", ".dc:int=1", ".absent!=1", ".at>2026-11-23T08:00:00+01:00", "body~*c17*", ".total: 42");
+	    ".twice=2", ".dc:int=1", ".absent!=1", ".at>2026-11-23T08:00:00+01:00", "body~*c17*", ".total: 42",
+	    ".customer.zip:string=10115", ".total:int=42", ".at:time>2026-11-20");
 	ASSERT_ALL(CONDITION_FALSE, ".id=1234567890123456789", ".customer.id!=c17", "body!~*c17*", ".e[2]", ".e.a",
 	    ".customer[0]", ".total.a", ".customer={\"id\":\"c17\"}", ".e[0]=[12,1]", ".e[0]=[]", ".e[0]={}", ".code=7",
 	    ".customer={\"zip\":\"10115\",\"id\":\"c17\",\"a\":1}", ".e[1].\"b=c\"=false");
