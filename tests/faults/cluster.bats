@@ -14,7 +14,7 @@ nodes() { # COMMAND... on each node's directory
 node() { # N COMMAND...
 	local n=$1
 	shift
-	BROKER_BACKEND=private BROKER_DIR=$BATS_FILE_TMPDIR/n$n env -u AMQP_URL "$broker" "$@"
+	BROKER_BACKEND=private BROKER_MANAGEMENT=no BROKER_DIR=$BATS_FILE_TMPDIR/n$n env -u AMQP_URL "$broker" "$@"
 }
 
 start_node() { # N
