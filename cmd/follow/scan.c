@@ -7,6 +7,8 @@
 
 #include "follow/scan.h"
 
+enum { COMPARED_BYTES = 1 << 20 };	/* at the end of a copy, which may have gigabytes */
+
 static bool
 open_candidate(struct candidate *c)
 {
@@ -165,10 +167,14 @@ static bool
 is_copy_of(struct candidate *c, struct candidate *original)
 {
 	const struct file_info *ours = &c->file.info, *theirs = &original->file.info;
+	uint64_t from = c->fingerprint.head.offset;
 
 	if (ours->size == theirs->size && theirs->mtime_ns > ours->mtime_ns)
 		return false;
-	return logfile_is_prefix(&c->file, &original->file, c->fingerprint.head.offset);
+	if (!c->file.compressed && ours->size > from + COMPARED_BYTES)
+		from = ours->size - COMPARED_BYTES;
+	return fingerprint_matches(&c->fingerprint, &original->file) &&
+	    logfile_is_prefix(&c->file, &original->file, from);
 }
 
 /* Until its original is truncated or deleted, a copy is not a segment of its own. */

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # --follow: a log that grows and is rotated, while the sender runs and while it does not.
-# shellcheck disable=SC2154 # spawn sets sender_pid
+# shellcheck disable=SC2154 # set by spawn and spawn_proxy
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -279,6 +279,19 @@ catches_up() { # DIRECTIVE...
 	run -65 once --max-message 100 --on-error=skip --reject-file rejects
 	printf 'bad\n%0300000d\n' 0 | cmp - rejects
 	queue_has 1 2 3 4 5
+}
+
+@test "a broker that does not answer is awaited, which is said once; rotations are noticed meanwhile" {
+	spawn_proxy --idle 600
+	kill -STOP "$proxy_pid"
+	echo 1 >app.log
+	start -u "$through$vhost"
+	await_log 'still trying' sender.err
+	rotate create compress
+	echo 2 >app.log
+	kill -CONT "$proxy_pid"
+	arrives 1 2
+	[ "$(wc -l <sender.err)" -eq 1 ]
 }
 
 @test "what cannot be followed is refused" {
