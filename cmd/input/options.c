@@ -7,7 +7,11 @@
 
 static opt_set set_delimiter, set_json;
 
-struct input_options input_options = { .follow = INPUT_FOLLOW_NO, .delimiter = '\n', .max_message = INT64_C(128) << 20 };
+struct input_options input_options = {
+	.follow = INPUT_FOLLOW_NO,
+	.delimiter = '\n',
+	.max_message = INT64_C(128) << 20,
+};
 
 static const char *const follow_words[] = { "forever", "once", NULL };
 

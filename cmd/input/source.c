@@ -98,6 +98,8 @@ source_place(const struct input *in, uint64_t number)
 void
 source_hint(const struct input *in, struct rmq_bytes first)
 {
+	if (in->crlf && in->end - in->start == first.len && memchr(first.data, '\n', first.len) != NULL)
+		tool_warn("warning: %s has no CRLF, so all of it is one message; -l splits at LF", in->name);
 	if (!in->text || in->json || in->crlf)
 		return;
 	if (encoding_line_length(first.data, first.len) < first.len && isatty(STDERR_FILENO))

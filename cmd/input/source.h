@@ -15,7 +15,7 @@ void	source_open(struct input *, const char *default_text, int argc, char *argv[
 bool	source_is_one_shot(void);
 /* "line 3 of standard input": the record of that number, from 1 on. */
 const char *source_place(const struct input *, uint64_t number);
-/* On a terminal, points out a CR or a BOM that -l leaves in the first line. */
+/* Points out a CR or a BOM that -l keeps (on a terminal only), and LF line ends under -D '\r\n'. */
 void	source_hint(const struct input *in, struct rmq_bytes first);
 
 #endif
