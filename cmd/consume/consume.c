@@ -119,7 +119,7 @@ start(struct receiver *r)
 	r->no_ack = no_ack;
 	r->takes = !no_ack && !peek_only && bookmark_file == NULL;
 	r->end_at = limit_options.timeout >= 0 ? rmq_now() + limit_options.timeout : -1;
-	r->give_up_at = -1;
+	r->give_up_at = r->ack_due = -1;
 	rate_start(&r->rate, rate);
 	loop_catch_end();
 	giveback_begin(&r->back, &config, r->mq);
@@ -312,7 +312,7 @@ wait_for_more(struct receiver *r)
 
 	deadline = loop_earlier(deadline, loop_earlier(hooks_prepare(r->hooks, &fds[1]), probe_deadline()));
 	deadline = loop_earlier(deadline, receiver_ask_time(r));
-	deadline = loop_earlier(deadline, pace_time(r));
+	deadline = loop_earlier(deadline, loop_earlier(pace_time(r), r->ack_due));
 	if (r->ending < ENDING_STOPPING)
 		deadline = loop_earlier(deadline, rate_time(&r->rate));
 	if (r->held && !holds(r))

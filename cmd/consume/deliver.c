@@ -37,10 +37,9 @@ print(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 {
 	uint64_t cookie = r->takes ? d->tag : 0;
 
-	if (bookmark_file != NULL) {
-		r->sources->tag = d->tag;
+	r->sources[d->consumer].tag = d->tag;
+	if (bookmark_file != NULL)
 		cookie = (uint64_t)offset + 1;
-	}
 	print_message(&r->out, r->mq, d, receiver_queue(r, d->consumer), cookie);
 	if (d->redelivered && r->repeats < r->taken_at_loss)
 		r->repeats++;

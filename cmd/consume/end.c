@@ -23,7 +23,7 @@ static int64_t
 idle_end(const struct receiver *r)
 {
 	int64_t idle = limit_options.idle_timeout;
-	bool waits = r->link.up && !receiver_is_busy(r) && bookmark_deadline(r) < 0;
+	bool waits = r->link.up && !receiver_is_busy(r) && r->ack_due < 0 && bookmark_deadline(r) < 0;
 
 	return idle >= 0 && waits ? r->last + idle : -1;
 }

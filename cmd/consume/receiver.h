@@ -36,8 +36,8 @@ struct source {
 	bool		 seen;		/* it sent a message */
 	bool		 stream;	/* known when it did, unless it has copies from one */
 	enum empty_voice voice;		/* can it be asked whether it is empty? */
-	int64_t		 offset;	/* of the last message of a stream, */
-	uint64_t	 tag;		/* and its tag, if the stream has a bookmark */
+	int64_t		 offset;	/* of the last message of a stream */
+	uint64_t	 tag;		/* of the last message printed */
 	uint32_t	 rest;		/* --peek: messages beyond the prefetch */
 	int64_t		 end;		/* --until-empty: the first offset published after the start */
 	bool		 at_end;	/* the stream was read up to there */
@@ -63,6 +63,7 @@ struct receiver {
 	uint64_t	 repeats;	/* of these: redelivered after a loss, so perhaps printed twice */
 	uint64_t	 acked;		/* the last tag that was acknowledged */
 	int64_t		 acked_at;
+	int64_t		 ack_due;	/* when delayed acknowledgements are sent; -1: there are none */
 	int64_t		 end_at;	/* --timeout; negative: none */
 	int64_t		 last;		/* when something came */
 	char		 trouble[512];	/* at the end: why there is no connection; "": there is one */

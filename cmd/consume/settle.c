@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* What was written is acknowledged; at the end, what is in hand goes back and the connection closes. */
 
+#include "broker/limits.h"
 #include "consume/receiver.h"
 #include "consume/summary.h"
+
+enum { ACK_DELAY_MS = 100 };
 
 static void
 say_goodbye(struct receiver *r)
@@ -31,14 +34,44 @@ go_on(struct receiver *r)
 		receiver_stop(r);
 }
 
+/*
+ * Each acknowledgement brings another delivery.  Those beyond --count would be requeued, which a quorum queue counts
+ * and may do out of order, so the last acknowledgements are delayed briefly.  Tags are consecutive on a channel.
+ */
+static uint64_t
+tag_to_acknowledge(struct receiver *r, int64_t now)
+{
+	uint64_t settled = r->out.settled, prefetch = r->sources->pace.n, final_tag;
+	int64_t due = r->ack_due;
+
+	r->ack_due = -1;
+	if (limit_options.count < 0 || r->ending >= ENDING_STOPPING || r->what->nqueues > 1 || r->what->misses ||
+	    r->sources->stream || r->link.loss != NULL)
+		return settled;
+	final_tag = r->sources->tag + ((uint64_t)limit_options.count - r->taken);
+	if (settled + prefetch <= final_tag || (due >= 0 && now >= due))
+		return settled;
+	r->ack_due = due >= 0 ? due : now + ACK_DELAY_MS;
+	if ((uint64_t)limit_options.count <= prefetch || final_tag - prefetch < r->acked)
+		return r->acked;
+	return final_tag - prefetch;
+}
+
 static void
 acknowledge(struct receiver *r)
 {
-	if (r->out.settled == r->acked || pace_quiet(r, rmq_now()))
+	int64_t now = rmq_now();
+	uint64_t tag;
+
+	if (r->out.settled == r->acked || pace_quiet(r, now)) {
+		r->ack_due = -1;
 		return;
-	giveback_ack(&r->back, r->out.settled, true);
-	r->acked = r->out.settled;
-	r->acked_at = rmq_now();
+	}
+	if ((tag = tag_to_acknowledge(r, now)) == r->acked)
+		return;
+	giveback_ack(&r->back, tag, true);
+	r->acked = tag;
+	r->acked_at = now;
 }
 
 void

@@ -96,3 +96,15 @@ sys.stdout.buffer.write(child.stdout.read())' timeout 100 receive -q "$q" --unti
 	done
 	grep -q 'Größe' got
 }
+
+# Acknowledgements are delayed only briefly, so on a busy machine it may take more than one attempt.
+fetches_no_extra() {
+	drop "$q"
+	seq 300 | send -q "$q" -l
+	receive -q "$q" -c 100 | cmp - <(seq 100) &&
+		receive -q "$q" -c 200 -F '%s %d\n' | cmp - <(seq -f '%.0f false' 101 300)
+}
+
+@test "--count fetches no message beyond the last one" {
+	await 10 fetches_no_extra
+}
