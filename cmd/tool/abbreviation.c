@@ -8,10 +8,11 @@
 
 /*
  * A blank ends each option, and "|" joins the names of one.  "password" was no option; it is listed so that a
- * password is not taken for the argument of --password-file and shown in an error.
+ * password is not taken for the argument of --password-file and shown in an error.  "tls-ca" was an abbreviation
+ * and is now that option's name.
  */
 #define COMMON	"help version url|uri server port vhost username password password-file ask-password sasl " \
-		"cacert|cafile|tls-ca-file cert key insecure heartbeat connect-timeout wait retry-time " \
+		"cacert|cafile|tls-ca|tls-ca-file cert key insecure heartbeat connect-timeout wait retry-time " \
 		"connection-name "
 #define DECLARE	"declare durable arg "
 #define QUEUE	"queue queue-type exclusive "

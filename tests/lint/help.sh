@@ -33,10 +33,10 @@ check() { # PROGRAM [COMMAND]
 for program in "$RMQ_BIN"/*; do
 	check "$(basename "$program")"
 done
-for command in declare bind unbind delete purge stat wait; do
+for command in declare bind unbind delete purge stat wait list; do
 	check queue "$command"
 done
-for command in declare bind unbind delete stat; do
+for command in declare bind unbind delete stat list; do
 	check exchange "$command"
 done
 exit "$bad"

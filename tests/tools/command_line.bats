@@ -65,6 +65,8 @@ setup() {
 	[ "$output" = "$(worker --version)" ]
 	run -0 on_terminal 'worker -j 2 --cacert ca.pem --version'
 	[[ $output == *'-j is now -P'*'--cacert is now --tls-ca'* ]]
+	run -0 on_terminal 'worker --tls-ca ca.pem --version'
+	[[ $output != *'is now'* ]]
 }
 
 @test "options may follow operands that are names" {
