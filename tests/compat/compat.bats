@@ -1,0 +1,45 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# Today's programs against the options, output, files and queues of every release. See add-release and scenarios.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	releases=$BATS_TEST_DIRNAME/releases
+}
+
+check() { "$BATS_TEST_DIRNAME/check" "$(dirname "$(command -v send)")" "$@"; }
+
+@test "every name, option and abbreviation of a release is accepted" {
+	check "$releases"/*/options
+}
+
+@test "every command line of a release gives the same result, on that release's files and queues" {
+	check "$releases"/*/*/
+}
+
+@test "a removed option, or a new one named like an abbreviation, fails the check" {
+	printf 'send:\n    --lines --removed --json[-lines]\n' >options
+	run -1 check options
+	[[ $output == *'unknown option --removed'*'--json is short for --json-lines'* ]]
+}
+
+@test "a format that is read or written differently fails the check" {
+	cp -R "$releases/d2c89ad" .
+	sed -i 's/"offset"/"position"/' d2c89ad/checkpoint/files/state
+	sed -i 's/"payload"/"text"/' d2c89ad/dump/transcript
+	run -1 check d2c89ad/{checkpoint,dump}
+	[[ $output == *'checkpoint: the release had'*'dump: the release had'* ]]
+}
+
+@test "add-release refuses a version that is already recorded" {
+	printf '#!/bin/sh\necho "send (rmq-tools) 0.1.0"\n' >send
+	chmod +x send
+	run -1 "$BATS_TEST_DIRNAME/add-release" . another
+	[[ $output == *'version 0.1.0 is already recorded'* && ! -e $releases/another ]]
+	[[ $(send --version) != *' 0.1.0' ]]
+}
