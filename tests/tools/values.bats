@@ -61,7 +61,7 @@ sent() { # FORMAT OPTION...
 }
 
 @test "-H allows blanks around the separator" {
-	[ "$(sent %h -H 'Name = value' -H 'n:int = 5' -H 'a : b' -H 'c= d')" = '{"Name":"value","n":5,"a":"b","c":" d"}' ]
+	[ "$(sent %h -H 'Name = value' -H 'a : b' -H 'c= d' -H 'n:int = 5')" = '{"Name":"value","a":"b","c":" d","n":5}' ]
 }
 
 @test "JSON as a header and a name from a Windows file are refused before anything is declared" {
