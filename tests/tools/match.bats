@@ -1,0 +1,63 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# The matcher, --judge and --transform, as move and receive use them.
+# shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=match_$BATS_TEST_NUMBER
+	body='{"id":"c17"}'
+	send -q "$q" -H region=eu -H n:int=5 -H type=a "$body"
+}
+
+peek() { receive --peek -q "$q" "$@"; }
+
+@test "move --discard deletes only what the filter selects" {
+	move --discard --filter 'region != eu' "$q"
+	move --discard --filter 'body!~*c17*' "$q"
+	run -64 move --discard --filter 'region !== eu' "$q"
+	[ "$(peek --filter 'n>3' --filter region==eu --filter .id=c17)" = "$body" ]
+	move --discard --filter 'n>3' --filter region==eu --filter .id=c17 "$q"
+	[ "$(depth "$q")" -eq 0 ]
+}
+
+@test "a message that cannot be tested stays, with one warning for each cause" {
+	printf '%s\n' text text '{"id":"17"}' | send -q "$q" -l
+	run -0 move --discard --filter '.id != 17' "$q"
+	[ "${lines[0]}" = 'move: warning: skipping messages whose body is not JSON: cannot test .id' ]
+	[ "${lines[1]}" = "move: warning: skipping messages in which .id has another type than the filter's value (17 is a number, \"17\" a string)" ]
+	await_depth 10 3 "$q"
+}
+
+@test "a property that hides a header gets a warning" {
+	run -0 peek --filter type=a
+	[ "$output" = "receive: warning: 'type' refers to the property, which hides a header of that name; for the header use header:type" ]
+	run -0 peek --filter header:type=a
+	[ "$output" = "$body" ]
+}
+
+@test "commands have quoted words, but no shell" {
+	[ "$(peek --judge 'grep -q "c17"' --transform "sed 's/c17/a b/'")" = '{"id":"a b"}' ]
+	run -64 peek --transform 'cat | cat'
+	[[ $output == *"runs without a shell; for a pipeline use sh -c '...'"* ]]
+	run -64 peek --judge "grep 'a"
+	[[ $output == *'a word that starts with a quote must end with it'* ]]
+}
+
+@test "a transform's output is complete, even if a child writes it later" {
+	[ "$(peek --transform "sh -c '(sleep 0.2; seq 100000) &'" --raw | cksum)" = "$(seq 100000 | cksum)" ]
+}
+
+@test "commands are limited in time and output, and the message stays" {
+	run -70 move --discard --judge 'sleep 600' --command-timeout 0.2 "$q"
+	[[ $output == *'cannot judge a message: sleep did not finish within 0.2 s (--command-timeout)'* ]]
+	run -65 peek --transform yes
+	[[ $output == *'cannot transform a message: yes printed more than 128 MiB'* ]]
+	[ "$(peek)" = "$body" ]
+}
