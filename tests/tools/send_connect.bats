@@ -104,7 +104,8 @@ refuses_password() { # FILE REASON
 	refuses_password password "others than its owner can write to it (chmod 600 helps)"
 	refuses_password nothing "No such file or directory"
 	refuses_password . "it is neither a file nor a pipe"
-	run -64 send --password-file x --ask-password x
+	run -78 send --ask-password --password-file nothing x
+	[[ $output == *"password file 'nothing'"* ]]
 }
 
 @test "--password-file: a link to a link, as Kubernetes has it" {
