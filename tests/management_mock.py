@@ -16,19 +16,21 @@ import sys
 import urllib.parse
 
 
-def page(names, number):
-    items = [{"name": name, "type": "classic"} for name in names[(number - 1) * 500:number * 500]]
+def page(names, number, ready=3):
+    shown = names[(number - 1) * 500:number * 500]
+    items = [{"name": name, "type": "classic", "messages_ready": ready} for name in shown]
     if not items:
         return 400, json.dumps({"error": "page_out_of_range"})
     return 200, json.dumps({"items": items, "page_count": (len(names) + 499) // 500, "filtered_count": len(names)})
 
 
-def reply(behaviour, number, requests, login):
+def reply(behaviour, number, requests, login, totals):
     names = [f"q{i:04}" for i in range(1200)]
     stats = {"publish_details": {"rate": 2.4}, "ack_details": {"rate": 1}, "deliver_no_ack_details": {"rate": 0.5}}
     fine = page(["q"], number)
     return {
         "rates": (200, json.dumps({"items": [{"name": "q", "message_stats": stats}], "page_count": 1})),
+        "disabled": page(["b"], number) if totals else page(["a", "b"], number, None),
         "shrinks-once": page(names[requests > 1:], number),
         "shrinks": page(names[requests:], number),
         "endless": (200, '{"items": [], "page_count": 2001}'),
@@ -51,7 +53,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         login = self.headers["Authorization"]
         Handler.requests += 1
         print(url.path, login, flush=True)
-        status, body = reply(url.path.split("/")[1], number, Handler.requests, login)
+        totals = "enable_queue_totals=true" in url.query
+        status, body = reply(url.path.split("/")[1], number, Handler.requests, login, totals)
         self.send_response(status)
         self.send_header("Location", "/followed?page=1")
         self.send_header("Content-Length", len(body))

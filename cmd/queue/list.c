@@ -20,8 +20,8 @@ enum { SORT_NAME, SORT_TYPE, SORT_FIRST_METRIC };
 
 static const char *const sort_keys[] = { "name", "type", "ready", "unacked", "consumers", "in", "out", NULL };
 
-/* With enable_queue_totals, a broker whose statistics are disabled still counts messages. */
-static const char query[] = "enable_queue_totals=true&columns=name,type,messages_ready,messages_unacknowledged,"
+static const char totals_query[] = "enable_queue_totals=true&columns=name,messages_ready,messages_unacknowledged";
+static const char query[] = "columns=name,type,messages_ready,messages_unacknowledged,"
     "consumers,message_stats.publish_details.rate,message_stats.ack_details.rate,"
     "message_stats.deliver_no_ack_details.rate,message_stats.get_no_ack_details.rate";
 
@@ -141,10 +141,42 @@ print_rows(const struct row *rows, size_t count)
 		grid_print(stdout, &(struct grid){ .rows = rows, .count = count });
 }
 
+static bool
+lacks_statistics(json_t *queues)
+{
+	const char *name;
+	json_t *queue;
+
+	json_object_foreach(queues, name, queue)
+		if (number(queue, "messages_ready") >= 0)
+			return false;
+	return json_object_size(queues) > 0;
+}
+
+/*
+ * A broker whose statistics are disabled still counts messages on request.  That reply can lack queues, all of them
+ * just after the broker's start, so it only adds to the plain list.
+ */
+static json_t *
+fetch_queues(const char *glob)
+{
+	json_t *queues = pages_fetch("queues", query, glob), *totals, *counts, *queue;
+	const char *name;
+
+	if (!lacks_statistics(queues))
+		return queues;
+	totals = pages_fetch("queues", totals_query, glob);
+	json_object_foreach(totals, name, counts)
+		if ((queue = json_object_get(queues, name)) != NULL && json_object_update(queue, counts) == -1)
+			text_check(NULL);
+	json_decref(totals);
+	return queues;
+}
+
 static void
 list_once(const char *glob)
 {
-	json_t *queues = pages_fetch("queues", query, glob), *queue;
+	json_t *queues = fetch_queues(glob), *queue;
 	struct row *rows = text_check(calloc(json_object_size(queues) + 1, sizeof *rows));
 	const char *name;
 	size_t count = 0;

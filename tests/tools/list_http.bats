@@ -114,7 +114,11 @@ fails() { # STATUS BEHAVIOUR REASON
 	run -0 queue list -J --management-url "$api/rates"
 	[[ $output == *'"ready":null,"unacked":null,"consumers":null,"rate_in":2.4,"rate_out":1.5}' ]]
 	run -0 on_terminal "queue list --management-url $api"
-	[ "${lines[1]}" = 'q      classic      ?        ?          ?     ?      ?' ]
+	[ "${lines[1]}" = 'q      classic      3        ?          ?     ?      ?' ]
+}
+
+@test "with statistics disabled, a queue that the broker fails to count is still listed" {
+	[ "$(queue list --management-url "$api/disabled" | cut -f 1,3)" = $'a\tunknown\nb\t3' ]
 }
 
 @test "no row is missed when a queue is deleted between two pages" {
