@@ -26,7 +26,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	receive_logs -q "$e" --until-empty
 	emit_log 'info: first'
 	emit_log second
-	run -0 receive_logs -q "$e" -c 2
+	run -0 --separate-stderr receive_logs -q "$e" -c 2
 	[ "$output" = $'info: first\nsecond' ]
 }
 
@@ -125,7 +125,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	[ ! -s none ]
 	emit_log_direct a one
 	emit_log_direct b two
-	run -0 receive_logs_direct -q keep.direct -c 2 a b
+	run -0 --separate-stderr receive_logs_direct -q keep.direct -c 2 a b
 	[ "$output" = $'a:one\nb:two' ]
 }
 
@@ -133,7 +133,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	receive_logs -q keep --until-empty
 	emit_log first
 	emit_log second
-	run -0 receive_logs -q keep -c 2
+	run -0 --separate-stderr receive_logs -q keep -c 2
 	[ "$output" = $'first\nsecond' ]
 	[ "$(depth keep)" -eq 0 ]
 }
@@ -152,7 +152,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	receive_logs_topic -q "$e" -e "$e" --until-empty '#'
 	emit_log_topic -e "$e" a.b body
 	emit_log_topic -e "$e" c.d body
-	run -0 receive_logs_topic -q "$e" -e "$e" -c 1 -F '%e %r %q %s\n' '#'
+	run -0 --separate-stderr receive_logs_topic -q "$e" -e "$e" -c 1 -F '%e %r %q %s\n' '#'
 	[ "$output" = "$e a.b $e body" ]
 	receive_logs_topic -q "$e" -e "$e" -c 1 --raw '#' >got
 	printf body | cmp - got
