@@ -33,6 +33,8 @@ permission_can_skip(const struct rmq *mq, const struct step *declaration)
 {
 	if (!declaration->passive)
 		return declaration->declare == RMQ_FIND_OR_MAKE && declaration->denied_will_do;
+	if (declaration->kind == STEP_EXCHANGE && mq->config.confirm)
+		return true;	/* publishing to a missing exchange fails by itself */
 	return declaration->denied_will_do || checked_by_use(mq, declaration);
 }
 
