@@ -91,8 +91,8 @@ warn_inactive(struct mover *m)
 static bool
 is_silent(struct mover *m, const struct rmq_event *e)
 {
-	bool had_some = m->size > 0 || m->cookie > 0;
-	bool silent = m->counted && had_some && e->consumers == 0 && e->messages == 0;
+	bool counts = m->size > 0 || m->cookie > 0 || rmq_queue_type(m->from, 0) == RMQ_QUEUE_QUORUM;
+	bool silent = m->counted && counts && e->consumers == 0 && e->messages == 0;
 
 	if (silent && rmq_now() >= m->delivered + EMPTY_STALL)
 		move_fail(m, EX_FEWER, "cannot move all messages of queue '%s': it does not say what is left in it, it "

@@ -13,6 +13,13 @@
 #include "output/progress.h"
 #include "tool/tool.h"
 
+static void
+ask_count(struct mover *m)
+{
+	rmq_look_at_queue(m->from, m->plan->source);
+	empty_asked(&m->empty, 1);
+}
+
 /* Nothing is taken before there is a place for it. */
 static void
 consume(struct mover *m)
@@ -20,8 +27,7 @@ consume(struct mover *m)
 	if (m->consuming || m->ending >= ENDING_STOPPING)
 		return;
 	m->consuming = true;
-	rmq_look_at_queue(m->from, m->plan->source);
-	empty_asked(&m->empty, 1);
+	ask_count(m);
 }
 
 /* The target. */
@@ -129,21 +135,30 @@ on_delivered(struct mover *m, const struct rmq_delivery *d)
 	m->more = move_is_late(m);
 	empty_found(&m->empty);
 	giveback_look(&m->back, d, m->plan->source);
+	if (m->recounting)
+		repeats_expect(&m->repeats, 1);
 	intake_add(m, d);
 }
 
-/* Subscribes after the first answer, since deliveries would lower the count that it reports. */
+/*
+ * Subscribes after the first answer, since deliveries would lower the count.  A quorum queue that is too busy to
+ * answer is reported as empty and unused, so that count is repeated until it includes this consumer.
+ */
 static void
 on_answered(struct mover *m, const struct rmq_event *e)
 {
-	bool first = !m->counted;
+	bool first = !m->counted, blank = e->code == 0 && e->messages == 0 && e->consumers == 0;
 
 	move_looked(m, e);
-	if (!first || m->ending >= ENDING_STOPPING)
+	if ((!first && !m->recounting) || m->ending >= ENDING_STOPPING)
 		return;
 	repeats_expect(&m->repeats, e->code == 0 ? e->messages : INT64_MAX);
-	rmq_consume(m->from, &(struct rmq_consumer){
-	    .queue = m->plan->source, .prefetch = (uint16_t)m->plan->prefetch, .browse = true });
+	if (first)
+		rmq_consume(m->from, &(struct rmq_consumer){
+		    .queue = m->plan->source, .prefetch = (uint16_t)m->plan->prefetch, .browse = true });
+	m->recounting = blank && (first || rmq_queue_type(m->from, 0) == RMQ_QUEUE_QUORUM);
+	if (m->recounting)
+		ask_count(m);
 }
 
 static void

@@ -121,6 +121,7 @@ struct mover {
 	enum target	 target;
 	bool		 consuming;	/* it was asked for */
 	bool		 counted;
+	bool		 recounting;	/* the first count may have been wrong */
 	bool		 warned_inactive;	/* that another consumer gets all messages */
 	enum ending	 ending;	/* of the source */
 	bool		 doubt;		/* the broker may not have got the last acknowledgements */
