@@ -321,9 +321,9 @@ for line in sys.stdin:
 # Who serves
 
 @test "--reply needs a command: 64" {
-	run -64 worker --reply
+	run -64 worker --reply -q named
 	[ "$output" = "worker: --reply needs a command (see worker --help)" ]
-	run -64 rpc-serve
+	run -64 rpc-serve -q named
 }
 
 @test "what the command prints is the reply, byte by byte, with the id of the request" {

@@ -365,5 +365,5 @@ teardown() { end_spawned; }
 	[ "$(depth rate)" = 33 ]
 	run -64 send --rate 5m x
 	run -64 send --rate 0 x
-	run -64 send --rate 1/m x
+	run -64 send --rate 1/x x
 }

@@ -1,0 +1,42 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# move past the broker's consumer timeout.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned && be_patient; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=move_timeout_$BATS_TEST_NUMBER
+	t=$q.target
+	queue declare "$t"
+}
+
+drain() { receive -q "$1" --until-empty; }
+
+fill() {
+	need_control ctl
+	be_impatient 1000 300
+	queue declare --queue-type "$(limits_classic && echo classic || echo quorum)" "$q"
+	seq 20 | send -l -q "$q" -H k=a
+}
+
+# Only a copy that awaits its confirm at the moment of a timeout can be repeated.
+@test "deliveries that the broker took back are not published" {
+	fill
+	move -v --filter k=a --rate 5 "$q" "$t" 2>err
+	timeouts=$(grep -c 'subscribing again' err)
+	drain "$t" >moved
+	[ "$(sort -nu moved)" = "$(seq 20)" ]
+	[ "$(wc -l <moved)" -le $((20 + timeouts)) ]
+}
+
+@test "a judge that is too slow for the timeout does not start over for ever" {
+	fill
+	run -1 move -W 60 --filter 'body>1' --judge "sh -c 'sleep 1; false'" "$q" "$t"
+	[[ $output == *"cannot get through queue '$q' before the broker takes its messages back: "* ]]
+	await_depth 30 20 "$q"
+}

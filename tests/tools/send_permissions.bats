@@ -1,0 +1,69 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# Senders and move with no more permissions than publishing and consuming need.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=send_permissions_$BATS_TEST_NUMBER
+	t=$q.target
+	queue declare "$t"
+}
+
+drain() { receive -q "$1" --until-empty; }
+
+teardown_file() { delete_guest least_privilege || true; }
+
+@test "write on the exchange and read on the source are enough" {
+	need_control ctl vhosts
+	add_guest least_privilege
+	"${broker:?}" ctl set_permissions -p "$VHOST" least_privilege '' "^(amq\.default|$q\.logs|rmq-delay\.1s)\$" "^$q\$"
+	peer exchange "$q.logs" fanout '{"durable": true}'
+	queue bind "$t" "$q.logs"
+	send -q "$t" --delay 1 0
+	seq 2 | send -l -q "$q"
+	limited() { AMQP_URL=${guest_url:?} "$@"; }
+
+	run -67 limited move "$q" "$q.missing"
+	run ! limited move --require-route=no "$q" "$q.missing"
+	run ! limited work-publish -q "$q.missing" x
+	limited move -c 1 "$q" "$t"
+	limited move -e "$q.logs" "$q"
+	limited work-publish -q "$t" 3
+	limited work-publish -q "$t" --declare=passive 4
+	limited send -q "$t" 5
+	limited send -e "$q.logs" 6
+	limited emit_log -e "$q.logs" 7
+	limited send -q "$t" --delay 1 --declare=none 8
+	await_depth 60 9 "$t"
+	[ "$(drain "$t" | sort)" = "$(seq 0 8)" ]
+}
+
+@test "--delay with --declare=none declares nothing" {
+	run -67 send -q "$t" --delay 1h --declare=none x
+	run ! depth "rmq-delay.queue.$t"
+}
+
+@test "a broker that demands the configure permission for a passive declare" {
+	need_control ctl vhosts
+	add_guest least_privilege
+	queue declare "$q"
+	peer exchange "$q" fanout '{"durable": true}'
+	queue bind "$q" "$q"
+	spawn proxy /usr/bin/python3 "${tests:?}/faults/no_passive.py"
+	await 5 test -s proxy.out
+	url=amqp://least_privilege:secret@127.0.0.1:$(cat proxy.out)/${AMQP_URL##*/}
+	work-publish -u "$url" -q "$q" 1
+	send -u "$url" -q "$q" 2
+	emit_log -u "$url" -e "$q" 3
+	run -67 emit_log -u "$url" -e "$q.missing" x
+	run -1 move -u "$url" --dry-run -p 2 "$q" "$t"
+	run -0 move -u "$url" "$q" "$t"
+	[ "$output" = "move: warning: this user may not count the messages of queue '$q', so those that come back are moved again" ]
+	[ "$(drain "$t")" = "$(seq 3)" ]
+}
