@@ -260,6 +260,7 @@ settle(struct rmq *mq, uint64_t tag, bool all_before, amqp_method_number_t id, v
 		return false;
 	held_settle(&mq->held, channel_tag(tag), all_before);
 	browse_settled(mq, channel_tag(tag), all_before);
+	linger_count(mq);
 	return session_put(mq, id, method);
 }
 

@@ -64,7 +64,7 @@ close_when_settled(struct rmq *mq)
 {
 	if (mq->publisher.counts.unsettled > 0)
 		return;
-	if (mq->state == SESSION_RESTING || (mq->state == SESSION_READY && mq->nawaited == 0))
+	if (mq->state == SESSION_RESTING || (mq->state == SESSION_READY && mq->nawaited == 0 && linger_over(mq)))
 		leave(mq);
 	else if (mq->state < SESSION_READY && !connection_usable(&mq->connection))
 		session_left(mq);
@@ -225,7 +225,7 @@ next_timer(const struct rmq *mq)
 		t = earlier(t, mq->retry_at);
 	if (mq->state == SESSION_WAITING)
 		return t;
-	t = earlier(t, mq->login.renew_at);
+	t = earlier(t, earlier(mq->login.renew_at, linger_deadline(mq)));
 	if (blocked && !mq->blocked_told)
 		t = earlier(t, mq->blocked_tell_at);
 	if (mq->publisher.wake_at >= 0)

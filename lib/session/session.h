@@ -8,6 +8,7 @@
 
 #include "data/properties.h"
 #include "session/held.h"
+#include "session/linger.h"
 #include "session/publisher.h"
 #include "wire/connection.h"
 
@@ -152,6 +153,7 @@ struct rmq {
 	bool		 failure_noted;		/* who waits was told not to, once */
 	struct content	 content;
 	struct held	 held;			/* of consumers that acknowledge */
+	struct ack_burst linger;
 	amqp_pool_t	 pool;
 	struct rmq_table *headers;		/* of the properties that were decoded last */
 
