@@ -12,10 +12,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include <rmq.h>
-
 #include "broker/connect.h"
 #include "broker/limits.h"
+#include "broker/wear.h"
 #include "message/consumer.h"
 #include "message/declare.h"
 #include "message/name.h"
@@ -65,7 +64,7 @@ static const struct tool tool = {
 	.operands = "[--] [command [argument ...]]",
 	.runs_operands = true,
 	.groups = { options, opt_turns, opt_fleet, opt_consumer, opt_work_input, opt_work_output, opt_policy, opt_limit,
-	    opt_declare_tasks, opt_connect, NULL },
+	    opt_delivery_limit, opt_declare, opt_connect, NULL },
 	.examples = { "@ -q tasks -P 4 -- ./resize", "@ --setup -q tasks" },
 	.aliases = {
 		{ "rpc-serve", { "--reply" }, .example = "@ -q rpc_queue -- ./fib" },

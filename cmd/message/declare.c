@@ -25,26 +25,20 @@ static const char *const types[] = { "quorum", "classic", "stream", NULL };
 	    "argument of the " whose "; NAME:TYPE=VALUE for other types than string, number and boolean", \
 	    .many = true }
 
-#define QUEUE_ENTRIES(types) \
+#define QUEUE_ENTRIES \
 	DECLARE_ENTRIES("queue"), \
-	{ 0, "queue-type", "TYPE", set_queue_type, NULL, "type of the queue, if it is created", .choices = (types) }, \
+	{ 0, "queue-type", "TYPE", set_queue_type, NULL, "type of the queue, if it is created", .choices = types }, \
 	{ 'x', "exclusive", NULL, opt_flag, &declare_options.exclusive, \
 	    "declare an exclusive queue, for this connection only" }
 
 const struct opt opt_declare[] = {
-	QUEUE_ENTRIES(types),
-	{ 0, "durable", NULL, opt_flag, &declare_options.durable, "no effect: queues are always durable" },
-	{ 0 }
-};
-
-const struct opt opt_declare_tasks[] = {
-	QUEUE_ENTRIES(types),
+	QUEUE_ENTRIES,
 	{ 0, "durable", NULL, opt_flag, &declare_options.durable, "no effect: queues are always durable" },
 	{ 0 }
 };
 
 const struct opt opt_declare_tap[] = {
-	QUEUE_ENTRIES(types),
+	QUEUE_ENTRIES,
 	{ 0, "durable", NULL, opt_flag, &declare_options.durable, "declare a durable exchange" },
 	{ 0 }
 };

@@ -9,7 +9,6 @@
 
 /* --declare, --arg, --durable, --queue-type, -x */
 extern const struct opt opt_declare[];
-extern const struct opt opt_declare_tasks[];	/* the same without streams */
 extern const struct opt opt_declare_tap[];	/* and with a word about an exchange */
 /* The same without what only queues have */
 extern const struct opt opt_declare_exchange[];

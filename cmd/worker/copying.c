@@ -22,13 +22,28 @@ try_later(struct worker *w, struct task *t, int64_t now)
 	t->until = now + RETRY_PAUSE;
 }
 
+/* This message cannot be moved: as if there were no queue for it. */
+static void
+cannot_copy(struct worker *w, struct task *t, const char *why)
+{
+	char what[900];
+
+	snprintf(what, sizeof what, "cannot copy %s: %s", task_called(t), why);
+	failed_go_back(w, t, what);
+}
+
 /* Its queue was there at the start: somebody may be making it anew. */
 static void
 no_queue(struct worker *w, struct task *t, int64_t now)
 {
-	char target[POLICY_NAME];
+	char target[POLICY_NAME], why[2 * POLICY_NAME];
 
-	policy_queue(t->queue->name, t->failure.delay, target);
+	copies_target(&t->queue->copies, t->failure.delay, target);
+	snprintf(why, sizeof why, "there is no queue '%s'", target);
+	if (copies_retract(&t->queue->copies, why)) {
+		cannot_copy(w, t, why);
+		return;
+	}
 	if (!(w->told & TOLD_NO_QUEUE))
 		tool_warn("cannot move %s to '%s': there is no such queue; it is held", task_called(t), target);
 	w->told |= TOLD_NO_QUEUE;
@@ -49,16 +64,6 @@ not_taken(struct worker *w, struct task *t, int64_t now)
 		tool_warn("the broker does not take failed messages for now: is a queue full? They are held");
 	w->told |= TOLD_NOT_TAKEN;
 	try_later(w, t, now);
-}
-
-/* This message cannot be moved: as if there were no queue for it. */
-static void
-cannot_copy(struct worker *w, struct task *t, const char *why)
-{
-	char what[900];
-
-	snprintf(what, sizeof what, "cannot copy %s: %s", task_called(t), why);
-	failed_go_back(w, t, what);
 }
 
 static void
@@ -122,7 +127,8 @@ check_session(struct worker *w, struct worker_queue *q)
 	if (error == NULL)
 		return;
 	tool_warn("cannot move failed messages: %s", error->text);
-	w->obstacle = status_of(error->status);
+	if (error->status != RMQ_DENIED || !copies_retract(&q->copies, error->text))
+		w->obstacle = status_of(error->status);
 	outbox_free(&q->copies.outbox);
 	q->copies.state = COPIES_OFF;
 	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_COPYING, following)
@@ -138,6 +144,7 @@ copying_run(struct worker *w, int64_t now)
 
 	QUEUES_FOREACH(q, w) {
 		copies_run(&q->copies);
+		delayed_run(&q->copies.delayed, now);
 		check_session(w, q);
 	}
 	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_COPYING, following) {

@@ -3,8 +3,6 @@
  * --until-empty of a worker: see empty.h.  What is in hand is not in its
  * queue, but may go back to it: the broker is asked when nothing is.
  */
-#include <inttypes.h>
-
 #include "broker/limits.h"
 #include "tool/tool.h"
 #include "worker/worker.h"
@@ -16,7 +14,7 @@ worker_ask_time(const struct worker *w)
 
 	if (!limit_options.until_empty || !may_take || !schedule_empty(&w->schedule) || !giveback_done(&w->back))
 		return -1;
-	return empty_time(&w->empty, w->active);
+	return queues_returning(w) ? -1 : empty_time(&w->empty, w->active);
 }
 
 void
@@ -32,17 +30,6 @@ worker_ask(struct worker *w, int64_t now)
 	empty_asked(&w->empty, w->nqueues);
 }
 
-static struct worker_queue *
-that_gives_none(const struct worker *w)
-{
-	struct worker_queue *q;
-
-	QUEUES_FOREACH(q, w)
-		if (q->keeps > 0)
-			return q;
-	return NULL;
-}
-
 /* Answers come in the order of the questions.  What came in the meantime may have gone back since. */
 void
 worker_answered(struct worker *w, const struct rmq_event *e)
@@ -53,12 +40,7 @@ worker_answered(struct worker *w, const struct rmq_event *e)
 	if (w->empty.waiting == 0)
 		return;
 	q = &w->queues[w->nqueues - w->empty.waiting];
-	q->keeps = e->code == 0 && e->consumers == 0 && w->consuming ? e->messages : 0;
 	nothing = schedule_empty(&w->schedule) && empty_says(e, &q->voice, w->active);
-	if (!empty_answered(&w->empty, nothing) || !w->consuming || worker_paused(w))
-		return;
-	if ((q = that_gives_none(w)) != NULL)
-		tool_warn("queue '%s' has %" PRIu32 " messages and gives none: is it a stream? receive --offset=first "
-		    "reads one", q->name, q->keeps);
-	worker_stop(w, q != NULL ? EX_CONFIG : EX_OK);
+	if (empty_answered(&w->empty, nothing) && w->consuming && !worker_paused(w))
+		worker_stop(w, EX_OK);
 }

@@ -45,23 +45,6 @@ note_trouble(struct worker *w)
 		snprintf(w->trouble, sizeof w->trouble, "a second connection, for failed messages: %s", other);
 }
 
-/*
- * With --order-by what is left returns when the session ends, all at once: what is given back before that comes behind
- * what another worker has got by then.  But that counts, and what is worn might be dropped.
- */
-static bool
-leaves_rest(const struct worker *w)
-{
-	const struct task *t;
-
-	if (!turns_in_order())
-		return false;
-	SCHEDULE_FOREACH(t, &w->schedule)
-		if (t->worn)
-			return false;
-	return true;
-}
-
 /* What was wished for. */
 static void
 drain(struct worker *w)
@@ -70,7 +53,7 @@ drain(struct worker *w)
 		return;
 	note_trouble(w);
 	enter(w, STAGE_STOP, w->grace);
-	if (!leaves_rest(w)) {
+	if (!turns_in_order()) {
 		rmq_stop_consuming(w->mq);
 		settle_give_back(w);
 	}
@@ -132,29 +115,6 @@ asked_to_end(struct worker *w, int sig)
 	}
 }
 
-/* Like a red light: what runs goes on, and what waits is for other workers, unless they would do it out of order. */
-static void
-pause_or_resume(struct worker *w)
-{
-	if (!worker_works(w))
-		return;
-	w->against ^= AGAINST_PAUSE;
-	tool_warn(worker_paused(w) ? "paused" : "going on");
-	if (!worker_paused(w)) {
-		if (!turns_in_order() && w->serving != NOT_SUBSCRIBED && schedule_at_work(&w->schedule) >= w->jobs)
-			w->against |= AGAINST_BUSY;	/* a new consumer gets a message at once */
-		worker_resume(w);
-		if (turns_in_order() || (w->against & AGAINST_BUSY))	/* else the next subscription does */
-			worker_notify(w);
-		return;
-	}
-	if (!turns_in_order() && w->serving != NOT_SUBSCRIBED) {
-		rmq_stop_consuming(w->mq);
-		settle_nack_waiting(w);
-	}
-	worker_notify(w);
-}
-
 void
 worker_caught(struct worker *w, int sig)
 {
@@ -163,7 +123,7 @@ worker_caught(struct worker *w, int sig)
 		runner_reap(w->runner);
 		break;
 	case SIGUSR1:
-		pause_or_resume(w);
+		suspend_toggle(w);
 		break;
 	case SIGUSR2:
 		worker_report(w, rmq_now());
@@ -211,6 +171,9 @@ worker_deadline(const struct worker *w)
 
 	when = loop_earlier(when, giveback_deadline(&w->back));
 	when = loop_earlier(when, runner_deadline(w->runner));
+	when = loop_earlier(when, handover_deadline(&w->handover));
+	when = loop_earlier(when, suspend_deadline(&w->suspend));
+	when = loop_earlier(when, queues_deadline(w));
 	when = loop_earlier(when, notify_time());
 	when = loop_earlier(when, hold_time(w));
 	when = loop_earlier(when, worker_works(w) ? jobs_end_at(w) : -1);
@@ -264,13 +227,21 @@ worker_check_limits(struct worker *w, int64_t now)
 		worker_stop(w, EX_OK);
 }
 
+static bool
+may_close(struct worker *w)
+{
+	bool released = turns_in_order() ? handover_run(&w->handover, &w->back, w->hold, w->consuming) : !w->consuming;
+
+	return released && giveback_done(&w->back);
+}
+
 /* With nothing in hand, what is left is to say goodbye once no delivery can come. */
 static void
 leave(struct worker *w)
 {
 	if (w->stage == WORKING)
 		return;
-	if (leaves_rest(w))
+	if (turns_in_order())
 		settle_leave_rest(w);
 	if (!schedule_empty(&w->schedule))
 		return;
@@ -281,7 +252,7 @@ leave(struct worker *w)
 	}
 	if (!w->link.up)
 		w->stage = stage_after(w->stage, STAGE_CLOSED);
-	else if (!w->consuming && !w->closing && giveback_done(&w->back)) {
+	else if (!w->closing && may_close(w)) {
 		w->closing = true;
 		rmq_close(w->mq);
 	}
@@ -291,7 +262,8 @@ bool
 worker_over(struct worker *w, int64_t now)
 {
 	drain(w);
-	if ((!worker_works(w) && !leaves_rest(w)) || (worker_paused(w) && !turns_in_order()))
+	suspend_run(w, now);
+	if (!worker_works(w) && !turns_in_order())
 		settle_nack_waiting(w);
 	leave(w);
 	if (w->stage == GONE && w->replies.mq == NULL && queues_gone(w) && !results_pending(w))

@@ -12,6 +12,7 @@
 #include <time.h>
 
 #include "broker/loop.h"
+#include "broker/wear.h"
 #include "message/headers.h"
 #include "tool/tool.h"
 #include "worker/worker.h"
@@ -88,7 +89,7 @@ send_copy(struct worker *w, struct task *t, const char *what, int64_t delay)
 {
 	char target[POLICY_NAME];
 
-	policy_queue(t->queue->name, delay, target);
+	copies_target(&t->queue->copies, delay, target);
 	tool_warn("%s; it goes to '%s'", what, target);
 	if (t->errors != NULL && t->failure.said == NULL)
 		t->failure.said = tail_text(&t->errors->tail);
@@ -205,24 +206,58 @@ static void
 leave_to_queue(struct worker *w, struct task *t, const char *what)
 {
 	tool_warn("%s; it stays in its queue for a while", what);
+	policy_rejected(&w->policy, t->message, t->attempt, rmq_now());
 	settle_delay(w, t);
+}
+
+/* The delay may come from a policy, which AMQP does not show: only an early redelivery reveals that there is none. */
+bool
+failed_undelayed(struct worker *w, struct task *t)
+{
+	unsigned attempt = policy_undelayed(&w->policy, t->message, t->since);
+
+	if (attempt == 0)
+		return false;
+	if (!t->queue->undelayed)
+		tool_warn("warning: queue '%s' does not delay failed messages, so they wait in the worker "
+		    "(--retry-type=native needs a quorum queue with delayed retry)", t->queue->name);
+	t->queue->undelayed = true;
+	t->attempt = attempt + 1;
+	rest(w, t, policy_delay(attempt), true);
+	return true;
+}
+
+static bool
+queue_delays(const struct task *t)
+{
+	bool at_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
+
+	return !t->queue->undelayed && !at_limit;
+}
+
+static bool
+says_later(const struct task *t)
+{
+	return result_has_status(t->result) && exit_map_action(t->result) == ACTION_LATER;
 }
 
 static void
 follow_policy(struct worker *w, struct task *t, const char *what)
 {
 	int64_t now = rmq_now(), delay;
+	bool native;
 
-	if (t->failure.reason == NULL && has_time(w) &&
+	if (t->failure.reason == NULL && has_time(w) && !says_later(t) &&
 	    breaker_holds(&w->breaker, t->held_since != 0 ? t->held_since : now, now)) {
 		hold_for_breaker(w, t, what);
 		return;
 	}
 	t->held_since = 0;
 	delay = pause_of(w, t);
-	if (policy_native() && delay != POLICY_DEAD)
+	native = policy_native() && delay != POLICY_DEAD;
+	if (native && queue_delays(t))
 		leave_to_queue(w, t, what);
-	else if (!policy_held(delay))
+	else if (!native && !policy_held(delay))
 		send_copy(w, t, what, delay);
 	else if (counts(w))
 		failed_go_back(w, t, what);
@@ -239,7 +274,7 @@ check_breaker(struct worker *w, const struct task *t)
 
 	if (t->failure.reason != NULL || t->state == TASK_JOINED || (!halts && w->count >= 0) || !worker_works(w))
 		return;
-	if (t->attempt + t->later > 1 && !w->breaker.open)
+	if ((t->attempt + t->later > 1 && !w->breaker.open) || (!halts && says_later(t)))
 		return;
 	if (!breaker_failed(&w->breaker, t->message, limit, rmq_now()))
 		return;

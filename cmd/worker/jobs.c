@@ -59,8 +59,6 @@ jobs_take(struct worker *w, const struct rmq_delivery *d)
 	bool worn, keep;
 	struct task *t;
 
-	if (turns_in_order() && !worker_works(w))
-		return; /* see leaves_rest() */
 	worn = giveback_look(&w->back, d, q->name);
 	keep = worn || q->copies.state == COPIES_ON || turns_taken() || w->resident;
 	w->active = rmq_now();
@@ -68,7 +66,10 @@ jobs_take(struct worker *w, const struct rmq_delivery *d)
 		q->voice = EMPTY_COUNTS;
 	empty_found(&w->empty);
 	if (!may_take(w)) {
-		giveback_return(&w->back, d->tag, false);
+		if (turns_in_order() && !worker_works(w))
+			handover_hold(&w->handover, &w->back, d, q->copies.state == COPIES_ON);
+		else
+			suspend_decline(w, d);
 		return;
 	}
 	w->taken++;

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "broker/connect.h"
-#include "broker/limits.h"
 #include "broker/loop.h"
 #include "broker/status.h"
 #include "message/declare.h"
@@ -39,6 +38,7 @@ disown(struct worker *w)
 	log_lost(w);
 	schedule_disown(&w->schedule);
 	giveback_lost(&w->back);
+	handover_lost(&w->handover);
 	jobs_lost(w);
 }
 
@@ -151,20 +151,8 @@ handle(struct worker *w, const struct rmq_event *e)
 static void
 open_session(struct worker *w)
 {
-	enum rmq_declare automatic = w->replies_to ? RMQ_FIND_OR_MAKE : RMQ_MAKE_OR_FIND;
-	const struct worker_queue *q;
-
-	if (limit_options.until_empty)
-		automatic = RMQ_FIND;
 	w->mq = connect_open(w->config);
-	QUEUES_FOREACH(q, w)
-		rmq_declare_queue(w->mq, &(struct rmq_queue){
-		    .name = q->name,
-		    .declare = declare_how(q->name, automatic),
-		    .exclusive = declare_options.exclusive,
-		    .no_stream = true,
-		    .accept = DECLARE_ACCEPT,
-		    .arguments = declare_options.arguments });
+	queues_declare(w);
 	giveback_begin(&w->back, w->config, w->mq);
 }
 
@@ -178,7 +166,7 @@ check_session(struct worker *w)
 	w->failed = true;
 	w->link.up = w->consuming = false;
 	error = rmq_error(w->mq);
-	tool_warn("%s", error->text);
+	tool_warn("%s%s", error->text, worker_advice(error));
 	disown(w);
 	worker_stop(w, status_of(error->status));
 }
@@ -250,7 +238,7 @@ worker_begin(struct worker *w, int notify_fd)
 	loop_catch(SIGCHLD);
 	loop_catch(SIGUSR1);
 	loop_catch(SIGUSR2);
-	w->sessions = calloc(w->nqueues + OWN_SESSIONS, sizeof *w->sessions);
+	w->sessions = calloc(w->nqueues * QUEUE_SESSIONS + OWN_SESSIONS, sizeof *w->sessions);
 	if (w->sessions == NULL || !schedule_open(&w->schedule, w->nqueues))
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
 	w->began = rmq_now();

@@ -3,6 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "broker/limits.h"
+#include "broker/loop.h"
+#include "message/declare.h"
 #include "tool/tool.h"
 #include "worker/worker.h"
 
@@ -78,12 +81,70 @@ queues_trouble(const struct worker *w)
 }
 
 void
+queues_declare(struct worker *w)
+{
+	enum rmq_declare automatic = w->replies_to ? RMQ_FIND_OR_MAKE : RMQ_MAKE_OR_FIND;
+	const struct worker_queue *q;
+
+	if (limit_options.until_empty)
+		automatic = declare_is_given() ? RMQ_FIND_OR_MAKE : RMQ_FIND;
+	QUEUES_FOREACH(q, w)
+		rmq_declare_queue(w->mq, &(struct rmq_queue){
+		    .name = q->name,
+		    .declare = declare_how(q->name, automatic),
+		    .exclusive = declare_options.exclusive,
+		    .no_stream = true,
+		    .accept = DECLARE_ACCEPT,
+		    .arguments = declare_options.arguments });
+}
+
+struct rmq **
+queues_sessions(const struct worker *w, struct rmq **list)
+{
+	const struct worker_queue *q;
+
+	QUEUES_FOREACH(q, w) {
+		struct rmq *const own[QUEUE_SESSIONS] = { q->copies.outbox.mq, q->copies.delayed.mq,
+		    q->copies.delayed.outbox.mq, q->autodelete.mq };
+
+		for (size_t i = 0; i < QUEUE_SESSIONS; i++)
+			if (own[i] != NULL)
+				*list++ = own[i];
+	}
+	return list;
+}
+
+int64_t
+queues_deadline(const struct worker *w)
+{
+	const struct worker_queue *q;
+	int64_t when = -1;
+
+	QUEUES_FOREACH(q, w)
+		when = loop_earlier(when, delayed_deadline(&q->copies.delayed));
+	return when;
+}
+
+bool
+queues_returning(const struct worker *w)
+{
+	const struct worker_queue *q;
+
+	QUEUES_FOREACH(q, w)
+		if (delayed_busy(&q->copies.delayed))
+			return true;
+	return false;
+}
+
+void
 queues_leave(struct worker *w)
 {
 	struct worker_queue *q;
 
-	QUEUES_FOREACH(q, w)
+	QUEUES_FOREACH(q, w) {
 		outbox_leave(&q->copies.outbox);
+		delayed_leave(&q->copies.delayed);
+	}
 }
 
 bool
@@ -92,7 +153,7 @@ queues_gone(const struct worker *w)
 	const struct worker_queue *q;
 
 	QUEUES_FOREACH(q, w)
-		if (q->copies.outbox.mq != NULL)
+		if (q->copies.outbox.mq != NULL || q->copies.delayed.mq != NULL || q->copies.delayed.outbox.mq != NULL)
 			return false;
 	return true;
 }
@@ -102,8 +163,11 @@ queues_free(struct worker *w)
 {
 	struct worker_queue *q;
 
-	QUEUES_FOREACH(q, w)
+	QUEUES_FOREACH(q, w) {
 		outbox_free(&q->copies.outbox);
+		delayed_free(&q->copies.delayed);
+		autodelete_free(&q->autodelete);
+	}
 	free(w->queues);
 	w->queues = NULL;
 	w->nqueues = 0;

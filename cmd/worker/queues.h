@@ -11,6 +11,7 @@
 
 #include "broker/empty.h"
 #include "tool/opt.h"
+#include "worker/autodelete.h"
 #include "worker/retry/copies.h"
 
 struct worker;
@@ -21,8 +22,11 @@ struct worker_queue {
 	struct copies	 copies;
 	bool		 policy_told;	/* that failed messages have no queues */
 	enum empty_voice voice;		/* can it be asked whether it is empty? */
-	uint32_t	 keeps;		/* messages, and gives us none: is it a stream? */
+	bool		 undelayed;	/* it was seen not to delay, despite --retry-type=native */
+	struct autodelete autodelete;
 };
+
+enum { QUEUE_SESSIONS = 4 };	/* of each queue, at most */
 
 #define QUEUES_FOREACH(q, w) for ((q) = (w)->queues; (q) < (w)->queues + (w)->nqueues; (q)++)
 
@@ -34,6 +38,10 @@ void	queues_share(struct worker *, size_t hold, bool all);	/* all: each has as m
 void	queues_look(struct worker *, const struct rmq_config *);	/* whether failed messages have places */
 bool	queues_decided(const struct worker *);	/* that is known of all */
 const char *queues_trouble(const struct worker *);	/* why it is not decided; "": it is, or nothing is known */
+void	queues_declare(struct worker *w);
+struct rmq **queues_sessions(const struct worker *w, struct rmq **list);	/* appends them; returns the end */
+int64_t	queues_deadline(const struct worker *w);	/* -1: none */
+bool	queues_returning(const struct worker *w);	/* delayed_busy() for any of them */
 void	queues_leave(struct worker *);
 bool	queues_gone(const struct worker *);
 void	queues_free(struct worker *);

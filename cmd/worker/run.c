@@ -182,7 +182,7 @@ run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct 
 	}
 	if (t->attempt == 0)
 		look_at(t, d, p);
-	if (known(w, t, d))
+	if (known(w, t, d) || (d->redelivered && failed_undelayed(w, t)))
 		return false;
 	if (policy_times_overdue(&w->policy, t->message) >= MOST_OVERDUE && t->queue->copies.state == COPIES_ON) {
 		t->failure.reason = "timeout";

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "tool/tool.h"
+#include "worker/turns.h"
 #include "worker/worker.h"
 
 /* The broker may not have heard yet that it was to stop: then this is called again. */
@@ -41,6 +42,17 @@ went_back(struct worker *w, struct task *t, const char *how)
 	schedule_remove(&w->schedule, t);
 }
 
+static bool
+hand_over(struct worker *w, const struct task *t)
+{
+	struct rmq_delivery d = t->delivery;
+
+	d.tag = t->tag;
+	if (t->owned)
+		handover_hold(&w->handover, &w->back, &d, t->queue->copies.state == COPIES_ON);
+	return t->owned;
+}
+
 void
 settle_turn_down(struct worker *w, struct task *t, enum exit_action action)
 {
@@ -48,8 +60,8 @@ settle_turn_down(struct worker *w, struct task *t, enum exit_action action)
 	bool counts = action == ACTION_REJECT_REQUEUE && t->queue->copies.state == COPIES_ON && !t->put_off;
 	bool known = false;
 
-	if (requeue && t->key != NULL && !t->worn)
-		known = t->owned;	/* it returns with the session, before those that wait for it */
+	if (requeue && t->key != NULL)
+		known = hand_over(w, t);	/* it returns at the end, before those that wait for it */
 	else if (t->owned && requeue)
 		known = giveback_return(&w->back, t->tag, counts);
 	else if (t->owned)
@@ -81,11 +93,22 @@ settle_reject(struct worker *w, struct task *t)
 	settle_turn_down(w, t, ACTION_REJECT_REQUEUE);
 }
 
+/* With --order-by and a prefetch of one, cancelling before the last ack leaves nothing to requeue. */
+static void
+cancel_if_last(struct worker *w)
+{
+	if (w->hold != 1 || !worker_has_begun_all(w) || !turns_in_order())
+		return;
+	handover_cancel(&w->handover, w->mq);
+	worker_stop(w, EX_OK);
+}
+
 void
 settle_done(struct worker *w, struct task *t, bool succeeded)
 {
 	log_outcome(w, t, t->owned ? "acked" : "lost");
 	if (t->owned) {
+		cancel_if_last(w);
 		acks_add(&w->acks, t->tag);
 		w->succeeded += succeeded;
 		policy_succeeded(&w->policy, t->message);
@@ -196,8 +219,7 @@ settle_leave_rest(struct worker *w)
 		if (t->state != TASK_WAITING && !may_be_given_back(t))
 			return;
 	SCHEDULE_FOREACH_SAFE(t, &w->schedule, following)
-		went_back(w, t, "requeued");
-	w->consuming = false;
+		went_back(w, t, hand_over(w, t) ? "requeued" : "lost");
 }
 
 bool

@@ -8,9 +8,13 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "broker/limits.h"
 #include "broker/version.h"
+#include "message/arguments.h"
 #include "message/consumer.h"
+#include "message/declare.h"
 #include "message/headers.h"
 #include "tool/tool.h"
 #include "worker/worker.h"
@@ -37,6 +41,27 @@ may_ask_for_time(const struct worker *w)
 	    !headers_have(consumer_arguments, ARGUMENT);
 }
 
+/*
+ * Where streams are the default type, a declaration does not reveal one.  But only a stream refuses a consumer
+ * priority, even the default one.
+ */
+static void
+refuse_streams(struct rmq_table *arguments)
+{
+	bool accepted = declare_options.how >= DECLARE_PASSIVE && !limit_options.until_empty;
+
+	if (!accepted && !rmq_table_has(arguments, STREAM_OFFSET))
+		arguments_suggest_number(arguments, "x-priority", 0);
+}
+
+const char *
+worker_advice(const struct rmq_error *error)
+{
+	if (strstr(error->text, "'x-priority'") == NULL || strstr(error->text, "rabbit_stream_queue") == NULL)
+		return "";
+	return " (it is a stream, which receive --offset=first reads; create work queues with --queue-type=quorum)";
+}
+
 void
 worker_subscribe(struct worker *w)
 {
@@ -48,6 +73,7 @@ worker_subscribe(struct worker *w)
 	if (table == NULL ||
 	    (asked != NULL && !rmq_table_set_integer(table, asked, RMQ_INT64, longest_in_hand(w), &error)))
 		tool_fail(EX_OSERR, "cannot subscribe: out of memory");
+	refuse_streams(table);
 	QUEUES_FOREACH(q, w)
 		rmq_consume(w->mq, &(struct rmq_consumer){
 		    .queue = q->name, .prefetch = (uint16_t)q->hold, .arguments = table, .optional = asked });

@@ -36,7 +36,7 @@ first_name(void)
 
 /* What failed must not leave, or those behind it would overtake it: all its pauses are spent here. */
 static void
-begin_order(const struct worker *w, int64_t *prefetch)
+begin_order(struct worker *w, int64_t *prefetch)
 {
 	if (turns_options.batch > 0)
 		tool_usage("--order-by and --batch exclude each other");
@@ -49,10 +49,14 @@ begin_order(const struct worker *w, int64_t *prefetch)
 	policy_options.hold = INT64_MAX;
 	if (*prefetch == 0)
 		*prefetch = (int64_t)w->jobs < UINT16_MAX / TURNS_AHEAD ? (int64_t)w->jobs * TURNS_AHEAD : UINT16_MAX;
+	if (w->nqueues == 1 && w->max_jobs > 0 && w->max_jobs < *prefetch) {
+		w->handover.spare = (size_t)(*prefetch - w->max_jobs);
+		*prefetch = w->max_jobs;
+	}
 }
 
 void
-turns_begin(const struct worker *w, int64_t *prefetch)
+turns_begin(struct worker *w, int64_t *prefetch)
 {
 	if (!turns_taken())
 		return;
@@ -113,6 +117,8 @@ turns_enter(struct worker *w, struct task *t)
 	    policy_has_failed(&w->policy, policy_name(&t->delivery, &p) + t->delivery.consumer);
 	if (turns_options.once != NULL)
 		note_id(w, t, &p);
-	if (turns_in_order())
+	if (turns_in_order()) {
 		note_key(t, &p);
+		handover_check(&w->handover, w->mq, &t->delivery, t->queue->name, t->queue->hold);
+	}
 }

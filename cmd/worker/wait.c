@@ -40,13 +40,11 @@ void
 wait_for_more(struct worker *w)
 {
 	struct rmq **session = w->sessions;
-	const struct worker_queue *q;
 
 	*session++ = w->failed ? NULL : w->mq;
 	*session++ = w->replies.mq;
 	*session++ = w->back.outbox.mq;
-	QUEUES_FOREACH(q, w)
-		*session++ = q->copies.outbox.mq;
+	session = queues_sessions(w, session);
 	if (w->fleet.mq != NULL)
 		*session++ = w->fleet.mq;
 	rmq_stocked(w->mq, stocked(w));

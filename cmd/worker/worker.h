@@ -44,10 +44,12 @@
 #include "worker/queues.h"
 #include "worker/reply.h"
 #include "worker/retry/breaker.h"
+#include "worker/retry/handover.h"
 #include "worker/retry/policy.h"
 #include "worker/runner/runner.h"
 #include "worker/schedule/schedule.h"
 #include "worker/stage.h"
+#include "worker/suspend.h"
 
 enum output_mode { OUTPUT_OURS, OUTPUT_LINES, OUTPUT_PIECE };	/* see worker/results.h */
 
@@ -103,6 +105,8 @@ struct worker {
 	struct outbox	 replies;
 	struct giveback	 back;
 	struct acks	 acks;
+	struct handover	 handover;	/* --order-by */
+	struct suspend	 suspend;
 	struct fleet	 fleet;		/* --fleet */
 	struct empty	 empty;		/* --until-empty */
 	struct schedule	 schedule;
@@ -154,6 +158,7 @@ void	wait_for_more(struct worker *w);	/* between two turns */
 void	wait_for_handlers(struct worker *w);	/* after the last */
 
 void	worker_subscribe(struct worker *);
+const char *worker_advice(const struct rmq_error *error);	/* to append to its text, or "" */
 
 int64_t	worker_ask_time(const struct worker *);	/* -1: there is nothing to ask */
 void	worker_ask(struct worker *, int64_t now);	/* the broker, if it is time to */
@@ -214,6 +219,7 @@ void	failed_attempt(struct worker *, struct task *, const char *fmt, ...) __attr
 void	failed_move_tried(struct worker *);	/* to retry queues: here no command would run soon */
 int64_t	failed_wait_until(const struct worker *);	/* if they are more than the jobs take, -1: they stay */
 void	failed_later(struct worker *, struct task *, const char *how);	/* its command ended so: it is too early */
+bool	failed_undelayed(struct worker *w, struct task *t);	/* true: it was redelivered too soon, and rests now */
 void	failed_go_back(struct worker *, struct task *, const char *what);	/* after a pause that grows */
 void	copying_run(struct worker *, int64_t now);	/* sends copies, and acknowledges what was confirmed */
 

@@ -42,8 +42,8 @@ dead() { timeout 60 /usr/bin/python3 "$tests/peer.py" get-json "$queue.dead" 1; 
 @test "only a quorum queue delays, and the type is checked: 64" {
 	run -64 worker --setup -q "$queue" --queue-type=classic "${native[@]}"
 	[ "$output" = "worker: --retry-type=native is for quorum queues (see worker --help)" ]
-	run -64 worker --retry-type=classic true
-	[[ $output == "worker: --retry-type=classic: must be quorum or native"* ]]
+	run -64 worker --retry-type=stream true
+	[[ $output == "worker: --retry-type=stream: must be quorum, classic or native"* ]]
 }
 
 @test "attempts are counted by the queue, which keeps its only copy, and the last one goes to the dead" {

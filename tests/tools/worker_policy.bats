@@ -70,7 +70,7 @@ all_gone() { # FILE
 
 @test "--setup differs from what is there: 78" {
 	declare_queue "$queue.dead" '{"x-queue-type": "classic"}'
-	run -78 worker --setup -q "$queue" "${quick[@]}"
+	run -78 worker --retry-type=quorum --setup -q "$queue" "${quick[@]}"
 	[ "${#lines[@]}" -eq 1 ]
 	[[ $output == *x-queue-type* ]]
 }
@@ -177,13 +177,6 @@ all_gone() { # FILE
 	run -1 worker -q "$queue" --attempts 1 -c 1 sh -c 'exit 75'
 	[[ ${lines[0]} == "worker: message '"*"': command put it off with exit status 75; it goes back to its queue" ]]
 	[ "$(depth "$queue")" -eq 1 ]
-}
-
-@test "when all messages are put off, something else is wrong" {
-	set_up
-	put $(seq 11)
-	spawn w worker -q "$queue" "${quick[@]}" sh -c 'exit 75'
-	await_log "10 different messages failed in a row: pausing" w.err 20
 }
 
 @test "a command is told where its message came from at first" {

@@ -163,7 +163,7 @@ short_ones_and_a_long_one() { # OPTION...
 	[[ $output == *" (a stream gives nothing back and nothing away: receive --offset=first reads it)"* ]]
 	await_depth 20 20 "$queue"
 	run -78 timeout 60 worker -q "$queue" --until-empty --declare=passive true
-	[[ $output == *"worker: queue '$queue' has 20 messages and gives none: is it a stream? receive --offset=first reads one"* ]]
+	[[ $output == *"(it is a stream, which receive --offset=first reads; "* ]]
 }
 
 @test "--setup, too, finds a stream: 78" {

@@ -3,10 +3,12 @@
  * Looking for queues, and publishing copies into them.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "message/headers.h"
 #include "message/origin.h"
 #include "message/properties.h"
+#include "message/republish.h"
 #include "tool/tool.h"
 #include "worker/retry/copies.h"
 #include "worker/retry/policy.h"
@@ -17,8 +19,25 @@ static void
 off(struct copies *c, const char *why)
 {
 	c->state = COPIES_OFF;
-	snprintf(c->missing, sizeof c->missing, "%s", why);
+	if (c->missing[0] == '\0')
+		snprintf(c->missing, sizeof c->missing, "%s", why);
 	outbox_free(&c->outbox);
+}
+
+bool
+copies_retract(struct copies *c, const char *why)
+{
+	if (!c->assumed)
+		return false;
+	c->state = COPIES_OFF;
+	snprintf(c->missing, sizeof c->missing, "%s", why);
+	return true;
+}
+
+bool
+copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME])
+{
+	return (c->classic ? policy_classic_queue : policy_queue)(c->queue, delay, name);
 }
 
 static bool
@@ -26,28 +45,63 @@ look_for(struct copies *c, int64_t delay)
 {
 	char name[POLICY_NAME];
 
-	if (!policy_queue(c->queue, delay, name))
+	if (!copies_target(c, delay, name))
 		return false;
 	rmq_declare_queue(c->outbox.mq, &(struct rmq_queue){ .name = name, .declare = RMQ_FIND });
 	return true;
 }
 
-void
-copies_look(struct copies *c, const struct rmq_config *config, const char *queue)
+static void
+look_for_all(struct copies *c)
 {
 	bool named;
 	int64_t delay;
 
-	c->queue = queue;
-	c->state = COPIES_LOOKING;
-	c->told_at = rmq_now() + (config->first_limit > 0 ? config->first_limit : LONG);
-	outbox_prepare(&c->outbox, config, "failed ones");
 	outbox_open(&c->outbox);
 	named = look_for(c, POLICY_DEAD);
 	for (size_t i = 0; named && (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
 		named = look_for(c, delay);
 	if (!named)
 		off(c, "the queue's name is too long");
+}
+
+void
+copies_look(struct copies *c, const struct rmq_config *config, const char *queue)
+{
+	c->config = config;
+	c->queue = queue;
+	c->classic = policy_options.retry_type == RETRY_CLASSIC;
+	c->state = COPIES_LOOKING;
+	c->told_at = rmq_now() + (config->first_limit > 0 ? config->first_limit : LONG);
+	outbox_prepare(&c->outbox, config, "failed ones");
+	look_for_all(c);
+}
+
+static void
+on(struct copies *c)
+{
+	c->state = COPIES_ON;
+	if (c->classic)
+		delayed_start(&c->delayed, c->config, c->queue);
+}
+
+/* Since RabbitMQ 4.2.6 looking needs a permission on the queue, which publishing to it does not. */
+static void
+not_found(struct copies *c, const struct rmq_error *error)
+{
+	bool may_be_classic = policy_options.retry_type == RETRY_DEFAULT && !c->classic;
+
+	if (error->status == RMQ_DENIED && !c->classic) {
+		outbox_free(&c->outbox);
+		c->assumed = true;
+		on(c);
+	} else if (may_be_classic && strstr(error->text, ".retry.") != NULL) {
+		snprintf(c->missing, sizeof c->missing, "%s", error->text);
+		outbox_free(&c->outbox);
+		c->classic = true;
+		look_for_all(c);
+	} else
+		off(c, error->text);
 }
 
 static void
@@ -68,10 +122,10 @@ copies_run(struct copies *c)
 	if (c->state != COPIES_LOOKING)
 		return;
 	if (c->outbox.link.up) {
-		c->state = COPIES_ON;
+		on(c);
 		outbox_leave(&c->outbox);
 	} else if (outbox_error(&c->outbox) != NULL)
-		off(c, outbox_error(&c->outbox)->text);
+		not_found(c, outbox_error(&c->outbox));
 	else
 		tell_of_looking(c);
 }
@@ -97,15 +151,6 @@ set_number(struct copy *c, const char *name, enum rmq_type type, int64_t number)
 	c->good = c->good && rmq_table_set_integer(c->headers, name, type, number, c->error);
 }
 
-/* Where the message came from, unless it is a copy already and says so. */
-static void
-set_origin(struct copy *c, const struct rmq_delivery *d, const struct rmq_properties *p, const char *queue)
-{
-	c->good = c->good && origin_note(c->headers, d, queue, c->error) &&
-	    headers_set(c->headers, "x-origin-user-id", p->user_id, c->error) &&
-	    headers_set(c->headers, "x-origin-expiration", p->expiration, c->error);
-}
-
 static void
 set_end(struct copy *c, struct result result, const struct failure *f)
 {
@@ -120,13 +165,8 @@ set_end(struct copy *c, struct result result, const struct failure *f)
 }
 
 static void
-set_headers(struct copy *c, const struct task *t, const struct rmq_properties *p, const char *queue)
+set_headers(struct copy *c, const struct task *t, bool failed_before)
 {
-	bool failed_before = origin_known(&t->delivery, p->headers, queue) &&
-	    headers_have(p->headers, "x-first-failed-at");
-
-	set_origin(c, &t->delivery, p, queue);
-	rmq_table_scrub(c->headers);
 	for (size_t i = 0; i < sizeof outdated / sizeof *outdated; i++)
 		rmq_table_remove(c->headers, outdated[i]);
 	set_number(c, "x-attempt", RMQ_INT32, t->attempt - t->put_off);
@@ -151,7 +191,7 @@ publish(struct rmq *to, const struct task *t, struct rmq_properties *p, const ch
 		.cookie = t->outgoing.cookie,
 	};
 
-	p->user_id = p->expiration = (struct rmq_bytes){ 0 };
+	p->expiration = (struct rmq_bytes){ 0 };
 	p->delivery_mode = 2;
 	p->has |= RMQ_HAS_DELIVERY_MODE;
 	if (p->message_id.data == NULL)
@@ -161,22 +201,23 @@ publish(struct rmq *to, const struct task *t, struct rmq_properties *p, const ch
 
 /* The first session decodes the properties, the copy is published on the second. */
 static bool
-make_copy(struct rmq *from, struct rmq *to, const struct task *t, const char *queue, const char *target,
-    struct rmq_error *e)
+make_copy(const struct copies *c, struct rmq *from, const struct task *t, const char *target, struct rmq_error *e)
 {
-	struct copy copy = { .error = e, .good = true };
+	const struct republish how = { .origin = &t->delivery, .queue = c->queue };
+	struct copy copy = { .error = e };
 	struct rmq_properties p;
-	bool published;
+	bool failed_before, published;
 
 	if (!rmq_decode_properties(from, &t->delivery, &p, e))
 		return false;
-	if ((copy.headers = rmq_table_copy(p.headers)) != NULL)
-		set_headers(&copy, t, &p, queue);
-	else {
-		copy.good = rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
-	}
-	p.headers = copy.headers;
-	published = copy.good && publish(to, t, &p, target, e);
+	failed_before = origin_known(&t->delivery, p.headers, c->queue) && headers_have(p.headers, "x-first-failed-at");
+	if ((copy.headers = republish_prepare(&p, &how, e)) == NULL)
+		return false;
+	copy.good = headers_set(copy.headers, "x-origin-expiration", p.expiration, e);
+	set_headers(&copy, t, failed_before);
+	if (c->classic && t->failure.delay != POLICY_DEAD)
+		set_number(&copy, DELAYED_DUE, RMQ_INT64, delayed_due(t->failure.delay));
+	published = copy.good && publish(c->outbox.mq, t, &p, target, e);
 	rmq_table_free(copy.headers);
 	return published;
 }
@@ -188,7 +229,7 @@ copies_send(struct copies *c, struct rmq *from, struct task *t, struct rmq_error
 
 	if (!outbox_has_room(&c->outbox))
 		return true;
-	policy_queue(c->queue, t->failure.delay, target);
+	copies_target(c, t->failure.delay, target);
 	outbox_address(&c->outbox, &t->outgoing);
-	return make_copy(from, c->outbox.mq, t, c->queue, target, e);
+	return make_copy(c, from, t, target, e);
 }

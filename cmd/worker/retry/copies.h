@@ -27,6 +27,8 @@
 
 #include "broker/outbox.h"
 #include "worker/job/tasks.h"
+#include "worker/retry/delayed.h"
+#include "worker/retry/policy.h"
 
 enum copies_state {
 	COPIES_UNKNOWN,
@@ -38,7 +40,11 @@ enum copies_state {
 struct copies {
 	enum copies_state	 state;
 	struct outbox		 outbox;
+	struct delayed		 delayed;
+	const struct rmq_config	*config;
 	const char		*queue;
+	bool			 classic;	/* the delays have QUEUE.delay.* queues */
+	bool			 assumed;	/* this user may not look: the first copy shows whether they exist */
 	char			 missing[512];	/* COPIES_OFF: why */
 	int64_t			 told_at;	/* that looking takes long; 0: it was */
 };
@@ -46,6 +52,9 @@ struct copies {
 /* Looks for the queues.  The configuration is that of the worker's first session. */
 void	copies_look(struct copies *, const struct rmq_config *, const char *queue);
 void	copies_run(struct copies *);		/* takes what the session has to tell */
+bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as policy_queue() */
+/* A copy failed for want of a queue or permission.  True if the queues were only assumed; they are off then. */
+bool	copies_retract(struct copies *c, const char *why);
 /* False: it can never be sent as it is; else t->cookie is 0 as long as there is no room for it. */
 bool	copies_send(struct copies *, struct rmq *from, struct task *, struct rmq_error *);
 

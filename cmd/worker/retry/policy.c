@@ -26,10 +26,11 @@ struct policy_options policy_options = {
 	.ndelays = 5,
 	.hold = 3 * SECOND,
 	.kill_after = 10 * SECOND,
+	.retry_type = RETRY_DEFAULT,
 };
 
 static const char *const lost_words[] = { "finish", "kill", NULL };
-static const char *const retry_words[] = { "quorum", "native", NULL };
+static const char *const retry_words[] = { "quorum", "classic", "native", NULL };
 
 const struct opt opt_policy[] = {
 	{ .help = "Failures" },
@@ -55,7 +56,7 @@ const struct opt opt_policy[] = {
 	{ 0, "setup", NULL, opt_flag, &policy_options.setup, "declare retry and dead-letter queues, then exit",
 	    .common = true },
 	{ 0, "retry-type", "TYPE", opt_choice, &policy_options.retry_type,
-	    "type of the retry queues (default: quorum)",
+	    "type of the retry queues (default: as set up, else quorum)",
 	    .choices = retry_words },
 	{ 0, "retries", .ours = "use --attempts" },
 	{ 0, "dlq|dead-letter-queue", .ours = "use --setup" },
@@ -173,16 +174,28 @@ spell(int64_t ms, char *text, size_t size)
 	snprintf(text, size, "%" PRId64 "%s", ms / units[i].ms, units[i].name);
 }
 
-bool
-policy_queue(const char *queue, int64_t delay, char name[POLICY_NAME])
+static bool
+name_queue(const char *queue, const char *kind, int64_t delay, char name[POLICY_NAME])
 {
 	char suffix[40] = "dead", time[24];
 
 	if (delay != POLICY_DEAD) {
 		spell(delay, time, sizeof time);
-		snprintf(suffix, sizeof suffix, "retry.%s", time);
+		snprintf(suffix, sizeof suffix, "%s.%s", kind, time);
 	}
 	return snprintf(name, POLICY_NAME, "%s.%s", queue, suffix) < POLICY_NAME;
+}
+
+bool
+policy_queue(const char *queue, int64_t delay, char name[POLICY_NAME])
+{
+	return name_queue(queue, "retry", delay, name);
+}
+
+bool
+policy_classic_queue(const char *queue, int64_t delay, char name[POLICY_NAME])
+{
+	return name_queue(queue, "delay", delay, name);
 }
 
 /* http://www.isthe.com/chongo/tech/comp/fnv/ */
@@ -223,7 +236,7 @@ place_of(struct policy *policy, uint64_t message)
 	size_t place = message % POLICY_PLACES;
 
 	if (policy->memory[place].message != message)
-		policy->memory[place].failures = policy->memory[place].overdue = 0;
+		memset(&policy->memory[place], 0, sizeof policy->memory[place]);
 	policy->memory[place].message = message;
 	return place;
 }
@@ -269,4 +282,26 @@ policy_times_overdue(const struct policy *policy, uint64_t message)
 	size_t place = message % POLICY_PLACES;
 
 	return policy->memory[place].message == message ? policy->memory[place].overdue : 0;
+}
+
+void
+policy_rejected(struct policy *policy, uint64_t message, unsigned attempt, int64_t now)
+{
+	const struct policy_options *o = &policy_options;
+	int64_t first = o->delays[0], last = o->delays[o->ndelays - 1];
+	size_t place = place_of(policy, message);
+
+	policy->memory[place].rejected_attempt = attempt;
+	policy->memory[place].delayed_until = now + (first < last ? first : last) / 2;
+}
+
+unsigned
+policy_undelayed(struct policy *policy, uint64_t message, int64_t now)
+{
+	size_t place = message % POLICY_PLACES;
+
+	if (policy->memory[place].message != message || now >= policy->memory[place].delayed_until)
+		return 0;
+	policy->memory[place].delayed_until = 0;
+	return policy->memory[place].rejected_attempt;
 }

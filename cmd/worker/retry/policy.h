@@ -36,7 +36,7 @@ enum {
 extern const struct opt opt_policy[];
 
 enum { ON_LOST_FINISH, ON_LOST_KILL };
-enum { RETRY_QUORUM, RETRY_NATIVE };
+enum { RETRY_DEFAULT = -1, RETRY_QUORUM, RETRY_CLASSIC, RETRY_NATIVE };	/* the default follows existing queues */
 
 struct policy_options {
 	int64_t	 attempts;
@@ -60,6 +60,7 @@ bool	policy_held(int64_t delay);
 int64_t	policy_queued_delay(size_t i);
 /* The queue for a delay or, for POLICY_DEAD, the dead; false: its name would be too long. */
 bool	policy_queue(const char *queue, int64_t delay, char name[POLICY_NAME]);
+bool	policy_classic_queue(const char *queue, int64_t delay, char name[POLICY_NAME]);	/* see worker/retry/delayed.h */
 bool	policy_native(void);	/* the queue delays failed messages by itself */
 bool	policy_native_works(const struct rmq *);	/* with this broker; else it is told why not */
 
@@ -67,6 +68,8 @@ struct policy {
 	struct {
 		uint64_t	 message;
 		unsigned	 failures, overdue;
+		unsigned	 rejected_attempt;
+		int64_t		 delayed_until;
 	} memory[POLICY_PLACES];
 };
 
@@ -80,5 +83,9 @@ void	 policy_succeeded(struct policy *, uint64_t message);
 /* The broker took it back because it was not acknowledged in time, and how often it had done so. */
 void	 policy_overdue(struct policy *, uint64_t message);
 unsigned policy_times_overdue(const struct policy *, uint64_t message);
+/* With --retry-type=native: notes that this attempt was rejected for the queue to delay it. */
+void	 policy_rejected(struct policy *policy, uint64_t message, unsigned attempt, int64_t now);
+/* That attempt, if the message is back too soon to have been delayed; else 0. */
+unsigned policy_undelayed(struct policy *policy, uint64_t message, int64_t now);
 
 #endif

@@ -7,6 +7,7 @@
 #include "broker/connect.h"
 #include "broker/loop.h"
 #include "broker/status.h"
+#include "broker/wear.h"
 #include "message/arguments.h"
 #include "message/declare.h"
 #include "message/headers.h"
@@ -15,23 +16,32 @@
 #include "worker/retry/policy.h"
 #include "worker/retry/setup.h"
 
+enum { AGAIN = -1 };	/* instead of an exit status: repeat the step in a new session */
 enum { CRASHES = 20 };	/* of workers over one message, before the broker gives it up */
 
 struct setup {
 	struct rmq	*mq;
 	const char	*queue, *type;	/* main, and of what kind it is to be */
 	char		 dead[POLICY_NAME];
+	bool		 classic;	/* the type of the other queues */
+	bool		 drops_head;	/* the dead-letter queue is of an earlier release: no x-overflow */
 };
 
-/* Readers of the dead may come and go: none of that counts. */
+/*
+ * Readers of the dead may come and go: none of that counts.  With reject-publish, the max-length of a policy refuses
+ * new messages instead of dropping old ones.
+ */
 static void
-declare_dead(struct setup *s)
+declare_holding(struct setup *s, const char *name)
 {
 	struct rmq_table *table = arguments_new(NULL);
 
-	arguments_set(table, "x-queue-type", "quorum");
-	arguments_suggest_number(table, "x-delivery-limit", 1000000);
-	rmq_declare_queue(s->mq, &(struct rmq_queue){ .name = s->dead, .declare = RMQ_MAKE, .arguments = table });
+	arguments_set(table, "x-queue-type", s->classic ? "classic" : "quorum");
+	if (!s->classic)
+		arguments_suggest_number(table, "x-delivery-limit", 1000000);
+	if (!s->drops_head)
+		arguments_set(table, "x-overflow", "reject-publish");
+	rmq_declare_queue(s->mq, &(struct rmq_queue){ .name = name, .declare = RMQ_MAKE, .arguments = table });
 	rmq_table_free(table);
 }
 
@@ -40,6 +50,11 @@ declare_retry(struct setup *s, int64_t delay)
 {
 	char name[POLICY_NAME];
 
+	if (s->classic) {
+		policy_classic_queue(s->queue, delay, name);
+		declare_holding(s, name);
+		return;
+	}
 	policy_queue(s->queue, delay, name);
 	pause_declare(s->mq, &(struct pause){
 	    .queue = name, .ms = delay, .exchange = "", .routing_key = s->queue });
@@ -66,6 +81,8 @@ declare_main(struct setup *s, enum rmq_declare how)
 	arguments_suggest(table, "x-dead-letter-exchange", "");
 	arguments_suggest(table, "x-dead-letter-routing-key", s->dead);
 	if (strcmp(s->type, "quorum") == 0) {
+		if (wear_limit_stated())
+			arguments_suggest_number(table, "x-delivery-limit", wear_limit());
 		if (policy_native())
 			set_native(table);
 		arguments_suggest_number(table, "x-delivery-limit", CRASHES);
@@ -145,12 +162,31 @@ look_at_broker(struct setup *s)
 	return policy_native_works(s->mq) ? EX_OK : EX_CONFIG;
 }
 
+/* Follows the settings of an existing dead-letter queue, if some release's --setup could have declared them. */
+static bool
+adopt_existing(struct setup *s, const char *refusal)
+{
+	if (!s->drops_head && strstr(refusal, "arg 'x-overflow'") != NULL)
+		return s->drops_head = true;
+	if (!s->classic && policy_options.retry_type == RETRY_DEFAULT && strstr(refusal, "arg 'x-queue-type'") != NULL)
+		return s->classic = true;
+	return false;
+}
+
+static int
+declare_dead(struct setup *s)
+{
+	declare_holding(s, s->dead);
+	if (carry_out(s))
+		return EX_OK;
+	return adopt_existing(s, rmq_error(s->mq)->text) ? AGAIN : failed(s);
+}
+
 static int
 declare_all(struct setup *s)
 {
 	int64_t delay;
 
-	declare_dead(s);
 	for (size_t i = 0; (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
 		declare_retry(s, delay);
 	declare_main(s, declare_how(s->queue, RMQ_FIND_OR_MAKE));
@@ -162,16 +198,19 @@ in_session(struct setup *s, const struct rmq_config *config, int (*what)(struct 
 {
 	int status;
 
-	s->mq = connect_open(config);
-	status = what(s);
-	rmq_free(s->mq);
+	do {
+		s->mq = connect_open(config);
+		status = what(s);
+		rmq_free(s->mq);
+	} while (status == AGAIN);
 	return status;
 }
 
 int
 setup(const struct rmq_config *config, const char *queue)
 {
-	struct setup s = { .queue = queue, .type = type_of_main() };
+	struct setup s = { .queue = queue, .type = type_of_main(),
+	    .classic = policy_options.retry_type == RETRY_CLASSIC };
 	int status;
 
 	if (strcmp(s.type, "stream") == 0 || declare_options.exclusive)
@@ -180,6 +219,8 @@ setup(const struct rmq_config *config, const char *queue)
 		tool_usage("--retry-type=native is for quorum queues");
 	check_names(&s);
 	status = in_session(&s, config, look_at_broker);
+	if (status == EX_OK)
+		status = in_session(&s, config, declare_dead);
 	if (status == EX_OK)
 		status = in_session(&s, config, declare_all);
 	if (status == EX_OK)

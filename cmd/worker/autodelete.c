@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: MIT */
+/* See worker/autodelete.h. */
+#include <string.h>
+
+#include "broker/connect.h"
+#include "worker/autodelete.h"
+
+/* The passive declaration keeps the second one from creating a queue that was deleted. */
+static void
+start(struct autodelete *a, const struct rmq_config *config, const char *queue)
+{
+	a->mq = connect_open(config);
+	rmq_declare_queue(a->mq, &(struct rmq_queue){ .name = queue, .declare = RMQ_FIND });
+	rmq_declare_queue(a->mq, &(struct rmq_queue){ .name = queue, .declare = RMQ_MAKE, .transient = a->transient });
+}
+
+/* The broker compares durable, auto_delete and the arguments in this order, and names the first difference. */
+static void
+interpret(struct autodelete *a, const char *refusal)
+{
+	if (strstr(refusal, "inequivalent arg 'durable'") != NULL && !a->transient)
+		a->transient = true;
+	else if (strstr(refusal, "inequivalent arg 'auto_delete'") != NULL)
+		a->answer = AUTODELETE_YES;
+	else
+		a->answer = strstr(refusal, "inequivalent arg 'x-") != NULL ? AUTODELETE_NO : AUTODELETE_UNKNOWN;
+}
+
+void
+autodelete_probe(struct autodelete *a, const struct rmq_config *config, const char *queue)
+{
+	struct rmq_event e;
+
+	while (a->mq != NULL && rmq_next(a->mq, &e)) {
+		if (e.type == RMQ_READY) {
+			a->answer = AUTODELETE_NO;
+			rmq_close(a->mq);
+		} else if (e.type == RMQ_CLOSED)
+			autodelete_free(a);
+	}
+	if (a->mq != NULL && rmq_failed(a->mq)) {
+		if (a->answer == AUTODELETE_PENDING)
+			interpret(a, rmq_error(a->mq)->text);
+		autodelete_free(a);
+	}
+	if (a->mq == NULL && a->answer == AUTODELETE_PENDING)
+		start(a, config, queue);
+}
+
+bool
+autodelete_is_quorum(const struct rmq_delivery *d)
+{
+	return rmq_bytes_contain(d->properties, "x-delivery-count") ||
+	    rmq_bytes_contain(d->properties, "x-acquired-count");
+}
+
+/* Quorum queues are never auto-delete. */
+void
+autodelete_observe(struct autodelete *a, const struct rmq_delivery *d)
+{
+	if (a->answer == AUTODELETE_UNKNOWN && autodelete_is_quorum(d))
+		a->answer = AUTODELETE_NO;
+}
+
+void
+autodelete_free(struct autodelete *a)
+{
+	rmq_free(a->mq);
+	a->mq = NULL;
+}

@@ -1,0 +1,317 @@
+/* SPDX-License-Identifier: MIT */
+/* See worker/retry/delayed.h. */
+#include <stdlib.h>
+#include <time.h>
+
+#include "broker/connect.h"
+#include "broker/duplicate.h"
+#include "broker/loop.h"
+#include "message/headers.h"
+#include "message/republish.h"
+#include "tool/tool.h"
+#include "worker/retry/delayed.h"
+#include "worker/retry/policy.h"
+
+enum { PREFETCH = 10, MAX_HOLD_MS = 5 * 60 * 1000, BACKOFF_MS = 1000, REOPEN_MS = 5000, LEAVE_MS = 5000 };
+
+struct delayed_item {
+	TAILQ_ENTRY(delayed_item) next;
+	struct rmq_delivery	 delivery;
+	char			*bytes;		/* of the delivery */
+	int64_t			 due_at;	/* 0: due */
+	int64_t			 requeue_at;
+	struct outbox_message	 outgoing;
+};
+
+int64_t
+delayed_due(int64_t delay)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000 + delay;
+}
+
+static void
+warn_once(struct delayed *r, const char *why)
+{
+	if (!r->warned)
+		tool_warn("cannot bring messages back to '%s': %s; they are kept", r->queue, why);
+	r->warned = true;
+}
+
+/* A queue's answer can overtake its deliveries inside the broker, but a second answer cannot. */
+static void
+synchronise(struct delayed *r, size_t consumer)
+{
+	char name[POLICY_NAME];
+
+	policy_classic_queue(r->queue, policy_queued_delay(consumer), name);
+	rmq_look_at_queue(r->mq, name);
+	rmq_look_at_queue(r->mq, name);
+	r->syncs += 2;
+}
+
+static void
+open_session(struct delayed *r)
+{
+	char name[POLICY_NAME];
+
+	r->mq = connect_open(&r->config);
+	for (size_t i = 0; policy_queued_delay(i) != POLICY_DEAD; i++) {
+		policy_classic_queue(r->queue, policy_queued_delay(i), name);
+		rmq_consume(r->mq, &(struct rmq_consumer){ .queue = name, .prefetch = PREFETCH });
+		synchronise(r, i);
+	}
+}
+
+void
+delayed_start(struct delayed *r, const struct rmq_config *config, const char *queue)
+{
+	if (policy_queued_delay(0) == POLICY_DEAD || r->leave_by != 0)
+		return;
+	*r = (struct delayed){ .queue = queue, .config = *config, .max_hold_ms = MAX_HOLD_MS };
+	TAILQ_INIT(&r->items);
+	outbox_prepare(&r->outbox, config, "messages on their way back");
+	open_session(r);
+}
+
+static void
+forget(struct delayed *r, struct delayed_item *item)
+{
+	outbox_forget(&item->outgoing);
+	TAILQ_REMOVE(&r->items, item, next);
+	free(item->bytes);
+	free(item);
+}
+
+/* The broker redelivers the originals, so unconfirmed copies must not be sent again. */
+static void
+forget_all(struct delayed *r)
+{
+	struct delayed_item *item, *following;
+
+	TAILQ_FOREACH_SAFE(item, &r->items, next, following)
+		forget(r, item);
+	outbox_free(&r->outbox);
+}
+
+void
+delayed_free(struct delayed *r)
+{
+	forget_all(r);
+	rmq_free(r->mq);
+	r->mq = NULL;
+	r->syncs = 0;
+}
+
+/* Copies by the first release have only the second of the failure.  Without a plausible time, the delay starts now. */
+static int64_t
+remaining_ms(struct delayed *r, const struct rmq_delivery *d)
+{
+	int64_t delay = policy_queued_delay(d->consumer), now = delayed_due(0), due = -1, failed_at = -1;
+	struct rmq_properties p;
+	struct rmq_error error = { 0 };
+
+	if (rmq_decode_properties(r->mq, d, &p, &error)) {
+		due = headers_number(p.headers, DELAYED_DUE, now + 2 * delay);
+		failed_at = headers_number(p.headers, "x-last-failed-at", (now + delay) / 1000);
+	}
+	if (due < 0 && failed_at >= 0)
+		due = (failed_at + 1) * 1000 + delay;
+	if (due < 0)
+		return loop_earlier(delay, r->max_hold_ms - BACKOFF_MS);
+	return due > now ? loop_earlier(due - now, delay) : 0;
+}
+
+static void
+take(struct delayed *r, const struct rmq_delivery *d, int64_t now)
+{
+	struct delayed_item *item = calloc(1, sizeof *item);
+
+	if (item != NULL) {
+		item->delivery = *d;
+		item->bytes = duplicate_bytes(&item->delivery);
+	}
+	if (item == NULL || item->bytes == NULL)
+		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
+	item->due_at = now + remaining_ms(r, d);
+	item->requeue_at = now + r->max_hold_ms;
+	TAILQ_INSERT_TAIL(&r->items, item, next);
+}
+
+static void
+handle(struct delayed *r, const struct rmq_event *e, int64_t now)
+{
+	switch (e->type) {
+	case RMQ_DELIVERED:
+		take(r, &e->delivery, now);
+		break;
+	case RMQ_ANSWERED:
+		r->syncs--;
+		break;
+	case RMQ_LOST:
+		if (e->taken_back && r->max_hold_ms / 2 > BACKOFF_MS)
+			r->max_hold_ms /= 2;
+		forget_all(r);
+		break;
+	case RMQ_CLOSED:
+		rmq_free(r->mq);
+		r->mq = NULL;
+		break;
+	default:
+		break;
+	}
+}
+
+static bool
+publish(struct delayed *r, struct delayed_item *item, struct rmq_error *error)
+{
+	const struct republish how = { .user = r->config.uris[0].user };
+	struct rmq_properties p;
+	struct rmq_table *headers;
+	bool published;
+
+	if (!rmq_decode_properties(r->mq, &item->delivery, &p, error) ||
+	    (headers = republish_prepare(&p, &how, error)) == NULL)
+		return false;
+	rmq_table_remove(headers, DELAYED_DUE);
+	p.delivery_mode = 2;
+	p.has |= RMQ_HAS_DELIVERY_MODE;
+	outbox_address(&r->outbox, &item->outgoing);
+	published = rmq_publish(r->outbox.mq, &(struct rmq_message){
+	    .exchange = rmq_bytes(""), .routing_key = rmq_bytes(r->queue), .properties = &p,
+	    .body = item->delivery.body, .mandatory = true, .cookie = item->outgoing.cookie }, error);
+	rmq_table_free(headers);
+	return published;
+}
+
+static void
+postpone(struct delayed *r, struct delayed_item *item, const char *why, int64_t ms)
+{
+	warn_once(r, why);
+	outbox_forget(&item->outgoing);
+	item->due_at = rmq_now() + ms;
+}
+
+static void
+confirmed(struct delayed *r, struct delayed_item *item)
+{
+	r->warned = false;
+	rmq_ack(r->mq, item->delivery.tag, false);
+	if (r->syncs < 2 * PREFETCH)
+		synchronise(r, item->delivery.consumer);
+	forget(r, item);
+}
+
+static void
+check_outcome(struct delayed *r, struct delayed_item *item)
+{
+	switch (outbox_outcome(&r->outbox, &item->outgoing)) {
+	case OUTBOX_UNDER_WAY:
+		break;
+	case OUTBOX_ARRIVED:
+		confirmed(r, item);
+		break;
+	case OUTBOX_NOT_TAKEN:
+		postpone(r, item, "the broker does not take them for now: is the queue full?", BACKOFF_MS);
+		break;
+	case OUTBOX_NO_QUEUE:
+		postpone(r, item, "there is no such queue", BACKOFF_MS);
+		break;
+	case OUTBOX_REFUSED:
+		postpone(r, item, r->outbox.refused, r->max_hold_ms);
+		break;
+	}
+}
+
+static void
+run_item(struct delayed *r, struct delayed_item *item, int64_t now)
+{
+	struct rmq_error error = { 0 };
+
+	if (item->outgoing.cookie != 0) {
+		check_outcome(r, item);
+	} else if (r->leave_by != 0) {
+		forget(r, item);	/* closing the session requeues it */
+	} else if (now >= item->requeue_at) {
+		rmq_nack(r->mq, item->delivery.tag, false, true);
+		forget(r, item);
+	} else if (now >= item->due_at) {
+		item->due_at = 0;
+		if (outbox_has_room(&r->outbox) && !publish(r, item, &error))
+			postpone(r, item, error.text, r->max_hold_ms);
+	}
+}
+
+static void
+check_sessions(struct delayed *r, int64_t now)
+{
+	bool failed = r->mq != NULL && rmq_failed(r->mq);
+	const struct rmq_error *error = failed ? rmq_error(r->mq) : outbox_error(&r->outbox);
+
+	if (error != NULL) {
+		warn_once(r, error->text);
+		r->reopen_at = now + REOPEN_MS;
+	}
+	if (error != NULL || (r->leave_by != 0 && now >= r->leave_by))
+		delayed_free(r);
+	else if (r->mq == NULL && r->leave_by == 0 && now >= r->reopen_at)
+		open_session(r);
+}
+
+void
+delayed_run(struct delayed *r, int64_t now)
+{
+	struct delayed_item *item, *following;
+	struct rmq_event e;
+
+	if (r->queue == NULL)
+		return;
+	while (r->mq != NULL && rmq_next(r->mq, &e))
+		handle(r, &e, now);
+	outbox_run(&r->outbox);
+	check_sessions(r, now);
+	TAILQ_FOREACH_SAFE(item, &r->items, next, following)
+		run_item(r, item, now);
+	if (r->leave_by != 0 && r->mq != NULL && TAILQ_EMPTY(&r->items) && !r->closing) {
+		r->closing = true;
+		rmq_close(r->mq);
+		outbox_leave(&r->outbox);
+	}
+}
+
+int64_t
+delayed_deadline(const struct delayed *r)
+{
+	const struct delayed_item *item;
+	int64_t when = -1;
+
+	if (r->leave_by != 0)
+		return r->mq != NULL || r->outbox.mq != NULL ? r->leave_by : -1;
+	if (r->queue != NULL && r->mq == NULL)
+		return r->reopen_at;
+	TAILQ_FOREACH(item, &r->items, next)
+		if (item->outgoing.cookie == 0)
+			when = loop_earlier(loop_earlier(when, item->requeue_at),
+			    item->due_at != 0 ? item->due_at : -1);
+	return when;
+}
+
+bool
+delayed_busy(const struct delayed *r)
+{
+	const struct delayed_item *item;
+
+	TAILQ_FOREACH(item, &r->items, next)
+		if (item->due_at == 0)
+			return true;
+	return r->syncs > 0;
+}
+
+void
+delayed_leave(struct delayed *r)
+{
+	r->leave_by = rmq_now() + LEAVE_MS;
+	delayed_run(r, rmq_now());
+}

@@ -1,0 +1,140 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# Looking at a quorum queue, or stopping a worker, does not exhaust the queue's delivery limit.
+# shellcheck disable=SC2016,SC2030,SC2031,SC2154 # code for other shells; variables of each test, of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=limit_$BATS_TEST_NUMBER
+}
+
+fill() { # N [OPTION...]
+	queue declare --queue-type quorum "${@:2}" "$q"
+	seq "$1" | send -l -q "$q" -H k=a
+}
+
+# Each run stops by SIGTERM during its first job; a last one does the rest.
+stop_repeatedly() { # TIMES [OPTION...]
+	for _ in $(seq "$1"); do
+		worker -q "$q" -P4 --order-by header:k "${@:2}" -- sh -c 'awk 1; kill $PPID'
+	done
+	receive -q "$q" --until-empty
+}
+
+@test "--order-by with 24 stops by --max-jobs runs each message once, in order" {
+	fill 100
+	for _ in {1..24}; do worker -q "$q" -P4 --order-by header:k --max-jobs 1 -- awk 1; done >got 2>err
+	receive -q "$q" --until-empty >>got
+	diff got <(seq 100)
+	[ ! -s err ]
+}
+
+@test "--order-by with 24 stops by signal loses nothing, and names the setting that keeps the order" {
+	fill 100 --delivery-limit 20
+	stop_repeatedly 24 >got 2>err
+	sort -n got | diff - <(seq 100)
+	limits_classic || diff got <(seq 100)
+	[ "$(head -n 1 err)" = "worker: warning: queue '$q' counts each stop as a delivery; to keep the order over many stops it needs a delivery limit of 128 or more, or none, stated with --delivery-limit" ]
+}
+
+@test "--order-by keeps the order silently with that setting" {
+	for limit in -1 128; do
+		q=$q.$limit
+		fill 100 --delivery-limit $limit
+		stop_repeatedly 13 --delivery-limit $limit 2>&1 | diff - <(seq 100)
+	done
+}
+
+@test "--max-jobs keeps the order after a worker with a larger prefetch" {
+	fill 100
+	{
+		worker -q "$q" -P4 --order-by header:k -- sh -c 'awk 1; kill $PPID'
+		for n in 1 3 1 3 3; do
+			worker -q "$q" -P4 --order-by header:k --max-jobs $n -- awk 1
+		done
+		worker -q "$q" -P4 --order-by header:k --max-jobs 1 -- false
+		receive -q "$q" --until-empty
+	} | diff - <(seq 100)
+}
+
+@test "--order-by loses nothing to a low limit that is stated" {
+	for limit in 0 2; do
+		q=$q.$limit
+		fill 80 --delivery-limit $limit
+		stop_repeatedly 5 --delivery-limit $limit | sort -n | diff - <(seq 80)
+	done
+}
+
+@test "--order-by on 4.3 keeps messages and order under a low limit that is not stated" {
+	can_delay || skip "this broker counts every requeue"
+	fill 10 --delivery-limit 2
+	stop_repeatedly 5 | diff - <(seq 10)
+}
+
+@test "a burst of acknowledgements just before the end is not lost" {
+	fill 200
+	seq 201 300 | send -l -q "$q" -H k=b
+	queue declare "$q.to"
+	move --filter k=b -c 100 "$q" "$q.to"
+	receive -q "$q" --until-empty | sort -n | diff - <(seq 200)
+	seq 200 | send -l -q "$q"
+	worker -q "$q" --batch 100,30 -c 100 true
+	receive -q "$q" --until-empty | sort -n | diff - <(seq 101 200)
+}
+
+@test "a limit of -1 is no limit on every broker, however it is declared" {
+	fill 5 --delivery-limit -1
+	seq 5 | send -l -q "$q.arg" --queue-type quorum --arg x-delivery-limit=-1
+	worker --setup -q "$q.setup" --attempts 1 --delivery-limit -1
+	seq 5 | send -l -q "$q.setup"
+	for name in "$q" "$q.arg" "$q.setup"; do
+		receive -q "$name" --peek
+		receive -q "$name" -c 5 -W 20 | diff - <(seq 5)
+	done
+}
+
+@test "a queue that an earlier release declared with -1 can be declared again" {
+	declare_queue "$q" '{"x-queue-type": "quorum", "x-delivery-limit": -1}'
+	run -0 queue declare --queue-type quorum --delivery-limit -1 "$q"
+	[[ $(peer version) != 3.* || $output == *warning:*x-delivery-limit* ]]
+}
+
+@test "a stated low limit survives peeks, filters, dry runs and failed jobs" {
+	queue declare "$q.to"
+	to=$q.to
+	for limit in 0 1; do
+		q=$q.$limit
+		fill 5 --delivery-limit $limit
+		for _ in 1 2; do
+			receive -q "$q" --peek --delivery-limit $limit
+			move --delivery-limit $limit --filter k=b "$q" "$to"
+			move --delivery-limit $limit --dry-run "$q" "$to"
+			run -1 worker -q "$q" --delivery-limit $limit -c 1 false
+		done
+		receive -q "$q" --until-empty | sort | diff - <(seq 5)
+	done
+}
+
+@test "requeuing under an unknown limit warns where it counts" {
+	limits_classic || skip "this broker does not count basic.nack"
+	fill 5
+	receive -q "$q" --peek
+	run -0 --separate-stderr receive -q "$q" --peek
+	[[ $stderr == *"warning: queue '$q' counts each requeue, and drops messages if its delivery limit is below 10; state the limit with --delivery-limit"* ]]
+}
+
+@test "a dead letter that travelled through another queue survives a peek" {
+	queue declare --queue-type quorum --delivery-limit 1 "$q.end"
+	queue declare --message-ttl 1 --dead-letter-exchange '' --dead-letter-routing-key "$q.end" "$q.via"
+	fill 1 --delivery-limit 1 --dead-letter-exchange '' --dead-letter-routing-key "$q.via"
+	for _ in 1 2; do run -137 worker -q "$q" -- sh -c 'kill -KILL $PPID'; done
+	await_depth 30 1 "$q.end"
+	[ "$(receive -q "$q.end" --peek)" = 1 ]
+	[ "$(receive -q "$q.end" -c 1 -W 20)" = 1 ]
+}
