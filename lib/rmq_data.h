@@ -148,7 +148,6 @@ bool	 rmq_type_by_name(const char *name, enum rmq_type *);	/* "int", "bool", "ti
 /*
  * Where a message was before it was first dead-lettered; false: it never was, or its headers do not tell all of it.
  * https://www.rabbitmq.com/docs/dlx#effects
- * If it first expired, as in a retry queue, and a consumer failed it later, that failure counts as the first death.
  */
 bool	 rmq_table_death(const struct rmq_table *, struct rmq_bytes *exchange, struct rmq_bytes *routing_key,
 	    struct rmq_bytes *queue);
