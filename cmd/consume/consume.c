@@ -119,7 +119,7 @@ start(struct receiver *r)
 	r->no_ack = no_ack;
 	r->takes = !no_ack && !peek_only && bookmark_file == NULL;
 	r->end_at = limit_options.timeout >= 0 ? rmq_now() + limit_options.timeout : -1;
-	r->give_up_at = r->ack_due = -1;
+	r->give_up_at = r->ack_due = r->cancel_at = -1;
 	rate_start(&r->rate, rate);
 	loop_catch_end();
 	giveback_begin(&r->back, &config, r->mq);

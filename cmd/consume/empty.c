@@ -9,7 +9,8 @@
 #include "consume/receiver.h"
 #include "tool/tool.h"
 
-enum { LOCKED_MS = 2000 };	/* how long a peek waits for the first message of a queue that has some */
+/* A peek waits this long for the first message, plus the time that a busy queue needs to load the prefetch. */
+enum { FIRST_MESSAGE_MS = 2000, LOADED_PER_MS = 8 };
 
 /* A stream that is being fed is never quiet, so a queue whose messages have offsets is asked at once. */
 static bool
@@ -47,16 +48,16 @@ receiver_ask(struct receiver *r)
 static bool
 gives_none(const struct receiver *r, struct source *s, const struct rmq_event *e)
 {
-	int64_t limit = peek_only && e->messages > 0 && s->held == 0 ? LOCKED_MS : EMPTY_STALL;
+	bool awaits_first = peek_only && e->messages > 0 && s->held == 0;
+	int64_t limit = awaits_first ? FIRST_MESSAGE_MS + (int64_t)r->prefetch / LOADED_PER_MS : EMPTY_STALL;
 
 	if (rmq_now() < r->last + limit)
 		return false;
-	if (e->messages > 0 && !s->locked) {
+	if (e->messages > 0 && !s->stalled)
 		tool_warn("queue '%s' has %" PRIu32 " messages but sends none: "
 		    "another consumer is its single active one",
 		    receiver_queue(r, (size_t)(s - r->sources)), e->messages);
-		s->locked = true;
-	}
+	s->stalled = true;
 	return peek_only;
 }
 
@@ -64,9 +65,10 @@ static bool
 is_empty(const struct receiver *r, struct source *s, const struct rmq_event *e)
 {
 	bool looked_through = peek_only && s->held - s->dropped >= r->prefetch;
+	bool known_queue = rmq_queue_type(r->mq, (unsigned)(s - r->sources)) != RMQ_QUEUE_UNKNOWN;
 	bool empty;
 
-	if (e->code == 0 && s->seen && !s->stream)
+	if (e->code == 0 && (known_queue || (s->seen && !s->stream)))
 		s->voice = EMPTY_COUNTS;
 	empty = empty_says(e, &s->voice, r->last);
 	if (s->stream && s->voice == EMPTY_SILENT && !stream_has_offset())

@@ -31,7 +31,9 @@ idle_end(const struct receiver *r)
 int64_t
 receiver_deadline(const struct receiver *r)
 {
-	return r->ending >= ENDING_STOPPING ? r->give_up_at : loop_earlier(r->end_at, idle_end(r));
+	if (r->ending >= ENDING_STOPPING)
+		return loop_earlier(r->give_up_at, r->cancel_at);
+	return loop_earlier(r->end_at, idle_end(r));
 }
 
 void

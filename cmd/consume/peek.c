@@ -63,7 +63,7 @@ report_unseen(const struct receiver *r, const struct source *s, const char *queu
 int
 peek_report(const struct receiver *r)
 {
-	bool unseen = false, locked = false;
+	bool unseen = false, stalled = false;
 
 	if (summary_wanted() && !r->drained) {
 		tool_warn("the counts may be incomplete: stopped after %" PRIu64 " messages", r->taken);
@@ -73,10 +73,10 @@ peek_report(const struct receiver *r)
 		const struct source *s = &r->sources[i];
 
 		unseen = report_unseen(r, s, r->what->queues[i]) || unseen;
-		locked = locked || s->locked;
-		if (summary_wanted() && s->shared && !s->locked)
+		stalled = stalled || s->stalled;
+		if (summary_wanted() && s->shared && !s->stalled)
 			tool_warn("warning: messages that the consumers of queue '%s' are working on are not counted",
 			    r->what->queues[i]);
 	}
-	return locked || (unseen && summary_wanted()) ? EX_FEWER : EX_OK;
+	return stalled || (unseen && summary_wanted()) ? EX_FEWER : EX_OK;
 }

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* What the parts of a receiver ask of it and tell it. */
 
+#include "broker/limits.h"
 #include "consume/receiver.h"
 #include "message/headers.h"
+
+enum { TRANSIT_MS = 100 };
 
 /* One queue may send before the others are subscribed to, and the session is ready. */
 static bool
@@ -14,6 +17,13 @@ has_messages(const struct receiver *r)
 	return false;
 }
 
+/* A quorum queue requeues deliveries in transit at a cancel ahead of older ones, so these get time to arrive. */
+static bool
+expects_deliveries(const struct receiver *r)
+{
+	return r->takes && r->link.up && r->acked != 0 && !r->drained && (int64_t)r->taken != limit_options.count;
+}
+
 void
 receiver_stop(struct receiver *r)
 {
@@ -22,7 +32,10 @@ receiver_stop(struct receiver *r)
 	ending_reach(&r->ending, ENDING_STOPPING);
 	if (r->out.reader.tracked)
 		output_track_reader(&r->out, true);
-	rmq_stop_consuming(r->mq);	/* without a connection too: the next one is not to subscribe */
+	if (expects_deliveries(r))
+		r->cancel_at = r->acked_at + TRANSIT_MS + 2 * rmq_answer_time(r->mq);
+	else
+		rmq_stop_consuming(r->mq);	/* without a connection too: the next one is not to subscribe */
 	if (!r->link.up && !has_messages(r))
 		ending_reach(&r->ending, ENDING_STOPPED);
 }

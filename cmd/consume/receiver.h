@@ -42,7 +42,7 @@ struct source {
 	int64_t		 end;		/* --until-empty: the first offset published after the start */
 	bool		 at_end;	/* the stream was read up to there */
 	bool		 shared;	/* the queue has other consumers */
-	bool		 locked;	/* it has messages, but sends them to a single active consumer only */
+	bool		 stalled;	/* it sends nothing: it has a single active consumer, or no leader */
 };
 
 struct receiver {
@@ -64,6 +64,7 @@ struct receiver {
 	uint64_t	 acked;		/* the last tag that was acknowledged */
 	int64_t		 acked_at;
 	int64_t		 ack_due;	/* when delayed acknowledgements are sent; -1: there are none */
+	int64_t		 cancel_at;	/* when the subscriptions are to be cancelled; -1: not scheduled */
 	int64_t		 end_at;	/* --timeout; negative: none */
 	int64_t		 last;		/* when something came */
 	char		 trouble[512];	/* at the end: why there is no connection; "": there is one */

@@ -63,7 +63,7 @@ acknowledge(struct receiver *r)
 	int64_t now = rmq_now();
 	uint64_t tag;
 
-	if (r->out.settled == r->acked || pace_quiet(r, now)) {
+	if (r->out.settled == r->acked || r->cancel_at >= 0 || pace_quiet(r, now)) {
 		r->ack_due = -1;
 		return;
 	}
@@ -84,6 +84,10 @@ receiver_settle(struct receiver *r)
 		output_finish(&r->out);
 	if (r->out.error != 0)
 		receiver_stop(r);	/* first, or the acknowledgements would bring more messages */
+	if (r->cancel_at >= 0 && (rmq_now() >= r->cancel_at || !r->link.up)) {
+		r->cancel_at = -1;
+		rmq_stop_consuming(r->mq);
+	}
 	if (bookmark_file != NULL)
 		go_on(r);
 	else

@@ -84,7 +84,7 @@ setup() {
 @test "receive-logs has it too" {
 	receive_logs_topic -q "$q" -e "$q" --until-empty '#'
 	emit_log_topic -e "$q" a.b line
-	run -0 receive_logs_topic -q "$q" -e "$q" -J -c 1 '#'
+	run -0 --separate-stderr receive_logs_topic -q "$q" -e "$q" -J -c 1 '#'
 	[[ $output == '{"exchange":"'"$q"'","routing_key":"a.b","queue":"'"$q"'",'*'"payload":"line",'* ]]
 }
 

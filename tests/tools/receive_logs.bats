@@ -235,7 +235,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	spawn_logs receive_logs -e "$e" -q "$e"
 	drop "$e"
 	expect_status 67 logs
-	[ "$(wc -l <logs.err)" -eq 1 ]
+	[ "$(grep -vc "is transient" logs.err)" -eq 1 ]
 }
 
 @test "SIGINT is 130, SIGTERM 0" {

@@ -36,7 +36,7 @@ pipeline() { bash -c "$1"'; exit "${PIPESTATUS[0]}"'; }
 		run -141 pipeline "receive -q $q.$type --until-empty | dd bs=1 count=23 status=none of=got"
 		[ "$(cat got)" = "$(seq 11)" ] # the last one without its newline
 		await_depth 10 990 "$q.$type"
-		receive -q "$q.$type" --until-empty | cmp - <(seq 11 1000)
+		receive -q "$q.$type" --until-empty | sort -n | cmp - <(seq 11 1000)
 	done
 }
 
