@@ -1,7 +1,7 @@
 # What bench/run measures the programs against, and with.  Built only when it is
 # asked for, and the programs with it: cmake --build build/release --target bench
 
-set(PEERS blast feed drain oneshot spawn tick timed delay latency)
+set(PEERS blast feed drain oneshot spawn tick answer timed delay latency)
 
 add_library(bench-wire STATIC wire.c pump.c)
 target_link_libraries(bench-wire PRIVATE flags)

@@ -2,13 +2,16 @@
 """The commands that bench/run measures: the programs, the raw peers, and what is installed of others."""
 
 import os
+import re
 import subprocess
 
 from broker import QUEUE
-from measure import Case, have, path
+from measure import Case, have, path, say
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 PIKA = "/usr/bin/python3 " + os.path.join(HERE, "pika_peer.py")
+PYTHON = "/usr/bin/python3 " + os.path.join(HERE, "handler.py")
+NODE = "node " + os.path.join(HERE, "handler.js")
 EXCHANGE, KEY = "topic_logs", "kern.critical"
 
 
@@ -33,6 +36,8 @@ def oneshots(bench):
               Case("raw", bench.peer("oneshot %s topic %s hello" % (EXCHANGE, KEY))),
               Case("emit_log_topic --transient", bench.tool("emit_log_topic --transient %s hello" % KEY)),
               Case("emit_log_topic", bench.tool("emit_log_topic %s hello" % KEY))]
+    if have("amqp-emit_log_topic"):
+        cases.append(Case("emit_log_topic, Debian package", "amqp-emit_log_topic %s hello" % KEY))
     if "--eager" in subprocess.run([bench.tool("emit_log"), "--help=all"], capture_output=True, text=True).stdout:
         cases.append(Case("emit_log_topic --eager", bench.tool("emit_log_topic --eager %s hello" % KEY),
                           env={"XDG_CACHE_HOME": path("cache")}))
@@ -115,3 +120,36 @@ def workers(bench, count):
     return bench.chosen(cases)
 
 
+def piped_receivers(bench, count):
+    commands = {"drain": bench.peer("drain %s %d" % (QUEUE, count)),
+                "receive": bench.tool("receive -q %s -c %d" % (QUEUE, count))}
+    return [Case(name + " into cat", "bash -o pipefail -c '%s | cat'" % command, count)
+            for name, command in commands.items()]
+
+
+def resident(bench, name, options, handler, count):
+    return Case(name, bench.tool("worker --resident -q %s %s %s" % (QUEUE, options, handler)), count)
+
+
+def amqplib(bench, count):
+    """No case, and a hint, unless it is installed below the build directory."""
+    if not os.path.isdir(bench.peer("node_modules/amqplib")):
+        say("amqplib is left out: npm install --no-save --prefix %s amqplib@0.10" % bench.peer(""))
+        return []
+    return [Case("Node, amqplib", "%s amqplib %s %d" % (NODE, QUEUE, count), count,
+                 env={"NODE_PATH": bench.peer("node_modules")})]
+
+
+def handlers(bench, count):
+    """For each language its own client, then the same handler under worker."""
+    def ours(language, handler):
+        return [resident(bench, language + ", worker --resident", "-c %d" % count, handler, count)]
+
+    cases = []
+    if have("pika"):
+        cases.append(Case("Python, pika", "%s pika %s %d" % (PYTHON, QUEUE, count), count))
+    cases += ours("Python", PYTHON + " resident")
+    if have("node"):
+        cases += amqplib(bench, count) + ours("Node", NODE + " resident")
+    cases.append(Case("C, receive: no handler", bench.tool("receive -q %s -c %d" % (QUEUE, count)), count))
+    return [case for case in cases + ours("C", bench.peer("answer")) if re.search(bench.options.only, case.name)]

@@ -7,6 +7,7 @@ import subprocess
 
 import cases as make
 from broker import QUEUE
+from following import follow
 from measure import Case, calls, have, instructions, least, median, number, order, path, ratio, rounds, run, \
     say, table
 
@@ -96,6 +97,12 @@ def consume(bench):
     return "\n\n".join(text) + bench.note(turns)
 
 
+def pipe(bench):
+    turns = bench.rounds(7)
+    return throughput(bench, "bodies of 100 bytes", lambda n: make.piped_receivers(bench, n), bench.scaled(200000),
+                      lambda case: bench.broker.fill_queue(case.messages, 100), None, turns) + bench.note(turns)
+
+
 # One thing changes from row to row.
 
 SWEEP = ["messages", "blast/s", "feed/s", "send/s", "x", "CPU us", "drain/s", "receive/s", "x", "CPU us", "send ms", "receive ms"]
@@ -161,17 +168,21 @@ def under_way(bench, case, count):
     return {"p50": p50, "p99": p99}
 
 
-def latency(bench):
-    turns, count = bench.rounds(15), bench.scaled(5000)
-    cases = make.pairs(bench, count)
+def percentiles(title, cases, turns, measure):
     rows = {case.name: [] for case in cases}
     for turn in range(turns):
         for case in order(cases, turn):
-            rows[case.name].append(under_way(bench, case, count))
+            rows[case.name].append(measure(case))
     base = rows[cases[0].name]
-    return table(["1,000 lines a second", "p50 us", "x", "p99 us", "x"],
-                 [[c.name, median(r, "p50"), ratio(r, base, "p50"), median(r, "p99"), ratio(r, base, "p99")]
-                  for c, r in ((c, rows[c.name]) for c in cases)]) + bench.note(turns, ", %s lines" % number(count))
+    return table([title, "p50 us", "x", "p99 us", "x"],
+                 [[name, median(r, "p50"), ratio(r, base, "p50"), median(r, "p99"), ratio(r, base, "p99")]
+                  for name, r in rows.items()])
+
+
+def latency(bench):
+    turns, count = bench.rounds(15), bench.scaled(5000)
+    return percentiles("1,000 lines a second", make.pairs(bench, count), turns,
+                       lambda case: under_way(bench, case, count)) + bench.note(turns, ", %s lines" % number(count))
 
 
 # A process for each message.
@@ -187,6 +198,61 @@ def worker(bench):
                   for c, r in ((c, rows[c.name]) for c in cases)]) + bench.note(turns, ", %s jobs" % number(count))
 
 
+# Resident handlers.
+
+def drained(bench, cases, turns):
+    """Rounds in which each case has to empty a full queue."""
+    return rounds(cases, turns, bench.timed, lambda case: bench.broker.fill_queue(case.messages, 100),
+                  lambda case, row: bench.broker.expect_depth(case.name, 0), warm=False)
+
+
+def resident(bench):
+    """Each ratio is to the first row of the same language."""
+    turns, lines = bench.rounds(3), {}
+    counts = {0: bench.scaled(100000), 20: bench.scaled(50000)}
+    for trip, count in counts.items():
+        bench.broker.delay(trip)
+        bases = {}
+        for name, rows in drained(bench, make.handlers(bench, count), turns).items():
+            base = bases.setdefault(name.split(",")[0], rows)
+            lines.setdefault(name, [name]).extend([median(rows, "rate"), ratio(rows, base, "rate"), median(rows, "us")])
+    bench.broker.delay(0)
+    return table(["jobs a second", "loopback", "x", "CPU us each", "20 ms", "x", "CPU us each"],
+                 list(lines.values())) + bench.note(turns, ", %s and %s jobs" % tuple(map(number, counts.values())))
+
+
+def call_times(bench, case, count):
+    bench.broker.empty_queue()
+    server = case.start(0)
+    try:
+        p50, p99 = subprocess.check_output(Case("", "%s call %s %d" % (make.PYTHON, QUEUE, count)).command).split()
+    finally:
+        server.terminate()
+        server.wait()
+    return {"p50": float(p50), "p99": float(p99)}
+
+
+def rpc(bench):
+    if not have("pika"):
+        return "The caller needs pika."
+    turns, count = bench.rounds(7), bench.scaled(2000)
+    cases = [Case("pika: no confirm", "%s pika-rpc %s" % (make.PYTHON, QUEUE)),
+             make.resident(bench, "worker --resident --reply", "--reply", make.PYTHON + " resident-rpc", count)]
+    return percentiles("one call at a time", cases, turns, lambda case: call_times(bench, case, count)) + bench.note(
+        turns, ", %s calls" % number(count))
+
+
+def ordered(bench):
+    """All messages have one key and are in hand at once."""
+    turns = bench.rounds(3)
+    cases = [make.resident(bench, number(n), "--order-by routing-key --prefetch %d --max-jobs %d" % (n, n),
+                           bench.peer("answer"), n) for n in (3000, 30000)]
+    rows = drained(bench, cases, turns)
+    return table(["--order-by: prefetch and jobs", "CPU ms", "x", "resident MB"],
+                 [[name, 1e3 * median(r, "cpu"), ratio(r, rows[cases[0].name], "cpu"), median(r, "rss")]
+                  for name, r in rows.items()]) + bench.note(turns)
+
+
 # What is not a time.
 
 def memory(bench):
@@ -195,6 +261,10 @@ def memory(bench):
     rows = [["send --help", 0, 0, run(Case("", bench.tool("send --help")), bench.timed)["rss"]]]
     bench.broker.empty_queue()
     rows += [[case.name, many, size, run(case, bench.timed)["rss"]] for case in pair]
+    for count in (many // 10, many):
+        bench.broker.fill_queue(count, size)
+        case = make.resident(bench, "worker --resident", "-c %d" % count, bench.peer("answer"), count)
+        rows.append([case.name, count, size, run(case, bench.timed)["rss"]])
     large = 100000000
     bench.broker.empty_queue()
     send = Case("send -", bench.tool("send -q %s -" % QUEUE), stdin=make.lines(1, large - 1))
@@ -226,4 +296,5 @@ def startup(bench):
                      1, ", " + platform.machine())
 
 
-TABLES = [oneshot, far, stream, consume, messages, sizes, distances, programs, latency, worker, memory, startup]
+TABLES = [oneshot, far, stream, follow, consume, pipe, messages, sizes, distances, programs, latency, worker, resident, rpc,
+          ordered, memory, startup]
