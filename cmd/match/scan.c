@@ -167,7 +167,7 @@ scan_document(struct rmq_bytes text)
 	skip_space(&c);
 	value = read_value(&c);
 	skip_space(&c);
-	return c.at == c.end ? value : rmq_bytes(NULL);
+	return c.at == c.end && rmq_utf8(value) ? value : rmq_bytes(NULL);
 }
 
 size_t

@@ -3,7 +3,7 @@
  * scan - locate values in JSON text (RFC 8259) without building a tree
  *
  * jansson refuses a document with an integer beyond 64 bits, or else rounds all of its integers.  Here a value is a
- * span of the text, so numbers keep their digits; jansson only decodes escapes.  Bytes above ASCII are not validated.
+ * span of the text, so numbers keep their digits; jansson only decodes escapes.
  */
 #ifndef MATCH_SCAN_H
 #define MATCH_SCAN_H

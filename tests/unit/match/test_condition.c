@@ -131,6 +131,8 @@ bodies_that_are_not_json(void **state)
 	delivery.body = (struct rmq_bytes){ 7, "\xff\0 c17\0" };
 	ASSERT_ALL(CONDITION_NOT_JSON, ".a=1", ".a!=1", "!.a");
 	ASSERT_ALL(CONDITION_TRUE, "!.", "body~*c17?");
+	delivery.body = rmq_bytes("{\"name\":\"Zo\xeb\"}");
+	ASSERT_ALL(CONDITION_NOT_JSON, ".name!=Zo\xc3\xab");
 	delivery.body = rmq_bytes(NULL);
 	ASSERT_ALL(CONDITION_TRUE, "!.", "body=");
 }
