@@ -134,8 +134,6 @@ bookmark_open(const struct consume *what, const struct rmq_config *config)
 		return;
 	if (what->nqueues != 1 || what->queues[0] == NULL)
 		tool_usage("--checkpoint is for one queue that stays, a stream: see --queue");
-	if (peek_only)
-		tool_usage("--checkpoint and --peek exclude each other");
 	vhost = config->uris[0].vhost;
 	json = state_open(&state, bookmark_file, what->queues[0]);
 	if (json != NULL)

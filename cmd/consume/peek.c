@@ -34,6 +34,8 @@ peek_check(void)
 
 	if (peek_only && limit_options.count > UINT16_MAX)
 		tool_usage("--peek can look at %d messages at most", UINT16_MAX);
+	if (peek_only && bookmark_file != NULL)
+		tool_usage("--checkpoint and --peek exclude each other");
 	if (summary_wanted() && !peek_only)
 		tool_usage("--count-by needs --peek");
 	if (summary_wanted() && (o->format != NULL || o->directory != NULL || o->raw || o->timestamps))

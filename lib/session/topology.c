@@ -23,7 +23,7 @@ send_queue(struct rmq *mq, struct step *s)
 		.exclusive = s->exclusive, .auto_delete = s->auto_delete,
 	};
 
-	delivery_limit_adapt(s->arguments, rmq_server_version(mq));
+	delivery_limit_adapt(s->arguments, mq->connection.server_version);
 	d.arguments = *table_amqp(s->arguments);
 	return awaited_ask(mq, AMQP_QUEUE_DECLARE_METHOD, &d, s);
 }
@@ -287,7 +287,8 @@ differs(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 	bool wanted = s->declare == RMQ_FIND_OR_MAKE || s->declare == RMQ_MAKE_OR_FIND;
 	const char *vital = s->kind == STEP_EXCHANGE ? "'type'" : "'durable'";
 
-	if (s->kind == STEP_QUEUE && !s->passive && delivery_limit_is_harmful(text, rmq_server_version(mq))) {
+	if (s->kind == STEP_QUEUE && !s->passive &&
+	    delivery_limit_is_harmful(text, mq->connection.server_version)) {
 		tell_difference(mq, s, text);	/* declared by an earlier release */
 		return s->passive = true;
 	}
