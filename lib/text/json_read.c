@@ -303,6 +303,8 @@ json_open(const struct json_reader *r, struct rmq_bytes text)
 	/* What jansson says nothing about is the memory that it did not get. */
 	if (json == NULL && *why.text == '\0')
 		rmq_no_memory(r->error);
+	else if (json == NULL && strstr(why.text, "unable to decode byte") == why.text)
+		misplaced(r, (unsigned)why.line, (unsigned)why.column, "not UTF-8; convert the text with iconv");
 	else if (json == NULL)
 		misplaced(r, (unsigned)why.line, (unsigned)why.column, why.text);
 	return json;

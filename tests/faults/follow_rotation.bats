@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # --follow under logrotate: follow_rotation.py compares what arrived with what is in the files.
 # RMQ_SOAK=1 rotates and kills more often. The broker must be one's own.
+# shellcheck disable=SC2154 # broker.bash sets broker and tests
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -158,6 +158,11 @@ rabtap_message() { # BODY
 	queue_has $'\xff\xfea' $'\xff\xfeb'
 }
 
+@test "an envelope in a Windows code page is refused with the cause" {
+	run -65 send -q "$q" -J <<<$'{"payload":"Gr\xf6\xdfe"}'
+	[[ ${lines[0]} == *": column 14: not UTF-8; convert the text with iconv" ]]
+}
+
 @test "a checkpoint that went through an editor opens, or the cause is named" {
 	send -q "$q" -J -f clean --checkpoint state
 	as_notepad <state >edited
