@@ -138,6 +138,12 @@ scan_object(struct splitter *s, char c)
 	s->scanned++;
 }
 
+/* Control characters, the quote and the backslash.  A table, since most bytes of the input are looked up here. */
+static const bool interrupts_string[256] = {
+	1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1,
+	['"'] = 1, ['\\'] = 1
+};
+
 static void
 scan_string(struct splitter *s, struct splitter_text text)
 {
@@ -145,7 +151,7 @@ scan_string(struct splitter *s, struct splitter_text text)
 
 	if (s->state == SPLITTER_ESCAPE && !is_control(*p))
 		p++;
-	while (p < end && *p != '"' && *p != '\\' && !is_control(*p))
+	while (p < end && !interrupts_string[(unsigned char)*p])
 		p++;
 	s->scanned = (size_t)(p - text.data);
 	if (p == end) {

@@ -138,8 +138,8 @@ what_is_no_json_is_refused_with_its_place(void **state)
 	refused("{\"payload\":\"x\",\"properties\":{\"headers\":{\"a\":1,\"a\":1}}}", "duplicate object key");
 	refused("{\"payload\":\"\\ud800\"}", "invalid Unicode");
 	refused("{\"payload\":\"\\udc00x\"}", "invalid Unicode");
-	refused("{\"payload\":\"\377\"}", "unable to decode byte 0xff");
-	refused("{\"payload\":\"\355\240\200\"}", "unable to decode byte 0xed");
+	refused("{\"payload\":\"\377\"}", "column 12: not UTF-8");
+	refused("{\"payload\":\"\355\240\200\"}", "column 12: not UTF-8");
 	refused("{\"payload\":\"a\nb\"}", "unexpected newline");
 	refused("{\"payload\":\"a\033b\"}", "control character 0x1b");
 	refused_bytes(BYTES("{\"payload\":\"a\0b\"}"), "control character 0x0");
