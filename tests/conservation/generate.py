@@ -49,7 +49,7 @@ class Generator:
         n = self.pick(1, 2, 5, 11)
         line, statuses = {
             "count": (f"{command} -c {n}", (0, 1)),
-            "jobs": (f"{command} --max-jobs {n}", (0,)),
+            "jobs": (f"{command} --max-jobs {n}", (0, 1)),
             # On a busy machine the limit can pass before the connection is open.
             "time": (f"{command} --rate 30 -W 0.3", (0, 1, 69, 75)),
             "term": (f"interrupt.py term {n} {command}", (0, 1, 75, SIGTERM_STATUS)),

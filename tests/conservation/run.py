@@ -66,18 +66,27 @@ def play(scenario):
 
 
 class Search:
-    def __init__(self, options):
+    def __init__(self, options, queues):
         self.options = options
+        self.played = Counter(dict.fromkeys(queues, 0))
         self.deadline = time.monotonic() + options.seconds
         self.reports = {}  # by scenario, so that a race gives Hypothesis the same answer twice
 
     def failures(self):
         return [report for report in self.reports.values() if report]
 
+    def is_due(self, scenario):
+        """Hypothesis dwells on variants of one example; a short search should reach every kind of queue."""
+        shrinking = self.failures() and not self.options.keep_going
+        return shrinking or self.played[scenario.queue] == min(self.played.values())
+
     def check(self, scenario):
         if time.monotonic() > self.deadline:
             raise TimeIsUp
         if scenario not in self.reports:
+            if not self.is_due(scenario):
+                return
+            self.played[scenario.queue] += 1
             report = play(scenario)
             if report and self.options.keep_going:
                 print(report, flush=True)
@@ -87,14 +96,14 @@ class Search:
         if self.reports[scenario] and not self.options.keep_going:
             raise Violation
 
-    def run(self, queues):
+    def run(self):
         settings = hypothesis.settings(max_examples=EXAMPLES_PER_ROUND, deadline=None, database=None,
                                        suppress_health_check=list(hypothesis.HealthCheck))
         with contextlib.suppress(TimeIsUp, Violation):
             for number in itertools.count():
                 @hypothesis.seed(f"{self.options.seed}.{number}")
                 @settings
-                @hypothesis.given(scenarios(queues, self.options.without))
+                @hypothesis.given(scenarios(list(self.played), self.options.without))
                 def conserved(scenario):
                     self.check(scenario)
                 conserved()
@@ -117,12 +126,12 @@ def main():
     options = parse_options()
     queues = [queue for queue in QUEUES if os.environ.get(queue.url_variable or "AMQP_URL")
               and (not options.queues or queue.name in options.queues)]
-    search = Search(options)
-    search.run(queues)
+    search = Search(options, queues)
+    search.run()
     failures = search.failures()
     if failures and not options.keep_going:
         print(failures[-1])
-    kinds = Counter(scenario.queue.name for scenario in search.reports)
+    kinds = +search.played
     print(f"seed {options.seed}: {kinds.total()} scenarios on {len(kinds)} kinds of queue, {len(failures)} violations")
     return 1 if failures or not kinds else 0
 
