@@ -50,9 +50,10 @@ const char *
 installed_page(const char *argv0, const char *name)
 {
 	const char *bin = bin_directory(argv0);
-	bool full_name = strncmp(name, "rmq", 3) == 0;
-	const char *program = full_name ? "" : PROGRAM_PREFIX, *topic = full_name ? "" : "rmq-tools-";
+	const char *program = PROGRAM_PREFIX, *topic = "rmq-tools-";
 
+	if (strncmp(name, "rmq", 3) == 0)
+		program = topic = "";
 	if (find_page(bin, program, name, '1') || find_page(bin, topic, name, '7') || find_page(bin, topic, name, '5'))
 		return path;
 	return NULL;

@@ -64,7 +64,7 @@ def extends(old, new):
     """A JSON object may gain members."""
     if not isinstance(old, dict) or not isinstance(new, dict):
         return type(old) is type(new) and old == new
-    return all(name in new and (type(value) is type(new[name]) if name in VOLATILE else extends(value, new[name]))
+    return all(name in new and (isinstance(new[name], type(value)) if name in VOLATILE else extends(value, new[name]))
                for name, value in old.items())
 
 
