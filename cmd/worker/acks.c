@@ -5,6 +5,8 @@
 #include "tool/tool.h"
 #include "worker/acks.h"
 
+enum { MAX_DELAY_MS = 3 };
+
 void
 acks_add(struct acks *acks, uint64_t tag)
 {
@@ -13,6 +15,8 @@ acks_add(struct acks *acks, uint64_t tag)
 		if ((acks->tags = reallocarray(acks->tags, acks->size, sizeof *acks->tags)) == NULL)
 			tool_fail(EX_OSERR, "cannot acknowledge a message: out of memory");
 	}
+	if (acks->count == 0)
+		acks->deadline = rmq_now() + MAX_DELAY_MS;
 	acks->unsorted |= acks->count > 0 && tag < acks->tags[acks->count - 1];
 	acks->tags[acks->count++] = tag;
 }
@@ -26,10 +30,12 @@ compare(const void *a, const void *b)
 }
 
 void
-acks_send(struct acks *acks, struct giveback *back)
+acks_send(struct acks *acks, struct giveback *back, size_t group)
 {
 	size_t span;
 
+	if (acks->count == 0 || (acks->count < group && rmq_now() < acks->deadline))
+		return;
 	if (acks->unsorted)
 		qsort(acks->tags, acks->count, sizeof *acks->tags, compare);
 	if ((span = rmq_ack_span(back->mq, acks->tags, acks->count)) > 0)
@@ -38,6 +44,12 @@ acks_send(struct acks *acks, struct giveback *back)
 		giveback_ack(back, acks->tags[i], false);
 	acks->count = 0;
 	acks->unsorted = false;
+}
+
+int64_t
+acks_deadline(const struct acks *acks)
+{
+	return acks->count > 0 ? acks->deadline : -1;
 }
 
 void

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * acks - the acknowledgements of one turn of the loop, sent together
+ * acks - acknowledgements that are sent together
  *
  * One basic.ack with `multiple' replaces as many as it can without covering a message that was not added here.
  */
@@ -14,10 +14,13 @@ struct acks {
 	uint64_t	*tags;
 	size_t		 count, size;
 	bool		 unsorted;
+	int64_t		 deadline;	/* of the first that was added */
 };
 
 void	acks_add(struct acks *acks, uint64_t tag);	/* ends the program if there is no memory */
-void	acks_send(struct acks *acks, struct giveback *back);
+/* Sends all if there are at least `group' of them, or if the first has waited for a few milliseconds. */
+void	acks_send(struct acks *acks, struct giveback *back, size_t group);
+int64_t	acks_deadline(const struct acks *acks);		/* -1: none is waiting */
 void	acks_free(struct acks *acks);
 
 #endif

@@ -179,6 +179,15 @@ subscribe_when_possible(struct worker *w)
 		worker_subscribe(w);
 }
 
+/* Acks wait for each other only while more answers are about to come and the prefetch has room to spare. */
+static size_t
+ack_group(const struct worker *w)
+{
+	size_t spare = w->hold > w->load ? w->hold - w->load : 0;
+
+	return w->resident && worker_works(w) && runner_active(w->runner) > 0 ? spare / 4 : 1;
+}
+
 static void
 settle_ended(struct worker *w, int64_t now)
 {
@@ -214,7 +223,7 @@ worker_run(struct worker *w)
 		hold_adjust(w, now);
 		copying_run(w, now);
 		replies_run(w);
-		acks_send(&w->acks, &w->back);
+		acks_send(&w->acks, &w->back, ack_group(w));
 		giveback_run(&w->back, now);
 		subscribe_when_possible(w);
 		worker_ask(w, now);

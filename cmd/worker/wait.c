@@ -50,7 +50,8 @@ wait_for_more(struct worker *w)
 	rmq_stocked(w->mq, stocked(w));
 	jobs_recall(w);
 	worker_show(w);
-	wait_for(w, (size_t)(session - w->sessions), loop_earlier(worker_deadline(w), fleet_time(w)));
+	wait_for(w, (size_t)(session - w->sessions),
+	    loop_earlier(worker_deadline(w), loop_earlier(fleet_time(w), acks_deadline(&w->acks))));
 }
 
 /* All messages are settled, but resident handlers may still be cleaning up.  A signal cuts that short. */

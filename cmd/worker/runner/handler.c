@@ -274,11 +274,18 @@ plan_restart(struct handler *h, struct result end, bool reported)
 	}
 }
 
+/* Tells an idle timeout or the like from a failed start, for a process that never read anything. */
+static bool
+ended_while_idle(const struct handler *h, struct result end)
+{
+	return h->current == NULL && rmq_now() - h->started >= STARTED_MS && (end.code == 0 || h->pool->has_started);
+}
+
 void
 handler_exited(struct handler *h, int wait_status)
 {
 	struct result end = result_of_wait(wait_status, REASON_NONE);
-	bool started, charged;
+	bool charged;
 	uint64_t consumed;
 
 	while (read_answers(h))
@@ -289,9 +296,8 @@ handler_exited(struct handler *h, int wait_status)
 	output_io(h->pool->runner.config.errors, 0);
 	consumed = duplex_consumed(&h->duplex);
 	charged = h->current != NULL && consumed > h->current->offset;
-	started = consumed > 0 || (h->current == NULL && rmq_now() - h->started >= STARTED_MS);
 	h->pool->has_started |= consumed > 0;
-	h->failed_starts = started ? 0 : h->failed_starts + 1;
+	h->failed_starts = consumed > 0 || ended_while_idle(h, end) ? 0 : h->failed_starts + 1;
 	if (charged)
 		fail_current(h, end);
 	else

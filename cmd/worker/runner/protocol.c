@@ -8,13 +8,45 @@
 
 enum { MAX_DIGITS = 19, MAX_STATUS = 255 };
 
+/* The next U+2028 or U+2029, or `end'. */
+static const char *
+find_separator(const char *s, const char *end)
+{
+	for (; (s = memchr(s, 0xe2, (size_t)(end - s))) != NULL; s++)
+		if (end - s >= 3 && s[1] == '\x80' && (s[2] == '\xa8' || s[2] == '\xa9'))
+			return s;
+	return end;
+}
+
+/* JSON allows these two in strings, but the readline of Node 24 ends a line at them. */
+static bool
+escape_separators(struct rmq_buffer *out, size_t start)
+{
+	const char *end = out->data + out->len, *s = find_separator(out->data + start, end);
+	struct rmq_buffer rest = { 0 };
+	bool ok = true;
+
+	if (s == end)
+		return true;
+	out->len = (size_t)(s - out->data);
+	for (const char *next; ok && s < end; s = next) {
+		next = find_separator(s + 3, end);
+		ok = rmq_buffer_add(&rest, s[2] == '\xa8' ? "\\u2028" : "\\u2029", 6) &&
+		    rmq_buffer_add(&rest, s + 3, (size_t)(next - s - 3));
+	}
+	ok = ok && rmq_buffer_add(out, rest.data, rest.len);
+	rmq_buffer_free(&rest);
+	return ok;
+}
+
 bool
 protocol_envelope(const struct environ_source *message, struct rmq_buffer *out)
 {
 	static const char member[] = ",\"attempt\":";
 	const struct rmq_delivery original = environ_original(message);
+	size_t start = out->len;
 
-	if (!rmq_envelope_json(&original, message->queue, message->properties, out))
+	if (!rmq_envelope_json(&original, message->queue, message->properties, out) || !escape_separators(out, start))
 		return false;
 	out->len--;	/* the closing brace */
 	return rmq_buffer_add(out, member, sizeof member - 1) &&
