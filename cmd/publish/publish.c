@@ -25,6 +25,7 @@
 #include "tool/tool.h"
 
 enum { SPOOL_LIMIT = 3000 };	/* ms, in place of LINK_ONE_SHOT: the message is safe in any case */
+enum { FOLLOW_WINDOW_BYTES = 3 << 20 };
 
 static int64_t	 time_limit = -1, window, rate, pace;
 static int	 chat, on_error;
@@ -83,10 +84,11 @@ is_following(void)
 	return input_options.follow != INPUT_FOLLOW_NO;
 }
 
-/* The file is the buffer, so only a limit that the user has set applies. */
+/* The file is the buffer, so little is kept in memory, and only a time limit that the user has set applies. */
 static void
-wait_without_limit(struct rmq_config *config)
+configure_following(struct rmq_config *config)
 {
+	config->window_bytes = FOLLOW_WINDOW_BYTES;
 	if (config->first_limit == 0)
 		config->first_limit = time_limit;
 	if (config->retry_limit == 0)
@@ -105,7 +107,7 @@ publish_open(bool own_exchanges)
 	config.window_messages = (size_t)window;
 	config.max_message = (size_t)input_options.max_message;	/* what comes back is as large */
 	if (is_following())
-		wait_without_limit(&config);
+		configure_following(&config);
 	if (config.first_limit == 0)
 		config.first_limit = one_shot_limit();
 	if (time_limit >= 0 && time_limit < config.first_limit)
