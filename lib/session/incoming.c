@@ -150,12 +150,12 @@ on_method_frame(struct rmq *mq, const struct frame *f)
 }
 
 static bool
-starts_content(const struct frame *f)
+starts_content(struct rmq *mq, const struct frame *f)
 {
 	amqp_method_number_t id = codec_method_id(f->payload);
 
-	return f->type == FRAME_METHOD &&
-	    (id == AMQP_BASIC_DELIVER_METHOD || id == AMQP_BASIC_GET_OK_METHOD || id == AMQP_BASIC_RETURN_METHOD);
+	return f->type == FRAME_METHOD && (id == AMQP_BASIC_DELIVER_METHOD || id == AMQP_BASIC_RETURN_METHOD ||
+	    (id == AMQP_BASIC_GET_OK_METHOD && awaited_now(mq, id) != NULL));
 }
 
 /* Behind their channel.close brokers send what was on its way, until they have our answer. */
@@ -190,7 +190,7 @@ incoming_next(struct rmq *mq, struct rmq_event *ev)
 		connection_skip(&mq->connection, f.size);
 		return 0;
 	}
-	if (!is_closing(mq) && starts_content(&f))
+	if (!is_closing(mq) && starts_content(mq, &f))
 		return delivery_next(mq, &f, ev);
 	connection_skip(&mq->connection, f.size);
 	if (is_closing(mq))
