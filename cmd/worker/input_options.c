@@ -9,7 +9,7 @@ struct work_input_options work_input_options;
 
 const struct opt opt_work_input[] = {
 	{ .help = "Input of commands" },
-	{ 0, "resident", NULL, opt_flag, &work_input_options.resident, "keep commands running, one line per message",
+	{ 0, "resident", NULL, opt_flag, &work_input_options.resident, "keep commands running between messages",
 	    .common = true },
 	{ 0, "recycle", "N", opt_number, &work_input_options.recycle, "replace a resident command after N messages",
 	    .min = 1, .max = INT64_MAX },

@@ -18,7 +18,7 @@ teardown() { end_spawned; }
 try_handler() { # FILE INTERPRETER
 	command -v "$2" >/dev/null || skip "$2 is not installed"
 	worker --setup -q "$queue" --attempts 1
-	printf 'a\n\342\200\250\\' | send -q "$queue" -
+	printf 'a\n\342\200\250\134' | send -q "$queue" -
 	printf '\377\0' | send -q "$queue" -
 	send -q "$queue" ''
 	head -c 70000 /dev/zero | tr '\0' x | send -q "$queue" -

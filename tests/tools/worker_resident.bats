@@ -245,6 +245,19 @@ dead_headers() { # N JQ-FILTER
 	await 10 holds 1 "$queue"
 }
 
+@test "a cut connection loses nothing, and --on-lost=kill ends the current job" {
+	need_control ctl
+	seq 1000 | sed '500a wait:go' | send -q "$queue" -l
+	spawn worker "${resident[@]}" --on-lost=kill "$handler"
+	await_log wait:go seen
+	"$broker" ctl close_all_connections --vhost "${VHOST:-/}" test
+	await_end "$(awk '{ print $3; exit }' seen)"
+	touch go
+	await 60 eval '[ "$(bodies | sort -u | wc -l)" -eq 1001 ] && [ "$(grep -c wait seen)" -eq 2 ]'
+	kill -TERM "$worker_pid"
+	expect_status 0 worker
+}
+
 @test "combinations without a meaning: 64" {
 	refused() {
 		run -64 worker "${@:2}"
