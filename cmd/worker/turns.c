@@ -7,12 +7,6 @@
 #include "worker/worker.h"
 
 bool
-turns_in_order(void)
-{
-	return turns_options.order_by != NULL;
-}
-
-bool
 turns_taken(void)
 {
 	return turns_options.once != NULL || turns_options.batch > 0 || turns_in_order();

@@ -32,10 +32,15 @@ extern struct turns_options turns_options;
 extern const struct opt opt_turns[];
 
 bool	turns_taken(void);			/* by one of these options */
-bool	turns_in_order(void);			/* by --order-by */
 size_t	turns_load(size_t jobs);		/* messages that so many jobs take at once */
 /* Ends the program if other options do not go with these.  A prefetch that is not given, 0, is chosen if need be. */
 void	turns_begin(struct worker *, int64_t *prefetch);
 void	turns_enter(struct worker *, struct task *);	/* sets its keys; it has a copy of its message */
+
+static inline bool
+turns_in_order(void)
+{
+	return turns_options.order_by != NULL;
+}
 
 #endif
