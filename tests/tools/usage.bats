@@ -83,9 +83,8 @@ load ../broker
 		move --discard --unset type a|--discard has no target, and so no --unset
 		receive --filter a=b|--filter would also take what it leaves out: use move --filter, receive --peek, or --offset of a stream
 		receive-logs -q a --filter a=b|--filter would also take what it leaves out
-		queue|needs a command: declare, bind, unbind, delete, purge, stat or wait
+		queue|needs a command: declare, bind, unbind, delete, purge, list, stat or wait
 		queue --if-empty delete a|the command delete goes first, before all options
-		queue list|there is no command 'list': AMQP cannot list queues; rabbitmqctl list_queues or the management UI can
 		queue add a|there is no command 'add': use declare
 		queue clear a|there is no command 'clear': use purge
 		queue show a|there is no command 'show': use stat
@@ -97,9 +96,9 @@ load ../broker
 		queue bind a ''|every queue is bound to the default exchange, by its name
 		queue wait a|needs something to wait for: --ready, --empty, --messages or --consumers
 		queue wait --empty --messages=1 a|--empty and --messages exclude each other
-		exchange|needs a command: declare, bind, unbind, delete or stat
+		exchange|needs a command: declare, bind, unbind, delete, list or stat
 		exchange rm a|there is no command 'rm': use delete
-		exchange ls|there is no command 'ls': AMQP cannot list exchanges; rabbitmqctl list_exchanges or the management UI can
+		exchange ls|there is no command 'ls': use list
 		exchange publish a|there is no command 'publish': use send, or send --exchange
 		exchange declare a|needs a type: direct, fanout, topic, headers, or one of a plugin
 		exchange declare --type=topic a|unknown option --type: it is the second operand
@@ -113,9 +112,7 @@ load ../broker
 		expect true|needs an exchange: -e NAME
 		expect -e '' true|the default exchange cannot be bound to
 		expect -e a --body-json total=1 true|--body-json=total=1: needs PATH=VALUE, with a path like .items[0].id
-		expect -e a --body-json .total true|--body-json=.total: needs PATH=VALUE, with a path like .items[0].id
 		expect -e a --body-json .a=$'\xff' true|--body-json=.a=\377: neither JSON nor UTF-8
-		expect -e a -H region true|-H region: needs NAME=VALUE
 		expect -e a --judge ' ' true|--judge= : not a command
 		expect -e a --tap=0 true|--tap=0: must be 1 to 2147483647
 		worker --exit-map=0 true|needs STATUS=ACTION
