@@ -18,11 +18,13 @@ import random
 import signal
 import subprocess
 import sys
+import threading
 import time
 
-from killed_broker import BROKER, PEACE
+from killed_broker import BROKER, PEACE, connect
 
 SEED = int(os.environ.get("RMQ_SEED", random.randrange(1 << 30)))
+BROKER_UP = threading.Event()
 MODES = {
     "create": ["create"],
     "copytruncate": ["copytruncate"],
@@ -121,6 +123,8 @@ class Log:
         try:
             while self.rotations < rotations or not broker_kills.done():
                 self.rotate()
+                if self.rotations % 3 == 0:
+                    BROKER_UP.wait(30)  # leaves the processor to a broker that is starting
             if self.runs[-1].process.returncode is None:
                 self.runs[-1].stop(signal.SIGTERM)
             self.catch_up()
@@ -161,12 +165,16 @@ def kill_broker(times):
     choices = random.Random(SEED)
     for _ in range(times):
         time.sleep(choices.uniform(2, 4))  # a queue that is younger may not survive
-        for command in "kill", "start":
-            subprocess.run([BROKER, command], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([BROKER, "kill"], check=True, stdout=subprocess.DEVNULL)
+        BROKER_UP.clear()
+        subprocess.run([BROKER, "start"], stdout=subprocess.DEVNULL)  # on a busy machine it stops waiting too soon
+        connect().close()
+        BROKER_UP.set()
 
 
 def main(rotations, kills):
     print("RMQ_SEED", SEED, file=sys.stderr)
+    BROKER_UP.set()
     logs = [Log(mode, kills > 0) for mode in MODES]
     with concurrent.futures.ThreadPoolExecutor(len(logs) + 1) as pool:
         killer = pool.submit(kill_broker, kills)
