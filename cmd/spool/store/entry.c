@@ -61,6 +61,10 @@ entry_read(struct entry *e, struct rmq_bytes text, struct rmq_error *why)
 	char end[END + 1];
 
 	*why = (struct rmq_error){ 0 };
+	if (last != NULL && memcmp(last, "END ", 4) != 0 &&
+	    rmq_bytes_contain((struct rmq_bytes){ text.len - END + 3, at }, "\nEND "))
+		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the file was changed: it has CRLF line ends, or text after "
+		    "its checksum");
 	if (last == NULL || memcmp(last, "END ", 4) != 0 || at[text.len - 1] != '\n')
 		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the end of the file is missing");
 	make_end(end, at, text.len - END);

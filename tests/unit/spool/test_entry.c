@@ -84,6 +84,19 @@ test_a_file_that_was_changed(void **state)
 		}
 }
 
+static void
+test_a_trailing_blank_line(void **state)
+{
+	struct rmq_error why;
+	struct entry e;
+
+	(void)state;
+	text.data[text.len - 1] = '\n';
+	assert_false(entry_read(&e, (struct rmq_bytes){ text.len, text.data }, &why));
+	assert_string_equal(why.text, "the file was changed: it has CRLF line ends, or text after its checksum");
+	text.data[text.len - 1] = '\0';
+}
+
 int
 main(void)
 {
@@ -91,6 +104,7 @@ main(void)
 		cmocka_unit_test(test_every_message_comes_back),
 		cmocka_unit_test(test_a_file_that_was_cut),
 		cmocka_unit_test(test_a_file_that_was_changed),
+		cmocka_unit_test(test_a_trailing_blank_line),
 	};
 
 	return cmocka_run_group_tests(tests, set_up, clean_up);
