@@ -112,7 +112,7 @@ expect_lines() { # NAME LINE...
 	[ "$output" = "" ]
 	run -64 emit_log --require-route=perhaps x
 	[ "$output" = "emit_log: --require-route=perhaps: must be yes, no or warn (see emit_log --help)" ]
-	run -64 emit_log --require-route --require-route=no x
+	run -0 emit_log --require-route --require-route=no x
 }
 
 @test "exchanges are transient unless --durable, and a different durability will do" {
