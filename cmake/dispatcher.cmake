@@ -13,5 +13,5 @@ set_property(GLOBAL APPEND PROPERTY TOOLS rmq)
 set_property(GLOBAL APPEND PROPERTY TOOL_NAMES rmq)
 
 if(MANPAGES)
-  add_page(rmq dispatcher rmq)
+  add_page(rmq.1 rmq)
 endif()

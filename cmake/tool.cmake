@@ -7,13 +7,9 @@ set(PROGRAM_PREFIX "" CACHE STRING "Put this before each installed name")
 # and in BINDIR those that no package of Debian has.
 option(PLAIN_NAMES "Install the names without the prefix beside those with it" OFF)
 set(GREEDY_NAMES send receive worker move queue exchange spool expect fleet)
-option(MANPAGES "Make manual pages; runs the programs just built" ON)
+option(MANPAGES "Install manual pages" ON)
 if(CMAKE_CROSSCOMPILING AND NOT CMAKE_CROSSCOMPILING_EMULATOR)
   set(CANNOT_RUN ON)
-endif()
-if(MANPAGES AND CANNOT_RUN)
-  message(STATUS "no emulator for ${CMAKE_SYSTEM_PROCESSOR}: no manual pages")
-  set(MANPAGES OFF)
 endif()
 
 # Debian's amqp-tools has these; nothing of ours may take their place.
@@ -94,59 +90,33 @@ function(add_tool tool)
   set_property(GLOBAL APPEND PROPERTY TOOL_NAMES ${PROGRAM_PREFIX}${tool} ${links})
 
   if(MANPAGES)
-    add_page(${tool} ${tool} ${PROGRAM_PREFIX}${tool} ${links})
+    add_page(${tool}.1 ${PROGRAM_PREFIX}${tool} ${links})
   endif()
 endfunction()
 
-# The manual: prose from man/TOOL.1.in, @OPTIONS@ from the program itself, which `target` builds.
-# It is installed as `name`, with links under the further names.
-function(add_page tool target name)
+# Installs man/PAGE.in, which scripts/docs generates, as `name`, with links under the further names.
+function(add_page page name)
   set(dir ${CMAKE_BINARY_DIR}/man)
-  set(page ${dir}/${name}.1)
-  set(prose ${PROJECT_SOURCE_DIR}/man/${tool}.1.in)
-  set(script ${PROJECT_SOURCE_DIR}/cmake/page.cmake)
-  file(MAKE_DIRECTORY ${dir})
-  add_custom_command(OUTPUT ${page}
-    COMMAND ${target} --help=mdoc > ${page}.options
-    COMMAND ${CMAKE_COMMAND} -DIN=${prose} -DOUT=${page} -DPREFIX=${PROGRAM_PREFIX}
-      -DOPTIONS=${page}.options -P ${script}
-    DEPENDS ${target} ${prose} ${script} VERBATIM)
-  add_custom_target(${tool}-page ALL DEPENDS ${page})
-  install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
-  list(TRANSFORM ARGN APPEND .1)
-  install_links(${dir} ${CMAKE_INSTALL_MANDIR}/man1 ${name}.1 ${ARGN})
+  set(PREFIX ${PROGRAM_PREFIX})
+  string(TOUPPER "${PROGRAM_PREFIX}" TITLE)
+  string(REGEX MATCH [0-9]$ section ${page})
+  configure_file(${PROJECT_SOURCE_DIR}/man/${page}.in ${dir}/${name}.${section} @ONLY)
+  install(FILES ${dir}/${name}.${section} DESTINATION ${CMAKE_INSTALL_MANDIR}/man${section})
+  list(TRANSFORM ARGN APPEND .${section})
+  install_links(${dir} ${CMAKE_INSTALL_MANDIR}/man${section} ${name}.${section} ${ARGN})
 endfunction()
 
 # Pages that belong to no single program.
 function(install_shared_pages)
-  set(PREFIX ${PROGRAM_PREFIX})
-  set(SHORT_NAMES "")
-  if(PROGRAM_PREFIX AND PLAIN_NAMES)
-    set(plain ${CMAKE_INSTALL_FULL_LIBEXECDIR}/rmq-tools)
-    file(READ man/short-names.in note)
-    string(STRIP "${note}" note)
-    string(CONFIGURE "\n${note}" SHORT_NAMES @ONLY)
-  endif()
-  foreach(page IN LISTS ARGN)
-    configure_file(man/${page}.in ${CMAKE_BINARY_DIR}/man/${page} @ONLY)
-    string(REGEX MATCH [57]$ section ${page})
-    install(FILES ${CMAKE_BINARY_DIR}/man/${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man${section})
-  endforeach()
-endfunction()
-
-# Target `html`: all pages for a browser, in html/ of the build, if mandoc is there.
-function(add_html)
-  find_program(MANDOC mandoc)
-  get_property(tools GLOBAL PROPERTY TOOLS)
-  list(TRANSFORM tools APPEND -page OUTPUT_VARIABLE pages)
-  if(NOT MANPAGES OR NOT MANDOC)
+  if(NOT MANPAGES)
     return()
   endif()
-  add_custom_target(html
-    COMMAND ${CMAKE_COMMAND} -DMANDOC=${MANDOC} -DMAN=${CMAKE_BINARY_DIR}/man -DOUT=${CMAKE_BINARY_DIR}/html
-      -DSTYLE=${PROJECT_SOURCE_DIR}/man/manual.css -P ${PROJECT_SOURCE_DIR}/cmake/html.cmake
-    VERBATIM)
-  add_dependencies(html ${pages})
+  file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/man/*.[57].in)
+  foreach(source IN LISTS sources)
+    get_filename_component(page ${source} NAME_WLE)
+    get_filename_component(name ${source} NAME_WE)
+    add_page(${page} ${name})
+  endforeach()
 endfunction()
 
 # bash and fish look for a file by the command's name, zsh reads the names in the file.

@@ -4,11 +4,10 @@
 
 usage: session.py PAGE [SECTION]
 
-PAGE is Markdown or mdoc. A block of commands, between ```sh and ``` or in a display that is indented once, is a
-terminal; "# => TEXT" in it is a line that it shows, "..." in that is anything. What has not ended after two seconds
-stays until the section ends, and gets a Ctrl+C then. Standard error is on the terminal too, so a block without such
-lines is one that shows nothing. Files that the page speaks of are in the working directory; a display that is
-indented twice is another file, and no command.
+PAGE is Markdown. A block of commands between ```sh and ``` is a terminal; "# => TEXT" in it is a line that it shows,
+"..." in that is anything. A program that announces that it waits stays until the section ends, and gets a Ctrl+C then.
+Standard error is on the terminal too, so a block without such lines is one that shows nothing. Files that the page
+speaks of are in the working directory.
 """
 
 import os
@@ -39,29 +38,6 @@ def sections_of_markdown(text):
             block.append(line)
         elif line.startswith("#"):
             sections.append((line.lstrip("# "), []))
-    return sections
-
-
-def plain(line):
-    """A line of an mdoc display as it is on the page; none of our displays need more."""
-    line = line.replace("@PREFIX@", "").replace(r"\&", "").replace(r"\-", "-").replace(r"\(aq", "'")
-    return line.replace(r"\e", "\\")
-
-
-def sections_of_mdoc(text):
-    sections, block = [("", [])], None
-    for line in text.splitlines():
-        if line.startswith((".Sh ", ".Ss ")):
-            sections.append((line[4:], []))
-        elif line == ".Bd -literal -offset indent":
-            block = []
-            sections[-1][1].append(block)
-        elif line == ".Ed":
-            block = None
-        elif line.startswith(".Dl "):
-            sections[-1][1].append([plain(line[4:])])
-        elif block is not None:
-            block.append(plain(line))
     return sections
 
 
@@ -123,7 +99,7 @@ def await_that(condition, seconds):
 
 def is_set_up(terminal):
     """It has ended, or says that it waits."""
-    return terminal.ended() or any("Waiting for" in line for line in terminal.shown())
+    return terminal.ended() or any("Waiting for" in line or " at once: " in line for line in terminal.shown())
 
 
 def complaint(terminal, what):
@@ -138,7 +114,7 @@ def play(title, blocks):
     for lines in blocks:
         print("\n".join(lines))
         terminal = Terminal(lines)
-        await_that(lambda: is_set_up(terminal), 2)  # pylint: disable=cell-var-from-loop
+        await_that(lambda: is_set_up(terminal), 3 * PATIENCE)  # pylint: disable=cell-var-from-loop
         staying.append(terminal)
         if terminal.ended() and (terminal.status != 0 or not terminal.is_right()):
             return complaint(terminal, f"this ends with {terminal.status}")
@@ -166,7 +142,7 @@ def main():
     page = sys.argv[1]
     with open(page, encoding="utf-8") as file:
         text = file.read()
-    sections = sections_of_markdown(text) if page.endswith(".md") else sections_of_mdoc(text)
+    sections = sections_of_markdown(text)
     played = 0
     for title, blocks in sections:
         if not blocks or (len(sys.argv) > 2 and sys.argv[2] not in title):

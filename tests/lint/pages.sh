@@ -1,14 +1,14 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# Each finished page is mdoc without a warning, reads the same by mandoc and by
-# groff, says of the program what the program says of itself, names each option
-# that it has, and no option that it has not.  $RMQ_BIN, $RMQ_MAN: the build's.
+# Each manual page agrees with its source in docs/ and with the option tables, has no warning, and reads the same by
+# mandoc and by groff. A program's page names no option that the program lacks. $RMQ_BIN, $RMQ_MAN: the build's.
 
 command -v mandoc > /dev/null || exit 77
 bad=0
+scripts/docs --check || bad=1
 
 # Long options, one a line, of a finished page and of what a program says for one. A page may name these of others.
-others="(publish|emit_log[a-z_]*) --spool|move --to-origin|worker('s)? --(fleet|grace)"
+others="(send|publish|emit_log_topic -e amq.topic) --spool|move --to-origin|worker --fleet|send -J --restore"
 options_of_page() {
 	mandoc -Tascii -O width=1000 "$1" | col -b | sed -E "s/$others//g" |
 	grep -oE '(^|[[:space:](,])--[a-z][a-z-]+' | grep -oE -- '--[a-z-]+' | sort -u
@@ -27,19 +27,12 @@ letters() {
 
 check_groff() {
 	command -v groff > /dev/null || return 0
-	groff -mdoc -ww -Tascii -P-c -rHY=0 -rU0 "$1" 2> "$tmp/said" | letters > "$tmp/groff"
+	groff -man -ww -Tascii -P-c -rHY=0 -rU0 "$1" 2> "$tmp/said" | letters > "$tmp/groff"
 	grep -v 'cannot adjust line' "$tmp/said" > "$tmp/warnings" # a long word, and a short line before it
 	mandoc -Tascii "$1" | letters > "$tmp/mandoc"
 	diff "$tmp/mandoc" "$tmp/groff" > "$tmp/diff" && [ ! -s "$tmp/warnings" ] && return
 	echo "$1 is not the same by mandoc (<) and by groff (>)" >&2
 	cat "$tmp/warnings" "$tmp/diff" >&2
-	bad=1
-}
-
-check_about() {
-	about=$("$2" --help | sed -n 2p)
-	grep -qxF ".Nd $about" "$1" && return
-	echo "$1 does not say \"$about\" in its NAME" >&2
 	bad=1
 }
 
@@ -65,7 +58,6 @@ for page in "$RMQ_MAN"/*.[157]; do
 	fi
 	name=$(basename "$page" .1)
 	[ -x "$RMQ_BIN/$name" ] || continue
-	check_about "$page" "$RMQ_BIN/$name"
 	check_options "$page" "$RMQ_BIN/$name"
 done
 exit "$bad"

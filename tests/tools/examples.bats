@@ -3,7 +3,7 @@
 # The examples of README.md and of the manual work as they are written.
 #
 # README.md and the pages that are not about one program tell what terminals show: tests/session.py sees to these.
-# Elsewhere an example is a command line in a display under a page's Examples. Each runs in a directory with the files
+# Elsewhere an example is a command line in an sh block of docs/reference/. Each runs in a directory with the files
 # that examples speak of, on a broker with their queues and listeners. It must exit 0 and be silent on standard error.
 # What receives must print something, what emits must be heard, what serves must answer. What does not end by itself is
 # ended as a person would do it.
@@ -17,7 +17,6 @@ setup_file() {
 	new_vhost
 	export BROKER_URL=$AMQP_URL QUEUE=orders
 	exchange declare orders topic
-	listen_to_all
 }
 
 # What examples declare and leave behind.
@@ -25,7 +24,7 @@ drop_all() {
 	drop copies payments orders task_queue hello files pictures results archive app_archive events \
 		tasks tasks.retry.1m tasks.dead old-orders failed-tasks failed invoices rpc_queue \
 		greetings numbers urgent checks tasks.retry.5s tasks.retry.30s tasks.retry.5m reminders.later reminders seen \
-		errors stock stock-copy rows rehearsal
+		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead shop.retry.{5s,30s,5m}
 }
 
 teardown_file() { drop_all; }
@@ -72,10 +71,8 @@ make_files() {
 
 # --- where examples are ---------------------------------------------------------------------------
 
-# As a reader sees them: a display is indented further than the text around it.
-page_lines() { # SOURCE
-	sed 's/@PREFIX@//g' "$1" | mandoc -Tascii -O width=1000 | col -b | expand |
-		sed -n '/^   Examples$/,/^ \{0,3\}[^ ]/s/^           //p'
+page_lines() { # PAGE
+	awk '/^```/ { inside = $0 == "```sh"; next } inside' "$1"
 }
 
 # Lines to whole commands, each ended by a NUL byte.
@@ -97,9 +94,8 @@ commands() {
 receives() { [[ $1 =~ (^|[^.[:alnum:]])(receive|worker)([^[:alnum:].]|$) && $1 != *--setup* ]]; }
 serves() { [[ $1 =~ rpc[-_]serve ]]; }
 calls() { [[ $1 =~ rpc[-_](call|client) ]]; }
-follows() { [[ $1 == *'tail -F '* ]]; }
 emits() { [[ $1 =~ emit[-_]log ]]; }
-steers() { [[ $1 == 'fleet '* ]]; }
+steers() { [[ ${1#rmq } == 'fleet '* ]]; }
 
 fill_queues() { # COMMAND
 	send -q orders -l <<<$'17\n18'
@@ -162,7 +158,7 @@ ended() { gone "$example_pid"; }
 
 # It has ended; or it is of a kind that need not end, has done something, and had time for more.
 had_time() { # COMMAND
-	ended || { serves "$1" && answers; } || { [ "$SECONDS" -ge 2 ] && { follows "$1" || { receives "$1" && printed; }; }; }
+	ended || { serves "$1" && answers; } || { [ "$SECONDS" -ge 2 ] && receives "$1" && printed; }
 }
 
 children() { # PID
@@ -217,45 +213,62 @@ alone() { # COMMAND...
 	drop_all
 	"$@"
 	drop_all
-	listen_to_all
 }
 
-# A page whose displays are terminals.
+# A page whose sh blocks are terminals.
 walk() { # PAGE
 	alone /usr/bin/python3 "$tests/session.py" "$1"
 }
 
-@test "rmq-tools-tutorial(7)" {
-	walk "$root/man/rmq-tools-tutorial.7.in"
+@test "the pages by topic" {
+	command -v jq >/dev/null || skip "no jq"
+	local page
+	for page in "$root"/docs/*.md; do
+		if [[ $page != */recipes.md && -n $(page_lines "$page") ]]; then walk "$page"; fi
+	done
 }
 
-@test "rmq-tools-envelope(5)" {
+@test "the recipes" {
 	command -v jq >/dev/null || skip "no jq"
-	walk "$root/man/rmq-tools-envelope.5.in"
+	printf '{"payload": "disk is %s", "received_at": %s}\n' slow 1795417200.250 gone 1795417203 >incident.json
+	printf one >rabtap-1.dat
+	echo '{"Exchange": "", "RoutingKey": "k", "DeliveryMode": 2, "DeliveryTag": 1, "Headers": null, "Body": ""}' >rabtap-1.json
+	printf two >msg-0000
+	echo '{"headers": null, "properties": {"timestamp": "2026-11-23 08:00:00 +0100 CET"}}' >msg-0000-headers+properties.json
+	drop_all
+	/usr/bin/python3 "$tests/session.py" "$root/docs/recipes.md"
+	[ "$(receive -q rehearsal --until-empty)" = $'disk is slow\ndisk is gone' ]
+	[ "$(receive -q imported --until-empty -F '%s:%T ')" = 'one: two:1795417200 ' ]
+	drop_all
 }
 
-@test "rmq-tools-cookbook(7)" {
+@test "the recipe for the journal" {
 	command -v jq >/dev/null || skip "no jq"
-	walk "$root/man/rmq-tools-cookbook.7.in"
+	# shellcheck disable=SC2317,SC2329 # the recipe calls it
+	journalctl() {
+		printf '%s\n' '{"MESSAGE": "two\nlines", "PRIORITY": "3", "SYSLOG_IDENTIFIER": "app"}' '{"MESSAGE": null}' \
+			'{"MESSAGE": [27, 91, 51, 49, 109, 195, 182, 107], "SYSLOG_FACILITY": "9", "_COMM": "job"}'
+	}
+	receive_logs_topic -e app_logs --durable -q journal --until-empty '#'
+	eval "$(sed -n "/^journalctl/,/emit_log/{ s|/usr/share/doc/rmq-tools|\"\$root\"|; p; }" "$root/docs/recipes.md")"
+	[ "$(receive -q journal --until-empty -F '%r %s|')" = $'daemon.error app: two\nlines|cron.info job: ök|' ]
 }
 
 @test "a worker with the arguments of its pod" {
 	command -v jq >/dev/null || skip "no jq"
 	local -a args
-	mapfile -t args < <(sed -n 's/^ *command: //p' "$root/man/rmq-tools-cookbook.7.in" | jq -r '.[]' | sed 's|^/|./|')
+	mapfile -t args < <(sed -n 's/^ *command: //p' "$root/docs/deployment.md" | jq -r '.[]' | sed 's|^/|./|')
 	work-publish -q pictures 17.jpg
 	[ "$("${args[@]}")" = "resized 17.jpg" ]
 }
 
-@test "the page about running workers" {
-	command -v mandoc col >/dev/null || skip "no mandoc, or no col"
-	sed 's/@PREFIX@//g' "$root/man/rmq-worker.7.in" | mandoc -Tascii -O width=1000 | col -b | expand |
-		sed -n 's/^           \(worker \)/\1/p' | commands >../commands
-	run_examples ../commands
-}
-
-@test "README.md" {
-	walk "$root/README.md"
+@test "README.md, without files and without the short names that packages omit" {
+	local name
+	mkdir empty shadow
+	for name in send receive worker move queue exchange spool expect fleet; do
+		ln -s "$(type -P false)" "shadow/$name"
+	done
+	alone env -C empty PATH="$PWD/shadow:$PATH" /usr/bin/python3 "$tests/session.py" "$root/README.md"
 }
 
 @test "the picture in README.md" {
@@ -273,15 +286,16 @@ help_lines() {
 }
 
 @test "what -h shows" {
+	listen_to_all
 	worker --setup -q tasks
 	help_lines | commands >../commands
 	run_examples ../commands
 }
 
 @test "the manual's pages" {
-	command -v mandoc col >/dev/null || skip "no mandoc, or no col"
 	local page
-	for page in "$root"/man/*.1.in; do
+	listen_to_all
+	for page in "$root"/docs/reference/*.md; do
 		echo "== ${page##*/}"
 		page_lines "$page" | commands >../commands
 		run_examples ../commands

@@ -265,9 +265,8 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 # As cron and systemd would run them.
 @test "the crontab and the units of its page" {
 	queue declare "$q"
-	peer exchange topic_logs topic
-	queue bind "$q" topic_logs 'backup.*'
-	sed 's/@PREFIX@//g' "$root/man/spool.1.in" >page
+	queue bind "$q" amq.topic 'backup.*'
+	cp "$root/docs/reference/spool.md" page
 	mkdir bin
 	printf '#!/bin/sh\n' >bin/backup
 	printf '#!/bin/sh\ncat >>log\n' >bin/logger
@@ -277,10 +276,10 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	[ "$(wc -l <lines.txt)" -eq 2 ]
 	AMQP_URL=$closed sh -c "$(head -n 1 lines.txt)"
 	AMQP_URL=$closed sh -c "$(tail -n 1 lines.txt)"
-	grep -q '^spool flush: cannot connect to .*; 1 message waits$' log
+	grep -q '^rmq spool flush: cannot connect to .*; 1 message waits$' log
 	sh -c "$(tail -n 1 lines.txt)"
 	[ "$(get_pika "$q")" = web1 ]
-	keep emit_log_topic --spool kept backup.ok web2
+	keep emit_log_topic -e amq.topic --spool kept backup.ok web2
 	sh -c "$(sed -n 's|/var/lib/backup/outgoing|kept|; s/^ExecStart=//p' page)"
 	[ "$(get_pika "$q")" = web2 ]
 	command -v systemd-analyze >/dev/null || return 0
