@@ -63,6 +63,7 @@ supervise() {
 	await 10 test -s log
 	kill -USR1 "$w_pid"
 	await_log STATUS=paused supervisor.out
+	await_consumers 30 0 "$queue"
 	kill -USR1 "$w_pid"
 	await_log "STATUS=all jobs are busy" supervisor.out
 	touch go
