@@ -85,7 +85,7 @@ include(cmake/dispatcher.cmake)
 include(cmake/follow.cmake)
 include(cmake/management.cmake)
 
-install_shared_pages(rmq-tools.7 rmq-tools-cookbook.7 rmq-tools-envelope.5 rmq-tools-tutorial.7 rmq-worker.7)
+install_shared_pages()
 install_completions()
 file(GLOB units RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS packaging/*.service.in)
 install_units(${units})
