@@ -68,7 +68,10 @@ is_expiration(struct rmq_bytes b)
 static bool
 put(amqp_basic_properties_t *to, const struct rmq_properties *from, struct rmq_error *e)
 {
-	for (const struct property *p = property_list; p->name != NULL; p++) {
+	/* Unrolled, the table folds into one test per property; this runs for every message. */
+#pragma GCC unroll 16
+	for (size_t i = 0; i < sizeof property_list / sizeof *property_list - 1; i++) {
+		const struct property *p = &property_list[i];
 		const void *field = properties_field(from, p);
 		void *theirs = (char *)to + p->theirs;
 		const struct rmq_bytes *s = field;
