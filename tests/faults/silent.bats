@@ -123,7 +123,7 @@ late='no answer from 127.0.0.1:*: timed out'
 @test "basic.qos and basic.consume" {
 	local never='worker: cannot take messages: no connection before the time limit: no answer from *: a reply did not come in time'
 	for method in 60.11 60.21; do
-		send -q "$q.$method" x # an answer may overtake consume-ok, and say that an empty queue is moved
+		send -q "$q.$method" --queue-type quorum x # an answer may overtake consume-ok, and say that an empty queue is moved
 		cat <<-EOS
 			$method | 69 | 6 | receive --connect-timeout 2 -q $q | receive: $late
 			$method | 69 | 6 | receive_logs --connect-timeout 2 | receive_logs: $late
