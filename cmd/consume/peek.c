@@ -32,6 +32,8 @@ peek_check(void)
 {
 	const struct output_options *o = &output_options;
 
+	if (force && !peek_only)
+		tool_usage("--force is for --peek");
 	if (peek_only && limit_options.count > UINT16_MAX)
 		tool_usage("--peek can look at %d messages at most", UINT16_MAX);
 	if (peek_only && bookmark_file != NULL)

@@ -153,6 +153,8 @@ spawn_looker() { # MESSAGES
 }
 
 @test "what does not go with it is 64" {
+	run -64 receive -q "$q" --force --until-empty
+	[ "$output" = 'receive: --force is for --peek (see receive --help)' ]
 	run -64 look -A
 	[ "$output" = 'receive: --no-ack and --peek exclude each other (see receive --help)' ]
 	run -64 look -c 65536
