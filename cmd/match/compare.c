@@ -86,12 +86,21 @@ compare_numbers(struct rmq_bytes a, struct rmq_bytes b, int *order)
 	return valid;
 }
 
+/* As seconds since 1970, neither 20261123 nor a count of milliseconds is the date that it stands for. */
+static bool
+parse_date(const char *text, struct rmq_date *date)
+{
+	bool basic_day = strlen(text) == 8 && strspn(text, "0123456789") == 8;
+
+	return !basic_day && rmq_date_parse(text, date) && !date_is_milliseconds(date);
+}
+
 bool
 compare_dates(struct rmq_bytes a, struct rmq_bytes b, int *order)
 {
 	char *left = to_string(a), *right = to_string(b);
 	struct rmq_date x, y;
-	bool valid = rmq_date_parse(left, &x) && rmq_date_parse(right, &y) && !date_is_milliseconds(&x);
+	bool valid = parse_date(left, &x) && rmq_date_parse(right, &y);
 
 	if (valid)
 		*order = x.seconds != y.seconds ? ORDER(x.seconds, y.seconds) : ORDER(x.nanoseconds, y.nanoseconds);

@@ -91,7 +91,7 @@ test(const struct condition *c, const struct selector_value *value)
 	if (value->kind == SELECTED_NOT_JSON)
 		return c->test == TEST_PRESENT && c->selector.path.count == 0 ? CONDITION_FALSE : CONDITION_NOT_JSON;
 	if (value->kind == SELECTED_NOTHING)
-		return CONDITION_FALSE;
+		return c->selector.ambiguous ? CONDITION_AMBIGUOUS : CONDITION_FALSE;
 	switch (c->test) {
 	case TEST_PRESENT:
 		return CONDITION_TRUE;

@@ -28,11 +28,12 @@ struct condition {
 	struct condition *alternative;
 };
 
-/* Negation does not turn the last two into a match. */
+/* Negation does not turn the last three into a match. */
 enum condition_verdict {
 	CONDITION_FALSE,
 	CONDITION_TRUE,
 	CONDITION_NOT_JSON,	/* a path into a body that is not JSON */
+	CONDITION_AMBIGUOUS,	/* the field is absent, and its name may be a mistake */
 	CONDITION_WRONG_TYPE	/* JSON's "17" against 17, or the order of a word and a number */
 };
 

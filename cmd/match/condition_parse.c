@@ -7,6 +7,8 @@
 
 #include "match/condition.h"
 #include "match/memory.h"
+#include "match/mistakes.h"
+#include "match/scan.h"
 #include "message/pairs.h"
 
 struct symbol {
@@ -42,17 +44,6 @@ symbol_at(const char *text)
 	return symbol;
 }
 
-/* True for the rest of "!==", "=~", "=<" or "<>", but not for values such as "~/file" and "<id@host>". */
-static bool
-continues_operator(const char *value)
-{
-	if (*value == '~')
-		return value[1] != '/';
-	if (*value == '<')
-		return strpbrk(value, ">*") == NULL;
-	return *value == '=' || *value == '>' || (*value == '!' && value[1] == ' ');
-}
-
 static const char *
 check_order(const struct condition *c)
 {
@@ -76,6 +67,37 @@ strip_type(struct rmq_bytes *name, enum rmq_type *type)
 	return true;
 }
 
+/* "region eu" may lack its operator.  The absence of a field with an ambiguous name could never be established. */
+static const char *
+check_presence(struct condition *c)
+{
+	struct selector *s = &c->selector;
+
+	if (strncmp(s->name, "header:", strlen("header:")) != 0 && s->name[selector_span(s->name, blanks)] != '\0') {
+		if (mistake_word_operator(s->name))
+			return needs_operator;
+		s->ambiguous = s->ambiguous || !c->negated;
+	}
+	return s->ambiguous && c->negated ? "write an unusual name as header:\"NAME\" or .\"NAME\"" : NULL;
+}
+
+/*
+ * Whether blanks and quotes belong to a value whose operator has no blank before it.  "name=eu " must not select "eu",
+ * nor "name~* " everything; and expect -H NAME=VALUE means what it means to a sender.
+ */
+static bool
+is_literal(const struct condition *c, const char *value, bool fields_only)
+{
+	size_t len = strlen(value);
+
+	if (c->test >= TEST_LESS || (c->selector.kind == SELECTOR_PATH && scan_document(rmq_bytes(value)).data != NULL))
+		return false;
+	if (c->test == TEST_GLOB && strchr(value, '*') != NULL && strspn(value, "*\"' \t\r\n") == len)
+		return true;
+	return !c->negated && ((fields_only && c->test == TEST_EQUAL && value[-2] != '=') ||
+	    (len > 0 && isspace((unsigned char)value[len - 1])));
+}
+
 static const char *
 parse_operator_form(struct condition *c, const char *text, bool fields_only)
 {
@@ -87,10 +109,13 @@ parse_operator_form(struct condition *c, const char *text, bool fields_only)
 	if ((wrong = selector_parse(&c->selector, name.data, name.len, fields_only)) != NULL)
 		return wrong;
 	if (c->test == TEST_PRESENT)
-		return strncmp(text, "header:", strlen("header:")) != 0 && selector_span(text, blanks) < name.len ?
-		    needs_operator : NULL;
-	if (continues_operator(value))
+		return check_presence(c);
+	if (mistake_in_operator(symbol_at(at)->text, value))
 		return needs_operator;
+	if (!isblank((unsigned char)at[-1]) && is_literal(c, value, fields_only)) {
+		operand_set_literal(&c->operand, value);
+		return NULL;
+	}
 	return operand_parse(&c->operand, value, c->selector.kind == SELECTOR_PATH && c->test != TEST_GLOB);
 }
 
@@ -142,7 +167,8 @@ add_alternative(struct condition *c, const char *text)
 	if (parse_operator_form(c->alternative, text, *text != '.') != NULL || check_order(c->alternative) != NULL) {
 		condition_free(c->alternative);
 		c->alternative = NULL;
-	}
+	} else
+		c->alternative->selector.ambiguous = false;	/* its absence is normal */
 }
 
 static const char *
@@ -153,6 +179,8 @@ parse(struct condition *c, const char *text, bool fields_only)
 	enum rmq_type type;
 
 	if (*at != '\0' && strip_type(&name, &type)) {
+		if (symbol_at(at)->test == TEST_GLOB && type != RMQ_STRING && type != RMQ_BYTES)
+			return parse_operator_form(c, text, fields_only);	/* event:time~2026-* */
 		add_alternative(c, text);
 		return parse_typed_form(c, name, type, at, fields_only);
 	}

@@ -160,6 +160,8 @@ complete_stage(struct hooks *h, struct entry *e, enum capture_state state)
 		finish(e, HOOKS_SKIPPED);
 	else if (code != 0)
 		report_failure(h, e, state, code);
+	else if (e->result.body.len == 0 && e->result.delivery.body.len > 0)	/* as after jq's select() */
+		fail(h, e, EX_DATAERR, "cannot transform a message: the command printed nothing");
 	else if (e->stage == JUDGE && h->config.transform != NULL)
 		e->stage = TRANSFORM;
 	else

@@ -4,8 +4,8 @@
  *
  * Deliveries are queued with hooks_submit() and come out of hooks_next() in the same order.  One command runs at a
  * time, with the body as its standard input and the environment of process/environ.h.  The judge selects a message
- * with status 0 and skips it with 1; the output of the transform replaces the body of a selected message.  Nothing
- * is acknowledged here, and no signal is used.
+ * with status 0 and skips it with 1; the output of the transform replaces the body of a selected message, and may
+ * be empty only if the body is.  Nothing is acknowledged here, and no signal is used.
  *
  *	while (hooks_next(hooks, mq, &result))
  *		handle(&result);

@@ -22,6 +22,7 @@ match_add(const struct opt *o, char *arg)
 	return NULL;
 }
 
+/* An ambiguous name is reported by its selector. */
 static void
 warn_undecided(const char *name, enum condition_verdict verdict)
 {
@@ -32,7 +33,7 @@ warn_undecided(const char *name, enum condition_verdict verdict)
 	warned[verdict] = true;
 	if (verdict == CONDITION_NOT_JSON)
 		tool_warn("warning: skipping messages whose body is not JSON: cannot test %s", name);
-	else
+	else if (verdict == CONDITION_WRONG_TYPE)
 		tool_warn("warning: skipping messages in which %s has another type than the filter's value "
 		    "(17 is a number, \"17\" a string)", name);
 }

@@ -6,6 +6,7 @@
 
 #include "match/compare.h"
 #include "match/memory.h"
+#include "match/mistakes.h"
 #include "match/operand.h"
 #include "match/scan.h"
 #include "message/pairs.h"
@@ -37,19 +38,6 @@ is_quoted(const char *text, size_t len)
 	return len >= 2 && (*text == '"' || *text == '\'') && memchr(text + 1, *text, len - 1) == text + len - 1;
 }
 
-/* "eu && n > 3" is a second condition; "salt and pepper" is a value. */
-static bool
-has_second_condition(const char *text)
-{
-	static const char *const connectives[] = { "&&", "||", " and ", " or " };
-	const char *found;
-
-	for (size_t i = 0; i < sizeof connectives / sizeof *connectives; i++)
-		if ((found = strcasestr(text, connectives[i])) != NULL && strpbrk(found, "=~<>") != NULL)
-			return true;
-	return strstr(text, " && ") != NULL || strstr(text, " || ") != NULL;
-}
-
 static enum operand_kind
 guess_kind(struct rmq_bytes text)
 {
@@ -59,6 +47,12 @@ guess_kind(struct rmq_bytes text)
 	if (compare_numbers(text, text, &order))
 		return OPERAND_NUMBER;
 	return rmq_date_parse(text.data, &date) ? OPERAND_DATE : OPERAND_TEXT;
+}
+
+void
+operand_set_literal(struct operand *operand, const char *text)
+{
+	operand->kind = guess_kind(match_append(&operand->text, text, strlen(text)));
 }
 
 const char *
@@ -79,7 +73,7 @@ operand_parse(struct operand *operand, const char *text, bool json)
 		match_append(&operand->text, (const char *)value.data + 1, value.len - 2);
 		return NULL;
 	}
-	if (document.data == NULL && has_second_condition(text))
+	if (document.data == NULL && mistake_second_condition(text))
 		return "one condition only: repeat the option, use --judge, or quote the value";
 	operand->kind = guess_kind(match_append(&operand->text, value.data, value.len));
 	return NULL;
@@ -106,6 +100,9 @@ operand_parse_typed(struct operand *operand, const char *text, enum rmq_type typ
 		match_require_memory(rmq_table_get(table, "value", &storage));
 		match_append(&operand->text, storage.data, storage.len);
 		operand->kind = kind_of_type(type);
+	} else if (wrong == NULL && *text == '{' && rmq_table_get(table, "value", &storage)) {
+		/* A scalar with its type, such as {"$decimal":[2,1999]}. */
+		operand->kind = guess_kind(match_append(&operand->text, storage.data, storage.len));
 	} else if (wrong == NULL) {
 		match_require_memory(rmq_table_json(table, &storage));
 		set_json(operand, scan_member((struct rmq_bytes){ storage.len, storage.data }, rmq_bytes("value")));

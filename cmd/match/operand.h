@@ -17,6 +17,7 @@ struct operand {
 /* These fill an all-zero operand and return NULL, or what is wrong.  With json, double quotes allow escapes. */
 const char *operand_parse(struct operand *operand, const char *text, bool json);
 const char *operand_parse_typed(struct operand *operand, const char *text, enum rmq_type type);
+void	operand_set_literal(struct operand *operand, const char *text);	/* blanks and quotes are part of it */
 struct rmq_bytes operand_text(const struct operand *operand);
 void	operand_free(struct operand *operand);
 

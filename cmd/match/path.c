@@ -52,9 +52,9 @@ read_step(const char *text, struct path_step *step)
 		return NULL;
 	if (*text == '"')
 		return read_quoted(text, step);
-	len = strcspn(text, ".[]()\"'|&*?!,=~<> \t\r\n");
+	len = strcspn(text, ".[]\"|=~<> \t\r\n");
 	match_append(&step->name, text, len);
-	return len > 0 ? text + len : NULL;
+	return len > 0 && *text != '*' ? text + len : NULL;
 }
 
 bool

@@ -3,21 +3,15 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "match/memory.h"
+#include "match/mistakes.h"
 #include "match/scan.h"
 #include "match/selector.h"
 #include "message/pairs.h"
 #include "tool/tool.h"
 
 static const char header_prefix[] = "header:";
-
-static bool
-starts_with(const char *text, const char *prefix)
-{
-	return strncmp(text, prefix, strlen(prefix)) == 0;
-}
 
 size_t
 selector_span(const char *text, const char *delimiters)
@@ -31,37 +25,10 @@ selector_span(const char *text, const char *delimiters)
 	return len;
 }
 
-static bool
-has_keyword(const char *name)
-{
-	static const char *const keywords[] = { "and", "or", "not", "is" };
-	size_t len;
-
-	for (; *name != '\0'; name += len + (name[len] == ' ')) {
-		len = strcspn(name, " ");
-		for (size_t i = 0; i < sizeof keywords / sizeof *keywords; i++)
-			if (len == strlen(keywords[i]) && strncasecmp(name, keywords[i], len) == 0)
-				return true;
-	}
-	return false;
-}
-
-/* Syntax of other query languages would name a header that no message has, and "!=" would then select them all. */
-static bool
-is_foreign_syntax(const char *name)
-{
-	static const char *const prefixes[] = { "$.", "body.", "payload.", "header.", "headers.", "properties." };
-
-	for (size_t i = 0; i < sizeof prefixes / sizeof *prefixes; i++)
-		if (starts_with(name, prefixes[i]))
-			return true;
-	return strpbrk(name, "()[]{}\"'`\\|&!*?^,;=~<>") != NULL || (strchr(name, ' ') != NULL && has_keyword(name));
-}
-
 static const char *
 parse_field(struct selector *s, bool fields_only)
 {
-	bool prefixed = starts_with(s->name, header_prefix);
+	bool prefixed = strncmp(s->name, header_prefix, strlen(header_prefix)) == 0;
 	const char *name = s->name + (prefixed ? strlen(header_prefix) : 0);
 	struct rmq_bytes decoded;
 
@@ -70,8 +37,9 @@ parse_field(struct selector *s, bool fields_only)
 		s->field.header = match_append(&s->header, decoded.data, decoded.len).data;
 		return strlen(s->field.header) == decoded.len ? NULL : "a name cannot contain NUL";
 	}
-	if (*name == ' ' || (!prefixed && !fields_only && is_foreign_syntax(name)))
+	if (*name == ' ' || (!prefixed && !fields_only && mistake_in_name(name)))
 		return "not a property, a header, body or a .path; write an unusual header as header:\"NAME\"";
+	s->ambiguous = !prefixed && !fields_only && mistake_possible_in_name(name);
 	return field_find(&s->field, s->name);
 }
 
@@ -86,6 +54,7 @@ selector_parse(struct selector *s, const char *text, size_t len, bool fields_onl
 	s->kind = *s->name == '.' ? SELECTOR_PATH : SELECTOR_BODY;
 	if (s->kind == SELECTOR_PATH && !path_parse(&s->path, s->name))
 		return "not a path like .items[0].id or .\"any name\"";
+	s->ambiguous = s->name[selector_span(s->name, "()'&*?!,^+")] != '\0';
 	return NULL;
 }
 
@@ -172,14 +141,28 @@ warn_of_hidden_header(struct selector *s, const struct rmq_table *headers)
 	s->warned = true;
 }
 
+static void
+warn_of_ambiguous_name(struct selector *s)
+{
+	if (s->warned || !s->ambiguous)
+		return;
+	tool_warn("warning: a message has no field '%s'; write a path into the body like .items[0].id, "
+	    "and an unusual name as header:\"NAME\" or .\"NAME\"", s->name);
+	s->warned = true;
+}
+
 struct selector_value
 selector_get(struct selector *s, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
 	static const struct rmq_properties none;
+	struct selector_value value;
 
 	p = p != NULL ? p : &none;
 	warn_of_hidden_header(s, p->headers);
 	if (s->kind == SELECTOR_BODY)
 		return (struct selector_value){ SELECTED_STRING, d->body.len > 0 ? d->body : rmq_bytes("") };
-	return s->kind == SELECTOR_PATH ? get_path(s, d->body) : get_field(s, p, d);
+	value = s->kind == SELECTOR_PATH ? get_path(s, d->body) : get_field(s, p, d);
+	if (value.kind == SELECTED_NOTHING)
+		warn_of_ambiguous_name(s);
+	return value;
 }

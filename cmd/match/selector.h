@@ -24,7 +24,8 @@ struct selector {
 	struct path	 path;
 	struct rmq_buffer header;	/* a quoted name, decoded */
 	struct rmq_buffer json, text;	/* storage for the last value */
-	bool		 warned;	/* that it hides a header of the same name */
+	bool		 ambiguous;	/* the name may be a mistake, such as payload.id for .id */
+	bool		 warned;
 };
 
 struct selector_value {

@@ -2,6 +2,7 @@
 /*
  * Tables: their life and their entries.
  */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -157,6 +158,18 @@ rmq_table_has(const struct rmq_table *t, const char *name)
 	return table_find(table_amqp(t), rmq_bytes(name)) != NULL;
 }
 
+/* AMQP 0-9-1, 4.2.5.5: the number of places, and a signed value. */
+static bool
+add_decimal(struct rmq_buffer *text, amqp_decimal_t decimal)
+{
+	char digits[UINT8_MAX + sizeof "-0"];
+	size_t places = decimal.decimals;
+	size_t whole = (size_t)snprintf(digits, sizeof digits, "%.*d", (int)places + 1, (int)decimal.value) - places;
+
+	return rmq_buffer_add(text, digits, whole) &&
+	    (places == 0 || (rmq_buffer_add(text, ".", 1) && rmq_buffer_add(text, digits + whole, places)));
+}
+
 bool
 rmq_table_get(const struct rmq_table *t, const char *name, struct rmq_buffer *text)
 {
@@ -177,6 +190,8 @@ rmq_table_get(const struct rmq_table *t, const char *name, struct rmq_buffer *te
 		return number_add_float(text, entry->value.value.f32);
 	case AMQP_FIELD_KIND_F64:
 		return number_add_double(text, entry->value.value.f64);
+	case AMQP_FIELD_KIND_DECIMAL:
+		return add_decimal(text, entry->value.value.decimal);
 	default:
 		return value_type_by_kind(entry->value.kind) != NULL &&
 		    number_add_integer(text, value_integer(&entry->value));

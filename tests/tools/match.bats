@@ -61,3 +61,19 @@ peek() { receive --peek -q "$q" "$@"; }
 	[[ $output == *'cannot transform a message: yes printed more than 128 MiB'* ]]
 	[ "$(peek)" = "$body" ]
 }
+
+@test "a name that may be a mistyped path selects only messages that have such a header" {
+	send -q "$q" -H payload.id=c18 other
+	run -0 move --discard --filter 'payload.id!=c17' "$q"
+	[ "${lines[0]}" = "move: warning: a message has no field 'payload.id'; write a path into the body like .items[0].id, and an unusual name as header:\"NAME\" or .\"NAME\"" ]
+	[ "$(peek --filter 'region: eu' 2>&1)" = "$body" ]
+	await_depth 10 1 "$q"
+}
+
+@test "a transform without output fails, unless the body is empty" {
+	run -65 receive -q "$q" -c 1 --transform true
+	[ "$output" = 'receive: cannot transform a message: the command printed nothing' ]
+	[ "$(receive -q "$q" -c 1 -W 60)" = "$body" ]
+	send -q "$q" ''
+	receive -q "$q" -c 1 -W 60 --transform true
+}

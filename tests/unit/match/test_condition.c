@@ -22,7 +22,12 @@ static const char *const header_specs[] = { "region=eu", "n:int=5", "count=10", 
 	"ok:bool=1", "at:time=2026-11-23T07:00:00Z", "tags:json=[\"a\", 2]", "nothing:void=", "Name = value",
 	"Colon: a=b", "tight:x", "link:http://host/?a=b", "My Header=1", "urn:id:string=1", "version=1.10",
 	"etag=\"abc\"", "padded= x ", "reference=<id@host>", "file=~/x", "dish=salt and pepper", "m:int = 7",
-	"big:uint64=18446744073709551615", "raw:bytes=ab", "rule:string=>a && b", "time=1", "doc={\"a\":1}" };
+	"big:uint64=18446744073709551615", "raw:bytes=ab", "rule:string=>a && b", "time=1", "doc={\"a\":1}",
+	"$type=x", "a/b=1", "app.kubernetes.io/name=x", "@id=1", "Is Valid=1", "ok?=1", "{ns}name=1", "user's=1",
+	"op=>=", "range=>=1.2", "home=~", "tag=<none", "id=<1@host>", "run=make && make test", "why=late or <none>",
+	"payload.type=x", "$.mid=1", "size(kb)=1", "terms and conditions=1", "day=20261125",
+	"price:json={\"$decimal\":[2,1250]}", "debt:json={\"$decimal\":[3,4294967291]}",
+	"whole:json={\"$decimal\":[0,7]}", "tiny:json={\"$decimal\":[255,4294967295]}" };
 
 static struct rmq_properties properties = { .has = RMQ_HAS_TIMESTAMP, .timestamp = 1795417200 };
 static struct rmq_delivery delivery;
@@ -91,7 +96,10 @@ operators_on_headers_and_properties(void **state)
 	ASSERT_ALL(CONDITION_FALSE, "region != eu", "region!=\"eu\"", "region != 'eu'", "region!=eu\r", "region !~ e*",
 	    "region!~'e*'", "n>5", "n<5", "absent<1", "version=1.1", "n:int!=5", "region: us", "region:us",
 	    "tags:json=[\"a\"]", "tags!=[\"a\",2]", "tags~*", "timestamp<2026-11-23T07:00:00Z");
-	ASSERT_ALL(CONDITION_WRONG_TYPE, "region>3", "!region>3", "tags>1", "big>2026-01-01");
+	ASSERT_ALL(CONDITION_TRUE, "price=12.5", "price~12.50", "price>9", "debt~-0.005", "debt<0", "whole~7",
+	    "tiny=-1e-255");
+	ASSERT_ALL(CONDITION_FALSE, "price!=12.50", "price>12.5");
+	ASSERT_ALL(CONDITION_WRONG_TYPE, "day<2026-11-23", "region>3", "!region>3", "tags>1", "big>2026-01-01");
 }
 
 static void
@@ -102,6 +110,28 @@ headers_with_odd_names(void **state)
 	    "header:body=1", "\" \"", "urn:id", "urn:id=1", "header:urn:id", "dc:time=1", "header:time=1",
 	    "header:My Header", "urn:other!=1");
 	ASSERT_ALL(CONDITION_FALSE, "!urn:id", "urn:id!=1", "dc:time!=1", "body=1");
+}
+
+static void
+an_ambiguous_name_is_tested_only_where_it_exists(void **state)
+{
+	(void)state;
+	delivery.body = rmq_bytes("{\"id\": 1, \"ok?\": true, \"price(usd)\": 3}");
+	ASSERT_ALL(CONDITION_TRUE, "a[0]=1", "payload.type!=y", "payload.type", "My Header", "!No Header", "@id",
+	    "dc:time~?", ".ok?=true", ".price(usd)=3", "header:body.id!=1", ".\"id?\"!=1", "a/c!=1", "$other!=1");
+	ASSERT_ALL(CONDITION_AMBIGUOUS, "$.id!=1", "body.id!=1", "headers.n!=5", "items[0].id!=1", "a,b", "region eu",
+	    "len(region)!=2", "n and region!=eu", ".id?!=1", ".id+1!=2");
+	REFUSES("write an unusual name as header:\"NAME\" or .\"NAME\"", "!body.id", "!.id?");
+}
+
+static void
+blanks_and_quotes_that_belong_to_the_value(void **state)
+{
+	(void)state;
+	delivery.body = rmq_bytes("{\"id\": 1, \"name\": \"Bob\"}");
+	ASSERT_ALL(CONDITION_TRUE, "padded~* ", "region!~* ", "etag~\"*\"", "tag~<no*", "op~>*", "n=5 ", ".id=1 ");
+	ASSERT_ALL(CONDITION_FALSE, "region=eu ", "region!=eu ", "region~* ", "region~ *", "region~*\r",
+	    "region~\"*\"", ".name=Bob ");
 }
 
 static void
@@ -144,7 +174,7 @@ anything_else_is_refused(void **state)
 	REFUSES("the operator must be one of = == != ~ !~ < <= > >=", "a===1", "a!==1", "a<>1", "a=>1", "a=<1", "a=~x",
 	    "a~=x", "a>>1", "a =! 1", "region eq eu");
 	REFUSES("not a property, a header, body or a .path; write an unusual header as header:\"NAME\"", "(a!=1)",
-	    "not a=1", "!!a", "a ! = 1", "a^=x", "$.a!=1", "body.id!=1", "headers.a!=1", "{\"a\":1}", "'a!=1'", "a,b");
+	    "not a=1", "!!a", "a ! = 1", "a^=x", "a\\!=1", "a && b!=1", "{\"a\":1}", "'a!=1'");
 	REFUSES("not a path like .items[0].id or .\"any name\"", "..", ".a.", ".a..b", ".a[", ".a[]", ".a[x]", ".a[-1]",
 	    ".a[0", ".a[0]b", ".a b", ".a | length", ".\"a", ".\"a\"b", ".*!=1");
 	REFUSES("one condition only: repeat the option, use --judge, or quote the value", "a!=1 && b!=2",
@@ -202,6 +232,8 @@ main(void)
 		cmocka_unit_test(every_header_spelling_matches_its_header),
 		cmocka_unit_test(operators_on_headers_and_properties),
 		cmocka_unit_test(headers_with_odd_names),
+		cmocka_unit_test(an_ambiguous_name_is_tested_only_where_it_exists),
+		cmocka_unit_test(blanks_and_quotes_that_belong_to_the_value),
 		cmocka_unit_test(paths_into_the_body),
 		cmocka_unit_test(bodies_that_are_not_json),
 		cmocka_unit_test(anything_else_is_refused),

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: MIT */
+/* See mistakes.h. */
+
+#include <ctype.h>
+#include <string.h>
+
+#include "match/mistakes.h"
+
+#define OPERATOR_CHARACTERS "=~<>"
+
+static bool
+starts_with_any(const char *text, const char *const *prefixes)
+{
+	while (*prefixes != NULL && strncmp(text, *prefixes, strlen(*prefixes)) != 0)
+		prefixes++;
+	return *prefixes != NULL;
+}
+
+bool
+mistake_in_name(const char *name)
+{
+	static const char *const starts[] = { "!", "\"", "'", "`", "\\", "{\"", "not ", "NOT ", NULL };
+
+	if (*name == '\0')
+		return false;
+	return starts_with_any(name, starts) || (strspn(name, "([{") > 0 && strpbrk(name, ")]}") == NULL) ||
+	    strchr("!^\\", name[strlen(name) - 1]) != NULL || strpbrk(name, OPERATOR_CHARACTERS) != NULL ||
+	    strstr(name, "&&") != NULL || strstr(name, "||") != NULL;
+}
+
+bool
+mistake_possible_in_name(const char *name)
+{
+	static const char *const roots[] = { "$.", "body.", "payload.", "header.", "headers.", "properties.", NULL };
+
+	return starts_with_any(name, roots) || strpbrk(name, "([\"|&*,") != NULL || mistake_word_operator(name);
+}
+
+bool
+mistake_word_operator(const char *text)
+{
+	static const char *const words[] = { " and ", " or ", " not ", " is ", " in ", " eq ", " ne ", " lt ", " le ",
+	    " gt ", " ge ", " like ", " contains ", " matches " };
+
+	for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+		if (strcasestr(text, words[i]) != NULL)
+			return true;
+	return false;
+}
+
+/* These are values: ">=" alone, ">=1.2", "~/file", "<none", "<1@host>", and a pattern that starts with < or >. */
+bool
+mistake_in_operator(const char *symbol, const char *value)
+{
+	size_t len = strspn(value, OPERATOR_CHARACTERS);
+	bool ordering = *symbol == '<' || *symbol == '>';
+
+	if (len == 0)
+		return strncmp(value, "! ", 2) == 0;
+	if (ordering || value[len] == '\0')
+		return ordering;
+	if (*value == '=' || *value == '~')
+		return strncmp(value, "~/", 2) != 0;
+	if (strcmp(symbol, "=") != 0 || len > 1)
+		return false;
+	return *value == '>' || (!isalpha((unsigned char)value[1]) && strchr(value, '>') == NULL);
+}
+
+/* Whether a name and an operator come next; with or_presence, also a name that ends the text. */
+static bool
+starts_with_condition(const char *text, bool or_presence)
+{
+	size_t len;
+
+	text += strspn(text, " !(");
+	len = strcspn(text, " !&|" OPERATOR_CHARACTERS);
+	text += len + strspn(text + len, " !");
+	return len > 0 && (strspn(text, OPERATOR_CHARACTERS) > 0 || (or_presence && strchr("&|", *text) != NULL));
+}
+
+bool
+mistake_second_condition(const char *value)
+{
+	static const struct {
+		const char	*text;
+		bool		 or_presence;
+	} connectives[] = {
+		{ " && ", true }, { " || ", true }, { "&&" }, { "||" },
+		{ " and " }, { " or " }, { " and not " }, { " or not " }
+	};
+
+	for (size_t i = 0; i < sizeof connectives / sizeof *connectives; i++)
+		for (const char *at = value; (at = strcasestr(at, connectives[i].text)) != NULL; at++)
+			if (starts_with_condition(at + strlen(connectives[i].text), connectives[i].or_presence))
+				return true;
+	return false;
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * mistakes - recognize the syntax of other query languages in a condition
+ *
+ * Names and values can be any text, so most mistakes would be valid conditions that no message meets, and "!=" would
+ * then select every message.  Only what is unlikely to be a real name or value counts as a mistake.
+ */
+#ifndef MATCH_MISTAKES_H
+#define MATCH_MISTAKES_H
+
+#include <stdbool.h>
+
+bool	mistake_in_name(const char *name);		/* "(a", "not a", the "a^" of "a^=x" */
+bool	mistake_possible_in_name(const char *name);	/* "payload.id", "items[0]", "a and b" */
+bool	mistake_word_operator(const char *text);	/* "region eq eu" */
+/* Whether the value starts with the rest of an operator such as "!==", "=~", "=<" or "<>". */
+bool	mistake_in_operator(const char *symbol, const char *value);
+bool	mistake_second_condition(const char *value);	/* "eu && n > 3", but not "salt and pepper" */
+
+#endif
