@@ -208,11 +208,13 @@ use_context(void)
 static void
 find_management_url(void)
 {
-	char *variable = getenv("AMQP_MANAGEMENT_URL");
+	char *variable = getenv(urls_management_variable);
 	bool elsewhere = context != NULL || (urls_variable() != NULL && (given.count > 0 || overrides.server != NULL));
 
 	if (management_url == NULL && !elsewhere && variable != NULL && *variable != '\0')
 		management_url = urls_trim(check(strdup(variable)));
+	if (variable != NULL)
+		urls_hide_in_text(variable);
 	overrides.https = management_url != NULL && strncasecmp(management_url, "https://", 8) == 0;
 }
 

@@ -12,6 +12,7 @@
 #define WHITE_SPACE " \t\r\n"
 
 const char *const urls_variables[] = { "AMQP_URL", "RABBITMQ_URL", "CLOUDAMQP_URL", NULL };
+const char urls_management_variable[] = "AMQP_MANAGEMENT_URL";
 
 const char *
 urls_variable(void)
@@ -85,6 +86,26 @@ cut(char *list)
 		}
 	}
 	return NULL;
+}
+
+void
+urls_hide_in_text(char *text)
+{
+	static const char parameter[] = "password=";
+	char *end, *at, *secret;
+
+	for (; (text = strstr(text, "://")) != NULL; text = end) {
+		text += strlen("://");
+		end = text + strcspn(text, WHITE_SPACE);
+		for (at = end; at > text && *at != '@';)
+			at--;
+		for (secret = text; (secret = strstr(secret, parameter)) != NULL && secret < end;) {
+			secret += strlen(parameter);
+			memset(secret, 'x', strcspn(secret, "&" WHITE_SPACE));
+		}
+		if ((secret = memchr(text, ':', (size_t)(at - text))) != NULL)
+			memset(secret + 1, 'x', (size_t)(at - secret - 1));
+	}
 }
 
 void

@@ -21,6 +21,7 @@ struct urls {
 bool	urls_add(struct urls *, const char *list, struct rmq_error *);
 /* Overwrites what is secret in a list that was copied, as rmq_uri_hide() does, so that argv does not show it. */
 void	urls_hide(char *list);
+void	urls_hide_in_text(char *text);	/* the passwords of URLs of any scheme, as in a command line */
 /* Removes, in place, what an environment file leaves around a URL: a BOM, white space, a pair of quotes. */
 char	*urls_trim(char *text);
 
@@ -31,6 +32,7 @@ void	urls_put_host(FILE *out, const char *name, unsigned port);	/* HOST:PORT, IP
 
 /* Where a list may stand in the environment, in order; ends with NULL. */
 extern const char *const urls_variables[];
+extern const char urls_management_variable[];
 const char *urls_variable(void);	/* the first that has one; NULL: none */
 /* The environment can be read from outside, and children are not told of it. */
 void	urls_hide_variables(void);

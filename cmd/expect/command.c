@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "broker/connect.h"
 #include "broker/loop.h"
 #include "broker/urls.h"
 #include "expect/command.h"
@@ -53,23 +54,32 @@ find_variable(char **env, const char *name)
 	return env;
 }
 
-/* Sets AMQP_URL, and those of its synonyms that the command might read instead. */
+/* A NULL value means that there was no memory for it. */
+static void
+set_variable(struct command *c, const char *name, const char *value, bool add)
+{
+	char **variable = find_variable(c->env, name);
+
+	if (*variable == NULL && !add)
+		return;
+	free(*variable);
+	if (value == NULL || asprintf(variable, "%s=%s", name, value) == -1)
+		tool_fail(EX_OSERR, "cannot run %s: out of memory", *c->argv);
+}
+
+/* Sets AMQP_URL, and replaces the variables that would still lead the command, or this login, to another broker. */
 void
 command_set_broker(struct command *c, const struct rmq_config *config)
 {
-	char *url, **variable;
+	const char *management = connect_management_url();
+	char *url;
 
 	if (c->argv == NULL)
 		return;
 	url = urls_format(config->uris, config->nuris);
-	for (const char *const *name = urls_variables; *name != NULL; name++) {
-		variable = find_variable(c->env, *name);
-		if (*variable == NULL && name != urls_variables)
-			continue;
-		free(*variable);
-		if (url == NULL || asprintf(variable, "%s=%s", *name, url) == -1)
-			tool_fail(EX_OSERR, "cannot run %s: out of memory", *c->argv);
-	}
+	for (const char *const *name = urls_variables; *name != NULL; name++)
+		set_variable(c, *name, url, name == urls_variables);
+	set_variable(c, urls_management_variable, management != NULL ? management : "", false);
 	free(url);
 }
 

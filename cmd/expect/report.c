@@ -64,9 +64,11 @@ report_difference(struct watch *w)
 static void
 report_messages(struct watch *w)
 {
-	if (w->undecided)
+	if (w->undecided && sighting_has(&w->nearest, w->traits, FOUND_NOT_JSON))
 		result_fail(&w->result, EX_FEWER, "cannot tell whether a message fits: its body is not JSON "
 		    "(--filter . ignores such messages):");
+	else if (w->undecided)
+		result_fail(&w->result, EX_FEWER, "cannot tell whether a message fits: a value cannot be compared:");
 	else if (w->fit < (uint64_t)w->what->count)
 		report_missing(w);
 	else if (w->what->count > 0)

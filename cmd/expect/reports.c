@@ -8,6 +8,7 @@
 
 #include <rmq.h>
 
+#include "broker/urls.h"
 #include "expect/junit.h"
 #include "expect/reports.h"
 #include "tool/escape.h"
@@ -68,6 +69,7 @@ describe(const struct expect *what)
 		fprintf(to, "%s%s", word == what->command ? ": " : " ", *word);
 	if (fclose(to) == EOF)
 		fail_for_memory();
+	urls_hide_in_text(text);
 	return text;
 }
 

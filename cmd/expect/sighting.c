@@ -54,12 +54,18 @@ sighting_take(struct sighting *s, const struct traits *traits, struct rmq *mq, c
 }
 
 bool
-sighting_is_undecided(const struct sighting *s, const struct traits *traits)
+sighting_has(const struct sighting *s, const struct traits *traits, enum finding finding)
 {
 	for (size_t i = 0; i < traits->count; i++)
-		if (s->features[i].found == FOUND_OTHER || s->features[i].found == FOUND_NOTHING)
-			return false;
-	return s->distance > 0;
+		if (s->features[i].found == finding)
+			return true;
+	return false;
+}
+
+bool
+sighting_is_undecided(const struct sighting *s, const struct traits *traits)
+{
+	return s->distance > 0 && !sighting_has(s, traits, FOUND_OTHER) && !sighting_has(s, traits, FOUND_NOTHING);
 }
 
 static void

@@ -22,7 +22,8 @@ struct sighting {
 /* Without a ruling the judge is left out. */
 void	sighting_take(struct sighting *, const struct traits *, struct rmq *, const struct rmq_delivery *,
 	    const struct ruling *);
-/* True if the body is not JSON, and nothing else rules the message out. */
+bool	sighting_has(const struct sighting *sighting, const struct traits *traits, enum finding finding);
+/* True if a condition cannot be evaluated, and nothing else rules the message out. */
 bool	sighting_is_undecided(const struct sighting *sighting, const struct traits *traits);
 /* The differences; of no message, what is expected. */
 void	sighting_print(const struct sighting *, const struct traits *, FILE *);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "broker/urls.h"
 #include "expect/expect.h"
 #include "expect/routing.h"
 #include "expect/trait.h"
@@ -92,16 +93,19 @@ add_filter(const struct opt *o, char *arg)
 static const char *
 set_judge(const struct opt *o, char *arg)
 {
-	static char *words;
+	static char *words, *shown;
 
 	(void)o;
 	if (words_are_none(arg))
 		return "not a command";
 	free(traits.judge);
 	free(words);
+	free(shown);
 	words = match_allocated(strdup(arg));
 	traits.judge = match_allocated(words_split(words));
-	find_or_add(TRAIT_JUDGE, "judge")->value = rmq_bytes(arg);
+	shown = match_allocated(strdup(arg));
+	urls_hide_in_text(shown);
+	find_or_add(TRAIT_JUDGE, "judge")->value = rmq_bytes(shown);
 	return NULL;
 }
 
@@ -133,6 +137,14 @@ put(struct rmq_buffer *to, struct rmq_bytes text)
 	match_append(to, text.data, text.len);
 }
 
+/* PATH=VALUE asks for a type as well, so "17" does not fit 17. */
+static bool
+is_definite_mismatch(const struct condition *c, enum condition_verdict verdict)
+{
+	return verdict == CONDITION_FALSE ||
+	    (c->selector.kind == SELECTOR_PATH && c->test == TEST_EQUAL && !c->negated);
+}
+
 /* A JSON string is shown in quotes, to tell "17" from 17. */
 static enum finding
 look_at_condition(const struct trait *t, const struct arrival *a, struct rmq_buffer *came)
@@ -150,6 +162,8 @@ look_at_condition(const struct trait *t, const struct arrival *a, struct rmq_buf
 		return FOUND_SAME;
 	if (verdict == CONDITION_NOT_JSON)
 		return FOUND_NOT_JSON;
+	if (!is_definite_mismatch(t->condition, verdict))
+		return FOUND_INCOMPARABLE;
 	return value.kind == SELECTED_NOTHING ? FOUND_NOTHING : FOUND_OTHER;
 }
 

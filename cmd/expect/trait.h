@@ -39,7 +39,7 @@ struct arrival {
 	const struct ruling *ruling;	/* NULL: the judge was not asked */
 };
 
-enum finding { FOUND_NOTHING, FOUND_OTHER, FOUND_SAME, FOUND_NOT_ASKED, FOUND_NOT_JSON };
+enum finding { FOUND_NOTHING, FOUND_OTHER, FOUND_SAME, FOUND_NOT_ASKED, FOUND_NOT_JSON, FOUND_INCOMPARABLE };
 
 /* With --body, --body-json, --header and --judge, and then with what people want to see in any case. */
 const struct traits *traits_given(void);

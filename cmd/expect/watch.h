@@ -23,7 +23,7 @@ struct watch {
 	bool		 subscribing;	/* the consumer has been requested */
 	int64_t		 deadline;	/* negative: the binding does not stand yet */
 	uint64_t	 came, fit, judged;	/* messages */
-	bool		 undecided;	/* an exact count is unknown, because a body is not JSON */
+	bool		 undecided;	/* an exact count is unknown, because a condition cannot be evaluated */
 	struct sighting	 nearest;	/* of those that do not fit; or the one that fails an exact count */
 };
 

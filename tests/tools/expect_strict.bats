@@ -102,3 +102,28 @@ forbids() { # BODY OPTION...
 	LC_ALL=C forbids "Größe$(printf 'ö%.0s' {1..100})" --junit report.xml
 	grep -q 'body: Größeöö.*ö\.\.\.$' report.xml
 }
+
+@test "--none fails on a value that cannot be compared" {
+	for condition in '!.total>0' '.at>2026-01-01' body.total=1; do
+		run -1 expect --none -W 60 -e "$x" --filter "$condition" -- send -e "$x" '{"total":null,"at":1795417200000}'
+		[[ $output == *'expect: cannot tell whether a message fits: a value cannot be compared:'* ]]
+	done
+}
+
+@test "-H NAME=VALUE is as literal as a sender's" {
+	expect -W 60 -e "$x" -H 'sql=a=1 and b=2' -- send -e "$x" -H 'sql=a=1 and b=2' hello
+	watch_lines 1 a hello -H 'routing-key="a"'
+	grep -Fx '+ routing-key: a' e.err
+}
+
+@test "reports do not show the passwords of URLs in commands" {
+	run -1 expect -W 0.1 -e "$x" --tap --junit report.xml --judge 'true https://u:Secret@h' -- \
+		true AMQP_URL=amqp://u:Secret@h/v 'amqps://h?password=Secret&depth=1' http://h:80/a
+	[[ $output == *'AMQP_URL=amqp://u:xxxxxx@h/v amqps://h?password=xxxxxx&depth=1 http://h:80/a'* ]]
+	[[ $output$(<report.xml) != *Secret* ]]
+}
+
+@test "the command does not inherit the management URL of another broker" {
+	AMQP_MANAGEMENT_URL=http://other.invalid expect -W 60 -e "$x" --url "$AMQP_URL" --body '[]' -- \
+		sh -c 'send -e "$0" "[$AMQP_MANAGEMENT_URL]"' "$x"
+}
