@@ -6,7 +6,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "message/name.h"
 #include "message/pairs.h"
 #include "message/properties.h"
 #include "message/trace.h"
@@ -67,7 +66,7 @@ const struct opt opt_message[] = {
 	    "messages are lost when the broker restarts", .value = 1 }
 
 #define REPLY_TO(letter) \
-	{ letter, "reply-to", "QUEUE", name_set, &reply_to, "queue for replies" }
+	{ letter, "reply-to", "QUEUE", opt_string, &reply_to, "queue for replies", .max = SHORT }
 
 const struct opt opt_delivery[] = { PERSISTENCE('p'), REPLY_TO('t'), { 0 } };
 const struct opt opt_log_delivery[] = { PERSISTENCE(0), REPLY_TO(0), { 0 } };
