@@ -39,6 +39,9 @@ symbol_at(const char *text)
 {
 	const struct symbol *symbol = symbols;
 
+	/* In "subject==?UTF-8?Q?a?=" the second = starts an encoded word (RFC 2047). */
+	if (strncmp(text, "==?", 3) == 0 && strstr(text, "?=") != NULL)
+		text++;
 	while (strncmp(text, symbol->text, strlen(symbol->text)) != 0)
 		symbol++;
 	return symbol;

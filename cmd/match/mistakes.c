@@ -48,7 +48,7 @@ mistake_word_operator(const char *text)
 	return false;
 }
 
-/* These are values: ">=" alone, ">=1.2", "~/file", "<none", "<1@host>", and a pattern that starts with < or >. */
+/* These are values: ">=" alone, ">=1.2", "~/file", "<none", "<1@host>", "=?UTF-8?", and the pattern "<*". */
 bool
 mistake_in_operator(const char *symbol, const char *value)
 {
@@ -60,7 +60,7 @@ mistake_in_operator(const char *symbol, const char *value)
 	if (ordering || value[len] == '\0')
 		return ordering;
 	if (*value == '=' || *value == '~')
-		return strncmp(value, "~/", 2) != 0;
+		return strncmp(value, "~/", 2) != 0 && strncmp(value, "=?", 2) != 0;
 	if (strcmp(symbol, "=") != 0 || len > 1)
 		return false;
 	return *value == '>' || (!isalpha((unsigned char)value[1]) && strchr(value, '>') == NULL);

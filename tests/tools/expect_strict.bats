@@ -105,7 +105,8 @@ forbids() { # BODY OPTION...
 
 @test "--none fails on a value that cannot be compared" {
 	for condition in '!.total>0' '.at>2026-01-01' body.total=1; do
-		run -1 expect --none -W 60 -e "$x" --filter "$condition" -- send -e "$x" '{"total":null,"at":1795417200000}'
+		run -1 expect --none -W 60 -e "$x" --filter "$condition" -- \
+			send -e "$x" '{"total":null,"at":1795417200000}'
 		[[ $output == *'expect: cannot tell whether a message fits: a value cannot be compared:'* ]]
 	done
 }

@@ -25,7 +25,7 @@ static const char *const header_specs[] = { "region=eu", "n:int=5", "count=10", 
 	"big:uint64=18446744073709551615", "raw:bytes=ab", "rule:string=>a && b", "time=1", "doc={\"a\":1}",
 	"$type=x", "a/b=1", "app.kubernetes.io/name=x", "@id=1", "Is Valid=1", "ok?=1", "{ns}name=1", "user's=1",
 	"op=>=", "range=>=1.2", "home=~", "tag=<none", "id=<1@host>", "run=make && make test", "why=late or <none>",
-	"payload.type=x", "$.mid=1", "size(kb)=1", "terms and conditions=1", "day=20261125",
+	"payload.type=x", "$.mid=1", "size(kb)=1", "terms and conditions=1", "day=20261125", "subject==?UTF-8?Q?a?=",
 	"price:json={\"$decimal\":[2,1250]}", "debt:json={\"$decimal\":[3,4294967291]}",
 	"whole:json={\"$decimal\":[0,7]}", "tiny:json={\"$decimal\":[255,4294967295]}" };
 
