@@ -156,6 +156,16 @@ switch_to(struct follow *f, struct segment *s)
 	name_input(f);
 }
 
+/* The line that the damage cuts is not sent.  If the archive is completed later, reading resumes at that line. */
+static void
+stop_at_damage(struct follow *f)
+{
+	input_restart(f->in, input_position(f->in));
+	f->current->read_offset = f->in->end;
+	tool_warn("warning: '%s' is damaged; its lines after byte %ju cannot be recovered", f->current->path,
+	    (uintmax_t)f->in->end);
+}
+
 static void
 read_current(struct follow *f)
 {
@@ -168,7 +178,9 @@ read_current(struct follow *f)
 		f->in->buffer.len += (size_t)n;
 	else if (errno == ESTALE)
 		f->tracker.stale = true;
-	else
+	else if (errno == EBADMSG && f->current->exhausted)
+		stop_at_damage(f);
+	else if (errno != EAGAIN)
 		f->in->error = errno;
 	f->tracker.changed = f->tracker.changed || f->current->exhausted;
 }

@@ -12,7 +12,7 @@
 
 #include "follow/listing.h"
 
-enum { SMALLEST_DATE = 19700101 };	/* a smaller number in a name is a counter */
+enum { DATE_DIGITS = 8, MAX_LINKS = 40 };
 
 static enum listing_format
 format_of(const char *name)
@@ -38,15 +38,28 @@ stem_length(const char *name)
 
 /* ".1", "-20260131", "_2026-01-31T10:00", or a date without a separator. */
 static bool
-parse_stamp(const char *text, size_t len, uint64_t *number)
+parse_stamp(const char *text, size_t len, struct listing_entry *e)
 {
-	*number = 0;
+	size_t digits = 0;
+
 	if (len < 2 || strspn(text, "0123456789.-_:TZ") < len || !isdigit((unsigned char)text[1]))
 		return false;
-	for (size_t i = 0; i < len && *number < UINT64_MAX / 10; i++)
-		if (isdigit((unsigned char)text[i]))
-			*number = *number * 10 + (uint64_t)(text[i] - '0');
-	return strchr(".-_", text[0]) != NULL || *number >= SMALLEST_DATE;
+	for (size_t i = 0; i < len && e->number < UINT64_MAX / 10; i++)
+		if (isdigit((unsigned char)text[i])) {
+			e->number = e->number * 10 + (uint64_t)(text[i] - '0');
+			digits++;
+		}
+	e->dated = digits >= DATE_DIGITS;
+	return strchr(".-_", text[0]) != NULL || e->dated;
+}
+
+/* Beside "worker", "worker-2" is another instance's log. */
+static bool
+is_instance_suffix(const char *suffix)
+{
+	size_t digits = strspn(suffix + 1, "0123456789");
+
+	return suffix[0] != '.' && digits < sizeof "2026" - 1 && suffix[1 + digits] != '-';
 }
 
 struct listing_entry
@@ -64,10 +77,13 @@ listing_classify(const char *base, const char *name)
 	if (len < base_len)
 		return e;
 	if (strncmp(name, base, base_len) == 0)
-		e.kind = parse_stamp(name + base_len, len - base_len, &e.number) ? LISTING_ROTATED : LISTING_SIMILAR;
+		e.kind = parse_stamp(name + base_len, len - base_len, &e) &&
+		    (stem < base_len || !is_instance_suffix(name + base_len)) ? LISTING_ROTATED : LISTING_SIMILAR;
 	else if (strncmp(name + len - (base_len - stem), base + stem, base_len - stem) == 0 &&
-	    parse_stamp(name + stem, len - base_len, &e.number))	/* app-2.log may be another instance's log */
-		e.kind = e.number >= SMALLEST_DATE || name[stem] == '.' ? LISTING_ROTATED : LISTING_SIMILAR;
+	    parse_stamp(name + stem, len - base_len, &e))	/* app-2.log may be another instance's log */
+		e.kind = e.dated || name[stem] == '.' ? LISTING_ROTATED : LISTING_SIMILAR;
+	else if (strcmp(name + stem_length(name), ".tmp") == 0)	/* Logback's name for a file that it compresses */
+		e.kind = LISTING_SIMILAR;
 	return e;
 }
 
@@ -114,6 +130,16 @@ consider(struct listing *listing, int directory, const char *log, const char *na
 	return append(listing, e, log, name);
 }
 
+int
+listing_compare_names(const struct listing_entry *a, const struct listing_entry *b)
+{
+	if (a->dated != b->dated)
+		return a->dated ? 1 : -1;
+	if (a->number == b->number)
+		return strcmp(a->path, b->path);
+	return (a->number < b->number) == a->dated ? -1 : 1;
+}
+
 static int
 compare_entries(const void *left, const void *right)
 {
@@ -123,27 +149,46 @@ compare_entries(const void *left, const void *right)
 		return a->kind < b->kind ? -1 : 1;
 	if (a->kind == LISTING_ROTATED && a->info.mtime_ns != b->info.mtime_ns)
 		return a->info.mtime_ns < b->info.mtime_ns ? -1 : 1;
-	if (a->number == b->number)
-		return strcmp(a->path, b->path);
-	if (a->number < SMALLEST_DATE && b->number < SMALLEST_DATE)
-		return a->number > b->number ? -1 : 1;
-	return a->number < b->number ? -1 : 1;
+	return listing_compare_names(a, b);
+}
+
+/* Replaces the path of a symbolic link by that of its target.  Unlike for realpath(3), the target may be missing. */
+static bool
+follow_link(char path[static PATH_MAX])
+{
+	char target[PATH_MAX];
+	ssize_t len = readlink(path, target, sizeof target - 1);
+	size_t kept;
+
+	if (len <= 0)
+		return false;
+	target[len] = '\0';
+	kept = target[0] == '/' ? 0 : directory_length(path);
+	return strlcpy(path + kept, target, PATH_MAX - kept) < PATH_MAX - kept;
+}
+
+static const char *
+directory_of(const char *path, char directory[static PATH_MAX])
+{
+	snprintf(directory, PATH_MAX, "%.*s.", (int)directory_length(path), path);
+	return directory;
 }
 
 /* A log that is a link into another directory is rotated there. */
 static const char *
 resolve(const char *path, char target[static PATH_MAX])
 {
-	ssize_t len = readlink(path, target, PATH_MAX);
-	char parent[PATH_MAX], directory[PATH_MAX];
+	char directory[PATH_MAX];
+	struct stat ours, theirs;
+	int links = 0;
 
-	if (len == -1 || realpath(path, target) == NULL)
-		return path;
-	snprintf(parent, sizeof parent, "%.*s.", (int)directory_length(path), path);
-	if (realpath(parent, directory) != NULL && strlen(directory) + 1 == directory_length(target) &&
-	    strncmp(directory, target, strlen(directory)) == 0)
-		return path;
-	return target;
+	strlcpy(target, path, PATH_MAX);
+	while (links < MAX_LINKS && follow_link(target))
+		links++;
+	if (links == 0 || stat(directory_of(path, directory), &ours) == -1 ||
+	    stat(directory_of(target, directory), &theirs) == -1)
+		return target;
+	return ours.st_dev == theirs.st_dev && ours.st_ino == theirs.st_ino ? path : target;
 }
 
 bool
@@ -156,8 +201,7 @@ listing_read(struct listing *listing, const char *path, int64_t horizon_ns)
 	int error;
 
 	*listing = (struct listing){ .count = 0 };
-	snprintf(listing->directory, sizeof listing->directory, "%.*s.", (int)directory_length(log), log);
-	if ((directory = opendir(listing->directory)) == NULL)
+	if ((directory = opendir(directory_of(log, listing->directory))) == NULL)
 		return false;
 	do {
 		errno = 0;

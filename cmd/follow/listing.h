@@ -22,6 +22,7 @@ struct listing_entry {
 	enum listing_kind kind;
 	enum listing_format format;
 	uint64_t	 number;	/* the digits in a rotated name */
+	bool		 dated;		/* they are a date, not a counter */
 	struct file_info info;
 };
 
@@ -31,8 +32,10 @@ struct listing {
 	size_t		 count;
 };
 
-/* What the name says of a sibling of the log `base`: .kind, .format and .number. */
+/* What the name says of a sibling of the log `base`: .kind, .format, .number and .dated. */
 struct listing_entry listing_classify(const char *base, const char *name);
+/* Negative if the name of `a` is that of an earlier rotation than the name of `b`, positive if of a later one. */
+int	listing_compare_names(const struct listing_entry *a, const struct listing_entry *b);
 /*
  * Lists regular files, leaving out siblings that were not modified after horizon_ns.
  * false: errno tells why, EAGAIN if files were renamed meanwhile.  To be freed in either case.

@@ -16,7 +16,7 @@
 #define st_ctim st_ctimespec
 #endif
 
-enum { BLOCK = 16 * 1024 };
+enum { BLOCK = 16 * 1024, BLOCKS_PER_TRY = 64 };
 
 static int64_t
 nanoseconds(struct timespec t)
@@ -111,20 +111,33 @@ read_stream(struct logfile *file, void *buffer, size_t len)
 }
 
 ssize_t
-logfile_read(struct logfile *file, void *buffer, size_t len, uint64_t offset)
+logfile_try_read(struct logfile *file, void *buffer, size_t len, uint64_t offset)
 {
 	if (!file->compressed)
 		return pread(file->fd, buffer, len, (off_t)offset);
 	if ((file->stream == NULL || offset < file->stream_offset) && !start_stream(file))
 		return -1;
-	while (file->stream_offset < offset) {
+	for (int i = 0; i < BLOCKS_PER_TRY; i++) {
 		static char skipped[BLOCK];
-		ssize_t n = read_stream(file, skipped, (size_t)MIN(offset - file->stream_offset, BLOCK));
+		ssize_t n;
 
-		if (n <= 0)
+		if (file->stream_offset == offset)
+			return read_stream(file, buffer, len);
+		if ((n = read_stream(file, skipped, (size_t)MIN(offset - file->stream_offset, BLOCK))) <= 0)
 			return n;
 	}
-	return read_stream(file, buffer, len);
+	errno = EAGAIN;
+	return -1;
+}
+
+ssize_t
+logfile_read(struct logfile *file, void *buffer, size_t len, uint64_t offset)
+{
+	ssize_t n;
+
+	while ((n = logfile_try_read(file, buffer, len, offset)) == -1 && errno == EAGAIN)
+		continue;
+	return n;
 }
 
 bool

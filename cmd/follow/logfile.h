@@ -37,6 +37,8 @@ bool	logfile_stat(struct logfile *file);	/* updates .info; false: errno tells wh
  * decompress from its beginning.
  */
 ssize_t	logfile_read(struct logfile *file, void *buffer, size_t len, uint64_t offset);
+/* The same, but fails with EAGAIN after a few milliseconds of decompressing up to the offset; the next call resumes. */
+ssize_t	logfile_try_read(struct logfile *file, void *buffer, size_t len, uint64_t offset);
 bool	logfile_is_prefix(struct logfile *part, struct logfile *whole, uint64_t from);
 void	logfile_end_stream(struct logfile *file);	/* frees zlib's memory until the next read */
 void	logfile_close(struct logfile *file);

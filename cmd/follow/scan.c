@@ -4,10 +4,15 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "follow/scan.h"
 
-enum { COMPARED_BYTES = 1 << 20 };	/* at the end of a copy, which may have gigabytes */
+enum {
+	COMPARED_BYTES = 1 << 20,	/* at the end of a copy, which may have gigabytes */
+	MAX_BANNER_BYTES = 4096,	/* up to this length, equal content may be a coincidence */
+	MAX_TRUNCATE_DELAY = 60		/* seconds from the end of a copy to the truncation of its original */
+};
 
 static bool
 open_candidate(struct candidate *c)
@@ -148,6 +153,22 @@ was_empty(const struct segment *s, struct candidate *c)
 	return s->fingerprint.head.len == 0 && s->live && c->entry->kind == LISTING_LIVE;
 }
 
+/* A short segment may have expired: a file that was rotated after one of its successors only begins with its text. */
+static bool
+is_later_rotation(const struct scan *scan, const struct segment *s, const struct candidate *c)
+{
+	if (!may_have_moved(s) || fingerprint_end(&s->fingerprint) > MAX_BANNER_BYTES ||
+	    c->entry->kind != LISTING_ROTATED || c->file.info.mtime_ns <= s->seen.mtime_ns)
+		return false;
+	while ((s = TAILQ_NEXT(s, link)) != NULL) {
+		const struct candidate *successor = scan_find(scan, s);
+
+		if (successor != NULL && successor < c && listing_compare_names(successor->entry, c->entry) < 0)
+			return true;
+	}
+	return false;
+}
+
 typedef bool match_rule(const struct segment *s, struct candidate *c);
 
 static void
@@ -156,7 +177,7 @@ match_segment(struct scan *scan, struct segment *s, match_rule *rule)
 	if (s->gone || scan_find(scan, s) != NULL)
 		return;
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
-		if (c->segment == NULL && c->file.open && rule(s, c)) {
+		if (c->segment == NULL && c->file.open && rule(s, c) && !is_later_rotation(scan, s, c)) {
 			c->segment = s;
 			return;
 		}
@@ -177,13 +198,26 @@ is_copy_of(struct candidate *c, struct candidate *original)
 	    logfile_is_prefix(&c->file, &original->file, from);
 }
 
+/*
+ * If the live file has only content that was never seen, a rotated file that equals its beginning is an earlier
+ * segment, unless it was written a moment ago and has not been renamed since.
+ */
+static bool
+may_be_copy_of_live(const struct candidate *c, const struct candidate *live)
+{
+	const struct file_info *info = &c->file.info;
+
+	return (live->segment != NULL && live->segment->fingerprint.head.len > 0) ||
+	    (info->ctime_ns == info->mtime_ns && time(NULL) - info->mtime_ns / NS_PER_SECOND < MAX_TRUNCATE_DELAY);
+}
+
 /* Until its original is truncated or deleted, a copy is not a segment of its own. */
 static bool
 is_pending_copy(const struct scan *scan, struct candidate *c)
 {
 	for (struct candidate *other = scan->candidates; other < scan->candidates + scan->count; other++) {
-		bool is_source = other == scan->live ||
-		    (other->entry->kind == LISTING_SIMILAR && other->segment != NULL);
+		bool is_source = other == scan->live ? may_be_copy_of_live(c, other) :
+		    other->entry->kind == LISTING_SIMILAR && other->segment != NULL;
 
 		if (is_source && other->file.open && is_copy_of(c, other))
 			return true;

@@ -61,17 +61,14 @@ segment_has_unread(const struct segment *segment)
 static ssize_t
 read_compressed(struct segment *segment, char *buffer, size_t len)
 {
-	ssize_t n = logfile_read(&segment->file, buffer, len, segment->read_offset);
+	ssize_t n = logfile_try_read(&segment->file, buffer, len, segment->read_offset);
+	int error = errno;
 
-	if (n == -1 && errno == EBADMSG) {
-		tool_warn("warning: '%s' is damaged; its lines after byte %ju cannot be recovered", segment->path,
-		    (uintmax_t)segment->read_offset);
-		n = 0;
-	}
-	if (n == 0) {
+	if (n == 0 || (n == -1 && error == EBADMSG)) {
 		segment->exhausted = true;
 		logfile_end_stream(&segment->file);
 	}
+	errno = error;
 	return n;
 }
 

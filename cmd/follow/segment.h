@@ -33,7 +33,7 @@ void	segment_remove(struct segments *list, struct segment *segment);
 /* Looks at the open file again.  false: it no longer holds the segment, and was closed. */
 bool	segment_refresh(struct segment *segment);
 bool	segment_has_unread(const struct segment *segment);
-/* As read(2); ESTALE if the file no longer holds the segment, and was closed. */
+/* As logfile_try_read(); ESTALE if the file no longer holds the segment, and was closed. */
 ssize_t	segment_read(struct segment *segment, char *buffer, size_t len);
 bool	segment_is_sent(const struct segment *segment);		/* all that it has now is confirmed */
 bool	segment_has_successor(const struct segment *segment);	/* a later one is not empty */

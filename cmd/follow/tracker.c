@@ -62,7 +62,7 @@ take_file(struct segment *s, struct candidate *c)
 
 	s->sealed = c->file.compressed || (!s->live && info->inode != s->seen.inode);
 	s->exhausted = c->file.compressed && info->mtime_ns <= s->seen.mtime_ns &&
-	    (s->exhausted || (s->read_offset > 0 && (uint32_t)s->read_offset == info->size));
+	    (s->exhausted ? s->seen.size == info->size : s->read_offset > 0 && (uint32_t)s->read_offset == info->size);
 	if (!c->file.compressed && info->size < fingerprint_end(&s->fingerprint))
 		s->fingerprint = c->fingerprint;
 	logfile_close(&s->file);
@@ -78,7 +78,9 @@ keeps_file(const struct segment *s, const struct candidate *c)
 
 	if (!s->file.open)
 		return false;
-	return s->file.compressed ? same && s->file.info.mtime_ns == c->file.info.mtime_ns : same || c->file.compressed;
+	if (!s->file.compressed)
+		return same || c->file.compressed;
+	return same && s->file.info.mtime_ns == c->file.info.mtime_ns && s->file.info.size == c->file.info.size;
 }
 
 static void

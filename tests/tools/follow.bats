@@ -185,6 +185,101 @@ catches_up() { # DIRECTIVE...
 	queue_has 1 2 3
 }
 
+@test "a link that dangles after a rotation does not lose the position" {
+	mkdir real
+	ln -s real/0.log app.log
+	echo 1 >app.log
+	once
+	echo 2 >>app.log
+	mv real/0.log real/0.log.1
+	once
+	echo 3 >app.log
+	quietly_once
+	queue_has 1 2 3
+}
+
+@test "a rotated file that equals the beginning of the new log is sent" {
+	for mode in create copytruncate; do
+		: >app.log
+		once
+		echo "$mode" >>app.log
+		rotate "$mode" compress
+		lines_of "$mode" more >>app.log
+		quietly_once
+		queue_has "$mode" "$mode" more
+		rm app.log* state
+	done
+}
+
+@test "a new file is not taken for an expired one with the same text" {
+	: >app.log
+	once
+	for _ in 1 2 3 4; do
+		echo 'backup done' >>app.log
+		rotate create compress 'rotate 2'
+		quietly_once
+		queue_has 'backup done'
+	done
+}
+
+@test "a date may begin with the month; a numbered instance is not a rotation" {
+	touch app.log worker
+	once
+	echo january >app-01-31-2026-1.log
+	quietly_once
+	send -q "$q" -l -f worker --follow=once --checkpoint worker.state
+	for name in worker-2 worker-2.1 worker-202601; do echo "$name" >"$name"; done
+	send -q "$q" -l -f worker --follow=once --checkpoint worker.state
+	queue_has january worker-202601
+}
+
+@test "a file that is compressed under a temporary name is not sent again" {
+	echo 1 >app.log
+	start
+	arrives 1
+	mv app.log app-2026-01-31.log4711.tmp
+	gzip <app-2026-01-31.log4711.tmp >app-2026-01-31.log.gz
+	echo 2 >app.log
+	arrives 2
+	rm app-2026-01-31.log4711.tmp
+	stop
+	quietly_once
+	queue_has
+}
+
+@test "a half-written archive gives whole lines, and the rest when it is complete" {
+	: >app.log
+	once
+	seq 9000 | xargs -n 100 >text
+	gzip -k text
+	head -c 9000 text.gz >app.log.1.gz
+	once
+	cp -p text.gz app.log.1.gz
+	quietly_once
+	receive -q "$q" --until-empty | cmp - text
+}
+
+@test "reading resumes megabytes into an archive" {
+	printf '%03000000d\n' 0 >app.log
+	once
+	queue purge "$q"
+	echo last >>app.log
+	rotate create compress
+	quietly_once
+	queue_has last
+}
+
+@test "records that wait for --rate at the end of a rotated file are sent" {
+	: >app.log
+	once
+	for n in 1 3; do
+		printf '{"payload":"%d"}\n{"payload":"%d"}' "$n" $((n + 1)) >>app.log
+		rotate copytruncate compress
+	done
+	quietly_once -J --rate 20 -W 60
+	queue_has 1 2 3 4
+}
+
 @test "lines that cannot be recovered are reported once, and the sender goes on" {
 	echo one >app.log
 	once
