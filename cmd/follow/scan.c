@@ -153,19 +153,20 @@ was_empty(const struct segment *s, struct candidate *c)
 	return s->fingerprint.head.len == 0 && s->live && c->entry->kind == LISTING_LIVE;
 }
 
-/* A short segment may have expired: a file that was rotated after one of its successors only begins with its text. */
+/*
+ * A short segment may have expired, and a later one begin with the same text.  It is not in a file that was rotated
+ * after another one that is already newer than the segment.
+ */
 static bool
 is_later_rotation(const struct scan *scan, const struct segment *s, const struct candidate *c)
 {
-	if (!may_have_moved(s) || fingerprint_end(&s->fingerprint) > MAX_BANNER_BYTES ||
-	    c->entry->kind != LISTING_ROTATED || c->file.info.mtime_ns <= s->seen.mtime_ns)
+	if (s->live || !may_have_moved(s) || fingerprint_end(&s->fingerprint) > MAX_BANNER_BYTES ||
+	    c->entry->kind != LISTING_ROTATED)
 		return false;
-	while ((s = TAILQ_NEXT(s, link)) != NULL) {
-		const struct candidate *successor = scan_find(scan, s);
-
-		if (successor != NULL && successor < c && listing_compare_names(successor->entry, c->entry) < 0)
+	for (const struct candidate *older = scan->candidates; older < c; older++)
+		if (older->file.open && older->file.info.mtime_ns > s->seen.mtime_ns &&
+		    listing_compare_names(older->entry, c->entry) < 0)
 			return true;
-	}
 	return false;
 }
 

@@ -214,7 +214,8 @@ catches_up() { # DIRECTIVE...
 @test "a new file is not taken for an expired one with the same text" {
 	: >app.log
 	once
-	for _ in 1 2 3 4; do
+	for day in 1 2 3 4; do
+		[ "$day" != 4 ] || rotate create compress 'rotate 2'
 		echo 'backup done' >>app.log
 		rotate create compress 'rotate 2'
 		quietly_once
