@@ -58,6 +58,9 @@ on_returned(struct sender *s, const struct rmq_event *e)
 			    s->returned_to, s->returned);
 		return;
 	}
+	if (first && s->skip && s->follow != NULL)	/* the summary at exit may be months away */
+		tool_warn("warning: cannot deliver to %s: %s; unroutable messages go to '%s'", s->returned_to,
+		    s->returned, s->rejects.name);
 	note_first(&s->first_returned, e->cookie);
 	records_at(&s->records, e->cookie)->returned = true;
 }

@@ -359,6 +359,14 @@ catches_up() { # DIRECTIVE...
 	queue_has 1 2
 }
 
+@test "unroutable lines that go to the reject file are reported while the sender runs" {
+	seq 2 >app.log
+	spawn sender emit_log_topic -l -f app.log --follow --checkpoint state --on-error=skip --reject-file rejects nobody
+	await_log "warning: cannot deliver to .*; unroutable messages go to 'rejects'" sender.err
+	await 10 cmp -s app.log rejects
+	[ "$(grep -c unroutable sender.err)" -eq 1 ]
+}
+
 @test "bad records are named by their own file and line, and go to the reject file" {
 	echo '{"payload":"1"}' >app.log
 	once -J
