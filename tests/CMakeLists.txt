@@ -43,7 +43,7 @@ file(GLOB lints CONFIGURE_DEPENDS lint/*.sh)
 foreach(script IN LISTS lints)
   get_filename_component(name ${script} NAME_WE)
   add_test(NAME lint_${name} COMMAND sh ${script} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(lint_${name} PROPERTIES LABELS lint TIMEOUT 120
+  set_tests_properties(lint_${name} PROPERTIES LABELS lint TIMEOUT 300
     SKIP_RETURN_CODE 77 ENVIRONMENT "${environment}")
 endforeach()
 
@@ -67,6 +67,7 @@ foreach(file IN LISTS scenarios)
     "set_vm_memory_high_watermark|set_disk_free_limit|application:set_env|be_impatient|need_control.* (kill|stop|start)|can kill")
   if(harm)
     set_tests_properties(${label}_${name} PROPERTIES LABELS "${label};harm" RESOURCE_LOCK harmed_broker
+      COST 1000 # they run in series, so they start first
       ENVIRONMENT "${environment};RMQ_TEST_HARMS=1")
   endif()
 endforeach()

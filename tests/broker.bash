@@ -19,6 +19,7 @@ spawned=()
 # What harms a broker has one to itself, if scripts/test has started one.
 if [ -n "${RMQ_TEST_HARMS:-}" ] && [ -n "${RMQ_HARMED_URL:-}" ] && [ "${BROKER_DIR:-}" != "$RMQ_HARMED_DIR" ]; then
 	export BROKER_DIR=$RMQ_HARMED_DIR AMQP_URL=$RMQ_HARMED_URL
+	unset RMQ_TEST_VHOSTS # made on demand there, because each one slows every restart
 fi
 unset RMQ_HARMED_URL # a command's environment is to hold no URL
 
