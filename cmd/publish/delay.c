@@ -108,8 +108,12 @@ delay_start(struct rmq *mq, const struct target *target)
 	if (declare_options.exclusive)
 		tool_usage("an exclusive queue does not live long enough for --delay and --at");
 	name_destination(target);
-	if (declare_options.how == DECLARE_NONE)
+	if (declare_options.how == DECLARE_NONE) {
+		/* Without this queue the message would be confirmed, but unroutable when it is due. */
+		rmq_declare_queue(mq, &(struct rmq_queue){
+		    .name = destination, .declare = RMQ_FIND, .denied_will_do = true });
 		return;
+	}
 	if (*target->exchange == '\0')
 		rmq_declare_queue(mq, &(struct rmq_queue){
 		    .name = target->routing_key, .declare = RMQ_FIND, .denied_will_do = true });

@@ -49,6 +49,12 @@ teardown_file() { delete_guest least_privilege || true; }
 	run ! depth "rmq-delay.queue.$t"
 }
 
+@test "--delay with --declare=none fails if only other destinations are set up" {
+	send -q "$q" --delay 1 x
+	run -67 send -q "$t" --delay 1 --declare=none x
+	[[ $output == *"rmq-delay.queue.$t"* ]]
+}
+
 @test "a broker that demands the configure permission for a passive declare" {
 	need_control ctl vhosts
 	add_guest least_privilege
