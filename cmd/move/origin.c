@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* See origin.h. */
 
+#include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
 #include "message/pause.h"
 #include "move/origin.h"
@@ -47,16 +49,41 @@ only_waited(struct rmq_bytes queue)
 	return queue.len > len && memcmp(queue.data, PAUSE_DELAYS, len) == 0;
 }
 
+/* Words are separated by anything but letters, or as in camelCase. */
+static bool
+is_word_boundary(struct rmq_bytes name, size_t at)
+{
+	const unsigned char *s = name.data;
+
+	return at == 0 || at == name.len || !isalpha(s[at - 1]) || !isalpha(s[at]) ||
+	    (islower(s[at - 1]) && isupper(s[at]));
+}
+
+static bool
+has_word(struct rmq_bytes name, const char *word)
+{
+	size_t len = strlen(word);
+
+	for (size_t at = 0; at + len <= name.len; at++)
+		if (is_word_boundary(name, at) && is_word_boundary(name, at + len) &&
+		    strncasecmp((const char *)name.data + at, word, len) == 0)
+			return true;
+	return false;
+}
+
 /* Only the name tells a retry queue from a work queue whose messages expire. */
 static bool
 first_expired_waiting(struct rmq_bytes queue, const struct rmq_table *headers)
 {
+	static const char *const words[] = { "retry", "retries", "delay", "delayed", "wait" };
 	struct rmq_bytes reason;
 
 	if (rmq_table_string(headers, "x-first-death-reason", &reason) && !same(reason, rmq_bytes("expired")))
 		return false;
-	return rmq_bytes_contain(queue, "retry") || rmq_bytes_contain(queue, "delay") ||
-	    rmq_bytes_contain(queue, "wait");
+	for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+		if (has_word(queue, words[i]))
+			return true;
+	return false;
 }
 
 /* If the message that died was itself a copy, its headers have the exchange and key that it was published with. */
