@@ -1,30 +1,61 @@
 /* SPDX-License-Identifier: MIT */
 /* See repeats.h. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "move/repeats.h"
 #include "tool/tool.h"
 
-enum { FILTER_BITS = 1 << 21, HASHED_BYTES = 512 };
+enum { MIN_WORDS = 1 << 15, MAX_WORDS = 1 << 20, MESSAGES_PER_WORD = 2, BITS_PER_MESSAGE = 5 };
 
-/* FNV-1a over the length and the first bytes. */
-static uint32_t
-bit_of(struct rmq_bytes text)
+/* Multiply and xorshift, eight bytes at a time. */
+static uint64_t
+hash_of(struct rmq_bytes text)
 {
-	const unsigned char *bytes = text.data;
-	uint32_t hash = 2166136261U + (uint32_t)text.len;
+	const uint64_t golden_ratio = UINT64_C(0x9e3779b97f4a7c15);
+	uint64_t hash = text.len * golden_ratio;
 
-	for (size_t i = 0; i < text.len && i < HASHED_BYTES; i++)
-		hash = (hash ^ bytes[i]) * 16777619U;
-	return hash % FILTER_BITS;
+	for (size_t at = 0; at < text.len; at += sizeof hash) {
+		uint64_t word = 0;
+
+		memcpy(&word, (const char *)text.data + at, text.len - at < sizeof word ? text.len - at : sizeof word);
+		hash = (hash ^ word) * golden_ratio;
+		hash ^= hash >> 32;
+	}
+	return hash * golden_ratio;
+}
+
+/* All bits of one text are in the same word of the filter. */
+static uint64_t *
+locate(const struct repeats *r, struct rmq_bytes text, uint64_t *mask)
+{
+	uint64_t hash = hash_of(text);
+
+	*mask = 0;
+	for (int i = 0; i < BITS_PER_MESSAGE; i++, hash /= 64)
+		*mask |= UINT64_C(1) << hash % 64;
+	return &r->published[hash % r->words];
 }
 
 static bool
 was_published(const struct repeats *r, struct rmq_bytes text)
 {
-	uint32_t bit = bit_of(text);
+	uint64_t mask, word;
 
-	return r->published != NULL && (r->published[bit / 8] >> bit % 8 & 1) != 0;
+	if (r->published == NULL)
+		return false;
+	word = *locate(r, text, &mask);
+	return (word & mask) == mask;
+}
+
+static void
+allocate(struct repeats *r)
+{
+	uint64_t words = MIN_WORDS + r->expected / MESSAGES_PER_WORD;
+
+	r->words = words < MAX_WORDS ? (size_t)words : MAX_WORDS;
+	if ((r->published = calloc(r->words, sizeof *r->published)) == NULL)
+		tool_fail(EX_OSERR, "cannot move a message: out of memory");
 }
 
 void
@@ -37,11 +68,12 @@ void
 repeats_remember(struct repeats *r, const struct rmq_message *copy)
 {
 	struct rmq_bytes id = copy->properties->message_id;
-	uint32_t bit = bit_of(id.len > 0 ? id : copy->body);
+	uint64_t mask, *word;
 
-	if (r->published == NULL && (r->published = calloc(FILTER_BITS / 8, 1)) == NULL)
-		tool_fail(EX_OSERR, "cannot move a message: out of memory");
-	r->published[bit / 8] |= (unsigned char)(1U << bit % 8);
+	if (r->published == NULL)
+		allocate(r);
+	word = locate(r, id.len > 0 ? id : copy->body, &mask);
+	*word |= mask;
 }
 
 /* The body is looked up even if there is an id: a worker adds one to a dead letter that has none. */

@@ -4,8 +4,8 @@
  *
  * A dead letter that fails again, or a copy that an exchange routes back, must not be moved twice.  As many
  * deliveries as the source held at the start are never repeats.  A later one is a repeat if a copy with its message id
- * was published, or a copy without an id and with its body.  Copies are remembered in a Bloom filter of fixed size, so
- * a new arrival can be taken for a repeat; it then stays in the source.
+ * was published, or a copy without an id and with its body.  Copies are remembered in a Bloom filter of 8 MiB at most,
+ * so a new arrival can be taken for a repeat; it then stays in the source.
  */
 #ifndef MOVE_REPEATS_H
 #define MOVE_REPEATS_H
@@ -15,7 +15,8 @@
 /* All zero at the start. */
 struct repeats {
 	uint64_t	 expected;	/* deliveries to come that are not repeats */
-	unsigned char	*published;	/* the Bloom filter */
+	uint64_t	*published;	/* the Bloom filter, sized for the expected deliveries */
+	size_t		 words;
 };
 
 void	repeats_expect(struct repeats *r, uint64_t deliveries);

@@ -217,14 +217,22 @@ move_give_back_late(struct mover *m)
 	giveback_hurry(&m->back, "there is no time to wait for it");
 }
 
+/* Deliveries that come again and are no repeats.  A lost connection, unlike a timeout, can lose many acks too. */
+static uint64_t
+expected_redeliveries(const struct mover *m)
+{
+	uint64_t prefetch = (uint64_t)m->plan->prefetch;
+	uint64_t n = m->source_link.taken_back ? m->held + m->count : m->received;
+
+	n = n < prefetch ? n : prefetch;
+	return n > m->repeated ? n - m->repeated : 0;
+}
+
 /* What is on its way will be in both places; what was held is delivered again. */
 void
 move_disown(struct mover *m)
 {
-	uint64_t prefetch = (uint64_t)m->plan->prefetch;
-
-	/* Acknowledgements may be lost too, so up to a whole prefetch can be delivered again. */
-	repeats_expect(&m->repeats, m->received < prefetch ? m->received : prefetch);
+	repeats_expect(&m->repeats, expected_redeliveries(m));
 	m->received = 0;
 	for (size_t i = 0; i < m->count; i++)
 		moving(m, i)->owned = false;

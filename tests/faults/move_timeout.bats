@@ -40,3 +40,14 @@ fill() {
 	[[ $output == *"cannot get through queue '$q' before the broker takes its messages back: "* ]]
 	await_depth 30 20 "$q"
 }
+
+@test "messages that came back are not moved again after a timeout" {
+	fill
+	queue bind "$q" amq.direct "$q"
+	queue bind "$t" amq.direct "$q"
+	move -v -W 30 --filter k=a --rate 5 -e amq.direct "$q" 2>err
+	timeouts=$(grep -c 'subscribing again' err)
+	drain "$t" >moved
+	[ "$(sort -nu moved)" = "$(seq 20)" ]
+	[ "$(wc -l <moved)" -le $((20 + timeouts)) ]
+}
