@@ -130,17 +130,6 @@ intake_add(struct mover *m, const struct rmq_delivery *d)
 	}
 }
 
-/* A command such as jq's select() succeeds without output, which would replace the only copy by an empty one. */
-static void
-refuse_empty_body(struct hooks_result *result)
-{
-	if (result->outcome != HOOKS_SELECTED || result->body.len > 0 || result->delivery.body.len == 0)
-		return;
-	result->outcome = HOOKS_FAILED;
-	result->status = EX_DATAERR;
-	result->error = "cannot transform a message: the command printed nothing";
-}
-
 static void
 finish_commands(struct mover *m)
 {
@@ -148,7 +137,6 @@ finish_commands(struct mover *m)
 
 	if (is_stopping(m) || !hooks_next(m->intake->hooks, m->from, &result))
 		return;
-	refuse_empty_body(&result);
 	if (result.outcome == HOOKS_SELECTED) {
 		result.delivery.body = result.body;
 		move_take(m, &result.delivery);

@@ -7,6 +7,7 @@
 
 #include "broker/loop.h"
 #include "broker/status.h"
+#include "message/arguments.h"
 #include "move/discard.h"
 #include "move/intake.h"
 #include "move/preview.h"
@@ -135,14 +136,27 @@ on_delivered(struct mover *m, const struct rmq_delivery *d)
 	m->more = move_is_late(m);
 	empty_found(&m->empty);
 	giveback_look(&m->back, d, m->plan->source);
-	if (m->recounting)
+	if (m->tally != TALLY_DONE)
 		repeats_expect(&m->repeats, 1);
 	intake_add(m, d);
 }
 
+/* Only a stream refuses a consumer priority, even the default one. */
+static void
+subscribe(struct mover *m)
+{
+	struct rmq_table *arguments = arguments_new(NULL);
+
+	arguments_suggest_number(arguments, "x-priority", 0);
+	rmq_consume(m->from, &(struct rmq_consumer){ .queue = m->plan->source, .prefetch = (uint16_t)m->plan->prefetch,
+	    .browse = true, .arguments = arguments });
+	rmq_table_free(arguments);
+}
+
 /*
  * Subscribes after the first answer, since deliveries would lower the count.  A quorum queue that is too busy to
- * answer is reported as empty and unused, so that count is repeated until it includes this consumer.
+ * answer is reported as empty and unused, so that count is repeated until it includes this consumer.  Such an answer
+ * can overtake deliveries that it does not count; they arrive before the next answer.
  */
 static void
 on_answered(struct mover *m, const struct rmq_event *e)
@@ -150,14 +164,18 @@ on_answered(struct mover *m, const struct rmq_event *e)
 	bool first = !m->counted, blank = e->code == 0 && e->messages == 0 && e->consumers == 0;
 
 	move_looked(m, e);
-	if ((!first && !m->recounting) || m->ending >= ENDING_STOPPING)
+	if (m->tally != TALLY_COUNTING || m->ending >= ENDING_STOPPING) {
+		m->tally = TALLY_DONE;
 		return;
+	}
 	repeats_expect(&m->repeats, e->code == 0 ? e->messages : INT64_MAX);
 	if (first)
-		rmq_consume(m->from, &(struct rmq_consumer){
-		    .queue = m->plan->source, .prefetch = (uint16_t)m->plan->prefetch, .browse = true });
-	m->recounting = blank && (first || rmq_queue_type(m->from, 0) == RMQ_QUEUE_QUORUM);
-	if (m->recounting)
+		subscribe(m);
+	if (first ? !blank : rmq_queue_type(m->from, 0) != RMQ_QUEUE_QUORUM)
+		m->tally = TALLY_DONE;
+	else if (!blank)
+		m->tally = TALLY_IN_FLIGHT;
+	if (m->tally != TALLY_DONE)
 		ask_count(m);
 }
 

@@ -92,6 +92,9 @@ struct moving {
 
 enum target { TARGET_OPEN, TARGET_CLOSED, TARGET_FAILED };
 
+/* Progress in counting the messages that the source held at the start. */
+enum tally { TALLY_COUNTING, TALLY_IN_FLIGHT, TALLY_DONE };
+
 struct mover {
 	const struct move_plan *plan;
 	struct rmq	*from, *to;	/* to: NULL if nothing is published */
@@ -121,7 +124,7 @@ struct mover {
 	enum target	 target;
 	bool		 consuming;	/* it was asked for */
 	bool		 counted;
-	bool		 recounting;	/* the first count may have been wrong */
+	enum tally	 tally;
 	bool		 warned_inactive;	/* that another consumer gets all messages */
 	enum ending	 ending;	/* of the source */
 	bool		 doubt;		/* the broker may not have got the last acknowledgements */

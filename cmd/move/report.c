@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "broker/connect.h"
 #include "broker/loop.h"
@@ -13,7 +14,10 @@
 static void
 report_session(struct mover *m, const struct rmq_error *e, bool doubt)
 {
-	if (e->status != RMQ_OK)
+	if (e->status != RMQ_OK && strstr(e->text, "arg 'x-priority'") != NULL)
+		move_fail(m, EX_CONFIG, "cannot take messages out of '%s': it is a stream (receive --offset=first "
+		    "reads it)", m->plan->source);
+	else if (e->status != RMQ_OK)
 		move_fail(m, status_in_doubt(e->status, doubt), "%s", e->text);
 }
 

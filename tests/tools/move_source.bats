@@ -147,3 +147,43 @@ with pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])) as conn
 	run -0 peer get-json "$t"
 	[[ $output != *expiration* ]]
 }
+
+@test "a stream is refused, whether empty or not" {
+	queue declare --queue-type stream "$q"
+	run -78 move --discard "$q"
+	send -q "$q" x
+	run -78 move --dry-run "$q" "$t"
+	run -78 move "$q" "$t"
+	[ "$output" = "move: cannot take messages out of '$q': it is a stream (receive --offset=first reads it)" ]
+	[ "$(depth "$t")" = 0 ]
+}
+
+@test "a work queue with a TTL gets its messages back, whatever its name" {
+	for name in "$q.waitlist" "$q.flight-delay"; do
+		declare_dead_lettering "$name" "$t"
+		send -q "$name" --expiration 0 x
+		await_depth 30 1 "$t"
+		move --to-origin "$t"
+		[ "$(drain "$name")" = x ]
+	done
+}
+
+# Before RabbitMQ 4.0, move names the first of two deaths but does not trust it.
+@test "only a whole word in its name marks a retry queue" {
+	declare_dead_lettering "$q" "$t" --message-ttl 0
+	for pair in waitlist:waitlist kuwait:kuwait "jobRetryQueue:$q" "JOB_DELAYED:$q" "retry5s:$q"; do
+		declare_dead_lettering "${pair%:*}" "$q" --message-ttl 0
+		send -q "${pair%:*}" x
+		await_depth 30 1 "$t"
+		run move --dry-run --to-origin "$t"
+		[[ $output =~ (bytes to|died first in)\ queue\ \'"${pair#*:}"\' ]]
+		queue purge "$t"
+	done
+}
+
+@test "a new message without an id is moved if only its end differs from an earlier one" {
+	printf '%0600d' 1 | send -q "$q" --message-id none -
+	printf '%0600d' 2 >new
+	move --judge "sh -c 'grep -q 2 || send -u $AMQP_URL -q $q --message-id none -f new'" "$q" "$t"
+	[ "$(depth "$t")" = 2 ]
+}
