@@ -110,11 +110,12 @@ private_env() { # COMMAND ARG...
 }
 
 # The node must inherit no descriptor of its caller (a test runner waits until all are closed), and
-# it is in a process group of its own, which the terminal's Ctrl-C does not reach.
+# it is in a process group of its own, which the terminal's Ctrl-C does not reach. In a session
+# of its own it also gets its own share of the CPU on Linux; without that, a start on a busy machine takes minutes.
 private_run() {
 	(
-		set -m
-		private_env "$(<"$dir/sbin")/rabbitmq-server" >>"$dir/log" 2>&1 </dev/null \
+		if command -v setsid >/dev/null; then set -- setsid; else set -m --; fi
+		private_env "$@" "$(<"$dir/sbin")/rabbitmq-server" >>"$dir/log" 2>&1 </dev/null \
 			3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 		echo $! >"$dir/pid"
 	)
