@@ -95,7 +95,7 @@ junit_save(const char *path, const struct junit *test)
 	if (to == NULL)
 		return false;
 	put_test(to, test);
-	saved = fclose(to) == 0 && save_file(path, text, 0666);
+	saved = fclose(to) == 0 && text != NULL && save_file(path, text, 0666);
 	why = errno;
 	free(text);
 	errno = why;

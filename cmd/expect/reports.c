@@ -67,7 +67,7 @@ describe(const struct expect *what)
 		fprintf(to, " %s", what->keys.items[i]);
 	for (char **word = what->command; *word != NULL; word++)
 		fprintf(to, "%s%s", word == what->command ? ": " : " ", *word);
-	if (fclose(to) == EOF)
+	if (fclose(to) == EOF || text == NULL)
 		fail_for_memory();
 	urls_hide_in_text(text);
 	return text;

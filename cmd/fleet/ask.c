@@ -198,7 +198,8 @@ show(const struct asking *a)
 		if ((f = open_memstream(&text, &size)) == NULL)
 			tool_fail(EX_OSERR, "cannot print workers: out of memory");
 		table_print(f, a->answers, true);
-		fclose(f);
+		if (fclose(f) == EOF || text == NULL)
+			tool_fail(EX_OSERR, "cannot print workers: out of memory");
 		screen_show(text);
 		free(text);
 	}
