@@ -17,7 +17,7 @@ enum {
 	START_TRIES = 3,	/* while no handler has ever started */
 	RESTART_TRIES = 12,
 	START_PROBE_MS = 20,	/* between checks whether a new process has begun to read */
-	MUTE_MS = 2000,		/* to exit after closing descriptor 3 */
+	EXIT_MS = 2000,		/* to exit after closing descriptor 3 */
 	HINT_MS = 3000
 };
 
@@ -171,7 +171,7 @@ expire(struct handler *h)
 		start(h);
 	else if (h->state == HANDLER_CLOSING)
 		complain(h, "it did not exit within --grace after the end of its input");
-	else if (h->state == HANDLER_MUTE)
+	else if (h->state == HANDLER_EXITING)
 		complain(h, "it closed descriptor 3");
 	else
 		handler_terminate(h, REASON_CANCELLED, SIGKILL, -1);
@@ -204,7 +204,7 @@ handler_run(struct handler *h, int64_t now)
 		read_answers(h);
 	h->readable = false;
 	if (h->state == HANDLER_UP && h->duplex.answer_fd == -1)
-		enter(h, HANDLER_MUTE, MUTE_MS);
+		enter(h, HANDLER_EXITING, EXIT_MS);
 	if (h->current != NULL)
 		watch_current(h, now);
 	else if (h->state == HANDLER_CLOSING && h->deadline < 0)

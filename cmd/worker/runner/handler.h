@@ -20,7 +20,7 @@ enum handler_state {
 	HANDLER_DOWN,		/* no process; it is started */
 	HANDLER_UP,		/* takes requests; no deadline */
 	HANDLER_CLOSING,	/* gets end of file and should exit; SIGTERM */
-	HANDLER_MUTE,		/* closed descriptor 3, usually because it is exiting; SIGTERM */
+	HANDLER_EXITING,	/* closed descriptor 3, usually because it is exiting; SIGTERM */
 	HANDLER_TERMINATING	/* was signalled, and its answers no longer count; SIGKILL */
 };
 
