@@ -271,3 +271,9 @@ dead_headers() { # N JQ-FILTER
 	refused '--null needs --batch' -0 cat
 	refused '--json needs --batch' -J cat
 }
+
+@test "the job log does not show an exit without an answer as a success" {
+	put x
+	run -1 "${resident[@]}" -c 1 --joblog log -- sh -c 'read -r request'
+	[ "$(cut -f 7,8 log)" = $'Exitval\tSignal\n-1\t0' ]
+}

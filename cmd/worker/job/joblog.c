@@ -57,6 +57,13 @@ called(const struct job_record *r)
 	return safe;
 }
 
+/* This format has no outcome, so exit status 0 after a timeout or without an answer must not read as a success. */
+static int
+exit_value(struct result result)
+{
+	return result.code == 0 && result.reason != REASON_NONE ? -1 : result.code;
+}
+
 /* The message comes after it as a comment of the shell. */
 static char *
 parallel_line(const struct joblog *log, const struct job_record *r)
@@ -68,7 +75,7 @@ parallel_line(const struct joblog *log, const struct job_record *r)
 		return NULL;
 	if (asprintf(&line, "%" PRIu64 "\t:\t%" PRId64 ".%03d\t%10.3f\t%" PRIu64 "\t%" PRId64 "\t%d\t%d\t%s # %s\n",
 	    r->seq, r->started / 1000, (int)(r->started % 1000), (double)r->ms / 1000, r->sent,
-	    r->received > 0 ? r->received : 0, killed ? 0 : r->result.code, killed ? r->result.code : 0,
+	    r->received > 0 ? r->received : 0, killed ? 0 : exit_value(r->result), killed ? r->result.code : 0,
 	    log->command, safe) == -1)
 		line = NULL;
 	free(safe);
