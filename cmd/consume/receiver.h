@@ -70,6 +70,7 @@ struct receiver {
 	char		 trouble[512];	/* at the end: why there is no connection; "": there is one */
 
 	struct empty	 empty;		/* --until-empty */
+	int64_t		 asked_at;	/* start of the wait for the next count */
 	bool		 drained;	/* that is what ended the run */
 
 	struct link	 link;

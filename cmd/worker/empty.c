@@ -4,6 +4,7 @@
  * queue, but may go back to it: the broker is asked when nothing is.
  */
 #include "broker/limits.h"
+#include "message/consumer.h"
 #include "tool/tool.h"
 #include "worker/worker.h"
 
@@ -30,17 +31,17 @@ worker_ask(struct worker *w, int64_t now)
 	empty_asked(&w->empty, w->nqueues);
 }
 
-/* Answers come in the order of the questions.  What came in the meantime may have gone back since. */
+/* What came in the meantime may have gone back since. */
 void
 worker_answered(struct worker *w, const struct rmq_event *e)
 {
-	struct worker_queue *q;
+	/* Without an offset, subscribe.c has ruled out streams. */
+	enum empty_voice voice = rmq_table_has(consumer_arguments, STREAM_OFFSET) ? EMPTY_SILENT : EMPTY_COUNTS;
 	bool nothing;
 
 	if (w->empty.waiting == 0)
 		return;
-	q = &w->queues[w->nqueues - w->empty.waiting];
-	nothing = schedule_empty(&w->schedule) && empty_says(e, &q->voice, w->active);
+	nothing = schedule_empty(&w->schedule) && empty_says(e, &voice, w->active);
 	if (empty_answered(&w->empty, nothing) && w->consuming && !worker_paused(w))
 		worker_stop(w, EX_OK);
 }

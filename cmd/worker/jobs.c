@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "message/consumer.h"
 #include "tool/tool.h"
 #include "worker/batch.h"
 #include "worker/job/exit_map.h"
@@ -62,8 +61,6 @@ jobs_take(struct worker *w, const struct rmq_delivery *d)
 	worn = giveback_look(&w->back, d, q->name);
 	keep = worn || q->copies.state == COPIES_ON || turns_taken() || w->resident;
 	w->active = rmq_now();
-	if (!rmq_bytes_contain(d->properties, STREAM_OFFSET))
-		q->voice = EMPTY_COUNTS;
 	empty_found(&w->empty);
 	if (!may_take(w)) {
 		if (turns_in_order() && !worker_works(w))
@@ -187,7 +184,6 @@ static bool
 has_failed(const struct task *t)
 {
 	enum exit_action action = exit_map_action(t->result);
-
 	bool can_be_late = t->queue->copies.state == COPIES_ON && !policy_native();
 
 	return action == ACTION_RETRY || action == ACTION_DEAD || (action == ACTION_LATER && !can_be_late);

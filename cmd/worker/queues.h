@@ -9,7 +9,6 @@
 #ifndef QUEUES_H
 #define QUEUES_H
 
-#include "broker/empty.h"
 #include "tool/opt.h"
 #include "worker/autodelete.h"
 #include "worker/retry/copies.h"
@@ -21,7 +20,6 @@ struct worker_queue {
 	size_t		 hold;		/* messages of it that may be in hand */
 	struct copies	 copies;
 	bool		 policy_told;	/* that failed messages have no queues */
-	enum empty_voice voice;		/* can it be asked whether it is empty? */
 	bool		 undelayed;	/* it was seen not to delay, despite --retry-type=native */
 	struct autodelete autodelete;
 };
