@@ -189,8 +189,8 @@ holds() { # N QUEUE
 @test "words of other tools are told ours" {
 	run -64 send --host h x
 	[ "$output" = "send: unknown option --host: use --server (see send --help)" ]
-	run -64 queue stat --user me x
-	[[ $output == "queue stat: unknown option --user: use --username (see "* ]]
+	run -64 queue stat --host h x
+	[[ $output == "queue stat: unknown option --host: use --server (see "* ]]
 	run -64 rpc-call -m x
 	[ "$output" = "rpc-call: unknown option -m: the message goes last, after all options (see rpc-call --help)" ]
 }
