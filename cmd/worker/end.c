@@ -323,6 +323,9 @@ worker_verdict(const struct worker *w)
 		    has_trouble(w) ? ": " : "", w->trouble);
 	if (!did_enough(w))
 		fail_few(w);
+	if (w->recount.repeats > 0)
+		tool_fail(EX_TEMPFAIL, "%s, and %zu of the %" PRId64 " finished messages may be duplicates",
+		    w->link.loss, w->recount.repeats, w->succeeded);
 	if (has_trouble(w))
 		tool_warn("there is no connection at the end: %s", w->trouble);
 	return EX_OK;

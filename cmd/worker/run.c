@@ -180,8 +180,11 @@ run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct 
 		failed_attempt(w, t, "cannot read its properties: %s", error.text);
 		return false;
 	}
-	if (t->attempt == 0)
+	if (t->attempt == 0) {
 		look_at(t, d, p);
+		if (w->count >= 0 && d->redelivered && w->link.loss != NULL)
+			recount_redelivered(&w->recount, t->message);
+	}
 	if (known(w, t, d) || (d->redelivered && failed_undelayed(w, t)))
 		return false;
 	if (policy_times_overdue(&w->policy, t->message) >= MOST_OVERDUE && t->queue->copies.state == COPIES_ON) {

@@ -111,6 +111,8 @@ settle_done(struct worker *w, struct task *t, bool succeeded)
 		cancel_if_last(w);
 		acks_add(&w->acks, t->tag);
 		w->succeeded += succeeded;
+		if (succeeded)
+			recount_acked(&w->recount, t->message);
 		policy_succeeded(&w->policy, t->message);
 	} else
 		finished_add(&w->finished, t, succeeded);

@@ -42,6 +42,7 @@
 #include "worker/job/tasks.h"
 #include "worker/once.h"
 #include "worker/queues.h"
+#include "worker/recount.h"
 #include "worker/reply.h"
 #include "worker/retry/breaker.h"
 #include "worker/retry/handover.h"
@@ -112,6 +113,7 @@ struct worker {
 	struct schedule	 schedule;
 	struct finished	 finished;
 	struct once	 once;		/* the same, on the disk */
+	struct recount	 recount;
 	struct pipes	 pipes;
 	enum output_mode output;	/* of commands */
 	struct output	 out, err;	/* our standard output and error; out only if something is written to it here */

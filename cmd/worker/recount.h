@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * recount - detects messages that count twice towards --count
+ *
+ * An ack can be lost with its connection.  The message then runs again, and N successes are fewer than N messages.
+ */
+#ifndef RECOUNT_H
+#define RECOUNT_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum { RECOUNT_WINDOW = 4096 };
+
+struct recount {
+	uint64_t	 acked[RECOUNT_WINDOW];	/* a ring of the latest messages, by policy_name() */
+	size_t		 total;
+	size_t		 repeats;
+};
+
+void	recount_acked(struct recount *recount, uint64_t message);
+void	recount_redelivered(struct recount *recount, uint64_t message);	/* after a lost connection */
+
+#endif

@@ -1,0 +1,21 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# worker --count when an ack is lost with the connection.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+@test "a count that is met by running a message twice is status 75" {
+	cd "$BATS_TEST_TMPDIR"
+	send -q recount 1
+	spawn_proxy
+	# The first job stalls the connection, so its ack never arrives.
+	spawn worker worker -u "$through$past$vhost" --heartbeat 1 -q recount -p 1 -c 2 -- \
+		sh -c "kill -STOP $proxy_pid; awk 1"
+	expect_status 75 worker
+	[ "$(cat worker.out)" = $'1\n1' ]
+	grep -F '1 of the 2 finished messages may be duplicates' worker.err
+}
