@@ -27,7 +27,7 @@ too_slow() { # TYPE
 	be_impatient 1000 500
 	declare_queue "$q" "{\"x-queue-type\": \"$q\"}"
 	publish_pika "" "$q" task	# without an id
-	spawn w worker -q "$q" sh -c 'echo begin >>log; until [ -e go ]; do sleep 0.02; done; echo end >>log'
+	spawn w worker -q "$q" --delivery-limit 20 sh -c 'echo begin >>log; until [ -e go ]; do sleep 0.02; done; echo end >>log'
 	await_log '^worker: the broker took its messages back: .*; the messages of running commands will be delivered again$' w.err 20
 	await_depth 10 1 "$q"
 	await_consumers 10 0 "$q"
