@@ -1,6 +1,6 @@
 # A test is found by being there: unit/test_*.c and fuzz/fuzz_*.c without a broker,
 # lint/*.sh of sources and pages, and */*.bats with a broker.  Its folder is its
-# label; those that harm a broker run one at a time, on one of their own if there is one.
+# label; those that harm a broker share two of their own, one test at a time on each.
 
 # What a part of the tests is made with.  Without it that part is left out with a word,
 # unless REQUIRE_TESTS is set.
@@ -51,6 +51,7 @@ if(NOT BATS)
   return()
 endif()
 file(GLOB scenarios CONFIGURE_DEPENDS */*.bats)
+set(harmed 0)
 foreach(file IN LISTS scenarios)
   get_filename_component(name ${file} NAME_WE)
   get_filename_component(folder ${file} DIRECTORY)
@@ -66,9 +67,11 @@ foreach(file IN LISTS scenarios)
   file(STRINGS ${file} harm REGEX
     "set_vm_memory_high_watermark|set_disk_free_limit|application:set_env|be_impatient|need_control.* (kill|stop|start)|can kill")
   if(harm)
-    set_tests_properties(${label}_${name} PROPERTIES LABELS "${label};harm" RESOURCE_LOCK harmed_broker
+    math(EXPR harmed "1 - ${harmed}")
+    set_tests_properties(${label}_${name} PROPERTIES LABELS "${label};harm" RESOURCE_LOCK harmed_${harmed}
       COST 1000 # they run in series, so they start first
-      ENVIRONMENT "${environment};RMQ_TEST_HARMS=1")
+      ENVIRONMENT "${environment};RMQ_TEST_HARMS=${harmed}")
   endif()
 endforeach()
+set_tests_properties(faults_memory tools_cost PROPERTIES RESOURCE_LOCK plain_build)
 set_property(TEST tools_smoke APPEND PROPERTY LABELS smoke) # scripts/test --quick

@@ -16,12 +16,13 @@ broker=$tests/../scripts/broker
 PATH=${RMQ_BIN:-$tests/../build/dev/bin}:$PATH
 spawned=()
 
-# What harms a broker has one to itself, if scripts/test has started one.
-if [ -n "${RMQ_TEST_HARMS:-}" ] && [ -n "${RMQ_HARMED_URL:-}" ] && [ "${BROKER_DIR:-}" != "$RMQ_HARMED_DIR" ]; then
-	export BROKER_DIR=$RMQ_HARMED_DIR AMQP_URL=$RMQ_HARMED_URL
+# A file that harms a broker gets the one numbered RMQ_TEST_HARMS, if scripts/test has started those.
+if [ -n "${RMQ_TEST_HARMS:-}" ] && [ -n "${RMQ_HARMED_DIR:-}" ]; then
+	export BROKER_DIR=$RMQ_HARMED_DIR$RMQ_TEST_HARMS
+	AMQP_URL=$(AMQP_URL='' "$broker" url)
 	unset RMQ_TEST_VHOSTS # made on demand there, because each one slows every restart
 fi
-unset RMQ_HARMED_URL # a command's environment is to hold no URL
+unset RMQ_HARMED_DIR # bats loads this file again for each test, after new_vhost
 
 # Export AMQP_URL with a virtual host named after the file, t_NAME, and its name as VHOST. It is
 # empty, unless the broker is not under our control: then the URL stays as it is.
