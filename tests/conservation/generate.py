@@ -110,7 +110,7 @@ class Generator:
             ending = "jobs"
         command = words("worker -q $q --until-empty", self.limit, mode, resident, retries)
         handler = f"-- handler.sh {'resident' if resident else 'lines'} {behaviour}"
-        ordered = "--order-by" in mode or (mode != "-P4" and behaviour == "ok")
+        ordered = "--order-by" in mode or (mode != "-P4" and behaviour == "ok" and ending != "pause")
         return self.step(command, ending, handler, ordered=ordered, drains=behaviour == "ok")
 
     def read_stream(self):

@@ -87,6 +87,9 @@ take_requeued(struct handover *h, struct rmq *mq, size_t prefetch)
 bool
 handover_run(struct handover *h, struct giveback *back, size_t prefetch, bool consuming)
 {
+	/* With nothing held, only a delivery still in flight can show that the limit is near. */
+	if (!h->cancelled && h->held == 0 && !all_arrived(h, back->mq, prefetch))
+		return false;
 	if (!h->cancelled && !take_requeued(h, back->mq, prefetch))
 		return false;
 	if (!h->near_limit && wear_threshold() > 0) {
