@@ -322,7 +322,10 @@ bool		 rmq_reject(struct rmq *, uint64_t tag, bool requeue);
 bool		 rmq_take_body(struct rmq *, const struct rmq_delivery *, struct rmq_buffer *);
 /* Ends the n-th rmq_consume() for good, if there is one.  Deliveries in transit still arrive. */
 void		 rmq_cancel(struct rmq *mq, unsigned consumer);
-void		 rmq_stop_consuming(struct rmq *);	/* what was delivered can still be settled */
+/* True while deliveries can be in flight: from sending a subscription, even before RMQ_READY, until RMQ_STOPPED. */
+bool		 rmq_consuming(const struct rmq *mq);
+/* RMQ_STOPPED follows, at once if no subscription was sent.  What was delivered can still be settled. */
+void		 rmq_stop_consuming(struct rmq *);
 void		 rmq_resume_consuming(struct rmq *);	/* after RMQ_STOPPED; before it, nothing happens */
 /* The result borrows from the session until the next call of this function on it. */
 bool		 rmq_decode_properties(struct rmq *, const struct rmq_delivery *, struct rmq_properties *,

@@ -157,8 +157,10 @@ on_ready(struct receiver *r, const struct rmq_event *e)
 		print_chat(&r->out, r->what->waiting);
 	if (!first && words != NULL)
 		tool_warn("%s%s", words, misses ? "; messages published meanwhile were not received" : "");
-	if (r->ending < ENDING_STOPPING)
+	if (r->ending < ENDING_STOPPING) {
 		r->in_doubt = false;	/* what was not acknowledged comes again */
+		r->ready_in_time = true;
+	}
 	r->last = rmq_now();
 	empty_found(&r->empty);
 }

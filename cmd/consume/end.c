@@ -106,7 +106,7 @@ report_limits(const struct receiver *r)
 	int64_t count = limit_options.count;
 	int status;
 
-	if (!r->link.was_up && r->signal == 0) {
+	if (!r->ready_in_time && r->taken == 0 && r->signal == 0) {
 		tool_warn("cannot receive messages: no connection before the time limit%s%s",
 		    has_trouble(r) ? ": " : "", r->trouble);
 		return EX_UNAVAILABLE;

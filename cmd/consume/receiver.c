@@ -7,16 +7,6 @@
 
 enum { TRANSIT_MS = 100 };
 
-/* One queue may send before the others are subscribed to, and the session is ready. */
-static bool
-has_messages(const struct receiver *r)
-{
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		if (r->sources[i].held > 0)
-			return true;
-	return false;
-}
-
 /* A quorum queue requeues deliveries in transit at a cancel ahead of older ones, so these get time to arrive. */
 static bool
 expects_deliveries(const struct receiver *r)
@@ -36,8 +26,6 @@ receiver_stop(struct receiver *r)
 		r->cancel_at = r->acked_at + TRANSIT_MS + 2 * rmq_answer_time(r->mq);
 	else
 		rmq_stop_consuming(r->mq);	/* without a connection too: the next one is not to subscribe */
-	if (!r->link.up && !has_messages(r))
-		ending_reach(&r->ending, ENDING_STOPPED);
 }
 
 bool

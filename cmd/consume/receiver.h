@@ -74,6 +74,7 @@ struct receiver {
 	bool		 drained;	/* that is what ended the run */
 
 	struct link	 link;
+	bool		 ready_in_time;	/* the subscriptions stood before a stop was requested */
 	bool		 active;	/* a message came in this turn */
 	bool		 held;		/* deliveries stayed in the session */
 	enum ending	 ending;

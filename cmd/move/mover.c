@@ -31,7 +31,7 @@ move_stop(struct mover *m)
 	ending_reach(&m->ending, ENDING_STOPPING);
 	if (m->consuming)
 		rmq_stop_consuming(m->from);	/* without a connection too: the next one is not to subscribe */
-	if (!m->consuming || !m->source_link.up)
+	else
 		ending_reach(&m->ending, ENDING_STOPPED);
 }
 

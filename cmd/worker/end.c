@@ -250,9 +250,9 @@ leave(struct worker *w)
 		queues_leave(w);
 		outbox_leave(&w->replies);
 	}
-	if (!w->link.up)
+	if (!w->link.up && !rmq_consuming(w->mq))
 		w->stage = stage_after(w->stage, STAGE_CLOSED);
-	else if (!w->closing && may_close(w)) {
+	else if (w->link.up && !w->closing && may_close(w)) {
 		w->closing = true;
 		rmq_close(w->mq);
 	}

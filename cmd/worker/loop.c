@@ -105,7 +105,9 @@ ready(struct worker *w, const struct rmq_event *e)
 	empty_found(&w->empty);
 	if (w->serving == SUBSCRIBED)
 		w->serving = SERVED;
-	w->consuming = w->serving != NOT_SUBSCRIBED && worker_works(w) && w->against == 0;
+	if (w->serving == SERVED)
+		w->trouble[0] = '\0';	/* it reconnected during the shutdown */
+	w->consuming = rmq_consuming(w->mq);
 	if (policy_native() && !policy_native_works(w->mq))
 		worker_stop(w, EX_CONFIG);
 	else

@@ -113,6 +113,19 @@ subscription_stands(const struct rmq *mq)
 	return false;
 }
 
+bool
+rmq_consuming(const struct rmq *mq)
+{
+	const struct step *s;
+
+	if (mq->stopped || mq->state >= SESSION_LEAVING)
+		return false;
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->asked)
+			return true;
+	return false;
+}
+
 /* Not before its consume-ok: over one that overtakes it brokers crash (541), or since 4.3 never say consume-ok. */
 bool
 subscription_cancel(struct rmq *mq, const char *tag)

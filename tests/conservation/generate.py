@@ -34,6 +34,10 @@ class Generator:
     def prefetch(self):
         return self.pick("", "", "-p 1", "-p 7")
 
+    def moment(self, n):
+        """For interrupt.py: the nth delivery or confirm, or any answer from the handshake to the first deliveries."""
+        return self.pick(n, f"method:{self.pick(*range(1, 21))}")
+
     def ending(self, *extra):
         endings = ["empty", "count", "time", "term", *extra]
         # A lost connection counts as a delivery, and past the limit only a dead-letter exchange keeps the message.
@@ -47,14 +51,15 @@ class Generator:
             return Step(words(command, tail), **traits)
         traits.pop("drains", None)
         n = self.pick(1, 2, 5, 11)
+        when = self.moment(n) if ending in ("term", "pause", "cut") else None
         line, statuses = {
             "count": (f"{command} -c {n}", (0, 1)),
             "jobs": (f"{command} --max-jobs {n}", (0, 1)),
             # On a busy machine the limit can pass before the connection is open.
             "time": (f"{command} --rate 30 -W 0.3", (0, 1, 69, 75)),
-            "term": (f"interrupt.py term {n} {command}", (0, 1, 75, SIGTERM_STATUS)),
-            "pause": (f"interrupt.py pause {n} {command}", (0,)),
-            "cut": (f"interrupt.py cut {n} {command}", (0, 69, 75)),
+            "term": (f"interrupt.py term {when} {command}", (0, 1, 75, SIGTERM_STATUS)),
+            "pause": (f"interrupt.py pause {when} {command}", (0,)),
+            "cut": (f"interrupt.py cut {when} {command}", (0, 69, 75)),
             "reader": (f"{command} | reader.sh {n}", (1,)),
         }[ending]
         return Step(words(line, tail), statuses, fault=ending == "cut", **traits)

@@ -1,9 +1,12 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Run a command through a relay to the broker of AMQP_URL, and interrupt it at its Nth delivery or confirm.
+"""Run a command through a relay to the broker of AMQP_URL, and interrupt it.
 
-usage: interrupt.py term|pause|cut N COMMAND...    send SIGTERM, send SIGUSR1 twice, or cut its connections
-       interrupt.py offline 0 COMMAND...           refuse every connection
+usage: interrupt.py term|pause|cut WHEN COMMAND...    send SIGTERM, send SIGUSR1 twice, or cut its connections
+       interrupt.py offline 0 COMMAND...              refuse every connection
+
+WHEN is N for the Nth delivery or confirm, which then races with the signal. With consume-ok:N, deliver:N, or method:N
+for the broker's Nth method of any kind, that method is held back until the command has read the signal.
 
 Exits with the command's status.
 """
@@ -17,10 +20,17 @@ import struct
 import subprocess
 import sys
 import threading
+import time
 import urllib.parse
+from pathlib import Path
 
 METHOD_FRAME = 1
-COUNTED_METHODS = {(60, 60), (60, 71), (60, 80)}  # basic.deliver, basic.get-ok, basic.ack
+COUNTED_METHODS = {
+    "": lambda method: method in {(60, 60), (60, 71), (60, 80)},  # basic.deliver, basic.get-ok, basic.ack
+    "consume-ok": lambda method: method == (60, 21),
+    "deliver": lambda method: method == (60, 60),
+    "method": lambda method: True,
+}
 PAUSE_SECONDS = 0.4
 
 
@@ -34,8 +44,10 @@ def shut_down(connection, how):
 
 
 class Relay:
-    def __init__(self, action, at, child):
-        self.action, self.at, self.child = action, at, child
+    def __init__(self, action, when, child):
+        self.kind, _, number = when.rpartition(":")
+        self.action, self.at, self.child = action, int(number), child
+        self.counts = COUNTED_METHODS[self.kind]
         self.counter = itertools.count(1)
         self.sockets = []
 
@@ -59,11 +71,17 @@ class Relay:
             while header := frames.read(7):
                 kind, _, size = struct.unpack(">BHI", header)
                 payload = frames.read(size + 1)
-                counted = kind == METHOD_FRAME and struct.unpack_from(">HH", payload) in COUNTED_METHODS
+                counted = kind == METHOD_FRAME and self.counts(struct.unpack_from(">HH", payload))
                 if counted and next(self.counter) == self.at:
                     getattr(self, self.action)()
+                    while self.kind and self.signal_is_pending():
+                        time.sleep(0.001)
                 client.sendall(header + payload)
         shut_down(client, socket.SHUT_WR)
+
+    def signal_is_pending(self):
+        status = Path(f"/proc/{self.child.pid}/status").read_text()
+        return int(status.split("ShdPnd:")[1].split()[0], 16) != 0
 
     def term(self):
         self.child.terminate()
@@ -77,7 +95,7 @@ class Relay:
             shut_down(end, socket.SHUT_RDWR)
 
 
-def main(action, at, *command):
+def main(action, when, *command):
     url = urllib.parse.urlsplit(os.environ["AMQP_URL"])
     listener = socket.socket()
     listener.bind(("127.0.0.1", 0))
@@ -87,7 +105,7 @@ def main(action, at, *command):
         return subprocess.call(command)
     listener.listen()
     child = subprocess.Popen(command)
-    in_background(Relay(action, int(at), child).serve, listener, (url.hostname, url.port or 5672))
+    in_background(Relay(action, when, child).serve, listener, (url.hostname, url.port or 5672))
     status = child.wait()
     return status if status >= 0 else 128 - status
 
