@@ -17,7 +17,7 @@
 #include "message/pairs.h"
 #include "tool/tool.h"
 
-enum { TAIL_PREFETCH = 1000, TAIL_QUIET_MS = 200 };
+enum { TAIL_PREFETCH = 1000 };
 
 static struct {
 	bool		 active;
@@ -48,21 +48,28 @@ probe_start(struct receiver *r)
 			tail.consumer++;
 		}
 	}
-	tail.active = bookmark_lacks_position() && stream_offset_is_relative();
+	tail.active = r->seeks_position = bookmark_lacks_position() && stream_offset_is_relative();
 	if (tail.active)
 		subscribe(r->mq, r->what->queues[0], "last", TAIL_PREFETCH);
+}
+
+/* From then on, the tail probe may get a message that the main consumer has missed. */
+static bool
+cancel_sent(const struct receiver *r)
+{
+	return r->ending >= ENDING_STOPPING && r->cancel_at < 0;
 }
 
 static void
 schedule_save(const struct receiver *r)
 {
-	tail.save_at = rmq_now() + TAIL_QUIET_MS + 2 * rmq_answer_time(r->mq);
+	tail.save_at = rmq_now() + PROBE_QUIET_MS + 2 * rmq_answer_time(r->mq);
 }
 
 void
 probe_ready(const struct receiver *r)
 {
-	if (tail.active)
+	if (tail.active && !cancel_sent(r))
 		schedule_save(r);
 }
 
@@ -71,7 +78,7 @@ probe_delivered(struct receiver *r, const struct rmq_delivery *d)
 {
 	int64_t offset = receiver_header(r, d, STREAM_OFFSET);
 
-	if (offset < 0 || r->ending >= ENDING_STOPPING)
+	if (offset < 0 || cancel_sent(r))
 		return;
 	if (d->consumer != tail.consumer) {
 		struct source *s = &r->sources[d->consumer - r->what->nqueues];
@@ -91,7 +98,7 @@ probe_admits(struct receiver *r, struct source *s)
 {
 	if (tail.active || bookmark_lacks_position()) {
 		bookmark_set_position((uint64_t)s->offset);
-		tail.active = false;
+		tail.active = r->seeks_position = false;
 		tail.save_at = -1;
 		rmq_cancel(r->mq, tail.consumer);
 	}
@@ -108,9 +115,12 @@ probe_deadline(void)
 void
 probe_save(struct receiver *r)
 {
-	if (tail.save_at < 0 || (rmq_now() < tail.save_at && r->link.up && r->ending < ENDING_STOPPED))
+	bool lost = !r->link.up && r->link.loss != NULL;
+
+	if (tail.save_at < 0 || (rmq_now() < tail.save_at && !lost && r->ending < ENDING_STOPPED))
 		return;
 	tail.save_at = -1;
+	r->seeks_position = false;
 	bookmark_set_position(tail.next_offset);
 	rmq_read_from(r->mq, 0, tail.next_offset);
 }

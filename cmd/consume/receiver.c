@@ -24,6 +24,8 @@ receiver_stop(struct receiver *r)
 		output_track_reader(&r->out, true);
 	if (expects_deliveries(r))
 		r->cancel_at = r->acked_at + TRANSIT_MS + 2 * rmq_answer_time(r->mq);
+	else if (r->seeks_position && rmq_consuming(r->mq))
+		r->cancel_at = rmq_now() + PROBE_QUIET_MS + 2 * rmq_answer_time(r->mq);
 	else
 		rmq_stop_consuming(r->mq);	/* without a connection too: the next one is not to subscribe */
 }

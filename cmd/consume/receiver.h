@@ -75,6 +75,7 @@ struct receiver {
 
 	struct link	 link;
 	bool		 ready_in_time;	/* the subscriptions stood before a stop was requested */
+	bool		 seeks_position;	/* a new checkpoint has no offset yet, so a stop delays the cancel */
 	bool		 active;	/* a message came in this turn */
 	bool		 held;		/* deliveries stayed in the session */
 	enum ending	 ending;
@@ -104,6 +105,7 @@ void	deliver_results(struct receiver *r);	/* of --judge and --transform; at ever
 void	deliver_cancel(struct receiver *r);	/* the running command; its message stays unacknowledged */
 
 /* probe.c */
+enum { PROBE_QUIET_MS = 200 };		/* without a delivery, until a stream's end counts as found */
 void	probe_start(struct receiver *r);	/* after the main subscriptions */
 void	probe_ready(const struct receiver *r);	/* on RMQ_READY */
 void	probe_delivered(struct receiver *r, const struct rmq_delivery *d);	/* to a consumer that is no source */

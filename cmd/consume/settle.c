@@ -84,7 +84,7 @@ receiver_settle(struct receiver *r)
 		output_finish(&r->out);
 	if (r->out.error != 0)
 		receiver_stop(r);	/* first, or the acknowledgements would bring more messages */
-	if (r->cancel_at >= 0 && (rmq_now() >= r->cancel_at || !r->link.up)) {
+	if (r->cancel_at >= 0 && (rmq_now() >= r->cancel_at || r->ending >= ENDING_STOPPED)) {
 		r->cancel_at = -1;
 		rmq_stop_consuming(r->mq);
 	}

@@ -82,3 +82,14 @@ stop_while_resubscribing() { # COMMAND...
 	done
 	expect_each_once
 }
+
+@test "receive: an early stop leaves a new checkpoint at the end of the stream" {
+	queue declare --queue-type stream "$queue"
+	seq 5 | send -l -q "$queue"
+	for moment in consume-ok:1 deliver:1; do
+		"$interrupt" term "$moment" receive -q "$queue" --offset next --checkpoint "$moment"
+		send -q "$queue" "after $moment"
+		run -0 receive -q "$queue" --offset next --checkpoint "$moment" --until-empty
+		[ "$output" = "after $moment" ]
+	done
+}
