@@ -214,6 +214,7 @@ struct rmq_consumer {
 	bool		 browse;		/* see rmq_queue_type() */
 	const struct rmq_table *arguments;
 	const char	*optional;		/* one of these, for queues that know it; a constant, or NULL */
+	bool		 probe_optional;	/* test it first: a refusal requeues other consumers' deliveries */
 };
 
 void		 rmq_declare_queue(struct rmq *, const struct rmq_queue *);

@@ -76,7 +76,8 @@ worker_subscribe(struct worker *w)
 	refuse_streams(table);
 	QUEUES_FOREACH(q, w)
 		rmq_consume(w->mq, &(struct rmq_consumer){
-		    .queue = q->name, .prefetch = (uint16_t)q->hold, .arguments = table, .optional = asked });
+		    .queue = q->name, .prefetch = (uint16_t)q->hold, .arguments = table, .optional = asked,
+		    .probe_optional = w->nqueues > 1 });
 	rmq_table_free(table);
 	w->serving = SUBSCRIBED;
 	w->consuming = true;

@@ -22,21 +22,13 @@ browse_uses_get(const struct step *s)
 	return s->browse.type == RMQ_QUEUE_CLASSIC;
 }
 
-bool
-browse_probe_refused(struct rmq *mq, struct step *s, struct rmq_bytes text)
+void
+browse_set_type(struct step *s, struct rmq_bytes refusal)
 {
-	if (!s->browse.probing || !rmq_bytes_contain(text, STEP_OFFSET))
-		return false;
-	s->browse.probing = false;
-	if (rmq_bytes_contain(text, "of queue type rabbit_quorum_queue"))
+	if (rmq_bytes_contain(refusal, "of queue type rabbit_quorum_queue"))
 		s->browse.type = RMQ_QUEUE_QUORUM;
 	else	/* also if a long name has pushed the type out of the 255 bytes of the text */
 		s->browse.type = RMQ_QUEUE_CLASSIC;
-
-	/* Remaining probes go first: a refusal closes the channel, which would requeue this queue's deliveries. */
-	TAILQ_REMOVE(&mq->steps, s, next);
-	TAILQ_INSERT_TAIL(&mq->steps, s, next);
-	return true;
 }
 
 void
@@ -47,8 +39,8 @@ browse_reset(struct step *s, bool connection_lost)
 	held_clear(&b->unsettled);
 	b->in_flight = 0;
 	b->ready = 1;
-	if (connection_lost) {
-		b->probing = b->enabled;
+	if (connection_lost && b->enabled) {
+		s->probing = true;
 		b->type = RMQ_QUEUE_UNKNOWN;
 	}
 }

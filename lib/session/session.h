@@ -39,7 +39,6 @@ struct more {
 /* State of a browsing consumer: see session/browse.c. */
 struct browse {
 	bool		 enabled;
-	bool		 probing;		/* subscribe with a stream offset, to learn the type */
 	enum rmq_queue_type type;
 	uint32_t	 in_flight;		/* unanswered basic.get requests */
 	uint32_t	 ready;			/* messages in the queue, as last reported */
@@ -57,6 +56,7 @@ struct step {
 	bool		 done;
 	bool		 asked;			/* consume: the broker was asked for it on this channel */
 	bool		 check_first;		/* consume: see whether the queue is still there */
+	bool		 probing;		/* consume: add a stream offset, so that other queues refuse */
 	bool		 passive;		/* this time, do not declare */
 	bool		 skipped;		/* may not be done, need not be */
 	bool		 denied;		/* may not be declared, so that it must be there */
@@ -202,6 +202,8 @@ size_t	subscription_prefetch(const struct rmq *);	/* of all consumers on this ch
 struct step *subscription_meant(struct rmq *, struct step *asked, struct rmq_bytes text);	/* was refused */
 /* Was it refused for an offset, or an argument that can be left out?  Then it is asked for without. */
 bool	subscription_leave_out(struct step *, struct rmq_bytes text);
+/* True if this is the expected refusal of a probe; the step is then ready for the real subscription. */
+bool	subscription_probe_refused(struct rmq *mq, struct step *s, struct rmq_bytes text);
 bool	subscription_stands(const struct rmq *);	/* the broker has said so of one on this channel */
 
 /* session/more.c: those that add to the prefetch of the first */
@@ -212,7 +214,7 @@ bool	more_stop(struct rmq *, struct step *);
 
 /* browse.c: consumers that use basic.get */
 bool	browse_uses_get(const struct step *s);
-bool	browse_probe_refused(struct rmq *mq, struct step *s, struct rmq_bytes text);	/* false: another refusal */
+void	browse_set_type(struct step *s, struct rmq_bytes refusal);	/* from the refusal of its probe */
 void	browse_reset(struct step *s, bool connection_lost);
 void	browse_request(struct rmq *mq);		/* as many messages as the prefetch allows */
 /* Handles get-ok, or get-empty if ok is NULL.  Returns the step that asked, or NULL if the session has failed. */

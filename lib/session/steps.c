@@ -110,6 +110,7 @@ rmq_consume(struct rmq *mq, const struct rmq_consumer *c)
 	s->no_ack = c->no_ack;
 	s->exclusive = c->exclusive;
 	s->optional = c->optional;
+	s->probing = c->probe_optional && c->optional != NULL && !rmq_table_has(c->arguments, STEP_OFFSET);
 	s->browse.enabled = c->browse;
 	browse_reset(s, true);
 	subscription_name(s);

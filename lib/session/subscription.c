@@ -39,7 +39,7 @@ choose_arguments(struct rmq *mq, const struct step *s)
 {
 	struct rmq_table *t;
 
-	if (!s->has_offset && !s->browse.probing)
+	if (!s->has_offset && !s->probing)
 		return s->arguments;
 	t = rmq_table_copy(s->arguments);
 	if (t != NULL && set_offset(t, s))
@@ -99,6 +99,21 @@ subscription_leave_out(struct step *s, struct rmq_bytes text)
 		return leave_out_offset(s, text);
 	rmq_table_remove(s->arguments, s->optional);
 	s->optional = NULL;
+	return true;
+}
+
+bool
+subscription_probe_refused(struct rmq *mq, struct step *s, struct rmq_bytes text)
+{
+	if (!s->probing || !(rmq_bytes_contain(text, STEP_OFFSET) || subscription_leave_out(s, text)))
+		return false;
+	s->probing = false;
+	if (s->browse.enabled)
+		browse_set_type(s, text);
+
+	/* Remaining probes go first: a refusal closes the channel, which would requeue this queue's deliveries. */
+	TAILQ_REMOVE(&mq->steps, s, next);
+	TAILQ_INSERT_TAIL(&mq->steps, s, next);
 	return true;
 }
 

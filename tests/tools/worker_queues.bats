@@ -151,8 +151,19 @@ has_lines() { # N FILE
 	put "$b" 4 5 6
 	run -0 --separate-stderr worker -q "$a" -q "$b" --until-empty --job-timeout 2h sh -c 'cat; echo'
 	[ "$(sort <<<"$output" | tr -d '\n')" = 123456 ]
-	# The one that knows it may have delivered before the other one refused it.
-	[[ -z $stderr || $stderr == *"invalid arg 'x-consumer-timeout' for queue '$b'"*"subscribing again"* ]]
+	[ -z "$stderr" ]
+}
+
+@test "a queue that refuses the time limit does not use up another one's delivery limit" {
+	queue declare --queue-type=quorum --delivery-limit 2 "$a"
+	queue declare --queue-type=classic "$b"
+	seq 30 | work-publish -q "$a" -l
+	for _ in $(seq 12); do
+		worker -q "$a" -q "$b" --delivery-limit 2 -p 30 --max-jobs 1 --until-empty --job-timeout 2h \
+			awk 1 >>processed
+	done
+	receive -q "$a" --until-empty >>processed
+	[ "$(sort -n processed)" = "$(seq 30)" ]
 }
 
 @test "one that is missing is 67; a name twice, or none, is 64" {
