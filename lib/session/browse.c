@@ -25,6 +25,8 @@ browse_uses_get(const struct step *s)
 void
 browse_set_type(struct step *s, struct rmq_bytes refusal)
 {
+	if (!s->browse.enabled)
+		return;
 	if (rmq_bytes_contain(refusal, "of queue type rabbit_quorum_queue"))
 		s->browse.type = RMQ_QUEUE_QUORUM;
 	else	/* also if a long name has pushed the type out of the 255 bytes of the text */

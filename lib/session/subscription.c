@@ -108,8 +108,6 @@ subscription_probe_refused(struct rmq *mq, struct step *s, struct rmq_bytes text
 	if (!s->probing || !(rmq_bytes_contain(text, STEP_OFFSET) || subscription_leave_out(s, text)))
 		return false;
 	s->probing = false;
-	if (s->browse.enabled)
-		browse_set_type(s, text);
 
 	/* Remaining probes go first: a refusal closes the channel, which would requeue this queue's deliveries. */
 	TAILQ_REMOVE(&mq->steps, s, next);

@@ -292,8 +292,10 @@ differs(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 		tell_difference(mq, s, text);	/* declared by an earlier release */
 		return s->passive = true;
 	}
-	if (subscription_probe_refused(mq, s, text))
+	if (subscription_probe_refused(mq, s, text)) {
+		browse_set_type(s, text);
 		return true;
+	}
 	if (s->kind == STEP_CONSUME && subscription_leave_out(s, text)) {
 		subscribe_first(mq, s);
 		return true;
