@@ -98,15 +98,18 @@ read_stream(struct logfile *file, void *buffer, size_t len)
 {
 	int n = gzip_api()->read(file->stream, buffer, (unsigned)len), code;
 
+	/* zlib 1.3.2 reports a truncated file only until the next read. */
+	gzip_api()->error(file->stream, &code);
+	if (code != Z_OK)
+		file->stream_error = code;
 	if (n > 0) {
 		file->stream_offset += (uint64_t)n;
 		return n;
 	}
-	gzip_api()->error(file->stream, &code);
-	if (code == Z_OK)
+	if (file->stream_error == Z_OK)
 		return 0;
-	if (code != Z_ERRNO)
-		errno = code == Z_MEM_ERROR ? ENOMEM : EBADMSG;
+	if (file->stream_error != Z_ERRNO)
+		errno = file->stream_error == Z_MEM_ERROR ? ENOMEM : EBADMSG;
 	return -1;
 }
 
@@ -160,6 +163,7 @@ logfile_end_stream(struct logfile *file)
 		gzip_api()->close(file->stream);
 	file->stream = NULL;
 	file->stream_offset = 0;
+	file->stream_error = Z_OK;
 }
 
 void

@@ -25,6 +25,7 @@ struct logfile {
 	struct file_info info;
 	struct gzFile_s	*stream;	/* NULL until it is needed */
 	uint64_t	 stream_offset;
+	int		 stream_error;	/* zlib's code; reported after the data that precedes it */
 };
 
 struct file_info logfile_info(const struct stat *st);
