@@ -21,7 +21,7 @@ options_of_program() {
 # What remains when it does not matter how lines are filled, nor which bullets, quotes and brackets around addresses
 # a version of groff has: for a table that one of the two does not understand, the columns run into each other.
 letters() {
-	col -bx | sed '1d; $d; s/^ *[*o] / /' | tr '`' "'" | tr -d ' "\n-' |
+	col -bx | sed '1d; $d; s/^ *o / /' | tr '`' "'" | tr -d ' "*\n-' |
 	sed 's/<\(https:[^>]*\)>/:\1/g; s/[:;,.)]/&\n/g'
 }
 
