@@ -96,7 +96,7 @@ subscribe(struct receiver *r)
 	for (size_t i = 0; i < r->what->nqueues; i++)
 		rmq_consume(r->mq, &(struct rmq_consumer){
 		    .queue = r->what->queues[i], .prefetch = (uint16_t)r->sources[i].pace.first, .no_ack = no_ack,
-		    .browse = peek_only && !stream_expected(), .arguments = consumer_arguments });
+		    .browse = peek_only && !stream_has_offset(), .arguments = consumer_arguments });
 	bookmark_start(r);
 	probe_start(r);
 }

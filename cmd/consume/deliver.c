@@ -11,11 +11,11 @@
 #include "output/print.h"
 #include "tool/tool.h"
 
-/* A message copied from a stream has an offset header too, so a peek relies on the options. */
+/* A message copied from a stream has an offset header too, so a peek relies on the broker's accepting an offset. */
 static bool
 is_stream(const struct source *s)
 {
-	return s->stream && (!peek_only || stream_expected());
+	return s->stream && (!peek_only || stream_has_offset());
 }
 
 /* An unwanted message is acknowledged only if that takes it from nobody else. */

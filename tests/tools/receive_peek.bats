@@ -165,6 +165,10 @@ spawn_looker() { # MESSAGES
 	queue declare --queue-type=stream "$q.stream"
 	send -q "$q.stream" -l < <(seq 3)
 	receive -q "$q.stream" --offset first --until-empty -J | send -J -q "$q"
+	run -0 receive -q "$q" --peek --queue-type stream --filter nobody
+	await_depth 10 3 "$q"
+	receive -q "$q" --until-empty -J >copies
+	send -J -q "$q" -f copies
 	run -0 receive -q "$q" --peek --filter nobody
 	await_depth 10 3 "$q"
 }
