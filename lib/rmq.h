@@ -164,7 +164,7 @@ struct rmq_event {
 	int64_t		 heard_at;		/* RMQ_LOST: when the last byte came, maybe long before */
 	int		 code;			/* RMQ_RETURNED, RMQ_REFUSED: AMQP reply code */
 	struct rmq_bytes text;		/* RMQ_RETURNED, RMQ_REFUSED, RMQ_BLOCKED, RMQ_LOST, RMQ_DIFFERS, RMQ_MADE */
-	struct rmq_bytes exchange, routing_key;	/* RMQ_RETURNED */
+	struct rmq_bytes exchange, routing_key;	/* RMQ_RETURNED, RMQ_NACKED */
 	uint32_t	 messages, consumers;	/* RMQ_ANSWERED: ready messages (there, deleted, purged); consumers */
 };
 

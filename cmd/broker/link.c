@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "broker/link.h"
+#include "tool/tool.h"
 
 static const char * __attribute__((format(printf, 2, 3)))
 say(struct link *l, const char *fmt, ...)
@@ -66,4 +67,15 @@ link_event(struct link *l, const struct rmq_event *e)
 	default:
 		return NULL;
 	}
+}
+
+/* A nack does not tell which queue refused the message, or whether there are others. */
+void
+link_check_retry(struct link *l, const struct rmq_event *e)
+{
+	if (e->type != RMQ_NACKED || e->given_up || e->exchange.len == 0 || l->retry_warned)
+		return;
+	l->retry_warned = true;
+	tool_warn("warning: a queue behind exchange '%.*s' refused a message; each retry also reaches the other queues",
+	    RMQ_TEXT(e->exchange));
 }

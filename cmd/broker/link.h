@@ -18,6 +18,7 @@ struct link {
 	bool	 up;		/* connected, and all is declared */
 	bool	 was_up;	/* at least once */
 	bool	 taken_back;	/* what was delivered, while the connection stands */
+	bool	 retry_warned;
 	int64_t	 heard_at;	/* when the last byte came over the connection that was lost */
 	const char *loss;	/* what was lost last, the connection or the messages, in words; NULL: nothing */
 	char	 lost[256];	/* and why */
@@ -27,6 +28,8 @@ struct link {
 
 /* What is to be said of it, until the next event; NULL: nothing. */
 const char *link_event(struct link *, const struct rmq_event *);
+/* For each event of a publisher: warns once if a retry can duplicate a message in other queues. */
+void	link_check_retry(struct link *l, const struct rmq_event *e);
 
 /* Of the last acknowledgements nobody answered, and why. */
 #define LINK_DOUBT "cannot tell whether the last acknowledgements arrived: %s"

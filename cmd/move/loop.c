@@ -52,6 +52,7 @@ mark(struct mover *m, uint64_t cookie, enum move_stay why)
 static void
 on_nacked(struct mover *m, const struct rmq_event *e)
 {
+	link_check_retry(&m->target_link, e);
 	if (!e->given_up || !mark(m, e->cookie, STAY_NACKED))
 		return;
 	m->nacked++;

@@ -74,6 +74,7 @@ on_nacked(struct sender *s, const struct rmq_event *e)
 	if (!e->given_up && s->talk && (s->nacked_at == 0 || now - s->nacked_at > CALM))
 		tool_warn("the broker does not take what goes to %s for now: a queue is full, or its node is "
 		    "down; it is sent again", s->target->name);
+	link_check_retry(&s->link, e);
 	s->nacked_at = now;
 	if (e->given_up) {
 		note_first(&s->first_nacked, e->cookie);

@@ -40,6 +40,7 @@ on_event(struct sending *s, const struct rmq_event *e)
 
 	if (words != NULL && (connect_verbose || isatty(STDERR_FILENO)))
 		tool_warn("%s", words);
+	link_check_retry(&s->link, e);
 	if (e->type == RMQ_READY && s->f->sig == 0)
 		s->deadline = rmq_now() + s->f->limit;
 	else if (e->type == RMQ_REFUSED)

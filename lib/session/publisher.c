@@ -236,7 +236,7 @@ static bool
 settle(struct publisher *p, uint64_t i, bool ack, publisher_report *report, void *arg)
 {
 	struct record *r = record_at(p, i);
-	bool given_up;
+	struct rmq_event nack = { .type = RMQ_NACKED, .cookie = r->cookie };
 
 	if (ack) {
 		if (r->flags & RECORD_RETURNED && !report(arg, publisher_return_event(p, r)))
@@ -244,10 +244,10 @@ settle(struct publisher *p, uint64_t i, bool ack, publisher_report *report, void
 		confirmed(p, r);
 		return true;
 	}
-	if (!nacked_keep(p, i, &given_up) ||
-	    !report(arg, (struct rmq_event){ .type = RMQ_NACKED, .cookie = r->cookie, .given_up = given_up }))
+	record_target(record_bytes(p, r), &nack.exchange, &nack.routing_key);
+	if (!nacked_keep(p, i, &nack.given_up) || !report(arg, nack))
 		return false;
-	if (given_up) {
+	if (nack.given_up) {
 		p->counts.nacked++;
 		done(p, r);
 	}

@@ -159,7 +159,7 @@ struct rmq {
 
 	struct rmq_buffer events;		/* each is a struct rmq_event */
 	size_t		 told;			/* bytes of them that rmq_next() has handed out */
-	amqp_pool_t	 event_pool;		/* the strings of RMQ_RETURNED events */
+	amqp_pool_t	 event_pool;		/* the strings of RMQ_RETURNED and RMQ_NACKED events */
 	char		 lost_text[512], refused_text[256];
 	char		 trouble[512];		/* why there is no connection; "": there is one */
 };

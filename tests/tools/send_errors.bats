@@ -130,6 +130,23 @@ holds() { # N QUEUE
 	[ "${lines[1]}" = "send: confirmed=0 returned=0 nacked=1 in-doubt=0 unsent=0 next-input-offset=0" ]
 }
 
+@test "a retry through an exchange warns once that other queues get duplicates" {
+	local warning="warning: a queue behind exchange 'crowded' refused a message; each retry also reaches the other queues"
+	cd "$BATS_TEST_TMPDIR"
+	exchange declare crowded fanout
+	declare_queue crowded '{"x-max-length": 1, "x-overflow": "reject-publish"}'
+	queue bind crowded crowded
+	send -e crowded x
+	run -75 send -e crowded --retry-time 1 -l <<<y
+	[ "$(grep -cFx "send: $warning" <<<"$output")" = 1 ]
+	run -0 emit_log -e crowded -W 1 --spool spool y
+	run -75 spool flush -W 1 spool
+	[ "${lines[0]}" = "spool flush: $warning" ]
+	send -q crowded.source y
+	run -75 move --retry-time 1 -e crowded crowded.source
+	[ "${lines[0]}" = "move: $warning" ]
+}
+
 @test "a second signal does not wait for confirms: 75" {
 	declare_queue jammed '{"x-max-length": 1, "x-overflow": "reject-publish"}'
 	run -0 send -q jammed x
