@@ -64,3 +64,15 @@ fails() { ! "$@" 2>/dev/null; }
 	cut_connection 'the binding was removed'
 	send -e amq.direct -r "$q" x
 }
+
+@test "exchange unbind spares a newer binding" {
+	exchange declare "$q" fanout
+	queue declare "$q"
+	queue bind "$q" "$q"
+	exchange bind "$q" amq.direct "$q"
+	lose_reply 40.51 exchange unbind "$q" amq.direct "$q"
+	await 30 fails send -e amq.direct -r "$q" x
+	exchange bind "$q" amq.direct "$q"
+	cut_connection 'the binding was removed'
+	send -e amq.direct -r "$q" x
+}
