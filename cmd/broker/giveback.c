@@ -49,6 +49,13 @@ new_item(const struct rmq_delivery *d, const char *queue)
 	return i;
 }
 
+/* A first delivery may have no count, and a limit of 0 allows no second one. */
+static bool
+counts_deliveries(const struct giveback *g, const struct rmq_delivery *d)
+{
+	return rmq_queue_type(g->mq, d->consumer) == RMQ_QUEUE_QUORUM || wear_count(g->mq, d) >= 0;
+}
+
 bool
 giveback_look(struct giveback *g, const struct rmq_delivery *d, const char *queue)
 {
@@ -57,7 +64,7 @@ giveback_look(struct giveback *g, const struct rmq_delivery *d, const char *queu
 
 	if (how != WORN_BY_RETURNS)
 		g->last = d->tag;
-	if ((d->redelivered || g->browsing) && g->counting == NULL && wear_count(g->mq, d) >= 0)
+	if ((d->redelivered || g->browsing) && g->counting == NULL && counts_deliveries(g, d))
 		g->counting = queue;
 	if (how == FRESH)
 		return false;
