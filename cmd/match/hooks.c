@@ -12,6 +12,7 @@
 #include "match/capture.h"
 #include "match/hooks.h"
 #include "match/memory.h"
+#include "message/origin.h"
 #include "process/environ.h"
 #include "tool/tool.h"
 
@@ -109,13 +110,15 @@ start(struct hooks *h, struct entry *e, struct rmq *mq)
 	    .with_errors = e->stage == JUDGE && h->config.capture_errors, .tail_only = e->stage == JUDGE };
 	struct job job = { .argv = command_of(h, e), .input = d->body };
 	struct rmq_properties properties;
+	struct rmq_delivery original;
 	struct rmq_error ignored;
 	struct job_error error;
 
 	if (!rmq_decode_properties(mq, d, &properties, &ignored))
 		properties = (struct rmq_properties){ 0 };
+	original = origin_as_published(d, properties.headers);
 	match_require_memory(environ_make(&h->environ,
-	    &(struct environ_source){ .delivery = d, .properties = &properties, .queue = e->queue }));
+	    &(struct environ_source){ .delivery = &original, .properties = &properties, .queue = e->queue }));
 	job.env = h->environ.vars;
 	if (!capture_start(&h->captures[e->stage], job, options, &error))
 		fail(h, e, error.fault == JOB_NO_RESOURCES ? EX_OSERR : error.fault == JOB_NOT_FOUND ? 127 : 126,

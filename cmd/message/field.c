@@ -7,6 +7,7 @@
 
 #include "message/field.h"
 #include "message/name.h"
+#include "message/origin.h"
 
 /* From EXCHANGE on they belong to the delivery. */
 enum kind { TEXT, PRIORITY, DELIVERY_MODE, TIMESTAMP, EXCHANGE, ROUTING_KEY, REDELIVERED };
@@ -106,9 +107,9 @@ field_text(const struct field *f, const struct rmq_properties *p, const struct r
 	case TIMESTAMP:
 		return p->has & RMQ_HAS_TIMESTAMP ? number(p->timestamp) : rmq_bytes(NULL);
 	case EXCHANGE:
-		return d->exchange;
+		return origin_as_published(d, p->headers).exchange;
 	case ROUTING_KEY:
-		return d->routing_key;
+		return origin_as_published(d, p->headers).routing_key;
 	case REDELIVERED:
 		return rmq_bytes(d->redelivered ? "true" : "false");
 	}

@@ -16,6 +16,27 @@ origin_known(const struct rmq_delivery *d, const struct rmq_table *headers, cons
 	    headers_have(headers, "x-origin-routing-key");
 }
 
+bool
+origin_may_differ(const struct rmq_delivery *d)
+{
+	return d->exchange.len == 0 && rmq_bytes_contain(d->properties, "x-origin-queue");
+}
+
+struct rmq_delivery
+origin_as_published(const struct rmq_delivery *d, const struct rmq_table *headers)
+{
+	struct rmq_delivery original = *d;
+	struct rmq_bytes queue;
+
+	if (d->exchange.len > 0 || d->routing_key.len == 0 || !rmq_table_string(headers, "x-origin-queue", &queue))
+		return *d;
+	if (queue.len == d->routing_key.len && memcmp(queue.data, d->routing_key.data, queue.len) == 0 &&
+	    rmq_table_string(headers, "x-origin-exchange", &original.exchange) &&
+	    rmq_table_string(headers, "x-origin-routing-key", &original.routing_key))
+		return original;
+	return *d;
+}
+
 /* A list, which is of no kind that rmq_table_get() tells. */
 static char *
 text_of_cc(const struct rmq_table *headers)

@@ -48,13 +48,13 @@ to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_error *e
 }
 
 static void
-address(struct rmq_message *m, const struct move_plan *plan, const struct rmq_delivery *d)
+address(struct rmq_message *m, const struct move_plan *plan, struct rmq_bytes own_key)
 {
 	m->exchange = rmq_bytes(plan->exchange != NULL ? plan->exchange : "");
 	if (plan->target != NULL)
 		m->routing_key = rmq_bytes(plan->target);
 	else
-		m->routing_key = plan->routing_key != NULL ? rmq_bytes(plan->routing_key) : d->routing_key;
+		m->routing_key = plan->routing_key != NULL ? rmq_bytes(plan->routing_key) : own_key;
 }
 
 /* What a copy within this queue noted is no origin: see broker/giveback.h. */
@@ -116,7 +116,7 @@ move_prepare(struct move_copy *l, const struct move_plan *plan, struct rmq *mq, 
 	if (plan->origin != ORIGIN_NONE)
 		v = to_origin(l, plan, error);
 	else
-		address(&l->message, plan, d);
+		address(&l->message, plan, origin_as_published(d, l->properties.headers).routing_key);
 	if (v != MOVE_IT || plan->discard || rewrite(l, plan, error))
 		return v;
 	rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");	/* if nothing better was said */

@@ -208,6 +208,7 @@ compile_letter(struct compiler *c)
 		if (l->letter == 0)
 			return complain(c, "unknown", c->in, (size_t)(at + 1 - c->in));
 	c->format->properties = c->format->properties || l->of_properties;
+	c->format->routing = c->format->routing || *at == 'e' || *at == 'r';
 	p->letter = l;
 	c->in = at + 1;
 	return l->field == NULL || field_find(&p->field, l->field) == NULL;

@@ -31,6 +31,7 @@ struct format {
 	size_t		 npieces;
 	char		*text;		/* of all pieces */
 	bool		 properties;	/* it shows some: they must be decoded */
+	bool		 routing;	/* it shows the exchange or key, which a copy keeps in its headers */
 	struct rmq_buffer json;		/* empty between two messages */
 };
 

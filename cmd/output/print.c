@@ -10,6 +10,7 @@
 
 #include "broker/loop.h"
 #include "message/label.h"
+#include "message/origin.h"
 #include "output/format.h"
 #include "output/options.h"
 #include "output/print.h"
@@ -222,7 +223,7 @@ print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, 
 		line.body.len--;
 	if (output_options.timestamps)
 		line.received_at = now();
-	if (format.properties || named)
+	if (format.properties || named || (format.routing && origin_may_differ(d)))
 		received.properties = decode(mq, d);
 	if (named && received.properties != NULL)
 		output_wish(out, received.properties->message_id);

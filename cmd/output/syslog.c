@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "message/origin.h"
 #include "message/severity.h"
 #include "output/syslog.h"
 
@@ -24,6 +25,7 @@ static int
 priority(const struct rmq_delivery *d, const struct rmq_properties *p)
 {
 	struct rmq_bytes facility = header(p, "facility"), severity = header(p, "severity");
+	struct rmq_bytes key = origin_as_published(d, p->headers).routing_key;
 	char both[40];
 	int known;
 
@@ -32,7 +34,7 @@ priority(const struct rmq_delivery *d, const struct rmq_properties *p)
 		if ((known = severity_parse(both, strlen(both))) >= 0)
 			return known;
 	}
-	return severity_of_key(d->routing_key.data, d->routing_key.len);
+	return severity_of_key(key.data, key.len);
 }
 
 /* A field has no blanks, and one that is not there is a dash. */

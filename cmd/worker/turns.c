@@ -2,6 +2,7 @@
 /* See worker/turns.h. */
 #include <string.h>
 
+#include "message/origin.h"
 #include "tool/tool.h"
 #include "worker/turns.h"
 #include "worker/worker.h"
@@ -86,10 +87,10 @@ static void
 note_key(struct task *t, const struct rmq_properties *p)
 {
 	const char *name = strchr(turns_options.order_by, ':');
-	const struct rmq_delivery *d = &t->delivery;
+	struct rmq_bytes routing_key = origin_as_published(&t->delivery, p->headers).routing_key;
 	struct rmq_buffer key = { 0 };
 
-	if (name == NULL && !rmq_buffer_add(&key, d->routing_key.data, d->routing_key.len))
+	if (name == NULL && !rmq_buffer_add(&key, routing_key.data, routing_key.len))
 		tool_fail(EX_OSERR, "cannot take a message: out of memory");
 	if (name != NULL && (p->headers == NULL || !rmq_table_get(p->headers, name + 1, &key)))
 		return;

@@ -123,10 +123,13 @@ stop_repeatedly() { # TIMES [OPTION...]
 
 @test "requeuing under an unknown limit warns where it counts" {
 	limits_classic || skip "this broker does not count basic.nack"
-	fill 5
-	receive -q "$q" --peek
-	run -0 --separate-stderr receive -q "$q" --peek
-	[[ $stderr == *"warning: queue '$q' counts each requeue, and drops messages if its delivery limit is below 10; state the limit with --delivery-limit"* ]]
+	for command in "receive --peek -q" "move --filter k=b -e amq.direct" "move --dry-run -e amq.direct"; do
+		q=$q.x
+		fill 5
+		# shellcheck disable=SC2086 # several words
+		run -0 --separate-stderr $command "$q"
+		[[ $stderr == *"warning: queue '$q' counts each requeue, and drops messages if its delivery limit is below 10; state the limit with --delivery-limit"* ]]
+	done
 }
 
 @test "a dead letter that travelled through another queue survives a peek" {
@@ -137,4 +140,41 @@ stop_repeatedly() { # TIMES [OPTION...]
 	await_depth 30 1 "$q.end"
 	[ "$(receive -q "$q.end" --peek)" = 1 ]
 	[ "$(receive -q "$q.end" -c 1 -W 20)" = 1 ]
+}
+
+# A limit of 0 makes the first requeue a copy, on every broker before 4.3; "send --restore" makes one anywhere.
+copy_of_routed() { # KEY BODY...
+	queue declare --queue-type quorum --delivery-limit 0 "$q"
+	queue bind "$q" amq.topic "$q.#"
+	printf '%s\n' "${@:2}" | send -l -e amq.topic -r "$1"
+	if limits_classic; then
+		receive -q "$q" --peek --delivery-limit 0
+	else
+		receive -q "$q" --until-empty -J >backup
+		send -J --restore -f backup
+	fi
+}
+
+@test "filters, commands and formats see the original exchange and key of a copy" {
+	copy_of_routed "$q.keep" 1 2
+	move --delivery-limit 0 --discard --filter "routing-key!=$q.keep" "$q"
+	move --delivery-limit 0 --discard --judge "sh -c '[ \$AMQP_EXCHANGE != amq.topic ]'" "$q"
+	run -0 receive -q "$q" -c 2 -W 20 -F '%e %r %s\n'
+	[ "$output" = "amq.topic $q.keep 1"$'\n'"amq.topic $q.keep 2" ]
+}
+
+@test "move to an exchange routes a copy by its original key" {
+	copy_of_routed "$q.key" 1
+	queue declare "$q.to"
+	queue bind "$q.to" amq.direct "$q.key"
+	move --delivery-limit 0 -e amq.direct "$q"
+	[ "$(receive -q "$q.to" --until-empty)" = 1 ]
+}
+
+@test "--order-by routing-key keeps a copy ahead of later messages with its original key" {
+	copy_of_routed "$q.key" first
+	send -e amq.topic -r "$q.key" second
+	run -0 worker -q "$q" --delivery-limit 0 -P2 --order-by routing-key --until-empty -- \
+		sh -c 'read -r body; [ "$body" = second ] || sleep 0.5; echo "$body" >>finished'
+	[ "$(cat finished)" = $'first\nsecond' ]
 }
