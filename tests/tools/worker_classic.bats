@@ -31,7 +31,8 @@ strand() { # N
 		strand 35
 		run -0 worker --setup -q "$q" $option "${delays[@]}"
 		[ "$output" = "" ]
-		worker -q "$q" $option "${delays[@]}" --until-empty sh -c 'echo "$(cat) $AMQP_ATTEMPT"' >got
+		# An adaptive prefetch requeues waiting jobs behind a slow one, which can reorder them.
+		worker -q "$q" $option "${delays[@]}" -p 5 --until-empty sh -c 'echo "$(cat) $AMQP_ATTEMPT"' >got
 		diff got <(seq -f '%g 2' 35)
 		[ "$(depth "$q.delay.300ms")" = 0 ]
 	done
