@@ -119,7 +119,7 @@ start(struct receiver *r)
 	r->no_ack = no_ack;
 	r->takes = !no_ack && !peek_only && bookmark_file == NULL;
 	r->end_at = limit_options.timeout >= 0 ? rmq_now() + limit_options.timeout : -1;
-	r->give_up_at = r->ack_due = r->cancel_at = -1;
+	r->give_up_at = r->ack_due = r->group_due = r->cancel_at = -1;
 	rate_start(&r->rate, rate);
 	loop_catch_end();
 	giveback_begin(&r->back, &config, r->mq);
@@ -314,7 +314,7 @@ wait_for_more(struct receiver *r)
 
 	deadline = loop_earlier(deadline, loop_earlier(hooks_prepare(r->hooks, &fds[1]), probe_deadline()));
 	deadline = loop_earlier(deadline, receiver_ask_time(r));
-	deadline = loop_earlier(deadline, loop_earlier(pace_time(r), r->ack_due));
+	deadline = loop_earlier(deadline, loop_earlier(pace_time(r), loop_earlier(r->ack_due, r->group_due)));
 	if (r->ending < ENDING_STOPPING)
 		deadline = loop_earlier(deadline, rate_time(&r->rate));
 	if (r->held && !holds(r))

@@ -64,6 +64,7 @@ struct receiver {
 	uint64_t	 acked;		/* the last tag that was acknowledged */
 	int64_t		 acked_at;
 	int64_t		 ack_due;	/* when delayed acknowledgements are sent; -1: there are none */
+	int64_t		 group_due;	/* when an incomplete group is acknowledged; -1: there is none */
 	int64_t		 cancel_at;	/* when the subscriptions are to be cancelled; -1: not scheduled */
 	int64_t		 end_at;	/* --timeout; negative: none */
 	int64_t		 last;		/* when something came */

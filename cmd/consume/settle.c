@@ -5,7 +5,7 @@
 #include "consume/receiver.h"
 #include "consume/summary.h"
 
-enum { ACK_DELAY_MS = 100 };
+enum { ACK_DELAY_MS = 100, ACK_GROUP_MS = 10 };
 
 static void
 say_goodbye(struct receiver *r)
@@ -57,14 +57,27 @@ tag_to_acknowledge(struct receiver *r, int64_t now)
 	return final_tag - prefetch;
 }
 
+/* A small acknowledgement frees room for only a few deliveries, and small batches cost the broker more. */
+static bool
+awaits_group(const struct receiver *r, int64_t now)
+{
+	return r->ending < ENDING_STOPPING && r->out.settled - r->acked < r->out.group &&
+	    now < r->acked_at + ACK_GROUP_MS;
+}
+
 static void
 acknowledge(struct receiver *r)
 {
 	int64_t now = rmq_now();
 	uint64_t tag;
 
+	r->group_due = -1;
 	if (r->out.settled == r->acked || r->cancel_at >= 0 || pace_quiet(r, now)) {
 		r->ack_due = -1;
+		return;
+	}
+	if (r->ack_due < 0 && awaits_group(r, now)) {
+		r->group_due = r->acked_at + ACK_GROUP_MS;
 		return;
 	}
 	if ((tag = tag_to_acknowledge(r, now)) == r->acked)
