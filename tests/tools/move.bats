@@ -496,7 +496,7 @@ fail_task() {
 
 @test "what a worker gave up goes back to its queue, with all its attempts" {
 	fail_task
-	run -0 move --dry-run --to-origin "$q.dead"
+	run -0 move --delivery-limit 1000000 --dry-run --to-origin "$q.dead"
 	[ "$output" = "4 bytes to queue '$q'" ]
 	run -0 move --to-origin "$q.dead"
 	run -0 worker -q "$q" -c 1 sh -c 'echo "$AMQP_EXCHANGE $AMQP_ROUTING_KEY $AMQP_ATTEMPT"; echo "$AMQP_HEADERS"'

@@ -20,7 +20,7 @@ setup() {
 		seq 600 | send -q "$q.$type" -l
 		send -q "$q.$type" -H customer=17 here
 		seq 601 602 | send -q "$q.$type" -l
-		run -0 receive -q "$q.$type" --peek --filter customer=17
+		run -0 receive -q "$q.$type" --delivery-limit 20 --peek --filter customer=17
 		[ "$output" = here ]
 		run -0 --separate-stderr receive -q "$q.$type" --peek --filter customer -c 1
 		[ "$output" = here ]
