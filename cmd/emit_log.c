@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "broker/connect.h"
+#include "connect/connect.h"
 #include "input/default.h"
 #include "input/options.h"
 #include "message/declare.h"

@@ -8,7 +8,7 @@
 
 #include <unistd.h>
 
-#include "broker/connect.h"
+#include "connect/connect.h"
 #include "expect/expect.h"
 #include "message/name.h"
 #include "output/options.h"

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "broker/connect.h"
+#include "connect/connect.h"
 #include "fleet/fleet.h"
 #include "tool/spelling.h"
 #include "tool/tool.h"

@@ -9,14 +9,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/connect.h"
-#include "broker/urls.h"
-#include "broker/wear.h"
+#include "connect/connect.h"
+#include "connect/urls.h"
 #include "match/hooks.h"
 #include "message/name.h"
 #include "message/properties.h"
 #include "move/change.h"
 #include "move/mover.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 
 static opt_set set_origin, set_discard, set_target_url;

@@ -6,14 +6,14 @@
  * written.  Without a limit it goes on until a signal.
  */
 
-#include "broker/connect.h"
-#include "broker/limits.h"
-#include "broker/wear.h"
+#include "connect/connect.h"
 #include "consume/consume.h"
+#include "loop/limits.h"
 #include "match/hooks.h"
 #include "message/declare.h"
 #include "message/name.h"
 #include "output/options.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 
 static struct opt_list queues;

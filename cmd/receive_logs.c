@@ -9,16 +9,16 @@
 
 #include <string.h>
 
-#include "broker/connect.h"
-#include "broker/limits.h"
-#include "broker/wear.h"
+#include "connect/connect.h"
 #include "consume/consume.h"
 #include "consume/tap.h"
+#include "loop/limits.h"
 #include "match/hooks.h"
 #include "message/declare.h"
 #include "message/name.h"
 #include "message/pairs.h"
 #include "output/options.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 
 enum type { FANOUT, DIRECT, TOPIC, HEADERS, OTHER };

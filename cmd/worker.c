@@ -12,13 +12,13 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/connect.h"
-#include "broker/limits.h"
-#include "broker/wear.h"
+#include "connect/connect.h"
+#include "loop/limits.h"
 #include "message/consumer.h"
 #include "message/declare.h"
 #include "message/name.h"
 #include "output/options.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/input_options.h"
 #include "worker/results.h"

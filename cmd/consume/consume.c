@@ -11,12 +11,12 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "broker/connect.h"
-#include "broker/limits.h"
-#include "broker/loop.h"
+#include "connect/connect.h"
 #include "consume/consume.h"
 #include "consume/receiver.h"
 #include "consume/summary.h"
+#include "loop/limits.h"
+#include "loop/loop.h"
 #include "message/declare.h"
 #include "output/print.h"
 #include "output/progress.h"

@@ -5,9 +5,9 @@
  * A delivery that is neither printed nor dropped stays unacknowledged, and settle.c requeues it at the end.
  */
 
-#include "broker/limits.h"
 #include "consume/receiver.h"
 #include "consume/summary.h"
+#include "loop/limits.h"
 #include "output/print.h"
 #include "tool/tool.h"
 

@@ -5,8 +5,8 @@
 
 #include <inttypes.h>
 
-#include "broker/limits.h"
 #include "consume/receiver.h"
+#include "loop/limits.h"
 #include "tool/tool.h"
 
 /* A peek waits this long for the first message, plus the time that a busy queue needs to load the prefetch. */

@@ -5,10 +5,10 @@
 #include <inttypes.h>
 #include <signal.h>
 
-#include "broker/limits.h"
-#include "broker/loop.h"
-#include "broker/status.h"
 #include "consume/receiver.h"
+#include "loop/limits.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "output/print.h"
 #include "tool/tool.h"
 

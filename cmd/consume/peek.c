@@ -4,14 +4,14 @@
  *
  * The queue is browsed (see rmq.h), and all messages are requeued at the end.
  * Brokers before 4.3 count that in a quorum queue as an attempt to deliver
- * them: see broker/giveback.h.
+ * them: see settle/giveback.h.
  */
 
 #include <inttypes.h>
 
-#include "broker/limits.h"
 #include "consume/receiver.h"
 #include "consume/summary.h"
+#include "loop/limits.h"
 #include "output/options.h"
 #include "tool/tool.h"
 

@@ -12,8 +12,8 @@
  * Consumers are numbered: one for each queue, then the end probes, then the tail probe.
  */
 
-#include "broker/limits.h"
 #include "consume/receiver.h"
+#include "loop/limits.h"
 #include "message/pairs.h"
 #include "tool/tool.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* What the parts of a receiver ask of it and tell it. */
 
-#include "broker/limits.h"
 #include "consume/receiver.h"
+#include "loop/limits.h"
 #include "message/headers.h"
 
 enum { TRANSIT_MS = 100 };

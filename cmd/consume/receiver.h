@@ -7,16 +7,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "broker/empty.h"
-#include "broker/ending.h"
-#include "broker/giveback.h"
-#include "broker/link.h"
-#include "broker/rate.h"
 #include "consume/consume.h"
+#include "loop/ending.h"
+#include "loop/link.h"
+#include "loop/rate.h"
 #include "match/hooks.h"
 #include "match/match.h"
 #include "message/consumer.h"
 #include "output/output.h"
+#include "settle/empty.h"
+#include "settle/giveback.h"
 
 /* How many messages of a queue may be in hand, and how fast they are taken: see consume/pace.c. */
 struct pace {

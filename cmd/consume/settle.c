@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* What was written is acknowledged; at the end, what is in hand goes back and the connection closes. */
 
-#include "broker/limits.h"
 #include "consume/receiver.h"
 #include "consume/summary.h"
+#include "loop/limits.h"
 
 enum { ACK_DELAY_MS = 100, ACK_GROUP_MS = 10 };
 

@@ -8,10 +8,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/connect.h"
-#include "broker/loop.h"
-#include "broker/urls.h"
+#include "connect/connect.h"
+#include "connect/urls.h"
 #include "expect/command.h"
+#include "loop/loop.h"
 #include "tool/tool.h"
 
 enum { TERM_MS = 5000 };	/* to end when it is asked to */

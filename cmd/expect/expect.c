@@ -6,11 +6,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/connect.h"
-#include "broker/loop.h"
+#include "connect/connect.h"
 #include "expect/reports.h"
 #include "expect/routing.h"
 #include "expect/watch.h"
+#include "loop/loop.h"
 #include "process/job.h"
 #include "tool/tool.h"
 

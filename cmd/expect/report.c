@@ -5,9 +5,9 @@
 #include <locale.h>
 #include <stdio.h>
 
-#include "broker/connect.h"
-#include "broker/status.h"
+#include "connect/connect.h"
 #include "expect/watch.h"
+#include "loop/status.h"
 #include "process/job.h"
 #include "tool/tool.h"
 

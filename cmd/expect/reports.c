@@ -8,7 +8,7 @@
 
 #include <rmq.h>
 
-#include "broker/urls.h"
+#include "connect/urls.h"
 #include "expect/junit.h"
 #include "expect/reports.h"
 #include "tool/escape.h"

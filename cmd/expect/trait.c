@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/urls.h"
+#include "connect/urls.h"
 #include "expect/expect.h"
 #include "expect/routing.h"
 #include "expect/trait.h"

@@ -3,12 +3,12 @@
 #ifndef EXPECT_WATCH_H
 #define EXPECT_WATCH_H
 
-#include "broker/link.h"
 #include "expect/command.h"
 #include "expect/drain.h"
 #include "expect/expect.h"
 #include "expect/result.h"
 #include "expect/sighting.h"
+#include "loop/link.h"
 #include "match/hooks.h"
 
 struct watch {

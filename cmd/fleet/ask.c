@@ -8,12 +8,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/connect.h"
-#include "broker/link.h"
-#include "broker/loop.h"
-#include "broker/status.h"
+#include "connect/connect.h"
 #include "fleet/fleet.h"
 #include "fleet/table.h"
+#include "loop/link.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "tool/screen.h"
 #include "tool/tool.h"
 

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/connect.h"
-#include "broker/link.h"
-#include "broker/loop.h"
-#include "broker/renewal.h"
-#include "broker/status.h"
-#include "broker/token.h"
+#include "connect/connect.h"
+#include "connect/renewal.h"
+#include "connect/token.h"
+#include "loop/link.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "management/api.h"
 #include "management/endpoint.h"
 #include "management/http.h"

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "broker/urls.h"
+#include "connect/urls.h"
 #include "management/endpoint.h"
 #include "management/text.h"
 #include "tool/tool.h"

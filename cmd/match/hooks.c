@@ -8,12 +8,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/duplicate.h"
 #include "match/capture.h"
 #include "match/hooks.h"
 #include "match/memory.h"
 #include "message/origin.h"
 #include "process/environ.h"
+#include "settle/duplicate.h"
 #include "tool/tool.h"
 
 enum { QUOTED_OUTPUT = 300 };	/* bytes of a failed judge's output in the error */

@@ -2,8 +2,8 @@
 /* When a move ends. */
 #include <inttypes.h>
 
-#include "broker/loop.h"
-#include "broker/status.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "move/discard.h"
 #include "move/intake.h"
 #include "output/progress.h"

@@ -4,9 +4,9 @@
 
 #include <stdlib.h>
 
-#include "broker/duplicate.h"
 #include "match/hooks.h"
 #include "move/intake.h"
+#include "settle/duplicate.h"
 #include "tool/tool.h"
 
 enum { MAX_BACKLOG_BYTES = 64 << 20 };

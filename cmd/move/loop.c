@@ -5,8 +5,8 @@
  * that it has the acknowledgements.
  */
 
-#include "broker/loop.h"
-#include "broker/status.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "message/arguments.h"
 #include "move/discard.h"
 #include "move/intake.h"

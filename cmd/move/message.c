@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "broker/version.h"
+#include "connect/version.h"
 #include "message/name.h"
 #include "message/origin.h"
 #include "message/republish.h"
@@ -57,7 +57,7 @@ address(struct rmq_message *m, const struct move_plan *plan, struct rmq_bytes ow
 		m->routing_key = plan->routing_key != NULL ? rmq_bytes(plan->routing_key) : own_key;
 }
 
-/* What a copy within this queue noted is no origin: see broker/giveback.h. */
+/* What a copy within this queue noted is no origin: see settle/giveback.h. */
 static void
 forget_source(struct rmq_table *headers, const char *source)
 {

@@ -22,17 +22,17 @@
 
 #include <rmq.h>
 
-#include "broker/empty.h"
-#include "broker/ending.h"
-#include "broker/giveback.h"
-#include "broker/link.h"
-#include "broker/rate.h"
+#include "loop/ending.h"
+#include "loop/link.h"
+#include "loop/rate.h"
 #include "match/match.h"
 #include "message/label.h"
 #include "message/route.h"
 #include "move/origin.h"
 #include "move/repeats.h"
 #include "output/output.h"
+#include "settle/empty.h"
+#include "settle/giveback.h"
 
 struct urls;
 

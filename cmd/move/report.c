@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/connect.h"
-#include "broker/loop.h"
-#include "broker/status.h"
+#include "connect/connect.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "move/preview.h"
 #include "tool/tool.h"
 

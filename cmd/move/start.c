@@ -3,9 +3,9 @@
 
 #include <unistd.h>
 
-#include "broker/connect.h"
-#include "broker/loop.h"
-#include "broker/urls.h"
+#include "connect/connect.h"
+#include "connect/urls.h"
+#include "loop/loop.h"
 #include "match/hooks.h"
 #include "move/discard.h"
 #include "move/intake.h"

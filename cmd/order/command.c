@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "broker/connect.h"
+#include "connect/connect.h"
 #include "message/name.h"
 #include "order/command.h"
 #include "order/order.h"

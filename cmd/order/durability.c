@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "broker/version.h"
+#include "connect/version.h"
 #include "message/name.h"
 #include "order/durability.h"
 #include "tool/tool.h"

@@ -14,7 +14,7 @@
 
 #include <rmq.h>
 
-#include "broker/link.h"
+#include "loop/link.h"
 #include "tool/opt.h"
 
 struct order_session {

@@ -2,9 +2,9 @@
 /* See order.h. */
 #include <string.h>
 
-#include "broker/connect.h"
-#include "broker/loop.h"
-#include "broker/status.h"
+#include "connect/connect.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "message/declare.h"
 #include "order/order.h"
 #include "tool/tool.h"

@@ -8,7 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "broker/loop.h"
+#include "loop/loop.h"
 #include "message/label.h"
 #include "message/origin.h"
 #include "output/format.h"

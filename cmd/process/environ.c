@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/urls.h"
+#include "connect/urls.h"
 #include "message/headers.h"
 #include "message/trace.h"
 #include "process/environ.h"

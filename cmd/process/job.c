@@ -25,8 +25,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/helper.h"
-#include "broker/loop.h"
+#include "connect/helper.h"
+#include "loop/loop.h"
 #include "process/job.h"
 
 extern char **environ;

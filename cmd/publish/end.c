@@ -8,10 +8,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/connect.h"
-#include "broker/eager.h"
-#include "broker/loop.h"
-#include "broker/status.h"
+#include "connect/connect.h"
+#include "connect/eager.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "output/options.h"
 #include "output/progress.h"
 #include "publish/sender.h"

@@ -9,11 +9,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/connect.h"
-#include "broker/eager.h"
-#include "broker/loop.h"
-#include "broker/reach.h"
+#include "connect/connect.h"
+#include "connect/eager.h"
+#include "connect/reach.h"
 #include "input/options.h"
+#include "loop/loop.h"
 #include "message/declare.h"
 #include "message/headers.h"
 #include "output/options.h"

@@ -6,11 +6,11 @@
 #ifndef SENDER_H
 #define SENDER_H
 
-#include "broker/link.h"
+#include "loop/link.h"
 #include "input/source.h"
 #include "publish/checkpoint.h"
 #include "publish/publish.h"
-#include "broker/rate.h"
+#include "loop/rate.h"
 #include "publish/records.h"
 #include "publish/rejects.h"
 #include "publish/replay.h"

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "broker/loop.h"
-#include "broker/status.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "message/declare.h"
 #include "output/progress.h"
 #include "publish/sender.h"

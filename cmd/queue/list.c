@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/loop.h"
+#include "loop/loop.h"
 #include "management/api.h"
 #include "management/pages.h"
 #include "management/text.h"

@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "broker/status.h"
+#include "loop/status.h"
 #include "order/order.h"
 #include "queue/queue.h"
 #include "tool/tool.h"

@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/connect.h"
-#include "broker/link.h"
-#include "broker/loop.h"
-#include "broker/status.h"
+#include "connect/connect.h"
+#include "loop/link.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "message/outcome.h"
 #include "message/properties.h"
 #include "output/print.h"

@@ -10,8 +10,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/connect.h"
-#include "broker/loop.h"
+#include "connect/connect.h"
+#include "loop/loop.h"
 #include "spool/flush.h"
 #include "spool/spool.h"
 #include "tool/tool.h"

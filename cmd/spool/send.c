@@ -5,10 +5,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/connect.h"
-#include "broker/link.h"
-#include "broker/loop.h"
-#include "broker/status.h"
+#include "connect/connect.h"
+#include "loop/link.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "spool/flush.h"
 #include "tool/tool.h"
 

@@ -7,7 +7,7 @@
 #ifndef ACKS_H
 #define ACKS_H
 
-#include "broker/giveback.h"
+#include "settle/giveback.h"
 
 /* All zero is none. */
 struct acks {

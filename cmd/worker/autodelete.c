@@ -2,7 +2,7 @@
 /* See worker/autodelete.h. */
 #include <string.h>
 
-#include "broker/connect.h"
+#include "connect/connect.h"
 #include "worker/autodelete.h"
 
 /* The passive declaration keeps the second one from creating a queue that was deleted. */

@@ -5,7 +5,7 @@
  */
 #include <stdio.h>
 
-#include "broker/status.h"
+#include "loop/status.h"
 #include "tool/tool.h"
 #include "worker/worker.h"
 

@@ -3,7 +3,7 @@
  * --until-empty of a worker: see empty.h.  What is in hand is not in its
  * queue, but may go back to it: the broker is asked when nothing is.
  */
-#include "broker/limits.h"
+#include "loop/limits.h"
 #include "message/consumer.h"
 #include "tool/tool.h"
 #include "worker/worker.h"

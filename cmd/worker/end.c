@@ -11,8 +11,8 @@
 #include <signal.h>
 #include <stdio.h>
 
-#include "broker/limits.h"
-#include "broker/loop.h"
+#include "loop/limits.h"
+#include "loop/loop.h"
 #include "output/progress.h"
 #include "tool/tool.h"
 #include "worker/notify.h"

@@ -11,9 +11,9 @@
 #include <stdio.h>
 #include <time.h>
 
-#include "broker/loop.h"
-#include "broker/wear.h"
+#include "loop/loop.h"
 #include "message/headers.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/worker.h"
 

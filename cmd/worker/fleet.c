@@ -7,9 +7,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "broker/connect.h"
-#include "broker/loop.h"
+#include "connect/connect.h"
 #include "fleet/request/request.h"
+#include "loop/loop.h"
 #include "tool/tool.h"
 #include "worker/job/values.h"
 #include "worker/worker.h"

@@ -3,9 +3,9 @@
 #include <signal.h>
 #include <stdlib.h>
 
-#include "broker/connect.h"
-#include "broker/loop.h"
-#include "broker/status.h"
+#include "connect/connect.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "message/declare.h"
 #include "output/progress.h"
 #include "process/job.h"

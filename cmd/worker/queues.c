@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/limits.h"
-#include "broker/loop.h"
+#include "loop/limits.h"
+#include "loop/loop.h"
 #include "message/declare.h"
 #include "tool/tool.h"
 #include "worker/worker.h"

@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "broker/status.h"
+#include "loop/status.h"
 #include "tool/tool.h"
 #include "worker/results.h"
 #include "worker/worker.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/limits.h"
+#include "loop/limits.h"
 #include "output/progress.h"
 #include "tool/tool.h"
 #include "worker/notify.h"

@@ -10,8 +10,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/limits.h"
-#include "broker/loop.h"
+#include "loop/limits.h"
+#include "loop/loop.h"
 #include "output/progress.h"
 #include "process/job.h"
 #include "tool/tool.h"

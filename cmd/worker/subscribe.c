@@ -10,8 +10,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "broker/limits.h"
-#include "broker/version.h"
+#include "connect/version.h"
+#include "loop/limits.h"
 #include "message/arguments.h"
 #include "message/consumer.h"
 #include "message/declare.h"

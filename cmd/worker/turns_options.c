@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/rate.h"
+#include "loop/rate.h"
 #include "worker/turns.h"
 
 static opt_set set_batch, set_order;

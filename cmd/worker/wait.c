@@ -2,7 +2,7 @@
 /* What a worker polls: its sessions, its runner, and the output of commands. */
 #include <signal.h>
 
-#include "broker/loop.h"
+#include "loop/loop.h"
 #include "tool/tool.h"
 #include "worker/notify.h"
 #include "worker/results.h"

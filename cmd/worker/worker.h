@@ -28,11 +28,11 @@
 
 #include <rmq.h>
 
-#include "broker/empty.h"
-#include "broker/giveback.h"
-#include "broker/link.h"
-#include "broker/rate.h"
+#include "loop/link.h"
+#include "loop/rate.h"
 #include "output/output.h"
+#include "settle/empty.h"
+#include "settle/giveback.h"
 #include "worker/acks.h"
 #include "worker/finished.h"
 #include "worker/fleet.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Configuration and password files: no line end becomes part of a name, value or password. */
-#include "broker/ini.h"
-#include "broker/password.h"
+#include "connect/ini.h"
+#include "connect/password.h"
 #include "fuzz.h"
 
 static bool

@@ -11,7 +11,7 @@
 #include <setjmp.h>
 #include <unistd.h>
 
-#include "broker/eager.h"
+#include "connect/eager.h"
 #include "fuzz.h"
 #include "publish/checkpoint.h"
 #include "tool/tool.h"

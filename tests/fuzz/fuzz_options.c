@@ -3,8 +3,8 @@
  * Options.  The first byte chooses: the setter of one value, or a whole command
  * line, whose words end with NUL bytes.
  */
-#include "broker/limits.h"
 #include "fuzz.h"
+#include "loop/limits.h"
 #include "message/declare.h"
 #include "message/pairs.h"
 #include "output/options.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* An address: what is parsed is whole, and no secret is left in sight. */
-#include "broker/urls.h"
+#include "connect/urls.h"
 #include "fuzz.h"
 
 #define SECRET "CANARY7"

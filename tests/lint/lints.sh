@@ -27,8 +27,8 @@ plant() { # FILE LINE
 
 plant cmd/tool/good.c '#include "tool/tool.h"'
 sh "$here/rooms.sh" "$tmp" || bad=1
-plant cmd/tool/a.c '#include "broker/loop.h"'
-finds rooms.sh 'a.c:2: includes broker/loop.h, which is not below cmd/tool' "$tmp"
+plant cmd/tool/a.c '#include "loop/loop.h"'
+finds rooms.sh 'a.c:2: includes loop/loop.h, which is not below cmd/tool' "$tmp"
 plant cmd/tool/a.c '#include "base/error.h"'
 finds rooms.sh 'a.c:2: includes base/error.h' "$tmp"
 plant cmd/odd/a.c '#include "tool/tool.h"'

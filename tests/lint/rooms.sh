@@ -14,33 +14,35 @@ lib=$(find lib -name '*.[ch]')
 
 # A room, and those that it may include beside itself. "programs" are the files of cmd/ itself.
 rooms='
-programs            tool message broker input output publish consume rpc move order queue exchange spool expect worker worker/retry fleet fleet/request match
+programs            tool message loop connect settle input output publish consume rpc move order queue exchange spool expect worker worker/retry fleet fleet/request match
 cmd/tool
 cmd/message         tool
-cmd/broker          message tool
+cmd/loop            message tool
+cmd/connect         loop message tool
+cmd/settle          connect loop message tool
 cmd/input           message tool
-cmd/output          broker message tool
+cmd/output          loop message tool
 cmd/spool/store     message tool
-cmd/spool           spool/store broker message tool
+cmd/spool           spool/store connect loop message tool
 cmd/follow          input tool
-cmd/publish         follow spool/store input output broker message tool
-cmd/consume         match output broker message tool
-cmd/rpc             input output broker message tool
-cmd/move            match output broker message tool
-cmd/order           broker message tool
-cmd/management      broker message tool
-cmd/queue           management order broker message tool
-cmd/exchange        management order broker message tool
-cmd/process         broker message tool
-cmd/match           process broker message tool
-cmd/expect          match process output broker message tool
-cmd/worker/job      process output broker message tool
-cmd/worker/retry    worker/job broker message tool
-cmd/worker/runner   worker/job process output broker message tool
+cmd/publish         follow spool/store input output connect loop message tool
+cmd/consume         match output settle connect loop message tool
+cmd/rpc             input output connect loop message tool
+cmd/move            match output settle connect loop message tool
+cmd/order           connect loop message tool
+cmd/management      connect loop message tool
+cmd/queue           management order loop message tool
+cmd/exchange        management order message tool
+cmd/process         connect loop message tool
+cmd/match           process settle message tool
+cmd/expect          match process output connect loop message tool
+cmd/worker/job      process output settle message tool
+cmd/worker/retry    worker/job settle connect loop message tool
+cmd/worker/runner   worker/job process output loop message tool
 cmd/worker/schedule worker/job tool
 cmd/fleet/request   message tool
-cmd/fleet           fleet/request broker message tool
-cmd/worker          worker/schedule worker/runner worker/retry worker/job fleet/request process output broker message tool
+cmd/fleet           fleet/request connect loop message tool
+cmd/worker          worker/schedule worker/runner worker/retry worker/job fleet/request process output settle connect loop message tool
 lib/base
 lib/uri             base
 lib/data            base

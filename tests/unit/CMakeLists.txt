@@ -28,4 +28,4 @@ add_unit_test(test_job_fork process/test_job.c ${PROJECT_SOURCE_DIR}/cmd/process
 target_compile_definitions(test_job_fork PRIVATE vfork=fork)
 
 # And signals are caught as well where they need a handler.
-add_unit_test(test_loop_pipe broker/test_loop.c ${PROJECT_SOURCE_DIR}/cmd/broker/signals_pipe.c)
+add_unit_test(test_loop_pipe loop/test_loop.c ${PROJECT_SOURCE_DIR}/cmd/loop/signals_pipe.c)

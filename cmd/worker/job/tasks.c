@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "broker/duplicate.h"
+#include "settle/duplicate.h"
 #include "worker/job/tasks.h"
 
 struct task *

@@ -25,7 +25,7 @@
 
 #include <rmq.h>
 
-#include "broker/outbox.h"
+#include "settle/outbox.h"
 #include "worker/job/tasks.h"
 #include "worker/retry/delayed.h"
 #include "worker/retry/policy.h"

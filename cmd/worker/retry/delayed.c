@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "broker/connect.h"
-#include "broker/duplicate.h"
-#include "broker/loop.h"
+#include "connect/connect.h"
+#include "loop/loop.h"
 #include "message/headers.h"
 #include "message/republish.h"
+#include "settle/duplicate.h"
 #include "tool/tool.h"
 #include "worker/retry/delayed.h"
 #include "worker/retry/policy.h"

@@ -8,7 +8,7 @@
 #ifndef DELAYED_H
 #define DELAYED_H
 
-#include "broker/outbox.h"
+#include "settle/outbox.h"
 
 #define DELAYED_DUE "x-retry-at"	/* header: ms since 1970 */
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/retry/handover.h. */
-#include "broker/wear.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/retry/handover.h"
 

@@ -9,7 +9,7 @@
 #ifndef HANDOVER_H
 #define HANDOVER_H
 
-#include "broker/giveback.h"
+#include "settle/giveback.h"
 
 struct handover {
 	size_t		 spare;		/* set by the caller: by how much --max-jobs reduced the prefetch */

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/version.h"
+#include "connect/version.h"
 #include "tool/tool.h"
 #include "worker/job/exit_map.h"
 #include "worker/retry/policy.h"

@@ -4,14 +4,14 @@
  */
 #include <string.h>
 
-#include "broker/connect.h"
-#include "broker/loop.h"
-#include "broker/status.h"
-#include "broker/wear.h"
+#include "connect/connect.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "message/arguments.h"
 #include "message/declare.h"
 #include "message/headers.h"
 #include "message/pause.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/retry/policy.h"
 #include "worker/retry/setup.h"

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "broker/loop.h"
+#include "loop/loop.h"
 #include "output/progress.h"
 #include "tool/tool.h"
 #include "worker/runner/handler.h"

@@ -7,7 +7,7 @@
  */
 #include <stdlib.h>
 
-#include "broker/loop.h"
+#include "loop/loop.h"
 #include "tool/tool.h"
 #include "worker/runner/handler.h"
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/loop.h"
+#include "loop/loop.h"
 #include "tool/tool.h"
 #include "worker/runner/backend.h"
 

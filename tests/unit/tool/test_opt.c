@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "broker/urls.h"
+#include "connect/urls.h"
 #include "tool/opt.h"
 
 enum { MAX_ARGS = 16 };

@@ -1,0 +1,341 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * How to reach a broker: URLs from options or the environment, refined by
+ * single options, become the configuration of a session.
+ */
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+#include "connect/connect.h"
+#include "connect/context.h"
+#include "connect/overrides.h"
+#include "connect/password.h"
+#include "connect/reach.h"
+#include "connect/renewal.h"
+#include "connect/urls.h"
+#include "loop/loop.h"
+#include "tool/tool.h"
+#include "tool/words.h"
+
+enum { SECOND = 1000, DEFAULT_WAIT = 60 * SECOND };
+
+static opt_set add_url, name_context, refuse_password, set_management_url, set_password_from, set_retry_time;
+static opt_set set_abbreviated_password_file;
+
+static struct opt_list	 given;			/* URLs, copies: what stood in argv is hidden */
+static const char	*context, *management_url;
+static struct overrides	 overrides = { .sasl = SASL_UNSET };
+static struct password_from password_from;
+static int64_t		 connect_timeout, wait_time, retry_time;
+static bool		 in_file;		/* options come from there */
+bool			 connect_verbose;
+
+static const char *const sasl_words[] = { "plain", "external", NULL };
+
+const struct opt opt_connect[] = {
+	{ .help = "Connection" },
+	{ 'u', "url|uri", "URL", add_url, NULL,
+	    "URL of the broker (default: $AMQP_URL), as amqp://user:password@host:port/vhost",
+	    .many = true, .common = true },
+	{ 0, "context", "NAME", name_context, &context,
+	    "name of a URL in the configuration file (default: $AMQP_CONTEXT)" },
+	{ 0, "server", "HOST[:PORT]", opt_string, &overrides.server, "host to connect to", .max = 1024 },
+	{ 0, "port", "PORT", opt_number, &overrides.port, "port to connect to", .min = 1, .max = UINT16_MAX },
+	{ 0, "vhost", "NAME", opt_string, &overrides.vhost, "virtual host", .max = 255 },
+	{ 0, "username", "NAME", opt_string, &overrides.username, "user name", .max = 255 },
+	{ 0, "password-file", "FILE", set_password_from, &password_from,
+	    "read the password from FILE, which only you may read, or from a pipe", .value = PASSWORD_OF_FILE },
+	{ 0, "password-command", "COMMAND", set_password_from, &password_from,
+	    "take the first line that COMMAND prints as the password", .value = PASSWORD_OF_COMMAND },
+	{ 0, "password", "[PASSWORD]", refuse_password, NULL, NULL },
+	{ 0, "pa|pas|pass|passw|passwo|passwor", "FILE", set_abbreviated_password_file, &password_from,
+	    .value = PASSWORD_OF_FILE },
+	{ 0, "ask-password", NULL, set_password_from, &password_from, "prompt for the password",
+	    .value = PASSWORD_OF_TERMINAL },
+	{ 0, "sasl", "HOW", opt_choice, &overrides.sasl, "log in with a password or a client certificate",
+	    .choices = sasl_words },
+	{ 0, "tls-ca", "FILE", opt_string, &overrides.tls_ca, "CA certificates to trust instead of the system's" },
+	{ 0, "tls-cert", "FILE", opt_string, &overrides.tls_cert, "client certificate" },
+	{ 0, "tls-key", "FILE", opt_string, &overrides.tls_key, "private key of the client certificate" },
+	{ 0, "cacert|cafile|tls-ca-file", "FILE", opt_string, &overrides.tls_ca, .ours = "--tls-ca" },
+	{ 0, "cert", "FILE", opt_string, &overrides.tls_cert, .ours = "--tls-cert" },
+	{ 0, "key", "FILE", opt_string, &overrides.tls_key, .ours = "--tls-key" },
+	{ 'k', "insecure", NULL, opt_flag, &overrides.insecure, "do not verify the broker's certificate" },
+	{ 0, "heartbeat", "SECS", opt_seconds, &overrides.heartbeat, "heartbeat interval (default: 30)",
+	    .min = SECOND, .max = INT64_C(65535) * SECOND },
+	{ 0, "connect-timeout", "SECS", opt_seconds, &connect_timeout,
+	    "time limit for the first connection (default: 10)",
+	    .min = 1, .max = INT64_C(86400) * SECOND },
+	{ 0, "wait", "[SECS]", opt_seconds, &wait_time, "wait for a broker that is starting (default: 60)",
+	    .min = 1, .max = INT64_C(86400) * SECOND, .value = DEFAULT_WAIT },
+	{ 0, "retry-time", "SECS", set_retry_time, NULL,
+	    "time limit for reconnecting, or \"forever\"" },
+	{ 0, "connection-name", "NAME", opt_string, &overrides.connection_name,
+	    "connection name shown in the management UI", .max = 255 },
+	{ 0, "management-url", "URL", set_management_url, &management_url,
+	    "management plugin, for queue list and exchange list (default: $AMQP_MANAGEMENT_URL)" },
+	{ 'v', "verbose", NULL, opt_flag, &connect_verbose, "report connections; senders also count what was sent" },
+	{ 0, "host|hostname", .ours = "use --server" },
+	{ 0, "user", .ours = "use --username" },
+	{ 0 }
+};
+
+static void *
+check(void *p)
+{
+	if (p == NULL)
+		tool_fail(EX_OSERR, "cannot prepare the connection: out of memory");
+	return p;
+}
+
+static const char *
+add_url(const struct opt *o, char *arg)
+{
+	const struct opt it = { .to = &given };
+	const char *wrong = opt_strings(&it, check(strdup(arg)));
+
+	(void)o;
+	urls_hide(arg);
+	return wrong;
+}
+
+/* Keeps a copy, and hides a login in the process's arguments. */
+static const char *
+set_management_url(const struct opt *o, char *arg)
+{
+	static char *copy;
+
+	(void)o;
+	free(copy);
+	copy = check(strdup(arg));
+	management_url = urls_trim(copy);
+	if (strchr(arg, '@') != NULL)
+		memset(arg, 'x', strlen(arg));
+	return NULL;
+}
+
+static const char *
+name_context(const struct opt *o, char *arg)
+{
+	return in_file ? "a context does not name another one" : opt_string(o, arg);
+}
+
+/* Before it is even looked at: whoever may list processes could have read it. */
+static const char *
+refuse_password(const struct opt *o, char *arg)
+{
+	(void)o;
+	(void)arg;
+	if (in_file)
+		tool_fail(EX_CONFIG, "cannot use 'password' in a context: "
+		    "write it into the URL, or use password-file or password-command");
+	tool_usage("--password: the command line is no place for one; use AMQP_URL, --password-file or --ask-password");
+}
+
+static const char *
+set_password_from(const struct opt *o, char *arg)
+{
+	if (o->value == PASSWORD_OF_COMMAND && words_are_none(arg))
+		return "not a command";
+	password_from = (struct password_from){ (enum password_source)o->value, arg };
+	return NULL;
+}
+
+/* What names no file is probably the password itself, which an error must not repeat. */
+static const char *
+set_abbreviated_password_file(const struct opt *o, char *arg)
+{
+	return !in_file && access(arg, F_OK) == 0 ? set_password_from(o, arg) : refuse_password(o, arg);
+}
+
+/* Zero must stay what it says, though zero asks the session for its default. */
+static const char *
+set_retry_time(const struct opt *o, char *arg)
+{
+	const struct opt it = { .to = &retry_time };
+	const char *wrong;
+
+	(void)o;
+	if (strcmp(arg, "forever") == 0) {
+		retry_time = -1;
+		return NULL;
+	}
+	wrong = opt_seconds(&it, arg);
+	if (retry_time == 0)
+		retry_time = 1;
+	return wrong != NULL ? "must be a time (5, 500ms, 2m) or forever" : NULL;
+}
+
+static struct urls urls;
+
+static void
+take_urls(const char *list, const char *from, int status)
+{
+	struct rmq_error error = { 0 };
+
+	if (!urls_add(&urls, list, &error))
+		tool_fail(error.status == RMQ_SYSTEM ? EX_OSERR : status,
+		    "cannot use the URL of %s: %s", from, error.text);
+}
+
+/* Whether the command line, or a more specific part of the file, has settled this option through another one. */
+static bool
+is_overridden(const struct opt *o)
+{
+	return (o->to == &overrides.port && overrides_server_has_port(&overrides)) ||
+	    (o->to == &wait_time && connect_timeout != 0) ||
+	    (o->to == &management_url && (overrides.server != NULL || given.count > 0));
+}
+
+/* What --url and the variables say is whole, and nothing of a file is mixed into it. */
+static void
+use_context(void)
+{
+	static const struct opt *const groups[] = { opt_connect, NULL };
+	const char *named = context != NULL ? context : getenv(context_variable);
+
+	if (given.count > 0 && context != NULL)
+		tool_usage("--url and --context exclude each other");
+	if (given.count > 0 || (context == NULL && urls_variable() != NULL))
+		return;
+	in_file = true;
+	context_use(named != NULL && *named != '\0' ? named : NULL, groups, is_overridden);
+}
+
+/* The variable goes with AMQP_URL: where options name another broker, it would get the wrong login. */
+static void
+find_management_url(void)
+{
+	char *variable = getenv(urls_management_variable);
+	bool elsewhere = context != NULL || (urls_variable() != NULL && (given.count > 0 || overrides.server != NULL));
+
+	if (management_url == NULL && !elsewhere && variable != NULL && *variable != '\0')
+		management_url = urls_trim(check(strdup(variable)));
+	if (variable != NULL)
+		urls_hide_in_text(variable);
+	overrides.https = management_url != NULL && strncasecmp(management_url, "https://", 8) == 0;
+}
+
+const char *
+connect_management_url(void)
+{
+	return management_url;
+}
+
+static void
+collect_urls(void)
+{
+	const char *variable = context == NULL ? urls_variable() : NULL;
+
+	for (size_t i = 0; i < given.count; i++) {
+		take_urls(given.items[i], in_file ? "the context" : "--url", in_file ? EX_CONFIG : EX_USAGE);
+		explicit_bzero((char *)given.items[i], strlen(given.items[i]));
+	}
+	if (urls.count == 0 && variable != NULL)
+		take_urls(getenv(variable), variable, EX_CONFIG);
+	urls_hide_variables();
+	if (urls.count == 0)
+		take_urls("amqp://guest:guest@localhost", "default", EX_SOFTWARE);
+}
+
+void
+connect_warn(const struct urls *to)
+{
+	size_t i;
+
+	for (i = 0; i < to->count; i++)
+		if (to->uris[i].tls && to->uris[i].verify == 0) {
+			tool_warn("warning: the broker's certificate is not verified");
+			return;
+		}
+}
+
+static char *
+find_password(void)
+{
+	switch (password_from.source) {
+	case PASSWORD_OF_URL:
+		return NULL;
+	case PASSWORD_OF_TERMINAL:
+		return password_ask(overrides.username != NULL ? overrides.username : urls.uris[0].user);
+	default:
+		return renewal_first(&password_from);
+	}
+}
+
+/* Who and where: with many of them, an administrator wants to know which one to ask about. */
+static const char *
+default_name(const char *program)
+{
+	static char name[256];
+	char host[128] = "";
+
+	gethostname(host, sizeof host - 1);
+	snprintf(name, sizeof name, "%s[%ld]@%s", program, (long)getpid(), host);
+	return name;
+}
+
+/* 0: the session's own. */
+static int64_t
+first_limit(void)
+{
+	if (wait_time != 0)
+		return wait_time;
+	if (connect_timeout != 0)
+		return connect_timeout;
+	return urls.uris[0].connection_timeout > 0 ? urls.uris[0].connection_timeout : 0;
+}
+
+struct rmq_config
+connect_config(const char *program)
+{
+	char *password;
+
+	use_context();
+	collect_urls();
+	find_management_url();
+	password = find_password();
+	if (password != NULL)
+		password_warn(password);
+	overrides_apply(&overrides, &urls, password);
+	connect_warn(&urls);
+	if (password != NULL)
+		explicit_bzero(password, strlen(password));
+	free(password);
+	return (struct rmq_config){
+		.uris = urls.uris,
+		.nuris = urls.count,
+		.name = overrides.connection_name == NULL && program != NULL ? default_name(program) :
+		    overrides.connection_name,
+		.product = "rmq-tools",
+		.version = tool_version,
+		.heartbeat = overrides.heartbeat,
+		.first_limit = first_limit(),
+		.retry_limit = retry_time,
+		.new_passwords = renewal_begin(&urls),
+	};
+}
+
+static int64_t
+before_poll(struct rmq *const *sessions, size_t nsessions, int *fd)
+{
+	renewal_serve(sessions, nsessions);
+	*fd = renewal_fd();
+	return loop_earlier(reach_time(), renewal_time());
+}
+
+struct rmq *
+connect_open(const struct rmq_config *config)
+{
+	static const struct loop_hooks hooks = { .before_poll = before_poll, .after_io = reach_look };
+	struct rmq *mq = rmq_open(config);
+
+	if (mq == NULL)
+		tool_fail(EX_OSERR, "cannot open a session: out of memory");
+	loop_set_hooks(&hooks);
+	return mq;
+}

@@ -1,0 +1,262 @@
+/* SPDX-License-Identifier: MIT */
+/* See context.h. */
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "connect/context.h"
+#include "connect/ini.h"
+#include "connect/private.h"
+#include "tool/encoding.h"
+#include "tool/tool.h"
+
+enum { MOST_BYTES = 64 * 1024, FILE_TIME = 1000 };
+enum { ADDRESSES = 1, CERTIFICATES = 2 };	/* lines that a context of its own broker has no use for */
+
+const char context_variable[] = "AMQP_CONTEXT";
+
+static char	 path[PATH_MAX] = "the configuration file";
+static struct ini_line *lines;
+static size_t	 nlines;
+
+/* https://specifications.freedesktop.org/basedir-spec/latest/ */
+static bool
+find_file(void)
+{
+	const char *base = getenv("XDG_CONFIG_HOME"), *home = getenv("HOME");
+	int n = -1;
+
+	if (base != NULL && *base == '/')
+		n = snprintf(path, sizeof path, "%s/rmq-tools/config", base);
+	else if (home != NULL && *home == '/')
+		n = snprintf(path, sizeof path, "%s/.config/rmq-tools/config", home);
+	return n > 0 && n < (int)sizeof path;
+}
+
+static void *
+check(void *p)
+{
+	if (p == NULL)
+		tool_fail(EX_OSERR, "cannot read %s: out of memory", path);
+	return p;
+}
+
+/* HOME may be no directory, as for system accounts, or still that of another user. */
+static bool
+is_absent(int why)
+{
+	return why == ENOENT || why == ENOTDIR || (why == EACCES && access(path, F_OK) == -1);
+}
+
+/* NULL: there is no file, and none is needed. */
+static char *
+read_file(const char *name)
+{
+	char *text = check(malloc(MOST_BYTES + 1));
+	const char *why = "HOME is not set";
+	ssize_t n = -1;
+
+	errno = ENOENT;
+	if (find_file())
+		n = private_read(path, text, MOST_BYTES + 1, FILE_TIME, &why);
+	if (n == -1 && name == NULL && is_absent(errno)) {
+		free(text);
+		return NULL;
+	}
+	if (n == -1 && name != NULL)
+		tool_fail(EX_CONFIG, "cannot use context '%s': cannot read %s: %s", name, path, why);
+	if (n == -1 || (why = encoding_problem(text, (size_t)n)) != NULL)
+		tool_fail(EX_CONFIG, "cannot read %s: %s", path, why);
+	if (n > MOST_BYTES || memchr(text, '\0', (size_t)n) != NULL)
+		tool_fail(EX_CONFIG, "cannot read %s: %s", path,
+		    n > MOST_BYTES ? "it is longer than 65536 bytes" : "it has a NUL byte");
+	text[n] = '\0';
+	return text;
+}
+
+static void
+split(char *text)
+{
+	struct ini_line line = { 0 };
+
+	while (ini_next(&text, &line)) {
+		lines = check(reallocarray(lines, nlines + 1, sizeof *lines));
+		lines[nlines++] = line;
+	}
+}
+
+static size_t
+end_of_part(size_t i)
+{
+	while (i < nlines && lines[i].kind != INI_SECTION)
+		i++;
+	return i;
+}
+
+/* The first line of a context. */
+static size_t
+find_context(const char *name)
+{
+	size_t first = 0;
+
+	for (size_t i = 0; i < nlines; i++) {
+		if (lines[i].kind != INI_SECTION || lines[i].name == NULL || strcmp(lines[i].name, name) != 0)
+			continue;
+		if (first == 0)
+			first = i + 1;
+		else
+			tool_warn("warning: [%s] is repeated in line %zu of %s; only the section in line %zu is used",
+			    name, lines[i].number, path, lines[first - 1].number);
+	}
+	if (first == 0)
+		tool_fail(EX_CONFIG, "cannot use context '%s': %s has no line [%s]", name, path, name);
+	return first;
+}
+
+static const struct opt *
+find_option(const struct ini_line *line, const struct opt *const *groups)
+{
+	return line->name != NULL ? opt_find(groups, line->name, strlen(line->name)) : NULL;
+}
+
+static bool
+takes(const struct opt *o, const char *argument)
+{
+	return o != NULL && o->arg != NULL && strcmp(o->arg, argument) == 0;
+}
+
+/* "vhost = shop" as --vhost=shop.  A line that is no such pair may be a secret, so it is not shown. */
+static char *
+to_option(const struct ini_line *line, const struct opt *o)
+{
+	const char *value = "", *prefix = "", *home = getenv("HOME");
+	char *option;
+
+	if (line->kind == INI_MALFORMED || (line->value == NULL && o == NULL))
+		tool_fail(EX_CONFIG, "cannot use line %zu of %s: it is not NAME = VALUE", line->number, path);
+	if (line->value != NULL)
+		value = ini_value(line->value, takes(o, "COMMAND") || strcmp(line->name, "connection-name") == 0);
+	if ((takes(o, "FILE") || takes(o, "COMMAND")) && strncmp(value, "~/", 2) == 0 && home != NULL) {
+		prefix = home;
+		value++;
+	}
+	if (asprintf(&option, "--%s%s%s%s", line->name, line->value != NULL ? "=" : "", prefix, value) == -1)
+		check(NULL);
+	return option;
+}
+
+/* What a setter keeps of an option lives as long as the process. */
+static void
+use_line(const struct ini_line *line, const struct opt *const *groups)
+{
+	static struct opt_list options;
+	struct opt_error error = { .warn = tool_warn };
+	char *option = to_option(line, find_option(line, groups));
+
+	if (opt_strings(&(struct opt){ .to = &options }, option) != NULL)
+		check(NULL);
+	if (opt_parse(groups, 2, (char *[]){ option, option, NULL }, &error) == -1)
+		tool_fail(EX_CONFIG, "cannot use line %zu of %s: %s", line->number, path, error.text);
+}
+
+static bool
+begins_with(const char *line, const char *name)
+{
+	return line != NULL && strncmp(line, name, strlen(name)) == 0;
+}
+
+/* What says where a broker is, and who logs in there. */
+static bool
+is_address(const char *line)
+{
+	static const char *const names[] = {
+		"server", "port", "vhost", "username", "password", "ask-password", "sasl" };
+
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+		if (begins_with(line, names[i]))
+			return true;
+	return false;
+}
+
+static bool
+is_for_tls(const char *line)
+{
+	static const char *const names[] = { "tls-", "cacert", "cafile", "cert", "key", "insecure" };
+
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+		if (begins_with(line, names[i]))
+			return true;
+	return false;
+}
+
+/* Lines of one part may add to each other, but not to what stands above them. */
+static void
+use_part(size_t first, unsigned without, const struct opt *const *groups, bool (*is_overridden)(const struct opt *))
+{
+	size_t end = end_of_part(first), kept = first, i;
+	const struct opt *o;
+
+	for (i = first; i < end; i++) {
+		o = find_option(&lines[i], groups);
+		if ((o != NULL && (opt_is_given(o) || is_overridden(o))) ||
+		    ((without & ADDRESSES) && is_address(lines[i].name)) ||
+		    ((without & CERTIFICATES) && is_for_tls(lines[i].name)))
+			continue;
+		lines[kept++] = lines[i];
+	}
+	for (i = first; i < kept; i++)
+		use_line(&lines[i], groups);
+}
+
+static bool
+is_url(const char *line)
+{
+	return begins_with(line, "url") || begins_with(line, "uri");
+}
+
+/* A context with a URL of its own is another broker, with another login. */
+static bool
+has_url(size_t first)
+{
+	for (size_t i = first; i < end_of_part(first); i++)
+		if (is_url(lines[i].name))
+			return true;
+	return false;
+}
+
+/* Certificates are nothing to a context whose own URLs are all amqp:// */
+static bool
+is_plain(size_t first)
+{
+	for (size_t i = first; i < end_of_part(first); i++)
+		if (lines[i].value != NULL && (is_url(lines[i].name) || begins_with(lines[i].name, "management-url")) &&
+		    strcasestr(lines[i].value, "s://") != NULL)
+			return false;
+	return has_url(first);
+}
+
+void
+context_use(const char *name, const struct opt *const *groups, bool (*is_overridden)(const struct opt *))
+{
+	char *text = read_file(name);
+	unsigned without = 0;		/* of the part for all */
+	size_t len, first;
+
+	if (text == NULL)
+		return;
+	len = strlen(text);
+	split(text);
+	if (name != NULL) {
+		first = find_context(name);
+		without = (has_url(first) ? ADDRESSES : 0) | (is_plain(first) ? CERTIFICATES : 0);
+		use_part(first, 0, groups, is_overridden);
+	}
+	use_part(0, without, groups, is_overridden);
+	explicit_bzero(text, len);
+	free(text);
+	free(lines);
+}

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: MIT */
+/* See overrides.h. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "connect/overrides.h"
+#include "tool/tool.h"
+
+static void *
+check(void *p)
+{
+	if (p == NULL)
+		tool_fail(EX_OSERR, "cannot prepare the connection: out of memory");
+	return p;
+}
+
+bool
+overrides_server_has_port(const struct overrides *o)
+{
+	const char *bracket;
+
+	if (o->server == NULL)
+		return false;
+	bracket = strrchr(o->server, ']');
+	return strchr(bracket != NULL ? bracket : o->server, ':') != NULL;
+}
+
+static void
+replace(char **field, const char *value)
+{
+	if (value == NULL)
+		return;
+	if (*field != NULL)
+		explicit_bzero(*field, strlen(*field));
+	free(*field);
+	*field = check(strdup(value));
+}
+
+static void
+free_hosts(struct rmq_uri *u)
+{
+	size_t i;
+
+	for (i = 0; i < u->nhosts; i++)
+		free(u->hosts[i].name);
+	free(u->hosts);
+}
+
+/* An address without all that is not a host; a port that it does not have stays what it was. */
+static void
+replace_hosts(const struct overrides *o, struct rmq_uri *u)
+{
+	struct rmq_error error = { 0 };
+	struct rmq_uri other;
+	char url[1100];
+	size_t i;
+
+	snprintf(url, sizeof url, "%s://%s", u->tls ? "amqps" : "amqp", o->server);
+	if (strpbrk(o->server, "/?#@") != NULL)
+		tool_fail(EX_USAGE, "cannot use --server: it is not HOST or HOST:PORT");
+	if (!rmq_uri_parse(&other, url, &error))
+		tool_fail(error.status == RMQ_SYSTEM ? EX_OSERR : EX_USAGE, "cannot use --server: %s", error.text);
+	for (i = 0; i < other.nhosts && !overrides_server_has_port(o); i++)
+		other.hosts[i].port = u->hosts[0].port;
+	free_hosts(u);
+	u->hosts = other.hosts;
+	u->nhosts = other.nhosts;
+	other.hosts = NULL;
+	other.nhosts = 0;
+	rmq_uri_free(&other);
+}
+
+/* A password is one user's: with another name it is not sent. */
+static void
+refine_login(const struct overrides *o, struct rmq_uri *u, const char *password)
+{
+	if (o->username != NULL && strcmp(u->user, o->username) != 0 && *u->user != '\0')
+		replace(&u->password, "");
+	replace(&u->user, o->username);
+	replace(&u->password, password);
+	if (o->sasl != SASL_UNSET)
+		u->external = o->sasl == SASL_EXTERNAL;
+	if (u->external && !u->tls)
+		tool_fail(EX_USAGE, "cannot log in by certificate: that needs an amqps:// URL");
+}
+
+static void
+refine_tls(const struct overrides *o, struct rmq_uri *u)
+{
+	const char *option = o->tls_ca != NULL ? "--tls-ca" : o->tls_cert != NULL ? "--tls-cert" :
+	    o->tls_key != NULL ? "--tls-key" : NULL;
+
+	if (option != NULL && !u->tls && !o->https)
+		tool_fail(EX_USAGE, "cannot use %s: it is for amqps:// URLs, and this one is amqp://", option);
+	replace(&u->cacertfile, o->tls_ca);
+	replace(&u->certfile, o->tls_cert);
+	replace(&u->keyfile, o->tls_key);
+	if (o->insecure)
+		u->verify = 0;
+}
+
+static void
+refine(const struct overrides *o, struct rmq_uri *u, const char *password)
+{
+	size_t i;
+
+	if (o->server != NULL)
+		replace_hosts(o, u);
+	for (i = 0; i < u->nhosts && o->port != 0; i++)
+		u->hosts[i].port = (uint16_t)o->port;
+	replace(&u->vhost, o->vhost);
+	refine_login(o, u, password);
+	refine_tls(o, u);
+	if (o->heartbeat != 0)
+		u->heartbeat = -1;
+	replace(&u->connection_name, o->connection_name);
+}
+
+/* The one that was asked for is one user's, and no other one's broker gets it. */
+void
+overrides_apply(const struct overrides *o, struct urls *urls, const char *password)
+{
+	char *user = check(strdup(urls->uris[0].user));
+
+	for (size_t i = 0; i < urls->count; i++) {
+		bool same = o->username != NULL || strcmp(urls->uris[i].user, user) == 0;
+
+		refine(o, &urls->uris[i], same ? password : NULL);
+	}
+	free(user);
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: MIT */
+/* See reach.h. */
+#include <unistd.h>
+
+#include "connect/connect.h"
+#include "connect/reach.h"
+#include "tool/tool.h"
+
+enum { PATIENCE = 700 };	/* ms */
+
+static int64_t	 late_at;	/* 0: nobody has asked yet; negative: that is settled */
+static bool	 reached, always_warn;
+
+void
+reach_always_warn(void)
+{
+	always_warn = true;
+}
+
+int64_t
+reach_time(void)
+{
+	if (late_at == 0)
+		late_at = rmq_now() + PATIENCE;
+	return late_at;
+}
+
+/* A broker that has told its version is there, however long the rest takes. */
+static void
+look_for_answer(const struct rmq *mq)
+{
+	bool answered = *rmq_server_version(mq) != '\0' || rmq_failed(mq);
+
+	if (!answered && rmq_now() < late_at)
+		return;
+	late_at = -1;
+	if (!answered && (always_warn || connect_verbose || isatty(STDERR_FILENO)))
+		tool_warn("%s; still trying (-u or AMQP_URL says where, --wait how long)", rmq_trouble(mq));
+}
+
+void
+reach_look(const struct rmq *mq)
+{
+	struct rmq_hint to;
+
+	if (late_at >= 0)
+		look_for_answer(mq);
+	if (reached)
+		return;
+	(void)rmq_hint(mq, &to);
+	if (to.host == NULL)
+		return;
+	reached = true;
+	if (connect_verbose)
+		tool_warn("connected to %s port %u, RabbitMQ %s", to.host->name, to.host->port, rmq_server_version(mq));
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * renewal - where the password is from, and the next one
+ *
+ * A file or a command is asked anew for each connection, and before a token ends.  The loop does that: it lends the
+ * sessions, and those that want a password get it.  If none is to be had, that is said once, and tried again for as
+ * long as they want one.
+ */
+#ifndef RENEWAL_H
+#define RENEWAL_H
+
+#include <rmq.h>
+
+#include "connect/urls.h"
+
+enum password_source { PASSWORD_OF_URL, PASSWORD_OF_FILE, PASSWORD_OF_COMMAND, PASSWORD_OF_TERMINAL };
+
+struct password_from {
+	enum password_source source;
+	const char	*name;		/* of the file; the command */
+};
+
+/* The first one, of a file or a command; exits 78 with a message if there is none. */
+char	*renewal_first(const struct password_from *);
+/* Later ones go into these URLs.  False: that one was the last, what was read is a pipe. */
+bool	renewal_begin(struct urls *);
+/* Without a session: waits for the next one as for the first, and puts it into the URLs.  False if there is none. */
+bool	renewal_refresh(void);
+
+/* For the loop, before it waits: gives the sessions what they want. */
+void	renewal_serve(struct rmq *const *sessions, size_t n);
+int	renewal_fd(void);		/* to wait for; -1: none */
+int64_t	renewal_time(void);		/* when to serve although nothing happens; negative: never */
+
+#endif

@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: MIT */
+/* See urls.h. */
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "connect/urls.h"
+#include "tool/encoding.h"
+
+#define WHITE_SPACE " \t\r\n"
+
+const char *const urls_variables[] = { "AMQP_URL", "RABBITMQ_URL", "CLOUDAMQP_URL", NULL };
+const char urls_management_variable[] = "AMQP_MANAGEMENT_URL";
+
+const char *
+urls_variable(void)
+{
+	const char *const *name, *value;
+
+	for (name = urls_variables; *name != NULL; name++)
+		if ((value = getenv(*name)) != NULL && *value != '\0')
+			return *name;
+	return NULL;
+}
+
+void
+urls_hide_variables(void)
+{
+	const char *const *name;
+	char *value;
+
+	for (name = urls_variables; *name != NULL; name++)
+		if ((value = getenv(*name)) != NULL)
+			urls_hide(value);
+}
+
+static char *
+trim_white_space(char *text)
+{
+	for (char *end = text + strlen(text); end > text && strchr(WHITE_SPACE, end[-1]) != NULL;)
+		*--end = '\0';
+	return text + strspn(text, WHITE_SPACE);
+}
+
+char *
+urls_trim(char *text)
+{
+	char *end;
+
+	text = trim_white_space(text + encoding_bom_length(text, strlen(text)));
+	end = *text == '"' || *text == '\'' ? strchr(text + 1, *text) : NULL;
+	if (end == NULL || end[1] != '\0')
+		return text;
+	*end = '\0';
+	return trim_white_space(text + 1);
+}
+
+static bool
+add(struct urls *urls, const char *url, struct rmq_error *error)
+{
+	struct rmq_uri *uris = reallocarray(urls->uris, urls->count + 1, sizeof *uris);
+
+	if (uris == NULL)
+		return rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");
+	urls->uris = uris;
+	if (!rmq_uri_parse(&uris[urls->count], url, error))
+		return false;
+	urls->count++;
+	return true;
+}
+
+/* Cuts the list after its first URL; what follows, or NULL. */
+static char *
+cut(char *list)
+{
+	char *comma = list, *url;
+
+	while ((comma = strchr(comma, ',')) != NULL) {
+		comma++;
+		url = comma + strspn(comma, WHITE_SPACE "\"'");
+		if (strncasecmp(url, "amqp://", 7) == 0 || strncasecmp(url, "amqps://", 8) == 0) {
+			comma[-1] = '\0';
+			return comma;
+		}
+	}
+	return NULL;
+}
+
+void
+urls_hide_in_text(char *text)
+{
+	static const char parameter[] = "password=";
+	char *end, *at, *secret;
+
+	for (; (text = strstr(text, "://")) != NULL; text = end) {
+		text += strlen("://");
+		end = text + strcspn(text, WHITE_SPACE);
+		for (at = end; at > text && *at != '@';)
+			at--;
+		for (secret = text; (secret = strstr(secret, parameter)) != NULL && secret < end;) {
+			secret += strlen(parameter);
+			memset(secret, 'x', strcspn(secret, "&" WHITE_SPACE));
+		}
+		if ((secret = memchr(text, ':', (size_t)(at - text))) != NULL)
+			memset(secret + 1, 'x', (size_t)(at - secret - 1));
+	}
+}
+
+void
+urls_hide(char *list)
+{
+	char *url, *next;
+
+	for (url = list; url != NULL; url = next) {
+		next = cut(url);
+		rmq_uri_hide(url);
+		if (next != NULL)
+			next[-1] = ',';
+	}
+}
+
+bool
+urls_add(struct urls *urls, const char *list, struct rmq_error *error)
+{
+	char *copy = strdup(list), *url, *next;
+	size_t len = strlen(list);
+	bool ok = true;
+
+	if (copy == NULL)
+		return rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");
+	for (url = urls_trim(copy); url != NULL && ok; url = next) {
+		next = cut(url);
+		ok = add(urls, urls_trim(url), error);
+	}
+	explicit_bzero(copy, len);
+	free(copy);
+	return ok;
+}

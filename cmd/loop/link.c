@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: MIT */
+/* See loop/link.h. */
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "loop/link.h"
+#include "tool/tool.h"
+
+static const char * __attribute__((format(printf, 2, 3)))
+say(struct link *l, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(l->words, sizeof l->words, fmt, ap);
+	va_end(ap);
+	return l->words;
+}
+
+static const char *
+up(struct link *l)
+{
+	bool again = l->was_up && !l->up;	/* a new channel after a refused record is no news */
+	bool taken_back = l->taken_back;
+
+	l->up = l->was_up = true;
+	l->taken_back = false;
+	if (taken_back)
+		return say(l, "%s: %s; subscribed again", l->loss, l->lost);
+	return !again ? NULL : say(l, "reconnected after %.1f s", (double)(rmq_now() - l->heard_at) / 1000);
+}
+
+static const char *
+lost(struct link *l, const struct rmq_event *e)
+{
+	l->up = false;
+	l->taken_back = e->taken_back;
+	l->heard_at = e->heard_at;
+	l->blocked[0] = '\0';
+	l->loss = e->taken_back ? "the broker took its messages back" : "the connection was lost";
+	snprintf(l->lost, sizeof l->lost, "%.*s", RMQ_TEXT(e->text));
+	if (l->taken_back)
+		return say(l, "%s: %s; subscribing again", l->loss, l->lost);
+	return say(l, "%s; connecting again", l->lost);
+}
+
+static const char *
+blocked(struct link *l, const struct rmq_event *e)
+{
+	snprintf(l->blocked, sizeof l->blocked, "%.*s", RMQ_TEXT(e->text));
+	return say(l, "the broker takes no messages for now: %s", l->blocked);
+}
+
+const char *
+link_event(struct link *l, const struct rmq_event *e)
+{
+	switch (e->type) {
+	case RMQ_READY:
+		return up(l);
+	case RMQ_LOST:
+		return lost(l, e);
+	case RMQ_BLOCKED:
+		return blocked(l, e);
+	case RMQ_UNBLOCKED:
+		l->blocked[0] = '\0';
+		return say(l, "the broker takes messages again");
+	default:
+		return NULL;
+	}
+}
+
+/* A nack does not tell which queue refused the message, or whether there are others. */
+void
+link_check_retry(struct link *l, const struct rmq_event *e)
+{
+	if (e->type != RMQ_NACKED || e->given_up || e->exchange.len == 0 || l->retry_warned)
+		return;
+	l->retry_warned = true;
+	tool_warn("warning: a queue behind exchange '%.*s' refused a message; each retry also reaches the other queues",
+	    RMQ_TEXT(e->exchange));
+}

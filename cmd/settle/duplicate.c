@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: MIT */
+/* See settle/duplicate.h. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "message/republish.h"
+#include "settle/duplicate.h"
+
+static void
+keep(struct rmq_bytes *b, char **to)
+{
+	if (b->len > 0)
+		memcpy(*to, b->data, b->len);
+	b->data = *to;
+	*to += b->len;
+}
+
+char *
+duplicate_bytes(struct rmq_delivery *d)
+{
+	char *bytes = malloc(d->exchange.len + d->routing_key.len + d->properties.len + d->body.len + 1);
+	char *to = bytes;
+
+	if (bytes == NULL)
+		return NULL;
+	keep(&d->exchange, &to);
+	keep(&d->routing_key, &to);
+	keep(&d->properties, &to);
+	keep(&d->body, &to);
+	return bytes;
+}
+
+bool
+duplicate_publish(struct outbox *o, struct rmq *consumes, const struct rmq_delivery *d, const char *queue,
+    uint64_t cookie, struct rmq_error *e)
+{
+	const struct republish how = { .origin = d, .queue = queue, .user = rmq_user(o->mq), .keep_deaths = true };
+	struct rmq_properties p;
+	struct rmq_table *headers;
+	bool published;
+
+	if (!rmq_decode_properties(consumes, d, &p, e) || (headers = republish_prepare(&p, &how, e)) == NULL)
+		return false;
+	published = rmq_publish(o->mq, &(struct rmq_message){
+	    .exchange = rmq_bytes(""), .routing_key = rmq_bytes(queue), .properties = &p, .body = d->body,
+	    .mandatory = true, .cookie = cookie }, e);
+	rmq_table_free(headers);
+	return published;
+}

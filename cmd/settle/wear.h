@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * wear - whether a message is near the delivery limit of its quorum queue; settle/giveback.h says what follows
+ *
+ * AMQP does not reveal a queue's limit.  It is taken to be RabbitMQ's default unless --delivery-limit states it.
+ */
+#ifndef WEAR_H
+#define WEAR_H
+
+#include <rmq.h>
+
+#include "tool/opt.h"
+
+extern const struct opt opt_delivery_limit[];
+
+enum wear {
+	FRESH,
+	WORN_BY_FAILURES,	/* basic.reject may drop it, basic.nack does not */
+	WORN_BY_RETURNS		/* either may */
+};
+
+bool	wear_limit_stated(void);
+int64_t	wear_limit(void);	/* -1: unlimited */
+int64_t	wear_threshold(void);	/* the delivery count from which a message is worn */
+bool	wear_nack_counts(const struct rmq *mq);	/* against the limit, on this broker */
+
+/* These may call rmq_decode_properties(). */
+int64_t	wear_count(struct rmq *mq, const struct rmq_delivery *d);	/* -1: the message shows no delivery count */
+enum wear wear_of(struct rmq *mq, const struct rmq_delivery *d);
+
+#endif
