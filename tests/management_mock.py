@@ -55,6 +55,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         print(url.path, login, flush=True)
         totals = "enable_queue_totals=true" in url.query
         status, body = reply(url.path.split("/")[1], number, Handler.requests, login, totals)
+        vhost = json.dumps(urllib.parse.unquote(url.path.split("/")[-1]))
+        body = body.replace('{"name":', f'{{"vhost": {vhost}, "name":')
         self.send_response(status)
         self.send_header("Location", "/followed?page=1")
         self.send_header("Content-Length", len(body))

@@ -57,7 +57,7 @@ exchange_list(char **operands)
 {
 	const char *glob = operands[0], *name;
 	bool terminal = isatty(STDOUT_FILENO);
-	json_t *exchanges, *exchange;
+	json_t *exchanges, *exchange, *expanded = text_check(json_object());
 
 	escape_locale();
 	api_open(order_deadline());
@@ -68,10 +68,11 @@ exchange_list(char **operands)
 		if (json)
 			text_print_json(json_incref(exchange), terminal);
 		else if (terminal)
-			tree_print(exchanges, name);
+			tree_print(exchanges, name, expanded);
 		else
 			print_columns(exchange);
 	}
+	json_decref(expanded);
 	json_decref(exchanges);
 	return EX_OK;
 }

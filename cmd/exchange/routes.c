@@ -39,14 +39,15 @@ static void
 add_bindings(json_t *exchanges)
 {
 	json_t *rows = api_get("bindings",
-	    "sort=destination&columns=source,destination_type,destination,routing_key,arguments");
+	    "sort=destination&columns=vhost,source,destination_type,destination,routing_key,arguments");
 	json_t *row, *source;
 	size_t i;
 
 	if (!json_is_array(rows))
 		api_reject_reply("bindings");
 	json_array_foreach(rows, i, row)
-		if ((source = json_object_get(exchanges, text_member(row, "source"))) != NULL)
+		if (api_is_own_row("bindings", row) &&
+		    (source = json_object_get(exchanges, text_member(row, "source"))) != NULL)
 			add_binding(source, text_member(row, "destination_type"), text_member(row, "destination"), row);
 	json_decref(rows);
 }

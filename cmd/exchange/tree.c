@@ -95,15 +95,14 @@ print_exchange(struct tree *t, const char *name, size_t depth)
 }
 
 void
-tree_print(const json_t *exchanges, const char *root)
+tree_print(const json_t *exchanges, const char *root, json_t *expanded)
 {
 	struct tree t = {
 		.exchanges = exchanges,
 		.style = strcmp(nl_langinfo(CODESET), "UTF-8") == 0 ? &unicode : &ascii,
-		.expanded = text_check(json_object()),
+		.expanded = expanded,
 	};
 
 	text_print(root, true);
 	print_exchange(&t, root, 0);
-	json_decref(t.expanded);
 }

@@ -5,7 +5,10 @@
 
 #include <jansson.h>
 
-/* `exchanges' is from routes_fetch().  Bound exchanges are expanded in turn, each once, so a cycle ends. */
-void	tree_print(const json_t *exchanges, const char *root);
+/*
+ * `exchanges' is from routes_fetch().  An exchange's bindings are shown only once, so a cycle ends: `expanded' is an
+ * object, empty at first, that collects the names across calls.
+ */
+void	tree_print(const json_t *exchanges, const char *root, json_t *expanded);
 
 #endif

@@ -19,6 +19,7 @@
 
 enum { BACKOFF_MS = 500, MIN_TIMEOUT_MS = 1000, MAX_TIMEOUT_MS = 86400 * 1000, DEFAULT_RETRY_MS = 60 * 1000 };
 enum { HTTP_OK = 200, HTTP_UNAUTHORIZED = 401, HTTP_FORBIDDEN = 403, HTTP_NOT_FOUND = 404 };
+enum { HTTP_REQUEST_TIMEOUT = 408, HTTP_TOO_MANY_REQUESTS = 429 };
 
 static const char not_the_api[] = "the reply is not from RabbitMQ's management API; check --management-url";
 
@@ -50,10 +51,38 @@ api_reject_reply(const char *resource)
 	fail(resource, RMQ_PROTOCOL, not_the_api);
 }
 
+static const char *
+current_vhost(void)
+{
+	return api.endpoints[api.current].broker->vhost;
+}
+
+bool
+api_vhost_has_slash(void)
+{
+	return strchr(current_vhost(), '/') != NULL && strcmp(current_vhost(), "/") != 0;
+}
+
+/* With %2F decoded, "/" selects all virtual hosts, whose rows can be told apart; "/prod" selects "prod". */
+bool
+api_is_own_row(const char *resource, const json_t *row)
+{
+	const char *vhost = json_string_value(json_object_get(row, "vhost"));
+
+	if (vhost == NULL)
+		api_reject_reply(resource);
+	if (strcmp(vhost, current_vhost()) == 0)
+		return true;
+	if (strcmp(current_vhost(), "/") != 0)
+		fail(resource, RMQ_PROTOCOL, "the reply is about another virtual host; "
+		    "a proxy must not decode %2F (in nginx, give proxy_pass no path)");
+	return false;
+}
+
 static void
 explain(long status, const json_t *reply, struct rmq_error *e)
 {
-	const char *reason = text_member(reply, "reason"), *vhost = api.endpoints[api.current].broker->vhost;
+	const char *reason = text_member(reply, "reason"), *vhost = current_vhost();
 
 	if (strstr(reason, "Not management user") != NULL)
 		rmq_fail(e, RMQ_DENIED, 0, "the user lacks the 'management' tag (see rabbitmqctl set_user_tags)");
@@ -61,10 +90,13 @@ explain(long status, const json_t *reply, struct rmq_error *e)
 		rmq_fail(e, RMQ_DENIED, 0, "login or access to virtual host '%s' refused (HTTP %ld%s%s)", vhost, status,
 		    *reason != '\0' ? ": " : "", reason);
 	else if (status == HTTP_NOT_FOUND && *reason != '\0')
-		rmq_fail(e, RMQ_DENIED, 0, "there is no virtual host '%s', or the URL's path is wrong", vhost);
+		rmq_fail(e, RMQ_DENIED, 0, "there is no virtual host '%s', or %s", vhost,
+		    api_vhost_has_slash() ? "a proxy decodes the %2F in its name" : "the URL's path is wrong");
+	else if (status == HTTP_TOO_MANY_REQUESTS)
+		rmq_fail(e, RMQ_UNAVAILABLE, 0, "the server limits the rate of requests (HTTP %ld)", status);
 	else if (status / 100 == 3)
 		rmq_fail(e, RMQ_PROTOCOL, 0, "redirects are not followed; give the final address to --management-url");
-	else if (status / 100 == 5)
+	else if (status / 100 == 5 || status == HTTP_REQUEST_TIMEOUT)
 		rmq_fail(e, RMQ_UNAVAILABLE, 0, "the server reports an error (HTTP %ld)", status);
 	else
 		rmq_fail(e, RMQ_PROTOCOL, 0, "%s (HTTP %ld)", *reason != '\0' ? reason : not_the_api, status);

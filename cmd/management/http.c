@@ -9,7 +9,10 @@
 #ifdef LIBCURL_FILE
 #include <curl/curl.h>
 #include <dlfcn.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 enum { MAX_BODY = 64 * 1024 * 1024 };
 
@@ -24,6 +27,7 @@ static struct {
 
 static CURL		*handle;	/* keeps the connection open between requests */
 static struct rmq_buffer body;
+static char		 proxy_variable[16];	/* the one that libcurl chose for this request, or "" */
 
 /* ISO C has no conversion from dlsym()'s result to a function pointer. */
 static void
@@ -65,6 +69,35 @@ receive(char *data, size_t size, size_t count, void *error)
 	return 0;
 }
 
+/* Before 8.7, libcurl tells only in its trace whether it uses a proxy. */
+static int
+find_proxy(CURL *unused, curl_infotype type, char *text, size_t len, void *context)
+{
+	char line[64], name[sizeof proxy_variable];
+
+	(void)unused;
+	(void)context;
+	if (type != CURLINFO_TEXT)
+		return 0;
+	snprintf(line, sizeof line, "%.*s", (int)len, text);
+	if (sscanf(line, "Uses proxy env variable %15s", name) == 1 && strcasecmp(name, "no_proxy") != 0)
+		strlcpy(proxy_variable, name, sizeof proxy_variable);
+	return 0;
+}
+
+static void
+set_route(struct curl_slist *connect_to)
+{
+	*proxy_variable = '\0';
+	if (connect_to->data != NULL) {
+		curl.setopt(handle, CURLOPT_CONNECT_TO, connect_to);
+		curl.setopt(handle, CURLOPT_PROXY, "");
+	} else {
+		curl.setopt(handle, CURLOPT_DEBUGFUNCTION, find_proxy);
+		curl.setopt(handle, CURLOPT_VERBOSE, 1L);
+	}
+}
+
 static void
 set_login(const struct http_request *r)
 {
@@ -79,12 +112,25 @@ set_login(const struct http_request *r)
 	}
 }
 
+/* OpenSSL reads these variables for AMQP, but libcurl has defaults of its own. */
+static void
+set_from_variable(CURLoption option, const char *name)
+{
+	const char *value = getenv(name);
+
+	if (value != NULL && *value != '\0')
+		curl.setopt(handle, option, value);
+}
+
 static void
 set_tls(const struct rmq_uri *u)
 {
 	if (u->cacertfile != NULL) {
 		curl.setopt(handle, CURLOPT_CAINFO, u->cacertfile);
 		curl.setopt(handle, CURLOPT_CAPATH, (char *)NULL);
+	} else {
+		set_from_variable(CURLOPT_CAINFO, "SSL_CERT_FILE");
+		set_from_variable(CURLOPT_CAPATH, "SSL_CERT_DIR");
 	}
 	curl.setopt(handle, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
 	curl.setopt(handle, CURLOPT_SSLCERT, u->certfile);
@@ -119,14 +165,47 @@ classify(CURLcode code)
 	}
 }
 
+/* libcurl has one code for a handshake that was refused and one that was cut off, so the TLS library's text decides. */
+static bool
+is_cut_handshake(CURLcode code, const char *details)
+{
+	static const char *const signs[] = {
+		"SSL_ERROR_SYSCALL", "unexpected eof", "error:00000000", "reset by peer", "Broken pipe",
+		"non-properly terminated", "pull function",
+	};
+
+	for (size_t i = 0; code == CURLE_SSL_CONNECT_ERROR && i < sizeof signs / sizeof *signs; i++)
+		if (strstr(details, signs[i]) != NULL)
+			return true;
+	return false;
+}
+
 static const char *
 describe(CURLcode code, const char *details)
 {
-	if (code == CURLE_COULDNT_CONNECT)
+	if (code == CURLE_COULDNT_CONNECT && *proxy_variable == '\0')
 		return "nothing listens there (enable the plugin rabbitmq_management, or use --management-url)";
-	if (code == CURLE_UNSUPPORTED_PROTOCOL)
+	if (code == CURLE_UNSUPPORTED_PROTOCOL && *proxy_variable == '\0')
 		return "the reply is not HTTP (is that the AMQP port, or one for https?)";
 	return *details != '\0' ? details : curl.strerror(code);
+}
+
+static bool
+explain(CURLcode code, const char *details, struct rmq_error *error)
+{
+	enum rmq_status status = classify(code);
+	const char *text = describe(code, details);
+
+	if (is_cut_handshake(code, details))
+		return rmq_fail(error, RMQ_UNAVAILABLE, 0, "the server closed the connection during the TLS handshake");
+	if (code == CURLE_PEER_FAILED_VERIFICATION && strstr(details, "certificate problem") != NULL)
+		return rmq_fail(error, status, 0, "%s; pass the server's CA with --tls-ca", text);
+	if (*proxy_variable == '\0')
+		return rmq_fail(error, status, 0, "%s", text);
+	if (code == CURLE_COULDNT_CONNECT || code == CURLE_COULDNT_RESOLVE_PROXY)
+		return rmq_fail(error, status, 0, "the proxy in $%s is unreachable (%s); set no_proxy to go without it",
+		    proxy_variable, text);
+	return rmq_fail(error, status, 0, "%s (through the proxy in $%s)", text, proxy_variable);
 }
 
 bool
@@ -140,23 +219,20 @@ http_get(const struct http_request *request, struct http_response *response, str
 		load();
 	body.len = 0;
 	curl.setopt(handle, CURLOPT_URL, request->url);
-	if (request->connect_to != NULL) {
-		curl.setopt(handle, CURLOPT_CONNECT_TO, &connect_to);
-		curl.setopt(handle, CURLOPT_PROXY, "");
-	}
 	curl.setopt(handle, CURLOPT_USERAGENT, "rmq-tools");
 	curl.setopt(handle, CURLOPT_CONNECTTIMEOUT_MS, (long)request->connect_timeout_ms);
 	curl.setopt(handle, CURLOPT_TIMEOUT_MS, (long)request->timeout_ms);
 	curl.setopt(handle, CURLOPT_WRITEFUNCTION, receive);
 	curl.setopt(handle, CURLOPT_WRITEDATA, error);
 	curl.setopt(handle, CURLOPT_ERRORBUFFER, details);
+	set_route(&connect_to);
 	set_login(request);
 	set_tls(request->broker);
 	code = curl.perform(handle);
 	*response = (struct http_response){ .body = { body.len, body.data } };
 	curl.getinfo(handle, CURLINFO_RESPONSE_CODE, &response->status);
 	curl.reset(handle);
-	return code == CURLE_OK || rmq_fail(error, classify(code), 0, "%s", describe(code, details));
+	return code == CURLE_OK || explain(code, details, error);
 }
 #else
 #define NOT_BUILT "this build was made without it"

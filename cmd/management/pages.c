@@ -49,6 +49,8 @@ add_rows(struct listing *l, const json_t *page)
 
 		if (name == NULL)
 			api_reject_reply(l->resource);
+		if (!api_is_own_row(l->resource, row))
+			continue;
 		if ((l->glob == NULL || fnmatch(l->glob, name, 0) == 0) && json_object_set(l->rows, name, row) == -1)
 			text_check(NULL);
 	}
@@ -77,6 +79,16 @@ read_pages(struct listing *l)
 	return complete;
 }
 
+/* An empty list does not show which virtual host the broker answered for, but each one has exchanges. */
+static void
+check_vhost(void)
+{
+	json_t *page = api_get("exchanges", "page=1&page_size=1&disable_stats=true&columns=vhost");
+
+	api_is_own_row("exchanges", json_array_get(json_object_get(page, "items"), 0));
+	json_decref(page);
+}
+
 json_t *
 pages_fetch(const char *resource, const char *query, const char *glob)
 {
@@ -91,5 +103,7 @@ pages_fetch(const char *resource, const char *query, const char *glob)
 		}
 		json_object_clear(l.rows);
 	}
+	if (json_object_size(l.rows) == 0 && api_vhost_has_slash())
+		check_vhost();
 	return l.rows;
 }

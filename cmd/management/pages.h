@@ -5,7 +5,10 @@
 
 #include <jansson.h>
 
-/* An object from name to row, in the broker's order, of the rows whose name matches `glob' (NULL: all). */
+/*
+ * An object from name to row, in the broker's order, of the rows whose name matches `glob' (NULL: all).  A query that
+ * selects columns must include "name" and "vhost".
+ */
 json_t	*pages_fetch(const char *resource, const char *query, const char *glob);
 
 #endif

@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 enum row_metric { ROW_READY, ROW_UNACKED, ROW_CONSUMERS, ROW_RATE_IN, ROW_RATE_OUT, ROW_METRICS };
-enum { ROW_UNKNOWN = -1 };
+#define ROW_UNKNOWN (-1.0)
 
 struct row {
 	const char	*name, *type;

@@ -87,6 +87,24 @@ for i in range(1, 1201):
 	[ "$(json '[b["destination"] for b in it["bindings"]]' audit.json)" = '["bill", "orders"]' ]
 }
 
+@test "exchange list shows the bindings of a shared exchange once" {
+	need_management
+	for name in hub.a hub.b hub.shared; do exchange declare "$name" fanout; done
+	exchange bind hub.shared hub.a
+	exchange bind hub.shared hub.b
+	queue declare spoke
+	queue bind spoke hub.shared
+	on_terminal "exchange list 'hub.*'" >tree
+	diff tree - <<-'END'
+		hub.a (fanout)
+		└─ → exchange hub.shared (fanout)
+		   └─ → queue spoke
+		hub.b (fanout)
+		└─ → exchange hub.shared (fanout) ...
+		hub.shared (fanout) ...
+	END
+}
+
 @test "a missing tag, a wrong login, virtual host or port are each named" {
 	need_management
 	need_control ctl

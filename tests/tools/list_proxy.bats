@@ -1,0 +1,132 @@
+# SPDX-License-Identifier: MIT
+# The management API behind nginx, and behind proxies that fail.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() {
+	new_vhost
+	"$broker" certs "$BATS_FILE_TMPDIR/tls"
+}
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	PATH=$PATH:/usr/sbin
+	command -v nginx >/dev/null || skip "no nginx"
+	need_control management ctl
+	unset {http,https,all,no}_proxy {HTTPS,ALL,NO}_PROXY SSL_CERT_FILE SSL_CERT_DIR
+	tls=$BATS_FILE_TMPDIR/tls direct=$("$broker" management-url)
+	read -r http https spare < <(free_ports)
+	start_nginx
+	export AMQP_MANAGEMENT_URL=http://127.0.0.1:$http
+}
+
+teardown() { end_spawned; }
+
+free_ports() {
+	/usr/bin/python3 -c 'import socket
+servers = [socket.create_server(("127.0.0.1", 0)) for _ in range(3)]
+print(*(server.getsockname()[1] for server in servers))'
+}
+
+# A path in proxy_pass makes nginx decode %2F and merge slashes.
+start_nginx() {
+	cat >nginx.conf <<-END
+		daemon off; master_process off; pid nginx.pid;
+		events {}
+		http {
+			access_log off;
+			$(printf '%s_temp_path temp; ' client_body proxy fastcgi uwsgi scgi)
+			server {
+				listen 127.0.0.1:$http;
+				listen 127.0.0.1:$https ssl;
+				ssl_certificate $tls/server.pem;
+				ssl_certificate_key $tls/server.key;
+				location / { proxy_pass $direct/; }
+				location /limited/ { if (-e $PWD/limit) { return 429; } proxy_pass $direct/; }
+			}
+		}
+	END
+	spawn nginx nginx -p "$PWD" -c nginx.conf -e stderr
+	await 5 test -s nginx.pid
+}
+
+ready_is() { # COUNT ARG...
+	[ "$(queue list "${@:2}" | cut -f 3)" = "$1" ]
+}
+
+@test "with %2F decoded, a namesake in another virtual host is not listed" {
+	name=namesake.$$
+	for vhost in / "$VHOST"; do
+		queue declare --vhost "$vhost" "$name"
+		exchange declare --vhost "$vhost" "$name" direct
+		queue bind --vhost "$vhost" "$name" "$name" "key-$vhost"
+	done
+	queue declare "$name.other"
+	exchange declare "$name.other" direct
+	seq 500 | send -l --vhost / -q "$name"
+	await 60 ready_is 500 --vhost / "$name*"
+	run -0 exchange list --vhost / "$name*"
+	queue delete --vhost / "$name"
+	exchange delete --vhost / "$name"
+	[ "$(tr '\t' , <<<"$output")" = "$name,direct,durable,queue,$name,key-/," ]
+}
+
+@test "a virtual host that the proxy turns into another one is an error, not an empty list" {
+	queue declare present
+	for glob in present absent; do
+		run -76 queue list --vhost "/$VHOST" "$glob"
+		[[ $output == *": the reply is about another virtual host; a proxy must not decode %2F (in nginx, give proxy_pass no path)" ]]
+	done
+	run -76 exchange list --vhost "/$VHOST"
+	run -77 queue list --vhost "$VHOST/absent"
+	[[ $output == *": there is no virtual host '$VHOST/absent', or a proxy decodes the %2F in its name" ]]
+}
+
+@test "SSL_CERT_FILE and SSL_CERT_DIR name the trusted authorities, unless --tls-ca does" {
+	AMQP_MANAGEMENT_URL=https://localhost:$https
+	run -76 queue list
+	[[ $output == *"; pass the server's CA with --tls-ca" ]]
+	SSL_CERT_FILE=$tls/ca.pem queue list
+	mkdir trusted
+	cp "$tls/ca.pem" trusted
+	openssl rehash trusted
+	SSL_CERT_DIR=$PWD/trusted exchange list
+	SSL_CERT_FILE=$tls/ca.pem SSL_CERT_DIR=$PWD/trusted run -76 queue list --tls-ca "$tls/other-ca.pem"
+}
+
+@test "HTTP 429 is temporary" {
+	touch limit
+	AMQP_MANAGEMENT_URL+=/limited
+	run -69 queue list
+	[[ $output == *": the server limits the rate of requests (HTTP 429)" ]]
+	spawn list queue list --wait
+	await_log 'trying again' list.err
+	rm limit
+	expect_status 0 list
+}
+
+@test "a connection closed during the TLS handshake is temporary, a port without TLS is not" {
+	for close in 'peer.recv(65536)' 'peer.recv(1)'; do # with unread data, closing sends a reset
+		spawn closer /usr/bin/python3 -c "import socket
+server = socket.create_server(('127.0.0.1', $spare))
+print('listening', flush=True)
+peer = server.accept()[0]
+$close"
+		await_log listening closer.out
+		run -69 queue list --management-url "https://127.0.0.1:$spare"
+		[[ $output == *": the server closed the connection during the TLS handshake" ]]
+		expect_status 0 closer
+		rm closer.out
+	done
+	run -76 queue list --management-url "https://127.0.0.1:$http"
+}
+
+@test "a dead proxy is named, but not when no_proxy bypasses it" {
+	http_proxy=http://127.0.0.1:$spare run -69 queue list
+	[[ $output == *": the proxy in \$http_proxy is unreachable ("*"); set no_proxy to go without it" ]]
+	https_proxy=$AMQP_MANAGEMENT_URL run -69 queue list --management-url "https://127.0.0.1:$https"
+	[[ $output == *" (through the proxy in \$https_proxy)" ]]
+	http_proxy=$AMQP_MANAGEMENT_URL no_proxy=127.0.0.1 run -69 queue list --management-url "http://127.0.0.1:$spare"
+	[[ $output == *": nothing listens there "* ]]
+}
