@@ -91,8 +91,8 @@ peer_open(struct peer *p, const struct rmq_config *config)
 	p->spare = -1;
 }
 
-void
-peer_listen(struct peer *p, const struct rmq_config *config)
+static void
+bind_loopback(struct peer *p, const struct rmq_config *config)
 {
 	struct sockaddr_in a = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
 	socklen_t len = sizeof a;
@@ -106,8 +106,21 @@ peer_listen(struct peer *p, const struct rmq_config *config)
 	fcntl(p->listener, F_SETFL, O_NONBLOCK);
 	p->host.port = ntohs(a.sin_port);
 	p->hint.host = &p->host;
+}
+
+void
+peer_listen(struct peer *p, const struct rmq_config *config)
+{
+	bind_loopback(p, config);
 	p->mq = rmq_open(&p->config);
 	assert_non_null(p->mq);
+}
+
+void
+peer_serve(struct peer *p, struct rmq *(*owner)(struct peer *))
+{
+	bind_loopback(p, &(struct rmq_config){ .confirm = true });
+	p->owner = owner;
 }
 
 /* Time passes quickly here, so that a session that waits for its next attempt makes it. */
@@ -154,7 +167,8 @@ drop_event(struct peer_event *ev)
 void
 peer_close(struct peer *p)
 {
-	rmq_free(p->mq);
+	if (p->owner == NULL)
+		rmq_free(p->mq);
 	peer_hang_up(p);
 	if (p->listener != -1)
 		close(p->listener);
@@ -267,12 +281,17 @@ bool
 peer_turn(struct peer *p)
 {
 	size_t before = p->nevents;
-	short revents = poll_session(p);
+	short revents = 0;
 	struct rmq_event ev;
 	bool busy;
 
-	rmq_io(p->mq, revents);
-	while ((!p->holds || rmq_pending(p->mq)) && rmq_next(p->mq, &ev))
+	if (p->owner != NULL)
+		p->mq = p->owner(p);
+	if (p->mq != NULL) {
+		revents = poll_session(p);
+		rmq_io(p->mq, revents);
+	}
+	while (p->owner == NULL && (!p->holds || rmq_pending(p->mq)) && rmq_next(p->mq, &ev))
 		keep_event(p, &ev);
 	busy = listen_to_session(p) || revents != 0 || p->nevents > before;
 	if (!busy)

@@ -48,6 +48,8 @@ struct peer {
 	struct rmq_buffer taken;		/* the last one */
 	ssize_t		 (*read)(struct peer *, void *, size_t);	/* NULL: from the socket as it is */
 	ssize_t		 (*write)(struct peer *, const void *, size_t);
+	struct rmq	*(*owner)(struct peer *);	/* see peer_serve() */
+	const char	*version;		/* of the broker; NULL: 4.0.5 */
 	void		*secure;		/* of read and write */
 	unsigned	 seed;			/* of a random test: said when it fails */
 	amqp_pool_t	 pool;
@@ -69,6 +71,8 @@ struct peer_content {
 
 void	peer_open(struct peer *, const struct rmq_config *);	/* on a socketpair */
 void	peer_listen(struct peer *, const struct rmq_config *);	/* on a loopback port; then accept */
+/* Listens for a publisher that the code under test opens.  `owner' takes its events, and returns it or NULL. */
+void	peer_serve(struct peer *p, struct rmq *(*owner)(struct peer *));
 void	peer_accept(struct peer *);
 void	peer_close(struct peer *);				/* frees both sides */
 void	peer_hang_up(struct peer *);

@@ -21,7 +21,7 @@ peer_start(struct peer *p, const char *mechanisms)
 	};
 	amqp_table_entry_t version = { peer_string("version"), { .kind = AMQP_FIELD_KIND_UTF8 } };
 
-	version.value.value.bytes = peer_string("4.0.5");
+	version.value.value.bytes = peer_string(p->version != NULL ? p->version : "4.0.5");
 	start.server_properties = (amqp_table_t){ 1, &version };
 	peer_send(p, AMQP_CONNECTION_START_METHOD, &start);
 }

@@ -1,0 +1,260 @@
+/* SPDX-License-Identifier: MIT */
+/* The ack, nack and publish frames with which deliveries are settled on RabbitMQ 3.10, 4.0 and 4.3. */
+#include <string.h>
+
+#include "peer.h"
+#include "settle/giveback.h"
+
+enum { NO_COUNT = -1, MAX_DELIVERIES = 1000 };
+
+static struct peer source, target;	/* the consumer's broker, and the one that gets copies */
+static struct giveback unsettled;
+static uint64_t tags[MAX_DELIVERIES + 1];	/* by the broker's delivery tag */
+static size_t delivered;
+
+static struct rmq *
+run(struct peer *p)
+{
+	(void)p;
+	giveback_run(&unsettled, rmq_now());
+	return unsettled.outbox.mq;
+}
+
+static int
+subscribe(void **state)
+{
+	peer_open(&source, &(struct rmq_config){ 0 });
+	source.version = *state;
+	rmq_consume(source.mq, &(struct rmq_consumer){ .queue = "q", .prefetch = MAX_DELIVERIES });
+	peer_handshake(&source);
+	peer_channel(&source);
+	peer_consumed(&source, "c0");
+	peer_event(&source, RMQ_READY);
+	peer_serve(&target, run);
+	giveback_begin(&unsettled, &target.config, source.mq);
+	delivered = 0;
+	return 0;
+}
+
+static int
+finish(void **state)
+{
+	(void)state;
+	giveback_free(&unsettled);
+	peer_close(&source);
+	peer_close(&target);
+	return 0;
+}
+
+static bool
+is_43(void)
+{
+	return strncmp(source.version, "4.3", 3) == 0;
+}
+
+/* A message that has been requeued `count' times.  Returns whether it must be copied instead. */
+static bool
+deliver(int64_t count)
+{
+	struct rmq_delivery d = { .redelivered = count > 0, .routing_key = rmq_bytes("q"), .body = rmq_bytes("body") };
+	struct rmq_table *headers = rmq_table_new();
+	struct rmq_error error = { 0 };
+	uint8_t encoded[256];
+
+	if (count != NO_COUNT)
+		assert_true(rmq_table_set_integer(headers, "x-delivery-count", RMQ_INT64, count, &error));
+	if (count != NO_COUNT && is_43())
+		assert_true(rmq_table_set_integer(headers, "x-acquired-count", RMQ_INT64, count, &error));
+	d.properties.data = encoded;
+	d.properties.len = (size_t)properties_encode(&(struct rmq_properties){ .headers = headers }, encoded,
+	    sizeof encoded, &error);
+	rmq_table_free(headers);
+	peer_deliver(&source, ++delivered, "c0", d.body, 10);
+	d.tag = tags[delivered] = peer_event(&source, RMQ_DELIVERED)->tag;
+	return giveback_look(&unsettled, &d, "q");
+}
+
+static void
+deliver_fresh(size_t n)
+{
+	while (n-- > 0)
+		assert_false(deliver(NO_COUNT));
+}
+
+/* One more requeue of it could be the last, on every version. */
+static void
+deliver_at_limit(void)
+{
+	assert_true(deliver(is_43() ? 21 : 20));
+}
+
+static void
+expect_ack(uint64_t tag, bool multiple)
+{
+	const amqp_basic_ack_t *ack = peer_expect(&source, AMQP_BASIC_ACK_METHOD);
+
+	assert_int_equal(ack->delivery_tag, tag);
+	assert_int_equal(ack->multiple, multiple);
+}
+
+static void
+expect_nack(uint64_t tag, bool multiple, bool requeue)
+{
+	const amqp_basic_nack_t *nack = peer_expect(&source, AMQP_BASIC_NACK_METHOD);
+
+	assert_int_equal(nack->delivery_tag, tag);
+	assert_int_equal(nack->multiple, multiple);
+	assert_int_equal(nack->requeue, requeue);
+}
+
+static void
+expect_reject(uint64_t tag, bool requeue)
+{
+	const amqp_basic_reject_t *reject = peer_expect(&source, AMQP_BASIC_REJECT_METHOD);
+
+	assert_int_equal(reject->delivery_tag, tag);
+	assert_int_equal(reject->requeue, requeue);
+}
+
+/* The copy is mandatory, has no delivery count, and leaves the original unsettled for now. */
+static void
+expect_copy(void)
+{
+	struct peer_content copy = { 0 };
+
+	peer_accept(&target);
+	peer_handshake(&target);
+	peer_channel(&target);
+	peer_expect_publish(&target, &copy);
+	assert_string_equal(copy.exchange, "");
+	assert_string_equal(copy.routing_key, "q");
+	assert_true(copy.mandatory);
+	assert_memory_equal(copy.body.data, "body", copy.body.len);
+	assert_false(rmq_bytes_contain((struct rmq_bytes){ copy.properties.len, copy.properties.data }, "-count"));
+	peer_content_free(&copy);
+	peer_expect_nothing(&source);
+	assert_false(giveback_done(&unsettled));
+}
+
+static void
+expect_done(void)
+{
+	peer_expect_nothing(&target);
+	peer_expect_nothing(&source);
+	assert_true(giveback_done(&unsettled));
+}
+
+static void
+each_way_to_settle_has_its_frame(void **state)
+{
+	(void)state;
+	deliver_fresh(7);
+	giveback_ack(&unsettled, tags[2], true);
+	expect_ack(2, true);
+	giveback_ack(&unsettled, tags[7], false);
+	expect_ack(7, false);
+	giveback_return(&unsettled, tags[3], false);
+	expect_nack(3, false, true);
+	giveback_return(&unsettled, tags[4], true);
+	expect_reject(4, true);
+	giveback_drop(&unsettled, tags[5], true);
+	expect_reject(5, false);
+	giveback_drop(&unsettled, tags[6], false);
+	expect_nack(6, false, false);
+	expect_done();
+}
+
+static void
+the_rest_is_nacked_only_where_closing_would_count(void **state)
+{
+	(void)state;
+	deliver_fresh(3);
+	giveback_ack(&unsettled, tags[3], false);
+	expect_ack(3, false);
+	giveback_return_all(&unsettled, tags[2]);
+	if (is_43())
+		expect_nack(2, true, true);
+	expect_done();
+}
+
+static void
+half_the_limit_is_copied_where_a_nack_counts(void **state)
+{
+	(void)state;
+	assert_false(deliver(9));
+	assert_int_equal(deliver(10), !is_43());
+	giveback_return(&unsettled, tags[1], true);
+	expect_reject(1, true);
+	giveback_return(&unsettled, tags[2], true);
+	if (is_43()) {
+		expect_nack(2, false, true);
+	} else {
+		expect_copy();
+		peer_ack(&target, 1, false);
+		peer_turns(&target);
+		expect_ack(2, false);
+	}
+	expect_done();
+}
+
+static void
+copies_are_confirmed_before_the_rest_is_requeued(void **state)
+{
+	(void)state;
+	deliver_at_limit();
+	deliver_fresh(2);
+	giveback_return_all(&unsettled, tags[3]);
+	expect_copy();
+	peer_ack(&target, 1, false);
+	peer_turns(&target);
+	expect_ack(1, false);
+	if (is_43())
+		expect_nack(3, true, true);
+	expect_done();
+}
+
+static void
+a_returned_copy_requeues_the_original(void **state)
+{
+	(void)state;
+	assert_true(deliver(is_43() ? 21 : 10));
+	giveback_return(&unsettled, tags[1], false);
+	expect_copy();
+	peer_return(&target, 312, "", "q", rmq_bytes("body"));
+	peer_ack(&target, 1, false);
+	peer_turns(&target);
+	expect_nack(1, false, true);
+	expect_done();
+	assert_true(unsettled.failed);
+}
+
+static void
+a_lost_channel_settles_nothing(void **state)
+{
+	(void)state;
+	deliver_at_limit();
+	deliver_fresh(1);
+	giveback_return_all(&unsettled, tags[2]);
+	expect_copy();
+	giveback_lost(&unsettled);
+	peer_ack(&target, 1, false);
+	expect_done();
+}
+
+#define ON(version, test) { #test " on " version, test, subscribe, finish, (char[]){ version } }
+#define ON_ALL(test) ON("3.10.8", test), ON("4.0.5", test), ON("4.3.6", test)
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		ON_ALL(each_way_to_settle_has_its_frame),
+		ON_ALL(the_rest_is_nacked_only_where_closing_would_count),
+		ON_ALL(half_the_limit_is_copied_where_a_nack_counts),
+		ON_ALL(copies_are_confirmed_before_the_rest_is_requeued),
+		ON_ALL(a_returned_copy_requeues_the_original),
+		ON_ALL(a_lost_channel_settles_nothing),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
