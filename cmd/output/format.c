@@ -341,6 +341,14 @@ put(struct format *f, const struct format_piece *p, const struct received *r, st
 		rmq_buffer_free(&f->json);
 }
 
+bool
+format_ends_line(const struct format *format)
+{
+	const struct format_piece *last = format->npieces > 0 ? &format->pieces[format->npieces - 1] : NULL;
+
+	return last != NULL && last->letter == NULL && last->len > 0 && last->text[last->len - 1] == '\n';
+}
+
 void
 format_put(struct format *f, const struct received *r, struct output *out)
 {

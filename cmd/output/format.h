@@ -45,6 +45,7 @@ struct received {
 /* false and what is wrong with it; format_free() is due all the same. */
 bool	format_compile(struct format *, const char *spec, char *why, size_t size);
 void	format_free(struct format *);
+bool	format_ends_line(const struct format *format);	/* its last byte is a newline of its own */
 void	format_put(struct format *, const struct received *, struct output *);
 
 #endif

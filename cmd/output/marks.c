@@ -27,24 +27,41 @@ grow_marks(struct output *out)
 bool
 marks_add(struct output *out, uint64_t cookie)
 {
+	/* If the delimiter is the whole record, only reading it shows that the record was seen. */
+	bool optional_end = out->delimiter_end == out->added && out->added - out->record_start > 1;
+
 	if (out->nmarks == out->room && !grow_marks(out))
 		return false;
-	out->marks[(out->first + out->nmarks++) & (out->room - 1)] = (struct output_mark){ out->added, cookie };
+	out->marks[(out->first + out->nmarks++) & (out->room - 1)] =
+	    (struct output_mark){ .at = out->added, .must_read = out->added - optional_end, .cookie = cookie };
+	out->record_start = out->added;
 	return true;
+}
+
+void
+output_mark_delimiter(struct output *out)
+{
+	out->delimiter_end = out->added;
+}
+
+static bool
+is_delivered(const struct output *out, const struct output_mark *mark)
+{
+	return mark->at <= out->written && (!out->reader.tracked || mark->must_read <= out->reader.delivered);
 }
 
 void
 marks_advance(struct output *out)
 {
-	uint64_t delivered = out->reader.tracked ? out->reader.delivered : out->written;
-
-	while (out->nmarks > 0 && out->marks[out->first].at <= delivered) {
+	while (out->nmarks > 0 && is_delivered(out, &out->marks[out->first])) {
 		struct output_mark m = out->marks[out->first];
 		uint64_t *cookie = out->sync ? &out->unsynced : &out->settled;
 
 		out->first = (out->first + 1) & (out->room - 1);
 		out->nmarks--;
 		out->boundary = m.at;
+		if (out->reader.tracked && out->reader.delivered < m.at)
+			out->reader.delivered = m.at;
 		if (m.cookie != 0)
 			*cookie = m.cookie;
 		if (out->sync && out->nunsynced++ == 0)

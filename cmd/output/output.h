@@ -46,6 +46,7 @@ enum output_kind {
 
 struct output_mark {		/* where a record ends */
 	uint64_t	 at;
+	uint64_t	 must_read;	/* the same without a final delimiter, which a reader may leave */
 	uint64_t	 cookie;
 };
 
@@ -69,6 +70,7 @@ struct output {
 	struct rmq_buffer buffer;
 	size_t		 sent;		/* of the buffer: bytes before this are written */
 	uint64_t	 added, written; /* bytes since the beginning */
+	uint64_t	 record_start, delimiter_end;	/* values of `added` */
 	uint64_t	 boundary;	/* end of the last record that is written */
 	struct output_mark *marks;	/* a ring: records that are not written, or not read, yet */
 	size_t		 first, nmarks, room;
@@ -96,6 +98,8 @@ void	output_lend(struct output *, const void *, size_t);
 bool	output_borrows(const struct output *);		/* output_keep() has something to do */
 /* What was lent becomes our own: it lies in this buffer, which is taken over, or is copied if the buffer is empty. */
 void	output_keep(struct output *, struct rmq_buffer *);
+/* Declares the last byte added to be a delimiter. If it ends a record, a reader need not read it. */
+void	output_mark_delimiter(struct output *out);
 void	output_end(struct output *, uint64_t cookie);	/* a record ends here; cookie 0: nobody waits for it */
 void	output_wish(struct output *, struct rmq_bytes name);	/* how the file of this record shall be called */
 void	output_fail(struct output *, int error);	/* a piece of a record could not be made */

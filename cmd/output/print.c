@@ -230,6 +230,8 @@ print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, 
 	format_put(&format, &received, out);
 	if (terminator != NOTHING)
 		output_add(out, &byte, 1);
+	if (terminator != NOTHING || format_ends_line(&format))
+		output_mark_delimiter(out);
 	output_end(out, cookie);
 	keep_body(out, mq, d);
 }

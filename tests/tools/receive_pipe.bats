@@ -33,8 +33,8 @@ pipeline() { bash -c "$1"'; exit "${PIPESTATUS[0]}"'; }
 @test "exactly the messages that were read whole are acknowledged" {
 	for type in classic quorum; do
 		seq 1000 | send -q "$q.$type" -l --queue-type="$type"
-		run -141 pipeline "receive -q $q.$type --until-empty | dd bs=1 count=23 status=none of=got"
-		[ "$(cat got)" = "$(seq 11)" ] # the last one without its newline
+		run -141 pipeline "receive -q $q.$type --until-empty | dd bs=1 count=22 status=none of=got"
+		[ "$(cat got)" = "$(seq 10; echo 1)" ] # half of "11"
 		await_depth 10 990 "$q.$type"
 		receive -q "$q.$type" --until-empty | sort -n | cmp - <(seq 11 1000)
 	done
