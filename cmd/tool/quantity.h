@@ -8,6 +8,7 @@
 #ifndef QUANTITY_H
 #define QUANTITY_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -16,8 +17,12 @@
 
 /* 1.5, 500ms, 10min, 1h30m, 1w.  A bare number counts seconds. */
 const char *quantity_duration(const char *text, int64_t *ms);
-/* The same, but a bare number counts milliseconds and must be whole. */
+/*
+ * The same, but bare digits count milliseconds. Releases disagree on a bare decimal: it counts seconds, unless it is
+ * a whole number from 1000 up.
+ */
 const char *quantity_milliseconds(const char *text, int64_t *ms);
+bool	quantity_is_bare_decimal(const char *text);	/* it has a point and no unit */
 /* 4096, 64k, 1.5GiB, 1MB.  As in RabbitMQ and GNU tools, kB, MB, GB and TB are powers of 1000, the others of 1024. */
 const char *quantity_size(const char *text, int64_t *bytes);
 /* 100, 0.5/s, 100/min, 5/10s.  A bare number is per second.  From 1 per day to 10^9 per second. */
