@@ -180,6 +180,7 @@ enum rmq_declare {
 	RMQ_MAKE_OR_FIND,	/* declare; what is there will do, unless it is less durable, and must if we may not */
 	RMQ_FIND,		/* it must exist */
 	RMQ_MAKE,		/* it must be exactly so */
+	RMQ_MAKE_IF_ALLOWED,	/* as MAKE, but a refusal skips it and the bindings and such steps right after it */
 	RMQ_ASSUME		/* say nothing to the broker */
 };
 

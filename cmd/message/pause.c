@@ -15,6 +15,7 @@ pause_declare(struct rmq *mq, const struct pause *p)
 	if (p->routing_key != NULL)
 		arguments_set(table, "x-dead-letter-routing-key", p->routing_key);
 	arguments_suggest_safe_dead_lettering(table);
-	rmq_declare_queue(mq, &(struct rmq_queue){ .name = p->queue, .declare = RMQ_MAKE, .arguments = table });
+	rmq_declare_queue(mq, &(struct rmq_queue){
+	    .name = p->queue, .declare = p->if_allowed ? RMQ_MAKE_IF_ALLOWED : RMQ_MAKE, .arguments = table });
 	rmq_table_free(table);
 }

@@ -17,6 +17,7 @@ struct pause {
 	const char	*queue;
 	int64_t		 ms;
 	const char	*exchange, *routing_key;	/* where to; NULL: with the key that it has */
+	bool		 if_allowed;	/* continue if the broker refuses the declaration */
 };
 
 void	pause_declare(struct rmq *, const struct pause *);

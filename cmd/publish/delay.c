@@ -27,11 +27,18 @@ name_of(int power, char name[SIZE])
 	return name;
 }
 
+/* With --declare=none, a user without the permission relies on what exists. */
+static bool
+is_optional(void)
+{
+	return declare_options.how == DECLARE_NONE;
+}
+
 static void
 declare_exchange(struct rmq *mq, const char *name)
 {
-	rmq_declare_exchange(mq, &(struct rmq_exchange){
-	    .name = name, .type = "topic", .declare = RMQ_MAKE, .durable = true });
+	rmq_declare_exchange(mq, &(struct rmq_exchange){ .name = name, .type = "topic", .durable = true,
+	    .declare = is_optional() ? RMQ_MAKE_IF_ALLOWED : RMQ_MAKE });
 }
 
 /* Any words for the larger powers, then this one's. */
@@ -52,7 +59,8 @@ declare_power(struct rmq *mq, int power)
 	name_of(power, name);
 	name_of(power - 1, next);
 	declare_exchange(mq, name);
-	pause_declare(mq, &(struct pause){ .queue = name, .ms = INT64_C(1000) << power, .exchange = next });
+	pause_declare(mq, &(struct pause){
+	    .queue = name, .ms = INT64_C(1000) << power, .exchange = next, .if_allowed = is_optional() });
 	write_pattern(power, "1.#", pattern);
 	rmq_bind(mq, &(struct rmq_binding){ .queue = name, .exchange = name, .routing_key = pattern });
 	write_pattern(power, "0.#", pattern);
@@ -66,8 +74,8 @@ declare_destination(struct rmq *mq, const struct target *target)
 
 	name_of(-1, due);
 	declare_exchange(mq, due);
-	pause_declare(mq, &(struct pause){
-	    .queue = destination, .exchange = target->exchange, .routing_key = target->routing_key });
+	pause_declare(mq, &(struct pause){ .queue = destination, .exchange = target->exchange,
+	    .routing_key = target->routing_key, .if_allowed = is_optional() });
 	write_pattern(-1, destination, pattern);
 	rmq_bind(mq, &(struct rmq_binding){ .queue = destination, .exchange = due, .routing_key = pattern });
 }
@@ -108,18 +116,16 @@ delay_start(struct rmq *mq, const struct target *target)
 	if (declare_options.exclusive)
 		tool_usage("an exclusive queue does not live long enough for --delay and --at");
 	name_destination(target);
-	if (declare_options.how == DECLARE_NONE) {
-		/* Without this queue the message would be confirmed, but unroutable when it is due. */
-		rmq_declare_queue(mq, &(struct rmq_queue){
-		    .name = destination, .declare = RMQ_FIND, .denied_will_do = true });
-		return;
-	}
 	if (*target->exchange == '\0')
 		rmq_declare_queue(mq, &(struct rmq_queue){
 		    .name = target->routing_key, .declare = RMQ_FIND, .denied_will_do = true });
 	declare_destination(mq, target);
 	for (int power = 0; power <= first_power(due_seconds()); power++)
 		declare_power(mq, power);
+	/* Without this queue the message would be confirmed, but unroutable when it is due. */
+	if (is_optional())
+		rmq_declare_queue(mq, &(struct rmq_queue){
+		    .name = destination, .declare = RMQ_FIND, .denied_will_do = true });
 }
 
 static void

@@ -39,6 +39,18 @@ permission_can_skip(const struct rmq *mq, const struct step *declaration)
 }
 
 bool
+permission_skip_optional(struct step *refused, int code)
+{
+	if (refused->declare != RMQ_MAKE_IF_ALLOWED ||
+	    (code != AMQP_ACCESS_REFUSED && code != AMQP_PRECONDITION_FAILED))
+		return false;
+	for (struct step *s = refused; s != NULL && (s->declare == RMQ_MAKE_IF_ALLOWED || s->kind == STEP_BIND);
+	    s = TAILQ_NEXT(s, next))
+		s->skipped = true;
+	return true;
+}
+
+bool
 permission_denies_look(const struct rmq *mq, const char *queue)
 {
 	const struct step *s;

@@ -224,6 +224,7 @@ uint32_t browse_counted(struct rmq *mq, const amqp_queue_declare_ok_t *counts);	
 
 /* permission.c: passive declares that the broker denies */
 bool	permission_can_skip(const struct rmq *mq, const struct step *declaration);
+bool	permission_skip_optional(struct step *refused, int code);	/* see RMQ_MAKE_IF_ALLOWED; true: skipped */
 bool	permission_denies_look(const struct rmq *mq, const char *queue);
 
 /* topology.c: the steps that set a channel up */

@@ -44,14 +44,11 @@ teardown_file() { delete_guest least_privilege || true; }
 	[ "$(drain "$t" | sort)" = "$(seq 0 8)" ]
 }
 
-@test "--delay with --declare=none declares nothing" {
-	run -67 send -q "$t" --delay 1h --declare=none x
-	run ! depth "rmq-delay.queue.$t"
-}
-
 @test "--delay with --declare=none fails if only other destinations are set up" {
+	need_control ctl vhosts
+	add_guest least_privilege
 	send -q "$q" --delay 1 x
-	run -67 send -q "$t" --delay 1 --declare=none x
+	run -67 send -u "$guest_url" -q "$t" --delay 1 --declare=none x
 	[[ $output == *"rmq-delay.queue.$t"* ]]
 }
 
