@@ -94,6 +94,7 @@ struct rmq_uri {
 	struct rmq_host	*hosts;
 	size_t		 nhosts;
 	char		*user, *password, *vhost;
+	bool		 ambiguous;		/* host and vhost may be parts of an unescaped password */
 	int		 heartbeat;		/* seconds; -1 not given */
 	int		 connection_timeout;	/* ms; -1 not given */
 	int		 channel_max;		/* -1 not given */
@@ -108,6 +109,7 @@ struct rmq_uri {
 };
 
 bool	 rmq_uri_parse(struct rmq_uri *, const char *, struct rmq_error *);
+bool	 rmq_uri_refuse_ambiguous(struct rmq_error *error);	/* explains `ambiguous`; returns false */
 void	 rmq_uri_free(struct rmq_uri *);	/* wipes the passwords */
 /*
  * Writes x over the secrets of an address: the password, and that of the key; over all of it where it is none, for

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See urls.h. */
 
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -58,6 +59,18 @@ urls_trim(char *text)
 }
 
 static bool
+host_exists(const char *name)
+{
+	struct addrinfo *addresses;
+
+	if (getaddrinfo(name, NULL, &(struct addrinfo){ .ai_socktype = SOCK_STREAM }, &addresses) != 0)
+		return false;
+	freeaddrinfo(addresses);
+	return true;
+}
+
+/* Messages and spools show the host and virtual host, so an ambiguous URL is accepted only if its host exists. */
+static bool
 add(struct urls *urls, const char *url, struct rmq_error *error)
 {
 	struct rmq_uri *uris = reallocarray(urls->uris, urls->count + 1, sizeof *uris);
@@ -67,6 +80,10 @@ add(struct urls *urls, const char *url, struct rmq_error *error)
 	urls->uris = uris;
 	if (!rmq_uri_parse(&uris[urls->count], url, error))
 		return false;
+	if (uris[urls->count].ambiguous && !host_exists(uris[urls->count].hosts[0].name)) {
+		rmq_uri_free(&uris[urls->count]);
+		return rmq_uri_refuse_ambiguous(error);
+	}
 	urls->count++;
 	return true;
 }

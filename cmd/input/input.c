@@ -210,7 +210,7 @@ find(struct input *in, struct found *f)
 		const char *problem = in->text ? encoding_problem(in->buffer.data, in->buffer.len) : NULL;
 		size_t bom = in->json || in->crlf ? encoding_bom_length(in->buffer.data, in->buffer.len) : 0;
 
-		if (problem != NULL)
+		if (problem != NULL && (in->json || !encoding_is_binary_lines(in->buffer.data, in->buffer.len)))
 			return invalid(in, problem);
 		if (bom > 0)
 			consume(in, bom);

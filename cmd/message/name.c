@@ -9,16 +9,31 @@
 #include "tool/encoding.h"
 #include "tool/tool.h"
 
+/* Brokers strip a CR or LF from the name in a declaration, but not from a routing key. */
+static void
+warn_of_invisible_bytes(const char *name, size_t len)
+{
+	static bool warned;
+
+	if (warned || len == 0)
+		return;
+	if (name[len - 1] == '\r' || name[len - 1] == '\n')
+		tool_warn("warning: '%.*s' is followed by a carriage return or newline, which counts as part of "
+		    "the name; check for Windows line endings", (int)encoding_line_length(name, len), name);
+	else if (encoding_bom_length(name, len) > 0)
+		tool_warn("warning: '%.*s' starts with a byte order mark (BOM), which counts as part of the name",
+		    (int)len, name);
+	else
+		return;
+	warned = true;
+}
+
 const char *
 name_wrong(const char *name, size_t len)
 {
 	if (len > NAME_BYTES)
 		return "too long: at most 255 bytes";
-	/* Brokers strip a CR from the name in a declaration, but not from a routing key. */
-	if (len > 0 && (name[len - 1] == '\r' || name[len - 1] == '\n'))
-		return "ends with a carriage return or newline; check for Windows line endings";
-	if (encoding_bom_length(name, len) > 0)
-		return "starts with a byte order mark (BOM)";
+	warn_of_invisible_bytes(name, len);
 	return rmq_utf8((struct rmq_bytes){ len, name }) ? NULL : "not UTF-8";
 }
 

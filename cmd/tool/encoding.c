@@ -60,6 +60,17 @@ encoding_problem(const void *text, size_t len)
 	return NULL;
 }
 
+bool
+encoding_is_binary_lines(const void *text, size_t len)
+{
+	const char *bytes = text;
+
+	for (size_t i = 0; i + 1 < len; i += 2)
+		if (memcmp(bytes + i, "\n\0", 2) == 0 || memcmp(bytes + i, "\0\n", 2) == 0)
+			return false;
+	return len > 0 && memchr(text, '\n', len) != NULL;
+}
+
 size_t
 encoding_line_length(const void *line, size_t len)
 {

@@ -3,6 +3,7 @@
 #ifndef ENCODING_H
 #define ENCODING_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* The length of the UTF-8 byte order mark that the text starts with: 3, or 0 if there is none. */
@@ -13,6 +14,8 @@ size_t	encoding_bom_length(const void *text, size_t len);
  * Returns NULL for anything else.  Without a byte order mark, the first four characters must be ASCII text.
  */
 const char *encoding_problem(const void *text, size_t len);
+/* True if the text has newline bytes, none of which is a UTF-16 or UTF-32 newline. */
+bool	encoding_is_binary_lines(const void *text, size_t len);
 
 /* The length of a line without its final LF, CRLF or CR. */
 size_t	encoding_line_length(const void *line, size_t len);

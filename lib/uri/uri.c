@@ -20,7 +20,7 @@
 
 struct parts {
 	struct span	 user_info, hosts, path, query;
-	bool		 has_user_info;
+	bool		 has_user_info, ambiguous;
 };
 
 static bool
@@ -50,8 +50,8 @@ parse_scheme(struct rmq_uri *u, struct span *rest, struct rmq_error *e)
 	return true;
 }
 
-static bool
-ambiguous(struct rmq_error *e)
+bool
+rmq_uri_refuse_ambiguous(struct rmq_error *e)
 {
 	return wrong(e, "it is not clear where the password ends "
 	    "(in a password write / as %2f, ? as %3f and @ as %40; in a virtual host write @ as %40)");
@@ -91,7 +91,7 @@ split_user_info(struct parts *parts, struct span *rest, struct rmq_error *e)
 		parts->has_user_info = span_skip(rest, '@');
 	}
 	if (unescaped && (span_has(*rest, '@') || ends_in_parameter(parts->user_info)))
-		return ambiguous(e);
+		return rmq_uri_refuse_ambiguous(e);
 	return true;
 }
 
@@ -136,7 +136,10 @@ split(struct parts *parts, struct span rest, struct rmq_error *e)
 		parts->query = span_cut(&rest, "#");
 	if (rest.len > 0)
 		return wrong(e, "a fragment is not allowed (a # itself is written as %23)");
-	return !may_hold_password(parts) || ambiguous(e);
+	parts->ambiguous = may_hold_password(parts);
+	rest = parts->path;
+	span_skip(&rest, '/');
+	return !parts->ambiguous || !span_has(rest, '/') || rmq_uri_refuse_ambiguous(e);
 }
 
 /* A user without a password has an empty one; the default password is for the default user alone. */
@@ -289,8 +292,10 @@ parse(struct rmq_uri *u, const char *text, struct rmq_error *e)
 		return wrong(e, "a blank or control character in an address is written as % and "
 		    "two hexadecimal digits");
 	rest = span(text);
-	return parse_scheme(u, &rest, e) && split(&parts, rest, e) && parse_user_info(u, &parts, e) &&
-	    parse_hosts(u, parts.hosts, e) && parse_vhost(u, parts.path, e) &&
+	if (!parse_scheme(u, &rest, e) || !split(&parts, rest, e))
+		return false;
+	u->ambiguous = parts.ambiguous;
+	return parse_user_info(u, &parts, e) && parse_hosts(u, parts.hosts, e) && parse_vhost(u, parts.path, e) &&
 	    uri_parse_query(u, parts.query, e);
 }
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* An address: what is parsed is whole, and no secret is left in sight. */
+#include <netdb.h>
+
 #include "connect/urls.h"
 #include "fuzz.h"
 
@@ -88,6 +90,17 @@ check_formatted(const struct rmq_uri *u)
 		rmq_uri_free(&again);
 	}
 	free(text);
+}
+
+/* Replaces the system's: urls_add() resolves the host of an ambiguous URL, and generated names must not reach DNS. */
+int
+getaddrinfo(const char *name, const char *service, const struct addrinfo *hints, struct addrinfo **result)
+{
+	(void)name;
+	(void)service;
+	(void)hints;
+	*result = NULL;
+	return EAI_NONAME;
 }
 
 static void

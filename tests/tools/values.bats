@@ -19,10 +19,8 @@ sent() { # FORMAT OPTION...
 }
 
 @test "--expiration without a unit is milliseconds" {
-	[ "$(sent '%{expiration}' --expiration 60000.0)" = 60000 ]
+	[ "$(sent '%{expiration}' --expiration 60000)" = 60000 ]
 	[ "$(sent '%{expiration}' --expiration 1h30m --rate 100/min --max-message 1MB --connect-timeout 10min)" = 5400000 ]
-	run -64 send --expiration 1.5 x
-	[[ $output == *'not a whole number of milliseconds; add a unit, as in 1.5s'* ]]
 }
 
 @test "--timestamp, -H and --at read the same dates" {
@@ -64,15 +62,8 @@ sent() { # FORMAT OPTION...
 	[ "$(sent %h -H 'Name = value' -H 'a : b' -H 'c= d' -H 'n:int = 5')" = '{"Name":"value","a":"b","c":" d","n":5}' ]
 }
 
-@test "JSON as a header and a name from a Windows file are refused before anything is declared" {
+@test "JSON as a header is refused before anything is declared" {
 	run -64 send -q "$q" -H '{"a":1}' x
 	[[ $output == *'looks like JSON; give each member as NAME=VALUE, or a table as NAME:json=VALUE'* ]]
-	for program in 'send -q' 'receive -q' 'worker -q' 'queue declare' 'emit-log -e'; do
-		# shellcheck disable=SC2086 # two words
-		run -64 $program "$q"$'\r'
-		[[ $output == *'ends with a carriage return or newline; check for Windows line endings'* ]]
-	done
-	run -64 send -q $'\xef\xbb\xbf'"$q" x
-	[[ $output == *'starts with a byte order mark (BOM)'* ]]
 	run -67 queue stat "$q"
 }

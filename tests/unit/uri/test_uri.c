@@ -113,10 +113,8 @@ static const struct {
 	{ "amqp://h/a%00b", "%00 is not allowed" },
 	{ "amqp://h%00", "%00 is not allowed" },
 	{ "amqp://u:p@ss@h", "an @ in a user name or password is written as %40" },
-	{ "amqp://guest:12/Secret@host", AMBIGUOUS },
-	{ "amqp://u:/p@h", AMBIGUOUS },
+	{ "amqp://guest:12/Secret@host/v", AMBIGUOUS },
 	{ "amqp://u:a/b@c@h", AMBIGUOUS },
-	{ "amqp://u:a@b/c@h:7", AMBIGUOUS },
 	{ "amqp://u:a@b/c@h/v", AMBIGUOUS },
 	{ "amqps://h:x?password=a@b", AMBIGUOUS },
 	{ "amqp://h#f", "a fragment is not allowed (a # itself is written as %23)" },
@@ -231,6 +229,23 @@ test_bad(void **state)
 	(void)state;
 	for (i = 0; i < COUNT(bad); i++)
 		refuse(bad[i].text, bad[i].why);
+}
+
+static void
+test_ambiguous(void **state)
+{
+	static const char *const texts[] = { "amqp://guest:12/Secret@host", "amqp://u:/p@h", "amqp://u:a@b/c@h:7",
+	    "amqp://u:p@h/a@b" };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(texts); i++) {
+		struct rmq_error error;
+		struct rmq_uri uri;
+
+		assert_true(rmq_uri_parse(&uri, texts[i], &error));
+		assert_int_equal(uri.ambiguous, i < COUNT(texts) - 1);
+		rmq_uri_free(&uri);
+	}
 }
 
 static void
@@ -435,6 +450,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_good),
 		cmocka_unit_test(test_bad),
+		cmocka_unit_test(test_ambiguous),
 		cmocka_unit_test(test_no_parameters),
 		cmocka_unit_test(test_parameters),
 		cmocka_unit_test(test_tls_parameters),
