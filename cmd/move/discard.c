@@ -1,19 +1,125 @@
 /* SPDX-License-Identifier: MIT */
-/* See discard.h. */
+/* The targets of --discard: one drops messages at once, the other first appends them to a file and syncs it. */
 
 #include <sys/stat.h>
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "move/discard.h"
+#include "move/plan.h"
+#include "move/target.h"
+#include "output/output.h"
+#include "tool/plural.h"
 #include "tool/save.h"
 #include "tool/tool.h"
 #include "tool/trust.h"
 
 enum { GROUP = 100 };	/* records that are synced together */
+
+struct archive {
+	struct move_target target;
+	struct output	 file;
+};
+
+static void
+summarize(const struct move_plan *plan, const struct target_totals *n)
+{
+	tool_warn("discarded %" PRIu64 " message%s of queue '%s'", n->done, plural(n->done), plan->source);
+}
+
+static bool
+drop_submit(struct move_target *t, const struct rmq_message *copy, const struct rmq_delivery *original,
+    struct rmq_error *error)
+{
+	(void)t, (void)copy, (void)original, (void)error;
+	return true;
+}
+
+static uint64_t
+drop_settled_through(const struct move_target *t)
+{
+	(void)t;
+	return UINT64_MAX;
+}
+
+static const struct target_ops drop_ops = {
+	.always_summarizes = true,
+	.submit = drop_submit,
+	.settled_through = drop_settled_through,
+	.summarize = summarize,
+};
+
+static bool
+archive_submit(struct move_target *t, const struct rmq_message *copy, const struct rmq_delivery *original,
+    struct rmq_error *error)
+{
+	struct output *file = &((struct archive *)t)->file;
+	struct rmq_buffer line = { 0 };
+	bool encoded = rmq_envelope_json(original, t->plan->source, copy->properties, &line) &&
+	    rmq_buffer_add(&line, "\n", 1);
+
+	if (encoded) {
+		output_add(file, line.data, line.len);
+		output_end(file, copy->cookie);
+	}
+	rmq_buffer_free(&line);
+	return encoded || rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");
+}
+
+static uint64_t
+archive_settled_through(const struct move_target *t)
+{
+	return ((const struct archive *)t)->file.settled;
+}
+
+static int64_t
+archive_prepare(const struct move_target *t, struct pollfd *fd)
+{
+	const struct output *file = &((const struct archive *)t)->file;
+
+	(void)fd;
+	return t->stopping && output_pending(file) ? rmq_now() : output_deadline(file);
+}
+
+static void
+archive_io(struct move_target *t, short revents)
+{
+	struct output *file = &((struct archive *)t)->file;
+
+	if (t->stopping)
+		output_finish(file);
+	else
+		output_io(file, revents);
+	if (file->error != 0)
+		t->state = TARGET_FAILED;
+}
+
+static int
+archive_finish(struct move_target *t)
+{
+	struct output *file = &((struct archive *)t)->file;
+	int fd = file->fd, error = file->error;
+
+	if (error != 0)
+		tool_warn("cannot write file '%s': %s", t->plan->file, strerror(error));
+	output_close(file);
+	close(fd);
+	return error != 0 ? EX_IOERR : EX_OK;
+}
+
+static const struct target_ops archive_ops = {
+	.effect = "written",
+	.always_summarizes = true,
+	.submit = archive_submit,
+	.settled_through = archive_settled_through,
+	.prepare = archive_prepare,
+	.io = archive_io,
+	.finish = archive_finish,
+	.summarize = summarize,
+};
 
 /* No more come before some of them are acknowledged. */
 static unsigned
@@ -22,74 +128,25 @@ group(const struct move_plan *plan)
 	return plan->prefetch / 2 < GROUP ? (unsigned)(plan->prefetch / 2) + 1 : GROUP;
 }
 
-void
-discard_open(struct mover *m)
+struct move_target *
+discard_open(const struct move_plan *plan)
 {
-	const char *name = m->plan->file;
+	const char *name = plan->file;
+	struct archive *a;
 	struct stat st;
 	int fd;
 
-	if (name == NULL || m->plan->dry_run)
-		return;
+	if (name == NULL)
+		return target_new(sizeof(struct move_target), &drop_ops, plan, "discarded");
 	fd = trust_open(name, O_WRONLY | O_CREAT | O_APPEND, 0600);
 	if (fd == -1)
 		tool_fail(EX_CANTCREAT, "cannot write file '%s': %s", name, strerror(errno));
 	if (fstat(fd, &st) == -1 || !S_ISREG(st.st_mode))
 		tool_fail(EX_CANTCREAT, "cannot keep messages in '%s': it is not a regular file", name);
 	save_name(name);
-	output_open(&m->file, fd, true, group(m->plan));
+	a = target_new(sizeof *a, &archive_ops, plan, "discarded");
+	output_open(&a->file, fd, true, group(plan));
 	if (save_is_cut(name, '\n'))
-		output_add(&m->file, "\n", 1);
-}
-
-void
-discard_write(struct mover *m, const struct rmq_delivery *d, const struct rmq_properties *p, uint64_t cookie)
-{
-	struct rmq_buffer line = { 0 };
-
-	if (m->plan->file == NULL)
-		return;
-	if (!rmq_envelope_json(d, m->plan->source, p, &line) || !rmq_buffer_add(&line, "\n", 1))
-		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
-	output_add(&m->file, line.data, line.len);
-	output_end(&m->file, cookie);
-	rmq_buffer_free(&line);
-}
-
-void
-discard_run(struct mover *m)
-{
-	if (m->plan->file == NULL || m->plan->dry_run || m->target == TARGET_FAILED)
-		return;
-	if (m->ending >= ENDING_STOPPING)
-		output_finish(&m->file);
-	else
-		output_io(&m->file, 0);
-	if (m->file.error == 0)
-		return;
-	m->target = TARGET_FAILED;
-	move_fail(m, EX_IOERR, "cannot write file '%s': %s", m->plan->file, strerror(m->file.error));
-}
-
-int64_t
-discard_deadline(const struct mover *m)
-{
-	return m->plan->file != NULL ? output_deadline(&m->file) : -1;
-}
-
-uint64_t
-discard_settled_through(const struct mover *m)
-{
-	return m->plan->file != NULL ? m->file.settled : m->cookie;
-}
-
-void
-discard_close(struct mover *m)
-{
-	int fd = m->file.fd;
-
-	if (m->plan->file == NULL || m->plan->dry_run)
-		return;
-	output_close(&m->file);
-	close(fd);
+		output_add(&a->file, "\n", 1);
+	return &a->target;
 }

@@ -4,7 +4,6 @@
 
 #include "loop/loop.h"
 #include "loop/status.h"
-#include "move/discard.h"
 #include "move/intake.h"
 #include "output/progress.h"
 #include "tool/tool.h"
@@ -19,7 +18,7 @@ is_quiet(const struct mover *m)
 	bool due = rate_time(&m->rate) < 0 || move_is_late(m);
 
 	return m->consuming && m->source_link.up && m->ending < ENDING_STOPPING && m->count == 0 && due &&
-	    (m->to == NULL || rmq_can_publish(m->to)) && !output_full(&m->shown) && intake_is_empty(m);
+	    target_has_room(m->to) && intake_is_empty(m);
 }
 
 /* When the source is to be asked whether it is empty, -1: not yet. */
@@ -44,7 +43,6 @@ move_deadline(const struct mover *m)
 	int64_t t = loop_earlier(m->give_up_at, progress_time());
 
 	t = loop_earlier(t, giveback_deadline(&m->back));
-	t = loop_earlier(t, discard_deadline(m));
 	if (m->ending < ENDING_STOPPING)
 		t = loop_earlier(loop_earlier(t, end_time(m)), rate_time(&m->rate));
 	else if (m->give_up_at < 0 && m->count > 0)
@@ -150,7 +148,7 @@ trouble(const struct mover *m)
 {
 	const char *why = rmq_trouble(m->from);
 
-	return *why == '\0' && m->to != NULL ? rmq_trouble(m->to) : why;
+	return *why == '\0' && m->to->session != NULL ? rmq_trouble(m->to->session) : why;
 }
 
 void
@@ -182,7 +180,7 @@ move_check_signals(struct mover *m)
 			intake_close(m);
 			move_give_back_late(m);
 			rmq_free(m->from);
-			rmq_free(m->to);
+			rmq_free(m->to->session);
 			tool_fail(EX_TEMPFAIL, "interrupted again: some messages may be in both places");
 		}
 		m->signal = sig;

@@ -62,20 +62,12 @@ is_stopping(const struct mover *m)
 	return m->ending >= ENDING_STOPPING || move_is_late(m);
 }
 
-/* A target that takes nothing is still given one message, which starts its time limit. */
-static bool
-target_is_full(const struct mover *m)
-{
-	return (m->to != NULL && m->count > 0 && !rmq_can_publish(m->to)) || output_full(&m->shown);
-}
-
 /* A working target has room again within a round trip, so reading ahead of it would only cost memory. */
 bool
 intake_has_room(const struct mover *m)
 {
-	bool stalled = m->to != NULL && (!m->target_link.up || m->target_link.blocked[0] != '\0');
-
-	return is_stopping(m) || (m->intake->backlog_bytes < MAX_BACKLOG_BYTES && (stalled || !target_is_full(m)));
+	return is_stopping(m) ||
+	    (m->intake->backlog_bytes < MAX_BACKLOG_BYTES && (m->to->stalled || target_has_room(m->to)));
 }
 
 bool
@@ -87,7 +79,7 @@ intake_is_empty(const struct mover *m)
 static bool
 can_start(struct mover *m)
 {
-	return rate_ready(&m->rate) && !is_stopping(m) && !target_is_full(m) && hooks_pending(m->intake->hooks) == 0;
+	return rate_ready(&m->rate) && !is_stopping(m) && target_has_room(m->to) && hooks_pending(m->intake->hooks) == 0;
 }
 
 static void

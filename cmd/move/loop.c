@@ -6,11 +6,8 @@
  */
 
 #include "loop/loop.h"
-#include "loop/status.h"
 #include "message/arguments.h"
-#include "move/discard.h"
 #include "move/intake.h"
-#include "move/preview.h"
 #include "output/progress.h"
 #include "tool/tool.h"
 
@@ -25,7 +22,7 @@ ask_count(struct mover *m)
 static void
 consume(struct mover *m)
 {
-	if (m->consuming || m->ending >= ENDING_STOPPING)
+	if (m->consuming || m->ending >= ENDING_STOPPING || m->to->state != TARGET_OPEN)
 		return;
 	m->consuming = true;
 	ask_count(m);
@@ -33,71 +30,24 @@ consume(struct mover *m)
 
 /* The target. */
 
-/* One message failed: it goes back, and the others go on.  False: that was known. */
-static bool
-mark(struct mover *m, uint64_t cookie, enum move_stay why)
+/* One message failed: it goes back, and the others go on, unless the target is full. */
+static void
+on_failure(struct mover *m, const struct target_failure *f)
 {
-	struct moving *p = move_find(m, cookie);
+	struct moving *p = move_find(m, f->cookie);
 	struct rmq_bytes name, none = { 0 };
 
 	if (p == NULL || p->failed)
-		return false;
+		return;
 	p->failed = true;
 	name = (struct rmq_bytes){ p->name_len, p->name };
-	move_name(m, why, p->has_id ? name : none, p->has_id ? none : name);
-	return true;
-}
-
-/* A full queue will not be less so for the next ones. */
-static void
-on_nacked(struct mover *m, const struct rmq_event *e)
-{
-	link_check_retry(&m->target_link, e);
-	if (!e->given_up || !mark(m, e->cookie, STAY_NACKED))
-		return;
-	m->nacked++;
-	move_stop(m);
-}
-
-/* It goes back, unless the exchange may be one that keeps it all the same. */
-static void
-on_returned(struct mover *m, const struct rmq_event *e)
-{
-	if (m->plan->route == ROUTE_YES)
-		m->returned += mark(m, e->cookie, STAY_RETURNED);
-	else if (m->returned++ == 0)
-		tool_warn("warning: nobody receives what goes to exchange '%.*s' with key '%.*s': no binding matches "
-		    "(%.*s)", RMQ_TEXT(e->exchange), RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
-}
-
-static void
-on_target_event(struct mover *m, const struct rmq_event *e)
-{
-	const char *words = link_event(&m->target_link, e);
-	bool tells_loss = m->talk && m->ending < ENDING_CLOSING && !rmq_failed(m->to);
-
-	if (e->type == RMQ_BLOCKED || (e->type == RMQ_LOST && tells_loss))
-		tool_warn("%s", words);
-	switch (e->type) {
-	case RMQ_READY:
-		consume(m);
-		break;
-	case RMQ_RETURNED:
-		on_returned(m, e);
-		break;
-	case RMQ_NACKED:
-		on_nacked(m, e);
-		break;
-	case RMQ_REFUSED:
-		if (mark(m, e->cookie, STAY_REFUSED))
-			move_refused(m, status_of_refusal(e->code, EX_DATAERR), e->text);
-		break;
-	case RMQ_CLOSED:
-		m->target = TARGET_CLOSED;
-		break;
-	default:
-		break;
-	}
+	move_name(m, f->reason, p->has_id ? name : none, p->has_id ? none : name);
+	m->returned += f->reason == STAY_RETURNED;
+	m->nacked += f->reason == STAY_NACKED;
+	if (f->reason == STAY_REFUSED)
+		move_refused(m, f->status, f->text);
+	if (f->reason == STAY_NACKED)
+		move_stop(m);
 }
 
 /* The source. */
@@ -117,7 +67,7 @@ check_progress(struct mover *m)
 static void
 on_lost(struct mover *m, const char *words)
 {
-	if (m->talk && m->ending < ENDING_STOPPING && !rmq_failed(m->from))
+	if (m->plan->talk && m->ending < ENDING_STOPPING && !rmq_failed(m->from))
 		tool_warn("%s", words);
 	if (m->ending >= ENDING_STOPPING) {
 		m->doubt = m->moved > 0 || m->count > 0;
@@ -189,8 +139,6 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 	case RMQ_READY:
 		m->active = m->delivered = rmq_now();
 		empty_found(&m->empty);
-		if (m->to == NULL)
-			consume(m);
 		break;
 	case RMQ_DELIVERED:
 		on_delivered(m, &e->delivery);
@@ -216,10 +164,14 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 static void
 take_events(struct mover *m)
 {
+	struct target_failure failure;
 	struct rmq_event e;
 
-	while (m->to != NULL && rmq_next(m->to, &e))
-		on_target_event(m, &e);
+	while (target_next_failure(m->to, &failure))
+		on_failure(m, &failure);
+	if (m->to->state == TARGET_FAILED)
+		move_stop(m);
+	consume(m);
 	while (intake_has_room(m) && rmq_next(m->from, &e))
 		on_source_event(m, &e);
 	if (intake_has_room(m))
@@ -230,20 +182,13 @@ take_events(struct mover *m)
 }
 
 static void
-check_target(struct mover *m)
-{
-	if (m->to == NULL || m->target == TARGET_FAILED || !rmq_failed(m->to))
-		return;
-	m->target = TARGET_FAILED;
-	move_stop(m);
-}
-
-static void
 say_goodbye(struct mover *m)
 {
-	if (m->ending >= ENDING_CLOSING || m->ending < ENDING_STOPPED || (m->count > 0 && m->target != TARGET_FAILED))
+	bool in_flight = m->count > 0 && m->to->state != TARGET_FAILED;
+
+	if (m->ending >= ENDING_CLOSING || m->ending < ENDING_STOPPED || in_flight)
 		return;
-	if (preview_pending(m) || !intake_is_empty(m))
+	if (target_has_output(m->to) || !intake_is_empty(m))
 		return;
 	move_give_back(m);
 	if (m->source_link.up && !giveback_done(&m->back))
@@ -251,8 +196,7 @@ say_goodbye(struct mover *m)
 	ending_reach(&m->ending, ENDING_CLOSING);
 	if (m->give_up_at < 0)
 		m->give_up_at = rmq_now() + LINK_GOODBYE;
-	if (m->to != NULL && m->target != TARGET_FAILED)
-		rmq_close(m->to);
+	target_close(m->to);
 	if (!m->source_link.up) {	/* nobody will hear whether the last acknowledgements arrived */
 		m->doubt = m->doubt || (m->source_link.was_up && m->moved > 0);
 		ending_reach(&m->ending, ENDING_CLOSED);
@@ -264,37 +208,35 @@ say_goodbye(struct mover *m)
 static bool
 is_over(const struct mover *m)
 {
-	bool closed = m->ending >= ENDING_CLOSED && (m->to == NULL || m->target != TARGET_OPEN);
+	bool closed = m->ending >= ENDING_CLOSED && m->to->state >= TARGET_CLOSED;
 
-	return closed || (rmq_failed(m->from) && !preview_pending(m)) ||
+	return closed || (rmq_failed(m->from) && !target_has_output(m->to)) ||
 	    (m->give_up_at >= 0 && rmq_now() >= m->give_up_at);
 }
 
 static void
 wait_for_more(struct mover *m)
 {
-	const char *done = m->plan->discard ? "discarded" : "moved";
 	struct pollfd fds[2];
 	int64_t deadline = loop_earlier(move_deadline(m), intake_prepare(m, &fds[1]));
-	struct rmq *const sessions[] = { m->from, m->target == TARGET_FAILED ? NULL : m->to, m->back.outbox.mq };
+	struct rmq *const sessions[] = { m->from, m->to->state == TARGET_FAILED ? NULL : m->to->session,
+	    m->back.outbox.mq };
 
 	progress_tell(&(struct progress_state){
-	    .counts = { { m->moved, done }, { m->count, "in flight" } }, .at = m->moved, .size = m->size });
-	preview_await(m, &fds[0]);
+	    .counts = { { m->moved, m->to->verb }, { m->count, "in flight" } }, .at = m->moved, .size = m->size });
+	deadline = loop_earlier(deadline, target_prepare(m->to, &fds[0]));
 	loop_wait(sessions, 3, fds, 2, deadline);
-	preview_run(m, fds[0].revents);
+	target_io(m->to, fds[0].revents);
 }
 
 int
 move_run(struct mover *m)
 {
-	struct rmq_error from, to = { 0 };
+	struct rmq_error from;
 
 	for (;;) {
 		take_events(m);
-		check_target(m);
 		intake_run(m);
-		discard_run(m);
 		move_settle(m);
 		giveback_run(&m->back, rmq_now());
 		move_check_limits(m);
@@ -307,14 +249,10 @@ move_run(struct mover *m)
 	intake_close(m);
 	move_give_back_late(m);
 	from = *rmq_error(m->from);
-	if (m->to != NULL)
-		to = *rmq_error(m->to);
-	discard_close(m);
 	repeats_free(&m->repeats);
 	giveback_free(&m->back);
 	rmq_free(m->from);
-	rmq_free(m->to);
 	ending_reach(&m->ending, ENDING_STOPPING);
 	progress_clear();
-	return move_report(m, &from, &to);
+	return move_report(m, &from);
 }

@@ -99,7 +99,6 @@ rewrite(struct move_copy *l, const struct move_plan *plan, struct rmq_error *err
 		return false;
 	if ((old == NULL || rmq_table_count(old) > 0) && rmq_table_count(l->properties.headers) == 0)
 		l->properties.headers = NULL;
-	l->message.properties = &l->properties;
 	return true;
 }
 
@@ -109,7 +108,8 @@ move_prepare(struct move_copy *l, const struct move_plan *plan, struct rmq *mq, 
 {
 	enum move_verdict v = MOVE_IT;
 
-	*l = (struct move_copy){ .message = { .body = d->body, .mandatory = plan->route != ROUTE_NO } };
+	*l = (struct move_copy){ .message = {
+	    .properties = &l->properties, .body = d->body, .mandatory = plan->route != ROUTE_NO } };
 	l->forgeable = !version_reaches(mq, FORGETS_PUBLISHERS, 0);
 	if (!rmq_decode_properties(mq, d, &l->properties, error))
 		return MOVE_BAD;

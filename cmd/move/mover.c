@@ -29,6 +29,7 @@ move_stop(struct mover *m)
 	if (m->ending >= ENDING_STOPPING)
 		return;
 	ending_reach(&m->ending, ENDING_STOPPING);
+	m->to->stopping = true;
 	if (m->consuming)
 		rmq_stop_consuming(m->from);	/* without a connection too: the next one is not to subscribe */
 	else

@@ -5,12 +5,9 @@
  * start.c opens the sessions, loop.c turns, end.c knows when and how it ends,
  * report.c says how it went, intake.c selects among the deliveries,
  * work.c has the messages in hand, message.c what becomes of one of them,
- * discard.c those that go nowhere, preview.c what is only shown; mover.c is
- * below them all.
+ * target.h where it goes; mover.c is below them all.
  *
- * One session consumes, another one publishes, so that a broker that takes no
- * messages for a while still takes acknowledgements.  A message is sent; when
- * it is confirmed and did not come back it is acknowledged.  What is not to be
+ * A message is submitted to the target, and acknowledged when it is safe there.  What is not to be
  * moved, or could not be, is held until the end and then given back: it would
  * only be delivered again.
  */
@@ -25,36 +22,15 @@
 #include "loop/ending.h"
 #include "loop/link.h"
 #include "loop/rate.h"
-#include "match/match.h"
 #include "message/label.h"
-#include "message/route.h"
 #include "move/origin.h"
+#include "move/plan.h"
 #include "move/repeats.h"
-#include "output/output.h"
+#include "move/target.h"
 #include "settle/empty.h"
 #include "settle/giveback.h"
 
 struct urls;
-
-enum move_origin { ORIGIN_NONE, ORIGIN_QUEUE, ORIGIN_EXCHANGE };
-
-/* What the user asked for. */
-struct move_plan {
-	const char	*source;
-	const char	*target;	/* a queue, or NULL */
-	const char	*exchange;	/* or NULL */
-	const char	*routing_key;	/* NULL: each message's own */
-	int		 origin;	/* enum move_origin */
-	enum route	 route;		/* ROUTE_YES: what no queue takes stays */
-	struct match_list filters;
-	bool		 dry_run;
-	bool		 discard;	/* there is no target: what fits is acknowledged, */
-	const char	*file;		/* and before that a line of this file; NULL: nothing */
-	int64_t		 rate;		/* see rate.h */
-	int64_t		 count, timeout;	/* -1: none */
-	int64_t		 prefetch;
-	const char	*user;		/* who publishes */
-};
 
 /* message.c */
 
@@ -77,9 +53,6 @@ struct move_copy {
 enum move_verdict move_prepare(struct move_copy *, const struct move_plan *, struct rmq *,
 	    const struct rmq_delivery *, struct rmq_error *);
 
-/* Why messages stay. */
-enum move_stay { STAY_RETURNED, STAY_REFUSED, STAY_NACKED, STAY_NOWHERE, STAYS };
-
 /* A message that was sent. */
 struct moving {
 	uint64_t	 cookie, tag;
@@ -90,21 +63,17 @@ struct moving {
 	char		 name[64];	/* the beginning of its id, or else of its key */
 };
 
-enum target { TARGET_OPEN, TARGET_CLOSED, TARGET_FAILED };
-
 /* Progress in counting the messages that the source held at the start. */
 enum tally { TALLY_COUNTING, TALLY_IN_FLIGHT, TALLY_DONE };
 
 struct mover {
 	const struct move_plan *plan;
-	struct rmq	*from, *to;	/* to: NULL if nothing is published */
+	struct rmq	*from;
+	struct move_target *to;
 	struct giveback	 back;
-	struct output	 file;		/* of --discard */
-	struct output	 shown;		/* of --dry-run */
 	struct rate	 rate;
 	struct intake	*intake;
 	struct repeats	 repeats;
-	bool		 talk;		/* was asked for, and never changes */
 
 	struct moving	*ring;	/* a ring, in the order of their cookies */
 	size_t		 first, count, room;
@@ -120,8 +89,7 @@ struct mover {
 	uint64_t	 held_to;	/* the last one that is not worn, 0: none */
 	uint64_t	 size;		/* messages that were there in the beginning */
 
-	struct link	 source_link, target_link;
-	enum target	 target;
+	struct link	 source_link;
 	bool		 consuming;	/* it was asked for */
 	bool		 counted;
 	enum tally	 tally;
@@ -164,6 +132,6 @@ void	move_check_signals(struct mover *);
 /* All of it, on the way that opt_connect says, or to the first of these; the exit status. */
 int	move(struct move_plan *, const char *program, const struct urls *target);
 int	move_run(struct mover *);		/* frees the sessions; the exit status */
-int	move_report(struct mover *, const struct rmq_error *from, const struct rmq_error *to);
+int	move_report(struct mover *, const struct rmq_error *from);	/* frees the target */
 
 #endif

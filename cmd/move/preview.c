@@ -1,102 +1,234 @@
 /* SPDX-License-Identifier: MIT */
-/* See preview.h. */
-#include <errno.h>
+/*
+ * The target of --dry-run: a line for each message on standard output.  A slow reader holds up the move, but neither
+ * heartbeats nor signals.
+ */
+#include <inttypes.h>
+#include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "move/preview.h"
+#include "move/plan.h"
+#include "move/target.h"
 #include "output/print.h"
 #include "tool/escape.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
-void
-preview_open(struct mover *m)
+struct total {
+	char		*destination;
+	uint64_t	 messages, bytes;
+};
+
+struct preview {
+	struct move_target target;
+	struct output	 out;
+	bool		 shows_totals;
+	void		*totals;	/* a tsearch(3) tree of struct total */
+};
+
+static void *
+allocated(void *p)
 {
-	if (m->plan->dry_run)
-		output_open(&m->shown, STDOUT_FILENO, false, 1);
+	if (p == NULL)
+		tool_fail(EX_OSERR, "cannot show a message: out of memory");
+	return p;
 }
 
+/* To be freed. */
 static char *
-line(const struct move_plan *plan, const struct rmq_message *m)
+describe_destination(const struct move_plan *plan, const struct rmq_message *m)
 {
-	char *exchange = escape(m->exchange.data, m->exchange.len), *text = NULL;
-	char *key = escape(m->routing_key.data, m->routing_key.len);
-	int n = -1;
+	char *exchange = allocated(escape(m->exchange.data, m->exchange.len)), *text;
+	char *key = allocated(escape(m->routing_key.data, m->routing_key.len));
+	int n;
 
 	if (plan->discard)
-		n = asprintf(&text, "%zu bytes to %s\n", m->body.len, plan->file != NULL ? plan->file : "nowhere");
-	else if (exchange != NULL && key != NULL && *exchange == '\0')
-		n = asprintf(&text, "%zu bytes to queue '%s'\n", m->body.len, key);
-	else if (exchange != NULL && key != NULL)
-		n = asprintf(&text, "%zu bytes to exchange '%s' with key '%s'\n", m->body.len, exchange, key);
+		n = asprintf(&text, "%s", plan->file != NULL ? plan->file : "nowhere");
+	else if (*exchange == '\0')
+		n = asprintf(&text, "queue '%s'", key);
+	else
+		n = asprintf(&text, "exchange '%s' with key '%s'", exchange, key);
 	free(exchange);
 	free(key);
-	return n == -1 ? NULL : text;
+	return allocated(n == -1 ? NULL : text);
 }
 
-/* For terminals only: scripts read the plain lines. */
+static int
+compare_totals(const void *a, const void *b)
+{
+	return strcmp(((const struct total *)a)->destination, ((const struct total *)b)->destination);
+}
+
 static void
-add_id(struct output *out, struct rmq_bytes id)
+add_to_total(struct preview *p, char *destination, size_t bytes)
 {
+	struct total **found = tfind(&(struct total){ .destination = destination }, &p->totals, compare_totals);
+
+	if (found == NULL) {
+		struct total *total = allocated(calloc(1, sizeof *total));
+
+		total->destination = allocated(strdup(destination));
+		found = allocated(tsearch(total, &p->totals, compare_totals));
+	}
+	(*found)->messages++;
+	(*found)->bytes += bytes;
+}
+
+static void
+add_text(struct output *out, const char *text)
+{
+	output_add(out, text, strlen(text));
+}
+
+static void
+show_for_terminal(struct preview *p, const struct rmq_message *copy, const char *destination)
+{
+	const struct move_plan *plan = p->target.plan;
+	struct rmq_bytes id = copy->properties->message_id;
+	char size[48];
+
 	if (id.len == 0)
-		id = rmq_bytes("(no id)");
-	output_show(out, id.data, id.len);
-	output_add(out, ": ", 2);
-}
-
-void
-preview_add(struct mover *m, const struct move_copy *l)
-{
-	char *text = line(m->plan, &l->message);
-
-	if (text == NULL)
-		tool_fail(EX_OSERR, "cannot tell about a message: out of memory");
-	if (m->shown.escape)
-		add_id(&m->shown, l->properties.message_id);
-	output_add(&m->shown, text, strlen(text));
-	output_end(&m->shown, 0);
-	free(text);
-}
-
-bool
-preview_pending(const struct mover *m)
-{
-	return m->plan->dry_run && output_pending(&m->shown);
-}
-
-void
-preview_await(const struct mover *m, struct pollfd *p)
-{
-	bool waits = m->plan->dry_run && m->shown.error == 0 && (m->ending < ENDING_STOPPING || preview_pending(m));
-
-	*p = (struct pollfd){ .fd = waits ? m->shown.fd : -1, .events = output_events(&m->shown) };
-}
-
-void
-preview_run(struct mover *m, short revents)
-{
-	if (!m->plan->dry_run)
+		id = rmq_bytes("a message without an id");
+	add_text(&p->out, plan->discard ? "would discard " : "would move ");
+	output_show(&p->out, id.data, id.len);
+	snprintf(size, sizeof size, " (%zu byte%s)", copy->body.len, plural(copy->body.len));
+	add_text(&p->out, size);
+	if (plan->discard && plan->file == NULL)
 		return;
-	output_io(&m->shown, revents);
-	if (m->shown.error != 0)
-		move_stop(m);
+	add_text(&p->out, plan->discard ? " and save it in " : " to ");
+	add_text(&p->out, destination);
 }
 
-int
-preview_close(struct mover *m)
+static void
+show_for_script(struct preview *p, const struct rmq_message *copy, const char *destination)
 {
+	char size[48];
+
+	snprintf(size, sizeof size, "%zu bytes to ", copy->body.len);
+	add_text(&p->out, size);
+	add_text(&p->out, destination);
+}
+
+static bool
+submit(struct move_target *t, const struct rmq_message *copy, const struct rmq_delivery *original,
+    struct rmq_error *error)
+{
+	struct preview *p = (struct preview *)t;
+	char *destination = describe_destination(t->plan, copy);
+
+	(void)original, (void)error;
+	(p->out.escape ? show_for_terminal : show_for_script)(p, copy, destination);
+	add_text(&p->out, "\n");
+	output_end(&p->out, 0);
+	if (p->shows_totals)
+		add_to_total(p, destination, copy->body.len);
+	free(destination);
+	return true;
+}
+
+static bool
+has_room(const struct move_target *t)
+{
+	return !output_full(&((const struct preview *)t)->out);
+}
+
+static bool
+has_output(const struct move_target *t)
+{
+	return output_pending(&((const struct preview *)t)->out);
+}
+
+/* A reader that leaves after it got everything is no failure. */
+static int64_t
+prepare(const struct move_target *t, struct pollfd *fd)
+{
+	const struct output *out = &((const struct preview *)t)->out;
+
+	if (!t->stopping || output_pending(out))
+		*fd = (struct pollfd){ .fd = out->fd, .events = output_events(out) };
+	return -1;
+}
+
+static void
+io(struct move_target *t, short revents)
+{
+	struct output *out = &((struct preview *)t)->out;
+
+	output_io(out, revents);
+	if (out->error != 0)
+		t->state = TARGET_FAILED;
+}
+
+static void
+report_total(const void *node, VISIT visit, int depth)
+{
+	const struct total *total = *(struct total *const *)node;
+
+	(void)depth;
+	if (visit == postorder || visit == leaf)
+		tool_warn("%" PRIu64 " message%s (%" PRIu64 " byte%s) would go to %s", total->messages,
+		    plural(total->messages), total->bytes, plural(total->bytes), total->destination);
+}
+
+static void
+free_totals(struct preview *p)
+{
+	while (p->totals != NULL) {
+		struct total *total = *(struct total **)p->totals;
+
+		tdelete(total, &p->totals, compare_totals);
+		free(total->destination);
+		free(total);
+	}
+}
+
+static int
+finish(struct move_target *t)
+{
+	struct preview *p = (struct preview *)t;
 	int status = EX_OK;
 
-	if (!m->plan->dry_run)
-		return EX_OK;
-	if (m->shown.error != 0) {
-		status = print_failed(&m->shown);
-	} else if (preview_pending(m)) {
-		tool_warn("cannot show all messages: there is no time to wait for who reads");
+	if (p->out.error != 0) {
+		status = print_failed(&p->out);
+	} else if (output_pending(&p->out)) {
+		tool_warn("the list of messages is incomplete: standard output was not read in time");
 		status = EX_TEMPFAIL;
+	} else {
+		twalk(p->totals, report_total);
 	}
-	output_close(&m->shown);
+	free_totals(p);
+	output_close(&p->out);
 	return status;
+}
+
+static void
+summarize(const struct move_plan *plan, const struct target_totals *n)
+{
+	(void)plan;
+	tool_warn("would-move=%" PRIu64 " unmatched=%" PRIu64 " without-origin=%" PRIu64, n->selected, n->unmatched,
+	    n->without_origin);
+}
+
+static const struct target_ops ops = {
+	.keeps_originals = true,
+	.submit = submit,
+	.has_room = has_room,
+	.prepare = prepare,
+	.io = io,
+	.has_output = has_output,
+	.finish = finish,
+	.summarize = summarize,
+};
+
+struct move_target *
+preview_open(const struct move_plan *plan)
+{
+	struct preview *p = target_new(sizeof *p, &ops, plan, plan->discard ? "would discard" : "would move");
+
+	p->shows_totals = !plan->discard && isatty(STDERR_FILENO);
+	output_open(&p->out, STDOUT_FILENO, false, 1);
+	return &p->target;
 }

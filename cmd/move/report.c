@@ -8,7 +8,7 @@
 #include "connect/connect.h"
 #include "loop/loop.h"
 #include "loop/status.h"
-#include "move/preview.h"
+#include "move/mover.h"
 #include "tool/tool.h"
 
 static void
@@ -25,7 +25,7 @@ report_session(struct mover *m, const struct rmq_error *e, bool doubt)
 static void
 report_unconfirmed(struct mover *m)
 {
-	if (m->count == 0 || m->plan->discard || m->target == TARGET_FAILED || m->status == EX_TEMPFAIL)
+	if (m->count == 0 || m->to->session == NULL || m->to->state == TARGET_FAILED || m->status == EX_TEMPFAIL)
 		return;
 	tool_warn("cannot tell whether %zu message%s went to the target: not confirmed in time", (size_t)m->count,
 	    m->count == 1 ? "" : "s");
@@ -43,8 +43,7 @@ report_stay(struct mover *m, enum move_stay what, int status, uint64_t n, const 
 static void
 report_messages(struct mover *m)
 {
-	report_stay(m, STAY_RETURNED, EX_NOUSER, m->plan->route == ROUTE_YES ? m->returned : 0,
-	    "no queue takes what goes there");
+	report_stay(m, STAY_RETURNED, EX_NOUSER, m->returned, "no queue takes what goes there");
 	report_stay(m, STAY_REFUSED, m->refused_status, m->refused, m->why);
 	report_stay(m, STAY_NACKED, EX_TEMPFAIL, m->nacked,
 	    "the broker refused to take more, the target may be full");
@@ -82,37 +81,26 @@ static void
 summarize_for_terminal(const struct mover *m)
 {
 	uint64_t examined = m->wanted + m->unmatched + m->nowhere + m->untransformed;
-	const char *verb = m->plan->discard ? "discarded" : "moved";
 
-	if (m->plan->dry_run)
-		verb = m->plan->discard ? "would discard" : "would move";
 	tool_warn("examined %" PRIu64 " message%s of queue '%s', %s %" PRIu64, examined, examined == 1 ? "" : "s",
-	    m->plan->source, verb, m->plan->dry_run ? m->wanted : m->moved);
+	    m->plan->source, m->to->verb, m->to->ops->keeps_originals ? m->wanted : m->moved);
 }
 
 static void
 summarize(struct mover *m)
 {
-	if (m->plan->dry_run)
-		tool_warn("would-move=%" PRIu64 " unmatched=%" PRIu64 " without-origin=%" PRIu64, m->wanted,
-		    m->unmatched, m->nowhere);
-	else if (m->plan->discard)
-		tool_warn("discarded %" PRIu64 " message%s of queue '%s'", m->moved, m->moved == 1 ? "" : "s",
-		    m->plan->source);
-	else
-		tool_warn("moved=%" PRIu64 " returned=%" PRIu64 " refused=%" PRIu64 " nacked=%" PRIu64
-		    " unmatched=%" PRIu64 " without-origin=%" PRIu64 " in-doubt=%" PRIu64,
-		    m->moved, m->returned, m->refused + m->untransformed, m->nacked,
-		    m->unmatched, m->nowhere, m->again + m->count);
+	m->to->ops->summarize(m->plan, &(struct target_totals){
+	    .selected = m->wanted, .done = m->moved, .returned = m->returned + m->to->unrouted,
+	    .refused = m->refused + m->untransformed, .nacked = m->nacked, .unmatched = m->unmatched,
+	    .without_origin = m->nowhere, .in_doubt = m->again + m->count });
 }
 
 int
-move_report(struct mover *m, const struct rmq_error *from, const struct rmq_error *to)
+move_report(struct mover *m, const struct rmq_error *from)
 {
-	int shown = preview_close(m);
+	int status = target_finish(m->to);
 
-	m->status = m->status == EX_OK ? shown : m->status;
-	report_session(m, to, m->count > 0);
+	m->status = m->status == EX_OK ? status : m->status;
 	report_session(m, from, m->count > 0 || m->moved > 0);
 	report_unconfirmed(m);
 	report_messages(m);
@@ -122,12 +110,13 @@ move_report(struct mover *m, const struct rmq_error *from, const struct rmq_erro
 	free(m->ring);
 	if (m->again > 0)
 		tool_warn("warning: %s, and %" PRIu64 " message%s may have been %s twice", m->source_link.loss,
-		    m->again, m->again == 1 ? "" : "s", m->plan->discard ? "written" : "moved");
-	if (m->talk && !connect_verbose && m->status == EX_OK)
+		    m->again, m->again == 1 ? "" : "s", m->to->ops->effect);
+	if (m->plan->talk && !connect_verbose && m->status == EX_OK)
 		summarize_for_terminal(m);
-	else if (connect_verbose || (m->plan->discard && !m->plan->dry_run) ||
+	else if (connect_verbose || m->to->ops->always_summarizes ||
 	    ((m->status != EX_OK || m->signal != 0) && has_worked(m)))
 		summarize(m);
+	free(m->to);
 	if (m->signal == SIGINT && m->status == EX_OK)
 		loop_die(SIGINT);
 	return m->status;

@@ -7,9 +7,7 @@
 #include "connect/urls.h"
 #include "loop/loop.h"
 #include "match/hooks.h"
-#include "move/discard.h"
 #include "move/intake.h"
-#include "move/preview.h"
 #include "output/progress.h"
 
 enum { PREFETCH = 500, PREFETCH_HOLDING = UINT16_MAX };
@@ -35,59 +33,49 @@ choose_prefetch(struct move_plan *plan)
 		plan->prefetch = rate_in_hand(plan->rate);
 }
 
-/* It must be there: messages are not moved to a name that was mistyped. */
-static void
-find_target(struct rmq *mq, const struct move_plan *plan)
+static struct move_target *
+open_target(struct move_plan *plan, struct rmq_config config, const struct urls *urls)
 {
-	if (plan->target != NULL)
-		rmq_declare_queue(mq, &(struct rmq_queue){
-		    .name = plan->target, .declare = RMQ_FIND, .denied_will_do = plan->route == ROUTE_YES });
-	if (plan->exchange != NULL && *plan->exchange != '\0')
-		rmq_declare_exchange(mq, &(struct rmq_exchange){
-		    .name = plan->exchange, .type = "", .declare = RMQ_FIND });
+	if (urls->count > 0) {
+		config.uris = urls->uris;
+		config.nuris = urls->count;
+		config.new_passwords = false;
+		connect_warn(urls);
+	}
+	config.confirm = true;
+	config.own_exchanges = plan->origin == ORIGIN_EXCHANGE;
+	plan->user = config.uris[0].user;
+	if (plan->dry_run)
+		return preview_open(plan);
+	return plan->discard ? discard_open(plan) : publish_open(plan, &config);
 }
 
 static void
-open_sessions(struct mover *m, struct move_plan *plan, const char *program, const struct urls *target)
+open_source(struct mover *m, const struct rmq_config *config)
 {
-	struct rmq_config from, to;
-
-	from = to = connect_config(program);
-	if (target->count > 0) {
-		to.uris = target->uris;
-		to.nuris = target->count;
-		to.new_passwords = false;
-		connect_warn(target);
-	}
-	to.confirm = true;
-	to.own_exchanges = plan->origin == ORIGIN_EXCHANGE;
-	plan->user = to.uris[0].user;
-	m->from = connect_open(&from);
+	m->from = connect_open(config);
 	rmq_declare_queue(m->from, &(struct rmq_queue){
-	    .name = plan->source, .declare = RMQ_FIND, .denied_will_do = true });
-	giveback_begin(&m->back, &from, m->from);
-	m->back.browsing = leaves_messages(plan);
-	if (plan->dry_run || plan->discard)
-		return;
-	m->to = connect_open(&to);
-	find_target(m->to, plan);
+	    .name = m->plan->source, .declare = RMQ_FIND, .denied_will_do = true });
+	giveback_begin(&m->back, config, m->from);
+	m->back.browsing = leaves_messages(m->plan);
 }
 
 int
 move(struct move_plan *plan, const char *program, const struct urls *target)
 {
 	struct mover m = { .plan = plan, .end_at = -1, .give_up_at = -1 };
+	struct rmq_config config;
 
 	choose_prefetch(plan);
-	m.talk = connect_verbose || isatty(STDERR_FILENO);
+	plan->talk = connect_verbose || isatty(STDERR_FILENO);
 	if (plan->timeout >= 0)
 		m.end_at = rmq_now() + plan->timeout;
 	progress_start(!plan->dry_run);
 	rate_start(&m.rate, plan->rate);
-	discard_open(&m);
-	preview_open(&m);
 	intake_open(&m);
-	open_sessions(&m, plan, program, target);
+	config = connect_config(program);
+	m.to = open_target(plan, config, target);
+	open_source(&m, &config);
 	loop_catch_end();
 	return move_run(&m);
 }

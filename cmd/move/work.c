@@ -8,8 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "move/discard.h"
-#include "move/preview.h"
+#include "move/mover.h"
 #include "tool/tool.h"
 
 static struct moving *
@@ -106,31 +105,21 @@ add(struct mover *m, const struct move_copy *l, const struct rmq_delivery *d)
 }
 
 static void
-send_letter(struct mover *m, struct move_copy *l, const struct rmq_delivery *d)
+move_one(struct mover *m, struct move_copy *l, const struct rmq_delivery *d)
 {
 	struct rmq_error why = { 0 };
 
-	l->message.cookie = m->cookie + 1;
-	repeats_remember(&m->repeats, &l->message);
-	if (rmq_publish(m->to, &l->message, &why))
-		add(m, l, d);
-	else
-		cannot_send(m, l, d, &why);
-}
-
-static void
-move_one(struct mover *m, struct move_copy *l, const struct rmq_delivery *d)
-{
 	m->wanted++;
 	rate_spend(&m->rate);
-	if (m->plan->dry_run) {
-		preview_add(m, l);
+	l->message.cookie = m->cookie + 1;
+	if (m->to->session != NULL)	/* only what is published can come back */
+		repeats_remember(&m->repeats, &l->message);
+	if (!m->to->ops->submit(m->to, &l->message, d, &why))
+		cannot_send(m, l, d, &why);
+	else if (m->to->ops->keeps_originals)
 		move_hold(m, d->tag);
-	} else if (m->plan->discard) {
-		discard_write(m, d, &l->properties, m->cookie + 1);
+	else
 		add(m, l, d);
-	} else
-		send_letter(m, l, d);
 	if (m->plan->count >= 0 && m->wanted >= (uint64_t)m->plan->count)
 		move_stop(m);
 }
@@ -161,7 +150,7 @@ move_take(struct mover *m, const struct rmq_delivery *d)
 void
 move_settle(struct mover *m)
 {
-	uint64_t through = m->to != NULL ? rmq_counts(m->to).settled_through : discard_settled_through(m), last = 0;
+	uint64_t through = m->count > 0 ? m->to->ops->settled_through(m->to) : 0, last = 0;
 
 	while (m->count > 0 && moving(m, 0)->cookie <= through) {
 		struct moving p = *moving(m, 0);
@@ -237,12 +226,10 @@ move_disown(struct mover *m)
 	for (size_t i = 0; i < m->count; i++)
 		moving(m, i)->owned = false;
 	if (m->ending < ENDING_STOPPING) {	/* they are looked at again */
-		m->unmatched = m->nowhere = m->refused = m->repeated = m->untransformed = 0;
-		if (m->plan->route == ROUTE_YES)
-			m->returned = 0;
+		m->unmatched = m->nowhere = m->refused = m->returned = m->repeated = m->untransformed = 0;
 		m->wanted = m->moved - m->again;
 	}
-	if (m->plan->discard && m->plan->file == NULL)
+	if (m->to->ops->effect == NULL)
 		m->count = 0;	/* nothing was done with them */
 	m->held = m->held_from = m->held_to = 0;
 	giveback_lost(&m->back);

@@ -254,7 +254,7 @@ has_stalled() {
 	kill -TERM "$mover_pid"
 	expect_status 75 mover 30
 	exec 7<&-
-	grep -qx 'move: cannot show all messages: there is no time to wait for who reads' mover.err
+	grep -qx 'move: the list of messages is incomplete: standard output was not read in time' mover.err
 }
 
 @test "dead letters go back to the queue where they died" {

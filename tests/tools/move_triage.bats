@@ -42,7 +42,8 @@ drain() { receive -q "$1" --until-empty; }
 	send -q "$q" --message-id none two
 	send -q "$q" three
 	run -0 on_terminal "move --dry-run --filter body!=three $q $t"
-	[[ $output == *"m\\0331: 3 bytes to queue '$t'"*"(no id): 3 bytes"* ]]
+	[[ $output == *"would move m\\0331 (3 bytes) to queue '$t'"*"would move a message without an id (3 bytes)"* ]]
+	[[ $output == *"move: 2 messages (6 bytes) would go to queue '$t'"* ]]
 	[[ $output == *"move: examined 3 messages of queue '$q', would move 2"* ]]
 	run -0 on_terminal "move --filter body=one $q $t"
 	[[ $output == *"move: examined 3 messages of queue '$q', moved 1"* ]]

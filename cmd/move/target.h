@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * target - where the selected messages go: to a broker, to a file or nowhere, or into the output of a dry run
+ *
+ * Messages are submitted with consecutive cookies.  Once next_failure() has returned false, each one up to
+ * settled_through() that it did not report is safe, and its original may be acknowledged.  Each kind of target embeds
+ * struct move_target as its first member.  Operations marked optional may be NULL.
+ */
+#ifndef MOVE_TARGET_H
+#define MOVE_TARGET_H
+
+#include <poll.h>
+
+#include <rmq.h>
+
+struct move_plan;
+
+/* Why a message stays in the source. */
+enum move_stay { STAY_RETURNED, STAY_REFUSED, STAY_NACKED, STAY_NOWHERE, STAYS };
+
+struct target_failure {
+	uint64_t	 cookie;
+	enum move_stay	 reason;
+	int		 status;	/* exit status; STAY_REFUSED only, like text */
+	struct rmq_bytes text;
+};
+
+struct target_totals {
+	uint64_t	 selected, done, returned, refused, nacked, unmatched, without_origin, in_doubt;
+};
+
+enum target_state { TARGET_OPENING, TARGET_OPEN, TARGET_CLOSED, TARGET_FAILED };
+
+struct move_target {
+	const struct target_ops *ops;
+	const struct move_plan *plan;
+	const char	*verb;		/* for reports: "moved" */
+	enum target_state state;
+	struct rmq	*session;	/* for loop_wait(); may be NULL */
+	bool		 stalled;	/* disconnected or blocked, so there will be no room soon */
+	bool		 stopping;	/* set by the caller when nothing more will be submitted */
+	uint64_t	 unrouted;	/* messages that no queue took, and that count as moved */
+};
+
+struct target_ops {
+	const char	*effect;		/* what happens twice if an ack is lost; NULL: nothing */
+	bool		 keeps_originals;	/* submitted messages are requeued, and never settled */
+	bool		 always_summarizes;
+
+	bool	(*submit)(struct move_target *t, const struct rmq_message *copy, const struct rmq_delivery *original,
+		    struct rmq_error *error);
+	uint64_t (*settled_through)(const struct move_target *t);	/* optional with keeps_originals */
+	bool	(*has_room)(const struct move_target *t);		/* optional */
+	bool	(*next_failure)(struct move_target *t, struct target_failure *failure);		/* optional */
+	int64_t	(*prepare)(const struct move_target *t, struct pollfd *fd);	/* optional; the deadline, or -1 */
+	void	(*io)(struct move_target *t, short revents);			/* optional */
+	bool	(*has_output)(const struct move_target *t);	/* optional; the move must not end yet */
+	void	(*close)(struct move_target *t);		/* optional; leads to TARGET_CLOSED */
+	int	(*finish)(struct move_target *t);		/* optional; reports errors, returns the exit status */
+	void	(*summarize)(const struct move_plan *plan, const struct target_totals *totals);
+};
+
+/* These end the program on failure. */
+struct move_target *publish_open(const struct move_plan *plan, const struct rmq_config *config);
+struct move_target *discard_open(const struct move_plan *plan);
+struct move_target *preview_open(const struct move_plan *plan);
+
+void	*target_new(size_t size, const struct target_ops *ops, const struct move_plan *plan, const char *verb);
+
+/* The optional operations, with their defaults. */
+bool	target_has_room(const struct move_target *t);
+bool	target_next_failure(struct move_target *t, struct target_failure *failure);
+int64_t	target_prepare(const struct move_target *t, struct pollfd *fd);
+void	target_io(struct move_target *t, short revents);
+bool	target_has_output(const struct move_target *t);
+void	target_close(struct move_target *t);
+int	target_finish(struct move_target *t);	/* then only free(3) is left to do */
+
+#endif
