@@ -18,7 +18,6 @@
 #include "worker/once.h"
 
 enum { SPELT = sizeof "\\x00", MOST = 2 * ONCE_KEPT, CHUNK = 64 * 1024 };	/* bytes, lines, bytes */
-enum { SECTOR = 512 };
 
 static const char head[] = "# queues and message-ids of what worker --once has done\n";
 
@@ -193,20 +192,25 @@ read_all(int fd, struct rmq_buffer *text)
 	return n == 0 && rmq_buffer_add(text, "", 1);
 }
 
-/* A write that a crash interrupted ends at a sector boundary or in NULs; any other last line was saved by an editor. */
+/*
+ * A last line without its end may be the start of a longer id, so it does not count: to repeat a job is safer than to
+ * skip one.
+ */
 static bool
-repair_end(struct once *o, char *text, size_t size)
+repair_end(struct once *o, char *text, char *start, size_t size)
 {
-	size_t len = strlen(text);
-	char *newline = strrchr(text, '\n');
+	char *end = text + strlen(text), *line = end;
 
-	if (len == size && text[len - 1] == '\n')
+	while (line > start && line[-1] != '\n' && line[-1] != '\r')
+		line--;
+	if (line == text + size)
 		return true;
-	if (newline == NULL || (len == size && size % SECTOR != 0))
+	if (line == start || (*line == '#' && end == text + size))
 		return write(o->fd, "\n", 1) == 1;
-	tool_warn("warning: '%s' ends in an incomplete line, which is removed", o->path);
-	newline[1] = '\0';
-	return ftruncate(o->fd, newline + 1 - text) == 0;
+	tool_warn("warning: the last line of '%s' has no newline and may be incomplete, so it is removed: '%.80s'",
+	    o->path, line);
+	*line = '\0';
+	return ftruncate(o->fd, line - text) == 0;
 }
 
 /* A CR in a name or id is written as \x0d, so a literal one is a line end. */
@@ -223,8 +227,8 @@ remember_lines(struct once *o, char *text)
 			return false;
 	}
 	if (malformed > 0)
-		tool_warn("warning: '%s': lines without a tab between queue and id are ignored: %zu",
-		    o->path, malformed);
+		tool_warn("warning: '%s': ignoring %zu line%s without a tab between queue and id",
+		    o->path, malformed, malformed == 1 ? "" : "s");
 	return true;
 }
 
@@ -242,10 +246,11 @@ load(struct once *o, char *text, size_t size)
 	if (start == text + size)
 		return renew(o) ? NULL : strerror(errno);
 	if (strncmp(start, head, head_len) != 0)
-		return "it is no file of --once";
+		return "a --once file must be empty or begin with the line "
+		    "'# queues and message-ids of what worker --once has done'";
 	if (strcspn(start, "\r\n") != head_len)
 		return "blanks or other text were added to the end of its first line";
-	return repair_end(o, text, size) && remember_lines(o, start) ? NULL : strerror(errno);
+	return repair_end(o, text, start, size) && remember_lines(o, start) ? NULL : strerror(errno);
 }
 
 static const char *
@@ -256,7 +261,9 @@ begin(struct once *o)
 	struct stat st;
 
 	if ((o->lines = calloc(MOST, sizeof *o->lines)) == NULL || !take(o) || fstat(o->fd, &st) == -1)
-		return errno == EWOULDBLOCK ? "another worker has it" : strerror(errno);
+		return errno == EWOULDBLOCK ? "another worker is using it" : strerror(errno);
+	if (!S_ISREG(st.st_mode))
+		return "--once needs a regular file";
 	if (st.st_size == 0)
 		return renew(o) ? NULL : strerror(errno);
 	why = read_all(o->fd, &text) ? load(o, text.data, text.len - 1) : strerror(errno);

@@ -7,7 +7,7 @@
  * wait for it.  The last ONCE_KEPT are certain to be there; when there are twice as many, the older half is dropped.
  *
  * One process at a time has the file.  What was being written when it was killed was not acknowledged yet: half a
- * line is cut off.  A BOM, CRLF and a missing final newline, as editors leave them, are accepted.
+ * line is cut off.  A BOM and CRLF, as editors leave them, are accepted.
  */
 #ifndef ONCE_H
 #define ONCE_H

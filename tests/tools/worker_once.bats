@@ -121,13 +121,14 @@ lines_are() { # N FILE
 	spawn w worker -q "$queue" --once state true
 	await_consumers 30 1 "$queue"
 	run -73 worker -q "$queue" --once state true
-	[ "$output" = "worker: cannot use 'state': another worker has it" ]
+	[ "$output" = "worker: cannot use 'state': another worker is using it" ]
 }
 
 @test "a file that is not ours stays as it is: 73" {
 	printf 'precious' >mine
 	run -73 worker -q "$queue" --once mine true
-	[ "$output" = "worker: cannot use 'mine': it is no file of --once" ]
+	[ "$output" = "worker: cannot use 'mine': a --once file must be empty or begin with the line \
+'# queues and message-ids of what worker --once has done'" ]
 	[ "$(cat mine)" = precious ]
 	run -73 worker -q "$queue" --once none/state true
 	[ "$output" = "worker: cannot use 'none/state': No such file or directory" ]
@@ -138,9 +139,8 @@ lines_are() { # N FILE
 	worker -q "$queue" -c 2 --once clean true
 	sed 's/$/\r/' clean >crlf
 	tr '\n' '\r' <clean >cr
-	head -c -1 clean >unterminated
-	{ printf '\xef\xbb\xbf' && head -c -2 crlf; } >notepad
-	for file in crlf cr unterminated notepad; do
+	{ printf '\xef\xbb\xbf' && cat crlf && printf '# a comment'; } >notepad
+	for file in crlf cr notepad; do
 		put 1 2 3 1 2 3
 		[ "$(worker -q "$queue" -c 3 --once $file cat)" = 3 ]
 		[ "$(worker -q "$queue" -c 3 --once $file cat)" = "" ]
@@ -158,17 +158,18 @@ lines_are() { # N FILE
 	[[ $output == *"blanks or other text were added to the end of its first line" ]]
 	expand clean >blanks
 	run -0 worker -q "$queue" --until-empty --once blanks true
-	[ "$output" = "worker: warning: 'blanks': lines without a tab between queue and id are ignored: 1" ]
+	[ "$output" = "worker: warning: 'blanks': ignoring 1 line without a tab between queue and id" ]
 }
 
-@test "an id that a crash cut at a sector boundary is not taken for a shorter one" {
-	put 0 1
-	worker -q "$queue" -c 1 --once state true
-	padding=$((512 - $(wc -c <state) - ${#queue} - 4))
-	printf '#%*s\n%s\t1' "$padding" "" "$queue" >>state
-	run -0 --separate-stderr worker -q "$queue" -c 1 --once state cat
-	[ "$output" = 1 ]
-	[ "$stderr" = "worker: warning: 'state' ends in an incomplete line, which is removed" ]
+@test "what is not a regular file is refused before any job runs: 73" {
+	put a
+	mkfifo pipe
+	for file in pipe /dev/null; do
+		run -73 worker -q "$queue" -c 1 --once $file touch ran
+		[ "$output" = "worker: cannot use '$file': --once needs a regular file" ]
+	done
+	[ ! -e ran ]
+	[ "$(depth "$queue")" -eq 1 ]
 }
 
 @test "what cannot be noted is not acknowledged: 74" {
