@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 #include <errno.h>
 #include <fcntl.h>
@@ -51,13 +52,23 @@ open_file(const char *path)
 	return open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
 }
 
+static bool
+is_mounted_read_only(int fd)
+{
+	struct statvfs fs;
+
+	return fstatvfs(fd, &fs) == 0 && (fs.f_flag & ST_RDONLY) != 0;
+}
+
 /*
  * What makes this a bad place for a secret, or NULL.  Who may read a file of root's, root has decided: what Docker,
- * Kubernetes and systemd hand out is root's, and a container's one user, or a group, can read it.
+ * Kubernetes and systemd hand out is root's, and a container's one user, or a group, can read it.  With runAsUser and
+ * fsGroup, Kubernetes gives a token to the user and lets the group read it, on a mount where chmod is impossible.
  */
 static const char *
-objection(const struct stat *st, bool given)
+objection(int fd, const struct stat *st, bool given)
 {
+	mode_t shared = st->st_mode & (S_IRWXG | S_IRWXO);
 	bool passes = S_ISFIFO(st->st_mode) || S_ISSOCK(st->st_mode);
 
 	if (given && passes)
@@ -68,7 +79,7 @@ objection(const struct stat *st, bool given)
 		return "it belongs to another user";
 	if ((st->st_mode & (S_IWGRP | S_IWOTH)) != 0)
 		return "others than its owner can write to it (chmod 600 helps)";
-	if (st->st_uid != 0 && (st->st_mode & (S_IRWXG | S_IRWXO)) != 0)
+	if (st->st_uid != 0 && shared != 0 && !(shared == S_IRGRP && is_mounted_read_only(fd)))
 		return "others than its owner have access (chmod 600 helps)";
 	return NULL;
 }
@@ -78,7 +89,7 @@ object(int fd, bool given)
 {
 	struct stat st;
 
-	return fstat(fd, &st) == -1 ? strerror(errno) : objection(&st, given);
+	return fstat(fd, &st) == -1 ? strerror(errno) : objection(fd, &st, given);
 }
 
 /* Who writes into a pipe may ask somebody first, but not for ever. */
