@@ -86,6 +86,21 @@ delivered(struct rmq *mq, const amqp_basic_deliver_t *d, const struct content_he
 	return true;
 }
 
+/*
+ * Before 4.2, RabbitMQ returns each mandatory message for a direct reply-to address, although it delivers it.
+ * https://www.rabbitmq.com/docs/direct-reply-to
+ */
+static bool
+is_spurious(const struct returned *m, const char *version)
+{
+	static const char prefix[] = "amq.rabbitmq.reply-to.";
+
+	if (m->exchange.len > 0 || m->routing_key.len < sizeof prefix - 1 ||
+	    memcmp(m->routing_key.data, prefix, sizeof prefix - 1) != 0)
+		return false;
+	return strncmp(version, "3.", 2) == 0 || strncmp(version, "4.0.", 4) == 0 || strncmp(version, "4.1.", 4) == 0;
+}
+
 static void
 returned(struct rmq *mq, const amqp_basic_return_t *r, const struct content_header *h, struct rmq_bytes body)
 {
@@ -95,7 +110,7 @@ returned(struct rmq *mq, const amqp_basic_return_t *r, const struct content_head
 		.properties = h->properties, .body = body,
 	};
 
-	if (!publisher_returned(&mq->publisher, &m))
+	if (!is_spurious(&m, mq->connection.server_version) && !publisher_returned(&mq->publisher, &m))
 		session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a message came back that was not sent");
 }
 
