@@ -13,6 +13,7 @@
 #include "connect/connect.h"
 #include "connect/context.h"
 #include "connect/overrides.h"
+#include "connect/parent.h"
 #include "connect/password.h"
 #include "connect/reach.h"
 #include "connect/renewal.h"
@@ -290,9 +291,20 @@ first_limit(void)
 	return urls.uris[0].connection_timeout > 0 ? urls.uris[0].connection_timeout : 0;
 }
 
+/* No option or variable names a broker, so it is the default context's or the built-in one. */
+static bool
+uses_default(void)
+{
+	const char *named = getenv(context_variable);
+
+	return given.count == 0 && context == NULL && (named == NULL || *named == '\0') && urls_variable() == NULL &&
+	    overrides.server == NULL && overrides.port == 0 && overrides.vhost == NULL;
+}
+
 struct rmq_config
 connect_config(const char *program)
 {
+	bool is_default = uses_default();
 	char *password;
 
 	use_context();
@@ -303,6 +315,8 @@ connect_config(const char *program)
 		password_warn(password);
 	overrides_apply(&overrides, &urls, password);
 	connect_warn(&urls);
+	if (is_default)
+		parent_warn_if_other(&urls.uris[0]);
 	if (password != NULL)
 		explicit_bzero(password, strlen(password));
 	free(password);

@@ -8,8 +8,6 @@
 #ifndef HELPER_H
 #define HELPER_H
 
-#include <sys/types.h>
-
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -21,6 +19,5 @@ int	helper_fd(void);		/* to wait for; -1: there is only time to wait for */
 int64_t	helper_time(void);		/* when to look although nothing happens; negative: never */
 /* What has become of it: true once it has ended.  Then the password is there, or NULL and the error says why. */
 bool	helper_look(char **password, struct rmq_error *);
-void	helper_reaped(pid_t, int status);	/* for who waits for any child: it may have been this one */
 
 #endif

@@ -12,20 +12,6 @@
 
 #define WHITE_SPACE " \t\r\n"
 
-const char *const urls_variables[] = { "AMQP_URL", "RABBITMQ_URL", "CLOUDAMQP_URL", NULL };
-const char urls_management_variable[] = "AMQP_MANAGEMENT_URL";
-
-const char *
-urls_variable(void)
-{
-	const char *const *name, *value;
-
-	for (name = urls_variables; *name != NULL; name++)
-		if ((value = getenv(*name)) != NULL && *value != '\0')
-			return *name;
-	return NULL;
-}
-
 void
 urls_hide_variables(void)
 {

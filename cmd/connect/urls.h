@@ -8,6 +8,8 @@
 
 #include <rmq.h>
 
+#include "process/urls.h"
+
 struct urls {
 	struct rmq_uri	*uris;
 	size_t		 count;
@@ -30,10 +32,6 @@ char	*urls_format(const struct rmq_uri *uris, size_t count);
 void	urls_put_encoded(FILE *out, const char *text);	/* percent-encoded */
 void	urls_put_host(FILE *out, const char *name, unsigned port);	/* HOST:PORT, IPv6 in brackets */
 
-/* Where a list may stand in the environment, in order; ends with NULL. */
-extern const char *const urls_variables[];
-extern const char urls_management_variable[];
-const char *urls_variable(void);	/* the first that has one; NULL: none */
 /* The environment can be read from outside, and children are not told of it. */
 void	urls_hide_variables(void);
 

@@ -8,10 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "match/capture.h"
 #include "match/hooks.h"
 #include "match/memory.h"
 #include "message/origin.h"
+#include "process/capture.h"
 #include "process/environ.h"
 #include "settle/duplicate.h"
 #include "tool/tool.h"

@@ -6,14 +6,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "connect/urls.h"
 #include "message/headers.h"
 #include "message/trace.h"
 #include "process/environ.h"
+#include "process/urls.h"
 
 extern char **environ;
 
-enum { MOST_OURS = 16 };	/* variables */
+enum { MOST_OURS = 24 };	/* variables */
 
 static bool
 omit(struct environ *e, const char *name)
@@ -119,7 +119,14 @@ static bool
 add_properties(struct environ *e, const struct rmq_properties *p)
 {
 	if (!add(e, "AMQP_MESSAGE_ID", p->message_id) || !add(e, "AMQP_CORRELATION_ID", p->correlation_id) ||
-	    !add(e, "AMQP_REPLY_TO", p->reply_to) || !add(e, "AMQP_CONTENT_TYPE", p->content_type))
+	    !add(e, "AMQP_REPLY_TO", p->reply_to) || !add(e, "AMQP_CONTENT_TYPE", p->content_type) ||
+	    !add(e, "AMQP_CONTENT_ENCODING", p->content_encoding) || !add(e, "AMQP_TYPE", p->type) ||
+	    !add(e, "AMQP_EXPIRATION", p->expiration) || !add(e, "AMQP_USER_ID", p->user_id) ||
+	    !add(e, "AMQP_APP_ID", p->app_id) || !add(e, "AMQP_CLUSTER_ID", p->cluster_id))
+		return false;
+	if ((p->has & RMQ_HAS_PRIORITY) != 0 && !add_number(e, "AMQP_PRIORITY", p->priority))
+		return false;
+	if ((p->has & RMQ_HAS_DELIVERY_MODE) != 0 && !add_number(e, "AMQP_DELIVERY_MODE", p->delivery_mode))
 		return false;
 	if ((p->has & RMQ_HAS_TIMESTAMP) != 0 && !add_number(e, "AMQP_TIMESTAMP", p->timestamp))
 		return false;
@@ -226,6 +233,7 @@ environ_make(struct environ *e, const struct environ_source *from)
 	if (e->vars == NULL && !inherit(e))
 		return false;
 	if (!add(e, "AMQP_QUEUE", present(rmq_bytes(from->queue))) || !add(e, "AMQP_URL", rmq_bytes(from->url)) ||
+	    !add(e, ENVIRON_WORKER_BROKER, rmq_bytes(from->broker)) ||
 	    (from->delivery != NULL && !add_message(e, from)))
 		return false;
 	names = (struct rmq_bytes){ e->omitted.len, e->omitted.data };

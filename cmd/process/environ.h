@@ -3,8 +3,7 @@
  * environ - what a command is told about its message
  *
  *	AMQP_ROUTING_KEY AMQP_EXCHANGE AMQP_QUEUE AMQP_REDELIVERED AMQP_ATTEMPT AMQP_HEADERS
- *	AMQP_MESSAGE_ID AMQP_CORRELATION_ID AMQP_REPLY_TO AMQP_CONTENT_TYPE AMQP_TIMESTAMP
- *	TRACEPARENT
+ *	AMQP_MESSAGE_ID, AMQP_CONTENT_TYPE and so on for each property, TRACEPARENT
  *
  * Those of the first line are always there, the others if the message has
  * them.  A value that is too long or has a NUL is left out and its name goes
@@ -19,6 +18,8 @@
 #include <rmq.h>
 
 enum { ENVIRON_LONGEST = 64 * 1024 };	/* bytes of a value */
+
+#define ENVIRON_WORKER_BROKER "AMQP_WORKER_BROKER"
 
 /* All zero is an empty one; it may be made again and again, and our own environment is looked at for the first. */
 struct environ {
@@ -37,6 +38,7 @@ struct environ_source {
 	const char			*url;	/* becomes AMQP_URL, or NULL */
 	unsigned			 attempt;	/* which one it is; 0: as the message says */
 	bool				 came_back;	/* it is a copy, whose headers say where it came from */
+	const char			*broker;	/* becomes ENVIRON_WORKER_BROKER, or NULL */
 };
 
 bool	environ_make(struct environ *, const struct environ_source *);	/* false: no memory */

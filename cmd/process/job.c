@@ -25,8 +25,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "connect/helper.h"
 #include "loop/loop.h"
+#include "process/guard.h"
 #include "process/job.h"
 
 extern char **environ;
@@ -42,6 +42,7 @@ struct start {
 	volatile int	 error;
 	volatile bool	 shared;	/* the child wrote this, and we can see it */
 	pid_t		 parent;
+	bool		 in_our_group;
 };
 
 static void
@@ -85,10 +86,16 @@ append_output(void)
 }
 
 void
-job_setup(void)
+job_isolate(void)
 {
 	signal(SIGCHLD, SIG_DFL);
 	keep_descriptors();
+}
+
+void
+job_setup(void)
+{
+	job_isolate();
 	append_output();
 }
 
@@ -187,12 +194,21 @@ forget_signals(void)
 	}
 }
 
+static bool
+lead_group(void)
+{
+	if (setpgid(0, 0) == -1)
+		return false;
+	guard_enter();
+	return true;
+}
+
 /* The child: nothing here may touch memory that the parent still needs. */
 static _Noreturn void
 become(struct start *s)
 {
 	s->shared = true;
-	if (setpgid(0, 0) == 0 && replace(STDIN_FILENO, s->input) && replace(STDOUT_FILENO, s->output) &&
+	if ((s->in_our_group || lead_group()) && replace(STDIN_FILENO, s->input) && replace(STDOUT_FILENO, s->output) &&
 	    replace(STDERR_FILENO, s->errors) && replace(STDERR_FILENO + 1, s->answers) && die_with(s->parent)) {
 		forget_signals();
 		loop_leave_to_child();
@@ -270,12 +286,14 @@ static pid_t
 start(const struct job *job, int input)
 {
 	struct start s = { .argv = job->argv, .input = input, .output = job->output, .errors = job->errors,
-	    .answers = job->answers > 0 ? job->answers : -1, .report = -1, .parent = getpid() };
+	    .answers = job->answers > 0 ? job->answers : -1, .report = -1, .parent = getpid(),
+	    .in_our_group = job->in_our_group };
 	pid_t pid = launch_told(&s, job->env);
 
 	if (pid == -1 || s.error == 0)
 		return pid;
 	waitpid(pid, NULL, 0);
+	guard_reaped(pid);
 	errno = s.error;
 	return -1;
 }
@@ -321,8 +339,10 @@ job_ended(int *status)
 {
 	pid_t pid = waitpid(-1, status, WNOHANG);
 
-	helper_reaped(pid, *status);
-	return pid > 0 ? pid : 0;
+	if (pid <= 0)
+		return 0;
+	guard_reaped(pid);
+	return pid;
 }
 
 bool

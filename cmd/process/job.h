@@ -32,6 +32,7 @@ struct job {
 	int		 output, errors;	/* become its standard output and error, -1: it has ours */
 	bool		 has_our_input;		/* as its standard input: `input' is not used */
 	int		 requests, answers;	/* unless 0: become descriptors 0 and 3, and `input' is not used */
+	bool		 in_our_group;		/* so it can prompt on the terminal; job_kill() does not reach it */
 };
 
 /*
@@ -41,6 +42,7 @@ struct job {
  * input with copy_file_range(2) would else write over another's line.
  */
 void	job_setup(void);
+void	job_isolate(void);	/* the same, but standard output stays as it is */
 
 /* For output that is read when its command has ended; not inherited; -1: see errno. */
 int	job_nameless_file(void);

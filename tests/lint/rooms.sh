@@ -18,7 +18,8 @@ programs            tool message loop connect settle input output publish consum
 cmd/tool
 cmd/message         tool
 cmd/loop            message tool
-cmd/connect         loop message tool
+cmd/process         loop message tool
+cmd/connect         process loop message tool
 cmd/settle          connect loop message tool
 cmd/input           message tool
 cmd/output          loop message tool
@@ -33,7 +34,6 @@ cmd/order           connect loop message tool
 cmd/management      connect loop message tool
 cmd/queue           management order loop message tool
 cmd/exchange        management order message tool
-cmd/process         connect loop message tool
 cmd/match           process settle message tool
 cmd/expect          match process output connect loop message tool
 cmd/worker/job      process output settle message tool

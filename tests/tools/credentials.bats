@@ -149,7 +149,7 @@ cut_connections() {
 	run -78 send -u "$url" --password-command 'false secret' x
 	[ "$output" = "send: cannot get a password from 'false': exit status 1" ]
 	run -78 send -u "$url" --password-command /nowhere x
-	[ "$output" = "send: cannot get a password from '/nowhere': exit status 127 (not found)" ]
+	[ "$output" = "send: cannot get a password from '/nowhere': No such file or directory" ]
 	run -78 send -u "$url" --password-command 'cat /dev/zero' x
 	[ "$output" = "send: cannot get a password from 'cat': it is longer than 65536 bytes" ]
 	# shellcheck disable=SC2016 # for the command

@@ -27,8 +27,7 @@ serve() { # SCRIPT [OPTION...]
 	await_served
 }
 
-# A server that is not ours: it sends what it likes, where $AMQP_REPLY_TO says. RabbitMQ 3.10
-# and 4.0 return what goes there although it arrives.
+# A server that is not ours: it sends what it likes, where $AMQP_REPLY_TO says.
 serve_by_hand() { # SCRIPT
 	spawn s worker -q "$q" --pass-url -- sh -c "reply() { send -r \"\$AMQP_REPLY_TO\" \"\$@\" 2>/dev/null || true; }
 		id=\$AMQP_CORRELATION_ID; $1"
@@ -478,7 +477,7 @@ for line in sys.stdin:
 	serve 'until [ -e go ]; do sleep 0.02; done; cat'
 	spawn c rpc-call -q "$q" request
 	await 10 requests_are 0
-	await 10 pgrep -P "$s_pid" >/dev/null
+	await 10 pgrep -P "$s_pid" -x 'sh|sleep' >/dev/null
 	kill -TERM "$s_pid"
 	touch go
 	expect_status 0 s
@@ -490,7 +489,7 @@ for line in sys.stdin:
 	serve 'sleep 30'
 	spawn c rpc-call -q "$q" request
 	await 10 requests_are 0
-	await 10 pgrep -P "$s_pid" >/dev/null
+	await 10 pgrep -P "$s_pid" -x 'sh|sleep' >/dev/null
 	kill -KILL "$s_pid"
 	spawn other worker --reply -q "$q" cat
 	expect_status 0 c 20

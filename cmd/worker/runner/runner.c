@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* What all runners share: the lists of jobs, their deadlines, and reaping. */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "loop/loop.h"
+#include "process/capture.h"
+#include "process/guard.h"
 #include "tool/tool.h"
 #include "worker/runner/backend.h"
 
@@ -27,6 +30,8 @@ backend_open(size_t size, const struct runner_ops *ops, const struct runner_conf
 	r->capacity = config->jobs;
 	TAILQ_INIT(&r->active);
 	TAILQ_INIT(&r->ended);
+	if (config->argv != NULL && !guard_start(config->jobs))
+		tool_fail(EX_OSERR, "cannot run %s: %s", config->argv[0], strerror(errno));
 	return r;
 }
 
@@ -158,9 +163,11 @@ runner_reap(struct runner *r)
 	int wait_status = 0;
 	pid_t pid;
 
-	while ((pid = job_ended(&wait_status)) != 0)
+	while ((pid = job_ended(&wait_status)) != 0) {
+		capture_reaped(pid, wait_status);	/* the password command */
 		if (r->ops->exited != NULL)
 			r->ops->exited(r, pid, wait_status);
+	}
 }
 
 void
@@ -218,5 +225,6 @@ runner_close(struct runner *r)
 		free_job(job);
 	free_job(r->returned);
 	environ_free(&r->environ);
+	guard_stop();
 	free(r);
 }

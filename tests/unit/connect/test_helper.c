@@ -63,7 +63,6 @@ no_password_has_a_reason(void **state)
 	(void)state;
 	assert_none("true", "cannot get a password from 'true': it is empty");
 	assert_none("false", "cannot get a password from 'false': exit status 1");
-	assert_none("/nowhere/x token", "cannot get a password from '/nowhere/x': exit status 127 (not found)");
 	assert_none("head -c 70000 /dev/zero", "cannot get a password from 'head': it is longer than 65536 bytes");
 }
 

@@ -8,11 +8,13 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include "match/capture.h"
-#include "match/memory.h"
+#include "process/capture.h"
+#include "tool/tool.h"
 
 enum { READ_SIZE = 64 * 1024, MAX_POLL_MS = 50 };
 enum { READS_PER_POLL = 32 };	/* more than a pipe holds, yet an endless writer cannot starve the caller */
+
+static LIST_HEAD(, capture) running;
 
 bool
 capture_start(struct capture *c, struct job job, struct capture_options options, struct job_error *error)
@@ -36,6 +38,7 @@ capture_start(struct capture *c, struct job job, struct capture_options options,
 	fcntl(ends[0], F_SETFL, O_NONBLOCK);
 	*c = (struct capture){ .options = options, .pid = pid, .fd = ends[0], .output = c->output };
 	c->started_at = c->active_at = rmq_now();
+	LIST_INSERT_HEAD(&running, c, link);
 	return true;
 }
 
@@ -48,36 +51,62 @@ close_output(struct capture *c)
 }
 
 static void
+finish(struct capture *c)
+{
+	close_output(c);
+	LIST_REMOVE(c, link);
+	c->pid = 0;
+}
+
+static void
 read_output(struct capture *c)
 {
+	size_t head = c->options.head;
+
 	for (int i = 0; i < READS_PER_POLL && c->fd != -1; i++) {
 		ssize_t n;
 
-		match_require_memory(rmq_buffer_reserve(&c->output, READ_SIZE));
+		if (!rmq_buffer_reserve(&c->output, READ_SIZE + (head > 0 ? head - c->output.len : 0)))
+			tool_fail(EX_OSERR, "cannot read the output of a command: out of memory");
 		if ((n = read(c->fd, c->output.data + c->output.len, READ_SIZE)) == -1)
 			return;
 		c->active_at = rmq_now();
 		c->output.len += (size_t)n;
 		if (c->options.tail_only && c->output.len > CAPTURE_TAIL)
 			rmq_buffer_drop(&c->output, c->output.len - CAPTURE_TAIL);
+		if (head > 0 && c->output.len > head)
+			c->output.len = head;
 		if (n == 0)
 			close_output(c);
 	}
+}
+
+void
+capture_reaped(pid_t pid, int status)
+{
+	struct capture *c;
+
+	LIST_FOREACH(c, &running, link)
+		if (c->pid == pid && !c->reaped) {
+			c->reaped = true;
+			c->status = status;
+		}
 }
 
 /* Output that is kept whole must reach its end: a child of the command may still be writing it. */
 enum capture_state
 capture_poll(struct capture *c)
 {
+	bool keeps_all = !c->options.tail_only && c->options.head == 0;
+
 	read_output(c);
 	if (c->output.len > (size_t)CAPTURE_MAX_MIB << 20) {
 		capture_kill(c);
 		return CAPTURE_TOO_LARGE;
 	}
-	if ((c->fd == -1 || c->options.tail_only) && waitpid(c->pid, &c->status, WNOHANG) == c->pid) {
+	if ((c->fd == -1 || !keeps_all) && (c->reaped || waitpid(c->pid, &c->status, WNOHANG) == c->pid)) {
 		read_output(c);
-		close_output(c);
-		c->pid = 0;
+		finish(c);
 		return CAPTURE_EXITED;
 	}
 	if (c->options.timeout_ms == 0 || rmq_now() < c->started_at + c->options.timeout_ms)
@@ -101,10 +130,9 @@ capture_kill(struct capture *c)
 {
 	if (c->pid == 0)
 		return;
-	close_output(c);
 	job_kill(c->pid, SIGKILL);
-	if (kill(c->pid, SIGKILL) == 0)
+	if (!c->reaped && kill(c->pid, SIGKILL) == 0)
 		while (waitpid(c->pid, &c->status, 0) == -1 && errno == EINTR)
 			;
-	c->pid = 0;
+	finish(c);
 }

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * guard - ends the process groups of running jobs when this process is killed
+ *
+ * A child process waits for the end of a pipe that only we hold.  It then sends SIGTERM to each group in a table of
+ * shared memory, and SIGKILL a second later.  A job is in the table from before its exec until it is reaped, so a
+ * daemon that a finished job left behind survives.  Without guard_start() the other functions do nothing.
+ */
+#ifndef PROCESS_GUARD_H
+#define PROCESS_GUARD_H
+
+#include <sys/types.h>
+
+#include <stdbool.h>
+#include <stddef.h>
+
+bool	guard_start(size_t max_jobs);	/* false: see errno */
+void	guard_stop(void);		/* signals no job */
+void	guard_enter(void);		/* in a new job, once it leads its group; safe after vfork() */
+void	guard_reaped(pid_t pid);	/* for each child that was reaped */
+
+#endif

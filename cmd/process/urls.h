@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: MIT */
+/* urls - the environment variables that name a broker; connect/urls.h parses their values */
+#ifndef PROCESS_URLS_H
+#define PROCESS_URLS_H
+
+extern const char *const urls_variables[];	/* in order of precedence; ends with NULL */
+extern const char urls_management_variable[];
+
+const char *urls_variable(void);	/* the first of urls_variables that has a value; NULL: none */
+
+#endif
