@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "connect/connect.h"
+#include "connect/urls.h"
 #include "loop/limits.h"
 #include "message/consumer.h"
 #include "message/declare.h"
@@ -52,7 +53,7 @@ static const struct opt options[] = {
 	    "time for running commands to finish at the end (default: 30)" },
 	{ 0, "notify-fd", "N", opt_number, &notify_fd,
 	    "write a newline to this descriptor when ready", .min = 3, .max = INT_MAX },
-	{ 0, "pass-url", NULL, opt_flag, &pass_url, "pass AMQP_URL to commands, with its password" },
+	{ 0, "pass-url", NULL, opt_flag, &pass_url, "give commands the broker's URL and password in AMQP_URL" },
 	{ 0, "chat", "WHEN", opt_choice, &chat, "print the tutorials' texts if there is no command (default: auto)",
 	    .choices = chat_words },
 	{ 0 }
@@ -79,7 +80,7 @@ url_to_pass(void)
 	const char *url = pass_url ? getenv("AMQP_URL") : NULL;
 	char *copy;
 
-	if (url == NULL)
+	if (url == NULL || *url == '\0')
 		return NULL;
 	if ((copy = strdup(url)) == NULL)
 		tool_fail(EX_OSERR, "cannot keep AMQP_URL: out of memory");
@@ -126,6 +127,8 @@ main(int argc, char *argv[])
 		argv = replies_tutorial_command();
 	take_options(&w, argv);
 	config = connect_config(tool.name);
+	if (pass_url && w.url == NULL && (w.url = urls_format(config.uris, config.nuris)) == NULL)
+		tool_fail(EX_OSERR, "cannot keep AMQP_URL: out of memory");
 	queues_choose(&w, &queues, reply ? "rpc_queue" : "task_queue");
 	if (policy_options.setup)
 		return tool_end(set_up_all(&w));
@@ -133,6 +136,7 @@ main(int argc, char *argv[])
 		tool_usage("--reply needs a command");
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
+	reply_check_options(reply);
 	worker_check_input(*argv != NULL);
 	turns_begin(&w, &prefetch);
 	hold_begin(&w, prefetch);

@@ -77,8 +77,8 @@ batch_run(struct worker *w, struct task *first)
 	struct task *t = gather(w, first, &input);
 
 	if (t != NULL)
-		run_launch(w, t, &(struct environ_source){ .queue = t->queue->name, .url = w->url },
-		    (struct rmq_bytes){ input.len, input.data });
+		run_launch(w, t, &(struct environ_source){ .queue = t->queue->name, .url = w->url,
+		    .broker = w->broker }, (struct rmq_bytes){ input.len, input.data });
 	rmq_buffer_free(&input);
 }
 

@@ -162,6 +162,8 @@ settle_by_reason(struct worker *w, struct task *t)
 {
 	char why[128];
 
+	if (unanswered_suspend(w, t))
+		return;
 	result_explain(t->result, policy_options.job_timeout, why, sizeof why);
 	failed_attempt(w, t, "%s", why);
 }
@@ -244,6 +246,7 @@ ended(struct worker *w, struct task *t, struct runner_job *job)
 	t->result = job->result;
 	t->requested_ms = job->requested_ms;
 	t->tried = true;
+	w->unanswered.disproved |= job->result.kind == RESULT_ANSWERED;
 	take_text(t, job);
 	if (w->command != NULL)
 		hold_ended(w, w->active);
@@ -286,6 +289,8 @@ is_due(struct worker *w, struct task *t)
 {
 	if (t->state == TASK_COPYING) {
 		t->until = 0;
+	} else if (t->suspended) {
+		settle_by_reason(w, t);
 	} else if (t->again && (!worker_paused(w) || turns_in_order())) {
 		schedule_move(&w->schedule, t, TASK_WAITING);
 	} else {

@@ -8,8 +8,28 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "message/pairs.h"
 #include "message/properties.h"
+#include "tool/tool.h"
 #include "worker/reply.h"
+
+struct reply_options reply_options;
+
+const char *
+reply_add_header(const struct opt *o, char *arg)
+{
+	(void)o;
+	return pairs_add(&reply_options.headers, arg);
+}
+
+void
+reply_check_options(bool replies)
+{
+	const struct reply_options *o = &reply_options;
+
+	if (!replies && (o->content_type != NULL || o->content_encoding != NULL || o->headers != NULL))
+		tool_usage("-C, -E and -H describe replies, so they need --reply");
+}
 
 static void
 keep(char *to, uint8_t *len, struct rmq_bytes from)
@@ -54,18 +74,6 @@ read_all(struct rmq_buffer *b, int file, struct rmq_error *e)
 	return true;
 }
 
-/*
- * RabbitMQ 3.10 and 4.0 return what goes to such a name although it arrives.
- * https://www.rabbitmq.com/docs/direct-reply-to
- */
-static bool
-is_direct(const struct reply *r)
-{
-	static const char prefix[] = "amq.rabbitmq.reply-to.";
-
-	return r->to_len >= sizeof prefix - 1 && memcmp(r->to, prefix, sizeof prefix - 1) == 0;
-}
-
 static bool
 publish(const struct reply *r, struct rmq *to, struct rmq_bytes body, const struct rmq_table *headers, uint64_t cookie,
     struct rmq_error *e)
@@ -76,12 +84,14 @@ publish(const struct reply *r, struct rmq *to, struct rmq_bytes body, const stru
 		.routing_key = { r->to_len, r->to },
 		.properties = &p,
 		.body = body,
-		.mandatory = !is_direct(r),
+		.mandatory = true,
 		.cookie = cookie,
 	};
 
 	if (r->has_id)
 		p.correlation_id = (struct rmq_bytes){ r->id_len, r->id };
+	p.content_type = rmq_bytes(reply_options.content_type);
+	p.content_encoding = rmq_bytes(reply_options.content_encoding);
 	p.headers = headers;
 	return rmq_publish(to, &m, e);
 }
@@ -91,7 +101,7 @@ reply_publish(const struct reply *r, struct rmq *to, int file, struct rmq_bytes 
     struct rmq_error *e)
 {
 	const char *error = r->error[0] != '\0' ? r->error : NULL;
-	struct rmq_table *headers = rmq_table_new();
+	struct rmq_table *headers = rmq_table_copy(reply_options.headers);
 	struct rmq_buffer body = { 0 };
 	bool good;
 

@@ -4,7 +4,7 @@
  *
  * It is published to the queue that the request named in reply-to, with the
  * request's correlation-id.  Its body is the standard output of the command;
- * its headers are those of outcome.h.
+ * its headers are those of -H and of outcome.h.
  */
 #ifndef REPLY_H
 #define REPLY_H
@@ -12,10 +12,20 @@
 #include <rmq.h>
 
 #include "message/outcome.h"
+#include "tool/opt.h"
 
 struct task;
 
 enum { REPLY_MOST = 128 << 20 };	/* bytes of a body */
+
+struct reply_options {
+	const char	*content_type, *content_encoding;
+	struct rmq_table *headers;
+};
+
+extern struct reply_options reply_options;
+opt_set	reply_add_header;
+void	reply_check_options(bool replies);	/* exits 64 if they are given without --reply */
 
 struct reply {
 	char		 to[256], id[256];

@@ -26,7 +26,8 @@ run_open(struct worker *w)
 		.timeout_ms = policy_options.job_timeout,
 		.kill_after_ms = policy_options.kill_after,
 		.chat = w->chats ? &w->out : NULL,
-		.environment = { .queue = w->nqueues == 1 ? w->queues[0].name : NULL, .url = w->url },
+		.environment = { .queue = w->nqueues == 1 ? w->queues[0].name : NULL, .url = w->url,
+		    .broker = w->broker },
 		.grace_ms = w->grace,
 		.recycle = work_input_options.recycle,
 		.send_ahead = turns_options.rate == 0,	/* a backlog would be worked off faster than the rate */
@@ -34,6 +35,7 @@ run_open(struct worker *w)
 		.errors = &w->err,
 	};
 
+	parent_describe(&w->config->uris[0], w->broker);
 	if (w->resident)
 		w->runner = runner_open_resident(&config);
 	else
@@ -199,7 +201,7 @@ struct environ_source
 run_message(const struct worker *w, const struct task *t, const struct rmq_delivery *d, const struct rmq_properties *p)
 {
 	return (struct environ_source){ .delivery = d, .properties = p, .queue = t->queue->name, .url = w->url,
-	    .attempt = t->queue->copies.state == COPIES_ON ? t->attempt : 0,
+	    .broker = w->broker, .attempt = t->queue->copies.state == COPIES_ON ? t->attempt : 0,
 	    .came_back = origin_known(d, p->headers, t->queue->name) };
 }
 

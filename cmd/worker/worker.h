@@ -28,6 +28,7 @@
 
 #include <rmq.h>
 
+#include "connect/parent.h"
 #include "loop/link.h"
 #include "loop/rate.h"
 #include "output/output.h"
@@ -51,6 +52,7 @@
 #include "worker/schedule/schedule.h"
 #include "worker/stage.h"
 #include "worker/suspend.h"
+#include "worker/unanswered.h"
 
 enum output_mode { OUTPUT_OURS, OUTPUT_LINES, OUTPUT_PIECE };	/* see worker/results.h */
 
@@ -91,6 +93,7 @@ struct worker {
 	size_t		 nqueues;
 	struct rmq	**sessions;	/* that are waited for */
 	const char	*url;		/* for its environment */
+	char		 broker[PARENT_TEXT];	/* likewise */
 	size_t		 jobs;		/* commands that may run at once */
 	size_t		 load;		/* messages that they have then */
 	size_t		 hold;		/* messages that may be in hand, of all queues */
@@ -114,6 +117,7 @@ struct worker {
 	struct finished	 finished;
 	struct once	 once;		/* the same, on the disk */
 	struct recount	 recount;
+	struct unanswered unanswered;
 	struct pipes	 pipes;
 	enum output_mode output;	/* of commands */
 	struct output	 out, err;	/* our standard output and error; out only if something is written to it here */

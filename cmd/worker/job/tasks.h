@@ -88,6 +88,7 @@ struct task {
 	int64_t			 until;		/* the end of a rest, or of the pause before a copy; 0: none */
 	struct result		 result;	/* of the last attempt */
 	bool			 again;		/* when it has rested: the next attempt here */
+	bool			 suspended;	/* it rests before its failure counts: see worker/unanswered.h */
 	int64_t			 held_since;	/* by an open breaker; 0: it is not */
 	int64_t			 no_queue_since;	/* its copy comes back; 0: it does not */
 	struct command_pipe		*errors;	/* the command's standard error, or NULL: it is ours */

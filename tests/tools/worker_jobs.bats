@@ -1,0 +1,281 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# worker beside supervisors and wrappers, and jobs that use the broker themselves.
+# shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	queue=jobs_$BATS_TEST_NUMBER
+	export XDG_CONFIG_HOME=$PWD
+}
+
+teardown() {
+	touch go # whatever waits for it
+	end_spawned
+}
+
+put() { printf '%s\n' "$@" | work-publish -q "$queue" -l; }
+has_lines() { [ -e "$2" ] && [ "$(wc -l <"$2")" -ge "$1" ]; } # N FILE
+
+# A script whose child does the work, until there is a file "go".
+write_job() {
+	cat >child <<-'END'
+		#!/bin/sh
+		echo $$ >>children
+		until [ -e go ] || [ ! -e child ]; do sleep 0.05; done
+		echo end >>ends
+	END
+	printf '#!/bin/sh\n./child\nexit $?\n' >job
+	chmod +x job child
+}
+
+children_end() {
+	local pid
+	while read -r pid; do await_end "$pid" || return; done <children
+}
+
+# --- a killed worker ------------------------------------------------------------------------------
+
+@test "the children of running jobs end with a killed worker, even if they ignore SIGTERM" {
+	write_job
+	put polite deaf
+	spawn w worker -q "$queue" -P 2 -- sh -c '[ "$(cat)" = polite ] || trap "" TERM; ./job; true'
+	await 10 has_lines 2 children
+	kill -KILL "$w_pid"
+	children_end
+	[ ! -e ends ]
+	await_depth 10 2 "$queue"
+}
+
+@test "the children of resident handlers end when the worker's whole group is killed" {
+	write_job
+	spawn w setsid worker -q "$queue" -P 2 --resident ./job
+	await 10 has_lines 2 children
+	kill -KILL -- "-$w_pid"
+	children_end
+}
+
+@test "a daemon that a finished job left survives a killed worker" {
+	write_job
+	put daemon running
+	spawn w worker -q "$queue" -- sh -c 'if [ "$(cat)" = daemon ]; then ./child & else
+		until [ -s children ]; do sleep 0.05; done; ./job; fi'
+	await 10 has_lines 2 children
+	guard=$(pgrep -P "$w_pid" -x rmq-job-guard)
+	kill -KILL "$w_pid"
+	await_end "$guard"
+	await_end "$(tail -n 1 children)"
+	touch go
+	children_end
+	[ "$(cat ends)" = end ]
+}
+
+@test "the manual's supervisord: a job that outlasts stopwaitsecs does not run beside its redelivery" {
+	command -v supervisord || skip "no supervisord"
+	write_job
+	put 17.jpg
+	{
+		printf '[supervisord]\nnodaemon=true\nchildlogdir=%s\n' "$PWD"
+		sed -n '/^\[program:/,/^```/p' "$tests/../docs/deployment.md" | sed -e '$d; /^user=/d' \
+			-e "s|-q pictures|-q $queue|; s|/usr/local/bin/resize|./job|; s|^stopwaitsecs=.*|stopwaitsecs=1|" \
+			-e "s|AMQP_URL=.*|AMQP_URL=\"${AMQP_URL//%/%%}\"|"
+	} >supervisord.conf
+	spawn s supervisord -c supervisord.conf
+	await 10 has_lines 1 children
+	kill -HUP "$s_pid" # restarts its programs
+	await 10 has_lines 2 children
+	grep 'killing .* with SIGKILL' s.out
+	await_end "$(head -n 1 children)"
+	touch go
+	children_end
+	kill -TERM "$s_pid"
+	expect_status 0 s
+	[ "$(cat ends)" = end ]
+}
+
+@test "the manual's KEDA pod finishes a job that outlasts its time limit, and exits 1 without a message" {
+	local -a args
+	mapfile -t args < <(sed -n 's/^ *command: //p' "$tests/../docs/deployment.md" | jq -r '.[]' |
+		sed "s|^60$|100ms|; s|^pictures$|$queue|; s|^--$|--grace=100ms\n--|; s|^/resize$|./resize|")
+	printf '#!/bin/sh\nsleep 1\ncat\n' >resize
+	chmod +x resize
+	put 17.jpg
+	# A busy machine may not even deliver within that limit.
+	await 10 "${args[@]}" >out
+	[ "$(cat out)" = 17.jpg ]
+	run -1 "${args[@]}"
+}
+
+# --- jobs that use the broker ---------------------------------------------------------------------
+
+@test "a job that falls back to the built-in URL is warned" {
+	unshare --map-root-user --net true || skip "no network namespaces here"
+	[ -n "$VHOST" ] || skip "no virtual host of our own"
+	put x
+	# Nothing listens in the job's own network.
+	run -1 worker -q "$queue" -c 1 -- unshare --map-root-user --net rmq send --connect-timeout 100ms -q next -
+	[[ $output == *"send: warning: this job uses the default broker localhost:5672/, but its worker uses "*"/$VHOST; "* ]]
+	[[ $output == *"; start the worker with --pass-url"* ]]
+}
+
+@test "a job that falls back to the default context is warned only if that is another virtual host" {
+	[ -n "$VHOST" ] || skip "no virtual host of our own"
+	mkdir rmq-tools
+	job=(rmq send -q "$queue.next" -)
+	(umask 077 && echo "url = $AMQP_URL" >rmq-tools/config)
+	put 1 2 3
+	run -0 worker -q "$queue" -c 1 -- "${job[@]}"
+	[ "$output" = "" ]
+	echo "url = ${AMQP_URL}_other" >rmq-tools/config
+	run -0 worker -q "$queue" -c 1 -- rmq send --vhost "$VHOST" -q "$queue.next" -
+	[ "$output" = "" ]
+	run -1 worker -q "$queue" -c 1 -- "${job[@]}"
+	[[ $output == *"/${VHOST}_other, but its worker uses "*"/$VHOST; start the worker with --pass-url"* ]]
+}
+
+@test "--pass-url also passes a broker that options name" {
+	put x
+	run -0 env -u AMQP_URL worker -u "$AMQP_URL" -q "$queue" -c 1 --pass-url -- \
+		sh -c '[ -n "$AMQP_URL" ] && rmq send -q "$AMQP_QUEUE.next" -'
+	[ "$output" = "" ]
+	[ "$(receive -q "$queue.next" -c 1)" = x ]
+}
+
+@test "a job answers a direct reply-to address with status 0" {
+	spawn w worker -q "$queue" -c 1 --pass-url -- \
+		sh -c 'rmq send -e "" -r "$AMQP_REPLY_TO" --correlation-id "$AMQP_CORRELATION_ID" pong'
+	await 10 queue wait --consumers 1 "$queue"
+	run -0 rpc-call -q "$queue" ping
+	[ "$output" = pong ]
+	expect_status 0 w
+	[ ! -s w.err ]
+	run -67 send -e '' -r "$queue.missing" x
+}
+
+# --- wrappers -------------------------------------------------------------------------------------
+
+write_handler() {
+	cat >handler <<-'END'
+		#!/bin/bash -e
+		while read -r id envelope; do
+			echo "$envelope" >>seen
+			[[ $envelope != *poison* ]]
+			echo "$id 0" >&3
+		done
+	END
+	chmod +x handler
+}
+
+stops_behind() { # WRAPPER...
+	write_handler
+	worker --setup -q "$queue" --attempts 1
+	put 1 2 3
+	run -126 worker -q "$queue" --attempts 1 --until-empty --resident "$@"
+	[[ $output == *"stopping: the handler has never answered, on "[23]" different messages, which are requeued; \
+it must answer on descriptor 3, so start it without a wrapper that closes that, such as npm or sudo"* ]]
+	await_depth 10 3 "$queue"
+	[ "$(depth "$queue.dead")" -eq 0 ]
+}
+
+@test "behind npm start the worker stops, and dead-letters nothing" {
+	command -v npm || skip "no npm"
+	echo '{"scripts": {"start": "./handler"}}' >package.json
+	HOME=$PWD npm_config_update_notifier=false npm_config_offline=true stops_behind -- npm start
+	[ "$(wc -l <seen)" -eq 2 ]
+}
+
+@test "so it does with several handlers behind any wrapper that passes only descriptors 0 to 2" {
+	stops_behind -P 2 -- /usr/bin/python3 -c 'import subprocess; subprocess.run("./handler")'
+}
+
+@test "a poison message that comes first is dead-lettered, alone or before others" {
+	write_handler
+	options=(-q "$queue" --attempts 2 --delays 10ms)
+	worker --setup "${options[@]}"
+	put poison
+	run -1 worker "${options[@]}" --until-empty --resident ./handler
+	put poison 1 poison2 2
+	run -0 worker "${options[@]}" --until-empty --resident ./handler
+	[ "$(receive -q "$queue.dead" -c 3 -W 60 | sort | xargs)" = "poison poison poison2" ]
+	[ "$(wc -l <seen)" -eq 8 ]
+}
+
+@test "a poison message without an id is still one message after a retry queue gave it one" {
+	write_handler
+	options=(-q "$queue" --attempts 2 --delays 10ms --hold 0)
+	worker --setup "${options[@]}"
+	work-publish -q "$queue" --message-id none poison
+	spawn w worker "${options[@]}" --resident ./handler
+	await_depth 10 1 "$queue.dead"
+	kill -TERM "$w_pid"
+	expect_status 0 w
+}
+
+# --- properties -----------------------------------------------------------------------------------
+
+@test "a job finds every property in its environment" {
+	login=${AMQP_URL#*://}
+	work-publish -q "$queue" -E gzip --message-type resize --app-id shop --user-id "${login%%:*}" --priority 0 \
+		--expiration 10m x
+	run -0 worker -q "$queue" -c 1 printenv AMQP_{CONTENT_ENCODING,TYPE,APP_ID,USER_ID,PRIORITY,EXPIRATION,DELIVERY_MODE}
+	[ "${lines[*]}" = "gzip resize shop ${login%%:*} 0 600000 2" ]
+}
+
+@test "-C, -E and -H describe replies" {
+	spawn w worker -q "$queue" --reply -C application/json -E utf-8 -H n:int=5 -H x-exit-status=7 cat
+	await 10 queue wait --consumers 1 "$queue"
+	rpc-call -q "$queue" -J '{}' >reply
+	[ "$(jq -c '.properties | [.content_type, .content_encoding, .headers.n, .headers."x-exit-status"]' reply)" = \
+		'["application/json","utf-8",5,{"$int32":0}]' ]
+	run -64 worker -q "$queue" -C text/plain cat
+	[[ $output == *"-C, -E and -H describe replies, so they need --reply"* ]]
+}
+
+# --- passwords ------------------------------------------------------------------------------------
+
+split_login() {
+	login=${AMQP_URL#*://} login=${login%%@*}
+	password=${login#*:} url=${AMQP_URL/:$password@/@}
+}
+
+@test "the password command's exit is noticed while its child holds the pipe" {
+	write_job
+	split_login
+	printf '#!/bin/sh\n./child 2>&- &\nprintf %%s "$1"\nexit "$2"\n' >secret
+	chmod +x secret
+	run -0 timeout 30 send -u "$url" --password-command "./secret $password 0" -q "$queue" x
+	run -78 timeout 30 send -u "$url" --password-command "./secret $password 3" -q "$queue" x
+	[ "$output" = "send: cannot get a password from './secret': exit status 3" ]
+}
+
+@test "the password command can read from the terminal" {
+	split_login
+	printf '#!/bin/sh\nstty -echo </dev/tty && stty echo </dev/tty && echo "$1"\n' >secret
+	chmod +x secret
+	on_terminal "send -u '$url' --password-command './secret $password' -q $queue x"
+	[ "$(depth "$queue")" -eq 1 ]
+}
+
+@test "a token of mode 640 is accepted on a read-only mount, as Kubernetes gives it with runAsUser and fsGroup" {
+	[ "$(id -u)" -eq 0 ] || skip "needs root"
+	need_mounts
+	split_login
+	export url password queue
+	run -0 on_small_disk size=64k 'echo "$password" | tee disk/token >disk/public
+		chown nobody disk/*; chmod 640 disk/token; chmod 644 disk/public
+		try() {
+			ASAN_OPTIONS=detect_leaks=0 setpriv --reuid=nobody --clear-groups --inh-caps=+dac_override \
+				--ambient-caps=+dac_override "$(command -v send)" -u "$url" --password-file "$1" -q "$queue" x 2>&-
+			echo $?
+		}
+		try disk/token
+		mount -o remount,ro disk
+		try disk/token
+		try disk/public'
+	[ "${lines[*]}" = "78 0 78" ]
+}
