@@ -3,6 +3,8 @@
 # A node of the installed rabbitmq-server, as this user, on loopback alone. Nothing is shared with a
 # broker of the system or with another private node: own data, cookie, configuration, epmd, ports.
 
+private_address=${BROKER_ADDRESS:-127.0.0.1}
+
 # Where the server's own scripts are. Debian's in /usr/sbin want root and go to /var/lib/rabbitmq.
 private_sbin() {
 	local place
@@ -38,11 +40,11 @@ private_configure() { # PORT SBIN
 	[ -z "${BROKER_JOIN:-}" ] || private_join "$1" || return
 	echo "$1" >"$dir/port"
 	echo "$2" >"$dir/sbin"
-	echo "amqp://guest:guest@127.0.0.1:$1" >"$dir/url"
+	echo "amqp://guest:guest@$private_address:$1" >"$dir/url"
 }
 
 private_settings() { # PORT
-	echo "listeners.tcp.1 = 127.0.0.1:$1"
+	echo "listeners.tcp.1 = $private_address:$1"
 	echo "log.console = true"
 	echo "log.file = false"
 	[ -d "$dir/tls" ] || return 0
@@ -57,8 +59,8 @@ private_settings() { # PORT
 # Plugins start before the AMQP listener, so a node that answers AMQP answers HTTP too.
 private_enable_management() { # PORT
 	echo '[rabbitmq_management].' >"$dir/enabled_plugins"
-	printf 'management.tcp.%s\n' 'ip = 127.0.0.1' "port = $1" >>"$dir/rabbitmq.conf"
-	echo "http://127.0.0.1:$1" >"$dir/management-url"
+	printf 'management.tcp.%s\n' "ip = $private_address" "port = $1" >>"$dir/rabbitmq.conf"
+	echo "http://$private_address:$1" >"$dir/management-url"
 }
 
 # A node that is started for the first time joins the one that is up there. Nodes of a cluster share a cookie and an epmd.
@@ -67,8 +69,8 @@ private_join() { # PORT
 	first=$(<"$BROKER_JOIN/port") || return
 	cat >>"$dir/rabbitmq.conf" <<-END || return
 		cluster_formation.peer_discovery_backend = classic_config
-		cluster_formation.classic_config.nodes.1 = rmq$first@127.0.0.1
-		cluster_formation.classic_config.nodes.2 = rmq$1@127.0.0.1
+		cluster_formation.classic_config.nodes.1 = $(sed -n 's/^RABBITMQ_NODENAME=//p' "$BROKER_JOIN/env")
+		cluster_formation.classic_config.nodes.2 = rmq$1@$private_address
 	END
 	sed -i "s/^ERL_EPMD_PORT=.*/ERL_EPMD_PORT=$((first + 15000))/" "$dir/env"
 	cp -p "$BROKER_JOIN/home/.erlang.cookie" "$dir/home/"
@@ -83,7 +85,7 @@ private_environment() { # PORT SBIN
 		PATH=$2:/usr/sbin:/usr/bin:/sbin:/bin:$PATH
 		HOME=$dir/home
 		LC_ALL=C.UTF-8
-		RABBITMQ_NODENAME=rmq$1@127.0.0.1
+		RABBITMQ_NODENAME=rmq$1@$private_address
 		RABBITMQ_USE_LONGNAME=true
 		RABBITMQ_CONF_ENV_FILE=$dir/env.conf
 		RABBITMQ_CONFIG_FILE=$dir/rabbitmq.conf
@@ -95,10 +97,10 @@ private_environment() { # PORT SBIN
 		RABBITMQ_PID_FILE=$dir/data/pid
 		RABBITMQ_GENERATED_CONFIG_DIR=$dir/data/config
 		RABBITMQ_DIST_PORT=$(($1 + 10000))
-		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-kernel inet_dist_use_interface {127,0,0,1} -rmq_tools $1
+		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-kernel inet_dist_use_interface {${private_address//./,}} -rmq_tools $1 ${BROKER_ERL_ARGS:-}
 		RUNNING_UNDER_SYSTEMD=true
 		ERL_EPMD_PORT=$(($1 + 15000))
-		ERL_EPMD_ADDRESS=127.0.0.1
+		ERL_EPMD_ADDRESS=$private_address
 		ERL_CRASH_DUMP=/dev/null
 	END
 }
@@ -119,7 +121,7 @@ private_run() {
 			3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 		echo $! >"$dir/pid"
 	)
-	await_answer 127.0.0.1 "$(<"$dir/port")" private_alive || return
+	await_answer "$private_address" "$(<"$dir/port")" private_alive || return
 	[ ! -d "$dir/tls" ] || await_answer 127.0.0.1 $(($(<"$dir/port") + 5000)) private_alive
 }
 
