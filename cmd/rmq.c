@@ -27,11 +27,14 @@ execute(char *argv[])
 }
 
 static _Noreturn void
-unknown(const char *kind, const char *word)
+unknown(const char *word, bool is_page)
 {
+	const char *kind = is_page ? "manual page" : "program";
 	char near[128];
 
-	if (catalog_suggest(word, near, sizeof near))
+	if (catalog_hint(word) != NULL)
+		tool_usage("there is no %s '%s'; use %s", kind, word, catalog_hint(word));
+	if (catalog_suggest(word, is_page, near, sizeof near))
 		tool_usage("there is no %s '%s', did you mean %s?", kind, word, near);
 	tool_usage("there is no %s '%s'", kind, word);
 }
@@ -41,7 +44,7 @@ static void
 check_own_option(const char *word)
 {
 	if (word[0] != '-')
-		unknown("program", word);
+		unknown(word, false);
 	if (!tool_is_standard_option(word))
 		tool_usage("the name of a program goes first, before all options");
 }
@@ -52,7 +55,7 @@ show_page(char *name)
 {
 	static char all[] = "--help=all";
 	const char *program = catalog_find(name);
-	const char *page = installed_page(argv0, program != NULL ? program : name);
+	const char *page = installed_page(argv0, program != NULL ? program : catalog_page(name));
 
 	if (page != NULL)
 		execlp("man", "man", page, (char *)NULL);
@@ -60,7 +63,7 @@ show_page(char *name)
 		execute((char *[]){ name, all, NULL });
 	if (page != NULL)
 		tool_fail(NOT_FOUND, "cannot run man: %s", strerror(errno));
-	unknown("manual page", name);
+	unknown(name, true);
 }
 
 int
@@ -71,22 +74,23 @@ main(int argc, char *argv[])
 		.name = "rmq",
 		.operands = "PROGRAM [argument ...]",
 		.name_operands = true,
-		.examples = { "@ send -q orders 'order 17'", "@ help send" },
+		.examples = { "@ send -q orders 'order 17'", "@ help [PROGRAM | TOPIC]" },
 	};
 	char *overview[] = { argv[0], help, NULL };
+	bool is_help = argc > 1 && strcmp(argv[1], "help") == 0;
 
 	argv0 = argv[0];
 	tool_set_name(tool.name);
 	if (argc > 1 && catalog_find(argv[1]) != NULL)
 		execute(argv + 1);
-	if (argc > 1 && strcmp(argv[1], "help") != 0)
+	if (argc > 1 && !is_help)
 		check_own_option(argv[1]);
 	else if (argc <= 2) {
 		argc = 2;
 		argv = overview;
 	}
-	tool.about = catalog_overview();
-	tool.commands = catalog_completions();
+	tool.about = catalog_overview(is_help);
+	tool.commands = catalog_completions(is_help);
 	tool_start(&tool, &argc, &argv);
 	if (argc < 2)
 		tool_usage("needs the name of a program");

@@ -19,6 +19,7 @@ bool peek_only;
 static bool force;	/* accepted for old scripts; a peek no longer refuses any message */
 
 const struct opt opt_peek[] = {
+	{ .help = "Peeking" },
 	{ 0, "peek", NULL, opt_flag, &peek_only, "print the queue's messages, take nothing",
 	    .common = true },
 	{ 0, "count-by", "FIELDS", summary_set_fields, NULL,

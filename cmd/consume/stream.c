@@ -20,6 +20,7 @@ static const char	*filter;	/* NULL: none */
 static bool		 match_unfiltered;
 
 const struct opt opt_stream[] = {
+	{ .help = "Streams" },
 	{ 0, "offset", "WHERE", set_offset, NULL,
 	    "where to start in a stream: first, last, next, an offset, a time, or an age such as 1h (default: next)" },
 	{ 0, "checkpoint", "STATE", opt_string, &bookmark_file,

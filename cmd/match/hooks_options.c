@@ -16,6 +16,7 @@ static const char blanks[] = " \t\r\n";
 static struct hooks_config config = { .timeout_ms = 30000 };
 
 const struct opt opt_hooks[] = {
+	{ .help = "Commands that select or transform" },
 	{ 0, "judge", "COMMAND", set_command, &config.judge,
 	    "only messages for which COMMAND, given the body, exits with 0; 1 is no" },
 	{ 0, "transform", "COMMAND", set_command, &config.transform, "pipe each body through COMMAND" },

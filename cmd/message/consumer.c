@@ -10,6 +10,7 @@ static opt_set set_priority, set_argument;
 struct rmq_table *consumer_arguments;
 
 const struct opt opt_consumer[] = {
+	{ .help = "Subscription" },
 	{ 0, "consumer-priority", "N", set_priority, NULL,
 	    "leave messages to consumers with a higher number while these can take more (default: 0)",
 	    .min = INT32_MIN, .max = INT32_MAX },

@@ -19,6 +19,7 @@ static struct {
 } due;
 
 const struct opt opt_due[] = {
+	{ .help = "Delay" },
 	{ 0, "delay", "TIME", set_delay, &due, "let the messages arrive after this time: 30, 10m, 2h, 1d",
 	    .max = MOST, .common = true },
 	{ 0, "at", "TIME", set_at, &due, "let them arrive at HH:MM[:SS], an ISO 8601 date, or seconds since 1970" },

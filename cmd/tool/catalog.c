@@ -37,7 +37,44 @@ static const struct program {
 	{ NULL, "rpc-client", "rpc-call" },
 };
 
-enum { PROGRAMS = sizeof programs / sizeof *programs, LINE = 80 };
+/* Each page in docs/ by its file's name. */
+static const struct topic {
+	const char	*name;
+	const char	*page;		/* its manual page, if that is not rmq-tools-NAME */
+	const char	*about;
+} topics[] = {
+	{ "tutorial", NULL, "the six RabbitMQ tutorials" },
+	{ "recipes", "rmq-tools-cookbook", "backlogs, dead letters, backups, logs, CI" },
+	{ "guarantees", NULL, "how messages can be lost or repeated" },
+	{ "conventions", "rmq-tools", "values, output formats, exit statuses" },
+	{ "configuration", NULL, "URLs, passwords, TLS, permissions" },
+	{ "filters", NULL, "selecting and transforming messages" },
+	{ "formats", "rmq-tools-envelope", "JSON envelopes, headers, stored files" },
+	{ "follow", NULL, "shipping a log file" },
+	{ "workers", NULL, "retries, order, batches" },
+	{ "resident", NULL, "long-lived job handlers" },
+	{ "deployment", "rmq-worker", "workers under systemd and Kubernetes" },
+	{ "install", NULL, "packages and source builds" },
+	{ "upgrading", NULL, "changes since earlier releases" },
+	{ "amqp-tools", NULL, "translating amqp-publish and amqp-consume" },
+	{ "performance", NULL, "measured speed and memory" },
+	{ "design", NULL, "reasons for design decisions" },
+};
+
+/* Commands of other tools. */
+static const struct {
+	const char	*word, *ours;
+} hints[] = {
+	{ "publish", "'rmq send'" },
+	{ "consume", "'rmq receive' to print messages, or 'rmq worker' to run a command for each" },
+	{ "get", "'rmq receive -c 1'" },
+	{ "peek", "'rmq receive --peek'" },
+	{ "ls", "'rmq queue list' or 'rmq exchange list'" },
+	{ "list", "'rmq queue list' or 'rmq exchange list'" },
+	{ "purge", "'rmq queue purge'" },
+};
+
+enum { PROGRAMS = sizeof programs / sizeof *programs, TOPICS = sizeof topics / sizeof *topics, LINE = 80 };
 
 const char *
 catalog_find(const char *word)
@@ -48,20 +85,38 @@ catalog_find(const char *word)
 	return NULL;
 }
 
-bool
-catalog_suggest(const char *word, char *text, size_t size)
+const char *
+catalog_page(const char *word)
 {
-	const char *names[PROGRAMS];
-
-	for (size_t i = 0; i < PROGRAMS; i++)
-		names[i] = programs[i].name;
-	return spelling_near(word, names, PROGRAMS, text, size);
+	for (size_t i = 0; i < TOPICS; i++)
+		if (topics[i].page != NULL && strcmp(word, topics[i].name) == 0)
+			return topics[i].page;
+	return word;
 }
 
 const char *
-catalog_overview(void)
+catalog_hint(const char *word)
 {
-	static char text[PROGRAMS * LINE];
+	for (size_t i = 0; i < sizeof hints / sizeof *hints; i++)
+		if (strcmp(word, hints[i].word) == 0)
+			return hints[i].ours;
+	return NULL;
+}
+
+bool
+catalog_suggest(const char *word, bool with_topics, char *text, size_t size)
+{
+	const char *names[PROGRAMS + TOPICS];
+
+	for (size_t i = 0; i < PROGRAMS + TOPICS; i++)
+		names[i] = i < PROGRAMS ? programs[i].name : topics[i - PROGRAMS].name;
+	return spelling_near(word, names, PROGRAMS + (with_topics ? TOPICS : 0), text, size);
+}
+
+const char *
+catalog_overview(bool with_topics)
+{
+	static char text[(PROGRAMS + TOPICS) * LINE];
 
 	strlcpy(text, "RabbitMQ from the shell\n", sizeof text);
 	for (const struct program *p = programs; p < programs + PROGRAMS; p++) {
@@ -70,15 +125,26 @@ catalog_overview(void)
 		if (p->task != NULL)
 			snprintf(text + len, sizeof text - len, "\n%-12s%-14s%s", p->task, p->name, p->about);
 	}
+	for (const struct topic *t = topics; with_topics && t < topics + TOPICS; t++) {
+		size_t len = strlen(text);
+
+		snprintf(text + len, sizeof text - len, "%s%-14s%s", t == topics ? "\n\nHelp topics " : "\n            ",
+		    t->name, t->about);
+	}
 	return text;
 }
 
 const char *
-catalog_completions(void)
+catalog_completions(bool with_topics)
 {
-	static char text[PROGRAMS * LINE];
+	static char text[(PROGRAMS + TOPICS) * LINE];
 
-	strlcpy(text, "help\topen a manual page\n", sizeof text);
+	strlcpy(text, with_topics ? "" : "help\topen a manual page\n", sizeof text);
+	for (const struct topic *t = topics; with_topics && t < topics + TOPICS; t++) {
+		size_t len = strlen(text);
+
+		snprintf(text + len, sizeof text - len, "%s\t%s\n", t->name, t->about);
+	}
 	for (const struct program *p = programs; p < programs + PROGRAMS; p++) {
 		size_t len = strlen(text);
 

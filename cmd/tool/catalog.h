@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* catalog - the list of programs and their aliases, for rmq(1) */
+/* catalog - the programs, their aliases and the help topics, for rmq(1) */
 #ifndef CATALOG_H
 #define CATALOG_H
 
@@ -9,11 +9,14 @@
 /* Returns the name of a program or alias, in which the word may have "_" for "-"; or NULL. */
 const char *catalog_find(const char *word);
 
+const char *catalog_page(const char *word);	/* the manual page of a topic, or else the word */
+const char *catalog_hint(const char *word);	/* what to use instead of another tool's command, or NULL */
+
 /* Writes the names that an unknown word resembles; false if there is none. */
-bool	catalog_suggest(const char *word, char *text, size_t size);
+bool	catalog_suggest(const char *word, bool with_topics, char *text, size_t size);
 
 /* The texts for .about and .commands of struct tool. */
-const char *catalog_overview(void);
-const char *catalog_completions(void);
+const char *catalog_overview(bool with_topics);
+const char *catalog_completions(bool with_topics);
 
 #endif

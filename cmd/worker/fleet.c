@@ -22,6 +22,7 @@ enum { FIRST_PAUSE = 1000, LONGEST_PAUSE = 5 * 60 * 1000, MOST_COMMANDS = 100 };
 static const char *name;
 
 const struct opt opt_fleet[] = {
+	{ .help = "Remote control" },
 	{ 0, "fleet", "NAME", request_fleet, &name, "let the program fleet list, pause and drain this worker" },
 	{ 0 }
 };

@@ -13,6 +13,7 @@ enum { BATCH_WAIT_MS = 1000 };
 struct turns_options turns_options;
 
 const struct opt opt_turns[] = {
+	{ .help = "Scheduling" },
 	{ 0, "once", "FILE", opt_string, &turns_options.once,
 	    "write down what succeeded in FILE, and run none of it again" },
 	{ 0, "batch", "N[,SECS]", set_batch, &turns_options.batch,

@@ -91,6 +91,7 @@ completes() { # SHELL
 		send_--file=zeb zebra.txt
 		rmq_fle fleet
 		rmq_help_fle fleet
+		rmq_help_reci recipes
 		rmq_queue_pur purge
 		rmq_queue_stat_--js --json
 		rmq_emit-log-topic_--chec --checkpoint=

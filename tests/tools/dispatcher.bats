@@ -42,10 +42,40 @@ install_copy() {
 		Testing     expect        test which messages a command publishes
 	END
 	grep -q 'PROGRAM \[argument' list
-	rmq help | diff list -
 	rmq --help | diff list -
 	run -0 rmq --help=complete
 	[[ ${output//$'\t'/ } == 'help open a manual page'*'new-task alias of work-publish'* ]]
+}
+
+@test "rmq help lists, completes and opens every page of docs/ by its file's name" {
+	mkdir fake
+	printf '#!/bin/sh\necho "$1"\n' >fake/man
+	chmod +x fake/man
+	for file in "$tests"/../docs/*.md; do
+		topic=$(basename "$file" .md)
+		rmq help | grep -q "^.\{12\}$topic "
+		rmq help --help=complete | grep -q "^$topic"$'\t'
+		grep -q "Generated from docs/$topic.md" "$(PATH=$PWD/fake:$PATH rmq help "$topic")"
+	done
+	[[ $(PATH=$PWD/fake:$PATH rmq help cookbook) == */rmq-tools-cookbook.7 ]]
+	run -64 rmq help recipies
+	[[ $output == *'did you mean recipes?'* ]]
+}
+
+@test "other tools' commands get a hint" {
+	for row in "publish:'rmq send'" "get:'rmq receive -c 1'" "peek:'rmq receive --peek'" "purge:'rmq queue purge'" \
+		"consume:'rmq receive' to print messages, or 'rmq worker' to run a command for each" \
+		"ls:'rmq queue list' or 'rmq exchange list'"; do
+		run -64 rmq "${row%%:*}"
+		[ "$output" = "rmq: there is no program '${row%%:*}'; use ${row#*:} (see rmq --help)" ]
+	done
+}
+
+@test "an option group has its own heading" {
+	under() { receive --help=all | sed -n "/^$1:/,/^\$/p" | grep -oE '^ +(-., )?--[a-z-]+' | sed 's/.*--//' | xargs; }
+	[ "$(under 'Quorum queues')" = delivery-limit ]
+	[[ $(under Peeking) == 'peek count-by'* && $(under Streams) == offset* ]]
+	receive --help | grep -q -e --filter
 }
 
 @test "every program and alias of the build runs through rmq" {
