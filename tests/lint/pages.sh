@@ -39,7 +39,11 @@ check_groff() {
 check_options() {
 	options_of_page "$1" > "$tmp/page"
 	options_of_program "$2" > "$tmp/program"
-	diff "$tmp/page" "$tmp/program" > "$tmp/diff" && return
+	# Shared options are listed on the pages that this one links to.
+	sed -n '/^### Shared options/,/<!-- end/p' "docs/reference/$(basename "$2").md" | grep -oE '[a-z./-]+\.md' |
+		while read -r linked; do grep '^| `-' "docs/reference/$linked" | cut -d '|' -f 2; done |
+		grep -oE -- '--[a-z-]+' | sort -u | comm -12 - "$tmp/program" | sort -u - "$tmp/page" > "$tmp/listed"
+	diff "$tmp/listed" "$tmp/program" > "$tmp/diff" && return
 	echo "$1 (<) and $2 (>) differ in" >&2
 	grep '^[<>]' "$tmp/diff" >&2
 	bad=1
