@@ -48,6 +48,13 @@ need_control() { # CONTROL...
 	done
 }
 
+# The programs are not dumpable, so reading their memory takes CAP_SYS_PTRACE (bit 19), which root in a container lacks.
+need_ptrace() {
+	local capabilities
+	capabilities=$(sed -n 's/^CapEff:[[:space:]]*//p' /proc/self/status 2>/dev/null)
+	[ $((0x${capabilities:-0} >> 19 & 1)) -eq 1 ] || skip "needs CAP_SYS_PTRACE"
+}
+
 # Wait until a command succeeds, at most so many seconds, but a minute at least: a busy machine is slow.
 await() { # SECS COMMAND...
 	local secs=$(($1 > 60 ? $1 : 60))

@@ -18,7 +18,9 @@ jobs:
   debian:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    container: ${{ matrix.image }}
+    container:
+      image: ${{ matrix.image }}
+      options: --cap-add SYS_PTRACE # some tests trace the programs, which are not dumpable
     strategy:
       fail-fast: false
       matrix:

@@ -112,7 +112,7 @@ kill_broker() { # TYPE
 # has seven bytes, and tags count them.
 @test "nothing is acknowledged before it is synced" {
 	command -v strace >/dev/null || skip "no strace"
-	[ "$(id -u)" -eq 0 ] || skip "only root may look into the programs"
+	need_ptrace
 	local synced=0 written=0 acked=0 acks=0 call
 	declare_queue order '{"x-queue-type": "classic"}'
 	seq 100000 100999 | send -q order -l

@@ -73,7 +73,7 @@ receive_lines() { # COUNTER N OPTION...
 
 @test "OpenSSL is mapped when an amqps address asks for it" {
 	need_strace
-	[ "$(id -u)" -eq 0 ] || skip "only root may look into the programs"
+	need_ptrace
 	run strace -f -qq -e trace=open,openat,openat2 -o "$BATS_TEST_TMPDIR/opened" \
 		send -W 2 -u "amqps://${AMQP_URL#*://}" hello
 	[ "$status" -ne 0 ]
@@ -122,7 +122,7 @@ receive_lines() { # COUNTER N OPTION...
 @test "contexts cost one open that fails, and nothing beside a URL" {
 	local opened=$BATS_TEST_TMPDIR/opened
 	need_strace
-	[ "$(id -u)" -eq 0 ] || skip "only root may look into the programs"
+	need_ptrace
 	export XDG_CONFIG_HOME=$BATS_TEST_TMPDIR
 	strace -f -qq -o "$opened" env -u AMQP_URL send --connect-timeout 1ms hello || true
 	[ "$(grep -c rmq-tools/config "$opened")" -eq 1 ]
