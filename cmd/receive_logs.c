@@ -36,7 +36,7 @@ static int		 type = FANOUT, match = -1;
 static const struct opt options[] = {
 	{ .help = "Exchange" },
 	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange (default: logs, or TYPE_logs)", .common = true },
-	{ 0, "type", "TYPE", set_type, NULL, "exchange type, or a plugin's (default: the program name's, or fanout)",
+	{ 0, "type", "TYPE", set_type, NULL, "exchange type, or a plugin's",
 	    .choices = types, .common = true },
 	{ 0, "match", "HOW", opt_choice, &match, "which headers must match (default: all)", .choices = matches },
 	{ 'q', "queue", "NAME", name_set, &queue, "durable queue, kept while nobody receives",

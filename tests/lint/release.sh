@@ -15,7 +15,7 @@ stand_in() { # FILE WORDS
 # shellcheck disable=SC2016 # for the stand-ins
 {
 	stand_in dist 'cd "$1" && echo a > a.tar.gz && echo b > b.spdx.json && echo old > SHA256SUMS'
-	stand_in package 'echo "$1" > "$2/c.deb"'
+	stand_in package '[ "$1 $2" = "deb static" ] && echo "$1" > "$3/c.deb" && echo "$2" > "$3/d.tar.gz"'
 	stand_in gh 'echo "$@"'
 }
 PATH=$tmp/scripts:$PATH
@@ -23,7 +23,7 @@ PATH=$tmp/scripts:$PATH
 "$tmp/scripts/release" make v1.2.3 && (cd "$tmp/dist" && sha256sum --quiet -c SHA256SUMS) || exit 1
 said=$("$tmp/scripts/release" publish v1.2.3) || exit 1
 case $(wc -l < "$tmp/dist/SHA256SUMS"):$said in
-"3:release create v1.2.3 --verify-tag "*/SHA256SUMS*a.tar.gz*b.spdx.json*c.deb) ;;
+"4:release create v1.2.3 --verify-tag "*/SHA256SUMS*a.tar.gz*b.spdx.json*c.deb*d.tar.gz) ;;
 *) echo "release: $said" >&2; exit 1 ;;
 esac
 "$tmp/scripts/release" make v1.2.4 2> "$tmp/said"
