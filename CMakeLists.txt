@@ -54,6 +54,7 @@ add_room(cmd order connect loop message tool)
 add_room(cmd management connect loop message tool)
 add_room(cmd queue management order loop message tool)
 add_room(cmd exchange management order message tool)
+add_room(cmd sandbox management connect loop tool)
 add_room(cmd match process settle message tool)
 add_room(cmd expect match process output connect loop message tool)
 add_room(cmd worker/job process output settle message tool)
@@ -67,7 +68,7 @@ target_compile_definitions(cmd_tool PRIVATE
   PROGRAM_PREFIX="${PROGRAM_PREFIX}" PROGRAM_VERSION="${PROJECT_VERSION}")
 add_library(engines INTERFACE) # all of cmd/ but the programs
 target_link_libraries(engines INTERFACE cmd_publish cmd_consume cmd_rpc cmd_move cmd_queue cmd_exchange cmd_spool
-  cmd_expect cmd_fleet cmd_worker)
+  cmd_expect cmd_sandbox cmd_fleet cmd_worker)
 
 add_tool(send ROOM publish)
 add_tool(receive ROOM consume)
@@ -81,6 +82,7 @@ add_tool(exchange ROOM exchange)
 add_tool(spool ROOM spool)
 add_tool(rpc-call ROOM rpc ALIASES rpc-client)
 add_tool(expect ROOM expect)
+add_tool(sandbox ROOM sandbox)
 add_tool(fleet ROOM fleet)
 
 include(cmake/dispatcher.cmake)

@@ -1,9 +1,9 @@
-# The management plugin's HTTP API, for `queue list` and `exchange list`.
+# The management plugin's HTTP API, for the listings, `sandbox` and unacknowledged counts.
 #
-# Only libcurl's headers are used here.  The library and its many dependencies are loaded when a listing needs
+# Only libcurl's headers are used here.  The library and its many dependencies are loaded when a request needs
 # them, since linking them would multiply the start time of every other command.
 
-option(MANAGEMENT "List queues and exchanges, if libcurl is found" ON)
+option(MANAGEMENT "Use the management API, if libcurl is found" ON)
 if(APPLE)
   set(soname libcurl.4.dylib)
 else()
@@ -17,5 +17,5 @@ if(MANAGEMENT AND LIBCURL_FOUND AND NOT STATIC)
   target_include_directories(cmd_management SYSTEM PRIVATE ${LIBCURL_INCLUDE_DIRS})
   target_link_libraries(cmd_management PRIVATE ${CMAKE_DL_LIBS})
 else()
-  message(STATUS "without libcurl: no `queue list` and no `exchange list`")
+  message(STATUS "without libcurl: no `queue list`, `exchange list` or `sandbox`")
 endif()

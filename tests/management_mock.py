@@ -8,6 +8,7 @@ Prints its port, then each request's path and Authorization header. The path's f
 With a directory of certificates it speaks TLS and requires a client certificate.
 """
 
+import collections
 import http.server
 import json
 import socketserver
@@ -46,6 +47,21 @@ def reply(behaviour, number, requests, login, totals):
 
 class Handler(http.server.BaseHTTPRequestHandler):
     requests = 0
+    writes = collections.Counter()
+
+    def do_PUT(self):
+        """Below /fail-N-STATUS, the Nth write gets that status."""
+        behaviour = self.path.split("/")[1]
+        _, number, status = behaviour.split("-")
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        Handler.writes[behaviour] += 1
+        print(self.command, self.path, flush=True)
+        fails = Handler.writes[behaviour] == int(number)
+        self.send_response(int(status) if fails else 204)
+        self.end_headers()
+        self.wfile.write(b'{"reason": "as asked"}' if fails else b"")
+
+    do_DELETE = do_PUT
 
     def do_GET(self):
         url = urllib.parse.urlsplit(self.path)

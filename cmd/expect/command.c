@@ -4,83 +4,28 @@
 #include <sys/wait.h>
 
 #include <signal.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "connect/connect.h"
-#include "connect/urls.h"
+#include "connect/export.h"
 #include "expect/command.h"
 #include "loop/loop.h"
 #include "tool/tool.h"
 
 enum { TERM_MS = 5000 };	/* to end when it is asked to */
 
-extern char **environ;
-
-static char **
-copy_environment(void)
-{
-	size_t n = 0;
-	char **copy;
-
-	while (environ[n] != NULL)
-		n++;
-	copy = calloc(n + 2, sizeof *copy);	/* with room for AMQP_URL */
-	for (size_t i = 0; i < n && copy != NULL; i++)
-		if ((copy[i] = strdup(environ[i])) == NULL)
-			return NULL;
-	return copy;
-}
-
 void
 command_prepare(struct command *c, char **argv)
 {
-	if (*argv == NULL)
-		return;
-	c->argv = argv;
-	if ((c->env = copy_environment()) == NULL)
-		tool_fail(EX_OSERR, "cannot run %s: out of memory", *argv);
+	if (*argv != NULL)
+		c->argv = argv;
 }
 
-/* Its place in the environment, or the NULL at the end. */
-static char **
-find_variable(char **env, const char *name)
-{
-	size_t len = strlen(name);
-
-	while (*env != NULL && (strncmp(*env, name, len) != 0 || (*env)[len] != '='))
-		env++;
-	return env;
-}
-
-/* A NULL value means that there was no memory for it. */
-static void
-set_variable(struct command *c, const char *name, const char *value, bool add)
-{
-	char **variable = find_variable(c->env, name);
-
-	if (*variable == NULL && !add)
-		return;
-	free(*variable);
-	if (value == NULL || asprintf(variable, "%s=%s", name, value) == -1)
-		tool_fail(EX_OSERR, "cannot run %s: out of memory", *c->argv);
-}
-
-/* Sets AMQP_URL, and replaces the variables that would still lead the command, or this login, to another broker. */
 void
 command_set_broker(struct command *c, const struct rmq_config *config)
 {
-	const char *management = connect_management_url();
-	char *url;
-
-	if (c->argv == NULL)
-		return;
-	url = urls_format(config->uris, config->nuris);
-	for (const char *const *name = urls_variables; *name != NULL; name++)
-		set_variable(c, *name, url, name == urls_variables);
-	set_variable(c, urls_management_variable, management != NULL ? management : "", false);
-	free(url);
+	if (c->argv != NULL)
+		c->env = export_environment(config);
 }
 
 static int
@@ -160,7 +105,5 @@ command_end(struct command *c)
 void
 command_free(struct command *c)
 {
-	for (char **var = c->env; var != NULL && *var != NULL; var++)
-		free(*var);
-	free(c->env);
+	export_free(c->env);
 }

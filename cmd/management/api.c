@@ -18,10 +18,11 @@
 #include "tool/tool.h"
 
 enum { BACKOFF_MS = 500, MIN_TIMEOUT_MS = 1000, MAX_TIMEOUT_MS = 86400 * 1000, DEFAULT_RETRY_MS = 60 * 1000 };
-enum { HTTP_OK = 200, HTTP_UNAUTHORIZED = 401, HTTP_FORBIDDEN = 403, HTTP_NOT_FOUND = 404 };
-enum { HTTP_REQUEST_TIMEOUT = 408, HTTP_TOO_MANY_REQUESTS = 429 };
+enum { WRITE_TIMEOUT_MS = 60 * 1000 };	/* a virtual host starts or stops on every node */
 
 static const char not_the_api[] = "the reply is not from RabbitMQ's management API; check --management-url";
+
+const char api_no_vhost[] = "";
 
 static struct {
 	struct rmq_config config;
@@ -32,11 +33,19 @@ static struct {
 } api;
 
 void
-api_open(int64_t deadline)
+api_open_with(const struct rmq_config *config, int64_t deadline)
 {
-	api.config = connect_config(NULL);
+	api.config = *config;
 	api.endpoints = endpoint_list(&api.config, connect_management_url(), &api.count);
 	api.deadline = deadline;
+}
+
+void
+api_open(int64_t deadline)
+{
+	const struct rmq_config config = connect_config(NULL);
+
+	api_open_with(&config, deadline);
 }
 
 static _Noreturn void
@@ -80,16 +89,20 @@ api_is_own_row(const char *resource, const json_t *row)
 }
 
 static void
-explain(long status, const json_t *reply, struct rmq_error *e)
+explain(const struct api_request *r, long status, const char *reason, struct rmq_error *e)
 {
-	const char *reason = text_member(reply, "reason"), *vhost = current_vhost();
+	const char *vhost = current_vhost(), *colon = *reason != '\0' ? ": " : "";
+	bool refused = status == HTTP_UNAUTHORIZED || status == HTTP_FORBIDDEN, own_vhost = r->vhost == NULL;
 
-	if (strstr(reason, "Not management user") != NULL)
-		rmq_fail(e, RMQ_DENIED, 0, "the user lacks the 'management' tag (see rabbitmqctl set_user_tags)");
-	else if (status == HTTP_UNAUTHORIZED || status == HTTP_FORBIDDEN)
+	if (strstr(reason, "Not management user") != NULL || strstr(reason, "Not administrator user") != NULL)
+		rmq_fail(e, RMQ_DENIED, 0, "the user lacks the '%s' tag (see rabbitmqctl set_user_tags)",
+		    own_vhost ? "management" : "administrator");
+	else if (refused && own_vhost)
 		rmq_fail(e, RMQ_DENIED, 0, "login or access to virtual host '%s' refused (HTTP %ld%s%s)", vhost, status,
-		    *reason != '\0' ? ": " : "", reason);
-	else if (status == HTTP_NOT_FOUND && *reason != '\0')
+		    colon, reason);
+	else if (refused)
+		rmq_fail(e, RMQ_DENIED, 0, "login refused (HTTP %ld%s%s)", status, colon, reason);
+	else if (status == HTTP_NOT_FOUND && *reason != '\0' && own_vhost)
 		rmq_fail(e, RMQ_DENIED, 0, "there is no virtual host '%s', or %s", vhost,
 		    api_vhost_has_slash() ? "a proxy decodes the %2F in its name" : "the URL's path is wrong");
 	else if (status == HTTP_TOO_MANY_REQUESTS)
@@ -97,9 +110,10 @@ explain(long status, const json_t *reply, struct rmq_error *e)
 	else if (status / 100 == 3)
 		rmq_fail(e, RMQ_PROTOCOL, 0, "redirects are not followed; give the final address to --management-url");
 	else if (status / 100 == 5 || status == HTTP_REQUEST_TIMEOUT)
-		rmq_fail(e, RMQ_UNAVAILABLE, 0, "the server reports an error (HTTP %ld)", status);
+		rmq_fail(e, RMQ_UNAVAILABLE, 0, "the server reports an error (HTTP %ld%s%s)", status, colon, reason);
 	else
 		rmq_fail(e, RMQ_PROTOCOL, 0, "%s (HTTP %ld)", *reason != '\0' ? reason : not_the_api, status);
+	e->code = *reason != '\0' ? (int)status : 0;
 }
 
 /* A request that starts just before the deadline may still finish. */
@@ -111,60 +125,84 @@ timeout_ms(void)
 	return left < MIN_TIMEOUT_MS ? MIN_TIMEOUT_MS : left > MAX_TIMEOUT_MS ? MAX_TIMEOUT_MS : left;
 }
 
+static bool
+is_read(const struct api_request *r)
+{
+	return strcmp(r->method, "GET") == 0;
+}
+
 /* Only the OAuth 2 backend takes a token as a bearer token; others want it as the password. */
 static bool
-send_request(const struct endpoint *endpoint, const char *url, struct http_response *response, struct rmq_error *e)
+send_request(const struct api_request *r, const char *url, struct http_response *response, struct rmq_error *e)
 {
+	const struct endpoint *endpoint = &api.endpoints[api.current];
 	int64_t connect_ms = loop_earlier(timeout_ms(), api.config.first_limit > 0 ? api.config.first_limit : -1);
 	struct http_request request = {
+		.method = r->method,
+		.body = r->body,
 		.url = url,
 		.connect_to = endpoint->connect_to,
 		.broker = endpoint->broker,
 		.bearer = token_end(endpoint->broker->password) >= 0,
 		.connect_timeout_ms = connect_ms / (int64_t)api.count + 1,
-		.timeout_ms = timeout_ms(),
+		.timeout_ms = is_read(r) ? timeout_ms() : WRITE_TIMEOUT_MS,
 	};
 
-	if (!http_get(&request, response, e))
+	if (!http_send(&request, response, e))
 		return false;
 	if (!request.bearer || response->status != HTTP_UNAUTHORIZED)
 		return true;
 	request.bearer = false;
-	return http_get(&request, response, e);
+	return http_send(&request, response, e);
 }
 
+/* A web server that answers everything with 200 must not pass for having done a write. */
 static json_t *
-parse_reply(const struct http_response *response, struct rmq_error *e)
+parse_reply(const struct api_request *r, const struct http_response *response, struct rmq_error *e)
 {
 	json_t *reply = json_loadb(response->body.data, response->body.len, JSON_ALLOW_NUL, NULL);
+	long status = response->status;
 
-	if (response->status == HTTP_OK && reply != NULL)
+	if (is_read(r) ? status == HTTP_OK && reply != NULL : status == HTTP_CREATED || status == HTTP_NO_CONTENT)
 		return reply;
 	if (strcmp(text_member(reply, "error"), "page_out_of_range") != 0)
-		explain(response->status, reply, e);
+		explain(r, status, text_member(reply, "reason"), e);
 	json_decref(reply);
 	return NULL;
 }
 
-static json_t *
-get_from(const struct endpoint *endpoint, const char *resource, const char *query, struct rmq_error *e)
+static char *
+make_url(const struct api_request *r)
 {
-	struct http_response response;
+	const char *const segments[] = { r->vhost != NULL ? r->vhost : current_vhost(), r->user, NULL };
 	struct text url;
+
+	fprintf(text_open(&url), "%s/api/%s", api.endpoints[api.current].url, r->resource);
+	for (const char *const *segment = segments; *segment != NULL && *segment != api_no_vhost; segment++) {
+		putc('/', url.out);
+		urls_put_encoded(url.out, *segment);
+	}
+	if (r->query != NULL)
+		fprintf(url.out, "?%s", r->query);
+	return text_close(&url);
+}
+
+static json_t *
+ask_current(const struct api_request *r, struct rmq_error *e)
+{
+	const struct endpoint *endpoint = &api.endpoints[api.current];
+	struct http_response response;
+	char *url = make_url(r);
 	bool ok;
 
 	*e = (struct rmq_error){ 0 };
-	fprintf(text_open(&url), "%s/api/%s/", endpoint->url, resource);
-	urls_put_encoded(url.out, endpoint->broker->vhost);
-	fprintf(url.out, "?%s", query);
-	text_close(&url);
 	if (connect_verbose)
-		tool_warn("GET %s%s", endpoint->label, url.data + strlen(endpoint->url));
-	ok = send_request(endpoint, url.data, &response, e);
+		tool_warn("%s %s%s", r->method, endpoint->label, url + strlen(endpoint->url));
+	ok = send_request(r, url, &response, e);
 	if (ok && response.status == HTTP_UNAUTHORIZED && api.has_answered && renewal_refresh())
-		ok = send_request(endpoint, url.data, &response, e);
-	free(url.data);
-	return ok ? parse_reply(&response, e) : NULL;
+		ok = send_request(r, url, &response, e);
+	free(url);
+	return ok ? parse_reply(r, &response, e) : NULL;
 }
 
 static bool
@@ -174,10 +212,10 @@ is_temporary(const struct rmq_error *e)
 }
 
 static json_t *
-get_from_any(const char *resource, const char *query, struct rmq_error *e)
+ask_any(const struct api_request *r, struct rmq_error *e)
 {
 	for (size_t tried = 1;; tried++) {
-		json_t *reply = get_from(&api.endpoints[api.current], resource, query, e);
+		json_t *reply = ask_current(r, e);
 
 		if (!is_temporary(e) || tried == api.count)
 			return reply;
@@ -197,23 +235,42 @@ retry_deadline(void)
 }
 
 json_t *
-api_get(const char *resource, const char *query)
+api_send(const struct api_request *request, struct rmq_error *error)
 {
-	int64_t deadline = retry_deadline();
-	struct rmq_error e;
+	int64_t deadline = request->no_retry ? 0 : retry_deadline();
 
 	for (bool warned = false;; warned = true) {
-		json_t *reply = get_from_any(resource, query, &e);
+		json_t *reply = ask_any(request, error);
 
-		if (e.status == RMQ_OK) {
-			api.has_answered = true;
+		api.has_answered = api.has_answered || error->status == RMQ_OK;
+		if (!is_temporary(error) || (deadline >= 0 && rmq_now() + BACKOFF_MS >= deadline))
 			return reply;
-		}
-		if (!is_temporary(&e) || (deadline >= 0 && rmq_now() + BACKOFF_MS >= deadline))
-			fail(resource, e.status, e.text);
 		if (!warned)
-			tool_warn("cannot list %s at %s: %s; trying again", resource, api.endpoints[api.current].label,
-			    e.text);
-		poll(NULL, 0, BACKOFF_MS);
+			tool_warn("cannot %s at %s: %s; trying again", request->action,
+			    api.endpoints[api.current].label, error->text);
+		if (poll(NULL, 0, BACKOFF_MS) == -1)
+			return NULL;
 	}
+}
+
+int
+api_report(const struct api_request *request, const struct rmq_error *error)
+{
+	tool_warn("cannot %s at %s: %s", request->action, api.endpoints[api.current].label, error->text);
+	return status_of(error->status);
+}
+
+json_t *
+api_get(const char *resource, const char *query)
+{
+	char action[32];
+	const struct api_request request = { .method = "GET", .resource = resource, .query = query, .action = action };
+	struct rmq_error e;
+	json_t *reply;
+
+	snprintf(action, sizeof action, "list %s", resource);
+	reply = api_send(&request, &e);
+	if (e.status != RMQ_OK)
+		fail(resource, e.status, e.text);
+	return reply;
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * api - read-only requests to the management plugin, about the virtual host of the connection options
+ * api - requests to the management plugin
  * https://www.rabbitmq.com/docs/http-api-reference
  *
  * Each of the broker's hosts is tried.  An unavailable API is retried at first for the time of --wait or
- * --connect-timeout, and once it has answered for that of --retry-time.  Any other failure ends the program.
+ * --connect-timeout, and once it has answered for that of --retry-time.  A caught signal ends the retries.
  */
 #ifndef API_H
 #define API_H
@@ -13,10 +13,33 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include <rmq.h>
+
+enum {
+	HTTP_OK = 200, HTTP_CREATED = 201, HTTP_NO_CONTENT = 204, HTTP_BAD_REQUEST = 400, HTTP_UNAUTHORIZED = 401,
+	HTTP_FORBIDDEN = 403, HTTP_NOT_FOUND = 404, HTTP_REQUEST_TIMEOUT = 408, HTTP_TOO_MANY_REQUESTS = 429
+};
+
+/* METHOD /api/RESOURCE[/VHOST[/USER]][?QUERY], which must be safe to repeat. */
+struct api_request {
+	const char	*method, *resource;
+	const char	*vhost;		/* NULL: that of the connection options; any other needs an administrator */
+	const char	*user, *query, *body;	/* optional */
+	const char	*action;	/* for messages: "list queues" */
+	bool		 no_retry;
+};
+
+extern const char api_no_vhost[];	/* as .vhost: the path has none */
+
 /* `deadline' is in the time of rmq_now(); without one (negative) each request has 10 s. */
 void	 api_open(int64_t deadline);
+void	 api_open_with(const struct rmq_config *config, int64_t deadline);	/* after connect_config() */
 
-/* GET /api/RESOURCE/VHOST?QUERY.  Returns NULL for a page past the end. */
+/* Returns the reply's body, if any.  The error's code is the HTTP status if the API itself refused, else 0. */
+json_t	*api_send(const struct api_request *request, struct rmq_error *error);
+int	 api_report(const struct api_request *request, const struct rmq_error *error);	/* returns the exit status */
+
+/* GET /api/RESOURCE/VHOST?QUERY.  Returns NULL for a page past the end; a failure ends the program. */
 json_t	*api_get(const char *resource, const char *query);
 
 /*

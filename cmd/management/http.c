@@ -12,7 +12,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 enum { MAX_BODY = 64 * 1024 * 1024 };
 
@@ -73,15 +72,15 @@ receive(char *data, size_t size, size_t count, void *error)
 static int
 find_proxy(CURL *unused, curl_infotype type, char *text, size_t len, void *context)
 {
-	char line[64], name[sizeof proxy_variable];
+	char line[64];
 
 	(void)unused;
 	(void)context;
 	if (type != CURLINFO_TEXT)
 		return 0;
 	snprintf(line, sizeof line, "%.*s", (int)len, text);
-	if (sscanf(line, "Uses proxy env variable %15s", name) == 1 && strcasecmp(name, "no_proxy") != 0)
-		strlcpy(proxy_variable, name, sizeof proxy_variable);
+	if (strstr(line, "Uses proxy env variable") == line && strcasestr(line, "no_proxy ==") == NULL)
+		sscanf(line, "%*s %*s %*s %*s %15s", proxy_variable);
 	return 0;
 }
 
@@ -96,6 +95,19 @@ set_route(struct curl_slist *connect_to)
 		curl.setopt(handle, CURLOPT_DEBUGFUNCTION, find_proxy);
 		curl.setopt(handle, CURLOPT_VERBOSE, 1L);
 	}
+}
+
+static void
+set_method(const struct http_request *r)
+{
+	static char header[] = "Content-Type: application/json";
+	static struct curl_slist json_type = { header, NULL };
+
+	curl.setopt(handle, CURLOPT_CUSTOMREQUEST, r->method);
+	if (r->body == NULL)
+		return;
+	curl.setopt(handle, CURLOPT_POSTFIELDS, r->body);
+	curl.setopt(handle, CURLOPT_HTTPHEADER, &json_type);
 }
 
 static void
@@ -169,15 +181,10 @@ classify(CURLcode code)
 static bool
 is_cut_handshake(CURLcode code, const char *details)
 {
-	static const char *const signs[] = {
-		"SSL_ERROR_SYSCALL", "unexpected eof", "error:00000000", "reset by peer", "Broken pipe",
-		"non-properly terminated", "pull function",
-	};
-
-	for (size_t i = 0; code == CURLE_SSL_CONNECT_ERROR && i < sizeof signs / sizeof *signs; i++)
-		if (strstr(details, signs[i]) != NULL)
-			return true;
-	return false;
+	return code == CURLE_SSL_CONNECT_ERROR && (strstr(details, "SSL_ERROR_SYSCALL") != NULL ||
+	    strstr(details, "unexpected eof") != NULL || strstr(details, "error:00000000") != NULL ||
+	    strstr(details, "reset by peer") != NULL || strstr(details, "Broken pipe") != NULL ||
+	    strstr(details, "non-properly terminated") != NULL || strstr(details, "pull function") != NULL);
 }
 
 static const char *
@@ -209,7 +216,7 @@ explain(CURLcode code, const char *details, struct rmq_error *error)
 }
 
 bool
-http_get(const struct http_request *request, struct http_response *response, struct rmq_error *error)
+http_send(const struct http_request *request, struct http_response *response, struct rmq_error *error)
 {
 	struct curl_slist connect_to = { (char *)request->connect_to, NULL };
 	char details[CURL_ERROR_SIZE] = "";
@@ -226,6 +233,7 @@ http_get(const struct http_request *request, struct http_response *response, str
 	curl.setopt(handle, CURLOPT_WRITEDATA, error);
 	curl.setopt(handle, CURLOPT_ERRORBUFFER, details);
 	set_route(&connect_to);
+	set_method(request);
 	set_login(request);
 	set_tls(request->broker);
 	code = curl.perform(handle);
@@ -238,7 +246,7 @@ http_get(const struct http_request *request, struct http_response *response, str
 #define NOT_BUILT "this build was made without it"
 
 bool
-http_get(const struct http_request *request, struct http_response *response, struct rmq_error *error)
+http_send(const struct http_request *request, struct http_response *response, struct rmq_error *error)
 {
 	(void)request;
 	(void)response;

@@ -12,7 +12,7 @@ void *
 text_check(void *allocation)
 {
 	if (allocation == NULL)
-		tool_fail(EX_OSERR, "cannot make the list: out of memory");
+		tool_fail(EX_OSERR, "cannot continue: out of memory");
 	return allocation;
 }
 

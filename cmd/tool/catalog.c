@@ -25,6 +25,7 @@ static const struct program {
 	{ "", "move", "move, retry or discard messages" },
 	{ "", "spool", "send messages saved during an outage" },
 	{ "Testing", "expect", "test which messages a command publishes" },
+	{ "", "sandbox", "run a command in a temporary virtual host" },
 	{ NULL, "emit-log-direct", "emit-log" },
 	{ NULL, "emit-log-topic", "emit-log" },
 	{ NULL, "emit-log-headers", "emit-log" },

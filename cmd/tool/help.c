@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "tool/help.h"
+#include "tool/installed.h"
 
 /* Those of all programs; rmq-tools(7) has what they mean in full. */
 static const char statuses[] = "\nExit status:\n"
@@ -98,6 +99,6 @@ help_brief(const struct self *self)
 		printf("\n");
 	opt_brief(self->tool->brief != NULL ? self->tool->brief : self->groups, stdout);
 	print_examples(self);
-	printf("\n--help=all lists all options; %s%s tells the rest\n",
-	    through_rmq ? "rmq help " : "man " PROGRAM_PREFIX, self->tool->name);
+	printf("\n--help=all lists all options; %s%s%s tells the rest\n", through_rmq ? "rmq help " : "man ",
+	    through_rmq ? "" : installed_prefix(self->tool->name), self->tool->name);
 }

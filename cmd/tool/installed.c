@@ -23,10 +23,17 @@ bin_directory(const char *argv0)
 	return self;
 }
 
+/* As PREFIXED_NAMES in cmake/tool.cmake. */
+const char *
+installed_prefix(const char *name)
+{
+	return *PROGRAM_PREFIX == '\0' && strcmp(name, "sandbox") == 0 ? "amqp-" : PROGRAM_PREFIX;
+}
+
 const char *
 installed_program(const char *argv0, const char *name)
 {
-	snprintf(path, sizeof path, "%s/" PROGRAM_PREFIX "%s", bin_directory(argv0), name);
+	snprintf(path, sizeof path, "%s/%s%s", bin_directory(argv0), installed_prefix(name), name);
 	return path;
 }
 
@@ -50,7 +57,7 @@ const char *
 installed_page(const char *argv0, const char *name)
 {
 	const char *bin = bin_directory(argv0);
-	const char *program = PROGRAM_PREFIX, *topic = "rmq-tools-";
+	const char *program = installed_prefix(name), *topic = "rmq-tools-";
 
 	if (strncmp(name, "rmq", 3) == 0)
 		program = topic = "";

@@ -8,6 +8,9 @@
 #ifndef INSTALLED_H
 #define INSTALLED_H
 
+/* Returns what the installation puts before a program's name. */
+const char *installed_prefix(const char *name);
+
 /* Returns the path of a program, named without the installation's prefix.  argv0 is used where /proc is missing. */
 const char *installed_program(const char *argv0, const char *name);
 

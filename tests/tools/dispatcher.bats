@@ -24,7 +24,7 @@ install_copy() {
 
 @test "rmq lists the programs by task" {
 	rmq >list
-	diff - <(sed -n 2,16p list) <<-'END'
+	diff - <(sed -n 2,17p list) <<-'END'
 		RabbitMQ from the shell
 
 		Messages    send          put messages into a queue
@@ -40,6 +40,7 @@ install_copy() {
 		            move          move, retry or discard messages
 		            spool         send messages saved during an outage
 		Testing     expect        test which messages a command publishes
+		            sandbox       run a command in a temporary virtual host
 	END
 	grep -q 'PROGRAM \[argument' list
 	rmq --help | diff list -
@@ -81,6 +82,7 @@ install_copy() {
 @test "every program and alias of the build runs through rmq" {
 	for program in "$bin"/*; do
 		name=${program##*/}
+		[ "$name" != amqp-sandbox ] || name=sandbox
 		[ "$name" = rmq ] || [ "$(rmq "${name#"$prefix"}" --version)" = "$("$program" --version)" ]
 	done
 }

@@ -16,6 +16,10 @@ root=$(cd "$(dirname "$BATS_TEST_FILENAME")/../.." && pwd)
 setup_file() {
 	new_vhost
 	export BROKER_URL=$AMQP_URL QUEUE=orders
+	if "$broker" can management; then
+		AMQP_MANAGEMENT_URL=$("$broker" management-url)
+		export AMQP_MANAGEMENT_URL no_proxy='*'
+	fi
 	exchange declare orders topic
 }
 
@@ -66,7 +70,8 @@ make_files() {
 			'{"id": 17, "total": 42}' >/dev/null
 	END
 	printf '#!/bin/sh\ngrep -q total\n' >check-order
-	chmod +x resize job fib place-order check-order
+	printf '#!/bin/sh\nsend -q orders 17 && receive -q orders -c 1\n' >run-tests
+	chmod +x run-tests resize job fib place-order check-order
 }
 
 # --- where examples are ---------------------------------------------------------------------------
@@ -265,7 +270,7 @@ walk() { # PAGE
 @test "README.md, without files and without the short names that packages omit" {
 	local name
 	mkdir empty shadow
-	for name in send receive worker move queue exchange spool expect fleet; do
+	for name in send receive worker move queue exchange spool expect sandbox fleet; do
 		ln -s "$(type -P false)" "shadow/$name"
 	done
 	alone env -C empty PATH="$PWD/shadow:$PATH" /usr/bin/python3 "$tests/session.py" "$root/README.md"
@@ -278,7 +283,7 @@ walk() { # PAGE
 # Every program under every name, as far as it has examples of its own.
 help_lines() {
 	local name
-	for name in send receive work-publish worker rpc-serve move queue exchange spool expect fleet rpc-call \
+	for name in send receive work-publish worker rpc-serve move queue exchange spool expect sandbox fleet rpc-call \
 		{emit,receive}-log{,s}{,-direct,-topic,-headers}; do
 		command -v "$name" >/dev/null || continue
 		"$name" -h | sed -n '/^examples:/,/^$/s/^  //p'

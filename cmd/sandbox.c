@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+/* sandbox - run a command in a temporary virtual host */
+
+#include "connect/connect.h"
+#include "sandbox/sandbox.h"
+#include "tool/tool.h"
+
+static struct sandbox sandbox = { .prune_age_ms = -1 };
+
+static const struct opt options[] = {
+	{ .help = "Cleanup" },
+	{ 0, "keep", NULL, opt_flag, &sandbox.keep, "keep the virtual host and print its name", .common = true },
+	{ 0, "prune", "AGE", opt_seconds, &sandbox.prune_age_ms,
+	    "first delete sandboxes older than AGE, such as 6h; the command is then optional",
+	    .min = 1, .max = INT64_MAX / 2, .common = true },
+	{ 0 }
+};
+
+static const struct tool tool = {
+	.name = "sandbox",
+	.about = "run a command in a temporary virtual host",
+	.operands = "[--] command [argument ...]",
+	.runs_operands = true,
+	.groups = { options, opt_connect },
+	.examples = { "@ -- ./run-tests" },
+};
+
+int
+main(int argc, char *argv[])
+{
+	tool_start(&tool, &argc, &argv);
+	if (argc == 0 && (sandbox.prune_age_ms < 0 || sandbox.keep))
+		tool_usage("needs a command to run, as in: %s -- ./run-tests", tool_name());
+	sandbox.command = argv;
+	return tool_end(sandbox_run(&sandbox));
+}

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: MIT */
+/* See sandbox.h. */
+
+#include <stdlib.h>
+
+#include "connect/connect.h"
+#include "connect/export.h"
+#include "connect/reach.h"
+#include "loop/loop.h"
+#include "loop/status.h"
+#include "management/api.h"
+#include "management/text.h"
+#include "sandbox/child.h"
+#include "sandbox/sandbox.h"
+#include "sandbox/vhost.h"
+#include "tool/tool.h"
+
+enum { DEFAULT_WAIT_MS = 60 * 1000, VHOST_NOT_ALLOWED = 530 };
+
+/*
+ * A broker opens its AMQP port after its plugins have started, so an API that is absent then is not worth waiting for.
+ * The URL's own virtual host is never used, and need not be accessible.
+ */
+static void
+await_broker(struct rmq_config config)
+{
+	struct rmq *mq;
+
+	if (config.first_limit == 0)
+		config.first_limit = DEFAULT_WAIT_MS;
+	reach_always_warn();
+	mq = connect_open(&config);
+	if (loop_await(mq, RMQ_READY))
+		loop_goodbye(mq);
+	else if (rmq_error(mq)->code != VHOST_NOT_ALLOWED)
+		tool_fail(status_of(rmq_error(mq)->status), "%s", rmq_error(mq)->text);
+	rmq_free(mq);
+}
+
+static int
+run_in(char *vhost, char **command, struct rmq_config config)
+{
+	struct rmq_uri *uris = text_check(calloc(config.nuris, sizeof *uris));
+	char **env;
+	int status;
+
+	for (size_t i = 0; i < config.nuris; i++) {
+		uris[i] = config.uris[i];
+		uris[i].vhost = vhost;
+	}
+	config.uris = uris;
+	env = export_environment(&config);
+	status = child_run(command, env);
+	export_free(env);
+	free(uris);
+	return status;
+}
+
+static int
+create_and_run(const struct sandbox *sandbox, const struct rmq_config *config)
+{
+	char name[VHOST_NAME_SIZE];
+	int status, deleted;
+
+	if ((status = vhost_create(name)) != EX_OK)
+		return status;
+	if ((status = vhost_grant(name, config)) == EX_OK)
+		status = run_in(name, sandbox->command, *config);
+	if (sandbox->keep) {
+		tool_warn("kept virtual host '%s'", name);
+		return status;
+	}
+	deleted = vhost_delete(name);
+	return status != EX_OK ? status : deleted;
+}
+
+int
+sandbox_run(const struct sandbox *sandbox)
+{
+	const struct rmq_config config = connect_config("sandbox");
+	bool has_command = *sandbox->command != NULL;
+	int status = EX_OK;
+
+	api_open_with(&config, -1);
+	await_broker(config);
+	if (sandbox->prune_age_ms >= 0)
+		status = vhost_prune(sandbox->prune_age_ms);
+	if (!has_command)
+		return status;
+	child_catch_signals();
+	status = create_and_run(sandbox, &config);
+	child_repeat_signal();
+	return status;
+}

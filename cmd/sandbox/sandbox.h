@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MIT */
+/* sandbox - waits for the broker, creates a virtual host, runs a command there, and deletes the virtual host */
+#ifndef SANDBOX_H
+#define SANDBOX_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct sandbox {
+	char	**command;	/* ends with NULL; may be empty */
+	bool	  keep;
+	int64_t	  prune_age_ms;	/* negative: do not prune */
+};
+
+int	sandbox_run(const struct sandbox *sandbox);	/* returns the exit status */
+
+#endif
