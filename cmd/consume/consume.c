@@ -309,7 +309,7 @@ reader_may_go(const struct receiver *r)
 static void
 wait_for_more(struct receiver *r)
 {
-	struct rmq *const sessions[] = { rmq_failed(r->mq) ? NULL : r->mq, r->back.outbox.mq };
+	struct rmq *const sessions[] = { rmq_failed(r->mq) ? NULL : r->mq, outbox_session(r->back.outbox) };
 	int64_t deadline = loop_earlier(output_deadline(&r->out), receiver_deadline(r)), count = limit_options.count;
 	struct pollfd fds[2];
 

@@ -220,7 +220,7 @@ wait_for_more(struct mover *m)
 	struct pollfd fds[2];
 	int64_t deadline = loop_earlier(move_deadline(m), intake_prepare(m, &fds[1]));
 	struct rmq *const sessions[] = { m->from, m->to->state == TARGET_FAILED ? NULL : m->to->session,
-	    m->back.outbox.mq };
+	    outbox_session(m->back.outbox) };
 
 	progress_tell(&(struct progress_state){
 	    .counts = { { m->moved, m->to->verb }, { m->count, "in flight" } }, .at = m->moved, .size = m->size });

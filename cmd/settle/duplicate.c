@@ -31,19 +31,19 @@ duplicate_bytes(struct rmq_delivery *d)
 }
 
 bool
-duplicate_publish(struct outbox *o, struct rmq *consumes, const struct rmq_delivery *d, const char *queue,
-    uint64_t cookie, struct rmq_error *e)
+duplicate_submit(struct outbox *o, struct rmq *consumes, const struct rmq_delivery *d, const char *queue,
+    struct outbox_message **handle, void *owner, struct rmq_error *e)
 {
-	const struct republish how = { .origin = d, .queue = queue, .user = rmq_user(o->mq), .keep_deaths = true };
+	const struct republish how = { .origin = d, .queue = queue, .user = rmq_user(consumes), .keep_deaths = true };
 	struct rmq_properties p;
 	struct rmq_table *headers;
 	bool published;
 
 	if (!rmq_decode_properties(consumes, d, &p, e) || (headers = republish_prepare(&p, &how, e)) == NULL)
 		return false;
-	published = rmq_publish(o->mq, &(struct rmq_message){
+	published = outbox_submit(o, &(struct rmq_message){
 	    .exchange = rmq_bytes(""), .routing_key = rmq_bytes(queue), .properties = &p, .body = d->body,
-	    .mandatory = true, .cookie = cookie }, e);
+	    .mandatory = true }, handle, owner, e);
 	rmq_table_free(headers);
 	return published;
 }

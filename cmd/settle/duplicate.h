@@ -14,8 +14,8 @@
 
 /* Gives it bytes of its own, for longer than they are borrowed: a block to be freed; NULL: no memory. */
 char	*duplicate_bytes(struct rmq_delivery *);
-/* On the outbox's connection.  False: it cannot be published, and the error says why. */
-bool	duplicate_publish(struct outbox *, struct rmq *consumes, const struct rmq_delivery *, const char *queue,
-	    uint64_t cookie, struct rmq_error *);
+/* As outbox_submit(). */
+bool	duplicate_submit(struct outbox *o, struct rmq *consumes, const struct rmq_delivery *d, const char *queue,
+	    struct outbox_message **handle, void *owner, struct rmq_error *e);
 
 #endif

@@ -22,7 +22,7 @@ struct giveback_item {
 	bool			 leaves;	/* it is on its way back */
 	int64_t			 try_at;	/* a copy, not before; 0: as soon as there is room */
 	int64_t			 until;		/* 0: for as long as it takes */
-	struct outbox_message	 outgoing;
+	struct outbox_message	*outgoing;
 	char			*bytes;		/* of the delivery */
 };
 
@@ -31,7 +31,7 @@ giveback_begin(struct giveback *g, const struct rmq_config *config, struct rmq *
 {
 	*g = (struct giveback){ .mq = mq };
 	TAILQ_INIT(&g->items);
-	outbox_prepare(&g->outbox, config, "messages on their way back");
+	g->outbox = outbox_new(config, "messages on their way back");
 }
 
 static struct giveback_item *
@@ -78,7 +78,7 @@ static void
 forget(struct giveback *g, struct giveback_item *i)
 {
 	g->leaving -= i->leaves;
-	outbox_forget(&i->outgoing);
+	outbox_cancel(i->outgoing);
 	TAILQ_REMOVE(&g->items, i, next);
 	free(i->bytes);
 	free(i);
@@ -251,10 +251,7 @@ send_copy(struct giveback *g, struct giveback_item *i, int64_t now)
 	if (now < i->try_at)
 		return;
 	i->try_at = 0;
-	if (!outbox_has_room(&g->outbox))
-		return;
-	outbox_address(&g->outbox, &i->outgoing);
-	if (!duplicate_publish(&g->outbox, g->mq, &i->delivery, i->queue, i->outgoing.cookie, &e))
+	if (outbox_ready(g->outbox) && !duplicate_submit(g->outbox, g->mq, &i->delivery, i->queue, &i->outgoing, i, &e))
 		give_up(g, i, e.text);
 }
 
@@ -267,63 +264,42 @@ arrived(struct giveback *g, struct giveback_item *i)
 }
 
 static void
-check_outcome(struct giveback *g, struct giveback_item *i, int64_t now)
+handle(struct giveback *g, const struct outbox_event *e, int64_t now)
 {
-	switch (outbox_outcome(&g->outbox, &i->outgoing)) {
-	case OUTBOX_UNDER_WAY:
-		break;
-	case OUTBOX_ARRIVED:
+	struct giveback_item *i = e->owner, *following;
+
+	g->unable |= e->type == OUTBOX_FAILED;
+	if (e->type == OUTBOX_CONFIRMED)
 		arrived(g, i);
-		break;
-	case OUTBOX_NOT_TAKEN:
-		outbox_forget(&i->outgoing);
-		i->try_at = now + PAUSE;
-		break;
-	case OUTBOX_NO_QUEUE:
+	else if (e->type == OUTBOX_UNROUTABLE)
 		give_up(g, i, "there is no such queue");
-		break;
-	case OUTBOX_REFUSED:
-		give_up(g, i, g->outbox.refused);
-		break;
-	}
-}
-
-static void
-check_error(struct giveback *g)
-{
-	const struct rmq_error *error = outbox_error(&g->outbox);
-	struct giveback_item *i, *following;
-
-	if (error == NULL)
-		return;
-	g->unable = true;
-	TAILQ_FOREACH_SAFE(i, &g->items, next, following)
-		if (i->leaves)
-			give_up(g, i, error->text);
-	outbox_free(&g->outbox);
+	else if (e->type == OUTBOX_REFUSED)
+		give_up(g, i, e->error->text);
+	else if (i != NULL)
+		i->try_at = now + PAUSE;
+	else if (e->type == OUTBOX_FAILED)
+		TAILQ_FOREACH_SAFE(i, &g->items, next, following)
+			if (i->leaves)
+				give_up(g, i, e->error->text);
 }
 
 static void
 run_item(struct giveback *g, struct giveback_item *i, int64_t now)
 {
-	bool known = i->outgoing.cookie != 0 &&
-	    outbox_outcome(&g->outbox, &i->outgoing) != OUTBOX_UNDER_WAY;
-
-	if (i->until != 0 && now >= i->until && !known)
+	if (i->until != 0 && now >= i->until)
 		give_up(g, i, "the broker has not confirmed it in time");
-	else if (i->outgoing.cookie != 0)
-		check_outcome(g, i, now);
-	else
+	else if (i->outgoing == NULL)
 		send_copy(g, i, now);
 }
 
 void
 giveback_run(struct giveback *g, int64_t now)
 {
+	struct outbox_event e;
 	struct giveback_item *i, *following;
 
-	outbox_run(&g->outbox);
-	check_error(g);
+	while (outbox_next(g->outbox, &e))
+		handle(g, &e, now);
 	if (g->leaving > 0)	/* there may be thousands that do not */
 		TAILQ_FOREACH_SAFE(i, &g->items, next, following)
 			if (i->leaves)
@@ -340,7 +316,7 @@ giveback_deadline(const struct giveback *g)
 	if (g->leaving == 0)
 		return -1;
 	TAILQ_FOREACH(i, &g->items, next) {
-		if (i->leaves && i->outgoing.cookie == 0 && i->try_at != 0 && (when < 0 || i->try_at < when))
+		if (i->leaves && i->outgoing == NULL && i->try_at != 0 && (when < 0 || i->try_at < when))
 			when = i->try_at;
 		if (i->leaves && i->until != 0 && (when < 0 || i->until < when))
 			when = i->until;
@@ -354,8 +330,7 @@ giveback_lost(struct giveback *g)
 {
 	forget_up_to(g, UINT64_MAX);
 	g->last = g->rest = 0;
-	if (g->outbox.mq != NULL && rmq_counts(g->outbox.mq).unsettled > 0)
-		outbox_free(&g->outbox);
+	outbox_close(g->outbox);
 }
 
 void
@@ -393,5 +368,5 @@ void
 giveback_free(struct giveback *g)
 {
 	forget_up_to(g, UINT64_MAX);
-	outbox_free(&g->outbox);
+	outbox_free(g->outbox);
 }

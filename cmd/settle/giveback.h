@@ -40,7 +40,7 @@ struct giveback_item;
 
 struct giveback {
 	struct rmq	*mq;		/* it consumes */
-	struct outbox	 outbox;
+	struct outbox	*outbox;
 	TAILQ_HEAD(giveback_items, giveback_item) items;	/* what is worn, in the order of the tags */
 	size_t		 leaving;	/* of these: on their way back */
 	uint64_t	 last;		/* tag of the last delivery that is not worn, 0: none on this connection */

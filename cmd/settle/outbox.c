@@ -1,144 +1,205 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * Publishing beside a consumer, and what became of that.
- */
-#include <stdio.h>
+/* See settle/outbox.h. */
+#include <sys/queue.h>
+
+#include <stdlib.h>
 
 #include "connect/connect.h"
+#include "loop/link.h"
 #include "settle/outbox.h"
 #include "tool/tool.h"
 
-enum { NACK_LIMIT = 10000 };	/* ms: the task has other plans then */
+enum { NACK_LIMIT_MS = 10000 };
 
-void
-outbox_prepare(struct outbox *o, const struct rmq_config *config, const char *many)
+struct outbox_message {
+	TAILQ_ENTRY(outbox_message) next;
+	struct outbox		*outbox;
+	struct outbox_message	**handle;
+	void			*owner;
+	uint64_t		 cookie;
+};
+
+struct outbox {
+	struct rmq_config config;
+	const char	*contents;
+	struct rmq	*mq;		/* NULL while closed */
+	struct link	 link;
+	TAILQ_HEAD(, outbox_message) in_flight;	/* in the order of their cookies */
+	uint64_t	 last_cookie;
+	uint64_t	 aborted_through;	/* the last cookie of earlier sessions */
+	bool		 closing, closed, disconnected;
+	struct rmq_error error;
+};
+
+static void *
+allocate(size_t size)
 {
-	o->config = *config;
+	void *p = malloc(size);
+
+	if (p == NULL)
+		tool_fail(EX_OSERR, "cannot publish a message: out of memory");
+	return p;
+}
+
+struct outbox *
+outbox_new(const struct rmq_config *config, const char *contents)
+{
+	struct outbox *o = allocate(sizeof *o);
+
+	*o = (struct outbox){ .config = *config, .contents = contents };
 	o->config.first_limit = o->config.retry_limit = -1;
-	o->config.nack_limit = NACK_LIMIT;
 	o->config.confirm = true;
-	o->many = many;
+	if (o->config.nack_limit == 0)
+		o->config.nack_limit = NACK_LIMIT_MS;
+	TAILQ_INIT(&o->in_flight);
+	return o;
+}
+
+struct rmq *
+outbox_connect(struct outbox *o)
+{
+	if (o->mq == NULL)
+		o->mq = connect_open(&o->config);
+	return o->mq;
+}
+
+bool
+outbox_ready(struct outbox *o)
+{
+	return rmq_can_publish(outbox_connect(o)) && outbox_connected(o);
+}
+
+bool
+outbox_submit(struct outbox *o, const struct rmq_message *message, struct outbox_message **handle, void *owner,
+    struct rmq_error *error)
+{
+	struct rmq_message numbered = *message;
+	struct outbox_message *m;
+
+	numbered.cookie = ++o->last_cookie;
+	if (!rmq_publish(outbox_connect(o), &numbered, error))
+		return false;
+	*handle = m = allocate(sizeof *m);
+	*m = (struct outbox_message){ .outbox = o, .handle = handle, .owner = owner, .cookie = numbered.cookie };
+	TAILQ_INSERT_TAIL(&o->in_flight, m, next);
+	return true;
 }
 
 void
-outbox_open(struct outbox *o)
+outbox_cancel(struct outbox_message *m)
 {
+	if (m == NULL)
+		return;
+	TAILQ_REMOVE(&m->outbox->in_flight, m, next);
+	*m->handle = NULL;
+	free(m);
+}
+
+void
+outbox_reset(struct outbox *o)
+{
+	rmq_free(o->mq);
+	o->mq = NULL;
 	o->link = (struct link){ 0 };
-	o->closing = false;
-	o->mq = connect_open(&o->config);
+	o->aborted_through = o->last_cookie;
+	o->closing = o->closed = o->disconnected = false;
 }
 
-static struct outbox_message *
-message_of(const struct outbox *o, uint64_t cookie)
-{
-	struct outbox_message *l;
-
-	LIST_FOREACH(l, &o->messages, next)
-		if (l->cookie == cookie)
-			return l;
-	return NULL;
-}
-
-static void
-mark(struct outbox *o, uint64_t cookie, enum outbox_outcome failure)
-{
-	struct outbox_message *l = message_of(o, cookie);
-
-	if (l != NULL)
-		l->failure = failure;
-}
-
-/* True: the session has ended. */
+/* Returns false if the message was cancelled. */
 static bool
-handle(struct outbox *o, const struct rmq_event *e)
+take_outcome(struct outbox *o, uint64_t cookie, enum outbox_event_type type, struct outbox_event *event)
+{
+	struct outbox_message *m;
+
+	TAILQ_FOREACH(m, &o->in_flight, next)
+		if (m->cookie == cookie) {
+			*event = (struct outbox_event){ .type = type, .owner = m->owner, .error = &o->error };
+			outbox_cancel(m);
+			return true;
+		}
+	return false;
+}
+
+/* Returns true if the session's event is the failure of a message. */
+static bool
+handle(struct outbox *o, const struct rmq_event *e, struct outbox_event *event)
 {
 	const char *words = link_event(&o->link, e);
 
 	switch (e->type) {
-	case RMQ_LOST:
-		o->lost = true;
-		break;
 	case RMQ_RETURNED:
-		mark(o, e->cookie, OUTBOX_NO_QUEUE);
-		break;
+		return take_outcome(o, e->cookie, OUTBOX_UNROUTABLE, event);
 	case RMQ_NACKED:
-		if (e->given_up)
-			mark(o, e->cookie, OUTBOX_NOT_TAKEN);
-		break;
+		return e->given_up && take_outcome(o, e->cookie, OUTBOX_NACKED, event);
 	case RMQ_REFUSED:
-		mark(o, e->cookie, OUTBOX_REFUSED);
-		snprintf(o->refused, sizeof o->refused, "%.*s", RMQ_TEXT(e->text));
-		break;
+		o->error = (struct rmq_error){ 0 };
+		rmq_fail(&o->error, RMQ_BAD_RECORD, e->code, "%.*s", RMQ_TEXT(e->text));
+		return take_outcome(o, e->cookie, OUTBOX_REFUSED, event);
 	case RMQ_BLOCKED:
-		tool_warn("%s; %s are held", words, o->many);
-		break;
-	case RMQ_CLOSED:
-		return true;
+		tool_warn("%s; %s are held", words, o->contents);
+		return false;
 	default:
-		break;
+		o->disconnected |= e->type == RMQ_LOST;
+		o->closed |= e->type == RMQ_CLOSED;
+		return false;
 	}
-	return false;
 }
 
-void
-outbox_run(struct outbox *o)
+static bool
+next_session_event(struct outbox *o, struct outbox_event *event)
 {
+	bool failed = rmq_failed(o->mq), expected = o->closing, disconnected = o->disconnected;
+
+	o->disconnected = false;
+	if (failed)
+		o->error = *rmq_error(o->mq);
+	if (failed || o->closed)
+		outbox_reset(o);
+	*event = (struct outbox_event){ .type = failed ? OUTBOX_FAILED : OUTBOX_DISCONNECTED, .error = &o->error };
+	return !expected && (failed || disconnected);
+}
+
+/* settled_through means "confirmed" only for cookies of this session, and only once all failures have been read. */
+bool
+outbox_next(struct outbox *o, struct outbox_event *event)
+{
+	const struct outbox_message *oldest;
 	struct rmq_event e;
-	bool ended = false;
 
-	o->lost = false;
-	while (o->mq != NULL && rmq_next(o->mq, &e))
-		ended = handle(o, &e) || ended;
-	if (o->mq != NULL && (ended || (o->closing && rmq_failed(o->mq))))
-		outbox_free(o);
+	if (o == NULL)
+		return false;
+	if ((oldest = TAILQ_FIRST(&o->in_flight)) != NULL && oldest->cookie <= o->aborted_through)
+		return take_outcome(o, oldest->cookie, OUTBOX_ABORTED, event);
+	if (o->mq == NULL)
+		return false;
+	while (rmq_next(o->mq, &e))
+		if (handle(o, &e, event))
+			return true;
+	if (oldest != NULL && oldest->cookie <= rmq_counts(o->mq).settled_through)
+		return take_outcome(o, oldest->cookie, OUTBOX_CONFIRMED, event);
+	return next_session_event(o, event);
 }
 
-const struct rmq_error *
-outbox_error(const struct outbox *o)
+struct rmq *
+outbox_session(const struct outbox *o)
 {
-	return o->mq != NULL && !o->closing && rmq_failed(o->mq) ? rmq_error(o->mq) : NULL;
+	return o != NULL ? o->mq : NULL;
 }
 
 bool
-outbox_has_room(struct outbox *o)
+outbox_connected(const struct outbox *o)
 {
-	if (o->mq == NULL)
-		outbox_open(o);
-	return o->link.up && !o->closing && rmq_can_publish(o->mq);
+	return o != NULL && o->link.up && !o->closing;
 }
 
 void
-outbox_address(struct outbox *o, struct outbox_message *l)
+outbox_close(struct outbox *o)
 {
-	outbox_forget(l);
-	l->cookie = ++o->cookie;
-	LIST_INSERT_HEAD(&o->messages, l, next);
-}
-
-enum outbox_outcome
-outbox_outcome(const struct outbox *o, const struct outbox_message *l)
-{
-	if (l->failure != OUTBOX_UNDER_WAY)
-		return l->failure;
-	return o->mq != NULL && l->cookie <= rmq_counts(o->mq).settled_through ? OUTBOX_ARRIVED : OUTBOX_UNDER_WAY;
-}
-
-void
-outbox_forget(struct outbox_message *l)
-{
-	if (l->cookie != 0)
-		LIST_REMOVE(l, next);
-	*l = (struct outbox_message){ .cookie = 0 };
-}
-
-void
-outbox_leave(struct outbox *o)
-{
-	if (o->mq == NULL)
+	if (outbox_session(o) == NULL)
 		return;
 	o->closing = true;
 	if (rmq_counts(o->mq).unsettled > 0)
-		outbox_free(o);
+		outbox_reset(o);
 	else
 		rmq_close(o->mq);
 }
@@ -146,7 +207,12 @@ outbox_leave(struct outbox *o)
 void
 outbox_free(struct outbox *o)
 {
+	struct outbox_message *m, *following;
+
+	if (o == NULL)
+		return;
+	TAILQ_FOREACH_SAFE(m, &o->in_flight, next, following)
+		outbox_cancel(m);
 	rmq_free(o->mq);
-	o->mq = NULL;
-	o->link.up = o->closing = false;
+	free(o);
 }

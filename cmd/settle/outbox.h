@@ -1,53 +1,59 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * outbox - a second connection of a consumer, on which messages leave
+ * outbox - publishes a consumer's copies and replies, and owns each until its outcome is taken
  *
- * It is apart from the first one because a broker that takes no messages
- * (https://www.rabbitmq.com/docs/alarms) must go on hearing acknowledgements.
- * It is opened when there is something to send, and then stays.  What is known
- * of a message that it carries is part of what the message is about, and is
- * forgotten before that is freed.
+ * It has a connection of its own, so that acknowledgements still flow while the broker blocks publishers
+ * (https://www.rabbitmq.com/docs/alarms).  The connection is opened on demand and then kept.
+ *
+ * Unless it is cancelled, each submitted message gets exactly one outcome from outbox_next().
  */
 #ifndef OUTBOX_H
 #define OUTBOX_H
 
-#include <sys/queue.h>
-
 #include <rmq.h>
 
-#include "loop/link.h"
+struct outbox;
+struct outbox_message;
 
-enum outbox_outcome { OUTBOX_UNDER_WAY, OUTBOX_ARRIVED, OUTBOX_NOT_TAKEN, OUTBOX_NO_QUEUE, OUTBOX_REFUSED };
-
-/* All zero: it is not sent. */
-struct outbox_message {
-	LIST_ENTRY(outbox_message) next;
-	uint64_t	 cookie;	/* of the message; 0: it is not sent */
-	enum outbox_outcome failure;	/* OUTBOX_UNDER_WAY: none was reported */
+enum outbox_event_type {
+	/* The outcome of one message. */
+	OUTBOX_CONFIRMED,
+	OUTBOX_NACKED,		/* until the nack limit: the queue is full or unavailable */
+	OUTBOX_UNROUTABLE,
+	OUTBOX_REFUSED,		/* for good; see the error */
+	OUTBOX_ABORTED,		/* its session has ended, and it may or may not have arrived */
+	/* Events of the session, without an owner. */
+	OUTBOX_DISCONNECTED,	/* messages in flight are sent again, unless outbox_reset() is called */
+	OUTBOX_FAILED		/* see the error; the outbox has been reset */
 };
 
-struct outbox {
-	struct rmq_config	 config;
-	struct rmq		*mq;		/* NULL: not open */
-	LIST_HEAD(, outbox_message) messages;	/* those that were sent and are not forgotten */
-	const char		*many;		/* what these messages are: "replies" */
-	struct link		 link;
-	bool			 closing;
-	bool			 lost;		/* the connection, since outbox_run() */
-	uint64_t		 cookie;	/* of the last message */
-	char			 refused[256];	/* what the broker said of the last one that it refused */
+struct outbox_event {
+	enum outbox_event_type	 type;
+	void			*owner;		/* as submitted */
+	const struct rmq_error	*error;		/* valid until the next outbox_next() */
 };
 
-/* The configuration is that of the worker's first session. */
-void	outbox_prepare(struct outbox *, const struct rmq_config *, const char *many);
-void	outbox_open(struct outbox *);
-void	outbox_run(struct outbox *);		/* takes what the session has to tell */
-const struct rmq_error *outbox_error(const struct outbox *);	/* NULL: nothing is impossible for good */
-bool	outbox_has_room(struct outbox *);
-void	outbox_address(struct outbox *, struct outbox_message *);	/* a new cookie: it is sent now */
-enum outbox_outcome outbox_outcome(const struct outbox *, const struct outbox_message *);
-void	outbox_forget(struct outbox_message *);	/* as if it had not been sent */
-void	outbox_leave(struct outbox *);		/* mq is NULL when it has gone */
-void	outbox_free(struct outbox *);
+/*
+ * The config is the consumer's; its nack_limit defaults to 10 s.  `contents' names the messages in warnings, such as
+ * "replies".  Exits if there is no memory.
+ */
+struct outbox	*outbox_new(const struct rmq_config *config, const char *contents);
+struct rmq	*outbox_connect(struct outbox *o);	/* the session, opened if necessary */
+bool		 outbox_ready(struct outbox *o);	/* connects if necessary; true if a message may be submitted */
+/*
+ * Sets *handle, which must stay in place, and clears it when the outcome is taken or the message is cancelled.
+ * Returns false if the message can never be sent.  Its cookie is ignored.
+ */
+bool		 outbox_submit(struct outbox *o, const struct rmq_message *message, struct outbox_message **handle,
+		    void *owner, struct rmq_error *error);
+void		 outbox_cancel(struct outbox_message *m);	/* it gets no outcome, but may arrive; NULL is fine */
+void		 outbox_reset(struct outbox *o);	/* drops the connection and aborts the messages in flight */
+
+/* These accept a NULL outbox. */
+bool		 outbox_next(struct outbox *o, struct outbox_event *event);	/* call until false at every turn */
+struct rmq	*outbox_session(const struct outbox *o);	/* for loop_wait(); NULL while closed */
+bool		 outbox_connected(const struct outbox *o);	/* and everything is declared */
+void		 outbox_close(struct outbox *o);	/* gracefully if nothing is in flight, else as outbox_reset() */
+void		 outbox_free(struct outbox *o);
 
 #endif

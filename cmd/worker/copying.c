@@ -18,7 +18,6 @@ try_later(struct worker *w, struct task *t, int64_t now)
 		settle_reject(w, t);
 		return;
 	}
-	outbox_forget(&t->outgoing);
 	t->until = now + RETRY_PAUSE;
 }
 
@@ -82,30 +81,21 @@ arrived(struct worker *w, struct task *t)
 }
 
 static void
-check_outcome(struct worker *w, struct task *t, int64_t now)
+take_outcome(struct worker *w, const struct outbox_event *e, int64_t now)
 {
-	enum outbox_outcome outcome = outbox_outcome(&t->queue->copies.outbox, &t->outgoing);
+	struct task *t = e->owner;
 
-	if (!t->owned && outcome != OUTBOX_UNDER_WAY && outcome != OUTBOX_ARRIVED) {
+	if (e->type == OUTBOX_CONFIRMED) {
+		arrived(w, t);
+	} else if (!t->owned) {
 		log_outcome(w, t, "lost");
 		schedule_remove(&w->schedule, t);
-		return;
-	}
-	switch (outcome) {
-	case OUTBOX_UNDER_WAY:
-		break;
-	case OUTBOX_ARRIVED:
-		arrived(w, t);
-		break;
-	case OUTBOX_NOT_TAKEN:
-		not_taken(w, t, now);
-		break;
-	case OUTBOX_NO_QUEUE:
+	} else if (e->type == OUTBOX_UNROUTABLE) {
 		no_queue(w, t, now);
-		break;
-	case OUTBOX_REFUSED:
-		cannot_copy(w, t, t->queue->copies.outbox.refused);
-		break;
+	} else if (e->type == OUTBOX_REFUSED) {
+		cannot_copy(w, t, e->error->text);
+	} else {
+		not_taken(w, t, now);
 	}
 }
 
@@ -119,17 +109,13 @@ send_or_wait(struct worker *w, struct task *t, int64_t now)
 }
 
 static void
-check_session(struct worker *w, struct worker_queue *q)
+session_failed(struct worker *w, struct worker_queue *q, const struct rmq_error *error)
 {
-	const struct rmq_error *error = outbox_error(&q->copies.outbox);
 	struct task *t, *following;
 
-	if (error == NULL)
-		return;
 	tool_warn("cannot move failed messages: %s", error->text);
 	if (error->status != RMQ_DENIED || !copies_retract(&q->copies, error->text))
 		w->obstacle = status_of(error->status);
-	outbox_free(&q->copies.outbox);
 	q->copies.state = COPIES_OFF;
 	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_COPYING, following)
 		if (t->queue == q)
@@ -141,16 +127,18 @@ copying_run(struct worker *w, int64_t now)
 {
 	struct task *t, *following;
 	struct worker_queue *q;
+	struct outbox_event e;
 
 	QUEUES_FOREACH(q, w) {
 		copies_run(&q->copies);
 		delayed_run(&q->copies.delayed, now);
-		check_session(w, q);
+		while (q->copies.state != COPIES_LOOKING && outbox_next(q->copies.outbox, &e))
+			if (e.owner != NULL)
+				take_outcome(w, &e, now);
+			else if (e.type == OUTBOX_FAILED)
+				session_failed(w, q, e.error);
 	}
-	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_COPYING, following) {
-		if (t->outgoing.cookie != 0)
-			check_outcome(w, t, now);
-		else
+	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_COPYING, following)
+		if (t->outgoing == NULL)
 			send_or_wait(w, t, now);
-	}
 }

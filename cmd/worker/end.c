@@ -248,7 +248,7 @@ leave(struct worker *w)
 	if (w->stage < LEAVING) {
 		enter(w, STAGE_IDLE, LEAVE_MS);
 		queues_leave(w);
-		outbox_leave(&w->replies);
+		outbox_close(w->replies);
 	}
 	if (!w->link.up && !rmq_consuming(w->mq))
 		w->stage = stage_after(w->stage, STAGE_CLOSED);
@@ -266,7 +266,7 @@ worker_over(struct worker *w, int64_t now)
 	if (!worker_works(w) && !turns_in_order())
 		settle_nack_waiting(w);
 	leave(w);
-	if (w->stage == GONE && w->replies.mq == NULL && queues_gone(w) && !results_pending(w))
+	if (w->stage == GONE && outbox_session(w->replies) == NULL && queues_gone(w) && !results_pending(w))
 		return true;
 	if (w->stage == WORKING || now < w->stage_end)
 		return false;

@@ -96,7 +96,6 @@ send_copy(struct worker *w, struct task *t, const char *what, int64_t delay)
 	t->failure.delay = delay;
 	schedule_move(&w->schedule, t, TASK_COPYING);
 	t->until = 0;
-	outbox_forget(&t->outgoing);
 }
 
 static bool

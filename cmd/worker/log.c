@@ -111,6 +111,6 @@ log_lost(struct worker *w)
 	struct task *t;
 
 	SCHEDULE_FOREACH(t, &w->schedule)
-		if (t->state == TASK_REPLYING || (t->state == TASK_COPYING && t->outgoing.cookie == 0))
+		if (t->state == TASK_REPLYING || (t->state == TASK_COPYING && t->outgoing == NULL))
 			log_outcome(w, t, "lost");
 }

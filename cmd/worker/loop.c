@@ -253,7 +253,7 @@ worker_begin(struct worker *w, int notify_fd)
 	if (w->sessions == NULL || !schedule_open(&w->schedule, w->nqueues))
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
 	w->began = rmq_now();
-	outbox_prepare(&w->replies, w->config, "replies");
+	w->replies = outbox_new(w->config, "replies");
 	progress_start(progress_beside_output());
 	results_begin(w);
 	log_open(w);
@@ -273,7 +273,7 @@ worker_free(struct worker *w)
 	fleet_end(w);
 	runner_close(w->runner);
 	schedule_close(&w->schedule);
-	outbox_free(&w->replies);
+	outbox_free(w->replies);
 	acks_free(&w->acks);
 	giveback_free(&w->back);
 	rmq_free(w->mq);

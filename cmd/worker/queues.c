@@ -73,10 +73,12 @@ queues_trouble(const struct worker *w)
 {
 	const struct worker_queue *q;
 
-	QUEUES_FOREACH(q, w)
-		if (q->copies.state == COPIES_LOOKING && q->copies.outbox.mq != NULL &&
-		    rmq_trouble(q->copies.outbox.mq)[0] != '\0')
-			return rmq_trouble(q->copies.outbox.mq);
+	QUEUES_FOREACH(q, w) {
+		const struct rmq *mq = outbox_session(q->copies.outbox);
+
+		if (q->copies.state == COPIES_LOOKING && mq != NULL && rmq_trouble(mq)[0] != '\0')
+			return rmq_trouble(mq);
+	}
 	return "";
 }
 
@@ -104,8 +106,8 @@ queues_sessions(const struct worker *w, struct rmq **list)
 	const struct worker_queue *q;
 
 	QUEUES_FOREACH(q, w) {
-		struct rmq *const own[QUEUE_SESSIONS] = { q->copies.outbox.mq, q->copies.delayed.mq,
-		    q->copies.delayed.outbox.mq, q->autodelete.mq };
+		struct rmq *const own[QUEUE_SESSIONS] = { outbox_session(q->copies.outbox), q->copies.delayed.mq,
+		    outbox_session(q->copies.delayed.outbox), q->autodelete.mq };
 
 		for (size_t i = 0; i < QUEUE_SESSIONS; i++)
 			if (own[i] != NULL)
@@ -142,7 +144,7 @@ queues_leave(struct worker *w)
 	struct worker_queue *q;
 
 	QUEUES_FOREACH(q, w) {
-		outbox_leave(&q->copies.outbox);
+		outbox_close(q->copies.outbox);
 		delayed_leave(&q->copies.delayed);
 	}
 }
@@ -153,7 +155,8 @@ queues_gone(const struct worker *w)
 	const struct worker_queue *q;
 
 	QUEUES_FOREACH(q, w)
-		if (q->copies.outbox.mq != NULL || q->copies.delayed.mq != NULL || q->copies.delayed.outbox.mq != NULL)
+		if (outbox_session(q->copies.outbox) != NULL || q->copies.delayed.mq != NULL ||
+		    outbox_session(q->copies.delayed.outbox) != NULL)
 			return false;
 	return true;
 }
@@ -164,7 +167,7 @@ queues_free(struct worker *w)
 	struct worker_queue *q;
 
 	QUEUES_FOREACH(q, w) {
-		outbox_free(&q->copies.outbox);
+		outbox_free(q->copies.outbox);
 		delayed_free(&q->copies.delayed);
 		autodelete_free(&q->autodelete);
 	}

@@ -36,7 +36,7 @@ replies_tutorial_command(void)
 static bool
 is_under_way(const struct task *t)
 {
-	return t->outgoing.cookie != 0;
+	return t->outgoing != NULL;
 }
 
 void
@@ -46,7 +46,6 @@ replies_send(struct worker *w, struct task *t, const char *error)
 		strlcpy(t->reply->error, error, sizeof t->reply->error);
 	schedule_move(&w->schedule, t, TASK_REPLYING);
 	t->until = 0;
-	outbox_forget(&t->outgoing);
 }
 
 /* A command that we ended has not done its work, whatever it says. */
@@ -119,24 +118,45 @@ send_without_body(struct worker *w, struct task *t, const char *why)
 }
 
 static void
-check_outcome(struct worker *w, struct task *t)
+session_failed(struct worker *w, const struct rmq_error *error)
 {
-	switch (outbox_outcome(&w->replies, &t->outgoing)) {
-	case OUTBOX_UNDER_WAY:
-		break;
-	case OUTBOX_ARRIVED:
+	struct task *t, *following;
+
+	tool_warn("cannot send replies: %s", error->text);
+	w->obstacle = status_of(error->status);
+	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_REPLYING, following)
+		settle_nack(w, t);
+}
+
+static void
+handle(struct worker *w, const struct outbox_event *e)
+{
+	struct task *t = e->owner;
+
+	switch (e->type) {
+	case OUTBOX_CONFIRMED:
 		w->told &= ~TOLD_NO_CALLER;
 		done(w, t);
 		break;
-	case OUTBOX_NO_QUEUE:
+	case OUTBOX_UNROUTABLE:
 		no_caller(w, t);
 		break;
-	case OUTBOX_NOT_TAKEN:
+	case OUTBOX_NACKED:
 		give_up(w, t, "the caller's queue does not take it");
 		break;
 	case OUTBOX_REFUSED:
-		tool_warn("%s: the broker refused the reply: %s", task_called(t), w->replies.refused);
-		send_without_body(w, t, w->replies.refused);
+		tool_warn("%s: the broker refused the reply: %s", task_called(t), e->error->text);
+		send_without_body(w, t, e->error->text);
+		break;
+	case OUTBOX_ABORTED:
+		if (++t->reply->losses >= MOST_LOSSES)
+			give_up(w, t, "the connection was lost twice over it");
+		break;
+	case OUTBOX_DISCONNECTED:
+		outbox_reset(w->replies);	/* the session would resend all replies together */
+		break;
+	case OUTBOX_FAILED:
+		session_failed(w, e->error);
 		break;
 	}
 }
@@ -145,12 +165,10 @@ check_outcome(struct worker *w, struct task *t)
 static void
 send_reply(struct worker *w, struct task *t)
 {
-	const struct rmq_bytes text = { t->output.text.len, t->output.text.data };
 	bool has_body = !t->reply->no_body;
 	struct rmq_error error = { 0 };
 
-	outbox_address(&w->replies, &t->outgoing);
-	if (reply_publish(t->reply, w->replies.mq, t->output.file, text, t->outgoing.cookie, &error))
+	if (reply_submit(w->replies, t, &error))
 		return;
 	tool_warn("%s: cannot send the reply: %s", task_called(t), error.text);
 	send_without_body(w, t, error.text);
@@ -172,9 +190,9 @@ send_replies(struct worker *w)
 			suspect = suspect || t->reply->losses > 0;
 		}
 	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_REPLYING, following) {
-		if (t->outgoing.cookie != 0)
+		if (is_under_way(t))
 			continue;
-		if (suspect || (t->reply->losses > 0 && under_way > 0) || !outbox_has_room(&w->replies))
+		if (suspect || (t->reply->losses > 0 && under_way > 0) || !outbox_ready(w->replies))
 			return;
 		suspect = t->reply->losses > 0;
 		under_way++;
@@ -182,49 +200,12 @@ send_replies(struct worker *w)
 	}
 }
 
-/* The session would send them again by itself, all together. */
-static void
-check_loss(struct worker *w)
-{
-	struct task *t, *following;
-
-	if (!w->replies.lost || w->replies.closing)
-		return;
-	outbox_free(&w->replies);
-	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_REPLYING, following) {
-		if (!is_under_way(t))
-			continue;
-		outbox_forget(&t->outgoing);
-		if (++t->reply->losses >= MOST_LOSSES)
-			give_up(w, t, "the connection was lost twice over it");
-	}
-}
-
-static void
-check_error(struct worker *w)
-{
-	const struct rmq_error *error = outbox_error(&w->replies);
-	struct task *t, *following;
-
-	if (error == NULL)
-		return;
-	tool_warn("cannot send replies: %s", error->text);
-	w->obstacle = status_of(error->status);
-	outbox_free(&w->replies);
-	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_REPLYING, following)
-		settle_nack(w, t);
-}
-
 void
 replies_run(struct worker *w)
 {
-	struct task *t, *following;
+	struct outbox_event e;
 
-	outbox_run(&w->replies);
-	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_REPLYING, following)
-		if (is_under_way(t))
-			check_outcome(w, t);
-	check_loss(w);
-	check_error(w);
+	while (outbox_next(w->replies, &e))
+		handle(w, &e);
 	send_replies(w);
 }

@@ -11,6 +11,7 @@
 #include "message/pairs.h"
 #include "message/properties.h"
 #include "tool/tool.h"
+#include "worker/job/tasks.h"
 #include "worker/reply.h"
 
 struct reply_options reply_options;
@@ -75,9 +76,9 @@ read_all(struct rmq_buffer *b, int file, struct rmq_error *e)
 }
 
 static bool
-publish(const struct reply *r, struct rmq *to, struct rmq_bytes body, const struct rmq_table *headers, uint64_t cookie,
-    struct rmq_error *e)
+submit(struct outbox *to, struct task *t, struct rmq_bytes body, const struct rmq_table *headers, struct rmq_error *e)
 {
+	const struct reply *r = t->reply;
 	struct rmq_properties p = *properties_make();
 	const struct rmq_message m = {
 		.exchange = rmq_bytes(""),
@@ -85,7 +86,6 @@ publish(const struct reply *r, struct rmq *to, struct rmq_bytes body, const stru
 		.properties = &p,
 		.body = body,
 		.mandatory = true,
-		.cookie = cookie,
 	};
 
 	if (r->has_id)
@@ -93,13 +93,15 @@ publish(const struct reply *r, struct rmq *to, struct rmq_bytes body, const stru
 	p.content_type = rmq_bytes(reply_options.content_type);
 	p.content_encoding = rmq_bytes(reply_options.content_encoding);
 	p.headers = headers;
-	return rmq_publish(to, &m, e);
+	return outbox_submit(to, &m, &t->outgoing, t, e);
 }
 
 bool
-reply_publish(const struct reply *r, struct rmq *to, int file, struct rmq_bytes text, uint64_t cookie,
-    struct rmq_error *e)
+reply_submit(struct outbox *outbox, struct task *t, struct rmq_error *e)
 {
+	const struct reply *r = t->reply;
+	struct rmq_bytes text = { t->output.text.len, t->output.text.data };
+	int file = t->output.file;
 	const char *error = r->error[0] != '\0' ? r->error : NULL;
 	struct rmq_table *headers = rmq_table_copy(reply_options.headers);
 	struct rmq_buffer body = { 0 };
@@ -111,7 +113,7 @@ reply_publish(const struct reply *r, struct rmq *to, int file, struct rmq_bytes 
 		text.len = 0;
 	good = outcome_set(headers, &r->outcome, error, e) &&
 	    (file == -1 || r->no_body || read_all(&body, file, e)) &&
-	    publish(r, to, file == -1 ? text : (struct rmq_bytes){ body.len, body.data }, headers, cookie, e);
+	    submit(outbox, t, file == -1 ? text : (struct rmq_bytes){ body.len, body.data }, headers, e);
 	rmq_buffer_free(&body);
 	rmq_table_free(headers);
 	return good;

@@ -12,6 +12,7 @@
 #include <rmq.h>
 
 #include "message/outcome.h"
+#include "settle/outbox.h"
 #include "tool/opt.h"
 
 struct task;
@@ -39,8 +40,7 @@ struct reply {
 
 /* What a request says of the reply that it wants; NULL: none, or no memory. */
 struct reply *reply_wanted(const struct rmq_properties *);
-/* False: it can never be sent as it is.  The body is in `file', or is `text' if that is -1. */
-bool	reply_publish(const struct reply *, struct rmq *to, int file, struct rmq_bytes text, uint64_t cookie,
-	    struct rmq_error *);
+/* Submits the task's reply, with its output as the body.  False: it can never be sent as it is. */
+bool	reply_submit(struct outbox *outbox, struct task *t, struct rmq_error *e);
 
 #endif

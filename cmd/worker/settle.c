@@ -198,7 +198,7 @@ settle_nack_untried(struct worker *w)
 static bool
 may_be_given_back(const struct task *t)
 {
-	return t->state == TASK_RESTING || (t->state == TASK_COPYING && t->outgoing.cookie == 0);
+	return t->state == TASK_RESTING || (t->state == TASK_COPYING && t->outgoing == NULL);
 }
 
 void

@@ -42,8 +42,8 @@ wait_for_more(struct worker *w)
 	struct rmq **session = w->sessions;
 
 	*session++ = w->failed ? NULL : w->mq;
-	*session++ = w->replies.mq;
-	*session++ = w->back.outbox.mq;
+	*session++ = outbox_session(w->replies);
+	*session++ = outbox_session(w->back.outbox);
 	session = queues_sessions(w, session);
 	if (w->fleet.mq != NULL)
 		*session++ = w->fleet.mq;

@@ -106,7 +106,7 @@ struct worker {
 	struct policy	 policy;
 	struct breaker	 breaker;
 	struct rate	 rate;		/* of commands that begin */
-	struct outbox	 replies;
+	struct outbox	*replies;
 	struct giveback	 back;
 	struct acks	 acks;
 	struct handover	 handover;	/* --order-by */

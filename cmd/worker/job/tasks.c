@@ -66,7 +66,7 @@ task_release_output(struct task *t)
 void
 task_free(struct task *t)
 {
-	outbox_forget(&t->outgoing);
+	outbox_cancel(t->outgoing);
 	if (t->errors != NULL)
 		pipe_release(t->errors);
 	task_release_output(t);

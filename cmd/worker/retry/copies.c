@@ -21,7 +21,7 @@ off(struct copies *c, const char *why)
 	c->state = COPIES_OFF;
 	if (c->missing[0] == '\0')
 		snprintf(c->missing, sizeof c->missing, "%s", why);
-	outbox_free(&c->outbox);
+	outbox_reset(c->outbox);
 }
 
 bool
@@ -47,7 +47,7 @@ look_for(struct copies *c, int64_t delay)
 
 	if (!copies_target(c, delay, name))
 		return false;
-	rmq_declare_queue(c->outbox.mq, &(struct rmq_queue){ .name = name, .declare = RMQ_FIND });
+	rmq_declare_queue(outbox_connect(c->outbox), &(struct rmq_queue){ .name = name, .declare = RMQ_FIND });
 	return true;
 }
 
@@ -57,7 +57,6 @@ look_for_all(struct copies *c)
 	bool named;
 	int64_t delay;
 
-	outbox_open(&c->outbox);
 	named = look_for(c, POLICY_DEAD);
 	for (size_t i = 0; named && (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
 		named = look_for(c, delay);
@@ -73,7 +72,7 @@ copies_look(struct copies *c, const struct rmq_config *config, const char *queue
 	c->classic = policy_options.retry_type == RETRY_CLASSIC;
 	c->state = COPIES_LOOKING;
 	c->told_at = rmq_now() + (config->first_limit > 0 ? config->first_limit : LONG);
-	outbox_prepare(&c->outbox, config, "failed ones");
+	c->outbox = outbox_new(config, "failed ones");
 	look_for_all(c);
 }
 
@@ -92,12 +91,10 @@ not_found(struct copies *c, const struct rmq_error *error)
 	bool may_be_classic = policy_options.retry_type == RETRY_DEFAULT && !c->classic;
 
 	if (error->status == RMQ_DENIED && !c->classic) {
-		outbox_free(&c->outbox);
 		c->assumed = true;
 		on(c);
 	} else if (may_be_classic && strstr(error->text, ".retry.") != NULL) {
 		snprintf(c->missing, sizeof c->missing, "%s", error->text);
-		outbox_free(&c->outbox);
 		c->classic = true;
 		look_for_all(c);
 	} else
@@ -118,15 +115,17 @@ tell_of_looking(struct copies *c)
 void
 copies_run(struct copies *c)
 {
-	outbox_run(&c->outbox);
+	struct outbox_event e;
+
+	while (c->state == COPIES_LOOKING && outbox_next(c->outbox, &e))
+		if (e.type == OUTBOX_FAILED)
+			not_found(c, e.error);
 	if (c->state != COPIES_LOOKING)
 		return;
-	if (c->outbox.link.up) {
+	if (outbox_connected(c->outbox)) {
 		on(c);
-		outbox_leave(&c->outbox);
-	} else if (outbox_error(&c->outbox) != NULL)
-		not_found(c, outbox_error(&c->outbox));
-	else
+		outbox_close(c->outbox);
+	} else
 		tell_of_looking(c);
 }
 
@@ -180,7 +179,7 @@ set_headers(struct copy *c, const struct task *t, bool failed_before)
 }
 
 static bool
-publish(struct rmq *to, const struct task *t, struct rmq_properties *p, const char *target, struct rmq_error *e)
+submit(struct outbox *to, struct task *t, struct rmq_properties *p, const char *target, struct rmq_error *e)
 {
 	const struct rmq_message message = {
 		.exchange = rmq_bytes(""),
@@ -188,7 +187,6 @@ publish(struct rmq *to, const struct task *t, struct rmq_properties *p, const ch
 		.properties = p,
 		.body = t->delivery.body,
 		.mandatory = true,
-		.cookie = t->outgoing.cookie,
 	};
 
 	p->expiration = (struct rmq_bytes){ 0 };
@@ -196,12 +194,12 @@ publish(struct rmq *to, const struct task *t, struct rmq_properties *p, const ch
 	p->has |= RMQ_HAS_DELIVERY_MODE;
 	if (p->message_id.data == NULL)
 		p->message_id = properties_new_id();
-	return rmq_publish(to, &message, e);
+	return outbox_submit(to, &message, &t->outgoing, t, e);
 }
 
 /* The first session decodes the properties, the copy is published on the second. */
 static bool
-make_copy(const struct copies *c, struct rmq *from, const struct task *t, const char *target, struct rmq_error *e)
+make_copy(const struct copies *c, struct rmq *from, struct task *t, const char *target, struct rmq_error *e)
 {
 	const struct republish how = { .origin = &t->delivery, .queue = c->queue };
 	struct copy copy = { .error = e };
@@ -217,7 +215,7 @@ make_copy(const struct copies *c, struct rmq *from, const struct task *t, const 
 	set_headers(&copy, t, failed_before);
 	if (c->classic && t->failure.delay != POLICY_DEAD)
 		set_number(&copy, DELAYED_DUE, RMQ_INT64, delayed_due(t->failure.delay));
-	published = copy.good && publish(c->outbox.mq, t, &p, target, e);
+	published = copy.good && submit(c->outbox, t, &p, target, e);
 	rmq_table_free(copy.headers);
 	return published;
 }
@@ -227,9 +225,8 @@ copies_send(struct copies *c, struct rmq *from, struct task *t, struct rmq_error
 {
 	char target[POLICY_NAME];
 
-	if (!outbox_has_room(&c->outbox))
+	if (!outbox_ready(c->outbox))
 		return true;
 	copies_target(c, t->failure.delay, target);
-	outbox_address(&c->outbox, &t->outgoing);
 	return make_copy(c, from, t, target, e);
 }

@@ -39,7 +39,7 @@ enum copies_state {
 
 struct copies {
 	enum copies_state	 state;
-	struct outbox		 outbox;
+	struct outbox		*outbox;	/* NULL before copies_look() */
 	struct delayed		 delayed;
 	const struct rmq_config	*config;
 	const char		*queue;
@@ -51,11 +51,11 @@ struct copies {
 
 /* Looks for the queues.  The configuration is that of the worker's first session. */
 void	copies_look(struct copies *, const struct rmq_config *, const char *queue);
-void	copies_run(struct copies *);		/* takes what the session has to tell */
+void	copies_run(struct copies *);		/* while COPIES_LOOKING, takes the outbox's events */
 bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as policy_queue() */
 /* A copy failed for want of a queue or permission.  True if the queues were only assumed; they are off then. */
 bool	copies_retract(struct copies *c, const char *why);
-/* False: it can never be sent as it is; else t->cookie is 0 as long as there is no room for it. */
+/* False: it can never be sent as it is; else t->outgoing is NULL as long as there is no room for it. */
 bool	copies_send(struct copies *, struct rmq *from, struct task *, struct rmq_error *);
 
 #endif

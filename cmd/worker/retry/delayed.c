@@ -20,7 +20,7 @@ struct delayed_item {
 	char			*bytes;		/* of the delivery */
 	int64_t			 due_at;	/* 0: due */
 	int64_t			 requeue_at;
-	struct outbox_message	 outgoing;
+	struct outbox_message	*outgoing;
 };
 
 int64_t
@@ -72,14 +72,14 @@ delayed_start(struct delayed *r, const struct rmq_config *config, const char *qu
 		return;
 	*r = (struct delayed){ .queue = queue, .config = *config, .max_hold_ms = MAX_HOLD_MS };
 	TAILQ_INIT(&r->items);
-	outbox_prepare(&r->outbox, config, "messages on their way back");
+	r->outbox = outbox_new(config, "messages on their way back");
 	open_session(r);
 }
 
 static void
 forget(struct delayed *r, struct delayed_item *item)
 {
-	outbox_forget(&item->outgoing);
+	outbox_cancel(item->outgoing);
 	TAILQ_REMOVE(&r->items, item, next);
 	free(item->bytes);
 	free(item);
@@ -93,16 +93,24 @@ forget_all(struct delayed *r)
 
 	TAILQ_FOREACH_SAFE(item, &r->items, next, following)
 		forget(r, item);
-	outbox_free(&r->outbox);
+	outbox_reset(r->outbox);
 }
 
-void
-delayed_free(struct delayed *r)
+static void
+disconnect(struct delayed *r)
 {
 	forget_all(r);
 	rmq_free(r->mq);
 	r->mq = NULL;
 	r->syncs = 0;
+}
+
+void
+delayed_free(struct delayed *r)
+{
+	if (r->queue != NULL)
+		disconnect(r);
+	outbox_free(r->outbox);
 }
 
 /* Copies by the first release have only the second of the failure.  Without a plausible time, the delay starts now. */
@@ -178,10 +186,9 @@ publish(struct delayed *r, struct delayed_item *item, struct rmq_error *error)
 	rmq_table_remove(headers, DELAYED_DUE);
 	p.delivery_mode = 2;
 	p.has |= RMQ_HAS_DELIVERY_MODE;
-	outbox_address(&r->outbox, &item->outgoing);
-	published = rmq_publish(r->outbox.mq, &(struct rmq_message){
+	published = outbox_submit(r->outbox, &(struct rmq_message){
 	    .exchange = rmq_bytes(""), .routing_key = rmq_bytes(r->queue), .properties = &p,
-	    .body = item->delivery.body, .mandatory = true, .cookie = item->outgoing.cookie }, error);
+	    .body = item->delivery.body, .mandatory = true }, &item->outgoing, item, error);
 	rmq_table_free(headers);
 	return published;
 }
@@ -190,7 +197,6 @@ static void
 postpone(struct delayed *r, struct delayed_item *item, const char *why, int64_t ms)
 {
 	warn_once(r, why);
-	outbox_forget(&item->outgoing);
 	item->due_at = rmq_now() + ms;
 }
 
@@ -205,24 +211,28 @@ confirmed(struct delayed *r, struct delayed_item *item)
 }
 
 static void
-check_outcome(struct delayed *r, struct delayed_item *item)
+session_failed(struct delayed *r, const struct rmq_error *error, int64_t now)
 {
-	switch (outbox_outcome(&r->outbox, &item->outgoing)) {
-	case OUTBOX_UNDER_WAY:
-		break;
-	case OUTBOX_ARRIVED:
+	warn_once(r, error->text);
+	r->reopen_at = now + REOPEN_MS;
+	disconnect(r);
+}
+
+static void
+take_outcome(struct delayed *r, const struct outbox_event *e, int64_t now)
+{
+	struct delayed_item *item = e->owner;
+
+	if (e->type == OUTBOX_CONFIRMED)
 		confirmed(r, item);
-		break;
-	case OUTBOX_NOT_TAKEN:
+	else if (e->type == OUTBOX_NACKED)
 		postpone(r, item, "the broker does not take them for now: is the queue full?", BACKOFF_MS);
-		break;
-	case OUTBOX_NO_QUEUE:
+	else if (e->type == OUTBOX_UNROUTABLE)
 		postpone(r, item, "there is no such queue", BACKOFF_MS);
-		break;
-	case OUTBOX_REFUSED:
-		postpone(r, item, r->outbox.refused, r->max_hold_ms);
-		break;
-	}
+	else if (e->type == OUTBOX_REFUSED)
+		postpone(r, item, e->error->text, r->max_hold_ms);
+	else if (e->type == OUTBOX_FAILED)
+		session_failed(r, e->error, now);
 }
 
 static void
@@ -230,32 +240,25 @@ run_item(struct delayed *r, struct delayed_item *item, int64_t now)
 {
 	struct rmq_error error = { 0 };
 
-	if (item->outgoing.cookie != 0) {
-		check_outcome(r, item);
-	} else if (r->leave_by != 0) {
+	if (r->leave_by != 0) {
 		forget(r, item);	/* closing the session requeues it */
 	} else if (now >= item->requeue_at) {
 		rmq_nack(r->mq, item->delivery.tag, false, true);
 		forget(r, item);
 	} else if (now >= item->due_at) {
 		item->due_at = 0;
-		if (outbox_has_room(&r->outbox) && !publish(r, item, &error))
+		if (outbox_ready(r->outbox) && !publish(r, item, &error))
 			postpone(r, item, error.text, r->max_hold_ms);
 	}
 }
 
 static void
-check_sessions(struct delayed *r, int64_t now)
+check_session(struct delayed *r, int64_t now)
 {
-	bool failed = r->mq != NULL && rmq_failed(r->mq);
-	const struct rmq_error *error = failed ? rmq_error(r->mq) : outbox_error(&r->outbox);
-
-	if (error != NULL) {
-		warn_once(r, error->text);
-		r->reopen_at = now + REOPEN_MS;
-	}
-	if (error != NULL || (r->leave_by != 0 && now >= r->leave_by))
-		delayed_free(r);
+	if (r->mq != NULL && rmq_failed(r->mq))
+		session_failed(r, rmq_error(r->mq), now);
+	else if (r->leave_by != 0 && now >= r->leave_by)
+		disconnect(r);
 	else if (r->mq == NULL && r->leave_by == 0 && now >= r->reopen_at)
 		open_session(r);
 }
@@ -264,20 +267,23 @@ void
 delayed_run(struct delayed *r, int64_t now)
 {
 	struct delayed_item *item, *following;
+	struct outbox_event outcome;
 	struct rmq_event e;
 
 	if (r->queue == NULL)
 		return;
 	while (r->mq != NULL && rmq_next(r->mq, &e))
 		handle(r, &e, now);
-	outbox_run(&r->outbox);
-	check_sessions(r, now);
+	while (outbox_next(r->outbox, &outcome))
+		take_outcome(r, &outcome, now);
+	check_session(r, now);
 	TAILQ_FOREACH_SAFE(item, &r->items, next, following)
-		run_item(r, item, now);
+		if (item->outgoing == NULL)
+			run_item(r, item, now);
 	if (r->leave_by != 0 && r->mq != NULL && TAILQ_EMPTY(&r->items) && !r->closing) {
 		r->closing = true;
 		rmq_close(r->mq);
-		outbox_leave(&r->outbox);
+		outbox_close(r->outbox);
 	}
 }
 
@@ -288,11 +294,11 @@ delayed_deadline(const struct delayed *r)
 	int64_t when = -1;
 
 	if (r->leave_by != 0)
-		return r->mq != NULL || r->outbox.mq != NULL ? r->leave_by : -1;
+		return r->mq != NULL || outbox_session(r->outbox) != NULL ? r->leave_by : -1;
 	if (r->queue != NULL && r->mq == NULL)
 		return r->reopen_at;
 	TAILQ_FOREACH(item, &r->items, next)
-		if (item->outgoing.cookie == 0)
+		if (item->outgoing == NULL)
 			when = loop_earlier(loop_earlier(when, item->requeue_at),
 			    item->due_at != 0 ? item->due_at : -1);
 	return when;

@@ -8,6 +8,8 @@
 #ifndef DELAYED_H
 #define DELAYED_H
 
+#include <sys/queue.h>
+
 #include "settle/outbox.h"
 
 #define DELAYED_DUE "x-retry-at"	/* header: ms since 1970 */
@@ -16,7 +18,7 @@ struct delayed {
 	const char	*queue;		/* NULL: not started */
 	struct rmq_config config;
 	struct rmq	*mq;		/* consumes; NULL: not open */
-	struct outbox	 outbox;
+	struct outbox	*outbox;
 	TAILQ_HEAD(, delayed_item) items;
 	int64_t		 max_hold_ms;	/* below the broker's consumer timeout */
 	int64_t		 reopen_at;

@@ -107,7 +107,7 @@ static bool
 outlives_its_tag(const struct task *t)
 {
 	if (t->state == TASK_COPYING)
-		return t->outgoing.cookie != 0;
+		return t->outgoing != NULL;
 	return t->state == TASK_RUNNING || t->state == TASK_WRITING || t->state == TASK_JOINED;
 }
 

@@ -17,7 +17,7 @@ run(struct peer *p)
 {
 	(void)p;
 	giveback_run(&unsettled, rmq_now());
-	return unsettled.outbox.mq;
+	return outbox_session(unsettled.outbox);
 }
 
 static int
