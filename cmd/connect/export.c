@@ -21,8 +21,8 @@ check(void *allocation)
 	return allocation;
 }
 
-static char **
-copy_environment(void)
+char **
+export_copy(void)
 {
 	size_t n = 0;
 	char **copy;
@@ -50,17 +50,16 @@ set_variable(char **env, const char *name, const char *value, bool add)
 		check(NULL);
 }
 
-char **
-export_environment(const struct rmq_config *config)
+void
+export_broker(char **env, const struct rmq_config *config)
 {
 	const char *management = connect_management_url();
-	char **env = copy_environment(), *url = check(urls_format(config->uris, config->nuris));
+	char *url = check(urls_format(config->uris, config->nuris));
 
 	for (const char *const *name = urls_variables; *name != NULL; name++)
 		set_variable(env, *name, url, name == urls_variables);
 	set_variable(env, urls_management_variable, management != NULL ? management : "", management != NULL);
 	free(url);
-	return env;
 }
 
 void

@@ -5,11 +5,10 @@
 
 #include <rmq.h>
 
-/*
- * A copy of our environment with AMQP_URL set to the configuration's URLs.  Variables that would still lead the
- * command, or this login, to another broker are replaced.  Exits 71 if memory runs out.
- */
-char	**export_environment(const struct rmq_config *config);
+/* Copies our environment, in which connect_config() hides the passwords.  Exits 71 if memory runs out. */
+char	**export_copy(void);
+/* Sets AMQP_URL in such a copy, and replaces variables that would lead the command, or this login, elsewhere. */
+void	  export_broker(char **env, const struct rmq_config *config);
 void	  export_free(char **env);	/* may be NULL */
 
 #endif

@@ -17,15 +17,17 @@ enum { TERM_MS = 5000 };	/* to end when it is asked to */
 void
 command_prepare(struct command *c, char **argv)
 {
-	if (*argv != NULL)
-		c->argv = argv;
+	if (*argv == NULL)
+		return;
+	c->argv = argv;
+	c->env = export_copy();
 }
 
 void
 command_set_broker(struct command *c, const struct rmq_config *config)
 {
 	if (c->argv != NULL)
-		c->env = export_environment(config);
+		export_broker(c->env, config);
 }
 
 static int

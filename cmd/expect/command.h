@@ -18,6 +18,7 @@ struct command {
 	int	 status;	/* of its end, as waitpid() has it */
 };
 
+/* Before the URL in our environment is hidden: the command gets all of it as it was. */
 void	command_prepare(struct command *, char **argv);
 void	command_set_broker(struct command *command, const struct rmq_config *config);	/* in its environment */
 void	command_start(struct command *, int output, struct result *);	/* if there is one; -1: to our own output */

@@ -41,7 +41,7 @@ static int
 run_in(char *vhost, char **command, struct rmq_config config)
 {
 	struct rmq_uri *uris = text_check(calloc(config.nuris, sizeof *uris));
-	char **env;
+	char **env = export_copy();
 	int status;
 
 	for (size_t i = 0; i < config.nuris; i++) {
@@ -49,7 +49,7 @@ run_in(char *vhost, char **command, struct rmq_config config)
 		uris[i].vhost = vhost;
 	}
 	config.uris = uris;
-	env = export_environment(&config);
+	export_broker(env, &config);
 	status = child_run(command, env);
 	export_free(env);
 	free(uris);
