@@ -62,6 +62,8 @@ struct rmq_hint {
 	bool		 plain, external;	/* the ways to log in that it offered */
 };
 
+enum { RMQ_NO_RETRY = 1 };	/* the shortest limit; as nack_limit, a record is sent only once */
+
 /* A session. */
 struct rmq_config {
 	const struct rmq_uri *uris;		/* at least one; tried in turn, and the hosts of each */
@@ -277,13 +279,20 @@ void		 rmq_unbind(struct rmq *, const struct rmq_binding *);
  * https://www.rabbitmq.com/docs/confirms#server-sent-nacks
  * An exchange that is not there or may not be written to (404, 403) fails the
  * session; with own_exchanges it is RMQ_REFUSED, of each record that names it.
+ *
+ * A message for the default exchange can have an original_key.  It still reaches only the queue that routing_key
+ * names, but its consumers and dead-letter exchanges see that other key.  Each new key costs two round trips.  Where
+ * it cannot be kept, the message is sent without it, or refused if it needs it.
  */
+#define RMQ_KEY_NEEDED "its routing key cannot be kept"	/* the start of that refusal's text */
+
 struct rmq_message {
 	struct rmq_bytes exchange, routing_key;	/* both at most 255 bytes */
+	struct rmq_bytes original_key;		/* absent: none */
 	const struct rmq_properties *properties;	/* NULL: none */
 	struct rmq_bytes body;
 	struct rmq_buffer *given;		/* NULL: copy the body; else it begins here, to be taken: see below */
-	bool		 mandatory;
+	bool		 mandatory, needs_original_key;
 	uint64_t	 cookie;		/* the caller's; in ascending order */
 };
 
@@ -305,6 +314,8 @@ bool		 rmq_can_publish(const struct rmq *);	/* there is room in the window, and 
 /* false: the message can never be sent as it is, nothing was taken; the error says why. */
 bool		 rmq_publish(struct rmq *, const struct rmq_message *, struct rmq_error *);
 struct rmq_counts rmq_counts(const struct rmq *);
+/* Gives up the nacked records that wait to be sent again, and each further one at its first nack. */
+void		 rmq_stop_retrying(struct rmq *mq);
 
 /*
  * Consuming.  https://www.rabbitmq.com/docs/confirms#consumer-acknowledgements

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "session/nacked.h"
 #include "session/session.h"
 #include "wire/handshake.h"
 
@@ -291,6 +292,7 @@ rmq_flush(struct rmq *mq)
 	if (mq->closing && !session_is_down(mq))
 		close_when_settled(mq);
 	browse_request(mq);
+	original_key_check(mq);
 	if (is_connected(mq) && !held_back(mq))
 		write_all(mq);
 }
@@ -322,10 +324,17 @@ rmq_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e)
 	error_clear(e);
 	if (mq->state >= SESSION_LEAVING)
 		return rmq_fail(e, RMQ_UNAVAILABLE, 0, "the session has ended");
-	if (!publisher_add(&mq->publisher, m, e))
+	if (!(m->original_key.data != NULL ? original_key_publish(mq, m, e) : publisher_add(&mq->publisher, m, e)))
 		return false;
 	limits_accepted(mq);
 	return true;
+}
+
+void
+rmq_stop_retrying(struct rmq *mq)
+{
+	if (!nacked_give_up(&mq->publisher, session_publish_event, mq))
+		session_no_memory(mq);
 }
 
 struct rmq_counts

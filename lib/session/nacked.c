@@ -48,7 +48,7 @@ nacked_keep(struct publisher *p, uint64_t i, bool *given_up)
 
 	if (r->nacks == 0)
 		r->give_up_at = p->nack_limit < 0 ? INT64_MAX : now + p->nack_limit;
-	*given_up = now >= r->give_up_at;
+	*given_up = now >= r->give_up_at || p->nack_limit == RMQ_NO_RETRY;
 	if (*given_up)
 		return true;
 	if ((n = malloc(sizeof *n + r->head_len)) == NULL)
@@ -115,6 +115,26 @@ nacked_oldest(const struct publisher *p)
 		if (oldest == NULL || n->record.cookie < oldest->cookie)
 			oldest = &n->record;
 	return oldest;
+}
+
+bool
+nacked_give_up(struct publisher *p, publisher_report *report, void *arg)
+{
+	struct nacked *n;
+
+	p->nack_limit = RMQ_NO_RETRY;
+	while ((n = TAILQ_FIRST(&p->nacked)) != NULL) {
+		struct rmq_event nack = { .type = RMQ_NACKED, .cookie = n->record.cookie, .given_up = true };
+
+		record_address(&n->record, n->head, &nack);
+		if (!report(arg, nack))
+			return false;
+		TAILQ_REMOVE(&p->nacked, n, next);
+		p->counts.nacked++;
+		record_settle(p, &n->record);
+		free(n);
+	}
+	return true;
 }
 
 void

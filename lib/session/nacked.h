@@ -21,5 +21,6 @@ bool	nacked_wake(struct publisher *, int64_t now);
 void	nacked_has_room(struct publisher *, const struct record *confirmed);
 const struct record *nacked_oldest(const struct publisher *);	/* NULL: none waits */
 void	nacked_free(struct publisher *);
+bool	nacked_give_up(struct publisher *p, publisher_report *report, void *arg);	/* false: no memory */
 
 #endif

@@ -11,6 +11,7 @@ struct order {
 	struct order	*next;
 	bool		 sent;
 	bool		 denied;		/* known in advance; sending it would close the channel */
+	order_callback	*callback;		/* NULL: the answer is an event */
 	amqp_method_number_t method;
 	struct rmq_buffer frame;		/* with the method, as it is sent */
 };
@@ -35,10 +36,15 @@ orders_free(struct rmq *mq)
 static void
 answer(struct rmq *mq, struct rmq_event ev)
 {
+	order_callback *callback = mq->orders->callback;
+
 	drop_first(mq);
 	mq->deadline = SESSION_NEVER;
 	ev.type = RMQ_ANSWERED;
-	session_event(mq, ev);
+	if (callback != NULL)
+		callback(mq, &ev);
+	else
+		session_event(mq, ev);
 }
 
 void
@@ -112,7 +118,7 @@ orders_refused(struct rmq *mq, int code)
 }
 
 static void
-give(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
+enqueue(struct rmq *mq, const char *name, amqp_method_number_t id, void *method, order_callback *callback)
 {
 	struct order *o, **end = &mq->orders;
 
@@ -126,11 +132,25 @@ give(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 		end = &(*end)->next;
 	*end = o;
 	o->method = id;
+	o->callback = callback;
 	o->denied = id == AMQP_QUEUE_DECLARE_METHOD && permission_denies_look(mq, name);
 	if (codec_put_method(&o->frame, CHANNEL, id, method, &mq->error))
 		orders_run(mq);
 	else
 		session_failed(mq);
+}
+
+static void
+give(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
+{
+	enqueue(mq, name, id, method, NULL);
+}
+
+void
+orders_find_queue(struct rmq *mq, const char *queue, order_callback *callback)
+{
+	enqueue(mq, queue, AMQP_QUEUE_DECLARE_METHOD,
+	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue), .passive = 1 }, callback);
 }
 
 void

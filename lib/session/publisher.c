@@ -112,7 +112,7 @@ publisher_has_output(const struct publisher *p)
 
 	if (p->unsent == p->next || p->sent > 0)
 		return p->sent > 0;
-	if (p->holds_large && record_at(p, p->unsent)->body != NULL)
+	if (p->unchecked > 0 || (p->holds_large && record_at(p, p->unsent)->body != NULL))
 		return false;
 	return !careful(p) || in_flight(p, &last) == 0;
 }
@@ -183,20 +183,6 @@ forget_settled(struct publisher *p)
 }
 
 static void
-done(struct publisher *p, struct record *r)
-{
-	p->bytes -= record_size(r);
-	p->counts.unsettled--;
-	if (r->flags & (RECORD_SENT | RECORD_SENT_BEFORE))
-		p->counts.in_doubt--;
-	if (r->nacks > 0)
-		p->moved--;
-	r->flags |= RECORD_DONE;
-	free(r->body);
-	r->body = NULL;
-}
-
-static void
 confirmed(struct publisher *p, struct record *r)
 {
 	if (r->flags & RECORD_RETURNED)
@@ -205,7 +191,7 @@ confirmed(struct publisher *p, struct record *r)
 		p->counts.confirmed++;
 	if (p->moved > 0)
 		nacked_has_room(p, r);
-	done(p, r);
+	record_settle(p, r);
 }
 
 static bool
@@ -244,12 +230,12 @@ settle(struct publisher *p, uint64_t i, bool ack, publisher_report *report, void
 		confirmed(p, r);
 		return true;
 	}
-	record_target(record_bytes(p, r), &nack.exchange, &nack.routing_key);
+	record_address(r, record_bytes(p, r), &nack);
 	if (!nacked_keep(p, i, &nack.given_up) || !report(arg, nack))
 		return false;
 	if (nack.given_up) {
 		p->counts.nacked++;
-		done(p, r);
+		record_settle(p, r);
 	}
 	return true;
 }
@@ -313,7 +299,17 @@ give_up_refused(struct publisher *p, struct record *r)
 	if ((r->flags & (RECORD_REFUSED | RECORD_DONE)) != RECORD_REFUSED)
 		return;
 	p->counts.refused++;
-	done(p, r);
+	record_settle(p, r);
+}
+
+void
+publisher_refuse_unsent(struct publisher *p, uint64_t i)
+{
+	record_at(p, i)->flags |= RECORD_REFUSED;
+	give_up_refused(p, record_at(p, i));
+	for (p->next--; i < p->next; i++)
+		*record_at(p, i) = *record_at(p, i + 1);
+	forget_settled(p);
 }
 
 void

@@ -27,6 +27,7 @@ struct record {
 	uint8_t		 flags;
 	uint8_t		 nacks;
 	uint8_t		 crashes;	/* of the broker, while it was alone on the wire */
+	uint8_t		 key;		/* enum record_key */
 	char		*body;		/* a large body, or NULL */
 	size_t		 body_len;
 	uint64_t	 cookie;
@@ -55,6 +56,7 @@ struct publisher {
 	int64_t		 nack_limit;	/* ms; negative: for ever */
 	int64_t		 wake_at;	/* the first one's pause is over; -1: none waits */
 	uint64_t	 careful_until;	/* records before it are sent one by one: one of them is refused */
+	size_t		 unchecked;	/* records whose key is not chosen: nothing is written meanwhile */
 	size_t		 frame_max;
 	uint64_t	 last_cookie;
 	struct rmq_counts counts;
@@ -103,6 +105,7 @@ struct rmq_event publisher_return_event(const struct publisher *p, const struct 
  * several, which will be sent one by one on the next channel, -1: there is none that it can be.
  */
 int	publisher_refused(struct publisher *, uint64_t *cookie);
+void	publisher_refuse_unsent(struct publisher *p, uint64_t i);	/* later records move up */
 /* The broker broke down, perhaps over a record.  True: over this one, again and again; it is given up. */
 bool	publisher_crashed(struct publisher *, uint64_t *cookie);
 struct rmq_counts publisher_counts(const struct publisher *);

@@ -74,10 +74,10 @@ check(const struct rmq_message *m, struct rmq_error *e)
 
 /* Two names that were checked always fit. */
 static size_t
-encode_method(uint8_t *out, const struct rmq_message *m)
+encode_method(uint8_t *out, const struct rmq_message *m, struct rmq_bytes key)
 {
 	amqp_basic_publish_t publish = {
-		.exchange = bytes_to_amqp(m->exchange), .routing_key = bytes_to_amqp(m->routing_key),
+		.exchange = bytes_to_amqp(m->exchange), .routing_key = bytes_to_amqp(key),
 		.mandatory = m->mandatory,
 	};
 	int n = codec_frame_method(out, METHOD_MOST, CHANNEL, AMQP_BASIC_PUBLISH_METHOD, &publish);
@@ -136,7 +136,7 @@ most_of_it(const struct rmq_message *m)
 {
 	const struct rmq_table *headers = m->properties != NULL ? m->properties->headers : NULL;
 
-	return METHOD_MOST + HEADER_MOST + (headers != NULL ? table_encoded_size(headers) : 0) +
+	return 2 * METHOD_MOST + HEADER_MOST + (headers != NULL ? table_encoded_size(headers) : 0) +
 	    (m->body.len <= BODY_INLINE ? m->body.len + FRAME_OVERHEAD : 0);
 }
 
@@ -151,10 +151,14 @@ record_encode(struct publisher *p, struct record *r, const struct rmq_message *m
 	if (!log_room(p, most_of_it(m)))
 		return rmq_no_memory(e);
 	out = (uint8_t *)p->log + (p->log_end - p->log_origin);
-	method = encode_method(out, m);
+	method = encode_method(out, m, m->routing_key);
+	if (m->original_key.data != NULL)
+		method += encode_method(out + method, m, m->original_key);
 	if ((header = encode_header(p, out + method, m, e)) == 0)
 		return false;
 	*r = (struct record){ .head = p->log_end, .cookie = m->cookie };
+	if (m->original_key.data != NULL)
+		r->key = m->needs_original_key ? KEY_NEEDED : KEY_WANTED;
 	if (m->body.len <= BODY_INLINE)
 		body = encode_body(out + method + header, m->body);
 	else if (!keep_body(r, m, e))
@@ -177,6 +181,20 @@ record_add(struct publisher *p, const struct record *r, const char *head)
 	memcpy(record_bytes(p, to), head, r->head_len);
 	p->log_end += r->head_len;
 	return true;
+}
+
+void
+record_settle(struct publisher *p, struct record *r)
+{
+	p->bytes -= record_size(r);
+	p->counts.unsettled--;
+	if (r->flags & (RECORD_SENT | RECORD_SENT_BEFORE))
+		p->counts.in_doubt--;
+	if (r->nacks > 0)
+		p->moved--;
+	r->flags |= RECORD_DONE;
+	free(r->body);
+	r->body = NULL;
 }
 
 size_t
@@ -233,13 +251,70 @@ exchange_in(const char *head)
 	return (const uint8_t *)head + FRAME_START + 6;
 }
 
-void
-record_target(const char *head, struct rmq_bytes *exchange, struct rmq_bytes *routing_key)
+static struct rmq_bytes
+key_in(const char *head)
 {
 	const uint8_t *name = exchange_in(head), *key = name + 1 + name[0];
 
-	*exchange = (struct rmq_bytes){ name[0], name + 1 };
-	*routing_key = (struct rmq_bytes){ key[0], key + 1 };
+	return (struct rmq_bytes){ key[0], key + 1 };
+}
+
+static size_t
+frame_size(const char *frame)
+{
+	return FRAME_OVERHEAD + codec_u32((const uint8_t *)frame + 3);
+}
+
+static struct rmq_bytes
+properties_in(const char *head)
+{
+	const char *header = head + frame_size(head);
+	size_t len = frame_size(header) - FRAME_OVERHEAD - HEADER_FIXED;
+
+	return (struct rmq_bytes){ len, header + FRAME_START + HEADER_FIXED };
+}
+
+void
+record_address(const struct record *r, const char *head, struct rmq_event *event)
+{
+	const uint8_t *name = exchange_in(head);
+	const amqp_table_entry_t *bcc;
+	struct rmq_properties properties;
+	struct rmq_error error = { 0 };
+	struct rmq_table headers;
+
+	event->exchange = (struct rmq_bytes){ name[0], name + 1 };
+	event->routing_key = key_in(head);
+	if (r->key == KEY_PLAIN)
+		return;
+	table_init(&headers);
+	if (properties_decode(properties_in(head), &headers, &properties, &error) &&
+	    (bcc = table_find(&headers.table, rmq_bytes("BCC"))) != NULL)
+		event->routing_key = bytes_from_amqp(bcc->value.value.array.entries[0].value.bytes);
+	table_done(&headers);
+}
+
+struct rmq_bytes
+record_original_key(const struct publisher *p, const struct record *unchecked)
+{
+	const char *head = record_bytes(p, unchecked);
+
+	return key_in(head + frame_size(head));
+}
+
+void
+record_choose_key(struct publisher *p, struct record *unchecked, bool original)
+{
+	char *head = record_bytes(p, unchecked);
+	size_t first = frame_size(head), dropped = original ? first : frame_size(head + first);
+
+	if (!original)
+		memmove(head + dropped, head, first);
+	unchecked->head += dropped;
+	unchecked->head_len -= (uint32_t)dropped;
+	unchecked->key = KEY_CHOSEN;
+	p->bytes -= dropped;
+	p->unchecked--;
 }
 
 bool
@@ -272,11 +347,33 @@ record_matches(const struct publisher *p, const struct record *r, const struct r
 	return m->body.len == 0 || memcmp(body, m->body.data, m->body.len) == 0;
 }
 
+static bool
+equals_without_bcc(struct rmq_bytes ours, struct rmq_bytes theirs)
+{
+	struct rmq_properties properties;
+	struct rmq_error error = { 0 };
+	struct rmq_table headers;
+	char *encoded = malloc(ours.len);
+	bool equal = false;
+
+	table_init(&headers);
+	if (encoded != NULL && properties_decode(ours, &headers, &properties, &error)) {
+		rmq_table_remove(&headers, "BCC");
+		equal = properties_encode(&properties, encoded, ours.len, &error) == (ssize_t)theirs.len &&
+		    memcmp(encoded, theirs.data, theirs.len) == 0;
+	}
+	table_done(&headers);
+	free(encoded);
+	return equal;
+}
+
+/* Brokers remove the BCC header, also from what they return. */
 bool
 record_has_properties(const struct publisher *p, const struct record *r, struct rmq_bytes properties)
 {
-	const uint8_t *header = header_of(p, r);
+	struct rmq_bytes ours = properties_in(record_bytes(p, r));
 
-	return codec_u32(header + 3) - HEADER_FIXED == properties.len &&
-	    memcmp(header + FRAME_START + HEADER_FIXED, properties.data, properties.len) == 0;
+	if (ours.len == properties.len)
+		return memcmp(ours.data, properties.data, ours.len) == 0;
+	return ours.len > properties.len && rmq_bytes_contain(ours, "\3BCCA") && equals_without_bcc(ours, properties);
 }

@@ -15,6 +15,12 @@ enum {
 	RECORD_REFUSED = 16		/* to be given up */
 };
 
+/*
+ * A message with an original key has its queue in the BCC header.  Until record_choose_key(), its head starts with two
+ * method frames: the first has the queue's name as the key, the second the original key.
+ */
+enum record_key { KEY_PLAIN, KEY_CHOSEN, KEY_WANTED, KEY_NEEDED };
+
 /* A body up to this size travels with its method and header: it fits one frame of the smallest frame_max. */
 enum { BODY_INLINE = FRAME_MAX_LEAST - FRAME_OVERHEAD };
 
@@ -36,10 +42,20 @@ record_size(const struct record *r)
 	return r->head_len + r->body_len;
 }
 
+static inline bool
+record_is_unchecked(const struct record *r)
+{
+	return r->key >= KEY_WANTED;
+}
+
 bool	record_room(struct publisher *);	/* for one more in the ring */
 bool	record_encode(struct publisher *, struct record *, const struct rmq_message *, struct rmq_error *);
 bool	record_add(struct publisher *, const struct record *, const char *head);	/* last; takes the body over */
-void	record_target(const char *head, struct rmq_bytes *exchange, struct rmq_bytes *routing_key);
+void	record_settle(struct publisher *p, struct record *r);	/* it no longer counts, and its body is freed */
+/* Sets the event's exchange and routing key as the caller gave them; they point into the head. */
+void	record_address(const struct record *r, const char *head, struct rmq_event *event);
+struct rmq_bytes record_original_key(const struct publisher *p, const struct record *unchecked);
+void	record_choose_key(struct publisher *p, struct record *unchecked, bool original);
 bool	record_same_target(const char *head, const char *other);	/* exchange and routing key */
 size_t	record_wire_size(const struct publisher *, const struct record *);
 void	record_gather_body(const struct publisher *, const struct record *, size_t sent, struct pieces *);

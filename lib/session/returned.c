@@ -10,7 +10,7 @@ is_it(const struct publisher *p, const struct record *r, const struct returned *
 {
 	if (r->flags & (RECORD_DONE | RECORD_RETURNED))
 		return false;
-	return (!exactly || record_has_properties(p, r, m->properties)) && record_matches(p, r, m);
+	return record_matches(p, r, m) && (!exactly || record_has_properties(p, r, m->properties));
 }
 
 /*
@@ -55,6 +55,6 @@ publisher_return_event(const struct publisher *p, const struct record *r)
 		.type = RMQ_RETURNED, .cookie = r->cookie, .code = p->return_code, .text = rmq_bytes(p->return_text),
 	};
 
-	record_target(record_bytes(p, r), &ev.exchange, &ev.routing_key);
+	record_address(r, record_bytes(p, r), &ev);
 	return ev;
 }

@@ -141,6 +141,7 @@ struct rmq {
 	int64_t		 qos_took;		/* ms, at best, on this connection; SESSION_NEVER: not known */
 	char		 named_queue[256];
 	struct order	*orders;		/* the first one is under way */
+	struct key_check *key_checks, *key_asked;	/* see session/original_key.c */
 
 	uint16_t	 epoch;			/* of delivery tags: one channel's life */
 	bool		 reopened;		/* the channel, on this connection */
@@ -244,6 +245,13 @@ void	orders_answered(struct rmq *, amqp_method_number_t reply, void *method);
 void	orders_refused(struct rmq *, int code);	/* refused_text says why */
 const char *orders_in_doubt(const struct rmq *mq);	/* effect of an unanswered destructive order, or NULL */
 void	orders_free(struct rmq *);
+/* A passive declare for the session itself: the function gets the answer, and there is no event. */
+typedef void order_callback(struct rmq *mq, const struct rmq_event *answer);
+void	orders_find_queue(struct rmq *mq, const char *queue, order_callback *callback);
+
+/* original_key.c: messages that keep their routing key on the way to one queue */
+bool	original_key_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e);
+void	original_key_check(struct rmq *mq);	/* asks about the next unchecked key, if it is time */
 
 /* delivery.c: messages that come in, and what is said of them; both as incoming_next() */
 int	delivery_next(struct rmq *, const struct frame *, struct rmq_event *);
