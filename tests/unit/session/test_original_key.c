@@ -105,7 +105,8 @@ test_needed_key_is_refused(void **state)
 	assert_int_equal(peer_event(&p, RMQ_REFUSED)->cookie, 1);
 	assert_false(publish(&p, "key", 3, true));
 	peer_ack(&p, 1, false);
-	peer_counts(&p, 1, 0, 0, 0);
+	peer_turns(&p);
+	assert_int_equal(rmq_counts(p.mq).unsettled, 0);
 	assert_int_equal(rmq_counts(p.mq).settled_through, 2);
 	peer_close(&p);
 }
