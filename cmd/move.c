@@ -42,7 +42,7 @@ static const struct opt options[] = {
 	    .common = true },
 	{ 'n', NULL, "N", opt_number, &plan.count, .ours = "-c", .min = 1, .max = INT64_MAX },
 	{ 0, "filter", "EXPR", match_add, &plan.filters,
-	    "only messages with NAME=VALUE, .json.path>N, NAME~GLOB, ...", .many = true, .common = true },
+	    "only messages with NAME=VALUE, '.path>N', 'NAME~GLOB', ...", .many = true, .common = true },
 	{ 0, "dry-run", NULL, opt_flag, &plan.dry_run, "print what would go where, and move nothing",
 	    .common = true },
 	{ 0, "rate", "N[/s]", rate_set, &plan.rate, "messages per second at most" },

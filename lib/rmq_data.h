@@ -136,12 +136,14 @@ bool		 rmq_utf8(struct rmq_bytes);		/* as names have to be */
 struct rmq_table *rmq_table_new(void);		/* NULL: no memory */
 void	 rmq_table_free(struct rmq_table *);
 size_t	 rmq_table_count(const struct rmq_table *);
+struct rmq_bytes rmq_table_name(const struct rmq_table *table, size_t index);	/* borrowed; at most 255 bytes */
 /* Sets name to the value that text spells in the given type; an older entry of that name is replaced. */
 bool	 rmq_table_set(struct rmq_table *, const char *name, enum rmq_type, const char *text, struct rmq_error *);
 bool	 rmq_table_set_integer(struct rmq_table *, const char *name, enum rmq_type, int64_t, struct rmq_error *);
 void	 rmq_table_remove(struct rmq_table *, const char *name);
 struct rmq_table *rmq_table_copy(const struct rmq_table *);	/* of NULL: an empty one; NULL: no memory */
 bool	 rmq_table_has(const struct rmq_table *, const char *name);	/* of whatever kind */
+bool	 rmq_table_has_type(const struct rmq_table *table, const char *name, enum rmq_type type);
 /* The value as text, for strings, numbers and booleans; false if there is no such entry or it is of another kind. */
 bool	 rmq_table_get(const struct rmq_table *, const char *name, struct rmq_buffer *text);
 /* The same for strings alone, and borrowed from the table. */
@@ -166,6 +168,8 @@ bool	 rmq_table_last_death(const struct rmq_table *, struct rmq_bytes *exchange,
 void	 rmq_table_scrub(struct rmq_table *);
 /* Appends the table as a JSON object; types that JSON lacks are {"$int32":5} and the like. */
 bool	 rmq_table_json(const struct rmq_table *, struct rmq_buffer *);
+/* The same for one value; also false if there is no such entry. */
+bool	 rmq_table_value_json(const struct rmq_table *table, const char *name, struct rmq_buffer *json);
 
 /* https://www.rabbitmq.com/docs/publishers#message-properties */
 enum { RMQ_HAS_DELIVERY_MODE = 1, RMQ_HAS_PRIORITY = 2, RMQ_HAS_TIMESTAMP = 4 };

@@ -6,6 +6,7 @@
 #include <signal.h>
 
 #include "consume/receiver.h"
+#include "consume/summary.h"
 #include "loop/limits.h"
 #include "loop/loop.h"
 #include "loop/status.h"
@@ -137,6 +138,8 @@ receiver_report(const struct receiver *r, const struct rmq_error *error)
 {
 	int status;
 
+	match_report(&receiver_filters);
+	summary_report();
 	if (r->out.error != 0)
 		return report_output(r);
 	if ((status = bookmark_report(r)) != EX_OK)

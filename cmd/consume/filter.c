@@ -22,6 +22,7 @@ receiver_check_filters(const struct consume *what)
 {
 	const char *option = receiver_filters.count > 0 ? "filter" : "judge";
 
+	match_prepare(&receiver_filters, MATCH_PRINT);
 	if (!receiver_selects() || peek_only || what->misses)
 		return;
 	if (!stream_expected())

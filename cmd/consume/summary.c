@@ -292,3 +292,10 @@ summary_print(struct output *out)
 	free(rows);
 	summary_reset();
 }
+
+void
+summary_report(void)
+{
+	for (size_t i = 0; i < fields.count; i++)
+		selector_report(&fields.items[i]);
+}

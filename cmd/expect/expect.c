@@ -29,6 +29,8 @@ bind_queue(struct rmq *mq, const struct expect *what)
 	for (size_t i = 0; i == 0 || i < keys->count; i++)
 		rmq_bind(mq, &(struct rmq_binding){
 		    .exchange = what->exchange, .routing_key = keys->count > 0 ? keys->items[i] : everything });
+	if (what->exact && routing_find_glob(keys) != NULL)	/* to see what the key was meant to match */
+		rmq_bind(mq, &(struct rmq_binding){ .exchange = what->exchange, .routing_key = everything });
 }
 
 /* With an exact count, a binding that misses messages would pass the test. */
@@ -37,6 +39,7 @@ subscribe(struct watch *w, enum routing routing)
 {
 	const struct expect *what = w->what;
 	bool needs_patterns = what->exact && routing_needs_patterns(&what->keys), judged = w->judge != NULL;
+	const char *glob = routing_find_glob(&what->keys);
 
 	if (needs_patterns && routing == ROUTING_EXACT) {
 		result_fail(&w->result, EX_USAGE, "cannot watch '%s': a direct exchange has no patterns; "
@@ -46,7 +49,10 @@ subscribe(struct watch *w, enum routing routing)
 	if (needs_patterns && routing == ROUTING_UNKNOWN)
 		tool_warn("warning: the broker does not tell the type of '%s'; if it is direct, "
 		    "name each routing key with -r", what->exchange);
-	if (routing == ROUTING_IGNORES_KEYS || routing == ROUTING_UNKNOWN)
+	if (glob != NULL)
+		tool_warn("warning: routing key '%s' is literal: * and # are wildcards only as whole words, "
+		    "as in order.*", glob);
+	if (routing == ROUTING_IGNORES_KEYS || routing == ROUTING_UNKNOWN || (what->exact && glob != NULL))
 		traits_require_keys(&what->keys);
 	rmq_consume(w->mq, &(struct rmq_consumer){ .no_ack = !judged, .prefetch = judged ? JUDGED_AHEAD : 0 });
 	w->subscribing = true;
@@ -198,7 +204,7 @@ configure(const char *program, struct command *command)
 int
 expect(const char *program, const struct expect *what)
 {
-	struct watch w = { .what = what, .traits = traits_given(), .deadline = -1 };
+	struct watch w = { .what = what, .traits = traits_given(what->exact), .deadline = -1 };
 	struct rmq_config config;
 	int status;
 
@@ -216,6 +222,7 @@ expect(const char *program, const struct expect *what)
 	confirm_count(&w);
 	watch_report(&w);
 	result_tell(&w.result);
+	traits_report();
 	status = reports_end(&w.result);
 	if (!watch_is_deaf(&w) && !w.drain.in_flight)
 		loop_goodbye(w.mq);

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <locale.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "connect/connect.h"
 #include "expect/watch.h"
@@ -62,13 +63,19 @@ report_difference(struct watch *w)
 }
 
 static void
+report_undecided(struct watch *w)
+{
+	char *reason = sighting_explain(&w->nearest, w->traits);
+
+	result_fail(&w->result, EX_FEWER, "cannot tell whether a message matches: %s", reason);
+	free(reason);
+}
+
+static void
 report_messages(struct watch *w)
 {
-	if (w->undecided && sighting_has(&w->nearest, w->traits, FOUND_NOT_JSON))
-		result_fail(&w->result, EX_FEWER, "cannot tell whether a message fits: its body is not JSON "
-		    "(--filter . ignores such messages):");
-	else if (w->undecided)
-		result_fail(&w->result, EX_FEWER, "cannot tell whether a message fits: a value cannot be compared:");
+	if (w->undecided)
+		report_undecided(w);
 	else if (w->fit < (uint64_t)w->what->count)
 		report_missing(w);
 	else if (w->what->count > 0)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "expect/routing.h"
+#include "match/compare.h"
 #include "message/name.h"
 
 enum { PRECONDITION_FAILED = 406, MAX_WORDS = NAME_BYTES + 1 };
@@ -122,4 +123,39 @@ routing_matches(const struct opt_list *keys, struct rmq_bytes routing_key)
 			return true;
 	}
 	return keys->count == 0;
+}
+
+static bool
+is_glob(const char *key)
+{
+	for (const char *at = key; (at = strpbrk(at, "*#")) != NULL; at++)
+		if ((at > key && at[-1] != '.') || (at[1] != '\0' && at[1] != '.'))
+			return true;
+	return false;
+}
+
+const char *
+routing_find_glob(const struct opt_list *keys)
+{
+	for (size_t i = 0; i < keys->count; i++)
+		if (is_glob(keys->items[i]))
+			return keys->items[i];
+	return NULL;
+}
+
+bool
+routing_matches_as_glob(const struct opt_list *keys, struct rmq_bytes routing_key)
+{
+	char glob[NAME_BYTES + 1];
+
+	for (size_t i = 0; i < keys->count; i++) {
+		if (!is_glob(keys->items[i]))
+			continue;
+		strlcpy(glob, keys->items[i], sizeof glob);
+		for (char *hash = glob; (hash = strchr(hash, '#')) != NULL;)
+			*hash = '*';
+		if (compare_glob(routing_key, glob))
+			return true;
+	}
+	return false;
 }

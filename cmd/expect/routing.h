@@ -22,5 +22,8 @@ enum routing routing_of_answer(const struct rmq_event *answer);
 bool	routing_needs_patterns(const struct opt_list *keys);	/* also true without keys, which means "#" */
 /* As a topic exchange would decide: "*" is one word, "#" any number.  Keys have at most 255 bytes. */
 bool	routing_matches(const struct opt_list *keys, struct rmq_bytes routing_key);
+/* The first key with a wildcard inside a word, as in "order*", where brokers take it literally; or NULL. */
+const char *routing_find_glob(const struct opt_list *keys);
+bool	routing_matches_as_glob(const struct opt_list *keys, struct rmq_bytes routing_key);	/* such a key */
 
 #endif

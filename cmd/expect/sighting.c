@@ -2,9 +2,11 @@
 /* See sighting.h. */
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "expect/diff.h"
 #include "expect/sighting.h"
+#include "match/memory.h"
 #include "tool/tool.h"
 
 enum { WHOLE = 1000 };	/* as far as a value can be from another one; to have none is further */
@@ -48,12 +50,12 @@ sighting_take(struct sighting *s, const struct traits *traits, struct rmq *mq, c
 	s->distance = 0;
 	for (size_t i = 0; i < traits->count; i++) {
 		s->features[i].came.len = 0;
-		s->features[i].found = trait_look(&traits->all[i], &a, &s->features[i].came);
+		s->features[i].found = trait_look(&traits->all[i], &a, &s->features[i]);
 		s->distance += distance(&traits->all[i], &s->features[i]);
 	}
 }
 
-bool
+static bool
 sighting_has(const struct sighting *s, const struct traits *traits, enum finding finding)
 {
 	for (size_t i = 0; i < traits->count; i++)
@@ -66,6 +68,15 @@ bool
 sighting_is_undecided(const struct sighting *s, const struct traits *traits)
 {
 	return s->distance > 0 && !sighting_has(s, traits, FOUND_OTHER) && !sighting_has(s, traits, FOUND_NOTHING);
+}
+
+char *
+sighting_explain(const struct sighting *s, const struct traits *traits)
+{
+	for (size_t i = 0; i < traits->count; i++)
+		if (s->features[i].found == FOUND_UNDECIDED && traits->all[i].condition != NULL)
+			return condition_explain(traits->all[i].condition, s->features[i].verdict);
+	return match_allocated(strdup("its routing key matches -r only as a shell pattern"));
 }
 
 static void

@@ -8,11 +8,6 @@
 
 #include "expect/trait.h"
 
-struct feature {			/* what it has where a trait looks */
-	enum finding	 found;
-	struct rmq_buffer came;
-};
-
 /* All zero is no message. */
 struct sighting {
 	struct feature	*features;	/* one for each trait */
@@ -22,9 +17,9 @@ struct sighting {
 /* Without a ruling the judge is left out. */
 void	sighting_take(struct sighting *, const struct traits *, struct rmq *, const struct rmq_delivery *,
 	    const struct ruling *);
-bool	sighting_has(const struct sighting *sighting, const struct traits *traits, enum finding finding);
 /* True if a condition cannot be evaluated, and nothing else rules the message out. */
 bool	sighting_is_undecided(const struct sighting *sighting, const struct traits *traits);
+char	*sighting_explain(const struct sighting *sighting, const struct traits *traits);	/* why; to be freed */
 /* The differences; of no message, what is expected. */
 void	sighting_print(const struct sighting *, const struct traits *, FILE *);
 void	sighting_free(struct sighting *, const struct traits *);

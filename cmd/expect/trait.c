@@ -10,6 +10,7 @@
 #include "expect/trait.h"
 #include "match/compare.h"
 #include "match/memory.h"
+#include "match/redirect.h"
 #include "tool/words.h"
 
 static opt_set set_body, add_member, add_header, add_filter, set_judge;
@@ -25,8 +26,8 @@ const struct opt opt_traits[] = {
 	{ 'H', "header", "NAME=VALUE", add_header, NULL,
 	    "a header or property has this value; can be repeated",
 	    .many = true, .common = true },
-	{ 0, "filter", "EXPR", add_filter, NULL, "any condition, such as .total>40 or body~*error*; can be repeated",
-	    .many = true },
+	{ 0, "filter", "EXPR", add_filter, NULL,
+	    "any condition, such as '.total>40' or 'body~*error*'; can be repeated", .many = true },
 	{ 0, "judge", "COMMAND", set_judge, NULL, "COMMAND decides on it: 0 is yes, 1 is no", .common = true },
 	{ 0 }
 };
@@ -110,11 +111,28 @@ set_judge(const struct opt *o, char *arg)
 }
 
 const struct traits *
-traits_given(void)
+traits_given(bool exact)
 {
+	for (size_t i = 0; i < traits.count; i++) {
+		struct condition *c = traits.all[i].condition;
+
+		if (c == NULL)
+			continue;
+		condition_warn_of_doubt(c);
+		redirect_check(c, true);
+		c->cautious = exact || c->negated;
+	}
 	find_or_add(TRAIT_ROUTING_KEY, "routing-key");
 	find_or_add(TRAIT_BODY, "body");
 	return &traits;
+}
+
+void
+traits_report(void)
+{
+	for (size_t i = 0; i < traits.count; i++)
+		if (traits.all[i].condition != NULL)
+			condition_report(traits.all[i].condition);
 }
 
 void
@@ -141,14 +159,16 @@ put(struct rmq_buffer *to, struct rmq_bytes text)
 static bool
 is_definite_mismatch(const struct condition *c, enum condition_verdict verdict)
 {
-	return verdict == CONDITION_FALSE ||
-	    (c->selector.kind == SELECTOR_PATH && c->test == TEST_EQUAL && !c->negated);
+	if (verdict != CONDITION_WRONG_TYPE)
+		return verdict == CONDITION_FALSE;
+	return c->selector.kind == SELECTOR_PATH && c->test == TEST_EQUAL && !c->negated;
 }
 
 /* A JSON string is shown in quotes, to tell "17" from 17. */
 static enum finding
-look_at_condition(const struct trait *t, const struct arrival *a, struct rmq_buffer *came)
+look_at_condition(const struct trait *t, const struct arrival *a, struct feature *f)
 {
+	struct rmq_buffer *came = &f->came;
 	struct selector_value value;
 	enum condition_verdict verdict = condition_evaluate(t->condition, a->properties, a->delivery, &value);
 	bool quoted = value.kind == SELECTED_STRING && value.json.data != NULL;
@@ -160,10 +180,9 @@ look_at_condition(const struct trait *t, const struct arrival *a, struct rmq_buf
 	put(came, rmq_bytes(quoted ? "\"" : ""));
 	if (verdict == CONDITION_TRUE)
 		return FOUND_SAME;
-	if (verdict == CONDITION_NOT_JSON)
-		return FOUND_NOT_JSON;
+	f->verdict = verdict;
 	if (!is_definite_mismatch(t->condition, verdict))
-		return FOUND_INCOMPARABLE;
+		return FOUND_UNDECIDED;
 	return value.kind == SELECTED_NOTHING ? FOUND_NOTHING : FOUND_OTHER;
 }
 
@@ -179,18 +198,21 @@ look_at_ruling(const struct trait *t, const struct ruling *ruling, struct rmq_bu
 }
 
 enum finding
-trait_look(const struct trait *t, const struct arrival *a, struct rmq_buffer *came)
+trait_look(const struct trait *t, const struct arrival *a, struct feature *f)
 {
+	struct rmq_buffer *came = &f->came;
 	const struct rmq_delivery *d = a->delivery;
 
 	switch (t->kind) {
 	case TRAIT_CONDITION:
-		return look_at_condition(t, a, came);
+		return look_at_condition(t, a, f);
 	case TRAIT_JUDGE:
 		return look_at_ruling(t, a->ruling, came);
 	case TRAIT_ROUTING_KEY:
 		put(came, d->routing_key);
-		return t->keys == NULL || routing_matches(t->keys, d->routing_key) ? FOUND_SAME : FOUND_OTHER;
+		if (t->keys == NULL || routing_matches(t->keys, d->routing_key))
+			return FOUND_SAME;
+		return routing_matches_as_glob(t->keys, d->routing_key) ? FOUND_UNDECIDED : FOUND_OTHER;
 	default:
 		put(came, d->body);
 		return t->value.data == NULL || compare_bytes(d->body, t->value) == 0 ? FOUND_SAME : FOUND_OTHER;

@@ -39,12 +39,20 @@ struct arrival {
 	const struct ruling *ruling;	/* NULL: the judge was not asked */
 };
 
-enum finding { FOUND_NOTHING, FOUND_OTHER, FOUND_SAME, FOUND_NOT_ASKED, FOUND_NOT_JSON, FOUND_INCOMPARABLE };
+enum finding { FOUND_NOTHING, FOUND_OTHER, FOUND_SAME, FOUND_NOT_ASKED, FOUND_UNDECIDED };
+
+/* What a message has where a trait looks. */
+struct feature {
+	enum finding	 found;
+	enum condition_verdict verdict;	/* why a condition is undecided */
+	struct rmq_buffer came;
+};
 
 /* With --body, --body-json, --header and --judge, and then with what people want to see in any case. */
-const struct traits *traits_given(void);
+const struct traits *traits_given(bool exact);
+void	traits_report(void);	/* at the end; see condition_report() */
 void	traits_require_keys(const struct opt_list *keys);	/* for an exchange that ignores binding keys */
-/* Puts into the empty buffer what the message has there. */
-enum finding trait_look(const struct trait *, const struct arrival *, struct rmq_buffer *came);
+/* Puts into the feature's empty buffer what the message has there. */
+enum finding trait_look(const struct trait *, const struct arrival *, struct feature *feature);
 
 #endif

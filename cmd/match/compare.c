@@ -19,6 +19,16 @@ struct number {
 	struct rmq_bytes digits;	/* of an integer, without leading zeros; else absent */
 };
 
+struct member {
+	struct rmq_bytes name, value;
+	struct rmq_buffer storage;	/* of a name with escapes */
+};
+
+struct members {
+	struct member	*items;
+	size_t		 count;
+};
+
 int
 compare_bytes(struct rmq_bytes a, struct rmq_bytes b)
 {
@@ -120,23 +130,67 @@ equal_arrays(struct rmq_bytes a, struct rmq_bytes b)
 	return !scan_next(b, &y);
 }
 
-/* Does b have every key of a, and with check_values the same value there? */
-static bool
-has_members(struct rmq_bytes a, struct rmq_bytes b, bool check_values)
+/* By name, and of duplicates the last one first. */
+static int
+order_members(const void *left, const void *right)
 {
-	struct rmq_buffer storage = { 0 };
+	const struct member *a = left, *b = right;
+	int order = compare_bytes(a->name, b->name);
+
+	return order != 0 ? order : ORDER((const char *)b->value.data, (const char *)a->value.data);
+}
+
+static struct members
+sort_members(struct rmq_bytes object)
+{
+	struct members members = { 0 };
 	struct scan_item item = { 0 };
-	bool has = true;
 
-	while (has && scan_next(a, &item)) {
-		struct rmq_bytes name = scan_text(item.key, &storage), other = scan_member(b, name);
-
-		has = other.data != NULL;
-		if (has && check_values && scan_member(a, name).data == item.value.data)
-			has = compare_json_equal(other, item.value);
+	while (scan_next(object, &item))
+		members.count++;
+	members.items = match_allocated(calloc(members.count + 1, sizeof *members.items));
+	item = (struct scan_item){ 0 };
+	for (struct member *m = members.items; scan_next(object, &item); m++) {
+		m->name = scan_text(item.key, &m->storage);
+		m->value = item.value;
 	}
-	rmq_buffer_free(&storage);
-	return has;
+	qsort(members.items, members.count, sizeof *members.items, order_members);
+	return members;
+}
+
+/* The index of the next member with another name. */
+static size_t
+skip_duplicates(const struct members *members, size_t i)
+{
+	struct rmq_bytes name = members->items[i].name;
+
+	while (++i < members->count && compare_bytes(members->items[i].name, name) == 0)
+		;
+	return i;
+}
+
+static void
+free_members(struct members *members)
+{
+	for (size_t i = 0; i < members->count; i++)
+		rmq_buffer_free(&members->items[i].storage);
+	free(members->items);
+}
+
+static bool
+equal_objects(struct rmq_bytes left, struct rmq_bytes right)
+{
+	struct members a = sort_members(left), b = sort_members(right);
+	size_t i = 0, j = 0;
+
+	while (i < a.count && j < b.count && compare_bytes(a.items[i].name, b.items[j].name) == 0 &&
+	    compare_json_equal(a.items[i].value, b.items[j].value)) {
+		i = skip_duplicates(&a, i);
+		j = skip_duplicates(&b, j);
+	}
+	free_members(&a);
+	free_members(&b);
+	return i == a.count && j == b.count;
 }
 
 static bool
@@ -159,7 +213,7 @@ compare_json_equal(struct rmq_bytes a, struct rmq_bytes b)
 		return false;
 	switch (scan_type(a)) {
 	case SCAN_OBJECT:
-		return has_members(a, b, false) && has_members(b, a, true);
+		return equal_objects(a, b);
 	case SCAN_ARRAY:
 		return equal_arrays(a, b);
 	case SCAN_NUMBER:

@@ -1,9 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 /* The evaluation of conditions; see condition.h. */
 
+#include <stdlib.h>
+#include <string.h>
+
 #include "match/compare.h"
 #include "match/condition.h"
+#include "match/mistakes.h"
 #include "match/scan.h"
+#include "tool/date.h"
+
+enum type { TYPE_STRING, TYPE_NUMBER, TYPE_BOOLEAN, TYPE_NULL, TYPE_OBJECT, TYPE_ARRAY };
 
 static enum condition_verdict
 verdict_of(bool holds)
@@ -11,12 +18,50 @@ verdict_of(bool holds)
 	return holds ? CONDITION_TRUE : CONDITION_FALSE;
 }
 
-static bool
-order_as_operand(const struct operand *operand, struct rmq_bytes text, int *order)
+static enum type
+type_of_json(struct rmq_bytes json)
 {
+	static const enum type types[] = { [SCAN_OBJECT] = TYPE_OBJECT, [SCAN_ARRAY] = TYPE_ARRAY,
+	    [SCAN_STRING] = TYPE_STRING, [SCAN_NUMBER] = TYPE_NUMBER, [SCAN_LITERAL] = TYPE_BOOLEAN };
+
+	if (json.data == NULL)
+		return TYPE_STRING;
+	return scan_is_null(json) ? TYPE_NULL : types[scan_type(json)];
+}
+
+static enum type
+type_of_value(const struct selector_value *value)
+{
+	return value->kind == SELECTED_STRING ? TYPE_STRING : type_of_json(value->text);
+}
+
+/* Quotes make a string only after a path into the body; n="5" matches the integer header 5. */
+static enum type
+type_of_operand(const struct condition *c)
+{
+	if (c->selector.kind == SELECTOR_PATH && c->operand.kind == OPERAND_TEXT)
+		return TYPE_STRING;
+	if (c->operand.kind == OPERAND_NUMBER)
+		return TYPE_NUMBER;
+	return type_of_json(scan_document(operand_text(&c->operand)));
+}
+
+static bool
+is_number(struct rmq_bytes text)
+{
+	int order;
+
+	return compare_numbers(text, text, &order);
+}
+
+static bool
+order_as_operand(const struct operand *operand, const struct selector_value *value, int *order)
+{
+	struct rmq_bytes text = value->text;
+
 	if (operand->kind == OPERAND_NUMBER)
 		return compare_numbers(text, operand_text(operand), order);
-	if (operand->kind == OPERAND_DATE)
+	if (operand->kind == OPERAND_DATE || (operand->date && value->kind == SELECTED_SCALAR))
 		return compare_dates(text, operand_text(operand), order);
 	*order = compare_bytes(text, operand_text(operand));
 	return true;
@@ -36,7 +81,7 @@ is_equal(const struct operand *operand, const struct selector_value *value)
 	if (compare_bytes(value->text, operand_text(operand)) == 0 ||
 	    (operand->verbatim != NULL && compare_bytes(value->text, rmq_bytes(operand->verbatim)) == 0))
 		return true;
-	return (value->kind == SELECTED_SCALAR || operand->typed) && order_as_operand(operand, value->text, &order) &&
+	return (value->kind == SELECTED_SCALAR || operand->typed) && order_as_operand(operand, value, &order) &&
 	    order == 0;
 }
 
@@ -44,32 +89,74 @@ static bool
 json_types_differ(const struct operand *operand, const struct selector_value *value)
 {
 	if (value->kind != SELECTED_STRING)
-		return operand->kind == OPERAND_TEXT;
+		return operand->kind == OPERAND_TEXT && !operand->date;
 	return operand->kind != OPERAND_TEXT && operand->kind != OPERAND_DATE &&
 	    scan_document(operand_text(operand)).data != NULL;
+}
+
+/* For unequal values: does the value show that the operand is a mistake? */
+static bool
+exposes_operand(const struct condition *c, const struct selector_value *value)
+{
+	const struct rmq_buffer *operand = &c->operand.text;
+	struct rmq_bytes text = value->text;
+	enum type type = type_of_value(value);
+
+	if (c->operand.typed)
+		return false;
+	if (type != TYPE_STRING && c->doubt != NULL)
+		return true;
+	if ((type == TYPE_BOOLEAN || type == TYPE_NULL) && mistake_in_literal(operand->data, text))
+		return true;
+	if (text.len == 0 || text.len >= operand->len)
+		return false;
+	if (c->doubt != NULL && memcmp(text.data, operand->data + operand->len - text.len, text.len) == 0)
+		return strspn(operand->data, "=~<>! ") == operand->len - text.len;	/* a!==b against "b" */
+	return (c->cautious || c->doubt != NULL) && memcmp(text.data, operand->data, text.len) == 0 &&
+	    mistake_possible_in_rest(operand->data + text.len);
+}
+
+/* "tags!=a" asks what a list contains, but ".error!=null" and ".error!=false" are fair questions for any type. */
+static bool
+is_container_against_word(const struct condition *c, const struct selector_value *value)
+{
+	return type_of_value(value) >= TYPE_OBJECT && type_of_operand(c) <= TYPE_NUMBER && c->operand.text.len > 0;
 }
 
 static enum condition_verdict
 test_equal(const struct condition *c, const struct selector_value *value)
 {
-	if (!is_equal(&c->operand, value))
-		return CONDITION_FALSE;
+	if (!is_equal(&c->operand, value)) {
+		if (exposes_operand(c, value))
+			return CONDITION_BAD_VALUE;
+		return is_container_against_word(c, value) ? CONDITION_WRONG_TYPE : CONDITION_FALSE;
+	}
 	if (c->selector.kind == SELECTOR_PATH && json_types_differ(&c->operand, value))
 		return CONDITION_WRONG_TYPE;
 	return CONDITION_TRUE;
 }
 
-/* No pattern matches a header that is a table or a list. */
 static bool
 test_glob(const struct condition *c, const struct selector_value *value)
 {
 	const struct operand *operand = &c->operand;
 
-	if (value->kind == SELECTED_STRUCTURE && c->selector.kind == SELECTOR_FIELD)
-		return false;
 	if (compare_glob(value->text, operand->text.data))
 		return true;
 	return rmq_bytes(operand->verbatim).len > operand->text.len && compare_glob(value->text, operand->verbatim);
+}
+
+/* Quoted text orders bytewise only what is text: not a time, and not a number. */
+static bool
+find_order(const struct operand *operand, const struct selector_value *value, int *order)
+{
+	struct rmq_bytes text = value->text;
+
+	if (operand->date && compare_dates(text, operand_text(operand), order))
+		return true;
+	if (operand->kind == OPERAND_TEXT && (value->kind == SELECTED_SCALAR || (operand->date && is_number(text))))
+		return compare_numbers(text, operand_text(operand), order);
+	return order_as_operand(operand, value, order);
 }
 
 static enum condition_verdict
@@ -77,11 +164,25 @@ test_order(const struct condition *c, const struct selector_value *value)
 {
 	int order;
 
-	if (value->kind == SELECTED_STRUCTURE || !order_as_operand(&c->operand, value->text, &order))
+	if (value->kind == SELECTED_STRUCTURE || !find_order(&c->operand, value, &order))
 		return CONDITION_WRONG_TYPE;
 	if (order == 0)
 		return verdict_of(c->test == TEST_LESS_EQUAL || c->test == TEST_GREATER_EQUAL);
 	return verdict_of((order < 0) == (c->test == TEST_LESS || c->test == TEST_LESS_EQUAL));
+}
+
+/* A time's text is its seconds since 1970, which 2026, 20260601, 1780272000000 and 2026-06-* are not. */
+static bool
+misreads_time(const struct condition *c, const struct selector_value *value)
+{
+	const char *operand = c->operand.text.data;
+	size_t digits = strspn(operand, "0123456789");
+
+	if (c->test == TEST_GLOB)
+		return digits == 4 && operand[digits] == '-';
+	if (operand[digits] != '\0' || value->text.len != strlen("1780272000"))
+		return false;
+	return digits == 4 || digits == 8 || date_is_milliseconds(&(struct rmq_date){ strtoull(operand, NULL, 10) });
 }
 
 /* The presence of "." asks whether the body is JSON at all. */
@@ -90,31 +191,61 @@ test(const struct condition *c, const struct selector_value *value)
 {
 	if (value->kind == SELECTED_NOT_JSON)
 		return c->test == TEST_PRESENT && c->selector.path.count == 0 ? CONDITION_FALSE : CONDITION_NOT_JSON;
+	if (value->kind == SELECTED_MISMATCH)
+		return CONDITION_BAD_STEP;
 	if (value->kind == SELECTED_NOTHING)
 		return c->selector.ambiguous ? CONDITION_AMBIGUOUS : CONDITION_FALSE;
-	switch (c->test) {
-	case TEST_PRESENT:
+	if (c->test == TEST_PRESENT)
 		return CONDITION_TRUE;
-	case TEST_EQUAL:
+	if (value->time && misreads_time(c, value))
+		return CONDITION_BAD_TIME;
+	if (c->test == TEST_EQUAL)
 		return test_equal(c, value);
-	case TEST_GLOB:
-		return verdict_of(test_glob(c, value));
-	default:
-		return test_order(c, value);
-	}
+	return c->test == TEST_GLOB ? verdict_of(test_glob(c, value)) : test_order(c, value);
+}
+
+/* For an equality that is false: could another value of this type be equal? */
+static bool
+could_be_equal(const struct condition *c, const struct selector_value *value)
+{
+	enum type type = type_of_value(value), wanted = type_of_operand(c);
+
+	if (c->operand.kind == OPERAND_DATE || c->operand.date)
+		return type == TYPE_STRING || type == TYPE_NUMBER;
+	if (type == wanted || wanted == TYPE_NULL)
+		return true;
+	return type == TYPE_STRING && (c->selector.kind != SELECTOR_PATH || !json_types_differ(&c->operand, value));
+}
+
+static void
+note_type(struct condition *c, const struct selector_value *value, enum condition_verdict verdict)
+{
+	static const char *const names[] = { [TYPE_STRING] = "a string", [TYPE_NUMBER] = "a number",
+	    [TYPE_BOOLEAN] = "a boolean", [TYPE_NULL] = "null", [TYPE_OBJECT] = "an object", [TYPE_ARRAY] = "a list" };
+
+	c->other_type = value->time ? "a time" : names[type_of_value(value)];
+	c->comparable = c->comparable || verdict == CONDITION_TRUE ||
+	    (verdict == CONDITION_FALSE && (c->test != TEST_EQUAL || could_be_equal(c, value)));
 }
 
 enum condition_verdict
 condition_evaluate(struct condition *c, const struct rmq_properties *p, const struct rmq_delivery *d,
     struct selector_value *value)
 {
+	const struct condition *reading = c;
 	enum condition_verdict verdict;
 
-	if (c->alternative != NULL && selector_get(&c->alternative->selector, p, d).text.data != NULL)
-		c = c->alternative;
-	*value = selector_get(&c->selector, p, d);
-	verdict = test(c, value);
-	if (c->negated && (verdict == CONDITION_TRUE || verdict == CONDITION_FALSE))
+	if (c->alternative != NULL && (*value = selector_get(&c->alternative->selector, p, d)).text.data != NULL) {
+		reading = c->alternative;
+		c->selector.found = c->comparable = true;
+	} else
+		*value = selector_get(&c->selector, p, d);
+	verdict = test(reading, value);
+	if (value->text.data != NULL)
+		note_type(c, value, verdict);
+	else if (c->cautious && value->kind == SELECTED_NOTHING && selector_is_misspelt(&c->selector, p, d))
+		return CONDITION_MISSPELT;
+	if (reading->negated && (verdict == CONDITION_TRUE || verdict == CONDITION_FALSE))
 		return verdict_of(verdict == CONDITION_FALSE);
 	return verdict;
 }

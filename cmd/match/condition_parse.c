@@ -162,11 +162,19 @@ find_colon(const char *text, const char *at, struct rmq_bytes name)
 	return colon;
 }
 
+static struct condition *
+new_condition(bool negated)
+{
+	struct condition *c = match_allocated(calloc(1, sizeof *c));
+
+	c->negated = negated;
+	return c;
+}
+
 static void
 add_alternative(struct condition *c, const char *text)
 {
-	c->alternative = match_allocated(calloc(1, sizeof *c));
-	c->alternative->negated = c->negated;
+	c->alternative = new_condition(c->negated);
 	if (parse_operator_form(c->alternative, text, *text != '.') != NULL || check_order(c->alternative) != NULL) {
 		condition_free(c->alternative);
 		c->alternative = NULL;
@@ -194,18 +202,58 @@ parse(struct condition *c, const char *text, bool fields_only)
 	return parse_operator_form(c, text, fields_only);
 }
 
+/* Not names that rather show a mistake: "a >= x", "(a)!=1", "a^=x", "a && b=1". */
+static bool
+is_plausible_name(const char *name, size_t len)
+{
+	return len > 0 && strchr("([{!\\", *name) == NULL && strchr(" \t!^\\<>", name[len - 1]) == NULL &&
+	    strcspn(name, "&|") >= len && (*name != '\'' || name[len - 1] == '\'');
+}
+
+/*
+ * The first releases split at the first = or ~, and took both sides literally.  That reading applies to what the
+ * grammar refuses, so that their scripts keep working.
+ */
+static bool
+parse_literally(struct condition *c, const char *text, bool fields_only)
+{
+	bool is_path = *text == '.' && !fields_only;
+	const char *at = text + (is_path ? selector_span(text, "=~") : strcspn(text, "=~"));
+	size_t len = (size_t)(at - text);
+
+	if (*at != '\0' && len > 0 && at[-1] == '!') {
+		c->negated = !c->negated;
+		len--;
+	}
+	if (!is_plausible_name(text, len) || (*at == '\0' && strpbrk(text, "<> ") != NULL) ||
+	    selector_parse(&c->selector, text, len, !is_path) != NULL || (is_path && !rmq_utf8(rmq_bytes(at))))
+		return false;
+	c->selector.fields_only = fields_only;
+	c->test = *at == '=' ? TEST_EQUAL : *at == '~' ? TEST_GLOB : TEST_PRESENT;
+	if (c->test != TEST_PRESENT)
+		operand_set_literal(&c->operand, at + 1);
+	return c->test != TEST_PRESENT || !is_path;
+}
+
 struct condition *
 condition_parse(const char *text, bool fields_only, const char **wrong)
 {
-	struct condition *c = match_allocated(calloc(1, sizeof *c));
+	bool negated = text[strspn(text, blanks)] == '!';
+	struct condition *c = new_condition(negated);
 
+	text += strspn(text, blanks) + negated;
 	text += strspn(text, blanks);
-	c->negated = *text == '!';
-	text += c->negated;
-	if ((*wrong = parse(c, text + strspn(text, blanks), fields_only)) == NULL && (*wrong = check_order(c)) == NULL)
+	if ((*wrong = parse(c, text, fields_only)) == NULL && (*wrong = check_order(c)) == NULL)
 		return c;
 	condition_free(c);
-	return NULL;
+	c = new_condition(negated);
+	if (!parse_literally(c, text, fields_only)) {
+		condition_free(c);
+		return NULL;
+	}
+	c->doubt = *wrong;
+	*wrong = NULL;
+	return c;
 }
 
 char *

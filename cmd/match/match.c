@@ -6,6 +6,7 @@
 #include "match/condition.h"
 #include "match/match.h"
 #include "match/memory.h"
+#include "match/redirect.h"
 #include "tool/tool.h"
 
 const char *
@@ -22,38 +23,58 @@ match_add(const struct opt *o, char *arg)
 	return NULL;
 }
 
-/* An ambiguous name is reported by its selector. */
-static void
-warn_undecided(const char *name, enum condition_verdict verdict)
+/* Only a negated condition selects a message by what it lacks, so the others need no caution. */
+void
+match_prepare(const struct match_list *list, enum match_action action)
 {
-	static bool warned[CONDITION_WRONG_TYPE + 1];
+	for (size_t i = 0; i < list->count; i++) {
+		struct condition *c = list->items[i];
 
-	if (warned[verdict])
+		if (action == MATCH_DELETE && c->negated && c->doubt != NULL)
+			tool_usage("the filter on '%s' could delete every message: %s", c->selector.name, c->doubt);
+		condition_warn_of_doubt(c);
+		redirect_check(c, action != MATCH_PRINT);
+		c->cautious = action != MATCH_PRINT && c->negated;
+	}
+}
+
+static void
+warn_undecided(struct condition *c, enum condition_verdict verdict)
+{
+	char *reason;
+
+	if (c->reported & 1U << verdict)
 		return;
-	warned[verdict] = true;
-	if (verdict == CONDITION_NOT_JSON)
-		tool_warn("warning: skipping messages whose body is not JSON: cannot test %s", name);
-	else if (verdict == CONDITION_WRONG_TYPE)
-		tool_warn("warning: skipping messages in which %s has another type than the filter's value "
-		    "(17 is a number, \"17\" a string)", name);
+	reason = condition_explain(c, verdict);
+	tool_warn("warning: skipping messages in which %s", reason);
+	free(reason);
 }
 
 bool
 match_all(const struct match_list *list, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
 	enum condition_verdict overall = CONDITION_TRUE, verdict;
+	struct condition *undecided = NULL;
 	struct selector_value value;
-	const char *undecided = NULL;
 
 	for (size_t i = 0; i < list->count; i++) {
-		if ((verdict = condition_evaluate(list->items[i], p, d, &value)) == CONDITION_FALSE)
-			return false;
-		if (verdict != CONDITION_TRUE) {
+		/* An excluded message can still show that a later condition's field exists. */
+		if (overall == CONDITION_FALSE && !condition_is_unproven(list->items[i]))
+			continue;
+		verdict = condition_evaluate(list->items[i], p, d, &value);
+		if (verdict != CONDITION_TRUE && overall != CONDITION_FALSE) {
 			overall = verdict;
-			undecided = list->items[i]->selector.name;
+			undecided = verdict != CONDITION_FALSE ? list->items[i] : NULL;
 		}
 	}
-	if (overall != CONDITION_TRUE)
+	if (undecided != NULL)
 		warn_undecided(undecided, overall);
 	return overall == CONDITION_TRUE;
+}
+
+void
+match_report(const struct match_list *list)
+{
+	for (size_t i = 0; i < list->count; i++)
+		condition_report(list->items[i]);
 }

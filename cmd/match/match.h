@@ -13,12 +13,18 @@ struct match_list {
 	size_t		 count;
 };
 
+/* What becomes of the selected messages; a dry run counts as its action. */
+enum match_action { MATCH_PRINT, MATCH_MOVE, MATCH_DELETE };
+
 opt_set	match_add;	/* struct match_list: appends a condition */
+/* After the options: warns of suspicious conditions, or refuses them with EX_USAGE, as the action demands. */
+void	match_prepare(const struct match_list *list, enum match_action action);
 /*
  * True if every condition holds.  A message on which one cannot be decided is not selected; the first such message
  * causes a warning.  The properties are NULL if they could not be decoded.
  */
 bool	match_all(const struct match_list *list, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
+void	match_report(const struct match_list *list);	/* at the end; see condition_report() */
 
 #endif

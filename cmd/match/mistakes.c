@@ -3,8 +3,10 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
 #include "match/mistakes.h"
+#include "match/path.h"
 
 #define OPERATOR_CHARACTERS "=~<>"
 
@@ -32,8 +34,10 @@ bool
 mistake_possible_in_name(const char *name)
 {
 	static const char *const roots[] = { "$.", "body.", "payload.", "header.", "headers.", "properties.", NULL };
+	const char *steps = name + strcspn(name, ".[");
 
-	return starts_with_any(name, roots) || strpbrk(name, "([\"|&*,") != NULL || mistake_word_operator(name);
+	return starts_with_any(name, roots) || strpbrk(name, "(|&*,") != NULL || mistake_word_operator(name) ||
+	    (strpbrk(name, "[\"") != NULL && (*steps == '\0' || !path_is_valid(steps)));
 }
 
 bool
@@ -78,20 +82,50 @@ starts_with_condition(const char *text, bool or_presence)
 	return len > 0 && (strspn(text, OPERATOR_CHARACTERS) > 0 || (or_presence && strchr("&|", *text) != NULL));
 }
 
-bool
-mistake_second_condition(const char *value)
+static bool
+starts_with_second_condition(const char *text)
 {
 	static const struct {
 		const char	*text;
 		bool		 or_presence;
 	} connectives[] = {
-		{ " && ", true }, { " || ", true }, { "&&" }, { "||" },
+		{ " && ", true }, { " || ", true }, { "&&" }, { "||" }, { ",." }, { ", ." },
 		{ " and " }, { " or " }, { " and not " }, { " or not " }
 	};
 
-	for (size_t i = 0; i < sizeof connectives / sizeof *connectives; i++)
-		for (const char *at = value; (at = strcasestr(at, connectives[i].text)) != NULL; at++)
-			if (starts_with_condition(at + strlen(connectives[i].text), connectives[i].or_presence))
-				return true;
+	for (size_t i = 0; i < sizeof connectives / sizeof *connectives; i++) {
+		size_t len = strlen(connectives[i].text);
+
+		if (strncasecmp(text, connectives[i].text, len) == 0 &&
+		    starts_with_condition(text + len, connectives[i].or_presence))
+			return true;
+	}
 	return false;
+}
+
+/* A comma alone is no evidence: "cn=a,ou=b" is a value. */
+bool
+mistake_second_condition(const char *value)
+{
+	const char *comma = strchr(value, ',');
+
+	while (*value != '\0' && !starts_with_second_condition(value))
+		value++;
+	return *value != '\0' ||
+	    (comma != NULL && strstr(comma, "!=") != NULL && starts_with_condition(comma + 1, false));
+}
+
+bool
+mistake_possible_in_rest(const char *rest)
+{
+	return starts_with_second_condition(rest) || (strspn(rest, ",;&| ") > 0 &&
+	    starts_with_condition(rest + strspn(rest, ",;&| "), false));
+}
+
+bool
+mistake_in_literal(const char *value, struct rmq_bytes literal)
+{
+	if (rmq_bytes_contain(literal, "null") && (strcasecmp(value, "none") == 0 || strcasecmp(value, "nil") == 0))
+		return true;
+	return strlen(value) == literal.len && strncasecmp(value, literal.data, literal.len) == 0;
 }

@@ -10,6 +10,7 @@
 #include "match/operand.h"
 #include "match/scan.h"
 #include "message/pairs.h"
+#include "tool/date.h"
 #include "tool/encoding.h"
 
 struct rmq_bytes
@@ -46,13 +47,19 @@ guess_kind(struct rmq_bytes text)
 
 	if (compare_numbers(text, text, &order))
 		return OPERAND_NUMBER;
-	return rmq_date_parse(text.data, &date) ? OPERAND_DATE : OPERAND_TEXT;
+	return date_parse_argument(text.data, &date) ? OPERAND_DATE : OPERAND_TEXT;
 }
 
 void
 operand_set_literal(struct operand *operand, const char *text)
 {
 	operand->kind = guess_kind(match_append(&operand->text, text, strlen(text)));
+}
+
+static void
+note_quoted_date(struct operand *operand)
+{
+	operand->date = operand->kind == OPERAND_TEXT && guess_kind(operand_text(operand)) == OPERAND_DATE;
 }
 
 const char *
@@ -65,16 +72,18 @@ operand_parse(struct operand *operand, const char *text, bool json)
 		return "neither JSON nor UTF-8";
 	if (json && document.data != NULL) {
 		set_json(operand, document);
+		note_quoted_date(operand);
 		return NULL;
 	}
 	operand->verbatim = match_allocated(strdup(text));
 	if (is_quoted(value.data, value.len)) {
 		operand->typed = true;
 		match_append(&operand->text, (const char *)value.data + 1, value.len - 2);
+		note_quoted_date(operand);
 		return NULL;
 	}
 	if (document.data == NULL && mistake_second_condition(text))
-		return "one condition only: repeat the option, use --judge, or quote the value";
+		return "looks like two conditions: repeat the option, use --judge, or quote the value";
 	operand->kind = guess_kind(match_append(&operand->text, value.data, value.len));
 	return NULL;
 }

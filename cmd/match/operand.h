@@ -10,6 +10,7 @@ enum operand_kind { OPERAND_TEXT, OPERAND_NUMBER, OPERAND_DATE, OPERAND_JSON };
 struct operand {
 	enum operand_kind kind;
 	bool		 typed;		/* the user chose the kind, with NAME:TYPE or quotes */
+	bool		 date;		/* it is quoted text that spells a date */
 	struct rmq_buffer text;		/* without surrounding blanks and quotes; ends with NUL */
 	char		*verbatim;	/* with them, since a value may really have them; or NULL */
 };

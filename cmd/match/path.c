@@ -12,6 +12,8 @@
 struct path_step {
 	struct rmq_buffer name;		/* without data for an index */
 	size_t		 index;
+	bool		 indexes;	/* [0] and .0, but not ."0" */
+	struct rmq_buffer decoded;	/* the string that this step last entered */
 };
 
 static const char *
@@ -33,6 +35,7 @@ read_subscript(const char *text, struct path_step *step)
 {
 	if (isdigit((unsigned char)*text)) {
 		step->index = strtoul(text, NULL, 10);
+		step->indexes = true;
 		text += strspn(text, "0123456789");
 	} else
 		text = read_quoted(text, step);
@@ -54,6 +57,8 @@ read_step(const char *text, struct path_step *step)
 		return read_quoted(text, step);
 	len = strcspn(text, ".[]\"|=~<> \t\r\n");
 	match_append(&step->name, text, len);
+	step->index = strtoul(text, NULL, 10);
+	step->indexes = strspn(text, "0123456789") == len;
 	return len > 0 && *text != '*' ? text + len : NULL;
 }
 
@@ -61,8 +66,8 @@ bool
 path_parse(struct path *path, const char *text)
 {
 	*path = (struct path){ 0 };
-	if (*text != '.' || text[1] == '\0')
-		return *text == '.';
+	if (strcmp(text, ".") == 0)
+		return true;
 	/* A step has at least two bytes. */
 	path->steps = match_allocated(calloc(strlen(text) / 2 + 1, sizeof *path->steps));
 	while (text != NULL && *text != '\0')
@@ -70,24 +75,65 @@ path_parse(struct path *path, const char *text)
 	return text != NULL;
 }
 
+bool
+path_is_valid(const char *text)
+{
+	struct path path;
+	bool valid = path_parse(&path, text);
+
+	path_free(&path);
+	return valid;
+}
+
 void
 path_free(struct path *path)
 {
-	for (size_t i = 0; i < path->count; i++)
+	for (size_t i = 0; i < path->count; i++) {
 		rmq_buffer_free(&path->steps[i].name);
+		rmq_buffer_free(&path->steps[i].decoded);
+	}
 	free(path->steps);
 }
 
-struct rmq_bytes
-path_find(const struct path *path, struct rmq_bytes value)
+bool
+path_has_type_tag(struct path_position at)
 {
-	for (size_t i = 0; i < path->count && value.data != NULL; i++) {
-		const struct path_step *step = &path->steps[i];
+	struct scan_item item = { 0 };
 
-		if (step->name.data != NULL)
-			value = scan_member(value, (struct rmq_bytes){ step->name.len, step->name.data });
-		else
-			value = scan_element(value, step->index);
-	}
-	return value;
+	return at.tagged && at.value.len > 3 && memcmp(at.value.data, "{\"$", 3) == 0 && scan_next(at.value, &item) &&
+	    !scan_next(at.value, &item);
+}
+
+struct path_position
+path_container(struct path_position at, struct rmq_buffer *storage)
+{
+	if (scan_type(at.value) == SCAN_STRING)
+		at = (struct path_position){ scan_document(scan_text(at.value, storage)) };
+	if (path_has_type_tag(at) || !scan_is_container(at.value))
+		at.value = rmq_bytes(NULL);
+	return at;
+}
+
+/* As in jq, null has no members and is no error. */
+static struct path_position
+take_step(struct path_step *step, struct path_position at)
+{
+	if (scan_is_null(at.value))
+		return (struct path_position){ 0 };
+	at = path_container(at, &step->decoded);
+	if (scan_type(at.value) == SCAN_OBJECT && step->name.data != NULL)
+		at.value = scan_member(at.value, (struct rmq_bytes){ step->name.len, step->name.data });
+	else if (scan_type(at.value) == SCAN_ARRAY && step->indexes)
+		at.value = scan_element(at.value, step->index);
+	else
+		return (struct path_position){ .mismatch = true };
+	return at;
+}
+
+struct path_position
+path_find(struct path *path, struct path_position start)
+{
+	for (size_t i = 0; i < path->count && start.value.data != NULL; i++)
+		start = take_step(&path->steps[i], start);
+	return start;
 }

@@ -189,6 +189,18 @@ scan_type(struct rmq_bytes value)
 }
 
 bool
+scan_is_null(struct rmq_bytes value)
+{
+	return *cursor_of(value).at == 'n';
+}
+
+bool
+scan_is_container(struct rmq_bytes value)
+{
+	return scan_type(value) == SCAN_OBJECT || scan_type(value) == SCAN_ARRAY;
+}
+
+bool
 scan_next(struct rmq_bytes container, struct scan_item *item)
 {
 	struct cursor c = cursor_of(container);

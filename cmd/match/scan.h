@@ -25,8 +25,10 @@ struct rmq_bytes scan_document(struct rmq_bytes text);
 /* The length of the JSON string at the start of the text; 0 if there is none. */
 size_t	scan_string_length(const char *text);
 
-/* The rest takes only values that were found here. */
+/* The rest takes only values that were found here.  An absent one is a literal. */
 enum scan_type scan_type(struct rmq_bytes value);
+bool	scan_is_null(struct rmq_bytes value);
+bool	scan_is_container(struct rmq_bytes value);	/* an object or an array */
 bool	scan_next(struct rmq_bytes container, struct scan_item *item);
 /* Absent if there is none, or the value has another type.  Of duplicate keys the last one counts. */
 struct rmq_bytes scan_member(struct rmq_bytes object, struct rmq_bytes name);

@@ -11,6 +11,9 @@
 #include "message/pairs.h"
 #include "tool/tool.h"
 
+enum { SAMPLE_INTERVAL = 64 };
+
+static const struct rmq_properties no_properties;
 static const char header_prefix[] = "header:";
 
 size_t
@@ -32,6 +35,7 @@ parse_field(struct selector *s, bool fields_only)
 	const char *name = s->name + (prefixed ? strlen(header_prefix) : 0);
 	struct rmq_bytes decoded;
 
+	s->literal = prefixed || *name == '"';
 	if (*name == '"' && scan_string_length(name) == strlen(name)) {
 		decoded = scan_text(rmq_bytes(name), &s->text);
 		s->field.header = match_append(&s->header, decoded.data, decoded.len).data;
@@ -48,12 +52,13 @@ selector_parse(struct selector *s, const char *text, size_t len, bool fields_onl
 {
 	struct rmq_bytes name = pairs_trim(text, len);
 
-	*s = (struct selector){ .name = match_allocated(strndup(name.data, name.len)) };
+	*s = (struct selector){ .name = match_allocated(strndup(name.data, name.len)), .fields_only = fields_only };
 	if (fields_only || (*s->name != '.' && strcmp(s->name, "body") != 0))
 		return parse_field(s, fields_only);
 	s->kind = *s->name == '.' ? SELECTOR_PATH : SELECTOR_BODY;
 	if (s->kind == SELECTOR_PATH && !path_parse(&s->path, s->name))
 		return "not a path like .items[0].id or .\"any name\"";
+	s->literal = strchr(s->name, '"') != NULL;
 	s->ambiguous = s->name[selector_span(s->name, "()'&*?!,^+")] != '\0';
 	return NULL;
 }
@@ -63,6 +68,9 @@ selector_free(struct selector *s)
 {
 	free(s->name);
 	path_free(&s->path);
+	rmq_buffer_free(&s->nearest.name);
+	rmq_buffer_free(&s->meant.name);
+	rmq_buffer_free(&s->root);
 	rmq_buffer_free(&s->header);
 	rmq_buffer_free(&s->json);
 	rmq_buffer_free(&s->text);
@@ -86,49 +94,127 @@ selector_set_list(const struct opt *o, char *arg)
 	}
 }
 
+/* The value must be a string, a number or a boolean. */
 static struct selector_value
-get_path(struct selector *s, struct rmq_bytes body)
+get_scalar(struct selector *s, const struct field *field, const struct rmq_properties *p, struct rmq_bytes text)
 {
-	struct rmq_bytes json = scan_document(body);
-	struct selector_value value = { SELECTED_SCALAR };
+	if (field_is_string(field, p))
+		return (struct selector_value){ SELECTED_STRING, text };
+	s->text.len = 0;
+	return (struct selector_value){ SELECTED_SCALAR, match_append(&s->text, text.data, text.len),
+	    .time = field_is_time(field, p) };
+}
 
-	if (json.data == NULL)
-		return (struct selector_value){ SELECTED_NOT_JSON };
-	value.json = path_find(&s->path, json);
-	if (value.json.data == NULL)
-		return (struct selector_value){ SELECTED_NOTHING };
-	if (scan_type(value.json) == SCAN_STRING)
-		value.kind = SELECTED_STRING;
-	else if (scan_type(value.json) == SCAN_OBJECT || scan_type(value.json) == SCAN_ARRAY)
-		value.kind = SELECTED_STRUCTURE;
-	value.text = scan_text(value.json, &s->text);
+/* {"$int32":5} and the like are read back into a table, so that they have the text of a header of that type. */
+static struct selector_value
+get_tagged(struct selector *s, struct rmq_bytes json)
+{
+	static const struct field field = { .header = "value" };
+	struct selector_value value = { SELECTED_STRUCTURE, json, json };
+	struct rmq_table *table = NULL;
+	struct rmq_bytes text;
+
+	if (pairs_add_typed(&table, field.header, RMQ_JSON, scan_text(json, &s->text).data) == NULL) {
+		const struct rmq_properties p = { .headers = table };
+
+		if ((text = field_text(&field, &p, NULL)).data != NULL) {
+			value = get_scalar(s, &field, &p, text);
+			s->text.len = 0;
+			value.text = match_append(&s->text, text.data, text.len);
+		}
+	}
+	rmq_table_free(table);
 	return value;
 }
 
 static struct selector_value
-get_structured_header(struct selector *s, const struct rmq_table *headers)
+follow_path(struct selector *s, struct path_position start)
 {
-	struct rmq_bytes json;
+	struct path_position at = path_find(&s->path, start);
+	struct selector_value value = { SELECTED_SCALAR, .json = at.value };
 
+	if (at.value.data == NULL)
+		return (struct selector_value){ at.mismatch ? SELECTED_MISMATCH : SELECTED_NOTHING };
+	if (path_has_type_tag(at))
+		return get_tagged(s, at.value);
+	if (scan_type(at.value) == SCAN_STRING)
+		value.kind = SELECTED_STRING;
+	else if (scan_is_container(at.value))
+		value.kind = SELECTED_STRUCTURE;
+	value.text = scan_text(at.value, &s->text);
+	return value;
+}
+
+static struct selector_value
+get_from_body(struct selector *s, struct rmq_bytes body)
+{
+	struct path_position start = { scan_document(body) };
+
+	return start.value.data != NULL ? follow_path(s, start) : (struct selector_value){ SELECTED_NOT_JSON };
+}
+
+static struct rmq_bytes
+header_json(struct selector *s, const struct rmq_table *headers, const char *name)
+{
 	s->json.len = 0;
-	match_require_memory(rmq_table_json(headers, &s->json));
-	json = scan_member((struct rmq_bytes){ s->json.len, s->json.data }, rmq_bytes(s->field.header));
-	return (struct selector_value){ SELECTED_STRUCTURE, json, json };
+	match_require_memory(rmq_table_value_json(headers, name, &s->json));
+	return (struct rmq_bytes){ s->json.len, s->json.data };
+}
+
+/* The length of the longest header name that the selector continues with a step, or 0. */
+static size_t
+root_length(const struct selector *s, const struct rmq_table *headers)
+{
+	size_t longest = 0, len = strlen(s->name);
+
+	if (s->literal || strpbrk(s->name, ".[") == NULL)
+		return 0;
+	for (size_t i = 0; i < rmq_table_count(headers); i++) {
+		struct rmq_bytes name = rmq_table_name(headers, i);
+
+		if (name.len > longest && name.len < len && strchr(".[", s->name[name.len]) != NULL &&
+		    memcmp(name.data, s->name, name.len) == 0)
+			longest = name.len;
+	}
+	return longest;
+}
+
+static struct selector_value
+get_from_header(struct selector *s, const struct rmq_properties *p, size_t root_len)
+{
+	struct path_position start;
+	struct rmq_bytes text;
+
+	if (root_len != s->root.len) {
+		s->root.len = 0;
+		match_append(&s->root, s->name, root_len);
+		path_free(&s->path);
+		s->bad_path = !path_parse(&s->path, s->name + root_len) || s->path.count == 0;
+	}
+	if ((text = field_text(&(struct field){ .header = s->root.data }, p, NULL)).data != NULL)
+		start = (struct path_position){ scan_document(text) };
+	else
+		start = (struct path_position){ header_json(s, p->headers, s->root.data), .tagged = true };
+	if (s->bad_path || start.value.data == NULL)
+		return (struct selector_value){ SELECTED_MISMATCH };
+	return follow_path(s, start);
 }
 
 static struct selector_value
 get_field(struct selector *s, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
 	struct rmq_bytes text = field_text(&s->field, p, d);
+	size_t root_len;
 
-	if (text.data == NULL && field_is_there(&s->field, p, d))
-		return get_structured_header(s, p->headers);
-	if (text.data == NULL)
-		return (struct selector_value){ SELECTED_NOTHING };
-	if (field_is_string(&s->field, p))
-		return (struct selector_value){ SELECTED_STRING, text };
-	s->text.len = 0;
-	return (struct selector_value){ SELECTED_SCALAR, match_append(&s->text, text.data, text.len) };
+	if (text.data != NULL)
+		return get_scalar(s, &s->field, p, text);
+	if (field_is_there(&s->field, p, d)) {
+		text = header_json(s, p->headers, s->field.header);
+		return (struct selector_value){ SELECTED_STRUCTURE, text, text };
+	}
+	if ((root_len = root_length(s, p->headers)) > 0)
+		return get_from_header(s, p, root_len);
+	return (struct selector_value){ SELECTED_NOTHING };
 }
 
 static void
@@ -141,28 +227,51 @@ warn_of_hidden_header(struct selector *s, const struct rmq_table *headers)
 	s->warned = true;
 }
 
+/* The search reads the whole message, so after the first ones it takes samples. */
 static void
-warn_of_ambiguous_name(struct selector *s)
+note_miss(struct selector *s, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
-	if (s->warned || !s->ambiguous)
-		return;
-	tool_warn("warning: a message has no field '%s'; write a path into the body like .items[0].id, "
-	    "and an unusual name as header:\"NAME\" or .\"NAME\"", s->name);
-	s->warned = true;
+	if (s->misses < SAMPLE_INTERVAL || s->misses % SAMPLE_INTERVAL == 0)
+		similar_suggest(&s->nearest, s->kind == SELECTOR_FIELD ? s->field.header : s->name, p, d);
+	s->misses++;
 }
 
 struct selector_value
 selector_get(struct selector *s, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
-	static const struct rmq_properties none;
 	struct selector_value value;
 
-	p = p != NULL ? p : &none;
+	p = p != NULL ? p : &no_properties;
 	warn_of_hidden_header(s, p->headers);
 	if (s->kind == SELECTOR_BODY)
-		return (struct selector_value){ SELECTED_STRING, d->body.len > 0 ? d->body : rmq_bytes("") };
-	value = s->kind == SELECTOR_PATH ? get_path(s, d->body) : get_field(s, p, d);
-	if (value.kind == SELECTED_NOTHING)
-		warn_of_ambiguous_name(s);
+		value = (struct selector_value){ SELECTED_STRING, d->body.len > 0 ? d->body : rmq_bytes("") };
+	else
+		value = s->kind == SELECTOR_PATH ? get_from_body(s, d->body) : get_field(s, p, d);
+	s->found = s->found || value.text.data != NULL;
+	if (!s->found && (value.kind != SELECTED_NOT_JSON || s->path.count > 0))
+		note_miss(s, p, d);
 	return value;
+}
+
+bool
+selector_is_misspelt(struct selector *s, const struct rmq_properties *p, const struct rmq_delivery *d)
+{
+	unsigned places = SIMILAR_HEADERS;
+
+	if (s->literal)
+		return false;
+	/* A body may well lack a member that is named like a property, such as .timestamp. */
+	places |= (s->kind == SELECTOR_FIELD ? SIMILAR_PROPERTIES : 0) | (s->fields_only ? 0 : SIMILAR_BODY);
+	return similar_find(&s->meant, s->name, places, p != NULL ? p : &no_properties, d);
+}
+
+void
+selector_report(const struct selector *s)
+{
+	if (s->found || s->misses == 0 || s->warned)
+		return;
+	if (s->nearest.name.len > 0)
+		tool_warn("warning: no message had the field '%s'; did you mean '%s'?", s->name, s->nearest.name.data);
+	else
+		tool_warn("warning: no message had the field '%s'", s->name);
 }

@@ -5,6 +5,7 @@
  *	body			the whole body
  *	.customer.id		a path into a JSON body; see path.h
  *	NAME			a property or else a header; see message/field.h
+ *	x-death[0].count	a path into a header, unless the message has a header of this whole name
  *	header:NAME		a header, even if NAME would mean something else
  *	header:"NAME"		a header with any name, as a JSON string; "header:" may be left out
  */
@@ -14,6 +15,7 @@
 #include <rmq.h>
 
 #include "match/path.h"
+#include "match/similar.h"
 #include "message/field.h"
 #include "tool/opt.h"
 
@@ -21,23 +23,33 @@ struct selector {
 	enum { SELECTOR_FIELD, SELECTOR_BODY, SELECTOR_PATH } kind;
 	char		*name;		/* as the user wrote it */
 	struct field	 field;
-	struct path	 path;
+	struct path	 path;		/* into the body, or into the header "root" */
+	struct rmq_buffer root;		/* the header that the name began with in the last message */
 	struct rmq_buffer header;	/* a quoted name, decoded */
 	struct rmq_buffer json, text;	/* storage for the last value */
+	bool		 literal;	/* the user insists on the name, with header: or quotes */
+	bool		 fields_only;
 	bool		 ambiguous;	/* the name may be a mistake, such as payload.id for .id */
-	bool		 warned;
+	bool		 bad_path;	/* what follows "root" in the name is not a path */
+	bool		 warned;	/* of a hidden header */
+	bool		 found;		/* in any message so far */
+	uint64_t	 misses;	/* messages without the field, before it was found */
+	struct similar	 nearest;	/* of their fields */
+	struct similar	 meant;		/* what selector_is_misspelt() last found */
 };
 
 struct selector_value {
 	enum {
 		SELECTED_NOTHING,
 		SELECTED_NOT_JSON,	/* the selector is a path, and the body is not JSON */
+		SELECTED_MISMATCH,	/* a step of the path does not fit the type of its value */
 		SELECTED_STRING,
-		SELECTED_SCALAR,	/* a number, a boolean, or null in a body */
+		SELECTED_SCALAR,	/* a number, a boolean, a time, or null in a body */
 		SELECTED_STRUCTURE	/* an object, a table, an array, or a void header */
 	} kind;
 	struct rmq_bytes text;		/* a string without quotes, anything else as compact JSON; or absent */
 	struct rmq_bytes json;		/* for paths and structures, else absent */
+	bool		 time;		/* an AMQP timestamp */
 };
 
 struct selector_list {
@@ -58,5 +70,10 @@ opt_set	selector_set_list;	/* struct selector_list: replaced by FIELD[,FIELD...]
 /* Borrows from the message, and from the selector until its next use.  The properties may be NULL. */
 struct selector_value selector_get(struct selector *selector, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
+/* For a message without the field: whether it has one that differs only in case, separators or a leading dot. */
+bool	selector_is_misspelt(struct selector *selector, const struct rmq_properties *properties,
+	    const struct rmq_delivery *delivery);
+/* For the end of a run: warns if messages were examined and none had the field. */
+void	selector_report(const struct selector *selector);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See field.h. */
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -135,9 +136,42 @@ field_is_string(const struct field *f, const struct rmq_properties *p)
 }
 
 bool
+field_is_time(const struct field *f, const struct rmq_properties *p)
+{
+	if (f->property == NULL)
+		return rmq_table_has_type(p->headers, f->header, RMQ_TIMESTAMP);
+	return f->property->kind == TIMESTAMP;
+}
+
+const char *
+field_property_name(size_t index)
+{
+	return index < sizeof known / sizeof *known ? known[index].name : NULL;
+}
+
+bool
 field_can_go(const struct field *f)
 {
 	return f->property == NULL || f->property->kind < EXCHANGE;
+}
+
+static void
+remove_headers(struct rmq_table *headers, const char *pattern)
+{
+	char name[NAME_BYTES + 1];
+
+	if (rmq_table_has(headers, pattern) || strpbrk(pattern, "*?[") == NULL) {
+		rmq_table_remove(headers, pattern);
+		return;
+	}
+	/* One removal can take several entries, as names may repeat. */
+	for (size_t i = rmq_table_count(headers); i-- > 0;) {
+		if (i >= rmq_table_count(headers))
+			continue;
+		snprintf(name, sizeof name, "%.*s", RMQ_TEXT(rmq_table_name(headers, i)));
+		if (fnmatch(pattern, name, 0) == 0)
+			rmq_table_remove(headers, name);
+	}
 }
 
 void
@@ -147,7 +181,7 @@ field_remove(const struct field *f, struct rmq_properties *p, struct rmq_table *
 	    [TIMESTAMP] = RMQ_HAS_TIMESTAMP };
 
 	if (f->property == NULL && headers != NULL)
-		rmq_table_remove(headers, f->header);
+		remove_headers(headers, f->header);
 	else if (f->property != NULL && f->property->kind == TEXT)
 		*(struct rmq_bytes *)((char *)p + f->property->at) = rmq_bytes(NULL);
 	else if (f->property != NULL && field_can_go(f))

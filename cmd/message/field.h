@@ -26,7 +26,10 @@ bool	field_is_there(const struct field *, const struct rmq_properties *, const s
  */
 struct rmq_bytes field_text(const struct field *, const struct rmq_properties *, const struct rmq_delivery *);
 bool	field_is_string(const struct field *field, const struct rmq_properties *properties);	/* not NULL */
+bool	field_is_time(const struct field *field, const struct rmq_properties *properties);	/* not NULL */
+const char *field_property_name(size_t index);	/* of each property in turn, with "_"; NULL after the last */
 bool	field_can_go(const struct field *);	/* false: it belongs to the delivery */
+/* If no header has the name, it is a shell pattern for names. */
 void	field_remove(const struct field *, struct rmq_properties *, struct rmq_table *headers);
 
 #endif

@@ -13,7 +13,7 @@ static size_t		 ngone;
 static opt_set add_unset, unset_expiration;
 
 const struct opt opt_unset[] = {
-	{ 0, "unset", "NAME", add_unset, NULL, "remove a header or property", .many = true },
+	{ 0, "unset", "NAME", add_unset, NULL, "remove a header or property; NAME can be a glob", .many = true },
 	{ 0, "drop-expiration", NULL, unset_expiration, .ours = "--unset expiration" },
 	{ 0 }
 };

@@ -66,6 +66,12 @@ rmq_table_count(const struct rmq_table *t)
 	return (size_t)table_amqp(t)->num_entries;
 }
 
+struct rmq_bytes
+rmq_table_name(const struct rmq_table *t, size_t index)
+{
+	return bytes_from_amqp(table_amqp(t)->entries[index].key);
+}
+
 const amqp_table_entry_t *
 table_find(const amqp_table_t *t, struct rmq_bytes name)
 {
@@ -156,6 +162,14 @@ bool
 rmq_table_has(const struct rmq_table *t, const char *name)
 {
 	return table_find(table_amqp(t), rmq_bytes(name)) != NULL;
+}
+
+bool
+rmq_table_has_type(const struct rmq_table *t, const char *name, enum rmq_type type)
+{
+	const amqp_table_entry_t *entry = table_find(table_amqp(t), rmq_bytes(name));
+
+	return entry != NULL && entry->value.kind == type;
 }
 
 /* AMQP 0-9-1, 4.2.5.5: the number of places, and a signed value. */

@@ -346,3 +346,15 @@ rmq_table_json(const struct rmq_table *t, struct rmq_buffer *b)
 	b->len = before;
 	return false;
 }
+
+bool
+rmq_table_value_json(const struct rmq_table *t, const char *name, struct rmq_buffer *b)
+{
+	const amqp_table_entry_t *entry = table_find(table_amqp(t), rmq_bytes(name));
+	size_t before = b->len;
+
+	if (entry != NULL && write_value(b, &entry->value))
+		return true;
+	b->len = before;
+	return false;
+}

@@ -68,6 +68,9 @@ while_it_lasts=6
 		- .id: 17
 		  routing-key: order.new
 		  body: {"total":42,"zip":"10115"}
+		expect: warning: no message had the field 'absent'
+		expect: warning: '.zip' was a string, and in no message comparable with '10115'
+		expect: warning: no message had the field '.id'
 	END
 }
 

@@ -65,6 +65,7 @@ judge() {
 		- region: eu
 		  routing-key: a
 		  body: hello
+		expect: warning: no message had the field 'region'
 	END
 }
 

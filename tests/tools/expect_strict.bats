@@ -40,7 +40,7 @@ forbids() { # BODY OPTION...
 
 @test "--none fails on a body that is not JSON, unless another condition excludes it" {
 	run -1 expect --none -W 60 -e "$x" --body-json .total=42 -- send -e "$x" total=42
-	[ "${lines[0]}" = 'expect: cannot tell whether a message fits: its body is not JSON (--filter . ignores such messages):' ]
+	[ "${lines[0]}" = "expect: cannot tell whether a message matches: the body is not JSON, so '.total' cannot be tested; --filter . excludes such messages" ]
 	[ "${lines[2]}" = '+ .total: (the body is not JSON)' ]
 	watch_lines 0 a total=42 --none --filter . --body-json .total=42
 }
@@ -107,7 +107,7 @@ forbids() { # BODY OPTION...
 	for condition in '!.total>0' '.at>2026-01-01' body.total=1; do
 		run -1 expect --none -W 60 -e "$x" --filter "$condition" -- \
 			send -e "$x" '{"total":null,"at":1795417200000}'
-		[[ $output == *'expect: cannot tell whether a message fits: a value cannot be compared:'* ]]
+		[[ $output == *'expect: cannot tell whether a message matches: '* ]]
 	done
 }
 

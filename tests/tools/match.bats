@@ -30,8 +30,8 @@ peek() { receive --peek -q "$q" "$@"; }
 @test "a message that cannot be tested stays, with one warning for each cause" {
 	printf '%s\n' text text '{"id":"17"}' | send -q "$q" -l
 	run -0 move --discard --filter '.id != 17' "$q"
-	[ "${lines[0]}" = 'move: warning: skipping messages whose body is not JSON: cannot test .id' ]
-	[ "${lines[1]}" = "move: warning: skipping messages in which .id has another type than the filter's value (17 is a number, \"17\" a string)" ]
+	[ "${lines[0]}" = "move: warning: skipping messages in which the body is not JSON, so '.id' cannot be tested; --filter . excludes such messages" ]
+	[ "${lines[1]}" = "move: warning: skipping messages in which '.id' is a string, which cannot be compared with 17" ]
 	await_depth 10 3 "$q"
 }
 
@@ -63,9 +63,9 @@ peek() { receive --peek -q "$q" "$@"; }
 }
 
 @test "a name that may be a mistyped path selects only messages that have such a header" {
-	send -q "$q" -H payload.id=c18 other
-	run -0 move --discard --filter 'payload.id!=c17' "$q"
-	[ "${lines[0]}" = "move: warning: a message has no field 'payload.id'; write a path into the body like .items[0].id, and an unusual name as header:\"NAME\" or .\"NAME\"" ]
+	send -q "$q" -H payload.no=c18 other
+	run -0 move --discard --filter 'payload.no!=c17' "$q"
+	[ "${lines[0]}" = "move: warning: skipping messages in which there is no field 'payload.no'; write a path into the body like .items[0].id, and an unusual name as header:\"NAME\" or .\"NAME\"" ]
 	[ "$(peek --filter 'region: eu' 2>&1)" = "$body" ]
 	await_depth 10 1 "$q"
 }

@@ -12,10 +12,12 @@
 #include <cmocka.h>
 
 #include "match/condition.h"
+#include "match/memory.h"
 #include "message/pairs.h"
 #include "seeded.h"
 
 #define ASSERT_ALL(verdict, ...) assert_all(verdict, (const char *const []){ __VA_ARGS__, NULL })
+#define DOUBTS(reason, ...) assert_doubted(reason, (const char *const []){ __VA_ARGS__, NULL })
 #define REFUSES(reason, ...) assert_refused(reason, (const char *const []){ __VA_ARGS__, NULL })
 
 static const char *const header_specs[] = { "region=eu", "n:int=5", "count=10", "ratio:double=5", "f:float=0.1",
@@ -27,10 +29,14 @@ static const char *const header_specs[] = { "region=eu", "n:int=5", "count=10", 
 	"op=>=", "range=>=1.2", "home=~", "tag=<none", "id=<1@host>", "run=make && make test", "why=late or <none>",
 	"payload.type=x", "$.mid=1", "size(kb)=1", "terms and conditions=1", "day=20261125", "subject==?UTF-8?Q?a?=",
 	"price:json={\"$decimal\":[2,1250]}", "debt:json={\"$decimal\":[3,4294967291]}",
-	"whole:json={\"$decimal\":[0,7]}", "tiny:json={\"$decimal\":[255,4294967295]}" };
+	"whole:json={\"$decimal\":[0,7]}", "tiny:json={\"$decimal\":[255,4294967295]}",
+	"tenant:json={\"id\":7,\"plan\":{\"$int32\":3},\"owner\":null,\"raw\":{\"$bytes\":\"YWI=\"}}", "tenant.plan=1",
+	"app.meta:json={\"v\":[1]}",
+	"x-death:json=[{\"count\":4,\"reason\":\"rejected\",\"time\":{\"$timestamp\":1795417200}}]" };
 
 static struct rmq_properties properties = { .has = RMQ_HAS_TIMESTAMP, .timestamp = 1795417200 };
 static struct rmq_delivery delivery;
+static bool cautious;
 
 static int
 set_up(void **state)
@@ -57,6 +63,7 @@ assert_all(enum condition_verdict expected, const char *const *texts)
 
 		if (condition == NULL)
 			fail_msg("%s: %s", *texts, wrong);
+		condition->cautious = cautious;
 		if (condition_evaluate(condition, &properties, &delivery, &value) != expected)
 			fail_msg("%s: the verdict is not %d", *texts, expected);
 		condition_free(condition);
@@ -74,9 +81,22 @@ assert_refused(const char *reason, const char *const *texts)
 }
 
 static void
+assert_doubted(const char *reason, const char *const *texts)
+{
+	for (; *texts != NULL; texts++) {
+		const char *wrong;
+		struct condition *condition = condition_parse(*texts, false, &wrong);
+
+		if (condition == NULL || condition->doubt == NULL || strstr(condition->doubt, reason) == NULL)
+			fail_msg("%s: not doubted with: %s", *texts, reason);
+		condition_free(condition);
+	}
+}
+
+static void
 every_header_spelling_matches_its_header(void **state)
 {
-	char negated[80];
+	char negated[120];
 
 	(void)state;
 	for (size_t i = 0; i < COUNT(header_specs); i++) {
@@ -95,7 +115,7 @@ operators_on_headers_and_properties(void **state)
 	    "big>18446744073709551614", "timestamp>2026-11-20", "at=2026-11-23T08:00+01", "header:region: eu");
 	ASSERT_ALL(CONDITION_FALSE, "region != eu", "region!=\"eu\"", "region != 'eu'", "region!=eu\r", "region !~ e*",
 	    "region!~'e*'", "n>5", "n<5", "absent<1", "version=1.1", "n:int!=5", "region: us", "region:us",
-	    "tags:json=[\"a\"]", "tags!=[\"a\",2]", "tags~*", "timestamp<2026-11-23T07:00:00Z");
+	    "tags:json=[\"a\"]", "tags!=[\"a\",2]", "tags!~*", "timestamp<2026-11-23T07:00:00Z");
 	ASSERT_ALL(CONDITION_TRUE, "price=12.5", "price~12.50", "price>9", "debt~-0.005", "debt<0", "whole~7",
 	    "tiny=-1e-255");
 	ASSERT_ALL(CONDITION_FALSE, "price!=12.50", "price>12.5");
@@ -119,9 +139,10 @@ an_ambiguous_name_is_tested_only_where_it_exists(void **state)
 	delivery.body = rmq_bytes("{\"id\": 1, \"ok?\": true, \"price(usd)\": 3}");
 	ASSERT_ALL(CONDITION_TRUE, "a[0]=1", "payload.type!=y", "payload.type", "My Header", "!No Header", "@id",
 	    "dc:time~?", ".ok?=true", ".price(usd)=3", "header:body.id!=1", ".\"id?\"!=1", "a/c!=1", "$other!=1");
-	ASSERT_ALL(CONDITION_AMBIGUOUS, "$.id!=1", "body.id!=1", "headers.n!=5", "items[0].id!=1", "a,b", "region eu",
+	ASSERT_ALL(CONDITION_AMBIGUOUS, "$.id!=1", "payload.id!=1", "headers.n!=5", "items[].id!=1", "a,b", "region eu",
 	    "len(region)!=2", "n and region!=eu", ".id?!=1", ".id+1!=2");
-	REFUSES("write an unusual name as header:\"NAME\" or .\"NAME\"", "!body.id", "!.id?");
+	REFUSES("write an unusual name as header:\"NAME\" or .\"NAME\"", "!.id?");
+	DOUBTS("write an unusual name as", "!body.id");
 }
 
 static void
@@ -148,10 +169,13 @@ paths_into_the_body(void **state)
 	    ".customer.zip>9999", ".customer~*c17*", ".id=1234567890123456788", ".huge>123456789012345678901234567889",
 	    ".twice=2", ".dc:int=1", ".absent!=1", ".at>2026-11-23T08:00:00+01:00", "body~*c17*", ".total: 42",
 	    ".customer.zip:string=10115", ".total:int=42", ".at:time>2026-11-20");
-	ASSERT_ALL(CONDITION_FALSE, ".id=1234567890123456789", ".customer.id!=c17", "body!~*c17*", ".e[2]", ".e.a",
-	    ".customer[0]", ".total.a", ".customer={\"id\":\"c17\"}", ".e[0]=[12,1]", ".e[0]=[]", ".e[0]={}", ".code=7",
+	ASSERT_ALL(CONDITION_FALSE, ".id=1234567890123456789", ".customer.id!=c17", "body!~*c17*", ".e[2]", ".e.0.0!=12",
+	    ".e[1].\"b=c\".a", ".customer={\"id\":\"c17\"}", ".e[0]=[12,1]", ".e[0]=[]", ".e[0]={}", ".code=7",
 	    ".customer={\"zip\":\"10115\",\"id\":\"c17\",\"a\":1}", ".e[1].\"b=c\"=false");
-	ASSERT_ALL(CONDITION_WRONG_TYPE, ".customer.zip=10115", ".customer.zip!=10115", ".twice!=\"2\"");
+	ASSERT_ALL(CONDITION_WRONG_TYPE, ".customer.zip=10115", ".customer.zip!=10115", ".twice!=\"2\"", ".e!=12");
+	ASSERT_ALL(CONDITION_TRUE, ".e!=null", ".e!=false", ".e!=\"\"", ".total>\"9\"");
+	ASSERT_ALL(CONDITION_BAD_STEP, ".e.a", ".e.length!=2", ".e.\"0\"", "!.customer[0]", ".total.a!=1",
+	    ".code.a", ".[0]");
 }
 
 static void
@@ -171,17 +195,103 @@ static void
 anything_else_is_refused(void **state)
 {
 	(void)state;
-	REFUSES("the operator must be one of = == != ~ !~ < <= > >=", "a===1", "a!==1", "a<>1", "a=>1", "a=<1", "a=~x",
-	    "a~=x", "a>>1", "a =! 1", "region eq eu");
+	REFUSES("the operator must be one of = == != ~ !~ < <= > >=", "a !== 1", "a<>1", "a>>1", "a =! 1",
+	    "region eq eu");
 	REFUSES("not a property, a header, body or a .path; write an unusual header as header:\"NAME\"", "(a!=1)",
-	    "not a=1", "!!a", "a ! = 1", "a^=x", "a\\!=1", "a && b!=1", "{\"a\":1}", "'a!=1'");
+	    "!!a", "a ! = 1", "a^=x", "a\\!=1", "a && b!=1", "{\"a\":1}", "'a!=1'");
 	REFUSES("not a path like .items[0].id or .\"any name\"", "..", ".a.", ".a..b", ".a[", ".a[]", ".a[x]", ".a[-1]",
 	    ".a[0", ".a[0]b", ".a b", ".a | length", ".\"a", ".\"a\"b", ".*!=1");
-	REFUSES("one condition only: repeat the option, use --judge, or quote the value", "a!=1 && b!=2",
-	    "a != 1 AND b > 2", "a=1||b=2", ".a!=1 or .b=2", "a!=1 && b");
+	REFUSES("looks like two conditions: repeat the option, use --judge, or quote the value", "a != 1 AND b > 2");
 	REFUSES("< and > need a number, a date, or text in quotes", "n>", "n>3x", "1<n<5", ".a>true", "n>0x10");
 	REFUSES("a name cannot contain NUL", "\"\\u0000\"");
-	REFUSES("is not an integer", "n:int=x");
+	REFUSES("is not an integer", "n:int = x");
+}
+
+static void
+what_earlier_releases_accepted_is_literal(void **state)
+{
+	(void)state;
+	DOUBTS("the operator must be", "a===1", "a!==1", "a=>1", "a=<1", "a=~x", "a~=x");
+	DOUBTS("looks like two conditions", "a!=1 && b!=2", "a=1||b=2", ".a!=1 or .b=2", "a!=1 && b", ".a=1,.b=2",
+	    "a!=1,b!=2");
+	DOUBTS("not a property", "not a=1", "'a'=1");
+	DOUBTS("is not an integer", "n:int=x");
+	delivery.body = rmq_bytes("{\"cmd\": \"make && CC=gcc make\", \"total\": 120, \"ok\": true, \"no\": null}");
+	ASSERT_ALL(CONDITION_TRUE, ".cmd=make && CC=gcc make", "a>b=1", "region!=>5");
+	ASSERT_ALL(CONDITION_FALSE, ".cmd=ls && CC=gcc make", "a>b!=1", "region=>5");
+	ASSERT_ALL(CONDITION_BAD_VALUE, "n=>3", "region!==eu", "region=eu && n=5", ".total=120,.ok=true", ".ok!=True",
+	    "ok!=TRUE", ".no!=None");
+}
+
+static void
+times_compare_as_times(void **state)
+{
+	(void)state;
+	delivery.body = rmq_bytes("{\"at\": \"2026-11-23T09:00+05\", \"epoch\": 1795417200, \"day\": \"20261123\"}");
+	ASSERT_ALL(CONDITION_FALSE, "timestamp<\"2026-06-01 00:00\"", "at<'2026-06-01'", ".epoch<\"2026-06-01\"",
+	    "timestamp!=\"2026-11-23T07:00Z\"", ".at>\"2026-11-23T07:00Z\"", "x-death[0].time<\"2026-06-01\"");
+	ASSERT_ALL(CONDITION_TRUE, "timestamp>0", "timestamp=1795417200", "timestamp~1795*", "region>\"2026-06-01\"",
+	    ".at:string>2026-11-23T07:00Z");
+	ASSERT_ALL(CONDITION_BAD_TIME, "timestamp>2027", "timestamp>20270101", "at<1700000000000", "timestamp!~2026-*",
+	    "x-death[0].time>\"2027\"");
+	ASSERT_ALL(CONDITION_WRONG_TYPE, "timestamp<\"2026-06\"", "timestamp<\"yesterday\"", ".day>\"2026-12-01\"");
+}
+
+static void
+paths_into_headers_and_strings(void **state)
+{
+	(void)state;
+	delivery.body = rmq_bytes("{\"Message\": \"{\\\"a\\\": \\\"[5]\\\"}\"}");
+	ASSERT_ALL(CONDITION_TRUE, "tenant.id=7", "x-death[0].count>3", "x-death.0.reason=rejected", "doc.a=1",
+	    "x-death~*rejected*", "x-death[0].time>2026-11-20", "tenant.plan=1", "tenant.\"plan\"=3", "app.meta.v[0]=1",
+	    "tenant.raw=ab", "tenant.other!=1", "!x-death[1].count", "absent[0].count!=1", ".Message.a[0]=5");
+	ASSERT_ALL(CONDITION_FALSE, "tenant.id!=7", "x-death!~*rejected*", "header:tenant.id", "\"tenant.id\"",
+	    "tenant.owner.name", "nothing.a", "tenant.owner!=null");
+	ASSERT_ALL(CONDITION_BAD_STEP, "x-death.count!=4", "tenant[0]!=7", "region.a!=1", "n[0]", "tenant.id.a",
+	    "x-death[-1].count!=4", "x-death[0].time.a!=1", "tenant.!=7");
+	ASSERT_ALL(CONDITION_WRONG_TYPE, "tenant!=7", "tags!=a");
+}
+
+static void
+a_cautious_condition_doubts_a_name_that_is_nearly_there(void **state)
+{
+	(void)state;
+	delivery.body = rmq_bytes("{\"total\": 1, \"customer\": {\"zip_code\": 1}, \"items\": [{\"id\": 1}]}");
+	cautious = true;
+	ASSERT_ALL(CONDITION_MISSPELT, "Region!=eu", "my_header!=1", "total!=1", ".Total!=1", ".customer.zipCode!=1",
+	    "customer.zip-code!=1", ".customerzip_code", "items[0].id!=1", "!TimeStamp", ".region!=eu", "Tenant.ID!=7",
+	    "x_death[0].count>3", "!$.total");
+	ASSERT_ALL(CONDITION_TRUE, "header:Region!=eu", "header:total!=1", ".\"Total\"!=1", "!.timestamp", "!regions",
+	    "!_", "!.items[1].id");
+	ASSERT_ALL(CONDITION_BAD_VALUE, "region!=eu,n=5");
+	cautious = false;
+	ASSERT_ALL(CONDITION_TRUE, "Region!=eu", "total!=1", "region!=eu,n=5");
+}
+
+/* In quadratic time this would exceed the test's limit. */
+static void
+large_objects_are_compared_quickly(void **state)
+{
+	enum { KEYS = 50000 };
+	struct rmq_buffer body = { 0 }, text = { 0 };
+	char member[32];
+
+	(void)state;
+	match_append(&text, ".=", 2);
+	for (int i = 0; i < KEYS; i++) {
+		snprintf(member, sizeof member, "%c\"k%d\":%d", i == 0 ? '{' : ',', i, i);
+		match_append(&body, member, strlen(member));
+		snprintf(member, sizeof member, "%c\"k%d\":%d", i == 0 ? '{' : ',', KEYS - 1 - i, KEYS - 1 - i);
+		match_append(&text, member, strlen(member));
+	}
+	match_append(&text, "}", 1);
+	delivery.body = match_append(&body, "}", 1);
+	ASSERT_ALL(CONDITION_TRUE, text.data);
+	body.len--;
+	delivery.body = match_append(&body, ",\"k7\":0}", strlen(",\"k7\":0}"));
+	ASSERT_ALL(CONDITION_FALSE, text.data);
+	rmq_buffer_free(&body);
+	rmq_buffer_free(&text);
 }
 
 static void
@@ -237,6 +347,11 @@ main(void)
 		cmocka_unit_test(paths_into_the_body),
 		cmocka_unit_test(bodies_that_are_not_json),
 		cmocka_unit_test(anything_else_is_refused),
+		cmocka_unit_test(what_earlier_releases_accepted_is_literal),
+		cmocka_unit_test(times_compare_as_times),
+		cmocka_unit_test(paths_into_headers_and_strings),
+		cmocka_unit_test(a_cautious_condition_doubts_a_name_that_is_nearly_there),
+		cmocka_unit_test(large_objects_are_compared_quickly),
 		cmocka_unit_test(selector_lists),
 		cmocka_unit_test(random_neighbouring_integers_compare_as_in_c),
 	};

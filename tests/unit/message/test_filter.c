@@ -76,10 +76,11 @@ static void
 each_way_to_ask(void **state)
 {
 	static const char *const yes[] = { "customer=17", "n=-5", "paid=true", "empty=", "customer", "list", "!none",
-	    "customer!=18", "none!=18", "list!=1", "customer~1*", "customer~[0-9]7", "customer!~2*", "!customer=18",
+	    "customer!=18", "none!=18", "list!=[2]", "customer~1*", "customer~[0-9]7", "customer!~2*", "!customer=18",
 	    "!customer!=17", "empty~", NULL };
 	static const char *const no[] = { "customer=1", "customer=177", "customer=", "none=", "none", "!customer", "!list",
-	    "customer!=17", "list=1", "customer~1", "none~*", "customer!~1?", "Customer=17", "empty!=", NULL };
+	    "customer!=17", "list=1", "list!=1", "customer~1", "none~*", "customer!~1?", "Customer=17", "empty!=",
+	    NULL };
 
 	(void)state;
 	assert_all(yes, true);

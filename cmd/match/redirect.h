@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * redirect - notice that the shell has taken part of a condition
+ *
+ * Without quotes, .total>100 arrives as ".total", which tests presence, and standard output is a file named 100.
+ */
+#ifndef MATCH_REDIRECT_H
+#define MATCH_REDIRECT_H
+
+#include "match/condition.h"
+
+/* If that seems to have happened, ends the program with EX_USAGE, or only warns unless "refuse" is set. */
+void	redirect_check(const struct condition *condition, bool refuse);
+
+#endif

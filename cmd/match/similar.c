@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: MIT */
+/* See similar.h.  A walk over the message's fields builds each one's name, and beside it the folded name. */
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "match/memory.h"
+#include "match/path.h"
+#include "match/scan.h"
+#include "match/similar.h"
+#include "message/field.h"
+#include "message/name.h"
+#include "tool/spelling.h"
+
+enum { MAX_DEPTH = 16, SUGGESTION_BUDGET = 500, FAR = 99 };
+
+struct search {
+	struct similar	*best;
+	const char	*original;
+	struct rmq_buffer wanted, folded;	/* without case and separators */
+	struct rmq_buffer name;
+	size_t		 budget;		/* fields still to be checked for typing errors */
+};
+
+static void
+fold(struct rmq_buffer *to, struct rmq_bytes name)
+{
+	const unsigned char *bytes = name.data;
+
+	match_require_memory(rmq_buffer_reserve(to, name.len + 1));
+	for (size_t i = 0; i < name.len; i++)
+		if (bytes[i] >= 0x80 || isalnum(bytes[i]))
+			to->data[to->len++] = (char)(bytes[i] < 0x80 ? tolower(bytes[i]) : bytes[i]);
+}
+
+static bool
+leads_to_wanted(const struct search *s)
+{
+	return s->folded.len <= s->wanted.len && memcmp(s->folded.data, s->wanted.data, s->folded.len) == 0;
+}
+
+static bool
+ends_with(const struct rmq_buffer *text, const struct rmq_buffer *end)
+{
+	return end->len >= 3 && end->len <= text->len &&
+	    memcmp(text->data + text->len - end->len, end->data, end->len) == 0;
+}
+
+/* A missing or extra beginning, as in .zip for .customer.zip, ranks below any typing error. */
+static size_t
+distance(struct search *s)
+{
+	size_t tolerance = spelling_tolerance(s->wanted.len), typos;
+
+	if (s->folded.len == s->wanted.len && leads_to_wanted(s))
+		return 0;
+	if (s->budget == 0)
+		return FAR;
+	s->budget--;
+	typos = spelling_distance(s->wanted.data, s->wanted.len, s->folded.data, s->folded.len);
+	if (typos <= tolerance && typos < s->wanted.len)
+		return typos;
+	return ends_with(&s->folded, &s->wanted) || ends_with(&s->wanted, &s->folded) ? tolerance + 1 : FAR;
+}
+
+/* Extends the current name by a step.  Returns whether the fields below it are worth a visit. */
+static bool
+visit(struct search *s, const char *before, struct rmq_bytes step, const char *after)
+{
+	size_t d;
+
+	match_append(&s->name, before, strlen(before));
+	match_append(&s->name, step.data, step.len);
+	match_append(&s->name, after, strlen(after));
+	fold(&s->folded, step);
+	d = distance(s);
+	if (d < FAR && (s->best->name.len == 0 || d < s->best->distance) && strcmp(s->name.data, s->original) != 0) {
+		s->best->name.len = 0;
+		s->best->distance = d;
+		match_append(&s->best->name, s->name.data, s->name.len);
+	}
+	return s->budget > 0 || leads_to_wanted(s);
+}
+
+static bool
+visit_item(struct search *s, const struct scan_item *item, size_t index)
+{
+	static struct rmq_buffer storage;
+	struct rmq_bytes key;
+	char digits[24];
+
+	if (item->key.data == NULL) {
+		snprintf(digits, sizeof digits, "%zu", index);
+		return visit(s, s->name.len == 0 ? ".[" : "[", rmq_bytes(digits), "]");
+	}
+	key = scan_text(item->key, &storage);
+	if (rmq_bytes_contain(key, ".") || rmq_bytes_contain(key, " "))
+		return visit(s, ".\"", key, "\"");
+	return visit(s, ".", key, "");
+}
+
+static void
+walk_json(struct search *s, struct path_position at, int depth)
+{
+	size_t name_len = s->name.len, folded_len = s->folded.len;
+	struct rmq_buffer storage = { 0 };
+	struct scan_item item = { 0 };
+
+	at = path_container(at, &storage);
+	for (size_t i = 0; at.value.data != NULL && scan_next(at.value, &item); i++) {
+		if (visit_item(s, &item, i) && depth < MAX_DEPTH)
+			walk_json(s, (struct path_position){ item.value, at.tagged }, depth + 1);
+		s->name.len = name_len;
+		s->folded.len = folded_len;
+	}
+	rmq_buffer_free(&storage);
+}
+
+static void
+walk_properties(struct search *s, const struct rmq_properties *p, const struct rmq_delivery *d)
+{
+	const char *name;
+	struct field field;
+
+	for (size_t i = 0; (name = field_property_name(i)) != NULL; i++) {
+		if (field_find(&field, name) == NULL && field_is_there(&field, p, d))
+			visit(s, "", rmq_bytes(name), "");
+		s->name.len = s->folded.len = 0;
+	}
+}
+
+static void
+walk_headers(struct search *s, const struct rmq_table *headers)
+{
+	struct rmq_buffer json = { 0 };
+	char name[NAME_BYTES + 1];
+	struct field field;
+
+	for (size_t i = 0; i < rmq_table_count(headers); i++) {
+		struct rmq_bytes key = rmq_table_name(headers, i);
+
+		name[key.len] = '\0';
+		memcpy(name, key.data, key.len);
+		field_find(&field, name);
+		json.len = 0;
+		if (visit(s, field.property != NULL ? "header:" : "", key, "") &&
+		    rmq_table_value_json(headers, name, &json))
+			walk_json(s, (struct path_position){ { json.len, json.data }, .tagged = true }, 0);
+		s->name.len = s->folded.len = 0;
+	}
+	rmq_buffer_free(&json);
+}
+
+static void
+search(struct search *s, unsigned places, const struct rmq_properties *p, const struct rmq_delivery *d)
+{
+	fold(&s->wanted, rmq_bytes(s->original));
+	if (s->wanted.len == 0)
+		places = 0;
+	if (places & SIMILAR_PROPERTIES)
+		walk_properties(s, p, d);
+	if (places & SIMILAR_HEADERS)
+		walk_headers(s, p->headers);
+	if (places & SIMILAR_BODY)
+		walk_json(s, (struct path_position){ scan_document(d->body) }, 0);
+	rmq_buffer_free(&s->wanted);
+	rmq_buffer_free(&s->folded);
+	rmq_buffer_free(&s->name);
+}
+
+bool
+similar_find(struct similar *result, const char *name, unsigned places, const struct rmq_properties *p,
+    const struct rmq_delivery *d)
+{
+	result->name.len = 0;
+	search(&(struct search){ .best = result, .original = name }, places, p, d);
+	return result->name.len > 0;
+}
+
+void
+similar_suggest(struct similar *result, const char *name, const struct rmq_properties *p, const struct rmq_delivery *d)
+{
+	if (result->name.len == 0 || result->distance > 0)
+		search(&(struct search){ .best = result, .original = name, .budget = SUGGESTION_BUDGET },
+		    SIMILAR_PROPERTIES | SIMILAR_HEADERS | SIMILAR_BODY, p, d);
+}

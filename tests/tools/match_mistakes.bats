@@ -1,0 +1,127 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# A condition that cannot mean what it says deletes nothing, passes no test, and is not silent.
+# shellcheck disable=SC2016,SC2154 # code for other shells; variables of run
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=mistakes_$BATS_TEST_NUMBER
+	body='{"items":[1],"total":120,"ok":true}'
+	message=(--timestamp 2026-11-23 -C application/json -H region=eu -H 'tenant:json={"id":7}' "$body")
+	send -q "$q" "${message[@]}"
+}
+
+peek() { receive --peek -q "$q" "$@"; }
+
+keeps() { # FILTER [WARNING]
+	run -0 move --discard --filter "$1" "$q"
+	echo "$1: $output"
+	[[ $output == *"${2-}"*'0 messages'* ]]
+	[[ $# = 2 || $output != *warning* ]]
+}
+
+fails() { # REASON OPTION...
+	run -1 expect --none -W 60 -e amq.topic "${@:2}" -- send -e amq.topic -r order.new "${message[@]}"
+	echo "$output"
+	[[ $output == *"$1"* ]]
+}
+
+@test "move --discard understands quoted times, and paths into headers and lists" {
+	keeps 'timestamp<"2026-06-01 00:00"'
+	keeps 'tenant.id!=7'
+	keeps '.items.0!=1'
+	await_depth 10 1 "$q"
+}
+
+@test "move --discard keeps a message on which a condition is undecided" {
+	keeps 'tenant!=7' "'tenant' is an object, which cannot be compared with 7"
+	keeps '.items.id!=1' "the path '.items.id' does not fit the message; .NAME needs an object, and [N] a list"
+	keeps 'Region!=eu' "there is no field 'Region', but there is 'region'; if you mean an absent header, write header:NAME"
+	keeps 'total!=120' "but there is '.total'"
+	keeps '.Total!=120' 'if the name is right, quote it: ."NAME"'
+	keeps '.ok!=True' "the value 'True' for '.ok' looks like a mistake; give one condition per option, and write true, false and null in lower case"
+	keeps 'timestamp<1780272000000' "'timestamp' is a time, and '1780272000000' looks like milliseconds or part of a date; compare it with a date like 2026-06-01"
+	run -64 move --discard --filter 'region!=us && tenant.id!=7' "$q"
+	[[ $output == *"the filter on 'region' could delete every message: looks like two conditions"* ]]
+	await_depth 10 1 "$q"
+	move --discard --filter 'header:Region!=eu' "$q"
+	await_depth 10 0 "$q"
+}
+
+@test "a condition that the shell took for a redirection is refused" {
+	run -64 sh -c "move --discard --filter .total>200 $q"
+	[ "$output" = "move: the shell took >200 for a redirection; put the condition in quotes: '.total>200'" ]
+	run -64 sh -c "move --discard --filter .total<200 $q"
+	run -64 sh -c "move --discard --filter .total>=200 $q"
+	run -64 sh -c "move --discard --filter timestamp>2027-01-01 $q"
+	run -64 sh -c 'expect -e amq.topic --filter .total>200 -- true'
+	run -0 sh -c "receive --peek -q $q --filter .total>200"
+	[[ $output == *'the shell took >200'* && $(<200) == "$body" ]]
+	move --discard --filter .total "$q" >log
+	await_depth 10 0 "$q"
+}
+
+@test "expect --none fails on each kind of mistake" {
+	for filter in 'timestamp>"2026-06-01 00:00"' tenant.id=7 'tenant~*7*' .items.0=1; do
+		fails 'a message came that should not' --filter "$filter"
+	done
+	for filter in 'total>100' .ok=True .total=120,.ok=true region=eu,tenant.id=7 .items.id=1 tenant=7; do
+		fails 'cannot tell whether a message matches' --filter "$filter"
+	done
+	fails "but there is 'content_type'" -H 'Content-Type: application/json'
+	fails 'its routing key matches -r only as a shell pattern' -r 'order*'
+	[ "${lines[0]}" = "expect: warning: routing key 'order*' is literal: * and # are wildcards only as whole words, as in order.*" ]
+}
+
+@test "a field that no message had, or never with the value's type, gets one warning at the end" {
+	send -q "$q" "${message[@]}"
+	run -0 peek --filter regoin=eu
+	[ "$output" = "receive: warning: no message had the field 'regoin'; did you mean 'region'?" ]
+	run -0 move --filter .unknown=1 -e amq.topic "$q"
+	[ "$output" = "move: warning: no message had the field '.unknown'" ]
+	run -0 peek --filter .total=high
+	[ "$output" = "receive: warning: '.total' was a number, and in no message comparable with 'high'" ]
+	run -0 peek --filter .ok=yes
+	[[ $output == *"'.ok' was a boolean"* ]]
+	run -0 --separate-stderr peek --count-by region,tenat.id
+	[ "$output" = $'2\teu\t(none)' ]
+	[ "$stderr" = "receive: warning: no message had the field 'tenat.id'; did you mean 'tenant.id'?" ]
+	run -0 expect -W 60 -e amq.topic --filter '!.totl' -- send -e amq.topic -r a "$body"
+	[ "$output" = "expect: warning: no message had the field '.totl'; did you mean '.total'?" ]
+}
+
+@test "a field that some message had causes no warning, even if another condition excludes that message" {
+	send -q "$q" -H region=us '{}'
+	run -0 peek --filter region=us --filter '.total>100' --filter 'tenant.id=8' --filter '.ok!=null'
+	[ -z "$output" ]
+}
+
+@test "filters and --count-by look into a real x-death" {
+	queue declare "$q.dead"
+	queue declare "$q.work" --arg x-dead-letter-exchange= --arg "x-dead-letter-routing-key=$q.dead"
+	move "$q" "$q.work"
+	run -1 worker -q "$q.work" -c 1 --exit-map 1=reject -- false
+	q=$q.dead
+	await_depth 10 1 "$q"
+	keeps 'x-death!~*rejected*'
+	keeps 'x-death[0].count>3'
+	keeps 'x-death[0].time<2020-01-01'
+	run -0 peek --count-by 'x-death[0].reason,x-death[0].count,tenant.id'
+	[ "$output" = $'1\trejected\t1\t7' ]
+}
+
+@test "--unset takes a glob, unless a header has that name" {
+	send -q "$q.faults" -H MT-Fault-A=1 -H MT-Fault-B=2 -H MT-Host=3 -H 'a*=4' -H ab=5 x
+	queue declare "$q.clean"
+	move --unset 'MT-Fault-*' --unset 'a*' "$q.faults" "$q.clean"
+	[ "$(receive -q "$q.clean" -c 1 -F %h)" = '{"MT-Host":"3","ab":"5"}' ]
+}
+
+@test "generated mistakes are never both harmful and silent" {
+	"$BATS_TEST_DIRNAME/misspell.py" "$q" 30
+}
