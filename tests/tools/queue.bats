@@ -222,6 +222,13 @@ setup() {
 	queue delete $'a "b"\n\xc3\xa4'
 }
 
+@test "declare takes --durable, and the later of it and --transient counts" {
+	queue declare --transient --durable "$q"
+	queue declare "$q"
+	exchange declare --transient --durable "$q" topic
+	peer exchange "$q" topic '{"durable": true}'
+}
+
 @test "wait needs to know for what" {
 	run -64 queue wait "$q"
 	[[ $output == 'queue wait: needs something to wait for'* ]]

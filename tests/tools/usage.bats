@@ -47,7 +47,6 @@ load ../broker
 		queue declare --type=quorum a|unknown option --type: use --queue-type
 		queue declare --ttl=5 a|unknown option --ttl: use --message-ttl
 		queue declare --dlx=a b|unknown option --dlx: use --dead-letter-exchange
-		queue declare --durable a|unknown option --durable: queues are durable without it
 		send --arg n:bool=2 x|'2' is neither true nor false
 		send --arg n:int8=200 x|'200' is not an integer from -128 to 127
 		send --arg n:uint64=-1 x|'-1' is not an integer from 0 to 18446744073709551615
@@ -102,7 +101,6 @@ load ../broker
 		exchange publish a|there is no command 'publish': use send, or send --exchange
 		exchange declare a|needs a type: direct, fanout, topic, headers, or one of a plugin
 		exchange declare --type=topic a|unknown option --type: it is the second operand
-		exchange declare --durable a topic|unknown option --durable: exchanges are durable without it
 		exchange declare '' topic|an exchange needs a name: the default exchange is always there, and stays as it is
 		exchange declare a topic b|there is an operand too many: 'b'
 		exchange bind a|needs DEST SOURCE [KEY]
