@@ -15,22 +15,22 @@ enum { ROWS_PER_PAGE = 500, MAX_PAGES = 2000, MAX_PASSES = 3 };
 
 struct listing {
 	const char	*resource, *query, *glob;
+	const char	*substring;	/* its first literal characters are in each wanted name */
 	json_t		*rows;
 };
 
-/* The broker can filter by a substring, which saves pages: it gets the glob's first literal characters. */
+/* The broker can filter by a substring, which saves pages. */
 static json_t *
 fetch_page(const struct listing *l, int number)
 {
 	static const char literal[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._";
-	const char *start = l->glob != NULL ? l->glob + strspn(l->glob, "*?") : "";
-	int len = (int)strspn(start, literal);
+	int len = (int)strspn(l->substring, literal);
 	struct text query;
 	json_t *page;
 
 	fprintf(text_open(&query), "page=%d&page_size=%d&%s", number, ROWS_PER_PAGE, l->query);
 	if (len > 0)
-		fprintf(query.out, "&name=%.*s", len, start);
+		fprintf(query.out, "&name=%.*s", len, l->substring);
 	page = api_get(l->resource, text_close(&query));
 	free(query.data);
 	return page;
@@ -89,16 +89,13 @@ check_vhost(void)
 	json_decref(page);
 }
 
-json_t *
-pages_fetch(const char *resource, const char *query, const char *glob)
+static json_t *
+fetch(struct listing l)
 {
-	struct listing l = { resource, query, glob, text_check(json_object()) };
-
-	if (glob != NULL)
-		escape_locale();
+	l.rows = text_check(json_object());
 	for (int pass = 1; !read_pages(&l); pass++) {
 		if (pass == MAX_PASSES) {
-			tool_warn("warning: %s are being deleted, so the list may be incomplete", resource);
+			tool_warn("warning: %s are being deleted, so the list may be incomplete", l.resource);
 			break;
 		}
 		json_object_clear(l.rows);
@@ -106,4 +103,23 @@ pages_fetch(const char *resource, const char *query, const char *glob)
 	if (json_object_size(l.rows) == 0 && api_vhost_has_slash())
 		check_vhost();
 	return l.rows;
+}
+
+json_t *
+pages_fetch(const char *resource, const char *query, const char *glob)
+{
+	if (glob != NULL)
+		escape_locale();
+	return fetch((struct listing){ resource, query, glob, glob != NULL ? glob + strspn(glob, "*?") : "" });
+}
+
+/* Not by the row's own URL, which a proxy that decodes %2F would spoil. */
+json_t *
+pages_find(const char *resource, const char *query, const char *name)
+{
+	json_t *rows = fetch((struct listing){ resource, query, .substring = name });
+	json_t *row = json_incref(json_object_get(rows, name));
+
+	json_decref(rows);
+	return row;
 }

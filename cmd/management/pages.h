@@ -10,5 +10,6 @@
  * selects columns must include "name" and "vhost".
  */
 json_t	*pages_fetch(const char *resource, const char *query, const char *glob);
+json_t	*pages_find(const char *resource, const char *query, const char *name);	/* one row, or NULL */
 
 #endif
