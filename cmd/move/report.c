@@ -111,6 +111,7 @@ move_report(struct mover *m, const struct rmq_error *from)
 	if (m->again > 0)
 		tool_warn("warning: %s, and %" PRIu64 " message%s may have been %s twice", m->source_link.loss,
 		    m->again, m->again == 1 ? "" : "s", m->to->ops->effect);
+	match_report(&m->plan->filters);
 	if (m->plan->talk && !connect_verbose && m->status == EX_OK)
 		summarize_for_terminal(m);
 	else if (connect_verbose || m->to->ops->always_summarizes ||
