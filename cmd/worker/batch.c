@@ -99,7 +99,7 @@ try_alone(struct worker *w, struct task *t)
 void
 batch_split(struct worker *w, struct task *t)
 {
-	char how[64] = "no end in time";
+	char how[64] = "a timeout";
 	size_t n = 0;
 
 	if (t->result.reason == REASON_NONE)
@@ -109,7 +109,7 @@ batch_split(struct worker *w, struct task *t)
 		rest = schedule_unjoin(t);
 		try_alone(w, t);
 	}
-	tool_warn("%zu messages: command failed with %s; %s", n, how,
+	tool_warn("batch of %zu messages: command failed with %s; %s", n, how,
 	    worker_works(w) && !worker_has_begun_all(w) ? "trying them one by one" : "they go back to their queue");
 }
 

@@ -4,6 +4,7 @@
  * confirmed and did not come back, and kept until then.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "loop/status.h"
 #include "tool/tool.h"
@@ -44,13 +45,15 @@ no_queue(struct worker *w, struct task *t, int64_t now)
 		return;
 	}
 	if (!(w->told & TOLD_NO_QUEUE))
-		tool_warn("cannot move %s to '%s': there is no such queue; it is held", task_called(t), target);
+		tool_warn("cannot move %s to '%s': the queue no longer exists; holding the message until "
+		    "worker --setup recreates it", task_called(t), target);
 	w->told |= TOLD_NO_QUEUE;
 	if (t->no_queue_since == 0)
 		t->no_queue_since = now;
 	if (now - t->no_queue_since >= NO_QUEUE_LIMIT && worker_works(w)) {
 		if (w->obstacle == 0)
-			tool_warn("cannot move messages to '%s': there is still no such queue", target);
+			tool_warn("cannot move messages to '%s': the queue has been missing for a minute; "
+			    "run worker --setup", target);
 		w->obstacle = EX_NOUSER;
 	}
 	try_later(w, t, now);
@@ -60,7 +63,8 @@ static void
 not_taken(struct worker *w, struct task *t, int64_t now)
 {
 	if (!(w->told & TOLD_NOT_TAKEN))
-		tool_warn("the broker does not take failed messages for now: is a queue full? They are held");
+		tool_warn("a retry or dead-letter queue rejects messages, and may be full; holding them and "
+		    "trying again");
 	w->told |= TOLD_NOT_TAKEN;
 	try_later(w, t, now);
 }
@@ -75,8 +79,10 @@ arrived(struct worker *w, struct task *t)
 		worker_take_again(w, t->owned);
 	}
 	log_outcome(w, t, t->failure.delay == POLICY_DEAD ? "dead" : "retry");
-	if (t->failure.delay == POLICY_DEAD)
+	if (t->failure.delay == POLICY_DEAD) {
 		policy_succeeded(&w->policy, t->message);	/* who moves it back wants it tried anew */
+		w->dead_from = w->dead++ == 0 || w->dead_from == t->queue->name ? t->queue->name : NULL;
+	}
 	schedule_remove(&w->schedule, t);
 }
 
@@ -112,9 +118,15 @@ static void
 session_failed(struct worker *w, struct worker_queue *q, const struct rmq_error *error)
 {
 	struct task *t, *following;
+	char why[sizeof q->copies.missing];
 
-	tool_warn("cannot move failed messages: %s", error->text);
-	if (error->status != RMQ_DENIED || !copies_retract(&q->copies, error->text))
+	q->denied = error->status == RMQ_DENIED;
+	strlcpy(why, error->text, sizeof why);
+	if (q->denied && strstr(why, "'amq.default'") != NULL)
+		snprintf(why, sizeof why, "user '%.255s' needs write permission on amq.default to retry jobs",
+		    w->config->uris[0].user);
+	tool_warn("cannot move failed messages: %s", why);
+	if (!q->denied || !copies_retract(&q->copies, why))
 		w->obstacle = status_of(error->status);
 	q->copies.state = COPIES_OFF;
 	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_COPYING, following)

@@ -14,6 +14,7 @@
 #include "loop/limits.h"
 #include "loop/loop.h"
 #include "output/progress.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 #include "worker/notify.h"
 #include "worker/results.h"
@@ -42,7 +43,7 @@ note_trouble(struct worker *w)
 	if (!w->link.up)
 		snprintf(w->trouble, sizeof w->trouble, "%s", rmq_trouble(w->mq));
 	else if (w->serving == NOT_SUBSCRIBED && *other != '\0')
-		snprintf(w->trouble, sizeof w->trouble, "a second connection, for failed messages: %s", other);
+		snprintf(w->trouble, sizeof w->trouble, "cannot check the retry queues: %s", other);
 }
 
 /* What was wished for. */
@@ -71,7 +72,7 @@ hurry(struct worker *w, const char *why)
 	w->status = EX_TEMPFAIL;
 	switch (w->stage) {
 	case DRAINING:
-		tool_warn("cannot wait for running commands: %s; their messages go back to the queue", why);
+		tool_warn("terminating running commands (%s); their messages are requeued", why);
 		jobs_end(w, SIGTERM);
 		enter(w, STAGE_HURRY, TERM_MS);
 		break;
@@ -271,7 +272,7 @@ worker_over(struct worker *w, int64_t now)
 	if (w->stage == WORKING || now < w->stage_end)
 		return false;
 	if (w->stage != GONE)
-		hurry(w, "timed out");
+		hurry(w, w->stage == DRAINING ? "--grace has expired" : "timed out");
 	return w->stage == GONE;
 }
 
@@ -291,15 +292,32 @@ did_enough(const struct worker *w)
 }
 
 static void
+describe_failures(const struct worker *w, char *text, size_t size)
+{
+	const char *messages = plural((uint64_t)w->dead);
+
+	*text = '\0';
+	if (w->dead_from != NULL)
+		snprintf(text, size, "; %" PRId64 " message%s went to '%s.dead'", w->dead, messages, w->dead_from);
+	else if (w->dead > 0)
+		snprintf(text, size, "; %" PRId64 " messages went to dead-letter queues", w->dead);
+	else if (w->fallen > 0)
+		snprintf(text, size, "; %" PRId64 " attempt%s failed", w->fallen, plural((uint64_t)w->fallen));
+}
+
+static void
 fail_few(const struct worker *w)
 {
-	const char *gap = has_trouble(w) ? ", there is no connection: " : "";
+	const char *gap = has_trouble(w) ? "; disconnected: " : "";
+	char failures[POLICY_NAME + 64];
 
-	if (w->succeeded < w->count)
-		tool_fail(EX_FEWER, "cannot finish %" PRId64 " message%s: %" PRId64 " succeeded%s%s",
-		    w->count, w->count == 1 ? "" : "s", w->succeeded, gap, w->trouble);
-	tool_fail(EX_FEWER, "cannot finish any message: %" PRId64 " command%s failed%s%s", w->fallen,
-	    w->fallen == 1 ? "" : "s", gap, w->trouble);
+	describe_failures(w, failures, sizeof failures);
+	if (w->succeeded > 0)
+		tool_fail(EX_FEWER, "only %" PRId64 " of %" PRId64 " jobs succeeded%s%s%s", w->succeeded, w->count,
+		    failures, gap, w->trouble);
+	if (w->taken == 0 && w->started == 0)
+		tool_fail(EX_FEWER, "no message arrived%s%s", gap, w->trouble);
+	tool_fail(EX_FEWER, "no job succeeded%s%s%s", failures, gap, w->trouble);
 }
 
 static bool
@@ -319,7 +337,7 @@ worker_verdict(const struct worker *w)
 	if (w->back.failed)
 		return EX_TEMPFAIL;
 	if (never_took(w))
-		tool_fail(EX_UNAVAILABLE, "cannot take messages: no connection before the time limit%s%s",
+		tool_fail(EX_UNAVAILABLE, "could not subscribe within the time limit%s%s",
 		    has_trouble(w) ? ": " : "", w->trouble);
 	if (!did_enough(w))
 		fail_few(w);
@@ -327,6 +345,6 @@ worker_verdict(const struct worker *w)
 		tool_fail(EX_TEMPFAIL, "%s, and %zu of the %" PRId64 " finished messages may be duplicates",
 		    w->link.loss, w->recount.repeats, w->succeeded);
 	if (has_trouble(w))
-		tool_warn("there is no connection at the end: %s", w->trouble);
+		tool_warn("stopped while disconnected: %s", w->trouble);
 	return EX_OK;
 }

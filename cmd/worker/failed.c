@@ -49,8 +49,8 @@ tell_no_policy(struct worker_queue *q)
 	if (q->policy_told || q->copies.state != COPIES_OFF)
 		return;
 	q->policy_told = true;
-	tool_warn("warning: failed messages return to their queue without limit: %s "
-	    "(worker --setup with the same options declares retry queues)", q->copies.missing);
+	tool_warn("warning: failed messages return to their queue without limit: %s%s", q->copies.missing,
+	    q->denied ? "" : " (worker --setup with the same options declares retry queues)");
 }
 
 /*
@@ -136,7 +136,7 @@ failed_move_tried(struct worker *w)
 		if (!could_move(t) || delay == POLICY_DEAD)
 			continue;
 		t->attempt -= !t->put_off;	/* the next one was counted already */
-		snprintf(what, sizeof what, "%s: no job is free for it here", task_called(t));
+		snprintf(what, sizeof what, "%s: this worker has no free slot for its retry", task_called(t));
 		send_copy(w, t, what, delay);
 	}
 }
@@ -204,7 +204,7 @@ pause_of(const struct worker *w, struct task *t)
 static void
 leave_to_queue(struct worker *w, struct task *t, const char *what)
 {
-	tool_warn("%s; it stays in its queue for a while", what);
+	tool_warn("%s; the broker will redeliver it after a delay", what);
 	policy_rejected(&w->policy, t->message, t->attempt, rmq_now());
 	settle_delay(w, t);
 }
@@ -278,11 +278,11 @@ check_breaker(struct worker *w, const struct task *t)
 	if (!breaker_failed(&w->breaker, t->message, limit, rmq_now()))
 		return;
 	if (halts) {
-		tool_warn("%u different messages failed in a row: stopping", limit);
+		tool_warn("%u different messages failed in a row: stopping (--halt-after)", limit);
 		worker_stop(w, EX_TEMPFAIL);
 	} else
-		tool_warn("%u different messages failed in a row: pausing, then one at a time until a command succeeds",
-		    limit);
+		tool_warn("%u different messages failed in a row: pausing, then running one job at a time "
+		    "until one succeeds", limit);
 }
 
 static void
@@ -342,5 +342,5 @@ failed_later(struct worker *w, struct task *t, const char *how)
 		t->later = times_put_off(w, t);
 		t->put_off = t->later < POLICY_LATER_MAX;
 	}
-	failed_attempt(w, t, "command %s with %s", t->put_off ? "put it off" : "failed", how);
+	failed_attempt(w, t, "command %s with %s", t->put_off ? "asked for a later retry" : "failed", how);
 }

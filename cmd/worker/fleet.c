@@ -131,7 +131,7 @@ obey(struct worker *w, enum request_order order)
 
 	if (!worker_works(w) || !(pause || resume || order == REQUEST_DRAIN))
 		return;
-	tool_warn("fleet '%s' asks to %s", name, request_orders[order]);
+	tool_warn("fleet '%s' asks this worker to %s", name, request_orders[order]);
 	if (order != REQUEST_DRAIN) {
 		worker_caught(w, SIGUSR1);
 		return;

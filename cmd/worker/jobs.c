@@ -145,7 +145,7 @@ settle_by_exit(struct worker *w, struct task *t)
 		failed_later(w, t, how);
 		break;
 	case ACTION_STOP:
-		tool_warn("%s: command ended with %s, which the exit map does not know; it goes back to its queue",
+		tool_warn("%s: command ended with %s, which --exit-map maps to 'stop'; requeuing it and stopping",
 		    task_called(t), how);
 		w->obstacle = EX_SOFTWARE;
 		settle_nack(w, t);

@@ -238,6 +238,7 @@ worker_run(struct worker *w)
 	}
 	progress_clear();
 	wait_for_handlers(w);
+	leftover_tell(w);
 }
 
 void

@@ -89,7 +89,7 @@ notify_open(int fd)
 	int flags;
 
 	if (fd != -1 && ((flags = fcntl(fd, F_GETFL)) == -1 || (flags & O_ACCMODE) == O_RDONLY))
-		tool_usage("descriptor %d is not open for writing", fd);
+		tool_usage("--notify-fd: descriptor %d is not open for writing", fd);
 	notify.newline = fd;
 	open_socket(getenv("NOTIFY_SOCKET"));
 	start_watchdog(getenv("WATCHDOG_USEC"), getenv("WATCHDOG_PID"));

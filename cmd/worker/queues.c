@@ -15,7 +15,7 @@ check(const struct worker *w, const struct worker_queue *last)
 	const struct worker_queue *q;
 
 	if (*last->name == '\0')
-		tool_usage("a queue needs a name");
+		tool_usage("--queue must not be empty");
 	QUEUES_FOREACH(q, w)
 		if (q != last && q->name != NULL && strcmp(q->name, last->name) == 0)
 			tool_usage("queue '%s' is named twice", q->name);

@@ -62,10 +62,10 @@ replies_outcome(struct worker *w, struct task *t)
 		else if (t->result.reason != REASON_NO_ANSWER && t->reply->outcome.signal == 0)
 			t->reply->outcome = (struct outcome){ .status = -1, .signal = SIGTERM };
 		result_explain(t->result, policy_options.job_timeout, why, sizeof why);
-		tool_warn("%s: %s; the caller is told", task_called(t), why);
+		tool_warn("%s: %s; replying with the error", task_called(t), why);
 	} else if (t->reply->outcome.status != 0) {
 		result_describe(t->result, how, sizeof how);
-		tool_warn("%s: command failed with %s; the caller is told", task_called(t), how);
+		tool_warn("%s: command failed with %s; replying with the error", task_called(t), how);
 	}
 	replies_send(w, t, why[0] != '\0' ? why : NULL);
 }
@@ -84,7 +84,7 @@ done(struct worker *w, struct task *t)
 static void
 give_up(struct worker *w, struct task *t, const char *why)
 {
-	tool_warn("%s: cannot send the reply to '%.*s': %s; the request is done", task_called(t),
+	tool_warn("%s: cannot send the reply to '%.*s': %s; acknowledging the request anyway", task_called(t),
 	    (int)t->reply->to_len, t->reply->to, why);
 	done(w, t);
 }
@@ -99,7 +99,7 @@ no_caller(struct worker *w, struct task *t)
 	if (told)
 		done(w, t);
 	else
-		give_up(w, t, "there is no such queue, the caller has gone");
+		give_up(w, t, "the caller's queue no longer exists");
 }
 
 /* The caller gets at least the reason. */
@@ -142,7 +142,7 @@ handle(struct worker *w, const struct outbox_event *e)
 		no_caller(w, t);
 		break;
 	case OUTBOX_NACKED:
-		give_up(w, t, "the caller's queue does not take it");
+		give_up(w, t, "the caller's queue rejected it, and may be full");
 		break;
 	case OUTBOX_REFUSED:
 		tool_warn("%s: the broker refused the reply: %s", task_called(t), e->error->text);
@@ -150,7 +150,7 @@ handle(struct worker *w, const struct outbox_event *e)
 		break;
 	case OUTBOX_ABORTED:
 		if (++t->reply->losses >= MOST_LOSSES)
-			give_up(w, t, "the connection was lost twice over it");
+			give_up(w, t, "the connection was lost twice while sending it");
 		break;
 	case OUTBOX_DISCONNECTED:
 		outbox_reset(w->replies);	/* the session would resend all replies together */

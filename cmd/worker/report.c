@@ -8,6 +8,7 @@
 
 #include "loop/limits.h"
 #include "output/progress.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 #include "worker/notify.h"
 #include "worker/worker.h"
@@ -22,7 +23,7 @@ report_job(const struct runner_job *job, int64_t now)
 		snprintf(pid, sizeof pid, "process %ld, ", (long)job->pid);
 	tool_warn("running for %.1f s: %s%s, attempt %u%s", (double)(now - job->started) / 1000, pid,
 	    task_called(t), t->attempt > 0 ? t->attempt : 1,
-	    t->owned ? "" : ", no longer ours");
+	    t->owned ? "" : ", already requeued by the broker");
 }
 
 void
@@ -31,13 +32,13 @@ worker_report(const struct worker *w, int64_t now)
 	size_t sent_ahead = schedule_count(&w->schedule, TASK_RUNNING) - runner_active(w->runner);
 	const struct runner_job *job;
 
-	tool_warn("%zu running, %zu waiting, %zu resting, %zu being written, %zu being moved, %zu being answered; "
-	    "%" PRId64 " commands since %.0f s, %" PRId64 " succeeded%s%s",
+	tool_warn("%zu running, %zu waiting, %zu awaiting a retry, %zu writing output, %zu being moved, %zu replying; "
+	    "%" PRId64 " job%s started in %.0f s, %" PRId64 " succeeded%s%s",
 	    runner_active(w->runner), schedule_count(&w->schedule, TASK_WAITING) + sent_ahead,
 	    schedule_count(&w->schedule, TASK_RESTING), schedule_count(&w->schedule, TASK_WRITING),
 	    schedule_count(&w->schedule, TASK_COPYING), schedule_count(&w->schedule, TASK_REPLYING), w->started,
-	    (double)(now - w->began) / 1000, w->succeeded, worker_paused(w) ? "; paused" : "",
-	    w->breaker.open ? "; one at a time" : "");
+	    plural((uint64_t)w->started), (double)(now - w->began) / 1000, w->succeeded,
+	    worker_paused(w) ? "; paused" : "", w->breaker.open ? "; one at a time after repeated failures" : "");
 	RUNNER_FOREACH(job, w->runner)
 		report_job(job, now);
 }
@@ -59,7 +60,7 @@ worker_introduce(const struct worker *w)
 		strlcat(command, " ", sizeof command);
 		strlcat(command, *word, sizeof command);
 	}
-	tool_warn("queue%s '%s', %zu job%s at once:%s", w->nqueues == 1 ? "" : "s", names, w->jobs,
+	tool_warn("serving queue%s '%s', %zu job%s at once:%s", w->nqueues == 1 ? "" : "s", names, w->jobs,
 	    w->jobs == 1 ? "" : "s", command);
 }
 

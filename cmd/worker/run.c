@@ -48,7 +48,8 @@ not_started(struct worker *w, struct task *t, int error)
 	if (w->obstacle != 0 || runner_failure(w->runner) != 0) {
 		settle_nack(w, t);
 	} else if (t->reply != NULL) {
-		tool_warn("%s: cannot run %s: %s; the caller is told", task_called(t), w->command[0], strerror(error));
+		tool_warn("%s: cannot run %s: %s; replying with the error", task_called(t), w->command[0],
+		    strerror(error));
 		t->reply->outcome.status = -1;
 		replies_send(w, t, strerror(error));
 	} else
@@ -120,7 +121,8 @@ known(struct worker *w, struct task *t, const struct rmq_delivery *d)
 	if (!noted && (!d->redelivered || t->content == 0))
 		return false;
 	if (noted || finished_take(&w->finished, t, &succeeded)) {
-		tool_warn("message '%s' was done before it came %s: acknowledged", t->label, noted ? "again" : "back");
+		tool_warn("message '%s' %s; acknowledged without running it", t->label,
+		    noted ? "is recorded as done (--once)" : "was redelivered after its job ended");
 		settle_done(w, t, succeeded);
 		return true;
 	}
@@ -191,7 +193,7 @@ run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct 
 		return false;
 	if (policy_times_overdue(&w->policy, t->message) >= MOST_OVERDUE && t->queue->copies.state == COPIES_ON) {
 		t->failure.reason = "timeout";
-		failed_attempt(w, t, "not acknowledged in the broker's time, twice");
+		failed_attempt(w, t, "exceeded the broker's consumer timeout twice");
 		return false;
 	}
 	return true;

@@ -34,7 +34,7 @@ suspend_toggle(struct worker *w)
 	if (!worker_works(w))
 		return;
 	w->against ^= AGAINST_PAUSE;
-	tool_warn(worker_paused(w) ? "paused" : "going on");
+	tool_warn(worker_paused(w) ? "paused" : "resumed");
 	if (worker_paused(w))
 		worker_notify(w);
 	else

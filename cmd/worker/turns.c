@@ -69,7 +69,8 @@ static void
 tell_no_id(struct worker *w)
 {
 	if (!(w->told & TOLD_NO_ID))
-		tool_warn("warning: a message without a message-id is run whenever it comes: --once cannot know it");
+		tool_warn("warning: a message without a message-id runs at every delivery, because --once "
+		    "identifies jobs by that id");
 	w->told |= TOLD_NO_ID;
 }
 

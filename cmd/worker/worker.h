@@ -8,6 +8,7 @@
  *	queues.c	the queues that it serves
  *	hold.c		how many messages may be in hand
  *	empty.c		whether the queues are empty
+ *	leftover.c	what --until-empty leaves in retry queues
  *	report.c	how it is: for SIGUSR2, and for who supervises it
  *	stage.c		from work to the end
  *	end.c		limits, signals and the end
@@ -125,6 +126,8 @@ struct worker {
 	struct joblog	 log;
 
 	int64_t		 taken, started, succeeded, fallen;	/* messages; commands, three times */
+	int64_t		 dead;		/* messages that it dead-lettered */
+	const char	*dead_from;	/* their queue; NULL: several */
 	int64_t		 active;	/* when a message last came or went */
 	int		 obstacle;	/* exit status: no command can be run at all, 0: none in sight */
 
@@ -170,6 +173,7 @@ int64_t	worker_ask_time(const struct worker *);	/* -1: there is nothing to ask *
 void	worker_ask(struct worker *, int64_t now);	/* the broker, if it is time to */
 void	worker_answered(struct worker *, const struct rmq_event *);
 
+void	leftover_tell(const struct worker *w);	/* at the end, on a terminal */
 void	worker_report(const struct worker *, int64_t now);	/* what runs since when, on standard error */
 void	worker_introduce(const struct worker *);	/* to a terminal, unless it chats */
 void	worker_show(const struct worker *);		/* how far it is */

@@ -75,13 +75,13 @@ pause_leader() { # LINE COMMAND...
 	[ "$(tail -n 1 it.err)" = "receive: cannot receive 3 messages: only 0 came, $why" ]
 	cut_off 1 worker -c 3
 	why="there is no connection: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
-	[ "$(tail -n 1 it.err)" = "worker: cannot finish 3 messages: 0 succeeded, $why" ]
+	[ "$(tail -n 1 it.err)" = "worker: no message arrived; disconnected: ${why#*connection: }" ]
 }
 
 @test "no connection before the time limit: 69, and each program says why" {
 	local why='cannot connect to 127.0.0.1:1: Connection refused' away=amqp://127.0.0.1:1
 	run -69 worker -u $away -W 0.3
-	[ "$output" = "worker: cannot take messages: no connection before the time limit: $why" ]
+	[ "$output" = "worker: could not subscribe within the time limit: $why" ]
 	run -69 receive_logs -u $away -W 0.3
 	[ "$output" = "receive_logs: cannot receive messages: no connection before the time limit: $why" ]
 	run -69 move -u $away --timeout 0.3 "$q" "$q.other"

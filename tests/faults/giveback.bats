@@ -68,7 +68,7 @@ counts_returns() { limits_classic; }
 		await 10 eval '[ "$(grep -c "paused$" w.err)" -eq '"$n"' ]'
 		await_consumers 10 0 "$q"
 		kill -USR1 "$w_pid"
-		await 10 eval '[ "$(grep -c "going on$" w.err)" -eq '"$n"' ]'
+		await 10 eval '[ "$(grep -c "resumed$" w.err)" -eq '"$n"' ]'
 	done
 	kill -TERM "$w_pid"
 	expect_status 0 w

@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 NOT_REACHED = 99
 SECS = 20
-OTHER = rb'confirmed=|warning: |cannot finish '  # what is said beside the reason
+OTHER = rb'confirmed=|warning: |no job succeeded|no message arrived'  # what is said beside the reason
 
 parser = argparse.ArgumentParser()
 parser.add_argument('library')

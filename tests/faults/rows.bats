@@ -321,5 +321,5 @@ while True:
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	[ "$(wc -l <w.err)" -eq 2 ]
-	[[ $(tail -n 1 w.err) == "worker: there is no connection at the end: a second connection, for failed messages: cannot connect to "* ]]
+	[[ $(tail -n 1 w.err) == "worker: stopped while disconnected: cannot check the retry queues: cannot connect to "* ]]
 }

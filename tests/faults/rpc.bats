@@ -72,7 +72,7 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 	touch go
 	await_log "replies are held" s.err 20
 	kill -USR2 "$s_pid"
-	await_log "0 running, .* 1 being answered" s.err
+	await_log "0 running, .* 1 replying" s.err
 	"$broker" ctl close_all_connections --vhost "$VHOST" bye
 	await_log "; connecting again" s.err
 	await_log '"exit":0,"outcome":"lost"' log

@@ -121,7 +121,7 @@ late='no answer from 127.0.0.1:*: timed out'
 }
 
 @test "basic.qos and basic.consume" {
-	local never='worker: cannot take messages: no connection before the time limit: no answer from *: a reply did not come in time'
+	local never='worker: could not subscribe within the time limit: no answer from *: a reply did not come in time'
 	for method in 60.11 60.21; do
 		send -q "$q.$method" --queue-type quorum x # an answer may overtake consume-ok, and say that an empty queue is moved
 		cat <<-EOS

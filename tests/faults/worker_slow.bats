@@ -63,7 +63,7 @@ done_once() { # JOBS LINES
 	touch go
 	await_log end log
 	await_depth 20 0 "known$1"
-	[ "$1" -ne 1 ] || await_log "^worker: message 'm-1' was done before it came back: acknowledged$" w.err
+	[ "$1" -ne 1 ] || await_log "^worker: message 'm-1' was redelivered after its job ended; acknowledged without running it$" w.err
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	lines_are 1 begin log
@@ -117,7 +117,7 @@ done_once() { # JOBS LINES
 	spawn w worker -q twice -P 2 sh -c 'taken() { grep -c "took its" w.err; }
 		n=$(taken); until [ "$(taken)" -gt "$n" ]; do sleep 0.05; done; cat >>log; echo >>log'
 	await_depth 40 2 twice.dead
-	await_log "not acknowledged in the broker's time, twice; it goes to 'twice.dead'" w.err
+	await_log "exceeded the broker's consumer timeout twice; it goes to 'twice.dead'" w.err
 	lines_are 2 a log
 	lines_are 2 b log
 	[ "$(timeout 60 /usr/bin/python3 "$tests/peer.py" get-json twice.dead 2 | grep -c '"x-dead-reason": "timeout"')" -eq 2 ]

@@ -138,5 +138,5 @@ SCENES = [
     Scene("worker: no connection for replies", REPLY, denies(REQUEST, 1), 77, "cannot send replies: .*only one",
           lines=5),
     Scene("worker: a reply that costs the connection", REPLY, serves(REQUEST, publish=Liar.hang_up), 0,
-          "cannot send the reply to 'caller': the connection was lost twice over it; the request is done", lines=5),
+          "cannot send the reply to 'caller': the connection was lost twice while sending it; acknowledging the request anyway", lines=5),
 ]

@@ -129,8 +129,8 @@ allow() { # CONFIGURE WRITE READ
 	run -0 fleet -c 1 "$f"
 	touch go
 	expect_status 0 a
-	printf 'worker: %s\n' "fleet '$f' asks to pause" paused "fleet '$f' asks to resume" 'going on' \
-		"fleet '$f' asks to drain" | diff - a.err
+	printf 'worker: %s\n' "fleet '$f' asks this worker to pause" paused "fleet '$f' asks this worker to resume" 'resumed' \
+		"fleet '$f' asks this worker to drain" | diff - a.err
 	[ "$(depth "$q.a")" -eq 0 ]
 }
 
@@ -226,7 +226,7 @@ allow() { # CONFIGURE WRITE READ
 	[ "$(depth "$q")" -eq 0 ]
 	touch go
 	await 10 test -s "done"
-	printf 'worker: %s\n' "fleet '$f' asks to pause" paused | diff - a.err
+	printf 'worker: %s\n' "fleet '$f' asks this worker to pause" paused | diff - a.err
 	[ "$(grep -c . begun)" -eq 1 ]
 }
 

@@ -68,7 +68,7 @@ for line in sys.stdin:
 	declare_queue "$q"
 	send -q "$q" --reply-to nobody x
 	run -1 rpc_server -q "$q" --until-empty -- false
-	[[ $output == *"cannot finish any message: 1 command failed" ]]
+	[[ $output == *"no job succeeded; 1 attempt failed" ]]
 }
 
 @test "a reply that ends with a newline gets no second one" {
@@ -267,7 +267,7 @@ for line in sys.stdin:
 	[ "$stderr" = "rpc-call: the request failed with exit status 3" ]
 	run -0 rpc-call -q "$q" 0
 	stop_server
-	[[ $(<s.err) == "rpc_server: message '"*"': command failed with exit status 3; the caller is told" ]]
+	[[ $(<s.err) == "rpc_server: message '"*"': command failed with exit status 3; replying with the error" ]]
 	requests_are 0
 }
 
@@ -290,7 +290,7 @@ for line in sys.stdin:
 	run -1 rpc-call -q "$q" x
 	[ "$output" = $'\nrpc-call: the request failed with signal 15 (Terminated): command did not end within 0.3 s' ] ||
 		[ "${lines[0]}" = "rpc-call: the request failed with signal 15 (Terminated): command did not end within 0.3 s" ]
-	grep -qx "rpc_server: message '.*': command did not end within 0.3 s; the caller is told" s.err
+	grep -qx "rpc_server: message '.*': command did not end within 0.3 s; replying with the error" s.err
 }
 
 @test "replies that belong to something else are not ours" {
@@ -380,8 +380,8 @@ for line in sys.stdin:
 	run -0 worker --reply -q "$q" -c 1 true
 	send -q "$q" -t "answers_$q" x
 	run -1 worker --reply -q "$q" -c 1 false
-	[[ ${lines[0]} == "worker: message '"*"': command failed with exit status 1; the caller is told" ]]
-	[ "${lines[1]}" = "worker: cannot finish 1 message: 0 succeeded" ]
+	[[ ${lines[0]} == "worker: message '"*"': command failed with exit status 1; replying with the error" ]]
+	[ "${lines[1]}" = "worker: no job succeeded; 1 attempt failed" ]
 	[ "$(depth "$q")" -eq 0 ]
 	[ "$(depth "answers_$q")" -eq 2 ]
 	drop "answers_$q"
@@ -402,7 +402,7 @@ for line in sys.stdin:
 	[ "$output" = "" ]
 	[ "$stderr" = "rpc-call: the request failed: Argument list too long" ]
 	stop_server
-	[[ $(<s.err) == "worker: message '"*"': cannot run cat: Argument list too long; the caller is told" ]]
+	[[ $(<s.err) == "worker: message '"*"': cannot run cat: Argument list too long; replying with the error" ]]
 	requests_are 0
 }
 
@@ -412,7 +412,7 @@ for line in sys.stdin:
 	send -q "$q" -t "gone_$q" two
 	run -0 rpc-call -q "$q" three
 	stop_server
-	[[ $(<s.err) == "rpc_server: message '"*"': cannot send the reply to 'gone_$q': there is no such queue, the caller has gone; the request is done" ]]
+	[[ $(<s.err) == "rpc_server: message '"*"': cannot send the reply to 'gone_$q': the caller's queue no longer exists; acknowledging the request anyway" ]]
 	requests_are 0
 }
 
@@ -456,7 +456,7 @@ for line in sys.stdin:
 	send -q "answers_$q" full
 	serve 'cat'
 	send -q "$q" -t "answers_$q" x
-	await_log "cannot send the reply to 'answers_$q': the caller's queue does not take it; the request is done" s.err 20
+	await_log "cannot send the reply to 'answers_$q': the caller's queue rejected it, and may be full; acknowledging the request anyway" s.err 20
 	await 10 requests_are 0
 	stop_server
 	drop "answers_$q"

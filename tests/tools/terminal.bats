@@ -65,10 +65,10 @@ shown() { tr '\r' '\n' <watched.out; }
 
 @test "a worker without an end says what it runs" {
 	spawn_terminal watched "worker -q $queue -P 2 -- ./resize -w 100"
-	await_log "^worker: queue '$queue', 2 jobs at once: ./resize -w 100\$" watched.out
+	await_log "^worker: serving queue '$queue', 2 jobs at once: ./resize -w 100\$" watched.out
 	end_spawned
 	spawn_terminal watched "worker -q $queue -q $queue.b -- ./resize"
-	await_log "^worker: queues '$queue', '$queue.b', 1 job at once: ./resize\$" watched.out
+	await_log "^worker: serving queues '$queue', '$queue.b', 1 job at once: ./resize\$" watched.out
 	end_spawned
 	run -0 on_terminal "worker -q $queue --until-empty -- ./resize"
 	[ "$output" = "" ]

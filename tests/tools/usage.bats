@@ -115,7 +115,7 @@ load ../broker
 		expect -e a --tap=0 true|--tap=0: must be 1 to 2147483647
 		worker --exit-map=0 true|needs STATUS=ACTION
 		worker --exit-map=256=ack true|STATUS must be 0 to 255
-		worker --delays="$(seq -s, 99)" true|too many pauses
+		worker --delays="$(seq -s, 99)" true|too many delays
 		worker --batch=0 true|--batch=0: must be 1 to 10000
 		worker --batch=5,x true|--batch=5,x: not a time (5, 500ms, 2m)
 		worker --batch=5|--batch needs a command
@@ -139,6 +139,6 @@ load ../broker
 		fleet --watch prod drain|--watch is for list
 		fleet --select web1 prod|--select=web1: must be host=, pid=, queue= or state=, with a name or pattern
 		worker --setup orders|--setup runs no command: for queue 'orders' use -q orders
-		worker --setup -x|--setup cannot make an exclusive queue or a stream
+		worker --setup -x|--setup cannot create an exclusive queue or a stream
 	END
 }

@@ -228,7 +228,7 @@ all_gone() { # FILE
 	put task
 	run -1 worker -q "$queue" -c 1 sh -c 'exit 127'
 	[[ ${lines[0]} == "worker: message '"*"': command failed with exit status 127; it goes back to its queue" ]]
-	[ "${lines[1]}" = "worker: cannot finish 1 message: 0 succeeded" ]
+	[ "${lines[1]}" = "worker: no job succeeded; 1 attempt failed" ]
 	[ "${#lines[@]}" -eq 2 ]
 }
 
@@ -265,7 +265,7 @@ all_gone() { # FILE
 	put good bad
 	run -1 worker -q "$queue" -c 2 sh -c '[ "$(cat)" = good ]'
 	[[ ${lines[0]} == "worker: message '"*"': command failed with exit status 1; it goes back to its queue" ]]
-	[ "${lines[1]}" = "worker: cannot finish 2 messages: 1 succeeded" ]
+	[ "${lines[1]}" = "worker: only 1 of 2 jobs succeeded; 1 attempt failed" ]
 	[ "$(peer get "$queue")" = bad ]
 }
 
@@ -340,7 +340,7 @@ all_gone() { # FILE
 	run -0 worker -q "$queue" --idle-timeout 300ms true
 	run -0 worker -q "$queue" -W 1 true
 	run -1 worker -q "$queue" -c 1 -W 1 true
-	[ "$output" = "worker: cannot finish 1 message: 0 succeeded" ]
+	[ "$output" = "worker: no message arrived" ]
 }
 
 @test "a time limit lets a running command finish" {
@@ -450,7 +450,7 @@ all_gone() { # FILE
 	expect_status 75 w
 	all_gone pid
 	[ "$(cat w.err)" = \
-		"worker: cannot wait for running commands: interrupted again; their messages go back to the queue" ]
+		"worker: terminating running commands (interrupted again); their messages are requeued" ]
 	[ "$(depth "$queue")" -eq 1 ]
 }
 
@@ -476,7 +476,7 @@ all_gone() { # FILE
 	expect_status 75 w
 	await 5 gone "$(cat pid)"
 	[ "$(cat w.err)" = \
-		"worker: cannot wait for running commands: timed out; their messages go back to the queue" ]
+		"worker: terminating running commands (--grace has expired); their messages are requeued" ]
 	[ "$(depth "$queue")" -eq 1 ]
 }
 

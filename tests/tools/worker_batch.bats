@@ -87,7 +87,7 @@ note='paste -s -d " " >>log'
 	await_depth 30 1 "$queue.dead"
 	await 30 lines_are 5 log
 	printf '%s\n' "1 2 bad 4" 1 2 bad 4 | cmp - log
-	grep -qx "worker: 4 messages: command failed with exit status 1; trying them one by one" w.err
+	grep -qx "worker: batch of 4 messages: command failed with exit status 1; trying them one by one" w.err
 	kill -TERM "$w_pid"
 	expect_status 0 w 30
 	[ "$(depth "$queue")" -eq 0 ]
@@ -105,7 +105,7 @@ note='paste -s -d " " >>log'
 @test "a batch that takes too long: each is tried alone" {
 	put 1 2
 	spawn w worker -q "$queue" --batch 2 --job-timeout 1 sh -c "$note; [ -e go ] || exec sleep 60"
-	await_log "2 messages: command failed with no end in time; trying them one by one" w.err 30
+	await_log "2 messages: command failed with a timeout; trying them one by one" w.err 30
 	touch go
 	await 30 eval 'grep -qx 2 log'
 }
@@ -114,7 +114,7 @@ note='paste -s -d " " >>log'
 	worker --setup -q "$queue"
 	put 1 2
 	spawn w worker -q "$queue" --batch 2 --hold 1 --delays 100ms sh -c '[ -e go ] || exit 75; cat >>log'
-	await 30 eval '[ "$(grep -c "command put it off with exit status 75" w.err)" -ge 2 ]'
+	await 30 eval '[ "$(grep -c "command asked for a later retry with exit status 75" w.err)" -ge 2 ]'
 	touch go
 	await 30 lines_are 2 log
 	kill -TERM "$w_pid"
@@ -163,7 +163,7 @@ note='paste -s -d " " >>log'
 	await_consumers 30 0 "$queue"
 	touch go
 	expect_status 0 w 30
-	grep -qx "worker: 3 messages: command failed with exit status 1; they go back to their queue" w.err
+	grep -qx "worker: batch of 3 messages: command failed with exit status 1; they go back to their queue" w.err
 	[ "$(depth "$queue")" -eq 3 ]
 }
 
@@ -187,7 +187,7 @@ note='paste -s -d " " >>log'
 	"$broker" ctl close_all_connections --vhost "$VHOST" bye
 	await_log "the messages of running commands will be delivered again" w.err 30
 	touch go
-	await 30 eval '[ "$(grep -c "was done before it came back: acknowledged" w.err)" -eq 300 ]'
+	await 30 eval '[ "$(grep -c "was redelivered after its job ended; acknowledged without running it" w.err)" -eq 300 ]'
 	kill -TERM "$w_pid"
 	expect_status 0 w 30
 	lines_are 300 log
@@ -198,6 +198,6 @@ note='paste -s -d " " >>log'
 	for id in a b a; do send -q "$queue" -d --message-id "$id" "$id"; done
 	run -0 --separate-stderr worker -q "$queue" -c 3 --batch 3,100ms --once state sh -c "$note"
 	[ "$(cat log)" = "a b" ]
-	[ "$stderr" = "worker: message 'a' was done before it came again: acknowledged" ]
+	[ "$stderr" = "worker: message 'a' is recorded as done (--once); acknowledged without running it" ]
 	[ "$(tail -n +2 state | cut -f 2 | paste -s -d ' ')" = "a b" ]
 }

@@ -216,6 +216,40 @@ it must answer on descriptor 3, so start it without a wrapper that closes that, 
 	expect_status 0 w
 }
 
+# --- what it says at the end ----------------------------------------------------------------------
+
+@test "on a terminal, --until-empty says what it left in retry queues" {
+	options=(-q "$queue" --attempts 2 --delays 10m)
+	worker --setup "${options[@]}"
+	put 1 2
+	run -1 worker "${options[@]}" --until-empty false
+	[[ $output != *"still has"* ]]
+	run -0 on_terminal "worker ${options[*]} --until-empty true"
+	[[ $output == *"'$queue.retry.10m' still has 2 jobs to retry; --until-empty does not wait for retry queues"* ]]
+}
+
+@test "dead letters of several queues are counted together" {
+	options=(-q "$queue" -q "$queue.b" --attempts 1)
+	worker --setup "${options[@]}"
+	put 1
+	work-publish -q "$queue.b" 2
+	run -1 worker "${options[@]}" -c 2 false
+	[ "${lines[-1]}" = "worker: no job succeeded; 2 messages went to dead-letter queues" ]
+}
+
+@test "a denied retry names the permission, not --setup" {
+	need_control ctl vhosts
+	worker --setup -q "$queue" --attempts 1
+	put 1
+	add_guest "$queue"
+	"$broker" ctl set_permissions -p "$VHOST" "$queue" '' '' "^$queue\$"
+	spawn w worker -u "$guest_url" -q "$queue" --attempts 1 false
+	await_log "user '$queue' needs write permission on amq.default to retry jobs$" w.err
+	await 10 eval 'gone "$w_pid" || grep -q "without limit" w.err'
+	run -1 grep -e --setup w.err
+	delete_guest "$queue"
+}
+
 # --- properties -----------------------------------------------------------------------------------
 
 @test "a job finds every property in its environment" {

@@ -137,9 +137,9 @@ task" ]
 		run -64 worker --notify-fd "$fd" true 9<&-
 		[[ $output == "worker: "*"(see worker --help)" ]]
 	done
-	[ "$output" = "worker: descriptor 9 is not open for writing (see worker --help)" ]
+	[ "$output" = "worker: --notify-fd: descriptor 9 is not open for writing (see worker --help)" ]
 	run -64 worker --notify-fd 9 true 9</dev/null
-	[ "$output" = "worker: descriptor 9 is not open for writing (see worker --help)" ]
+	[ "$output" = "worker: --notify-fd: descriptor 9 is not open for writing (see worker --help)" ]
 }
 
 # --- where it runs --------------------------------------------------------------------------------
@@ -246,7 +246,7 @@ eight_jobs() {
 	run -69 worker --url=amqp://127.0.0.1:1 --connect-timeout=1 -c 1 cat
 	AMQP_URL=$BROKER_URL await_depth 10 1 "$queue"
 	QUEUE=$queue.empty run -1 take_one -W 1 cat
-	[ "$output" = "worker: cannot finish 1 message: 0 succeeded" ]
+	[ "$output" = "worker: no message arrived" ]
 }
 
 @test "a job of Kubernetes that is ended at once gives its message back, and 1" {

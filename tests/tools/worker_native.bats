@@ -55,7 +55,7 @@ dead() { timeout 60 /usr/bin/python3 "$tests/peer.py" get-json "$queue.dead" 1; 
 	[ "$(cat log)" = "bad 1
 bad 2
 bad 3" ]
-	[ "$(grep -cx "worker: message 'm1': command failed with exit status 3; it stays in its queue for a while" w.err)" -eq 2 ]
+	[ "$(grep -cx "worker: message 'm1': command failed with exit status 3; the broker will redeliver it after a delay" w.err)" -eq 2 ]
 	grep -qx "worker: message 'm1': command failed with exit status 3; it goes to '$queue.dead'" w.err
 	[[ $(cat got) == *'"x-last-error": "no luck"'* && $(cat got) == *'"x-attempt": 3'* ]]
 	kill -TERM "$w_pid"

@@ -37,7 +37,7 @@ lines_are() { # N FILE
 	put a b
 	run -0 --separate-stderr worker -q "$queue" -c 2 --once state cat
 	[ "$output" = b ]
-	[ "$stderr" = "worker: message 'a' was done before it came again: acknowledged" ]
+	[ "$stderr" = "worker: message 'a' is recorded as done (--once); acknowledged without running it" ]
 	[ "$(depth "$queue")" -eq 0 ]
 	lines_are 3 state
 }
@@ -48,7 +48,7 @@ lines_are() { # N FILE
 	worker -q "$queue" -c 1 --attempts 1 --once state true
 	put b1 d b2 d b3 d b4 d
 	run -75 worker -q "$queue" --once state --attempts 1 --halt-after 3 false
-	[[ $output == *"3 different messages failed in a row: stopping"* ]]
+	[[ $output == *"3 different messages failed in a row: stopping (--halt-after)"* ]]
 }
 
 @test "another queue's message of the same id is another one, and so is one that failed" {
@@ -67,7 +67,7 @@ lines_are() { # N FILE
 	await 30 lines_are 2 log
 	await_depth 30 0 "$queue"
 	touch go
-	await_log "message 'a' was done before it came again: acknowledged" w.err 30
+	await_log "message 'a' is recorded as done (--once); acknowledged without running it" w.err 30
 	kill -TERM "$w_pid"
 	expect_status 0 w 30
 	[ "$(sort log | paste -s -d ' ')" = "a b" ]
@@ -80,14 +80,14 @@ lines_are() { # N FILE
 	[ "$(tail -n +2 state)" = "$queue	a\\x09b\\x0a\\x5cc" ]
 	put "$(printf 'a\tb\n\\c')"
 	run -0 worker -q "$queue" -c 1 --once state cat
-	[[ $output == *"was done before it came again: acknowledged" ]]
+	[[ $output == *"is recorded as done (--once); acknowledged without running it" ]]
 }
 
 @test "a message without an id is run, and that is said once" {
 	for _ in 1 2; do send -d -q "$queue" --message-id none x; done
 	run -0 --separate-stderr worker -q "$queue" -c 2 --once state cat
 	[ "$output" = xx ]
-	[ "$stderr" = "worker: warning: a message without a message-id is run whenever it comes: --once cannot know it" ]
+	[ "$stderr" = "worker: warning: a message without a message-id runs at every delivery, because --once identifies jobs by that id" ]
 }
 
 # What was acknowledged or noted is not run again, and nothing is lost; half a line is as a crash leaves it.

@@ -131,7 +131,7 @@ end_worker() {
 	kill -USR1 "$w_pid"
 	await_log paused w.err 30
 	kill -USR1 "$w_pid"
-	await_log "going on" w.err 30
+	await_log "resumed" w.err 30
 	kill -TERM "$w_pid"
 	expect_status 0 w 30
 	expect_status 0 v 60
@@ -176,7 +176,7 @@ end_worker() {
 	worker -q "$queue" --idle-timeout 2 cat
 	kill -USR1 "$w_pid"
 	expect_status 0 w 30
-	grep -q "going on" w.err
+	grep -q "resumed" w.err
 }
 
 @test "paused while the first one waits for its next attempt: it is still the first" {

@@ -152,7 +152,7 @@ begin_unread() { # OPTION N
 
 output_waits() {
 	kill -USR2 "$w_pid"
-	grep -q "0 running, .* 1 being written" w.err
+	grep -q "0 running, .* 1 writing output" w.err
 }
 
 @test "--tag, --collect: acknowledged after the output is written" {
@@ -186,9 +186,9 @@ output_waits() {
 	EOF
 	spawn w bash -c "exec worker -q $queue -P 2 --tag sh job >pipe"
 	await_consumers 10 1 "$queue"
-	await 10 eval 'kill -USR2 "$w_pid"; grep -q "1 running, .* 1 being written" w.err'
+	await 10 eval 'kill -USR2 "$w_pid"; grep -q "1 running, .* 1 writing output" w.err'
 	touch go
-	await 10 eval 'kill -USR2 "$w_pid"; grep -q "0 running, .* 2 being written" w.err'
+	await 10 eval 'kill -USR2 "$w_pid"; grep -q "0 running, .* 2 writing output" w.err'
 	kill -KILL "$w_pid"
 	await_depth 5 2 "$queue"
 	exec 8>&-
@@ -200,7 +200,7 @@ output_waits() {
 	put 1 2
 	spawn w bash -c "exec worker -q $queue -p 2 -c 2 --collect sh -c 'echo >>started; seq 30000' >pipe"
 	await 10 test -e started
-	await 10 eval 'kill -USR2 "$w_pid"; grep -q "0 running, 1 waiting, .* 1 being written" w.err'
+	await 10 eval 'kill -USR2 "$w_pid"; grep -q "0 running, 1 waiting, .* 1 writing output" w.err'
 	[ "$(wc -l <started)" -eq 1 ]
 	cat pipe >file 3>&- 8>&- &
 	exec 8>&-
@@ -275,9 +275,9 @@ output_waits() {
 		if [ \$b = 1 ]; then until [ -e go ]; do sleep 0.02; done; fi; yes \$b | head -n 500000' >pipe"
 	await_consumers 10 1 "$queue"
 	put 1 2
-	await 10 eval 'kill -USR2 "$w_pid"; grep -q "1 running, .* 1 being written" w.err'
+	await 10 eval 'kill -USR2 "$w_pid"; grep -q "1 running, .* 1 writing output" w.err'
 	touch go
-	await 10 eval 'kill -USR2 "$w_pid"; grep -q "0 running, .* 2 being written" w.err'
+	await 10 eval 'kill -USR2 "$w_pid"; grep -q "0 running, .* 2 writing output" w.err'
 	cat pipe >file 3>&- 8>&- &
 	await_depth 10 0 "$queue"
 	kill -TERM "$w_pid"
@@ -328,7 +328,7 @@ output_waits() {
 	run -1 --separate-stderr worker -q "$queue" -c 1 --collect sh -c 'echo said; exit 3'
 	[ "$output" = said ]
 	[[ $stderr == "worker: message '"*"': command failed with exit status 3; it goes back to its queue
-worker: cannot finish 1 message: 0 succeeded" ]]
+worker: no job succeeded; 1 attempt failed" ]]
 }
 
 @test "5 MB that a command does not read harm nobody, and 5 MB that it copies arrive" {
@@ -480,7 +480,7 @@ for line in open(sys.argv[2]):
 	touch go
 	await 10 grep -q '^State:.Z' "/proc/$(cat pids)/status"
 	kill -CONT "$w_pid"
-	await_log "message 'm-1' was done before it came back: acknowledged" w.err
+	await_log "message 'm-1' was redelivered after its job ended; acknowledged without running it" w.err
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	[ "$(logged outcome log)" = '"lost"' ]
@@ -528,7 +528,7 @@ for line in open(sys.argv[2]):
 @test "--joblog: a disk that is full later costs lines of the log, and no message" {
 	put 1 2 3
 	run -0 worker -q "$queue" -c 3 --joblog /dev/full --joblog-format json true
-	[ "$output" = "worker: cannot write job log '/dev/full': No space left on device; going on without it" ]
+	[ "$output" = "worker: cannot write job log '/dev/full': No space left on device; continuing without it" ]
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
@@ -541,8 +541,8 @@ for line in open(sys.argv[2]):
 			grep -v "^rm\|^cat"
 		tail -c +4091 disk/log | grep -c "rm disk/rest"' "$queue"
 	[ "${#lines[@]}" -eq 3 ]
-	[ "${lines[0]}" = "worker: cannot write job log 'disk/log': No space left on device; going on without it" ]
-	[ "${lines[1]}" = "worker: writing job log 'disk/log' again, lines missing: 1" ]
+	[ "${lines[0]}" = "worker: cannot write job log 'disk/log': No space left on device; continuing without it" ]
+	[ "${lines[1]}" = "worker: job log 'disk/log' is writable again; lines lost: 1" ]
 	[ "${lines[2]}" -eq 1 ]
 }
 
@@ -555,7 +555,7 @@ for line in open(sys.argv[2]):
 	head -c 1020 /dev/zero >log
 	put task
 	run -0 bash -c "ulimit -f 1; worker -q $queue -c 1 --joblog log true"
-	[ "$output" = "worker: cannot write job log 'log': No space left on device; going on without it" ]
+	[ "$output" = "worker: cannot write job log 'log': No space left on device; continuing without it" ]
 	put task
 	run -1 bash -c "ulimit -f 1; worker -q $queue -c 1 --collect sh -c 'exec seq 1000'"
 	[[ "$output" = *"signal 25 (File size limit exceeded)"* ]]
@@ -579,6 +579,6 @@ for line in open(sys.argv[2]):
 	declare_queue "$queue"
 	seq 3 | send -q "$queue" -l
 	run -75 --separate-stderr worker -q "$queue" -p 3 --collect --halt-after 2 sh -c 'echo x; exit 1'
-	[[ $stderr == *"2 different messages failed in a row: stopping"* ]]
+	[[ $stderr == *"2 different messages failed in a row: stopping (--halt-after)"* ]]
 	await_depth 5 3 "$queue"
 }

@@ -79,7 +79,12 @@ all_gone() { # FILE
 	declare_queue "$queue" '{"x-queue-type": "quorum"}'
 	run -0 set_up
 	[ "${#lines[@]}" -eq 1 ]
-	[[ $output == "worker: warning: '$queue' exists and keeps its settings; messages that it drops itself may be lost: "* ]]
+	[ "$output" = "worker: warning: '$queue' has no dead-letter exchange, so messages that expire or overflow \
+will not reach '$queue.dead' unless a policy sends them there" ]
+	queue declare "$queue.other" --dead-letter-exchange amq.fanout
+	run -0 worker --setup -q "$queue.other" --attempts 1
+	[[ $output == *"exists and keeps its own settings, so messages that expire or overflow may not reach \
+'$queue.other.dead' ("*x-dead-letter-exchange*")" ]]
 	run -78 worker --setup -q "$queue" "${quick[@]}" --declare=strict
 }
 
@@ -87,7 +92,7 @@ all_gone() { # FILE
 	long=$(printf 'x%.0s' {1..244})
 	for delays in 5s,5001ms 5001ms,5s; do
 		run -64 worker --setup -q "$long" --attempts 3 --delays "$delays"
-		[ "$output" = "worker: --queue: too long for --setup (see worker --help)" ]
+		[ "$output" = "worker: --queue: the name is too long to add the suffixes of retry queues (see worker --help)" ]
 	done
 	run -64 worker --setup -q "${long}xxxxxxx" --attempts 1
 }
@@ -152,9 +157,9 @@ all_gone() { # FILE
 	put early
 	spawn w worker -q "$queue" "${quick[@]}" sh -c 'echo "$AMQP_ATTEMPT" >>log; [ $(wc -l <log) -gt 6 ] || exit 75'
 	await 30 lines_are 7 '^1$' log
-	await 10 lines_are 1 "command put it off with exit status 75; trying again in 0.1 s" w.err
-	lines_are 1 "command put it off with exit status 75; trying again in 0.2 s" w.err
-	lines_are 4 "command put it off with exit status 75; it goes to '$queue.retry.500ms'" w.err
+	await 10 lines_are 1 "command asked for a later retry with exit status 75; trying again in 0.1 s" w.err
+	lines_are 1 "command asked for a later retry with exit status 75; trying again in 0.2 s" w.err
+	lines_are 4 "command asked for a later retry with exit status 75; it goes to '$queue.retry.500ms'" w.err
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	[ "$(depth "$queue")$(depth "$queue.dead")" = 00 ]
@@ -168,14 +173,14 @@ all_gone() { # FILE
 	[ "$(paste -s -d ' ' log)" = "1 1 2 3 4" ]
 	[ "$(field headers.x-later <got) $(field headers.x-attempt <got)" = "1000 4" ]
 	[ "$(field headers.x-dead-reason <got) $(field headers.x-last-exit <got)" = "attempts 75" ]
-	lines_are 1 "put it off" w.err
+	lines_are 1 "asked for a later retry" w.err
 }
 
 @test "75 of a counted message: it is back, and not done" {
 	set_up
 	put early
 	run -1 worker -q "$queue" --attempts 1 -c 1 sh -c 'exit 75'
-	[[ ${lines[0]} == "worker: message '"*"': command put it off with exit status 75; it goes back to its queue" ]]
+	[[ ${lines[0]} == "worker: message '"*"': command asked for a later retry with exit status 75; it goes back to its queue" ]]
 	[ "$(depth "$queue")" -eq 1 ]
 }
 
@@ -270,7 +275,7 @@ all_gone() { # FILE
 @test "--exit-map=strict: any other status stops the worker, and the message stays" {
 	put task
 	run -70 worker -q "$queue" --exit-map=strict sh -c 'exit 7'
-	[[ $output == *": command ended with exit status 7, which the exit map does not know; it goes back to its queue" ]]
+	[[ $output == *": command ended with exit status 7, which --exit-map maps to 'stop'; requeuing it and stopping" ]]
 	[ "${#lines[@]}" -eq 1 ]
 	await_depth 5 1 "$queue"
 	run -0 worker -q "$queue" --exit-map=strict,7=ack -c 1 sh -c 'exit 7'
@@ -291,7 +296,7 @@ all_gone() { # FILE
 	await 10 lines_are 1 '' log
 	drop "$queue.retry.500ms"
 	touch dropped
-	await_log "there is no such queue; it is held" w.err
+	await_log "the queue no longer exists; holding the message until worker --setup recreates it" w.err
 	[ "$(depth "$queue.dead")" -eq 0 ]
 	set_up
 	dead | field body | grep -qx bad
@@ -306,7 +311,7 @@ all_gone() { # FILE
 	drop "$queue.retry.500ms"
 	touch dropped
 	expect_status 67 w 90
-	grep -qx "worker: cannot move messages to '$queue.retry.500ms': there is still no such queue" w.err
+	grep -qx "worker: cannot move messages to '$queue.retry.500ms': the queue has been missing for a minute; run worker --setup" w.err
 	[ "$(depth "$queue")" -eq 1 ]
 }
 
@@ -315,7 +320,7 @@ all_gone() { # FILE
 	declare_queue "$queue.retry.1h" '{"x-max-length": 1, "x-overflow": "reject-publish"}'
 	put 1 2 3
 	spawn w worker -q "$queue" -P 3 --delays 1h false
-	await_log "the broker does not take failed messages for now: is a queue full? They are held" w.err 20
+	await_log "a retry or dead-letter queue rejects messages, and may be full; holding them and trying again" w.err 20
 	[ "$(depth "$queue.retry.1h")" -eq 1 ]
 	kill -TERM "$w_pid"
 	expect_status 0 w 20
@@ -345,7 +350,7 @@ all_gone() { # FILE
 	"$broker" ctl set_vm_memory_high_watermark 0.00001
 	touch go
 	await_log "takes no messages for now: .*; failed ones are held$" w.err 20
-	await 10 eval 'kill -USR2 "$w_pid"; grep -q "0 running, .* 1 being moved, .*; 3 commands .* 1 succeeded" w.err'
+	await 10 eval 'kill -USR2 "$w_pid"; grep -q "0 running, .* 0 awaiting a retry, .* 1 being moved, .*; 3 jobs started in .* 1 succeeded" w.err'
 	"$broker" ctl set_vm_memory_high_watermark 0.6
 	await_depth 20 2 "$queue.dead"
 	kill -TERM "$w_pid"
@@ -368,7 +373,9 @@ all_gone() { # FILE
 	worker --setup -q "$queue" --attempts 1
 	seq 40 | work-publish -q "$queue" -l
 	spawn w worker -q "$queue" --attempts 1 -P 2 test -e healed
-	await_log "10 different messages failed in a row: pausing, then one at a time until a command succeeds" w.err
+	await_log "10 different messages failed in a row: pausing, then running one job at a time until one succeeds" w.err
+	kill -USR2 "$w_pid"
+	await_log "; one at a time after repeated failures$" w.err
 	sleep 3
 	touch healed
 	await_log "a command succeeded: going on" w.err 20
@@ -384,7 +391,7 @@ all_gone() { # FILE
 	worker --setup -q "$queue" --attempts 1
 	put bad
 	run -1 worker -q "$queue" --attempts 1 --until-empty false
-	[ "${lines[1]}" = "worker: cannot finish any message: 1 command failed" ]
+	[ "${lines[1]}" = "worker: no job succeeded; 1 message went to '$queue.dead'" ]
 }
 
 @test "--until-empty, and every message was put off: 0" {
@@ -398,7 +405,7 @@ all_gone() { # FILE
 @test "--halt-after stops with 75, and what was not moved is in the queue" {
 	seq 10 | work-publish -q "$queue" -l
 	run -75 worker -q "$queue" --halt-after 3 -P 3 false
-	[[ $output == *"3 different messages failed in a row: stopping"* ]]
+	[[ $output == *"3 different messages failed in a row: stopping (--halt-after)"* ]]
 	await_depth 5 10 "$queue"
 }
 
@@ -450,7 +457,7 @@ all_gone() { # FILE
 	worker --setup -q "$queue" "${slow[@]}"
 	put bad good good good
 	run -0 worker -q "$queue" "${slow[@]}" --max-jobs 4 sh -c 'grep -q good'
-	[[ $output == *"worker: message '"*"': no job is free for it here; it goes to '$queue.retry.6s'"* ]]
+	[[ $output == *"worker: message '"*"': this worker has no free slot for its retry; it goes to '$queue.retry.6s'"* ]]
 	await_depth 10 1 "$queue"
 	run -0 worker -q "$queue" "${slow[@]}" --max-jobs 1 sh -c 'echo "$AMQP_ATTEMPT"'
 	[ "$output" = 2 ]
@@ -525,7 +532,7 @@ all_gone() { # FILE
 	kill -USR1 "$w_pid"
 	await_log paused w.err
 	kill -USR1 "$w_pid"
-	await_log "going on" w.err
+	await_log "resumed" w.err
 	spawn_turns "$port"
 	put x
 	await_log "Done" w.out
@@ -578,5 +585,5 @@ all_gone() { # FILE
 	spawn w worker -q "$queue" sh -c 'echo $$ >>pid; exec sleep 100'
 	await 10 lines_are 1 . pid
 	"$broker" ctl close_all_connections --vhost "$VHOST" bye
-	await 10 eval 'kill -USR2 "$w_pid"; grep -q ": process .*, message .m-1., attempt 1, no longer ours$" w.err'
+	await 10 eval 'kill -USR2 "$w_pid"; grep -q ": process .*, message .m-1., attempt 1, already requeued by the broker$" w.err'
 }

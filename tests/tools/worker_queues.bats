@@ -175,7 +175,7 @@ has_lines() { # N FILE
 	run -64 worker -q "$a" -q "$a" cat
 	[ "${lines[0]}" = "worker: queue '$a' is named twice (see worker --help)" ]
 	run -64 worker -q "" cat
-	[ "${lines[0]}" = "worker: a queue needs a name (see worker --help)" ]
+	[ "${lines[0]}" = "worker: --queue must not be empty (see worker --help)" ]
 }
 
 @test "requests come to rpc_queue, unless other queues are named" {

@@ -120,7 +120,7 @@ dead_headers() { # N JQ-FILTER
 	run -127 "${resident[@]}" ./missing
 	[ "$output" = 'worker: cannot run ./missing: No such file or directory' ]
 	run -126 "${resident[@]}" -P 2 /usr/bin/python3 -c 'import no_such_module'
-	[[ $output == *no_such_module*'cannot start '*': it ended 3 times before reading a message, last with exit status 1'* ]]
+	[[ $output == *no_such_module*'cannot start '*': the handler ended 3 times before reading a message, last with exit status 1'* ]]
 	await 10 holds 3 "$queue"
 	holds 0 "$queue.dead"
 }

@@ -239,9 +239,9 @@ joblog_write(struct joblog *log, const struct job_record *record)
 	written = line != NULL && put(log, line);
 	free(line);
 	if (!written && log->missing++ == 0)
-		tool_warn("cannot write job log '%s': %s; going on without it", log->path, strerror(errno));
+		tool_warn("cannot write job log '%s': %s; continuing without it", log->path, strerror(errno));
 	if (written && log->missing > 0) {
-		tool_warn("writing job log '%s' again, lines missing: %" PRIu64, log->path, log->missing);
+		tool_warn("job log '%s' is writable again; lines lost: %" PRIu64, log->path, log->missing);
 		log->missing = 0;
 	}
 }

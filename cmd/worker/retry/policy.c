@@ -71,7 +71,7 @@ add_delay(char *word)
 	const char *wrong;
 
 	if (p->ndelays == POLICY_DELAYS)
-		return "too many pauses";
+		return "too many delays";
 	if ((wrong = opt_seconds(&it, word)) == NULL)
 		p->ndelays++;
 	return wrong;

@@ -112,6 +112,26 @@ failed(const struct setup *s)
 	return status_of(error->status);
 }
 
+/* The part of a refusal that names the setting, or else all of it. */
+static const char *
+difference(const char *refusal)
+{
+	const char *part = strstr(refusal, "inequivalent arg");
+
+	return part != NULL ? part : refusal;
+}
+
+static void
+warn_of_difference(const struct setup *s, const char *refusal)
+{
+	if (strstr(refusal, "'x-dead-letter-exchange'") != NULL && strstr(refusal, "current is none") != NULL)
+		tool_warn("warning: '%s' has no dead-letter exchange, so messages that expire or overflow "
+		    "will not reach '%s' unless a policy sends them there", s->queue, s->dead);
+	else
+		tool_warn("warning: '%s' exists and keeps its own settings, so messages that expire or overflow "
+		    "may not reach '%s' (%s)", s->queue, s->dead, difference(refusal));
+}
+
 /* A queue that was there before is used as it is, but its user should know what it does with what it gives up. */
 static void
 compare_main(struct setup *s, const struct rmq_config *config)
@@ -123,8 +143,7 @@ compare_main(struct setup *s, const struct rmq_config *config)
 	s->mq = connect_open(config);
 	declare_main(s, RMQ_MAKE);
 	if (!carry_out(s))
-		tool_warn("warning: '%s' exists and keeps its settings; messages that it drops itself may be lost: %s",
-		    s->queue, rmq_error(s->mq)->text);
+		warn_of_difference(s, rmq_error(s->mq)->text);
 	rmq_free(s->mq);
 }
 
@@ -148,7 +167,7 @@ check_names(struct setup *s)
 	for (size_t i = 0; fit && (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
 		fit = policy_queue(s->queue, delay, name);
 	if (!fit)
-		tool_usage("--queue: too long for --setup");
+		tool_usage("--queue: the name is too long to add the suffixes of retry queues");
 }
 
 /* Brokers before 4.3 take these arguments too, and do nothing about them. */
@@ -214,7 +233,7 @@ setup(const struct rmq_config *config, const char *queue)
 	int status;
 
 	if (strcmp(s.type, "stream") == 0 || declare_options.exclusive)
-		tool_usage("--setup cannot make an exclusive queue or a stream");
+		tool_usage("--setup cannot create an exclusive queue or a stream");
 	if (policy_native() && strcmp(s.type, "quorum") != 0)
 		tool_usage("--retry-type=native is for quorum queues");
 	check_names(&s);

@@ -246,7 +246,7 @@ give_up(struct handler *h, struct result end, const char *how)
 	struct runner *r = &h->pool->runner;
 
 	if (r->failure == 0)
-		tool_warn("cannot start %s: it ended %u times before reading a message, last with %s",
+		tool_warn("cannot start %s: the handler ended %u times before reading a message, last with %s",
 		    r->config.argv[0], h->failed_starts, how);
 	r->failure = end.code == BACKEND_NOT_FOUND ? BACKEND_NOT_FOUND : BACKEND_NOT_EXECUTABLE;
 	enter(h, HANDLER_DOWN, -1);
