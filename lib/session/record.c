@@ -347,33 +347,8 @@ record_matches(const struct publisher *p, const struct record *r, const struct r
 	return m->body.len == 0 || memcmp(body, m->body.data, m->body.len) == 0;
 }
 
-static bool
-equals_without_bcc(struct rmq_bytes ours, struct rmq_bytes theirs)
+struct rmq_bytes
+record_properties(const struct publisher *p, const struct record *r)
 {
-	struct rmq_properties properties;
-	struct rmq_error error = { 0 };
-	struct rmq_table headers;
-	char *encoded = malloc(ours.len);
-	bool equal = false;
-
-	table_init(&headers);
-	if (encoded != NULL && properties_decode(ours, &headers, &properties, &error)) {
-		rmq_table_remove(&headers, "BCC");
-		equal = properties_encode(&properties, encoded, ours.len, &error) == (ssize_t)theirs.len &&
-		    memcmp(encoded, theirs.data, theirs.len) == 0;
-	}
-	table_done(&headers);
-	free(encoded);
-	return equal;
-}
-
-/* Brokers remove the BCC header, also from what they return. */
-bool
-record_has_properties(const struct publisher *p, const struct record *r, struct rmq_bytes properties)
-{
-	struct rmq_bytes ours = properties_in(record_bytes(p, r));
-
-	if (ours.len == properties.len)
-		return memcmp(ours.data, properties.data, ours.len) == 0;
-	return ours.len > properties.len && rmq_bytes_contain(ours, "\3BCCA") && equals_without_bcc(ours, properties);
+	return properties_in(record_bytes(p, r));
 }

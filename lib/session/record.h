@@ -59,8 +59,8 @@ void	record_choose_key(struct publisher *p, struct record *unchecked, bool origi
 bool	record_same_target(const char *head, const char *other);	/* exchange and routing key */
 size_t	record_wire_size(const struct publisher *, const struct record *);
 void	record_gather_body(const struct publisher *, const struct record *, size_t sent, struct pieces *);
-/* It may be the one that came back; and its properties are these. */
+/* It may be the one that came back, if its properties are alike too. */
 bool	record_matches(const struct publisher *, const struct record *, const struct returned *);
-bool	record_has_properties(const struct publisher *, const struct record *, struct rmq_bytes);
+struct rmq_bytes record_properties(const struct publisher *p, const struct record *r);	/* encoded */
 
 #endif
