@@ -8,9 +8,37 @@
 #include "message/headers.h"
 #include "message/origin.h"
 
+static bool
+header_is(const struct rmq_table *headers, const char *name, struct rmq_bytes value)
+{
+	struct rmq_bytes got;
+
+	return rmq_table_string(headers, name, &got) && got.len == value.len &&
+	    (got.len == 0 || memcmp(got.data, value.data, got.len) == 0);
+}
+
+struct rmq_bytes
+origin_key(const struct rmq_table *headers)
+{
+	struct rmq_bytes key;
+
+	if (!rmq_table_string(headers, "x-origin-routing-key", &key) || header_is(headers, "x-origin-queue", key))
+		return rmq_bytes(NULL);
+	return key.len > 0 ? key : rmq_bytes("");
+}
+
+bool
+origin_key_kept(const struct rmq_delivery *d, const struct rmq_table *headers)
+{
+	return d->exchange.len == 0 && header_is(headers, "x-origin-routing-key", d->routing_key) &&
+	    !header_is(headers, "x-origin-queue", d->routing_key);
+}
+
 bool
 origin_known(const struct rmq_delivery *d, const struct rmq_table *headers, const char *queue)
 {
+	if (origin_key_kept(d, headers))
+		return true;
 	return d->exchange.len == 0 && d->routing_key.len == strlen(queue) &&
 	    memcmp(d->routing_key.data, queue, d->routing_key.len) == 0 &&
 	    headers_have(headers, "x-origin-routing-key");
@@ -26,11 +54,10 @@ struct rmq_delivery
 origin_as_published(const struct rmq_delivery *d, const struct rmq_table *headers)
 {
 	struct rmq_delivery original = *d;
-	struct rmq_bytes queue;
 
-	if (d->exchange.len > 0 || d->routing_key.len == 0 || !rmq_table_string(headers, "x-origin-queue", &queue))
+	if (d->exchange.len > 0)
 		return *d;
-	if (queue.len == d->routing_key.len && memcmp(queue.data, d->routing_key.data, queue.len) == 0 &&
+	if ((origin_key_kept(d, headers) || header_is(headers, "x-origin-queue", d->routing_key)) &&
 	    rmq_table_string(headers, "x-origin-exchange", &original.exchange) &&
 	    rmq_table_string(headers, "x-origin-routing-key", &original.routing_key))
 		return original;

@@ -2,8 +2,8 @@
 /*
  * origin - where a message came from before a copy of it was put into its queue
  *
- * A copy goes through the default exchange, with the name of its queue as
- * routing key.  What the message had instead is in headers of the copy:
+ * A copy goes through the default exchange.  Its routing key is the original one where that can be kept (see
+ * original_key in rmq.h), and else the name of its queue.  What the message had is in headers of the copy:
  *
  *	x-origin-exchange, x-origin-routing-key, x-origin-queue
  *	x-origin-cc	what routed it elsewhere too, and must not do so again
@@ -21,6 +21,9 @@ bool	origin_known(const struct rmq_delivery *, const struct rmq_table *headers, 
  */
 struct rmq_delivery origin_as_published(const struct rmq_delivery *d, const struct rmq_table *headers);
 bool	origin_may_differ(const struct rmq_delivery *d);	/* false: that function needs no headers for it */
+/* For a copy with these headers: the original_key to publish it with.  Absent if that was only the name of a queue. */
+struct rmq_bytes origin_key(const struct rmq_table *headers);
+bool	origin_key_kept(const struct rmq_delivery *d, const struct rmq_table *headers);	/* it is a copy with that key */
 /*
  * Notes it in the headers of a copy of what was delivered from this queue, which are the message's own until now;
  * a copy of a copy keeps what it has.

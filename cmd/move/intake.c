@@ -79,7 +79,8 @@ intake_is_empty(const struct mover *m)
 static bool
 can_start(struct mover *m)
 {
-	return rate_ready(&m->rate) && !is_stopping(m) && target_has_room(m->to) && hooks_pending(m->intake->hooks) == 0;
+	return rate_ready(&m->rate) && !is_stopping(m) && target_has_room(m->to) &&
+	    hooks_pending(m->intake->hooks) == 0;
 }
 
 static void

@@ -20,15 +20,29 @@ same(struct rmq_bytes a, const char *b)
 }
 
 static enum move_verdict
-doubt(const struct origin *o, struct rmq_error *error)
+doubt(enum origin_kind kind, const struct origin *o, struct rmq_error *error)
 {
-	rmq_fail(error, RMQ_BAD_RECORD, 0, "its headers say that it died first in queue '%.*s', but the "
-	    "broker saw it die in '%.*s', and before RabbitMQ 4.0 publishers can write the rest",
-	    RMQ_TEXT(o->queue), RMQ_TEXT(o->last));
+	if (kind == ORIGIN_RETRY_QUEUE)
+		rmq_fail(error, RMQ_BAD_RECORD, 0, "the only origin is '%.*s', which looks like a retry queue; "
+		    "name the target queue instead of --to-origin", RMQ_TEXT(o->queue));
+	else
+		rmq_fail(error, RMQ_BAD_RECORD, 0, "the headers name '%.*s' as the origin, but the broker "
+		    "dead-lettered from '%.*s', and before RabbitMQ 4.0 publishers can forge them; "
+		    "name the target queue instead of --to-origin", RMQ_TEXT(o->queue), RMQ_TEXT(o->last));
 	return MOVE_BAD;
 }
 
-/* Back to the queue in which it died, or to the exchange it was published to. */
+/* By the default exchange, a key that is not the name of the queue would lead elsewhere. */
+static bool
+returns_to_queue(const struct move_plan *plan, const struct origin *o)
+{
+	return plan->origin == ORIGIN_QUEUE || (o->exchange.len == 0 && !origin_is_direct(o));
+}
+
+/*
+ * Back to the queue in which it died, or to the exchange it was published to.  Where it expired it may do so again,
+ * and without its key the dead-letter exchange could then drop it.
+ */
 static enum move_verdict
 to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_error *error)
 {
@@ -36,25 +50,57 @@ to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_error *e
 	struct origin o;
 	enum origin_kind kind = origin_find(&o, &question, l->properties.headers);
 
-	if (kind == ORIGIN_DOUBTED)
-		return doubt(&o, error);
-	if (kind == ORIGIN_UNKNOWN || same(o.queue, plan->source))
+	if (kind == ORIGIN_UNKNOWN || (kind != ORIGIN_DOUBTED && same(o.queue, plan->source)))
 		return MOVE_NOWHERE;
+	if (kind == ORIGIN_DOUBTED || kind == ORIGIN_RETRY_QUEUE)
+		return doubt(kind, &o, error);
 	l->origin = o;
 	l->tried = kind == ORIGIN_WORKER;
-	l->message.exchange = question.to_queue ? rmq_bytes("") : o.exchange;
-	l->message.routing_key = question.to_queue ? o.queue : o.routing_key;
+	l->message.exchange = o.exchange;
+	l->message.routing_key = o.routing_key;
+	if (returns_to_queue(plan, &o)) {
+		l->message.exchange = rmq_bytes("");
+		l->message.routing_key = o.queue;
+		l->message.original_key = o.routing_key.len > 0 ? o.routing_key : rmq_bytes("");
+		l->message.needs_original_key = o.expired;
+	}
 	return MOVE_IT;
 }
 
-static void
-address(struct rmq_message *m, const struct move_plan *plan, struct rmq_bytes own_key)
+/* Leaves the name as it is if there is no selector. */
+static enum move_verdict
+name_from(struct rmq_bytes *name, char storage[NAME_BYTES], struct selector *from, const struct move_copy *l,
+    const struct rmq_delivery *d, struct rmq_error *error)
 {
+	struct selector_value value;
+
+	if (from == NULL)
+		return MOVE_IT;
+	value = selector_get(from, &l->properties, d);
+	if (value.kind != SELECTED_STRING && value.kind != SELECTED_SCALAR)
+		return MOVE_NOWHERE;
+	if (value.text.len > NAME_BYTES || !rmq_utf8(value.text)) {
+		rmq_fail(error, RMQ_BAD_RECORD, 0, "field '%s' is not UTF-8 of at most %d bytes", from->name,
+		    NAME_BYTES);
+		return MOVE_BAD;
+	}
+	if (value.text.len > 0)
+		memcpy(storage, value.text.data, value.text.len);
+	*name = (struct rmq_bytes){ value.text.len, storage };
+	return MOVE_IT;
+}
+
+static enum move_verdict
+address(struct move_copy *l, const struct move_plan *plan, const struct rmq_delivery *d, struct rmq_error *error)
+{
+	const char *key = plan->target != NULL ? plan->target : plan->routing_key;
+	struct rmq_message *m = &l->message;
+	enum move_verdict v;
+
 	m->exchange = rmq_bytes(plan->exchange != NULL ? plan->exchange : "");
-	if (plan->target != NULL)
-		m->routing_key = rmq_bytes(plan->target);
-	else
-		m->routing_key = plan->routing_key != NULL ? rmq_bytes(plan->routing_key) : own_key;
+	m->routing_key = key != NULL ? rmq_bytes(key) : origin_as_published(d, l->properties.headers).routing_key;
+	v = name_from(&m->exchange, l->exchange, plan->exchange_from, l, d, error);
+	return v == MOVE_IT ? name_from(&m->routing_key, l->routing_key, plan->routing_key_from, l, d, error) : v;
 }
 
 /* What a copy within this queue noted is no origin: see settle/giveback.h. */
@@ -70,7 +116,7 @@ forget_source(struct rmq_table *headers, const char *source)
 	rmq_table_remove(headers, "x-origin-queue");
 }
 
-/* The default exchange replaces the routing key, so the original one goes into the headers. */
+/* The default exchange replaces the original one, which goes into the headers. */
 static bool
 return_to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_error *error)
 {
@@ -78,22 +124,50 @@ return_to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_e
 	char queue[NAME_BYTES + 1];
 
 	if (l->tried)
-		return origin_restore(l->headers, plan->origin == ORIGIN_QUEUE, error);
+		return origin_restore(l->headers, returns_to_queue(plan, &l->origin), error);
 	forget_source(l->headers, plan->source);
-	if (plan->origin != ORIGIN_QUEUE || origin_is_direct(&l->origin))
+	if (!returns_to_queue(plan, &l->origin) || origin_is_direct(&l->origin))
 		return true;
 	snprintf(queue, sizeof queue, "%.*s", RMQ_TEXT(l->origin.queue));
 	return origin_note(l->headers, &first, queue, error);
 }
 
+/*
+ * For a named target queue.  A dead letter of that queue gets the key that it had there, which dead-lettering may have
+ * replaced.  A key that is only the name of the source, the target or the origin is not worth keeping.
+ */
+static bool
+keep_key(struct move_copy *l, const struct move_plan *plan, const struct rmq_delivery *d, const struct rmq_table *old,
+    struct rmq_error *error)
+{
+	struct origin o;
+	enum origin_kind kind = origin_find(&o, &(struct origin_question){ plan->source, true, l->forgeable }, old);
+	bool died = kind == ORIGIN_BROKER || kind == ORIGIN_WORKER, returns = died && same(o.queue, plan->target);
+	struct rmq_delivery first = *d;
+
+	if (returns)
+		first = (struct rmq_delivery){ .exchange = o.exchange, .routing_key = o.routing_key };
+	if (returns || !origin_known(d, old, plan->source)) {
+		if (same(first.routing_key, plan->source) || same(first.routing_key, plan->target) ||
+		    (died && origin_is_direct(&(struct origin){ .routing_key = first.routing_key, .queue = o.queue })))
+			return true;
+		if (!origin_note(l->headers, &first, returns ? plan->target : plan->source, error))
+			return false;
+	}
+	l->message.original_key = origin_key(l->headers);
+	return true;
+}
+
 /* A table that had nothing but a broker's headers was not there before. */
 static bool
-rewrite(struct move_copy *l, const struct move_plan *plan, struct rmq_error *error)
+rewrite(struct move_copy *l, const struct move_plan *plan, const struct rmq_delivery *d, struct rmq_error *error)
 {
 	const struct rmq_table *old = l->properties.headers;
 
 	l->headers = republish_prepare(&l->properties, &(struct republish){ .user = plan->user }, error);
 	if (l->headers == NULL || (plan->origin != ORIGIN_NONE && !return_to_origin(l, plan, error)))
+		return false;
+	if (plan->target != NULL && !keep_key(l, plan, d, old, error))
 		return false;
 	if (!change_copy(&l->properties, l->headers))
 		return false;
@@ -116,8 +190,8 @@ move_prepare(struct move_copy *l, const struct move_plan *plan, struct rmq *mq, 
 	if (plan->origin != ORIGIN_NONE)
 		v = to_origin(l, plan, error);
 	else
-		address(&l->message, plan, origin_as_published(d, l->properties.headers).routing_key);
-	if (v != MOVE_IT || plan->discard || rewrite(l, plan, error))
+		v = address(l, plan, d, error);
+	if (v != MOVE_IT || plan->discard || rewrite(l, plan, d, error))
 		return v;
 	rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");	/* if nothing better was said */
 	return MOVE_BAD;

@@ -23,6 +23,7 @@
 #include "loop/link.h"
 #include "loop/rate.h"
 #include "message/label.h"
+#include "message/name.h"
 #include "move/origin.h"
 #include "move/plan.h"
 #include "move/repeats.h"
@@ -36,7 +37,7 @@ struct urls;
 
 enum move_verdict {
 	MOVE_IT,
-	MOVE_NOWHERE,	/* --to-origin, and it does not say where that is */
+	MOVE_NOWHERE,	/* it should name its destination, and does not */
 	MOVE_BAD	/* the error says why */
 };
 
@@ -47,6 +48,7 @@ struct move_copy {
 	struct rmq_table *headers;	/* to be freed */
 	struct origin	 origin;	/* with --to-origin */
 	bool		 forgeable;	/* publishers may have written what its headers tell of deaths */
+	char		 exchange[NAME_BYTES], routing_key[NAME_BYTES];	/* taken from fields */
 	bool		 tried;		/* a worker did so, and counted its attempts */
 };
 

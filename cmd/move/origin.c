@@ -73,26 +73,35 @@ has_word(struct rmq_bytes name, const char *word)
 
 /* Only the name tells a retry queue from a work queue whose messages expire. */
 static bool
-first_expired_waiting(struct rmq_bytes queue, const struct rmq_table *headers)
+is_retry_queue(struct rmq_bytes queue)
 {
 	static const char *const words[] = { "retry", "retries", "delay", "delayed", "wait" };
-	struct rmq_bytes reason;
 
-	if (rmq_table_string(headers, "x-first-death-reason", &reason) && !same(reason, rmq_bytes("expired")))
-		return false;
 	for (size_t i = 0; i < sizeof words / sizeof *words; i++)
 		if (has_word(queue, words[i]))
 			return true;
 	return false;
 }
 
+/* Before RabbitMQ 3.13 no header has the last reason. */
+static bool
+has_expired(struct rmq_bytes queue, const struct rmq_table *headers, const char *reason_header)
+{
+	struct rmq_bytes reason;
+
+	if (!rmq_table_string(headers, reason_header, &reason))
+		return is_retry_queue(queue);
+	return same(reason, rmq_bytes("expired"));
+}
+
 /* If the message that died was itself a copy, its headers have the exchange and key that it was published with. */
 static enum origin_kind
 resolve_copy(struct origin *o, const struct rmq_table *headers)
 {
-	struct origin noted = { 0 };
+	struct origin noted = { .expired = o->expired };
 
-	if (!origin_is_direct(o) || !read_noted(&noted, headers) || !same(noted.queue, o->queue))
+	if (o->exchange.len > 0 || !read_noted(&noted, headers) || !same(noted.queue, o->queue) ||
+	    (!origin_is_direct(o) && !same(o->routing_key, noted.routing_key)))
 		return ORIGIN_BROKER;
 	*o = noted;
 	return ORIGIN_WORKER;
@@ -114,9 +123,14 @@ origin_find(struct origin *o, const struct origin_question *q, const struct rmq_
 		return ORIGIN_WORKER;
 	if (!rmq_table_death(headers, &o->exchange, &o->routing_key, &o->queue))
 		return ORIGIN_UNKNOWN;
-	if (first_expired_waiting(o->queue, headers) &&
-	    (!rmq_table_last_death(headers, &o->exchange, &o->routing_key, &o->queue) || only_waited(o->queue)))
-		return ORIGIN_UNKNOWN;
+	o->expired = has_expired(o->queue, headers, "x-first-death-reason");
+	if (o->expired && is_retry_queue(o->queue)) {
+		if (!rmq_table_last_death(headers, &o->exchange, &o->routing_key, &o->queue) || only_waited(o->queue))
+			return ORIGIN_UNKNOWN;
+		o->expired = has_expired(o->queue, headers, "x-last-death-reason");
+		if (o->expired && is_retry_queue(o->queue))
+			return ORIGIN_RETRY_QUEUE;
+	}
 	return q->forgeable && !agrees(o, headers, q->to_queue) ? ORIGIN_DOUBTED : resolve_copy(o, headers);
 }
 

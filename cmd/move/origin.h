@@ -15,12 +15,14 @@ enum origin_kind {
 	ORIGIN_UNKNOWN,
 	ORIGIN_BROKER,
 	ORIGIN_WORKER,		/* its copy of the message, with its count of attempts */
-	ORIGIN_DOUBTED		/* by the broker's last words, which are in `last' */
+	ORIGIN_DOUBTED,		/* by the broker's last words, which are in `last' */
+	ORIGIN_RETRY_QUEUE	/* it only expired in what is named like a retry queue */
 };
 
 struct origin {
 	struct rmq_bytes exchange, routing_key, queue;	/* borrowed from the headers */
 	struct rmq_bytes last;
+	bool		 expired;	/* that queue only let it expire, so it may have no consumers */
 };
 
 /* What is asked: where a message goes that lies in `source'. */

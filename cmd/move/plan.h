@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "match/match.h"
+#include "match/selector.h"
 #include "message/route.h"
 
 enum move_origin { ORIGIN_NONE, ORIGIN_QUEUE, ORIGIN_EXCHANGE };
@@ -17,6 +18,7 @@ struct move_plan {
 	const char	*target;	/* a queue, or NULL */
 	const char	*exchange;	/* or NULL */
 	const char	*routing_key;	/* NULL: each message's own */
+	struct selector	*exchange_from, *routing_key_from;	/* or NULL */
 	int		 origin;	/* enum move_origin */
 	enum route	 route;		/* ROUTE_YES: what no queue takes stays */
 	struct match_list filters;
@@ -29,5 +31,12 @@ struct move_plan {
 	const char	*user;		/* who publishes */
 	bool		 talk;		/* standard error is a terminal, or --verbose */
 };
+
+/* Each message names its own destination, and stays if it does not. */
+static inline bool
+move_routes_each(const struct move_plan *plan)
+{
+	return plan->origin != ORIGIN_NONE || plan->exchange_from != NULL || plan->routing_key_from != NULL;
+}
 
 #endif

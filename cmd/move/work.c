@@ -66,7 +66,8 @@ move_refused(struct mover *m, int status, struct rmq_bytes why)
 	if (m->refused++ > 0)
 		return;
 	m->refused_status = status;
-	snprintf(m->why, sizeof m->why, "%.*s", RMQ_TEXT(why));
+	snprintf(m->why, sizeof m->why, "%.*s%s", RMQ_TEXT(why), !rmq_bytes_contain(why, RMQ_KEY_NEEDED) ? "" :
+	    "; it would be lost if it expired again, so use --to-origin=exchange, or name the target queue");
 }
 
 static void

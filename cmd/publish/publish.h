@@ -27,8 +27,9 @@ struct target {
 	enum route	 route;		/* what it means that no queue gets a message */
 	bool		 show_key;	/* in chat: 'key':'body' */
 	sender_prepare	*prepare;	/* what is done to each message before it is sent, or NULL */
-	/* Changes each envelope after it is parsed, or NULL.  false: it is a bad record. */
-	bool		(*rewrite_envelope)(struct rmq_envelope *envelope, struct rmq_error *why);
+	/* Changes each envelope after it is parsed, and may give it an original key; or NULL.  false: a bad record. */
+	bool		(*rewrite_envelope)(struct rmq_envelope *envelope, struct rmq_bytes *original_key,
+			    struct rmq_error *why);
 };
 
 /* own_exchanges: each envelope names its own, so one that cannot be used is the fault of its record. */

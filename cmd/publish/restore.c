@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "message/name.h"
+#include "message/origin.h"
 #include "message/republish.h"
 #include "publish/restore.h"
 #include "tool/tool.h"
@@ -19,22 +20,24 @@ restore_start(const char *user, const char *queue)
 }
 
 bool
-restore_envelope(struct rmq_envelope *envelope, struct rmq_error *why)
+restore_envelope(struct rmq_envelope *envelope, struct rmq_bytes *original_key, struct rmq_error *why)
 {
 	const struct rmq_delivery origin = { .exchange = envelope->exchange, .routing_key = envelope->routing_key };
 	struct rmq_bytes source = envelope->queue.len > 0 ? envelope->queue : rmq_bytes(target_queue);
 	char name[NAME_BYTES + 1];
-	const struct republish how = {
+	struct republish how = {
 		.origin = origin.routing_key.data != NULL ? &origin : NULL, .queue = name, .user = publisher,
 	};
 
 	if (source.len == 0)
 		return rmq_fail(why, RMQ_BAD_RECORD, 0, "it does not name the queue that it came from (use --queue)");
 	snprintf(name, sizeof name, "%.*s", RMQ_TEXT(source));
+	how.keep_deaths = envelope->queue.len > 0 && (target_queue == NULL || strcmp(target_queue, name) == 0);
 	rmq_table_free(headers);
 	headers = republish_prepare(&envelope->properties, &how, why);
 	envelope->exchange = rmq_bytes("");
 	envelope->routing_key = target_queue != NULL ? rmq_bytes(target_queue) : source;
+	*original_key = origin_key(headers);
 	return headers != NULL;
 }
 
@@ -58,11 +61,16 @@ may_reach_other_queues(const struct rmq_envelope *envelope)
 }
 
 bool
-restore_suggest(struct rmq_envelope *envelope, struct rmq_error *why)
+restore_suggest(struct rmq_envelope *envelope, struct rmq_bytes *original_key, struct rmq_error *why)
 {
+	const struct rmq_delivery received = { .exchange = envelope->exchange, .routing_key = envelope->routing_key };
 	static bool warned;
 
 	(void)why;
+	if (envelope->queue.len > 0 && origin_key_kept(&received, envelope->properties.headers)) {
+		*original_key = envelope->routing_key;
+		envelope->routing_key = envelope->queue;
+	}
 	if (!warned && is_backup(envelope) && may_reach_other_queues(envelope)) {
 		tool_warn("warning: replaying messages of queue '%.*s' to their exchange, so other queues may get them "
 		    "again; --restore sends them to that queue only", RMQ_TEXT(envelope->queue));

@@ -13,8 +13,8 @@
 /* user publishes the messages; queue replaces the one that each envelope names, unless it is NULL. */
 void	restore_start(const char *user, const char *queue);
 /* The new headers are valid until the next call. */
-bool	restore_envelope(struct rmq_envelope *envelope, struct rmq_error *why);
-/* For a replay: changes nothing, and warns once if the input looks like a queue's backup. */
-bool	restore_suggest(struct rmq_envelope *envelope, struct rmq_error *why);
+bool	restore_envelope(struct rmq_envelope *envelope, struct rmq_bytes *original_key, struct rmq_error *why);
+/* For a replay: warns once if the input looks like a queue's backup.  A copy that kept its key goes to its queue. */
+bool	restore_suggest(struct rmq_envelope *envelope, struct rmq_bytes *original_key, struct rmq_error *why);
 
 #endif

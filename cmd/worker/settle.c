@@ -8,6 +8,7 @@
  */
 #include <string.h>
 
+#include "message/origin.h"
 #include "tool/tool.h"
 #include "worker/turns.h"
 #include "worker/worker.h"
@@ -53,6 +54,24 @@ hand_over(struct worker *w, const struct task *t)
 	return t->owned;
 }
 
+/* A retry queue returns a message under the name of the main queue. */
+static void
+warn_key_replaced(struct worker *w, const struct task *t)
+{
+	static bool warned;
+	struct rmq_properties p;
+	struct rmq_error error;
+	struct rmq_bytes key;
+
+	if (warned || t->copy == NULL || !rmq_decode_properties(w->mq, &t->delivery, &p, &error) ||
+	    !origin_known(&t->delivery, p.headers, t->queue->name) || origin_key_kept(&t->delivery, p.headers) ||
+	    (key = origin_key(p.headers)).data == NULL)
+		return;
+	warned = true;
+	tool_warn("warning: rejecting a retried message, whose routing key is now '%s' instead of '%.*s'; if the "
+	    "dead-letter exchange routes by key, use --retry-type=classic", t->queue->name, RMQ_TEXT(key));
+}
+
 void
 settle_turn_down(struct worker *w, struct task *t, enum exit_action action)
 {
@@ -60,6 +79,8 @@ settle_turn_down(struct worker *w, struct task *t, enum exit_action action)
 	bool counts = action == ACTION_REJECT_REQUEUE && t->queue->copies.state == COPIES_ON && !t->put_off;
 	bool known = false;
 
+	if (!requeue)
+		warn_key_replaced(w, t);
 	if (requeue && t->key != NULL)
 		known = hand_over(w, t);	/* it returns at the end, before those that wait for it */
 	else if (t->owned && requeue)

@@ -533,8 +533,8 @@ fail_task() {
 		[ "$(bodies "$mortal")" = forged ]
 	else
 		[ "$status" -eq 65 ]
-		[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': its headers say that it died \
-first in queue '$t', but the broker saw it die in '$mortal', and before RabbitMQ 4.0 publishers can write the rest "* ]]
+		[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': the headers name '$t' as the origin, \
+but the broker dead-lettered from '$mortal', and before RabbitMQ 4.0 publishers can forge them; "* ]]
 		[ "$(bodies "$dead")" = forged ]
 	fi
 	[ "$(depth "$t")" = 0 ]

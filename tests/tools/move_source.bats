@@ -176,7 +176,7 @@ with pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])) as conn
 		send -q "${pair%:*}" x
 		await_depth 30 1 "$t"
 		run move --dry-run --to-origin "$t"
-		[[ $output =~ (bytes to|died first in)\ queue\ \'"${pair#*:}"\' ]]
+		[[ $output =~ (bytes to queue|headers name)\ \'"${pair#*:}"\' ]]
 		queue purge "$t"
 	done
 }

@@ -184,6 +184,7 @@ submit(struct outbox *to, struct task *t, struct rmq_properties *p, const char *
 	const struct rmq_message message = {
 		.exchange = rmq_bytes(""),
 		.routing_key = rmq_bytes(target),
+		.original_key = t->failure.delay == POLICY_DEAD ? origin_key(p->headers) : rmq_bytes(NULL),
 		.properties = p,
 		.body = t->delivery.body,
 		.mandatory = true,
