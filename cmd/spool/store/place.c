@@ -9,7 +9,7 @@
 static const char *const routes[] = { [ROUTE_YES] = "required", [ROUTE_NO] = "any", [ROUTE_WARN] = "wanted", NULL };
 static const char *const ways[] = {
 	[RMQ_FIND_OR_MAKE] = "find-or-make", [RMQ_MAKE_OR_FIND] = "make-or-find", [RMQ_FIND] = "find",
-	[RMQ_MAKE] = "make", [RMQ_ASSUME] = "assume", NULL
+	[RMQ_MAKE] = "make", [RMQ_MAKE_IF_ALLOWED] = "make-if-allowed", [RMQ_ASSUME] = "assume", NULL
 };
 
 static json_t *
