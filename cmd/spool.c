@@ -53,7 +53,7 @@ no_command(int argc, char *argv[])
 {
 	tool_start(&tool, &argc, &argv);
 	if (argc > 0 && find(argv[0]) == NULL)
-		tool_usage("there is no command '%s'", argv[0]);
+		tool_usage("there is no command '%s': use flush, status, retry or drop", argv[0]);
 	tool_usage("needs a command before all options: flush, status, retry or drop");
 }
 
@@ -71,7 +71,8 @@ main(int argc, char *argv[])
 	*++argv = name;
 	tool_start(&tool, &argc, &argv);
 	if (argc < c->least)
-		tool_usage(c->least == 1 ? "needs the folder of a spool" : "needs the folder of a spool and an ID");
+		tool_usage(c->least == 1 ? "needs the spool's directory" :
+		    "needs the spool's directory and a message ID");
 	if (argc > c->most)
 		tool_usage("there is an operand too many: '%s'", argv[c->most]);
 	return tool_end(c->run(argv[0], argc > 1 ? argv[1] : NULL));

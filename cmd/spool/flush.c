@@ -14,6 +14,7 @@
 #include "loop/loop.h"
 #include "spool/flush.h"
 #include "spool/spool.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 enum { ABANDONED = 86400 };	/* s: nobody writes a file for so long */
@@ -84,8 +85,8 @@ conclude(struct flush *f)
 {
 	shelf_sync(f->dir, STORE_NEW);
 	if (f->nacked > 0)
-		flush_fail(f, EX_TEMPFAIL, "the broker does not take %zu of the messages, which wait: a queue is full, "
-		    "or its node is down", f->nacked);
+		flush_fail(f, EX_TEMPFAIL, "the broker rejected %zu message%s, kept for the next flush: "
+		    "a queue is full, or its node is down", f->nacked, plural(f->nacked));
 	if (connect_verbose)
 		tool_warn("delivered=%zu set-aside=%zu", f->delivered, f->aside);
 	if (f->sig != 0 && f->status != EX_TEMPFAIL && store_waits(f->dir))
@@ -104,7 +105,7 @@ spool_flush(const char *dir, const char *id)
 	shelf_open(dir);
 	if (!lock(dir)) {
 		if (connect_verbose)
-			tool_warn("another flush is at work");
+			tool_warn("another process is already flushing spool '%s'", dir);
 		return EX_OK;
 	}
 	remove_abandoned(dir);

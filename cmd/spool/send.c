@@ -10,6 +10,7 @@
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "spool/flush.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 struct sending {
@@ -92,7 +93,7 @@ stop(struct sending *s, int status, const char *why)
 {
 	size_t n = waiting(s->f);
 
-	flush_fail(s->f, status, "%s; %zu message%s wait%s", why, n, n == 1 ? "" : "s", n == 1 ? "s" : "");
+	flush_fail(s->f, status, "%s; %zu message%s left in the spool", why, n, plural(n));
 	s->f->over = true;
 }
 
@@ -102,8 +103,8 @@ give_up(struct sending *s)
 	const char *blocked = s->link.blocked;
 	char why[400];
 
-	snprintf(why, sizeof why, "cannot deliver: nothing was confirmed for %g s%s%s", (double)s->f->limit / 1000,
-	    *blocked != '\0' ? ", the broker takes no messages: " : "", blocked);
+	snprintf(why, sizeof why, "the broker confirmed nothing for %g s%s%s", (double)s->f->limit / 1000,
+	    *blocked != '\0' ? ", because it blocks publishers: " : "", blocked);
 	if (s->f->sig != 0)
 		snprintf(why, sizeof why, "interrupted before everything was confirmed");
 	stop(s, rmq_counts(s->mq).in_doubt > 0 ? EX_TEMPFAIL : EX_UNAVAILABLE, why);

@@ -128,7 +128,8 @@ shelf_set_aside(const char *dir, const char *name, const char *which, const char
 	if (!write_reason(dir, which, name, why) || !shelf_move(dir, STORE_NEW, which, name))
 		return false;
 	shelf_sync(dir, which);
-	tool_warn("set aside %s: %s", name, why);
+	tool_warn("moved message %s to %s/%s: %s; %s", name, dir, which, why, strcmp(which, STORE_FAILED) == 0 ?
+	    "fix the cause, then use spool retry" : "spool drop deletes it");
 	return true;
 }
 

@@ -54,7 +54,7 @@ static void
 check_id(const char *id)
 {
 	if (strchr(id, '/') != NULL || !store_is_entry(id))
-		tool_usage("'%s' is not the ID of a message", id);
+		tool_usage("'%s' is not a message ID as spool status prints them", id);
 }
 
 static void
@@ -62,7 +62,7 @@ retry(const char *dir, const char *id)
 {
 	if (!shelf_move(dir, STORE_FAILED, STORE_NEW, id))
 		tool_fail(errno == ENOENT ? EX_NOINPUT : EX_IOERR, "cannot retry message %s: %s", id,
-		    errno == ENOENT ? "no broker refused one with this ID" : strerror(errno));
+		    errno == ENOENT ? "no failed message has this ID (see spool status)" : strerror(errno));
 	shelf_forget_reason(dir, STORE_FAILED, id);
 }
 
@@ -98,6 +98,7 @@ spool_drop(const char *dir, const char *id)
 		if (errno != ENOENT)
 			break;
 	}
-	tool_warn("cannot drop message %s: %s", id, strerror(errno));
-	return errno == ENOENT ? EX_NOINPUT : EX_IOERR;
+	if (errno == ENOENT)
+		tool_fail(EX_NOINPUT, "cannot drop message %s: no message has this ID (see spool status)", id);
+	tool_fail(EX_IOERR, "cannot drop message %s: %s", id, strerror(errno));
 }

@@ -70,7 +70,7 @@ waiting() { find kept/new -type f | wc -l; }
 	keep emit_log_direct --spool kept -e "$q-logs" --durable --arg alternate-exchange=amq.match error x
 	keep send --spool kept -q "$q" hello
 	run -1 spool flush kept
-	[[ $output == 'spool flush: set aside '*': no queue takes it: NO_ROUTE' ]]
+	[[ $output == 'spool flush: moved message '*'/failed: no queue takes it: NO_ROUTE; fix the cause, then use spool retry' ]]
 	[ "$(depth "$q")" = 2 ]
 	run -78 queue declare --queue-type=classic "$q"
 	emit_log_direct -e "$q-logs" --declare=strict --durable --arg alternate-exchange=amq.match error x
@@ -88,7 +88,7 @@ waiting() { find kept/new -type f | wc -l; }
 	[[ $output == "send: the message waits in spool 'kept': cannot confirm delivery to queue '$q-full': "*' a queue is full, '* ]]
 	keep send --spool kept -q "$q" other
 	run -75 spool flush -W 3 kept
-	[ "$output" = "spool flush: the broker does not take 1 of the messages, which wait: a queue is full, or its node is down" ]
+	[ "$output" = "spool flush: the broker rejected 1 message, kept for the next flush: a queue is full, or its node is down" ]
 	[ "$(get_pika "$q" 2)" = $'x\nother' ]
 	queue purge "$q-full"
 	run -0 spool flush kept
@@ -167,9 +167,9 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	keep send --spool kept -q "$q" 4
 	run -1 spool flush kept
 	[ "${#lines[@]}" -eq 3 ]
-	[[ $output == *'spool flush: set aside '*': no queue takes it: NO_ROUTE'* ]]
-	[[ $output == *'spool flush: set aside '*": cannot find exchange '$q-nowhere': NOT_FOUND"* ]]
-	[[ $output == *'spool flush: set aside '*": cannot declare exchange '$q-fanout': PRECONDITION_FAILED"* ]]
+	[[ $output == *'spool flush: moved message '*': no queue takes it: NO_ROUTE'* ]]
+	[[ $output == *'spool flush: moved message '*": cannot find exchange '$q-nowhere': NOT_FOUND"* ]]
+	[[ $output == *'spool flush: moved message '*": cannot declare exchange '$q-fanout': PRECONDITION_FAILED"* ]]
 	[ "$(get_pika "$q")" = 4 ]
 	[ "$(depth "$q")" -eq 0 ]
 	run -1 spool status kept
@@ -187,9 +187,9 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 		run -0 spool drop kept "$id"
 	done
 	run -66 spool drop kept "$id"
-	[ "$output" = "spool drop: cannot drop message $id: No such file or directory" ]
+	[ "$output" = "spool drop: cannot drop message $id: no message has this ID (see spool status)" ]
 	run -66 spool retry kept "$id"
-	[ "$output" = "spool retry: cannot retry message $id: no broker refused one with this ID" ]
+	[ "$output" = "spool retry: cannot retry message $id: no failed message has this ID (see spool status)" ]
 	run -0 spool status kept
 	[ "$output" = "waiting 0" ]
 	[ "$(find kept -type f)" = "" ]
@@ -198,13 +198,13 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 @test "without a broker all of them wait on; wrong credentials are nobody's fault but the caller's" {
 	keep send --spool kept -q "$q" 1
 	run -69 spool flush --connect-timeout 100ms -u "$closed" kept
-	[[ $output == "spool flush: cannot connect to 127.0.0.1:1: "*"; 1 message waits" ]]
+	[[ $output == "spool flush: cannot connect to 127.0.0.1:1: "*"; 1 message left in the spool" ]]
 	keep send --spool kept -q "$q" 2
 	run -77 spool flush -u "${AMQP_URL/\/\/*@/\/\/nobody:wrong@}" kept
-	[[ $output == "spool flush: cannot log in "*"; 2 messages wait" ]]
+	[[ $output == "spool flush: cannot log in "*"; 2 messages left in the spool" ]]
 	spawn_proxy --silence 60.80
 	run -75 spool flush -W 1 -u "$through$vhost" kept
-	[ "$output" = "spool flush: cannot deliver: nothing was confirmed for 1 s; 2 messages wait" ]
+	[ "$output" = "spool flush: the broker confirmed nothing for 1 s; 2 messages left in the spool" ]
 }
 
 @test "what came back stays known when the connection is lost with another message unconfirmed" {
@@ -232,7 +232,7 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	await 10 eval 'queue stat "$q" >/dev/null 2>&1' # the flush declares it
 	await_depth 10 1 "$q"
 	run -0 spool flush -v kept
-	[ "$output" = "spool flush: another flush is at work" ]
+	[ "$output" = "spool flush: another process is already flushing spool 'kept'" ]
 	kill -TERM "$first_pid"
 	signal_again TERM "$first_pid"
 	await_end "$first_pid"
@@ -276,7 +276,7 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	[ "$(wc -l <lines.txt)" -eq 2 ]
 	AMQP_URL=$closed sh -c "$(head -n 1 lines.txt)"
 	AMQP_URL=$closed sh -c "$(tail -n 1 lines.txt)"
-	grep -q '^rmq spool flush: cannot connect to .*; 1 message waits$' log
+	grep -q '^rmq spool flush: cannot connect to .*; 1 message left in the spool$' log
 	sh -c "$(tail -n 1 lines.txt)"
 	[ "$(get_pika "$q")" = web1 ]
 	keep emit_log_topic -e amq.topic --spool kept backup.ok web2
@@ -290,16 +290,16 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	run -64 spool
 	[ "$output" = "spool: needs a command before all options: flush, status, retry or drop (see spool --help)" ]
 	run -64 spool dig kept
-	[ "$output" = "spool: there is no command 'dig' (see spool --help)" ]
+	[ "$output" = "spool: there is no command 'dig': use flush, status, retry or drop (see spool --help)" ]
 	run -64 spool flush
-	[[ $output == "spool flush: needs the folder of a spool (see "* ]]
+	[[ $output == "spool flush: needs the spool's directory (see "* ]]
 	run -64 spool drop kept
-	[[ $output == "spool drop: needs the folder of a spool and an ID (see "* ]]
+	[[ $output == "spool drop: needs the spool's directory and a message ID (see "* ]]
 	run -64 spool status kept x
 	[[ $output == "spool status: there is an operand too many: 'x' (see "* ]]
 	run -66 spool status kept
 	[ "$output" = "spool status: cannot open spool 'kept': No such file or directory" ]
 	mkdir kept
 	run -64 spool drop kept ../x
-	[[ $output == "spool drop: '../x' is not the ID of a message (see "* ]]
+	[[ $output == "spool drop: '../x' is not a message ID as spool status prints them (see "* ]]
 }
