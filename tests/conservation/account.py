@@ -1,47 +1,76 @@
 # SPDX-License-Identifier: MIT
 """Accounts for every numbered message after a scenario, with pika as the independent client."""
 
+import json
 import time
+import uuid
 from collections import Counter
 
 import pika
 
 SETTLE_SECONDS = 10  # for requeued and dead-lettered messages that are still on their way inside the broker
-MARKER = b"end"
-SUFFIXES = ["", ".moved", ".dead", ".bystander", ".first", ".retry.50ms"]
+DRAIN_SECONDS = 60
+MARKER = b"end "
+PLACES = {"": "queued", ".second": "queued", ".moved": "moved", ".full": "moved", ".dead": "dead", ".parked": "dead"}
+SUFFIXES = [*PLACES, ".bystander", ".first", ".retry.50ms"]
+NOT_FOUND, PRECONDITION_FAILED = 404, 406
 
 
 class Broker:
     def __init__(self, url):
         self.connection = pika.BlockingConnection(pika.URLParameters(url))
+        self.open_channel()
+
+    def open_channel(self):
         self.channel = self.connection.channel()
+        self.channel.confirm_delivery()
 
     def version(self):
         text = self.connection._impl.server_properties["version"]
         return tuple(int(part) for part in text.split(".")[:2])
 
+    def mark(self, queue, marker):
+        try:
+            self.channel.basic_publish("", queue, marker)
+        except pika.exceptions.NackError:  # the queue is full
+            return False
+        return True
+
+    def consume(self, queue, numbers):
+        """Returns whether it got as far as its marker."""
+        marker, deadline = MARKER + uuid.uuid4().hex.encode(), time.monotonic() + DRAIN_SECONDS
+        marked = self.mark(queue, marker)
+        for method, _, body in self.channel.consume(queue, inactivity_timeout=0.1):
+            assert time.monotonic() < deadline, f"no marker from {queue}"
+            if method is None:
+                marked = marked or self.mark(queue, marker)
+            elif body == marker:
+                self.channel.basic_ack(method.delivery_tag, multiple=True)
+                self.channel.cancel()
+                return True
+            elif not body.startswith(MARKER):
+                numbers.append(int(body))
+        return False
+
     def drain(self, queue):
         """Consumes up to a marker of its own, because the depth that a quorum queue reports can be stale."""
         numbers = []
-        self.channel.basic_publish("", queue, MARKER)
         try:
-            for method, _, body in self.channel.consume(queue, inactivity_timeout=60):
-                assert method, f"no marker from {queue}"
-                if body == MARKER:
-                    self.channel.basic_ack(method.delivery_tag, multiple=True)
-                    break
-                numbers.append(int(body))
-            self.channel.cancel()
+            while not self.consume(queue, numbers):
+                self.open_channel()
         except pika.exceptions.ChannelClosedByBroker as error:
-            if error.reply_code != 404:
+            self.open_channel()
+            if error.reply_code == PRECONDITION_FAILED:  # a consumer timeout
+                return numbers + self.drain(queue)
+            if error.reply_code != NOT_FOUND:
                 raise
-            self.channel = self.connection.channel()
         return numbers
 
     def delete(self, name):
         for suffix in SUFFIXES:
             self.channel.queue_delete(name + suffix)
-        self.channel.exchange_delete(name)
+        for suffix in "", ".dlx":
+            self.channel.exchange_delete(name + suffix)
 
     def close(self):
         self.connection.close()
@@ -51,13 +80,21 @@ def numbers_in(path):
     return [int(word) for word in path.read_text().split()] if path.exists() else []
 
 
+def saved_numbers(folder):
+    """What the programs wrote to a file, because a full queue refused its protective copy."""
+    lines = [line for path in folder.glob("rmq-tools/**/*.jsonl") for line in path.read_text().splitlines()]
+    return [int(json.loads(line)["payload"]) for line in lines]
+
+
 def collect(broker, scenario, name, folder):
     """Returns the numbers in each place, in that place's order."""
     places = {"processed": numbers_in(folder / "processed"), "queued": [], "moved": [], "dead": []}
+    places["saved"] = saved_numbers(folder)
+    suffixes = [suffix for suffix in PLACES if f"$q{suffix}" in scenario.script(name) or suffix in (".moved", ".dead")]
     deadline = time.monotonic() + SETTLE_SECONDS
     while scenario.queue.name != "stream":
-        for place, suffix in ("queued", ""), ("moved", ".moved"), ("dead", ".dead"):
-            places[place] += broker.drain(name + suffix)
+        for suffix in suffixes:
+            places[PLACES[suffix]] += broker.drain(name + suffix)
         if set(scenario.published()) <= set().union(*places.values()) or time.monotonic() > deadline:
             break
         broker.connection.sleep(0.1)
@@ -84,25 +121,40 @@ def out_of_order(scenario, numbers):
         yield from (later for earlier, later in zip(run, run[1:]) if later < earlier)
 
 
+def wrongly_selected(scenario, places):
+    """What was moved although no filter selected it, and what the last command should have moved and did not."""
+    last, keys = scenario.steps[-1], "".join(step.selects for step in scenario.steps)
+    yield from (number for number in places["moved"] if (scenario.key(number) or "c") not in keys)
+    # A retried message can arrive later, and a move between queues replaces the routing key.
+    settled = not any(step.fault for step in scenario.steps) and not scenario.uses("--delays")
+    if settled and last.statuses == (0,) and not scenario.uses("$q.moved $q") and not scenario.uses("$q.full"):
+        yield from (number for number in places["queued"] if number <= scenario.count
+                    and scenario.key(number) in last.selects)
+
+
 def violations(broker, scenario, name, folder):
     """Returns the offending numbers by kind of violation; empty if all is well."""
     places = collect(broker, scenario, name, folder)
     published = Counter(scenario.published())
+    saved = places.pop("saved")  # as a precaution, so it may also be elsewhere
     found = Counter(number for numbers in places.values() for number in numbers)
+    broadcast = Counter(scenario.broadcast())
     bystander = Counter(broker.drain(name + ".bystander"))
     resent = {number for step in scenario.steps if step.fault for number in step.publishes}
     result = {
-        "lost": published - found,
+        "lost": published - found - Counter(saved),
         "never published": found.keys() - published.keys(),
-        "bystander changed": (published - bystander).keys() | (bystander - published).keys() - resent,
+        "bystander changed": (broadcast - bystander).keys() | (bystander - broadcast).keys() - resent,
+        "wrongly selected": list(wrongly_selected(scenario, places)),
     }
     if not any(step.fault for step in scenario.steps):
-        result["duplicated"] = found - published
+        most = 2 ** sum(step.bounces for step in scenario.steps)
+        result["duplicated"] = [number for number, copies in found.items() if copies > most]
         result["dead-lettered without a reason"] = set(places["dead"]) - set(numbers_in(folder / "refused"))
     if all(step.read_only for step in scenario.steps):
         result["taken by a read-only command"] = places["moved"]
     if len(scenario.steps) == 1 and scenario.steps[0].drains:
-        result["left in the queue"] = places["queued"]
+        result["left in the queue"] = set(places["queued"]) - set(places["processed"])
     if order_is_promised(scenario, broker.version()):
         result["out of order"] = [*out_of_order(scenario, places["processed"] + places["queued"]),
                                   *out_of_order(scenario, places["moved"])]

@@ -6,8 +6,19 @@
 bats_require_minimum_version 1.5.0
 load ../broker
 
+# The consumer timeout applies to a whole broker, so those scenarios get a node of their own.
+impatient() { # COMMAND
+	local settings='-rabbit consumer_timeout 1000 channel_tick_interval 200 quorum_tick_interval 200'
+	BROKER_DIR=$BATS_FILE_TMPDIR/impatient BROKER_BACKEND=private BROKER_MANAGEMENT=no BROKER_ERL_ARGS=$settings \
+		AMQP_URL='' "$broker" "$@" 3>&-
+}
+
+teardown_file() { impatient down; }
+
 setup_file() {
 	new_vhost
+	TIMEOUT_URL=$(impatient up) || echo '# no consumer timeouts, because no private node can be started' >&3
+	export TIMEOUT_URL
 	[ -n "$VHOST" ] || return 0
 	"$broker" vhosts "${VHOST}_policy" "${VHOST}_quorum"
 	"$broker" ctl set_policy -p "${VHOST}_policy" --apply-to queues limit '^c[0-9a-f]+$' '{"delivery-limit": 3}'

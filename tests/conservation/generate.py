@@ -10,7 +10,9 @@ from hypothesis import strategies
 
 from scenario import Scenario, Step
 
-FILTERS = ["--filter k=b", "--filter k=a", "--filter k=neither"]
+# With the keys that they select; c stands for the messages that steps publish.
+FILTERS = {"--filter k=b": "b", "--filter k=a": "a", "--filter k=neither": "", "--filter routing-key=order.b": "b",
+           "--filter 'routing-key~*.a'": "a", "--filter routing-key!=order.b": "ac"}
 SIGTERM_STATUS = 143
 
 
@@ -23,6 +25,7 @@ class Generator:
         self.draw, self.queue, self.without = draw, queue, without
         self.limit = self.newer(f"--delivery-limit {queue.delivery_limit}") if queue.delivery_limit else ""
         self.next_number = 1001
+        self.may_add_queue = not queue.bounded and queue.name != "auto-delete"
 
     def pick(self, *choices):
         return self.draw(strategies.sampled_from(choices))
@@ -33,6 +36,9 @@ class Generator:
 
     def prefetch(self):
         return self.pick("", "", "-p 1", "-p 7")
+
+    def queues(self):
+        return self.pick("-q $q", "-q $q", "-q $q", "-q $q -q $q.second") if self.may_add_queue else "-q $q"
 
     def moment(self, n):
         """For interrupt.py: the nth delivery or confirm, or any answer from the handshake to the first deliveries."""
@@ -66,7 +72,7 @@ class Generator:
 
     def receive(self):
         ending = self.ending("reader")
-        command = words("receive -q $q --until-empty", self.limit, self.prefetch())
+        command = words("receive", self.queues(), "--until-empty", self.limit, self.prefetch())
         return self.step(command, ending, self.pick(">>processed", "| cat >>processed"), drains=True)
 
     def peek(self):
@@ -80,7 +86,30 @@ class Generator:
     def move(self):
         selection = self.pick("", *FILTERS)
         command = words("move", self.limit, selection or self.prefetch(), self.pick("", self.newer("--transform cat")))
-        return self.step(command, self.ending(), "$q $q.moved", drains=not selection)
+        return self.step(command, self.ending(), "$q $q.moved", drains=not selection,
+                         selects=FILTERS.get(selection, "abc"))
+
+    def move_to_full(self):
+        """The target has room for three. Under reject-publish-dlx it dead-letters the others back into $q."""
+        retry, bounces = self.pick("0", "0.3"), self.pick(0, 1)
+        command = words("move", self.limit, self.prefetch(), f"--retry-time {retry} $q $q.full")
+        return Step(command, (0, 75), ordered=False, selects="abc", bounces=bounces)
+
+    def fail_again(self):
+        """Dead letters return to their queue and are refused a second time."""
+        failure, dead = ("--exit-map 65=reject", "parked") if self.queue.keyed else ("--delays 50ms --hold 0", "dead")
+        worker = words("worker -q $q --until-empty", self.limit, failure, "-- handler.sh lines poison")
+        command = f"{worker}; status_in 0 1; move --to-origin $q.{dead}; status_in 0; {worker}"
+        return Step(command, (0, 1), ordered=False)
+
+    def outlast_timeout(self):
+        """Commands that hold messages for longer than the consumer timeout, and must still finish."""
+        return self.pick(
+            Step(words("receive -q $q --until-empty", self.prefetch(), "| reader.sh 1000 0.07 >>processed"), (1,),
+                 drains=True),
+            Step(words("worker -q $q --until-empty", self.pick("", "-P4", "-p 10"), "-- handler.sh lines slow")),
+            Step(words("move --rate 15", self.pick("", *FILTERS), "$q $q.moved"), (0, 1), selects="abc"),
+            Step("receive -q $q --peek --rate 15 >/dev/null", (0, 1), read_only=True))
 
     def move_back(self):
         return self.step("move", self.ending(), "$q.moved $q", ordered=False)
@@ -96,12 +125,13 @@ class Generator:
 
     def publish(self):
         numbers, cut = self.numbers(10), self.pick("", "interrupt.py cut 1")
-        command = words(f"seq {numbers[0]} {numbers[-1]} |", cut, "send -l -e $q --message-id auto")
+        command = words(f"seq {numbers[0]} {numbers[-1]} |", cut, "send -l -e $q -r order.c --message-id auto")
         return Step(command, fault=bool(cut), publishes=numbers)
 
     def spool(self):
         numbers, how = self.numbers(2), self.pick("", "term", "cut")
-        saves = [f"interrupt.py offline 0 emit_log -e $q -W 0.1 --spool spool {n}; status_in 0;" for n in numbers]
+        saves = [f"interrupt.py offline 0 send -e $q -r order.c -W 0.1 --spool spool {n}; status_in 0;"
+                 for n in numbers]
         attempt = f"interrupt.py {how} 1 spool flush spool;" if how else ""
         return Step(words(*saves, attempt, "spool flush spool"), fault=how == "cut", publishes=numbers)
 
@@ -109,11 +139,14 @@ class Generator:
         mode = self.pick("", "-P4 --order-by header:k", "-P4", "--batch 4,0.05", "--once once", "-p 10")
         resident = "" if "--batch" in mode else self.pick("", self.newer("--resident"))
         behaviour = "ok" if endings else self.pick("ok", "ok", "flaky", "later", "poison")
-        retries = "" if behaviour == "ok" else self.pick("--delays 50ms --hold 0", "--delays 50ms")
+        # A retry queue waits for minutes before it tries a full queue again.
+        in_broker = [] if self.queue.bounded else ["--delays 50ms --hold 0"]
+        retries = "" if behaviour == "ok" else self.pick(*in_broker, "--delays 50ms")
+        queues = self.queues() if behaviour == "ok" else "-q $q"
         ending = self.pick(*endings) if endings else self.ending("jobs", "pause")
         if ending == "count" and ("--order-by" in mode or "--batch" in mode):
             ending = "jobs"
-        command = words("worker -q $q --until-empty", self.limit, mode, resident, retries)
+        command = words("worker", queues, "--until-empty", self.limit, mode, resident, retries)
         handler = f"-- handler.sh {'resident' if resident else 'lines'} {behaviour}"
         ordered = "--order-by" in mode or (mode != "-P4" and behaviour == "ok" and ending != "pause")
         return self.step(command, ending, handler, ordered=ordered, drains=behaviour == "ok")
@@ -125,7 +158,7 @@ class Generator:
     def repeated(self, step):
         """Often enough to pass the default delivery limit of 20, for steps that are quick and requeue messages."""
         slow = "--rate" in step.command or "pause" in step.command or self.queue.name == "stream"
-        if step.fault or step.publishes or step.drains or slow:
+        if step.fault or step.publishes or step.drains or step.bounces or slow or "--to-origin" in step.command:
             return step
         return replace(step, repeats=self.pick(1, 1, 25))
 
@@ -139,12 +172,23 @@ class Generator:
         if self.queue.name == "auto-delete":
             # Such a queue is deleted when a consumer exits, so only the last step consumes, and takes everything.
             return [*self.sequence("peek", "dry_run", "publish"), self.worker("empty", "pause")]
+        if self.queue.times_out:
+            steps = [self.outlast_timeout() for _ in range(self.pick(1, 2))]
+            return [replace(step, statuses=(*step.statuses, 75), fault=True) for step in steps]
+        if self.queue.bounded:
+            # Where a full quorum queue refuses a protective copy, the command saves a backup and exits with 75.
+            steps = self.sequence("peek", "peek", "dry_run", "move", "receive", "worker")
+            return [replace(step, statuses=(*step.statuses, 75)) if self.queue.quorum else step for step in steps]
+        if self.queue.keyed:
+            return [*self.sequence("peek", "dry_run", "move", "restore", "publish", "worker", "fail_again"),
+                    self.fail_again()]
         return self.sequence("receive", "peek", "dry_run", "move", "move_back", "restore", "publish",
-                             "spool", "worker", "worker", "worker")
+                             "spool", "worker", "worker", "worker", "move_to_full", "fail_again")
 
 
 @strategies.composite
 def scenarios(draw, queues, without):
     queue = draw(strategies.sampled_from(queues))
     generator = Generator(draw, queue, without)
-    return Scenario(queue, generator.pick(6, 30, 100), tuple(generator.steps()))
+    count = 30 if queue.times_out else generator.pick(6, 30, 100)
+    return Scenario(queue, count, tuple(generator.steps()))

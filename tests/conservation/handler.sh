@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: MIT
 # A job that appends each message's number to ./processed.
 #
-# usage: handler.sh lines|resident ok|flaky|later|poison
+# usage: handler.sh lines|resident ok|flaky|later|poison|slow
 #   Multiples of 7 fail once (flaky), are postponed once (later), or are refused and noted in ./refused (poison).
+#   The first run of 7 outlasts a consumer timeout of one second (slow).
 
 behaviour=$2
 
@@ -14,6 +15,7 @@ failure() { # NUMBER: sets status
 	poison) status=65; echo "$1" >>refused ;;
 	flaky) [ -e "tried.$1" ] || { status=1; : >"tried.$1"; } ;;
 	later) [ -e "tried.$1" ] || { status=75; : >"tried.$1"; } ;;
+	slow) [ "$1" -ne 7 ] || [ -e tried.7 ] || { : >tried.7; sleep 1.6; } ;;
 	esac
 }
 

@@ -2,7 +2,7 @@
 """A scenario is a queue and a sequence of commands. It runs as the same shell script that a failure prints.
 
 $q names both the queue under test and its fanout exchange; $q.bystander is bound to that exchange too.
-Commands append what they process to ./processed, or move it to $q.moved or $q.dead.
+Commands append what they process to ./processed, or move it to $q.moved, $q.full, $q.dead or $q.parked.
 """
 
 from dataclasses import dataclass
@@ -11,6 +11,8 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 QUORUM = "--queue-type quorum"
 DEAD_LETTERS = "--dead-letter-exchange '' --dead-letter-routing-key"
+KEYED = "--dead-letter-exchange $q.dlx"
+SECOND_QUEUE = range(501, 511)
 
 
 @dataclass(frozen=True)
@@ -21,6 +23,9 @@ class Queue:
     delivery_limit: int = 0  # which the user knows and states; 0: the default, -1: none
     dead_letters: bool = False
     ordered: bool = True
+    bounded: bool = False  # and filled by the initial messages
+    keyed: bool = False  # dead letters reach $q.parked only under their original routing key
+    times_out: bool = False  # on a broker whose consumer timeout is a second
     url_variable: str = ""  # names a prepared virtual host; without it, the queue is left out
 
 
@@ -39,6 +44,14 @@ QUEUES = [
     Queue("chain-end", QUORUM, quorum=True, ordered=False),
     Queue("policy", QUORUM, quorum=True, delivery_limit=3, url_variable="POLICY_URL"),
     Queue("default-type", quorum=True, url_variable="DEFAULT_TYPE_URL"),
+    Queue("bounded", "--max-length $count --overflow reject-publish", bounded=True),
+    # A quorum queue takes one message more than its limit, and then refuses.
+    Queue("bounded-quorum", f"{QUORUM} --max-length $((count - 1)) --overflow reject-publish",
+          quorum=True, bounded=True),
+    Queue("keyed", KEYED, keyed=True),
+    Queue("keyed-quorum", f"{QUORUM} {KEYED}", quorum=True, keyed=True),
+    Queue("timeout", times_out=True, url_variable="TIMEOUT_URL"),
+    Queue("timeout-quorum", QUORUM, quorum=True, times_out=True, url_variable="TIMEOUT_URL"),
 ]
 
 
@@ -47,11 +60,13 @@ class Step:
     command: str
     statuses: tuple = (0,)
     repeats: int = 1
-    fault: bool = False  # a cut connection, after which duplicates are allowed
+    fault: bool = False  # a cut connection or a consumer timeout, after which duplicates are allowed
     ordered: bool = True  # keeps the order of the messages of each key
     read_only: bool = False
     drains: bool = False
     publishes: range = range(0)
+    selects: str = ""  # the keys of the messages that it may move, of "abc"
+    bounces: int = 0  # copies of each message that a full target may dead-letter back
 
     def line(self):
         line = f"{self.command}; status_in {' '.join(map(str, self.statuses))}"
@@ -64,11 +79,17 @@ class Scenario:
     count: int
     steps: tuple
 
-    def published(self):
+    def uses(self, text):
+        return any(text in step.command for step in self.steps)
+
+    def broadcast(self):
         return [*range(1, self.count + 1), *(number for step in self.steps for number in step.publishes)]
 
+    def published(self):
+        return [*self.broadcast(), *(SECOND_QUEUE if self.uses("$q.second") else ())]
+
     def blocks(self):
-        """The initial messages as (header k, first, last): a block of b between two blocks of a."""
+        """The initial messages as (key, first, last). The key is in the header k and the routing key order.KEY."""
         third = self.count // 3
         return [("a", 1, third), ("b", third + 1, 2 * third), ("a", 2 * third + 1, self.count)]
 
@@ -80,8 +101,16 @@ class Scenario:
         yield f"queue declare {self.queue.options} $q"
         yield "for name in bystander moved; do queue declare --queue-type classic $q.$name; done"
         yield "queue bind $q.bystander $q"
-        if self.queue.dead_letters or any("--delays" in step.command for step in self.steps):
+        if self.queue.dead_letters or self.uses("--delays"):
             yield "worker --setup -q $q --delays 50ms --hold 0"
+        if self.queue.keyed:
+            yield "exchange declare $q.dlx topic; queue declare $q.parked; queue bind $q.parked $q.dlx 'order.#'"
+        if self.uses("$q.second"):
+            yield f"queue declare {self.queue.options} $q.second"
+            yield f"seq {SECOND_QUEUE[0]} {SECOND_QUEUE[-1]} | send -l -q $q.second"
+        if self.uses("$q.full"):
+            overflow = f"-dlx {DEAD_LETTERS} $q" if any(step.bounces for step in self.steps) else ""
+            yield f"queue declare --queue-type classic --max-length 3 --overflow reject-publish{overflow} $q.full"
         if self.queue.name == "chain-end":
             yield f"queue declare --message-ttl 0 {DEAD_LETTERS} $q $q.first; queue bind $q.first $q"
         else:
@@ -90,14 +119,14 @@ class Scenario:
             yield "receive -q $q --offset next --checkpoint offset --idle-timeout 0.2"
 
     def lines(self, name):
-        yield f"set -e -o pipefail; q={name}; PATH={HERE}:$PATH"
+        yield f"set -e -o pipefail; q={name} count={self.count}; PATH={HERE}:$PATH; export XDG_STATE_HOME=$PWD"
         yield 'status_in() { local s=$?; [[ " $* " == *" $s "* ]] || { echo "line $BASH_LINENO: $s"; exit 1; }; }'
         if self.queue.url_variable:
             yield f"export AMQP_URL=${self.queue.url_variable}  # see conservation.bats"
         yield from self.declarations()
         for key, first, last in self.blocks():
             priority = " --priority 3" if self.queue.name == "priority" and key == "b" else ""
-            yield f"seq {first} {last} | send -l -e $q -H k={key} --message-id auto{priority}"
+            yield f"seq {first} {last} | send -l -e $q -r order.{key} -H k={key} --message-id auto{priority}"
         if self.queue.name == "chain-end":
             yield f"queue wait --messages {self.count} $q"
         yield "set +e"
