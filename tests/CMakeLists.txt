@@ -74,4 +74,5 @@ foreach(file IN LISTS scenarios)
   endif()
 endforeach()
 set_tests_properties(faults_memory tools_cost PROPERTIES RESOURCE_LOCK plain_build)
+set_tests_properties(faults_cluster conservation_cluster PROPERTIES RESOURCE_LOCK cluster COST 500)
 set_property(TEST tools_smoke APPEND PROPERTY LABELS smoke) # scripts/test --quick

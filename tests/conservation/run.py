@@ -33,16 +33,16 @@ class TimeIsUp(BaseException):
     """Not an Exception, so that Hypothesis lets it through."""
 
 
-def run_script(script, folder):
+def run_script(script, folder, seconds=SCRIPT_SECONDS):
     """Returns what went wrong, if anything."""
     (folder / "script").write_text(script)
     with open(folder / "log", "w") as log:
         shell = subprocess.Popen(["bash", "script"], cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                                  start_new_session=True)
     try:
-        return {"unexpected status": "see the output"} if shell.wait(SCRIPT_SECONDS) else {}
+        return {"unexpected status": "see the output"} if shell.wait(seconds) else {}
     except subprocess.TimeoutExpired:
-        return {"did not end": f"within {SCRIPT_SECONDS} s"}
+        return {"did not end": f"within {seconds} s"}
     finally:
         with contextlib.suppress(ProcessLookupError):
             os.killpg(shell.pid, signal.SIGKILL)
