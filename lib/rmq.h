@@ -157,6 +157,17 @@ struct rmq_delivery {
 	int64_t		 received_at;		/* for the caller to set, if an envelope is to tell: ms since 1970 */
 };
 
+/* What the counts of an RMQ_ANSWERED are worth: see rmq_count_queue(). */
+enum rmq_count {
+	RMQ_COUNT_NONE,		/* the order was refused, or is no count */
+	RMQ_COUNT_EXACT,
+	RMQ_COUNT_STREAM,	/* messages may be seconds old, and consumers are not counted */
+	RMQ_COUNT_UNKNOWN	/* text says why, and is a constant; ask again later */
+};
+
+/* The code of an RMQ_ANSWERED whose queue exists but is down, whatever code the broker gave. */
+enum { RMQ_CODE_UNAVAILABLE = 506 };
+
 struct rmq_event {
 	enum rmq_event_type type;
 	struct rmq_delivery delivery;		/* RMQ_DELIVERED */
@@ -168,6 +179,7 @@ struct rmq_event {
 	struct rmq_bytes text;		/* RMQ_RETURNED, RMQ_REFUSED, RMQ_BLOCKED, RMQ_LOST, RMQ_DIFFERS, RMQ_MADE */
 	struct rmq_bytes exchange, routing_key;	/* RMQ_RETURNED, RMQ_NACKED */
 	uint32_t	 messages, consumers;	/* RMQ_ANSWERED: ready messages (there, deleted, purged); consumers */
+	enum rmq_count	 count;			/* RMQ_ANSWERED */
 };
 
 bool		 rmq_next(struct rmq *, struct rmq_event *);	/* false: nothing more before the next rmq_io() */
@@ -242,6 +254,8 @@ bool		 rmq_exchange_is_transient(const struct rmq *mq, const char *exchange);
  * others wait.  https://www.rabbitmq.com/docs/consumer-prefetch#independent-consumers
  */
 void		 rmq_prefetch(struct rmq *, unsigned consumer, uint16_t n);
+/* Changes the prefetch of the n-th rmq_consume() from its next subscription on, as after RMQ_LOST. */
+void		 rmq_reset_prefetch(struct rmq *mq, unsigned consumer, uint16_t prefetch);
 /*
  * From its next subscription on the n-th rmq_consume() reads its stream from this offset, whatever its
  * arguments say; or as they say, should the broker know no offsets there.
@@ -257,7 +271,15 @@ const char	*rmq_named_queue(const struct rmq *);	/* of the queue without a name;
  * If the connection is lost before the answer, a look is repeated.  A purge, delete or
  * unbind is not, since it could destroy something newer: the session fails with RMQ_UNCONFIRMED.
  */
-void		 rmq_look_at_queue(struct rmq *, const char *queue);	/* is it there, and what is in it */
+void		 rmq_look_at_queue(struct rmq *, const char *queue);	/* is it there; two zeros are RMQ_COUNT_UNKNOWN */
+/*
+ * A broker reports no messages and no consumers also for a queue that has no leader or is busy.  rmq_count_queue()
+ * verifies that answer; rmq_verify_empty() also verifies "no messages" beside consumers, which a leader may still say
+ * after it was cut off.  Unless the session consumes from the queue, this takes a basic.get: a message that arrives at
+ * that moment is requeued.  Without the read permission, a prompt answer is believed.
+ */
+void		 rmq_count_queue(struct rmq *mq, const char *queue);
+void		 rmq_verify_empty(struct rmq *mq, const char *queue);
 /* Durable declarations of something known to exist: a refusal names the first property that differs. */
 void		 rmq_probe_queue(struct rmq *mq, const char *queue);
 void		 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type);

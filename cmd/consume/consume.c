@@ -181,7 +181,7 @@ forget_tags(struct receiver *r)
 	giveback_lost(&r->back);
 	for (size_t i = 0; i < r->what->nqueues; i++)
 		r->sources[i].held = r->sources[i].dropped = 0;
-	pace_lost(r);
+	pace_lost(r, r->link.taken_back);
 }
 
 /* A queue delivers everything again, while a stream continues where it was. */

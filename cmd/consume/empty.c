@@ -12,14 +12,12 @@
 /* A peek waits this long for the first message, plus the time that a busy queue needs to load the prefetch. */
 enum { FIRST_MESSAGE_MS = 2000, LOADED_PER_MS = 8 };
 
-enum { COUNT_TIMEOUT_MS = 200 };	/* RabbitMQ gives a quorum queue 250 ms to report its counts */
-
 /* A stream that is being fed is never quiet, so a queue whose messages have offsets is asked at once. */
 static bool
 suspects_stream(const struct receiver *r)
 {
 	for (size_t i = 0; i < r->what->nqueues; i++)
-		if (r->sources[i].stream && r->sources[i].voice != EMPTY_COUNTS && !r->sources[i].at_end)
+		if (r->sources[i].stream && r->sources[i].count != RMQ_COUNT_EXACT && !r->sources[i].at_end)
 			return !stream_has_offset();
 	return false;
 }
@@ -42,9 +40,8 @@ receiver_ask(struct receiver *r)
 	if (when < 0 || rmq_now() < when)
 		return;
 	for (size_t i = 0; i < r->what->nqueues; i++)
-		rmq_look_at_queue(r->mq, receiver_queue(r, i));
+		rmq_count_queue(r->mq, receiver_queue(r, i));
 	empty_asked(&r->empty, r->what->nqueues);
-	r->asked_at = rmq_now();
 }
 
 /* Who only looks does not wait for what another consumer will get. */
@@ -64,30 +61,19 @@ gives_none(const struct receiver *r, struct source *s, const struct rmq_event *e
 	return peek_only;
 }
 
-/* A busy quorum queue is reported with no messages and no consumers, like an empty stream, but after a timeout. */
-static bool
-count_timed_out(const struct receiver *r, const struct rmq_event *e)
-{
-	return e->code == 0 && e->messages == 0 && e->consumers == 0 && !stream_expected() &&
-	    rmq_now() - r->asked_at >= COUNT_TIMEOUT_MS + rmq_answer_time(r->mq);
-}
-
 static bool
 is_empty(const struct receiver *r, struct source *s, const struct rmq_event *e)
 {
 	bool looked_through = peek_only && s->held - s->dropped >= r->prefetch;
-	bool known_queue = rmq_queue_type(r->mq, (unsigned)(s - r->sources)) != RMQ_QUEUE_UNKNOWN;
-	bool empty;
+	bool empty = empty_says(e, receiver_queue(r, (size_t)(s - r->sources)), r->last);
 
-	if (e->code == 0 && (known_queue || (s->seen && !s->stream)))
-		s->voice = EMPTY_COUNTS;
-	if (s->voice != EMPTY_COUNTS && count_timed_out(r, e))
-		return empty_says(e, &(enum empty_voice){ EMPTY_COUNTS }, r->last);
-	empty = empty_says(e, &s->voice, r->last);
-	/* Only a stream reports messages but no consumers.  Skipping the deliveries of a queue would lose them. */
-	if (s->stream && s->voice == EMPTY_SILENT && e->messages > 0 && !stream_has_offset())
+	if (e->count == RMQ_COUNT_UNKNOWN)
+		return s->at_end || gives_none(r, s, e);
+	if (e->count != RMQ_COUNT_NONE)
+		s->count = e->count;
+	if (s->stream && e->count == RMQ_COUNT_STREAM && e->messages > 0 && !stream_has_offset())
 		s->at_end = true;	/* without an offset, reading began at the end */
-	if (e->code != 0 || s->voice == EMPTY_SILENT || s->at_end)
+	if (e->count != RMQ_COUNT_EXACT || s->at_end)
 		return empty || s->at_end;
 	s->shared = e->consumers > 1;
 	s->rest = looked_through ? e->messages : 0;
@@ -104,7 +90,6 @@ receiver_answered(struct receiver *r, const struct rmq_event *e)
 		return;
 	s = &r->sources[r->what->nqueues - r->empty.waiting];
 	r->drained = empty_answered(&r->empty, is_empty(r, s, e) && hooks_pending(r->hooks) == 0);
-	r->asked_at = rmq_now();
 	if (r->drained)
 		receiver_stop(r);
 }

@@ -9,6 +9,8 @@
  * The steps are large, because brokers are slower with many consumers.  And none is cancelled while messages may be on
  * the way to it: a quorum queue takes them back, and they come late.  So before that nothing is acknowledged for a
  * while.
+ *
+ * If even the few outlast the broker's consumer timeout, they become fewer, or the queue would never drain.
  */
 #include "consume/receiver.h"
 #include "loop/limits.h"
@@ -16,6 +18,7 @@
 enum {
 	FEW = 64,
 	STEP = 8,			/* times as many */
+	SHRINK = 4,			/* times fewer after a consumer timeout */
 	NEAR = 512,			/* are enough where an answer takes no time */
 	FAR = 800,			/* more for each ms that it takes */
 	MOST = 16384,
@@ -35,7 +38,8 @@ span(const struct receiver *r)
 static void
 begin_window(struct receiver *r, struct pace *p, int64_t now)
 {
-	*p = (struct pace){ .n = p->n, .first = p->first, .fixed = p->fixed, .since = now, .written = r->out.written };
+	*p = (struct pace){ .n = p->n, .first = p->first, .fixed = p->fixed, .chosen = p->chosen, .since = now,
+	    .written = r->out.written };
 }
 
 void
@@ -44,7 +48,7 @@ pace_begin(struct receiver *r, uint64_t n, bool fixed)
 	uint64_t first = !fixed && n > FEW ? FEW : n;
 
 	for (size_t i = 0; i < r->what->nqueues; i++)
-		r->sources[i].pace = (struct pace){ .n = first, .first = first, .fixed = fixed };
+		r->sources[i].pace = (struct pace){ .n = first, .first = first, .fixed = fixed, .chosen = fixed };
 }
 
 /* Each queue comes to a sync by itself before nothing more of it may be in hand. */
@@ -99,11 +103,19 @@ change(struct receiver *r, struct source *s, uint64_t n, int64_t now)
 }
 
 void
-pace_lost(struct receiver *r)
+pace_lost(struct receiver *r, bool timed_out)
 {
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		if (!r->sources[i].pace.fixed)
-			change(r, &r->sources[i], r->sources[i].pace.first, rmq_now());
+	for (size_t i = 0; i < r->what->nqueues; i++) {
+		struct pace *p = &r->sources[i].pace;
+
+		if (p->chosen)
+			continue;
+		if (timed_out) {
+			p->first = (p->first + SHRINK - 1) / SHRINK;
+			rmq_reset_prefetch(r->mq, (unsigned)i, (uint16_t)p->first);
+		}
+		change(r, &r->sources[i], p->first, rmq_now());
+	}
 }
 
 static void

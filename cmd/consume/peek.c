@@ -56,9 +56,9 @@ report_unseen(const struct receiver *r, const struct source *s, const char *queu
 
 	if (s->rest > 0)
 		tool_warn("%squeue '%s' has %" PRIu32 " more messages; %s", lead, queue, s->rest, advice);
-	else if (s->voice != EMPTY_COUNTS && !s->at_end && unacknowledged >= r->prefetch)
+	else if (s->count != RMQ_COUNT_EXACT && !s->at_end && unacknowledged >= r->prefetch)
 		tool_warn("%squeue '%s' may have more messages; %s", lead, queue, advice);
-	else if (s->voice == EMPTY_SILENT && !stream_has_offset())
+	else if (s->count == RMQ_COUNT_STREAM && !stream_has_offset())
 		tool_warn("%squeue '%s' seems to be a stream; --offset=first reads it from the start", lead, queue);
 	else
 		return false;

@@ -22,6 +22,7 @@
 struct pace {
 	uint64_t	 n, first;	/* now, and at least */
 	bool		 fixed;
+	bool		 chosen;	/* fixed by an option, so not even a timeout changes it */
 	int64_t		 since;		/* the first of these: */
 	uint64_t	 came, bytes;
 	uint64_t	 added;		/* by consumers beside the first */
@@ -35,7 +36,7 @@ struct source {
 	uint64_t	 dropped;	/* of these: acknowledged without being printed */
 	bool		 seen;		/* it sent a message */
 	bool		 stream;	/* known when it did, unless it has copies from one */
-	enum empty_voice voice;		/* can it be asked whether it is empty? */
+	enum rmq_count	 count;		/* of the last known count; RMQ_COUNT_NONE: there was none */
 	int64_t		 offset;	/* of the last message of a stream */
 	uint64_t	 tag;		/* of the last message printed */
 	uint32_t	 rest;		/* --peek: messages beyond the prefetch */
@@ -71,7 +72,6 @@ struct receiver {
 	char		 trouble[512];	/* at the end: why there is no connection; "": there is one */
 
 	struct empty	 empty;		/* --until-empty */
-	int64_t		 asked_at;	/* start of the wait for the next count */
 	bool		 drained;	/* that is what ended the run */
 
 	struct link	 link;
@@ -120,7 +120,7 @@ void	pace_came(struct receiver *, const struct rmq_delivery *);
 void	pace_adjust(struct receiver *, int64_t now);
 int64_t	pace_time(const struct receiver *);	/* when it is to be called again; negative: when something happens */
 bool	pace_quiet(const struct receiver *, int64_t now);	/* nothing is to be acknowledged for now */
-void	pace_lost(struct receiver *);		/* on the next connection it begins anew */
+void	pace_lost(struct receiver *r, bool timed_out);	/* on the next connection it begins anew */
 unsigned pace_group(const struct receiver *);	/* records that are synced together */
 
 /* filter.c */

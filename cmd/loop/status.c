@@ -41,6 +41,8 @@ status_of_refusal(int code, int otherwise)
 		return EX_NOPERM;
 	case REPLY_NOT_FOUND:
 		return EX_NOUSER;
+	case RMQ_CODE_UNAVAILABLE:
+		return EX_UNAVAILABLE;
 	default:
 		return otherwise;
 	}

@@ -58,7 +58,7 @@ move_look(struct mover *m)
 	if (when < 0 || rmq_now() < when)
 		return;
 	empty_asked(&m->empty, 1);
-	rmq_look_at_queue(m->from, m->plan->source);
+	rmq_count_queue(m->from, m->plan->source);
 }
 
 static void
@@ -85,30 +85,25 @@ warn_inactive(struct mover *m)
 	    m->plan->source);
 }
 
-/* We are a consumer, but a quorum queue whose leader does not answer has none, and no messages either. */
-static bool
-is_silent(struct mover *m, const struct rmq_event *e)
+static void
+look_unknown(struct mover *m, const struct rmq_event *e)
 {
-	bool counts = m->size > 0 || m->cookie > 0 || rmq_queue_type(m->from, 0) == RMQ_QUEUE_QUORUM;
-	bool silent = m->counted && counts && e->consumers == 0 && e->messages == 0;
-
-	if (silent && rmq_now() >= m->delivered + EMPTY_STALL)
-		move_fail(m, EX_FEWER, "cannot move all messages of queue '%s': it does not say what is left in it, it "
-		    "may have no leader", m->plan->source);
-	return silent;
+	if (m->counted && rmq_now() >= m->delivered + EMPTY_STALL)
+		move_fail(m, m->received > 0 ? EX_FEWER : EX_UNAVAILABLE, "cannot tell whether queue '%s' is empty: %.*s",
+		    m->plan->source, RMQ_TEXT(e->text));
+	m->counted = true;
+	empty_answered(&m->empty, false);
 }
 
 /* Some brokers demand the configure permission for a passive declare; then a time without deliveries is the end. */
 static void
 look_denied(struct mover *m, const struct rmq_event *e)
 {
-	enum empty_voice voice = EMPTY_SILENT;
-
 	if (!m->counted)
 		tool_warn("warning: this user may not count the messages of queue '%s', so those that come back are "
 		    "moved again", m->plan->source);
 	m->counted = true;
-	if (!empty_answered(&m->empty, m->count == 0 && !m->more && empty_says(e, &voice, m->active)))
+	if (!empty_answered(&m->empty, m->count == 0 && !m->more && empty_says(e, m->plan->source, m->active)))
 		return;
 	m->full = m->held >= (uint64_t)m->plan->prefetch;
 	move_stop(m);
@@ -120,6 +115,10 @@ move_looked(struct mover *m, const struct rmq_event *e)
 {
 	bool first = !m->counted, quiet;
 
+	if (e->count == RMQ_COUNT_UNKNOWN) {
+		look_unknown(m, e);
+		return;
+	}
 	if (e->code == REPLY_ACCESS_REFUSED) {
 		look_denied(m, e);
 		return;
@@ -129,7 +128,7 @@ move_looked(struct mover *m, const struct rmq_event *e)
 		    m->plan->source, RMQ_TEXT(e->text));
 		return;
 	}
-	quiet = !is_silent(m, e) && m->count == 0 && !m->empty.found;
+	quiet = m->count == 0 && !m->empty.found;
 	m->counted = true;
 	m->more = e->messages > 0 || (m->more && move_is_late(m));	/* what came too late is in hand */
 	if (first)

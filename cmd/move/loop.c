@@ -11,10 +11,11 @@
 #include "output/progress.h"
 #include "tool/tool.h"
 
+/* An unknown first count needs no basic.get: the next one has this consumer as its evidence. */
 static void
 ask_count(struct mover *m)
 {
-	rmq_look_at_queue(m->from, m->plan->source);
+	(m->counted ? rmq_count_queue : rmq_look_at_queue)(m->from, m->plan->source);
 	empty_asked(&m->empty, 1);
 }
 
@@ -105,26 +106,25 @@ subscribe(struct mover *m)
 }
 
 /*
- * Subscribes after the first answer, since deliveries would lower the count.  A quorum queue that is too busy to
- * answer is reported as empty and unused, so that count is repeated until it includes this consumer.  Such an answer
- * can overtake deliveries that it does not count; they arrive before the next answer.
+ * Subscribes after the first answer, since deliveries would lower the count.  An unknown count is repeated.  A
+ * later answer can overtake deliveries that it does not count; they arrive before the next answer.
  */
 static void
 on_answered(struct mover *m, const struct rmq_event *e)
 {
-	bool first = !m->counted, blank = e->code == 0 && e->messages == 0 && e->consumers == 0;
+	bool first = !m->counted, unknown = e->count == RMQ_COUNT_UNKNOWN;
 
 	move_looked(m, e);
 	if (m->tally != TALLY_COUNTING || m->ending >= ENDING_STOPPING) {
 		m->tally = TALLY_DONE;
 		return;
 	}
-	repeats_expect(&m->repeats, e->code == 0 ? e->messages : INT64_MAX);
+	repeats_expect(&m->repeats, e->count != RMQ_COUNT_NONE ? e->messages : INT64_MAX);
 	if (first)
 		subscribe(m);
-	if (first ? !blank : rmq_queue_type(m->from, 0) != RMQ_QUEUE_QUORUM)
+	if (first ? !unknown : rmq_queue_type(m->from, 0) != RMQ_QUEUE_QUORUM)
 		m->tally = TALLY_DONE;
-	else if (!blank)
+	else if (!unknown)
 		m->tally = TALLY_IN_FLIGHT;
 	if (m->tally != TALLY_DONE)
 		ask_count(m);

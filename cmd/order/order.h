@@ -32,6 +32,12 @@ struct order_session {
 void	order_open(struct order_session *, const char *kind, int64_t limit);
 /* What the last order brought; false: the session failed, or there was no answer in time. */
 bool	order_answer(struct order_session *, struct rmq_event *);
+/*
+ * Gives the order `ask', such as rmq_count_queue(), and repeats it while the count is unknown.  Returns as
+ * order_answer() does; at the time limit the answer is the last unknown one, for order_refused().
+ */
+bool	order_count(struct order_session *s, const char *name, void (*ask)(struct rmq *, const char *name),
+	    struct rmq_event *e);
 /* Says "cannot VERB KIND 'NAME'", for want of an answer; `status', but EX_OK if the session failed. */
 int	order_unanswered(struct order_session *, const char *verb, const char *name, int status);
 /* Says "cannot VERB KIND 'NAME'" and why; the exit status. */

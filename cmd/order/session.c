@@ -9,6 +9,8 @@
 #include "order/order.h"
 #include "tool/tool.h"
 
+enum { RECOUNT_MS = 100, MAX_RECOUNT_MS = 1000 };
+
 int64_t order_timeout = -1;
 
 int64_t
@@ -93,6 +95,25 @@ order_answer(struct order_session *s, struct rmq_event *e)
 	return !s->late;
 }
 
+bool
+order_count(struct order_session *s, const char *name, void (*ask)(struct rmq *, const char *), struct rmq_event *e)
+{
+	int64_t deadline = s->deadline >= 0 ? s->deadline : rmq_now() + s->limit, pause = RECOUNT_MS;
+	struct rmq_event again;
+
+	ask(s->mq, name);
+	if (!order_answer(s, e))
+		return false;
+	while (e->count == RMQ_COUNT_UNKNOWN && order_pause(s, pause, deadline)) {
+		ask(s->mq, name);
+		if ((s->late = !order_await(s, RMQ_ANSWERED, deadline, &again)))
+			break;
+		*e = again;
+		pause = loop_earlier(2 * pause, MAX_RECOUNT_MS);
+	}
+	return true;
+}
+
 int
 order_unanswered(struct order_session *s, const char *verb, const char *name, int status)
 {
@@ -106,7 +127,7 @@ int
 order_refused(struct order_session *s, const char *verb, const char *name, const struct rmq_event *e)
 {
 	tool_warn("cannot %s %s '%s': %.*s", verb, s->kind, name, RMQ_TEXT(e->text));
-	return status_of_refusal(e->code, EX_CONFIG);
+	return e->count == RMQ_COUNT_UNKNOWN ? EX_UNAVAILABLE : status_of_refusal(e->code, EX_CONFIG);
 }
 
 int
@@ -127,17 +148,18 @@ order_stat(struct order_session *s, char **names, void (*look)(struct rmq *, con
 	int status = EX_OK, refused, unanswered;
 
 	for (; *names != NULL; names++) {
-		look(s->mq, *names);
-		if (!order_answer(s, &e)) {
+		if (!order_count(s, *names, look, &e)) {
 			unanswered = order_unanswered(s, "find", *names, EX_UNAVAILABLE);
 			return unanswered != EX_OK ? unanswered : status;
 		}
-		if (e.code == 0) {
+		if (e.code == 0 && e.count != RMQ_COUNT_UNKNOWN) {
 			print(*names, &e);
 			continue;
 		}
-		refused = order_refused(s, "find", *names, &e);
+		refused = order_refused(s, e.count == RMQ_COUNT_UNKNOWN ? "count" : "find", *names, &e);
 		status = status == EX_OK ? refused : status;
+		if (s->late)
+			break;		/* the outstanding answer would be taken for that of the next name */
 	}
 	return status;
 }

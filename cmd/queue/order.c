@@ -2,10 +2,13 @@
 /* queue delete, queue purge */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
+#include <unistd.h>
 
 #include "loop/status.h"
 #include "order/order.h"
 #include "queue/queue.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 static bool if_empty, if_unused;
@@ -27,45 +30,66 @@ no_answer(struct order_session *s, const char *verb, const char *name, const cha
 	return EX_CONFIG;
 }
 
-/* For a broker deletes a stream whatever it has, and counts the messages in it once in a while. */
-static bool
-is_needed(struct order_session *s, const char *name)
+/* The broker ignores --if-empty and --if-unused for a stream, and for a queue whose node is in maintenance. */
+static int
+check_conditions(struct order_session *s, const char *name, const struct rmq_event *e)
 {
-	struct rmq_event e;
-	const char *why = NULL;
+	if (e->count == RMQ_COUNT_UNKNOWN)
+		return order_refused(s, "delete", name, e);
+	if (if_empty && e->messages > 0)
+		tool_warn("cannot delete queue '%s': it is not empty", name);
+	else if (if_unused && e->consumers > 0)
+		tool_warn("cannot delete queue '%s': it has consumers", name);
+	else
+		return EX_OK;
+	return EX_CONFIG;
+}
 
-	rmq_look_at_queue(s->mq, name);
-	if (!order_answer(s, &e) || e.code != 0)
-		return false;
-	if (if_empty && e.messages > 0)
-		why = "it is not empty";
-	else if (if_unused && e.consumers > 0)
-		why = "it has consumers";
-	if (why != NULL)
-		tool_warn("cannot delete queue '%s': %s", name, why);
-	return why != NULL;
+/* The broker reports success for a queue that does not exist. */
+static void
+tell_deleted(const char *name, bool existed, uint32_t messages)
+{
+	if (messages > 0)
+		tool_warn("deleted queue '%s' and its %" PRIu32 " message%s", name, messages, plural(messages));
+	else if (!existed)
+		tool_warn("nothing was deleted: there is no queue '%s'%s", name,
+		    strpbrk(name, "*?[") != NULL ? "; delete takes a name, not a pattern" : "");
+}
+
+static int
+delete_queue(struct order_session *s, const char *name)
+{
+	bool conditional = if_empty || if_unused, tells = isatty(STDERR_FILENO);
+	struct rmq_event before = { 0 }, e;
+	int status;
+
+	if (conditional) {
+		if (!order_count(s, name, rmq_count_queue, &before))
+			return order_unanswered(s, "delete", name, EX_UNAVAILABLE);
+		if ((status = check_conditions(s, name, &before)) != EX_OK)
+			return status;
+	} else if (tells) {
+		rmq_look_at_queue(s->mq, name);
+		if (!order_answer(s, &before))
+			return order_unanswered(s, "delete", name, EX_UNAVAILABLE);
+	}
+	rmq_delete_queue(s->mq, name, if_unused, if_empty);
+	if (!order_answer(s, &e))
+		return no_answer(s, "delete", name, "quorum queues support neither --if-empty nor --if-unused");
+	if (e.code != 0)
+		return order_refused(s, "delete", name, &e);
+	if (tells)
+		tell_deleted(name, before.code != REPLY_NOT_FOUND, e.messages);
+	return EX_OK;
 }
 
 int
 queue_delete(char **operands)
 {
-	const char *name = operands[0];
 	struct order_session s;
-	struct rmq_event e;
-	int status = EX_OK;
 
 	order_open(&s, "queue", LINK_ONE_SHOT);
-	if ((if_empty || if_unused) && is_needed(&s, name))
-		return order_close(&s, EX_CONFIG);
-	if (s.late)
-		return order_close(&s, order_unanswered(&s, "delete", name, EX_UNAVAILABLE));
-	rmq_delete_queue(s.mq, name, if_unused, if_empty);
-	if (!order_answer(&s, &e))
-		status = no_answer(&s, "delete", name,
-		    "a quorum queue cannot be asked for --if-empty or --if-unused");
-	else if (e.code != 0)
-		status = order_refused(&s, "delete", name, &e);
-	return order_close(&s, status);
+	return order_close(&s, delete_queue(&s, operands[0]));
 }
 
 int

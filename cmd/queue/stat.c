@@ -95,7 +95,7 @@ watch(struct order_session *s, char **names, print_queue *print)
 	s->reports_loss = true;
 	do {
 		nrows = 0;
-		status = order_stat(s, names, rmq_look_at_queue, live ? collect_row : print);
+		status = order_stat(s, names, rmq_count_queue, live ? collect_row : print);
 		if (status != EX_OK || rmq_failed(s->mq))
 			break;
 		if (live)
@@ -114,5 +114,5 @@ queue_stat(char **operands)
 	order_open(&s, "queue", LINK_ONE_SHOT);
 	if (interval_ms > 0)
 		return order_close(&s, watch(&s, operands, print));
-	return order_close(&s, order_stat(&s, operands, rmq_look_at_queue, print));
+	return order_close(&s, order_stat(&s, operands, rmq_count_queue, print));
 }

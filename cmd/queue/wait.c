@@ -6,10 +6,12 @@
 #include "loop/status.h"
 #include "order/order.h"
 #include "queue/queue.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 enum { LEAST_PAUSE = 50, MOST_PAUSE = 1000, MINUTE = 60000 };	/* ms */
-enum { UNKNOWN = -1 };	/* code: there was no answer */
+enum { LAST_COUNT_MS = 2000 };	/* beyond the time limit */
+enum { NO_ANSWER = -1 };	/* in place of a reply code */
 
 static bool ready, empty;
 static int64_t messages = -1, consumers = -1;
@@ -41,46 +43,83 @@ check_operands(const char *name)
 static bool
 met(const struct rmq_event *e)
 {
-	return e->code == 0 && (!empty || e->messages == 0) && (int64_t)e->messages >= messages &&
+	bool is_empty = e->count != RMQ_COUNT_UNKNOWN && e->messages == 0;
+
+	return e->code == 0 && (!empty || is_empty) && (int64_t)e->messages >= messages &&
 	    (int64_t)e->consumers >= consumers;
 }
 
-/* What was seen last, and that it is not what was waited for. */
+static void
+describe(char *text, size_t size, const struct rmq_event *e)
+{
+	if (e->code != 0)
+		snprintf(text, size, "does not exist");
+	else if (empty && e->messages > 0)
+		snprintf(text, size, "still has %" PRIu32 " message%s", e->messages, plural(e->messages));
+	else if ((int64_t)e->messages < messages)
+		snprintf(text, size, "has %" PRIu32 " of %" PRId64 " message%s", e->messages, messages,
+		    plural((uint64_t)messages));
+	else
+		snprintf(text, size, "has %" PRIu32 " of %" PRId64 " consumer%s", e->consumers, consumers,
+		    plural((uint64_t)consumers));
+}
+
+/* Reports the last answer. */
 static int
 not_met(const struct order_session *s, const char *name, const struct rmq_event *seen)
 {
-	char what[600] = "it is not there";
+	double seconds = (double)s->limit / 1000;
+	char state[80];
 
-	if (seen->code == UNKNOWN)
-		snprintf(what, sizeof what, "no answer");
-	else if (seen->code == 0)
-		snprintf(what, sizeof what, "it has %" PRIu32 " ready messages and %" PRIu32 " consumers",
-		    seen->messages, seen->consumers);
-	if (!s->connected)
-		snprintf(what, sizeof what, "there is no connection: %s", rmq_trouble(s->mq));
-	tool_warn("cannot wait longer than %g s for queue '%s': %s", (double)s->limit / 1000, name, what);
-	return s->connected && seen->code != UNKNOWN ? EX_FEWER : EX_UNAVAILABLE;
+	if (seen->count == RMQ_COUNT_UNKNOWN) {
+		tool_warn("timed out after %g s: cannot count queue '%s': %.*s", seconds, name, RMQ_TEXT(seen->text));
+	} else if (!s->connected) {
+		tool_warn("timed out after %g s: cannot ask about queue '%s': %s", seconds, name, rmq_trouble(s->mq));
+	} else if (seen->code == NO_ANSWER) {
+		tool_warn("timed out after %g s: no answer about queue '%s'", seconds, name);
+	} else {
+		describe(state, sizeof state, seen);
+		tool_warn("timed out after %g s: queue '%s' %s", seconds, name, state);
+		return EX_FEWER;
+	}
+	return EX_UNAVAILABLE;
+}
+
+/* Verifying a zero could requeue the very message that is awaited, so it is left until the status depends on it. */
+static void
+verify_last(struct order_session *s, const char *name, struct rmq_event *seen)
+{
+	int64_t deadline = rmq_now() + LAST_COUNT_MS;
+	struct rmq_event e;
+
+	if (empty || seen->count != RMQ_COUNT_UNKNOWN || seen->code != 0 ||
+	    (s->late && !order_await(s, RMQ_ANSWERED, deadline, &e)))
+		return;
+	rmq_count_queue(s->mq, name);
+	if (!(s->late = !order_await(s, RMQ_ANSWERED, deadline, &e)))
+		*seen = e;
 }
 
 /* Looks at it again and again, less and less often. */
 static int
 watch(struct order_session *s, const char *name, int64_t deadline)
 {
-	struct rmq_event e, seen = { .code = UNKNOWN };
+	struct rmq_event e, seen = { .code = NO_ANSWER };
 	int64_t pause = LEAST_PAUSE;
 
 	do {
-		rmq_look_at_queue(s->mq, name);
+		(empty ? rmq_verify_empty : rmq_look_at_queue)(s->mq, name);
 		if ((s->late = !order_await(s, RMQ_ANSWERED, deadline, &e)))
 			break;
 		seen = e;
 		if (met(&e))
 			return EX_OK;
-		if (e.code != 0 && e.code != REPLY_NOT_FOUND)
+		if (e.code != 0 && e.code != REPLY_NOT_FOUND && e.count != RMQ_COUNT_UNKNOWN)
 			return order_refused(s, "find", name, &e);
 		pause = pause * 3 / 2 < MOST_PAUSE ? pause * 3 / 2 : MOST_PAUSE;
 	} while (order_pause(s, pause, deadline));
-	return rmq_failed(s->mq) ? EX_OK : not_met(s, name, &seen);
+	verify_last(s, name, &seen);
+	return rmq_failed(s->mq) || met(&seen) ? EX_OK : not_met(s, name, &seen);
 }
 
 /* Until it was connected once, the session has a limit of its own. */

@@ -124,7 +124,7 @@ static void
 on_ready(struct caller *c)
 {
 	if (!c->link.was_up && c->what->queue != NULL)
-		rmq_look_at_queue(c->mq, c->what->queue);
+		rmq_count_queue(c->mq, c->what->queue);
 	else if (!c->link.was_up)
 		c->stage = READY_TO_SEND;
 	if (!c->link.was_up && c->deadline < 0)
@@ -135,8 +135,16 @@ on_ready(struct caller *c)
 static void
 on_looked(struct caller *c, const struct rmq_event *e)
 {
+	if (e->count == RMQ_COUNT_UNKNOWN && e->code == 0 && c->what->needs_server) {
+		rmq_count_queue(c->mq, c->what->queue);
+		return;
+	}
 	c->stage = READY_TO_SEND;
-	if (e->code == REPLY_NOT_FOUND)
+	if (e->code == RMQ_CODE_UNAVAILABLE)
+		fail(c, EX_UNAVAILABLE, "cannot call %s: %.*s", c->what->name, RMQ_TEXT(e->text));
+	else if (e->count == RMQ_COUNT_UNKNOWN)
+		return;
+	else if (e->code == REPLY_NOT_FOUND)
 		fail(c, EX_NOUSER, "cannot call %s: %.*s", c->what->name, RMQ_TEXT(e->text));
 	else if (e->code == 0 && e->consumers == 0 && c->what->needs_server)
 		fail(c, EX_UNAVAILABLE, "cannot call %s: nobody serves it", c->what->name);

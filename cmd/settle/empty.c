@@ -40,31 +40,20 @@ empty_gave_back(struct empty *e)
 	e->ask_at = rmq_now() + AGAIN_MS;
 }
 
-/* That may take long: then it is said, once. */
-static bool
-wait_for_leader(int64_t last)
+bool
+empty_says(const struct rmq_event *ev, const char *queue, int64_t last)
 {
-	static bool told;
+	static bool warned;
 
-	if (!told && rmq_now() - last >= EMPTY_STALL) {
-		tool_warn("a queue does not say what is left in it: it may have no leader");
-		told = true;
+	if (ev->count == RMQ_COUNT_EXACT)
+		return ev->messages == 0;
+	if (ev->count != RMQ_COUNT_UNKNOWN)
+		return rmq_now() - last >= QUIET_MS;
+	if (!warned && rmq_now() - last >= EMPTY_STALL) {
+		tool_warn("cannot tell whether queue '%s' is empty: %.*s; waiting", queue, RMQ_TEXT(ev->text));
+		warned = true;
 	}
 	return false;
-}
-
-bool
-empty_says(const struct rmq_event *ev, enum empty_voice *voice, int64_t last)
-{
-	if (ev->code == 0 && ev->consumers > 0)
-		*voice = EMPTY_COUNTS;
-	else if (ev->code == 0 && *voice == EMPTY_COUNTS)
-		return wait_for_leader(last);
-	else if (ev->code == 0)
-		*voice = EMPTY_SILENT;		/* we are one: it does not count as a queue does */
-	if (ev->code != 0 || *voice == EMPTY_SILENT)
-		return rmq_now() - last >= QUIET_MS;
-	return ev->messages == 0;
 }
 
 bool

@@ -7,17 +7,16 @@
  * So two rounds in a row must find nothing, and nothing may come between.
  *
  * Streams cannot be asked: what is read stays in them.  There, and where the
- * broker gives no answer, a time without messages decides.  A quorum queue
- * whose leader does not answer has 0 messages and 0 consumers for the broker;
- * that is not believed of a queue that has counted us as one.
+ * broker refuses to count, a time without messages decides.  A queue whose
+ * count is unknown is not empty.
  *
  *	if (rmq_now() >= empty_time(&e, last)) {
- *		rmq_look_at_queue(mq, queue);
+ *		rmq_count_queue(mq, queue);
  *		empty_asked(&e, 1);
  *	}
  *	...
  *	case RMQ_ANSWERED:
- *		if (empty_answered(&e, empty_says(event, &voice, last)))
+ *		if (empty_answered(&e, empty_says(event, queue, last)))
  *			there is nothing left;
  */
 #ifndef EMPTY_H
@@ -26,12 +25,6 @@
 #include <rmq.h>
 
 enum { EMPTY_STALL = 10 * 1000 };	/* ms for a queue that has messages to send one, or to say what it has */
-
-enum empty_voice {
-	EMPTY_UNKNOWN,
-	EMPTY_COUNTS,		/* it says what is left in it, and that it has consumers */
-	EMPTY_SILENT		/* it cannot be asked */
-};
 
 struct empty {
 	size_t		 waiting;	/* for so many answers */
@@ -45,8 +38,8 @@ int64_t	empty_time(const struct empty *, int64_t last);
 void	empty_asked(struct empty *, size_t queues);
 void	empty_found(struct empty *);		/* a message, or a new connection */
 void	empty_gave_back(struct empty *);	/* a message, which its queue may have again only in a moment */
-/* What one answer says: nothing is left in its queue.  The voice is what is known of the queue so far. */
-bool	empty_says(const struct rmq_event *, enum empty_voice *, int64_t last);
+/* True if this answer shows that nothing is left in the queue.  Warns once if its count stays unknown. */
+bool	empty_says(const struct rmq_event *ev, const char *queue, int64_t last);
 bool	empty_answered(struct empty *, bool nothing);	/* true: there is nothing left in any of them */
 
 #endif

@@ -4,7 +4,6 @@
  * queue, but may go back to it: the broker is asked when nothing is.
  */
 #include "loop/limits.h"
-#include "message/consumer.h"
 #include "tool/tool.h"
 #include "worker/worker.h"
 
@@ -27,7 +26,7 @@ worker_ask(struct worker *w, int64_t now)
 	if (when == -1 || now < when)
 		return;
 	QUEUES_FOREACH(q, w)
-		rmq_look_at_queue(w->mq, q->name);
+		rmq_count_queue(w->mq, q->name);
 	empty_asked(&w->empty, w->nqueues);
 }
 
@@ -35,13 +34,13 @@ worker_ask(struct worker *w, int64_t now)
 void
 worker_answered(struct worker *w, const struct rmq_event *e)
 {
-	/* Without an offset, subscribe.c has ruled out streams. */
-	enum empty_voice voice = rmq_table_has(consumer_arguments, STREAM_OFFSET) ? EMPTY_SILENT : EMPTY_COUNTS;
+	const char *queue;
 	bool nothing;
 
 	if (w->empty.waiting == 0)
 		return;
-	nothing = schedule_empty(&w->schedule) && empty_says(e, &voice, w->active);
+	queue = w->queues[w->nqueues - w->empty.waiting].name;
+	nothing = schedule_empty(&w->schedule) && empty_says(e, queue, w->active);
 	if (empty_answered(&w->empty, nothing) && w->consuming && !worker_paused(w))
 		worker_stop(w, EX_OK);
 }

@@ -40,12 +40,32 @@ without_names(struct rmq_bytes text, char said[static REPLY_TEXT])
 	return (struct rmq_bytes){ n, said };
 }
 
+/*
+ * The texts of priv_absent() in rabbit_amqqueue.erl; a missing queue is "no queue ...".  Only their start is reliable,
+ * because a long name pushes the rest out of the reply.
+ */
+bool
+refusal_is_outage(struct rmq_bytes text)
+{
+	static const char *const starts[] = {
+		"NOT_FOUND - home node '",			/* is down or inaccessible */
+		"NOT_FOUND - queue '",				/* is stopped by supervisor; has crashed */
+		"NOT_FOUND - failed to perform operation on ",	/* due to timeout; may be stopping */
+	};
+
+	for (size_t i = 0; i < sizeof starts / sizeof *starts; i++)
+		if (text.len >= strlen(starts[i]) && memcmp(text.data, starts[i], strlen(starts[i])) == 0)
+			return true;
+	return false;
+}
+
 bool
 refusal_passes(int code, struct rmq_bytes text)
 {
 	char said[REPLY_TEXT];
 
+	if (refusal_is_outage(text))
+		return true;
 	text = without_names(text, said);
-	return is_limit(code, text) || is_old_token(code, text) || rmq_bytes_contain(text, "is down or inaccessible") ||
-	    rmq_bytes_contain(text, "replica on the local node");
+	return is_limit(code, text) || is_old_token(code, text) || rmq_bytes_contain(text, "replica on the local node");
 }

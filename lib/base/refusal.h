@@ -7,5 +7,8 @@
 
 /* A refusal that passes by itself: a limit is reached, the node of a queue is down. */
 bool	refusal_passes(int code, struct rmq_bytes text);
+/* The queue exists, but is unavailable for now. */
+bool	refusal_is_outage(struct rmq_bytes text);
+#define REFUSAL_OUTAGE "the queue is unavailable: its node is down or in maintenance"
 
 #endif

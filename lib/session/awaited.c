@@ -50,6 +50,7 @@ awaited_go_on(struct rmq *mq)
 {
 	int64_t deadline;
 
+	mq->delivered_at = mq->connection.last_received;
 	if (mq->nawaited == 0 || mq->state == SESSION_LEAVING)
 		return;
 	deadline = mq->connection.last_received + answer_limit(mq);

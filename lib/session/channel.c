@@ -48,6 +48,7 @@ channel_forget(struct rmq *mq)
 	delivery_reset(mq);
 	held_clear(&mq->held);
 	orders_reset(mq);
+	idle_reset(mq);
 }
 
 void
@@ -57,6 +58,7 @@ channel_open(struct rmq *mq)
 	amqp_confirm_select_t select = { 0 };
 
 	mq->state = SESSION_SETTING_UP;
+	mq->opened_at = rmq_now();
 	mq->publisher.frame_max = mq->connection.frame_max;
 	mq->publisher.holds_large = true;
 	if (awaited_ask(mq, AMQP_CHANNEL_OPEN_METHOD, &open, NULL) &&
@@ -64,16 +66,13 @@ channel_open(struct rmq *mq)
 		topology_run(mq);
 }
 
+/* Not in this turn, so that the caller can react to RMQ_LOST before the subscriptions are sent. */
 static void
 open_later(struct rmq *mq)
 {
 	channel_relapse(mq);
-	if (mq->relapses <= 1) {
-		channel_open(mq);
-		return;
-	}
 	mq->state = SESSION_RESTING;
-	mq->retry_at = rmq_now() + channel_pause(mq, mq->relapses);
+	mq->retry_at = rmq_now() + (mq->relapses > 1 ? channel_pause(mq, mq->relapses) : 0);
 }
 
 static void

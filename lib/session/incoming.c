@@ -26,6 +26,8 @@ on_reply(struct rmq *mq, amqp_method_number_t id, void *method)
 		return;
 	}
 	a = awaited_take(mq, found);
+	if (id == AMQP_CHANNEL_OPEN_OK_METHOD)
+		mq->open_took = rmq_now() - mq->opened_at;
 	if (a.is_order)
 		orders_answered(mq, id, method);
 	if (a.step != NULL)
@@ -46,7 +48,7 @@ on_confirm(struct rmq *mq, uint64_t tag, bool multiple, bool ack)
 	if (!publisher_confirm(&mq->publisher, tag, multiple, ack, session_publish_event, mq, &mq->error))
 		session_failed(mq);
 	else
-		limits_confirmed(mq);
+		limits_outcome(mq, ack);
 }
 
 /*
@@ -169,20 +171,37 @@ is_of_closed_channel(const struct rmq *mq, const struct frame *f)
 	    (opening && id != AMQP_CHANNEL_OPEN_OK_METHOD && id != AMQP_CHANNEL_CLOSE_METHOD);
 }
 
+/* A frame that is not of the session's main channel. */
+static void
+on_other_channel(struct rmq *mq, const struct frame *f)
+{
+	connection_skip(&mq->connection, f->size);
+	if (f->channel == 0) {
+		connection_control(&mq->connection, f);
+	} else if (f->channel == INSPECT_CHANNEL && mq->inspection.channel != INSPECT_CLOSED) {
+		inspect_frame(mq, f);
+		if (mq->state >= SESSION_LEAVING || session_is_down(mq))
+			return;
+		idle_inspected(mq);
+		orders_inspected(mq);
+	} else {
+		connection_down(&mq->connection, RMQ_PROTOCOL, 0, "broken AMQP: a frame on channel %u", f->channel);
+	}
+}
+
 int
 incoming_next(struct rmq *mq, struct rmq_event *ev)
 {
 	struct frame f;
 	int n = connection_peek(&mq->connection, 0, &f);
 
-	if (n == 1 && f.channel == 0) {
-		connection_skip(&mq->connection, f.size);
-		connection_control(&mq->connection, &f);
-		return 0;
-	}
 	if (n != 1)
 		return -1;
-	if (f.channel != CHANNEL || mq->state < SESSION_RESTING || mq->connection.guessing) {
+	if (f.channel != CHANNEL) {
+		on_other_channel(mq, &f);
+		return 0;
+	}
+	if (mq->state < SESSION_RESTING || mq->connection.guessing) {
 		connection_down(&mq->connection, RMQ_PROTOCOL, 0, "broken AMQP: a frame on channel %u", f.channel);
 		return 0;
 	}

@@ -2,6 +2,8 @@
 /* The time that the broker has to confirm, to take records again, to be ready. */
 #include "session/session.h"
 
+enum { STREAK_FRAMES = 3, STREAK_MS = 1000, STREAK_DOUBLINGS = 5 };
+
 /* A publisher of whom all is settled waits for nothing, and no limit of time is for that. */
 bool
 limits_matter(const struct rmq *mq)
@@ -34,6 +36,32 @@ limits_confirmed(struct rmq *mq)
 	mq->blocked_deadline = mq->blocked_told && limits_matter(mq) ?
 	    session_after(mq->config.retry_limit) : SESSION_NEVER;
 	await_confirms(mq);
+}
+
+/*
+ * A channel that has lost sight of a quorum queue's leader can nack for ever, while a new one succeeds; so can a node
+ * that is cut off.  A full queue looks the same, so the intervals grow.  With nothing in flight, reconnecting
+ * duplicates nothing.
+ */
+void
+limits_outcome(struct rmq *mq, bool ack)
+{
+	struct nack_streak *n = &mq->nacks;
+
+	limits_confirmed(mq);
+	if (ack) {
+		*n = (struct nack_streak){ 0 };
+		return;
+	}
+	if (n->frames++ == 0)
+		n->since = rmq_now();
+	if (n->frames < STREAK_FRAMES || rmq_now() - n->since < STREAK_MS << n->reconnects ||
+	    publisher_awaits_confirm(&mq->publisher) || mq->state != SESSION_READY || mq->nconsumers > 0 ||
+	    mq->orders != NULL || mq->config.socket > 0)
+		return;
+	*n = (struct nack_streak){ .frames = 1, .since = rmq_now(), .reconnecting = true,
+	    .reconnects = n->reconnects < STREAK_DOUBLINGS ? n->reconnects + 1 : STREAK_DOUBLINGS };
+	connection_down(&mq->connection, RMQ_UNAVAILABLE, 0, "%s refuses every message", mq->connection.peer);
 }
 
 /* Between two alarms there must be a confirm, else they have the time of one. */

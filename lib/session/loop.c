@@ -227,6 +227,7 @@ next_timer(const struct rmq *mq)
 	if (mq->state == SESSION_WAITING)
 		return t;
 	t = earlier(t, earlier(mq->login.renew_at, linger_deadline(mq)));
+	t = earlier(t, earlier(mq->inspection.deadline, idle_deadline(mq)));
 	if (blocked && !mq->blocked_told)
 		t = earlier(t, mq->blocked_tell_at);
 	if (mq->publisher.wake_at >= 0)

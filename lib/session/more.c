@@ -127,3 +127,13 @@ rmq_prefetch(struct rmq *mq, unsigned consumer, uint16_t n)
 		return;
 	}
 }
+
+void
+rmq_reset_prefetch(struct rmq *mq, unsigned consumer, uint16_t prefetch)
+{
+	struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->kind == STEP_CONSUME && s->consumer == consumer && !s->asked)
+			s->most = s->wanted = s->prefetch = prefetch;
+}

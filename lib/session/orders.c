@@ -4,8 +4,14 @@
  * channel that the broker closes belongs to the first one.
  */
 #include <stdlib.h>
+#include <string.h>
 
+#include "base/refusal.h"
 #include "session/session.h"
+
+#define NO_LEADER "it has no leader, or is too busy to answer"
+
+enum { UNKNOWN_LIMIT_MS = 5000 };	/* of unknown counts, before another host is asked */
 
 struct order {
 	struct order	*next;
@@ -14,6 +20,8 @@ struct order {
 	order_callback	*callback;		/* NULL: the answer is an event */
 	amqp_method_number_t method;
 	struct rmq_buffer frame;		/* with the method, as it is sent */
+	bool		 counts;
+	struct count	 count;
 };
 
 static void
@@ -22,6 +30,7 @@ drop_first(struct rmq *mq)
 	struct order *o = mq->orders;
 
 	mq->orders = o->next;
+	inspect_abandon(mq, &o->count);
 	rmq_buffer_free(&o->frame);
 	free(o);
 }
@@ -57,6 +66,8 @@ orders_run(struct rmq *mq)
 	if (mq->state != SESSION_READY || o == NULL || o->sent)
 		return;
 	o->sent = true;
+	if (o->counts)
+		count_sent(mq, &o->count);
 	if (!awaited_add(mq, o->method, NULL))
 		return;
 	mq->awaited[mq->nawaited - 1].is_order = true;
@@ -67,8 +78,10 @@ orders_run(struct rmq *mq)
 void
 orders_reset(struct rmq *mq)
 {
-	if (mq->orders != NULL)
-		mq->orders->sent = false;
+	if (mq->orders == NULL)
+		return;
+	mq->orders->sent = mq->orders->count.reported = false;
+	inspect_abandon(mq, &mq->orders->count);
 }
 
 const char *
@@ -91,6 +104,57 @@ orders_in_doubt(const struct rmq *mq)
 	}
 }
 
+/* The queue may be unreachable only from this node.  A consumer leaves that to its idle check. */
+static void
+leave_if_unknown(struct rmq *mq, bool unknown)
+{
+	bool has_other_host = mq->config.nuris > 1 || mq->config.uris[0].nhosts > 1;
+	int64_t now = rmq_now();
+
+	if (!unknown)
+		mq->unknown_since = 0;
+	else if (mq->unknown_since == 0)
+		mq->unknown_since = now;
+	else if (now - mq->unknown_since >= UNKNOWN_LIMIT_MS && has_other_host && mq->nconsumers == 0)
+		connection_down(&mq->connection, RMQ_UNAVAILABLE, 0, "%s cannot count the queue", mq->connection.peer);
+}
+
+static bool
+is_verifying(const struct rmq *mq)
+{
+	return mq->orders != NULL && mq->orders->count.reported;
+}
+
+void
+orders_inspected(struct rmq *mq)
+{
+	struct rmq_event ev = { 0 };
+	struct count *c;
+
+	if (!is_verifying(mq))
+		return;
+	c = &mq->orders->count;
+	if ((ev.count = count_decide(mq, c)) == RMQ_COUNT_NONE)
+		return;
+	ev.messages = c->messages;
+	ev.consumers = c->consumers;
+	if (ev.count == RMQ_COUNT_UNKNOWN)
+		ev.text = rmq_bytes(NO_LEADER);
+	if (c->proof != COUNT_AS_REPORTED)
+		leave_if_unknown(mq, ev.count == RMQ_COUNT_UNKNOWN);
+	answer(mq, ev);
+	orders_run(mq);
+}
+
+/* Without a leader, basic.get gets no reply or closes the connection. */
+void
+orders_lost(struct rmq *mq)
+{
+	mq->unknown_since = 0;
+	if (is_verifying(mq))
+		answer(mq, (struct rmq_event){ .count = RMQ_COUNT_UNKNOWN, .text = rmq_bytes(NO_LEADER) });
+}
+
 void
 orders_answered(struct rmq *mq, amqp_method_number_t reply, void *method)
 {
@@ -99,14 +163,15 @@ orders_answered(struct rmq *mq, amqp_method_number_t reply, void *method)
 	const amqp_queue_delete_ok_t *deleted = method;
 	struct rmq_event ev = { 0 };
 
-	if (reply == AMQP_QUEUE_DECLARE_OK_METHOD) {
-		ev.messages = declared->message_count;
-		ev.consumers = declared->consumer_count + browse_counted(mq, declared);
-	} else if (reply == AMQP_QUEUE_PURGE_OK_METHOD) {
-		ev.messages = purged->message_count;
-	} else if (reply == AMQP_QUEUE_DELETE_OK_METHOD) {
-		ev.messages = deleted->message_count;
+	if (mq->orders->counts) {
+		count_reported(mq, &mq->orders->count, declared);
+		orders_inspected(mq);
+		return;
 	}
+	if (reply == AMQP_QUEUE_PURGE_OK_METHOD)
+		ev.messages = purged->message_count;
+	else if (reply == AMQP_QUEUE_DELETE_OK_METHOD)
+		ev.messages = deleted->message_count;
 	answer(mq, ev);
 	orders_run(mq);
 }
@@ -114,50 +179,93 @@ orders_answered(struct rmq *mq, amqp_method_number_t reply, void *method)
 void
 orders_refused(struct rmq *mq, int code)
 {
-	answer(mq, (struct rmq_event){ .code = code, .text = rmq_bytes(mq->refused_text) });
+	struct rmq_event ev = { .code = code, .text = rmq_bytes(mq->refused_text) };
+
+	if (refusal_is_outage(ev.text)) {
+		ev.code = RMQ_CODE_UNAVAILABLE;
+		ev.count = mq->orders->counts ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_NONE;
+		ev.text = rmq_bytes(REFUSAL_OUTAGE);
+	}
+	answer(mq, ev);
 }
 
-static void
-enqueue(struct rmq *mq, const char *name, amqp_method_number_t id, void *method, order_callback *callback)
+/* NULL: the session has ended. */
+static struct order *
+add(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 {
 	struct order *o, **end = &mq->orders;
 
 	if (mq->state >= SESSION_LEAVING || !session_takes_name(mq, name))
-		return;
+		return NULL;
 	if ((o = calloc(1, sizeof *o)) == NULL) {
 		session_no_memory(mq);
-		return;
+		return NULL;
 	}
 	while (*end != NULL)
 		end = &(*end)->next;
 	*end = o;
 	o->method = id;
-	o->callback = callback;
 	o->denied = id == AMQP_QUEUE_DECLARE_METHOD && permission_denies_look(mq, name);
 	if (codec_put_method(&o->frame, CHANNEL, id, method, &mq->error))
-		orders_run(mq);
-	else
-		session_failed(mq);
+		return o;
+	session_failed(mq);
+	return NULL;
 }
 
 static void
 give(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 {
-	enqueue(mq, name, id, method, NULL);
+	if (add(mq, name, id, method) != NULL)
+		orders_run(mq);
+}
+
+static struct order *
+add_look(struct rmq *mq, const char *queue)
+{
+	return add(mq, queue, AMQP_QUEUE_DECLARE_METHOD,
+	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue), .passive = 1 });
 }
 
 void
 orders_find_queue(struct rmq *mq, const char *queue, order_callback *callback)
 {
-	enqueue(mq, queue, AMQP_QUEUE_DECLARE_METHOD,
-	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue), .passive = 1 }, callback);
+	struct order *o = add_look(mq, queue);
+
+	if (o == NULL)
+		return;
+	o->callback = callback;
+	orders_run(mq);
+}
+
+static void
+give_count(struct rmq *mq, const char *queue, enum count_proof proof)
+{
+	struct order *o = add_look(mq, queue);
+
+	if (o == NULL)
+		return;
+	o->counts = true;
+	o->count.proof = proof;
+	strlcpy(o->count.queue, queue, sizeof o->count.queue);
+	orders_run(mq);
 }
 
 void
 rmq_look_at_queue(struct rmq *mq, const char *queue)
 {
-	give(mq, queue, AMQP_QUEUE_DECLARE_METHOD,
-	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue), .passive = 1 });
+	give_count(mq, queue, COUNT_AS_REPORTED);
+}
+
+void
+rmq_count_queue(struct rmq *mq, const char *queue)
+{
+	give_count(mq, queue, COUNT_BLANK_VERIFIED);
+}
+
+void
+rmq_verify_empty(struct rmq *mq, const char *queue)
+{
+	give_count(mq, queue, COUNT_ZERO_VERIFIED);
 }
 
 void

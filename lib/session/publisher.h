@@ -19,7 +19,7 @@
 
 #include "wire/codec.h"
 
-enum { CHANNEL = 1 };		/* the only one of a connection */
+enum { CHANNEL = 1 };		/* for everything but session/inspect.h */
 
 struct record {
 	uint64_t	 head;		/* position in the log */

@@ -179,7 +179,8 @@ static void
 again_in_order(struct rmq *mq)
 {
 	mq->turn--;
-	mq->attempts--;
+	if (mq->attempts > 0)
+		mq->attempts--;
 	mq->state = SESSION_WAITING;
 	mq->retry_at = rmq_now();
 }
@@ -209,7 +210,7 @@ forget_connection(struct rmq *mq, const struct rmq_error *e)
 	publisher_restart(&mq->publisher, mq->state == SESSION_SETTING_UP && is_refusal(e));
 	channel_forget(mq);
 	topology_reset(mq, true);
-	mq->blocked_told = mq->reopened = false;
+	mq->blocked_told = mq->reopened = mq->nacks.reconnecting = false;
 	mq->blocked_deadline = mq->confirm_deadline = SESSION_NEVER;
 }
 
@@ -229,8 +230,10 @@ void
 recovery_down(struct rmq *mq)
 {
 	struct rmq_error e = mq->connection.error;
-	bool was_up = mq->state == SESSION_READY || is_replacing(mq), again = guessed_wrong(mq, &e);
-	bool voids = was_up || mq->delivered;
+	bool was_up = mq->state == SESSION_READY || is_replacing(mq);
+	bool avoidable = inspect_lost(mq, &e) && mq->config.socket == 0, again = avoidable || guessed_wrong(mq, &e);
+	bool harmless = (avoidable && mq->nconsumers == 0) || mq->nacks.reconnecting;
+	bool voids = (was_up && !harmless) || mq->delivered;
 
 	if (mq->state >= SESSION_CLOSED || fail_order_in_doubt(mq, &e))
 		return;
@@ -240,6 +243,8 @@ recovery_down(struct rmq *mq)
 	}
 	mq->one_consumer = mq->one_consumer || strstr(e.text, "consumers per channel") != NULL;
 	suspect_record(mq, &e);
+	if (!avoidable)
+		orders_lost(mq);
 	forget_connection(mq, &e);
 	if (voids)
 		session_lost(mq, e.text, false);
@@ -291,7 +296,7 @@ static void
 stand_still(struct rmq *mq, int64_t ms)
 {
 	int64_t *limits[] = { &mq->deadline, &mq->reply_deadline, &mq->reply_latest, &mq->confirm_deadline,
-	    &mq->blocked_deadline };
+	    &mq->blocked_deadline, &mq->inspection.deadline };
 
 	for (size_t i = 0; i < sizeof limits / sizeof *limits; i++)
 		if (*limits[i] != SESSION_NEVER)
@@ -322,7 +327,10 @@ recovery_timers(struct rmq *mq, bool unread)
 		give_up(mq, "timed out");
 	else if (mq->state < SESSION_CLOSED)
 		reply_timers(mq, now);
-	if (mq->state != SESSION_WAITING && mq->state < SESSION_CLOSED &&
-	    !connection_timers(&mq->connection, now, !publisher_in_record(&mq->publisher)))
+	if (mq->state == SESSION_WAITING || mq->state >= SESSION_CLOSED)
+		return;
+	idle_timer(mq, now, unread);
+	inspect_timer(mq, now);
+	if (session_is_down(mq) || !connection_timers(&mq->connection, now, !publisher_in_record(&mq->publisher)))
 		recovery_down(mq);
 }

@@ -2,6 +2,7 @@
 /* The broker closed the channel: over a message, over what was asked of it, or over its own patience. */
 #include <stdio.h>
 
+#include "base/refusal.h"
 #include "session/session.h"
 #include "wire/handshake.h"
 
@@ -75,7 +76,7 @@ on_refused_step(struct rmq *mq, struct awaited asked, int code, struct rmq_bytes
 {
 	bool setting_up = mq->state == SESSION_SETTING_UP;
 
-	if (asked.is_order && login_may_help(mq, code, text)) {
+	if (asked.is_order && !refusal_is_outage(text) && login_may_help(mq, code, text)) {
 		refused_connection(mq, code, text, "use a queue");
 		return;
 	}

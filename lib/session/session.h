@@ -7,7 +7,9 @@
 #define RMQ_SESSION_H
 
 #include "data/properties.h"
+#include "session/count.h"
 #include "session/held.h"
+#include "session/idle.h"
 #include "session/linger.h"
 #include "session/publisher.h"
 #include "wire/connection.h"
@@ -77,6 +79,7 @@ struct step {
 	unsigned	 serial;		/* of the last of them */
 	unsigned	 consumer;
 	struct browse	 browse;
+	struct queue_check check;
 	uint64_t	 offset;		/* consume: where to go on in a stream, */
 	bool		 has_offset;		/* or else as the arguments say */
 	struct rmq_table *arguments;
@@ -104,6 +107,14 @@ struct login {
 	enum login_state state;
 	int64_t		 end;			/* of the token; SESSION_NEVER: it is none, or not known */
 	int64_t		 renew_at;		/* then the next one is asked for */
+};
+
+/* Nacks without a confirm between them: see limits_outcome(). */
+struct nack_streak {
+	unsigned	 frames;
+	int64_t		 since;
+	unsigned	 reconnects;
+	bool		 reconnecting;		/* the connection was dropped for this, with nothing in doubt */
 };
 
 struct rmq {
@@ -141,6 +152,12 @@ struct rmq {
 	int64_t		 qos_took;		/* ms, at best, on this connection; SESSION_NEVER: not known */
 	char		 named_queue[256];
 	struct order	*orders;		/* the first one is under way */
+	int64_t		 unknown_since;		/* counts on this connection; 0: the last one was known */
+	int64_t		 opened_at, open_took;	/* channel.open: when it was sent, and ms until its reply */
+	int64_t		 delivered_at;		/* when the last frame of a message came */
+	struct inspection inspection;
+	struct nack_streak nacks;
+	struct idle	 idle;
 	struct key_check *key_checks, *key_asked;	/* see session/original_key.c */
 
 	uint16_t	 epoch;			/* of delivery tags: one channel's life */
@@ -205,6 +222,7 @@ struct step *subscription_meant(struct rmq *, struct step *asked, struct rmq_byt
 bool	subscription_leave_out(struct step *, struct rmq_bytes text);
 /* True if this is the expected refusal of a probe; the step is then ready for the real subscription. */
 bool	subscription_probe_refused(struct rmq *mq, struct step *s, struct rmq_bytes text);
+enum queue_type subscription_type(const struct step *s);	/* of its queue, once the broker has accepted it */
 bool	subscription_stands(const struct rmq *);	/* the broker has said so of one on this channel */
 
 /* session/more.c: those that add to the prefetch of the first */
@@ -242,6 +260,8 @@ bool	topology_cancelled(struct rmq *, struct step *);	/* by the broker; false: f
 void	orders_run(struct rmq *);		/* sends the first, if the channel is ready and it is not sent yet */
 void	orders_reset(struct rmq *);		/* the channel is gone */
 void	orders_answered(struct rmq *, amqp_method_number_t reply, void *method);
+void	orders_inspected(struct rmq *mq);	/* after each inspection */
+void	orders_lost(struct rmq *mq);		/* the connection is down */
 void	orders_refused(struct rmq *, int code);	/* refused_text says why */
 const char *orders_in_doubt(const struct rmq *mq);	/* effect of an unanswered destructive order, or NULL */
 void	orders_free(struct rmq *);
@@ -262,6 +282,7 @@ void	delivery_reset(struct rmq *);
 bool	limits_matter(const struct rmq *);	/* there is something to wait for */
 void	limits_accepted(struct rmq *);		/* a record */
 void	limits_confirmed(struct rmq *);		/* progress was made */
+void	limits_outcome(struct rmq *mq, bool ack);	/* a basic.ack or basic.nack was processed */
 void	limits_block(struct rmq *);		/* that has begun or ended */
 
 /* channel.c: is opened, ready, replaced by another one, after a pause if that does not help */

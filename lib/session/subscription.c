@@ -115,6 +115,15 @@ subscription_probe_refused(struct rmq *mq, struct step *s, struct rmq_bytes text
 	return true;
 }
 
+/* Only a stream accepts an offset, be it that of a probe. */
+enum queue_type
+subscription_type(const struct step *s)
+{
+	if (s->probing || s->has_offset || rmq_table_has(s->arguments, STEP_OFFSET))
+		return QUEUE_STREAM;
+	return s->browse.type == RMQ_QUEUE_QUORUM ? QUEUE_QUORUM : s->check.type;
+}
+
 bool
 subscription_stands(const struct rmq *mq)
 {

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/refusal.h"
 #include "data/delivery_limit.h"
 #include "session/session.h"
 
@@ -350,6 +351,8 @@ bool
 topology_refused(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 {
 	s = subscription_meant(mq, s, text);
+	if (refusal_is_outage(text))
+		return ask_again(mq, s, RMQ_UNAVAILABLE, code, rmq_bytes(REFUSAL_OUTAGE));
 	if (login_may_help(mq, code, text))
 		return ask_again(mq, s, RMQ_UNAVAILABLE, code, text);
 	if (permission_skip_optional(s, code))

@@ -156,7 +156,7 @@ answer(const struct connection *c, const amqp_connection_tune_t *tune)
 {
 	const struct rmq_uri *u = c->uri;
 	amqp_connection_tune_ok_t ok = {
-		.channel_max = (uint16_t)agree(tune->channel_max, u->channel_max > 0 ? (uint32_t)u->channel_max : 1),
+		.channel_max = (uint16_t)agree(tune->channel_max, u->channel_max > 0 ? (uint32_t)u->channel_max : 2),
 		.frame_max = agree(tune->frame_max, u->frame_max > 0 ? (uint32_t)u->frame_max : FRAME_MAX_OURS),
 		.heartbeat = (uint16_t)agree(tune->heartbeat, (uint32_t)wanted_heartbeat(c)),
 	};

@@ -27,8 +27,8 @@ teardown() { end_spawned; }
 	await_depth 30 0 receive
 	"${broker:?}" ctl eval "sys:suspend('${VHOST}_busy')."
 	touch suspended
-	await_log 'a queue does not say what is left in it' receive.err 60
-	await_log 'a queue does not say what is left in it' worker.err 60
+	await_log "cannot tell whether queue 'busy' is empty" receive.err 60
+	await_log "cannot tell whether queue 'busy' is empty" worker.err 60
 	"$broker" ctl eval "sys:resume('${VHOST}_busy')."
 	for pid in "${pids[@]}"; do
 		wait "$pid"

@@ -184,7 +184,7 @@ setup() {
 @test "what a queue's type cannot do is one line, and 78" {
 	queue declare --queue-type=quorum "$q"
 	run -78 queue delete --if-unused "$q"
-	[ "$output" = "queue delete: cannot delete queue '$q': a quorum queue cannot be asked for --if-empty or --if-unused" ]
+	[ "$output" = "queue delete: cannot delete queue '$q': quorum queues support neither --if-empty nor --if-unused" ]
 	queue declare --queue-type=stream "$q-s"
 	seq 3 | send -q "$q-s" -l
 	await 10 eval '[ "$(queue stat "$q-s")" = "$q-s 3 0" ]'
@@ -304,10 +304,14 @@ while True:
 	queue declare "$q"
 	send -q "$q" one
 	run -1 queue wait --empty --timeout 1 "$q"
-	[ "$output" = "queue wait: cannot wait longer than 1 s for queue '$q': it has 1 ready messages and 0 consumers" ]
+	[ "$output" = "queue wait: timed out after 1 s: queue '$q' still has 1 message" ]
 	run -1 queue wait --messages 2 --timeout 1 "$q"
+	[ "$output" = "queue wait: timed out after 1 s: queue '$q' has 1 of 2 messages" ]
+	queue purge "$q"
+	run -1 queue wait --consumers 1 --timeout 1 "$q"
+	[ "$output" = "queue wait: timed out after 1 s: queue '$q' has 0 of 1 consumer" ]
 	run -1 queue wait --ready --timeout 1 no-such-queue
-	[[ $output == *": it is not there" ]]
+	[ "$output" = "queue wait: timed out after 1 s: queue 'no-such-queue' does not exist" ]
 }
 
 @test "wait does not try wrong credentials again" {

@@ -120,7 +120,7 @@ test_right(void **state)
 
 	(void)state;
 	begin(&p, &usual, false);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	assert_false(rmq_hint(p.mq, &heard));
 	peer_start(&p, "AMQPLAIN PLAIN");
 	peer_tune(&p, 2047, 131072, 60);
@@ -136,14 +136,14 @@ static void
 test_still_right(void **state)
 {
 	static const struct { uint16_t channel_max; uint32_t frame_max; uint16_t heartbeat; } now[] = {
-		{ 2047, 262144, 60 }, { 0, 0, 0 }, { 1, 131072, 60 }, { 2047, 131072, 1 }, { 65535, 131072, 600 },
+		{ 2047, 262144, 60 }, { 0, 0, 0 }, { 2, 131072, 60 }, { 2047, 131072, 1 }, { 65535, 131072, 600 },
 	};
 	struct peer p;
 
 	(void)state;
 	for (size_t i = 0; i < sizeof now / sizeof *now; i++) {
 		begin(&p, &usual, false);
-		expect_flight(&p, 1, 131072, 30);
+		expect_flight(&p, 2, 131072, 30);
 		peer_start(&p, "PLAIN");
 		peer_tune(&p, now[i].channel_max, now[i].frame_max, now[i].heartbeat);
 		accept_flight(&p);
@@ -161,7 +161,7 @@ test_late(void **state)
 
 	(void)state;
 	begin(&p, &usual, true);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_wait(&p, 9000);
 	peer_expect_nothing(&p);
 	p.chunk = 1;
@@ -180,7 +180,7 @@ test_too_late(void **state)
 
 	(void)state;
 	begin(&p, &usual, true);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_wait(&p, 10001);
 	peer_failed(&p, RMQ_UNAVAILABLE, "no answer from 127.0.0.1");
 	assert_int_equal(rmq_counts(p.mq).in_doubt, 1);
@@ -200,7 +200,7 @@ test_silent(void **state)
 	rmq_declare_queue(p.mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_MAKE });
 	peer_publish(&p, "k", rmq_bytes("body"), 7);
 	peer_accept(&p);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_wait(&p, 10001);
 	peer_turn(&p);
 	assert_int_equal(p.mq->state, SESSION_WAITING);
@@ -215,7 +215,7 @@ test_smaller_frames(void **state)
 
 	(void)state;
 	begin(&p, &usual, true);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_start(&p, "PLAIN");
 	peer_tune(&p, 2047, 65536, 60);
 	expect_retreat(&p);
@@ -232,7 +232,7 @@ test_smaller_frames_on_given_socket(void **state)
 
 	(void)state;
 	begin(&p, &usual, false);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_start(&p, "PLAIN");
 	peer_tune(&p, 2047, 65536, 60);
 	peer_failed(&p, RMQ_UNAVAILABLE, "the broker has other limits than before");
@@ -280,7 +280,7 @@ test_strangers(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof strangers / sizeof *strangers; i++) {
 		begin(&p, &usual, true);
-		expect_flight(&p, 1, 131072, 30);
+		expect_flight(&p, 2, 131072, 30);
 		peer_raw(&p, strangers[i].bytes, strangers[i].len);
 		if (strangers[i].len == 0)
 			peer_hang_up(&p);
@@ -297,7 +297,7 @@ test_closed_after_start(void **state)
 
 	(void)state;
 	begin(&p, &usual, true);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_start(&p, "PLAIN");
 	peer_hang_up(&p);
 	expect_order(&p);
@@ -311,7 +311,7 @@ test_shut_down_in_between(void **state)
 
 	(void)state;
 	begin(&p, &usual, true);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_start(&p, "PLAIN");
 	peer_close_connection(&p, 320, "CONNECTION_FORCED");
 	expect_order(&p);
@@ -326,7 +326,7 @@ test_once(void **state)
 
 	(void)state;
 	begin(&p, &usual, true);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_start(&p, "PLAIN");
 	peer_tune(&p, 2047, 131072, 60);
 	accept_flight(&p);
@@ -346,7 +346,7 @@ test_refused(void **state)
 
 	(void)state;
 	begin(&p, &usual, true);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_start(&p, "PLAIN");
 	peer_close_connection(&p, 403, "ACCESS_REFUSED");
 	peer_failed(&p, RMQ_DENIED, "cannot log in to 127.0.0.1");
@@ -354,7 +354,7 @@ test_refused(void **state)
 	peer_close(&p);
 
 	begin(&p, &usual, true);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_start(&p, "PLAIN");
 	peer_tune(&p, 2047, 131072, 60);
 	peer_close_connection(&p, 530, "NOT_ALLOWED");
@@ -363,7 +363,7 @@ test_refused(void **state)
 	peer_close(&p);
 
 	begin(&p, &usual, true);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_start(&p, "EXTERNAL");
 	peer_failed(&p, RMQ_DENIED, "does not offer PLAIN");
 	assert_int_equal(rmq_counts(p.mq).in_doubt, 0);
@@ -382,7 +382,7 @@ test_missing_queue(void **state)
 	peer_open(&p, &eager);
 	rmq_declare_queue(p.mq, &(struct rmq_queue){ .name = "q" });
 	peer_publish(&p, "k", rmq_bytes("body"), 7);
-	expect_flight(&p, 1, 131072, 30);
+	expect_flight(&p, 2, 131072, 30);
 	peer_start(&p, "PLAIN");
 	peer_tune(&p, 2047, 131072, 60);
 	peer_ok(&p, AMQP_CONNECTION_OPEN_OK_METHOD);

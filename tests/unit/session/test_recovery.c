@@ -605,6 +605,11 @@ static const struct {
 	    "PRECONDITION_FAILED - stream queue 'q' does not have a running replica on the local node" },
 	{ 404, RMQ_UNAVAILABLE, 0,
 	    "NOT_FOUND - home node 'r' of durable queue 'q' in vhost '/' is down or inaccessible" },
+	{ 404, RMQ_UNAVAILABLE, 0, "NOT_FOUND - queue 'q' in vhost '/' process is stopped by supervisor" },
+	{ 404, RMQ_UNAVAILABLE, 0, "NOT_FOUND - queue 'q' in vhost '/' has crashed and failed to restart" },
+	{ 404, RMQ_UNAVAILABLE, 0, "NOT_FOUND - failed to perform operation on queue 'q' in vhost '/' due to timeout" },
+	{ 404, RMQ_UNAVAILABLE, 0, "NOT_FOUND - queue 'a name so long that the reason is cut off..." },
+	{ 404, RMQ_NO_DESTINATION, 1, "NOT_FOUND - no queue 'process is stopped by supervisor' in vhost '/'" },
 	{ 406, RMQ_UNAVAILABLE, 0,
 	    "PRECONDITION_FAILED - cannot declare queue 'q': queue limit in vhost '/' (1) is reached" },
 };
@@ -707,7 +712,6 @@ test_hung_up(void **state)
 	peer_close(&p);
 }
 
-/* Another connection may bring more, where there can be one. */
 static void
 test_order_whose_queue_is_down(void **state)
 {
@@ -720,7 +724,7 @@ test_order_whose_queue_is_down(void **state)
 	peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
 	peer_refuse_step(&p, 404, "NOT_FOUND - home node 'r' of durable queue 'q' in vhost '/' is down or inaccessible",
 	    AMQP_QUEUE_DECLARE_METHOD);
-	peer_failed(&p, RMQ_UNAVAILABLE, "cannot use a queue: NOT_FOUND - home node 'r'");
+	assert_int_equal(peer_event(&p, RMQ_ANSWERED)->code, RMQ_CODE_UNAVAILABLE);
 	peer_close(&p);
 }
 

@@ -186,7 +186,7 @@ test_frame_max(void **state)
 		} else {
 			ok = peer_expect(&p, AMQP_CONNECTION_TUNE_OK_METHOD);
 			assert_int_equal(ok->frame_max, cases[i].agreed);
-			assert_int_equal(ok->channel_max, 1);
+			assert_int_equal(ok->channel_max, 2);
 			assert_int_equal(ok->heartbeat, 30);
 		}
 		peer_close(&p);

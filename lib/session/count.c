@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: MIT */
+/* See count.h. */
+#include <stdio.h>
+#include <string.h>
+
+#include "session/session.h"
+
+enum {
+	SLOW_MS = 125,			/* half of the broker's timeout, beyond the round trip */
+	LIMIT_MS = 5000,		/* for an inspection, so that a one-shot has time for another host */
+	CONSUMER_LIMIT_MS = 15000	/* a consumer has more to lose by reconnecting */
+};
+
+void
+count_sent(struct rmq *mq, struct count *c)
+{
+	struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->kind == STEP_CONSUME && s->asked && !s->skipped && !mq->stopping &&
+		    strcmp(subscription_queue(mq, s), c->queue) == 0)
+			break;
+	c->consumer = s;
+	c->sent_at = rmq_now();
+	c->reported = false;
+	c->asked = INSPECT_NONE;
+}
+
+void
+count_reported(struct rmq *mq, struct count *c, const amqp_queue_declare_ok_t *ok)
+{
+	c->reported = true;
+	c->slow = rmq_now() - c->sent_at >= mq->open_took + SLOW_MS;
+	c->messages = ok->message_count;
+	c->consumers = ok->consumer_count + browse_counted(mq, ok);
+	/* The broker strips line breaks from the name in a declaration, but not in other methods. */
+	snprintf(c->queue, sizeof c->queue, "%.*s", RMQ_TEXT(bytes_from_amqp(ok->queue)));
+	c->type = c->consumer != NULL ? subscription_type(c->consumer) : QUEUE_UNPROBED;
+	if (c->type == QUEUE_UNPROBED && !inspect_possible(mq))
+		c->type = QUEUE_HIDDEN;
+	if (c->consumer != NULL && c->consumers > 0)
+		c->consumer->check.counted = true;
+}
+
+static enum rmq_count
+ask(struct rmq *mq, struct count *c, enum inspect_request request)
+{
+	if (!inspect_busy(mq)) {
+		inspect_queue(mq, c, request, c->queue, mq->nconsumers > 0 ? CONSUMER_LIMIT_MS : LIMIT_MS);
+		c->asked = request;
+	}
+	return RMQ_COUNT_NONE;
+}
+
+/* The report has left out this session's consumer. */
+static enum rmq_count
+decide_subscribed(struct rmq *mq, struct count *c)
+{
+	bool blank = c->messages == 0;
+
+	if (c->consumer->check.counted)
+		return blank ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_EXACT;
+	switch (c->type) {
+	case QUEUE_UNPROBED:
+		return blank && c->slow ? RMQ_COUNT_UNKNOWN : ask(mq, c, INSPECT_TYPE);
+	case QUEUE_STREAM:
+		return RMQ_COUNT_STREAM;
+	case QUEUE_HIDDEN:
+		return blank && c->slow ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_STREAM;
+	default:
+		return blank ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_EXACT;
+	}
+}
+
+/*
+ * basic.get requeues a message that has just arrived, so it is avoided where that is likely: after a timeout, and on a
+ * classic queue with consumers.  Without a leader it closes the connection, which would requeue all deliveries.  The
+ * type is probed only where it matters, as the broker logs each probe as an error.
+ */
+static enum rmq_count
+decide_zero(struct rmq *mq, struct count *c)
+{
+	if (c->consumers == 0 && c->slow)
+		return RMQ_COUNT_UNKNOWN;
+	if (c->type == QUEUE_STREAM)
+		return RMQ_COUNT_STREAM;
+	if (c->type == QUEUE_CLASSIC || c->type == QUEUE_HIDDEN)
+		return RMQ_COUNT_EXACT;
+	if (c->type == QUEUE_UNPROBED && (c->consumers > 0 || mq->inspection.met_stream))
+		return ask(mq, c, INSPECT_TYPE);
+	return mq->held.count > 0 ? RMQ_COUNT_UNKNOWN : ask(mq, c, INSPECT_GET);
+}
+
+/* The leader itself refuses basic.get if the queue has a single active consumer.  After a 403 the report must do. */
+static enum rmq_count
+decide_inspected(struct count *c, const struct inspect_result *r)
+{
+	enum inspect_request asked = c->asked;
+
+	c->asked = INSPECT_NONE;
+	if (r->code == AMQP_NOT_FOUND)
+		return RMQ_COUNT_UNKNOWN;
+	if (asked == INSPECT_GET) {
+		c->messages = r->messages;
+		return RMQ_COUNT_EXACT;
+	}
+	c->type = r->type;
+	if (c->consumer != NULL)
+		c->consumer->check.type = r->type;
+	return RMQ_COUNT_NONE;
+}
+
+enum rmq_count
+count_decide(struct rmq *mq, struct count *c)
+{
+	const struct inspect_result *r;
+	enum rmq_count count;
+
+	if (c->asked != INSPECT_NONE) {
+		if ((r = inspect_take(mq, c)) == NULL)
+			return RMQ_COUNT_NONE;
+		if ((count = decide_inspected(c, r)) != RMQ_COUNT_NONE)
+			return count;
+	}
+	if (c->proof == COUNT_AS_REPORTED)
+		return c->messages > 0 || c->consumers > 0 ? RMQ_COUNT_EXACT : RMQ_COUNT_UNKNOWN;
+	if (c->consumer != NULL)
+		return c->consumers > 0 ? RMQ_COUNT_EXACT : decide_subscribed(mq, c);
+	if (c->messages > 0 || (c->consumers > 0 && c->proof != COUNT_ZERO_VERIFIED))
+		return RMQ_COUNT_EXACT;
+	return decide_zero(mq, c);
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * count - decides whether the numbers in queue.declare-ok can be believed
+ *
+ * For a quorum queue whose leader is down, or takes over 250 ms, RabbitMQ reports 0 messages and 0 consumers (stat/2
+ * in rabbit_quorum_queue.erl).  An empty, unused queue and an empty stream look the same.
+ *
+ * If this session consumes from the queue, a leader would have counted that consumer, so only the queue's type is in
+ * question.  Otherwise basic.get decides, because a quorum queue answers it only after a majority has committed it.
+ */
+#ifndef RMQ_COUNT_H
+#define RMQ_COUNT_H
+
+#include "session/inspect.h"
+
+enum count_proof {
+	COUNT_AS_REPORTED,	/* rmq_look_at_queue() */
+	COUNT_BLANK_VERIFIED,	/* rmq_count_queue() */
+	COUNT_ZERO_VERIFIED	/* rmq_verify_empty() */
+};
+
+struct count {
+	enum count_proof proof;
+	char		 queue[256];
+	struct step	*consumer;		/* this session's subscription to the queue, or NULL */
+	int64_t		 sent_at;
+	bool		 reported;		/* declare-ok has arrived */
+	bool		 slow;			/* late enough to be the broker's timeout */
+	enum inspect_request asked;
+	enum queue_type	 type;
+	uint32_t	 messages, consumers;
+};
+
+void	count_sent(struct rmq *mq, struct count *c);
+void	count_reported(struct rmq *mq, struct count *c, const amqp_queue_declare_ok_t *ok);
+/* After count_reported() and after each inspection.  RMQ_COUNT_NONE: not decided yet. */
+enum rmq_count count_decide(struct rmq *mq, struct count *c);
+
+#endif

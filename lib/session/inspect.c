@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: MIT */
+/* See inspect.h. */
+#include <string.h>
+
+#include "session/session.h"
+
+bool
+inspect_possible(const struct rmq *mq)
+{
+	return mq->connection.channel_max >= INSPECT_CHANNEL && !mq->inspection.channel_refused;
+}
+
+bool
+inspect_busy(const struct rmq *mq)
+{
+	return mq->inspection.request != INSPECT_NONE || mq->inspection.owner != NULL;
+}
+
+static void
+put(struct rmq *mq, amqp_method_number_t id, void *method)
+{
+	connection_put(&mq->connection, INSPECT_CHANNEL, id, method);
+}
+
+static void
+begin(struct rmq *mq, const void *owner, enum inspect_request request, const char *queue, int64_t limit_ms)
+{
+	struct inspection *i = &mq->inspection;
+
+	if (i->channel == INSPECT_CLOSED) {
+		put(mq, AMQP_CHANNEL_OPEN_METHOD, &(amqp_channel_open_t){ 0 });
+		i->channel = INSPECT_OPENING;
+	}
+	i->request = request;
+	i->owner = owner;
+	i->deadline = rmq_now() + limit_ms;
+	strlcpy(i->queue, queue, sizeof i->queue);
+}
+
+/*
+ * AMQP has no method that returns the queue type.  RabbitMQ refuses this subscription for every type, and names the
+ * type: a stream lacks a prefetch, and other queues know no offset.
+ */
+static void
+probe_type(struct rmq *mq, amqp_bytes_t queue)
+{
+	amqp_table_entry_t offset = {
+		text_to_amqp(STEP_OFFSET), { .kind = AMQP_FIELD_KIND_UTF8, .value.bytes = text_to_amqp("next") }
+	};
+
+	put(mq, AMQP_BASIC_CONSUME_METHOD, &(amqp_basic_consume_t){ .queue = queue, .arguments = { 1, &offset } });
+}
+
+void
+inspect_queue(struct rmq *mq, const void *owner, enum inspect_request request, const char *queue, int64_t limit_ms)
+{
+	amqp_bytes_t name = text_to_amqp(queue);
+
+	begin(mq, owner, request, queue, limit_ms);
+	if (request == INSPECT_TYPE)
+		probe_type(mq, name);
+	else if (request == INSPECT_GET)
+		put(mq, AMQP_BASIC_GET_METHOD, &(amqp_basic_get_t){ .queue = name });
+	else
+		put(mq, AMQP_QUEUE_DECLARE_METHOD, &(amqp_queue_declare_t){ .queue = name, .passive = 1 });
+}
+
+void
+inspect_binding(struct rmq *mq, const void *owner, const struct step *binding, int64_t limit_ms)
+{
+	begin(mq, owner, INSPECT_BIND, mq->named_queue, limit_ms);
+	put(mq, AMQP_QUEUE_BIND_METHOD, &(amqp_queue_bind_t){
+	    .queue = text_to_amqp(mq->named_queue), .exchange = text_to_amqp(binding->exchange),
+	    .routing_key = text_to_amqp(binding->routing_key), .arguments = *table_amqp(binding->arguments) });
+}
+
+const struct inspect_result *
+inspect_take(struct rmq *mq, const void *owner)
+{
+	struct inspection *i = &mq->inspection;
+
+	if (i->owner != owner || i->request != INSPECT_NONE)
+		return NULL;
+	i->owner = NULL;
+	return &i->result;
+}
+
+void
+inspect_abandon(struct rmq *mq, const void *owner)
+{
+	if (mq->inspection.owner == owner)
+		mq->inspection.owner = NULL;
+}
+
+static void
+finish(struct inspection *i, struct inspect_result result)
+{
+	i->request = INSPECT_NONE;
+	i->deadline = SESSION_NEVER;
+	i->result = result;
+}
+
+static bool
+ends_with(struct rmq_bytes text, const char *end)
+{
+	size_t len = strlen(end);
+
+	return text.len >= len && memcmp((const char *)text.data + text.len - len, end, len) == 0;
+}
+
+static enum queue_type
+refused_type(int code, struct rmq_bytes text)
+{
+	if (code == AMQP_NOT_FOUND)
+		return QUEUE_UNPROBED;
+	if (code != AMQP_PRECONDITION_FAILED)
+		return QUEUE_HIDDEN;
+	if (!rmq_bytes_contain(text, "invalid arg '" STEP_OFFSET "'"))
+		return QUEUE_STREAM;
+	if (ends_with(text, "rabbit_quorum_queue"))
+		return QUEUE_QUORUM;
+	return ends_with(text, "rabbit_classic_queue") ? QUEUE_CLASSIC : QUEUE_NO_STREAM;
+}
+
+static void
+on_close(struct rmq *mq, const amqp_channel_close_t *close)
+{
+	struct inspection *i = &mq->inspection;
+	int code = close->reply_code != 0 ? close->reply_code : AMQP_CHANNEL_ERROR;
+
+	put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &(amqp_channel_close_ok_t){ 0 });
+	i->channel = INSPECT_CLOSED;
+	if (i->request != INSPECT_NONE)
+		finish(i, (struct inspect_result){
+		    .code = code, .type = refused_type(code, bytes_from_amqp(close->reply_text)) });
+}
+
+/* A message has arrived since the queue was counted.  Its content frames are skipped. */
+static void
+on_get_ok(struct rmq *mq, const amqp_basic_get_ok_t *ok)
+{
+	put(mq, AMQP_BASIC_NACK_METHOD, &(amqp_basic_nack_t){ .delivery_tag = ok->delivery_tag, .requeue = 1 });
+	finish(&mq->inspection, (struct inspect_result){
+	    .messages = ok->message_count < UINT32_MAX ? ok->message_count + 1 : UINT32_MAX });
+}
+
+/* A broker that ignores the offset has accepted the probe.  Only a new connection gets rid of that consumer. */
+static void
+on_consume_ok(struct rmq *mq)
+{
+	mq->inspection.channel_refused = true;
+	connection_down(&mq->connection, RMQ_UNAVAILABLE, 0, "the broker does not report the type of queue '%s'",
+	    mq->inspection.queue);
+}
+
+static void
+on_method(struct rmq *mq, amqp_method_number_t id, void *method)
+{
+	struct inspection *i = &mq->inspection;
+	const amqp_queue_declare_ok_t *declared = method;
+
+	if (id == AMQP_CHANNEL_CLOSE_METHOD)
+		on_close(mq, method);
+	else if (id == AMQP_CHANNEL_OPEN_OK_METHOD && i->channel == INSPECT_OPENING)
+		i->channel = INSPECT_OPEN;
+	else if (id == AMQP_BASIC_GET_OK_METHOD && i->request == INSPECT_GET)
+		on_get_ok(mq, method);
+	else if (id == AMQP_BASIC_CONSUME_OK_METHOD && i->request == INSPECT_TYPE)
+		on_consume_ok(mq);
+	else if (id == AMQP_QUEUE_DECLARE_OK_METHOD && i->request == INSPECT_DECLARE)
+		finish(i, (struct inspect_result){
+		    .messages = declared->message_count, .consumers = declared->consumer_count });
+	else if ((id == AMQP_BASIC_GET_EMPTY_METHOD && i->request == INSPECT_GET) ||
+	    (id == AMQP_QUEUE_BIND_OK_METHOD && i->request == INSPECT_BIND))
+		finish(i, (struct inspect_result){ 0 });
+	else
+		session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: unexpected method %u.%u", id >> 16, id & 0xffff);
+}
+
+void
+inspect_frame(struct rmq *mq, const struct frame *f)
+{
+	void *method;
+
+	if (f->type != FRAME_METHOD || mq->state == SESSION_LEAVING)
+		return;
+	recycle_amqp_pool(&mq->pool);
+	if (codec_get_method(f->payload, &mq->pool, &method, &mq->error))
+		on_method(mq, codec_method_id(f->payload), method);
+	else
+		session_failed(mq);
+}
+
+/* A broker with an alarm reads no requests, and on a slow link the reply comes behind the deliveries. */
+void
+inspect_timer(struct rmq *mq, int64_t now)
+{
+	enum { EXTENSION_MS = 5000 };
+	struct inspection *i = &mq->inspection;
+
+	if (now < i->deadline)
+		return;
+	if (session_blocked(mq) || mq->state == SESSION_LEAVING || now < mq->delivered_at + EXTENSION_MS)
+		i->deadline = now + EXTENSION_MS;
+	else
+		connection_down(&mq->connection, RMQ_UNAVAILABLE, 0,
+		    "queue '%s' does not respond through %s, which may be cut off from its cluster", i->queue,
+		    mq->connection.peer);
+}
+
+bool
+inspect_lost(struct rmq *mq, const struct rmq_error *e)
+{
+	struct inspection *i = &mq->inspection;
+	bool limit = i->channel == INSPECT_OPENING && e->code == AMQP_NOT_ALLOWED;
+	bool stream = i->request == INSPECT_GET && e->code == AMQP_NOT_IMPLEMENTED && !i->met_stream;
+
+	*i = (struct inspection){
+		.deadline = SESSION_NEVER, .channel_refused = i->channel_refused || limit,
+		.met_stream = i->met_stream || stream,
+	};
+	return limit || stream;
+}

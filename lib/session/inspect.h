@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * inspect - one request at a time about a queue, on a second channel
+ *
+ * Some of these requests are meant to be refused, and others can block for as long as a queue has no leader.  On a
+ * channel of their own, neither affects deliveries or confirms.  The channel is opened on demand.
+ */
+#ifndef RMQ_INSPECT_H
+#define RMQ_INSPECT_H
+
+#include "wire/codec.h"
+
+struct step;
+
+enum { INSPECT_CHANNEL = 2 };
+
+enum queue_type {
+	QUEUE_UNPROBED,
+	QUEUE_CLASSIC,
+	QUEUE_QUORUM,
+	QUEUE_STREAM,
+	QUEUE_NO_STREAM,	/* classic or quorum: a long name has pushed the type out of the reply */
+	QUEUE_HIDDEN		/* the user lacks the read permission, or the broker allows no second channel */
+};
+
+enum inspect_request { INSPECT_NONE, INSPECT_TYPE, INSPECT_GET, INSPECT_DECLARE, INSPECT_BIND };
+
+struct inspect_result {
+	int		 code;			/* of a refusal, or 0 */
+	enum queue_type	 type;			/* INSPECT_TYPE; QUEUE_UNPROBED if the queue is absent */
+	uint32_t	 messages, consumers;
+};
+
+struct inspection {
+	enum { INSPECT_CLOSED, INSPECT_OPENING, INSPECT_OPEN } channel;
+	enum inspect_request request;		/* in flight */
+	const void	*owner;			/* of the request or its result; NULL: nobody waits for it */
+	int64_t		 deadline;		/* for the reply */
+	struct inspect_result result;
+	char		 queue[256];
+	bool		 channel_refused;	/* the broker limits the number of channels */
+	bool		 met_stream;		/* basic.get on a stream has closed a connection */
+};
+
+bool	inspect_possible(const struct rmq *mq);
+bool	inspect_busy(const struct rmq *mq);
+/* Requires !inspect_busy().  Without a reply within limit_ms, the connection is dropped. */
+void	inspect_queue(struct rmq *mq, const void *owner, enum inspect_request request, const char *queue,
+	    int64_t limit_ms);
+void	inspect_binding(struct rmq *mq, const void *owner, const struct step *binding, int64_t limit_ms);
+/* Hands out the result of this owner's request once; NULL if it has not arrived. */
+const struct inspect_result *inspect_take(struct rmq *mq, const void *owner);
+void	inspect_abandon(struct rmq *mq, const void *owner);
+
+void	inspect_frame(struct rmq *mq, const struct frame *f);
+void	inspect_timer(struct rmq *mq, int64_t now);
+/* The connection is down.  True if our own request caused that, and is avoided on the next connection. */
+bool	inspect_lost(struct rmq *mq, const struct rmq_error *e);
+
+#endif
