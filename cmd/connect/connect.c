@@ -342,10 +342,16 @@ before_poll(struct rmq *const *sessions, size_t nsessions, int *fd)
 	return loop_earlier(reach_time(), renewal_time());
 }
 
+static void
+after_io(const struct rmq *first_session)
+{
+	reach_look(first_session, connect_verbose);
+}
+
 struct rmq *
 connect_open(const struct rmq_config *config)
 {
-	static const struct loop_hooks hooks = { .before_poll = before_poll, .after_io = reach_look };
+	static const struct loop_hooks hooks = { .before_poll = before_poll, .after_io = after_io };
 	struct rmq *mq = rmq_open(config);
 
 	if (mq == NULL)

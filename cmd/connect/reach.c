@@ -2,7 +2,6 @@
 /* See reach.h. */
 #include <unistd.h>
 
-#include "connect/connect.h"
 #include "connect/reach.h"
 #include "tool/tool.h"
 
@@ -27,30 +26,30 @@ reach_time(void)
 
 /* A broker that has told its version is there, however long the rest takes. */
 static void
-look_for_answer(const struct rmq *mq)
+look_for_answer(const struct rmq *mq, bool verbose)
 {
 	bool answered = *rmq_server_version(mq) != '\0' || rmq_failed(mq);
 
 	if (!answered && rmq_now() < late_at)
 		return;
 	late_at = -1;
-	if (!answered && (always_warn || connect_verbose || isatty(STDERR_FILENO)))
+	if (!answered && (always_warn || verbose || isatty(STDERR_FILENO)))
 		tool_warn("%s; still trying (-u or AMQP_URL says where, --wait how long)", rmq_trouble(mq));
 }
 
 void
-reach_look(const struct rmq *mq)
+reach_look(const struct rmq *mq, bool verbose)
 {
 	struct rmq_hint to;
 
 	if (late_at >= 0)
-		look_for_answer(mq);
+		look_for_answer(mq, verbose);
 	if (reached)
 		return;
 	(void)rmq_hint(mq, &to);
 	if (to.host == NULL)
 		return;
 	reached = true;
-	if (connect_verbose)
+	if (verbose)
 		tool_warn("connected to %s port %u, RabbitMQ %s", to.host->name, to.host->port, rmq_server_version(mq));
 }

@@ -7,7 +7,7 @@
 
 /* For the loop: when to look although nothing happens (negative: never), and to look at the program's first session. */
 int64_t	reach_time(void);
-void	reach_look(const struct rmq *);
+void	reach_look(const struct rmq *mq, bool verbose);
 void	reach_always_warn(void);	/* of a late connection, also without a terminal */
 
 #endif

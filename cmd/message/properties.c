@@ -10,6 +10,7 @@
 #include "message/properties.h"
 #include "message/trace.h"
 #include "tool/date.h"
+#include "tool/ttl.h"
 
 enum { SHORT = 255, PERSISTENT = 2 };	/* bytes that most properties can have; a delivery mode */
 
@@ -120,7 +121,7 @@ set_expiration(const struct opt *o, char *arg)
 {
 	int64_t ms = 0;
 	const struct opt it = { .to = &ms, .min = o->min, .max = o->max };
-	const char *wrong = opt_milliseconds(&it, arg);
+	const char *wrong = ttl_set(&it, arg);
 
 	snprintf(expiration, sizeof expiration, "%jd", (intmax_t)ms);
 	return wrong;

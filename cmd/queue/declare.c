@@ -14,6 +14,7 @@
 #include "order/order.h"
 #include "queue/queue.h"
 #include "tool/tool.h"
+#include "tool/ttl.h"
 
 static opt_set set_text, set_number, set_size, set_ms, set_age, set_true, set_choice, set_any, refuse_exclusive;
 
@@ -120,7 +121,7 @@ set_size(const struct opt *o, char *arg)
 static const char *
 set_ms(const struct opt *o, char *arg)
 {
-	return set_as(o, opt_milliseconds, arg);
+	return set_as(o, ttl_set, arg);
 }
 
 static const char *

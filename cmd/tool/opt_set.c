@@ -8,7 +8,6 @@
 
 #include "tool/opt.h"
 #include "tool/quantity.h"
-#include "tool/tool.h"
 
 const char opt_no_memory[] = "out of memory";
 
@@ -141,15 +140,7 @@ opt_seconds(const struct opt *o, char *arg)
 const char *
 opt_milliseconds(const struct opt *o, char *arg)
 {
-	const char *wrong = store_quantity(o, arg, quantity_milliseconds, quantity_format_duration);
-	char clear[32];
-
-	if (wrong == NULL && arg != NULL && quantity_is_bare_decimal(arg)) {
-		quantity_format_duration(*(int64_t *)o->to, clear, sizeof clear);
-		tool_warn("warning: '%s' could mean seconds or milliseconds; it is taken as %s, so write that",
-		    arg, clear);
-	}
-	return wrong;
+	return store_quantity(o, arg, quantity_milliseconds, quantity_format_duration);
 }
 
 /* After an optional argument, "5 minutes" is message text. */
