@@ -28,8 +28,11 @@ static const struct opt options[] = {
 	{ .help = "Target" },
 	{ 'e', "exchange", "NAME", name_set, &plan.exchange, "exchange to publish to, instead of a queue",
 	    .common = true, .warn_override = true },
-	{ 0, "routing-key", "KEY", name_set, &plan.routing_key, "routing key, instead of each message's own",
+	{ 'r', "routing-key", "KEY", name_set, &plan.routing_key, "routing key, instead of each message's own",
 	    .warn_override = true },
+	{ 0, "exchange-from", "FIELD", plan_set_field, &plan.exchange_from, "take the exchange from this field" },
+	{ 0, "routing-key-from", "FIELD", plan_set_field, &plan.routing_key_from,
+	    "take the routing key from this field; without an exchange it names a queue" },
 	{ 0, "to-origin", "[WHERE]", set_origin, NULL,
 	    "move dead letters back to the queue they died in, or with \"exchange\" to where they were published",
 	    .common = true },
@@ -99,49 +102,11 @@ set_target_url(const struct opt *o, char *arg)
 	return ok ? NULL : error.text;
 }
 
-static void
-check_discard(void)
-{
-	static const struct opt *const of_targets[] = { opt_route, opt_change, opt_unset };
-	const struct opt *o;
-
-	if (target_urls.count > 0 || hooks_options()->transform != NULL)
-		tool_usage("--discard has no target, and so no --%s", target_urls.count ? "target-url" : "transform");
-	for (size_t i = 0; i < sizeof of_targets / sizeof *of_targets; i++)
-		if ((o = opt_given_of(of_targets[i])) != NULL)
-			tool_usage("--discard has no target, and so no --%s", o->name);
-}
-
-static void
-take_operands(int argc, char **argv)
-{
-	int targets = (argc > 1) + (plan.exchange != NULL) + (plan.origin != ORIGIN_NONE) + plan.discard;
-
-	if (argc == 0 || *argv[0] == '\0')
-		tool_usage("needs the name of a queue to take messages from");
-	if (argc > 2)
-		tool_usage("there is an operand too many: '%s'", argv[2]);
-	if (targets != 1)
-		tool_usage("needs one target: a queue, --exchange, --to-origin or --discard");
-	if (plan.discard)
-		check_discard();
-	if (plan.routing_key != NULL && plan.exchange == NULL)
-		tool_usage("--routing-key is for --exchange");
-	for (int i = 0; i < argc; i++)
-		name_check("queue", argv[i]);
-	plan.source = argv[0];
-	plan.target = argv[1];
-	if (plan.target != NULL && *plan.target == '\0')
-		tool_usage("a queue needs a name");
-	if (plan.target != NULL && strcmp(plan.source, plan.target) == 0 && target_urls.count == 0)
-		tool_usage("the source and the target are the same queue");
-}
-
 int
 main(int argc, char *argv[])
 {
 	tool_start(&tool, &argc, &argv);
-	take_operands(argc, argv);
+	plan_take_operands(&plan, argc, argv, target_urls.count > 0);
 	plan.route = route_wish(ROUTE_YES);
 	return tool_end(move(&plan, tool.name, &target_urls));
 }

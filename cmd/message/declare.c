@@ -62,7 +62,7 @@ enum rmq_declare
 declare_how(const char *name, enum rmq_declare automatic)
 {
 	if (declare_options.how >= DECLARE_PASSIVE && declare_options.arguments != NULL)
-		tool_usage("--declare=%s declares nothing that arguments could be for",
+		tool_usage("--declare=%s declares nothing, so it cannot be combined with --arg or --queue-type",
 		    declare_words[declare_options.how]);
 	if (declare_options.how == DECLARE_NONE || *name == '\0')
 		return RMQ_ASSUME;
@@ -92,5 +92,6 @@ set_queue_type(const struct opt *o, char *arg)
 void
 declare_warn_differs(const struct rmq_event *e)
 {
-	tool_warn("warning: arguments are for what is not there yet: %.*s", RMQ_TEXT(e->text));
+	tool_warn("warning: the queue or exchange exists with other arguments, and is used as it is: %.*s",
+	    RMQ_TEXT(e->text));
 }

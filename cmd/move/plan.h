@@ -32,11 +32,9 @@ struct move_plan {
 	bool		 talk;		/* standard error is a terminal, or --verbose */
 };
 
-/* Each message names its own destination, and stays if it does not. */
-static inline bool
-move_routes_each(const struct move_plan *plan)
-{
-	return plan->origin != ORIGIN_NONE || plan->exchange_from != NULL || plan->routing_key_from != NULL;
-}
+opt_set	plan_set_field;		/* a struct selector *, which it allocates */
+/* Ends the program if the operands and options do not name one source and one target. */
+void	plan_take_operands(struct move_plan *plan, int argc, char **argv, bool has_target_url);
+bool	plan_routes_each(const struct move_plan *plan);	/* each message names its own destination, or stays */
 
 #endif

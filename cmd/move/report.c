@@ -2,6 +2,7 @@
 /* The errors, the summary and the exit status of a move. */
 #include <inttypes.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -41,14 +42,26 @@ report_stay(struct mover *m, enum move_stay what, int status, uint64_t n, const 
 }
 
 static void
+report_nowhere(struct mover *m)
+{
+	const struct selector *exchange = m->plan->exchange_from, *key = m->plan->routing_key_from;
+	char why[sizeof m->why] = "the headers do not name an origin queue other than this one";
+
+	if (exchange != NULL && key != NULL)
+		snprintf(why, sizeof why, "field '%s' or '%s' is missing", exchange->name, key->name);
+	else if (exchange != NULL || key != NULL)
+		snprintf(why, sizeof why, "field '%s' is missing", (key != NULL ? key : exchange)->name);
+	report_stay(m, STAY_NOWHERE, EX_DATAERR, m->nowhere, why);
+}
+
+static void
 report_messages(struct mover *m)
 {
 	report_stay(m, STAY_RETURNED, EX_NOUSER, m->returned, "no queue takes what goes there");
 	report_stay(m, STAY_REFUSED, m->refused_status, m->refused, m->why);
 	report_stay(m, STAY_NACKED, EX_TEMPFAIL, m->nacked,
 	    "the broker refused to take more, the target may be full");
-	report_stay(m, STAY_NOWHERE, EX_DATAERR, m->nowhere,
-	    "no header names another queue, in which it died");
+	report_nowhere(m);
 	if (m->untransformed > 0)
 		move_fail(m, EX_DATAERR, "cannot move %" PRIu64 " message%s of queue '%s': the transform failed",
 		    m->untransformed, m->untransformed == 1 ? "" : "s", m->plan->source);

@@ -27,7 +27,7 @@ choose_prefetch(struct move_plan *plan)
 
 	if (plan->prefetch == 0)
 		plan->prefetch = holding ? PREFETCH_HOLDING : PREFETCH;
-	if (!holding && plan->origin == ORIGIN_NONE && plan->count >= 0 && plan->count < plan->prefetch)
+	if (!holding && !plan_routes_each(plan) && plan->count >= 0 && plan->count < plan->prefetch)
 		plan->prefetch = plan->count;
 	if (!holding && rate_in_hand(plan->rate) < plan->prefetch)
 		plan->prefetch = rate_in_hand(plan->rate);
@@ -43,7 +43,7 @@ open_target(struct move_plan *plan, struct rmq_config config, const struct urls 
 		connect_warn(urls);
 	}
 	config.confirm = true;
-	config.own_exchanges = plan->origin == ORIGIN_EXCHANGE;
+	config.own_exchanges = plan->origin == ORIGIN_EXCHANGE || plan->exchange_from != NULL;
 	plan->user = config.uris[0].user;
 	if (plan->dry_run)
 		return preview_open(plan);

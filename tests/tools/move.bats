@@ -32,11 +32,11 @@ declare_mortal() {
 	run -64 move
 	[[ $output == *'needs the name of a queue'* ]]
 	run -64 move "$q"
-	[[ $output == *'needs one target: a queue, --exchange, --to-origin or --discard'* ]]
+	[[ $output == *'needs one target: a queue, --exchange, --routing-key-from, --to-origin or --discard'* ]]
 	run -64 move --exchange amq.topic "$q" "$t"
 	run -64 move --to-origin --exchange amq.topic "$q"
 	run -64 move --routing-key k "$q" "$t"
-	[[ $output == *'--routing-key is for --exchange'* ]]
+	[[ $output == *'--routing-key needs --exchange'* ]]
 	run -64 move "$q" "$q"
 	[[ $output == *'the same queue'* ]]
 	run -64 move "$q" "$t" more
@@ -320,7 +320,7 @@ has_stalled() {
 	[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': no queue takes"* ]]
 	queue declare "$mortal"
 	run -65 move --to-origin "$dead"
-	[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': no header names another queue, in which it died (message '"* ]]
+	[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': the headers do not name an origin queue other than this one (message '"* ]]
 	[ "$(bodies "$mortal")" = one ]
 	[ "$(bodies "$dead")" = alive ]
 }
@@ -516,7 +516,7 @@ fail_task() {
 	publish_pika "" "$q" forged '{"headers": {"x-origin-queue": "'"$t"'", "x-origin-exchange": "",
 		"x-origin-routing-key": "k", "x-attempt": 1}}'
 	run -65 move --to-origin "$q"
-	[ "${lines[0]}" = "move: cannot move 1 message of queue '$q': no header names another queue, in which it died (message with key '$q')" ]
+	[ "${lines[0]}" = "move: cannot move 1 message of queue '$q': the headers do not name an origin queue other than this one (message with key '$q')" ]
 	[ "$(depth "$t")" = 0 ]
 }
 

@@ -75,7 +75,7 @@ drain() { receive -q "$1" --until-empty; }
 	run -127 move --discard --judge ./missing "$q"
 	run -70 move --discard --judge "sh -c 'exit 2'" "$q"
 	run -64 move --discard --transform cat "$q"
-	[[ $output == *'--discard has no target, and so no --transform'* ]]
+	[[ $output == *'--discard publishes nothing, so it cannot be combined with --transform'* ]]
 	[ "$(drain "$q")" = "$(seq 3)" ]
 }
 

@@ -184,7 +184,7 @@ teardown() { end_spawned; }
 	for name in send work-publish; do
 		run -0 "$name" -q limited --arg x-max-length=6 three
 		[ "${#lines[@]}" -eq 1 ]
-		[[ $output == "$name: warning: arguments are for what is not there yet: PRECONDITION_FAILED - inequivalent arg 'x-max-length' for queue 'limited'"* ]]
+		[[ $output == "$name: warning: the queue or exchange exists with other arguments, and is used as it is: PRECONDITION_FAILED - inequivalent arg 'x-max-length' for queue 'limited'"* ]]
 	done
 	run -0 queue declare --if-missing --arg x-max-length=6 limited
 	[[ $output == "queue declare: warning: arguments "* ]]
@@ -192,7 +192,7 @@ teardown() { end_spawned; }
 	[ "$output" = $'one\ntwo\nthree\nthree' ]
 	[[ $stderr == "receive: warning: arguments "* ]]
 	run -64 send -q limited --declare=passive --arg x-max-length=6 x
-	[ "$output" = "send: --declare=passive declares nothing that arguments could be for (see send --help)" ]
+	[ "$output" = "send: --declare=passive declares nothing, so it cannot be combined with --arg or --queue-type (see send --help)" ]
 	run -64 work-publish -q limited --declare=none --queue-type=quorum x
 	run -64 send -e amq.direct --arg x-max-length=6 x
 	[ "$output" = "send: --arg and --queue-type are for a queue that is declared: --queue (see send --help)" ]

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: MIT */
+/* See plan.h. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "match/hooks.h"
+#include "message/name.h"
+#include "message/properties.h"
+#include "move/change.h"
+#include "move/plan.h"
+#include "tool/tool.h"
+
+const char *
+plan_set_field(const struct opt *o, char *arg)
+{
+	struct selector **selector = o->to;
+
+	if (*selector != NULL)
+		selector_free(*selector);
+	else if ((*selector = malloc(sizeof **selector)) == NULL)
+		return opt_no_memory;
+	return selector_parse(*selector, arg, strlen(arg), false);
+}
+
+bool
+plan_routes_each(const struct move_plan *plan)
+{
+	return plan->origin != ORIGIN_NONE || plan->exchange_from != NULL || plan->routing_key_from != NULL;
+}
+
+static void
+check_discard(bool has_target_url)
+{
+	static const struct opt *const of_targets[] = { opt_route, opt_change, opt_unset };
+	const char *name = has_target_url ? "target-url" : hooks_options()->transform != NULL ? "transform" : NULL;
+	const struct opt *o;
+
+	for (size_t i = 0; name == NULL && i < sizeof of_targets / sizeof *of_targets; i++)
+		if ((o = opt_given_of(of_targets[i])) != NULL)
+			name = o->name;
+	if (name != NULL)
+		tool_usage("--discard publishes nothing, so it cannot be combined with --%s", name);
+}
+
+static void
+check_target(const struct move_plan *plan, bool has_queue)
+{
+	bool has_exchange = plan->exchange != NULL || plan->exchange_from != NULL;
+
+	if (plan->exchange != NULL && plan->exchange_from != NULL)
+		tool_usage("--exchange and --exchange-from cannot be combined");
+	if (plan->routing_key != NULL && plan->routing_key_from != NULL)
+		tool_usage("--routing-key and --routing-key-from cannot be combined");
+	if (has_queue + (has_exchange || plan->routing_key_from != NULL) + (plan->origin != ORIGIN_NONE) +
+	    plan->discard != 1)
+		tool_usage("needs one target: a queue, --exchange, --routing-key-from, --to-origin or --discard");
+	if (plan->routing_key != NULL && !has_exchange)
+		tool_usage("--routing-key needs --exchange");
+}
+
+void
+plan_take_operands(struct move_plan *plan, int argc, char **argv, bool has_target_url)
+{
+	if (argc == 0 || *argv[0] == '\0')
+		tool_usage("needs the name of a queue to take messages from");
+	if (argc > 2)
+		tool_usage("unexpected operand '%s'", argv[2]);
+	check_target(plan, argc > 1);
+	if (plan->discard)
+		check_discard(has_target_url);
+	for (int i = 0; i < argc; i++)
+		name_check("queue", argv[i]);
+	plan->source = argv[0];
+	plan->target = argv[1];
+	if (plan->target != NULL && *plan->target == '\0')
+		tool_usage("the name of the target queue is empty");
+	if (plan->target != NULL && strcmp(plan->source, plan->target) == 0 && !has_target_url)
+		tool_usage("the source and the target are the same queue");
+}
