@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See dirwatch.h. */
 
+#include <string.h>
 #include <unistd.h>
 
 #include "follow/dirwatch.h"
@@ -15,9 +16,32 @@ dirwatch_open(void)
 }
 
 bool
-dirwatch_add(int fd, const char *directory)
+dirwatch_add(const struct dirwatch *watch, const char *directory)
 {
-	return fd != -1 && inotify_add_watch(fd, directory, IN_MODIFY | IN_ATTRIB | IN_CREATE | IN_MOVE) != -1;
+	return watch->fd != -1 &&
+	    inotify_add_watch(watch->fd, directory, IN_MODIFY | IN_ATTRIB | IN_CREATE | IN_MOVE) != -1;
+}
+
+void
+dirwatch_read(struct dirwatch *watch, const char *name, const char *other_name)
+{
+	char events[8192];
+	struct inotify_event event;
+	ssize_t len = sizeof events;
+
+	while (watch->fd != -1 && len > (ssize_t)sizeof events / 2) {
+		len = read(watch->fd, events, sizeof events);
+		for (ssize_t at = 0; at < len; at += (ssize_t)(sizeof event + event.len)) {
+			const char *created = events + at + sizeof event;
+
+			memcpy(&event, events + at, sizeof event);
+			watch->notified = true;
+			watch->overflowed = watch->overflowed || (event.mask & IN_Q_OVERFLOW) != 0;
+			if ((event.mask & (IN_CREATE | IN_MOVED_TO)) != 0 &&
+			    (strcmp(created, name) == 0 || strcmp(created, other_name) == 0))
+				watch->creations++;
+		}
+	}
 }
 
 #else
@@ -29,21 +53,19 @@ dirwatch_open(void)
 }
 
 bool
-dirwatch_add(int fd, const char *directory)
+dirwatch_add(const struct dirwatch *watch, const char *directory)
 {
-	(void)fd;
+	(void)watch;
 	(void)directory;
 	return false;
 }
 
-#endif
-
-/* What the events say is not needed: the files are looked at in any case. */
 void
-dirwatch_drain(int fd)
+dirwatch_read(struct dirwatch *watch, const char *name, const char *other_name)
 {
-	char events[8192];
-
-	while (read(fd, events, sizeof events) > (ssize_t)sizeof events / 2)
-		continue;
+	(void)watch;
+	(void)name;
+	(void)other_name;
 }
+
+#endif

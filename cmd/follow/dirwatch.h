@@ -5,8 +5,15 @@
 
 #include <stdbool.h>
 
-int	dirwatch_open(void);	/* -1: there is none */
-bool	dirwatch_add(int fd, const char *directory);	/* may be repeated; false: the caller has to poll */
-void	dirwatch_drain(int fd);
+struct dirwatch {
+	int		 fd;		/* -1: there is none */
+	bool		 notified;	/* events were read; the caller resets it */
+	bool		 overflowed;	/* events were lost; likewise */
+	unsigned	 creations;	/* of a file with one of the names given to dirwatch_read(); likewise */
+};
+
+int	dirwatch_open(void);	/* for .fd */
+bool	dirwatch_add(const struct dirwatch *watch, const char *path);	/* repeatable; false: poll it */
+void	dirwatch_read(struct dirwatch *watch, const char *name, const char *other_name);
 
 #endif

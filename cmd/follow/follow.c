@@ -7,10 +7,9 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "follow/dirwatch.h"
 #include "follow/follow.h"
+#include "follow/pattern.h"
 #include "follow/snapshot.h"
 #include "tool/tool.h"
 
@@ -27,10 +26,7 @@ struct follow {
 	bool		 leaving;	/* it was read to its end, and another one waits for its turn */
 	bool		 once, done;
 
-	int		 watch_fd;
-	bool		 watching;	/* the descriptor reports changes */
-	bool		 notified;	/* and did so before this step */
-	bool		 waiting;	/* for it to do so */
+	bool		 waiting;	/* for a notification */
 	int64_t		 step_at, scan_at;
 };
 
@@ -49,28 +45,34 @@ raise_descriptor_limit(void)
 struct follow *
 follow_open(struct input *in, bool once)
 {
+	struct logfile file;
 	struct follow *f;
 	struct stat st;
 
 	if (in->whole || in->name == NULL || strcmp(in->name, "-") == 0 || *in->name == '\0' ||
 	    (stat(in->name, &st) == 0 && !S_ISREG(st.st_mode)))
 		tool_usage("--follow needs a regular file of --file, and -l, -0, -D or -J");
-	if (stat(in->name, &st) == -1 && errno == ENOENT) {
+	if (!logfile_open(&file, in->name) && errno != ENOENT && !(errno == ENAMETOOLONG && pattern_is_glob(in->name)))
+		tool_fail(EX_NOINPUT, "cannot read '%s': %s", in->name, strerror(errno));
+	if (!file.open && !pattern_is_glob(in->name))
 		tool_warn("'%s' does not exist yet%s", in->name, once ? "" : "; waiting for it");
-	} else {
-		struct logfile file;
-
-		if (!logfile_open(&file, in->name, false) && errno != ENOENT)
-			tool_fail(EX_NOINPUT, "cannot read '%s': %s", in->name, strerror(errno));
-		logfile_close(&file);
-	}
+	logfile_close(&file);
 	if ((f = malloc(sizeof *f)) == NULL)
 		tool_fail(EX_OSERR, "cannot follow a file: out of memory");
-	*f = (struct follow){ .in = in, .once = once, .watch_fd = once ? -1 : dirwatch_open() };
+	*f = (struct follow){ .in = in, .once = once };
 	tracker_init(&f->tracker, in->name);
+	f->tracker.watch.fd = once ? -1 : dirwatch_open();
 	f->tracker.changed = true;
 	raise_descriptor_limit();
 	return f;
+}
+
+void
+follow_refuse_output(const struct follow *f, const char *path, const char *option)
+{
+	if (path != NULL && fileset_contains(&f->tracker.set, path))
+		tool_usage("%s '%s' would be read as a part of the log '%s'; choose another name or directory", option,
+		    path, f->tracker.set.path);
 }
 
 void
@@ -102,7 +104,6 @@ scan(struct follow *f)
 		tracker_prune(&f->tracker, f->current);
 	if (!tracker_scan(&f->tracker))
 		f->in->error = errno;
-	f->watching = dirwatch_add(f->watch_fd, f->tracker.listing.directory);
 	f->scan_at = rmq_now() + SCAN_MS;
 	name_input(f);
 }
@@ -110,10 +111,20 @@ scan(struct follow *f)
 void
 follow_start(struct follow *f)
 {
+	const struct listing *listing = &f->tracker.listing;
+	const char *path = f->tracker.set.path;
+
 	for (scan(f); f->in->error == 0 && f->tracker.stale; scan(f))
 		(void)poll(NULL, 0, POLL_MS);
+	if (f->in->error == E2BIG)
+		tool_usage("--file=%s has too many alternatives in braces; use wildcards", path);
+	if (f->in->error == EACCES && listing->is_glob && listing->directory_count > 0)
+		tool_fail(EX_NOINPUT, "cannot search directory '%s' for '%s': %s",
+		    listing->directories[listing->directory_count - 1].path, path, strerror(EACCES));
 	if (f->in->error != 0)
-		tool_fail(EX_NOINPUT, "cannot read the files beside '%s': %s", f->tracker.path, strerror(f->in->error));
+		tool_fail(EX_NOINPUT, "cannot read the files beside '%s': %s", path, strerror(f->in->error));
+	if (pattern_is_glob(path) && listing->count == 0)
+		tool_warn("no file matches '%s' yet%s", path, f->once ? "" : "; waiting for one");
 	tracker_prune(&f->tracker, NULL);
 }
 
@@ -232,9 +243,9 @@ void
 follow_step(struct follow *f, enum follow_demand demand)
 {
 	int64_t now = rmq_now();
-	bool notified = f->notified;
+	bool notified = f->tracker.watch.notified;
 
-	f->notified = f->waiting = false;
+	f->tracker.watch.notified = f->waiting = false;
 	if (demand != FOLLOW_NOTHING || now >= f->scan_at) {
 		tracker_check(&f->tracker);
 		if (f->tracker.stale || now >= f->scan_at)
@@ -249,7 +260,7 @@ follow_step(struct follow *f, enum follow_demand demand)
 		return;		/* the confirms end the wait */
 	else if (f->once && has_reached_end(f, demand))
 		f->done = true;
-	else if (f->tracker.stale || notified || !f->watching)
+	else if (f->tracker.stale || notified || f->tracker.watch.notified || !f->tracker.watching)
 		f->step_at = now + POLL_MS;
 	else
 		f->waiting = true;
@@ -258,7 +269,7 @@ follow_step(struct follow *f, enum follow_demand demand)
 int
 follow_fd(const struct follow *f)
 {
-	return f->waiting ? f->watch_fd : -1;
+	return f->waiting ? f->tracker.watch.fd : -1;
 }
 
 int64_t
@@ -270,8 +281,7 @@ follow_time(const struct follow *f)
 void
 follow_notified(struct follow *f)
 {
-	dirwatch_drain(f->watch_fd);
-	f->notified = true;
+	tracker_read_events(&f->tracker);
 }
 
 bool
@@ -314,7 +324,5 @@ follow_close(struct follow *f)
 	if (f == NULL)
 		return;
 	tracker_free(&f->tracker);
-	if (f->watch_fd != -1)
-		close(f->watch_fd);
 	free(f);
 }

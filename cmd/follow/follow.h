@@ -21,8 +21,10 @@ enum follow_demand {
 	FOLLOW_ANY_FILE
 };
 
-/* Follows the file in->name; once: only to its present end.  Exits 64, 66 or 71 with a message if that cannot be. */
+/* Follows in->name, a file or a glob; once: only to its present end.  Exits 64, 66 or 71 with a message on failure. */
 struct follow *follow_open(struct input *in, bool once);
+/* Exits 64 with a message if this existing file, which the sender writes, is one of the log's.  NULL is fine. */
+void	follow_refuse_output(const struct follow *f, const char *path, const char *option);
 /* Goes on from what state_open() returned.  Exits 78 with a message if that is not a checkpoint. */
 void	follow_resume(struct follow *f, const struct state *state, struct json_t *json);
 /* Finds the files.  Exits 66 with a message if their directory cannot be read. */

@@ -2,30 +2,41 @@
 /* See listing.h. */
 
 #include <ctype.h>
-#include <dirent.h>
-#include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
+#include <time.h>
 
 #include "follow/listing.h"
 
-enum { DATE_DIGITS = 8, MAX_LINKS = 40 };
+enum {
+	DATE_DIGITS = 8,
+	TAI64N_DIGITS = 24,
+	TIMESTAMP_GRANULARITY = 2,	/* seconds, on the coarsest file systems */
+	MAX_LISTING_AGE = 60		/* seconds; some file systems do not update a directory's times */
+};
 
-static enum listing_format
-format_of(const char *name)
+static const char stamp_characters[] = "0123456789.-_:TZ";
+
+const char *
+listing_basename(const char *path)
 {
-	static const char *const unsupported[] = { ".xz", ".zst", ".bz2", ".lz4", ".lzma", ".zip", ".Z" };
+	const char *slash = strrchr(path, '/');
+
+	return slash != NULL ? slash + 1 : path;
+}
+
+static bool
+is_archive(const char *name)
+{
+	static const char *const extensions[] = { ".gz", ".xz", ".zst", ".bz2", ".lz4", ".lzma", ".zip", ".Z", ".lz",
+	    ".lzo", ".br" };
 	const char *extension = strrchr(name, '.');
 
-	if (extension == NULL)
-		return LISTING_PLAIN;
-	for (size_t i = 0; i < sizeof unsupported / sizeof unsupported[0]; i++)
-		if (strcmp(extension, unsupported[i]) == 0)
-			return LISTING_UNSUPPORTED;
-	return strcmp(extension, ".gz") == 0 ? LISTING_GZIP : LISTING_PLAIN;
+	for (size_t i = 0; extension != NULL && i < sizeof extensions / sizeof extensions[0]; i++)
+		if (strcmp(extension, extensions[i]) == 0)
+			return true;
+	return false;
 }
 
 static size_t
@@ -36,20 +47,33 @@ stem_length(const char *name)
 	return extension != NULL ? (size_t)(extension - name) : strlen(name);
 }
 
+size_t
+listing_uncompressed_length(const char *name)
+{
+	return is_archive(name) ? stem_length(name) : strlen(name);
+}
+
+/* Returns how many digits make up the number. */
+static size_t
+parse_digits(const char *text, size_t len, uint64_t *number)
+{
+	size_t digits = 0;
+
+	for (size_t i = 0; i < len && *number < UINT64_MAX / 10; i++)
+		if (isdigit((unsigned char)text[i])) {
+			*number = *number * 10 + (uint64_t)(text[i] - '0');
+			digits++;
+		}
+	return digits;
+}
+
 /* ".1", "-20260131", "_2026-01-31T10:00", or a date without a separator. */
 static bool
 parse_stamp(const char *text, size_t len, struct listing_entry *e)
 {
-	size_t digits = 0;
-
-	if (len < 2 || strspn(text, "0123456789.-_:TZ") < len || !isdigit((unsigned char)text[1]))
+	if (len < 2 || strspn(text, stamp_characters) < len || !isdigit((unsigned char)text[1]))
 		return false;
-	for (size_t i = 0; i < len && e->number < UINT64_MAX / 10; i++)
-		if (isdigit((unsigned char)text[i])) {
-			e->number = e->number * 10 + (uint64_t)(text[i] - '0');
-			digits++;
-		}
-	e->dated = digits >= DATE_DIGITS;
+	e->dated = parse_digits(text, len, &e->number) >= DATE_DIGITS;
 	return strchr(".-_", text[0]) != NULL || e->dated;
 }
 
@@ -62,18 +86,36 @@ is_instance_suffix(const char *suffix)
 	return suffix[0] != '.' && digits < sizeof "2026" - 1 && suffix[1 + digits] != '-';
 }
 
+bool
+listing_is_multilog(const char *base)
+{
+	return strcmp(base, "current") == 0;
+}
+
+/* "@STAMP.s" is finished, "@STAMP.u" unprocessed or left by a crash: https://cr.yp.to/daemontools/multilog.html */
+static bool
+is_multilog_rotation(const char *name)
+{
+	return name[0] == '@' && strspn(name + 1, "0123456789abcdef") == TAI64N_DIGITS &&
+	    (strcmp(name + 1 + TAI64N_DIGITS, ".s") == 0 || strcmp(name + 1 + TAI64N_DIGITS, ".u") == 0);
+}
+
 struct listing_entry
 listing_classify(const char *base, const char *name)
 {
 	struct listing_entry e = { .kind = LISTING_UNRELATED };
 	size_t base_len = strlen(base), stem = stem_length(base), len;
 
+	if (listing_is_multilog(base) && is_multilog_rotation(name))
+		return (struct listing_entry){ .kind = LISTING_ROTATED, .dated = true };
+	if (listing_is_multilog(base) && strcmp(name, "previous") == 0)	/* the processor's input */
+		return (struct listing_entry){ .kind = LISTING_SIMILAR };
 	if (strncmp(name, base, stem) != 0)
 		return e;
 	if (strcmp(name, base) == 0)
 		return (struct listing_entry){ .kind = LISTING_LIVE };
-	e.format = format_of(name);
-	len = e.format == LISTING_PLAIN ? strlen(name) : stem_length(name);
+	e.archive = is_archive(name);
+	len = listing_uncompressed_length(name);
 	if (len < base_len)
 		return e;
 	if (strncmp(name, base, base_len) == 0)
@@ -87,47 +129,61 @@ listing_classify(const char *base, const char *name)
 	return e;
 }
 
+struct listing_entry
+listing_classify_member(const char *name)
+{
+	bool is_backup = fnmatch("*~", name, 0) == 0;
+	struct listing_entry e = { .kind = is_backup ? LISTING_SIMILAR : LISTING_ROTATED, .archive = is_archive(name),
+	    .dated = true };
+
+	if (!is_multilog_rotation(name))
+		parse_digits(name, listing_uncompressed_length(name), &e.number);
+	return e;
+}
+
+static bool
+starts_with_date(const char *text)
+{
+	return fnmatch("2[0-9][0-9][0-9][01][0-9][0-3][0-9]*", text, 0) == 0 ||
+	    fnmatch("2[0-9][0-9][0-9][._-][01][0-9][._-][0-3][0-9]*", text, 0) == 0;
+}
+
+/* A date, and the time or counter after it; 0 if the text does not start with a date. */
 static size_t
-directory_length(const char *path)
+date_length(const char *text)
 {
-	const char *slash = strrchr(path, '/');
+	size_t len = starts_with_date(text) ? strspn(text, stamp_characters) : 0;
 
-	return slash != NULL ? (size_t)(slash + 1 - path) : 0;
+	while (len > 0 && !isdigit((unsigned char)text[len - 1]))
+		len--;
+	return len;
 }
 
-static bool
-append(struct listing *listing, struct listing_entry e, const char *log, const char *name)
+bool
+listing_differs_in_date(const char *dated_name, const char *name)
 {
-	struct listing_entry *entries = reallocarray(listing->entries, listing->count + 1, sizeof e);
+	size_t at = 0, len = listing_uncompressed_length(name), end;
+	const char *suffix;
 
-	if (entries == NULL)
+	while (dated_name[at] != '\0' && dated_name[at] == name[at] && !starts_with_date(dated_name + at))
+		at++;
+	if (!starts_with_date(dated_name + at) || !starts_with_date(name + at))
 		return false;
-	listing->entries = entries;
-	if (asprintf(&e.path, "%.*s%s", (int)directory_length(log), log, name) == -1)
-		return false;
-	entries[listing->count++] = e;
-	return true;
+	suffix = dated_name + at + date_length(dated_name + at);
+	end = at + date_length(name + at);
+	return end + strlen(suffix) == len && strncmp(name + end, suffix, len - end) == 0;
 }
 
-/* Symbolic links are left out: a sibling is read without anybody having named it. */
-static bool
-consider(struct listing *listing, int directory, const char *log, const char *name, int64_t horizon_ns)
+bool
+listing_is_output_of(const struct listing_entry *output, const struct listing_entry *input)
 {
-	struct listing_entry e = listing_classify(log + directory_length(log), name);
-	struct stat st;
+	size_t len = stem_length(output->path);
 
-	if (e.kind == LISTING_UNRELATED)
-		return true;
-	if (fstatat(directory, name, &st, e.kind == LISTING_LIVE ? 0 : AT_SYMLINK_NOFOLLOW) == -1) {
-		if (errno != ENOENT)
-			return false;
-		errno = EAGAIN;
-		return e.kind == LISTING_LIVE;
-	}
-	e.info = logfile_info(&st);
-	if (!S_ISREG(st.st_mode) || (e.kind != LISTING_LIVE && e.info.mtime_ns <= horizon_ns))
-		return true;
-	return append(listing, e, log, name);
+	if (output == input || strncmp(input->path, output->path, len) != 0)
+		return false;
+	if (output->archive)
+		return input->path[len] == '\0';
+	return is_multilog_rotation(listing_basename(output->path)) && strcmp(input->path + len, ".u") == 0;
 }
 
 int
@@ -152,67 +208,51 @@ compare_entries(const void *left, const void *right)
 	return listing_compare_names(a, b);
 }
 
-/* Replaces the path of a symbolic link by that of its target.  Unlike for realpath(3), the target may be missing. */
-static bool
-follow_link(char path[static PATH_MAX])
+void
+listing_sort(struct listing *listing)
 {
-	char target[PATH_MAX];
-	ssize_t len = readlink(path, target, sizeof target - 1);
-	size_t kept;
-
-	if (len <= 0)
-		return false;
-	target[len] = '\0';
-	kept = target[0] == '/' ? 0 : directory_length(path);
-	return strlcpy(path + kept, target, PATH_MAX - kept) < PATH_MAX - kept;
-}
-
-static const char *
-directory_of(const char *path, char directory[static PATH_MAX])
-{
-	snprintf(directory, PATH_MAX, "%.*s.", (int)directory_length(path), path);
-	return directory;
-}
-
-/* A log that is a link into another directory is rotated there. */
-static const char *
-resolve(const char *path, char target[static PATH_MAX])
-{
-	char directory[PATH_MAX];
-	struct stat ours, theirs;
-	int links = 0;
-
-	strlcpy(target, path, PATH_MAX);
-	while (links < MAX_LINKS && follow_link(target))
-		links++;
-	if (links == 0 || stat(directory_of(path, directory), &ours) == -1 ||
-	    stat(directory_of(target, directory), &theirs) == -1)
-		return target;
-	return ours.st_dev == theirs.st_dev && ours.st_ino == theirs.st_ino ? path : target;
+	if (listing->count > 0)
+		qsort(listing->entries, listing->count, sizeof listing->entries[0], compare_entries);
 }
 
 bool
-listing_read(struct listing *listing, const char *path, int64_t horizon_ns)
+listing_add(struct listing *listing, struct listing_entry entry, const char *path)
 {
-	char target[PATH_MAX];
-	const char *log = resolve(path, target);
-	const struct dirent *entry;
-	DIR *directory;
-	int error;
+	struct listing_entry *entries;
 
-	*listing = (struct listing){ .count = 0 };
-	if ((directory = opendir(directory_of(log, listing->directory))) == NULL)
+	for (size_t i = 0; i < listing->count; i++)
+		if (logfile_same_inode(&listing->entries[i].info, &entry.info))
+			return true;
+	if ((entries = reallocarray(listing->entries, listing->count + 1, sizeof entry)) == NULL)
 		return false;
-	do {
-		errno = 0;
-		entry = readdir(directory);
-	} while (entry != NULL && consider(listing, dirfd(directory), log, entry->d_name, horizon_ns));
-	error = errno;
-	closedir(directory);
-	if (listing->count > 0)
-		qsort(listing->entries, listing->count, sizeof listing->entries[0], compare_entries);
-	errno = error;
-	return error == 0;
+	listing->entries = entries;
+	if ((entry.path = strdup(path)) == NULL)
+		return false;
+	entries[listing->count++] = entry;
+	return true;
+}
+
+static struct file_info
+info_of(const char *path)
+{
+	struct stat st;
+
+	return stat(path, &st) == 0 ? logfile_info(&st) : (struct file_info){ .inode = 0 };
+}
+
+bool
+listing_add_directory(struct listing *listing, const char *path)
+{
+	struct listing_directory d = { .info = info_of(path) };
+	struct listing_directory *all = reallocarray(listing->directories, listing->directory_count + 1, sizeof d);
+
+	if (all == NULL)
+		return false;
+	listing->directories = all;
+	if ((d.path = strdup(path)) == NULL)
+		return false;
+	all[listing->directory_count++] = d;
+	return true;
 }
 
 bool
@@ -227,14 +267,38 @@ listing_same_files(const struct listing *a, const struct listing *b)
 	return true;
 }
 
+static bool
+is_unchanged(const struct file_info *a, struct file_info b)
+{
+	return logfile_same_inode(a, &b) && a->size == b.size && a->ctime_ns == b.ctime_ns;
+}
+
 bool
 listing_unchanged(const struct listing *a, const struct listing *b)
 {
 	if (!listing_same_files(a, b))
 		return false;
 	for (size_t i = 0; i < a->count && a->entries[i].kind == LISTING_ROTATED; i++)
-		if (a->entries[i].info.size != b->entries[i].info.size ||
-		    a->entries[i].info.ctime_ns != b->entries[i].info.ctime_ns)
+		if (!is_unchanged(&a->entries[i].info, b->entries[i].info))
+			return false;
+	return true;
+}
+
+/* A directory that had just changed when it was read may have changed again without getting a new time. */
+bool
+listing_is_current(const struct listing *listing)
+{
+	if (llabs(time(NULL) - listing->read_ns / NS_PER_SECOND) >= MAX_LISTING_AGE)
+		return false;
+	for (size_t i = 0; i < listing->directory_count; i++) {
+		const struct listing_directory *d = &listing->directories[i];
+
+		if (llabs(listing->read_ns - d->info.ctime_ns) < TIMESTAMP_GRANULARITY * NS_PER_SECOND ||
+		    !is_unchanged(&d->info, info_of(d->path)))
+			return false;
+	}
+	for (size_t i = 0; i < listing->count && listing->entries[i].kind == LISTING_ROTATED; i++)
+		if (!is_unchanged(&listing->entries[i].info, info_of(listing->entries[i].path)))
 			return false;
 	return true;
 }
@@ -244,7 +308,9 @@ listing_free(struct listing *listing)
 {
 	for (size_t i = 0; i < listing->count; i++)
 		free(listing->entries[i].path);
+	for (size_t i = 0; i < listing->directory_count; i++)
+		free(listing->directories[i].path);
 	free(listing->entries);
-	listing->entries = NULL;
-	listing->count = 0;
+	free(listing->directories);
+	*listing = (struct listing){ .count = 0 };
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* listing - a log and its siblings, as their directory shows them at one moment */
+/* listing - the files of a log at one moment, and what their names say about them */
 #ifndef LISTING_H
 #define LISTING_H
 
@@ -15,34 +15,53 @@ enum listing_kind {
 	LISTING_UNRELATED	/* not listed */
 };
 
-enum listing_format { LISTING_PLAIN, LISTING_GZIP, LISTING_UNSUPPORTED };
-
 struct listing_entry {
 	char		*path;
 	enum listing_kind kind;
-	enum listing_format format;
+	bool		 archive;	/* the name has a compressor's extension */
 	uint64_t	 number;	/* the digits in a rotated name */
 	bool		 dated;		/* they are a date, not a counter */
+	size_t		 former_target;	/* from 1: it is listed only for that former target of the link */
 	struct file_info info;
 };
 
-struct listing {
-	char		 directory[PATH_MAX];
-	struct listing_entry *entries;
-	size_t		 count;
+struct listing_directory {
+	char		*path;
+	struct file_info info;		/* zeroed if it does not exist */
 };
 
-/* What the name says of a sibling of the log `base`: .kind, .format, .number and .dated. */
+struct listing {
+	char		 target[PATH_MAX];	/* the live file's path, after links; it may not exist */
+	bool		 is_glob;
+	struct listing_entry *entries;
+	size_t		 count;
+	struct listing_directory *directories;	/* that were read */
+	size_t		 directory_count;
+	int64_t		 read_ns;
+};
+
+const char *listing_basename(const char *path);
+size_t	listing_uncompressed_length(const char *name);	/* without a compressor's extension */
+/* What the name says of a sibling of the log `base`: .kind, .archive, .number and .dated. */
 struct listing_entry listing_classify(const char *base, const char *name);
+/* The same for a name that is known to be a generation of the log. */
+struct listing_entry listing_classify_member(const char *name);
+bool	listing_differs_in_date(const char *dated_name, const char *name);	/* and in nothing else */
+bool	listing_is_multilog(const char *base);	/* the name that multilog, svlogd and s6-log write to */
+/* Is `output` what a compressor or a logger's processor makes of `input`? */
+bool	listing_is_output_of(const struct listing_entry *output, const struct listing_entry *input);
 /* Negative if the name of `a` is that of an earlier rotation than the name of `b`, positive if of a later one. */
 int	listing_compare_names(const struct listing_entry *a, const struct listing_entry *b);
-/*
- * Lists regular files, leaving out siblings that were not modified after horizon_ns.
- * false: errno tells why, EAGAIN if files were renamed meanwhile.  To be freed in either case.
- */
-bool	listing_read(struct listing *listing, const char *path, int64_t horizon_ns);
+
+/* These copy the path.  A file that is already listed under another name is skipped.  false: no memory. */
+bool	listing_add(struct listing *listing, struct listing_entry entry, const char *path);
+bool	listing_add_directory(struct listing *listing, const char *path);
+void	listing_sort(struct listing *listing);
 bool	listing_same_files(const struct listing *a, const struct listing *b);
-bool	listing_unchanged(const struct listing *a, const struct listing *b);	/* no rotated file has changed either */
+/* The same files, and no rotated one has changed. */
+bool	listing_unchanged(const struct listing *a, const struct listing *b);
+/* True if stat(2) alone shows that a new listing would be unchanged. */
+bool	listing_is_current(const struct listing *listing);
 void	listing_free(struct listing *listing);
 
 #endif

@@ -16,7 +16,7 @@
 #define st_ctim st_ctimespec
 #endif
 
-enum { BLOCK = 16 * 1024, BLOCKS_PER_TRY = 64 };
+enum { BLOCK = 16 * 1024, BLOCKS_PER_TRY = 64, COMPARED_BYTES = 1 << 20 };
 
 static int64_t
 nanoseconds(struct timespec t)
@@ -68,14 +68,55 @@ logfile_stat(struct logfile *file)
 }
 
 bool
-logfile_open(struct logfile *file, const char *path, bool compressed)
+logfile_open(struct logfile *file, const char *path)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
 
-	*file = (struct logfile){ .open = fd != -1, .compressed = compressed, .fd = fd };
+	*file = (struct logfile){ .open = fd != -1, .fd = fd };
 	if (file->open && !logfile_stat(file))
 		logfile_close(file);
 	return file->open;
+}
+
+bool
+logfile_detect_format(struct logfile *file)
+{
+	static const struct { size_t at; const char *bytes; } unsupported[] = {
+		{ 0, "\3757zXZ" },
+		{ 0, "\050\265\057\375" },	/* zstd */
+		{ 0, "\004\"M\030" },		/* lz4 */
+		{ 0, "\002!L\030" },		/* lz4 -l */
+		{ 4, "1AY&SY" },		/* bzip2 */
+		{ 0, "PK\003\004" },		/* zip */
+		{ 0, "\037\235" },		/* compress */
+		{ 0, "LZIP\001" },
+		{ 0, "\211LZO" },
+	};
+	char magic[16] = "";
+
+	if (pread(file->fd, magic, sizeof magic, 0) == -1)
+		return false;
+	for (size_t i = 0; i < sizeof unsupported / sizeof unsupported[0]; i++)
+		if (memcmp(magic + unsupported[i].at, unsupported[i].bytes, strlen(unsupported[i].bytes)) == 0) {
+			errno = ENOTSUP;
+			return false;
+		}
+	file->compressed = memcmp(magic, "\037\213", 2) == 0;
+	return logfile_stat(file);
+}
+
+int64_t
+logfile_birth_ns(const struct logfile *file)
+{
+#if defined(STATX_BTIME)
+	struct statx st;
+
+	if (statx(file->fd, "", AT_EMPTY_PATH, STATX_BTIME, &st) == 0 && (st.stx_mask & STATX_BTIME) != 0)
+		return nanoseconds((struct timespec){ .tv_sec = st.stx_btime.tv_sec, .tv_nsec = st.stx_btime.tv_nsec });
+#else
+	(void)file;
+#endif
+	return 0;
 }
 
 static bool
@@ -143,12 +184,26 @@ logfile_read(struct logfile *file, void *buffer, size_t len, uint64_t offset)
 	return n;
 }
 
+/* Damaged data can decompress to bytes that were never written, which only the checksum at its end reveals. */
+bool
+logfile_verify(struct logfile *file)
+{
+	char byte;
+
+	if (!file->verified)
+		file->verified = logfile_try_read(file, &byte, 1, UINT64_MAX) == 0 ||
+		    (errno == EBADMSG && file->stream_error == Z_BUF_ERROR);
+	return file->verified;
+}
+
 bool
 logfile_is_prefix(struct logfile *part, struct logfile *whole, uint64_t from)
 {
 	char ours[BLOCK], theirs[BLOCK];
 	ssize_t n;
 
+	if (!part->compressed && part->info.size > from + COMPARED_BYTES)
+		from = part->info.size - COMPARED_BYTES;
 	for (; (n = logfile_read(part, ours, BLOCK, from)) > 0; from += (uint64_t)n)
 		if (logfile_read(whole, theirs, (size_t)n, from) != n || memcmp(ours, theirs, (size_t)n) != 0)
 			break;

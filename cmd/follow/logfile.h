@@ -25,13 +25,17 @@ struct logfile {
 	struct file_info info;
 	struct gzFile_s	*stream;	/* NULL until it is needed */
 	uint64_t	 stream_offset;
+	bool		 verified;	/* by logfile_verify() */
 	int		 stream_error;	/* zlib's code; reported after the data that precedes it */
 };
 
 struct file_info logfile_info(const struct stat *st);
 bool	logfile_same_inode(const struct file_info *a, const struct file_info *b);
 
-bool	logfile_open(struct logfile *file, const char *path, bool compressed);	/* false: errno tells why */
+bool	logfile_open(struct logfile *file, const char *path);	/* as a plain file; false: errno tells why */
+/* Sets .compressed by the first bytes.  false: errno tells why, ENOTSUP for a compressor other than gzip. */
+bool	logfile_detect_format(struct logfile *file);
+int64_t	logfile_birth_ns(const struct logfile *file);	/* differs if an inode is reused; 0: unknown */
 bool	logfile_stat(struct logfile *file);	/* updates .info; false: errno tells why */
 /*
  * As pread(2); EBADMSG if the compressed data is damaged.  In a compressed file, reading backwards starts to
@@ -40,6 +44,9 @@ bool	logfile_stat(struct logfile *file);	/* updates .info; false: errno tells wh
 ssize_t	logfile_read(struct logfile *file, void *buffer, size_t len, uint64_t offset);
 /* The same, but fails with EAGAIN after a few milliseconds of decompressing up to the offset; the next call resumes. */
 ssize_t	logfile_try_read(struct logfile *file, void *buffer, size_t len, uint64_t offset);
+/* Checks a compressed file's checksums, in steps like logfile_try_read().  A truncated file passes. */
+bool	logfile_verify(struct logfile *file);
+/* Of a plain file, which may have gigabytes, only the last MiB is compared. */
 bool	logfile_is_prefix(struct logfile *part, struct logfile *whole, uint64_t from);
 void	logfile_end_stream(struct logfile *file);	/* frees zlib's memory until the next read */
 void	logfile_close(struct logfile *file);

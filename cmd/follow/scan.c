@@ -8,23 +8,28 @@
 
 #include "follow/scan.h"
 
-enum {
-	COMPARED_BYTES = 1 << 20,	/* at the end of a copy, which may have gigabytes */
-	MAX_BANNER_BYTES = 4096,	/* up to this length, equal content may be a coincidence */
-	MAX_TRUNCATE_DELAY = 60		/* seconds from the end of a copy to the truncation of its original */
-};
+enum { MAX_TRUNCATE_DELAY = 60 };	/* seconds from the end of a copy to the truncation of its original */
+
+/* The content decides the format: logrotate calls every compressor's output .gz, and svlogd none. */
+static bool
+open_file(const struct scan *scan, struct candidate *c)
+{
+	if (!logfile_open(&c->file, c->entry->path))
+		return false;
+	if (c->entry->kind == LISTING_LIVE && !scan->listing->is_glob)
+		return true;
+	if (!logfile_detect_format(&c->file))
+		return false;
+	errno = ENOTSUP;
+	return c->file.compressed || !c->entry->archive;
+}
 
 static bool
-open_candidate(struct candidate *c)
+open_candidate(const struct scan *scan, struct candidate *c)
 {
-	const struct listing_entry *e = c->entry;
-
-	if (e->format == LISTING_UNSUPPORTED)
-		c->error = ENOTSUP;
-	else if (!logfile_open(&c->file, e->path, e->format == LISTING_GZIP) ||
-	    !fingerprint_extend(&c->fingerprint, &c->file))
+	if (!open_file(scan, c) || !fingerprint_extend(&c->fingerprint, &c->file))
 		c->error = errno;
-	else if (!logfile_same_inode(&c->file.info, &e->info))
+	else if (!logfile_same_inode(&c->file.info, &c->entry->info))
 		c->error = ENOENT;
 	logfile_end_stream(&c->file);
 	if (c->error != 0)
@@ -37,14 +42,8 @@ open_candidate(struct candidate *c)
 static bool
 is_unfinished_archive(const struct scan *scan, const struct candidate *c)
 {
-	const char *path = c->entry->path;
-	size_t len;
-
-	if (c->entry->format == LISTING_PLAIN)
-		return false;
-	len = (size_t)(strrchr(path, '.') - path);
 	for (const struct candidate *input = scan->candidates; input < scan->candidates + scan->count; input++)
-		if (strncmp(input->entry->path, path, len) == 0 && input->entry->path[len] == '\0')
+		if (listing_is_output_of(c->entry, input->entry))
 			return c->fingerprint.head.len == 0 || input->fingerprint.head.len == 0 ||
 			    fingerprint_heads_agree(&c->fingerprint, &input->fingerprint);
 	return false;
@@ -64,8 +63,8 @@ ignore_unfinished_archives(struct scan *scan)
 bool
 scan_open(struct scan *scan, const struct listing *listing)
 {
-	*scan = (struct scan){ .candidates = calloc(listing->count + 1, sizeof scan->candidates[0]) };
-	if (scan->candidates == NULL)
+	*scan = (struct scan){ .listing = listing };
+	if ((scan->candidates = calloc(listing->count + 1, sizeof scan->candidates[0])) == NULL)
 		return false;
 	scan->count = listing->count;
 	for (size_t i = 0; i < listing->count; i++) {
@@ -73,15 +72,11 @@ scan_open(struct scan *scan, const struct listing *listing)
 		if (listing->entries[i].kind == LISTING_LIVE)
 			scan->live = &scan->candidates[i];
 	}
-	if (scan->live != NULL && !open_candidate(scan->live))
+	if (scan->live != NULL && !open_candidate(scan, scan->live))
 		return false;
-	for (size_t i = 0; i < listing->count; i++) {
-		bool is_live = scan->live != NULL &&
-		    logfile_same_inode(&listing->entries[i].info, &scan->live->entry->info);
-
-		if (!is_live && !open_candidate(&scan->candidates[i]))
+	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
+		if (c != scan->live && !open_candidate(scan, c))
 			return false;
-	}
 	ignore_unfinished_archives(scan);
 	return true;
 }
@@ -103,11 +98,16 @@ has_content(const struct segment *s, struct candidate *c)
 	return fingerprint_matches(&s->fingerprint, &c->file);
 }
 
-/* While its own file exists, even in another directory, a segment is in no other. */
+/*
+ * While its own file exists, even in another directory, a segment is in no other.  A file that took the name of an
+ * open one is left to rewrite_detect().
+ */
 static bool
-may_have_moved(const struct segment *s)
+may_have_moved(const struct segment *s, const struct candidate *c)
 {
-	return !s->file.open || s->file.compressed || s->file.info.deleted;
+	if (!s->file.open || s->file.compressed)
+		return true;
+	return s->file.info.deleted && !(s->live && strcmp(s->path, c->entry->path) == 0);
 }
 
 /* An inode that is not held open may have been reused for the new live file. */
@@ -121,14 +121,14 @@ is_same_file(const struct segment *s, struct candidate *c)
 static bool
 is_unmodified_copy(const struct segment *s, struct candidate *c)
 {
-	return may_have_moved(s) && has_same_size(s, c) && s->seen.mtime_ns == c->file.info.mtime_ns &&
+	return may_have_moved(s, c) && has_same_size(s, c) && s->seen.mtime_ns == c->file.info.mtime_ns &&
 	    has_content(s, c);
 }
 
 static bool
 is_full_copy(const struct segment *s, struct candidate *c)
 {
-	return may_have_moved(s) &&
+	return may_have_moved(s, c) &&
 	    (c->entry->kind != LISTING_LIVE || (s->live && c->file.info.size >= s->seen.size)) && has_content(s, c);
 }
 
@@ -136,7 +136,7 @@ is_full_copy(const struct segment *s, struct candidate *c)
 static bool
 is_short_copy(const struct segment *s, struct candidate *c)
 {
-	return may_have_moved(s) && c->entry->kind == LISTING_ROTATED &&
+	return may_have_moved(s, c) && c->entry->kind == LISTING_ROTATED &&
 	    fingerprint_heads_agree(&s->fingerprint, &c->fingerprint) &&
 	    c->file.info.size < fingerprint_end(&s->fingerprint) &&
 	    c->file.info.mtime_ns - (s->live ? NS_PER_SECOND : 0) <= s->seen.mtime_ns;
@@ -160,7 +160,7 @@ was_empty(const struct segment *s, struct candidate *c)
 static bool
 is_later_rotation(const struct scan *scan, const struct segment *s, const struct candidate *c)
 {
-	if (s->live || !may_have_moved(s) || fingerprint_end(&s->fingerprint) > MAX_BANNER_BYTES ||
+	if (s->live || !may_have_moved(s, c) || fingerprint_end(&s->fingerprint) > MAX_BANNER_BYTES ||
 	    c->entry->kind != LISTING_ROTATED)
 		return false;
 	for (const struct candidate *older = scan->candidates; older < c; older++)
@@ -189,14 +189,11 @@ static bool
 is_copy_of(struct candidate *c, struct candidate *original)
 {
 	const struct file_info *ours = &c->file.info, *theirs = &original->file.info;
-	uint64_t from = c->fingerprint.head.offset;
 
 	if (ours->size == theirs->size && theirs->mtime_ns > ours->mtime_ns)
 		return false;
-	if (!c->file.compressed && ours->size > from + COMPARED_BYTES)
-		from = ours->size - COMPARED_BYTES;
 	return fingerprint_matches(&c->fingerprint, &original->file) &&
-	    logfile_is_prefix(&c->file, &original->file, from);
+	    logfile_is_prefix(&c->file, &original->file, c->fingerprint.head.offset);
 }
 
 /*
@@ -226,6 +223,19 @@ is_pending_copy(const struct scan *scan, struct candidate *c)
 	return false;
 }
 
+/* Files that are all named by date or number are written in turn, and a late write does not change the turn. */
+static struct candidate *
+newest_generation(const struct scan *scan, const struct segments *segments)
+{
+	const struct segment *last = segment_newest(segments);
+	struct candidate *newest = last != NULL ? scan_find(scan, last) : NULL;
+
+	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
+		if (c->is_new)
+			newest = c;
+	return newest != NULL && newest->entry->kind == LISTING_ROTATED && !newest->file.compressed ? newest : NULL;
+}
+
 /* The strongest evidence first, since several files may have the same content. */
 void
 scan_match(struct scan *scan, struct segments *segments)
@@ -241,15 +251,17 @@ scan_match(struct scan *scan, struct segments *segments)
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
 		if (c->segment == NULL && c->file.open && c->entry->kind != LISTING_SIMILAR)
 			c->is_new = c == scan->live || (c->fingerprint.head.len > 0 && !is_pending_copy(scan, c));
+	if (scan->live == NULL && scan->listing->is_glob)
+		scan->live = newest_generation(scan, segments);
 }
 
 bool
-scan_is_consistent(struct scan *scan, const struct listing *before, const struct listing *after)
+scan_is_consistent(struct scan *scan, const struct listing *after)
 {
 	struct candidate *live = scan->live;
 	uint64_t size;
 
-	if (!listing_same_files(before, after))
+	if (!listing_same_files(scan->listing, after))
 		return false;
 	if (live == NULL || !live->file.open)
 		return true;

@@ -22,6 +22,12 @@ segment_append(struct segments *list)
 	return segment;
 }
 
+struct segment *
+segment_newest(const struct segments *list)
+{
+	return TAILQ_LAST(list, segments);
+}
+
 void
 segment_remove(struct segments *list, struct segment *segment)
 {
@@ -61,12 +67,13 @@ segment_has_unread(const struct segment *segment)
 static ssize_t
 read_compressed(struct segment *segment, char *buffer, size_t len)
 {
-	ssize_t n = logfile_try_read(&segment->file, buffer, len, segment->read_offset);
+	struct logfile *file = &segment->file;
+	ssize_t n = logfile_verify(file) ? logfile_try_read(file, buffer, len, segment->read_offset) : -1;
 	int error = errno;
 
 	if (n == 0 || (n == -1 && error == EBADMSG)) {
 		segment->exhausted = true;
-		logfile_end_stream(&segment->file);
+		logfile_end_stream(file);
 	}
 	errno = error;
 	return n;

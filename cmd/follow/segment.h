@@ -15,7 +15,7 @@ struct segment {
 	struct fingerprint fingerprint;
 	struct input_position confirmed;
 	struct file_info seen;		/* of the file in the directory, when it was last looked at */
-	bool		 live;		/* that file has the log's own name */
+	bool		 live;		/* that file is the one that the log is written to */
 	bool		 exhausted;	/* a compressed file was read to its end */
 
 	char		*path;		/* for messages; NULL until it is found */
@@ -29,6 +29,7 @@ struct segment {
 TAILQ_HEAD(segments, segment);		/* the oldest first */
 
 struct segment *segment_append(struct segments *list);	/* exits 71 if there is no memory */
+struct segment *segment_newest(const struct segments *list);	/* or NULL */
 void	segment_remove(struct segments *list, struct segment *segment);
 /* Looks at the open file again.  false: it no longer holds the segment, and was closed. */
 bool	segment_refresh(struct segment *segment);

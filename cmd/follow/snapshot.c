@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See snapshot.h. */
 
+#include <sys/param.h>
+
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,17 +27,35 @@ broken(struct rmq_error *why, const char *what)
 }
 
 static bool
-decode_sample(struct sample *sample, const char *hex, json_int_t offset)
+decode_hex(const char *hex, unsigned char *bytes, size_t size, size_t *len)
 {
-	size_t len = strspn(hex, digits);
+	size_t count = strspn(hex, digits);
 
-	if (hex[len] != '\0' || len % 2 != 0 || len / 2 > SAMPLE_SIZE || offset < 0)
+	if (hex[count] != '\0' || count % 2 != 0 || count / 2 > size)
 		return false;
-	sample->offset = (uint64_t)offset;
-	for (sample->len = 0; *hex != '\0'; hex += 2)
-		sample->bytes[sample->len++] =
+	for (*len = 0; *hex != '\0'; hex += 2)
+		bytes[(*len)++] =
 		    (unsigned char)((strchr(digits, hex[0]) - digits) << 4 | (strchr(digits, hex[1]) - digits));
 	return true;
+}
+
+static bool
+decode_sample(struct sample *sample, const char *hex, json_int_t offset)
+{
+	sample->offset = (uint64_t)offset;
+	return offset >= 0 && decode_hex(hex, sample->bytes, SAMPLE_SIZE, &sample->len);
+}
+
+/* Paths are in hexadecimal too, since they need not be UTF-8. */
+static bool
+decode_path(char path[static PATH_MAX], const json_t *json)
+{
+	size_t len;
+
+	if (!json_is_string(json) || !decode_hex(json_string_value(json), (unsigned char *)path, PATH_MAX - 1, &len))
+		return false;
+	path[len] = '\0';
+	return strlen(path) == len;
 }
 
 static bool
@@ -86,10 +106,33 @@ read_segment(struct tracker *t, json_t *json, struct rmq_error *why)
 	return restore_segment(t, &s, why);
 }
 
+/* Another --file, or an older release, had another set of files.  Those that it left out are not sent if older. */
+static bool
+read_fileset(struct tracker *t, json_t *json, struct rmq_error *why)
+{
+	json_t *targets = json_object_get(json, "targets");
+	const struct segment *s;
+	char path[PATH_MAX];
+
+	for (size_t i = 0; i < json_array_size(targets); i++) {
+		if (!decode_path(path, json_array_get(targets, i)))
+			return broken(why, "the path of a link's target is invalid");
+		fileset_add_target(&t->set, path);
+	}
+	t->history_ns = 0;
+	if (decode_path(path, json_object_get(json, "path")) && strcmp(path, t->set.path) == 0)
+		return true;
+	t->changed = true;
+	TAILQ_FOREACH(s, &t->segments, link)
+		if (s == TAILQ_FIRST(&t->segments) || s->seen.mtime_ns < t->history_ns)
+			t->history_ns = s->seen.mtime_ns;
+	return true;
+}
+
 bool
 snapshot_read(struct tracker *t, json_t *json, int64_t saved_ns, struct rmq_error *why)
 {
-	json_int_t version, horizon_ns;
+	json_int_t version, horizon_ns, live_birth_ns = 0;
 	json_t *files;
 	json_error_t e;
 
@@ -99,52 +142,61 @@ snapshot_read(struct tracker *t, json_t *json, int64_t saved_ns, struct rmq_erro
 		return read_version_1(t, json, saved_ns, why);
 	if (version != VERSION)
 		return rmq_fail(why, RMQ_CONFIG, 0, "it is of another version");
-	if (json_unpack_ex(json, &e, 0, "{s:I, s:[]}", "horizon_ns", &horizon_ns, "files") == -1)
+	if (json_unpack_ex(json, &e, 0, "{s:I, s?I, s:[]}", "horizon_ns", &horizon_ns, "live_birth_ns", &live_birth_ns,
+	    "files") == -1)
 		return broken(why, e.text);
 	t->horizon_ns = horizon_ns;
-	t->history_ns = 0;
+	t->live_birth_ns = live_birth_ns;
 	files = json_object_get(json, "files");
 	for (size_t i = 0; i < json_array_size(files); i++)
 		if (!read_segment(t, json_array_get(files, i), why))
 			return false;
-	return true;
+	return read_fileset(t, json, why);
 }
 
 static json_t *
-encode_sample(const struct sample *sample)
+encode_hex(const void *data, size_t len)
 {
-	char hex[2 * SAMPLE_SIZE] = "";
+	const unsigned char *bytes = data;
+	char hex[2 * MAX(SAMPLE_SIZE, PATH_MAX)] = "";
 
-	for (size_t i = 0; i < sample->len; i++) {
-		hex[2 * i] = digits[sample->bytes[i] >> 4];
-		hex[2 * i + 1] = digits[sample->bytes[i] & 15];
+	len = MIN(len, sizeof hex / 2);
+	for (size_t i = 0; i < len; i++) {
+		hex[2 * i] = digits[bytes[i] >> 4];
+		hex[2 * i + 1] = digits[bytes[i] & 15];
 	}
-	return json_stringn_nocheck(hex, 2 * sample->len);
+	return json_stringn_nocheck(hex, 2 * len);
 }
 
+/* A file that was moved out of the set and may still grow is saved as live, so that the next run reports it. */
 static json_t *
 write_segment(const struct segment *s)
 {
 	const struct fingerprint *fp = &s->fingerprint;
+	bool live = s->live || (s->file.open && !s->listed && !s->file.info.deleted);
 
 	return json_pack("{s:b, s:I, s:I, s:b, s:I, s:I, s:I, s:I, s:I, s:o, s:I, s:o, s:b}",
-	    "live", s->live, "offset", (json_int_t)s->confirmed.offset, "lines", (json_int_t)s->confirmed.lines,
+	    "live", live, "offset", (json_int_t)s->confirmed.offset, "lines", (json_int_t)s->confirmed.lines,
 	    "in_array", s->confirmed.in_array, "device", (json_int_t)s->seen.device, "inode", (json_int_t)s->seen.inode,
 	    "size", (json_int_t)s->seen.size, "mtime_ns", (json_int_t)s->seen.mtime_ns,
-	    "head_offset", (json_int_t)fp->head.offset, "head", encode_sample(&fp->head),
-	    "tail_offset", (json_int_t)fp->tail.offset, "tail", encode_sample(&fp->tail),
+	    "head_offset", (json_int_t)fp->head.offset, "head", encode_hex(fp->head.bytes, fp->head.len),
+	    "tail_offset", (json_int_t)fp->tail.offset, "tail", encode_hex(fp->tail.bytes, fp->tail.len),
 	    "exhausted", s->exhausted && segment_is_sent(s));
 }
 
 char *
 snapshot_write(const struct tracker *t)
 {
-	json_t *json = json_pack("{s:i, s:I, s:[]}", "version", VERSION, "horizon_ns", (json_int_t)t->horizon_ns,
-	    "files");
+	json_t *json = json_pack("{s:i, s:o, s:[], s:I, s:I, s:[]}", "version", VERSION,
+	    "path", encode_hex(t->set.path, strlen(t->set.path)), "targets", "horizon_ns", (json_int_t)t->horizon_ns,
+	    "live_birth_ns", (json_int_t)t->live_birth_ns, "files");
 	const struct segment *s;
 	bool ok = json != NULL;
 	char *body, *text = NULL;
 
+	for (size_t i = 0; ok && i < t->set.target_count; i++)
+		ok = json_array_append_new(json_object_get(json, "targets"),
+		    encode_hex(t->set.targets[i], strlen(t->set.targets[i]))) == 0;
 	TAILQ_FOREACH(s, &t->segments, link)
 		if (ok && !(s->gone && segment_is_sent(s)))
 			ok = json_array_append_new(json_object_get(json, "files"), write_segment(s)) == 0;

@@ -3,6 +3,7 @@
  * snapshot - a tracker as the JSON text of a checkpoint
  *
  * Version 2 lists the segments.  Version 1, which a sender without --follow writes, is read as one live segment.
+ * Its keys "path", "targets" and "live_birth_ns" are optional, since 0.3.0 neither writes nor reads them.
  */
 #ifndef SNAPSHOT_H
 #define SNAPSHOT_H

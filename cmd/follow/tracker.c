@@ -7,7 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
+#include "follow/gap.h"
+#include "follow/rewrite.h"
 #include "follow/scan.h"
 #include "follow/tracker.h"
 #include "tool/tool.h"
@@ -17,19 +20,19 @@ enum { KEPT_SEGMENTS = 8, MIN_HORIZON_AGE = 5 };	/* a count; seconds */
 void
 tracker_init(struct tracker *t, const char *path)
 {
-	*t = (struct tracker){ .path = path, .history_ns = INT64_MAX, .stale = true };
+	*t = (struct tracker){ .set.path = path, .history_ns = INT64_MAX, .stale = true, .watch.fd = -1 };
 	TAILQ_INIT(&t->segments);
 }
 
 static bool
 live_file_was_replaced(const struct tracker *t)
 {
-	const struct segment *last = TAILQ_LAST(&t->segments, segments);
+	const struct segment *last = segment_newest(&t->segments);
 	bool had_live = last != NULL && last->live;
 	struct file_info info;
 	struct stat st;
 
-	if (stat(t->path, &st) == -1)
+	if (stat(t->listing.is_glob && had_live && last->path != NULL ? last->path : t->set.path, &st) == -1)
 		return had_live;
 	info = logfile_info(&st);
 	return !had_live || !logfile_same_inode(&info, &last->seen);
@@ -53,6 +56,12 @@ tracker_check(struct tracker *t)
 			t->stale = true;
 	if (live_file_was_replaced(t))
 		t->stale = true;
+}
+
+void
+tracker_read_events(struct tracker *t)
+{
+	dirwatch_read(&t->watch, listing_basename(t->set.path), listing_basename(t->listing.target));
 }
 
 static void
@@ -84,10 +93,8 @@ keeps_file(const struct segment *s, const struct candidate *c)
 }
 
 static void
-attach(struct tracker *t, struct segment *s, struct candidate *c)
+attach(struct tracker *t, struct segment *s, struct candidate *c, bool live)
 {
-	bool live = c->entry->kind == LISTING_LIVE;
-
 	if (s->live != live || !logfile_same_inode(&s->seen, &c->file.info))
 		t->changed = true;
 	free(s->path);
@@ -98,36 +105,40 @@ attach(struct tracker *t, struct segment *s, struct candidate *c)
 	if (!keeps_file(s, c))
 		take_file(s, c);
 	s->seen = c->file.info;
+	if (live)
+		t->live_birth_ns = logfile_birth_ns(&s->file);
 	if (!segment_refresh(s))
 		t->stale = true;
 }
 
-/* Returns true if it reported a loss. */
-static bool
+static void
 detach(struct tracker *t, struct segment *s)
 {
-	bool lost = !s->file.open && s->fingerprint.head.len > 0 && (s->live || s->read_offset < s->seen.size);
-
-	if (lost)
-		tool_warn("warning: '%s' was truncated or rotated, and its old content is in no readable file "
-		    "beside it; any lines after byte %ju cannot be recovered", t->path, (uintmax_t)s->read_offset);
 	s->gone = !s->file.open;
 	t->changed = t->changed || s->live || s->gone;
 	s->live = s->listed = false;
-	return lost;
 }
 
 static void
-add_segment(struct tracker *t, struct candidate *c, bool is_history)
+add_segment(struct tracker *t, struct candidate *c, bool live, bool is_history)
 {
 	struct segment *s = segment_append(&t->segments);
 
 	s->fingerprint = c->fingerprint;
 	s->seen = c->file.info;
-	s->read_offset = s->confirmed.offset = is_history ? s->seen.size : s->fingerprint.head.offset;
+	s->read_offset = s->confirmed.offset = is_history ? s->seen.size : MAX(s->fingerprint.head.offset, c->sent);
 	c->segment = s;
 	t->changed = true;
-	attach(t, s, c);
+	attach(t, s, c, live);
+}
+
+/* The first run starts with the live file.  That of a glob may still be empty, and so not be a segment yet. */
+static bool
+is_history(const struct tracker *t, const struct scan *scan, const struct candidate *c)
+{
+	bool is_last = c + 1 == scan->candidates + scan->count || c[1].entry->kind != LISTING_ROTATED;
+
+	return !(c == scan->live && is_last) && c->file.info.mtime_ns <= t->history_ns;
 }
 
 /* With a checkpoint from a run without --follow, history ends at the file that it describes. */
@@ -139,7 +150,7 @@ add_new_segments(struct tracker *t, struct scan *scan)
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
 		past_known = past_known || c->segment != NULL;
 		if (c->is_new)
-			add_segment(t, c, c != scan->live && !past_known && c->file.info.mtime_ns <= t->history_ns);
+			add_segment(t, c, c == scan->live, !past_known && is_history(t, scan, c));
 	}
 	if (scan->live != NULL && scan->live->segment != NULL) {
 		TAILQ_REMOVE(&t->segments, scan->live->segment, link);
@@ -147,99 +158,94 @@ add_new_segments(struct tracker *t, struct scan *scan)
 	}
 }
 
-/* Only a sibling that is newer than every known segment can have lines that were not seen. */
-static void
-report_unreadable(struct tracker *t, const struct scan *scan)
-{
-	int64_t known_ns = MAX(t->reported_ns, t->history_ns);
-	const struct segment *s;
-
-	TAILQ_FOREACH(s, &t->segments, link)
-		known_ns = MAX(known_ns, s->seen.mtime_ns);
-	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
-		const struct listing_entry *e = c->entry;
-		bool unreadable = c->error != 0 && e->info.size > 0 && e->kind != LISTING_SIMILAR;
-
-		if (unreadable && (c == scan->live ? !t->live_unreadable : e->info.mtime_ns > known_ns)) {
-			tool_warn("warning: cannot read '%s': %s; its lines are not sent", e->path,
-			    c->error == EACCES ? strerror(c->error) : "not in gzip format, or damaged");
-			t->reported_ns = e->info.mtime_ns;
-		}
-		if (c == scan->live)
-			t->live_unreadable = unreadable;
-	}
-}
-
-/* If every known file has expired, so may others that were never seen. */
-static bool
-may_have_gap(const struct tracker *t, const struct scan *scan)
-{
-	const struct segment *s;
-	bool expired = false;
-
-	TAILQ_FOREACH(s, &t->segments, link) {
-		if (s->fingerprint.head.len > 0 && (!s->gone || s->path != NULL))
-			return false;
-		expired = expired || s->fingerprint.head.len > 0;
-	}
-	return expired && scan->count > 0 && scan->candidates[0].is_new && scan->candidates != scan->live;
-}
-
 static void
 apply(struct tracker *t, struct scan *scan)
 {
 	struct segment *s;
-	bool lost = false;
 
 	t->stale = false;
-	report_unreadable(t, scan);
+	gap_report(t, scan);
 	TAILQ_FOREACH(s, &t->segments, link) {
 		struct candidate *c = scan_find(scan, s);
 
 		if (c != NULL)
-			attach(t, s, c);
-		else if (!s->gone && detach(t, s))
-			lost = true;
+			attach(t, s, c, c == scan->live);
+		else if (!s->gone)
+			detach(t, s);
 	}
-	if (!lost && may_have_gap(t, scan))
-		tool_warn("warning: no file that the checkpoint knows is left; lines older than '%s' may be missing",
-		    scan->candidates[0].entry->path);
 	add_new_segments(t, scan);
 	t->history_ns = 0;
+	t->watched = t->watching;
+	t->watch.creations = 0;
+	t->watch.overflowed = false;
+}
+
+/* Was nothing rotated while the files were examined?  Returns 0 or an errno. */
+static int
+confirm_scan(struct tracker *t, struct scan *scan)
+{
+	unsigned creations = t->watch.creations;
+	struct listing after;
+	int error = fileset_list(&t->set, &after, t->horizon_ns) ? 0 : errno;
+
+	tracker_read_events(t);
+	if (error == 0 && (t->watch.creations != creations || !scan_is_consistent(scan, &after)))
+		error = EAGAIN;
+	listing_free(&after);
+	return error;
 }
 
 /* Returns 0 or an errno. */
 static int
-reconcile(struct tracker *t, const struct listing *listing)
+reconcile(struct tracker *t)
 {
-	struct listing after = { .count = 0 };
 	struct scan scan;
-	int error = scan_open(&scan, listing) ? 0 : errno;
+	int error = scan_open(&scan, &t->listing) ? 0 : errno;
 
 	if (error == 0) {
 		scan_match(&scan, &t->segments);
-		if (!listing_read(&after, t->path, t->horizon_ns))
-			error = errno;
-		else if (!scan_is_consistent(&scan, listing, &after))
-			error = EAGAIN;
-		else
-			apply(t, &scan);
+		error = confirm_scan(t, &scan);
 	}
-	listing_free(&after);
+	if (error == 0 && !rewrite_detect(&scan, &t->segments))
+		error = EAGAIN;
+	if (error == 0) {
+		apply(t, &scan);
+		t->changed = fileset_update(&t->set, &t->listing) || t->changed;
+	}
 	scan_close(&scan);
 	return error;
+}
+
+static void
+watch_directories(struct tracker *t)
+{
+	size_t added = 0, failed = 0;
+
+	for (size_t i = 0; i < t->listing.directory_count; i++)
+		if (dirwatch_add(&t->watch, t->listing.directories[i].path))
+			added++;
+		else if (t->listing.directories[i].info.inode != 0)
+			failed++;
+	t->watching = added > 0 && failed == 0;
 }
 
 bool
 tracker_scan(struct tracker *t)
 {
 	struct listing listing;
-	int error = listing_read(&listing, t->path, t->horizon_ns) ? 0 : errno;
+	bool unchanged;
+	int error;
 
-	if (error == 0 && (t->stale || !listing_unchanged(&t->listing, &listing)))
-		error = reconcile(t, &listing);
+	tracker_read_events(t);
+	if (!t->stale && listing_is_current(&t->listing))
+		return true;
+	error = fileset_list(&t->set, &listing, t->horizon_ns) ? 0 : errno;
+	unchanged = !t->stale && listing_unchanged(&t->listing, &listing);
 	listing_free(&t->listing);
 	t->listing = listing;
+	watch_directories(t);
+	if (error == 0 && !unchanged)
+		error = reconcile(t);
 	if (error != 0)
 		t->stale = error != ENOENT;	/* a missing directory may yet be mounted, so nothing is given up */
 	errno = error;
@@ -296,4 +302,7 @@ tracker_free(struct tracker *t)
 	while (!TAILQ_EMPTY(&t->segments))
 		segment_remove(&t->segments, TAILQ_FIRST(&t->segments));
 	listing_free(&t->listing);
+	fileset_free(&t->set);
+	if (t->watch.fd != -1)
+		close(t->watch.fd);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * tracker - keeps the list of a log's segments in step with its directory
+ * tracker - keeps the list of a log's segments in step with its files
  *
  * A rotated file that holds no known segment has not been sent.  To keep the list short, the oldest segments are
  * dropped once they are sent, and files that were not modified after them are ignored.
@@ -8,18 +8,23 @@
 #ifndef TRACKER_H
 #define TRACKER_H
 
-#include "follow/listing.h"
+#include "follow/dirwatch.h"
+#include "follow/fileset.h"
 #include "follow/segment.h"
 
 struct tracker {
-	const char	*path;
+	struct fileset	 set;
 	struct segments	 segments;
 	int64_t		 horizon_ns;	/* siblings that were not modified after this are ignored */
 	int64_t		 history_ns;	/* for the first scan: files rotated before this are not to be sent */
+	int64_t		 live_birth_ns;	/* of the newest segment's file; 0: unknown */
 	bool		 stale;		/* a scan is needed before anything is read */
 	bool		 changed;	/* since the checkpoint was saved */
 
 	struct listing	 listing;	/* of the last scan */
+	struct dirwatch	 watch;		/* the caller may set .fd; it is closed here */
+	bool		 watching;	/* it reports changes in every existing directory of the listing */
+	bool		 watched;	/* and has done so since the last scan that was applied */
 	int64_t		 reported_ns;	/* mtime of the newest unreadable sibling that was reported */
 	bool		 live_unreadable;
 };
@@ -27,7 +32,8 @@ struct tracker {
 void	tracker_init(struct tracker *t, const char *path);
 /* Looks at the open files and at the log's name; sets .stale if there was a rotation. */
 void	tracker_check(struct tracker *t);
-/* Reads the directory, and reports lines that are lost.  Leaves .stale set if it is to be repeated.  false: errno. */
+void	tracker_read_events(struct tracker *t);
+/* Reads the directories, and reports lines that are lost.  Leaves .stale set if it is to be repeated.  false: errno. */
 bool	tracker_scan(struct tracker *t);
 /* Closes and forgets what is no longer needed; `current` stays in the list. */
 void	tracker_prune(struct tracker *t, const struct segment *current);

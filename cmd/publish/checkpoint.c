@@ -158,6 +158,7 @@ checkpoint_open_followed(struct checkpoint *c, const char *path, const char *fil
 		follow_resume(follow, &c->state, json);
 		json_decref(json);
 	}
+	follow_refuse_output(follow, path, "--checkpoint");
 	follow_start(follow);
 	if (path != NULL && !follow_is_saved(follow) && !follow_save(follow, &c->state))
 		tool_fail(EX_CANTCREAT, "cannot write checkpoint '%s': %s", path, strerror(errno));

@@ -192,6 +192,7 @@ open_files(struct sender *s)
 	rejects_open(&s->rejects, reject_file, &s->in);
 	if (is_following()) {
 		s->follow = follow_open(&s->in, input_options.follow == INPUT_FOLLOW_ONCE);
+		follow_refuse_output(s->follow, reject_file, "--reject-file");
 		checkpoint_open_followed(&s->checkpoint, checkpoint, s->in.name, s->follow);
 	} else {
 		checkpoint_open(&s->checkpoint, checkpoint, &s->in);

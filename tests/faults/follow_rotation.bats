@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# --follow under logrotate: follow_rotation.py compares what arrived with what is in the files.
+# --follow under logrotate, loggers and an editor: follow_rotation.py compares what arrived with what is in the files.
 # RMQ_SOAK=1 rotates and kills more often. The broker must be one's own.
 # shellcheck disable=SC2154 # broker.bash sets broker and tests
 
@@ -18,7 +18,7 @@ check_rotations() { # ROTATIONS BROKER-KILLS
 	sed 's/^/# /' summary >&3
 }
 
-@test "without kills every line arrives exactly once" {
+@test "without kills every line arrives exactly once, or a warning names the gap" {
 	if [ -n "${RMQ_SOAK:-}" ]; then check_rotations 20 0; else check_rotations 4 0; fi
 }
 

@@ -1,0 +1,350 @@
+/* SPDX-License-Identifier: MIT */
+/* See fileset.h. */
+
+#include <dirent.h>
+#include <errno.h>
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "follow/fileset.h"
+#include "follow/pattern.h"
+#include "tool/tool.h"
+
+enum { MAX_LINKS = 40 };
+
+struct search {
+	const struct fileset *set;
+	struct listing	*listing;
+	int64_t		 horizon_ns;
+	bool		 found_directory;
+};
+
+/* Handles one name of a directory; `rule` says which names are wanted.  false: errno tells why. */
+typedef bool name_visitor(struct search *s, const char *path, const char *rule);
+
+static int
+directory_length(const char *path)
+{
+	return (int)(listing_basename(path) - path);
+}
+
+/* The path of `name` as seen from the directory of `sibling`. */
+static bool
+join(char path[static PATH_MAX], const char *sibling, const char *name)
+{
+	int kept = *name == '/' ? 0 : directory_length(sibling);
+
+	errno = ENAMETOOLONG;
+	return snprintf(path, PATH_MAX, "%.*s%s", kept, sibling, name) < PATH_MAX;
+}
+
+/* Unlike for realpath(3), the target may be missing. */
+static void
+resolve(const char *path, char target[static PATH_MAX])
+{
+	char text[PATH_MAX], next[PATH_MAX];
+	ssize_t len;
+
+	strlcpy(target, path, PATH_MAX);
+	for (int i = 0; i < MAX_LINKS && (len = readlink(target, text, sizeof text - 1)) > 0; i++) {
+		text[len] = '\0';
+		if (join(next, target, text))
+			strlcpy(target, next, PATH_MAX);
+	}
+}
+
+static bool
+visit_directory(struct search *s, const char *sibling, name_visitor *visit, const char *rule)
+{
+	char path[PATH_MAX];
+	const struct dirent *entry;
+	DIR *directory;
+	int error;
+
+	if (!join(path, sibling, ".") || !listing_add_directory(s->listing, path))
+		return false;
+	if ((directory = opendir(path)) == NULL)
+		return errno == ENOENT || errno == ENOTDIR;
+	s->found_directory = true;
+	do {
+		errno = 0;
+		entry = readdir(directory);
+	} while (entry != NULL && join(path, sibling, entry->d_name) && visit(s, path, rule));
+	error = errno;
+	closedir(directory);
+	errno = error;
+	return error == 0;
+}
+
+/* A symbolic link counts only if the user named it. */
+static bool
+add_file(struct search *s, struct listing_entry e, const char *path)
+{
+	struct stat st;
+
+	if (e.kind == LISTING_UNRELATED)
+		return true;
+	if (lstat(path, &st) == -1) {
+		if (errno != ENOENT && errno != ENOTDIR)
+			return false;
+		errno = EAGAIN;
+		return e.kind == LISTING_LIVE;
+	}
+	if (S_ISLNK(st.st_mode) && s->listing->is_glob && stat(path, &st) == -1)
+		return true;
+	e.info = logfile_info(&st);
+	if (!S_ISREG(st.st_mode) || (e.kind != LISTING_LIVE && e.info.mtime_ns <= s->horizon_ns))
+		return true;
+	return listing_add(s->listing, e, path);
+}
+
+/* A link's rotations are named after the link, after its target, or like the target with another date. */
+static bool
+visit_sibling(struct search *s, const char *path, const char *target)
+{
+	const char *name = listing_basename(path);
+	struct listing_entry e = listing_classify(listing_basename(target), name), by_link;
+
+	if (e.kind > LISTING_LIVE && strcmp(target, s->set->path) != 0) {
+		by_link = listing_classify(listing_basename(s->set->path), name);
+		if (listing_differs_in_date(listing_basename(target), name))
+			e = listing_classify_member(name);
+		else if (by_link.kind != LISTING_LIVE && by_link.kind < e.kind)
+			e = by_link;
+	}
+	return e.kind == LISTING_LIVE || add_file(s, e, path);
+}
+
+/* What is beside a former target may be another log by now, so it is read only if it was followed. */
+static bool
+visit_former_sibling(struct search *s, const char *path, const char *target)
+{
+	const char *name = listing_basename(path);
+	struct listing_entry e = listing_classify(listing_basename(target), name);
+
+	if (e.kind == LISTING_LIVE)
+		e = listing_classify_member(name);
+	else if (e.kind == LISTING_ROTATED)
+		e.kind = LISTING_SIMILAR;
+	return add_file(s, e, path);
+}
+
+static bool
+list_former_targets(struct search *s)
+{
+	struct listing *listing = s->listing;
+	char target[PATH_MAX];
+
+	for (size_t i = 0; i < s->set->target_count; i++) {
+		size_t first = listing->count;
+
+		if (!join(target, s->set->path, s->set->targets[i]) || strcmp(target, listing->target) == 0)
+			continue;
+		if (!visit_directory(s, target, visit_former_sibling, target))
+			return false;
+		while (first < listing->count)
+			listing->entries[first++].former_target = i + 1;
+	}
+	return true;
+}
+
+static bool
+list_by_name(struct search *s)
+{
+	const char *target = s->listing->target;
+	char directory[PATH_MAX];
+
+	resolve(s->set->path, s->listing->target);
+	if (strcmp(target, s->set->path) != 0 &&
+	    (!join(directory, s->set->path, ".") || !listing_add_directory(s->listing, directory)))
+		return false;
+	return add_file(s, (struct listing_entry){ .kind = LISTING_LIVE }, target) &&
+	    visit_directory(s, target, visit_sibling, target) && list_former_targets(s);
+}
+
+static bool	visit_match(struct search *s, const char *path, const char *pattern);
+
+/* `prefix` is empty or ends with a slash.  Directories without a wildcard are entered without being looked for. */
+static bool
+list_matches(struct search *s, const char *prefix, const char *pattern)
+{
+	size_t literal = strcspn(pattern, "*?[\\");
+	char sibling[PATH_MAX];
+
+	if (snprintf(sibling, sizeof sibling, "%s%.*s", prefix, (int)literal, pattern) >= (int)sizeof sibling)
+		return true;
+	while (literal > 0 && pattern[literal - 1] != '/')
+		literal--;
+	return visit_directory(s, sibling, visit_match, pattern + literal);
+}
+
+/* A generation stays in the set when it is compressed. */
+static bool
+matches_file(const char *pattern, const char *name)
+{
+	char uncompressed[PATH_MAX];
+
+	snprintf(uncompressed, sizeof uncompressed, "%.*s", (int)listing_uncompressed_length(name), name);
+	return fnmatch(pattern, name, FNM_PERIOD) == 0 || fnmatch(pattern, uncompressed, FNM_PERIOD) == 0;
+}
+
+static bool
+visit_match(struct search *s, const char *path, const char *pattern)
+{
+	const char *name = listing_basename(path);
+	size_t len = strcspn(pattern, "/");
+	char text[PATH_MAX];
+	struct stat st;
+
+	snprintf(text, sizeof text, "%.*s", (int)len, pattern);
+	if (pattern[len] == '\0')
+		return !matches_file(text, name) || add_file(s, listing_classify_member(name), path);
+	if (fnmatch(text, name, FNM_PERIOD) != 0 || strcmp(name, ".") == 0 || strcmp(name, "..") == 0)
+		return true;
+	if (stat(path, &st) == -1 || !S_ISDIR(st.st_mode) || snprintf(text, sizeof text, "%s/", path) >= PATH_MAX)
+		return true;
+	return list_matches(s, text, pattern + len + 1);
+}
+
+static bool
+visit_pattern(const char *pattern, void *search)
+{
+	return list_matches(search, "", pattern);
+}
+
+static bool
+is_named_after(const struct listing_entry *e, const struct listing_entry *live)
+{
+	enum listing_kind kind = listing_classify(listing_basename(live->path), listing_basename(e->path)).kind;
+
+	return e == live || ((kind == LISTING_ROTATED || kind == LISTING_SIMILAR) && !listing_is_output_of(e, live));
+}
+
+/* A glob has a live name if all other matches are named after one, as app.log.1 is after app.log. */
+static void
+find_live_name(struct listing *listing)
+{
+	struct listing_entry *end = listing->entries + listing->count, *live = listing->entries, *e;
+
+	for (e = listing->entries; e < end; e++)
+		if (strlen(listing_basename(e->path)) < strlen(listing_basename(live->path)))
+			live = e;
+	for (e = listing->entries; e < end; e++)
+		if (live->archive || live->kind != LISTING_ROTATED || !is_named_after(e, live))
+			return;
+	for (e = listing->entries; e < end; e++) {
+		struct listing_entry named = listing_classify(listing_basename(live->path), listing_basename(e->path));
+
+		e->number = named.number;
+		e->dated = named.dated;
+	}
+	live->kind = LISTING_LIVE;
+	strlcpy(listing->target, live->path, sizeof listing->target);
+}
+
+static bool
+list_by_glob(struct search *s)
+{
+	s->listing->is_glob = true;
+	if (!pattern_expand(s->set->path, visit_pattern, s))
+		return false;
+	if (s->listing->count > 0)
+		find_live_name(s->listing);
+	return true;
+}
+
+bool
+fileset_list(const struct fileset *set, struct listing *listing, int64_t horizon_ns)
+{
+	struct search s = { .set = set, .listing = listing, .horizon_ns = horizon_ns };
+	bool may_be_glob = pattern_is_glob(set->path);
+
+	*listing = (struct listing){ .read_ns = time(NULL) * NS_PER_SECOND };
+	if (!list_by_name(&s) && !(may_be_glob && errno == ENAMETOOLONG))
+		return false;
+	if (may_be_glob && listing->count == 0) {
+		listing_free(listing);
+		listing->read_ns = time(NULL) * NS_PER_SECOND;
+		if (!list_by_glob(&s))
+			return false;
+	}
+	listing_sort(listing);
+	errno = ENOENT;
+	return s.found_directory;
+}
+
+bool
+fileset_contains(const struct fileset *set, const char *path)
+{
+	struct listing listing;
+	struct file_info info;
+	struct stat st;
+	bool found = false;
+
+	if (stat(path, &st) == -1)
+		return false;
+	info = logfile_info(&st);
+	(void)fileset_list(set, &listing, -1);
+	for (size_t i = 0; i < listing.count && !found; i++)
+		found = listing.entries[i].kind != LISTING_SIMILAR &&
+		    logfile_same_inode(&listing.entries[i].info, &info);
+	listing_free(&listing);
+	return found;
+}
+
+void
+fileset_add_target(struct fileset *set, const char *target)
+{
+	char **targets = reallocarray(set->targets, set->target_count + 1, sizeof targets[0]);
+
+	if (targets != NULL)
+		set->targets = targets;
+	if (targets == NULL || (targets[set->target_count] = strdup(target)) == NULL)
+		tool_fail(EX_OSERR, "cannot follow a file: out of memory");
+	set->target_count++;
+}
+
+static bool
+has_files_of(const struct listing *listing, size_t former_target)
+{
+	for (size_t i = 0; i < listing->count; i++)
+		if (listing->entries[i].former_target == former_target)
+			return true;
+	return false;
+}
+
+bool
+fileset_update(struct fileset *set, const struct listing *listing)
+{
+	bool is_new = !listing->is_glob && strcmp(listing->target, set->path) != 0;
+	size_t count = set->target_count, prefix = (size_t)directory_length(set->path);
+	const char *target = listing->target;
+
+	if (is_new && strncmp(target, set->path, prefix) == 0)
+		target += prefix + (prefix > 0 ? strspn(target + prefix, "/") : 0);
+	set->target_count = 0;
+	for (size_t i = 0; i < count; i++) {
+		bool is_present = is_new && strcmp(set->targets[i], target) == 0;
+
+		is_new = is_new && !is_present;
+		if (is_present || has_files_of(listing, i + 1))
+			set->targets[set->target_count++] = set->targets[i];
+		else
+			free(set->targets[i]);
+	}
+	if (is_new)
+		fileset_add_target(set, target);
+	return is_new || set->target_count != count;
+}
+
+void
+fileset_free(struct fileset *set)
+{
+	while (set->target_count > 0)
+		free(set->targets[--set->target_count]);
+	free(set->targets);
+}

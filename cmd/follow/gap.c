@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: MIT */
+/* See gap.h. */
+
+#include <sys/param.h>
+
+#include <errno.h>
+#include <string.h>
+
+#include "follow/gap.h"
+#include "tool/tool.h"
+
+/* Only a sibling that is newer than every known segment can have lines that were not seen. */
+static void
+report_unreadable(struct tracker *t, const struct scan *scan)
+{
+	int64_t known_ns = MAX(t->reported_ns, t->history_ns);
+	const struct segment *s;
+
+	TAILQ_FOREACH(s, &t->segments, link)
+		known_ns = MAX(known_ns, s->seen.mtime_ns);
+	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
+		const struct listing_entry *e = c->entry;
+		bool unreadable = c->error != 0 && e->info.size > 0 && e->kind != LISTING_SIMILAR;
+
+		if (unreadable && (c == scan->live ? !t->live_unreadable : e->info.mtime_ns > known_ns)) {
+			tool_warn("warning: cannot read '%s': %s; its lines are not sent", e->path,
+			    c->error == EACCES ? strerror(c->error) : "not in gzip format, or damaged");
+			t->reported_ns = e->info.mtime_ns;
+		}
+		if (c == scan->live)
+			t->live_unreadable = unreadable;
+	}
+}
+
+static bool
+report_lost(const struct tracker *t, const struct scan *scan)
+{
+	const struct segment *s;
+	bool reported = false;
+
+	TAILQ_FOREACH(s, &t->segments, link)
+		if (!s->gone && !s->file.open && s->fingerprint.head.len > 0 &&
+		    (s->live || s->read_offset < s->seen.size) && scan_find(scan, s) == NULL) {
+			tool_warn("warning: '%s' was truncated or rotated, and its old content is in no readable file "
+			    "beside it; any lines after byte %ju cannot be recovered", t->set.path,
+			    (uintmax_t)s->read_offset);
+			reported = true;
+		}
+	return reported;
+}
+
+static const struct candidate *
+oldest_new(const struct scan *scan)
+{
+	for (size_t i = 0; i < scan->count; i++)
+		if (scan->candidates[i].is_new)
+			return &scan->candidates[i];
+	return NULL;
+}
+
+static bool
+saw_every_generation(const struct tracker *t, const struct scan *scan)
+{
+	unsigned found = 0;
+
+	for (size_t i = 0; i < scan->count; i++)
+		found += scan->candidates[i].is_new;
+	return t->watched && !t->watch.overflowed && found > 0 && t->watch.creations == found;
+}
+
+/* The oldest rotated file that can have come from the empty segment, which has no content to be known by. */
+static const struct candidate *
+first_rotation_since(const struct scan *scan, const struct segment *empty)
+{
+	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
+		if (c->entry->kind == LISTING_ROTATED && c->entry->info.mtime_ns >= empty->seen.mtime_ns &&
+		    (c->segment == NULL || c->segment == empty))
+			return c;
+	return NULL;
+}
+
+static bool
+is_file_of(const struct tracker *t, const struct candidate *c, const struct segment *newest)
+{
+	return c != NULL && c->file.open && logfile_same_inode(&c->file.info, &newest->seen) &&
+	    (t->live_birth_ns == 0 || t->live_birth_ns == logfile_birth_ns(&c->file));
+}
+
+/* The newest segment was empty, and rotated files have appeared since.  Is `first` what became of it? */
+static bool
+continues_empty(const struct tracker *t, const struct scan *scan, const struct candidate *first)
+{
+	const struct segment *empty = segment_newest(&t->segments), *s;
+	bool expired = false;
+
+	if (is_file_of(t, first, empty) || first->entry->info.mtime_ns == empty->seen.mtime_ns)
+		return true;
+	TAILQ_FOREACH(s, &t->segments, link) {
+		if (s->fingerprint.head.len > 0 && scan_find(scan, s) != NULL)
+			return true;
+		expired = expired || s->fingerprint.head.len > 0;
+	}
+	/* A copy of a log's very first file proves nothing.  It is trusted unless a logger's burst can expire files. */
+	return !expired && !listing_is_multilog(listing_basename(scan->listing->target)) &&
+	    (first->file.compressed || first->error != 0 || is_file_of(t, scan->live, empty));
+}
+
+static void
+warn_expired(const struct candidate *oldest)
+{
+	tool_warn("warning: no file that the checkpoint knows is left; lines older than '%s' may be missing",
+	    oldest->entry->path);
+}
+
+static void
+warn_moved_away(const struct tracker *t)
+{
+	tool_warn("warning: '%s' was rotated to an unknown place, truncated or deleted; lines may be missing; "
+	    "give --file a glob that also matches the rotated files", t->set.path);
+}
+
+/* No rotated file has appeared, so lines can have come and gone only if the file was truncated or has left. */
+static bool
+empty_file_is_accounted_for(const struct tracker *t, const struct scan *scan, const struct segment *empty)
+{
+	const struct candidate *live = scan->live, *holder = scan_find(scan, empty);
+
+	if (is_file_of(t, live, empty))
+		return live->file.info.size > 0;
+	if (live != NULL && live->error != 0)
+		return true;
+	return (holder != NULL && holder != live) || (live == NULL && empty->file.open);
+}
+
+static void
+check_after_empty(struct tracker *t, const struct scan *scan, const struct segment *empty)
+{
+	const struct candidate *first = first_rotation_since(scan, empty);
+
+	if (is_file_of(t, scan->live, empty) && scan->live->file.info.mtime_ns == empty->seen.mtime_ns)
+		return;
+	if (first != NULL ? continues_empty(t, scan, first) : empty_file_is_accounted_for(t, scan, empty))
+		return;
+	if (first != NULL)
+		warn_expired(first);
+	else
+		warn_moved_away(t);
+	t->changed = true;
+}
+
+void
+gap_report(struct tracker *t, const struct scan *scan)
+{
+	const struct segment *newest = segment_newest(&t->segments);
+	const struct candidate *next = oldest_new(scan), *known = newest != NULL ? scan_find(scan, newest) : NULL;
+
+	report_unreadable(t, scan);
+	if (report_lost(t, scan) || t->history_ns == INT64_MAX || saw_every_generation(t, scan))
+		return;
+	if (newest == NULL) {
+		if (next != NULL && next != scan->live && listing_is_multilog(listing_basename(scan->listing->target)))
+			warn_expired(next);
+	} else if (known != NULL && known->entry->former_target != 0 && next != NULL) {
+		tool_warn("warning: '%s' now points to '%s'; if it pointed to another file after '%s', those lines are "
+		    "missing; give --file a glob that matches its targets", t->set.path, scan->listing->target,
+		    known->entry->path);
+	} else if (newest->fingerprint.head.len == 0) {
+		check_after_empty(t, scan, newest);
+	} else if (known == NULL && next != NULL) {
+		if (next->entry->kind == LISTING_ROTATED)
+			warn_expired(next);
+		else
+			warn_moved_away(t);
+	}
+}

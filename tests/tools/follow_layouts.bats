@@ -1,0 +1,385 @@
+# SPDX-License-Identifier: MIT
+# --follow beside loggers, links, globs, compressors and editors: every line arrives, or a warning says that it may not.
+# shellcheck disable=SC2154,SC2034,SC2030,SC2031 # follow.bash sets q and reads log
+
+bats_require_minimum_version 1.5.0
+load ../broker
+load ../follow
+
+expired="send: warning: no file that the checkpoint knows is left; lines older than"
+moved_away="send: warning: 'app.log' was rotated to an unknown place, truncated or deleted; lines may be missing; give --file a glob that also matches the rotated files"
+
+queue_has_seq() { receive -q "$q" --until-empty | sort -n | cmp - <(seq "$@"); }
+has_started() { await 10 test -s state; }
+
+# Each appends standard input to main/current, and keeps FILES rotated files of 4 KiB.
+with_svlogd() { # FILES [PROCESSOR]
+	mkdir -p main
+	lines_of s4096 "n$1" ${2:+"!$2"} >main/config
+	svlogd main
+}
+with_s6_log() { s6-log -b s4096 "n$1" ${2:+"?$2"} ./main; }
+
+burst_between_runs() { # LOGGER [PROCESSOR]
+	log=main/current
+	seq -2000 0 | "$1" 100 "${2:-}"
+	once
+	queue purge "$q"
+	seq 9000 | "$1" 100 "${2:-}"
+	quietly_once
+	quietly_once
+	queue_has_seq 9000
+}
+
+@test "svlogd between runs" { burst_between_runs with_svlogd; }
+@test "s6-log between runs" { burst_between_runs with_s6_log; }
+@test "svlogd with gzip as its processor" { burst_between_runs with_svlogd gzip; }
+@test "s6-log with gzip as its processor" { burst_between_runs with_s6_log gzip; }
+
+@test "a running sender gets a whole burst from svlogd and s6-log" {
+	log=main/current
+	for logger in with_svlogd with_s6_log; do
+		"$logger" 100 </dev/null
+		start
+		has_started
+		seq 35000 | "$logger" 100
+		receive -q "$q" -c 35000 -W 60 | sort -n | cmp - <(seq 35000)
+		diff /dev/null sender.err
+		stop
+		rm -r main state
+	done
+}
+
+@test "generations that a logger deleted unseen are reported, whatever was known before" {
+	log=main/current
+	for before in nothing empty line; do
+		mkdir main
+		[ "$before" = nothing ] || with_svlogd 2 </dev/null
+		[ "$before" != line ] || echo line | with_svlogd 2
+		once
+		seq 9000 | with_svlogd 2
+		run -0 once
+		[[ $output == "$expired 'main/@"*".s' may be missing" || $before = line && $output == *"after byte 5 cannot"* ]]
+		quietly_once
+		rm -r main state
+	done
+}
+
+@test "a sender that fell behind a logger reports the gap" {
+	log=main/current
+	for kept in 2 0; do
+		echo 0 | with_s6_log "$kept"
+		start
+		arrives 0
+		kill -STOP "$sender_pid"
+		seq 9000 | with_s6_log "$kept"
+		kill -CONT "$sender_pid"
+		await_log 'may be missing' sender.err
+		stop
+		queue purge "$q"
+		rm -r main state
+	done
+}
+
+@test "a link to a dated file is repointed twice between runs" {
+	mkdir logs
+	for name in logs/app.log.DAY logs/web1-DAY.txt app.log-DAY; do
+		write() { ln -sfn "${name/DAY/$1}" app.log && echo "$2" >>app.log; }
+		write 20261222 history
+		write 20261223 1
+		quietly_once
+		write 20261223 2
+		write 20261224 3
+		gzip "${name/DAY/20261223}"
+		echo other >logs/web2-20261224.txt
+		write 20261225 4
+		quietly_once
+		quietly_once
+		queue_has 1 2 3 4
+		rm state logs/*
+	done
+}
+
+@test "the checkpoint remembers a link's target, and a target that cannot be found by name is reported" {
+	mkdir -p 12/24 12/25
+	ln -s 12/24/$'\xff' app.log
+	echo 1 >app.log
+	quietly_once
+	echo 2 >>app.log
+	ln -sfn "$PWD/12/25/b" app.log
+	echo 3 >app.log
+	run -0 once
+	[[ $output == "send: warning: 'app.log' now points to '$PWD/12/25/b'; if it pointed to another file after '12/24/"*"', those lines are missing; give --file a glob that matches its targets" ]]
+	echo late >>12/24/$'\xff'
+	quietly_once
+	queue_has 1 2 3 late
+	jq '.targets = ["x"]' state >edited
+	cat edited >state
+	run -78 once
+	[[ $output == *": it is broken: the path of a link's target is invalid" ]]
+}
+
+@test "a running sender that saw a link being repointed does not warn" {
+	mkdir a b
+	echo 1 >a/out
+	ln -s a/out app.log
+	start
+	arrives 1
+	echo 2 >b/out
+	ln -sfn b/out app.log
+	arrives 2
+	diff /dev/null sender.err
+}
+
+@test "olddir after a run that saw an empty log is reported" {
+	mkdir old
+	for mode in create nocreate copytruncate 'create compress'; do
+		: >app.log
+		quietly_once
+		for n in 1 2; do
+			echo "$n" >>app.log
+			# shellcheck disable=SC2086 # several directives
+			rotate 'olddir old' $mode
+		done
+		run -0 once
+		[ "${lines[-1]}" = "$moved_away" ]
+		run -0 once
+		[[ $output != *warning* ]]
+		rm state
+	done
+}
+
+@test "a running sender follows olddir without a warning" {
+	mkdir old
+	echo 1 >app.log
+	start
+	for n in 2 3; do
+		arrives $((n - 1))
+		rotate create compress 'olddir old'
+		echo "$n" >>app.log
+	done
+	arrives 3
+	diff /dev/null sender.err
+}
+
+@test "a glob reaches into olddir" {
+	log='{,old/}app.log*'
+	for mode in create copytruncate nocreate; do
+		mkdir old
+		catches_up "$mode" compress 'olddir old'
+		rm -r old state app.log
+	done
+}
+
+@test "a glob follows dated files, numbered files and dated directories" {
+	for layout in 'app-*.log app-2026-12-N.log' '*.log N.log' '*/*/out 12/N/out'; do
+		log=${layout% *}
+		write() {
+			file=${layout#* } file=${file/N/$1}
+			mkdir -p "$(dirname "$file")"
+			printf '%b' "$2" >>"$file"
+		}
+		run -0 once
+		[ "$output" = "send: no file matches '$log' yet" ]
+		rm state
+		write 7 'history\n'
+		write 8 '1\n2'
+		quietly_once
+		write 8 '2\n'
+		write 9 '3\n'
+		gzip "$file"
+		write 10 '4\n'
+		quietly_once
+		quietly_once
+		queue_has 1 22 3 4
+		rm -r ./*
+	done
+}
+
+@test "a running sender awaits a glob's files, and holds back the newest one's half line after a late write" {
+	log='app-*.log'
+	start
+	await_log "no file matches 'app-\*.log' yet; waiting for one" sender.err
+	echo 1 >app-a.log
+	arrives 1
+	printf '2\nha' >app-b.log
+	arrives 2
+	echo late >>app-a.log
+	arrives late
+	stop
+	quietly_once
+	[ "$(jq -c '[.files[] | [.live, .offset]]' state)" = '[[false,7],[true,2]]' ]
+	echo lf >>app-b.log
+	quietly_once
+	queue_has half
+}
+
+@test "a glob's generations that expired unseen are reported" {
+	log='*.log'
+	echo 0 >0.log
+	once
+	echo 2 >2.log
+	rm 0.log
+	run -0 once
+	[[ $output == *"any lines after byte 2 cannot be recovered" ]]
+	queue_has 0 2
+}
+
+@test "a name with a glob's characters is taken literally, also while it is rotated away" {
+	log='app[1].log'
+	echo other >app1.log
+	echo 1 >"$log"
+	quietly_once
+	echo 2 >>"$log"
+	mv "$log" "$log.1"
+	quietly_once
+	queue_has 1 2
+}
+
+@test "a glob that matches the sender's own files, or has too many alternatives, is refused" {
+	log='*'
+	run -64 once
+	[[ $output == "send: --checkpoint 'state' would be read as a part of the log '*'; choose another name or directory"* ]]
+	log='app*'
+	run -64 once --on-error=skip --reject-file app.rejects
+	[[ $output == "send: --reject-file 'app.rejects' would be read as a part of the log"* ]]
+	log='{a,b}{a,b}{a,b}{a,b}{a,b}{a,b}{a,b}{a,b}'
+	run -64 once
+	[[ $output == *"has too many alternatives in braces; use wildcards"* ]]
+}
+
+@test "a directory that a glob cannot search is named" {
+	mkdir -m 0 secret
+	[ "$(id -u)" != 0 ] || blind=(setpriv --bounding-set '-dac_override,-dac_read_search')
+	"${blind[@]}" true || skip "root reads every directory"
+	run -66 "${blind[@]}" send -q "$q" -l -f '*/app.log' --follow=once
+	[ "$output" = "send: cannot search directory 'secret/.' for '*/app.log': Permission denied" ]
+	rmdir secret
+}
+
+@test "a checkpoint of 0.3.0, or for another --file, does not send older generations again" {
+	log=main/current
+	seq -2000 0 | with_svlogd 100
+	once
+	queue purge "$q"
+	jq '{version, horizon_ns, files: [.files[-1]]}' state >edited
+	cat edited >state
+	seq 2000 | with_svlogd 100
+	quietly_once
+	queue_has_seq 2000
+	rm state
+	log=app.log
+	mkdir old
+	echo history >old/app.log.1
+	echo 1 >app.log
+	quietly_once
+	echo 2 >>app.log
+	rotate create 'olddir old'
+	log='{,old/}app.log*'
+	quietly_once
+	queue_has 1 2
+}
+
+@test "another compressor's output is reported, not published, whatever its name" {
+	echo 1 >app.log
+	once
+	for n in 2 3; do
+		echo "$n" >>app.log
+		rotate create compress "compresscmd $(command -v lz4)" 'compressext .gz'
+	done
+	run -0 once
+	[[ $output == *"cannot read 'app.log.1.gz': not in gzip format, or damaged; its lines are not sent"* ]]
+	[[ $output == *"any lines after byte 2 cannot be recovered"* ]]
+	quietly_once
+	queue_has 1
+	rm state
+	log=main/current
+	with_svlogd 100 lz4 </dev/null
+	once
+	seq 2000 | with_svlogd 100 lz4
+	run -0 once
+	[[ $output == *"cannot read 'main/@"*".s': not in gzip format"* ]]
+	receive -q "$q" --until-empty | cmp - main/current
+}
+
+@test "an archive that fails its checksum is not published" {
+	: >app.log
+	once
+	seq 20000 | gzip >app.log.1.gz
+	printf xxxx | dd of=app.log.1.gz bs=1 seek=20000 conv=notrunc status=none
+	run -0 once
+	[ "$output" = "send: warning: 'app.log.1.gz' is damaged; its lines after byte 0 cannot be recovered" ]
+	quietly_once
+	queue_has
+}
+
+# As vim does it.
+save() { # FILTER...
+	mv app.log app.log~
+	"$@" <app.log~ >app.log
+	rm app.log~
+}
+
+@test "a log that an editor saved is not sent again, and its writer is still followed" {
+	for log in app.log 'app.log*'; do
+		exec 7>>app.log
+		seq 3 >&7
+		start
+		arrives 1 2 3
+		save sed "\$a 4"
+		arrives 4
+		echo late >&7
+		arrives late
+		echo 5 >>app.log
+		arrives 5
+		diff /dev/null sender.err
+		stop
+		save cat
+		echo 6 >>app.log
+		quietly_once
+		queue_has 6
+		rm app.log state
+	done
+}
+
+@test "an editor's backup may stay, and the writer may have gone on since the editor loaded the log" {
+	seq 2000 >app.log
+	once
+	mv app.log app.log~
+	seq 2001 >app.log
+	quietly_once
+	queue_has_seq 2001
+	start
+	echo 2002 >>app.log
+	arrives 2002
+	save head -n 2000
+	await 10 sh -c "jq -e '.files[-1] | .live and .size == $(wc -c <app.log)' state"
+	echo new >>app.log
+	arrives new
+	diff /dev/null sender.err
+}
+
+@test "a log that an editor changed is sent again, with a warning" {
+	seq 4 >app.log
+	start
+	arrives 1 2 3 4
+	save sed 1d
+	arrives 2 3 4
+	[ "$(cat sender.err)" = "send: warning: 'app.log' was replaced by a file with some of the same lines, as by an editor; it is sent again from byte 0" ]
+}
+
+checks_without_reading() { [ "$(tac calls | sed /getdents/q | grep -cF '"logs/."')" -gt 2 ]; }
+
+@test "an idle sender does not read its directory again" {
+	strace -qq -o /dev/null true 2>/dev/null || skip "strace cannot trace here"
+	mkdir logs
+	(cd logs && touch other-{1..5000})
+	echo 1 >logs/app.log
+	for log in logs/app.log 'logs/app*'; do
+		rm -f calls
+		spawn sender strace -I 1 -o calls -e trace=getdents64,%stat,newfstatat send -q "$q" -l -f "$log" --follow -W 50
+		arrives 1
+		await 10 checks_without_reading
+		kill "$(pgrep -P "$sender_pid")"
+	done
+}
