@@ -57,12 +57,12 @@ pause_leader() { # LINE COMMAND...
 	need_control ctl vhosts
 	queue declare --queue-type=quorum "$q"
 	queue declare "$q.to"
-	pause_leader "receive: a queue does not say what is left in it: it may have no leader" \
+	pause_leader "receive: cannot tell whether queue '$q' is empty: it has no leader, or is too busy to answer; waiting" \
 		receive --rate 500 --until-empty -q "$q"
 	kill -TERM "$it_pid"
 	expect_status 0 it
 	queue purge "$q"
-	pause_leader "move: cannot move all messages of queue '$q': it does not say what is left in it, it may have no leader" \
+	pause_leader "move: cannot tell whether queue '$q' is empty: it has no leader, or is too busy to answer" \
 		move --rate 500 "$q" "$q.to"
 	expect_status 1 it 60
 }

@@ -104,7 +104,7 @@ late='no answer from 127.0.0.1:*: timed out'
 		50.11 | 69 | 4 | move --connect-timeout 2 $q $q.to | move: $late
 		50.11 | 69 | 4 | queue declare --connect-timeout 2 $q | queue declare: $late
 		50.11 | 69 | 4 | queue stat -W 1 $q | queue stat: cannot find queue '$q': no answer within 1 s
-		50.11 | 69 | 4 | queue wait -W 1 --messages 1 $q | queue wait: cannot wait longer than 1 s for queue '$q': no answer
+		50.11 | 69 | 4 | queue wait -W 1 --messages 1 $q | queue wait: timed out after 1 s: no answer about queue '$q'
 	EOS
 }
 

@@ -207,7 +207,7 @@ keep_event(struct peer *p, const struct rmq_event *ev)
 	to = &p->events[p->nevents++];
 	*to = (struct peer_event){
 		.type = ev->type, .tag = ev->delivery.tag, .cookie = ev->cookie, .code = ev->code, .heard_at = ev->heard_at,
-		.consumer = ev->delivery.consumer,
+		.consumer = ev->delivery.consumer, .count = ev->count, .messages = ev->messages,
 		.redelivered = ev->delivery.redelivered, .given_up = ev->given_up, .taken_back = ev->taken_back,
 	};
 	copy_text(to->text, sizeof to->text, ev->text);
@@ -363,6 +363,14 @@ peer_frame(struct peer *p, uint8_t type, uint16_t channel, const void *payload, 
 	rmq_buffer_free(&frame);
 }
 
+static uint16_t
+channel_of(const struct peer *p, amqp_method_number_t id)
+{
+	if (id >> 16 == AMQP_CONNECTION_CLASS)
+		return 0;
+	return p->channel != 0 ? p->channel : CHANNEL;
+}
+
 void
 peer_send(struct peer *p, amqp_method_number_t id, void *method)
 {
@@ -371,7 +379,7 @@ peer_send(struct peer *p, amqp_method_number_t id, void *method)
 
 	assert_true(n >= 0);
 	codec_put_u32(payload, id);
-	peer_frame(p, FRAME_METHOD, id >> 16 == AMQP_CONNECTION_CLASS ? 0 : CHANNEL, payload, (size_t)n + 4);
+	peer_frame(p, FRAME_METHOD, channel_of(p, id), payload, (size_t)n + 4);
 }
 
 /* Turns until the session has said so much. */
@@ -434,7 +442,7 @@ peer_expect(struct peer *p, amqp_method_number_t id)
 	if (codec_method_id(f.payload) != id)
 		fail_msg("the session sends %s, not %s", amqp_method_name(codec_method_id(f.payload)),
 		    amqp_method_name(id));
-	assert_int_equal(f.channel, id >> 16 == AMQP_CONNECTION_CLASS ? 0 : CHANNEL);
+	assert_int_equal(f.channel, channel_of(p, id));
 	recycle_amqp_pool(&p->pool);
 	assert_true(codec_get_method(f.payload, &p->pool, &method, &e));
 	return method;

@@ -27,6 +27,8 @@ struct peer_event {
 	unsigned	 consumer;
 	bool		 redelivered, given_up, taken_back;
 	int		 code;
+	enum rmq_count	 count;
+	uint32_t	 messages;
 	int64_t		 heard_at;
 	char		 text[512], exchange[256], routing_key[256];
 	struct rmq_buffer body, properties;
@@ -42,6 +44,7 @@ struct peer {
 	struct rmq_buffer in, out;
 	size_t		 used;			/* of in */
 	size_t		 chunk;			/* at most so much is written before a turn; 0: all */
+	uint16_t	 channel;		/* of the methods that are sent and expected; 0: the main one */
 	bool		 deaf;			/* does not read */
 	bool		 holds;			/* the session's caller takes no messages for now */
 	bool		 takes;			/* takes over what it can of the bodies: */
