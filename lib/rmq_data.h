@@ -60,6 +60,10 @@ bool	 rmq_bytes_contain(struct rmq_bytes, const char *);	/* the string, without 
 #define RMQ_TEXT(bytes) (int)(bytes).len, (const char *)(bytes).data	/* for "%.*s" */
 int64_t	 rmq_now(void);				/* monotonic clock */
 
+#define RMQ_VERSION(major, minor) ((major) * 1000 + (minor))
+/* RMQ_VERSION() of a broker's version string, which may have a vendor's prefix; 0: unknown. */
+unsigned rmq_parse_version(const char *text);
+
 /*
  * Dates, as tools print them:
  *

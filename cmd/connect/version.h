@@ -5,6 +5,7 @@
 
 #include <rmq.h>
 
+/* False if the version is unknown, so the behaviour for older brokers must be the safe one. */
 bool	version_reaches(const struct rmq *, unsigned long major, unsigned long minor);
 
 #endif

@@ -1,32 +1,31 @@
 /* SPDX-License-Identifier: MIT */
 /* See data/delivery_limit.h. */
-#include <string.h>
-
 #include "data/delivery_limit.h"
 
 #define ARGUMENT "x-delivery-limit"
 
-static bool
-misreads_negative(const char *version)
+bool
+delivery_limit_adapt(struct rmq_table *arguments, const char *version, struct rmq_error *e)
 {
-	return strncmp(version, "3.", 2) == 0;
-}
-
-void
-delivery_limit_adapt(struct rmq_table *arguments, const char *version)
-{
+	unsigned release = rmq_parse_version(version);
 	struct rmq_buffer text = { 0 };
+	bool negative;
 
-	if (arguments == NULL || !misreads_negative(version))
-		return;
-	if (rmq_table_get(arguments, ARGUMENT, &text) && text.len > 0 && text.data[0] == '-')
-		rmq_table_remove(arguments, ARGUMENT);
+	if (arguments == NULL || release >= RMQ_VERSION(4, 0))
+		return true;
+	negative = rmq_table_get(arguments, ARGUMENT, &text) && text.len > 0 && text.data[0] == '-';
 	rmq_buffer_free(&text);
+	if (!negative)
+		return true;
+	rmq_table_remove(arguments, ARGUMENT);
+	return release != 0 || rmq_table_set_integer(arguments, ARGUMENT, RMQ_INT64, INT32_MAX, e);
 }
 
 bool
 delivery_limit_is_harmful(struct rmq_bytes refusal, const char *version)
 {
-	return misreads_negative(version) && rmq_bytes_contain(refusal, "arg '" ARGUMENT "'") &&
+	unsigned release = rmq_parse_version(version);
+
+	return release != 0 && release < RMQ_VERSION(4, 0) && rmq_bytes_contain(refusal, "arg '" ARGUMENT "'") &&
 	    rmq_bytes_contain(refusal, "received none but current is the value '-");
 }

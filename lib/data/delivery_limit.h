@@ -8,8 +8,11 @@
 
 #include <rmq_data.h>
 
-/* Removes a negative limit from queue arguments (may be NULL) if this broker would misread it. */
-void	delivery_limit_adapt(struct rmq_table *arguments, const char *version);
+/*
+ * Removes a negative limit from queue arguments (may be NULL) if this broker would misread it.  If its version is
+ * unknown, the limit becomes one that is never reached.  False: no memory.
+ */
+bool	delivery_limit_adapt(struct rmq_table *arguments, const char *version, struct rmq_error *e);
 /* True if a declaration without a limit was refused because the existing queue has such a misread one. */
 bool	delivery_limit_is_harmful(struct rmq_bytes refusal, const char *version);
 

@@ -24,7 +24,8 @@ send_queue(struct rmq *mq, struct step *s)
 		.exclusive = s->exclusive, .auto_delete = s->auto_delete,
 	};
 
-	delivery_limit_adapt(s->arguments, mq->connection.server_version);
+	if (!delivery_limit_adapt(s->arguments, mq->connection.server_version, &mq->error))
+		return session_failed(mq);
 	d.arguments = *table_amqp(s->arguments);
 	return awaited_ask(mq, AMQP_QUEUE_DECLARE_METHOD, &d, s);
 }
