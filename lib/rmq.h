@@ -135,6 +135,7 @@ enum rmq_event_type {
 	RMQ_RETURNED,		/* a mandatory record was unroutable; final, reported with its confirm */
 	RMQ_NACKED,		/* a record the broker did not take; it is sent again unless it is given_up */
 	RMQ_REFUSED,		/* a record that the broker never takes: text says why; its neighbours are safe */
+	RMQ_KEY_REPLACED,	/* once: an original_key (in routing_key) cannot be kept; text says why */
 	RMQ_SUBSCRIBED,		/* a consumer that was asked for after RMQ_READY is there now */
 	RMQ_STOPPED,		/* rmq_stop_consuming() is done: no delivery comes after this */
 	RMQ_BLOCKED,		/* the broker takes no messages for now: text says why */
@@ -304,7 +305,7 @@ void		 rmq_unbind(struct rmq *, const struct rmq_binding *);
  *
  * A message for the default exchange can have an original_key.  It still reaches only the queue that routing_key
  * names, but its consumers and dead-letter exchanges see that other key.  Each new key costs two round trips.  Where
- * it cannot be kept, the message is sent without it, or refused if it needs it.
+ * it cannot be kept, the message is sent without it (RMQ_KEY_REPLACED), or refused if it needs it.
  */
 #define RMQ_KEY_NEEDED "its routing key cannot be kept"	/* the start of that refusal's text */
 

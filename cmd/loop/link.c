@@ -51,6 +51,17 @@ blocked(struct link *l, const struct rmq_event *e)
 	return say(l, "the broker takes no messages for now: %s", l->blocked);
 }
 
+static void
+warn_key_replaced(const struct rmq_event *e)
+{
+	static bool warned;
+
+	if (!warned)
+		tool_warn("warning: cannot keep routing key '%.*s': %.*s; consumers and dead-letter exchanges will see "
+		    "the queue's name as the key", RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
+	warned = true;
+}
+
 const char *
 link_event(struct link *l, const struct rmq_event *e)
 {
@@ -61,6 +72,9 @@ link_event(struct link *l, const struct rmq_event *e)
 		return lost(l, e);
 	case RMQ_BLOCKED:
 		return blocked(l, e);
+	case RMQ_KEY_REPLACED:
+		warn_key_replaced(e);
+		return NULL;
 	case RMQ_UNBLOCKED:
 		l->blocked[0] = '\0';
 		return say(l, "the broker takes messages again");

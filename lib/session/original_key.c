@@ -76,6 +76,15 @@ is_known(const struct rmq *mq, const struct rmq_message *m, const char **obstacl
 	return true;
 }
 
+static void
+tell_replaced(struct rmq *mq, struct rmq_bytes key, const char *obstacle)
+{
+	if (!mq->key_replaced)
+		session_publish_event(mq, (struct rmq_event){
+		    .type = RMQ_KEY_REPLACED, .routing_key = key, .text = rmq_bytes(obstacle) });
+	mq->key_replaced = true;
+}
+
 static bool
 add_with_bcc(struct publisher *p, const struct rmq_message *m, struct rmq_error *e)
 {
@@ -106,6 +115,8 @@ add_without_key(struct rmq *mq, const struct rmq_message *m, const char *obstacl
 	plain.original_key = rmq_bytes(NULL);
 	if (!publisher_add(&mq->publisher, &plain, e))
 		return false;
+	if (obstacle != NULL)
+		tell_replaced(mq, m->original_key, obstacle);
 	return true;
 }
 
@@ -159,6 +170,8 @@ apply(struct rmq *mq, const struct key_check *check)
 		record_choose_key(p, r, check->obstacle == NULL);
 		if (check->obstacle != NULL && needed)
 			refuse(mq, i, check->obstacle);
+		else if (check->obstacle != NULL)
+			tell_replaced(mq, key, check->obstacle);
 	}
 }
 

@@ -159,6 +159,7 @@ struct rmq {
 	struct nack_streak nacks;
 	struct idle	 idle;
 	struct key_check *key_checks, *key_asked;	/* see session/original_key.c */
+	bool		 key_replaced;		/* RMQ_KEY_REPLACED was told */
 
 	uint16_t	 epoch;			/* of delivery tags: one channel's life */
 	bool		 reopened;		/* the channel, on this connection */

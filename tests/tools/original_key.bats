@@ -83,6 +83,7 @@ has_key() { # QUEUE KEY
 	queue declare "$key"
 	queue declare "$q.parked"
 	run -0 move "$q" "$q.parked"
+	[ "$output" = "move: warning: cannot keep routing key '$key': a queue of that name would get the message too; consumers and dead-letter exchanges will see the queue's name as the key" ]
 	[ "$(depth "$key")" = 0 ]
 	has_key "$q.parked" "$q.parked"
 	queue delete "$key"

@@ -86,6 +86,7 @@ test_only_absence_allows_the_key(void **state)
 		publish(&p, "a key that is longer than the name of the queue", 1, false);
 		refuse_check(&p, refusals[i].code, refusals[i].text);
 		expect_key(&p, "queue");
+		peer_event(&p, RMQ_KEY_REPLACED);
 		peer_close(&p);
 	}
 }
@@ -102,6 +103,7 @@ test_needed_key_is_refused(void **state)
 	peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
 	peer_declared(&p, "key");
 	expect_key(&p, "queue");
+	assert_string_equal(peer_event(&p, RMQ_KEY_REPLACED)->routing_key, "key");
 	assert_int_equal(peer_event(&p, RMQ_REFUSED)->cookie, 1);
 	assert_false(publish(&p, "key", 3, true));
 	peer_ack(&p, 1, false);
