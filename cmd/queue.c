@@ -3,8 +3,10 @@
  * queue - declare queues, bind, empty, delete, look at and wait for them
  *
  * The first operand is a command, which has options and operands of its own.
- * Only list needs the management plugin; the rest is AMQP.
+ * Only list, unacknowledged messages and ages need the management plugin; the rest is AMQP.
  */
+#include <string.h>
+
 #include "order/command.h"
 #include "order/order.h"
 #include "queue/queue.h"
@@ -25,7 +27,10 @@ static const struct commands commands = {
 		{ "list", "[GLOB]", 0, 1, "list queues with backlog and rates", queue_list_options, queue_list },
 		{ "stat", "NAME ...", 1, INT32_MAX, "print name, ready messages, consumers",
 		    queue_stat_options, queue_stat },
-		{ "wait", "[NAME]", 0, 1, "wait for a broker, queue or messages", queue_wait_options, queue_wait },
+		{ "check", "NAME ...", 1, INT32_MAX, "monitor: 0 OK, 2 critical, 3 unknown",
+		    queue_check_options, queue_check },
+		{ "wait", "[NAME]", 0, 1, "wait until --ready, --empty, --drained",
+		    queue_wait_options, queue_wait },
 	},
 	.examples = { "@ declare --queue-type=quorum payments", "@ stat payments" },
 };
@@ -33,5 +38,7 @@ static const struct commands commands = {
 int
 main(int argc, char *argv[])
 {
+	if (argc > 1 && strcmp(argv[1], "check") == 0)
+		tool_on_failure = queue_check_failed;
 	return tool_end(command_run(&commands, argc, argv));
 }

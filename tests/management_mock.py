@@ -29,7 +29,16 @@ def reply(behaviour, number, requests, login, totals):
     names = [f"q{i:04}" for i in range(1200)]
     stats = {"publish_details": {"rate": 2.4}, "ack_details": {"rate": 1}, "deliver_no_ack_details": {"rate": 0.5}}
     fine = page(["q"], number)
+
+    def quorum(**members):
+        return 200, json.dumps({"items": [{"name": "q", "type": "quorum", **members}], "page_count": 1})
+
+    zeros = {"messages": 0, "messages_unacknowledged": 0}
     return {
+        "absent": quorum(),
+        "frozen": quorum(**zeros, reductions=7),
+        "sampled": quorum(**zeros, reductions=requests),
+        "minority": quorum(**zeros, reductions=requests, state="minority"),
         "rates": (200, json.dumps({"items": [{"name": "q", "message_stats": stats}], "page_count": 1})),
         "disabled": page(["b"], number) if totals else page(["a", "b"], number, None),
         "shrinks-once": page(names[requests > 1:], number),

@@ -19,6 +19,7 @@
 
 struct order_session {
 	struct rmq	*mq;
+	struct rmq_config config;	/* as the user gave it */
 	const char	*kind;		/* what it is about: "queue" */
 	bool		 connected;
 	int64_t		 limit;		/* ms, of -W or else the command's own */

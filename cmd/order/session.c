@@ -24,7 +24,7 @@ order_open(struct order_session *s, const char *kind, int64_t limit)
 {
 	struct rmq_config config = connect_config(kind);
 
-	*s = (struct order_session){ .kind = kind, .limit = limit, .deadline = order_deadline() };
+	*s = (struct order_session){ .config = config, .kind = kind, .limit = limit, .deadline = order_deadline() };
 	if (order_timeout >= 0)
 		s->limit = order_timeout;
 	if (config.first_limit == 0 || (order_timeout >= 0 && config.first_limit > order_timeout))

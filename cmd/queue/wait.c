@@ -4,8 +4,10 @@
 #include <stdio.h>
 
 #include "loop/status.h"
+#include "management/api.h"
 #include "order/order.h"
 #include "queue/queue.h"
+#include "queue/statistics.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
 
@@ -13,13 +15,23 @@ enum { LEAST_PAUSE = 50, MOST_PAUSE = 1000, MINUTE = 60000 };	/* ms */
 enum { LAST_COUNT_MS = 2000 };	/* beyond the time limit */
 enum { NO_ANSWER = -1 };	/* in place of a reply code */
 
-static bool ready, empty;
+static bool ready, empty, drained;
 static int64_t messages = -1, consumers = -1;
+
+/* For --drained: what the management API said last. */
+static struct {
+	struct statistics	statistics;
+	struct freshness	freshness;
+	bool			done;		/* a fresh zero, which AMQP has yet to confirm */
+} drain;
 
 const struct opt queue_wait_options[] = {
 	{ .help = "For wait" },
-	{ 0, "ready", NULL, opt_flag, &ready, "until the broker answers and the named queue exists", .common = true },
+	{ 0, "ready", NULL, opt_flag, &ready, "until the broker answers and the named queue exists (default)",
+	    .common = true },
 	{ 0, "empty", NULL, opt_flag, &empty, "until there are no ready messages", .common = true },
+	{ 0, "drained", NULL, opt_flag, &drained,
+	    "until no message is ready or unacknowledged; needs the management API", .common = true },
 	{ 0, "messages", "N", opt_number, &messages, "until there are at least N ready messages",
 	    .min = 1, .max = UINT32_MAX, .common = true },
 	{ 0, "consumers", "N", opt_number, &consumers, "until there are at least N consumers",
@@ -30,12 +42,10 @@ const struct opt queue_wait_options[] = {
 static void
 check_operands(const char *name)
 {
-	bool inside = empty || messages >= 0 || consumers >= 0;
+	bool inside = empty || drained || messages >= 0 || consumers >= 0;
 
-	if (!ready && !inside)
-		tool_usage("needs something to wait for: --ready, --empty, --messages or --consumers");
-	if (empty && messages >= 0)
-		tool_usage("--empty and --messages exclude each other");
+	if ((empty || drained) && messages >= 0)
+		tool_usage("--%s and --messages exclude each other", empty ? "empty" : "drained");
 	if (inside && name == NULL)
 		tool_usage("needs the name of a queue");
 }
@@ -45,17 +55,36 @@ met(const struct rmq_event *e)
 {
 	bool is_empty = e->count != RMQ_COUNT_UNKNOWN && e->messages == 0;
 
-	return e->code == 0 && (!empty || is_empty) && (int64_t)e->messages >= messages &&
-	    (int64_t)e->consumers >= consumers;
+	return e->code == 0 && (!empty || is_empty) && (!drained || (is_empty && drain.done)) &&
+	    (int64_t)e->messages >= messages && (int64_t)e->consumers >= consumers;
+}
+
+/* Returns whether the queue has just been found drained.  Samples from before a sign of messages no longer count. */
+static bool
+poll_statistics(const char *name, const struct rmq_event *e)
+{
+	bool was_done = drain.done;
+
+	if (e->code != 0 || e->messages > 0 || (was_done && e->count == RMQ_COUNT_UNKNOWN))
+		drain.freshness = (struct freshness){ 0 };
+	drain.statistics = statistics_fetch(name);
+	if (drain.statistics.stream)
+		tool_fail(EX_CONFIG, "queue '%s' is a stream, which keeps its messages and never drains", name);
+	drain.done = statistics_are_fresh(&drain.freshness, &drain.statistics) && drain.statistics.messages == 0;
+	return drain.done && !was_done;
 }
 
 static void
 describe(char *text, size_t size, const struct rmq_event *e)
 {
+	int64_t left = e->messages > 0 ? e->messages : drain.statistics.messages;
+	bool unacked = e->messages == 0 && left == drain.statistics.unacked;
+
 	if (e->code != 0)
 		snprintf(text, size, "does not exist");
-	else if (empty && e->messages > 0)
-		snprintf(text, size, "still has %" PRIu32 " message%s", e->messages, plural(e->messages));
+	else if ((empty || drained) && left > 0)
+		snprintf(text, size, "still has %" PRId64 " %smessage%s", left, unacked ? "unacknowledged " : "",
+		    plural((uint64_t)left));
 	else if ((int64_t)e->messages < messages)
 		snprintf(text, size, "has %" PRIu32 " of %" PRId64 " message%s", e->messages, messages,
 		    plural((uint64_t)messages));
@@ -77,6 +106,9 @@ not_met(const struct order_session *s, const char *name, const struct rmq_event 
 		tool_warn("timed out after %g s: cannot ask about queue '%s': %s", seconds, name, rmq_trouble(s->mq));
 	} else if (seen->code == NO_ANSWER) {
 		tool_warn("timed out after %g s: no answer about queue '%s'", seconds, name);
+	} else if (drained && seen->code == 0 && seen->messages == 0 && drain.statistics.messages <= 0 && !drain.done) {
+		tool_warn("timed out after %g s: the management API has no fresh statistics for queue '%s'; "
+		    "they take up to 15 s, and must not be disabled", seconds, name);
 	} else {
 		describe(state, sizeof state, seen);
 		tool_warn("timed out after %g s: queue '%s' %s", seconds, name, state);
@@ -107,8 +139,10 @@ watch(struct order_session *s, const char *name, int64_t deadline)
 	struct rmq_event e, seen = { .code = NO_ANSWER };
 	int64_t pause = LEAST_PAUSE;
 
+	if (drained)
+		api_open_with(&s->config, deadline + LAST_COUNT_MS);
 	do {
-		(empty ? rmq_verify_empty : rmq_look_at_queue)(s->mq, name);
+		(empty || drain.done ? rmq_verify_empty : rmq_look_at_queue)(s->mq, name);
 		if ((s->late = !order_await(s, RMQ_ANSWERED, deadline, &e)))
 			break;
 		seen = e;
@@ -117,6 +151,8 @@ watch(struct order_session *s, const char *name, int64_t deadline)
 		if (e.code != 0 && e.code != REPLY_NOT_FOUND && e.count != RMQ_COUNT_UNKNOWN)
 			return order_refused(s, "find", name, &e);
 		pause = pause * 3 / 2 < MOST_PAUSE ? pause * 3 / 2 : MOST_PAUSE;
+		if (drained && poll_statistics(name, &e))
+			pause = LEAST_PAUSE;
 	} while (order_pause(s, pause, deadline));
 	verify_last(s, name, &seen);
 	return rmq_failed(s->mq) || met(&seen) ? EX_OK : not_met(s, name, &seen);

@@ -45,6 +45,7 @@ static char		 command[64];	/* "send", "queue stat": whatever name it was called 
 static struct self	 self = { .name = "rmq-tools", .groups = groups };
 
 void (*tool_make_room)(void);
+void (*tool_on_failure)(const char *text);
 
 const char *
 tool_name(void)
@@ -99,13 +100,28 @@ tool_warn(const char *fmt, ...)
 	va_end(ap);
 }
 
+static void __attribute__((format(printf, 1, 0)))
+say_failure(const char *fmt, va_list ap, const char *hint)
+{
+	void (*handler)(const char *) = tool_on_failure;
+	char text[1024];
+
+	if (handler == NULL) {
+		vsay(fmt, ap, hint);
+		return;
+	}
+	tool_on_failure = NULL;
+	vsnprintf(text, sizeof text, fmt, ap);
+	handler(text);
+}
+
 void
 tool_fail(int status, const char *fmt, ...)
 {
 	va_list ap;
 
 	va_start(ap, fmt);
-	vsay(fmt, ap, "");
+	say_failure(fmt, ap, "");
 	va_end(ap);
 	exit(status);
 }
@@ -118,7 +134,7 @@ tool_usage(const char *fmt, ...)
 
 	snprintf(hint, sizeof hint, " (see %s --help)", self.name);
 	va_start(ap, fmt);
-	vsay(fmt, ap, hint);
+	say_failure(fmt, ap, hint);
 	va_end(ap);
 	exit(EX_USAGE);
 }

@@ -106,6 +106,9 @@ extern void (*tool_make_room)(void);	/* called before, if set: something else ma
 _Noreturn void tool_fail(int status, const char *fmt, ...)
 	    __attribute__((format(printf, 2, 3)));
 
+/* If set, tool_fail() and tool_usage() pass their text to it instead, at most once; it must not return. */
+extern void (*tool_on_failure)(const char *text);
+
 /* As tool_fail() with EX_USAGE, and a pointer to --help. */
 _Noreturn void tool_usage(const char *fmt, ...)
 	    __attribute__((format(printf, 1, 2)));

@@ -24,6 +24,7 @@ setup() {
 	[[ $output == *--queue-type* && $output == *--url* && $output != *--if-empty* ]]
 	run -0 queue --help
 	[[ $output == *$'\n'"  declare NAME "* && $output != *--if-empty* && $output == *--url* ]]
+	[[ $output == *$'\n  wait [NAME] '*'--ready, --empty, --drained'* ]]
 	run -0 queue wait --version
 	[[ $output == 'queue (rmq-tools) '* ]]
 }
@@ -229,9 +230,11 @@ setup() {
 	peer exchange "$q" topic '{"durable": true}'
 }
 
-@test "wait needs to know for what" {
-	run -64 queue wait "$q"
-	[[ $output == 'queue wait: needs something to wait for'* ]]
+@test "a bare wait means --ready; other conditions need a queue" {
+	queue wait
+	run -1 queue wait -W 1 "$q"
+	run -64 queue wait --drained
+	run -64 queue wait --drained --messages 1 "$q"
 	run -64 queue wait --empty
 	[[ $output == 'queue wait: needs the name of a queue'* ]]
 	run -64 queue wait --empty --messages 1 "$q"

@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: MIT */
+/* See verdict.h. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "management/text.h"
+#include "queue/verdict.h"
+#include "tool/escape.h"
+
+enum state { OK, UNKNOWN, CRITICAL };	/* by rising severity */
+
+static const struct {
+	const char	*heading, *json;
+	int		 status;
+} states[] = { { "OK", "ok", 0 }, { "UNKNOWN", "unknown", 3 }, { "CRITICAL", "critical", 2 } };
+
+static const char *const labels[] = { "ready", "consumers", "unacked", "age" };
+
+static enum state
+worse(enum state a, enum state b)
+{
+	return a > b ? a : b;
+}
+
+/* Without a limit, ready messages still show whether the queue answers. */
+static enum state
+metric_state(const struct verdict *v, const struct verdict_queue *q, enum verdict_metric m)
+{
+	int64_t value = q->values[m], limit = v->limits[m];
+
+	if (value < 0)
+		return limit >= 0 || m == VERDICT_READY ? UNKNOWN : OK;
+	return limit >= 0 && (m == VERDICT_CONSUMERS ? value < limit : value > limit) ? CRITICAL : OK;
+}
+
+static enum state
+queue_state(const struct verdict *v, const struct verdict_queue *q)
+{
+	enum state state = q->missing ? CRITICAL : OK;
+
+	for (enum verdict_metric m = VERDICT_READY; m < VERDICT_METRICS; m++)
+		state = worse(state, metric_state(v, q, m));
+	return state;
+}
+
+static bool
+is_measured(const struct verdict *v, enum verdict_metric m)
+{
+	return m <= VERDICT_CONSUMERS || v->limits[m] >= 0;
+}
+
+static double
+in_units(enum verdict_metric m, int64_t value)
+{
+	return m == VERDICT_AGE_MS ? (double)value / 1000 : (double)value;
+}
+
+static const char *
+unit(enum verdict_metric m)
+{
+	return m == VERDICT_AGE_MS ? "s" : "";
+}
+
+/* Prints one line's worth of text, with "_" for the characters that are syntax there. */
+static void
+print_safely(const char *text, const char *reserved)
+{
+	char *safe = text_check(escape(text, strlen(text)));
+
+	for (const char *c = safe; *c != '\0'; c++)
+		putchar(strchr(reserved, *c) != NULL ? '_' : *c);
+	free(safe);
+}
+
+static void
+print_summary(const struct verdict *v, const struct verdict_queue *q)
+{
+	print_safely(q->name, "|");
+	if (q->missing) {
+		fputs(": no such queue", stdout);
+		return;
+	}
+	for (enum verdict_metric m = VERDICT_READY; m < VERDICT_METRICS; m++) {
+		if (!is_measured(v, m))
+			continue;
+		printf("%s %s ", m == VERDICT_READY ? ":" : ",", labels[m]);
+		if (q->values[m] < 0)
+			fputs("unknown", stdout);
+		else
+			printf("%.15g%s", in_units(m, q->values[m]), unit(m));
+		if (metric_state(v, q, m) == CRITICAL)
+			printf(" (%s %.15g%s)", m == VERDICT_CONSUMERS ? "min" : "max",
+			    in_units(m, v->limits[m]), unit(m));
+	}
+	if (*q->reason != '\0') {
+		fputs(" (", stdout);
+		print_safely(q->reason, "|");
+		putchar(')');
+	}
+}
+
+/* 'LABEL'=VALUE;WARNING;CRITICAL;MINIMUM, where the range "N:" means at least N. */
+static void
+print_performance(const struct verdict *v, const struct verdict_queue *q, enum verdict_metric m)
+{
+	fputs(" '", stdout);
+	print_safely(q->name, "|='");
+	printf(".%s'=", labels[m]);
+	if (q->values[m] < 0)
+		fputs("U;;", stdout);
+	else
+		printf("%.15g%s;;", in_units(m, q->values[m]), unit(m));
+	if (v->limits[m] >= 0)
+		printf("%.15g%s", in_units(m, v->limits[m]), m == VERDICT_CONSUMERS ? ":" : "");
+	fputs(";0", stdout);
+}
+
+/* Healthy queues are left out of a bad line's text, and the worst come first: alerts get truncated. */
+static void
+print_line(const struct verdict *v, enum state overall)
+{
+	const char *separator = " - ";
+
+	printf("QUEUE %s", states[overall].heading);
+	for (int state = (int)overall; state >= (overall == OK ? OK : UNKNOWN); state--)
+		for (const struct verdict_queue *q = v->queues; q < v->queues + v->count; q++)
+			if ((int)queue_state(v, q) == state) {
+				fputs(separator, stdout);
+				print_summary(v, q);
+				separator = "; ";
+			}
+	if (v->failure != NULL) {
+		fputs(separator, stdout);
+		print_safely(v->failure, "|");
+	}
+	fputs(v->count > 0 ? " |" : "", stdout);
+	for (size_t i = 0; i < v->count; i++)
+		for (enum verdict_metric m = VERDICT_READY; m < VERDICT_METRICS; m++)
+			if (is_measured(v, m))
+				print_performance(v, &v->queues[i], m);
+	putchar('\n');
+}
+
+static json_t *
+queue_json(const struct verdict *v, const struct verdict_queue *q)
+{
+	const char *reason = q->missing ? "no such queue" : q->reason;
+	json_t *object = text_check(json_pack("{s:o?,s:s}", "queue", json_string(q->name),
+	    "status", states[queue_state(v, q)].json));
+
+	for (enum verdict_metric m = VERDICT_READY; m < VERDICT_METRICS; m++) {
+		json_t *value = q->values[m] < 0 ? json_null() : json_integer((json_int_t)in_units(m, q->values[m]));
+
+		if (json_object_set_new(object, labels[m], value) == -1)
+			text_check(NULL);
+	}
+	if (*reason != '\0')
+		json_object_set_new(object, "reason", json_string(reason));
+	return object;
+}
+
+static void
+print_json(const struct verdict *v, enum state overall)
+{
+	json_t *queues = text_check(json_array());
+
+	for (size_t i = 0; i < v->count; i++)
+		if (json_array_append_new(queues, queue_json(v, &v->queues[i])) == -1)
+			text_check(NULL);
+	text_print_json(json_pack("{s:s,s:o,s:o*}", "status", states[overall].json, "queues", queues,
+	    "reason", v->failure != NULL ? json_string(v->failure) : NULL), true);
+}
+
+int
+verdict_print(const struct verdict *verdict)
+{
+	enum state overall = verdict->failure != NULL ? UNKNOWN : OK;
+
+	for (size_t i = 0; i < verdict->count; i++)
+		overall = worse(overall, queue_state(verdict, &verdict->queues[i]));
+	if (verdict->json)
+		print_json(verdict, overall);
+	else
+		print_line(verdict, overall);
+	return states[overall].status;
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * verdict - compares measured queues with limits, and prints the result as a monitoring plugin does
+ * https://www.monitoring-plugins.org/doc/guidelines.html
+ */
+#ifndef VERDICT_H
+#define VERDICT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum verdict_metric { VERDICT_READY, VERDICT_CONSUMERS, VERDICT_UNACKED, VERDICT_AGE_MS, VERDICT_METRICS };
+
+struct verdict_queue {
+	const char	*name;
+	bool		 missing;
+	int64_t		 values[VERDICT_METRICS];	/* negative: unknown */
+	char		 reason[512];			/* why something is unknown */
+};
+
+struct verdict {
+	int64_t		 limits[VERDICT_METRICS];	/* a minimum for consumers, else a maximum; negative: none */
+	struct verdict_queue *queues;
+	size_t		 count;
+	const char	*failure;	/* what ended the measuring early, or NULL */
+	bool		 json;
+};
+
+int	verdict_print(const struct verdict *verdict);	/* one line; returns 0, 2 (critical) or 3 (unknown) */
+
+#endif
