@@ -316,7 +316,7 @@ while True:
 	send -q "$q" task
 	spawn_proxy
 	spawn w worker --url="$through$vhost" --connect-timeout 1 -q "$q" cat
-	await_log 'worker: cannot look for the queues of failed messages: no second connection so far; nothing is taken before' w.err
+	await_log 'worker: still waiting for a second connection to check the retry queues; no job starts until then' w.err
 	[ "$(depth "$q")" -eq 1 ]
 	kill -TERM "$w_pid"
 	expect_status 0 w

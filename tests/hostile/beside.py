@@ -134,7 +134,7 @@ SCENES = [
     Scene("worker: no connection for failed messages", ["worker", "-q", "q", *ONCE], denies(TASK, 2), 77,
           "cannot move failed messages: .*only one", lines=5),
     Scene("worker: a queue whose name leaves no room for .dead", ["worker", "-q", "q" * 253, *ONCE], serves(TASK), 0,
-          "return to their queue without limit: the queue's name is too long", lines=5),
+          "return to their queue without limit: the queue's name is too long for retry queues", lines=5),
     Scene("worker: no connection for replies", REPLY, denies(REQUEST, 1), 77, "cannot send replies: .*only one",
           lines=5),
     Scene("worker: a reply that costs the connection", REPLY, serves(REQUEST, publish=Liar.hang_up), 0,

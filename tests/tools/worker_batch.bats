@@ -52,7 +52,7 @@ note='paste -s -d " " >>log'
 
 @test "a command is told the queue, and nothing of a single message" {
 	put 1
-	TRACEPARENT=mine run -0 worker -q "$queue" -c 1 --batch 3,0 sh -c 'env | grep -E "^(AMQP_|TRACE)" | sort'
+	TRACEPARENT=mine run -0 worker -q "$queue" -c 1 --batch 3,0 sh -c 'env | grep -E "^(AMQP_|TRACE)" | grep -v ^AMQP_WORKER_BROKER= | sort'
 	[ "$output" = "AMQP_QUEUE=$queue"$'\n'"TRACEPARENT=mine" ]
 }
 

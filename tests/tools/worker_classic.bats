@@ -66,7 +66,7 @@ strand() { # N
 	spawn w worker -q "$q" "${delays[@]}" -c 1 cat
 	await_consumers 30 1 "$q.delay.300ms"
 	drop "$q.delay.300ms"
-	await_log "cannot bring messages back to '$q': .*; they are kept" w.err
+	await_log "cannot return delayed messages to '$q': .*; trying again" w.err
 	strand 1
 	expect_status 0 w
 	[ "$(cat w.out)" = 1 ]
@@ -77,7 +77,7 @@ strand() { # N
 	queue declare --max-length 0 --overflow reject-publish "$q"
 	strand 1
 	spawn w worker -q "$q" "${delays[@]}" cat
-	await_log "the broker does not take them for now: is the queue full?" w.err
+	await_log "the queue rejects them, and may be full" w.err
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	await_depth 30 1 "$q.delay.300ms"

@@ -61,7 +61,7 @@ look_for_all(struct copies *c)
 	for (size_t i = 0; named && (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
 		named = look_for(c, delay);
 	if (!named)
-		off(c, "the queue's name is too long");
+		off(c, "the queue's name is too long for retry queues");
 }
 
 void
@@ -106,8 +106,7 @@ tell_of_looking(struct copies *c)
 {
 	if (c->told_at == 0 || rmq_now() < c->told_at)
 		return;
-	tool_warn("cannot look for the queues of failed messages: no second connection so far; "
-	    "nothing is taken before");
+	tool_warn("still waiting for a second connection to check the retry queues; no job starts until then");
 	c->told_at = 0;
 }
 

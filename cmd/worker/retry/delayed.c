@@ -37,7 +37,7 @@ static void
 warn_once(struct delayed *r, const char *why)
 {
 	if (!r->warned)
-		tool_warn("cannot bring messages back to '%s': %s; they are kept", r->queue, why);
+		tool_warn("cannot return delayed messages to '%s': %s; trying again", r->queue, why);
 	r->warned = true;
 }
 
@@ -227,7 +227,7 @@ take_outcome(struct delayed *r, const struct outbox_event *e, int64_t now)
 	if (e->type == OUTBOX_CONFIRMED)
 		confirmed(r, item);
 	else if (e->type == OUTBOX_NACKED)
-		postpone(r, item, "the broker does not take them for now: is the queue full?", BACKOFF_MS);
+		postpone(r, item, "the queue rejects them, and may be full", BACKOFF_MS);
 	else if (e->type == OUTBOX_UNROUTABLE)
 		postpone(r, item, "there is no such queue", BACKOFF_MS);
 	else if (e->type == OUTBOX_REFUSED)
