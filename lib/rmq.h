@@ -348,6 +348,8 @@ void		 rmq_stop_retrying(struct rmq *mq);
 bool		 rmq_ack(struct rmq *, uint64_t tag, bool all_before);
 /* How many of these ascending tags, from the first on, one ack with all_before settles without settling any other. */
 size_t		 rmq_ack_span(const struct rmq *mq, const uint64_t *tags, size_t ntags);
+/* The tag that covers the oldest n unsettled deliveries, or all if there are fewer; 0: none.  Both need a prefetch. */
+uint64_t	 rmq_unacked_through(const struct rmq *mq, size_t n);
 /* nack: given back, not the message's fault; reject: the attempt failed, which counts from RabbitMQ 4.3 on. */
 bool		 rmq_nack(struct rmq *, uint64_t tag, bool all_before, bool requeue);
 bool		 rmq_reject(struct rmq *, uint64_t tag, bool requeue);

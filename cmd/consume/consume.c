@@ -123,8 +123,7 @@ start(struct receiver *r)
 	r->give_up_at = r->ack_due = r->group_due = r->cancel_at = -1;
 	rate_start(&r->rate, rate);
 	loop_catch_end();
-	giveback_begin(&r->back, &config, r->mq);
-	r->back.browsing = peek_only;
+	r->unsettled = unsettled_new(&config, r->mq, peek_only);
 	r->hooks = hooks_open(hooks_options());
 	print_open(&r->out, &r->folder, sync_files && !no_ack && !peek_only, pace_group(r));
 	if (!no_ack && !peek_only && !r->what->misses)
@@ -178,7 +177,7 @@ has_doubt(const struct receiver *r, const struct rmq_event *e)
 static void
 forget_tags(struct receiver *r)
 {
-	giveback_lost(&r->back);
+	unsettled_lost(r->unsettled);
 	for (size_t i = 0; i < r->what->nqueues; i++)
 		r->sources[i].held = r->sources[i].dropped = 0;
 	pace_lost(r, r->link.taken_back);
@@ -310,7 +309,7 @@ reader_may_go(const struct receiver *r)
 static void
 wait_for_more(struct receiver *r)
 {
-	struct rmq *const sessions[] = { rmq_failed(r->mq) ? NULL : r->mq, outbox_session(r->back.outbox) };
+	struct rmq *const sessions[] = { rmq_failed(r->mq) ? NULL : r->mq, unsettled_session(r->unsettled) };
 	int64_t deadline = loop_earlier(output_deadline(&r->out), receiver_deadline(r)), count = limit_options.count;
 	struct pollfd fds[2];
 
@@ -323,7 +322,7 @@ wait_for_more(struct receiver *r)
 		deadline = 0;		/* what was held can be taken now */
 	fds[0] = (struct pollfd){
 	    .fd = r->out.error == 0 && !reader_may_go(r) ? r->out.fd : -1, .events = output_events(&r->out) };
-	deadline = loop_earlier(deadline, giveback_deadline(&r->back));
+	deadline = loop_earlier(deadline, unsettled_deadline(r->unsettled));
 	deadline = loop_earlier(deadline, loop_earlier(bookmark_time(r->out.settled), bookmark_deadline(r)));
 	progress_tell(&(struct progress_state){
 	    .counts = { { r->taken, "received" } }, .at = r->taken, .size = count >= 0 ? (uint64_t)count : 0 });
@@ -344,7 +343,7 @@ consume(struct rmq *mq, const struct consume *what)
 		take_events(&r);
 		receiver_check_limits(&r);
 		receiver_ask(&r);
-		giveback_run(&r.back, rmq_now());
+		unsettled_run(r.unsettled, rmq_now());
 		receiver_settle(&r);
 		pace_adjust(&r, rmq_now());
 		if (receiver_over(&r))
@@ -354,12 +353,14 @@ consume(struct rmq *mq, const struct consume *what)
 	}
 	progress_clear();
 	bookmark_save(r.out.settled);
-	receiver_give_back_late(&r);
+	unsettled_requeue_all(r.unsettled);
+	unsettled_abort(r.unsettled, "there is no time to wait for a confirm");
+	r.copy_failed = unsettled_errors(r.unsettled).not_copied;
 	error = *rmq_error(mq);
 	snprintf(r.trouble, sizeof r.trouble, "%s", rmq_trouble(mq));
 	hooks_free(r.hooks);
 	summary_reset();
-	giveback_free(&r.back);
+	unsettled_free(r.unsettled);
 	rmq_free(mq);
 	status = receiver_report(&r, &error);
 	print_close(&r.out, &r.folder);

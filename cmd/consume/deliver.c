@@ -27,7 +27,7 @@ skip(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 
 	if (stream && bookmark_file != NULL)
 		bookmark_left_out(r, (uint64_t)offset);
-	if ((stream || r->what->misses) && !r->no_ack && rmq_ack(r->mq, d->tag, false))
+	if ((stream || r->what->misses) && !r->no_ack && unsettled_ack(r->unsettled, d->tag))
 		s->dropped++;
 }
 
@@ -74,8 +74,8 @@ deliver_message(struct receiver *r, const struct rmq_delivery *d)
 	s->held++;
 	empty_found(&r->empty);
 	pace_came(r, d);
-	if (!r->no_ack && !s->stream && !r->what->misses)
-		giveback_look(&r->back, d, receiver_queue(r, d->consumer));
+	if (!r->no_ack && !r->what->misses && (!s->stream || rmq_queue_type(r->mq, d->consumer) != RMQ_QUEUE_UNKNOWN))
+		unsettled_add(r->unsettled, d, receiver_queue(r, d->consumer));
 	if (r->hooks != NULL && r->ending < ENDING_STOPPING) {
 		hooks_submit(r->hooks, d, receiver_queue(r, d->consumer), !wanted);
 		deliver_results(r);

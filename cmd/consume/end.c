@@ -51,7 +51,8 @@ receiver_check_signals(struct receiver *r)
 
 	while ((sig = loop_signal()) != 0) {
 		if (r->signal != 0) {
-			receiver_give_back_late(r);
+			unsettled_requeue_all(r->unsettled);
+			unsettled_abort(r->unsettled, "interrupted again");
 			rmq_free(r->mq);
 			tool_fail(EX_TEMPFAIL, "interrupted again: messages that were printed may be delivered again");
 		}
@@ -150,7 +151,7 @@ receiver_report(const struct receiver *r, const struct rmq_error *error)
 	}
 	if (r->in_doubt || (r->ending < ENDING_CLOSED && r->takes))
 		return report_doubt(r);
-	if (r->back.failed)
+	if (r->copy_failed)
 		return EX_TEMPFAIL;
 	if (r->signal == SIGINT)
 		loop_die(SIGINT);

@@ -4,7 +4,7 @@
  *
  * The queue is browsed (see rmq.h), and all messages are requeued at the end.
  * Brokers before 4.3 count that in a quorum queue as an attempt to deliver
- * them: see settle/giveback.h.
+ * them: see settle/unsettled.h.
  */
 
 #include <inttypes.h>

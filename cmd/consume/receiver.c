@@ -52,32 +52,3 @@ receiver_header(const struct receiver *r, const struct rmq_delivery *d, const ch
 
 	return rmq_decode_properties(r->mq, d, &p, &error) ? headers_number(p.headers, name, INT64_MAX) : -1;
 }
-
-/* A stream takes nothing back, and RabbitMQ 3.10 closes the connection of who tries. */
-static bool
-has_stream(const struct receiver *r)
-{
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		if (r->sources[i].stream)
-			return true;
-	return false;
-}
-
-/* What is left to the end of the channel would go back too, but it would count. */
-void
-receiver_give_back(struct receiver *r)
-{
-	if (r->back.hurried || !r->link.up)
-		return;
-	giveback_leave(&r->back);
-	giveback_return_all(&r->back, r->back.last > r->acked && !has_stream(r) ? r->back.last : 0);
-}
-
-void
-receiver_give_back_late(struct receiver *r)
-{
-	if (rmq_failed(r->mq))
-		return;
-	receiver_give_back(r);
-	giveback_hurry(&r->back, "there is no time to wait for it");
-}

@@ -16,7 +16,7 @@
 #include "message/consumer.h"
 #include "output/output.h"
 #include "settle/empty.h"
-#include "settle/giveback.h"
+#include "settle/unsettled.h"
 
 /* How many messages of a queue may be in hand, and how fast they are taken: see consume/pace.c. */
 struct pace {
@@ -54,7 +54,7 @@ struct receiver {
 	struct output	 out;
 	struct folder	 folder;	/* --output-dir */
 	short		 revents;	/* of the output */
-	struct giveback	 back;
+	struct unsettled *unsettled;
 	struct rate	 rate;
 	struct hooks	*hooks;		/* --judge, --transform; NULL: neither */
 	int		 command_status;	/* exit status for the last failure of these, or 0 */
@@ -82,14 +82,13 @@ struct receiver {
 	enum ending	 ending;
 	bool		 no_ack;	/* the broker forgets what it sends */
 	bool		 takes;		/* what is printed is acknowledged */
+	bool		 copy_failed;	/* from unsettled_errors(), kept for the report */
 	bool		 in_doubt;	/* the broker may not have got the acknowledgements */
 	int		 signal;	/* that ends us */
 	int64_t		 give_up_at;	/* after it; negative: never */
 };
 
 void	receiver_stop(struct receiver *);	/* takes no more messages */
-void	receiver_give_back(struct receiver *);		/* what is in hand, once */
-void	receiver_give_back_late(struct receiver *);	/* the same, without waiting for anything */
 bool	receiver_is_busy(const struct receiver *r);	/* so a lack of deliveries says nothing about the queues */
 const char *receiver_queue(const struct receiver *, size_t source);
 /* A number among the headers; -1: there is none of that name. */

@@ -10,8 +10,8 @@ enum { ACK_DELAY_MS = 100, ACK_GROUP_MS = 10 };
 static void
 say_goodbye(struct receiver *r)
 {
-	receiver_give_back(r);
-	if (r->link.up && !giveback_done(&r->back))
+	unsettled_requeue_all(r->unsettled);
+	if (r->link.up && !unsettled_idle(r->unsettled))
 		return;
 	ending_reach(&r->ending, ENDING_CLOSING);
 	if (r->link.up)
@@ -25,7 +25,7 @@ static void
 go_on(struct receiver *r)
 {
 	if (r->sources->tag != r->acked)
-		rmq_ack(r->mq, r->sources->tag, true);
+		unsettled_ack_through(r->unsettled, r->sources->tag);
 	r->acked = r->sources->tag;
 	probe_save(r);
 	if (rmq_now() >= bookmark_time(r->out.settled))
@@ -82,7 +82,7 @@ acknowledge(struct receiver *r)
 	}
 	if ((tag = tag_to_acknowledge(r, now)) == r->acked)
 		return;
-	giveback_ack(&r->back, tag, true);
+	unsettled_ack_through(r->unsettled, tag);
 	r->acked = tag;
 	r->acked_at = now;
 }

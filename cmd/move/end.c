@@ -42,7 +42,7 @@ move_deadline(const struct mover *m)
 {
 	int64_t t = loop_earlier(m->give_up_at, progress_time());
 
-	t = loop_earlier(t, giveback_deadline(&m->back));
+	t = loop_earlier(t, unsettled_deadline(m->unsettled));
 	if (m->ending < ENDING_STOPPING)
 		t = loop_earlier(loop_earlier(t, end_time(m)), rate_time(&m->rate));
 	else if (m->give_up_at < 0 && m->count > 0)
@@ -177,7 +177,8 @@ move_check_signals(struct mover *m)
 	while ((sig = loop_signal()) != 0) {
 		if (m->signal != 0) {
 			intake_close(m);
-			move_give_back_late(m);
+			unsettled_requeue_all(m->unsettled);
+			unsettled_abort(m->unsettled, "interrupted again");
 			rmq_free(m->from);
 			rmq_free(m->to->session);
 			tool_fail(EX_TEMPFAIL, "interrupted again: some messages may be in both places");

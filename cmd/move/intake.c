@@ -109,13 +109,13 @@ intake_add(struct mover *m, const struct rmq_delivery *d)
 	bool repeat = repeats_check(&m->repeats, m->from, d);
 
 	if (is_stopping(m)) {
-		move_hold(m, d->tag);
+		m->held++;
 	} else if (repeat) {
 		m->repeated++;
-		move_hold(m, d->tag);
+		m->held++;
 	} else if (!passes_filters(m, d)) {
 		m->unmatched++;
-		move_hold(m, d->tag);
+		m->held++;
 	} else if (intake_is_empty(m) && can_start(m)) {
 		start(m, d);
 	} else {
@@ -135,7 +135,7 @@ finish_commands(struct mover *m)
 		move_take(m, &result.delivery);
 		return;
 	}
-	move_hold(m, result.delivery.tag);
+	m->held++;
 	if (result.outcome == HOOKS_SKIPPED) {
 		m->unmatched++;
 	} else if (result.status == EX_DATAERR) {
@@ -181,9 +181,9 @@ intake_cancel(struct mover *m)
 
 	hooks_cancel(in->hooks);
 	while (hooks_next(in->hooks, m->from, &result))
-		move_hold(m, result.delivery.tag);
+		m->held++;
 	for (; !STAILQ_EMPTY(&in->backlog); pop(in))
-		move_hold(m, STAILQ_FIRST(&in->backlog)->delivery.tag);
+		m->held++;
 }
 
 void

@@ -87,7 +87,7 @@ on_delivered(struct mover *m, const struct rmq_delivery *d)
 	m->active = m->delivered = rmq_now();
 	m->more = move_is_late(m);
 	empty_found(&m->empty);
-	giveback_look(&m->back, d, m->plan->source);
+	unsettled_add(m->unsettled, d, m->plan->source);
 	if (m->tally != TALLY_DONE)
 		repeats_expect(&m->repeats, 1);
 	intake_add(m, d);
@@ -190,8 +190,8 @@ say_goodbye(struct mover *m)
 		return;
 	if (target_has_output(m->to) || !intake_is_empty(m))
 		return;
-	move_give_back(m);
-	if (m->source_link.up && !giveback_done(&m->back))
+	unsettled_requeue_all(m->unsettled);
+	if (m->source_link.up && !unsettled_idle(m->unsettled))
 		return;
 	ending_reach(&m->ending, ENDING_CLOSING);
 	if (m->give_up_at < 0)
@@ -220,7 +220,7 @@ wait_for_more(struct mover *m)
 	struct pollfd fds[2];
 	int64_t deadline = loop_earlier(move_deadline(m), intake_prepare(m, &fds[1]));
 	struct rmq *const sessions[] = { m->from, m->to->state == TARGET_FAILED ? NULL : m->to->session,
-	    outbox_session(m->back.outbox) };
+	    unsettled_session(m->unsettled) };
 
 	progress_tell(&(struct progress_state){
 	    .counts = { { m->moved, m->to->verb }, { m->count, "in flight" } }, .at = m->moved, .size = m->size });
@@ -238,7 +238,7 @@ move_run(struct mover *m)
 		take_events(m);
 		intake_run(m);
 		move_settle(m);
-		giveback_run(&m->back, rmq_now());
+		unsettled_run(m->unsettled, rmq_now());
 		move_check_limits(m);
 		say_goodbye(m);
 		if (is_over(m))
@@ -247,10 +247,12 @@ move_run(struct mover *m)
 		move_check_signals(m);
 	}
 	intake_close(m);
-	move_give_back_late(m);
+	unsettled_requeue_all(m->unsettled);
+	unsettled_abort(m->unsettled, "there is no time to wait for a confirm");
 	from = *rmq_error(m->from);
 	repeats_free(&m->repeats);
-	giveback_free(&m->back);
+	m->copy_failed = unsettled_errors(m->unsettled).not_copied;
+	unsettled_free(m->unsettled);
 	rmq_free(m->from);
 	ending_reach(&m->ending, ENDING_STOPPING);
 	progress_clear();

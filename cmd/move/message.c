@@ -103,7 +103,7 @@ address(struct move_copy *l, const struct move_plan *plan, const struct rmq_deli
 	return v == MOVE_IT ? name_from(&m->routing_key, l->routing_key, plan->routing_key_from, l, d, error) : v;
 }
 
-/* What a copy within this queue noted is no origin: see settle/giveback.h. */
+/* What a copy within this queue noted is no origin: see settle/unsettled.h. */
 static void
 forget_source(struct rmq_table *headers, const char *source)
 {

@@ -29,7 +29,7 @@
 #include "move/repeats.h"
 #include "move/target.h"
 #include "settle/empty.h"
-#include "settle/giveback.h"
+#include "settle/unsettled.h"
 
 struct urls;
 
@@ -72,7 +72,8 @@ struct mover {
 	const struct move_plan *plan;
 	struct rmq	*from;
 	struct move_target *to;
-	struct giveback	 back;
+	struct unsettled *unsettled;
+	bool		 copy_failed;	/* from unsettled_errors(), kept for the report */
 	struct rate	 rate;
 	struct intake	*intake;
 	struct repeats	 repeats;
@@ -87,8 +88,6 @@ struct mover {
 	uint64_t	 moved_at_timeout;	/* when the broker last took its deliveries back */
 	uint64_t	 received;	/* deliveries on this channel */
 	uint64_t	 held;		/* messages that go back at the end */
-	uint64_t	 held_from;	/* the first tag of these, 0: none */
-	uint64_t	 held_to;	/* the last one that is not worn, 0: none */
 	uint64_t	 size;		/* messages that were there in the beginning */
 
 	struct link	 source_link;
@@ -114,16 +113,13 @@ struct mover {
 void	move_fail(struct mover *, int status, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
 void	move_take(struct mover *, const struct rmq_delivery *);
-void	move_hold(struct mover *m, uint64_t tag);	/* it is requeued at the end */
 struct moving *move_find(struct mover *, uint64_t cookie);
 void	move_refused(struct mover *, int status, struct rmq_bytes why);	/* one more */
 void	move_name(struct mover *, enum move_stay, struct rmq_bytes id, struct rmq_bytes key);	/* if it is the first */
 void	move_settle(struct mover *);	/* acknowledges what is confirmed */
-void	move_give_back(struct mover *);	/* all that is not acknowledged, once */
 void	move_disown(struct mover *);	/* all tags are void */
 
 void	move_stop(struct mover *);	/* takes no more messages */
-void	move_give_back_late(struct mover *);	/* the same, without waiting for anything */
 void	move_look(struct mover *);	/* whether the source is empty, if it is time for that */
 void	move_looked(struct mover *, const struct rmq_event *);
 bool	move_is_late(const struct mover *);	/* --timeout is over: nothing more is moved, but looked at */

@@ -118,7 +118,7 @@ move_report(struct mover *m, const struct rmq_error *from)
 	report_unconfirmed(m);
 	report_messages(m);
 	report_end(m);
-	if (m->back.failed && m->status == EX_OK)
+	if (m->copy_failed && m->status == EX_OK)
 		m->status = EX_TEMPFAIL;
 	free(m->ring);
 	if (m->again > 0)

@@ -56,8 +56,7 @@ open_source(struct mover *m, const struct rmq_config *config)
 	m->from = connect_open(config);
 	rmq_declare_queue(m->from, &(struct rmq_queue){
 	    .name = m->plan->source, .declare = RMQ_FIND, .denied_will_do = true });
-	giveback_begin(&m->back, config, m->from);
-	m->back.browsing = leaves_messages(m->plan);
+	m->unsettled = unsettled_new(config, m->from, leaves_messages(m->plan));
 }
 
 int

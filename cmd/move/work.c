@@ -42,17 +42,6 @@ grow(struct mover *m)
 	m->first = 0;
 }
 
-/* It goes back at the end. */
-void
-move_hold(struct mover *m, uint64_t tag)
-{
-	m->held++;
-	if (m->held_from == 0 || tag < m->held_from)
-		m->held_from = tag;
-	if (tag > m->held_to && !giveback_has(&m->back, tag))
-		m->held_to = tag;
-}
-
 void
 move_name(struct mover *m, enum move_stay why, struct rmq_bytes id, struct rmq_bytes key)
 {
@@ -79,7 +68,7 @@ cannot_send(struct mover *m, const struct move_copy *l, const struct rmq_deliver
 		tool_fail(EX_OSERR, "cannot move %s: %s", label_message(id, d->routing_key), why->text);
 	move_name(m, STAY_REFUSED, id, d->routing_key);
 	move_refused(m, EX_DATAERR, rmq_bytes(why->text));
-	move_hold(m, d->tag);
+	m->held++;
 }
 
 /* What it may have to be called later. */
@@ -118,7 +107,7 @@ move_one(struct mover *m, struct move_copy *l, const struct rmq_delivery *d)
 	if (!m->to->ops->submit(m->to, &l->message, d, &why))
 		cannot_send(m, l, d, &why);
 	else if (m->to->ops->keeps_originals)
-		move_hold(m, d->tag);
+		m->held++;
 	else
 		add(m, l, d);
 	if (m->plan->count >= 0 && m->wanted >= (uint64_t)m->plan->count)
@@ -138,7 +127,7 @@ move_take(struct mover *m, const struct rmq_delivery *d)
 	case MOVE_NOWHERE:
 		m->nowhere++;
 		move_name(m, STAY_NOWHERE, l.properties.message_id, d->routing_key);
-		move_hold(m, d->tag);
+		m->held++;
 		break;
 	case MOVE_BAD:
 		cannot_send(m, &l, d, &error);
@@ -147,11 +136,10 @@ move_take(struct mover *m, const struct rmq_delivery *d)
 	rmq_table_free(l.headers);
 }
 
-/* One acknowledgement for as many as possible: up to the first one that is held. */
 void
 move_settle(struct mover *m)
 {
-	uint64_t through = m->count > 0 ? m->to->ops->settled_through(m->to) : 0, last = 0;
+	uint64_t through = m->count > 0 ? m->to->ops->settled_through(m->to) : 0;
 
 	while (m->count > 0 && moving(m, 0)->cookie <= through) {
 		struct moving p = *moving(m, 0);
@@ -163,48 +151,11 @@ move_settle(struct mover *m)
 		if (!p.owned) {
 			m->again += !p.failed;
 		} else if (p.failed) {
-			move_hold(m, p.tag);
-		} else if (m->held_from == 0 || p.tag < m->held_from) {
-			last = p.tag;
+			m->held++;
 		} else
-			giveback_ack(&m->back, p.tag, false);
+			unsettled_ack_later(m->unsettled, p.tag);
 	}
-	if (last != 0)
-		giveback_ack(&m->back, last, true);
-}
-
-/* A tag that was, or will be, acknowledged would not do. */
-static uint64_t
-last_in_hand(const struct mover *m)
-{
-	uint64_t last = m->held_to;
-	const struct moving *p;
-
-	for (size_t i = 0; i < m->count; i++) {
-		p = moving(m, i);
-		if (p->owned && p->tag > last && !giveback_has(&m->back, p->tag))
-			last = p->tag;
-	}
-	return last;
-}
-
-/* What is settled is acknowledged by now; all else goes back. */
-void
-move_give_back(struct mover *m)
-{
-	if (m->back.hurried || !m->source_link.up)
-		return;
-	giveback_leave(&m->back);
-	giveback_return_all(&m->back, last_in_hand(m));
-}
-
-void
-move_give_back_late(struct mover *m)
-{
-	if (rmq_failed(m->from))
-		return;
-	move_give_back(m);
-	giveback_hurry(&m->back, "there is no time to wait for it");
+	unsettled_flush(m->unsettled, 1);
 }
 
 /* Deliveries that come again and are no repeats.  A lost connection, unlike a timeout, can lose many acks too. */
@@ -232,6 +183,6 @@ move_disown(struct mover *m)
 	}
 	if (m->to->ops->effect == NULL)
 		m->count = 0;	/* nothing was done with them */
-	m->held = m->held_from = m->held_to = 0;
-	giveback_lost(&m->back);
+	m->held = 0;
+	unsettled_lost(m->unsettled);
 }

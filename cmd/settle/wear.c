@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See settle/wear.h. */
 #include "connect/version.h"
+#include "message/arguments.h"
 #include "message/headers.h"
 #include "settle/wear.h"
 
@@ -99,4 +100,26 @@ wear_of(struct rmq *mq, const struct rmq_delivery *d)
 	if (nack_may_drop(mq, d, count))
 		return WORN_BY_RETURNS;
 	return count >= wear_threshold() ? WORN_BY_FAILURES : FRESH;
+}
+
+/* A limit that is not stated may be lower than the default. */
+bool
+wear_may_be_last(struct rmq *mq, const struct rmq_delivery *d)
+{
+	return stated_limit <= 0 || wear_count(mq, d) >= stated_limit;
+}
+
+/* With reject-publish, the max-length of a policy refuses new messages instead of dropping old ones. */
+void
+wear_declare_holding(struct rmq *mq, const char *queue, bool classic, bool drops_head)
+{
+	struct rmq_table *table = arguments_new(NULL);
+
+	arguments_set(table, "x-queue-type", classic ? "classic" : "quorum");
+	if (!classic)
+		arguments_suggest_number(table, "x-delivery-limit", 1000000);
+	if (!drops_head)
+		arguments_set(table, "x-overflow", "reject-publish");
+	rmq_declare_queue(mq, &(struct rmq_queue){ .name = queue, .declare = RMQ_MAKE, .arguments = table });
+	rmq_table_free(table);
 }

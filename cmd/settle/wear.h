@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * wear - whether a message is near the delivery limit of its quorum queue; settle/giveback.h says what follows
+ * wear - whether a message is near the delivery limit of its quorum queue; settle/unsettled.h says what follows
  *
  * AMQP does not reveal a queue's limit.  It is taken to be RabbitMQ's default unless --delivery-limit states it.
  */
@@ -27,5 +27,9 @@ bool	wear_nack_counts(const struct rmq *mq);	/* against the limit, on this broke
 /* These may call rmq_decode_properties(). */
 int64_t	wear_count(struct rmq *mq, const struct rmq_delivery *d);	/* -1: the message shows no delivery count */
 enum wear wear_of(struct rmq *mq, const struct rmq_delivery *d);
+bool	wear_may_be_last(struct rmq *mq, const struct rmq_delivery *d);	/* the next requeue of a worn message */
+
+/* Declares a queue in which messages do not wear, as `worker --setup' does; before 0.3.0, it dropped its head. */
+void	wear_declare_holding(struct rmq *mq, const char *queue, bool classic, bool drops_head);
 
 #endif

@@ -74,7 +74,7 @@ arrived(struct worker *w, struct task *t)
 {
 	w->told &= ~(TOLD_NOT_TAKEN | TOLD_NO_QUEUE);
 	w->active = rmq_now();
-	if (!t->owned || !giveback_ack(&w->back, t->tag, false)) {
+	if (!t->owned || !unsettled_ack(w->unsettled, t->tag)) {
 		finished_add(&w->finished, t, false);
 		worker_take_again(w, t->owned);
 	}

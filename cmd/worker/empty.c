@@ -12,7 +12,7 @@ worker_ask_time(const struct worker *w)
 {
 	bool may_take = w->consuming && worker_works(w) && !(w->against & (AGAINST_COUNT | AGAINST_PAUSE));
 
-	if (!limit_options.until_empty || !may_take || !schedule_empty(&w->schedule) || !giveback_done(&w->back))
+	if (!limit_options.until_empty || !may_take || !schedule_empty(&w->schedule) || !unsettled_idle(w->unsettled))
 		return -1;
 	return queues_returning(w) ? -1 : empty_time(&w->empty, w->active);
 }

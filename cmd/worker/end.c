@@ -58,7 +58,7 @@ drain(struct worker *w)
 		rmq_stop_consuming(w->mq);
 		settle_give_back(w);
 	}
-	giveback_leave(&w->back);
+	unsettled_shutdown(w->unsettled);
 }
 
 /* What a command had done before it was ended, nobody knows. */
@@ -81,7 +81,7 @@ hurry(struct worker *w, const char *why)
 		enter(w, STAGE_HURRY, KILL_MS);
 		break;
 	case LEAVING:
-		giveback_hurry(&w->back, why);
+		unsettled_abort(w->unsettled, why);
 		tool_warn(LINK_DOUBT, why);
 		w->stage = stage_after(w->stage, STAGE_HURRY);
 		break;
@@ -146,7 +146,7 @@ limit(const struct worker *w)
 	if (limit_options.timeout >= 0)
 		when = w->began + limit_options.timeout;
 	if (idle >= 0 && w->consuming && !worker_paused(w) && schedule_empty(&w->schedule) &&
-	    giveback_done(&w->back))
+	    unsettled_idle(w->unsettled))
 		when = loop_earlier(when, w->active + idle);
 	return when;
 }
@@ -170,7 +170,7 @@ worker_deadline(const struct worker *w)
 {
 	int64_t when = loop_earlier(loop_earlier(schedule_deadline(&w->schedule), limit(w)), worker_ask_time(w));
 
-	when = loop_earlier(when, giveback_deadline(&w->back));
+	when = loop_earlier(when, unsettled_deadline(w->unsettled));
 	when = loop_earlier(when, runner_deadline(w->runner));
 	when = loop_earlier(when, handover_deadline(&w->handover));
 	when = loop_earlier(when, suspend_deadline(&w->suspend));
@@ -231,9 +231,9 @@ worker_check_limits(struct worker *w, int64_t now)
 static bool
 may_close(struct worker *w)
 {
-	bool released = turns_in_order() ? handover_run(&w->handover, &w->back, w->hold, w->consuming) : !w->consuming;
+	bool released = turns_in_order() ? handover_run(&w->handover, w->hold, w->consuming) : !w->consuming;
 
-	return released && giveback_done(&w->back);
+	return released && unsettled_idle(w->unsettled);
 }
 
 /* With nothing in hand, what is left is to say goodbye once no delivery can come. */
@@ -334,7 +334,7 @@ worker_verdict(const struct worker *w)
 		loop_die(w->signal);
 	if (w->status != EX_OK)
 		return w->status;
-	if (w->back.failed)
+	if (w->copy_failed)
 		return EX_TEMPFAIL;
 	if (never_took(w))
 		tool_fail(EX_UNAVAILABLE, "could not subscribe within the time limit%s%s",

@@ -60,7 +60,9 @@ tell_no_policy(struct worker_queue *q)
 static bool
 stays_here(const struct worker *w, const struct task *t)
 {
-	return t->key != NULL || (t->worn && (w->back.unable || rmq_now() - t->since < PATIENCE));
+	bool cannot_copy = unsettled_errors(w->unsettled).cannot_publish;
+
+	return t->key != NULL || (t->worn && (cannot_copy || rmq_now() - t->since < PATIENCE));
 }
 
 void

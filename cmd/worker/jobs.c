@@ -58,13 +58,13 @@ jobs_take(struct worker *w, const struct rmq_delivery *d)
 	bool worn, keep;
 	struct task *t;
 
-	worn = giveback_look(&w->back, d, q->name);
+	worn = unsettled_add(w->unsettled, d, q->name);
 	keep = worn || q->copies.state == COPIES_ON || turns_taken() || w->resident;
 	w->active = rmq_now();
 	empty_found(&w->empty);
 	if (!may_take(w)) {
 		if (turns_in_order() && !worker_works(w))
-			handover_hold(&w->handover, &w->back, d, q->copies.state == COPIES_ON);
+			handover_hold(&w->handover, d, q->copies.state == COPIES_ON);
 		else
 			suspend_decline(w, d);
 		return;

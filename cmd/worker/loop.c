@@ -37,7 +37,7 @@ disown(struct worker *w)
 	worker_take_again(w, (int64_t)schedule_owned(&w->schedule));
 	log_lost(w);
 	schedule_disown(&w->schedule);
-	giveback_lost(&w->back);
+	unsettled_lost(w->unsettled);
 	handover_lost(&w->handover);
 	jobs_lost(w);
 }
@@ -155,7 +155,9 @@ open_session(struct worker *w)
 {
 	w->mq = connect_open(w->config);
 	queues_declare(w);
-	giveback_begin(&w->back, w->config, w->mq);
+	w->unsettled = unsettled_new(w->config, w->mq, false);
+	w->handover.mq = w->mq;
+	w->handover.unsettled = w->unsettled;
 }
 
 static void
@@ -225,8 +227,8 @@ worker_run(struct worker *w)
 		hold_adjust(w, now);
 		copying_run(w, now);
 		replies_run(w);
-		acks_send(&w->acks, &w->back, ack_group(w));
-		giveback_run(&w->back, now);
+		unsettled_flush(w->unsettled, ack_group(w));
+		unsettled_run(w->unsettled, now);
 		subscribe_when_possible(w);
 		worker_ask(w, now);
 		fleet_run(w, now);
@@ -275,8 +277,8 @@ worker_free(struct worker *w)
 	runner_close(w->runner);
 	schedule_close(&w->schedule);
 	outbox_free(w->replies);
-	acks_free(&w->acks);
-	giveback_free(&w->back);
+	w->copy_failed = unsettled_errors(w->unsettled).not_copied;
+	unsettled_free(w->unsettled);
 	rmq_free(w->mq);
 	queues_free(w);
 	free(w->sessions);

@@ -50,7 +50,7 @@ hand_over(struct worker *w, const struct task *t)
 
 	d.tag = t->tag;
 	if (t->owned)
-		handover_hold(&w->handover, &w->back, &d, t->queue->copies.state == COPIES_ON);
+		handover_hold(&w->handover, &d, t->queue->copies.state == COPIES_ON);
 	return t->owned;
 }
 
@@ -84,16 +84,16 @@ settle_turn_down(struct worker *w, struct task *t, enum exit_action action)
 	if (requeue && t->key != NULL)
 		known = hand_over(w, t);	/* it returns at the end, before those that wait for it */
 	else if (t->owned && requeue)
-		known = giveback_return(&w->back, t->tag, counts);
+		known = unsettled_requeue(w->unsettled, t->tag, counts);
 	else if (t->owned)
-		known = giveback_drop(&w->back, t->tag, action == ACTION_REJECT);
+		known = unsettled_discard(w->unsettled, t->tag, action == ACTION_REJECT);
 	went_back(w, t, !known ? "lost" : requeue ? "requeued" : "rejected");
 }
 
 void
 settle_delay(struct worker *w, struct task *t)
 {
-	bool known = t->owned && giveback_reject(&w->back, t->tag);
+	bool known = t->owned && unsettled_reject(w->unsettled, t->tag);
 
 	went_back(w, t, known ? "retry" : "lost");
 }
@@ -120,7 +120,7 @@ cancel_if_last(struct worker *w)
 {
 	if (w->hold != 1 || !worker_has_begun_all(w) || !turns_in_order())
 		return;
-	handover_cancel(&w->handover, w->mq);
+	handover_cancel(&w->handover);
 	worker_stop(w, EX_OK);
 }
 
@@ -130,7 +130,7 @@ settle_done(struct worker *w, struct task *t, bool succeeded)
 	log_outcome(w, t, t->owned ? "acked" : "lost");
 	if (t->owned) {
 		cancel_if_last(w);
-		acks_add(&w->acks, t->tag);
+		unsettled_ack_later(w->unsettled, t->tag);
 		w->succeeded += succeeded;
 		if (succeeded)
 			recount_acked(&w->recount, t->message);

@@ -47,7 +47,7 @@ suspend_decline(struct worker *w, const struct rmq_delivery *d)
 	struct suspend_held *held;
 
 	if (w->suspend.requeue_at == 0) {
-		giveback_return(&w->back, d->tag, false);
+		unsettled_requeue(w->unsettled, d->tag, false);
 		return;
 	}
 	if ((held = calloc(1, sizeof *held)) == NULL)
@@ -70,7 +70,7 @@ requeue_held(struct worker *w, int64_t now)
 			STAILQ_INSERT_TAIL(&w->suspend.held, held, next);
 			continue;
 		}
-		giveback_return(&w->back, held->tag, false);
+		unsettled_requeue(w->unsettled, held->tag, false);
 		empty_gave_back(&w->empty);
 		free(held);
 	}

@@ -115,6 +115,6 @@ turns_enter(struct worker *w, struct task *t)
 		note_id(w, t, &p);
 	if (turns_in_order()) {
 		note_key(t, &p);
-		handover_check(&w->handover, w->mq, &t->delivery, t->queue->name, t->queue->hold);
+		handover_check(&w->handover, &t->delivery, t->queue->name, t->queue->hold);
 	}
 }

@@ -43,15 +43,14 @@ wait_for_more(struct worker *w)
 
 	*session++ = w->failed ? NULL : w->mq;
 	*session++ = outbox_session(w->replies);
-	*session++ = outbox_session(w->back.outbox);
+	*session++ = unsettled_session(w->unsettled);
 	session = queues_sessions(w, session);
 	if (w->fleet.mq != NULL)
 		*session++ = w->fleet.mq;
 	rmq_stocked(w->mq, stocked(w));
 	jobs_recall(w);
 	worker_show(w);
-	wait_for(w, (size_t)(session - w->sessions),
-	    loop_earlier(worker_deadline(w), loop_earlier(fleet_time(w), acks_deadline(&w->acks))));
+	wait_for(w, (size_t)(session - w->sessions), loop_earlier(worker_deadline(w), fleet_time(w)));
 }
 
 /* All messages are settled, but resident handlers may still be cleaning up.  A signal cuts that short. */

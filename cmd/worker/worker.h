@@ -34,8 +34,7 @@
 #include "loop/rate.h"
 #include "output/output.h"
 #include "settle/empty.h"
-#include "settle/giveback.h"
-#include "worker/acks.h"
+#include "settle/unsettled.h"
 #include "worker/finished.h"
 #include "worker/fleet.h"
 #include "worker/job/exit_map.h"
@@ -108,8 +107,7 @@ struct worker {
 	struct breaker	 breaker;
 	struct rate	 rate;		/* of commands that begin */
 	struct outbox	*replies;
-	struct giveback	 back;
-	struct acks	 acks;
+	struct unsettled *unsettled;
 	struct handover	 handover;	/* --order-by */
 	struct suspend	 suspend;
 	struct fleet	 fleet;		/* --fleet */
@@ -144,6 +142,7 @@ struct worker {
 	bool		 consuming;	/* deliveries may still come */
 	bool		 closing;	/* the goodbye is said */
 	bool		 failed;	/* the session */
+	bool		 copy_failed;	/* from unsettled_errors(), kept for the verdict */
 
 	/* These are options, not states: they never change, so they have no place among the stages. */
 	bool		 hold_fixed;	/* by --prefetch or a small count */

@@ -293,6 +293,14 @@ rmq_ack_span(const struct rmq *mq, const uint64_t *tags, size_t ntags)
 	return held_prefix(&mq->held, (uint64_t)mq->epoch << TAG_BITS, tags, ntags);
 }
 
+uint64_t
+rmq_unacked_through(const struct rmq *mq, size_t n)
+{
+	uint64_t tag = held_through(&mq->held, n);
+
+	return tag != 0 ? (uint64_t)mq->epoch << TAG_BITS | tag : 0;
+}
+
 bool
 rmq_nack(struct rmq *mq, uint64_t tag, bool all_before, bool requeue)
 {

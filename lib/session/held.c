@@ -107,6 +107,19 @@ held_prefix(const struct held *h, uint64_t epoch_bits, const uint64_t *tags, siz
 	return n;
 }
 
+uint64_t
+held_through(const struct held *h, size_t n)
+{
+	uint64_t tag = 0;
+
+	for (size_t i = h->first; i < h->end && n > 0; i++)
+		if (!is_settled(h->tags[i])) {
+			tag = h->tags[i];
+			n--;
+		}
+	return tag;
+}
+
 void
 held_clear(struct held *h)
 {

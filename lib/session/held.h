@@ -23,6 +23,7 @@ bool	held_add(struct held *, uint64_t tag);		/* greater than all before it; fals
 void	held_settle(struct held *, uint64_t tag, bool all_before);
 /* The length of the common prefix of `tags' and the unsettled tags, each with `epoch_bits' added. */
 size_t	held_prefix(const struct held *h, uint64_t epoch_bits, const uint64_t *tags, size_t ntags);
+uint64_t held_through(const struct held *h, size_t n);	/* as rmq_unacked_through() */
 void	held_clear(struct held *);			/* the channel is gone */
 void	held_free(struct held *);
 

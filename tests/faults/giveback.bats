@@ -122,7 +122,7 @@ wear() { # BODY [OPTION...]
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	grep -q "^worker: message 'm1': command failed with exit status 1; trying again in 1 s$" w.err
-	grep -q "^worker: warning: queue '$q' may drop what is given back too often; copies of what came back 10 times go to its end instead$" w.err
+	grep -q "^worker: warning: messages near the delivery limit of queue '$q' (20 unless --delivery-limit is given) are moved to the end of the queue, so that it does not drop them$" w.err
 	run -0 worker -q "$q" -c 1 -W 60 -- sh -c 'echo "$AMQP_EXCHANGE $AMQP_ROUTING_KEY $AMQP_MESSAGE_ID"; echo "$AMQP_HEADERS" >headers'
 	[ "$output" = "$q.in a.b m1" ]
 	# The worker may have had the copy, too, before it ended.
@@ -139,7 +139,7 @@ wear() { # BODY [OPTION...]
 	"$broker" ctl set_permissions -p "${VHOST:-/}" "$user" '' '' '.*'
 	AMQP_URL="amqp://$user:secret@${AMQP_URL##*@}" run -75 receive -q "$q" --peek
 	"$broker" ctl delete_user "$user"
-	[[ $output == *"receive: cannot put a copy of message 'm1' into queue '$q': "*"; it goes back as it is, and may be dropped"* ]]
+	[[ $output == *"receive: cannot copy message 'm1' to the end of queue '$q': "*"; requeuing it, although the delivery limit may drop it"* ]]
 	receive -q "$q" -c 2 -W 60 | cmp - <(printf 'task\nfresh\n')
 }
 

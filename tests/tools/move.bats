@@ -336,7 +336,7 @@ has_stalled() {
 	if [[ $output == *'"x-acquired-count"'* ]]; then
 		[ ! -s err ]
 	else
-		grep -qF "move: warning: queue '$q-quorum' may drop what is given back too often" err
+		grep -qF "move: warning: messages near the delivery limit of queue '$q-quorum'" err
 		[[ $output == *'"x-origin-queue"'* && $output != *'"x-delivery-count"'* ]]
 	fi
 }

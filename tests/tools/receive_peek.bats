@@ -137,7 +137,7 @@ spawn_looker() { # MESSAGES
 	done
 	run -0 --separate-stderr look
 	[ "$output" = 1 ]
-	[ "${stderr_lines[0]}" = "receive: warning: queue '$q' may drop what is given back too often; copies of what came back 10 times go to its end instead" ]
+	[ "${stderr_lines[0]}" = "receive: warning: messages near the delivery limit of queue '$q' (20 unless --delivery-limit is given) are moved to the end of the queue, so that it does not drop them" ]
 	run -0 --separate-stderr look
 	[ "$output" = 1 ]
 	[[ $stderr != *copies* ]]

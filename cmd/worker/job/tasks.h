@@ -74,7 +74,7 @@ struct task {
 	struct worker_queue	*queue;		/* it came from */
 	uint64_t		 tag;
 	bool			 owned;		/* the tag is good */
-	bool			 worn;		/* it came back often: see settle/giveback.h */
+	bool			 worn;		/* it came back often: see settle/unsettled.h */
 	int64_t			 since;		/* when it was taken */
 	uint64_t		 message;	/* its policy_name() */
 	uint64_t		 content;	/* its policy_content(); 0: it has no id */

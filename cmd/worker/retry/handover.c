@@ -10,22 +10,22 @@ enum {
 };
 
 static void
-note_newest(struct handover *h, struct rmq *mq, const struct rmq_delivery *d)
+note_newest(struct handover *h, const struct rmq_delivery *d)
 {
 	if (h->spare == 0 || d->tag < h->newest_tag)
 		return;
 	h->newest_tag = d->tag;
-	h->newest_requeued = wear_count(mq, d) > 0;
+	h->newest_requeued = wear_count(h->mq, d) > 0;
 }
 
 /* If each run finishes a job, a message is requeued at most as often as the prefetch count. */
 void
-handover_check(struct handover *h, struct rmq *mq, const struct rmq_delivery *d, const char *queue, size_t prefetch)
+handover_check(struct handover *h, const struct rmq_delivery *d, const char *queue, size_t prefetch)
 {
-	note_newest(h, mq, d);
+	note_newest(h, d);
 	if (h->warned || (int64_t)prefetch <= wear_threshold())
 		return;
-	if (wear_limit_stated() ? !wear_nack_counts(mq) : wear_count(mq, d) < 0)
+	if (wear_limit_stated() ? !wear_nack_counts(h->mq) : wear_count(h->mq, d) < 0)
 		return;
 	h->warned = true;
 	tool_warn("warning: queue '%s' counts each stop as a delivery; to keep the order over many stops it needs "
@@ -33,31 +33,29 @@ handover_check(struct handover *h, struct rmq *mq, const struct rmq_delivery *d,
 }
 
 void
-handover_hold(struct handover *h, struct giveback *back, const struct rmq_delivery *d, bool set_up)
+handover_hold(struct handover *h, const struct rmq_delivery *d, bool set_up)
 {
-	bool cautious = !set_up && !wear_limit_stated() && !wear_nack_counts(back->mq);
-	bool needs_copy = giveback_has(back, d->tag);
+	bool cautious = !set_up && !wear_limit_stated() && !wear_nack_counts(h->mq);
+	bool needs_copy = unsettled_needs_copy(h->unsettled, d->tag);
 
-	note_newest(h, back->mq, d);
+	note_newest(h, d);
 	h->held++;
-	if (needs_copy || wear_count(back->mq, d) >= (cautious ? UNKNOWN_LIMIT_BUDGET : wear_threshold()))
+	if (needs_copy || wear_count(h->mq, d) >= (cautious ? UNKNOWN_LIMIT_BUDGET : wear_threshold()))
 		h->near_limit = true;
-	if (!needs_copy && d->tag > h->last_tag)
-		h->last_tag = d->tag;
 }
 
 void
-handover_cancel(struct handover *h, struct rmq *mq)
+handover_cancel(struct handover *h)
 {
 	h->cancelled = true;
-	rmq_stop_consuming(mq);
+	rmq_stop_consuming(h->mq);
 }
 
 static bool
-all_arrived(struct handover *h, struct rmq *mq, size_t prefetch)
+all_arrived(struct handover *h, size_t prefetch)
 {
 	if (h->wait_until == 0)
-		h->wait_until = rmq_now() + IN_FLIGHT_MS + 2 * rmq_round_trip(mq);
+		h->wait_until = rmq_now() + IN_FLIGHT_MS + 2 * rmq_round_trip(h->mq);
 	if (h->held < prefetch + h->added && !h->queue_empty && rmq_now() < h->wait_until)
 		return false;
 	h->queue_empty = h->held < prefetch + h->added;
@@ -70,37 +68,37 @@ all_arrived(struct handover *h, struct rmq *mq, size_t prefetch)
  * take all that a previous one left, in steps that double.  True when it has.
  */
 static bool
-take_requeued(struct handover *h, struct rmq *mq, size_t prefetch)
+take_requeued(struct handover *h, size_t prefetch)
 {
 	while (h->newest_requeued || h->added > 0) {
-		if (!all_arrived(h, mq, prefetch))
+		if (!all_arrived(h, prefetch))
 			return false;
 		if (!h->newest_requeued || h->queue_empty || h->added == h->spare)
 			break;
 		h->added = 2 * h->added < h->spare ? 2 * h->added + 1 : h->spare;
-		rmq_prefetch(mq, 0, (uint16_t)(prefetch + h->added));
+		rmq_prefetch(h->mq, 0, (uint16_t)(prefetch + h->added));
 	}
 	return true;
 }
 
 /* The cancel waits for deliveries in flight: the broker would requeue those ahead of the held ones. */
 bool
-handover_run(struct handover *h, struct giveback *back, size_t prefetch, bool consuming)
+handover_run(struct handover *h, size_t prefetch, bool consuming)
 {
 	/* With nothing held, only a delivery still in flight can show that the limit is near. */
-	if (!h->cancelled && h->held == 0 && !all_arrived(h, back->mq, prefetch))
+	if (!h->cancelled && h->held == 0 && !all_arrived(h, prefetch))
 		return false;
-	if (!h->cancelled && !take_requeued(h, back->mq, prefetch))
+	if (!h->cancelled && !take_requeued(h, prefetch))
 		return false;
 	if (!h->near_limit && wear_threshold() > 0) {
 		h->wait_until = 0;
 		return true;
 	}
-	if (!h->cancelled && all_arrived(h, back->mq, prefetch))
-		handover_cancel(h, back->mq);
+	if (!h->cancelled && all_arrived(h, prefetch))
+		handover_cancel(h);
 	if (h->cancelled && !consuming && !h->returned) {
 		h->returned = true;
-		giveback_return_all(back, h->last_tag);
+		unsettled_requeue_all(h->unsettled);
 	}
 	return h->returned;
 }
@@ -114,5 +112,6 @@ handover_deadline(const struct handover *h)
 void
 handover_lost(struct handover *h)
 {
-	*h = (struct handover){ .spare = h->spare, .added = h->added, .warned = h->warned };
+	*h = (struct handover){ .mq = h->mq, .unsettled = h->unsettled,
+	    .spare = h->spare, .added = h->added, .warned = h->warned };
 }

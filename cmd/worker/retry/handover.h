@@ -4,20 +4,21 @@
  *
  * Closing the channel requeues them in order and before a waiting single active consumer takes over, but a quorum
  * queue counts that as a delivery.  So near the delivery limit the consumers are cancelled, and the messages go
- * through giveback instead: uncounted since RabbitMQ 4.3, as copies at the end of the queue before.
+ * through unsettled.h instead: uncounted since RabbitMQ 4.3, as copies at the end of the queue before.
  */
 #ifndef HANDOVER_H
 #define HANDOVER_H
 
-#include "settle/giveback.h"
+#include "settle/unsettled.h"
 
 struct handover {
+	struct rmq	*mq;		/* set by the caller, */
+	struct unsettled *unsettled;	/* with its deliveries */
 	size_t		 spare;		/* set by the caller: by how much --max-jobs reduced the prefetch */
 	size_t		 added;		/* of that, taken after all */
 	size_t		 held;
 	uint64_t	 newest_tag;
 	bool		 newest_requeued;	/* by a quorum queue, which may have more such messages */
-	uint64_t	 last_tag;	/* the highest held one that needs no copy */
 	int64_t		 wait_until;	/* for deliveries in flight; 0: not waiting */
 	bool		 queue_empty;	/* that wait ran out */
 	bool		 near_limit, cancelled, returned;
@@ -25,14 +26,13 @@ struct handover {
 };
 
 /* For each delivery: warns once if its queue cannot keep the order over many stops. */
-void	handover_check(struct handover *h, struct rmq *mq, const struct rmq_delivery *d, const char *queue,
-	    size_t prefetch);
-/* Holds a delivery that giveback has seen until the end.  set_up: its queue has those of --setup. */
-void	handover_hold(struct handover *h, struct giveback *back, const struct rmq_delivery *d, bool set_up);
+void	handover_check(struct handover *h, const struct rmq_delivery *d, const char *queue, size_t prefetch);
+/* Holds a delivery that was added to unsettled until the end.  set_up: its queue has those of --setup. */
+void	handover_hold(struct handover *h, const struct rmq_delivery *d, bool set_up);
 /* Cancels the consumers; safe for the order only while nothing is in flight. */
-void	handover_cancel(struct handover *h, struct rmq *mq);
-/* At every turn once no job is left.  True: the session may be closed as soon as giveback is done. */
-bool	handover_run(struct handover *h, struct giveback *back, size_t prefetch, bool consuming);
+void	handover_cancel(struct handover *h);
+/* At every turn once no job is left.  True: the session may be closed once unsettled_idle(). */
+bool	handover_run(struct handover *h, size_t prefetch, bool consuming);
 int64_t	handover_deadline(const struct handover *h);	/* -1: none */
 void	handover_lost(struct handover *h);		/* all delivery tags are void */
 

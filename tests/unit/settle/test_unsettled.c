@@ -1,23 +1,28 @@
 /* SPDX-License-Identifier: MIT */
 /* The ack, nack and publish frames with which deliveries are settled on RabbitMQ 3.10, 4.0 and 4.3. */
+#include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "peer.h"
-#include "settle/giveback.h"
+#include "settle/unsettled.h"
 
 enum { NO_COUNT = -1, MAX_DELIVERIES = 1000 };
 
 static struct peer source, target;	/* the consumer's broker, and the one that gets copies */
-static struct giveback unsettled;
+static struct unsettled *unsettled;
 static uint64_t tags[MAX_DELIVERIES + 1];	/* by the broker's delivery tag */
 static size_t delivered;
+static char state_home[] = "/tmp/test_unsettled.XXXXXX";
 
 static struct rmq *
 run(struct peer *p)
 {
 	(void)p;
-	giveback_run(&unsettled, rmq_now());
-	return outbox_session(unsettled.outbox);
+	unsettled_run(unsettled, rmq_now());
+	return unsettled_session(unsettled);
 }
 
 static int
@@ -31,7 +36,7 @@ subscribe(void **state)
 	peer_consumed(&source, "c0");
 	peer_event(&source, RMQ_READY);
 	peer_serve(&target, run);
-	giveback_begin(&unsettled, &target.config, source.mq);
+	unsettled = unsettled_new(&target.config, source.mq, false);
 	delivered = 0;
 	return 0;
 }
@@ -40,7 +45,7 @@ static int
 finish(void **state)
 {
 	(void)state;
-	giveback_free(&unsettled);
+	unsettled_free(unsettled);
 	peer_close(&source);
 	peer_close(&target);
 	return 0;
@@ -71,7 +76,7 @@ deliver(int64_t count)
 	rmq_table_free(headers);
 	peer_deliver(&source, ++delivered, "c0", d.body, 10);
 	d.tag = tags[delivered] = peer_event(&source, RMQ_DELIVERED)->tag;
-	return giveback_look(&unsettled, &d, "q");
+	return unsettled_add(unsettled, &d, "q");
 }
 
 static void
@@ -133,7 +138,7 @@ expect_copy(void)
 	assert_false(rmq_bytes_contain((struct rmq_bytes){ copy.properties.len, copy.properties.data }, "-count"));
 	peer_content_free(&copy);
 	peer_expect_nothing(&source);
-	assert_false(giveback_done(&unsettled));
+	assert_false(unsettled_idle(unsettled));
 }
 
 static void
@@ -141,7 +146,97 @@ expect_done(void)
 {
 	peer_expect_nothing(&target);
 	peer_expect_nothing(&source);
-	assert_true(giveback_done(&unsettled));
+	assert_true(unsettled_idle(unsettled));
+}
+
+static void
+expect_backup(void)
+{
+	char text[512];
+	glob_t found;
+	FILE *file;
+
+	snprintf(text, sizeof text, "%s/rmq-tools/*.jsonl", state_home);
+	assert_int_equal(glob(text, 0, NULL, &found), 0);
+	assert_non_null(file = fopen(found.gl_pathv[0], "r"));
+	assert_non_null(fgets(text, sizeof text, file));
+	assert_non_null(strstr(text, "\"queue\":\"q\""));
+	assert_non_null(strstr(text, "\"payload\":\"body\""));
+	fclose(file);
+	unlink(found.gl_pathv[0]);
+	*strrchr(found.gl_pathv[0], '/') = '\0';
+	assert_int_equal(rmdir(found.gl_pathv[0]), 0);
+	globfree(&found);
+}
+
+static void
+acks_are_combined_up_to_the_first_gap(void **state)
+{
+	(void)state;
+	deliver_fresh(5);
+	unsettled_ack_later(unsettled, tags[4]);
+	unsettled_ack_later(unsettled, tags[2]);
+	unsettled_ack_later(unsettled, tags[1]);
+	unsettled_flush(unsettled, 3);
+	expect_ack(2, true);
+	expect_ack(4, false);
+	unsettled_ack_later(unsettled, tags[3]);
+	unsettled_ack_later(unsettled, tags[5]);
+	peer_wait(&source, 10);
+	unsettled_flush(unsettled, 3);
+	expect_ack(5, true);
+	expect_done();
+}
+
+static void
+a_queue_that_may_be_classic_is_nacked_in_batches(void **state)
+{
+	(void)state;
+	deliver_fresh(600);
+	unsettled_ack_later(unsettled, tags[600]);
+	unsettled_requeue_all(unsettled);
+	expect_ack(600, false);
+	expect_nack(512, true, true);
+	expect_nack(599, true, true);
+	expect_done();
+}
+
+static void
+a_classic_queue_is_left_to_the_close(void **state)
+{
+	(void)state;
+	TAILQ_FIRST(&source.mq->steps)->browse.type = RMQ_QUEUE_CLASSIC;
+	TAILQ_FIRST(&source.mq->steps)->browse.ready = 0;
+	assert_false(deliver(25));
+	unsettled_requeue_all(unsettled);
+	expect_done();
+}
+
+/* The original waits for as long as the program runs, and at its end is saved before it is requeued. */
+static void
+a_full_queue_holds_the_original(void **state)
+{
+	struct peer_content copy = { 0 };
+
+	(void)state;
+	deliver_at_limit();
+	unsettled_requeue(unsettled, tags[1], false);
+	expect_copy();
+	for (uint64_t n = 1; n <= 2; n++) {
+		peer_nack(&target, n, false);
+		peer_turns(&target);
+		peer_wait(&target, 2500);
+		peer_turns(&target);
+		peer_wait(&target, 1500);
+		peer_expect_publish(&target, &copy);
+	}
+	peer_expect_nothing(&source);
+	unsettled_shutdown(unsettled);
+	peer_wait(&target, 5000);
+	peer_turns(&target);
+	expect_nack(1, false, true);
+	expect_backup();
+	peer_content_free(&copy);
 }
 
 static void
@@ -149,17 +244,17 @@ each_way_to_settle_has_its_frame(void **state)
 {
 	(void)state;
 	deliver_fresh(7);
-	giveback_ack(&unsettled, tags[2], true);
+	unsettled_ack_through(unsettled, tags[2]);
 	expect_ack(2, true);
-	giveback_ack(&unsettled, tags[7], false);
+	unsettled_ack(unsettled, tags[7]);
 	expect_ack(7, false);
-	giveback_return(&unsettled, tags[3], false);
+	unsettled_requeue(unsettled, tags[3], false);
 	expect_nack(3, false, true);
-	giveback_return(&unsettled, tags[4], true);
+	unsettled_requeue(unsettled, tags[4], true);
 	expect_reject(4, true);
-	giveback_drop(&unsettled, tags[5], true);
+	unsettled_discard(unsettled, tags[5], true);
 	expect_reject(5, false);
-	giveback_drop(&unsettled, tags[6], false);
+	unsettled_discard(unsettled, tags[6], false);
 	expect_nack(6, false, false);
 	expect_done();
 }
@@ -169,9 +264,9 @@ the_rest_is_nacked_only_where_closing_would_count(void **state)
 {
 	(void)state;
 	deliver_fresh(3);
-	giveback_ack(&unsettled, tags[3], false);
+	unsettled_ack(unsettled, tags[3]);
 	expect_ack(3, false);
-	giveback_return_all(&unsettled, tags[2]);
+	unsettled_requeue_all(unsettled);
 	if (is_43())
 		expect_nack(2, true, true);
 	expect_done();
@@ -183,9 +278,9 @@ half_the_limit_is_copied_where_a_nack_counts(void **state)
 	(void)state;
 	assert_false(deliver(9));
 	assert_int_equal(deliver(10), !is_43());
-	giveback_return(&unsettled, tags[1], true);
+	unsettled_requeue(unsettled, tags[1], true);
 	expect_reject(1, true);
-	giveback_return(&unsettled, tags[2], true);
+	unsettled_requeue(unsettled, tags[2], true);
 	if (is_43()) {
 		expect_nack(2, false, true);
 	} else {
@@ -203,7 +298,7 @@ copies_are_confirmed_before_the_rest_is_requeued(void **state)
 	(void)state;
 	deliver_at_limit();
 	deliver_fresh(2);
-	giveback_return_all(&unsettled, tags[3]);
+	unsettled_requeue_all(unsettled);
 	expect_copy();
 	peer_ack(&target, 1, false);
 	peer_turns(&target);
@@ -217,15 +312,16 @@ static void
 a_returned_copy_requeues_the_original(void **state)
 {
 	(void)state;
-	assert_true(deliver(is_43() ? 21 : 10));
-	giveback_return(&unsettled, tags[1], false);
+	deliver_at_limit();
+	unsettled_requeue(unsettled, tags[1], false);
 	expect_copy();
 	peer_return(&target, 312, "", "q", rmq_bytes("body"));
 	peer_ack(&target, 1, false);
 	peer_turns(&target);
 	expect_nack(1, false, true);
 	expect_done();
-	assert_true(unsettled.failed);
+	assert_true(unsettled_errors(unsettled).not_copied);
+	expect_backup();
 }
 
 static void
@@ -234,9 +330,9 @@ a_lost_channel_settles_nothing(void **state)
 	(void)state;
 	deliver_at_limit();
 	deliver_fresh(1);
-	giveback_return_all(&unsettled, tags[2]);
+	unsettled_requeue_all(unsettled);
 	expect_copy();
-	giveback_lost(&unsettled);
+	unsettled_lost(unsettled);
 	peer_ack(&target, 1, false);
 	expect_done();
 }
@@ -254,7 +350,16 @@ main(void)
 		ON_ALL(copies_are_confirmed_before_the_rest_is_requeued),
 		ON_ALL(a_returned_copy_requeues_the_original),
 		ON_ALL(a_lost_channel_settles_nothing),
+		ON_ALL(a_classic_queue_is_left_to_the_close),
+		ON_ALL(a_full_queue_holds_the_original),
+		ON("4.3.6", acks_are_combined_up_to_the_first_gap),
+		ON("4.3.6", a_queue_that_may_be_classic_is_nacked_in_batches),
 	};
+	int failures;
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	if (mkdtemp(state_home) == NULL || setenv("XDG_STATE_HOME", state_home, 1) == -1)
+		return 1;
+	failures = cmocka_run_group_tests(tests, NULL, NULL);
+	rmdir(state_home);
+	return failures;
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* See worker/acks.h. */
+/* See settle/acks.h. */
 #include <stdlib.h>
 
+#include "settle/acks.h"
 #include "tool/tool.h"
-#include "worker/acks.h"
 
 enum { MAX_DELAY_MS = 3 };
 
@@ -30,7 +30,7 @@ compare(const void *a, const void *b)
 }
 
 void
-acks_send(struct acks *acks, struct giveback *back, size_t group)
+acks_send(struct acks *acks, struct rmq *mq, size_t group)
 {
 	size_t span;
 
@@ -38,10 +38,10 @@ acks_send(struct acks *acks, struct giveback *back, size_t group)
 		return;
 	if (acks->unsorted)
 		qsort(acks->tags, acks->count, sizeof *acks->tags, compare);
-	if ((span = rmq_ack_span(back->mq, acks->tags, acks->count)) > 0)
-		giveback_ack(back, acks->tags[span - 1], span > 1);
+	if ((span = rmq_ack_span(mq, acks->tags, acks->count)) > 0)
+		rmq_ack(mq, acks->tags[span - 1], span > 1);
 	for (size_t i = span; i < acks->count; i++)
-		giveback_ack(back, acks->tags[i], false);
+		rmq_ack(mq, acks->tags[i], false);
 	acks->count = 0;
 	acks->unsorted = false;
 }
@@ -53,7 +53,8 @@ acks_deadline(const struct acks *acks)
 }
 
 void
-acks_free(struct acks *acks)
+acks_clear(struct acks *acks)
 {
 	free(acks->tags);
+	*acks = (struct acks){ 0 };
 }

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT */
+/* notices - the warnings of unsettled.c about delivery limits; all but the last are printed once */
+#ifndef NOTICES_H
+#define NOTICES_H
+
+#include <rmq.h>
+
+struct notices {
+	struct rmq_config config;
+	struct rmq	*mq;
+	bool		 browsing;	/* first deliveries will be requeued too */
+	uint64_t	 exempt;	/* a bit for each consumer whose queue is known to have a high limit */
+	const char	*counting;	/* a queue that counts requeues against an unknown limit, or NULL */
+	bool		 warned_limit, warned_copying, warned_nacked;
+};
+
+/* When browsing, the first delivery from a queue named *.dead may block for a few round trips. */
+void	notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue);
+void	notices_requeued(struct notices *n);
+void	notices_copying(struct notices *n, const char *queue);
+void	notices_nacked(struct notices *n, const char *queue);
+void	notices_not_copied(const struct notices *n, const struct rmq_delivery *d, const char *queue, const char *why);
+
+#endif

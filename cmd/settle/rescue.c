@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: MIT */
+/* See settle/rescue.h. */
+#include <sys/stat.h>
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "settle/rescue.h"
+#include "tool/plural.h"
+#include "tool/save.h"
+#include "tool/tool.h"
+
+#define SUFFIX ".jsonl"
+
+static void
+make_parents(char *path)
+{
+	for (char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
+		*slash = '\0';
+		if (mkdir(path, 0700) == 0)
+			save_name(path);
+		*slash = '/';
+	}
+}
+
+static bool
+create(struct rescue *r, const char *base, const char *prefix)
+{
+	int fd;
+
+	if (base == NULL || base[0] != '/' ||
+	    (size_t)snprintf(r->path, sizeof r->path, "%s/%srescued-XXXXXX" SUFFIX, base, prefix) >= sizeof r->path)
+		return false;
+	make_parents(r->path);
+	if ((fd = mkstemps(r->path, sizeof SUFFIX - 1)) == -1)
+		return false;
+	fcntl(fd, F_SETFD, FD_CLOEXEC);
+	save_name(r->path);
+	if ((r->file = fdopen(fd, "w")) == NULL)
+		close(fd);
+	return r->file != NULL;
+}
+
+static bool
+open_file(struct rescue *r)
+{
+	return r->file != NULL || create(r, getenv("XDG_STATE_HOME"), "rmq-tools/") ||
+	    create(r, getenv("HOME"), ".local/state/rmq-tools/") || create(r, getenv("TMPDIR"), "rmq-tools-") ||
+	    create(r, "/tmp", "rmq-tools-");
+}
+
+void
+rescue_add(struct rescue *r, struct rmq *mq, const struct rmq_delivery *d, const char *queue)
+{
+	struct rmq_properties p;
+	struct rmq_error error = { 0 };
+	struct rmq_buffer line = { 0 };
+	bool decoded = rmq_decode_properties(mq, d, &p, &error);
+
+	r->pending++;
+	if (r->error != 0)
+		return;
+	if (!rmq_envelope_json(d, queue, decoded ? &p : NULL, &line) || !rmq_buffer_add(&line, "\n", 1))
+		r->error = ENOMEM;
+	else if (!open_file(r) || fwrite(line.data, line.len, 1, r->file) != 1)
+		r->error = errno;
+	rmq_buffer_free(&line);
+}
+
+void
+rescue_commit(struct rescue *r)
+{
+	if (r->pending == 0)
+		return;
+	if (r->error == 0 && (fflush(r->file) != 0 || fsync(fileno(r->file)) == -1))
+		r->error = errno;
+	if (r->error != 0) {
+		tool_warn("cannot save a backup of %zu message%s in '%s': %s", r->pending, plural(r->pending), r->path,
+		    strerror(r->error));
+		rescue_close(r);	/* it may end with half a line */
+	} else {
+		tool_warn("saved a backup of %zu message%s in '%s'; restore dropped ones with send -J --restore -f FILE",
+		    r->pending, plural(r->pending), r->path);
+	}
+	r->pending = 0;
+	r->error = 0;
+}
+
+void
+rescue_close(struct rescue *r)
+{
+	if (r->file != NULL)
+		fclose(r->file);
+	r->file = NULL;
+}

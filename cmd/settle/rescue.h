@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * rescue - saves messages that the broker may be about to drop
+ *
+ * Each becomes an envelope in one private file per run, which `send -J --restore' reads.  The file is created in
+ * $XDG_STATE_HOME/rmq-tools (default ~/.local/state/rmq-tools), or else in $TMPDIR or /tmp.
+ */
+#ifndef RESCUE_H
+#define RESCUE_H
+
+#include <limits.h>
+#include <stdio.h>
+
+#include <rmq.h>
+
+/* All zero until the first message. */
+struct rescue {
+	FILE	*file;
+	char	 path[PATH_MAX];
+	size_t	 pending;	/* messages since the last commit */
+	int	 error;		/* errno of the first failure among these */
+};
+
+void	rescue_add(struct rescue *r, struct rmq *mq, const struct rmq_delivery *d, const char *queue);
+void	rescue_commit(struct rescue *r);	/* syncs the pending messages, and reports the file or the failure */
+void	rescue_close(struct rescue *r);
+
+#endif

@@ -1,0 +1,399 @@
+/* SPDX-License-Identifier: MIT */
+/* See settle/unsettled.h.  The library knows every unsettled tag; only deliveries near the limit are stored here. */
+#include <sys/queue.h>
+
+#include <stdlib.h>
+
+#include "loop/loop.h"
+#include "settle/acks.h"
+#include "settle/duplicate.h"
+#include "settle/notices.h"
+#include "settle/rescue.h"
+#include "settle/unsettled.h"
+#include "settle/wear.h"
+#include "tool/tool.h"
+
+enum {
+	COPY_TIMEOUT_MS = 5000,	/* without a confirm, during shutdown */
+	NACK_LIMIT_MS = 2000,
+	BACKOFF_MS = 1000,
+	NACK_BATCH = 512	/* a classic queue takes quadratic time for a multiple nack */
+};
+
+enum state { HELD, COPY_DUE, COPY_IN_FLIGHT, COPY_FAILED, STATES };
+
+struct item {
+	TAILQ_ENTRY(item)	 next;
+	enum state		 state;
+	struct rmq_delivery	 delivery;
+	char			*bytes;		/* of the delivery */
+	const char		*queue;
+	bool			 needs_copy;	/* otherwise it must only not be rejected */
+	struct outbox_message	*copy;
+};
+
+TAILQ_HEAD(items, item);
+
+struct unsettled {
+	struct rmq	*mq;
+	struct outbox	*outbox;
+	struct items	 items[STATES];	/* HELD is in the order of the tags */
+	struct acks	 acks;
+	struct notices	 notices;
+	struct rescue	 rescue;
+	unsigned	 queue_types;	/* a bit for each rmq_queue_type that has delivered */
+	int64_t		 retry_at;	/* of copies, after a nack; -1: at once */
+	int64_t		 give_up_at;	/* of pending copies, during shutdown */
+	struct unsettled_errors errors;
+	bool		 shutdown, requeue_all;
+};
+
+struct unsettled *
+unsettled_new(const struct rmq_config *config, struct rmq *mq, bool browsing)
+{
+	struct unsettled *u = malloc(sizeof *u);
+	struct rmq_config copies = *config;
+
+	if (u == NULL)
+		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
+	copies.nack_limit = NACK_LIMIT_MS;
+	*u = (struct unsettled){ .mq = mq, .outbox = outbox_new(&copies, "requeued messages"),
+	    .notices = { .config = *config, .mq = mq, .browsing = browsing }, .retry_at = -1 };
+	for (int state = 0; state < STATES; state++)
+		TAILQ_INIT(&u->items[state]);
+	return u;
+}
+
+bool
+unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *queue)
+{
+	enum rmq_queue_type type = rmq_queue_type(u->mq, d->consumer);
+	enum wear wear = type == RMQ_QUEUE_CLASSIC ? FRESH : wear_of(u->mq, d);
+	struct item *item;
+
+	u->queue_types |= 1U << type;
+	notices_delivered(&u->notices, d, queue);
+	if (wear == FRESH)
+		return false;
+	if ((item = malloc(sizeof *item)) != NULL)
+		*item = (struct item){ .delivery = *d, .queue = queue, .needs_copy = wear == WORN_BY_RETURNS };
+	if (item == NULL || (item->bytes = duplicate_bytes(&item->delivery)) == NULL)
+		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
+	TAILQ_INSERT_TAIL(&u->items[HELD], item, next);
+	return item->needs_copy;
+}
+
+static void
+set_state(struct unsettled *u, struct item *item, enum state state)
+{
+	TAILQ_REMOVE(&u->items[item->state], item, next);
+	item->state = state;
+	TAILQ_INSERT_TAIL(&u->items[state], item, next);
+}
+
+static void
+forget(struct unsettled *u, struct item *item)
+{
+	if (item == NULL)
+		return;
+	outbox_cancel(item->copy);
+	TAILQ_REMOVE(&u->items[item->state], item, next);
+	free(item->bytes);
+	free(item);
+}
+
+static void
+forget_through(struct unsettled *u, enum state state, uint64_t tag)
+{
+	struct item *item, *following;
+
+	for (item = TAILQ_FIRST(&u->items[state]); item != NULL && item->delivery.tag <= tag; item = following) {
+		following = TAILQ_NEXT(item, next);
+		forget(u, item);
+	}
+}
+
+/* Callers mostly settle the oldest delivery or a recent one. */
+static struct item *
+find_held(const struct unsettled *u, uint64_t tag)
+{
+	struct item *item = TAILQ_FIRST(&u->items[HELD]);
+
+	if (item != NULL && item->delivery.tag < tag)
+		TAILQ_FOREACH_REVERSE(item, &u->items[HELD], items, next)
+			if (item->delivery.tag <= tag)
+				break;
+	return item != NULL && item->delivery.tag == tag ? item : NULL;
+}
+
+bool
+unsettled_needs_copy(const struct unsettled *u, uint64_t tag)
+{
+	const struct item *item = find_held(u, tag);
+
+	return item != NULL && item->needs_copy;
+}
+
+bool
+unsettled_ack(struct unsettled *u, uint64_t tag)
+{
+	forget(u, find_held(u, tag));
+	return rmq_ack(u->mq, tag, false);
+}
+
+bool
+unsettled_ack_through(struct unsettled *u, uint64_t tag)
+{
+	forget_through(u, HELD, tag);
+	return rmq_ack(u->mq, tag, true);
+}
+
+void
+unsettled_ack_later(struct unsettled *u, uint64_t tag)
+{
+	forget(u, find_held(u, tag));
+	acks_add(&u->acks, tag);
+}
+
+void
+unsettled_flush(struct unsettled *u, size_t min_count)
+{
+	acks_send(&u->acks, u->mq, min_count);
+}
+
+bool
+unsettled_discard(struct unsettled *u, uint64_t tag, bool reject)
+{
+	forget(u, find_held(u, tag));
+	return reject ? rmq_reject(u->mq, tag, false) : rmq_nack(u->mq, tag, false, false);
+}
+
+bool
+unsettled_reject(struct unsettled *u, uint64_t tag)
+{
+	forget(u, find_held(u, tag));
+	return rmq_reject(u->mq, tag, true);
+}
+
+static void
+start_copy(struct unsettled *u, struct item *item)
+{
+	if (unsettled_idle(u))
+		u->give_up_at = rmq_now() + COPY_TIMEOUT_MS;
+	set_state(u, item, COPY_DUE);
+	notices_copying(&u->notices, item->queue);
+	outbox_connect(u->outbox);
+}
+
+bool
+unsettled_requeue(struct unsettled *u, uint64_t tag, bool failed)
+{
+	struct item *item = find_held(u, tag);
+	bool reject = failed && item == NULL;
+
+	if (item != NULL && item->needs_copy) {
+		start_copy(u, item);
+		return true;
+	}
+	forget(u, item);
+	notices_requeued(&u->notices);
+	return reject ? rmq_reject(u->mq, tag, true) : rmq_nack(u->mq, tag, false, true);
+}
+
+static void
+start_all_copies(struct unsettled *u)
+{
+	struct item *item, *following;
+
+	TAILQ_FOREACH_SAFE(item, &u->items[HELD], next, following)
+		if (item->needs_copy)
+			start_copy(u, item);
+}
+
+/* Closing the channel is cheap and keeps the order, so basic.nack is used only where it avoids a delivery count. */
+static void
+requeue_rest(struct unsettled *u)
+{
+	bool may_count = (u->queue_types & ~(1U << RMQ_QUEUE_CLASSIC)) != 0 && wear_limit() >= 0;
+	size_t batch = u->queue_types == 1U << RMQ_QUEUE_QUORUM ? SIZE_MAX : NACK_BATCH;
+	uint64_t tag;
+
+	if (!u->requeue_all || rmq_failed(u->mq))
+		return;
+	start_all_copies(u);
+	if (!unsettled_idle(u) || rmq_unacked_through(u->mq, 1) == 0)
+		return;
+	notices_requeued(&u->notices);
+	if (may_count && !wear_nack_counts(u->mq))
+		while ((tag = rmq_unacked_through(u->mq, batch)) != 0 && rmq_nack(u->mq, tag, true, true))
+			forget_through(u, HELD, tag);
+}
+
+void
+unsettled_shutdown(struct unsettled *u)
+{
+	if (!u->shutdown)
+		u->give_up_at = rmq_now() + COPY_TIMEOUT_MS;
+	u->shutdown = true;
+}
+
+void
+unsettled_requeue_all(struct unsettled *u)
+{
+	u->requeue_all = true;
+	unsettled_shutdown(u);
+	unsettled_flush(u, 1);
+	requeue_rest(u);
+}
+
+static void
+give_up(struct unsettled *u, struct item *item, const char *why)
+{
+	notices_not_copied(&u->notices, &item->delivery, item->queue, why);
+	if (wear_may_be_last(u->mq, &item->delivery))
+		rescue_add(&u->rescue, u->mq, &item->delivery, item->queue);
+	outbox_cancel(item->copy);
+	set_state(u, item, COPY_FAILED);
+	u->errors.not_copied = true;
+}
+
+static void
+give_up_all(struct unsettled *u, const char *why)
+{
+	struct item *item, *following;
+
+	for (int state = COPY_IN_FLIGHT; state >= COPY_DUE; state--)
+		TAILQ_FOREACH_SAFE(item, &u->items[state], next, following)
+			give_up(u, item, why);
+}
+
+static void
+requeue_failed(struct unsettled *u)
+{
+	const struct item *item;
+
+	if (TAILQ_EMPTY(&u->items[COPY_FAILED]))
+		return;
+	rescue_commit(&u->rescue);
+	TAILQ_FOREACH(item, &u->items[COPY_FAILED], next)
+		rmq_nack(u->mq, item->delivery.tag, false, true);
+	forget_through(u, COPY_FAILED, UINT64_MAX);
+}
+
+static void
+take_outcome(struct unsettled *u, const struct outbox_event *e, int64_t now)
+{
+	struct item *item = e->owner;
+
+	if (e->type == OUTBOX_CONFIRMED) {
+		u->errors.cannot_publish = false;
+		rmq_ack(u->mq, item->delivery.tag, false);
+		forget(u, item);
+		u->give_up_at = now + COPY_TIMEOUT_MS;
+	} else if (e->type == OUTBOX_NACKED && !u->shutdown) {
+		notices_nacked(&u->notices, item->queue);
+		set_state(u, item, COPY_DUE);
+		u->retry_at = now + BACKOFF_MS;
+	} else if (e->type == OUTBOX_NACKED) {
+		give_up(u, item, "the queue is full or unavailable");
+	} else if (e->type == OUTBOX_UNROUTABLE) {
+		give_up(u, item, "the queue no longer exists");
+	} else if (e->type == OUTBOX_FAILED) {
+		u->errors.cannot_publish = true;
+		give_up_all(u, e->error->text);
+	} else if (item != NULL) {
+		give_up(u, item, e->error->text);
+	}
+}
+
+static void
+submit_copies(struct unsettled *u)
+{
+	struct item *item;
+
+	while ((item = TAILQ_FIRST(&u->items[COPY_DUE])) != NULL && outbox_ready(u->outbox)) {
+		struct rmq_error error = { 0 };
+
+		set_state(u, item, COPY_IN_FLIGHT);
+		if (!duplicate_submit(u->outbox, u->mq, &item->delivery, item->queue, &item->copy, item, &error))
+			give_up(u, item, error.text);
+	}
+}
+
+void
+unsettled_run(struct unsettled *u, int64_t now)
+{
+	struct outbox_event e;
+
+	while (outbox_next(u->outbox, &e))
+		take_outcome(u, &e, now);
+	if (u->shutdown && now >= u->give_up_at)
+		give_up_all(u, "the broker did not confirm the copy within 5 s");
+	if (now >= u->retry_at) {
+		u->retry_at = -1;
+		submit_copies(u);
+	}
+	requeue_failed(u);
+	requeue_rest(u);
+}
+
+void
+unsettled_abort(struct unsettled *u, const char *why)
+{
+	if (rmq_failed(u->mq))
+		return;
+	start_all_copies(u);
+	give_up_all(u, why);
+	requeue_failed(u);
+	requeue_rest(u);
+	rmq_flush(u->mq);
+}
+
+/* The broker redelivers the originals, so unconfirmed copies must not be resent. */
+void
+unsettled_lost(struct unsettled *u)
+{
+	if (!TAILQ_EMPTY(&u->items[COPY_IN_FLIGHT]))
+		outbox_reset(u->outbox);
+	for (enum state state = HELD; state < STATES; state++)
+		forget_through(u, state, UINT64_MAX);
+	acks_clear(&u->acks);
+	u->requeue_all = false;
+}
+
+int64_t
+unsettled_deadline(const struct unsettled *u)
+{
+	int64_t deadline = acks_deadline(&u->acks);
+
+	if (!TAILQ_EMPTY(&u->items[COPY_DUE]) && outbox_ready(u->outbox))
+		deadline = loop_earlier(deadline, u->retry_at >= 0 ? u->retry_at : 0);
+	return u->shutdown && !unsettled_idle(u) ? loop_earlier(deadline, u->give_up_at) : deadline;
+}
+
+struct rmq *
+unsettled_session(const struct unsettled *u)
+{
+	return outbox_session(u->outbox);
+}
+
+bool
+unsettled_idle(const struct unsettled *u)
+{
+	return TAILQ_EMPTY(&u->items[COPY_DUE]) && TAILQ_EMPTY(&u->items[COPY_IN_FLIGHT]);
+}
+
+struct unsettled_errors
+unsettled_errors(const struct unsettled *u)
+{
+	return u->errors;
+}
+
+void
+unsettled_free(struct unsettled *u)
+{
+	unsettled_lost(u);
+	outbox_free(u->outbox);
+	rescue_close(&u->rescue);
+	free(u);
+}
