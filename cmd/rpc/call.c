@@ -147,16 +147,17 @@ on_looked(struct caller *c, const struct rmq_event *e)
 	else if (e->code == REPLY_NOT_FOUND)
 		fail(c, EX_NOUSER, "cannot call %s: %.*s", c->what->name, RMQ_TEXT(e->text));
 	else if (e->code == 0 && e->consumers == 0 && c->what->needs_server)
-		fail(c, EX_UNAVAILABLE, "cannot call %s: nobody serves it", c->what->name);
+		fail(c, EX_UNAVAILABLE, "cannot call %s: it has no consumers; start the server first", c->what->name);
 	else if (e->code == 0 && e->consumers == 0)
-		tool_warn("warning: nobody serves %s for now; waiting", c->what->name);
+		tool_warn("warning: %s has no consumers yet; waiting for a server", c->what->name);
 }
 
 static void
 on_lost(struct caller *c, struct rmq_bytes why)
 {
 	if (in_doubt(c))
-		fail(c, EX_TEMPFAIL, "cannot get a reply from %s: %.*s", c->what->name, RMQ_TEXT(why));
+		fail(c, EX_TEMPFAIL, "lost the connection before %s replied, so the request may have run: %.*s",
+		    c->what->name, RMQ_TEXT(why));
 }
 
 static void
@@ -168,7 +169,7 @@ on_delivered(struct caller *c, const struct rmq_delivery *d)
 	if (c->stage != SENT || c->over)
 		return;
 	if (!rmq_decode_properties(c->mq, d, &p, &error)) {
-		tool_warn("cannot read the properties of a reply: %s", error.text);
+		tool_warn("ignored a reply whose properties cannot be read: %s", error.text);
 		return;
 	}
 	if (p.correlation_id.len != c->id_len || memcmp(p.correlation_id.data, c->id, c->id_len) != 0)
@@ -200,7 +201,8 @@ on_event(struct caller *c, const struct rmq_event *e)
 	case RMQ_NACKED:
 		c->nacked = true;
 		if (e->given_up)
-			fail(c, EX_TEMPFAIL, "cannot call %s: the broker refused the request", c->what->name);
+			fail(c, EX_TEMPFAIL, "cannot call %s: the broker rejected the request (is the queue full?)",
+			    c->what->name);
 		break;
 	case RMQ_REFUSED:
 		fail(c, EX_DATAERR, "cannot send the request: %.*s", RMQ_TEXT(e->text));
@@ -248,19 +250,20 @@ deadline(const struct caller *c)
 static void
 check_time(struct caller *c)
 {
-	const char *blocked = c->link.blocked[0] != '\0' ? ", the broker takes no messages: " :
-	    c->nacked && rmq_counts(c->mq).unsettled > 0 ? ", the broker does not take it" : "";
+	const char *blocked = c->link.blocked[0] != '\0' ? ", because the broker blocks publishers: " :
+	    c->nacked && rmq_counts(c->mq).unsettled > 0 ?
+	    ", because the broker rejects the request (is the queue full?)" : "";
 	const char *trouble = rmq_trouble(c->mq);
 	double secs = (double)c->limit / 1000;
 
 	if (deadline(c) < 0 || rmq_now() < deadline(c))
 		return;
 	if (in_doubt(c))
-		fail(c, EX_TEMPFAIL, "cannot get a reply from %s: none came within %g s%s%s", c->what->name, secs,
+		fail(c, EX_TEMPFAIL, "no reply from %s within %g s%s%s", c->what->name, secs,
 		    blocked, c->link.blocked);
 	else
-		fail(c, EX_UNAVAILABLE, "cannot call %s: not sent within %g s%s%s%s%s", c->what->name, secs, blocked,
-		    c->link.blocked, *trouble != '\0' ? ": " : "", trouble);
+		fail(c, EX_UNAVAILABLE, "cannot call %s: the request was not sent within %g s%s%s%s%s", c->what->name,
+		    secs, blocked, c->link.blocked, *trouble != '\0' ? ": " : "", trouble);
 }
 
 static void

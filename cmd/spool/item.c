@@ -36,7 +36,7 @@ void
 item_set_aside(struct flush *f, size_t i, const char *which, const char *why)
 {
 	if (!shelf_set_aside(f->dir, f->shelf.names[i], which, why)) {
-		leave(f, i, "set aside");
+		leave(f, i, "move");
 		return;
 	}
 	f->items[i].fate = DONE;

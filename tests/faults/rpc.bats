@@ -38,9 +38,9 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 	need_control ctl
 	fill_memory
 	run -75 rpc-call -q "$q" -W 2 x
-	[ "${lines[0]}" = "rpc-call: warning: nobody serves queue '$q' for now; waiting" ]
+	[ "${lines[0]}" = "rpc-call: warning: queue '$q' has no consumers yet; waiting for a server" ]
 	[ "${lines[1]}" = "rpc-call: the broker takes no messages for now: low on memory" ]
-	[ "${lines[2]}" = "rpc-call: cannot get a reply from queue '$q': none came within 2 s, the broker takes no messages: low on memory" ]
+	[ "${lines[2]}" = "rpc-call: no reply from queue '$q' within 2 s, because the broker blocks publishers: low on memory" ]
 }
 
 @test "a broker that takes no messages: the reply is held, and the request is not acknowledged before it" {
@@ -93,7 +93,7 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 	killed=1
 	"$broker" kill >/dev/null 3>&-
 	expect_status 75 c 20
-	grep -q "^rpc-call: cannot get a reply from queue '$q': " c.err
+	grep -q "^rpc-call: lost the connection before queue '$q' replied, so the request may have run: " c.err
 	"$broker" start >/dev/null 3>&-
 	killed=
 	touch go

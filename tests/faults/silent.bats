@@ -159,7 +159,7 @@ late='no answer from 127.0.0.1:*: timed out'
 		60.80 | 75 | 4 | send -W 1 -q $q.to x | send: cannot confirm delivery to queue '$q.to': not confirmed within 1 s
 		60.80 | 75 | 4 | work-publish -W 1 -q $q.to x | work-publish: cannot confirm delivery to queue '$q.to': not confirmed within 1 s
 		60.80 | 75 | 4 | emit_log -W 1 x | emit_log: cannot confirm delivery to fanout exchange 'logs': not confirmed within 1 s
-		60.80 | 75 | 4 | rpc-call -W 1 -q $q.to x | rpc-call: cannot get a reply from queue '$q.to': none came within 1 s
+		60.80 | 75 | 4 | rpc-call -W 1 -q $q.to x | rpc-call: no reply from queue '$q.to' within 1 s
 		60.80 | 75 | 16 | move --timeout 1 $q $q.to | move: moved=0 *in-doubt=3
 	EOS
 }

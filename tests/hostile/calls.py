@@ -84,24 +84,25 @@ MUCH = 100000 * "x"
 OTHER = b"\4\0" + short("another")
 
 SCENES = [
-    Scene("rpc-call: no reply", CALL, replies(b"\0\0", b"", 0), 75, "none came within 2 s", lines=2),
+    Scene("rpc-call: no reply", CALL, replies(b"\0\0", b"", 0), 75, "no reply from queue", lines=2),
     Scene("rpc-call: silence", CALL, silent, 69, "."),
-    Scene("rpc-call: a reply to another request", CALL, replies(OTHER, b"evil"), 75, "none came within 2 s", out=b"",
+    Scene("rpc-call: a reply to another request", CALL, replies(OTHER, b"evil"), 75, "no reply from queue", out=b"",
           lines=2),
-    Scene("rpc-call: a reply to no request", CALL, replies(b"\0\0", b"evil"), 75, "none came within 2 s", out=b"",
+    Scene("rpc-call: a reply to no request", CALL, replies(b"\0\0", b"evil"), 75, "no reply from queue", out=b"",
           lines=2),
-    Scene("rpc-call: a thousand replies to another", CALL, replies(OTHER, b"evil", 1000), 75, "none came within 2 s",
+    Scene("rpc-call: a thousand replies to another", CALL, replies(OTHER, b"evil", 1000), 75, "no reply from queue",
           out=b"", lines=2),
     Scene("rpc-call: a reply with broken properties", CALL, replies(b"\x04\0\xff", b"evil"), 75,
-          "cannot read the properties of a reply: malformed properties: correlation_id", out=b"", lines=3),
+          "ignored a reply whose properties cannot be read: malformed properties: correlation_id", out=b"", lines=3),
 
-    Scene("rpc-call: nacked", CALL, nacks_all, 75, "the broker does not take it", lines=3),
+    Scene("rpc-call: nacked", CALL, nacks_all, 75,
+          "because the broker rejects the request (is the queue full?)", lines=3),
     Scene("rpc-call: nacked for longer than --retry-time", CALL[:3] + ["--retry-time", "0.5", "x"], nacks_all, 75,
-          "cannot call queue 'r': the broker refused the request", lines=2),
+          "cannot call queue 'r': the broker rejected the request (is the queue full?)", lines=2),
     Scene("rpc-call: refused", CALL, refuses(406, "PRECONDITION_FAILED - no", wire.PUBLISH), 65,
           "cannot send the request: PRECONDITION_FAILED - no", lines=2),
     Scene("rpc-call: blocked", CALL, blocked, 69,
-          "cannot call queue 'r': not sent within 2 s, the broker takes", lines=3),
+          "cannot call queue 'r': the request was not sent within 2 s, because the broker blocks", lines=3),
 
     Scene("queue declare: arguments of 200 KB", ["queue", "declare", "--arg", "a=" + MUCH, "--arg", "b=" + MUCH, "q"],
           silent_at(wire.DECLARE), 64, "cannot send so many arguments: they do not fit into a frame"),

@@ -162,8 +162,8 @@ for line in sys.stdin:
 @test "a request says where its reply goes, what it belongs to, and when nobody waits any more" {
 	declare_queue "$q"
 	run -75 rpc-call -q "$q" -W 1500ms -C text/plain -H n:int=5 request
-	[ "${lines[0]}" = "rpc-call: warning: nobody serves queue '$q' for now; waiting" ]
-	[ "${lines[1]}" = "rpc-call: cannot get a reply from queue '$q': none came within 1.5 s" ]
+	[ "${lines[0]}" = "rpc-call: warning: queue '$q' has no consumers yet; waiting for a server" ]
+	[ "${lines[1]}" = "rpc-call: no reply from queue '$q' within 1.5 s" ]
 	[ "${#lines[@]}" -eq 2 ]
 	spawn c rpc-call -q "$q" -W 9 request
 	await 10 requests_are 1
@@ -216,7 +216,7 @@ for line in sys.stdin:
 @test "--require-server: 69 if nobody serves the queue, and nothing is sent" {
 	declare_queue "$q"
 	run -69 rpc-call -q "$q" --require-server request
-	[ "$output" = "rpc-call: cannot call queue '$q': nobody serves it" ]
+	[ "$output" = "rpc-call: cannot call queue '$q': it has no consumers; start the server first" ]
 	requests_are 0
 	serve 'cat'
 	run -0 rpc-call -q "$q" --require-server request
@@ -225,7 +225,7 @@ for line in sys.stdin:
 @test "a server that comes in time is in time" {
 	declare_queue "$q"
 	spawn c rpc-call -q "$q" request
-	await_log "nobody serves" c.err
+	await_log "has no consumers yet" c.err
 	serve 'cat'
 	expect_status 0 c
 	[ "$(<c.out)" = request ]
@@ -244,7 +244,7 @@ for line in sys.stdin:
 	await 10 requests_are 1
 	"$broker" ctl close_all_connections --vhost "$VHOST" bye
 	expect_status 75 c
-	grep -q "^rpc-call: cannot get a reply from queue '$q': .* closed the connection: CONNECTION_FORCED - bye" c.err
+	grep -q "^rpc-call: lost the connection before queue '$q' replied, so the request may have run: .* closed the connection: CONNECTION_FORCED - bye" c.err
 	requests_are 1
 }
 
@@ -252,7 +252,7 @@ for line in sys.stdin:
 	declare_queue "$q"
 	for signal in TERM INT HUP; do
 		spawn c rpc-call -q "$q" request
-		await_log "nobody serves" c.err
+		await_log "has no consumers yet" c.err
 		kill "-$signal" "$c_pid"
 		expect_status $((128 + $(kill -l "$signal"))) c
 	done

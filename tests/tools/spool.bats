@@ -147,6 +147,7 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	mkdir kept/new/folder
 	run -74 spool flush kept
 	[[ $output == *"spool flush: cannot read message folder: Is a directory"* ]]
+	[[ $output == *"to kept/bad: the end of the file is missing; spool drop deletes it"* ]]
 	rmdir kept/new/folder
 	[ "$(get_pika "$q")" = good ]
 	[ "$(depth "$q")" -eq 0 ]
