@@ -34,8 +34,9 @@ void	order_open(struct order_session *, const char *kind, int64_t limit);
 /* What the last order brought; false: the session failed, or there was no answer in time. */
 bool	order_answer(struct order_session *, struct rmq_event *);
 /*
- * Gives the order `ask', such as rmq_count_queue(), and repeats it while the count is unknown.  Returns as
- * order_answer() does; at the time limit the answer is the last unknown one, for order_refused().
+ * Gives the order `ask', such as rmq_count_queue(), and repeats it while the count is unknown or the queue is down.
+ * Returns as order_answer() does.  At the time limit the answer is the last one, for order_refused(); s->late then
+ * tells whether a repeated order is outstanding.
  */
 bool	order_count(struct order_session *s, const char *name, void (*ask)(struct rmq *, const char *name),
 	    struct rmq_event *e);

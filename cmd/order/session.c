@@ -95,6 +95,12 @@ order_answer(struct order_session *s, struct rmq_event *e)
 	return !s->late;
 }
 
+static bool
+is_unavailable(const struct rmq_event *e)
+{
+	return e->count == RMQ_COUNT_UNKNOWN || e->code == RMQ_CODE_UNAVAILABLE;
+}
+
 bool
 order_count(struct order_session *s, const char *name, void (*ask)(struct rmq *, const char *), struct rmq_event *e)
 {
@@ -104,7 +110,7 @@ order_count(struct order_session *s, const char *name, void (*ask)(struct rmq *,
 	ask(s->mq, name);
 	if (!order_answer(s, e))
 		return false;
-	while (e->count == RMQ_COUNT_UNKNOWN && order_pause(s, pause, deadline)) {
+	while (is_unavailable(e) && order_pause(s, pause, deadline)) {
 		ask(s->mq, name);
 		if ((s->late = !order_await(s, RMQ_ANSWERED, deadline, &again)))
 			break;
@@ -127,7 +133,7 @@ int
 order_refused(struct order_session *s, const char *verb, const char *name, const struct rmq_event *e)
 {
 	tool_warn("cannot %s %s '%s': %.*s", verb, s->kind, name, RMQ_TEXT(e->text));
-	return e->count == RMQ_COUNT_UNKNOWN ? EX_UNAVAILABLE : status_of_refusal(e->code, EX_CONFIG);
+	return is_unavailable(e) ? EX_UNAVAILABLE : status_of_refusal(e->code, EX_CONFIG);
 }
 
 int

@@ -101,8 +101,7 @@ queue_purge(char **operands)
 	int status = EX_OK;
 
 	order_open(&s, "queue", LINK_ONE_SHOT);
-	rmq_purge_queue(s.mq, name);
-	if (!order_answer(&s, &e))
+	if (!order_count(&s, name, rmq_purge_queue, &e) || s.late)
 		status = no_answer(&s, "purge", name, "a stream cannot be purged");
 	else if (e.code != 0)
 		status = order_refused(&s, "purge", name, &e);

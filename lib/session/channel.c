@@ -109,6 +109,7 @@ channel_ready(struct rmq *mq)
 	if (!mq->was_ready || (mq->publisher.counts.unsettled == 0 && mq->orders == NULL))
 		mq->deadline = SESSION_NEVER;
 	mq->was_ready = true;
+	mq->resubscribing = false;
 	mq->trouble[0] = '\0';
 	mq->attempts = 0;
 	mq->hopeless = 0;

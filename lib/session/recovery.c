@@ -233,7 +233,7 @@ recovery_down(struct rmq *mq)
 	bool was_up = mq->state == SESSION_READY || is_replacing(mq);
 	bool avoidable = inspect_lost(mq, &e) && mq->config.socket == 0, again = avoidable || guessed_wrong(mq, &e);
 	bool harmless = (avoidable && mq->nconsumers == 0) || mq->nacks.reconnecting;
-	bool voids = (was_up && !harmless) || mq->delivered;
+	bool voids = (was_up && !harmless) || mq->delivered || mq->resubscribing;
 
 	if (mq->state >= SESSION_CLOSED || fail_order_in_doubt(mq, &e))
 		return;

@@ -95,6 +95,7 @@ session_stopped(struct rmq *mq)
 void
 session_lost(struct rmq *mq, const char *why, bool taken_back)
 {
+	mq->resubscribing = taken_back;
 	snprintf(mq->lost_text, sizeof mq->lost_text, "%s", why);
 	session_event(mq, (struct rmq_event){
 	    .type = RMQ_LOST, .text = rmq_bytes(mq->lost_text), .taken_back = taken_back,

@@ -165,6 +165,7 @@ struct rmq {
 	bool		 reopened;		/* the channel, on this connection */
 	bool		 one_consumer;		/* the broker allows no more on a channel */
 	bool		 closing, stopping, stopped, flow_off, blocked_told, paused, stocked;
+	bool		 resubscribing;		/* after RMQ_LOST with taken_back, until RMQ_READY */
 	bool		 delivered;		/* something, on this channel */
 	bool		 looked;		/* the caller took all that came */
 	int64_t		 timed_at;		/* when the limits were last looked at, */

@@ -62,6 +62,19 @@ stop_reading() { # TYPE
 
 @test "a reader that stops past the consumer timeout: quorum queue" { stop_reading quorum; }
 
+# The first prefetch takes this reader more than twice the timeout.
+@test "a reader that is too slow for the first prefetch still empties the queue" {
+	need_control ctl
+	be_impatient 1000 250
+	queue declare --queue-type=quorum slowly
+	seq 100 | send -q slowly -l
+	spawn slow bash -o pipefail -c 'receive -q slowly --until-empty | while read -r n; do echo "$n"; sleep 0.04; done'
+	await_log 'subscribed again$' slow.err
+	expect_status 0 slow 120
+	sort -nu slow.out | cmp - <(seq 100)
+	[ "$(wc -l <slow.out)" -le 250 ]
+}
+
 @test "a full disk is 74, the file holds whole messages, and all the others are in the queue" {
 	need_mounts
 	local fill

@@ -728,6 +728,43 @@ test_order_whose_queue_is_down(void **state)
 	peer_close(&p);
 }
 
+static void
+nack_three_times(struct peer *p)
+{
+	struct peer_content c = { 0 };
+
+	for (uint64_t tag = 1; tag <= 3; tag++) {
+		peer_expect_publish(p, &c);
+		peer_nack(p, tag, false);
+		assert_false(peer_event(p, RMQ_NACKED)->given_up);
+		peer_wait(p, 600);
+	}
+	peer_content_free(&c);
+}
+
+/* Nothing is in flight at that moment, so no loss is reported. */
+static void
+test_only_nacks_lead_to_a_new_connection(void **state)
+{
+	struct peer_content c = { 0 };
+	struct peer p;
+
+	(void)state;
+	peer_listen(&p, &(struct rmq_config){ .confirm = true });
+	peer_accept(&p);
+	peer_ready(&p);
+	peer_publish(&p, "q", rmq_bytes("body"), 1);
+	nack_three_times(&p);
+	peer_accept(&p);
+	peer_ready(&p);
+	peer_wait(&p, 1000);
+	peer_expect_publish(&p, &c);
+	peer_ack(&p, 1, false);
+	peer_counts(&p, 1, 0, 0, 0);
+	peer_content_free(&c);
+	peer_close(&p);
+}
+
 int
 main(void)
 {
@@ -735,6 +772,7 @@ main(void)
 		cmocka_unit_test(test_unsettled_again),
 		cmocka_unit_test(test_half_written),
 		cmocka_unit_test(test_order_whose_queue_is_down),
+		cmocka_unit_test(test_only_nacks_lead_to_a_new_connection),
 		cmocka_unit_test(test_doubt_before_ready),
 		cmocka_unit_test(test_no_doubt_behind_a_refusal),
 		cmocka_unit_test(test_gives_up),
