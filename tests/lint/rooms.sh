@@ -36,7 +36,7 @@ cmd/queue           management order loop message tool
 cmd/exchange        management order message tool
 cmd/sandbox         management connect loop tool
 cmd/match           process settle message tool
-cmd/expect          match process output connect loop message tool
+cmd/expect          match process output settle connect loop message tool
 cmd/worker/job      process output settle message tool
 cmd/worker/retry    worker/job settle connect loop message tool
 cmd/worker/runner   worker/job process output loop message tool
