@@ -2,7 +2,7 @@
 /*
  * expect - test which messages a command publishes
  *
- * It listens to an exchange, runs the command, and waits for a message that is
+ * It listens to an exchange or a queue, runs the command, and waits for a message that is
  * as it should be.  If none comes in time, it shows how the nearest one differs.
  */
 
@@ -12,6 +12,7 @@
 #include "expect/expect.h"
 #include "message/name.h"
 #include "output/options.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 
 static struct expect what = { .within = 10000 };
@@ -21,15 +22,17 @@ static int chat;
 static const struct opt options[] = {
 	{ .help = "Test" },
 	{ 'e', "exchange", "NAME", name_set, &what.exchange, "exchange that the message goes to", .common = true },
+	{ 'q', "queue", "NAME", name_set, &what.queue, "queue to watch instead; its messages stay in it",
+	    .common = true },
 	{ 'r', "routing-key", "KEY", name_add, &what.keys, "routing key or pattern; can be repeated (default: #)",
 	    .many = true, .common = true },
 	{ 'W', "within|timeout", "SECS", opt_seconds, &what.within,
 	    "time limit for the message and the command (default: 10)",
 	    .min = 1, .max = UINT32_MAX, .common = true },
-	{ 'c', "count", "N", opt_number, &at_least, "at least N messages must fit (default: 1)",
+	{ 'c', "count", "N", opt_number, &at_least, "at least N messages must match (default: 1)",
 	    .min = 1, .max = INT64_MAX, .common = true },
-	{ 0, "exactly", "N", opt_number, &exactly, "exactly N must fit, in the whole time", .common = true },
-	{ 0, "none", NULL, opt_number, &exactly, "no message may fit, for the whole time", .common = true },
+	{ 0, "exactly", "N", opt_number, &exactly, "exactly N must match, in the whole time", .common = true },
+	{ 0, "none", NULL, opt_number, &exactly, "no message may match, for the whole time", .common = true },
 	{ 0, "chat", "WHEN", opt_choice, &chat, "without a command, tell when it is listening (default: auto)",
 	    .choices = chat_words },
 	{ 0 }
@@ -40,7 +43,7 @@ static const struct tool tool = {
 	.about = "test which messages a command publishes",
 	.operands = "[--] [command [argument ...]]",
 	.runs_operands = true,
-	.groups = { options, opt_traits, opt_reports, opt_connect },
+	.groups = { options, opt_traits, opt_reports, opt_delivery_limit, opt_connect },
 	.examples = { "@ -e orders --body-json .total=42 -- ./place-order" },
 };
 
@@ -48,10 +51,12 @@ int
 main(int argc, char *argv[])
 {
 	tool_start(&tool, &argc, &argv);
-	if (what.exchange == NULL)
-		tool_usage("needs an exchange: -e NAME");
-	if (*what.exchange == '\0')
-		tool_usage("the default exchange cannot be bound to");
+	if ((what.exchange == NULL) == (what.queue == NULL))
+		tool_usage("needs either an exchange or a queue: -e NAME or -q NAME");
+	if (what.exchange != NULL && *what.exchange == '\0')
+		tool_usage("cannot watch the default exchange; watch the queue with -q NAME");
+	if (what.queue != NULL && *what.queue == '\0')
+		tool_usage("a queue needs a name");
 	if (at_least >= 0 && exactly >= 0)
 		tool_usage("--%s and --count exclude each other", exactly == 0 ? "none" : "exactly");
 	what.exact = exactly >= 0;

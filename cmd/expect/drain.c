@@ -4,12 +4,12 @@
 #include "expect/drain.h"
 
 void
-drain_request(struct drain *drain, struct rmq *mq)
+drain_request(struct drain *drain, struct rmq *mq, const char *queue)
 {
 	if (drain->in_flight || drain->complete)
 		return;
 	drain->in_flight = true;
-	rmq_look_at_queue(mq, rmq_named_queue(mq));
+	rmq_look_at_queue(mq, queue);
 }
 
 /* A refusal is no proof: the request stays in flight until the caller's time limit. */
@@ -21,6 +21,8 @@ drain_event(struct drain *drain, const struct rmq_event *event)
 	if (event->type != RMQ_ANSWERED || !drain->in_flight || event->code != 0)
 		return;
 	drain->in_flight = false;
+	if (event->count != RMQ_COUNT_EXACT)
+		return;
 	if (++drain->answers == 2)
 		drain->backlog = drain->depth;
 	drain->complete = drain->answers >= 2 && (drain->depth == 0 || drain->backlog == 0);

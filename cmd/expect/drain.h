@@ -21,7 +21,8 @@ struct drain {
 	uint64_t	 backlog;	/* deliveries still to come at most, from the second answer on */
 };
 
-void	drain_request(struct drain *drain, struct rmq *mq);	/* unless it is complete or waits for an answer */
+/* Does nothing if it is complete or waits for an answer. */
+void	drain_request(struct drain *drain, struct rmq *mq, const char *queue);
 void	drain_event(struct drain *drain, const struct rmq_event *event);
 
 #endif

@@ -73,6 +73,11 @@ find_routing(struct watch *w)
 static void
 begin(struct watch *w)
 {
+	if (w->what->exact && w->browser != NULL && browser_is_stream(w->browser)) {
+		result_fail(&w->result, EX_CONFIG, "cannot count exactly in stream '%s': watch its exchange with -e",
+		    w->what->queue);
+		return;
+	}
 	w->deadline = rmq_now() + w->what->within;
 	if (w->what->chats) {
 		fputs(" [*] Waiting for messages. To exit press CTRL+C\n", stdout);
@@ -89,14 +94,18 @@ take_events(struct watch *w)
 
 	while (!watch_is_deaf(w) && rmq_next(w->mq, &e)) {
 		link_event(&w->link, &e);
+		if (w->browser != NULL && !browser_event(w->browser, &e))
+			continue;
 		drain_event(&w->drain, &e);
-		if (e.type == RMQ_ANSWERED && !w->subscribing)
+		if (w->browser == NULL && e.type == RMQ_ANSWERED && !w->subscribing)
 			subscribe(w, routing_of_answer(&e));
 		else if ((e.type == RMQ_READY || e.type == RMQ_SUBSCRIBED) && w->subscribing && w->deadline < 0)
 			begin(w);
 		else if (e.type == RMQ_DELIVERED && !w->drain.complete)
 			watch_look(w, &e.delivery);
 	}
+	if (w->browser != NULL && w->deadline < 0 && !browser_has_backlog(w->browser) && !watch_is_deaf(w))
+		begin(w);
 	watch_judge(w);
 }
 
@@ -117,19 +126,36 @@ end_commands(struct watch *w)
 	command_end(&w->command);
 }
 
+/* Returns a signal that cut this short, or 0. */
+static int
+leave_queue(struct watch *w)
+{
+	int sig = w->browser != NULL ? browser_close(w->browser, &w->result) : 0;
+
+	w->browser = NULL;
+	return sig;
+}
+
+static _Noreturn void
+die(struct watch *w, int sig)
+{
+	if (w->browser != NULL && leave_queue(w) == 0 && !watch_is_deaf(w))
+		loop_goodbye(w->mq);
+	rmq_free(w->mq);
+	end_commands(w);
+	loop_die(sig);
+}
+
 static void
 check_signals(struct watch *w)
 {
 	int sig;
 
 	while ((sig = loop_signal()) != 0)
-		if (sig == SIGCHLD) {
+		if (sig == SIGCHLD)
 			command_reap(&w->command);
-		} else {
-			rmq_free(w->mq);
-			end_commands(w);
-			loop_die(sig);
-		}
+		else
+			die(w, sig);
 }
 
 /* Once the time is over, what has come by then is looked at: until nothing comes for a moment, or for ever. */
@@ -164,21 +190,24 @@ run(struct watch *w)
 
 	for (take_events(w); !is_over(w) && !is_late(w, before, &last); take_events(w)) {
 		before = w->came;
-		wait_until(w, last < 0 ? w->deadline : rmq_now() + MOMENT);
+		wait_until(w, loop_earlier(last < 0 ? w->deadline : rmq_now() + MOMENT,
+		    w->browser != NULL ? browser_run(w->browser, &w->result) : -1));
 	}
 }
 
-/* An exact count that is about to pass needs proof that no message is still on its way. */
+/* An exact count that is about to pass needs proof that nothing is on its way; a polled queue, a last look. */
 static void
 confirm_count(struct watch *w)
 {
 	int64_t deadline = rmq_now() + DRAIN_TIMEOUT_MS;
+	bool needed = w->browser != NULL ? !browser_is_stream(w->browser) :
+	    w->what->exact && w->fit == (uint64_t)w->what->count;
 
-	if (!w->what->exact || w->fit != (uint64_t)w->what->count || w->command.pid != 0 || hooks_pending(w->judge) > 0)
+	if (!needed || w->command.pid != 0 || hooks_pending(w->judge) > 0)
 		return;
 	while (!is_over(w) && (!w->drain.complete || hooks_pending(w->judge) > 0) && rmq_now() < deadline) {
 		if (hooks_pending(w->judge) == 0)
-			drain_request(&w->drain, w->mq);
+			drain_request(&w->drain, w->mq, watch_queue(w));
 		wait_until(w, deadline);
 		take_events(w);
 	}
@@ -201,12 +230,24 @@ configure(const char *program, struct command *command)
 	return config;
 }
 
+static void
+listen_to(struct watch *w, const struct rmq_config *config)
+{
+	if (w->what->queue != NULL) {
+		w->browser = browser_open(w->mq, config, w->what->queue);
+		traits_require_keys(&w->what->keys);
+	} else {
+		bind_queue(w->mq, w->what);
+		find_routing(w);
+	}
+}
+
 int
 expect(const char *program, const struct expect *what)
 {
 	struct watch w = { .what = what, .traits = traits_given(what->exact), .deadline = -1 };
 	struct rmq_config config;
-	int status;
+	int status, sig;
 
 	job_setup();
 	loop_catch(SIGCHLD);
@@ -216,15 +257,16 @@ expect(const char *program, const struct expect *what)
 	config = configure(program, &w.command);
 	loop_catch_end();
 	w.mq = connect_open(&config);
-	bind_queue(w.mq, what);
-	find_routing(&w);
+	listen_to(&w, &config);
 	run(&w);
 	confirm_count(&w);
 	watch_report(&w);
+	if ((sig = leave_queue(&w)) != 0)
+		die(&w, sig);
 	result_tell(&w.result);
 	traits_report();
 	status = reports_end(&w.result);
-	if (!watch_is_deaf(&w) && !w.drain.in_flight)
+	if (!watch_is_deaf(&w) && (!w.drain.in_flight || what->queue != NULL))
 		loop_goodbye(w.mq);
 	rmq_free(w.mq);
 	end_commands(&w);

@@ -2,10 +2,10 @@
 /*
  * expect - does a message come that is as it should be?
  *
- * A queue of its own is bound to the exchange; then the command runs, and what
- * comes is compared until there is enough of it or the time is over.  Nobody
- * else misses a message.  What came while there was no connection is lost to
- * us, so a lost connection ends the test, and it has not passed.
+ * A temporary queue is bound to the exchange, or an existing queue is browsed.
+ * Then the command runs, and messages are compared until enough of them match or
+ * the time is over.  Messages that arrive without a connection would be missed,
+ * so a lost connection fails the test.
  */
 #ifndef EXPECT_H
 #define EXPECT_H
@@ -19,7 +19,7 @@ extern const struct opt opt_traits[];	/* --body, --body-json, --header, --judge 
 extern const struct opt opt_reports[];	/* --tap, --junit, --name */
 
 struct expect {
-	const char	*exchange;
+	const char	*exchange, *queue;	/* one is NULL */
 	struct opt_list	 keys;		/* of the bindings */
 	int64_t		 count;		/* messages that must fit */
 	bool		 exact;		/* no more than that may fit */

@@ -10,6 +10,7 @@
 #include "expect/watch.h"
 #include "loop/status.h"
 #include "process/job.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 static void
@@ -24,19 +25,22 @@ report_command(struct watch *w)
 static void
 report_missing(struct watch *w)
 {
-	double secs = (double)w->what->within / 1000;
-	char wanted[64] = "the message", fit[32] = "none";
+	const struct expect *what = w->what;
+	double secs = (double)what->within / 1000;
 
-	if (w->what->count > 1)
-		snprintf(wanted, sizeof wanted, "%" PRId64 " messages", w->what->count);
-	if (w->fit > 0)
-		snprintf(fit, sizeof fit, "%" PRIu64, w->fit);
-	if (w->came == 0)
-		result_fail(&w->result, EX_FEWER, "cannot find %s: nothing came within %g s", wanted, secs);
+	if (w->came == 0 && what->queue != NULL)
+		result_fail(&w->result, EX_FEWER, "no new message arrived in queue '%s' within %g s",
+		    what->queue, secs);
+	else if (w->came == 0)
+		result_fail(&w->result, EX_FEWER, "no message arrived from exchange '%s' within %g s; "
+		    "if it is sent straight to a queue, use -q QUEUE", what->exchange, secs);
+	else if (w->fit == 0)
+		result_fail(&w->result, EX_FEWER, "%" PRIu64 " message%s arrived within %g s, but none matched; "
+		    "the nearest one:", w->came, plural(w->came), secs);
 	else
-		result_fail(&w->result, EX_FEWER, "cannot find %s: %" PRIu64 " came within %g s, %s as expected%s",
-		    wanted, w->came, secs, fit,
-		    w->fit == w->came ? "" : w->fit > 0 ? "; the nearest other one:" : "; the nearest one:");
+		result_fail(&w->result, EX_FEWER, "only %" PRIu64 " of %" PRId64 " expected messages arrived "
+		    "within %g s%s", w->fit, what->count, secs,
+		    w->fit == w->came ? "" : "; the nearest other one:");
 }
 
 static void
@@ -79,10 +83,10 @@ report_messages(struct watch *w)
 	else if (w->fit < (uint64_t)w->what->count)
 		report_missing(w);
 	else if (w->what->count > 0)
-		result_fail(&w->result, EX_FEWER, "more messages fit than the %" PRId64 " expected; the extra one:",
-		    w->what->count);
+		result_fail(&w->result, EX_FEWER, "more messages matched than the %" PRId64 " expected; "
+		    "the extra one:", w->what->count);
 	else
-		result_fail(&w->result, EX_FEWER, "a message came that should not:");
+		result_fail(&w->result, EX_FEWER, "a forbidden message arrived:");
 	if (w->came == 0 || w->nearest.features != NULL)
 		report_difference(w);
 }
@@ -95,15 +99,15 @@ report_deaf(struct watch *w)
 	if (!w->link.was_up)
 		result_fail(&w->result, status_of(error->status), "%s", error->text);
 	else
-		result_fail(&w->result, EX_TEMPFAIL, "cannot tell what came: %s",
+		result_fail(&w->result, EX_TEMPFAIL, "the test is incomplete, as messages may have been missed: %s",
 		    rmq_failed(w->mq) ? error->text : w->link.lost);
 }
 
 static void
 report_judge(struct watch *w)
 {
-	result_fail(&w->result, EX_FEWER, "the judge still runs after %g s: it had decided on %" PRIu64
-	    " messages before", (double)w->what->within / 1000, w->judged);
+	result_fail(&w->result, EX_FEWER, "timed out after %g s: the judge is still running, and has decided on %"
+	    PRIu64 " message%s", (double)w->what->within / 1000, w->judged, plural(w->judged));
 }
 
 void
@@ -122,11 +126,11 @@ watch_report(struct watch *w)
 	else if ((sure && w->what->exact) || w->fit < (uint64_t)w->what->count)
 		report_messages(w);
 	else if (w->command.pid != 0)
-		result_fail(&w->result, EX_FEWER, "the command still runs after %g s: it is ended",
-		    (double)w->what->within / 1000);
+		result_fail(&w->result, EX_FEWER, "timed out after %g s: stopping the command; "
+		    "--within allows more time", (double)w->what->within / 1000);
 	else if (w->what->exact && !w->drain.complete)
-		result_fail(&w->result, EX_TEMPFAIL, "cannot tell what came: the broker did not confirm within %d s "
+		result_fail(&w->result, EX_TEMPFAIL, "the test is incomplete: the broker did not confirm within %d s "
 		    "that all messages were delivered", DRAIN_TIMEOUT_MS / 1000);
 	else if (connect_verbose)
-		tool_warn("%" PRIu64 " of %" PRIu64 " messages fit", w->fit, w->came);
+		tool_warn("%" PRIu64 " of %" PRIu64 " message%s matched", w->fit, w->came, plural(w->came));
 }

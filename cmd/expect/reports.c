@@ -62,7 +62,7 @@ describe(const struct expect *what)
 
 	if (to == NULL)
 		fail_for_memory();
-	fputs(what->exchange, to);
+	fputs(what->queue != NULL ? what->queue : what->exchange, to);
 	for (size_t i = 0; i < what->keys.count; i++)
 		fprintf(to, " %s", what->keys.items[i]);
 	for (char **word = what->command; *word != NULL; word++)

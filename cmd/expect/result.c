@@ -10,7 +10,7 @@
 static _Noreturn void
 fail_for_memory(void)
 {
-	tool_fail(EX_OSERR, "cannot say what came: out of memory");
+	tool_fail(EX_OSERR, "cannot report the result: out of memory");
 }
 
 void

@@ -2,6 +2,12 @@
 /* See watch.h. */
 #include "expect/watch.h"
 
+const char *
+watch_queue(const struct watch *w)
+{
+	return w->what->queue != NULL ? w->what->queue : rmq_named_queue(w->mq);
+}
+
 /* Keeps the message to show: the one that fails an exact count, or else the first of the nearest mismatches. */
 static void
 count(struct watch *w, struct sighting *now)
@@ -29,18 +35,20 @@ look(struct watch *w, const struct rmq_delivery *d, const struct ruling *ruling)
 
 	sighting_take(&now, w->traits, w->mq, d, ruling);
 	if (judged && ruling == NULL && now.distance == 0) {
-		hooks_submit(w->judge, d, rmq_named_queue(w->mq), false);
+		hooks_submit(w->judge, d, watch_queue(w), false);
 		return;
 	}
 	count(w, &now);
-	if (judged)
+	if (judged && w->browser == NULL)
 		rmq_ack(w->mq, d->tag, false);
 }
 
+/* What another consumer has requeued may be older than the test, so it can only fail --none. */
 void
 watch_look(struct watch *w, const struct rmq_delivery *d)
 {
-	look(w, d, NULL);
+	if (w->browser == NULL || !d->redelivered || w->what->count == 0)
+		look(w, d, NULL);
 }
 
 void

@@ -3,6 +3,7 @@
 #ifndef EXPECT_WATCH_H
 #define EXPECT_WATCH_H
 
+#include "expect/browser.h"
 #include "expect/command.h"
 #include "expect/drain.h"
 #include "expect/expect.h"
@@ -18,6 +19,7 @@ struct watch {
 	struct link	 link;
 	struct command	 command;
 	struct hooks	*judge;		/* NULL: none */
+	struct browser	*browser;	/* NULL: an exchange is watched */
 	struct drain	 drain;
 	struct result	 result;	/* a reason in it ends the test */
 	bool		 subscribing;	/* the consumer has been requested */
@@ -27,6 +29,7 @@ struct watch {
 	struct sighting	 nearest;	/* of those that do not fit; or the one that fails an exact count */
 };
 
+const char *watch_queue(const struct watch *watch);
 void	watch_look(struct watch *, const struct rmq_delivery *);
 void	watch_judge(struct watch *);		/* what it has decided, and the next message for it */
 bool	watch_is_deaf(const struct watch *);	/* what comes from now on is lost to us */

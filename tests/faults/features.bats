@@ -146,6 +146,6 @@ at_most_twice() { # FILE
 }
 
 @test "expect: what came is not known, and the next one counts all" {
-	[[ $(<watcher.err) == 'expect: cannot tell what came: '* ]]
+	[[ $(<watcher.err) == 'expect: the test is incomplete, as messages may have been missed: '* ]]
 	seq 300 | expect -e amq.fanout --count 300 --within 60 -- send -e amq.fanout -l
 }

@@ -25,7 +25,7 @@ while_it_lasts=6
 	[ -z "$output" ]
 	run -0 expect -e "$x" -r no -r order.new --body '' -- send -e "$x" -r order.new ''
 	run -0 expect -v -e "$x" -c 2 -- sh -c "send -e $x -r a 1; send -e $x -r b 2"
-	[ "${lines[-1]}" = 'expect: 2 of 2 messages fit' ]
+	[ "${lines[-1]}" = 'expect: 2 of 2 messages matched' ]
 }
 
 @test "--header is a header or a property, and all of them must fit" {
@@ -56,7 +56,7 @@ while_it_lasts=6
 		--body-json .zip=10115 --body-json .id=17 -- \
 		send -e "$x" -r order.new -H region=eu -H n:int=5 -l < <(printf '%s\n' 'no JSON' '{"total":42,"zip":"10115"}' x)
 	diff - <(echo "$output") <<-END
-		expect: cannot find the message: 3 came within $while_it_lasts s, none as expected; the nearest one:
+		expect: 3 messages arrived within $while_it_lasts s, but none matched; the nearest one:
 		  region: eu
 		- n: 6
 		+ n: 5
@@ -76,8 +76,8 @@ while_it_lasts=6
 
 @test "nothing came: what was expected is shown" {
 	run -1 expect -W 0.5 -e "$x" --body-json .id=17 -H region=eu
-	diff - <(echo "$output") <<-'END'
-		expect: cannot find the message: nothing came within 0.5 s
+	diff - <(echo "$output") <<-END
+		expect: no message arrived from exchange '$x' within 0.5 s; if it is sent straight to a queue, use -q QUEUE
 		- .id: 17
 		- region: eu
 	END
@@ -86,7 +86,7 @@ while_it_lasts=6
 @test "fewer than --count are a failure" {
 	run -1 expect -W "$while_it_lasts" -e "$x" -c 3 --body x -- send -e "$x" -r a -l < <(printf '%s\n' x y x)
 	diff - <(echo "$output") <<-END
-		expect: cannot find 3 messages: 3 came within $while_it_lasts s, 2 as expected; the nearest other one:
+		expect: only 2 of 3 expected messages arrived within $while_it_lasts s; the nearest other one:
 		- body: x
 		+ body: y
 		  routing-key: a
@@ -98,7 +98,7 @@ while_it_lasts=6
 	[ -z "$output" ]
 	run -1 expect --none -W 60 -e "$x" --body bad -- send -e "$x" -r a bad
 	diff - <(echo "$output") <<-'END'
-		expect: a message came that should not:
+		expect: a forbidden message arrived:
 		  body: bad
 		  routing-key: a
 	END
@@ -130,7 +130,7 @@ while_it_lasts=6
 
 @test "a command that does not end is ended, with all its processes" {
 	run -1 expect --none -W 2 -e "$x" -- sh -c 'echo $$ >pid; (trap "" TERM; exec sleep 600) & echo $! >child; wait'
-	[ "$output" = 'expect: the command still runs after 2 s: it is ended' ]
+	[ "$output" = 'expect: timed out after 2 s: stopping the command; --within allows more time' ]
 	gone "$(<pid)"
 	await_end "$(<child)"
 }
@@ -180,7 +180,7 @@ while_it_lasts=6
 	await_log 'Waiting for messages' e.out
 	kill "$proxy_pid"
 	expect_status 75 e
-	[[ $(<e.err) == 'expect: cannot tell what came: '* ]]
+	[[ $(<e.err) == 'expect: the test is incomplete, as messages may have been missed: '* ]]
 }
 
 @test "no exchange is 67, no broker is 69" {

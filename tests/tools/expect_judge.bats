@@ -43,7 +43,7 @@ judge() {
 	run -1 expect -W "$while_it_lasts" -e "$x" -r b -r c --judge ./j -H region=eu -- \
 		sh -c "send -e $x -r b 9; send -e $x -r c -H region=eu 3"
 	diff - <(echo "$output") <<-END
-		expect: cannot find the message: 2 came within $while_it_lasts s, none as expected; the nearest one:
+		expect: 2 messages arrived within $while_it_lasts s, but none matched; the nearest one:
 		- judge:1: ./j
 		+ judge:1: 3 is too small\n
 		+ judge:2: by far
@@ -61,7 +61,7 @@ judge() {
 	run -1 expect -W "$while_it_lasts" -e "$x" --judge ./j -H region=eu -- send -e "$x" -r a hello
 	[ ! -e asked ]
 	diff - <(echo "$output") <<-END
-		expect: cannot find the message: 1 came within $while_it_lasts s, none as expected; the nearest one:
+		expect: 1 message arrived within $while_it_lasts s, but none matched; the nearest one:
 		- region: eu
 		  routing-key: a
 		  body: hello
@@ -74,7 +74,7 @@ judge() {
 	run -0 expect --none -W "$while_it_lasts" -e "$x" --judge ./j -- send -e "$x" -r a good
 	run -1 expect --none -W 60 -e "$x" --judge ./j -- send -e "$x" -r a bad
 	diff - <(echo "$output") <<-'END'
-		expect: a message came that should not:
+		expect: a forbidden message arrived:
 		  judge: ./j
 		  routing-key: a
 		  body: bad
@@ -109,7 +109,7 @@ judge() {
 	judge j 'echo $$ >pid; sleep 600 & echo $! >child; wait'
 	for none in '' --none; do
 		run -1 expect $none -W 2 -e "$x" --judge ./j -- send -e "$x" -r a hello
-		[ "$output" = 'expect: the judge still runs after 2 s: it had decided on 0 messages before' ]
+		[ "$output" = 'expect: timed out after 2 s: the judge is still running, and has decided on 0 messages' ]
 		gone "$(<pid)"
 		await_end "$(<child)"
 	done

@@ -27,13 +27,13 @@ ok 1 - $x order.\\#: send -e $x -r order.new hello" ]
 		sh -c "echo not ok; send -e $x -r order.new b"
 	diff - <(echo "$output") <<-END
 		not ok 7 - a \\\\ b \\# TODO
-		# cannot find the message: 1 came within $while_it_lasts s, none as expected; the nearest one:
+		# 1 message arrived within $while_it_lasts s, but none matched; the nearest one:
 		# - body: a
 		# + body: b
 		#   routing-key: order.new
 	END
 	[ "${stderr_lines[0]}" = 'not ok' ]
-	[[ ${stderr_lines[1]} == 'expect: cannot find the message: '* ]]
+	[[ ${stderr_lines[1]} == 'expect: 1 message arrived within '* ]]
 }
 
 @test "prove understands several of them" {
@@ -73,7 +73,7 @@ for e in list(tree.parse("report.xml").getroot().iter())[1:]:
 	END
 	)
 	run -1 expect --junit report.xml --name n -W "$while_it_lasts" -e "$x" --body '<a>' -- send -e "$x" -r a '&"'
-	why="cannot find the message: 1 came within $while_it_lasts s, none as expected; the nearest one:"
+	why="1 message arrived within $while_it_lasts s, but none matched; the nearest one:"
 	diff - <(xml) <<-END
 		testsuite {'name': 'expect', 'tests': '1', 'failures': '1', 'errors': '0', 'skipped': '0'} 
 		testcase {'classname': 'expect', 'name': 'n'} 

@@ -28,7 +28,7 @@ watch_lines() { # STATUS KEY LINES OPTION...
 
 forbids() { # BODY OPTION...
 	run -1 expect --none -W 60 -e "$x" "${@:2}" -- send -e "$x" -H n:int=5 "$1"
-	[ "${lines[0]}" = 'expect: a message came that should not:' ]
+	[ "${lines[0]}" = 'expect: a forbidden message arrived:' ]
 }
 
 @test "--none understands operators, header spellings and a BOM" {
@@ -57,7 +57,7 @@ forbids() { # BODY OPTION...
 	run -64 expect --exactly 1 -e amq.direct -r a -r 'order.*' -- touch ran
 	[ ! -e ran ]
 	run -1 expect --none -W 60 -e "$x.direct" -r a -- send -e "$x.direct" -r a hello
-	[ "${lines[0]}" = 'expect: a message came that should not:' ]
+	[ "${lines[0]}" = 'expect: a forbidden message arrived:' ]
 }
 
 @test "an exchange of unknown type gets a warning" {
@@ -79,7 +79,7 @@ forbids() { # BODY OPTION...
 @test "--none does not pass on a stalled connection" {
 	spawn_proxy
 	run -75 expect --none -W 2 -u "$through$vhost" -e "$x" -- sh -c "kill -STOP $proxy_pid"
-	[ "$output" = 'expect: cannot tell what came: the broker did not confirm within 5 s that all messages were delivered' ]
+	[ "$output" = 'expect: the test is incomplete: the broker did not confirm within 5 s that all messages were delivered' ]
 }
 
 @test "the command publishes to the broker that the options chose" {
@@ -93,7 +93,7 @@ forbids() { # BODY OPTION...
 @test "--exactly catches duplicates and missing messages" {
 	watch_lines 0 a $'x\ny\nx' --exactly 2 --body x
 	watch_lines 1 a $'x\ny\nx' --exactly 1 --body x -W 60
-	grep -Fx 'expect: more messages fit than the 1 expected; the extra one:' e.err
+	grep -Fx 'expect: more messages matched than the 1 expected; the extra one:' e.err
 	run -1 expect --exactly 1 -W 0.1 -e "$x"
 	run -64 expect --exactly 1 --count 1 -e "$x"
 }

@@ -68,7 +68,7 @@ fails() { # REASON OPTION...
 
 @test "expect --none fails on each kind of mistake" {
 	for filter in 'timestamp>"2026-06-01 00:00"' tenant.id=7 'tenant~*7*' .items.0=1; do
-		fails 'a message came that should not' --filter "$filter"
+		fails 'a forbidden message arrived' --filter "$filter"
 	done
 	for filter in 'total>100' .ok=True .total=120,.ok=true region=eu,tenant.id=7 .items.id=1 tenant=7; do
 		fails 'cannot tell whether a message matches' --filter "$filter"

@@ -107,8 +107,9 @@ load ../broker
 		exchange bind a ''|an exchange needs a name
 		exchange bind --match=any a amq.headers|--match needs headers: --arg NAME=VALUE
 		exchange stat a ''|an exchange needs a name
-		expect true|needs an exchange: -e NAME
-		expect -e '' true|the default exchange cannot be bound to
+		expect true|needs either an exchange or a queue: -e NAME or -q NAME
+		expect -q '' true|a queue needs a name
+		expect -e '' true|cannot watch the default exchange; watch the queue with -q NAME
 		expect -e a --body-json total=1 true|--body-json=total=1: needs PATH=VALUE, with a path like .items[0].id
 		expect -e a --body-json .a=$'\xff' true|--body-json=.a=\377: neither JSON nor UTF-8
 		expect -e a --judge ' ' true|--judge= : not a command

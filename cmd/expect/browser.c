@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: MIT */
+/* See browser.h. */
+
+#include <signal.h>
+#include <stdlib.h>
+
+#include "expect/browser.h"
+#include "expect/drain.h"
+#include "loop/link.h"
+#include "loop/loop.h"
+#include "match/memory.h"
+#include "settle/empty.h"
+#include "settle/unsettled.h"
+#include "tool/tool.h"
+
+enum { POLL_INTERVAL_MS = 25, MAX_HELD = UINT16_MAX };
+
+struct browser {
+	struct rmq	*mq;
+	const char	*queue;
+	struct unsettled *unsettled;
+	struct drain	 backlog;
+	uint64_t	 held;
+	uint64_t	 length;	/* of the queue at the last answer, with what is held */
+	int64_t		 progress_at;	/* of the last delivery of the backlog; -1: not subscribed yet */
+	int64_t		 poll_at;
+	bool		 polling;	/* a question of ours is unanswered */
+	bool		 stream, lost, stopped, warned;
+};
+
+struct browser *
+browser_open(struct rmq *mq, const struct rmq_config *config, const char *queue)
+{
+	struct browser *b = match_allocated(calloc(1, sizeof *b));
+
+	*b = (struct browser){ .mq = mq, .queue = queue, .progress_at = -1 };
+	b->unsettled = unsettled_new(config, mq, true);
+	rmq_consume(mq, &(struct rmq_consumer){ .queue = queue, .prefetch = MAX_HELD, .browse = true });
+	return b;
+}
+
+bool
+browser_has_backlog(const struct browser *b)
+{
+	return !b->backlog.complete && !b->stream;
+}
+
+bool
+browser_is_stream(const struct browser *b)
+{
+	return b->stream;
+}
+
+/* A stream gives every consumer its own copy, and needs acknowledgements only as credit. */
+static void
+hold(struct browser *b, const struct rmq_delivery *d)
+{
+	if (b->stream) {
+		rmq_ack(b->mq, d->tag, false);
+		return;
+	}
+	unsettled_add(b->unsettled, d, b->queue);
+	b->held++;
+	b->progress_at = rmq_now();
+}
+
+static void
+check_consumers(struct browser *b, uint32_t consumers)
+{
+	if (consumers > 1 && !b->warned) {
+		tool_warn("warning: queue '%s' has another consumer, which may take messages before expect sees them",
+		    b->queue);
+		b->warned = true;
+	}
+}
+
+bool
+browser_event(struct browser *b, const struct rmq_event *e)
+{
+	bool is_backlog = browser_has_backlog(b), is_ours = b->polling;
+
+	if (is_backlog)
+		drain_event(&b->backlog, e);
+	switch (e->type) {
+	case RMQ_READY:
+		b->stream = rmq_queue_type(b->mq, 0) == RMQ_QUEUE_UNKNOWN;
+		b->progress_at = rmq_now();
+		return true;
+	case RMQ_DELIVERED:
+		hold(b, &e->delivery);
+		return !is_backlog;
+	case RMQ_ANSWERED:
+		check_consumers(b, e->consumers);
+		b->length = b->held + e->messages;
+		b->polling = false;
+		return !is_backlog && !is_ours;
+	case RMQ_LOST:
+		unsettled_lost(b->unsettled);
+		b->lost = true;
+		return true;
+	default:
+		b->stopped = b->stopped || e->type == RMQ_STOPPED;
+		return true;
+	}
+}
+
+/* A classic queue is read only when an answer shows messages; see rmq_queue_type(). */
+static int64_t
+poll_queue(struct browser *b)
+{
+	if (!b->polling && rmq_now() >= b->poll_at) {
+		rmq_look_at_queue(b->mq, b->queue);
+		b->polling = true;
+		b->poll_at = rmq_now() + POLL_INTERVAL_MS;
+	}
+	return b->polling ? -1 : b->poll_at;
+}
+
+int64_t
+browser_run(struct browser *b, struct result *result)
+{
+	if (b->progress_at < 0 || b->stream || b->lost)
+		return -1;
+	if (b->length >= MAX_HELD)
+		result_fail(result, EX_TEMPFAIL, "cannot watch queue '%s': it has %d messages or more; purge it first",
+		    b->queue, MAX_HELD);
+	if (!browser_has_backlog(b))
+		return result->why != NULL ? 0 : poll_queue(b);
+	if (rmq_now() >= b->progress_at + EMPTY_STALL)
+		result_fail(result, EX_TEMPFAIL, "cannot watch queue '%s': its messages were not delivered within "
+		    "%d s; it may have a single active consumer, or no leader", b->queue, EMPTY_STALL / 1000);
+	drain_request(&b->backlog, b->mq, b->queue);
+	return result->why != NULL ? 0 : b->progress_at + EMPTY_STALL;
+}
+
+static bool
+is_connected(const struct browser *b)
+{
+	return !b->lost && !rmq_failed(b->mq);
+}
+
+/* Returns a signal that asks to end, or 0. */
+static int
+take_turn(struct browser *b, int64_t deadline)
+{
+	struct rmq *const sessions[] = { b->mq, unsettled_session(b->unsettled) };
+	struct rmq_event e;
+	int sig;
+
+	loop_wait(sessions, 2, NULL, 0, loop_earlier(deadline, unsettled_deadline(b->unsettled)));
+	while (!b->lost && rmq_next(b->mq, &e))
+		browser_event(b, &e);
+	unsettled_run(b->unsettled, rmq_now());
+	while ((sig = loop_signal()) == SIGCHLD)
+		;
+	return sig;
+}
+
+/* Consuming stops first, or the queue would deliver again what it has just got back. */
+int
+browser_close(struct browser *b, struct result *result)
+{
+	int64_t deadline = rmq_now() + LINK_GRACE;
+	int sig = 0;
+
+	rmq_stop_consuming(b->mq);
+	while (sig == 0 && is_connected(b) && !b->stopped && rmq_now() < deadline)
+		sig = take_turn(b, deadline);
+	unsettled_requeue_all(b->unsettled);
+	while (sig == 0 && is_connected(b) && !unsettled_idle(b->unsettled))
+		sig = take_turn(b, -1);
+	unsettled_abort(b->unsettled, "there is no time to wait for a confirm");
+	if (unsettled_errors(b->unsettled).not_copied)
+		result_fail(result, EX_TEMPFAIL, "queue '%s' may have dropped a message that expect requeued",
+		    b->queue);
+	unsettled_free(b->unsettled);
+	free(b);
+	return sig;
+}

@@ -1,0 +1,115 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# expect -q: it sees what a command sends to a queue, and leaves every message there.
+# shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=expect_queue_$BATS_TEST_NUMBER
+}
+
+contents() { receive -q "$1" --until-empty | xargs; }
+
+listen() { # OPTION...
+	rm -f e.out
+	spawn e expect --chat=always --delivery-limit 20 "$@"
+	await_log 'Waiting for messages' e.out
+}
+
+@test "a new message matches, an old one does not, and all stay in order" {
+	for type in classic quorum; do
+		queue declare --queue-type $type "$q.$type"
+		seq 3 | send -q "$q.$type" -l
+		run -0 expect -q "$q.$type" -W 60 --delivery-limit 20 --body 5 --judge 'grep -q 5' -- \
+			sh -c "seq 4 5 | send -q $q.$type -l"
+		[ -z "$output" ]
+		run -1 expect -q "$q.$type" -W 0.2 --delivery-limit 20 --body 1
+		[ "${lines[0]}" = "expect: no new message arrived in queue '$q.$type' within 0.2 s" ]
+		expect -q "$q.$type" -W 0.2 --delivery-limit 20 --none
+		run -1 expect -q "$q.$type" -W 60 --delivery-limit 20 --none -r "$q.*" --tap -- send -q "$q.$type" 6
+		[[ $output == *"not ok 1 - $q.$type "*'a forbidden message arrived'* ]]
+		[ "$(contents "$q.$type")" = '1 2 3 4 5 6' ]
+	done
+}
+
+@test "an exact count includes what arrived just before the time limit" {
+	queue declare "$q"
+	listen -q "$q" -W 2 --exactly 2
+	kill -STOP "$e_pid"
+	seq 2 | send -q "$q" -l
+	kill -CONT "$e_pid"
+	expect_status 0 e
+}
+
+@test "a new message is told from the backlog that it overtakes" {
+	queue declare --arg x-max-priority=5 "$q"
+	seq 3000 | send -q "$q" -l
+	run -1 expect -q "$q" -W 60 --none -- send -q "$q" --priority 5 urgent
+	[ "${lines[-1]}" = '  body: urgent' ]
+	await_depth 10 3001 "$q"
+}
+
+@test "no message is lost to a delivery limit, also after a signal" {
+	queue declare --queue-type quorum --delivery-limit 2 "$q"
+	for n in 1 2 3 4; do
+		expect -q "$q" -W 60 --delivery-limit 2 -- send -q "$q" $n
+		listen -q "$q" -W 60 --delivery-limit 2
+		kill -TERM "$e_pid"
+		expect_status 143 e
+	done
+	[ "$(receive -q "$q" -c 4 -W 60 | sort | xargs)" = '1 2 3 4' ]
+	await_depth 10 0 "$q"
+}
+
+@test "an auto-delete queue survives" {
+	declare_queue "$q" '{}' '{"auto_delete": true}'
+	expect -q "$q" -W 60 -- send -q "$q" --declare=none x
+	await_depth 10 1 "$q"
+}
+
+@test "another consumer causes a warning" {
+	queue declare "$q"
+	spawn other receive -q "$q"
+	await_consumers 30 1 "$q"
+	run -1 expect -q "$q" -W 0.1
+	[ "${lines[0]}" = "expect: warning: queue '$q' has another consumer, which may take messages before expect sees them" ]
+}
+
+@test "a stream is watched from its end, but not counted exactly" {
+	queue declare --queue-type stream "$q"
+	send -q "$q" old
+	expect -q "$q" -W 60 --body new -- send -q "$q" new
+	run -1 expect -q "$q" -W 0.2
+	run -78 expect -q "$q" --none -- touch ran
+	[ "$output" = "expect: cannot count exactly in stream '$q': watch its exchange with -e" ]
+}
+
+@test "a queue that is missing or deleted passes no test" {
+	run -67 expect -q "$q" --none -- touch ran
+	queue declare "$q"
+	listen -q "$q" -W 60 --none
+	queue delete "$q"
+	expect_status 75 e
+}
+
+@test "a backlog that cannot be held passes no test" {
+	seq 70000 | send -q "$q" -l --transient
+	run -75 expect -q "$q" --none -- touch ran
+	[ "$output" = "expect: cannot watch queue '$q': it has 65535 messages or more; purge it first" ]
+	[ ! -e ran ]
+}
+
+@test "a backlog that only a single active consumer gets is an error" {
+	queue declare --queue-type quorum --arg x-single-active-consumer=true "$q"
+	seq 5 | send -q "$q" -l
+	spawn other worker -q "$q" -p 1 -- sh -c 'touch busy; exec sleep 600'
+	await 30 test -e busy
+	run -75 expect -q "$q" --none
+	[ "${lines[-1]}" = "expect: cannot watch queue '$q': its messages were not delivered within 10 s; it may have a single active consumer, or no leader" ]
+}
