@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See dirwatch.h. */
 
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -16,10 +17,39 @@ dirwatch_open(void)
 }
 
 bool
-dirwatch_add(const struct dirwatch *watch, const char *directory)
+dirwatch_add(const struct dirwatch *watch, const char *path)
 {
-	return watch->fd != -1 &&
-	    inotify_add_watch(watch->fd, directory, IN_MODIFY | IN_ATTRIB | IN_CREATE | IN_MOVE) != -1;
+	return watch->fd != -1 && inotify_add_watch(watch->fd, path, IN_CREATE | IN_MOVE) != -1;
+}
+
+static bool
+contains(const int files[static DIRWATCH_FILES], int wd)
+{
+	for (size_t i = 0; i < DIRWATCH_FILES; i++)
+		if (files[i] == wd)
+			return true;
+	return false;
+}
+
+/* Through /proc, since a file may have lost its name.  One that is new here may have changed a moment ago. */
+bool
+dirwatch_set_files(struct dirwatch *watch, const int *fds, size_t count)
+{
+	int files[DIRWATCH_FILES] = { 0 };
+	char path[32];
+
+	if (watch->fd == -1)
+		return false;
+	for (size_t i = 0; i < count; i++) {
+		snprintf(path, sizeof path, "/proc/self/fd/%d", fds[i]);
+		files[i] = inotify_add_watch(watch->fd, path, IN_MODIFY | IN_ATTRIB);
+		watch->notified = watch->notified || !contains(watch->files, files[i]);
+	}
+	for (size_t i = 0; i < DIRWATCH_FILES; i++)
+		if (watch->files[i] > 0 && !contains(files, watch->files[i]))
+			inotify_rm_watch(watch->fd, watch->files[i]);
+	memcpy(watch->files, files, sizeof files);
+	return !contains(files, -1);
 }
 
 void
@@ -53,10 +83,19 @@ dirwatch_open(void)
 }
 
 bool
-dirwatch_add(const struct dirwatch *watch, const char *directory)
+dirwatch_add(const struct dirwatch *watch, const char *path)
 {
 	(void)watch;
-	(void)directory;
+	(void)path;
+	return false;
+}
+
+bool
+dirwatch_set_files(struct dirwatch *watch, const int *fds, size_t count)
+{
+	(void)watch;
+	(void)fds;
+	(void)count;
 	return false;
 }
 

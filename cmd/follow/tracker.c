@@ -229,6 +229,20 @@ watch_directories(struct tracker *t)
 	t->watching = added > 0 && failed == 0;
 }
 
+/* Not through the directory, where every write to another file would wake the sender too. */
+static void
+watch_files(struct tracker *t)
+{
+	const struct segment *s;
+	int fds[DIRWATCH_FILES];
+	size_t count = 0;
+
+	TAILQ_FOREACH_REVERSE(s, &t->segments, segments, link)
+		if (count < DIRWATCH_FILES && s->file.open && !s->file.compressed)
+			fds[count++] = s->file.fd;
+	t->watching = dirwatch_set_files(&t->watch, fds, count) && t->watching;
+}
+
 bool
 tracker_scan(struct tracker *t)
 {
@@ -246,6 +260,7 @@ tracker_scan(struct tracker *t)
 	watch_directories(t);
 	if (error == 0 && !unchanged)
 		error = reconcile(t);
+	watch_files(t);
 	if (error != 0)
 		t->stale = error != ENOENT;	/* a missing directory may yet be mounted, so nothing is given up */
 	errno = error;

@@ -370,16 +370,21 @@ save() { # FILTER...
 
 checks_without_reading() { [ "$(tac calls | sed /getdents/q | grep -cF '"logs/."')" -gt 2 ]; }
 
-@test "an idle sender does not read its directory again" {
+@test "an idle sender does not read its directory again, and other files do not wake it" {
 	strace -qq -o /dev/null true 2>/dev/null || skip "strace cannot trace here"
 	mkdir logs
 	(cd logs && touch other-{1..5000})
-	echo 1 >logs/app.log
 	for log in logs/app.log 'logs/app*'; do
+		echo 1 >logs/app.log
 		rm -f calls
-		spawn sender strace -I 1 -o calls -e trace=getdents64,%stat,newfstatat send -q "$q" -l -f "$log" --follow -W 50
+		spawn sender strace -I 1 -o calls -s 99 -e trace=read,getdents64,%stat,newfstatat send -q "$q" -l -f "$log" --follow -W 50
 		arrives 1
 		await 10 checks_without_reading
+		for n in {1..20}; do echo busy >>"logs/other-$n"; done
+		echo 2 >>logs/app.log
+		arrives 2
+		[ "$(grep -c other- calls)" -eq 0 ]
 		kill "$(pgrep -P "$sender_pid")"
+		await_end "$sender_pid"
 	done
 }
