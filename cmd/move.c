@@ -48,6 +48,7 @@ static const struct opt options[] = {
 	    "only messages with NAME=VALUE, '.path>N', 'NAME~GLOB', ...", .many = true, .common = true },
 	{ 0, "dry-run", NULL, opt_flag, &plan.dry_run, "print what would go where, and move nothing",
 	    .common = true },
+	{ 0, "long", NULL, opt_flag, &plan.detailed, "with --dry-run, show each message in full" },
 	{ 0, "rate", "N[/s]", rate_set, &plan.rate, "messages per second at most" },
 	{ 'W', "timeout", "SECS", opt_seconds, &plan.timeout, "stop after this time", .common = true },
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &plan.prefetch,
@@ -106,6 +107,8 @@ int
 main(int argc, char *argv[])
 {
 	tool_start(&tool, &argc, &argv);
+	if (plan.detailed && !plan.dry_run)
+		tool_usage("--long needs --dry-run");
 	plan_take_operands(&plan, argc, argv, target_urls.count > 0);
 	plan.route = route_wish(ROUTE_YES);
 	return tool_end(move(&plan, tool.name, &target_urls));

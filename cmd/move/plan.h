@@ -23,6 +23,7 @@ struct move_plan {
 	enum route	 route;		/* ROUTE_YES: what no queue takes stays */
 	struct match_list filters;
 	bool		 dry_run;
+	bool		 detailed;	/* --long */
 	bool		 discard;	/* there is no target: what fits is acknowledged, */
 	const char	*file;		/* and before that a line of this file; NULL: nothing */
 	int64_t		 rate;		/* see rate.h */

@@ -93,7 +93,7 @@ show_for_terminal(struct preview *p, const struct rmq_message *copy, const char 
 	if (id.len == 0)
 		id = rmq_bytes("a message without an id");
 	add_text(&p->out, plan->discard ? "would discard " : "would move ");
-	output_show(&p->out, id.data, id.len);
+	output_escape(&p->out, id.data, id.len);
 	snprintf(size, sizeof size, " (%zu byte%s)", copy->body.len, plural(copy->body.len));
 	add_text(&p->out, size);
 	if (plan->discard && plan->file == NULL)
@@ -119,9 +119,11 @@ submit(struct move_target *t, const struct rmq_message *copy, const struct rmq_d
 	struct preview *p = (struct preview *)t;
 	char *destination = describe_destination(t->plan, copy);
 
-	(void)original, (void)error;
-	(p->out.escape ? show_for_terminal : show_for_script)(p, copy, destination);
-	add_text(&p->out, "\n");
+	(void)error;
+	if (t->plan->detailed)
+		print_detail(&p->out, t->source, original, t->plan->source);
+	(p->out.escape || t->plan->detailed ? show_for_terminal : show_for_script)(p, copy, destination);
+	add_text(&p->out, t->plan->detailed ? "\n\n" : "\n");
 	output_end(&p->out, 0);
 	if (p->shows_totals)
 		add_to_total(p, destination, copy->body.len);

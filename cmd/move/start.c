@@ -76,6 +76,7 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 	config = connect_config(program);
 	m.to = open_target(plan, config, target);
 	open_source(&m, &config);
+	m.to->source = m.from;
 	loop_catch_end();
 	return move_run(&m);
 }

@@ -37,6 +37,7 @@ struct move_target {
 	const char	*verb;		/* for reports: "moved" */
 	enum target_state state;
 	struct rmq	*session;	/* for loop_wait(); may be NULL */
+	struct rmq	*source;	/* set by the caller: the session that the originals come from */
 	bool		 stalled;	/* disconnected or blocked, so there will be no room soon */
 	bool		 stopping;	/* set by the caller when nothing more will be submitted */
 	uint64_t	 unrouted;	/* messages that no queue took, and that count as moved */

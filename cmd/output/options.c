@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* -F, -J, --timestamps, -0, -D, --raw, --output-dir, --name, --chat. */
+/* -F, -J, --long, --timestamps, -0, -D, --raw, --output-dir, --name, --chat. */
 
 #include "output/options.h"
 
@@ -11,10 +11,11 @@ static const char *const name_words[] = { "time", "message-id", NULL };
 const struct opt opt_output[] = {
 	{ .help = "Output" },
 	{ 'F', "format", "FORMAT", opt_string, &output_options.format,
-	    "output format: %s body, %r routing key, ... see rmq-tools(7)",
-	    .common = true },
+	    "format with %s, %r...; see rmq-tools(7)", .common = true },
 	{ 'J', "json", NULL, opt_flag, &output_options.json,
 	    "one JSON envelope per line, for send -J", .common = true },
+	{ 0, "long", NULL, opt_flag, &output_options.detailed,
+	    "show each message in full, for people", .common = true },
 	{ 0, "timestamps", NULL, opt_flag, &output_options.timestamps,
 	    "with --json, add when each message was received" },
 	{ '0', "null", NULL, opt_value, &output_options.terminator,

@@ -7,7 +7,7 @@
 
 #include "tool/opt.h"
 
-/* -F, -J, --timestamps, -0, -D, --raw, --output-dir, --name, --chat */
+/* -F, -J, --long, --timestamps, -0, -D, --raw, --output-dir, --name, --chat */
 extern const struct opt opt_output[];
 
 extern const char *const chat_words[];	/* for opt_choice: enum chat */
@@ -17,6 +17,7 @@ enum name { NAME_TIME, NAME_MESSAGE_ID };
 struct output_options {
 	const char	*format;	/* -F, or NULL */
 	bool		 raw, json;
+	bool		 detailed;	/* --long */
 	bool		 timestamps;	/* in each envelope: when it was received */
 	const char	*directory;	/* --output-dir, or NULL */
 	int		 name;		/* enum name: of the files in it */

@@ -202,15 +202,11 @@ step(const char *s, size_t len)
 }
 
 void
-output_show(struct output *out, const void *data, size_t len)
+output_escape(struct output *out, const void *data, size_t len)
 {
 	const char *s = data;
 	size_t n;
 
-	if (!out->escape) {
-		output_add(out, data, len);
-		return;
-	}
 	for (; len > 0 && out->error == 0; s += n, len -= n) {
 		char *safe = escape(s, n = step(s, len));
 
@@ -220,6 +216,12 @@ output_show(struct output *out, const void *data, size_t len)
 			output_add(out, safe, strlen(safe));
 		free(safe);
 	}
+}
+
+void
+output_show(struct output *out, const void *data, size_t len)
+{
+	(out->escape ? output_escape : output_add)(out, data, len);
 }
 
 void

@@ -93,6 +93,7 @@ void	output_close(struct output *);
 void	output_add(struct output *, const void *, size_t);
 /* The same for what others wrote: on a terminal it is escaped, and so harmless. */
 void	output_show(struct output *, const void *, size_t);
+void	output_escape(struct output *out, const void *data, size_t len);	/* escaped wherever it goes */
 /* As output_show().  What is not written at once stays where it lies until output_keep(). */
 void	output_lend(struct output *, const void *, size_t);
 bool	output_borrows(const struct output *);		/* output_keep() has something to do */

@@ -11,6 +11,7 @@
 #include "loop/loop.h"
 #include "message/label.h"
 #include "message/origin.h"
+#include "output/detail.h"
 #include "output/format.h"
 #include "output/options.h"
 #include "output/print.h"
@@ -28,7 +29,7 @@ static bool		 complained;	/* about properties that cannot be decoded */
 static bool
 should_chat(const struct output_options *o)
 {
-	if (o->directory != NULL)
+	if (o->directory != NULL || o->detailed)
 		return false;
 	if (o->chat != CHAT_AUTO)
 		return o->chat == CHAT_ALWAYS;
@@ -61,6 +62,8 @@ check_options(const struct output_options *o)
 {
 	if (o->json && (o->format != NULL || o->raw))
 		tool_usage("--json and --%s exclude each other", o->format != NULL ? "format" : "raw");
+	if (o->detailed && (o->json || o->format != NULL || o->raw || o->directory != NULL))
+		tool_usage("--long cannot be combined with another form of output, such as --json or --format");
 	if (o->timestamps && !o->json)
 		tool_usage("--timestamps is for --json");
 	if (o->format != NULL && *o->format != '\0' && strpbrk(o->format, "%\\") == NULL)
@@ -91,7 +94,7 @@ print_choose(const char *line, const char *chat)
 void
 print_no_second_newline(void)
 {
-	once = terminator == '\n' && !output_options.json;
+	once = terminator == '\n' && !output_options.json && !output_options.detailed;
 }
 
 void
@@ -212,6 +215,14 @@ is_line(struct rmq_bytes body)
 }
 
 void
+print_detail(struct output *out, struct rmq *mq, const struct rmq_delivery *d, const char *queue)
+{
+	static uint64_t printed;
+
+	detail_put(out, &(struct received){ .delivery = d, .properties = decode(mq, d), .queue = queue }, ++printed);
+}
+
+void
 print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, const char *queue, uint64_t cookie)
 {
 	struct rmq_delivery line = *d;
@@ -227,7 +238,10 @@ print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, 
 		received.properties = decode(mq, d);
 	if (named && received.properties != NULL)
 		output_wish(out, received.properties->message_id);
-	format_put(&format, &received, out);
+	if (output_options.detailed)
+		print_detail(out, mq, d, queue);
+	else
+		format_put(&format, &received, out);
 	if (terminator != NOTHING)
 		output_add(out, &byte, 1);
 	if (terminator != NOTHING || format_ends_line(&format))

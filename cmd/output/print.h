@@ -29,6 +29,8 @@ int	print_failed(const struct output *);
 /* Something for people, if they are there. */
 void	print_chat(struct output *, const char *text);
 void	print_chat_body(struct output *, const char *text, struct rmq_bytes body);
+/* The block of --long, as a part of the present record. */
+void	print_detail(struct output *out, struct rmq *mq, const struct rmq_delivery *d, const char *queue);
 /* One record with this cookie; queue: where it came from. */
 void	print_message(struct output *, struct rmq *, const struct rmq_delivery *, const char *queue, uint64_t cookie);
 
