@@ -20,6 +20,7 @@ struct worker_queue {
 	size_t		 hold;		/* messages of it that may be in hand */
 	struct copies	 copies;
 	bool		 policy_told;	/* that failed messages have no queues */
+	bool		 passed_over;	/* it was reported to deliver nothing to this worker */
 	bool		 denied;	/* copies failed for lack of permission */
 	bool		 undelayed;	/* it was seen not to delay, despite --retry-type=native */
 	struct autodelete autodelete;

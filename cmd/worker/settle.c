@@ -138,7 +138,7 @@ settle_done(struct worker *w, struct task *t, bool succeeded)
 	} else
 		finished_add(&w->finished, t, succeeded);
 	if (succeeded && t->result.kind != RESULT_NONE && breaker_succeeded(&w->breaker))
-		tool_warn("a command succeeded: going on");
+		tool_warn("a job succeeded; resuming at full speed");
 	schedule_remove(&w->schedule, t);
 }
 
@@ -164,7 +164,7 @@ settle_noted(struct worker *w)
 		return;
 	if (!(noted = once_sync(&w->once)) && !(w->told & TOLD_NO_ONCE)) {
 		w->told |= TOLD_NO_ONCE;
-		tool_warn("cannot write '%s': %s; what it does not know goes back to its queue", w->once.path,
+		tool_warn("cannot write '%s': %s; requeuing the jobs that could not be recorded", w->once.path,
 		    strerror(w->once.error));
 	}
 	if (!noted)

@@ -228,6 +228,28 @@ it must answer on descriptor 3, so start it without a wrapper that closes that, 
 	[[ $output == *"'$queue.retry.10m' still has 2 jobs to retry; --until-empty does not wait for retry queues"* ]]
 }
 
+@test "--until-empty warns behind another single active consumer, and takes over from it" {
+	local type
+	for type in classic quorum; do
+		queue declare "$queue.$type" --queue-type $type --single-active-consumer
+		seq 2 | work-publish -q "$queue.$type" -l
+		spawn active_$type worker -q "$queue.$type" -p 1 --max-jobs 1 \
+			sh -c 'touch "$AMQP_QUEUE"; until [ -e go ]; do sleep 0.05; done'
+		await 10 test -e "$queue.$type"
+		spawn $type worker -q "$queue.$type" --until-empty cat
+	done
+	for type in classic quorum; do
+		await_log "queue '$queue.$type' has 1 message but delivers none to this worker; \
+another consumer is probably its single active consumer$" $type.err
+	done
+	touch go
+	for type in classic quorum; do
+		expect_status 0 $type
+		[ "$(cat $type.out)" = 2 ]
+		[ "$(wc -l <$type.err)" -eq 1 ]
+	done
+}
+
 @test "dead letters of several queues are counted together" {
 	options=(-q "$queue" -q "$queue.b" --attempts 1)
 	worker --setup "${options[@]}"

@@ -177,6 +177,6 @@ lines_are() { # N FILE
 	worker -q "$queue" -c 1 --once state true
 	send -q "$queue" --message-id b ''
 	run -74 bash -c "trap '' XFSZ; ulimit -f 0; exec worker -q $queue --once state true"
-	[ "$output" = "worker: cannot write 'state': File too large; what it does not know goes back to its queue" ]
+	[ "$output" = "worker: cannot write 'state': File too large; requeuing the jobs that could not be recorded" ]
 	[ "$(depth "$queue")" -eq 1 ]
 }

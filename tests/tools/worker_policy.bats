@@ -366,7 +366,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	spawn w worker -q "$queue" -P 2 sh -c 'read -r x; [ "$x" != long ] || exec sleep 60; test -e healed'
 	await_log "10 different messages failed in a row: pausing" w.err
 	touch healed
-	await_log "a command succeeded: going on" w.err 20
+	await_log "a job succeeded; resuming at full speed" w.err 20
 }
 
 @test "when all fail, ten are moved at most, and work goes on afterwards" {
@@ -378,7 +378,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	await_log "; one at a time after repeated failures$" w.err
 	sleep 3
 	touch healed
-	await_log "a command succeeded: going on" w.err 20
+	await_log "a job succeeded; resuming at full speed" w.err 20
 	await_depth 10 0 "$queue"
 	[ "$(depth "$queue.dead")" -le 10 ]
 	[ "$(depth "$queue.dead")" -ge 8 ]
