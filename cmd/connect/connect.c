@@ -78,7 +78,7 @@ const struct opt opt_connect[] = {
 	{ 0, "connection-name", "NAME", opt_string, &overrides.connection_name,
 	    "connection name shown in the management UI", .max = 255 },
 	{ 0, "management-url", "URL", set_management_url, &management_url,
-	    "management plugin, for queue list and exchange list (default: $AMQP_MANAGEMENT_URL)" },
+	    "URL of the management plugin (default: $AMQP_MANAGEMENT_URL)" },
 	{ 'v', "verbose", NULL, opt_flag, &connect_verbose, "report connections; senders also count what was sent" },
 	{ 0, "host|hostname", .ours = "use --server" },
 	{ 0, "user", .ours = "use --username" },

@@ -54,7 +54,7 @@ scheme_length(const struct rmq_uri *u, const char *url)
 	if (strncasecmp(url, "http://", strlen("http://")) != 0)
 		refuse("it must begin with http:// or https://");
 	if (u->tls)
-		refuse("the login of an amqps:// URL is never sent over http://");
+		refuse("the login of an amqps:// URL is never sent over http://; use https://");
 	return strlen("http://");
 }
 

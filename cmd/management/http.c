@@ -35,7 +35,7 @@ resolve(void *library, const char *name, void *function_pointer)
 	void *address = library != NULL ? dlsym(library, name) : NULL;
 
 	if (address == NULL)
-		tool_fail(EX_UNAVAILABLE, NEEDS_LIBCURL, dlerror());
+		tool_fail(EX_UNAVAILABLE, NEEDS_LIBCURL "; install it", dlerror());
 	memcpy(function_pointer, &address, sizeof address);
 }
 
@@ -243,7 +243,7 @@ http_send(const struct http_request *request, struct http_response *response, st
 	return code == CURLE_OK || explain(code, details, error);
 }
 #else
-#define NOT_BUILT "this build was made without it"
+#define NOT_BUILT "this build was made without it; use a package, or build with its headers"
 
 bool
 http_send(const struct http_request *request, struct http_response *response, struct rmq_error *error)

@@ -57,7 +57,7 @@ fails() { # STATUS BEHAVIOUR REASON
 	run -0 queue list -k "${client[@]}" --management-url "https://$host:15671"
 	[ "${lines[0]}" = "queue list: warning: the broker's certificate is not verified" ]
 	run -78 queue list -u "$named" --management-url "$api"
-	[[ $output == *"the login of an amqps:// URL is never sent over http://" ]]
+	[[ $output == *"the login of an amqps:// URL is never sent over http://; use https://" ]]
 }
 
 @test "a whole URL comes from an option, the environment or a context" {
@@ -136,5 +136,5 @@ fails() { # STATUS BEHAVIOUR REASON
 @test "an unusable libcurl is named" {
 	: >libcurl.so.4
 	LD_LIBRARY_PATH=$PWD run -69 queue list --management-url "$api"
-	[[ $output == "queue list: cannot use the management API without libcurl: "*libcurl.so.4* ]]
+	[[ $output == "queue list: cannot use the management API without libcurl: "*libcurl.so.4*"; install it" ]]
 }
