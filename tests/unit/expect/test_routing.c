@@ -53,7 +53,7 @@ static bool
 completes(struct drain *drain, uint32_t depth)
 {
 	drain->in_flight = true;
-	drain_event(drain, &(struct rmq_event){ .type = RMQ_ANSWERED, .messages = depth });
+	drain_event(drain, &(struct rmq_event){ .type = RMQ_ANSWERED, .count = RMQ_COUNT_EXACT, .messages = depth });
 	return drain->complete;
 }
 
