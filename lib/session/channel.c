@@ -28,13 +28,17 @@ channel_pause(const struct rmq *mq, unsigned round)
 	return arc4random_uniform((uint32_t)(limit > most ? most : limit)) + 10;
 }
 
+bool
+channel_lasted(const struct rmq *mq)
+{
+	return mq->ready_at != SESSION_NEVER && rmq_now() - mq->ready_at >= LASTS;
+}
+
 /* Being ready for a moment proves nothing: a broker may end each channel as soon as it is. */
 void
 channel_relapse(struct rmq *mq)
 {
-	bool lasted = mq->ready_at != SESSION_NEVER && rmq_now() - mq->ready_at >= LASTS;
-
-	mq->relapses = lasted ? 0 : mq->relapses + 1;
+	mq->relapses = channel_lasted(mq) ? 0 : mq->relapses + 1;
 	mq->ready_at = SESSION_NEVER;
 }
 

@@ -20,7 +20,7 @@ name(char tag[MORE_TAG], const struct step *s, const struct more *m)
 static unsigned
 in_all(const struct step *s)
 {
-	unsigned sum = s->prefetch;
+	unsigned sum = s->poison.shrunk ? 1 : s->prefetch;
 
 	for (size_t i = 0; i < s->nmore; i++)
 		sum += s->more[i].unwanted ? 0 : s->more[i].prefetch;
@@ -69,7 +69,8 @@ more_adjust(struct rmq *mq, struct step *s)
 	struct more *m;
 	unsigned sum;
 
-	if (mq->state != SESSION_READY || mq->stopping || !s->done || s->exclusive || mq->one_consumer)
+	if (mq->state != SESSION_READY || mq->stopping || !s->done || s->exclusive || mq->one_consumer ||
+	    poison_isolates(s))
 		return;
 	while (in_all(s) > s->wanted && (m = last_wanted(s)) != NULL)
 		if (!cancel(mq, s, m))

@@ -226,10 +226,28 @@ fail_order_in_doubt(struct rmq *mq, const struct rmq_error *e)
 	return true;
 }
 
+/* Returns true if the session has failed; otherwise the error may get a remark. */
+static bool
+fail_on_poison(struct rmq *mq, struct rmq_error *e)
+{
+	const struct step *s = is_refusal(e) ? NULL : poison_closed(mq, is_crash(e));
+
+	if (s == NULL)
+		return false;
+	if (!s->browse.enabled) {
+		strlcat(e->text, "; taking one message at a time, in case one of them is the cause", sizeof e->text);
+		return false;
+	}
+	session_fail(mq, RMQ_UNCONFIRMED, e->code, "stopped reading queue '%s' after three lost connections without "
+	    "progress, because a message may be the cause and each attempt can use up the delivery limit: %s",
+	    subscription_queue(mq, s), e->text);
+	return true;
+}
+
 void
 recovery_down(struct rmq *mq)
 {
-	struct rmq_error e = mq->connection.error;
+	struct rmq_error e = mq->connection.error, loss = e;
 	bool was_up = mq->state == SESSION_READY || is_replacing(mq);
 	bool avoidable = inspect_lost(mq, &e) && mq->config.socket == 0, again = avoidable || guessed_wrong(mq, &e);
 	bool harmless = (avoidable && mq->nconsumers == 0) || mq->nacks.reconnecting;
@@ -243,11 +261,13 @@ recovery_down(struct rmq *mq)
 	}
 	mq->one_consumer = mq->one_consumer || strstr(e.text, "consumers per channel") != NULL;
 	suspect_record(mq, &e);
+	if (!avoidable && fail_on_poison(mq, &loss))
+		return;
 	if (!avoidable)
 		orders_lost(mq);
 	forget_connection(mq, &e);
 	if (voids)
-		session_lost(mq, e.text, false);
+		session_lost(mq, loss.text, false);
 	if (was_up)
 		channel_relapse(mq);
 	mq->ready_at = SESSION_NEVER;	/* also of a channel that was being closed */

@@ -47,6 +47,14 @@ struct browse {
 	struct held	 unsettled;
 };
 
+/* What a consumer knows of closes that one of its messages may cause: see session/poison.c. */
+struct poison {
+	unsigned	 closes;		/* in a row, without progress */
+	unsigned	 requeued;		/* messages that the first of them requeued, at most */
+	unsigned	 redeliveries;		/* on this connection */
+	bool		 shrunk;		/* the first consumer has a prefetch of 1 */
+};
+
 #define STEP_OFFSET "x-stream-offset"	/* https://www.rabbitmq.com/docs/streams#consuming */
 
 enum step_kind { STEP_QUEUE, STEP_EXCHANGE, STEP_BIND, STEP_CONSUME };
@@ -79,6 +87,7 @@ struct step {
 	unsigned	 serial;		/* of the last of them */
 	unsigned	 consumer;
 	struct browse	 browse;
+	struct poison	 poison;
 	struct queue_check check;
 	uint64_t	 offset;		/* consume: where to go on in a stream, */
 	bool		 has_offset;		/* or else as the arguments say */
@@ -243,6 +252,11 @@ struct step *browse_answered(struct rmq *mq, const amqp_basic_get_ok_t *ok);
 void	browse_settled(struct rmq *mq, uint64_t tag, bool all_before);
 uint32_t browse_counted(struct rmq *mq, const amqp_queue_declare_ok_t *counts);	/* returns the queue's browsers */
 
+/* poison.c: messages that end connections */
+bool	poison_isolates(const struct step *s);	/* it is to take one message at a time */
+void	poison_delivered(struct rmq *mq, struct step *s, bool redelivered, struct rmq_bytes properties);
+const struct step *poison_closed(struct rmq *mq, bool crash);	/* a consumer that has had too many closes, or NULL */
+
 /* permission.c: passive declares that the broker denies */
 bool	permission_can_skip(const struct rmq *mq, const struct step *declaration);
 bool	permission_skip_optional(struct step *refused, int code);	/* see RMQ_MAKE_IF_ALLOWED; true: skipped */
@@ -289,6 +303,7 @@ void	limits_block(struct rmq *);		/* that has begun or ended */
 
 /* channel.c: is opened, ready, replaced by another one, after a pause if that does not help */
 int64_t	channel_pause(const struct rmq *, unsigned round);	/* ms before another attempt, of a connection too */
+bool	channel_lasted(const struct rmq *mq);	/* it has been ready for some seconds */
 void	channel_relapse(struct rmq *);		/* what was ready is not any more */
 void	channel_open(struct rmq *);
 void	channel_ready(struct rmq *);

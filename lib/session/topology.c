@@ -81,8 +81,9 @@ send_consume(struct rmq *mq, struct step *s)
 		return false;
 	s->asked = true;
 	s->nmore = 0;
+	s->poison.shrunk = poison_isolates(s);
 	if (!browse_uses_get(s))
-		return subscription_send(mq, s, s->tag, s->prefetch);
+		return subscription_send(mq, s, s->tag, s->poison.shrunk ? 1 : s->prefetch);
 	if (mq->state == SESSION_READY)
 		session_event(mq, (struct rmq_event){ .type = RMQ_SUBSCRIBED });
 	return s->done = true;

@@ -17,6 +17,7 @@ teardown() { end_spawned; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	q=back_$BATS_TEST_NUMBER
+	export XDG_STATE_HOME=$PWD/state
 	declare_queue "$q" '{"x-queue-type": "quorum", "x-delivery-limit": 20}'
 }
 

@@ -6,6 +6,7 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --idle SECS     a load balancer: cuts every connection on which no byte went for this time
        proxy.py --silence CLASS.METHOD[@N]  of each connection: nothing of the channel on which the broker says this,
                                 from the first or N-th time on
+       proxy.py --poison TEXT   closes each connection, as a crash of the broker does, in place of a frame with this text
 Prints its port.
 """
 
@@ -84,6 +85,24 @@ class Silence:
         return kind != HEARTBEAT and channel == self.channel
 
 
+class Poison(Silence):
+    """The frames of the broker before the first that has the text, and then connection.close."""
+
+    def __init__(self, text):
+        self.text, self.rest, self.closed = text.encode(), b"", False
+
+    def keeps(self, frame):
+        self.closed = self.closed or self.text in frame
+        return self.closed
+
+    def __call__(self, data):
+        was_closed, passed = self.closed, super().__call__(data)
+        if self.closed == was_closed:
+            return passed
+        close = struct.pack(">HHH15pHH", 10, 50, 541, b"INTERNAL_ERROR", 0, 0)
+        return passed + struct.pack(">BHI", METHOD, 0, len(close)) + close + b"\xce"
+
+
 def connect(client, answers):
     url = urllib.parse.urlsplit(os.environ["AMQP_URL"])
     connection = Connection(client, socket.create_connection((url.hostname, url.port or 5672)), answers)
@@ -91,6 +110,7 @@ def connect(client, answers):
     return connection
 
 
+FILTERS = {"--silence": Silence, "--poison": Poison}
 how, value = (sys.argv[1:] + [None, None])[:2]
 listener = socket.create_server(("127.0.0.1", 0))
 print(listener.getsockname()[1], flush=True)
@@ -101,6 +121,6 @@ if how is None:
     threading.Event().wait()
 while True:
     client, _ = listener.accept()
-    connection = connect(client, Silence(value) if how == "--silence" else lambda data: data)
+    connection = connect(client, FILTERS[how](value) if how in FILTERS else lambda data: data)
     if how == "--idle":
         threading.Thread(target=connection.watch, args=(float(value),), daemon=True).start()
