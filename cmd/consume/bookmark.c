@@ -58,11 +58,11 @@ take(json_t *json)
 	    "queue", &queue, "offset", &offset) == -1)
 		state_refuse(&state, "it is broken: %s", e.text);
 	if (version != 1)
-		state_refuse(&state, "it is of another version");
+		state_refuse(&state, "the file has an unknown format version");
 	if (offset < 0)
 		state_refuse(&state, "it is broken: its offset is negative");
 	if (strcmp(queue, state.what) != 0 || strcmp(its_vhost, vhost) != 0)
-		state_refuse(&state, "it is of queue '%s' in virtual host '%s'", queue, its_vhost);
+		state_refuse(&state, "the file belongs to queue '%s' in virtual host '%s'", queue, its_vhost);
 	saved = (uint64_t)offset;
 	positioned = json_object_get(json, "offset") != NULL;
 }
@@ -133,7 +133,7 @@ bookmark_open(const struct consume *what, const struct rmq_config *config)
 	if (bookmark_file == NULL)
 		return;
 	if (what->nqueues != 1 || what->queues[0] == NULL)
-		tool_usage("--checkpoint is for one queue that stays, a stream: see --queue");
+		tool_usage("--checkpoint needs exactly one stream; name it with --queue");
 	vhost = config->uris[0].vhost;
 	json = state_open(&state, bookmark_file, what->queues[0]);
 	if (json != NULL)
@@ -164,8 +164,8 @@ static void
 tell_gap(uint64_t offset)
 {
 	if (offset > begin)
-		tool_warn("stream '%s' begins at offset %" PRIu64 " now: messages from offset %" PRIu64
-		    " on were dropped before they were read, if there were any", state.what, offset, begin);
+		tool_warn("stream '%s' now begins at offset %" PRIu64 ": its retention has removed any unread messages "
+		    "from offset %" PRIu64 " up to there", state.what, offset, begin);
 }
 
 bool
@@ -208,8 +208,8 @@ look_further(struct receiver *r)
 	if (deadline < 0 || rmq_now() < deadline)
 		return;
 	if (awaited == LAST_AGAIN) {
-		tool_warn("stream '%s' was made anew, for it ends before offset %" PRIu64 ", which was read last: "
-		    "reading all of it", state.what, begin - 1);
+		tool_warn("stream '%s' ends before the checkpoint (offset %" PRIu64 "), so it was recreated; "
+		    "reading it from the start", state.what, begin - 1);
 		begin = saved = 0;
 	}
 	awaited = awaited == LAST ? FIRST : ANY;
@@ -247,7 +247,7 @@ bookmark_report(const struct receiver *r)
 	}
 	if (awaited != LAST_AGAIN || !r->link.up)
 		return EX_OK;
-	tool_warn("no time to tell whether stream '%s' was made anew: the message that was read last, at offset "
-	    "%" PRIu64 ", has not come again", state.what, begin - 1);
+	tool_warn("cannot tell whether stream '%s' was recreated: the run ended before the checkpoint's message "
+	    "(offset %" PRIu64 ") arrived; allow more time", state.what, begin - 1);
 	return EX_TEMPFAIL;
 }

@@ -53,7 +53,7 @@ check_options(const struct consume *what)
 	if (no_ack && peek_only)
 		tool_usage("--no-ack and --peek exclude each other");
 	if (no_ack && stream_expected())
-		tool_usage("a stream needs acknowledgements: it has no --no-ack");
+		tool_usage("--no-ack cannot be used with a stream, which needs acknowledgements");
 	peek_check();
 	limit_options.until_empty = limit_options.until_empty || peek_only;
 }
@@ -179,7 +179,7 @@ forget_tags(struct receiver *r)
 {
 	unsettled_lost(r->unsettled);
 	for (size_t i = 0; i < r->what->nqueues; i++)
-		r->sources[i].held = r->sources[i].dropped = 0;
+		r->sources[i].held = r->sources[i].dropped = r->sources[i].redelivered = 0;
 	pace_lost(r, r->link.taken_back);
 }
 
@@ -207,6 +207,7 @@ on_lost(struct receiver *r, const struct rmq_event *e)
 	if (r->ending < ENDING_STOPPING && !rmq_failed(r->mq) && !e->taken_back)
 		tool_warn("%s", words);
 	r->in_doubt = r->in_doubt || has_doubt(r, e);
+	peek_lost(r);
 	forget_tags(r);
 	if (r->ending >= ENDING_STOPPING)
 		ending_lost(&r->ending);

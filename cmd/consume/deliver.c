@@ -72,6 +72,7 @@ deliver_message(struct receiver *r, const struct rmq_delivery *d)
 		return false;
 	wanted = wanted && receiver_wants(r, d);
 	s->held++;
+	s->redelivered += d->redelivered;
 	empty_found(&r->empty);
 	pace_came(r, d);
 	if (!r->no_ack && !r->what->misses && (!s->stream || rmq_queue_type(r->mq, d->consumer) != RMQ_QUEUE_UNKNOWN))

@@ -7,6 +7,7 @@
 
 #include "consume/receiver.h"
 #include "loop/limits.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 /* A peek waits this long for the first message, plus the time that a busy queue needs to load the prefetch. */
@@ -54,9 +55,9 @@ gives_none(const struct receiver *r, struct source *s, const struct rmq_event *e
 	if (rmq_now() < r->last + limit)
 		return false;
 	if (e->messages > 0 && !s->stalled)
-		tool_warn("queue '%s' has %" PRIu32 " messages but sends none: "
-		    "another consumer is its single active one",
-		    receiver_queue(r, (size_t)(s - r->sources)), e->messages);
+		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers nothing here: another consumer is "
+		    "probably its single active consumer", receiver_queue(r, (size_t)(s - r->sources)), e->messages,
+		    plural(e->messages));
 	s->stalled = true;
 	return peek_only;
 }

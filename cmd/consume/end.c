@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
+#include <stdio.h>
 
 #include "consume/receiver.h"
 #include "consume/summary.h"
@@ -78,18 +79,36 @@ has_trouble(const struct receiver *r)
 static int
 report_doubt(const struct receiver *r)
 {
-	const char *why = r->in_doubt ? r->link.loss : "there was no time to ask";
+	const char *why = r->in_doubt ? r->link.loss : "the broker did not answer in time";
 
 	tool_warn(LINK_DOUBT, has_trouble(r) ? r->trouble : why);
 	return EX_TEMPFAIL;
 }
 
+static const char *
+describe_limit(const struct receiver *r, char *text, size_t size)
+{
+	if (r->signal != 0)
+		return " before the run was interrupted";
+	if (r->drained)
+		return " before the end of the queue";
+	if (passed(r->end_at))
+		snprintf(text, size, " within %g s", (double)limit_options.timeout / 1000);
+	else if (limit_options.idle_timeout >= 0)
+		snprintf(text, size, " before the idle timeout of %g s", (double)limit_options.idle_timeout / 1000);
+	return text;
+}
+
 static int
 report_few(const struct receiver *r)
 {
-	tool_warn("cannot receive %" PRId64 " message%s: only %" PRIu64 " came%s%s%s", limit_options.count,
-	    limit_options.count == 1 ? "" : "s", r->taken, r->signal != 0 ? " before it was to end" : "",
-	    has_trouble(r) ? ", there is no connection: " : "", r->trouble);
+	char subject[80] = "no message", limit[64] = "";
+
+	if (r->taken > 0)
+		snprintf(subject, sizeof subject, "only %" PRIu64 " of %" PRId64 " messages", r->taken,
+		    limit_options.count);
+	tool_warn("%s %s%s%s%s", subject, receiver_selects() ? "matched" : "arrived",
+	    describe_limit(r, limit, sizeof limit), has_trouble(r) ? "; disconnected: " : "", r->trouble);
 	return EX_FEWER;
 }
 
@@ -109,17 +128,17 @@ report_limits(const struct receiver *r)
 	int status;
 
 	if (!r->ready_in_time && r->taken == 0 && r->signal == 0) {
-		tool_warn("cannot receive messages: no connection before the time limit%s%s",
-		    has_trouble(r) ? ": " : "", r->trouble);
+		tool_warn("could not subscribe within the time limit%s%s", has_trouble(r) ? ": " : "", r->trouble);
 		return EX_UNAVAILABLE;
 	}
-	status = peek_report(r);
+	if ((status = peek_report(r)) == EX_TEMPFAIL)
+		return status;
 	if (count >= 0 && r->taken < (uint64_t)count)
 		return report_few(r);
 	if (count >= 0 && r->repeats > 0)
 		return report_repeats(r);
 	if (has_trouble(r))
-		tool_warn("there is no connection at the end: %s", r->trouble);
+		tool_warn("stopped while disconnected: %s", r->trouble);
 	return status;
 }
 

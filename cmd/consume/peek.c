@@ -13,7 +13,10 @@
 #include "consume/summary.h"
 #include "loop/limits.h"
 #include "output/options.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
+
+enum { MAX_RESTARTS = 3 };
 
 bool peek_only;
 static bool force;	/* accepted for old scripts; a peek no longer refuses any message */
@@ -34,15 +37,50 @@ peek_check(void)
 	const struct output_options *o = &output_options;
 
 	if (force && !peek_only)
-		tool_usage("--force is for --peek");
+		tool_usage("--force needs --peek");
 	if (peek_only && limit_options.count > UINT16_MAX)
-		tool_usage("--peek can look at %d messages at most", UINT16_MAX);
+		tool_usage("--peek shows at most %d messages; lower --count", UINT16_MAX);
 	if (peek_only && bookmark_file != NULL)
 		tool_usage("--checkpoint and --peek exclude each other");
 	if (summary_wanted() && !peek_only)
 		tool_usage("--count-by needs --peek");
 	if (summary_wanted() && (o->format != NULL || o->directory != NULL || o->raw || o->timestamps))
-		tool_usage("--count-by prints no messages: it has no --format, --raw, --timestamps or --output-dir");
+		tool_usage("--count-by cannot be combined with --format, --raw, --timestamps or --output-dir");
+}
+
+/* A peek starts over after each loss, so one that is slower than the consumer timeout would never end. */
+void
+peek_lost(struct receiver *r)
+{
+	bool further = false;
+
+	if (!peek_only || stream_expected() || r->ending >= ENDING_STOPPING)
+		return;
+	for (struct source *s = r->sources; s < r->sources + r->what->nqueues; s++)
+		if (!s->stream && s->held > s->requeued) {
+			s->requeued = s->held;
+			further = true;
+		}
+	r->restarts = further ? 1 : r->restarts + 1;
+	if (r->restarts >= MAX_RESTARTS)
+		receiver_stop(r);
+}
+
+/* The broker keeps the messages of a lost connection hidden until it notices the loss. */
+static bool
+report_interrupted(const struct receiver *r)
+{
+	if (r->restarts >= MAX_RESTARTS) {
+		tool_warn("the peek is incomplete: it had to start over three times without progress: %s", r->link.lost);
+		return true;
+	}
+	for (size_t i = 0; i < r->what->nqueues && r->drained; i++)
+		if (r->sources[i].redelivered < r->sources[i].requeued) {
+			tool_warn("the peek is incomplete: %s, and queue '%s' has not redelivered all messages; try again",
+			    r->link.loss, r->what->queues[i]);
+			return true;
+		}
+	return false;
 }
 
 /* Returns true if part of the queue was not examined. */
@@ -50,12 +88,13 @@ static bool
 report_unseen(const struct receiver *r, const struct source *s, const char *queue)
 {
 	const char *lead = summary_wanted() ? "the counts are incomplete: " : "";
-	const char *advice = r->prefetch < UINT16_MAX ? "--prefetch says how many to look at" :
-	    "no more can be looked at";
+	const char *advice = r->prefetch < UINT16_MAX ? "raise --prefetch to examine more" :
+	    "a peek examines at most 65535";
 	uint64_t unacknowledged = s->held - s->dropped;
 
 	if (s->rest > 0)
-		tool_warn("%squeue '%s' has %" PRIu32 " more messages; %s", lead, queue, s->rest, advice);
+		tool_warn("%squeue '%s' has %" PRIu32 " more message%s; %s", lead, queue, s->rest, plural(s->rest),
+		    advice);
 	else if (s->count != RMQ_COUNT_EXACT && !s->at_end && unacknowledged >= r->prefetch)
 		tool_warn("%squeue '%s' may have more messages; %s", lead, queue, advice);
 	else if (s->count == RMQ_COUNT_STREAM && !stream_has_offset())
@@ -70,8 +109,10 @@ peek_report(const struct receiver *r)
 {
 	bool unseen = false, stalled = false;
 
+	if (report_interrupted(r))
+		return EX_TEMPFAIL;
 	if (summary_wanted() && !r->drained) {
-		tool_warn("the counts may be incomplete: stopped after %" PRIu64 " messages", r->taken);
+		tool_warn("the counts may be incomplete: stopped after %" PRIu64 " message%s", r->taken, plural(r->taken));
 		return limit_options.count >= 0 ? EX_OK : EX_FEWER;
 	}
 	for (size_t i = 0; i < r->what->nqueues && peek_only && r->drained; i++) {

@@ -34,6 +34,8 @@ struct source {
 	struct pace	 pace;
 	uint64_t	 held;		/* delivered on this connection */
 	uint64_t	 dropped;	/* of these: acknowledged without being printed */
+	uint64_t	 redelivered;	/* of these: with that flag */
+	uint64_t	 requeued;	/* --peek: the most that it held when they were lost */
 	bool		 seen;		/* it sent a message */
 	bool		 stream;	/* known when it did, unless it has copies from one */
 	enum rmq_count	 count;		/* of the last known count; RMQ_COUNT_NONE: there was none */
@@ -72,6 +74,7 @@ struct receiver {
 	char		 trouble[512];	/* at the end: why there is no connection; "": there is one */
 
 	struct empty	 empty;		/* --until-empty */
+	unsigned	 restarts;	/* --peek: losses in a row after which it got no further */
 	bool		 drained;	/* that is what ended the run */
 
 	struct link	 link;
@@ -158,6 +161,7 @@ int	bookmark_report(const struct receiver *);	/* says so: the exit status, 0: it
 /* peek.c */
 extern bool peek_only;		/* --peek: nothing is taken */
 void	peek_check(void);			/* the options; exits 64 */
+void	peek_lost(struct receiver *r);		/* before the deliveries are forgotten; may stop the run */
 int	peek_report(const struct receiver *r);	/* says what was not seen; the exit status */
 
 /* settle.c */

@@ -80,7 +80,7 @@ stream_check(void)
 	if (wrong != NULL)
 		tool_usage("--stream-filter: %s", wrong);
 	if (filter == NULL && match_unfiltered)
-		tool_usage("--match-unfiltered is for --stream-filter");
+		tool_usage("--match-unfiltered needs --stream-filter");
 }
 
 static bool

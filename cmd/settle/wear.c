@@ -77,7 +77,10 @@ may_exceed_limit(const struct rmq_table *headers, int64_t count)
 	    (count > 1 || rmq_bytes_contain(reason, "delivery_limit"));
 }
 
-/* Without x-acquired-count the queue's state machine is older than 4.3, whatever the node's version. */
+/*
+ * A count without x-acquired-count comes from an older node.  During a rolling upgrade, a 4.3 node adds that header
+ * while the queue still counts every requeue; nothing in a delivery reveals that.
+ */
 static bool
 nack_may_drop(struct rmq *mq, const struct rmq_delivery *d, int64_t count)
 {

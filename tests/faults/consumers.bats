@@ -33,10 +33,10 @@ cut_off() { # STATUS PROGRAM ARG...
 	local refused
 	declare_queue "$q"
 	cut_off 0 receive
-	refused="there is no connection at the end: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
+	refused="stopped while disconnected: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
 	[ "$(tail -n 1 it.err)" = "receive: $refused" ]
 	cut_off 0 worker
-	refused="there is no connection at the end: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
+	refused="stopped while disconnected: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
 	[ "$(tail -n 1 it.err)" = "worker: $refused" ]
 }
 
@@ -72,7 +72,7 @@ pause_leader() { # LINE COMMAND...
 	declare_queue "$q"
 	cut_off 1 receive -c 3
 	why="there is no connection: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
-	[ "$(tail -n 1 it.err)" = "receive: cannot receive 3 messages: only 0 came, $why" ]
+	[ "$(tail -n 1 it.err)" = "receive: no message arrived within 4 s; disconnected: ${why#*connection: }" ]
 	cut_off 1 worker -c 3
 	why="there is no connection: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
 	[ "$(tail -n 1 it.err)" = "worker: no message arrived; disconnected: ${why#*connection: }" ]
@@ -83,7 +83,7 @@ pause_leader() { # LINE COMMAND...
 	run -69 worker -u $away -W 0.3
 	[ "$output" = "worker: could not subscribe within the time limit: $why" ]
 	run -69 receive_logs -u $away -W 0.3
-	[ "$output" = "receive_logs: cannot receive messages: no connection before the time limit: $why" ]
+	[ "$output" = "receive_logs: could not subscribe within the time limit: $why" ]
 	run -69 move -u $away --timeout 0.3 "$q" "$q.other"
 	[ "$output" = "move: cannot move messages of queue '$q': no connection before the time limit: $why" ]
 }

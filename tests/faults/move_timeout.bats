@@ -51,3 +51,10 @@ fill() {
 	[ "$(sort -nu moved)" = "$(seq 20)" ]
 	[ "$(wc -l <moved)" -le $((20 + timeouts)) ]
 }
+
+@test "a peek that is too slow for the timeout does not start over for ever" {
+	fill
+	run -75 receive -q "$q" --peek --rate 10 -W 120
+	[[ $output == *"the peek is incomplete: it had to start over three times without progress: "* ]]
+	await_depth 30 20 "$q"
+}

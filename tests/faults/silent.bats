@@ -140,9 +140,9 @@ late='no answer from 127.0.0.1:*: timed out'
 	for queue in a b c; do seq 3 | work-publish -q "$q.$queue" -l; done
 	table <<-EOS
 		60.31 | 75 | 9 | receive -q $q.a -W 1 | receive: $unknown
-		60.31 | 0 | 9 | receive -q $q -W 1 | receive: there is no connection at the end: no answer from *: a reply did not come in time
+		60.31 | 0 | 9 | receive -q $q -W 1 | receive: stopped while disconnected: no answer from *: a reply did not come in time
 		60.31 | 75 | 9 | worker -q $q.b -W 1 true | worker: $unknown
-		60.31 | 0 | 9 | receive_logs -W 1 | receive_logs: there is no connection at the end: no answer from *
+		60.31 | 0 | 9 | receive_logs -W 1 | receive_logs: stopped while disconnected: no answer from *
 		60.31 | 75 | 9 | move $q.c $q.to | move: *
 		20.41 | 75 | 6 | receive -q $q.b -c 1 -W 3 | receive: cannot tell whether the last acknowledgements arrived: no answer
 	EOS

@@ -192,7 +192,7 @@ SCENES = [
     Scene("the connection is closed once", RECEIVE, subscribed_once(wire.close()), 0, "reconnected", lines=2,
           out=b"hello\n"),
     Scene("a reset inside a body, for ever", ["receive", "-q", "q", "-c", "1", "-W", "2"], reset_in_body, 1,
-          "only 0 came", lines=LOSSES),
+          "no message arrived", lines=LOSSES),
     Scene("channel.close over a message that was not sent", RECEIVE_2,
           subscribed(wire.channel_close(406, "x", wire.PUBLISH)), 76,
           "the broker refused a message that was not sent: x"),

@@ -139,7 +139,7 @@ SCENES = [
     scene("a reset behind ClientHello", None, 69, ".", ends(lambda liar: liar.reset()), SEND_2),
 
     scene("cut before the confirm", server(GOOD), 75, "the other side closed it", cut_before_confirm, SEND_2, lines=20),
-    scene("cut inside a body", server(GOOD), 1, "only 0 came", cut_in_body, UNTIL_2, lines=20),
+    scene("cut inside a body", server(GOOD), 1, "no message arrived", cut_in_body, UNTIL_2, lines=20),
     scene("plain bytes in between", server(GOOD), 76, "TLS", plain_in_between, RECEIVE_2),
     scene("a record for each byte", server(GOOD), 0, None, drips, RECEIVE_2, out=b"hello\n"),
     scene("a message of 10 MB", server(GOOD), 0, None, large, RECEIVE_2, out=b"x" * (10 << 20) + b"\n"),

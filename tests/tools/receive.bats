@@ -149,7 +149,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	await_log 'Received one' recv.out
 	kill -TERM "$recv_pid"
 	expect_status 1 recv
-	[ "$(cat recv.err)" = 'receive: cannot receive 2 messages: only 1 came before it was to end' ]
+	[ "$(cat recv.err)" = 'receive: only 1 of 2 messages arrived before the run was interrupted' ]
 	spawn_receive -c 1
 	kill -HUP "$recv_pid"
 	expect_status 1 recv
@@ -168,7 +168,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	send -q "$q" one
 	run -1 --separate-stderr receive -q "$q" -c 2 --until-empty
 	[ "$output" = one ]
-	[ "$stderr" = 'receive: cannot receive 2 messages: only 1 came' ]
+	[ "$stderr" = 'receive: only 1 of 2 messages arrived before the end of the queue' ]
 	run -1 receive -q "$q" -c 1 --timeout 1
 	run -1 receive -q "$q" -c 1 --idle-timeout 200ms
 }
@@ -399,7 +399,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	[[ $output == 'receive: cannot connect to 127.0.0.1:1: '* ]]
 	run -69 timeout 9 receive -u 'amqp://127.0.0.1:1?connection_timeout=1000' # without it, ten seconds
 	run -69 receive -u amqp://127.0.0.1:1 --timeout 0.3
-	[ "$output" = 'receive: cannot receive messages: no connection before the time limit: cannot connect to'\
+	[ "$output" = 'receive: could not subscribe within the time limit: cannot connect to'\
 ' 127.0.0.1:1: Connection refused' ]
 }
 

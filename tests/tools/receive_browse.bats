@@ -43,7 +43,7 @@ behind_active_consumer() { # TYPE
 @test "a quorum queue behind a single active consumer is reported, with status 1" {
 	behind_active_consumer quorum
 	run -1 receive -q "$q" --peek
-	[ "$output" = "receive: queue '$q' has 1 messages but sends none: another consumer is its single active one" ]
+	[ "$output" = "receive: queue '$q' has 1 message but delivers nothing here: another consumer is probably its single active consumer" ]
 }
 
 @test "a quorum queue keeps its order" {

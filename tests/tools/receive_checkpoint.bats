@@ -63,9 +63,9 @@ read_on() { # OPTION...
 @test "the state of another queue or virtual host: 78" {
 	read_on -c 1
 	run -78 receive -q "$q.other" --checkpoint state
-	[ "$output" = "receive: cannot resume '$q.other' from checkpoint 'state': it is of queue '$q' in virtual host '${VHOST:-/}'" ]
+	[ "$output" = "receive: cannot resume '$q.other' from checkpoint 'state': the file belongs to queue '$q' in virtual host '${VHOST:-/}'" ]
 	run -78 receive -q "$q" --vhost elsewhere --checkpoint state
-	[[ $output == "receive: cannot resume '$q' from checkpoint 'state': it is of queue '$q' in virtual host "* ]]
+	[[ $output == "receive: cannot resume '$q' from checkpoint 'state': the file belongs to queue '$q' in virtual host "* ]]
 }
 
 @test "one program at a time has a state: 78" {
@@ -93,7 +93,7 @@ read_on() { # OPTION...
 	[ "$output" = "receive: cannot resume '$q' from checkpoint 'state': it is broken: its offset is negative" ]
 	echo '{"version": 2, "vhost": "/", "queue": "x"}' >state
 	run -78 read_on
-	[ "$output" = "receive: cannot resume '$q' from checkpoint 'state': it is of another version" ]
+	[ "$output" = "receive: cannot resume '$q' from checkpoint 'state': the file has an unknown format version" ]
 	run -73 receive -q "$q" --checkpoint no/state
 	[ "$output" = "receive: cannot write checkpoint 'no/state': No such file or directory" ]
 }
@@ -130,7 +130,7 @@ read_on() { # OPTION...
 	done
 	send -q "$q.short" last
 	run -0 --separate-stderr receive -q "$q.short" --checkpoint state --until-empty
-	[[ $stderr == "receive: stream '$q.short' begins at offset "*" now: messages from offset 1 on were dropped before they were read, if there were any" ]]
+	[[ $stderr == "receive: stream '$q.short' now begins at offset "*": its retention has removed any unread messages from offset 1 up to there" ]]
 	[ "${lines[-1]}" = last ]
 }
 
@@ -150,7 +150,7 @@ shows_nothing() { # STREAM
 	send -q "$q.gone" next
 	expect_status 0 recv 60
 	[ "$(cat recv.out)" = next ]
-	[[ $(cat recv.err) == "receive: stream '$q.gone' begins at offset "* ]]
+	[[ $(cat recv.err) == "receive: stream '$q.gone' now begins at offset "* ]]
 	run -0 receive -q "$q.gone" --checkpoint state --until-empty
 	[ -z "$output" ]
 }
@@ -161,10 +161,10 @@ shows_nothing() { # STREAM
 	declare_queue "$q" '{"x-queue-type": "stream"}'
 	seq 3 | send -q "$q" -l
 	run -75 read_on --timeout 4
-	[ "$output" = "receive: no time to tell whether stream '$q' was made anew: the message that was read last, at offset 49, has not come again" ]
+	[ "$output" = "receive: cannot tell whether stream '$q' was recreated: the run ended before the checkpoint's message (offset 49) arrived; allow more time" ]
 	run -0 --separate-stderr read_on --idle-timeout 2
 	[ "$output" = $'1\n2\n3' ]
-	[ "$stderr" = "receive: stream '$q' was made anew, for it ends before offset 49, which was read last: reading all of it" ]
+	[ "$stderr" = "receive: stream '$q' ends before the checkpoint (offset 49), so it was recreated; reading it from the start" ]
 	seq 4 5 | send -q "$q" -l
 	read_on --until-empty | cmp - <(seq 4 5)
 }

@@ -47,7 +47,7 @@ setup() {
 	run -77 queue stat -u "$url" "$q"
 	run -0 --separate-stderr receive -u "$url" -q "$q" --peek -p 2 --declare=none
 	[ "$output" = $'1\n2' ]
-	[ "$stderr" = "receive: queue '$q' may have more messages; --prefetch says how many to look at" ]
+	[ "$stderr" = "receive: queue '$q' may have more messages; raise --prefetch to examine more" ]
 	run -0 receive-logs -u "$url" -e "$q" -q "$q" -c 1
 	[ "$output" = 1 ]
 	run -0 receive -u "$url" -q "$q" --until-empty

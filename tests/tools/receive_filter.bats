@@ -25,7 +25,7 @@ setup() {
 		run -0 --separate-stderr receive -q "$q.$type" --peek --filter customer -c 1
 		[ "$output" = here ]
 		run -1 receive -q "$q.$type" --peek --filter customer=18 -c 1
-		[[ $output == *'receive: cannot receive 1 message: only 0 came' ]]
+		[[ $output == *'receive: no message matched before the end of the queue' ]]
 		receive -q "$q.$type" --until-empty | cmp - <(seq 600; echo here; seq 601 602)
 	done
 }

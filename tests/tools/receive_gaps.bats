@@ -49,7 +49,7 @@ has_dropped() { [ "$(receive -q "$q" --offset first -c 1 -F '%{x-stream-offset}'
 	await 10 has_dropped
 	run -0 --separate-stderr receive -q "$q" --checkpoint state --stream-filter red -c 1 -W 30
 	[ "$output" = last ]
-	[[ $stderr == *'messages from offset 1 on were dropped before they were read'* ]]
+	[[ $stderr == *'has removed any unread messages from offset 1 up to there'* ]]
 }
 
 @test "--until-empty ends on a stream that is being fed" {

@@ -43,17 +43,17 @@ holds() { # FIRST LAST
 	run -0 look
 	[ -z "$output" ]
 	run -1 look -c 1
-	[ "$output" = 'receive: cannot receive 1 message: only 0 came' ]
+	[ "$output" = 'receive: no message arrived before the end of the queue' ]
 }
 
 @test "no more than --prefetch, and it says so" {
 	seq 600 | send -q "$q" -l
 	run -0 --separate-stderr look
 	[ "$output" = "$(seq 500)" ]
-	[ "$stderr" = "receive: queue '$q' has 100 more messages; --prefetch says how many to look at" ]
+	[ "$stderr" = "receive: queue '$q' has 100 more messages; raise --prefetch to examine more" ]
 	run -0 --separate-stderr look -p 7
 	[ "$output" = "$(seq 7)" ]
-	[ "$stderr" = "receive: queue '$q' has 593 more messages; --prefetch says how many to look at" ]
+	[ "$stderr" = "receive: queue '$q' has 593 more messages; raise --prefetch to examine more" ]
 	run -0 --separate-stderr look -p 700
 	[ "$output" = "$(seq 600)" ]
 	[ -z "$stderr" ]
@@ -154,11 +154,11 @@ spawn_looker() { # MESSAGES
 
 @test "what does not go with it is 64" {
 	run -64 receive -q "$q" --force --until-empty
-	[ "$output" = 'receive: --force is for --peek (see receive --help)' ]
+	[ "$output" = 'receive: --force needs --peek (see receive --help)' ]
 	run -64 look -A
 	[ "$output" = 'receive: --no-ack and --peek exclude each other (see receive --help)' ]
 	run -64 look -c 65536
-	[ "$output" = 'receive: --peek can look at 65535 messages at most (see receive --help)' ]
+	[ "$output" = 'receive: --peek shows at most 65535 messages; lower --count (see receive --help)' ]
 }
 
 @test "copies of a stream's messages are not taken, whatever is left out" {

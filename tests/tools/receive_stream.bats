@@ -145,13 +145,13 @@ setup() {
 
 @test "what does not go with a stream is an error" {
 	run -64 receive -q "$q" --offset first -A
-	[ "$output" = 'receive: a stream needs acknowledgements: it has no --no-ack (see receive --help)' ]
+	[ "$output" = 'receive: --no-ack cannot be used with a stream, which needs acknowledgements (see receive --help)' ]
 	run -64 receive -q "$q" --queue-type=stream -A
 	run -64 receive -q "$q" --offset yesterday
 	[ "$output" = 'receive: --offset=yesterday: not first, last, next, an offset, a time (2026-11-23T07:00:00Z) or an age (1h) (see receive --help)' ]
 	run -64 receive -q "$q" --offset ''
 	run -64 receive -q "$q" --match-unfiltered
-	[ "$output" = 'receive: --match-unfiltered is for --stream-filter (see receive --help)' ]
+	[ "$output" = 'receive: --match-unfiltered needs --stream-filter (see receive --help)' ]
 	send -q "$q.classic" one
 	run -78 receive -q "$q.classic" --offset first
 	[[ $output == "receive: cannot consume from queue '$q.classic': PRECONDITION_FAILED - invalid arg 'x-stream-offset' "* ]]

@@ -44,7 +44,7 @@ count_by() { receive -q "$q" --peek --count-by "$@"; }
 	seq 10 | send -q "$q" -l -H k=v
 	run -1 --separate-stderr count_by k -p 4
 	[ "$output" = $'4\tv' ]
-	[ "$stderr" = "receive: the counts are incomplete: queue '$q' has 6 more messages; --prefetch says how many to look at" ]
+	[ "$stderr" = "receive: the counts are incomplete: queue '$q' has 6 more messages; raise --prefetch to examine more" ]
 	run -0 --separate-stderr count_by k -c 3
 	[ "$stderr" = 'receive: the counts may be incomplete: stopped after 3 messages' ]
 }
@@ -53,7 +53,7 @@ count_by() { receive -q "$q" --peek --count-by "$@"; }
 	[ -n "${RMQ_SOAK:-}" ] || skip "only with RMQ_SOAK"
 	seq 65540 | send -q "$q" -l
 	run -1 count_by k
-	[[ $output == *'has 5 more messages; no more can be looked at' ]]
+	[[ $output == *'has 5 more messages; a peek examines at most 65535' ]]
 }
 
 @test "--count-by counts each message once across a cut connection" {
@@ -110,7 +110,7 @@ count_by() { receive -q "$q" --peek --count-by "$@"; }
 	run -64 receive -q "$q" --count-by k
 	[[ $output == *'--count-by needs --peek'* ]]
 	run -64 count_by k --raw
-	[[ $output == *'--count-by prints no messages: it has no --format, --raw, --timestamps or --output-dir'* ]]
+	[[ $output == *'--count-by cannot be combined with --format, --raw, --timestamps or --output-dir'* ]]
 	run -64 receive -q "$q" --judge true
-	[[ $output == *'--judge would also take what it leaves out: use move --judge, '* ]]
+	[[ $output == *'--judge would delete the other messages; add --peek'* ]]
 }
