@@ -71,13 +71,14 @@ static bool
 report_interrupted(const struct receiver *r)
 {
 	if (r->restarts >= MAX_RESTARTS) {
-		tool_warn("the peek is incomplete: it had to start over three times without progress: %s", r->link.lost);
+		tool_warn("the peek is incomplete: it had to start over three times without progress: %s",
+		    r->link.lost);
 		return true;
 	}
 	for (size_t i = 0; i < r->what->nqueues && r->drained; i++)
 		if (r->sources[i].redelivered < r->sources[i].requeued) {
-			tool_warn("the peek is incomplete: %s, and queue '%s' has not redelivered all messages; try again",
-			    r->link.loss, r->what->queues[i]);
+			tool_warn("the peek is incomplete: %s, and queue '%s' has not redelivered all "
+			    "messages; try again", r->link.loss, r->what->queues[i]);
 			return true;
 		}
 	return false;
@@ -112,7 +113,8 @@ peek_report(const struct receiver *r)
 	if (report_interrupted(r))
 		return EX_TEMPFAIL;
 	if (summary_wanted() && !r->drained) {
-		tool_warn("the counts may be incomplete: stopped after %" PRIu64 " message%s", r->taken, plural(r->taken));
+		tool_warn("the counts may be incomplete: stopped after %" PRIu64 " message%s", r->taken,
+		    plural(r->taken));
 		return limit_options.count >= 0 ? EX_OK : EX_FEWER;
 	}
 	for (size_t i = 0; i < r->what->nqueues && peek_only && r->drained; i++) {

@@ -67,8 +67,8 @@ void
 notices_copying(struct notices *n, const char *queue)
 {
 	if (!n->warned_copying)
-		tool_warn("warning: messages near the delivery limit of queue '%s' (%" PRId64 "%s) are moved to the end "
-		    "of the queue, so that it does not drop them", queue, wear_limit(),
+		tool_warn("warning: messages near the delivery limit of queue '%s' (%" PRId64 "%s) are moved to the "
+		    "end of the queue, so that it does not drop them", queue, wear_limit(),
 		    wear_limit_stated() ? "" : " unless --delivery-limit is given");
 	n->warned_copying = true;
 }

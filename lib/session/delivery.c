@@ -73,8 +73,8 @@ delivered(struct rmq *mq, const amqp_basic_deliver_t *d, const struct content_he
 	if (!step->no_ack && !hold(mq, d->delivery_tag, h->properties))
 		return false;
 	mq->delivered = true;
-	if (step->poison.closes > 0)
-		poison_delivered(mq, step, d->redelivered, h->properties);
+	if (step->poison.closes > 0 && poison_delivered(step, d->redelivered, h->properties))
+		more_adjust(mq, step);
 	*ev = (struct rmq_event){
 		.type = RMQ_DELIVERED,
 		.delivery = {

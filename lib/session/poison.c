@@ -20,17 +20,17 @@ poison_isolates(const struct step *s)
 }
 
 /* A prefetch cannot be raised, so a second consumer brings the rest; on a stream it would repeat every message. */
-void
-poison_delivered(struct rmq *mq, struct step *s, bool redelivered, struct rmq_bytes properties)
+bool
+poison_delivered(struct step *s, bool redelivered, struct rmq_bytes properties)
 {
 	if (redelivered && ++s->poison.redeliveries <= s->poison.requeued)
-		return;
+		return false;
 	s->poison.closes = 0;
 	if (!s->poison.shrunk || rmq_bytes_contain(properties, STEP_OFFSET))
-		return;
+		return false;
 	if (s->wanted < s->prefetch)
 		s->wanted = s->prefetch;
-	more_adjust(mq, s);
+	return true;
 }
 
 static void
@@ -46,9 +46,8 @@ count_close(struct step *s, bool suspicious)
 }
 
 const struct step *
-poison_closed(struct rmq *mq, bool crash)
+poison_closed(struct rmq *mq, bool crash, bool lasted)
 {
-	bool lasted = channel_lasted(mq);
 	const struct step *suspect = NULL;
 	struct step *s;
 

@@ -230,7 +230,7 @@ fail_order_in_doubt(struct rmq *mq, const struct rmq_error *e)
 static bool
 fail_on_poison(struct rmq *mq, struct rmq_error *e)
 {
-	const struct step *s = is_refusal(e) ? NULL : poison_closed(mq, is_crash(e));
+	const struct step *s = is_refusal(e) ? NULL : poison_closed(mq, is_crash(e), channel_lasted(mq));
 
 	if (s == NULL)
 		return false;

@@ -254,8 +254,10 @@ uint32_t browse_counted(struct rmq *mq, const amqp_queue_declare_ok_t *counts);	
 
 /* poison.c: messages that end connections */
 bool	poison_isolates(const struct step *s);	/* it is to take one message at a time */
-void	poison_delivered(struct rmq *mq, struct step *s, bool redelivered, struct rmq_bytes properties);
-const struct step *poison_closed(struct rmq *mq, bool crash);	/* a consumer that has had too many closes, or NULL */
+/* Returns true if the prefetch is to be raised again. */
+bool	poison_delivered(struct step *s, bool redelivered, struct rmq_bytes properties);
+/* Returns a consumer that has had too many closes, or NULL. */
+const struct step *poison_closed(struct rmq *mq, bool crash, bool lasted);
 
 /* permission.c: passive declares that the broker denies */
 bool	permission_can_skip(const struct rmq *mq, const struct step *declaration);
