@@ -81,6 +81,7 @@ private_join() { # PORT
 # systemd is the process that we start, not a child of it, and stops in order on SIGTERM.
 # -rmq_tools marks the process as ours.
 private_environment() { # PORT SBIN
+	local interface="-kernel inet_dist_use_interface {${private_address//./,}}"
 	cat <<-END
 		PATH=$2:/usr/sbin:/usr/bin:/sbin:/bin:$PATH
 		HOME=$dir/home
@@ -97,7 +98,7 @@ private_environment() { # PORT SBIN
 		RABBITMQ_PID_FILE=$dir/data/pid
 		RABBITMQ_GENERATED_CONFIG_DIR=$dir/data/config
 		RABBITMQ_DIST_PORT=$(($1 + 10000))
-		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-kernel inet_dist_use_interface {${private_address//./,}} -rmq_tools $1 ${BROKER_ERL_ARGS:-}
+		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=$interface -rmq_tools $1 ${BROKER_ERL_ARGS:-}
 		RUNNING_UNDER_SYSTEMD=true
 		ERL_EPMD_PORT=$(($1 + 15000))
 		ERL_EPMD_ADDRESS=$private_address

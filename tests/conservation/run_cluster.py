@@ -78,7 +78,7 @@ def parse_options():
     parser.add_argument("--seconds", type=float, default=180, help="time after which no further plan begins")
     parser.add_argument("--faults", nargs="+", choices=plan.FAULTS, default=plan.FAULTS)
     parser.add_argument("--keep", type=Path, metavar="DIR", help="keep the files of each plan in DIR")
-    parser.add_argument("--without", nargs="+", default=[], choices=["check"],
+    parser.add_argument("--without", nargs="+", default=[], choices=["check", "drained"],
                         help="commands to leave out, for testing an earlier release")
     return parser.parse_args()
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# shellcheck shell=bash disable=SC2030,SC2031 # each lane has its own $q
+# shellcheck shell=bash disable=SC2034 # the functions of the script use $q
 # Functions for the scripts that plan.py writes. A lane is a workload with its own folder and its own queue $q; the
 # script defines a function PHASE_LANE for each phase in which it acts. A lane ends at its first finding.
 #
@@ -10,8 +10,10 @@ limit=${RMQ_PROGRESS_SECONDS:-150}
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 PATH=$here/..:$here/../../../scripts:$PATH
 IFS=, read -r -a hosts <<<"${AMQP_URL#*@}"
+management=("$(cluster management-url 1)" "$(cluster management-url 2)" "$(cluster management-url 3)")
+export no_proxy='*'
 exec 7<> <(:)
-trap 'kill $(cat ./*/*.pid 2>/dev/null) 2>/dev/null; touch ./*/stop 2>/dev/null' EXIT
+trap 'for lane in */; do touch "$lane"{stop,release}; done; kill $(cat ./*/*.pid 2>/dev/null) 2>/dev/null' EXIT
 
 # Reads from a pipe that stays empty, which is cheaper than a process.
 nap() { # SECONDS
@@ -46,11 +48,11 @@ fail() { # TEXT
 	exit 1
 }
 
-# Later commands get these nodes as their URL.
+# Later commands get these nodes as their URL, and the management API of the first.
 via() { # N...
 	local n list=
 	for n in "$@"; do list+=,${hosts[n - 1]}; done
-	export AMQP_URL="amqp://guest:guest@${list#,}?heartbeat=5"
+	export AMQP_URL="amqp://guest:guest@${list#,}?heartbeat=5" AMQP_MANAGEMENT_URL=${management[$1 - 1]}
 }
 
 must() { # COMMAND...

@@ -142,11 +142,25 @@ class Workloads:
         true, false = ("--empty", "--messages 1") if count == 0 else (f"--messages {count}", "--empty")
         lane.add("ask", f'answers "0 $q.{count}.0|69" queue stat -W 3 $q',
                  f"answers '1|69' queue wait {false} -W 1 $q")
+        if "check" not in self.without:
+            lane.add("ask", f'answers "0 QUEUE OK - $q: ready {count},.*|3 .*" queue check --max-ready 100 -W 3 $q')
         route = self.via(lane)
         lane.add("prepare", f"{route}; start client repeat ask_{lane.number}")
         lane.add("progress", f"{route}; answers 0 queue wait {true} -W $limit $q")
         lane.add("finish", "touch stop; await_end client 0",
                  f'{route}; answers "0 $q.{count}.0" queue stat -W $limit $q')
+
+    def held(self):
+        """A worker holds three jobs to the end, so the queue is never drained, whatever the statistics say."""
+        lane = self.lane("quorum", "quorum", "classic")
+        self.fill(lane, 3)
+        job = "sh -c 'until [ -e release ]; do sleep 1; done; echo $(cat) >>processed'"
+        lane.begins = (self.target, self.pick("before", "during"))
+        lane.add("prepare", f"{self.via(lane)}; start consumer worker -q $q -P 3 {PATIENT} -- {job}")
+        lane.add("begin", f"{self.via(lane)}; start waiter queue wait --drained -W 1h $q")
+        lane.add("finish", "[ ! -e waiter.pid ] || kill -TERM $(<waiter.pid); await_end waiter 69 143",
+                 "touch release; running=consumer await 'not all of ./input was processed' has_all processed",
+                 "terminate consumer 0")
 
     def draw(self):
         for producer in "lines", "lines", "follow", self.pick("delay", "emit-log", "stream", "follow"):
@@ -157,4 +171,6 @@ class Workloads:
             self.backlog(kind)
         self.counts(100)
         self.counts(self.pick(100, 0))
+        if "drained" not in self.without:
+            self.held()
         return self.lanes
