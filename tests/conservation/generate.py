@@ -128,6 +128,18 @@ class Generator:
         command = words(f"seq {numbers[0]} {numbers[-1]} |", cut, "send -l -e $q -r order.c --message-id auto")
         return Step(command, fault=bool(cut), publishes=numbers)
 
+    def expect(self):
+        """Sees what its command publishes, and leaves everything in the queue."""
+        numbers = self.numbers(3)
+        publish = f"sh -c 'seq {numbers[0]} {numbers[-1]} | send -l -e $0 -r order.c' $q"
+        return Step(words("expect -q $q", self.limit, "-W 60 -c 3 --", publish), publishes=numbers, read_only=True)
+
+    def expect_none(self):
+        """A retried or dead-lettered message of an earlier step can still arrive, hence status 1."""
+        command = words("expect -q $q", self.limit, "--none -W 0.1")
+        when = self.pick("", f"interrupt.py term {self.moment(self.pick(1, 2, 5))}")
+        return Step(words(when, command), (0, 1, 69, 75, SIGTERM_STATUS), read_only=True)
+
     def spool(self):
         numbers, how = self.numbers(2), self.pick("", "term", "cut")
         saves = [f"interrupt.py offline 0 send -e $q -r order.c -W 0.1 --spool spool {n}; status_in 0;"
@@ -163,6 +175,7 @@ class Generator:
         return replace(step, repeats=self.pick(1, 1, 25))
 
     def sequence(self, *kinds):
+        kinds = [kind for kind in kinds if kind.partition("_")[0] not in self.without]
         return [self.repeated(getattr(self, self.pick(*kinds))()) for _ in range(self.pick(1, 2, 3, 4))]
 
     def steps(self):
@@ -171,19 +184,19 @@ class Generator:
                     Step("receive -q $q --offset next --checkpoint offset --until-empty >>processed")]
         if self.queue.name == "auto-delete":
             # Such a queue is deleted when a consumer exits, so only the last step consumes, and takes everything.
-            return [*self.sequence("peek", "dry_run", "publish"), self.worker("empty", "pause")]
+            return [*self.sequence("peek", "dry_run", "publish", "expect", "expect_none"), self.worker("empty", "pause")]
         if self.queue.times_out:
             steps = [self.outlast_timeout() for _ in range(self.pick(1, 2))]
             return [replace(step, statuses=(*step.statuses, 75), fault=True) for step in steps]
         if self.queue.bounded:
             # Where a full quorum queue refuses a protective copy, the command saves a backup and exits with 75.
-            steps = self.sequence("peek", "peek", "dry_run", "move", "receive", "worker")
+            steps = self.sequence("peek", "peek", "dry_run", "move", "receive", "worker", "expect_none")
             return [replace(step, statuses=(*step.statuses, 75)) if self.queue.quorum else step for step in steps]
         if self.queue.keyed:
-            return [*self.sequence("peek", "dry_run", "move", "restore", "publish", "worker", "fail_again"),
+            return [*self.sequence("peek", "dry_run", "move", "restore", "publish", "worker", "expect_none"),
                     self.fail_again()]
         return self.sequence("receive", "peek", "dry_run", "move", "move_back", "restore", "publish",
-                             "spool", "worker", "worker", "worker", "move_to_full", "fail_again")
+                             "spool", "worker", "worker", "worker", "move_to_full", "fail_again", "expect", "expect_none")
 
 
 @strategies.composite

@@ -117,7 +117,7 @@ def parse_options():
     parser.add_argument("--keep-going", action="store_true", help="print every failure instead of shrinking one")
     parser.add_argument("--queues", nargs="+", choices=[queue.name for queue in QUEUES])
     parser.add_argument("--without", nargs="+", default=[],
-                        choices=["delivery-limit", "resident", "restore", "transform"],
+                        choices=["delivery-limit", "expect", "resident", "restore", "transform"],
                         help="options to leave out, for testing an earlier release")
     return parser.parse_args()
 
