@@ -135,16 +135,16 @@ on_ready(struct caller *c)
 static void
 on_looked(struct caller *c, const struct rmq_event *e)
 {
-	if (e->count == RMQ_COUNT_UNKNOWN && e->code == 0 && c->what->needs_server) {
+	if (e->code == RMQ_CODE_UNAVAILABLE)	/* the session waits for a declared queue to be back */
+		rmq_declare_queue(c->mq, &(struct rmq_queue){ .name = c->what->queue, .declare = RMQ_FIND });
+	if (e->count == RMQ_COUNT_UNKNOWN && (e->code != 0 || c->what->needs_server)) {
 		rmq_count_queue(c->mq, c->what->queue);
 		return;
 	}
 	c->stage = READY_TO_SEND;
-	if (e->code == RMQ_CODE_UNAVAILABLE)
-		fail(c, EX_UNAVAILABLE, "cannot call %s: %.*s", c->what->name, RMQ_TEXT(e->text));
-	else if (e->count == RMQ_COUNT_UNKNOWN)
+	if (e->count == RMQ_COUNT_UNKNOWN)
 		return;
-	else if (e->code == REPLY_NOT_FOUND)
+	if (e->code == REPLY_NOT_FOUND)
 		fail(c, EX_NOUSER, "cannot call %s: %.*s", c->what->name, RMQ_TEXT(e->text));
 	else if (e->code == 0 && e->consumers == 0 && c->what->needs_server)
 		fail(c, EX_UNAVAILABLE, "cannot call %s: it has no consumers; start the server first", c->what->name);

@@ -1,0 +1,111 @@
+# shellcheck shell=bash disable=SC2154 # broker.bash and spawn assign them
+# SPDX-License-Identifier: MIT
+# Queues that exist but cannot answer: a quorum queue without a leader, and a classic queue that is stopped.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	need_control ctl vhosts
+	cd "$BATS_TEST_TMPDIR" || return
+	q=q$BATS_TEST_NUMBER
+}
+
+teardown() {
+	end_spawned
+	delete_guest counter 2>/dev/null || true
+}
+
+# Each line of the input is a NAME and a COMMAND. All must end with this status, give the reason, and print nothing.
+all_fail() { # STATUS REASON
+	local names=() name command
+	while read -r name command; do
+		# shellcheck disable=SC2086
+		spawn "$name" $command
+		names+=("$name")
+	done
+	for name in "${names[@]}"; do
+		expect_status "$1" "$name"
+		grep -q "$2" "$name.err" || { cat "$name.err"; return 1; }
+		[ ! -s "$name.out" ]
+	done
+}
+
+# BREAK and MEND are Erlang expressions about the queue's only member, Id.
+without_leader() { # BREAK MEND
+	local id="Id = {'${VHOST}_$q', node()}"
+	queue declare --queue-type=quorum "$q"
+	seq 100 | send -l -q "$q"
+	"$broker" ctl eval "$id, $1."
+	spawn patient queue stat -W 120 "$q"
+	all_fail 69 "queue '$q': it has no leader, or is too busy to answer" <<-EOF
+		stat queue stat -W 3 $q
+		empty queue wait -W 3 --empty $q
+		full queue wait -W 3 --messages 1 $q
+		delete queue delete -W 3 --if-empty $q
+	EOF
+	"$broker" ctl eval "$id, $2."
+	expect_status 0 patient
+	[ "$(cat patient.out)" = "$q 100 0" ]
+}
+
+@test "a quorum queue whose leader is busy is not empty" {
+	without_leader 'sys:suspend(Id)' 'sys:resume(Id)'
+}
+
+# The broker says "0 messages" at once.
+@test "a quorum queue whose leader is gone is not empty" {
+	without_leader 'ra:stop_server(quorum_queues, Id)' 'ra:restart_server(quorum_queues, Id)'
+}
+
+@test "healthy empty queues are empty, also with a single active consumer or without the read permission" {
+	queue declare "$q.classic"
+	queue declare --queue-type=quorum "$q.quorum"
+	queue declare --queue-type=stream "$q.stream"
+	declare_queue "$q.single" '{"x-queue-type": "quorum", "x-single-active-consumer": true}'
+	add_guest counter
+	"$broker" ctl set_permissions -p "$VHOST" counter '.*' '' ''
+	for url in "$AMQP_URL" "$guest_url" "$AMQP_URL?channel_max=1"; do
+		run -0 queue stat -u "$url" "$q".{classic,stream,quorum,stream,single}
+		[ "$output" = "$(printf '%s 0 0\n' "$q".{classic,stream,quorum,stream,single})" ]
+	done
+	for type in classic quorum stream single; do
+		spawn "$type" receive -q "$q.$type"
+		[ "$type" = stream ] || queue wait --consumers 1 "$q.$type"
+		queue wait --empty "$q.$type"
+	done
+}
+
+# As when its node is shut down in an orderly way.
+@test "a stopped classic queue is an outage, not a missing queue" {
+	queue declare "$q"
+	queue declare --queue-type=quorum "$q.other"
+	send -q "$q.other" other
+	spawn consumer receive -q "$q" -c 1
+	await_consumers 10 1 "$q"
+	"$broker" ctl eval "V = <<\"$VHOST\">>, rabbit_amqqueue_sup_sup:stop_for_vhost(V),
+		{ok, Store} = application:get_env(rabbit, backing_queue_module), Store:stop(V)."
+	await_log 'its node is down or in maintenance; connecting again' consumer.err
+	all_fail 69 'the queue is unavailable: its node is down or in maintenance' <<-EOF
+		send send -W 3 -q $q x
+		publish work-publish -W 3 -q $q x
+		receive receive -W 3 -q $q
+		peek receive -W 3 --peek -q $q
+		worker worker -W 3 -q $q -- true
+		to move -W 3 $q.other $q
+		from move -W 3 $q $q.other
+		call rpc-call -W 3 -q $q x
+		stat queue stat -W 3 $q
+		ready queue wait -W 3 --ready $q
+		declare queue declare -W 3 $q
+		purge queue purge -W 3 $q
+		delete queue delete -W 3 --if-empty $q
+	EOF
+	"$broker" ctl eval "V = <<\"$VHOST\">>, {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(V, queue, <<\"$q\">>)),
+		{Recovered, []} = rabbit_classic_queue:recover(V, [Q]), rabbit_amqqueue:start(Recovered)."
+	send -q "$q" back
+	expect_status 0 consumer
+	[ "$(cat consumer.out)" = back ]
+}
