@@ -247,6 +247,22 @@ leave(struct fleet *f, int64_t now)
 	f->mq = NULL;
 }
 
+/* The host that the worker has left may be cut off from the cluster, and then no request would arrive. */
+static void
+follow_host(struct worker *w)
+{
+	struct fleet *f = &w->fleet;
+	struct rmq_hint now;
+
+	if (!w->link.up || !rmq_hint(w->mq, &now) || now.host == f->config.first_host)
+		return;
+	f->config.first_host = now.host;
+	f->up = f->lost = false;
+	f->again = 0;
+	rmq_free(f->mq);
+	f->mq = NULL;
+}
+
 /* Not before the worker itself has reached the broker: what is wrong then, it says better. */
 void
 fleet_run(struct worker *w, int64_t now)
@@ -254,7 +270,10 @@ fleet_run(struct worker *w, int64_t now)
 	struct fleet *f = &w->fleet;
 	struct rmq_event e;
 
-	if (name == NULL || (f->mq == NULL && (!w->link.was_up || now < f->again)))
+	if (name == NULL)
+		return;
+	follow_host(w);
+	if (f->mq == NULL && (!w->link.was_up || now < f->again))
 		return;
 	if (f->mq == NULL)
 		join(f);

@@ -37,3 +37,47 @@ faults() {
 		{ cat result ./*.err; return 1; }
 	sed 's/^/# /' result >&3
 }
+
+on_node() { # N PROGRAM ARG...
+	cluster enter env AMQP_URL="$(cluster url "$1")" "${@:2}"
+}
+
+@test "maintenance of a classic queue's node is an outage, and a leader's pause is not an empty queue" {
+	on_node 1 queue declare home
+	on_node 1 queue declare --queue-type=quorum backlog
+	seq 100 | on_node 1 send -l -q backlog
+	cluster pause 1
+	run on_node 2 queue wait --empty -W 2 backlog
+	[[ $status == 1 || $status == 69 ]] # by now there may be another leader
+	cluster resume 1
+	spawn worker cluster enter worker -u "$(cluster url 2)" -q home -c 1 -- cat
+	on_node 2 queue wait --consumers 1 home
+	cluster stop 1
+	run -69 on_node 2 send -W 2 -q home job
+	[[ $output == *'its node is down or in maintenance' ]]
+	cluster start 1
+	on_node 2 send -W 60 -q home job
+	expect_status 0 worker
+	[ "$(cat worker.out)" = job ]
+	[ "$(on_node 2 queue stat -W 60 backlog)" = 'backlog 100 0' ]
+}
+
+# A cut-off leader still counts its consumers; on the other queue, the node loses sight of the leader.
+@test "idle consumers leave a node that is cut off, and with one host they warn" {
+	need_partitions
+	on_node 1 queue declare --queue-type=quorum near
+	on_node 1 queue declare --queue-type=quorum alone
+	on_node 2 queue declare --queue-type=quorum far
+	spawn receiver cluster enter receive -q near -p 1
+	spawn worker cluster enter worker -q far --fleet cut -- cat
+	spawn single cluster enter receive -u "$(cluster url 1)" -q alone
+	for queue in near alone far; do on_node 2 queue wait --consumers 1 "$queue"; done
+	await 20 on_node 2 fleet cut list
+	cluster partition 1
+	run -69 on_node 1 queue wait --empty -W 2 alone
+	for queue in near far; do seq 10 | on_node 2 send -l -q "$queue"; done
+	await 90 test -s receiver.out
+	await 90 test -s worker.out
+	await_log 'cut off from its cluster' single.err
+	await 30 on_node 2 fleet cut list
+}
