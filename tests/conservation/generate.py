@@ -184,7 +184,8 @@ class Generator:
                     Step("receive -q $q --offset next --checkpoint offset --until-empty >>processed")]
         if self.queue.name == "auto-delete":
             # Such a queue is deleted when a consumer exits, so only the last step consumes, and takes everything.
-            return [*self.sequence("peek", "dry_run", "publish", "expect", "expect_none"), self.worker("empty", "pause")]
+            return [*self.sequence("peek", "dry_run", "publish", "expect", "expect_none"),
+                    self.worker("empty", "pause")]
         if self.queue.times_out:
             steps = [self.outlast_timeout() for _ in range(self.pick(1, 2))]
             return [replace(step, statuses=(*step.statuses, 75), fault=True) for step in steps]
@@ -196,7 +197,8 @@ class Generator:
             return [*self.sequence("peek", "dry_run", "move", "restore", "publish", "worker", "expect_none"),
                     self.fail_again()]
         return self.sequence("receive", "peek", "dry_run", "move", "move_back", "restore", "publish",
-                             "spool", "worker", "worker", "worker", "move_to_full", "fail_again", "expect", "expect_none")
+                             "spool", "worker", "worker", "worker", "move_to_full", "fail_again",
+                             "expect", "expect_none")
 
 
 @strategies.composite
