@@ -51,7 +51,7 @@ follow_open(struct input *in, bool once)
 
 	if (in->whole || in->name == NULL || strcmp(in->name, "-") == 0 || *in->name == '\0' ||
 	    (stat(in->name, &st) == 0 && !S_ISREG(st.st_mode)))
-		tool_usage("--follow needs a regular file of --file, and -l, -0, -D or -J");
+		tool_usage("--follow needs --file with a regular file or a glob, and one of -l, -0, -D or -J");
 	if (!logfile_open(&file, in->name) && errno != ENOENT && !(errno == ENAMETOOLONG && pattern_is_glob(in->name)))
 		tool_fail(EX_NOINPUT, "cannot read '%s': %s", in->name, strerror(errno));
 	if (!file.open && !pattern_is_glob(in->name))

@@ -108,7 +108,7 @@ continues_empty(const struct tracker *t, const struct scan *scan, const struct c
 static void
 warn_expired(const struct candidate *oldest)
 {
-	tool_warn("warning: no file that the checkpoint knows is left; lines older than '%s' may be missing",
+	tool_warn("warning: rotated files may have been deleted unread; lines older than '%s' may be missing",
 	    oldest->entry->path);
 }
 

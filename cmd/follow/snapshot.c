@@ -64,7 +64,7 @@ restore_segment(struct tracker *t, const struct saved_segment *saved, struct rmq
 	struct segment *s = segment_append(&t->segments);
 
 	if (saved->size < 0 || saved->offset < 0 || saved->lines < 0 || (saved->offset > 0 && *saved->head == '\0'))
-		return broken(why, "its numbers do not agree");
+		return broken(why, "an offset or size is invalid");
 	s->seen = (struct file_info){ (uint64_t)saved->device, (uint64_t)saved->inode, (uint64_t)saved->size,
 	    saved->mtime_ns };
 	s->confirmed = (struct input_position){ (uint64_t)saved->offset, (uint64_t)saved->lines, saved->in_array };
@@ -141,7 +141,7 @@ snapshot_read(struct tracker *t, json_t *json, int64_t saved_ns, struct rmq_erro
 	if (version == 1)
 		return read_version_1(t, json, saved_ns, why);
 	if (version != VERSION)
-		return rmq_fail(why, RMQ_CONFIG, 0, "it is of another version");
+		return rmq_fail(why, RMQ_CONFIG, 0, "its format version is unknown; upgrade rmq-tools");
 	if (json_unpack_ex(json, &e, 0, "{s:I, s?I, s:[]}", "horizon_ns", &horizon_ns, "live_birth_ns", &live_birth_ns,
 	    "files") == -1)
 		return broken(why, e.text);

@@ -19,7 +19,7 @@ static void
 add(struct input *in, const char *text, size_t len)
 {
 	if (!rmq_buffer_add(&in->buffer, text, len))
-		tool_fail(EX_OSERR, "cannot keep the message: out of memory");
+		tool_fail(EX_OSERR, "cannot store the message: out of memory");
 }
 
 /* Words are an input that is already at its end. */
@@ -64,7 +64,8 @@ source_open(struct input *in, const char *default_text, int argc, char *argv[])
 	if (!dash && !input_options.lines && input_options.file == NULL)
 		take_words(in, default_text, argc, argv);
 	else if (argc > 0 && !dash)
-		tool_usage("words and -l, -0, -D, -J or -f exclude each other");
+		tool_usage("a message given as operands cannot be combined with -l, -0, -D, -J or -f%s",
+		    input_options.follow != INPUT_FOLLOW_NO ? "; if --file is a glob, quote it" : "");
 	else
 		open_input(in);
 	in->max_message = (size_t)input_options.max_message;

@@ -65,12 +65,12 @@ check_options(const struct output_options *o)
 	if (o->detailed && (o->json || o->format != NULL || o->raw || o->directory != NULL))
 		tool_usage("--long cannot be combined with another form of output, such as --json or --format");
 	if (o->timestamps && !o->json)
-		tool_usage("--timestamps is for --json");
+		tool_usage("--timestamps needs --json");
 	if (o->format != NULL && *o->format != '\0' && strpbrk(o->format, "%\\") == NULL)
-		tool_usage("--format=%s would print nothing of a message: %%s is the body, and -J prints JSON",
+		tool_usage("--format=%s would print only that text; use %%s for the body, or -J for JSON",
 		    o->format);
 	if (o->name != NAME_TIME && o->directory == NULL)
-		tool_usage("--name is for the files of --output-dir");
+		tool_usage("--name needs --output-dir");
 }
 
 void

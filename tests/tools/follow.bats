@@ -268,7 +268,7 @@ load ../follow
 		rotate create 'rotate 1'
 	done
 	run -0 once
-	[ "$output" = "send: warning: no file that the checkpoint knows is left; lines older than 'app.log.1' may be missing" ]
+	[ "$output" = "send: warning: rotated files may have been deleted unread; lines older than 'app.log.1' may be missing" ]
 	queue_has 3
 }
 
@@ -302,6 +302,12 @@ load ../follow
 	sed -i 's/"head": "/&x/' state
 	run -78 once
 	[[ $output == *": it is broken: a sample is invalid" ]]
+	sed -i 's/"offset": /&-1/' state
+	run -78 once
+	[[ $output == *": it is broken: an offset or size is invalid" ]]
+	sed -i 's/"version": 2/"version": 9/' state
+	run -78 once
+	[[ $output == *": its format version is unknown; upgrade rmq-tools" ]]
 }
 
 @test "the checkpoint passes an unroutable line only if the user allows it" {
@@ -360,8 +366,10 @@ load ../follow
 	for arguments in word -l '-f app.log' '-l -f .' '-l -f -'; do
 		# shellcheck disable=SC2086 # several arguments
 		run -64 send --follow $arguments
-		[[ $output == "send: --follow needs a regular file of --file, and -l, -0, -D or -J"* ]]
+		[[ $output == "send: --follow needs --file with a regular file or a glob, and one of -l, -0, -D or -J"* ]]
 	done
+	run -64 send -l --follow -f a.log b.log
+	[[ $output == *"; if --file is a glob, quote it"* ]]
 	run -64 once --reject-file app.log
 	for n in {1..40}; do echo "$n" >"app.log.$n"; done
 	run -66 bash -c 'ulimit -n 30; send -l -f app.log --follow=once'

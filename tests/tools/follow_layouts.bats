@@ -6,7 +6,7 @@ bats_require_minimum_version 1.5.0
 load ../broker
 load ../follow
 
-expired="send: warning: no file that the checkpoint knows is left; lines older than"
+expired="send: warning: rotated files may have been deleted unread; lines older than"
 moved_away="send: warning: 'app.log' was rotated to an unknown place, truncated or deleted; lines may be missing; give --file a glob that also matches the rotated files"
 
 queue_has_seq() { receive -q "$q" --until-empty | sort -n | cmp - <(seq "$@"); }

@@ -172,6 +172,6 @@ receive_on_disk() { # MOUNT-OPTIONS ARG...
 
 @test "--name without a directory is 64" {
 	run -64 receive -q "$q" --name=message-id
-	[ "$output" = 'receive: --name is for the files of --output-dir (see receive --help)' ]
+	[ "$output" = 'receive: --name needs --output-dir (see receive --help)' ]
 	run -64 receive -q "$q" --output-dir files --name=body
 }

@@ -193,7 +193,7 @@ holds() { # N QUEUE
 	run -64 send --bogus
 	[ "$output" = "send: unknown option --bogus (see send --help)" ]
 	run -64 send -l word
-	[ "$output" = "send: words and -l, -0, -D, -J or -f exclude each other (see send --help)" ]
+	[ "$output" = "send: a message given as operands cannot be combined with -l, -0, -D, -J or -f (see send --help)" ]
 	run -64 send -f file -
 	run -64 send --timeout x
 	run -64 send --heartbeat 0.5 x

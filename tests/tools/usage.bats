@@ -40,7 +40,7 @@ load ../broker
 		emit-log --prio-prefix x|--prio-prefix is for lines: -l
 		emit-log -J -i|--json excludes --severity, --id and --prio-prefix
 		receive --auto-ack|unknown option --auto-ack: use --no-ack
-		receive -F json|--format=json would print nothing of a message: %s is the body, and -J prints JSON
+		receive -F json|--format=json would print only that text; use %s for the body, or -J for JSON
 		worker --concurrency=4 true|unknown option --concurrency: use --jobs
 		worker --retries=4 true|unknown option --retries: use --attempts
 		worker --dlq=a true|unknown option --dlq: use --setup
@@ -57,7 +57,7 @@ load ../broker
 		send -J --pace=fast|--pace=fast: not a pace (1x, 10x, 0.5x)
 		send -J --pace=0|--pace=0: not a pace (1x, 10x, 0.5x)
 		send -l --pace=1x|--pace needs --json: only envelopes say when they were received
-		receive --timestamps|--timestamps is for --json
+		receive --timestamps|--timestamps needs --json
 		receive -q a -q b --checkpoint=state|--checkpoint is for one queue that stays, a stream: see --queue
 		receive-logs --checkpoint=state|--checkpoint is for one queue that stays, a stream: see --queue
 		receive --peek --checkpoint=state|--checkpoint and --peek exclude each other
