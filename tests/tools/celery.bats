@@ -24,6 +24,13 @@ spawn_celery() {
 		--without-gossip --without-mingle --without-heartbeat
 }
 
+@test "expect -q sees Celery's task, and leaves it for Celery's worker" {
+	expect -q "$QUEUE" -W 60 --filter task=tasks.add --filter '.[0][1]=2' -- "${client[@]}" delay 1 2
+	run -1 expect -q "$QUEUE" -W 1 --filter task=tasks.add -- true
+	spawn_celery
+	await_log '^3$' sums
+}
+
 @test "Celery's worker runs a task that send enqueued" {
 	send -q "$QUEUE" -C application/json -E utf-8 -H task=tasks.add -H id=1 '[[2, 3], {}, {}]'
 	spawn_celery

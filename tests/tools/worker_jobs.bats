@@ -233,7 +233,7 @@ it must answer on descriptor 3, so start it without a wrapper that closes that, 
 	for type in classic quorum; do
 		queue declare "$queue.$type" --queue-type $type --single-active-consumer
 		seq 2 | work-publish -q "$queue.$type" -l
-		spawn active_$type worker -q "$queue.$type" -p 1 --max-jobs 1 \
+		spawn active_$type worker -q "$queue.$type" -p 1 \
 			sh -c 'touch "$AMQP_QUEUE"; until [ -e go ]; do sleep 0.05; done'
 		await 10 test -e "$queue.$type"
 		spawn $type worker -q "$queue.$type" --until-empty cat
@@ -242,6 +242,7 @@ it must answer on descriptor 3, so start it without a wrapper that closes that, 
 		await_log "queue '$queue.$type' has 1 message but delivers none to this worker; \
 another consumer is probably its single active consumer$" $type.err
 	done
+	kill -TERM "$active_classic_pid" "$active_quorum_pid"
 	touch go
 	for type in classic quorum; do
 		expect_status 0 $type
