@@ -52,7 +52,7 @@ static const struct opt options[] = {
 	{ 0, "rate", "N[/s]", rate_set, &plan.rate, "messages per second at most" },
 	{ 'W', "timeout", "SECS", opt_seconds, &plan.timeout, "stop after this time", .common = true },
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &plan.prefetch,
-	    "unacknowledged messages at most (default: 500; 65535 with --filter, --dry-run or a command)",
+	    "unacknowledged messages at most (default: 2000; 65535 with --filter, --dry-run or a command)",
 	    .min = 1, .max = UINT16_MAX },
 	{ 0, "force", NULL, opt_flag, &(bool){ false } },	/* accepted for old scripts; has no effect */
 	{ 0 }

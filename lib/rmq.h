@@ -229,6 +229,7 @@ struct rmq_consumer {
 	uint16_t	 prefetch;		/* 0: no limit; https://www.rabbitmq.com/docs/consumer-prefetch */
 	bool		 no_ack, exclusive;
 	bool		 browse;		/* see rmq_queue_type() */
+	bool		 may_subscribe;		/* with browse: a consumer is harmless to a classic queue too */
 	const struct rmq_table *arguments;
 	const char	*optional;		/* one of these, for queues that know it; a constant, or NULL */
 	bool		 probe_optional;	/* test it first: a refusal requeues other consumers' deliveries */

@@ -6,6 +6,7 @@
 #include "loop/status.h"
 #include "move/intake.h"
 #include "output/progress.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 enum { LAST_LOOK = 1000 };	/* ms past the time limit, to hear that nothing is left */
@@ -21,11 +22,11 @@ is_quiet(const struct mover *m)
 	    target_has_room(m->to) && intake_is_empty(m);
 }
 
-/* When the source is to be asked whether it is empty, -1: not yet. */
+/* When the source is to be counted, -1: not yet. */
 static int64_t
 look_time(const struct mover *m)
 {
-	return is_quiet(m) ? empty_time(&m->empty, m->active) : -1;
+	return loop_earlier(is_quiet(m) ? empty_time(&m->empty, m->active) : -1, audit_time(m));
 }
 
 /* A limit is for what is there to be done: the broker is asked before anybody says that there is more. */
@@ -51,14 +52,20 @@ move_deadline(const struct mover *m)
 }
 
 void
+move_count(struct mover *m)
+{
+	(m->counted ? rmq_count_queue : rmq_look_at_queue)(m->from, m->plan->source);
+	empty_asked(&m->empty, 1);
+	audit_asked(m);
+}
+
+void
 move_look(struct mover *m)
 {
 	int64_t when = look_time(m);
 
-	if (when < 0 || rmq_now() < when)
-		return;
-	empty_asked(&m->empty, 1);
-	rmq_count_queue(m->from, m->plan->source);
+	if (when >= 0 && rmq_now() >= when)
+		move_count(m);
 }
 
 static void
@@ -70,8 +77,8 @@ check_stall(struct mover *m, uint32_t messages)
 	if (m->full)
 		move_stop(m);
 	else if (rmq_now() >= m->delivered + EMPTY_STALL)
-		move_fail(m, EX_FEWER, "cannot move all messages of queue '%s': it has %" PRIu32 " but sends none",
-		    source, messages);
+		move_fail(m, EX_FEWER, "queue '%s' still has %" PRIu32 " message%s, but delivers none",
+		    source, messages, plural(messages));
 }
 
 /* The consumer count is no evidence: some brokers leave out the waiting ones. */
@@ -88,9 +95,11 @@ warn_inactive(struct mover *m)
 static void
 look_unknown(struct mover *m, const struct rmq_event *e)
 {
-	if (m->counted && rmq_now() >= m->delivered + EMPTY_STALL)
-		move_fail(m, m->received > 0 ? EX_FEWER : EX_UNAVAILABLE, "cannot tell whether queue '%s' is empty: %.*s",
-		    m->plan->source, RMQ_TEXT(e->text));
+	int64_t since = m->audit.unknown_since < m->delivered ? m->audit.unknown_since : m->delivered;
+
+	if (m->counted && m->ending < ENDING_STOPPING && rmq_now() >= since + EMPTY_STALL)
+		move_fail(m, m->received > 0 ? EX_FEWER : EX_UNAVAILABLE,
+		    "cannot tell whether queue '%s' is empty: %.*s", m->plan->source, RMQ_TEXT(e->text));
 	m->counted = true;
 	empty_answered(&m->empty, false);
 }
@@ -100,8 +109,8 @@ static void
 look_denied(struct mover *m, const struct rmq_event *e)
 {
 	if (!m->counted)
-		tool_warn("warning: this user may not count the messages of queue '%s', so those that come back are "
-		    "moved again", m->plan->source);
+		tool_warn("warning: the user lacks permission to count queue '%s', so messages that return to it "
+		    "are moved again", m->plan->source);
 	m->counted = true;
 	if (!empty_answered(&m->empty, m->count == 0 && !m->more && empty_says(e, m->plan->source, m->active)))
 		return;
@@ -115,6 +124,7 @@ move_looked(struct mover *m, const struct rmq_event *e)
 {
 	bool first = !m->counted, quiet;
 
+	audit_answered(m, e);
 	if (e->count == RMQ_COUNT_UNKNOWN) {
 		look_unknown(m, e);
 		return;
@@ -128,7 +138,7 @@ move_looked(struct mover *m, const struct rmq_event *e)
 		    m->plan->source, RMQ_TEXT(e->text));
 		return;
 	}
-	quiet = m->count == 0 && !m->empty.found;
+	quiet = is_quiet(m) && !m->empty.found;
 	m->counted = true;
 	m->more = e->messages > 0 || (m->more && move_is_late(m));	/* what came too late is in hand */
 	if (first)
@@ -162,7 +172,7 @@ move_check_limits(struct mover *m)
 		return;
 	m->give_up_at = rmq_now() + LINK_GRACE;
 	if (m->consuming && m->source_link.was_up)
-		move_fail(m, EX_FEWER, "cannot move all messages of queue '%s': timed out%s%s",
+		move_fail(m, EX_FEWER, "timed out before all messages of queue '%s' were moved%s%s",
 		    m->plan->source, gap, why);
 	else
 		move_fail(m, EX_UNAVAILABLE, "cannot move messages of queue '%s': no connection before the time "

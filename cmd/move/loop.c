@@ -12,12 +12,7 @@
 #include "tool/tool.h"
 
 /* An unknown first count needs no basic.get: the next one has this consumer as its evidence. */
-static void
-ask_count(struct mover *m)
-{
-	(m->counted ? rmq_count_queue : rmq_look_at_queue)(m->from, m->plan->source);
-	empty_asked(&m->empty, 1);
-}
+enum { SUBSCRIBE_FROM = 1000 };	/* messages, for which a consumer is worth another round trip */
 
 /* Nothing is taken before there is a place for it. */
 static void
@@ -26,7 +21,7 @@ consume(struct mover *m)
 	if (m->consuming || m->ending >= ENDING_STOPPING || m->to->state != TARGET_OPEN)
 		return;
 	m->consuming = true;
-	ask_count(m);
+	move_count(m);
 }
 
 /* The target. */
@@ -61,8 +56,8 @@ check_progress(struct mover *m)
 
 	m->moved_at_timeout = m->moved;
 	if (stuck && m->ending < ENDING_STOPPING && !intake_is_empty(m))
-		move_fail(m, EX_FEWER, "cannot get through queue '%s' before the broker takes its messages back: %s",
-		    m->plan->source, m->source_link.lost);
+		move_fail(m, EX_FEWER, "the broker's consumer timeout ends before queue '%s' is examined; lower "
+		    "--prefetch: %s", m->plan->source, m->source_link.lost);
 }
 
 static void
@@ -76,6 +71,7 @@ on_lost(struct mover *m, const char *words)
 	}
 	if (m->source_link.taken_back && m->held > 0)
 		check_progress(m);
+	audit_lost(m);
 	intake_cancel(m);
 	move_disown(m);
 }
@@ -88,6 +84,7 @@ on_delivered(struct mover *m, const struct rmq_delivery *d)
 	m->more = move_is_late(m);
 	empty_found(&m->empty);
 	unsettled_add(m->unsettled, d, m->plan->source);
+	audit_delivered(m, d);
 	if (m->tally != TALLY_DONE)
 		repeats_expect(&m->repeats, 1);
 	intake_add(m, d);
@@ -95,14 +92,38 @@ on_delivered(struct mover *m, const struct rmq_delivery *d)
 
 /* Only a stream refuses a consumer priority, even the default one. */
 static void
-subscribe(struct mover *m)
+subscribe(struct mover *m, bool may_subscribe)
 {
 	struct rmq_table *arguments = arguments_new(NULL);
 
 	arguments_suggest_number(arguments, "x-priority", 0);
 	rmq_consume(m->from, &(struct rmq_consumer){ .queue = m->plan->source, .prefetch = (uint16_t)m->plan->prefetch,
-	    .browse = true, .arguments = arguments });
+	    .browse = true, .may_subscribe = may_subscribe, .arguments = arguments });
 	rmq_table_free(arguments);
+}
+
+/*
+ * A consumer is faster than basic.get.  But it would wait behind a single active consumer, delete an auto-delete queue
+ * when it leaves, and mark a whole prefetch as redelivered.
+ */
+static void
+start_reading(struct mover *m, const struct rmq_event *count)
+{
+	m->probing = count->messages >= SUBSCRIBE_FROM && count->consumers == 0 && !plan_leaves_messages(m->plan) &&
+	    (m->plan->count < 0 || m->plan->count >= SUBSCRIBE_FROM);
+	if (m->probing)
+		rmq_probe_queue(m->from, m->plan->source);
+	else
+		subscribe(m, false);
+}
+
+/* The broker compares durable and auto-delete before the arguments, and names the first difference. */
+static void
+on_probed(struct mover *m, const struct rmq_event *e)
+{
+	m->probing = false;
+	if (m->ending < ENDING_STOPPING)
+		subscribe(m, e->code == 0 || rmq_bytes_contain(e->text, "inequivalent arg 'x-"));
 }
 
 /*
@@ -121,13 +142,13 @@ on_answered(struct mover *m, const struct rmq_event *e)
 	}
 	repeats_expect(&m->repeats, e->count != RMQ_COUNT_NONE ? e->messages : INT64_MAX);
 	if (first)
-		subscribe(m);
+		start_reading(m, e);
 	if (first ? !unknown : rmq_queue_type(m->from, 0) != RMQ_QUEUE_QUORUM)
 		m->tally = TALLY_DONE;
 	else if (!unknown)
 		m->tally = TALLY_IN_FLIGHT;
 	if (m->tally != TALLY_DONE)
-		ask_count(m);
+		move_count(m);
 }
 
 static void
@@ -144,7 +165,7 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 		on_delivered(m, &e->delivery);
 		break;
 	case RMQ_ANSWERED:
-		on_answered(m, e);
+		(m->probing ? on_probed : on_answered)(m, e);
 		break;
 	case RMQ_STOPPED:
 		ending_reach(&m->ending, ENDING_STOPPED);
@@ -160,17 +181,24 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 	}
 }
 
-/* A session that wants to be called at once has something else to tell, and that comes first. */
 static void
-take_events(struct mover *m)
+take_failures(struct mover *m)
 {
 	struct target_failure failure;
-	struct rmq_event e;
 
 	while (target_next_failure(m->to, &failure))
 		on_failure(m, &failure);
 	if (m->to->state == TARGET_FAILED)
 		move_stop(m);
+}
+
+/* A session that wants to be called at once has something else to tell, and that comes first. */
+static void
+take_events(struct mover *m)
+{
+	struct rmq_event e;
+
+	take_failures(m);
 	consume(m);
 	while (intake_has_room(m) && rmq_next(m->from, &e))
 		on_source_event(m, &e);
@@ -188,7 +216,7 @@ say_goodbye(struct mover *m)
 
 	if (m->ending >= ENDING_CLOSING || m->ending < ENDING_STOPPED || in_flight)
 		return;
-	if (target_has_output(m->to) || !intake_is_empty(m))
+	if (target_has_output(m->to) || !intake_is_empty(m) || audit_pending(m))
 		return;
 	unsettled_requeue_all(m->unsettled);
 	if (m->source_link.up && !unsettled_idle(m->unsettled))
@@ -223,7 +251,8 @@ wait_for_more(struct mover *m)
 	    unsettled_session(m->unsettled) };
 
 	progress_tell(&(struct progress_state){
-	    .counts = { { m->moved, m->to->verb }, { m->count, "in flight" } }, .at = m->moved, .size = m->size });
+	    .counts = { { move_done(m), m->to->verb }, { m->count, "in flight" }, { m->unmatched, "unmatched" } },
+	    .at = move_examined(m), .size = m->size });
 	deadline = loop_earlier(deadline, target_prepare(m->to, &fds[0]));
 	loop_wait(sessions, 3, fds, 2, deadline);
 	target_io(m->to, fds[0].revents);
@@ -237,6 +266,7 @@ move_run(struct mover *m)
 	for (;;) {
 		take_events(m);
 		intake_run(m);
+		take_failures(m);	/* those of target_stop_retrying(), which would pass for confirmed */
 		move_settle(m);
 		unsettled_run(m->unsettled, rmq_now());
 		move_check_limits(m);

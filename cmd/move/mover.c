@@ -14,7 +14,7 @@ move_fail(struct mover *m, int status, const char *fmt, ...)
 	va_list ap;
 
 	move_stop(m);
-	if (m->status != EX_OK)
+	if (m->status != EX_OK && (status != EX_TEMPFAIL || (m->status != EX_FEWER && m->status != EX_UNAVAILABLE)))
 		return;
 	va_start(ap, fmt);
 	vsnprintf(text, sizeof text, fmt, ap);
@@ -40,4 +40,16 @@ bool
 move_is_late(const struct mover *m)
 {
 	return m->end_at >= 0 && rmq_now() >= m->end_at;
+}
+
+uint64_t
+move_done(const struct mover *m)
+{
+	return m->to->ops->keeps_originals ? m->wanted : m->moved;
+}
+
+uint64_t
+move_examined(const struct mover *m)
+{
+	return m->wanted + m->unmatched + m->nowhere + m->untransformed;
 }

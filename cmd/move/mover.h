@@ -24,6 +24,7 @@
 #include "loop/rate.h"
 #include "message/label.h"
 #include "message/name.h"
+#include "move/audit.h"
 #include "move/origin.h"
 #include "move/plan.h"
 #include "move/repeats.h"
@@ -77,6 +78,7 @@ struct mover {
 	struct rate	 rate;
 	struct intake	*intake;
 	struct repeats	 repeats;
+	struct audit	 audit;
 
 	struct moving	*ring;	/* a ring, in the order of their cookies */
 	size_t		 first, count, room;
@@ -93,6 +95,7 @@ struct mover {
 	struct link	 source_link;
 	bool		 consuming;	/* it was asked for */
 	bool		 counted;
+	bool		 probing;	/* the next answer tells whether the source is auto-delete */
 	enum tally	 tally;
 	bool		 warned_inactive;	/* that another consumer gets all messages */
 	enum ending	 ending;	/* of the source */
@@ -109,7 +112,7 @@ struct mover {
 	char		 stays[STAYS][LABEL_SIZE];	/* the first message that stays, for each reason */
 };
 
-/* One line for the first failure, which stays; after it nothing more is taken. */
+/* Stops the move.  Only the first failure is reported, but 75 outranks 1 and 69. */
 void	move_fail(struct mover *, int status, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
 void	move_take(struct mover *, const struct rmq_delivery *);
@@ -120,8 +123,11 @@ void	move_settle(struct mover *);	/* acknowledges what is confirmed */
 void	move_disown(struct mover *);	/* all tags are void */
 
 void	move_stop(struct mover *);	/* takes no more messages */
+void	move_count(struct mover *m);	/* asks how many messages the source has */
 void	move_look(struct mover *);	/* whether the source is empty, if it is time for that */
 void	move_looked(struct mover *, const struct rmq_event *);
+uint64_t move_done(const struct mover *m);	/* moved, or shown by a dry run */
+uint64_t move_examined(const struct mover *m);
 bool	move_is_late(const struct mover *);	/* --timeout is over: nothing more is moved, but looked at */
 int64_t	move_deadline(const struct mover *);	/* of the next thing that is due, -1: none */
 void	move_check_limits(struct mover *);

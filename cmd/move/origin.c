@@ -128,7 +128,7 @@ origin_find(struct origin *o, const struct origin_question *q, const struct rmq_
 		if (!rmq_table_last_death(headers, &o->exchange, &o->routing_key, &o->queue) || only_waited(o->queue))
 			return ORIGIN_UNKNOWN;
 		o->expired = has_expired(o->queue, headers, "x-last-death-reason");
-		if (o->expired && is_retry_queue(o->queue))
+		if (o->expired && is_retry_queue(o->queue) && !origin_is_direct(o))
 			return ORIGIN_RETRY_QUEUE;
 	}
 	return q->forgeable && !agrees(o, headers, q->to_queue) ? ORIGIN_DOUBTED : resolve_copy(o, headers);

@@ -28,6 +28,13 @@ plan_routes_each(const struct move_plan *plan)
 	return plan->origin != ORIGIN_NONE || plan->exchange_from != NULL || plan->routing_key_from != NULL;
 }
 
+bool
+plan_leaves_messages(const struct move_plan *plan)
+{
+	return plan->dry_run || plan->filters.count > 0 || hooks_options()->judge != NULL ||
+	    hooks_options()->transform != NULL;
+}
+
 static void
 check_discard(bool has_target_url)
 {

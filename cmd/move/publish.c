@@ -15,6 +15,7 @@
 struct publisher {
 	struct move_target target;
 	struct link	 link;
+	uint64_t	 abandoned;	/* RMQ_NACKED events to come that stand for no new nack */
 	bool		 closing;
 	bool		 warned_unroutable;
 };
@@ -63,8 +64,8 @@ return_is_failure(struct publisher *p, const struct rmq_event *e)
 	if (p->target.plan->route == ROUTE_YES)
 		return true;
 	if (!p->warned_unroutable)
-		tool_warn("warning: nobody receives what goes to exchange '%.*s' with key '%.*s': no binding matches "
-		    "(%.*s)", RMQ_TEXT(e->exchange), RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
+		tool_warn("warning: no queue is bound to exchange '%.*s' for key '%.*s' (%.*s); such messages count "
+		    "as moved", RMQ_TEXT(e->exchange), RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
 	p->warned_unroutable = true;
 	p->target.unrouted++;
 	return false;
@@ -80,6 +81,10 @@ is_failure(struct publisher *p, const struct rmq_event *e, struct target_failure
 		return return_is_failure(p, e);
 	case RMQ_NACKED:
 		failure->reason = STAY_NACKED;
+		if (e->given_up && p->abandoned > 0)
+			p->abandoned--;
+		else
+			p->target.nacks++;
 		return e->given_up;
 	case RMQ_REFUSED:
 		failure->reason = STAY_REFUSED;
@@ -104,6 +109,15 @@ next_failure(struct move_target *t, struct target_failure *failure)
 	if (rmq_failed(t->session))
 		t->state = TARGET_FAILED;
 	return false;
+}
+
+static void
+stop_retrying(struct move_target *t)
+{
+	uint64_t before = rmq_counts(t->session).nacked;
+
+	rmq_stop_retrying(t->session);
+	((struct publisher *)t)->abandoned += rmq_counts(t->session).nacked - before;
 }
 
 static void
@@ -140,6 +154,7 @@ static const struct target_ops ops = {
 	.settled_through = settled_through,
 	.has_room = has_room,
 	.next_failure = next_failure,
+	.stop_retrying = stop_retrying,
 	.close = close_session,
 	.finish = finish,
 	.summarize = summarize,

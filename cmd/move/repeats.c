@@ -87,8 +87,15 @@ repeats_check(struct repeats *r, struct rmq *mq, const struct rmq_delivery *d)
 		r->expected--;
 		return false;
 	}
+	r->unexpected++;
 	return was_published(r, d->body) ||
 	    (rmq_decode_properties(mq, d, &p, &error) && p.message_id.len > 0 && was_published(r, p.message_id));
+}
+
+uint64_t
+repeats_growth(const struct repeats *r, uint64_t ready)
+{
+	return r->unexpected + (ready > r->expected ? ready - r->expected : 0);
 }
 
 void

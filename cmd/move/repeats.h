@@ -15,6 +15,7 @@
 /* All zero at the start. */
 struct repeats {
 	uint64_t	 expected;	/* deliveries to come that are not repeats */
+	uint64_t	 unexpected;	/* deliveries beyond those */
 	uint64_t	*published;	/* the Bloom filter, sized for the expected deliveries */
 	size_t		 words;
 };
@@ -23,6 +24,8 @@ void	repeats_expect(struct repeats *r, uint64_t deliveries);
 void	repeats_remember(struct repeats *r, const struct rmq_message *copy);
 /* To be called once for each delivery; true if it is a repeat.  May call rmq_decode_properties(). */
 bool	repeats_check(struct repeats *r, struct rmq *mq, const struct rmq_delivery *d);
+/* How many messages have arrived in the source since the start, if so many are ready in it now. */
+uint64_t repeats_growth(const struct repeats *r, uint64_t ready);
 void	repeats_free(struct repeats *r);
 
 #endif

@@ -10,6 +10,7 @@
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "move/mover.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 static void
@@ -57,15 +58,18 @@ report_nowhere(struct mover *m)
 static void
 report_messages(struct mover *m)
 {
-	report_stay(m, STAY_RETURNED, EX_NOUSER, m->returned, "no queue takes what goes there");
+	report_stay(m, STAY_RETURNED, EX_NOUSER, m->returned, "the target queue does not exist, or no binding matches");
 	report_stay(m, STAY_REFUSED, m->refused_status, m->refused, m->why);
 	report_stay(m, STAY_NACKED, EX_TEMPFAIL, m->nacked,
-	    "the broker refused to take more, the target may be full");
+	    "the target is full, or its node is down");
 	report_nowhere(m);
 	if (m->untransformed > 0)
 		move_fail(m, EX_DATAERR, "cannot move %" PRIu64 " message%s of queue '%s': the transform failed",
 		    m->untransformed, m->untransformed == 1 ? "" : "s", m->plan->source);
-	if (m->repeated > 0 && m->ending == ENDING_CLOSED)
+	if (m->audit.added > 0)
+		tool_warn("warning: the full target dead-lettered %" PRIu64 " refused cop%s back to queue '%s'; the "
+		    "originals are there too", m->audit.added, m->audit.added == 1 ? "y" : "ies", m->plan->source);
+	else if (m->repeated > 0 && m->ending == ENDING_CLOSED)
 		tool_warn("warning: moved messages seem to come back to queue '%s'; they were left there",
 		    m->plan->source);
 }
@@ -74,14 +78,31 @@ static void
 report_end(struct mover *m)
 {
 	if (m->full && m->repeated == 0)
-		move_fail(m, EX_FEWER, "cannot look at all messages of queue '%s': %" PRId64 " that stay are held, "
-		    "and no more can be (see --prefetch)", m->plan->source, m->plan->prefetch);
+		move_fail(m, EX_FEWER, "cannot examine all messages of queue '%s': the skipped ones fill the prefetch "
+		    "of %" PRId64 " (see --prefetch)", m->plan->source, m->plan->prefetch);
+	if (m->signal != SIGINT && m->plan->count >= 0 && m->wanted < (uint64_t)m->plan->count)
+		move_fail(m, EX_FEWER, "%s %" PRIu64 " of the %" PRId64 " message%s asked for in queue '%s'",
+		    m->signal != 0 ? "a signal ended the move after" : "found only", m->wanted, m->plan->count,
+		    plural((uint64_t)m->plan->count), m->plan->source);
+}
+
+/* Each of these may leave a message in both places. */
+static void
+report_doubt(struct mover *m)
+{
+	uint64_t unverified = audit_unverified(m), twice = m->again + m->audit.lost_acks;
+	bool incomplete = m->status == EX_FEWER || m->status == EX_UNAVAILABLE;
+
 	if (m->doubt || (m->ending < ENDING_CLOSED && m->moved > 0))
 		move_fail(m, EX_TEMPFAIL, LINK_DOUBT, m->doubt ? m->source_link.loss : "there was no time to ask");
-	if (m->signal != SIGINT && m->plan->count >= 0 && m->wanted < (uint64_t)m->plan->count)
-		move_fail(m, EX_FEWER, "cannot move %" PRId64 " message%s of queue '%s': %s %" PRIu64,
-		    m->plan->count, m->plan->count == 1 ? "" : "s", m->plan->source,
-		    m->signal != 0 ? "it was to end after" : "there were only", m->wanted);
+	else if (incomplete && unverified > 0)
+		move_fail(m, EX_TEMPFAIL, "cannot tell whether queue '%s' got the last %" PRIu64 " acknowledgement%s: "
+		    "it does not answer", m->plan->source, unverified, plural(unverified));
+	if ((m->copy_failed && m->status == EX_OK) || (incomplete && (m->copy_failed || twice > 0)))
+		m->status = EX_TEMPFAIL;
+	if (twice > 0)
+		tool_warn("warning: %s, and %" PRIu64 " message%s may have been %s twice", m->source_link.loss, twice,
+		    plural(twice), m->to->ops->effect);
 }
 
 static bool
@@ -93,10 +114,10 @@ has_worked(const struct mover *m)
 static void
 summarize_for_terminal(const struct mover *m)
 {
-	uint64_t examined = m->wanted + m->unmatched + m->nowhere + m->untransformed;
+	uint64_t examined = move_examined(m);
 
 	tool_warn("examined %" PRIu64 " message%s of queue '%s', %s %" PRIu64, examined, examined == 1 ? "" : "s",
-	    m->plan->source, m->to->verb, m->to->ops->keeps_originals ? m->wanted : m->moved);
+	    m->plan->source, m->to->verb, move_done(m));
 }
 
 static void
@@ -105,7 +126,8 @@ summarize(struct mover *m)
 	m->to->ops->summarize(m->plan, &(struct target_totals){
 	    .selected = m->wanted, .done = m->moved, .returned = m->returned + m->to->unrouted,
 	    .refused = m->refused + m->untransformed, .nacked = m->nacked, .unmatched = m->unmatched,
-	    .without_origin = m->nowhere, .in_doubt = m->again + m->count });
+	    .without_origin = m->nowhere,
+	    .in_doubt = m->again + m->count + m->audit.lost_acks + (m->status != EX_OK ? audit_unverified(m) : 0) });
 }
 
 int
@@ -118,13 +140,8 @@ move_report(struct mover *m, const struct rmq_error *from)
 	report_unconfirmed(m);
 	report_messages(m);
 	report_end(m);
-	if (m->copy_failed && m->status == EX_OK)
-		m->status = EX_TEMPFAIL;
+	report_doubt(m);
 	free(m->ring);
-	if (m->again > 0)
-		tool_warn("warning: %s, and %" PRIu64 " message%s may have been %s twice", m->source_link.loss,
-		    m->again, m->again == 1 ? "" : "s", m->to->ops->effect);
-	match_report(&m->plan->filters);
 	if (m->plan->talk && !connect_verbose && m->status == EX_OK)
 		summarize_for_terminal(m);
 	else if (connect_verbose || m->to->ops->always_summarizes ||

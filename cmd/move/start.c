@@ -6,24 +6,16 @@
 #include "connect/connect.h"
 #include "connect/urls.h"
 #include "loop/loop.h"
-#include "match/hooks.h"
 #include "move/intake.h"
 #include "output/progress.h"
 
-enum { PREFETCH = 500, PREFETCH_HOLDING = UINT16_MAX };
-
-static bool
-leaves_messages(const struct move_plan *plan)
-{
-	return plan->dry_run || plan->filters.count > 0 || hooks_options()->judge != NULL ||
-	    hooks_options()->transform != NULL;
-}
+enum { PREFETCH = 2000, PREFETCH_HOLDING = UINT16_MAX };
 
 /* What is held cannot be moved, so it must not fill the room of what can. */
 static void
 choose_prefetch(struct move_plan *plan)
 {
-	bool holding = leaves_messages(plan);
+	bool holding = plan_leaves_messages(plan);
 
 	if (plan->prefetch == 0)
 		plan->prefetch = holding ? PREFETCH_HOLDING : PREFETCH;
@@ -56,7 +48,7 @@ open_source(struct mover *m, const struct rmq_config *config)
 	m->from = connect_open(config);
 	rmq_declare_queue(m->from, &(struct rmq_queue){
 	    .name = m->plan->source, .declare = RMQ_FIND, .denied_will_do = true });
-	m->unsettled = unsettled_new(config, m->from, leaves_messages(m->plan));
+	m->unsettled = unsettled_new(config, m->from, plan_leaves_messages(m->plan));
 }
 
 int
@@ -70,7 +62,7 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 	plan->talk = connect_verbose || isatty(STDERR_FILENO);
 	if (plan->timeout >= 0)
 		m.end_at = rmq_now() + plan->timeout;
-	progress_start(!plan->dry_run);
+	progress_start(!plan->dry_run || progress_beside_output());
 	rate_start(&m.rate, plan->rate);
 	intake_open(&m);
 	config = connect_config(program);

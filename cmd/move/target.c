@@ -28,6 +28,13 @@ target_next_failure(struct move_target *t, struct target_failure *failure)
 	return t->ops->next_failure != NULL && t->ops->next_failure(t, failure);
 }
 
+void
+target_stop_retrying(struct move_target *t)
+{
+	if (t->ops->stop_retrying != NULL)
+		t->ops->stop_retrying(t);
+}
+
 int64_t
 target_prepare(const struct move_target *t, struct pollfd *fd)
 {

@@ -40,6 +40,7 @@ struct move_target {
 	struct rmq	*source;	/* set by the caller: the session that the originals come from */
 	bool		 stalled;	/* disconnected or blocked, so there will be no room soon */
 	bool		 stopping;	/* set by the caller when nothing more will be submitted */
+	uint64_t	 nacks;		/* refusals by a full queue, with those of retries */
 	uint64_t	 unrouted;	/* messages that no queue took, and that count as moved */
 };
 
@@ -53,6 +54,7 @@ struct target_ops {
 	uint64_t (*settled_through)(const struct move_target *t);	/* optional with keeps_originals */
 	bool	(*has_room)(const struct move_target *t);		/* optional */
 	bool	(*next_failure)(struct move_target *t, struct target_failure *failure);		/* optional */
+	void	(*stop_retrying)(struct move_target *t);		/* optional */
 	int64_t	(*prepare)(const struct move_target *t, struct pollfd *fd);	/* optional; the deadline, or -1 */
 	void	(*io)(struct move_target *t, short revents);			/* optional */
 	bool	(*has_output)(const struct move_target *t);	/* optional; the move must not end yet */
@@ -71,6 +73,7 @@ void	*target_new(size_t size, const struct target_ops *ops, const struct move_pl
 /* The optional operations, with their defaults. */
 bool	target_has_room(const struct move_target *t);
 bool	target_next_failure(struct move_target *t, struct target_failure *failure);
+void	target_stop_retrying(struct move_target *t);
 int64_t	target_prepare(const struct move_target *t, struct pollfd *fd);
 void	target_io(struct move_target *t, short revents);
 bool	target_has_output(const struct move_target *t);

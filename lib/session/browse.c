@@ -19,7 +19,7 @@ enum { MAX_IN_FLIGHT = 512 };	/* pipelined basic.get requests per queue */
 bool
 browse_uses_get(const struct step *s)
 {
-	return s->browse.type == RMQ_QUEUE_CLASSIC;
+	return s->browse.type == RMQ_QUEUE_CLASSIC && !s->browse.may_subscribe;
 }
 
 void

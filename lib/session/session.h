@@ -40,7 +40,7 @@ struct more {
 
 /* State of a browsing consumer: see session/browse.c. */
 struct browse {
-	bool		 enabled;
+	bool		 enabled, may_subscribe;
 	enum rmq_queue_type type;
 	uint32_t	 in_flight;		/* unanswered basic.get requests */
 	uint32_t	 ready;			/* messages in the queue, as last reported */

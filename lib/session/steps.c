@@ -112,6 +112,7 @@ rmq_consume(struct rmq *mq, const struct rmq_consumer *c)
 	s->optional = c->optional;
 	s->probing = c->probe_optional && c->optional != NULL && !rmq_table_has(c->arguments, STEP_OFFSET);
 	s->browse.enabled = c->browse;
+	s->browse.may_subscribe = c->may_subscribe;
 	browse_reset(s, true);
 	subscription_name(s);
 	added(mq, s, copy_name(mq, &s->queue, c->queue));

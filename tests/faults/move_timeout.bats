@@ -37,7 +37,7 @@ fill() {
 @test "a judge that is too slow for the timeout does not start over for ever" {
 	fill
 	run -1 move -W 60 --filter 'body>1' --judge "sh -c 'sleep 1; false'" "$q" "$t"
-	[[ $output == *"cannot get through queue '$q' before the broker takes its messages back: "* ]]
+	[[ $output == *"the broker's consumer timeout ends before queue '$q' is examined; lower --prefetch: "* ]]
 	await_depth 30 20 "$q"
 }
 

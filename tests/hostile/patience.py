@@ -91,7 +91,7 @@ SCENES = [
           blocks(WORN, 2, left=5), 75, "interrupted again; requeuing it",
           secs=LONG, lines=7, end_after=(5, 6)),
     Scene("a queue that has messages and sends none, move", ["move", "a", "b"], keeps_all, 1,
-          "cannot move all messages of queue 'a': it has 5 but sends none", secs=LONG, lines=2),
+          "queue 'a' still has 5 messages, but delivers none", secs=LONG, lines=2),
     Scene("128 MiB announced, one byte comes", RECEIVE_2,
           held(wire.deliver(), wire.header(128 << 20), wire.body(b"x")), 1, "no message arrived", secs=LONG),
     Scene("a body byte by byte", RECEIVE_2, drips(wire.message(1, b"x" * 500), 0.1), 1, "no message arrived", secs=LONG),

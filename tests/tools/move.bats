@@ -74,7 +74,7 @@ declare_mortal() {
 	run -0 move -c 2 "$q" "$t"
 	[ "$(bodies "$t")" = $'1\n2' ]
 	run -1 move -c 4 "$q" "$t"
-	[ "${lines[0]}" = "move: cannot move 4 messages of queue '$q': there were only 3" ]
+	[ "${lines[0]}" = "move: found only 3 of the 4 messages asked for in queue '$q'" ]
 	[[ ${lines[1]} == 'move: moved=3 returned=0 '* ]]
 	[ "$(bodies "$t")" = $'3\n4\n5' ]
 }
@@ -100,7 +100,7 @@ declare_mortal() {
 	move "$q" "$t"
 	[ "$(depth "$q-other")" = 0 ]
 	run -0 peer get-json "$t" 2
-	[[ ${lines[0]} != *CC* && ${lines[0]} != *headers* ]]
+	[[ ${lines[0]} != *CC* && ${lines[0]} == *"\"routing_key\": \"$q.key\""* ]]
 	[[ ${lines[1]} == '{"body": "two", "exchange": "", "redelivered": false, "routing_key": '* ]]
 }
 
@@ -138,7 +138,7 @@ declare_mortal() {
 	send -q "$q" --message-id m1 1
 	seq 2 3 | send -q "$q" -l
 	run -67 move --exchange amq.direct --routing-key nobody "$q"
-	[ "${lines[0]}" = "move: cannot move 3 messages of queue '$q': no queue takes what goes there (the first is message 'm1')" ]
+	[ "${lines[0]}" = "move: cannot move 3 messages of queue '$q': the target queue does not exist, or no binding matches (the first is message 'm1')" ]
 	[[ ${lines[1]} == 'move: moved=0 returned=3 '* ]]
 	[ "$(bodies "$q")" = $'1\n2\n3' ]
 }
@@ -147,7 +147,7 @@ declare_mortal() {
 	queue declare --max-length 5 --overflow reject-publish "$q-full"
 	seq 20 | send -q "$q" -l
 	run -75 move --retry-time 1 "$q" "$q-full"
-	[[ ${lines[0]} == "move: cannot move "*" of queue '$q': the broker refused to take more, the target may be full ("* ]]
+	[[ ${lines[0]} == "move: cannot move "*" of queue '$q': the target is full, or its node is down ("* ]]
 	{ bodies "$q"; bodies "$q-full"; } | sort -n | cmp - <(seq 20)
 }
 
@@ -195,7 +195,7 @@ declare_mortal() {
 	seq 10 | send -q "$q" -l
 	send -q "$q" -H a=1 x
 	run -1 move --filter a=1 -p 10 "$q" "$t"
-	[[ ${lines[0]} == "move: cannot look at all messages of queue '$q': 10 that stay are held, and no more can be (see --prefetch)" ]]
+	[[ ${lines[0]} == "move: cannot examine all messages of queue '$q': the skipped ones fill the prefetch of 10 (see --prefetch)" ]]
 	[ "$(depth "$q")" = 11 ]
 	run -0 move --filter a=1 -p 11 "$q" "$t"
 	[ "$(bodies "$t")" = x ]
@@ -267,7 +267,7 @@ has_stalled() {
 	[ "$output" = "3 bytes to queue '$mortal'" ]
 	run -0 move --to-origin "$dead"
 	run -0 peer get-json "$mortal"
-	[[ $output == *'"body": "one"'*'"headers": {"n": 1, "x-origin-exchange": "amq.topic"'*"\"routing_key\": \"$mortal\""* ]]
+	[[ $output == *'"body": "one"'*'"headers": {"n": 1, "x-origin-exchange": "amq.topic"'*"\"routing_key\": \"$q.key\""* ]]
 }
 
 @test "or to the exchange, with the key that they had" {
@@ -301,7 +301,7 @@ has_stalled() {
 	run -67 move -e amq.direct --routing-key nowhere "$q"
 	[ "$(depth "$q")" -eq 2 ]
 	run -0 move -e amq.direct --routing-key nowhere --require-route=warn -v "$q"
-	[ "${lines[1]}" = "move: warning: nobody receives what goes to exchange 'amq.direct' with key 'nowhere': no binding matches (NO_ROUTE)" ]
+	[ "${lines[1]}" = "move: warning: no queue is bound to exchange 'amq.direct' for key 'nowhere' (NO_ROUTE); such messages count as moved" ]
 	[[ ${lines[2]} == "move: moved=2 returned=2 "* ]]
 	[ "$(depth "$q")" -eq 0 ]
 	send -q "$q" one
@@ -317,7 +317,7 @@ has_stalled() {
 	await_depth 5 2 "$dead"
 	queue delete "$mortal"
 	run -67 move --to-origin "$dead"
-	[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': no queue takes"* ]]
+	[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': the target queue does not exist"* ]]
 	queue declare "$mortal"
 	run -65 move --to-origin "$dead"
 	[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': the headers do not name an origin queue other than this one (message '"* ]]
@@ -369,7 +369,7 @@ has_stalled() {
 	await_consumers 5 1 "$q-sac"
 	seq 2 | send -q "$q-sac" -l
 	run -1 move --timeout 1 "$q-sac" "$t"
-	[[ $output == *"cannot move all messages of queue '$q-sac': timed out"* ]]
+	[[ $output == *"timed out before all messages of queue '$q-sac' were moved"* ]]
 	run -69 move --timeout 0.5 --target-url amqp://127.0.0.1:1 "$q" "$t"
 }
 
@@ -378,7 +378,7 @@ has_stalled() {
 	run -0 move --rate 0.5 --timeout 3.5 "$q" "$t"
 	seq 5 | send -q "$q" -l
 	run -1 move --rate 0.5 --timeout 3.5 "$q" "$t"
-	[[ $output == *"cannot move all messages of queue '$q': timed out"* ]]
+	[[ $output == *"timed out before all messages of queue '$q' were moved"* ]]
 	await_depth 5 3 "$q"
 	run -69 move --timeout 0.5 -u amqp://127.0.0.1:1 --target-url "$AMQP_URL" "$q" "$t"
 }
@@ -439,7 +439,7 @@ deeper_than() { # N QUEUE
 	await 5 deeper_than 0 "$t"
 	kill -TERM "$term_pid"
 	expect_status 1 term
-	grep -q "^move: cannot move 200000 messages of queue '$q': it was to end after [0-9]*$" term.err
+	grep -q "^move: a signal ended the move after [0-9]* of the 200000 messages asked for in queue '$q'$" term.err
 }
 
 @test "connections that are lost: everything arrives" {

@@ -59,7 +59,7 @@ bodies() { receive -q "$1" --until-empty; }
 	[ "$output" = "move: discarded 1000 messages of queue '$q'" ]
 	bodies "$q" | cmp - <(seq 1001 3000)
 	run -1 move --discard -c 1 "$q"
-	[ "${lines[0]}" = "move: cannot move 1 message of queue '$q': there were only 0" ]
+	[ "${lines[0]}" = "move: found only 0 of the 1 message asked for in queue '$q'" ]
 }
 
 @test "--discard=FILE: each message is in the file, which can be sent" {

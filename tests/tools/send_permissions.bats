@@ -67,6 +67,6 @@ teardown_file() { delete_guest least_privilege || true; }
 	run -67 emit_log -u "$url" -e "$q.missing" x
 	run -1 move -u "$url" --dry-run -p 2 "$q" "$t"
 	run -0 move -u "$url" "$q" "$t"
-	[ "$output" = "move: warning: this user may not count the messages of queue '$q', so those that come back are moved again" ]
+	[ "$output" = "move: warning: the user lacks permission to count queue '$q', so messages that return to it are moved again" ]
 	[ "$(drain "$t")" = "$(seq 3)" ]
 }

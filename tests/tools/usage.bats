@@ -74,12 +74,12 @@ load ../broker
 		move --filter "$(printf %0256d 0)=x" a b|too long: at most 255 bytes
 		move --filter =x a b|--filter==x: has no name
 		move --unset exchange a b|--unset=exchange: not a header or property
-		move --discard a b|needs one target: a queue, --exchange, --to-origin or --discard
+		move --discard a b|needs one target: a queue, --exchange, --routing-key-from, --to-origin or --discard
 		move --discard= a|--discard=: needs the name of a file
-		move --discard --target-url amqp://b a|--discard has no target, and so no --target-url
-		move --discard -H a=b a|--discard has no target, and so no --header
-		move --discard --priority 0 a|--discard has no target, and so no --priority
-		move --discard --unset type a|--discard has no target, and so no --unset
+		move --discard --target-url amqp://b a|--discard publishes nothing, so it cannot be combined with --target-url
+		move --discard -H a=b a|--discard publishes nothing, so it cannot be combined with --header
+		move --discard --priority 0 a|--discard publishes nothing, so it cannot be combined with --priority
+		move --discard --unset type a|--discard publishes nothing, so it cannot be combined with --unset
 		receive --filter a=b|--filter would also take what it leaves out: use move --filter, receive --peek, or --offset of a stream
 		receive-logs -q a --filter a=b|--filter would also take what it leaves out
 		queue|needs a command: declare, bind, unbind, delete, purge, list, stat or wait

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: MIT */
+/* See audit.h. */
+#include "move/audit.h"
+#include "move/mover.h"
+
+enum { ACK_INTERVAL_MS = 1000, NACK_INTERVAL_MS = 100 };
+
+static uint64_t
+smaller(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
+static uint64_t
+acks_sent(const struct mover *m)
+{
+	return m->moved - m->again;
+}
+
+/* The broker does not deliver more than the prefetch ahead of the acks that it has. */
+static uint64_t
+unchecked_acks(const struct mover *m)
+{
+	return smaller(acks_sent(m) - m->audit.checked.acks, (uint64_t)m->plan->prefetch);
+}
+
+static bool
+can_count(const struct mover *m)
+{
+	return m->counted && !m->audit.denied && m->source_link.up && m->ending < ENDING_CLOSING;
+}
+
+bool
+audit_pending(const struct mover *m)
+{
+	return can_count(m) && m->give_up_at < 0 && m->to->nacks > m->audit.checked.nacks;
+}
+
+/* A dead letter can reach the source after the nack, so one count does not do while copies wait for a retry. */
+int64_t
+audit_time(const struct mover *m)
+{
+	const struct audit *a = &m->audit;
+
+	if (!can_count(m) || m->empty.waiting > 0)
+		return -1;
+	if (audit_pending(m) || (m->to->nacks > 0 && m->count > 0 && a->dead_letters))
+		return a->asked_at + NACK_INTERVAL_MS;
+	return m->ending < ENDING_STOPPING && unchecked_acks(m) > 0 ? a->asked_at + ACK_INTERVAL_MS : -1;
+}
+
+void
+audit_asked(struct mover *m)
+{
+	m->audit.asked = (struct audit_marks){ acks_sent(m), m->to->nacks };
+	m->audit.asked_at = rmq_now();
+}
+
+/* Publishers make a queue grow too.  That is why there must be another sign. */
+static void
+check_growth(struct mover *m, uint32_t ready)
+{
+	struct audit *a = &m->audit;
+	uint64_t added = smaller(repeats_growth(&m->repeats, ready), m->to->nacks);
+
+	if (added <= a->added || (m->repeated == 0 && !a->dead_letters))
+		return;
+	a->added = added;
+	target_stop_retrying(m->to);
+	move_stop(m);
+}
+
+void
+audit_answered(struct mover *m, const struct rmq_event *answer)
+{
+	struct audit *a = &m->audit;
+
+	a->checked.nacks = a->asked.nacks;
+	a->denied = answer->count == RMQ_COUNT_NONE;
+	if (answer->count == RMQ_COUNT_UNKNOWN) {
+		if (a->unknown_since == 0 && m->ending < ENDING_STOPPING)
+			a->unknown_since = rmq_now();
+		return;
+	}
+	a->unknown_since = 0;
+	if (a->checked.acks < a->asked.acks)
+		a->checked.acks = a->asked.acks;
+	if (!a->denied)
+		check_growth(m, answer->messages);
+}
+
+void
+audit_delivered(struct mover *m, const struct rmq_delivery *d)
+{
+	struct audit *a = &m->audit;
+
+	a->unknown_since = 0;
+	if (m->received == 1 && m->moved == 0)
+		a->dead_letters = m->plan->origin != ORIGIN_NONE || rmq_bytes_contain(d->properties, "x-death") ||
+		    rmq_bytes_contain(d->properties, "x-dead-reason");
+}
+
+/* After a timeout the broker keeps the acks that it got before it closed the channel. */
+void
+audit_lost(struct mover *m)
+{
+	struct audit *a = &m->audit;
+
+	if (m->to->ops->effect != NULL && !m->source_link.taken_back)
+		a->lost_acks += unchecked_acks(m);
+	a->checked.acks = acks_sent(m);
+	a->unknown_since = 0;
+}
+
+uint64_t
+audit_unverified(const struct mover *m)
+{
+	return m->audit.unknown_since != 0 || m->ending < ENDING_CLOSED ? unchecked_acks(m) : 0;
+}

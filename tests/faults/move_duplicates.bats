@@ -1,0 +1,104 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# move tells of the duplicates that it may have caused, and causes no more than it must.
+# shellcheck disable=SC2154 # variables of spawn and spawn_proxy
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=move_duplicates_$BATS_TEST_NUMBER
+	t=$q.target
+}
+
+has_some() { [ "$(depth "$1")" -gt 0 ]; }
+in_doubt() { sed -n 's/.* in-doubt=//p' mover.err; }
+
+@test "acks that a partition swallowed are in doubt, and 75 outranks the time limit" {
+	queue declare --queue-type quorum "$q"
+	queue declare "$t"
+	seq 2000 | send -l -q "$q"
+	spawn_proxy
+	spawn mover move -u "$through$vhost" --target-url "$AMQP_URL" --heartbeat 1 -W 12 --rate 50 --filter 'body~*' \
+		--delivery-limit 20 "$q" "$t"
+	await 10 has_some "$t"
+	kill -STOP "$proxy_pid"
+	expect_status 75 mover 60
+	grep -q 'the connection was lost, and [0-9]* messages may have been moved twice' mover.err
+	kill -KILL "$proxy_pid"
+	await_consumers 30 0 "$q"
+	await 30 has_some "$q"
+	[ "$(($(depth "$q") + $(depth "$t") - 2000))" -le "$(in_doubt)" ]
+	[ "$(in_doubt)" -lt 2000 ]
+}
+
+@test "a source that stops answering ends the move, and its acks are in doubt" {
+	need_control ctl vhosts
+	queue declare --queue-type quorum "$q"
+	queue declare "$t"
+	seq 3000 | send -l -q "$q"
+	spawn mover move --rate 20 --filter 'body~*' --delivery-limit 20 "$q" "$t"
+	await 10 has_some "$t"
+	"$broker" ctl eval "sys:suspend('${VHOST}_$q')."
+	await_log "cannot tell whether queue '$q' got the last [0-9]* acknowledgements\|moved twice" mover.err 90 || failed=1
+	"$broker" ctl eval "sys:resume('${VHOST}_$q')."
+	[ -z "${failed:-}" ]
+	expect_status 75 mover 60
+	[ "$(in_doubt)" -gt 0 ]
+}
+
+# Five dead letters of a queue that is full again.
+fill_up() {
+	queue declare "$q"
+	queue declare --queue-type classic --max-length 1 --overflow reject-publish-dlx --dead-letter-exchange= \
+		--dead-letter-routing-key "$q" "$t"
+	send -q "$t" first
+	seq 5 | send -l -q "$t" --retry-time 0 || true
+	await_depth 30 5 "$q"
+}
+
+@test "refused copies that come back as dead letters stop the move" {
+	fill_up
+	run -75 move --to-origin "$q"
+	added=$(($(depth "$q") - 5))
+	[ "$added" -ge 5 ]
+	[ "$added" -le 10 ]
+	[[ $output == *"warning: the full target dead-lettered $added refused copies back to queue '$q'"* ]]
+}
+
+@test "and they are counted without a retry too" {
+	fill_up
+	run -75 move --retry-time 0 "$q" "$t"
+	[ "$(depth "$q")" = 10 ]
+	[[ $output == *"dead-lettered 5 refused copies back"* ]]
+}
+
+@test "--retry-time 0 sends once, so the neighbours of a full queue get one copy" {
+	for name in "$q" "$q.healthy"; do queue declare "$name"; done
+	queue declare --queue-type classic --max-length 0 --overflow reject-publish "$t"
+	for name in "$t" "$q.healthy"; do queue bind "$name" amq.direct "$q"; done
+	run -75 send -e amq.direct -r "$q" --retry-time 0 x
+	send -q "$q" y
+	run -75 move -e amq.direct --retry-time 0 "$q"
+	[ "$(receive -q "$q.healthy" --until-empty)" = $'x\ny' ]
+}
+
+@test "a long queue is read by a consumer, unless that would delete it or wait for another one" {
+	queue declare "$t"
+	queue declare --queue-type classic --auto-delete "$q.auto"
+	queue declare --queue-type classic --single-active-consumer "$q.single"
+	queue declare --queue-type classic --max-length 5000 "$q"
+	for name in "$q.auto" "$q.single" "$q"; do seq 1200 | send -l -q "$name"; done
+	move "$q.auto" "$t"
+	[ "$(depth "$q.auto")" = 0 ]
+	spawn other worker -q "$q.single" -p 1 sleep 600
+	await_consumers 30 1 "$q.single"
+	move "$q.single" "$t"
+	spawn mover move --rate 50 "$q" "$t"
+	await_consumers 30 1 "$q"
+	kill "$other_pid"
+}
