@@ -134,10 +134,10 @@ report_limits(const struct receiver *r)
 	if ((status = peek_report(r)) == EX_TEMPFAIL)
 		return status;
 	if (count >= 0 && r->taken < (uint64_t)count)
-		return report_few(r);
+		status = report_few(r);
 	if (count >= 0 && r->repeats > 0)
 		return report_repeats(r);
-	if (has_trouble(r))
+	if (has_trouble(r) && (count < 0 || r->taken >= (uint64_t)count))
 		tool_warn("stopped while disconnected: %s", r->trouble);
 	return status;
 }

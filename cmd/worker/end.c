@@ -339,11 +339,11 @@ worker_verdict(const struct worker *w)
 	if (never_took(w))
 		tool_fail(EX_UNAVAILABLE, "could not subscribe within the time limit%s%s",
 		    has_trouble(w) ? ": " : "", w->trouble);
-	if (!did_enough(w))
-		fail_few(w);
 	if (w->recount.repeats > 0)
 		tool_fail(EX_TEMPFAIL, "%s, and %zu of the %" PRId64 " finished messages may be duplicates",
 		    w->link.loss, w->recount.repeats, w->succeeded);
+	if (!did_enough(w))
+		fail_few(w);
 	if (has_trouble(w))
 		tool_warn("stopped while disconnected: %s", w->trouble);
 	return EX_OK;
