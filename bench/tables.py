@@ -10,6 +10,7 @@ from broker import QUEUE
 from following import follow
 from measure import Case, calls, have, instructions, least, median, number, order, path, ratio, rounds, run, \
     say, table
+from moves import move
 from sandboxes import sandbox
 
 
@@ -298,4 +299,4 @@ def startup(bench):
 
 
 TABLES = [oneshot, far, stream, follow, consume, pipe, messages, sizes, distances, programs, latency, worker, resident, rpc,
-          ordered, memory, startup, sandbox]
+          ordered, move, memory, startup, sandbox]

@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: MIT
+"""move beside the Shovel plugin with ack-mode on-confirm, and with the plugin's other defaults.
+
+Both are timed from outside in the same way: by the depth of the target, from a tenth of the messages to the last one.
+That leaves out how long the plugin takes to start a shovel.
+"""
+
+import json
+import os
+import subprocess
+import time
+import urllib.parse
+from typing import Any
+
+from broker import QUEUE, ROOT, script
+from measure import have, median, order, ratio, table
+
+TARGET = f"{QUEUE}.target"
+BROKER = os.path.join(ROOT, "scripts", "broker")
+PATIENCE = 600
+
+
+def rate_of_arrivals(url: str, count: int) -> float:
+    import pika  # type: ignore[import-untyped]
+
+    first: tuple[float, int] | None = None
+    end = time.monotonic() + PATIENCE
+    with pika.BlockingConnection(pika.URLParameters(url)) as connection:
+        channel = connection.channel()
+        while time.monotonic() < end:
+            depth: int = channel.queue_declare(TARGET, passive=True).method.message_count
+            if first is not None and depth >= count:
+                return (depth - first[1]) / (time.monotonic() - first[0])
+            if first is None and count // 10 <= depth < count:
+                first = time.monotonic(), depth
+            time.sleep(0.02)
+    return float("nan")
+
+
+def by_shovel(bench: Any, count: int) -> float:
+    vhost = urllib.parse.unquote(urllib.parse.urlsplit(bench.broker.url).path[1:]) or "/"
+    uri = f"amqp:///{urllib.parse.quote(vhost, safe='')}"
+    shovel = {"src-uri": uri, "src-queue": QUEUE, "dest-uri": uri, "dest-queue": TARGET, "ack-mode": "on-confirm"}
+    command = [BROKER, "ctl", "set_parameter", "-p", vhost, "shovel", QUEUE, json.dumps(shovel)]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL):
+        rate = rate_of_arrivals(bench.broker.url, count)
+    script("ctl", "clear_parameter", "-p", vhost, "shovel", QUEUE)
+    return rate
+
+
+def by_move(bench: Any, count: int, options: list[str]) -> float:
+    with subprocess.Popen([bench.tool("move"), *options, QUEUE, TARGET]):
+        return rate_of_arrivals(bench.broker.url, count)
+
+
+def compare(bench: Any, kind: str, count: int, turns: int) -> list[list[Any]]:
+    rows: dict[str, list[dict[str, float]]] = {"Shovel": [], "move": []}
+    for turn in range(turns):
+        for name in order(rows, turn):
+            bench.broker.fill_queue(count, 100, kind)
+            bench.broker.queue("declare", "--queue-type", kind, TARGET)
+            rate = by_shovel(bench, count) if name == "Shovel" else by_move(bench, count, name.split()[1:])
+            rows[name].append({"rate": rate})
+            bench.broker.queue("delete", TARGET)
+    return [[f"{name}, {kind} queues", count, median(row, "rate"), ratio(row, rows["Shovel"], "rate")]
+            for name, row in rows.items()]
+
+
+def move(bench: Any) -> str:
+    loaded = script("ctl", "eval", "lists:keymember(rabbitmq_shovel, 1, application:which_applications()).")
+    if loaded.stdout.strip() != "true" or not have("pika"):
+        return "Needs pika, and control of a broker with the Shovel plugin."
+    turns = bench.rounds(7)
+    rows = [row for kind in ("classic", "quorum") for row in compare(bench, kind, bench.scaled(200000), turns)]
+    return f"{table(['bodies of 100 bytes', 'messages', 'a second', 'x'], rows)}{bench.note(turns)}"
