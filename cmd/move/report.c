@@ -94,7 +94,8 @@ report_doubt(struct mover *m)
 	bool incomplete = m->status == EX_FEWER || m->status == EX_UNAVAILABLE;
 
 	if (m->doubt || (m->ending < ENDING_CLOSED && m->moved > 0))
-		move_fail(m, EX_TEMPFAIL, LINK_DOUBT, m->doubt ? m->source_link.loss : "there was no time to ask");
+		move_fail(m, EX_TEMPFAIL, LINK_DOUBT,
+		    m->doubt ? m->source_link.loss : "the broker did not answer in time");
 	else if (incomplete && unverified > 0)
 		move_fail(m, EX_TEMPFAIL, "cannot tell whether queue '%s' got the last %" PRIu64 " acknowledgement%s: "
 		    "it does not answer", m->plan->source, unverified, plural(unverified));

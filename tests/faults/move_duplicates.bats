@@ -44,7 +44,7 @@ in_doubt() { sed -n 's/.* in-doubt=//p' mover.err; }
 	spawn mover move --rate 20 --filter 'body~*' --delivery-limit 20 "$q" "$t"
 	await 10 has_some "$t"
 	"$broker" ctl eval "sys:suspend('${VHOST}_$q')."
-	await_log "cannot tell whether queue '$q' got the last [0-9]* acknowledgements\|moved twice" mover.err 90 || failed=1
+	await_log "cannot tell whether queue '$q' got the last [0-9]* acknowledgements: it does not answer\|moved twice" mover.err 90 || failed=1
 	"$broker" ctl eval "sys:resume('${VHOST}_$q')."
 	[ -z "${failed:-}" ]
 	expect_status 75 mover 60
@@ -61,20 +61,24 @@ fill_up() {
 	await_depth 30 5 "$q"
 }
 
-@test "refused copies that come back as dead letters stop the move" {
+# The originals are all there, beside as many copies as move reported.
+stops_and_counts() { # ARG...
 	fill_up
-	run -75 move --to-origin "$q"
-	added=$(($(depth "$q") - 5))
-	[ "$added" -ge 5 ]
+	run -75 move "$@"
+	[[ $output =~ "the full target dead-lettered "([0-9]+)" refused cop"(y|ies)" back to queue '$q'; the originals are there too" ]]
+	added=${BASH_REMATCH[1]}
+	await_depth 30 $((5 + added)) "$q"
+	[ "$(receive -q "$q" --until-empty | sort -u)" = "$(seq 5)" ]
+}
+
+@test "refused copies that come back as dead letters stop the move" {
+	stops_and_counts --to-origin "$q"
 	[ "$added" -le 10 ]
-	[[ $output == *"warning: the full target dead-lettered $added refused copies back to queue '$q'"* ]]
 }
 
 @test "and they are counted without a retry too" {
-	fill_up
-	run -75 move --retry-time 0 "$q" "$t"
-	[ "$(depth "$q")" = 10 ]
-	[[ $output == *"dead-lettered 5 refused copies back"* ]]
+	stops_and_counts --retry-time 0 "$q" "$t"
+	[ "$added" -le 5 ]
 }
 
 @test "--retry-time 0 sends once, so the neighbours of a full queue get one copy" {

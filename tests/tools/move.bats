@@ -40,6 +40,9 @@ declare_mortal() {
 	run -64 move "$q" "$q"
 	[[ $output == *'the same queue'* ]]
 	run -64 move "$q" "$t" more
+	[[ $output == *"unexpected operand 'more'"* ]]
+	run -64 move "$q" ''
+	[[ $output == *'the name of the target queue is empty'* ]]
 	run -64 move --to-origin=there "$q"
 	run -64 move --target-url http://a:b@c "$q" "$t"
 	[[ $output != *a:b* ]]
@@ -534,7 +537,7 @@ fail_task() {
 	else
 		[ "$status" -eq 65 ]
 		[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': the headers name '$t' as the origin, \
-but the broker dead-lettered from '$mortal', and before RabbitMQ 4.0 publishers can forge them; "* ]]
+but the broker dead-lettered from '$mortal', and before RabbitMQ 4.0 publishers can forge them; name the target queue instead of --to-origin "* ]]
 		[ "$(bodies "$dead")" = forged ]
 	fi
 	[ "$(depth "$t")" = 0 ]

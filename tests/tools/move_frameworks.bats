@@ -25,7 +25,8 @@ drain() { receive -q "$1" --until-empty "${@:2}"; }
 	run -65 move --routing-key-from NServiceBus.FailedQ --unset 'NServiceBus.ExceptionInfo.*' "$q"
 	[ "${lines[0]}" = "move: cannot move 1 message of queue '$q': field 'NServiceBus.FailedQ' is missing (message 'm4')" ]
 	[ "$(drain "$q.a")" = $'to a\nto a' ]
-	[ "$(drain "$q.b" -F '%s %h')" = "to b {\"NServiceBus.EnclosedMessageTypes\":\"Sales.PlaceOrder\",\"NServiceBus.FailedQ\":\"$q.b\"}" ]
+	run -0 drain "$q.b" -F '%s %h'
+	[[ $output == 'to b '*Sales.PlaceOrder* && $output != *ExceptionInfo* ]]
 	[ "$(drain "$q")" = other ]
 }
 

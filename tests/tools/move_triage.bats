@@ -49,6 +49,8 @@ drain() { receive -q "$1" --until-empty; }
 	[[ $output == *"move: examined 3 messages of queue '$q', moved 1"* ]]
 	run -0 on_terminal "move --dry-run --discard $q"
 	[[ $output == *"would discard 2"* ]]
+	run -0 on_terminal "move --dry-run --discard=kept $q"
+	[[ $output == *"(5 bytes) and save it in kept"* ]]
 }
 
 @test "filter, judge, transform and count apply in this order" {

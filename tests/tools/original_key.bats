@@ -160,7 +160,7 @@ has_key() { # QUEUE KEY
 	send -e "$q.x" -r "$key" hello
 	await_depth 30 1 "$dlq"
 	run -65 move --to-origin "$dlq"
-	[[ $output == *"'$q.retry', which looks like a retry queue; name the target queue instead of --to-origin"* ]]
+	[[ $output == *"the only origin is '$q.retry', which looks like a retry queue; name the target queue instead of --to-origin"* ]]
 	[ "$(depth "$dlq")" = 1 ]
 }
 
@@ -169,7 +169,7 @@ has_key() { # QUEUE KEY
 	queue declare "$key"
 	await_depth 30 1 "$dlq"
 	run -65 move --to-origin "$dlq"
-	[[ $output == *"its routing key cannot be kept"*"use --to-origin=exchange"* ]]
+	[[ $output == *"its routing key cannot be kept"*"it would be lost if it expired again, so use --to-origin=exchange, or name the target queue"* ]]
 	[ "$(depth "$dlq")" = 1 ]
 	[ "$(depth "$key")" = 0 ]
 }

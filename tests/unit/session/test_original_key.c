@@ -73,10 +73,11 @@ test_checked_once_after_earlier_confirms(void **state)
 static void
 test_only_absence_allows_the_key(void **state)
 {
-	static const struct { int code; const char *text; } refusals[] = {
-		{ AMQP_RESOURCE_LOCKED, "RESOURCE_LOCKED - cannot obtain exclusive access" },
-		{ AMQP_ACCESS_REFUSED, "ACCESS_REFUSED - configure access to queue 'key' refused" },
-		{ AMQP_NOT_FOUND, "NOT_FOUND - something else" },
+	static const struct { int code; const char *text, *why; } refusals[] = {
+		{ AMQP_RESOURCE_LOCKED, "RESOURCE_LOCKED - cannot obtain exclusive access", "would get the message" },
+		{ AMQP_ACCESS_REFUSED, "ACCESS_REFUSED - configure access to queue 'key' refused",
+		    "the user lacks permission to check that no queue has that name" },
+		{ AMQP_NOT_FOUND, "NOT_FOUND - something else", "would get the message" },
 	};
 	struct peer p;
 
@@ -86,7 +87,7 @@ test_only_absence_allows_the_key(void **state)
 		publish(&p, "a key that is longer than the name of the queue", 1, false);
 		refuse_check(&p, refusals[i].code, refusals[i].text);
 		expect_key(&p, "queue");
-		peer_event(&p, RMQ_KEY_REPLACED);
+		assert_non_null(strstr(peer_event(&p, RMQ_KEY_REPLACED)->text, refusals[i].why));
 		peer_close(&p);
 	}
 }
@@ -110,6 +111,39 @@ test_needed_key_is_refused(void **state)
 	peer_turns(&p);
 	assert_int_equal(rmq_counts(p.mq).unsettled, 0);
 	assert_int_equal(rmq_counts(p.mq).settled_through, 2);
+	peer_close(&p);
+}
+
+static void
+assert_refused(struct peer *p, struct rmq_message m, const char *why)
+{
+	struct rmq_error error;
+
+	m.needs_original_key = true;
+	assert_false(rmq_publish(p->mq, &m, &error));
+	assert_non_null(strstr(error.text, why));
+}
+
+static void
+test_obstacles_without_asking(void **state)
+{
+	static char large[FRAME_MAX_OURS];
+	struct rmq_table *headers = rmq_table_new();
+	struct rmq_error error = { 0 };
+	struct peer p;
+
+	(void)state;
+	start(&p, 0);
+	assert_refused(&p, (struct rmq_message){ .exchange = rmq_bytes("x"), .original_key = rmq_bytes("key") },
+	    "the message does not go directly to its queue");
+	assert_refused(&p, (struct rmq_message){ .original_key = rmq_bytes("a\nb") },
+	    "the broker cannot be asked whether a queue has that name");
+	memset(large, 'x', sizeof large - 1);
+	assert_true(rmq_table_set(headers, "large", RMQ_STRING, large, &error));
+	assert_refused(&p, (struct rmq_message){ .original_key = rmq_bytes("key"),
+	    .properties = &(struct rmq_properties){ .headers = headers } }, "there is no room for the BCC header");
+	rmq_table_free(headers);
+	peer_expect_nothing(&p);
 	peer_close(&p);
 }
 
@@ -153,6 +187,7 @@ main(void)
 		cmocka_unit_test(test_checked_once_after_earlier_confirms),
 		cmocka_unit_test(test_only_absence_allows_the_key),
 		cmocka_unit_test(test_needed_key_is_refused),
+		cmocka_unit_test(test_obstacles_without_asking),
 		cmocka_unit_test(test_stop_retrying),
 		cmocka_unit_test(test_no_retry),
 	};
