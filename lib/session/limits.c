@@ -2,7 +2,7 @@
 /* The time that the broker has to confirm, to take records again, to be ready. */
 #include "session/session.h"
 
-enum { STREAK_FRAMES = 3, STREAK_MS = 1000, STREAK_DOUBLINGS = 5 };
+enum { STREAK_FRAMES = 3, STREAK_MS = 1000, STREAK_DOUBLINGS = 5, SLOW_STREAK_MS = 20000 };
 
 /* A publisher of whom all is settled waits for nothing, and no limit of time is for that. */
 bool
@@ -41,12 +41,15 @@ limits_confirmed(struct rmq *mq)
 /*
  * A channel that has lost sight of a quorum queue's leader can nack for ever, while a new one succeeds; so can a node
  * that is cut off.  A full queue looks the same, so the intervals grow.  With nothing in flight, reconnecting
- * duplicates nothing.
+ * duplicates nothing.  A channel that blocks for seconds on each message never gets that far, so a long streak of
+ * less than one nack a second is ended with messages in flight.
  */
 void
 limits_outcome(struct rmq *mq, bool ack)
 {
 	struct nack_streak *n = &mq->nacks;
+	int64_t elapsed_ms;
+	bool slow;
 
 	limits_confirmed(mq);
 	if (ack) {
@@ -55,9 +58,11 @@ limits_outcome(struct rmq *mq, bool ack)
 	}
 	if (n->frames++ == 0)
 		n->since = rmq_now();
-	if (n->frames < STREAK_FRAMES || rmq_now() - n->since < STREAK_MS << n->reconnects ||
-	    publisher_awaits_confirm(&mq->publisher) || mq->state != SESSION_READY || mq->nconsumers > 0 ||
-	    mq->orders != NULL || mq->config.socket > 0)
+	elapsed_ms = rmq_now() - n->since;
+	slow = elapsed_ms >= SLOW_STREAK_MS && elapsed_ms / STREAK_MS > (int64_t)n->frames;
+	if (n->frames < STREAK_FRAMES || elapsed_ms < STREAK_MS << n->reconnects ||
+	    (publisher_awaits_confirm(&mq->publisher) && !slow) || mq->state != SESSION_READY ||
+	    mq->nconsumers > 0 || mq->orders != NULL || mq->config.socket > 0)
 		return;
 	*n = (struct nack_streak){ .frames = 1, .since = rmq_now(), .reconnecting = true,
 	    .reconnects = n->reconnects < STREAK_DOUBLINGS ? n->reconnects + 1 : STREAK_DOUBLINGS };
