@@ -73,16 +73,16 @@ take_operands(int argc, char **argv)
 	int found = REQUEST_LIST;
 
 	if (argc == 0)
-		tool_usage("needs the name of a fleet, as workers have it from --fleet");
+		tool_usage("needs the name of a fleet, as given to worker --fleet");
 	if ((wrong = request_fleet(&name, argv[0])) != NULL)
 		tool_usage("the name of a fleet %s", wrong);
 	if (argc > 1 && (found = order(argv[1])) == -1)
 		unknown(argv[0], argv[1]);
 	if (argc > 2)
-		tool_usage("there is an operand too many: '%s'", argv[2]);
+		tool_usage("unexpected operand '%s'", argv[2]);
 	question.order = (enum request_order)found;
 	if (question.every > 0 && question.order != REQUEST_LIST)
-		tool_usage("--watch is for list");
+		tool_usage("--watch works only with list");
 }
 
 int

@@ -243,6 +243,8 @@ void		 rmq_consume(struct rmq *, const struct rmq_consumer *);
  * A browsing consumer reads a classic queue with basic.get, so it neither triggers auto-delete nor waits for a single
  * active consumer.  Once it has found the queue empty, it continues only when rmq_look_at_queue() reports messages;
  * that answer counts it as a consumer.  Not for use with no_ack, exclusive, a stream offset or rmq_prefetch().
+ * After three lost connections without progress the session fails with RMQ_UNCONFIRMED, since a message may cause them;
+ * other consumers then have a prefetch of 1 until they are past the requeued messages.
  * The queue type is known for browsing consumers only, by their first delivery; that of a stream stays unknown.
  */
 enum rmq_queue_type { RMQ_QUEUE_UNKNOWN, RMQ_QUEUE_CLASSIC, RMQ_QUEUE_QUORUM };
@@ -274,7 +276,7 @@ const char	*rmq_named_queue(const struct rmq *);	/* of the queue without a name;
  * If the connection is lost before the answer, a look is repeated.  A purge, delete or
  * unbind is not, since it could destroy something newer: the session fails with RMQ_UNCONFIRMED.
  */
-void		 rmq_look_at_queue(struct rmq *, const char *queue);	/* is it there; two zeros are RMQ_COUNT_UNKNOWN */
+void		 rmq_look_at_queue(struct rmq *, const char *queue);	/* two zeros are RMQ_COUNT_UNKNOWN */
 /*
  * A broker reports no messages and no consumers also for a queue that has no leader or is busy.  rmq_count_queue()
  * verifies that answer; rmq_verify_empty() also verifies "no messages" beside consumers, which a leader may still say
@@ -283,6 +285,8 @@ void		 rmq_look_at_queue(struct rmq *, const char *queue);	/* is it there; two z
  */
 void		 rmq_count_queue(struct rmq *mq, const char *queue);
 void		 rmq_verify_empty(struct rmq *mq, const char *queue);
+/* As rmq_count_queue(), but also finds out whether "no consumers" beside messages is due to a stream. */
+void		 rmq_count_consumers(struct rmq *mq, const char *queue);
 /* Durable declarations of something known to exist: a refusal names the first property that differs. */
 void		 rmq_probe_queue(struct rmq *mq, const char *queue);
 void		 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type);

@@ -44,6 +44,8 @@ peek_check(void)
 		tool_usage("--checkpoint and --peek exclude each other");
 	if (summary_wanted() && !peek_only)
 		tool_usage("--count-by needs --peek");
+	if (summary_wanted() && o->detailed)
+		tool_usage("--count-by and --long exclude each other");
 	if (summary_wanted() && (o->format != NULL || o->directory != NULL || o->raw || o->timestamps))
 		tool_usage("--count-by cannot be combined with --format, --raw, --timestamps or --output-dir");
 }

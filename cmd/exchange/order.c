@@ -22,7 +22,7 @@ void
 exchange_check(const char *name)
 {
 	if (*name == '\0')
-		tool_usage("an exchange needs a name: the default exchange is always there, and stays as it is");
+		tool_usage("an exchange needs a name; the default exchange always exists and cannot be changed");
 }
 
 int

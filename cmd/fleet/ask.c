@@ -213,7 +213,7 @@ tell_refusal(const struct asking *a)
 	const char *verb = request_orders[a->what->order], *fleet = a->what->fleet;
 
 	if (a->refusal == REPLY_NOT_FOUND)
-		tool_warn("cannot %s fleet '%s': no worker has joined it", verb, fleet);
+		tool_warn("cannot %s fleet '%s': no worker has joined it; start workers with --fleet", verb, fleet);
 	else
 		tool_warn("cannot %s fleet '%s': %s", verb, fleet, a->why);
 	return status_of_refusal(a->refusal, EX_PROTOCOL);
@@ -227,11 +227,11 @@ tell_few(const struct asking *a)
 	size_t n = json_array_size(a->answers);
 
 	if (a->stage < TAKEN) {
-		tool_warn("cannot %s fleet '%s': the broker does not take the request", verb, fleet);
+		tool_warn("cannot %s fleet '%s': the broker has not accepted the request", verb, fleet);
 		return a->stage == ASKED ? EX_TEMPFAIL : EX_UNAVAILABLE;
 	}
 	if (n > 0)
-		tool_warn("cannot %s %" PRId64 " workers of fleet '%s': %zu answered", verb, a->what->count, fleet, n);
+		tool_warn("only %zu of %" PRId64 " workers of fleet '%s' answered", n, a->what->count, fleet);
 	else
 		tool_warn("cannot %s fleet '%s': no %sworker answered", verb, fleet,
 		    a->what->select.count > 0 ? "selected " : "");

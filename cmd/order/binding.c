@@ -37,7 +37,7 @@ arguments(void)
 	struct rmq_error error = { 0 };
 
 	if (headers == NULL && match != -1)
-		tool_usage("--match needs headers: --arg NAME=VALUE");
+		tool_usage("--match needs headers to match; add --arg NAME=VALUE");
 	if (headers == NULL || (match == -1 && rmq_table_has(headers, "x-match")))
 		return headers;
 	if (!rmq_table_set(headers, "x-match", RMQ_STRING, matches[match == -1 ? 0 : match], &error))

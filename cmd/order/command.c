@@ -188,7 +188,7 @@ command_run(const struct commands *commands, int argc, char **argv)
 	if (argc < c->least)
 		tool_usage("needs %s", c->operands);
 	if (argc > c->most)
-		tool_usage("there is an operand too many: '%s'", argv[c->most]);
+		tool_usage("unexpected operand '%s'", argv[c->most]);
 	for (int i = 0; i < argc; i++)
 		name_check("name", argv[i]);
 	return c->run(argv);

@@ -82,7 +82,7 @@ durability_check_binding(struct order_session *s, const struct rmq_binding *bind
 		return;
 	if ((binding->queue != NULL ? of_queue(s, name) : of_exchange(s, name, "topic")) == DURABLE)
 		tool_warn("warning: exchange '%s' is transient: a broker restart removes it, and the binding of "
-		    "durable %s '%s' with it", binding->exchange, s->kind, name);
+		    "durable %s '%s' with it; recreate the exchange as durable", binding->exchange, s->kind, name);
 }
 
 void
@@ -98,5 +98,5 @@ durability_check_dead_letters(struct order_session *s, const char *queue, const 
 	rmq_look_at_exchange(s->mq, exchange);
 	if (order_answer(s, &e) && e.code == 0 && of_exchange(s, exchange, "fanout") == TRANSIENT)
 		tool_warn("warning: exchange '%s' is transient: after a broker restart the dead letters of queue '%s' "
-		    "are dropped", exchange, queue);
+		    "are dropped; recreate the exchange as durable", exchange, queue);
 }

@@ -10,7 +10,7 @@ destination(char **operands)
 	if (*operands[0] == '\0')
 		tool_usage("a queue needs a name");
 	if (*operands[1] == '\0')
-		tool_usage("every queue is bound to the default exchange, by its name");
+		tool_usage("the default exchange takes no bindings; it routes to every queue by name");
 	return (struct rmq_binding){ .queue = operands[0] };
 }
 

@@ -51,7 +51,7 @@ count(struct order_session *s, struct verdict_queue *q)
 {
 	struct rmq_event e;
 
-	rmq_count_queue(s->mq, q->name);
+	(verdict.limits[VERDICT_CONSUMERS] > 0 ? rmq_count_consumers : rmq_count_queue)(s->mq, q->name);
 	if (!order_answer(s, &e) && rmq_failed(s->mq))
 		tool_fail(EX_UNAVAILABLE, "%s", rmq_error(s->mq)->text);
 	if (s->late)

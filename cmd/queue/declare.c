@@ -159,7 +159,7 @@ refuse_exclusive(const struct opt *o, char *arg)
 {
 	(void)o;
 	(void)arg;
-	return "an exclusive queue would end together with this command";
+	return "an exclusive queue would be deleted as soon as this command exits";
 }
 
 int

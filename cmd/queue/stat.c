@@ -40,7 +40,7 @@ print_json(const char *name, const struct rmq_event *e)
 	    !rmq_table_set_integer(t, "messages", RMQ_INT64, e->messages, &error) ||
 	    !rmq_table_set_integer(t, "consumers", RMQ_INT64, e->consumers, &error) ||
 	    !rmq_table_json(t, &line))
-		tool_fail(EX_OSERR, "cannot print what is in queue '%s': out of memory", name);
+		tool_fail(EX_OSERR, "cannot print the counts of queue '%s': out of memory", name);
 	printf("%.*s\n", (int)line.len, line.data);
 	rmq_buffer_free(&line);
 	rmq_table_free(t);

@@ -129,8 +129,8 @@ catalog_overview(bool with_topics)
 	for (const struct topic *t = topics; with_topics && t < topics + TOPICS; t++) {
 		size_t len = strlen(text);
 
-		snprintf(text + len, sizeof text - len, "%s%-14s%s", t == topics ? "\n\nHelp topics " : "\n            ",
-		    t->name, t->about);
+		snprintf(text + len, sizeof text - len, "%s%-14s%s",
+		    t == topics ? "\n\nHelp topics " : "\n            ", t->name, t->about);
 	}
 	return text;
 }

@@ -16,5 +16,6 @@ rmq_parse_version(const char *text)
 	if (rest[0] != '.' || rest[1] < '0' || rest[1] > '9')
 		return 0;
 	minor = strtoul(rest + 1, NULL, 10);
-	return major >= OLDEST_MAJOR && major <= MAX_PART && minor <= MAX_PART ? (unsigned)RMQ_VERSION(major, minor) : 0;
+	return major >= OLDEST_MAJOR && major <= MAX_PART && minor <= MAX_PART ?
+	    (unsigned)RMQ_VERSION(major, minor) : 0;
 }

@@ -126,6 +126,9 @@ count_decide(struct rmq *mq, struct count *c)
 		return c->messages > 0 || c->consumers > 0 ? RMQ_COUNT_EXACT : RMQ_COUNT_UNKNOWN;
 	if (c->consumer != NULL)
 		return c->consumers > 0 ? RMQ_COUNT_EXACT : decide_subscribed(mq, c);
+	if (c->messages > 0 && c->consumers == 0 && c->proof == COUNT_UNUSED_VERIFIED)
+		return c->type == QUEUE_UNPROBED ? ask(mq, c, INSPECT_TYPE) :
+		    c->type == QUEUE_STREAM ? RMQ_COUNT_STREAM : RMQ_COUNT_EXACT;
 	if (c->messages > 0 || (c->consumers > 0 && c->proof != COUNT_ZERO_VERIFIED))
 		return RMQ_COUNT_EXACT;
 	return decide_zero(mq, c);

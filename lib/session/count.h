@@ -16,6 +16,7 @@
 enum count_proof {
 	COUNT_AS_REPORTED,	/* rmq_look_at_queue() */
 	COUNT_BLANK_VERIFIED,	/* rmq_count_queue() */
+	COUNT_UNUSED_VERIFIED,	/* rmq_count_consumers() */
 	COUNT_ZERO_VERIFIED	/* rmq_verify_empty() */
 };
 

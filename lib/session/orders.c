@@ -269,6 +269,12 @@ rmq_verify_empty(struct rmq *mq, const char *queue)
 }
 
 void
+rmq_count_consumers(struct rmq *mq, const char *queue)
+{
+	give_count(mq, queue, COUNT_UNUSED_VERIFIED);
+}
+
+void
 rmq_probe_queue(struct rmq *mq, const char *queue)
 {
 	give(mq, queue, AMQP_QUEUE_DECLARE_METHOD,

@@ -97,6 +97,8 @@ class Liar:
             self.say(wire.declare_ok(arguments[3:3 + arguments[2]] or b"amq.gen-x"))
         elif id == wire.CONSUME:
             self.say(wire.method(wire.CONSUME_OK, short(self.note_consumer(arguments))))
+        elif id == (60, 70):  # basic.get verifies a count of zero
+            self.say(wire.method((60, 72), short(""), channel))
         elif id == wire.CANCEL:
             self.say(wire.method(wire.CANCEL_OK, arguments[:1 + arguments[0]]))
         elif id == wire.PUBLISH:

@@ -17,10 +17,10 @@ setup() { limits_classic || skip "transient exchanges survive a restart of this 
 	warning="warning: exchange 'volatile' is transient: a broker restart removes it, and the binding of durable"
 	for key in '#' ''; do
 		run -0 queue bind archive volatile "$key"
-		[ "$output" = "queue bind: $warning queue 'archive' with it" ]
+		[ "$output" = "queue bind: $warning queue 'archive' with it; recreate the exchange as durable" ]
 	done
 	run -0 exchange bind stable volatile
-	[ "$output" = "exchange bind: $warning exchange 'stable' with it" ]
+	[ "$output" = "exchange bind: $warning exchange 'stable' with it; recreate the exchange as durable" ]
 }
 
 @test "other bindings are silent" {
@@ -39,7 +39,7 @@ setup() { limits_classic || skip "transient exchanges survive a restart of this 
 
 @test "a transient dead-letter exchange warns, and a missing one is not created" {
 	run -0 queue declare --dead-letter-exchange volatile jobs
-	[[ $output == *"'volatile' is transient: after a broker restart the dead letters of queue 'jobs' are dropped" ]]
+	[[ $output == *"'volatile' is transient: after a broker restart the dead letters of queue 'jobs' are dropped; recreate"* ]]
 	run -0 queue declare --dead-letter-exchange absent other
 	[ -z "$output" ]
 	run -67 exchange stat absent

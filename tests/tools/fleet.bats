@@ -150,11 +150,11 @@ allow() { # CONFIGURE WRITE READ
 @test "fewer workers than --count are 1, a fleet without any is 67, and nothing of it is left" {
 	start_workers a
 	run -1 fleet -c 2 -W 3 "$f"
-	[ "${lines[1]}" = "fleet: cannot list 2 workers of fleet '$f': 1 answered" ]
+	[ "${lines[1]}" = "fleet: only 1 of 2 workers of fleet '$f' answered" ]
 	kill -TERM "$a_pid"
 	expect_status 0 a
 	run -67 fleet "$f" pause
-	[ "$output" = "fleet: cannot pause fleet '$f': no worker has joined it" ]
+	[ "$output" = "fleet: cannot pause fleet '$f': no worker has joined it; start workers with --fleet" ]
 	run -67 exchange stat "fleet.$f"
 }
 

@@ -47,13 +47,13 @@ setup() {
 	run -64 queue stat
 	[[ $output == 'queue stat: needs NAME ... (see'* ]]
 	run -64 queue delete a b
-	[[ $output == "queue delete: there is an operand too many: 'b' (see"* ]]
+	[[ $output == "queue delete: unexpected operand 'b' (see"* ]]
 	run -64 queue delete --queue-type=quorum "$q"
 	[[ $output == 'queue delete: unknown option --queue-type'* ]]
 	run -64 queue declare ''
 	[[ $output == 'queue declare: a queue needs a name'* ]]
 	run -64 queue declare -x "$q"
-	[[ $output == *'an exclusive queue would end together with this command'* ]]
+	[[ $output == *'an exclusive queue would be deleted as soon as this command exits'* ]]
 	run -64 queue declare --max-priority 256 "$q"
 	[[ $output == *'--max-priority=256: must be 1 to 255'* ]]
 	run -64 queue declare --overflow=spill "$q"

@@ -131,6 +131,9 @@ check_says() { # TEXT ARG...
 	[[ $output == *'(the broker reports neither unacknowledged messages nor ages for a stream)'* ]]
 	run -3 queue check "$q" --min-consumers 1
 	[[ $output == *"consumers unknown (AMQP does not count a stream's consumers)"* ]]
+	send -q "$q" x
+	queue wait --messages 1 "$q"
+	run -3 queue check "$q" --min-consumers 1
 }
 
 @test "the age is that of the first message's timestamp, and unknown without one" {

@@ -161,3 +161,8 @@ make_dead_letter() {
 	run -64 move --long a b
 	[[ $output == 'move: --long needs --dry-run'* ]]
 }
+
+@test "--long cannot show a summary" {
+	run -64 receive --peek --count-by type --long
+	[[ $output == *'--count-by and --long exclude each other'* ]]
+}

@@ -297,7 +297,7 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	run -64 spool drop kept
 	[[ $output == "spool drop: needs the spool's directory and a message ID (see "* ]]
 	run -64 spool status kept x
-	[[ $output == "spool status: there is an operand too many: 'x' (see "* ]]
+	[[ $output == "spool status: unexpected operand 'x' (see "* ]]
 	run -66 spool status kept
 	[ "$output" = "spool status: cannot open spool 'kept': No such file or directory" ]
 	mkdir kept

@@ -58,10 +58,10 @@ load ../broker
 		send -J --pace=0|--pace=0: not a pace (1x, 10x, 0.5x)
 		send -l --pace=1x|--pace needs --json: only envelopes say when they were received
 		receive --timestamps|--timestamps needs --json
-		receive -q a -q b --checkpoint=state|--checkpoint is for one queue that stays, a stream: see --queue
-		receive-logs --checkpoint=state|--checkpoint is for one queue that stays, a stream: see --queue
+		receive -q a -q b --checkpoint=state|--checkpoint needs exactly one stream; name it with --queue
+		receive-logs --checkpoint=state|--checkpoint needs exactly one stream; name it with --queue
 		receive --peek --checkpoint=state|--checkpoint and --peek exclude each other
-		receive --no-ack --checkpoint=state|a stream needs acknowledgements: it has no --no-ack
+		receive --no-ack --checkpoint=state|--no-ack cannot be used with a stream, which needs acknowledgements
 		send --max-message=4z x|--max-message=4z: not a size (4096, 64k, 1.5M)
 		send -D ab x|-D ab: not one byte (a character, \n, \t, \0 or \xNN)
 		send --checkpoint state x|--checkpoint needs a regular file of --file, and -l, -0, -D or -J
@@ -80,8 +80,8 @@ load ../broker
 		move --discard -H a=b a|--discard publishes nothing, so it cannot be combined with --header
 		move --discard --priority 0 a|--discard publishes nothing, so it cannot be combined with --priority
 		move --discard --unset type a|--discard publishes nothing, so it cannot be combined with --unset
-		receive --filter a=b|--filter would also take what it leaves out: use move --filter, receive --peek, or --offset of a stream
-		receive-logs -q a --filter a=b|--filter would also take what it leaves out
+		receive --filter a=b|--filter would delete the other messages; add --peek, or use move (on a stream, add --offset)
+		receive-logs -q a --filter a=b|--filter would delete the other messages
 		queue|needs a command: declare, bind, unbind, delete, purge, list, stat or wait
 		queue --if-empty delete a|the command delete goes first, before all options
 		queue add a|there is no command 'add': use declare
@@ -91,9 +91,8 @@ load ../broker
 		queue peek a|there is no command 'peek': use receive --peek
 		queue publish a|there is no command 'publish': use send, or send --exchange
 		queue move a|there is no command 'move': use move, a program of its own
-		queue bind --match=any a amq.headers|--match needs headers: --arg NAME=VALUE
-		queue bind a ''|every queue is bound to the default exchange, by its name
-		queue wait a|needs something to wait for: --ready, --empty, --messages or --consumers
+		queue bind --match=any a amq.headers|--match needs headers to match; add --arg NAME=VALUE
+		queue bind a ''|the default exchange takes no bindings; it routes to every queue by name
 		queue wait --empty --messages=1 a|--empty and --messages exclude each other
 		exchange|needs a command: declare, bind, unbind, delete, list or stat
 		exchange rm a|there is no command 'rm': use delete
@@ -101,11 +100,11 @@ load ../broker
 		exchange publish a|there is no command 'publish': use send, or send --exchange
 		exchange declare a|needs a type: direct, fanout, topic, headers, or one of a plugin
 		exchange declare --type=topic a|unknown option --type: it is the second operand
-		exchange declare '' topic|an exchange needs a name: the default exchange is always there, and stays as it is
-		exchange declare a topic b|there is an operand too many: 'b'
+		exchange declare '' topic|an exchange needs a name; the default exchange always exists and cannot be changed
+		exchange declare a topic b|unexpected operand 'b'
 		exchange bind a|needs DEST SOURCE [KEY]
 		exchange bind a ''|an exchange needs a name
-		exchange bind --match=any a amq.headers|--match needs headers: --arg NAME=VALUE
+		exchange bind --match=any a amq.headers|--match needs headers to match; add --arg NAME=VALUE
 		exchange stat a ''|an exchange needs a name
 		expect true|needs either an exchange or a queue: -e NAME or -q NAME
 		expect -q '' true|a queue needs a name
@@ -131,13 +130,13 @@ load ../broker
 		worker --order-by=routing-key -c 2 true|--order-by and --count exclude each other
 		worker --order-by=routing-key --retry-type=native true|--order-by and --retry-type=native exclude each other
 		worker --fleet= true|--fleet=: must have 1 to 249 bytes
-		fleet|needs the name of a fleet, as workers have it from --fleet
+		fleet|needs the name of a fleet, as given to worker --fleet
 		fleet ''|the name of a fleet must have 1 to 249 bytes
 		fleet pause prod|the name of the fleet goes first: prod pause
 		fleet prod pasue|there is no command 'pasue', did you mean pause?
 		fleet prod stop|there is no command 'stop': list, pause, resume or drain
-		fleet prod drain now|there is an operand too many: 'now'
-		fleet --watch prod drain|--watch is for list
+		fleet prod drain now|unexpected operand 'now'
+		fleet --watch prod drain|--watch works only with list
 		fleet --select web1 prod|--select=web1: must be host=, pid=, queue= or state=, with a name or pattern
 		worker --setup orders|--setup runs no command: for queue 'orders' use -q orders
 		worker --setup -x|--setup cannot create an exclusive queue or a stream
