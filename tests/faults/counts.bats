@@ -46,6 +46,7 @@ without_leader() { # BREAK MEND
 		full queue wait -W 3 --messages 1 $q
 		delete queue delete -W 3 --if-empty $q
 	EOF
+	grep -q "timed out after 3 s: cannot count queue '$q': " empty.err
 	"$broker" ctl eval "$id, $2."
 	expect_status 0 patient
 	[ "$(cat patient.out)" = "$q 100 0" ]

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* What a session asks on its second channel: to verify a count, and to check an idle consumer. */
+#include <stdio.h>
 #include <string.h>
 
 #include "peer.h"
@@ -212,10 +213,14 @@ await_check(struct peer *p)
 	peer_wait(p, 3000);
 }
 
+/* The reason names the broker's address between these two texts. */
 static void
-expect_lost(struct peer *p, const char *words)
+expect_lost(struct peer *p, const char *before, const char *after)
 {
-	assert_non_null(strstr(peer_event(p, RMQ_LOST)->text, words));
+	char text[256];
+
+	snprintf(text, sizeof text, "%s%s:%u%s", before, p->host.name, p->host.port, after);
+	assert_string_equal(peer_event(p, RMQ_LOST)->text, text);
 }
 
 static void
@@ -235,7 +240,7 @@ test_idle_quorum_queue(void **state)
 	peer_expect(&p, AMQP_BASIC_GET_METHOD);
 	peer_no_event(&p);
 	peer_wait(&p, 10000);
-	expect_lost(&p, "queue 'q' does not respond");
+	expect_lost(&p, "queue 'q' does not respond through ", ", which may be cut off from its cluster");
 	peer_close(&p);
 }
 
@@ -257,7 +262,8 @@ test_idle_single_active_consumer(void **state)
 	}
 	peer_no_event(&p);
 	report(&p, INSPECT_CHANNEL, 0, 0);
-	expect_lost(&p, "queue 'q' no longer knows this consumer");
+	expect_lost(&p, "queue 'q' no longer knows this consumer: it has no leader, or ",
+	    " is cut off from its cluster");
 	peer_close(&p);
 }
 
@@ -294,6 +300,54 @@ test_busy_consumer_is_not_checked(void **state)
 	peer_close(&p);
 }
 
+static void
+test_type_probe_is_accepted(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	start(&p, 1);
+	await_check(&p);
+	open_second(&p);
+	peer_expect(&p, AMQP_BASIC_CONSUME_METHOD);
+	peer_send(&p, AMQP_BASIC_CONSUME_OK_METHOD, &(amqp_basic_consume_ok_t){ peer_string("probe") });
+	assert_string_equal(peer_event(&p, RMQ_LOST)->text, "the broker does not report the type of queue 'q'");
+	accept_session(&p);
+	peer_consumed(&p, "c0");
+	peer_event(&p, RMQ_READY);
+	await_check(&p);
+	peer_expect_nothing(&p);
+	peer_close(&p);
+}
+
+static void
+count_slowly(struct peer *p)
+{
+	rmq_count_queue(p->mq, "q");
+	peer_wait(p, 3000);
+	report(p, CHANNEL, 0, 0);
+	expect_count(p, RMQ_COUNT_UNKNOWN, 0);
+}
+
+static void
+test_unknown_counts_try_another_host(void **state)
+{
+	struct rmq_host hosts[2];
+	struct peer p;
+
+	(void)state;
+	start(&p, 0);
+	for (int i = 0; i < 3; i++)
+		count_slowly(&p);
+	peer_no_event(&p);
+	hosts[0] = hosts[1] = p.host;
+	p.uri.hosts = hosts;
+	p.uri.nhosts = 2;
+	count_slowly(&p);
+	expect_lost(&p, "", " cannot count the queue");
+	peer_close(&p);
+}
+
 int
 main(void)
 {
@@ -308,6 +362,8 @@ main(void)
 		cmocka_unit_test(test_idle_single_active_consumer),
 		cmocka_unit_test(test_idle_stream),
 		cmocka_unit_test(test_busy_consumer_is_not_checked),
+		cmocka_unit_test(test_type_probe_is_accepted),
+		cmocka_unit_test(test_unknown_counts_try_another_host),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

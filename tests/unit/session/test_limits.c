@@ -338,6 +338,42 @@ test_order_without_answer(void **state)
 	peer_close(&p);
 }
 
+/* Whether the session has dropped its connection after `nacks' of `records' were nacked, at this interval. */
+static bool
+reconnects_after(unsigned records, unsigned nacks, int64_t interval_ms)
+{
+	struct peer p;
+	bool dropped;
+
+	peer_listen(&p, &(struct rmq_config){ .confirm = true, .heartbeat = 3600000 });
+	peer_accept(&p);
+	peer_ready(&p);
+	for (unsigned i = 1; i <= records; i++)
+		peer_publish(&p, "k", rmq_bytes("x"), i);
+	peer_turns(&p);
+	for (unsigned tag = 1; tag <= nacks; tag++) {
+		assert_int_equal(p.mq->state, SESSION_READY);
+		peer_wait(&p, interval_ms);
+		beat(&p);
+		peer_nack(&p, tag, false);
+		peer_turns(&p);
+	}
+	if ((dropped = p.mq->state != SESSION_READY))
+		assert_non_null(strstr(rmq_trouble(p.mq), " refuses every message"));
+	peer_counts(&p, 0, 0, 0, records);
+	peer_close(&p);
+	return dropped;
+}
+
+static void
+test_nacks_with_messages_in_flight(void **state)
+{
+	(void)state;
+	assert_false(reconnects_after(100, 3, 4000));
+	assert_true(reconnects_after(100, 4, 7000));
+	assert_false(reconnects_after(100, 60, 400));	/* a full queue */
+}
+
 int
 main(void)
 {
@@ -354,6 +390,7 @@ main(void)
 		cmocka_unit_test(test_no_confirm_after_an_alarm),
 		cmocka_unit_test(test_flow_off_for_ever),
 		cmocka_unit_test(test_order_without_answer),
+		cmocka_unit_test(test_nacks_with_messages_in_flight),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -155,6 +155,29 @@ test_login_with_an_old_token(void **state)
 	peer_close(&p);
 }
 
+static void
+test_count_with_an_old_token(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	peer_listen(&p, &config);
+	rmq_renew_password(p.mq, NO_END);
+	reach(&p);
+	rmq_look_at_queue(p.mq, "q");
+	peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
+	peer_refuse_step(&p, 403, "ACCESS_REFUSED - Provided JWT token has expired", AMQP_QUEUE_DECLARE_METHOD);
+	assert_string_equal(peer_event(&p, RMQ_LOST)->text,
+	    "cannot use a queue: ACCESS_REFUSED - Provided JWT token has expired");
+	peer_wait(&p, 1000);
+	peer_turns(&p);
+	rmq_renew_password(p.mq, NO_END);
+	reach(&p);
+	peer_declared(&p, "q");
+	assert_int_equal(peer_event(&p, RMQ_ANSWERED)->code, 0);
+	peer_close(&p);
+}
+
 int
 main(void)
 {
@@ -165,6 +188,7 @@ main(void)
 		cmocka_unit_test(test_new_token_for_the_old_connection),
 		cmocka_unit_test(test_refusal_of_an_old_token),
 		cmocka_unit_test(test_login_with_an_old_token),
+		cmocka_unit_test(test_count_with_an_old_token),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
