@@ -74,6 +74,6 @@ main(int argc, char *argv[])
 		tool_usage(c->least == 1 ? "needs the spool's directory" :
 		    "needs the spool's directory and a message ID");
 	if (argc > c->most)
-		tool_usage("there is an operand too many: '%s'", argv[c->most]);
+		tool_usage("unexpected operand '%s'", argv[c->most]);
 	return tool_end(c->run(argv[0], argc > 1 ? argv[1] : NULL));
 }

@@ -97,7 +97,7 @@ choose_offset(void)
 	if (positioned || !headers_have(consumer_arguments, STREAM_OFFSET))
 		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_STRING, "first");
 	if (wrong != NULL)
-		tool_fail(EX_OSERR, "cannot receive: %s", wrong);
+		tool_fail(EX_OSERR, "cannot receive: out of memory");
 }
 
 /* 0: from the first message on. */

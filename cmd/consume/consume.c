@@ -354,8 +354,7 @@ consume(struct rmq *mq, const struct consume *what)
 	}
 	progress_clear();
 	bookmark_save(r.out.settled);
-	unsettled_requeue_all(r.unsettled);
-	unsettled_abort(r.unsettled, "there is no time to wait for a confirm");
+	unsettled_finish(r.unsettled);
 	r.copy_failed = unsettled_errors(r.unsettled).not_copied;
 	error = *rmq_error(mq);
 	snprintf(r.trouble, sizeof r.trouble, "%s", rmq_trouble(mq));

@@ -169,7 +169,7 @@ browser_close(struct browser *b, struct result *result)
 	unsettled_requeue_all(b->unsettled);
 	while (sig == 0 && is_connected(b) && !unsettled_idle(b->unsettled))
 		sig = take_turn(b, -1);
-	unsettled_abort(b->unsettled, "there is no time to wait for a confirm");
+	unsettled_finish(b->unsettled);
 	if (unsettled_errors(b->unsettled).not_copied)
 		result_fail(result, EX_TEMPFAIL, "queue '%s' may have dropped a message that expect requeued",
 		    b->queue);

@@ -277,8 +277,7 @@ move_run(struct mover *m)
 		move_check_signals(m);
 	}
 	intake_close(m);
-	unsettled_requeue_all(m->unsettled);
-	unsettled_abort(m->unsettled, "there is no time to wait for a confirm");
+	unsettled_finish(m->unsettled);
 	from = *rmq_error(m->from);
 	repeats_free(&m->repeats);
 	m->copy_failed = unsettled_errors(m->unsettled).not_copied;

@@ -48,6 +48,7 @@ void	unsettled_shutdown(struct unsettled *u);	/* from now on, copies have a time
 /* Implies shutdown, and may be repeated.  The consumers must be cancelled, and the session closed afterwards. */
 void	unsettled_requeue_all(struct unsettled *u);
 void	unsettled_abort(struct unsettled *u, const char *why);	/* requeues now what still needs a copy, and writes */
+void	unsettled_finish(struct unsettled *u);	/* both of these, after the main loop has ended */
 void	unsettled_lost(struct unsettled *u);		/* on RMQ_LOST */
 
 void	unsettled_run(struct unsettled *u, int64_t now);

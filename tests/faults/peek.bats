@@ -92,6 +92,16 @@ expect_all() {
 	done
 }
 
+@test "a worker holds a message near the delivery limit while a full queue rejects its copy" {
+	limits_classic || skip "this broker does not count basic.nack"
+	overfill --delivery-limit 1
+	spawn w worker -q "$q" -p 1 --delivery-limit 1 --exit-map 1=nack-requeue -- false
+	await_log "queue '$q' is full or unavailable; holding the messages near its delivery limit until it accepts their copies" w.err 60
+	kill -TERM "$w_pid"
+	await_end "$w_pid" 60
+	expect_all
+}
+
 @test "a backup that cannot be written is reported" {
 	limits_classic || skip "this broker does not count basic.nack"
 	overfill --delivery-limit 1

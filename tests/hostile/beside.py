@@ -12,8 +12,8 @@ from scene import Scene
 
 TASK = wire.message(1, b"x")
 REQUEST = wire.message(1, b"x", struct.pack(">H", 1 << 10 | 1 << 9) + short("id") + short("caller"))
-WORN = (wire.deliver(redelivered=1) + wire.header(1, headers(("x-delivery-count", b"l" + struct.pack(">q", 10)))) +
-        wire.body(b"x"))
+WORN_CONTENT = wire.header(1, headers(("x-delivery-count", b"l" + struct.pack(">q", 10)))) + wire.body(b"x")
+WORN = wire.deliver(redelivered=1) + WORN_CONTENT
 
 
 def serves(data, left=0, publish=None):

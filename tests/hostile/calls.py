@@ -96,9 +96,9 @@ SCENES = [
           "ignored a reply whose properties cannot be read: malformed properties: correlation_id", out=b"", lines=3),
 
     Scene("rpc-call: nacked", CALL, nacks_all, 75,
-          "because the broker rejects the request .is the queue full", lines=3),
+          r"because the broker rejects the request \(is the queue full\?\)", lines=3),
     Scene("rpc-call: nacked for longer than --retry-time", CALL[:3] + ["--retry-time", "0.5", "x"], nacks_all, 75,
-          "cannot call queue 'r': the broker rejected the request .is the queue full", lines=2),
+          r"cannot call queue 'r': the broker rejected the request \(is the queue full\?\)", lines=2),
     Scene("rpc-call: refused", CALL, refuses(406, "PRECONDITION_FAILED - no", wire.PUBLISH), 65,
           "cannot send the request: PRECONDITION_FAILED - no", lines=2),
     Scene("rpc-call: blocked", CALL, blocked, 69,

@@ -4,7 +4,7 @@
 import time
 
 import wire
-from beside import DOUBT, WORN, at_cancel, blocks, take_back
+from beside import DOUBT, WORN, WORN_CONTENT, at_cancel, blocks, take_back
 from floods import tagged
 from scene import RECEIVE, RECEIVE_2, SEND, Scene
 
@@ -67,6 +67,20 @@ def keeps_all(liar):
     liar.serve(instead={wire.DECLARE: lambda _: liar.say(wire.declare_ok("a", 5))})
 
 
+def worn_quorum_queue(liar):
+    """Has one message near its delivery limit, and confirms no copy."""
+    def subscribe(arguments):
+        if b"x-stream-offset" in arguments:
+            liar.refuse(406, "PRECONDITION_FAILED - invalid arg 'x-stream-offset' for queue 'q' in vhost '/' "
+                        "of queue type rabbit_quorum_queue", wire.CONSUME)
+        else:
+            liar.answer(wire.CHANNEL, wire.CONSUME, arguments, False)
+            liar.say(wire.deliver(1, liar.tags[-1], redelivered=1), WORN_CONTENT)
+    liar.shake_hands()
+    liar.serve(confirm=False, instead={wire.CONSUME: subscribe,
+                                       wire.DECLARE: lambda _: liar.say(wire.declare_ok("q", 0, len(liar.tags)))})
+
+
 SCENES = [
     Scene("receive: the consumer timeout at the end", ["receive", "-q", "q", "-c", "1"], at_cancel(take_back), 75,
           DOUBT + "the broker took its messages back", out=b"x\n"),
@@ -90,6 +104,10 @@ SCENES = [
     Scene("copies go back to a broker that takes none, SIGTERM twice", ["move", "--filter", "n=1", "a", "b"],
           blocks(WORN, 2, left=5), 75, "interrupted again; requeuing it",
           secs=LONG, lines=7, end_after=(5, 6)),
+    Scene("unconfirmed copies, expect", ["expect", "-q", "q", "--none", "-W", "3"], worn_quorum_queue, 75,
+          "queue 'q' may have dropped a message that expect requeued", secs=LONG, lines=6),
+    Scene("unconfirmed copies, expect, SIGTERM twice", ["expect", "-q", "q", "-W", "40"], worn_quorum_queue, -15,
+          "the run ended before the broker confirmed the copy; requeuing it", secs=LONG, lines=6, end_after=(5, 7)),
     Scene("a queue that has messages and sends none, move", ["move", "a", "b"], keeps_all, 1,
           "queue 'a' still has 5 messages, but delivers none", secs=LONG, lines=2),
     Scene("128 MiB announced, one byte comes", RECEIVE_2,

@@ -39,7 +39,7 @@ setup() { limits_classic || skip "transient exchanges survive a restart of this 
 
 @test "a transient dead-letter exchange warns, and a missing one is not created" {
 	run -0 queue declare --dead-letter-exchange volatile jobs
-	[[ $output == *"'volatile' is transient: after a broker restart the dead letters of queue 'jobs' are dropped; recreate"* ]]
+	[[ $output == *"'volatile' is transient: after a broker restart the dead letters of queue 'jobs' are dropped; recreate the exchange as durable" ]]
 	run -0 queue declare --dead-letter-exchange absent other
 	[ -z "$output" ]
 	run -67 exchange stat absent

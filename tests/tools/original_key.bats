@@ -142,7 +142,7 @@ has_key() { # QUEUE KEY
 	start
 	worker --setup "${options[@]}"
 	run -1 worker "${options[@]}" -c 2 -W 60 --exit-map 2=reject -- sh -c 'exit $AMQP_ATTEMPT'
-	[[ $output == *"warning: rejecting a retried message, whose routing key is now '$q' instead of '$key'"* ]]
+	[[ $output == *"warning: rejecting a retried message, whose routing key is now '$q' instead of '$key'; if the dead-letter exchange routes by key, use --retry-type=classic"* ]]
 }
 
 @test "a restored dead-letter queue works with --to-origin" {

@@ -169,6 +169,8 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	run -1 --separate-stderr receive -q "$q" -c 2 --until-empty
 	[ "$output" = one ]
 	[ "$stderr" = 'receive: only 1 of 2 messages arrived before the end of the queue' ]
+	run -1 receive -q "$q" -c 1 --idle-timeout 0.2
+	[ "$output" = 'receive: no message arrived before the idle timeout of 0.2 s' ]
 	run -1 receive -q "$q" -c 1 --timeout 1
 	run -1 receive -q "$q" -c 1 --idle-timeout 200ms
 }

@@ -72,7 +72,7 @@ copies_look(struct copies *c, const struct rmq_config *config, const char *queue
 	c->classic = policy_options.retry_type == RETRY_CLASSIC;
 	c->state = COPIES_LOOKING;
 	c->told_at = rmq_now() + (config->first_limit > 0 ? config->first_limit : LONG);
-	c->outbox = outbox_new(config, "failed ones");
+	c->outbox = outbox_new(config, "failed messages");
 	look_for_all(c);
 }
 

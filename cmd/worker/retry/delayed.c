@@ -73,7 +73,7 @@ delayed_start(struct delayed *r, const struct rmq_config *config, const char *qu
 		return;
 	*r = (struct delayed){ .queue = queue, .config = *config, .max_hold_ms = MAX_HOLD_MS };
 	TAILQ_INIT(&r->items);
-	r->outbox = outbox_new(config, "messages on their way back");
+	r->outbox = outbox_new(config, "failed messages");
 	open_session(r);
 }
 
