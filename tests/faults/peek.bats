@@ -141,7 +141,9 @@ poison() { # OPTION...
 	for name in receive worker; do
 		q=$base.$name
 		poison --queue-type quorum --delivery-limit 3
-		AMQP_URL=$url spawn $name $name -q "$q" -p 10 $([ $name = receive ] || echo -- awk 1)
+		command=
+		[ $name = receive ] || command="-- awk 1"
+		AMQP_URL=$url spawn $name $name -q "$q" -p 10 $command
 	done
 	for name in receive worker; do
 		await 120 eval '[ "$(sort -u $name.out | xargs)" = "1 2 4 5" ]'
