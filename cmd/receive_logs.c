@@ -29,8 +29,7 @@ static const char *const types[] = { "fanout", "direct", "topic", "headers", NUL
 static const char *const exchanges[] = { "logs", "direct_logs", "topic_logs", "headers_logs" };
 static const char *const matches[] = { "all", "any", NULL };
 
-static const char	*exchange, *queue;
-static const char	*type_name = "fanout";
+static const char	*exchange, *queue, *type_name = "fanout";
 static int		 type = FANOUT, match = -1;
 
 static const struct opt options[] = {
@@ -133,6 +132,7 @@ main(int argc, char *argv[])
 		.chat = type == FANOUT ? " [x] %s" : " [x] %r:%s",
 		.waiting = " [*] Waiting for logs. To exit press CTRL+C\n",
 		.bound_to = queue != NULL && !declare_options.exclusive ? exchange : NULL,
+		.listens_to = queue == NULL ? exchange : NULL,
 		.misses = queue == NULL,
 	};
 	mq = consume_open(tool.name, &what);

@@ -214,6 +214,7 @@ struct rmq_exchange {
 	const char	*name, *type;
 	enum rmq_declare declare;
 	bool		 durable, auto_delete, internal;
+	bool		 describe;		/* for rmq_exchange_facts(); the broker may log refusals */
 	const struct rmq_table *arguments;
 };
 
@@ -249,6 +250,12 @@ void		 rmq_consume(struct rmq *, const struct rmq_consumer *);
  */
 enum rmq_queue_type { RMQ_QUEUE_UNKNOWN, RMQ_QUEUE_CLASSIC, RMQ_QUEUE_QUORUM };
 enum rmq_queue_type rmq_queue_type(const struct rmq *mq, unsigned consumer);
+/* After RMQ_READY.  Nothing is known without the configure permission, of amq.*, or of what a policy sets. */
+struct rmq_exchange_facts {
+	const char	*type;			/* NULL: unknown */
+	bool		 has_alternate;
+};
+struct rmq_exchange_facts rmq_exchange_facts(const struct rmq *mq, const char *exchange);
 /* After RMQ_READY: true if declaring this exchange has shown that it is not durable. */
 bool		 rmq_exchange_is_transient(const struct rmq *mq, const char *exchange);
 /*

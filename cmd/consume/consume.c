@@ -17,6 +17,7 @@
 #include "consume/summary.h"
 #include "loop/limits.h"
 #include "loop/loop.h"
+#include "message/diversion.h"
 #include "message/declare.h"
 #include "output/print.h"
 #include "output/progress.h"
@@ -152,6 +153,8 @@ on_ready(struct receiver *r, const struct rmq_event *e)
 
 	if (first)
 		warn_transient(r);
+	if (first && r->what->listens_to != NULL)
+		diversion_warn(r->mq, r->what->listens_to);
 	probe_ready(r);
 	if (first && r->ending < ENDING_STOPPING && !peek_only && !limit_options.until_empty)
 		print_chat(&r->out, r->what->waiting);

@@ -35,6 +35,7 @@ struct consume {
 	const char	*chat;		/* and for people */
 	const char	*waiting;	/* tells people that the subscription stands */
 	const char	*bound_to;	/* the exchange that a durable queue is bound to, or NULL */
+	const char	*listens_to;	/* the exchange of a temporary queue, or NULL */
 	bool		 misses;	/* what is published while the connection is away never comes */
 	bool		 tells_made;	/* people hear of a queue that was not there: its name may be mistyped */
 };

@@ -13,6 +13,7 @@ declare(struct rmq *mq, const struct tap *t)
 	    .type = t->type,
 	    .declare = declare_how(t->exchange, t->declare),
 	    .durable = declare_options.durable,
+	    .describe = t->queue == NULL,
 	});
 	rmq_declare_queue(mq, &(struct rmq_queue){
 	    .name = t->queue,

@@ -11,6 +11,7 @@
 #include "expect/routing.h"
 #include "expect/watch.h"
 #include "loop/loop.h"
+#include "message/diversion.h"
 #include "process/job.h"
 #include "tool/tool.h"
 
@@ -20,25 +21,28 @@ enum { MOMENT = 20, LAST_LOOK = 2000 };	/* ms */
 static const char everything[] = "#";
 
 static void
-bind_queue(struct rmq *mq, const struct expect *what)
+bind_queue(struct rmq *mq, const struct expect *what, bool judged)
 {
 	const struct opt_list *keys = &what->keys;
 
-	rmq_declare_exchange(mq, &(struct rmq_exchange){ .name = what->exchange, .type = "", .declare = RMQ_FIND });
+	rmq_declare_exchange(mq, &(struct rmq_exchange){
+	    .name = what->exchange, .type = "", .declare = RMQ_FIND, .describe = true });
 	rmq_declare_queue(mq, &(struct rmq_queue){ .declare = RMQ_MAKE, .transient = true, .exclusive = true });
 	for (size_t i = 0; i == 0 || i < keys->count; i++)
 		rmq_bind(mq, &(struct rmq_binding){
 		    .exchange = what->exchange, .routing_key = keys->count > 0 ? keys->items[i] : everything });
 	if (what->exact && routing_find_glob(keys) != NULL)	/* to see what the key was meant to match */
 		rmq_bind(mq, &(struct rmq_binding){ .exchange = what->exchange, .routing_key = everything });
+	rmq_consume(mq, &(struct rmq_consumer){ .no_ack = !judged, .prefetch = judged ? JUDGED_AHEAD : 0 });
 }
 
 /* With an exact count, a binding that misses messages would pass the test. */
 static void
-subscribe(struct watch *w, enum routing routing)
+check_exchange(struct watch *w)
 {
 	const struct expect *what = w->what;
-	bool needs_patterns = what->exact && routing_needs_patterns(&what->keys), judged = w->judge != NULL;
+	enum routing routing = routing_of_exchange(what->exchange, rmq_exchange_facts(w->mq, what->exchange).type);
+	bool needs_patterns = what->exact && routing_needs_patterns(&what->keys);
 	const char *glob = routing_find_glob(&what->keys);
 
 	if (needs_patterns && routing == ROUTING_EXACT) {
@@ -54,30 +58,19 @@ subscribe(struct watch *w, enum routing routing)
 		    "as in order.*", glob);
 	if (routing == ROUTING_IGNORES_KEYS || routing == ROUTING_UNKNOWN || (what->exact && glob != NULL))
 		traits_require_keys(&what->keys);
-	rmq_consume(w->mq, &(struct rmq_consumer){ .no_ack = !judged, .prefetch = judged ? JUDGED_AHEAD : 0 });
-	w->subscribing = true;
-}
-
-/* The query may cost the channel, so the subscription waits for its answer. */
-static void
-find_routing(struct watch *w)
-{
-	enum routing routing = routing_of_name(w->what->exchange);
-
-	if (routing == ROUTING_UNKNOWN && (w->what->exact || w->what->keys.count > 0))
-		routing_query(w->mq, w->what->exchange);
-	else
-		subscribe(w, routing);
+	diversion_warn(w->mq, what->exchange);
 }
 
 static void
 begin(struct watch *w)
 {
-	if (w->what->exact && w->browser != NULL && browser_is_stream(w->browser)) {
+	if (w->browser == NULL)
+		check_exchange(w);
+	else if (w->what->exact && browser_is_stream(w->browser))
 		result_fail(&w->result, EX_CONFIG, "cannot count exactly in stream '%s': watch its exchange with -e",
 		    w->what->queue);
+	if (w->result.why != NULL)
 		return;
-	}
 	w->deadline = rmq_now() + w->what->within;
 	if (w->what->chats) {
 		fputs(" [*] Waiting for messages. To exit press CTRL+C\n", stdout);
@@ -97,9 +90,7 @@ take_events(struct watch *w)
 		if (w->browser != NULL && !browser_event(w->browser, &e))
 			continue;
 		drain_event(&w->drain, &e);
-		if (w->browser == NULL && e.type == RMQ_ANSWERED && !w->subscribing)
-			subscribe(w, routing_of_answer(&e));
-		else if ((e.type == RMQ_READY || e.type == RMQ_SUBSCRIBED) && w->subscribing && w->deadline < 0)
+		if (e.type == RMQ_READY && w->browser == NULL && w->deadline < 0)
 			begin(w);
 		else if (e.type == RMQ_DELIVERED && !w->drain.complete)
 			watch_look(w, &e.delivery);
@@ -237,8 +228,7 @@ listen_to(struct watch *w, const struct rmq_config *config)
 		w->browser = browser_open(w->mq, config, w->what->queue);
 		traits_require_keys(&w->what->keys);
 	} else {
-		bind_queue(w->mq, w->what);
-		find_routing(w);
+		bind_queue(w->mq, w->what, w->judge != NULL);
 	}
 }
 

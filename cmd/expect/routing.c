@@ -7,50 +7,34 @@
 #include "match/compare.h"
 #include "message/name.h"
 
-enum { PRECONDITION_FAILED = 406, MAX_WORDS = NAME_BYTES + 1 };
+enum { MAX_WORDS = NAME_BYTES + 1 };
 
 struct words {
 	struct rmq_bytes items[MAX_WORDS];
 	size_t		 count;
 };
 
-static const struct {
-	const char	*predefined, *refusal;
-	enum routing	 routing;
-} types[] = {
-	{ "amq.direct", "current is 'direct'", ROUTING_EXACT },
-	{ "amq.fanout", "current is 'fanout'", ROUTING_IGNORES_KEYS },
-	{ "amq.headers", "current is 'headers'", ROUTING_IGNORES_KEYS },
-	{ "amq.topic", "current is '", ROUTING_BY_BROKER },
-};
-
 enum routing
-routing_of_name(const char *exchange)
+routing_of_exchange(const char *name, const char *type)
 {
+	static const struct {
+		const char	*predefined, *type;
+		enum routing	 routing;
+	} types[] = {
+		{ "amq.direct", "direct", ROUTING_EXACT },
+		{ "amq.fanout", "fanout", ROUTING_IGNORES_KEYS },
+		{ "amq.headers", "headers", ROUTING_IGNORES_KEYS },
+		{ "amq.match", "headers", ROUTING_IGNORES_KEYS },
+		{ "amq.topic", "topic", ROUTING_BY_BROKER },
+		{ "amq.rabbitmq.trace", "topic", ROUTING_BY_BROKER },
+		{ "amq.rabbitmq.log", "topic", ROUTING_BY_BROKER },
+		{ "amq.rabbitmq.event", "topic", ROUTING_BY_BROKER },
+	};
+
 	for (size_t i = 0; i < sizeof types / sizeof *types; i++)
-		if (strcmp(exchange, types[i].predefined) == 0)
+		if (strcmp(name, types[i].predefined) == 0 || (type != NULL && strcmp(type, types[i].type) == 0))
 			return types[i].routing;
-	return ROUTING_UNKNOWN;
-}
-
-void
-routing_query(struct rmq *mq, const char *exchange)
-{
-	rmq_probe_exchange(mq, exchange, "topic");
-}
-
-/* With a long name, the broker cuts the text off before the type ends. */
-enum routing
-routing_of_answer(const struct rmq_event *answer)
-{
-	struct rmq_bytes text = answer->text;
-
-	if (answer->code == 0 || (answer->code == PRECONDITION_FAILED && !rmq_bytes_contain(text, "arg 'type'")))
-		return ROUTING_BY_BROKER;
-	for (size_t i = 0; i < sizeof types / sizeof *types; i++)
-		if (rmq_bytes_contain(text, types[i].refusal) && ((const char *)text.data)[text.len - 1] == '\'')
-			return types[i].routing;
-	return ROUTING_UNKNOWN;
+	return type != NULL ? ROUTING_BY_BROKER : ROUTING_UNKNOWN;
 }
 
 /* The empty key has no words. */

@@ -14,10 +14,8 @@ enum routing {
 	ROUTING_BY_BROKER	/* topic, and the types of plugins */
 };
 
-enum routing routing_of_name(const char *exchange);	/* known for the predefined exchanges */
-/* AMQP cannot ask for a type, but the refusal to declare another one names it.  Needs the configure permission. */
-void	routing_query(struct rmq *mq, const char *exchange);
-enum routing routing_of_answer(const struct rmq_event *answer);
+/* The type is NULL if it is unknown, as it is for the predefined exchanges. */
+enum routing routing_of_exchange(const char *name, const char *type);
 
 bool	routing_needs_patterns(const struct opt_list *keys);	/* also true without keys, which means "#" */
 /* As a topic exchange would decide: "*" is one word, "#" any number.  Keys have at most 255 bytes. */

@@ -24,7 +24,7 @@ const struct opt opt_traits[] = {
 	    "the JSON body has this value there, as in .items[0].id=17; can be repeated",
 	    .many = true, .common = true },
 	{ 'H', "header", "NAME=VALUE", add_header, NULL,
-	    "a header or property has this value; can be repeated",
+	    "a header or property has this value",
 	    .many = true, .common = true },
 	{ 0, "filter", "EXPR", add_filter, NULL,
 	    "any condition, such as '.total>40' or 'body~*error*'; can be repeated", .many = true },

@@ -22,7 +22,6 @@ struct watch {
 	struct browser	*browser;	/* NULL: an exchange is watched */
 	struct drain	 drain;
 	struct result	 result;	/* a reason in it ends the test */
-	bool		 subscribing;	/* the consumer has been requested */
 	int64_t		 deadline;	/* negative: the binding does not stand yet */
 	uint64_t	 came, fit, judged;	/* messages */
 	bool		 undecided;	/* an exact count is unknown, because a condition cannot be evaluated */

@@ -71,6 +71,8 @@ struct step {
 	bool		 skipped;		/* may not be done, need not be */
 	bool		 denied;		/* may not be declared, so that it must be there */
 	bool		 other_durability;	/* it exists, and its durable flag is not the declared one */
+	bool		 describes;		/* exchange: it only learns the next two; see describe.c */
+	bool		 type_known, has_alternate;
 	unsigned	 tries;
 	char		*queue, *exchange, *routing_key, *type;
 	char		*destination;		/* bind: this exchange; NULL: the queue */
@@ -258,6 +260,9 @@ bool	poison_isolates(const struct step *s);	/* it is to take one message at a ti
 bool	poison_delivered(struct step *s, bool redelivered, struct rmq_bytes properties);
 /* Returns a consumer that has had too many closes, or NULL. */
 const struct step *poison_closed(struct rmq *mq, bool crash, bool lasted);
+
+/* describe.c: for every refused step; true if that was a describing one, which never fails the session */
+bool	describe_refused(struct step *s, int code, struct rmq_bytes text);
 
 /* permission.c: passive declares that the broker denies */
 bool	permission_can_skip(const struct rmq *mq, const struct step *declaration);

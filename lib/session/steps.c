@@ -69,6 +69,21 @@ rmq_declare_queue(struct rmq *mq, const struct rmq_queue *q)
 	added(mq, s, copy_name(mq, &s->queue, q->name) && copy_name(mq, &s->accept, q->accept));
 }
 
+/* The caller's type is a good guess only if it is declared; an invalid one would close the connection. */
+static void
+add_describing_step(struct rmq *mq, const struct rmq_exchange *x)
+{
+	struct step *s = add_step(mq, STEP_EXCHANGE, NULL);
+
+	if (s == NULL)
+		return;
+	s->describes = true;
+	s->declare = RMQ_MAKE;
+	s->durable = x->durable || x->declare == RMQ_FIND;
+	added(mq, s, copy_name(mq, &s->exchange, x->name) &&
+	    copy_name(mq, &s->type, x->declare == RMQ_FIND ? "topic" : x->type));
+}
+
 /* The default exchange and the broker's own are there; who insists on how one of these is asks. */
 void
 rmq_declare_exchange(struct rmq *mq, const struct rmq_exchange *x)
@@ -85,6 +100,8 @@ rmq_declare_exchange(struct rmq *mq, const struct rmq_exchange *x)
 	s->auto_delete = x->auto_delete;
 	s->internal = x->internal;
 	added(mq, s, copy_name(mq, &s->exchange, x->name) && copy_name(mq, &s->type, x->type));
+	if (x->describe && !rmq_failed(mq))
+		add_describing_step(mq, x);
 }
 
 void

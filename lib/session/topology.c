@@ -357,7 +357,7 @@ topology_refused(struct rmq *mq, struct step *s, int code, struct rmq_bytes text
 		return ask_again(mq, s, RMQ_UNAVAILABLE, code, rmq_bytes(REFUSAL_OUTAGE));
 	if (login_may_help(mq, code, text))
 		return ask_again(mq, s, RMQ_UNAVAILABLE, code, text);
-	if (permission_skip_optional(s, code))
+	if (describe_refused(s, code, text) || permission_skip_optional(s, code))
 		return true;
 	if (++s->tries > MOST_TRIES)
 		return failed(mq, s, RMQ_CONFIG, code, text);

@@ -3,6 +3,8 @@
 # move tells of the duplicates that it may have caused, and causes no more than it must.
 # shellcheck disable=SC2154 # variables of spawn and spawn_proxy
 
+# shellcheck disable=SC2030,SC2031 # each test is a shell of its own
+
 bats_require_minimum_version 1.5.0
 load ../broker
 

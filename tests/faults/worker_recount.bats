@@ -9,7 +9,7 @@ setup_file() { new_vhost; }
 teardown() { end_spawned; }
 
 run_twice() { # OPTION...
-	cd "$BATS_TEST_TMPDIR"
+	cd "$BATS_TEST_TMPDIR" || return
 	send -q recount 1
 	spawn_proxy
 	# The first job stalls the connection, so its ack never arrives. The proxy's threads stop one by one.

@@ -8,7 +8,7 @@ bad=0
 scripts/docs --check || bad=1
 
 # Long options, one a line, of a finished page and of what a program says for one. A page may name these of others.
-others="(send|publish|emit_log_topic -e amq.topic) --spool|move --to-origin|worker --fleet|send -J --restore"
+others="(send|publish|emit_log_topic -e amq.topic) --spool|move --to-origin|worker --fleet|queue declare( --[a-z-]+[ =][^ ]+)+|queue wait --messages|send -J --restore"
 options_of_page() {
 	mandoc -Tascii -O width=1000 "$1" | col -b | sed -E "s/$others//g" |
 	grep -oE '(^|[[:space:](,])--[a-z][a-z-]+' | grep -oE -- '--[a-z-]+' | sort -u
@@ -40,7 +40,7 @@ check_options() {
 	options_of_page "$1" > "$tmp/page"
 	options_of_program "$2" > "$tmp/program"
 	# Shared options are listed on the pages that this one links to.
-	sed -n '/^### Shared options/,/<!-- end/p' "docs/reference/$(basename "$2").md" | grep -oE '[a-z./-]+\.md' |
+	sed -n '/^### Shared options/,/<!-- end/p' "docs/reference/$(basename "$2" | sed 's/^amqp-//').md" | grep -oE '[a-z./-]+\.md' |
 		while read -r linked; do grep '^| `-' "docs/reference/$linked" | cut -d '|' -f 2; done |
 		grep -oE -- '--[a-z-]+' | sort -u | comm -12 - "$tmp/program" | sort -u - "$tmp/page" > "$tmp/listed"
 	diff "$tmp/listed" "$tmp/program" > "$tmp/diff" && return

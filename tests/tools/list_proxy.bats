@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 # The management API behind nginx, and behind proxies that fail.
 
+# shellcheck disable=SC2030,SC2031,SC2153 # each test is a shell of its own; VHOST is from broker.bash
+
 bats_require_minimum_version 1.5.0
 load ../broker
 

@@ -3,6 +3,8 @@
 # A condition that cannot mean what it says deletes nothing, passes no test, and is not silent.
 # shellcheck disable=SC2016,SC2154 # code for other shells; variables of run
 
+# shellcheck disable=SC2030,SC2031,SC2210 # each test is a shell of its own; redirections are the mistake under test
+
 bats_require_minimum_version 1.5.0
 load ../broker
 

@@ -30,23 +30,15 @@ topic_patterns(void **state)
 	assert_false(matches("*", "") || matches("", "a") || matches("#.c", "c.d"));
 }
 
-static enum routing
-of_refusal(int code, const char *text)
-{
-	return routing_of_answer(&(struct rmq_event){ .code = code, .text = rmq_bytes(text) });
-}
-
 static void
-types_in_refusals(void **state)
+types_of_exchanges(void **state)
 {
 	(void)state;
-	assert_int_equal(of_refusal(406, "arg 'type' but current is 'direct'"), ROUTING_EXACT);
-	assert_int_equal(of_refusal(406, "arg 'type' but current is 'fanout'"), ROUTING_IGNORES_KEYS);
-	assert_int_equal(of_refusal(406, "arg 'type' but current is 'headers'"), ROUTING_IGNORES_KEYS);
-	assert_int_equal(of_refusal(406, "arg 'type' but current is 'x-random'"), ROUTING_BY_BROKER);
-	assert_int_equal(of_refusal(406, "arg 'durable' but current is 'false'"), ROUTING_BY_BROKER);
-	assert_int_equal(of_refusal(406, "arg 'type' but current is 'dir..."), ROUTING_UNKNOWN);
-	assert_int_equal(of_refusal(403, "ACCESS_REFUSED"), ROUTING_UNKNOWN);
+	assert_int_equal(routing_of_exchange("x", "direct"), ROUTING_EXACT);
+	assert_int_equal(routing_of_exchange("x", "fanout"), ROUTING_IGNORES_KEYS);
+	assert_int_equal(routing_of_exchange("amq.match", NULL), ROUTING_IGNORES_KEYS);
+	assert_int_equal(routing_of_exchange("x", "x-random"), ROUTING_BY_BROKER);
+	assert_int_equal(routing_of_exchange("x", NULL), ROUTING_UNKNOWN);
 }
 
 static bool
@@ -76,7 +68,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(topic_patterns),
-		cmocka_unit_test(types_in_refusals),
+		cmocka_unit_test(types_of_exchanges),
 		cmocka_unit_test(draining_ends_after_the_backlog),
 	};
 
