@@ -362,10 +362,9 @@ rmq_uri_hide(char *text)
 	struct rmq_error e = { 0 };
 	struct rmq_uri u;
 
-	if (!rmq_uri_parse(&u, text, &e)) {
+	if (rmq_uri_parse(&u, text, &e) && !u.ambiguous)
+		hide_secrets(text, authority);
+	else
 		cross_out(authority, text + strlen(text));
-		return;
-	}
 	rmq_uri_free(&u);
-	hide_secrets(text, authority);
 }

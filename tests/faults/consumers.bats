@@ -64,7 +64,9 @@ pause_leader() { # LINE COMMAND...
 	queue purge "$q"
 	pause_leader "move: cannot tell whether queue '$q' is empty: it has no leader, or is too busy to answer" \
 		move --rate 500 "$q" "$q.to"
-	expect_status 1 it 60
+	# Whether the leader answers again before move ends decides whether its acks are in doubt.
+	await_end "$it_pid" 60
+	if grep -q 'in-doubt=[1-9]' it.err; then expect_status 75 it; else expect_status 1 it; fi
 }
 
 @test "fewer than were asked for while there is no connection: 1, and the reason" {

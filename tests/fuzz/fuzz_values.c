@@ -52,7 +52,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	check_date(text);
 	FUZZ_CHECK(pairs_add_argument(&table, text) != NULL || rmq_table_count(table) == 1);
 	FUZZ_CHECK(age_add(&table, "age", text) != NULL || rmq_table_has(table, "age"));
-	FUZZ_CHECK(opt_hooks[0].set(&opt_hooks[0], text) != NULL || hooks_options()->judge[0] != NULL);
+	FUZZ_CHECK(opt_hooks[1].set(&opt_hooks[1], text) != NULL || hooks_options()->judge[0] != NULL);
 	rmq_table_free(table);
 	free(text);
 	return 0;

@@ -123,7 +123,7 @@ SCENES = [
     Scene("queue wait --empty: never", ["queue", "wait", "--empty", "--timeout", "2", "q"],
           counts(struct.pack(">II", 5, 0)), 1, "."),
 
-    Scene("move: a message, honest", MOVE, moves(wire.message(1, b"x")), 0),
+    Scene("move: a message, honest", MOVE, moves(wire.message(1, b"x")), 0, "cannot keep routing key 'k'"),
     Scene("move: a message that was not asked for", MOVE, moves(wire.message(1, b"x", consumer="z")),
           76, BROKEN, lines=2),
     Scene("move: a confirm of what was not published", MOVE, moves(wire.ack(7)), 76, BROKEN, lines=2),

@@ -196,7 +196,7 @@ SCENES = [
     Scene("channel.close over a message that was not sent", RECEIVE_2,
           subscribed(wire.channel_close(406, "x", wire.PUBLISH)), 76,
           "the broker refused a message that was not sent: x"),
-    Scene("its node goes down", RECEIVE, node_dies, 69, "inaccessible|no answer from", lines=LOSSES),
+    Scene("its node goes down", RECEIVE, node_dies, 69, "node is down|no answer from", lines=LOSSES),
     Scene("the goodbye is not answered", RECEIVE, silent_goodbye, 75, "whether the last acknowledgements arrived",
           out=b"hello\n"),
 

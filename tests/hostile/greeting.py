@@ -114,7 +114,7 @@ REFUSALS = [  # code, text, status, line
 
 SCENES = [
     Scene("silence, send", SEND_2, lambda liar: None, 69, "no answer from .*: timed out"),
-    Scene("silence, worker", WORKER, lambda liar: None, 69, "no connection before the time limit"),
+    Scene("silence, worker", WORKER, lambda liar: None, 69, "could not subscribe within the time limit"),
     Scene("silence, and nothing is said before start", SEND_2, waits_for_more, 69, "no answer from"),
     Scene("silence of two hosts", SEND_2, lambda liar: None, 69, "before that: .*: the handshake did not end in time",
           url="amqp://guest:{secret}@127.0.0.1:{port},127.0.0.1:{port}/"),
@@ -166,7 +166,7 @@ SCENES = [
     *(Scene(f"heartbeat {secs}", SEND, honest(heartbeat=secs), 0) for secs in (0, 1, 65535)),
     Scene("silence after tune", SEND_2, after_login(wire.tune()), 75, "the message may have been delivered"),
     Scene("silence after tune, receive", RECEIVE_2, after_login(wire.tune()), 69,
-          "no connection before the time limit"),
+          "could not subscribe within the time limit"),
     Scene("tune twice", SEND, after_login(wire.tune() * 2), 76, UNEXPECTED + "10.30"),
     Scene("open-ok twice", SEND, after_tune(wire.open_ok() * 2), 76, UNEXPECTED + "10.41"),
     Scene("no such virtual host", SEND, after_tune(wire.close(530, "NOT_ALLOWED - vhost x not found", (10, 40))), 77,

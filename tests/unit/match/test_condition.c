@@ -61,8 +61,10 @@ assert_all(enum condition_verdict expected, const char *const *texts)
 		const char *wrong;
 		struct condition *condition = condition_parse(*texts, false, &wrong);
 
-		if (condition == NULL)
+		if (condition == NULL) {
 			fail_msg("%s: %s", *texts, wrong);
+			return;
+		}
 		condition->cautious = cautious;
 		if (condition_evaluate(condition, &properties, &delivery, &value) != expected)
 			fail_msg("%s: the verdict is not %d", *texts, expected);
