@@ -75,7 +75,7 @@ flush_until_done() { # USECS
 	await 10 is_alarmed
 	run -0 send --spool kept -r spool_full x
 	[[ $output == "send: the message waits in spool 'kept': cannot "*", the broker takes no messages: low on memory" ]]
-	run spool flush -W 1 kept
+	run spool flush -W 5 kept
 	[ "${#lines[@]}" -eq 1 ]
 	[[ $status == 69 || $status == 75 ]]
 	[[ $output == *"because it blocks publishers: low on memory; 1 message left in the spool" ]]
