@@ -153,7 +153,7 @@ setup() {
 	[[ $output == "queue bind: cannot bind a queue to exchange 'no-such-exchange': NOT_FOUND"* ]]
 	run -67 queue bind no-such-queue amq.topic
 	run -64 queue bind "$q" ''
-	[[ $output == *'bound to the default exchange'* ]]
+	[[ $output == *'the default exchange takes no bindings'* ]]
 }
 
 @test "purge prints how many, delete deletes" {
