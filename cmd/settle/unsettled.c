@@ -349,13 +349,6 @@ unsettled_abort(struct unsettled *u, const char *why)
 	rmq_flush(u->mq);
 }
 
-void
-unsettled_finish(struct unsettled *u)
-{
-	unsettled_requeue_all(u);
-	unsettled_abort(u, "the run ended before the broker confirmed the copy");
-}
-
 /* The broker redelivers the originals, so unconfirmed copies must not be resent. */
 void
 unsettled_lost(struct unsettled *u)

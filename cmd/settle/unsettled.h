@@ -48,7 +48,6 @@ void	unsettled_shutdown(struct unsettled *u);	/* from now on, copies have a time
 /* Implies shutdown, and may be repeated.  The consumers must be cancelled, and the session closed afterwards. */
 void	unsettled_requeue_all(struct unsettled *u);
 void	unsettled_abort(struct unsettled *u, const char *why);	/* requeues now what still needs a copy, and writes */
-void	unsettled_finish(struct unsettled *u);	/* both of these, after the main loop has ended */
 void	unsettled_lost(struct unsettled *u);		/* on RMQ_LOST */
 
 void	unsettled_run(struct unsettled *u, int64_t now);
@@ -56,5 +55,13 @@ int64_t	unsettled_deadline(const struct unsettled *u);	/* -1: none */
 struct rmq *unsettled_session(const struct unsettled *u);	/* of the copies, for loop_wait(); may be NULL */
 bool	unsettled_idle(const struct unsettled *u);	/* no copy is pending */
 struct unsettled_errors unsettled_errors(const struct unsettled *u);
+
+/* For use after the main loop has ended. */
+static inline void
+unsettled_finish(struct unsettled *u)
+{
+	unsettled_requeue_all(u);
+	unsettled_abort(u, "the run ended before the broker confirmed the copy");
+}
 
 #endif

@@ -187,10 +187,10 @@ teardown() { end_spawned; }
 		[[ $output == "$name: warning: the queue or exchange exists with other arguments, and is used as it is: PRECONDITION_FAILED - inequivalent arg 'x-max-length' for queue 'limited'"* ]]
 	done
 	run -0 queue declare --if-missing --arg x-max-length=6 limited
-	[[ $output == "queue declare: warning: arguments "* ]]
+	[[ $output == "queue declare: warning: the queue or exchange exists with other arguments"* ]]
 	run -0 --separate-stderr receive -q limited --arg x-max-length=6 -c 4
 	[ "$output" = $'one\ntwo\nthree\nthree' ]
-	[[ $stderr == "receive: warning: arguments "* ]]
+	[[ $stderr == "receive: warning: the queue or exchange exists with other arguments"* ]]
 	run -64 send -q limited --declare=passive --arg x-max-length=6 x
 	[ "$output" = "send: --declare=passive declares nothing, so it cannot be combined with --arg or --queue-type (see send --help)" ]
 	run -64 work-publish -q limited --declare=none --queue-type=quorum x
@@ -198,7 +198,7 @@ teardown() { end_spawned; }
 	[ "$output" = "send: --arg and --queue-type are for a queue that is declared: --queue (see send --help)" ]
 	peer exchange kept fanout
 	run -0 emit_log -e kept --require-route=no --arg alternate-exchange=amq.fanout x
-	[[ $output == "emit_log: warning: arguments "*" for exchange 'kept'"* ]]
+	[[ $output == "emit_log: warning: the queue or exchange exists with other arguments"*" for exchange 'kept'"* ]]
 }
 
 @test "a type that is none is not a part of the value" {
