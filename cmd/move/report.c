@@ -137,12 +137,12 @@ move_report(struct mover *m, const struct rmq_error *from)
 	int status = target_finish(m->to);
 
 	m->status = m->status == EX_OK ? status : m->status;
-	match_report(&m->plan->filters);
 	report_session(m, from, m->count > 0 || m->moved > 0);
 	report_unconfirmed(m);
 	report_messages(m);
 	report_end(m);
 	report_doubt(m);
+	match_report(&m->plan->filters);
 	free(m->ring);
 	if (m->plan->talk && !connect_verbose && m->status == EX_OK)
 		summarize_for_terminal(m);

@@ -104,7 +104,7 @@ SCENES = [
           deliveries(1000), 0, "are lost", unread=True, end_after=(2,), lines=2),
     Scene("deliveries to a worker", WORKER, deliveries(1, NO_GOODBYE), 75, "acknowledgements arrived", lines=2),
     Scene("large deliveries to a worker", ["worker", "-q", "q", "-W", "2", "--grace", "1", "--", "sleep", "60"],
-          deliveries(130000), 75, "prefetch|messages go back", lines=3),
+          deliveries(130000), 75, "prefetch|messages are requeued", lines=3),
     Scene("cancels of others", RECEIVE_2, floods(wire.cancel("nobody") * 1000), 1, "no message arrived", lines=2),
     Scene("channel.flow", RECEIVE_2, floods((wire.flow(False) + wire.flow(True)) * 500, 0.05), 1, "no message arrived",
           lines=2),
