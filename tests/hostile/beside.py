@@ -47,7 +47,7 @@ def returns_then_goes():
             return
         gone.set()
         time.sleep(0.1)
-        liar.say(wire.returned(b"x", key="b"))
+        liar.say(wire.returned(b"x", key="k"))
         time.sleep(0.1)
         liar.hang_up()
     return serves(TASK, publish=publish)
@@ -117,15 +117,15 @@ def at_cancel(harm):
 
 
 DOUBT = "cannot tell whether the last acknowledgements arrived: "
-MOVE_ONE = ["move", "-c", "1", "a", "b"]
+MOVE_ONE = ["move", "-c", "1", "a", "k"]
 ONCE = ["--attempts", "1", "-W", "3", "--", "false"]
 REPLY = ["worker", "--reply", "-q", "q", "-c", "1", "-W", "4", "--", "cat"]
 
 SCENES = [
-    Scene("move: a copy comes back, and the connection is lost", ["move", "a", "b"], returns_then_goes(), 0, lines=3),
-    Scene("move: the source is lost over what the target has", ["move", "a", "b"], loses_source(Liar.hang_up), 0,
+    Scene("move: a copy comes back, and the connection is lost", ["move", "a", "k"], returns_then_goes(), 0, lines=3),
+    Scene("move: the source is lost over what the target has", ["move", "a", "k"], loses_source(Liar.hang_up), 0,
           "the connection was lost, and 1 message may have been moved twice", lines=5),
-    Scene("move: the source takes back what the target has", ["move", "a", "b"], loses_source(take_back), 0,
+    Scene("move: the source takes back what the target has", ["move", "a", "k"], loses_source(take_back), 0,
           "the broker took its messages back, and 1 message may have been moved twice", lines=5),
     Scene("move: the source is lost at the end", MOVE_ONE, at_cancel(Liar.hang_up), 75,
           DOUBT + "the connection was lost", lines=3),

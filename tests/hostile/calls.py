@@ -10,7 +10,7 @@ from publishing import nacks_all
 from scene import Scene
 
 CALL = ["rpc-call", "-q", "r", "-W", "2", "x"]
-MOVE = ["move", "--retry-time", "1", "-c", "1", "a", "b"]
+MOVE = ["move", "--retry-time", "1", "-c", "1", "a", "k"]
 LOGS = ["receive-logs", "-c", "1", "-W", "2"]
 EMIT = ["emit-log", "-W", "2", "--retry-time", "2", "hi"]
 BROKEN = "broken AMQP"
@@ -123,13 +123,13 @@ SCENES = [
     Scene("queue wait --empty: never", ["queue", "wait", "--empty", "--timeout", "2", "q"],
           counts(struct.pack(">II", 5, 0)), 1, "."),
 
-    Scene("move: a message, honest", MOVE, moves(wire.message(1, b"x")), 0, "cannot keep routing key 'k'"),
+    Scene("move: a message, honest", MOVE, moves(wire.message(1, b"x")), 0),
     Scene("move: a message that was not asked for", MOVE, moves(wire.message(1, b"x", consumer="z")),
           76, BROKEN, lines=2),
     Scene("move: a confirm of what was not published", MOVE, moves(wire.ack(7)), 76, BROKEN, lines=2),
     Scene("move: a confirm of all that were not published", MOVE, moves(wire.ack(0, 1)), 76, BROKEN,
           lines=2),
-    Scene("move: beyond the prefetch", ["move", "-p", "5", "a", "b"],
+    Scene("move: beyond the prefetch", ["move", "-p", "5", "a", "k"],
           moves(*(wire.message(i + 1, b"x") for i in range(1000)), confirm=False), (75, 76),
           "went to the target: not confirmed in time|with a prefetch of 5", lines=3),
     Scene("move: a target that returns all", MOVE,
