@@ -78,7 +78,7 @@ flush_until_done() { # USECS
 	run spool flush -W 5 kept
 	[ "${#lines[@]}" -eq 1 ]
 	[[ $status == 69 || $status == 75 ]]
-	[[ $output == *"because it blocks publishers: low on memory; 1 message left in the spool" ]]
+	[[ $output == *"the broker takes no messages: low on memory; 1 message left in the spool" ]]
 	has_memory
 	run -0 spool flush kept
 	receive -q spool_full -c 1 --timeout 10 | grep -x x
