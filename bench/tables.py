@@ -11,6 +11,7 @@ from following import follow
 from measure import Case, calls, have, instructions, least, median, number, order, path, ratio, rounds, run, \
     say, table
 from moves import move
+from peeking import peek
 from sandboxes import sandbox
 
 
@@ -299,4 +300,4 @@ def startup(bench):
 
 
 TABLES = [oneshot, far, stream, follow, consume, pipe, messages, sizes, distances, programs, latency, worker, resident, rpc,
-          ordered, move, memory, startup, sandbox]
+          ordered, move, peek, memory, startup, sandbox]
