@@ -107,7 +107,7 @@ idle_timer(struct rmq *mq, int64_t now, bool unread)
 	if (now < idle_deadline(mq))
 		return;
 	mq->idle.checked_at = now;
-	if (unread || session_blocked(mq) || mq->held.count >= subscription_prefetch(mq))
+	if (unread || session_blocked(mq) || (mq->held.count > 0 && mq->held.count >= subscription_prefetch(mq)))
 		return;
 	if ((s = next_step(mq)) != NULL)
 		ask(mq, s, now);

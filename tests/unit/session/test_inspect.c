@@ -245,6 +245,24 @@ test_idle_quorum_queue(void **state)
 }
 
 static void
+test_idle_without_acks(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	peer_listen(&p, &(struct rmq_config){ .heartbeat = 3600000 });
+	rmq_consume(p.mq, &(struct rmq_consumer){ .queue = "q", .no_ack = true });
+	accept_session(&p);
+	peer_consumed(&p, "c0");
+	peer_event(&p, RMQ_READY);
+	await_check(&p);
+	refuse(&p, AMQP_BASIC_CONSUME_METHOD, 406, QUORUM);
+	open_second(&p);
+	find_empty(&p);
+	peer_close(&p);
+}
+
+static void
 test_idle_single_active_consumer(void **state)
 {
 	struct peer p;
@@ -359,6 +377,7 @@ main(void)
 		cmocka_unit_test(test_consumer_is_not_counted),
 		cmocka_unit_test(test_channel_limit),
 		cmocka_unit_test(test_idle_quorum_queue),
+		cmocka_unit_test(test_idle_without_acks),
 		cmocka_unit_test(test_idle_single_active_consumer),
 		cmocka_unit_test(test_idle_stream),
 		cmocka_unit_test(test_busy_consumer_is_not_checked),
