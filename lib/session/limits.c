@@ -2,7 +2,7 @@
 /* The time that the broker has to confirm, to take records again, to be ready. */
 #include "session/session.h"
 
-enum { STREAK_FRAMES = 3, STREAK_MS = 1000, STREAK_DOUBLINGS = 5, SLOW_STREAK_MS = 20000 };
+enum { STREAK_FRAMES = 3, STREAK_MS = 1000, STREAK_DOUBLINGS = 5, SLOW_STREAK_MS = 20000, RECONNECT_MS = 5000 };
 
 /* A publisher of whom all is settled waits for nothing, and no limit of time is for that. */
 bool
@@ -42,13 +42,13 @@ limits_confirmed(struct rmq *mq)
  * A channel that has lost sight of a quorum queue's leader can nack for ever, while a new one succeeds; so can a node
  * that is cut off.  A full queue looks the same, so the intervals grow.  With nothing in flight, reconnecting
  * duplicates nothing.  A channel that blocks for seconds on each message never gets that far, so a long streak of
- * less than one nack a second is ended with messages in flight.
+ * less than one nack a second is ended with messages in flight.  A session that has no time to reconnect stays.
  */
 void
 limits_outcome(struct rmq *mq, bool ack)
 {
 	struct nack_streak *n = &mq->nacks;
-	int64_t elapsed_ms;
+	int64_t elapsed_ms, limit = mq->config.retry_limit;
 	bool slow;
 
 	limits_confirmed(mq);
@@ -62,11 +62,12 @@ limits_outcome(struct rmq *mq, bool ack)
 	slow = elapsed_ms >= SLOW_STREAK_MS && elapsed_ms / STREAK_MS > (int64_t)n->frames;
 	if (n->frames < STREAK_FRAMES || elapsed_ms < STREAK_MS << n->reconnects ||
 	    (publisher_awaits_confirm(&mq->publisher) && !slow) || mq->state != SESSION_READY ||
-	    mq->nconsumers > 0 || mq->orders != NULL || mq->config.socket > 0)
+	    mq->nconsumers > 0 || mq->orders != NULL || mq->config.socket > 0 || (limit >= 0 && limit < RECONNECT_MS))
 		return;
 	*n = (struct nack_streak){ .frames = 1, .since = rmq_now(), .reconnecting = true,
 	    .reconnects = n->reconnects < STREAK_DOUBLINGS ? n->reconnects + 1 : STREAK_DOUBLINGS };
-	connection_down(&mq->connection, RMQ_UNAVAILABLE, 0, "%s refuses every message", mq->connection.peer);
+	connection_down(&mq->connection, RMQ_UNAVAILABLE, 0,
+	    "%s refuses every message: a queue is full, or its node is down", mq->connection.peer);
 }
 
 /* Between two alarms there must be a confirm, else they have the time of one. */
