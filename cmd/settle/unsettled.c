@@ -68,11 +68,10 @@ bool
 unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *queue)
 {
 	enum rmq_queue_type type = rmq_queue_type(u->mq, d->consumer);
-	enum wear wear = type == RMQ_QUEUE_CLASSIC ? FRESH : wear_of(u->mq, d);
+	enum wear wear = notices_delivered(&u->notices, d, queue) || type == RMQ_QUEUE_CLASSIC ? FRESH : wear_of(u->mq, d);
 	struct item *item;
 
 	u->queue_types |= 1U << type;
-	notices_delivered(&u->notices, d, queue);
 	if (wear == FRESH)
 		return false;
 	if ((item = malloc(sizeof *item)) != NULL)
