@@ -83,7 +83,7 @@ audit_answered(struct mover *m, const struct rmq_event *answer)
 		return;
 	}
 	a->unknown_since = 0;
-	if (a->checked.acks < a->asked.acks)
+	if (a->checked.acks < a->asked.acks && rmq_queue_type(m->from, 0) == RMQ_QUEUE_CLASSIC)
 		a->checked.acks = a->asked.acks;
 	if (!a->denied)
 		check_growth(m, answer->messages);

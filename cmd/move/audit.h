@@ -2,8 +2,9 @@
 /*
  * audit - finds the duplicates that a move can cause without an error, by counting the source now and then
  *
- * Acks have no reply, and a node that is cut off accepts them all the same.  They are verified when the queue answers a
- * count that was asked for after them; until then their messages may be in both places.
+ * Acks have no reply, and a node that is cut off accepts them all the same.  They are verified when a classic queue
+ * answers a count that was asked for after them; until then their messages may be in both places.  A quorum queue's
+ * count proves nothing, because a leader that is cut off still gives it.
  *
  * A full queue with x-overflow=reject-publish-dlx dead-letters each copy that it refuses, perhaps into the source.  So
  * when the source grows after a nack, nothing is sent again.

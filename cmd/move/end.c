@@ -118,6 +118,20 @@ look_denied(struct mover *m, const struct rmq_event *e)
 	move_stop(m);
 }
 
+/* A cluster keeps the deliveries of a lost connection out of the count until it declares their node down. */
+static void
+stop_at_empty(struct mover *m)
+{
+	if (m->hidden == 0)
+		move_stop(m);
+	else if (rmq_now() >= m->delivered + EMPTY_STALL)
+		move_fail(m, EX_TEMPFAIL, "cannot tell whether queue '%s' is empty: %s, and %" PRIu64 " message%s did "
+		    "not come back; try again in a minute", m->plan->source, m->source_link.loss, m->hidden,
+		    plural(m->hidden));
+	else
+		empty_gave_back(&m->empty);
+}
+
 /* The first answer was asked for before anything was taken. */
 void
 move_looked(struct mover *m, const struct rmq_event *e)
@@ -146,7 +160,7 @@ move_looked(struct mover *m, const struct rmq_event *e)
 	if (e->messages > 0)
 		warn_inactive(m);
 	if (empty_answered(&m->empty, quiet && !m->more))
-		move_stop(m);
+		stop_at_empty(m);
 	else if (quiet && e->messages > 0)
 		check_stall(m, e->messages);
 }

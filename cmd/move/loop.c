@@ -80,6 +80,7 @@ static void
 on_delivered(struct mover *m, const struct rmq_delivery *d)
 {
 	m->received++;
+	m->hidden -= m->hidden > 0 && d->redelivered;
 	m->active = m->delivered = rmq_now();
 	m->more = move_is_late(m);
 	empty_found(&m->empty);

@@ -7,6 +7,12 @@
 #include "move/mover.h"
 #include "tool/tool.h"
 
+bool
+move_outranks(const struct mover *m, int status)
+{
+	return m->status == EX_OK || (status == EX_TEMPFAIL && (m->status == EX_FEWER || m->status == EX_UNAVAILABLE));
+}
+
 void
 move_fail(struct mover *m, int status, const char *fmt, ...)
 {
@@ -14,7 +20,7 @@ move_fail(struct mover *m, int status, const char *fmt, ...)
 	va_list ap;
 
 	move_stop(m);
-	if (m->status != EX_OK && (status != EX_TEMPFAIL || (m->status != EX_FEWER && m->status != EX_UNAVAILABLE)))
+	if (!move_outranks(m, status))
 		return;
 	va_start(ap, fmt);
 	vsnprintf(text, sizeof text, fmt, ap);

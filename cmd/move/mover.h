@@ -90,6 +90,7 @@ struct mover {
 	uint64_t	 moved_at_timeout;	/* when the broker last took its deliveries back */
 	uint64_t	 received;	/* deliveries on this channel */
 	uint64_t	 held;		/* messages that go back at the end */
+	uint64_t	 hidden;	/* unsettled when a connection was lost, and not redelivered since */
 	uint64_t	 size;		/* messages that were there in the beginning */
 
 	struct link	 source_link;
@@ -112,7 +113,8 @@ struct mover {
 	char		 stays[STAYS][LABEL_SIZE];	/* the first message that stays, for each reason */
 };
 
-/* Stops the move.  Only the first failure is reported, but 75 outranks 1 and 69. */
+bool	move_outranks(const struct mover *m, int status);	/* the first failure stays, but 75 outranks 1 and 69 */
+/* Stops the move, and reports the failure if it outranks those before. */
 void	move_fail(struct mover *, int status, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
 void	move_take(struct mover *, const struct rmq_delivery *);

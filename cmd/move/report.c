@@ -136,7 +136,8 @@ move_report(struct mover *m, const struct rmq_error *from)
 {
 	int status = target_finish(m->to);
 
-	m->status = m->status == EX_OK ? status : m->status;
+	if (move_outranks(m, status))
+		m->status = status;
 	report_session(m, from, m->count > 0 || m->moved > 0);
 	report_unconfirmed(m);
 	report_messages(m);

@@ -173,10 +173,16 @@ expected_redeliveries(const struct mover *m)
 void
 move_disown(struct mover *m)
 {
+	uint64_t unsettled = m->held;
+
 	repeats_expect(&m->repeats, expected_redeliveries(m));
 	m->received = 0;
-	for (size_t i = 0; i < m->count; i++)
+	for (size_t i = 0; i < m->count; i++) {
+		unsettled += moving(m, i)->owned;
 		moving(m, i)->owned = false;
+	}
+	if (!m->source_link.taken_back)
+		m->hidden += unsettled;
 	if (m->ending < ENDING_STOPPING) {	/* they are looked at again */
 		m->unmatched = m->nowhere = m->refused = m->returned = m->repeated = m->untransformed = 0;
 		m->wanted = m->moved - m->again;

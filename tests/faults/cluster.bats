@@ -62,6 +62,25 @@ on_node() { # N PROGRAM ARG...
 	[ "$(on_node 2 queue stat -W 60 backlog)" = 'backlog 100 0' ]
 }
 
+# The source's leader goes on answering counts, and the target on its node goes on confirming.
+@test "move reports the acks that a cut-off leader could not commit" {
+	need_partitions
+	on_node 1 queue declare --queue-type=quorum source
+	on_node 1 queue declare --queue-type=classic target
+	seq 2000 | on_node 1 send -l -q source
+	spawn mover cluster enter move -u "$(cluster url 1)" -W 10 --rate 50 --filter 'body~*' --delivery-limit 20 \
+		source target
+	on_node 2 queue wait --messages 1 target
+	cluster partition 1
+	expect_status 75 mover 60
+	cluster heal
+	on_node 2 queue wait -W 2m --messages 1 source
+	read -r _ left _ < <(on_node 2 queue stat source)
+	read -r _ moved _ < <(on_node 2 queue stat target)
+	cat mover.err
+	[ "$(sed -n 's/.* in-doubt=//p' mover.err)" -ge $((left + moved - 2000)) ]
+}
+
 # A cut-off leader still counts its consumers; on the other queue, the node loses sight of the leader.
 @test "idle consumers leave a node that is cut off, and with one host they warn" {
 	need_partitions

@@ -38,6 +38,17 @@ in_doubt() { sed -n 's/.* in-doubt=//p' mover.err; }
 	[ "$(in_doubt)" -lt 2000 ]
 }
 
+@test "75 outranks the time limit when the target is lost with unconfirmed copies" {
+	for name in "$q" "$t"; do queue declare "$name"; done
+	seq 3 | send -l -q "$q"
+	spawn_proxy --silence 60.80
+	spawn mover move --target-url "$through$vhost" --retry-time 6 -W 4 "$q" "$t"
+	queue wait -W 60 --messages 3 "$t"
+	kill -KILL "$proxy_pid"
+	expect_status 75 mover
+	[ "$(in_doubt)" -eq 3 ]
+}
+
 @test "a source that stops answering ends the move, and its acks are in doubt" {
 	need_control ctl vhosts
 	queue declare --queue-type quorum "$q"
@@ -91,6 +102,12 @@ stops_and_counts() { # ARG...
 	send -q "$q" y
 	run -75 move -e amq.direct --retry-time 0 "$q"
 	[ "$(receive -q "$q.healthy" --until-empty)" = $'x\ny' ]
+}
+
+@test "a full queue does not end a sender that skips what is refused" {
+	queue declare --queue-type classic --max-length 0 --overflow reject-publish "$t"
+	run send -l -q "$t" --retry-time 0 --on-error=skip --reject-file rejects --rate 20 -v < <(seq 60)
+	[[ $output == *' nacked=60 '* ]]
 }
 
 @test "a long queue is read by a consumer, unless that would delete it or wait for another one" {

@@ -156,7 +156,7 @@ poison() { # OPTION...
 	declare_queue "$q.old.dead" '{"x-queue-type": "quorum", "x-delivery-limit": 1000000}'
 	for name in "$q.dead" "$q.old.dead"; do
 		send -q "$name" 1
-		[ "$(receive -q "$name" --peek 2>&1)" = 1 ]
+		for _ in {1..12}; do [ "$(receive -q "$name" --peek 2>&1)" = 1 ]; done
 		run -0 move --filter .=0 -e amq.direct "$name"
 		[[ $output != *warning* ]]
 	done
@@ -166,17 +166,32 @@ poison() { # OPTION...
 	! limits_classic || [[ $output == *"counts each requeue"* ]]
 }
 
-@test "a peek that misses messages after a lost connection says so, 75" {
-	queue declare "$q"
+# The message of a lost connection does not come back to it, like one that a cut-off node still holds.
+loses_sight() { # COMMAND...
 	send -q "$q" 1
 	spawn_proxy
-	spawn peek receive -u "$through$past$vhost" -q "$q" --peek \
-		--judge "sh -c 'touch judging; until [ -e taken ]; do sleep 0.1; done'"
+	spawn peek "$@" -u "$through$past$vhost" --judge "sh -c 'touch judging; until [ -s taken ]; do sleep 0.1; done'"
 	await 60 test -e judging
 	kill -STOP "$peek_pid"
 	kill -KILL "$proxy_pid"
 	receive -q "$q" -c 1 -W 60 >taken
 	kill -CONT "$peek_pid"
-	expect_status 75 peek
+	expect_status 75 peek 60
+}
+
+@test "a peek that misses messages after a lost connection says so, 75" {
+	loses_sight receive -q "$q" --peek
 	grep -Fx "receive: the peek is incomplete: the connection was lost, and queue '$q' has not redelivered all messages; try again" peek.err
+}
+
+@test "so does a move" {
+	loses_sight move -e amq.direct --target-url "$AMQP_URL" "$q"
+	grep -Fx "move: cannot tell whether queue '$q' is empty: the connection was lost, and 1 message did not come back; try again in a minute" peek.err
+}
+
+@test "peeks keep the messages of a quorum queue whose name leaves no room for its type in a refusal" {
+	q=$q$(printf 'x%.0s' {1..200})
+	queue declare --queue-type quorum --delivery-limit 2 "$q"
+	send -q "$q" 1
+	for _ in {1..5}; do [ "$(receive -q "$q" --peek --delivery-limit 2)" = 1 ]; done
 }

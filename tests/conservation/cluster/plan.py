@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
+PREFETCH = 10
 NODES = (1, 2, 3)
 PARTITIONS = ["partition-both", "partition-majority", "partition-minority"]
 FAULTS = ["kill", "down", "pause", "stop", "rolling", *PARTITIONS]

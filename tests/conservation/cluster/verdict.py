@@ -7,6 +7,8 @@ from collections import Counter
 
 from account import numbers_in
 
+from .plan import PREFETCH
+
 SETTLE_SECONDS = 60  # until the broker has noticed a dead connection and requeued its messages
 UNSENT, IN_DOUBT = 69, 75
 
@@ -57,7 +59,7 @@ def replies_match(ledger):
 def source_is_empty(ledger):
     """Apart from what a lost connection still held, which counts as another consumer's."""
     left = set(ledger.queued) - set(ledger.processed + ledger.moved)
-    if ledger.status() == 0 and len(left) > ledger.lane.duplicates:
+    if ledger.status() == 0 and len(left) > PREFETCH:
         yield f"truth: status 0 with {len(left)} messages left"
 
 

@@ -2,9 +2,9 @@
 """Draws the outages and the lanes of a plan. lanes.bash has the shell functions that they call."""
 
 from . import verdict
-from .plan import NODES, Lane, Outage
+from .plan import NODES, PREFETCH, Lane, Outage
 
-PREFETCH = WINDOW = 10
+WINDOW = 10
 BACKLOG = 150
 PATIENT = "--wait=10m --retry-time 10m"
 SENDING = f"--window {WINDOW} {PATIENT}"
