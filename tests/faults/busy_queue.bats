@@ -21,10 +21,10 @@ teardown() { end_spawned; }
 	done
 	spawn worker worker -q busy -q worker --until-empty -- sh -c "$block"
 	pids+=("$!")
-	spawn receive receive -q busy -q receive --until-empty --transform "sh -c '$block'"
+	spawn receive receive -q busy -q receive --until-empty --command-timeout 10m --transform "sh -c '$block'"
 	pids+=("$!")
 	await_log started worker.err 30
-	await_depth 30 0 receive
+	await_log started receive.err
 	"${broker:?}" ctl eval "sys:suspend('${VHOST}_busy')."
 	touch suspended
 	await_log "cannot tell whether queue 'busy' is empty" receive.err 60

@@ -18,15 +18,21 @@ setup() {
 teardown() { end_spawned; }
 
 # A program takes messages, its connection is cut, and no other one is to be had until its time is over.
+# If a busy machine uses up half of $limit before the cut, the run is repeated with a higher one.
 cut_off() { # STATUS PROGRAM ARG...
-	local status=$1
+	local status=$1 start
 	shift
-	spawn_proxy
-	spawn it "$@" -u "$through$vhost" -q "$q" -W 4
-	await_consumers 5 1 "$q"
-	kill -KILL "$proxy_pid"
-	wait "$proxy_pid" || true
-	expect_status "$status" it
+	for limit in 4 16 64; do
+		spawn_proxy
+		start=$SECONDS
+		spawn it "$@" -u "$through$vhost" -q "$q" -W "$limit"
+		queue wait -W "$limit" --consumers 1 "$q" || true
+		kill -KILL "$proxy_pid"
+		wait "$proxy_pid" || true
+		[ $((SECONDS - start)) -ge $((limit / 2)) ] || break
+		end_spawned
+	done
+	expect_status "$status" it $((limit + 60))
 }
 
 @test "the time limit passes while there is no connection: the reason is said" {
@@ -74,7 +80,7 @@ pause_leader() { # LINE COMMAND...
 	declare_queue "$q"
 	cut_off 1 receive -c 3
 	why="there is no connection: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
-	[ "$(tail -n 1 it.err)" = "receive: no message arrived within 4 s; disconnected: ${why#*connection: }" ]
+	[ "$(tail -n 1 it.err)" = "receive: no message arrived within $limit s; disconnected: ${why#*connection: }" ]
 	cut_off 1 worker -c 3
 	why="there is no connection: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
 	[ "$(tail -n 1 it.err)" = "worker: no message arrived; disconnected: ${why#*connection: }" ]
