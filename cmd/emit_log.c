@@ -114,13 +114,15 @@ main(int argc, char *argv[])
 {
 	struct target target = { 0 };
 	struct rmq *mq;
+	bool named;
 	int taken;
 
 	tool_start(&tool, &argc, &argv);
 	taken = take_key(&target, argc, argv) + take_headers(argc, argv);
 	logger_start(&target, severity_keys[type], taken > 0);
 	check_default(&target, argc - taken);
-	if (exchange == NULL)
+	named = exchange != NULL;
+	if (!named)
 		exchange = exchanges[type];
 	target.exchange = exchange;
 	target.route = route_wish(ROUTE_WARN);	/* logs without a listener are nobody's fault */
@@ -131,6 +133,8 @@ main(int argc, char *argv[])
 		.type = types[type],
 		.declare = declare_how(exchange, RMQ_MAKE_OR_FIND),
 		.durable = declare_options.durable,
+		.tell_made = named && tool_has_terminal(),
+		.type_option = DECLARE_TYPE_OPTION,
 		.arguments = declare_options.arguments,
 	});
 	return tool_end(publish(mq, &target, type == FANOUT ? "info: Hello World!" : "Hello World!",

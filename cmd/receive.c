@@ -35,7 +35,7 @@ static const struct tool tool = {
 
 /* Who only wants what is there gets no new queue without --declare, nor who reads a stream. */
 static void
-declare(struct rmq *mq, const char *name)
+declare(struct rmq *mq, const char *name, bool named)
 {
 	bool exclusive = declare_options.exclusive;
 	bool there = (limit_options.until_empty && !declare_is_given()) || consume_finds_stream();
@@ -50,6 +50,7 @@ declare(struct rmq *mq, const char *name)
 	    .declare = how,
 	    .transient = exclusive,
 	    .exclusive = exclusive,
+	    .tell_made = named && tool_has_terminal(),
 	    .arguments = declare_options.arguments,
 	});
 }
@@ -86,10 +87,9 @@ main(int argc, char *argv[])
 		.line = "%s",
 		.chat = " [x] Received %s",
 		.waiting = " [*] Waiting for messages. To exit press CTRL+C\n",
-		.tells_made = named,
 	};
 	mq = consume_open(tool.name, &what);
 	for (i = 0; i < queues.count; i++)
-		declare(mq, queues.items[i]);
+		declare(mq, queues.items[i], named);
 	return tool_end(consume(mq, &what));
 }

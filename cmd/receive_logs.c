@@ -82,20 +82,19 @@ static void
 check_operands(int argc, char *argv[])
 {
 	if (type == FANOUT && argc > 0)
-		tool_usage("a fanout exchange has no keys, but there is '%s'", argv[0]);
+		tool_usage("a fanout exchange ignores keys such as '%s'; add --type=direct or --type=topic", argv[0]);
 	if ((type == DIRECT || type == TOPIC) && argc == 0)
 		tool_usage("needs at least one %s", type == DIRECT ? "severity" : "pattern");
 	if (type == OTHER && exchange == NULL)
-		tool_usage("with --type=%s, which is none of the usual types, --exchange must name one that exists",
-		    type_name);
+		tool_usage("--type=%s is not built in, so --exchange must name an existing exchange", type_name);
 	for (int i = 0; i < argc && type != HEADERS; i++)
 		name_check("routing key", argv[i]);
 	if (type != HEADERS && match != -1)
-		tool_usage("--match is for headers");
+		tool_usage("--match needs --type=headers");
 	if (queue != NULL && *queue == '\0')
 		tool_usage("a queue needs a name");
 	if (exchange != NULL && *exchange == '\0')
-		tool_usage("the default exchange cannot be bound to");
+		tool_usage("the default exchange takes no bindings; use receive -q QUEUE");
 }
 
 /* The arguments of a binding to a headers exchange. */
@@ -140,6 +139,7 @@ main(int argc, char *argv[])
 	    .exchange = exchange,
 	    .type = type_name,
 	    .declare = type == OTHER ? RMQ_FIND : RMQ_MAKE_OR_FIND,
+	    .named = type != OTHER && exchange != exchanges[type],
 	    .queue = queue,
 	    .keys = type == HEADERS ? argv + argc : argv,
 	    .headers = headers,

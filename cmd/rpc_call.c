@@ -65,7 +65,7 @@ choose_target(void)
 	static char name[600];
 
 	if (queue != NULL && (exchange != NULL || routing_key != NULL))
-		tool_usage("--queue excludes --exchange and --routing-key");
+		tool_usage("--queue cannot be combined with --exchange or --routing-key");
 	if (exchange != NULL) {
 		what.exchange = exchange;
 		what.routing_key = routing_key != NULL ? routing_key : "";

@@ -68,8 +68,9 @@ static void
 find_queue(struct rmq *mq, struct target *target)
 {
 	static char name[300];
+	bool named = queue != NULL;
 
-	if (queue == NULL)
+	if (!named)
 		queue = "hello";
 	target->exchange = "";
 	target->routing_key = routing_key != NULL ? routing_key : queue;
@@ -81,6 +82,7 @@ find_queue(struct rmq *mq, struct target *target)
 			.declare = declare_how(queue, RMQ_FIND_OR_MAKE),
 			.exclusive = declare_options.exclusive,
 			.denied_will_do = true,
+			.tell_made = named && tool_has_terminal(),
 			.arguments = declare_options.arguments,
 		});
 }
@@ -104,14 +106,14 @@ main(int argc, char *argv[])
 
 	tool_start(&tool, &argc, &argv);
 	if (queue != NULL && (exchange != NULL || routing_key != NULL))
-		tool_usage("--queue excludes --exchange and --routing-key");
+		tool_usage("--queue cannot be combined with --exchange or --routing-key");
 	if (restore && !input_options.json)
 		tool_usage("--restore needs --json");
 	if (restore && (exchange != NULL || routing_key != NULL))
-		tool_usage("--restore excludes --exchange and --routing-key");
+		tool_usage("--restore cannot be combined with --exchange or --routing-key");
 	target.route = route_wish(ROUTE_YES);
 	if (declare_options.arguments != NULL && (exchange != NULL || routing_key != NULL))
-		tool_usage("--arg and --queue-type are for a queue that is declared: --queue");
+		tool_usage("--arg and --queue-type need --queue instead of --exchange or --routing-key");
 	default_check(argc, &(struct destination_options){ queue, exchange, routing_key, NULL }, "-l");
 	by_envelopes = input_options.json && queue == NULL && exchange == NULL;
 	mq = publish_open(by_envelopes && !restore);

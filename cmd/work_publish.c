@@ -44,11 +44,13 @@ main(int argc, char *argv[])
 	struct target target = { .exchange = "" };
 	char name[300];
 	struct rmq *mq;
+	bool named;
 
 	tool_start(&tool, &argc, &argv);
 	target.route = route_wish(ROUTE_YES);
 	default_check(argc, &(struct destination_options){ .queue = queue }, "-l");
-	if (queue == NULL)
+	named = queue != NULL;
+	if (!named)
 		queue = "task_queue";
 	snprintf(name, sizeof name, "queue '%s'", queue);
 	target.name = name;
@@ -59,6 +61,7 @@ main(int argc, char *argv[])
 		.declare = declare_how(queue, RMQ_MAKE_OR_FIND),
 		.exclusive = declare_options.exclusive,
 		.denied_will_do = true,
+		.tell_made = named && tool_has_terminal(),
 		.accept = DECLARE_ACCEPT,
 		.arguments = declare_options.arguments,
 	});

@@ -64,6 +64,13 @@ struct rmq_hint {
 
 enum { RMQ_NO_RETRY = 1 };	/* the shortest limit; as nack_limit, a record is sent only once */
 
+/* The caller's remedies, which follow the text of an error; NULL: none. */
+struct rmq_advice {
+	const char	*unreachable;		/* no broker has answered yet, and the connection fails */
+	const char	*untrusted_ca;		/* the broker's certificate has an unknown issuer */
+	const char	*no_password;		/* a login with an empty password is refused */
+};
+
 /* A session. */
 struct rmq_config {
 	const struct rmq_uri *uris;		/* at least one; tried in turn, and the hosts of each */
@@ -74,6 +81,7 @@ struct rmq_config {
 	const char	*name;			/* shown by the broker's tools as connection_name */
 	const char	*product, *version;
 	const char	*cacertfile;		/* NULL: the system's store */
+	struct rmq_advice advice;
 	int64_t		 heartbeat;		/* 0: 30 s; at least 1 s */
 	int64_t		 first_limit;		/* to be connected the first time; 0: 10 s */
 	int64_t		 retry_limit;		/* to be connected again after a loss; 0: 60 s */
@@ -143,7 +151,7 @@ enum rmq_event_type {
 	RMQ_UNBLOCKED,
 	RMQ_LOST,		/* the connection, unless taken_back: text says why; all tags are void */
 	RMQ_DIFFERS,		/* what is there differs from what was declared with arguments: text says how */
-	RMQ_MADE,		/* RMQ_FIND_OR_MAKE without arguments found no queue and made one: text is its name */
+	RMQ_MADE,		/* with tell_made, it was missing and is created: text, and exchange if it is one */
 	RMQ_ANSWERED,		/* an order (see below): code 0 and counts, or the code and text of the refusal */
 	RMQ_CLOSED		/* after rmq_close(): all is settled */
 };
@@ -206,6 +214,7 @@ struct rmq_queue {
 	bool		 transient, exclusive, auto_delete;
 	bool		 no_stream;		/* MAKE_OR_FIND: a stream will not do */
 	bool		 denied_will_do;	/* go on if the user may not look it up; not for RMQ_MAKE */
+	bool		 tell_made;		/* send RMQ_MADE; this may cost a passive declare */
 	const char	*accept;		/* how users accept one that is less durable, for the error; or NULL */
 	const struct rmq_table *arguments;
 };
@@ -215,6 +224,8 @@ struct rmq_exchange {
 	enum rmq_declare declare;
 	bool		 durable, auto_delete, internal;
 	bool		 describe;		/* for rmq_exchange_facts(); the broker may log refusals */
+	bool		 tell_made;		/* as for a queue */
+	const char	*type_option;		/* precedes the existing type in the error's advice; or NULL */
 	const struct rmq_table *arguments;
 };
 

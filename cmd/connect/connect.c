@@ -35,6 +35,11 @@ static int64_t		 connect_timeout, wait_time, retry_time;
 static bool		 in_file;		/* options come from there */
 bool			 connect_verbose;
 
+static struct rmq_advice advice = {
+	.untrusted_ca = "; pass the broker's CA with --tls-ca",
+	.no_password = "; use --password-file or --ask-password",
+};
+
 static const char *const sasl_words[] = { "plain", "external", NULL };
 
 const struct opt opt_connect[] = {
@@ -122,7 +127,7 @@ set_management_url(const struct opt *o, char *arg)
 static const char *
 name_context(const struct opt *o, char *arg)
 {
-	return in_file ? "a context does not name another one" : opt_string(o, arg);
+	return in_file ? "a context cannot refer to another context" : opt_string(o, arg);
 }
 
 /* Before it is even looked at: whoever may list processes could have read it. */
@@ -134,7 +139,8 @@ refuse_password(const struct opt *o, char *arg)
 	if (in_file)
 		tool_fail(EX_CONFIG, "cannot use 'password' in a context: "
 		    "write it into the URL, or use password-file or password-command");
-	tool_usage("--password: the command line is no place for one; use AMQP_URL, --password-file or --ask-password");
+	tool_usage("--password: other users can read the command line; "
+	    "use AMQP_URL, --password-file or --ask-password");
 }
 
 static const char *
@@ -239,8 +245,11 @@ collect_urls(void)
 	if (urls.count == 0 && variable != NULL)
 		take_urls(getenv(variable), variable, EX_CONFIG);
 	urls_hide_variables();
-	if (urls.count == 0)
-		take_urls("amqp://guest:guest@localhost", "default", EX_SOFTWARE);
+	if (urls.count > 0)
+		return;
+	take_urls("amqp://guest:guest@localhost", "default", EX_SOFTWARE);
+	if (overrides.server == NULL && overrides.port == 0)
+		advice.unreachable = " (if the broker is elsewhere, set AMQP_URL or use -u)";
 }
 
 void
@@ -327,6 +336,7 @@ connect_config(const char *program)
 		    overrides.connection_name,
 		.product = "rmq-tools",
 		.version = tool_version,
+		.advice = advice,
 		.heartbeat = overrides.heartbeat,
 		.first_limit = first_limit(),
 		.retry_limit = retry_time,

@@ -92,7 +92,7 @@ refine_tls(const struct overrides *o, struct rmq_uri *u)
 	    o->tls_key != NULL ? "--tls-key" : NULL;
 
 	if (option != NULL && !u->tls && !o->https)
-		tool_fail(EX_USAGE, "cannot use %s: it is for amqps:// URLs, and this one is amqp://", option);
+		tool_fail(EX_USAGE, "cannot use %s: it needs an amqps:// URL, not amqp://", option);
 	replace(&u->cacertfile, o->tls_ca);
 	replace(&u->certfile, o->tls_cert);
 	replace(&u->keyfile, o->tls_key);

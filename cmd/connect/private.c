@@ -78,9 +78,9 @@ objection(int fd, const struct stat *st, bool given)
 	if (st->st_uid != geteuid() && st->st_uid != 0)
 		return "it belongs to another user";
 	if ((st->st_mode & (S_IWGRP | S_IWOTH)) != 0)
-		return "others than its owner can write to it (chmod 600 helps)";
+		return "other users can write to it; run chmod 600 on it";
 	if (st->st_uid != 0 && shared != 0 && !(shared == S_IRGRP && is_mounted_read_only(fd)))
-		return "others than its owner have access (chmod 600 helps)";
+		return "other users have access to it; run chmod 600 on it";
 	return NULL;
 }
 

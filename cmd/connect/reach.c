@@ -34,7 +34,7 @@ look_for_answer(const struct rmq *mq, bool verbose)
 		return;
 	late_at = -1;
 	if (!answered && (always_warn || verbose || isatty(STDERR_FILENO)))
-		tool_warn("%s; still trying (-u or AMQP_URL says where, --wait how long)", rmq_trouble(mq));
+		tool_warn("%s; still trying (--wait sets the time limit)", rmq_trouble(mq));
 }
 
 void

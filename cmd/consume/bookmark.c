@@ -56,11 +56,11 @@ take(json_t *json)
 
 	if (json_unpack_ex(json, &e, JSON_STRICT, "{s:I, s:s, s:s, s?I}", "version", &version, "vhost", &its_vhost,
 	    "queue", &queue, "offset", &offset) == -1)
-		state_refuse(&state, "it is broken: %s", e.text);
+		state_refuse(&state, "the checkpoint is damaged: %s", e.text);
 	if (version != 1)
-		state_refuse(&state, "the file has an unknown format version");
+		state_refuse(&state, "its format version is unknown; upgrade rmq-tools");
 	if (offset < 0)
-		state_refuse(&state, "it is broken: its offset is negative");
+		state_refuse(&state, "the checkpoint is damaged: its offset is negative");
 	if (strcmp(queue, state.what) != 0 || strcmp(its_vhost, vhost) != 0)
 		state_refuse(&state, "the file belongs to queue '%s' in virtual host '%s'", queue, its_vhost);
 	saved = (uint64_t)offset;

@@ -9,7 +9,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "connect/connect.h"
 #include "consume/consume.h"
@@ -254,8 +253,7 @@ on_event(struct receiver *r, const struct rmq_event *e)
 		declare_warn_differs(e);
 		break;
 	case RMQ_MADE:
-		if (r->what->tells_made && isatty(STDERR_FILENO))
-			tool_warn("created queue '%.*s', which was not there", RMQ_TEXT(e->text));
+		declare_tell_made(e);
 		break;
 	case RMQ_LOST:
 		on_lost(r, e);

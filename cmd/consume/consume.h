@@ -37,7 +37,6 @@ struct consume {
 	const char	*bound_to;	/* the exchange that a durable queue is bound to, or NULL */
 	const char	*listens_to;	/* the exchange of a temporary queue, or NULL */
 	bool		 misses;	/* what is published while the connection is away never comes */
-	bool		 tells_made;	/* people hear of a queue that was not there: its name may be mistyped */
 };
 
 /* Checks the options; a session that connects again for ever, unless the user says otherwise. */

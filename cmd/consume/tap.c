@@ -2,6 +2,7 @@
 /* See tap.h. */
 #include "consume/tap.h"
 #include "message/declare.h"
+#include "tool/tool.h"
 
 static void
 declare(struct rmq *mq, const struct tap *t)
@@ -14,12 +15,15 @@ declare(struct rmq *mq, const struct tap *t)
 	    .declare = declare_how(t->exchange, t->declare),
 	    .durable = declare_options.durable,
 	    .describe = t->queue == NULL,
+	    .tell_made = t->named && tool_has_terminal(),
+	    .type_option = DECLARE_TYPE_OPTION,
 	});
 	rmq_declare_queue(mq, &(struct rmq_queue){
 	    .name = t->queue,
 	    .declare = t->queue == NULL ? RMQ_MAKE : declare_how(t->queue, RMQ_FIND_OR_MAKE),
 	    .transient = exclusive,
 	    .exclusive = exclusive,
+	    .tell_made = t->queue != NULL && tool_has_terminal(),
 	    .arguments = declare_options.arguments,
 	});
 }

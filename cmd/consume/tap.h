@@ -8,6 +8,7 @@
 struct tap {
 	const char	*exchange, *type;
 	enum rmq_declare declare;	/* what --declare=auto means for the exchange */
+	bool		 named;		/* the user gave the exchange's name */
 	const char	*queue;		/* NULL: one of its own, which ends with the connection */
 	char		**keys;		/* ended by NULL; without any it is bound once, with an empty one */
 	const struct rmq_table *headers;	/* to match; NULL: none */

@@ -22,7 +22,7 @@ const struct opt exchange_declare_options[] = {
 	    .value = IF_MISSING, .common = true },
 	{ 0, "must-exist", NULL, opt_value, &how, "create nothing, only check that the exchange exists",
 	    .value = MUST_EXIST, .common = true },
-	{ 0, "type", .ours = "it is the second operand" },
+	{ 0, "type", .ours = "give the type as the second operand" },
 	{ 0, "alternate-exchange", "NAME", set_alternate, NULL, "exchange for messages that no queue takes",
 	    .common = true },
 	{ 0, "internal", NULL, opt_flag, &internal, "accept messages from other exchanges only", .common = true },

@@ -51,7 +51,7 @@ check_exchange(struct watch *w)
 		return;
 	}
 	if (needs_patterns && routing == ROUTING_UNKNOWN)
-		tool_warn("warning: the broker does not tell the type of '%s'; if it is direct, "
+		tool_warn("warning: the broker does not report the type of '%s'; if it is direct, "
 		    "name each routing key with -r", what->exchange);
 	if (glob != NULL)
 		tool_warn("warning: routing key '%s' is literal: * and # are wildcards only as whole words, "

@@ -23,7 +23,7 @@ struct saved_segment {
 static bool
 broken(struct rmq_error *why, const char *what)
 {
-	return rmq_fail(why, RMQ_CONFIG, 0, "it is broken: %s", what);
+	return rmq_fail(why, RMQ_CONFIG, 0, "the checkpoint is damaged: %s", what);
 }
 
 static bool

@@ -37,7 +37,7 @@ lost(struct link *l, const struct rmq_event *e)
 	l->taken_back = e->taken_back;
 	l->heard_at = e->heard_at;
 	l->blocked[0] = '\0';
-	l->loss = e->taken_back ? "the broker took its messages back" : "the connection was lost";
+	l->loss = e->taken_back ? "the broker requeued the unacknowledged messages" : "the connection was lost";
 	snprintf(l->lost, sizeof l->lost, "%.*s", RMQ_TEXT(e->text));
 	if (l->taken_back)
 		return say(l, "%s: %s; subscribing again", l->loss, l->lost);
@@ -48,7 +48,7 @@ static const char *
 blocked(struct link *l, const struct rmq_event *e)
 {
 	snprintf(l->blocked, sizeof l->blocked, "%.*s", RMQ_TEXT(e->text));
-	return say(l, "the broker takes no messages for now: %s", l->blocked);
+	return say(l, "the broker has blocked publishing: %s", l->blocked);
 }
 
 static void
@@ -77,7 +77,7 @@ link_event(struct link *l, const struct rmq_event *e)
 		return NULL;
 	case RMQ_UNBLOCKED:
 		l->blocked[0] = '\0';
-		return say(l, "the broker takes messages again");
+		return say(l, "the broker has unblocked publishing");
 	default:
 		return NULL;
 	}

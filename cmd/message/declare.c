@@ -95,3 +95,9 @@ declare_warn_differs(const struct rmq_event *e)
 	tool_warn("warning: the queue or exchange exists with other arguments, and is used as it is: %.*s",
 	    RMQ_TEXT(e->text));
 }
+
+void
+declare_tell_made(const struct rmq_event *e)
+{
+	tool_warn("created %s '%.*s'", e->exchange.len > 0 ? "exchange" : "queue", RMQ_TEXT(e->text));
+}

@@ -22,7 +22,10 @@ enum declare_how { DECLARE_AUTO, DECLARE_STRICT, DECLARE_PASSIVE, DECLARE_NONE }
 extern struct declare_options declare_options;
 
 #define DECLARE_ACCEPT "--declare=passive"	/* what is there, as it is */
+#define DECLARE_TYPE_OPTION "--type="
 
+/* For RMQ_MADE.  Programs ask for it on a terminal, and for names that the user gave, as these may be mistyped. */
+void	declare_tell_made(const struct rmq_event *e);
 /* Of RMQ_DIFFERS: a line that what is there is used as it is. */
 void	declare_warn_differs(const struct rmq_event *);
 bool	declare_is_given(void);	/* --declare or -d; the default does not count */

@@ -32,6 +32,7 @@ open_target(struct move_plan *plan, struct rmq_config config, const struct urls 
 		config.uris = urls->uris;
 		config.nuris = urls->count;
 		config.new_passwords = false;
+		config.advice = (struct rmq_advice){ 0 };	/* those options are for the source */
 		connect_warn(urls);
 	}
 	config.confirm = true;

@@ -41,7 +41,7 @@ progress_beside_output(void)
 void
 progress_start(bool wanted)
 {
-	progress.wanted = wanted && isatty(STDERR_FILENO);
+	progress.wanted = wanted && tool_has_terminal();
 	progress.started = rmq_now();
 	tool_make_room = progress_clear;
 }

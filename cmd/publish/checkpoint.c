@@ -52,14 +52,14 @@ take_state(const struct checkpoint *c, json_t *json, struct saved *s)
 	    "version", &s->version, "device", &s->device, "inode", &s->inode, "size", &s->size, "offset", &s->offset,
 	    "records", &s->records, "head", &s->head, "tail", &s->tail, "lines", &s->lines,
 	    "in_array", &s->in_array) == -1)
-		state_refuse(&c->state, "it is broken: %s", e.text);
+		state_refuse(&c->state, "the checkpoint is damaged: %s", e.text);
 	if (s->version != 1)
-		state_refuse(&c->state, "it is of another version");
+		state_refuse(&c->state, "its format version is unknown; upgrade rmq-tools");
 	if (s->offset < 0 || s->records < 0 || s->lines < 0 || s->offset > s->size || s->records > s->offset)
-		state_refuse(&c->state, "it is broken: its numbers do not agree");
+		state_refuse(&c->state, "the checkpoint is damaged: its offset and counts are inconsistent");
 	if (strlen(s->head) != 2 * (size_t)(s->size < HEAD ? s->size : HEAD) ||
 	    strlen(s->tail) != 2 * (size_t)(s->offset < TAIL ? s->offset : TAIL))
-		state_refuse(&c->state, "it is broken: its samples have another length");
+		state_refuse(&c->state, "the checkpoint is damaged: its content samples have the wrong length");
 }
 
 static void
@@ -70,16 +70,16 @@ check_sample(const struct checkpoint *c, const char *sample, uint64_t at)
 	if (!read_hex(c->in, strlen(sample) / 2, at, hex))
 		tool_fail(EX_IOERR, "cannot read '%s': %s", c->in->name, strerror(errno));
 	if (strcmp(hex, sample) != 0)
-		state_refuse(&c->state, "the file has other content than the one that was read");
+		state_refuse(&c->state, "the file's content has changed; delete the checkpoint to start over");
 }
 
 static void
 check_file(const struct checkpoint *c, const struct saved *s, const struct stat *st)
 {
 	if ((json_int_t)st->st_dev != s->device || (json_int_t)st->st_ino != s->inode)
-		state_refuse(&c->state, "the file is not the one that was read");
+		state_refuse(&c->state, "the file was replaced; delete the checkpoint to start over");
 	if (st->st_size < s->size)
-		state_refuse(&c->state, "the file is shorter than it was");
+		state_refuse(&c->state, "the file was truncated; delete the checkpoint to start over");
 	check_sample(c, s->head, 0);
 	check_sample(c, s->tail, (uint64_t)s->offset - strlen(s->tail) / 2);
 }
@@ -140,7 +140,7 @@ checkpoint_open(struct checkpoint *c, const char *path, struct input *in)
 	if (path == NULL)
 		return;
 	if (in->whole || in->fd <= STDIN_FILENO || fstat(in->fd, &st) == -1 || !S_ISREG(st.st_mode))
-		tool_usage("--checkpoint needs a regular file of --file, and -l, -0, -D or -J");
+		tool_usage("--checkpoint needs --file with a regular file, and one of -l, -0, -D or -J");
 	if ((json = state_open(&c->state, path, in->name)) != NULL)
 		resume(c, json, &st, in);
 	else if (!write_state(c, input_position(in), 0))

@@ -114,7 +114,7 @@ delay_start(struct rmq *mq, const struct target *target)
 	if (target->exchange == NULL || target->routing_key == NULL)
 		tool_usage("--delay and --at need one destination: --queue, or --exchange and --routing-key");
 	if (declare_options.exclusive)
-		tool_usage("an exclusive queue does not live long enough for --delay and --at");
+		tool_usage("--exclusive cannot be combined with --delay or --at: the queue is deleted at exit");
 	name_destination(target);
 	if (*target->exchange == '\0')
 		rmq_declare_queue(mq, &(struct rmq_queue){
@@ -155,7 +155,7 @@ clean_headers(struct rmq_properties *p, struct rmq_error *why)
 	rmq_table_remove(headers, "CC");
 	rmq_table_remove(headers, "BCC");
 	if (rmq_table_count(headers) < count)
-		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the headers CC and BCC exclude --delay and --at");
+		return rmq_fail(why, RMQ_BAD_RECORD, 0, "a message with a CC or BCC header cannot be delayed");
 	rmq_table_scrub(headers);
 	return true;
 }
@@ -169,7 +169,7 @@ delay_message(struct rmq_message *m, struct rmq_error *why)
 
 	p = *m->properties;
 	if (p.expiration.data != NULL)
-		return rmq_fail(why, RMQ_BAD_RECORD, 0, "an expiration excludes --delay and --at");
+		return rmq_fail(why, RMQ_BAD_RECORD, 0, "a message with an expiration cannot be delayed");
 	if (p.headers != NULL && !clean_headers(&p, why))
 		return false;
 	seconds = due_seconds();

@@ -83,7 +83,7 @@ set_at(const struct opt *o, char *arg)
 	    ((int64_t)date.seconds - now.tv_sec) * 1000 + date.nanoseconds / 1000000 - now.tv_nsec / 1000000;
 	snprintf(too_late, sizeof too_late, "more than %d days from now", DUE_DAYS);
 	if (from_now <= 0 || from_now > MOST)
-		return from_now <= 0 ? "is over" : too_late;
+		return from_now <= 0 ? "that time is in the past" : too_late;
 	due.how = AT;
 	due.ms = rmq_now() + from_now;
 	return NULL;

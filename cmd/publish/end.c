@@ -47,7 +47,7 @@ report_returned(struct sender *s)
 	char many[1200] = "";
 
 	if (s->counts.accepted > 1)
-		snprintf(many, sizeof many, ", %ju of %ju messages came back%s", (uintmax_t)s->counts.returned,
+		snprintf(many, sizeof many, ", %ju of %ju messages were unroutable%s", (uintmax_t)s->counts.returned,
 		    (uintmax_t)s->counts.accepted, which(s, s->first_returned));
 	sender_fail(s, EX_NOUSER, "cannot deliver to %s: %s%s", s->returned_to, s->returned, many);
 }

@@ -37,7 +37,8 @@ open_envelope(struct sender *s, struct rmq_bytes record, struct rmq_error *why)
 	m->exchange = either(s->target->exchange, env->exchange);
 	m->routing_key = either(s->target->routing_key, env->routing_key);
 	if (m->exchange.data == NULL && m->routing_key.data == NULL)
-		return rmq_fail(why, RMQ_BAD_RECORD, 0, "neither it nor an option has an exchange or a routing key");
+		return rmq_fail(why, RMQ_BAD_RECORD, 0,
+		    "the envelope has no exchange or routing key; add -q, -e or -r");
 	m->body = env->body;
 	m->properties = properties_complete(&env->properties);
 	return m->properties != NULL || rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");

@@ -30,7 +30,7 @@ void
 keep_start(struct sender *s, const char *dir)
 {
 	if (!source_is_one_shot())
-		tool_usage("--spool is for a single message: words or -");
+		tool_usage("--spool needs a single message, given as operands or as - for standard input");
 	if (!store_open(dir, true))
 		tool_fail(EX_CANTCREAT, "cannot use spool '%s': %s", dir, strerror(errno));
 	s->spool = dir;
@@ -40,7 +40,7 @@ keep_start(struct sender *s, const char *dir)
 void
 keep_order(struct sender *s)
 {
-	sender_fail(s, EX_UNAVAILABLE, "others wait there");
+	sender_fail(s, EX_UNAVAILABLE, "it must not overtake earlier messages in the spool");
 	s->hopeless = true;
 }
 
@@ -58,7 +58,7 @@ keep_message(struct sender *s)
 	place.route = s->target->route;
 	errno = ENOMEM;
 	if (entry_write(&s->message, &place, &text) && store_put(s->spool, text.data)) {
-		tool_warn("the message waits in spool '%s': %s", s->spool, s->error);
+		tool_warn("saved the message in spool '%s': %s", s->spool, s->error);
 		s->status = EX_OK;
 	} else {
 		tool_warn("cannot keep the message in spool '%s': %s; %s", s->spool, strerror(errno), s->error);

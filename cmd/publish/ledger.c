@@ -117,7 +117,8 @@ ledger_save_checkpoint(struct sender *s)
 	else if (checkpoint_save(&s->checkpoint, next_position(s), done(s)))
 		return;
 	else if (errno == ESTALE)
-		sender_fail(s, EX_IOERR, "cannot go on with '%s': it was written anew while it was read", s->in.name);
+		sender_fail(s, EX_IOERR,
+		    "cannot continue reading '%s': the file was overwritten while it was being read", s->in.name);
 	else
 		sender_fail(s, EX_IOERR, "cannot write checkpoint '%s': %s", s->checkpoint.state.path, strerror(errno));
 }

@@ -158,9 +158,9 @@ logger_start(struct target *target, enum logger_key from, bool has_key)
 	if (priority == UNASKED && !by_prefix && id == NULL && (tag == NULL || input_options.json))
 		return;
 	if (input_options.json)
-		tool_usage("--json excludes --severity, --id and --prio-prefix");
+		tool_usage("--json cannot be combined with --severity, --id or --prio-prefix");
 	if (by_prefix && !input_options.lines)
-		tool_usage("--prio-prefix is for lines: -l");
+		tool_usage("--prio-prefix needs -l");
 	target->prepare = mark;
 	if (has_key && from != LOGGER_NO_KEY)
 		use_key(target->routing_key);

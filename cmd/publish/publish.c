@@ -226,7 +226,7 @@ publish(struct rmq *mq, const struct target *target, const char *default_text, i
 		.prepare = due_later() ? delay_message : target->prepare,
 		.next = INPUT_MORE,
 		.report = report,
-		.talk = connect_verbose || is_following() || isatty(STDERR_FILENO),
+		.talk = connect_verbose || is_following() || tool_has_terminal(),
 		.chat = chat,
 	};
 
@@ -240,9 +240,9 @@ publish(struct rmq *mq, const struct target *target, const char *default_text, i
 	replay_start(&s.replay, pace);
 	set_limits(&s);
 	if (spool != NULL && due_later())
-		tool_usage("--spool excludes --delay and --at");
+		tool_usage("--spool cannot be combined with --delay or --at");
 	if (spool != NULL && declare_options.exclusive)
-		tool_usage("an exclusive queue does not live long enough for --spool");
+		tool_usage("--exclusive cannot be combined with --spool: the queue is deleted at exit");
 	if (spool != NULL)
 		keep_start(&s, spool);
 	loop_catch_end();

@@ -54,7 +54,7 @@ on_returned(struct sender *s, const struct rmq_event *e)
 	}
 	if (s->target->route != ROUTE_YES) {
 		if (first)
-			tool_warn("warning: nobody receives what goes to %s: %s",
+			tool_warn("warning: no queue receives messages sent to %s: %s",
 			    s->returned_to, s->returned);
 		return;
 	}
@@ -72,8 +72,8 @@ on_nacked(struct sender *s, const struct rmq_event *e)
 	int64_t now = rmq_now();
 
 	if (!e->given_up && s->talk && (s->nacked_at == 0 || now - s->nacked_at > CALM))
-		tool_warn("the broker does not take what goes to %s for now: a queue is full, or its node is "
-		    "down; it is sent again", s->target->name);
+		tool_warn("the broker rejects messages for %s: a queue is full, or its node is down; retrying",
+		    s->target->name);
 	link_check_retry(&s->link, e);
 	s->nacked_at = now;
 	if (e->given_up) {
@@ -110,6 +110,9 @@ on_event(struct sender *s, const struct rmq_event *e)
 		break;
 	case RMQ_DIFFERS:
 		declare_warn_differs(e);
+		break;
+	case RMQ_MADE:
+		declare_tell_made(e);
 		break;
 	case RMQ_REFUSED:
 		on_refused(s, e);
@@ -164,9 +167,9 @@ give_up(struct sender *s, const char *why, int64_t ms)
 
 	sender_fail(s, doubt ? EX_TEMPFAIL : EX_UNAVAILABLE, "cannot %s to %s: %s %g s%s%s%s",
 	    doubt ? "confirm delivery" : "deliver", s->target->name, why, (double)ms / 1000,
-	    blocked ? ", the broker takes no messages: " : cut ? ", " : "",
+	    blocked ? ", the broker has blocked publishing: " : cut ? ", " : "",
 	    blocked ? s->link.blocked : cut ? s->link.lost : "",
-	    nacked ? ", the broker does not take it: a queue is full, or its node is down" : "");
+	    nacked ? ", the broker rejects it: a queue is full, or its node is down" : "");
 	s->hopeless = true;
 }
 
@@ -195,7 +198,7 @@ watch_times(struct sender *s)
 		ledger_save_checkpoint(s);
 	}
 	if (s->grace_until >= 0 && now >= s->grace_until)
-		give_up(s, "not confirmed after the signal within", LINK_GRACE);
+		give_up(s, "interrupted, and not confirmed within", LINK_GRACE);
 	else if (s->deadline >= 0 && now >= deadline(s) && watch_has_work(s))
 		give_up(s, s->single ? "not confirmed within" : "not finished within", s->limit);
 }

@@ -104,7 +104,7 @@ give_up(struct sending *s)
 	char why[400];
 
 	snprintf(why, sizeof why, "the broker confirmed nothing for %g s%s%s", (double)s->f->limit / 1000,
-	    *blocked != '\0' ? ", the broker takes no messages: " : "", blocked);
+	    *blocked != '\0' ? ", the broker has blocked publishing: " : "", blocked);
 	if (s->f->sig != 0)
 		snprintf(why, sizeof why, "interrupted before everything was confirmed");
 	stop(s, rmq_counts(s->mq).in_doubt > 0 ? EX_TEMPFAIL : EX_UNAVAILABLE, why);

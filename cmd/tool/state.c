@@ -48,7 +48,7 @@ static void
 lock(const struct state *s)
 {
 	if (flock(s->fd, LOCK_EX | LOCK_NB) == -1 && errno == EWOULDBLOCK)
-		state_refuse(s, "another program uses it");
+		state_refuse(s, "another process is using the checkpoint");
 }
 
 /* Who had it may have put another one in its place since it was opened. */
@@ -68,7 +68,7 @@ take(struct state *s, struct stat *st)
 		if (fstat(s->fd, st) == -1)
 			state_refuse(s, "%s", strerror(errno));
 		if (!S_ISREG(st->st_mode))
-			state_refuse(s, "it is no regular file");
+			state_refuse(s, "it is not a regular file");
 		lock(s);
 		if (has_its_name(s, st))
 			return;
@@ -108,7 +108,7 @@ state_open(struct state *s, const char *path, const char *what)
 	skip_bom(s);
 	json = json_load_callback(read_block, &s->fd, JSON_REJECT_DUPLICATES, &e);
 	if (json == NULL && st.st_size > 0)
-		state_refuse(s, "it is broken: %s", e.text);
+		state_refuse(s, "the checkpoint is damaged: %s", e.text);
 	return json;
 }
 

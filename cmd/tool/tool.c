@@ -47,6 +47,16 @@ static struct self	 self = { .name = "rmq-tools", .groups = groups };
 void (*tool_make_room)(void);
 void (*tool_on_failure)(const char *text);
 
+bool
+tool_has_terminal(void)
+{
+	static int answer = -1;
+
+	if (answer == -1)
+		answer = isatty(STDERR_FILENO);
+	return answer == 1;
+}
+
 const char *
 tool_name(void)
 {
@@ -324,7 +334,7 @@ warn_of_late_options(char **operand)
 			continue;
 		if (runs)
 			tool_warn("warning: '%.*s' is given to the command, not to %s: "
-			    "write it, or --, before the command", len, *operand, self.name);
+			    "move it before the command, or put -- there to silence this", len, *operand, self.name);
 		else
 			tool_warn("warning: '%.*s' is not read as an option: options go before all other words",
 			    len, *operand);
@@ -342,7 +352,7 @@ tool_start(const struct tool *tool, int *argc, char ***argv)
 	open_standard_descriptors();
 	find_name((*argv)[0]);
 	if (has_more_rights_than_its_caller())
-		tool_fail(EX_USAGE, "refuses to run with more rights than its caller");
+		tool_fail(EX_USAGE, "refusing to run setuid, setgid or with file capabilities");
 	keep_memory_private();
 	name_command(tool);
 	collect_groups();

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* --until-empty does not wait for retry queues, so on a terminal the worker says what is still in them. */
 #include <inttypes.h>
-#include <unistd.h>
 
 #include "connect/connect.h"
 #include "loop/limits.h"
@@ -50,7 +49,7 @@ leftover_tell(const struct worker *w)
 	const struct worker_queue *q;
 
 	if (!limit_options.until_empty || w->status != EX_OK || w->signal != 0 || w->trouble[0] != '\0' ||
-	    policy_queued_delay(0) == POLICY_DEAD || !isatty(STDERR_FILENO))
+	    policy_queued_delay(0) == POLICY_DEAD || !tool_has_terminal())
 		return;
 	QUEUES_FOREACH(q, w)
 		if (q->copies.state == COPIES_ON)

@@ -132,6 +132,9 @@ handle(struct worker *w, const struct rmq_event *e)
 	case RMQ_DIFFERS:
 		declare_warn_differs(e);
 		break;
+	case RMQ_MADE:
+		declare_tell_made(e);
+		break;
 	case RMQ_LOST:
 		lost(w, e);
 		break;

@@ -28,6 +28,7 @@ queues_choose(struct worker *w, const struct opt_list *names, const char *otherw
 	if ((w->queues = calloc(w->nqueues, sizeof *w->queues)) == NULL)
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
 	w->queues[0].name = otherwise;
+	w->queues_named = names->count > 0;
 	for (size_t i = 0; i < names->count; i++) {
 		w->queues[i].name = names->items[i];
 		check(w, &w->queues[i]);
@@ -96,6 +97,7 @@ queues_declare(struct worker *w)
 		    .declare = declare_how(q->name, automatic),
 		    .exclusive = declare_options.exclusive,
 		    .no_stream = true,
+		    .tell_made = w->queues_named && tool_has_terminal(),
 		    .accept = DECLARE_ACCEPT,
 		    .arguments = declare_options.arguments });
 }

@@ -4,7 +4,6 @@
  */
 #include <inttypes.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "loop/limits.h"
 #include "output/progress.h"
@@ -50,7 +49,7 @@ worker_introduce(const struct worker *w)
 	char names[256] = "", command[512] = "";
 	const struct worker_queue *q;
 
-	if (w->command == NULL || w->count >= 0 || limit_options.until_empty || !isatty(STDERR_FILENO))
+	if (w->command == NULL || w->count >= 0 || limit_options.until_empty || !tool_has_terminal())
 		return;
 	QUEUES_FOREACH(q, w) {
 		strlcat(names, q == w->queues ? "" : "', '", sizeof names);

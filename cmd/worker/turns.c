@@ -40,7 +40,7 @@ begin_order(struct worker *w, int64_t *prefetch)
 	if (policy_native())
 		tool_usage("--order-by and --retry-type=native exclude each other");
 	if (exit_map_requeues())
-		tool_usage("--order-by excludes an --exit-map that requeues");
+		tool_usage("--order-by cannot be combined with an --exit-map that requeues");
 	policy_options.hold = INT64_MAX;
 	if (*prefetch == 0)
 		*prefetch = (int64_t)w->jobs < UINT16_MAX / TURNS_AHEAD ? (int64_t)w->jobs * TURNS_AHEAD : UINT16_MAX;

@@ -91,6 +91,7 @@ struct worker {
 	char		**command;	/* NULL: pretend to work */
 	struct worker_queue *queues;
 	size_t		 nqueues;
+	bool		 queues_named;	/* by the user, not by default */
 	struct rmq	**sessions;	/* that are waited for */
 	const char	*url;		/* for its environment */
 	char		 broker[PARENT_TEXT];	/* likewise */

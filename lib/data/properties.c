@@ -176,7 +176,7 @@ check(struct rmq_bytes encoded, struct rmq_error *e)
 		at += size;
 		left -= size;
 	}
-	return left == 0 || malformed("bytes follow them", e);
+	return left == 0 || malformed("extra bytes at the end", e);
 }
 
 static void

@@ -224,7 +224,7 @@ table_check(struct rmq_bytes encoded, unsigned max_depth, struct rmq_error *e)
 		while (s.depth > 0 && scan_step(&s))
 			;
 	if (s.fault == NULL && s.at != end)
-		s.fault = "bytes follow it";
+		s.fault = "extra bytes at the end";
 	return s.fault == NULL ||
 	    rmq_fail(e, RMQ_PROTOCOL, 0, "malformed table at byte %zu: %s",
 		(size_t)(s.at - begin), s.fault);

@@ -197,7 +197,7 @@ value_parse(amqp_field_value_t *v, amqp_pool_t *pool, enum rmq_type type, const 
 		return parse_real(v, text, e);
 	case RMQ_VOID:
 		return text == NULL || *text == '\0' ||
-		    rmq_fail(e, RMQ_USAGE, 0, "a void has no value");
+		    rmq_fail(e, RMQ_USAGE, 0, "the type void takes no value");
 	default:
 		return parse_integer(v, text, e);
 	}

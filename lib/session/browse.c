@@ -86,7 +86,7 @@ browse_answered(struct rmq *mq, const amqp_basic_get_ok_t *ok)
 	struct step *s;
 
 	if (a == NULL) {
-		session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: unexpected method %u.%u", AMQP_BASIC_CLASS,
+		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: unexpected method %u.%u", AMQP_BASIC_CLASS,
 		    (ok != NULL ? AMQP_BASIC_GET_OK_METHOD : AMQP_BASIC_GET_EMPTY_METHOD) & 0xffff);
 		return NULL;
 	}

@@ -47,13 +47,13 @@ hold(struct rmq *mq, uint64_t tag, struct rmq_bytes properties)
 	struct held *h = &mq->held;
 
 	if (tag <= h->last || tag >> TAG_BITS != 0)
-		return session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a delivery with tag %llu after %llu",
+		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a delivery with tag %llu after %llu",
 		    (unsigned long long)tag, (unsigned long long)h->last);
 	h->last = tag;
 	if (h->count >= h->most)
 		h->most = most_held(mq, properties);
 	if (h->count >= h->most)
-		return session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: %zu messages were delivered and not "
+		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: %zu messages were delivered and not "
 		    "acknowledged, with a prefetch of %zu", h->count, subscription_prefetch(mq));
 	return h->most == SIZE_MAX || held_add(h, tag) || session_no_memory(mq);
 }
@@ -69,7 +69,7 @@ delivered(struct rmq *mq, const amqp_basic_deliver_t *d, const struct content_he
 		return false;
 	/* A stream with two consumers on this channel may deliver to the second ahead of its consume-ok. */
 	if (step == NULL || !(step->done || (step->asked && rmq_bytes_contain(h->properties, STEP_OFFSET))))
-		return session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a delivery for an unknown consumer");
+		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a delivery for an unknown consumer");
 	if (!step->no_ack && !hold(mq, d->delivery_tag, h->properties))
 		return false;
 	mq->delivered = true;
@@ -113,7 +113,7 @@ returned(struct rmq *mq, const amqp_basic_return_t *r, const struct content_head
 	};
 
 	if (!is_spurious(&m, mq->connection.server_version) && !publisher_returned(&mq->publisher, &m))
-		session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a message came back that was not sent");
+		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: the broker returned a message that was not sent");
 }
 
 /* basic.get-ok is reported as a delivery to the browsing consumer. */
@@ -152,7 +152,7 @@ read_header(struct rmq *mq, const struct frame *f, struct content_header *h)
 	if (!codec_get_header(f->payload, h, &mq->error))
 		return session_failed(mq);
 	return h->body_size <= mq->config.max_message ||
-	    session_fail(mq, RMQ_BAD_RECORD, 0, "a message of %llu bytes was delivered, %zu are allowed",
+	    session_fail(mq, RMQ_BAD_RECORD, 0, "the broker delivered a message of %llu bytes, but the limit is %zu",
 		(unsigned long long)h->body_size, mq->config.max_message);
 }
 
@@ -179,7 +179,7 @@ delivery_next(struct rmq *mq, const struct frame *method, struct rmq_event *ev)
 	bool told;
 
 	if (mq->content.id != 0)
-		return session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a message inside another one");
+		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a message inside another one");
 	awaited_go_on(mq);
 	if (connection_peek(c, size, &header) != 1)
 		return -1;
@@ -209,7 +209,7 @@ add_header(struct rmq *mq, const struct frame *f)
 	struct content_header h;
 
 	if (f->type != FRAME_HEADER)
-		return session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a message without a header");
+		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a message without a header");
 	if (!read_header(mq, f, &h))
 		return false;
 	mq->content.body_size = h.body_size;
@@ -222,7 +222,7 @@ add_body(struct rmq *mq, const struct frame *f)
 	struct content *c = &mq->content;
 
 	if (f->type != FRAME_BODY || f->payload.len > c->body_size - c->body.len)
-		return session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a message's body does not match its header");
+		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a message's body does not match its header");
 	return rmq_buffer_add(&c->body, f->payload.data, f->payload.len) || session_no_memory(mq);
 }
 
@@ -247,7 +247,7 @@ delivery_part(struct rmq *mq, const struct frame *f, struct rmq_event *ev)
 	struct content *c = &mq->content;
 
 	if (c->id == 0)
-		return session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: a content frame outside a message");
+		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a content frame outside a message");
 	awaited_go_on(mq);
 	if (!(c->header.len > 0 ? add_body(mq, f) : add_header(mq, f)))
 		return 0;

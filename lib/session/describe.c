@@ -14,8 +14,8 @@
 enum { MAX_REFUSALS = 5 };
 
 /* The text ends with "but current is 'TYPE'", unless the broker has cut it off after a long name. */
-static char *
-parse_type(struct rmq_bytes text)
+char *
+describe_parse_type(struct rmq_bytes text)
 {
 	static const char lead[] = "but current is '";
 	const char *start = memmem(text.data, text.len, lead, strlen(lead));
@@ -37,7 +37,7 @@ adopt(struct step *s, struct rmq_bytes text)
 	char *type;
 
 	if (rmq_bytes_contain(text, "arg 'type'")) {
-		s->type_known = (type = parse_type(text)) != NULL;
+		s->type_known = (type = describe_parse_type(text)) != NULL;
 		if (s->type_known) {
 			free(s->type);
 			s->type = type;

@@ -22,7 +22,7 @@ on_reply(struct rmq *mq, amqp_method_number_t id, void *method)
 	if (found == NULL && mq->state == SESSION_READY && is_repeated(mq, id, method))
 		return;
 	if (found == NULL) {
-		session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: unexpected method %u.%u", id >> 16, id & 0xffff);
+		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: unexpected method %u.%u", id >> 16, id & 0xffff);
 		return;
 	}
 	a = awaited_take(mq, found);
@@ -135,7 +135,7 @@ while_closing(struct rmq *mq, const struct frame *f)
 	} else if (id == AMQP_CHANNEL_CLOSE_METHOD && mq->state == SESSION_REOPENING) {
 		session_put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &ok);
 	} else if (id == AMQP_CHANNEL_CLOSE_METHOD) {
-		session_fail(mq, RMQ_UNCONFIRMED, 0, "the broker closed the channel before the goodbye");
+		session_fail(mq, RMQ_UNCONFIRMED, 0, "the broker closed the channel during shutdown");
 	}
 }
 
@@ -185,7 +185,7 @@ on_other_channel(struct rmq *mq, const struct frame *f)
 		idle_inspected(mq);
 		orders_inspected(mq);
 	} else {
-		connection_down(&mq->connection, RMQ_PROTOCOL, 0, "broken AMQP: a frame on channel %u", f->channel);
+		connection_down(&mq->connection, RMQ_PROTOCOL, 0, "protocol error: a frame on channel %u", f->channel);
 	}
 }
 
@@ -202,7 +202,7 @@ incoming_next(struct rmq *mq, struct rmq_event *ev)
 		return 0;
 	}
 	if (mq->state < SESSION_RESTING || mq->connection.guessing) {
-		connection_down(&mq->connection, RMQ_PROTOCOL, 0, "broken AMQP: a frame on channel %u", f.channel);
+		connection_down(&mq->connection, RMQ_PROTOCOL, 0, "protocol error: a frame on channel %u", f.channel);
 		return 0;
 	}
 	if (mq->state < SESSION_READY && is_of_closed_channel(mq, &f)) {

@@ -174,7 +174,7 @@ on_method(struct rmq *mq, amqp_method_number_t id, void *method)
 	    (id == AMQP_QUEUE_BIND_OK_METHOD && i->request == INSPECT_BIND))
 		finish(i, (struct inspect_result){ 0 });
 	else
-		session_fail(mq, RMQ_PROTOCOL, 0, "broken AMQP: unexpected method %u.%u", id >> 16, id & 0xffff);
+		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: unexpected method %u.%u", id >> 16, id & 0xffff);
 }
 
 void

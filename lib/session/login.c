@@ -18,7 +18,7 @@ login_is_there(struct rmq *mq)
 
 	mq->login.state = there ? LOGIN_USED : LOGIN_ASKED_FOR;
 	if (!there && mq->connection.error.status == RMQ_OK)
-		rmq_fail(&mq->connection.error, RMQ_UNAVAILABLE, 0, "no password came in time");
+		rmq_fail(&mq->connection.error, RMQ_UNAVAILABLE, 0, "timed out waiting for the password");
 	return there;
 }
 

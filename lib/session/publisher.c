@@ -249,7 +249,7 @@ publisher_confirm(struct publisher *p, uint64_t tag, bool multiple, bool ack, pu
 
 	if (last >= p->unsent || i > last || (!multiple && i < p->first) ||
 	    (!multiple && record_at(p, i)->flags & RECORD_DONE))
-		return rmq_fail(e, RMQ_PROTOCOL, 0, "broken AMQP: a confirm for tag %llu that was not expected",
+		return rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: a confirm for tag %llu that was not expected",
 		    (unsigned long long)tag);
 	for (; i <= last; i++)
 		if (!(record_at(p, i)->flags & RECORD_DONE) && !settle(p, i, ack, report, arg))

@@ -302,12 +302,13 @@ reply_timers(struct rmq *mq, int64_t now)
 		recovery_down(mq);
 	} else if (now >= mq->reply_deadline) {
 		give_up(mq, mq->was_ready || mq->connection.state >= CONNECTION_OPENING ?
-		    "a reply did not come in time" : "the handshake did not end in time");
+		    "timed out waiting for a reply" : "the handshake timed out");
 	} else if (now >= mq->blocked_deadline && session_blocked(mq)) {
-		session_fail(mq, RMQ_UNAVAILABLE, 0, "the broker takes no messages: %s", session_blocked_reason(mq));
+		session_fail(mq, RMQ_UNAVAILABLE, 0, "the broker has blocked publishing: %s",
+		    session_blocked_reason(mq));
 	} else if (now >= mq->confirm_deadline && !session_blocked(mq)) {
 		mq->deadline = mq->deadline == SESSION_NEVER ? session_after(mq->config.retry_limit) : mq->deadline;
-		give_up(mq, "no confirm came in time");
+		give_up(mq, "timed out waiting for a confirm");
 	}
 }
 

@@ -36,7 +36,7 @@ bool
 session_takes_name(struct rmq *mq, const char *name)
 {
 	return name == NULL || strlen(name) <= 255 ||
-	    session_fail(mq, RMQ_USAGE, 0, "a name of more than 255 bytes: '%.32s...'", name);
+	    session_fail(mq, RMQ_USAGE, 0, "a name is longer than 255 bytes: '%.32s...'", name);
 }
 
 void

@@ -73,10 +73,12 @@ struct step {
 	bool		 other_durability;	/* it exists, and its durable flag is not the declared one */
 	bool		 describes;		/* exchange: it only learns the next two; see describe.c */
 	bool		 type_known, has_alternate;
+	bool		 tell_made, was_missing;
+	bool		 look_first;		/* a passive declare precedes the real one, to learn was_missing */
 	unsigned	 tries;
 	char		*queue, *exchange, *routing_key, *type;
 	char		*destination;		/* bind: this exchange; NULL: the queue */
-	char		*accept;		/* queue: how users accept a less durable one; NULL: they cannot */
+	char		*accept;		/* how users accept a less durable queue, or another exchange type */
 	char		 tag[24];		/* consume: what this subscription is called */
 	unsigned	 subscriptions;
 	enum rmq_declare declare;
@@ -263,6 +265,13 @@ const struct step *poison_closed(struct rmq *mq, bool crash, bool lasted);
 
 /* describe.c: for every refused step; true if that was a describing one, which never fails the session */
 bool	describe_refused(struct step *s, int code, struct rmq_bytes text);
+char	*describe_parse_type(struct rmq_bytes text);	/* from a refusal; to be freed; NULL: unknown */
+
+/* step_error.c: the error for a refused step */
+bool	step_error_is_stream(struct rmq_bytes text);
+bool	step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, int code, struct rmq_bytes text);
+/* Drops only the connection. */
+bool	step_error_drop(struct rmq *mq, const struct step *s, enum rmq_status status, int code, struct rmq_bytes text);
 
 /* permission.c: passive declares that the broker denies */
 bool	permission_can_skip(const struct rmq *mq, const struct step *declaration);

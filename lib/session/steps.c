@@ -66,6 +66,8 @@ rmq_declare_queue(struct rmq *mq, const struct rmq_queue *q)
 	s->auto_delete = q->auto_delete;
 	s->denied_will_do = q->denied_will_do;
 	s->no_stream = q->no_stream;
+	s->tell_made = q->tell_made && !s->exclusive;
+	s->look_first = s->tell_made && !s->passive;
 	added(mq, s, copy_name(mq, &s->queue, q->name) && copy_name(mq, &s->accept, q->accept));
 }
 
@@ -99,7 +101,10 @@ rmq_declare_exchange(struct rmq *mq, const struct rmq_exchange *x)
 	s->durable = x->durable;
 	s->auto_delete = x->auto_delete;
 	s->internal = x->internal;
-	added(mq, s, copy_name(mq, &s->exchange, x->name) && copy_name(mq, &s->type, x->type));
+	s->tell_made = x->tell_made;
+	s->look_first = s->tell_made && !s->passive;
+	added(mq, s, copy_name(mq, &s->exchange, x->name) && copy_name(mq, &s->type, x->type) &&
+	    copy_name(mq, &s->accept, x->type_option));
 	if (x->describe && !rmq_failed(mq))
 		add_describing_step(mq, x);
 }

@@ -23,7 +23,10 @@ send_queue(struct rmq *mq, struct step *s)
 		.queue = text_to_amqp(s->queue), .passive = s->passive, .durable = s->durable,
 		.exclusive = s->exclusive, .auto_delete = s->auto_delete,
 	};
+	amqp_queue_declare_t look = { .queue = d.queue, .passive = 1 };
 
+	if (s->look_first && !awaited_ask(mq, AMQP_QUEUE_DECLARE_METHOD, &look, s))
+		return false;
 	if (!delivery_limit_adapt(s->arguments, mq->connection.server_version, &mq->error))
 		return session_failed(mq);
 	d.arguments = *table_amqp(s->arguments);
@@ -38,7 +41,10 @@ send_exchange(struct rmq *mq, struct step *s)
 		.durable = s->durable, .auto_delete = s->auto_delete, .internal = s->internal,
 		.arguments = *table_amqp(s->arguments),
 	};
+	amqp_exchange_declare_t look = { .exchange = d.exchange, .type = d.type, .passive = 1 };
 
+	if (s->look_first && !awaited_ask(mq, AMQP_EXCHANGE_DECLARE_METHOD, &look, s))
+		return false;
 	return awaited_ask(mq, AMQP_EXCHANGE_DECLARE_METHOD, &d, s);
 }
 
@@ -156,6 +162,15 @@ time_qos(struct rmq *mq)
 	mq->qos_at = 0;
 }
 
+static void
+tell_made(struct rmq *mq, struct step *s)
+{
+	if (s->tell_made && s->was_missing && !s->passive)
+		session_event(mq, (struct rmq_event){ .type = RMQ_MADE, .exchange = rmq_bytes(s->exchange),
+		    .text = rmq_bytes(s->kind == STEP_QUEUE ? s->queue : s->exchange) });
+	s->was_missing = false;
+}
+
 void
 topology_done(struct rmq *mq, struct step *s, amqp_method_number_t reply, void *method)
 {
@@ -169,76 +184,22 @@ topology_done(struct rmq *mq, struct step *s, amqp_method_number_t reply, void *
 		more_there(mq, s);
 		return;
 	}
+	if (s->look_first) {
+		s->look_first = false;
+		return;
+	}
 	s->done = true;
 	s->check_first = false;
 	if (s->kind == STEP_QUEUE && s->queue == NULL)
 		snprintf(mq->named_queue, sizeof mq->named_queue, "%.*s", (int)declared->queue.len,
 		    (const char *)declared->queue.bytes);
-	if (s->kind == STEP_QUEUE && s->declare == RMQ_FIND_OR_MAKE && topology_looks_first(s) && !s->passive)
-		session_event(mq, (struct rmq_event){ .type = RMQ_MADE, .text = rmq_bytes(s->queue) });
+	tell_made(mq, s);
 	if (s->kind == STEP_CONSUME && (mq->stopping || s->skipped))
 		subscription_cancel(mq, s->tag);
 	else if (s->kind == STEP_CONSUME && mq->state == SESSION_READY) {
 		session_event(mq, (struct rmq_event){ .type = RMQ_SUBSCRIBED });
 		more_adjust(mq, s);
 	}
-}
-
-static const char *
-subject(const struct step *s)
-{
-	if (s->exchange != NULL)
-		return s->exchange;
-	return s->queue != NULL ? s->queue : "";
-}
-
-/* What cannot be done, and what if it is passive. */
-static const char *const verbs[][2] = {
-	[STEP_QUEUE] = { "declare queue", "find queue" },
-	[STEP_EXCHANGE] = { "declare exchange", "find exchange" },
-	[STEP_BIND] = { "bind a queue to exchange" },
-	[STEP_CONSUME] = { "consume from queue" },
-};
-
-static const char *
-verb(const struct step *s)
-{
-	return s->destination != NULL ? "bind an exchange to exchange" : verbs[s->kind][s->passive];
-}
-
-/* The broker names the type that was declared and the one that is there. */
-static bool
-is_stream(struct rmq_bytes text)
-{
-	return rmq_bytes_contain(text, "'x-queue-type'") &&
-	    (rmq_bytes_contain(text, "current is 'stream'") ||
-	    rmq_bytes_contain(text, "current is the value 'stream'"));
-}
-
-static bool
-not_durable(struct rmq *mq, const struct step *s, int code, struct rmq_bytes text)
-{
-	const char *or = s->accept != NULL ? ", or accept it with " : "";
-
-	return session_fail(mq, RMQ_CONFIG, code, "cannot %s '%s': %.*s (delete the queue or use another one%s%s)",
-	    verb(s), subject(s), RMQ_TEXT(text), or, s->accept != NULL ? s->accept : "");
-}
-
-static bool
-failed(struct rmq *mq, const struct step *s, enum rmq_status status, int code, struct rmq_bytes text)
-{
-	const char *advice = "";
-
-	if (code == AMQP_PRECONDITION_FAILED && s->kind == STEP_QUEUE && rmq_bytes_contain(text, "'durable'"))
-		return not_durable(mq, s, code, text);
-	if (s->denied && code == AMQP_NOT_FOUND)
-		advice = ", and this user may not declare it";
-	if (code == AMQP_PRECONDITION_FAILED && s->no_stream && is_stream(text))
-		advice = " (a stream gives nothing back and nothing away: receive --offset=first reads it)";
-	if (s->kind == STEP_CONSUME && rmq_bytes_contain(text, "invalid arg 'x-stream-offset' for queue"))
-		advice = " (only a stream has offsets)";
-	return session_fail(mq, status, code, "cannot %s '%s': %.*s%s", verb(s), subject(s),
-	    RMQ_TEXT(text), advice);
 }
 
 /*
@@ -267,8 +228,7 @@ static bool
 ask_again(struct rmq *mq, struct step *s, enum rmq_status status, int code, struct rmq_bytes text)
 {
 	subscribe_first(mq, s);
-	return connection_down(&mq->connection, status, code, "cannot %s '%s': %.*s", verb(s), subject(s),
-	    RMQ_TEXT(text));
+	return step_error_drop(mq, s, status, code, text);
 }
 
 /* Once: whoever sees it does not want to hear of it with every connection. */
@@ -307,11 +267,11 @@ differs(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 		return ask_again(mq, s, RMQ_CONFIG, code, text);
 	if (!wanted || s->passive || s->kind == STEP_BIND || s->kind == STEP_CONSUME ||
 	    (s->kind == STEP_EXCHANGE && rmq_bytes_contain(text, "unknown exchange type")))
-		return failed(mq, s, RMQ_CONFIG, code, text);
+		return step_error_fail(mq, s, RMQ_CONFIG, code, text);
 	if ((s->kind == STEP_EXCHANGE || s->declare == RMQ_MAKE_OR_FIND) && rmq_bytes_contain(text, vital))
-		return failed(mq, s, RMQ_CONFIG, code, text);
-	if (s->no_stream && is_stream(text))
-		return failed(mq, s, RMQ_CONFIG, code, text);
+		return step_error_fail(mq, s, RMQ_CONFIG, code, text);
+	if (s->no_stream && step_error_is_stream(text))
+		return step_error_fail(mq, s, RMQ_CONFIG, code, text);
 	tell_difference(mq, s, text);
 	s->other_durability = rmq_bytes_contain(text, "arg 'durable'");
 	return s->passive = true;
@@ -322,9 +282,10 @@ missing(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 {
 	if (s->kind == STEP_QUEUE && s->declare == RMQ_FIND_OR_MAKE && s->passive && !s->denied) {
 		s->passive = false;
+		s->was_missing = true;
 		return true;
 	}
-	return failed(mq, s, s->denied ? RMQ_DENIED : RMQ_NO_DESTINATION, code, text);
+	return step_error_fail(mq, s, s->denied ? RMQ_DENIED : RMQ_NO_DESTINATION, code, text);
 }
 
 static bool
@@ -345,7 +306,7 @@ denied(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 	if (permission_can_skip(mq, s))
 		return s->skipped = true;
 	if (!declares_first(s) || s->passive)
-		return failed(mq, s, RMQ_DENIED, code, text);
+		return step_error_fail(mq, s, RMQ_DENIED, code, text);
 	return s->denied = s->passive = true;
 }
 
@@ -357,10 +318,15 @@ topology_refused(struct rmq *mq, struct step *s, int code, struct rmq_bytes text
 		return ask_again(mq, s, RMQ_UNAVAILABLE, code, rmq_bytes(REFUSAL_OUTAGE));
 	if (login_may_help(mq, code, text))
 		return ask_again(mq, s, RMQ_UNAVAILABLE, code, text);
+	if (s->look_first) {
+		s->look_first = false;
+		s->was_missing = code == AMQP_NOT_FOUND;
+		return true;
+	}
 	if (describe_refused(s, code, text) || permission_skip_optional(s, code))
 		return true;
 	if (++s->tries > MOST_TRIES)
-		return failed(mq, s, RMQ_CONFIG, code, text);
+		return step_error_fail(mq, s, RMQ_CONFIG, code, text);
 	switch (code) {
 	case AMQP_ACCESS_REFUSED:
 		return denied(mq, s, code, text);

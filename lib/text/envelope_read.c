@@ -219,7 +219,7 @@ check_member(const struct json_reader *r, const char *name, const json_t *json)
 	if (m->type == FLAG && !json_is_boolean(json))
 		return json_refuse(r, name, "true or false");
 	if (m->type == COUNT && (!json_is_integer(json) || json_integer_value(json) < 0))
-		return json_refuse(r, name, "an integer from 0 on");
+		return json_refuse(r, name, "a non-negative integer");
 	if (m->type == TIME && !(json_number_value(json) > 0 && json_number_value(json) < no_time))
 		return json_refuse(r, name, "seconds since 1970");
 	return true;
@@ -232,7 +232,7 @@ check_members(const struct json_reader *r, json_t *object)
 	json_t *json;
 
 	if (!json_is_object(object))
-		return rmq_fail(r->error, r->bad, 0, "a message is a JSON object");
+		return rmq_fail(r->error, r->bad, 0, "an envelope must be a JSON object");
 	json_object_foreach(object, name, json)
 		if (!check_member(r, name, json))
 			return false;

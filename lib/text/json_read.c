@@ -23,7 +23,7 @@ allocate(const struct json_reader *r, unsigned depth, size_t n, size_t size)
 	void *entries = n < INT32_MAX / size ? amqp_pool_alloc(r->pool, (n + 1) * size) : NULL;
 
 	if (depth > TABLE_DEPTH_SENT) {
-		rmq_fail(r->error, r->bad, 0, "more than %d tables and arrays in one another", TABLE_DEPTH_SENT);
+		rmq_fail(r->error, r->bad, 0, "more than %d levels of nested tables and arrays", TABLE_DEPTH_SENT);
 		return NULL;
 	}
 	if (entries == NULL)

@@ -46,7 +46,7 @@ parse_scheme(struct rmq_uri *u, struct span *rest, struct rmq_error *e)
 
 	u->tls = scheme.len == 5 && strncasecmp(scheme.p, "amqps", 5) == 0;
 	if ((!plain && !u->tls) || !span_skip(rest, ':') || !span_skip(rest, '/') || !span_skip(rest, '/'))
-		return wrong(e, "an address begins with amqp:// or amqps://");
+		return wrong(e, "it must begin with amqp:// or amqps://");
 	return true;
 }
 
@@ -130,7 +130,7 @@ split(struct parts *parts, struct span rest, struct rmq_error *e)
 		return false;
 	parts->hosts = span_cut(&rest, "/?#");
 	if (span_has(parts->hosts, '@'))
-		return wrong(e, "an @ in a user name or password is written as %40");
+		return wrong(e, "an @ in a user name or password must be written as %40");
 	parts->path = span_cut(&rest, "?#");
 	if (span_skip(&rest, '?'))
 		parts->query = span_cut(&rest, "#");
@@ -176,7 +176,7 @@ parse_ip6(struct span zone, struct rmq_error *e)
 	}
 	memcpy(name, address.p, address.len);
 	if (inet_pton(AF_INET6, name, &binary) != 1 || zone.len == 1) {
-		wrong(e, "what stands in brackets is not an IPv6 address");
+		wrong(e, "the host in brackets is not an IPv6 address");
 		free(name);
 		return NULL;
 	}
@@ -196,7 +196,7 @@ parse_host_name(struct span s, struct rmq_error *e)
 		return NULL;
 	if (!has_control_or_blank(name) && strpbrk(name, "%/?#[]@:,") == NULL)
 		return name;
-	wrong(e, "a host has a byte that no host name has");
+	wrong(e, "a host name contains an invalid character");
 	free(name);
 	return NULL;
 }
@@ -209,7 +209,7 @@ parse_port(struct span s, bool tls, uint16_t *port, struct rmq_error *e)
 	if (s.len > 0 && !span_skip(&s, ':'))
 		return wrong(e, "something other than a port follows an address in brackets");
 	if (span_has(s, ':'))
-		return wrong(e, "a host has more than one : (an IPv6 address stands in brackets)");
+		return wrong(e, "a host has more than one colon (put an IPv6 address in brackets)");
 	if (s.len > 0 && !span_number(s, 1, UINT16_MAX, &n))
 		return wrong(e, "port is not a number between 1 and 65535");
 	*port = (uint16_t)n;
@@ -272,7 +272,7 @@ parse_vhost(struct rmq_uri *u, struct span path, struct rmq_error *e)
 {
 	span_skip(&path, '/');
 	if (path.len > 1 && span_has(path, '/'))	/* Celery writes the virtual host / as // */
-		return wrong(e, "a / in the name of a virtual host is written as %2f");
+		return wrong(e, "a / in the name of a virtual host must be written as %2f");
 	if ((u->vhost = span_decode(path.len == 0 ? span("/") : path, e)) == NULL)
 		return false;
 	if (strlen(u->vhost) > NAME_MAX_BYTES)
@@ -287,10 +287,9 @@ parse(struct rmq_uri *u, const char *text, struct rmq_error *e)
 	struct span rest;
 
 	if (strnlen(text, TEXT_MAX + 1) > TEXT_MAX)
-		return wrong(e, "the address is longer than 8192 bytes");
+		return wrong(e, "the URL is longer than 8192 bytes");
 	if (has_control_or_blank(text))
-		return wrong(e, "a blank or control character in an address is written as % and "
-		    "two hexadecimal digits");
+		return wrong(e, "a space or control character must be percent-encoded (a space is %20)");
 	rest = span(text);
 	if (!parse_scheme(u, &rest, e) || !split(&parts, rest, e))
 		return false;

@@ -59,12 +59,14 @@ static int
 not_a_frame(const char *p, size_t len, struct rmq_error *e)
 {
 	if (len >= 8 && memcmp(p, "AMQP", 4) == 0)
-		rmq_fail(e, RMQ_PROTOCOL, 0, "the other side does not speak AMQP 0-9-1 but version %d-%d-%d",
+		rmq_fail(e, RMQ_PROTOCOL, 0, "the server does not speak AMQP 0-9-1 but version %d-%d-%d",
 		    p[5], p[6], p[7]);
 	else if (len >= 2 && memcmp(p, "\x15\x03", 2) == 0)
-		rmq_fail(e, RMQ_PROTOCOL, 0, "the other side expects TLS (amqps)");
+		rmq_fail(e, RMQ_PROTOCOL, 0, "the server expects TLS; use an amqps:// URL");
+	else if (len >= 5 && memcmp(p, "HTTP/", 5) == 0)
+		rmq_fail(e, RMQ_PROTOCOL, 0, "the server answered with HTTP instead of AMQP; check the port");
 	else
-		rmq_fail(e, RMQ_PROTOCOL, 0, "the other side does not speak AMQP");
+		rmq_fail(e, RMQ_PROTOCOL, 0, "the server does not speak AMQP");
 	return -1;
 }
 
@@ -80,7 +82,7 @@ codec_frame(struct frame *f, const char *p, size_t len, size_t frame_max, struct
 	size_t size;
 
 	if (len > 0 && !known_type((uint8_t)p[0])) {
-		if ((p[0] == 'A' && len < 8) || len < 2)
+		if ((p[0] == 'A' && len < 8) || (p[0] == 'H' && len < 5) || len < 2)
 			return 0;
 		return not_a_frame(p, len, e);
 	}
@@ -88,13 +90,13 @@ codec_frame(struct frame *f, const char *p, size_t len, size_t frame_max, struct
 		return 0;
 	size = codec_u32(p + 3);
 	if (size > frame_max - FRAME_OVERHEAD) {
-		rmq_fail(e, RMQ_PROTOCOL, 0, "broken AMQP: a frame of %zu bytes, %zu are allowed", size, frame_max);
+		rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: a frame of %zu bytes, %zu are allowed", size, frame_max);
 		return -1;
 	}
 	if (len < size + FRAME_OVERHEAD)
 		return 0;
 	if ((uint8_t)p[FRAME_START + size] != FRAME_END) {
-		rmq_fail(e, RMQ_PROTOCOL, 0, "broken AMQP: a frame without its end mark");
+		rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: a frame lacks its end byte");
 		return -1;
 	}
 	f->type = (uint8_t)p[0];
@@ -160,12 +162,12 @@ codec_get_method(struct rmq_bytes payload, amqp_pool_t *pool, void **method, str
 	int n;
 
 	if (id == 0)
-		return rmq_fail(e, RMQ_PROTOCOL, 0, "broken AMQP: a method frame without a method");
+		return rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: a method frame without a method");
 	n = amqp_decode_method(id, pool, rest, method);
 	if (n == AMQP_STATUS_NO_MEMORY)
 		return rmq_no_memory(e);
 	if (n != AMQP_STATUS_OK)
-		return rmq_fail(e, RMQ_PROTOCOL, 0, "broken AMQP: method %u.%u: %s",
+		return rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: method %u.%u: %s",
 		    id >> 16, id & 0xffff, amqp_error_string2(n));
 	return true;
 }
@@ -176,7 +178,7 @@ codec_get_header(struct rmq_bytes payload, struct content_header *h, struct rmq_
 	const uint8_t *p = payload.data;
 
 	if (payload.len < 14 || codec_u16(p) != AMQP_BASIC_CLASS)
-		return rmq_fail(e, RMQ_PROTOCOL, 0, "broken AMQP: a malformed content header");
+		return rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: a malformed content header");
 	h->body_size = codec_u64(p + 4);
 	h->properties = (struct rmq_bytes){ payload.len - 12, p + 12 };
 	return true;

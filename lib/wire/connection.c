@@ -13,6 +13,7 @@
 
 #include "base/error.h"
 #include "wire/connection.h"
+#include "wire/tls.h"
 
 enum { IN_SIZE = 65536, IN_BUSY = 262144, OUT_MOST = 1 << 20, POOL_PAGE = 4096, SECRET_ROOM = 16000 };
 
@@ -114,10 +115,16 @@ other_port(const struct connection *c)
 static bool
 unreachable(struct connection *c)
 {
+	const char *advice = NULL;
+
+	if (strstr(c->cause.text, TLS_UNTRUSTED_CA) != NULL)
+		advice = c->config->advice.untrusted_ca;
+	else if (c->cause.status == RMQ_UNAVAILABLE && c->server_version[0] == '\0')
+		advice = c->config->advice.unreachable;
 	if (c->cause.status == RMQ_NO_HOST)
 		return connection_down(c, c->cause.status, 0, "%s", c->cause.text);
-	return connection_down(c, c->cause.status, 0, "cannot connect to %s: %s%s", c->peer, c->cause.text,
-	    other_port(c));
+	return connection_down(c, c->cause.status, 0, "cannot connect to %s: %s%s%s", c->peer, c->cause.text,
+	    other_port(c), advice != NULL ? advice : "");
 }
 
 bool
@@ -274,7 +281,7 @@ read_more(struct connection *c)
 		return connection_down(c, RMQ_SYSTEM, 0, "out of memory");
 	n = transport_read(&c->transport, c->in + c->in_end, c->in_size - c->in_end, &c->cause);
 	if (n == 0)
-		rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "the other side closed it");
+		rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "the server closed it");
 	if (n == 0 || n == -2)
 		return ended(c);
 	if (n > 0) {
@@ -295,7 +302,7 @@ hung_up(struct connection *c)
 	c->hung_up = true;
 	if (c->out.len < OUT_MOST)
 		return true;
-	rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "the other side closed it");
+	rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "the server closed it");
 	return connection_lost(c);
 }
 
@@ -358,12 +365,12 @@ connection_timers(struct connection *c, int64_t now, bool may_send)
 	bool beats = c->heartbeat > 0 && c->state >= CONNECTION_OPENING && c->state != CONNECTION_CLOSED;
 
 	if (beats && !connection_choked(c) && now - c->last_received >= 2 * c->heartbeat) {
-		rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "nothing heard for %lld s",
+		rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "no data or heartbeat for %lld s",
 		    (long long)(now - c->last_received) / 1000);
 		return connection_lost(c);
 	}
 	if (now >= deaf_until(c)) {
-		rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "it read nothing for %lld s",
+		rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "the broker has not read any data for %lld s",
 		    (long long)(now - c->stuck_since) / 1000);
 		return connection_lost(c);
 	}

@@ -109,9 +109,9 @@ start_is_sound(struct connection *c, struct rmq_bytes payload)
 	size_t len;
 
 	if (payload.len < 10 || (len = codec_u32(p + 6)) > payload.len - 10)
-		return connection_down(c, RMQ_PROTOCOL, 0, "broken AMQP: connection.start is too short");
+		return connection_down(c, RMQ_PROTOCOL, 0, "protocol error: connection.start is too short");
 	if (!table_check((struct rmq_bytes){ len + 4, p + 6 }, TABLE_DEPTH_RECEIVED, &e))
-		return connection_down(c, RMQ_PROTOCOL, 0, "broken AMQP: connection.start: %s", e.text);
+		return connection_down(c, RMQ_PROTOCOL, 0, "protocol error: connection.start: %s", e.text);
 	return true;
 }
 
@@ -122,7 +122,7 @@ on_start(struct connection *c, const amqp_connection_start_t *start)
 	struct rmq_bytes version;
 
 	if (start->version_major != 0 || start->version_minor != 9)
-		return connection_down(c, RMQ_PROTOCOL, 0, "the other side speaks AMQP %u-%u, not 0-9",
+		return connection_down(c, RMQ_PROTOCOL, 0, "the server speaks AMQP %u-%u, not 0-9",
 		    start->version_major, start->version_minor);
 	if (!has_word(start->mechanisms, mechanism))
 		return connection_down(c, RMQ_DENIED, 0, "cannot log in: the broker does not offer %s", mechanism);
@@ -208,7 +208,8 @@ on_tune(struct connection *c, const amqp_connection_tune_t *tune)
 		return connection_down(c, RMQ_PROTOCOL, 0,
 		    "the broker allows frames of %u bytes, at least %d are needed", ok.frame_max, FRAME_MAX_LEAST);
 	if (c->guessing && !guess_is_right(c, tune))
-		return connection_down(c, RMQ_UNAVAILABLE, 0, "the broker has other limits than before");
+		return connection_down(c, RMQ_UNAVAILABLE, 0,
+		    "the broker's connection limits have changed since they were cached");
 	c->state = CONNECTION_OPENING;
 	if (!c->guessing)
 		return say_tune_ok(c, &ok);
@@ -270,11 +271,16 @@ on_close(struct connection *c, const amqp_connection_close_t *close)
 {
 	struct rmq_bytes reply = { close->reply_text.len, close->reply_text.bytes };
 	enum rmq_status status = handshake_close_status(close->reply_code, reply);
-	const char *said = reply.len > 0 ? reply.data : "no reason is given";
+	const char *said = reply.len > 0 ? reply.data : "the broker gave no reason";
 	int len = reply.len > 0 ? (int)reply.len : INT_MAX, code = close->reply_code;
+	const char *advice = c->config->advice.no_password;
 	amqp_connection_close_ok_t ok = { 0 };
 
-	if (c->state == CONNECTION_TUNING)
+	if (c->state == CONNECTION_TUNING && code == AMQP_ACCESS_REFUSED && !c->uri->external &&
+	    c->uri->password[0] == '\0')
+		rmq_fail(&c->error, status, code, "cannot log in to %s as '%s': no password was given%s", c->peer,
+		    c->uri->user, advice != NULL ? advice : "");
+	else if (c->state == CONNECTION_TUNING)
 		rmq_fail(&c->error, status, code, "cannot log in to %s as '%s': %.*s", c->peer, c->uri->user, len,
 		    said);
 	else if (c->state == CONNECTION_OPENING)
@@ -358,7 +364,7 @@ connection_control(struct connection *c, const struct frame *f)
 	if (f->type == FRAME_HEARTBEAT)
 		return true;
 	if (f->type != FRAME_METHOD || !is_expected(c, id))
-		return connection_down(c, RMQ_PROTOCOL, 0, "broken AMQP: unexpected frame of type %u (method %u.%u)",
+		return connection_down(c, RMQ_PROTOCOL, 0, "protocol error: unexpected frame of type %u (method %u.%u)",
 		    f->type, id >> 16, id & 0xffff);
 	if (id == CONNECTION_UPDATE_SECRET_OK)
 		return true;

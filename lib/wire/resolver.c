@@ -149,7 +149,7 @@ resolver_start(const char *host, uint16_t port, struct rmq_error *e)
 	if (is_address(r)) {
 		answer_at_once(r);
 	} else if (!start_thread(r)) {
-		rmq_fail(e, RMQ_SYSTEM, 0, "cannot resolve %s: no pipe or no thread", host);
+		rmq_fail(e, RMQ_SYSTEM, 0, "cannot resolve %s: too many open files or threads", host);
 		release(r);
 		return NULL;
 	}

@@ -114,7 +114,7 @@ load_identity(struct tls *t, const struct tls_options *o, struct rmq_error *e)
 	SSL_CTX_set_default_passwd_cb(t->context, give_passphrase);
 	if (o->certfile == NULL)
 		return o->keyfile == NULL ||
-		    rmq_fail(e, RMQ_CONFIG, 0, "cannot use the key in %s: there is no certificate to it", o->keyfile);
+		    rmq_fail(e, RMQ_CONFIG, 0, "cannot use the key in %s: no client certificate was given", o->keyfile);
 	if (SSL_CTX_use_certificate_chain_file(t->context, o->certfile) != 1)
 		return rmq_fail(e, RMQ_CONFIG, 0, "cannot read a certificate from %s: %s", o->certfile, reason());
 	SSL_CTX_set_default_passwd_cb_userdata(t->context, &passphrase);
@@ -134,7 +134,8 @@ set_name(struct tls *t, const char *name, struct rmq_error *e)
 	if (len > 1 && name[len] == '\0' && name[len - 1] == '.')
 		len--;
 	if (len == 0 || (size_t)len >= sizeof t->name)
-		return rmq_fail(e, RMQ_USAGE, 0, "cannot verify a name of no or more than 255 bytes");
+		return rmq_fail(e, RMQ_USAGE, 0,
+		    "cannot verify the certificate: the server name is empty or longer than 255 bytes");
 	snprintf(t->name, sizeof t->name, "%.*s", len, name);
 	return true;
 }
@@ -194,6 +195,14 @@ tls_new(const struct tls_options *o, int fd, const char *host, struct rmq_error 
 	return NULL;
 }
 
+static bool
+is_untrusted(long verdict)
+{
+	return verdict == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN || verdict == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT ||
+	    verdict == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY ||
+	    verdict == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT || verdict == X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE;
+}
+
 /* What the peer complains of is called "tlsv13 alert certificate required" and the like. */
 static void
 fail_in_tls(struct tls *t, struct rmq_error *e)
@@ -202,11 +211,12 @@ fail_in_tls(struct tls *t, struct rmq_error *e)
 	const char *why = reason(), *alert = strstr(why, "alert ");
 
 	if (SSL_get_verify_mode(t->ssl) != SSL_VERIFY_NONE && verdict != X509_V_OK)
-		rmq_fail(e, RMQ_PROTOCOL, 0, "cannot verify %s: %s", t->name, X509_verify_cert_error_string(verdict));
+		rmq_fail(e, RMQ_PROTOCOL, 0, "cannot verify %s: %s%s", t->name, X509_verify_cert_error_string(verdict),
+		    is_untrusted(verdict) ? TLS_UNTRUSTED_CA : "");
 	else if (ERR_GET_REASON(ERR_peek_error()) == SSL_R_WRONG_VERSION_NUMBER && !SSL_is_init_finished(t->ssl))
-		rmq_fail(e, RMQ_PROTOCOL, 0, "the other side does not speak TLS");
+		rmq_fail(e, RMQ_PROTOCOL, 0, "the server does not speak TLS; check the port, or use an amqp:// URL");
 	else if (alert != NULL)
-		rmq_fail(e, RMQ_PROTOCOL, 0, "the other side refuses TLS: %s", alert + strlen("alert "));
+		rmq_fail(e, RMQ_PROTOCOL, 0, "the server refuses TLS: %s", alert + strlen("alert "));
 	else
 		rmq_fail(e, RMQ_PROTOCOL, 0, "TLS failed: %s", why);
 }
@@ -222,7 +232,7 @@ fail(struct tls *t, int error, struct rmq_error *e)
 {
 	SSL_set_quiet_shutdown(t->ssl, 1);	/* no goodbye */
 	if (is_end(error))
-		rmq_fail(e, RMQ_UNAVAILABLE, 0, "the other side closed the connection%s",
+		rmq_fail(e, RMQ_UNAVAILABLE, 0, "the server closed the connection%s",
 		    SSL_is_init_finished(t->ssl) ? "" : " in the TLS handshake");
 	else if (error == SSL_ERROR_SYSCALL)
 		rmq_fail(e, RMQ_UNAVAILABLE, 0, "%s", strerror(errno));

@@ -14,6 +14,8 @@
 
 #include <rmq.h>
 
+#define TLS_UNTRUSTED_CA " (untrusted CA)"	/* ends the text of that verification error */
+
 struct tls;
 
 struct tls_options {

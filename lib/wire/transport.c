@@ -112,7 +112,7 @@ resolved(struct transport *t, struct rmq_error *e)
 	int n = resolver_answer(t->resolver, &t->address, e);
 
 	if (n == 0 && rmq_now() >= t->deadline) {
-		rmq_fail(e, RMQ_NO_HOST, 0, "cannot resolve %s: no answer in time", t->host->name);
+		rmq_fail(e, RMQ_NO_HOST, 0, "cannot resolve %s: the name server did not answer in time", t->host->name);
 		n = -1;
 	}
 	if (n == 1)

@@ -53,7 +53,7 @@ has_memory() { "$broker" ctl set_vm_memory_high_watermark 0.6 >/dev/null; }
 	"$broker" ctl set_vm_memory_high_watermark 0.00001 >/dev/null
 	await 20 eval '"$broker" ctl eval "rabbit_alarm:get_alarms()." | grep -q resource_limit'
 	run -75 fleet "$q" drain
-	[ "${lines[0]}" = "fleet: the broker takes no messages for now: low on memory" ]
+	[ "${lines[0]}" = "fleet: the broker has blocked publishing: low on memory" ]
 	[ "${lines[1]}" = "fleet: cannot drain fleet '$q': the broker has not accepted the request" ]
 	touch go
 	await 10 eval '[ "$(<done)" = 12 ]'

@@ -69,7 +69,7 @@ spawn_sender() { # ARG...
 	seq 2000 | send -q "$q.before" -l
 	fill_disk
 	run -75 send -q "$q" -W 2 --report report x
-	[ "${lines[0]}" = "send: the broker takes no messages for now: low on disk" ]
+	[ "${lines[0]}" = "send: the broker has blocked publishing: low on disk" ]
 	[ "$(reported confirmed in_doubt status)" = "0 1 75" ]
 	receive -q "$q.before" -c 2000 | cmp - <(seq 2000)
 	spawn sender send -q "$q" -l -f <(seq 3000)

@@ -39,7 +39,7 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 	fill_memory
 	run -75 rpc-call -q "$q" -W 2 x
 	[ "${lines[0]}" = "rpc-call: warning: queue '$q' has no consumers yet; waiting for a server" ]
-	[ "${lines[1]}" = "rpc-call: the broker takes no messages for now: low on memory" ]
+	[ "${lines[1]}" = "rpc-call: the broker has blocked publishing: low on memory" ]
 	[ "${lines[2]}" = "rpc-call: no reply from queue '$q' within 2 s, because the broker blocks publishers: low on memory" ]
 }
 
@@ -52,7 +52,7 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 	await 10 held
 	fill_memory
 	touch go
-	await_log "takes no messages for now: low on memory; replies are held" s.err 20
+	await_log "has blocked publishing: low on memory; replies are held" s.err 20
 	held
 	has_memory
 	expect_status 0 c 30

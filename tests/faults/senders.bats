@@ -60,10 +60,10 @@ holds_all() { # N QUEUE
 	declare_queue blocked
 	alarm on
 	spawn sender send -q blocked -l -v -f <(seq 5000)
-	await_log "the broker takes no messages for now: low on memory" sender.err
+	await_log "the broker has blocked publishing: low on memory" sender.err
 	alarm off
 	expect_status 0 sender 30
-	grep -q "the broker takes messages again" sender.err
+	grep -q "the broker has unblocked publishing" sender.err
 	holds_all 5000 blocked
 }
 
@@ -72,8 +72,8 @@ holds_all() { # N QUEUE
 	declare_queue deadline
 	alarm on
 	run -75 send -q deadline -W 2 --report report x
-	[ "${lines[0]}" = "send: the broker takes no messages for now: low on memory" ]
-	[[ ${lines[1]} == "send: cannot confirm delivery to queue 'deadline': not confirmed within 2 s, the broker takes no messages: low on memory" ]]
+	[ "${lines[0]}" = "send: the broker has blocked publishing: low on memory" ]
+	[[ ${lines[1]} == "send: cannot confirm delivery to queue 'deadline': not confirmed within 2 s, the broker has blocked publishing: low on memory" ]]
 	[ "$(reported confirmed in_doubt status)" = "0 1 75" ]
 	run -75 send -q deadline -W 2 -l --report report -f <(seq 5000)
 	[ "$(reported confirmed in_doubt next_input_offset)" = "0 1000 0" ]
@@ -87,7 +87,7 @@ holds_all() { # N QUEUE
 	spawn sender send -q signals -l -f fifo
 	exec 7>fifo
 	echo one >&7
-	await_log "takes no messages" sender.err
+	await_log "has blocked publishing" sender.err
 	kill -TERM "$sender_pid"
 	sleep 1
 	kill -0 "$sender_pid"

@@ -121,7 +121,7 @@ late='no answer from 127.0.0.1:*: timed out'
 }
 
 @test "basic.qos and basic.consume" {
-	local never='worker: could not subscribe within the time limit: no answer from *: a reply did not come in time'
+	local never='worker: could not subscribe within the time limit: no answer from *: timed out waiting for a reply'
 	for method in 60.11 60.21; do
 		send -q "$q.$method" --queue-type quorum x # an answer may overtake consume-ok, and say that an empty queue is moved
 		cat <<-EOS
@@ -136,11 +136,11 @@ late='no answer from 127.0.0.1:*: timed out'
 }
 
 @test "basic.cancel: five seconds, then it is told what is not known" {
-	local unknown='cannot tell whether the last acknowledgements arrived: no answer from *: a reply did not come in time'
+	local unknown='cannot tell whether the last acknowledgements arrived: no answer from *: timed out waiting for a reply'
 	for queue in a b c; do seq 3 | work-publish -q "$q.$queue" -l; done
 	table <<-EOS
 		60.31 | 75 | 9 | receive -q $q.a -W 1 | receive: $unknown
-		60.31 | 0 | 9 | receive -q $q -W 1 | receive: stopped while disconnected: no answer from *: a reply did not come in time
+		60.31 | 0 | 9 | receive -q $q -W 1 | receive: stopped while disconnected: no answer from *: timed out waiting for a reply
 		60.31 | 75 | 9 | worker -q $q.b -W 1 true | worker: $unknown
 		60.31 | 0 | 9 | receive_logs -W 1 | receive_logs: stopped while disconnected: no answer from *
 		60.31 | 75 | 9 | move $q.c $q.to | move: *

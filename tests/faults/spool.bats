@@ -74,11 +74,11 @@ flush_until_done() { # USECS
 	"$broker" ctl set_vm_memory_high_watermark 0.00001 >/dev/null
 	await 10 is_alarmed
 	run -0 send --spool kept -r spool_full x
-	[[ $output == "send: the message waits in spool 'kept': cannot "*", the broker takes no messages: low on memory" ]]
+	[[ $output == "send: saved the message in spool 'kept': cannot "*", the broker has blocked publishing: low on memory" ]]
 	run spool flush -W 5 kept
 	[ "${#lines[@]}" -eq 1 ]
 	[[ $status == 69 || $status == 75 ]]
-	[[ $output == *"the broker takes no messages: low on memory; 1 message left in the spool" ]]
+	[[ $output == *"the broker has blocked publishing: low on memory; 1 message left in the spool" ]]
 	has_memory
 	run -0 spool flush kept
 	receive -q spool_full -c 1 --timeout 10 | grep -x x

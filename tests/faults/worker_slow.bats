@@ -28,7 +28,7 @@ too_slow() { # TYPE
 	declare_queue "$q" "{\"x-queue-type\": \"$q\"}"
 	publish_pika "" "$q" task	# without an id
 	spawn w worker -q "$q" --delivery-limit 20 sh -c 'echo begin >>log; until [ -e go ]; do sleep 0.02; done; echo end >>log'
-	await_log '^worker: the broker took its messages back: .*; the messages of running commands will be delivered again$' w.err 20
+	await_log '^worker: the broker requeued the unacknowledged messages: .*; the messages of running commands will be delivered again$' w.err 20
 	await_depth 10 1 "$q"
 	await_consumers 10 0 "$q"
 	lines_are 1 begin log
@@ -57,8 +57,8 @@ done_once() { # JOBS LINES
 	worker --setup -q "known$1"
 	send -q "known$1" --message-id m-1 task
 	spawn w worker -q "known$1" -P "$1" sh -c 'echo begin >>log; until [ -e go ]; do sleep 0.02; done; echo end >>log'
-	await_log "took its messages back" w.err 20
-	[ "$1" -eq 1 ] || await 20 eval '[ "$(grep -c "took its messages back" w.err)" -ge 2 ]'
+	await_log "broker requeued the" w.err 20
+	[ "$1" -eq 1 ] || await 20 eval '[ "$(grep -c "broker requeued the" w.err)" -ge 2 ]'
 	be_patient
 	touch go
 	await_log end log
@@ -80,7 +80,7 @@ done_once() { # JOBS LINES
 	worker --setup -q once
 	publish_pika "" once slow
 	spawn w worker -q once sh -c 'cat >>log; echo >>log; [ "$(wc -l <log)" -gt 1 ] || until [ -e go ]; do sleep 0.02; done'
-	await_log "took its messages back" w.err 20
+	await_log "broker requeued the" w.err 20
 	touch go
 	await 20 lines_are 2 slow log
 	await_depth 20 0 once
@@ -96,7 +96,7 @@ done_once() { # JOBS LINES
 	worker --setup -q later
 	publish_pika "" later task
 	# The second command of all fails, so that the third is the second attempt at the second delivery.
-	spawn w worker -q later --delays 100ms sh -c 'taken() { grep -c "took its" w.err; }
+	spawn w worker -q later --delays 100ms sh -c 'taken() { grep -c "broker requeued the" w.err; }
 		echo "$AMQP_ATTEMPT" >>log; [ "$(wc -l <log)" -ne 2 ] || exit 1
 		n=$(taken); until [ "$(taken)" -gt "$n" ]; do sleep 0.05; done'
 	await_depth 40 1 later.dead
@@ -114,7 +114,7 @@ done_once() { # JOBS LINES
 	publish_pika "" twice a
 	publish_pika "" twice b
 	# Each command ends when messages were taken back once more.
-	spawn w worker -q twice -P 2 sh -c 'taken() { grep -c "took its" w.err; }
+	spawn w worker -q twice -P 2 sh -c 'taken() { grep -c "broker requeued the" w.err; }
 		n=$(taken); until [ "$(taken)" -gt "$n" ]; do sleep 0.05; done; cat >>log; echo >>log'
 	await_depth 40 2 twice.dead
 	await_log "exceeded the broker's consumer timeout twice; it goes to 'twice.dead'" w.err

@@ -13,7 +13,7 @@ CALL = ["rpc-call", "-q", "r", "-W", "2", "x"]
 MOVE = ["move", "--retry-time", "1", "-c", "1", "a", "k"]
 LOGS = ["receive-logs", "-c", "1", "-W", "2"]
 EMIT = ["emit-log", "-W", "2", "--retry-time", "2", "hi"]
-BROKEN = "broken AMQP"
+BROKEN = "protocol error"
 
 
 def silent_at(id):

@@ -8,7 +8,7 @@ import wire
 from frames import headers, long, nested, short, text
 from scene import RECEIVE, RECEIVE_2, RECEIVE_JSON, WORKER, Scene
 
-BROKEN = "broken AMQP: "
+BROKEN = "protocol error: "
 BODY = "a message's body does not match its header"
 LOSSES = 20  # lines of a connection that is lost again and again
 
@@ -128,10 +128,10 @@ ORDER = [  # behind consume-ok
      wire.method(wire.PUBLISH, bytes(2) + short("x") + short("k") + b"\0")),
     ("close-ok that nobody asked for", "unexpected frame of type 1 .method 10.51", wire.method(wire.CLOSE_OK, b"", 0)),
     ("channel.close-ok that nobody asked for", "unexpected method 20.41", wire.method(wire.CHANNEL_CLOSE_OK)),
-    ("a frame with another end", "a frame without its end mark", wire.message(1, b"hello")[:-1] + b"\0"),
+    ("a frame with another end", "a frame lacks its end byte", wire.message(1, b"hello")[:-1] + b"\0"),
     ("a confirm", "a confirm for tag 1 that was not expected", wire.ack(1)),
     ("a confirm of all", "a confirm for tag 0 that was not expected", wire.ack(0, 1)),
-    ("a returned message", "a message came back that was not sent", wire.returned(b"x")),
+    ("a returned message", "the broker returned a message that was not sent", wire.returned(b"x")),
     ("a second message beyond -c 1 with the same tag", "a message inside another one",
      wire.deliver(1) + wire.header(1) + wire.deliver(1)),
 ]
@@ -150,7 +150,7 @@ MALFORMED = [
     ("with all flags and nothing behind", "malformed properties: unknown flags", b"\xff\xff"),
     ("that are cut", "malformed properties: content_type", b"\x80\0\xff"),
     ("that go on for ever", "malformed properties: unknown flags", b"\xff\xff" * 20),
-    ("with bytes behind them", "malformed properties: bytes follow them", b"\0\0rest"),
+    ("with bytes behind them", "malformed properties: extra bytes at the end", b"\0\0rest"),
     ("with a table longer than the rest", "malformed properties: headers", b"\x20\0\xff\xff\xff\xff"),
 ]
 
@@ -180,7 +180,7 @@ SCENES = [
     *(Scene(name, RECEIVE_2, subscribed(data), 76, BROKEN + why) for name, why, data in ORDER),
     *(Scene(f"{name}, worker", WORKER, subscribed(data), 76, BROKEN + why, lines=2) for name, why, data in ORDER[::4]),
     *(Scene(f"a body of {name} is announced", RECEIVE_2, announced(size), 65,
-            "a message of .* bytes was delivered, 134217728 are allowed")
+            "the broker delivered a message of .* bytes, but the limit is 134217728")
       for name, size in (("2^63", 1 << 63), ("2^64-1", (1 << 64) - 1))),
     Scene("a frame larger than frame_max", RECEIVE_2,
           subscribed(wire.deliver(), wire.header(9000), wire.body(b"x" * 9000), frame_max=4096), 76,

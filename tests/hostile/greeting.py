@@ -88,13 +88,14 @@ def new_secret(liar):
     liar.say(wire.method(wire.UPDATE_SECRET, short("x") + short("y"), 0))
 
 
-NOT_AMQP = "the other side does not speak AMQP$"
+NOT_AMQP = "the server does not speak AMQP$"
 NO_PLAIN = "cannot log in: the broker does not offer PLAIN"
-UNEXPECTED = r"broken AMQP: unexpected frame of type 1 \(method "
+UNEXPECTED = r"protocol error: unexpected frame of type 1 \(method "
 STRANGERS = [
-    ("HTTP", b"HTTP/1.1 400 Bad Request\r\n\r\n", NOT_AMQP), ("SSH", b"SSH-2.0-OpenSSH_9\r\n", NOT_AMQP),
-    ("AMQP 1.0", b"AMQP\0\1\0\0", "the other side does not speak AMQP 0-9-1 but version 1-0-0"),
-    ("a TLS alert", b"\x15\x03\x01\0\2\2\x46", r"the other side expects TLS \(amqps\)"),
+    ("HTTP", b"HTTP/1.1 400 Bad Request\r\n\r\n", "the server answered with HTTP instead of AMQP; check the port"),
+    ("SSH", b"SSH-2.0-OpenSSH_9\r\n", NOT_AMQP),
+    ("AMQP 1.0", b"AMQP\0\1\0\0", "the server does not speak AMQP 0-9-1 but version 1-0-0"),
+    ("a TLS alert", b"\x15\x03\x01\0\2\2\x46", "the server expects TLS; use an amqps:// URL"),
     ("a megabyte of 0xff", b"\xff" * (1 << 20), NOT_AMQP), ("escapes", b"\x1b]0;own\x07" * 100, NOT_AMQP),
 ]
 TOO_LONG = "a value is longer than its table"
@@ -109,14 +110,14 @@ TABLES = [
 REFUSALS = [  # code, text, status, line
     (403, "ACCESS_REFUSED - Login was refused", 77, "Login was refused"),
     (530, wire.NASTY * 8, 77, r"\\033\]0;own\\a\\033\[31m\\r\\n\\2332J\\377\\376\\302\\233\\342\\200\\256\\330\\234"),
-    (0, "", 76, "no reason is given"), (65535, "", 76, "no reason is given"),
+    (0, "", 76, "the broker gave no reason"), (65535, "", 76, "the broker gave no reason"),
 ]
 
 SCENES = [
     Scene("silence, send", SEND_2, lambda liar: None, 69, "no answer from .*: timed out"),
     Scene("silence, worker", WORKER, lambda liar: None, 69, "could not subscribe within the time limit"),
     Scene("silence, and nothing is said before start", SEND_2, waits_for_more, 69, "no answer from"),
-    Scene("silence of two hosts", SEND_2, lambda liar: None, 69, "before that: .*: the handshake did not end in time",
+    Scene("silence of two hosts", SEND_2, lambda liar: None, 69, "before that: .*: the handshake timed out",
           url="amqp://guest:{secret}@127.0.0.1:{port},127.0.0.1:{port}/"),
     Scene("nobody accepts", SEND_2, None, 69, "no answer from .*: timed out", accept=False),
     Scene("a reset at once", SEND_2, lambda liar: liar.reset(), 69, "."),
@@ -126,10 +127,10 @@ SCENES = [
     Scene("the header of AMQP 1.0, cut", SEND_2, says_and_ends(b"AMQ"), 69, "."),
     Scene("start, four bytes a second", SEND_2, drip(wire.start(), 0.25), 69, "no answer from .*: timed out"),
     Scene("heartbeats for ever", SEND_2, beats_for_ever, 69, "no answer from .*: timed out"),
-    Scene("methods of no bytes for ever", SEND, empty_methods_for_ever, 76, "broken AMQP"),
+    Scene("methods of no bytes for ever", SEND, empty_methods_for_ever, 76, "protocol error"),
 
-    Scene("version 1-0", SEND, greets(version=(1, 0)), 76, "the other side speaks AMQP 1-0, not 0-9"),
-    Scene("version 0-8", SEND, greets(version=(0, 8)), 76, "the other side speaks AMQP 0-8, not 0-9"),
+    Scene("version 1-0", SEND, greets(version=(1, 0)), 76, "the server speaks AMQP 1-0, not 0-9"),
+    Scene("version 0-8", SEND, greets(version=(0, 8)), 76, "the server speaks AMQP 0-8, not 0-9"),
     Scene("mechanisms without PLAIN", SEND, greets(mechanisms="SCRAM-SHA-256 GSSAPI"), 77, NO_PLAIN),
     Scene("no mechanism", SEND, greets(mechanisms=""), 77, NO_PLAIN),
     Scene("mechanisms that begin and end with PLAIN", SEND, greets(mechanisms="PLAINX XPLAIN"), 77, NO_PLAIN),
@@ -137,17 +138,17 @@ SCENES = [
     Scene("properties of 130,000 bytes", SEND, honest(b"\1aS" + long(b"x" * 130000)), 0),
     Scene("properties nested 60 times", SEND, honest(wire.nest(60)), 0),
     *(Scene(f"properties {name}", SEND, honest(data), 76,
-            f"broken AMQP: connection.start: malformed table at byte [0-9]*: {why}") for name, data, why in TABLES),
+            f"protocol error: connection.start: malformed table at byte [0-9]*: {why}") for name, data, why in TABLES),
     Scene("properties longer than their frame", SEND,
           says(wire.method(wire.START, b"\0\x09" + struct.pack(">I", 0xfffffff0) + b"x", 0)), 76,
-          "broken AMQP: connection.start is too short"),
+          "protocol error: connection.start is too short"),
     Scene("a version of 100 KB of escapes, send -v", ["send", "-v", "-q", "q", "hi"],
           honest(b"\7versionS" + long(b"\x1b[2J" * 25000)), 0, ".", lines=5),
     Scene("a frame of 2^31 bytes is announced", SEND, says(wire.announce(0x7fffffff)), 76,
-          "broken AMQP: a frame of 2147483647 bytes, 131072 are allowed"),
-    Scene("a frame of 2^32 bytes is announced", SEND, says(wire.announce(0xffffffff)), 76, "broken AMQP"),
-    Scene("start with another end", SEND, says(wire.start()[:-1] + b"\0"), 76, "a frame without its end mark"),
-    Scene("start on channel 5", SEND, greets(channel=5), 76, "broken AMQP: a frame on channel 5"),
+          "protocol error: a frame of 2147483647 bytes, 131072 are allowed"),
+    Scene("a frame of 2^32 bytes is announced", SEND, says(wire.announce(0xffffffff)), 76, "protocol error"),
+    Scene("start with another end", SEND, says(wire.start()[:-1] + b"\0"), 76, "a frame lacks its end byte"),
+    Scene("start on channel 5", SEND, greets(channel=5), 76, "protocol error: a frame on channel 5"),
     Scene("start twice", SEND, says(wire.start() * 2), 76, UNEXPECTED + "10.10"),
     Scene("tune before start", SEND, says(wire.tune()), 76, UNEXPECTED + "10.30"),
     Scene("close before start", SEND, says(wire.close()), 76, UNEXPECTED + "10.50"),

@@ -7,7 +7,7 @@ import wire
 from scene import LINES, SEND, SEND_2, Scene
 
 ESCAPED = r"\\033\]0;own\\a\\033\[31m\\r\\n\\2332J\\377\\376\\302\\233\\342\\200\\256\\330\\234"
-UNEXPECTED = "broken AMQP: a confirm for tag .* that was not expected"
+UNEXPECTED = "protocol error: a confirm for tag .* that was not expected"
 TWO, THREE = b"1\n2\n", b"1\n2\n3\n"
 
 
@@ -144,26 +144,26 @@ SCENES = [
           lines=2),
     Scene("a nack behind a confirm", LINES, published(wire.ack(2) + wire.nack(2), count=3), 76, UNEXPECTED,
           input=THREE, lines=2),
-    *(Scene(f"a confirm on channel {channel}", SEND_2, published(wire.ack(1, channel=channel)), 76, "broken AMQP")
+    *(Scene(f"a confirm on channel {channel}", SEND_2, published(wire.ack(1, channel=channel)), 76, "protocol error")
       for channel in (0, 2, 257, 65535)),
     Scene("dies after a refusal", ["send", "-q", "q", "-l", "--retry-time", "2"], dies_after_refusal, 75, ".",
           input=TWO, lines=5),
-    Scene("nacks for ever", SEND_2, nacks_all, 75, "the broker does not take it: a queue is full, or its node is down"),
+    Scene("nacks for ever", SEND_2, nacks_all, 75, "the broker rejects it: a queue is full, or its node is down"),
 
     Scene("a message comes back", SEND, published(wire.returned(b"hi") + wire.ack(1)), 67, "NO_ROUTE"),
     Scene("a message comes back with escapes", SEND, published(wire.returned(b"hi", text=wire.NASTY * 8) + wire.ack(1)),
           67, ESCAPED),
     Scene("a message comes back with another body", SEND, published(wire.returned(b"other") + wire.ack(1)), 76,
-          "a message came back that was not sent"),
+          "the broker returned a message that was not sent"),
     Scene("a message comes back with another key", SEND, published(wire.returned(b"hi", key="r") + wire.ack(1)), 76,
-          "a message came back that was not sent"),
+          "the broker returned a message that was not sent"),
     Scene("a message comes back 5,000 times", SEND, published(wire.returned(b"hi") * 5000 + wire.ack(1)), 76,
-          "a message came back that was not sent"),
+          "the broker returned a message that was not sent"),
     Scene("a message comes back without end", SEND_2, published(wire.returned(b"hi", size=1 << 40)), 65,
-          "134217728 are allowed"),
+          "the limit is 134217728"),
     Scene("a message comes back and is not confirmed", SEND_2, published(wire.returned(b"hi")), 75,
           "not confirmed within 2 s"),
-    Scene("a message is delivered", SEND, published(wire.message(1, b"x")), 76, "broken AMQP"),
+    Scene("a message is delivered", SEND, published(wire.message(1, b"x")), 76, "protocol error"),
 
     Scene("the channel is closed over it, 406", SEND_2,
           published(wire.channel_close(406, "PRECONDITION_FAILED - invalid expiration", wire.PUBLISH)), 65, "invalid"),

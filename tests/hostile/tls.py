@@ -85,20 +85,21 @@ def scene(name, wrap, status, line=None, play=honest, command=SEND, **more):
     return Scene(name, command, play, status, line, wrap=wrap, **{"url": URL, **more})
 
 
-def shown(name, *extensions, line="cannot verify localhost: ", **how):
+def shown(name, *extensions, line="cannot verify localhost: [^;]*$", **how):
     """A certificate that is not taken."""
     return scene(f"a certificate {name}", server(certificate(name.replace(" ", "_"), *extensions, **how)), 76, line)
 
 
 UNTIL_2 = ["receive", "-q", "q", "-c", "1", "-W", "2"]
 UNVERIFIED = "warning: the broker's certificate is not verified"
-NO_TLS = "the other side does not speak TLS"
+UNTRUSTED = r"cannot verify localhost: .* \(untrusted CA\); pass the broker's CA with --tls-ca$"
+NO_TLS = "the server does not speak TLS; check the port, or use an amqp:// URL"
 
 SCENES = [
     scene("honest", server(GOOD), 0),
     scene("honest, TLS 1.2", server(GOOD, VERSION.TLSv1_2), 0),
-    scene("the system's authorities", server(GOOD), 76, "cannot verify localhost: ", url=PLAIN_URL),
-    shown("of another authority", issuer="theirs"),
+    scene("the system's authorities", server(GOOD), 76, UNTRUSTED, url=PLAIN_URL),
+    shown("of another authority", issuer="theirs", line=UNTRUSTED),
     shown("of another host", "subjectAltName=DNS:elsewhere.example"),
     shown("of every host", "subjectAltName=DNS:*"),
     shown("of a part of the name", "subjectAltName=DNS:loc*host"),
@@ -107,7 +108,8 @@ SCENES = [
     shown("signed with SHA-1", digest="-sha1", line="."),
     scene("not verified, -k", server(WRONG), 0, UNVERIFIED, url=PLAIN_URL, command=["send", "-k", *SEND[1:]]),
     scene("not verified, by the address", server(WRONG), 0, UNVERIFIED, url=PLAIN_URL + "?verify=verify_none"),
-    scene("a name that is too long", server(GOOD), 64, "cannot verify a name of no or more than 255 bytes",
+    scene("a name that is too long", server(GOOD), 64,
+          "cannot verify the certificate: the server name is empty or longer than 255 bytes",
           url=URL + "&server_name_indication=" + 256 * "n"),
     scene("another name is asked for", server(WRONG), 0, url=URL + "&server_name_indication=elsewhere.example"),
     scene("authorities that are no file", server(GOOD), 78, "cannot read certificates",
@@ -138,7 +140,7 @@ SCENES = [
     scene("the end behind ClientHello", None, 69, ".", ends(lambda liar: liar.hang_up()), SEND_2),
     scene("a reset behind ClientHello", None, 69, ".", ends(lambda liar: liar.reset()), SEND_2),
 
-    scene("cut before the confirm", server(GOOD), 75, "the other side closed it", cut_before_confirm, SEND_2, lines=20),
+    scene("cut before the confirm", server(GOOD), 75, "the server closed it", cut_before_confirm, SEND_2, lines=20),
     scene("cut inside a body", server(GOOD), 1, "no message arrived", cut_in_body, UNTIL_2, lines=20),
     scene("plain bytes in between", server(GOOD), 76, "TLS", plain_in_between, RECEIVE_2),
     scene("a record for each byte", server(GOOD), 0, None, drips, RECEIVE_2, out=b"hello\n"),

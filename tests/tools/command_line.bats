@@ -54,7 +54,7 @@ setup() {
 @test "a prefix of --password takes a file, and never shows a password" {
 	for option in --password --passw --pass; do
 		run -64 send "$option=hunter2" x
-		[[ $output == *'the command line is no place for one'* && $output != *hunter2* ]]
+		[[ $output == *'other users can read the command line'* && $output != *hunter2* ]]
 	done
 	(umask 077 && echo wrong >password)
 	run -77 send -q "$q" --pass password x

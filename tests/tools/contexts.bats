@@ -90,7 +90,7 @@ refuses() { # REASON, of the last line of the file
 	refuses "--heartbeat=soon: not a time (5, 500ms, 2m)"
 	printf '[here]\ncontext = there\n' >"$file"
 	AMQP_CONTEXT=here run -78 send x
-	[ "$output" = "send: cannot use line 2 of $file: --context=there: a context does not name another one" ]
+	[ "$output" = "send: cannot use line 2 of $file: --context=there: a context cannot refer to another context" ]
 	printf '[here]\nurl = amqp://guest:S3CRET@a:b\n' >"$file"
 	run -78 send --context here x
 	[ "$output" = "send: cannot use the URL of the context: port is not a number between 1 and 65535" ]
@@ -124,7 +124,7 @@ refuses() { # REASON, of the last line of the file
 @test "a file that others can write to is refused" {
 	chmod 622 "$file"
 	run -78 send x
-	[ "$output" = "send: cannot read $file: others than its owner can write to it (chmod 600 helps)" ]
+	[ "$output" = "send: cannot read $file: other users can write to it; run chmod 600 on it" ]
 	chmod 600 "$file"
 	head -c 70000 /dev/zero | tr '\0' '#' >"$file"
 	run -78 send x

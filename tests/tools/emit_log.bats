@@ -93,10 +93,10 @@ expect_lines() { # NAME LINE...
 
 @test "nobody there: a warning, once, and 0" {
 	run -0 emit_log x
-	[ "$output" = "emit_log: warning: nobody receives what goes to fanout exchange 'logs': no binding matches (NO_ROUTE)" ]
+	[ "$output" = "emit_log: warning: no queue receives messages sent to fanout exchange 'logs': no binding matches (NO_ROUTE)" ]
 	run -0 emit_log_topic -l a.b < <(seq 10)
 	[ "${#lines[@]}" -eq 1 ]
-	[ "$output" = "emit_log_topic: warning: nobody receives what goes to topic exchange 'topic_logs' with routing key 'a.b': no binding matches (NO_ROUTE)" ]
+	[ "$output" = "emit_log_topic: warning: no queue receives messages sent to topic exchange 'topic_logs' with routing key 'a.b': no binding matches (NO_ROUTE)" ]
 }
 
 @test "--require-route: 67" {
@@ -107,7 +107,7 @@ expect_lines() { # NAME LINE...
 	expect_lines sub ":x"
 	run -67 emit_log --require-route=yes x
 	run -0 emit_log --require-route=warn x
-	[[ $output == "emit_log: warning: nobody receives"* ]]
+	[[ $output == "emit_log: warning: no queue receives"* ]]
 	run -0 emit_log --require-route=no x
 	[ "$output" = "" ]
 	run -64 emit_log --require-route=perhaps x
@@ -130,7 +130,8 @@ expect_lines() { # NAME LINE...
 	peer exchange clash fanout
 	run -78 emit_log_topic -e clash a.b x
 	[ "${#lines[@]}" -eq 1 ]
-	[[ $output == "emit_log_topic: cannot declare "*"'clash': PRECONDITION_FAILED"*type* ]]
+	[ "$output" = "emit_log_topic: 'clash' is a fanout exchange; add --type=fanout" ]
+	run -0 emit_log_topic -e clash --type=fanout a.b x
 }
 
 @test "--declare: passive looks, none does not, strict insists" {
@@ -236,5 +237,5 @@ expect_lines() { # NAME LINE...
 	run -0 emit_log_topic -e granted -u "$guest_url" a.b x
 	run -77 emit_log_topic -e forbidden -u "$guest_url" a.b x
 	delete_guest emitter
-	[[ $output == "emit_log_topic: cannot find exchange 'forbidden': NOT_FOUND"*", and this user may not declare it" ]]
+	[[ $output == "emit_log_topic: cannot find exchange 'forbidden': NOT_FOUND"*", and the user lacks the configure permission to create it" ]]
 }

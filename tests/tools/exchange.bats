@@ -56,7 +56,7 @@ listen() { # QUEUE EXCHANGE [KEY]
 	[[ $output == "exchange declare: cannot declare exchange '$x': PRECONDITION_FAILED"*durable* ]]
 	run -0 exchange declare --if-missing --transient "$x" topic
 	run -78 exchange declare --if-missing "$x" fanout
-	[[ $output == "exchange declare: cannot declare exchange '$x': PRECONDITION_FAILED"*type* ]]
+	[ "$output" = "exchange declare: cannot declare exchange '$x' as fanout: it exists with type topic" ]
 	run -0 exchange declare --if-missing "$x-2" fanout
 	peer exchange "$x-2" fanout '{"durable": true}'
 }

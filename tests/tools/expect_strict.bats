@@ -64,7 +64,7 @@ forbids() { # BODY OPTION...
 	long=$(printf %0240d 0)
 	exchange declare --if-missing "$long" fanout
 	run -0 expect --none -W 0.1 -e "$long"
-	[ "$output" = "expect: warning: the broker does not tell the type of '$long'; if it is direct, name each routing key with -r" ]
+	[ "$output" = "expect: warning: the broker does not report the type of '$long'; if it is direct, name each routing key with -r" ]
 }
 
 @test "-r is checked on a fanout exchange, and left to a topic exchange" {

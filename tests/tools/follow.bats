@@ -301,10 +301,10 @@ load ../follow
 	[[ $output == *": it was written with --follow; use --follow or --follow=once" ]]
 	sed -i 's/"head": "/&x/' state
 	run -78 once
-	[[ $output == *": it is broken: a sample is invalid" ]]
+	[[ $output == *": the checkpoint is damaged: a sample is invalid" ]]
 	sed -i 's/"offset": /&-1/' state
 	run -78 once
-	[[ $output == *": it is broken: an offset or size is invalid" ]]
+	[[ $output == *": the checkpoint is damaged: an offset or size is invalid" ]]
 	sed -i 's/"version": 2/"version": 9/' state
 	run -78 once
 	[[ $output == *": its format version is unknown; upgrade rmq-tools" ]]

@@ -116,7 +116,7 @@ burst_between_runs() { # LOGGER [PROCESSOR]
 	jq '.targets = ["x"]' state >edited
 	cat edited >state
 	run -78 once
-	[[ $output == *": it is broken: the path of a link's target is invalid" ]]
+	[[ $output == *": the checkpoint is damaged: the path of a link's target is invalid" ]]
 }
 
 @test "a running sender that saw a link being repointed does not warn" {

@@ -461,7 +461,7 @@ deeper_than() { # N QUEUE
 	seq 2000 | send -q "$q" -l
 	"$broker" ctl set_vm_memory_high_watermark 0.0000001
 	spawn mover move "$q" "$t"
-	await_log 'takes no messages for now' mover.err || {
+	await_log 'has blocked publishing' mover.err || {
 		"$broker" ctl set_vm_memory_high_watermark 0.6
 		return 1
 	}

@@ -350,7 +350,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	done
 	run -67 queue stat "$q"
 	run -0 on_terminal "receive -q $q --idle-timeout 100ms --chat=never"
-	[ "$output" = "receive: created queue '$q', which was not there" ]
+	[ "$output" = "receive: created queue '$q'" ]
 	run -0 on_terminal "receive -q $q --idle-timeout 100ms --chat=never"
 	[ -z "$output" ]
 }

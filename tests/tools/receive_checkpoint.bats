@@ -72,7 +72,7 @@ read_on() { # OPTION...
 	spawn recv receive -q "$q" --checkpoint state
 	await_log '^99$' recv.out
 	run -78 receive -q "$q" --checkpoint state
-	[ "$output" = "receive: cannot resume '$q' from checkpoint 'state': another program uses it" ]
+	[ "$output" = "receive: cannot resume '$q' from checkpoint 'state': another process is using the checkpoint" ]
 	seq 100 109 | send -q "$q" -l
 	await_log '^109$' recv.out
 	await 10 grep -q '"offset": 110' state
@@ -86,14 +86,14 @@ read_on() { # OPTION...
 	for text in '{' '{"version": 1}' '{"version": 1, "vhost": "/", "queue": 5}'; do
 		echo "$text" >state
 		run -78 read_on
-		[[ $output == "receive: cannot resume '$q' from checkpoint 'state': it is broken: "* ]]
+		[[ $output == "receive: cannot resume '$q' from checkpoint 'state': the checkpoint is damaged: "* ]]
 	done
 	echo '{"version": 1, "vhost": "/", "queue": "x", "offset": -1}' >state
 	run -78 read_on
-	[ "$output" = "receive: cannot resume '$q' from checkpoint 'state': it is broken: its offset is negative" ]
+	[ "$output" = "receive: cannot resume '$q' from checkpoint 'state': the checkpoint is damaged: its offset is negative" ]
 	echo '{"version": 2, "vhost": "/", "queue": "x"}' >state
 	run -78 read_on
-	[ "$output" = "receive: cannot resume '$q' from checkpoint 'state': the file has an unknown format version" ]
+	[ "$output" = "receive: cannot resume '$q' from checkpoint 'state': its format version is unknown; upgrade rmq-tools" ]
 	run -73 receive -q "$q" --checkpoint no/state
 	[ "$output" = "receive: cannot write checkpoint 'no/state': No such file or directory" ]
 }

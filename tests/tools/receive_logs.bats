@@ -167,7 +167,8 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	peer exchange "$e" direct
 	run -78 receive_logs_topic -e "$e" '#'
 	[ "${#lines[@]}" -eq 1 ]
-	[[ $output == "receive_logs_topic: cannot declare exchange '$e': PRECONDITION_FAILED"* ]]
+	[ "$output" = "receive_logs_topic: '$e' is a direct exchange; add --type=direct" ]
+	run -0 receive_logs_topic -e "$e" --type=direct --until-empty key
 }
 
 @test "an exchange whose type a plugin has" {
@@ -183,7 +184,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	run -67 receive_logs --type=x-log -e "$e"
 	[[ $output == "receive_logs: cannot find exchange '$e': NOT_FOUND"* ]]
 	run -64 receive_logs --type=x-log a
-	[[ $output == 'receive_logs: with --type=x-log, which is none of the usual types, --exchange must name one that exists'* ]]
+	[[ $output == 'receive_logs: --type=x-log is not built in, so --exchange must name an existing exchange'* ]]
 }
 
 @test "--arg is the queue's" {
@@ -253,7 +254,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	run -64 receive-logs-topic
 	[ "$output" = 'receive-logs-topic: needs at least one pattern (see receive-logs-topic --help)' ]
 	run -64 receive_logs key
-	[ "$output" = "receive_logs: a fanout exchange has no keys, but there is 'key' (see receive_logs --help)" ]
+	[ "$output" = "receive_logs: a fanout exchange ignores keys such as 'key'; add --type=direct or --type=topic (see receive_logs --help)" ]
 	run -64 receive_logs --match=any
 	run -64 receive_logs --type=x-mad
 	run -64 receive_logs_headers novalue

@@ -118,7 +118,7 @@ for line in sys.stdin:
 	[ "$output" = "rpc-call: - and --file exclude each other (see rpc-call --help)" ]
 	run -64 rpc-call -f file word
 	run -64 rpc-call -q a -e b
-	[ "$output" = "rpc-call: --queue excludes --exchange and --routing-key (see rpc-call --help)" ]
+	[ "$output" = "rpc-call: --queue cannot be combined with --exchange or --routing-key (see rpc-call --help)" ]
 	run -64 rpc-call -e a --require-server
 	[ "$output" = "rpc-call: --require-server needs a queue, not an exchange (see rpc-call --help)" ]
 	run -64 rpc-call < <(echo 30)

@@ -195,7 +195,7 @@ teardown() { end_spawned; }
 	[ "$output" = "send: --declare=passive declares nothing, so it cannot be combined with --arg or --queue-type (see send --help)" ]
 	run -64 work-publish -q limited --declare=none --queue-type=quorum x
 	run -64 send -e amq.direct --arg x-max-length=6 x
-	[ "$output" = "send: --arg and --queue-type are for a queue that is declared: --queue (see send --help)" ]
+	[ "$output" = "send: --arg and --queue-type need --queue instead of --exchange or --routing-key (see send --help)" ]
 	peer exchange kept fanout
 	run -0 emit_log -e kept --require-route=no --arg alternate-exchange=amq.fanout x
 	[[ $output == "emit_log: warning: the queue or exchange exists with other arguments"*" for exchange 'kept'"* ]]

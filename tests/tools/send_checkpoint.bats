@@ -75,7 +75,7 @@ teardown() { end_spawned; }
 	mv file file.1
 	printf 'one\ntwo\nnew\n' >file
 	run -78 send -q rotate -l -f file --checkpoint state
-	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file is not the one that was read" ]
+	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file was replaced; delete the checkpoint to start over" ]
 	run -0 send -q rotate -l -f file.1 --checkpoint state
 	: >state
 	run -0 send -q rotate -l -f file --checkpoint state
@@ -86,10 +86,10 @@ teardown() { end_spawned; }
 	run -0 send -q cut -l -f file --checkpoint state
 	: >file
 	run -78 send -q cut -l -f file --checkpoint state
-	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file is shorter than it was" ]
+	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file was truncated; delete the checkpoint to start over" ]
 	printf 'two\none\nmore\n' >file
 	run -78 send -q cut -l -f file --checkpoint state
-	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file has other content than the one that was read" ]
+	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file's content has changed; delete the checkpoint to start over" ]
 	[ "$(depth cut)" = 2 ]
 }
 
@@ -105,24 +105,24 @@ teardown() { end_spawned; }
 		echo "$text" >state
 		run -78 send -q broken -l -f file --checkpoint state
 		[ "${#lines[@]}" -eq 1 ]
-		[[ $output == "send: cannot resume 'file' from checkpoint 'state': it is broken: "* ]]
+		[[ $output == "send: cannot resume 'file' from checkpoint 'state': the checkpoint is damaged: "* ]]
 	done
 	rm state
 	run -0 send -q broken -l -f file --checkpoint state
 	sed 's/"version": 1/"version": 2/' state >other
 	run -78 send -q broken -l -f file --checkpoint other
-	[[ $output == "send: cannot resume 'file' from checkpoint "*": it is of another version" ]]
+	[[ $output == "send: cannot resume 'file' from checkpoint "*": its format version is unknown; upgrade rmq-tools" ]]
 	sed 's/"offset": 8/"offset": 9/' state >other
 	run -78 send -q broken -l -f file --checkpoint other
-	[[ $output == "send: cannot resume 'file' from checkpoint "*": it is broken: its numbers do not agree" ]]
+	[[ $output == "send: cannot resume 'file' from checkpoint "*": the checkpoint is damaged: its offset and counts are inconsistent" ]]
 	sed 's/"offset": 8/"offset": -1/' state >other
 	run -78 send -q broken -l -f file --checkpoint other
-	[[ $output == "send: cannot resume 'file' from checkpoint "*": it is broken: its numbers do not agree" ]]
+	[[ $output == "send: cannot resume 'file' from checkpoint "*": the checkpoint is damaged: its offset and counts are inconsistent" ]]
 	sed 's/"tail": ".*"/"tail": ""/' state >other
 	run -78 send -q broken -l -f file --checkpoint other
-	[[ $output == "send: cannot resume 'file' from checkpoint "*": it is broken: its samples have another length" ]]
+	[[ $output == "send: cannot resume 'file' from checkpoint "*": the checkpoint is damaged: its content samples have the wrong length" ]]
 	run -78 send -q broken -l -f file --checkpoint /dev/null
-	[[ $output == "send: cannot resume 'file' from checkpoint "*": it is no regular file" ]]
+	[[ $output == "send: cannot resume 'file' from checkpoint "*": it is not a regular file" ]]
 	run -73 send -q broken -l -f file --checkpoint no/state
 	[ "$output" = "send: cannot write checkpoint 'no/state': No such file or directory" ]
 }
@@ -156,7 +156,7 @@ teardown() { end_spawned; }
 	await 5 eval '[ "$(depth anew)" -gt 0 ]'
 	printf '1\n2\n3\n4\n5\n' >file
 	expect_status 74 sender
-	[[ $(head -n 1 sender.err) == "send: cannot go on with 'file': it was written anew while it was read" ]]
+	[[ $(head -n 1 sender.err) == "send: cannot continue reading 'file': the file was overwritten while it was being read" ]]
 	run -78 send -q anew -l -f file --checkpoint state
-	[[ $output == *"the file has other content than the one that was read"* ]]
+	[[ $output == *"the file's content has changed; delete the checkpoint to start over"* ]]
 }

@@ -29,6 +29,16 @@ login_as() { # USER:PASSWORD
 	run -69 send -u $refuse_port --wait=1 x
 }
 
+@test "no broker at the default URL: AMQP_URL is mentioned" {
+	local -a isolated=(env -u AMQP_URL HOME="$BATS_TEST_TMPDIR" XDG_CONFIG_HOME="$BATS_TEST_TMPDIR" unshare --net)
+	[ "$(id -u)" -eq 0 ] || isolated+=(--map-root-user)
+	"${isolated[@]}" true 2>/dev/null || skip "cannot create a network namespace"
+	run -69 "${isolated[@]}" send --connect-timeout 500ms x
+	[[ $output == "send: cannot connect to localhost:5672: "*" (if the broker is elsewhere, set AMQP_URL or use -u)" ]]
+	run -69 "${isolated[@]}" send --connect-timeout 500ms --port 5673 x
+	[[ $output == "send: cannot connect to localhost:5673: "* && $output != *AMQP_URL* ]]
+}
+
 @test "an unknown host: 68" {
 	run -68 send -u amqp://no.such.host.invalid --connect-timeout 3 x
 	[[ $output == "send: cannot resolve no.such.host.invalid: "* ]]
@@ -101,7 +111,7 @@ refuses_password() { # FILE REASON
 	printf %s "${login#*:}" >password
 	run -0 send -q secret -u "$url" --password-file password x
 	chmod 620 password
-	refuses_password password "others than its owner can write to it (chmod 600 helps)"
+	refuses_password password "other users can write to it; run chmod 600 on it"
 	refuses_password nothing "No such file or directory"
 	refuses_password . "it is neither a file nor a pipe"
 	run -78 send --ask-password --password-file nothing x
@@ -116,7 +126,7 @@ refuses_password() { # FILE REASON
 	ln -s ..data/password password
 	run -0 send -q secret -u "$url" --password-file password x
 	chmod 602 ..data/password
-	refuses_password password "others than its owner can write to it (chmod 600 helps)"
+	refuses_password password "other users can write to it; run chmod 600 on it"
 }
 
 @test "--password-file: what a command writes, a named pipe, and standard input" {
@@ -155,7 +165,7 @@ refuses_password() { # FILE REASON
 		run -0 send -q secret -u "$url" --password-file password x
 	done
 	chmod 460 password
-	refuses_password password "others than its owner can write to it (chmod 600 helps)"
+	refuses_password password "other users can write to it; run chmod 600 on it"
 	chown 1 password
 	chmod 600 password
 	refuses_password password "it belongs to another user"
@@ -165,7 +175,7 @@ refuses_password() { # FILE REASON
 	[ "$(id -u)" -ne 0 ] || skip "needs an ordinary user"
 	keep_password
 	chmod 644 password
-	refuses_password password "others than its owner have access (chmod 600 helps)"
+	refuses_password password "other users have access to it; run chmod 600 on it"
 }
 
 # Again until it sees one: libbsd misses a signal between its question and its read.
@@ -194,7 +204,7 @@ interrupts() { # PARENT
 
 @test "another user is not sent the first one's password" {
 	run -77 send --username somebody x
-	[[ $output == "send: cannot log in to "*" as 'somebody': "* ]]
+	[[ $output == "send: cannot log in to "*" as 'somebody': no password was given; use --password-file or --ask-password" ]]
 }
 
 @test "the password of --url is not among the arguments" {
@@ -214,7 +224,7 @@ interrupts() { # PARENT
 
 	for option in --tls-ca=x --tls-cert=x --tls-key=x; do
 		run -64 send "$option" y
-		[ "$output" = "send: cannot use ${option%=x}: it is for amqps:// URLs, and this one is amqp://" ]
+		[ "$output" = "send: cannot use ${option%=x}: it needs an amqps:// URL, not amqp://" ]
 	done
 	for option in cacert=--tls-ca cert=--tls-cert key=--tls-key; do
 		run -64 send "--${option%=*}" x y
@@ -241,7 +251,7 @@ interrupts() { # PARENT
 
 @test "who waits on a terminal hears for what, and what to do" {
 	spawn late /usr/bin/python3 "$tests/terminal.py" 'exec send -u amqp://127.0.0.1:1 x'
-	await_log '^send: cannot connect to 127.0.0.1:1: .*; still trying (-u or AMQP_URL says where, --wait how long)$' \
+	await_log '^send: cannot connect to 127.0.0.1:1: .*; still trying (--wait sets the time limit)$' \
 		"$BATS_TEST_TMPDIR/late.out"
 }
 

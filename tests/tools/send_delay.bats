@@ -66,9 +66,9 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 
 @test "what cannot be delayed is refused" {
 	run -65 send -q later --delay 1 --expiration 1s x
-	[ "$output" = "send: cannot send the message: an expiration excludes --delay and --at" ]
+	[ "$output" = "send: cannot send the message: a message with an expiration cannot be delayed" ]
 	run -65 send -q later --delay 1 -H 'CC:json=["a"]' x
-	[ "$output" = "send: cannot send the message: the headers CC and BCC exclude --delay and --at" ]
+	[ "$output" = "send: cannot send the message: a message with a CC or BCC header cannot be delayed" ]
 	run -67 send -r nowhere --delay 1 x
 	[[ $output == *"cannot find queue 'nowhere'"* ]]
 }

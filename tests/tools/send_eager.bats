@@ -65,7 +65,7 @@ quietly() { # COMMAND...
 	spawn_turns
 	run -0 emit-log-topic --eager -u "$url" k eager
 	run -0 emit-log-topic --eager -u "$url" k eager
-	[[ $output == "emit-log-topic: warning: nobody receives "* ]]
+	[[ $output == "emit-log-topic: warning: no queue receives "* ]]
 	quietly work-publish --eager -u "$url" -q eager.tasks eager
 	began_in_order 1
 	began_at_once 2
@@ -263,7 +263,7 @@ usual_limits() {
 	end_turns
 	spawn_turns "$port" "HTTP/1.1 400 Bad Request"
 	run -76 send --eager -u "$url" -q eager x
-	[[ $output == "send: cannot connect to 127.0.0.1:$port: "*"does not speak AMQP"* ]]
+	[[ $output == "send: cannot connect to 127.0.0.1:$port: "*"answered with HTTP"* ]]
 	began_at_once 1
 	began_in_order 2
 	run -76 send --eager -u "$url" -q eager x

@@ -38,7 +38,7 @@ holds() { # N QUEUE
 
 @test "unroutable lines: 67, how many, and where to go on" {
 	run -67 send -q gone --declare=none -l < <(printf 'a\nb\nc\n')
-	[ "${lines[0]}" = "send: cannot deliver to queue 'gone': there is no such queue (NO_ROUTE), 3 of 3 messages came back, the first is line 1 of standard input" ]
+	[ "${lines[0]}" = "send: cannot deliver to queue 'gone': there is no such queue (NO_ROUTE), 3 of 3 messages were unroutable, the first is line 1 of standard input" ]
 	[ "${lines[1]}" = "send: confirmed=0 returned=3 nacked=0 in-doubt=0 unsent=0 next-input-offset=0" ]
 }
 
@@ -46,7 +46,7 @@ holds() { # N QUEUE
 	local to='exchange '"'amq.direct' with routing key 'nowhere'"
 	run -67 send -e amq.direct -r nowhere --require-route=yes x
 	run -0 send -e amq.direct -r nowhere --require-route=warn -v x
-	[ "${lines[1]}" = "send: warning: nobody receives what goes to $to: no binding matches (NO_ROUTE)" ]
+	[ "${lines[1]}" = "send: warning: no queue receives messages sent to $to: no binding matches (NO_ROUTE)" ]
 	[[ ${lines[2]} == *"confirmed=0 returned=1 "* ]]
 	run -0 send -e amq.direct -r nowhere --require-route=no -v -l < <(seq 3)
 	[ "${#lines[@]}" -eq 2 ]
@@ -122,9 +122,9 @@ holds() { # N QUEUE
 	declare_queue full '{"x-max-length": 1, "x-overflow": "reject-publish"}'
 	run -0 send -q full x
 	run -75 send -q full --timeout 1 a
-	[ "$output" = "send: cannot confirm delivery to queue 'full': not confirmed within 1 s, the broker does not take it: a queue is full, or its node is down" ]
+	[ "$output" = "send: cannot confirm delivery to queue 'full': not confirmed within 1 s, the broker rejects it: a queue is full, or its node is down" ]
 	run -75 send -q full --timeout 1 -v a
-	[ "${lines[1]}" = "send: the broker does not take what goes to queue 'full' for now: a queue is full, or its node is down; it is sent again" ]
+	[ "${lines[1]}" = "send: the broker rejects messages for queue 'full': a queue is full, or its node is down; retrying" ]
 	run -75 send -q full --retry-time 1 -l < <(printf 'a\n')
 	[ "${lines[0]}" = "send: cannot deliver to queue 'full': the broker refused 1 of 1 messages" ]
 	[ "${lines[1]}" = "send: confirmed=0 returned=0 nacked=1 in-doubt=0 unsent=0 next-input-offset=0" ]
@@ -152,7 +152,7 @@ holds() { # N QUEUE
 	run -0 send -q jammed x
 	seq 3 >"$BATS_TEST_TMPDIR/lines"
 	spawn sender send -v -q jammed -l -f "$BATS_TEST_TMPDIR/lines"
-	await_log 'it is sent again$' "$BATS_TEST_TMPDIR/sender.err"
+	await_log 'its node is down; retrying$' "$BATS_TEST_TMPDIR/sender.err"
 	kill -TERM "$sender_pid"
 	signal_again TERM "$sender_pid"
 	expect_status 75 sender
@@ -387,7 +387,7 @@ astray() { # QUEUE EXCHANGE EXCHANGE
 @test "skipped: what no queue takes, 67; what is nacked, 75; a file of both can be sent again" {
 	rejects=$BATS_TEST_TMPDIR/rejects
 	run -67 send -q away --declare=none -l --on-error=skip --reject-file "$rejects" < <(seq 2000)
-	[[ ${lines[0]} == *"2000 of 2000 messages came back, the first is line 1 of "* ]]
+	[[ ${lines[0]} == *"2000 of 2000 messages were unroutable, the first is line 1 of "* ]]
 	[[ ${lines[1]} == *" returned=2000 "*" next-input-offset=8893" ]]
 	cmp "$rejects" <(seq 2000)
 	run -0 send -q away -l -f "$rejects"
@@ -426,7 +426,7 @@ astray() { # QUEUE EXCHANGE EXCHANGE
 	send -q jam_of_one first
 	printf '{"routing_key":"%s","payload":"x"}\n' jam_of_one nobody >records
 	spawn sender send -J -f records --on-error=skip --reject-file rejects --checkpoint state -v
-	await_log 'for now: a queue is full' sender.err
+	await_log 'rejects messages for .*: a queue is full' sender.err
 	"$broker" ctl close_all_connections --vhost "${VHOST:-/}" bye
 	await_log 'reconnected after' sender.err 30
 	queue purge jam_of_one

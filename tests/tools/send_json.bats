@@ -16,7 +16,7 @@ setup_file() { new_vhost; }
 
 @test "an envelope without a place to go: 65; one that reaches no queue: 67" {
 	run -65 send -J < <(echo '{"payload":"x"}')
-	[ "${lines[0]}" = "send: cannot send line 1 of standard input: neither it nor an option has an exchange or a routing key" ]
+	[ "${lines[0]}" = "send: cannot send line 1 of standard input: the envelope has no exchange or routing key; add -q, -e or -r" ]
 	run -67 send -J < <(echo '{"exchange":"amq.topic","routing_key":"nobody","payload":"x"}')
 	[ "${lines[0]}" = "send: cannot deliver to exchange 'amq.topic' with routing key 'nobody': no binding matches (NO_ROUTE)" ]
 	run -67 send -J < <(echo '{"routing_key":"nobody","payload":"x"}')

@@ -81,7 +81,7 @@ ms() { date +%s%3N; }
 	await_depth 10 2 "$q"
 	await 10 grep -q '"records": 2,' state
 	run -78 send -J -f file --pace 1x --checkpoint state
-	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': another program uses it" ]
+	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': another process is using the checkpoint" ]
 	kill -KILL "$sender_pid"
 	wait "$sender_pid" || true
 	spawn sender send -J -f file --pace 1x --checkpoint state

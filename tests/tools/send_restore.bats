@@ -79,7 +79,7 @@ back_up() {
 	run -64 send --restore x
 	[[ $output == *'--restore needs --json'* ]]
 	run -64 send -J --restore -e x </dev/null
-	[[ $output == *'--restore excludes --exchange and --routing-key'* ]]
+	[[ $output == *'--restore cannot be combined with --exchange or --routing-key'* ]]
 	run -65 send -J --restore <<<'{"exchange":"amq.topic","payload":"x"}'
 	[[ $output == *'it does not name the queue that it came from (use --queue)'* ]]
 }

@@ -30,7 +30,7 @@ waiting() { find kept/new -type f | wc -l; }
 @test "without a broker the message waits on the disk, 0; flush sends it as it was" {
 	run -0 work-publish -u "$closed" --spool kept -q "$q" -H n:int=5 --priority 3 --message-id m1 $'caf\xe9\n'
 	[ "${#lines[@]}" -eq 1 ]
-	[[ $output == "work-publish: the message waits in spool 'kept': cannot connect to 127.0.0.1:1: "* ]]
+	[[ $output == "work-publish: saved the message in spool 'kept': cannot connect to 127.0.0.1:1: "* ]]
 	run -0 spool status kept
 	[[ $output == 'waiting 1, the oldest for '*' s' ]]
 	run -0 spool flush kept
@@ -48,7 +48,7 @@ waiting() { find kept/new -type f | wc -l; }
 	[ "$(waiting)" -eq 0 ]
 	keep send --spool kept -q "$q" 2
 	run -0 send --spool kept -q "$q" 3
-	[ "$output" = "send: the message waits in spool 'kept': others wait there" ]
+	[ "$output" = "send: saved the message in spool 'kept': it must not overtake earlier messages in the spool" ]
 	echo 4 | send --spool kept -q "$q" -
 	[ "$(depth "$q")" = 1 ]
 	spool flush kept
@@ -80,12 +80,12 @@ waiting() { find kept/new -type f | wc -l; }
 @test "a message that the broker does not confirm waits too, and what it does not take" {
 	spawn_proxy --silence 60.80
 	run -0 send --spool kept -u "$through$vhost" -q "$q" x
-	[ "$output" = "send: the message waits in spool 'kept': cannot confirm delivery to queue '$q': not confirmed within 3 s" ]
+	[ "$output" = "send: saved the message in spool 'kept': cannot confirm delivery to queue '$q': not confirmed within 3 s" ]
 	rm -r kept
 	queue declare --max-length 1 --overflow reject-publish "$q-full"
 	until ! send -W 500ms -q "$q-full" x 2>/dev/null; do :; done
 	run -0 send --spool kept -q "$q-full" last
-	[[ $output == "send: the message waits in spool 'kept': cannot confirm delivery to queue '$q-full': "*' a queue is full, '* ]]
+	[[ $output == "send: saved the message in spool 'kept': cannot confirm delivery to queue '$q-full': "*' a queue is full, '* ]]
 	keep send --spool kept -q "$q" other
 	run -75 spool flush -W 3 kept
 	[ "$output" = "spool flush: the broker rejected 1 message, kept for the next flush: a queue is full, or its node is down" ]
@@ -97,7 +97,7 @@ waiting() { find kept/new -type f | wc -l; }
 
 @test "what would fail later too is no matter for a spool" {
 	run -64 send --spool kept -l </dev/null
-	[ "$output" = "send: --spool is for a single message: words or - (see send --help)" ]
+	[ "$output" = "send: --spool needs a single message, given as operands or as - for standard input (see send --help)" ]
 	run -65 send --spool kept --max-message 2 -q "$q" long
 	run -67 send --spool kept -r "$q-nobody" x
 	[[ $output == "send: cannot deliver to queue '$q-nobody': there is no such queue"* ]]
@@ -156,8 +156,8 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	[ "${#lines[@]}" -eq 6 ]
 	[ "$(grep -c '^bad .* the end of the file is missing$' <<<"$output")" -eq 2 ]
 	[[ $output == *' the file was changed: its checksum is wrong'* ]]
-	[[ $output == *' the file has not three lines'* ]]
-	[[ $output == *" 'somewhere' is not known here"* ]]
+	[[ $output == *' the file does not have three lines'* ]]
+	[[ $output == *" unknown value 'somewhere'"* ]]
 }
 
 @test "a message that a broker refuses does not stop the others; retry and drop" {
@@ -170,7 +170,7 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	[ "${#lines[@]}" -eq 3 ]
 	[[ $output == *'spool flush: moved message '*': no queue takes it: NO_ROUTE'* ]]
 	[[ $output == *'spool flush: moved message '*": cannot find exchange '$q-nowhere': NOT_FOUND"* ]]
-	[[ $output == *'spool flush: moved message '*": cannot declare exchange '$q-fanout': PRECONDITION_FAILED"* ]]
+	[[ $output == *'spool flush: moved message '*": cannot declare exchange '$q-fanout' as direct: it exists with type fanout"* ]]
 	[ "$(get_pika "$q")" = 4 ]
 	[ "$(depth "$q")" -eq 0 ]
 	run -1 spool status kept

@@ -26,7 +26,7 @@ with_few_descriptors() { # MESSAGE COMMAND...
 @test "too few descriptors: 71" {
 	with_few_descriptors "send: cannot wait for signals: Too many open files" \
 		send -u amqp://nowhere.invalid -q q x
-	with_few_descriptors "send: cannot connect to x.invalid:5672: cannot resolve x.invalid: no pipe or no thread" \
+	with_few_descriptors "send: cannot connect to x.invalid:5672: cannot resolve x.invalid: too many open files or threads" \
 		send -u amqp://x.invalid -q q x
 	with_few_descriptors "worker: cannot wait for input: Invalid argument" \
 		worker -q a -q b -q c -q d -q e -q f -q g -q h -q i -q j
@@ -36,7 +36,7 @@ with_few_descriptors() { # MESSAGE COMMAND...
 	need_mounts
 	run -68 on_small_disk size=64k 'mkfifo disk/hosts && mount --bind disk/hosts /etc/hosts &&
 		exec send -u amqp://nowhere.invalid --connect-timeout 0.3 -q q x'
-	[ "$output" = "send: cannot resolve nowhere.invalid: no answer in time" ]
+	[ "$output" = "send: cannot resolve nowhere.invalid: the name server did not answer in time" ]
 }
 
 # A sanitizer has a status of its own for a program that it may not look into.
@@ -45,7 +45,7 @@ with_few_descriptors() { # MESSAGE COMMAND...
 	need_mounts
 	run on_small_disk size=64m 'cp "$(command -v send)" disk && chown 65534 disk/send && chmod u+s disk/send &&
 		exec disk/send -q q x'
-	[ "${lines[0]}" = "send: refuses to run with more rights than its caller" ]
+	[ "${lines[0]}" = "send: refusing to run setuid, setgid or with file capabilities" ]
 	[ "$status" -eq 64 ] || [[ $output == *LeakSanitizer* ]]
 }
 

@@ -14,7 +14,7 @@ load ../broker
 		echo "$words: $status, $output, not: $expected"
 		return 1
 	done <<-'END'
-		send --password=x x|--password: the command line is no place for one; use AMQP_URL, --password-file or --ask-password
+		send --password=x x|--password: other users can read the command line; use AMQP_URL, --password-file or --ask-password
 		send --password-command=' ' x|--password-command= : not a command
 		send --server=a/b x|cannot use --server: it is not HOST or HOST:PORT
 		send --server=a:b x|cannot use --server: port is not a number between 1 and 65535
@@ -28,17 +28,17 @@ load ../broker
 		send --at soon x|--at=soon: not a time (17:30, 2027-01-31, "2027-01-31 17:30")
 		send --at 2027-02-30 x|--at=2027-02-30: not a time
 		send --at 17:30:00Z x|--at=17:30:00Z: not a time
-		send --at 2020-01-31T17:30 x|--at=2020-01-31T17:30: is over
+		send --at 2020-01-31T17:30 x|--at=2020-01-31T17:30: that time is in the past
 		send --at 9999-01-31 x|--at=9999-01-31: more than 97 days from now
 		send -J --delay 1|--delay and --at need one destination: --queue, or --exchange and --routing-key
-		send -x --delay 1 x|an exclusive queue does not live long enough for --delay and --at
-		send --spool=. -x x|an exclusive queue does not live long enough for --spool
-		send --spool=. --delay 1 x|--spool excludes --delay and --at
+		send -x --delay 1 x|--exclusive cannot be combined with --delay or --at: the queue is deleted at exit
+		send --spool=. -x x|--exclusive cannot be combined with --spool: the queue is deleted at exit
+		send --spool=. --delay 1 x|--spool cannot be combined with --delay or --at
 		send -q "$(printf %0200d 0)" --delay 1 x|the name of the destination is too long for --delay and --at
 		send -e a -r '#' --delay 1 x|--delay and --at cannot send to a name with * or #, nor to an exchange with / in its name
 		emit-log -p loud x|-p loud: not a severity (error, kern.critical)
-		emit-log --prio-prefix x|--prio-prefix is for lines: -l
-		emit-log -J -i|--json excludes --severity, --id and --prio-prefix
+		emit-log --prio-prefix x|--prio-prefix needs -l
+		emit-log -J -i|--json cannot be combined with --severity, --id or --prio-prefix
 		receive --auto-ack|unknown option --auto-ack: use --no-ack
 		receive -F json|--format=json would print only that text; use %s for the body, or -J for JSON
 		worker --concurrency=4 true|unknown option --concurrency: use --jobs
@@ -52,7 +52,7 @@ load ../broker
 		send --arg n:uint64=-1 x|'-1' is not an integer from 0 to 18446744073709551615
 		send --arg n:timestamp=soon x|'soon' is neither seconds since 1970 nor a date like 2026-11-23T07:00:00Z
 		send --arg n:double=1e999 x|'1e999' is not a number, or too large
-		send --arg n:void=x x|a void has no value
+		send --arg n:void=x x|the type void takes no value
 		send --rate=fast x|--rate=fast: not a rate (100, 0.5, 100/s)
 		send -J --pace=fast|--pace=fast: not a pace (1x, 10x, 0.5x)
 		send -J --pace=0|--pace=0: not a pace (1x, 10x, 0.5x)
@@ -64,10 +64,10 @@ load ../broker
 		receive --no-ack --checkpoint=state|--no-ack cannot be used with a stream, which needs acknowledgements
 		send --max-message=4z x|--max-message=4z: not a size (4096, 64k, 1.5M)
 		send -D ab x|-D ab: not one byte (a character, \n, \t, \0 or \xNN)
-		send --checkpoint state x|--checkpoint needs a regular file of --file, and -l, -0, -D or -J
+		send --checkpoint state x|--checkpoint needs --file with a regular file, and one of -l, -0, -D or -J
 		send -l -f input --reject-file input|--reject-file is the input itself
-		receive-logs --match=any|--match is for headers
-		receive-logs -e ''|the default exchange cannot be bound to
+		receive-logs --match=any|--match needs --type=headers
+		receive-logs -e ''|the default exchange takes no bindings; use receive -q QUEUE
 		move|needs the name of a queue to take messages from
 		move a a|the source and the target are the same queue
 		move --to-origin=there a|must be queue or exchange
@@ -99,7 +99,7 @@ load ../broker
 		exchange ls|there is no command 'ls': use list
 		exchange publish a|there is no command 'publish': use send, or send --exchange
 		exchange declare a|needs a type: direct, fanout, topic, headers, or one of a plugin
-		exchange declare --type=topic a|unknown option --type: it is the second operand
+		exchange declare --type=topic a|unknown option --type: give the type as the second operand
 		exchange declare '' topic|an exchange needs a name; the default exchange always exists and cannot be changed
 		exchange declare a topic b|unexpected operand 'b'
 		exchange bind a|needs DEST SOURCE [KEY]
@@ -125,7 +125,7 @@ load ../broker
 		worker -q a -q b --batch=5 -p 9 true|--prefetch must be at least as large as --batch, for each queue
 		worker --order-by=customer true|--order-by=customer: must be routing-key or header:NAME
 		worker --order-by=header: true|--order-by=header:: must be routing-key or header:NAME
-		worker --order-by=routing-key --exit-map=9=reject-requeue true|--order-by excludes an --exit-map that requeues
+		worker --order-by=routing-key --exit-map=9=reject-requeue true|--order-by cannot be combined with an --exit-map that requeues
 		worker --order-by=routing-key --batch=2 true|--order-by and --batch exclude each other
 		worker --order-by=routing-key -c 2 true|--order-by and --count exclude each other
 		worker --order-by=routing-key --retry-type=native true|--order-by and --retry-type=native exclude each other

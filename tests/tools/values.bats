@@ -27,7 +27,7 @@ sent() { # FORMAT OPTION...
 	for date in 2020-09-13T14:26:40+02:00 '2020-09-13 12:26:40' 1600000000.5; do
 		[ "$(TZ=UTC0 sent '%{timestamp} %{t}' --timestamp "$date" -H "t:time=$date")" = '1600000000 1600000000' ]
 		run -64 send --at "$date" x
-		[[ $output == *'is over'* ]]
+		[[ $output == *'that time is in the past'* ]]
 	done
 	run -64 send --timestamp yesterday x
 	[[ $output == *'must be seconds since 1970, now or none, or a date like 2026-11-23T07:00:00Z'* ]]

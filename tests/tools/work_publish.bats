@@ -126,8 +126,8 @@ teardown() { end_spawned; }
 	run -0 worker -q granted -u "$guest_url" -c 1 --timeout 10 cat
 	[[ ${lines[0]} == task ]]
 	run -77 work-publish -q forbidden -u "$guest_url" task
-	[[ $output == "work-publish: cannot find queue 'forbidden': NOT_FOUND"*", and this user may not declare it" ]]
+	[[ $output == "work-publish: cannot find queue 'forbidden': NOT_FOUND"*", and the user lacks the configure permission to create it" ]]
 	run -77 worker -q forbidden -u "$guest_url" -c 1 true
 	delete_guest worker
-	[[ $output == "worker: cannot find queue 'forbidden': NOT_FOUND"*", and this user may not declare it" ]]
+	[[ $output == "worker: cannot find queue 'forbidden': NOT_FOUND"*", and the user lacks the configure permission to create it" ]]
 }

@@ -301,7 +301,7 @@ all_gone() { # FILE
 @test "a long option of ours that the command gets is warned of, unless -- is before the command" {
 	queue declare "$queue"
 	run -0 worker -q "$queue" --until-empty true -q other --timeout=5
-	[ "$output" = "worker: warning: '--timeout' is given to the command, not to worker: write it, or --, before the command" ]
+	[ "$output" = "worker: warning: '--timeout' is given to the command, not to worker: move it before the command, or put -- there to silence this" ]
 	run -0 worker -q "$queue" --until-empty -- true --timeout=5
 	[ "$output" = "" ]
 }
@@ -539,7 +539,7 @@ all_gone() { # FILE
 	spawn w worker -q "$queue" ./job
 	await 10 lines_are 1 begin log
 	drop "$queue"
-	await_log "the broker took its messages back: the subscription was cancelled" w.err
+	await_log "the broker requeued the unacknowledged messages: the subscription was cancelled" w.err
 	touch go
 	expect_status 67 w
 	lines_are 1 end log

@@ -349,7 +349,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	await_depth 10 1 "$queue.dead"
 	"$broker" ctl set_vm_memory_high_watermark 0.00001
 	touch go
-	await_log "takes no messages for now: .*; failed messages are held$" w.err 20
+	await_log "has blocked publishing: .*; failed messages are held$" w.err 20
 	await 10 eval 'kill -USR2 "$w_pid"; grep -q "0 running, .* 0 awaiting a retry, .* 1 being moved, .*; 3 jobs started in .* 1 succeeded" w.err'
 	"$broker" ctl set_vm_memory_high_watermark 0.6
 	await_depth 20 2 "$queue.dead"

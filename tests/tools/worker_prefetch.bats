@@ -160,7 +160,7 @@ short_ones_and_a_long_one() { # OPTION...
 	declare_queue "$queue" '{"x-queue-type": "stream"}'
 	seq 20 | send -q "$queue" -l
 	run -78 timeout 60 worker -q "$queue" true
-	[[ $output == *" (a stream gives nothing back and nothing away: receive --offset=first reads it)"* ]]
+	[[ $output == *" (it is a stream, which cannot requeue or remove messages; read it with receive --offset=first)"* ]]
 	await_depth 20 20 "$queue"
 	run -78 timeout 60 worker -q "$queue" --until-empty --declare=passive true
 	[[ $output == *"(it is a stream, which receive --offset=first reads; "* ]]
@@ -169,5 +169,5 @@ short_ones_and_a_long_one() { # OPTION...
 @test "--setup, too, finds a stream: 78" {
 	declare_queue "$queue" '{"x-queue-type": "stream"}'
 	run -78 worker -q "$queue" --setup
-	[[ $output == *" (a stream gives nothing back and nothing away: receive --offset=first reads it)"* ]]
+	[[ $output == *" (it is a stream, which cannot requeue or remove messages; read it with receive --offset=first)"* ]]
 }

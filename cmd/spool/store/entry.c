@@ -71,6 +71,6 @@ entry_read(struct entry *e, struct rmq_bytes text, struct rmq_error *why)
 	if (memcmp(last, end, END) != 0)
 		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the file was changed: its checksum is wrong");
 	if (!take_line(&e->envelope, &at, last) || !take_line(&e->place, &at, last) || at != last)
-		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the file has not three lines");
+		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the file does not have three lines");
 	return true;
 }

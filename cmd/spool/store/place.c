@@ -62,7 +62,7 @@ find_word(const char *const *words, const char *word, int *place, struct rmq_err
 	for (*place = 0; words[*place] != NULL; ++*place)
 		if (strcmp(words[*place], word) == 0)
 			return true;
-	return rmq_fail(why, RMQ_BAD_RECORD, 0, "'%s' is not known here", word);
+	return rmq_fail(why, RMQ_BAD_RECORD, 0, "unknown value '%s'", word);
 }
 
 /* Each value as the text that it was, which has the types of AMQP. */

@@ -218,7 +218,7 @@ lengths_beyond_the_end_are_refused(void **state)
 	assert_true(is_malformed(BYTES("\0\0\0\2\1n"), "no value"));
 	/* The inner table ends in the middle of its value, which the outer one has in full. */
 	assert_true(is_malformed(BYTES("\0\0\0\x0e\1nF\0\0\0\5\1mI\0\0\0\1"), "a value is longer than its table"));
-	assert_true(is_malformed(BYTES("\0\0\0\0x"), "bytes follow it"));
+	assert_true(is_malformed(BYTES("\0\0\0\0x"), "extra bytes at the end"));
 }
 
 static void

@@ -571,7 +571,7 @@ test_stop_unanswered(void **state)
 		peer_no_event(&p);
 		peer_wait(&p, 600);
 		assert_string_equal(peer_event(&p, RMQ_LOST)->text + strlen("no answer from the broker: "),
-		    "a reply did not come in time");
+		    "timed out waiting for a reply");
 		peer_event(&p, RMQ_STOPPED);
 		peer_close(&p);
 	}
@@ -608,7 +608,7 @@ test_channel_closed_before_the_goodbye(void **state)
 	rmq_close(p.mq);
 	peer_expect(&p, AMQP_CHANNEL_CLOSE_METHOD);
 	peer_refuse_step(&p, 406, "PRECONDITION_FAILED - unknown delivery tag 7", AMQP_BASIC_ACK_METHOD);
-	peer_failed(&p, RMQ_UNCONFIRMED, "the broker closed the channel before the goodbye");
+	peer_failed(&p, RMQ_UNCONFIRMED, "the broker closed the channel during shutdown");
 	peer_close(&p);
 }
 

@@ -270,7 +270,7 @@ test_announced_only(void **state)
 	assert_in_range(p.mq->content.body.size, 1000, 4096);
 	peer_wait(&p, 60500);
 	peer_event(&p, RMQ_LOST);
-	peer_failed(&p, RMQ_UNAVAILABLE, "nothing heard");
+	peer_failed(&p, RMQ_UNAVAILABLE, "no data or heartbeat");
 	peer_close(&p);
 }
 

@@ -235,7 +235,7 @@ test_smaller_frames_on_given_socket(void **state)
 	expect_flight(&p, 2, 131072, 30);
 	peer_start(&p, "PLAIN");
 	peer_tune(&p, 2047, 65536, 60);
-	peer_failed(&p, RMQ_UNAVAILABLE, "the broker has other limits than before");
+	peer_failed(&p, RMQ_UNAVAILABLE, "the broker's connection limits have changed since they were cached");
 	peer_close(&p);
 }
 
@@ -399,7 +399,6 @@ test_missing_queue(void **state)
 	peer_ok(&p, AMQP_CHANNEL_OPEN_OK_METHOD);
 	peer_ok(&p, AMQP_CONFIRM_SELECT_OK_METHOD);
 	peer_declared(&p, "q");
-	peer_event(&p, RMQ_MADE);
 	peer_event(&p, RMQ_READY);
 	peer_ack(&p, 1, false);
 	peer_counts(&p, 1, 0, 0, 0);

@@ -303,7 +303,7 @@ test_silence_at_each_stage(void **state)
 		peer_close(&p);
 		reach(&p, stage);
 		peer_hang_up(&p);
-		peer_failed(&p, RMQ_UNAVAILABLE, "the other side closed it");
+		peer_failed(&p, RMQ_UNAVAILABLE, "the server closed it");
 		peer_close(&p);
 	}
 }

@@ -141,7 +141,7 @@ test_answers_that_nobody_reads(void **state)
 	assert_false(rmq_failed(p.mq));
 	peer_wait(&p, 61000);
 	peer_turns(&p);
-	peer_failed(&p, RMQ_UNAVAILABLE, "it read nothing for 6");
+	peer_failed(&p, RMQ_UNAVAILABLE, "the broker has not read any data for 6");
 	peer_close(&p);
 }
 
@@ -228,7 +228,7 @@ test_alarms_for_ever(void **state)
 	}
 	for (; p.first_event < p.nevents; p.first_event++)
 		told += p.events[p.first_event].type == RMQ_BLOCKED;
-	peer_failed(&p, RMQ_UNAVAILABLE, "takes no messages: low");
+	peer_failed(&p, RMQ_UNAVAILABLE, "has blocked publishing: low");
 	assert_in_range(i, 550, 650);
 	assert_in_range(told, 2, 65);
 	peer_close(&p);
@@ -258,7 +258,7 @@ test_alarm_while_idle(void **state)
 		beat(&p);
 		peer_turns(&p);
 	}
-	peer_failed(&p, RMQ_UNAVAILABLE, "takes no messages: low");
+	peer_failed(&p, RMQ_UNAVAILABLE, "has blocked publishing: low");
 	assert_in_range(i, 55, 65);
 	peer_close(&p);
 }
@@ -286,7 +286,7 @@ test_no_confirm_after_an_alarm(void **state)
 		beat(&p);
 		peer_turns(&p);
 	}
-	peer_failed(&p, RMQ_UNAVAILABLE, "no confirm came in time");
+	peer_failed(&p, RMQ_UNAVAILABLE, "timed out waiting for a confirm");
 	peer_close(&p);
 }
 
@@ -306,7 +306,7 @@ test_flow_off_for_ever(void **state)
 		beat(&p);
 		peer_turns(&p);
 	}
-	peer_failed(&p, RMQ_UNAVAILABLE, "takes no messages: channel.flow");
+	peer_failed(&p, RMQ_UNAVAILABLE, "has blocked publishing: channel.flow");
 	peer_close(&p);
 }
 
@@ -333,7 +333,7 @@ test_order_without_answer(void **state)
 			connections++;
 		}
 	}
-	peer_failed(&p, RMQ_UNAVAILABLE, "a reply did not come in time");
+	peer_failed(&p, RMQ_UNAVAILABLE, "timed out waiting for a reply");
 	assert_int_equal(connections, 2);
 	peer_close(&p);
 }

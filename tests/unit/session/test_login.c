@@ -74,7 +74,7 @@ test_no_password_in_time(void **state)
 	peer_listen(&p, &config);
 	peer_turns(&p);
 	peer_wait(&p, 11000);
-	peer_failed(&p, RMQ_UNAVAILABLE, "no password came in time");
+	peer_failed(&p, RMQ_UNAVAILABLE, "timed out waiting for the password");
 	peer_close(&p);
 }
 

@@ -68,7 +68,6 @@ speak(struct peer *p)
 	peer_ok(p, AMQP_CONFIRM_SELECT_OK_METHOD);
 	peer_refuse_step(p, 404, "NOT_FOUND - no queue 'q'", AMQP_QUEUE_DECLARE_METHOD);
 	set_up(p);
-	peer_event(p, RMQ_MADE);
 	peer_event(p, RMQ_READY);
 	peer_ack(p, 1, false);
 	peer_return(p, 312, "logs", "k", rmq_bytes("body 3"));

@@ -137,7 +137,7 @@ test_repeated_consume_ok(void **state)
 	peer_event(&p, RMQ_DELIVERED);
 	peer_goodbye(&p);
 	peer_close(&p);
-	assert_string_equal(failure_after_consume_ok(&p, "c7").data, "broken AMQP: unexpected method 60.21");
+	assert_string_equal(failure_after_consume_ok(&p, "c7").data, "protocol error: unexpected method 60.21");
 	peer_close(&p);
 }
 

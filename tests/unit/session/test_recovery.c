@@ -584,7 +584,7 @@ test_no_confirm_in_time(void **state)
 		peer_turns(&p);
 	}
 	peer_event(&p, RMQ_LOST);
-	peer_failed(&p, RMQ_UNAVAILABLE, "no confirm");
+	peer_failed(&p, RMQ_UNAVAILABLE, "waiting for a confirm");
 	assert_in_range(i, 29, 50);
 	peer_close(&p);
 }

@@ -54,7 +54,7 @@ test_dead_peer(void **state)
 	peer_wait(&p, 600);
 	assert_string_equal(rmq_trouble(p.mq), "");
 	assert_in_range(rmq_now() - peer_event(&p, RMQ_LOST)->heard_at, 2000, 2600);
-	peer_failed(&p, RMQ_UNAVAILABLE, "nothing heard");
+	peer_failed(&p, RMQ_UNAVAILABLE, "no data or heartbeat");
 	peer_close(&p);
 }
 
@@ -72,7 +72,7 @@ test_dead_peer_that_reads_nothing(void **state)
 	peer_turns(&p);
 	peer_wait(&p, 2100);
 	peer_event(&p, RMQ_LOST);
-	peer_failed(&p, RMQ_UNAVAILABLE, "nothing heard");
+	peer_failed(&p, RMQ_UNAVAILABLE, "no data or heartbeat");
 	assert_int_equal(rmq_counts(p.mq).unsettled, 1);
 	peer_close(&p);
 }
@@ -146,7 +146,7 @@ test_blocked_for_too_long(void **state)
 	peer_send(&p, AMQP_CONNECTION_BLOCKED_METHOD, &blocked);
 	peer_event(&p, RMQ_BLOCKED);
 	wait_blocked(&p, 61);
-	peer_failed(&p, RMQ_UNAVAILABLE, "takes no messages: low on disk");
+	peer_failed(&p, RMQ_UNAVAILABLE, "has blocked publishing: low on disk");
 	peer_close(&p);
 }
 
@@ -173,7 +173,7 @@ test_blocked_without_work(void **state)
 	wait_blocked(&p, 55);
 	assert_false(rmq_failed(p.mq));
 	wait_blocked(&p, 6);
-	peer_failed(&p, RMQ_UNAVAILABLE, "takes no messages: low on disk");
+	peer_failed(&p, RMQ_UNAVAILABLE, "has blocked publishing: low on disk");
 	peer_content_free(&c);
 	peer_close(&p);
 }

@@ -149,7 +149,7 @@ test_arguments_differ(void **state)
 			peer_no_event(&p);
 		} else {
 			peer_refuse_step(&p, 404, "NOT_FOUND", AMQP_QUEUE_DECLARE_METHOD);
-			peer_failed(&p, RMQ_DENIED, "this user may not declare it");
+			peer_failed(&p, RMQ_DENIED, "lacks the configure permission");
 		}
 		peer_close(&p);
 	}
@@ -260,7 +260,7 @@ test_exchange(void **state)
 		with_exchange(&p, r->declare);
 		expect_exchange(&p, r->declare == RMQ_FIND);
 		peer_refuse_step(&p, r->code, r->text, AMQP_EXCHANGE_DECLARE_METHOD);
-		peer_failed(&p, r->status, r->text);
+		peer_failed(&p, r->status, r->text == other_kind ? "as fanout: it exists with type direct" : r->text);
 		assert_non_null(strstr(rmq_error(p.mq)->text, "exchange 'x'"));
 		peer_close(&p);
 	}
@@ -313,7 +313,8 @@ test_denied_and_missing(void **state)
 		reopen(&p);
 		expect_queue(&p, true);
 		peer_refuse_step(&p, code, "no", AMQP_QUEUE_DECLARE_METHOD);
-		peer_failed(&p, RMQ_DENIED, code == 404 ? "cannot find queue 'q': no, and this user may not declare it" :
+		peer_failed(&p, RMQ_DENIED, code == 404 ?
+		    "cannot find queue 'q': no, and the user lacks the configure permission to create it" :
 		    "cannot find queue 'q': no");
 		peer_close(&p);
 	}
@@ -484,7 +485,7 @@ test_large_record_behind_a_declare(void **state)
 
 	(void)state;
 	peer_open(&p, &publishing);
-	rmq_declare_queue(p.mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND_OR_MAKE });
+	rmq_declare_queue(p.mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND_OR_MAKE, .tell_made = true });
 	peer_publish(&p, "q", rmq_bytes("small"), 1);
 	peer_publish(&p, "q", (struct rmq_bytes){ sizeof large, large }, 2);
 	peer_publish(&p, "q", rmq_bytes("behind"), 3);
@@ -589,11 +590,11 @@ test_names(void **state)
 	rmq_bind(p.mq, &(struct rmq_binding){ .queue = name + 1, .exchange = name + 1, .routing_key = name + 1 });
 	assert_false(rmq_failed(p.mq));
 	rmq_consume(p.mq, &(struct rmq_consumer){ .queue = name });
-	peer_failed(&p, RMQ_USAGE, "a name of more than 255 bytes: 'nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn...'");
+	peer_failed(&p, RMQ_USAGE, "a name is longer than 255 bytes: 'nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn...'");
 	peer_close(&p);
 	peer_open(&p, &consuming);
 	rmq_purge_queue(p.mq, name);
-	peer_failed(&p, RMQ_USAGE, "a name of more than 255 bytes: 'n");
+	peer_failed(&p, RMQ_USAGE, "a name is longer than 255 bytes: 'n");
 	peer_close(&p);
 }
 

@@ -161,9 +161,9 @@ unknown_names_are_refused(void **state)
 	(void)state;
 	refused("{}", "there is no payload");
 	refused("{\"exchange\":\"e\"}", "there is no payload");
-	refused("[]", "a message is a JSON object");
-	refused("\"payload\"", "a message is a JSON object");
-	refused("null", "a message is a JSON object");
+	refused("[]", "an envelope must be a JSON object");
+	refused("\"payload\"", "an envelope must be a JSON object");
+	refused("null", "an envelope must be a JSON object");
 	refused("{\"payload\":\"x\",\"routing-key\":\"k\"}", "unknown member 'routing-key'");
 	refused("{\"payload\":\"x\",\"headers\":{}}", "unknown member 'headers'");
 	refused("{\"payload\":\"x\",\"\":{}}", "unknown member ''");
@@ -185,9 +185,9 @@ static const struct {
 	{ "\"routing_key\":1", "routing_key takes a string" },
 	{ "\"routing_key\":{\"$binary\":\"=\"}", "$binary takes a string of base64" },
 	{ "\"redelivered\":\"no\"", "redelivered takes true or false" },
-	{ "\"delivery_tag\":\"1\"", "delivery_tag takes an integer from 0 on" },
-	{ "\"delivery_tag\":-1", "delivery_tag takes an integer" },
-	{ "\"message_count\":1.0", "message_count takes an integer" },
+	{ "\"delivery_tag\":\"1\"", "delivery_tag takes a non-negative integer" },
+	{ "\"delivery_tag\":-1", "delivery_tag takes a non-negative integer" },
+	{ "\"message_count\":1.0", "message_count takes a non-negative integer" },
 	{ "\"queue\":[]", "queue takes a string" },
 	{ "\"properties\":null", "properties takes an object" },
 	{ "\"properties\":[1]", "properties takes an object" },
@@ -215,7 +215,7 @@ static const struct {
 	{ "\"payload_encoding\":\"string\\u0000\"", "payload_encoding takes" },
 	{ "\"payload_encoding\":null", "payload_encoding takes" },
 	{ "\"payload_encoding\":\"base64\"", "payload takes a string of base64" },
-	{ "\"payload_bytes\":\"1\"", "payload_bytes takes an integer" },
+	{ "\"payload_bytes\":\"1\"", "payload_bytes takes a non-negative integer" },
 	{ "\"payload_bytes\":2", "payload has 1 bytes, payload_bytes says 2" },
 };
 
@@ -265,6 +265,8 @@ strings_have_255_bytes_at_most(void **state)
 		snprintf(text, sizeof text, "{\"payload\":\"x\",%s\"%s\"%s}", members[i][0], value + 1, members[i][1]);
 		accepted(text);
 	}
+	snprintf(text, sizeof text, "{\"payload\":\"x\",\"properties\":{\"headers\":{\"%s\":1}}}", value);
+	refused(text, "a name of 256 bytes is longer than 255");
 }
 
 /* A message whose headers have levels values in one another. */
@@ -301,7 +303,7 @@ nesting_is_limited(void **state)
 				assert_true(parse((struct rmq_bytes){ b.len, b.data }, &e));
 			else
 				refused_bytes((struct rmq_bytes){ b.len, b.data }, levels[i] == 64 ?
-				    "more than 64 tables and arrays in one another" : "nested too deep");
+				    "more than 64 levels of nested tables and arrays" : "nested too deep");
 			rmq_buffer_free(&b);
 		}
 }

@@ -76,7 +76,7 @@ test_frame_marks(void **state)
 
 	(void)state;
 	assert_int_equal(frame_of(&f, "\x01\0\1\0\0\0\1a\xcd", 9, 4096, &e), -1);
-	assert_non_null(strstr(e.text, "a frame without its end mark"));
+	assert_non_null(strstr(e.text, "a frame lacks its end byte"));
 	for (int type = 0; type < 256; type++) {
 		char bytes[8] = { (char)type, 0, 0, 0, 0, 0, 0, (char)0xce };
 		bool known = type == 1 || type == 2 || type == 3 || type == 8;

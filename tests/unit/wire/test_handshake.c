@@ -115,7 +115,7 @@ static const struct {
 } strangers[] = {
 	{ "AMQP\0\0\x09\x01", 8, "0-9-1" },
 	{ "AMQP\3\1\0\0", 8, "1-0-0" },
-	{ "HTTP/1.1 400 Bad Request\r\n\r\n", 28, "does not speak AMQP" },
+	{ "HTTP/1.1 400 Bad Request\r\n\r\n", 28, "answered with HTTP" },
 	{ "\x15\x03\x01\x00\x02\x02\x46", 7, "TLS" },
 	{ "SSH-2.0-OpenSSH_9.2\r\n", 21, "does not speak AMQP" },
 };

@@ -182,7 +182,7 @@ test_old_version(void **state)
 	SSL_CTX_set_min_proto_version(p.context, TLS1_VERSION);
 	SSL_CTX_set_max_proto_version(p.context, TLS1_1_VERSION);
 	assert_int_equal(shake_hands(&p, &o, "localhost", &e), -1);
-	assert_tells(&e, RMQ_PROTOCOL, "the other side refuses TLS: ");
+	assert_tells(&e, RMQ_PROTOCOL, "the server refuses TLS: ");
 	hang_up(&p);
 }
 
@@ -226,7 +226,7 @@ test_files(void **state)
 	refuse_files((struct tls_options){ .certfile = no_file, .keyfile = key_file }, why);
 	snprintf(why, sizeof why, "cannot use the key in %s: No such file", no_file);
 	refuse_files((struct tls_options){ .certfile = user_file, .keyfile = no_file }, why);
-	snprintf(why, sizeof why, "cannot use the key in %s: there is no certificate to it", key_file);
+	snprintf(why, sizeof why, "cannot use the key in %s: no client certificate was given", key_file);
 	refuse_files((struct tls_options){ .keyfile = key_file }, why);
 	snprintf(why, sizeof why, "cannot use the key in %s: key values mismatch", other_key_file);
 	refuse_files((struct tls_options){ .certfile = user_file, .keyfile = other_key_file }, why);
@@ -303,7 +303,7 @@ lack_certificate(bool write_first)
 		assert_int_equal(rmq_tls_api.write(p.client, "x", 1, &e), -2);
 	} else
 		assert_int_equal(rmq_tls_api.read(p.client, &c, 1, &e), -2);
-	assert_tells(&e, RMQ_PROTOCOL, "the other side refuses TLS: certificate required");
+	assert_tells(&e, RMQ_PROTOCOL, "the server refuses TLS: certificate required");
 	hang_up(&p);
 }
 
@@ -322,7 +322,7 @@ test_no_certificate(void **state)
 	want_certificate(&p);
 	SSL_CTX_set_max_proto_version(p.context, TLS1_2_VERSION);
 	assert_int_equal(shake_hands(&p, &o, "localhost", &e), -1);
-	assert_tells(&e, RMQ_PROTOCOL, "the other side refuses TLS: handshake failure");
+	assert_tells(&e, RMQ_PROTOCOL, "the server refuses TLS: handshake failure");
 	hang_up(&p);
 }
 

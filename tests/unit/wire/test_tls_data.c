@@ -47,10 +47,11 @@ static void
 test_no_tls(void **state)
 {
 	(void)state;
-	greet_with("AMQP\0\0\11\1", 8, RMQ_PROTOCOL, "the other side does not speak TLS");
-	greet_with("HTTP/1.1 400 Bad Request\r\n\r\n", 28, RMQ_PROTOCOL, "the other side does not speak TLS");
-	greet_with("", 0, RMQ_UNAVAILABLE, "the other side closed the connection in the TLS handshake");
-	greet_with("\26\3\3", 3, RMQ_UNAVAILABLE, "the other side closed the connection in the TLS handshake");
+	greet_with("AMQP\0\0\11\1", 8, RMQ_PROTOCOL, "the server does not speak TLS");
+	greet_with("HTTP/1.1 400 Bad Request\r\n\r\n", 28, RMQ_PROTOCOL,
+	    "the server does not speak TLS; check the port, or use an amqp:// URL");
+	greet_with("", 0, RMQ_UNAVAILABLE, "the server closed the connection in the TLS handshake");
+	greet_with("\26\3\3", 3, RMQ_UNAVAILABLE, "the server closed the connection in the TLS handshake");
 }
 
 static void
