@@ -104,7 +104,7 @@ steers() { [[ ${1#rmq } == 'fleet '* ]]; }
 
 fill_queues() { # COMMAND
 	send -q orders -l <<<$'17\n18'
-	send -q orders -H customer=7 19
+	send -q orders -H customer=7 -H run=test-1 19
 	work-publish 16.jpg
 	if [[ $1 == *'-q tasks'* ]]; then work-publish -q tasks 17.jpg; fi
 }
