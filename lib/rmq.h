@@ -258,8 +258,9 @@ void		 rmq_consume(struct rmq *, const struct rmq_consumer *);
  * After three lost connections without progress the session fails with RMQ_UNCONFIRMED, since a message may cause them;
  * other consumers then have a prefetch of 1 until they are past the requeued messages.
  * The queue type is known for browsing consumers only, by their first delivery; that of a stream stays unknown.
+ * A queue with a very long name is only known to be one of the other two types, and is read with basic.get.
  */
-enum rmq_queue_type { RMQ_QUEUE_UNKNOWN, RMQ_QUEUE_CLASSIC, RMQ_QUEUE_QUORUM };
+enum rmq_queue_type { RMQ_QUEUE_UNKNOWN, RMQ_QUEUE_CLASSIC, RMQ_QUEUE_QUORUM, RMQ_QUEUE_NOT_STREAM };
 enum rmq_queue_type rmq_queue_type(const struct rmq *mq, unsigned consumer);
 /* After RMQ_READY.  Nothing is known without the configure permission, of amq.*, or of what a policy sets. */
 struct rmq_exchange_facts {

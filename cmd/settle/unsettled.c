@@ -68,7 +68,8 @@ bool
 unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *queue)
 {
 	enum rmq_queue_type type = rmq_queue_type(u->mq, d->consumer);
-	enum wear wear = notices_delivered(&u->notices, d, queue) || type == RMQ_QUEUE_CLASSIC ? FRESH : wear_of(u->mq, d);
+	bool high_limit = notices_delivered(&u->notices, d, queue);
+	enum wear wear = high_limit || type == RMQ_QUEUE_CLASSIC ? FRESH : wear_of(u->mq, d);
 	struct item *item;
 
 	u->queue_types |= 1U << type;

@@ -19,7 +19,8 @@ enum { MAX_IN_FLIGHT = 512 };	/* pipelined basic.get requests per queue */
 bool
 browse_uses_get(const struct step *s)
 {
-	return s->browse.type == RMQ_QUEUE_CLASSIC && !s->browse.may_subscribe;
+	return (s->browse.type == RMQ_QUEUE_CLASSIC || s->browse.type == RMQ_QUEUE_NOT_STREAM) &&
+	    !s->browse.may_subscribe;
 }
 
 void
@@ -29,8 +30,10 @@ browse_set_type(struct step *s, struct rmq_bytes refusal)
 		return;
 	if (rmq_bytes_contain(refusal, "of queue type rabbit_quorum_queue"))
 		s->browse.type = RMQ_QUEUE_QUORUM;
-	else	/* also if a long name has pushed the type out of the 255 bytes of the text */
+	else if (rmq_bytes_contain(refusal, "of queue type rabbit_classic_queue"))
 		s->browse.type = RMQ_QUEUE_CLASSIC;
+	else	/* a long name has pushed the type out of the 255 bytes of the text */
+		s->browse.type = RMQ_QUEUE_NOT_STREAM;
 }
 
 void
