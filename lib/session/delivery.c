@@ -96,11 +96,12 @@ static bool
 is_spurious(const struct returned *m, const char *version)
 {
 	static const char prefix[] = "amq.rabbitmq.reply-to.";
+	unsigned number = rmq_parse_version(version);
 
 	if (m->exchange.len > 0 || m->routing_key.len < sizeof prefix - 1 ||
 	    memcmp(m->routing_key.data, prefix, sizeof prefix - 1) != 0)
 		return false;
-	return strncmp(version, "3.", 2) == 0 || strncmp(version, "4.0.", 4) == 0 || strncmp(version, "4.1.", 4) == 0;
+	return number != 0 && number < RMQ_VERSION(4, 2);
 }
 
 static void
