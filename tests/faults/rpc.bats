@@ -37,10 +37,14 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 @test "a broker that takes no messages: the caller's time is kept" {
 	need_control ctl
 	fill_memory
-	run -75 rpc-call -q "$q" -W 2 x
+	for limit in 2 8 32; do # until the broker has had the time to block the caller
+		run rpc-call -q "$q" -W "$limit" x
+		[[ $output != *'low on memory'* ]] || break
+	done
+	[ "$status" -eq 75 ]
 	[ "${lines[0]}" = "rpc-call: warning: queue '$q' has no consumers yet; waiting for a server" ]
 	[ "${lines[1]}" = "rpc-call: the broker has blocked publishing: low on memory" ]
-	[ "${lines[2]}" = "rpc-call: no reply from queue '$q' within 2 s, because the broker blocks publishers: low on memory" ]
+	[ "${lines[2]}" = "rpc-call: no reply from queue '$q' within $limit s, because the broker blocks publishers: low on memory" ]
 }
 
 @test "a broker that takes no messages: the reply is held, and the request is not acknowledged before it" {
@@ -48,7 +52,7 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 	[ -n "$VHOST" ] || skip "no virtual host of our own"
 	spawn s worker --reply -q "$q" -- sh -c 'until [ -e go ]; do sleep 0.05; done; cat'
 	await_consumers 10 1 "$q"
-	spawn c rpc-call -q "$q" -W 60 request
+	spawn c rpc-call -q "$q" -W 10m request
 	await 10 held
 	fill_memory
 	touch go
@@ -66,7 +70,7 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 	[ -n "$VHOST" ] || skip "no virtual host of our own"
 	spawn s worker --reply -q "$q" --joblog log --joblog-format json -- sh -c 'until [ -e go ]; do sleep 0.05; done; cat'
 	await_consumers 10 1 "$q"
-	spawn c rpc-call -q "$q" -W 60 --no-expiration request
+	spawn c rpc-call -q "$q" -W 10m --no-expiration request
 	await 10 held
 	fill_memory
 	touch go
@@ -88,7 +92,7 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 	age_queues
 	spawn s worker --reply -q "$q" -- sh -c 'echo begin >>log; until [ -e go ]; do sleep 0.05; done; cat'
 	await_consumers 10 1 "$q"
-	spawn c rpc-call -q "$q" -W 60 --no-expiration request
+	spawn c rpc-call -q "$q" -W 10m --no-expiration request
 	await_log begin log
 	killed=1
 	"$broker" kill >/dev/null 3>&-

@@ -65,6 +65,7 @@ teardown() { end_spawned; }
 	spawn sender send -q full -l -f file --checkpoint there/state
 	await 10 test -e there/state
 	mv there gone
+	receive -q full -c 2 -W 60 # makes room, so that there is progress to record
 	await_log 'cannot write checkpoint' sender.err
 	sleeps "$sender_pid"
 }
@@ -152,9 +153,11 @@ teardown() { end_spawned; }
 
 @test "a file that is written anew while it is read is not taken for the one before" {
 	printf 'a\nb\nc\n' >file
-	spawn sender send -q anew -l --rate 0.2 -f file --checkpoint state
-	await 5 eval '[ "$(depth anew)" -gt 0 ]'
+	queue declare --queue-type classic --max-length 1 --overflow reject-publish anew
+	spawn sender send -q anew -l --window 1 --retry-time 10m -f file --checkpoint state
+	await_depth 60 1 anew
 	printf '1\n2\n3\n4\n5\n' >file
+	spawn reader receive -q anew
 	expect_status 74 sender
 	[[ $(head -n 1 sender.err) == "send: cannot continue reading 'file': the file was overwritten while it was being read" ]]
 	run -78 send -q anew -l -f file --checkpoint state

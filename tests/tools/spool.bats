@@ -83,7 +83,7 @@ waiting() { find kept/new -type f | wc -l; }
 	[ "$output" = "send: saved the message in spool 'kept': cannot confirm delivery to queue '$q': not confirmed within 3 s" ]
 	rm -r kept
 	queue declare --max-length 1 --overflow reject-publish "$q-full"
-	until ! send -W 500ms -q "$q-full" x 2>/dev/null; do :; done
+	await 60 eval '! send --retry-time 0 -q "$q-full" x 2>/dev/null && [ "$(depth "$q-full")" -gt 0 ]'
 	run -0 send --spool kept -q "$q-full" last
 	[[ $output == "send: saved the message in spool 'kept': cannot confirm delivery to queue '$q-full': "*' a queue is full, '* ]]
 	keep send --spool kept -q "$q" other
@@ -208,18 +208,22 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	[ "$output" = "spool flush: the broker confirmed nothing for 1 s; 2 messages left in the spool" ]
 }
 
+# A sender whose messages are all nacked reconnects by itself now and then, so one close can miss it.
+is_interrupted() {
+	"$broker" ctl close_all_connections --vhost "${VHOST:-/}" bye
+	grep -q 'reconnected after' flush.err
+}
+
 @test "what came back stays known when the connection is lost with another message unconfirmed" {
 	need_control ctl
 	queue declare --max-length 1 --overflow reject-publish "$q"
 	send -q "$q" first
 	run -0 keep send --spool kept -r "$q" a
 	run -0 keep send --spool kept -r nobody b
-	spawn flush spool flush -v kept
-	await 10 eval '[ "$(waiting)" -eq 2 ]'
+	spawn flush spool flush -v -W 10m kept
 	await_log 'connected to' flush.err
 	sleep 0.5 # both are sent, one comes back
-	"$broker" ctl close_all_connections --vhost "${VHOST:-/}" bye
-	await_log 'reconnected after' flush.err 30
+	await 120 is_interrupted
 	queue purge "$q"
 	expect_status 1 flush 30
 	run -1 spool status kept
