@@ -18,11 +18,12 @@ await_confirms(struct rmq *mq)
 	    session_after(mq->config.reply_limit) : SESSION_NEVER;
 }
 
-/* What had nothing to do has its time from now on. */
+/* What had nothing to do has its time from now on.  Replacing a channel is no outage, so ready_at is kept then. */
 void
 limits_accepted(struct rmq *mq)
 {
-	if (mq->was_ready && mq->state < SESSION_READY && mq->deadline == SESSION_NEVER)
+	if (mq->was_ready && mq->state < SESSION_READY && mq->ready_at == SESSION_NEVER &&
+	    mq->deadline == SESSION_NEVER)
 		mq->deadline = session_after(mq->config.retry_limit);
 	if (mq->blocked_told && mq->blocked_deadline == SESSION_NEVER && limits_matter(mq))
 		mq->blocked_deadline = session_after(mq->config.retry_limit);
