@@ -3,7 +3,7 @@
 #include "move/audit.h"
 #include "move/mover.h"
 
-enum { ACK_INTERVAL_MS = 1000, NACK_INTERVAL_MS = 100 };
+enum { ACK_INTERVAL_MS = 1000, NACK_INTERVAL_MS = 100, MIN_EQUAL_GROWTH = 8 };
 
 static uint64_t
 smaller(uint64_t a, uint64_t b)
@@ -44,7 +44,7 @@ audit_time(const struct mover *m)
 
 	if (!can_count(m) || m->empty.waiting > 0)
 		return -1;
-	if (audit_pending(m) || (m->to->nacks > 0 && m->count > 0 && a->dead_letters))
+	if (audit_pending(m) || (m->to->nacks > 0 && m->count > 0))
 		return a->asked_at + NACK_INTERVAL_MS;
 	return m->ending < ENDING_STOPPING && unchecked_acks(m) > 0 ? a->asked_at + ACK_INTERVAL_MS : -1;
 }
@@ -56,14 +56,15 @@ audit_asked(struct mover *m)
 	m->audit.asked_at = rmq_now();
 }
 
-/* Publishers make a queue grow too.  That is why there must be another sign. */
+/* Publishers make a queue grow too, so another sign is needed: a repeat, dead letters, or one message for each nack. */
 static void
 check_growth(struct mover *m, uint32_t ready)
 {
 	struct audit *a = &m->audit;
-	uint64_t added = smaller(repeats_growth(&m->repeats, ready), m->to->nacks);
+	uint64_t growth = repeats_growth(&m->repeats, ready), added = smaller(growth, m->to->nacks);
+	bool equal = growth == m->to->nacks && growth >= MIN_EQUAL_GROWTH;
 
-	if (added <= a->added || (m->repeated == 0 && !a->dead_letters))
+	if (added <= a->added || (m->repeated == 0 && !a->dead_letters && !equal && a->added == 0))
 		return;
 	a->added = added;
 	target_stop_retrying(m->to);

@@ -94,6 +94,24 @@ stops_and_counts() { # ARG...
 	[ "$added" -le 5 ]
 }
 
+@test "so are those that queue up behind the prefetch, when the source has no dead letters yet" {
+	queue declare "$q"
+	queue declare --queue-type classic --max-length 0 --overflow reject-publish-dlx --dead-letter-exchange= \
+		--dead-letter-routing-key "$q" "$t"
+	seq 30 | send -l -q "$q"
+	run -75 move -p 10 "$q" "$t"
+	[[ $output =~ "the full target dead-lettered "([0-9]+)" refused copies" ]]
+	await_depth 30 $((30 + BASH_REMATCH[1])) "$q"
+}
+
+@test "--retry-time 0 leaves time for a new channel after a routing key was looked up" {
+	for name in "$q" "$t"; do queue declare "$name"; done
+	queue bind "$q" amq.topic '#'
+	seq -f '{"routing_key":"order.%g","payload":"x"}' 300 | send -J -e amq.topic
+	move --retry-time 0 --rate 1000 "$q" "$t"
+	[ "$(depth "$t")" -eq 300 ]
+}
+
 @test "--retry-time 0 sends once, so the neighbours of a full queue get one copy" {
 	for name in "$q" "$q.healthy"; do queue declare "$name"; done
 	queue declare --queue-type classic --max-length 0 --overflow reject-publish "$t"
