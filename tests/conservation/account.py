@@ -2,6 +2,7 @@
 """Accounts for every numbered message after a scenario, with pika as the independent client."""
 
 import json
+import math
 import time
 import uuid
 from collections import Counter
@@ -11,7 +12,8 @@ import pika
 SETTLE_SECONDS = 10  # for requeued and dead-lettered messages that are still on their way inside the broker
 DRAIN_SECONDS = 60
 MARKER = b"end "
-PLACES = {"": "queued", ".second": "queued", ".moved": "moved", ".full": "moved", ".dead": "dead", ".parked": "dead"}
+PLACES = {"": "queued", ".second": "queued", ".moved": "moved", ".full": "moved", ".bouncing": "moved",
+          ".dead": "dead", ".parked": "dead"}
 SUFFIXES = [*PLACES, ".bystander", ".first", ".retry.50ms"]
 NOT_FOUND, PRECONDITION_FAILED = 404, 406
 
@@ -148,7 +150,7 @@ def violations(broker, scenario, name, folder):
         "wrongly selected": list(wrongly_selected(scenario, places)),
     }
     if not any(step.fault for step in scenario.steps):
-        most = 2 ** sum(step.bounces for step in scenario.steps)
+        most = math.prod(1 + step.bounces for step in scenario.steps)
         result["duplicated"] = [number for number, copies in found.items() if copies > most]
         result["dead-lettered without a reason"] = set(places["dead"]) - set(numbers_in(folder / "refused"))
     if all(step.read_only for step in scenario.steps):

@@ -90,9 +90,14 @@ class Generator:
                          selects=FILTERS.get(selection, "abc"))
 
     def move_to_full(self):
-        """The target has room for three. Under reject-publish-dlx it dead-letters the others back into $q."""
-        retry, bounces = self.pick("0", "0.3"), self.pick(0, 1)
-        command = words("move", self.limit, self.prefetch(), f"--retry-time {retry} $q $q.full")
+        """The target has room for three. Under reject-publish-dlx it dead-letters the others back into $q.
+
+        Three attempts fit into 0.3 s, and a busy broker may not show the first dead letter before the last of them.
+        """
+        retry, attempts = self.pick(("0", 1), ("0.3", 3))
+        bounces = self.pick(0, attempts)
+        target = "$q.bouncing" if bounces else "$q.full"
+        command = words("move", self.limit, self.prefetch(), f"--retry-time {retry} $q {target}")
         return Step(command, (0, 75), ordered=False, selects="abc", bounces=bounces)
 
     def fail_again(self):

@@ -108,9 +108,9 @@ class Scenario:
         if self.uses("$q.second"):
             yield f"queue declare {self.queue.options} $q.second"
             yield f"seq {SECOND_QUEUE[0]} {SECOND_QUEUE[-1]} | send -l -q $q.second"
-        if self.uses("$q.full"):
-            overflow = f"-dlx {DEAD_LETTERS} $q" if any(step.bounces for step in self.steps) else ""
-            yield f"queue declare --queue-type classic --max-length 3 --overflow reject-publish{overflow} $q.full"
+        for name, overflow in ("$q.full", ""), ("$q.bouncing", f"-dlx {DEAD_LETTERS} $q"):
+            if self.uses(name):
+                yield f"queue declare --queue-type classic --max-length 3 --overflow reject-publish{overflow} {name}"
         if self.queue.name == "chain-end":
             yield f"queue declare --message-ttl 0 {DEAD_LETTERS} $q $q.first; queue bind $q.first $q"
         else:
