@@ -129,7 +129,7 @@ def wrongly_selected(scenario, places):
     yield from (number for number in places["moved"] if (scenario.key(number) or "c") not in keys)
     # A retried message can arrive later, and a move between queues replaces the routing key.
     settled = not any(step.fault for step in scenario.steps) and not scenario.uses("--delays")
-    if settled and last.statuses == (0,) and not scenario.uses("$q.moved $q") and not scenario.uses("$q.full"):
+    if settled and last.statuses == (0,) and not any(map(scenario.uses, ("$q.moved $q", "$q.full", "$q.bouncing"))):
         yield from (number for number in places["queued"] if number <= scenario.count
                     and scenario.key(number) in last.selects)
 

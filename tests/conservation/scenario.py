@@ -2,7 +2,7 @@
 """A scenario is a queue and a sequence of commands. It runs as the same shell script that a failure prints.
 
 $q names both the queue under test and its fanout exchange; $q.bystander is bound to that exchange too.
-Commands append what they process to ./processed, or move it to $q.moved, $q.full, $q.dead or $q.parked.
+Commands append what they process to ./processed, or move it to one of the queues in PLACES of account.py.
 """
 
 from dataclasses import dataclass
