@@ -91,6 +91,8 @@ receiver_answered(struct receiver *r, const struct rmq_event *e)
 		return;
 	s = &r->sources[r->what->nqueues - r->empty.waiting];
 	r->drained = empty_answered(&r->empty, is_empty(r, s, e) && hooks_pending(r->hooks) == 0);
+	if (r->drained && !peek_only && !r->no_ack)
+		link_check_empty(&r->link, e);
 	if (r->drained)
 		receiver_stop(r);
 }

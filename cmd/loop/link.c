@@ -35,6 +35,7 @@ lost(struct link *l, const struct rmq_event *e)
 {
 	l->up = false;
 	l->taken_back = e->taken_back;
+	l->awaits_redelivery |= l->delivered && !e->taken_back;
 	l->heard_at = e->heard_at;
 	l->blocked[0] = '\0';
 	l->loss = e->taken_back ? "the broker requeued the unacknowledged messages" : "the connection was lost";
@@ -70,6 +71,10 @@ link_event(struct link *l, const struct rmq_event *e)
 		return up(l);
 	case RMQ_LOST:
 		return lost(l, e);
+	case RMQ_DELIVERED:
+		l->delivered = true;
+		l->awaits_redelivery &= !e->delivery.redelivered;
+		return NULL;
 	case RMQ_BLOCKED:
 		return blocked(l, e);
 	case RMQ_KEY_REPLACED:
@@ -81,6 +86,17 @@ link_event(struct link *l, const struct rmq_event *e)
 	default:
 		return NULL;
 	}
+}
+
+/* A cluster requeues them when it declares the node down, by default after 45 to 75 s. */
+void
+link_check_empty(const struct link *l, const struct rmq_event *count)
+{
+	enum { NODE_DOWN_MS = 90000 };
+
+	if (l->awaits_redelivery && count->count == RMQ_COUNT_EXACT && rmq_now() - l->heard_at < NODE_DOWN_MS)
+		tool_warn("warning: nothing was redelivered after the lost connection; messages that it held may "
+		    "return to the queue within a minute or two");
 }
 
 /* A nack does not tell which queue refused the message, or whether there are others. */

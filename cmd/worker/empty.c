@@ -56,6 +56,8 @@ worker_answered(struct worker *w, const struct rmq_event *e)
 	q = &w->queues[w->nqueues - w->empty.waiting];
 	warn_if_passed_over(w, q, e);
 	nothing = schedule_empty(&w->schedule) && empty_says(e, q->name, w->active);
-	if (empty_answered(&w->empty, nothing) && w->consuming && !worker_paused(w))
-		worker_stop(w, EX_OK);
+	if (!empty_answered(&w->empty, nothing) || !w->consuming || worker_paused(w))
+		return;
+	link_check_empty(&w->link, e);
+	worker_stop(w, EX_OK);
 }

@@ -167,26 +167,36 @@ poison() { # OPTION...
 }
 
 # The message of a lost connection does not come back to it, like one that a cut-off node still holds.
-loses_sight() { # COMMAND...
+loses_sight() { # STATUS PROGRAM ARG...
+	local until_taken='touch judging; until [ -s taken ]; do sleep 0.1; done; cat' hold
+	if [ "$2" = worker ]; then hold=(-- sh -c "$until_taken"); else hold=(--transform "sh -c '$until_taken'"); fi
+	rm -f judging taken
 	send -q "$q" 1
 	spawn_proxy
-	spawn peek "$@" -u "$through$past$vhost" --judge "sh -c 'touch judging; until [ -s taken ]; do sleep 0.1; done'"
+	spawn peek "${@:2}" -u "$through$past$vhost" "${hold[@]}"
 	await 60 test -e judging
 	kill -STOP "$peek_pid"
 	kill -KILL "$proxy_pid"
 	receive -q "$q" -c 1 -W 60 >taken
 	kill -CONT "$peek_pid"
-	expect_status 75 peek 60
+	expect_status "$1" peek 60
 }
 
 @test "a peek that misses messages after a lost connection says so, 75" {
-	loses_sight receive -q "$q" --peek
+	loses_sight 75 receive -q "$q" --peek
 	grep -Fx "receive: the peek is incomplete: the connection was lost, and queue '$q' has not redelivered all messages; try again" peek.err
 }
 
 @test "so does a move" {
-	loses_sight move -e amq.direct --target-url "$AMQP_URL" "$q"
+	loses_sight 75 move -e amq.direct --target-url "$AMQP_URL" "$q"
 	grep -Fx "move: cannot tell whether queue '$q' is empty: the connection was lost, and 1 message did not come back; try again in a minute" peek.err
+}
+
+@test "and --until-empty warns" {
+	for program in receive worker; do
+		loses_sight 0 "$program" -q "$q" --until-empty
+		grep -Fx "$program: warning: nothing was redelivered after the lost connection; messages that it held may return to the queue within a minute or two" peek.err
+	done
 }
 
 @test "peeks keep the messages of a quorum queue whose name leaves no room for its type in a refusal" {
