@@ -112,8 +112,13 @@ returned(struct rmq *mq, const amqp_basic_return_t *r, const struct content_head
 		.exchange = bytes_from_amqp(r->exchange), .routing_key = bytes_from_amqp(r->routing_key),
 		.properties = h->properties, .body = body,
 	};
+	struct record *record;
 
-	if (!is_spurious(&m, mq->connection.server_version) && !publisher_returned(&mq->publisher, &m))
+	if (is_spurious(&m, mq->connection.server_version))
+		return;
+	if ((record = publisher_returned(&mq->publisher, &m)) != NULL)
+		absent_returned(mq, record);
+	else
 		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: the broker returned a message that was not sent");
 }
 

@@ -15,12 +15,13 @@
 
 #include "session/inspect.h"
 
-/* What is known about the queue of one subscription. */
+/* What is known about the queue of one step. */
 struct queue_check {
 	enum queue_type	 type;
 	bool		 counted;	/* it has reported consumers, so it is no stream */
 	bool		 no_get;	/* it has a single active consumer */
 	bool		 denied;	/* the user lacks the permission for the check */
+	bool		 deleted;	/* since it was declared or found; see session/absent.c */
 	unsigned	 failures;	/* in a row */
 };
 

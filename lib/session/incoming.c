@@ -182,6 +182,7 @@ on_other_channel(struct rmq *mq, const struct frame *f)
 		inspect_frame(mq, f);
 		if (mq->state >= SESSION_LEAVING || session_is_down(mq))
 			return;
+		absent_inspected(mq);
 		idle_inspected(mq);
 		orders_inspected(mq);
 	} else {

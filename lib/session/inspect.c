@@ -2,6 +2,7 @@
 /* See inspect.h. */
 #include <string.h>
 
+#include "base/refusal.h"
 #include "session/session.h"
 
 bool
@@ -127,12 +128,13 @@ on_close(struct rmq *mq, const amqp_channel_close_t *close)
 {
 	struct inspection *i = &mq->inspection;
 	int code = close->reply_code != 0 ? close->reply_code : AMQP_CHANNEL_ERROR;
+	struct rmq_bytes text = bytes_from_amqp(close->reply_text);
 
 	put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &(amqp_channel_close_ok_t){ 0 });
 	i->channel = INSPECT_CLOSED;
 	if (i->request != INSPECT_NONE)
 		finish(i, (struct inspect_result){
-		    .code = code, .type = refused_type(code, bytes_from_amqp(close->reply_text)) });
+		    .code = code, .outage = refusal_is_outage(text), .type = refused_type(code, text) });
 }
 
 /* A message has arrived since the queue was counted.  Its content frames are skipped. */

@@ -27,6 +27,7 @@ enum inspect_request { INSPECT_NONE, INSPECT_TYPE, INSPECT_GET, INSPECT_DECLARE,
 
 struct inspect_result {
 	int		 code;			/* of a refusal, or 0 */
+	bool		 outage;		/* the refusal says that the queue is absent for now */
 	enum queue_type	 type;			/* INSPECT_TYPE; QUEUE_UNPROBED if the queue is absent */
 	uint32_t	 messages, consumers;
 };

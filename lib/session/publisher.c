@@ -224,7 +224,7 @@ settle(struct publisher *p, uint64_t i, bool ack, publisher_report *report, void
 	struct record *r = record_at(p, i);
 	struct rmq_event nack = { .type = RMQ_NACKED, .cookie = r->cookie };
 
-	if (ack) {
+	if (ack && !(r->flags & RECORD_ABSENT)) {
 		if (r->flags & RECORD_RETURNED && !report(arg, publisher_return_event(p, r)))
 			return false;
 		confirmed(p, r);
@@ -329,7 +329,7 @@ publisher_restart(struct publisher *p, bool ignored)
 			p->counts.in_doubt--;
 		else if (r->flags & RECORD_SENT)
 			r->flags |= RECORD_SENT_BEFORE;
-		r->flags &= (uint8_t)~(RECORD_SENT | RECORD_RETURNED);
+		r->flags &= (uint8_t)~(RECORD_SENT | RECORD_RETURNED | RECORD_ABSENT);
 		*record_at(p, to++) = *r;
 		if (i < p->careful_until)
 			careful_until = to;

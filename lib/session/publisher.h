@@ -93,12 +93,12 @@ typedef bool publisher_report(void *arg, struct rmq_event ev);
 
 bool	publisher_confirm(struct publisher *, uint64_t tag, bool multiple, bool ack, publisher_report *report,
 	    void *arg, struct rmq_error *);
-/* Marks the record that came back, to be reported with its confirm; false: none is like this. */
+/* Marks the record that came back, to be reported with its confirm; NULL: none is like this. */
 struct returned {
 	int		 code;
 	struct rmq_bytes text, exchange, routing_key, properties, body;
 };
-bool	publisher_returned(struct publisher *, const struct returned *);
+struct record *publisher_returned(struct publisher *, const struct returned *);
 struct rmq_event publisher_return_event(const struct publisher *p, const struct record *r);
 /*
  * The broker has closed the channel over one record.  1: this one (it is given up), 0: it can be any of

@@ -12,7 +12,8 @@ enum {
 	RECORD_SENT_BEFORE = 2,		/* on an earlier one */
 	RECORD_RETURNED = 4,
 	RECORD_DONE = 8,		/* settled, or moved behind the others */
-	RECORD_REFUSED = 16		/* to be given up */
+	RECORD_REFUSED = 16,		/* to be given up */
+	RECORD_ABSENT = 32		/* returned, but its queue may come back: its confirm counts as a nack */
 };
 
 /*

@@ -76,19 +76,19 @@ find_returned(struct publisher *p, const struct returned *m, uint64_t *at)
 	return best != UNLIKE ? record_at(p, *at) : NULL;
 }
 
-bool
+struct record *
 publisher_returned(struct publisher *p, const struct returned *m)
 {
 	uint64_t at = 0;
 	struct record *r = find_returned(p, m, &at);
 
 	if (r == NULL)
-		return false;
+		return NULL;
 	r->flags |= RECORD_RETURNED;
 	p->return_hint = at + 1;
 	p->return_code = m->code;
 	snprintf(p->return_text, sizeof p->return_text, "%.*s", RMQ_TEXT(m->text));
-	return true;
+	return r;
 }
 
 struct rmq_event

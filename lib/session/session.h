@@ -301,6 +301,10 @@ void	orders_free(struct rmq *);
 typedef void order_callback(struct rmq *mq, const struct rmq_event *answer);
 void	orders_find_queue(struct rmq *mq, const char *queue, order_callback *callback);
 
+/* absent.c: returns from a queue that is absent for now */
+void	absent_returned(struct rmq *mq, struct record *r);
+void	absent_inspected(struct rmq *mq);	/* after each inspection */
+
 /* original_key.c: messages that keep their routing key on the way to one queue */
 bool	original_key_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e);
 void	original_key_check(struct rmq *mq);	/* asks about the next unchecked key, if it is time */

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Returns from a queue that is absent for now.
+ *
+ * With Mnesia, a classic queue whose node is down is left out of routing, so its messages are returned as if it had
+ * been deleted.  If this session has seen the queue, such a message is retried like a nacked one, until a passive
+ * declare shows that the queue is gone.
+ */
+#include <string.h>
+
+#include "session/record.h"
+#include "session/session.h"
+
+enum { LIMIT_MS = 10000 };	/* for the reply */
+
+static struct step *
+find_queue(const struct rmq *mq, struct rmq_bytes name)
+{
+	struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->kind == STEP_QUEUE && s->queue != NULL && !s->skipped && strlen(s->queue) == name.len &&
+		    memcmp(s->queue, name.data, name.len) == 0)
+			break;
+	return s;
+}
+
+void
+absent_returned(struct rmq *mq, struct record *r)
+{
+	struct rmq_event address = publisher_return_event(&mq->publisher, r);
+	const struct step *s = address.exchange.len == 0 ? find_queue(mq, address.routing_key) : NULL;
+
+	if (s == NULL || s->check.deleted || mq->publisher.nack_limit == RMQ_NO_RETRY || !inspect_possible(mq))
+		return;
+	r->flags |= RECORD_ABSENT;
+	if (!inspect_busy(mq))
+		inspect_queue(mq, &mq->publisher, INSPECT_DECLARE, s->queue, LIMIT_MS);
+}
+
+void
+absent_inspected(struct rmq *mq)
+{
+	const struct inspect_result *r = inspect_take(mq, &mq->publisher);
+	struct step *s = r != NULL ? find_queue(mq, rmq_bytes(mq->inspection.queue)) : NULL;
+
+	if (s != NULL && r->code != 0 && !r->outage)
+		s->check.deleted = true;
+}
