@@ -11,7 +11,8 @@
 
 #define NO_LEADER "it has no leader, or is too busy to answer"
 
-enum { UNKNOWN_LIMIT_MS = 5000 };	/* of unknown counts, before another host is asked */
+/* Of unknown counts, before another host is asked.  An unverified zero is mostly an empty queue, so it gets longer. */
+enum { UNKNOWN_LIMIT_MS = 5000, UNVERIFIED_LIMIT_MS = 15000 };
 
 struct order {
 	struct order	*next;
@@ -106,7 +107,7 @@ orders_in_doubt(const struct rmq *mq)
 
 /* The queue may be unreachable only from this node.  A consumer leaves that to its idle check. */
 static void
-leave_if_unknown(struct rmq *mq, bool unknown)
+leave_if_unknown(struct rmq *mq, bool unknown, int64_t limit_ms)
 {
 	bool has_other_host = mq->config.nuris > 1 || mq->config.uris[0].nhosts > 1;
 	int64_t now = rmq_now();
@@ -115,7 +116,7 @@ leave_if_unknown(struct rmq *mq, bool unknown)
 		mq->unknown_since = 0;
 	else if (mq->unknown_since == 0)
 		mq->unknown_since = now;
-	else if (now - mq->unknown_since >= UNKNOWN_LIMIT_MS && has_other_host && mq->nconsumers == 0)
+	else if (now - mq->unknown_since >= limit_ms && has_other_host && mq->nconsumers == 0)
 		connection_down(&mq->connection, RMQ_UNAVAILABLE, 0, "%s cannot count the queue", mq->connection.peer);
 }
 
@@ -140,8 +141,8 @@ orders_inspected(struct rmq *mq)
 	ev.consumers = c->consumers;
 	if (ev.count == RMQ_COUNT_UNKNOWN)
 		ev.text = rmq_bytes(NO_LEADER);
-	if (c->proof != COUNT_AS_REPORTED)
-		leave_if_unknown(mq, ev.count == RMQ_COUNT_UNKNOWN);
+	leave_if_unknown(mq, ev.count == RMQ_COUNT_UNKNOWN,
+	    c->proof == COUNT_AS_REPORTED ? UNVERIFIED_LIMIT_MS : UNKNOWN_LIMIT_MS);
 	answer(mq, ev);
 	orders_run(mq);
 }

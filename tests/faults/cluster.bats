@@ -43,7 +43,7 @@ on_node() { # N PROGRAM ARG...
 }
 
 @test "maintenance of a classic queue's node is an outage, and a leader's pause is not an empty queue" {
-	on_node 1 queue declare home
+	for queue in home running; do on_node 1 queue declare "$queue"; done
 	on_node 1 queue declare --queue-type=quorum backlog
 	seq 100 | on_node 1 send -l -q backlog
 	cluster pause 1
@@ -52,12 +52,21 @@ on_node() { # N PROGRAM ARG...
 	cluster resume 1
 	spawn worker cluster enter worker -u "$(cluster url 2)" -q home -c 1 -- cat
 	on_node 2 queue wait --consumers 1 home
-	cluster stop 1
+	mkfifo lines
+	spawn sender cluster enter sh -c 'exec send -u "$0" --retry-time 10m -l -q running <lines' "$(cluster url 2)"
+	exec 5>lines
+	echo before >&5
+	on_node 2 queue wait --messages 1 running
+	cluster stop 1 5>&-
+	echo during >&5
+	exec 5>&-
 	run -69 on_node 2 send -W 2 -q home job
 	[[ $output == *'its node is down or in maintenance' ]]
 	cluster start 1
 	on_node 2 send -W 60 -q home job
 	expect_status 0 worker
+	expect_status 0 sender
+	[ "$(on_node 2 receive -q running --until-empty | uniq)" = $'before\nduring' ]
 	[ "$(cat worker.out)" = job ]
 	[ "$(on_node 2 queue stat -W 60 backlog)" = 'backlog 100 0' ]
 }
@@ -92,11 +101,14 @@ on_node() { # N PROGRAM ARG...
 	spawn single cluster enter receive -u "$(cluster url 1)" -q alone
 	for queue in near alone far; do on_node 2 queue wait --consumers 1 "$queue"; done
 	await 20 on_node 2 fleet cut list
+	on_node 2 queue declare --queue-type=quorum awaited
+	spawn waiter cluster enter queue wait -W 10m --messages 10 awaited
 	cluster partition 1
 	run -69 on_node 1 queue wait --empty -W 2 alone
-	for queue in near far; do seq 10 | on_node 2 send -l -q "$queue"; done
+	for queue in near far awaited; do seq 10 | on_node 2 send -l -q "$queue"; done
 	await 90 test -s receiver.out
 	await 90 test -s worker.out
+	expect_status 0 waiter 90
 	await_log 'cut off from its cluster' single.err
 	await 30 on_node 2 fleet cut list
 }
