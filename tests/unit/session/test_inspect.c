@@ -245,6 +245,25 @@ test_idle_quorum_queue(void **state)
 }
 
 static void
+test_slow_declaration_is_no_round_trip(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	peer_listen(&p, &(struct rmq_config){ .heartbeat = 3600000 });
+	rmq_declare_queue(p.mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND });
+	rmq_consume(p.mq, &(struct rmq_consumer){ .queue = "q", .prefetch = 1 });
+	accept_session(&p);
+	peer_turns(&p);
+	peer_wait(&p, 8000);
+	report(&p, 1, 0, 0);
+	peer_consumed(&p, "c0");
+	peer_event(&p, RMQ_READY);
+	assert_in_range(rmq_answer_time(p.mq), 0, 4000);
+	peer_close(&p);
+}
+
+static void
 test_idle_without_acks(void **state)
 {
 	struct peer p;
@@ -377,6 +396,7 @@ main(void)
 		cmocka_unit_test(test_consumer_is_not_counted),
 		cmocka_unit_test(test_channel_limit),
 		cmocka_unit_test(test_idle_quorum_queue),
+		cmocka_unit_test(test_slow_declaration_is_no_round_trip),
 		cmocka_unit_test(test_idle_without_acks),
 		cmocka_unit_test(test_idle_single_active_consumer),
 		cmocka_unit_test(test_idle_stream),

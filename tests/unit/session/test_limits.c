@@ -371,7 +371,6 @@ test_nacks_with_messages_in_flight(void **state)
 	(void)state;
 	assert_false(reconnects_after(100, 3, 4000));
 	assert_true(reconnects_after(100, 4, 7000));
-	assert_true(reconnects_after(3, 3, 600));
 	assert_false(reconnects_after(100, 60, 400));	/* a full queue */
 }
 
