@@ -36,8 +36,9 @@ def reply(behaviour, number, requests, login, totals):
     zeros = {"messages": 0, "messages_unacknowledged": 0}
     return {
         "absent": quorum(),
-        "frozen": quorum(**zeros, reductions=7),
-        "sampled": quorum(**zeros, reductions=requests),
+        "frozen": quorum(**zeros, reductions=7, state="running"),
+        "sampled": quorum(**zeros, reductions=requests, state="running"),
+        "stateless": quorum(**zeros, reductions=requests),
         "minority": quorum(**zeros, reductions=requests, state="minority"),
         "rates": (200, json.dumps({"items": [{"name": "q", "message_stats": stats}], "page_count": 1})),
         "disabled": page(["b"], number) if totals else page(["a", "b"], number, None),

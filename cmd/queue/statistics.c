@@ -52,7 +52,8 @@ statistics_fetch(const char *queue)
 		row = pages_find("queues", live_query, queue);
 		s.down = is_down(row);
 	}
-	counts = s.stream || s.down ? NULL : row;
+	/* After a change of leader the plugin can lose a queue's sample, and then reports zeros without a state. */
+	counts = s.stream || s.down || (!s.live && *text_member(row, "state") == '\0') ? NULL : row;
 	s.messages = integer(counts, "messages");
 	s.unacked = integer(counts, "messages_unacknowledged");
 	json_decref(row);
