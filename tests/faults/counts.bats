@@ -80,6 +80,19 @@ without_leader() { # BREAK MEND
 }
 
 # As when its node is shut down in an orderly way.
+@test "a queue that is deleted under a running sender is missing, not an outage" {
+	mkfifo lines
+	spawn sender sh -c 'exec send -l -q "$0" <lines' "$q"
+	exec 5>lines
+	echo before >&5
+	queue wait --messages 1 "$q"
+	queue delete "$q"
+	echo after >&5
+	exec 5>&-
+	expect_status 67 sender
+	grep -q 'there is no such queue' sender.err
+}
+
 @test "a stopped classic queue is an outage, not a missing queue" {
 	queue declare "$q"
 	queue declare --queue-type=quorum "$q.other"

@@ -123,8 +123,8 @@ REPLY = ["worker", "--reply", "-q", "q", "-c", "1", "-W", "4", "--", "cat"]
 
 SCENES = [
     Scene("move: a copy comes back, and the connection is lost", ["move", "a", "k"], returns_then_goes(), 0, lines=3),
-    Scene("move: the source is lost over what the target has", ["move", "a", "k"], loses_source(Liar.hang_up), 0,
-          "the connection was lost, and 1 message may have been moved twice", lines=5),
+    Scene("move: the source is lost over what the target has", ["move", "a", "k"], loses_source(Liar.hang_up), 75,
+          "the connection was lost, and 1 message did not come back", lines=6),
     Scene("move: the source takes back what the target has", ["move", "a", "k"], loses_source(take_back), 0,
           "the broker requeued the unacknowledged messages, and 1 message may have been moved twice", lines=5),
     Scene("move: the source is lost at the end", MOVE_ONE, at_cancel(Liar.hang_up), 75,

@@ -8,6 +8,7 @@ from scene import LINES, SEND, SEND_2, Scene
 
 ESCAPED = r"\\033\]0;own\\a\\033\[31m\\r\\n\\2332J\\377\\376\\302\\233\\342\\200\\256\\330\\234"
 UNEXPECTED = "protocol error: a confirm for tag .* that was not expected"
+UNDECLARED = ["send", "--declare=none", *SEND_2[1:]]  # a return is final, without a second look at the queue
 TWO, THREE = b"1\n2\n", b"1\n2\n3\n"
 
 
@@ -150,9 +151,9 @@ SCENES = [
           input=TWO, lines=5),
     Scene("nacks for ever", SEND_2, nacks_all, 75, "the broker rejects it: a queue is full, or its node is down"),
 
-    Scene("a message comes back", SEND, published(wire.returned(b"hi") + wire.ack(1)), 67, "NO_ROUTE"),
-    Scene("a message comes back with escapes", SEND, published(wire.returned(b"hi", text=wire.NASTY * 8) + wire.ack(1)),
-          67, ESCAPED),
+    Scene("a message comes back", UNDECLARED, published(wire.returned(b"hi") + wire.ack(1)), 67, "NO_ROUTE"),
+    Scene("a message comes back with escapes", UNDECLARED,
+          published(wire.returned(b"hi", text=wire.NASTY * 8) + wire.ack(1)), 67, ESCAPED),
     Scene("a message comes back with another body", SEND, published(wire.returned(b"other") + wire.ack(1)), 76,
           "the broker returned a message that was not sent"),
     Scene("a message comes back with another key", SEND, published(wire.returned(b"hi", key="r") + wire.ack(1)), 76,
@@ -161,7 +162,7 @@ SCENES = [
           "the broker returned a message that was not sent"),
     Scene("a message comes back without end", SEND_2, published(wire.returned(b"hi", size=1 << 40)), 65,
           "the limit is 134217728"),
-    Scene("a message comes back and is not confirmed", SEND_2, published(wire.returned(b"hi")), 75,
+    Scene("a message comes back and is not confirmed", UNDECLARED, published(wire.returned(b"hi")), 75,
           "not confirmed within 2 s"),
     Scene("a message is delivered", SEND, published(wire.message(1, b"x")), 76, "protocol error"),
 
