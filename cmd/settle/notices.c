@@ -36,22 +36,21 @@ made_by_setup(struct rmq_config config, const char *queue)
 	return same;
 }
 
-bool
+void
 notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue)
 {
 	uint64_t bit = d->consumer < 64 ? UINT64_C(1) << d->consumer : 0;
 	enum rmq_queue_type type;
 
 	if (!(d->redelivered || n->browsing) || n->counting != NULL || (n->exempt & bit) != 0 || wear_limit_stated())
-		return (n->exempt & bit) != 0;
+		return;
 	type = rmq_queue_type(n->mq, d->consumer);
 	if (type == RMQ_QUEUE_CLASSIC || (type != RMQ_QUEUE_QUORUM && wear_count(n->mq, d) < 0))
-		return false;
+		return;
 	if (n->browsing && bit != 0 && wear_nack_counts(n->mq) && made_by_setup(n->config, queue))
 		n->exempt |= bit;
 	else
 		n->counting = queue;
-	return (n->exempt & bit) != 0;
 }
 
 void

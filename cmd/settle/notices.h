@@ -14,11 +14,8 @@ struct notices {
 	bool		 warned_limit, warned_copying, warned_nacked;
 };
 
-/*
- * True if the queue is known to have a high limit.  When browsing, the first delivery from a queue named *.dead may
- * block for a few round trips to find that out.
- */
-bool	notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue);
+/* When browsing, the first delivery from a queue named *.dead may block for a few round trips. */
+void	notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue);
 void	notices_requeued(struct notices *n);
 void	notices_copying(struct notices *n, const char *queue);
 void	notices_nacked(struct notices *n, const char *queue);

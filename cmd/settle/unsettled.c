@@ -68,11 +68,11 @@ bool
 unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *queue)
 {
 	enum rmq_queue_type type = rmq_queue_type(u->mq, d->consumer);
-	bool high_limit = notices_delivered(&u->notices, d, queue);
-	enum wear wear = high_limit || type == RMQ_QUEUE_CLASSIC ? FRESH : wear_of(u->mq, d);
+	enum wear wear = type == RMQ_QUEUE_CLASSIC ? FRESH : wear_of(u->mq, d);
 	struct item *item;
 
 	u->queue_types |= 1U << type;
+	notices_delivered(&u->notices, d, queue);
 	if (wear == FRESH)
 		return false;
 	if ((item = malloc(sizeof *item)) != NULL)

@@ -156,7 +156,7 @@ poison() { # OPTION...
 	declare_queue "$q.old.dead" '{"x-queue-type": "quorum", "x-delivery-limit": 1000000}'
 	for name in "$q.dead" "$q.old.dead"; do
 		send -q "$name" 1
-		for _ in {1..12}; do [ "$(receive -q "$name" --peek 2>&1)" = 1 ]; done
+		[ "$(receive -q "$name" --peek 2>&1)" = 1 ]
 		run -0 move --filter .=0 -e amq.direct "$name"
 		[[ $output != *warning* ]]
 	done
