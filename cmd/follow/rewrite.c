@@ -7,6 +7,8 @@
 #include <string.h>
 #include <time.h>
 
+#include <rmq.h>
+
 #include "follow/rewrite.h"
 #include "tool/tool.h"
 
@@ -41,6 +43,13 @@ static bool
 changed_recently(const struct logfile *file)
 {
 	return llabs(time(NULL) - file->info.ctime_ns / NS_PER_SECOND) < SAVE_SECONDS;
+}
+
+/* A writer that still has the old file open renews its ctime for ever. */
+static bool
+may_be_saving(const struct logfile *old, int64_t deferred_at)
+{
+	return changed_recently(old) && (deferred_at == 0 || rmq_now() - deferred_at < SAVE_SECONDS * 1000);
 }
 
 static bool
@@ -113,7 +122,7 @@ warn_if_sent_again(const struct replacement *r)
 }
 
 bool
-rewrite_detect(struct scan *scan, struct segments *segments)
+rewrite_detect(struct scan *scan, struct segments *segments, int64_t deferred_at)
 {
 	struct replacement r;
 	uint64_t common;
@@ -122,7 +131,7 @@ rewrite_detect(struct scan *scan, struct segments *segments)
 	if (!find_replacement(scan, segment_newest(segments), &r))
 		return true;
 	if (r.heir == NULL)
-		return !changed_recently(r.old);
+		return !may_be_saving(r.old, deferred_at);
 	common = MIN(r.old->info.size, r.heir->file.info.size);
 	is_prefix = begins_with(r.old, &r.heir->file, &r.heir->fingerprint);
 	if (is_prefix && common < r.old->info.size && changed_recently(&r.heir->file))
@@ -132,7 +141,7 @@ rewrite_detect(struct scan *scan, struct segments *segments)
 		continue_in_heir(&r, segments, common);
 		return true;
 	}
-	if (r.backup != NULL && changed_recently(r.old))
+	if (r.backup != NULL && may_be_saving(r.old, deferred_at))
 		return false;
 	if (is_prefix && common > MAX_BANNER_BYTES)	/* the writer went on after the editor had loaded the file */
 		r.heir->sent = MIN(common, r.segment->confirmed.offset);

@@ -10,7 +10,10 @@
 
 #include "follow/scan.h"
 
-/* Corrects what scan_match() found, or warns that lines are sent again.  false: too early to tell; scan again. */
-bool	rewrite_detect(struct scan *scan, struct segments *segments);
+/*
+ * Corrects what scan_match() found, or warns that lines are sent again.  false: too early to tell; scan again.
+ * `deferred_at' is when that was first said of this rotation, by rmq_now(), or 0.
+ */
+bool	rewrite_detect(struct scan *scan, struct segments *segments, int64_t deferred_at);
 
 #endif

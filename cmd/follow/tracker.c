@@ -9,6 +9,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <rmq.h>
+
 #include "follow/gap.h"
 #include "follow/rewrite.h"
 #include "follow/scan.h"
@@ -206,9 +208,12 @@ reconcile(struct tracker *t)
 		scan_match(&scan, &t->segments);
 		error = confirm_scan(t, &scan);
 	}
-	if (error == 0 && !rewrite_detect(&scan, &t->segments))
+	if (error == 0 && !rewrite_detect(&scan, &t->segments, t->deferred_at)) {
 		error = EAGAIN;
+		t->deferred_at = t->deferred_at != 0 ? t->deferred_at : rmq_now();
+	}
 	if (error == 0) {
+		t->deferred_at = 0;
 		apply(t, &scan);
 		t->changed = fileset_update(&t->set, &t->listing) || t->changed;
 	}

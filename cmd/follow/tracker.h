@@ -18,6 +18,7 @@ struct tracker {
 	int64_t		 horizon_ns;	/* siblings that were not modified after this are ignored */
 	int64_t		 history_ns;	/* for the first scan: files rotated before this are not to be sent */
 	int64_t		 live_birth_ns;	/* of the newest segment's file; 0: unknown */
+	int64_t		 deferred_at;	/* see rewrite_detect() */
 	bool		 stale;		/* a scan is needed before anything is read */
 	bool		 changed;	/* since the checkpoint was saved */
 

@@ -368,6 +368,21 @@ save() { # FILTER...
 	[ "$(cat sender.err)" = "send: warning: 'app.log' was replaced by a file with some of the same lines, as by an editor; it is sent again from byte 0" ]
 }
 
+@test "a writer that goes on in a deleted or renamed log is followed" {
+	for change in 'rm app.log' 'mv app.log app.log.old && echo new >app.log'; do
+		echo first >app.log
+		start
+		arrives first
+		spawn writer sh -c 'exec >>app.log; while echo more; do sleep 0.2; done'
+		receive -q "$q" -c 1 -W 60
+		eval "$change"
+		receive -q "$q" -c 15 -W 60
+		end_spawned
+		queue purge "$q"
+		rm -f app.log* state
+	done
+}
+
 checks_without_reading() { [ "$(tac calls | sed /getdents/q | grep -cF '"logs/."')" -gt 2 ]; }
 
 @test "an idle sender does not read its directory again, and other files do not wake it" {
