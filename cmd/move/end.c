@@ -104,6 +104,22 @@ look_unknown(struct mover *m, const struct rmq_event *e)
 	empty_answered(&m->empty, false);
 }
 
+/* A cluster keeps the deliveries of a lost connection out of the count until it declares their node down. */
+static void
+stop_at_empty(struct mover *m, const struct rmq_event *e)
+{
+	if (m->hidden == 0) {
+		link_check_empty(&m->source_link, e);
+		move_stop(m);
+	} else if (rmq_now() >= m->delivered + EMPTY_STALL) {
+		move_fail(m, EX_TEMPFAIL, "cannot tell whether queue '%s' is empty: %s, and %" PRIu64 " message%s did "
+		    "not come back; try again in a minute", m->plan->source, m->source_link.loss, m->hidden,
+		    plural(m->hidden));
+	} else {
+		empty_gave_back(&m->empty);
+	}
+}
+
 /* Some brokers demand the configure permission for a passive declare; then a time without deliveries is the end. */
 static void
 look_denied(struct mover *m, const struct rmq_event *e)
@@ -115,21 +131,7 @@ look_denied(struct mover *m, const struct rmq_event *e)
 	if (!empty_answered(&m->empty, m->count == 0 && !m->more && empty_says(e, m->plan->source, m->active)))
 		return;
 	m->full = m->held >= (uint64_t)m->plan->prefetch;
-	move_stop(m);
-}
-
-/* A cluster keeps the deliveries of a lost connection out of the count until it declares their node down. */
-static void
-stop_at_empty(struct mover *m)
-{
-	if (m->hidden == 0)
-		move_stop(m);
-	else if (rmq_now() >= m->delivered + EMPTY_STALL)
-		move_fail(m, EX_TEMPFAIL, "cannot tell whether queue '%s' is empty: %s, and %" PRIu64 " message%s did "
-		    "not come back; try again in a minute", m->plan->source, m->source_link.loss, m->hidden,
-		    plural(m->hidden));
-	else
-		empty_gave_back(&m->empty);
+	stop_at_empty(m, e);
 }
 
 /* The first answer was asked for before anything was taken. */
@@ -160,7 +162,7 @@ move_looked(struct mover *m, const struct rmq_event *e)
 	if (e->messages > 0)
 		warn_inactive(m);
 	if (empty_answered(&m->empty, quiet && !m->more))
-		stop_at_empty(m);
+		stop_at_empty(m, e);
 	else if (quiet && e->messages > 0)
 		check_stall(m, e->messages);
 }
