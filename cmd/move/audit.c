@@ -56,13 +56,24 @@ audit_asked(struct mover *m)
 	m->audit.asked_at = rmq_now();
 }
 
-/* Publishers make a queue grow too, so another sign is needed: a repeat, dead letters, or one message for each nack. */
+/* Has the source grown by exactly one message for each nack, in two rounds of retries, and never by more? */
+static bool
+follows_nacks(struct audit *a, uint64_t growth, uint64_t nacks)
+{
+	if (growth > nacks)
+		a->equal_at = 0;
+	else if (growth == nacks && a->equal_at == 0)
+		a->equal_at = nacks;
+	return growth == nacks && nacks > a->equal_at && nacks >= MIN_EQUAL_GROWTH;
+}
+
+/* Publishers make a queue grow too, so another sign is needed. */
 static void
 check_growth(struct mover *m, uint32_t ready)
 {
 	struct audit *a = &m->audit;
 	uint64_t growth = repeats_growth(&m->repeats, ready), added = smaller(growth, m->to->nacks);
-	bool equal = growth == m->to->nacks && growth >= MIN_EQUAL_GROWTH;
+	bool equal = follows_nacks(a, growth, m->to->nacks);
 
 	if (added <= a->added || (m->repeated == 0 && !a->dead_letters && !equal && a->added == 0))
 		return;

@@ -26,6 +26,7 @@ struct audit {
 	struct audit_marks checked;	/* the totals that are accounted for */
 	uint64_t	 lost_acks;	/* unverified when a channel was lost */
 	uint64_t	 added;		/* refused copies that came back to the source */
+	uint64_t	 equal_at;	/* the nacks when the growth of the source first equalled them, or 0 */
 	int64_t		 asked_at;
 	int64_t		 unknown_since;	/* of counts in a row without an answer or a delivery; 0: none */
 	bool		 denied;	/* the source cannot be counted */
