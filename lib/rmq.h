@@ -295,7 +295,8 @@ const char	*rmq_named_queue(const struct rmq *);	/* of the queue without a name;
  * If the connection is lost before the answer, a look is repeated.  A purge, delete or
  * unbind is not, since it could destroy something newer: the session fails with RMQ_UNCONFIRMED.
  */
-void		 rmq_look_at_queue(struct rmq *, const char *queue);	/* two zeros are RMQ_COUNT_UNKNOWN */
+/* Two zeros are RMQ_COUNT_UNKNOWN.  With several hosts they are verified every 15 s, to notice a cut-off node. */
+void		 rmq_look_at_queue(struct rmq *, const char *queue);
 /*
  * A broker reports no messages and no consumers also for a queue that has no leader or is busy.  rmq_count_queue()
  * verifies that answer; rmq_verify_empty() also verifies "no messages" beside consumers, which a leader may still say

@@ -11,8 +11,10 @@
 
 #define NO_LEADER "it has no leader, or is too busy to answer"
 
-/* Of unknown counts, before another host is asked.  An unverified zero is mostly an empty queue, so it gets longer. */
-enum { UNKNOWN_LIMIT_MS = 5000, UNVERIFIED_LIMIT_MS = 15000 };
+enum {
+	UNKNOWN_LIMIT_MS = 5000,	/* of unknown counts, before another host is asked */
+	UNVERIFIED_LIMIT_MS = 15000	/* of unverified zeros, before one is verified to that end */
+};
 
 struct order {
 	struct order	*next;
@@ -106,17 +108,22 @@ orders_in_doubt(const struct rmq *mq)
 }
 
 /* The queue may be unreachable only from this node.  A consumer leaves that to its idle check. */
-static void
-leave_if_unknown(struct rmq *mq, bool unknown, int64_t limit_ms)
+static bool
+is_unknown_for(const struct rmq *mq, int64_t ms)
 {
 	bool has_other_host = mq->config.nuris > 1 || mq->config.uris[0].nhosts > 1;
-	int64_t now = rmq_now();
 
+	return has_other_host && mq->nconsumers == 0 && mq->unknown_since != 0 && rmq_now() - mq->unknown_since >= ms;
+}
+
+static void
+leave_if_unknown(struct rmq *mq, bool unknown, bool verified)
+{
 	if (!unknown)
 		mq->unknown_since = 0;
 	else if (mq->unknown_since == 0)
-		mq->unknown_since = now;
-	else if (now - mq->unknown_since >= limit_ms && has_other_host && mq->nconsumers == 0)
+		mq->unknown_since = rmq_now();
+	else if (verified && is_unknown_for(mq, UNKNOWN_LIMIT_MS))
 		connection_down(&mq->connection, RMQ_UNAVAILABLE, 0, "%s cannot count the queue", mq->connection.peer);
 }
 
@@ -141,8 +148,7 @@ orders_inspected(struct rmq *mq)
 	ev.consumers = c->consumers;
 	if (ev.count == RMQ_COUNT_UNKNOWN)
 		ev.text = rmq_bytes(NO_LEADER);
-	leave_if_unknown(mq, ev.count == RMQ_COUNT_UNKNOWN,
-	    c->proof == COUNT_AS_REPORTED ? UNVERIFIED_LIMIT_MS : UNKNOWN_LIMIT_MS);
+	leave_if_unknown(mq, ev.count == RMQ_COUNT_UNKNOWN, c->proof != COUNT_AS_REPORTED);
 	answer(mq, ev);
 	orders_run(mq);
 }
@@ -254,7 +260,7 @@ give_count(struct rmq *mq, const char *queue, enum count_proof proof)
 void
 rmq_look_at_queue(struct rmq *mq, const char *queue)
 {
-	give_count(mq, queue, COUNT_AS_REPORTED);
+	give_count(mq, queue, is_unknown_for(mq, UNVERIFIED_LIMIT_MS) ? COUNT_BLANK_VERIFIED : COUNT_AS_REPORTED);
 }
 
 void
