@@ -192,6 +192,7 @@ orders_refused(struct rmq *mq, int code)
 		ev.code = RMQ_CODE_UNAVAILABLE;
 		ev.count = mq->orders->counts ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_NONE;
 		ev.text = rmq_bytes(REFUSAL_OUTAGE);
+		leave_if_unknown(mq, true, true);
 	}
 	answer(mq, ev);
 }

@@ -84,6 +84,8 @@ on_refused_step(struct rmq *mq, struct awaited asked, int code, struct rmq_bytes
 		orders_refused(mq, code);
 	else if (!topology_refused(mq, asked.step, code, text))
 		return;
+	if (asked.is_order && session_is_down(mq))
+		return;
 	if (mq->delivered || (!setting_up && subscription_stands(mq)))
 		session_lost(mq, mq->refused_text, true);
 	channel_replace(mq, setting_up);

@@ -102,13 +102,16 @@ on_node() { # N PROGRAM ARG...
 	for queue in near alone far; do on_node 2 queue wait --consumers 1 "$queue"; done
 	await 20 on_node 2 fleet cut list
 	on_node 2 queue declare --queue-type=quorum awaited
+	on_node 2 queue declare --queue-type=classic awaited.classic
 	spawn waiter cluster enter queue wait -W 10m --messages 10 awaited
+	spawn classic_waiter cluster enter queue wait -W 10m --messages 10 awaited.classic
 	cluster partition 1
 	run -69 on_node 1 queue wait --empty -W 2 alone
-	for queue in near far awaited; do seq 10 | on_node 2 send -l -q "$queue"; done
+	for queue in near far awaited{,.classic}; do seq 10 | on_node 2 send -l -q "$queue"; done
 	await 90 test -s receiver.out
 	await 90 test -s worker.out
 	expect_status 0 waiter 90
+	expect_status 0 classic_waiter 150
 	await_log 'cut off from its cluster' single.err
 	await 30 on_node 2 fleet cut list
 }
