@@ -50,6 +50,8 @@ follow_link(struct publisher *p, const struct rmq_event *e)
 	link_check_retry(&p->link, e);
 	if (e->type == RMQ_BLOCKED || (e->type == RMQ_LOST && t->plan->talk && !p->closing && !rmq_failed(t->session)))
 		tool_warn("%s", words);
+	if (e->type == RMQ_LOST && !rmq_failed(t->session))
+		t->resent += rmq_counts(t->session).in_doubt;
 	t->stalled = !p->link.up || p->link.blocked[0] != '\0';
 	if (e->type == RMQ_READY && t->state == TARGET_OPENING)
 		t->state = TARGET_OPEN;

@@ -86,6 +86,13 @@ report_end(struct mover *m)
 		    plural((uint64_t)m->plan->count), m->plan->source);
 }
 
+/* Those that are still unconfirmed are in doubt anyway. */
+static uint64_t
+resent_and_moved(const struct mover *m)
+{
+	return m->to->resent > m->count ? m->to->resent - m->count : 0;
+}
+
 /* Each of these may leave a message in both places. */
 static void
 report_doubt(struct mover *m)
@@ -104,6 +111,9 @@ report_doubt(struct mover *m)
 	if (twice > 0)
 		tool_warn("warning: %s, and %" PRIu64 " message%s may have been %s twice", m->source_link.loss, twice,
 		    plural(twice), m->to->ops->effect);
+	if (resent_and_moved(m) > 0)
+		tool_warn("warning: the connection to the target was lost, and %" PRIu64 " message%s may have arrived "
+		    "twice", resent_and_moved(m), plural(resent_and_moved(m)));
 }
 
 static bool
@@ -128,7 +138,8 @@ summarize(struct mover *m)
 	    .selected = m->wanted, .done = m->moved, .returned = m->returned + m->to->unrouted,
 	    .refused = m->refused + m->untransformed, .nacked = m->nacked, .unmatched = m->unmatched,
 	    .without_origin = m->nowhere,
-	    .in_doubt = m->again + m->count + m->audit.lost_acks + (m->status != EX_OK ? audit_unverified(m) : 0) });
+	    .in_doubt = m->again + m->count + m->audit.lost_acks + resent_and_moved(m) +
+		(m->status != EX_OK ? audit_unverified(m) : 0) });
 }
 
 int

@@ -49,6 +49,18 @@ in_doubt() { sed -n 's/.* in-doubt=//p' mover.err; }
 	[ "$(in_doubt)" -eq 3 ]
 }
 
+@test "copies that are sent again over a new connection are reported" {
+	for name in "$q" "$t"; do queue declare "$name"; done
+	seq 3 | send -l -q "$q"
+	spawn_proxy --silence 60.80
+	spawn mover move -v --target-url "$through$past$vhost" "$q" "$t"
+	queue wait -W 60 --messages 3 "$t"
+	kill -KILL "$proxy_pid"
+	expect_status 0 mover
+	grep -q 'the connection to the target was lost, and 3 messages may have arrived twice' mover.err
+	[ "$(in_doubt)" -eq 3 ]
+}
+
 @test "a source that stops answering ends the move, and its acks are in doubt" {
 	need_control ctl vhosts
 	queue declare --queue-type quorum "$q"

@@ -122,7 +122,8 @@ ONCE = ["--attempts", "1", "-W", "3", "--", "false"]
 REPLY = ["worker", "--reply", "-q", "q", "-c", "1", "-W", "4", "--", "cat"]
 
 SCENES = [
-    Scene("move: a copy comes back, and the connection is lost", ["move", "a", "k"], returns_then_goes(), 0, lines=3),
+    Scene("move: a copy comes back, and the connection is lost", ["move", "a", "k"], returns_then_goes(), 0,
+          "the connection to the target was lost, and 1 message may have arrived twice", lines=3),
     Scene("move: the source is lost over what the target has", ["move", "a", "k"], loses_source(Liar.hang_up), 75,
           "the connection was lost, and 1 message did not come back", lines=6),
     Scene("move: the source takes back what the target has", ["move", "a", "k"], loses_source(take_back), 0,
