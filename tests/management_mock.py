@@ -51,6 +51,7 @@ def reply(behaviour, number, requests, login, totals):
         "redirect": (302, ""),
         "down": (503, ""),
         "flaky": (503, "") if requests == 2 else fine,
+        "restarts": (404, '{"reason": "Not Found"}') if requests == 2 else fine,
         "expires": (401, "") if requests > 1 and login.endswith(".old") or "Basic" in login else fine,
     }.get(behaviour, fine)
 

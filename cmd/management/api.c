@@ -17,6 +17,7 @@
 #include "management/text.h"
 #include "tool/tool.h"
 
+enum { NOT_FOUND_RETRIES = 20 };
 enum { BACKOFF_MS = 500, MIN_TIMEOUT_MS = 1000, MAX_TIMEOUT_MS = 86400 * 1000, DEFAULT_RETRY_MS = 60 * 1000 };
 enum { WRITE_TIMEOUT_MS = 60 * 1000 };	/* a virtual host starts or stops on every node */
 
@@ -234,16 +235,20 @@ retry_deadline(void)
 	return loop_earlier(api.deadline, limit < 0 ? -1 : rmq_now() + limit);
 }
 
+/* A node that is stopping or starting knows no virtual hosts for a moment, so one that was there gets some retries. */
 json_t *
 api_send(const struct api_request *request, struct rmq_error *error)
 {
 	int64_t deadline = request->no_retry ? 0 : retry_deadline();
+	int not_found = 0;
 
 	for (bool warned = false;; warned = true) {
 		json_t *reply = ask_any(request, error);
+		bool vanished = api.has_answered && error->status == RMQ_DENIED && error->code == HTTP_NOT_FOUND &&
+		    ++not_found <= NOT_FOUND_RETRIES;
 
 		api.has_answered = api.has_answered || error->status == RMQ_OK;
-		if (!is_temporary(error) || (deadline >= 0 && rmq_now() + BACKOFF_MS >= deadline))
+		if (!(is_temporary(error) || vanished) || (deadline >= 0 && rmq_now() + BACKOFF_MS >= deadline))
 			return reply;
 		if (!warned)
 			tool_warn("cannot %s at %s: %s; trying again", request->action,

@@ -133,6 +133,12 @@ fails() { # STATUS BEHAVIOUR REASON
 	[[ $(cat list.err) == *"(HTTP 503); trying again" ]]
 }
 
+@test "--watch outlasts a node that knows no virtual host while it restarts" {
+	spawn list queue list --watch=100ms --management-url "$api/restarts"
+	await 5 awk 'END { exit NR < 2 }' list.out
+	[[ $(cat list.err) == *"there is no virtual host"*"; trying again" ]]
+}
+
 @test "an unusable libcurl is named" {
 	: >libcurl.so.4
 	LD_LIBRARY_PATH=$PWD run -69 queue list --management-url "$api"
