@@ -49,7 +49,7 @@ changed_recently(const struct logfile *file)
 static bool
 may_be_saving(const struct logfile *old, int64_t deferred_at)
 {
-	return changed_recently(old) && (deferred_at == 0 || rmq_now() - deferred_at < SAVE_SECONDS * 1000);
+	return changed_recently(old) && (deferred_at == 0 || (rmq_now() - deferred_at) / 1000 < SAVE_SECONDS);
 }
 
 static bool
