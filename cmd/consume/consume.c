@@ -244,7 +244,7 @@ on_event(struct receiver *r, const struct rmq_event *e)
 		on_ready(r, e);
 		break;
 	case RMQ_DELIVERED:
-		link_event(&r->link, e);
+		link_delivered(&r->link, &e->delivery);
 		on_delivered(r, &e->delivery);
 		break;
 	case RMQ_STOPPED:

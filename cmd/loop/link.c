@@ -72,8 +72,7 @@ link_event(struct link *l, const struct rmq_event *e)
 	case RMQ_LOST:
 		return lost(l, e);
 	case RMQ_DELIVERED:
-		l->delivered = true;
-		l->awaits_redelivery &= !e->delivery.redelivered;
+		link_delivered(l, &e->delivery);
 		return NULL;
 	case RMQ_BLOCKED:
 		return blocked(l, e);

@@ -30,6 +30,16 @@ struct link {
 
 /* What is to be said of it, until the next event; NULL: nothing. */
 const char *link_event(struct link *, const struct rmq_event *);
+
+/* Does what link_event() does for RMQ_DELIVERED, without the cost of a call. */
+static inline void
+link_delivered(struct link *l, const struct rmq_delivery *d)
+{
+	l->delivered = true;
+	if (d->redelivered)
+		l->awaits_redelivery = false;
+}
+
 /* For each event of a publisher: warns once if a retry can duplicate a message in other queues. */
 void	link_check_retry(struct link *l, const struct rmq_event *e);
 /* For a consumer that stops at an empty queue: warns if a lost connection may still hold messages of it. */

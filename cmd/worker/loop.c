@@ -127,7 +127,7 @@ handle(struct worker *w, const struct rmq_event *e)
 		worker_notify(w);
 		break;
 	case RMQ_DELIVERED:
-		link_event(&w->link, e);
+		link_delivered(&w->link, &e->delivery);
 		jobs_take(w, &e->delivery);
 		break;
 	case RMQ_DIFFERS:
