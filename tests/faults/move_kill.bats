@@ -15,9 +15,9 @@ window=100	# --prefetch
 # Kill it as soon as the target has more than before: it has messages in its hands then.
 kill_move() { # OPTION...
 	local before
-	before=$(queue stat target)
+	read -r _ before _ < <(queue stat target)
 	spawn mover move -p "$window" "$@" source target
-	while [ "$(queue stat target)" = "$before" ]; do :; done
+	queue wait --messages $((before + 1)) target # unlike stat, it does not requeue the first message
 	kill -KILL "$mover_pid" || return
 	expect_status 137 mover
 }
