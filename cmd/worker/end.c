@@ -220,10 +220,6 @@ worker_check_limits(struct worker *w, int64_t now)
 		worker_stop(w, w->obstacle);
 	if (worker_has_begun_all(w) && worker_works(w))
 		finish_jobs(w, now);
-	if (worker_works(w) && w->taken == w->count && !(w->against & AGAINST_COUNT)) {
-		w->against |= AGAINST_COUNT;
-		rmq_stop_consuming(w->mq);
-	}
 	if (((w->against & AGAINST_COUNT) && schedule_empty(&w->schedule)) || (when != -1 && when <= now))
 		worker_stop(w, EX_OK);
 }

@@ -69,7 +69,10 @@ jobs_take(struct worker *w, const struct rmq_delivery *d)
 			suspend_decline(w, d);
 		return;
 	}
-	w->taken++;
+	if (++w->taken == w->count) {	/* cancel before a surplus delivery is requeued, or it would come back */
+		w->against |= AGAINST_COUNT;
+		rmq_stop_consuming(w->mq);
+	}
 	hold_taken(w, d->body.len, w->active);
 	if ((t = task_new(d)) == NULL || (keep && !task_keep(t, d)))
 		tool_fail(EX_OSERR, "cannot take a message: out of memory");

@@ -51,6 +51,7 @@ channel_forget(struct rmq *mq)
 	mq->flow_off = mq->delivered = false;
 	delivery_reset(mq);
 	held_clear(&mq->held);
+	quiesce_reset(mq);
 	orders_reset(mq);
 	idle_reset(mq);
 }

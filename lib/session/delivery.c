@@ -73,6 +73,7 @@ delivered(struct rmq *mq, const amqp_basic_deliver_t *d, const struct content_he
 	if (!step->no_ack && !hold(mq, d->delivery_tag, h->properties))
 		return false;
 	mq->delivered = true;
+	step->redelivering = d->redelivered && rmq_bytes_contain(h->properties, "x-delivery-count");
 	if (step->poison.closes > 0 && poison_delivered(step, d->redelivered, h->properties))
 		more_adjust(mq, step);
 	*ev = (struct rmq_event){
@@ -277,22 +278,21 @@ channel_tag(uint64_t tag)
 }
 
 static bool
-settle(struct rmq *mq, uint64_t tag, bool all_before, amqp_method_number_t id, void *method)
+settle(struct rmq *mq, amqp_method_number_t id, uint64_t tag, bool all_before, bool requeue)
 {
+	const struct settlement s = { id, channel_tag(tag), all_before, requeue };
+
 	if (tag >> TAG_BITS != mq->epoch || mq->state >= SESSION_LEAVING || !connection_usable(&mq->connection))
 		return false;
-	held_settle(&mq->held, channel_tag(tag), all_before);
-	browse_settled(mq, channel_tag(tag), all_before);
-	linger_count(mq);
-	return session_put(mq, id, method);
+	held_settle(&mq->held, s.tag, all_before);
+	browse_settled(mq, s.tag, all_before);
+	return quiesce_settle(mq, &s);
 }
 
 bool
 rmq_ack(struct rmq *mq, uint64_t tag, bool all_before)
 {
-	amqp_basic_ack_t ack = { .delivery_tag = channel_tag(tag), .multiple = all_before };
-
-	return settle(mq, tag, all_before, AMQP_BASIC_ACK_METHOD, &ack);
+	return settle(mq, AMQP_BASIC_ACK_METHOD, tag, all_before, false);
 }
 
 size_t
@@ -312,17 +312,13 @@ rmq_unacked_through(const struct rmq *mq, size_t n)
 bool
 rmq_nack(struct rmq *mq, uint64_t tag, bool all_before, bool requeue)
 {
-	amqp_basic_nack_t nack = { .delivery_tag = channel_tag(tag), .multiple = all_before, .requeue = requeue };
-
-	return settle(mq, tag, all_before, AMQP_BASIC_NACK_METHOD, &nack);
+	return settle(mq, AMQP_BASIC_NACK_METHOD, tag, all_before, requeue);
 }
 
 bool
 rmq_reject(struct rmq *mq, uint64_t tag, bool requeue)
 {
-	amqp_basic_reject_t reject = { .delivery_tag = channel_tag(tag), .requeue = requeue };
-
-	return settle(mq, tag, false, AMQP_BASIC_REJECT_METHOD, &reject);
+	return settle(mq, AMQP_BASIC_REJECT_METHOD, tag, false, requeue);
 }
 
 bool

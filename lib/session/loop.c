@@ -231,6 +231,8 @@ next_timer(const struct rmq *mq)
 		return t;
 	t = earlier(t, earlier(mq->login.renew_at, linger_deadline(mq)));
 	t = earlier(t, earlier(mq->inspection.deadline, idle_deadline(mq)));
+	if (mq->quiesce.until != 0)
+		t = earlier(t, mq->quiesce.until);
 	if (blocked && !mq->blocked_told)
 		t = earlier(t, mq->blocked_tell_at);
 	if (mq->publisher.wake_at >= 0)
@@ -290,9 +292,23 @@ sleep_ms(struct rmq *mq)
 	return t <= now ? 0 : t - now > TURN_MOST ? TURN_MOST : (int)(t - now);
 }
 
-void
-rmq_flush(struct rmq *mq)
+/* Orders have waited too, so that a count includes the deferred requeues. */
+static void
+send_delayed_cancel(struct rmq *mq)
 {
+	if (quiesce_end(mq))
+		rmq_stop_consuming(mq);
+	else
+		more_ready(mq);
+	quiesce_release(mq);
+	orders_run(mq);
+}
+
+static void
+flush(struct rmq *mq, bool at_once)
+{
+	if (mq->quiesce.until != 0 && (at_once || mq->closing || rmq_now() >= mq->quiesce.until))
+		send_delayed_cancel(mq);
 	if (mq->closing && !session_is_down(mq))
 		close_when_settled(mq);
 	browse_request(mq);
@@ -301,13 +317,19 @@ rmq_flush(struct rmq *mq)
 		write_all(mq);
 }
 
+void
+rmq_flush(struct rmq *mq)
+{
+	flush(mq, true);
+}
+
 int
 rmq_prepare(struct rmq *mq, struct pollfd *p)
 {
 	const struct connection *c = &mq->connection;
 	int ms;
 
-	rmq_flush(mq);
+	flush(mq, false);
 	ms = sleep_ms(mq);
 	p->fd = is_connected(mq) && !connection_gone(c) ? transport_fd(&c->transport) : -1;
 	p->events = transport_events(&c->transport, !connection_choked(c) && !resting(mq));

@@ -73,7 +73,7 @@ more_adjust(struct rmq *mq, struct step *s)
 	    poison_isolates(s))
 		return;
 	while (in_all(s) > s->wanted && (m = last_wanted(s)) != NULL)
-		if (!cancel(mq, s, m))
+		if (quiesce_delays(mq, false) || !cancel(mq, s, m))
 			return;
 	if ((sum = in_all(s)) < s->wanted && s->nmore < MORE_MOST)
 		add(mq, s, s->wanted - sum);

@@ -23,18 +23,6 @@ set_defaults(struct rmq_config *c)
 		c->product = "rmq-tools";
 }
 
-static size_t
-first_turn(const struct rmq_config *c)
-{
-	size_t turn = 0;
-
-	for (size_t i = 0; i < c->nuris; i++)
-		for (size_t j = 0; j < c->uris[i].nhosts; j++, turn++)
-			if (&c->uris[i].hosts[j] == c->first_host)
-				return turn;
-	return 0;
-}
-
 struct rmq *
 rmq_open(const struct rmq_config *config)
 {
@@ -58,7 +46,6 @@ rmq_open(const struct rmq_config *config)
 	mq->reply_deadline = mq->confirm_deadline = mq->blocked_deadline = mq->ready_at = SESSION_NEVER;
 	mq->login.end = mq->login.renew_at = SESSION_NEVER;
 	mq->timed_at = mq->wake_at = rmq_now();
-	mq->turn = first_turn(config);
 	recovery_attempt(mq);
 	return mq;
 }
@@ -73,6 +60,7 @@ rmq_free(struct rmq *mq)
 	steps_free(mq);
 	orders_free(mq);
 	held_free(&mq->held);
+	quiesce_reset(mq);
 	rmq_buffer_free(&mq->content.method);
 	rmq_buffer_free(&mq->content.header);
 	rmq_buffer_free(&mq->content.body);

@@ -66,7 +66,7 @@ orders_run(struct rmq *mq)
 
 	while ((o = mq->orders) != NULL && o->denied)
 		answer(mq, (struct rmq_event){ .code = AMQP_ACCESS_REFUSED, .text = rmq_bytes("ACCESS_REFUSED") });
-	if (mq->state != SESSION_READY || o == NULL || o->sent)
+	if (mq->state != SESSION_READY || o == NULL || o->sent || mq->quiesce.until != 0)
 		return;
 	o->sent = true;
 	if (o->counts)

@@ -12,6 +12,7 @@
 #include "session/idle.h"
 #include "session/linger.h"
 #include "session/publisher.h"
+#include "session/quiesce.h"
 #include "wire/connection.h"
 
 #define SESSION_NEVER INT64_MAX
@@ -65,6 +66,7 @@ struct step {
 	enum step_kind	 kind;
 	bool		 done;
 	bool		 asked;			/* consume: the broker was asked for it on this channel */
+	bool		 redelivering;		/* consume: its last delivery had a delivery count */
 	bool		 check_first;		/* consume: see whether the queue is still there */
 	bool		 probing;		/* consume: add a stream offset, so that other queues refuse */
 	bool		 passive;		/* this time, do not declare */
@@ -187,6 +189,7 @@ struct rmq {
 	struct content	 content;
 	struct held	 held;			/* of consumers that acknowledge */
 	struct ack_burst linger;
+	struct quiesce	 quiesce;
 	amqp_pool_t	 pool;
 	struct rmq_table *headers;		/* of the properties that were decoded last */
 

@@ -178,7 +178,7 @@ rmq_stop_consuming(struct rmq *mq)
 	struct step *s;
 	bool told = false;
 
-	if (mq->stopping || mq->state >= SESSION_LEAVING)
+	if (mq->stopping || mq->state >= SESSION_LEAVING || quiesce_delays(mq, true))
 		return;
 	mq->stopping = true;
 	awaited_hurry(mq);

@@ -178,3 +178,14 @@ copy_of_routed() { # KEY BODY...
 		sh -c 'read -r body; [ "$body" = second ] || sleep 0.5; echo "$body" >>finished'
 	[ "$(cat finished)" = $'first\nsecond' ]
 }
+
+@test "short runs of worker -c lose nothing of a backlog that was requeued before" {
+	fill 150 --delivery-limit 2
+	receive -q "$q" --peek --delivery-limit 2 >/dev/null
+	for _ in {1..25}; do
+		worker -q "$q" --delivery-limit 2 -P4 -c 5 --resident -- \
+			sh -c 'while read -r id envelope; do echo "$envelope" >>got; echo "$id 0" >&3; done'
+	done
+	receive -q "$q" --until-empty -J >>got
+	grep -o '"payload": *"[0-9]*' got | tr -cd '0-9\n' | sort -n | diff - <(seq 150)
+}
