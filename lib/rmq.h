@@ -75,7 +75,7 @@ struct rmq_advice {
 struct rmq_config {
 	const struct rmq_uri *uris;		/* at least one; tried in turn, and the hosts of each */
 	size_t		 nuris;
-	const struct rmq_host *first_host;	/* one of theirs, to begin with; NULL: the first */
+	const struct rmq_host *only_host;	/* one of theirs; NULL: all */
 	const struct rmq_hint *hints;		/* NULL: none */
 	size_t		 nhints;
 	const char	*name;			/* shown by the broker's tools as connection_name */

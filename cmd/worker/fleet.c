@@ -247,16 +247,16 @@ leave(struct fleet *f, int64_t now)
 	f->mq = NULL;
 }
 
-/* The host that the worker has left may be cut off from the cluster, and then no request would arrive. */
+/* Any host other than the worker's may be cut off from the cluster, and then no request would arrive. */
 static void
 follow_host(struct worker *w)
 {
 	struct fleet *f = &w->fleet;
 	struct rmq_hint now;
 
-	if (!w->link.up || !rmq_hint(w->mq, &now) || now.host == f->config.first_host)
+	if (!w->link.up || !rmq_hint(w->mq, &now) || now.host == f->config.only_host)
 		return;
-	f->config.first_host = now.host;
+	f->config.only_host = now.host;
 	f->up = f->lost = false;
 	f->again = 0;
 	rmq_free(f->mq);

@@ -29,11 +29,13 @@ count_hosts(const struct rmq *mq)
 static const struct rmq_host *
 host_in_turn(const struct rmq *mq, const struct rmq_uri **uri)
 {
-	size_t i = mq->turn % count_hosts(mq);
+	const struct rmq_host *only = mq->config.only_host;
+	size_t skip = mq->turn % count_hosts(mq);
 
-	for (*uri = mq->config.uris; i >= (*uri)->nhosts; (*uri)++)
-		i -= (*uri)->nhosts;
-	return &(*uri)->hosts[i];
+	for (*uri = mq->config.uris;; (*uri)++)
+		for (size_t i = 0; i < (*uri)->nhosts; i++)
+			if (only != NULL ? only == &(*uri)->hosts[i] : skip-- == 0)
+				return &(*uri)->hosts[i];
 }
 
 /* In the first round each host gets its share of the time, so that a dead one does not use up the others'. */

@@ -113,5 +113,5 @@ on_node() { # N PROGRAM ARG...
 	expect_status 0 waiter 90
 	expect_status 0 classic_waiter 150
 	await_log 'cut off from its cluster' single.err
-	await 30 on_node 2 fleet cut list
+	await 120 on_node 2 fleet cut list # with Mnesia, declarations block until the node is declared down
 }

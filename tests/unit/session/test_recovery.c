@@ -335,6 +335,27 @@ listen_as_two(struct peer *p, struct rmq_host hosts[2], const struct rmq_config 
 	p->uri.nhosts = 2;
 }
 
+static void
+test_only_host(void **state)
+{
+	struct rmq_host hosts[2];
+	struct rmq_hint hint;
+	struct peer p;
+
+	(void)state;
+	listen_as_two(&p, hosts, &(struct rmq_config){ .confirm = true, .retry_limit = -1 });
+	reach(&p);
+	p.mq->config.only_host = &hosts[1];
+	for (int i = 0; i < 2; i++) {
+		peer_hang_up(&p);
+		peer_event(&p, RMQ_LOST);
+		reach(&p);
+		assert_true(rmq_hint(p.mq, &hint));
+		assert_ptr_equal(hint.host, &hosts[1]);
+	}
+	peer_close(&p);
+}
+
 /* One that is away has served us and comes back, whatever the other one says. */
 static void
 test_denied_by_one_of_two(void **state)
@@ -780,6 +801,7 @@ main(void)
 		cmocka_unit_test(test_pauses_stay_short),
 		cmocka_unit_test(test_nobody_listens),
 		cmocka_unit_test(test_denied),
+		cmocka_unit_test(test_only_host),
 		cmocka_unit_test(test_denied_by_one_of_two),
 		cmocka_unit_test(test_denied_by_one_and_the_other_silent),
 		cmocka_unit_test(test_record_that_crashes_the_broker),
