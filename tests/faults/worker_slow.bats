@@ -60,6 +60,11 @@ done_once() { # JOBS LINES
 	await_log "broker requeued the" w.err 20
 	[ "$1" -eq 1 ] || await 20 eval '[ "$(grep -c "broker requeued the" w.err)" -ge 2 ]'
 	be_patient
+	if [ "$1" -eq 2 ]; then # a channel keeps its timeout, which could void the acknowledgement
+		"$broker" ctl close_all_connections --vhost "${VHOST:-/}" bye
+		await_log 'reconnected after' w.err 30
+		await_depth 20 0 known2
+	fi
 	touch go
 	await_log end log
 	await_depth 20 0 "known$1"
