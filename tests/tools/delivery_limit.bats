@@ -179,13 +179,16 @@ copy_of_routed() { # KEY BODY...
 	[ "$(cat finished)" = $'first\nsecond' ]
 }
 
-@test "short runs of worker -c lose nothing of a backlog that was requeued before" {
-	fill 150 --delivery-limit 2
-	receive -q "$q" --peek --delivery-limit 2 >/dev/null
-	for _ in {1..25}; do
-		worker -q "$q" --delivery-limit 2 -P4 -c 5 --resident -- \
-			sh -c 'while read -r id envelope; do echo "$envelope" >>got; echo "$id 0" >&3; done'
+# Each stop cancels the consumer while messages with a delivery count are in flight.
+@test "short runs of a worker lose nothing of a backlog that was requeued before" {
+	for stop in --count=5 --max-jobs=7 --timeout=50ms; do
+		q=$q.${stop:2:1}
+		fill 300 --delivery-limit 1
+		receive -q "$q" --peek --delivery-limit 1 >/dev/null
+		for _ in {1..15}; do
+			worker -q "$q" --delivery-limit 1 -P4 "$stop" -- awk 1 || [ $? = 69 ] # not subscribed in time
+		done >got
+		receive -q "$q" --until-empty --delivery-limit 1 >>got
+		sort -nu got | diff - <(seq 300)
 	done
-	receive -q "$q" --until-empty -J >>got
-	grep -o '"payload": *"[0-9]*' got | tr -cd '0-9\n' | sort -n | diff - <(seq 150)
 }
