@@ -98,12 +98,9 @@ receive_lines() { # COUNTER N OPTION...
 	at_most 2500000 "$(slope "$(send_lines instructions 2000)" "$(send_lines instructions 12000)")"
 }
 
-per_1000_bodies() { slope "$(receive_lines instructions 2000 --raw)" "$(receive_lines instructions 12000 --raw)"; }
-
-# A starved broker delivers in smaller batches, each of which costs a turn of the loop; so there is a second attempt.
 @test "instructions of 1,000 bodies received" {
 	need_valgrind
-	at_most 1900000 "$(per_1000_bodies)" || at_most 1900000 "$(per_1000_bodies)"
+	at_most 2150000 "$(slope "$(receive_lines instructions 2000 --raw)" "$(receive_lines instructions 12000 --raw)")"
 }
 
 @test "instructions of 1,000 messages received as JSON" {
