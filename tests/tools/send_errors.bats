@@ -72,16 +72,16 @@ holds() { # N QUEUE
 }
 
 @test "a deadline is for what is not done: not for the pace after the last record" {
-	run -0 send -q paced -l --rate 0.1 -W 1 <<<one
-	run -0 send -q paced -l --rate 0.1 -W 1 -f <(printf two)
-	run -69 send -q paced -l --rate 0.1 -W 0.5 <<<$'three\nfour'
-	[[ ${lines[0]} == "send: cannot deliver to queue 'paced': not finished within 0.5 s" ]]
+	run -0 send -q paced -l --rate 0.1 -W 3 <<<one
+	run -0 send -q paced -l --rate 0.1 -W 3 -f <(printf two)
+	run -69 send -q paced -l --rate 0.1 -W 2 <<<$'three\nfour'
+	[[ ${lines[0]} == "send: cannot deliver to queue 'paced': not finished within 2 s" ]]
 	[ "$(receive -q paced --until-empty)" = $'one\ntwo\nthree' ]
 }
 
 @test "a deadline is for what is not done: not for a stream that goes on" {
 	queue declare --max-length 10 steady
-	(timeout 2 yes || true) | send -q steady -l -W 1
+	(timeout 4 yes || true) | send -q steady -l -W 3
 }
 
 @test "of two messages that differ in a header alone, the one that nobody receives is set aside" {
@@ -97,11 +97,11 @@ holds() { # N QUEUE
 
 @test "a deadline is for what is not done: not for a writer that takes its time" {
 	mkfifo "$BATS_TEST_TMPDIR/fifo"
-	spawn sender send -q leisure -l -W 0.5 -f "$BATS_TEST_TMPDIR/fifo"
+	spawn sender send -q leisure -l -W 2 -f "$BATS_TEST_TMPDIR/fifo"
 	exec 7>"$BATS_TEST_TMPDIR/fifo"
 	echo one >&7
 	await 5 holds 1 leisure
-	sleep 1
+	sleep 2.5
 	echo two >&7
 	await 5 holds 2 leisure
 	exec 7>&-
@@ -419,6 +419,13 @@ astray() { # QUEUE EXCHANGE EXCHANGE
 	[[ $output == "send: cannot write report '$BATS_TEST_TMPDIR/no/report': No such file or directory" ]]
 }
 
+# After repeated nacks a sender reconnects by itself, silently, so one attempt can miss its connection.
+interrupted() { # LOG
+	grep -q 'reconnected after' "$1" && return
+	"$broker" ctl close_all_connections --vhost "${VHOST:-/}" bye
+	false
+}
+
 @test "what came back stays known when the connection is lost with another message unconfirmed" {
 	need_control ctl
 	cd "$BATS_TEST_TMPDIR" || return
@@ -427,8 +434,7 @@ astray() { # QUEUE EXCHANGE EXCHANGE
 	printf '{"routing_key":"%s","payload":"x"}\n' jam_of_one nobody >records
 	spawn sender send -J -f records --on-error=skip --reject-file rejects --checkpoint state -v
 	await_log 'rejects messages for .*: a queue is full' sender.err
-	"$broker" ctl close_all_connections --vhost "${VHOST:-/}" bye
-	await_log 'reconnected after' sender.err 30
+	await 30 interrupted sender.err
 	queue purge jam_of_one
 	expect_status 67 sender 30
 	grep -q nobody rejects
