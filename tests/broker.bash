@@ -225,15 +225,15 @@ publish_pika() { peer publish "$@"; }            # EXCHANGE KEY BODY [PROPERTIES
 get_pika() { peer get "$@"; }                    # QUEUE [N]
 
 # How long the broker waits for an acknowledgement, and how often it looks at the clock.
-be_impatient() { # MS TICK
+be_impatient() { # MS TICK [QUORUM_TICK]
 	impatient=1
 	"$broker" ctl eval "application:set_env(rabbit, consumer_timeout, $1),
 		application:set_env(rabbit, channel_tick_interval, $2),
-		application:set_env(rabbit, quorum_tick_interval, $2)." >/dev/null
+		application:set_env(rabbit, quorum_tick_interval, ${3:-$2})." >/dev/null
 }
 
 be_patient() { # unless it is
-	if [ -n "${impatient:-}" ]; then be_impatient 1800000 60000; fi
+	if [ -n "${impatient:-}" ]; then be_impatient 1800000 60000 5000; fi
 	impatient=
 }
 
