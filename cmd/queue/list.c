@@ -14,6 +14,7 @@
 #include "queue/grid.h"
 #include "queue/live.h"
 #include "queue/queue.h"
+#include "queue/statistics.h"
 #include "tool/tool.h"
 
 enum { SORT_NAME, SORT_TYPE, SORT_FIRST_METRIC };
@@ -22,7 +23,7 @@ static const char *const sort_keys[] = { "name", "type", "ready", "unacked", "co
 
 static const char totals_query[] = "enable_queue_totals=true&"
     "columns=vhost,name,messages_ready,messages_unacknowledged";
-static const char query[] = "columns=vhost,name,type,messages_ready,messages_unacknowledged,"
+static const char query[] = "columns=vhost,name,type,state,messages_ready,messages_unacknowledged,"
     "consumers,message_stats.publish_details.rate,message_stats.ack_details.rate,"
     "message_stats.deliver_no_ack_details.rate,message_stats.get_no_ack_details.rate";
 
@@ -72,6 +73,8 @@ to_row(const char *name, const json_t *queue)
 {
 	const char *type = text_member(queue, "type");
 
+	if (!statistics_has_counts(queue))
+		queue = NULL;
 	return (struct row){ name, *type != '\0' ? type : "unknown", {
 		[ROW_READY] = number(queue, "messages_ready"),
 		[ROW_UNACKED] = number(queue, "messages_unacknowledged"),

@@ -34,6 +34,13 @@ is_down(const json_t *row)
 	return false;
 }
 
+/* After a change of leader the plugin can lose a queue's sample, and then reports zeros without a state. */
+bool
+statistics_has_counts(const json_t *row)
+{
+	return !is_down(row) && (strcmp(text_member(row, "type"), "quorum") != 0 || *text_member(row, "state") != '\0');
+}
+
 struct statistics
 statistics_fetch(const char *queue)
 {
@@ -52,8 +59,7 @@ statistics_fetch(const char *queue)
 		row = pages_find("queues", live_query, queue);
 		s.down = is_down(row);
 	}
-	/* After a change of leader the plugin can lose a queue's sample, and then reports zeros without a state. */
-	counts = s.stream || s.down || (!s.live && *text_member(row, "state") == '\0') ? NULL : row;
+	counts = !s.stream && statistics_has_counts(row) ? row : NULL;
 	s.messages = integer(counts, "messages");
 	s.unacked = integer(counts, "messages_unacknowledged");
 	json_decref(row);

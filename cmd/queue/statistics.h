@@ -8,6 +8,7 @@
 #ifndef STATISTICS_H
 #define STATISTICS_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -31,6 +32,7 @@ struct freshness {
 };
 
 struct statistics statistics_fetch(const char *queue);
+bool	statistics_has_counts(const json_t *row);	/* the row must have the columns type and state */
 
 /* Were these counts taken after the first call with this `freshness'?  Call it with each reply. */
 bool	statistics_are_fresh(struct freshness *freshness, const struct statistics *statistics);

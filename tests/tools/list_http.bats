@@ -108,6 +108,12 @@ fails() { # STATUS BEHAVIOUR REASON
 	[ "$output" = "queue list: cannot list more than 1000000 queues" ]
 }
 
+@test "the zeros of a queue without a sample or a quorum are unknown" {
+	for behaviour in stateless:unknown minority:unknown frozen:0; do
+		[ "$(queue list --management-url "$api/${behaviour%:*}" | cut -f 4)" = "${behaviour#*:}" ]
+	done
+}
+
 @test "absent statistics are unknown, and the rate out counts what left the queue" {
 	run -0 queue list --management-url "$api/rates"
 	[ "$output" = $'q\tunknown\tunknown\tunknown\tunknown\t2.4\t1.5' ]
