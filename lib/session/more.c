@@ -70,7 +70,7 @@ more_adjust(struct rmq *mq, struct step *s)
 	unsigned sum;
 
 	if (mq->state != SESSION_READY || mq->stopping || !s->done || s->exclusive || mq->one_consumer ||
-	    poison_isolates(s))
+	    poison_isolates(s) || mq->quiesce.until != 0)
 		return;
 	while (in_all(s) > s->wanted && (m = last_wanted(s)) != NULL)
 		if (quiesce_delays(mq, false) || !cancel(mq, s, m))

@@ -14,9 +14,9 @@ quiesce_settle(struct rmq *mq, const struct settlement *s)
 	if (q->until != 0)
 		return rmq_buffer_add(&q->deferred, s, sizeof *s) || session_no_memory(mq);
 	linger_count(mq);
-	q->settled_at = mq->timed_at;
+	q->settled_at = rmq_now();
 	if (s->requeue)
-		q->requeued_at = mq->timed_at;
+		q->requeued_at = q->settled_at;
 	if (s->id == AMQP_BASIC_ACK_METHOD)
 		return session_put(mq, s->id, &(amqp_basic_ack_t){ s->tag, s->multiple });
 	if (s->id == AMQP_BASIC_NACK_METHOD)
