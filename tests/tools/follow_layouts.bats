@@ -387,6 +387,7 @@ checks_without_reading() { [ "$(tac calls | sed /getdents/q | grep -cF '"logs/."
 
 @test "an idle sender does not read its directory again, and other files do not wake it" {
 	strace -qq -o /dev/null true 2>/dev/null || skip "strace cannot trace here"
+	need_ptrace
 	mkdir logs
 	(cd logs && touch other-{1..5000})
 	for log in logs/app.log 'logs/app*'; do
