@@ -122,7 +122,7 @@ waiting() { find kept/new -type f | wc -l; }
 	queue declare "$q"
 	export q
 	run -74 on_small_disk size=64k 'send -u amqp://127.0.0.1:1 --spool disk/kept -q "$q" x 2>/dev/null
-		mount -o remount,ro disk
+		mount --options-mode ignore -o remount,ro disk
 		spool flush disk/kept'
 	[[ $output == "spool flush: cannot remove delivered message "*": Read-only file system" ]]
 	[ "$(depth "$q")" = 1 ]

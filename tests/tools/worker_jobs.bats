@@ -331,7 +331,7 @@ split_login() {
 			echo $?
 		}
 		try disk/token
-		mount -o remount,ro disk
+		mount --options-mode ignore -o remount,ro disk
 		try disk/token
 		try disk/public'
 	[ "${lines[*]}" = "78 0 78" ]
