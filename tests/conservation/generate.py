@@ -24,6 +24,8 @@ class Generator:
     def __init__(self, draw, queue, without):
         self.draw, self.queue, self.without = draw, queue, without
         self.limit = self.newer(f"--delivery-limit {queue.delivery_limit}") if queue.delivery_limit else ""
+        # Dead-lettering into a chain-end queue has replaced the routing keys.
+        self.filters = [f for f in FILTERS if queue.name != "chain-end" or "routing-key" not in f]
         self.next_number = 1001
         self.may_add_queue = not queue.bounded and queue.name != "auto-delete"
 
@@ -76,15 +78,15 @@ class Generator:
         return self.step(command, ending, self.pick(">>processed", "| cat >>processed"), drains=True)
 
     def peek(self):
-        command = words("receive -q $q --peek", self.limit, self.pick("", *FILTERS))
+        command = words("receive -q $q --peek", self.limit, self.pick("", *self.filters))
         return self.step(command, self.ending("reader"), ">/dev/null", read_only=True)
 
     def dry_run(self):
-        command = words("move --dry-run", self.limit, self.pick("", *FILTERS))
+        command = words("move --dry-run", self.limit, self.pick("", *self.filters))
         return self.step(command, self.ending(), "$q $q.moved >/dev/null", read_only=True)
 
     def move(self):
-        selection = self.pick("", *FILTERS)
+        selection = self.pick("", *self.filters)
         command = words("move", self.limit, selection or self.prefetch(), self.pick("", self.newer("--transform cat")))
         return self.step(command, self.ending(), "$q $q.moved", drains=not selection,
                          selects=FILTERS.get(selection, "abc"))
@@ -113,7 +115,7 @@ class Generator:
             Step(words("receive -q $q --until-empty", self.prefetch(), "| reader.sh 1000 0.07 >>processed"), (1,),
                  drains=True),
             Step(words("worker -q $q --until-empty", self.pick("", "-P4", "-p 10"), "-- handler.sh lines slow")),
-            Step(words("move --rate 15", self.pick("", *FILTERS), "$q $q.moved"), (0, 1), selects="abc"),
+            Step(words("move --rate 15", self.pick("", *self.filters), "$q $q.moved"), (0, 1), selects="abc"),
             Step("receive -q $q --peek --rate 15 >/dev/null", (0, 1), read_only=True))
 
     def move_back(self):
