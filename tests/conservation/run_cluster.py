@@ -17,6 +17,8 @@ import uuid
 from collections import Counter
 from pathlib import Path
 
+import pika
+
 from account import Broker
 from cluster import plan, verdict, workloads
 from run import run_script
@@ -44,7 +46,11 @@ def judge(broker, name, outages, lane, folder):
     else:
         findings = list(verdict.findings(verdict.Ledger(broker, lane, queue, folder), len(outages)))
     for suffix in "", ".moved":
-        broker.channel.queue_delete(queue + suffix)
+        try:
+            broker.channel.queue_delete(queue + suffix)
+        except pika.exceptions.ChannelClosedByBroker as error:
+            print(f"the broker has not recovered {queue + suffix}: {error.reply_text}", flush=True)
+            broker.open_channel()
     return [f"{lane.queue_type} queue: {finding}" for finding in findings]
 
 
@@ -88,6 +94,7 @@ def main():
     if subprocess.call([CLUSTER, "can-partition"]):
         print("no partitions, because network namespaces are not available")
         options.faults = [fault for fault in options.faults if fault not in plan.PARTITIONS] or sys.exit(1)
+    print(f"seed {options.seed}", flush=True)
     deadline = time.monotonic() + options.seconds
     faults, played, failures = Counter(), 0, 0
     for number, (outages, lanes) in enumerate(plans(options)):
@@ -101,7 +108,7 @@ def main():
         played += len(lanes)
         if time.monotonic() > deadline:
             break
-    print(f"seed {options.seed}: {played} workloads, {failures} violations; faults:",
+    print(f"{played} workloads, {failures} violations; faults:",
           ", ".join(f"{count} {fault}" for fault, count in sorted(faults.items())))
     return 1 if failures else 0
 

@@ -140,10 +140,12 @@ class Workloads:
         lane.duplicates = 0
         self.fill(lane, count)
         true, false = ("--empty", "--messages 1") if count == 0 else (f"--messages {count}", "--empty")
-        lane.add("ask", f'answers "0 $q.{count}.0|69" queue stat -W 3 $q',
+        # After an election, the basic.get of an earlier count can hold a message for a moment.
+        ready = f"({count}|{count - 1}|{count - 2})" if count > 2 else count
+        lane.add("ask", f'answers "0 $q.{ready}.0|69" queue stat -W 3 $q',
                  f"answers '1|69' queue wait {false} -W 1 $q")
         if "check" not in self.without:
-            lane.add("ask", f'answers "0 QUEUE OK - $q: ready {count},.*|3 .*" queue check --max-ready 100 -W 3 $q')
+            lane.add("ask", f'answers "0 QUEUE OK - $q: ready {ready},.*|3 .*" queue check --max-ready 100 -W 3 $q')
         route = self.via(lane)
         lane.add("prepare", f"{route}; start client repeat ask_{lane.number}")
         lane.add("progress", f"{route}; answers 0 queue wait {true} -W $limit $q")
