@@ -252,7 +252,8 @@ recovery_down(struct rmq *mq)
 	struct rmq_error e = mq->connection.error, loss = e;
 	bool was_up = mq->state == SESSION_READY || is_replacing(mq);
 	bool avoidable = inspect_lost(mq, &e) && mq->config.socket == 0, again = avoidable || guessed_wrong(mq, &e);
-	bool harmless = (avoidable && mq->nconsumers == 0) || mq->nacks.reconnecting;
+	bool harmless = ((avoidable && mq->nconsumers == 0) || mq->nacks.reconnecting) &&
+	    !publisher_awaits_confirm(&mq->publisher);
 	bool voids = (was_up && !harmless) || mq->delivered || mq->resubscribing;
 
 	if (mq->state >= SESSION_CLOSED || fail_order_in_doubt(mq, &e))

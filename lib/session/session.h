@@ -129,7 +129,7 @@ struct nack_streak {
 	unsigned	 frames;
 	int64_t		 since;
 	unsigned	 reconnects;
-	bool		 reconnecting;		/* the connection was dropped for this, with nothing in doubt */
+	bool		 reconnecting;		/* the connection was dropped for this */
 };
 
 struct rmq {

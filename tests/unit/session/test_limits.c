@@ -358,8 +358,10 @@ reconnects_after(unsigned records, unsigned nacks, int64_t interval_ms)
 		peer_nack(&p, tag, false);
 		peer_turns(&p);
 	}
-	if ((dropped = p.mq->state != SESSION_READY))
+	if ((dropped = p.mq->state != SESSION_READY)) {
 		assert_non_null(strstr(rmq_trouble(p.mq), " refuses every message"));
+		assert_int_equal(p.events[p.nevents - 1].type, RMQ_LOST);	/* they may arrive twice */
+	}
 	peer_counts(&p, 0, 0, 0, records);
 	peer_close(&p);
 	return dropped;
