@@ -42,13 +42,16 @@ on_reply(struct rmq *mq, amqp_method_number_t id, void *method)
 	}
 }
 
+/* An ack that settles nothing follows a return from an absent queue, and counts like a nack. */
 static void
 on_confirm(struct rmq *mq, uint64_t tag, bool multiple, bool ack)
 {
+	uint64_t unsettled = mq->publisher.counts.unsettled;
+
 	if (!publisher_confirm(&mq->publisher, tag, multiple, ack, session_publish_event, mq, &mq->error))
 		session_failed(mq);
 	else
-		limits_outcome(mq, ack);
+		limits_outcome(mq, ack && mq->publisher.counts.unsettled < unsettled);
 }
 
 /*

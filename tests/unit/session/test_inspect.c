@@ -385,6 +385,42 @@ test_unknown_counts_try_another_host(void **state)
 	peer_close(&p);
 }
 
+/* A node that is cut off returns the messages for a classic queue on another node, and then confirms them. */
+static void
+test_returns_of_an_absent_queue_reconnect(void **state)
+{
+	const struct rmq_message message = {
+		.exchange = rmq_bytes(""), .routing_key = rmq_bytes("q"), .body = rmq_bytes("x"), .mandatory = true };
+	struct peer_content content = { 0 };
+	struct rmq_error error;
+	struct peer p;
+
+	(void)state;
+	peer_listen(&p, &(struct rmq_config){ .confirm = true, .heartbeat = 3600000 });
+	rmq_declare_queue(p.mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND });
+	accept_session(&p);
+	report(&p, 0, 0, 0);
+	peer_event(&p, RMQ_READY);
+	assert_true(rmq_publish(p.mq, &message, &error));
+	for (uint64_t tag = 1; tag <= 3; tag++) {
+		peer_wait(&p, 600);
+		peer_expect_publish(&p, &content);
+		peer_content_free(&content);
+		peer_return(&p, AMQP_NO_ROUTE, "", "q", rmq_bytes("x"));
+		peer_ack(&p, tag, false);
+		peer_event(&p, RMQ_NACKED);
+		if (tag == 1) {
+			p.channel = INSPECT_CHANNEL;
+			peer_expect(&p, AMQP_CHANNEL_OPEN_METHOD);
+			peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
+			p.channel = 0;
+		}
+	}
+	assert_int_equal(p.mq->nacks.reconnects, 1);
+	accept_session(&p);
+	peer_close(&p);
+}
+
 int
 main(void)
 {
@@ -403,6 +439,7 @@ main(void)
 		cmocka_unit_test(test_busy_consumer_is_not_checked),
 		cmocka_unit_test(test_type_probe_is_accepted),
 		cmocka_unit_test(test_unknown_counts_try_another_host),
+		cmocka_unit_test(test_returns_of_an_absent_queue_reconnect),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
