@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See audit.h. */
+#include <string.h>
+
 #include "move/audit.h"
 #include "move/mover.h"
 
@@ -112,13 +114,20 @@ audit_delivered(struct mover *m, const struct rmq_delivery *d)
 		    rmq_bytes_contain(d->properties, "x-dead-reason");
 }
 
-/* After a timeout the broker keeps the acks that it got before it closed the channel. */
+/* After a consumer timeout the queue has all earlier acks.  A classic queue that became unreachable may lack them. */
+static bool
+acks_were_kept(const struct mover *m)
+{
+	return m->source_link.taken_back &&
+	    (rmq_queue_type(m->from, 0) != RMQ_QUEUE_CLASSIC || strstr(m->source_link.lost, "timed out") != NULL);
+}
+
 void
 audit_lost(struct mover *m)
 {
 	struct audit *a = &m->audit;
 
-	if (m->to->ops->effect != NULL && !m->source_link.taken_back)
+	if (m->to->ops->effect != NULL && !acks_were_kept(m))
 		a->lost_acks += unchecked_acks(m);
 	a->checked.acks = acks_sent(m);
 	a->unknown_since = 0;
