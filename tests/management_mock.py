@@ -36,10 +36,12 @@ def reply(behaviour, number, requests, login, totals):
     zeros = {"messages": 0, "messages_unacknowledged": 0}
     return {
         "absent": quorum(),
-        "frozen": quorum(**zeros, reductions=7, state="running"),
-        "sampled": quorum(**zeros, reductions=requests, state="running"),
+        "frozen": quorum(**zeros, reductions=7, state="running", consumers=0),
+        "sampled": quorum(**zeros, reductions=requests, state="running", consumers=0),
+        "partial": quorum(**zeros, reductions=requests, state="running"),
+        "zeroed": quorum(messages=3 if requests < 4 else 0, reductions=min(requests, 3), state="running", consumers=0),
         "stateless": quorum(**zeros, reductions=requests),
-        "minority": quorum(**zeros, reductions=requests, state="minority"),
+        "minority": quorum(**zeros, reductions=requests, state="minority", consumers=0),
         "rates": (200, json.dumps({"items": [{"name": "q", "message_stats": stats}], "page_count": 1})),
         "disabled": page(["b"], number) if totals else page(["a", "b"], number, None),
         "shrinks-once": page(names[requests > 1:], number),

@@ -22,8 +22,8 @@ enum { SORT_NAME, SORT_TYPE, SORT_FIRST_METRIC };
 static const char *const sort_keys[] = { "name", "type", "ready", "unacked", "consumers", "in", "out", NULL };
 
 static const char totals_query[] = "enable_queue_totals=true&"
-    "columns=vhost,name,messages_ready,messages_unacknowledged";
-static const char query[] = "columns=vhost,name,type,state,messages_ready,messages_unacknowledged,"
+    "columns=vhost,name,messages,messages_ready,messages_unacknowledged";
+static const char query[] = "columns=vhost,name,type,state,messages,messages_ready,messages_unacknowledged,"
     "consumers,message_stats.publish_details.rate,message_stats.ack_details.rate,"
     "message_stats.deliver_no_ack_details.rate,message_stats.get_no_ack_details.rate";
 

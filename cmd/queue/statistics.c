@@ -7,7 +7,7 @@
 #include "management/text.h"
 #include "queue/statistics.h"
 
-#define COLUMNS "columns=vhost,name,type,state,messages,messages_unacknowledged"
+#define COLUMNS "columns=vhost,name,type,state,consumers,messages,messages_unacknowledged"
 
 /* "reductions" is the work that the queue's process has done, and is written together with the counts. */
 static const char sample_query[] = COLUMNS ",head_message_timestamp,reductions";
@@ -34,11 +34,12 @@ is_down(const json_t *row)
 	return false;
 }
 
-/* After a change of leader the plugin can lose a queue's sample, and then reports zeros without a state. */
+/* After a change of leader the plugin can lose a queue's sample, and then reports zeros, but no consumer count. */
 bool
 statistics_has_counts(const json_t *row)
 {
-	return !is_down(row) && (strcmp(text_member(row, "type"), "quorum") != 0 || *text_member(row, "state") != '\0');
+	return !is_down(row) && (strcmp(text_member(row, "type"), "quorum") != 0 || integer(row, "consumers") >= 0 ||
+	    integer(row, "messages") > 0);
 }
 
 struct statistics
@@ -69,6 +70,7 @@ statistics_fetch(const char *queue)
 /*
  * The first new sample was collected after the start, but may have been written before it.  The second was written
  * after the first was collected.  It counts from the next reply on, as the counts and the ID are not read atomically.
+ * After a sample with messages, a zero must come with a new ID.
  */
 bool
 statistics_are_fresh(struct freshness *freshness, const struct statistics *statistics)
@@ -81,6 +83,8 @@ statistics_are_fresh(struct freshness *freshness, const struct statistics *stati
 	}
 	if (freshness->started && statistics->sample_id != freshness->sample_id && statistics->sample_id >= 0)
 		freshness->changes++;
+	if (statistics->messages > 0 && freshness->changes > 1)
+		freshness->changes = 1;
 	freshness->started = true;
 	freshness->sample_id = statistics->sample_id;
 	return fresh;

@@ -32,7 +32,7 @@ struct freshness {
 };
 
 struct statistics statistics_fetch(const char *queue);
-bool	statistics_has_counts(const json_t *row);	/* the row must have the columns type and state */
+bool	statistics_has_counts(const json_t *row);	/* the row needs type, state, consumers and messages */
 
 /* Were these counts taken after the first call with this `freshness'?  Call it with each reply. */
 bool	statistics_are_fresh(struct freshness *freshness, const struct statistics *statistics);

@@ -109,7 +109,7 @@ fails() { # STATUS BEHAVIOUR REASON
 }
 
 @test "the zeros of a queue without a sample or a quorum are unknown" {
-	for behaviour in stateless:unknown minority:unknown frozen:0; do
+	for behaviour in stateless:unknown partial:unknown minority:unknown frozen:0; do
 		[ "$(queue list --management-url "$api/${behaviour%:*}" | cut -f 4)" = "${behaviour#*:}" ]
 	done
 }

@@ -104,7 +104,7 @@ check_says() { # TEXT ARG...
 
 @test "statistics that are absent or never change are not an answer" {
 	queue declare q
-	for behaviour in absent frozen stateless; do
+	for behaviour in zeroed absent frozen stateless partial; do
 		use_mock "$behaviour"
 		run -69 queue wait --drained -W 2 q
 		[ "$output" = "queue wait: timed out after 2 s: the management API has no fresh statistics for queue 'q'; they take up to 15 s, and must not be disabled" ]
