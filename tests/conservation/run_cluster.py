@@ -61,8 +61,10 @@ def play(outages, lanes, folder):
         yield report([f"{kind}: {what}" for kind, what in broken.items()], outages, lanes, [folder / "log"])
         subprocess.run([CLUSTER, "heal"], check=True)
         return
-    with contextlib.closing(Broker(subprocess.check_output([CLUSTER, "url", "1"], text=True).strip())) as broker:
-        for lane in lanes:
+    for lane in lanes:
+        # After a partition, Mnesia can leave a classic queue unreachable from all nodes but its own.
+        url = subprocess.check_output([CLUSTER, "url", str(lane.home)], text=True).strip()
+        with contextlib.closing(Broker(url)) as broker:
             own = folder / str(lane.number)
             if findings := judge(broker, name, outages, lane, own):
                 yield report(findings, outages, [lane], [folder / "timeline", *sorted(own.glob("*.err"))])
