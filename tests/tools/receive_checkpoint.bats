@@ -140,8 +140,8 @@ shows_nothing() { # STREAM
 
 @test "a stream that dropped all it had: the next message is the first one" {
 	declare_queue "$q.gone" '{"x-queue-type": "stream", "x-max-length-bytes": 500, "x-stream-max-segment-size-bytes": 1000}'
-	seq 5 | send -q "$q.gone" -l
-	receive -q "$q.gone" --checkpoint state --until-empty
+	seq 2 | send -q "$q.gone" -l # more could fill the first segment
+	receive -q "$q.gone" --checkpoint state -c 2
 	head -c 2000 /dev/zero | tr '\0' x | send -q "$q.gone" -
 	await 60 shows_nothing "$q.gone"
 	run -0 receive -q "$q.gone" --checkpoint state --until-empty
