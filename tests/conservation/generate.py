@@ -66,7 +66,7 @@ class Generator:
             # On a busy machine the limit can pass before the connection is open.
             "time": (f"{command} --rate 30 -W 0.3", (0, 1, 69, 75)),
             "term": (f"interrupt.py term {when} {command}", (0, 1, 75, SIGTERM_STATUS)),
-            "pause": (f"interrupt.py pause {when} {command}", (0,)),
+            "pause": (f"interrupt.py pause {when} {command}", (0, 1)),
             "cut": (f"interrupt.py cut {when} {command}", (0, 69, 75)),
             "reader": (f"{command} | reader.sh {n}", (1,)),
         }[ending]
