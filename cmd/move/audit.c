@@ -119,7 +119,7 @@ static bool
 acks_were_kept(const struct mover *m)
 {
 	return m->source_link.taken_back &&
-	    (rmq_queue_type(m->from, 0) != RMQ_QUEUE_CLASSIC || strstr(m->source_link.lost, "timed out") != NULL);
+	    (rmq_queue_type(m->from, 0) == RMQ_QUEUE_QUORUM || strstr(m->source_link.lost, "timed out") != NULL);
 }
 
 void
