@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: MIT
 # The tarball of scripts/dist is named by a variable, for brew lets only those through that begin like this one:
 #
-#   export HOMEBREW_RMQ_TOOLS=$PWD/rmq-tools-0.4.0.tar.gz    # which scripts/dist has made on Linux
+#   export HOMEBREW_RMQ_TOOLS=$PWD/rmq-tools-0.5.0.tar.gz    # which scripts/dist has made on Linux
 #   brew install --formula ./packaging/homebrew/rmq-tools.rb
 class RmqTools < Formula
   desc "RabbitMQ from the shell, with confirms and acknowledgements"
   homepage "https://www.rabbitmq.com/tutorials"
   url "file://#{ENV.fetch("HOMEBREW_RMQ_TOOLS")}"
-  version "0.4.0"
+  version "0.5.0"
   license "MIT"
 
   depends_on "cmake" => :build

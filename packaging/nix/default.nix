@@ -4,7 +4,7 @@
 
 pkgs.stdenv.mkDerivation {
   pname = "rmq-tools";
-  version = "0.4.0";
+  version = "0.5.0";
   src = pkgs.lib.cleanSource ../..;
 
   nativeBuildInputs = with pkgs; [ cmake ninja pkg-config ];
