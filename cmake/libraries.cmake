@@ -8,6 +8,9 @@
 option(STATIC_CODEC "Link with static archives where there are any" ON)
 option(TLS_MODULE "Make TLS a module of its own" ON)
 
+if(NOT CMAKE_SYSTEM_NAME STREQUAL Linux)
+  set(TLS_MODULE OFF) # the module is found through /proc
+endif()
 if(STATIC)
   set(STATIC_CODEC ON)
   set(TLS_MODULE OFF)
@@ -42,7 +45,12 @@ endfunction()
 
 find_package_for(RABBITMQ librabbitmq>=0.11)
 find_package_for(JANSSON jansson>=2.10)
-if(NOT CMAKE_SYSTEM_NAME MATCHES "BSD|Darwin")
+# compat/ has what macOS and FreeBSD lack, as headers that overlay the system's in the manner of libbsd's.
+if(APPLE)
+  target_include_directories(flags INTERFACE ${PROJECT_SOURCE_DIR}/compat/macos)
+elseif(CMAKE_SYSTEM_NAME STREQUAL FreeBSD)
+  target_include_directories(flags INTERFACE ${PROJECT_SOURCE_DIR}/compat/freebsd)
+else()
   find_package_for(BSD libbsd-overlay md)
 endif()
 set(OPENSSL OpenSSL::SSL OpenSSL::Crypto)

@@ -11,11 +11,6 @@
 #include "follow/gzip.h"
 #include "follow/logfile.h"
 
-#ifdef __APPLE__
-#define st_mtim st_mtimespec
-#define st_ctim st_ctimespec
-#endif
-
 enum { BLOCK = 16 * 1024, BLOCKS_PER_TRY = 64, COMPARED_BYTES = 1 << 20 };
 
 static int64_t

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See guard.h. */
 #include <sys/mman.h>
-#include <sys/wait.h>
-#ifdef __linux__
 #include <sys/prctl.h>
-#endif
+#include <sys/wait.h>
 
 #include <errno.h>
 #include <fcntl.h>
@@ -41,9 +39,7 @@ watch(int read_end)
 	char byte;
 
 	setsid();
-#ifdef __linux__
 	prctl(PR_SET_NAME, "rmq-job-guard");
-#endif
 	dup2(read_end, STDIN_FILENO);
 	closefrom(STDIN_FILENO + 1);
 	if (read(STDIN_FILENO, &byte, 1) == 0 && signal_groups(SIGTERM)) {

@@ -10,11 +10,9 @@
  * which it is here, the first command tells.
  */
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#ifdef __linux__
-#include <sys/prctl.h>
-#endif
 
 #include <dirent.h>
 #include <errno.h>
@@ -61,6 +59,10 @@ keep_descriptors(void)
 	DIR *dir;
 	long fd, n;
 
+#ifdef __FreeBSD__	/* its /dev/fd lists only 0 to 2, unless fdescfs is mounted */
+	if (close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0)
+		return;
+#endif
 	if ((dir = opendir("/dev/fd")) != NULL) {
 		while ((entry = readdir(dir)) != NULL)
 			if ((fd = strtol(entry->d_name, NULL, 10)) > STDERR_FILENO)
@@ -151,14 +153,10 @@ input_file(struct rmq_bytes body)
 static bool
 die_with(pid_t parent)
 {
-#ifdef __linux__
-	if (prctl(PR_SET_PDEATHSIG, SIGTERM) == -1)
+	if (prctl(PR_SET_PDEATHSIG, SIGTERM) == -1 && errno != ENOSYS)
 		return false;
 	if (getppid() != parent)
 		_exit(EXIT_FAILURE);
-#else
-	(void)parent;
-#endif
 	return true;
 }
 

@@ -3,11 +3,8 @@
 
 #if defined(__linux__)
 #include <sys/auxv.h>
-#include <sys/prctl.h>
-#elif defined(__FreeBSD__)
-#include <sys/procctl.h>
-#include <sys/wait.h>
 #endif
+#include <sys/prctl.h>
 
 #include <assert.h>
 #include <errno.h>
@@ -224,13 +221,7 @@ has_more_rights_than_its_caller(void)
 static void
 keep_memory_private(void)
 {
-#if defined(__linux__)
 	(void)prctl(PR_SET_DUMPABLE, 0);
-#elif defined(__FreeBSD__)
-	int how = PROC_TRACE_CTL_DISABLE;
-
-	(void)procctl(P_PID, getpid(), PROC_TRACE_CTL, &how);
-#endif
 }
 
 static const char *
