@@ -3,6 +3,7 @@
  * The scripted broker: sockets, turns, frames and events.
  */
 #include <sys/socket.h>
+#include <sys/time.h>
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -20,20 +21,27 @@
 
 enum { TURNS = 400, CHUNK = 65536 };
 
-static int64_t skipped;		/* ms */
+static int64_t stopped_us;	/* the time at which the clock stands; 0: it runs */
 
-/* The library's clock: it runs as the other one does, and jumps when a test says so. */
+static int64_t
+now_us(void)
+{
+	struct timeval t;
+
+	if (stopped_us != 0)
+		return stopped_us;
+	gettimeofday(&t, NULL);
+	return (int64_t)t.tv_sec * 1000000 + t.tv_usec;
+}
+
+/* Replaces the C library's.  It runs until a peer is used, because some linkers put it into every test. */
 int
 clock_gettime(clockid_t clock, struct timespec *t)
 {
+	int64_t us = now_us();
+
 	(void)clock;
-	timespec_get(t, TIME_UTC);
-	t->tv_sec += (time_t)(skipped / 1000);
-	t->tv_nsec += (long)(skipped % 1000) * 1000000;
-	if (t->tv_nsec >= 1000000000) {
-		t->tv_nsec -= 1000000000;
-		t->tv_sec++;
-	}
+	*t = (struct timespec){ .tv_sec = (time_t)(us / 1000000), .tv_nsec = (long)(us % 1000000) * 1000 };
 	return 0;
 }
 
@@ -41,6 +49,7 @@ static void
 prepare(struct peer *p, const struct rmq_config *config)
 {
 	*p = (struct peer){ .config = *config, .fd = -1, .listener = -1, .spare = -1 };
+	stopped_us = now_us();
 	init_amqp_pool(&p->pool, 4096);
 	if (p->config.uris != NULL) {
 		p->uri = p->config.uris[0];
@@ -187,7 +196,7 @@ void
 peer_wait(struct peer *p, int64_t ms)
 {
 	(void)p;
-	skipped += ms;
+	stopped_us = now_us() + ms * 1000;
 }
 
 static void

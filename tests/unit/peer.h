@@ -6,7 +6,7 @@
  * give them: wait_ms, poll, io, next.  Every turn checks that the session can
  * be woken: it has an event, a timer, or has come to its end.
  *
- * The clock is the test's: it runs, and peer_wait() moves it on.
+ * The clock stands still from the first use of a peer; only peer_wait() moves it.
  */
 #ifndef PEER_H
 #define PEER_H
