@@ -31,6 +31,9 @@ endif()
 
 # Version 2 deprecates assertions whose successors version 1 lacks.
 add_compile_definitions(CMOCKA_DISABLE_DEPRECATION_WARNINGS)
+if(CMOCKA_VERSION VERSION_GREATER_EQUAL 2)
+  add_compile_definitions(CMOCKA_DISABLE_DEPRECTATION_WARNINGS) # as 2.0.1 spells it
+endif()
 
 if(CMOCKA_FOUND)
   add_subdirectory(unit)

@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include <cmocka.h>
+#include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -18,6 +19,17 @@
 #define BOM		"\xef\xbb\xbf"
 
 enum { ROUNDS = 5000, WORD_SIZE = 10 };
+
+/* Replaces the C library's: no host exists, whatever this machine's name server says. */
+int
+getaddrinfo(const char *host, const char *service, const struct addrinfo *hints, struct addrinfo **addresses)
+{
+	(void)host;
+	(void)service;
+	(void)hints;
+	(void)addresses;
+	return EAI_NONAME;
+}
 
 static size_t
 below(size_t limit)

@@ -3,7 +3,9 @@
 
 #include <sys/resource.h>
 
+#include <errno.h>
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -86,6 +88,7 @@ without_descriptors_none_is_started(void **state)
 {
 	struct rlimit before, none;
 	struct rmq_error e = { 0 };
+	char expected[sizeof e.text];
 	bool started;
 
 	(void)state;
@@ -97,7 +100,8 @@ without_descriptors_none_is_started(void **state)
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
 	assert_false(started);
 	assert_false(helper_runs());
-	assert_string_equal(e.text, "cannot run the password command: Too many open files");
+	snprintf(expected, sizeof expected, "cannot run the password command: %s", strerror(EMFILE));
+	assert_string_equal(e.text, expected);
 }
 
 /* Their second parts are {"exp":...} with 1, 4102444800 (2100) and "soon", and [1]. */

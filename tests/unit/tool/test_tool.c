@@ -198,8 +198,8 @@ help(void **state)
 	    "\nExit status:\n"
 	    "  0         done\n");
 	ends("  128+N     ended by signal N\n"
-	    "\nemit-log-topic means emit-log --type=topic --exchange=topic_logs\n"
-	    "log-it means emit-log\n");
+	    "\n" PROGRAM_PREFIX "emit-log-topic means " PROGRAM_PREFIX "emit-log --type=topic --exchange=topic_logs\n"
+	    PROGRAM_PREFIX "log-it means " PROGRAM_PREFIX "emit-log\n");
 	assert_int_equal(run("emit-log", "--help=complete", NULL), 0);
 	assert_memory_equal(output, "-e\tuse this exchange\n", 21);
 	assert_int_equal(run("emit-log", "--help=mdoc", NULL), 0);
@@ -218,11 +218,11 @@ help_in_short(void **state)
 	    "\nexamples:\n"
 	    "  emit-log 'disk full'\n"
 	    "  tail app.log | emit-log -l\n"
-	    "\n--help=all lists all options; man emit-log tells the rest\n");
+	    "\n--help=all lists all options; man " PROGRAM_PREFIX "emit-log tells the rest\n");
 	assert_int_equal(run("emit_log_topic", "-hx", NULL), 0);
 	ends("\nexamples:\n"
 	    "  emit_log_topic disk.full now\n"
-	    "\n--help=all lists all options; man emit-log tells the rest\n");
+	    "\n--help=all lists all options; man " PROGRAM_PREFIX "emit-log tells the rest\n");
 }
 
 static void
