@@ -36,7 +36,7 @@ static const struct opt options[] = {
 	{ 0, "type", "TYPE", opt_choice, &type, "exchange type (default: the program name's, or fanout)",
 	    .choices = types, .common = true },
 	{ 'e', "exchange", "NAME", name_set, &exchange,
-	    "exchange (default: logs, or TYPE_logs)", .common = true, .warn_override = true },
+	    "exchange (default: logs, or TYPE_logs)", .common = true },
 	{ 0 }
 };
 

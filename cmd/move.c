@@ -27,9 +27,8 @@ static struct urls target_urls;
 static const struct opt options[] = {
 	{ .help = "Target" },
 	{ 'e', "exchange", "NAME", name_set, &plan.exchange, "exchange to publish to, instead of a queue",
-	    .common = true, .warn_override = true },
-	{ 'r', "routing-key", "KEY", name_set, &plan.routing_key, "routing key, instead of each message's own",
-	    .warn_override = true },
+	    .common = true },
+	{ 'r', "routing-key", "KEY", name_set, &plan.routing_key, "routing key, instead of each message's own" },
 	{ 0, "exchange-from", "FIELD", plan_set_field, &plan.exchange_from, "take the exchange from this field" },
 	{ 0, "routing-key-from", "FIELD", plan_set_field, &plan.routing_key_from,
 	    "take the routing key from this field; without an exchange it names a queue" },

@@ -28,12 +28,10 @@ static struct call what = { .exchange = "", .limit = -1 };
 
 static const struct opt options[] = {
 	{ .help = "Request" },
-	{ 'q', "queue", "NAME", name_set, &queue, "queue to send the request to (default: rpc_queue)", .common = true,
-	    .warn_override = true },
-	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange to send it to instead", .warn_override = true },
-	{ 'r', "routing-key", "KEY", name_set, &routing_key, "routing key", .warn_override = true },
-	{ 'f', "file", "FILE", opt_string, &input_options.file, "read the request from FILE", .common = true,
-	    .warn_override = true },
+	{ 'q', "queue", "NAME", name_set, &queue, "queue to send the request to (default: rpc_queue)", .common = true },
+	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange to send it to instead" },
+	{ 'r', "routing-key", "KEY", name_set, &routing_key, "routing key" },
+	{ 'f', "file", "FILE", opt_string, &input_options.file, "read the request from FILE", .common = true },
 	{ 0, "max-message", "SIZE", opt_bytes, &input_options.max_message,
 	    "refuse larger requests (default: 128MiB)", .max = INT64_C(1) << 40 },
 	{ .help = "Reply" },

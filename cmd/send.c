@@ -26,11 +26,9 @@ static bool restore;
 
 static const struct opt options[] = {
 	{ .help = "Destination" },
-	{ 'q', "queue", "NAME", name_set, &queue, "queue to send to (default: hello)", .common = true,
-	    .warn_override = true },
-	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange to send to instead", .common = true,
-	    .warn_override = true },
-	{ 'r', "routing-key", "KEY", name_set, &routing_key, "routing key", .common = true, .warn_override = true },
+	{ 'q', "queue", "NAME", name_set, &queue, "queue to send to (default: hello)", .common = true },
+	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange to send to instead", .common = true },
+	{ 'r', "routing-key", "KEY", name_set, &routing_key, "routing key", .common = true },
 	{ 0, "restore", NULL, opt_flag, &restore, "with -J: send each message only to the queue it was taken from" },
 	{ 0 }
 };

@@ -19,7 +19,7 @@ static struct traits traits;
 
 const struct opt opt_traits[] = {
 	{ .help = "Expected message" },
-	{ 0, "body", "TEXT", set_body, NULL, "the body is TEXT", .common = true },
+	{ 0, "body", "TEXT", set_body, NULL, "the body is TEXT", .common = true, .override = OPT_WARN },
 	{ 0, "body-json", "PATH=VALUE", add_member, NULL,
 	    "the JSON body has this value there, as in .items[0].id=17; can be repeated",
 	    .many = true, .common = true },
@@ -28,7 +28,8 @@ const struct opt opt_traits[] = {
 	    .many = true, .common = true },
 	{ 0, "filter", "EXPR", add_filter, NULL,
 	    "any condition, such as '.total>40' or 'body~*error*'; can be repeated", .many = true },
-	{ 0, "judge", "COMMAND", set_judge, NULL, "COMMAND decides on it: 0 is yes, 1 is no", .common = true },
+	{ 0, "judge", "COMMAND", set_judge, NULL, "COMMAND decides on it: 0 is yes, 1 is no", .common = true,
+	    .override = OPT_WARN },
 	{ 0 }
 };
 

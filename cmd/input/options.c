@@ -25,7 +25,7 @@ const struct opt opt_input[] = {
 	    "one message per record that ends with BYTE, or with \\r\\n" },
 	{ 'J', "json", NULL, set_json, NULL, "one message per JSON envelope (receive -J)", .common = true },
 	{ 'f', "file", "FILE", opt_string, &input_options.file,
-	    "read FILE instead of standard input", .common = true, .warn_override = true },
+	    "read FILE instead of standard input", .common = true },
 	{ 0, "follow", "[HOW]", opt_choice, &input_options.follow,
 	    "follow --file as it grows and is rotated; once stops at its end", .choices = follow_words,
 	    .value = INPUT_FOLLOW_FOREVER },

@@ -8,18 +8,13 @@
 
 #include "tool/abbreviation.h"
 #include "tool/opt.h"
+#include "tool/opt_override.h"
 #include "tool/spelling.h"
-
-struct given {
-	const struct opt	*option;
-	const char		*value;
-};
 
 struct parser {
 	const struct opt *const	*groups;
 	const char		*command;
 	char			**next, **end;	/* the words that are not yet looked at */
-	struct given		*given;		/* the last value of each option with .warn_override */
 	struct opt_error	*error;
 };
 
@@ -52,17 +47,6 @@ following(const struct opt *const **groups, const struct opt *o)
 	while (o != NULL && is_end(o))
 		o = *++*groups;
 	return o;
-}
-
-static size_t
-count(const struct opt *const *groups)
-{
-	const struct opt *o = NULL;
-	size_t n = 0;
-
-	while (*groups != NULL && (o = following(&groups, o)) != NULL)
-		n++;
-	return n;
 }
 
 /* The first of the names in "url|uri", or the one behind `name'; NULL: that was the last. */
@@ -177,18 +161,6 @@ label(const struct opt *o)
 	return text;
 }
 
-static void
-warn_of_override(struct parser *p, const struct opt *o, const char *value)
-{
-	struct given *g = p->given;
-
-	while (g->option != NULL && g->option != o)
-		g++;
-	if (g->option != NULL && strcmp(g->value, value) != 0)
-		p->error->warn("warning: %s is given more than once: using '%s', not '%s'", label(o), value, g->value);
-	*g = (struct given){ o, value };
-}
-
 /* Refuses another tool's option with a hint.  A former name works, and is mentioned only on a terminal. */
 static int
 redirect(struct parser *p, const struct opt *o, const char *name, size_t len)
@@ -208,9 +180,9 @@ apply(struct parser *p, const struct opt *o, bool spelled, char *value)
 	char letter[3] = { '-', (char)o->key };
 
 	wrong = o->set(o, value);
+	if (wrong == NULL && !opt_override_note(o, label(o), shown, p->error))
+		wrong = opt_no_memory;
 	if (wrong == NULL) {
-		if (o->warn_override && p->error->warn != NULL)
-			warn_of_override(p, o, shown);
 		remember(o);
 		return 0;
 	}
@@ -363,13 +335,10 @@ int
 opt_parse_command(const struct opt_syntax *syntax, int argc, char *argv[], struct opt_error *error)
 {
 	struct parser p = { syntax->groups, syntax->command, .next = argv + 1, .end = argv + argc, .error = error };
-	int result;
 
-	p.given = calloc(count(p.groups) + 1, sizeof *p.given);
-	error->no_memory = p.given == NULL;
-	result = p.given != NULL ? parse(&p, syntax->permute) : complain(&p, "%s", opt_no_memory);
-	free(p.given);
-	return result == 0 ? (int)(p.next - argv) : -1;
+	error->no_memory = false;
+	opt_override_begin();
+	return parse(&p, syntax->permute) == 0 ? (int)(p.next - argv) : -1;
 }
 
 int

@@ -40,6 +40,13 @@ struct opt;
  */
 typedef const char *opt_set(const struct opt *, char *);
 
+/* Whether a different value that replaces an earlier one on the command line gets a warning. */
+enum opt_override {
+	OPT_BY_ARG,	/* if the argument's name, such as NAME, KEY or FILE, is that of a source or destination */
+	OPT_WARN,
+	OPT_SILENT
+};
+
 struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is that in which tables are read */
 	int		 key;	/* short letter, or 0 */
 	const char	*name;	/* long name; "url|uri": the others work, the first is shown */
@@ -50,7 +57,7 @@ struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is t
 	int64_t		 min, max;	/* limits for numbers; both 0: anything from 0 on */
 	int64_t		 value;		/* for opt_value; for an optional argument left out */
 	bool		 many;		/* can be given again, and then adds something */
-	bool		 warn_override;	/* a destination or an input: warn when another value replaces it */
+	enum opt_override override;
 	const char *const *choices;	/* for opt_choice: words, then NULL */
 	bool		 common;	/* --help shows it, not only --help=all */
 	const char	*ours;	/* its name now; without .set the option is refused, and this says what to do */
@@ -110,6 +117,9 @@ const struct opt *opt_find(const struct opt *const *groups, const char *name, si
 bool	opt_is_given(const struct opt *);
 /* The first of a group for which that is true, or NULL. */
 const struct opt *opt_given_of(const struct opt *group);
+
+/* Whether a warning said that the value of the option that stores to `to' was replaced. */
+bool	opt_was_overridden(const void *to);
 
 /* Would this word be one of these options, "-q" or "--queue=x", had it stood before the operands? */
 bool	opt_is_option(const struct opt *const *groups, const char *word);

@@ -29,9 +29,21 @@ setup() {
 	[ "${lines[1]}" = "send: warning: --file is given more than once: using 'second', not 'first'" ]
 	[ "$(receive -q "$q" --until-empty)" = b ]
 	run -67 queue stat unused
-	for pair in send:-{e,r} work-publish:-{q,f} emit-log:-{e,f} rpc-call:-{q,e,r,f} move:-e; do
+	for pair in send:-{e,r,-vhost,-server,-spool,-reply-to} work-publish:-{q,f} emit-log:-{e,f} rpc-call:-{q,e,r,f} \
+		move:-{e,-exchange-from} receive-logs:-{e,q} receive:--{checkpoint,output-dir,context} expect:-{e,q,-body} \
+		worker:--{fleet,once,joblog}; do
 		run -0 "${pair%:*}" "${pair#*:}" a "${pair#*:}" b --version
 		[[ $output == *"using 'b', not 'a'"* ]]
+	done
+}
+
+@test "an override shows no URL or command, and a login or certificate is replaced silently" {
+	run -0 expect --judge 'a Secret' --judge b --management-url http://u:Secret@a --management-url http://b --version
+	[ "${lines[0]}" = 'expect: warning: --judge is given more than once: using the last' ]
+	[ "${lines[1]}" = 'expect: warning: --management-url is given more than once: using the last' ]
+	for option in --{username,password-file,password-command,tls-ca,tls-cert,tls-key,connection-name}; do
+		run -0 --separate-stderr send "$option" a "$option" b --version
+		[ -z "$stderr" ]
 	done
 }
 
