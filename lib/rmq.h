@@ -190,6 +190,7 @@ struct rmq_event {
 	struct rmq_bytes exchange, routing_key;	/* RMQ_RETURNED, RMQ_NACKED */
 	uint32_t	 messages, consumers;	/* RMQ_ANSWERED: ready messages (there, deleted, purged); consumers */
 	enum rmq_count	 count;			/* RMQ_ANSWERED */
+	const struct rmq_refusal *refusal;	/* RMQ_ANSWERED, RMQ_LOST: never NULL */
 };
 
 bool		 rmq_next(struct rmq *, struct rmq_event *);	/* false: nothing more before the next rmq_io() */
@@ -260,7 +261,6 @@ void		 rmq_consume(struct rmq *, const struct rmq_consumer *);
  * The queue type is known for browsing consumers only, by their first delivery; that of a stream stays unknown.
  * A queue with a very long name is only known to be one of the other two types, and is read with basic.get.
  */
-enum rmq_queue_type { RMQ_QUEUE_UNKNOWN, RMQ_QUEUE_CLASSIC, RMQ_QUEUE_QUORUM, RMQ_QUEUE_NOT_STREAM };
 enum rmq_queue_type rmq_queue_type(const struct rmq *mq, unsigned consumer);
 /* After RMQ_READY.  Nothing is known without the configure permission, of amq.*, or of what a policy sets. */
 struct rmq_exchange_facts {

@@ -25,10 +25,46 @@ enum rmq_status {
 	RMQ_CONFIG		/* what exists differs from what was declared */
 };
 
+enum rmq_queue_type {
+	RMQ_QUEUE_UNKNOWN, RMQ_QUEUE_CLASSIC, RMQ_QUEUE_QUORUM, RMQ_QUEUE_STREAM,
+	RMQ_QUEUE_NOT_STREAM,	/* classic or quorum: a long name has pushed the type out of the broker's reply */
+	RMQ_QUEUE_HIDDEN	/* cannot be probed: no read permission, or no second channel */
+};
+
+enum rmq_refusal_kind {
+	RMQ_REFUSAL_OTHER,		/* or no refusal at all */
+	RMQ_REFUSAL_INEQUIVALENT,	/* it exists with another value of the argument or property */
+	RMQ_REFUSAL_INVALID_ARGUMENT,
+	RMQ_REFUSAL_EXCHANGE_TYPE,	/* the broker does not know it */
+	RMQ_REFUSAL_DEFAULT_EXCHANGE,	/* the user may not publish to it */
+	RMQ_REFUSAL_QUEUE_DOWN,		/* it exists, but its node or process is down */
+	RMQ_REFUSAL_NO_LAST_QUEUE,	/* an empty name, and no queue was declared on the channel */
+	RMQ_REFUSAL_NO_PREFETCH,	/* a stream needs one */
+	RMQ_REFUSAL_NO_REPLICA,		/* of the stream, on this node */
+	RMQ_REFUSAL_LIMIT,		/* of connections, channels, queues or exchanges */
+	RMQ_REFUSAL_CONSUMER_LIMIT,	/* per channel */
+	RMQ_REFUSAL_ACK_TIMEOUT,	/* before RabbitMQ 4.3, which cancels the consumer instead */
+	RMQ_REFUSAL_TOKEN_EXPIRED,
+	RMQ_REFUSAL_DEPRECATED,
+	RMQ_REFUSAL_CRASH		/* an internal error without a reason */
+};
+
+/* What a broker's error text says.  All zero: nothing that is known. */
+struct rmq_refusal {
+	enum rmq_refusal_kind kind;
+	enum rmq_queue_type queue_type;
+	char		 argument[48];	/* that is inequivalent or invalid: "durable", "x-queue-type" */
+	char		 current[64];	/* the existing value; "": unset, empty, or not readable */
+	bool		 unset;		/* it exists without this argument */
+};
+bool	 rmq_refusal_differs(const struct rmq_refusal *r, const char *argument);	/* it is the inequivalent one */
+bool	 rmq_refusal_rejects(const struct rmq_refusal *r, const char *argument);	/* it is the invalid one */
+
 struct rmq_error {
 	enum rmq_status	 status;
 	int		 code;		/* AMQP reply code, 0 if there is none */
 	char		 text[512];
+	struct rmq_refusal refusal;
 };
 /*
  * For callers that report errors of their own in the same way: sets the error unless one is set already; always false.

@@ -26,6 +26,7 @@ error_clear(struct rmq_error *e)
 	e->status = RMQ_OK;
 	e->code = 0;
 	e->text[0] = '\0';
+	e->refusal = (struct rmq_refusal){ 0 };
 }
 
 bool

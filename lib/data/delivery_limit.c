@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See data/delivery_limit.h. */
+#include <string.h>
+
 #include "data/delivery_limit.h"
 
 #define ARGUMENT "x-delivery-limit"
@@ -22,10 +24,10 @@ delivery_limit_adapt(struct rmq_table *arguments, const char *version, struct rm
 }
 
 bool
-delivery_limit_is_harmful(struct rmq_bytes refusal, const char *version)
+delivery_limit_is_harmful(const struct rmq_table *arguments, const struct rmq_refusal *refusal, const char *version)
 {
 	unsigned release = rmq_parse_version(version);
 
-	return release != 0 && release < RMQ_VERSION(4, 0) && rmq_bytes_contain(refusal, "arg '" ARGUMENT "'") &&
-	    rmq_bytes_contain(refusal, "received none but current is the value '-");
+	return release != 0 && release < RMQ_VERSION(4, 0) && !rmq_table_has(arguments, ARGUMENT) &&
+	    strcmp(refusal->argument, ARGUMENT) == 0 && refusal->current[0] == '-';
 }

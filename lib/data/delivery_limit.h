@@ -14,6 +14,7 @@
  */
 bool	delivery_limit_adapt(struct rmq_table *arguments, const char *version, struct rmq_error *e);
 /* True if a declaration without a limit was refused because the existing queue has such a misread one. */
-bool	delivery_limit_is_harmful(struct rmq_bytes refusal, const char *version);
+bool	delivery_limit_is_harmful(const struct rmq_table *arguments, const struct rmq_refusal *refusal,
+	    const char *version);
 
 #endif

@@ -24,19 +24,6 @@ browse_uses_get(const struct step *s)
 }
 
 void
-browse_set_type(struct step *s, struct rmq_bytes refusal)
-{
-	if (!s->browse.enabled)
-		return;
-	if (rmq_bytes_contain(refusal, "of queue type rabbit_quorum_queue"))
-		s->browse.type = RMQ_QUEUE_QUORUM;
-	else if (rmq_bytes_contain(refusal, "of queue type rabbit_classic_queue"))
-		s->browse.type = RMQ_QUEUE_CLASSIC;
-	else	/* a long name has pushed the type out of the 255 bytes of the text */
-		s->browse.type = RMQ_QUEUE_NOT_STREAM;
-}
-
-void
 browse_reset(struct step *s, bool connection_lost)
 {
 	struct browse *b = &s->browse;

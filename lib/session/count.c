@@ -35,9 +35,9 @@ count_reported(struct rmq *mq, struct count *c, const amqp_queue_declare_ok_t *o
 	c->consumers = ok->consumer_count + browse_counted(mq, ok);
 	/* The broker strips line breaks from the name in a declaration, but not in other methods. */
 	snprintf(c->queue, sizeof c->queue, "%.*s", RMQ_TEXT(bytes_from_amqp(ok->queue)));
-	c->type = c->consumer != NULL ? subscription_type(c->consumer) : QUEUE_UNPROBED;
-	if (c->type == QUEUE_UNPROBED && !inspect_possible(mq))
-		c->type = QUEUE_HIDDEN;
+	c->type = c->consumer != NULL ? subscription_type(c->consumer) : RMQ_QUEUE_UNKNOWN;
+	if (c->type == RMQ_QUEUE_UNKNOWN && !inspect_possible(mq))
+		c->type = RMQ_QUEUE_HIDDEN;
 	if (c->consumer != NULL && c->consumers > 0)
 		c->consumer->check.counted = true;
 }
@@ -61,11 +61,11 @@ decide_subscribed(struct rmq *mq, struct count *c)
 	if (c->consumer->check.counted)
 		return blank ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_EXACT;
 	switch (c->type) {
-	case QUEUE_UNPROBED:
+	case RMQ_QUEUE_UNKNOWN:
 		return blank && c->slow ? RMQ_COUNT_UNKNOWN : ask(mq, c, INSPECT_TYPE);
-	case QUEUE_STREAM:
+	case RMQ_QUEUE_STREAM:
 		return RMQ_COUNT_STREAM;
-	case QUEUE_HIDDEN:
+	case RMQ_QUEUE_HIDDEN:
 		return blank && c->slow ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_STREAM;
 	default:
 		return blank ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_EXACT;
@@ -82,11 +82,11 @@ decide_zero(struct rmq *mq, struct count *c)
 {
 	if (c->consumers == 0 && c->slow)
 		return RMQ_COUNT_UNKNOWN;
-	if (c->type == QUEUE_STREAM)
+	if (c->type == RMQ_QUEUE_STREAM)
 		return RMQ_COUNT_STREAM;
-	if (c->type == QUEUE_CLASSIC || c->type == QUEUE_HIDDEN)
+	if (c->type == RMQ_QUEUE_CLASSIC || c->type == RMQ_QUEUE_HIDDEN)
 		return RMQ_COUNT_EXACT;
-	if (c->type == QUEUE_UNPROBED && (c->consumers > 0 || mq->inspection.met_stream))
+	if (c->type == RMQ_QUEUE_UNKNOWN && (c->consumers > 0 || mq->inspection.met_stream))
 		return ask(mq, c, INSPECT_TYPE);
 	return mq->held.count > 0 ? RMQ_COUNT_UNKNOWN : ask(mq, c, INSPECT_GET);
 }
@@ -127,8 +127,8 @@ count_decide(struct rmq *mq, struct count *c)
 	if (c->consumer != NULL)
 		return c->consumers > 0 ? RMQ_COUNT_EXACT : decide_subscribed(mq, c);
 	if (c->messages > 0 && c->consumers == 0 && c->proof == COUNT_UNUSED_VERIFIED)
-		return c->type == QUEUE_UNPROBED ? ask(mq, c, INSPECT_TYPE) :
-		    c->type == QUEUE_STREAM ? RMQ_COUNT_STREAM : RMQ_COUNT_EXACT;
+		return c->type == RMQ_QUEUE_UNKNOWN ? ask(mq, c, INSPECT_TYPE) :
+		    c->type == RMQ_QUEUE_STREAM ? RMQ_COUNT_STREAM : RMQ_COUNT_EXACT;
 	if (c->messages > 0 || (c->consumers > 0 && c->proof != COUNT_ZERO_VERIFIED))
 		return RMQ_COUNT_EXACT;
 	return decide_zero(mq, c);

@@ -28,7 +28,7 @@ struct count {
 	bool		 reported;		/* declare-ok has arrived */
 	bool		 slow;			/* late enough to be the broker's timeout */
 	enum inspect_request asked;
-	enum queue_type	 type;
+	enum rmq_queue_type type;
 	uint32_t	 messages, consumers;
 };
 

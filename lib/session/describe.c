@@ -13,44 +13,27 @@
 
 enum { MAX_REFUSALS = 5 };
 
-/* The text ends with "but current is 'TYPE'", unless the broker has cut it off after a long name. */
-char *
-describe_parse_type(struct rmq_bytes text)
-{
-	static const char lead[] = "but current is '";
-	const char *start = memmem(text.data, text.len, lead, strlen(lead));
-	const char *last = (const char *)text.data + text.len - 1;
-
-	if (start == NULL || (start += strlen(lead)) >= last || *last != '\'')
-		return NULL;
-	if (*start == '\'' && last - start > 2) {	/* an Erlang atom with a hyphen has quotes of its own */
-		start++;
-		last--;
-	}
-	return strndup(start, (size_t)(last - start));
-}
-
 /* False if there is nothing more to learn. */
 static bool
-adopt(struct step *s, struct rmq_bytes text)
+adopt(struct step *s, const struct rmq_refusal *r)
 {
-	char *type;
+	char *type = NULL;
 
-	if (rmq_bytes_contain(text, "arg 'type'")) {
-		s->type_known = (type = describe_parse_type(text)) != NULL;
+	if (rmq_refusal_differs(r, "type")) {
+		s->type_known = r->current[0] != '\0' && (type = strdup(r->current)) != NULL;
 		if (s->type_known) {
 			free(s->type);
 			s->type = type;
 		}
 		return s->type_known;
 	}
-	s->type_known = rmq_bytes_contain(text, "inequivalent arg");
-	s->has_alternate = rmq_bytes_contain(text, "arg 'alternate-exchange'");
-	if (rmq_bytes_contain(text, "arg 'durable'"))
+	s->type_known = r->kind == RMQ_REFUSAL_INEQUIVALENT;
+	s->has_alternate = rmq_refusal_differs(r, "alternate-exchange");
+	if (rmq_refusal_differs(r, "durable"))
 		s->durable = !s->durable;
-	else if (rmq_bytes_contain(text, "arg 'auto_delete'"))
+	else if (rmq_refusal_differs(r, "auto_delete"))
 		s->auto_delete = !s->auto_delete;
-	else if (rmq_bytes_contain(text, "arg 'internal'"))
+	else if (rmq_refusal_differs(r, "internal"))
 		s->internal = !s->internal;
 	else
 		return false;
@@ -58,7 +41,7 @@ adopt(struct step *s, struct rmq_bytes text)
 }
 
 bool
-describe_refused(struct step *s, int code, struct rmq_bytes text)
+describe_refused(struct step *s, const struct refusal *r)
 {
 	struct step *d = s->describes ? s : TAILQ_NEXT(s, next);
 
@@ -66,7 +49,7 @@ describe_refused(struct step *s, int code, struct rmq_bytes text)
 		return false;
 	/* While both steps declare the same, one refusal serves for both. */
 	if (d == s || (!s->passive && d->tries == 0 && d->durable == s->durable))
-		d->skipped = code != AMQP_PRECONDITION_FAILED || ++d->tries > MAX_REFUSALS || !adopt(d, text);
+		d->skipped = r->code != AMQP_PRECONDITION_FAILED || ++d->tries > MAX_REFUSALS || !adopt(d, &r->cause);
 	return s->describes;
 }
 

@@ -72,13 +72,13 @@ idle_deadline(const struct rmq *mq)
 static enum inspect_request
 choose_request(const struct rmq *mq, const struct step *s, int64_t now)
 {
-	enum queue_type type = subscription_type(s);
+	enum rmq_queue_type type = subscription_type(s);
 
 	if (s->queue == NULL)
 		return INSPECT_BIND;
-	if (type == QUEUE_UNPROBED)
+	if (type == RMQ_QUEUE_UNKNOWN)
 		return INSPECT_TYPE;
-	if (type == QUEUE_QUORUM && !s->check.no_get && now - mq->idle.held_at >= ACK_MS)
+	if (type == RMQ_QUEUE_QUORUM && !s->check.no_get && now - mq->idle.held_at >= ACK_MS)
 		return INSPECT_GET;
 	return INSPECT_DECLARE;
 }
@@ -116,7 +116,7 @@ idle_timer(struct rmq *mq, int64_t now, bool unread)
 static bool
 passed(struct step *s, enum inspect_request asked, const struct inspect_result *r)
 {
-	enum queue_type type = subscription_type(s);
+	enum rmq_queue_type type = subscription_type(s);
 
 	if (r->code == AMQP_ACCESS_REFUSED)
 		return s->check.denied = true;
@@ -125,7 +125,7 @@ passed(struct step *s, enum inspect_request asked, const struct inspect_result *
 	if (r->code != 0)
 		return false;
 	if (asked == INSPECT_DECLARE)
-		return r->consumers > 0 || type == QUEUE_STREAM || type == QUEUE_HIDDEN;
+		return r->consumers > 0 || type == RMQ_QUEUE_STREAM || type == RMQ_QUEUE_HIDDEN;
 	return r->messages == 0;
 }
 
@@ -138,7 +138,7 @@ idle_inspected(struct rmq *mq)
 
 	if (r == NULL || mq->stopping || mq->closing)
 		return;
-	if (idle->asked == INSPECT_TYPE && r->type != QUEUE_UNPROBED) {
+	if (idle->asked == INSPECT_TYPE && r->type != RMQ_QUEUE_UNKNOWN) {
 		s->check.type = r->type;
 		ask(mq, s, rmq_now());
 	} else if (passed(s, idle->asked, r) || mq->delivered_at > idle->checked_at) {

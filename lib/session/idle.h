@@ -17,7 +17,7 @@
 
 /* What is known about the queue of one step. */
 struct queue_check {
-	enum queue_type	 type;
+	enum rmq_queue_type type;
 	bool		 counted;	/* it has reported consumers, so it is no stream */
 	bool		 no_get;	/* it has a single active consumer */
 	bool		 denied;	/* the user lacks the permission for the check */

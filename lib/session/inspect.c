@@ -2,7 +2,6 @@
 /* See inspect.h. */
 #include <string.h>
 
-#include "base/refusal.h"
 #include "session/session.h"
 
 bool
@@ -101,26 +100,12 @@ finish(struct inspection *i, struct inspect_result result)
 	i->result = result;
 }
 
-static bool
-ends_with(struct rmq_bytes text, const char *end)
+static enum rmq_queue_type
+refused_type(const struct refusal *r)
 {
-	size_t len = strlen(end);
+	bool hidden = r->cause.queue_type == RMQ_QUEUE_UNKNOWN && r->code != AMQP_NOT_FOUND;
 
-	return text.len >= len && memcmp((const char *)text.data + text.len - len, end, len) == 0;
-}
-
-static enum queue_type
-refused_type(int code, struct rmq_bytes text)
-{
-	if (code == AMQP_NOT_FOUND)
-		return QUEUE_UNPROBED;
-	if (code != AMQP_PRECONDITION_FAILED)
-		return QUEUE_HIDDEN;
-	if (!rmq_bytes_contain(text, "invalid arg '" STEP_OFFSET "'"))
-		return QUEUE_STREAM;
-	if (ends_with(text, "rabbit_quorum_queue"))
-		return QUEUE_QUORUM;
-	return ends_with(text, "rabbit_classic_queue") ? QUEUE_CLASSIC : QUEUE_NO_STREAM;
+	return hidden ? RMQ_QUEUE_HIDDEN : r->cause.queue_type;
 }
 
 static void
@@ -128,13 +113,13 @@ on_close(struct rmq *mq, const amqp_channel_close_t *close)
 {
 	struct inspection *i = &mq->inspection;
 	int code = close->reply_code != 0 ? close->reply_code : AMQP_CHANNEL_ERROR;
-	struct rmq_bytes text = bytes_from_amqp(close->reply_text);
+	struct refusal r = refusal_parse(code, bytes_from_amqp(close->reply_text));
 
 	put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &(amqp_channel_close_ok_t){ 0 });
 	i->channel = INSPECT_CLOSED;
 	if (i->request != INSPECT_NONE)
 		finish(i, (struct inspect_result){
-		    .code = code, .outage = refusal_is_outage(text), .type = refused_type(code, text) });
+		    .code = code, .outage = r.cause.kind == RMQ_REFUSAL_QUEUE_DOWN, .type = refused_type(&r) });
 }
 
 /* A message has arrived since the queue was counted.  Its content frames are skipped. */

@@ -14,21 +14,12 @@ struct step;
 
 enum { INSPECT_CHANNEL = 2 };
 
-enum queue_type {
-	QUEUE_UNPROBED,
-	QUEUE_CLASSIC,
-	QUEUE_QUORUM,
-	QUEUE_STREAM,
-	QUEUE_NO_STREAM,	/* classic or quorum: a long name has pushed the type out of the reply */
-	QUEUE_HIDDEN		/* the user lacks the read permission, or the broker allows no second channel */
-};
-
 enum inspect_request { INSPECT_NONE, INSPECT_TYPE, INSPECT_GET, INSPECT_DECLARE, INSPECT_BIND };
 
 struct inspect_result {
 	int		 code;			/* of a refusal, or 0 */
 	bool		 outage;		/* the refusal says that the queue is absent for now */
-	enum queue_type	 type;			/* INSPECT_TYPE; QUEUE_UNPROBED if the queue is absent */
+	enum rmq_queue_type type;			/* INSPECT_TYPE; RMQ_QUEUE_UNKNOWN if the queue is absent */
 	uint32_t	 messages, consumers;
 };
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* Passwords that change, and tokens that end: when the next one is asked for, and what becomes of it. */
-#include "base/refusal.h"
 #include "session/session.h"
 
 enum { LEAST_PAUSE = 1000, PAUSE_AT_END = 10000 };	/* ms until the next one is asked for */
@@ -30,9 +29,9 @@ login_has_ended(const struct rmq *mq)
 
 /* The reason stands at the end of the broker's text, which is cut at 255 bytes. */
 bool
-login_may_help(const struct rmq *mq, int code, struct rmq_bytes text)
+login_may_help(const struct rmq *mq, const struct refusal *r)
 {
-	return refusal_passes(code, text) || (code == AMQP_ACCESS_REFUSED && login_has_ended(mq));
+	return refusal_is_temporary(r) || (r->code == AMQP_ACCESS_REFUSED && login_has_ended(mq));
 }
 
 void

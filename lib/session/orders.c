@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/refusal.h"
 #include "session/session.h"
 
 #define NO_LEADER "it has no leader, or is too busy to answer"
@@ -184,11 +183,11 @@ orders_answered(struct rmq *mq, amqp_method_number_t reply, void *method)
 }
 
 void
-orders_refused(struct rmq *mq, int code)
+orders_refused(struct rmq *mq, const struct refusal *r)
 {
-	struct rmq_event ev = { .code = code, .text = rmq_bytes(mq->refused_text) };
+	struct rmq_event ev = { .code = r->code, .text = r->text, .refusal = &r->cause };
 
-	if (refusal_is_outage(ev.text)) {
+	if (r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN) {
 		ev.code = RMQ_CODE_UNAVAILABLE;
 		ev.count = mq->orders->counts ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_NONE;
 		ev.text = rmq_bytes(REFUSAL_OUTAGE);

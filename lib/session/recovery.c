@@ -130,11 +130,7 @@ down_while_leaving(struct rmq *mq, const struct rmq_error *e)
 static bool
 is_crash(const struct rmq_error *e)
 {
-	static const char bare[] = ": INTERNAL_ERROR";
-	size_t len = strlen(e->text), n = sizeof bare - 1;
-
-	return e->code == AMQP_INTERNAL_ERROR && e->status == RMQ_UNAVAILABLE && len >= n &&
-	    strcmp(e->text + len - n, bare) == 0;
+	return e->refusal.kind == RMQ_REFUSAL_CRASH;
 }
 
 /* The broker refused what was asked for, and looked at nothing behind it. */
@@ -203,7 +199,9 @@ fail_for_good(struct rmq *mq, const struct rmq_error *e)
 
 	if (silent && !mq->was_ready && mq->hopeless > 0)
 		e = &mq->refusal;
-	session_fail(mq, e->status, e->code, "%s", e->text);
+	if (mq->error.status == RMQ_OK)
+		mq->error = *e;
+	session_failed(mq);
 }
 
 static void
@@ -262,7 +260,7 @@ recovery_down(struct rmq *mq)
 		down_while_leaving(mq, &e);
 		return;
 	}
-	mq->one_consumer = mq->one_consumer || strstr(e.text, "consumers per channel") != NULL;
+	mq->one_consumer = mq->one_consumer || e.refusal.kind == RMQ_REFUSAL_CONSUMER_LIMIT;
 	suspect_record(mq, &e);
 	if (!avoidable && fail_on_poison(mq, &loss))
 		return;

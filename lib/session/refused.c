@@ -2,7 +2,6 @@
 /* The broker closed the channel: over a message, over what was asked of it, or over its own patience. */
 #include <stdio.h>
 
-#include "base/refusal.h"
 #include "session/session.h"
 #include "wire/handshake.h"
 
@@ -17,14 +16,6 @@ publish_status(int code)
 	default:
 		return RMQ_PROTOCOL;
 	}
-}
-
-/* The acknowledgement timeout of brokers before 4.3: https://www.rabbitmq.com/docs/consumers#acknowledgement-timeout */
-static bool
-took_too_long(int code, struct rmq_bytes text)
-{
-	return code == AMQP_PRECONDITION_FAILED && rmq_bytes_contain(text, "acknowledgement") &&
-	    rmq_bytes_contain(text, "timed out");
 }
 
 /* It is too large, or has a property that the broker does not like; or an exchange that it chose itself. */
@@ -65,24 +56,23 @@ who_asked(struct rmq *mq, amqp_method_number_t id)
 
 /* Another connection, perhaps to another node, may bring more. */
 static void
-refused_connection(struct rmq *mq, int code, struct rmq_bytes text, const char *what)
+refused_connection(struct rmq *mq, const struct refusal *r, const char *what)
 {
-	connection_down(&mq->connection, handshake_close_status(code, text), code, "cannot %s: %.*s", what,
-	    RMQ_TEXT(text));
+	connection_down(&mq->connection, handshake_close_status(r), r->code, "cannot %s: %s", what, mq->refused_text);
 }
 
 static void
-on_refused_step(struct rmq *mq, struct awaited asked, int code, struct rmq_bytes text)
+on_refused_step(struct rmq *mq, struct awaited asked, const struct refusal *r)
 {
 	bool setting_up = mq->state == SESSION_SETTING_UP;
 
-	if (asked.is_order && !refusal_is_outage(text) && login_may_help(mq, code, text)) {
-		refused_connection(mq, code, text, "use a queue");
+	if (asked.is_order && r->cause.kind != RMQ_REFUSAL_QUEUE_DOWN && login_may_help(mq, r)) {
+		refused_connection(mq, r, "use a queue");
 		return;
 	}
 	if (asked.is_order)
-		orders_refused(mq, code);
-	else if (!topology_refused(mq, asked.step, code, text))
+		orders_refused(mq, r);
+	else if (!topology_refused(mq, asked.step, r))
 		return;
 	if (asked.is_order && session_is_down(mq))
 		return;
@@ -97,45 +87,54 @@ on_refused_step(struct rmq *mq, struct awaited asked, int code, struct rmq_bytes
  * may come when the next channel is open already, and nobody expects an answer.
  */
 static bool
-comes_late(const struct rmq *mq, amqp_method_number_t id, struct rmq_bytes text)
+comes_late(const struct rmq *mq, amqp_method_number_t id, const struct refusal *r)
 {
 	bool opening = mq->nawaited > 0 && mq->awaited[0].reply == AMQP_CHANNEL_OPEN_OK_METHOD;
 
 	return mq->reopened && ((opening && id != AMQP_CHANNEL_OPEN_METHOD) ||
-	    rmq_bytes_contain(text, "no previously declared queue"));
+	    r->cause.kind == RMQ_REFUSAL_NO_LAST_QUEUE);
+}
+
+static void
+dispatch(struct rmq *mq, amqp_method_number_t id, const struct refusal *r)
+{
+	struct awaited asked = who_asked(mq, id);
+	amqp_channel_close_ok_t ok = { 0 };
+	const char *said = mq->refused_text;
+
+	if (comes_late(mq, id, r))
+		return;
+	if (mq->nawaited > 0 && mq->awaited[0].reply == AMQP_CHANNEL_OPEN_OK_METHOD) {
+		refused_connection(mq, r, "open a channel");
+		return;
+	}
+	if (!session_put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &ok))
+		return;
+	if (id == AMQP_BASIC_PUBLISH_METHOD && login_may_help(mq, r)) {
+		refused_connection(mq, r, "publish");
+	} else if (id == AMQP_BASIC_PUBLISH_METHOD && is_fault_of_record(mq, r->code)) {
+		on_refused_record(mq, r->code);
+	} else if (id == AMQP_BASIC_PUBLISH_METHOD) {
+		session_fail(mq, publish_status(r->code), r->code, "cannot publish: %s", said);
+	} else if (asked.step != NULL || asked.is_order) {
+		on_refused_step(mq, asked, r);
+	} else if (r->cause.kind == RMQ_REFUSAL_ACK_TIMEOUT) {
+		session_lost(mq, said, true);
+		channel_replace_later(mq);
+	} else {
+		session_fail(mq, RMQ_PROTOCOL, r->code, "the broker closed the channel (%u.%u): %s",
+		    id >> 16, id & 0xffff, said);
+	}
 }
 
 void
 refused_channel(struct rmq *mq, const amqp_channel_close_t *close)
 {
-	amqp_method_number_t id = (amqp_method_number_t)close->class_id << 16 | close->method_id;
-	struct rmq_bytes text = bytes_from_amqp(close->reply_text);
-	struct awaited asked = who_asked(mq, id);
-	amqp_channel_close_ok_t ok = { 0 };
-	const char *said = mq->refused_text;
-
-	snprintf(mq->refused_text, sizeof mq->refused_text, "%.*s", RMQ_TEXT(text));
-	if (comes_late(mq, id, text))
-		return;
-	if (mq->nawaited > 0 && mq->awaited[0].reply == AMQP_CHANNEL_OPEN_OK_METHOD) {
-		refused_connection(mq, close->reply_code, text, "open a channel");
-		return;
-	}
-	if (!session_put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &ok))
-		return;
-	if (id == AMQP_BASIC_PUBLISH_METHOD && login_may_help(mq, close->reply_code, text)) {
-		refused_connection(mq, close->reply_code, text, "publish");
-	} else if (id == AMQP_BASIC_PUBLISH_METHOD && is_fault_of_record(mq, close->reply_code)) {
-		on_refused_record(mq, close->reply_code);
-	} else if (id == AMQP_BASIC_PUBLISH_METHOD) {
-		session_fail(mq, publish_status(close->reply_code), close->reply_code, "cannot publish: %s", said);
-	} else if (asked.step != NULL || asked.is_order) {
-		on_refused_step(mq, asked, close->reply_code, text);
-	} else if (took_too_long(close->reply_code, text)) {
-		session_lost(mq, said, true);
-		channel_replace_later(mq);
-	} else {
-		session_fail(mq, RMQ_PROTOCOL, close->reply_code, "the broker closed the channel (%u.%u): %s",
-		    id >> 16, id & 0xffff, said);
-	}
+	snprintf(mq->refused_text, sizeof mq->refused_text, "%.*s", RMQ_TEXT(bytes_from_amqp(close->reply_text)));
+	mq->refused = refusal_parse(close->reply_code, rmq_bytes(mq->refused_text));
+	dispatch(mq, (amqp_method_number_t)close->class_id << 16 | close->method_id, &mq->refused);
+	if (rmq_failed(mq))
+		mq->error.refusal = mq->refused.cause;
+	else if (session_is_down(mq) && mq->connection.error.code == close->reply_code)
+		mq->connection.error.refusal = mq->refused.cause;
 }

@@ -42,6 +42,10 @@ session_takes_name(struct rmq *mq, const char *name)
 void
 session_event(struct rmq *mq, struct rmq_event ev)
 {
+	static const struct rmq_refusal none;
+
+	if (ev.refusal == NULL)
+		ev.refusal = &none;
 	if (mq->told == mq->events.len)
 		mq->told = mq->events.len = 0;
 	if (!rmq_buffer_add(&mq->events, &ev, sizeof ev))
@@ -99,7 +103,7 @@ session_lost(struct rmq *mq, const char *why, bool taken_back)
 	snprintf(mq->lost_text, sizeof mq->lost_text, "%s", why);
 	session_event(mq, (struct rmq_event){
 	    .type = RMQ_LOST, .text = rmq_bytes(mq->lost_text), .taken_back = taken_back,
-	    .heard_at = mq->connection.last_received });
+	    .heard_at = mq->connection.last_received, .refusal = why == mq->refused_text ? &mq->refused.cause : NULL });
 }
 
 int64_t

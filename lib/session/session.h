@@ -14,6 +14,7 @@
 #include "session/publisher.h"
 #include "session/quiesce.h"
 #include "wire/connection.h"
+#include "wire/refusal.h"
 
 #define SESSION_NEVER INT64_MAX
 
@@ -197,6 +198,7 @@ struct rmq {
 	size_t		 told;			/* bytes of them that rmq_next() has handed out */
 	amqp_pool_t	 event_pool;		/* the strings of RMQ_RETURNED and RMQ_NACKED events */
 	char		 lost_text[512], refused_text[256];
+	struct refusal	 refused;		/* the last channel.close; its text is refused_text */
 	char		 trouble[512];		/* why there is no connection; "": there is one */
 };
 
@@ -235,12 +237,12 @@ bool	subscription_cancel(struct rmq *, const char *tag);	/* a consumer */
 bool	subscription_adds(const struct step *, struct rmq_bytes tag);	/* it is one that adds to the step's first */
 struct step *subscription_find(struct rmq *, struct rmq_bytes tag);
 size_t	subscription_prefetch(const struct rmq *);	/* of all consumers on this channel; SIZE_MAX: no limit */
-struct step *subscription_meant(struct rmq *, struct step *asked, struct rmq_bytes text);	/* was refused */
+struct step *subscription_meant(struct rmq *, struct step *asked, const struct refusal *r);	/* was refused */
 /* Was it refused for an offset, or an argument that can be left out?  Then it is asked for without. */
-bool	subscription_leave_out(struct step *, struct rmq_bytes text);
+bool	subscription_leave_out(struct step *, const struct refusal *r);
 /* True if this is the expected refusal of a probe; the step is then ready for the real subscription. */
-bool	subscription_probe_refused(struct rmq *mq, struct step *s, struct rmq_bytes text);
-enum queue_type subscription_type(const struct step *s);	/* of its queue, once the broker has accepted it */
+bool	subscription_probe_refused(struct rmq *mq, struct step *s, const struct refusal *r);
+enum rmq_queue_type subscription_type(const struct step *s);	/* of its queue, once the broker has accepted it */
 bool	subscription_stands(const struct rmq *);	/* the broker has said so of one on this channel */
 
 /* session/more.c: those that add to the prefetch of the first */
@@ -251,7 +253,6 @@ bool	more_stop(struct rmq *, struct step *);
 
 /* browse.c: consumers that use basic.get */
 bool	browse_uses_get(const struct step *s);
-void	browse_set_type(struct step *s, struct rmq_bytes refusal);	/* from the refusal of its probe */
 void	browse_reset(struct step *s, bool connection_lost);
 void	browse_request(struct rmq *mq);		/* as many messages as the prefetch allows */
 /* Handles get-ok, or get-empty if ok is NULL.  Returns the step that asked, or NULL if the session has failed. */
@@ -267,14 +268,12 @@ bool	poison_delivered(struct step *s, bool redelivered, struct rmq_bytes propert
 const struct step *poison_closed(struct rmq *mq, bool crash, bool lasted);
 
 /* describe.c: for every refused step; true if that was a describing one, which never fails the session */
-bool	describe_refused(struct step *s, int code, struct rmq_bytes text);
-char	*describe_parse_type(struct rmq_bytes text);	/* from a refusal; to be freed; NULL: unknown */
+bool	describe_refused(struct step *s, const struct refusal *r);
 
 /* step_error.c: the error for a refused step */
-bool	step_error_is_stream(struct rmq_bytes text);
-bool	step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, int code, struct rmq_bytes text);
+bool	step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, const struct refusal *r);
 /* Drops only the connection. */
-bool	step_error_drop(struct rmq *mq, const struct step *s, enum rmq_status status, int code, struct rmq_bytes text);
+bool	step_error_drop(struct rmq *mq, const struct step *s, enum rmq_status status, const struct refusal *r);
 
 /* permission.c: passive declares that the broker denies */
 bool	permission_can_skip(const struct rmq *mq, const struct step *declaration);
@@ -288,7 +287,7 @@ bool	topology_send(struct rmq *, struct step *);
 void	topology_reset(struct rmq *, bool connection_lost);
 void	topology_done(struct rmq *, struct step *, amqp_method_number_t reply, void *method);
 /* The step was refused: true if it can be done in another way, false with the session failed or down. */
-bool	topology_refused(struct rmq *, struct step *, int code, struct rmq_bytes text);
+bool	topology_refused(struct rmq *, struct step *, const struct refusal *r);
 bool	topology_cancelled(struct rmq *, struct step *);	/* by the broker; false: for good, the session failed */
 
 /* orders.c: what is done once and answered */
@@ -297,7 +296,7 @@ void	orders_reset(struct rmq *);		/* the channel is gone */
 void	orders_answered(struct rmq *, amqp_method_number_t reply, void *method);
 void	orders_inspected(struct rmq *mq);	/* after each inspection */
 void	orders_lost(struct rmq *mq);		/* the connection is down */
-void	orders_refused(struct rmq *, int code);	/* refused_text says why */
+void	orders_refused(struct rmq *mq, const struct refusal *r);
 const char *orders_in_doubt(const struct rmq *mq);	/* effect of an unanswered destructive order, or NULL */
 void	orders_free(struct rmq *);
 /* A passive declare for the session itself: the function gets the answer, and there is no event. */
@@ -343,7 +342,7 @@ int	incoming_next(struct rmq *, struct rmq_event *);
 /* login.c: passwords that change */
 bool	login_is_there(struct rmq *);		/* for another attempt; false: it was asked for */
 bool	login_has_ended(const struct rmq *);	/* the token that was used: another one may do */
-bool	login_may_help(const struct rmq *, int code, struct rmq_bytes text);	/* once more, against this refusal */
+bool	login_may_help(const struct rmq *, const struct refusal *r);	/* once more, against this refusal */
 void	login_timer(struct rmq *, int64_t now);
 
 /* recovery.c: connecting, connecting again */

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* Words the error for a step that the broker has refused, with advice where the cause is known. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "session/session.h"
@@ -27,27 +26,18 @@ verb(const struct step *s)
 	return s->destination != NULL ? "bind an exchange to exchange" : verbs[s->kind][s->passive];
 }
 
-/* The broker names the type that was declared and the one that is there. */
-bool
-step_error_is_stream(struct rmq_bytes text)
-{
-	return rmq_bytes_contain(text, "'x-queue-type'") &&
-	    (rmq_bytes_contain(text, "current is 'stream'") ||
-	    rmq_bytes_contain(text, "current is the value 'stream'"));
-}
-
 static bool
-not_durable(struct rmq *mq, const struct step *s, int code, struct rmq_bytes text)
+not_durable(struct rmq *mq, const struct step *s, const struct refusal *r)
 {
 	const char *or = s->accept != NULL ? ", or accept it with " : "";
 
-	return session_fail(mq, RMQ_CONFIG, code, "cannot %s '%s': %.*s (delete the queue or use another one%s%s)",
-	    verb(s), subject(s), RMQ_TEXT(text), or, s->accept != NULL ? s->accept : "");
+	return session_fail(mq, RMQ_CONFIG, r->code, "cannot %s '%s': %.*s (delete the queue or use another one%s%s)",
+	    verb(s), subject(s), RMQ_TEXT(r->text), or, s->accept != NULL ? s->accept : "");
 }
 
 /* The advice is only for built-in types, which every caller with a type_option accepts. */
 static bool
-wrong_type(struct rmq *mq, const struct step *s, int code, char *type)
+wrong_type(struct rmq *mq, const struct step *s, int code, const char *type)
 {
 	bool built_in = strcmp(type, "fanout") == 0 || strcmp(type, "direct") == 0 || strcmp(type, "topic") == 0 ||
 	    strcmp(type, "headers") == 0;
@@ -58,35 +48,33 @@ wrong_type(struct rmq *mq, const struct step *s, int code, char *type)
 	else
 		session_fail(mq, RMQ_CONFIG, code, "cannot declare exchange '%s' as %s: it exists with type %s",
 		    s->exchange, s->type, type);
-	free(type);
 	return false;
 }
 
 bool
-step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, int code, struct rmq_bytes text)
+step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, const struct refusal *r)
 {
 	const char *advice = "";
-	char *type;
 
-	if (s->kind == STEP_EXCHANGE && s->type != NULL && rmq_bytes_contain(text, "inequivalent arg 'type'") &&
-	    (type = describe_parse_type(text)) != NULL)
-		return wrong_type(mq, s, code, type);
-	if (code == AMQP_PRECONDITION_FAILED && s->kind == STEP_QUEUE && rmq_bytes_contain(text, "'durable'"))
-		return not_durable(mq, s, code, text);
-	if (s->denied && code == AMQP_NOT_FOUND)
+	if (s->kind == STEP_EXCHANGE && s->type != NULL && rmq_refusal_differs(&r->cause, "type") &&
+	    r->cause.current[0] != '\0')
+		return wrong_type(mq, s, r->code, r->cause.current);
+	if (s->kind == STEP_QUEUE && rmq_refusal_differs(&r->cause, "durable"))
+		return not_durable(mq, s, r);
+	if (s->denied && r->code == AMQP_NOT_FOUND)
 		advice = ", and the user lacks the configure permission to create it";
-	if (code == AMQP_PRECONDITION_FAILED && s->no_stream && step_error_is_stream(text))
+	if (s->no_stream && r->cause.queue_type == RMQ_QUEUE_STREAM)
 		advice = " (it is a stream, which cannot requeue or remove messages; "
 		    "read it with receive --offset=first)";
-	if (s->kind == STEP_CONSUME && rmq_bytes_contain(text, "invalid arg 'x-stream-offset' for queue"))
+	if (s->kind == STEP_CONSUME && rmq_refusal_rejects(&r->cause, STEP_OFFSET))
 		advice = " (only a stream has offsets)";
-	return session_fail(mq, status, code, "cannot %s '%s': %.*s%s", verb(s), subject(s),
-	    RMQ_TEXT(text), advice);
+	return session_fail(mq, status, r->code, "cannot %s '%s': %.*s%s", verb(s), subject(s), RMQ_TEXT(r->text),
+	    advice);
 }
 
 bool
-step_error_drop(struct rmq *mq, const struct step *s, enum rmq_status status, int code, struct rmq_bytes text)
+step_error_drop(struct rmq *mq, const struct step *s, enum rmq_status status, const struct refusal *r)
 {
-	return connection_down(&mq->connection, status, code, "cannot %s '%s': %.*s", verb(s), subject(s),
-	    RMQ_TEXT(text));
+	return connection_down(&mq->connection, status, r->code, "cannot %s '%s': %s", verb(s), subject(s),
+	    r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN ? REFUSAL_OUTAGE : mq->refused_text);
 }

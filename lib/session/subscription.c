@@ -83,9 +83,9 @@ rmq_read_from(struct rmq *mq, unsigned consumer, uint64_t offset)
 
 /* What was copied from a stream to another queue has such a header there, too. */
 static bool
-leave_out_offset(struct step *s, struct rmq_bytes text)
+leave_out_offset(struct step *s, const struct refusal *r)
 {
-	bool wrong = s->has_offset && rmq_bytes_contain(text, STEP_OFFSET);
+	bool wrong = s->has_offset && rmq_refusal_rejects(&r->cause, STEP_OFFSET);
 
 	if (wrong)
 		s->has_offset = false;
@@ -93,21 +93,23 @@ leave_out_offset(struct step *s, struct rmq_bytes text)
 }
 
 bool
-subscription_leave_out(struct step *s, struct rmq_bytes text)
+subscription_leave_out(struct step *s, const struct refusal *r)
 {
-	if (s->optional == NULL || !rmq_bytes_contain(text, s->optional))
-		return leave_out_offset(s, text);
+	if (s->optional == NULL || !rmq_refusal_rejects(&r->cause, s->optional))
+		return leave_out_offset(s, r);
 	rmq_table_remove(s->arguments, s->optional);
 	s->optional = NULL;
 	return true;
 }
 
 bool
-subscription_probe_refused(struct rmq *mq, struct step *s, struct rmq_bytes text)
+subscription_probe_refused(struct rmq *mq, struct step *s, const struct refusal *r)
 {
-	if (!s->probing || !(rmq_bytes_contain(text, STEP_OFFSET) || subscription_leave_out(s, text)))
+	if (!s->probing || !(rmq_refusal_rejects(&r->cause, STEP_OFFSET) || subscription_leave_out(s, r)))
 		return false;
 	s->probing = false;
+	if (s->browse.enabled)
+		s->browse.type = r->cause.queue_type;
 
 	/* Remaining probes go first: a refusal closes the channel, which would requeue this queue's deliveries. */
 	TAILQ_REMOVE(&mq->steps, s, next);
@@ -116,12 +118,12 @@ subscription_probe_refused(struct rmq *mq, struct step *s, struct rmq_bytes text
 }
 
 /* Only a stream accepts an offset, be it that of a probe. */
-enum queue_type
+enum rmq_queue_type
 subscription_type(const struct step *s)
 {
 	if (s->probing || s->has_offset || rmq_table_has(s->arguments, STEP_OFFSET))
-		return QUEUE_STREAM;
-	return s->browse.type == RMQ_QUEUE_QUORUM ? QUEUE_QUORUM : s->check.type;
+		return RMQ_QUEUE_STREAM;
+	return s->browse.type == RMQ_QUEUE_QUORUM ? RMQ_QUEUE_QUORUM : s->check.type;
 }
 
 bool
@@ -198,17 +200,13 @@ subscription_prefetch(const struct rmq *mq)
  * the others are there.
  */
 struct step *
-subscription_meant(struct rmq *mq, struct step *asked, struct rmq_bytes text)
+subscription_meant(struct rmq *mq, struct step *asked, const struct refusal *r)
 {
 	struct step *s;
-	char queue[300];
 
-	TAILQ_FOREACH(s, &mq->steps, next) {
-		if (asked->kind != STEP_CONSUME || s->kind != STEP_CONSUME || s->queue == NULL)
-			continue;
-		snprintf(queue, sizeof queue, "queue '%s' in vhost", s->queue);
-		if (rmq_bytes_contain(text, queue))
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (asked->kind == STEP_CONSUME && s->kind == STEP_CONSUME && s->queue != NULL &&
+		    refusal_names_queue(r, s->queue))
 			return s;
-	}
 	return asked;
 }

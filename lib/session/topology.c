@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/refusal.h"
 #include "data/delivery_limit.h"
 #include "session/session.h"
 
@@ -225,10 +224,10 @@ subscribe_first(struct rmq *mq, struct step *s)
 
 /* On another connection, perhaps to another node, it may be different. */
 static bool
-ask_again(struct rmq *mq, struct step *s, enum rmq_status status, int code, struct rmq_bytes text)
+ask_again(struct rmq *mq, struct step *s, enum rmq_status status, const struct refusal *r)
 {
 	subscribe_first(mq, s);
-	return step_error_drop(mq, s, status, code, text);
+	return step_error_drop(mq, s, status, r);
 }
 
 /* Once: whoever sees it does not want to hear of it with every connection. */
@@ -245,47 +244,45 @@ tell_difference(struct rmq *mq, struct step *s, struct rmq_bytes text)
 
 /* What is there differs from what was declared: will it do? */
 static bool
-differs(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
+differs(struct rmq *mq, struct step *s, const struct refusal *r)
 {
 	bool wanted = s->declare == RMQ_FIND_OR_MAKE || s->declare == RMQ_MAKE_OR_FIND;
-	const char *vital = s->kind == STEP_EXCHANGE ? "'type'" : "'durable'";
+	const char *vital = s->kind == STEP_EXCHANGE ? "type" : "durable";
 
 	if (s->kind == STEP_QUEUE && !s->passive &&
-	    delivery_limit_is_harmful(text, mq->connection.server_version)) {
-		tell_difference(mq, s, text);	/* declared by an earlier release */
+	    delivery_limit_is_harmful(s->arguments, &r->cause, mq->connection.server_version)) {
+		tell_difference(mq, s, r->text);	/* declared by an earlier release */
 		return s->passive = true;
 	}
-	if (subscription_probe_refused(mq, s, text)) {
-		browse_set_type(s, text);
+	if (subscription_probe_refused(mq, s, r))
 		return true;
-	}
-	if (s->kind == STEP_CONSUME && subscription_leave_out(s, text)) {
+	if (s->kind == STEP_CONSUME && subscription_leave_out(s, r)) {
 		subscribe_first(mq, s);
 		return true;
 	}
-	if (s->kind == STEP_CONSUME && !rmq_bytes_contain(text, "invalid arg"))
-		return ask_again(mq, s, RMQ_CONFIG, code, text);
+	if (s->kind == STEP_CONSUME && r->cause.kind != RMQ_REFUSAL_INVALID_ARGUMENT)
+		return ask_again(mq, s, RMQ_CONFIG, r);
 	if (!wanted || s->passive || s->kind == STEP_BIND || s->kind == STEP_CONSUME ||
-	    (s->kind == STEP_EXCHANGE && rmq_bytes_contain(text, "unknown exchange type")))
-		return step_error_fail(mq, s, RMQ_CONFIG, code, text);
-	if ((s->kind == STEP_EXCHANGE || s->declare == RMQ_MAKE_OR_FIND) && rmq_bytes_contain(text, vital))
-		return step_error_fail(mq, s, RMQ_CONFIG, code, text);
-	if (s->no_stream && step_error_is_stream(text))
-		return step_error_fail(mq, s, RMQ_CONFIG, code, text);
-	tell_difference(mq, s, text);
-	s->other_durability = rmq_bytes_contain(text, "arg 'durable'");
+	    r->cause.kind == RMQ_REFUSAL_EXCHANGE_TYPE)
+		return step_error_fail(mq, s, RMQ_CONFIG, r);
+	if ((s->kind == STEP_EXCHANGE || s->declare == RMQ_MAKE_OR_FIND) && rmq_refusal_differs(&r->cause, vital))
+		return step_error_fail(mq, s, RMQ_CONFIG, r);
+	if (s->no_stream && r->cause.queue_type == RMQ_QUEUE_STREAM)
+		return step_error_fail(mq, s, RMQ_CONFIG, r);
+	tell_difference(mq, s, r->text);
+	s->other_durability = rmq_refusal_differs(&r->cause, "durable");
 	return s->passive = true;
 }
 
 static bool
-missing(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
+missing(struct rmq *mq, struct step *s, const struct refusal *r)
 {
 	if (s->kind == STEP_QUEUE && s->declare == RMQ_FIND_OR_MAKE && s->passive && !s->denied) {
 		s->passive = false;
 		s->was_missing = true;
 		return true;
 	}
-	return step_error_fail(mq, s, s->denied ? RMQ_DENIED : RMQ_NO_DESTINATION, code, text);
+	return step_error_fail(mq, s, s->denied ? RMQ_DENIED : RMQ_NO_DESTINATION, r);
 }
 
 static bool
@@ -297,7 +294,7 @@ declares_first(const struct step *s)
 
 /* A passive declare needs fewer permissions: what is there will do. */
 static bool
-denied(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
+denied(struct rmq *mq, struct step *s, const struct refusal *r)
 {
 	if (s->check_first) {
 		s->check_first = false;
@@ -306,38 +303,36 @@ denied(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
 	if (permission_can_skip(mq, s))
 		return s->skipped = true;
 	if (!declares_first(s) || s->passive)
-		return step_error_fail(mq, s, RMQ_DENIED, code, text);
+		return step_error_fail(mq, s, RMQ_DENIED, r);
 	return s->denied = s->passive = true;
 }
 
 bool
-topology_refused(struct rmq *mq, struct step *s, int code, struct rmq_bytes text)
+topology_refused(struct rmq *mq, struct step *s, const struct refusal *r)
 {
-	s = subscription_meant(mq, s, text);
-	if (refusal_is_outage(text))
-		return ask_again(mq, s, RMQ_UNAVAILABLE, code, rmq_bytes(REFUSAL_OUTAGE));
-	if (login_may_help(mq, code, text))
-		return ask_again(mq, s, RMQ_UNAVAILABLE, code, text);
+	s = subscription_meant(mq, s, r);
+	if (login_may_help(mq, r))
+		return ask_again(mq, s, RMQ_UNAVAILABLE, r);
 	if (s->look_first) {
 		s->look_first = false;
-		s->was_missing = code == AMQP_NOT_FOUND;
+		s->was_missing = r->code == AMQP_NOT_FOUND;
 		return true;
 	}
-	if (describe_refused(s, code, text) || permission_skip_optional(s, code))
+	if (describe_refused(s, r) || permission_skip_optional(s, r->code))
 		return true;
 	if (++s->tries > MOST_TRIES)
-		return step_error_fail(mq, s, RMQ_CONFIG, code, text);
-	switch (code) {
+		return step_error_fail(mq, s, RMQ_CONFIG, r);
+	switch (r->code) {
 	case AMQP_ACCESS_REFUSED:
-		return denied(mq, s, code, text);
+		return denied(mq, s, r);
 	case AMQP_NOT_FOUND:
-		return missing(mq, s, code, text);
+		return missing(mq, s, r);
 	case AMQP_RESOURCE_LOCKED:		/* perhaps our own lost connection still holds it */
-		return ask_again(mq, s, mq->was_ready ? RMQ_UNAVAILABLE : RMQ_CONFIG, code, text);
+		return ask_again(mq, s, mq->was_ready ? RMQ_UNAVAILABLE : RMQ_CONFIG, r);
 	case AMQP_PRECONDITION_FAILED:
-		return differs(mq, s, code, text);
+		return differs(mq, s, r);
 	default:
-		return ask_again(mq, s, RMQ_CONFIG, code, text);
+		return ask_again(mq, s, RMQ_CONFIG, r);
 	}
 }
 

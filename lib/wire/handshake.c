@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/refusal.h"
 #include "data/table.h"
 #include "wire/handshake.h"
 
@@ -244,11 +243,11 @@ handshake_guess(struct connection *c)
 }
 
 enum rmq_status
-handshake_close_status(int code, struct rmq_bytes reply)
+handshake_close_status(const struct refusal *r)
 {
-	if (refusal_passes(code, reply))
+	if (refusal_is_temporary(r))
 		return RMQ_UNAVAILABLE;
-	switch (code) {
+	switch (r->code) {
 	case AMQP_CONNECTION_FORCED:
 	case AMQP_RESOURCE_ERROR:
 		return RMQ_UNAVAILABLE;
@@ -258,9 +257,9 @@ handshake_close_status(int code, struct rmq_bytes reply)
 	case AMQP_NOT_IMPLEMENTED:
 		return RMQ_CONFIG;
 	case AMQP_COMMAND_INVALID:
-		return rmq_bytes_contain(reply, "unknown exchange type") ? RMQ_CONFIG : RMQ_PROTOCOL;
+		return r->cause.kind == RMQ_REFUSAL_EXCHANGE_TYPE ? RMQ_CONFIG : RMQ_PROTOCOL;
 	case AMQP_INTERNAL_ERROR:
-		return rmq_bytes_contain(reply, "deprecated") ? RMQ_CONFIG : RMQ_UNAVAILABLE;
+		return r->cause.kind == RMQ_REFUSAL_DEPRECATED ? RMQ_CONFIG : RMQ_UNAVAILABLE;
 	default:
 		return RMQ_PROTOCOL;
 	}
@@ -270,7 +269,8 @@ static bool
 on_close(struct connection *c, const amqp_connection_close_t *close)
 {
 	struct rmq_bytes reply = { close->reply_text.len, close->reply_text.bytes };
-	enum rmq_status status = handshake_close_status(close->reply_code, reply);
+	struct refusal r = refusal_parse(close->reply_code, reply);
+	enum rmq_status status = handshake_close_status(&r);
 	const char *said = reply.len > 0 ? reply.data : "the broker gave no reason";
 	int len = reply.len > 0 ? (int)reply.len : INT_MAX, code = close->reply_code;
 	const char *advice = c->config->advice.no_password;
@@ -288,6 +288,7 @@ on_close(struct connection *c, const amqp_connection_close_t *close)
 		    c->peer, len, said);
 	else
 		rmq_fail(&c->error, status, code, "%s closed the connection: %.*s", c->peer, len, said);
+	c->error.refusal = r.cause;
 	c->out.len = 0;
 	codec_put_method(&c->out, 0, AMQP_CONNECTION_CLOSE_OK_METHOD, &ok, NULL);
 	transport_write(&c->transport, &(struct iovec){ c->out.data, c->out.len }, 1, NULL);

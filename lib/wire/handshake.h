@@ -6,9 +6,10 @@
 #define RMQ_HANDSHAKE_H
 
 #include "wire/connection.h"
+#include "wire/refusal.h"
 
 /* What the broker's reply code of a connection.close means for the caller. */
-enum rmq_status	handshake_close_status(int code, struct rmq_bytes text);
+enum rmq_status	handshake_close_status(const struct refusal *r);
 
 /* With a hint, and before the broker has said anything: says what it is going to ask for. */
 bool	handshake_guess(struct connection *);

@@ -57,14 +57,14 @@ with_queue(struct peer *p, enum rmq_declare declare, bool denied_will_do)
 	peer_channel(p);
 }
 
-struct refusal {
+struct scripted_refusal {
 	enum rmq_declare declare;
 	int		 code;
 	const char	*text;
 	enum rmq_status	 status;
 };
 
-static const struct refusal queue_refusals[] = {
+static const struct scripted_refusal queue_refusals[] = {
 	{ RMQ_FIND_OR_MAKE, 403, "ACCESS_REFUSED", RMQ_DENIED },
 	{ RMQ_FIND_OR_MAKE, 405, "RESOURCE_LOCKED", RMQ_CONFIG },
 	{ RMQ_MAKE_OR_FIND, 404, "NOT_FOUND", RMQ_NO_DESTINATION },
@@ -88,7 +88,7 @@ test_queue_refused(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof queue_refusals / sizeof *queue_refusals; i++) {
-		const struct refusal *r = &queue_refusals[i];
+		const struct scripted_refusal *r = &queue_refusals[i];
 
 		with_queue(&p, r->declare, false);
 		peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
@@ -240,7 +240,7 @@ with_exchange(struct peer *p, enum rmq_declare declare)
 	peer_channel(p);
 }
 
-static const struct refusal exchange_refusals[] = {
+static const struct scripted_refusal exchange_refusals[] = {
 	{ RMQ_FIND_OR_MAKE, 406, other_kind, RMQ_CONFIG },
 	{ RMQ_MAKE_OR_FIND, 406, other_kind, RMQ_CONFIG },
 	{ RMQ_MAKE_OR_FIND, 406, "PRECONDITION_FAILED - unknown exchange type 'fanout'", RMQ_CONFIG },
@@ -255,7 +255,7 @@ test_exchange(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof exchange_refusals / sizeof *exchange_refusals; i++) {
-		const struct refusal *r = &exchange_refusals[i];
+		const struct scripted_refusal *r = &exchange_refusals[i];
 
 		with_exchange(&p, r->declare);
 		expect_exchange(&p, r->declare == RMQ_FIND);
