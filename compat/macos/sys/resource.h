@@ -5,7 +5,7 @@
 
 #include_next <sys/resource.h>
 
-#include <sys/syslimits.h>
+#include <limits.h>
 
 static inline int
 compat_setrlimit(int resource, const struct rlimit *limit)
