@@ -22,7 +22,7 @@ static int
 next_character(const char **text)
 {
 	wchar_t c;
-	int len = mbtowc(&c, *text, MB_CUR_MAX);
+	int len = mbtowc(&c, *text, (size_t)MB_CUR_MAX);
 
 	*text += len > 0 ? len : 1;
 	return len > 0 && wcwidth(c) >= 0 ? wcwidth(c) : 1;

@@ -340,7 +340,8 @@ size_of(const struct iovec *pieces, int n)
 ssize_t
 transport_write(struct transport *t, const struct iovec *pieces, int n, struct rmq_error *e)
 {
-	struct msghdr m = { .msg_iov = (struct iovec *)(uintptr_t)pieces, .msg_iovlen = (size_t)n };
+	/* msg_iovlen is an int or a size_t, depending on the C library. */
+	struct msghdr m = { .msg_iov = (struct iovec *)(uintptr_t)pieces, .msg_iovlen = (uint16_t)n };
 	ssize_t written;
 
 	if (t->tls != NULL)
