@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# All tests, on Debian with the RabbitMQ that it has, and on Ubuntu beside images of RabbitMQ.
+# All tests, on Debian with the RabbitMQ that it has, and on Ubuntu beside images of RabbitMQ; a few on macOS.
 #
 # What others made is named by its hash: an action by the commit of its tag, an image by the digest that
 # `docker buildx imagetools inspect NAME:TAG` prints.
@@ -66,6 +66,15 @@ jobs:
         with:
           persist-credentials: false
       - run: scripts/test --preset ${{ matrix.preset }}
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: scripts/smoke --homebrew
 
   action:
     runs-on: ubuntu-24.04
