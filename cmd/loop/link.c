@@ -37,6 +37,7 @@ lost(struct link *l, const struct rmq_event *e)
 	l->taken_back = e->taken_back;
 	l->awaits_redelivery |= l->delivered && !e->taken_back;
 	l->heard_at = e->heard_at;
+	l->cause = e->refusal->kind;
 	l->blocked[0] = '\0';
 	l->loss = e->taken_back ? "the broker requeued the unacknowledged messages" : "the connection was lost";
 	snprintf(l->lost, sizeof l->lost, "%.*s", RMQ_TEXT(e->text));

@@ -24,6 +24,7 @@ struct link {
 	int64_t	 heard_at;	/* when the last byte came over the connection that was lost */
 	const char *loss;	/* what was lost last, the connection or the messages, in words; NULL: nothing */
 	char	 lost[256];	/* and why */
+	enum rmq_refusal_kind cause;
 	char	 blocked[256];	/* why the broker takes no messages; "": it does */
 	char	 words[320];
 };

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* See audit.h. */
-#include <string.h>
 
 #include "move/audit.h"
 #include "move/mover.h"
@@ -119,7 +118,7 @@ static bool
 acks_were_kept(const struct mover *m)
 {
 	return m->source_link.taken_back &&
-	    (rmq_queue_type(m->from, 0) == RMQ_QUEUE_QUORUM || strstr(m->source_link.lost, "timed out") != NULL);
+	    (rmq_queue_type(m->from, 0) == RMQ_QUEUE_QUORUM || m->source_link.cause == RMQ_REFUSAL_ACK_TIMEOUT);
 }
 
 void

@@ -124,7 +124,8 @@ on_probed(struct mover *m, const struct rmq_event *e)
 {
 	m->probing = false;
 	if (m->ending < ENDING_STOPPING)
-		subscribe(m, e->code == 0 || rmq_bytes_contain(e->text, "inequivalent arg 'x-"));
+		subscribe(m, e->code == 0 ||
+		    (e->refusal->kind == RMQ_REFUSAL_INEQUIVALENT && *e->refusal->argument == 'x'));
 }
 
 /*

@@ -4,7 +4,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "connect/connect.h"
 #include "loop/loop.h"
@@ -16,7 +15,7 @@
 static void
 report_session(struct mover *m, const struct rmq_error *e, bool doubt)
 {
-	if (e->status != RMQ_OK && strstr(e->text, "arg 'x-priority'") != NULL)
+	if (rmq_refusal_rejects(&e->refusal, "x-priority"))
 		move_fail(m, EX_CONFIG, "cannot take messages out of '%s': it is a stream (receive --offset=first "
 		    "reads it)", m->plan->source);
 	else if (e->status != RMQ_OK)

@@ -19,11 +19,11 @@ await_durability(struct order_session *s, struct rmq_event *e)
 		*e = (struct rmq_event){ 0 };
 		return UNKNOWN;
 	}
-	if (rmq_bytes_contain(e->text, "inequivalent arg 'type'"))
+	if (rmq_refusal_differs(e->refusal, "type"))
 		return UNKNOWN;
-	if (rmq_bytes_contain(e->text, "inequivalent arg 'durable'"))
+	if (rmq_refusal_differs(e->refusal, "durable"))
 		return TRANSIENT;
-	return e->code == 0 || rmq_bytes_contain(e->text, "inequivalent arg") ? DURABLE : UNKNOWN;
+	return e->code == 0 || e->refusal->kind == RMQ_REFUSAL_INEQUIVALENT ? DURABLE : UNKNOWN;
 }
 
 static enum durability
@@ -39,21 +39,15 @@ of_queue(struct order_session *s, const char *name)
 static enum durability
 of_exchange(struct order_session *s, const char *name, const char *likely_type)
 {
-	char refusal[NAME_BYTES + 1], type[64];
 	enum durability durability;
 	struct rmq_event e;
-	const char *current;
 
 	if (*name == '\0' || strncmp(name, "amq.", 4) == 0)
 		return DURABLE;
 	rmq_probe_exchange(s->mq, name, likely_type);
-	if ((durability = await_durability(s, &e)) != UNKNOWN || e.text.data == NULL)
+	if ((durability = await_durability(s, &e)) != UNKNOWN || e.code == 0 || e.refusal->current[0] == '\0')
 		return durability;
-	snprintf(refusal, sizeof refusal, "%.*s", RMQ_TEXT(e.text));
-	current = strstr(refusal, "but current is '");
-	if (current == NULL || sscanf(current, "%*[^']%*[']%63[^']", type) != 1)
-		return UNKNOWN;
-	rmq_probe_exchange(s->mq, name, type);
+	rmq_probe_exchange(s->mq, name, e.refusal->current);
 	return await_durability(s, &e);
 }
 

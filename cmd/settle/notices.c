@@ -28,7 +28,7 @@ made_by_setup(struct rmq_config config, const char *queue)
 
 		wear_declare_holding(mq, queue, false, drops_head);
 		same = loop_await(mq, RMQ_READY);
-		retry = !same && strstr(rmq_error(mq)->text, "arg 'x-overflow'") != NULL;
+		retry = !same && rmq_refusal_differs(&rmq_error(mq)->refusal, "x-overflow");
 		rmq_close(mq);
 		loop_await(mq, RMQ_CLOSED);
 		rmq_free(mq);

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/autodelete.h. */
-#include <string.h>
-
 #include "connect/connect.h"
 #include "worker/autodelete.h"
 
@@ -16,14 +14,15 @@ start(struct autodelete *a, const struct rmq_config *config, const char *queue)
 
 /* The broker compares durable, auto_delete and the arguments in this order, and names the first difference. */
 static void
-interpret(struct autodelete *a, const char *refusal)
+interpret(struct autodelete *a, const struct rmq_refusal *r)
 {
-	if (strstr(refusal, "inequivalent arg 'durable'") != NULL && !a->transient)
+	if (rmq_refusal_differs(r, "durable") && !a->transient)
 		a->transient = true;
-	else if (strstr(refusal, "inequivalent arg 'auto_delete'") != NULL)
+	else if (rmq_refusal_differs(r, "auto_delete"))
 		a->answer = AUTODELETE_YES;
 	else
-		a->answer = strstr(refusal, "inequivalent arg 'x-") != NULL ? AUTODELETE_NO : AUTODELETE_UNKNOWN;
+		a->answer = r->kind == RMQ_REFUSAL_INEQUIVALENT && *r->argument == 'x' ? AUTODELETE_NO :
+		    AUTODELETE_UNKNOWN;
 }
 
 void
@@ -40,7 +39,7 @@ autodelete_probe(struct autodelete *a, const struct rmq_config *config, const ch
 	}
 	if (a->mq != NULL && rmq_failed(a->mq)) {
 		if (a->answer == AUTODELETE_PENDING)
-			interpret(a, rmq_error(a->mq)->text);
+			interpret(a, &rmq_error(a->mq)->refusal);
 		autodelete_free(a);
 	}
 	if (a->mq == NULL && a->answer == AUTODELETE_PENDING)

@@ -122,7 +122,7 @@ session_failed(struct worker *w, struct worker_queue *q, const struct rmq_error 
 
 	q->denied = error->status == RMQ_DENIED;
 	strlcpy(why, error->text, sizeof why);
-	if (q->denied && strstr(why, "'amq.default'") != NULL)
+	if (error->refusal.kind == RMQ_REFUSAL_DEFAULT_EXCHANGE)
 		snprintf(why, sizeof why, "user '%.255s' needs write permission on amq.default to retry jobs",
 		    w->config->uris[0].user);
 	tool_warn("cannot move failed messages: %s", why);

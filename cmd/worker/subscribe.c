@@ -8,7 +8,6 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "connect/version.h"
 #include "loop/limits.h"
@@ -57,7 +56,7 @@ refuse_streams(struct rmq_table *arguments)
 const char *
 worker_advice(const struct rmq_error *error)
 {
-	if (strstr(error->text, "'x-priority'") == NULL || strstr(error->text, "rabbit_stream_queue") == NULL)
+	if (!rmq_refusal_rejects(&error->refusal, "x-priority") || error->refusal.queue_type != RMQ_QUEUE_STREAM)
 		return "";
 	return " (it is a stream, which receive --offset=first reads; create work queues with --queue-type=quorum)";
 }

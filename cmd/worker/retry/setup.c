@@ -94,24 +94,15 @@ failed(const struct setup *s)
 	return status_of(error->status);
 }
 
-/* The part of a refusal that names the setting, or else all of it. */
-static const char *
-difference(const char *refusal)
-{
-	const char *part = strstr(refusal, "inequivalent arg");
-
-	return part != NULL ? part : refusal;
-}
-
 static void
-warn_of_difference(const struct setup *s, const char *refusal)
+warn_of_difference(const struct setup *s, const struct rmq_error *e)
 {
-	if (strstr(refusal, "'x-dead-letter-exchange'") != NULL && strstr(refusal, "current is none") != NULL)
+	if (rmq_refusal_differs(&e->refusal, "x-dead-letter-exchange") && e->refusal.unset)
 		tool_warn("warning: '%s' has no dead-letter exchange, so messages that expire or overflow "
 		    "will not reach '%s' unless a policy sends them there", s->queue, s->dead);
 	else
 		tool_warn("warning: '%s' exists and keeps its own settings, so messages that expire or overflow "
-		    "may not reach '%s' (%s)", s->queue, s->dead, difference(refusal));
+		    "may not reach '%s' (%s)", s->queue, s->dead, e->text);
 }
 
 /* A queue that was there before is used as it is, but its user should know what it does with what it gives up. */
@@ -125,7 +116,7 @@ compare_main(struct setup *s, const struct rmq_config *config)
 	s->mq = connect_open(config);
 	declare_main(s, RMQ_MAKE);
 	if (!carry_out(s))
-		warn_of_difference(s, rmq_error(s->mq)->text);
+		warn_of_difference(s, rmq_error(s->mq));
 	rmq_free(s->mq);
 }
 
@@ -165,11 +156,11 @@ look_at_broker(struct setup *s)
 
 /* Follows the settings of an existing dead-letter queue, if some release's --setup could have declared them. */
 static bool
-adopt_existing(struct setup *s, const char *refusal)
+adopt_existing(struct setup *s, const struct rmq_refusal *r)
 {
-	if (!s->drops_head && strstr(refusal, "arg 'x-overflow'") != NULL)
+	if (!s->drops_head && rmq_refusal_differs(r, "x-overflow"))
 		return s->drops_head = true;
-	if (!s->classic && policy_options.retry_type == RETRY_DEFAULT && strstr(refusal, "arg 'x-queue-type'") != NULL)
+	if (!s->classic && policy_options.retry_type == RETRY_DEFAULT && rmq_refusal_differs(r, "x-queue-type"))
 		return s->classic = true;
 	return false;
 }
@@ -180,7 +171,7 @@ declare_dead(struct setup *s)
 	wear_declare_holding(s->mq, s->dead, s->classic, s->drops_head);
 	if (carry_out(s))
 		return EX_OK;
-	return adopt_existing(s, rmq_error(s->mq)->text) ? AGAIN : failed(s);
+	return adopt_existing(s, &rmq_error(s->mq)->refusal) ? AGAIN : failed(s);
 }
 
 static int
