@@ -93,6 +93,9 @@ name_destination(const struct target *target)
 		tool_usage("the name of the destination is too long for --delay and --at");
 	if (strpbrk(destination, "*#") != NULL || strchr(target->exchange, '/') != NULL)
 		tool_usage("--delay and --at cannot send to a name with * or #, nor to an exchange with / in its name");
+	/* The broker would find the name without it now, and drop the message when it is due. */
+	if (strpbrk(*target->exchange != '\0' ? target->exchange : target->routing_key, "\r\n") != NULL)
+		tool_fail(EX_NOUSER, "cannot delay messages: no queue or exchange has a line break in its name");
 }
 
 /* The exchange where a message begins that waits so many seconds. */

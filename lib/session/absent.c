@@ -33,6 +33,8 @@ absent_returned(struct rmq *mq, struct record *r)
 
 	if (s == NULL || s->check.deleted || mq->publisher.nack_limit == RMQ_NO_RETRY || !inspect_possible(mq))
 		return;
+	if (strpbrk(s->queue, "\r\n") != NULL)
+		return;		/* the broker strips these from a declaration, so it found another queue */
 	r->flags |= RECORD_ABSENT;
 	if (!inspect_busy(mq))
 		inspect_queue(mq, &mq->publisher, INSPECT_DECLARE, s->queue, LIMIT_MS);
