@@ -140,6 +140,7 @@ topology_reset(struct rmq *mq, bool connection_lost)
 		if (connection_lost) {
 			s->tries = 0;
 			s->passive = topology_looks_first(s);
+			s->look_first = s->tell_made && !s->passive && (s->look_first || s->kind == STEP_QUEUE);
 			s->check_first = s->denied = s->other_durability = false;
 		}
 	}
