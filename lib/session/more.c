@@ -69,8 +69,8 @@ more_adjust(struct rmq *mq, struct step *s)
 	struct more *m;
 	unsigned sum;
 
-	if (mq->state != SESSION_READY || mq->stopping || !s->done || s->exclusive || mq->one_consumer ||
-	    poison_isolates(s) || mq->quiesce.until != 0)
+	if (mq->state != SESSION_READY || mq->stopping || !s->done || s->skipped || s->exclusive ||
+	    mq->one_consumer || poison_isolates(s) || mq->quiesce.until != 0)
 		return;
 	while (in_all(s) > s->wanted && (m = last_wanted(s)) != NULL)
 		if (quiesce_delays(mq, false) || !cancel(mq, s, m))

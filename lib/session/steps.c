@@ -176,20 +176,16 @@ void
 rmq_stop_consuming(struct rmq *mq)
 {
 	struct step *s;
-	bool told = false;
 
 	if (mq->stopping || mq->state >= SESSION_LEAVING || quiesce_delays(mq, true))
 		return;
 	mq->stopping = true;
 	awaited_hurry(mq);
-	TAILQ_FOREACH(s, &mq->steps, next) {
-		if (!s->asked || s->skipped)
-			continue;
-		if (s->done && (!more_stop(mq, s) || !subscription_cancel(mq, s->tag)))
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->asked && !s->skipped && s->done && (!more_stop(mq, s) || !subscription_cancel(mq, s->tag)))
 			return;
-		told = true;
-	}
-	if (!told)
+	if (awaited_first(mq, AMQP_BASIC_CANCEL_OK_METHOD) == NULL &&
+	    awaited_first(mq, AMQP_BASIC_CONSUME_OK_METHOD) == NULL)
 		session_stopped(mq);
 }
 
