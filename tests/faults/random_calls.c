@@ -146,7 +146,8 @@ open_publisher(uint64_t seed)
 		struct rmq_table *arguments = rmq_table_new();
 
 		snprintf(queues[i], sizeof queues[i], "random-calls.%" PRIu64 ".%s", seed, types[i]);
-		require(arguments != NULL && rmq_table_set(arguments, "x-queue-type", RMQ_STRING, types[i], &e), e.text);
+		require(arguments != NULL, "no memory");
+		require(rmq_table_set(arguments, "x-queue-type", RMQ_STRING, types[i], &e), e.text);
 		rmq_declare_queue(publisher,
 		    &(struct rmq_queue){ .name = queues[i], .declare = RMQ_MAKE, .arguments = arguments });
 		rmq_table_free(arguments);
@@ -263,7 +264,8 @@ consume(void)
 	how.no_ack = c->no_ack = !c->browse && c->queue != STREAM && below(8) == 0;
 	if (c->queue == STREAM && !c->browse) {
 		how.arguments = arguments = rmq_table_new();
-		require(arguments != NULL && rmq_table_set(arguments, "x-stream-offset", RMQ_STRING, "first", &e), e.text);
+		require(arguments != NULL, "no memory");
+		require(rmq_table_set(arguments, "x-stream-offset", RMQ_STRING, "first", &e), e.text);
 	}
 	trace("consume %s: prefetch %u, browse %d, may_subscribe %d, no_ack %d", types[c->queue], how.prefetch,
 	    how.browse, how.may_subscribe, how.no_ack);
