@@ -4,18 +4,15 @@
 #   SANITIZE  a list for -fsanitize=, "address,undefined" for instance
 #   STATIC    programs that need no shared library at all, with what there are static archives of
 #   HARDEN    the hardening flags that this compiler and linker know
-#   LTO       link-time optimisation, where it works
 #   TIDY      clang-tidy on every file that is compiled
 
 include(CheckCCompilerFlag)
 include(CheckLinkerFlag)
-include(CheckIPOSupported)
 include(CheckPIESupported)
 
 option(WERROR "Treat warnings as errors" OFF)
 option(STATIC "Make programs that need no shared library" OFF)
 option(HARDEN "Compile and link with hardening flags" OFF)
-option(LTO "Optimise at link time" OFF)
 option(TIDY "Run clang-tidy beside the compiler" OFF)
 set(SANITIZE "" CACHE STRING "Sanitizers, separated by commas")
 
@@ -42,8 +39,7 @@ target_compile_options(flags INTERFACE
   -Werror=implicit-function-declaration -Werror=int-conversion)
 
 # The same program from any folder: https://reproducible-builds.org/docs/build-path/
-set(anywhere -ffile-prefix-map=${PROJECT_SOURCE_DIR}=. -ffile-prefix-map=${CMAKE_BINARY_DIR}=build)
-target_compile_options(flags INTERFACE ${anywhere})
+target_compile_options(flags INTERFACE -ffile-prefix-map=${PROJECT_SOURCE_DIR}=. -ffile-prefix-map=${CMAKE_BINARY_DIR}=build)
 
 if(WERROR)
   target_compile_options(flags INTERFACE -Werror)
@@ -85,18 +81,6 @@ if(HARDEN)
     "-Wformat -Werror=format-security" -Werror=incompatible-pointer-types)
   add_known_link_flags(
     -Wl,-z,relro -Wl,-z,now -Wl,-z,noexecstack -Wl,--as-needed)
-endif()
-
-if(LTO)
-  check_ipo_supported(RESULT lto_works OUTPUT lto_words LANGUAGES C)
-  if(lto_works)
-    set(CMAKE_INTERPROCEDURAL_OPTIMIZATION ON)
-    target_link_options(flags INTERFACE ${anywhere})
-    # In several partitions gcc links with the help of make, and warns where there is none.
-    add_known_link_flags(-flto-partition=one)
-  else()
-    message(STATUS "no link-time optimisation: ${lto_words}")
-  endif()
 endif()
 
 if(TIDY)

@@ -25,8 +25,3 @@ endforeach()
 # The clock is the target's, and the end of a program is not the end of it.
 target_link_options(fuzz_engine PRIVATE -Wl,--wrap=clock_gettime,--wrap=__clock_gettime64)
 target_link_options(fuzz_files PRIVATE -Wl,--wrap=tool_fail)
-
-# Optimised at link time, a call within the library is bound before the linker could wrap it.
-if(LTO AND NOT FUZZ)
-  set_tests_properties(fuzz_files PROPERTIES DISABLED ON)
-endif()

@@ -7,11 +7,10 @@
 [ $# -gt 0 ] || set -- "$RMQ_BIN"/../liblib_*.a "$RMQ_BIN"/../libcmd_*.a
 [ -e "$1" ] || exit 77
 
-# What is optimised at link time has symbols that only the compiler's own nm can read.
-nm=$(command -v gcc-nm || command -v nm) || exit 77
+command -v nm >/dev/null || exit 77
 
 # shellcheck disable=SC2016 # the program is awk's
-arrows=$($nm -A -g "$@" 2>/dev/null | awk '
+arrows=$(nm -A -g "$@" 2>/dev/null | awk '
 NF > 1 {
 	split($1, part, ":")
 	file = part[1] "/" part[2]
