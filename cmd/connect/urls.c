@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See urls.h. */
 
+#include <sys/socket.h>
+
 #include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -27,7 +27,7 @@ static void
 kill_child(int sig)
 {
 	(void)sig;
-	grace_expired = pid > 0 && kill(pid, SIGKILL) == 0;
+	grace_expired = pid > 0 && kill((pid_t)pid, SIGKILL) == 0;
 }
 
 /* The terminal sends the signal of a key to the command too, which may well carry on after it. */
@@ -40,7 +40,7 @@ forward(int sig, siginfo_t *info, void *context)
 	(void)context;
 	caught = sig;
 	if (pid > 0 && !from_keyboard) {
-		kill(pid, sig);
+		kill((pid_t)pid, sig);
 		if (!grace_started)
 			alarm(GRACE_SECONDS);
 		grace_started = true;
@@ -105,7 +105,7 @@ child_run(char *const argv[], char **env)
 	if (started == -1)
 		return EX_OSERR;
 	if (started == 0)
-		return SIGNALED + (fatal_signal = caught);
+		return SIGNALED + (fatal_signal = (int)caught);
 	while (waitpid(started, &status, 0) == -1 && errno == EINTR)
 		continue;
 	pid = 0;

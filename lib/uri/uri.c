@@ -6,7 +6,10 @@
  * is wrong in words of its own and never repeats what was given: a password
  * with an unescaped delimiter can end up in any part of the address.
  */
+#include <sys/socket.h>
+
 #include <arpa/inet.h>
+#include <netinet/in.h>
 
 #include <stdlib.h>
 #include <string.h>
