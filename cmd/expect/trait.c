@@ -120,7 +120,7 @@ traits_given(bool exact)
 		if (c == NULL)
 			continue;
 		condition_warn_of_doubt(c);
-		redirect_check(c, true);
+		redirect_check(c, false);
 		c->cautious = exact || c->negated;
 	}
 	find_or_add(TRAIT_ROUTING_KEY, "routing-key");

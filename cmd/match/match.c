@@ -30,10 +30,10 @@ match_prepare(const struct match_list *list, enum match_action action)
 	for (size_t i = 0; i < list->count; i++) {
 		struct condition *c = list->items[i];
 
-		if (action == MATCH_DELETE && c->negated && c->doubt != NULL)
+		if (action >= MATCH_DELETE_DRY_RUN && c->negated && c->doubt != NULL)
 			tool_usage("the filter on '%s' could delete every message: %s", c->selector.name, c->doubt);
 		condition_warn_of_doubt(c);
-		redirect_check(c, action != MATCH_PRINT);
+		redirect_check(c, action == MATCH_DELETE);
 		c->cautious = action != MATCH_PRINT && c->negated;
 	}
 }

@@ -13,8 +13,8 @@ struct match_list {
 	size_t		 count;
 };
 
-/* What becomes of the selected messages; a dry run counts as its action. */
-enum match_action { MATCH_PRINT, MATCH_MOVE, MATCH_DELETE };
+/* What becomes of the selected messages.  A dry run selects as its action does. */
+enum match_action { MATCH_PRINT, MATCH_MOVE, MATCH_DELETE_DRY_RUN, MATCH_DELETE };
 
 opt_set	match_add;	/* struct match_list: appends a condition */
 /* After the options: warns of suspicious conditions, or refuses them with EX_USAGE, as the action demands. */

@@ -58,7 +58,7 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 	struct mover m = { .plan = plan, .end_at = -1, .give_up_at = -1 };
 	struct rmq_config config;
 
-	match_prepare(&plan->filters, plan->discard ? MATCH_DELETE : MATCH_MOVE);
+	match_prepare(&plan->filters, !plan->discard ? MATCH_MOVE : plan->dry_run ? MATCH_DELETE_DRY_RUN : MATCH_DELETE);
 	choose_prefetch(plan);
 	plan->talk = connect_verbose || isatty(STDERR_FILENO);
 	if (plan->timeout >= 0)

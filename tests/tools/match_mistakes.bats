@@ -55,13 +55,19 @@ fails() { # REASON OPTION...
 	await_depth 10 0 "$q"
 }
 
-@test "a condition that the shell took for a redirection is refused" {
+@test "a condition that the shell took for a redirection is refused only before deleting" {
 	run -64 sh -c "move --discard --filter .total>200 $q"
 	[ "$output" = "move: the shell took >200 for a redirection; put the condition in quotes: '.total>200'" ]
 	run -64 sh -c "move --discard --filter .total<200 $q"
 	run -64 sh -c "move --discard --filter .total>=200 $q"
 	run -64 sh -c "move --discard --filter timestamp>2027-01-01 $q"
-	run -64 sh -c 'expect -e amq.topic --filter .total>200 -- true'
+	run -0 sh -c 'expect --none -W 0.1 -e amq.topic --filter .total>200 -- true'
+	[[ $output == *'the shell took >200'* ]]
+	queue declare "$q.target"
+	for how in "--dry-run $q $q.target" "--dry-run --discard $q" "$q $q.target" "$q.target $q"; do
+		run -0 sh -c "move --filter .total $how >2026-12-26"
+		[[ $output == *'the shell took >2026-12-26'* ]]
+	done
 	run -0 sh -c "receive --peek -q $q --filter .total>200"
 	[[ $output == *'the shell took >200'* && $(<200) == "$body" ]]
 	move --discard --filter .total "$q" >log
