@@ -91,8 +91,7 @@ leave_to_envelopes(struct target *target)
 {
 	target->routing_key = routing_key;
 	target->name = "the broker";
-	if (routing_key == NULL)
-		target->rewrite_envelope = restore_suggest;
+	target->rewrite_envelope = routing_key == NULL ? restore_suggest : restore_rekey;
 }
 
 int

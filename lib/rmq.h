@@ -89,6 +89,7 @@ struct rmq_config {
 	int64_t		 reply_limit;		/* for one answer of the broker; 0: 30 s */
 	bool		 confirm;		/* this session publishes */
 	bool		 own_exchanges;		/* records choose theirs: what that means, see Publishing */
+	bool		 declare_nothing;	/* use only return exchanges that exist: see struct rmq_original */
 	bool		 new_passwords;		/* the URIs' change: see rmq_wants_password() */
 	size_t		 window_messages, window_bytes;	/* unconfirmed at most; 0: 1000 and 4 MiB that grow */
 	size_t		 max_message;		/* larger deliveries are refused; 0: 128 MiB */
@@ -144,7 +145,7 @@ enum rmq_event_type {
 	RMQ_RETURNED,		/* a mandatory record was unroutable; final, reported with its confirm */
 	RMQ_NACKED,		/* a record the broker did not take; it is sent again unless it is given_up */
 	RMQ_REFUSED,		/* a record that the broker never takes: text says why; its neighbours are safe */
-	RMQ_KEY_REPLACED,	/* once: an original_key (in routing_key) cannot be kept; text says why */
+	RMQ_KEY_REPLACED,	/* once: an original key (in routing_key) cannot be kept; text says why */
 	RMQ_SUBSCRIBED,		/* a consumer that was asked for after RMQ_READY is there now */
 	RMQ_STOPPED,		/* rmq_stop_consuming() is done: no delivery comes after this */
 	RMQ_BLOCKED,		/* the broker takes no messages for now: text says why */
@@ -328,20 +329,28 @@ void		 rmq_unbind(struct rmq *, const struct rmq_binding *);
  * https://www.rabbitmq.com/docs/confirms#server-sent-nacks
  * An exchange that is not there or may not be written to (404, 403) fails the
  * session; with own_exchanges it is RMQ_REFUSED, of each record that names it.
- *
- * A message for the default exchange can have an original_key.  It still reaches only the queue that routing_key
- * names, but its consumers and dead-letter exchanges see that other key.  Each new key costs two round trips.  Where
- * it cannot be kept, the message is sent without it (RMQ_KEY_REPLACED), or refused if it needs it.
+ */
+
+/*
+ * A copy for the default exchange can keep the keys of its original, in a session without consumers.  It then goes
+ * through QUEUE.rmq-return, a fanout exchange that is declared on demand and bound to that queue only.  Events still
+ * name the queue.  Without that exchange the copy goes by name (RMQ_KEY_REPLACED), or is refused if it needs the key.
  */
 #define RMQ_KEY_NEEDED "its routing key cannot be kept"	/* the start of that refusal's text */
+struct rmq_original {
+	struct rmq_bytes key;			/* absent: an ordinary message */
+	const char	*other_keys;		/* header that lists more keys for dead-lettering, or NULL */
+	bool		 queue_is_key;		/* the queue's name is one of those too */
+	bool		 required;
+};
 
 struct rmq_message {
 	struct rmq_bytes exchange, routing_key;	/* both at most 255 bytes */
-	struct rmq_bytes original_key;		/* absent: none */
+	struct rmq_original original;
 	const struct rmq_properties *properties;	/* NULL: none */
 	struct rmq_bytes body;
 	struct rmq_buffer *given;		/* NULL: copy the body; else it begins here, to be taken: see below */
-	bool		 mandatory, needs_original_key;
+	bool		 mandatory;
 	uint64_t	 cookie;		/* the caller's; in ascending order */
 };
 
@@ -350,6 +359,7 @@ struct rmq_counts {
 	uint64_t	 confirmed, returned;
 	uint64_t	 nacked;		/* given up: not taken within nack_limit */
 	uint64_t	 refused;		/* RMQ_REFUSED */
+	uint64_t	 repeated;		/* may arrive twice: unconfirmed when a return exchange vanished */
 	uint64_t	 unsettled;		/* all others */
 	uint64_t	 in_doubt;		/* of these: were on the wire at least once */
 	uint64_t	 settled_through;	/* cookie of the last record before the first unsettled one */

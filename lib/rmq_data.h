@@ -206,6 +206,9 @@ bool	 rmq_table_last_death(const struct rmq_table *, struct rmq_bytes *exchange,
  * without CC and BCC, which would route the copy elsewhere again.  https://www.rabbitmq.com/docs/sender-selected
  */
 void	 rmq_table_scrub(struct rmq_table *);
+/* The queue whose return exchange has this name (see struct rmq_original); absent for any other exchange. */
+#define RMQ_RETURN_SUFFIX ".rmq-return"
+struct rmq_bytes rmq_return_queue(struct rmq_bytes exchange);
 /* Appends the table as a JSON object; types that JSON lacks are {"$int32":5} and the like. */
 bool	 rmq_table_json(const struct rmq_table *, struct rmq_buffer *);
 /* The same for one value; also false if there is no such entry. */

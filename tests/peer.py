@@ -16,6 +16,8 @@ usage: peer.py COMMAND ...      on the broker of AMQP_URL; 1 and a line on stder
   publish EXCHANGE KEY BODY [PROPERTIES] confirmed; a BODY of - is standard input
   get QUEUE [N]                          print N bodies, a line each, and acknowledge them
   get-json QUEUE [N]                     the same with all properties, an object a line
+  republish QUEUE                        publish its message to the exchange and key of the delivery, as
+                                         a retrying consumer or a shovel without a destination does
   refuse QUEUE DEAD                      give its message back until it is in the queue DEAD, and
                                          print how often it came
   subscribe EXCHANGE TYPE N KEY...       print " [*] Waiting", then N times KEY:BODY; a KEY that
@@ -124,6 +126,12 @@ def get(channel, queue, count="1"):
         sys.stdout.flush()
 
 
+def republish(channel, queue):
+    channel.confirm_delivery()
+    for method, properties, body in take(channel, queue, 1):
+        channel.basic_publish(method.exchange, method.routing_key, body, properties)
+
+
 def refuse(channel, queue, dead):
     times = 0
     for method, _, _ in channel.consume(queue, inactivity_timeout=0.1):
@@ -170,7 +178,7 @@ def subscribe(channel, name, kind, count, *keys):
 
 COMMANDS = {f.__name__.replace("_", "-"): f for f in (
     version, depth, consumers, await_depth, await_consumers, declare, exchange, bind, drop, drop_exchange,
-    publish, get, get_json, refuse, subscribe)}
+    publish, get, get_json, republish, refuse, subscribe)}
 
 
 def main():

@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See message/origin.h. */
-#include <stdlib.h>
 #include <string.h>
-
-#include <jansson.h>
 
 #include "message/headers.h"
 #include "message/origin.h"
@@ -17,21 +14,36 @@ header_is(const struct rmq_table *headers, const char *name, struct rmq_bytes va
 	    (got.len == 0 || memcmp(got.data, value.data, got.len) == 0);
 }
 
-struct rmq_bytes
-origin_key(const struct rmq_table *headers)
+bool
+origin_is_copy_exchange(struct rmq_bytes exchange)
+{
+	return exchange.len == 0 || rmq_return_queue(exchange).data != NULL;
+}
+
+/* In a queue that it did not come from, the dead-letter exchange may route by that queue's name. */
+struct rmq_original
+origin_keys(const struct rmq_table *headers, struct rmq_bytes queue)
 {
 	struct rmq_bytes key;
 
-	if (!rmq_table_string(headers, "x-origin-routing-key", &key) || header_is(headers, "x-origin-queue", key))
-		return rmq_bytes(NULL);
-	return key.len > 0 ? key : rmq_bytes("");
+	if (!rmq_table_string(headers, "x-origin-routing-key", &key))
+		return (struct rmq_original){ 0 };
+	if (header_is(headers, "x-origin-exchange", rmq_bytes("")) &&
+	    (!rmq_table_has(headers, "x-origin-cc") || header_is(headers, "x-origin-queue", key)))
+		return (struct rmq_original){ 0 };
+	return (struct rmq_original){
+		.key = key.len > 0 ? key : rmq_bytes(""),
+		.other_keys = "x-origin-cc",
+		.queue_is_key = !header_is(headers, "x-origin-queue", queue) ||
+		    header_is(headers, "x-origin-bcc", queue),
+	};
 }
 
 bool
 origin_key_kept(const struct rmq_delivery *d, const struct rmq_table *headers)
 {
-	return d->exchange.len == 0 && header_is(headers, "x-origin-routing-key", d->routing_key) &&
-	    !header_is(headers, "x-origin-queue", d->routing_key);
+	return origin_is_copy_exchange(d->exchange) && header_is(headers, "x-origin-routing-key", d->routing_key) &&
+	    (d->exchange.len > 0 || !header_is(headers, "x-origin-queue", d->routing_key));
 }
 
 bool
@@ -47,7 +59,7 @@ origin_known(const struct rmq_delivery *d, const struct rmq_table *headers, cons
 bool
 origin_may_differ(const struct rmq_delivery *d)
 {
-	return d->exchange.len == 0 && rmq_bytes_contain(d->properties, "x-origin-queue");
+	return origin_is_copy_exchange(d->exchange) && rmq_bytes_contain(d->properties, "x-origin-queue");
 }
 
 struct rmq_delivery
@@ -55,45 +67,59 @@ origin_as_published(const struct rmq_delivery *d, const struct rmq_table *header
 {
 	struct rmq_delivery original = *d;
 
-	if (d->exchange.len > 0)
-		return *d;
-	if ((origin_key_kept(d, headers) || header_is(headers, "x-origin-queue", d->routing_key)) &&
+	if ((origin_key_kept(d, headers) ||
+	    (d->exchange.len == 0 && header_is(headers, "x-origin-queue", d->routing_key))) &&
 	    rmq_table_string(headers, "x-origin-exchange", &original.exchange) &&
 	    rmq_table_string(headers, "x-origin-routing-key", &original.routing_key))
 		return original;
 	return *d;
 }
 
-/* A list, which is of no kind that rmq_table_get() tells. */
-static char *
-text_of_cc(const struct rmq_table *headers)
+static bool
+note_cc(struct rmq_table *headers, const struct rmq_table *received, struct rmq_error *e)
 {
-	struct rmq_buffer text = { 0 };
-	json_t *all = NULL;
-	char *cc = NULL;
+	struct rmq_buffer json = { 0 };
+	bool noted;
 
-	if (rmq_table_json(headers, &text))
-		all = json_loadb(text.data, text.len, 0, NULL);
-	if (all != NULL)
-		cc = json_dumps(json_object_get(all, "CC"), JSON_COMPACT);
-	json_decref(all);
-	rmq_buffer_free(&text);
-	return cc;
+	if (!rmq_table_has(received, "CC"))
+		return true;
+	if (rmq_table_value_json(received, "CC", &json) && rmq_buffer_add(&json, "", 1))
+		noted = rmq_table_set(headers, "x-origin-cc", RMQ_JSON, json.data, e);
+	else
+		noted = rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
+	rmq_buffer_free(&json);
+	return noted;
+}
+
+/* For a dead letter of a moved copy, before its x-origin-queue is replaced. */
+static bool
+note_bcc(struct rmq_table *headers, struct rmq_error *e)
+{
+	struct rmq_bytes exchange, key, queue;
+
+	if (!rmq_table_has(headers, "x-origin-queue") || !rmq_table_death(headers, &exchange, &key, &queue) ||
+	    rmq_return_queue(exchange).data == NULL || header_is(headers, "x-origin-queue", queue) ||
+	    rmq_table_has(headers, "x-origin-bcc"))
+		return true;
+	return headers_set(headers, "x-origin-bcc", queue, e);
 }
 
 bool
-origin_note(struct rmq_table *headers, const struct rmq_delivery *d, const char *queue, struct rmq_error *e)
+origin_note(struct rmq_table *headers, const struct rmq_table *received, const struct rmq_delivery *d,
+    const char *queue, struct rmq_error *e)
 {
-	char *cc;
-	bool noted;
-
 	if (origin_known(d, headers, queue))
 		return true;
-	cc = rmq_table_has(headers, "CC") ? text_of_cc(headers) : NULL;
-	noted = headers_set(headers, "x-origin-exchange", d->exchange, e) &&
+	return note_bcc(headers, e) && headers_set(headers, "x-origin-exchange", d->exchange, e) &&
 	    headers_set(headers, "x-origin-routing-key", d->routing_key, e) &&
-	    headers_set(headers, "x-origin-queue", rmq_bytes(queue), e) &&
-	    (cc == NULL || rmq_table_set(headers, "x-origin-cc", RMQ_JSON, cc, e));
-	free(cc);
-	return noted;
+	    headers_set(headers, "x-origin-queue", rmq_bytes(queue), e) && note_cc(headers, received, e);
+}
+
+bool
+origin_adopt(struct rmq_table *headers, const char *queue, struct rmq_error *e)
+{
+	if (header_is(headers, "x-origin-queue", rmq_bytes(queue)))
+		return true;
+	return headers_set(headers, "x-origin-queue", rmq_bytes(queue), e) &&
+	    headers_set(headers, "x-origin-bcc", rmq_bytes(queue), e);
 }

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * origin - where a message came from before a copy of it was put into its queue
+ * origin - where a message came from before a copy of it was put into a queue
  *
- * A copy goes through the default exchange.  Its routing key is the original one where that can be kept (see
- * original_key in rmq.h), and else the name of its queue.  What the message had is in headers of the copy:
+ * A copy goes through its queue's return exchange with the original key (see struct rmq_original), or else through the
+ * default exchange with the queue's name.  Version 0.4.0 used the default exchange with the original key.  What the
+ * message had is in headers of the copy:
  *
  *	x-origin-exchange, x-origin-routing-key, x-origin-queue
- *	x-origin-cc	what routed it elsewhere too, and must not do so again
+ *	x-origin-cc	its CC header, which must not route it to other queues again
+ *	x-origin-bcc	a queue that it was moved into, once x-origin-queue no longer shows that
  */
 #ifndef MESSAGE_ORIGIN_H
 #define MESSAGE_ORIGIN_H
@@ -16,18 +18,22 @@
 /* Is what was delivered from this queue such a copy? */
 bool	origin_known(const struct rmq_delivery *, const struct rmq_table *headers, const char *queue);
 /*
- * The delivery with its original exchange and key, if it is a copy in the queue that the original was taken from.
+ * The delivery with its original exchange and key, if it is a copy that kept its key or is in its original queue.
  * Borrows from the headers, which may be NULL.
  */
 struct rmq_delivery origin_as_published(const struct rmq_delivery *d, const struct rmq_table *headers);
 bool	origin_may_differ(const struct rmq_delivery *d);	/* false: that function needs no headers for it */
-/* For a copy with these headers: the original_key to publish it with.  Absent if that was only the name of a queue. */
-struct rmq_bytes origin_key(const struct rmq_table *headers);
+bool	origin_is_copy_exchange(struct rmq_bytes exchange);	/* the default exchange or a return exchange */
+/* How to publish a copy with these headers to this queue.  Borrows from the headers. */
+struct rmq_original origin_keys(const struct rmq_table *headers, struct rmq_bytes queue);
 bool	origin_key_kept(const struct rmq_delivery *d, const struct rmq_table *headers);	/* it is a copy with that key */
 /*
- * Notes it in the headers of a copy of what was delivered from this queue, which are the message's own until now;
- * a copy of a copy keeps what it has.
+ * Notes it in the headers of a copy of what was delivered from this queue with the headers `received'.  A copy of a
+ * copy keeps what it has.
  */
-bool	origin_note(struct rmq_table *headers, const struct rmq_delivery *, const char *queue, struct rmq_error *);
+bool	origin_note(struct rmq_table *headers, const struct rmq_table *received, const struct rmq_delivery *d,
+	    const char *queue, struct rmq_error *e);
+/* Makes this queue the origin of a copy that was moved into it. */
+bool	origin_adopt(struct rmq_table *headers, const char *queue, struct rmq_error *e);
 
 #endif

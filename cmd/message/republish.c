@@ -36,7 +36,7 @@ republish_prepare(struct rmq_properties *properties, const struct republish *how
 		rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");
 		return NULL;
 	}
-	if ((how->origin != NULL && !origin_note(headers, how->origin, how->queue, error)) ||
+	if ((how->origin != NULL && !origin_note(headers, properties->headers, how->origin, how->queue, error)) ||
 	    (!own_id && !headers_set(headers, "x-origin-user-id", properties->user_id, error))) {
 		rmq_table_free(headers);
 		return NULL;

@@ -32,17 +32,15 @@ doubt(enum origin_kind kind, const struct origin *o, struct rmq_error *error)
 	return MOVE_BAD;
 }
 
-/* By the default exchange, a key that is not the name of the queue would lead elsewhere. */
+/* If the message was a copy for that queue, or arrived by CC, its exchange and key would not bring it back. */
 static bool
 returns_to_queue(const struct move_plan *plan, const struct origin *o)
 {
-	return plan->origin == ORIGIN_QUEUE || (o->exchange.len == 0 && !origin_is_direct(o));
+	return plan->origin == ORIGIN_QUEUE || o->moved ||
+	    (origin_is_copy_exchange(o->exchange) && !origin_is_direct(o));
 }
 
-/*
- * Back to the queue in which it died, or to the exchange it was published to.  Where it expired it may do so again,
- * and without its key the dead-letter exchange could then drop it.
- */
+/* Back to the queue in which it died, or to the exchange it was published to. */
 static enum move_verdict
 to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_error *error)
 {
@@ -61,8 +59,6 @@ to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_error *e
 	if (returns_to_queue(plan, &o)) {
 		l->message.exchange = rmq_bytes("");
 		l->message.routing_key = o.queue;
-		l->message.original_key = o.routing_key.len > 0 ? o.routing_key : rmq_bytes("");
-		l->message.needs_original_key = o.expired;
 	}
 	return MOVE_IT;
 }
@@ -116,26 +112,56 @@ forget_source(struct rmq_table *headers, const char *source)
 	rmq_table_remove(headers, "x-origin-queue");
 }
 
-/* The default exchange replaces the original one, which goes into the headers. */
+/* Dead-lettering has left the key as it was, so the exchange that it went to may have routed by it. */
 static bool
-return_to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_error *error)
+is_dead_lettered_by_key(const struct origin *o, const struct rmq_delivery *d, const struct rmq_table *old)
 {
-	const struct rmq_delivery first = { .exchange = l->origin.exchange, .routing_key = l->origin.routing_key };
-	char queue[NAME_BYTES + 1];
+	struct rmq_delivery dead = origin_as_published(d, old);
 
-	if (l->tried)
-		return origin_restore(l->headers, returns_to_queue(plan, &l->origin), error);
-	forget_source(l->headers, plan->source);
-	if (!returns_to_queue(plan, &l->origin) || origin_is_direct(&l->origin))
-		return true;
-	snprintf(queue, sizeof queue, "%.*s", RMQ_TEXT(l->origin.queue));
-	return origin_note(l->headers, &first, queue, error);
+	return !same(dead.exchange, "amq.fanout") && dead.routing_key.len == o->routing_key.len &&
+	    (dead.routing_key.len == 0 || memcmp(dead.routing_key.data, o->routing_key.data, o->routing_key.len) == 0);
 }
 
-/*
- * For a named target queue.  A dead letter of that queue gets the key that it had there, which dead-lettering may have
- * replaced.  A key that is only the name of the source, the target or the origin is not worth keeping.
- */
+/* A message that expired may do so again unnoticed, and without its key it could then be dropped. */
+static bool
+return_to_origin(struct move_copy *l, const struct move_plan *plan, const struct rmq_delivery *d,
+    const struct rmq_table *old, struct rmq_error *error)
+{
+	const struct origin *o = &l->origin;
+	const struct rmq_delivery first = { .exchange = o->exchange, .routing_key = o->routing_key };
+	bool to_queue = returns_to_queue(plan, o);
+	char queue[NAME_BYTES + 1];
+
+	if (!l->tried)
+		forget_source(l->headers, plan->source);
+	else if (!origin_restore(l->headers, to_queue, error))
+		return false;
+	if (!to_queue || origin_is_direct(o))
+		return true;
+	snprintf(queue, sizeof queue, "%.*s", RMQ_TEXT(o->queue));
+	if (!l->tried && !origin_note(l->headers, old, &first, queue, error))
+		return false;
+	l->message.original = origin_keys(l->headers, o->queue);
+	l->message.original.required = o->expired && is_dead_lettered_by_key(o, d, old);
+	return true;
+}
+
+/* A key that only names a queue is not worth keeping; nor is the one that dead-lettering gave it for the source. */
+static bool
+goes_by_name(const struct move_plan *plan, const struct rmq_delivery *first, const struct origin *death,
+    const struct rmq_table *old)
+{
+	struct rmq_bytes key = first->routing_key;
+
+	if (death != NULL && origin_is_direct(death) &&
+	    origin_is_direct(&(struct origin){ .routing_key = key, .queue = death->queue }))
+		return true;
+	if (same(key, plan->source))
+		return first->exchange.len == 0 || (death != NULL && !same(death->routing_key, plan->source));
+	return same(key, plan->target) && !rmq_table_has(old, "CC");
+}
+
+/* For a named target queue.  A dead letter of that queue gets the key that it had there. */
 static bool
 keep_key(struct move_copy *l, const struct move_plan *plan, const struct rmq_delivery *d, const struct rmq_table *old,
     struct rmq_error *error)
@@ -148,13 +174,12 @@ keep_key(struct move_copy *l, const struct move_plan *plan, const struct rmq_del
 	if (returns)
 		first = (struct rmq_delivery){ .exchange = o.exchange, .routing_key = o.routing_key };
 	if (returns || !origin_known(d, old, plan->source)) {
-		if (same(first.routing_key, plan->source) || same(first.routing_key, plan->target) ||
-		    (died && origin_is_direct(&(struct origin){ .routing_key = first.routing_key, .queue = o.queue })))
+		if (goes_by_name(plan, &first, died ? &o : NULL, old))
 			return true;
-		if (!origin_note(l->headers, &first, returns ? plan->target : plan->source, error))
+		if (!origin_note(l->headers, old, &first, returns ? plan->target : plan->source, error))
 			return false;
 	}
-	l->message.original_key = origin_key(l->headers);
+	l->message.original = origin_keys(l->headers, l->message.routing_key);
 	return true;
 }
 
@@ -165,7 +190,7 @@ rewrite(struct move_copy *l, const struct move_plan *plan, const struct rmq_deli
 	const struct rmq_table *old = l->properties.headers;
 
 	l->headers = republish_prepare(&l->properties, &(struct republish){ .user = plan->user }, error);
-	if (l->headers == NULL || (plan->origin != ORIGIN_NONE && !return_to_origin(l, plan, error)))
+	if (l->headers == NULL || (plan->origin != ORIGIN_NONE && !return_to_origin(l, plan, d, old, error)))
 		return false;
 	if (plan->target != NULL && !keep_key(l, plan, d, old, error))
 		return false;

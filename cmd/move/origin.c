@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "message/origin.h"
 #include "message/pause.h"
 #include "move/origin.h"
 
@@ -27,9 +28,14 @@ is_dead_queue_of(const char *name, struct rmq_bytes queue)
 static bool
 read_noted(struct origin *o, const struct rmq_table *headers)
 {
-	return rmq_table_string(headers, "x-origin-queue", &o->queue) &&
-	    rmq_table_string(headers, "x-origin-exchange", &o->exchange) &&
-	    rmq_table_string(headers, "x-origin-routing-key", &o->routing_key);
+	struct rmq_bytes moved_to;
+
+	if (!rmq_table_string(headers, "x-origin-queue", &o->queue) ||
+	    !rmq_table_string(headers, "x-origin-exchange", &o->exchange) ||
+	    !rmq_table_string(headers, "x-origin-routing-key", &o->routing_key))
+		return false;
+	o->moved = rmq_table_string(headers, "x-origin-bcc", &moved_to) && same(moved_to, o->queue);
+	return true;
 }
 
 static bool
@@ -100,7 +106,7 @@ resolve_copy(struct origin *o, const struct rmq_table *headers)
 {
 	struct origin noted = { .expired = o->expired };
 
-	if (o->exchange.len > 0 || !read_noted(&noted, headers) || !same(noted.queue, o->queue) ||
+	if (!origin_is_copy_exchange(o->exchange) || !read_noted(&noted, headers) || !same(noted.queue, o->queue) ||
 	    (!origin_is_direct(o) && !same(o->routing_key, noted.routing_key)))
 		return ORIGIN_BROKER;
 	*o = noted;
@@ -121,6 +127,7 @@ origin_find(struct origin *o, const struct origin_question *q, const struct rmq_
 		return ORIGIN_UNKNOWN;
 	if (read_noted(o, headers) && is_dead_queue_of(q->source, o->queue))
 		return ORIGIN_WORKER;
+	o->moved = false;
 	if (!rmq_table_death(headers, &o->exchange, &o->routing_key, &o->queue))
 		return ORIGIN_UNKNOWN;
 	o->expired = has_expired(o->queue, headers, "x-first-death-reason");

@@ -23,6 +23,7 @@ struct origin {
 	struct rmq_bytes exchange, routing_key, queue;	/* borrowed from the headers */
 	struct rmq_bytes last;
 	bool		 expired;	/* that queue only let it expire, so it may have no consumers */
+	bool		 moved;		/* it was moved into that queue, to which exchange and key do not lead */
 };
 
 /* What is asked: where a message goes that lies in `source'. */

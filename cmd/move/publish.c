@@ -10,6 +10,7 @@
 #include "loop/status.h"
 #include "move/plan.h"
 #include "move/target.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 struct publisher {
@@ -134,9 +135,13 @@ finish(struct move_target *t)
 {
 	const struct rmq_error *error = rmq_error(t->session);
 	int status = status_in_doubt(error->status, rmq_counts(t->session).unsettled > 0);
+	uint64_t repeated = rmq_counts(t->session).repeated;
 
 	if (status != EX_OK)
 		tool_warn("%s", error->text);
+	if (repeated > 0 && status == EX_OK)
+		tool_warn("warning: a " RMQ_RETURN_SUFFIX " exchange vanished, and up to %" PRIu64 " message%s may have "
+		    "arrived twice", repeated, plural(repeated));
 	rmq_free(t->session);
 	return status;
 }

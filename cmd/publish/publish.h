@@ -28,7 +28,7 @@ struct target {
 	bool		 show_key;	/* in chat: 'key':'body' */
 	sender_prepare	*prepare;	/* what is done to each message before it is sent, or NULL */
 	/* Changes each envelope after it is parsed, and may give it an original key; or NULL.  false: a bad record. */
-	bool		(*rewrite_envelope)(struct rmq_envelope *envelope, struct rmq_bytes *original_key,
+	bool		(*rewrite_envelope)(struct rmq_envelope *envelope, struct rmq_original *original,
 			    struct rmq_error *why);
 };
 

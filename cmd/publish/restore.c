@@ -20,7 +20,7 @@ restore_start(const char *user, const char *queue)
 }
 
 bool
-restore_envelope(struct rmq_envelope *envelope, struct rmq_bytes *original_key, struct rmq_error *why)
+restore_envelope(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why)
 {
 	const struct rmq_delivery origin = { .exchange = envelope->exchange, .routing_key = envelope->routing_key };
 	struct rmq_bytes source = envelope->queue.len > 0 ? envelope->queue : rmq_bytes(target_queue);
@@ -37,7 +37,7 @@ restore_envelope(struct rmq_envelope *envelope, struct rmq_bytes *original_key, 
 	headers = republish_prepare(&envelope->properties, &how, why);
 	envelope->exchange = rmq_bytes("");
 	envelope->routing_key = target_queue != NULL ? rmq_bytes(target_queue) : source;
-	*original_key = origin_key(headers);
+	*original = origin_keys(headers, envelope->routing_key);
 	return headers != NULL;
 }
 
@@ -60,18 +60,42 @@ may_reach_other_queues(const struct rmq_envelope *envelope)
 	    (envelope->properties.headers != NULL && rmq_table_has(envelope->properties.headers, "CC"));
 }
 
-bool
-restore_suggest(struct rmq_envelope *envelope, struct rmq_bytes *original_key, struct rmq_error *why)
+/* The return exchange may not exist on this broker, and the default exchange of a 0.4.0 copy leads elsewhere. */
+static bool
+readdress_copy(struct rmq_envelope *envelope, struct rmq_original *original)
 {
 	const struct rmq_delivery received = { .exchange = envelope->exchange, .routing_key = envelope->routing_key };
+	struct rmq_bytes queue = envelope->exchange.len > 0 ? rmq_return_queue(envelope->exchange) : envelope->queue;
+	bool has_origin = origin_key_kept(&received, envelope->properties.headers);
+
+	if (queue.len == 0 || (envelope->exchange.len == 0 && !has_origin))
+		return false;
+	if (has_origin)
+		*original = origin_keys(envelope->properties.headers, queue);
+	else
+		original->key = envelope->routing_key;
+	envelope->exchange = rmq_bytes("");
+	envelope->routing_key = queue;
+	return true;
+}
+
+bool
+restore_rekey(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why)
+{
+	(void)original;
+	(void)why;
+	if (rmq_return_queue(envelope->exchange).data != NULL)
+		envelope->exchange = rmq_bytes("");
+	return true;
+}
+
+bool
+restore_suggest(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why)
+{
 	static bool warned;
 
 	(void)why;
-	if (envelope->queue.len > 0 && origin_key_kept(&received, envelope->properties.headers)) {
-		*original_key = envelope->routing_key;
-		envelope->routing_key = envelope->queue;
-	}
-	if (!warned && is_backup(envelope) && may_reach_other_queues(envelope)) {
+	if (!readdress_copy(envelope, original) && !warned && is_backup(envelope) && may_reach_other_queues(envelope)) {
 		tool_warn("warning: replaying messages of queue '%.*s' to their exchange, so other queues may get them "
 		    "again; --restore sends them to that queue only", RMQ_TEXT(envelope->queue));
 		warned = true;

@@ -2,8 +2,8 @@
 /*
  * restore - send envelopes back to the queue that they were taken from
  *
- * A replay publishes to the original exchange, so every bound queue gets the message again.  A restore goes through
- * the default exchange and reaches one queue.  The two envelope functions are for target.rewrite_envelope.
+ * A replay publishes to the original exchange, so every bound queue gets the message again.  A restore reaches
+ * one queue.  The envelope functions are for target.rewrite_envelope.
  */
 #ifndef RESTORE_H
 #define RESTORE_H
@@ -13,8 +13,10 @@
 /* user publishes the messages; queue replaces the one that each envelope names, unless it is NULL. */
 void	restore_start(const char *user, const char *queue);
 /* The new headers are valid until the next call. */
-bool	restore_envelope(struct rmq_envelope *envelope, struct rmq_bytes *original_key, struct rmq_error *why);
+bool	restore_envelope(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why);
 /* For a replay: warns once if the input looks like a queue's backup.  A copy that kept its key goes to its queue. */
-bool	restore_suggest(struct rmq_envelope *envelope, struct rmq_bytes *original_key, struct rmq_error *why);
+bool	restore_suggest(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why);
+/* For a replay with another routing key, which a return exchange would ignore: a copy gets the default exchange. */
+bool	restore_rekey(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why);
 
 #endif

@@ -43,8 +43,9 @@ duplicate_submit(struct outbox *o, struct rmq *consumes, const struct rmq_delive
 	if (!rmq_decode_properties(consumes, d, &p, e) || (headers = republish_prepare(&p, &how, e)) == NULL)
 		return false;
 	published = outbox_submit(o, &(struct rmq_message){
-	    .exchange = rmq_bytes(""), .routing_key = rmq_bytes(queue), .original_key = origin_key(headers),
-	    .properties = &p, .body = d->body, .mandatory = true }, handle, owner, e);
+	    .exchange = rmq_bytes(""), .routing_key = rmq_bytes(queue),
+	    .original = origin_keys(headers, rmq_bytes(queue)), .properties = &p, .body = d->body, .mandatory = true },
+	    handle, owner, e);
 	rmq_table_free(headers);
 	return published;
 }

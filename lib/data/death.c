@@ -94,3 +94,14 @@ rmq_table_scrub(struct rmq_table *t)
 	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
 		rmq_table_remove(t, names[i]);
 }
+
+struct rmq_bytes
+rmq_return_queue(struct rmq_bytes exchange)
+{
+	const size_t len = sizeof RMQ_RETURN_SUFFIX - 1;
+
+	if (exchange.len <= len ||
+	    memcmp((const char *)exchange.data + exchange.len - len, RMQ_RETURN_SUFFIX, len) != 0)
+		return rmq_bytes(NULL);
+	return (struct rmq_bytes){ exchange.len - len, exchange.data };
+}

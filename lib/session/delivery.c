@@ -117,10 +117,10 @@ returned(struct rmq *mq, const amqp_basic_return_t *r, const struct content_head
 
 	if (is_spurious(&m, mq->connection.server_version))
 		return;
-	if ((record = publisher_returned(&mq->publisher, &m)) != NULL)
-		absent_returned(mq, record);
-	else
+	if ((record = publisher_returned(&mq->publisher, &m)) == NULL)
 		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: the broker returned a message that was not sent");
+	else if (!return_exchange_returned(mq, record))
+		absent_returned(mq, record);
 }
 
 /* basic.get-ok is reported as a delivery to the browsing consumer. */

@@ -295,7 +295,7 @@ flush(struct rmq *mq, bool at_once)
 	if (mq->closing && !session_is_down(mq))
 		close_when_settled(mq);
 	browse_request(mq);
-	original_key_check(mq);
+	return_exchange_prepare(mq);
 	if (is_connected(mq) && !held_back(mq))
 		write_all(mq);
 }
@@ -333,7 +333,7 @@ rmq_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e)
 	error_clear(e);
 	if (mq->state >= SESSION_LEAVING)
 		return rmq_fail(e, RMQ_UNAVAILABLE, 0, "the session has ended");
-	if (!(m->original_key.data != NULL ? original_key_publish(mq, m, e) : publisher_add(&mq->publisher, m, e)))
+	if (!(m->original.key.data != NULL ? return_exchange_publish(mq, m, e) : publisher_add(&mq->publisher, m, e)))
 		return false;
 	limits_accepted(mq);
 	return true;

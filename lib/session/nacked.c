@@ -98,7 +98,7 @@ nacked_has_room(struct publisher *p, const struct record *confirmed)
 	int woken = 0;
 
 	TAILQ_FOREACH(n, &p->nacked, next)
-		if (n->due > 0 && record_same_target(record_bytes(p, confirmed), n->head)) {
+		if (n->due > 0 && record_same_target(confirmed, record_bytes(p, confirmed), &n->record, n->head)) {
 			n->due = p->wake_at = 0;
 			if (++woken == WOKEN)
 				return;

@@ -68,7 +68,7 @@ rmq_free(struct rmq *mq)
 	empty_amqp_pool(&mq->pool);
 	empty_amqp_pool(&mq->event_pool);
 	free(mq->awaited);
-	free(mq->key_checks);
+	return_exchange_free(mq);
 	rmq_buffer_free(&mq->events);
 	free(mq);
 }

@@ -19,7 +19,6 @@ struct order {
 	struct order	*next;
 	bool		 sent;
 	bool		 denied;		/* known in advance; sending it would close the channel */
-	order_callback	*callback;		/* NULL: the answer is an event */
 	amqp_method_number_t method;
 	struct rmq_buffer frame;		/* with the method, as it is sent */
 	bool		 counts;
@@ -47,15 +46,10 @@ orders_free(struct rmq *mq)
 static void
 answer(struct rmq *mq, struct rmq_event ev)
 {
-	order_callback *callback = mq->orders->callback;
-
 	drop_first(mq);
 	mq->deadline = SESSION_NEVER;
 	ev.type = RMQ_ANSWERED;
-	if (callback != NULL)
-		callback(mq, &ev);
-	else
-		session_event(mq, ev);
+	session_event(mq, ev);
 }
 
 void
@@ -226,28 +220,11 @@ give(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 		orders_run(mq);
 }
 
-static struct order *
-add_look(struct rmq *mq, const char *queue)
-{
-	return add(mq, queue, AMQP_QUEUE_DECLARE_METHOD,
-	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue), .passive = 1 });
-}
-
-void
-orders_find_queue(struct rmq *mq, const char *queue, order_callback *callback)
-{
-	struct order *o = add_look(mq, queue);
-
-	if (o == NULL)
-		return;
-	o->callback = callback;
-	orders_run(mq);
-}
-
 static void
 give_count(struct rmq *mq, const char *queue, enum count_proof proof)
 {
-	struct order *o = add_look(mq, queue);
+	struct order *o = add(mq, queue, AMQP_QUEUE_DECLARE_METHOD,
+	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue), .passive = 1 });
 
 	if (o == NULL)
 		return;

@@ -105,6 +105,19 @@ careful(const struct publisher *p)
 	return p->unsent < p->careful_until;
 }
 
+void
+publisher_send_alone(struct publisher *p)
+{
+	if (p->careful_until < p->unsent + 2)
+		p->careful_until = p->unsent + 2;
+}
+
+static bool
+is_held(const struct publisher *p, const struct record *r)
+{
+	return r->copy & COPY_HELD || (p->holds_large && r->body != NULL);
+}
+
 bool
 publisher_has_output(const struct publisher *p)
 {
@@ -112,7 +125,7 @@ publisher_has_output(const struct publisher *p)
 
 	if (p->unsent == p->next || p->sent > 0)
 		return p->sent > 0;
-	if (p->unchecked > 0 || (p->holds_large && record_at(p, p->unsent)->body != NULL))
+	if (is_held(p, record_at(p, p->unsent)))
 		return false;
 	return !careful(p) || in_flight(p, &last) == 0;
 }
@@ -129,7 +142,7 @@ publisher_gather(const struct publisher *p, struct pieces *out, bool one_record)
 		char *head = record_bytes(p, r);
 		struct iovec *last = out->n > 0 ? &out->iov[out->n - 1] : NULL;
 
-		if (p->holds_large && r->body != NULL && !one_record)
+		if (is_held(p, r) && !one_record)
 			return;
 		if (sent < r->head_len) {
 			if (last != NULL && (char *)last->iov_base + last->iov_len == head)
@@ -330,6 +343,7 @@ publisher_restart(struct publisher *p, bool ignored)
 		else if (r->flags & RECORD_SENT)
 			r->flags |= RECORD_SENT_BEFORE;
 		r->flags &= (uint8_t)~(RECORD_SENT | RECORD_RETURNED | RECORD_ABSENT);
+		r->copy |= r->copy != 0 ? COPY_HELD : 0;
 		*record_at(p, to++) = *r;
 		if (i < p->careful_until)
 			careful_until = to;

@@ -27,7 +27,7 @@ struct record {
 	uint8_t		 flags;
 	uint8_t		 nacks;
 	uint8_t		 crashes;	/* of the broker, while it was alone on the wire */
-	uint8_t		 key;		/* enum record_key */
+	uint8_t		 copy;		/* COPY_ flags; 0 for an ordinary record */
 	char		*body;		/* a large body, or NULL */
 	size_t		 body_len;
 	uint64_t	 cookie;
@@ -56,7 +56,6 @@ struct publisher {
 	int64_t		 nack_limit;	/* ms; negative: for ever */
 	int64_t		 wake_at;	/* the first one's pause is over; -1: none waits */
 	uint64_t	 careful_until;	/* records before it are sent one by one: one of them is refused */
-	size_t		 unchecked;	/* records whose key is not chosen: nothing is written meanwhile */
 	size_t		 frame_max;
 	uint64_t	 last_cookie;
 	struct rmq_counts counts;
@@ -76,6 +75,7 @@ void	publisher_reopen(struct publisher *, bool ignored);
 bool	publisher_awaits_confirm(const struct publisher *);
 bool	publisher_in_record(const struct publisher *);	/* a record is partly written: no other frame may come now */
 bool	publisher_has_output(const struct publisher *);
+void	publisher_send_alone(struct publisher *p);	/* nothing follows the next record until it is settled */
 
 enum { PUBLISHER_PIECES = 48 };
 struct pieces {

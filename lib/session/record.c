@@ -74,10 +74,10 @@ check(const struct rmq_message *m, struct rmq_error *e)
 
 /* Two names that were checked always fit. */
 static size_t
-encode_method(uint8_t *out, const struct rmq_message *m, struct rmq_bytes key)
+encode_method(uint8_t *out, const struct rmq_message *m)
 {
 	amqp_basic_publish_t publish = {
-		.exchange = bytes_to_amqp(m->exchange), .routing_key = bytes_to_amqp(key),
+		.exchange = bytes_to_amqp(m->exchange), .routing_key = bytes_to_amqp(m->routing_key),
 		.mandatory = m->mandatory,
 	};
 	int n = codec_frame_method(out, METHOD_MOST, CHANNEL, AMQP_BASIC_PUBLISH_METHOD, &publish);
@@ -87,12 +87,12 @@ encode_method(uint8_t *out, const struct rmq_message *m, struct rmq_bytes key)
 }
 
 static size_t
-encode_header(const struct publisher *p, uint8_t *out, const struct rmq_message *m, struct rmq_error *e)
+encode_header(uint8_t *out, size_t room, const struct rmq_message *m, struct rmq_error *e)
 {
 	static const struct rmq_properties none;
 	uint8_t *payload = out + FRAME_START;
 	ssize_t n = properties_encode(m->properties != NULL ? m->properties : &none, payload + HEADER_FIXED,
-	    p->frame_max - FRAME_OVERHEAD - HEADER_FIXED, e);
+	    room - FRAME_OVERHEAD - HEADER_FIXED, e);
 
 	if (n < 0)
 		return 0;
@@ -136,7 +136,7 @@ most_of_it(const struct rmq_message *m)
 {
 	const struct rmq_table *headers = m->properties != NULL ? m->properties->headers : NULL;
 
-	return 2 * METHOD_MOST + HEADER_MOST + (headers != NULL ? table_encoded_size(headers) : 0) +
+	return METHOD_MOST + HEADER_MOST + (headers != NULL ? table_encoded_size(headers) : 0) +
 	    (m->body.len <= BODY_INLINE ? m->body.len + FRAME_OVERHEAD : 0);
 }
 
@@ -151,14 +151,10 @@ record_encode(struct publisher *p, struct record *r, const struct rmq_message *m
 	if (!log_room(p, most_of_it(m)))
 		return rmq_no_memory(e);
 	out = (uint8_t *)p->log + (p->log_end - p->log_origin);
-	method = encode_method(out, m, m->routing_key);
-	if (m->original_key.data != NULL)
-		method += encode_method(out + method, m, m->original_key);
-	if ((header = encode_header(p, out + method, m, e)) == 0)
+	method = encode_method(out, m);
+	if ((header = encode_header(out + method, p->frame_max, m, e)) == 0)
 		return false;
 	*r = (struct record){ .head = p->log_end, .cookie = m->cookie };
-	if (m->original_key.data != NULL)
-		r->key = m->needs_original_key ? KEY_NEEDED : KEY_WANTED;
 	if (m->body.len <= BODY_INLINE)
 		body = encode_body(out + method + header, m->body);
 	else if (!keep_body(r, m, e))
@@ -278,51 +274,58 @@ void
 record_address(const struct record *r, const char *head, struct rmq_event *event)
 {
 	const uint8_t *name = exchange_in(head);
-	const amqp_table_entry_t *bcc;
-	struct rmq_properties properties;
-	struct rmq_error error = { 0 };
-	struct rmq_table headers;
 
-	event->exchange = (struct rmq_bytes){ name[0], name + 1 };
-	event->routing_key = key_in(head);
-	if (r->key == KEY_PLAIN)
-		return;
-	table_init(&headers);
-	if (properties_decode(properties_in(head), &headers, &properties, &error) &&
-	    (bcc = table_find(&headers.table, rmq_bytes("BCC"))) != NULL)
-		event->routing_key = bytes_from_amqp(bcc->value.value.array.entries[0].value.bytes);
-	table_done(&headers);
+	event->exchange = (struct rmq_bytes){ r->copy != 0 ? 0 : name[0], name + 1 };
+	event->routing_key = r->copy != 0 ? rmq_return_queue((struct rmq_bytes){ name[0], name + 1 }) : key_in(head);
 }
 
 struct rmq_bytes
-record_original_key(const struct publisher *p, const struct record *unchecked)
+record_key(const struct publisher *p, const struct record *r)
 {
-	const char *head = record_bytes(p, unchecked);
-
-	return key_in(head + frame_size(head));
+	return key_in(record_bytes(p, r));
 }
 
-void
-record_choose_key(struct publisher *p, struct record *unchecked, bool original)
+/* The new frames end where the old ones did, so a small body stays in place. */
+bool
+record_shorten(struct publisher *p, struct record *r, const struct rmq_message *m)
 {
-	char *head = record_bytes(p, unchecked);
-	size_t first = frame_size(head), dropped = original ? first : frame_size(head + first);
+	char *head = record_bytes(p, r);
+	const char *old_header = head + frame_size(head);
+	size_t old_len = frame_size(head) + frame_size(old_header), method, header;
+	uint8_t *frames = malloc(METHOD_MOST + old_len);
+	struct rmq_error error = { 0 };
+	struct rmq_message sized = *m;
 
-	if (!original)
-		memmove(head + dropped, head, first);
-	unchecked->head += dropped;
-	unchecked->head_len -= (uint32_t)dropped;
-	unchecked->key = KEY_CHOSEN;
-	p->bytes -= dropped;
-	p->unchecked--;
+	if (frames == NULL)
+		return false;
+	sized.body.len = (size_t)codec_u64((const uint8_t *)old_header + FRAME_START + 4);
+	method = encode_method(frames, m);
+	if ((header = encode_header(frames + method, frame_size(old_header), &sized, &error)) > 0) {
+		size_t saved = old_len - method - header;
+
+		memcpy(head + saved, frames, method + header);
+		r->head += saved;
+		r->head_len -= (uint32_t)saved;
+		p->bytes -= saved;
+	}
+	free(frames);
+	return header > 0;
+}
+
+static bool
+same_bytes(struct rmq_bytes a, struct rmq_bytes b)
+{
+	return a.len == b.len && memcmp(a.data, b.data, a.len) == 0;
 }
 
 bool
-record_same_target(const char *head, const char *other)
+record_same_target(const struct record *a, const char *a_head, const struct record *b, const char *b_head)
 {
-	const uint8_t *a = exchange_in(head), *key = a + 1 + a[0];
+	struct rmq_event x, y;
 
-	return memcmp(a, exchange_in(other), (size_t)(key - a) + 1 + key[0]) == 0;
+	record_address(a, a_head, &x);
+	record_address(b, b_head, &y);
+	return same_bytes(x.routing_key, y.routing_key) && same_bytes(x.exchange, y.exchange);
 }
 
 static const uint8_t *

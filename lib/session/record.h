@@ -16,11 +16,13 @@ enum {
 	RECORD_ABSENT = 32		/* returned, but its queue may come back: its confirm counts as a nack */
 };
 
-/*
- * A message with an original key has its queue in the BCC header.  Until record_choose_key(), its head starts with two
- * method frames: the first has the queue's name as the key, the second the original key.
- */
-enum record_key { KEY_PLAIN, KEY_CHOSEN, KEY_WANTED, KEY_NEEDED };
+/* A record that is addressed to a return exchange: see return_exchange.h. */
+enum {
+	COPY_ROUTED = 1,
+	COPY_HELD = 2,			/* it and all later records wait until the exchange is known to work */
+	COPY_KEY_REQUIRED = 4,
+	COPY_OPTIONAL = 8		/* the caller did not make it mandatory */
+};
 
 /* A body up to this size travels with its method and header: it fits one frame of the smallest frame_max. */
 enum { BODY_INLINE = FRAME_MAX_LEAST - FRAME_OVERHEAD };
@@ -43,21 +45,17 @@ record_size(const struct record *r)
 	return r->head_len + r->body_len;
 }
 
-static inline bool
-record_is_unchecked(const struct record *r)
-{
-	return r->key >= KEY_WANTED;
-}
-
 bool	record_room(struct publisher *);	/* for one more in the ring */
 bool	record_encode(struct publisher *, struct record *, const struct rmq_message *, struct rmq_error *);
 bool	record_add(struct publisher *, const struct record *, const char *head);	/* last; takes the body over */
 void	record_settle(struct publisher *p, struct record *r);	/* it no longer counts, and its body is freed */
 /* Sets the event's exchange and routing key as the caller gave them; they point into the head. */
 void	record_address(const struct record *r, const char *head, struct rmq_event *event);
-struct rmq_bytes record_original_key(const struct publisher *p, const struct record *unchecked);
-void	record_choose_key(struct publisher *p, struct record *unchecked, bool original);
-bool	record_same_target(const char *head, const char *other);	/* exchange and routing key */
+struct rmq_bytes record_key(const struct publisher *p, const struct record *r);	/* as it is sent */
+/* Replaces the address and the properties with ones that need no more bytes.  False: no memory. */
+bool	record_shorten(struct publisher *p, struct record *r, const struct rmq_message *m);
+/* Both have the same record_address(). */
+bool	record_same_target(const struct record *a, const char *a_head, const struct record *b, const char *b_head);
 size_t	record_wire_size(const struct publisher *, const struct record *);
 void	record_gather_body(const struct publisher *, const struct record *, size_t sent, struct pieces *);
 /* It may be the one that came back, if its properties are alike too. */

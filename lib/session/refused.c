@@ -112,6 +112,8 @@ dispatch(struct rmq *mq, amqp_method_number_t id, const struct refusal *r)
 		return;
 	if (id == AMQP_BASIC_PUBLISH_METHOD && login_may_help(mq, r)) {
 		refused_connection(mq, r, "publish");
+	} else if (asked.step == NULL && !asked.is_order && return_exchange_refused(mq, id, r)) {
+		return;
 	} else if (id == AMQP_BASIC_PUBLISH_METHOD && is_fault_of_record(mq, r->code)) {
 		on_refused_record(mq, r->code);
 	} else if (id == AMQP_BASIC_PUBLISH_METHOD) {

@@ -13,6 +13,7 @@
 #include "session/linger.h"
 #include "session/publisher.h"
 #include "session/quiesce.h"
+#include "session/return_exchange.h"
 #include "wire/connection.h"
 #include "wire/refusal.h"
 
@@ -174,8 +175,7 @@ struct rmq {
 	struct inspection inspection;
 	struct nack_streak nacks;
 	struct idle	 idle;
-	struct key_check *key_checks, *key_asked;	/* see session/original_key.c */
-	bool		 key_replaced;		/* RMQ_KEY_REPLACED was told */
+	struct return_exchanges returns;
 
 	uint16_t	 epoch;			/* of delivery tags: one channel's life */
 	bool		 reopened;		/* the channel, on this connection */
@@ -299,17 +299,10 @@ void	orders_lost(struct rmq *mq);		/* the connection is down */
 void	orders_refused(struct rmq *mq, const struct refusal *r);
 const char *orders_in_doubt(const struct rmq *mq);	/* effect of an unanswered destructive order, or NULL */
 void	orders_free(struct rmq *);
-/* A passive declare for the session itself: the function gets the answer, and there is no event. */
-typedef void order_callback(struct rmq *mq, const struct rmq_event *answer);
-void	orders_find_queue(struct rmq *mq, const char *queue, order_callback *callback);
 
 /* absent.c: returns from a queue that is absent for now */
 void	absent_returned(struct rmq *mq, struct record *r);
 void	absent_inspected(struct rmq *mq);	/* after each inspection */
-
-/* original_key.c: messages that keep their routing key on the way to one queue */
-bool	original_key_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e);
-void	original_key_check(struct rmq *mq);	/* asks about the next unchecked key, if it is time */
 
 /* delivery.c: messages that come in, and what is said of them; both as incoming_next() */
 int	delivery_next(struct rmq *, const struct frame *, struct rmq_event *);

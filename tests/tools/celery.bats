@@ -48,6 +48,20 @@ spawn_celery() {
 	[ "$(depth "$QUEUE.dead")" -eq 0 ]
 }
 
+@test "a topic-routed task that move returned can retry" {
+	export TOPIC=$QUEUE.x
+	exchange declare --durable "$TOPIC" topic
+	queue bind "$QUEUE" "$TOPIC" 'task.#'
+	touch broken flaky
+	"${client[@]}" delay 20 22
+	spawn_celery
+	await_depth 60 1 "$QUEUE.dead"
+	rm broken
+	move --to-origin "$QUEUE.dead"
+	await_log '^42$' sums
+	run -67 queue stat task.add
+}
+
 @test "Celery's client accepts a reply of worker" {
 	spawn w worker -q "$QUEUE" --reply -C application/json -E utf-8 -- \
 		jq '{task_id: env.AMQP_CORRELATION_ID, status: "SUCCESS", result: (.[0] | add)}'

@@ -77,29 +77,30 @@ has_key() { # QUEUE KEY
 	[ "$(depth "$q.other")" = 1 ]
 }
 
-@test "a queue that is named like the key gets nothing; one warning" {
-	start
-	send -e "$q.x" -r "$key" second
+@test "a queue that is named like the key gets nothing" {
+	start --message-ttl 0
 	queue declare "$key"
-	queue declare "$q.parked"
-	run -0 move "$q" "$q.parked"
-	[ "$output" = "move: warning: cannot keep routing key '$key': a queue of that name would get the message too; consumers and dead-letter exchanges will see the queue's name as the key" ]
+	await_depth 30 1 "$dlq"
+	run -0 move -c 1 --to-origin "$dlq"
+	[ -z "$output" ]
+	has_key "$dlq" "$key"
+	[ "$(json 'it["headers"]["x-death"][0]["exchange"]' got)" = "\"$q.rmq-return\"" ]
 	[ "$(depth "$key")" = 0 ]
-	has_key "$q.parked" "$q.parked"
-	queue delete "$key"
-	move "$q.parked" "$q"
-	has_key "$q" "$key"
 }
 
-@test "many keys keep their order, and nothing is sent twice" {
+@test "distinct keys keep their order, and cost no requests" {
 	queue declare "$q"
 	queue declare "$q.parked"
 	queue bind "$q" "$q.x" '#'
-	seq 600 | awk '{ printf "{\"routing_key\":\"k%d\",\"payload\":\"%d\"}\n", $1 % 40, $1 }' | send -J -e "$q.x"
-	move -p 25 "$q" "$q.parked"
-	receive -q "$q.parked" --until-empty -J >all
+	seq 1000 | awk '{ printf "{\"routing_key\":\"k%d\",\"payload\":\"%d\"}\n", $1, $1 }' | send -J -e "$q.x"
+	move "$q" "$q.parked"
+	receive -q "$q.parked" --until-empty -J >backup
+	spawn_turns
+	send -u "${url:?}" -J --restore -q "$q" -f backup
+	[ "$(wc -l <turns.out)" -lt 200 ]
+	receive -q "$q" --until-empty -J >all
 	sed 's/.*"routing_key":"\([^"]*\)".*"payload":"\([^"]*\)".*/\1 \2/' all |
-		cmp - <(seq 600 | awk '{ print "k" $1 % 40, $1 }')
+		cmp - <(seq 1000 | awk '{ print "k" $1, $1 }')
 }
 
 @test "of two equal dead letters, the one whose queue is gone stays" {
@@ -116,6 +117,7 @@ has_key() { # QUEUE KEY
 	[ "$(depth "$q")" = 1 ]
 	run -0 move --dry-run --to-origin "$dlq"
 	[ "$output" = "5 bytes to queue '$q.gone'" ]
+	run -1 peer exchange "$q.gone.rmq-return" fanout '{"passive": true}'
 }
 
 @test "a protective copy keeps the key" {
@@ -164,12 +166,159 @@ has_key() { # QUEUE KEY
 	[ "$(depth "$dlq")" = 1 ]
 }
 
-@test "--to-origin does not return a message to where it would expire without its key" {
-	start --message-ttl 0
-	queue declare "$key"
-	await_depth 30 1 "$dlq"
-	run -65 move --to-origin "$dlq"
-	[[ $output == *"its routing key cannot be kept"*"it would be lost if it expired again, so use --to-origin=exchange, or name the target queue"* ]]
-	[ "$(depth "$dlq")" = 1 ]
-	[ "$(depth "$key")" = 0 ]
+@test "a consumer that republishes a copy gets it again, and no other queue does" {
+	start --queue-type quorum
+	for how in origin restore peek; do
+		case $how in
+		origin) dies && move --to-origin "$dlq" ;;
+		restore) receive -q "$q" -c 1 -J >backup && send -J --restore -f backup ;;
+		peek) receive -q "$q" --peek --delivery-limit 0 && receive -q "$q" --peek --delivery-limit 0 ;;
+		esac
+		peer republish "$q"
+		has_key "$q" "$key"
+		queue purge "$q.other"
+		send -e "$q.x" -r "$key" hello
+		[ "$(depth "$q.other")" = 1 ]
+	done
+}
+
+@test "a shovel whose destination lacks the return exchange keeps the copy" {
+	start
+	dies
+	move --to-origin "$dlq"
+	exchange delete "$q.rmq-return"
+	run -1 peer republish "$q"
+	has_key "$q" "$key"
+}
+
+@test "the return exchange is durable, and vanishes with its queue" {
+	start
+	dies
+	move --to-origin "$dlq"
+	peer exchange "$q.rmq-return" fanout '{"passive": true}'
+	peer exchange "$q.rmq-return" fanout '{"durable": true, "auto_delete": true}'
+	queue delete "$q"
+	run -1 peer exchange "$q.rmq-return" fanout '{"passive": true}'
+}
+
+@test "a message of the default exchange goes by name, and needs no exchange" {
+	queue bind "$dlq" "$q.dlx" "$q"
+	queue declare --dead-letter-exchange "$q.dlx" "$q"
+	send -q "$q" hello
+	dies
+	move --to-origin "$dlq"
+	move "$q" "$q.other"
+	receive -q "$q.other" -c 1 -J | send -J --restore -q "$q"
+	has_key "$q" "$q"
+	run -1 peer exchange "$q.rmq-return" fanout '{"passive": true}'
+	run -1 peer exchange "$q.other.rmq-return" fanout '{"passive": true}'
+}
+
+@test "a returned message is not dead-lettered by its queue's name" {
+	queue declare "$q.by-name"
+	queue bind "$q.by-name" "$q.dlx" "$q"
+	start
+	for how in "--to-origin $dlq" "$dlq $q" "--to-origin $dlq"; do
+		dies
+		# shellcheck disable=SC2086
+		move $how
+	done
+	dies
+	[ "$(depth "$q.by-name")" = 0 ]
+}
+
+# The dead letters of $u reach $dlq only by that queue's name.
+start_elsewhere() {
+	u=$q.u
+	start
+	exchange declare "$u.dlx" direct
+	queue bind "$dlq" "$u.dlx" "$u"
+	queue declare --dead-letter-exchange "$u.dlx" "$u"
+	move "$q" "$u"
+}
+
+@test "a moved message is dead-lettered by the name of its new queue, each time" {
+	start_elsewhere
+	for how in direct restored direct; do
+		reject "$u"
+		await_depth 30 1 "$dlq"
+		if [ $how = restored ]; then
+			receive -q "$dlq" -c 1 -J >backup
+			send -J --restore -f backup
+		fi
+		move --to-origin "$dlq"
+	done
+	reject "$u"
+	has_key "$dlq" "$key"
+}
+
+@test "a worker's dead letter returns to the queue that it was moved into" {
+	start_elsewhere
+	options=(-q "$u" --retry-type classic --delays 100ms --attempts 2)
+	worker --setup "${options[@]}"
+	for where in queue exchange; do
+		run -1 worker "${options[@]}" -c 1 -W 60 -- sh -c 'echo $AMQP_EXCHANGE $AMQP_ROUTING_KEY >seen; exit 65'
+		[ "$(<seen)" = "$q.x $key" ]
+		run -0 move --to-origin=$where "$u.dead"
+		[ "$(depth "$u") $(depth "$q")" = "1 0" ]
+	done
+	reject "$u"
+	has_key "$dlq" "$key"
+}
+
+@test "a message that arrived by CC is dead-lettered again" {
+	start
+	queue purge "$q"
+	queue bind "$dlq" "$q.dlx" "$q"
+	for route in "$q.x order.cc" " $q"; do
+		publish_pika "${route% *}" unbound hello '{"headers": {"CC": ["'"${route#* }"'"]}}'
+		queue purge "$q.other"
+		for how in "--to-origin $dlq" "$dlq $q"; do
+			dies
+			# shellcheck disable=SC2086
+			move $how
+		done
+		receive -q "$q" -c 1 -J >backup
+		send -J --restore -f backup
+		dies
+		has_key "$dlq" unbound
+		[ "$(depth "$q.other")" = 0 ]
+	done
+}
+
+@test "a copy of 0.4.0 is returned, restored and replayed through the return exchange" {
+	start
+	queue purge "$q"
+	old_copy() {
+		publish_pika "" "$key" hello '{"headers": {"BCC": ["'"$q"'"], "x-origin-exchange": "'"$q.x"'",
+		    "x-origin-routing-key": "'"$key"'", "x-origin-queue": "'"$q"'"}}'
+	}
+	is_new_copy() {
+		[ "$(receive -q "$q" --peek -F '%e %r')" = "$q.x $key" ]
+		has_key "$q" "$key"
+		[ "$(json 'it["exchange"]' got)" = "\"$q.rmq-return\"" ]
+	}
+	old_copy
+	dies
+	move --to-origin "$dlq"
+	is_new_copy
+	old_copy
+	receive -q "$q" -c 1 -J >backup
+	send -J --restore -f backup
+	is_new_copy
+	send -J -f backup
+	is_new_copy
+}
+
+@test "a copy is replayed where its return exchange is missing, and -r still names a queue" {
+	start
+	dies
+	move --to-origin "$dlq"
+	receive -q "$q" -c 1 -J >backup
+	exchange delete "$q.rmq-return"
+	run -0 send -J -f backup
+	[ -z "$output" ]
+	has_key "$q" "$key"
+	send -J -r "$dlq" -f backup
+	has_key "$dlq" "$dlq"
 }

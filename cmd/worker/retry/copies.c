@@ -180,15 +180,16 @@ set_headers(struct copy *c, const struct task *t, bool failed_before)
 static bool
 submit(struct outbox *to, struct task *t, struct rmq_properties *p, const char *target, struct rmq_error *e)
 {
-	const struct rmq_message message = {
+	struct rmq_message message = {
 		.exchange = rmq_bytes(""),
 		.routing_key = rmq_bytes(target),
-		.original_key = t->failure.delay == POLICY_DEAD ? origin_key(p->headers) : rmq_bytes(NULL),
 		.properties = p,
 		.body = t->delivery.body,
 		.mandatory = true,
 	};
 
+	if (t->failure.delay == POLICY_DEAD)
+		message.original = origin_keys(p->headers, message.routing_key);
 	p->expiration = (struct rmq_bytes){ 0 };
 	p->delivery_mode = 2;
 	p->has |= RMQ_HAS_DELIVERY_MODE;
@@ -211,7 +212,8 @@ make_copy(const struct copies *c, struct rmq *from, struct task *t, const char *
 	failed_before = origin_known(&t->delivery, p.headers, c->queue) && headers_have(p.headers, "x-first-failed-at");
 	if ((copy.headers = republish_prepare(&p, &how, e)) == NULL)
 		return false;
-	copy.good = headers_set(copy.headers, "x-origin-expiration", p.expiration, e);
+	copy.good = origin_adopt(copy.headers, c->queue, e) &&
+	    headers_set(copy.headers, "x-origin-expiration", p.expiration, e);
 	set_headers(&copy, t, failed_before);
 	if (c->classic && t->failure.delay != POLICY_DEAD)
 		set_number(&copy, DELAYED_DUE, RMQ_INT64, delayed_due(t->failure.delay));

@@ -188,8 +188,9 @@ publish(struct delayed *r, struct delayed_item *item, struct rmq_error *error)
 	p.delivery_mode = 2;
 	p.has |= RMQ_HAS_DELIVERY_MODE;
 	published = outbox_submit(r->outbox, &(struct rmq_message){
-	    .exchange = rmq_bytes(""), .routing_key = rmq_bytes(r->queue), .original_key = origin_key(headers),
-	    .properties = &p, .body = item->delivery.body, .mandatory = true }, &item->outgoing, item, error);
+	    .exchange = rmq_bytes(""), .routing_key = rmq_bytes(r->queue),
+	    .original = origin_keys(headers, rmq_bytes(r->queue)), .properties = &p, .body = item->delivery.body,
+	    .mandatory = true }, &item->outgoing, item, error);
 	rmq_table_free(headers);
 	return published;
 }

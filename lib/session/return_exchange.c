@@ -1,0 +1,341 @@
+/* SPDX-License-Identifier: MIT */
+/* See return_exchange.h. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "session/copy.h"
+#include "session/record.h"
+#include "session/session.h"
+
+enum {
+	RETRY_UNUSABLE_MS = 60000,	/* permissions may change, but the broker logs each refusal */
+	MAX_VANISHED = 3		/* between its declaration and the probe */
+};
+
+enum state {
+	/* What precedes the next probe. */
+	PROBE_DECLARED,		/* exchange.declare and queue.bind */
+	PROBE_CLEANED_UP,	/* exchange.delete if unused: the binding failed, so auto-delete would never happen */
+	PROBE_EXISTING,		/* nothing */
+	/* Results. */
+	USABLE,
+	UNUSABLE,		/* until retry_at */
+	NO_QUEUE		/* for the copies up to last_cookie: they go by name, and the broker returns them */
+};
+
+struct return_exchange {
+	RB_ENTRY(return_exchange) node;
+	struct rmq_bytes queue;		/* points into queue_name */
+	enum state	 state;
+	bool		 queue_missing;
+	unsigned	 vanished;
+	int64_t		 retry_at;
+	uint64_t	 last_cookie;
+	char		 queue_name[256], name[256];
+};
+
+static int
+compare(const struct return_exchange *a, const struct return_exchange *b)
+{
+	if (a->queue.len != b->queue.len)
+		return a->queue.len < b->queue.len ? -1 : 1;
+	return memcmp(a->queue.data, b->queue.data, a->queue.len);
+}
+
+RB_GENERATE_INTERNAL(return_exchange_tree, return_exchange, node, compare, __attribute__((unused)) static)
+
+static void
+reset(const struct rmq *mq, struct return_exchange *x)
+{
+	x->state = mq->config.declare_nothing ? PROBE_EXISTING : PROBE_DECLARED;
+	x->queue_missing = false;
+	x->vanished = 0;
+}
+
+/* Returns NULL if there is no memory. */
+static struct return_exchange *
+find(struct rmq *mq, struct rmq_bytes queue, uint64_t cookie)
+{
+	struct return_exchange key, *x;
+
+	key.queue = queue;
+	if ((x = RB_FIND(return_exchange_tree, &mq->returns.by_queue, &key)) != NULL) {
+		if ((x->state == UNUSABLE && rmq_now() >= x->retry_at) ||
+		    (x->state == NO_QUEUE && cookie > x->last_cookie))
+			reset(mq, x);
+		return x;
+	}
+	if ((x = calloc(1, sizeof *x)) == NULL)
+		return NULL;
+	snprintf(x->queue_name, sizeof x->queue_name, "%.*s", RMQ_TEXT(queue));
+	snprintf(x->name, sizeof x->name, "%.*s" RMQ_RETURN_SUFFIX, RMQ_TEXT(queue));
+	x->queue = rmq_bytes(x->queue_name);
+	reset(mq, x);
+	RB_INSERT(return_exchange_tree, &mq->returns.by_queue, x);
+	return x;
+}
+
+static struct return_exchange *
+find_for_record(struct rmq *mq, const struct record *r)
+{
+	struct rmq_event address;
+	struct return_exchange *x;
+
+	record_address(r, record_bytes(&mq->publisher, r), &address);
+	if ((x = find(mq, address.routing_key, r->cookie)) == NULL)
+		session_no_memory(mq);
+	return x;
+}
+
+void
+return_exchange_free(struct rmq *mq)
+{
+	struct return_exchange *x;
+
+	while ((x = RB_ROOT(&mq->returns.by_queue)) != NULL) {
+		RB_REMOVE(return_exchange_tree, &mq->returns.by_queue, x);
+		free(x);
+	}
+}
+
+static const char *
+describe_unusable(const struct return_exchange *x, char *text, size_t size)
+{
+	snprintf(text, size, "exchange '%s' can be neither declared nor used (bind a fanout exchange of that name to "
+	    "the queue, and grant write permission on it)", x->name);
+	return text;
+}
+
+static void
+warn_replaced(struct rmq *mq, struct rmq_bytes key, const char *reason)
+{
+	if (!mq->returns.warned)
+		session_publish_event(mq, (struct rmq_event){
+		    .type = RMQ_KEY_REPLACED, .routing_key = key, .text = rmq_bytes(reason) });
+	mq->returns.warned = true;
+}
+
+static bool
+add_by_name(struct rmq *mq, const struct rmq_message *m, const char *reason, struct rmq_error *e)
+{
+	if (m->original.required)
+		return rmq_fail(e, RMQ_BAD_RECORD, 0, RMQ_KEY_NEEDED ": %s", reason);
+	if (!publisher_add(&mq->publisher, m, e))
+		return false;
+	warn_replaced(mq, m->original.key, reason);
+	return true;
+}
+
+bool
+return_exchange_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e)
+{
+	const struct return_exchange *x;
+	const char *reason;
+	char text[512];
+
+	if (!copy_needs_exchange(m))
+		return publisher_add(&mq->publisher, m, e);
+	if ((reason = copy_obstacle(m)) != NULL)
+		return add_by_name(mq, m, reason, e);
+	if ((x = find(mq, m->routing_key, m->cookie)) == NULL)
+		return rmq_no_memory(e);
+	if (x->state == UNUSABLE)
+		return add_by_name(mq, m, describe_unusable(x, text, sizeof text), e);
+	if (copy_add(&mq->publisher, m, x->name, x->state != USABLE, e))
+		return true;
+	*e = (struct rmq_error){ 0 };
+	return add_by_name(mq, m, "there is no room for the BCC header", e);
+}
+
+static struct return_exchange *
+probed(const struct rmq *mq)
+{
+	return mq->returns.probe_epoch == mq->epoch ? mq->returns.probed : NULL;
+}
+
+/* The methods ask for no reply: the probe's confirm implies their success. */
+static void
+start_probe(struct rmq *mq, struct return_exchange *x)
+{
+	struct publisher *p = &mq->publisher;
+	amqp_bytes_t name = text_to_amqp(x->name);
+
+	if (x->state == PROBE_DECLARED) {
+		session_put(mq, AMQP_EXCHANGE_DECLARE_METHOD, &(amqp_exchange_declare_t){
+		    .exchange = name, .type = text_to_amqp("fanout"), .durable = 1, .auto_delete = 1, .nowait = 1 });
+		session_put(mq, AMQP_QUEUE_BIND_METHOD, &(amqp_queue_bind_t){
+		    .queue = text_to_amqp(x->queue_name), .exchange = name, .routing_key = text_to_amqp(""),
+		    .nowait = 1 });
+	} else if (x->state == PROBE_CLEANED_UP) {
+		session_put(mq, AMQP_EXCHANGE_DELETE_METHOD,
+		    &(amqp_exchange_delete_t){ .exchange = name, .if_unused = 1, .nowait = 1 });
+	}
+	mq->returns.probed = x;
+	mq->returns.probe_index = p->unsent;
+	mq->returns.probe_epoch = mq->epoch;
+	record_at(p, p->unsent)->copy &= (uint8_t)~COPY_HELD;
+	publisher_send_alone(p);
+}
+
+/* Returns false if the record was refused instead, so that the next one has taken its place. */
+static bool
+readdress(struct rmq *mq, uint64_t i, const struct return_exchange *x)
+{
+	struct publisher *p = &mq->publisher;
+	struct record *r = record_at(p, i);
+	char reason[512], text[sizeof RMQ_KEY_NEEDED + 2 + sizeof reason];
+
+	describe_unusable(x, reason, sizeof reason);
+	if (x->state == UNUSABLE && r->copy & COPY_KEY_REQUIRED) {
+		snprintf(text, sizeof text, RMQ_KEY_NEEDED ": %s", reason);
+		session_publish_event(mq,
+		    (struct rmq_event){ .type = RMQ_REFUSED, .cookie = r->cookie, .text = rmq_bytes(text) });
+		publisher_refuse_unsent(p, i);
+		return false;
+	}
+	if (x->state == UNUSABLE)
+		warn_replaced(mq, record_key(p, r), reason);
+	if (!copy_readdress(p, r, x->queue))
+		session_no_memory(mq);
+	return true;
+}
+
+/* Stops at the first copy that needs a probe, so each record is visited once. */
+static void
+release_held(struct rmq *mq)
+{
+	struct publisher *p = &mq->publisher;
+	struct return_exchange *x;
+
+	for (uint64_t i = p->unsent; i < p->next && !rmq_failed(mq);) {
+		struct record *r = record_at(p, i);
+
+		if (!(r->copy & COPY_HELD)) {
+			i++;
+		} else if ((x = find_for_record(mq, r)) == NULL) {
+			return;
+		} else if (x->state == USABLE) {
+			r->copy &= (uint8_t)~COPY_HELD;
+		} else if (x->state > USABLE) {
+			i += readdress(mq, i, x);
+		} else {
+			if (i == p->first && mq->state == SESSION_READY && !session_blocked(mq))
+				start_probe(mq, x);
+			return;
+		}
+	}
+}
+
+void
+return_exchange_prepare(struct rmq *mq)
+{
+	const struct publisher *p = &mq->publisher;
+
+	if (probed(mq) != NULL && p->first > mq->returns.probe_index) {
+		mq->returns.probed->state = USABLE;
+		mq->returns.probed = NULL;
+	}
+	if (mq->state < SESSION_LEAVING && p->unsent < p->next && !publisher_in_record(p) &&
+	    record_at(p, p->unsent)->copy & COPY_HELD)
+		release_held(mq);
+}
+
+static void
+give_up(const struct rmq *mq, struct return_exchange *x)
+{
+	x->state = x->queue_missing ? NO_QUEUE : UNUSABLE;
+	x->retry_at = rmq_now() + RETRY_UNUSABLE_MS;
+	x->last_cookie = mq->publisher.last_cookie;
+}
+
+/* While its queue is down, copies keep their key, and are retried when the broker returns them: see absent.c. */
+static void
+probe_refused(const struct rmq *mq, struct return_exchange *x, amqp_method_number_t method, const struct refusal *r)
+{
+	bool not_found = r->code == AMQP_NOT_FOUND, binding = method == AMQP_QUEUE_BIND_METHOD;
+	bool no_queue = binding && not_found && refusal_names_queue(r, x->queue_name);
+
+	if (r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN) {
+		x->state = USABLE;
+	} else if (x->state == PROBE_DECLARED && not_found && !no_queue && ++x->vanished < MAX_VANISHED) {
+		return;
+	} else if (binding) {
+		x->queue_missing = no_queue;
+		x->state = PROBE_CLEANED_UP;
+	} else if (method == AMQP_BASIC_PUBLISH_METHOD || rmq_refusal_differs(&r->cause, "type")) {
+		give_up(mq, x);
+	} else {
+		x->state = PROBE_EXISTING;
+	}
+}
+
+/*
+ * An exchange has vanished, or its permission.  The refusal does not say which record it is about, so all exchanges are
+ * probed again, and other records go one by one.  Those before the refused one may have arrived without a confirm.
+ */
+static bool
+recover(struct rmq *mq)
+{
+	struct publisher *p = &mq->publisher;
+	uint64_t copies = 0, others = 0;
+	struct return_exchange *x;
+
+	for (uint64_t i = p->first; i < p->unsent + publisher_in_record(p); i++)
+		if (!(record_at(p, i)->flags & RECORD_DONE))
+			*(record_at(p, i)->copy != 0 ? &copies : &others) += 1;
+	if (copies == 0)
+		return false;
+	RB_FOREACH(x, return_exchange_tree, &mq->returns.by_queue)
+		if (x->state == USABLE)
+			reset(mq, x);
+	if (others > 0)
+		p->careful_until = p->unsent + 1;
+	p->counts.repeated += copies + others - 1;
+	channel_replace(mq, copies + others == 1);
+	return true;
+}
+
+bool
+return_exchange_refused(struct rmq *mq, amqp_method_number_t method, const struct refusal *r)
+{
+	struct return_exchange *x = probed(mq);
+	bool of_record = method == AMQP_BASIC_PUBLISH_METHOD;
+
+	if (of_record && r->code != AMQP_ACCESS_REFUSED && r->code != AMQP_NOT_FOUND)
+		return false;
+	if (x == NULL)
+		return of_record && recover(mq);
+	if (r->code == AMQP_ACCESS_REFUSED && login_has_ended(mq)) {
+		connection_down(&mq->connection, RMQ_DENIED, r->code, "cannot publish: %.*s", RMQ_TEXT(r->text));
+		return true;
+	}
+	probe_refused(mq, x, method, r);
+	channel_replace(mq, true);
+	return true;
+}
+
+/* An exchange that somebody else declared may be unbound.  The probe is then sent again, on a new channel. */
+bool
+return_exchange_returned(struct rmq *mq, struct record *r)
+{
+	struct return_exchange *x = r->copy != 0 ? find_for_record(mq, r) : NULL;
+
+	if (x == NULL)
+		return false;
+	if (x == probed(mq) && x->state != PROBE_DECLARED) {
+		give_up(mq, x);
+		mq->returns.probed = NULL;
+		mq->state = SESSION_REOPENING;
+		awaited_ask(mq, AMQP_CHANNEL_CLOSE_METHOD, &(amqp_channel_close_t){ .reply_code = 200 }, NULL);
+		return true;
+	}
+	if (x == probed(mq))
+		mq->returns.probed = NULL;
+	if (x->state == USABLE)
+		reset(mq, x);
+	r->copy |= COPY_HELD;
+	if (r->copy & COPY_OPTIONAL)
+		r->flags &= (uint8_t)~RECORD_RETURNED;
+	return r->copy & COPY_OPTIONAL;
+}

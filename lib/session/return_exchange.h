@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * return_exchange - publishes a copy to one queue under its original routing key (see struct rmq_original)
+ *
+ * A copy is encoded for the exchange QUEUE.rmq-return, and is not written until that exchange is known to work.  Only a
+ * publish can show that, and a refusal closes the channel.  So the first copy is a probe: it follows the declaration
+ * and the binding once everything before it is confirmed, and nothing else is in flight until its outcome is known.
+ * A refused probe therefore duplicates nothing and keeps the order.
+ */
+#ifndef RMQ_RETURN_EXCHANGE_H
+#define RMQ_RETURN_EXCHANGE_H
+
+#include <sys/tree.h>
+
+#include "session/publisher.h"
+#include "wire/refusal.h"
+
+struct return_exchanges {
+	RB_HEAD(return_exchange_tree, return_exchange) by_queue;
+	struct return_exchange *probed;		/* the probe is in flight while probe_epoch is the channel's */
+	uint64_t	 probe_index;		/* of its record */
+	uint16_t	 probe_epoch;
+	bool		 warned;		/* RMQ_KEY_REPLACED was sent */
+};
+
+bool	return_exchange_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e);
+/* Before each write: releases the copies that wait, readdresses them to their queue's name, or starts a probe. */
+void	return_exchange_prepare(struct rmq *mq);
+/* For a channel.close that no step or order has caused.  True if it was handled here. */
+bool	return_exchange_refused(struct rmq *mq, amqp_method_number_t method, const struct refusal *r);
+/* For each basic.return.  True if it was handled here, and is not to be reported. */
+bool	return_exchange_returned(struct rmq *mq, struct record *r);
+void	return_exchange_free(struct rmq *mq);
+
+#endif

@@ -1,0 +1,174 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# Copies whose return exchange cannot be declared, cannot be used, or vanishes.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() {
+	new_vhost
+	if "${broker:?}" can ctl; then
+		add_guest returner
+	fi
+}
+
+teardown_file() { [ -z "${guest_url:-}" ] || delete_guest returner; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=return_$BATS_TEST_NUMBER
+	s=$q.source x=$q.rmq-return
+	queue declare "$s"
+	queue bind "$s" amq.topic "$q.#"
+	warning="warning: cannot keep routing key '$q.1': exchange '$x' can be neither declared nor used (bind a fanout \
+exchange of that name to the queue, and grant write permission on it); consumers and dead-letter exchanges will see \
+the queue's name as the key"
+}
+
+permit() { # CONFIGURE WRITE READ
+	need_control ctl
+	"$broker" ctl set_permissions -p "${VHOST:-/}" returner "$@" >/dev/null
+}
+
+fill() { # N
+	seq "$1" | awk -v q="$q" '{ printf "{\"routing_key\":\"%s.%d\",\"payload\":\"%d\"}\n", q, $1, $1 }' |
+		send -J -e amq.topic
+}
+
+# Takes all messages of $q, and prints the key that pika would see, and the body.
+drain() {
+	receive -q "$q" --until-empty -J | sed 's/.*"routing_key":"\([^"]*\)".*"payload":"\([^"]*\)".*/\1 \2/'
+}
+
+came_by_name() { drain | cmp - <(seq "$1" | sed "s/^/$q /"); }      # N
+came_with_keys() { drain | cmp - <(seq "$1" | sed "s/.*/$q.& &/"); } # N
+no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
+
+@test "with the documented permissions the keys are kept" {
+	permit "^$x\$" "^($x|$q)\$" "^($x|$s)\$"
+	queue declare "$q"
+	fill 3
+	run -0 move -u "$guest_url" "$s" "$q"
+	[ -z "$output" ]
+	came_with_keys 3
+}
+
+@test "a missing permission means one warning, each message once and in order, and no stray exchange" {
+	queue declare "$q"
+	for rights in "^\$ amq.default $s" "$x amq.default|$x $s|$x" "$x amq.default|$q\$ $s|$x"; do
+		no_exchange
+		# shellcheck disable=SC2086
+		permit $rights
+		fill 1500
+		run -0 move -u "$guest_url" "$s" "$q"
+		[ "$output" = "move: $warning" ]
+		came_by_name 1500
+	done
+}
+
+@test "an existing exchange needs only write permission" {
+	permit '^$' "^$x\$" "^$s\$"
+	queue declare "$q"
+	exchange declare --durable "$x" fanout
+	queue bind "$q" "$x"
+	for url in "$guest_url" "$AMQP_URL"; do
+		fill 3
+		run -0 move -u "$url" "$s" "$q"
+		[ -z "$output" ]
+		came_with_keys 3
+	done
+}
+
+@test "an exchange that is unbound or of another type is not used" {
+	queue declare "$q"
+	exchange declare "$x" fanout
+	fill 3
+	run -0 move --require-route=no "$s" "$q"
+	[ "$output" = "move: $warning" ]
+	came_by_name 3
+	exchange delete "$x"
+	exchange declare "$x" topic
+	queue bind "$s" "$x" '#'
+	fill 3
+	run -0 move "$s" "$q"
+	[ "$output" = "move: $warning" ]
+	came_by_name 3
+}
+
+@test "--declare=none declares nothing, and by name a CC reaches no other queue" {
+	queue declare "$q"
+	publish_pika amq.topic "$q.1" 1 '{"headers": {"CC": ["'"$s"'"]}}'
+	receive -q "$s" -c 1 -J >backup
+	run -0 send --declare=none -J --restore -q "$q" -f backup
+	[ "$output" = "send: $warning" ]
+	came_by_name 1
+	no_exchange
+	[ "$(depth "$s")" = 0 ]
+}
+
+@test "a queue's name that leaves no room for the suffix" {
+	printf -v q '%0245d' 0
+	queue declare "$q"
+	queue declare "${q:1}"
+	send -e amq.topic -r "${s%.*}.1" 1
+	run -0 move "$s" "${q:1}"
+	[ -z "$output" ]
+	run -0 move "${q:1}" "$q"
+	[[ $output == *"no exchange can be named after the queue (use a name of at most 244 bytes, not starting with amq.)"* ]]
+	came_by_name 1
+}
+
+@test "an expired message stays only if its key cannot be kept and may be what routes it" {
+	permit '^$' '^amq\.default$' "^$s\$"
+	queue declare "$q" --message-ttl 0 --dead-letter-exchange amq.topic
+	queue bind "$q" amq.direct "$q.1"
+	send -e amq.direct -r "$q.1" 1
+	await_depth 30 1 "$s"
+	run -65 move -u "$guest_url" --to-origin "$s"
+	[[ $output == *"its routing key cannot be kept"*"it would be lost if it expired again, so use --to-origin=exchange, or name the target queue"* ]]
+	await_depth 30 1 "$s"
+
+	queue purge "$s"
+	queue delete "$q"
+	queue declare "$q" --dead-letter-exchange '' --dead-letter-routing-key "$s"
+	queue bind "$q" amq.direct "$q.1"
+	send -e amq.direct -r "$q.1" --expiration 0 1
+	await_depth 30 1 "$s"
+	run -0 move -u "$guest_url" --to-origin "$s"
+	[ "$output" = "move: $warning" ]
+	came_by_name 1
+}
+
+@test "an exchange that vanishes is declared again" {
+	queue declare "$q"
+	fill 3
+	receive -q "$s" --until-empty -J >backup
+	mkfifo input
+	spawn restore send -J --restore -q "$q" -f input
+	exec 7>input
+	for line in 1 2 3; do
+		sed -n "${line}p" backup >&7
+		await_depth 30 "$line" "$q"
+		exchange delete "$x"
+	done
+	exec 7>&-
+	expect_status 0 restore
+	# A copy whose confirm the deletion has overtaken arrives twice.
+	drain | uniq | cmp - <(seq 3 | sed "s/.*/$q.& &/")
+}
+
+@test "a move loses nothing when the exchange vanishes, and is 67 when the queue does" {
+	queue declare "$q"
+	fill 600
+	spawn move move --rate 200 "$s" "$q"
+	queue wait --messages 1 "$q"
+	exchange delete "$x"
+	expect_status 0 move
+	drain | sort -u -k2n | cmp - <(seq 600 | sed "s/.*/$q.& &/")
+	fill 2000
+	spawn again move --rate 100 "$s" "$q"
+	queue wait --messages 1 "$q"
+	queue delete "$q"
+	expect_status 67 again
+}
