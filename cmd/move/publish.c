@@ -169,7 +169,7 @@ static const struct target_ops ops = {
 
 /* The queue or exchange must exist: messages are not moved to a name that was mistyped. */
 struct move_target *
-publish_open(const struct move_plan *plan, const struct rmq_config *config)
+move_open_publisher(const struct move_plan *plan, const struct rmq_config *config)
 {
 	struct move_target *t = target_new(sizeof(struct publisher), &ops, plan, "moved");
 

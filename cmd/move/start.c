@@ -40,7 +40,7 @@ open_target(struct move_plan *plan, struct rmq_config config, const struct urls 
 	plan->user = config.uris[0].user;
 	if (plan->dry_run)
 		return preview_open(plan);
-	return plan->discard ? discard_open(plan) : publish_open(plan, &config);
+	return plan->discard ? discard_open(plan) : move_open_publisher(plan, &config);
 }
 
 static void

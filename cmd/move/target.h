@@ -65,7 +65,7 @@ struct target_ops {
 };
 
 /* These end the program on failure. */
-struct move_target *publish_open(const struct move_plan *plan, const struct rmq_config *config);
+struct move_target *move_open_publisher(const struct move_plan *plan, const struct rmq_config *config);
 struct move_target *discard_open(const struct move_plan *plan);
 struct move_target *preview_open(const struct move_plan *plan);
 
