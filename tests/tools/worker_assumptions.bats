@@ -121,7 +121,7 @@ check_paused() {
 		"^$q\\.(dead|retry\\.|delay\\.)" '{"overflow": "reject-publish"}'
 	worker --setup -q "$q" --attempts 2 --delays 1h
 	queue declare --queue-type quorum "$q.other"
-	await 30 eval '! queue stat "$q.other"'
+	await 30 eval '! depth "$q.other"' # unlike queue stat, this does not renew the lease
 	[ "$(depth "$q.dead") $(depth "$q.retry.1h")" = "0 0" ]
 }
 
