@@ -14,6 +14,7 @@
 #include "management/api.h"
 #include "management/endpoint.h"
 #include "management/http.h"
+#include "management/reply.h"
 #include "management/text.h"
 #include "tool/tool.h"
 
@@ -29,16 +30,24 @@ static struct {
 	struct rmq_config config;
 	struct endpoint	*endpoints;
 	size_t		 count, current;
-	int64_t		 deadline;
+	int64_t		 deadline, end;
 	bool		 has_answered;
 } api;
 
 void
 api_open_with(const struct rmq_config *config, int64_t deadline)
 {
+	api.deadline = deadline;
+	if (api.endpoints != NULL)
+		return;
 	api.config = *config;
 	api.endpoints = endpoint_list(&api.config, connect_management_url(), &api.count);
-	api.deadline = deadline;
+}
+
+void
+api_stop_at(int64_t end)
+{
+	api.end = end;
 }
 
 void
@@ -108,6 +117,9 @@ explain(const struct api_request *r, long status, const char *reason, struct rmq
 		    api_vhost_has_slash() ? "a proxy decodes the %2F in its name" : "the URL's path is wrong");
 	else if (status == HTTP_TOO_MANY_REQUESTS)
 		rmq_fail(e, RMQ_UNAVAILABLE, 0, "the server limits the rate of requests (HTTP %ld)", status);
+	else if (status == HTTP_HEADERS_TOO_LARGE)
+		rmq_fail(e, RMQ_PROTOCOL, 0, "the token or password is too long for the server (HTTP %ld); "
+		    "use one below 4 KB, or put another login into --management-url", status);
 	else if (status / 100 == 3)
 		rmq_fail(e, RMQ_PROTOCOL, 0, "redirects are not followed; give the final address to --management-url");
 	else if (status / 100 == 5 || status == HTTP_REQUEST_TIMEOUT)
@@ -117,13 +129,16 @@ explain(const struct api_request *r, long status, const char *reason, struct rmq
 	e->code = *reason != '\0' ? (int)status : 0;
 }
 
-/* A request that starts just before the deadline may still finish. */
+/* A request that starts just before the deadline may still finish.  To libcurl, 0 means no limit. */
 static int64_t
-timeout_ms(void)
+timeout_ms(const struct api_request *r)
 {
-	int64_t left = api.deadline < 0 ? LINK_ONE_SHOT : api.deadline - rmq_now();
+	int64_t now = rmq_now(), left = api.deadline < 0 ? LINK_ONE_SHOT : api.deadline - now;
+	int64_t end = loop_earlier(r->end != 0 ? r->end : -1, api.end != 0 ? api.end : -1);
 
-	return left < MIN_TIMEOUT_MS ? MIN_TIMEOUT_MS : left > MAX_TIMEOUT_MS ? MAX_TIMEOUT_MS : left;
+	left = left < MIN_TIMEOUT_MS ? MIN_TIMEOUT_MS : left > MAX_TIMEOUT_MS ? MAX_TIMEOUT_MS : left;
+	end = loop_earlier(end, now + left);
+	return end > now ? end - now : 1;
 }
 
 static bool
@@ -137,7 +152,7 @@ static bool
 send_request(const struct api_request *r, const char *url, struct http_response *response, struct rmq_error *e)
 {
 	const struct endpoint *endpoint = &api.endpoints[api.current];
-	int64_t connect_ms = loop_earlier(timeout_ms(), api.config.first_limit > 0 ? api.config.first_limit : -1);
+	int64_t connect_ms = loop_earlier(timeout_ms(r), api.config.first_limit > 0 ? api.config.first_limit : -1);
 	struct http_request request = {
 		.method = r->method,
 		.body = r->body,
@@ -146,7 +161,7 @@ send_request(const struct api_request *r, const char *url, struct http_response 
 		.broker = endpoint->broker,
 		.bearer = token_end(endpoint->broker->password) >= 0,
 		.connect_timeout_ms = connect_ms / (int64_t)api.count + 1,
-		.timeout_ms = is_read(r) ? timeout_ms() : WRITE_TIMEOUT_MS,
+		.timeout_ms = is_read(r) ? timeout_ms(r) : WRITE_TIMEOUT_MS,
 	};
 
 	if (!http_send(&request, response, e))
@@ -161,7 +176,7 @@ send_request(const struct api_request *r, const char *url, struct http_response 
 static json_t *
 parse_reply(const struct api_request *r, const struct http_response *response, struct rmq_error *e)
 {
-	json_t *reply = json_loadb(response->body.data, response->body.len, JSON_ALLOW_NUL, NULL);
+	json_t *reply = reply_parse(response->body);
 	long status = response->status;
 
 	if (is_read(r) ? status == HTTP_OK && reply != NULL : status == HTTP_CREATED || status == HTTP_NO_CONTENT)
@@ -175,7 +190,7 @@ parse_reply(const struct api_request *r, const struct http_response *response, s
 static char *
 make_url(const struct api_request *r)
 {
-	const char *const segments[] = { r->vhost != NULL ? r->vhost : current_vhost(), r->user, NULL };
+	const char *const segments[] = { r->vhost != NULL ? r->vhost : current_vhost(), r->name, NULL };
 	struct text url;
 
 	fprintf(text_open(&url), "%s/api/%s", api.endpoints[api.current].url, r->resource);
@@ -218,7 +233,7 @@ ask_any(const struct api_request *r, struct rmq_error *e)
 	for (size_t tried = 1;; tried++) {
 		json_t *reply = ask_current(r, e);
 
-		if (!is_temporary(e) || tried == api.count)
+		if (!is_temporary(e) || tried == api.count || (r->end != 0 && rmq_now() >= r->end))
 			return reply;
 		api.current = (api.current + 1) % api.count;
 	}
@@ -240,12 +255,12 @@ json_t *
 api_send(const struct api_request *request, struct rmq_error *error)
 {
 	int64_t deadline = request->no_retry ? 0 : retry_deadline();
-	int not_found = 0;
+	int not_found_retries = is_read(request) && request->name != NULL ? 0 : NOT_FOUND_RETRIES;
 
 	for (bool warned = false;; warned = true) {
 		json_t *reply = ask_any(request, error);
 		bool vanished = api.has_answered && error->status == RMQ_DENIED && error->code == HTTP_NOT_FOUND &&
-		    ++not_found <= NOT_FOUND_RETRIES;
+		    not_found_retries-- > 0;
 
 		api.has_answered = api.has_answered || error->status == RMQ_OK;
 		if (!(is_temporary(error) || vanished) || (deadline >= 0 && rmq_now() + BACKOFF_MS >= deadline))
@@ -278,4 +293,30 @@ api_get(const char *resource, const char *query)
 	if (e.status != RMQ_OK)
 		fail(resource, e.status, e.text);
 	return reply;
+}
+
+json_t *
+api_find(const char *resource, const char *name, const char *query, int64_t limit_ms, struct rmq_error *error)
+{
+	char action[32];
+	const struct api_request request = {
+		.method = "GET", .resource = resource, .name = name, .query = query, .action = action,
+		.no_retry = limit_ms != 0, .end = limit_ms != 0 ? rmq_now() + limit_ms : 0,
+	};
+	json_t *row;
+
+	snprintf(action, sizeof action, "list %s", resource);
+	row = api_send(&request, error);
+	if (row != NULL && strcmp(text_member(row, "name"), name) == 0 &&
+	    strcmp(text_member(row, "vhost"), current_vhost()) == 0)
+		return row;
+	json_decref(row);
+	return NULL;
+}
+
+void
+api_fail_if_unavailable(const char *resource, const struct rmq_error *error)
+{
+	if (is_temporary(error))
+		fail(resource, error->status, error->text);
 }

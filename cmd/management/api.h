@@ -17,16 +17,18 @@
 
 enum {
 	HTTP_OK = 200, HTTP_CREATED = 201, HTTP_NO_CONTENT = 204, HTTP_BAD_REQUEST = 400, HTTP_UNAUTHORIZED = 401,
-	HTTP_FORBIDDEN = 403, HTTP_NOT_FOUND = 404, HTTP_REQUEST_TIMEOUT = 408, HTTP_TOO_MANY_REQUESTS = 429
+	HTTP_FORBIDDEN = 403, HTTP_NOT_FOUND = 404, HTTP_REQUEST_TIMEOUT = 408, HTTP_TOO_MANY_REQUESTS = 429,
+	HTTP_HEADERS_TOO_LARGE = 431
 };
 
-/* METHOD /api/RESOURCE[/VHOST[/USER]][?QUERY], which must be safe to repeat. */
+/* METHOD /api/RESOURCE[/VHOST[/NAME]][?QUERY], which must be safe to repeat. */
 struct api_request {
 	const char	*method, *resource;
 	const char	*vhost;		/* NULL: that of the connection options; any other needs an administrator */
-	const char	*user, *query, *body;	/* optional */
+	const char	*name, *query, *body;	/* optional */
 	const char	*action;	/* for messages: "list queues" */
 	bool		 no_retry;
+	int64_t		 end;		/* if not 0, it is given up at this time of rmq_now() */
 };
 
 extern const char api_no_vhost[];	/* as .vhost: the path has none */
@@ -34,6 +36,7 @@ extern const char api_no_vhost[];	/* as .vhost: the path has none */
 /* `deadline' is in the time of rmq_now(); without one (negative) each request has 10 s. */
 void	 api_open(int64_t deadline);
 void	 api_open_with(const struct rmq_config *config, int64_t deadline);	/* after connect_config() */
+void	 api_stop_at(int64_t end);	/* otherwise each request has a second even after the deadline */
 
 /* Returns the reply's body, if any.  The error's code is the HTTP status if the API itself refused, else 0. */
 json_t	*api_send(const struct api_request *request, struct rmq_error *error);
@@ -41,6 +44,13 @@ int	 api_report(const struct api_request *request, const struct rmq_error *error
 
 /* GET /api/RESOURCE/VHOST?QUERY.  Returns NULL for a page past the end; a failure ends the program. */
 json_t	*api_get(const char *resource, const char *query);
+
+/*
+ * GET /api/RESOURCE/VHOST/NAME?QUERY, which must select "name" and "vhost".  NULL unless the reply is that row, which a
+ * proxy that decodes %2F can prevent.  With a limit other than 0 the request is not retried.
+ */
+json_t	*api_find(const char *resource, const char *name, const char *query, int64_t limit_ms, struct rmq_error *error);
+void	 api_fail_if_unavailable(const char *resource, const struct rmq_error *error);
 
 /*
  * A proxy that decodes %2F makes the broker answer about other virtual hosts.  This checks a row's member "vhost":

@@ -39,10 +39,22 @@ resolve(void *library, const char *name, void *function_pointer)
 	memcpy(function_pointer, &address, sizeof address);
 }
 
+static void *
+open_library(void)
+{
+	return dlopen(LIBCURL_FILE, RTLD_LAZY | RTLD_LOCAL);
+}
+
+bool
+http_available(void)
+{
+	return handle != NULL || open_library() != NULL;
+}
+
 static void
 load(void)
 {
-	void *library = dlopen(LIBCURL_FILE, RTLD_LAZY | RTLD_LOCAL);
+	void *library = open_library();
 
 	resolve(library, "curl_easy_init", &curl.init);
 	resolve(library, "curl_easy_setopt", &curl.setopt);
@@ -244,6 +256,12 @@ http_send(const struct http_request *request, struct http_response *response, st
 }
 #else
 #define NOT_BUILT "this build was made without it; use a package, or build with its headers"
+
+bool
+http_available(void)
+{
+	return false;
+}
 
 bool
 http_send(const struct http_request *request, struct http_response *response, struct rmq_error *error)

@@ -21,6 +21,8 @@ struct http_response {
 	struct rmq_bytes body;
 };
 
+bool	http_available(void);	/* libcurl can be loaded */
+
 /* False if there was no response.  Exits 69 if libcurl is missing. */
 bool	http_send(const struct http_request *request, struct http_response *response, struct rmq_error *error);
 

@@ -14,8 +14,8 @@
 enum { ROWS_PER_PAGE = 500, MAX_PAGES = 2000, MAX_PASSES = 3 };
 
 struct listing {
-	const char	*resource, *query, *glob;
-	const char	*substring;	/* its first literal characters are in each wanted name */
+	const char	*resource, *query;
+	const char	*glob, *name;	/* a row is wanted if it fits either, or if both are NULL */
 	json_t		*rows;
 };
 
@@ -24,25 +24,34 @@ static json_t *
 fetch_page(const struct listing *l, int number)
 {
 	static const char literal[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._";
-	int len = (int)strspn(l->substring, literal);
+	const char *substring = l->glob != NULL ? l->glob + strspn(l->glob, "*?") : l->name != NULL ? l->name : "";
+	int len = (int)strspn(substring, literal);
 	struct text query;
 	json_t *page;
 
 	fprintf(text_open(&query), "page=%d&page_size=%d&%s", number, ROWS_PER_PAGE, l->query);
 	if (len > 0)
-		fprintf(query.out, "&name=%.*s", len, l->substring);
+		fprintf(query.out, "&name=%.*s", len, substring);
 	page = api_get(l->resource, text_close(&query));
 	free(query.data);
 	return page;
 }
 
-static void
-add_rows(struct listing *l, const json_t *page)
+static bool
+is_wanted(const struct listing *l, const char *name)
 {
-	json_t *items = json_object_get(page, "items"), *row;
+	if (l->name != NULL && strcmp(l->name, name) == 0)
+		return true;
+	return l->glob != NULL ? fnmatch(l->glob, name, 0) == 0 : l->name == NULL;
+}
+
+static void
+add_rows(struct listing *l, const json_t *items)
+{
+	json_t *row;
 	size_t i;
 
-	if (!json_is_array(items) || !json_is_integer(json_object_get(page, "page_count")))
+	if (!json_is_array(items))
 		api_reject_reply(l->resource);
 	json_array_foreach(items, i, row) {
 		const char *name = json_string_value(json_object_get(row, "name"));
@@ -51,7 +60,7 @@ add_rows(struct listing *l, const json_t *page)
 			api_reject_reply(l->resource);
 		if (!api_is_own_row(l->resource, row))
 			continue;
-		if ((l->glob == NULL || fnmatch(l->glob, name, 0) == 0) && json_object_set(l->rows, name, row) == -1)
+		if (is_wanted(l, name) && json_object_set(l->rows, name, row) == -1)
 			text_check(NULL);
 	}
 }
@@ -68,7 +77,9 @@ read_pages(struct listing *l)
 
 		if (page == NULL)
 			return false;
-		add_rows(l, page);
+		if (!json_is_integer(json_object_get(page, "page_count")))
+			api_reject_reply(l->resource);
+		add_rows(l, json_object_get(page, "items"));
 		if ((pages = json_integer_value(json_object_get(page, "page_count"))) > MAX_PAGES)
 			tool_fail(EX_PROTOCOL, "cannot list more than %d %s", MAX_PAGES * ROWS_PER_PAGE, l->resource);
 		count = json_integer_value(json_object_get(page, "filtered_count"));
@@ -92,6 +103,8 @@ check_vhost(void)
 static json_t *
 fetch(struct listing l)
 {
+	if (l.glob != NULL)
+		escape_locale();
 	l.rows = text_check(json_object());
 	for (int pass = 1; !read_pages(&l); pass++) {
 		if (pass == MAX_PASSES) {
@@ -108,18 +121,45 @@ fetch(struct listing l)
 json_t *
 pages_fetch(const char *resource, const char *query, const char *glob)
 {
-	if (glob != NULL)
-		escape_locale();
-	return fetch((struct listing){ resource, query, glob, glob != NULL ? glob + strspn(glob, "*?") : "" });
+	return fetch((struct listing){ resource, query, .glob = glob });
 }
 
-/* Not by the row's own URL, which a proxy that decodes %2F would spoil. */
+json_t *
+pages_match(const char *resource, const char *query, const char *glob)
+{
+	return fetch((struct listing){ resource, query, .glob = glob, .name = glob });
+}
+
+/* The list is searched only if the row's own URL fails, as it does behind a proxy that decodes %2F. */
 json_t *
 pages_find(const char *resource, const char *query, const char *name)
 {
-	json_t *rows = fetch((struct listing){ resource, query, .substring = name });
-	json_t *row = json_incref(json_object_get(rows, name));
+	struct rmq_error error;
+	json_t *row = api_find(resource, name, query, 0, &error), *rows;
 
+	if (row != NULL)
+		return row;
+	api_fail_if_unavailable(resource, &error);
+	rows = fetch((struct listing){ resource, query, .name = name });
+	row = json_incref(json_object_get(rows, name));
 	json_decref(rows);
 	return row;
+}
+
+json_t *
+pages_try(const char *resource, const char *query, int64_t end)
+{
+	const struct api_request request = {
+		.method = "GET", .resource = resource, .query = query, .no_retry = true, .end = end
+	};
+	struct listing l = { .resource = resource };
+	struct rmq_error error;
+	json_t *items = api_send(&request, &error);
+
+	if (json_is_array(items)) {
+		l.rows = text_check(json_object());
+		add_rows(&l, items);
+	}
+	json_decref(items);
+	return l.rows;
 }

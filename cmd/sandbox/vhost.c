@@ -56,7 +56,7 @@ static int
 grant(const char *name, const char *user)
 {
 	const struct api_request request = {
-		.method = "PUT", .resource = "permissions", .vhost = name, .user = user, .action = "grant permissions",
+		.method = "PUT", .resource = "permissions", .vhost = name, .name = user, .action = "grant permissions",
 		.body = "{\"configure\":\".*\",\"write\":\".*\",\"read\":\".*\"}",
 	};
 	struct rmq_error error;
