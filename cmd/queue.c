@@ -3,7 +3,7 @@
  * queue - declare queues, bind, empty, delete, look at and wait for them
  *
  * The first operand is a command, which has options and operands of its own.
- * Only list, unacknowledged messages and ages need the management plugin; the rest is AMQP.
+ * Only list, globs, unacknowledged messages and ages need the management plugin; the rest is AMQP.
  */
 #include <string.h>
 
@@ -15,7 +15,7 @@
 static const struct commands commands = {
 	.program = "queue",
 	.about = "declare, bind, inspect, purge and delete queues, and wait for them",
-	.time_options = (const struct opt[]){ ORDER_TIME_OPTIONS("time limit (default: 10; for wait: 60)") },
+	.time_options = (const struct opt[]){ ORDER_TIME_OPTIONS("time limit (default: 10; check: 7; wait: 60)") },
 	.all = {
 		{ "declare", "NAME", 1, 1, "create a queue, or check its settings",
 		    queue_declare_options, queue_declare },
@@ -27,7 +27,7 @@ static const struct commands commands = {
 		{ "list", "[GLOB]", 0, 1, "list queues with backlog and rates", queue_list_options, queue_list },
 		{ "stat", "NAME ...", 1, INT32_MAX, "print name, ready messages, consumers",
 		    queue_stat_options, queue_stat },
-		{ "check", "NAME ...", 1, INT32_MAX, "monitor: 0 OK, 2 critical, 3 unknown",
+		{ "check", "NAME ...", 1, INT32_MAX, "compare with limits, for monitoring",
 		    queue_check_options, queue_check },
 		{ "wait", "[NAME]", 0, 1, "wait until --ready, --empty, --drained",
 		    queue_wait_options, queue_wait },

@@ -33,6 +33,10 @@ def reply(behaviour, number, requests, login, totals):
     def quorum(**members):
         return 200, json.dumps({"items": [{"name": "q", "type": "quorum", **members}], "page_count": 1})
 
+    def classic(**members):
+        row = {"name": "q", "type": "classic", "messages_unacknowledged": 0, "consumers": 0, **members}
+        return 200, json.dumps({"items": [row], "page_count": 1})
+
     zeros = {"messages": 0, "messages_unacknowledged": 0}
     return {
         "absent": quorum(),
@@ -42,6 +46,11 @@ def reply(behaviour, number, requests, login, totals):
         "zeroed": quorum(messages=3 if requests < 4 else 0, reductions=min(requests, 3), state="running", consumers=0),
         "stateless": quorum(**zeros, reductions=requests),
         "minority": quorum(**zeros, reductions=requests, state="minority", consumers=0),
+        "lagging": classic(messages=1, messages_ram=0, message_bytes=0, head_message_timestamp=None),
+        "mixed": classic(messages=9, messages_ram=2, message_bytes=6000, head_message_timestamp=None),
+        "overflow": (200, '{"items": [{"name": "\\"1e999", "messages_ready": 18446744073709551615, '
+                          '"messages_unacknowledged": 2, "consumers": -1e999}], "page_count": 1}'),
+        "long-token": (431, ""),
         "rates": (200, json.dumps({"items": [{"name": "q", "message_stats": stats}], "page_count": 1})),
         "disabled": page(["b"], number) if totals else page(["a", "b"], number, None),
         "shrinks-once": page(names[requests > 1:], number),
@@ -78,14 +87,17 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         url = urllib.parse.urlsplit(self.path)
-        number = int(urllib.parse.parse_qs(url.query)["page"][0])
+        query = urllib.parse.parse_qs(url.query)
+        number = int(query.get("page", [1])[0])
         login = self.headers["Authorization"]
         Handler.requests += 1
         print(url.path, login, flush=True)
         totals = "enable_queue_totals=true" in url.query
         status, body = reply(url.path.split("/")[1], number, Handler.requests, login, totals)
-        vhost = json.dumps(urllib.parse.unquote(url.path.split("/")[-1]))
-        body = body.replace('{"name":', f'{{"vhost": {vhost}, "name":')
+        _, vhost, *name = url.path.split("/api/")[-1].split("/")
+        body = body.replace('{"name":', f'{{"vhost": {json.dumps(urllib.parse.unquote(vhost))}, "name":')
+        if name and status == 200:
+            body = json.dumps(json.loads(body)["items"][0])
         self.send_response(status)
         self.send_header("Location", "/followed?page=1")
         self.send_header("Content-Length", len(body))

@@ -27,10 +27,14 @@ struct order_session {
 	bool		 late;		/* an answer did not come in time */
 	bool		 succeeded;	/* the work is done, so a failure of the session no longer counts */
 	bool		 reports_loss;	/* warn when the connection is lost */
+	bool		 skips_missing;	/* order_stat() passes over what is not there */
 };
 
 /* limit: ms to be connected, and for each answer, if the user does not say otherwise. */
 void	order_open(struct order_session *, const char *kind, int64_t limit);
+/* Its two halves, for a command that connects only on demand.  Each copy of a prepared session can connect once. */
+void	order_prepare(struct order_session *s, const char *kind, int64_t limit);
+void	order_connect(struct order_session *s);
 /* What the last order brought; false: the session failed, or there was no answer in time. */
 bool	order_answer(struct order_session *, struct rmq_event *);
 /*

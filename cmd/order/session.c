@@ -20,18 +20,32 @@ order_deadline(void)
 }
 
 void
-order_open(struct order_session *s, const char *kind, int64_t limit)
+order_prepare(struct order_session *s, const char *kind, int64_t limit)
 {
-	struct rmq_config config = connect_config(kind);
+	const struct rmq_config config = connect_config(kind);
 
 	*s = (struct order_session){ .config = config, .kind = kind, .limit = limit, .deadline = order_deadline() };
 	if (order_timeout >= 0)
 		s->limit = order_timeout;
+}
+
+void
+order_connect(struct order_session *s)
+{
+	struct rmq_config config = s->config;
+
 	if (config.first_limit == 0 || (order_timeout >= 0 && config.first_limit > order_timeout))
 		config.first_limit = s->limit;
 	if (config.retry_limit == 0)
 		config.retry_limit = s->limit;
 	s->mq = connect_open(&config);
+}
+
+void
+order_open(struct order_session *s, const char *kind, int64_t limit)
+{
+	order_prepare(s, kind, limit);
+	order_connect(s);
 }
 
 /* The next event of any kind. */
@@ -162,6 +176,8 @@ order_stat(struct order_session *s, char **names, void (*look)(struct rmq *, con
 			print(*names, &e);
 			continue;
 		}
+		if (e.code == REPLY_NOT_FOUND && s->skips_missing)
+			continue;
 		refused = order_refused(s, e.count == RMQ_COUNT_UNKNOWN ? "count" : "find", *names, &e);
 		status = status == EX_OK ? refused : status;
 		if (s->late)

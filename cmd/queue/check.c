@@ -9,6 +9,7 @@
 #include "management/api.h"
 #include "management/text.h"
 #include "order/order.h"
+#include "queue/pattern.h"
 #include "queue/queue.h"
 #include "queue/statistics.h"
 #include "queue/verdict.h"
@@ -16,17 +17,43 @@
 
 enum { ATTEMPTS = 3, PAUSE_MS = 300, MAX_CLOCK_SKEW = 60 };
 
-static struct verdict verdict = { .limits = { -1, -1, -1, -1 } };
+enum { LIMIT_MS = 7000, LAST_REPLY_MS = 700 };	/* NRPE and similar agents give up after 10 s */
+
+static const char no_statistics[] = "the broker has no statistics for the queue yet, or they are disabled";
+
+static struct verdict verdict = { .limits = { { -1, -1 }, { -1, -1 }, { -1, -1 }, { -1, -1 } } };
+
+/* [WARNING,]CRITICAL */
+static const char *
+set_threshold(const struct opt *o, char *arg)
+{
+	struct threshold *t = o->to;
+	opt_set *set = t == &verdict.limits[VERDICT_AGE_MS] ? opt_seconds : opt_number;
+	bool is_minimum = t == &verdict.limits[VERDICT_CONSUMERS];
+	char *comma = strchr(arg, ',');
+	const char *wrong = set(&(struct opt){ .to = &t->critical, .max = o->max }, comma != NULL ? comma + 1 : arg);
+
+	t->warning = -1;
+	if (wrong != NULL || comma == NULL)
+		return wrong;
+	*comma = '\0';
+	wrong = set(&(struct opt){ .to = &t->warning, .max = o->max }, arg);
+	*comma = ',';
+	if (wrong == NULL && (is_minimum ? t->warning < t->critical : t->warning > t->critical))
+		return "the warning threshold comes first, and must not lie beyond the critical one";
+	return wrong;
+}
 
 const struct opt queue_check_options[] = {
 	{ .help = "For check" },
-	{ 0, "max-ready", "N", opt_number, &verdict.limits[VERDICT_READY], "critical above N ready messages",
+	{ 0, "max-ready", "N", set_threshold, &verdict.limits[VERDICT_READY],
+	    "critical above N ready messages; each limit also takes WARNING,CRITICAL",
 	    .max = UINT32_MAX, .common = true },
-	{ 0, "min-consumers", "N", opt_number, &verdict.limits[VERDICT_CONSUMERS], "critical below N consumers",
+	{ 0, "min-consumers", "N", set_threshold, &verdict.limits[VERDICT_CONSUMERS], "critical below N consumers",
 	    .max = UINT32_MAX, .common = true },
-	{ 0, "max-unacked", "N", opt_number, &verdict.limits[VERDICT_UNACKED],
+	{ 0, "max-unacked", "N", set_threshold, &verdict.limits[VERDICT_UNACKED],
 	    "critical above N unacknowledged messages", .max = UINT32_MAX, .common = true },
-	{ 0, "max-age", "SECS", opt_seconds, &verdict.limits[VERDICT_AGE_MS],
+	{ 0, "max-age", "SECS", set_threshold, &verdict.limits[VERDICT_AGE_MS],
 	    "critical if the first message's timestamp is older", .common = true },
 	{ 'J', "json", NULL, opt_flag, &verdict.json, "print one JSON object", .common = true },
 	{ 0 }
@@ -45,17 +72,30 @@ set_reason(struct verdict_queue *q, const char *reason)
 	strlcpy(q->reason, reason, sizeof q->reason);
 }
 
+static bool
+is_limited(enum verdict_metric m)
+{
+	return verdict.limits[m].critical >= 0;
+}
+
+static _Noreturn void
+fail_unanswered(const struct order_session *s)
+{
+	if (rmq_failed(s->mq))
+		tool_fail(EX_UNAVAILABLE, "%s", rmq_error(s->mq)->text);
+	tool_fail(EX_UNAVAILABLE, "the broker did not answer within %g s", (double)s->limit / 1000);
+}
+
 /* False if it is worth asking again. */
 static bool
 count(struct order_session *s, struct verdict_queue *q)
 {
+	const struct threshold *consumers = &verdict.limits[VERDICT_CONSUMERS];
 	struct rmq_event e;
 
-	(verdict.limits[VERDICT_CONSUMERS] > 0 ? rmq_count_consumers : rmq_count_queue)(s->mq, q->name);
-	if (!order_answer(s, &e) && rmq_failed(s->mq))
-		tool_fail(EX_UNAVAILABLE, "%s", rmq_error(s->mq)->text);
-	if (s->late)
-		tool_fail(EX_UNAVAILABLE, "the broker did not answer within %g s", (double)s->limit / 1000);
+	(consumers->critical > 0 || consumers->warning > 0 ? rmq_count_consumers : rmq_count_queue)(s->mq, q->name);
+	if (!order_answer(s, &e))
+		fail_unanswered(s);
 	*q->reason = '\0';
 	if (e.count != RMQ_COUNT_UNKNOWN && e.code == REPLY_NOT_FOUND) {
 		q->missing = true;
@@ -89,41 +129,101 @@ count_all(struct order_session *s)
 	free(counted);
 }
 
-/* A timestamp in the future is probably in milliseconds. */
+/*
+ * The sample's first message may be long gone.  So before an age raises an alarm, it is reduced to what that message
+ * had certainly reached.
+ */
+static int64_t
+certain_age_ms(int64_t age)
+{
+	const struct threshold *t = &verdict.limits[VERDICT_AGE_MS];
+
+	if (age > 0 && age * 1000 > (t->warning >= 0 ? t->warning : t->critical))
+		age -= statistics_long_lag();
+	return age > 0 ? age * 1000 : 0;
+}
+
+/* A message that the last sample lacks is younger than that.  A timestamp in the future is probably in milliseconds. */
 static void
 find_age(struct verdict_queue *q, const struct statistics *s)
 {
-	int64_t age = time(NULL) - s->head_timestamp;
+	static const char *const reasons[] = {
+		[HEAD_NO_SAMPLE] = no_statistics,
+		[HEAD_NO_TIMESTAMP] = "the first message has no timestamp",
+		[HEAD_ON_DISK] =
+		    "the broker reports no age for a message that is only on disk, as with bodies above 4 KB",
+		[HEAD_MAYBE_ON_DISK] =
+		    "the first message has no timestamp, or is only on disk, as with bodies above 4 KB",
+		[HEAD_NOT_CLASSIC] = "the broker reports ages only for classic queues",
+	};
+	int64_t now = time(NULL);
 
-	if (s->messages == 0 && q->values[VERDICT_READY] == 0)
+	if (s->head == HEAD_EMPTY || (s->messages == 0 && q->values[VERDICT_READY] == 0))
 		q->values[VERDICT_AGE_MS] = 0;
-	else if (!s->live)
-		set_reason(q, "the broker reports ages only for classic queues");
-	else if (s->head_timestamp == STATISTICS_UNKNOWN)
-		set_reason(q, "the first message has no timestamp, or the statistics do not have it yet");
-	else if (age < -MAX_CLOCK_SKEW)
+	else if (s->head != HEAD_TIMESTAMP)
+		set_reason(q, reasons[s->head]);
+	else if (s->head_timestamp > now + MAX_CLOCK_SKEW)
 		set_reason(q, "the first message's timestamp is in the future");
 	else
-		q->values[VERDICT_AGE_MS] = age > 0 ? age * 1000 : 0;
+		q->values[VERDICT_AGE_MS] = certain_age_ms(now - s->head_timestamp);
+}
+
+/* Only what AMQP contradicts counts: the numbers of a busy queue always differ from its last sample. */
+static bool
+is_outdated(const struct statistics *s, const struct verdict_queue *q)
+{
+	if (s->messages == STATISTICS_UNKNOWN)
+		return true;
+	if (q->values[VERDICT_READY] == 0 && q->values[VERDICT_CONSUMERS] == 0)
+		return s->messages > 0;
+	return is_limited(VERDICT_UNACKED) && s->consumers != q->values[VERDICT_CONSUMERS];
 }
 
 static void
 add_statistics(struct verdict_queue *q)
 {
-	const struct statistics s = statistics_fetch(q->name);
+	struct statistics s = statistics_fetch(q->name);
 
+	if (is_outdated(&s, q))
+		statistics_ask_all(&s, q->name, true);
 	if (s.down) {
 		q->values[VERDICT_READY] = q->values[VERDICT_CONSUMERS] = -1;
 		set_reason(q, "the queue is down or has no quorum");
 	} else if (s.stream) {
 		set_reason(q, "the broker reports neither unacknowledged messages nor ages for a stream");
 	} else if (s.unacked == STATISTICS_UNKNOWN) {
-		set_reason(q, "the broker has no statistics for the queue yet, or they are disabled");
+		set_reason(q, no_statistics);
 	} else {
 		q->values[VERDICT_UNACKED] = s.unacked;
-		if (verdict.limits[VERDICT_AGE_MS] >= 0)
+		if (is_limited(VERDICT_AGE_MS))
 			find_age(q, &s);
 	}
+}
+
+static void
+add_queue(const char *name)
+{
+	verdict.queues = text_check(reallocarray(verdict.queues, verdict.count + 1, sizeof *verdict.queues));
+	verdict.queues[verdict.count++] = (struct verdict_queue){ name, .values = { -1, -1, -1, -1 } };
+}
+
+static void
+count_selected(struct order_session *s, char **operands)
+{
+	static struct selection selection;
+	size_t kept = 0;
+
+	if (!pattern_select(s, operands, &selection))
+		fail_unanswered(s);
+	verdict.count = 0;
+	for (size_t i = 0; i < selection.count; i++)
+		add_queue(selection.queues[i].name);
+	count_all(s);
+	for (size_t i = 0; i < selection.count; i++)
+		if (!verdict.queues[i].missing || !selection.queues[i].matched)
+			verdict.queues[kept++] = verdict.queues[i];
+	if (kept > 0)
+		verdict.count = kept;
 }
 
 int
@@ -131,17 +231,17 @@ queue_check(char **operands)
 {
 	struct order_session s;
 
-	for (; *operands != NULL; operands++) {
-		verdict.queues = text_check(reallocarray(verdict.queues, verdict.count + 1, sizeof *verdict.queues));
-		verdict.queues[verdict.count++] = (struct verdict_queue){ *operands, .values = { -1, -1, -1, -1 } };
-	}
-	order_open(&s, "queue", LINK_ONE_SHOT);
-	if (s.deadline < 0)
+	for (char **operand = operands; *operand != NULL; operand++)
+		add_queue(*operand);	/* for the report of an early failure */
+	order_open(&s, "queue", LIMIT_MS);
+	if (s.deadline < 0) {
 		s.deadline = rmq_now() + s.limit;
-	count_all(&s);
+		api_stop_at(s.deadline + LAST_REPLY_MS);
+	}
+	count_selected(&s, operands);
 	s.succeeded = true;
 	order_close(&s, EX_OK);
-	if (verdict.limits[VERDICT_UNACKED] >= 0 || verdict.limits[VERDICT_AGE_MS] >= 0) {
+	if (is_limited(VERDICT_UNACKED) || is_limited(VERDICT_AGE_MS)) {
 		api_open_with(&s.config, s.deadline);
 		for (size_t i = 0; i < verdict.count; i++)
 			if (verdict.queues[i].values[VERDICT_READY] >= 0)

@@ -17,6 +17,8 @@
 #include "queue/statistics.h"
 #include "tool/tool.h"
 
+enum { CONNECT_MS = 2000 };	/* for AMQP, which need not be reachable from here */
+enum { MAX_LEADERLESS = 2 };	/* each can take 5 s */
 enum { SORT_NAME, SORT_TYPE, SORT_FIRST_METRIC };
 
 static const char *const sort_keys[] = { "name", "type", "ready", "unacked", "consumers", "in", "out", NULL };
@@ -27,6 +29,7 @@ static const char query[] = "columns=vhost,name,type,state,messages,messages_rea
     "consumers,message_stats.publish_details.rate,message_stats.ack_details.rate,"
     "message_stats.deliver_no_ack_details.rate,message_stats.get_no_ack_details.rate";
 
+static struct order_session prepared;
 static int	sort_key;
 static bool	json;
 static int64_t	interval_ms;
@@ -73,7 +76,7 @@ to_row(const char *name, const json_t *queue)
 {
 	const char *type = text_member(queue, "type");
 
-	if (!statistics_has_counts(queue))
+	if (!statistics_has_counts(queue) && json_object_get(queue, "verified") == NULL)
 		queue = NULL;
 	return (struct row){ name, *type != '\0' ? type : "unknown", {
 		[ROW_READY] = number(queue, "messages_ready"),
@@ -157,6 +160,46 @@ lacks_statistics(json_t *queues)
 	return json_object_size(queues) > 0;
 }
 
+static bool
+is_doubtful_zero(const json_t *queue)
+{
+	return strcmp(text_member(queue, "type"), "quorum") == 0 && number(queue, "messages") == 0 &&
+	    !statistics_has_counts(queue) && !statistics_is_down(queue);
+}
+
+/* A quorum queue's totals are zero also if it has no leader.  Only AMQP can tell the difference. */
+static void
+verify_zeros(json_t *queues)
+{
+	struct order_session s = prepared;
+	int leaderless = 0;
+	struct rmq_event e;
+	const char *name;
+	json_t *queue;
+
+	s.config.first_limit = CONNECT_MS;
+	s.succeeded = true;
+	if (interval_ms > 0) {
+		s.deadline = -1;
+		s.limit = LINK_ONE_SHOT;
+	}
+	json_object_foreach(queues, name, queue) {
+		if (!is_doubtful_zero(queue))
+			continue;
+		if (s.mq == NULL)
+			order_connect(&s);
+		rmq_count_queue(s.mq, name);
+		if (!order_answer(&s, &e) || (e.count == RMQ_COUNT_UNKNOWN && ++leaderless > MAX_LEADERLESS))
+			break;
+		if (e.code == 0 && e.count == RMQ_COUNT_EXACT &&
+		    (json_object_set_new(queue, "messages_ready", json_integer(e.messages)) == -1 ||
+		    json_object_set_new(queue, "verified", json_true()) == -1))
+			text_check(NULL);
+	}
+	if (s.mq != NULL)
+		order_close(&s, EX_OK);
+}
+
 /*
  * A broker whose statistics are disabled still counts messages on request.  That reply can lack queues, all of them
  * just after the broker's start, so it only adds to the plain list.
@@ -174,6 +217,7 @@ fetch_queues(const char *glob)
 		if ((queue = json_object_get(queues, name)) != NULL && json_object_update(queue, counts) == -1)
 			text_check(NULL);
 	json_decref(totals);
+	verify_zeros(queues);
 	return queues;
 }
 
@@ -208,11 +252,10 @@ await_refresh(int64_t deadline)
 int
 queue_list(char **operands)
 {
-	int64_t deadline = order_deadline();
-
-	api_open(deadline);
+	order_prepare(&prepared, "queue", LINK_ONE_SHOT);
+	api_open_with(&prepared.config, prepared.deadline);
 	do
 		list_once(operands[0]);
-	while (interval_ms > 0 && await_refresh(deadline));
+	while (interval_ms > 0 && await_refresh(prepared.deadline));
 	return EX_OK;
 }

@@ -7,6 +7,7 @@
 
 #include "loop/status.h"
 #include "order/order.h"
+#include "queue/pattern.h"
 #include "queue/queue.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
@@ -45,21 +46,27 @@ check_conditions(struct order_session *s, const char *name, const struct rmq_eve
 	return EX_CONFIG;
 }
 
+static bool
+is_like_pattern(const char *name)
+{
+	return strpbrk(name, PATTERN_CHARACTERS) != NULL;
+}
+
 /* The broker reports success for a queue that does not exist. */
 static void
 tell_deleted(const char *name, bool existed, uint32_t messages)
 {
-	if (messages > 0)
+	if (messages > 0 && isatty(STDERR_FILENO))
 		tool_warn("deleted queue '%s' and its %" PRIu32 " message%s", name, messages, plural(messages));
 	else if (!existed)
 		tool_warn("nothing was deleted: there is no queue '%s'%s", name,
-		    strpbrk(name, "*?[") != NULL ? "; delete takes a name, not a pattern" : "");
+		    is_like_pattern(name) ? "; delete takes a name, not a pattern" : "");
 }
 
 static int
 delete_queue(struct order_session *s, const char *name)
 {
-	bool conditional = if_empty || if_unused, tells = isatty(STDERR_FILENO);
+	bool conditional = if_empty || if_unused, tells = isatty(STDERR_FILENO) || is_like_pattern(name);
 	struct rmq_event before = { 0 }, e;
 	int status;
 
@@ -102,8 +109,10 @@ queue_purge(char **operands)
 
 	order_open(&s, "queue", LINK_ONE_SHOT);
 	if (!order_count(&s, name, rmq_purge_queue, &e) || s.late)
-		status = no_answer(&s, "purge", name, "a stream cannot be purged");
-	else if (e.code != 0)
+		return order_close(&s, no_answer(&s, "purge", name, "a stream cannot be purged"));
+	if (e.code == REPLY_NOT_FOUND && is_like_pattern(name))
+		e.text = rmq_bytes("there is no such queue; purge takes a name, not a pattern");
+	if (e.code != 0)
 		status = order_refused(&s, "purge", name, &e);
 	else
 		printf("%" PRIu32 "\n", e.messages);

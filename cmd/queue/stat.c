@@ -9,6 +9,7 @@
 #include "management/text.h"
 #include "order/order.h"
 #include "queue/live.h"
+#include "queue/pattern.h"
 #include "queue/queue.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
@@ -19,6 +20,7 @@ static bool	json;
 static int64_t	interval_ms;
 static int	name_width = sizeof "queue" - 1;	/* of the longest */
 
+static struct selection	 selection;
 static struct row	*rows;	/* of the live view's next frame */
 static size_t		 nrows;
 
@@ -52,7 +54,7 @@ print_text(const char *name, const struct rmq_event *e)
 	printf("%s %" PRIu32 " %" PRIu32 "\n", name, e->messages, e->consumers);
 }
 
-/* For people.  The name comes from our own command line, so it is escaped only here, where it could do harm. */
+/* For people.  The name is escaped only here, where it could do harm. */
 static void
 print_row(const char *name, const struct rmq_event *e)
 {
@@ -66,20 +68,34 @@ print_row(const char *name, const struct rmq_event *e)
 	free(safe);
 }
 
-static print_queue *
-choose_print(char **names)
-{
-	for (; *names != NULL; names++)
-		if ((int)strlen(*names) > name_width)
-			name_width = (int)strlen(*names);
-	return json ? print_json : isatty(STDOUT_FILENO) ? print_row : print_text;
-}
-
 static void
 collect_row(const char *name, const struct rmq_event *e)
 {
 	rows = text_check(reallocarray(rows, nrows + 1, sizeof *rows));
 	rows[nrows++] = (struct row){ name, .metrics = { [ROW_READY] = e->messages, [ROW_CONSUMERS] = e->consumers } };
+}
+
+/* The status is that of the first failure, unless the broker stops answering. */
+static int
+stat_once(struct order_session *s, char **operands, print_queue *print)
+{
+	int status = EX_OK;
+
+	if (!pattern_select(s, operands, &selection))
+		return order_unanswered(s, "find", *operands, EX_UNAVAILABLE);
+	for (size_t i = 0; i < selection.count; i++)
+		if ((int)strlen(selection.queues[i].name) > name_width)
+			name_width = (int)strlen(selection.queues[i].name);
+	for (size_t i = 0; i < selection.count && !s->late && !rmq_failed(s->mq); i++) {
+		char *names[] = { (char *)selection.queues[i].name, NULL };
+		int result;
+
+		s->skips_missing = selection.queues[i].matched;
+		result = order_stat(s, names, rmq_count_queue, print);
+		if (result != EX_OK && (status == EX_OK || s->late))
+			status = result;
+	}
+	return status;
 }
 
 /* Here -W ends the view between two refreshes, and does not cut an answer short. */
@@ -95,7 +111,7 @@ watch(struct order_session *s, char **names, print_queue *print)
 	s->reports_loss = true;
 	do {
 		nrows = 0;
-		status = order_stat(s, names, rmq_count_queue, live ? collect_row : print);
+		status = stat_once(s, names, live ? collect_row : print);
 		if (status != EX_OK || rmq_failed(s->mq))
 			break;
 		if (live)
@@ -109,10 +125,10 @@ int
 queue_stat(char **operands)
 {
 	struct order_session s;
-	print_queue *print = choose_print(operands);
+	print_queue *print = json ? print_json : isatty(STDOUT_FILENO) ? print_row : print_text;
 
 	order_open(&s, "queue", LINK_ONE_SHOT);
 	if (interval_ms > 0)
 		return order_close(&s, watch(&s, operands, print));
-	return order_close(&s, order_stat(&s, operands, rmq_count_queue, print));
+	return order_close(&s, stat_once(&s, operands, print));
 }

@@ -3,14 +3,23 @@
 
 #include <string.h>
 
+#include "management/api.h"
 #include "management/pages.h"
 #include "management/text.h"
 #include "queue/statistics.h"
 
 #define COLUMNS "columns=vhost,name,type,state,consumers,messages,messages_unacknowledged"
 
-/* "reductions" is the work that the queue's process has done, and is written together with the counts. */
-static const char sample_query[] = COLUMNS ",head_message_timestamp,reductions";
+enum { OPTIONAL_MS = 2000 };		/* for a request whose failure only costs precision */
+enum { EMBEDDED_BYTES = 4096 };		/* queue_index_embed_msgs_below: larger messages are loaded on delivery only */
+enum { COLLECT_SECS = 5 };
+
+/*
+ * "reductions" is the work that the queue's process has done, and is written together with the counts.  "incoming" is
+ * present even before the first sample, unless statistics are disabled.
+ */
+static const char sample_query[] = COLUMNS ",reductions,incoming,"
+    "head_message_timestamp,message_bytes,messages_ram,messages_persistent,messages_paged_out";
 /* Only for classic queues: for others, this gives the last sample, or zeros if there is none. */
 static const char live_query[] = COLUMNS "&disable_stats=true&enable_queue_totals=true";
 
@@ -23,8 +32,8 @@ integer(const json_t *row, const char *name)
 	    STATISTICS_UNKNOWN;
 }
 
-static bool
-is_down(const json_t *row)
+bool
+statistics_is_down(const json_t *row)
 {
 	static const char *const states[] = { "down", "crashed", "stopped", "minority" };
 
@@ -38,33 +47,96 @@ is_down(const json_t *row)
 bool
 statistics_has_counts(const json_t *row)
 {
-	return !is_down(row) && (strcmp(text_member(row, "type"), "quorum") != 0 || integer(row, "consumers") >= 0 ||
-	    integer(row, "messages") > 0);
+	return !statistics_is_down(row) && (strcmp(text_member(row, "type"), "quorum") != 0 ||
+	    integer(row, "consumers") >= 0 || integer(row, "messages") > 0);
+}
+
+/* "messages" is collected at other moments than the timestamp, so only the members beside that prove an empty queue. */
+static enum statistics_head
+classic_head(const json_t *row)
+{
+	const json_t *timestamp = json_object_get(row, "head_message_timestamp");
+	int64_t in_memory = integer(row, "messages_ram"), bytes = integer(row, "message_bytes");
+	int64_t messages = integer(row, "messages");
+
+	if (json_is_integer(timestamp) || json_string_length(timestamp) > 0)
+		return HEAD_TIMESTAMP;
+	if (in_memory == STATISTICS_UNKNOWN)
+		return HEAD_NO_SAMPLE;
+	if (in_memory == 0)
+		return bytes > 0 || integer(row, "messages_persistent") > 0 || integer(row, "messages_paged_out") > 0 ?
+		    HEAD_ON_DISK : HEAD_EMPTY;
+	if (in_memory >= messages)
+		return HEAD_NO_TIMESTAMP;
+	return bytes / messages >= EMBEDDED_BYTES ? HEAD_ON_DISK : HEAD_MAYBE_ON_DISK;
+}
+
+static struct statistics
+from_sample(const json_t *row)
+{
+	const char *type = text_member(row, "type");
+	const json_t *counts = strcmp(type, "stream") != 0 && statistics_has_counts(row) ? row : NULL;
+	struct statistics s = {
+		.classic = strcmp(type, "classic") == 0,
+		.stream = strcmp(type, "stream") == 0,
+		.down = statistics_is_down(row),
+		.sampled = json_object_get(row, "incoming") != NULL || integer(row, "reductions") >= 0,
+		.messages = integer(counts, "messages"),
+		.unacked = integer(counts, "messages_unacknowledged"),
+		.consumers = integer(counts, "consumers"),
+		.sample_id = integer(row, "reductions"),
+		.head_timestamp = integer(row, "head_message_timestamp"),
+	};
+
+	s.head = s.classic ? classic_head(row) : s.messages == 0 ? HEAD_EMPTY : HEAD_NOT_CLASSIC;
+	if (s.head == HEAD_TIMESTAMP && s.head_timestamp == STATISTICS_UNKNOWN)
+		s.head_timestamp = INT64_MAX;	/* or more, see reply.h */
+	return s;
+}
+
+static void
+take_live_counts(struct statistics *s, const json_t *row)
+{
+	if (statistics_is_down(row)) {
+		s->down = true;
+		s->messages = s->unacked = STATISTICS_UNKNOWN;
+	} else if (integer(row, "messages") >= 0) {
+		s->live = true;
+		s->messages = integer(row, "messages");
+		s->unacked = integer(row, "messages_unacknowledged");
+	}
 }
 
 struct statistics
 statistics_fetch(const char *queue)
 {
 	json_t *row = pages_find("queues", sample_query, queue);
-	struct statistics s = {
-		.stream = strcmp(text_member(row, "type"), "stream") == 0,
-		.down = is_down(row),
-		.live = strcmp(text_member(row, "type"), "classic") == 0,
-		.head_timestamp = integer(row, "head_message_timestamp"),
-		.sample_id = integer(row, "reductions"),
-	};
-	const json_t *counts;
+	struct statistics s = from_sample(row);
+	struct rmq_error error;
 
-	if (s.live) {
-		json_decref(row);
-		row = pages_find("queues", live_query, queue);
-		s.down = is_down(row);
-	}
-	counts = !s.stream && statistics_has_counts(row) ? row : NULL;
-	s.messages = integer(counts, "messages");
-	s.unacked = integer(counts, "messages_unacknowledged");
 	json_decref(row);
+	if (s.classic && !s.down) {
+		row = api_find("queues", queue, live_query, OPTIONAL_MS, &error);
+		take_live_counts(&s, row);
+		json_decref(row);
+	}
 	return s;
+}
+
+void
+statistics_ask_all(struct statistics *statistics, const char *queue, bool reuse)
+{
+	static json_t *rows;
+	static bool asked;
+
+	if (!statistics->classic || statistics->live || statistics->down)
+		return;
+	if (!asked || (!reuse && (rows != NULL || !statistics->sampled))) {
+		json_decref(rows);
+		rows = pages_try("queues", live_query, statistics->sampled ? rmq_now() + OPTIONAL_MS : 0);
+		asked = true;
+	}
+	take_live_counts(statistics, json_object_get(rows, queue));
 }
 
 /*
@@ -88,4 +160,60 @@ statistics_are_fresh(struct freshness *freshness, const struct statistics *stati
 	freshness->started = true;
 	freshness->sample_id = statistics->sample_id;
 	return fresh;
+}
+
+/* The history has a value every COLLECT_SECS.  Zeros stand for the time before the node's start. */
+static int64_t
+longest_repeat_secs(const json_t *history)
+{
+	int64_t previous = 0, secs = 0, longest = 0;
+	const json_t *entry;
+	size_t i;
+
+	json_array_foreach(history, i, entry) {
+		int64_t value = integer(entry, "sample");
+
+		secs = value > 0 && value == previous ? secs + COLLECT_SECS : COLLECT_SECS;
+		longest = secs > longest ? secs : longest;
+		previous = value;
+	}
+	return longest;
+}
+
+/*
+ * The API does not report collect_statistics_interval, but a node's own counters are written at that interval too.
+ * The result is off by up to COLLECT_SECS.  Reading them needs the `monitoring' tag.
+ */
+static int64_t
+measure_interval_secs(void)
+{
+	const struct api_request request = {
+		.method = "GET", .resource = "nodes", .vhost = api_no_vhost, .no_retry = true,
+		.query = "node_stats_age=600&node_stats_incr=5&columns=running,context_switches_details.samples",
+		.end = rmq_now() + OPTIONAL_MS,
+	};
+	struct rmq_error error;
+	json_t *nodes = api_send(&request, &error), *node;
+	int64_t longest = 0;
+	size_t i;
+
+	json_array_foreach(nodes, i, node) {
+		const json_t *counter = json_object_get(node, "context_switches_details");
+		int64_t secs = longest_repeat_secs(json_object_get(counter, "samples"));
+
+		if (json_is_true(json_object_get(node, "running")) && secs > longest)
+			longest = secs;
+	}
+	json_decref(nodes);
+	return longest;
+}
+
+int64_t
+statistics_long_lag(void)
+{
+	static int64_t interval = STATISTICS_UNKNOWN;
+
+	if (interval == STATISTICS_UNKNOWN)
+		interval = measure_interval_secs();
+	return interval > INT64_C(2) * COLLECT_SECS ? interval + INT64_C(2) * COLLECT_SECS : 0;
 }

@@ -2,8 +2,9 @@
 /*
  * statistics - what only the management API knows about one queue
  *
- * A classic queue can be asked directly.  A quorum queue writes a sample of its counts every 5 s, which the plugin
- * collects every 5 s, and no reply says how old the sample is.  Call api_open() first; its failures end the program.
+ * A queue writes a sample of its counts every 5 s (collect_statistics_interval), the plugin collects it within another
+ * 5 s, and no reply says how old it is.  A classic queue can also be asked directly: from RabbitMQ 4.0 on by itself,
+ * before that only together with all queues of its virtual host.  Call api_open() first; its failures end the program.
  */
 #ifndef STATISTICS_H
 #define STATISTICS_H
@@ -14,14 +15,29 @@
 
 enum { STATISTICS_UNKNOWN = -1 };
 
+/* What the last sample says about the first message. */
+enum statistics_head {
+	HEAD_NO_SAMPLE,
+	HEAD_EMPTY,		/* there was none */
+	HEAD_TIMESTAMP,
+	HEAD_NO_TIMESTAMP,
+	HEAD_ON_DISK,		/* the broker has not loaded its properties */
+	HEAD_MAYBE_ON_DISK,	/* either of these two */
+	HEAD_NOT_CLASSIC
+};
+
 struct statistics {
+	bool	classic;
 	bool	stream;		/* it has no counts */
 	bool	down;		/* or in a minority; it has no counts */
-	bool	live;		/* the counts are current, not a sample */
+	bool	sampled;	/* the broker's statistics are known to be enabled */
+	bool	live;		/* messages and unacked are current, not from a sample */
 	int64_t	messages;	/* all that it holds, also delayed ones and dead letters on their way */
 	int64_t	unacked;
-	int64_t	head_timestamp;	/* of the first message, in seconds; always from a sample */
+	int64_t	consumers;	/* always from a sample, like the rest */
 	int64_t	sample_id;	/* differs between any two samples */
+	enum statistics_head head;
+	int64_t	head_timestamp;	/* in seconds */
 };
 
 /* Tells a fresh sample from a stale one.  All zero is the start. */
@@ -31,10 +47,20 @@ struct freshness {
 	int64_t	sample_id;
 };
 
-struct statistics statistics_fetch(const char *queue);
+struct statistics statistics_fetch(const char *queue);	/* involves no other queue */
+bool	statistics_is_down(const json_t *row);
 bool	statistics_has_counts(const json_t *row);	/* the row needs type, state, consumers and messages */
+
+/*
+ * Tries to make a classic queue's counts live by having the broker ask every queue; `reuse' accepts the reply to an
+ * earlier call.  One stuck queue blocks that, so where samples can serve instead, it is abandoned early and for good.
+ */
+void	statistics_ask_all(struct statistics *statistics, const char *queue, bool reuse);
 
 /* Were these counts taken after the first call with this `freshness'?  Call it with each reply. */
 bool	statistics_are_fresh(struct freshness *freshness, const struct statistics *statistics);
+
+/* The age in seconds that a sample may have, if the broker is seen to sample less often than by default; else 0. */
+int64_t	statistics_long_lag(void);
 
 #endif

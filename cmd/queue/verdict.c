@@ -8,12 +8,14 @@
 #include "queue/verdict.h"
 #include "tool/escape.h"
 
-enum state { OK, UNKNOWN, CRITICAL };	/* by rising severity */
+enum state { OK, WARNING, UNKNOWN, CRITICAL };	/* by rising severity */
 
 static const struct {
 	const char	*heading, *json;
 	int		 status;
-} states[] = { { "OK", "ok", 0 }, { "UNKNOWN", "unknown", 3 }, { "CRITICAL", "critical", 2 } };
+} states[] = {
+	{ "OK", "ok", 0 }, { "WARNING", "warning", 1 }, { "UNKNOWN", "unknown", 3 }, { "CRITICAL", "critical", 2 }
+};
 
 static const char *const labels[] = { "ready", "consumers", "unacked", "age" };
 
@@ -23,15 +25,22 @@ worse(enum state a, enum state b)
 	return a > b ? a : b;
 }
 
+static bool
+violates(enum verdict_metric m, int64_t value, int64_t limit)
+{
+	return limit >= 0 && (m == VERDICT_CONSUMERS ? value < limit : value > limit);
+}
+
 /* Without a limit, ready messages still show whether the queue answers. */
 static enum state
 metric_state(const struct verdict *v, const struct verdict_queue *q, enum verdict_metric m)
 {
-	int64_t value = q->values[m], limit = v->limits[m];
+	const struct threshold *t = &v->limits[m];
+	int64_t value = q->values[m];
 
 	if (value < 0)
-		return limit >= 0 || m == VERDICT_READY ? UNKNOWN : OK;
-	return limit >= 0 && (m == VERDICT_CONSUMERS ? value < limit : value > limit) ? CRITICAL : OK;
+		return t->critical >= 0 || m == VERDICT_READY ? UNKNOWN : OK;
+	return violates(m, value, t->critical) ? CRITICAL : violates(m, value, t->warning) ? WARNING : OK;
 }
 
 static enum state
@@ -47,7 +56,7 @@ queue_state(const struct verdict *v, const struct verdict_queue *q)
 static bool
 is_measured(const struct verdict *v, enum verdict_metric m)
 {
-	return m <= VERDICT_CONSUMERS || v->limits[m] >= 0;
+	return m <= VERDICT_CONSUMERS || v->limits[m].critical >= 0;
 }
 
 static double
@@ -82,6 +91,8 @@ print_summary(const struct verdict *v, const struct verdict_queue *q)
 		return;
 	}
 	for (enum verdict_metric m = VERDICT_READY; m < VERDICT_METRICS; m++) {
+		enum state state = metric_state(v, q, m);
+
 		if (!is_measured(v, m))
 			continue;
 		printf("%s %s ", m == VERDICT_READY ? ":" : ",", labels[m]);
@@ -89,9 +100,9 @@ print_summary(const struct verdict *v, const struct verdict_queue *q)
 			fputs("unknown", stdout);
 		else
 			printf("%.15g%s", in_units(m, q->values[m]), unit(m));
-		if (metric_state(v, q, m) == CRITICAL)
+		if (state == CRITICAL || state == WARNING)
 			printf(" (%s %.15g%s)", m == VERDICT_CONSUMERS ? "min" : "max",
-			    in_units(m, v->limits[m]), unit(m));
+			    in_units(m, state == WARNING ? v->limits[m].warning : v->limits[m].critical), unit(m));
 	}
 	if (*q->reason != '\0') {
 		fputs(" (", stdout);
@@ -100,7 +111,16 @@ print_summary(const struct verdict *v, const struct verdict_queue *q)
 	}
 }
 
-/* 'LABEL'=VALUE;WARNING;CRITICAL;MINIMUM, where the range "N:" means at least N. */
+/* "N:" means at least N. */
+static void
+print_range(enum verdict_metric m, int64_t limit)
+{
+	putchar(';');
+	if (limit >= 0)
+		printf("%.15g%s", in_units(m, limit), m == VERDICT_CONSUMERS ? ":" : "");
+}
+
+/* 'LABEL'=VALUE;WARNING;CRITICAL;MINIMUM */
 static void
 print_performance(const struct verdict *v, const struct verdict_queue *q, enum verdict_metric m)
 {
@@ -108,11 +128,11 @@ print_performance(const struct verdict *v, const struct verdict_queue *q, enum v
 	print_safely(q->name, "|='");
 	printf(".%s'=", labels[m]);
 	if (q->values[m] < 0)
-		fputs("U;;", stdout);
+		putchar('U');
 	else
-		printf("%.15g%s;;", in_units(m, q->values[m]), unit(m));
-	if (v->limits[m] >= 0)
-		printf("%.15g%s", in_units(m, v->limits[m]), m == VERDICT_CONSUMERS ? ":" : "");
+		printf("%.15g%s", in_units(m, q->values[m]), unit(m));
+	print_range(m, v->limits[m].warning);
+	print_range(m, v->limits[m].critical);
 	fputs(";0", stdout);
 }
 
@@ -123,7 +143,7 @@ print_line(const struct verdict *v, enum state overall)
 	const char *separator = " - ";
 
 	printf("QUEUE %s", states[overall].heading);
-	for (int state = (int)overall; state >= (overall == OK ? OK : UNKNOWN); state--)
+	for (int state = (int)overall; state >= (overall == OK ? OK : WARNING); state--)
 		for (const struct verdict_queue *q = v->queues; q < v->queues + v->count; q++)
 			if ((int)queue_state(v, q) == state) {
 				fputs(separator, stdout);

@@ -19,14 +19,20 @@ struct verdict_queue {
 	char		 reason[512];			/* why something is unknown */
 };
 
+/* Minima for consumers, else maxima; negative: none.  There is no warning without a critical one. */
+struct threshold {
+	int64_t	warning, critical;
+};
+
 struct verdict {
-	int64_t		 limits[VERDICT_METRICS];	/* a minimum for consumers, else a maximum; negative: none */
+	struct threshold limits[VERDICT_METRICS];
 	struct verdict_queue *queues;
 	size_t		 count;
 	const char	*failure;	/* what ended the measuring early, or NULL */
 	bool		 json;
 };
 
-int	verdict_print(const struct verdict *verdict);	/* one line; returns 0, 2 (critical) or 3 (unknown) */
+/* Prints one line.  Returns 0, 1 (warning), 2 (critical) or 3 (unknown). */
+int	verdict_print(const struct verdict *verdict);
 
 #endif

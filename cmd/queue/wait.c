@@ -68,6 +68,8 @@ poll_statistics(const char *name, const struct rmq_event *e)
 	if (e->code != 0 || e->messages > 0 || (was_done && e->count == RMQ_COUNT_UNKNOWN))
 		drain.freshness = (struct freshness){ 0 };
 	drain.statistics = statistics_fetch(name);
+	if (e->code == 0 && e->messages == 0)
+		statistics_ask_all(&drain.statistics, name, false);
 	if (drain.statistics.stream)
 		tool_fail(EX_CONFIG, "queue '%s' is a stream, which keeps its messages and never drains", name);
 	drain.done = statistics_are_fresh(&drain.freshness, &drain.statistics) && drain.statistics.messages == 0;

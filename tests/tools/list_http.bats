@@ -101,6 +101,7 @@ fails() { # STATUS BEHAVIOUR REASON
 	fails 76 html "the reply is not from RabbitMQ's management API; check --management-url (HTTP 200)"
 	fails 76 other "the reply is not from RabbitMQ's management API; check --management-url"
 	fails 76 huge "the reply is larger than 64 MiB"
+	fails 76 long-token "the token or password is too long for the server (HTTP 431); use one below 4 KB, or put another login into --management-url"
 	fails 69 down "the server reports an error (HTTP 503)"
 	fails 76 redirect "redirects are not followed; give the final address to --management-url"
 	[[ $(last_request) == /redirect/* ]]
@@ -110,8 +111,13 @@ fails() { # STATUS BEHAVIOUR REASON
 
 @test "the zeros of a queue without a sample or a quorum are unknown" {
 	for behaviour in stateless:unknown partial:unknown minority:unknown frozen:0; do
-		[ "$(queue list --management-url "$api/${behaviour%:*}" | cut -f 4)" = "${behaviour#*:}" ]
+		run -0 queue list -u "$AMQP_URL:1" --management-url "$api/${behaviour%:*}"
+		[ "$(cut -f 4 <<<"$output")" = "${behaviour#*:}" ]
 	done
+}
+
+@test "a number that is too large spoils only its own value" {
+	[ "$(queue list --management-url "$api/overflow" | cut -f 1,3-5)" = $'"1e999\tunknown\t2\tunknown' ]
 }
 
 @test "absent statistics are unknown, and the rate out counts what left the queue" {

@@ -74,6 +74,18 @@ ready_is() { # COUNT ARG...
 	[ "$(tr '\t' , <<<"$output")" = "$name,direct,durable,queue,$name,key-/," ]
 }
 
+@test "with %2F decoded, check and wait still find their queue" {
+	name=check/$$
+	queue declare --queue-type classic "$name*"
+	send --vhost / -q "$name" x
+	run queue check --vhost / --max-unacked 0 "$name"
+	queue delete --vhost / "$name"
+	[[ $output == "QUEUE OK - $name: ready 1, consumers 0, unacked 0 | "* ]]
+	queue declare "$name.other"
+	[ "$(queue stat "$name*")" = "$name* 0 0" ]
+	queue wait --drained "$name*"
+}
+
 @test "a virtual host that the proxy turns into another one is an error, not an empty list" {
 	queue declare present
 	for glob in present absent; do

@@ -37,6 +37,11 @@ check_says() { # TEXT ARG...
 	[[ $(queue check "${@:2}") == *"$1"* ]]
 }
 
+# Older brokers give one queue's unacknowledged messages only from a sample.
+await_sample_before_4() { # TEXT ARG...
+	[[ $(peer version) != 3.* ]] || await 60 check_says "$@"
+}
+
 @test "check compares ready messages and consumers, with AMQP alone, and takes no delivery" {
 	queue declare "$q.empty" --queue-type quorum
 	queue declare "$q" --queue-type quorum
@@ -51,6 +56,97 @@ check_says() { # TEXT ARG...
 	run -2 queue check -J "$q" absent
 	[ "$output" = '{"status":"critical","queues":[{"queue":"'"$q"'","status":"ok","ready":3,"consumers":0,"unacked":null,"age":null},{"queue":"absent","status":"critical","ready":null,"consumers":null,"unacked":null,"age":null,"reason":"no such queue"}]}' ]
 	[ "$(worker -q "$q" -c 3 -- printenv AMQP_REDELIVERED | xargs)" = '0 0 0' ]
+}
+
+@test "each limit takes a warning threshold" {
+	seq 3 | send -l -q "$q"
+	queue declare "$q.empty"
+	run -0 queue check "$q" --max-ready 3,5
+	run -1 queue check "$q.empty" "$q" --max-ready 2,3
+	[[ $output == "QUEUE WARNING - $q: ready 3 (max 2), consumers 0 | "*"'$q.ready'=3;2;3;0 "* ]]
+	run -2 queue check "$q.empty" "$q" --max-ready 1,2 --min-consumers 2,0
+	[[ $output == "QUEUE CRITICAL - $q: ready 3 (max 2), consumers 0 (min 2); $q.empty: "*"'$q.consumers'=0;2:;0:;0" ]]
+	run -1 queue check -J "$q" --min-consumers 1,0
+	[[ $output == '{"status":"warning","queues":[{"queue":"'"$q"'","status":"warning",'* ]]
+	run -0 queue check "$q" --max-ready 1,5 --max-ready 5
+	run -3 queue check "$q" --max-ready 1,5 --max-unacked 1,2
+	for limit in --max-ready=5,1 --min-consumers=1,2 --max-age=1h,5m; do
+		run -3 queue check "$q" "$limit"
+		[[ $output == *"$limit: the warning threshold comes first, and must not lie beyond the critical one"* ]]
+	done
+	for limit in '1,' ,1 1,2,3 -1,2; do
+		run -3 queue check "$q" --max-ready="$limit"
+		[[ $output == "QUEUE UNKNOWN - --max-ready=$limit: "* ]]
+	done
+}
+
+@test "check gives up before the 10 s of a monitoring agent" {
+	send -q "$q" x
+	spawn_proxy --silence 50.11
+	spawn silent queue check "$q" -u "$through$vhost"
+	spawn down queue check "$q" -u amqp://127.0.0.1:1
+	use_mock fine
+	kill -STOP "$mock_pid"
+	run -3 queue check "$q" --max-unacked 0
+	[[ $output =~ 'timed out after '[0-7]?[0-9]{1,3}' milliseconds' ]]
+	expect_status 3 silent
+	grep -q 'the broker did not answer within 7 s' silent.out
+	expect_status 3 down
+}
+
+@test "check and stat take globs, and a queue with exactly that name wins" {
+	need_management
+	for name in a.dead b.dead c 'x*' xy '[ab].dead'; do queue declare "$q.$name"; done
+	send -q "$q.b.dead" x
+	spawn owner receive -x -q "$q.own.dead"
+	await 60 eval 'queue list "$q.own.dead" | grep -q .'
+	run -67 --separate-stderr queue stat "$q.?.dead" "$q.[bc]*" "$q.o*" "$q.x*" "$q.[ab].dead"
+	[ "${output//$q./}" = $'a.dead 0 0\nb.dead 1 0\nc 0 0\nx* 0 0\n[ab].dead 0 0' ]
+	[[ $stderr == "queue stat: cannot find queue '$q.o*': "* ]]
+	run -2 queue check "$q.*.dead" --max-ready 0 --max-unacked 0
+	[[ $output == "QUEUE CRITICAL - $q.b.dead: ready 1 (max 0), consumers 0, unacked 0 | "*"'$q.a.dead.ready'=0;"* ]]
+	run -2 queue check "$q.c" "$q.*.absent"
+	[[ $output == "QUEUE CRITICAL - $q.*.absent: no such queue | "* ]]
+	spawn watch queue stat --watch=100ms "$q.?.dead"
+	await_log "$q.a.dead 0 0" watch.out
+	queue delete "$q.a.dead"
+	queue declare "$q.n.dead"
+	await_log "$q.n.dead 0 0" watch.out
+	[ ! -s watch.err ]
+}
+
+@test "without the API a name with glob characters still works, and a glob is unknown" {
+	queue declare "$q.*"
+	run -0 queue stat "$q.*"
+	[ "$output" = "$q.* 0 0" ]
+	: >libcurl.so.4
+	LD_LIBRARY_PATH=$PWD queue check "$q.*"
+	run -69 queue stat "$q*"
+	[[ $output == *'nothing listens there'* ]]
+	run -3 queue check "$q*"
+	run -67 queue stat "${q}[1]"
+	[ "${lines[0]}" = "queue stat: warning: '${q}[1]' is taken as a name, because a pattern needs the management API" ]
+}
+
+@test "a match that has vanished since the listing is left out" {
+	queue declare a
+	use_mock disabled
+	run -0 queue stat '?'
+	[ "$output" = 'a 0 0' ]
+	run -0 queue check '?'
+	[[ $output == "QUEUE OK - a: ready 0, consumers 0 | 'a.ready'=0;;;0 'a.consumers'=0;;;0" ]]
+}
+
+@test "purge and delete take names, and say so if a name like a glob does not exist" {
+	send -q "$q.a" x
+	run -67 queue purge "$q.*"
+	[ "$output" = "queue purge: cannot purge queue '$q.*': there is no such queue; purge takes a name, not a pattern" ]
+	run -0 queue delete "$q.*"
+	[ "$output" = "queue delete: nothing was deleted: there is no queue '$q.*'; delete takes a name, not a pattern" ]
+	send -q "$q.*" x
+	run -0 queue delete "$q.*"
+	[ -z "$output" ]
+	[ "$(depth "$q.a")" = 1 ]
 }
 
 @test "check keeps to one line, whatever the names" {
@@ -80,6 +176,7 @@ check_says() { # TEXT ARG...
 	queue declare --queue-type classic "$q"
 	queue wait --drained "$q"
 	hold_three "$q"
+	await_sample_before_4 'unacked 3' "$q" --max-unacked 2
 	run -2 queue check "$q" --max-unacked 2
 	[[ $output == "QUEUE CRITICAL - $q: ready 0, consumers 1, unacked 3 (max 2) | "* ]]
 	queue check "$q" --max-unacked 3 --min-consumers 1
@@ -138,17 +235,51 @@ check_says() { # TEXT ARG...
 
 @test "the age is that of the first message's timestamp, and unknown without one" {
 	need_management
-	for name in old plain future empty; do queue declare --queue-type classic "$q.$name"; done
+	for name in old plain future huge empty; do queue declare --queue-type classic "$q.$name"; done
 	queue declare --queue-type quorum "$q.quorum"
 	for name in old quorum; do publish_pika '' "$q.$name" x "{\"timestamp\": $(($(date +%s) - 3600))}"; done
 	publish_pika '' "$q.future" x "{\"timestamp\": $(date +%s)000}"
+	publish_pika '' "$q.huge" x '{"timestamp": 18446744073709551615}'
 	publish_pika '' "$q.plain" x
 	run -0 queue check "$q.empty" --max-age 0
-	await 60 check_says 'QUEUE OK' "$q.old" --max-age 2h
+	await 60 check_says 'QUEUE WARNING' "$q.old" --max-age 30m,2h
+	queue check "$q.old" --max-age 2h
 	run -2 queue check "$q.old" --max-age 30m
 	[[ $output =~ ", age 3"[6-9]..'s (max 1800s) | '.*"'$q.old.age'=3"...'s;;1800;0'$ ]]
-	await 60 check_says "age unknown (the first message's timestamp is in the future)" "$q.future" --max-age 2h
+	for name in future huge; do
+		await 60 check_says "age unknown (the first message's timestamp is in the future)" "$q.$name" --max-age 2h
+	done
+	queue declare --queue-type classic "$q"
+	queue check "$q" --max-age 2h
+	queue wait --drained "$q"
 	await 60 check_says 'age unknown (the broker reports ages only for classic queues)' "$q.quorum" --max-age 2h
-	run -3 queue check "$q.plain" --max-age 2h
-	[[ $output == *'(the first message has no timestamp, or the statistics do not have it yet)'* ]]
+	await 60 check_says 'age unknown (the first message has no timestamp)' "$q.plain" --max-age 2h
+}
+
+@test "a message that the last sample lacks is young" {
+	need_management
+	queue declare --queue-type classic "$q"
+	await 60 eval 'queue list "$q" | cut -f 5 | grep -qx 0'
+	publish_pika '' "$q" x "{\"timestamp\": $(date +%s)}"
+	run -0 queue check "$q" --max-age 10m
+	send -q q x
+	use_mock lagging
+	run -0 queue check q --max-age 10m
+	[[ $output == *', age 0s | '* ]]
+}
+
+# From 4.0 on, the broker keeps only the first large body in memory; before that, lazy queues keep none.
+@test "a large message on disk has no age, and that is given as the reason" {
+	need_management
+	declare_queue "$q" '{"x-queue-type": "classic", "x-queue-mode": "lazy"}'
+	for _ in 1 2 3; do
+		publish_pika '' "$q" "$(printf %5000s x)" "{\"timestamp\": $(date +%s), \"delivery_mode\": 2}"
+	done
+	get_pika "$q" 1 >/dev/null
+	await 60 check_says '(the broker reports no age for a message that is only on disk, as with bodies above 4 KB)' \
+		"$q" --max-age 10m
+	queue declare q
+	use_mock mixed
+	run -3 queue check q --max-age 10m
+	[[ $output == *'(the first message has no timestamp, or is only on disk, as with bodies above 4 KB)'* ]]
 }

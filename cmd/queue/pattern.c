@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: MIT */
+/* See pattern.h. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "loop/status.h"
+#include "management/api.h"
+#include "management/http.h"
+#include "management/pages.h"
+#include "management/text.h"
+#include "queue/pattern.h"
+#include "tool/tool.h"
+
+#define QUERY "disable_stats=true&columns=vhost,name,exclusive"
+
+enum { PROBE_MS = 1000 };
+
+enum operand { OPERAND_NAME, OPERAND_GLOB, OPERAND_UNANSWERED };
+
+static void
+add(struct selection *selection, const char *name, bool matched)
+{
+	struct selected_queue *queues = selection->queues;
+
+	queues = text_check(reallocarray(queues, selection->count + 1, sizeof *queues));
+	queues[selection->count++] = (struct selected_queue){ name, matched };
+	selection->queues = queues;
+}
+
+/*
+ * The API is asked first, because the broker logs an error when AMQP asks for a missing queue.  But a name must work
+ * without the API; and brackets alone are more likely part of a missing queue's name than a glob.
+ */
+static enum operand
+classify(struct order_session *s, const char *operand)
+{
+	struct rmq_error error = { 0 };
+	struct rmq_event e;
+	json_t *row = NULL;
+
+	if (strpbrk(operand, PATTERN_CHARACTERS) == NULL)
+		return OPERAND_NAME;
+	if (!s->connected && !order_await(s, RMQ_READY, -1, &e))
+		return OPERAND_UNANSWERED;
+	api_open_with(&s->config, s->deadline);
+	if (http_available())
+		row = api_find("queues", operand, QUERY, PROBE_MS, &error);
+	json_decref(row);
+	if (row != NULL || error.code == HTTP_NOT_FOUND)
+		return row != NULL ? OPERAND_NAME : OPERAND_GLOB;
+	rmq_look_at_queue(s->mq, operand);
+	if (!order_answer(s, &e))
+		return OPERAND_UNANSWERED;
+	if (e.code != REPLY_NOT_FOUND && e.code != REPLY_ACCESS_REFUSED)
+		return OPERAND_NAME;
+	if (strpbrk(operand, "*?") != NULL)
+		return OPERAND_GLOB;
+	tool_warn("warning: '%s' is taken as a name, because a pattern needs the management API", operand);
+	return OPERAND_NAME;
+}
+
+/* Records a name, and returns a copy that lives as long as the selection; NULL if it was recorded before. */
+static const char *
+record(struct selection *selection, const char *name)
+{
+	if (json_object_get(selection->matches, name) != NULL)
+		return NULL;
+	if (json_object_set_new(selection->matches, name, json_null()) == -1)
+		text_check(NULL);
+	return json_object_iter_key(json_object_iter_at(selection->matches, name));
+}
+
+/* The list is searched for the exact name too, as a proxy can hide a queue from api_find(). */
+static void
+expand(struct selection *selection, const char *glob)
+{
+	json_t *rows = pages_match("queues", QUERY, glob), *row;
+	const char *name, *copy;
+	bool matched = false;
+
+	if (json_object_get(rows, glob) != NULL)
+		json_object_clear(rows);
+	json_object_foreach(rows, name, row) {
+		if (json_is_true(json_object_get(row, "exclusive")))
+			continue;
+		matched = true;
+		if ((copy = record(selection, name)) != NULL)
+			add(selection, copy, true);
+	}
+	if (!matched)
+		add(selection, glob, false);
+	json_decref(rows);
+}
+
+bool
+pattern_select(struct order_session *s, char **operands, struct selection *selection)
+{
+	json_decref(selection->matches);
+	selection->matches = text_check(json_object());
+	selection->count = 0;
+	for (char **operand = operands; *operand != NULL; operand++)
+		record(selection, *operand);
+	for (; *operands != NULL; operands++) {
+		enum operand kind = classify(s, *operands);
+
+		if (kind == OPERAND_UNANSWERED)
+			return false;
+		if (kind == OPERAND_GLOB)
+			expand(selection, *operands);
+		else
+			add(selection, *operands, false);
+	}
+	return true;
+}
