@@ -8,12 +8,11 @@
  * Nothing is dropped unless --exit-map asks for it.
  */
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "connect/connect.h"
-#include "connect/urls.h"
+#include "connect/export.h"
 #include "loop/limits.h"
 #include "message/consumer.h"
 #include "message/declare.h"
@@ -27,6 +26,7 @@
 #include "worker/turns.h"
 #include "worker/worker.h"
 
+static const char tutorial_queue[] = "task_queue";
 static struct opt_list queues;
 static int64_t jobs = 1, prefetch, grace = 30000, max_jobs, notify_fd = -1;
 static bool pass_url, reply;
@@ -53,7 +53,7 @@ static const struct opt options[] = {
 	    "time for running commands to finish at the end (default: 30)" },
 	{ 0, "notify-fd", "N", opt_number, &notify_fd,
 	    "write a newline to this descriptor when ready", .min = 3, .max = INT_MAX },
-	{ 0, "pass-url", NULL, opt_flag, &pass_url, "give commands the broker's URL and password in AMQP_URL" },
+	{ 0, "pass-url", NULL, opt_flag, &pass_url, "give commands this connection, with its password, in AMQP_URL" },
 	{ 0, "chat", "WHEN", opt_choice, &chat, "print the tutorials' texts if there is no command (default: auto)",
 	    .choices = chat_words },
 	{ 0 }
@@ -73,20 +73,6 @@ static const struct tool tool = {
 	},
 };
 
-/* A copy: connect_config() makes it unreadable. */
-static const char *
-url_to_pass(void)
-{
-	const char *url = pass_url ? getenv("AMQP_URL") : NULL;
-	char *copy;
-
-	if (url == NULL || *url == '\0')
-		return NULL;
-	if ((copy = strdup(url)) == NULL)
-		tool_fail(EX_OSERR, "cannot keep AMQP_URL: out of memory");
-	return copy;
-}
-
 static int
 set_up_all(struct worker *w)
 {
@@ -104,7 +90,7 @@ set_up_all(struct worker *w)
 static void
 take_options(struct worker *w, char **command)
 {
-	w->url = url_to_pass();
+	w->connection = pass_url ? export_connection : NULL;
 	w->config = &config;
 	w->command = *command != NULL ? command : NULL;
 	w->jobs = (size_t)jobs;
@@ -117,19 +103,33 @@ take_options(struct worker *w, char **command)
 	w->replies_to = reply;
 }
 
+/* On a terminal, its chat or its introduction shows what it does. */
+static void
+warn_if_pretending(const struct worker *w)
+{
+	const struct worker_queue *q;
+
+	if (w->command != NULL || w->chats || tool_has_terminal())
+		return;
+	QUEUES_FOREACH(q, w)
+		if (strcmp(q->name, tutorial_queue) != 0)
+			tool_warn("warning: no command was given, so the messages of queue '%s' are acknowledged "
+			    "without being processed", q->name);
+}
+
 int
 main(int argc, char *argv[])
 {
 	static struct worker w;
 
 	tool_start(&tool, &argc, &argv);
+	if (*argv == NULL && strcmp(argv[-1], "--") == 0 && !policy_options.setup)
+		tool_usage("there is no command after --");
 	if (reply && *argv == NULL && queues.count == 0 && !policy_options.setup && !work_input_options.resident)
 		argv = replies_tutorial_command();
 	take_options(&w, argv);
 	config = connect_config(tool.name);
-	if (pass_url && w.url == NULL && (w.url = urls_format(config.uris, config.nuris)) == NULL)
-		tool_fail(EX_OSERR, "cannot keep AMQP_URL: out of memory");
-	queues_choose(&w, &queues, reply ? "rpc_queue" : "task_queue");
+	queues_choose(&w, &queues, reply ? "rpc_queue" : tutorial_queue);
 	if (policy_options.setup)
 		return tool_end(set_up_all(&w));
 	if (reply && *argv == NULL)
@@ -138,6 +138,7 @@ main(int argc, char *argv[])
 		config.retry_limit = -1;
 	reply_check_options(reply);
 	worker_check_input(*argv != NULL);
+	warn_if_pretending(&w);
 	turns_begin(&w, &prefetch);
 	hold_begin(&w, prefetch);
 	worker_begin(&w, (int)notify_fd);

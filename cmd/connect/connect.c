@@ -12,6 +12,7 @@
 
 #include "connect/connect.h"
 #include "connect/context.h"
+#include "connect/inherit.h"
 #include "connect/overrides.h"
 #include "connect/parent.h"
 #include "connect/password.h"
@@ -182,6 +183,8 @@ set_retry_time(const struct opt *o, char *arg)
 }
 
 static struct urls urls;
+static struct connect_state state = { &urls, &overrides };
+static bool password_is_inherited;
 
 static void
 take_urls(const char *list, const char *from, int status)
@@ -207,7 +210,7 @@ static void
 use_context(void)
 {
 	static const struct opt *const groups[] = { opt_connect, NULL };
-	const char *named = context != NULL ? context : getenv(context_variable);
+	const char *named = context != NULL ? context : getenv(urls_context_variable);
 
 	if (given.count > 0 && context != NULL)
 		tool_usage("--url and --context exclude each other");
@@ -237,6 +240,12 @@ connect_management_url(void)
 	return management_url;
 }
 
+const struct connect_state *
+connect_state(void)
+{
+	return &state;
+}
+
 static void
 collect_urls(void)
 {
@@ -244,10 +253,18 @@ collect_urls(void)
 
 	for (size_t i = 0; i < given.count; i++) {
 		take_urls(given.items[i], in_file ? "the context" : "--url", in_file ? EX_CONFIG : EX_USAGE);
+		if (given.count == 1)
+			password_is_inherited = inherit_apply(given.items[0], urls.uris, &overrides, &password_from);
 		explicit_bzero((char *)given.items[i], strlen(given.items[i]));
 	}
-	if (urls.count == 0 && variable != NULL)
-		take_urls(getenv(variable), variable, EX_CONFIG);
+	if (urls.count == 0 && variable != NULL) {
+		const char *url = getenv(variable);
+
+		take_urls(url, variable, EX_CONFIG);
+		password_is_inherited = inherit_apply(url, urls.uris, &overrides, &password_from);
+		if (password_from.source == PASSWORD_OF_URL && !overrides_redirect(&overrides))
+			state.variable = check(strdup(url));
+	}
 	urls_hide_variables();
 	if (urls.count > 0)
 		return;
@@ -277,6 +294,8 @@ find_password(void)
 	case PASSWORD_OF_TERMINAL:
 		return password_ask(overrides.username != NULL ? overrides.username : urls.uris[0].user);
 	default:
+		if (password_is_inherited)
+			return renewal_inherited(&password_from, urls.uris[0].password);
 		return renewal_first(&password_from);
 	}
 }
@@ -308,7 +327,7 @@ first_limit(void)
 static bool
 uses_default(void)
 {
-	const char *named = getenv(context_variable);
+	const char *named = getenv(urls_context_variable);
 
 	return given.count == 0 && context == NULL && (named == NULL || *named == '\0') && urls_variable() == NULL &&
 	    overrides.server == NULL && overrides.port == 0 && overrides.vhost == NULL;
@@ -321,11 +340,13 @@ connect_config(const char *program)
 	char *password;
 
 	use_context();
-	collect_urls();
 	find_management_url();
+	collect_urls();
 	password = find_password();
 	if (password != NULL)
 		password_warn(password);
+	if (overrides_replace_login(&overrides, urls.uris))
+		state.other_user = check(strdup(urls.uris[0].user));
 	overrides_apply(&overrides, &urls, password);
 	connect_warn(&urls);
 	if (is_default)

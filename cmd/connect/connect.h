@@ -5,6 +5,7 @@
 
 #include <rmq.h>
 
+#include "connect/overrides.h"
 #include "tool/opt.h"
 
 /* --url, --server ..., TLS, --heartbeat, --connect-timeout, --wait, --retry-time, -v */
@@ -18,7 +19,16 @@ extern bool connect_verbose;
  */
 struct rmq_config connect_config(const char *program);
 const char *connect_management_url(void);	/* after connect_config(); NULL if none is configured */
-struct urls;
+
+/* The connection in use, and how it came about. */
+struct connect_state {
+	const struct urls	*urls;		/* with the current password */
+	const struct overrides	*overrides;
+	char			*variable;	/* the environment's URL, unless options changed its address or login */
+	char			*other_user;	/* whose complete login --username replaced, or NULL */
+};
+
+const struct connect_state *connect_state(void);	/* after connect_config() */
 void	connect_warn(const struct urls *);	/* if a certificate there is not verified */
 struct rmq *connect_open(const struct rmq_config *);	/* a session; without memory for it the program ends */
 

@@ -17,8 +17,6 @@
 enum { MOST_BYTES = 64 * 1024, FILE_TIME = 1000 };
 enum { ADDRESSES = 1, CERTIFICATES = 2 };	/* lines that a context of its own broker has no use for */
 
-const char context_variable[] = "AMQP_CONTEXT";
-
 static char	 path[PATH_MAX] = "the configuration file";
 static struct ini_line *lines;
 static size_t	 nlines;

@@ -11,8 +11,6 @@
 
 #include "tool/opt.h"
 
-extern const char context_variable[];	/* names a context, too */
-
 /*
  * Sets the options that were not given; NULL is no context, what is for all alone.  Exits 78 with a message if there is
  * no such context, or the file is wrong; that there is none is nothing to speak of without a context.

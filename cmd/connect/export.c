@@ -6,10 +6,12 @@
 
 #include "connect/connect.h"
 #include "connect/export.h"
+#include "connect/inherit.h"
 #include "connect/urls.h"
 #include "tool/tool.h"
 
-enum { MAX_ADDED = 2 };	/* variables */
+enum { URL, OPTIONS, MANAGEMENT_URL, VARIABLES };
+enum { MAX_ADDED = VARIABLES + 1 };
 
 extern char **environ;
 
@@ -19,6 +21,51 @@ check(void *allocation)
 	if (allocation == NULL)
 		tool_fail(EX_OSERR, "cannot prepare the command's environment: out of memory");
 	return allocation;
+}
+
+/* Our --connection-name is not the command's, and other clients refuse the parameter. */
+static char *
+format_url(const struct connect_state *state, const char *vhost)
+{
+	struct rmq_uri *uris = check(calloc(state->urls->count, sizeof *uris));
+	char *url;
+
+	for (size_t i = 0; i < state->urls->count; i++) {
+		uris[i] = state->urls->uris[i];
+		if (vhost != NULL)
+			uris[i].vhost = (char *)vhost;
+		if (state->overrides->connection_name != NULL)
+			uris[i].connection_name = NULL;
+	}
+	url = urls_format(uris, state->urls->count);
+	free(uris);
+	return url;
+}
+
+/* A URL that is still right stays as it was written, for commands that parse it. */
+static const struct environ_variable *
+variables_for(const char *vhost)
+{
+	static struct environ_variable variables[VARIABLES + 1];
+	static char *url, *options;
+	const struct connect_state *state = connect_state();
+
+	if (url != NULL)
+		explicit_bzero(url, strlen(url));
+	free(url);
+	free(options);
+	url = check(state->variable != NULL && vhost == NULL ? strdup(state->variable) : format_url(state, vhost));
+	options = inherit_format(url, state->overrides, renewal_source());
+	variables[URL] = (struct environ_variable){ urls_variables[0], url };
+	variables[OPTIONS] = (struct environ_variable){ inherit_variable, options };
+	variables[MANAGEMENT_URL] = (struct environ_variable){ urls_management_variable, connect_management_url() };
+	return variables;
+}
+
+const struct environ_variable *
+export_connection(void)
+{
+	return variables_for(NULL);
 }
 
 char **
@@ -51,15 +98,16 @@ set_variable(char **env, const char *name, const char *value, bool add)
 }
 
 void
-export_broker(char **env, const struct rmq_config *config)
+export_broker(char **env, const char *sandbox)
 {
-	const char *management = connect_management_url();
-	char *url = check(urls_format(config->uris, config->nuris));
+	const struct environ_variable *variables = variables_for(sandbox);
 
-	for (const char *const *name = urls_variables; *name != NULL; name++)
-		set_variable(env, *name, url, name == urls_variables);
-	set_variable(env, urls_management_variable, management != NULL ? management : "", management != NULL);
-	free(url);
+	for (const struct environ_variable *v = variables; v->name != NULL; v++)
+		set_variable(env, v->name, v->value != NULL ? v->value : "", v->value != NULL);
+	for (const char *const *name = urls_variables + 1; *name != NULL; name++)
+		set_variable(env, *name, variables[URL].value, false);
+	if (sandbox != NULL)
+		set_variable(env, "RMQ_SANDBOX", sandbox, true);
 }
 
 void

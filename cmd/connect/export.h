@@ -3,12 +3,21 @@
 #ifndef EXPORT_H
 #define EXPORT_H
 
-#include <rmq.h>
+#include "process/environ.h"
+
+/*
+ * The variables that lead to the connection in use, after connect_config().  They hold the current password, and are
+ * valid until the next call.  Exits 71 if memory runs out.
+ */
+const struct environ_variable *export_connection(void);
 
 /* Copies our environment, in which connect_config() hides the passwords.  Exits 71 if memory runs out. */
 char	**export_copy(void);
-/* Sets AMQP_URL in such a copy, and replaces variables that would lead the command, or this login, elsewhere. */
-void	  export_broker(char **env, const struct rmq_config *config);
+/*
+ * Sets those variables in such a copy, and replaces others that would lead the command, or this login, elsewhere.
+ * A sandbox, unless NULL, becomes the virtual host and RMQ_SANDBOX.
+ */
+void	  export_broker(char **env, const char *sandbox);
 void	  export_free(char **env);	/* may be NULL */
 
 #endif

@@ -27,11 +27,11 @@ cannot_start(const struct job_error *why, struct rmq_error *e)
 }
 
 bool
-helper_start(const char *command, struct rmq_error *e)
+helper_start(const char *command, const char *directory, struct rmq_error *e)
 {
 	const struct capture_options options = { .timeout_ms = LIMIT_MS, .head = HEAD };
 	char *words = strdup(command), **argv = words != NULL ? words_split(words) : NULL;
-	const struct job job = { .argv = argv, .env = environ, .in_our_group = true };
+	const struct job job = { .argv = argv, .env = environ, .directory = directory, .in_our_group = true };
 	struct job_error why = { JOB_NO_RESOURCES, ENOMEM };
 	bool started = false;
 

@@ -13,7 +13,8 @@
 
 #include <rmq.h>
 
-bool	helper_start(const char *command, struct rmq_error *);	/* words between blanks, for no shell */
+/* The command is words between blanks, for no shell.  The directory may be NULL. */
+bool	helper_start(const char *command, const char *directory, struct rmq_error *error);
 bool	helper_runs(void);
 int	helper_fd(void);		/* to wait for; -1: there is only time to wait for */
 int64_t	helper_time(void);		/* when to look although nothing happens; negative: never */

@@ -26,6 +26,19 @@ overrides_server_has_port(const struct overrides *o)
 	return strchr(bracket != NULL ? bracket : o->server, ':') != NULL;
 }
 
+bool
+overrides_redirect(const struct overrides *o)
+{
+	return o->server != NULL || o->port != 0 || o->vhost != NULL || o->username != NULL || o->sasl != SASL_UNSET;
+}
+
+bool
+overrides_replace_login(const struct overrides *o, const struct rmq_uri *u)
+{
+	return o->username != NULL && strcmp(u->user, o->username) != 0 && *u->password != '\0' &&
+	    strcmp(u->user, "guest") != 0;
+}
+
 static void
 replace(char **field, const char *value)
 {

@@ -18,6 +18,9 @@ struct overrides {
 };
 
 bool	overrides_server_has_port(const struct overrides *o);
+bool	overrides_redirect(const struct overrides *o);	/* to another address or login than the URL's */
+/* Whether they name another user than the URL, which has a password and is not the default login. */
+bool	overrides_replace_login(const struct overrides *o, const struct rmq_uri *uri);
 
 /* `password' (or NULL) is the first URL's user's.  Exits 64 if an option does not fit a URL. */
 void	overrides_apply(const struct overrides *o, struct urls *urls, const char *password);

@@ -13,6 +13,7 @@
 #include "tool/tool.h"
 
 enum { PIPE_TIME = 60 * 1000, FILE_TIME = 1000, PAUSE_LEAST = 1000, PAUSE_MOST = 30 * 1000 };	/* ms */
+enum { FRESH_TIME = 30 * 1000 };	/* ms that a token must have left to be used without asking for another */
 
 static struct password_from from;
 static struct urls	*urls;		/* NULL: there are no later ones */
@@ -28,13 +29,24 @@ await_helper(struct rmq_error *e)
 	char *password = NULL;
 	int64_t left;
 
-	if (!helper_start(from.name, e))
+	if (!helper_start(from.name, from.directory, e))
 		return NULL;
 	while (!helper_look(&password, e)) {
 		p.fd = helper_fd();
 		left = helper_time() - rmq_now();
 		poll(&p, 1, left > 0 ? (int)left : 0);
 	}
+	return password;
+}
+
+static char *
+await_password(struct rmq_error *e)
+{
+	char *password = from.source == PASSWORD_OF_COMMAND ? await_helper(e) :
+	    password_from_file(from.name, PIPE_TIME, e);
+
+	if (password != NULL)
+		end = token_end(password);
 	return password;
 }
 
@@ -45,12 +57,28 @@ renewal_first(const struct password_from *source)
 	char *password;
 
 	from = *source;
-	password = from.source == PASSWORD_OF_COMMAND ? await_helper(&e) :
-	    password_from_file(from.name, PIPE_TIME, &e);
-	if (password == NULL)
+	if ((password = await_password(&e)) == NULL)
 		tool_fail(e.status == RMQ_SYSTEM ? EX_OSERR : EX_CONFIG, "%s", e.text);
-	end = token_end(password);
 	return password;
+}
+
+/* Using a fresh token spares its issuer a request for each job. */
+char *
+renewal_inherited(const struct password_from *source, const char *current)
+{
+	struct rmq_error e = { 0 };
+	char *password;
+
+	from = *source;
+	end = token_end(current);
+	if (end > rmq_now() + FRESH_TIME)
+		return NULL;
+	if ((password = await_password(&e)) != NULL)
+		return password;
+	if (end >= 0)
+		tool_warn("warning: the inherited token will not be renewed: %s", e.text);
+	from.source = PASSWORD_OF_URL;
+	return NULL;
 }
 
 bool
@@ -60,6 +88,12 @@ renewal_begin(struct urls *ours)
 		urls = ours;
 	unused = true;
 	return urls != NULL;
+}
+
+const struct password_from *
+renewal_source(void)
+{
+	return urls != NULL ? &from : NULL;
 }
 
 static void
@@ -96,7 +130,7 @@ find_next(char **password, struct rmq_error *e)
 	*password = NULL;
 	if (from.source == PASSWORD_OF_FILE)
 		*password = password_from_file(from.name, FILE_TIME, e);
-	else if (helper_runs() || helper_start(from.name, e))
+	else if (helper_runs() || helper_start(from.name, from.directory, e))
 		return helper_look(password, e);
 	return true;
 }

@@ -18,12 +18,19 @@ enum password_source { PASSWORD_OF_URL, PASSWORD_OF_FILE, PASSWORD_OF_COMMAND, P
 struct password_from {
 	enum password_source source;
 	const char	*name;		/* of the file; the command */
+	const char	*directory;	/* in which the command runs; NULL: ours */
 };
 
 /* The first one, of a file or a command; exits 78 with a message if there is none. */
 char	*renewal_first(const struct password_from *);
+/*
+ * The same for a source that a parent exported beside its `current' password.  Returns NULL if that one is to be used:
+ * it is a token that is still fresh, or this process cannot use the source.
+ */
+char	*renewal_inherited(const struct password_from *source, const char *current);
 /* Later ones go into these URLs.  False: that one was the last, what was read is a pipe. */
 bool	renewal_begin(struct urls *);
+const struct password_from *renewal_source(void);	/* of later ones; NULL: there are none */
 /* Without a session: waits for the next one as for the first, and puts it into the URLs.  False if there is none. */
 bool	renewal_refresh(void);
 

@@ -23,13 +23,6 @@ command_prepare(struct command *c, char **argv)
 	c->env = export_copy();
 }
 
-void
-command_set_broker(struct command *c, const struct rmq_config *config)
-{
-	if (c->argv != NULL)
-		export_broker(c->env, config);
-}
-
 static int
 status_of_fault(enum job_fault fault)
 {

@@ -20,7 +20,6 @@ struct command {
 
 /* Before the URL in our environment is hidden: the command gets all of it as it was. */
 void	command_prepare(struct command *, char **argv);
-void	command_set_broker(struct command *command, const struct rmq_config *config);	/* in its environment */
 void	command_start(struct command *, int output, struct result *);	/* if there is one; -1: to our own output */
 void	command_reap(struct command *);		/* if it has ended */
 void	command_end(struct command *);		/* what still runs of it, and waits for that */

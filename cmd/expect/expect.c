@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "connect/connect.h"
+#include "connect/export.h"
 #include "expect/reports.h"
 #include "expect/routing.h"
 #include "expect/watch.h"
@@ -204,20 +205,37 @@ confirm_count(struct watch *w)
 	}
 }
 
-/* If options choose the broker, the command cannot find it in the environment that it inherits. */
+static bool
+is_any_given(const char *const *names)
+{
+	static const struct opt *const groups[] = { opt_connect, NULL };
+
+	while (*names != NULL && !opt_is_given(opt_find(groups, *names, strlen(*names))))
+		names++;
+	return *names != NULL;
+}
+
+/*
+ * The command cannot find in its inherited environment what options chose.  But a user who only watches, with the
+ * permissions for that, must not replace the login of the program under test.
+ */
 static struct rmq_config
 configure(const char *program, struct command *command)
 {
-	static const char *const names[] = { "url", "context", "server", "port", "vhost" };
-	static const struct opt *const groups[] = { opt_connect, NULL };
-	struct rmq_config config;
-	bool chosen = false;
+	bool chose_broker = is_any_given((const char *[]){ "url", "context", "server", "port", "vhost", NULL });
+	bool chose_user = is_any_given((const char *[]){ "username", NULL });
+	bool chose_more = is_any_given((const char *[]){ "password-file", "sasl", "tls-ca", "tls-cert", "tls-key",
+	    "insecure", NULL });
+	struct rmq_config config = connect_config(program);
+	const char *other_user = connect_state()->other_user;
 
-	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-		chosen = chosen || opt_is_given(opt_find(groups, names[i], strlen(names[i])));
-	config = connect_config(program);
-	if (chosen)
-		command_set_broker(command, &config);
+	if (command->argv == NULL)
+		return config;
+	if (!chose_broker && chose_user && other_user != NULL)
+		tool_warn("warning: the command keeps its login as '%s'; --username applies only to %s", other_user,
+		    tool_name());
+	else if (chose_broker || chose_user || chose_more)
+		export_broker(command->env, NULL);
 	return config;
 }
 

@@ -3,6 +3,8 @@
  * The environment of a command.
  */
 #include <assert.h>
+#include <fnmatch.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,10 +12,11 @@
 #include "message/trace.h"
 #include "process/environ.h"
 #include "process/urls.h"
+#include "tool/tool.h"
 
 extern char **environ;
 
-enum { MOST_OURS = 24 };	/* variables */
+enum { MOST_OURS = 26 };	/* variables */
 
 static bool
 omit(struct environ *e, const char *name)
@@ -171,14 +174,50 @@ is(const char *var, const char *name)
 }
 
 static bool
-is_secret(const char *var)
+is_any(const char *var, const char *const *names)
 {
-	if (strncmp(var, "AMQP_", 5) == 0)
-		return true;
-	for (const char *const *name = urls_variables; *name != NULL; name++)
-		if (is(var, *name))
+	while (*names != NULL && !is(var, *names))
+		names++;
+	return *names != NULL;
+}
+
+/* Also if the message lacks the property, as the command could not tell our value from the message's. */
+static bool
+describes_message(const char *var)
+{
+	static const char *const names[] = { "AMQP_QUEUE", "AMQP_EXCHANGE", "AMQP_ROUTING_KEY", "AMQP_REDELIVERED",
+	    "AMQP_ATTEMPT", "AMQP_HEADERS", "AMQP_OMITTED", "AMQP_MESSAGE_ID", "AMQP_CORRELATION_ID", "AMQP_REPLY_TO",
+	    "AMQP_CONTENT_TYPE", "AMQP_CONTENT_ENCODING", "AMQP_TYPE", "AMQP_EXPIRATION", "AMQP_USER_ID", "AMQP_APP_ID",
+	    "AMQP_CLUSTER_ID", "AMQP_PRIORITY", "AMQP_DELIVERY_MODE", "AMQP_TIMESTAMP", NULL };
+
+	return is_any(var, names);
+}
+
+/* The patterns see the name with a final "_".  Most keys are routing keys. */
+static bool
+suggests_secret(const char *var)
+{
+	static const char *const patterns[] = { "*URL_*", "*URLS_*", "*_URI_*", "*_URIS_*", "*_DSN_*", "*_CONN*STR*",
+	    "*_PASS_*", "*PASSW*", "*PASSPHRASE*", "*_PW_*", "*PWD_*", "*SECRET*", "*TOKEN*", "*_JWT_*", "*_AUTH_*",
+	    "*_CREDS_*", "*CREDENTIAL*", "*API*KEY*", "*ACCESS*KEY*", "*PRIVATE*KEY*", "*CLIENT*KEY*", "*TLS*KEY*",
+	    "*SSL*KEY*", NULL };
+	const char *url = strstr(var, "://");
+	char name[256];
+
+	snprintf(name, sizeof name, "%.*s_", (int)strcspn(var, "="), var);
+	for (const char *const *pattern = patterns; *pattern != NULL; pattern++)
+		if (fnmatch(*pattern, name, FNM_CASEFOLD) == 0)
 			return true;
-	return false;
+	return url != NULL && (strchr(url, '@') != NULL || strstr(url, "password=") != NULL);
+}
+
+static bool
+is_withheld(const char *var)
+{
+	if (strncmp(var, "AMQP_", strlen("AMQP_")) != 0)
+		return is_any(var, urls_variables);
+	return describes_message(var) || suggests_secret(var) || is(var, urls_context_variable) ||
+	    is(var, ENVIRON_WORKER_BROKER);
 }
 
 static bool
@@ -187,21 +226,25 @@ is_trace(const char *var)
 	return is(var, "TRACEPARENT") || is(var, "TRACESTATE");
 }
 
-/* Once, because it does not change; the trace comes last. */
+/* Once, because it does not change; the trace comes last.  What describes a job's own message is no user's setting. */
 static bool
 inherit(struct environ *e)
 {
+	bool is_job = getenv(ENVIRON_WORKER_BROKER) != NULL || getenv("AMQP_HEADERS") != NULL;
 	size_t n = 0;
 
 	while (environ[n] != NULL)
 		n++;
 	e->inherited = reallocarray(NULL, n + 1, sizeof *e->inherited);
 	e->vars = reallocarray(NULL, n + MOST_OURS + 1, sizeof *e->vars);
-	if (e->inherited == NULL || e->vars == NULL)
+	e->replaced = reallocarray(NULL, n + 1, sizeof *e->replaced);
+	if (e->inherited == NULL || e->vars == NULL || e->replaced == NULL)
 		return false;
 	for (char **var = environ; *var != NULL; var++)
-		if (!is_secret(*var) && !is_trace(*var))
+		if (!is_withheld(*var) && !is_trace(*var))
 			e->inherited[e->ninherited++] = *var;
+		else if (describes_message(*var) && !is_job)
+			e->replaced[e->nreplaced++] = *var;
 	e->ntraced = e->ninherited;
 	for (char **var = environ; *var != NULL; var++)
 		if (is_trace(*var))
@@ -223,6 +266,34 @@ list(struct environ *e)
 	e->vars[n + inherited] = NULL;
 }
 
+static void
+warn_of_replaced(struct environ *e)
+{
+	for (size_t i = e->nreplaced; i-- > 0;) {
+		const char *own = e->replaced[i];
+		char **var = e->vars;
+
+		while (*var != NULL && strcmp(*var, own) != 0)
+			var++;
+		if (*var != NULL)
+			continue;
+		tool_warn("warning: commands do not inherit %.*s, which describes their message; "
+		    "give your setting another name", (int)strcspn(own, "="), own);
+		e->replaced[i] = e->replaced[--e->nreplaced];
+	}
+}
+
+static bool
+add_connection(struct environ *e, environ_export *connection)
+{
+	if (connection == NULL)
+		return true;
+	for (const struct environ_variable *v = connection(); v->name != NULL; v++)
+		if (!add(e, v->name, rmq_bytes(v->value)))
+			return false;
+	return true;
+}
+
 bool
 environ_make(struct environ *e, const struct environ_source *from)
 {
@@ -232,7 +303,7 @@ environ_make(struct environ *e, const struct environ_source *from)
 	e->traced = false;
 	if (e->vars == NULL && !inherit(e))
 		return false;
-	if (!add(e, "AMQP_QUEUE", present(rmq_bytes(from->queue))) || !add(e, "AMQP_URL", rmq_bytes(from->url)) ||
+	if (!add(e, "AMQP_QUEUE", present(rmq_bytes(from->queue))) || !add_connection(e, from->connection) ||
 	    !add(e, ENVIRON_WORKER_BROKER, rmq_bytes(from->broker)) ||
 	    (from->delivery != NULL && !add_message(e, from)))
 		return false;
@@ -240,6 +311,7 @@ environ_make(struct environ *e, const struct environ_source *from)
 	if (names.len > 0 && !add(e, "AMQP_OMITTED", names))
 		return false;
 	list(e);
+	warn_of_replaced(e);
 	return true;
 }
 
@@ -248,6 +320,7 @@ environ_free(struct environ *e)
 {
 	free(e->vars);
 	free(e->inherited);
+	free(e->replaced);
 	rmq_buffer_free(&e->text);
 	rmq_buffer_free(&e->omitted);
 	*e = (struct environ){ 0 };

@@ -9,8 +9,8 @@
  * them.  A value that is too long or has a NUL is left out and its name goes
  * to AMQP_OMITTED.  No name is ever made from what a message says.
  *
- * Of our own environment a command gets all but AMQP_* and the other names
- * of URLs: they may hold the broker's password.
+ * A command inherits our environment, except for these names, the variables
+ * that choose a broker, and any AMQP_* that looks like a URL or a secret.
  */
 #ifndef ENVIRON_H
 #define ENVIRON_H
@@ -21,6 +21,12 @@ enum { ENVIRON_LONGEST = 64 * 1024 };	/* bytes of a value */
 
 #define ENVIRON_WORKER_BROKER "AMQP_WORKER_BROKER"
 
+struct environ_variable {
+	const char	*name, *value;	/* a NULL value: it is not set */
+};
+
+typedef const struct environ_variable *environ_export(void);	/* the list ends with a NULL name */
+
 /* All zero is an empty one; it may be made again and again, and our own environment is looked at for the first. */
 struct environ {
 	char			**vars;		/* for exec: ends with NULL */
@@ -28,6 +34,8 @@ struct environ {
 	struct rmq_buffer	  omitted;	/* names with blanks between */
 	char			**inherited;	/* what is passed on of our own environment, NULL: not looked at yet */
 	size_t			  ninherited, ntraced;	/* for messages with a trace, and without: ours is last */
+	char			**replaced;	/* our variables with such names, until each was warned of */
+	size_t			  nreplaced;
 	bool			  traced;		/* the message has one that can be passed */
 };
 
@@ -35,7 +43,7 @@ struct environ_source {
 	const struct rmq_delivery	*delivery;	/* NULL: there are several, of which only the queue is told */
 	const struct rmq_properties	*properties;
 	const char			*queue;
-	const char			*url;	/* becomes AMQP_URL, or NULL */
+	environ_export			*connection;	/* asked each time, as a password may change; or NULL */
 	unsigned			 attempt;	/* which one it is; 0: as the message says */
 	bool				 came_back;	/* it is a copy, whose headers say where it came from */
 	const char			*broker;	/* becomes ENVIRON_WORKER_BROKER, or NULL */

@@ -33,6 +33,7 @@ static bool shares_memory;	/* vfork() gives its child our memory, and lets us go
 
 struct start {
 	char *const	*argv;
+	const char	*directory;
 	int		 input;		/* becomes descriptor 0 */
 	int		 output, errors; /* become descriptors 1 and 2, -1: that stays */
 	int		 answers;	/* becomes descriptor 3, -1: that is closed */
@@ -207,7 +208,8 @@ become(struct start *s)
 {
 	s->shared = true;
 	if ((s->in_our_group || lead_group()) && replace(STDIN_FILENO, s->input) && replace(STDOUT_FILENO, s->output) &&
-	    replace(STDERR_FILENO, s->errors) && replace(STDERR_FILENO + 1, s->answers) && die_with(s->parent)) {
+	    replace(STDERR_FILENO, s->errors) && replace(STDERR_FILENO + 1, s->answers) &&
+	    (s->directory == NULL || chdir(s->directory) == 0) && die_with(s->parent)) {
 		forget_signals();
 		loop_leave_to_child();
 		execvp(s->argv[0], s->argv);
@@ -285,7 +287,7 @@ start(const struct job *job, int input)
 {
 	struct start s = { .argv = job->argv, .input = input, .output = job->output, .errors = job->errors,
 	    .answers = job->answers > 0 ? job->answers : -1, .report = -1, .parent = getpid(),
-	    .in_our_group = job->in_our_group };
+	    .directory = job->directory, .in_our_group = job->in_our_group };
 	pid_t pid = launch_told(&s, job->env);
 
 	if (pid == -1 || s.error == 0)

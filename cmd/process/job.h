@@ -28,6 +28,7 @@ struct job_error {
 
 struct job {
 	char *const	*argv, *const *env;	/* each ends with NULL */
+	const char	*directory;		/* in which it starts; NULL: ours */
 	struct rmq_bytes input;
 	int		 output, errors;	/* become its standard output and error, -1: it has ours */
 	bool		 has_our_input;		/* as its standard input: `input' is not used */

@@ -7,6 +7,7 @@
 
 const char *const urls_variables[] = { "AMQP_URL", "RABBITMQ_URL", "CLOUDAMQP_URL", NULL };
 const char urls_management_variable[] = "AMQP_MANAGEMENT_URL";
+const char urls_context_variable[] = "AMQP_CONTEXT";
 
 const char *
 urls_variable(void)

@@ -4,7 +4,7 @@
 #define PROCESS_URLS_H
 
 extern const char *const urls_variables[];	/* in order of precedence; ends with NULL */
-extern const char urls_management_variable[];
+extern const char urls_management_variable[], urls_context_variable[];
 
 const char *urls_variable(void);	/* the first of urls_variables that has a value; NULL: none */
 

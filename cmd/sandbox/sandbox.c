@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* See sandbox.h. */
 
-#include <stdlib.h>
-
 #include "connect/connect.h"
 #include "connect/export.h"
 #include "connect/reach.h"
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "management/api.h"
-#include "management/text.h"
 #include "sandbox/child.h"
 #include "sandbox/sandbox.h"
 #include "sandbox/vhost.h"
@@ -38,21 +35,14 @@ await_broker(struct rmq_config config)
 }
 
 static int
-run_in(char *vhost, char **command, struct rmq_config config)
+run_in(const char *vhost, char **command)
 {
-	struct rmq_uri *uris = text_check(calloc(config.nuris, sizeof *uris));
 	char **env = export_copy();
 	int status;
 
-	for (size_t i = 0; i < config.nuris; i++) {
-		uris[i] = config.uris[i];
-		uris[i].vhost = vhost;
-	}
-	config.uris = uris;
-	export_broker(env, &config);
+	export_broker(env, vhost);
 	status = child_run(command, env);
 	export_free(env);
-	free(uris);
 	return status;
 }
 
@@ -65,7 +55,7 @@ create_and_run(const struct sandbox *sandbox, const struct rmq_config *config)
 	if ((status = vhost_create(name)) != EX_OK)
 		return status;
 	if ((status = vhost_grant(name, config)) == EX_OK)
-		status = run_in(name, sandbox->command, *config);
+		status = run_in(name, sandbox->command);
 	if (sandbox->keep) {
 		tool_warn("kept virtual host '%s'", name);
 		return status;

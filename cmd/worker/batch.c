@@ -77,7 +77,7 @@ batch_run(struct worker *w, struct task *first)
 	struct task *t = gather(w, first, &input);
 
 	if (t != NULL)
-		run_launch(w, t, &(struct environ_source){ .queue = t->queue->name, .url = w->url,
+		run_launch(w, t, &(struct environ_source){ .queue = t->queue->name, .connection = w->connection,
 		    .broker = w->broker }, (struct rmq_bytes){ input.len, input.data });
 	rmq_buffer_free(&input);
 }

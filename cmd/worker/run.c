@@ -26,7 +26,7 @@ run_open(struct worker *w)
 		.timeout_ms = policy_options.job_timeout,
 		.kill_after_ms = policy_options.kill_after,
 		.chat = w->chats ? &w->out : NULL,
-		.environment = { .queue = w->nqueues == 1 ? w->queues[0].name : NULL, .url = w->url,
+		.environment = { .queue = w->nqueues == 1 ? w->queues[0].name : NULL, .connection = w->connection,
 		    .broker = w->broker },
 		.grace_ms = w->grace,
 		.recycle = work_input_options.recycle,
@@ -202,8 +202,9 @@ run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct 
 struct environ_source
 run_message(const struct worker *w, const struct task *t, const struct rmq_delivery *d, const struct rmq_properties *p)
 {
-	return (struct environ_source){ .delivery = d, .properties = p, .queue = t->queue->name, .url = w->url,
-	    .broker = w->broker, .attempt = t->queue->copies.state == COPIES_ON ? t->attempt : 0,
+	return (struct environ_source){ .delivery = d, .properties = p, .queue = t->queue->name,
+	    .connection = w->connection, .broker = w->broker,
+	    .attempt = t->queue->copies.state == COPIES_ON ? t->attempt : 0,
 	    .came_back = origin_known(d, p->headers, t->queue->name) };
 }
 

@@ -93,7 +93,7 @@ struct worker {
 	size_t		 nqueues;
 	bool		 queues_named;	/* by the user, not by default */
 	struct rmq	**sessions;	/* that are waited for */
-	const char	*url;		/* for its environment */
+	environ_export	*connection;	/* for its environment */
 	char		 broker[PARENT_TEXT];	/* likewise */
 	size_t		 jobs;		/* commands that may run at once */
 	size_t		 load;		/* messages that they have then */

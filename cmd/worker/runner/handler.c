@@ -61,8 +61,11 @@ static bool
 launch(struct handler *h, struct job_error *why)
 {
 	struct runner *r = &h->pool->runner;
-	struct job process = { .argv = r->config.argv, .env = r->environ.vars, .output = -1 };
+	struct job process = { .argv = r->config.argv, .output = -1 };
 
+	if (!environ_make(&r->environ, &r->config.environment))
+		tool_fail(EX_OSERR, "cannot run %s: out of memory", process.argv[0]);
+	process.env = r->environ.vars;
 	if ((process.answers = duplex_open(&h->duplex)) == -1) {
 		*why = (struct job_error){ JOB_NO_RESOURCES, errno };
 		return false;

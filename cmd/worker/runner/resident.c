@@ -180,8 +180,6 @@ runner_open_resident(const struct runner_config *config)
 	struct runner *r = backend_open(sizeof(struct resident) + config->jobs * sizeof(struct handler), &ops, config);
 	struct handler *h;
 
-	if (!environ_make(&r->environ, &config->environment))
-		tool_fail(EX_OSERR, "cannot run %s: out of memory", config->argv[0]);
 	r->nfds = FDS_PER_HANDLER * config->jobs;
 	r->capacity = DEPTH_MAX * config->jobs;
 	HANDLERS_FOREACH(h, r)

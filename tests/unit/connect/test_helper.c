@@ -20,7 +20,7 @@ ask(const char *command, struct rmq_error *e)
 	char *password = NULL;
 
 	*e = (struct rmq_error){ 0 };
-	assert_true(helper_start(command, e));
+	assert_true(helper_start(command, NULL, e));
 	while (!helper_look(&password, e))
 		poll(&(struct pollfd){ .fd = helper_fd(), .events = POLLIN }, 1, 10);
 	assert_false(helper_runs());
@@ -75,7 +75,7 @@ it_has_a_minute(void **state)
 	char *password;
 
 	(void)state;
-	assert_true(helper_start("sleep 1000", &e));
+	assert_true(helper_start("sleep 1000", NULL, &e));
 	assert_false(helper_look(&password, &e));
 	peer_wait(NULL, 61000);
 	assert_true(helper_look(&password, &e));
@@ -96,7 +96,7 @@ without_descriptors_none_is_started(void **state)
 	none = before;
 	none.rlim_cur = 0;
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &none), 0);
-	started = helper_start("echo secret", &e);
+	started = helper_start("echo secret", NULL, &e);
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
 	assert_false(started);
 	assert_false(helper_runs());

@@ -38,11 +38,20 @@ teardown(void **state)
 	return 0;
 }
 
+static struct environ_variable exported[] = { { "AMQP_URL" }, { NULL } };
+
+static const struct environ_variable *
+connection(void)
+{
+	return exported;
+}
+
 static void
 make(const char *url)
 {
-	struct environ_source from = { &delivery, &properties, "task_queue", url };
+	struct environ_source from = { &delivery, &properties, "task_queue", connection };
 
+	exported[0].value = url;
 	assert_true(environ_make(&env, &from));
 }
 
@@ -158,6 +167,29 @@ secrets_are_hidden(void **state)
 }
 
 static void
+settings_are_inherited_but_no_secret(void **state)
+{
+	static const char *const settings[] = { "AMQP_OUT_QUEUE", "AMQP_OUT_ROUTING_KEY", "AMQP_BINDING_KEY",
+	    "AMQP_HOST", "AMQP_PASSIVE", "AMQP_BYPASS", "AMQP_SECURITY", "AMQP_AUTHOR", "DATABASE_URL", "API_TOKEN" };
+	static const char *const withheld[] = { "AMQP_TARGET_URL", "AMQP_URL_2", "AMQP_URI", "AMQP_DSN", "AMQP_PASS",
+	    "AMQP_password", "AMQP_CLIENT_SECRET", "AMQP_TOKEN", "AMQP_APIKEY", "AMQP_TLS_KEY",
+	    "AMQP_CONNECTION_STRING", "AMQP_CONTEXT", "AMQP_MANAGEMENT_URL", "AMQP_WORKER_BROKER", "AMQP_REPLY_TO",
+	    "AMQP_OMITTED" };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof settings / sizeof *settings; i++)
+		setenv(settings[i], "kept", 1);
+	for (size_t i = 0; i < sizeof withheld / sizeof *withheld; i++)
+		setenv(withheld[i], "canary", 1);
+	setenv("AMQP_BROKER", "amqp://u:canary@h", 1);
+	make(NULL);
+	for (size_t i = 0; i < sizeof settings / sizeof *settings; i++)
+		assert_string_equal(value(settings[i]), "kept");
+	for (char **var = env.vars; *var != NULL; var++)
+		assert_null(strstr(*var, "canary"));
+}
+
+static void
 headers_name_no_variables(void **state)
 {
 	static const char *const hostile[] = { "LD_PRELOAD", "PATH", "IFS", "BASH_FUNC_x%%", "AMQP_QUEUE", "A=B" };
@@ -234,6 +266,7 @@ main(void)
 		cmocka_unit_test_setup_teardown(attempts_are_counted, setup, teardown),
 		cmocka_unit_test_setup_teardown(forged_counts_are_not_believed, setup, teardown),
 		cmocka_unit_test_setup_teardown(secrets_are_hidden, setup, teardown),
+		cmocka_unit_test_setup_teardown(settings_are_inherited_but_no_secret, setup, teardown),
 		cmocka_unit_test_setup_teardown(headers_name_no_variables, setup, teardown),
 		cmocka_unit_test_setup_teardown(trace_replaces_an_inherited_one, setup, teardown),
 		cmocka_unit_test_setup_teardown(what_cannot_be_passed_is_named, setup, teardown),

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: MIT */
+/* See inherit.h.  The value is the fields below with tabs between them; an empty field is an absent option. */
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "connect/inherit.h"
+#include "tool/tool.h"
+
+enum { HASH, INSECURE, TLS_CA, TLS_CERT, TLS_KEY, PASSWORD_FILE, DIRECTORY, PASSWORD_COMMAND, FIELDS };
+
+const char inherit_variable[] = "AMQP_URL_OPTIONS";
+
+/* FNV-1a */
+static uint64_t
+hash(const char *url)
+{
+	uint64_t sum = UINT64_C(0xcbf29ce484222325);
+
+	for (; *url != '\0'; url++)
+		sum = (sum ^ (unsigned char)*url) * UINT64_C(0x100000001b3);
+	return sum;
+}
+
+static void
+put_path(FILE *out, const char *directory, const char *path)
+{
+	if (path != NULL && *path != '/')
+		fprintf(out, "%s/", directory);
+	fprintf(out, "%s\t", path != NULL ? path : "");
+}
+
+/* The command may change its directory, so paths are absolute. */
+char *
+inherit_format(const char *url, const struct overrides *o, const struct password_from *from)
+{
+	char directory[PATH_MAX], *value = NULL;
+	size_t len;
+	FILE *out;
+
+	if (from == NULL && o->tls_ca == NULL && o->tls_cert == NULL && o->tls_key == NULL && !o->insecure)
+		return NULL;
+	if (getcwd(directory, sizeof directory) == NULL)
+		strlcpy(directory, ".", sizeof directory);
+	if ((out = open_memstream(&value, &len)) != NULL) {
+		fprintf(out, "%" PRIx64 "\t%s\t", hash(url), o->insecure ? "insecure" : "");
+		put_path(out, directory, o->tls_ca);
+		put_path(out, directory, o->tls_cert);
+		put_path(out, directory, o->tls_key);
+		put_path(out, directory, from != NULL && from->source == PASSWORD_OF_FILE ? from->name : NULL);
+		fprintf(out, "%s\t%s", from != NULL && from->directory != NULL ? from->directory : directory,
+		    from != NULL && from->source == PASSWORD_OF_COMMAND ? from->name : "");
+	}
+	if (out == NULL || fclose(out) != 0)
+		tool_fail(EX_OSERR, "cannot prepare the command's environment: out of memory");
+	return value;
+}
+
+/* The last field may have tabs.  The fields live as long as the process. */
+static bool
+split(const char *value, const char *fields[FIELDS])
+{
+	static char *copy;
+	char *rest;
+
+	if ((rest = copy = strdup(value)) == NULL)
+		tool_fail(EX_OSERR, "cannot prepare the connection: out of memory");
+	for (int i = 0; i < FIELDS; i++) {
+		if (rest == NULL)
+			return false;
+		fields[i] = i < FIELDS - 1 ? strsep(&rest, "\t") : rest;
+		if (*fields[i] == '\0')
+			fields[i] = NULL;
+	}
+	return true;
+}
+
+/* A key belongs to its certificate. */
+static void
+apply_tls(const char *const fields[FIELDS], struct overrides *o)
+{
+	if (o->tls_ca == NULL) {
+		o->tls_ca = fields[TLS_CA];
+		o->insecure = o->insecure || fields[INSECURE] != NULL;
+	}
+	if (o->tls_cert == NULL && o->tls_key == NULL) {
+		o->tls_cert = fields[TLS_CERT];
+		o->tls_key = fields[TLS_KEY];
+	}
+}
+
+bool
+inherit_apply(const char *url, const struct rmq_uri *uri, struct overrides *o, struct password_from *from)
+{
+	const char *value = getenv(inherit_variable), *fields[FIELDS];
+
+	if (value == NULL || strtoull(value, NULL, 16) != hash(url) || !split(value, fields))
+		return false;
+	if (uri->tls || o->https)
+		apply_tls(fields, o);
+	if (from->source != PASSWORD_OF_URL || (o->username != NULL && strcmp(o->username, uri->user) != 0))
+		return false;
+	if (fields[PASSWORD_FILE] != NULL)
+		*from = (struct password_from){ PASSWORD_OF_FILE, fields[PASSWORD_FILE] };
+	else if (fields[PASSWORD_COMMAND] != NULL)
+		*from = (struct password_from){ PASSWORD_OF_COMMAND, fields[PASSWORD_COMMAND], fields[DIRECTORY] };
+	return from->source != PASSWORD_OF_URL;
+}
