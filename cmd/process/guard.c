@@ -6,13 +6,20 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
+#include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "process/guard.h"
 
-enum { KILL_AFTER_SECONDS = 1 };
+enum { KILL_AFTER_MS = 1000, CHECK_INTERVAL_MS = 10 };
+enum { STAT_ARG_START = 48 };	/* the field of /proc/PID/stat, followed by arg_end; see proc(5) */
+
+static const char guard_name[] = "rmq-job-guard";
 
 static pid_t	*groups;	/* shared with the guard; 0 is a free slot */
 static size_t	 ngroups;
@@ -32,6 +39,44 @@ signal_groups(int sig)
 	return any;
 }
 
+/* The number of a group that has ended can be reused, so such a group leaves the table as soon as possible. */
+static void
+end_groups(void)
+{
+	bool any = signal_groups(SIGTERM);
+
+	for (int waited = 0; any && waited < KILL_AFTER_MS; waited += CHECK_INTERVAL_MS) {
+		poll(NULL, 0, CHECK_INTERVAL_MS);
+		any = signal_groups(0);
+	}
+	signal_groups(SIGKILL);
+}
+
+/* pidof and pkill -f match the arguments, not the name.  Does nothing without Linux's /proc. */
+static void
+overwrite_arguments(void)
+{
+	FILE *file = fopen("/proc/self/stat", "r");
+	char line[2048], *at, *arguments;
+	uintptr_t start, end;
+
+	if (file == NULL)
+		return;
+	at = fgets(line, sizeof line, file) != NULL ? strrchr(line, ')') : NULL;	/* the end of field 2 */
+	fclose(file);
+	for (int field = 2; at != NULL && field < STAT_ARG_START; field++)
+		at = strchr(at + 1, ' ');
+	if (at == NULL)
+		return;
+	start = strtoul(at, &at, 10);
+	end = strtoul(at, NULL, 10);
+	if (start == 0 || end <= start)
+		return;
+	arguments = (char *)start;	/* NOLINT(performance-no-int-to-ptr) */
+	memset(arguments, 0, end - start);
+	strlcpy(arguments, guard_name, end - start);
+}
+
 /* Its own session and name keep it alive when the parent is killed by group or by name. */
 static _Noreturn void
 watch(int read_end)
@@ -39,13 +84,12 @@ watch(int read_end)
 	char byte;
 
 	setsid();
-	prctl(PR_SET_NAME, "rmq-job-guard");
+	prctl(PR_SET_NAME, guard_name);
+	overwrite_arguments();
 	dup2(read_end, STDIN_FILENO);
 	closefrom(STDIN_FILENO + 1);
-	if (read(STDIN_FILENO, &byte, 1) == 0 && signal_groups(SIGTERM)) {
-		sleep(KILL_AFTER_SECONDS);
-		signal_groups(SIGKILL);
-	}
+	if (read(STDIN_FILENO, &byte, 1) == 0)
+		end_groups();
 	_exit(EXIT_SUCCESS);
 }
 

@@ -3,8 +3,9 @@
  * guard - ends the process groups of running jobs when this process is killed
  *
  * A child process waits for the end of a pipe that only we hold.  It then sends SIGTERM to each group in a table of
- * shared memory, and SIGKILL a second later.  A job is in the table from before its exec until it is reaped, so a
- * daemon that a finished job left behind survives.  Without guard_start() the other functions do nothing.
+ * shared memory, and SIGKILL to those that last another second.  A job is in the table from before its exec until it
+ * is reaped, so a daemon that a finished job left behind survives.  Without guard_start() the other functions do
+ * nothing.
  */
 #ifndef PROCESS_GUARD_H
 #define PROCESS_GUARD_H
