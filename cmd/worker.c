@@ -26,7 +26,6 @@
 #include "worker/turns.h"
 #include "worker/worker.h"
 
-static const char tutorial_queue[] = "task_queue";
 static struct opt_list queues;
 static int64_t jobs = 1, prefetch, grace = 30000, max_jobs, notify_fd = -1;
 static bool pass_url, reply;
@@ -103,20 +102,6 @@ take_options(struct worker *w, char **command)
 	w->replies_to = reply;
 }
 
-/* On a terminal, its chat or its introduction shows what it does. */
-static void
-warn_if_pretending(const struct worker *w)
-{
-	const struct worker_queue *q;
-
-	if (w->command != NULL || w->chats || tool_has_terminal())
-		return;
-	QUEUES_FOREACH(q, w)
-		if (strcmp(q->name, tutorial_queue) != 0)
-			tool_warn("warning: no command was given, so the messages of queue '%s' are acknowledged "
-			    "without being processed", q->name);
-}
-
 int
 main(int argc, char *argv[])
 {
@@ -129,7 +114,7 @@ main(int argc, char *argv[])
 		argv = replies_tutorial_command();
 	take_options(&w, argv);
 	config = connect_config(tool.name);
-	queues_choose(&w, &queues, reply ? "rpc_queue" : tutorial_queue);
+	queues_choose(&w, &queues, reply ? "rpc_queue" : QUEUES_TUTORIAL);
 	if (policy_options.setup)
 		return tool_end(set_up_all(&w));
 	if (reply && *argv == NULL)
@@ -138,7 +123,7 @@ main(int argc, char *argv[])
 		config.retry_limit = -1;
 	reply_check_options(reply);
 	worker_check_input(*argv != NULL);
-	warn_if_pretending(&w);
+	queues_warn_if_pretending(&w);
 	turns_begin(&w, &prefetch);
 	hold_begin(&w, prefetch);
 	worker_begin(&w, (int)notify_fd);

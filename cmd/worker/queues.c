@@ -35,6 +35,20 @@ queues_choose(struct worker *w, const struct opt_list *names, const char *otherw
 	}
 }
 
+/* On a terminal, the chat shows what the worker does. */
+void
+queues_warn_if_pretending(const struct worker *w)
+{
+	const struct worker_queue *q;
+
+	if (w->command != NULL || w->chats)
+		return;
+	QUEUES_FOREACH(q, w)
+		if (strcmp(q->name, QUEUES_TUTORIAL) != 0)
+			tool_warn("warning: no command was given, so the messages of queue '%s' are acknowledged "
+			    "without being processed", q->name);
+}
+
 void
 queues_share(struct worker *w, size_t hold, bool all)
 {

@@ -28,10 +28,13 @@ struct worker_queue {
 
 enum { QUEUE_SESSIONS = 4 };	/* of each queue, at most */
 
+#define QUEUES_TUTORIAL "task_queue"
+
 #define QUEUES_FOREACH(q, w) for ((q) = (w)->queues; (q) < (w)->queues + (w)->nqueues; (q)++)
 
 /* Those that were asked for, or the other one.  A wrong name ends the program. */
 void	queues_choose(struct worker *, const struct opt_list *, const char *otherwise);
+void	queues_warn_if_pretending(const struct worker *w);	/* without a command, outside the tutorial */
 void	queues_share(struct worker *, size_t hold, bool all);	/* all: each has as much, else they divide it */
 
 /* The configuration is that of the worker's first session. */

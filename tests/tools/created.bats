@@ -32,7 +32,7 @@ reports_once() { # LINES WORDS
 @test "a worker reports each new queue" {
 	queue declare "$name.old"
 	reports_once "worker: created queue '$name.a'
-worker: created queue '$name.b'" "worker -q $name.a -q $name.old -q $name.b --idle-timeout 100ms >/dev/null"
+worker: created queue '$name.b'" "worker -q $name.a -q $name.old -q $name.b --idle-timeout 100ms --chat=always >/dev/null"
 }
 
 @test "emit-log and receive-logs report a new exchange, and still check its type" {

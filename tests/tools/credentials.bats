@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 # Passwords that change and tokens that end, while a program runs. With RMQ_SOAK=1 tokens live for ten seconds.
 
+# shellcheck disable=SC2016 # code for other shells
+
 bats_require_minimum_version 1.5.0
 load ../broker
 
@@ -135,6 +137,38 @@ cut_connections() {
 	grep -q worker seen
 	run -1 grep -F -f secret seen worker.out worker.err
 	[ "$(sort -u descriptors)" -eq 4 ]  # ls has a fourth, the folder
+}
+
+@test "a command of worker or expect that outlasts its token gets a new one, in any directory" {
+	need_tokens
+	printf '#!/bin/sh\nexec %s\n' "$(token 4)" >issue
+	cat >late <<-'END'
+		#!/bin/sh
+		until ! env -u AMQP_URL_OPTIONS queue stat "$1" >/dev/null 2>&1; do sleep 0.3; done
+		cd / && exec send -q "$1" late
+	END
+	chmod +x issue late
+	work-publish -q "$name" task
+	run -0 worker -u "$url" --password-command ./issue -q "$name" -c 1 --pass-url -- ./late "$name"
+	[ -z "$output" ]
+	run -0 expect -u "$url" --password-command ./issue -q "$name" -W 60 --body late -- ./late "$name"
+	[ -z "$output" ]
+}
+
+@test "jobs use a token that is still fresh, without asking for another" {
+	need_tokens
+	work-publish -q "$name" task
+	worker -u "$url" --password-command "$(token 600)" -q "$name" -c 1 --pass-url -- \
+		sh -c 'cp tokens before; queue stat "$AMQP_QUEUE"; cmp before tokens'
+}
+
+@test "a job that cannot renew its token is warned, and uses the one that it has" {
+	need_tokens
+	(umask 077 && $(token 29) >token)
+	work-publish -q "$name" task
+	run -0 worker -u "$url" --password-file token -q "$name" -c 1 --pass-url -- \
+		sh -c 'mv token away; queue stat "$AMQP_QUEUE" >/dev/null; status=$?; mv away token; exit $status'
+	[[ $output == *"warning: the inherited token will not be renewed: cannot read password file '$PWD/token'"* ]]
 }
 
 @test "a token that the broker does not know is refused with 77" {

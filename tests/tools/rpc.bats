@@ -391,7 +391,8 @@ for line in sys.stdin:
 	declare_queue "$q"
 	send -q "$q" -t nowhere x
 	run -127 worker --reply -q "$q" ./missing
-	[ "$output" = "worker: cannot run ./missing: No such file or directory" ]
+	[ "$output" = "worker: warning: the command './missing' cannot be run: No such file or directory
+worker: cannot run ./missing: No such file or directory" ]
 	[ "$(depth "$q")" -eq 1 ]
 }
 

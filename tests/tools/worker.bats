@@ -131,7 +131,7 @@ all_gone() { # FILE
 	grep '^AMQP_HEADERS=' vars | grep -q '"LD_PRELOAD"'
 }
 
-@test "no URL and no AMQP_ variable of ours reaches a command" {
+@test "no URL and no password reaches a command" {
 	put task
 	AMQP_PASSWORD_FILE=canary RABBITMQ_URL=amqp://canary CLOUDAMQP_URL=amqp://canary \
 		worker -q "$queue" -c 1 sh -c 'env; tr "\0" "\n" </proc/$PPID/cmdline' >vars
@@ -212,7 +212,8 @@ all_gone() { # FILE
 @test "a command that is not there: 127, and the message stays" {
 	put task
 	run -127 worker -q "$queue" no-such-command
-	[ "$output" = "worker: cannot run no-such-command: No such file or directory" ]
+	[ "$output" = "worker: warning: the command 'no-such-command' cannot be run: No such file or directory
+worker: cannot run no-such-command: No such file or directory" ]
 	await_depth 10 1 "$queue"
 }
 
@@ -220,7 +221,8 @@ all_gone() { # FILE
 	put one two three
 	touch job
 	run -126 worker -q "$queue" -P 3 ./job
-	[ "$output" = "worker: cannot run ./job: Permission denied" ]
+	[ "$output" = "worker: warning: the command './job' cannot be run: Permission denied
+worker: cannot run ./job: Permission denied" ]
 	await_depth 10 3 "$queue"
 }
 

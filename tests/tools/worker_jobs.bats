@@ -60,6 +60,38 @@ children_end() {
 	children_end
 }
 
+@test "killing every process with the worker's name spares the guard" {
+	write_job
+	put task
+	name=worker-$$-$RANDOM # no other process has it
+	spawn w bash -c 'exec -a "$0" worker -q "$1" ./job' "$name" "$queue"
+	await 10 has_lines 1 children
+	[ "$(pgrep -f "^$name")" = "$w_pid" ]
+	[ "$(ps -o args= --ppid "$w_pid" | grep -c '^rmq-job-guard *$')" -eq 1 ]
+	kill -KILL "$w_pid"
+	children_end
+	[ ! -e ends ]
+}
+
+@test "the guard sends no SIGKILL to a group that has ended" {
+	strace -o /dev/null true || skip "cannot trace"
+	put task
+	# The orphaned job is reaped at once, whatever process 1 does here.
+	spawn s /usr/bin/python3 -c 'import contextlib, ctypes, os, sys
+ctypes.CDLL(None).prctl(36, 1, 0, 0, 0)  # PR_SET_CHILD_SUBREAPER
+os.spawnvp(os.P_NOWAIT, sys.argv[1], sys.argv[1:])
+with contextlib.suppress(ChildProcessError):
+    while True:
+        os.wait()' strace -f -o trace -e trace=kill worker -q "$queue" -- \
+		sh -c 'trap "sleep 0.1; exit" TERM; echo $$ $PPID >pids; until [ -e go ]; do sleep 0.05; done'
+	await 10 test -s pids
+	read -r job worker <pids
+	kill -KILL "$worker"
+	expect_status 0 s
+	grep "kill(-$job, SIGTERM" trace
+	run -1 grep "kill(-$job, SIGKILL" trace
+}
+
 @test "a daemon that a finished job left survives a killed worker" {
 	write_job
 	put daemon running
@@ -109,6 +141,74 @@ children_end() {
 	await 10 "${args[@]}" >out
 	[ "$(cat out)" = 17.jpg ]
 	run -1 "${args[@]}"
+}
+
+# --- mistakes at the start ------------------------------------------------------------------------
+
+@test "an empty command takes no message, and the tutorial's work on another queue gets a warning" {
+	put task
+	run -64 worker -q "$queue" --until-empty --
+	[ "$output" = "worker: there is no command after -- (see worker --help)" ]
+	run -64 rpc-server -W 1 --
+	[ "$(depth "$queue")" -eq 1 ]
+	run -0 worker -q "$queue" --until-empty
+	[ "$output" = "worker: warning: no command was given, so the messages of queue '$queue' are acknowledged without being processed" ]
+	run -0 on_terminal "worker -q $queue --until-empty"
+	[[ $output != *warning* ]]
+	work-publish task
+	run -0 worker -q task_queue -c 1
+	[ -z "$output" ]
+	worker --setup -q "$queue" --
+}
+
+warns_at_start() { # WARNING COMMAND...
+	run -0 worker -q "$queue" --until-empty "${@:2}"
+	echo "$output"
+	[ "$output" = "${1:+worker: warning: $1}" ]
+}
+
+@test "a command that will not start gets a warning before the first job" {
+	queue declare "$queue"
+	printf '#!/bin/sh\r\n' >crlf
+	printf '#!/usr/bin/env sh\r\n' >crlf-env
+	printf '#! /absent/sh -e\n' >foreign
+	printf '#!/usr/bin/env -S sh\r\n' >tolerant
+	echo true >plain
+	chmod +x crlf* foreign tolerant plain
+	touch text
+	warns_at_start "the command 'absent' cannot be run: No such file or directory" absent
+	warns_at_start "the command '' cannot be run: No such file or directory" ''
+	PATH=$PATH: warns_at_start "the command 'text' cannot be run: Permission denied" text
+	warns_at_start "the command '/' cannot be run: Permission denied" /
+	for script in crlf crlf-env; do
+		PATH=$PWD:$PATH warns_at_start \
+			"the #! line of '$script' ends with a carriage return; convert its Windows line endings" $script
+	done
+	warns_at_start "the interpreter '/absent/sh' of './foreign' cannot be run: No such file or directory" ./foreign
+	for command in cat ./plain ./tolerant; do warns_at_start '' $command; done
+	run -127 worker -q "$queue" --resident ./crlf
+	[[ ${lines[0]} == *'ends with a carriage return'* ]]
+}
+
+# --- a job's own settings -------------------------------------------------------------------------
+
+@test "a job inherits its own AMQP_ settings" {
+	put 1
+	AMQP_QUEUE=$queue AMQP_OUT_QUEUE=$queue.out run -0 worker -q "$queue" -c 1 --pass-url -- \
+		sh -c 'send -q "$AMQP_OUT_QUEUE" -'
+	[ -z "$output" ]
+	[ "$(receive -q "$queue.out" -c 1)" = 1 ]
+}
+
+@test "a setting with the name of a message's variable gets one warning, unless a worker set it" {
+	put 1 2 3
+	AMQP_EXCHANGE=results run -0 worker -q "$queue" -c 2 sh -c 'echo "[$AMQP_EXCHANGE]"'
+	[ "$output" = "worker: warning: commands do not inherit AMQP_EXCHANGE, which describes their message; give your setting another name
+[]
+[]" ]
+	send -q "$queue.inner" x
+	run -0 worker -q "$queue" -c 1 --pass-url -- worker -q "$queue.inner" -c 1 -- printenv AMQP_QUEUE
+	[ "$output" = "$queue.inner" ]
 }
 
 # --- jobs that use the broker ---------------------------------------------------------------------

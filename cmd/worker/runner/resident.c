@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "loop/loop.h"
+#include "process/executable.h"
 #include "tool/tool.h"
 #include "worker/runner/handler.h"
 
@@ -180,6 +181,7 @@ runner_open_resident(const struct runner_config *config)
 	struct runner *r = backend_open(sizeof(struct resident) + config->jobs * sizeof(struct handler), &ops, config);
 	struct handler *h;
 
+	executable_warn_of_interpreter(config->argv[0]);
 	r->nfds = FDS_PER_HANDLER * config->jobs;
 	r->capacity = DEPTH_MAX * config->jobs;
 	HANDLERS_FOREACH(h, r)

@@ -2,6 +2,7 @@
 /* A process for each request: the input is its standard input, and the message is described in its environment. */
 #include <signal.h>
 
+#include "process/executable.h"
 #include "tool/tool.h"
 #include "worker/runner/backend.h"
 
@@ -72,5 +73,7 @@ runner_open_spawn(const struct runner_config *config)
 {
 	static const struct runner_ops ops = { .start = start, .cancel = cancel, .expired = expired, .exited = exited };
 
+	executable_warn_if_missing(config->argv[0]);
+	executable_warn_of_interpreter(config->argv[0]);
 	return backend_open(sizeof(struct runner), &ops, config);
 }

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: MIT
+# The command of worker --pass-url, expect or sandbox reaches the same broker as the same user.
+# shellcheck disable=SC2016,SC2154 # code for other shells; variables of spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() {
+	new_vhost
+	if "$broker" can ctl && [ -n "$VHOST" ]; then
+		"$broker" vhosts "${VHOST}_other"
+		"$broker" ctl eval "U = <<\"exported\">>, Me = <<\"test\">>,
+			catch rabbit_auth_backend_internal:add_user(U, <<\"se/cret\">>, Me),
+			rabbit_auth_backend_internal:set_tags(U, [administrator], Me),
+			[rabbit_auth_backend_internal:set_permissions(U, V, <<\".*\">>, <<\".*\">>, <<\".*\">>, Me) ||
+			    V <- [<<\"$VHOST\">>, <<\"${VHOST}_other\">>]]." >/dev/null
+	fi
+}
+
+teardown_file() {
+	if "$broker" can ctl && [ -n "$VHOST" ]; then delete_guest exported; fi
+}
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	need_control ctl vhosts management
+	AMQP_MANAGEMENT_URL=$("$broker" management-url)
+	export AMQP_MANAGEMENT_URL no_proxy='*' XDG_CONFIG_HOME=$PWD
+	q=exported_$BATS_TEST_NUMBER address=${AMQP_URL##*@}
+	umask 077
+	echo se/cret >password
+}
+
+teardown() { end_spawned; }
+
+# Sets `tls_port` to that of a TLS listener in front of the broker.
+spawn_tls() {
+	"$broker" certs tls
+	spawn tls socat -d -d OPENSSL-LISTEN:0,bind=127.0.0.1,fork,verify=0,cert=tls/server.pem,key=tls/server.key \
+		"TCP:${address%%/*}"
+	await_log 'listening on' tls.err
+	tls_port=$(sed -n '/listening on/{s/.*://p;q}' tls.err)
+}
+
+@test "for any variable, context and options" {
+	spawn_tls
+	"$BATS_TEST_DIRNAME/exported.py" "$q" "$tls_port" "$([ -n "${RMQ_SOAK:-}" ] && echo 300 || echo 36)"
+}
+
+@test "a URL that is still right stays as it was written, beside TLS options too" {
+	spawn_tls
+	url=amqps://exported:se%2fcret@localhost:$tls_port/$VHOST
+	work-publish -q "$q" x
+	AMQP_URL=$url run -0 worker --tls-ca tls/ca.pem --connection-name w --heartbeat 5 -q "$q" -c 1 --pass-url -- \
+		sh -c 'send -q "$AMQP_QUEUE" - && echo "$AMQP_URL"'
+	[ "$output" = "$url" ]
+}
+
+@test "a job reads a changed password file, keeps its password without one, and uses neither for another URL" {
+	cat >job <<-'END'
+		echo wrong >password
+		queue stat "$AMQP_QUEUE"; echo $? >>statuses
+		mv password away
+		queue stat "$AMQP_QUEUE"; echo $? >>statuses
+		echo se/cret >password
+		AMQP_URL=$1 queue stat "$AMQP_QUEUE"; echo $? >>statuses
+	END
+	work-publish -q "$q" x
+	AMQP_URL=amqp://exported@$address worker --password-file password -q "$q" -c 1 --pass-url -- \
+		sh job "amqp://exported:wrong@$address"
+	[ "$(xargs <statuses)" = '77 0 77' ]
+}
+
+@test "expect's own user does not replace the command's login" {
+	login=${AMQP_URL#*//} login=${login%%@*}
+	echo "${login#*:}" >watcher
+	AMQP_URL=amqp://exported:se%2fcret@$address run -0 expect --username "${login%%:*}" --password-file watcher \
+		-e amq.topic -W 60 -- send -e amq.topic --user-id exported x
+	[ "$output" = "expect: warning: the command keeps its login as 'exported'; --username applies only to expect" ]
+}
