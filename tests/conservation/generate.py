@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from hypothesis import strategies
 
-from scenario import Scenario, Step
+from scenario import ALL_FAILED, Scenario, Step
 
 # With the keys that they select; c stands for the messages that steps publish.
 FILTERS = {"--filter k=b": "b", "--filter k=a": "a", "--filter k=neither": "", "--filter routing-key=order.b": "b",
@@ -66,7 +66,7 @@ class Generator:
             # On a busy machine the limit can pass before the connection is open.
             "time": (f"{command} --rate 30 -W 0.3", (0, 1, 69, 75)),
             "term": (f"interrupt.py term {when} {command}", (0, 1, 75, SIGTERM_STATUS)),
-            "pause": (f"interrupt.py pause {when} {command}", (0, 1)),
+            "pause": (f"interrupt.py pause {when} {command}", (0, ALL_FAILED)),
             "cut": (f"interrupt.py cut {when} {command}", (0, 69, 75)),
             "reader": (f"{command} | reader.sh {n}", (1,)),
         }[ending]
@@ -106,8 +106,8 @@ class Generator:
         """Dead letters return to their queue and are refused a second time."""
         failure, dead = ("--exit-map 65=reject", "parked") if self.queue.keyed else ("--delays 50ms --hold 0", "dead")
         worker = words("worker -q $q --until-empty", self.limit, failure, "-- handler.sh lines poison")
-        command = f"{worker}; status_in 0 1; move --to-origin $q.{dead}; status_in 0; {worker}"
-        return Step(command, (0, 1), ordered=False)
+        command = f"{worker}; status_in 0 {ALL_FAILED}; move --to-origin $q.{dead}; status_in 0; {worker}"
+        return Step(command, (0, ALL_FAILED), ordered=False)
 
     def outlast_timeout(self):
         """Commands that hold messages for longer than the consumer timeout, and must still finish."""

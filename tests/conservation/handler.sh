@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# A job that appends each message's number to ./processed.
+# A job that appends each message's number to ./processed, and a line to ./jobs.succeeded or ./jobs.failed.
 #
 # usage: handler.sh lines|resident ok|flaky|later|poison|slow
 #   Multiples of 7 fail once (flaky), are postponed once (later), or are refused and noted in ./refused (poison).
@@ -17,6 +17,12 @@ failure() { # NUMBER: sets status
 	later) [ -e "tried.$1" ] || { status=75; : >"tried.$1"; } ;;
 	slow) [ "$1" -ne 7 ] || [ -e tried.7 ] || { : >tried.7; sleep 1.6; } ;;
 	esac
+	[ "$status" -eq 0 ] || echo "$1" >>jobs.failed
+}
+
+success() { # NUMBER...
+	printf '%s\n' "$@" >>processed
+	echo "$*" >>jobs.succeeded
 }
 
 if [ "$1" = resident ]; then
@@ -24,7 +30,7 @@ if [ "$1" = resident ]; then
 		number=${envelope##*\"payload\":\"}
 		number=${number%%\"*}
 		failure "$number"
-		[ "$status" -ne 0 ] || echo "$number" >>processed
+		[ "$status" -ne 0 ] || success "$number"
 		echo "$id $status" >&3
 	done
 	exit 0
@@ -37,4 +43,4 @@ while read -r number || [ -n "$number" ]; do
 	[ "$status" -eq 0 ] || exit "$status"
 	set -- "$@" "$number"
 done
-printf '%s\n' "$@" >>processed
+success "$@"

@@ -13,6 +13,13 @@ QUORUM = "--queue-type quorum"
 DEAD_LETTERS = "--dead-letter-exchange '' --dead-letter-routing-key"
 KEYED = "--dead-letter-exchange $q.dlx"
 SECOND_QUEUE = range(501, 511)
+ALL_FAILED = "all-failed"  # stands for status 1, if jobs have run and none has succeeded
+STATUS_IN = f"""status_in() {{
+    local status=$? allowed=" $* "
+    [[ ! -s jobs.failed || -s jobs.succeeded ]] || allowed=${{allowed/{ALL_FAILED}/1}}
+    [[ $allowed == *" $status "* ]] || {{ echo "line $BASH_LINENO: $status"; exit 1; }}
+    : >jobs.failed >jobs.succeeded
+}}"""
 
 
 @dataclass(frozen=True)
@@ -120,7 +127,7 @@ class Scenario:
 
     def lines(self, name):
         yield f"set -e -o pipefail; q={name} count={self.count}; PATH={HERE}:$PATH; export XDG_STATE_HOME=$PWD"
-        yield 'status_in() { local s=$?; [[ " $* " == *" $s "* ]] || { echo "line $BASH_LINENO: $s"; exit 1; }; }'
+        yield STATUS_IN
         if self.queue.url_variable:
             yield f"export AMQP_URL=${self.queue.url_variable}  # see conservation.bats"
         yield from self.declarations()
