@@ -180,15 +180,18 @@ copy_of_routed() { # KEY BODY...
 }
 
 # Each stop cancels the consumer while messages with a delivery count are in flight.
-@test "short runs of a worker lose nothing of a backlog that was requeued before" {
-	for stop in --count=5 --max-jobs=7 --timeout=50ms; do
-		q=$q.${stop:2:1}
+@test "short runs of a worker lose and repeat nothing of a backlog that was requeued before" {
+	handler='while read -r id envelope; do n=${envelope##*\"payload\":\"}; echo "${n%%\"*}"; echo "$id 0" >&3; done'
+	for stop in --count=5 --max-jobs=7 --timeout=50ms --resident; do
+		q=$q.${stop:2:1} command=(-- awk 1)
+		[ "$stop" != --resident ] || command=(--count=5 -- sh -c "$handler")
 		fill 300 --delivery-limit 1
 		receive -q "$q" --peek --delivery-limit 1 >/dev/null
 		for _ in {1..15}; do
-			worker -q "$q" --delivery-limit 1 -P4 "$stop" -- awk 1 || [ $? = 69 ] # not subscribed in time
+			worker -q "$q" --delivery-limit 1 -P4 "$stop" "${command[@]}" ||
+				[ "$? $stop" = '69 --timeout=50ms' ] # not subscribed in time
 		done >got
 		receive -q "$q" --until-empty --delivery-limit 1 >>got
-		sort -nu got | diff - <(seq 300)
+		sort -n got | diff - <(seq 300)
 	done
 }
