@@ -49,7 +49,7 @@ def judge(broker, name, outages, lane, folder):
         try:
             broker.channel.queue_delete(queue + suffix)
         except pika.exceptions.ChannelClosedByBroker as error:
-            print(f"the broker has not recovered {queue + suffix}: {error.reply_text}", flush=True)
+            findings.append(f"the broker has not recovered {queue + suffix}: {error.reply_text}")
             broker.open_channel()
     return [f"{lane.queue_type} queue: {finding}" for finding in findings]
 

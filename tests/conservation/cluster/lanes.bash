@@ -127,6 +127,12 @@ answers() { # PATTERN COMMAND...
 	nap 0.3
 }
 
+# The counts that a quorum queue with N messages may report. After an election, the basic.get of an earlier count can
+# hold a message for a moment; before the first fault there is none.
+ready_pattern() { # N
+	if [ -e ../timeline ]; then echo "($1|$(($1 - 1))|$(($1 - 2)))"; else echo "$1"; fi
+}
+
 has_number_above() { # N FILE
 	[ -e "$2" ] && awk -v n="$1" '$1 > n && !$2 { found = 1 } END { exit !found }' "$2"
 }

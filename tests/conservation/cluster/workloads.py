@@ -140,8 +140,7 @@ class Workloads:
         lane.duplicates = 0
         self.fill(lane, count)
         true, false = ("--empty", "--messages 1") if count == 0 else (f"--messages {count}", "--empty")
-        # After an election, the basic.get of an earlier count can hold a message for a moment.
-        ready = f"({count}|{count - 1}|{count - 2})" if count > 2 else count
+        ready = f"$(ready_pattern {count})" if count and lane.queue_type == "quorum" else count
         lane.add("ask", f'answers "0 $q.{ready}.0|69" queue stat -W 3 $q',
                  f"answers '1|69' queue wait {false} -W 1 $q")
         if "check" not in self.without:
