@@ -21,6 +21,8 @@ def tagged(value):
         return {"$time": value.isoformat()}
     if isinstance(value, pika.compat.long):
         return {"$int64": int(value)}
+    if isinstance(value, list):
+        return [tagged(member) for member in value]
     return {name: tagged(member) for name, member in value.items()} if isinstance(value, dict) else value
 
 
@@ -34,6 +36,8 @@ def take(channel, queue):
     method, properties, body = channel.basic_get(queue, auto_ack=True)
     if method is None:
         raise SystemExit(f"no message in {queue}")
+    if method.exchange == "" and method.routing_key != queue:  # it came by BCC, which the broker hides
+        properties.headers = {**(properties.headers or {}), "BCC": [queue]}
     return {"exchange": method.exchange, "routing_key": method.routing_key, "body": body.decode(),
             "properties": tagged({name: value for name, value in vars(properties).items() if value is not None})}
 
@@ -43,7 +47,8 @@ def declarations(vhost):
     exchanges, queues, bindings = ([item for item in definitions[kind] if item["vhost"] == vhost]
                                    for kind in ("exchanges", "queues", "bindings"))
     for x in exchanges:
-        yield "exchange_declare", dict(exchange=x["name"], exchange_type=x["type"], durable=x["durable"])
+        yield "exchange_declare", dict(exchange=x["name"], exchange_type=x["type"], durable=x["durable"],
+                                       auto_delete=x["auto_delete"])
     for q in queues:
         yield "queue_declare", dict(queue=q["name"], durable=q["durable"], arguments=q["arguments"])
     for b in bindings:
