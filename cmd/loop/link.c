@@ -6,6 +6,8 @@
 #include "loop/link.h"
 #include "tool/tool.h"
 
+#define REQUEUED "the broker requeued the unacknowledged messages"
+
 static const char * __attribute__((format(printf, 2, 3)))
 say(struct link *l, const char *fmt, ...)
 {
@@ -39,7 +41,9 @@ lost(struct link *l, const struct rmq_event *e)
 	l->heard_at = e->heard_at;
 	l->cause = e->refusal->kind;
 	l->blocked[0] = '\0';
-	l->loss = e->taken_back ? "the broker requeued the unacknowledged messages" : "the connection was lost";
+	l->loss = e->taken_back ? REQUEUED : "the connection was lost";
+	if (e->taken_back && l->cause != RMQ_REFUSAL_ACK_TIMEOUT)	/* a cancel does not give its reason */
+		l->loss = REQUEUED " (unless their queue was deleted)";
 	snprintf(l->lost, sizeof l->lost, "%.*s", RMQ_TEXT(e->text));
 	if (l->taken_back)
 		return say(l, "%s: %s; subscribing again", l->loss, l->lost);

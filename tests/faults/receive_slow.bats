@@ -45,7 +45,7 @@ stop_reading() { # TYPE
 	exec 8<fifo 7>&-
 	cat <&8 >got 3>&- &
 	# The news comes behind all hundred messages. Who is stopped before it has subscribed again ends with 75.
-	await_log '^receive: the broker requeued the unacknowledged messages: .*; subscribed again$' stuck.err
+	await_log '^receive: the broker requeued the unacknowledged messages.*: .*; subscribed again$' stuck.err
 	await 60 eval '[ "$(sort -u got | wc -l)" -ge 100 ]'
 	kill -TERM "$stuck_pid"
 	expect_status 0 stuck
