@@ -241,6 +241,9 @@ be_patient() { # unless it is
 can_delay() { ! limits_classic; }
 limits_classic() { ! peer version | grep -qE '^(4\.[3-9]|4\.[1-9][0-9]|[5-9])'; }
 
+# What a warning about a transient exchange adds on a broker that may use Khepri.
+khepri_caveat() { peer version | grep -qE '^3\.([0-9]|1[0-2])\.' || echo ' (unless the broker uses Khepri)'; }
+
 # A user of the broker, whose password is "secret" and who may not declare, and the URL for it.
 add_guest() { # NAME
 	local rest=${AMQP_URL#*@}

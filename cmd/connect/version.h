@@ -7,5 +7,7 @@
 
 /* False if the version is unknown, so the behaviour for older brokers must be the safe one. */
 bool	version_reaches(const struct rmq *, unsigned long major, unsigned long minor);
+/* To follow the claim that a restart removes a transient exchange; NULL if this broker never does that. */
+const char *version_transient_caveat(const struct rmq *mq);
 
 #endif

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "connect/connect.h"
+#include "connect/version.h"
 #include "consume/consume.h"
 #include "consume/receiver.h"
 #include "consume/summary.h"
@@ -137,11 +138,11 @@ start(struct receiver *r)
 static void
 warn_transient(const struct receiver *r)
 {
-	const char *exchange = r->what->bound_to;
+	const char *exchange = r->what->bound_to, *caveat = version_transient_caveat(r->mq);
 
-	if (exchange != NULL && rmq_exchange_is_transient(r->mq, exchange))
-		tool_warn("warning: exchange '%s' is transient: a broker restart can drop its binding to queue '%s'; "
-		    "use an exchange created with --durable", exchange, r->what->queues[0]);
+	if (exchange != NULL && caveat != NULL && rmq_exchange_is_transient(r->mq, exchange))
+		tool_warn("warning: exchange '%s' is transient: a broker restart can drop its binding to queue '%s'%s; "
+		    "use an exchange created with --durable", exchange, r->what->queues[0], caveat);
 }
 
 static void

@@ -51,12 +51,11 @@ of_exchange(struct order_session *s, const char *name, const char *likely_type)
 	return await_durability(s, &e);
 }
 
-/* From RabbitMQ 4.3 on, transient exchanges survive a restart. */
 static bool
 begin_check(struct order_session *s)
 {
 	s->succeeded = true;
-	return !version_reaches(s->mq, 4, 3);
+	return version_transient_caveat(s->mq) != NULL;
 }
 
 static const char *
@@ -76,7 +75,8 @@ durability_check_binding(struct order_session *s, const struct rmq_binding *bind
 		return;
 	if ((binding->queue != NULL ? of_queue(s, name) : of_exchange(s, name, "topic")) == DURABLE)
 		tool_warn("warning: exchange '%s' is transient: a broker restart removes it, and the binding of "
-		    "durable %s '%s' with it; recreate the exchange as durable", binding->exchange, s->kind, name);
+		    "durable %s '%s' with it%s; recreate the exchange as durable", binding->exchange, s->kind, name,
+		    version_transient_caveat(s->mq));
 }
 
 void
@@ -92,5 +92,5 @@ durability_check_dead_letters(struct order_session *s, const char *queue, const 
 	rmq_look_at_exchange(s->mq, exchange);
 	if (order_answer(s, &e) && e.code == 0 && of_exchange(s, exchange, "fanout") == TRANSIENT)
 		tool_warn("warning: exchange '%s' is transient: after a broker restart the dead letters of queue '%s' "
-		    "are dropped; recreate the exchange as durable", exchange, queue);
+		    "are dropped%s; recreate the exchange as durable", exchange, queue, version_transient_caveat(s->mq));
 }

@@ -11,16 +11,19 @@ setup_file() {
 	queue declare --queue-type quorum archive
 }
 
-setup() { limits_classic || skip "transient exchanges survive a restart of this broker"; }
+setup() {
+	limits_classic || skip "transient exchanges survive a restart of this broker"
+	caveat=$(khepri_caveat)
+}
 
 @test "binding something durable to a transient exchange warns" {
 	warning="warning: exchange 'volatile' is transient: a broker restart removes it, and the binding of durable"
 	for key in '#' ''; do
 		run -0 queue bind archive volatile "$key"
-		[ "$output" = "queue bind: $warning queue 'archive' with it; recreate the exchange as durable" ]
+		[ "$output" = "queue bind: $warning queue 'archive' with it$caveat; recreate the exchange as durable" ]
 	done
 	run -0 exchange bind stable volatile
-	[ "$output" = "exchange bind: $warning exchange 'stable' with it; recreate the exchange as durable" ]
+	[ "$output" = "exchange bind: $warning exchange 'stable' with it$caveat; recreate the exchange as durable" ]
 }
 
 @test "other bindings are silent" {
@@ -39,7 +42,7 @@ setup() { limits_classic || skip "transient exchanges survive a restart of this 
 
 @test "a transient dead-letter exchange warns, and a missing one is not created" {
 	run -0 queue declare --dead-letter-exchange volatile jobs
-	[[ $output == *"'volatile' is transient: after a broker restart the dead letters of queue 'jobs' are dropped; recreate the exchange as durable" ]]
+	[[ $output == *"'volatile' is transient: after a broker restart the dead letters of queue 'jobs' are dropped$caveat; recreate the exchange as durable" ]]
 	run -0 queue declare --dead-letter-exchange absent other
 	[ -z "$output" ]
 	run -67 exchange stat absent
