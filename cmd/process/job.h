@@ -28,12 +28,12 @@ struct job_error {
 
 struct job {
 	char *const	*argv, *const *env;	/* each ends with NULL */
-	const char	*directory;		/* in which it starts; NULL: ours */
 	struct rmq_bytes input;
 	int		 output, errors;	/* become its standard output and error, -1: it has ours */
 	bool		 has_our_input;		/* as its standard input: `input' is not used */
 	int		 requests, answers;	/* unless 0: become descriptors 0 and 3, and `input' is not used */
 	bool		 in_our_group;		/* so it can prompt on the terminal; job_kill() does not reach it */
+	const char	*directory;		/* in which it starts; NULL: ours */
 };
 
 /*
