@@ -50,6 +50,7 @@ if(APPLE)
   target_include_directories(flags INTERFACE ${PROJECT_SOURCE_DIR}/compat/macos)
 elseif(CMAKE_SYSTEM_NAME STREQUAL FreeBSD)
   target_include_directories(flags INTERFACE ${PROJECT_SOURCE_DIR}/compat/freebsd)
+  set(BSD "") # CMake sets it to the name of the system
 else()
   find_package_for(BSD libbsd-overlay md)
 endif()
