@@ -23,7 +23,7 @@ foreach(source IN LISTS unit_tests)
   add_unit_test(${name} ${source})
 endforeach()
 target_compile_definitions(test_tool PRIVATE PROGRAM_PREFIX="${PROGRAM_PREFIX}")
-target_include_directories(test_macos PRIVATE ${PROJECT_SOURCE_DIR}/compat/macos)
+target_include_directories(test_macos SYSTEM BEFORE PRIVATE ${PROJECT_SOURCE_DIR}/compat/macos)
 
 # Commands are started as well where vfork() is but another name of fork().
 add_unit_test(test_job_fork process/test_job.c ${PROJECT_SOURCE_DIR}/cmd/process/job.c)
