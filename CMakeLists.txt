@@ -36,6 +36,7 @@ add_library(rmq INTERFACE) # all of it
 target_link_libraries(rmq INTERFACE lib_session lib_text lib_uri)
 
 add_room(cmd tool)
+add_room(cmd bundle tool)
 add_room(cmd message tool)
 add_room(cmd loop message tool)
 add_room(cmd process loop message tool)
@@ -85,12 +86,12 @@ add_tool(expect ROOM expect)
 add_tool(sandbox ROOM sandbox)
 add_tool(fleet ROOM fleet)
 
-include(cmake/dispatcher.cmake)
 include(cmake/follow.cmake)
 include(cmake/management.cmake)
 
 install_shared_pages()
 install_completions()
+include(cmake/dispatcher.cmake)
 file(GLOB units RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS packaging/*.service.in)
 install_units(${units})
 add_custom_target(uninstall VERBATIM

@@ -1,6 +1,6 @@
 # add_tool(NAME ROOM ROOM [ALIASES NAME...]): a program out of cmd/NAME.c and an engine's room, with
 # its other names and its manual page.  In every name "_" stands for "-" as well.
-# The build tree has all names without the prefix too, in bin/.
+# With STATIC the program is a link to rmq.  The build tree has all names without the prefix too, in bin/.
 
 set(PROGRAM_PREFIX "" CACHE STRING "Put this before each installed name")
 # With a prefix: links under the plain names too, in LIBEXECDIR/rmq-tools for who puts that on the PATH,
@@ -18,7 +18,7 @@ endif()
 set(FOREIGN_NAMES amqp-publish amqp-consume amqp-get amqp-declare-queue amqp-delete-queue)
 
 set_property(GLOBAL PROPERTY TOOLS)
-set_property(GLOBAL PROPERTY TOOL_NAMES)
+set_property(GLOBAL PROPERTY TOOL_NAMES rmq)
 set_property(GLOBAL PROPERTY PLAIN_TOOL_NAMES)
 
 # Sets `out` to the names and their twins with "_".
@@ -40,12 +40,27 @@ function(refuse_foreign_names)
   endforeach()
 endfunction()
 
+# Adds to what `rmq unpack` creates at `path` below a prefix: a file (f) with the text of `source`, or a link (l) to it.
+function(bundle kind path source)
+  set_property(GLOBAL APPEND PROPERTY BUNDLE ${kind} ${path} ${source})
+  if(kind STREQUAL "f")
+    set_property(GLOBAL APPEND PROPERTY BUNDLE_SOURCES ${source})
+  endif()
+endfunction()
+
+function(install_text file dest)
+  get_filename_component(name ${file} NAME)
+  install(FILES ${file} DESTINATION ${dest})
+  bundle(f ${dest}/${name} ${file})
+endfunction()
+
 # Symbolic links in `dir` under every one of the names, installed in `dest`.
 function(install_links dir dest target)
   file(MAKE_DIRECTORY ${dir})
   foreach(link IN LISTS ARGN)
     file(CREATE_LINK ${target} ${dir}/${link} SYMBOLIC)
     install(FILES ${dir}/${link} DESTINATION ${dest})
+    bundle(l ${dest}/${link} ${target})
   endforeach()
 endfunction()
 
@@ -74,12 +89,17 @@ function(add_tool tool)
   string(REPLACE - _ source ${tool})
 
   set(bin ${CMAKE_BINARY_DIR}/bin)
-  add_executable(${tool} cmd/${source}.c)
-  target_include_directories(${tool} PRIVATE cmd)
-  target_link_libraries(${tool} PRIVATE flags cmd_${arg_ROOM} rmq)
-  set_target_properties(${tool} PROPERTIES
-    OUTPUT_NAME ${PROGRAM_PREFIX}${tool} RUNTIME_OUTPUT_DIRECTORY ${bin})
-  install(TARGETS ${tool} DESTINATION ${CMAKE_INSTALL_BINDIR})
+  if(STATIC)
+    install_links(${bin} ${CMAKE_INSTALL_BINDIR} rmq ${PROGRAM_PREFIX}${tool})
+  else()
+    add_executable(${tool} cmd/${source}.c)
+    target_include_directories(${tool} PRIVATE cmd)
+    target_link_libraries(${tool} PRIVATE flags cmd_${arg_ROOM} rmq)
+    set_target_properties(${tool} PROPERTIES
+      OUTPUT_NAME ${PROGRAM_PREFIX}${tool} RUNTIME_OUTPUT_DIRECTORY ${bin})
+    install(TARGETS ${tool} DESTINATION ${CMAKE_INSTALL_BINDIR})
+    bundle(l ${CMAKE_INSTALL_BINDIR}/${PROGRAM_PREFIX}${tool} rmq)
+  endif()
 
   set(links ${names})
   list(TRANSFORM links PREPEND "${PROGRAM_PREFIX}")
@@ -96,7 +116,10 @@ function(add_tool tool)
   set_property(GLOBAL APPEND PROPERTY TOOL_NAMES ${PROGRAM_PREFIX}${tool} ${links})
 
   if(MANPAGES)
-    add_page(${tool}.1 ${PROGRAM_PREFIX}${tool} ${links})
+    list(TRANSFORM names PREPEND rmq-)
+    set(pages rmq-${tool} ${names} ${PROGRAM_PREFIX}${tool} ${links})
+    list(REMOVE_DUPLICATES pages) # the prefix may be rmq-
+    add_page(${tool}.1 ${pages})
   endif()
 endfunction()
 
@@ -107,7 +130,7 @@ function(add_page page name)
   string(TOUPPER "${PROGRAM_PREFIX}" TITLE)
   string(REGEX MATCH [0-9]$ section ${page})
   configure_file(${PROJECT_SOURCE_DIR}/man/${page}.in ${dir}/${name}.${section} @ONLY)
-  install(FILES ${dir}/${name}.${section} DESTINATION ${CMAKE_INSTALL_MANDIR}/man${section})
+  install_text(${dir}/${name}.${section} ${CMAKE_INSTALL_MANDIR}/man${section})
   list(TRANSFORM ARGN APPEND .${section})
   install_links(${dir} ${CMAKE_INSTALL_MANDIR}/man${section} ${name}.${section} ${ARGN})
 endfunction()
@@ -135,12 +158,12 @@ function(install_completions)
   configure_file(completions/rmq-tools.bash.in ${dir}/rmq-tools @ONLY)
   configure_file(completions/_rmq-tools.in ${dir}/_rmq-tools @ONLY)
   set(bash ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
-  install(FILES ${dir}/rmq-tools DESTINATION ${bash})
+  install_text(${dir}/rmq-tools ${bash})
   install_links(${dir} ${bash} rmq-tools ${names})
-  install(FILES ${dir}/_rmq-tools DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/site-functions)
+  install_text(${dir}/_rmq-tools ${CMAKE_INSTALL_DATADIR}/zsh/site-functions)
   configure_file(completions/rmq-tools.fish.in ${dir}/rmq-tools.fish @ONLY)
   set(fish ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
-  install(FILES ${dir}/rmq-tools.fish DESTINATION ${fish})
+  install_text(${dir}/rmq-tools.fish ${fish})
   list(TRANSFORM names APPEND .fish)
   install_links(${dir} ${fish} rmq-tools.fish ${names})
 endfunction()

@@ -87,6 +87,15 @@ catalog_find(const char *word)
 }
 
 const char *
+catalog_program(const char *name)
+{
+	for (size_t i = 0; i < PROGRAMS; i++)
+		if (programs[i].task == NULL && strcmp(name, programs[i].name) == 0)
+			return programs[i].about;
+	return name;
+}
+
+const char *
 catalog_page(const char *word)
 {
 	for (size_t i = 0; i < TOPICS; i++)
@@ -140,7 +149,8 @@ catalog_completions(bool with_topics)
 {
 	static char text[(PROGRAMS + TOPICS) * LINE];
 
-	strlcpy(text, with_topics ? "" : "help\topen a manual page\n", sizeof text);
+	strlcpy(text, with_topics ? "" : "help\topen a manual page\nunpack\tcreate links and completion\n",
+	    sizeof text);
 	for (const struct topic *t = topics; with_topics && t < topics + TOPICS; t++) {
 		size_t len = strlen(text);
 

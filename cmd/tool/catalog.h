@@ -9,6 +9,7 @@
 /* Returns the name of a program or alias, in which the word may have "_" for "-"; or NULL. */
 const char *catalog_find(const char *word);
 
+const char *catalog_program(const char *name);	/* the program of an alias, or else the name */
 const char *catalog_page(const char *word);	/* the manual page of a topic, or else the word */
 const char *catalog_hint(const char *word);	/* what to use instead of another tool's command, or NULL */
 

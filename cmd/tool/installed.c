@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See installed.h. */
 
+#include <sys/prctl.h>
+
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -31,10 +33,23 @@ installed_prefix(const char *name)
 }
 
 const char *
-installed_program(const char *argv0, const char *name)
+installed_plain_name(const char *argv0)
 {
-	snprintf(path, sizeof path, "%s/%s%s", bin_directory(argv0), installed_prefix(name), name);
-	return path;
+	const char *slash = strrchr(argv0, '/'), *name = slash != NULL ? slash + 1 : argv0;
+
+	if (strcmp(name, "amqp-sandbox") == 0)
+		return "sandbox";
+	return strncmp(name, PROGRAM_PREFIX, strlen(PROGRAM_PREFIX)) == 0 ? name + strlen(PROGRAM_PREFIX) : name;
+}
+
+void
+installed_name_process(const char *name)
+{
+	char installed[64];
+
+	strlcpy(installed, installed_prefix(name), sizeof installed);
+	strlcat(installed, name, sizeof installed);
+	(void)prctl(PR_SET_NAME, installed);
 }
 
 /* Looks in an installation, where packages compress pages, and then in a build folder. */
@@ -61,7 +76,8 @@ installed_page(const char *argv0, const char *name)
 
 	if (strncmp(name, "rmq", 3) == 0)
 		program = topic = "";
-	if (find_page(bin, program, name, '1') || find_page(bin, topic, name, '7') || find_page(bin, topic, name, '5'))
+	/* Topics first: rmq-worker is the name of one, and of the program's page. */
+	if (find_page(bin, topic, name, '7') || find_page(bin, topic, name, '5') || find_page(bin, program, name, '1'))
 		return path;
 	return NULL;
 }

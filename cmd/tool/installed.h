@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * installed - the programs and manual pages that belong to the running program
+ * installed - the names of the installed programs, and their manual pages
  *
- * Paths are relative to the executable, so a build folder and a moved installation work.  PATH is not searched:
+ * Paths are relative to the executable, so a build folder and a moved installation work.  MANPATH is not searched:
  * "worker" and "expect" there may belong to other packages.  Results are valid until the next call.
  */
 #ifndef INSTALLED_H
@@ -11,10 +11,13 @@
 /* Returns what the installation puts before a program's name. */
 const char *installed_prefix(const char *name);
 
-/* Returns the path of a program, named without the installation's prefix.  argv0 is used where /proc is missing. */
-const char *installed_program(const char *argv0, const char *name);
+/* Returns a program's name without its directory and the installation's prefix. */
+const char *installed_plain_name(const char *argv0);
 
-/* Returns the path of the page of a program or a topic ("tutorial", "rmq-tools"), or NULL. */
+/* Gives this process the name that ps(1) and pkill(1) would see for the program's own executable. */
+void	installed_name_process(const char *name);
+
+/* Returns the path of the page of a program or a topic ("tutorial", "rmq-tools"), or NULL.  argv0 replaces /proc. */
 const char *installed_page(const char *argv0, const char *name);
 
 #endif

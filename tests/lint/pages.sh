@@ -61,6 +61,7 @@ for page in "$RMQ_MAN"/*.[157]; do
 		bad=1
 	fi
 	name=$(basename "$page" .1)
+	name=${name#rmq-}
 	[ -x "$RMQ_BIN/$name" ] || continue
 	check_options "$page" "$RMQ_BIN/$name"
 done

@@ -14,8 +14,9 @@ lib=$(find lib -name '*.[ch]')
 
 # A room, and those that it may include beside itself. "programs" are the files of cmd/ itself.
 rooms='
-programs            tool message loop connect settle input output publish consume rpc move order queue exchange spool expect sandbox worker worker/retry fleet fleet/request match
+programs            tool bundle message loop connect settle input output publish consume rpc move order queue exchange spool expect sandbox worker worker/retry fleet fleet/request match
 cmd/tool
+cmd/bundle          tool
 cmd/message         tool
 cmd/loop            message tool
 cmd/process         loop message tool

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# rmq: the list of programs, executing one, and its manual page.
+# rmq: the list of programs, running one, its manual page, and unpacking.
 # shellcheck disable=SC2154,SC2016 # variables of broker.bash; code for other shells
 
 bats_require_minimum_version 1.5.0
@@ -18,7 +18,7 @@ setup() {
 
 install_copy() {
 	mkdir -p 'my tools'/{bin,share/man/man{1,7}}
-	cp "$bin/rmq" "$bin/${prefix}send" 'my tools/bin'
+	cp "$bin/rmq" 'my tools/bin'
 	ln -s 'my tools/bin/rmq' link
 }
 
@@ -45,7 +45,7 @@ install_copy() {
 	grep -q 'PROGRAM \[argument' list
 	rmq --help | diff list -
 	run -0 rmq --help=complete
-	[[ ${output//$'\t'/ } == 'help open a manual page'*'new-task alias of work-publish'* ]]
+	[[ ${output//[$'\t\n']/ } == 'help open a manual page unpack create links and completion '*'new-task alias of work-publish'* ]]
 }
 
 @test "rmq help lists, completes and opens every page of docs/ by its file's name" {
@@ -138,13 +138,35 @@ install_copy() {
 	[[ $output == 'rmq: needs the name of a program'* ]]
 }
 
-@test "a moved installation uses its own programs, never those in PATH" {
+@test "rmq needs no other executable, and runs the program that its own name says" {
 	install_copy
-	run -0 ./link send --version
-	run -127 ./link worker --version
-	[[ $output == "rmq: cannot run "*"/my tools/bin/${prefix}worker: No such file"* ]]
-	chmod a-x "my tools/bin/${prefix}send"
-	run -126 ./link send --version
+	for program in "$bin"/*; do
+		ln -s link "${program##*/}"
+		diff <("$program" --help=all) <(env PATH=/none "./${program##*/}" --help=all)
+	done
+	./link queue declare alone
+	./link queue bind alone amq.topic 'kern.*'
+	./emit_log_topic -e amq.topic kern.critical by-name
+	[ "$(./link receive -q alone -c 1)" = by-name ]
+	mv link rmq-linux-amd64
+	[ "$(./rmq-linux-amd64 send --version)" = "$(send --version)" ]
+}
+
+@test "a program has the same process name and stop signal through rmq" {
+	[ -e /proc/self/comm ] || skip "no process names in /proc"
+	spawn logs rmq receive_logs --chat=always
+	await_log Waiting logs.out
+	name=${prefix}receive-logs
+	[ "$(cat "/proc/$logs_pid/comm")" = "${name:0:15}" ]
+	kill "$logs_pid"
+	expect_status 0 logs
+}
+
+# The linker would silently take the first, and give one program the other's function or variable.
+@test "no two files of rmq define the same name" {
+	nm -g "$bin"/../lib{cmd,lib}_*.a | awk '$2 ~ /^[TDBR]$/ && $3 !~ /^__/ { print $3 }' | sort >names
+	[ -s names ] || skip "not a build folder"
+	[ -z "$(uniq -d names)" ]
 }
 
 @test "rmq help opens pages in the build folder and in an installation" {
@@ -160,12 +182,56 @@ install_copy() {
 	[[ $output == RMQ-TOOLS-TUTORIA* ]]
 }
 
-@test "rmq help prints the options where the page or man is missing" {
+@test "man finds each page as rmq-PROGRAM" {
+	man -w "$bin/../man/rmq.1" | grep -q 'rmq\.1' || skip "no man, or no pages"
 	install_copy
-	rmq send --help=all >options
-	./link help send | diff options -
-	touch 'my tools/share/man'/{"man1/${prefix}send.1",man7/rmq-tools.7}
-	env PATH="$PWD" ./link help send | diff options -
-	run -127 env PATH="$PWD" ./link help rmq-tools
-	[[ $output == *': cannot run man: '* ]]
+	./link unpack 'my tools'
+	export MANPATH="$PWD/my tools/share/man"
+	[[ $(man rmq-send) == *'SEND(1)'* && $(man rmq-emit_log_topic) == *'EMIT-LOG(1)'* ]]
+	[[ $(man rmq-worker) == *'WORKER(1)'* && $(man 7 rmq-worker) == 'RMQ-WORKER(7)'* ]]
+}
+
+@test "rmq help prints a page's source where the page or man is missing" {
+	text() { grep -v -e '^<!--' -e '^$' "$@"; }
+	install_copy
+	for file in "$tests"/../docs/{,reference/}*.md; do
+		./link help "$(basename "$file" .md)" | grep . | diff <(text "$file") -
+	done
+	[[ $(./link help emit_log_topic) == '# emit-log'* && $(./link help cookbook) == "$(./link help recipes)" ]]
+	touch 'my tools/share/man/man7/rmq-tools.7'
+	[[ $(env PATH="$PWD" ./link help rmq-tools) == '# Conventions'* ]]
+	run -74 bash -c './link help rmq >/dev/full'
+}
+
+@test "rmq unpack creates links, completion and pages, and can be repeated" {
+	install_copy
+	for _ in 1 2; do
+		run -0 ./link unpack 'my tools'
+		[ -z "$output" ]
+	done
+	[ -z "$(find -L 'my tools' -type l)" ]
+	[ "$("my tools/bin/${prefix}new_task" --version)" = "$(new_task --version)" ]
+	[[ -x 'my tools/bin/amqp-sandbox' && ! -e 'my tools/bin/sandbox' ]]
+	cmp 'my tools/share/bash-completion/completions/rmq' "$bin/../completions/rmq-tools"
+	cmp 'my tools/share/zsh/site-functions/_rmq-tools' "$bin/../completions/_rmq-tools"
+	cmp 'my tools/share/fish/vendor_completions.d/rmq.fish' "$bin/../completions/rmq-tools.fish"
+}
+
+@test "rmq unpack keeps the files of other packages, and refuses a wrong prefix" {
+	install_copy
+	echo theirs | tee "my tools/bin/${prefix}expect" >"my tools/share/man/man1/${prefix}expect.1"
+	run -73 ./link unpack 'my tools'
+	[ "${lines[0]}" = "rmq unpack: cannot create my tools/bin/${prefix}expect: another file has that name, and is kept" ]
+	[ "$(cat "my tools/bin/${prefix}expect" "my tools/share/man/man1/${prefix}expect.1")" = $'theirs\ntheirs' ]
+	[ -x "my tools/bin/${prefix}fleet" ]
+	rm -r 'my tools/share' && touch 'my tools/share'
+	run -73 ./link unpack 'my tools'
+	[[ $output == 'rmq unpack: cannot create my tools/share/'*': Not a directory' ]]
+	run -66 rmq unpack elsewhere
+	[[ $output == 'rmq unpack: cannot link to elsewhere/bin/rmq: '*'; copy this program there first' ]]
+	[ ! -e elsewhere ]
+	run -73 rmq unpack "$(printf '%05000d' 0)"
+	[[ $output == 'rmq unpack: cannot create files in 000'* ]]
+	run -64 rmq unpack
+	[[ $output == 'rmq unpack: needs one prefix, such as /usr/local'* ]]
 }
