@@ -20,6 +20,7 @@
 #include "connect/renewal.h"
 #include "connect/urls.h"
 #include "loop/loop.h"
+#include "message/declare.h"
 #include "tool/tool.h"
 #include "tool/words.h"
 
@@ -362,6 +363,7 @@ connect_config(const char *program)
 		.product = "rmq-tools",
 		.version = tool_version,
 		.advice = advice,
+		.declare_nothing = declare_options.how >= DECLARE_PASSIVE,
 		.heartbeat = overrides.heartbeat,
 		.first_limit = first_limit(),
 		.retry_limit = retry_time,

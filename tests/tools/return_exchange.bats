@@ -21,9 +21,13 @@ setup() {
 	s=$q.source x=$q.rmq-return
 	queue declare "$s"
 	queue bind "$s" amq.topic "$q.#"
-	warning="warning: cannot keep routing key '$q.1': exchange '$x' can be neither declared nor used (bind a fanout \
-exchange of that name to the queue, and grant write permission on it); consumers and dead-letter exchanges will see \
-the queue's name as the key"
+}
+
+warned_once() {
+	[ "${#lines[@]}" = 1 ]
+	[[ $output == *": warning: cannot keep routing key '$q."*"': exchange '$x' can be neither declared nor used "* ]]
+	[[ $output == *"(bind a fanout exchange of that name to the queue, and grant write permission on it); "* ]]
+	[[ $output == *"consumers and dead-letter exchanges will see the queue's name as the key" ]]
 }
 
 permit() { # CONFIGURE WRITE READ
@@ -62,7 +66,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 		permit $rights
 		fill 1500
 		run -0 move -u "$guest_url" "$s" "$q"
-		[ "$output" = "move: $warning" ]
+		warned_once
 		came_by_name 1500
 	done
 }
@@ -85,14 +89,14 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	exchange declare "$x" fanout
 	fill 3
 	run -0 move --require-route=no "$s" "$q"
-	[ "$output" = "move: $warning" ]
+	warned_once
 	came_by_name 3
 	exchange delete "$x"
 	exchange declare "$x" topic
 	queue bind "$s" "$x" '#'
 	fill 3
 	run -0 move "$s" "$q"
-	[ "$output" = "move: $warning" ]
+	warned_once
 	came_by_name 3
 }
 
@@ -101,7 +105,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	publish_pika amq.topic "$q.1" 1 '{"headers": {"CC": ["'"$s"'"]}}'
 	receive -q "$s" -c 1 -J >backup
 	run -0 send --declare=none -J --restore -q "$q" -f backup
-	[ "$output" = "send: $warning" ]
+	warned_once
 	came_by_name 1
 	no_exchange
 	[ "$(depth "$s")" = 0 ]
@@ -136,7 +140,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	send -e amq.direct -r "$q.1" --expiration 0 1
 	await_depth 30 1 "$s"
 	run -0 move -u "$guest_url" --to-origin "$s"
-	[ "$output" = "move: $warning" ]
+	warned_once
 	came_by_name 1
 }
 
