@@ -6,7 +6,7 @@
 
 #define NEEDS_LIBCURL "cannot use the management API without libcurl: %s"
 
-#ifdef LIBCURL_FILE
+#if defined(LIBCURL_FILE) || defined(LIBCURL_LINKED)
 #include <curl/curl.h>
 #include <dlfcn.h>
 #include <stdio.h>
@@ -15,7 +15,7 @@
 
 enum { MAX_BODY = 64 * 1024 * 1024 };
 
-static struct {
+static struct curl_api {
 	CURL		*(*init)(void);
 	CURLcode	 (*setopt)(CURL *, CURLoption, ...);
 	CURLcode	 (*perform)(CURL *);
@@ -28,6 +28,20 @@ static CURL		*handle;	/* keeps the connection open between requests */
 static struct rmq_buffer body;
 static char		 proxy_variable[16];	/* the one that libcurl chose for this request, or "" */
 
+#ifdef LIBCURL_LINKED
+bool
+http_available(void)
+{
+	return true;
+}
+
+static void
+find_functions(void)
+{
+	curl = (struct curl_api){ curl_easy_init, curl_easy_setopt, curl_easy_perform, curl_easy_getinfo,
+	    curl_easy_reset, curl_easy_strerror };
+}
+#else
 /* ISO C has no conversion from dlsym()'s result to a function pointer. */
 static void
 resolve(void *library, const char *name, void *function_pointer)
@@ -52,7 +66,7 @@ http_available(void)
 }
 
 static void
-load(void)
+find_functions(void)
 {
 	void *library = open_library();
 
@@ -62,6 +76,13 @@ load(void)
 	resolve(library, "curl_easy_getinfo", &curl.getinfo);
 	resolve(library, "curl_easy_reset", &curl.reset);
 	resolve(library, "curl_easy_strerror", &curl.strerror);
+}
+#endif
+
+static void
+load(void)
+{
+	find_functions();
 	if ((handle = curl.init()) == NULL)
 		tool_fail(EX_OSERR, "cannot start libcurl: out of memory");
 }
