@@ -160,6 +160,8 @@ receiver_report(const struct receiver *r, const struct rmq_error *error)
 
 	match_report(&receiver_filters);
 	summary_report();
+	if (!peek_only)
+		stream_report(r);
 	if (r->out.error != 0)
 		return report_output(r);
 	if ((status = bookmark_report(r)) != EX_OK)

@@ -100,7 +100,7 @@ report_unseen(const struct receiver *r, const struct source *s, const char *queu
 		    advice);
 	else if (s->count != RMQ_COUNT_EXACT && !s->at_end && unacknowledged >= r->prefetch)
 		tool_warn("%squeue '%s' may have more messages; %s", lead, queue, advice);
-	else if (s->count == RMQ_COUNT_STREAM && !stream_has_offset())
+	else if (stream_began_at_end(s))
 		tool_warn("%squeue '%s' seems to be a stream; --offset=first reads it from the start", lead, queue);
 	else
 		return false;

@@ -138,6 +138,8 @@ bool	stream_has_offset(void);			/* so the broker refuses any other queue */
 bool	stream_offset_is_relative(void);		/* to the time of the subscription: next, last, an age */
 void	stream_insist(void);				/* the broker refuses what is none */
 bool	stream_misses(const struct receiver *);		/* what is published while it is away may not come */
+bool	stream_began_at_end(const struct source *s);	/* it proved to be one, and no offset was given */
+void	stream_report(const struct receiver *r);	/* warns if one was drained without an offset */
 /* Of each delivery: false if it was filtered out. */
 bool	stream_wants(struct receiver *, struct source *, const struct rmq_delivery *);
 

@@ -18,6 +18,7 @@ static opt_set set_offset;
 
 static const char	*filter;	/* NULL: none */
 static bool		 match_unfiltered;
+static bool		 offset_implied;	/* by stream_insist(), not given by the user */
 
 const struct opt opt_stream[] = {
 	{ .help = "Streams" },
@@ -51,11 +52,10 @@ set_offset(const struct opt *o, char *arg)
 void
 stream_insist(void)
 {
-	const char *wrong = NULL;
-
-	if (bookmark_file == NULL && !headers_have(consumer_arguments, STREAM_OFFSET))
-		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_STRING, "next");
-	if (wrong != NULL)
+	if (bookmark_file != NULL || headers_have(consumer_arguments, STREAM_OFFSET))
+		return;
+	offset_implied = true;
+	if (pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_STRING, "next") != NULL)
 		tool_fail(EX_OSERR, "cannot receive: out of memory");
 }
 
@@ -141,6 +141,22 @@ stream_misses(const struct receiver *r)
 		if (!r->sources[i].seen)
 			return true;
 	return false;
+}
+
+bool
+stream_began_at_end(const struct source *s)
+{
+	return s->count == RMQ_COUNT_STREAM && bookmark_file == NULL && (offset_implied || !stream_has_offset());
+}
+
+/* A stream's count lags by seconds, so even one that reports no messages may have some. */
+void
+stream_report(const struct receiver *r)
+{
+	for (size_t i = 0; i < r->what->nqueues; i++)
+		if (stream_began_at_end(&r->sources[i]))
+			tool_warn("warning: queue '%s' is a stream, so reading began at its end; add --offset=first "
+			    "for the messages that it already has", receiver_queue(r, i));
 }
 
 /*

@@ -52,9 +52,20 @@ setup() {
 	receive -q "$q" --offset first -p 7 --until-empty | cmp - <(seq 0 99)
 }
 
-@test "until it is empty ends on a stream that shows nothing" {
-	run -0 receive -q "$q" --until-empty
+@test "draining without an offset prints nothing, and says why" {
+	local how
+	for how in '' --stream-filter=red; do
+		run -0 --separate-stderr receive -q "$q" --peek ${how:+"$how"}
+		[ "$stderr" = "receive: queue '$q' seems to be a stream; --offset=first reads it from the start" ]
+		run -0 --separate-stderr receive -q "$q" --until-empty ${how:+"$how"}
+		[ -z "$output" ]
+		[ "$stderr" = "receive: warning: queue '$q' is a stream, so reading began at its end; add --offset=first for the messages that it already has" ]
+	done
+	run -0 receive -q "$q" --offset next --until-empty
 	[ -z "$output" ]
+	run -0 --separate-stderr receive -q "$q" --checkpoint state --until-empty
+	[ "${#lines[@]}" -eq 100 ]
+	[ -z "$stderr" ]
 }
 
 @test "a stream is made with --queue-type" {
