@@ -28,12 +28,27 @@ warn_of_invisible_bytes(const char *name, size_t len)
 	warned = true;
 }
 
+/* Other tools go through the management API, which has this name for it. */
+static void
+warn_of_default_exchange(const char *name, size_t len)
+{
+	static const char alias[] = "amq.default";
+	static bool warned;
+
+	if (warned || len != strlen(alias) || memcmp(name, alias, len) != 0)
+		return;
+	tool_warn("warning: in AMQP the default exchange has the empty name, not '%s'; write '' for it, or name only "
+	    "the queue", alias);
+	warned = true;
+}
+
 const char *
 name_wrong(const char *name, size_t len)
 {
 	if (len > NAME_BYTES)
 		return "too long: at most 255 bytes";
 	warn_of_invisible_bytes(name, len);
+	warn_of_default_exchange(name, len);
 	return rmq_utf8((struct rmq_bytes){ len, name }) ? NULL : "not UTF-8";
 }
 

@@ -12,7 +12,7 @@
 
 enum { NAME_BYTES = 255 };
 
-const char *name_wrong(const char *name, size_t len);	/* NULL, or what is wrong; warns of a CR, LF or BOM */
+const char *name_wrong(const char *name, size_t len);	/* NULL, or what is wrong; warns of likely mistakes */
 void	name_check(const char *what, const char *name);		/* exits 64 if something is */
 
 opt_set	name_set;	/* const char * */

@@ -86,12 +86,23 @@ add_describing_step(struct rmq *mq, const struct rmq_exchange *x)
 	    copy_name(mq, &s->type, x->declare == RMQ_FIND ? "topic" : x->type));
 }
 
+static bool
+is_built_in(const char *exchange)
+{
+	static const char *const names[] = { "amq.direct", "amq.fanout", "amq.topic", "amq.headers", "amq.match" };
+
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+		if (strcmp(exchange, names[i]) == 0)
+			return true;
+	return strncmp(exchange, "amq.rabbitmq.", strlen("amq.rabbitmq.")) == 0;
+}
+
 /* The default exchange and the broker's own are there; who insists on how one of these is asks. */
 void
 rmq_declare_exchange(struct rmq *mq, const struct rmq_exchange *x)
 {
 	struct step *s;
-	bool there = x->name[0] == '\0' || (strncmp(x->name, "amq.", 4) == 0 && x->declare != RMQ_MAKE);
+	bool there = x->name[0] == '\0' || (is_built_in(x->name) && x->declare != RMQ_MAKE);
 
 	if (rmq_failed(mq) || x->declare == RMQ_ASSUME || there ||
 	    (s = add_step(mq, STEP_EXCHANGE, x->arguments)) == NULL)

@@ -72,3 +72,16 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 	run -67 send -r nowhere --delay 1 x
 	[[ $output == *"cannot find queue 'nowhere'"* ]]
 }
+
+@test "amq.default is explained, and a missing amq. exchange fails before a delayed message is lost" {
+	local q=aliased
+	local warning="warning: in AMQP the default exchange has the empty name, not 'amq.default'; write '' for it, or name only the queue"
+	for delay in '' --delay=1; do
+		run -67 send -e amq.default -r "$q" ${delay:+"$delay"} x
+		[ "${lines[0]}" = "send: $warning" ]
+		[[ ${lines[1]} == "send: cannot find exchange 'amq.default': NOT_FOUND"* ]]
+	done
+	run -67 send -e amq.topics -r "$q" --delay 1 x
+	run queue declare "$q.dlx" --dead-letter-exchange amq.default
+	[[ ${lines[0]} == *": $warning" ]]
+}
