@@ -289,9 +289,10 @@ static void
 give_up(struct rmq *mq, const char *why)
 {
 	bool tried_before = !mq->was_ready && mq->attempts > 1;
+	const char *before = tried_before ? mq->trouble : "", *hint = connection_port_hint(&mq->connection);
 
-	connection_down(&mq->connection, RMQ_UNAVAILABLE, 0, "no answer from %s: %s%s%s", mq->connection.peer, why,
-	    tried_before ? "; before that: " : "", tried_before ? mq->trouble : "");
+	connection_down(&mq->connection, RMQ_UNAVAILABLE, 0, "no answer from %s: %s%s%s%s", mq->connection.peer, why,
+	    strstr(before, hint) == NULL ? hint : "", tried_before ? "; before that: " : "", before);
 	recovery_down(mq);
 }
 

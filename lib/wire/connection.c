@@ -16,6 +16,7 @@
 #include "wire/tls.h"
 
 enum { IN_SIZE = 65536, IN_BUSY = 262144, OUT_MOST = 1 << 20, POOL_PAGE = 4096, SECRET_ROOM = 16000 };
+enum { SILENT_MS = 1000 };	/* after the protocol header, which a broker answers at once */
 
 void
 connection_init(struct connection *c, const struct rmq_config *config)
@@ -101,14 +102,20 @@ begin(struct connection *c, const struct rmq_uri *uri, const struct rmq_host *ho
 	c->state = CONNECTION_REACHING;
 }
 
-/* What people take for AMQP's port.  https://www.rabbitmq.com/docs/networking#ports */
-static const char *
-other_port(const struct connection *c)
+/* An HTTP server waits in silence for the end of a line.  https://www.rabbitmq.com/docs/networking#ports */
+const char *
+connection_port_hint(const struct connection *c)
 {
-	if (c->state > CONNECTION_GREETING || c->host == NULL || c->uri->tls)
+	bool silent = c->state == CONNECTION_GREETING && c->in_end == 0 && rmq_now() - c->last_received >= SILENT_MS;
+
+	if (c->state > CONNECTION_GREETING || c->host == NULL || c->host->port == (c->uri->tls ? 5671 : 5672))
 		return "";
-	return c->host->port == 15672 ? " (15672 is the port of the management UI, 5672 that of AMQP)" :
-	    c->host->port == 15692 ? " (15692 is the port of the metrics, 5672 that of AMQP)" : "";
+	if (!c->uri->tls && c->host->port == 15672)
+		return " (15672 is the port of the management UI, 5672 that of AMQP)";
+	if (!c->uri->tls && c->host->port == 15692)
+		return " (15692 is the port of the metrics, 5672 that of AMQP)";
+	return silent && c->server_version[0] == '\0' ?
+	    " (the port is open but does not answer in AMQP; is it that of the management UI?)" : "";
 }
 
 /* A name that is not known needs no address beside it. */
@@ -124,7 +131,7 @@ unreachable(struct connection *c)
 	if (c->cause.status == RMQ_NO_HOST)
 		return connection_down(c, c->cause.status, 0, "%s", c->cause.text);
 	return connection_down(c, c->cause.status, 0, "cannot connect to %s: %s%s%s", c->peer, c->cause.text,
-	    other_port(c), advice != NULL ? advice : "");
+	    connection_port_hint(c), advice != NULL ? advice : "");
 }
 
 bool
@@ -247,7 +254,7 @@ connection_lost(struct connection *c)
 		return connection_down(c, RMQ_CONFIG, AMQP_FRAME_ERROR, "cannot log in to %s: %s (%s)", c->peer, why,
 		    c->cause.text);
 	return connection_down(c, c->cause.status, c->cause.code, "%s %s: %s%s", doing(c), c->peer, c->cause.text,
-	    other_port(c));
+	    connection_port_hint(c));
 }
 
 /* TLS has decrypted more than was asked for: poll() knows nothing of it. */

@@ -84,6 +84,7 @@ bool	connection_renew(struct connection *);		/* tells the broker the URI's passw
 bool	connection_put(struct connection *, uint16_t channel, amqp_method_number_t, void *method);
 bool	connection_down(struct connection *, enum rmq_status, int code, const char *fmt, ...)
 	    __attribute__((format(printf, 4, 5)));
+const char *connection_port_hint(const struct connection *c);	/* follows an error's text; may be "" */
 bool	connection_lost(struct connection *);	/* because of .cause: what was lost depends on how far it came */
 
 #endif

@@ -262,6 +262,14 @@ interrupts() { # PARENT
 	[[ $output == *" (15692 is the port of the metrics, 5672 that of AMQP)" ]]
 }
 
+@test "the management port is suggested as the cause, whatever its number" {
+	need_control management
+	address=$("$broker" management-url)
+	address=${address#*://}
+	run -69 send -u "amqp://${address%%/*}" --connect-timeout 2 x
+	[[ $output == "send: no answer from "*": timed out ("*" of the management UI"*")" ]]
+}
+
 @test "a connection that the broker cuts is made again, and every line arrives" {
 	need_control ctl
 	drop cut
