@@ -44,10 +44,15 @@ enum rmq_refusal_kind {
 	RMQ_REFUSAL_LIMIT,		/* of connections, channels, queues or exchanges */
 	RMQ_REFUSAL_CONSUMER_LIMIT,	/* per channel */
 	RMQ_REFUSAL_ACK_TIMEOUT,	/* before RabbitMQ 4.3, which cancels the consumer instead */
+	RMQ_REFUSAL_LOGIN,		/* the user or the password */
 	RMQ_REFUSAL_TOKEN_EXPIRED,
 	RMQ_REFUSAL_DEPRECATED,
 	RMQ_REFUSAL_CRASH		/* an internal error without a reason */
 };
+
+/* These follow the broker's text: for a login that it accepted earlier, and for a passive declare that it denies. */
+#define RMQ_LOGIN_CHANGED " (it was accepted earlier: the password has probably been changed, or the user deleted)"
+#define RMQ_FIND_DENIED	" (read permission is enough to find it, except on RabbitMQ 4.2.6 and 4.3.0)"
 
 /* What a broker's error text says.  All zero: nothing that is known. */
 struct rmq_refusal {

@@ -146,7 +146,10 @@ order_unanswered(struct order_session *s, const char *verb, const char *name, in
 int
 order_refused(struct order_session *s, const char *verb, const char *name, const struct rmq_event *e)
 {
-	tool_warn("cannot %s %s '%s': %.*s", verb, s->kind, name, RMQ_TEXT(e->text));
+	bool find_denied = strcmp(verb, "find") == 0 && status_of_refusal(e->code, EX_CONFIG) == EX_NOPERM;
+
+	tool_warn("cannot %s %s '%s': %.*s%s", verb, s->kind, name, RMQ_TEXT(e->text),
+	    find_denied ? RMQ_FIND_DENIED : "");
 	return is_unavailable(e) ? EX_UNAVAILABLE : status_of_refusal(e->code, EX_CONFIG);
 }
 

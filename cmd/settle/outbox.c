@@ -3,6 +3,7 @@
 #include <sys/queue.h>
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "connect/connect.h"
 #include "loop/link.h"
@@ -145,6 +146,18 @@ handle(struct outbox *o, const struct rmq_event *e, struct outbox_event *event)
 	}
 }
 
+/* An outbox is a second connection, so its login was good once, which a session that never logged in cannot know. */
+static void
+take_error(struct outbox *o)
+{
+	struct rmq_hint hint;
+
+	o->error = *rmq_error(o->mq);
+	(void)rmq_hint(o->mq, &hint);
+	if (o->error.refusal.kind == RMQ_REFUSAL_LOGIN && hint.host == NULL)
+		strlcat(o->error.text, RMQ_LOGIN_CHANGED, sizeof o->error.text);
+}
+
 static bool
 next_session_event(struct outbox *o, struct outbox_event *event)
 {
@@ -152,7 +165,7 @@ next_session_event(struct outbox *o, struct outbox_event *event)
 
 	o->disconnected = false;
 	if (failed)
-		o->error = *rmq_error(o->mq);
+		take_error(o);
 	if (failed || o->closed)
 		outbox_reset(o);
 	*event = (struct outbox_event){ .type = failed ? OUTBOX_FAILED : OUTBOX_DISCONNECTED, .error = &o->error };

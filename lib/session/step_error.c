@@ -63,6 +63,8 @@ step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, co
 		return not_durable(mq, s, r);
 	if (s->denied && r->code == AMQP_NOT_FOUND)
 		advice = ", and the user lacks the configure permission to create it";
+	if (s->passive && r->code == AMQP_ACCESS_REFUSED)
+		advice = RMQ_FIND_DENIED;
 	if (s->no_stream && r->cause.queue_type == RMQ_QUEUE_STREAM)
 		advice = " (it is a stream, which cannot requeue or remove messages; "
 		    "read it with receive --offset=first)";

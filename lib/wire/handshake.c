@@ -281,8 +281,8 @@ on_close(struct connection *c, const amqp_connection_close_t *close)
 		rmq_fail(&c->error, status, code, "cannot log in to %s as '%s': no password was given%s", c->peer,
 		    c->uri->user, advice != NULL ? advice : "");
 	else if (c->state == CONNECTION_TUNING)
-		rmq_fail(&c->error, status, code, "cannot log in to %s as '%s': %.*s", c->peer, c->uri->user, len,
-		    said);
+		rmq_fail(&c->error, status, code, "cannot log in to %s as '%s': %.*s%s", c->peer, c->uri->user, len,
+		    said, r.cause.kind == RMQ_REFUSAL_LOGIN && c->heard.uri == c->uri ? RMQ_LOGIN_CHANGED : "");
 	else if (c->state == CONNECTION_OPENING)
 		rmq_fail(&c->error, status, code, "cannot open virtual host '%s' on %s: %.*s", c->uri->vhost,
 		    c->peer, len, said);

@@ -27,6 +27,7 @@ static const struct pattern {
 	{ 404, "queue '", "", RMQ_REFUSAL_QUEUE_DOWN },	/* stopped or crashed; a missing one is "no queue" */
 	{ 404, "failed to perform operation on ", "", RMQ_REFUSAL_QUEUE_DOWN },
 	{ 404, "no previously declared queue", "", RMQ_REFUSAL_NO_LAST_QUEUE },
+	{ 403, "Login was refused", "", RMQ_REFUSAL_LOGIN },
 	{ 403, "access to exchange 'amq.default' in vhost '", "", RMQ_REFUSAL_DEFAULT_EXCHANGE },
 	{ 403, "write access to exchange 'amq.default' in vhost '", "", RMQ_REFUSAL_DEFAULT_EXCHANGE },
 	{ 0, "unknown exchange type '", "", RMQ_REFUSAL_EXCHANGE_TYPE },
