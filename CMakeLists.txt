@@ -86,7 +86,7 @@ add_tool(expect ROOM expect)
 add_tool(sandbox ROOM sandbox)
 add_tool(fleet ROOM fleet)
 
-include(cmake/follow.cmake)
+include(cmake/zlib.cmake)
 include(cmake/management.cmake)
 
 install_shared_pages()

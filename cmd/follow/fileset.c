@@ -220,8 +220,11 @@ static bool
 is_named_after(const struct listing_entry *e, const struct listing_entry *live)
 {
 	enum listing_kind kind = listing_classify(listing_basename(live->path), listing_basename(e->path)).kind;
+	char input[PATH_MAX];
 
-	return e == live || ((kind == LISTING_ROTATED || kind == LISTING_SIMILAR) && !listing_is_output_of(e, live));
+	if (listing_input_of(e, input) && strcmp(input, live->path) == 0)
+		return false;
+	return e == live || kind == LISTING_ROTATED || kind == LISTING_SIMILAR;
 }
 
 /* A glob has a live name if all other matches are named after one, as app.log.1 is after app.log. */
@@ -252,6 +255,7 @@ list_by_glob(struct search *s)
 	s->listing->is_glob = true;
 	if (!pattern_expand(s->set->path, visit_pattern, s))
 		return false;
+	listing_remove_duplicates(s->listing);
 	if (s->listing->count > 0)
 		find_live_name(s->listing);
 	return true;
@@ -266,6 +270,7 @@ fileset_list(const struct fileset *set, struct listing *listing, int64_t horizon
 	*listing = (struct listing){ .read_ns = time(NULL) * NS_PER_SECOND };
 	if (!list_by_name(&s) && !(may_be_glob && errno == ENAMETOOLONG))
 		return false;
+	listing_remove_duplicates(listing);
 	if (may_be_glob && listing->count == 0) {
 		listing_free(listing);
 		listing->read_ns = time(NULL) * NS_PER_SECOND;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See follow.h. */
 
+#include <sys/param.h>
 #include <sys/resource.h>
 
 #include <errno.h>
@@ -10,10 +11,12 @@
 
 #include "follow/follow.h"
 #include "follow/pattern.h"
+#include "follow/scan.h"
 #include "follow/snapshot.h"
 #include "tool/tool.h"
 
 enum {
+	SPARE_DESCRIPTORS = 128,	/* for a scan, the connection and the checkpoint */
 	SCAN_MS = 1000,		/* also catches changes that are not notified, as on NFS */
 	POLL_MS = 20		/* without notifications, and after one that was about another file */
 };
@@ -30,16 +33,18 @@ struct follow {
 	int64_t		 step_at, scan_at;
 };
 
-/* Each rotated file that is yet to be sent is held open. */
-static void
-raise_descriptor_limit(void)
+/* Raises the descriptor limit, and returns how many files may be held open under it. */
+static size_t
+descriptor_budget(void)
 {
-	struct rlimit limit;
+	struct rlimit limit = { 0 };
 
 	if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
 		limit.rlim_cur = limit.rlim_max;
-		(void)setrlimit(RLIMIT_NOFILE, &limit);
+		if (setrlimit(RLIMIT_NOFILE, &limit) == -1)
+			(void)getrlimit(RLIMIT_NOFILE, &limit);
 	}
+	return (size_t)MAX(MIN(limit.rlim_cur, INT_MAX), SPARE_DESCRIPTORS + RECENT_FILES) - SPARE_DESCRIPTORS;
 }
 
 struct follow *
@@ -63,7 +68,7 @@ follow_open(struct input *in, bool once)
 	tracker_init(&f->tracker, in->name);
 	f->tracker.watch.fd = once ? -1 : dirwatch_open();
 	f->tracker.changed = true;
-	raise_descriptor_limit();
+	f->tracker.max_held = descriptor_budget();
 	return f;
 }
 
@@ -102,7 +107,7 @@ scan(struct follow *f)
 {
 	if (!f->tracker.stale)
 		tracker_prune(&f->tracker, f->current);
-	if (!tracker_scan(&f->tracker))
+	if (!tracker_scan(&f->tracker, f->current))
 		f->in->error = errno;
 	f->scan_at = rmq_now() + SCAN_MS;
 	name_input(f);

@@ -10,18 +10,35 @@
 #include "tool/tool.h"
 
 /* Only a sibling that is newer than every known segment can have lines that were not seen. */
-static void
-report_unreadable(struct tracker *t, const struct scan *scan)
+static int64_t
+known_until(const struct tracker *t)
 {
 	int64_t known_ns = MAX(t->reported_ns, t->history_ns);
 	const struct segment *s;
 
 	TAILQ_FOREACH(s, &t->segments, link)
 		known_ns = MAX(known_ns, s->seen.mtime_ns);
+	return known_ns;
+}
+
+/* shred(1) writes a file several times. */
+static void
+warn_shredded(struct tracker *t, const struct listing_entry *e)
+{
+	if (e->info.inode != t->shredded_inode)
+		tool_warn("warning: '%s' holds random bytes, as after shred; they are not sent", e->path);
+	t->shredded_inode = e->info.inode;
+}
+
+static void
+report_unreadable(struct tracker *t, const struct scan *scan, int64_t known_ns)
+{
 	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
 		const struct listing_entry *e = c->entry;
 		bool unreadable = c->error != 0 && e->info.size > 0 && e->kind != LISTING_SIMILAR;
 
+		if (c->shredded && (c->is_new || e->info.mtime_ns > known_ns))
+			warn_shredded(t, e);
 		if (unreadable && (c == scan->live ? !t->live_unreadable : e->info.mtime_ns > known_ns)) {
 			tool_warn("warning: cannot read '%s': %s; its lines are not sent", e->path,
 			    c->error == EACCES ? strerror(c->error) : "not in gzip format, or damaged");
@@ -29,6 +46,40 @@ report_unreadable(struct tracker *t, const struct scan *scan)
 		}
 		if (c == scan->live)
 			t->live_unreadable = unreadable;
+	}
+}
+
+/* The file that the newest such segment was rotated to, if its name alone would not make it a part of the log. */
+static const struct candidate *
+rotated_to_similar_name(const struct tracker *t, const struct scan *scan)
+{
+	const struct segment *s;
+
+	TAILQ_FOREACH_REVERSE(s, &t->segments, segments, link) {
+		const struct candidate *c = scan_find(scan, s);
+
+		if (c != NULL && c->entry->kind == LISTING_SIMILAR && c->entry->former_target == 0)
+			return c;
+	}
+	return NULL;
+}
+
+/* app-2.log may be another instance's log, but hardly once this log has been rotated to app-1.log. */
+static void
+report_skipped(struct tracker *t, const struct scan *scan, int64_t known_ns)
+{
+	const struct candidate *known = rotated_to_similar_name(t, scan);
+
+	for (const struct candidate *c = scan->candidates; known != NULL && c < scan->candidates + scan->count; c++) {
+		const struct listing_entry *e = c->entry;
+		bool has_lines = c->file.open ? c->fingerprint.head.len > 0 : c->error != 0;
+
+		if (e->kind != LISTING_SIMILAR || c->segment != NULL || !has_lines || e->info.mtime_ns <= known_ns ||
+		    !listing_differs_in_digits(e->path, known->entry->path))
+			continue;
+		tool_warn("warning: '%s' is not sent, because its name may be that of another log; give --file a glob "
+		    "that also matches the rotated files", e->path);
+		t->reported_ns = MAX(t->reported_ns, e->info.mtime_ns);
 	}
 }
 
@@ -153,8 +204,10 @@ gap_report(struct tracker *t, const struct scan *scan)
 {
 	const struct segment *newest = segment_newest(&t->segments);
 	const struct candidate *next = oldest_new(scan), *known = newest != NULL ? scan_find(scan, newest) : NULL;
+	int64_t known_ns = known_until(t);
 
-	report_unreadable(t, scan);
+	report_unreadable(t, scan, known_ns);
+	report_skipped(t, scan, known_ns);
 	if (report_lost(t, scan) || t->history_ns == INT64_MAX || saw_every_generation(t, scan))
 		return;
 	if (newest == NULL) {

@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <fnmatch.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -175,15 +176,27 @@ listing_differs_in_date(const char *dated_name, const char *name)
 }
 
 bool
-listing_is_output_of(const struct listing_entry *output, const struct listing_entry *input)
+listing_differs_in_digits(const char *a, const char *b)
 {
-	size_t len = stem_length(output->path);
+	const char *a_end = a + listing_uncompressed_length(a), *b_end = b + listing_uncompressed_length(b);
 
-	if (output == input || strncmp(input->path, output->path, len) != 0)
+	while (a < a_end && b < b_end)
+		if (isdigit((unsigned char)*a) && isdigit((unsigned char)*b)) {
+			a += strspn(a, "0123456789");
+			b += strspn(b, "0123456789");
+		} else if (*a++ != *b++) {
+			return false;
+		}
+	return a == a_end && b == b_end;
+}
+
+bool
+listing_input_of(const struct listing_entry *output, char path[static PATH_MAX])
+{
+	if (!output->archive && !is_multilog_rotation(listing_basename(output->path)))
 		return false;
-	if (output->archive)
-		return input->path[len] == '\0';
-	return is_multilog_rotation(listing_basename(output->path)) && strcmp(input->path + len, ".u") == 0;
+	snprintf(path, PATH_MAX, "%.*s%s", (int)stem_length(output->path), output->path, output->archive ? "" : ".u");
+	return strcmp(path, output->path) != 0;
 }
 
 int
@@ -218,18 +231,46 @@ listing_sort(struct listing *listing)
 bool
 listing_add(struct listing *listing, struct listing_entry entry, const char *path)
 {
-	struct listing_entry *entries;
+	if (listing->count == listing->capacity) {
+		size_t capacity = 2 * listing->capacity + 1;
+		struct listing_entry *entries = reallocarray(listing->entries, capacity, sizeof entry);
 
-	for (size_t i = 0; i < listing->count; i++)
-		if (logfile_same_inode(&listing->entries[i].info, &entry.info))
-			return true;
-	if ((entries = reallocarray(listing->entries, listing->count + 1, sizeof entry)) == NULL)
-		return false;
-	listing->entries = entries;
+		if (entries == NULL)
+			return false;
+		listing->entries = entries;
+		listing->capacity = capacity;
+	}
 	if ((entry.path = strdup(path)) == NULL)
 		return false;
-	entries[listing->count++] = entry;
+	entry.order = listing->count;
+	listing->entries[listing->count++] = entry;
 	return true;
+}
+
+static int
+compare_inodes(const void *left, const void *right)
+{
+	const struct listing_entry *a = left, *b = right;
+	int order = logfile_compare_inodes(&a->info, &b->info);
+
+	return order != 0 ? order : (a->order > b->order) - (a->order < b->order);
+}
+
+void
+listing_remove_duplicates(struct listing *listing)
+{
+	struct listing_entry *entries = listing->entries;
+	size_t kept = 1;
+
+	if (listing->count == 0)
+		return;
+	qsort(entries, listing->count, sizeof entries[0], compare_inodes);
+	for (size_t i = 1; i < listing->count; i++)
+		if (logfile_same_inode(&entries[kept - 1].info, &entries[i].info))
+			free(entries[i].path);
+		else
+			entries[kept++] = entries[i];
+	listing->count = kept;
 }
 
 static struct file_info

@@ -22,6 +22,7 @@ struct listing_entry {
 	uint64_t	 number;	/* the digits in a rotated name */
 	bool		 dated;		/* they are a date, not a counter */
 	size_t		 former_target;	/* from 1: it is listed only for that former target of the link */
+	size_t		 order;		/* in which it was added */
 	struct file_info info;
 };
 
@@ -34,7 +35,7 @@ struct listing {
 	char		 target[PATH_MAX];	/* the live file's path, after links; it may not exist */
 	bool		 is_glob;
 	struct listing_entry *entries;
-	size_t		 count;
+	size_t		 count, capacity;
 	struct listing_directory *directories;	/* that were read */
 	size_t		 directory_count;
 	int64_t		 read_ns;
@@ -47,15 +48,17 @@ struct listing_entry listing_classify(const char *base, const char *name);
 /* The same for a name that is known to be a generation of the log. */
 struct listing_entry listing_classify_member(const char *name);
 bool	listing_differs_in_date(const char *dated_name, const char *name);	/* and in nothing else */
+bool	listing_differs_in_digits(const char *a, const char *b);	/* or in a compressor's extension, at most */
 bool	listing_is_multilog(const char *base);	/* the name that multilog, svlogd and s6-log write to */
-/* Is `output` what a compressor or a logger's processor makes of `input`? */
-bool	listing_is_output_of(const struct listing_entry *output, const struct listing_entry *input);
+/* The path of the file from which a compressor or a logger's processor makes `output`.  false: it is no such name. */
+bool	listing_input_of(const struct listing_entry *output, char path[static PATH_MAX]);
 /* Negative if the name of `a` is that of an earlier rotation than the name of `b`, positive if of a later one. */
 int	listing_compare_names(const struct listing_entry *a, const struct listing_entry *b);
 
-/* These copy the path.  A file that is already listed under another name is skipped.  false: no memory. */
+/* These copy the path.  false: no memory. */
 bool	listing_add(struct listing *listing, struct listing_entry entry, const char *path);
 bool	listing_add_directory(struct listing *listing, const char *path);
+void	listing_remove_duplicates(struct listing *listing);	/* a file keeps its first name; the order is lost */
 void	listing_sort(struct listing *listing);
 bool	listing_same_files(const struct listing *a, const struct listing *b);
 /* The same files, and no rotated one has changed. */

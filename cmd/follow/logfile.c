@@ -5,13 +5,16 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "follow/gzip.h"
 #include "follow/logfile.h"
+#include "tool/gzip.h"
 
 enum { BLOCK = 16 * 1024, BLOCKS_PER_TRY = 64, COMPARED_BYTES = 1 << 20 };
+
+static const unsigned char gzip_magic[] = { 0x1f, 0x8b };
 
 static int64_t
 nanoseconds(struct timespec t)
@@ -38,6 +41,65 @@ logfile_same_inode(const struct file_info *a, const struct file_info *b)
 	return a->device == b->device && a->inode == b->inode;
 }
 
+int
+logfile_compare_inodes(const struct file_info *a, const struct file_info *b)
+{
+	if (a->device != b->device)
+		return a->device < b->device ? -1 : 1;
+	return (a->inode > b->inode) - (a->inode < b->inode);
+}
+
+static int
+open_path(const char *path)
+{
+	return open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
+}
+
+/*
+ * Returns a descriptor for release(), or -1 with errno.  The inode may have been reused: a plain file is checked by
+ * its fingerprint, an archive only here.
+ */
+static int
+acquire(const struct logfile *file)
+{
+	struct file_info now = { .inode = 0 };
+	struct stat st;
+	int fd;
+
+	if (file->parked_path == NULL)
+		return file->fd;
+	if ((fd = open_path(file->parked_path)) == -1 && errno != ENOENT && errno != ENOTDIR)
+		return -1;
+	if (fd != -1 && fstat(fd, &st) == 0)
+		now = logfile_info(&st);
+	if (logfile_same_inode(&now, &file->info) && (!file->compressed || now.mtime_ns == file->info.mtime_ns))
+		return fd;
+	if (fd != -1)
+		close(fd);
+	errno = ESTALE;
+	return -1;
+}
+
+static void
+release(const struct logfile *file, int fd)
+{
+	int error = errno;
+
+	if (fd != -1 && fd != file->fd)
+		close(fd);
+	errno = error;
+}
+
+static ssize_t
+read_raw(const struct logfile *file, void *buffer, size_t len, uint64_t offset)
+{
+	int fd = acquire(file);
+	ssize_t n = fd != -1 ? pread(fd, buffer, len, (off_t)offset) : -1;
+
+	release(file, fd);
+	return n;
+}
+
 /* ISIZE: https://www.rfc-editor.org/rfc/rfc1952#section-2.3.1 */
 static uint64_t
 size_in_trailer(int fd, off_t file_size)
@@ -52,25 +114,46 @@ size_in_trailer(int fd, off_t file_size)
 bool
 logfile_stat(struct logfile *file)
 {
+	int fd = acquire(file);
 	struct stat st;
+	bool ok = fd != -1 && fstat(fd, &st) == 0;
 
-	if (fstat(file->fd, &st) == -1)
-		return false;
-	file->info = logfile_info(&st);
-	if (file->compressed)
-		file->info.size = size_in_trailer(file->fd, st.st_size);
-	return true;
+	if (ok)
+		file->info = logfile_info(&st);
+	if (ok && file->compressed)
+		file->info.size = size_in_trailer(fd, st.st_size);
+	release(file, fd);
+	return ok;
 }
 
 bool
 logfile_open(struct logfile *file, const char *path)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
+	int fd = open_path(path);
 
 	*file = (struct logfile){ .open = fd != -1, .fd = fd };
 	if (file->open && !logfile_stat(file))
 		logfile_close(file);
 	return file->open;
+}
+
+void
+logfile_park(struct logfile *file, const char *path)
+{
+	if (file->parked_path != NULL || (file->parked_path = strdup(path)) == NULL)
+		return;
+	logfile_end_stream(file);
+	close(file->fd);
+	file->fd = -1;
+}
+
+void
+logfile_unpark(struct logfile *file)
+{
+	if ((file->fd = acquire(file)) == -1)
+		return;
+	free(file->parked_path);
+	file->parked_path = NULL;
 }
 
 bool
@@ -89,38 +172,54 @@ logfile_detect_format(struct logfile *file)
 	};
 	char magic[16] = "";
 
-	if (pread(file->fd, magic, sizeof magic, 0) == -1)
+	if (read_raw(file, magic, sizeof magic, 0) == -1)
 		return false;
 	for (size_t i = 0; i < sizeof unsupported / sizeof unsupported[0]; i++)
 		if (memcmp(magic + unsupported[i].at, unsupported[i].bytes, strlen(unsupported[i].bytes)) == 0) {
 			errno = ENOTSUP;
 			return false;
 		}
-	file->compressed = memcmp(magic, "\037\213", 2) == 0;
+	file->compressed = memcmp(magic, gzip_magic, sizeof gzip_magic) == 0;
 	return logfile_stat(file);
 }
 
 int64_t
 logfile_birth_ns(const struct logfile *file)
 {
+	int64_t birth_ns = 0;
 #if defined(STATX_BTIME)
+	int fd = acquire(file);
 	struct statx st;
 
-	if (statx(file->fd, "", AT_EMPTY_PATH, STATX_BTIME, &st) == 0 && (st.stx_mask & STATX_BTIME) != 0)
-		return nanoseconds((struct timespec){ .tv_sec = st.stx_btime.tv_sec, .tv_nsec = st.stx_btime.tv_nsec });
+	if (fd != -1 && statx(fd, "", AT_EMPTY_PATH, STATX_BTIME, &st) == 0 && (st.stx_mask & STATX_BTIME) != 0)
+		birth_ns = nanoseconds((struct timespec){ .tv_sec = st.stx_btime.tv_sec,
+		    .tv_nsec = st.stx_btime.tv_nsec });
+	release(file, fd);
 #else
 	(void)file;
 #endif
-	return 0;
+	return birth_ns;
 }
 
+/* zlib would pass on the raw bytes of a file that was overwritten since its format was detected. */
 static bool
 start_stream(struct logfile *file)
 {
+	unsigned char magic[sizeof gzip_magic] = { 0 };
 	int fd;
 
 	logfile_end_stream(file);
-	if (lseek(file->fd, 0, SEEK_SET) == -1 || (fd = fcntl(file->fd, F_DUPFD_CLOEXEC, 0)) == -1)
+	if (read_raw(file, magic, sizeof magic, 0) == -1)
+		return false;
+	if (memcmp(magic, gzip_magic, sizeof magic) != 0) {
+		errno = EBADMSG;
+		return false;
+	}
+	if (file->parked_path != NULL)
+		fd = acquire(file);
+	else
+		fd = lseek(file->fd, 0, SEEK_SET) == -1 ? -1 : fcntl(file->fd, F_DUPFD_CLOEXEC, 0);
+	if (fd == -1)
 		return false;
 	if ((file->stream = gzip_api()->open(fd, "rb")) == NULL) {
 		close(fd);
@@ -153,7 +252,7 @@ ssize_t
 logfile_try_read(struct logfile *file, void *buffer, size_t len, uint64_t offset)
 {
 	if (!file->compressed)
-		return pread(file->fd, buffer, len, (off_t)offset);
+		return read_raw(file, buffer, len, offset);
 	if ((file->stream == NULL || offset < file->stream_offset) && !start_stream(file))
 		return -1;
 	for (int i = 0; i < BLOCKS_PER_TRY; i++) {
@@ -220,7 +319,9 @@ void
 logfile_close(struct logfile *file)
 {
 	logfile_end_stream(file);
-	if (file->open)
+	if (file->open && file->fd != -1)
 		close(file->fd);
+	free(file->parked_path);
+	file->parked_path = NULL;
 	file->open = false;
 }

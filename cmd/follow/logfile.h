@@ -18,10 +18,14 @@ struct file_info {
 	bool		 deleted;
 };
 
-/* Zeroed, it is closed. */
+/*
+ * Zeroed, it is closed.  A parked file counts as open but has no descriptor: each operation opens it by name, and fails
+ * with ESTALE if the name is no longer that of the file.
+ */
 struct logfile {
 	bool		 open, compressed;
-	int		 fd;
+	int		 fd;		/* -1 while it is parked */
+	char		*parked_path;	/* NULL unless it is parked */
 	struct file_info info;
 	struct gzFile_s	*stream;	/* NULL until it is needed */
 	uint64_t	 stream_offset;
@@ -31,8 +35,12 @@ struct logfile {
 
 struct file_info logfile_info(const struct stat *st);
 bool	logfile_same_inode(const struct file_info *a, const struct file_info *b);
+int	logfile_compare_inodes(const struct file_info *a, const struct file_info *b);	/* for sorting */
 
 bool	logfile_open(struct logfile *file, const char *path);	/* as a plain file; false: errno tells why */
+/* These leave the file as it is if they fail. */
+void	logfile_park(struct logfile *file, const char *path);
+void	logfile_unpark(struct logfile *file);
 /* Sets .compressed by the first bytes.  false: errno tells why, ENOTSUP for a compressor other than gzip. */
 bool	logfile_detect_format(struct logfile *file);
 int64_t	logfile_birth_ns(const struct logfile *file);	/* differs if an inode is reused; 0: unknown */

@@ -69,7 +69,7 @@ is_same_log(const struct replacement *r, uint64_t common)
 
 /* The old file becomes a segment of its own, of which only what the new one lacks is sent. */
 static void
-continue_in_heir(const struct replacement *r, struct segments *segments, uint64_t common)
+continue_in_heir(const struct scan *scan, const struct replacement *r, struct segments *segments, uint64_t common)
 {
 	struct segment *s = r->segment, *rest = segment_append(segments);
 
@@ -84,8 +84,8 @@ continue_in_heir(const struct replacement *r, struct segments *segments, uint64_
 	s->file = (struct logfile){ .open = false };
 	s->path = NULL;
 	if (r->backup != NULL)
-		r->backup->segment = rest;
-	r->heir->segment = s;
+		scan_assign(scan, r->backup, rest);
+	scan_assign(scan, r->heir, s);
 	r->heir->is_new = false;
 }
 
@@ -138,7 +138,7 @@ rewrite_detect(struct scan *scan, struct segments *segments, int64_t deferred_at
 		return false;
 	if (fingerprint_matches(&r.segment->fingerprint, &r.heir->file) && is_same_log(&r, common) &&
 	    (is_prefix || logfile_is_prefix(r.old, &r.heir->file, 0))) {
-		continue_in_heir(&r, segments, common);
+		continue_in_heir(scan, &r, segments, common);
 		return true;
 	}
 	if (r.backup != NULL && may_be_saving(r.old, deferred_at))

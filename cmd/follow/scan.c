@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "follow/scan.h"
+#include "follow/shred.h"
 
 enum { MAX_TRUNCATE_DELAY = 60 };	/* seconds from the end of a copy to the truncation of its original */
 
@@ -34,26 +35,71 @@ open_candidate(const struct scan *scan, struct candidate *c)
 	logfile_end_stream(&c->file);
 	if (c->error != 0)
 		logfile_close(&c->file);
+	else if (c != scan->live && (size_t)(c - scan->candidates) + RECENT_FILES < scan->count)
+		logfile_park(&c->file, c->entry->path);
 	errno = c->error == ENOENT ? EAGAIN : c->error;
 	return c->error == 0 || c->error == ENOTSUP || c->error == EACCES || c->error == EBADMSG;
+}
+
+static int
+compare_inodes(const void *left, const void *right)
+{
+	const struct candidate *const *a = left, *const *b = right;
+
+	return logfile_compare_inodes(&(*a)->entry->info, &(*b)->entry->info);
+}
+
+static int
+compare_paths(const void *left, const void *right)
+{
+	const struct candidate *const *a = left, *const *b = right;
+
+	return strcmp((*a)->entry->path, (*b)->entry->path);
+}
+
+typedef int comparison(const void *left, const void *right);
+
+static struct candidate **
+build_index(const struct scan *scan, comparison *compare)
+{
+	struct candidate **index = calloc(scan->count + 1, sizeof(struct candidate *));
+
+	if (index == NULL)
+		return NULL;
+	for (size_t i = 0; i < scan->count; i++)
+		index[i] = &scan->candidates[i];
+	qsort(index, scan->count, sizeof(struct candidate *), compare);
+	return index;
+}
+
+static struct candidate *
+search_index(const struct scan *scan, struct candidate **index, comparison *compare, struct listing_entry wanted)
+{
+	const struct candidate *key = &(struct candidate){ .entry = &wanted };
+	struct candidate **found = bsearch(&key, index, scan->count, sizeof(struct candidate *), compare);
+
+	return found != NULL ? *found : NULL;
 }
 
 /* A compressor removes its input when the archive is complete.  An older archive may have the same name by chance. */
 static bool
 is_unfinished_archive(const struct scan *scan, const struct candidate *c)
 {
-	for (const struct candidate *input = scan->candidates; input < scan->candidates + scan->count; input++)
-		if (listing_is_output_of(c->entry, input->entry))
-			return c->fingerprint.head.len == 0 || input->fingerprint.head.len == 0 ||
-			    fingerprint_heads_agree(&c->fingerprint, &input->fingerprint);
-	return false;
+	const struct candidate *input;
+	char path[PATH_MAX];
+
+	if (!listing_input_of(c->entry, path))
+		return false;
+	input = search_index(scan, scan->by_path, compare_paths, (struct listing_entry){ .path = path });
+	return input != NULL && (c->fingerprint.head.len == 0 || input->fingerprint.head.len == 0 ||
+	    fingerprint_heads_agree(&c->fingerprint, &input->fingerprint));
 }
 
 static void
 ignore_unfinished_archives(struct scan *scan)
 {
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
-		if (c->entry->kind == LISTING_ROTATED && is_unfinished_archive(scan, c)) {
+		if (c->entry->kind != LISTING_LIVE && is_unfinished_archive(scan, c)) {
 			logfile_close(&c->file);
 			c->error = 0;
 		}
@@ -72,6 +118,9 @@ scan_open(struct scan *scan, const struct listing *listing)
 		if (listing->entries[i].kind == LISTING_LIVE)
 			scan->live = &scan->candidates[i];
 	}
+	if ((scan->by_inode = build_index(scan, compare_inodes)) == NULL ||
+	    (scan->by_path = build_index(scan, compare_paths)) == NULL)
+		return false;
 	if (scan->live != NULL && !open_candidate(scan, scan->live))
 		return false;
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
@@ -91,11 +140,15 @@ has_same_size(const struct segment *s, const struct candidate *c)
 static bool
 has_content(const struct segment *s, struct candidate *c)
 {
+	bool matches;
+
 	if (!fingerprint_heads_agree(&s->fingerprint, &c->fingerprint))
 		return false;
 	if (c->file.compressed && has_same_size(s, c) && c->file.info.mtime_ns <= s->seen.mtime_ns)
 		return true;
-	return fingerprint_matches(&s->fingerprint, &c->file);
+	matches = fingerprint_matches(&s->fingerprint, &c->file);
+	logfile_end_stream(&c->file);
+	return matches;
 }
 
 /*
@@ -114,8 +167,7 @@ may_have_moved(const struct segment *s, const struct candidate *c)
 static bool
 is_same_file(const struct segment *s, struct candidate *c)
 {
-	return logfile_same_inode(&s->seen, &c->file.info) &&
-	    (c->entry->kind != LISTING_LIVE || s->live || s->file.open) && has_content(s, c);
+	return (c->entry->kind != LISTING_LIVE || s->live || s->file.open) && has_content(s, c);
 }
 
 static bool
@@ -146,8 +198,6 @@ is_short_copy(const struct segment *s, struct candidate *c)
 static bool
 was_empty(const struct segment *s, struct candidate *c)
 {
-	if (!logfile_same_inode(&s->seen, &c->file.info))
-		return false;
 	if (s->file.open)
 		return c->fingerprint.head.len == 0 || s->fingerprint.head.len == 0;
 	return s->fingerprint.head.len == 0 && s->live && c->entry->kind == LISTING_LIVE;
@@ -163,23 +213,36 @@ is_later_rotation(const struct scan *scan, const struct segment *s, const struct
 	if (s->live || !may_have_moved(s, c) || fingerprint_end(&s->fingerprint) > MAX_BANNER_BYTES ||
 	    c->entry->kind != LISTING_ROTATED)
 		return false;
-	for (const struct candidate *older = scan->candidates; older < c; older++)
-		if (older->file.open && older->file.info.mtime_ns > s->seen.mtime_ns &&
-		    listing_compare_names(older->entry, c->entry) < 0)
+	for (const struct candidate *older = c; older > scan->candidates &&
+	    (--older)->entry->info.mtime_ns > s->seen.mtime_ns;)
+		if (older->file.open && listing_compare_names(older->entry, c->entry) < 0)
 			return true;
 	return false;
 }
 
-typedef bool match_rule(const struct segment *s, struct candidate *c);
+struct match_rule {
+	bool		(*holds)(const struct segment *s, struct candidate *c);
+	bool		 same_inode;	/* it is tried only on the file in which the segment was last seen */
+};
+
+static struct candidate *
+find_inode(const struct scan *scan, const struct segment *s)
+{
+	return search_index(scan, scan->by_inode, compare_inodes, (struct listing_entry){ .info = s->seen });
+}
 
 static void
-match_segment(struct scan *scan, struct segment *s, match_rule *rule)
+match_segment(struct scan *scan, struct segment *s, const struct match_rule *rule)
 {
+	struct candidate *c;
+
 	if (s->gone || scan_find(scan, s) != NULL)
 		return;
-	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
-		if (c->segment == NULL && c->file.open && rule(s, c) && !is_later_rotation(scan, s, c)) {
-			c->segment = s;
+	if ((c = rule->same_inode ? find_inode(scan, s) : scan->candidates) == NULL)
+		return;
+	for (size_t left = rule->same_inode ? 1 : scan->count; left > 0; left--, c++)
+		if (c->segment == NULL && c->file.open && rule->holds(s, c) && !is_later_rotation(scan, s, c)) {
+			scan_assign(scan, c, s);
 			return;
 		}
 }
@@ -213,7 +276,8 @@ may_be_copy_of_live(const struct candidate *c, const struct candidate *live)
 static bool
 is_pending_copy(const struct scan *scan, struct candidate *c)
 {
-	for (struct candidate *other = scan->candidates; other < scan->candidates + scan->count; other++) {
+	for (size_t i = scan->count; i > 0 && scan->candidates[i - 1].entry->kind != LISTING_ROTATED; i--) {
+		struct candidate *other = &scan->candidates[i - 1];
 		bool is_source = other == scan->live ? may_be_copy_of_live(c, other) :
 		    other->entry->kind == LISTING_SIMILAR && other->segment != NULL;
 
@@ -240,17 +304,24 @@ newest_generation(const struct scan *scan, const struct segments *segments)
 void
 scan_match(struct scan *scan, struct segments *segments)
 {
-	static match_rule *const rules[] = { is_same_file, is_unmodified_copy, is_full_copy, is_short_copy, was_empty };
+	static const struct match_rule rules[] = { { is_same_file, true }, { is_unmodified_copy, false },
+	    { is_full_copy, false }, { is_short_copy, false }, { was_empty, true } };
 	struct segment *s;
 
-	TAILQ_FOREACH(s, segments, link)
+	TAILQ_FOREACH(s, segments, link) {
+		if (s->file.parked_path != NULL) {	/* it may be anywhere by now, as at the start of a run */
+			logfile_close(&s->file);
+			s->listed = false;
+		}
 		segment_refresh(s);
+	}
 	for (size_t i = 0; i < sizeof rules / sizeof rules[0]; i++)
 		TAILQ_FOREACH_REVERSE(s, segments, segments, link)
-			match_segment(scan, s, rules[i]);
+			match_segment(scan, s, &rules[i]);
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
 		if (c->segment == NULL && c->file.open && c->entry->kind != LISTING_SIMILAR)
 			c->is_new = c == scan->live || (c->fingerprint.head.len > 0 && !is_pending_copy(scan, c));
+	shred_exclude(scan, segments);
 	if (scan->live == NULL && scan->listing->is_glob)
 		scan->live = newest_generation(scan, segments);
 }
@@ -270,13 +341,19 @@ scan_is_consistent(struct scan *scan, const struct listing *after)
 	    fingerprint_matches(&live->fingerprint, &live->file);
 }
 
+void
+scan_assign(const struct scan *scan, struct candidate *candidate, struct segment *segment)
+{
+	candidate->segment = segment;
+	segment->candidate = (size_t)(candidate - scan->candidates);
+}
+
 struct candidate *
 scan_find(const struct scan *scan, const struct segment *segment)
 {
-	for (size_t i = 0; i < scan->count; i++)
-		if (scan->candidates[i].segment == segment)
-			return &scan->candidates[i];
-	return NULL;
+	size_t i = segment->candidate;
+
+	return i < scan->count && scan->candidates[i].segment == segment ? &scan->candidates[i] : NULL;
 }
 
 void
@@ -285,4 +362,6 @@ scan_close(struct scan *scan)
 	for (size_t i = 0; i < scan->count; i++)
 		logfile_close(&scan->candidates[i].file);
 	free(scan->candidates);
+	free(scan->by_inode);
+	free(scan->by_path);
 }

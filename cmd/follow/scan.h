@@ -11,7 +11,10 @@
 #include "follow/listing.h"
 #include "follow/segment.h"
 
-enum { MAX_BANNER_BYTES = 4096 };	/* up to this length, equal content may be a coincidence */
+enum {
+	MAX_BANNER_BYTES = 4096,	/* up to this length, equal content may be a coincidence */
+	RECENT_FILES = 16		/* older ones are parked unless there is a reason to hold them open */
+};
 
 struct candidate {
 	const struct listing_entry *entry;
@@ -19,7 +22,8 @@ struct candidate {
 	int		 error;		/* errno if it cannot be read; ENOTSUP for its format */
 	struct fingerprint fingerprint;	/* the head only */
 	struct segment	*segment;	/* that it holds, or NULL */
-	uint64_t	 sent;		/* of a new one: this much was sent from the file that it replaced */
+	uint64_t	 sent;		/* of a new one: this much is not to be sent */
+	bool		 shredded;	/* see shred_exclude() */
 	bool		 is_new;	/* it holds a segment that is not known yet */
 };
 
@@ -27,6 +31,7 @@ struct scan {
 	const struct listing *listing;
 	struct candidate *candidates;	/* in the order of the listing */
 	size_t		 count;
+	struct candidate **by_inode, **by_path;	/* sorted indexes */
 	struct candidate *live;		/* or NULL; if no name tells, scan_match() takes the newest generation */
 };
 
@@ -34,6 +39,7 @@ struct scan {
 bool	scan_open(struct scan *scan, const struct listing *listing);
 void	scan_match(struct scan *scan, struct segments *segments);
 bool	scan_is_consistent(struct scan *scan, const struct listing *after);
+void	scan_assign(const struct scan *scan, struct candidate *candidate, struct segment *segment);
 struct candidate *scan_find(const struct scan *scan, const struct segment *segment);	/* or NULL */
 void	scan_close(struct scan *scan);
 

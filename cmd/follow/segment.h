@@ -21,6 +21,7 @@ struct segment {
 	char		*path;		/* for messages; NULL until it is found */
 	struct logfile	 file;		/* stays open for a while after it is deleted or moved away */
 	uint64_t	 read_offset;	/* past .confirmed by what is in flight and by an unterminated line */
+	size_t		 candidate;	/* index for scan_find(), which checks it */
 	bool		 listed;	/* the last scan found it in the directory */
 	bool		 sealed;	/* the file is a copy or an archive, which no writer has open */
 	bool		 gone;		/* it is in no file any more */

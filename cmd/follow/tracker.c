@@ -14,6 +14,7 @@
 #include "follow/gap.h"
 #include "follow/rewrite.h"
 #include "follow/scan.h"
+#include "follow/shred.h"
 #include "follow/tracker.h"
 #include "tool/tool.h"
 
@@ -48,13 +49,23 @@ was_modified(struct logfile *file)
 	return !logfile_stat(file) || file->info.size != before.size || file->info.ctime_ns != before.ctime_ns;
 }
 
+/* Its file was deleted or moved away, and could not be opened again. */
+static bool
+is_held_only_here(const struct segment *s)
+{
+	return s->file.open && (!s->listed || s->file.info.deleted);
+}
+
+/* A change of an older file shows in the listing, which is checked less often. */
 void
 tracker_check(struct tracker *t)
 {
 	struct segment *s;
+	size_t newer = 0;
 
-	TAILQ_FOREACH(s, &t->segments, link)
-		if (s->file.open && !s->file.compressed && was_modified(&s->file) && !segment_refresh(s))
+	TAILQ_FOREACH_REVERSE(s, &t->segments, segments, link)
+		if ((newer++ < RECENT_FILES || is_held_only_here(s)) && s->file.open && !s->file.compressed &&
+		    was_modified(&s->file) && !segment_refresh(s))
 			t->stale = true;
 	if (live_file_was_replaced(t))
 		t->stale = true;
@@ -122,16 +133,16 @@ detach(struct tracker *t, struct segment *s)
 }
 
 static void
-add_segment(struct tracker *t, struct candidate *c, bool live, bool is_history)
+add_segment(struct tracker *t, const struct scan *scan, struct candidate *c, bool is_history)
 {
 	struct segment *s = segment_append(&t->segments);
 
 	s->fingerprint = c->fingerprint;
 	s->seen = c->file.info;
 	s->read_offset = s->confirmed.offset = is_history ? s->seen.size : MAX(s->fingerprint.head.offset, c->sent);
-	c->segment = s;
+	scan_assign(scan, c, s);
 	t->changed = true;
-	attach(t, s, c, live);
+	attach(t, s, c, c == scan->live);
 }
 
 /* The first run starts with the live file.  That of a glob may still be empty, and so not be a segment yet. */
@@ -152,7 +163,7 @@ add_new_segments(struct tracker *t, struct scan *scan)
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
 		past_known = past_known || c->segment != NULL;
 		if (c->is_new)
-			add_segment(t, c, c == scan->live, !past_known && is_history(t, scan, c));
+			add_segment(t, scan, c, !past_known && is_history(t, scan, c));
 	}
 	if (scan->live != NULL && scan->live->segment != NULL) {
 		TAILQ_REMOVE(&t->segments, scan->live->segment, link);
@@ -208,7 +219,8 @@ reconcile(struct tracker *t)
 		scan_match(&scan, &t->segments);
 		error = confirm_scan(t, &scan);
 	}
-	if (error == 0 && !rewrite_detect(&scan, &t->segments, t->deferred_at)) {
+	if (error == 0 && (shred_in_progress(&scan, &t->segments, t->deferred_at) ||
+	    !rewrite_detect(&scan, &t->segments, t->deferred_at))) {
 		error = EAGAIN;
 		t->deferred_at = t->deferred_at != 0 ? t->deferred_at : rmq_now();
 	}
@@ -243,21 +255,46 @@ watch_files(struct tracker *t)
 	size_t count = 0;
 
 	TAILQ_FOREACH_REVERSE(s, &t->segments, segments, link)
-		if (count < DIRWATCH_FILES && s->file.open && !s->file.compressed)
+		if (count < DIRWATCH_FILES && s->file.open && s->file.parked_path == NULL && !s->file.compressed)
 			fds[count++] = s->file.fd;
 	t->watching = dirwatch_set_files(&t->watch, fds, count) && t->watching;
 }
 
+/* An open file survives its deletion, and the oldest unsent ones are deleted first. */
+static void
+assign_descriptors(struct tracker *t, const struct segment *current)
+{
+	size_t newer = 0, held = 0;
+	struct segment *s;
+
+	TAILQ_FOREACH(s, &t->segments, link)
+		newer++;
+	TAILQ_FOREACH(s, &t->segments, link) {
+		bool wanted = --newer < RECENT_FILES || !segment_is_sent(s);
+
+		if (!s->file.open)
+			continue;
+		if (s == current || s->live || is_held_only_here(s) || (wanted && held < t->max_held)) {
+			logfile_unpark(&s->file);
+			held++;
+		} else {
+			logfile_park(&s->file, s->path);
+		}
+	}
+}
+
 bool
-tracker_scan(struct tracker *t)
+tracker_scan(struct tracker *t, const struct segment *current)
 {
 	struct listing listing;
 	bool unchanged;
 	int error;
 
 	tracker_read_events(t);
-	if (!t->stale && listing_is_current(&t->listing))
+	if (!t->stale && listing_is_current(&t->listing)) {
+		assign_descriptors(t, current);
 		return true;
+	}
 	error = fileset_list(&t->set, &listing, t->horizon_ns) ? 0 : errno;
 	unchanged = !t->stale && listing_unchanged(&t->listing, &listing);
 	listing_free(&t->listing);
@@ -265,6 +302,8 @@ tracker_scan(struct tracker *t)
 	watch_directories(t);
 	if (error == 0 && !unchanged)
 		error = reconcile(t);
+	if (error == 0)
+		assign_descriptors(t, current);
 	watch_files(t);
 	if (error != 0)
 		t->stale = error != ENOENT;	/* a missing directory may yet be mounted, so nothing is given up */
@@ -272,29 +311,42 @@ tracker_scan(struct tracker *t)
 	return error == 0 || error == EAGAIN || error == ENOENT;
 }
 
-/* Moves the horizon to the oldest segment, if that and all of the same age can be forgotten. */
-static bool
+/* The newest time up to which segments can be forgotten, all of one age together; negative if there is none. */
+static int64_t
+forgettable_until(const struct tracker *t, const struct segment *current)
+{
+	int64_t newest_ns[KEPT_SEGMENTS + 1], limit_ns = (time(NULL) - MIN_HORIZON_AGE + 1) * NS_PER_SECOND - 1;
+	const struct segment *s;
+
+	for (size_t i = 0; i <= KEPT_SEGMENTS; i++)
+		newest_ns[i] = -1;
+	TAILQ_FOREACH(s, &t->segments, link) {
+		int64_t mtime_ns = s->seen.mtime_ns;
+
+		if (s == current || s->live || !s->listed || s->file.info.deleted || !segment_is_sent(s))
+			limit_ns = MIN(limit_ns, MAX(mtime_ns, 0) - 1);
+		for (size_t i = 0; i <= KEPT_SEGMENTS; i++) {
+			int64_t smaller_ns = MIN(mtime_ns, newest_ns[i]);
+
+			newest_ns[i] = MAX(mtime_ns, newest_ns[i]);
+			mtime_ns = smaller_ns;
+		}
+	}
+	return MIN(limit_ns, newest_ns[KEPT_SEGMENTS]);
+}
+
+static void
 advance_horizon(struct tracker *t, const struct segment *current)
 {
-	int64_t oldest_ns = INT64_MAX;
+	int64_t until_ns = forgettable_until(t, current);
 	struct segment *s, *next;
-	size_t count = 0;
 
-	TAILQ_FOREACH(s, &t->segments, link) {
-		oldest_ns = MIN(oldest_ns, s->seen.mtime_ns);
-		count++;
-	}
-	if (count <= KEPT_SEGMENTS || oldest_ns / NS_PER_SECOND > time(NULL) - MIN_HORIZON_AGE)
-		return false;
-	TAILQ_FOREACH(s, &t->segments, link)
-		if (s->seen.mtime_ns == oldest_ns &&
-		    (s == current || s->live || !s->listed || s->file.info.deleted || !segment_is_sent(s)))
-			return false;
 	TAILQ_FOREACH_SAFE(s, &t->segments, link, next)
-		if (s->seen.mtime_ns == oldest_ns)
+		if (until_ns >= 0 && s->seen.mtime_ns <= until_ns) {
+			t->horizon_ns = MAX(t->horizon_ns, s->seen.mtime_ns);
+			t->changed = true;
 			segment_remove(&t->segments, s);
-	t->horizon_ns = MAX(t->horizon_ns, oldest_ns);
-	return true;
+		}
 }
 
 void
@@ -302,14 +354,11 @@ tracker_prune(struct tracker *t, const struct segment *current)
 {
 	struct segment *s, *next;
 
-	while (advance_horizon(t, current))
-		t->changed = true;
+	advance_horizon(t, current);
 	TAILQ_FOREACH_SAFE(s, &t->segments, link, next) {
-		bool held_open = s->file.open && (!s->listed || s->file.info.deleted);
-
 		if (s->gone && s != current) {
 			segment_remove(&t->segments, s);
-		} else if (held_open && segment_is_sent(s) && segment_is_finished(s)) {
+		} else if (is_held_only_here(s) && segment_is_sent(s) && segment_is_finished(s)) {
 			logfile_close(&s->file);
 			t->stale = true;
 		}

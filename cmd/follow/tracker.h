@@ -18,7 +18,8 @@ struct tracker {
 	int64_t		 horizon_ns;	/* siblings that were not modified after this are ignored */
 	int64_t		 history_ns;	/* for the first scan: files rotated before this are not to be sent */
 	int64_t		 live_birth_ns;	/* of the newest segment's file; 0: unknown */
-	int64_t		 deferred_at;	/* see rewrite_detect() */
+	int64_t		 deferred_at;	/* see rewrite_detect() and shred_in_progress() */
+	size_t		 max_held;	/* files that are held open until they are sent; the caller sets it */
 	bool		 stale;		/* a scan is needed before anything is read */
 	bool		 changed;	/* since the checkpoint was saved */
 
@@ -27,6 +28,7 @@ struct tracker {
 	bool		 watching;	/* it reports changes in every existing directory of the listing */
 	bool		 watched;	/* and has done so since the last scan that was applied */
 	int64_t		 reported_ns;	/* mtime of the newest unreadable sibling that was reported */
+	uint64_t	 shredded_inode;	/* of the last file that was reported as shredded */
 	bool		 live_unreadable;
 };
 
@@ -35,7 +37,7 @@ void	tracker_init(struct tracker *t, const char *path);
 void	tracker_check(struct tracker *t);
 void	tracker_read_events(struct tracker *t);
 /* Reads the directories, and reports lines that are lost.  Leaves .stale set if it is to be repeated.  false: errno. */
-bool	tracker_scan(struct tracker *t);
+bool	tracker_scan(struct tracker *t, const struct segment *current);
 /* Closes and forgets what is no longer needed; `current` stays in the list. */
 void	tracker_prune(struct tracker *t, const struct segment *current);
 void	tracker_free(struct tracker *t);

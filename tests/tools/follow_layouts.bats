@@ -404,3 +404,122 @@ checks_without_reading() { [ "$(tac calls | sed /getdents/q | grep -cF '"logs/."
 		await_end "$sender_pid"
 	done
 }
+
+# Files with these numbers as their names, lines and minutes, of which every tenth is compressed.
+make_daily_logs() { # FIRST LAST
+	/usr/bin/python3 - "$@" <<-'END'
+		import gzip, os, sys
+		for n in range(int(sys.argv[1]), int(sys.argv[2]) + 1):
+		    name = f"app-{20200000 + n}.log" + (".gz" if n % 10 == 5 else "")
+		    with (gzip.open if n % 10 == 5 else open)(name, "wt") as file:
+		        print(n, file=file)
+		    os.utime(name, (1600000000 + 60 * n,) * 2)
+	END
+}
+
+@test "more files than descriptors, as history and as a backlog" {
+	log='app-*.log'
+	make_daily_logs 1 1100
+	(ulimit -n 64 && quietly_once)
+	queue_has 1100
+	make_daily_logs 1101 1400
+	(ulimit -n 64 && quietly_once && quietly_once)
+	# shellcheck disable=SC2046
+	queue_has $(seq 1101 1400)
+}
+
+@test "files without a descriptor are found again after a rename, and reported after a deletion" {
+	log='app-*.log'
+	make_daily_logs 0 0
+	quietly_once
+	make_daily_logs 1 60
+	spawn sender bash -c 'ulimit -n 64 && exec "$@"' - \
+		send -u amqp://127.0.0.1:1 -q "$q" -l -f "$log" --follow --checkpoint state
+	await_log 'cannot connect' sender.err
+	mv app-20200040.log app-20200040.1.log
+	rm app-20200002.log app-20200041.log
+	await_log 'cannot be recovered' sender.err
+	kill "$sender_pid"
+	await_end "$sender_pid"
+	[ "$(grep -c 'cannot be recovered' sender.err)" -eq 1 ]
+	once
+	# shellcheck disable=SC2046
+	queue_has 0 1 $(seq 3 40) $(seq 42 60)
+}
+
+shredded="holds random bytes, as after shred; they are not sent"
+
+@test "a rotated file that was shredded between two runs is not sent" {
+	seq 3 >app.log
+	quietly_once
+	mv app.log app.log.1
+	shred app.log.1
+	await 5 eval 'echo 4 >app.log && [ app.log -nt app.log.1 ]'
+	run -0 once
+	[[ $output == *"send: warning: 'app.log.1' $shredded"* ]]
+	echo 5 >>app.log
+	quietly_once
+	queue_has 1 2 3 4 5
+}
+
+@test "files that are shredded while they are followed are not sent, but what is appended is" {
+	echo 1 >app.log
+	start
+	arrives 1
+	mv app.log app.log.1
+	echo 2 >app.log
+	arrives 2
+	shred app.log.1
+	await_log "'app.log.1' $shredded" sender.err
+	shred app.log
+	await_log "'app.log' $shredded" sender.err
+	echo 3 >>app.log
+	arrives 3
+	stop
+	queue_has
+}
+
+@test "an archive that is shredded before its turn is not sent" {
+	echo 1 >app.log
+	quietly_once
+	seq 2 4 >>app.log
+	mv app.log app.log.2
+	await 5 eval 'seq 100 | gzip >app.log.1.gz && [ app.log.1.gz -nt app.log.2 ]'
+	echo 5 >app.log
+	start --rate 1
+	arrives 1 2
+	shred app.log.1.gz
+	arrives 3 4 5
+	grep -q "app.log.1.gz" sender.err
+}
+
+@test "a log of random records is sent whole" {
+	record() { head -c 2000 /dev/urandom | tr -d '\n' && echo; }
+	record >app.log
+	quietly_once
+	mv app.log app.log.2
+	await 5 eval 'record >app.log.1 && [ app.log.1 -nt app.log.2 ]'
+	echo text >app.log
+	quietly_once
+	receive -q "$q" --until-empty | cmp - <(cat app.log.2 app.log.1 app.log)
+}
+
+@test "log4j's numbered files: a generation that is skipped is named, another instance's log is not" {
+	write_later() { await 5 eval "echo $1 >$2 && [ $2 -nt $3 ]"; }
+	echo 1 >app.log
+	quietly_once
+	write_later other app-9.log app.log
+	quietly_once
+	rm app-9.log
+	mv app.log app-1.log
+	write_later 2 app.log app-1.log
+	quietly_once
+	mv app.log app-2.log
+	write_later skipped app-3.log app-2.log
+	gzip app-3.log
+	write_later 3 app.log app-3.log.gz
+	run -0 once
+	[ "$output" = "send: warning: 'app-3.log.gz' is not sent, because its name may be that of another log; give --file a glob that also matches the rotated files" ]
+	quietly_once
+	queue_has 1 2 3
+}
