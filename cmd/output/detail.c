@@ -3,17 +3,20 @@
 
 #include <errno.h>
 #include <jansson.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <time.h>
 
 #include "output/detail.h"
 #include "output/pretty.h"
 #include "output/tree.h"
 #include "tool/date.h"
+#include "tool/gzip.h"
 #include "tool/plural.h"
 
-enum { LABEL_WIDTH = 12, INDENT = 2 };
+enum { LABEL_WIDTH = 12, INDENT = 2, MAX_DECOMPRESSED_BYTES = 128 << 20 };
 
 static void
 put_label(struct output *out, const char *label, bool has_value)
@@ -264,22 +267,56 @@ put_metadata(struct output *out, const struct received *r)
 	json_decref(headers);
 }
 
+/* Spring AMQP appends the former encoding, as in "gzip, UTF-8" or "gzip:UTF-8". */
+static bool
+is_compressed(const struct rmq_properties *p)
+{
+	static const char *const codings[] = { "gzip", "x-gzip", "deflate" };
+	struct rmq_bytes encoding = p != NULL ? p->content_encoding : (struct rmq_bytes){ 0 };
+	const char *text = encoding.data;
+
+	for (size_t i = 0; i < sizeof codings / sizeof codings[0]; i++) {
+		size_t len = strlen(codings[i]);
+
+		if (encoding.len >= len && strncasecmp(text, codings[i], len) == 0)
+			return encoding.len == len || text[len] == ',' || text[len] == ':';
+	}
+	return false;
+}
+
 static void
-put_body(struct output *out, struct rmq_bytes body)
+put_content(struct output *out, struct rmq_bytes content, const char *remark)
 {
 	static const char *const kinds[] = { [PRETTY_TEXT] = "text", [PRETTY_JSON] = "JSON",
 	    [PRETTY_BINARY] = "binary data" };
-	enum pretty_kind kind = pretty_kind_of(body);
+	enum pretty_kind kind = pretty_kind_of(content);
 
-	start_row(out, "body");
-	if (body.len == 0) {
-		pretty_printf(out, "empty\n");
+	if (content.len == 0) {
+		pretty_printf(out, "empty%s\n", remark);
 		return;
 	}
-	pretty_printf(out, "%zu byte%s of %s", body.len, plural(body.len), kinds[kind]);
+	pretty_printf(out, "%zu byte%s of %s%s", content.len, plural(content.len), kinds[kind], remark);
 	pretty_newline(out, INDENT);
-	pretty_data(out, body, kind, INDENT);
+	pretty_data(out, content, kind, INDENT);
 	pretty_newline(out, 0);
+}
+
+static void
+put_compressed(struct output *out, struct rmq_bytes body)
+{
+	static const char *const reasons[] = { [GZIP_DAMAGED] = "damaged, or in another format",
+	    [GZIP_TOO_LARGE] = "more than 128 MiB", [GZIP_NO_MEMORY] = "out of memory",
+	    [GZIP_NO_LIBRARY] = "cannot load zlib" };
+	struct rmq_buffer plain = { 0 };
+	enum gzip_result result = gzip_decode(body, MAX_DECOMPRESSED_BYTES, &plain);
+	char remark[64];
+
+	if (result == GZIP_OK)
+		snprintf(remark, sizeof remark, ", decompressed from %zu bytes", body.len);
+	else
+		snprintf(remark, sizeof remark, ", not decompressed: %s", reasons[result]);
+	put_content(out, result == GZIP_OK ? (struct rmq_bytes){ plain.len, plain.data } : body, remark);
+	rmq_buffer_free(&plain);
 }
 
 void
@@ -298,5 +335,9 @@ detail_put(struct output *out, const struct received *message, uint64_t number)
 		start_row(out, "properties");
 		pretty_printf(out, "cannot be decoded");
 	}
-	put_body(out, message->delivery->body);
+	start_row(out, "body");
+	if (message->delivery->body.len > 0 && is_compressed(message->properties))
+		put_compressed(out, message->delivery->body);
+	else
+		put_content(out, message->delivery->body, "");
 }

@@ -83,6 +83,8 @@ is_json_container(struct rmq_bytes data)
 		at++;
 	if (at == data.len || (s[at] != '{' && s[at] != '[') || data.len > MAX_JSON_BYTES)
 		return false;
+	if (memchr(s, '\0', data.len) != NULL)	/* jansson skips one after a number or a literal */
+		return false;
 	if ((json = json_loadb(s, data.len, JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL, NULL)) == NULL)
 		return false;
 	json_decref(json);

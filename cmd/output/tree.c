@@ -2,7 +2,9 @@
 /* See tree.h. */
 
 #include <errno.h>
+#include <inttypes.h>
 #include <jansson.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -100,6 +102,21 @@ put_as_json(struct output *out, const json_t *value)
 	free(text);
 }
 
+/* An envelope has the 32 bits as an unsigned number; clients read them as two's complement. */
+static void
+put_decimal(struct output *out, uint8_t scale, uint32_t bits)
+{
+	bool negative = bits > INT32_MAX;
+	char digits[UINT8_MAX + 2];
+	size_t len = (size_t)snprintf(digits, sizeof digits, "%0*" PRIu32, scale + 1, negative ? 0 - bits : bits);
+
+	pretty_printf(out, negative ? " -" : " ");
+	output_add(out, digits, len - scale);
+	if (scale > 0)
+		pretty_printf(out, ".");
+	output_add(out, digits + len - scale, scale);
+}
+
 static void	put_value(struct output *out, json_t *value, int indent);
 
 static void
@@ -124,8 +141,8 @@ put_value(struct output *out, json_t *value, int indent)
 	} else if (has_type(value, "$bytes") || has_type(value, "$binary")) {
 		put_base64(out, bytes_of(inner), indent);
 	} else if (has_type(value, "$decimal")) {
-		pretty_printf(out, " %" JSON_INTEGER_FORMAT "e-%" JSON_INTEGER_FORMAT,
-		    json_integer_value(json_array_get(inner, 1)), json_integer_value(json_array_get(inner, 0)));
+		put_decimal(out, (uint8_t)json_integer_value(json_array_get(inner, 0)),
+		    (uint32_t)json_integer_value(json_array_get(inner, 1)));
 	} else if (json_is_string(inner)) {
 		put_bytes(out, bytes_of(inner), indent);
 	} else if (has_type(value, "$table") || json_object_size(inner) > 0) {

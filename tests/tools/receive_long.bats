@@ -61,7 +61,7 @@ make_dead_letter() {
 		  }
 
 	END
-	for header in 'n: 5' 'at: 1970-01-02T00:00:00Z' 'none: null' 'price: 199e-2' "empty: ''" 'latin: str\345lende dag' \
+	for header in 'n: 5' 'at: 1970-01-02T00:00:00Z' 'none: null' 'price: 1.99' "empty: ''" 'latin: str\345lende dag' \
 		$'raw:\n    0000  00 01 02 ' $'stamp:\n    [\n      {\n        "a": 1\n' \
 		$'list:\n    - 1.5\n    -\n      ok: true\n    - []'; do
 		[[ $(<got) == *$'\n'"  $header"* ]]
@@ -107,6 +107,43 @@ make_dead_letter() {
 	[ "$(sed -n '10,$p' got)" = '  ... and 872 more' ]
 	{ printf '[%.0s' {1..2000} && printf ']%.0s' {1..2000}; } | body_of >got
 	[ "$(wc -L <got)" -lt 80 ]
+}
+
+@test "decimals have their sign and their point" {
+	decimal() { send -q "$q" -H "d:json={\"\$decimal\":[$1]}" x && shown | sed -n 's/^  d: //p'; }
+	[ "$(decimal 1,4294967281)" = -1.5 ]
+	[ "$(decimal 0,2147483648)" = -2147483648 ]
+	[ "$(decimal 3,50)" = 0.050 ]
+	[ "$(decimal 255,7)" = "0.$(printf %0255d 7)" ]
+}
+
+@test "JSON with a NUL after a number is text" {
+	[ "$(printf '{"a":1\0}' | body_of)" = $'body        8 bytes of text\n  {"a":1\\0}' ]
+}
+
+@test "a body is decompressed if its content-encoding says so" {
+	encoded() { send -q "$q" --content-encoding "$1" - && shown | sed -n '/^body/,$p'; }
+	printf '{"a":1}' | gzip >body
+	for encoding in gzip X-GZIP 'gzip, UTF-8'; do
+		[ "$(encoded "$encoding" <body)" = $'body        7 bytes of JSON, decompressed from 27 bytes\n  {\n    "a": 1\n  }' ]
+	done
+	[[ $(cat body body | encoded gzip) == *$'\n  {"a":1}{"a":1}' ]]
+	[[ $(printf '\x78\x9c\x4b\x04\x00\x00\x62\x00\x62' | encoded deflate) == *$' from 9 bytes\n  a' ]]
+	[[ $(printf 'a long text \e[2J' | gzip | encoded gzip) == *'a long text \033[2J' ]]
+	[ "$(gzip </dev/null | encoded gzip)" = 'body        empty, decompressed from 20 bytes' ]
+	[[ $(encoded gzipped <body) == $'body        27 bytes of binary data\n  0000  1f 8b'* ]]
+	[[ $(head -c 26 body | encoded gzip) == *$' data, not decompressed: damaged, or in another format\n  0000  1f 8b'* ]]
+	head -c 1048576 /dev/zero | gzip >part
+	for _ in {1..128}; do echo part; done | xargs cat | cat - body >large
+	[[ $(encoded gzip <large) == *$' data, not decompressed: more than 128 MiB\n  0000  1f 8b'* ]]
+}
+
+@test "without zlib a compressed body is dumped" {
+	cc -shared -x c -o libz.so.1 /dev/null || skip "no C compiler"
+	ldd "$(command -v receive)" | grep -q libc || skip "a static program"
+	echo x | gzip | send -q "$q" --content-encoding gzip -
+	LD_LIBRARY_PATH=$PWD run -0 receive -q "$q" -c 1 --long
+	[[ $output == *$', not decompressed: cannot load zlib\n  0000  1f 8b'* ]]
 }
 
 @test "untrusted text is escaped also in a pipe, and cannot imitate a row" {
