@@ -39,6 +39,10 @@ plant cmd/tool/a.c '#include <amqp.h>'
 finds rooms.sh 'cmd/ includes amqp.h' "$tmp"
 plant lib/base/a.c '	printf("x");'
 finds rooms.sh 'lib/ prints' "$tmp"
+plant cmd/tool/a.c '	strstr(rmq_error(mq)->text, word);'
+finds rooms.sh 'only lib/wire/refusal.c may match' "$tmp"
+plant cmd/tool/a.c '	has(why, "inequivalent arg");'
+finds rooms.sh 'only lib/wire/refusal.c may match' "$tmp"
 
 function_of() { # TYPE NAME LINES
 	printf '%s\n%s(void)\n{\n' "$1" "$2"
