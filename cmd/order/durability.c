@@ -92,5 +92,6 @@ durability_check_dead_letters(struct order_session *s, const char *queue, const 
 	rmq_look_at_exchange(s->mq, exchange);
 	if (order_answer(s, &e) && e.code == 0 && of_exchange(s, exchange, "fanout") == TRANSIENT)
 		tool_warn("warning: exchange '%s' is transient: after a broker restart the dead letters of queue '%s' "
-		    "are dropped%s; recreate the exchange as durable", exchange, queue, version_transient_caveat(s->mq));
+		    "are dropped%s; recreate the exchange as durable", exchange, queue,
+		    version_transient_caveat(s->mq));
 }

@@ -9,20 +9,16 @@ start(struct autodelete *a, const struct rmq_config *config, const char *queue)
 {
 	a->mq = connect_open(config);
 	rmq_declare_queue(a->mq, &(struct rmq_queue){ .name = queue, .declare = RMQ_FIND });
-	rmq_declare_queue(a->mq, &(struct rmq_queue){ .name = queue, .declare = RMQ_MAKE, .transient = a->transient });
+	rmq_probe_queue(a->mq, queue);
 }
 
 /* The broker compares durable, auto_delete and the arguments in this order, and names the first difference. */
-static void
-interpret(struct autodelete *a, const struct rmq_refusal *r)
+static enum autodelete_answer
+interpret(const struct rmq_refusal *r)
 {
-	if (rmq_refusal_differs(r, "durable") && !a->transient)
-		a->transient = true;
-	else if (rmq_refusal_differs(r, "auto_delete"))
-		a->answer = AUTODELETE_YES;
-	else
-		a->answer = r->kind == RMQ_REFUSAL_INEQUIVALENT && *r->argument == 'x' ? AUTODELETE_NO :
-		    AUTODELETE_UNKNOWN;
+	if (rmq_refusal_differs(r, "auto_delete"))
+		return AUTODELETE_YES;
+	return r->kind == RMQ_REFUSAL_INEQUIVALENT && *r->argument == 'x' ? AUTODELETE_NO : AUTODELETE_UNKNOWN;
 }
 
 void
@@ -31,15 +27,19 @@ autodelete_probe(struct autodelete *a, const struct rmq_config *config, const ch
 	struct rmq_event e;
 
 	while (a->mq != NULL && rmq_next(a->mq, &e)) {
-		if (e.type == RMQ_READY) {
-			a->answer = AUTODELETE_NO;
+		if (e.type == RMQ_ANSWERED && rmq_refusal_differs(e.refusal, "durable")) {
+			a->transient = true;
+			rmq_declare_queue(a->mq,
+			    &(struct rmq_queue){ .name = queue, .declare = RMQ_MAKE, .transient = true });
+		} else if (e.type == RMQ_ANSWERED || (e.type == RMQ_READY && a->transient)) {
+			a->answer = e.code == 0 ? AUTODELETE_NO : interpret(e.refusal);
 			rmq_close(a->mq);
 		} else if (e.type == RMQ_CLOSED)
 			autodelete_free(a);
 	}
 	if (a->mq != NULL && rmq_failed(a->mq)) {
 		if (a->answer == AUTODELETE_PENDING)
-			interpret(a, &rmq_error(a->mq)->refusal);
+			a->answer = interpret(&rmq_error(a->mq)->refusal);
 		autodelete_free(a);
 	}
 	if (a->mq == NULL && a->answer == AUTODELETE_PENDING)

@@ -142,9 +142,8 @@ copying_run(struct worker *w, int64_t now)
 	struct outbox_event e;
 
 	QUEUES_FOREACH(q, w) {
-		copies_run(&q->copies);
 		delayed_run(&q->copies.delayed, now);
-		while (q->copies.state != COPIES_LOOKING && outbox_next(q->copies.outbox, &e))
+		while (outbox_next(q->copies.outbox, &e))
 			if (e.owner != NULL)
 				take_outcome(w, &e, now);
 			else if (e.type == OUTBOX_FAILED)

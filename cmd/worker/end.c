@@ -38,12 +38,8 @@ enter(struct worker *w, enum stage_event event, int64_t ms)
 static void
 note_trouble(struct worker *w)
 {
-	const char *other = queues_trouble(w);
-
 	if (!w->link.up)
 		snprintf(w->trouble, sizeof w->trouble, "%s", rmq_trouble(w->mq));
-	else if (w->serving == NOT_SUBSCRIBED && *other != '\0')
-		snprintf(w->trouble, sizeof w->trouble, "cannot check the retry queues: %s", other);
 }
 
 /* What was wished for. */

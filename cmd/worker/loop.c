@@ -23,11 +23,12 @@ enum {
 static void
 tell_loss(const struct worker *w, const char *words)
 {
+	bool cancelled = w->link.taken_back && w->link.cause != RMQ_REFUSAL_ACK_TIMEOUT;
 	const char *running = "";
 
 	if (schedule_count(&w->schedule, TASK_RUNNING) > 0)
 		running = "; the messages of running commands will be delivered again";
-	tool_warn("%s%s", words, running);
+	tool_warn("%s%s%s", words, running, *running != '\0' && cancelled ? " if the queue still exists" : "");
 }
 
 /* What runs is no longer ours to acknowledge. */
@@ -111,7 +112,7 @@ ready(struct worker *w, const struct rmq_event *e)
 	if (policy_native() && !policy_native_works(w->mq))
 		worker_stop(w, EX_CONFIG);
 	else
-		queues_look(w, w->config);
+		queues_look(w, NULL);
 	worker_notify(w);
 }
 
@@ -134,7 +135,7 @@ handle(struct worker *w, const struct rmq_event *e)
 		declare_warn_differs(e);
 		break;
 	case RMQ_MADE:
-		declare_tell_made(e);
+		queues_created(w, e);
 		break;
 	case RMQ_LOST:
 		lost(w, e);
@@ -144,6 +145,7 @@ handle(struct worker *w, const struct rmq_event *e)
 		worker_resume(w);
 		break;
 	case RMQ_ANSWERED:
+		queues_look(w, e);
 		worker_answered(w, e);
 		break;
 	case RMQ_CLOSED:

@@ -62,14 +62,46 @@ queues_share(struct worker *w, size_t hold, bool all)
 	}
 }
 
+/* After worker --setup, a queue that this worker had to create is not what the dead-letter queue expects. */
+static void
+warn_if_recreated(struct worker_queue *q)
+{
+	if (!q->created || q->copies.state != COPIES_ON || q->copies.assumed ||
+	    rmq_table_has(declare_options.arguments, "x-dead-letter-exchange"))
+		return;
+	q->created = false;
+	tool_warn("warning: queue '%s' was missing, and is created without a dead-letter exchange: messages that "
+	    "expire or overflow will not reach '%s.dead'; delete it and run worker --setup", q->name, q->name);
+}
+
 void
-queues_look(struct worker *w, const struct rmq_config *config)
+queues_created(struct worker *w, const struct rmq_event *e)
 {
 	struct worker_queue *q;
 
+	if (w->queues_named && tool_has_terminal())
+		declare_tell_made(e);
 	QUEUES_FOREACH(q, w)
-		if (q->copies.state == COPIES_UNKNOWN && w->command != NULL)
-			copies_look(&q->copies, config, q->name);
+		q->created |= strcmp(q->name, e->text.data) == 0;
+}
+
+/* One queue at a time, so that each answer has one owner. */
+void
+queues_look(struct worker *w, const struct rmq_event *answer)
+{
+	struct worker_queue *q;
+
+	if (w->command == NULL)
+		return;
+	QUEUES_FOREACH(q, w) {
+		if (q->copies.state == COPIES_UNKNOWN)
+			copies_look(&q->copies, w->mq, w->config, q->name);
+		else if (q->copies.state == COPIES_LOOKING && answer != NULL)
+			copies_answered(&q->copies, w->mq, answer);
+		if (q->copies.state == COPIES_LOOKING)
+			return;
+		warn_if_recreated(q);
+	}
 }
 
 bool
@@ -81,20 +113,6 @@ queues_decided(const struct worker *w)
 		if (w->command != NULL && q->copies.state < COPIES_OFF)
 			return false;
 	return true;
-}
-
-const char *
-queues_trouble(const struct worker *w)
-{
-	const struct worker_queue *q;
-
-	QUEUES_FOREACH(q, w) {
-		const struct rmq *mq = outbox_session(q->copies.outbox);
-
-		if (q->copies.state == COPIES_LOOKING && mq != NULL && rmq_trouble(mq)[0] != '\0')
-			return rmq_trouble(mq);
-	}
-	return "";
 }
 
 void
@@ -111,7 +129,7 @@ queues_declare(struct worker *w)
 		    .declare = declare_how(q->name, automatic),
 		    .exclusive = declare_options.exclusive,
 		    .no_stream = true,
-		    .tell_made = w->queues_named && tool_has_terminal(),
+		    .tell_made = true,
 		    .accept = DECLARE_ACCEPT,
 		    .arguments = declare_options.arguments });
 }

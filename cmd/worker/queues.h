@@ -19,6 +19,7 @@ struct worker_queue {
 	const char	*name;
 	size_t		 hold;		/* messages of it that may be in hand */
 	struct copies	 copies;
+	bool		 created;	/* by this worker, and not yet warned of */
 	bool		 policy_told;	/* that failed messages have no queues */
 	bool		 passed_over;	/* it was reported to deliver nothing to this worker */
 	bool		 denied;	/* copies failed for lack of permission */
@@ -37,10 +38,10 @@ void	queues_choose(struct worker *, const struct opt_list *, const char *otherwi
 void	queues_warn_if_pretending(const struct worker *w);	/* without a command, outside the tutorial */
 void	queues_share(struct worker *, size_t hold, bool all);	/* all: each has as much, else they divide it */
 
-/* The configuration is that of the worker's first session. */
-void	queues_look(struct worker *, const struct rmq_config *);	/* whether failed messages have places */
+/* Finds out whether failed messages have queues.  For each RMQ_READY (answer: NULL) and RMQ_ANSWERED. */
+void	queues_look(struct worker *w, const struct rmq_event *answer);
 bool	queues_decided(const struct worker *);	/* that is known of all */
-const char *queues_trouble(const struct worker *);	/* why it is not decided; "": it is, or nothing is known */
+void	queues_created(struct worker *w, const struct rmq_event *e);	/* for RMQ_MADE */
 void	queues_declare(struct worker *w);
 struct rmq **queues_sessions(const struct worker *w, struct rmq **list);	/* appends them; returns the end */
 int64_t	queues_deadline(const struct worker *w);	/* -1: none */

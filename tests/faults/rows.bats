@@ -311,15 +311,13 @@ while True:
 	expect_status 0 recv
 }
 
-@test "a worker whose second connection cannot be made says so, and takes nothing" {
-	declare_queue "$q"
-	send -q "$q" task
+@test "a worker with one connection runs jobs, and says why it holds a failed message" {
+	worker --setup -q "$q"
+	printf 'good\nbad\n' | send -l -q "$q"
 	spawn_proxy
-	spawn w worker --url="$through$vhost" --connect-timeout 1 -q "$q" cat
-	await_log 'worker: still waiting for a second connection to check the retry queues; no job starts until then' w.err
-	[ "$(depth "$q")" -eq 1 ]
-	kill -TERM "$w_pid"
-	expect_status 0 w
-	[ "$(wc -l <w.err)" -eq 2 ]
-	[[ $(tail -n 1 w.err) == "worker: stopped while disconnected: cannot check the retry queues: cannot connect to "* ]]
+	spawn w worker --url="$through$vhost" --connect-timeout 1 -q "$q" grep good
+	await_log '^good' w.out
+	await_log 'worker: holding failed messages until a second connection can be made: .' w.err
+	kill -KILL "$w_pid"
+	await_depth 10 1 "$q"
 }

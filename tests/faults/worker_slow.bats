@@ -28,7 +28,7 @@ too_slow() { # TYPE
 	declare_queue "$q" "{\"x-queue-type\": \"$q\"}"
 	publish_pika "" "$q" task	# without an id
 	spawn w worker -q "$q" --delivery-limit 20 sh -c 'echo begin >>log; until [ -e go ]; do sleep 0.02; done; echo end >>log'
-	await_log '^worker: the broker requeued the unacknowledged messages.*: .*; the messages of running commands will be delivered again$' w.err 20
+	await_log '^worker: the broker requeued the unacknowledged messages.*: .*; the messages of running commands will be delivered again' w.err 20
 	await_depth 10 1 "$q"
 	await_consumers 10 0 "$q"
 	lines_are 1 begin log

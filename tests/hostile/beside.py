@@ -132,7 +132,7 @@ SCENES = [
           DOUBT + "the connection was lost", lines=3),
     Scene("move: the consumer timeout at the end", MOVE_ONE, at_cancel(take_back), 75,
           DOUBT + "the broker requeued the unacknowledged messages", lines=3),
-    Scene("worker: no connection for failed messages", ["worker", "-q", "q", *ONCE], denies(TASK, 2), 77,
+    Scene("worker: no connection for failed messages", ["worker", "-q", "q", *ONCE], denies(TASK, 1), 77,
           "cannot move failed messages: .*only one", lines=5),
     Scene("worker: a queue whose name leaves no room for .dead", ["worker", "-q", "q" * 253, *ONCE], serves(TASK), 0,
           "return to their queue without limit: the queue's name is too long for retry queues", lines=5),

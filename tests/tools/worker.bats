@@ -541,10 +541,28 @@ worker: cannot run ./job: Permission denied" ]
 	spawn w worker -q "$queue" ./job
 	await 10 lines_are 1 begin log
 	drop "$queue"
-	await_log "the broker requeued the unacknowledged messages: the subscription was cancelled" w.err
+	await_log "messages (unless their queue was deleted): the subscription was cancelled.* again if the queue still exists" w.err
 	touch go
 	expect_status 67 w
 	lines_are 1 end log
+}
+
+@test "a queue of --setup that the worker has to create again: a warning" {
+	worker --setup -q "$queue"
+	put task
+	run -0 worker -q "$queue" -c 1 true
+	[ -z "$output" ]
+	drop "$queue"
+	spawn w worker -q "$queue" true
+	await_log "warning: queue '$queue' was missing, and is created without a dead-letter exchange: messages that \
+expire or overflow will not reach '$queue.dead'; delete it and run worker --setup$" w.err
+	await_consumers 10 1 "$queue"
+	[ -n "$VHOST" ] || return 0
+	kill -STOP "$w_pid"
+	"$broker" ctl close_all_connections -p "$VHOST" test
+	drop "$queue"
+	kill -CONT "$w_pid"
+	await 10 lines_are 2 'was missing' w.err
 }
 
 @test "no broker: 69, in one line" {

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "loop/status.h"
 #include "message/headers.h"
 #include "message/origin.h"
 #include "message/properties.h"
@@ -21,7 +22,6 @@ off(struct copies *c, const char *why)
 	c->state = COPIES_OFF;
 	if (c->missing[0] == '\0')
 		snprintf(c->missing, sizeof c->missing, "%s", why);
-	outbox_reset(c->outbox);
 }
 
 bool
@@ -40,40 +40,11 @@ copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME])
 	return (c->classic ? policy_classic_queue : policy_queue)(c->queue, delay, name);
 }
 
+/* The dead-letter queue is looked up first, and then one queue for each delay. */
 static bool
-look_for(struct copies *c, int64_t delay)
+name_looked_up(const struct copies *c, char name[POLICY_NAME])
 {
-	char name[POLICY_NAME];
-
-	if (!copies_target(c, delay, name))
-		return false;
-	rmq_declare_queue(outbox_connect(c->outbox), &(struct rmq_queue){ .name = name, .declare = RMQ_FIND });
-	return true;
-}
-
-static void
-look_for_all(struct copies *c)
-{
-	bool named;
-	int64_t delay;
-
-	named = look_for(c, POLICY_DEAD);
-	for (size_t i = 0; named && (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
-		named = look_for(c, delay);
-	if (!named)
-		off(c, "the queue's name is too long for retry queues");
-}
-
-void
-copies_look(struct copies *c, const struct rmq_config *config, const char *queue)
-{
-	c->config = config;
-	c->queue = queue;
-	c->classic = policy_options.retry_type == RETRY_CLASSIC;
-	c->state = COPIES_LOOKING;
-	c->told_at = rmq_now() + (config->first_limit > 0 ? config->first_limit : LONG);
-	c->outbox = outbox_new(config, "failed messages");
-	look_for_all(c);
+	return copies_target(c, c->found == 0 ? POLICY_DEAD : policy_queued_delay(c->found - 1), name);
 }
 
 static void
@@ -84,48 +55,53 @@ on(struct copies *c)
 		delayed_start(&c->delayed, c->config, c->queue);
 }
 
-/* Since RabbitMQ 4.2.6 looking needs a permission on the queue, which publishing to it does not. */
 static void
-not_found(struct copies *c, const struct rmq_error *error)
+look_up_next(struct copies *c, struct rmq *mq)
 {
-	bool may_be_classic = policy_options.retry_type == RETRY_DEFAULT && !c->classic;
+	char name[POLICY_NAME];
 
-	if (error->status == RMQ_DENIED && !c->classic) {
+	if (c->found > 0 && policy_queued_delay(c->found - 1) == POLICY_DEAD)
+		on(c);
+	else if (name_looked_up(c, name))
+		rmq_look_at_queue(mq, name);
+	else
+		off(c, "the queue's name is too long for retry queues");
+}
+
+void
+copies_look(struct copies *c, struct rmq *mq, const struct rmq_config *config, const char *queue)
+{
+	c->config = config;
+	c->queue = queue;
+	c->classic = policy_options.retry_type == RETRY_CLASSIC;
+	c->state = COPIES_LOOKING;
+	c->outbox = outbox_new(config, "failed messages");
+	look_up_next(c, mq);
+}
+
+/* Since RabbitMQ 4.2.6 looking needs a permission on the queue, which publishing to it does not. */
+void
+copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e)
+{
+	char name[POLICY_NAME], why[sizeof c->missing];
+
+	name_looked_up(c, name);
+	if (e->code == 0 || e->code == RMQ_CODE_UNAVAILABLE) {
+		c->found++;
+		look_up_next(c, mq);
+		return;
+	}
+	snprintf(why, sizeof why, "cannot find queue '%.220s': %.*s", name, RMQ_TEXT(e->text));
+	if (e->code == REPLY_ACCESS_REFUSED && !c->classic) {
 		c->assumed = true;
 		on(c);
-	} else if (may_be_classic && strstr(error->text, ".retry.") != NULL) {
-		snprintf(c->missing, sizeof c->missing, "%s", error->text);
+	} else if (policy_options.retry_type == RETRY_DEFAULT && !c->classic && c->found > 0) {
+		strlcpy(c->missing, why, sizeof c->missing);
 		c->classic = true;
-		look_for_all(c);
+		c->found = 1;
+		look_up_next(c, mq);
 	} else
-		off(c, error->text);
-}
-
-static void
-tell_of_looking(struct copies *c)
-{
-	if (c->told_at == 0 || rmq_now() < c->told_at)
-		return;
-	tool_warn("still waiting for a second connection to check the retry queues; no job starts until then");
-	c->told_at = 0;
-}
-
-/* Queues that are not there, or that this user may not see, are no failure. */
-void
-copies_run(struct copies *c)
-{
-	struct outbox_event e;
-
-	while (c->state == COPIES_LOOKING && outbox_next(c->outbox, &e))
-		if (e.type == OUTBOX_FAILED)
-			not_found(c, e.error);
-	if (c->state != COPIES_LOOKING)
-		return;
-	if (outbox_connected(c->outbox)) {
-		on(c);
-		outbox_close(c->outbox);
-	} else
-		tell_of_looking(c);
+		off(c, why);
 }
 
 /* Of the attempt before. */
@@ -222,11 +198,27 @@ make_copy(const struct copies *c, struct rmq *from, struct task *t, const char *
 	return published;
 }
 
+/* Once in each outage of the outbox's connection. */
+static void
+warn_if_unconnected(struct copies *c)
+{
+	if (outbox_connected(c->outbox)) {
+		c->warn_at = 0;
+	} else if (c->warn_at == 0) {
+		c->warn_at = rmq_now() + (c->config->first_limit > 0 ? c->config->first_limit : LONG);
+	} else if (rmq_now() >= c->warn_at) {
+		tool_warn("holding failed messages until a second connection can be made: %s",
+		    rmq_trouble(outbox_connect(c->outbox)));
+		c->warn_at = INT64_MAX;
+	}
+}
+
 bool
 copies_send(struct copies *c, struct rmq *from, struct task *t, struct rmq_error *e)
 {
 	char target[POLICY_NAME];
 
+	warn_if_unconnected(c);
 	if (!outbox_ready(c->outbox))
 		return true;
 	copies_target(c, t->failure.delay, target);

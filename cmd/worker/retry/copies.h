@@ -2,8 +2,8 @@
 /*
  * copies - failed messages leave for the queues that `worker --setup' made
  *
- * At the start the outbox only looks whether these queues exist; it is opened
- * again when the first copy is to be sent.
+ * The worker's own session looks them up before it subscribes, when a refusal
+ * requeues nothing.  The outbox connects when the first copy is to be sent.
  *
  * The body and the properties are the message's own, except:
  *
@@ -46,12 +46,13 @@ struct copies {
 	bool			 classic;	/* the delays have QUEUE.delay.* queues */
 	bool			 assumed;	/* this user may not look: the first copy shows whether they exist */
 	char			 missing[512];	/* COPIES_OFF: why */
-	int64_t			 told_at;	/* that looking takes long; 0: it was */
+	size_t			 found;		/* COPIES_LOOKING: queues so far */
+	int64_t			 warn_at;	/* of a missing connection; 0: none is awaited */
 };
 
-/* Looks for the queues.  The configuration is that of the worker's first session. */
-void	copies_look(struct copies *, const struct rmq_config *, const char *queue);
-void	copies_run(struct copies *);		/* while COPIES_LOOKING, takes the outbox's events */
+/* While the state is COPIES_LOOKING, the session's next RMQ_ANSWERED is for copies_answered(). */
+void	copies_look(struct copies *c, struct rmq *mq, const struct rmq_config *config, const char *queue);
+void	copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e);
 bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as policy_queue() */
 /* A copy failed for want of a queue or permission.  True if the queues were only assumed; they are off then. */
 bool	copies_retract(struct copies *c, const char *why);
