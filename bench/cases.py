@@ -42,6 +42,7 @@ def oneshots(bench):
         cases.append(Case("emit_log_topic --eager", bench.tool("emit_log_topic --eager %s hello" % KEY),
                           env={"XDG_CACHE_HOME": path("cache")}))
     cases.append(Case("send", bench.tool("send -q %s hello" % QUEUE)))
+    cases.append(Case("rmq send", bench.tool("rmq send -q %s hello" % QUEUE)))
     if have("pika"):
         cases.append(Case("pika", "%s oneshot %s %s hello" % (PIKA, EXCHANGE, KEY)))
     return bench.chosen(cases)

@@ -2,7 +2,7 @@
 #
 #   WERROR    warnings are errors
 #   SANITIZE  a list for -fsanitize=, "address,undefined" for instance
-#   STATIC    programs that need no shared library at all, with what there are static archives of
+#   STATIC    only rmq, which needs no shared library; scripts/static sets it
 #   HARDEN    the hardening flags that this compiler and linker know
 #   TIDY      clang-tidy on every file that is compiled
 
@@ -11,7 +11,7 @@ include(CheckLinkerFlag)
 include(CheckPIESupported)
 
 option(WERROR "Treat warnings as errors" OFF)
-option(STATIC "Make programs that need no shared library" OFF)
+option(STATIC "Make only rmq, which needs no shared library" OFF)
 option(HARDEN "Compile and link with hardening flags" OFF)
 option(TIDY "Run clang-tidy beside the compiler" OFF)
 set(SANITIZE "" CACHE STRING "Sanitizers, separated by commas")

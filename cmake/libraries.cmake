@@ -55,6 +55,10 @@ else()
   find_package_for(BSD libbsd-overlay md)
 endif()
 set(OPENSSL OpenSSL::SSL OpenSSL::Crypto)
+if(STATIC)
+  pkg_check_modules(CRYPTO REQUIRED libcrypto)
+  list(APPEND OPENSSL ${CRYPTO_STATIC_LIBRARIES}) # newer ones need zlib and zstd
+endif()
 
 # TLS for `library`: part of it, or the module rmq-tls.so in LIBDIR/rmq-tools.
 # The static library `tls` is for those who test it.

@@ -23,14 +23,6 @@
 
 #include "wire/resolver.h"
 
-/* A static program breaks on the modules of another glibc, which nsswitch.conf may name. */
-#if defined(STATIC_LINK) && defined(__GLIBC__)
-#include <nss.h>
-#define avoid_modules()	__nss_configure_lookup("hosts", "files dns")
-#else
-#define avoid_modules()	((void)0)
-#endif
-
 struct resolver {
 	atomic_int	 users;		/* the caller and the thread */
 	int		 pipe[2];
@@ -68,7 +60,6 @@ look_up(struct resolver *r, const char *host, int flags, struct addrinfo **answe
 		.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = flags | AI_NUMERICSERV,
 	};
 
-	avoid_modules();
 	return getaddrinfo(host, r->port, &hints, answer);
 }
 

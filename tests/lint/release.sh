@@ -15,7 +15,9 @@ stand_in() { # FILE WORDS
 # shellcheck disable=SC2016 # for the stand-ins
 {
 	stand_in dist 'cd "$1" && echo a > a.tar.gz && echo b > b.spdx.json && echo old > SHA256SUMS'
-	stand_in package '[ "$1 $2" = "deb static" ] && echo "$1" > "$3/c.deb" && echo "$2" > "$3/d.tar.gz"'
+	stand_in package 'for folder; do :; done; cd "$folder" || exit
+		for kind; do case $kind in deb) echo c > c.deb ;; static-*) echo built > "rmq-linux-${kind#*-}" ;; esac; done'
+	stand_in dpkg 'echo amd64'
 	stand_in gh 'echo "$@"'
 }
 PATH=$tmp/scripts:$PATH
@@ -23,8 +25,10 @@ PATH=$tmp/scripts:$PATH
 "$tmp/scripts/release" make v1.2.3 && (cd "$tmp/dist" && sha256sum --quiet -c SHA256SUMS) || exit 1
 said=$("$tmp/scripts/release" publish v1.2.3) || exit 1
 case $(wc -l < "$tmp/dist/SHA256SUMS"):$said in
-"4:release create v1.2.3 --verify-tag "*/SHA256SUMS*a.tar.gz*b.spdx.json*c.deb*d.tar.gz) ;;
+"5:release create v1.2.3 --verify-tag "*/SHA256SUMS*a.tar.gz*b.spdx.json*c.deb*rmq-linux-amd64*rmq-linux-arm64) ;;
 *) echo "release: $said" >&2; exit 1 ;;
 esac
+echo native | tee "$tmp/dist/rmq-linux-amd64" > "$tmp/dist/rmq-linux-arm64"
+"$tmp/scripts/release" make v1.2.3 && [ "$(cat "$tmp"/dist/rmq-linux-* | xargs)" = 'built native' ] || exit 1
 "$tmp/scripts/release" make v1.2.4 2> "$tmp/said"
 [ $? -eq 65 ] && grep -q 'release: cannot make v1.2.4: CMakeLists.txt has another version' "$tmp/said"
