@@ -185,6 +185,16 @@ misreads_time(const struct condition *c, const struct selector_value *value)
 	return digits == 4 || digits == 8 || date_is_milliseconds(&(struct rmq_date){ strtoull(operand, NULL, 10) });
 }
 
+static bool
+holds_unquoted(const struct condition *c, const struct selector_value *value)
+{
+	if (c->unquoted == NULL || c->test >= TEST_LESS)
+		return false;
+	if (c->test == TEST_GLOB)
+		return !test_glob(c, value) && compare_glob(value->text, c->unquoted);
+	return compare_bytes(value->text, rmq_bytes(c->unquoted)) == 0;
+}
+
 /* The presence of "." asks whether the body is JSON at all. */
 static enum condition_verdict
 test(const struct condition *c, const struct selector_value *value)
@@ -199,6 +209,8 @@ test(const struct condition *c, const struct selector_value *value)
 		return CONDITION_TRUE;
 	if (value->time && misreads_time(c, value))
 		return CONDITION_BAD_TIME;
+	if (holds_unquoted(c, value))
+		return CONDITION_BAD_QUOTES;
 	if (c->test == TEST_EQUAL)
 		return test_equal(c, value);
 	return c->test == TEST_GLOB ? verdict_of(test_glob(c, value)) : test_order(c, value);
@@ -243,7 +255,8 @@ condition_evaluate(struct condition *c, const struct rmq_properties *p, const st
 	verdict = test(reading, value);
 	if (value->text.data != NULL)
 		note_type(c, value, verdict);
-	else if (c->cautious && value->kind == SELECTED_NOTHING && selector_is_misspelt(&c->selector, p, d))
+	else if (c->cautious && value->kind == SELECTED_NOTHING &&
+	    selector_is_misspelt(&c->selector, c->deletes, p, d))
 		return CONDITION_MISSPELT;
 	if (reading->negated && (verdict == CONDITION_TRUE || verdict == CONDITION_FALSE))
 		return verdict_of(verdict == CONDITION_FALSE);

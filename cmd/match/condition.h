@@ -29,6 +29,8 @@ struct condition {
 	/* Why the text may not mean what it says, or NULL.  It is then read as literally as in earlier releases. */
 	const char	*doubt;
 	bool		 cautious;	/* set by the caller: an absent field that may be misspelt is undecided */
+	bool		 deletes;	/* likewise: so is one that may have a typing error */
+	char		*unquoted;	/* the operand within its typographic quotes, or NULL */
 	bool		 comparable;	/* the field had the operand's type in some message */
 	const char	*other_type;	/* what it was instead, such as "a string"; NULL: it has not occurred */
 	unsigned	 reported;	/* a bit for each verdict that the user was told about */
@@ -44,6 +46,7 @@ enum condition_verdict {
 	CONDITION_BAD_STEP,	/* a name applied to an array, an index to an object, or either to a scalar */
 	CONDITION_MISSPELT,	/* the field is absent, but one with nearly that name is there */
 	CONDITION_BAD_VALUE,	/* True against true, or "eu,n=5" against "eu" */
+	CONDITION_BAD_QUOTES,	/* it would hold without the typographic quotes around its value */
 	CONDITION_BAD_TIME	/* a time against milliseconds, a year, or a pattern for dates */
 };
 

@@ -235,6 +235,16 @@ parse_literally(struct condition *c, const char *text, bool fields_only)
 	return c->test != TEST_PRESENT || !is_path;
 }
 
+/* A value that the user quoted or typed is meant as it is. */
+static void
+note_typographic_quotes(struct condition *c)
+{
+	struct rmq_bytes inner = mistake_typographic_quotes(operand_text(&c->operand));
+
+	if (inner.data != NULL && !c->operand.typed)
+		c->unquoted = match_allocated(strndup(inner.data, inner.len));
+}
+
 struct condition *
 condition_parse(const char *text, bool fields_only, const char **wrong)
 {
@@ -243,8 +253,10 @@ condition_parse(const char *text, bool fields_only, const char **wrong)
 
 	text += strspn(text, blanks) + negated;
 	text += strspn(text, blanks);
-	if ((*wrong = parse(c, text, fields_only)) == NULL && (*wrong = check_order(c)) == NULL)
+	if ((*wrong = parse(c, text, fields_only)) == NULL && (*wrong = check_order(c)) == NULL) {
+		note_typographic_quotes(c);
 		return c;
+	}
 	condition_free(c);
 	c = new_condition(negated);
 	if (!parse_literally(c, text, fields_only)) {
@@ -279,5 +291,6 @@ condition_free(struct condition *c)
 	condition_free(c->alternative);
 	selector_free(&c->selector);
 	operand_free(&c->operand);
+	free(c->unquoted);
 	free(c);
 }

@@ -44,6 +44,8 @@ condition_explain(struct condition *c, enum condition_verdict verdict)
 	case CONDITION_BAD_VALUE:
 		return format("the value '%s' for '%s' looks like a mistake; give one condition per option, "
 		    "and write true, false and null in lower case", operand, name);
+	case CONDITION_BAD_QUOTES:
+		return format("'%s' matches '%s' only without its typographic quotes", name, operand);
 	case CONDITION_BAD_TIME:
 		return format("'%s' is a time, and '%s' looks like milliseconds or part of a date; "
 		    "compare it with a date like 2026-06-01", name, operand);
@@ -78,4 +80,7 @@ condition_warn_of_doubt(const struct condition *c)
 	else if (c->doubt != NULL)
 		tool_warn("warning: comparing '%s' with the literal text '%s' (%s)", c->selector.name,
 		    c->operand.text.data, c->doubt);
+	else if (c->unquoted != NULL)
+		tool_warn("warning: the typographic quotes around '%s' are part of the value; use \" instead",
+		    c->unquoted);
 }

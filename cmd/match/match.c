@@ -35,6 +35,7 @@ match_prepare(const struct match_list *list, enum match_action action)
 		condition_warn_of_doubt(c);
 		redirect_check(c, action == MATCH_DELETE);
 		c->cautious = action != MATCH_PRINT && c->negated;
+		c->deletes = action >= MATCH_DELETE_DRY_RUN;
 	}
 }
 

@@ -10,6 +10,10 @@
 
 #define OPERATOR_CHARACTERS "=~<>"
 
+/* Double and single, high, low and angle ones; which of them opens depends on the language. */
+static const char *const typographic_quotes[] = { "\xe2\x80\x9c", "\xe2\x80\x9d", "\xe2\x80\x9e", "\xe2\x80\x98",
+    "\xe2\x80\x99", "\xe2\x80\x9a", "\xc2\xab", "\xc2\xbb", "\xe2\x80\xb9", "\xe2\x80\xba", NULL };
+
 static bool
 starts_with_any(const char *text, const char *const *prefixes)
 {
@@ -36,7 +40,8 @@ mistake_possible_in_name(const char *name)
 	static const char *const roots[] = { "$.", "body.", "payload.", "header.", "headers.", "properties.", NULL };
 	const char *steps = name + strcspn(name, ".[");
 
-	return starts_with_any(name, roots) || strpbrk(name, "(|&*,") != NULL || mistake_word_operator(name) ||
+	return starts_with_any(name, roots) || starts_with_any(name, typographic_quotes) ||
+	    strpbrk(name, "(|&*,") != NULL || mistake_word_operator(name) ||
 	    (strpbrk(name, "[\"") != NULL && (*steps == '\0' || !path_is_valid(steps)));
 }
 
@@ -128,4 +133,23 @@ mistake_in_literal(const char *value, struct rmq_bytes literal)
 	if (rmq_bytes_contain(literal, "null") && (strcasecmp(value, "none") == 0 || strcasecmp(value, "nil") == 0))
 		return true;
 	return strlen(value) == literal.len && strncasecmp(value, literal.data, literal.len) == 0;
+}
+
+struct rmq_bytes
+mistake_typographic_quotes(struct rmq_bytes value)
+{
+	const char *text = value.data;
+	size_t opening = 0, closing = 0;
+
+	for (const char *const *quote = typographic_quotes; *quote != NULL; quote++) {
+		size_t len = strlen(*quote);
+
+		if (value.len >= len && memcmp(text, *quote, len) == 0)
+			opening = len;
+		if (value.len >= len && memcmp(text + value.len - len, *quote, len) == 0)
+			closing = len;
+	}
+	if (opening == 0 || closing == 0 || opening + closing > value.len)
+		return rmq_bytes(NULL);
+	return (struct rmq_bytes){ value.len - opening - closing, text + opening };
 }

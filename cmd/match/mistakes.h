@@ -20,5 +20,7 @@ bool	mistake_second_condition(const char *value);	/* "eu && n > 3", but not "sal
 bool	mistake_possible_in_rest(const char *rest);
 /* Whether the value is another language's spelling of the JSON literal: True for true, None for null. */
 bool	mistake_in_literal(const char *value, struct rmq_bytes literal);
+/* What is between the typographic quotes that surround the value; absent if there are none. */
+struct rmq_bytes mistake_typographic_quotes(struct rmq_bytes value);
 
 #endif

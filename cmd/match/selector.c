@@ -254,7 +254,7 @@ selector_get(struct selector *s, const struct rmq_properties *p, const struct rm
 }
 
 bool
-selector_is_misspelt(struct selector *s, const struct rmq_properties *p, const struct rmq_delivery *d)
+selector_is_misspelt(struct selector *s, bool typos, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
 	unsigned places = SIMILAR_HEADERS;
 
@@ -262,7 +262,7 @@ selector_is_misspelt(struct selector *s, const struct rmq_properties *p, const s
 		return false;
 	/* A body may well lack a member that is named like a property, such as .timestamp. */
 	places |= (s->kind == SELECTOR_FIELD ? SIMILAR_PROPERTIES : 0) | (s->fields_only ? 0 : SIMILAR_BODY);
-	return similar_find(&s->meant, s->name, places, p != NULL ? p : &no_properties, d);
+	return similar_find(&s->meant, s->name, places, typos && !s->found, p != NULL ? p : &no_properties, d);
 }
 
 void

@@ -70,8 +70,11 @@ opt_set	selector_set_list;	/* struct selector_list: replaced by FIELD[,FIELD...]
 /* Borrows from the message, and from the selector until its next use.  The properties may be NULL. */
 struct selector_value selector_get(struct selector *selector, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
-/* For a message without the field: whether it has one that differs only in case, separators or a leading dot. */
-bool	selector_is_misspelt(struct selector *selector, const struct rmq_properties *properties,
+/*
+ * For a message without the field: whether it has one that differs only in case, separators or a leading dot.  With
+ * `typos', any name that would be suggested counts too, until some message has had the field.
+ */
+bool	selector_is_misspelt(struct selector *selector, bool typos, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
 /* For the end of a run: warns if messages were examined and none had the field. */
 void	selector_report(const struct selector *selector);

@@ -47,6 +47,42 @@ ends_with(const struct rmq_buffer *text, const struct rmq_buffer *end)
 	    memcmp(text->data + text->len - end->len, end->data, end->len) == 0;
 }
 
+/* The current field contains the wanted one, as .customer does .customer.id. */
+static bool
+is_ancestor(const struct search *s)
+{
+	return strncmp(s->original, s->name.data, s->name.len) == 0 && strspn(s->original + s->name.len, ".[") > 0;
+}
+
+/* Such as .line1 and .line2, or two items of a list. */
+static bool
+differ_only_in_digits(const struct rmq_buffer *a, const struct rmq_buffer *b)
+{
+	for (size_t i = 0, j = 0;; i++, j++) {
+		while (i < a->len && isdigit((unsigned char)a->data[i]))
+			i++;
+		while (j < b->len && isdigit((unsigned char)b->data[j]))
+			j++;
+		if (i == a->len || j == b->len || a->data[i] != b->data[j])
+			return i == a->len && j == b->len;
+	}
+}
+
+/* Skips what both names begin with, since spelling_distance() compares only short words. */
+static size_t
+count_typos(const struct rmq_buffer *wanted, const struct rmq_buffer *found, size_t tolerance)
+{
+	size_t same = 0;
+
+	while (same < wanted->len && same < found->len && wanted->data[same] == found->data[same])
+		same++;
+	if (same == wanted->len)
+		return 1;
+	if (wanted->len > found->len + tolerance || found->len > wanted->len + tolerance)
+		return FAR;
+	return spelling_distance(wanted->data + same, wanted->len - same, found->data + same, found->len - same);
+}
+
 /* A missing or extra beginning, as in .zip for .customer.zip, ranks below any typing error. */
 static size_t
 distance(struct search *s)
@@ -58,7 +94,9 @@ distance(struct search *s)
 	if (s->budget == 0)
 		return FAR;
 	s->budget--;
-	typos = spelling_distance(s->wanted.data, s->wanted.len, s->folded.data, s->folded.len);
+	if (is_ancestor(s) || differ_only_in_digits(&s->wanted, &s->folded))
+		return FAR;
+	typos = count_typos(&s->wanted, &s->folded, tolerance);
 	if (typos <= tolerance && typos < s->wanted.len)
 		return typos;
 	return ends_with(&s->folded, &s->wanted) || ends_with(&s->wanted, &s->folded) ? tolerance + 1 : FAR;
@@ -170,11 +208,11 @@ search(struct search *s, unsigned places, const struct rmq_properties *p, const 
 }
 
 bool
-similar_find(struct similar *result, const char *name, unsigned places, const struct rmq_properties *p,
+similar_find(struct similar *result, const char *name, unsigned places, bool typos, const struct rmq_properties *p,
     const struct rmq_delivery *d)
 {
 	result->name.len = 0;
-	search(&(struct search){ .best = result, .original = name }, places, p, d);
+	search(&(struct search){ .best = result, .original = name, .budget = typos ? SIZE_MAX : 0 }, places, p, d);
 	return result->name.len > 0;
 }
 

@@ -17,9 +17,12 @@ struct similar {
 	size_t		 distance;
 };
 
-/* Sets the result to a field in one of the places that has the same letters and digits; false if there is none. */
-bool	similar_find(struct similar *result, const char *name, unsigned places, const struct rmq_properties *properties,
-	    const struct rmq_delivery *delivery);
+/*
+ * Sets the result to a field in one of the places that has the same letters and digits, or with `typos' to any that is
+ * near enough for a suggestion; false if there is none.
+ */
+bool	similar_find(struct similar *result, const char *name, unsigned places, bool typos,
+	    const struct rmq_properties *properties, const struct rmq_delivery *delivery);
 /* Replaces the result if the message has a nearer field.  Allows for typing errors, and may overlook a field. */
 void	similar_suggest(struct similar *result, const char *name, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);

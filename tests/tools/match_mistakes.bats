@@ -55,6 +55,46 @@ fails() { # REASON OPTION...
 	await_depth 10 0 "$q"
 }
 
+@test "move --discard keeps a message with a name that would be suggested" {
+	q=$q.near body='{"customer":{"id":"c17","zip":"10115","preferred_shipping_address":{"street":"a"}},"line1":"x"}'
+	send -q "$q" -H region=eu "$body"
+	keeps '.custmer.id!=c17' "there is no field '.custmer.id', but there is '.customer.id'"
+	keeps '!.cust' "but there is '.customer'"
+	keeps '.zip!="10115"' "but there is '.customer.zip'"
+	keeps '.customer.preferred_shipping_address.stret!=a' "but there is '.customer.preferred_shipping_address.street'"
+	keeps 'regoin!=eu' "but there is 'region'"
+	await_depth 10 1 "$q"
+	move --discard --filter '."custmer".id!=c17' "$q"
+	await_depth 10 0 "$q"
+}
+
+@test "a parent, a numbered sibling and a name that a message has had are no typing errors" {
+	q=$q.right
+	for filter in .customer.id!=c17 .line2!=x .items[1]!=x; do
+		printf '%s\n' '{"customer":{},"line1":1,"items":[1]}' '{"customer":{"id":"c17"},"line2":"x","items":[1,"x"]}' |
+			send -l -q "$q"
+		run -0 move --discard --filter "$filter" "$q"
+		[[ $output != *warning* ]]
+		await_depth 10 1 "$q"
+		queue purge "$q"
+	done
+	printf '%s\n' '{"error":1}' '{"errors":0}' | send -l -q "$q"
+	run -0 move --discard --filter '!.error' "$q"
+	[[ $output != *warning* ]]
+	await_depth 10 1 "$q"
+}
+
+# shellcheck disable=SC1111,SC1112 # they are the mistake under test
+@test "typographic quotes get a warning, delete nothing that they were to keep, and pass no test" {
+	keeps 'region!=“eu”' "the typographic quotes around 'eu' are part of the value; use \" instead"
+	keeps 'region!~„e*“' "only without its typographic quotes"
+	keeps '‘.total!=120’' 'there is no field'
+	fails 'only without its typographic quotes' --filter 'region=‘eu’'
+	send -q "$q" -H 'title=«a»' x
+	run -0 peek --filter 'title="«a»"'
+	[ "$output" = x ]
+}
+
 @test "a condition that the shell took for a redirection is refused only before deleting" {
 	run -64 sh -c "move --discard --filter .total>200 $q"
 	[ "$output" = "move: the shell took >200 for a redirection; put the condition in quotes: '.total>200'" ]
