@@ -35,7 +35,7 @@ static const struct opt options[] = {
 	{ 0, "to-origin", "[WHERE]", set_origin, NULL,
 	    "move dead letters back to the queue they died in, or with \"exchange\" to where they were published",
 	    .common = true },
-	{ 0, "target-url", "URL", set_target_url, NULL, "broker or virtual host to move to",
+	{ 0, "target-url", "URL", set_target_url, NULL, "broker or virtual host to move to; env:NAME reads that variable",
 	    .many = true, .common = true },
 	{ 0, "discard", "[FILE]", set_discard, NULL, "delete messages; FILE keeps them as JSON",
 	    .common = true },
@@ -85,15 +85,24 @@ set_discard(const struct opt *o, char *arg)
 	return arg != NULL && *arg == '\0' ? "needs the name of a file" : NULL;
 }
 
+/* The variable is named each time, because one that applied by itself would redirect every move of a script. */
 static const char *
 set_target_url(const struct opt *o, char *arg)
 {
 	static struct rmq_error error;
-	char *url = strdup(arg);
+	const char *variable = strncmp(arg, "env:", strlen("env:")) == 0 ? arg + strlen("env:") : NULL;
+	const char *list = variable != NULL ? getenv(variable) : arg;
+	char *url;
 	bool ok;
 
 	(void)o;
-	urls_hide(arg);
+	if (variable != NULL && (list == NULL || *list == '\0'))
+		return "the variable is not set";
+	url = strdup(list);
+	if (variable != NULL)
+		urls_remove_variable(variable);
+	else
+		urls_hide(arg);
 	if (url == NULL)
 		return opt_no_memory;
 	ok = urls_add(&target_urls, url, &error);

@@ -25,6 +25,16 @@ urls_hide_variables(void)
 			urls_hide(value);
 }
 
+void
+urls_remove_variable(const char *name)
+{
+	for (const char *const *ours = urls_variables; *ours != NULL; ours++)
+		if (strcmp(name, *ours) == 0)
+			return;
+	urls_hide(getenv(name));
+	unsetenv(name);
+}
+
 static char *
 trim_white_space(char *text)
 {

@@ -34,5 +34,7 @@ void	urls_put_host(FILE *out, const char *name, unsigned port);	/* HOST:PORT, IP
 
 /* The environment can be read from outside, and children are not told of it. */
 void	urls_hide_variables(void);
+/* Hides and unsets a variable that is set, unless it is one of urls_variables, which are yet to be read. */
+void	urls_remove_variable(const char *name);
 
 #endif
