@@ -61,6 +61,9 @@ main(int argc, char *argv[])
 		tool_usage("--%s and --count exclude each other", exactly == 0 ? "none" : "exactly");
 	what.exact = exactly >= 0;
 	what.count = what.exact ? exactly : at_least >= 0 ? at_least : 1;
+	what.overridden = opt_was_overridden(&what.exchange) || opt_was_overridden(&what.queue);
+	if (tool_lacks_command())
+		tool_warn("warning: there is no command after --");
 	what.command = argv;
 	what.chats = argc == 0 && (chat == CHAT_ALWAYS || (chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
 	return tool_end(expect(tool.name, &what));

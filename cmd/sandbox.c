@@ -31,6 +31,8 @@ main(int argc, char *argv[])
 	tool_start(&tool, &argc, &argv);
 	if (argc == 0 && (sandbox.prune_age_ms < 0 || sandbox.keep))
 		tool_usage("needs a command to run, as in: %s -- ./run-tests", tool_name());
+	if (tool_lacks_command())
+		tool_warn("warning: there is no command after --");
 	sandbox.command = argv;
 	return tool_end(sandbox_run(&sandbox));
 }

@@ -8,7 +8,6 @@
  * Nothing is dropped unless --exit-map asks for it.
  */
 #include <limits.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "connect/connect.h"
@@ -108,7 +107,7 @@ main(int argc, char *argv[])
 	static struct worker w;
 
 	tool_start(&tool, &argc, &argv);
-	if (*argv == NULL && strcmp(argv[-1], "--") == 0 && !policy_options.setup)
+	if (tool_lacks_command() && !policy_options.setup)
 		tool_usage("there is no command after --");
 	if (reply && *argv == NULL && queues.count == 0 && !policy_options.setup && !work_input_options.resident)
 		argv = replies_tutorial_command();
@@ -123,10 +122,10 @@ main(int argc, char *argv[])
 		config.retry_limit = -1;
 	reply_check_options(reply);
 	worker_check_input(*argv != NULL);
-	queues_warn_if_pretending(&w);
 	turns_begin(&w, &prefetch);
 	hold_begin(&w, prefetch);
 	worker_begin(&w, (int)notify_fd);
+	queues_warn_if_pretending(&w);
 	worker_run(&w);
 	worker_free(&w);
 	return tool_end(worker_verdict(&w));

@@ -25,7 +25,8 @@ struct browser {
 	int64_t		 progress_at;	/* of the last delivery of the backlog; -1: not subscribed yet */
 	int64_t		 poll_at;
 	bool		 polling;	/* a question of ours is unanswered */
-	bool		 stream, lost, stopped, warned;
+	bool		 stream, lost, stopped;
+	bool		 shared;	/* the queue had another consumer */
 };
 
 struct browser *
@@ -51,6 +52,12 @@ browser_is_stream(const struct browser *b)
 	return b->stream;
 }
 
+bool
+browser_is_shared(const struct browser *b)
+{
+	return b->shared;
+}
+
 /* A stream gives every consumer its own copy, and needs acknowledgements only as credit. */
 static void
 hold(struct browser *b, const struct rmq_delivery *d)
@@ -67,10 +74,10 @@ hold(struct browser *b, const struct rmq_delivery *d)
 static void
 check_consumers(struct browser *b, uint32_t consumers)
 {
-	if (consumers > 1 && !b->warned) {
+	if (consumers > 1 && !b->shared) {
 		tool_warn("warning: queue '%s' has another consumer, which may take messages before expect sees them",
 		    b->queue);
-		b->warned = true;
+		b->shared = true;
 	}
 }
 

@@ -20,6 +20,7 @@ struct browser *browser_open(struct rmq *mq, const struct rmq_config *config, co
 bool	browser_event(struct browser *browser, const struct rmq_event *event);
 bool	browser_has_backlog(const struct browser *browser);	/* the test cannot start yet */
 bool	browser_is_stream(const struct browser *browser);	/* once the backlog is read */
+bool	browser_is_shared(const struct browser *browser);	/* another consumer may have taken messages */
 /* At every turn: polls the queue, and fails the result if it cannot be watched.  Returns the next deadline, or -1. */
 int64_t	browser_run(struct browser *browser, struct result *result);
 /*

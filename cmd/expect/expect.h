@@ -20,6 +20,7 @@ extern const struct opt opt_reports[];	/* --tap, --junit, --name */
 
 struct expect {
 	const char	*exchange, *queue;	/* one is NULL */
+	bool		 overridden;	/* another one was named first, and is not watched */
 	struct opt_list	 keys;		/* of the bindings */
 	int64_t		 count;		/* messages that must fit */
 	bool		 exact;		/* no more than that may fit */

@@ -131,6 +131,12 @@ watch_report(struct watch *w)
 	else if (w->what->exact && !w->drain.complete)
 		result_fail(&w->result, EX_TEMPFAIL, "the test is incomplete: the broker did not confirm within %d s "
 		    "that all messages were delivered", DRAIN_TIMEOUT_MS / 1000);
+	else if (w->what->exact && w->what->overridden)
+		result_fail(&w->result, EX_FEWER, "cannot tell what arrived, as only '%s' was watched; "
+		    "run one %s for each", w->what->queue != NULL ? w->what->queue : w->what->exchange, tool_name());
+	else if (w->what->exact && w->browser != NULL && browser_is_shared(w->browser))
+		result_fail(&w->result, EX_FEWER, "cannot tell what arrived in queue '%s': stop its other consumers, "
+		    "or watch its exchange with -e", w->what->queue);
 	else if (connect_verbose)
 		tool_warn("%" PRIu64 " of %" PRIu64 " message%s matched", w->fit, w->came, plural(w->came));
 }

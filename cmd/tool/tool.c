@@ -40,6 +40,7 @@ static const struct opt standard[] = {
 static const struct opt	*groups[TOOL_GROUPS + 2];
 static char		 command[64];	/* "send", "queue stat": whatever name it was called by */
 static struct self	 self = { .name = "rmq-tools", .groups = groups };
+static bool		 ends_with_separator;
 
 void (*tool_make_room)(void);
 void (*tool_on_failure)(const char *text);
@@ -52,6 +53,12 @@ tool_has_terminal(void)
 	if (answer == -1)
 		answer = isatty(STDERR_FILENO);
 	return answer == 1;
+}
+
+bool
+tool_lacks_command(void)
+{
+	return ends_with_separator;
 }
 
 const char *
@@ -353,6 +360,7 @@ tool_start(const struct tool *tool, int *argc, char ***argv)
 		first = parse(*argc, *argv);
 	if (first > 0 && !tool->name_operands && strcmp((*argv)[first - 1], "--") != 0)
 		warn_of_late_options(*argv + first);
+	ends_with_separator = first > 1 && first == *argc && strcmp((*argv)[first - 1], "--") == 0;
 	*argc -= first;
 	*argv += first;
 }

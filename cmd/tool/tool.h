@@ -85,6 +85,8 @@ struct tool {
  */
 void	tool_start(const struct tool *, int *argc, char ***argv);
 
+bool	tool_lacks_command(void);	/* the arguments end with "--", as when a variable after it is unset */
+
 /* Flushes and closes standard output; the status, or EX_IOERR if that failed. */
 int	tool_end(int status);
 

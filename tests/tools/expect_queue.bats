@@ -81,6 +81,22 @@ listen() { # OPTION...
 	[ "${lines[0]}" = "expect: warning: queue '$q' has another consumer, which may take messages before expect sees them" ]
 }
 
+@test "another consumer fails --none and --exactly, also one that the command starts" {
+	for type in classic quorum; do
+		queue declare "$q.$type" --queue-type $type
+		run -0 expect -q "$q.$type" --none -W 0.3
+		[ -z "$output" ]
+		spawn "$type" receive -q "$q.$type"
+		await_consumers 30 1 "$q.$type"
+		run -1 expect -q "$q.$type" --none -W 0.3
+		[ "${lines[1]}" = "expect: cannot tell what arrived in queue '$q.$type': stop its other consumers, or watch its exchange with -e" ]
+	done
+	queue declare "$q"
+	spawn e expect -q "$q" --exactly 1 -W 5 -- sh -c "send -q $q x; receive -q $q --idle-timeout 1 >/dev/null"
+	expect_status 1 e
+	grep 'has another consumer' e.err
+}
+
 @test "a stream is watched from its end, but not counted exactly" {
 	queue declare --queue-type stream "$q"
 	send -q "$q" old

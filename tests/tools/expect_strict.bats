@@ -90,6 +90,23 @@ forbids() { # BODY OPTION...
 	AMQP_URL=${url}_other forbids hello --url "$url"
 }
 
+@test "an exact count fails if an exchange or queue was overridden" {
+	run -1 expect -e "$x" -e amq.topic -r "$x" --none -W 0.3
+	[ "$output" = "expect: warning: --exchange is given more than once: using 'amq.topic', not '$x'
+expect: cannot tell what arrived, as only 'amq.topic' was watched; run one expect for each" ]
+	queue declare "$x"
+	run -1 expect -q other -q "$x" --exactly 0 -W 0.3 --tap
+	[[ $output == *'not ok 1'* ]]
+	expect -e amq.topic -e "$x" -W 60 -- send -e "$x" -r a hello
+	run -0 expect -e "$x" -e "$x" --none -W 0.3
+	[ -z "$output" ]
+}
+
+@test "an empty command gets a warning" {
+	run -0 expect -e "$x" --none -W 0.1 --
+	[ "$output" = 'expect: warning: there is no command after --' ]
+}
+
 @test "--exactly catches duplicates and missing messages" {
 	watch_lines 0 a $'x\ny\nx' --exactly 2 --body x
 	watch_lines 1 a $'x\ny\nx' --exactly 1 --body x -W 60
