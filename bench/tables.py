@@ -10,7 +10,7 @@ from broker import QUEUE
 from following import follow
 from measure import Case, calls, have, instructions, least, median, number, order, path, ratio, rounds, run, \
     say, table
-from moves import move
+from moves import keys, move
 from peeking import peek
 from sandboxes import sandbox
 
@@ -300,4 +300,4 @@ def startup(bench):
 
 
 TABLES = [oneshot, far, stream, follow, consume, pipe, messages, sizes, distances, programs, latency, worker, resident, rpc,
-          ordered, move, peek, memory, startup, sandbox]
+          ordered, move, keys, peek, memory, startup, sandbox]
