@@ -5,7 +5,7 @@ import json
 import math
 import time
 import uuid
-from collections import Counter
+from collections import Counter, namedtuple
 
 import pika
 
@@ -13,9 +13,12 @@ SETTLE_SECONDS = 10  # for requeued and dead-lettered messages that are still on
 DRAIN_SECONDS = 60
 MARKER = b"end "
 PLACES = {"": "queued", ".second": "queued", ".moved": "moved", ".full": "moved", ".bouncing": "moved",
-          ".dead": "dead", ".parked": "dead"}
+          ".named": "moved", ".work": "moved",
+          ".dead": "dead", ".parked": "dead", ".named.dead": "dead", ".work.dead": "dead", ".by-name": "dead by name"}
 SUFFIXES = [*PLACES, ".bystander", ".first", ".retry.50ms"]
 NOT_FOUND, PRECONDITION_FAILED = 404, 406
+
+Delivery = namedtuple("Delivery", "method properties body")
 
 
 class Broker:
@@ -38,11 +41,11 @@ class Broker:
             return False
         return True
 
-    def consume(self, queue, numbers):
+    def consume(self, queue, deliveries):
         """Returns whether it got as far as its marker."""
         marker, deadline = MARKER + uuid.uuid4().hex.encode(), time.monotonic() + DRAIN_SECONDS
         marked = self.mark(queue, marker)
-        for method, _, body in self.channel.consume(queue, inactivity_timeout=0.1):
+        for method, properties, body in self.channel.consume(queue, inactivity_timeout=0.1):
             assert time.monotonic() < deadline, f"no marker from {queue}"
             if method is None:
                 marked = marked or self.mark(queue, marker)
@@ -51,22 +54,25 @@ class Broker:
                 self.channel.cancel()
                 return True
             elif not body.startswith(MARKER):
-                numbers.append(int(body))
+                deliveries.append(Delivery(method, properties, body))
         return False
 
-    def drain(self, queue):
+    def take_all(self, queue):
         """Consumes up to a marker of its own, because the depth that a quorum queue reports can be stale."""
-        numbers = []
+        deliveries = []
         try:
-            while not self.consume(queue, numbers):
+            while not self.consume(queue, deliveries):
                 self.open_channel()
         except pika.exceptions.ChannelClosedByBroker as error:
             self.open_channel()
             if error.reply_code == PRECONDITION_FAILED:  # a consumer timeout
-                return numbers + self.drain(queue)
+                return deliveries + self.take_all(queue)
             if error.reply_code != NOT_FOUND:
                 raise
-        return numbers
+        return deliveries
+
+    def drain(self, queue):
+        return [int(delivery.body) for delivery in self.take_all(queue)]
 
     def delete(self, name):
         for suffix in SUFFIXES:
@@ -82,20 +88,32 @@ def numbers_in(path):
     return [int(word) for word in path.read_text().split()] if path.exists() else []
 
 
+def consumed(folder):
+    """The number and routing key of each message that consumer.py has dispatched."""
+    path = folder / "consumed"
+    return [(int(number), key) for number, key in map(str.split, path.open())] if path.exists() else []
+
+
 def saved_numbers(folder):
     """What the programs wrote to a file, because a full queue refused its protective copy."""
     lines = [line for path in folder.glob("rmq-tools/**/*.jsonl") for line in path.read_text().splitlines()]
     return [int(json.loads(line)["payload"]) for line in lines]
 
 
+def suffixes_in_use(scenario):
+    script = scenario.script("")
+    return [suffix for suffix in PLACES if f"$q{suffix}" in script or suffix in (".dead", ".work.dead")]
+
+
 def collect(broker, scenario, name, folder):
     """Returns the numbers in each place, in that place's order."""
-    places = {"processed": numbers_in(folder / "processed"), "queued": [], "moved": [], "dead": []}
-    places["saved"] = saved_numbers(folder)
-    suffixes = [suffix for suffix in PLACES if f"$q{suffix}" in scenario.script(name) or suffix in (".moved", ".dead")]
+    places = {place: [] for place in PLACES.values()}
+    places.update(processed=numbers_in(folder / "processed"), saved=saved_numbers(folder))
+    if scenario.consumer:
+        places[PLACES[scenario.consumed_queue().removeprefix("$q")]] = [number for number, _ in consumed(folder)]
     deadline = time.monotonic() + SETTLE_SECONDS
     while scenario.queue.name != "stream":
-        for suffix in suffixes:
+        for suffix in suffixes_in_use(scenario):
             places[PLACES[suffix]] += broker.drain(name + suffix)
         if set(scenario.published()) <= set().union(*places.values()) or time.monotonic() > deadline:
             break
@@ -134,13 +152,21 @@ def wrongly_selected(scenario, places):
                     and scenario.key(number) in last.selects)
 
 
+def keys_are_promised(scenario):
+    """Dead-lettering with a key replaces it, as do a quorum retry queue and a copy that must go by name."""
+    retried = any("--delays" in step.command and not step.command.endswith("poison") for step in scenario.steps)
+    return not (scenario.queue.name == "chain-end" or scenario.uses("$q.bouncing") or retried or scenario.restricted)
+
+
 def violations(broker, scenario, name, folder):
     """Returns the offending numbers by kind of violation; empty if all is well."""
     places = collect(broker, scenario, name, folder)
     published = Counter(scenario.published())
     saved = places.pop("saved")  # as a precaution, so it may also be elsewhere
     found = Counter(number for numbers in places.values() for number in numbers)
-    broadcast = Counter(scenario.broadcast())
+    broadcast = Counter(scenario.broadcast() + numbers_in(folder / "rebroadcast"))
+    if scenario.expired:
+        broadcast -= Counter(range(1, scenario.count + 1))
     bystander = Counter(broker.drain(name + ".bystander"))
     resent = {number for step in scenario.steps if step.fault for number in step.publishes}
     result = {
@@ -149,10 +175,15 @@ def violations(broker, scenario, name, folder):
         "bystander changed": (broadcast - bystander).keys() | (bystander - broadcast).keys() - resent,
         "wrongly selected": list(wrongly_selected(scenario, places)),
     }
+    if keys_are_promised(scenario):
+        result["dispatched by another key"] = [n for n, key in consumed(folder) if key != scenario.routing_key(n)]
+    if not scenario.restricted:
+        result["dead-lettered by its queue's name"] = places["dead by name"]
     if not any(step.fault for step in scenario.steps):
         most = math.prod(1 + step.bounces for step in scenario.steps)
         result["duplicated"] = [number for number, copies in found.items() if copies > most]
-        result["dead-lettered without a reason"] = set(places["dead"]) - set(numbers_in(folder / "refused"))
+        dead = {*places["dead"], *places["dead by name"]}
+        result["dead-lettered without a reason"] = dead - set(numbers_in(folder / "refused"))
     if all(step.read_only for step in scenario.steps):
         result["taken by a read-only command"] = places["moved"]
     if len(scenario.steps) == 1 and scenario.steps[0].drains:

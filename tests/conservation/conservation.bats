@@ -5,6 +5,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../broker
+load vhosts
 
 # The consumer timeout applies to a whole broker, so those scenarios get a node of their own.
 impatient() { # COMMAND
@@ -13,19 +14,15 @@ impatient() { # COMMAND
 		AMQP_URL='' "$broker" "$@" 3>&-
 }
 
-teardown_file() { impatient down; }
+teardown_file() {
+	impatient down
+	remove_user
+}
 
 setup_file() {
-	new_vhost
+	prepare_vhosts
 	TIMEOUT_URL=$(impatient up) || echo '# no consumer timeouts, because no private node can be started' >&3
 	export TIMEOUT_URL
-	[ -n "$VHOST" ] || return 0
-	"$broker" vhosts "${VHOST}_policy" "${VHOST}_quorum"
-	"$broker" ctl set_policy -p "${VHOST}_policy" --apply-to queues limit '^c[0-9a-f]+$' '{"delivery-limit": 3}'
-	export POLICY_URL=${AMQP_URL}_policy
-	[[ $(peer version) != 3.* ]] || return 0
-	"$broker" ctl update_vhost_metadata "${VHOST}_quorum" --default-queue-type quorum
-	export DEFAULT_TYPE_URL=${AMQP_URL}_quorum
 }
 
 @test "every message is processed, still queued, or dead-lettered for a reason" {

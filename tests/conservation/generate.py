@@ -2,11 +2,11 @@
 """Draws scenarios. The first choice of each list is the simplest, which is where shrinking ends.
 
 Only the exceptions in docs/guarantees.md are avoided; each has a comment here.
+A repeatable scenario has no fault, and no result that depends on a clock or a race.
 """
 
+import os
 from dataclasses import replace
-
-from hypothesis import strategies
 
 from scenario import ALL_FAILED, Scenario, Step
 
@@ -21,16 +21,23 @@ def words(*parts):
 
 
 class Generator:
-    def __init__(self, draw, queue, without):
-        self.draw, self.queue, self.without = draw, queue, without
+    def __init__(self, choose, queue, without, repeatable=False):
+        """choose(choices) returns one of them."""
+        self.choose, self.queue, self.without, self.repeatable = choose, queue, without, repeatable
+        self.distinct_keys = self.pick(False, False, True)
         self.limit = self.newer(f"--delivery-limit {queue.delivery_limit}") if queue.delivery_limit else ""
         # Dead-lettering into a chain-end queue has replaced the routing keys.
         self.filters = [f for f in FILTERS if queue.name != "chain-end" or "routing-key" not in f]
+        if self.distinct_keys:
+            self.filters = [f for f in self.filters if not f.endswith("=order.b")]
         self.next_number = 1001
         self.may_add_queue = not queue.bounded and queue.name != "auto-delete"
 
     def pick(self, *choices):
-        return self.draw(strategies.sampled_from(choices))
+        return self.choose(choices)
+
+    def racy(self, *choices):
+        return () if self.repeatable else choices
 
     def newer(self, option):
         """The option, unless the programs under test predate it."""
@@ -40,13 +47,16 @@ class Generator:
         return self.pick("", "", "-p 1", "-p 7")
 
     def queues(self):
-        return self.pick("-q $q", "-q $q", "-q $q", "-q $q -q $q.second") if self.may_add_queue else "-q $q"
+        return self.pick("-q $q", "-q $q", "-q $q", *self.racy("-q $q -q $q.second")) if self.may_add_queue else "-q $q"
 
     def moment(self, n):
         """For interrupt.py: the nth delivery or confirm, or any answer from the handshake to the first deliveries."""
         return self.pick(n, f"method:{self.pick(*range(1, 21))}")
 
     def ending(self, *extra):
+        if self.repeatable:
+            # What a quorum queue has sent ahead of an early stop changes its order and its delivery counts.
+            return "empty" if self.queue.quorum else self.pick("empty", "count", *(e for e in extra if e != "pause"))
         endings = ["empty", "count", "time", "term", *extra]
         # A lost connection counts as a delivery, and past the limit only a dead-letter exchange keeps the message.
         if self.queue.delivery_limit <= 0 or self.queue.dead_letters:
@@ -78,36 +88,49 @@ class Generator:
         return self.step(command, ending, self.pick(">>processed", "| cat >>processed"), drains=True)
 
     def peek(self):
-        command = words("receive -q $q --peek", self.limit, self.pick("", *self.filters))
-        return self.step(command, self.ending("reader"), ">/dev/null", read_only=True)
+        command = words("receive -q $q --peek", self.limit, self.pick("", *self.filters),
+                        self.pick("", "-J", r"-F '%e %r %s\n'"))
+        return self.step(command, self.ending("reader"), ">seen", read_only=True, copies_in="$q")
 
     def dry_run(self):
         command = words("move --dry-run", self.limit, self.pick("", *self.filters))
-        return self.step(command, self.ending(), "$q $q.moved >/dev/null", read_only=True)
+        return self.step(command, self.ending(), "$q $q.moved >seen", read_only=True, copies_in="$q")
 
     def move(self):
         selection = self.pick("", *self.filters)
         command = words("move", self.limit, selection or self.prefetch(), self.pick("", self.newer("--transform cat")))
         return self.step(command, self.ending(), "$q $q.moved", drains=not selection,
-                         selects=FILTERS.get(selection, "abc"))
+                         selects=FILTERS.get(selection, "abc"), copies_in="$q.moved")
 
     def move_to_full(self):
         """The target has room for three. Under reject-publish-dlx it dead-letters the others back into $q.
 
         Three attempts fit into 0.3 s, and a busy broker may not show the first dead letter before the last of them.
         """
-        retry, attempts = self.pick(("0", 1), ("0.3", 3))
-        bounces = self.pick(0, attempts)
+        retry, attempts = self.pick(("0", 1), *self.racy(("0.3", 3)))
+        bounces = self.pick(0, *self.racy(attempts))
         target = "$q.bouncing" if bounces else "$q.full"
         command = words("move", self.limit, self.prefetch(), f"--retry-time {retry} $q {target}")
         return Step(command, (0, 75), ordered=False, selects="abc", bounces=bounces)
 
+    def deaths(self, queue, options, dead):
+        """A worker refuses messages and they are returned, up to three times. They end up dead or returned."""
+        die = Step(words("worker -q", queue, "--until-empty", options, "-- handler.sh lines poison"), (0, ALL_FAILED))
+        *earlier, last = ([die, Step(f"move --to-origin {dead}")] * 3)[:self.pick(3, 2, 4, 5)]
+        command = "; ".join([*(step.line() for step in earlier), last.command])
+        return replace(last, command=command, ordered=False, copies_in="" if last is die else queue)
+
     def fail_again(self):
-        """Dead letters return to their queue and are refused a second time."""
-        failure, dead = ("--exit-map 65=reject", "parked") if self.queue.keyed else ("--delays 50ms --hold 0", "dead")
-        worker = words("worker -q $q --until-empty", self.limit, failure, "-- handler.sh lines poison")
-        command = f"{worker}; status_in 0 {ALL_FAILED}; move --to-origin $q.{dead}; status_in 0; {worker}"
-        return Step(command, (0, ALL_FAILED), ordered=False)
+        rejects = self.queue.keyed or (self.queue.dead_letters and self.pick(False, True))
+        failure = "--exit-map 65=reject" if rejects else "--delays 50ms --hold 0"
+        return self.deaths("$q", words(self.limit, failure), self.queue.dead)
+
+    def fail_elsewhere(self):
+        """The dead-letter exchange of $q.named routes by that name; $q.work is from worker --setup."""
+        queue, failure = self.pick(("$q.named", "--exit-map 65=reject"), ("$q.work", "--attempts 1"))
+        step = self.deaths(queue, failure, f"{queue}.dead")
+        move = Step(words("move", self.limit, "$q", queue))
+        return replace(step, command=f"{move.line()}; {step.command}", selects="abc")
 
     def outlast_timeout(self):
         """Commands that hold messages for longer than the consumer timeout, and must still finish."""
@@ -119,19 +142,20 @@ class Generator:
             Step("receive -q $q --peek --rate 15 >/dev/null", (0, 1), read_only=True))
 
     def move_back(self):
-        return self.step("move", self.ending(), "$q.moved $q", ordered=False)
+        return self.step("move", self.ending(), "$q.moved $q", ordered=False, copies_in="$q")
 
     def restore(self):
         backup = words("receive -q $q --until-empty -J", self.limit, self.pick("", "-c 5"), ">backup; status_in 0 1;")
-        cut = self.pick("", "interrupt.py cut 1")
-        return Step(words(backup, cut, "send -J -f backup", self.newer("--restore")), fault=bool(cut), ordered=False)
+        cut = self.pick("", *self.racy("interrupt.py cut 1"))
+        return Step(words(backup, cut, "send -J -f backup", self.newer("--restore")), fault=bool(cut), ordered=False,
+                    copies_in="$q")
 
     def numbers(self, count):
         self.next_number += count
         return range(self.next_number - count, self.next_number)
 
     def publish(self):
-        numbers, cut = self.numbers(10), self.pick("", "interrupt.py cut 1")
+        numbers, cut = self.numbers(10), self.pick("", *self.racy("interrupt.py cut 1"))
         command = words(f"seq {numbers[0]} {numbers[-1]} |", cut, "send -l -e $q -r order.c --message-id auto")
         return Step(command, fault=bool(cut), publishes=numbers)
 
@@ -148,7 +172,7 @@ class Generator:
         return Step(words(when, command), (0, 1, 69, 75, SIGTERM_STATUS), read_only=True)
 
     def spool(self):
-        numbers, how = self.numbers(2), self.pick("", "term", "cut")
+        numbers, how = self.numbers(2), self.pick("", *self.racy("term", "cut"))
         saves = [f"interrupt.py offline 0 send -e $q -r order.c -W 0.1 --spool spool {n}; status_in 0;"
                  for n in numbers]
         attempt = f"interrupt.py {how} 1 spool flush spool;" if how else ""
@@ -159,10 +183,12 @@ class Generator:
         resident = "" if "--batch" in mode else self.pick("", self.newer("--resident"))
         behaviour = "ok" if endings else self.pick("ok", "ok", "flaky", "later", "poison")
         # A retry queue waits for minutes before it tries a full queue again.
-        in_broker = [] if self.queue.bounded else ["--delays 50ms --hold 0"]
+        in_broker = () if self.queue.bounded else self.racy("--delays 50ms --hold 0")
         retries = "" if behaviour == "ok" else self.pick(*in_broker, "--delays 50ms")
         queues = self.queues() if behaviour == "ok" else "-q $q"
         ending = self.pick(*endings) if endings else self.ending("jobs", "pause")
+        if self.repeatable and (mode.startswith(("-P4", "--batch")) or behaviour != "ok"):
+            ending = "empty"
         if ending == "count" and ("--order-by" in mode or "--batch" in mode):
             ending = "jobs"
         command = words("worker", queues, "--until-empty", self.limit, mode, resident, retries)
@@ -182,7 +208,8 @@ class Generator:
         return replace(step, repeats=self.pick(1, 1, 25))
 
     def sequence(self, *kinds):
-        kinds = [kind for kind in kinds if kind.partition("_")[0] not in self.without]
+        kinds = [kind for kind in kinds if kind.partition("_")[0] not in self.without
+                 and not (self.repeatable and kind == "expect_none")]
         return [self.repeated(getattr(self, self.pick(*kinds))()) for _ in range(self.pick(1, 2, 3, 4))]
 
     def steps(self):
@@ -204,13 +231,17 @@ class Generator:
             return [*self.sequence("peek", "dry_run", "move", "restore", "publish", "worker", "expect_none"),
                     self.fail_again()]
         return self.sequence("receive", "peek", "dry_run", "move", "move_back", "restore", "publish",
-                             "spool", "worker", "worker", "worker", "move_to_full", "fail_again",
+                             "spool", "worker", "worker", "worker", "move_to_full", "fail_again", "fail_elsewhere",
                              "expect", "expect_none")
 
-
-@strategies.composite
-def scenarios(draw, queues, without):
-    queue = draw(strategies.sampled_from(queues))
-    generator = Generator(draw, queue, without)
-    count = 30 if queue.times_out else generator.pick(6, 30, 100)
-    return Scenario(queue, count, tuple(generator.steps()))
+    def scenario(self):
+        queue = self.queue
+        count = 30 if queue.times_out else self.pick(6, 30, 100)
+        has_user = "RESTRICTED_URL" in os.environ and queue.url_variable == "AMQP_URL"
+        restricted = has_user and self.pick(False, queue.dead_letters, False, True)  # more often where it can expire
+        # By name, an expired message would lose the key that its queue dead-letters by, so move refuses it.
+        expired = (queue.dead_letters or (queue.keyed and not restricted)) and self.pick(False, True)
+        steps = [Step(f"move --to-origin --unset expiration {queue.dead}", ordered=False)] if expired else []
+        steps += self.steps()
+        consumer = self.pick("", "dispatch", "retry") if steps[-1].copies_in else ""
+        return Scenario(queue, count, tuple(steps), self.distinct_keys, expired, restricted, consumer)

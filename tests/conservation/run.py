@@ -16,9 +16,10 @@ from collections import Counter
 from pathlib import Path
 
 import hypothesis
+from hypothesis import strategies
 
 from account import Broker, violations
-from generate import scenarios
+from generate import Generator
 from scenario import QUEUES
 
 SCRIPT_SECONDS = 180
@@ -31,6 +32,13 @@ class Violation(Exception):
 
 class TimeIsUp(BaseException):
     """Not an Exception, so that Hypothesis lets it through."""
+
+
+@strategies.composite
+def scenarios(draw, queues, without):
+    def choose(choices):
+        return draw(strategies.sampled_from(choices))
+    return Generator(choose, choose(queues), without).scenario()
 
 
 def run_script(script, folder, seconds=SCRIPT_SECONDS):
@@ -55,7 +63,7 @@ def play(scenario):
     with tempfile.TemporaryDirectory() as path:
         folder = Path(path)
         found = run_script(scenario.script(name), folder)
-        with contextlib.closing(Broker(os.environ[scenario.queue.url_variable or "AMQP_URL"])) as broker:
+        with contextlib.closing(Broker(scenario.queue.url)) as broker:
             found = found or violations(broker, scenario, name, folder)
             broker.delete(name)
         output = list(dict.fromkeys((folder / "log").read_text(errors="replace").splitlines()))[-8:]
@@ -124,8 +132,7 @@ def parse_options():
 
 def main():
     options = parse_options()
-    queues = [queue for queue in QUEUES if os.environ.get(queue.url_variable or "AMQP_URL")
-              and (not options.queues or queue.name in options.queues)]
+    queues = [queue for queue in QUEUES if queue.url and (not options.queues or queue.name in options.queues)]
     search = Search(options, queues)
     search.run()
     failures = search.failures()

@@ -3,8 +3,10 @@
 
 $q names both the queue under test and its fanout exchange; $q.bystander is bound to that exchange too.
 Commands append what they process to ./processed, or move it to one of the queues in PLACES of account.py.
+Finally consumer.py may take the messages of one of these queues, as the next program in a chain would.
 """
 
+import os
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -33,7 +35,16 @@ class Queue:
     bounded: bool = False  # and filled by the initial messages
     keyed: bool = False  # dead letters reach $q.parked only under their original routing key
     times_out: bool = False  # on a broker whose consumer timeout is a second
-    url_variable: str = ""  # names a prepared virtual host; without it, the queue is left out
+    url_variable: str = "AMQP_URL"  # names a prepared virtual host; without it, the queue is left out
+
+    @property
+    def url(self):
+        return os.environ.get(self.url_variable)
+
+    @property
+    def dead(self):
+        """Where its dead letters are."""
+        return "$q.parked" if self.keyed else "$q.dead"
 
 
 QUEUES = [
@@ -48,6 +59,7 @@ QUEUES = [
     Queue("low-limit", f"{QUORUM} --delivery-limit 2", quorum=True, delivery_limit=2),
     Queue("low-limit-dead-letters", f"{QUORUM} --delivery-limit 2 {DEAD_LETTERS} $q.dead",
           quorum=True, delivery_limit=2, dead_letters=True),
+    Queue("dead-letters", f"{DEAD_LETTERS} $q.dead", dead_letters=True),
     Queue("chain-end", QUORUM, quorum=True, ordered=False),
     Queue("policy", QUORUM, quorum=True, delivery_limit=3, url_variable="POLICY_URL"),
     Queue("default-type", quorum=True, url_variable="DEFAULT_TYPE_URL"),
@@ -74,6 +86,7 @@ class Step:
     publishes: range = range(0)
     selects: str = ""  # the keys of the messages that it may move, of "abc"
     bounces: int = 0  # copies of each message that a full target may dead-letter back
+    copies_in: str = ""  # the queue in which it may leave copies
 
     def line(self):
         line = f"{self.command}; status_in {' '.join(map(str, self.statuses))}"
@@ -85,9 +98,16 @@ class Scenario:
     queue: Queue
     count: int
     steps: tuple
+    distinct_keys: bool = False  # each initial message has its own routing key
+    expired: bool = False  # the initial messages have expired, and the first step returns them
+    restricted: bool = False  # the steps run as the user of RESTRICTED_URL, who may declare nothing
+    consumer: str = ""  # the mode of consumer.py
 
     def uses(self, text):
         return any(text in step.command for step in self.steps)
+
+    def consumed_queue(self):
+        return self.steps[-1].copies_in
 
     def broadcast(self):
         return [*range(1, self.count + 1), *(number for step in self.steps for number in step.publishes)]
@@ -96,12 +116,16 @@ class Scenario:
         return [*self.broadcast(), *(SECOND_QUEUE if self.uses("$q.second") else ())]
 
     def blocks(self):
-        """The initial messages as (key, first, last). The key is in the header k and the routing key order.KEY."""
+        """The initial messages as (key, first, last). The key is in the header k, and ends the routing key."""
         third = self.count // 3
         return [("a", 1, third), ("b", third + 1, 2 * third), ("a", 2 * third + 1, self.count)]
 
     def key(self, number):
         return next((key for key, first, last in self.blocks() if first <= number <= last), None)
+
+    def routing_key(self, number):
+        key = self.key(number)
+        return f"order.{number}.{key}" if key and self.distinct_keys else f"order.{key or 'c'}"
 
     def declarations(self):
         yield "exchange declare $q fanout"
@@ -110,8 +134,16 @@ class Scenario:
         yield "queue bind $q.bystander $q"
         if self.queue.dead_letters or self.uses("--delays"):
             yield "worker --setup -q $q --delays 50ms --hold 0"
+        if self.queue.keyed or self.uses("$q.named"):
+            yield "exchange declare $q.dlx topic"
         if self.queue.keyed:
-            yield "exchange declare $q.dlx topic; queue declare $q.parked; queue bind $q.parked $q.dlx 'order.#'"
+            yield "queue declare $q.parked; queue bind $q.parked $q.dlx 'order.#'"
+            yield "queue declare $q.by-name; queue bind $q.by-name $q.dlx $q"
+        if self.uses("$q.named"):
+            yield f"queue declare {KEYED} $q.named"
+            yield "queue declare $q.named.dead; queue bind $q.named.dead $q.dlx $q.named"
+        if self.uses("$q.work"):
+            yield "worker --setup -q $q.work --attempts 1"
         if self.uses("$q.second"):
             yield f"queue declare {self.queue.options} $q.second"
             yield f"seq {SECOND_QUEUE[0]} {SECOND_QUEUE[-1]} | send -l -q $q.second"
@@ -125,19 +157,32 @@ class Scenario:
         if self.queue.name == "stream":
             yield "receive -q $q --offset next --checkpoint offset --idle-timeout 0.2"
 
-    def lines(self, name):
+    def publication(self, key, first, last):
+        options = f"-e $q -H k={key} --message-id auto"
+        options += " --priority 3" if self.queue.name == "priority" and key == "b" else ""
+        options += " --expiration 0" if self.expired else ""
+        if not self.distinct_keys:
+            return f"seq {first} {last} | send -l -r order.{key} {options}"
+        envelope = f'{{"routing_key": "order.&.{key}", "payload": "&"}}'
+        return f"seq {first} {last} | sed 's/.*/{envelope}/' | send -J --persistent {options}"
+
+    def preparation(self, name):
         yield f"set -e -o pipefail; q={name} count={self.count}; PATH={HERE}:$PATH; export XDG_STATE_HOME=$PWD"
         yield STATUS_IN
-        if self.queue.url_variable:
-            yield f"export AMQP_URL=${self.queue.url_variable}  # see conservation.bats"
+        if self.queue.url_variable != "AMQP_URL":
+            yield f"export AMQP_URL=${self.queue.url_variable}  # see conservation.bats and vhosts.bash"
         yield from self.declarations()
-        for key, first, last in self.blocks():
-            priority = " --priority 3" if self.queue.name == "priority" and key == "b" else ""
-            yield f"seq {first} {last} | send -l -e $q -r order.{key} -H k={key} --message-id auto{priority}"
-        if self.queue.name == "chain-end":
-            yield f"queue wait --messages {self.count} $q"
+        yield from (self.publication(*block) for block in self.blocks())
+        if self.queue.name == "chain-end" or self.expired:
+            yield f"queue wait --messages $count {self.queue.dead if self.expired else '$q'}"
+        if self.restricted:
+            yield "export AMQP_URL=$RESTRICTED_URL  # see vhosts.bash"
         yield "set +e"
+
+    def commands(self):
         yield from (step.line() for step in self.steps)
+        if self.consumer:
+            yield Step(f"consumer.py {self.consumer} {self.consumed_queue()} >consumed").line()
 
     def script(self, name):
-        return "\n".join(self.lines(name)) + "\n"
+        return "\n".join([*self.preparation(name), *self.commands()]) + "\n"

@@ -1,0 +1,25 @@
+# shellcheck shell=bash disable=SC2154 # broker.bash sets $broker
+# SPDX-License-Identifier: MIT
+# The virtual hosts and the user that scenario.py names. Scenarios that need a missing one are not generated.
+
+prepare_vhosts() {
+	new_vhost
+	[ -n "$VHOST" ] || return 0
+	add_restricted_user
+	"$broker" vhosts "${VHOST}_policy" "${VHOST}_quorum"
+	"$broker" ctl set_policy -p "${VHOST}_policy" --apply-to queues limit '^c[0-9a-f]+$' '{"delivery-limit": 3}'
+	export POLICY_URL=${AMQP_URL}_policy
+	[[ $(peer version) != 3.* ]] || return 0
+	"$broker" ctl update_vhost_metadata "${VHOST}_quorum" --default-queue-type quorum
+	export DEFAULT_TYPE_URL=${AMQP_URL}_quorum
+}
+
+# The least that docs/configuration.md asks for: read the queues, write to $q and amq.default, configure nothing.
+add_restricted_user() {
+	remove_user 2>/dev/null || :
+	"$broker" ctl add_user "$VHOST" secret
+	"$broker" ctl set_permissions -p "$VHOST" "$VHOST" '' '^(c[0-9a-f]+|amq\.default)$' '^c[0-9a-f]+(\.[0-9a-z]+)*$'
+	export RESTRICTED_URL=${AMQP_URL%%://*}://$VHOST:secret@${AMQP_URL##*@}
+}
+
+remove_user() { [ -z "${VHOST:-}" ] || "$broker" ctl delete_user "$VHOST"; }
