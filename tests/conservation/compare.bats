@@ -1,0 +1,65 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# Generated scripts give the same results as with the previous release, except for those in tests/compat/differences.
+# RMQ_SOAK=1 compares for ten minutes with a random seed; RMQ_COMPARE holds further options for compare.py.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+load vhosts
+
+setup_file() { prepare_vhosts; }
+teardown_file() { remove_user; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	programs=$(dirname "$(command -v send)")
+}
+
+compare() { /usr/bin/python3 "$tests/conservation/compare.py" "$@"; }
+
+# Sets $release to the folder of its programs, which is kept beside the build under test.
+need_release() { # [NAME]
+	release=$("$tests/compat/build-release" "$programs/../releases" "$@" 2>build.log) && return
+	[ $? -ne 69 ] || skip "$(tail -n 1 build.log)"
+	tail -n 30 build.log
+	return 1
+}
+
+@test "statuses, output and the messages in each queue are those of the previous release" {
+	local -a options
+	local end=$((SECONDS + 170))
+	need_release
+	options=(--seconds $((end - SECONDS > 90 ? end - SECONDS : 90)) --scenarios {0..89})
+	[ -z "${RMQ_SOAK:-}" ] || options=(--seconds 600 --seed "$RANDOM")
+	read -r -a options <<<"${options[*]} ${RMQ_COMPARE:-}"
+	run -0 compare "$release" "$programs" --permitted "$tests/compat/differences" "${options[@]}" ||
+		{ echo "$output"; false; }
+	printf '# %s\n' "${lines[@]}" >&3
+}
+
+@test "another output or property fails the comparison, unless it is permitted" {
+	mkdir changed
+	ln -s "$programs"/* changed
+	rm changed/send
+	printf '#!/bin/sh\necho sending\nexec "%s/send" --app-id shop "$@"\n' "$programs" >changed/send
+	chmod +x changed/send
+	printf '[chatter]\ndifference = stdout: absent -> sending.*\n' >permitted
+	run -1 compare "$programs" changed --scenarios 0 --permitted permitted
+	[[ $output == *"DIFFERENT \$q.bystander app_id: absent -> 'shop'"*'permitted in 1: chatter' ]]
+	[[ $output != *'DIFFERENT stdout'* ]]
+}
+
+@test "a release that the history lacks is status 69" {
+	run -69 "$tests/compat/build-release" . 0.0.0
+	[ "${lines[-1]}" = 'the git history here does not have release 0.0.0' ]
+}
+
+@test "the comparison finds what 0.4.0 broke" {
+	[ -n "${RMQ_SOAK:-}" ] || skip "needs a second release, so only with --soak"
+	need_release c4f6438
+	earlier=$release
+	need_release 69c3c9a
+	run -1 compare "$earlier" "$release" --without expect --seconds 300
+	grep 'DIFFERENT status: 0 -> 1 at: consumer.py retry' <<<"$output"
+	grep 'DIFFERENT status: .* -> .*65.* at: move $q $q.work' <<<"$output"
+}
