@@ -27,7 +27,7 @@ const struct opt opt_stream[] = {
 	{ 0, "checkpoint", "STATE", opt_string, &bookmark_file,
 	    "remember in STATE how far a stream was read, and go on there" },
 	{ 0, "stream-filter", "VALUE", opt_string, &filter,
-	    "only messages of a stream that were published with this filter value" },
+	    "only messages of a stream that were published with this filter value", .override = OPT_WARN },
 	{ 0, "match-unfiltered", NULL, opt_flag, &match_unfiltered, "and those that were published without any" },
 	{ 0 }
 };
