@@ -79,7 +79,7 @@ queues_created(struct worker *w, const struct rmq_event *e)
 {
 	struct worker_queue *q;
 
-	if (w->queues_named && tool_has_terminal())
+	if (w->queues_named)
 		declare_tell_made(e);
 	QUEUES_FOREACH(q, w)
 		q->created |= strcmp(q->name, e->text.data) == 0;

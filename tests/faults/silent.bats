@@ -177,6 +177,7 @@ late='no answer from 127.0.0.1:*: timed out'
 }
 
 @test "a load balancer that cuts what is silent: with heartbeats below its limit nobody notices it" {
+	declare_queue "$q.to"
 	spawn_proxy --idle 1.5
 	spawn recv receive -u "$through$vhost" -q "$q" --heartbeat 1
 	spawn w worker -u "$through$vhost" -q "$q.to" --heartbeat 1 sh -c 'cat; echo'

@@ -35,6 +35,16 @@ reports_once() { # LINES WORDS
 worker: created queue '$name.b'" "worker -q $name.a -q $name.old -q $name.b --idle-timeout 100ms --chat=always >/dev/null"
 }
 
+@test "a worker does so without a terminal too, unless it is the default queue" {
+	run -0 worker -q "$name" --idle-timeout 100ms cat
+	[ "$output" = "worker: created queue '$name'" ]
+	run -0 worker -q "$name" --idle-timeout 100ms cat
+	[ -z "$output" ]
+	run -0 worker --idle-timeout 100ms cat
+	[ -z "$output" ]
+	queue delete task_queue
+}
+
 @test "emit-log and receive-logs report a new exchange, and still check its type" {
 	reports_once "emit-log: created exchange '$name'" "emit-log -e $name --require-route=no x >/dev/null"
 	run -78 on_terminal "emit-log-topic -e $name key x"

@@ -397,6 +397,7 @@ worker: cannot run ./missing: No such file or directory" ]
 }
 
 @test "a request that is too much for the system: the caller is told" {
+	declare_queue "$q"
 	spawn s bash -c "ulimit -s 256; FILLER=$(printf %080000d 0) exec worker --reply -q $q cat"
 	await_served
 	run -1 --separate-stderr rpc-call -q "$q" -H "traceparent=$(printf %060000d 0)" request

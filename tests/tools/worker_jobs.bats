@@ -247,6 +247,7 @@ warns_at_start() { # WARNING COMMAND...
 }
 
 @test "a job answers a direct reply-to address with status 0" {
+	queue declare "$queue"
 	spawn w worker -q "$queue" -c 1 --pass-url -- \
 		sh -c 'rmq send -e "" -r "$AMQP_REPLY_TO" --correlation-id "$AMQP_CORRELATION_ID" pong'
 	await 10 queue wait --consumers 1 "$queue"
