@@ -71,6 +71,22 @@ spawn_tls() {
 	[ "$(xargs <statuses)" = '77 0 77' ]
 }
 
+@test "move reads its target from a variable only when told to, and no command sees that" {
+	export AMQP_TARGET_URL=amqp://exported:se%2fcret@${address}_other
+	seq 3 | send -l -q "$q"
+	queue declare "$q.here"
+	queue declare -u "$AMQP_TARGET_URL" "$q"
+	move -c 1 "$q" "$q.here"
+	[ "$(worker -q "$q.here" -c 1 --pass-url sh -c 'cat; env | grep cret; true')" = 1 ]
+	OTHER=$AMQP_TARGET_URL move -c 1 --target-url env:OTHER --judge 'sh -c "! env | grep cret"' "$q" "$q"
+	move --target-url env:AMQP_TARGET_URL "$q" "$q"
+	[ "$(receive -u "$AMQP_TARGET_URL" -q "$q" --until-empty | xargs)" = '2 3' ]
+	queue declare "$q.back"
+	move --target-url env:AMQP_URL "$q" "$q.back"
+	run -64 move --target-url env:UNSET "$q" "$q"
+	[[ $output == 'move: --target-url=env:UNSET: the variable is not set'* ]]
+}
+
 @test "expect's own user does not replace the command's login" {
 	login=${AMQP_URL#*//} login=${login%%@*}
 	echo "${login#*:}" >watcher
