@@ -35,7 +35,9 @@ forbids() { # BODY OPTION...
 	forbids '{"status":"failed"}' --body-json '.status!=ok'
 	forbids $'\xef\xbb\xbf{"total":42}' --body-json .total=42
 	forbids 'an error' --filter 'body ~ *error*' -H 'n > 3' -H n:int=5 -H 'n: 5' -H n
-	forbids b --body a --body b --judge false --judge true
+	run -1 expect --none -W 60 -e "$x" --body a --body b --judge false --judge true -- send -e "$x" b
+	[ "${lines[0]}" = "expect: warning: --body is given more than once: using 'b', not 'a'" ]
+	[ "${lines[2]}" = 'expect: a forbidden message arrived:' ]
 }
 
 @test "--none fails on a body that is not JSON, unless another condition excludes it" {
