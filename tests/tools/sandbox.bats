@@ -105,6 +105,45 @@ all_deleted() { # COUNT
 	[ "$output" = inside ]
 }
 
+@test "the manual's recipe loads a broker's definitions into RMQ_SANDBOX, and nowhere else" {
+	command -v curl || skip "no curl"
+	cat >definitions.json <<-END
+		{"vhosts": [{"name": "$VHOST"}],
+		 "queues": [{"name": "defined", "vhost": "$VHOST", "durable": true, "auto_delete": false, "arguments": {}}],
+		 "exchanges": [{"name": "shop", "vhost": "$VHOST", "type": "topic", "durable": true, "auto_delete": false,
+		                "internal": false, "arguments": {}}],
+		 "bindings": [{"source": "shop", "vhost": "$VHOST", "destination": "defined", "destination_type": "queue",
+		               "routing_key": "#", "arguments": {}}]}
+	END
+	printf '#!/bin/sh\nsend -e shop -r a x && receive -q defined -c 1 && [ "${AMQP_URL##*/}" = "$RMQ_SANDBOX" ]\n' >run-tests
+	chmod +x run-tests
+	sed -n '/^export AMQP_MANAGEMENT_URL=/,/^```/p' "$tests/../docs/reference/sandbox.md" | sed '1d; $d' >recipe
+	login=${AMQP_URL#*//}
+	AMQP_MANAGEMENT_URL=http://${login%%@*}@${api#*//} run -0 sh recipe
+	[ "$output" = x ]
+	run -67 queue stat defined
+}
+
+@test "examples/conftest.py gives each parallel pytest process a sandbox" {
+	/usr/bin/python3 -c 'import xdist' || skip "no pytest-xdist"
+	cp "$tests/../examples/conftest.py" .
+	cat >test_it.py <<-'END'
+		import os, subprocess
+		VHOST = os.environ["RMQ_SANDBOX"]
+		def test_alone():
+		    print(VHOST, file=open("names", "a"))
+		    subprocess.run(["send", "-q", "orders", VHOST], check=True)
+		    assert subprocess.check_output(["receive", "-q", "orders", "--until-empty"], text=True) == VHOST + "\n"
+	END
+	/usr/bin/python3 -m pytest -q -n 2 --dist each
+	await 10 all_deleted 2
+}
+
+@test "--prune with an empty command gets a warning" {
+	run -0 sandbox --prune 1000d --
+	[ "$output" = 'sandbox: warning: there is no command after --' ]
+}
+
 # Sets `port` to that of a TLS listener in front of an address.
 tls_front() { # NAME HOST:PORT
 	spawn "$1" socat -d -d OPENSSL-LISTEN:0,bind=127.0.0.1,fork,verify=0,cert=tls/server.pem,key=tls/server.key "TCP:$2"
