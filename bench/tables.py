@@ -7,6 +7,7 @@ import subprocess
 
 import cases as make
 from broker import QUEUE
+from checking import check
 from following import follow
 from measure import Case, calls, have, instructions, least, median, number, order, path, ratio, rounds, run, \
     say, table
@@ -300,4 +301,4 @@ def startup(bench):
 
 
 TABLES = [oneshot, far, stream, follow, consume, pipe, messages, sizes, distances, programs, latency, worker, resident, rpc,
-          ordered, move, keys, peek, memory, startup, sandbox]
+          ordered, move, keys, peek, memory, startup, sandbox, check]
