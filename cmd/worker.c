@@ -88,7 +88,10 @@ set_up_all(struct worker *w)
 static void
 take_options(struct worker *w, char **command)
 {
-	w->connection = pass_url ? export_connection : NULL;
+	if (pass_url) {
+		export_keep_url();
+		w->connection = export_connection;
+	}
 	w->config = &config;
 	w->command = *command != NULL ? command : NULL;
 	w->jobs = (size_t)jobs;

@@ -263,8 +263,7 @@ collect_urls(void)
 
 		take_urls(url, variable, EX_CONFIG);
 		password_is_inherited = inherit_apply(url, urls.uris, &overrides, &password_from);
-		if (password_from.source == PASSWORD_OF_URL && !overrides_redirect(&overrides))
-			state.variable = check(strdup(url));
+		state.is_variable = password_from.source == PASSWORD_OF_URL && !overrides_redirect(&overrides);
 	}
 	urls_hide_variables();
 	if (urls.count > 0)

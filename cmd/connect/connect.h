@@ -24,7 +24,7 @@ const char *connect_management_url(void);	/* after connect_config(); NULL if non
 struct connect_state {
 	const struct urls	*urls;		/* with the current password */
 	const struct overrides	*overrides;
-	char			*variable;	/* the environment's URL, unless options changed its address or login */
+	bool			 is_variable;	/* the environment's URL, and no option changed its address or login */
 	char			*other_user;	/* whose complete login --username replaced, or NULL */
 };
 

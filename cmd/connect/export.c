@@ -15,12 +15,21 @@ enum { MAX_ADDED = VARIABLES + 1 };
 
 extern char **environ;
 
+static char *inherited_url;
+
 static void *
 check(void *allocation)
 {
 	if (allocation == NULL)
 		tool_fail(EX_OSERR, "cannot prepare the command's environment: out of memory");
 	return allocation;
+}
+
+void
+export_keep_url(void)
+{
+	if (urls_variable() != NULL)
+		inherited_url = check(strdup(getenv(urls_variable())));
 }
 
 /* Our --connection-name is not the command's, and other clients refuse the parameter. */
@@ -54,7 +63,7 @@ variables_for(const char *vhost)
 		explicit_bzero(url, strlen(url));
 	free(url);
 	free(options);
-	url = check(state->variable != NULL && vhost == NULL ? strdup(state->variable) : format_url(state, vhost));
+	url = check(state->is_variable && vhost == NULL ? strdup(inherited_url) : format_url(state, vhost));
 	options = inherit_format(url, state->overrides, renewal_source());
 	variables[URL] = (struct environ_variable){ urls_variables[0], url };
 	variables[OPTIONS] = (struct environ_variable){ inherit_variable, options };

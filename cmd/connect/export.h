@@ -5,6 +5,8 @@
 
 #include "process/environ.h"
 
+/* Before connect_config(), which hides the password in the environment.  Only a sandbox can do without. */
+void	  export_keep_url(void);
 /*
  * The variables that lead to the connection in use, after connect_config().  They hold the current password, and are
  * valid until the next call.  Exits 71 if memory runs out.

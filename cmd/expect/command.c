@@ -21,6 +21,7 @@ command_prepare(struct command *c, char **argv)
 		return;
 	c->argv = argv;
 	c->env = export_copy();
+	export_keep_url();
 }
 
 static int
