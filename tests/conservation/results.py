@@ -68,7 +68,8 @@ def recording_script(scenario, name, programs):
 
 
 def of_commands(scenario, name, folder, ordered):
-    for number, command in enumerate(["the preparation", *scenario.commands()]):
+    preparation = "the preparation for a restricted user" if scenario.restricted else "the preparation"
+    for number, command in enumerate([preparation, *scenario.commands()]):
         stage = Stage(command)
         for place in "status", *OUTPUTS:
             path = folder / str(number) / place
