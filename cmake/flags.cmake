@@ -9,6 +9,7 @@
 include(CheckCCompilerFlag)
 include(CheckLinkerFlag)
 include(CheckPIESupported)
+include(CheckSymbolExists)
 
 option(WERROR "Treat warnings as errors" OFF)
 option(STATIC "Make only rmq, which needs no shared library" OFF)
@@ -71,6 +72,15 @@ function(add_known_link_flags)
     endif()
   endforeach()
 endfunction()
+
+# OpenSSL's relocations take more than half a megabyte unless they are packed, which glibc supports since 2.36.
+if(STATIC)
+  check_symbol_exists(DT_RELR elf.h HAVE_RELR)
+  add_known_link_flags(-Wl,--gc-sections)
+  if(HAVE_RELR)
+    add_known_link_flags(-Wl,-z,pack-relative-relocs)
+  endif()
+endif()
 
 if(HARDEN)
   add_known_compile_flags(
