@@ -69,4 +69,29 @@ teardown_file() { delete_guest least_privilege || true; }
 	run -0 move -u "$url" "$q" "$t"
 	[ "$output" = "move: warning: the user lacks permission to count queue '$q', so messages that return to it are moved again" ]
 	[ "$(drain "$t")" = "$(seq 3)" ]
+	for command in 'worker -W 30 -q' 'queue stat' 'queue wait -W 30 --empty'; do
+		# shellcheck disable=SC2086
+		AMQP_URL=$url run -77 $command "$q"
+		[[ ${lines[-1]} == *": cannot find queue '$q': "*" (read permission is enough to find it, except on RabbitMQ 4.2.6 and 4.3.0)" ]]
+	done
+}
+
+@test "a password that was changed is named, on a second connection and on a reconnect" {
+	need_control ctl vhosts
+	add_guest least_privilege
+	changed='(it was accepted earlier: the password has probably been changed, or the user deleted)'
+	run -77 worker -u "${guest_url/secret/wrong}" -q "$q" --reply cat
+	[[ $output == *'cannot log in'* && $output != *"$changed"* ]]
+	worker --setup -q "$q"
+	spawn reader receive -u "$guest_url" -q "$t"
+	spawn worker worker -u "$guest_url" -q "$q" grep -q good
+	send -q "$q" good
+	await_depth 60 0 "$q"
+	await_consumers 60 1 "$t"
+	"$broker" ctl change_password least_privilege other
+	send -q "$q" bad
+	await_log "cannot log in .* $changed" worker.err
+	"$broker" ctl close_all_user_connections least_privilege 'closed by a test'
+	expect_status 77 reader
+	grep "cannot log in .* $changed" reader.err
 }
