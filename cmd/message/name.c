@@ -37,8 +37,8 @@ warn_of_default_exchange(const char *name, size_t len)
 
 	if (warned || len != strlen(alias) || memcmp(name, alias, len) != 0)
 		return;
-	tool_warn("warning: in AMQP the default exchange has the empty name, not '%s'; write '' for it, or name only "
-	    "the queue", alias);
+	tool_warn("warning: in AMQP the default exchange is not named '%s'; use an empty name, or give only the "
+	    "queue", alias);
 	warned = true;
 }
 

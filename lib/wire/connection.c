@@ -16,7 +16,6 @@
 #include "wire/tls.h"
 
 enum { IN_SIZE = 65536, IN_BUSY = 262144, OUT_MOST = 1 << 20, POOL_PAGE = 4096, SECRET_ROOM = 16000 };
-enum { SILENT_MS = 1000 };	/* after the protocol header, which a broker answers at once */
 
 void
 connection_init(struct connection *c, const struct rmq_config *config)
@@ -100,22 +99,6 @@ begin(struct connection *c, const struct rmq_uri *uri, const struct rmq_host *ho
 	c->heartbeat = 0;
 	c->guessing = false;
 	c->state = CONNECTION_REACHING;
-}
-
-/* An HTTP server waits in silence for the end of a line.  https://www.rabbitmq.com/docs/networking#ports */
-const char *
-connection_port_hint(const struct connection *c)
-{
-	bool silent = c->state == CONNECTION_GREETING && c->in_end == 0 && rmq_now() - c->last_received >= SILENT_MS;
-
-	if (c->state > CONNECTION_GREETING || c->host == NULL || c->host->port == (c->uri->tls ? 5671 : 5672))
-		return "";
-	if (!c->uri->tls && c->host->port == 15672)
-		return " (15672 is the port of the management UI, 5672 that of AMQP)";
-	if (!c->uri->tls && c->host->port == 15692)
-		return " (15692 is the port of the metrics, 5672 that of AMQP)";
-	return silent && c->server_version[0] == '\0' ?
-	    " (the port is open but does not answer in AMQP; is it that of the management UI?)" : "";
 }
 
 /* A name that is not known needs no address beside it. */

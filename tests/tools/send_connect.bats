@@ -267,7 +267,9 @@ interrupts() { # PARENT
 	address=$("$broker" management-url)
 	address=${address#*://}
 	run -69 send -u "amqp://${address%%/*}" --connect-timeout 2 x
-	[[ $output == "send: no answer from "*": timed out ("*" of the management UI"*")" ]]
+	hint='the port is open but does not answer in AMQP; is it that of the management UI?'
+	[[ $address != *:15672* ]] || hint='15672 is the port of the management UI, 5672 that of AMQP'
+	[[ $output == "send: no answer from "*": timed out ($hint)" ]]
 }
 
 @test "a connection that the broker cuts is made again, and every line arrives" {

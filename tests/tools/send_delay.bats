@@ -75,7 +75,7 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 
 @test "amq.default is explained, and a missing amq. exchange fails before a delayed message is lost" {
 	local q=aliased
-	local warning="warning: in AMQP the default exchange has the empty name, not 'amq.default'; write '' for it, or name only the queue"
+	local warning="warning: in AMQP the default exchange is not named 'amq.default'; use an empty name, or give only the queue"
 	for delay in '' --delay=1; do
 		run -67 send -e amq.default -r "$q" ${delay:+"$delay"} x
 		[ "${lines[0]}" = "send: $warning" ]

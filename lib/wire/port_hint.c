@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: MIT */
+/* Ports of RabbitMQ that are mistaken for that of AMQP: https://www.rabbitmq.com/docs/networking#ports */
+#include "wire/connection.h"
+
+enum { SILENT_MS = 1000 };	/* after the protocol header, which a broker answers at once */
+
+/* An HTTP server waits in silence for the end of a line. */
+const char *
+connection_port_hint(const struct connection *c)
+{
+	bool silent = c->state == CONNECTION_GREETING && c->in_end == 0 && rmq_now() - c->last_received >= SILENT_MS;
+
+	if (c->state > CONNECTION_GREETING || c->host == NULL || c->host->port == (c->uri->tls ? 5671 : 5672))
+		return "";
+	if (!c->uri->tls && c->host->port == 15672)
+		return " (15672 is the port of the management UI, 5672 that of AMQP)";
+	if (!c->uri->tls && c->host->port == 15692)
+		return " (15692 is the port of the metrics, 5672 that of AMQP)";
+	return silent && c->server_version[0] == '\0' ?
+	    " (the port is open but does not answer in AMQP; is it that of the management UI?)" : "";
+}
