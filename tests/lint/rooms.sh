@@ -109,6 +109,7 @@ refuse "only lib/wire/refusal.c may match a broker's error text" "${search}[^,]*
 for file in $lib $cmd; do
 	lines=$(wc -l < "$file") most=400
 	case $file in
+	lib/consumer/consumer.c) most=550 ;;	# one state machine, whose parts would share its struct
 	cmd/*/* | lib/*/*) ;;
 	cmd/*) most=149 ;;	# a program is a page
 	esac
