@@ -11,7 +11,7 @@ include(cmake/tool.cmake)       # add_tool(): program, other names, manual, inst
 
 # The library's only face: no other header of lib/ is within reach of cmd/.
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/face)
-foreach(header rmq.h rmq_data.h)
+foreach(header rmq.h rmq_config.h rmq_data.h)
   file(CREATE_LINK ${PROJECT_SOURCE_DIR}/lib/${header} ${CMAKE_BINARY_DIR}/face/${header} SYMBOLIC)
 endforeach()
 add_library(face INTERFACE)
@@ -30,7 +30,8 @@ add_room(lib uri base)
 add_room(lib data base)
 add_room(lib text data base)
 add_room(lib wire data base)
-add_room(lib session wire data base)
+add_room(lib consumer wire data base)
+add_room(lib session consumer wire data base)
 add_tls(lib_wire)
 add_library(rmq INTERFACE) # all of it
 target_link_libraries(rmq INTERFACE lib_session lib_text lib_uri)

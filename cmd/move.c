@@ -35,7 +35,8 @@ static const struct opt options[] = {
 	{ 0, "to-origin", "[WHERE]", set_origin, NULL,
 	    "move dead letters back to the queue they died in, or with \"exchange\" to where they were published",
 	    .common = true },
-	{ 0, "target-url", "URL", set_target_url, NULL, "broker or virtual host to move to; env:NAME reads that variable",
+	{ 0, "target-url", "URL", set_target_url, NULL,
+	    "broker or virtual host to move to; env:NAME reads that variable",
 	    .many = true, .common = true },
 	{ 0, "discard", "[FILE]", set_discard, NULL, "delete messages; FILE keeps them as JSON",
 	    .common = true },
@@ -51,8 +52,8 @@ static const struct opt options[] = {
 	{ 0, "rate", "N[/s]", rate_set, &plan.rate, "messages per second at most" },
 	{ 'W', "timeout", "SECS", opt_seconds, &plan.timeout, "stop after this time", .common = true },
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &plan.prefetch,
-	    "unacknowledged messages at most (default: 2000; 65535 with --filter, --dry-run or a command)",
-	    .min = 1, .max = UINT16_MAX },
+	    "unacknowledged messages at most (default: 2000; 65535 where some may be passed over)",
+	    .min = 1, .max = BROWSE_MAX_LIMIT },
 	{ 0, "force", NULL, opt_flag, &(bool){ false } },	/* accepted for old scripts; has no effect */
 	{ 0 }
 };

@@ -43,58 +43,7 @@
 
 #include <poll.h>
 
-#include <rmq_data.h>
-
-/*
- * What a broker asked for the last time.  A session that knows it answers
- * before it is asked: all that is there to be said travels at once, two round
- * trips less.  It does so on one connection only; if the broker asks for
- * something else now, the next one is made in order.  The user and the
- * password travel unasked too, so hint at no host that was not spoken to.
- * https://www.rabbitmq.com/resources/specs/amqp0-9-1.pdf section 2.2.4
- */
-struct rmq_hint {
-	const struct rmq_uri *uri;		/* whom it is about: one of the configuration's, */
-	const struct rmq_host *host;		/* and one of its hosts */
-	uint16_t	 channel_max;		/* as the broker proposed these three; 0: no limit, no wish */
-	uint16_t	 heartbeat;		/* seconds */
-	uint32_t	 frame_max;		/* bytes */
-	bool		 plain, external;	/* the ways to log in that it offered */
-};
-
-enum { RMQ_NO_RETRY = 1 };	/* the shortest limit; as nack_limit, a record is sent only once */
-
-/* The caller's remedies, which follow the text of an error; NULL: none. */
-struct rmq_advice {
-	const char	*unreachable;		/* no broker has answered yet, and the connection fails */
-	const char	*untrusted_ca;		/* the broker's certificate has an unknown issuer */
-	const char	*no_password;		/* a login with an empty password is refused */
-};
-
-/* A session. */
-struct rmq_config {
-	const struct rmq_uri *uris;		/* at least one; tried in turn, and the hosts of each */
-	size_t		 nuris;
-	const struct rmq_host *only_host;	/* one of theirs; NULL: all */
-	const struct rmq_hint *hints;		/* NULL: none */
-	size_t		 nhints;
-	const char	*name;			/* shown by the broker's tools as connection_name */
-	const char	*product, *version;
-	const char	*cacertfile;		/* NULL: the system's store */
-	struct rmq_advice advice;
-	int64_t		 heartbeat;		/* 0: 30 s; at least 1 s */
-	int64_t		 first_limit;		/* to be connected the first time; 0: 10 s */
-	int64_t		 retry_limit;		/* to be connected again after a loss; 0: 60 s */
-	int64_t		 nack_limit;		/* for a record to be taken after its first nack; 0: as retry_limit */
-	int64_t		 reply_limit;		/* for one answer of the broker; 0: 30 s */
-	bool		 confirm;		/* this session publishes */
-	bool		 own_exchanges;		/* records choose theirs: what that means, see Publishing */
-	bool		 declare_nothing;	/* use only return exchanges that exist: see struct rmq_original */
-	bool		 new_passwords;		/* the URIs' change: see rmq_wants_password() */
-	size_t		 window_messages, window_bytes;	/* unconfirmed at most; 0: 1000 and 4 MiB that grow */
-	size_t		 max_message;		/* larger deliveries are refused; 0: 128 MiB */
-	int		 socket;		/* > 0: this connected socket instead of an address (no reconnecting) */
-};
+#include <rmq_config.h>
 
 struct rmq	*rmq_open(const struct rmq_config *);	/* NULL: no memory */
 void		 rmq_free(struct rmq *);		/* at once; NULL is fine */
@@ -161,7 +110,7 @@ struct rmq_delivery {
 	uint64_t	 tag;			/* the low 48 bits are the broker's */
 	unsigned	 consumer;		/* which rmq_consume(), from 0 */
 	bool		 redelivered;
-	bool		 added;			/* by a consumer of rmq_prefetch(), beside the first */
+	bool		 repeated;		/* it came before on this channel, and nothing explains its return */
 	struct rmq_bytes exchange, routing_key;
 	struct rmq_bytes properties;		/* encoded: see rmq_decode_properties() */
 	struct rmq_bytes body;
@@ -190,6 +139,7 @@ struct rmq_event {
 	struct rmq_bytes text;		/* RMQ_RETURNED, RMQ_REFUSED, RMQ_BLOCKED, RMQ_LOST, RMQ_DIFFERS, RMQ_MADE */
 	struct rmq_bytes exchange, routing_key;	/* RMQ_RETURNED, RMQ_NACKED */
 	uint32_t	 messages, consumers;	/* RMQ_ANSWERED: ready messages (there, deleted, purged); consumers */
+	uint32_t	 others;		/* RMQ_ANSWERED: consumers other than this session's */
 	enum rmq_count	 count;			/* RMQ_ANSWERED */
 	const struct rmq_refusal *refusal;	/* RMQ_ANSWERED, RMQ_LOST: never NULL */
 };
@@ -256,10 +206,10 @@ void		 rmq_consume(struct rmq *, const struct rmq_consumer *);
 /*
  * A browsing consumer reads a classic queue with basic.get, so it neither triggers auto-delete nor waits for a single
  * active consumer.  Once it has found the queue empty, it continues only when rmq_look_at_queue() reports messages;
- * that answer counts it as a consumer.  Not for use with no_ack, exclusive, a stream offset or rmq_prefetch().
+ * that answer counts it as a consumer.  Not for use with no_ack, exclusive or a stream offset.
  * After three lost connections without progress the session fails with RMQ_UNCONFIRMED, since a message may cause them;
  * other consumers then have a prefetch of 1 until they are past the requeued messages.
- * The queue type is known for browsing consumers only, by their first delivery; that of a stream stays unknown.
+ * A browser knows its queue's type by its first delivery; other consumers may learn it later.
  * A queue with a very long name is only known to be one of the other two types, and is read with basic.get.
  */
 enum rmq_queue_type rmq_queue_type(const struct rmq *mq, unsigned consumer);
@@ -272,15 +222,21 @@ struct rmq_exchange_facts rmq_exchange_facts(const struct rmq *mq, const char *e
 /* After RMQ_READY: true if declaring this exchange has shown that it is not durable. */
 bool		 rmq_exchange_is_transient(const struct rmq *mq, const char *exchange);
 /*
- * From now on n messages of the n-th rmq_consume(), from 0, may be in hand, but never fewer than its prefetch: further
- * consumers are added, or cancelled; what these delivered stays in hand and counts no more.  Few steps are better than
- * many: after two dozen of them nothing is added.  It outlives the connection.  Not for a stream, which would give
- * each of them everything; an exclusive consumer stays alone, and of a queue with a single active consumer the
- * others wait.  https://www.rabbitmq.com/docs/consumer-prefetch#independent-consumers
+ * Asks for another prefetch for the n-th rmq_consume(), from 0.  Its subscription is replaced, and earlier deliveries
+ * do not count against the new one.  That also happens when the prefetch is used up by some of `set_aside' deliveries
+ * that the caller holds for later.  A browser, a stream's reader, and an exclusive or single active consumer change
+ * only with their next subscription.
  */
-void		 rmq_prefetch(struct rmq *, unsigned consumer, uint16_t n);
-/* Changes the prefetch of the n-th rmq_consume() from its next subscription on, as after RMQ_LOST. */
-void		 rmq_reset_prefetch(struct rmq *mq, unsigned consumer, uint16_t prefetch);
+void		 rmq_prefetch(struct rmq *mq, unsigned consumer, uint16_t count, size_t set_aside);
+struct rmq_window {
+	uint16_t	 prefetch;		/* in effect */
+	bool		 saturated;		/* it is used up */
+	bool		 uses_get;		/* so the broker counts no consumer for it */
+	size_t		 unsettled;
+	size_t		 owed;			/* unsettled when a connection was lost, and not redelivered since */
+	bool		 may_owe;		/* nothing shows yet that the broker has noticed that loss */
+};
+struct rmq_window rmq_window(const struct rmq *mq, unsigned consumer);
 /*
  * From its next subscription on the n-th rmq_consume() reads its stream from this offset, whatever its
  * arguments say; or as they say, should the broker know no offsets there.
@@ -384,7 +340,7 @@ void		 rmq_stop_retrying(struct rmq *mq);
 bool		 rmq_ack(struct rmq *, uint64_t tag, bool all_before);
 /* How many of these ascending tags, from the first on, one ack with all_before settles without settling any other. */
 size_t		 rmq_ack_span(const struct rmq *mq, const uint64_t *tags, size_t ntags);
-/* The tag that covers the oldest n unsettled deliveries, or all if there are fewer; 0: none.  Both need a prefetch. */
+/* The tag that covers the oldest n unsettled deliveries, or fewer; 0: none.  A browser needs these for all_before. */
 uint64_t	 rmq_unacked_through(const struct rmq *mq, size_t n);
 /* nack: given back, not the message's fault; reject: the attempt failed, which counts from RabbitMQ 4.3 on. */
 bool		 rmq_nack(struct rmq *, uint64_t tag, bool all_before, bool requeue);

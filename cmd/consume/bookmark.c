@@ -8,8 +8,9 @@
  * A stream that was made anew sends nothing before it has come as far, and one that drops what is old may have dropped
  * more than was read.  So reading begins with the last message that was written, which has to come first.  If nothing
  * comes, reading begins with the first message there is: an empty stream has dropped all, and its next message is the
- * first one.  One that has older messages is asked for the last one again; if that does not come either, it is another
- * stream, and all of it is new.
+ * first one.  One that has older messages is asked for the last one again; if that does not come either, the replica
+ * may lag, so the leader is asked for its length.  If that ends earlier too, it is another stream, and all of
+ * it is new.
  */
 
 #include <errno.h>
@@ -19,6 +20,7 @@
 #include <string.h>
 
 #include "consume/receiver.h"
+#include "loop/limits.h"
 #include "message/headers.h"
 #include "message/pairs.h"
 #include "tool/state.h"
@@ -26,7 +28,8 @@
 
 enum {
 	PAUSE = 1000,			/* ms from one save to the next */
-	SILENCE = 500, PATIENCE = 5000	/* ms for the message that was written last; the second time */
+	SILENCE = 500, PATIENCE = 5000,	/* ms for the message that was written last; the second time */
+	MAX_COUNTS = 6			/* of a lagging replica's stream, in a run that is to end by itself */
 };
 
 const char *bookmark_file;
@@ -37,6 +40,9 @@ static uint64_t		 saved;		/* offset */
 static bool		 positioned;	/* the file has one */
 static int64_t		 saved_at;
 static uint64_t		 begin;		/* what is before this offset was written earlier; 0: nothing was */
+static uint64_t		 first_offset;	/* of the stream, once it was read from there */
+static unsigned		 counts;	/* that did not show a recreated stream */
+static bool		 counting;
 static int		 error;		/* errno of the save that failed */
 
 /* What is to come first. */
@@ -172,6 +178,8 @@ bool
 bookmark_passed(struct receiver *r, uint64_t offset)
 {
 	if (awaited != ANY && offset + 1 < begin) {
+		if (awaited == FIRST)
+			first_offset = offset;
 		awaited = LAST_AGAIN;
 		read_again(r);
 		return true;
@@ -207,13 +215,38 @@ look_further(struct receiver *r)
 
 	if (deadline < 0 || rmq_now() < deadline)
 		return;
-	if (awaited == LAST_AGAIN) {
+	r->last = rmq_now();
+	if (awaited == LAST) {
+		awaited = FIRST;
+		read_again(r);
+	} else if (!counting) {
+		counting = true;
+		rmq_look_at_queue(r->mq, state.what);
+	}
+}
+
+/* A node that cannot reach the leader reports no messages, although older ones have arrived. */
+bool
+bookmark_counted(struct receiver *r, const struct rmq_event *e)
+{
+	if (!counting)
+		return false;
+	counting = false;
+	if (awaited != LAST_AGAIN || r->ending >= ENDING_STOPPING)
+		return true;
+	if (e->count == RMQ_COUNT_NONE || (e->messages > 0 && first_offset + e->messages < begin)) {
 		tool_warn("stream '%s' ends before the checkpoint (offset %" PRIu64 "), so it was recreated; "
 		    "reading it from the start", state.what, begin - 1);
 		begin = saved = 0;
+		awaited = ANY;
+		read_again(r);
+	} else if (++counts == 1) {
+		tool_warn("warning: this node's replica of stream '%s' has not reached the checkpoint (offset %" PRIu64
+		    "); waiting", state.what, begin - 1);
+	} else if (counts >= MAX_COUNTS && (limit_options.until_empty || limit_options.idle_timeout >= 0)) {
+		receiver_stop(r);
 	}
-	awaited = awaited == LAST ? FIRST : ANY;
-	read_again(r);
+	return true;
 }
 
 bool

@@ -23,9 +23,10 @@
 #include "output/progress.h"
 #include "tool/tool.h"
 
-enum { PREFETCH = 500, PREFETCH_CHOOSING = 10000 };	/* where it is fixed and nobody says it; with --peek --filter */
+enum { PREFETCH = 500 };	/* where it is fixed and nobody says it */
 
 static int64_t	prefetch;		/* 0: as it fits */
+static bool	whole_queue;		/* --peek --until-empty */
 static int64_t	rate;			/* see rate.h */
 static bool	no_ack;
 static bool	sync_files = true;
@@ -35,7 +36,7 @@ const struct opt opt_consume[] = {
 	{ .help = "Receiving" },
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &prefetch,
 	    "unacknowledged messages at most (default: adapts)",
-	    .min = 1, .max = UINT16_MAX },
+	    .min = 1, .max = BROWSE_MAX_LIMIT },
 	{ 0, "filter", "EXPR", match_add, &receiver_filters,
 	    "only matching messages, as '.total>100'; see rmq help filters",
 	    .many = true, .common = true },
@@ -55,7 +56,10 @@ check_options(const struct consume *what)
 		tool_usage("--no-ack and --peek exclude each other");
 	if (no_ack && stream_expected())
 		tool_usage("--no-ack cannot be used with a stream, which needs acknowledgements");
+	if (prefetch > UINT16_MAX && !peek_only)
+		tool_usage("a --prefetch above %d needs --peek", UINT16_MAX);
 	peek_check();
+	whole_queue = peek_only && limit_options.until_empty;
 	limit_options.until_empty = limit_options.until_empty || peek_only;
 }
 
@@ -71,22 +75,30 @@ consume_open(const char *program, const struct consume *what)
 	return connect_open(&config);
 }
 
+static int64_t
+default_limit(void)
+{
+	if (whole_queue)
+		return BROWSE_MAX_LIMIT;
+	if ((receiver_selects() && peek_only) || (summary_wanted() && !stream_expected()))
+		return BROWSE_DEFAULT_LIMIT;
+	return PREFETCH;
+}
+
 /* A count needs no more, unless some do not count; and who looks holds all that there is to see. */
 static void
 choose_prefetch(struct receiver *r)
 {
-	bool chooses = receiver_selects();
-	int64_t count = chooses ? -1 : limit_options.count;
-	int otherwise = chooses && peek_only ? PREFETCH_CHOOSING : PREFETCH;
+	int64_t count = receiver_selects() ? -1 : limit_options.count;
+	int64_t limit = prefetch > 0 ? prefetch : default_limit();
 
-	if (summary_wanted() && !stream_expected())
-		otherwise = UINT16_MAX;
-	r->prefetch = (uint64_t)(prefetch > 0 ? prefetch : otherwise);
-	if (count >= 0 && (count < (int64_t)r->prefetch || (peek_only && prefetch == 0)))
-		r->prefetch = (uint64_t)count;
-	if (prefetch == 0 && !peek_only && rate_in_hand(rate) < (int64_t)r->prefetch)
-		r->prefetch = (uint64_t)rate_in_hand(rate);
-	pace_begin(r, r->prefetch, prefetch > 0 || no_ack || peek_only || stream_expected());
+	if (count >= 0 && (count < limit || (peek_only && prefetch == 0)))
+		limit = count;
+	if (prefetch == 0 && !peek_only && rate_in_hand(rate) < limit)
+		limit = rate_in_hand(rate);
+	r->browse.limit = (uint64_t)limit;
+	r->browse.prefetch = limit < UINT16_MAX ? (uint16_t)limit : UINT16_MAX;
+	pace_begin(r, r->browse.prefetch, prefetch > 0 || no_ack || peek_only || stream_expected());
 }
 
 static void
@@ -182,7 +194,8 @@ forget_tags(struct receiver *r)
 {
 	unsettled_lost(r->unsettled);
 	for (size_t i = 0; i < r->what->nqueues; i++)
-		r->sources[i].held = r->sources[i].dropped = r->sources[i].redelivered = 0;
+		r->sources[i].held = r->sources[i].dropped = 0;
+	browse_lost(&r->browse, r->mq, r->what->nqueues);
 	pace_lost(r, r->link.taken_back);
 }
 
@@ -222,8 +235,8 @@ static void
 on_stopped(struct receiver *r)
 {
 	r->last = rmq_now();
-	if (r->ending < ENDING_STOPPING)	/* see bookmark.c */
-		rmq_resume_consuming(r->mq);
+	if (r->ending < ENDING_STOPPING)	/* paused by the scan, or by bookmark.c */
+		browse_resume(&r->browse, r->mq, r->what->nqueues);
 	else
 		ending_reach(&r->ending, ENDING_STOPPED);
 }
@@ -264,7 +277,8 @@ on_event(struct receiver *r, const struct rmq_event *e)
 		ending_reach(&r->ending, ENDING_CLOSED);
 		break;
 	case RMQ_ANSWERED:
-		receiver_answered(r, e);
+		if (!bookmark_counted(r, e))
+			receiver_answered(r, e);
 		break;
 	case RMQ_SUBSCRIBED:
 	case RMQ_RETURNED:	/* of publishers */
@@ -299,6 +313,8 @@ take_events(struct receiver *r)
 	if (holds(r) && rmq_pending(r->mq) && rmq_next(r->mq, &e))
 		on_event(r, &e);
 	r->held = holds(r);
+	for (unsigned i = 0; i < r->what->nqueues && r->ending < ENDING_STOPPING && !stream_has_offset(); i++)
+		browse_run(&r->browse, r->mq, i, r->sources[i].held - r->sources[i].dropped);
 	if (r->active || receiver_is_busy(r))
 		r->last = rmq_now();
 }

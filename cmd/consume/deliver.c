@@ -50,16 +50,22 @@ take(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 {
 	if (r->ending >= ENDING_STOPPING)
 		return;
-	if (summary_wanted()) {
+	if (summary_wanted())
 		summary_add(r->mq, d);
-		skip(r, d, offset);
-	} else {
+	else
 		print(r, d, offset);
-	}
+	if (summary_wanted() || r->browse.limit > r->browse.prefetch)
+		skip(r, d, offset);
 	r->taken++;
 	rate_spend(&r->rate);
 	if (limit_options.count >= 0 && r->taken >= (uint64_t)limit_options.count)
 		receiver_stop(r);
+}
+
+static bool
+is_browsed_queue(const struct receiver *r, const struct rmq_delivery *d)
+{
+	return peek_only && rmq_queue_type(r->mq, d->consumer) != RMQ_QUEUE_STREAM;
 }
 
 bool
@@ -72,10 +78,9 @@ deliver_message(struct receiver *r, const struct rmq_delivery *d)
 		return false;
 	wanted = wanted && receiver_wants(r, d);
 	s->held++;
-	s->redelivered += d->redelivered;
 	empty_found(&r->empty);
 	pace_came(r, d);
-	if (!r->no_ack && !r->what->misses && (!s->stream || rmq_queue_type(r->mq, d->consumer) != RMQ_QUEUE_UNKNOWN))
+	if (!r->no_ack && !r->what->misses && (!s->stream || is_browsed_queue(r, d)))
 		unsettled_add(r->unsettled, d, receiver_queue(r, d->consumer));
 	if (r->hooks != NULL && r->ending < ENDING_STOPPING) {
 		hooks_submit(r->hooks, d, receiver_queue(r, d->consumer), !wanted);

@@ -28,6 +28,8 @@ receiver_ask_time(const struct receiver *r)
 {
 	if (!limit_options.until_empty || !r->link.up || r->ending >= ENDING_STOPPING || bookmark_deadline(r) >= 0)
 		return -1;
+	if (r->browse.pausing)
+		return -1;
 	if (suspects_stream(r))
 		return empty_time(&r->empty, 0);
 	return receiver_is_busy(r) ? -1 : empty_time(&r->empty, r->last);
@@ -45,40 +47,49 @@ receiver_ask(struct receiver *r)
 	empty_asked(&r->empty, r->what->nqueues);
 }
 
-/* Who only looks does not wait for what another consumer will get. */
+/* A peek does not wait for what another consumer will get. */
 static bool
-gives_none(const struct receiver *r, struct source *s, const struct rmq_event *e)
+gives_none(struct source *s, const struct rmq_event *e, const char *queue)
 {
-	bool awaits_first = peek_only && e->messages > 0 && s->held == 0;
-	int64_t limit = awaits_first ? FIRST_MESSAGE_MS + (int64_t)r->prefetch / LOADED_PER_MS : EMPTY_STALL;
-
-	if (rmq_now() < r->last + limit)
-		return false;
 	if (e->messages > 0 && !s->stalled)
 		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers nothing here: another consumer is "
-		    "probably its single active consumer", receiver_queue(r, (size_t)(s - r->sources)), e->messages,
-		    plural(e->messages));
+		    "probably its single active consumer", queue, e->messages, plural(e->messages));
 	s->stalled = true;
 	return peek_only;
 }
 
-static bool
-is_empty(const struct receiver *r, struct source *s, const struct rmq_event *e)
+static enum empty_verdict
+judge(struct receiver *r, const struct source *s, const struct rmq_event *e)
 {
-	bool looked_through = peek_only && s->held - s->dropped >= r->prefetch;
-	bool empty = empty_says(e, receiver_queue(r, (size_t)(s - r->sources)), r->last);
+	int64_t quiet_ms = rmq_now() - r->last;
 
-	if (e->count == RMQ_COUNT_UNKNOWN)
-		return s->at_end || gives_none(r, s, e);
-	if (e->count != RMQ_COUNT_NONE)
+	if (peek_only && e->messages > 0 && s->held == 0 &&
+	    quiet_ms >= FIRST_MESSAGE_MS + r->browse.prefetch / LOADED_PER_MS)
+		quiet_ms = EMPTY_STALL;
+	return empty_judge(&r->empty, e, rmq_window(r->mq, (unsigned)(s - r->sources)), quiet_ms);
+}
+
+static bool
+is_done(struct receiver *r, struct source *s, const struct rmq_event *e)
+{
+	unsigned consumer = (unsigned)(s - r->sources);
+	bool at_limit = peek_only && s->held - s->dropped >= r->browse.limit && e->count == RMQ_COUNT_EXACT;
+	enum empty_verdict verdict = judge(r, s, e);
+
+	if (e->count == RMQ_COUNT_EXACT || e->count == RMQ_COUNT_STREAM)
 		s->count = e->count;
 	if (s->stream && e->count == RMQ_COUNT_STREAM && e->messages > 0 && !stream_has_offset())
 		s->at_end = true;	/* without an offset, reading began at the end */
-	if (e->count != RMQ_COUNT_EXACT || s->at_end)
-		return empty || s->at_end;
-	s->shared = e->consumers > 1;
-	s->rest = looked_through ? e->messages : 0;
-	return empty || looked_through || gives_none(r, s, e);
+	if (verdict == EMPTY_UNKNOWN)
+		empty_warn_unknown(e, receiver_queue(r, consumer));
+	if (s->at_end)
+		return true;
+	s->shared = e->others > 0;
+	s->rest = at_limit ? e->messages : 0;
+	s->owed = verdict == EMPTY_OWED || (at_limit && rmq_window(r->mq, consumer).owed > 0);
+	if (at_limit || verdict == EMPTY_YES || verdict == EMPTY_OWED)
+		return true;
+	return verdict != EMPTY_NO && gives_none(s, e, receiver_queue(r, consumer));
 }
 
 /* Answers come in the order of the questions. */
@@ -90,9 +101,9 @@ receiver_answered(struct receiver *r, const struct rmq_event *e)
 	if (r->empty.waiting == 0 || r->ending >= ENDING_STOPPING)
 		return;
 	s = &r->sources[r->what->nqueues - r->empty.waiting];
-	r->drained = empty_answered(&r->empty, is_empty(r, s, e) && hooks_pending(r->hooks) == 0);
+	r->drained = empty_answered(&r->empty, is_done(r, s, e) && hooks_pending(r->hooks) == 0);
 	if (r->drained && !peek_only && !r->no_ack)
-		link_check_empty(&r->link, e);
+		empty_warn_owed(&r->empty, r->mq, r->what->nqueues, &r->link, e);
 	if (r->drained)
 		receiver_stop(r);
 }

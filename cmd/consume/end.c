@@ -90,6 +90,9 @@ describe_limit(const struct receiver *r, char *text, size_t size)
 {
 	if (r->signal != 0)
 		return " before the run was interrupted";
+	for (size_t i = 0; i < r->what->nqueues && r->drained; i++)
+		if (r->sources[i].rest > 0 || r->sources[i].stalled)
+			return " among those examined";
 	if (r->drained)
 		return " before the end of the queue";
 	if (passed(r->end_at))

@@ -3,12 +3,8 @@
  * How many messages a receiver may have in hand, where --prefetch does not say it.
  *
  * Few at first, and more each time that all of these were taken within a few round trips by a reader who keeps up;
- * the few again when the reader falls behind.  A single active consumer, and one of a stream, stays with the few: only
- * the first one of a queue is active, and each one of a stream gets everything.
- *
- * The steps are large, because brokers are slower with many consumers.  And none is cancelled while messages may be on
- * the way to it: a quorum queue takes them back, and they come late.  So before that nothing is acknowledged for a
- * while.
+ * the few again when the reader falls behind.  The steps are large, because each replaces the subscription.  With a
+ * single active consumer or a stream, the library keeps the few.
  *
  * If even the few outlast the broker's consumer timeout, they become fewer, or the queue would never drain.
  */
@@ -38,8 +34,7 @@ span(const struct receiver *r)
 static void
 begin_window(struct receiver *r, struct pace *p, int64_t now)
 {
-	*p = (struct pace){ .n = p->n, .first = p->first, .fixed = p->fixed, .chosen = p->chosen, .since = now,
-	    .written = r->out.written };
+	*p = (struct pace){ .n = p->n, .first = p->first, .fixed = p->fixed, .since = now, .written = r->out.written };
 }
 
 void
@@ -48,7 +43,7 @@ pace_begin(struct receiver *r, uint64_t n, bool fixed)
 	uint64_t first = !fixed && n > FEW ? FEW : n;
 
 	for (size_t i = 0; i < r->what->nqueues; i++)
-		r->sources[i].pace = (struct pace){ .n = first, .first = first, .fixed = fixed, .chosen = fixed };
+		r->sources[i].pace = (struct pace){ .n = first, .first = first, .fixed = fixed };
 }
 
 /* Each queue comes to a sync by itself before nothing more of it may be in hand. */
@@ -73,7 +68,6 @@ pace_came(struct receiver *r, const struct rmq_delivery *d)
 	if (p->came++ == 0)
 		p->since = rmq_now();
 	p->bytes += d->body.len;
-	p->added += d->added;
 }
 
 static uint64_t
@@ -94,12 +88,10 @@ rest(const struct receiver *r)
 }
 
 static void
-change(struct receiver *r, struct source *s, uint64_t n, int64_t now)
+request(struct receiver *r, struct source *s, uint64_t n, int64_t now)
 {
-	s->pace.n = n;
-	r->out.group = pace_group(r);
 	begin_window(r, &s->pace, now);
-	rmq_prefetch(r->mq, (unsigned)(s - r->sources), (uint16_t)n);
+	rmq_prefetch(r->mq, (unsigned)(s - r->sources), (uint16_t)n, 0);
 }
 
 void
@@ -108,21 +100,12 @@ pace_lost(struct receiver *r, bool timed_out)
 	for (size_t i = 0; i < r->what->nqueues; i++) {
 		struct pace *p = &r->sources[i].pace;
 
-		if (p->chosen)
+		if (p->fixed)
 			continue;
-		if (timed_out) {
+		if (timed_out)
 			p->first = (p->first + SHRINK - 1) / SHRINK;
-			rmq_reset_prefetch(r->mq, (unsigned)i, (uint16_t)p->first);
-		}
-		change(r, &r->sources[i], p->first, rmq_now());
+		request(r, &r->sources[i], p->first, rmq_now());
 	}
-}
-
-static void
-stay_with_few(struct receiver *r, struct source *s, int64_t now)
-{
-	change(r, s, s->pace.first, now);
-	s->pace.fixed = true;
 }
 
 /* At least half of what was written since then was also read. */
@@ -150,69 +133,32 @@ more(const struct receiver *r, const struct pace *p)
 	return fits && n > p->n ? n : p->n;
 }
 
-/* The first has at most as many on the way as it may have when the others begin, so soon there is one of these. */
-static void
-all_taken(struct receiver *r, struct source *s, int64_t now)
-{
-	struct pace *p = &s->pace;
-	bool alone = p->n > p->first && p->added == 0;
-
-	if (s->stream || (alone && p->came >= 2 * p->n))
-		stay_with_few(r, s, now);
-	else if (alone)
-		return;
-	else if (now - p->since >= span(r))
-		begin_window(r, p, now);
-	else if (more(r, p) > p->n && is_read(r, p))
-		change(r, s, more(r, p), now);
-}
-
-static bool
-grown(const struct pace *p)
-{
-	return !p->fixed && p->n > p->first;
-}
-
-/* Since then the reader is behind; negative: it is not. */
-static int64_t
-behind(const struct receiver *r, const struct pace *p)
-{
-	bool slow = r->out.blocked || reader_is_slow(&r->out.reader);
-
-	return grown(p) && slow && r->link.up && r->ending < ENDING_STOPPING ? p->since + LONG * span(r) : -1;
-}
-
-/* When the others are cancelled. */
+/* When a reader that is behind gets the few again; negative: never. */
 static int64_t
 fewer(const struct receiver *r, const struct pace *p)
 {
-	int64_t when = behind(r, p);
+	bool slow = r->out.blocked || reader_is_slow(&r->out.reader);
 
-	return when < 0 ? -1 : (when > r->acked_at ? when : r->acked_at) + span(r);
-}
-
-bool
-pace_quiet(const struct receiver *r, int64_t now)
-{
-	int64_t when;
-
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		if ((when = behind(r, &r->sources[i].pace)) >= 0 && now >= when)
-			return true;
-	return false;
+	return p->n > p->first && slow && r->link.up && r->ending < ENDING_STOPPING ? p->since + LONG * span(r) : -1;
 }
 
 static void
 adjust(struct receiver *r, struct source *s, int64_t now)
 {
-	int64_t when = fewer(r, &s->pace);
+	struct pace *p = &s->pace;
+	uint64_t in_effect = rmq_window(r->mq, (unsigned)(s - r->sources)).prefetch;
 
-	if (s->pace.fixed)
-		return;
-	if (when >= 0 && now >= when)
-		change(r, s, s->pace.first, now);
-	else if (s->pace.came >= s->pace.n)
-		all_taken(r, s, now);
+	if (in_effect != p->n) {
+		p->n = in_effect;
+		r->out.group = pace_group(r);
+		begin_window(r, p, now);
+	}
+	if (fewer(r, p) >= 0 && now >= fewer(r, p))
+		request(r, s, p->first, now);
+	else if (p->came >= p->n && now - p->since >= span(r))
+		begin_window(r, p, now);
+	else if (p->came >= p->n && more(r, p) > p->n && is_read(r, p))
+		request(r, s, more(r, p), now);
 }
 
 void
@@ -221,7 +167,8 @@ pace_adjust(struct receiver *r, int64_t now)
 	if (!r->link.up || r->ending >= ENDING_STOPPING)
 		return;
 	for (size_t i = 0; i < r->what->nqueues; i++)
-		adjust(r, &r->sources[i], now);
+		if (!r->sources[i].pace.fixed)
+			adjust(r, &r->sources[i], now);
 }
 
 int64_t

@@ -38,8 +38,6 @@ peek_check(void)
 
 	if (force && !peek_only)
 		tool_usage("--force needs --peek");
-	if (peek_only && limit_options.count > UINT16_MAX)
-		tool_usage("--peek shows at most %d messages; lower --count", UINT16_MAX);
 	if (peek_only && bookmark_file != NULL)
 		tool_usage("--checkpoint and --peek exclude each other");
 	if (summary_wanted() && !peek_only)
@@ -78,7 +76,7 @@ report_interrupted(const struct receiver *r)
 		return true;
 	}
 	for (size_t i = 0; i < r->what->nqueues && r->drained; i++)
-		if (r->sources[i].redelivered < r->sources[i].requeued) {
+		if (peek_only && r->sources[i].owed && !stream_expected()) {
 			tool_warn("the peek is incomplete: %s, and queue '%s' has not redelivered all "
 			    "messages; try again", r->link.loss, r->what->queues[i]);
 			return true;
@@ -91,14 +89,13 @@ static bool
 report_unseen(const struct receiver *r, const struct source *s, const char *queue)
 {
 	const char *lead = summary_wanted() ? "the counts are incomplete: " : "";
-	const char *advice = r->prefetch < UINT16_MAX ? "raise --prefetch to examine more" :
-	    "a peek examines at most 65535";
+	const char *advice = "raise --prefetch to examine more";
 	uint64_t unacknowledged = s->held - s->dropped;
 
 	if (s->rest > 0)
 		tool_warn("%squeue '%s' has %" PRIu32 " more message%s; %s", lead, queue, s->rest, plural(s->rest),
 		    advice);
-	else if (s->count != RMQ_COUNT_EXACT && !s->at_end && unacknowledged >= r->prefetch)
+	else if (s->count != RMQ_COUNT_EXACT && !s->at_end && unacknowledged >= r->browse.limit)
 		tool_warn("%squeue '%s' may have more messages; %s", lead, queue, advice);
 	else if (stream_began_at_end(s))
 		tool_warn("%squeue '%s' seems to be a stream; --offset=first reads it from the start", lead, queue);

@@ -2,17 +2,7 @@
 /* What the parts of a receiver ask of it and tell it. */
 
 #include "consume/receiver.h"
-#include "loop/limits.h"
 #include "message/headers.h"
-
-enum { TRANSIT_MS = 100 };
-
-/* A quorum queue requeues deliveries in transit at a cancel ahead of older ones, so these get time to arrive. */
-static bool
-expects_deliveries(const struct receiver *r)
-{
-	return r->takes && r->link.up && r->acked != 0 && !r->drained && (int64_t)r->taken != limit_options.count;
-}
 
 void
 receiver_stop(struct receiver *r)
@@ -22,9 +12,7 @@ receiver_stop(struct receiver *r)
 	ending_reach(&r->ending, ENDING_STOPPING);
 	if (r->out.reader.tracked)
 		output_track_reader(&r->out, true);
-	if (expects_deliveries(r))
-		r->cancel_at = r->acked_at + TRANSIT_MS + 2 * rmq_answer_time(r->mq);
-	else if (r->seeks_position && rmq_consuming(r->mq))
+	if (r->seeks_position && rmq_consuming(r->mq))
 		r->cancel_at = rmq_now() + PROBE_QUIET_MS + 2 * rmq_answer_time(r->mq);
 	else
 		rmq_stop_consuming(r->mq);	/* without a connection too: the next one is not to subscribe */

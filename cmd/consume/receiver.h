@@ -15,6 +15,7 @@
 #include "match/match.h"
 #include "message/consumer.h"
 #include "output/output.h"
+#include "settle/browse.h"
 #include "settle/empty.h"
 #include "settle/unsettled.h"
 
@@ -22,10 +23,8 @@
 struct pace {
 	uint64_t	 n, first;	/* now, and at least */
 	bool		 fixed;
-	bool		 chosen;	/* fixed by an option, so not even a timeout changes it */
 	int64_t		 since;		/* the first of these: */
 	uint64_t	 came, bytes;
-	uint64_t	 added;		/* by consumers beside the first */
 	uint64_t	 written;	/* to the output, before */
 };
 
@@ -34,7 +33,6 @@ struct source {
 	struct pace	 pace;
 	uint64_t	 held;		/* delivered on this connection */
 	uint64_t	 dropped;	/* of these: acknowledged without being printed */
-	uint64_t	 redelivered;	/* of these: with that flag */
 	uint64_t	 requeued;	/* --peek: the most that it held when they were lost */
 	bool		 seen;		/* it sent a message */
 	bool		 stream;	/* known when it did, unless it has copies from one */
@@ -45,13 +43,14 @@ struct source {
 	int64_t		 end;		/* --until-empty: the first offset published after the start */
 	bool		 at_end;	/* the stream was read up to there */
 	bool		 shared;	/* the queue has other consumers */
+	bool		 owed;		/* a lost connection still holds messages of it */
 	bool		 stalled;	/* it sends nothing: it has a single active consumer, or no leader */
 };
 
 struct receiver {
 	const struct consume *what;
 	struct source	*sources;	/* one for each queue */
-	uint64_t	 prefetch;
+	struct browse	 browse;		/* its limit is the prefetch, unless a peek examines more */
 	struct rmq	*mq;
 	struct output	 out;
 	struct folder	 folder;	/* --output-dir */
@@ -68,7 +67,7 @@ struct receiver {
 	int64_t		 acked_at;
 	int64_t		 ack_due;	/* when delayed acknowledgements are sent; -1: there are none */
 	int64_t		 group_due;	/* when an incomplete group is acknowledged; -1: there is none */
-	int64_t		 cancel_at;	/* when the subscriptions are to be cancelled; -1: not scheduled */
+	int64_t		 cancel_at;	/* when the tail probe has had its time; -1: not waiting */
 	int64_t		 end_at;	/* --timeout; negative: none */
 	int64_t		 last;		/* when something came */
 	char		 trouble[512];	/* at the end: why there is no connection; "": there is one */
@@ -121,7 +120,6 @@ void	pace_begin(struct receiver *, uint64_t n, bool fixed);	/* fixed, or not mor
 void	pace_came(struct receiver *, const struct rmq_delivery *);
 void	pace_adjust(struct receiver *, int64_t now);
 int64_t	pace_time(const struct receiver *);	/* when it is to be called again; negative: when something happens */
-bool	pace_quiet(const struct receiver *, int64_t now);	/* nothing is to be acknowledged for now */
 void	pace_lost(struct receiver *r, bool timed_out);	/* on the next connection it begins anew */
 unsigned pace_group(const struct receiver *);	/* records that are synced together */
 
@@ -157,6 +155,7 @@ int64_t	bookmark_time(uint64_t offset);		/* when it is to be saved, negative: ne
 void	bookmark_save(uint64_t offset);
 /* For the stream to prove that it is the same; negative: it did, or it is empty. */
 int64_t	bookmark_deadline(const struct receiver *);
+bool	bookmark_counted(struct receiver *r, const struct rmq_event *e);	/* false: it did not ask */
 bool	bookmark_good(struct receiver *);	/* at every turn; false: it cannot be written */
 int	bookmark_report(const struct receiver *);	/* says so: the exit status, 0: it is good */
 

@@ -72,7 +72,7 @@ acknowledge(struct receiver *r)
 	uint64_t tag;
 
 	r->group_due = -1;
-	if (r->out.settled == r->acked || r->cancel_at >= 0 || pace_quiet(r, now)) {
+	if (r->out.settled == r->acked) {
 		r->ack_due = -1;
 		return;
 	}

@@ -5,10 +5,8 @@
 #include "tool/tool.h"
 
 static void
-declare(struct rmq *mq, const struct tap *t)
+declare_exchange(struct rmq *mq, const struct tap *t)
 {
-	bool exclusive = t->queue == NULL || declare_options.exclusive;
-
 	rmq_declare_exchange(mq, &(struct rmq_exchange){
 	    .name = t->exchange,
 	    .type = t->type,
@@ -18,6 +16,13 @@ declare(struct rmq *mq, const struct tap *t)
 	    .tell_made = t->named && tool_has_terminal(),
 	    .type_option = DECLARE_TYPE_OPTION,
 	});
+}
+
+static void
+declare_queue(struct rmq *mq, const struct tap *t)
+{
+	bool exclusive = t->queue == NULL || declare_options.exclusive;
+
 	rmq_declare_queue(mq, &(struct rmq_queue){
 	    .name = t->queue,
 	    .declare = t->queue == NULL ? RMQ_MAKE : declare_how(t->queue, RMQ_FIND_OR_MAKE),
@@ -40,7 +45,12 @@ tap(struct rmq *mq, const struct tap *t)
 {
 	char **key = t->keys;
 
-	declare(mq, t);
+	/* Behind a refused exchange, the broker would log an error for each use of a queue that has no name yet. */
+	if (t->queue == NULL)
+		declare_queue(mq, t);
+	declare_exchange(mq, t);
+	if (t->queue != NULL)
+		declare_queue(mq, t);
 	if (*key == NULL)
 		bind_key(mq, t, "");
 	for (; *key != NULL; key++)

@@ -90,7 +90,7 @@ browser_event(struct browser *b, const struct rmq_event *e)
 		drain_event(&b->backlog, e);
 	switch (e->type) {
 	case RMQ_READY:
-		b->stream = rmq_queue_type(b->mq, 0) == RMQ_QUEUE_UNKNOWN;
+		b->stream = rmq_queue_type(b->mq, 0) == RMQ_QUEUE_STREAM;
 		b->progress_at = rmq_now();
 		return true;
 	case RMQ_DELIVERED:

@@ -37,7 +37,6 @@ lost(struct link *l, const struct rmq_event *e)
 {
 	l->up = false;
 	l->taken_back = e->taken_back;
-	l->awaits_redelivery |= l->delivered && !e->taken_back;
 	l->heard_at = e->heard_at;
 	l->cause = e->refusal->kind;
 	l->blocked[0] = '\0';
@@ -92,15 +91,12 @@ link_event(struct link *l, const struct rmq_event *e)
 	}
 }
 
-/* A cluster requeues them when it declares the node down, by default after 45 to 75 s. */
 void
-link_check_empty(const struct link *l, const struct rmq_event *count)
+link_repeated(struct link *l)
 {
-	enum { NODE_DOWN_MS = 90000 };
-
-	if (l->awaits_redelivery && count->count == RMQ_COUNT_EXACT && rmq_now() - l->heard_at < NODE_DOWN_MS)
-		tool_warn("warning: nothing was redelivered after the lost connection; messages that it held may "
-		    "return to the queue within a minute or two");
+	if (l->repeated++ == 0)
+		tool_warn("warning: the broker redelivers messages that this run already had, as after the "
+		    "fail-over of a mirrored queue; expect duplicates");
 }
 
 /* A nack does not tell which queue refused the message, or whether there are others. */

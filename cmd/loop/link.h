@@ -19,8 +19,7 @@ struct link {
 	bool	 was_up;	/* at least once */
 	bool	 taken_back;	/* what was delivered, while the connection stands */
 	bool	 retry_warned;
-	bool	 delivered;	/* on any connection */
-	bool	 awaits_redelivery;	/* since a connection was lost */
+	uint64_t repeated;	/* deliveries with that flag */
 	int64_t	 heard_at;	/* when the last byte came over the connection that was lost */
 	const char *loss;	/* what was lost last, the connection or the messages, in words; NULL: nothing */
 	char	 lost[256];	/* and why */
@@ -32,19 +31,18 @@ struct link {
 /* What is to be said of it, until the next event; NULL: nothing. */
 const char *link_event(struct link *, const struct rmq_event *);
 
+void	link_repeated(struct link *l);
+
 /* Does what link_event() does for RMQ_DELIVERED, without the cost of a call. */
 static inline void
 link_delivered(struct link *l, const struct rmq_delivery *d)
 {
-	l->delivered = true;
-	if (d->redelivered)
-		l->awaits_redelivery = false;
+	if (d->repeated)
+		link_repeated(l);
 }
 
 /* For each event of a publisher: warns once if a retry can duplicate a message in other queues. */
 void	link_check_retry(struct link *l, const struct rmq_event *e);
-/* For a consumer that stops at an empty queue: warns if a lost connection may still hold messages of it. */
-void	link_check_empty(const struct link *l, const struct rmq_event *count);
 
 /* Of the last acknowledgements nobody answered, and why. */
 #define LINK_DOUBT "cannot tell whether the last acknowledgements arrived: %s"

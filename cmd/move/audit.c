@@ -22,7 +22,7 @@ acks_sent(const struct mover *m)
 static uint64_t
 unchecked_acks(const struct mover *m)
 {
-	return smaller(acks_sent(m) - m->audit.checked.acks, (uint64_t)m->plan->prefetch);
+	return smaller(acks_sent(m) - m->audit.checked.acks, m->browse.prefetch);
 }
 
 static bool

@@ -19,7 +19,7 @@ is_quiet(const struct mover *m)
 	bool due = rate_time(&m->rate) < 0 || move_is_late(m);
 
 	return m->consuming && m->source_link.up && m->ending < ENDING_STOPPING && m->count == 0 && due &&
-	    target_has_room(m->to) && intake_is_empty(m);
+	    !m->browse.pausing && target_has_room(m->to) && intake_is_empty(m);
 }
 
 /* When the source is to be counted, -1: not yet. */
@@ -68,19 +68,6 @@ move_look(struct mover *m)
 		move_count(m);
 }
 
-static void
-check_stall(struct mover *m, uint32_t messages)
-{
-	const char *source = m->plan->source;
-
-	m->full = m->held >= (uint64_t)m->plan->prefetch;
-	if (m->full)
-		move_stop(m);
-	else if (rmq_now() >= m->delivered + EMPTY_STALL)
-		move_fail(m, EX_FEWER, "queue '%s' still has %" PRIu32 " message%s, but delivers none",
-		    source, messages, plural(messages));
-}
-
 /* The consumer count is no evidence: some brokers leave out the waiting ones. */
 static void
 warn_inactive(struct mover *m)
@@ -92,79 +79,73 @@ warn_inactive(struct mover *m)
 	    m->plan->source);
 }
 
-static void
-look_unknown(struct mover *m, const struct rmq_event *e)
-{
-	int64_t since = m->audit.unknown_since < m->delivered ? m->audit.unknown_since : m->delivered;
-
-	if (m->counted && m->ending < ENDING_STOPPING && rmq_now() >= since + EMPTY_STALL)
-		move_fail(m, m->received > 0 ? EX_FEWER : EX_UNAVAILABLE,
-		    "cannot tell whether queue '%s' is empty: %.*s", m->plan->source, RMQ_TEXT(e->text));
-	m->counted = true;
-	empty_answered(&m->empty, false);
-}
-
 /* A cluster keeps the deliveries of a lost connection out of the count until it declares their node down. */
 static void
-stop_at_empty(struct mover *m, const struct rmq_event *e)
+stop_at_empty(struct mover *m, const struct rmq_event *e, enum empty_verdict verdict)
 {
-	if (m->hidden == 0) {
-		link_check_empty(&m->source_link, e);
+	size_t owed = rmq_window(m->from, 0).owed;
+
+	m->full = e->count == RMQ_COUNT_NONE && m->held >= m->browse.limit;
+	if (verdict == EMPTY_YES) {
+		empty_warn_owed(&m->empty, m->from, 1, &m->source_link, e);
 		move_stop(m);
 	} else if (rmq_now() >= m->delivered + EMPTY_STALL) {
-		move_fail(m, EX_TEMPFAIL, "cannot tell whether queue '%s' is empty: %s, and %" PRIu64 " message%s did "
-		    "not come back; try again in a minute", m->plan->source, m->source_link.loss, m->hidden,
-		    plural(m->hidden));
+		move_fail(m, EX_TEMPFAIL, "cannot tell whether queue '%s' is empty: %s, and %zu message%s did not come "
+		    "back; try again in two minutes", m->plan->source, m->source_link.loss, owed, plural(owed));
 	} else {
 		empty_gave_back(&m->empty);
 	}
 }
 
-/* Some brokers demand the configure permission for a passive declare; then a time without deliveries is the end. */
 static void
-look_denied(struct mover *m, const struct rmq_event *e)
+follow_verdict(struct mover *m, const struct rmq_event *e, bool quiet)
 {
-	if (!m->counted)
-		tool_warn("warning: the user lacks permission to count queue '%s', so messages that return to it "
-		    "are moved again", m->plan->source);
-	m->counted = true;
-	if (!empty_answered(&m->empty, m->count == 0 && !m->more && empty_says(e, m->plan->source, m->active)))
-		return;
-	m->full = m->held >= (uint64_t)m->plan->prefetch;
-	stop_at_empty(m, e);
+	int64_t unknown_since = m->audit.unknown_since, since = e->count == RMQ_COUNT_NONE ? m->active : m->delivered;
+	enum empty_verdict verdict = empty_judge(&m->empty, e, rmq_window(m->from, 0),
+	    rmq_now() - (unknown_since != 0 && unknown_since < since ? unknown_since : since));
+	const char *source = m->plan->source;
+
+	if (empty_answered(&m->empty, quiet && !m->more && (verdict == EMPTY_YES || verdict == EMPTY_OWED))) {
+		stop_at_empty(m, e, verdict);
+	} else if (verdict == EMPTY_UNKNOWN && m->ending < ENDING_STOPPING) {
+		move_fail(m, m->received > 0 ? EX_FEWER : EX_UNAVAILABLE,
+		    "cannot tell whether queue '%s' is empty: %.*s", source, RMQ_TEXT(e->text));
+	} else if (quiet && e->messages > 0 && m->held >= m->browse.limit) {
+		m->full = true;
+		m->unexamined = e->messages;
+		move_stop(m);
+	} else if (quiet && verdict == EMPTY_STALLED) {
+		move_fail(m, EX_FEWER, "queue '%s' still has %" PRIu32 " message%s, but delivers none", source,
+		    e->messages, plural(e->messages));
+	}
 }
 
-/* The first answer was asked for before anything was taken. */
+/*
+ * The first answer was asked for before anything was taken.  Some brokers demand the configure permission for a
+ * passive declare; then a time without deliveries is the end.
+ */
 void
 move_looked(struct mover *m, const struct rmq_event *e)
 {
-	bool first = !m->counted, quiet;
+	bool first = !m->counted, quiet = is_quiet(m) && !m->empty.found;
 
 	audit_answered(m, e);
-	if (e->count == RMQ_COUNT_UNKNOWN) {
-		look_unknown(m, e);
-		return;
-	}
-	if (e->code == REPLY_ACCESS_REFUSED) {
-		look_denied(m, e);
-		return;
-	}
-	if (e->code != 0) {
+	if (e->count == RMQ_COUNT_NONE && e->code != REPLY_ACCESS_REFUSED) {
 		move_fail(m, status_of_refusal(e->code, EX_CONFIG), "cannot find queue '%s': %.*s",
 		    m->plan->source, RMQ_TEXT(e->text));
 		return;
 	}
-	quiet = is_quiet(m) && !m->empty.found;
+	if (first && e->count == RMQ_COUNT_NONE)
+		tool_warn("warning: the user lacks permission to count queue '%s', so messages that return to it "
+		    "are moved again", m->plan->source);
 	m->counted = true;
-	m->more = e->messages > 0 || (m->more && move_is_late(m));	/* what came too late is in hand */
+	if (e->count == RMQ_COUNT_EXACT || e->count == RMQ_COUNT_STREAM)
+		m->more = e->messages > 0 || (m->more && move_is_late(m));	/* what came too late is in hand */
 	if (first)
 		m->size = e->messages;
 	if (e->messages > 0)
 		warn_inactive(m);
-	if (empty_answered(&m->empty, quiet && !m->more))
-		stop_at_empty(m, e);
-	else if (quiet && e->messages > 0)
-		check_stall(m, e->messages);
+	follow_verdict(m, e, quiet);
 }
 
 /* Why one of the two connections is not there. */
@@ -182,6 +163,10 @@ move_check_limits(struct mover *m)
 	const char *why = trouble(m), *gap = *why != '\0' ? ": " : "";
 
 	move_look(m);
+	if (rmq_failed(m->from) && m->give_up_at < 0) {
+		m->give_up_at = rmq_now() + LINK_GRACE;		/* for the target to confirm what it has */
+		move_stop(m);
+	}
 	if (m->ending >= ENDING_STOPPING && m->give_up_at < 0 && m->count > 0 && move_is_late(m))
 		m->give_up_at = rmq_now() + LINK_GRACE;		/* --count is sent, but not confirmed */
 	if (m->ending >= ENDING_STOPPING || m->end_at < 0 || rmq_now() < end_time(m))

@@ -11,6 +11,8 @@
 #include "output/progress.h"
 #include "tool/tool.h"
 
+enum { REQUEUED_PER_MS = 5 };	/* by a busy broker */
+
 /* An unknown first count needs no basic.get: the next one has this consumer as its evidence. */
 enum { SUBSCRIBE_FROM = 1000 };	/* messages, for which a consumer is worth another round trip */
 
@@ -61,7 +63,7 @@ check_progress(struct mover *m)
 }
 
 static void
-on_lost(struct mover *m, const char *words)
+on_lost(struct mover *m, const struct rmq_event *e, const char *words)
 {
 	if (m->plan->talk && m->ending < ENDING_STOPPING && !rmq_failed(m->from))
 		tool_warn("%s", words);
@@ -69,7 +71,7 @@ on_lost(struct mover *m, const char *words)
 		m->doubt = m->moved > 0 || m->count > 0;
 		ending_lost(&m->ending);
 	}
-	if (m->source_link.taken_back && m->held > 0)
+	if ((m->source_link.taken_back || e->refusal->kind == RMQ_REFUSAL_ACK_TIMEOUT) && m->held > 0)
 		check_progress(m);
 	audit_lost(m);
 	intake_cancel(m);
@@ -80,7 +82,6 @@ static void
 on_delivered(struct mover *m, const struct rmq_delivery *d)
 {
 	m->received++;
-	m->hidden -= m->hidden > 0 && d->redelivered;
 	m->active = m->delivered = rmq_now();
 	m->more = move_is_late(m);
 	empty_found(&m->empty);
@@ -98,7 +99,7 @@ subscribe(struct mover *m, bool may_subscribe)
 	struct rmq_table *arguments = arguments_new(NULL);
 
 	arguments_suggest_number(arguments, "x-priority", 0);
-	rmq_consume(m->from, &(struct rmq_consumer){ .queue = m->plan->source, .prefetch = (uint16_t)m->plan->prefetch,
+	rmq_consume(m->from, &(struct rmq_consumer){ .queue = m->plan->source, .prefetch = m->browse.prefetch,
 	    .browse = true, .may_subscribe = may_subscribe, .arguments = arguments });
 	rmq_table_free(arguments);
 }
@@ -170,13 +171,16 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 		(m->probing ? on_probed : on_answered)(m, e);
 		break;
 	case RMQ_STOPPED:
-		ending_reach(&m->ending, ENDING_STOPPED);
+		if (m->ending < ENDING_STOPPING)
+			browse_resume(&m->browse, m->from, 1);
+		else
+			ending_reach(&m->ending, ENDING_STOPPED);
 		break;
 	case RMQ_CLOSED:
 		ending_reach(&m->ending, ENDING_CLOSED);
 		break;
 	case RMQ_LOST:
-		on_lost(m, words);
+		on_lost(m, e, words);
 		break;
 	default:
 		break;
@@ -211,12 +215,16 @@ take_events(struct mover *m)
 		on_source_event(m, &e);
 }
 
+static bool
+has_in_flight(const struct mover *m)
+{
+	return m->count > 0 && m->to->state != TARGET_FAILED;
+}
+
 static void
 say_goodbye(struct mover *m)
 {
-	bool in_flight = m->count > 0 && m->to->state != TARGET_FAILED;
-
-	if (m->ending >= ENDING_CLOSING || m->ending < ENDING_STOPPED || in_flight)
+	if (m->ending >= ENDING_CLOSING || m->ending < ENDING_STOPPED || has_in_flight(m))
 		return;
 	if (target_has_output(m->to) || !intake_is_empty(m) || audit_pending(m))
 		return;
@@ -225,7 +233,7 @@ say_goodbye(struct mover *m)
 		return;
 	ending_reach(&m->ending, ENDING_CLOSING);
 	if (m->give_up_at < 0)
-		m->give_up_at = rmq_now() + LINK_GOODBYE;
+		m->give_up_at = rmq_now() + LINK_GOODBYE + (int64_t)(m->held / REQUEUED_PER_MS);
 	target_close(m->to);
 	if (!m->source_link.up) {	/* nobody will hear whether the last acknowledgements arrived */
 		m->doubt = m->doubt || (m->source_link.was_up && m->moved > 0);
@@ -240,7 +248,7 @@ is_over(const struct mover *m)
 {
 	bool closed = m->ending >= ENDING_CLOSED && m->to->state >= TARGET_CLOSED;
 
-	return closed || (rmq_failed(m->from) && !target_has_output(m->to)) ||
+	return closed || (rmq_failed(m->from) && !has_in_flight(m) && !target_has_output(m->to)) ||
 	    (m->give_up_at >= 0 && rmq_now() >= m->give_up_at);
 }
 
@@ -270,6 +278,8 @@ move_run(struct mover *m)
 		intake_run(m);
 		take_failures(m);	/* those of target_stop_retrying(), which would pass for confirmed */
 		move_settle(m);
+		if (m->ending < ENDING_STOPPING)
+			browse_run(&m->browse, m->from, 0, m->held);
 		unsettled_run(m->unsettled, rmq_now());
 		move_check_limits(m);
 		say_goodbye(m);

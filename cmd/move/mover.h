@@ -29,6 +29,7 @@
 #include "move/plan.h"
 #include "move/repeats.h"
 #include "move/target.h"
+#include "settle/browse.h"
 #include "settle/empty.h"
 #include "settle/unsettled.h"
 
@@ -76,6 +77,7 @@ struct mover {
 	struct unsettled *unsettled;
 	bool		 copy_failed;	/* from unsettled_errors(), kept for the report */
 	struct rate	 rate;
+	struct browse	 browse;
 	struct intake	*intake;
 	struct repeats	 repeats;
 	struct audit	 audit;
@@ -90,7 +92,6 @@ struct mover {
 	uint64_t	 moved_at_timeout;	/* when the broker last took its deliveries back */
 	uint64_t	 received;	/* deliveries on this channel */
 	uint64_t	 held;		/* messages that go back at the end */
-	uint64_t	 hidden;	/* unsettled when a connection was lost, and not redelivered since */
 	uint64_t	 size;		/* messages that were there in the beginning */
 
 	struct link	 source_link;
@@ -102,6 +103,7 @@ struct mover {
 	enum ending	 ending;	/* of the source */
 	bool		 doubt;		/* the broker may not have got the last acknowledgements */
 	bool		 full;		/* no more can be held */
+	uint32_t	 unexamined;	/* for that reason; 0: unknown */
 	bool		 more;		/* the source had messages when it was asked, and none came since */
 	struct empty	 empty;		/* the source */
 	int64_t		 active, delivered;	/* when something happened; when a message came */

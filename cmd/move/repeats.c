@@ -1,35 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 /* See repeats.h. */
 #include <stdlib.h>
-#include <string.h>
 
 #include "move/repeats.h"
 #include "tool/tool.h"
 
 enum { MIN_WORDS = 1 << 15, MAX_WORDS = 1 << 20, MESSAGES_PER_WORD = 2, BITS_PER_MESSAGE = 5 };
 
-/* Multiply and xorshift, eight bytes at a time. */
-static uint64_t
-hash_of(struct rmq_bytes text)
-{
-	const uint64_t golden_ratio = UINT64_C(0x9e3779b97f4a7c15);
-	uint64_t hash = text.len * golden_ratio;
-
-	for (size_t at = 0; at < text.len; at += sizeof hash) {
-		uint64_t word = 0;
-
-		memcpy(&word, (const char *)text.data + at, text.len - at < sizeof word ? text.len - at : sizeof word);
-		hash = (hash ^ word) * golden_ratio;
-		hash ^= hash >> 32;
-	}
-	return hash * golden_ratio;
-}
-
 /* All bits of one text are in the same word of the filter. */
 static uint64_t *
 locate(const struct repeats *r, struct rmq_bytes text, uint64_t *mask)
 {
-	uint64_t hash = hash_of(text);
+	uint64_t hash = rmq_hash(0, text);
 
 	*mask = 0;
 	for (int i = 0; i < BITS_PER_MESSAGE; i++, hash /= 64)

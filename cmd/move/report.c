@@ -76,9 +76,13 @@ report_messages(struct mover *m)
 static void
 report_end(struct mover *m)
 {
+	char rest[32] = "";
+
+	if (m->unexamined > 0)
+		snprintf(rest, sizeof rest, "; %" PRIu32 " not examined", m->unexamined);
 	if (m->full && m->repeated == 0)
 		move_fail(m, EX_FEWER, "cannot examine all messages of queue '%s': the skipped ones fill the prefetch "
-		    "of %" PRId64 " (see --prefetch)", m->plan->source, m->plan->prefetch);
+		    "of %" PRIu64 " (see --prefetch)%s", m->plan->source, m->browse.limit, rest);
 	if (m->signal != SIGINT && m->plan->count >= 0 && m->wanted < (uint64_t)m->plan->count)
 		move_fail(m, EX_FEWER, "%s %" PRIu64 " of the %" PRId64 " message%s asked for in queue '%s'",
 		    m->signal != 0 ? "a signal ended the move after" : "found only", m->wanted, m->plan->count,
@@ -137,7 +141,7 @@ summarize(struct mover *m)
 	    .selected = m->wanted, .done = m->moved, .returned = m->returned + m->to->unrouted,
 	    .refused = m->refused + m->untransformed, .nacked = m->nacked, .unmatched = m->unmatched,
 	    .without_origin = m->nowhere,
-	    .in_doubt = m->again + m->count + m->audit.lost_acks + resent_and_moved(m) +
+	    .in_doubt = m->again + m->count + m->audit.lost_acks + m->source_link.repeated + resent_and_moved(m) +
 		(m->status != EX_OK ? audit_unverified(m) : 0) });
 }
 

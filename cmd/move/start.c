@@ -8,21 +8,27 @@
 #include "loop/loop.h"
 #include "move/intake.h"
 #include "output/progress.h"
+#include "tool/tool.h"
 
-enum { PREFETCH = 2000, PREFETCH_HOLDING = UINT16_MAX };
+enum { PREFETCH = 2000 };
 
-/* What is held cannot be moved, so it must not fill the room of what can. */
-static void
-choose_prefetch(struct move_plan *plan)
+/* Where messages may be passed over, --prefetch limits those, and the bound on duplicates stays as it is. */
+static struct browse
+choose_prefetch(const struct move_plan *plan)
 {
-	bool holding = plan_leaves_messages(plan);
+	bool scans = plan_leaves_messages(plan) || plan_routes_each(plan);
+	int64_t limit = plan->prefetch > 0 ? plan->prefetch : scans ? BROWSE_DEFAULT_LIMIT : PREFETCH;
+	int64_t prefetch = !scans ? limit : plan->dry_run ? UINT16_MAX : PREFETCH;
 
-	if (plan->prefetch == 0)
-		plan->prefetch = holding ? PREFETCH_HOLDING : PREFETCH;
-	if (!holding && !plan_routes_each(plan) && plan->count >= 0 && plan->count < plan->prefetch)
-		plan->prefetch = plan->count;
-	if (!holding && rate_in_hand(plan->rate) < plan->prefetch)
-		plan->prefetch = rate_in_hand(plan->rate);
+	if (prefetch > UINT16_MAX)
+		tool_usage("a --prefetch above %d needs a move that selects, as with --filter", UINT16_MAX);
+	if (limit < prefetch)
+		prefetch = limit;
+	if (!scans && plan->count >= 0 && plan->count < prefetch)
+		prefetch = plan->count;
+	if (!plan_leaves_messages(plan) && rate_in_hand(plan->rate) < prefetch)
+		prefetch = rate_in_hand(plan->rate);
+	return (struct browse){ .limit = (uint64_t)(scans ? limit : prefetch), .prefetch = (uint16_t)prefetch };
 }
 
 static struct move_target *
@@ -58,8 +64,9 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 	struct mover m = { .plan = plan, .end_at = -1, .give_up_at = -1 };
 	struct rmq_config config;
 
-	match_prepare(&plan->filters, !plan->discard ? MATCH_MOVE : plan->dry_run ? MATCH_DELETE_DRY_RUN : MATCH_DELETE);
-	choose_prefetch(plan);
+	match_prepare(&plan->filters, !plan->discard ? MATCH_MOVE :
+	    plan->dry_run ? MATCH_DELETE_DRY_RUN : MATCH_DELETE);
+	m.browse = choose_prefetch(plan);
 	plan->talk = connect_verbose || isatty(STDERR_FILENO);
 	if (plan->timeout >= 0)
 		m.end_at = rmq_now() + plan->timeout;

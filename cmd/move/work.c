@@ -162,7 +162,7 @@ move_settle(struct mover *m)
 static uint64_t
 expected_redeliveries(const struct mover *m)
 {
-	uint64_t prefetch = (uint64_t)m->plan->prefetch;
+	uint64_t room = m->held + m->browse.prefetch, prefetch = room < m->browse.limit ? room : m->browse.limit;
 	uint64_t n = m->source_link.taken_back ? m->held + m->count : m->received;
 
 	n = n < prefetch ? n : prefetch;
@@ -173,16 +173,11 @@ expected_redeliveries(const struct mover *m)
 void
 move_disown(struct mover *m)
 {
-	uint64_t unsettled = m->held;
-
 	repeats_expect(&m->repeats, expected_redeliveries(m));
 	m->received = 0;
-	for (size_t i = 0; i < m->count; i++) {
-		unsettled += moving(m, i)->owned;
+	for (size_t i = 0; i < m->count; i++)
 		moving(m, i)->owned = false;
-	}
-	if (!m->source_link.taken_back)
-		m->hidden += unsettled;
+	browse_lost(&m->browse, m->from, 1);
 	if (m->ending < ENDING_STOPPING) {	/* they are looked at again */
 		m->unmatched = m->nowhere = m->refused = m->returned = m->repeated = m->untransformed = 0;
 		m->wanted = m->moved - m->again;

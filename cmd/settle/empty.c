@@ -6,7 +6,8 @@
 enum {
 	PAUSE_MS = 20,		/* without a message, before the broker is asked */
 	AGAIN_MS = 100,		/* after a round that found something */
-	QUIET_MS = 500		/* what sent nothing for so long is at its end */
+	QUIET_MS = 500,		/* what sent nothing for so long is at its end */
+	NODE_DOWN_MS = 150000	/* a cluster declares a node down after a minute, on 4.3 after two */
 };
 
 int64_t
@@ -40,20 +41,27 @@ empty_gave_back(struct empty *e)
 	e->ask_at = rmq_now() + AGAIN_MS;
 }
 
-bool
-empty_says(const struct rmq_event *ev, const char *queue, int64_t last)
+/* Another consumer may have taken what is owed.  But one more than before may be that of the lost connection. */
+static bool
+is_shared(const struct empty *e, uint32_t others, struct rmq_window window)
 {
-	static bool warned;
+	return (e->others > 0 || others > 0) && (window.uses_get || others != e->others + 1);
+}
 
-	if (ev->count == RMQ_COUNT_EXACT)
-		return ev->messages == 0;
-	if (ev->count != RMQ_COUNT_UNKNOWN)
-		return rmq_now() - last >= QUIET_MS;
-	if (!warned && rmq_now() - last >= EMPTY_STALL) {
-		tool_warn("cannot tell whether queue '%s' is empty: %.*s; waiting", queue, RMQ_TEXT(ev->text));
-		warned = true;
-	}
-	return false;
+enum empty_verdict
+empty_judge(struct empty *e, const struct rmq_event *count, struct rmq_window window, int64_t quiet_ms)
+{
+	if (count->count == RMQ_COUNT_UNKNOWN)
+		return quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_UNKNOWN;
+	if (window.owed == 0 && !window.may_owe)
+		e->others = count->others;
+	if (count->count == RMQ_COUNT_EXACT && count->messages > 0)
+		return quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_STALLED;
+	if (count->count != RMQ_COUNT_EXACT && quiet_ms < QUIET_MS)
+		return EMPTY_NO;
+	if (window.owed == 0 || count->count == RMQ_COUNT_STREAM || is_shared(e, count->others, window))
+		return EMPTY_YES;
+	return EMPTY_OWED;
 }
 
 bool
@@ -69,4 +77,35 @@ empty_answered(struct empty *e, bool nothing)
 	if (e->found)
 		e->ask_at = rmq_now() + AGAIN_MS;
 	return e->rounds >= 2;
+}
+
+void
+empty_warn_unknown(const struct rmq_event *count, const char *queue)
+{
+	static bool warned;
+
+	if (!warned)
+		tool_warn("cannot tell whether queue '%s' is empty: %.*s; waiting", queue, RMQ_TEXT(count->text));
+	warned = true;
+}
+
+void
+empty_warn_owed(const struct empty *e, const struct rmq *mq, size_t queues, const struct link *link,
+    const struct rmq_event *count)
+{
+	bool may_owe = false;
+	size_t owed = 0;
+
+	if (count->count != RMQ_COUNT_EXACT || rmq_now() - link->heard_at >= NODE_DOWN_MS)
+		return;
+	for (unsigned i = 0; i < queues; i++) {
+		may_owe = may_owe || rmq_window(mq, i).may_owe;
+		owed += rmq_window(mq, i).owed;
+	}
+	if (may_owe && !is_shared(e, count->others, rmq_window(mq, 0)))
+		tool_warn("warning: nothing was redelivered after the lost connection; messages that it held may "
+		    "return to the queue within a minute or two");
+	else if (may_owe || owed > 0)
+		tool_warn("warning: not all messages of the lost connection were redelivered; another consumer has "
+		    "them, or they may return to the queue within a minute or two");
 }

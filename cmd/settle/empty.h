@@ -16,21 +16,30 @@
  *	}
  *	...
  *	case RMQ_ANSWERED:
- *		if (empty_answered(&e, empty_says(event, queue, last)))
+ *		if (empty_answered(&e, empty_judge(&e, event, rmq_window(mq, 0), quiet_ms) == EMPTY_YES))
  *			there is nothing left;
  */
 #ifndef EMPTY_H
 #define EMPTY_H
 
-#include <rmq.h>
+#include "loop/link.h"
 
 enum { EMPTY_STALL = 10 * 1000 };	/* ms for a queue that has messages to send one, or to say what it has */
+
+enum empty_verdict {
+	EMPTY_YES,
+	EMPTY_NO,	/* or it is too early to say */
+	EMPTY_UNKNOWN,	/* the broker cannot count it, and nothing came for EMPTY_STALL */
+	EMPTY_STALLED,	/* it has messages, but none came for EMPTY_STALL */
+	EMPTY_OWED	/* it shows none, but a lost connection still holds some */
+};
 
 struct empty {
 	size_t		 waiting;	/* for so many answers */
 	unsigned	 rounds;	/* of questions that found nothing */
 	bool		 found;		/* something, since this round began */
 	int64_t		 ask_at;	/* not before */
+	uint32_t	 others;	/* consumers, at the last count with nothing owed */
 };
 
 /* When the next round is due, if something came or went last then; -1: one is under way. */
@@ -38,8 +47,14 @@ int64_t	empty_time(const struct empty *, int64_t last);
 void	empty_asked(struct empty *, size_t queues);
 void	empty_found(struct empty *);		/* a message, or a new connection */
 void	empty_gave_back(struct empty *);	/* a message, which its queue may have again only in a moment */
-/* True if this answer shows that nothing is left in the queue.  Warns once if its count stays unknown. */
-bool	empty_says(const struct rmq_event *ev, const char *queue, int64_t last);
+/* `quiet_ms': since the last delivery or other activity. */
+enum empty_verdict empty_judge(struct empty *e, const struct rmq_event *count, struct rmq_window window,
+	    int64_t quiet_ms);
 bool	empty_answered(struct empty *, bool nothing);	/* true: there is nothing left in any of them */
+
+void	empty_warn_unknown(const struct rmq_event *count, const char *queue);	/* once */
+/* For a program that stops at empty queues: warns if a lost connection may still hold messages of them. */
+void	empty_warn_owed(const struct empty *e, const struct rmq *mq, size_t queues, const struct link *link,
+	    const struct rmq_event *count);
 
 #endif

@@ -10,7 +10,8 @@
  * near the limit (see wear.h), a confirmed copy at the end of the queue followed by an ack.  If the copy fails, the
  * original is requeued after all, and saved in a file first if that may drop it (see rescue.h).
  *
- * Add every delivery of a queue, call unsettled_run() at every turn, and await unsettled_idle() before rmq_close().
+ * Add every delivery of a queue that may have a limit, call unsettled_run() at every turn, and await
+ * unsettled_idle() before rmq_close().
  */
 #ifndef UNSETTLED_H
 #define UNSETTLED_H

@@ -34,30 +34,32 @@ worker_ask(struct worker *w, int64_t now)
 }
 
 static void
-warn_if_passed_over(const struct worker *w, struct worker_queue *q, const struct rmq_event *e)
+warn_passed_over(struct worker_queue *q, const struct rmq_event *e)
 {
-	if (q->passed_over || e->count != RMQ_COUNT_EXACT || e->messages == 0 || !schedule_empty(&w->schedule) ||
-	    rmq_now() < w->active + EMPTY_STALL)
-		return;
+	if (!q->passed_over)
+		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers none to this worker; another consumer is "
+		    "probably its single active consumer", q->name, e->messages, plural(e->messages));
 	q->passed_over = true;
-	tool_warn("queue '%s' has %" PRIu32 " message%s but delivers none to this worker; "
-	    "another consumer is probably its single active consumer", q->name, e->messages, plural(e->messages));
 }
 
 /* What came in the meantime may have gone back since. */
 void
 worker_answered(struct worker *w, const struct rmq_event *e)
 {
-	struct worker_queue *q;
-	bool nothing;
+	unsigned i = (unsigned)(w->nqueues - w->empty.waiting);
+	enum empty_verdict verdict = EMPTY_NO;
 
 	if (w->empty.waiting == 0)
 		return;
-	q = &w->queues[w->nqueues - w->empty.waiting];
-	warn_if_passed_over(w, q, e);
-	nothing = schedule_empty(&w->schedule) && empty_says(e, q->name, w->active);
-	if (!empty_answered(&w->empty, nothing) || !w->consuming || worker_paused(w))
+	if (schedule_empty(&w->schedule))
+		verdict = empty_judge(&w->empty, e, rmq_window(w->mq, i), rmq_now() - w->active);
+	if (verdict == EMPTY_STALLED)
+		warn_passed_over(&w->queues[i], e);
+	if (verdict == EMPTY_UNKNOWN)
+		empty_warn_unknown(e, w->queues[i].name);
+	if (!empty_answered(&w->empty, verdict == EMPTY_YES || verdict == EMPTY_OWED) || !w->consuming ||
+	    worker_paused(w))
 		return;
-	link_check_empty(&w->link, e);
+	empty_warn_owed(&w->empty, w->mq, w->nqueues, &w->link, e);
 	worker_stop(w, EX_OK);
 }

@@ -6,7 +6,7 @@
  * round trips, as many are taken ahead as would be done in that time.  When a job turns out to be long, what was taken
  * ahead goes back for others to take, and for a while nothing is.
  *
- * Resident handlers need thousands on a far link.  Their prefetch changes in large steps, because each adds a consumer.
+ * Resident handlers need thousands on a far link.  Their prefetch changes in large steps, because each one has a cost.
  */
 #include "worker/worker.h"
 
@@ -15,7 +15,8 @@ enum {
 	MOST_AHEAD = 32,	/* for each job */
 	MOST_RESTING = 256,
 	LONG = 5,		/* times as long without an end: jobs are not short any more */
-	DOUBT = 1000		/* ms, after that */
+	DOUBT = 1000,		/* ms, after that */
+	SHRINK_AFTER_MS = 250	/* for which half of the prefetch would have done */
 };
 
 /* For resident handlers. */
@@ -43,7 +44,7 @@ span(const struct worker *w)
 	return SHORT + 4 * (w->resident ? rmq_answer_time(w->mq) : rmq_round_trip(w->mq));
 }
 
-/* Few consumers, not one for each: halves of powers of two above the first few. */
+/* Few changes, not one for each: halves of powers of two above the first few. */
 static size_t
 rounded(size_t n)
 {
@@ -54,7 +55,7 @@ rounded(size_t n)
 	return (n + step - 1) / step * step;
 }
 
-/* Each queue would give as many again at once as its first consumer may have. */
+/* Each queue would give as many again at once as its least prefetch allows. */
 static bool
 waits_in_vain(const struct worker *w)
 {
@@ -148,16 +149,6 @@ ahead(const struct worker *w)
 	return n;
 }
 
-/* They may have been taken before it turned out that nothing is to be taken ahead any more. */
-static bool
-has_too_many(const struct worker *w)
-{
-	size_t waiting = schedule_count(&w->schedule, TASK_WAITING);
-	size_t resting = schedule_count(&w->schedule, TASK_RESTING);
-
-	return waits_in_vain(w) && waiting + resting + schedule_at_work(&w->schedule) > w->hold;
-}
-
 int64_t
 hold_time(const struct worker *w)
 {
@@ -165,7 +156,7 @@ hold_time(const struct worker *w)
 
 	if (w->hold_fixed || !worker_works(w) || schedule_at_work(&w->schedule) == 0)
 		return -1;
-	if (w->pace.ahead > 0 || has_too_many(w))
+	if (w->pace.ahead > 0 || w->hold > w->load * w->nqueues || waits_in_vain(w))
 		return soon;
 	tried = failed_wait_until(w);
 	return tried == -1 || tried > soon ? tried : soon;
@@ -185,7 +176,7 @@ check_long_jobs(struct worker *w, int64_t now)
 	w->pace.since = w->pace.last = now;
 	w->pace.doubt_until = now + DOUBT;
 	for (size_t i = 0; i < w->nqueues; i++)
-		rmq_prefetch(w->mq, (unsigned)i, (uint16_t)w->load);
+		rmq_prefetch(w->mq, (unsigned)i, (uint16_t)w->load, 0);
 	queues_share(w, w->load, true);
 	settle_nack_untried(w);
 	tried = failed_wait_until(w);
@@ -193,30 +184,24 @@ check_long_jobs(struct worker *w, int64_t now)
 		failed_move_tried(w);
 }
 
-static size_t
-wanted(const struct worker *w, unsigned i)
-{
-	size_t resting = schedule_count_lane(&w->schedule, i, TASK_RESTING), n;
-
-	if (resting > MOST_RESTING)
-		resting = MOST_RESTING;
-	n = rounded(resting + ahead(w) / w->nqueues) + w->load;
-	return n < UINT16_MAX ? n : UINT16_MAX;
-}
-
+/* Messages that rest get room only for an idle job, because a new subscription brings a whole prefetch. */
 static void
-adjust(struct worker *w, unsigned i)
+adjust(struct worker *w, unsigned i, int64_t now)
 {
 	struct worker_queue *q = &w->queues[i];
-	size_t n = wanted(w, i);
-	/* Nobody would run them; and a new consumer has all its credit, whatever rests of those before it. */
-	bool in_vain = w->breaker.open || (w->pace.ahead == 0 && schedule_at_work(&w->schedule) >= w->jobs);
+	size_t n = rounded(ahead(w) / w->nqueues) + w->load;
+	size_t resting = schedule_count_lane(&w->schedule, i, TASK_RESTING);
+	bool idle = !w->breaker.open && schedule_at_work(&w->schedule) < w->jobs;
 
-	if (n == q->hold || (n > q->hold && in_vain) || (n < q->hold && 2 * n > q->hold && n > 8))
-		return;
-	w->hold += n - q->hold;
-	q->hold = n;
-	rmq_prefetch(w->mq, i, (uint16_t)n);
+	if (n > UINT16_MAX)
+		n = UINT16_MAX;
+	if (n >= q->hold || (2 * n > q->hold && n > w->load))
+		q->needed_at = now;
+	if (n > q->hold ? !w->breaker.open : ahead(w) < w->pace.ahead || now - q->needed_at >= SHRINK_AFTER_MS) {
+		w->hold += n - q->hold;
+		q->hold = n;
+	}
+	rmq_prefetch(w->mq, i, (uint16_t)q->hold, !idle ? 0 : resting < MOST_RESTING ? resting : MOST_RESTING);
 }
 
 void
@@ -226,5 +211,5 @@ hold_adjust(struct worker *w, int64_t now)
 		return;
 	check_long_jobs(w, now);
 	for (size_t i = 0; i < w->nqueues; i++)
-		adjust(w, (unsigned)i);
+		adjust(w, (unsigned)i, now);
 }

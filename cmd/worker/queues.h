@@ -17,7 +17,8 @@ struct worker;
 
 struct worker_queue {
 	const char	*name;
-	size_t		 hold;		/* messages of it that may be in hand */
+	size_t		 hold;		/* its prefetch */
+	int64_t		 needed_at;	/* when over half of that was last wanted */
 	struct copies	 copies;
 	bool		 created;	/* by this worker, and not yet warned of */
 	bool		 policy_told;	/* that failed messages have no queues */

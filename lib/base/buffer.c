@@ -73,3 +73,23 @@ rmq_now(void)
 	clock_gettime(CLOCK_MONOTONIC, &t);
 	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
+
+/* Multiply and xorshift, eight bytes at a time. */
+uint64_t
+rmq_hash(uint64_t seed, struct rmq_bytes bytes)
+{
+	const uint64_t golden_ratio = UINT64_C(0x9e3779b97f4a7c15);
+	const unsigned char *p = bytes.data;
+	uint64_t hash = (seed ^ bytes.len) * golden_ratio, word;
+	size_t at = 0;
+
+	for (; at + sizeof word <= bytes.len; at += sizeof word) {
+		memcpy(&word, p + at, sizeof word);
+		hash = (hash ^ word) * golden_ratio;
+		hash ^= hash >> 32;
+	}
+	for (word = 0; at < bytes.len; at++)
+		word = word << 8 | p[at];
+	hash = (hash ^ word) * golden_ratio;
+	return hash ^ hash >> 32;
+}

@@ -13,25 +13,13 @@
 
 enum { LIMIT_MS = 10000 };	/* for the reply */
 
-static struct step *
-find_queue(const struct rmq *mq, struct rmq_bytes name)
-{
-	struct step *s;
-
-	TAILQ_FOREACH(s, &mq->steps, next)
-		if (s->kind == STEP_QUEUE && s->queue != NULL && !s->skipped && strlen(s->queue) == name.len &&
-		    memcmp(s->queue, name.data, name.len) == 0)
-			break;
-	return s;
-}
-
 void
 absent_returned(struct rmq *mq, struct record *r)
 {
 	struct rmq_event address = publisher_return_event(&mq->publisher, r);
-	const struct step *s = address.exchange.len == 0 ? find_queue(mq, address.routing_key) : NULL;
+	const struct step *s = address.exchange.len == 0 ? steps_find_queue(mq, address.routing_key) : NULL;
 
-	if (s == NULL || s->check.deleted || mq->publisher.nack_limit == RMQ_NO_RETRY || !inspect_possible(mq))
+	if (s == NULL || s->deleted || mq->publisher.nack_limit == RMQ_NO_RETRY || !inspect_possible(mq))
 		return;
 	if (strpbrk(s->queue, "\r\n") != NULL)
 		return;		/* the broker strips these from a declaration, so it found another queue */
@@ -44,8 +32,8 @@ void
 absent_inspected(struct rmq *mq)
 {
 	const struct inspect_result *r = inspect_take(mq, &mq->publisher);
-	struct step *s = r != NULL ? find_queue(mq, rmq_bytes(mq->inspection.queue)) : NULL;
+	struct step *s = r != NULL ? steps_find_queue(mq, rmq_bytes(mq->inspection.queue)) : NULL;
 
 	if (s != NULL && r->code != 0 && !r->outage)
-		s->check.deleted = true;
+		s->deleted = true;
 }

@@ -18,7 +18,7 @@ answer_limit(const struct rmq *mq)
 
 	if (!mq->was_ready && mq->share < limit)
 		limit = mq->share;
-	if (mq->stopping && limit > STOP_LIMIT)
+	if (consumers_stopping(mq->consumers) && limit > STOP_LIMIT)
 		limit = STOP_LIMIT;
 	if (mq->closing && limit > CLOSE_LIMIT)
 		limit = CLOSE_LIMIT;
@@ -41,7 +41,7 @@ begin_waiting(struct rmq *mq)
 	int64_t now = rmq_now(), limit = mq->config.reply_limit;
 
 	mq->reply_deadline = now + answer_limit(mq);
-	mq->reply_latest = now + (mq->stopping || mq->closing ? limit : LATEST * limit);
+	mq->reply_latest = now + (consumers_stopping(mq->consumers) || mq->closing ? limit : LATEST * limit);
 }
 
 /* On a slow link, or with large messages, that takes longer than any answer. */
@@ -127,6 +127,13 @@ awaited_take(struct rmq *mq, struct awaited *a)
 {
 	struct awaited taken = *a;
 
+	if (taken.reply == AMQP_CHANNEL_OPEN_OK_METHOD)
+		mq->open_took = rmq_now() - mq->opened_at;
+	if (taken.reply == AMQP_BASIC_QOS_OK_METHOD && mq->qos_at != 0) {
+		if (rmq_now() - mq->qos_at < mq->qos_took)
+			mq->qos_took = rmq_now() - mq->qos_at;
+		mq->qos_at = 0;
+	}
 	mq->nawaited--;
 	memmove(a, a + 1, (size_t)(mq->awaited + mq->nawaited - a) * sizeof *a);
 	mq->reply_deadline = SESSION_NEVER;

@@ -43,17 +43,50 @@ channel_relapse(struct rmq *mq)
 }
 
 void
-channel_forget(struct rmq *mq)
+channel_forget(struct rmq *mq, bool connection_lost)
 {
 	mq->epoch++;
 	mq->nawaited = 0;
+	mq->qos_at = 0;
 	mq->reply_deadline = SESSION_NEVER;
 	mq->flow_off = mq->delivered = false;
 	delivery_reset(mq);
-	held_clear(&mq->held);
-	quiesce_reset(mq);
+	parking_reset(mq);
 	orders_reset(mq);
-	idle_reset(mq);
+	inspect_abandon(mq, mq->consumers);
+	consumers_reset(mq->consumers, connection_lost);
+}
+
+/* Parked channels would keep their deliveries. */
+bool
+channel_taken_back(struct rmq *mq, const char *why)
+{
+	if (mq->parking.count > 0)
+		return connection_down(&mq->connection, RMQ_UNAVAILABLE, 0, "%s", why);
+	session_lost(mq, why, true);
+	return true;
+}
+
+/* channel.close-ok does not prove that settlements have reached a classic queue on another node; its count does. */
+void
+channel_leave(struct rmq *mq)
+{
+	bool settled = consumers_have_settled(mq->consumers);
+	const struct consumer *c;
+
+	mq->state = SESSION_LEAVING;
+	mq->reply_deadline = rmq_now() + LEAVE_LIMIT + (mq->parking.count > 0 ? mq->config.reply_limit : 0);
+	for (size_t i = 0; settled && (c = consumers_at(mq->consumers, i)) != NULL; i++) {
+		struct consumer_status status = consumer_status(c);
+		const struct step *s = steps_find_queue(mq, rmq_bytes(status.queue));
+
+		if (status.needs_barrier && !permission_denies_look(mq, status.queue) &&
+		    (s == NULL || !(s->auto_delete || s->exclusive)))
+			session_put(mq, AMQP_QUEUE_DECLARE_METHOD,
+			    &(amqp_queue_declare_t){ .queue = text_to_amqp(status.queue), .passive = 1 });
+	}
+	parking_requeue(mq);
+	awaited_ask(mq, AMQP_CHANNEL_CLOSE_METHOD, &(amqp_channel_close_t){ .reply_code = 200 }, NULL);
 }
 
 void
@@ -85,10 +118,8 @@ abandon(struct rmq *mq, bool ignored)
 {
 	mq->reopened = true;
 	publisher_reopen(&mq->publisher, ignored);
-	channel_forget(mq);
-	topology_reset(mq, false);
-	if (mq->stopping)
-		session_stopped(mq);
+	channel_forget(mq, false);
+	consume_run(mq, TURN_STOPS);
 }
 
 void
@@ -122,5 +153,4 @@ channel_ready(struct rmq *mq)
 		mq->refusals = 0;	/* else it may be an order that is refused */
 	mq->reply_deadline = SESSION_NEVER;
 	session_event(mq, (struct rmq_event){ .type = RMQ_READY });
-	more_ready(mq);
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See count.h. */
 #include <stdio.h>
-#include <string.h>
 
 #include "session/session.h"
 
@@ -14,13 +13,7 @@ enum {
 void
 count_sent(struct rmq *mq, struct count *c)
 {
-	struct step *s;
-
-	TAILQ_FOREACH(s, &mq->steps, next)
-		if (s->kind == STEP_CONSUME && s->asked && !s->skipped && !mq->stopping &&
-		    strcmp(subscription_queue(mq, s), c->queue) == 0)
-			break;
-	c->consumer = s;
+	c->consumer = consumers_of_queue(mq->consumers, c->queue);
 	c->sent_at = rmq_now();
 	c->reported = false;
 	c->asked = INSPECT_NONE;
@@ -32,21 +25,24 @@ count_reported(struct rmq *mq, struct count *c, const amqp_queue_declare_ok_t *o
 	c->reported = true;
 	c->slow = rmq_now() - c->sent_at >= mq->open_took + SLOW_MS;
 	c->messages = ok->message_count;
-	c->consumers = ok->consumer_count + browse_counted(mq, ok);
+	c->consumers = ok->consumer_count;
 	/* The broker strips line breaks from the name in a declaration, but not in other methods. */
 	snprintf(c->queue, sizeof c->queue, "%.*s", RMQ_TEXT(bytes_from_amqp(ok->queue)));
-	c->type = c->consumer != NULL ? subscription_type(c->consumer) : RMQ_QUEUE_UNKNOWN;
+	c->type = RMQ_QUEUE_UNKNOWN;
+	if (c->consumer != NULL) {
+		consumer_counted(c->consumer, c->messages, c->consumers);
+		c->consumers += consumer_status(c->consumer).uses_get;
+		c->type = consumer_status(c->consumer).type;
+	}
 	if (c->type == RMQ_QUEUE_UNKNOWN && !inspect_possible(mq))
 		c->type = RMQ_QUEUE_HIDDEN;
-	if (c->consumer != NULL && c->consumers > 0)
-		c->consumer->check.counted = true;
 }
 
 static enum rmq_count
 ask(struct rmq *mq, struct count *c, enum inspect_request request)
 {
 	if (!inspect_busy(mq)) {
-		inspect_queue(mq, c, request, c->queue, mq->nconsumers > 0 ? CONSUMER_LIMIT_MS : LIMIT_MS);
+		inspect_queue(mq, c, request, c->queue, consume_any(mq) ? CONSUMER_LIMIT_MS : LIMIT_MS);
 		c->asked = request;
 	}
 	return RMQ_COUNT_NONE;
@@ -58,8 +54,6 @@ decide_subscribed(struct rmq *mq, struct count *c)
 {
 	bool blank = c->messages == 0;
 
-	if (c->consumer->check.counted)
-		return blank ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_EXACT;
 	switch (c->type) {
 	case RMQ_QUEUE_UNKNOWN:
 		return blank && c->slow ? RMQ_COUNT_UNKNOWN : ask(mq, c, INSPECT_TYPE);
@@ -88,7 +82,7 @@ decide_zero(struct rmq *mq, struct count *c)
 		return RMQ_COUNT_EXACT;
 	if (c->type == RMQ_QUEUE_UNKNOWN && (c->consumers > 0 || mq->inspection.met_stream))
 		return ask(mq, c, INSPECT_TYPE);
-	return mq->held.count > 0 ? RMQ_COUNT_UNKNOWN : ask(mq, c, INSPECT_GET);
+	return rmq_unacked_through(mq, 1) != 0 ? RMQ_COUNT_UNKNOWN : ask(mq, c, INSPECT_GET);
 }
 
 /* The leader itself refuses basic.get if the queue has a single active consumer.  After a 403 the report must do. */
@@ -106,7 +100,7 @@ decide_inspected(struct count *c, const struct inspect_result *r)
 	}
 	c->type = r->type;
 	if (c->consumer != NULL)
-		c->consumer->check.type = r->type;
+		consumer_learn_type(c->consumer, r->type);
 	return RMQ_COUNT_NONE;
 }
 

@@ -11,6 +11,7 @@
 #ifndef RMQ_COUNT_H
 #define RMQ_COUNT_H
 
+#include "consumer/consumer.h"
 #include "session/inspect.h"
 
 enum count_proof {
@@ -23,7 +24,7 @@ enum count_proof {
 struct count {
 	enum count_proof proof;
 	char		 queue[256];
-	struct step	*consumer;		/* this session's subscription to the queue, or NULL */
+	struct consumer	*consumer;		/* this session's subscription to the queue, or NULL */
 	int64_t		 sent_at;
 	bool		 reported;		/* declare-ok has arrived */
 	bool		 slow;			/* late enough to be the broker's timeout */

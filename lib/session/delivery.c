@@ -13,12 +13,6 @@
 #include "base/error.h"
 #include "session/session.h"
 
-enum {
-	TAG_BITS = 48,
-	TIMES = 16, SLACK = 256,	/* of the prefetch, and messages beyond it */
-	CHUNK = 65536			/* messages of a stream, beside them */
-};
-
 void
 delivery_reset(struct rmq *mq)
 {
@@ -26,67 +20,49 @@ delivery_reset(struct rmq *mq)
 	mq->content.method.len = mq->content.header.len = mq->content.body.len = 0;
 }
 
-/*
- * An honest broker may send more than the prefetch allows: streams of older ones send whole chunks, and a quorum
- * queue that loses sight of the consumer's node takes its messages back and sends as many again, unasked.
- */
-static size_t
-most_held(const struct rmq *mq, struct rmq_bytes properties)
-{
-	size_t prefetch = subscription_prefetch(mq);
-
-	if (prefetch == SIZE_MAX)
-		return SIZE_MAX;
-	return TIMES * prefetch + SLACK + (rmq_bytes_contain(properties, "x-stream-offset") ? CHUNK : 0);
-}
-
-/* A limit that was lowered meanwhile counts from the next channel on. */
+/* `serial' is that of the subscription, or NULL for basic.get. */
 static bool
-hold(struct rmq *mq, uint64_t tag, struct rmq_bytes properties)
+hand_out(struct rmq *mq, struct consumer *c, const unsigned *serial, struct rmq_event *ev)
 {
-	struct held *h = &mq->held;
-
-	if (tag <= h->last || tag >> TAG_BITS != 0)
-		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a delivery with tag %llu after %llu",
-		    (unsigned long long)tag, (unsigned long long)h->last);
-	h->last = tag;
-	if (h->count >= h->most)
-		h->most = most_held(mq, properties);
-	if (h->count >= h->most)
-		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: %zu messages were delivered and not "
-		    "acknowledged, with a prefetch of %zu", h->count, subscription_prefetch(mq));
-	return h->most == SIZE_MAX || held_add(h, tag) || session_no_memory(mq);
+	if ((ev->delivery.tag = parking_tag(mq, ev->delivery.tag)) == 0)
+		return false;
+	mq->delivered = true;
+	return consumer_delivered(c, serial, &ev->delivery, &mq->error) || session_failed(mq);
 }
 
+/* The rest of a channel may come when the next one, of the same number, is open: the broker takes it back. */
 static bool
 delivered(struct rmq *mq, const amqp_basic_deliver_t *d, const struct content_header *h, struct rmq_bytes body,
     struct rmq_event *ev)
 {
-	struct step *step = subscription_find(mq, bytes_from_amqp(d->consumer_tag));
+	unsigned serial;
+	struct consumer *c = consumers_match(mq->consumers, bytes_from_amqp(d->consumer_tag), &serial);
 
-	/* The rest of a channel may come when the next one, of the same number, is open: the broker takes it back. */
-	if (step == NULL && mq->reopened)
-		return false;
-	/* A stream with two consumers on this channel may deliver to the second ahead of its consume-ok. */
-	if (step == NULL || !(step->done || (step->asked && rmq_bytes_contain(h->properties, STEP_OFFSET))))
-		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a delivery for an unknown consumer");
-	if (!step->no_ack && !hold(mq, d->delivery_tag, h->properties))
-		return false;
-	mq->delivered = true;
-	step->redelivering = d->redelivered && rmq_bytes_contain(h->properties, "x-delivery-count");
-	if (step->poison.closes > 0 && poison_delivered(step, d->redelivered, h->properties))
-		more_adjust(mq, step);
-	*ev = (struct rmq_event){
-		.type = RMQ_DELIVERED,
-		.delivery = {
-			.tag = (uint64_t)mq->epoch << TAG_BITS | d->delivery_tag, .consumer = step->consumer,
-			.redelivered = d->redelivered,
-			.added = subscription_adds(step, bytes_from_amqp(d->consumer_tag)),
-			.exchange = bytes_from_amqp(d->exchange), .routing_key = bytes_from_amqp(d->routing_key),
-			.properties = h->properties, .body = body,
-		},
-	};
-	return true;
+	if (c == NULL)
+		return !mq->reopened &&
+		    session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a delivery for an unknown consumer");
+	*ev = (struct rmq_event){ .type = RMQ_DELIVERED, .delivery = {
+	    .tag = d->delivery_tag, .redelivered = d->redelivered, .exchange = bytes_from_amqp(d->exchange),
+	    .routing_key = bytes_from_amqp(d->routing_key), .properties = h->properties, .body = body } };
+	return hand_out(mq, c, &serial, ev);
+}
+
+/* basic.get-ok is reported as a delivery to the browsing consumer. */
+static bool
+fetched(struct rmq *mq, const amqp_basic_get_ok_t *ok, const struct content_header *h, struct rmq_bytes body,
+    struct rmq_event *ev)
+{
+	struct awaited *a = awaited_now(mq, AMQP_BASIC_GET_OK_METHOD);
+	struct consumer *c;
+
+	if (a == NULL)
+		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: unexpected method 60.71");
+	c = awaited_take(mq, a).consumer;
+	consumer_replied(c, AMQP_BASIC_GET_OK_METHOD, ok);
+	*ev = (struct rmq_event){ .type = RMQ_DELIVERED, .delivery = {
+	    .tag = ok->delivery_tag, .redelivered = ok->redelivered, .exchange = bytes_from_amqp(ok->exchange),
+	    .routing_key = bytes_from_amqp(ok->routing_key), .properties = h->properties, .body = body } };
+	return hand_out(mq, c, NULL, ev);
 }
 
 /*
@@ -121,18 +97,6 @@ returned(struct rmq *mq, const amqp_basic_return_t *r, const struct content_head
 		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: the broker returned a message that was not sent");
 	else if (!return_exchange_returned(mq, record))
 		absent_returned(mq, record);
-}
-
-/* basic.get-ok is reported as a delivery to the browsing consumer. */
-static bool
-fetched(struct rmq *mq, const amqp_basic_get_ok_t *ok, const struct content_header *h, struct rmq_bytes body,
-    struct rmq_event *ev)
-{
-	const struct step *step = browse_answered(mq, ok);
-
-	return step != NULL && delivered(mq, &(amqp_basic_deliver_t){
-	    .consumer_tag = text_to_amqp(step->tag), .delivery_tag = ok->delivery_tag, .redelivered = ok->redelivered,
-	    .exchange = ok->exchange, .routing_key = ok->routing_key }, h, body, ev);
 }
 
 /* False: it failed, or there is nothing to tell. */
@@ -190,7 +154,7 @@ delivery_next(struct rmq *mq, const struct frame *method, struct rmq_event *ev)
 	awaited_go_on(mq);
 	if (connection_peek(c, size, &header) != 1)
 		return -1;
-	if (header.type != FRAME_HEADER || header.channel != CHANNEL)
+	if (header.type != FRAME_HEADER || header.channel != method->channel)
 		return collect(mq, method);
 	if (!read_header(mq, &header, &h))
 		return 0;
@@ -200,7 +164,7 @@ delivery_next(struct rmq *mq, const struct frame *method, struct rmq_event *ev)
 	if (h.body_size > 0) {
 		if (connection_peek(c, size, &body) != 1)
 			return -1;
-		if (body.type != FRAME_BODY || body.channel != CHANNEL || body.payload.len != h.body_size)
+		if (body.type != FRAME_BODY || body.channel != method->channel || body.payload.len != h.body_size)
 			return collect(mq, method);
 		size += body.size;
 	}
@@ -269,56 +233,6 @@ rmq_take_body(struct rmq *mq, const struct rmq_delivery *d, struct rmq_buffer *t
 	*to = mq->content.body;
 	mq->content.body = (struct rmq_buffer){ 0 };
 	return true;
-}
-
-static uint64_t
-channel_tag(uint64_t tag)
-{
-	return tag & (((uint64_t)1 << TAG_BITS) - 1);
-}
-
-static bool
-settle(struct rmq *mq, amqp_method_number_t id, uint64_t tag, bool all_before, bool requeue)
-{
-	const struct settlement s = { id, channel_tag(tag), all_before, requeue };
-
-	if (tag >> TAG_BITS != mq->epoch || mq->state >= SESSION_LEAVING || !connection_usable(&mq->connection))
-		return false;
-	held_settle(&mq->held, s.tag, all_before);
-	browse_settled(mq, s.tag, all_before);
-	return quiesce_settle(mq, &s);
-}
-
-bool
-rmq_ack(struct rmq *mq, uint64_t tag, bool all_before)
-{
-	return settle(mq, AMQP_BASIC_ACK_METHOD, tag, all_before, false);
-}
-
-size_t
-rmq_ack_span(const struct rmq *mq, const uint64_t *tags, size_t ntags)
-{
-	return held_prefix(&mq->held, (uint64_t)mq->epoch << TAG_BITS, tags, ntags);
-}
-
-uint64_t
-rmq_unacked_through(const struct rmq *mq, size_t n)
-{
-	uint64_t tag = held_through(&mq->held, n);
-
-	return tag != 0 ? (uint64_t)mq->epoch << TAG_BITS | tag : 0;
-}
-
-bool
-rmq_nack(struct rmq *mq, uint64_t tag, bool all_before, bool requeue)
-{
-	return settle(mq, AMQP_BASIC_NACK_METHOD, tag, all_before, requeue);
-}
-
-bool
-rmq_reject(struct rmq *mq, uint64_t tag, bool requeue)
-{
-	return settle(mq, AMQP_BASIC_REJECT_METHOD, tag, false, requeue);
 }
 
 bool

@@ -10,14 +10,16 @@ static bool
 is_repeated(struct rmq *mq, amqp_method_number_t id, void *method)
 {
 	amqp_basic_consume_ok_t *ok = method;
+	unsigned serial;
 
-	return id == AMQP_BASIC_CONSUME_OK_METHOD && subscription_find(mq, bytes_from_amqp(ok->consumer_tag)) != NULL;
+	return id == AMQP_BASIC_CONSUME_OK_METHOD &&
+	    consumers_match(mq->consumers, bytes_from_amqp(ok->consumer_tag), &serial) != NULL;
 }
 
 static void
 on_reply(struct rmq *mq, amqp_method_number_t id, void *method)
 {
-	struct awaited *found = awaited_now(mq, id), a;
+	struct awaited *found = awaited_now(mq, id == AMQP_BASIC_GET_EMPTY_METHOD ? AMQP_BASIC_GET_OK_METHOD : id), a;
 
 	if (found == NULL && mq->state == SESSION_READY && is_repeated(mq, id, method))
 		return;
@@ -26,15 +28,14 @@ on_reply(struct rmq *mq, amqp_method_number_t id, void *method)
 		return;
 	}
 	a = awaited_take(mq, found);
-	if (id == AMQP_CHANNEL_OPEN_OK_METHOD)
-		mq->open_took = rmq_now() - mq->opened_at;
 	if (a.is_order)
 		orders_answered(mq, id, method);
 	if (a.step != NULL)
-		topology_done(mq, a.step, id, method);
-	if (id == AMQP_BASIC_CANCEL_OK_METHOD && mq->stopping && awaited_first(mq, id) == NULL &&
-	    awaited_first(mq, AMQP_BASIC_CONSUME_OK_METHOD) == NULL)
-		session_stopped(mq);
+		topology_done(mq, a.step, method);
+	if (a.consumer != NULL) {
+		consumer_replied(a.consumer, id, method);
+		consume_run(mq, TURN_STOPS);
+	}
 	if (mq->nawaited == 0 && mq->state == SESSION_SETTING_UP) {
 		mq->publisher.holds_large = false;
 		channel_ready(mq);
@@ -61,17 +62,22 @@ on_confirm(struct rmq *mq, uint64_t tag, bool multiple, bool ack)
 static void
 on_cancel(struct rmq *mq, const amqp_basic_cancel_t *cancel)
 {
-	struct step *step = subscription_find(mq, bytes_from_amqp(cancel->consumer_tag));
+	unsigned serial;
+	struct consumer *c = consumers_match(mq->consumers, bytes_from_amqp(cancel->consumer_tag), &serial);
 	amqp_channel_close_t close = { .reply_code = 200 };
+	struct consumer_status status;
 
-	if (step == NULL)
+	if (c == NULL)
 		return;
-	if (mq->state == SESSION_READY || mq->delivered)
-		session_lost(mq, "the subscription was cancelled", true);
-	channel_forget(mq);
-	topology_reset(mq, false);
-	if (!topology_cancelled(mq, step))
+	status = consumer_status(c);
+	if ((mq->state == SESSION_READY || mq->delivered) && !channel_taken_back(mq, "the subscription was cancelled"))
 		return;
+	consumer_cancelled(c);
+	channel_forget(mq, false);
+	if (status.server_named && status.running) {
+		session_fail(mq, RMQ_NO_DESTINATION, 0, "cannot consume from queue '%s': it was deleted", status.queue);
+		return;
+	}
 	mq->state = SESSION_REOPENING;
 	awaited_ask(mq, AMQP_CHANNEL_CLOSE_METHOD, &close, NULL);
 }
@@ -98,9 +104,6 @@ on_method(struct rmq *mq, amqp_method_number_t id, void *method)
 	case AMQP_BASIC_NACK_METHOD:
 		on_confirm(mq, nack->delivery_tag, nack->multiple, false);
 		break;
-	case AMQP_BASIC_GET_EMPTY_METHOD:
-		browse_answered(mq, NULL);
-		break;
 	case AMQP_BASIC_CANCEL_METHOD:
 		on_cancel(mq, method);
 		break;
@@ -121,6 +124,21 @@ is_closing(const struct rmq *mq)
 	return mq->state == SESSION_LEAVING || mq->state == SESSION_REOPENING;
 }
 
+/* A queue that was deleted, or may not be looked up, is no reason for doubt; one whose node is down is. */
+static bool
+refuses_barrier(struct rmq *mq, const struct frame *f)
+{
+	const amqp_channel_close_t *close;
+	void *method;
+
+	recycle_amqp_pool(&mq->pool);
+	if (!codec_get_method(f->payload, &mq->pool, &method, &mq->error))
+		return false;
+	close = method;
+	return (amqp_method_number_t)(close->class_id << 16 | close->method_id) == AMQP_QUEUE_DECLARE_METHOD &&
+	    refusal_parse(close->reply_code, bytes_from_amqp(close->reply_text)).cause.kind != RMQ_REFUSAL_QUEUE_DOWN;
+}
+
 /* Once channel.close is on its way, only its answer counts (the broker may have closed the channel itself). */
 static void
 while_closing(struct rmq *mq, const struct frame *f)
@@ -134,8 +152,11 @@ while_closing(struct rmq *mq, const struct frame *f)
 		channel_replace_later(mq);
 	} else if (id == AMQP_CHANNEL_CLOSE_OK_METHOD) {
 		mq->nawaited = 0;
-		connection_close(&mq->connection);
-	} else if (id == AMQP_CHANNEL_CLOSE_METHOD && mq->state == SESSION_REOPENING) {
+		if (parking_closed(mq))
+			channel_leave(mq);
+		else
+			connection_close(&mq->connection);
+	} else if (id == AMQP_CHANNEL_CLOSE_METHOD && (mq->state == SESSION_REOPENING || refuses_barrier(mq, f))) {
 		session_put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &ok);
 	} else if (id == AMQP_CHANNEL_CLOSE_METHOD) {
 		session_fail(mq, RMQ_UNCONFIRMED, 0, "the broker closed the channel during shutdown");
@@ -186,9 +207,9 @@ on_other_channel(struct rmq *mq, const struct frame *f)
 		if (mq->state >= SESSION_LEAVING || session_is_down(mq))
 			return;
 		absent_inspected(mq);
-		idle_inspected(mq);
+		consume_inspected(mq);
 		orders_inspected(mq);
-	} else {
+	} else if (!parking_frame(mq, f)) {
 		connection_down(&mq->connection, RMQ_PROTOCOL, 0, "protocol error: a frame on channel %u", f->channel);
 	}
 }
@@ -201,7 +222,7 @@ incoming_next(struct rmq *mq, struct rmq_event *ev)
 
 	if (n != 1)
 		return -1;
-	if (f.channel != CHANNEL) {
+	if (f.channel != parking_channel(mq)) {
 		on_other_channel(mq, &f);
 		return 0;
 	}

@@ -39,15 +39,17 @@ begin(struct rmq *mq, const void *owner, enum inspect_request request, const cha
 
 /*
  * AMQP has no method that returns the queue type.  RabbitMQ refuses this subscription for every type, and names the
- * type: a stream lacks a prefetch, and other queues know no offset.
+ * type: a stream lacks a prefetch, once the broker's default is overridden, and other queues know no offset.
  */
 static void
 probe_type(struct rmq *mq, amqp_bytes_t queue)
 {
 	amqp_table_entry_t offset = {
-		text_to_amqp(STEP_OFFSET), { .kind = AMQP_FIELD_KIND_UTF8, .value.bytes = text_to_amqp("next") }
+		text_to_amqp(STREAM_OFFSET_ARGUMENT),
+		{ .kind = AMQP_FIELD_KIND_UTF8, .value.bytes = text_to_amqp("next") }
 	};
 
+	put(mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ 0 });
 	put(mq, AMQP_BASIC_CONSUME_METHOD, &(amqp_basic_consume_t){ .queue = queue, .arguments = { 1, &offset } });
 }
 
@@ -65,13 +67,15 @@ inspect_queue(struct rmq *mq, const void *owner, enum inspect_request request, c
 		put(mq, AMQP_QUEUE_DECLARE_METHOD, &(amqp_queue_declare_t){ .queue = name, .passive = 1 });
 }
 
+/* The exchange is looked up without a reply, so only its absence shows. */
 void
-inspect_binding(struct rmq *mq, const void *owner, const struct step *binding, int64_t limit_ms)
+inspect_binding(struct rmq *mq, const void *owner, const char *exchange, int64_t limit_ms)
 {
-	begin(mq, owner, INSPECT_BIND, mq->named_queue, limit_ms);
-	put(mq, AMQP_QUEUE_BIND_METHOD, &(amqp_queue_bind_t){
-	    .queue = text_to_amqp(mq->named_queue), .exchange = text_to_amqp(binding->exchange),
-	    .routing_key = text_to_amqp(binding->routing_key), .arguments = *table_amqp(binding->arguments) });
+	begin(mq, owner, INSPECT_UNBIND, mq->named_queue, limit_ms);
+	put(mq, AMQP_EXCHANGE_DECLARE_METHOD,
+	    &(amqp_exchange_declare_t){ .exchange = text_to_amqp(exchange), .passive = 1, .nowait = 1 });
+	put(mq, AMQP_QUEUE_UNBIND_METHOD, &(amqp_queue_unbind_t){ .queue = text_to_amqp(mq->named_queue),
+	    .exchange = text_to_amqp(exchange), .routing_key = text_to_amqp("rmq-tools.idle-check") });
 }
 
 const struct inspect_result *
@@ -158,9 +162,9 @@ on_method(struct rmq *mq, amqp_method_number_t id, void *method)
 		finish(i, (struct inspect_result){
 		    .messages = declared->message_count, .consumers = declared->consumer_count });
 	else if ((id == AMQP_BASIC_GET_EMPTY_METHOD && i->request == INSPECT_GET) ||
-	    (id == AMQP_QUEUE_BIND_OK_METHOD && i->request == INSPECT_BIND))
+	    (id == AMQP_QUEUE_UNBIND_OK_METHOD && i->request == INSPECT_UNBIND))
 		finish(i, (struct inspect_result){ 0 });
-	else
+	else if (id != AMQP_BASIC_QOS_OK_METHOD || i->request != INSPECT_TYPE)
 		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: unexpected method %u.%u", id >> 16, id & 0xffff);
 }
 

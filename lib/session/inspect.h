@@ -9,19 +9,9 @@
 #define RMQ_INSPECT_H
 
 #include "wire/codec.h"
-
-struct step;
+#include "wire/inspection.h"
 
 enum { INSPECT_CHANNEL = 2 };
-
-enum inspect_request { INSPECT_NONE, INSPECT_TYPE, INSPECT_GET, INSPECT_DECLARE, INSPECT_BIND };
-
-struct inspect_result {
-	int		 code;			/* of a refusal, or 0 */
-	bool		 outage;		/* the refusal says that the queue is absent for now */
-	enum rmq_queue_type type;			/* INSPECT_TYPE; RMQ_QUEUE_UNKNOWN if the queue is absent */
-	uint32_t	 messages, consumers;
-};
 
 struct inspection {
 	enum { INSPECT_CLOSED, INSPECT_OPENING, INSPECT_OPEN } channel;
@@ -39,7 +29,7 @@ bool	inspect_busy(const struct rmq *mq);
 /* Requires !inspect_busy().  Without a reply within limit_ms, the connection is dropped. */
 void	inspect_queue(struct rmq *mq, const void *owner, enum inspect_request request, const char *queue,
 	    int64_t limit_ms);
-void	inspect_binding(struct rmq *mq, const void *owner, const struct step *binding, int64_t limit_ms);
+void	inspect_binding(struct rmq *mq, const void *owner, const char *exchange, int64_t limit_ms);
 /* Hands out the result of this owner's request once; NULL if it has not arrived. */
 const struct inspect_result *inspect_take(struct rmq *mq, const void *owner);
 void	inspect_abandon(struct rmq *mq, const void *owner);

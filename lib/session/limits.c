@@ -8,7 +8,7 @@ enum { STREAK_FRAMES = 3, STREAK_MS = 1000, STREAK_DOUBLINGS = 5, SLOW_STREAK_MS
 bool
 limits_matter(const struct rmq *mq)
 {
-	return !mq->config.confirm || mq->nconsumers > 0 || mq->orders != NULL || mq->publisher.counts.unsettled > 0;
+	return !mq->config.confirm || consume_any(mq) || mq->orders != NULL || mq->publisher.counts.unsettled > 0;
 }
 
 static void
@@ -63,7 +63,7 @@ limits_outcome(struct rmq *mq, bool ack)
 	slow = elapsed_ms >= SLOW_STREAK_MS && elapsed_ms / STREAK_MS > (int64_t)n->frames;
 	if (n->frames < STREAK_FRAMES || elapsed_ms < STREAK_MS << n->reconnects ||
 	    (publisher_awaits_confirm(&mq->publisher) && !slow) || mq->state != SESSION_READY ||
-	    mq->nconsumers > 0 || mq->orders != NULL || mq->config.socket > 0 || (limit >= 0 && limit < RECONNECT_MS))
+	    consume_any(mq) || mq->orders != NULL || mq->config.socket > 0 || (limit >= 0 && limit < RECONNECT_MS))
 		return;
 	*n = (struct nack_streak){ .frames = 1, .since = rmq_now(), .reconnecting = true,
 	    .reconnects = n->reconnects < STREAK_DOUBLINGS ? n->reconnects + 1 : STREAK_DOUBLINGS };

@@ -10,7 +10,7 @@
 #include "wire/handshake.h"
 
 enum {
-	LEAVE_LIMIT = 2000, BLOCKED_PAUSE = 1000, TURN_MOST = 60000,
+	BLOCKED_PAUSE = 1000, TURN_MOST = 60000,
 	WINDOW_NEAR = 1000, FAR_ROUND_TRIP = 2, RECORDS_PER_MS = 400, WINDOW_FAR_BYTES = 8 << 20
 };
 
@@ -42,15 +42,13 @@ rmq_user(const struct rmq *mq)
 static void
 leave(struct rmq *mq)
 {
-	amqp_channel_close_t close = { .reply_code = 200 };
-	bool consumes = mq->nconsumers > 0 && mq->state == SESSION_READY;
-
+	if (consume_any(mq) && mq->state == SESSION_READY) {
+		channel_leave(mq);
+		return;
+	}
 	mq->state = SESSION_LEAVING;
 	mq->reply_deadline = rmq_now() + LEAVE_LIMIT;
-	if (consumes)
-		awaited_ask(mq, AMQP_CHANNEL_CLOSE_METHOD, &close, NULL);
-	else
-		connection_close(&mq->connection);
+	connection_close(&mq->connection);
 }
 
 void
@@ -65,7 +63,8 @@ close_when_settled(struct rmq *mq)
 {
 	if (mq->publisher.counts.unsettled > 0)
 		return;
-	if (mq->state == SESSION_RESTING || (mq->state == SESSION_READY && mq->nawaited == 0 && linger_over(mq)))
+	if (mq->state == SESSION_RESTING || (mq->state == SESSION_READY && mq->nawaited == 0 &&
+	    consumers_may_close(mq->consumers, mq->parking.count > 0)))
 		leave(mq);
 	else if (mq->state < SESSION_READY && !connection_usable(&mq->connection))
 		session_left(mq);
@@ -212,10 +211,8 @@ next_timer(const struct rmq *mq)
 		t = earlier(t, mq->retry_at);
 	if (mq->state == SESSION_WAITING)
 		return t;
-	t = earlier(t, earlier(mq->login.renew_at, linger_deadline(mq)));
-	t = earlier(t, earlier(mq->inspection.deadline, idle_deadline(mq)));
-	if (mq->quiesce.until != 0)
-		t = earlier(t, mq->quiesce.until);
+	t = earlier(t, earlier(mq->login.renew_at, consumers_deadline(mq->consumers, consume_turn(mq))));
+	t = earlier(t, earlier(mq->inspection.deadline, consume_idle_deadline(mq)));
 	if (blocked && !mq->blocked_told)
 		t = earlier(t, mq->blocked_tell_at);
 	if (mq->publisher.wake_at >= 0)
@@ -275,26 +272,15 @@ sleep_ms(struct rmq *mq)
 	return t <= now ? 0 : t - now > TURN_MOST ? TURN_MOST : (int)(t - now);
 }
 
-/* Orders have waited too, so that a count includes the deferred requeues. */
+/* Orders wait for deferred settlements, so that a count includes the requeues. */
 static void
-send_delayed_cancel(struct rmq *mq)
+flush(struct rmq *mq, enum consumer_turn turn)
 {
-	if (quiesce_end(mq))
-		rmq_stop_consuming(mq);
-	else
-		more_ready(mq);
-	quiesce_release(mq);
+	parking_run(mq);
+	consume_run(mq, turn);
 	orders_run(mq);
-}
-
-static void
-flush(struct rmq *mq, bool at_once)
-{
-	if (mq->quiesce.until != 0 && (at_once || mq->closing || rmq_now() >= mq->quiesce.until))
-		send_delayed_cancel(mq);
 	if (mq->closing && !session_is_down(mq))
 		close_when_settled(mq);
-	browse_request(mq);
 	return_exchange_prepare(mq);
 	if (is_connected(mq) && !held_back(mq))
 		write_all(mq);
@@ -303,7 +289,9 @@ flush(struct rmq *mq, bool at_once)
 void
 rmq_flush(struct rmq *mq)
 {
-	flush(mq, true);
+	consume_run(mq, TURN_LAST);
+	parking_flush(mq);
+	flush(mq, TURN_LAST);
 }
 
 int
@@ -312,7 +300,7 @@ rmq_prepare(struct rmq *mq, struct pollfd *p)
 	const struct connection *c = &mq->connection;
 	int ms;
 
-	flush(mq, false);
+	flush(mq, consume_turn(mq));
 	ms = sleep_ms(mq);
 	p->fd = is_connected(mq) && !connection_gone(c) ? transport_fd(&c->transport) : -1;
 	p->events = transport_events(&c->transport, !connection_choked(c) && !resting(mq));

@@ -30,11 +30,13 @@ rmq_open(const struct rmq_config *config)
 
 	if (mq == NULL)
 		return NULL;
-	if ((mq->headers = rmq_table_new()) == NULL) {
+	if ((mq->headers = rmq_table_new()) == NULL || (mq->consumers = consume_new(mq)) == NULL) {
+		rmq_table_free(mq->headers);
 		free(mq);
 		return NULL;
 	}
 	TAILQ_INIT(&mq->steps);
+	parking_init(mq);
 	mq->config = *config;
 	set_defaults(&mq->config);
 	init_amqp_pool(&mq->pool, 4096);
@@ -59,8 +61,8 @@ rmq_free(struct rmq *mq)
 	publisher_free(&mq->publisher);
 	steps_free(mq);
 	orders_free(mq);
-	held_free(&mq->held);
-	quiesce_reset(mq);
+	consumers_free(mq->consumers);
+	parking_reset(mq);
 	rmq_buffer_free(&mq->content.method);
 	rmq_buffer_free(&mq->content.header);
 	rmq_buffer_free(&mq->content.body);

@@ -59,7 +59,7 @@ orders_run(struct rmq *mq)
 
 	while ((o = mq->orders) != NULL && o->denied)
 		answer(mq, (struct rmq_event){ .code = AMQP_ACCESS_REFUSED, .text = rmq_bytes("ACCESS_REFUSED") });
-	if (mq->state != SESSION_READY || o == NULL || o->sent || mq->quiesce.until != 0)
+	if (mq->state != SESSION_READY || o == NULL || o->sent || consumers_defer(mq->consumers))
 		return;
 	o->sent = true;
 	if (o->counts)
@@ -67,6 +67,7 @@ orders_run(struct rmq *mq)
 	if (!awaited_add(mq, o->method, NULL))
 		return;
 	mq->awaited[mq->nawaited - 1].is_order = true;
+	codec_frame_start((uint8_t *)o->frame.data, FRAME_METHOD, parking_channel(mq), o->frame.len - FRAME_OVERHEAD);
 	if (!rmq_buffer_add(&mq->connection.out, o->frame.data, o->frame.len))
 		session_no_memory(mq);
 }
@@ -106,7 +107,7 @@ is_unknown_for(const struct rmq *mq, int64_t ms)
 {
 	bool has_other_host = mq->config.nuris > 1 || mq->config.uris[0].nhosts > 1;
 
-	return has_other_host && mq->nconsumers == 0 && mq->unknown_since != 0 && rmq_now() - mq->unknown_since >= ms;
+	return has_other_host && !consume_any(mq) && mq->unknown_since != 0 && rmq_now() - mq->unknown_since >= ms;
 }
 
 static void
@@ -139,6 +140,7 @@ orders_inspected(struct rmq *mq)
 		return;
 	ev.messages = c->messages;
 	ev.consumers = c->consumers;
+	ev.others = c->consumers - (c->consumer != NULL && c->consumers > 0);
 	if (ev.count == RMQ_COUNT_UNKNOWN)
 		ev.text = rmq_bytes(NO_LEADER);
 	leave_if_unknown(mq, ev.count == RMQ_COUNT_UNKNOWN, c->proof != COUNT_AS_REPORTED);

@@ -19,11 +19,15 @@ same_name(const char *a, const char *b)
 static bool
 checked_by_use(const struct rmq *mq, const struct step *declaration)
 {
+	const struct consumer *c;
 	const struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next)
-		if ((s->kind == STEP_BIND || s->kind == STEP_CONSUME) &&
+		if (s->kind == STEP_BIND &&
 		    (same_name(s->queue, declaration->queue) || same_name(s->exchange, declaration->exchange)))
+			return true;
+	for (size_t i = 0; (c = consumers_at(mq->consumers, i)) != NULL; i++)
+		if (same_name(consumer_status(c).queue, declaration->queue))
 			return true;
 	return false;
 }
@@ -59,4 +63,12 @@ permission_denies_look(const struct rmq *mq, const char *queue)
 		if (s->kind == STEP_QUEUE && s->skipped && s->passive && same_name(s->queue, queue))
 			return true;
 	return false;
+}
+
+bool
+permission_allows_look(const struct rmq *mq, const char *queue)
+{
+	const struct step *s = steps_find_queue(mq, rmq_bytes(queue));
+
+	return s != NULL ? s->done : strcmp(queue, mq->named_queue) == 0;
 }

@@ -119,7 +119,7 @@ worth_another_try(struct rmq *mq, const struct rmq_error *e)
 static void
 down_while_leaving(struct rmq *mq, const struct rmq_error *e)
 {
-	if (mq->nconsumers > 0 && mq->nawaited > 0)
+	if (consume_any(mq) && mq->nawaited > 0)
 		session_fail(mq, RMQ_UNCONFIRMED, e->code,
 		    "cannot tell whether the last acknowledgements arrived: %s", e->text);
 	else
@@ -208,8 +208,9 @@ static void
 forget_connection(struct rmq *mq, const struct rmq_error *e)
 {
 	publisher_restart(&mq->publisher, mq->state == SESSION_SETTING_UP && is_refusal(e));
-	channel_forget(mq);
-	topology_reset(mq, true);
+	parking_lost(mq, e);
+	channel_forget(mq, true);
+	topology_reset(mq);
 	mq->blocked_told = mq->reopened = mq->nacks.reconnecting = false;
 	mq->blocked_deadline = mq->confirm_deadline = SESSION_NEVER;
 }
@@ -230,17 +231,21 @@ fail_order_in_doubt(struct rmq *mq, const struct rmq_error *e)
 static bool
 fail_on_poison(struct rmq *mq, struct rmq_error *e)
 {
-	const struct step *s = is_refusal(e) ? NULL : poison_closed(mq, is_crash(e), channel_lasted(mq));
+	bool suspicious = is_crash(e) || (!channel_lasted(mq) && mq->delivered);
+	struct consumer *c, *suspect = NULL;
 
-	if (s == NULL)
+	for (size_t i = 0; !is_refusal(e) && (c = consumers_at(mq->consumers, i)) != NULL; i++)
+		if (consumer_closed(c, suspicious))
+			suspect = c;
+	if (suspect == NULL)
 		return false;
-	if (!s->browse.enabled) {
+	if (!consumer_status(suspect).browses) {
 		strlcat(e->text, "; taking one message at a time, in case one of them is the cause", sizeof e->text);
 		return false;
 	}
 	session_fail(mq, RMQ_UNCONFIRMED, e->code, "stopped reading queue '%s' after three lost connections without "
 	    "progress, because a message may be the cause and each attempt can use up the delivery limit: %s",
-	    subscription_queue(mq, s), e->text);
+	    consumer_status(suspect).queue, e->text);
 	return true;
 }
 
@@ -250,7 +255,7 @@ recovery_down(struct rmq *mq)
 	struct rmq_error e = mq->connection.error, loss = e;
 	bool was_up = mq->state == SESSION_READY || is_replacing(mq);
 	bool avoidable = inspect_lost(mq, &e) && mq->config.socket == 0, again = avoidable || guessed_wrong(mq, &e);
-	bool harmless = ((avoidable && mq->nconsumers == 0) || mq->nacks.reconnecting) &&
+	bool harmless = ((avoidable && !consume_any(mq)) || mq->nacks.reconnecting) &&
 	    !publisher_awaits_confirm(&mq->publisher);
 	bool voids = (was_up && !harmless) || mq->delivered || mq->resubscribing;
 
@@ -260,7 +265,8 @@ recovery_down(struct rmq *mq)
 		down_while_leaving(mq, &e);
 		return;
 	}
-	mq->one_consumer = mq->one_consumer || e.refusal.kind == RMQ_REFUSAL_CONSUMER_LIMIT;
+	if (e.refusal.kind == RMQ_REFUSAL_CONSUMER_LIMIT)
+		consumers_limited(mq->consumers);
 	suspect_record(mq, &e);
 	if (!avoidable && fail_on_poison(mq, &loss))
 		return;
@@ -272,8 +278,7 @@ recovery_down(struct rmq *mq)
 	if (was_up)
 		channel_relapse(mq);
 	mq->ready_at = SESSION_NEVER;	/* also of a channel that was being closed */
-	if (mq->stopping)
-		session_stopped(mq);
+	consume_run(mq, TURN_STOPS);
 	if (mq->was_ready && mq->deadline == SESSION_NEVER && limits_matter(mq))
 		mq->deadline = session_after(mq->config.retry_limit);
 	if (again)
@@ -352,7 +357,7 @@ recovery_timers(struct rmq *mq, bool unread)
 		reply_timers(mq, now);
 	if (mq->state == SESSION_WAITING || mq->state >= SESSION_CLOSED)
 		return;
-	idle_timer(mq, now, unread);
+	consumers_check_idle(mq->consumers, now, consume_idle_deadline(mq), !unread && !session_blocked(mq));
 	inspect_timer(mq, now);
 	if (session_is_down(mq) || !connection_timers(&mq->connection, now, !publisher_in_record(&mq->publisher)))
 		recovery_down(mq);

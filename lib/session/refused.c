@@ -61,8 +61,19 @@ refused_connection(struct rmq *mq, const struct refusal *r, const char *what)
 	connection_down(&mq->connection, handshake_close_status(r), r->code, "cannot %s: %s", what, mq->refused_text);
 }
 
+static bool
+has_subscription(const struct rmq *mq)
+{
+	const struct consumer *c;
+
+	for (size_t i = 0; (c = consumers_at(mq->consumers, i)) != NULL; i++)
+		if (consumer_status(c).confirmed)
+			return true;
+	return false;
+}
+
 static void
-on_refused_step(struct rmq *mq, struct awaited asked, const struct refusal *r)
+on_refused_step(struct rmq *mq, struct awaited asked, amqp_method_number_t id, const struct refusal *r)
 {
 	bool setting_up = mq->state == SESSION_SETTING_UP;
 
@@ -72,13 +83,13 @@ on_refused_step(struct rmq *mq, struct awaited asked, const struct refusal *r)
 	}
 	if (asked.is_order)
 		orders_refused(mq, r);
-	else if (!topology_refused(mq, asked.step, r))
+	else if (asked.step != NULL ? !topology_refused(mq, asked.step, r) :
+	    !consume_refused(mq, asked.consumer, id, r))
 		return;
 	if (asked.is_order && session_is_down(mq))
 		return;
-	if (mq->delivered || (!setting_up && subscription_stands(mq)))
-		session_lost(mq, mq->refused_text, true);
-	channel_replace(mq, setting_up);
+	if (!(mq->delivered || (!setting_up && has_subscription(mq))) || channel_taken_back(mq, mq->refused_text))
+		channel_replace(mq, setting_up);
 }
 
 /*
@@ -118,11 +129,11 @@ dispatch(struct rmq *mq, amqp_method_number_t id, const struct refusal *r)
 		on_refused_record(mq, r->code);
 	} else if (id == AMQP_BASIC_PUBLISH_METHOD) {
 		session_fail(mq, publish_status(r->code), r->code, "cannot publish: %s", said);
-	} else if (asked.step != NULL || asked.is_order) {
-		on_refused_step(mq, asked, r);
+	} else if (asked.step != NULL || asked.consumer != NULL || asked.is_order) {
+		on_refused_step(mq, asked, id, r);
 	} else if (r->cause.kind == RMQ_REFUSAL_ACK_TIMEOUT) {
-		session_lost(mq, said, true);
-		channel_replace_later(mq);
+		if (channel_taken_back(mq, said))
+			channel_replace_later(mq);
 	} else {
 		session_fail(mq, RMQ_PROTOCOL, r->code, "the broker closed the channel (%u.%u): %s",
 		    id >> 16, id & 0xffff, said);

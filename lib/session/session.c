@@ -77,7 +77,7 @@ session_publish_event(void *session, struct rmq_event ev)
 bool
 session_put(struct rmq *mq, amqp_method_number_t id, void *method)
 {
-	return connection_put(&mq->connection, CHANNEL, id, method);
+	return connection_put(&mq->connection, parking_channel(mq), id, method);
 }
 
 void
@@ -86,14 +86,6 @@ session_left(struct rmq *mq)
 	connection_drop(&mq->connection);
 	mq->state = SESSION_CLOSED;
 	session_event(mq, (struct rmq_event){ .type = RMQ_CLOSED });
-}
-
-void
-session_stopped(struct rmq *mq)
-{
-	if (!mq->stopped)
-		session_event(mq, (struct rmq_event){ .type = RMQ_STOPPED });
-	mq->stopped = true;
 }
 
 void

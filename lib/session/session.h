@@ -6,18 +6,18 @@
 #ifndef RMQ_SESSION_H
 #define RMQ_SESSION_H
 
+#include "consumer/consumers.h"
 #include "data/properties.h"
 #include "session/count.h"
-#include "session/held.h"
-#include "session/idle.h"
-#include "session/linger.h"
+#include "session/parking.h"
 #include "session/publisher.h"
-#include "session/quiesce.h"
 #include "session/return_exchange.h"
 #include "wire/connection.h"
 #include "wire/refusal.h"
 
-#define SESSION_NEVER INT64_MAX
+#define SESSION_NEVER NO_DEADLINE
+
+enum { LEAVE_LIMIT = 2000 };	/* ms, for the reply to a close */
 
 enum session_state {
 	SESSION_WAITING,	/* for the time of the next attempt */
@@ -31,46 +31,13 @@ enum session_state {
 	SESSION_FAILED
 };
 
-enum { MORE_MOST = 24, MORE_TAG = 40 };
+enum step_kind { STEP_QUEUE, STEP_EXCHANGE, STEP_BIND };
 
-/* A consumer that adds its prefetch to that of a step's first one: see session/more.c. */
-struct more {
-	unsigned	 serial;		/* of its tag */
-	uint16_t	 prefetch;
-	bool		 there;			/* consume-ok came */
-	bool		 unwanted;		/* to be cancelled when it does */
-};
-
-/* State of a browsing consumer: see session/browse.c. */
-struct browse {
-	bool		 enabled, may_subscribe;
-	enum rmq_queue_type type;
-	uint32_t	 in_flight;		/* unanswered basic.get requests */
-	uint32_t	 ready;			/* messages in the queue, as last reported */
-	struct held	 unsettled;
-};
-
-/* What a consumer knows of closes that one of its messages may cause: see session/poison.c. */
-struct poison {
-	unsigned	 closes;		/* in a row, without progress */
-	unsigned	 requeued;		/* messages that the first of them requeued, at most */
-	unsigned	 redeliveries;		/* on this connection */
-	bool		 shrunk;		/* the first consumer has a prefetch of 1 */
-};
-
-#define STEP_OFFSET "x-stream-offset"	/* https://www.rabbitmq.com/docs/streams#consuming */
-
-enum step_kind { STEP_QUEUE, STEP_EXCHANGE, STEP_BIND, STEP_CONSUME };
-
-/* One thing to be done on a channel before it is ready. */
+/* A declaration or binding that each connection repeats. */
 struct step {
 	TAILQ_ENTRY(step) next;
 	enum step_kind	 kind;
 	bool		 done;
-	bool		 asked;			/* consume: the broker was asked for it on this channel */
-	bool		 redelivering;		/* consume: its last delivery had a delivery count */
-	bool		 check_first;		/* consume: see whether the queue is still there */
-	bool		 probing;		/* consume: add a stream offset, so that other queues refuse */
 	bool		 passive;		/* this time, do not declare */
 	bool		 skipped;		/* may not be done, need not be */
 	bool		 denied;		/* may not be declared, so that it must be there */
@@ -83,30 +50,17 @@ struct step {
 	char		*queue, *exchange, *routing_key, *type;
 	char		*destination;		/* bind: this exchange; NULL: the queue */
 	char		*accept;		/* how users accept a less durable queue, or another exchange type */
-	char		 tag[24];		/* consume: what this subscription is called */
-	unsigned	 subscriptions;
 	enum rmq_declare declare;
-	bool		 durable, exclusive, auto_delete, internal, no_ack, denied_will_do, no_stream;
-	uint16_t	 prefetch;		/* of the first consumer, */
-	unsigned	 wanted;		/* and of all together; 0: nobody said */
-	unsigned	 most;			/* that was wanted on this channel */
-	struct more	 more[MORE_MOST];
-	size_t		 nmore;
-	unsigned	 serial;		/* of the last of them */
-	unsigned	 consumer;
-	struct browse	 browse;
-	struct poison	 poison;
-	struct queue_check check;
-	uint64_t	 offset;		/* consume: where to go on in a stream, */
-	bool		 has_offset;		/* or else as the arguments say */
+	bool		 durable, exclusive, auto_delete, internal, denied_will_do, no_stream;
+	bool		 deleted;		/* queue: since it was declared or found; see absent.c */
 	struct rmq_table *arguments;
-	const char	*optional;		/* consume: one of them, which not every queue knows; NULL: none */
 	char		*difference;		/* of what is there, as it was told */
 };
 
 struct awaited {
 	amqp_method_number_t reply;
 	struct step	*step;			/* NULL: the channel's own, or */
+	struct consumer	*consumer;		/* this one's, or */
 	bool		 is_order;		/* the first order's */
 };
 
@@ -148,8 +102,8 @@ struct rmq {
 	size_t		 hopeless;		/* refusals for good in turn, since it was ready */
 	struct rmq_error refusal;		/* the last of them */
 	/*
-	 * Of these no two exclude each other: the caller's wishes (closing, stopping, stocked), what was told (stopped,
-	 * blocked_told, failure_noted), what came (delivered, looked), and what this broker is like.
+	 * Of these no two exclude each other: the caller's wishes (closing, stocked), what was told (blocked_told,
+	 * failure_noted), and what came (delivered, looked).
 	 */
 	bool		 was_ready;
 	int64_t		 ready_at;		/* since when it is; SESSION_NEVER: it is not */
@@ -162,7 +116,8 @@ struct rmq {
 	int64_t		 blocked_tell_at;	/* not before it another change is told */
 
 	TAILQ_HEAD(, step) steps;
-	unsigned	 nconsumers;
+	struct consumers *consumers;
+	struct parking	 parking;
 	struct awaited	*awaited;		/* [0, nawaited), in the order of asking */
 	size_t		 nawaited, awaited_size;
 	int64_t		 qos_at;		/* the first that is not answered was sent; 0: there is none */
@@ -174,13 +129,11 @@ struct rmq {
 	int64_t		 delivered_at;		/* when the last frame of a message came */
 	struct inspection inspection;
 	struct nack_streak nacks;
-	struct idle	 idle;
 	struct return_exchanges returns;
 
 	uint16_t	 epoch;			/* of delivery tags: one channel's life */
 	bool		 reopened;		/* the channel, on this connection */
-	bool		 one_consumer;		/* the broker allows no more on a channel */
-	bool		 closing, stopping, stopped, flow_off, blocked_told, paused, stocked;
+	bool		 closing, flow_off, blocked_told, paused, stocked;
 	bool		 resubscribing;		/* after RMQ_LOST with taken_back, until RMQ_READY */
 	bool		 delivered;		/* something, on this channel */
 	bool		 looked;		/* the caller took all that came */
@@ -188,9 +141,6 @@ struct rmq {
 	int64_t		 wake_at;		/* and when at the latest the next time is to be */
 	bool		 failure_noted;		/* who waits was told not to, once */
 	struct content	 content;
-	struct held	 held;			/* of consumers that acknowledge */
-	struct ack_burst linger;
-	struct quiesce	 quiesce;
 	amqp_pool_t	 pool;
 	struct rmq_table *headers;		/* of the properties that were decoded last */
 
@@ -214,7 +164,6 @@ void	session_lost(struct rmq *, const char *why, bool taken_back);	/* tells it; 
 bool	session_put(struct rmq *, amqp_method_number_t, void *method);	/* on the channel; false: it is down */
 bool	session_is_down(const struct rmq *);	/* its connection is, and nothing was done about it yet */
 void	session_left(struct rmq *);		/* the goodbye is said */
-void	session_stopped(struct rmq *);		/* no consumer is left */
 bool	session_blocked(const struct rmq *);	/* the broker takes no records for now */
 const char *session_blocked_reason(const struct rmq *);
 int64_t	session_after(int64_t ms);		/* from now; negative: never */
@@ -229,43 +178,15 @@ struct awaited *awaited_first(struct rmq *, amqp_method_number_t reply);	/* NULL
 struct awaited *awaited_now(struct rmq *, amqp_method_number_t reply);	/* it may come next; NULL: it may not */
 struct awaited awaited_take(struct rmq *, struct awaited *);		/* it came */
 
-/* subscription.c: consumers */
-void	subscription_name(struct step *);
-const char *subscription_queue(const struct rmq *, const struct step *);
-bool	subscription_send(struct rmq *, struct step *, const char *tag, uint16_t prefetch);
-bool	subscription_cancel(struct rmq *, const char *tag);	/* a consumer */
-bool	subscription_adds(const struct step *, struct rmq_bytes tag);	/* it is one that adds to the step's first */
-struct step *subscription_find(struct rmq *, struct rmq_bytes tag);
-size_t	subscription_prefetch(const struct rmq *);	/* of all consumers on this channel; SIZE_MAX: no limit */
-struct step *subscription_meant(struct rmq *, struct step *asked, const struct refusal *r);	/* was refused */
-/* Was it refused for an offset, or an argument that can be left out?  Then it is asked for without. */
-bool	subscription_leave_out(struct step *, const struct refusal *r);
-/* True if this is the expected refusal of a probe; the step is then ready for the real subscription. */
-bool	subscription_probe_refused(struct rmq *mq, struct step *s, const struct refusal *r);
-enum rmq_queue_type subscription_type(const struct step *s);	/* of its queue, once the broker has accepted it */
-bool	subscription_stands(const struct rmq *);	/* the broker has said so of one on this channel */
-
-/* session/more.c: those that add to the prefetch of the first */
-void	more_adjust(struct rmq *, struct step *);	/* as many messages in hand as are wanted */
-void	more_ready(struct rmq *);		/* the channel is: all of them */
-void	more_there(struct rmq *, struct step *);	/* consume-ok of the next one */
-bool	more_stop(struct rmq *, struct step *);
-
-/* browse.c: consumers that use basic.get */
-bool	browse_uses_get(const struct step *s);
-void	browse_reset(struct step *s, bool connection_lost);
-void	browse_request(struct rmq *mq);		/* as many messages as the prefetch allows */
-/* Handles get-ok, or get-empty if ok is NULL.  Returns the step that asked, or NULL if the session has failed. */
-struct step *browse_answered(struct rmq *mq, const amqp_basic_get_ok_t *ok);
-void	browse_settled(struct rmq *mq, uint64_t tag, bool all_before);
-uint32_t browse_counted(struct rmq *mq, const amqp_queue_declare_ok_t *counts);	/* returns the queue's browsers */
-
-/* poison.c: messages that end connections */
-bool	poison_isolates(const struct step *s);	/* it is to take one message at a time */
-/* Returns true if the prefetch is to be raised again. */
-bool	poison_delivered(struct step *s, bool redelivered, struct rmq_bytes properties);
-/* Returns a consumer that has had too many closes, or NULL. */
-const struct step *poison_closed(struct rmq *mq, bool crash, bool lasted);
+/* consume.c: the session's side of consumer/consumers.h */
+struct consumers *consume_new(struct rmq *mq);
+bool	consume_any(const struct rmq *mq);	/* rmq_consume() was called */
+enum consumer_turn consume_turn(const struct rmq *mq);
+void	consume_run(struct rmq *mq, enum consumer_turn turn);
+/* True if the request can be changed for the next channel; otherwise the session has failed or is down. */
+bool	consume_refused(struct rmq *mq, struct consumer *asked, amqp_method_number_t id, const struct refusal *r);
+int64_t	consume_idle_deadline(const struct rmq *mq);
+void	consume_inspected(struct rmq *mq);	/* after each inspection */
 
 /* describe.c: for every refused step; true if that was a describing one, which never fails the session */
 bool	describe_refused(struct step *s, const struct refusal *r);
@@ -279,16 +200,16 @@ bool	step_error_drop(struct rmq *mq, const struct step *s, enum rmq_status statu
 bool	permission_can_skip(const struct rmq *mq, const struct step *declaration);
 bool	permission_skip_optional(struct step *refused, int code);	/* see RMQ_MAKE_IF_ALLOWED; true: skipped */
 bool	permission_denies_look(const struct rmq *mq, const char *queue);
+bool	permission_allows_look(const struct rmq *mq, const char *queue);	/* with neither, it is unknown */
 
 /* topology.c: the steps that set a channel up */
 bool	topology_looks_first(const struct step *);	/* before it declares a queue, if it does */
 void	topology_run(struct rmq *);		/* sends the steps that are not done */
 bool	topology_send(struct rmq *, struct step *);
-void	topology_reset(struct rmq *, bool connection_lost);
-void	topology_done(struct rmq *, struct step *, amqp_method_number_t reply, void *method);
+void	topology_reset(struct rmq *mq);		/* the connection is gone */
+void	topology_done(struct rmq *, struct step *, void *method);
 /* The step was refused: true if it can be done in another way, false with the session failed or down. */
 bool	topology_refused(struct rmq *, struct step *, const struct refusal *r);
-bool	topology_cancelled(struct rmq *, struct step *);	/* by the broker; false: for good, the session failed */
 
 /* orders.c: what is done once and answered */
 void	orders_run(struct rmq *);		/* sends the first, if the channel is ready and it is not sent yet */
@@ -322,7 +243,10 @@ bool	channel_lasted(const struct rmq *mq);	/* it has been ready for some seconds
 void	channel_relapse(struct rmq *);		/* what was ready is not any more */
 void	channel_open(struct rmq *);
 void	channel_ready(struct rmq *);
-void	channel_forget(struct rmq *);		/* nothing of the old channel counts any more */
+void	channel_forget(struct rmq *mq, bool connection_lost);	/* nothing of the old channel counts any more */
+/* Reports that the broker has requeued the deliveries.  False: the connection had to be dropped instead. */
+bool	channel_taken_back(struct rmq *mq, const char *why);
+void	channel_leave(struct rmq *mq);		/* closes the next channel of a session that consumes */
 void	channel_replace(struct rmq *, bool ignored);	/* the broker closed it, and ignored what came behind */
 void	channel_replace_later(struct rmq *);	/* or at once, if that does not happen again and again */
 
@@ -346,7 +270,9 @@ void	recovery_timers(struct rmq *, bool unread);	/* unread: what was there befor
 /* write.c: what goes out */
 void	write_all(struct rmq *);		/* that goes without waiting */
 
-/* steps.c: what the caller declares and consumes */
+/* steps.c: what the caller declares */
+const char *steps_bound_exchange(const struct rmq *mq);	/* of the server-named queue, or NULL */
+struct step *steps_find_queue(const struct rmq *mq, struct rmq_bytes name);	/* NULL: none, or it was skipped */
 void	steps_free(struct rmq *);
 
 #endif

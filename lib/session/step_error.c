@@ -17,7 +17,6 @@ static const char *const verbs[][2] = {
 	[STEP_QUEUE] = { "declare queue", "find queue" },
 	[STEP_EXCHANGE] = { "declare exchange", "find exchange" },
 	[STEP_BIND] = { "bind a queue to exchange" },
-	[STEP_CONSUME] = { "consume from queue" },
 };
 
 static const char *
@@ -68,8 +67,6 @@ step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, co
 	if (s->no_stream && r->cause.queue_type == RMQ_QUEUE_STREAM)
 		advice = " (it is a stream, which cannot requeue or remove messages; "
 		    "read it with receive --offset=first)";
-	if (s->kind == STEP_CONSUME && rmq_refusal_rejects(&r->cause, STEP_OFFSET))
-		advice = " (only a stream has offsets)";
 	return session_fail(mq, status, r->code, "cannot %s '%s': %.*s%s", verb(s), subject(s), RMQ_TEXT(r->text),
 	    advice);
 }

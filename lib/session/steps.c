@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * What the caller declares and consumes, kept as steps for each channel to come.
+ * What the caller declares, kept as steps for each channel to come.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -131,26 +131,6 @@ rmq_bind(struct rmq *mq, const struct rmq_binding *b)
 	    copy_name(mq, &s->exchange, b->exchange) && copy_name(mq, &s->routing_key, b->routing_key));
 }
 
-void
-rmq_consume(struct rmq *mq, const struct rmq_consumer *c)
-{
-	struct step *s;
-
-	if (rmq_failed(mq) || (s = add_step(mq, STEP_CONSUME, c->arguments)) == NULL)
-		return;
-	s->consumer = mq->nconsumers++;
-	s->prefetch = c->prefetch;
-	s->no_ack = c->no_ack;
-	s->exclusive = c->exclusive;
-	s->optional = c->optional;
-	s->probing = c->probe_optional && c->optional != NULL && !rmq_table_has(c->arguments, STEP_OFFSET);
-	s->browse.enabled = c->browse;
-	s->browse.may_subscribe = c->may_subscribe;
-	browse_reset(s, true);
-	subscription_name(s);
-	added(mq, s, copy_name(mq, &s->queue, c->queue));
-}
-
 const char *
 rmq_named_queue(const struct rmq *mq)
 {
@@ -168,53 +148,27 @@ rmq_exchange_is_transient(const struct rmq *mq, const char *exchange)
 	return false;
 }
 
-void
-rmq_cancel(struct rmq *mq, unsigned consumer)
+const char *
+steps_bound_exchange(const struct rmq *mq)
 {
-	struct step *s;
+	const struct step *s;
 
-	TAILQ_FOREACH(s, &mq->steps, next) {
-		if (s->kind != STEP_CONSUME || s->consumer != consumer || s->skipped)
-			continue;
-		s->skipped = true;
-		if (s->done && !mq->stopping && mq->state < SESSION_LEAVING && more_stop(mq, s))
-			subscription_cancel(mq, s->tag);
-	}
-}
-
-/* A browser is cancelled too: the broker ignores the unknown tag, and its cancel-ok follows the last get-ok. */
-void
-rmq_stop_consuming(struct rmq *mq)
-{
-	struct step *s;
-
-	if (mq->stopping || mq->state >= SESSION_LEAVING || quiesce_delays(mq, true))
-		return;
-	mq->stopping = true;
-	awaited_hurry(mq);
 	TAILQ_FOREACH(s, &mq->steps, next)
-		if (s->asked && !s->skipped && s->done && (!more_stop(mq, s) || !subscription_cancel(mq, s->tag)))
-			return;
-	if (awaited_first(mq, AMQP_BASIC_CANCEL_OK_METHOD) == NULL &&
-	    awaited_first(mq, AMQP_BASIC_CONSUME_OK_METHOD) == NULL)
-		session_stopped(mq);
+		if (s->kind == STEP_BIND && s->queue == NULL && s->destination == NULL)
+			return s->exchange;
+	return NULL;
 }
 
-void
-rmq_resume_consuming(struct rmq *mq)
+struct step *
+steps_find_queue(const struct rmq *mq, struct rmq_bytes name)
 {
 	struct step *s;
 
-	if (!mq->stopped || mq->state >= SESSION_LEAVING)
-		return;
-	mq->stopping = mq->stopped = false;
-	TAILQ_FOREACH(s, &mq->steps, next) {
-		if (s->kind != STEP_CONSUME || s->skipped)
-			continue;
-		s->done = s->asked = false;
-		subscription_name(s);	/* a quorum queue knows the old one as long as a message of it is in hand */
-		added(mq, s, true);
-	}
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->kind == STEP_QUEUE && s->queue != NULL && !s->skipped && strlen(s->queue) == name.len &&
+		    memcmp(s->queue, name.data, name.len) == 0)
+			break;
+	return s;
 }
 
 void
@@ -231,7 +185,6 @@ steps_free(struct rmq *mq)
 		free(s->type);
 		free(s->accept);
 		free(s->difference);
-		held_free(&s->browse.unsettled);
 		rmq_table_free(s->arguments);
 		free(s);
 	}

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The steps that set a channel up: exchanges, queues, bindings, consumers.
+ * The steps that set a channel up: exchanges, queues and bindings.  The consumers follow them.
  *
  * All steps are sent together and answered in their order.  One that the
  * broker refuses takes the channel with it; if there is another way to get
@@ -62,8 +62,9 @@ static bool
 bind_queue(struct rmq *mq, struct step *s)
 {
 	amqp_queue_bind_t b = {
-		.queue = text_to_amqp(subscription_queue(mq, s)), .exchange = text_to_amqp(s->exchange),
-		.routing_key = text_to_amqp(s->routing_key), .arguments = *table_amqp(s->arguments),
+		.queue = text_to_amqp(s->queue != NULL ? s->queue : mq->named_queue),
+		.exchange = text_to_amqp(s->exchange), .routing_key = text_to_amqp(s->routing_key),
+		.arguments = *table_amqp(s->arguments),
 	};
 
 	return awaited_ask(mq, AMQP_QUEUE_BIND_METHOD, &b, s);
@@ -75,31 +76,11 @@ send_bind(struct rmq *mq, struct step *s)
 	return s->destination != NULL ? bind_exchange(mq, s) : bind_queue(mq, s);
 }
 
-static bool
-send_consume(struct rmq *mq, struct step *s)
-{
-	amqp_queue_declare_t look = { .queue = text_to_amqp(subscription_queue(mq, s)), .passive = 1 };
-
-	if (mq->stopping)
-		return true;
-	if (s->check_first && !awaited_ask(mq, AMQP_QUEUE_DECLARE_METHOD, &look, s))
-		return false;
-	s->asked = true;
-	s->nmore = 0;
-	s->poison.shrunk = poison_isolates(s);
-	if (!browse_uses_get(s))
-		return subscription_send(mq, s, s->tag, s->poison.shrunk ? 1 : s->prefetch);
-	if (mq->state == SESSION_READY)
-		session_event(mq, (struct rmq_event){ .type = RMQ_SUBSCRIBED });
-	return s->done = true;
-}
-
 bool
 topology_send(struct rmq *mq, struct step *s)
 {
 	static bool (*const send[])(struct rmq *, struct step *) = {
 		[STEP_QUEUE] = send_queue, [STEP_EXCHANGE] = send_exchange, [STEP_BIND] = send_bind,
-		[STEP_CONSUME] = send_consume,
 	};
 
 	return send[s->kind](mq, s);
@@ -113,6 +94,7 @@ topology_run(struct rmq *mq)
 	TAILQ_FOREACH(s, &mq->steps, next)
 		if (!s->done && !s->skipped && !topology_send(mq, s))
 			return;
+	consumers_subscribe(mq->consumers);
 }
 
 /* To look tells nothing of arguments, so a queue with some is declared first. */
@@ -123,43 +105,20 @@ topology_looks_first(const struct step *s)
 	    (s->kind == STEP_QUEUE && s->declare == RMQ_FIND_OR_MAKE && rmq_table_count(s->arguments) == 0);
 }
 
-/* Consumers are the channel's; all else outlives it, and a queue without a name dies with the connection. */
+/* A queue without a name dies with the connection. */
 void
-topology_reset(struct rmq *mq, bool connection_lost)
+topology_reset(struct rmq *mq)
 {
 	struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next) {
-		if (!connection_lost && s->asked)
-			subscription_name(s);	/* what still comes from the old channel has the old one */
-		if (connection_lost || s->kind == STEP_CONSUME)
-			s->done = s->asked = false;
-		s->nmore = 0;
-		s->most = s->wanted;
-		browse_reset(s, connection_lost);
-		if (connection_lost) {
-			s->tries = 0;
-			s->passive = topology_looks_first(s);
-			s->look_first = s->tell_made && !s->passive && (s->look_first || s->kind == STEP_QUEUE);
-			s->check_first = s->denied = s->other_durability = false;
-		}
+		s->tries = 0;
+		s->passive = topology_looks_first(s);
+		s->look_first = s->tell_made && !s->passive && (s->look_first || s->kind == STEP_QUEUE);
+		s->done = s->denied = s->other_durability = false;
 	}
-	mq->qos_at = 0;
-	if (connection_lost) {
-		mq->qos_took = SESSION_NEVER;
-		mq->named_queue[0] = '\0';
-	}
-}
-
-/* The channel answers it by itself. */
-static void
-time_qos(struct rmq *mq)
-{
-	int64_t took = rmq_now() - mq->qos_at;
-
-	if (mq->qos_at != 0 && (mq->qos_took == SESSION_NEVER || took < mq->qos_took))
-		mq->qos_took = took;
-	mq->qos_at = 0;
+	mq->qos_took = SESSION_NEVER;
+	mq->named_queue[0] = '\0';
 }
 
 static void
@@ -172,63 +131,19 @@ tell_made(struct rmq *mq, struct step *s)
 }
 
 void
-topology_done(struct rmq *mq, struct step *s, amqp_method_number_t reply, void *method)
+topology_done(struct rmq *mq, struct step *s, void *method)
 {
 	const amqp_queue_declare_ok_t *declared = method;
 
-	if (reply == AMQP_BASIC_QOS_OK_METHOD)
-		time_qos(mq);
-	if (reply == AMQP_BASIC_QOS_OK_METHOD || (s->kind == STEP_CONSUME && reply == AMQP_QUEUE_DECLARE_OK_METHOD))
-		return;
-	if (s->kind == STEP_CONSUME && s->done) {
-		more_there(mq, s);
-		return;
-	}
 	if (s->look_first) {
 		s->look_first = false;
 		return;
 	}
 	s->done = true;
-	s->check_first = false;
 	if (s->kind == STEP_QUEUE && s->queue == NULL)
 		snprintf(mq->named_queue, sizeof mq->named_queue, "%.*s", (int)declared->queue.len,
 		    (const char *)declared->queue.bytes);
 	tell_made(mq, s);
-	if (s->kind == STEP_CONSUME && (mq->stopping || s->skipped))
-		subscription_cancel(mq, s->tag);
-	else if (s->kind == STEP_CONSUME && mq->state == SESSION_READY) {
-		session_event(mq, (struct rmq_event){ .type = RMQ_SUBSCRIBED });
-		more_adjust(mq, s);
-	}
-}
-
-/*
- * What is subscribed to before a refusal gets messages that only go back, and brokers may count that: so next time the
- * refused one comes first, and those before it go to the end.
- */
-static void
-subscribe_first(struct rmq *mq, struct step *s)
-{
-	struct step *other, *following;
-
-	if (s->kind != STEP_CONSUME)
-		return;
-	TAILQ_FOREACH_SAFE(other, &mq->steps, next, following) {
-		if (other == s)
-			return;
-		if (other->kind != STEP_CONSUME)
-			continue;
-		TAILQ_REMOVE(&mq->steps, other, next);
-		TAILQ_INSERT_TAIL(&mq->steps, other, next);
-	}
-}
-
-/* On another connection, perhaps to another node, it may be different. */
-static bool
-ask_again(struct rmq *mq, struct step *s, enum rmq_status status, const struct refusal *r)
-{
-	subscribe_first(mq, s);
-	return step_error_drop(mq, s, status, r);
 }
 
 /* Once: whoever sees it does not want to hear of it with every connection. */
@@ -255,16 +170,7 @@ differs(struct rmq *mq, struct step *s, const struct refusal *r)
 		tell_difference(mq, s, r->text);	/* declared by an earlier release */
 		return s->passive = true;
 	}
-	if (subscription_probe_refused(mq, s, r))
-		return true;
-	if (s->kind == STEP_CONSUME && subscription_leave_out(s, r)) {
-		subscribe_first(mq, s);
-		return true;
-	}
-	if (s->kind == STEP_CONSUME && r->cause.kind != RMQ_REFUSAL_INVALID_ARGUMENT)
-		return ask_again(mq, s, RMQ_CONFIG, r);
-	if (!wanted || s->passive || s->kind == STEP_BIND || s->kind == STEP_CONSUME ||
-	    r->cause.kind == RMQ_REFUSAL_EXCHANGE_TYPE)
+	if (!wanted || s->passive || s->kind == STEP_BIND || r->cause.kind == RMQ_REFUSAL_EXCHANGE_TYPE)
 		return step_error_fail(mq, s, RMQ_CONFIG, r);
 	if ((s->kind == STEP_EXCHANGE || s->declare == RMQ_MAKE_OR_FIND) && rmq_refusal_differs(&r->cause, vital))
 		return step_error_fail(mq, s, RMQ_CONFIG, r);
@@ -297,10 +203,6 @@ declares_first(const struct step *s)
 static bool
 denied(struct rmq *mq, struct step *s, const struct refusal *r)
 {
-	if (s->check_first) {
-		s->check_first = false;
-		return true;
-	}
 	if (permission_can_skip(mq, s))
 		return s->skipped = true;
 	if (!declares_first(s) || s->passive)
@@ -311,9 +213,8 @@ denied(struct rmq *mq, struct step *s, const struct refusal *r)
 bool
 topology_refused(struct rmq *mq, struct step *s, const struct refusal *r)
 {
-	s = subscription_meant(mq, s, r);
 	if (login_may_help(mq, r))
-		return ask_again(mq, s, RMQ_UNAVAILABLE, r);
+		return step_error_drop(mq, s, RMQ_UNAVAILABLE, r);
 	if (s->look_first) {
 		s->look_first = false;
 		s->was_missing = r->code == AMQP_NOT_FOUND;
@@ -329,21 +230,10 @@ topology_refused(struct rmq *mq, struct step *s, const struct refusal *r)
 	case AMQP_NOT_FOUND:
 		return missing(mq, s, r);
 	case AMQP_RESOURCE_LOCKED:		/* perhaps our own lost connection still holds it */
-		return ask_again(mq, s, mq->was_ready ? RMQ_UNAVAILABLE : RMQ_CONFIG, r);
+		return step_error_drop(mq, s, mq->was_ready ? RMQ_UNAVAILABLE : RMQ_CONFIG, r);
 	case AMQP_PRECONDITION_FAILED:
 		return differs(mq, s, r);
 	default:
-		return ask_again(mq, s, RMQ_CONFIG, r);
+		return step_error_drop(mq, s, RMQ_CONFIG, r);
 	}
-}
-
-/* A queue without a name is gone for good, another one may be there still. */
-bool
-topology_cancelled(struct rmq *mq, struct step *s)
-{
-	s->check_first = true;
-	if (s->queue == NULL && !mq->stopping)
-		session_fail(mq, RMQ_NO_DESTINATION, 0, "cannot consume from queue '%s': it was deleted",
-		    mq->named_queue);
-	return mq->state != SESSION_FAILED;
 }

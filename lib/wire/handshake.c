@@ -154,8 +154,10 @@ static amqp_connection_tune_ok_t
 answer(const struct connection *c, const amqp_connection_tune_t *tune)
 {
 	const struct rmq_uri *u = c->uri;
+	uint32_t channels = c->config->confirm || c->config->nhints > 0 ? 2 : UINT16_MAX;	/* a scan takes many */
 	amqp_connection_tune_ok_t ok = {
-		.channel_max = (uint16_t)agree(tune->channel_max, u->channel_max > 0 ? (uint32_t)u->channel_max : 2),
+		.channel_max = (uint16_t)agree(tune->channel_max,
+		    u->channel_max > 0 ? (uint32_t)u->channel_max : channels),
 		.frame_max = agree(tune->frame_max, u->frame_max > 0 ? (uint32_t)u->frame_max : FRAME_MAX_OURS),
 		.heartbeat = (uint16_t)agree(tune->heartbeat, (uint32_t)wanted_heartbeat(c)),
 	};

@@ -303,12 +303,12 @@ change_prefetch(void)
 	unsigned i = below(r.nconsumers);
 	const struct consumer *c = &r.consumers[i];
 	uint16_t n = (uint16_t)(1 + below(60));
-	bool next_time = c->browse || c->queue == STREAM || below(6) == 0;
+	size_t set_aside = below(3) == 0 ? below(r.nheld + 1) : 0;
 
 	if (c->no_ack)
 		return;
-	trace("%s of %u: %u", next_time ? "reset_prefetch" : "prefetch", i, n);
-	(next_time ? rmq_reset_prefetch : rmq_prefetch)(r.mq, i, n);
+	trace("prefetch of %u: %u, %zu set aside", i, n, set_aside);
+	rmq_prefetch(r.mq, i, n, set_aside);
 }
 
 static void

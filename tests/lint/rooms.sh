@@ -50,7 +50,8 @@ lib/uri             base
 lib/data            base
 lib/text            data base
 lib/wire            data base
-lib/session         wire data base
+lib/consumer        wire data base
+lib/session         consumer wire data base
 '
 
 # refuse WHAT PATTERN FILE...: the pattern must be nowhere outside comments.

@@ -51,6 +51,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 	[ "$(prefetch)" -ge 256 ]
 	kill -CONT "$recv_pid"
 	await 60 has_lines 20000 recv.out
+	await_consumers 10 1 "$q"
 	kill -TERM "$recv_pid"
 	expect_status 0 recv
 	cmp recv.out "$wanted"

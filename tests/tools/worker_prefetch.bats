@@ -25,9 +25,38 @@ has_lines() { # N FILE
 	# shellcheck disable=SC2016 # the command's own shell
 	spawn worker worker -q "$queue" sh -c 'read -r x; [ "$x" != bad ] && echo "$x" >>done'
 	await 20 has_lines 100 "done"
+	await_consumers 10 1 "$queue"
 	kill -TERM "$worker_pid"
 	expect_status 0 worker
 	await_depth 5 3 "$queue"
+}
+
+@test "a worker is one consumer while a message rests, and takes the next that arrives" {
+	local type
+	for type in classic quorum; do
+		queue declare --queue-type=$type "$queue.$type"
+		send -q "$queue.$type" bad
+		# shellcheck disable=SC2016
+		spawn worker worker -q "$queue.$type" --delays 1m --hold 2m sh -c 'read -r x; echo "$x" >>"$0"; [ "$x" != bad ]' $type
+		await 20 has_lines 1 $type
+		await_consumers 10 1 "$queue.$type"
+		send -q "$queue.$type" good
+		await_log good $type
+		await_consumers 10 1 "$queue.$type"
+	done
+}
+
+@test "a single active consumer keeps its place when it would like a larger prefetch" {
+	local name
+	queue declare --queue-type=quorum --single-active-consumer "$queue"
+	for name in first second; do
+		# shellcheck disable=SC2016
+		spawn $name worker -q "$queue" sh -c 'cat >>"$0"; echo >>"$0"' $name
+		[ $name = second ] || await_consumers 10 1 "$queue"
+	done
+	seq 300 | send -q "$queue" -l
+	await 60 has_lines 300 first
+	seq 300 | cmp - first
 }
 
 @test "with one job, ten different messages that failed are seen" {

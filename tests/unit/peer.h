@@ -118,6 +118,7 @@ void	peer_ack(struct peer *, uint64_t tag, bool multiple);
 void	peer_nack(struct peer *, uint64_t tag, bool multiple);
 void	peer_refuse_step(struct peer *, int code, const char *text, amqp_method_number_t);
 void	peer_close_connection(struct peer *, int code, const char *text);
+void	peer_expect_close(struct peer *p);		/* channel.close, and the counts before it */
 void	peer_goodbye(struct peer *);			/* answers rmq_close() to the end */
 void	peer_publish(struct peer *, const char *key, struct rmq_bytes body, uint64_t cookie);
 /* Small records on the wire: keys k1, k2 ..., cookies 10, 20 ... */

@@ -179,11 +179,21 @@ peer_close_connection(struct peer *p, int code, const char *text)
 }
 
 void
+peer_expect_close(struct peer *p)
+{
+	amqp_method_number_t id;
+
+	while (peer_heard(p, &id) && id == AMQP_QUEUE_DECLARE_METHOD)
+		peer_expect(p, id);
+	peer_expect(p, AMQP_CHANNEL_CLOSE_METHOD);
+}
+
+void
 peer_goodbye(struct peer *p)
 {
 	rmq_close(p->mq);
-	if (p->mq->nconsumers > 0) {
-		peer_expect(p, AMQP_CHANNEL_CLOSE_METHOD);
+	if (consume_any(p->mq)) {
+		peer_expect_close(p);
 		peer_ok(p, AMQP_CHANNEL_CLOSE_OK_METHOD);
 	}
 	peer_expect(p, AMQP_CONNECTION_CLOSE_METHOD);

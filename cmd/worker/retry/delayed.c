@@ -59,6 +59,7 @@ open_session(struct delayed *r)
 	char name[POLICY_NAME];
 
 	r->mq = connect_open(&r->config);
+	r->unsettled = unsettled_new(&r->config, r->mq, false);
 	for (size_t i = 0; policy_queued_delay(i) != POLICY_DEAD; i++) {
 		policy_classic_queue(r->queue, policy_queued_delay(i), name);
 		rmq_consume(r->mq, &(struct rmq_consumer){ .queue = name, .prefetch = PREFETCH });
@@ -98,11 +99,19 @@ forget_all(struct delayed *r)
 }
 
 static void
+free_session(struct delayed *r)
+{
+	if (r->mq != NULL)
+		unsettled_free(r->unsettled);
+	rmq_free(r->mq);
+	r->mq = NULL;
+}
+
+static void
 disconnect(struct delayed *r)
 {
 	forget_all(r);
-	rmq_free(r->mq);
-	r->mq = NULL;
+	free_session(r);
 	r->syncs = 0;
 }
 
@@ -165,8 +174,7 @@ handle(struct delayed *r, const struct rmq_event *e, int64_t now)
 		forget_all(r);
 		break;
 	case RMQ_CLOSED:
-		rmq_free(r->mq);
-		r->mq = NULL;
+		free_session(r);
 		break;
 	default:
 		break;
@@ -206,7 +214,7 @@ static void
 confirmed(struct delayed *r, struct delayed_item *item)
 {
 	r->warned = false;
-	rmq_ack(r->mq, item->delivery.tag, false);
+	unsettled_ack(r->unsettled, item->delivery.tag);
 	if (r->syncs < 2 * PREFETCH)
 		synchronise(r, item->delivery.consumer);
 	forget(r, item);
@@ -245,7 +253,7 @@ run_item(struct delayed *r, struct delayed_item *item, int64_t now)
 	if (r->leave_by != 0) {
 		forget(r, item);	/* closing the session requeues it */
 	} else if (now >= item->requeue_at) {
-		rmq_nack(r->mq, item->delivery.tag, false, true);
+		unsettled_requeue(r->unsettled, item->delivery.tag, false);
 		forget(r, item);
 	} else if (now >= item->due_at) {
 		item->due_at = 0;

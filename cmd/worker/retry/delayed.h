@@ -11,6 +11,7 @@
 #include <sys/queue.h>
 
 #include "settle/outbox.h"
+#include "settle/unsettled.h"
 
 #define DELAYED_DUE "x-retry-at"	/* header: ms since 1970 */
 
@@ -18,6 +19,7 @@ struct delayed {
 	const char	*queue;		/* NULL: not started */
 	struct rmq_config config;
 	struct rmq	*mq;		/* consumes; NULL: not open */
+	struct unsettled *unsettled;	/* of that session; nothing is added, as classic queues have no limit */
 	struct outbox	*outbox;
 	TAILQ_HEAD(, delayed_item) items;
 	int64_t		 max_hold_ms;	/* below the broker's consumer timeout */

@@ -71,12 +71,15 @@ static bool
 take_requeued(struct handover *h, size_t prefetch)
 {
 	while (h->newest_requeued || h->added > 0) {
+		size_t step;
+
 		if (!all_arrived(h, prefetch))
 			return false;
 		if (!h->newest_requeued || h->queue_empty || h->added == h->spare)
 			break;
-		h->added = 2 * h->added < h->spare ? 2 * h->added + 1 : h->spare;
-		rmq_prefetch(h->mq, 0, (uint16_t)(prefetch + h->added));
+		step = 2 * h->added < h->spare ? h->added + 1 : h->spare - h->added;
+		rmq_prefetch(h->mq, 0, (uint16_t)step, prefetch + h->added);
+		h->added += step;
 	}
 	return true;
 }
@@ -112,6 +115,5 @@ handover_deadline(const struct handover *h)
 void
 handover_lost(struct handover *h)
 {
-	*h = (struct handover){ .mq = h->mq, .unsettled = h->unsettled,
-	    .spare = h->spare, .added = h->added, .warned = h->warned };
+	*h = (struct handover){ .mq = h->mq, .unsettled = h->unsettled, .spare = h->spare, .warned = h->warned };
 }

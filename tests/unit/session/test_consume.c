@@ -141,7 +141,7 @@ test_goodbye_waits_for_nothing(void **state)
 	peer_expect_nothing(&p);
 	rmq_close(p.mq);
 	peer_expect(&p, AMQP_BASIC_ACK_METHOD);
-	peer_expect(&p, AMQP_CHANNEL_CLOSE_METHOD);
+	peer_expect_close(&p);
 	peer_close(&p);
 }
 

@@ -59,6 +59,8 @@ static void
 refuse(struct peer *p, amqp_method_number_t id, int code, const char *text)
 {
 	open_second(p);
+	if (id == AMQP_BASIC_CONSUME_METHOD)
+		assert_int_equal(((amqp_basic_qos_t *)peer_expect(p, AMQP_BASIC_QOS_METHOD))->prefetch_count, 0);
 	peer_expect(p, id);
 	peer_refuse_step(p, code, text, id);
 	peer_expect(p, AMQP_CHANNEL_CLOSE_OK_METHOD);
@@ -304,9 +306,11 @@ test_idle_single_active_consumer(void **state)
 	peer_close(&p);
 }
 
+/* Retention shortens a stream, and a node without its leader reports 0. */
 static void
 test_idle_stream(void **state)
 {
+	static const uint32_t lengths[] = { 9, 9, 7, 0, 7, 7, 8 };
 	struct peer p;
 
 	(void)state;
@@ -314,11 +318,43 @@ test_idle_stream(void **state)
 	await_check(&p);
 	refuse(&p, AMQP_BASIC_CONSUME_METHOD, 406, STREAM);
 	open_second(&p);
-	for (int i = 0; i < 3; i++) {
-		report(&p, INSPECT_CHANNEL, 0, 0);
+	for (size_t i = 0; i < sizeof lengths / sizeof *lengths; i++) {
+		report(&p, INSPECT_CHANNEL, lengths[i], 0);
 		await_check(&p);
 	}
 	peer_no_event(&p);
+	report(&p, INSPECT_CHANNEL, 8, 0);
+	expect_lost(&p, "stream 'q' has grown, but ", " delivers nothing");
+	peer_close(&p);
+}
+
+static void
+test_idle_listener(void **state)
+{
+	const amqp_exchange_declare_t *look;
+	struct peer p;
+
+	(void)state;
+	peer_listen(&p, &(struct rmq_config){ .heartbeat = 3600000 });
+	rmq_declare_queue(p.mq, &(struct rmq_queue){ 0 });
+	rmq_bind(p.mq, &(struct rmq_binding){ .exchange = "logs", .routing_key = "k" });
+	rmq_consume(p.mq, &(struct rmq_consumer){ .prefetch = 1 });
+	accept_session(&p);
+	report(&p, 0, 0, 0);
+	peer_expect(&p, AMQP_QUEUE_BIND_METHOD);
+	peer_ok(&p, AMQP_QUEUE_BIND_OK_METHOD);
+	peer_consumed(&p, "c0");
+	peer_event(&p, RMQ_READY);
+	await_check(&p);
+	open_second(&p);
+	look = peer_expect(&p, AMQP_EXCHANGE_DECLARE_METHOD);
+	assert_true(look->passive && look->nowait);
+	assert_true(((amqp_queue_unbind_t *)peer_expect(&p, AMQP_QUEUE_UNBIND_METHOD))->routing_key.len > 1);
+	peer_ok(&p, AMQP_QUEUE_UNBIND_OK_METHOD);
+	await_check(&p);
+	peer_no_event(&p);
+	peer_refuse_step(&p, 404, "NOT_FOUND - no exchange 'logs' in vhost '/'", AMQP_EXCHANGE_DECLARE_METHOD);
+	assert_string_equal(peer_event(&p, RMQ_LOST)->text, "exchange 'logs' was deleted");
 	peer_close(&p);
 }
 
@@ -346,6 +382,8 @@ test_type_probe_is_accepted(void **state)
 	start(&p, 1);
 	await_check(&p);
 	open_second(&p);
+	peer_expect(&p, AMQP_BASIC_QOS_METHOD);
+	peer_ok(&p, AMQP_BASIC_QOS_OK_METHOD);
 	peer_expect(&p, AMQP_BASIC_CONSUME_METHOD);
 	peer_send(&p, AMQP_BASIC_CONSUME_OK_METHOD, &(amqp_basic_consume_ok_t){ peer_string("probe") });
 	assert_string_equal(peer_event(&p, RMQ_LOST)->text, "the broker does not report the type of queue 'q'");
@@ -436,6 +474,7 @@ main(void)
 		cmocka_unit_test(test_idle_without_acks),
 		cmocka_unit_test(test_idle_single_active_consumer),
 		cmocka_unit_test(test_idle_stream),
+		cmocka_unit_test(test_idle_listener),
 		cmocka_unit_test(test_busy_consumer_is_not_checked),
 		cmocka_unit_test(test_type_probe_is_accepted),
 		cmocka_unit_test(test_unknown_counts_try_another_host),

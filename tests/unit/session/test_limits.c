@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* What a broker could do for ever: it costs little memory, few words and little of its own time, and ends. */
 
+#include <stdio.h>
 #include <string.h>
 
 #include "peer.h"
@@ -53,8 +54,8 @@ test_more_than_the_prefetch(void **state)
 	peer_failed(&p, RMQ_PROTOCOL, "with a prefetch of 1");
 	peer_close(&p);
 	consume(&p, 1, 99);
-	assert_in_range(taken(&p, 5000), 1600, 2000);
-	peer_failed(&p, RMQ_PROTOCOL, "with a prefetch of 100");
+	assert_in_range(taken(&p, 5000), 200, 400);
+	peer_failed(&p, RMQ_PROTOCOL, "with a prefetch of 1");
 	peer_close(&p);
 }
 
@@ -77,9 +78,8 @@ test_as_much_as_the_prefetch(void **state)
 			assert_true(rmq_nack(p.mq, tag[2], true, true));
 		else
 			assert_true(rmq_reject(p.mq, tag[0], true) && rmq_ack(p.mq, tag[2], false));
-		assert_int_equal(p.mq->held.count, 0);
+		assert_int_equal(rmq_window(p.mq, 0).unsettled, 0);
 	}
-	assert_in_range(p.mq->held.size, 1, 64);
 	peer_close(&p);
 }
 
@@ -97,8 +97,7 @@ test_one_in_hand_for_long(void **state)
 		peer_deliver(&p, i, "c0", rmq_bytes("x"), 10);
 		rmq_ack(p.mq, peer_event(&p, RMQ_DELIVERED)->tag, false);
 	}
-	assert_int_equal(p.mq->held.count, 1);
-	assert_in_range(p.mq->held.size, 1, 64);
+	assert_int_equal(rmq_window(p.mq, 0).unsettled, 1);
 	peer_close(&p);
 }
 
@@ -152,11 +151,12 @@ test_taken_back_for_ever(void **state)
 	amqp_basic_cancel_t cancel = { .consumer_tag = peer_string("c0"), .nowait = 1 };
 	struct peer p;
 	int64_t slept = 0;
+	char tag[16] = "c0";
 
 	(void)state;
 	consume(&p, 1, 0);
 	for (int i = 0; i < 12; i++) {
-		cancel.consumer_tag = peer_string(TAILQ_FIRST(&p.mq->steps)->tag);
+		cancel.consumer_tag = peer_string(tag);
 		peer_send(&p, AMQP_BASIC_CANCEL_METHOD, &cancel);
 		assert_true(peer_event(&p, RMQ_LOST)->taken_back);
 		peer_expect(&p, AMQP_CHANNEL_CLOSE_METHOD);
@@ -168,12 +168,13 @@ test_taken_back_for_ever(void **state)
 		peer_channel(&p);
 		peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
 		peer_declared(&p, "q");
-		peer_consumed(&p, TAILQ_FIRST(&p.mq->steps)->tag);
+		snprintf(tag, sizeof tag, "c0.%d", i + 1);
+		peer_consumed(&p, tag);
 		peer_event(&p, RMQ_READY);
 	}
 	assert_in_range(slept, 3000, 300000);
 	peer_wait(&p, 6000);
-	cancel.consumer_tag = peer_string(TAILQ_FIRST(&p.mq->steps)->tag);
+	cancel.consumer_tag = peer_string(tag);
 	peer_send(&p, AMQP_BASIC_CANCEL_METHOD, &cancel);
 	peer_event(&p, RMQ_LOST);
 	peer_expect(&p, AMQP_CHANNEL_CLOSE_METHOD);

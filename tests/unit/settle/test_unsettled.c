@@ -205,8 +205,7 @@ static void
 a_classic_queue_is_left_to_the_close(void **state)
 {
 	(void)state;
-	TAILQ_FIRST(&source.mq->steps)->browse.type = RMQ_QUEUE_CLASSIC;
-	TAILQ_FIRST(&source.mq->steps)->browse.ready = 0;
+	consumer_learn_type(consumers_at(source.mq->consumers, 0), RMQ_QUEUE_CLASSIC);
 	assert_false(deliver(25));
 	unsettled_requeue_all(unsettled);
 	expect_done();

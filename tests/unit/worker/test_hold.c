@@ -26,7 +26,7 @@ what_was_taken_ahead_has_a_time(void **state)
 	(void)state;
 	begin(&w, &p);
 	assert_in_range(hold_time(&w), 1001, 2000);
-	w.pace.ahead = 0;
+	w.pace.ahead = w.hold = 0;
 	assert_int_equal(hold_time(&w), -1);
 	schedule_close(&w.schedule);
 	peer_close(&p);

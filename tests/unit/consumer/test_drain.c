@@ -1,45 +1,41 @@
 /* SPDX-License-Identifier: MIT */
-/* A cancel does not cross a redelivery, which a quorum queue before 4.3 would count without showing it. */
+/* A cancel does not cross a delivery, which a quorum queue would requeue without showing it. */
 #include "peer.h"
 
 enum { IN_FLIGHT_MS = 1000 };
 
 static void
-subscribe(struct peer *p, const char *version)
+subscribe(struct peer *p, enum rmq_declare declare)
 {
 	peer_open(p, &(struct rmq_config){ 0 });
-	p->version = version;
+	rmq_declare_queue(p->mq, &(struct rmq_queue){ .name = "q", .declare = declare });
 	rmq_consume(p->mq, &(struct rmq_consumer){ .queue = "q", .prefetch = 2 });
 	peer_handshake(p);
 	peer_channel(p);
+	if (declare != RMQ_ASSUME) {
+		peer_expect(p, AMQP_QUEUE_DECLARE_METHOD);
+		peer_declared(p, "q");
+	}
 	peer_consumed(p, "c0");
 	peer_event(p, RMQ_READY);
 }
 
-/* Like a quorum queue, it adds the delivery count to a redelivery. */
 static uint64_t
-deliver(struct peer *p, uint64_t tag, bool redelivered)
+deliver(struct peer *p, uint64_t tag)
 {
-	static const char header[] = "\0\x3c" "\0\0" "\0\0\0\0\0\0\0\0" "\x20\0" "\0\0\0\x13" "\x10x-delivery-count" "b\1";
-
-	peer_send(p, AMQP_BASIC_DELIVER_METHOD, &(amqp_basic_deliver_t){
-	    .consumer_tag = peer_string("c0"), .delivery_tag = tag, .redelivered = redelivered });
-	if (redelivered)
-		peer_frame(p, FRAME_HEADER, CHANNEL, header, sizeof header - 1);
-	else
-		peer_header(p, AMQP_BASIC_CLASS, 0);
+	peer_deliver(p, tag, "c0", rmq_bytes("x"), 10);
 	return peer_event(p, RMQ_DELIVERED)->tag;
 }
 
 /* Leaves one message unsettled, and a cancel waiting for the next. */
 static uint64_t
-stop_after_ack(struct peer *p, const char *version, bool redelivered)
+stop_after_ack(struct peer *p, enum rmq_declare declare)
 {
 	uint64_t first, second;
 
-	subscribe(p, version);
-	first = deliver(p, 1, redelivered);
-	second = deliver(p, 2, redelivered);
+	subscribe(p, declare);
+	first = deliver(p, 1);
+	second = deliver(p, 2);
 	assert_true(rmq_ack(p->mq, first, false));
 	rmq_stop_consuming(p->mq);
 	peer_expect(p, AMQP_BASIC_ACK_METHOD);
@@ -51,14 +47,13 @@ cancel_precedes_later_settlements(void **state)
 {
 	struct peer p;
 	const amqp_basic_nack_t *nack;
-	uint64_t tag = stop_after_ack(&p, "4.0.5", true);
+	uint64_t tag = stop_after_ack(&p, RMQ_ASSUME);
 
 	(void)state;
 	assert_true(rmq_ack(p.mq, tag, false));
 	peer_expect_nothing(&p);
 	assert_in_range(peer_sleep(&p), 0, IN_FLIGHT_MS);
-	assert_true(rmq_nack(p.mq, deliver(&p, 3, true), false, true));
-	peer_wait(&p, IN_FLIGHT_MS);
+	assert_true(rmq_nack(p.mq, deliver(&p, 3), false, true));
 	peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);
 	assert_int_equal(((amqp_basic_ack_t *)peer_expect(&p, AMQP_BASIC_ACK_METHOD))->delivery_tag, 2);
 	nack = peer_expect(&p, AMQP_BASIC_NACK_METHOD);
@@ -69,37 +64,65 @@ cancel_precedes_later_settlements(void **state)
 }
 
 static void
-no_delay_without_risk(void **state)
+time_or_an_empty_queue_ends_the_wait(void **state)
 {
 	struct peer p;
 
 	(void)state;
-	stop_after_ack(&p, "4.0.5", false);
-	assert_int_equal(p.mq->quiesce.until, 0);
+	stop_after_ack(&p, RMQ_ASSUME);
+	peer_expect_nothing(&p);
+	peer_wait(&p, IN_FLIGHT_MS);
 	peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);
 	peer_close(&p);
-	stop_after_ack(&p, "4.3.0", true);
-	assert_int_equal(p.mq->quiesce.until, 0);
+	stop_after_ack(&p, RMQ_FIND);
+	assert_true(((amqp_queue_declare_t *)peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD))->passive);
+	peer_expect_nothing(&p);
+	peer_declared(&p, "q");
 	peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);
 	peer_close(&p);
 }
 
 static void
-own_requeue_delays_a_smaller_prefetch(void **state)
+a_count_proves_nothing_after_a_requeue(void **state)
 {
 	struct peer p;
 
 	(void)state;
-	subscribe(&p, "3.10.8");
-	rmq_prefetch(p.mq, 0, 10);
-	peer_consumed(&p, "c0-1");
-	assert_true(rmq_reject(p.mq, deliver(&p, 1, false), true));
-	rmq_prefetch(p.mq, 0, 2);
+	subscribe(&p, RMQ_FIND);
+	assert_true(rmq_reject(p.mq, deliver(&p, 1), true));
+	rmq_stop_consuming(p.mq);
 	peer_expect(&p, AMQP_BASIC_REJECT_METHOD);
 	peer_expect_nothing(&p);
 	peer_wait(&p, IN_FLIGHT_MS);
 	peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);
-	peer_expect_nothing(&p);
+	peer_close(&p);
+}
+
+static void
+close_after_ack(struct peer *p, const char *refusal)
+{
+	subscribe(p, RMQ_ASSUME);
+	assert_true(rmq_ack(p->mq, deliver(p, 1), false));
+	rmq_close(p->mq);
+	peer_expect(p, AMQP_BASIC_ACK_METHOD);
+	assert_true(((amqp_queue_declare_t *)peer_expect(p, AMQP_QUEUE_DECLARE_METHOD))->passive);
+	peer_expect(p, AMQP_CHANNEL_CLOSE_METHOD);
+	peer_refuse_step(p, AMQP_NOT_FOUND, refusal, AMQP_QUEUE_DECLARE_METHOD);
+}
+
+static void
+a_count_precedes_the_close(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	close_after_ack(&p, "NOT_FOUND - no queue 'q' in vhost '/'");
+	peer_expect(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+	peer_ok(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+	peer_expect(&p, AMQP_CONNECTION_CLOSE_METHOD);
+	peer_close(&p);
+	close_after_ack(&p, "NOT_FOUND - home node 'n' of durable queue 'q' in vhost '/' is down or inaccessible");
+	peer_failed(&p, RMQ_UNCONFIRMED, "the broker closed the channel during shutdown");
 	peer_close(&p);
 }
 
@@ -107,7 +130,7 @@ static void
 close_sends_deferred_acks(void **state)
 {
 	struct peer p;
-	uint64_t tag = stop_after_ack(&p, "4.0.5", true);
+	uint64_t tag = stop_after_ack(&p, RMQ_ASSUME);
 
 	(void)state;
 	assert_true(rmq_ack(p.mq, tag, false));
@@ -123,7 +146,7 @@ lost_channel_completes_the_stop(void **state)
 	struct peer p;
 
 	(void)state;
-	stop_after_ack(&p, "4.0.5", true);
+	stop_after_ack(&p, RMQ_ASSUME);
 	peer_refuse_step(&p, AMQP_PRECONDITION_FAILED, "delivery acknowledgement on channel 1 timed out", 0);
 	peer_event(&p, RMQ_LOST);
 	peer_event(&p, RMQ_STOPPED);
@@ -135,8 +158,9 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(cancel_precedes_later_settlements),
-		cmocka_unit_test(no_delay_without_risk),
-		cmocka_unit_test(own_requeue_delays_a_smaller_prefetch),
+		cmocka_unit_test(time_or_an_empty_queue_ends_the_wait),
+		cmocka_unit_test(a_count_proves_nothing_after_a_requeue),
+		cmocka_unit_test(a_count_precedes_the_close),
 		cmocka_unit_test(close_sends_deferred_acks),
 		cmocka_unit_test(lost_channel_completes_the_stop),
 	};

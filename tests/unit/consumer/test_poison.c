@@ -9,7 +9,7 @@ expect_consumer(struct peer *p, uint16_t prefetch)
 {
 	const amqp_basic_qos_t *qos = peer_expect(p, AMQP_BASIC_QOS_METHOD);
 	amqp_basic_consume_ok_t ok;
-	char tag[MORE_TAG] = "";
+	char tag[24] = "";
 	amqp_bytes_t asked;
 
 	assert_int_equal(qos->prefetch_count, prefetch);
@@ -62,10 +62,10 @@ shrinks_and_recovers(void **state)
 	}
 	connect_with(&p, 1);
 	deliver(&p, 1, true);
-	rmq_prefetch(p.mq, 0, 10);
+	rmq_prefetch(p.mq, 0, 10, 0);
 	peer_expect_nothing(&p);
 	deliver(&p, 2, false);
-	expect_consumer(&p, 9);
+	expect_consumer(&p, 10);
 	assert_false(crash_isolates(&p));
 	connect_with(&p, 10);
 	peer_close(&p);

@@ -1,0 +1,527 @@
+/* SPDX-License-Identifier: MIT */
+/* See consumer.h. */
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "consumer/consumer.h"
+#include "consumer/poison.h"
+#include "consumer/prefetch.h"
+
+#define DIRECT_REPLY_TO "amq.rabbitmq.reply-to"
+
+enum {
+	IN_FLIGHT_MS = 100,			/* for a delivery that may be in flight */
+	PATIENCE_MS = 1000,			/* for one that must be, or where nobody waits */
+	POLL_MS = 250, BLIND_RETRY_MS = 15000,	/* after a trial, with and without counts of the queue */
+	MAX_GETS = 512,				/* pipelined basic.get requests */
+	UNKNOWN = -1, COUNTING = -2
+};
+
+enum state { INVALID, IDLE, PROBING, ASKED, ACTIVE, DRAINING, TRIAL, CANCELLING, STOPPED, STATES };
+enum event { PROBE, SUBSCRIBE, ACTIVATE, DRAIN, TRY, CANCEL, STOP, RESET, EVENTS };
+
+static const enum state transitions[STATES][EVENTS] = {
+	[IDLE] = { [PROBE] = PROBING, [SUBSCRIBE] = ASKED, [ACTIVATE] = ACTIVE, [STOP] = STOPPED, [RESET] = IDLE },
+	[PROBING] = { [ACTIVATE] = ACTIVE, [RESET] = IDLE },
+	[ASKED] = { [ACTIVATE] = ACTIVE, [RESET] = IDLE },
+	[ACTIVE] = { [DRAIN] = DRAINING, [RESET] = IDLE },
+	[DRAINING] = { [CANCEL] = CANCELLING, [SUBSCRIBE] = ASKED, [TRY] = TRIAL, [ACTIVATE] = ACTIVE, [RESET] = IDLE },
+	[TRIAL] = { [ACTIVATE] = ACTIVE, [RESET] = IDLE },
+	[CANCELLING] = { [STOP] = STOPPED, [RESET] = IDLE },
+	[STOPPED] = { [RESET] = IDLE },
+};
+
+struct consumer {
+	struct consumer_context *context;
+	const struct consumer_host *host;
+	enum state	 state;
+	enum consumer_goal goal;
+	enum rmq_queue_type type;
+	bool		 browses, may_subscribe;
+	bool		 check_first;		/* the broker cancelled it, so the queue may be gone */
+	unsigned	 pending;		/* unanswered requests */
+	int64_t		 ready;			/* messages in the queue, as last reported; UNKNOWN; COUNTING */
+	uint64_t	 deliveries;		/* on this channel */
+	unsigned	 confirmed;		/* subscriptions with a lower serial number have had their consume-ok */
+	int64_t		 replaced_at;		/* 0: this is the first subscription since IDLE */
+	int64_t		 credit;		/* DRAINING: deliveries that may still come */
+	int64_t		 until;			/* the end of DRAINING, or of a TRIAL whose requests are answered */
+	uint16_t	 trial_prefetch;
+	struct subscription subscription;
+	struct prefetch	 prefetch;
+	struct account	 account;
+	struct poison	 poison;
+	struct idle	 idle;
+};
+
+static void
+transition(struct consumer *c, enum event event)
+{
+	c->state = transitions[c->state][event];
+	assert(c->state != INVALID);
+}
+
+struct consumer *
+consumer_new(struct consumer_context *context, const struct rmq_consumer *config, unsigned number)
+{
+	struct consumer *c = malloc(sizeof *c);
+
+	if (c == NULL)
+		return NULL;
+	*c = (struct consumer){ .context = context, .host = &context->host, .state = IDLE, .browses = config->browse,
+	    .may_subscribe = config->may_subscribe };
+	prefetch_init(&c->prefetch, config);
+	if (subscription_init(&c->subscription, config, number))
+		return c;
+	consumer_free(c);
+	return NULL;
+}
+
+void
+consumer_free(struct consumer *c)
+{
+	subscription_free(&c->subscription);
+	free(c);
+}
+
+static const char *
+queue_of(const struct consumer *c)
+{
+	return subscription_queue(&c->subscription, c->host);
+}
+
+static bool
+uses_get(const struct consumer *c)
+{
+	return c->browses && !c->may_subscribe && (c->type == RMQ_QUEUE_CLASSIC || c->type == RMQ_QUEUE_NOT_STREAM);
+}
+
+static bool
+isolates(const struct consumer *c)
+{
+	return poison_suspected(&c->poison) && c->prefetch.initial > 0 && !c->subscription.no_ack &&
+	    !subscription_has_offset(&c->subscription);
+}
+
+bool
+consumer_defers(const struct consumer *c)
+{
+	return c->state == DRAINING || c->state == TRIAL;
+}
+
+struct consumer_status
+consumer_status(const struct consumer *c)
+{
+	const struct subscription *s = &c->subscription;
+	bool subscribed = c->state != IDLE && c->state != STOPPED, running = subscribed && c->goal == CONSUMER_RUN;
+	bool confirmed = running && (c->replaced_at != 0 || (c->state != PROBING && c->state != ASKED));
+
+	return (struct consumer_status){
+		.queue = queue_of(c), .type = c->type, .server_named = s->queue == NULL, .browses = c->browses,
+		.uses_get = uses_get(c), .probes = s->probe, .subscribed = subscribed, .running = running,
+		.confirmed = confirmed, .stopped = c->state == STOPPED, .suspect = c->idle.failures > 0,
+		.needs_barrier = c->deliveries > 0 && s->queue != NULL && !s->no_ack && c->type != RMQ_QUEUE_QUORUM &&
+		    c->type != RMQ_QUEUE_STREAM,
+		.inspectable = running && c->state == ACTIVE && !uses_get(c) && !c->idle.denied &&
+		    prefetch_credit(&c->prefetch, &c->account) > 0 && strcmp(queue_of(c), DIRECT_REPLY_TO) != 0,
+	};
+}
+
+struct rmq_window
+consumer_window(const struct consumer *c)
+{
+	return (struct rmq_window){
+		.prefetch = c->state == IDLE ? c->prefetch.wanted : c->prefetch.current,
+		.saturated = c->state == ACTIVE && prefetch_credit(&c->prefetch, &c->account) <= 0,
+		.unsettled = c->account.unsettled, .owed = c->account.owed,
+		.may_owe = c->account.awaited != RETURN_PROVEN, .uses_get = uses_get(c),
+	};
+}
+
+void
+consumer_set_goal(struct consumer *c, enum consumer_goal goal)
+{
+	if (c->goal != CONSUMER_END)
+		c->goal = goal;
+	if (c->state == STOPPED && c->goal == CONSUMER_RUN)
+		transition(c, RESET);
+}
+
+void
+consumer_set_prefetch(struct consumer *c, uint16_t count, size_t set_aside)
+{
+	prefetch_want(&c->prefetch, count, set_aside);
+}
+
+void
+consumer_read_from(struct consumer *c, uint64_t offset)
+{
+	subscription_read_from(&c->subscription, offset);
+}
+
+void
+consumer_sent(struct consumer *c)
+{
+	c->pending++;
+}
+
+static void
+count_queue(struct consumer *c)
+{
+	c->ready = COUNTING;
+	c->host->request(c->host->mq, AMQP_QUEUE_DECLARE_METHOD,
+	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue_of(c)), .passive = 1 }, c);
+}
+
+static bool
+may_count(const struct consumer *c)
+{
+	return c->host->may_declare(c->host->mq, queue_of(c));
+}
+
+static int64_t
+in_flight_ms(const struct consumer *c)
+{
+	return IN_FLIGHT_MS + 2 * c->host->answer_time(c->host->mq);
+}
+
+static void
+activate(struct consumer *c)
+{
+	transition(c, ACTIVATE);
+	c->confirmed = c->subscription.next;
+	c->check_first = false;
+	if (c->replaced_at == 0 && c->goal == CONSUMER_RUN)
+		c->host->report(c->host->mq, RMQ_SUBSCRIBED);
+}
+
+void
+consumer_subscribe(struct consumer *c)
+{
+	uint16_t prefetch;
+
+	if (c->state != IDLE || c->goal != CONSUMER_RUN)
+		return;
+	prefetch = prefetch_first(&c->prefetch, c->browses, isolates(c));
+	ledger_subscribed(&c->account, subscription_name(&c->subscription));
+	c->replaced_at = 0;
+	c->ready = 1;
+	if (c->check_first)
+		count_queue(c);
+	if (uses_get(c)) {
+		activate(c);
+	} else {
+		transition(c, c->subscription.probe ? PROBE : SUBSCRIBE);
+		subscription_send(&c->subscription, c->host, c, prefetch);
+	}
+}
+
+/* Refills in batches, to save writes. */
+static void
+request_messages(struct consumer *c)
+{
+	amqp_basic_get_t get = { .queue = text_to_amqp(queue_of(c)) };
+	int64_t credit = prefetch_credit(&c->prefetch, &c->account), limit = c->ready < credit ? c->ready : credit;
+
+	if (c->pending > MAX_GETS / 2)
+		return;
+	while (c->pending < limit && c->pending < MAX_GETS)
+		if (!c->host->request(c->host->mq, AMQP_BASIC_GET_METHOD, &get, c))
+			return;
+}
+
+/* The count is awaited, unless it may be stuck behind input that the caller does not take. */
+static int64_t
+drained_at(const struct consumer *c, enum consumer_turn turn)
+{
+	if (c->credit <= 0 || c->ready == 0 || turn == TURN_LAST)
+		return 0;
+	return c->ready == COUNTING && turn != TURN_BACKLOG ? NO_DEADLINE : c->until;
+}
+
+/* A count can overtake a requeue, so then a zero would prove nothing. */
+static void
+begin_draining(struct consumer *c)
+{
+	const struct settler *s = &c->context->settler;
+	int64_t credited_at = s->settled_at > c->replaced_at ? s->settled_at : c->replaced_at;
+	bool safe = credited_at == 0 || c->subscription.no_ack || c->subscription.queue == NULL || uses_get(c) ||
+	    c->type == RMQ_QUEUE_CLASSIC || c->type == RMQ_QUEUE_STREAM || c->subscription.has_offset;
+
+	transition(c, DRAIN);
+	c->credit = prefetch_credit(&c->prefetch, &c->account);
+	c->ready = UNKNOWN;
+	c->until = safe ? 0 : credited_at + (c->goal == CONSUMER_RUN ? PATIENCE_MS / 2 : 0) + in_flight_ms(c);
+	if (rmq_now() < drained_at(c, TURN_READY) && rmq_now() >= s->requeued_at + in_flight_ms(c) && may_count(c))
+		count_queue(c);
+}
+
+/* The newest subscription takes the place of the current one. */
+static void
+promote(struct consumer *c, uint16_t prefetch)
+{
+	subscription_cancel(&c->subscription, c->host, c, c->account.subscription);
+	ledger_subscribed(&c->account, c->subscription.next - 1);
+	prefetch_replaced(&c->prefetch, prefetch);
+	c->replaced_at = rmq_now();
+}
+
+static void
+replace(struct consumer *c)
+{
+	c->trial_prefetch = c->prefetch.wanted;
+	subscription_name(&c->subscription);
+	subscription_send(&c->subscription, c->host, c, c->trial_prefetch);
+	if (c->prefetch.replace == REPLACE_WORKS) {
+		transition(c, SUBSCRIBE);
+		promote(c, c->trial_prefetch);
+		return;
+	}
+	transition(c, TRY);
+	c->until = NO_DEADLINE;
+	c->ready = UNKNOWN;
+	if (may_count(c))
+		count_queue(c);
+}
+
+static void
+withdraw(struct consumer *c)
+{
+	subscription_cancel(&c->subscription, c->host, c, c->subscription.next - 1);
+	transition(c, ACTIVATE);
+	if (c->ready > 0)
+		prefetch_fix(&c->prefetch);
+	else
+		prefetch_postpone(&c->prefetch, rmq_now() + (c->ready == 0 ? POLL_MS : BLIND_RETRY_MS));
+}
+
+/* Only a delivery shows that the queue is no stream, which would give each subscription everything. */
+static int64_t
+replace_at(const struct consumer *c)
+{
+	if (c->deliveries == 0 || c->browses || c->subscription.exclusive || c->subscription.no_ack ||
+	    c->context->consumer_limit || isolates(c))
+		return NO_DEADLINE;
+	return prefetch_deadline(&c->prefetch, &c->account);
+}
+
+static void
+adjust_prefetch(struct consumer *c)
+{
+	int64_t due = replace_at(c);
+
+	if (due == NO_DEADLINE || c->pending > 0 || rmq_now() < due)
+		return;
+	if (c->prefetch.replace == REPLACE_POSTPONED && may_count(c)) {
+		prefetch_postpone(&c->prefetch, rmq_now() + POLL_MS);
+		count_queue(c);
+	} else {
+		prefetch_retry(&c->prefetch);
+		begin_draining(c);
+	}
+}
+
+/* A browser is cancelled too: the broker ignores the unknown tag, and its cancel-ok follows the last get-ok. */
+static void
+finish_draining(struct consumer *c, enum consumer_turn turn)
+{
+	if (rmq_now() < drained_at(c, turn))
+		return;
+	if (c->goal != CONSUMER_RUN) {
+		transition(c, CANCEL);
+		subscription_cancel(&c->subscription, c->host, c, c->account.subscription);
+		if (c->goal == CONSUMER_PAUSE)
+			settler_committed(&c->context->settler);
+	} else if (turn == TURN_LAST || replace_at(c) == NO_DEADLINE) {
+		transition(c, ACTIVATE);
+	} else if (turn != TURN_STOPS) {
+		replace(c);
+	}
+}
+
+void
+consumer_run(struct consumer *c, enum consumer_turn turn)
+{
+	if (c->state == TRIAL && turn == TURN_READY && rmq_now() >= c->until)
+		withdraw(c);
+	if (c->state == IDLE && c->goal != CONSUMER_RUN)
+		transition(c, STOP);
+	else if (c->state == ACTIVE && c->goal != CONSUMER_RUN)
+		begin_draining(c);
+	else if (c->state == ACTIVE && turn <= TURN_BACKLOG)
+		(uses_get(c) ? request_messages : adjust_prefetch)(c);
+	if (c->state == DRAINING)
+		finish_draining(c, turn);
+}
+
+int64_t
+consumer_deadline(const struct consumer *c, enum consumer_turn turn)
+{
+	if (c->state == DRAINING)
+		return c->goal != CONSUMER_RUN || turn != TURN_STOPS ? drained_at(c, turn) : NO_DEADLINE;
+	if (c->state == TRIAL)
+		return turn == TURN_READY ? c->until : NO_DEADLINE;
+	return c->state == ACTIVE && turn <= TURN_BACKLOG && c->pending == 0 ? replace_at(c) : NO_DEADLINE;
+}
+
+bool
+consumer_match(const struct consumer *c, struct rmq_bytes tag, unsigned *serial)
+{
+	return subscription_match(&c->subscription, tag, serial);
+}
+
+static bool
+has_offset(const struct rmq_delivery *d)
+{
+	return rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT);
+}
+
+/*
+ * An honest broker may send more than the prefetch allows: streams of older ones send whole chunks, and a quorum
+ * queue that loses sight of the consumer's node takes its messages back and sends as many again, unasked.
+ */
+static bool
+is_flood(const struct consumer *c, const struct rmq_delivery *d)
+{
+	enum { TIMES = 16, SLACK = 256, CHUNK = 65536 };
+	size_t limit = TIMES * c->prefetch.granted + SLACK;
+
+	return c->prefetch.current > 0 && c->account.unsettled >= limit &&
+	    (c->account.unsettled >= limit + CHUNK || !has_offset(d));
+}
+
+/* A stream with two consumers on this channel may deliver to the second ahead of its consume-ok. */
+bool
+consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delivery *d, struct rmq_error *error)
+{
+	unsigned subscription = serial != NULL ? *serial : c->account.subscription;
+
+	if (subscription >= c->confirmed && !has_offset(d))
+		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: a delivery for an unknown consumer");
+	if (is_flood(c, d))
+		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: %zu messages were delivered and not "
+		    "acknowledged, with a prefetch of %zu", c->account.unsettled, c->prefetch.granted);
+	if (c->deliveries++ == 0 && has_offset(d))
+		prefetch_fix(&c->prefetch);
+	if (c->state == TRIAL && subscription == c->subscription.next - 1 && subscription < c->confirmed) {
+		promote(c, c->trial_prefetch);
+		transition(c, ACTIVATE);
+	}
+	c->credit -= subscription == c->account.subscription;
+	poison_delivered(&c->poison, d->redelivered);
+	d->consumer = c->subscription.number;
+	return c->subscription.no_ack || ledger_delivered(c->context->ledger, &c->account, subscription, d) ||
+	    rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");
+}
+
+void
+consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
+{
+	c->pending--;
+	if (id == AMQP_BASIC_CONSUME_OK_METHOD && c->state == TRIAL) {
+		c->confirmed = c->subscription.next;
+	} else if (id == AMQP_BASIC_CONSUME_OK_METHOD) {
+		if (c->state == PROBING || (c->replaced_at == 0 && subscription_has_offset(&c->subscription)))
+			c->type = RMQ_QUEUE_STREAM;
+		activate(c);
+	} else if (id == AMQP_QUEUE_DECLARE_OK_METHOD) {
+		c->ready = ((const amqp_queue_declare_ok_t *)reply)->message_count;
+		if (c->ready > 0 && c->state == DRAINING)
+			c->until = rmq_now() + PATIENCE_MS;
+		else if (c->ready > 0)
+			prefetch_retry(&c->prefetch);
+	} else if (id == AMQP_BASIC_GET_OK_METHOD || id == AMQP_BASIC_GET_EMPTY_METHOD) {
+		c->ready = id == AMQP_BASIC_GET_OK_METHOD ? ((const amqp_basic_get_ok_t *)reply)->message_count : 0;
+	}
+	if (c->pending == 0 && c->state == CANCELLING)
+		transition(c, STOP);
+	else if (c->pending == 0 && c->state == TRIAL)
+		c->until = rmq_now() + (c->ready != 0 ? PATIENCE_MS : 0) + in_flight_ms(c);
+}
+
+/* A count that is refused beside a subscription means that the queue is gone, as if the broker had cancelled it. */
+bool
+consumer_adapt(struct consumer *c, amqp_method_number_t refused, const struct refusal *r)
+{
+	if (refused == AMQP_QUEUE_DECLARE_METHOD) {
+		bool first = c->check_first;
+
+		c->check_first = !first;
+		return !first || r->code == AMQP_ACCESS_REFUSED;
+	}
+	if (!subscription_adapt(&c->subscription, r))
+		return false;
+	if (c->browses)
+		c->type = r->cause.queue_type;
+	return true;
+}
+
+void
+consumer_cancelled(struct consumer *c)
+{
+	c->check_first = true;
+}
+
+/* Streams do not count their consumers. */
+void
+consumer_counted(struct consumer *c, uint32_t messages, uint32_t consumers)
+{
+	if (uses_get(c))
+		c->ready = messages;
+	else if (consumers > 0 && (c->type == RMQ_QUEUE_UNKNOWN || c->type == RMQ_QUEUE_HIDDEN))
+		c->type = RMQ_QUEUE_NOT_STREAM;
+}
+
+/* A browser's type decides how it reads, so only its own probe sets it. */
+void
+consumer_learn_type(struct consumer *c, enum rmq_queue_type type)
+{
+	if (!c->browses && (type != RMQ_QUEUE_HIDDEN || c->type == RMQ_QUEUE_UNKNOWN))
+		c->type = type;
+}
+
+bool
+consumer_closed(struct consumer *c, bool suspicious)
+{
+	if (!consumer_status(c).running)
+		return false;
+	poison_closed(&c->poison, suspicious, c->prefetch.current + c->account.unsettled - c->account.in_window);
+	return c->browses ? poison_suspected(&c->poison) : isolates(c);
+}
+
+void
+consumer_reset(struct consumer *c, bool connection_lost)
+{
+	transition(c, RESET);
+	if (c->goal != CONSUMER_RUN)
+		transition(c, STOP);
+	subscription_forget(&c->subscription);
+	if (connection_lost) {
+		subscription_restart(&c->subscription, c->browses);
+		ledger_connection_lost(&c->account);
+		c->check_first = false;
+	}
+	if (connection_lost || !c->browses)
+		c->type = RMQ_QUEUE_UNKNOWN;
+	prefetch_reset(&c->prefetch);
+	c->idle = (struct idle){ 0 };
+	c->pending = c->confirmed = 0;
+	c->deliveries = 0;
+}
+
+void
+consumer_inspect(struct consumer *c, bool settled)
+{
+	c->host->inspect(c->host->mq, idle_choose(&c->idle, &c->subscription, c->type, settled), queue_of(c));
+}
+
+enum idle_verdict
+consumer_inspected(struct consumer *c, const struct inspect_result *r)
+{
+	enum idle_verdict verdict = idle_judge(&c->idle, &c->subscription, c->type, r, c->deliveries);
+
+	if (verdict == IDLE_PROBED)
+		consumer_learn_type(c, r->type);
+	return verdict;
+}

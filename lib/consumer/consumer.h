@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * consumer - one rmq_consume(): its state, its queue's type, its prefetch, and the wait before a cancel
+ *
+ *	state		event				next state
+ *	IDLE		subscribe			PROBING (see subscription.h) or ASKED
+ *			subscribe, with basic.get	ACTIVE
+ *			stop				STOPPED
+ *	PROBING, ASKED	consume-ok			ACTIVE
+ *	ACTIVE		stop, or another prefetch	DRAINING
+ *	DRAINING	drained, for a stop		CANCELLING
+ *			drained, for another prefetch	ASKED, or TRIAL (see prefetch.h)
+ *			drained, and no longer needed	ACTIVE
+ *	TRIAL		a delivery, or none in time	ACTIVE
+ *	CANCELLING	cancel-ok			STOPPED
+ *	STOPPED		resume				IDLE
+ *	any		the channel is gone		IDLE, or STOPPED if it was to stop
+ *
+ * Draining.  The broker requeues a quorum queue's delivery that crosses a cancel (handle_delivery/4 in
+ * rabbit_fifo_client.erl).  That changes the order, and before 4.3 counts against the delivery limit, although the
+ * client never sees the message.  So all settlements are deferred, and the cancel waits until nothing is in flight:
+ * the prefetch is used up, or the queue reports no messages.  Without either proof it waits for a time.
+ *
+ * Browsing.  A subscription triggers auto-delete when it ends, and gets nothing behind a single active consumer.
+ * basic.get has neither problem, but suits classic queues only: a quorum queue syncs its log for each one and requeues
+ * the messages in random order, and a stream closes the connection.  Neither of these types can be auto-delete.
+ */
+#ifndef RMQ_CONSUMER_H
+#define RMQ_CONSUMER_H
+
+#include "consumer/idle.h"
+#include "consumer/ledger.h"
+#include "consumer/settler.h"
+
+/* What the consumers of a session share; consumers.c owns it. */
+struct consumer_context {
+	struct consumer_host host;
+	struct ledger	*ledger;
+	struct settler	 settler;
+	bool		 consumer_limit;	/* the broker has refused a further subscription on the channel */
+};
+
+enum consumer_goal { CONSUMER_RUN, CONSUMER_PAUSE, CONSUMER_END };	/* CONSUMER_END is final */
+
+/* What the session allows at the moment. */
+enum consumer_turn {
+	TURN_READY,
+	TURN_BACKLOG,	/* input waits for the caller, so silence proves nothing */
+	TURN_STOPS,	/* only stops proceed */
+	TURN_LAST	/* they do so without draining */
+};
+
+/* What others may know of a consumer. */
+struct consumer_status {
+	const char	*queue;
+	enum rmq_queue_type type;
+	bool		 server_named, browses, uses_get;
+	bool		 probes;	/* its next subscription does */
+	bool		 subscribed;	/* deliveries can be in flight */
+	bool		 running;	/* subscribed, and not asked to stop */
+	bool		 confirmed;	/* running, and the broker has said so */
+	bool		 stopped;
+	bool		 needs_barrier;	/* channel.close-ok does not prove that its queue has the settlements */
+	bool		 inspectable, suspect;	/* for the idle check: it applies; the last one failed */
+};
+
+struct consumer *consumer_new(struct consumer_context *context, const struct rmq_consumer *config, unsigned number);
+void	consumer_free(struct consumer *c);
+struct consumer_status consumer_status(const struct consumer *c);
+struct rmq_window consumer_window(const struct consumer *c);
+bool	consumer_defers(const struct consumer *c);	/* settlements must wait */
+
+/* The caller's wishes.  consumer_run() carries them out. */
+void	consumer_set_goal(struct consumer *c, enum consumer_goal goal);
+void	consumer_set_prefetch(struct consumer *c, uint16_t count, size_t set_aside);
+void	consumer_read_from(struct consumer *c, uint64_t offset);
+
+void	consumer_subscribe(struct consumer *c);		/* if it is idle; the channel must be open */
+void	consumer_run(struct consumer *c, enum consumer_turn turn);
+int64_t	consumer_deadline(const struct consumer *c, enum consumer_turn turn);
+
+/* What the session sends and hears. */
+void	consumer_sent(struct consumer *c);		/* one of its requests */
+bool	consumer_match(const struct consumer *c, struct rmq_bytes tag, unsigned *serial);
+/* Takes a delivery of basic.get-ok if serial is NULL.  False: it fails the session, and `error' says why. */
+bool	consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delivery *d, struct rmq_error *error);
+void	consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply);
+bool	consumer_adapt(struct consumer *c, amqp_method_number_t refused, const struct refusal *r);	/* try again? */
+void	consumer_cancelled(struct consumer *c);		/* by the broker, before consumer_reset() */
+void	consumer_counted(struct consumer *c, uint32_t messages, uint32_t consumers);
+void	consumer_learn_type(struct consumer *c, enum rmq_queue_type type);
+bool	consumer_closed(struct consumer *c, bool suspicious);	/* before consumer_reset(); true: see poison.h */
+void	consumer_reset(struct consumer *c, bool connection_lost);
+
+void	consumer_inspect(struct consumer *c, bool settled);	/* see idle_choose() */
+enum idle_verdict consumer_inspected(struct consumer *c, const struct inspect_result *r);
+
+#endif

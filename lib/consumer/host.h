@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: MIT */
+/* host - what consumers need from the session that carries them.  They see nothing else of it. */
+#ifndef RMQ_CONSUMER_HOST_H
+#define RMQ_CONSUMER_HOST_H
+
+#include "wire/codec.h"
+#include "wire/inspection.h"
+
+#define NO_DEADLINE INT64_MAX
+
+struct consumer;
+
+/* basic.ack, basic.nack or basic.reject */
+struct settlement {
+	amqp_method_number_t	 id;
+	uint64_t		 tag;
+	bool			 multiple, requeue;
+};
+
+/* A function that fails has failed the session or dropped the connection. */
+struct consumer_host {
+	struct rmq	*mq;
+	/* The reply or refusal is passed to the sender, unless that is NULL. */
+	bool		 (*request)(struct rmq *mq, amqp_method_number_t id, void *method, struct consumer *sender);
+	bool		 (*settle)(struct rmq *mq, const struct settlement *s);
+	void		 (*inspect)(struct rmq *mq, enum inspect_request request, const char *queue);
+	void		 (*report)(struct rmq *mq, enum rmq_event_type type);
+	bool		 (*no_memory)(struct rmq *mq);
+	bool		 (*may_declare)(const struct rmq *mq, const char *queue);	/* passively; false: unknown */
+	const char	*(*named_queue)(const struct rmq *mq);
+	int64_t		 (*answer_time)(const struct rmq *mq);
+};
+
+#endif

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * idle - checks that an idle consumer can still get messages, with a request that changes nothing
+ *
+ * A node that is cut off from its cluster keeps its connections and answers their heartbeats.  So after 15 s without a
+ * delivery, and every 15 s from then on, one of the session's queues is inspected:
+ *
+ * - Quorum queue: basic.get, which needs a majority, whereas a deposed leader goes on reporting its last counts.  It
+ *   finds no message, because a consumer with free prefetch would have got it.
+ * - Stream: a passive declare, whose count must not grow.  A reader is not told when its replica is replaced.
+ * - Server-named queue: the removal of a binding that it does not have, which needs a majority with Khepri.
+ * - Otherwise a passive declare, which must count a consumer.
+ */
+#ifndef RMQ_IDLE_H
+#define RMQ_IDLE_H
+
+#include "consumer/subscription.h"
+
+enum { IDLE_INTERVAL_MS = 15000 };
+
+enum idle_verdict {
+	IDLE_PASSED,
+	IDLE_PROBED,		/* the result has the queue's type; the check itself is still to be made */
+	IDLE_CUT_OFF,
+	IDLE_STALLED,		/* the stream grows without a delivery */
+	IDLE_UNBOUND		/* the exchange of a server-named queue was deleted */
+};
+
+/* All zero on each channel; written only by idle.c. */
+struct idle {
+	enum inspect_request asked;
+	bool		 probed;
+	bool		 no_get;	/* the queue has a single active consumer */
+	bool		 denied;	/* the user lacks the permission for the check */
+	unsigned	 failures;	/* in a row */
+	bool		 has_length;
+	uint32_t	 length;	/* of the stream, at its lowest since the last delivery */
+	uint64_t	 deliveries;	/* of the consumer, at the last result */
+};
+
+/* `settled': no delivery is unsettled, or was a moment ago. */
+enum inspect_request idle_choose(struct idle *i, const struct subscription *s, enum rmq_queue_type type, bool settled);
+enum idle_verdict idle_judge(struct idle *i, const struct subscription *s, enum rmq_queue_type type,
+	    const struct inspect_result *r, uint64_t deliveries);
+
+#endif

@@ -1,0 +1,282 @@
+/* SPDX-License-Identifier: MIT */
+/* See ledger.h. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "consumer/ledger.h"
+
+enum { RECENT_SLOTS = 4096, SAMPLE_BYTES = 512 };
+
+struct entry {
+	uint64_t	 tag, fingerprint;
+	struct account	*account;	/* NULL: settled */
+	unsigned	 subscription;
+};
+
+struct debt {
+	uint64_t	 fingerprint;
+	size_t		 count;
+};
+
+/* A first delivery on this channel.  A later one with the same slot replaces it. */
+struct recent {
+	uint32_t	 check;		/* covers the headers too; 0: empty */
+	bool		 ambiguous;	/* an identical message came as well */
+};
+
+struct ledger {
+	struct entry	*entries;	/* [first, end), by tag */
+	size_t		 first, end, size, count;
+	struct debt	*debts;		/* by fingerprint */
+	size_t		 ndebts;
+	struct recent	 recent[RECENT_SLOTS];
+};
+
+struct ledger *
+ledger_new(void)
+{
+	return calloc(1, sizeof(struct ledger));
+}
+
+void
+ledger_free(struct ledger *l)
+{
+	if (l == NULL)
+		return;
+	free(l->entries);
+	free(l->debts);
+	free(l);
+}
+
+/* The encoded header table follows the flags and two optional short strings, and has a 32-bit length. */
+static struct rmq_bytes
+find_headers(struct rmq_bytes properties)
+{
+	const uint8_t *p = properties.data;
+	size_t at = 2, len = 0;
+
+	if (properties.len < at)
+		return (struct rmq_bytes){ 0, p };
+	for (unsigned flag = 0x80; flag >= 0x40; flag /= 2)
+		if ((p[0] & flag) != 0 && at < properties.len)
+			at += 1U + p[at];
+	if ((p[0] & 0x20) != 0 && at + 4 <= properties.len)
+		len = 4 + ((size_t)p[at] << 24 | (size_t)p[at + 1] << 16 | (size_t)p[at + 2] << 8 | p[at + 3]);
+	at = at < properties.len ? at : properties.len;
+	return (struct rmq_bytes){ len <= properties.len - at ? len : 0, p + at };
+}
+
+/* Without the headers, to which a quorum queue adds its counters, and without the middle of a large body. */
+static uint64_t
+fingerprint(const struct rmq_delivery *d, struct rmq_bytes headers)
+{
+	const char *rest = (const char *)headers.data + headers.len, *body = d->body.data;
+	size_t rest_len = d->properties.len - (size_t)(rest - (const char *)d->properties.data);
+	uint64_t hash = rmq_hash(rmq_hash(d->consumer, d->routing_key), (struct rmq_bytes){ rest_len, rest });
+
+	if (d->body.len <= 2 * (size_t)SAMPLE_BYTES)
+		return rmq_hash(hash, d->body);
+	hash = rmq_hash(hash + d->body.len, (struct rmq_bytes){ SAMPLE_BYTES, body });
+	return rmq_hash(hash, (struct rmq_bytes){ SAMPLE_BYTES, body + d->body.len - SAMPLE_BYTES });
+}
+
+static int
+compare_debts(const void *a, const void *b)
+{
+	const struct debt *x = a, *y = b;
+
+	return x->fingerprint < y->fingerprint ? -1 : x->fingerprint > y->fingerprint;
+}
+
+static void
+repay(struct ledger *l, struct account *a, uint64_t print)
+{
+	struct debt *debt = NULL;
+
+	if (a->owed > 0)
+		debt = bsearch(&(struct debt){ print, 0 }, l->debts, l->ndebts, sizeof *debt, compare_debts);
+	if (debt != NULL && debt->count > 0) {
+		debt->count--;
+		a->owed--;
+		a->awaited = RETURN_PROVEN;
+	} else if (a->awaited == RETURN_BY_REDELIVERY) {
+		a->awaited = RETURN_PROVEN;
+	}
+}
+
+/* True for a redelivery of a message that first came on this channel, and that the caller did not requeue. */
+static bool
+is_repeated(struct ledger *l, uint64_t print, struct rmq_bytes headers, bool redelivered)
+{
+	struct recent *r = &l->recent[print % RECENT_SLOTS];
+	uint32_t check = (uint32_t)(rmq_hash(print, headers) >> 32) | 1;
+
+	if (!redelivered)
+		*r = (struct recent){ check, r->check == check };
+	return redelivered && r->check == check && !r->ambiguous;
+}
+
+static bool
+make_room(struct ledger *l)
+{
+	size_t size = l->size == 0 ? 64 : 2 * l->size, kept = 0;
+	struct entry *entries;
+
+	for (size_t i = l->first; i < l->end; i++)
+		if (l->entries[i].account != NULL)
+			l->entries[kept++] = l->entries[i];
+	l->first = 0;
+	l->end = kept;
+	if (l->end < l->size - l->size / 4)
+		return true;
+	if ((entries = reallocarray(l->entries, size, sizeof *entries)) == NULL)
+		return false;
+	l->entries = entries;
+	l->size = size;
+	return true;
+}
+
+void
+ledger_subscribed(struct account *a, unsigned subscription)
+{
+	a->subscription = subscription;
+	a->in_window = 0;
+}
+
+bool
+ledger_delivered(struct ledger *l, struct account *a, unsigned subscription, struct rmq_delivery *d)
+{
+	struct rmq_bytes headers = find_headers(d->properties);
+	uint64_t print = fingerprint(d, headers);
+
+	if (l->end == l->size && !make_room(l))
+		return false;
+	l->entries[l->end++] = (struct entry){ d->tag, print, a, subscription };
+	l->count++;
+	a->unsettled++;
+	a->in_window += subscription == a->subscription;
+	a->delivered = true;
+	a->last_redelivered = d->redelivered;
+	if (d->redelivered)
+		repay(l, a, print);
+	d->repeated = is_repeated(l, print, headers, d->redelivered);
+	return true;
+}
+
+static size_t
+lower_bound(const struct ledger *l, uint64_t tag)
+{
+	size_t low = l->first, high = l->end;
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+
+		if (l->entries[middle].tag < tag)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+static void
+settle(struct ledger *l, struct entry *e, bool requeue)
+{
+	if (e->account == NULL)
+		return;
+	if (requeue)
+		l->recent[e->fingerprint % RECENT_SLOTS].ambiguous = true;
+	e->account->unsettled--;
+	e->account->in_window -= e->subscription == e->account->subscription;
+	e->account = NULL;
+	l->count--;
+}
+
+void
+ledger_settled(struct ledger *l, uint64_t tag, bool all_before, bool requeue)
+{
+	for (size_t i = all_before ? l->first : lower_bound(l, tag); i < l->end && l->entries[i].tag <= tag; i++)
+		settle(l, &l->entries[i], requeue);
+	while (l->first < l->end && l->entries[l->first].account == NULL)
+		l->first++;
+	if (l->first == l->end)
+		l->first = l->end = 0;
+}
+
+static bool
+add_debts(struct ledger *l)
+{
+	struct debt *debts = reallocarray(l->debts, l->ndebts + l->count, sizeof *debts);
+	size_t n = l->ndebts;
+
+	if (debts == NULL)
+		return false;
+	for (const struct entry *e = l->entries + l->first; e < l->entries + l->end; e++)
+		if (e->account != NULL) {
+			debts[n++] = (struct debt){ e->fingerprint, 1 };
+			e->account->owed++;
+		}
+	qsort(debts, n, sizeof *debts, compare_debts);
+	l->debts = debts;
+	l->ndebts = 0;
+	for (size_t i = 0; i < n; i++)
+		if (l->ndebts > 0 && debts[l->ndebts - 1].fingerprint == debts[i].fingerprint)
+			debts[l->ndebts - 1].count += debts[i].count;
+		else if (debts[i].count > 0)
+			debts[l->ndebts++] = debts[i];
+	return true;
+}
+
+bool
+ledger_void(struct ledger *l, bool owed)
+{
+	bool ok = !owed || l->count == 0 || add_debts(l);
+
+	ledger_settled(l, UINT64_MAX, true, false);
+	if (l->size > 0)
+		memset(l->recent, 0, sizeof l->recent);
+	return ok;
+}
+
+/* Deliveries in flight have no fingerprint.  Any redelivery is one of them, unless the queue had others before. */
+void
+ledger_connection_lost(struct account *a)
+{
+	if (a->delivered)
+		a->awaited = a->last_redelivered ? RETURN_BY_FINGERPRINT : RETURN_BY_REDELIVERY;
+	a->delivered = false;
+}
+
+size_t
+ledger_count(const struct ledger *l)
+{
+	return l->count;
+}
+
+size_t
+ledger_prefix(const struct ledger *l, const uint64_t *tags, size_t ntags)
+{
+	size_t n = 0;
+
+	for (size_t i = l->first; i < l->end && n < ntags; i++) {
+		if (l->entries[i].account == NULL)
+			continue;
+		if (l->entries[i].tag != tags[n])
+			break;
+		n++;
+	}
+	return n;
+}
+
+uint64_t
+ledger_through(const struct ledger *l, size_t n, uint64_t max_tag)
+{
+	uint64_t tag = 0;
+
+	for (size_t i = l->first; i < l->end && n > 0 && l->entries[i].tag <= max_tag; i++)
+		if (l->entries[i].account != NULL) {
+			tag = l->entries[i].tag;
+			n--;
+		}
+	return tag;
+}

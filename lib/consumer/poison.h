@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * poison - detects messages that end every connection to which they are delivered
+ *
+ * RabbitMQ 4.3, for example, crashes the channel over an AMQP 1.0 message with a UUID property.  Each close counts
+ * against the delivery limit of all prefetched messages, so reconnecting as usual would drop the neighbours too.
+ * After three closes without progress a browsing consumer gives up, and any other one takes one message at a time.
+ *
+ * Progress is a delivery beyond those that the last close requeued.  An acknowledgement is none: it can be lost.
+ */
+#ifndef RMQ_POISON_H
+#define RMQ_POISON_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct poison {
+	unsigned	 closes;		/* in a row, without progress */
+	size_t		 requeued;		/* messages that the first of them requeued, at most */
+	size_t		 redeliveries;		/* on this connection */
+};
+
+static inline bool
+poison_suspected(const struct poison *p)
+{
+	return p->closes >= 3;
+}
+
+static inline void
+poison_delivered(struct poison *p, bool redelivered)
+{
+	if (!redelivered || ++p->redeliveries > p->requeued)
+		p->closes = 0;
+}
+
+static inline void
+poison_closed(struct poison *p, bool suspicious, size_t requeued)
+{
+	if (!suspicious)
+		p->closes = 0;
+	else if (p->closes++ == 0)
+		p->requeued = requeued;
+	p->redeliveries = 0;
+}
+
+#endif

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: MIT */
+/* See prefetch.h. */
+#include "consumer/prefetch.h"
+
+void
+prefetch_init(struct prefetch *p, const struct rmq_consumer *config)
+{
+	*p = (struct prefetch){ .initial = config->prefetch, .wanted = config->prefetch };
+}
+
+void
+prefetch_want(struct prefetch *p, uint16_t count, size_t set_aside)
+{
+	if (p->initial == 0)
+		return;
+	p->wanted = count > 0 ? count : 1;
+	p->set_aside = set_aside;
+}
+
+/* A larger count is taken only if it can be lowered again. */
+uint16_t
+prefetch_first(struct prefetch *p, bool browses, bool isolates)
+{
+	p->current = browses || p->replace == REPLACE_WORKS || p->wanted < p->initial ? p->wanted : p->initial;
+	if (isolates)
+		p->current = 1;
+	p->granted += p->current;
+	return p->current;
+}
+
+void
+prefetch_replaced(struct prefetch *p, uint16_t count)
+{
+	p->replace = REPLACE_WORKS;
+	p->current = count;
+	p->granted += count;
+}
+
+void
+prefetch_postpone(struct prefetch *p, int64_t until)
+{
+	p->replace = REPLACE_POSTPONED;
+	p->poll_at = until;
+}
+
+void
+prefetch_retry(struct prefetch *p)
+{
+	if (p->replace == REPLACE_POSTPONED)
+		p->replace = REPLACE_UNTESTED;
+}
+
+void
+prefetch_fix(struct prefetch *p)
+{
+	p->replace = REPLACE_NEVER;
+}
+
+void
+prefetch_reset(struct prefetch *p)
+{
+	if (p->replace != REPLACE_WORKS)
+		p->replace = REPLACE_UNTESTED;
+	p->granted = p->set_aside = 0;
+}
+
+int64_t
+prefetch_credit(const struct prefetch *p, const struct account *a)
+{
+	return p->current == 0 ? INT32_MAX : (int64_t)p->current - (int64_t)a->in_window;
+}
+
+int64_t
+prefetch_deadline(const struct prefetch *p, const struct account *a)
+{
+	bool saturated = prefetch_credit(p, a) <= 0;
+
+	if (p->replace == REPLACE_NEVER ||
+	    (p->wanted == p->current && !(saturated && a->unsettled < p->wanted + p->set_aside)))
+		return NO_DEADLINE;
+	if (p->replace != REPLACE_POSTPONED)
+		return 0;
+	return saturated ? p->poll_at : NO_DEADLINE;
+}

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: MIT */
+/* See settler.h. */
+#include <string.h>
+
+#include "consumer/settler.h"
+
+enum { SOFT_LIMIT = 32, PAUSE_MS = 1000, COMMIT_MS = 200 };
+
+bool
+settler_send(struct settler *s, const struct consumer_host *host, const struct settlement *frame, bool defer)
+{
+	int64_t now;
+
+	if (defer)
+		return rmq_buffer_add(&s->deferred, frame, sizeof *frame) || host->no_memory(host->mq);
+	now = rmq_now();
+	s->burst = now - s->settled_at > PAUSE_MS ? 1 : s->burst + 1;
+	s->settled_at = now;
+	if (frame->requeue)
+		s->requeued_at = now;
+	return host->settle(host->mq, frame);
+}
+
+void
+settler_release(struct settler *s, const struct consumer_host *host)
+{
+	struct settlement frame;
+
+	for (size_t at = 0; at < s->deferred.len; at += sizeof frame) {
+		memcpy(&frame, s->deferred.data + at, sizeof frame);
+		settler_send(s, host, &frame, false);
+	}
+	s->deferred.len = 0;
+}
+
+void
+settler_committed(struct settler *s)
+{
+	s->burst = 0;
+}
+
+/* The reply to basic.qos shows that the channel has read the whole burst. */
+bool
+settler_may_close(struct settler *s, const struct consumer_host *host, bool linger)
+{
+	if (!s->barrier_sent) {
+		if (s->settled_at == 0 || rmq_now() - s->settled_at > PAUSE_MS || (s->burst < SOFT_LIMIT && !linger))
+			return true;
+		s->barrier_sent = true;
+		host->request(host->mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ 0 }, NULL);
+		return false;
+	}
+	if (s->close_at == 0)
+		s->close_at = rmq_now() + COMMIT_MS;
+	return rmq_now() >= s->close_at;
+}
+
+void
+settler_reset(struct settler *s)
+{
+	rmq_buffer_free(&s->deferred);
+	*s = (struct settler){ 0 };
+}

@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: MIT */
+/* See subscription.h. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "consumer/subscription.h"
+#include "data/table.h"
+
+bool
+subscription_init(struct subscription *s, const struct rmq_consumer *config, unsigned number)
+{
+	*s = (struct subscription){
+		.number = number, .no_ack = config->no_ack, .exclusive = config->exclusive,
+		.optional = config->optional,
+		.probe = config->browse || (config->probe_optional && config->optional != NULL &&
+		    !rmq_table_has(config->arguments, STREAM_OFFSET_ARGUMENT)),
+	};
+	return (config->queue == NULL || (s->queue = strdup(config->queue)) != NULL) &&
+	    (s->arguments = rmq_table_copy(config->arguments)) != NULL;
+}
+
+void
+subscription_free(struct subscription *s)
+{
+	free(s->queue);
+	rmq_table_free(s->arguments);
+}
+
+/* Until the broker has told its name, "" means the queue that was declared last on this channel. */
+const char *
+subscription_queue(const struct subscription *s, const struct consumer_host *host)
+{
+	return s->queue != NULL ? s->queue : host->named_queue(host->mq);
+}
+
+void
+subscription_read_from(struct subscription *s, uint64_t offset)
+{
+	s->offset = offset;
+	s->has_offset = true;
+}
+
+bool
+subscription_has_offset(const struct subscription *s)
+{
+	return s->probe || s->has_offset || rmq_table_has(s->arguments, STREAM_OFFSET_ARGUMENT);
+}
+
+bool
+subscription_reads_all(const struct subscription *s)
+{
+	struct rmq_bytes word;
+
+	return !rmq_table_has(s->arguments, "x-stream-filter") &&
+	    (s->has_offset || !rmq_table_has(s->arguments, STREAM_OFFSET_ARGUMENT) ||
+	    rmq_table_string(s->arguments, STREAM_OFFSET_ARGUMENT, &word));
+}
+
+static void
+format_tag(const struct subscription *s, unsigned serial, char tag[static sizeof s->tag])
+{
+	if (serial == 0)
+		snprintf(tag, sizeof s->tag, "c%u", s->number);
+	else
+		snprintf(tag, sizeof s->tag, "c%u.%u", s->number, serial);
+}
+
+unsigned
+subscription_name(struct subscription *s)
+{
+	format_tag(s, s->next, s->tag);
+	return s->next++;
+}
+
+static bool
+set_offset(struct rmq_table *arguments, const struct subscription *s)
+{
+	amqp_field_value_t next = { .kind = AMQP_FIELD_KIND_UTF8, .value.bytes = text_to_amqp("next") };
+	struct rmq_error e = { 0 };
+
+	if (s->has_offset)
+		return rmq_table_set_integer(arguments, STREAM_OFFSET_ARGUMENT, RMQ_INT64, (int64_t)s->offset, &e);
+	return !s->probe || table_put(arguments, rmq_bytes(STREAM_OFFSET_ARGUMENT), &next);
+}
+
+void
+subscription_send(struct subscription *s, const struct consumer_host *host, struct consumer *sender, uint16_t prefetch)
+{
+	struct rmq_table *arguments = rmq_table_copy(s->arguments);
+
+	if (arguments == NULL || !set_offset(arguments, s))
+		host->no_memory(host->mq);
+	else if (host->request(host->mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ .prefetch_count = prefetch },
+	    sender))
+		host->request(host->mq, AMQP_BASIC_CONSUME_METHOD, &(amqp_basic_consume_t){
+		    .queue = text_to_amqp(subscription_queue(s, host)), .consumer_tag = text_to_amqp(s->tag),
+		    .no_ack = s->no_ack, .exclusive = s->exclusive, .arguments = *table_amqp(arguments) }, sender);
+	rmq_table_free(arguments);
+}
+
+void
+subscription_cancel(const struct subscription *s, const struct consumer_host *host, struct consumer *sender,
+    unsigned serial)
+{
+	char tag[sizeof s->tag];
+
+	format_tag(s, serial, tag);
+	host->request(host->mq, AMQP_BASIC_CANCEL_METHOD, &(amqp_basic_cancel_t){ .consumer_tag = text_to_amqp(tag) },
+	    sender);
+}
+
+static bool
+is_tag(const char *ours, struct rmq_bytes tag)
+{
+	return strlen(ours) == tag.len && memcmp(ours, tag.data, tag.len) == 0;
+}
+
+/* Only the last few subscriptions can have deliveries in flight. */
+bool
+subscription_match(const struct subscription *s, struct rmq_bytes tag, unsigned *serial)
+{
+	enum { MAX_IN_FLIGHT = 16 };
+	char older[sizeof s->tag];
+
+	*serial = s->next - 1;
+	if (s->next > s->first && is_tag(s->tag, tag))
+		return true;
+	while (s->next > s->first && *serial > s->first && s->next - *serial < MAX_IN_FLIGHT) {
+		format_tag(s, --*serial, older);
+		if (is_tag(older, tag))
+			return true;
+	}
+	return false;
+}
+
+/* Messages that were copied from a stream have an offset in any queue, so a caller may have asked for it in error. */
+bool
+subscription_adapt(struct subscription *s, const struct refusal *r)
+{
+	if (s->optional != NULL && rmq_refusal_rejects(&r->cause, s->optional)) {
+		rmq_table_remove(s->arguments, s->optional);
+		s->optional = NULL;
+	} else if ((s->probe || s->has_offset) && rmq_refusal_rejects(&r->cause, STREAM_OFFSET_ARGUMENT)) {
+		s->has_offset = false;
+	} else {
+		return false;
+	}
+	s->probe = false;
+	return true;
+}
+
+void
+subscription_forget(struct subscription *s)
+{
+	s->first = s->next;
+}
+
+void
+subscription_restart(struct subscription *s, bool probe)
+{
+	s->first = s->next = 0;
+	s->probe = s->probe || probe;
+}

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: MIT */
+/* The ledger knows a delivery that a lost connection owes, and one that comes again without a reason. */
+#include "consumer/ledger.h"
+#include "peer.h"
+
+static struct ledger *ledger;
+static struct account account;
+static uint64_t last_tag;
+
+static int
+set_up(void **state)
+{
+	(void)state;
+	account = (struct account){ 0 };
+	return (ledger = ledger_new()) == NULL;
+}
+
+static int
+tear_down(void **state)
+{
+	(void)state;
+	ledger_free(ledger);
+	return 0;
+}
+
+/* Returns the flag `repeated'. */
+static bool
+add(const char *body, bool redelivered, struct rmq_bytes properties)
+{
+	struct rmq_delivery d = {
+		.tag = ++last_tag, .redelivered = redelivered, .body = rmq_bytes(body), .properties = properties };
+
+	assert_true(ledger_delivered(ledger, &account, 0, &d));
+	return d.repeated;
+}
+
+static bool
+deliver(const char *body, bool redelivered)
+{
+	return add(body, redelivered, (struct rmq_bytes){ 2, "\0\0" });
+}
+
+static void
+lose_connection(void)
+{
+	assert_true(ledger_void(ledger, true));
+	ledger_connection_lost(&account);
+}
+
+static void
+only_the_same_message_repays(void **state)
+{
+	(void)state;
+	deliver("acked", true);
+	ledger_settled(ledger, last_tag, false, false);
+	deliver("a", true);
+	deliver("a", true);
+	lose_connection();
+	assert_int_equal(account.owed, 2);
+	deliver("peeked earlier", true);
+	deliver("a", false);
+	assert_true(account.owed == 2 && account.awaited != RETURN_PROVEN);
+	ledger_settled(ledger, last_tag, true, false);
+	deliver("a", true);
+	assert_true(account.owed == 1 && account.awaited == RETURN_PROVEN);
+	lose_connection();
+	for (int i = 0; i < 3; i++)
+		deliver("a", true);
+	assert_int_equal(account.owed, 0);
+}
+
+static void
+a_delivery_count_changes_no_fingerprint(void **state)
+{
+	static const char first[] = "\0\x80" "\2id", other[] = "\0\x80" "\2ie";
+	static const char again[] = "\x20\x80" "\0\0\0\x13" "\x10x-delivery-count" "b\1" "\2id";
+
+	(void)state;
+	add("a", false, (struct rmq_bytes){ sizeof first - 1, first });
+	lose_connection();
+	add("a", true, (struct rmq_bytes){ sizeof other - 1, other });
+	assert_int_equal(account.owed, 1);
+	add("a", true, (struct rmq_bytes){ sizeof again - 1, again });
+	assert_int_equal(account.owed, 0);
+}
+
+static void
+a_requeue_a_loss_or_a_twin_explains_a_redelivery(void **state)
+{
+	(void)state;
+	deliver("requeued", false);
+	ledger_settled(ledger, last_tag, false, true);
+	assert_false(deliver("requeued", true));
+	deliver("twin", false);
+	deliver("twin", false);
+	assert_false(deliver("twin", true));
+	deliver("acked", false);
+	ledger_settled(ledger, last_tag, true, false);
+	assert_true(deliver("acked", true));
+	assert_true(ledger_void(ledger, false));
+	assert_false(deliver("acked", true));
+	assert_int_equal(account.owed, 0);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(only_the_same_message_repays, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(a_delivery_count_changes_no_fingerprint, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(a_requeue_a_loss_or_a_twin_explains_a_redelivery, set_up, tear_down),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

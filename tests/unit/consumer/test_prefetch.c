@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: MIT */
+/* Another prefetch replaces the subscription, unless that would give up a single active consumer's place. */
+#include <string.h>
+
+#include "peer.h"
+
+static uint64_t
+deliver(struct peer *p, uint64_t tag, const char *consumer)
+{
+	peer_deliver(p, tag, consumer, rmq_bytes("x"), 10);
+	return peer_event(p, RMQ_DELIVERED)->tag;
+}
+
+static void
+counted(struct peer *p, uint32_t messages)
+{
+	peer_expect(p, AMQP_QUEUE_DECLARE_METHOD);
+	peer_send(p, AMQP_QUEUE_DECLARE_OK_METHOD, &(amqp_queue_declare_ok_t){ peer_string("q"), messages, 1 });
+	peer_turns(p);
+}
+
+/* Its prefetch of 1 is used up. */
+static uint64_t
+saturate(struct peer *p)
+{
+	peer_open(p, &(struct rmq_config){ .heartbeat = 3600000 });
+	rmq_declare_queue(p->mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND });
+	rmq_consume(p->mq, &(struct rmq_consumer){ .queue = "q", .prefetch = 1 });
+	peer_handshake(p);
+	peer_channel(p);
+	counted(p, 0);
+	peer_consumed(p, "c0");
+	peer_event(p, RMQ_READY);
+	return deliver(p, 1, "c0");
+}
+
+static void
+cancelled(struct peer *p, const char *tag)
+{
+	const amqp_basic_cancel_t *cancel = peer_expect(p, AMQP_BASIC_CANCEL_METHOD);
+
+	assert_int_equal(cancel->consumer_tag.len, strlen(tag));
+	assert_memory_equal(cancel->consumer_tag.bytes, tag, strlen(tag));
+	peer_send(p, AMQP_BASIC_CANCEL_OK_METHOD, &(amqp_basic_cancel_ok_t){ peer_string(tag) });
+	peer_turns(p);
+}
+
+static void
+trial(struct peer *p, const char *tag, uint32_t messages)
+{
+	peer_consumed(p, tag);
+	counted(p, messages);
+	peer_expect_nothing(p);
+}
+
+static void
+a_delivery_ends_the_trial(void **state)
+{
+	struct peer p;
+	uint64_t tag = saturate(&p);
+
+	(void)state;
+	rmq_prefetch(p.mq, 0, 2, 0);
+	assert_true(rmq_ack(p.mq, tag, false));
+	trial(&p, "c0.1", 5);
+	deliver(&p, 2, "c0.1");
+	cancelled(&p, "c0");
+	peer_expect(&p, AMQP_BASIC_ACK_METHOD);
+	assert_int_equal(rmq_window(p.mq, 0).prefetch, 2);
+	deliver(&p, 3, "c0.1");
+	rmq_prefetch(p.mq, 0, 1, 0);
+	peer_consumed(&p, "c0.2");
+	cancelled(&p, "c0.1");
+	deliver(&p, 4, "c0.1");
+	assert_false(rmq_window(p.mq, 0).saturated);
+	peer_no_event(&p);
+	peer_goodbye(&p);
+	peer_close(&p);
+}
+
+static void
+a_single_active_consumer_keeps_its_subscription(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	saturate(&p);
+	rmq_prefetch(p.mq, 0, 20, 0);
+	trial(&p, "c0.1", 5);
+	peer_wait(&p, 2000);
+	cancelled(&p, "c0.1");
+	rmq_prefetch(p.mq, 0, 30, 0);
+	peer_wait(&p, 20000);
+	peer_expect_nothing(&p);
+	assert_int_equal(rmq_window(p.mq, 0).prefetch, 1);
+	rmq_stop_consuming(p.mq);
+	cancelled(&p, "c0");
+	peer_event(&p, RMQ_STOPPED);
+	peer_close(&p);
+}
+
+static void
+an_empty_queue_postpones_the_trial(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	saturate(&p);
+	rmq_prefetch(p.mq, 0, 1, 1);
+	trial(&p, "c0.1", 0);
+	peer_wait(&p, 2000);
+	cancelled(&p, "c0.1");
+	for (uint32_t messages = 0; messages <= 1; messages++) {
+		peer_expect_nothing(&p);
+		peer_wait(&p, 2000);
+		counted(&p, messages);
+	}
+	trial(&p, "c0.2", 0);
+	deliver(&p, 2, "c0.2");
+	cancelled(&p, "c0");
+	peer_wait(&p, 2000);
+	peer_expect_nothing(&p);
+	peer_close(&p);
+}
+
+static const char *
+failure_after_consume_ok(struct peer *p, const char *tag)
+{
+	saturate(p);
+	peer_send(p, AMQP_BASIC_CONSUME_OK_METHOD, &(amqp_basic_consume_ok_t){ peer_string(tag) });
+	peer_turns(p);
+	return rmq_error(p->mq)->text;
+}
+
+static void
+consume_ok_may_be_repeated(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	assert_string_equal(failure_after_consume_ok(&p, "c0"), "");
+	peer_goodbye(&p);
+	peer_close(&p);
+	assert_string_equal(failure_after_consume_ok(&p, "c7"), "protocol error: unexpected method 60.21");
+	peer_close(&p);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_delivery_ends_the_trial),
+		cmocka_unit_test(a_single_active_consumer_keeps_its_subscription),
+		cmocka_unit_test(an_empty_queue_postpones_the_trial),
+		cmocka_unit_test(consume_ok_may_be_repeated),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
