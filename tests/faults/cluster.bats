@@ -71,6 +71,45 @@ on_node() { # N PROGRAM ARG...
 	[ "$(on_node 2 queue stat -W 60 backlog)" = 'backlog 100 0' ]
 }
 
+@test "a finished job does not run again, although its classic queue is on another node" {
+	on_node 1 queue declare --queue-type=classic remote
+	seq 120 | on_node 1 send -l -q remote
+	on_node 2 sh -ec 'for i in $(seq 40); do
+		worker -q remote -c 1 -- sh -c "cat; echo"; receive -q remote -c 1; move -c 1 --discard remote
+	done' >done
+	[ "$(on_node 1 queue stat remote)" = 'remote 0 0' ]
+	[ "$(sort -u done | wc -l)" -eq 80 ]
+}
+
+@test "move warns of the duplicates from a mirrored queue's fail-over" {
+	cluster ctl 1 set_policy mirror '^mirrored$' '{"ha-mode": "all"}' || skip "this broker has no mirrored queues"
+	on_node 1 queue declare --queue-type=classic mirrored
+	on_node 2 queue declare --queue-type=classic mirrored.target
+	seq 600 | on_node 1 send -l -q mirrored
+	spawn mover cluster enter move -u "$(cluster url 2)" -W 2m --rate 100 --filter 'body~*' mirrored mirrored.target
+	on_node 2 queue wait --messages 1 mirrored.target
+	cluster kill 1
+	await_end "$mover_pid" 150
+	cat mover.err
+	read -r _ moved _ < <(on_node 2 queue stat mirrored.target)
+	[ "$moved" -le 600 ] || grep -q -e 'moved twice' -e 'the broker redelivers messages that this run already had, as after the fail-over of a mirrored queue; expect duplicates' mover.err
+}
+
+@test "a stream's reader goes on after its node was cut off" {
+	[ -n "${RMQ_SOAK:-}" ] || skip "takes three minutes: only with --soak"
+	need_partitions
+	on_node 1 queue declare --queue-type=stream events
+	seq 10 | on_node 1 send -l -q events
+	spawn reader cluster enter receive -q events --offset=first
+	await_log '^10$' reader.out
+	cluster partition 1
+	await 180 on_node 2 send -W 10 -q events 11
+	cluster heal
+	seq 12 20 | on_node 2 send -l -q events
+	await_log '^20$' reader.out 180
+	[ "$(uniq reader.out)" = "$(seq 20)" ]
+}
+
 # The source's leader goes on answering counts, and the target on its node goes on confirming.
 @test "move reports the acks that a cut-off leader could not commit" {
 	need_partitions

@@ -7,6 +7,8 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --silence CLASS.METHOD[@N]  of each connection: nothing of the channel on which the broker says this,
                                 from the first or N-th time on
        proxy.py --poison TEXT   closes each connection, as a crash of the broker does, in place of a frame with this text
+       proxy.py --reset TEXT    once, at a frame with this text: resets the client's side, and keeps the broker's open
+       proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
 Prints its port.
 """
 
@@ -18,7 +20,12 @@ import threading
 import time
 import urllib.parse
 
-METHOD, HEARTBEAT = 1, 8
+METHOD, HEADER, HEARTBEAT = 1, 2, 8
+DELIVER = 60, 60
+
+
+class HalfOpen(Exception):
+    pass
 
 
 class Connection:
@@ -26,6 +33,7 @@ class Connection:
         self.ends = client, broker
         self.heard = time.monotonic()
         self.answers = answers
+        self.abandoned = False
 
     def start(self):
         client, broker = self.ends
@@ -37,9 +45,16 @@ class Connection:
             while data := source.recv(65536):
                 self.heard = time.monotonic()
                 target.sendall(keep(data))
+            if not self.abandoned:
+                target.shutdown(socket.SHUT_WR)
+        except HalfOpen as last:
+            self.abandoned = True
+            target.sendall(last.args[0])
             target.shutdown(socket.SHUT_WR)
+            threading.Event().wait()
         except OSError:
-            self.cut()
+            if not self.abandoned:
+                self.cut()
 
     def cut(self):
         for end in self.ends:
@@ -103,6 +118,39 @@ class Poison(Silence):
         return passed + struct.pack(">BHI", METHOD, 0, len(close)) + close + b"\xce"
 
 
+class Reset(Poison):
+    """The frames before the first that has the text."""
+
+    done = False
+
+    def __call__(self, data):
+        if Reset.done:
+            return data
+        passed = Silence.__call__(self, data)
+        if self.closed:
+            Reset.done = True
+            raise HalfOpen(passed)
+        return passed
+
+
+class Withhold(Silence):
+    def __init__(self, text):
+        self.text, self.rest, self.content = text.encode(), b"", b""
+
+    def __call__(self, data):
+        passed = b""
+        self.rest += data
+        while (size := self.size()) <= len(self.rest):
+            frame, self.rest = self.rest[:size], self.rest[size:]
+            self.content += frame
+            if frame[0] == HEADER or (frame[0] == METHOD and struct.unpack_from(">HH", frame, 7) == DELIVER):
+                continue
+            if self.text not in frame:
+                passed += self.content
+            self.content = b""
+        return passed
+
+
 def connect(client, answers):
     url = urllib.parse.urlsplit(os.environ["AMQP_URL"])
     connection = Connection(client, socket.create_connection((url.hostname, url.port or 5672)), answers)
@@ -110,7 +158,7 @@ def connect(client, answers):
     return connection
 
 
-FILTERS = {"--silence": Silence, "--poison": Poison}
+FILTERS = {"--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold}
 how, value = (sys.argv[1:] + [None, None])[:2]
 listener = socket.create_server(("127.0.0.1", 0))
 print(listener.getsockname()[1], flush=True)
