@@ -189,7 +189,7 @@ loses_sight() { # STATUS PROGRAM ARG...
 
 @test "so does a move" {
 	loses_sight 75 move -e amq.direct --target-url "$AMQP_URL" "$q"
-	grep -Fx "move: cannot tell whether queue '$q' is empty: the connection was lost, and 1 message did not come back; try again in a minute" peek.err
+	grep -Fx "move: cannot tell whether queue '$q' is empty: the connection was lost, and 1 message did not come back; try again in two minutes" peek.err
 }
 
 @test "and --until-empty warns" {

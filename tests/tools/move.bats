@@ -198,7 +198,7 @@ declare_mortal() {
 	seq 10 | send -q "$q" -l
 	send -q "$q" -H a=1 x
 	run -1 move --filter a=1 -p 10 "$q" "$t"
-	[[ ${lines[0]} == "move: cannot examine all messages of queue '$q': the skipped ones fill the prefetch of 10 (see --prefetch)" ]]
+	[[ ${lines[0]} == "move: cannot examine all messages of queue '$q': the skipped ones fill the prefetch of 10 (see --prefetch); 1 not examined" ]]
 	[ "$(depth "$q")" = 11 ]
 	run -0 move --filter a=1 -p 11 "$q" "$t"
 	[ "$(bodies "$t")" = x ]

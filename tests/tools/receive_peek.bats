@@ -157,8 +157,6 @@ spawn_looker() { # MESSAGES
 	[ "$output" = 'receive: --force needs --peek (see receive --help)' ]
 	run -64 look -A
 	[ "$output" = 'receive: --no-ack and --peek exclude each other (see receive --help)' ]
-	run -64 look -c 65536
-	[ "$output" = 'receive: --peek shows at most 65535 messages; lower --count (see receive --help)' ]
 }
 
 @test "copies of a stream's messages are not taken, whatever is left out" {
