@@ -47,24 +47,23 @@ is_live_inode(const struct candidate *c, const struct segments *segments)
 	    c->file.info.size >= newest->seen.size;
 }
 
+/* A segment that was skipped, as history or as shredded, proves nothing. */
 static bool
 may_have_random_records(const struct scan *scan, const struct segments *segments)
 {
 	const struct candidate *live = scan->live;
 	const struct segment *s;
-	bool has_content = false;
 
 	if (live != NULL && live->is_new && !is_live_inode(live, segments) && looks_random(&live->fingerprint.head))
 		return true;
 	TAILQ_FOREACH(s, segments, link) {
 		const struct fingerprint *fp = &s->fingerprint;
-		bool skipped = s->live && fp->tail.len == 0 && s->confirmed.offset > fp->head.offset;
+		bool skipped = fp->tail.len == 0 && s->confirmed.offset > fp->head.offset;
 
 		if (!skipped && looks_random(&fp->head))
 			return true;
-		has_content = has_content || fp->head.len > 0;
 	}
-	return !has_content;
+	return TAILQ_EMPTY(segments);
 }
 
 void

@@ -462,6 +462,20 @@ shredded="holds random bytes, as after shred; they are not sent"
 	queue_has 1 2 3 4 5
 }
 
+@test "shredded files stay unsent beside an empty log, and beside shredded history" {
+	echo history >app.log.9
+	shred app.log.9
+	echo 1 >app.log
+	quietly_once
+	mv app.log app.log.1
+	touch app.log
+	quietly_once
+	shred app.log.1
+	once
+	once
+	queue_has 1
+}
+
 @test "files that are shredded while they are followed are not sent, but what is appended is" {
 	echo 1 >app.log
 	start
