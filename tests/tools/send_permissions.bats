@@ -65,15 +65,15 @@ teardown_file() { delete_guest least_privilege || true; }
 	send -u "$url" -q "$q" 2
 	emit_log -u "$url" -e "$q" 3
 	run -67 emit_log -u "$url" -e "$q.missing" x
-	run -1 move -u "$url" --dry-run -p 2 "$q" "$t"
-	run -0 move -u "$url" "$q" "$t"
-	[ "$output" = "move: warning: the user lacks permission to count queue '$q', so messages that return to it are moved again" ]
-	[ "$(drain "$t")" = "$(seq 3)" ]
 	for command in 'worker -W 30 -q' 'queue stat' 'queue wait -W 30 --empty'; do
 		# shellcheck disable=SC2086
 		AMQP_URL=$url run -77 $command "$q"
 		[[ ${lines[-1]} == *": cannot find queue '$q': "*" (read permission is enough to find it, except on RabbitMQ 4.2.6 and 4.3.0)" ]]
 	done
+	run -1 move -u "$url" --dry-run -p 2 "$q" "$t"
+	run -0 move -u "$url" "$q" "$t"
+	[ "$output" = "move: warning: the user lacks permission to count queue '$q', so messages that return to it are moved again" ]
+	[ "$(drain "$t")" = "$(seq 3)" ]
 }
 
 @test "a password that was changed is named, on a second connection and on a reconnect" {
