@@ -205,7 +205,8 @@ class Generator:
         slow = "--rate" in step.command or "pause" in step.command or self.queue.name == "stream"
         if step.fault or step.publishes or step.drains or step.bounces or slow or "--to-origin" in step.command:
             return step
-        return replace(step, repeats=self.pick(1, 1, 25))
+        often = 25 if self.queue.quorum or not self.repeatable else 2  # a comparison runs everything twice or more
+        return replace(step, repeats=self.pick(1, 1, often))
 
     def sequence(self, *kinds):
         kinds = [kind for kind in kinds if kind.partition("_")[0] not in self.without
