@@ -26,9 +26,10 @@ bind_queue(struct rmq *mq, const struct expect *what, bool judged)
 {
 	const struct opt_list *keys = &what->keys;
 
+	/* The queue comes first, for the reason given in consume/tap.c. */
+	rmq_declare_queue(mq, &(struct rmq_queue){ .declare = RMQ_MAKE, .transient = true, .exclusive = true });
 	rmq_declare_exchange(mq, &(struct rmq_exchange){
 	    .name = what->exchange, .type = "", .declare = RMQ_FIND, .describe = true });
-	rmq_declare_queue(mq, &(struct rmq_queue){ .declare = RMQ_MAKE, .transient = true, .exclusive = true });
 	for (size_t i = 0; i == 0 || i < keys->count; i++)
 		rmq_bind(mq, &(struct rmq_binding){
 		    .exchange = what->exchange, .routing_key = keys->count > 0 ? keys->items[i] : everything });
