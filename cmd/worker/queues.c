@@ -28,9 +28,9 @@ queues_choose(struct worker *w, const struct opt_list *names, const char *otherw
 	if ((w->queues = calloc(w->nqueues, sizeof *w->queues)) == NULL)
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
 	w->queues[0].name = otherwise;
-	w->queues_named = names->count > 0;
 	for (size_t i = 0; i < names->count; i++) {
 		w->queues[i].name = names->items[i];
+		w->queues_named |= strcmp(names->items[i], otherwise) != 0;
 		check(w, &w->queues[i]);
 	}
 }
