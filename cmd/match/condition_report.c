@@ -81,6 +81,6 @@ condition_warn_of_doubt(const struct condition *c)
 		tool_warn("warning: comparing '%s' with the literal text '%s' (%s)", c->selector.name,
 		    c->operand.text.data, c->doubt);
 	else if (c->unquoted != NULL)
-		tool_warn("warning: the typographic quotes around '%s' are part of the value; use \" instead",
+		tool_warn("warning: the typographic quotes around '%s' are part of the value; use plain quotes",
 		    c->unquoted);
 }

@@ -86,7 +86,7 @@ fails() { # REASON OPTION...
 
 # shellcheck disable=SC1111,SC1112 # they are the mistake under test
 @test "typographic quotes get a warning, delete nothing that they were to keep, and pass no test" {
-	keeps 'region!=“eu”' "the typographic quotes around 'eu' are part of the value; use \" instead"
+	keeps 'region!=“eu”' "the typographic quotes around 'eu' are part of the value; use plain quotes"
 	keeps 'region!~„e*“' "only without its typographic quotes"
 	keeps '‘.total!=120’' 'there is no field'
 	fails 'only without its typographic quotes' --filter 'region=‘eu’'

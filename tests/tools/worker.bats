@@ -55,9 +55,9 @@ all_gone() { # FILE
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
-@test "without a command and without a terminal it is silent" {
+@test "without a command and without a terminal it prints nothing on standard output" {
 	put "no dots"
-	run -0 worker -q "$queue" -c 1
+	run -0 --separate-stderr worker -q "$queue" -c 1
 	[ "$output" = "" ]
 	[ "$(depth "$queue")" -eq 0 ]
 }
@@ -284,7 +284,7 @@ worker: cannot run ./job: Permission denied" ]
 
 @test "-j is now -P, -n is -c" {
 	put . . .
-	run -0 worker -q "$queue" -j 3 -n 3
+	run -0 worker -q "$queue" -j 3 -n 3 true
 	[ -z "$output" ]
 }
 

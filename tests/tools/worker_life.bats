@@ -246,7 +246,8 @@ eight_jobs() {
 	run -69 worker --url=amqp://127.0.0.1:1 --connect-timeout=1 -c 1 cat
 	AMQP_URL=$BROKER_URL await_depth 10 1 "$queue"
 	QUEUE=$queue.empty run -1 take_one -W 1 cat
-	[ "$output" = "worker: no message arrived" ]
+	[ "$output" = "worker: created queue '$queue.empty'
+worker: no message arrived" ]
 }
 
 @test "a job of Kubernetes that is ended at once gives its message back, and 1" {
