@@ -140,8 +140,8 @@ finish(struct move_target *t)
 	if (status != EX_OK)
 		tool_warn("%s", error->text);
 	if (repeated > 0 && status == EX_OK)
-		tool_warn("warning: a " RMQ_RETURN_SUFFIX " exchange vanished, and up to %" PRIu64 " message%s may have "
-		    "arrived twice", repeated, plural(repeated));
+		tool_warn("warning: a return exchange vanished, and %" PRIu64 " message%s may have arrived twice",
+		    repeated, plural(repeated));
 	rmq_free(t->session);
 	return status;
 }

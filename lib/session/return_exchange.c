@@ -8,32 +8,7 @@
 #include "session/record.h"
 #include "session/session.h"
 
-enum {
-	RETRY_UNUSABLE_MS = 60000,	/* permissions may change, but the broker logs each refusal */
-	MAX_VANISHED = 3		/* between its declaration and the probe */
-};
-
-enum state {
-	/* What precedes the next probe. */
-	PROBE_DECLARED,		/* exchange.declare and queue.bind */
-	PROBE_CLEANED_UP,	/* exchange.delete if unused: the binding failed, so auto-delete would never happen */
-	PROBE_EXISTING,		/* nothing */
-	/* Results. */
-	USABLE,
-	UNUSABLE,		/* until retry_at */
-	NO_QUEUE		/* for the copies up to last_cookie: they go by name, and the broker returns them */
-};
-
-struct return_exchange {
-	RB_ENTRY(return_exchange) node;
-	struct rmq_bytes queue;		/* points into queue_name */
-	enum state	 state;
-	bool		 queue_missing;
-	unsigned	 vanished;
-	int64_t		 retry_at;
-	uint64_t	 last_cookie;
-	char		 queue_name[256], name[256];
-};
+enum { RETRY_UNUSABLE_MS = 60000 };	/* permissions may change, but the broker logs each refusal */
 
 static int
 compare(const struct return_exchange *a, const struct return_exchange *b)
@@ -61,8 +36,8 @@ find(struct rmq *mq, struct rmq_bytes queue, uint64_t cookie)
 
 	key.queue = queue;
 	if ((x = RB_FIND(return_exchange_tree, &mq->returns.by_queue, &key)) != NULL) {
-		if ((x->state == UNUSABLE && rmq_now() >= x->retry_at) ||
-		    (x->state == NO_QUEUE && cookie > x->last_cookie))
+		if ((x->state == RETURN_UNUSABLE && rmq_now() >= x->retry_at) ||
+		    (x->state == RETURN_NO_QUEUE && cookie > x->last_cookie))
 			reset(mq, x);
 		return x;
 	}
@@ -140,16 +115,16 @@ return_exchange_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_
 		return add_by_name(mq, m, reason, e);
 	if ((x = find(mq, m->routing_key, m->cookie)) == NULL)
 		return rmq_no_memory(e);
-	if (x->state == UNUSABLE)
+	if (x->state == RETURN_UNUSABLE)
 		return add_by_name(mq, m, describe_unusable(x, text, sizeof text), e);
-	if (copy_add(&mq->publisher, m, x->name, x->state != USABLE, e))
+	if (copy_add(&mq->publisher, m, x->name, x->state != RETURN_USABLE, e))
 		return true;
 	*e = (struct rmq_error){ 0 };
 	return add_by_name(mq, m, "there is no room for the BCC header", e);
 }
 
-static struct return_exchange *
-probed(const struct rmq *mq)
+struct return_exchange *
+return_exchange_probed(const struct rmq *mq)
 {
 	return mq->returns.probe_epoch == mq->epoch ? mq->returns.probed : NULL;
 }
@@ -187,14 +162,14 @@ readdress(struct rmq *mq, uint64_t i, const struct return_exchange *x)
 	char reason[512], text[sizeof RMQ_KEY_NEEDED + 2 + sizeof reason];
 
 	describe_unusable(x, reason, sizeof reason);
-	if (x->state == UNUSABLE && r->copy & COPY_KEY_REQUIRED) {
+	if (x->state == RETURN_UNUSABLE && r->copy & COPY_KEY_REQUIRED) {
 		snprintf(text, sizeof text, RMQ_KEY_NEEDED ": %s", reason);
 		session_publish_event(mq,
 		    (struct rmq_event){ .type = RMQ_REFUSED, .cookie = r->cookie, .text = rmq_bytes(text) });
 		publisher_refuse_unsent(p, i);
 		return false;
 	}
-	if (x->state == UNUSABLE)
+	if (x->state == RETURN_UNUSABLE)
 		warn_replaced(mq, record_key(p, r), reason);
 	if (!copy_readdress(p, r, x->queue))
 		session_no_memory(mq);
@@ -215,9 +190,9 @@ release_held(struct rmq *mq)
 			i++;
 		} else if ((x = find_for_record(mq, r)) == NULL) {
 			return;
-		} else if (x->state == USABLE) {
+		} else if (x->state == RETURN_USABLE) {
 			r->copy &= (uint8_t)~COPY_HELD;
-		} else if (x->state > USABLE) {
+		} else if (x->state > RETURN_USABLE) {
 			i += readdress(mq, i, x);
 		} else {
 			if (i == p->first && mq->state == SESSION_READY && !session_blocked(mq))
@@ -232,8 +207,8 @@ return_exchange_prepare(struct rmq *mq)
 {
 	const struct publisher *p = &mq->publisher;
 
-	if (probed(mq) != NULL && p->first > mq->returns.probe_index) {
-		mq->returns.probed->state = USABLE;
+	if (return_exchange_probed(mq) != NULL && p->first > mq->returns.probe_index) {
+		mq->returns.probed->state = RETURN_USABLE;
 		mq->returns.probed = NULL;
 	}
 	if (mq->state < SESSION_LEAVING && p->unsent < p->next && !publisher_in_record(p) &&
@@ -241,78 +216,22 @@ return_exchange_prepare(struct rmq *mq)
 		release_held(mq);
 }
 
-static void
-give_up(const struct rmq *mq, struct return_exchange *x)
+void
+return_exchange_give_up(const struct rmq *mq, struct return_exchange *x)
 {
-	x->state = x->queue_missing ? NO_QUEUE : UNUSABLE;
+	x->state = x->queue_missing ? RETURN_NO_QUEUE : RETURN_UNUSABLE;
 	x->retry_at = rmq_now() + RETRY_UNUSABLE_MS;
 	x->last_cookie = mq->publisher.last_cookie;
 }
 
-/* While its queue is down, copies keep their key, and are retried when the broker returns them: see absent.c. */
-static void
-probe_refused(const struct rmq *mq, struct return_exchange *x, amqp_method_number_t method, const struct refusal *r)
+void
+return_exchange_reset_usable(struct rmq *mq)
 {
-	bool not_found = r->code == AMQP_NOT_FOUND, binding = method == AMQP_QUEUE_BIND_METHOD;
-	bool no_queue = binding && not_found && refusal_names_queue(r, x->queue_name);
-
-	if (r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN) {
-		x->state = USABLE;
-	} else if (x->state == PROBE_DECLARED && not_found && !no_queue && ++x->vanished < MAX_VANISHED) {
-		return;
-	} else if (binding) {
-		x->queue_missing = no_queue;
-		x->state = PROBE_CLEANED_UP;
-	} else if (method == AMQP_BASIC_PUBLISH_METHOD || rmq_refusal_differs(&r->cause, "type")) {
-		give_up(mq, x);
-	} else {
-		x->state = PROBE_EXISTING;
-	}
-}
-
-/*
- * An exchange has vanished, or its permission.  The refusal does not say which record it is about, so all exchanges are
- * probed again, and other records go one by one.  Those before the refused one may have arrived without a confirm.
- */
-static bool
-recover(struct rmq *mq)
-{
-	struct publisher *p = &mq->publisher;
-	uint64_t copies = 0, others = 0;
 	struct return_exchange *x;
 
-	for (uint64_t i = p->first; i < p->unsent + publisher_in_record(p); i++)
-		if (!(record_at(p, i)->flags & RECORD_DONE))
-			*(record_at(p, i)->copy != 0 ? &copies : &others) += 1;
-	if (copies == 0)
-		return false;
 	RB_FOREACH(x, return_exchange_tree, &mq->returns.by_queue)
-		if (x->state == USABLE)
+		if (x->state == RETURN_USABLE)
 			reset(mq, x);
-	if (others > 0)
-		p->careful_until = p->unsent + 1;
-	p->counts.repeated += copies + others - 1;
-	channel_replace(mq, copies + others == 1);
-	return true;
-}
-
-bool
-return_exchange_refused(struct rmq *mq, amqp_method_number_t method, const struct refusal *r)
-{
-	struct return_exchange *x = probed(mq);
-	bool of_record = method == AMQP_BASIC_PUBLISH_METHOD;
-
-	if (of_record && r->code != AMQP_ACCESS_REFUSED && r->code != AMQP_NOT_FOUND)
-		return false;
-	if (x == NULL)
-		return of_record && recover(mq);
-	if (r->code == AMQP_ACCESS_REFUSED && login_has_ended(mq)) {
-		connection_down(&mq->connection, RMQ_DENIED, r->code, "cannot publish: %.*s", RMQ_TEXT(r->text));
-		return true;
-	}
-	probe_refused(mq, x, method, r);
-	channel_replace(mq, true);
-	return true;
 }
 
 /* An exchange that somebody else declared may be unbound.  The probe is then sent again, on a new channel. */
@@ -323,16 +242,16 @@ return_exchange_returned(struct rmq *mq, struct record *r)
 
 	if (x == NULL)
 		return false;
-	if (x == probed(mq) && x->state != PROBE_DECLARED) {
-		give_up(mq, x);
+	if (x == return_exchange_probed(mq) && x->state != PROBE_DECLARED) {
+		return_exchange_give_up(mq, x);
 		mq->returns.probed = NULL;
 		mq->state = SESSION_REOPENING;
 		awaited_ask(mq, AMQP_CHANNEL_CLOSE_METHOD, &(amqp_channel_close_t){ .reply_code = 200 }, NULL);
 		return true;
 	}
-	if (x == probed(mq))
+	if (x == return_exchange_probed(mq))
 		mq->returns.probed = NULL;
-	if (x->state == USABLE)
+	if (x->state == RETURN_USABLE)
 		reset(mq, x);
 	r->copy |= COPY_HELD;
 	if (r->copy & COPY_OPTIONAL)

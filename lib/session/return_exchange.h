@@ -15,6 +15,28 @@
 #include "session/publisher.h"
 #include "wire/refusal.h"
 
+enum return_state {
+	/* What precedes the next probe. */
+	PROBE_DECLARED,		/* exchange.declare and queue.bind */
+	PROBE_CLEANED_UP,	/* exchange.delete if unused: the binding failed, so auto-delete would never happen */
+	PROBE_EXISTING,		/* nothing */
+	/* Results. */
+	RETURN_USABLE,
+	RETURN_UNUSABLE,	/* until retry_at */
+	RETURN_NO_QUEUE		/* for the copies up to last_cookie: they go by name, and the broker returns them */
+};
+
+struct return_exchange {
+	RB_ENTRY(return_exchange) node;
+	struct rmq_bytes queue;		/* points into queue_name */
+	enum return_state state;
+	bool		 queue_missing;
+	unsigned	 vanished;
+	int64_t		 retry_at;
+	uint64_t	 last_cookie;
+	char		 queue_name[256], name[256];
+};
+
 struct return_exchanges {
 	RB_HEAD(return_exchange_tree, return_exchange) by_queue;
 	struct return_exchange *probed;		/* the probe is in flight while probe_epoch is the channel's */
@@ -31,5 +53,10 @@ bool	return_exchange_refused(struct rmq *mq, amqp_method_number_t method, const 
 /* For each basic.return.  True if it was handled here, and is not to be reported. */
 bool	return_exchange_returned(struct rmq *mq, struct record *r);
 void	return_exchange_free(struct rmq *mq);
+
+/* For return_refused.c. */
+struct return_exchange *return_exchange_probed(const struct rmq *mq);	/* NULL: no probe is in flight */
+void	return_exchange_give_up(const struct rmq *mq, struct return_exchange *x);
+void	return_exchange_reset_usable(struct rmq *mq);	/* each is probed again before its next use */
 
 #endif

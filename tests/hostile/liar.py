@@ -16,6 +16,15 @@ HONEST = {
     wire.BIND: (wire.BIND_OK, b""), wire.QOS: (wire.QOS_OK, b""), wire.CLOSE: (wire.CLOSE_OK, b""),
     wire.PURGE: (wire.PURGE_OK, bytes(4)), wire.DELETE: (wire.DELETE_OK, bytes(4)),
 }
+NO_WAIT = {wire.EXCHANGE_DECLARE: (2, 0x10), wire.BIND: (3, 0x01)}  # short strings before the flags, and the bit
+
+
+def wants_no_reply(id, arguments):
+    strings, bit = NO_WAIT[id]
+    at = 2
+    for _ in range(strings):
+        at += 1 + arguments[at]
+    return arguments[at] & bit
 
 
 class Gone(Exception):
@@ -90,6 +99,8 @@ class Liar:
         self.say(wire.open_ok())
 
     def answer(self, channel, id, arguments, confirm):
+        if id in NO_WAIT and wants_no_reply(id, arguments):
+            return
         if id in HONEST:
             ok, told = HONEST[id]
             self.say(wire.method(ok, told, channel))

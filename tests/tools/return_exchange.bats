@@ -25,8 +25,8 @@ setup() {
 
 warned_once() {
 	[ "${#lines[@]}" = 1 ]
-	[[ $output == *": warning: cannot keep routing key '$q."*"': exchange '$x' can be neither declared nor used "* ]]
-	[[ $output == *"(bind a fanout exchange of that name to the queue, and grant write permission on it); "* ]]
+	[[ $output == *": warning: cannot keep routing key '$q."*"': exchange '$x' can be"* ]]
+	[[ $output == *"can be neither declared nor used (bind a fanout exchange of that name to the queue, and grant write permission on it); "* ]]
 	[[ $output == *"consumers and dead-letter exchanges will see the queue's name as the key" ]]
 }
 
@@ -169,7 +169,9 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	queue wait --messages 1 "$q"
 	exchange delete "$x"
 	expect_status 0 move
-	drain | sort -u -k2n | cmp - <(seq 600 | sed "s/.*/$q.& &/")
+	drain >got
+	[ "$(wc -l <got)" = 600 ] || grep 'a return exchange vanished, and .* may have arrived twice' move.err
+	sort -u -k2n got | cmp - <(seq 600 | sed "s/.*/$q.& &/")
 	fill 2000
 	spawn again move --rate 100 "$s" "$q"
 	queue wait --messages 1 "$q"
