@@ -90,3 +90,13 @@ stop_reading() { # TYPE
 		cmp kept many
 	done
 }
+
+@test "the broker's default prefetch does not make the type probe subscribe to a stream" {
+	need_control ctl
+	queue declare --queue-type=stream events
+	"$broker" ctl eval 'application:set_env(rabbit, default_consumer_prefetch, {false, 10}).'
+	run receive -q events --until-empty
+	"$broker" ctl eval 'application:set_env(rabbit, default_consumer_prefetch, {false, 0}).'
+	[ "$status" -eq 0 ]
+	[[ $output != *connect* ]]
+}
