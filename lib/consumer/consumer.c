@@ -48,6 +48,7 @@ struct consumer {
 	int64_t		 credit;		/* DRAINING: deliveries that may still come */
 	int64_t		 until;			/* the end of DRAINING, or of a TRIAL whose requests are answered */
 	uint16_t	 trial_prefetch;
+	bool		 recounted;		/* TRIAL: the second count was asked for */
 	struct subscription subscription;
 	struct prefetch	 prefetch;
 	struct account	 account;
@@ -281,6 +282,7 @@ replace(struct consumer *c)
 	transition(c, TRY);
 	c->until = NO_DEADLINE;
 	c->ready = UNKNOWN;
+	c->recounted = false;
 	if (may_count(c))
 		count_queue(c);
 }
@@ -415,6 +417,18 @@ consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delive
 	    rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");
 }
 
+/* A count can overtake the deliveries that it leaves out, but the next one cannot. */
+static void
+trial_answered(struct consumer *c)
+{
+	if (c->ready > 0 && !c->recounted) {
+		c->recounted = true;
+		count_queue(c);
+	} else {
+		c->until = rmq_now() + (c->ready == UNKNOWN ? PATIENCE_MS : 0) + in_flight_ms(c);
+	}
+}
+
 void
 consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 {
@@ -437,7 +451,7 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 	if (c->pending == 0 && c->state == CANCELLING)
 		transition(c, STOP);
 	else if (c->pending == 0 && c->state == TRIAL)
-		c->until = rmq_now() + (c->ready != 0 ? PATIENCE_MS : 0) + in_flight_ms(c);
+		trial_answered(c);
 }
 
 /* A count that is refused beside a subscription means that the queue is gone, as if the broker had cancelled it. */

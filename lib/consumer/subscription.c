@@ -116,22 +116,19 @@ is_tag(const char *ours, struct rmq_bytes tag)
 	return strlen(ours) == tag.len && memcmp(ours, tag.data, tag.len) == 0;
 }
 
-/* Only the last few subscriptions can have deliveries in flight. */
 bool
 subscription_match(const struct subscription *s, struct rmq_bytes tag, unsigned *serial)
 {
-	enum { MAX_IN_FLIGHT = 16 };
 	char older[sizeof s->tag];
+	const char *dot;
 
 	*serial = s->next - 1;
-	if (s->next > s->first && is_tag(s->tag, tag))
-		return true;
-	while (s->next > s->first && *serial > s->first && s->next - *serial < MAX_IN_FLIGHT) {
-		format_tag(s, --*serial, older);
-		if (is_tag(older, tag))
-			return true;
-	}
-	return false;
+	if (s->next == s->first || is_tag(s->tag, tag))
+		return s->next > s->first;
+	snprintf(older, sizeof older, "%.*s", RMQ_TEXT(tag));
+	*serial = (dot = strchr(older, '.')) != NULL ? (unsigned)strtoul(dot + 1, NULL, 10) : 0;
+	format_tag(s, *serial, older);
+	return *serial >= s->first && *serial < s->next && is_tag(older, tag);
 }
 
 /* Messages that were copied from a stream have an offset in any queue, so a caller may have asked for it in error. */

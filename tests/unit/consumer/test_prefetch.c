@@ -50,6 +50,8 @@ trial(struct peer *p, const char *tag, uint32_t messages)
 {
 	peer_consumed(p, tag);
 	counted(p, messages);
+	if (messages > 0)
+		counted(p, messages);
 	peer_expect_nothing(p);
 }
 
