@@ -152,6 +152,7 @@ test_taken_back_for_ever(void **state)
 	struct peer p;
 	int64_t slept = 0;
 	char tag[16] = "c0";
+	amqp_method_number_t id;
 
 	(void)state;
 	consume(&p, 1, 0);
@@ -165,6 +166,8 @@ test_taken_back_for_ever(void **state)
 			peer_wait(&p, 100);
 			slept += 100;
 		}
+		while (peer_heard(&p, &id) && id == 0)	/* the longest pause is that between heartbeats */
+			peer_expect_heartbeat(&p);
 		peer_channel(&p);
 		peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
 		peer_declared(&p, "q");
