@@ -115,7 +115,7 @@ count(struct order_session *s, struct verdict_queue *q)
 static void
 count_all(struct order_session *s)
 {
-	bool *counted = text_check(calloc(verdict.count, sizeof *counted)), complete = false;
+	bool *counted = text_check(calloc(verdict.count + 1, sizeof *counted)), complete = false;
 
 	for (int attempt = 0; attempt < ATTEMPTS && !complete; attempt++) {
 		if (attempt > 0 && !order_pause(s, PAUSE_MS, s->deadline))
