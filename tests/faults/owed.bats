@@ -98,7 +98,7 @@ fill_and_peek() { # TYPE
 	cp state before
 	spawn_proxy --withhold new
 	spawn reader receive -u "$through$vhost" -q "$q" --checkpoint state
-	await_log "replica of stream '$q' has not reached the checkpoint (offset 9); waiting" reader.err
+	await_log "this node's replica of stream '$q' has not reached the checkpoint (offset 9); waiting" reader.err
 	kill -TERM "$reader_pid"
 	expect_status 75 reader
 	[ ! -s reader.out ]
