@@ -172,11 +172,8 @@ find_age(struct verdict_queue *q, const struct statistics *s)
 static bool
 is_outdated(const struct statistics *s, const struct verdict_queue *q)
 {
-	if (s->messages == STATISTICS_UNKNOWN)
-		return true;
-	if (q->values[VERDICT_READY] == 0 && q->values[VERDICT_CONSUMERS] == 0)
-		return s->messages > 0;
-	return is_limited(VERDICT_UNACKED) && s->consumers != q->values[VERDICT_CONSUMERS];
+	return s->messages == STATISTICS_UNKNOWN ||
+	    (q->values[VERDICT_READY] == 0 && q->values[VERDICT_CONSUMERS] == 0 && s->messages > 0);
 }
 
 static void
@@ -184,7 +181,7 @@ add_statistics(struct verdict_queue *q)
 {
 	struct statistics s = statistics_fetch(q->name);
 
-	if (is_outdated(&s, q))
+	if (is_limited(VERDICT_UNACKED) || is_outdated(&s, q))
 		statistics_ask_all(&s, q->name, true);
 	if (s.down) {
 		q->values[VERDICT_READY] = q->values[VERDICT_CONSUMERS] = -1;

@@ -83,7 +83,6 @@ from_sample(const json_t *row)
 		.sampled = json_object_get(row, "incoming") != NULL || integer(row, "reductions") >= 0,
 		.messages = integer(counts, "messages"),
 		.unacked = integer(counts, "messages_unacknowledged"),
-		.consumers = integer(counts, "consumers"),
 		.sample_id = integer(row, "reductions"),
 		.head_timestamp = integer(row, "head_message_timestamp"),
 	};

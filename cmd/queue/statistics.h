@@ -34,8 +34,7 @@ struct statistics {
 	bool	live;		/* messages and unacked are current, not from a sample */
 	int64_t	messages;	/* all that it holds, also delayed ones and dead letters on their way */
 	int64_t	unacked;
-	int64_t	consumers;	/* always from a sample, like the rest */
-	int64_t	sample_id;	/* differs between any two samples */
+	int64_t	sample_id;	/* differs between any two samples; the rest is from a sample too */
 	enum statistics_head head;
 	int64_t	head_timestamp;	/* in seconds */
 };

@@ -56,7 +56,9 @@ check_says() { # TEXT ARG...
 	await 60 eval 'queue list "$q" | cut -f 5 | grep -qx 0'
 	find="{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"$VHOST\">>, queue, <<\"$q.stuck\">>))"
 	change "$find, sys:suspend(amqqueue:get_pid(Q))" "$find, sys:resume(amqqueue:get_pid(Q))"
-	run -0 queue check -v "$q" --max-unacked 0 --max-age 1m
+	queue check "$q" --max-unacked 0
+	[[ $(peer version) == 3.* ]] || unacked=(--max-unacked 0) # only the whole list has a live count there
+	run -0 queue check -v "$q" "${unacked[@]}" --max-age 1m
 	[[ $output == *"/api/queues/$VHOST/$q?"* && $output != *"/api/queues/$VHOST?"* ]]
 	run -0 queue wait --drained -W 120 "$q"
 	[ -z "$output" ]

@@ -37,11 +37,6 @@ check_says() { # TEXT ARG...
 	[[ $(queue check "${@:2}") == *"$1"* ]]
 }
 
-# Older brokers give one queue's unacknowledged messages only from a sample.
-await_sample_before_4() { # TEXT ARG...
-	[[ $(peer version) != 3.* ]] || await 60 check_says "$@"
-}
-
 @test "check compares ready messages and consumers, with AMQP alone, and takes no delivery" {
 	queue declare "$q.empty" --queue-type quorum
 	queue declare "$q" --queue-type quorum
@@ -176,7 +171,6 @@ await_sample_before_4() { # TEXT ARG...
 	queue declare --queue-type classic "$q"
 	queue wait --drained "$q"
 	hold_three "$q"
-	await_sample_before_4 'unacked 3' "$q" --max-unacked 2
 	run -2 queue check "$q" --max-unacked 2
 	[[ $output == "QUEUE CRITICAL - $q: ready 0, consumers 1, unacked 3 (max 2) | "* ]]
 	queue check "$q" --max-unacked 3 --min-consumers 1
