@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # Copies whose return exchange cannot be declared, cannot be used, or vanishes.
+# shellcheck disable=SC2030,SC2031 # each test is a shell of its own
 
 bats_require_minimum_version 1.5.0
 load ../broker
