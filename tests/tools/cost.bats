@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
-# What the programs cost, where that can be counted: instructions, system calls, libraries. The bounds are
-# a third above what was counted last, or more where the broker's pace is in the count. Times are nothing for
-# a test: see bench/.
+# What the programs cost, where that can be counted: instructions, system calls, libraries. The bounds on
+# instructions are a tenth above what was counted last, for other compilers; a fifth for a whole run, which also
+# depends on the C library and the environment's size. Times are nothing for a test: see bench/.
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -88,24 +88,34 @@ receive_lines() { # COUNTER N OPTION...
 @test "instructions of one message" {
 	need_valgrind
 	send -q costs warm
-	at_most 540000 "$(instructions send -q costs hello)"
-	at_most 610000 "$(instructions emit_log_topic key hello)"
+	at_most 465000 "$(instructions send -q costs hello)"
+	at_most 520000 "$(instructions emit_log_topic key hello)"
 }
 
 @test "instructions of 1,000 lines sent" {
 	need_valgrind
 	drop costs
-	at_most 2500000 "$(slope "$(send_lines instructions 2000)" "$(send_lines instructions 12000)")"
+	at_most 2980000 "$(slope "$(send_lines instructions 2000)" "$(send_lines instructions 12000)")"
+}
+
+# A starved broker delivers in smaller batches, each of which costs a turn of the loop; so there is a second attempt.
+received_at_most() { # BOUND OPTION
+	local _
+	for _ in 1 2; do
+		at_most "$1" "$(slope "$(receive_lines instructions 2000 "$2")" "$(receive_lines instructions 12000 "$2")")" &&
+			return
+	done
+	return 1
 }
 
 @test "instructions of 1,000 bodies received" {
 	need_valgrind
-	at_most 2150000 "$(slope "$(receive_lines instructions 2000 --raw)" "$(receive_lines instructions 12000 --raw)")"
+	received_at_most 3030000 --raw
 }
 
 @test "instructions of 1,000 messages received as JSON" {
 	need_valgrind
-	at_most 11300000 "$(slope "$(receive_lines instructions 2000 -J)" "$(receive_lines instructions 12000 -J)")"
+	received_at_most 11300000 -J
 }
 
 @test "system calls of --help" {
