@@ -9,29 +9,29 @@ enum { TEXT_SIZE = 256 };
 
 /* The first match decides.  The texts are in rabbit_misc.erl, rabbit_amqqueue.erl and rabbit_channel.erl. */
 static const struct pattern {
+	enum rmq_refusal_kind kind;
 	int		 code;			/* 0: any */
 	const char	*start, *end;		/* of the text after "CODE_NAME - " */
-	enum rmq_refusal_kind kind;
 } patterns[] = {
-	{ 406, "inequivalent arg '", "", RMQ_REFUSAL_INEQUIVALENT },
-	{ 406, "invalid arg '", "", RMQ_REFUSAL_INVALID_ARGUMENT },
-	{ 406, "consumer prefetch count is not set", "", RMQ_REFUSAL_NO_PREFETCH },
-	{ 406, "delivery acknowledgement ", "", RMQ_REFUSAL_ACK_TIMEOUT },
-	{ 406, "", " replica on the local node", RMQ_REFUSAL_NO_REPLICA },
-	{ 406, "stream queue '", "...", RMQ_REFUSAL_NO_REPLICA },
-	{ 406, "", " is reached", RMQ_REFUSAL_LIMIT },
-	{ 530, "", " is reached", RMQ_REFUSAL_LIMIT },
-	{ 530, "number of channels opened ", "", RMQ_REFUSAL_LIMIT },
-	{ 530, "reached maximum (", " of consumers per channel", RMQ_REFUSAL_CONSUMER_LIMIT },
-	{ 404, "home node '", "", RMQ_REFUSAL_QUEUE_DOWN },
-	{ 404, "queue '", "", RMQ_REFUSAL_QUEUE_DOWN },	/* stopped or crashed; a missing one is "no queue" */
-	{ 404, "failed to perform operation on ", "", RMQ_REFUSAL_QUEUE_DOWN },
-	{ 404, "no previously declared queue", "", RMQ_REFUSAL_NO_LAST_QUEUE },
-	{ 403, "Login was refused", "", RMQ_REFUSAL_LOGIN },
-	{ 403, "access to exchange 'amq.default' in vhost '", "", RMQ_REFUSAL_DEFAULT_EXCHANGE },
-	{ 403, "write access to exchange 'amq.default' in vhost '", "", RMQ_REFUSAL_DEFAULT_EXCHANGE },
-	{ 0, "unknown exchange type '", "", RMQ_REFUSAL_EXCHANGE_TYPE },
-	{ 541, "INTERNAL_ERROR", "INTERNAL_ERROR", RMQ_REFUSAL_CRASH },
+	{ RMQ_REFUSAL_INEQUIVALENT, 406, "inequivalent arg '", "" },
+	{ RMQ_REFUSAL_INVALID_ARGUMENT, 406, "invalid arg '", "" },
+	{ RMQ_REFUSAL_NO_PREFETCH, 406, "consumer prefetch count is not set", "" },
+	{ RMQ_REFUSAL_ACK_TIMEOUT, 406, "delivery acknowledgement ", "" },
+	{ RMQ_REFUSAL_NO_REPLICA, 406, "", " replica on the local node" },
+	{ RMQ_REFUSAL_NO_REPLICA, 406, "stream queue '", "..." },
+	{ RMQ_REFUSAL_LIMIT, 406, "", " is reached" },
+	{ RMQ_REFUSAL_LIMIT, 530, "", " is reached" },
+	{ RMQ_REFUSAL_LIMIT, 530, "number of channels opened ", "" },
+	{ RMQ_REFUSAL_CONSUMER_LIMIT, 530, "reached maximum (", " of consumers per channel" },
+	{ RMQ_REFUSAL_QUEUE_DOWN, 404, "home node '", "" },
+	{ RMQ_REFUSAL_QUEUE_DOWN, 404, "queue '", "" },	/* stopped or crashed; a missing one is "no queue" */
+	{ RMQ_REFUSAL_QUEUE_DOWN, 404, "failed to perform operation on ", "" },
+	{ RMQ_REFUSAL_NO_LAST_QUEUE, 404, "no previously declared queue", "" },
+	{ RMQ_REFUSAL_LOGIN, 403, "Login was refused", "" },
+	{ RMQ_REFUSAL_DEFAULT_EXCHANGE, 403, "access to exchange 'amq.default' in vhost '", "" },
+	{ RMQ_REFUSAL_DEFAULT_EXCHANGE, 403, "write access to exchange 'amq.default' in vhost '", "" },
+	{ RMQ_REFUSAL_EXCHANGE_TYPE, 0, "unknown exchange type '", "" },
+	{ RMQ_REFUSAL_CRASH, 541, "INTERNAL_ERROR", "INTERNAL_ERROR" },
 };
 
 static bool
@@ -86,7 +86,7 @@ parse_current(const char *text, struct rmq_refusal *r)
 	if (value == NULL)
 		return;
 	r->unset = strcmp(value, "none") == 0;
-	if (sscanf(value, "the value '%63[^']' of type '%*[a-z]'%n", r->current, &end) != 1)
+	if (sscanf(value, "%*[^']'%63[^']'%*[^']'%*[a-z]'%n", r->current, &end) != 1)
 		sscanf(value, "%*[']%63[^']%*[']%n", r->current, &end);
 	if (end == 0 || value[end] != '\0')
 		r->current[0] = '\0';

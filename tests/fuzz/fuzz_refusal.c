@@ -24,7 +24,7 @@ parse_with(int code, const char *before, const char *name, const char *after, bo
 
 	snprintf(text, sizeof text, "%s '%.255s' in vhost '/'%s", before, name, after);
 	if ((*cut = strlen(text) > 255))
-		strcpy(text + 252, "...");
+		memcpy(text + 252, "...", sizeof "...");
 	return refusal_parse(code, rmq_bytes(text)).cause;
 }
 

@@ -11,7 +11,7 @@ teardown() { end_spawned; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	log=${BROKER_LOG:-${BROKER_DIR:-${TMPDIR:-/tmp}/rmq-tools-broker-$(id -u)}/log}
-	[ -n "$VHOST" ] && [ -r "$log" ] || skip "cannot read the log of this broker"
+	[[ -n $VHOST && -r $log ]] || skip "cannot read the log of this broker"
 }
 
 # Leaves one error in the log, and waits for it.

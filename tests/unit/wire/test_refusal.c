@@ -13,7 +13,7 @@
 
 /* A name stands between the two parts of each text. */
 static const struct sample {
-	int		 code;
+	long		 code;
 	const char	*before, *after;
 	struct rmq_refusal expected;
 } samples[] = {
@@ -73,8 +73,8 @@ parse(const struct sample *s, const char *name, int padding, bool *cut)
 
 	snprintf(text, sizeof text, "%s%s%*s%s", s->before, name, padding, "", s->after);
 	if ((*cut = strlen(text) > 255))
-		strcpy(text + 252, "...");
-	return refusal_parse(s->code, rmq_bytes(text)).cause;
+		memcpy(text + 252, "...", sizeof "...");
+	return refusal_parse((int)s->code, rmq_bytes(text)).cause;
 }
 
 /* A cut text may say less, but nothing else. */
@@ -118,6 +118,8 @@ test_texts_without_names(void **state)
 	assert_int_equal(kind_of(541, "INTERNAL_ERROR - Feature `x` is deprecated.\nBy..."), RMQ_REFUSAL_DEPRECATED);
 	assert_int_equal(kind_of(404, "NOT_FOUND - no previously declared queue"), RMQ_REFUSAL_NO_LAST_QUEUE);
 	assert_int_equal(kind_of(320, "CONNECTION_FORCED - credential expired"), RMQ_REFUSAL_TOKEN_EXPIRED);
+	assert_int_equal(kind_of(403, "ACCESS_REFUSED - refused for user 'u' by backend b: token expired at..."),
+	    RMQ_REFUSAL_TOKEN_EXPIRED);
 	assert_int_equal(kind_of(530, "NOT_ALLOWED - reached maximum (1) of consumers per channel"),
 	    RMQ_REFUSAL_CONSUMER_LIMIT);
 	assert_int_equal(kind_of(406, "PRECONDITION_FAILED - delivery acknowledgement on channel 1 timed out. Timeout"),
