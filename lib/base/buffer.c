@@ -80,16 +80,19 @@ rmq_hash(uint64_t seed, struct rmq_bytes bytes)
 {
 	const uint64_t golden_ratio = UINT64_C(0x9e3779b97f4a7c15);
 	const unsigned char *p = bytes.data;
-	uint64_t hash = (seed ^ bytes.len) * golden_ratio, word;
-	size_t at = 0;
+	uint64_t hash = (seed ^ bytes.len) * golden_ratio, word = 0;
 
-	for (; at + sizeof word <= bytes.len; at += sizeof word) {
-		memcpy(&word, p + at, sizeof word);
-		hash = (hash ^ word) * golden_ratio;
-		hash ^= hash >> 32;
+	if (bytes.len < sizeof word) {
+		for (size_t at = 0; at < bytes.len; at++)
+			word = word << 8 | p[at];
+	} else {
+		for (const unsigned char *last = p + bytes.len - sizeof word; p < last; p += sizeof word) {
+			memcpy(&word, p, sizeof word);
+			hash = (hash ^ word) * golden_ratio;
+			hash ^= hash >> 32;
+		}
+		memcpy(&word, (const char *)bytes.data + bytes.len - sizeof word, sizeof word);
 	}
-	for (word = 0; at < bytes.len; at++)
-		word = word << 8 | p[at];
 	hash = (hash ^ word) * golden_ratio;
 	return hash ^ hash >> 32;
 }

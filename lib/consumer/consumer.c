@@ -105,6 +105,12 @@ isolates(const struct consumer *c)
 	    !subscription_has_offset(&c->subscription);
 }
 
+enum rmq_queue_type
+consumer_type(const struct consumer *c)
+{
+	return c->type;
+}
+
 bool
 consumer_defers(const struct consumer *c)
 {
@@ -119,7 +125,7 @@ consumer_status(const struct consumer *c)
 	bool confirmed = running && (c->replaced_at != 0 || (c->state != PROBING && c->state != ASKED));
 
 	return (struct consumer_status){
-		.queue = queue_of(c), .type = c->type, .server_named = s->queue == NULL, .browses = c->browses,
+		.queue = queue_of(c), .server_named = s->queue == NULL, .browses = c->browses,
 		.uses_get = uses_get(c), .probes = s->probe, .subscribed = subscribed, .running = running,
 		.confirmed = confirmed, .stopped = c->state == STOPPED, .suspect = c->idle.failures > 0,
 		.needs_barrier = c->deliveries > 0 && s->queue != NULL && !s->no_ack && c->type != RMQ_QUEUE_QUORUM &&

@@ -53,7 +53,6 @@ enum consumer_turn {
 /* What others may know of a consumer. */
 struct consumer_status {
 	const char	*queue;
-	enum rmq_queue_type type;
 	bool		 server_named, browses, uses_get;
 	bool		 probes;	/* its next subscription does */
 	bool		 subscribed;	/* deliveries can be in flight */
@@ -68,6 +67,7 @@ struct consumer *consumer_new(struct consumer_context *context, const struct rmq
 void	consumer_free(struct consumer *c);
 struct consumer_status consumer_status(const struct consumer *c);
 struct rmq_window consumer_window(const struct consumer *c);
+enum rmq_queue_type consumer_type(const struct consumer *c);
 bool	consumer_defers(const struct consumer *c);	/* settlements must wait */
 
 /* The caller's wishes.  consumer_run() carries them out. */

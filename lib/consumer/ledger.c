@@ -109,7 +109,7 @@ static bool
 is_repeated(struct ledger *l, uint64_t print, struct rmq_bytes headers, bool redelivered)
 {
 	struct recent *r = &l->recent[print % RECENT_SLOTS];
-	uint32_t check = (uint32_t)(rmq_hash(print, headers) >> 32) | 1;
+	uint32_t check = (uint32_t)((headers.len > 0 ? rmq_hash(print, headers) : print) >> 32) | 1;
 
 	if (!redelivered)
 		*r = (struct recent){ check, r->check == check };

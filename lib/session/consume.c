@@ -149,7 +149,7 @@ rmq_queue_type(const struct rmq *mq, unsigned consumer)
 {
 	const struct consumer *c = consumers_at(mq->consumers, consumer);
 
-	return c != NULL ? consumer_status(c).type : RMQ_QUEUE_UNKNOWN;
+	return c != NULL ? consumer_type(c) : RMQ_QUEUE_UNKNOWN;
 }
 
 bool

@@ -32,7 +32,7 @@ count_reported(struct rmq *mq, struct count *c, const amqp_queue_declare_ok_t *o
 	if (c->consumer != NULL) {
 		consumer_counted(c->consumer, c->messages, c->consumers);
 		c->consumers += consumer_status(c->consumer).uses_get;
-		c->type = consumer_status(c->consumer).type;
+		c->type = consumer_type(c->consumer);
 	}
 	if (c->type == RMQ_QUEUE_UNKNOWN && !inspect_possible(mq))
 		c->type = RMQ_QUEUE_HIDDEN;

@@ -50,7 +50,7 @@ parking_resume(struct rmq *mq)
 
 		browses = browses || status.browses;
 		unsettled += consumer_window(c).unsettled;
-		p->requeues = i == 0 && status.browses && status.type == RMQ_QUEUE_QUORUM;
+		p->requeues = i == 0 && status.browses && consumer_type(c) == RMQ_QUEUE_QUORUM;
 	}
 	p->due = browses && !mq->config.confirm && unsettled >= PARK_FROM * (p->count + 1) && p->count < p->limit &&
 	    next_channel(p) != 0 && next_channel(p) <= mq->connection.channel_max;
