@@ -58,18 +58,19 @@ def by_shovel(bench: Any, count: int) -> float:
     return rate
 
 
-def by_move(bench: Any, count: int, options: list[str]) -> float:
-    with subprocess.Popen([bench.tool("move"), *options, QUEUE, TARGET]):
+def by_move(bench: Any, count: int, by_name: bool) -> float:
+    operands = ["-e", "", "-r", TARGET, QUEUE] if by_name else [QUEUE, TARGET]
+    with subprocess.Popen([bench.tool("move"), *operands]):
         return rate_of_arrivals(bench.broker.url, count)
 
 
 def compare(bench: Any, kind: str, count: int, turns: int) -> list[list[Any]]:
-    rows: dict[str, list[dict[str, float]]] = {"Shovel": [], "move": []}
+    rows: dict[str, list[dict[str, float]]] = {"Shovel": [], "move": [], "move by name": []}
     for turn in range(turns):
         for name in order(rows, turn):
             fill(bench, count, kind, True)
             bench.broker.queue("declare", "--queue-type", kind, TARGET)
-            rate = by_shovel(bench, count) if name == "Shovel" else by_move(bench, count, name.split()[1:])
+            rate = by_shovel(bench, count) if name == "Shovel" else by_move(bench, count, name != "move")
             rows[name].append({"rate": rate})
             bench.broker.queue("delete", TARGET)
     return [[f"{name}, {kind} queues", count, median(row, "rate"), ratio(row, rows["Shovel"], "rate")]
