@@ -28,8 +28,10 @@ check(void *allocation)
 void
 export_keep_url(void)
 {
-	if (urls_variable() != NULL)
-		inherited_url = check(strdup(getenv(urls_variable())));
+	const char *name = urls_variable(), *url = name != NULL ? getenv(name) : NULL;
+
+	if (url != NULL)
+		inherited_url = check(strdup(url));
 }
 
 /* Our --connection-name is not the command's, and other clients refuse the parameter. */
