@@ -164,7 +164,8 @@ cut_connections() {
 
 @test "a job that cannot renew its token is warned, and uses the one that it has" {
 	need_tokens
-	(umask 077 && $(token 29) >token)
+	command=$(token 29)
+	(umask 077 && $command >token)
 	work-publish -q "$name" task
 	run -0 worker -u "$url" --password-file token -q "$name" -c 1 --pass-url -- \
 		sh -c 'mv token away; queue stat "$AMQP_QUEUE" >/dev/null; status=$?; mv away token; exit $status'

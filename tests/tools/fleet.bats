@@ -27,7 +27,9 @@ teardown() {
 # Workers that are seen from the beginning of the test on. Their commands end when there is a file `go'.
 start_workers() { # NAME...
 	local name
+	queue declare --if-missing "$q"
 	for name; do
+		queue declare --if-missing "$q.$name"
 		spawn "$name" worker --fleet "$f" -q "$q" -q "$q.$name" -P 2 -- \
 			sh -c 'cat >>begun; echo >>begun; until [ -e go ]; do sleep 0.05; done; echo >>done'
 	done

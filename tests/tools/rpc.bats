@@ -261,6 +261,7 @@ for line in sys.stdin:
 # What came of it
 
 @test "a command that fails: its output, a line, and 1" {
+	declare_queue "$q"
 	serve 'read -r n; echo "got $n"; exit $n'
 	run -1 --separate-stderr rpc-call -q "$q" 3
 	[ "$output" = "got 3" ]
@@ -409,6 +410,7 @@ worker: cannot run ./missing: No such file or directory" ]
 }
 
 @test "the caller has gone: said once, and the request is done" {
+	declare_queue "$q"
 	serve 'cat'
 	send -q "$q" -t "gone_$q" one
 	send -q "$q" -t "gone_$q" two

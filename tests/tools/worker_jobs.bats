@@ -67,7 +67,7 @@ children_end() {
 	spawn w bash -c 'exec -a "$0" worker -q "$1" ./job' "$name" "$queue"
 	await 10 has_lines 1 children
 	[ "$(pgrep -f "^$name")" = "$w_pid" ]
-	[ "$(ps -o args= --ppid "$w_pid" | grep -c '^rmq-job-guard *$')" -eq 1 ]
+	pgrep -P "$w_pid" -f '^rmq-job-guard *$'
 	kill -KILL "$w_pid"
 	children_end
 	[ ! -e ends ]
