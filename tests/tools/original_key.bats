@@ -269,7 +269,6 @@ start_elsewhere() {
 @test "a message that arrived by CC is dead-lettered again" {
 	start
 	queue purge "$q"
-	queue bind "$dlq" "$q.dlx" "$q"
 	for route in "$q.x order.cc" " $q"; do
 		publish_pika "${route% *}" unbound hello '{"headers": {"CC": ["'"${route#* }"'"]}}'
 		queue purge "$q.other"
@@ -283,6 +282,7 @@ start_elsewhere() {
 		dies
 		has_key "$dlq" unbound
 		[ "$(depth "$q.other")" = 0 ]
+		queue bind "$dlq" "$q.dlx" "$q" # for the second route only
 	done
 }
 
