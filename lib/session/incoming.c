@@ -222,7 +222,7 @@ incoming_next(struct rmq *mq, struct rmq_event *ev)
 
 	if (n != 1)
 		return -1;
-	if (f.channel != parking_channel(mq)) {
+	if (f.channel != session_channel(mq)) {
 		on_other_channel(mq, &f);
 		return 0;
 	}

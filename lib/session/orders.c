@@ -67,7 +67,7 @@ orders_run(struct rmq *mq)
 	if (!awaited_add(mq, o->method, NULL))
 		return;
 	mq->awaited[mq->nawaited - 1].is_order = true;
-	codec_frame_start((uint8_t *)o->frame.data, FRAME_METHOD, parking_channel(mq), o->frame.len - FRAME_OVERHEAD);
+	codec_frame_start((uint8_t *)o->frame.data, FRAME_METHOD, session_channel(mq), o->frame.len - FRAME_OVERHEAD);
 	if (!rmq_buffer_add(&mq->connection.out, o->frame.data, o->frame.len))
 		session_no_memory(mq);
 }

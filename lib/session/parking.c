@@ -160,18 +160,10 @@ parking_flush(struct rmq *mq)
 	requeue_all(mq, p->current.channel);
 }
 
-uint16_t
-parking_channel(const struct rmq *mq)
-{
-	const struct parking *p = &mq->parking;
-
-	return mq->state == SESSION_LEAVING && p->closed < p->count ? p->parked[p->closed].channel : p->current.channel;
-}
-
 void
 parking_requeue(struct rmq *mq)
 {
-	requeue_all(mq, parking_channel(mq));
+	requeue_all(mq, session_channel(mq));
 }
 
 bool

@@ -40,8 +40,7 @@ uint64_t parking_tag(struct rmq *mq, uint64_t broker_tag);	/* of a delivery; 0: 
 uint64_t parking_last_tag(const struct rmq *mq, uint64_t tag);	/* of the channel that has this one */
 bool	parking_settle(struct rmq *mq, const struct settlement *s);
 void	parking_flush(struct rmq *mq);		/* sends the withheld requeues without waiting for their turn */
-uint16_t parking_channel(const struct rmq *mq);	/* the session's, or the parked one that is being closed */
-void	parking_requeue(struct rmq *mq);	/* before that channel is closed */
+void	parking_requeue(struct rmq *mq);	/* before session_channel() is closed */
 bool	parking_closed(struct rmq *mq);		/* it is; true: another one follows */
 
 #endif

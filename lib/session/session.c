@@ -74,10 +74,18 @@ session_publish_event(void *session, struct rmq_event ev)
 	return !rmq_failed(session);
 }
 
+uint16_t
+session_channel(const struct rmq *mq)
+{
+	const struct parking *p = &mq->parking;
+
+	return mq->state == SESSION_LEAVING && p->closed < p->count ? p->parked[p->closed].channel : p->current.channel;
+}
+
 bool
 session_put(struct rmq *mq, amqp_method_number_t id, void *method)
 {
-	return connection_put(&mq->connection, parking_channel(mq), id, method);
+	return connection_put(&mq->connection, session_channel(mq), id, method);
 }
 
 void

@@ -161,6 +161,7 @@ bool	session_takes_name(struct rmq *, const char *);	/* else it fails: the name 
 void	session_event(struct rmq *, struct rmq_event);
 bool	session_publish_event(void *session, struct rmq_event ev);	/* a publisher_report; copies the strings */
 void	session_lost(struct rmq *, const char *why, bool taken_back);	/* tells it; tags are void */
+uint16_t session_channel(const struct rmq *mq);	/* its own, or the parked one that is being closed */
 bool	session_put(struct rmq *, amqp_method_number_t, void *method);	/* on the channel; false: it is down */
 bool	session_is_down(const struct rmq *);	/* its connection is, and nothing was done about it yet */
 void	session_left(struct rmq *);		/* the goodbye is said */
@@ -187,6 +188,10 @@ void	consume_run(struct rmq *mq, enum consumer_turn turn);
 bool	consume_refused(struct rmq *mq, struct consumer *asked, amqp_method_number_t id, const struct refusal *r);
 int64_t	consume_idle_deadline(const struct rmq *mq);
 void	consume_inspected(struct rmq *mq);	/* after each inspection */
+
+/* step_lookup.c */
+const char *steps_bound_exchange(const struct rmq *mq);	/* of the server-named queue, or NULL */
+struct step *steps_find_queue(const struct rmq *mq, struct rmq_bytes name);	/* NULL: none, or it was skipped */
 
 /* describe.c: for every refused step; true if that was a describing one, which never fails the session */
 bool	describe_refused(struct step *s, const struct refusal *r);
@@ -271,8 +276,6 @@ void	recovery_timers(struct rmq *, bool unread);	/* unread: what was there befor
 void	write_all(struct rmq *);		/* that goes without waiting */
 
 /* steps.c: what the caller declares */
-const char *steps_bound_exchange(const struct rmq *mq);	/* of the server-named queue, or NULL */
-struct step *steps_find_queue(const struct rmq *mq, struct rmq_bytes name);	/* NULL: none, or it was skipped */
 void	steps_free(struct rmq *);
 
 #endif
