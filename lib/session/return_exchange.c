@@ -47,6 +47,8 @@ find(struct rmq *mq, struct rmq_bytes queue, uint64_t cookie)
 	snprintf(x->name, sizeof x->name, "%.*s" RMQ_RETURN_SUFFIX, RMQ_TEXT(queue));
 	x->queue = rmq_bytes(x->queue_name);
 	reset(mq, x);
+	x->older = mq->returns.newest;
+	mq->returns.newest = x;
 	RB_INSERT(return_exchange_tree, &mq->returns.by_queue, x);
 	return x;
 }
@@ -68,8 +70,8 @@ return_exchange_free(struct rmq *mq)
 {
 	struct return_exchange *x;
 
-	while ((x = RB_ROOT(&mq->returns.by_queue)) != NULL) {
-		RB_REMOVE(return_exchange_tree, &mq->returns.by_queue, x);
+	while ((x = mq->returns.newest) != NULL) {
+		mq->returns.newest = x->older;
 		free(x);
 	}
 }

@@ -28,6 +28,7 @@ enum return_state {
 
 struct return_exchange {
 	RB_ENTRY(return_exchange) node;
+	struct return_exchange *older;
 	struct rmq_bytes queue;		/* points into queue_name */
 	enum return_state state;
 	bool		 queue_missing;
@@ -39,6 +40,7 @@ struct return_exchange {
 
 struct return_exchanges {
 	RB_HEAD(return_exchange_tree, return_exchange) by_queue;
+	struct return_exchange *newest;		/* the list that owns them */
 	struct return_exchange *probed;		/* the probe is in flight while probe_epoch is the channel's */
 	uint64_t	 probe_index;		/* of its record */
 	uint16_t	 probe_epoch;
