@@ -76,9 +76,9 @@ on_node() { # N PROGRAM ARG...
 	seq 120 | on_node 1 send -l -q remote
 	on_node 2 sh -ec 'for i in $(seq 40); do
 		worker -q remote -c 1 -- sh -c "cat; echo"; receive -q remote -c 1; move -c 1 --discard remote
-	done' >done
+	done' >finished
 	[ "$(on_node 1 queue stat remote)" = 'remote 0 0' ]
-	[ "$(sort -u done | wc -l)" -eq 80 ]
+	[ "$(sort -u finished | wc -l)" -eq 80 ]
 }
 
 @test "move warns of the duplicates from a mirrored queue's fail-over" {
