@@ -112,6 +112,12 @@ consumer_type(const struct consumer *c)
 }
 
 bool
+consumer_acks(const struct consumer *c)
+{
+	return !c->subscription.no_ack;
+}
+
+bool
 consumer_defers(const struct consumer *c)
 {
 	return c->state == DRAINING || c->state == TRIAL;
@@ -379,12 +385,6 @@ consumer_match(const struct consumer *c, struct rmq_bytes tag, unsigned *serial)
 	return subscription_match(&c->subscription, tag, serial);
 }
 
-static bool
-has_offset(const struct rmq_delivery *d)
-{
-	return rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT);
-}
-
 /*
  * An honest broker may send more than the prefetch allows: streams of older ones send whole chunks, and a quorum
  * queue that loses sight of the consumer's node takes its messages back and sends as many again, unasked.
@@ -396,7 +396,7 @@ is_flood(const struct consumer *c, const struct rmq_delivery *d)
 	size_t limit = TIMES * c->prefetch.granted + SLACK;
 
 	return c->prefetch.current > 0 && c->account.unsettled >= limit &&
-	    (c->account.unsettled >= limit + CHUNK || !has_offset(d));
+	    (c->account.unsettled >= limit + CHUNK || !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT));
 }
 
 /* A stream with two consumers on this channel may deliver to the second ahead of its consume-ok. */
@@ -405,12 +405,12 @@ consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delive
 {
 	unsigned subscription = serial != NULL ? *serial : c->account.subscription;
 
-	if (subscription >= c->confirmed && !has_offset(d))
+	if (subscription >= c->confirmed && !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT))
 		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: a delivery for an unknown consumer");
 	if (is_flood(c, d))
 		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: %zu messages were delivered and not "
 		    "acknowledged, with a prefetch of %zu", c->account.unsettled, c->prefetch.granted);
-	if (c->deliveries++ == 0 && has_offset(d))
+	if (c->deliveries++ == 0 && rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT))
 		prefetch_fix(&c->prefetch);
 	if (c->state == TRIAL && subscription == c->subscription.next - 1 && subscription < c->confirmed) {
 		promote(c, c->trial_prefetch);

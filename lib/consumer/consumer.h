@@ -68,6 +68,7 @@ void	consumer_free(struct consumer *c);
 struct consumer_status consumer_status(const struct consumer *c);
 struct rmq_window consumer_window(const struct consumer *c);
 enum rmq_queue_type consumer_type(const struct consumer *c);
+bool	consumer_acks(const struct consumer *c);
 bool	consumer_defers(const struct consumer *c);	/* settlements must wait */
 
 /* The caller's wishes.  consumer_run() carries them out. */

@@ -20,11 +20,11 @@ delivery_reset(struct rmq *mq)
 	mq->content.method.len = mq->content.header.len = mq->content.body.len = 0;
 }
 
-/* `serial' is that of the subscription, or NULL for basic.get. */
+/* `serial' is that of the subscription, or NULL for basic.get.  Every direct reply has the same tag. */
 static bool
 hand_out(struct rmq *mq, struct consumer *c, const unsigned *serial, struct rmq_event *ev)
 {
-	if ((ev->delivery.tag = parking_tag(mq, ev->delivery.tag)) == 0)
+	if (consumer_acks(c) && (ev->delivery.tag = parking_tag(mq, ev->delivery.tag)) == 0)
 		return false;
 	mq->delivered = true;
 	return consumer_delivered(c, serial, &ev->delivery, &mq->error) || session_failed(mq);
