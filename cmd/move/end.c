@@ -125,10 +125,13 @@ follow_verdict(struct mover *m, const struct rmq_event *e, bool quiet)
  * passive declare; then a time without deliveries is the end.
  */
 void
-move_looked(struct mover *m, const struct rmq_event *e)
+move_looked(struct mover *m, const struct rmq_event *answer)
 {
 	bool first = !m->counted, quiet = is_quiet(m) && !m->empty.found;
+	struct rmq_event count = *answer, *e = &count;
 
+	if (e->count == RMQ_COUNT_STREAM)
+		e->count = RMQ_COUNT_EXACT;	/* a stream would have refused the subscription */
 	audit_answered(m, e);
 	if (e->count == RMQ_COUNT_NONE && e->code != REPLY_ACCESS_REFUSED) {
 		move_fail(m, status_of_refusal(e->code, EX_CONFIG), "cannot find queue '%s': %.*s",
@@ -139,7 +142,7 @@ move_looked(struct mover *m, const struct rmq_event *e)
 		tool_warn("warning: the user lacks permission to count queue '%s', so messages that return to it "
 		    "are moved again", m->plan->source);
 	m->counted = true;
-	if (e->count == RMQ_COUNT_EXACT || e->count == RMQ_COUNT_STREAM)
+	if (e->count == RMQ_COUNT_EXACT)
 		m->more = e->messages > 0 || (m->more && move_is_late(m));	/* what came too late is in hand */
 	if (first)
 		m->size = e->messages;
