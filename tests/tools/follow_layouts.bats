@@ -260,6 +260,7 @@ burst_between_runs() { # LOGGER [PROCESSOR]
 @test "a checkpoint of 0.3.0, or for another --file, does not send older generations again" {
 	log=main/current
 	seq -2000 0 | with_svlogd 100
+	touch -d '-1 second' main/@* # one of the same age as the live file could be newer, and is sent
 	once
 	queue purge "$q"
 	jq '{version, horizon_ns, files: [.files[-1]]}' state >edited
