@@ -64,6 +64,7 @@ shown() { tr '\r' '\n' <watched.out; }
 }
 
 @test "a worker without an end says what it runs" {
+	install /dev/stdin resize <<<'#!/bin/sh'
 	spawn_terminal watched "worker -q $queue -P 2 -- ./resize -w 100"
 	await_log "^worker: serving queue '$queue', 2 jobs at once: ./resize -w 100\$" watched.out
 	end_spawned
