@@ -72,7 +72,9 @@ teardown_file() { delete_guest least_privilege || true; }
 	done
 	run -1 move -u "$url" --dry-run -p 2 "$q" "$t"
 	run -0 move -u "$url" "$q" "$t"
-	[ "$output" = "move: warning: the user lacks permission to count queue '$q', so messages that return to it are moved again" ]
+	[ "${#lines[@]}" -eq 2 ]
+	[ "${lines[0]}" = "move: warning: the user lacks permission to count queue '$q', so messages that return to it are moved again" ]
+	[[ ${lines[1]} == "move: warning: cannot keep routing key '': exchange '$t.rmq-return' can be neither declared nor used"* ]]
 	[ "$(drain "$t")" = "$(seq 3)" ]
 }
 
