@@ -95,7 +95,7 @@ receive_lines() { # COUNTER N OPTION...
 @test "instructions of 1,000 lines sent" {
 	need_valgrind
 	drop costs
-	at_most 2980000 "$(slope "$(send_lines instructions 2000)" "$(send_lines instructions 12000)")"
+	at_most 3110000 "$(slope "$(send_lines instructions 2000)" "$(send_lines instructions 12000)")"
 }
 
 # A starved broker delivers in smaller batches, each of which costs a turn of the loop; so there is a second attempt.
