@@ -110,7 +110,7 @@ received_at_most() { # BOUND OPTION
 
 @test "instructions of 1,000 bodies received" {
 	need_valgrind
-	received_at_most 3030000 --raw
+	received_at_most 2870000 --raw
 }
 
 @test "instructions of 1,000 messages received as JSON" {
