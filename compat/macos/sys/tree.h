@@ -26,8 +26,11 @@ struct tree_head {
 #define RB_ENTRY(type)			struct tree_node
 #define RB_INSERT(name, head, item)	tree_insert(&(head)->tree, name##_node(item), item, name##_compare)
 #define RB_REMOVE(name, head, item)	tree_remove(&(head)->tree, name##_node(item))
+#define RB_FIND(name, head, key)	tree_find((head)->tree.root, key, name##_compare)
 #define RB_MIN(name, head)		tree_min((head)->tree.root)
 #define RB_NEXT(name, head, item)	tree_next(name##_node(item))
+#define RB_FOREACH(item, name, head) \
+	for ((item) = RB_MIN(name, head); (item) != NULL; (item) = RB_NEXT(name, head, item))
 #define RB_GENERATE_INTERNAL(name, type, field, compare, storage) \
 	storage struct tree_node *name##_node(struct type *item) { return &item->field; } \
 	storage int name##_compare(void *a, void *b) { return compare(a, b); }
@@ -87,6 +90,16 @@ tree_remove(struct tree_head *head, struct tree_node *node)
 	*tree_link(head, node) = heir;
 	if (heir != NULL)
 		heir->parent = node->parent;
+}
+
+static inline void *
+tree_find(const struct tree_node *node, void *key, int (*compare)(void *, void *))
+{
+	int order;
+
+	while (node != NULL && (order = compare(key, node->item)) != 0)
+		node = node->child[order > 0];
+	return node != NULL ? node->item : NULL;
 }
 
 static inline void *

@@ -163,6 +163,12 @@ tree_stays_in_order(void **state)
 			}
 		assert_null(item);
 	}
+	for (size_t i = 0; i < COUNT(all); i++)
+		assert_ptr_equal(RB_FIND(items, &tree, &all[i]), all[i].in_tree ? &all[i] : NULL);
+	RB_FOREACH(item, items, &tree)
+		item->in_tree = false;
+	for (size_t i = 0; i < COUNT(all); i++)
+		assert_false(all[i].in_tree);
 }
 
 static void
