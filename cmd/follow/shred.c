@@ -32,7 +32,7 @@ looks_random(const struct sample *sample)
 		has_control = has_control || is_control(byte);
 		different += !seen[byte];
 		seen[byte] = true;
-		expected += 1 - expected / BYTE_VALUES;
+		expected += 1 - expected / (double)BYTE_VALUES;
 	}
 	return has_control && different >= expected * 7 / 8 &&
 	    !rmq_utf8((struct rmq_bytes){ sample->len, sample->bytes });
