@@ -14,17 +14,6 @@ enum { HASH, INSECURE, TLS_CA, TLS_CERT, TLS_KEY, PASSWORD_FILE, DIRECTORY, PASS
 
 const char inherit_variable[] = "AMQP_URL_OPTIONS";
 
-/* FNV-1a */
-static uint64_t
-hash(const char *url)
-{
-	uint64_t sum = UINT64_C(0xcbf29ce484222325);
-
-	for (; *url != '\0'; url++)
-		sum = (sum ^ (unsigned char)*url) * UINT64_C(0x100000001b3);
-	return sum;
-}
-
 static void
 put_path(FILE *out, const char *directory, const char *path)
 {
@@ -46,7 +35,7 @@ inherit_format(const char *url, const struct overrides *o, const struct password
 	if (getcwd(directory, sizeof directory) == NULL)
 		strlcpy(directory, ".", sizeof directory);
 	if ((out = open_memstream(&value, &len)) != NULL) {
-		fprintf(out, "%" PRIx64 "\t%s\t", hash(url), o->insecure ? "insecure" : "");
+		fprintf(out, "%" PRIx64 "\t%s\t", rmq_hash(0, rmq_bytes(url)), o->insecure ? "insecure" : "");
 		put_path(out, directory, o->tls_ca);
 		put_path(out, directory, o->tls_cert);
 		put_path(out, directory, o->tls_key);
@@ -97,7 +86,7 @@ inherit_apply(const char *url, const struct rmq_uri *uri, struct overrides *o, s
 {
 	const char *value = getenv(inherit_variable), *fields[FIELDS];
 
-	if (value == NULL || strtoull(value, NULL, 16) != hash(url) || !split(value, fields))
+	if (value == NULL || strtoull(value, NULL, 16) != rmq_hash(0, rmq_bytes(url)) || !split(value, fields))
 		return false;
 	if (uri->tls || o->https)
 		apply_tls(fields, o);
