@@ -98,6 +98,7 @@ void	 rmq_buffer_free(struct rmq_buffer *);
 
 struct rmq_bytes rmq_bytes(const char *);	/* of a C string; NULL gives "absent" */
 uint64_t rmq_hash(uint64_t seed, struct rmq_bytes bytes);	/* fast, and not for untrusted keys of a table */
+bool	 rmq_bytes_equal(struct rmq_bytes a, struct rmq_bytes b);	/* absent equals empty */
 bool	 rmq_bytes_contain(struct rmq_bytes, const char *);	/* the string, without its NUL; false if absent */
 #define RMQ_TEXT(bytes) (int)(bytes).len, (const char *)(bytes).data	/* for "%.*s" */
 int64_t	 rmq_now(void);				/* monotonic clock */

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* See message/origin.h. */
-#include <string.h>
-
 #include "message/headers.h"
 #include "message/origin.h"
 
@@ -10,8 +8,7 @@ header_is(const struct rmq_table *headers, const char *name, struct rmq_bytes va
 {
 	struct rmq_bytes got;
 
-	return rmq_table_string(headers, name, &got) && got.len == value.len &&
-	    (got.len == 0 || memcmp(got.data, value.data, got.len) == 0);
+	return rmq_table_string(headers, name, &got) && rmq_bytes_equal(got, value);
 }
 
 bool
@@ -51,8 +48,7 @@ origin_known(const struct rmq_delivery *d, const struct rmq_table *headers, cons
 {
 	if (origin_key_kept(d, headers))
 		return true;
-	return d->exchange.len == 0 && d->routing_key.len == strlen(queue) &&
-	    memcmp(d->routing_key.data, queue, d->routing_key.len) == 0 &&
+	return d->exchange.len == 0 && rmq_bytes_equal(d->routing_key, rmq_bytes(queue)) &&
 	    headers_have(headers, "x-origin-routing-key");
 }
 

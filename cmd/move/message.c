@@ -16,7 +16,7 @@ enum { FORGETS_PUBLISHERS = 4 };	/* the first version that begins the history of
 static bool
 same(struct rmq_bytes a, const char *b)
 {
-	return a.len == strlen(b) && memcmp(a.data, b, a.len) == 0;
+	return rmq_bytes_equal(a, rmq_bytes(b));
 }
 
 static enum move_verdict
@@ -118,8 +118,7 @@ is_dead_lettered_by_key(const struct origin *o, const struct rmq_delivery *d, co
 {
 	struct rmq_delivery dead = origin_as_published(d, old);
 
-	return !same(dead.exchange, "amq.fanout") && dead.routing_key.len == o->routing_key.len &&
-	    (dead.routing_key.len == 0 || memcmp(dead.routing_key.data, o->routing_key.data, o->routing_key.len) == 0);
+	return !same(dead.exchange, "amq.fanout") && rmq_bytes_equal(dead.routing_key, o->routing_key);
 }
 
 /* A message that expired may do so again unnoticed, and without its key it could then be dropped. */

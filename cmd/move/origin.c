@@ -9,12 +9,6 @@
 #include "message/pause.h"
 #include "move/origin.h"
 
-static bool
-same(struct rmq_bytes a, struct rmq_bytes b)
-{
-	return a.len == b.len && (a.len == 0 || memcmp(a.data, b.data, a.len) == 0);
-}
-
 /* As `worker --setup' calls it. */
 static bool
 is_dead_queue_of(const char *name, struct rmq_bytes queue)
@@ -34,7 +28,7 @@ read_noted(struct origin *o, const struct rmq_table *headers)
 	    !rmq_table_string(headers, "x-origin-exchange", &o->exchange) ||
 	    !rmq_table_string(headers, "x-origin-routing-key", &o->routing_key))
 		return false;
-	o->moved = rmq_table_string(headers, "x-origin-bcc", &moved_to) && same(moved_to, o->queue);
+	o->moved = rmq_table_string(headers, "x-origin-bcc", &moved_to) && rmq_bytes_equal(moved_to, o->queue);
 	return true;
 }
 
@@ -43,8 +37,8 @@ agrees(struct origin *o, const struct rmq_table *headers, bool to_queue)
 {
 	struct rmq_bytes exchange, key;
 
-	return rmq_table_last_death(headers, &exchange, &key, &o->last) && same(o->last, o->queue) &&
-	    (to_queue || (same(exchange, o->exchange) && same(key, o->routing_key)));
+	return rmq_table_last_death(headers, &exchange, &key, &o->last) && rmq_bytes_equal(o->last, o->queue) &&
+	    (to_queue || (rmq_bytes_equal(exchange, o->exchange) && rmq_bytes_equal(key, o->routing_key)));
 }
 
 static bool
@@ -97,7 +91,7 @@ has_expired(struct rmq_bytes queue, const struct rmq_table *headers, const char 
 
 	if (!rmq_table_string(headers, reason_header, &reason))
 		return is_retry_queue(queue);
-	return same(reason, rmq_bytes("expired"));
+	return rmq_bytes_equal(reason, rmq_bytes("expired"));
 }
 
 /* If the message that died was itself a copy, its headers have the exchange and key that it was published with. */
@@ -106,8 +100,9 @@ resolve_copy(struct origin *o, const struct rmq_table *headers)
 {
 	struct origin noted = { .expired = o->expired };
 
-	if (!origin_is_copy_exchange(o->exchange) || !read_noted(&noted, headers) || !same(noted.queue, o->queue) ||
-	    (!origin_is_direct(o) && !same(o->routing_key, noted.routing_key)))
+	if (!origin_is_copy_exchange(o->exchange) || !read_noted(&noted, headers) ||
+	    !rmq_bytes_equal(noted.queue, o->queue) ||
+	    (!origin_is_direct(o) && !rmq_bytes_equal(o->routing_key, noted.routing_key)))
 		return ORIGIN_BROKER;
 	*o = noted;
 	return ORIGIN_WORKER;
@@ -116,7 +111,7 @@ resolve_copy(struct origin *o, const struct rmq_table *headers)
 bool
 origin_is_direct(const struct origin *o)
 {
-	return o->exchange.len == 0 && same(o->routing_key, o->queue);
+	return o->exchange.len == 0 && rmq_bytes_equal(o->routing_key, o->queue);
 }
 
 enum origin_kind

@@ -54,9 +54,7 @@ is_backup(const struct rmq_envelope *envelope)
 static bool
 may_reach_other_queues(const struct rmq_envelope *envelope)
 {
-	struct rmq_bytes queue = envelope->queue, key = envelope->routing_key;
-
-	return envelope->exchange.len > 0 || key.len != queue.len || memcmp(key.data, queue.data, key.len) != 0 ||
+	return envelope->exchange.len > 0 || !rmq_bytes_equal(envelope->routing_key, envelope->queue) ||
 	    (envelope->properties.headers != NULL && rmq_table_has(envelope->properties.headers, "CC"));
 }
 

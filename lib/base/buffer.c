@@ -60,6 +60,12 @@ rmq_bytes(const char *s)
 }
 
 bool
+rmq_bytes_equal(struct rmq_bytes a, struct rmq_bytes b)
+{
+	return a.len == b.len && (a.len == 0 || memcmp(a.data, b.data, a.len) == 0);
+}
+
+bool
 rmq_bytes_contain(struct rmq_bytes bytes, const char *s)
 {
 	return bytes.data != NULL && memmem(bytes.data, bytes.len, s, strlen(s)) != NULL;

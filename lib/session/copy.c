@@ -32,10 +32,8 @@ other_keys(const struct rmq_message *m)
 bool
 copy_needs_exchange(const struct rmq_message *m)
 {
-	struct rmq_bytes key = m->original.key, queue = m->routing_key;
-
-	return queue.len > 0 &&
-	    (key.len != queue.len || memcmp(key.data, queue.data, key.len) != 0 || other_keys(m).num_entries > 0);
+	return m->routing_key.len > 0 &&
+	    (!rmq_bytes_equal(m->original.key, m->routing_key) || other_keys(m).num_entries > 0);
 }
 
 const char *

@@ -312,12 +312,6 @@ record_shorten(struct publisher *p, struct record *r, const struct rmq_message *
 	return header > 0;
 }
 
-static bool
-same_bytes(struct rmq_bytes a, struct rmq_bytes b)
-{
-	return a.len == b.len && memcmp(a.data, b.data, a.len) == 0;
-}
-
 bool
 record_same_target(const struct record *a, const char *a_head, const struct record *b, const char *b_head)
 {
@@ -325,7 +319,7 @@ record_same_target(const struct record *a, const char *a_head, const struct reco
 
 	record_address(a, a_head, &x);
 	record_address(b, b_head, &y);
-	return same_bytes(x.routing_key, y.routing_key) && same_bytes(x.exchange, y.exchange);
+	return rmq_bytes_equal(x.routing_key, y.routing_key) && rmq_bytes_equal(x.exchange, y.exchange);
 }
 
 static const uint8_t *

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* Finds the steps that concern a queue. */
-#include <string.h>
-
 #include "session/session.h"
 
 const char *
@@ -21,8 +19,8 @@ steps_find_queue(const struct rmq *mq, struct rmq_bytes name)
 	struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next)
-		if (s->kind == STEP_QUEUE && s->queue != NULL && !s->skipped && strlen(s->queue) == name.len &&
-		    memcmp(s->queue, name.data, name.len) == 0)
+		if (s->kind == STEP_QUEUE && s->queue != NULL && !s->skipped &&
+		    rmq_bytes_equal(rmq_bytes(s->queue), name))
 			break;
 	return s;
 }

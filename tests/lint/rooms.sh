@@ -102,7 +102,7 @@ refuse 'lib/ exits' '\b(_?exit|quick_exit|_Exit|v?errx?)\(' $lib
 refuse 'lib/ reads the environment' '\b(secure_)?getenv\(|\benviron\b' $lib
 
 others=$(printf '%s\n' $lib $cmd | grep -v -e '^lib/wire/refusal\.c$' -e '^cmd/bundle/') # the texts of a bundle are pages
-search='(strstr|strcasestr|memmem|rmq_bytes_contain|strn?cmp|memcmp|sscanf|[a-z]+s_with)\('
+search='(strstr|strcasestr|memmem|rmq_bytes_(contain|equal)|strn?cmp|memcmp|sscanf|[a-z]+s_with)\('
 text='(\b(e|ev|error|event|answer|r)|\))(->|\.)text|refused_text|reply_text|rmq_trouble|(->|\.)(lost|trouble)\b'
 words='inequivalent|invalid arg |current is|rabbit_[a-z]+_queue|(FOUND|FAILED|REFUSED|ALLOWED) - '
 refuse "only lib/wire/refusal.c may match a broker's error text" "${search}[^,]*($text)|\"[^\"]*($words)" $others
