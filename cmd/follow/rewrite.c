@@ -52,6 +52,22 @@ may_be_saving(const struct logfile *old, int64_t deferred_at)
 	return changed_recently(old) && (deferred_at == 0 || (rmq_now() - deferred_at) / 1000 < SAVE_SECONDS);
 }
 
+/*
+ * The backup of a file that was not open can be deleted during a scan, or be taken for an older segment that had the
+ * same inode.  The segment is then in no file until the new one is complete.
+ */
+static bool
+may_reappear(const struct scan *scan, const struct segment *s, int64_t deferred_at)
+{
+	if (s == NULL || !s->live || s->file.open || scan_find(scan, s) != NULL)
+		return false;
+	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
+		if (c->file.open && fingerprint_heads_agree(&s->fingerprint, &c->fingerprint) &&
+		    may_be_saving(&c->file, deferred_at))
+			return true;
+	return false;
+}
+
 static bool
 begins_with(struct logfile *whole, struct logfile *part, const struct fingerprint *part_fingerprint)
 {
@@ -129,7 +145,7 @@ rewrite_detect(struct scan *scan, struct segments *segments, int64_t deferred_at
 	bool is_prefix;
 
 	if (!find_replacement(scan, segment_newest(segments), &r))
-		return true;
+		return !may_reappear(scan, segment_newest(segments), deferred_at);
 	if (r.heir == NULL)
 		return !may_be_saving(r.old, deferred_at);
 	common = MIN(r.old->info.size, r.heir->file.info.size);

@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: MIT */
+/* A scan in the middle of an editor's save, by a sender that does not have the old file open. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "follow/tracker.h"
+
+static void
+append_lines(int first, int last)
+{
+	FILE *log = fopen("app.log", "a");
+
+	assert_non_null(log);
+	for (int i = first; i <= last; i++)
+		assert_true(fprintf(log, "%d\n", i) > 0);
+	assert_int_equal(fclose(log), 0);
+}
+
+/* Reads 2,000 lines and closes the log, as between two runs.  Then the editor has written half of the new file. */
+static struct segment *
+begin_save(struct tracker *t)
+{
+	struct segment *s;
+	char buffer[4096];
+
+	append_lines(1, 2000);
+	tracker_init(t, "app.log");
+	assert_true(tracker_scan(t, NULL));
+	s = segment_newest(&t->segments);
+	while (segment_has_unread(s))
+		assert_true(segment_read(s, buffer, sizeof buffer) > 0);
+	logfile_close(&s->file);
+	assert_int_equal(unlink("app.log"), 0);
+	append_lines(1, 1000);
+	t->stale = true;
+	assert_true(tracker_scan(t, NULL));
+	assert_true(t->stale);
+	return s;
+}
+
+static void
+continues_once_the_file_is_complete(void **state)
+{
+	struct tracker t;
+	struct segment *s = begin_save(&t);
+
+	(void)state;
+	append_lines(1001, 2000);
+	assert_true(tracker_scan(&t, NULL));
+	assert_false(t.stale);
+	assert_ptr_equal(segment_newest(&t.segments), s);
+	assert_true(s->live);
+	assert_false(segment_has_unread(s));
+	tracker_free(&t);
+	assert_int_equal(unlink("app.log"), 0);
+}
+
+static void
+starts_over_if_the_file_stays_shorter(void **state)
+{
+	struct tracker t;
+
+	(void)state;
+	begin_save(&t);
+	t.deferred_at -= 60 * INT64_C(1000);
+	assert_true(tracker_scan(&t, NULL));
+	assert_false(t.stale);
+	assert_int_equal(segment_newest(&t.segments)->read_offset, 0);
+	tracker_free(&t);
+	assert_int_equal(unlink("app.log"), 0);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(continues_once_the_file_is_complete),
+		cmocka_unit_test(starts_over_if_the_file_stays_shorter),
+	};
+	char folder[] = "/tmp/test_rewrite.XXXXXX";
+	int failed;
+
+	if (mkdtemp(folder) == NULL || chdir(folder) == -1)
+		return 1;
+	failed = cmocka_run_group_tests(tests, NULL, NULL);
+	rmdir(folder);
+	return failed;
+}
