@@ -59,6 +59,9 @@ check() {
 		1 receive -q quorum --peek -c 1
 		1 move -c 1 classic new
 		1 move -c 1 quorum new
+	EOF
+	await_depth 60 9 stream # its count lags, and a zero is probed
+	check <<-'EOF'
 		0 queue stat classic quorum stream; queue check classic; queue wait --ready quorum
 		0 receive -q classic --until-empty; receive -q quorum --until-empty
 		0 queue stat classic quorum; queue wait --empty quorum; queue purge new; queue delete new
