@@ -83,7 +83,7 @@ private_join() { # PORT
 private_environment() { # PORT SBIN
 	local interface="-kernel inet_dist_use_interface {${private_address//./,}}"
 	cat <<-END
-		PATH=$2:/usr/sbin:/usr/bin:/sbin:/bin:$PATH
+		PATH=$2:$PATH:/usr/sbin:/usr/bin:/sbin:/bin
 		HOME=$dir/home
 		LC_ALL=C.UTF-8
 		RABBITMQ_NODENAME=rmq$1@$private_address
