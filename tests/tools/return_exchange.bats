@@ -48,6 +48,7 @@ drain() {
 
 came_by_name() { drain | cmp - <(seq "$1" | sed "s/^/$q /"); }      # N
 came_with_keys() { drain | cmp - <(seq "$1" | sed "s/.*/$q.& &/"); } # N
+arrived() { drain >>got && grep -q " $1\$" got; }                    # BODY
 no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 
 @test "with the documented permissions the keys are kept" {
@@ -154,13 +155,13 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	exec 7>input
 	for line in 1 2 3; do
 		sed -n "${line}p" backup >&7
-		await_depth 30 "$line" "$q"
+		await 30 arrived "$line"
 		exchange delete "$x"
 	done
 	exec 7>&-
 	expect_status 0 restore
 	# A copy whose confirm the deletion has overtaken arrives twice.
-	drain | uniq | cmp - <(seq 3 | sed "s/.*/$q.& &/")
+	{ cat got; drain; } | uniq | cmp - <(seq 3 | sed "s/.*/$q.& &/")
 }
 
 @test "a move loses nothing when the exchange vanishes, and is 67 when the queue does" {
