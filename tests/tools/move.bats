@@ -534,6 +534,10 @@ fail_task() {
 	queue declare "$mortal"
 	if run -0 move --to-origin "$dead"; then
 		[ "$(bodies "$mortal")" = forged ]
+	elif [[ $(peer version) == 3.13.* ]]; then # replaces x-death, but keeps x-first-death-queue
+		[ "$status" -eq 65 ]
+		[[ ${lines[0]} == *"the headers do not name an origin queue other than this one (message 'm1')" ]]
+		[ "$(bodies "$dead")" = forged ]
 	else
 		[ "$status" -eq 65 ]
 		[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': the headers name '$t' as the origin, \
