@@ -12,7 +12,7 @@ from following import follow
 from measure import Case, calls, have, instructions, least, median, number, order, path, ratio, rounds, run, \
     say, table
 from moves import keys, move
-from peeking import peek
+from peeking import peek, scan
 from sandboxes import sandbox
 
 
@@ -301,4 +301,4 @@ def startup(bench):
 
 
 TABLES = [oneshot, far, stream, follow, consume, pipe, messages, sizes, distances, programs, latency, worker, resident, rpc,
-          ordered, move, keys, peek, memory, startup, sandbox, check]
+          ordered, move, keys, peek, scan, memory, startup, sandbox, check]
