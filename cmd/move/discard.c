@@ -81,7 +81,7 @@ archive_prepare(const struct move_target *t, struct pollfd *fd)
 	const struct output *file = &((const struct archive *)t)->file;
 
 	(void)fd;
-	return t->stopping && output_pending(file) ? rmq_now() : output_deadline(file);
+	return output_events(file) != 0 || (t->stopping && output_pending(file)) ? rmq_now() : output_deadline(file);
 }
 
 static void

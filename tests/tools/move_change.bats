@@ -97,12 +97,18 @@ bodies() { receive -q "$1" --until-empty; }
 	{ bodies "$q"; send -J -f small && bodies "$q"; } | sort -n | cmp - <(seq 500)
 }
 
+@test "--discard=FILE: a full prefetch window is written without waiting for a timer" {
+	seq 300 | send -q "$q" -l
+	move --discard=gone.json -p 1 -W 40 "$q"
+	[ "$(wc -l <gone.json)" -eq 300 ]
+}
+
 # What was not acknowledged yet is in both places.
 @test "--discard=FILE, killed: no message is lost" {
 	local n
 	seq 20000 | send -q "$q" -l
 	for n in 1 2 3; do
-		spawn mover move --discard="kept.$n" -p 100 "$q"
+		spawn mover move --discard="kept.$n" -p 100 --rate 1000 "$q"
 		await 10 test -s "kept.$n"
 		kill -KILL "$mover_pid"
 		expect_status 137 mover
