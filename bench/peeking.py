@@ -78,4 +78,5 @@ def scan(bench: Any) -> str:
     if not pid.isdigit():
         return "The broker's memory cannot be read without BROKER_CTL."
     heads = [f"--count-by, {count:,} messages", "client MB", "broker MB before", "at its peak"]
-    return table(heads, [count_all(bench, kind, count, int(pid)) for kind in ("classic", "quorum")]) + bench.note(1)
+    rows = [count_all(bench, kind, count, int(pid)) for kind in ("classic", "quorum")]
+    return f"{table(heads, rows)}{bench.note(1)}"
