@@ -68,7 +68,8 @@ read_line() { # OPTION...
 	queue bind "$q" amq.topic '#'
 	emit_log_topic -e amq.topic $'key\r' x
 	[ "$(receive -q "$q" -c 1 -F %r.)" = $'key\r.' ]
-	declare_queue $'\xef\xbb\xbf'"$q" # 3.13 crashes on a missing queue of such a name
+	# 3.13 crashes on a missing queue of such a name.
+	[[ $(peer version) != 3.13.* ]] || declare_queue $'\xef\xbb\xbf'"$q"
 	run -0 send -q $'\xef\xbb\xbf'"$q" x
 	[[ $output == *'starts with a byte order mark (BOM), which counts as part of the name' ]]
 }
