@@ -31,19 +31,35 @@ has_lines() { # N FILE
 	await_depth 5 3 "$queue"
 }
 
+# The first message rests for longer than the test runs, and the second needs a new subscription.
+work_beside_resting() { # TYPE
+	local -a options=(-q "$queue" --delays 10m --hold 10m)
+	queue declare --queue-type="$1" "$queue"
+	worker "${options[@]}" --setup
+	send -q "$queue" bad
+	# shellcheck disable=SC2016
+	spawn worker worker "${options[@]}" sh -c 'read -r x; echo "$x" >>ran; [ "$x" != bad ]'
+	await 20 has_lines 1 ran
+	await_consumers 10 1 "$queue"
+	send -q "$queue" good
+	await_log good ran
+	[ "$(cat ran)" = $'bad\ngood' ]
+}
+
+lists_one_consumer() {
+	[ "$("$broker" ctl list_consumers -p "${VHOST:-/}" queue_name | grep -cx "$queue")" -eq 1 ]
+}
+
 @test "a worker is one consumer while a message rests, and takes the next that arrives" {
-	local type
-	for type in classic quorum; do
-		queue declare --queue-type=$type "$queue.$type"
-		send -q "$queue.$type" bad
-		# shellcheck disable=SC2016
-		spawn worker worker -q "$queue.$type" --delays 1m --hold 2m sh -c 'read -r x; echo "$x" >>"$0"; [ "$x" != bad ]' $type
-		await 20 has_lines 1 $type
-		await_consumers 10 1 "$queue.$type"
-		send -q "$queue.$type" good
-		await_log good $type
-		await_consumers 10 1 "$queue.$type"
-	done
+	work_beside_resting classic
+	await_consumers 10 1 "$queue"
+}
+
+# Its consumer count also includes a cancelled subscription, until that one's deliveries are settled.
+@test "a quorum queue lists one consumer while a message rests" {
+	need_control ctl
+	work_beside_resting quorum
+	await 10 lists_one_consumer
 }
 
 @test "a single active consumer keeps its place when it would like a larger prefetch" {
