@@ -49,7 +49,16 @@ endif()
 if(SANITIZE)
   target_compile_options(flags INTERFACE
     -fsanitize=${SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
-  target_link_options(flags INTERFACE -fsanitize=${SANITIZE})
+  # Tests start thousands of programs, and each starts a third faster with a static runtime at a fixed address.
+  # A module uses the runtime of its program.
+  set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
+  set(runtime -fsanitize=${SANITIZE} -static-libasan -static-libubsan -rdynamic)
+  check_linker_flag(C "${runtime}" HAVE_STATIC_SANITIZERS)
+  if(HAVE_STATIC_SANITIZERS)
+    target_link_options(flags INTERFACE "$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:${runtime}>")
+  else()
+    target_link_options(flags INTERFACE -fsanitize=${SANITIZE})
+  endif()
 endif()
 
 function(add_known_compile_flags)
