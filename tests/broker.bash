@@ -40,6 +40,14 @@ new_vhost() {
 	export AMQP_URL=$url VHOST
 }
 
+# For setup_file: build programs without sanitizers in $PLAIN, and make them the ones that the file tests.
+build_plain() { # PROGRAM...
+	export PLAIN=${RMQ_BIN:-$tests/../build/dev/bin}/../plain
+	cmake -S "$tests/.." --preset release -B "$PLAIN" -DMANPAGES=OFF -DCMAKE_C_FLAGS_RELWITHDEBINFO='-O2 -DNDEBUG' >/dev/null
+	cmake --build "$PLAIN" --target "$@" >/dev/null
+	export RMQ_BIN=$PLAIN/bin
+}
+
 # Skip the test unless the broker can be controlled so: ctl, kill, stop, start, vhosts, tls.
 need_control() { # CONTROL...
 	local control

@@ -6,13 +6,10 @@ load ../broker
 
 # Sanitizers allocate as well and are not to be preloaded over, so the programs are built as README.md builds them.
 setup_file() {
-	local build=${RMQ_BIN:-$tests/../build/dev/bin}/../plain
 	new_vhost
 	export REFUSE=$BATS_FILE_TMPDIR/fail_malloc.so
 	"${CC:-cc}" -O1 -shared -fPIC -o "$REFUSE" "$tests/preload/fail_malloc.c" 2>/dev/null || return 0
-	cmake -S "$tests/.." --preset release -B "$build" -DMANPAGES=OFF -DLTO=OFF -DCMAKE_C_FLAGS_RELWITHDEBINFO=-O1 >/dev/null
-	cmake --build "$build" --target send receive work-publish worker emit-log receive-logs move queue rpc-call expect spool >/dev/null
-	export RMQ_BIN=$build/bin
+	build_plain send receive work-publish worker emit-log receive-logs move queue rpc-call expect spool
 	for queue in from to served; do declare_queue "$queue"; done
 	yes message | head -n 2000 | send -q from -l
 }

@@ -9,11 +9,8 @@ load ../broker
 # Sanitizers cost more than all else, so the programs are built as README.md builds them, beside the
 # build that is tested.
 setup_file() {
-	local build=${RMQ_BIN:-$tests/../build/dev/bin}/../plain
 	new_vhost
-	cmake -S "$tests/.." --preset release -B "$build" -DMANPAGES=OFF >/dev/null
-	cmake --build "$build" --target send receive emit-log >/dev/null
-	export PLAIN=$build RMQ_BIN=$build/bin
+	build_plain send receive emit-log
 	seq -f '%0100.0f' 12000 >"$BATS_FILE_TMPDIR/12000"
 	head -n 2000 "$BATS_FILE_TMPDIR/12000" >"$BATS_FILE_TMPDIR/2000"
 }
