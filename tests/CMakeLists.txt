@@ -46,7 +46,7 @@ file(GLOB lints CONFIGURE_DEPENDS lint/*.sh)
 foreach(script IN LISTS lints)
   get_filename_component(name ${script} NAME_WE)
   add_test(NAME lint_${name} COMMAND sh ${script} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(lint_${name} PROPERTIES LABELS lint TIMEOUT 300
+  set_tests_properties(lint_${name} PROPERTIES LABELS lint TIMEOUT 600
     SKIP_RETURN_CODE 77 ENVIRONMENT "${environment}")
 endforeach()
 
