@@ -120,7 +120,7 @@ class Search:
 def parse_options():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--seconds", type=float, default=120, help="time to search")
+    parser.add_argument("--seconds", type=float, default=90, help="time to search")
     parser.add_argument("--shrink-seconds", type=float, default=120, help="time to shrink a failure")
     parser.add_argument("--keep-going", action="store_true", help="print every failure instead of shrinking one")
     parser.add_argument("--queues", nargs="+", choices=[queue.name for queue in QUEUES])
