@@ -37,7 +37,7 @@ on_reply(struct rmq *mq, amqp_method_number_t id, void *method)
 		consume_run(mq, TURN_STOPS);
 	}
 	if (mq->nawaited == 0 && mq->state == SESSION_SETTING_UP) {
-		mq->publisher.holds_large = false;
+		mq->publisher.holds_large = mq->publisher.holds_all = false;
 		channel_ready(mq);
 		orders_run(mq);
 	}

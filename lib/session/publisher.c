@@ -115,7 +115,7 @@ publisher_send_alone(struct publisher *p)
 static bool
 is_held(const struct publisher *p, const struct record *r)
 {
-	return r->copy & COPY_HELD || (p->holds_large && r->body != NULL);
+	return r->copy & COPY_HELD || p->holds_all || (p->holds_large && r->body != NULL);
 }
 
 bool

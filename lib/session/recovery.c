@@ -207,7 +207,10 @@ fail_for_good(struct rmq *mq, const struct rmq_error *e)
 static void
 forget_connection(struct rmq *mq, const struct rmq_error *e)
 {
-	publisher_restart(&mq->publisher, mq->state == SESSION_SETTING_UP && is_refusal(e));
+	bool refused = mq->state == SESSION_SETTING_UP && is_refusal(e);
+
+	publisher_restart(&mq->publisher, refused);
+	mq->publisher.holds_all = mq->publisher.holds_all || refused;
 	parking_lost(mq, e);
 	channel_forget(mq, true);
 	topology_reset(mq);

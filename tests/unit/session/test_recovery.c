@@ -686,6 +686,37 @@ test_time_ends_during_an_attempt(void **state)
 	peer_close(&p);
 }
 
+/* Otherwise a time limit that ends during an attempt would leave the message in doubt. */
+static void
+test_no_publish_until_a_refused_step_succeeds(void **state)
+{
+	struct peer p;
+	struct peer_content c = { 0 };
+
+	(void)state;
+	peer_listen(&p, &(struct rmq_config){ .confirm = true });
+	rmq_declare_queue(p.mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_MAKE });
+	peer_publish(&p, "q", rmq_bytes("body"), 1);
+	peer_accept(&p);
+	peer_handshake(&p);
+	peer_channel(&p);
+	peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
+	peer_expect_publish(&p, &c);
+	peer_refuse_step(&p, 406, "PRECONDITION_FAILED - queue limit in vhost '/' (1) is reached",
+	    AMQP_QUEUE_DECLARE_METHOD);
+	peer_turns(&p);
+	peer_accept(&p);
+	peer_handshake(&p);
+	peer_channel(&p);
+	peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
+	peer_expect_nothing(&p);
+	assert_int_equal(rmq_counts(p.mq).in_doubt, 0);
+	peer_declared(&p, "q");
+	peer_expect_publish(&p, &c);
+	peer_content_free(&c);
+	peer_close(&p);
+}
+
 /* There can be no channel: the reason is kept, and a limit passes. */
 static void
 test_no_channel(void **state)
@@ -812,6 +843,7 @@ main(void)
 		cmocka_unit_test(test_refused_half_written),
 		cmocka_unit_test(test_second_opinion),
 		cmocka_unit_test(test_time_ends_during_an_attempt),
+		cmocka_unit_test(test_no_publish_until_a_refused_step_succeeds),
 		cmocka_unit_test(test_no_channel),
 		cmocka_unit_test(test_hung_up),
 		cmocka_unit_test(test_no_confirm_in_time),
