@@ -43,7 +43,7 @@ struct publisher {
 	size_t		 sent;		/* bytes of it that are */
 	bool		 ending, ending_ignored;	/* it is ended, then all begins again on a new channel */
 	bool		 holds_large;	/* no body of its own is written yet */
-	bool		 holds_all;	/* after a refused set-up, so that a timeout in the next leaves nothing in doubt */
+	bool		 holds_all;	/* after a refused set-up, so that a timeout leaves nothing in doubt */
 	uint64_t	 tag_base;	/* the record with tag 1 */
 	uint64_t	 return_hint;	/* returns come in the order of publishing */
 	char		*log;
