@@ -27,13 +27,16 @@ ARGUMENTS, OPTIONS and PROPERTIES are JSON objects.
 
 import base64
 import datetime
+import gc
 import json
 import logging
 import os
 import sys
 import time
 
+gc.disable()  # collecting, at import and at exit, is a fifth of a short run
 import pika
+gc.freeze()
 
 TIMEOUT = 30
 
