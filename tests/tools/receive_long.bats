@@ -147,11 +147,11 @@ make_dead_letter() {
 }
 
 @test "untrusted text is escaped also in a pipe, and cannot imitate a row" {
-	evil=$'a long text \e[2J\u202e\rb\ndied        forged'
+	evil=$'a long text \e[2J\xe2\x80\xae\rb\ndied        forged'
 	send -q "$q" --message-id "$evil" --message-type "$evil" -H "h=$evil" -H $'\e[2J\nname=v' "$evil"
-	send -q "$q" $'{"\u202e":"\u009b"}'
+	send -q "$q" $'{"\xe2\x80\xae":"\xc2\x9b"}'
 	shown >got
-	run -1 grep -E $'\e|\u202e|\u009b|\r|^died|^name' got
+	run -1 grep -E $'\e|\xe2\x80\xae|\xc2\x9b|\r|^died|^name' got
 	grep -xF 'id          a long text \033[2J\342\200\256\rb\ndied        forged' got
 	grep -xF -e "--- message 2 from queue '$q' ---" got
 }
