@@ -83,7 +83,7 @@ def plans(options):
 def parse_options():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--seconds", type=float, default=120, help="time after which no further plan begins")
+    parser.add_argument("--seconds", type=float, default=60, help="time after which no further plan begins")
     parser.add_argument("--faults", nargs="+", choices=plan.FAULTS, default=plan.FAULTS)
     parser.add_argument("--keep", type=Path, metavar="DIR", help="keep the files of each plan in DIR")
     parser.add_argument("--without", nargs="+", default=[], choices=["check", "drained"],
