@@ -16,6 +16,10 @@ broker=$tests/../scripts/broker
 PATH=${RMQ_BIN:-$tests/../build/dev/bin}:$PATH
 spawned=()
 
+# LeakSanitizer guesses the size of a loaded library's thread-local storage from its address, and crashes with status 1
+# if that is 16 bytes into a page.
+export LSAN_OPTIONS=intercept_tls_get_addr=0
+
 # A file that harms a broker gets the one numbered RMQ_TEST_HARMS, if scripts/test has started those.
 if [ -n "${RMQ_TEST_HARMS:-}" ] && [ -n "${RMQ_HARMED_DIR:-}" ]; then
 	export BROKER_DIR=$RMQ_HARMED_DIR$RMQ_TEST_HARMS
