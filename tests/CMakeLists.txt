@@ -67,7 +67,7 @@ foreach(file IN LISTS scenarios)
   if(label MATCHES "faults|conservation")
     set(limit 1800) # scripts/test --soak kills for a long time
   endif()
-  add_test(NAME ${label}_${name} COMMAND ${BATS} ${file})
+  add_test(NAME ${label}_${name} COMMAND ${BATS} --print-output-on-failure ${file})
   set_tests_properties(${label}_${name} PROPERTIES LABELS ${label} TIMEOUT ${limit}
     ENVIRONMENT "${environment}")
   # What harms a broker harms all who use it, an alarm for instance.
