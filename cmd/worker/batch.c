@@ -117,10 +117,12 @@ void
 batch_settle(struct worker *w, struct task *t, void (*settle)(struct worker *, struct task *))
 {
 	struct result result = t->result;
+	int64_t now = rmq_now();
 
 	for (struct task *rest; t != NULL; t = rest) {
 		rest = schedule_unjoin(t);
 		t->result = result;
+		t->batch_ended = now;
 		settle(w, t);
 	}
 }

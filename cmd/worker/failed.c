@@ -27,7 +27,8 @@ rest(struct worker *w, struct task *t, int64_t pause, bool again)
 {
 	log_outcome(w, t, again ? "retry" : "requeued");
 	t->again = again;
-	schedule_rest(&w->schedule, t, rmq_now() + pause);
+	schedule_rest(&w->schedule, t, (t->batch_ended != 0 ? t->batch_ended : rmq_now()) + pause);
+	t->batch_ended = 0;
 }
 
 /* Who counts messages, or commands, wants an answer and no second try. */

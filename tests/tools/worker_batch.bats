@@ -73,6 +73,15 @@ note='paste -s -d " " >>log'
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+@test "a put-off batch returns whole, although settling it takes several clock ticks" {
+	worker --setup -q "$queue" --delays 3s
+	seq 1000 | work-publish -q "$queue" -l
+	worker -q "$queue" --delays 3s --batch 1000,3s --max-jobs 2 \
+		sh -c 'wc -l >>log; [ -e go ] || { touch go; exit 75; }' 2>err
+	grep -q 'trying again in 3 s$' err
+	printf '%s\n' 1000 1000 | diff - log
+}
+
 @test "put off together, they are one reason to halt, and no more" {
 	worker --setup -q "$queue" --delays 1s
 	put 1 2 3

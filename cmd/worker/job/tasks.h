@@ -100,6 +100,7 @@ struct task {
 	char			*key;		/* of --order-by, or NULL */
 	struct task		*joined;	/* the next of its batch, or NULL */
 	bool			 alone;		/* it joins no batch */
+	int64_t			 batch_ended;	/* start of its next delay, shared by the batch; 0: none */
 	struct outbox_message	*outgoing;	/* the copy or reply in flight, or NULL */
 	struct rmq_delivery	 delivery;	/* if there is a copy */
 	char			*copy;
