@@ -148,8 +148,9 @@ rewrite_detect(struct scan *scan, struct segments *segments, int64_t deferred_at
 		return !may_reappear(scan, segment_newest(segments), deferred_at);
 	if (r.heir == NULL)
 		return !may_be_saving(r.old, deferred_at);
-	common = MIN(r.old->info.size, r.heir->file.info.size);
 	is_prefix = begins_with(r.old, &r.heir->file, &r.heir->fingerprint);
+	/* If it is no prefix, the new file may have grown since its size was read. */
+	common = is_prefix ? MIN(r.old->info.size, r.heir->file.info.size) : r.old->info.size;
 	if (is_prefix && common < r.old->info.size && changed_recently(&r.heir->file))
 		return false;
 	if (fingerprint_matches(&r.segment->fingerprint, &r.heir->file) && is_same_log(&r, common) &&

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A scan in the middle of an editor's save, by a sender that does not have the old file open. */
+/* A scan in the middle of an editor's save. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -11,6 +11,7 @@
 
 #include <cmocka.h>
 
+#include "follow/rewrite.h"
 #include "follow/tracker.h"
 
 static void
@@ -24,9 +25,8 @@ append_lines(int first, int last)
 	assert_int_equal(fclose(log), 0);
 }
 
-/* Reads 2,000 lines and closes the log, as between two runs.  Then the editor has written half of the new file. */
 static struct segment *
-begin_save(struct tracker *t)
+read_2000_lines(struct tracker *t)
 {
 	struct segment *s;
 	char buffer[4096];
@@ -37,6 +37,15 @@ begin_save(struct tracker *t)
 	s = segment_newest(&t->segments);
 	while (segment_has_unread(s))
 		assert_true(segment_read(s, buffer, sizeof buffer) > 0);
+	return s;
+}
+
+/* The log is closed, as between two runs.  Then the editor has written half of the new file. */
+static struct segment *
+begin_save(struct tracker *t)
+{
+	struct segment *s = read_2000_lines(t);
+
 	logfile_close(&s->file);
 	assert_int_equal(unlink("app.log"), 0);
 	append_lines(1, 1000);
@@ -78,12 +87,37 @@ starts_over_if_the_file_stays_shorter(void **state)
 	assert_int_equal(unlink("app.log"), 0);
 }
 
+static void
+skips_the_old_file_if_the_new_one_grows_during_the_scan(void **state)
+{
+	struct tracker t;
+	struct segment *s = read_2000_lines(&t);
+	struct listing listing;
+	struct scan scan;
+
+	(void)state;
+	assert_int_equal(rename("app.log", "app.log~"), 0);
+	append_lines(1, 1000);
+	assert_true(fileset_list(&t.set, &listing, 0));
+	assert_true(scan_open(&scan, &listing));
+	append_lines(1001, 2001);
+	scan_match(&scan, &t.segments);
+	assert_true(rewrite_detect(&scan, &t.segments, 0));
+	assert_ptr_equal(scan.live->segment, s);
+	assert_int_equal(TAILQ_FIRST(&t.segments)->read_offset, s->read_offset);
+	scan_close(&scan);
+	listing_free(&listing);
+	tracker_free(&t);
+	assert_int_equal(unlink("app.log") | unlink("app.log~"), 0);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(continues_once_the_file_is_complete),
 		cmocka_unit_test(starts_over_if_the_file_stays_shorter),
+		cmocka_unit_test(skips_the_old_file_if_the_new_one_grows_during_the_scan),
 	};
 	char folder[] = "/tmp/test_rewrite.XXXXXX";
 	int failed;
