@@ -58,9 +58,23 @@ def consumers(channel, queue):
     print(passive(channel, queue).consumer_count)
 
 
+def await_queue(channel, queue, end):
+    """Return an open channel once the queue exists: a program that was just started may not have declared it yet."""
+    while True:
+        try:
+            passive(channel, queue)
+            return channel
+        except pika.exceptions.ChannelClosedByBroker as error:
+            if error.reply_code != 404 or time.monotonic() > end:
+                raise
+        time.sleep(0.05)
+        channel = channel.connection.channel()
+
+
 def await_count(channel, name, secs, count, queue):
     secs = max(float(secs), 60)  # a busy machine is slow
     end = time.monotonic() + secs
+    channel = await_queue(channel, queue, end)
     while True:
         seen = getattr(passive(channel, queue), name)
         if seen == int(count):

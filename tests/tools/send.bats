@@ -324,6 +324,7 @@ teardown() { end_spawned; }
 
 @test "each line is sent when it is there" {
 	mkfifo "$BATS_TEST_TMPDIR/fifo"
+	declare_queue live
 	spawn sender send -q live -l -f "$BATS_TEST_TMPDIR/fifo"
 	exec 7>"$BATS_TEST_TMPDIR/fifo"
 	for line in one two three; do
