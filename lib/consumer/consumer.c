@@ -253,12 +253,12 @@ drained_at(const struct consumer *c, enum consumer_turn turn)
 	return c->ready == COUNTING && turn != TURN_BACKLOG ? NO_DEADLINE : c->until;
 }
 
-/* A count can overtake a requeue, so then a zero would prove nothing. */
+/* Time alone proves nothing, because a stalled broker may not have read the last settlements yet. */
 static void
 begin_draining(struct consumer *c)
 {
-	const struct settler *s = &c->context->settler;
-	int64_t credited_at = s->settled_at > c->replaced_at ? s->settled_at : c->replaced_at;
+	int64_t settled_at = c->context->settler.settled_at;
+	int64_t credited_at = settled_at > c->replaced_at ? settled_at : c->replaced_at;
 	bool safe = credited_at == 0 || c->subscription.no_ack || c->subscription.queue == NULL || uses_get(c) ||
 	    c->type == RMQ_QUEUE_CLASSIC || c->type == RMQ_QUEUE_STREAM || c->subscription.has_offset;
 
@@ -266,8 +266,19 @@ begin_draining(struct consumer *c)
 	c->credit = prefetch_credit(&c->prefetch, &c->account);
 	c->ready = UNKNOWN;
 	c->until = safe ? 0 : credited_at + (c->goal == CONSUMER_RUN ? PATIENCE_MS / 2 : 0) + in_flight_ms(c);
-	if (rmq_now() < drained_at(c, TURN_READY) && rmq_now() >= s->requeued_at + in_flight_ms(c) && may_count(c))
+	if (!safe && c->credit > 0 && may_count(c))
 		count_queue(c);
+}
+
+/* A count can overtake a requeue, so then a zero shows only that the broker is reading. */
+static void
+drain_counted(struct consumer *c)
+{
+	int64_t until = rmq_now() + (c->ready > 0 ? PATIENCE_MS : in_flight_ms(c));
+
+	c->until = until > c->until ? until : c->until;
+	if (c->context->settler.requeued)
+		c->ready = UNKNOWN;
 }
 
 /* The newest subscription takes the place of the current one. */
@@ -447,8 +458,8 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 		activate(c);
 	} else if (id == AMQP_QUEUE_DECLARE_OK_METHOD) {
 		c->ready = ((const amqp_queue_declare_ok_t *)reply)->message_count;
-		if (c->ready > 0 && c->state == DRAINING)
-			c->until = rmq_now() + PATIENCE_MS;
+		if (c->state == DRAINING)
+			drain_counted(c);
 		else if (c->ready > 0)
 			prefetch_retry(&c->prefetch);
 	} else if (id == AMQP_BASIC_GET_OK_METHOD || id == AMQP_BASIC_GET_EMPTY_METHOD) {

@@ -19,7 +19,8 @@
  * Draining.  The broker requeues a quorum queue's delivery that crosses a cancel (handle_delivery/4 in
  * rabbit_fifo_client.erl).  That changes the order, and before 4.3 counts against the delivery limit, although the
  * client never sees the message.  So all settlements are deferred, and the cancel waits until nothing is in flight:
- * the prefetch is used up, or the queue reports no messages.  Without either proof it waits for a time.
+ * the prefetch is used up, or the queue reports no messages.  Without either proof it waits for a time,
+ * which starts when the broker has answered the count.
  *
  * Browsing.  A subscription triggers auto-delete when it ends, and gets nothing behind a single active consumer.
  * basic.get has neither problem, but suits classic queues only: a quorum queue syncs its log for each one and requeues

@@ -16,8 +16,7 @@ settler_send(struct settler *s, const struct consumer_host *host, const struct s
 	now = rmq_now();
 	s->burst = now - s->settled_at > PAUSE_MS ? 1 : s->burst + 1;
 	s->settled_at = now;
-	if (frame->requeue)
-		s->requeued_at = now;
+	s->requeued = s->requeued || frame->requeue;
 	return host->settle(host->mq, frame);
 }
 

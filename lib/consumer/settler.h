@@ -13,7 +13,8 @@
 
 /* All zero at the start; written only by settler.c. */
 struct settler {
-	int64_t		 settled_at, requeued_at;	/* when the last such frame was sent; 0: never */
+	int64_t		 settled_at;			/* when the last frame was sent; 0: never */
+	bool		 requeued;			/* a frame on this channel has requeued a message */
 	struct rmq_buffer deferred;			/* of struct settlement */
 	uint64_t	 burst;				/* frames since the last pause or commit */
 	bool		 barrier_sent;

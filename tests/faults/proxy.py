@@ -9,6 +9,8 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --poison TEXT   closes each connection, as a crash of the broker does, in place of a frame with this text
        proxy.py --reset TEXT    once, at a frame with this text: resets the client's side, and keeps the broker's open
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
+       proxy.py --stall CLASS.METHOD[@N]    of each connection: delays the client's frames for two seconds, from the
+                                first or N-th time that it says this
 Prints its port.
 """
 
@@ -29,16 +31,16 @@ class HalfOpen(Exception):
 
 
 class Connection:
-    def __init__(self, client, broker, answers):
+    def __init__(self, client, broker, answers, requests):
         self.ends = client, broker
         self.heard = time.monotonic()
-        self.answers = answers
+        self.answers, self.requests = answers, requests
         self.abandoned = False
 
     def start(self):
         client, broker = self.ends
         threading.Thread(target=self.copy, args=(broker, client, self.answers), daemon=True).start()
-        threading.Thread(target=self.copy, args=(client, broker, lambda data: data), daemon=True).start()
+        threading.Thread(target=self.copy, args=(client, broker, self.requests), daemon=True).start()
 
     def copy(self, source, target, keep):
         try:
@@ -151,9 +153,25 @@ class Withhold(Silence):
         return passed
 
 
-def connect(client, answers):
+class Stall:
+    """Holds back the client's bytes once, as a slow network or a busy broker does."""
+
+    def __init__(self, text):
+        method, _, number = text.partition("@")
+        self.method = struct.pack(">HH", *(int(part) for part in method.split(".")))
+        self.left = int(number or 1)
+
+    def __call__(self, data):
+        found = data.count(self.method)
+        if 0 < self.left <= found:
+            time.sleep(2)
+        self.left -= found
+        return data
+
+
+def connect(client, answers=bytes, requests=bytes):
     url = urllib.parse.urlsplit(os.environ["AMQP_URL"])
-    connection = Connection(client, socket.create_connection((url.hostname, url.port or 5672)), answers)
+    connection = Connection(client, socket.create_connection((url.hostname, url.port or 5672)), answers, requests)
     connection.start()
     return connection
 
@@ -165,10 +183,11 @@ print(listener.getsockname()[1], flush=True)
 if how is None:
     client, _ = listener.accept()
     listener.close()
-    connect(client, lambda data: data)
+    connect(client)
     threading.Event().wait()
 while True:
     client, _ = listener.accept()
-    connection = connect(client, FILTERS[how](value) if how in FILTERS else lambda data: data)
+    connection = connect(client, FILTERS[how](value) if how in FILTERS else bytes,
+                         Stall(value) if how == "--stall" else bytes)
     if how == "--idle":
         threading.Thread(target=connection.watch, args=(float(value),), daemon=True).start()

@@ -195,3 +195,13 @@ copy_of_routed() { # KEY BODY...
 		sort -n got | diff - <(seq 300)
 	done
 }
+
+@test "a stop loses nothing while the broker is slow to take the last acknowledgements" {
+	fill 100 --delivery-limit 1
+	receive -q "$q" --peek --delivery-limit 1 >/dev/null
+	spawn_proxy --stall 60.80
+	worker --url "$through$vhost" -q "$q" --delivery-limit 1 -P4 -- \
+		sh -c 'read -r n; echo "$n"; [ "$n" != 4 ] || { sleep 0.5; kill $PPID; }' >got
+	receive -q "$q" --until-empty --delivery-limit 1 >>got
+	sort -n got | diff - <(seq 100)
+}

@@ -2,7 +2,7 @@
 /* A cancel does not cross a delivery, which a quorum queue would requeue without showing it. */
 #include "peer.h"
 
-enum { IN_FLIGHT_MS = 1000 };
+enum { IN_FLIGHT_MS = 1000, STALL_MS = 3000 };
 
 static void
 subscribe(struct peer *p, enum rmq_declare declare)
@@ -92,8 +92,29 @@ a_count_proves_nothing_after_a_requeue(void **state)
 	assert_true(rmq_reject(p.mq, deliver(&p, 1), true));
 	rmq_stop_consuming(p.mq);
 	peer_expect(&p, AMQP_BASIC_REJECT_METHOD);
-	peer_expect_nothing(&p);
+	peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
 	peer_wait(&p, IN_FLIGHT_MS);
+	peer_declared(&p, "q");
+	peer_expect_nothing(&p);
+	peer_wait(&p, STALL_MS);
+	peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);
+	peer_close(&p);
+}
+
+static void
+an_unanswered_ack_is_awaited_however_old(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	subscribe(&p, RMQ_FIND);
+	assert_true(rmq_ack(p.mq, deliver(&p, 1), false));
+	peer_expect(&p, AMQP_BASIC_ACK_METHOD);
+	peer_wait(&p, STALL_MS);
+	rmq_stop_consuming(p.mq);
+	peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
+	peer_expect_nothing(&p);
+	peer_declared(&p, "q");
 	peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);
 	peer_close(&p);
 }
@@ -160,6 +181,7 @@ main(void)
 		cmocka_unit_test(cancel_precedes_later_settlements),
 		cmocka_unit_test(time_or_an_empty_queue_ends_the_wait),
 		cmocka_unit_test(a_count_proves_nothing_after_a_requeue),
+		cmocka_unit_test(an_unanswered_ack_is_awaited_however_old),
 		cmocka_unit_test(a_count_precedes_the_close),
 		cmocka_unit_test(close_sends_deferred_acks),
 		cmocka_unit_test(lost_channel_completes_the_stop),
