@@ -69,6 +69,13 @@ need_ptrace() {
 
 # Wait until a command succeeds, at most so many seconds, but a minute at least: a busy machine is slow.
 await() { # SECS COMMAND...
+	local -
+	set +T # bats' tracing of each command would cost more than the polling
+	poll "$@" || return
+}
+
+# Reading a FIFO that nobody writes is a pause without a new process.
+poll() { # SECS COMMAND...
 	local secs=$(($1 > 60 ? $1 : 60))
 	local end=$((SECONDS + secs))
 	shift
@@ -77,7 +84,8 @@ await() { # SECS COMMAND...
 			echo "not within $secs s: $*" >&2
 			return 1
 		fi
-		sleep 0.05
+		[ -p "$BATS_RUN_TMPDIR/pause" ] || mkfifo "$BATS_RUN_TMPDIR/pause" 2>/dev/null
+		read -r -t 0.05 _ <>"$BATS_RUN_TMPDIR/pause" || :
 	done
 }
 
