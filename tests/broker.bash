@@ -265,16 +265,20 @@ limits_classic() { ! peer version | grep -qE '^(4\.[3-9]|4\.[1-9][0-9]|[5-9])'; 
 khepri_caveat() { peer version | grep -qE '^3\.([0-9]|1[0-2])\.' || echo ' (unless the broker uses Khepri)'; }
 
 # A user of the broker, whose password is "secret" and who may not declare, and the URL for it.
-add_guest() { # NAME
-	local rest=${AMQP_URL#*@}
+add_guest() { # NAME [CONFIGURE WRITE READ]
+	[ $# -gt 1 ] || set -- "$1" '' '.*' '.*'
 	delete_guest "$1" 2>/dev/null || true
-	"$broker" ctl add_user "$1" secret >/dev/null &&
-		"$broker" ctl set_permissions -p "${VHOST:-/}" "$1" '' '.*' '.*' >/dev/null &&
-		export guest_url=amqp://$1:secret@$rest
+	manage_user add_user "$1" secret && permit "$@" && export guest_url=amqp://$1:secret@${AMQP_URL#*@}
 }
 
-delete_guest() { # NAME
-	"$broker" ctl delete_user "$1" >/dev/null
+permit() { manage_user set_permissions "$1" "${VHOST:-/}" "${@:2}"; } # NAME CONFIGURE WRITE READ
+delete_guest() { manage_user delete_user "$1"; }                       # NAME
+
+# The function behind the rabbitmqctl command of this name; see private_ctl for why eval is faster.
+manage_user() { # FUNCTION ARG...
+	local arguments
+	printf -v arguments '<<"%s"/utf8>>, ' "${@:2}"
+	"$broker" ctl eval "ok = rabbit_auth_backend_internal:$1(${arguments//\\/\\\\}<<\"test\">>)." >/dev/null
 }
 
 # Later than what counts as the same signal: timeout(1) sends each twice.

@@ -157,8 +157,20 @@ private_can() {
 	:
 }
 
+private_erl_call() { # ARG...
+	(private_env erl_call -R -address "$private_address:$(($(<"$dir/port") + 10000))" -fetch_stdout "$@")
+}
+
+# rabbitmqctl needs over a second of CPU time to start, and erl_call a hundredth of that.
 private_ctl() {
-	(private_env "$(<"$dir/sbin")/rabbitmqctl" -s "$@" </dev/null)
+	local answer
+	if [ "$1 $#" = 'eval 2' ] && private_erl_call -timeout 10 -a 'erlang node' >/dev/null 2>&1 </dev/null; then
+		answer=$(private_erl_call -e <<<"io:format(\"~p~n\", [begin ${2%.} end]).")
+		[[ $answer == *$'\n{ok, ok}' ]] || die 70 "cannot evaluate the expression: $answer"
+		printf '%s\n' "${answer%$'\n'*}"
+	else
+		(private_env "$(<"$dir/sbin")/rabbitmqctl" -s "$@" </dev/null)
+	fi
 }
 
 private_signal() { # SIGNAL SECONDS: send it, wait for the end, 1 if it does not come

@@ -16,10 +16,8 @@ prepare_vhosts() {
 
 # The least that docs/configuration.md asks for: read the queues, write to $q and amq.default, configure nothing.
 add_restricted_user() {
-	remove_user 2>/dev/null || :
-	"$broker" ctl add_user "$VHOST" secret
-	"$broker" ctl set_permissions -p "$VHOST" "$VHOST" '' '^(c[0-9a-f]+|amq\.default)$' '^c[0-9a-f]+(\.[0-9a-z]+)*$'
-	export RESTRICTED_URL=${AMQP_URL%%://*}://$VHOST:secret@${AMQP_URL##*@}
+	add_guest "$VHOST" '' '^(c[0-9a-f]+|amq\.default)$' '^c[0-9a-f]+(\.[0-9a-z]+)*$'
+	export RESTRICTED_URL=$guest_url
 }
 
-remove_user() { [ -z "${VHOST:-}" ] || "$broker" ctl delete_user "$VHOST"; }
+remove_user() { [ -z "${VHOST:-}" ] || delete_guest "$VHOST"; }

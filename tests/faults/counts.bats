@@ -66,8 +66,7 @@ without_leader() { # BREAK MEND
 	queue declare --queue-type=quorum "$q.quorum"
 	queue declare --queue-type=stream "$q.stream"
 	declare_queue "$q.single" '{"x-queue-type": "quorum", "x-single-active-consumer": true}'
-	add_guest counter
-	"$broker" ctl set_permissions -p "$VHOST" counter '.*' '' ''
+	add_guest counter '.*' '' ''
 	for url in "$AMQP_URL" "$guest_url" "$AMQP_URL?channel_max=1"; do
 		run -0 queue stat -u "$url" "$q".{classic,stream,quorum,stream,single}
 		[ "$output" = "$(printf '%s 0 0\n' "$q".{classic,stream,quorum,stream,single})" ]

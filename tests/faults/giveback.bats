@@ -136,10 +136,9 @@ wear() { # BODY [OPTION...]
 	wear task --message-id m1
 	send -q "$q" fresh
 	user=reader_$BATS_TEST_NUMBER
-	"$broker" ctl add_user "$user" secret
-	"$broker" ctl set_permissions -p "${VHOST:-/}" "$user" '' '' '.*'
+	add_guest "$user" '' '' '.*'
 	AMQP_URL="amqp://$user:secret@${AMQP_URL##*@}" run -75 receive -q "$q" --peek
-	"$broker" ctl delete_user "$user"
+	delete_guest "$user"
 	[[ $output == *"receive: cannot copy message 'm1' to the end of queue '$q': "*"; requeuing it, although the delivery limit may drop it"* ]]
 	receive -q "$q" -c 2 -W 60 | cmp - <(printf 'task\nfresh\n')
 }

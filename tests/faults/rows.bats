@@ -44,14 +44,14 @@ new_user() { # PERMISSIONS...
 	user=u$RANDOM
 	users+=("$user")
 	undo=forget_users
-	"$broker" ctl add_user "$user" pw >/dev/null
-	"$broker" ctl set_permissions -p "$VHOST" "$user" "$@" >/dev/null
+	manage_user add_user "$user" pw
+	permit "$user" "$@"
 	user_url=${AMQP_URL%%://*}://$user:pw@${AMQP_URL##*@}
 }
 
 forget_users() {
 	local user
-	for user in "${users[@]}"; do "$broker" ctl delete_user "$user" >/dev/null 2>&1 || true; done
+	for user in "${users[@]}"; do delete_guest "$user" 2>/dev/null || true; done
 }
 
 # A sender whose input is descriptor 7, and does not end; a first line of it has arrived.

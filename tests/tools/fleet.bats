@@ -36,9 +36,7 @@ start_workers() { # NAME...
 	await 20 fleet -c $# "$f" >/dev/null 2>&1
 }
 
-allow() { # CONFIGURE WRITE READ
-	"$broker" ctl set_permissions -p "$VHOST" "$guest" "$@" >/dev/null
-}
+allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 
 @test "list: a line for each worker" {
 	start_workers a b

@@ -115,12 +115,12 @@ declare_mortal() {
 	move "$q" "$t"
 	run -0 peer get-json "$t"
 	[[ $output == *"\"user_id\": \"$user\""* ]]
-	"$broker" ctl add_user mover mover
-	"$broker" ctl set_permissions -p "$VHOST" mover '' '.*' '.*'
+	manage_user add_user mover mover
+	permit mover '' '.*' '.*'
 	send -q "$q" --user-id "$user" mine
 	(umask 077 && echo mover >password)
 	move --username mover --password-file password "$q" "$t"
-	"$broker" ctl delete_user mover
+	delete_guest mover
 	run -0 peer get-json "$t"
 	[[ $output == *"\"x-origin-user-id\": \"$user\""* && $output != *'"user_id"'* ]]
 }

@@ -33,7 +33,7 @@ warned_once() {
 
 permit() { # CONFIGURE WRITE READ
 	need_control ctl
-	"$broker" ctl set_permissions -p "${VHOST:-/}" returner "$@" >/dev/null
+	permit returner "$@"
 }
 
 fill() { # N

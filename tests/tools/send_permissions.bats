@@ -21,8 +21,7 @@ teardown_file() { delete_guest least_privilege || true; }
 
 @test "write on the exchange and read on the source are enough" {
 	need_control ctl vhosts
-	add_guest least_privilege
-	"${broker:?}" ctl set_permissions -p "$VHOST" least_privilege '' "^(amq\.default|$q\.logs|rmq-delay\.1s)\$" "^$q\$"
+	add_guest least_privilege '' "^(amq\.default|$q\.logs|rmq-delay\.1s)\$" "^$q\$"
 	peer exchange "$q.logs" fanout '{"durable": true}'
 	queue bind "$t" "$q.logs"
 	send -q "$t" --delay 1 0

@@ -22,8 +22,8 @@ stop_worker() {
 # Sets $url for a user with these permissions.
 restrict() { # CONFIGURE WRITE READ
 	need_control ctl
-	"$broker" ctl add_user "$q" secret || true
-	"$broker" ctl set_permissions -p "${VHOST:-/}" "$q" "$@"
+	manage_user add_user "$q" secret || true
+	permit "$q" "$@"
 	url=amqp://$q:secret@${AMQP_URL##*@}
 }
 

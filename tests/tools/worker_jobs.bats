@@ -365,8 +365,7 @@ another consumer is probably its single active consumer$" $type.err
 	need_control ctl vhosts
 	worker --setup -q "$queue" --attempts 1
 	put 1
-	add_guest "$queue"
-	"$broker" ctl set_permissions -p "$VHOST" "$queue" '' '' "^$queue\$"
+	add_guest "$queue" '' '' "^$queue\$"
 	spawn w worker -u "$guest_url" -q "$queue" --attempts 1 false
 	await_log "user '$queue' needs write permission on amq.default to retry jobs$" w.err
 	await 10 eval 'gone "$w_pid" || grep -q "without limit" w.err'
