@@ -31,7 +31,7 @@ warned_once() {
 	[[ $output == *"consumers and dead-letter exchanges will see the queue's name as the key" ]]
 }
 
-permit() { # CONFIGURE WRITE READ
+restrict() { # CONFIGURE WRITE READ
 	need_control ctl
 	permit returner "$@"
 }
@@ -52,7 +52,7 @@ arrived() { drain >>got && grep -q " $1\$" got; }                    # BODY
 no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 
 @test "with the documented permissions the keys are kept" {
-	permit "^$x\$" "^($x|$q)\$" "^($x|$s)\$"
+	restrict "^$x\$" "^($x|$q)\$" "^($x|$s)\$"
 	queue declare "$q"
 	fill 3
 	run -0 move -u "$guest_url" "$s" "$q"
@@ -65,7 +65,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	for rights in "^\$ amq.default $s" "$x amq.default|$x $s|$x" "$x amq.default|$q\$ $s|$x"; do
 		no_exchange
 		# shellcheck disable=SC2086
-		permit $rights
+		restrict $rights
 		fill 1500
 		run -0 move -u "$guest_url" "$s" "$q"
 		warned_once
@@ -74,7 +74,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 }
 
 @test "an existing exchange needs only write permission" {
-	permit '^$' "^$x\$" "^$s\$"
+	restrict '^$' "^$x\$" "^$s\$"
 	queue declare "$q"
 	exchange declare --durable "$x" fanout
 	queue bind "$q" "$x"
@@ -126,7 +126,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 }
 
 @test "an expired message stays only if its key cannot be kept and may be what routes it" {
-	permit '^$' '^amq\.default$' "^$s\$"
+	restrict '^$' '^amq\.default$' "^$s\$"
 	queue declare "$q" --message-ttl 0 --dead-letter-exchange amq.topic
 	queue bind "$q" amq.direct "$q.1"
 	send -e amq.direct -r "$q.1" 1
