@@ -33,8 +33,9 @@ function(find_package_for out package)
     endforeach()
     if(NOT archives MATCHES NOTFOUND)
       add_library(${out}_static INTERFACE)
-      target_include_directories(${out}_static SYSTEM INTERFACE ${${out}_INCLUDE_DIRS})
-      target_compile_options(${out}_static INTERFACE ${${out}_CFLAGS_OTHER})
+      # From the cache: a first run has -isystem elsewhere in the variables, so a second would recompile everything.
+      target_include_directories(${out}_static SYSTEM INTERFACE $CACHE{${out}_INCLUDE_DIRS})
+      target_compile_options(${out}_static INTERFACE $CACHE{${out}_CFLAGS_OTHER})
       # The C library first: what it has of libbsd (arc4random, reallocarray) need not be in the program.
       target_link_libraries(${out}_static INTERFACE c ${archives} Threads::Threads)
       set(found ${out}_static)
