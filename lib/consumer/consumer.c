@@ -396,20 +396,6 @@ consumer_match(const struct consumer *c, struct rmq_bytes tag, unsigned *serial)
 	return subscription_match(&c->subscription, tag, serial);
 }
 
-/*
- * An honest broker may send more than the prefetch allows: streams of older ones send whole chunks, and a quorum
- * queue that loses sight of the consumer's node takes its messages back and sends as many again, unasked.
- */
-static bool
-is_flood(const struct consumer *c, const struct rmq_delivery *d)
-{
-	enum { TIMES = 16, SLACK = 256, CHUNK = 65536 };
-	size_t limit = TIMES * c->prefetch.granted + SLACK;
-
-	return c->prefetch.current > 0 && c->account.unsettled >= limit &&
-	    (c->account.unsettled >= limit + CHUNK || !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT));
-}
-
 /* A stream with two consumers on this channel may deliver to the second ahead of its consume-ok. */
 bool
 consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delivery *d, struct rmq_error *error)
@@ -418,7 +404,7 @@ consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delive
 
 	if (subscription >= c->confirmed && !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT))
 		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: a delivery for an unknown consumer");
-	if (is_flood(c, d))
+	if (prefetch_exceeded(&c->prefetch, &c->account, d))
 		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: %zu messages were delivered and not "
 		    "acknowledged, with a prefetch of %zu", c->account.unsettled, c->prefetch.granted);
 	if (c->deliveries++ == 0 && rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT))

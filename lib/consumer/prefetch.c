@@ -70,6 +70,20 @@ prefetch_credit(const struct prefetch *p, const struct account *a)
 	return p->current == 0 ? INT32_MAX : (int64_t)p->current - (int64_t)a->in_window;
 }
 
+/*
+ * An honest broker may send more than the prefetch allows: streams of older ones send whole chunks, and a quorum
+ * queue that loses sight of the consumer's node takes its messages back and sends as many again, unasked.
+ */
+bool
+prefetch_exceeded(const struct prefetch *p, const struct account *a, const struct rmq_delivery *d)
+{
+	enum { TIMES = 16, SLACK = 256, CHUNK = 65536 };
+	size_t limit = TIMES * p->granted + SLACK;
+
+	return p->current > 0 && a->unsettled >= limit &&
+	    (a->unsettled >= limit + CHUNK || !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT));
+}
+
 int64_t
 prefetch_deadline(const struct prefetch *p, const struct account *a)
 {

@@ -34,6 +34,7 @@ void	prefetch_fix(struct prefetch *p);			/* until prefetch_reset() */
 void	prefetch_reset(struct prefetch *p);			/* the channel is gone */
 
 int64_t	prefetch_credit(const struct prefetch *p, const struct account *a);	/* deliveries that may still come */
+bool	prefetch_exceeded(const struct prefetch *p, const struct account *a, const struct rmq_delivery *d);
 /* When a replacement is due, or with REPLACE_POSTPONED a count of the queue. */
 int64_t	prefetch_deadline(const struct prefetch *p, const struct account *a);
 
