@@ -99,6 +99,7 @@ private_environment() { # PORT SBIN
 		RABBITMQ_GENERATED_CONFIG_DIR=$dir/data/config
 		RABBITMQ_DIST_PORT=$(($1 + 10000))
 		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=$interface -rmq_tools $1 ${BROKER_ERL_ARGS:-}
+		RABBITMQ_CTL_ERL_ARGS=+S 1 +sbwt none +sbwtdcpu none +sbwtdio none
 		RUNNING_UNDER_SYSTEMD=true
 		ERL_EPMD_PORT=$(($1 + 15000))
 		ERL_EPMD_ADDRESS=$private_address
