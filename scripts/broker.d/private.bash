@@ -165,7 +165,7 @@ private_erl_call() { # ARG...
 # rabbitmqctl needs over a second of CPU time to start, and erl_call a hundredth of that.
 private_ctl() {
 	local answer
-	if [ "$1 $#" = 'eval 2' ] && private_erl_call -timeout 10 -a 'erlang node' >/dev/null 2>&1 </dev/null; then
+	if [ "${1:-} $#" = 'eval 2' ] && private_erl_call -timeout 10 -a 'erlang node' >/dev/null 2>&1 </dev/null; then
 		answer=$(private_erl_call -e <<<"io:format(\"~p~n\", [begin ${2%.} end]).")
 		[[ $answer == *$'\n{ok, ok}' ]] || die 70 "cannot evaluate the expression: $answer"
 		printf '%s\n' "${answer%$'\n'*}"

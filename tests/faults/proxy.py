@@ -9,8 +9,7 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --poison TEXT   closes each connection, as a crash of the broker does, in place of a frame with this text
        proxy.py --reset TEXT    once, at a frame with this text: resets the client's side, and keeps the broker's open
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
-       proxy.py --stall CLASS.METHOD[@N]    of each connection: delays the client's frames for two seconds, from the
-                                first or N-th time that it says this
+       proxy.py --stall CLASS.METHOD  of each connection: delays the client for two seconds when it first says this
 Prints its port.
 """
 
@@ -157,15 +156,13 @@ class Stall:
     """Holds back the client's bytes once, as a slow network or a busy broker does."""
 
     def __init__(self, text):
-        method, _, number = text.partition("@")
-        self.method = struct.pack(">HH", *(int(part) for part in method.split(".")))
-        self.left = int(number or 1)
+        self.method = struct.pack(">HH", *(int(part) for part in text.split(".")))
+        self.done = False
 
     def __call__(self, data):
-        found = data.count(self.method)
-        if 0 < self.left <= found:
+        if not self.done and self.method in data:
+            self.done = True
             time.sleep(2)
-        self.left -= found
         return data
 
 

@@ -196,6 +196,7 @@ copy_of_routed() { # KEY BODY...
 	done
 }
 
+# The job sleeps because elapsed time is the condition: at the stop, the acks are older than the wait for deliveries.
 @test "a stop loses nothing while the broker is slow to take the last acknowledgements" {
 	fill 100 --delivery-limit 1
 	receive -q "$q" --peek --delivery-limit 1 >/dev/null
