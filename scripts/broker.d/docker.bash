@@ -6,7 +6,7 @@ docker_image=rabbitmq:${RABBITMQ_TAG:-4-management}
 
 # Version 2 is a plugin of docker, version 1 a program of its own; both read our file.
 docker_compose() {
-	local -a files=(-f "$root/docker-compose.yml")
+	local -a files=(-f "$root/docker-compose.yml" -f "$root/scripts/broker.d/compose.yml")
 	[ ! -d "$dir/tls" ] || files+=(-f "$root/docker-compose.tls.yml")
 	# shellcheck source=/dev/null
 	. "$dir/docker.env"
@@ -44,8 +44,8 @@ docker_up() {
 		echo "project=rmq-tools-$port port=$port"
 	} >"$dir/docker.env"
 	echo "broker: starting a container of $docker_image" >&2
-	if ! docker_compose up -d >"$dir/log" 2>&1; then
-		cat "$dir/log" >&2
+	if ! docker_compose up -d >"$dir/compose.log" 2>&1; then
+		cat "$dir/compose.log" >&2
 		die 69 "cannot start the container (BROKER_BACKEND=private uses the installed rabbitmq-server)"
 	fi
 	docker_compose ps -q rabbitmq >"$dir/container" 2>/dev/null
@@ -68,7 +68,7 @@ docker_alive() {
 }
 
 docker_url() {
-	cat "$dir/url"
+	echo "$(<"$dir/url")"
 }
 
 docker_tls_url() {
@@ -91,8 +91,29 @@ docker_can() {
 
 # Never as root: a root's rabbitmqctl that runs before the broker has made its cookie makes one that
 # the broker cannot read.
+docker_rabbitmqctl() { # ARG...
+	docker exec -u rabbitmq "$(<"$dir/container")" rabbitmqctl "$@"
+}
+
+docker_erl_call() { # ARG...
+	docker exec -i -u rabbitmq "$(<"$dir/container")" erl_call -address 127.0.0.1:25672 "$@"
+}
+
 docker_ctl() {
-	docker exec -u rabbitmq "$(<"$dir/container")" rabbitmqctl -s "$@" </dev/null
+	ctl_run "$@"
+}
+
+docker_log() {
+	docker logs "$(<"$dir/container")" 2>&1
+}
+
+# After `docker pause`, `docker exec` would fail instead of waiting.
+docker_pause() {
+	docker kill -s STOP "$(<"$dir/container")" >/dev/null
+}
+
+docker_resume() {
+	docker kill -s CONT "$(<"$dir/container")" >/dev/null
 }
 
 docker_kill() {
@@ -100,6 +121,7 @@ docker_kill() {
 }
 
 docker_stop() {
+	docker_resume 2>/dev/null
 	docker stop -t 30 "$(<"$dir/container")" >/dev/null
 }
 

@@ -143,7 +143,7 @@ private_alive() {
 }
 
 private_url() {
-	cat "$dir/url"
+	echo "$(<"$dir/url")"
 }
 
 private_tls_url() {
@@ -159,19 +159,27 @@ private_can() {
 }
 
 private_erl_call() { # ARG...
-	(private_env erl_call -R -address "$private_address:$(($(<"$dir/port") + 10000))" -fetch_stdout "$@")
+	(private_env erl_call -address "$private_address:$(($(<"$dir/port") + 10000))" "$@")
 }
 
-# rabbitmqctl needs over a second of CPU time to start, and erl_call a hundredth of that.
+private_rabbitmqctl() { # ARG...
+	(private_env "$(<"$dir/sbin")/rabbitmqctl" "$@")
+}
+
 private_ctl() {
-	local answer
-	if [ "${1:-} $#" = 'eval 2' ] && private_erl_call -timeout 10 -a 'erlang node' >/dev/null 2>&1 </dev/null; then
-		answer=$(private_erl_call -e <<<"io:format(\"~p~n\", [begin ${2%.} end]).")
-		[[ $answer == *$'\n{ok, ok}' ]] || die 70 "cannot evaluate the expression: $answer"
-		printf '%s\n' "${answer%$'\n'*}"
-	else
-		(private_env "$(<"$dir/sbin")/rabbitmqctl" -s "$@" </dev/null)
-	fi
+	ctl_run "$@"
+}
+
+private_log() {
+	cat "$dir/log"
+}
+
+private_pause() {
+	private_alive && kill -STOP "$(<"$dir/pid")"
+}
+
+private_resume() {
+	private_alive && kill -CONT "$(<"$dir/pid")"
 }
 
 private_signal() { # SIGNAL SECONDS: send it, wait for the end, 1 if it does not come
@@ -189,6 +197,7 @@ private_kill() {
 }
 
 private_stop() {
+	private_resume
 	private_signal TERM 30 || private_kill
 }
 

@@ -63,6 +63,18 @@ url_stop() {
 	bash -c "$BROKER_STOP"
 }
 
+url_pause() {
+	bash -c "$BROKER_PAUSE"
+}
+
+url_resume() {
+	bash -c "$BROKER_RESUME"
+}
+
+url_log() {
+	cat "$BROKER_LOG"
+}
+
 url_start() {
 	bash -c "$BROKER_START" && url_await "$patience"
 }

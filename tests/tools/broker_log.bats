@@ -10,14 +10,18 @@ teardown() { end_spawned; }
 
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
-	log=${BROKER_LOG:-${BROKER_DIR:-${TMPDIR:-/tmp}/rmq-tools-broker-$(id -u)}/log}
-	[[ -n $VHOST && -r $log ]] || skip "cannot read the log of this broker"
+	need_control log vhosts
+}
+
+# Also updates the copy of the log in broker.log.
+is_logged() { # PATTERN
+	"${broker:?}" log >broker.log && grep -q "$1" broker.log
 }
 
 # Leaves one error in the log, and waits for it.
 mark() { # NAME
 	run -67 queue purge "$1"
-	await_log "no queue '$1' in vhost '$VHOST'" "$log"
+	await 10 is_logged "no queue '$1' in vhost '$VHOST'"
 }
 
 # The first line of an entry names the virtual host, and the second one the cause.
@@ -26,7 +30,7 @@ entries_between() { # MARK MARK
 		index($0, to) { exit }
 		on && ours { print }
 		index($0, from) { on = 1 }
-		{ ours = /\[(error|warning)\]/ && index($0, vhost) }' "$log"
+		{ ours = /\[(error|warning)\]/ && index($0, vhost) }' broker.log
 }
 
 # Each line of the input is "ENTRIES COMMAND".
@@ -95,13 +99,13 @@ check() {
 }
 
 @test "a fleet, and a worker's first pause" {
-	export log paused=paused.$$.$RANDOM
+	export broker paused=paused.$$.$RANDOM
 	worker -q "$paused" --setup
 	spawn w worker -q "$paused" --declare=passive --fleet crew true
 	await 10 fleet -c 1 crew list
 	check <<-'EOF'
 		0 fleet -c 1 -W 60 crew list
-		1 fleet -c 1 -W 60 crew pause; timeout 60 sh -c 'until grep -q "arg .*$paused" "$log"; do sleep 0.1; done'
+		1 fleet -c 1 -W 60 crew pause; timeout 60 sh -c 'until "$broker" log | grep -q "arg .*$paused"; do sleep 0.1; done'
 		0 fleet -c 1 -W 60 crew drain
 	EOF
 	expect_status 0 w

@@ -1,0 +1,11 @@
+# What scripts/broker adds to docker-compose.yml.
+services:
+  rabbitmq:
+    environment:
+      # Makes the node the container's first process, which receives the signals of `pause` and `resume`.
+      RUNNING_UNDER_SYSTEMD: "true"
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: ${BROKER_ERL_ARGS:-}
+      RABBITMQ_CTL_ERL_ARGS: +S 1 +sbwt none +sbwtdcpu none +sbwtdio none
+    # Each check costs about a second of CPU time, and scripts/broker waits for the port itself.
+    healthcheck:
+      test: [NONE]
