@@ -8,4 +8,4 @@ services:
       RABBITMQ_CTL_ERL_ARGS: +S 1 +sbwt none +sbwtdcpu none +sbwtdio none
     # Each check costs about a second of CPU time, and scripts/broker waits for the port itself.
     healthcheck:
-      disable: true
+      interval: 24h # compose 1 cannot disable a check of another file
