@@ -4,7 +4,7 @@ services:
     environment:
       # Makes the node the container's first process, which receives the signals of `pause` and `resume`.
       RUNNING_UNDER_SYSTEMD: "true"
-      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: ${BROKER_ERL_ARGS:-}
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +stbt u ${BROKER_ERL_ARGS:-}
       RABBITMQ_CTL_ERL_ARGS: +S 1 +sbwt none +sbwtdcpu none +sbwtdio none
     # Each check costs about a second of CPU time, and scripts/broker waits for the port itself.
     healthcheck:

@@ -79,7 +79,7 @@ private_join() { # PORT
 # The node's whole environment, a variable a line. Each file that is not named here would be read
 # from /etc/rabbitmq. The long name with an address works whatever the host is called. A node under
 # systemd is the process that we start, not a child of it, and stops in order on SIGTERM.
-# -rmq_tools marks the process as ours.
+# -rmq_tools marks the process as ours. +stbt u unbinds the schedulers, or all nodes would compete for the first core.
 private_environment() { # PORT SBIN
 	local interface="-kernel inet_dist_use_interface {${private_address//./,}}"
 	cat <<-END
@@ -98,7 +98,7 @@ private_environment() { # PORT SBIN
 		RABBITMQ_PID_FILE=$dir/data/pid
 		RABBITMQ_GENERATED_CONFIG_DIR=$dir/data/config
 		RABBITMQ_DIST_PORT=$(($1 + 10000))
-		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=$interface -rmq_tools $1 ${BROKER_ERL_ARGS:-}
+		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=+stbt u $interface -rmq_tools $1 ${BROKER_ERL_ARGS:-}
 		RABBITMQ_CTL_ERL_ARGS=+S 1 +sbwt none +sbwtdcpu none +sbwtdio none
 		RUNNING_UNDER_SYSTEMD=true
 		ERL_EPMD_PORT=$(($1 + 15000))
