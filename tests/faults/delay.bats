@@ -9,20 +9,24 @@
 bats_require_minimum_version 1.5.0
 load ../broker
 
-setup_file() {
-	new_vhost
+setup_file() { new_vhost; }
+teardown_file() { retry_after 180000; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
 	retry_after 2000
 }
-teardown_file() { retry_after 180000; }
-setup() { cd "$BATS_TEST_TMPDIR" || return; }
 
 # After so many ms a broker tries again to hand on a message. It has to where a queue is gone, and for messages
-# that were due when it starts: it tries these before it knows its exchanges. A private node reads the file.
+# that were due when it starts: it tries these before it knows its exchanges.
+# The file keeps the setting over a restart. The node writes it, because it may be in a container.
 retry_after() { # MS
-	local name=dead_letter_worker_publisher_confirm_timeout file=${BROKER_DIR:-}/advanced.config
+	local name=dead_letter_worker_publisher_confirm_timeout
 	"$broker" can ctl || return 0
 	"$broker" ctl eval "application:set_env(rabbit, $name, $1)." >/dev/null
-	if [ -f "$file" ]; then echo "[{rabbit, [{$name, $1}]}]." >"$file"; fi
+	[ "$("$broker" backend)" != url ] || return 0
+	"$broker" ctl eval "#{advanced_config_file := File} = rabbit_prelaunch:get_context(),
+		ok = file:write_file(File, \"[{rabbit, [{$name, $1}]}].\")." >/dev/null
 }
 
 # Whatever went wrong, the next test finds a broker.
@@ -42,8 +46,8 @@ teardown() {
 @test "the queue is gone when the time comes: the message waits for it, and holds up no other" {
 	need_control ctl
 	queue declare gone
-	send -q gone --delay 1 waits
-	queue delete gone
+	# The queue is deleted after the sender has found it, and before the delay begins.
+	{ await 10 queue stat rmq-delay.queue.gone >&2 && queue delete gone >&2 && echo waits; } | send -l -q gone --delay 1
 	send -q there --delay 1 'does not'
 	[ "$(receive -q there -c 1 --timeout 60)" = 'does not' ]
 	queue declare gone
