@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
-# All tests, on Debian with the RabbitMQ that it has, and on Ubuntu beside images of RabbitMQ; a few on macOS.
+# The tests, on Debian with the RabbitMQ that it has, and on Ubuntu beside images of RabbitMQ; a few on macOS.
+# The dev preset runs all tests on each broker, and the other presets run the first tier.
 #
 # What others made is named by its hash: an action by the commit of its tag, an image by the digest that
 # `docker buildx imagetools inspect NAME:TAG` prints.
@@ -28,6 +29,9 @@ jobs:
           - debian:12.15-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
           - debian:13.7-slim@sha256:a72b4433de1cf7d6bae0c4cee74d0547f58601a643b3375f070c51600d63b6b2
         preset: [dev, release]
+        include:
+          - preset: dev
+            tier: --all
     env:
       HOME: /root # GitHub's belongs to somebody else
       LANG: C.UTF-8
@@ -35,7 +39,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: scripts/test --preset ${{ matrix.preset }}
+      - run: scripts/test ${{ matrix.tier }} --preset ${{ matrix.preset }}
 
   lint:
     runs-on: ubuntu-24.04
@@ -58,6 +62,9 @@ jobs:
           - 4.0.9-management@sha256:c405df63e4fb4fb5e2dfa2177dc367914f5f288b3b6b9ed959cfcc69908742c5
           - 4.3.7-management@sha256:8e913a7748f808be4ce117c3df11817935775bcd83934d4de92441a7e93e9899
         preset: [dev, clang]
+        include:
+          - preset: dev
+            tier: --all
     env:
       BROKER_BACKEND: docker
       RABBITMQ_TAG: ${{ matrix.tag }}
@@ -66,7 +73,7 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # for the comparison with the previous release
-      - run: scripts/test --preset ${{ matrix.preset }}
+      - run: scripts/test ${{ matrix.tier }} --preset ${{ matrix.preset }}
 
   macos:
     runs-on: macos-15
