@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# No two files call each other, not even over others between them.
+# There is no call cycle between rooms. rooms.sh cannot see an upward call that a public header declares.
 #
 # usage: circles.sh [LIBRARY...]; without, those of the build that $RMQ_BIN is in
 
@@ -13,12 +13,12 @@ command -v nm >/dev/null || exit 77
 arrows=$(nm -A -g "$@" 2>/dev/null | awk '
 NF > 1 {
 	split($1, part, ":")
-	file = part[1] "/" part[2]
-	sub(".*/lib", "", file)
+	room = part[1]
+	sub(".*/lib", "", room)
 	if ($(NF - 1) == "U")
-		wanted[file, $NF] = 1
+		wanted[room, $NF] = 1
 	else if ($(NF - 1) ~ /^[TDBRVW]$/)
-		home[$NF] = file
+		home[$NF] = room
 }
 END {
 	for (pair in wanted) {

@@ -68,7 +68,9 @@ cd "$tmp" || exit
 echo 'int g(void); int f(void); int f(void) { return g(); }' >f.c
 echo 'int g(void); int h(void); int g(void) { return h(); }' >g.c
 echo 'int f(void); int h(void); int h(void) { return f(); }' >h.c
-cc -c f.c g.c h.c && ar rc libloop.a f.o g.o h.o && ar rc libline.a f.o g.o || exit
-finds circles.sh 'loop.a/h.o' libloop.a
-sh "$here/circles.sh" libline.a || bad=1
+echo 'int f(void); int top(void); int top(void) { return f(); }' >top.c
+cc -c f.c g.c h.c top.c || exit
+ar rc libupper.a f.o g.o && ar rc liblower.a h.o && ar rc libwhole.a f.o g.o h.o && ar rc libtop.a top.o || exit
+finds circles.sh 'lower.a' libupper.a liblower.a
+sh "$here/circles.sh" libtop.a libwhole.a || bad=1
 exit "$bad"

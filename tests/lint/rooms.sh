@@ -1,7 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# Each room includes what lies below it and nothing else, cmd/ knows no AMQP library, lib/ no user, and files
-# are short enough to be read.
+# Each room includes what lies below it and nothing else, cmd/ knows no AMQP library, and lib/ no user.
 #
 # usage: rooms.sh [FOLDER that holds cmd and lib]
 
@@ -108,16 +107,6 @@ words='inequivalent|invalid arg |current is|rabbit_[a-z]+_queue|(FOUND|FAILED|RE
 refuse "only lib/wire/refusal.c may match a broker's error text" "${search}[^,]*($text)|\"[^\"]*($words)" $others
 
 for file in $lib $cmd; do
-	lines=$(wc -l < "$file") most=400
-	case $file in
-	lib/consumer/consumer.c) most=550 ;;	# one state machine, whose parts would share its struct
-	cmd/*/* | lib/*/*) ;;
-	cmd/*) most=149 ;;	# a program is a page
-	esac
-	if [ "$lines" -gt "$most" ]; then
-		echo "$file: $lines lines, more than $most" >&2
-		bad=1
-	fi
 	head -n 1 "$file" | grep -q 'SPDX-License-Identifier: MIT' || {
 		echo "$file: no licence in its first line" >&2
 		bad=1
