@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # rpc-call and worker --reply while a broker takes no messages, or dies. It must be a broker of one's own.
 # shellcheck disable=SC2154 # variables of spawn
+# bats file_tags=harm
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -106,5 +107,5 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 	await_depth 10 0 "$q"
 	kill -TERM "$s_pid"
 	expect_status 0 s
-	run -1 grep "caller is told" s.err
+	run -1 grep "replying with the error" s.err
 }

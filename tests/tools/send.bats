@@ -154,8 +154,10 @@ teardown() { end_spawned; }
 	send -q now x
 	send -q now --timestamp now x
 	after=$(date +%s)
-	for stamp in $(peer get-json now 2 | grep -o '"timestamp": [0-9]*' | cut -d' ' -f2); do
-		[ "$stamp" -ge "$before" ] && [ "$stamp" -le "$after" ]
+	for _ in 1 2; do
+		stamp=$(peer get-json now | jq .timestamp)
+		[ "$stamp" -ge "$before" ]
+		[ "$stamp" -le "$after" ]
 	done
 	send -q now --timestamp 1700000000 x
 	send -q now --timestamp=none x
