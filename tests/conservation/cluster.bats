@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Generated workloads on a cluster whose nodes fail. RMQ_SOAK=1 searches for fifteen minutes with a random seed;
 # RMQ_CLUSTER holds further options for run_cluster.py, such as "--seed 7 --faults pause down".
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -17,7 +18,7 @@ teardown_file() { cluster down; }
 @test "through every outage, messages are conserved, reports are true, and work resumes" {
 	local -a options
 	need_cluster
-	read -r -a options <<<"${RMQ_SOAK:+--seconds 900 --seed $RANDOM} ${RMQ_CLUSTER:-}"
+	read -r -a options <<<"--seed $RMQ_SEED ${RMQ_SOAK:+--seconds 900} ${RMQ_CLUSTER:-}"
 	cd "$BATS_TEST_TMPDIR"
 	run -0 cluster enter /usr/bin/python3 "$tests/conservation/run_cluster.py" "${options[@]}" 3>&- ||
 		{ echo "$output"; false; }

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Generated scripts give the same results as with the previous release, except for those in tests/compat/differences.
 # RMQ_SOAK=1 compares for ten minutes with a random seed; RMQ_COMPARE holds further options for compare.py.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -26,12 +27,10 @@ need_release() { # [NAME]
 }
 
 @test "statuses, output and the messages in each queue are those of the previous release" {
-	local -a options
-	local end=$((SECONDS + 170))
+	local -a options=(--scenarios {0..59})
 	need_release
-	options=(--seconds $((end - SECONDS > 90 ? end - SECONDS : 90)) --scenarios {0..89})
-	[ -z "${RMQ_SOAK:-}" ] || options=(--seconds 600 --seed "$RANDOM")
-	read -r -a options <<<"${options[*]} ${RMQ_COMPARE:-}"
+	[ -z "${RMQ_SOAK:-}" ] || options=(--seconds 600)
+	read -r -a options <<<"${options[*]} --seed $RMQ_SEED ${RMQ_COMPARE:-}"
 	run -0 compare "$release" "$programs" --permitted "$tests/compat/differences" "${options[@]}" ||
 		{ echo "$output"; false; }
 	printf '# %s\n' "${lines[@]}" >&3
@@ -54,8 +53,8 @@ need_release() { # [NAME]
 	[ "${lines[-1]}" = 'the git history here does not have release 0.0.0' ]
 }
 
+# bats test_tags=soak
 @test "the comparison finds what 0.4.0 broke" {
-	[ -n "${RMQ_SOAK:-}" ] || skip "needs a second release, so only with --soak"
 	need_release c4f6438
 	earlier=$release
 	need_release 69c3c9a

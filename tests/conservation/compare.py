@@ -95,7 +95,7 @@ def parse_options():
     parser.add_argument("new", type=Path)
     parser.add_argument("--permitted", type=Path, help="a file like tests/compat/differences")
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--seconds", type=float, default=120)
+    parser.add_argument("--seconds", type=float, default=float("inf"))
     parser.add_argument("--scenarios", type=int, nargs="+", help="play only those with these numbers")
     parser.add_argument("--without", nargs="+", default=[], help="as for run.py")
     options = parser.parse_args()

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Generated sequences of commands lose and duplicate no message. RMQ_SOAK=1 searches for ten minutes with a random
 # seed; RMQ_CONSERVATION holds further options for run.py, such as "--seed 7 --queues quorum".
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -26,8 +27,9 @@ setup_file() {
 }
 
 @test "every message is processed, still queued, or dead-lettered for a reason" {
-	local -a options
-	read -r -a options <<<"${RMQ_SOAK:+--seconds 600 --seed $RANDOM} ${RMQ_CONSERVATION:-}"
+	local -a options=(--count 40)
+	[ -z "${RMQ_SOAK:-}" ] || options=(--seconds 600)
+	read -r -a options <<<"${options[*]} --seed $RMQ_SEED ${RMQ_CONSERVATION:-}"
 	cd "$BATS_TEST_TMPDIR"
 	run -0 /usr/bin/python3 "$tests/conservation/run.py" "${options[@]}" || { echo "$output"; false; }
 	echo "# $output" >&3

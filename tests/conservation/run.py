@@ -5,6 +5,7 @@
 import argparse
 import contextlib
 import itertools
+import math
 import os
 import signal
 import subprocess
@@ -30,7 +31,7 @@ class Violation(Exception):
     pass
 
 
-class TimeIsUp(BaseException):
+class SearchIsOver(BaseException):
     """Not an Exception, so that Hypothesis lets it through."""
 
 
@@ -83,14 +84,16 @@ class Search:
     def failures(self):
         return [report for report in self.reports.values() if report]
 
+    def is_shrinking(self):
+        return self.failures() and not self.options.keep_going
+
     def is_due(self, scenario):
         """Hypothesis dwells on variants of one example; a short search should reach every kind of queue."""
-        shrinking = self.failures() and not self.options.keep_going
-        return shrinking or self.played[scenario.queue] == min(self.played.values())
+        return self.is_shrinking() or self.played[scenario.queue] == min(self.played.values())
 
     def check(self, scenario):
-        if time.monotonic() > self.deadline:
-            raise TimeIsUp
+        if time.monotonic() > self.deadline or (len(self.reports) >= self.options.count and not self.is_shrinking()):
+            raise SearchIsOver
         if scenario not in self.reports:
             if not self.is_due(scenario):
                 return
@@ -107,7 +110,7 @@ class Search:
     def run(self):
         settings = hypothesis.settings(max_examples=EXAMPLES_PER_ROUND, deadline=None, database=None,
                                        suppress_health_check=list(hypothesis.HealthCheck))
-        with contextlib.suppress(TimeIsUp, Violation):
+        with contextlib.suppress(SearchIsOver, Violation):
             for number in itertools.count():
                 @hypothesis.seed(f"{self.options.seed}.{number}")
                 @settings
@@ -120,7 +123,8 @@ class Search:
 def parse_options():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--seconds", type=float, default=90, help="time to search")
+    parser.add_argument("--seconds", type=float, default=math.inf, help="time to search")
+    parser.add_argument("--count", type=int, default=math.inf, help="number of scenarios to play")
     parser.add_argument("--shrink-seconds", type=float, default=120, help="time to shrink a failure")
     parser.add_argument("--keep-going", action="store_true", help="print every failure instead of shrinking one")
     parser.add_argument("--queues", nargs="+", choices=[queue.name for queue in QUEUES])

@@ -83,7 +83,8 @@ def plans(options):
 def parse_options():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--seconds", type=float, default=60, help="time after which no further plan begins")
+    parser.add_argument("--seconds", type=float, default=0, help="time after which no further plan begins")
+    parser.add_argument("--count", type=int, default=1, help="least number of plans")
     parser.add_argument("--faults", nargs="+", choices=plan.FAULTS, default=plan.FAULTS)
     parser.add_argument("--keep", type=Path, metavar="DIR", help="keep the files of each plan in DIR")
     parser.add_argument("--without", nargs="+", default=[], choices=["check", "drained"],
@@ -108,7 +109,7 @@ def main():
                 shutil.copytree(folder, options.keep / f"{options.seed}.{number}")
         faults.update({outage.fault for outage in outages})
         played += len(lanes)
-        if time.monotonic() > deadline:
+        if number + 1 >= options.count and time.monotonic() > deadline:
             break
     print(f"{played} workloads, {failures} violations; faults:",
           ", ".join(f"{count} {fault}" for fault, count in sorted(faults.items())))

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # send and receive while they, and the broker, are killed: ledger.py holds what they said against what
 # arrived. RMQ_SOAK=1 kills more often. The broker must be one's own.
+# bats file_tags=harm
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -20,7 +21,7 @@ kills() {
 
 keep_books() { # TYPE
 	need_control kill start
-	/usr/bin/python3 "$tests/faults/ledger.py" "$1" "$(kills)" >books || { cat books errors; return 1; }
+	/usr/bin/python3 "$tests/faults/ledger.py" "$1" "$(kills)" "$RMQ_SEED" >books || { cat books errors; return 1; }
 	sed 's/^/# /' books >&3
 }
 

@@ -2,7 +2,7 @@
 /*
  * Random legal calls of rmq.h against a real broker, with cut connections.
  *
- * usage: AMQP_URL=... random_calls SEED SECONDS
+ * usage: AMQP_URL=... random_calls SEED ROUNDS
  *
  * Each round is one session, and takes the next seed.  A failure prints the round's seed, calls and events.  The seed
  * fixes the random choices but not the broker's timing, so a failure may take several runs to repeat.
@@ -520,17 +520,15 @@ main(int argc, char *argv[])
 {
 	const char *url = getenv("AMQP_URL");
 	struct rmq_error e = { 0 };
-	uint64_t seed;
-	int64_t end;
+	uint64_t seed, end;
 
-	require(argc == 3 && url != NULL, "usage: AMQP_URL=... random_calls SEED SECONDS");
+	require(argc == 3 && url != NULL, "usage: AMQP_URL=... random_calls SEED ROUNDS");
 	require(rmq_uri_parse(&uri, url, &e), e.text);
 	seed = strtoull(argv[1], NULL, 10);
 	open_publisher(seed);
-	end = rmq_now() + 1000 * strtoll(argv[2], NULL, 10);
-	do
+	end = seed + strtoull(argv[2], NULL, 10);
+	while (seed < end)
 		run_round(seed++);
-	while (rmq_now() < end);
 	printf("rounds %u deliveries %u browsed %u answers %u stops %u losses %u\n", total.rounds, total.deliveries,
 	    total.browsed, total.answers, total.stops, total.losses);
 	rmq_free(publisher);

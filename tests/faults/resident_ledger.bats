@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # worker --resident while handlers, workers and the broker are killed. RMQ_SOAK=1 runs 100,000 jobs.
+# bats file_tags=harm
 
 bats_require_minimum_version 1.5.0
 load ../broker

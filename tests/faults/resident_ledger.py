@@ -91,6 +91,7 @@ def main(kind, jobs, kills, broker_kills):
     subprocess.run(["send", "-q", queue, "-l"], input="".join(f"{n}\n" for n in range(jobs)), text=True, check=True)
     open("record", "w").close()
     victims = ["handler", "worker"] * kills + ["broker"] * broker_kills
+    random.seed(os.environ.get("RMQ_SEED"))
     random.shuffle(victims)
     work(options, jobs, victims)
     subprocess.run(["/usr/bin/python3", os.path.join(os.path.dirname(__file__), "..", "peer.py"), "await-consumers",

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # worker, while workers and the broker are killed: worker_ledger.py keeps the books. RMQ_SOAK=1 for
 # many jobs and kills. The broker must be one's own.
+# bats file_tags=harm
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -149,6 +149,7 @@ def main(queue, jobs, kills, workers, broker_kills):
 
     running = [hire() for _ in range(workers)]
     victims = ["broker"] * broker_kills + ["worker"] * (kills - broker_kills)
+    random.seed(os.environ.get("RMQ_SEED"))
     random.shuffle(victims)
     try:
         for victim in victims:
