@@ -1,6 +1,6 @@
 # A test is found by being there: unit/test_*.c and fuzz/fuzz_*.c without a broker,
-# lint/*.sh of sources and pages, and */*.bats with a broker.  Its folder is its
-# label; those that harm a broker share two of their own, one test at a time on each.
+# lint/*.sh of sources and pages, and */*.bats with a broker.  Its labels are its folder
+# and its tier: first, slow or soak.
 
 # What a part of the tests is made with.  Without it that part is left out with a word,
 # unless REQUIRE_TESTS is set.
@@ -46,9 +46,10 @@ file(GLOB lints CONFIGURE_DEPENDS lint/*.sh)
 foreach(script IN LISTS lints)
   get_filename_component(name ${script} NAME_WE)
   add_test(NAME lint_${name} COMMAND sh ${script} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(lint_${name} PROPERTIES LABELS lint TIMEOUT 600
+  set_tests_properties(lint_${name} PROPERTIES LABELS "lint;first" TIMEOUT 600
     SKIP_RETURN_CODE 77 ENVIRONMENT "${environment}")
 endforeach()
+set_tests_properties(lint_scripts lint_reconfigure PROPERTIES LABELS "lint;slow")
 
 if(NOT BATS)
   return()
@@ -57,29 +58,67 @@ add_executable(random_calls faults/random_calls.c)
 target_link_libraries(random_calls PRIVATE flags rmq)
 set_target_properties(random_calls PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
+# The cases of a file that have the same tags are one test: FOLDER_FILE, and the tags after dots.
+function(add_bats_test file tags)
+  string(REGEX MATCH "([^/]+)/([^/]+)\\.bats$" _ ${file})
+  set(labels ${CMAKE_MATCH_1})
+  set(stem ${CMAKE_MATCH_1}_${CMAKE_MATCH_2})
+  set(name ${stem})
+  foreach(tag slow harm soak)
+    if(tag IN_LIST tags)
+      string(APPEND name .${tag})
+      list(APPEND filter ${tag})
+    else()
+      list(APPEND filter !${tag})
+    endif()
+  endforeach()
+  if(TEST ${name})
+    return()
+  endif()
+  list(JOIN filter , filter)
+  add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harness/run-bats ${name} ${file} ${filter})
+
+  # A higher cost starts sooner, so that no long test runs alone at the end.
+  file(SIZE ${file} cost)
+  set(limit 2400)
+  if(soak IN_LIST tags)
+    list(APPEND labels soak)
+  elseif(name STREQUAL stem)
+    list(APPEND labels first)
+    set(limit 600)
+  else()
+    list(APPEND labels slow)
+    math(EXPR cost "${cost} + 100000")
+  endif()
+  if(harm IN_LIST tags)
+    list(APPEND labels harm)
+    math(EXPR cost "${cost} + 100000")
+    set_tests_properties(${name} PROPERTIES RESOURCE_GROUPS brokers:1)
+  elseif(stem MATCHES "_cluster$")
+    set(cost 300000)
+    set_tests_properties(${name} PROPERTIES RESOURCE_LOCK cluster PROCESSORS 2)
+  else()
+    set_tests_properties(${name} PROPERTIES RESOURCE_LOCK ${stem}) # its groups share names of users
+  endif()
+  set_tests_properties(${name} PROPERTIES LABELS "${labels}" COST ${cost} TIMEOUT ${limit} ENVIRONMENT "${environment}")
+endfunction()
+
 file(GLOB scenarios CONFIGURE_DEPENDS */*.bats)
-set(harmed 0)
 foreach(file IN LISTS scenarios)
-  get_filename_component(name ${file} NAME_WE)
-  get_filename_component(folder ${file} DIRECTORY)
-  get_filename_component(label ${folder} NAME)
-  set(limit 600)
-  if(label MATCHES "faults|conservation")
-    set(limit 1800) # scripts/test --soak kills for a long time
-  endif()
-  add_test(NAME ${label}_${name} COMMAND ${BATS} --print-output-on-failure ${file})
-  set_tests_properties(${label}_${name} PROPERTIES LABELS ${label} TIMEOUT ${limit}
-    ENVIRONMENT "${environment}")
-  # What harms a broker harms all who use it, an alarm for instance.
-  file(STRINGS ${file} harm REGEX
-    "set_vm_memory_high_watermark|set_disk_free_limit|application:set_env|be_impatient|need_control.* (kill|stop|start)|can kill")
-  if(harm)
-    math(EXPR harmed "1 - ${harmed}")
-    set_tests_properties(${label}_${name} PROPERTIES LABELS "${label};harm" RESOURCE_LOCK harmed_${harmed}
-      COST 1000 # they run in series, so they start first
-      ENVIRONMENT "${environment};RMQ_TEST_HARMS=${harmed}")
-  endif()
+  file(READ ${file} text)
+  string(REGEX MATCHALL "\n(# bats (file|test)_tags=[a-z,]*|@test)" marks "${text}")
+  set(file_tags "")
+  foreach(mark IN LISTS marks)
+    if(mark MATCHES "(file_tags|test_tags)=(.*)")
+      string(REPLACE , ";" ${CMAKE_MATCH_1} "${CMAKE_MATCH_2}")
+    else()
+      add_bats_test(${file} "${file_tags};${test_tags}")
+      set(test_tags "")
+    endif()
+  endforeach()
 endforeach()
-set_tests_properties(faults_memory tools_cost PROPERTIES RESOURCE_LOCK plain_build)
-set_tests_properties(faults_cluster conservation_cluster PROPERTIES RESOURCE_LOCK cluster COST 500)
 set_property(TEST tools_smoke APPEND PROPERTY LABELS smoke) # scripts/test --quick
+set_tests_properties(conservation_compare.slow conservation_conservation.slow PROPERTIES COST 150000)
+
+add_test(NAME soak_fuzz COMMAND ${PROJECT_SOURCE_DIR}/scripts/fuzz 600)
+set_tests_properties(soak_fuzz PROPERTIES LABELS soak TIMEOUT 2400 SKIP_RETURN_CODE 69 PROCESSORS 2)

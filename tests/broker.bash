@@ -20,23 +20,18 @@ spawned=()
 # if that is 16 bytes into a page.
 export LSAN_OPTIONS=intercept_tls_get_addr=0
 
-# A file that harms a broker gets the one numbered RMQ_TEST_HARMS, if scripts/test has started those.
-if [ -n "${RMQ_TEST_HARMS:-}" ] && [ -n "${RMQ_HARMED_DIR:-}" ]; then
-	export BROKER_DIR=$RMQ_HARMED_DIR$RMQ_TEST_HARMS
-	AMQP_URL=$(AMQP_URL='' "$broker" url)
-	unset RMQ_TEST_VHOSTS # made on demand there, because each one slows every restart
-fi
-unset RMQ_HARMED_DIR # bats loads this file again for each test, after new_vhost
+# Seeds every generator; scripts/test --soak chooses a new one.
+export RMQ_SEED=${RMQ_SEED:-1}
 
-# Export AMQP_URL with a virtual host named after the file, t_NAME, and its name as VHOST. It is
+# Export AMQP_URL with a virtual host named after the test, t_NAME, and its name as VHOST. It is
 # empty, unless the broker is not under our control: then the URL stays as it is.
 new_vhost() {
 	local url
 	url=${AMQP_URL:-$("$broker" url)} || return
-	VHOST=t_$(basename "$BATS_TEST_FILENAME" .bats)
+	VHOST=${RMQ_TEST_VHOST:-t_$(basename "$BATS_TEST_FILENAME" .bats)}
 	VHOST=${VHOST//-/_}
-	if [ -n "${RMQ_TEST_VHOSTS:-}" ] || { "$broker" can vhosts && "$broker" vhosts "$VHOST"; }; then
-		url=$("$broker" url "$VHOST") || return
+	if "$broker" can vhosts; then
+		"$broker" vhosts "$VHOST" && url=$("$broker" url "$VHOST") || return
 	else
 		VHOST=
 		[[ ${url#*://} == */* ]] || url+=/%2F # helpers put others in its place
@@ -47,8 +42,9 @@ new_vhost() {
 # For setup_file: build programs without sanitizers in $PLAIN, and make them the ones that the file tests.
 build_plain() { # PROGRAM...
 	export PLAIN=${RMQ_BIN:-$tests/../build/dev/bin}/../plain
-	cmake -S "$tests/.." --preset release -B "$PLAIN" -DMANPAGES=OFF -DCMAKE_C_FLAGS_RELWITHDEBINFO='-O2 -DNDEBUG' >/dev/null
-	cmake --build "$PLAIN" --target "$@" >/dev/null
+	flock "$PLAIN.lock" cmake -S "$tests/.." --preset release -B "$PLAIN" -DMANPAGES=OFF \
+		-DCMAKE_C_FLAGS_RELWITHDEBINFO='-O2 -DNDEBUG' >/dev/null
+	flock "$PLAIN.lock" cmake --build "$PLAIN" --target "$@" >/dev/null
 	export RMQ_BIN=$PLAIN/bin
 }
 
@@ -58,6 +54,12 @@ need_control() { # CONTROL...
 	for control in "$@"; do
 		"$broker" can "$control" || skip "no $control of this broker"
 	done
+}
+
+# For a case that tests a time limit shorter than the pauses of scripts/test --stress, which then wait for its end.
+need_steady_broker() {
+	[ -n "${RMQ_PAUSE_LOCK:-}" ] || return 0
+	read -r _ < <(exec flock -s "$RMQ_PAUSE_LOCK" sh -c "echo; exec tail -s 0.1 --pid=$$ -f /dev/null >/dev/null" 3>&-)
 }
 
 # The programs are not dumpable, so reading their memory takes CAP_SYS_PTRACE (bit 19), which root in a container lacks.
@@ -158,7 +160,7 @@ expect_status() { # STATUS NAME [SECS]
 # Clients come to $url, and what each says before it listens is a line of turns.out in the test's directory.
 spawn_turns() { # [PORT [ANSWER]]
 	local rest=${AMQP_URL##*@}
-	spawn turns /usr/bin/python3 "$tests/turns.py" "$@"
+	spawn turns /usr/bin/python3 -S "$tests/turns.py" "$@"
 	await 5 test -s turns.out
 	port=$(head -n 1 turns.out)
 	url=${AMQP_URL%"$rest"}127.0.0.1:$port/${rest#*/}
@@ -167,7 +169,7 @@ spawn_turns() { # [PORT [ANSWER]]
 # Something in the way to the broker: $through$vhost is the URL through it, $through$past$vhost then goes past it.
 spawn_proxy() { # ARG...
 	local rest=${AMQP_URL##*@}
-	spawn proxy /usr/bin/python3 "$tests/faults/proxy.py" "$@"
+	spawn proxy /usr/bin/python3 -S "$tests/faults/proxy.py" "$@"
 	await 5 test -s proxy.out
 	# shellcheck disable=SC2034
 	through=${AMQP_URL%"$rest"}127.0.0.1:$(cat proxy.out)
@@ -190,29 +192,46 @@ age_queues() {
 
 # pika at the other end; tests/peer.py says what it can. Another python3 may be first in PATH.
 peer() { # COMMAND ARG...
-	/usr/bin/python3 "$tests/peer.py" "$@"
+	local -
+	set +T
+	ask_peer "$@" || return
+}
+
+# scripts/test starts tests/peer_server.py, which cannot read our standard input.
+ask_peer() { # COMMAND ARG...
+	local error
+	if [[ -z ${RMQ_PEER_PORT:-} || ${4:-} == - ]]; then
+		/usr/bin/python3 "$tests/peer.py" "$@"
+		return
+	fi
+	{
+		printf '%s\0' $# "$AMQP_URL" "$@" >&0
+		IFS='' read -r -d '' error || error="peer: $1: no answer"
+		cat
+	} <>"/dev/tcp/127.0.0.1/$RMQ_PEER_PORT" || return
+	[ -z "$error" ] || { echo "$error" >&2; return 1; }
 }
 
 # Run words of /bin/sh on a terminal; what they write there, on either output, is printed.
 on_terminal() { # WORDS
-	/usr/bin/python3 "$tests/terminal.py" "$1" </dev/null
+	/usr/bin/python3 -S "$tests/terminal.py" "$1" </dev/null
 }
 
 # The same beside the test: see spawn. What they wrote is in NAME.out; the terminal goes when the test ends.
 spawn_terminal() { # NAME WORDS
-	spawn "$1" /usr/bin/python3 "$tests/terminal.py" "$2"
+	spawn "$1" /usr/bin/python3 -S "$tests/terminal.py" "$2"
 }
 
 # Print what a Python expression says of `it`, the JSON value in a file, as JSON.
 json() { # EXPRESSION FILE
-	/usr/bin/python3 -c 'import json, sys
+	/usr/bin/python3 -S -c 'import json, sys
 it = json.load(open(sys.argv[2]))
 print(json.dumps(eval(sys.argv[1])))' "$@"
 }
 
 # Members of the object that a sender wrote with --report "$BATS_TEST_TMPDIR/report".
 reported() { # NAME...
-	/usr/bin/python3 -c 'import json, sys
+	/usr/bin/python3 -S -c 'import json, sys
 report = json.load(open(sys.argv[1]))
 print(*(report[name] for name in sys.argv[2:]))' "$BATS_TEST_TMPDIR/report" "$@"
 }
@@ -243,6 +262,27 @@ declare_queue() { peer declare "$@"; }           # QUEUE [ARGUMENTS [OPTIONS]]
 drop() { peer drop "$@"; }                       # QUEUE...
 publish_pika() { peer publish "$@"; }            # EXCHANGE KEY BODY [PROPERTIES]
 get_pika() { peer get "$@"; }                    # QUEUE [N]
+
+# Publish a task for each body to the queue $queue.
+# shellcheck disable=SC2154 # set by the file
+put() { printf '%s\n' "$@" | work-publish -q "$queue" -l; } # BODY...
+
+# Declare a queue, and publish the numbers from 1 to N, each with the header k=a.
+fill() { # QUEUE N [DECLARE-OPTION...]
+	queue declare "${@:3}" "$1" && seq "$2" | send -l -q "$1" -H k=a
+}
+
+# Are at least N messages ready in the queues together? A queue need not exist yet.
+holds() { # N QUEUE...
+	local name sum=0
+	for name in "${@:2}"; do sum=$((sum + $(depth "$name" 2>/dev/null || echo 0))); done
+	[ "$sum" -ge "$1" ]
+}
+
+# Print arbitrary bytes, the same for the same seed and variant.
+random_bytes() { # COUNT [VARIANT]
+	head -c "$1" /dev/zero | openssl enc -aes-128-ctr -K "$(printf %032x "$RMQ_SEED")" -iv "$(printf %016x "${2:-0}" 0)"
+}
 
 # How long the broker waits for an acknowledgement, and how often it looks at the clock.
 be_impatient() { # MS TICK [QUORUM_TICK]

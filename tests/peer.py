@@ -125,6 +125,15 @@ def take(channel, queue, count):
     """Yield messages, and acknowledge each when the next is asked for."""
     end = time.monotonic() + TIMEOUT
     taken = 0
+    if count > 100 and passive(channel, queue).message_count == count:  # the whole queue, without a round trip for each
+        for method, properties, body in channel.consume(queue, inactivity_timeout=TIMEOUT):
+            if method:
+                yield method, properties, body
+                taken += 1
+                if taken % 100 == 0 or taken == count:
+                    channel.basic_ack(method.delivery_tag, multiple=True)
+            if not method or taken == count:
+                break
     while taken < count:
         method, properties, body = channel.basic_get(queue)
         if method:
@@ -198,17 +207,16 @@ COMMANDS = {f.__name__.replace("_", "-"): f for f in (
     publish, get, get_json, republish, refuse, subscribe)}
 
 
-def main():
-    command = COMMANDS.get(sys.argv[1]) if len(sys.argv) > 1 else None
-    if not command:
+def run(url, name=None, *words):
+    if name not in COMMANDS:
         sys.exit(__doc__)
     logging.disable()
-    connection = pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"]))
-    command(connection.channel(), *sys.argv[2:])
-    connection.close()
+    try:
+        with pika.BlockingConnection(pika.URLParameters(url)) as connection:
+            COMMANDS[name](connection.channel(), *words)
+    except (pika.exceptions.AMQPError, OSError) as error:
+        sys.exit(f"peer: {' '.join([name, *words[:1]])}: {error!r}")
 
 
-try:
-    main()
-except (pika.exceptions.AMQPError, OSError) as error:
-    sys.exit(f"peer: {' '.join(sys.argv[1:3])}: {error!r}")
+if __name__ == "__main__":
+    run(os.environ.get("AMQP_URL"), *sys.argv[1:])

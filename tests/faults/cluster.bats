@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Three nodes on this machine that are killed, paused and restarted while all programs use them. RMQ_SOAK=1 does it to
 # each node.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -95,8 +96,8 @@ on_node() { # N PROGRAM ARG...
 	[ "$moved" -le 600 ] || grep -q -e 'moved twice' -e 'the broker redelivers messages that this run already had, as after the fail-over of a mirrored queue; expect duplicates' mover.err
 }
 
+# bats test_tags=soak
 @test "a stream's reader goes on after its node was cut off" {
-	[ -n "${RMQ_SOAK:-}" ] || skip "takes three minutes: only with --soak"
 	need_partitions
 	on_node 1 queue declare --queue-type=stream events
 	seq 10 | on_node 1 send -l -q events

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Messages with --delay while their broker is killed, and when their queue is gone. RMQ_SOAK=1 sends
 # ten thousand. The broker must be one's own.
+# bats file_tags=harm
 
 # Assigned in broker.bash.
 # shellcheck disable=SC2154

@@ -17,10 +17,9 @@ setup() {
 
 teardown() { drop "$queue" "$queue.moved"; }
 
-fill() { # DELIVERY-LIMIT
-	queue declare --queue-type quorum --delivery-limit "$1" "$queue"
+prepare_queues() { # DELIVERY-LIMIT
+	fill "$queue" 20 --queue-type quorum --delivery-limit "$1"
 	queue declare "$queue.moved"
-	seq 20 | send -l -q "$queue" -H k=a
 }
 
 expect_each_once() {
@@ -29,7 +28,7 @@ expect_each_once() {
 }
 
 stop_while_subscribing() { # COMMAND...
-	fill 2
+	prepare_queues 2
 	for _ in $(seq 8); do
 		"$interrupt" term consume-ok:1 "$@"
 	done
@@ -38,7 +37,7 @@ stop_while_subscribing() { # COMMAND...
 
 # The cut connection uses up the only requeue that the limit allows.
 stop_while_resubscribing() { # COMMAND...
-	fill 1
+	prepare_queues 1
 	"$interrupt" cut 1 "$interrupt" term consume-ok:2 "$@"
 	expect_each_once
 }
@@ -76,7 +75,7 @@ stop_while_resubscribing() { # COMMAND...
 }
 
 @test "worker --order-by: stops before the first delivery do not use up the delivery limit" {
-	fill 2
+	prepare_queues 2
 	for _ in $(seq 8); do
 		"$interrupt" term 1 worker -q "$queue" --delivery-limit 2 --order-by header:k -- awk 1 >>processed
 	done

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # One kill of the broker for programs and options that need none of their own: all of them are at work when it comes,
 # and each test counts what became of one. The broker must be one's own.
+# bats file_tags=harm
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # worker --fleet and fleet while a broker dies or takes no messages. It must be a broker of one's own.
 # shellcheck disable=SC2154,SC2016 # variables of spawn; code for other shells
+# bats file_tags=harm
 
 bats_require_minimum_version 1.5.0
 load ../broker

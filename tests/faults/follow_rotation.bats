@@ -22,6 +22,7 @@ check_rotations() { # ROTATIONS BROKER-KILLS
 	if [ -n "${RMQ_SOAK:-}" ]; then check_rotations 20 0; else check_rotations 4 0; fi
 }
 
+# bats test_tags=harm
 @test "with the sender and the broker killed every line arrives, and only kills cause duplicates" {
 	need_control kill start
 	if [ -n "${RMQ_SOAK:-}" ]; then check_rotations 20 3; else check_rotations 6 1; fi

@@ -22,7 +22,7 @@ setup() {
 }
 
 # Messages 1 to N, with a body that fills pipes if a size is given.
-fill() { # N [SIZE]
+send_padded() { # N [SIZE]
 	seq "$1" | sed "s/\$/ $(head -c "${2:-1}" /dev/zero | tr '\0' x)/" | send -q "$q" -l
 }
 
@@ -48,7 +48,7 @@ counts_returns() { limits_classic; }
 }
 
 @test "worker -p 50, ended by SIGTERM" {
-	fill 100
+	send_padded 100
 	for n in $(seq $times); do
 		spawn w worker -q "$q" -p 50 -- sh -c 'cut -d " " -f 1 >>finished; echo >>begun; sleep 0.05'
 		await 10 eval '[ -s begun ]'
@@ -61,7 +61,7 @@ counts_returns() { limits_classic; }
 
 @test "SIGUSR1: a worker that is paused and goes on" {
 	need_control ctl
-	fill 60
+	send_padded 60
 	spawn w worker -q "$q" -p 50 -- sh -c 'cut -d " " -f 1 >>finished; sleep 0.2'
 	for n in $(seq $times); do
 		await_consumers 10 1 "$q"
@@ -77,7 +77,7 @@ counts_returns() { limits_classic; }
 }
 
 @test "receive, whose reader is slow" {
-	fill 300 20000
+	send_padded 300 20000
 	for _ in $(seq $times); do
 		receive -q "$q" -W 0.3 | { sleep 0.4; cut -d ' ' -f 1; } >>finished
 	done
@@ -85,7 +85,7 @@ counts_returns() { limits_classic; }
 }
 
 @test "receive --peek" {
-	fill 30
+	send_padded 30
 	for _ in $(seq $times); do
 		run -0 --separate-stderr receive -q "$q" --peek
 		[ "${#lines[@]}" -eq 30 ]
@@ -94,7 +94,7 @@ counts_returns() { limits_classic; }
 }
 
 @test "move that moves nothing, and one that only looks" {
-	fill 30
+	send_padded 30
 	declare_queue "$q.to"
 	for _ in $(seq $((times / 2))); do
 		run -0 move --filter n=1 "$q" "$q.to"
@@ -143,11 +143,11 @@ wear() { # BODY [OPTION...]
 	receive -q "$q" -c 2 -W 60 | cmp - <(printf 'task\nfresh\n')
 }
 
+# bats test_tags=soak
 @test "a soak: a worker whose command always fails" {
-	[ -n "${RMQ_SOAK:-}" ] || skip "RMQ_SOAK is not set"
 	send -q "$q" task
 	spawn w worker -q "$q" -- false
-	sleep $((RMQ_SOAK * 60))
+	sleep $((${RMQ_SOAK:-1} * 60))
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	receive -q "$q" -c 1 -W 60 | cmp - <(echo task)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Each allocation of each program is refused once: 71 and one line, or as if nothing had been. Nothing hangs or is lost.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -30,13 +31,6 @@ refuse() { # OPTION... -- COMMAND
 	echo "# $BATS_TEST_DESCRIPTION: runs, as ever, lines: $output" >&3
 	read -r runs unharmed printed <<<"$output"
 	[ "$runs" -gt 20 ]
-}
-
-# Do the queues have as many messages, or more?
-holds() { # N QUEUE...
-	local queue sum=0
-	for queue in "${@:2}"; do sum=$((sum + $(depth "$queue"))); done
-	[ "$sum" -ge "$1" ]
 }
 
 @test "send" {

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # move past the broker's consumer timeout.
+# bats file_tags=harm
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -17,16 +18,15 @@ setup() {
 
 drain() { receive -q "$1" --until-empty; }
 
-fill() {
+fill_with_timeout() {
 	need_control ctl
 	be_impatient 1000 300
-	queue declare --queue-type "$(limits_classic && echo classic || echo quorum)" "$q"
-	seq 20 | send -l -q "$q" -H k=a
+	fill "$q" 20 --queue-type "$(limits_classic && echo classic || echo quorum)"
 }
 
 # Only a copy that awaits its confirm at the moment of a timeout can be repeated.
 @test "deliveries that the broker took back are not published" {
-	fill
+	fill_with_timeout
 	move -v --filter k=a --rate 5 "$q" "$t" 2>err
 	timeouts=$(grep -c 'subscribing again' err)
 	drain "$t" >moved
@@ -35,14 +35,14 @@ fill() {
 }
 
 @test "a judge that is too slow for the timeout does not start over for ever" {
-	fill
+	fill_with_timeout
 	run -1 move -W 60 --filter 'body>1' --judge "sh -c 'sleep 1; false'" "$q" "$t"
 	[[ $output == *"the broker's consumer timeout ends before queue '$q' is examined; lower --prefetch: "* ]]
 	await_depth 30 20 "$q"
 }
 
 @test "messages that came back are not moved again after a timeout" {
-	fill
+	fill_with_timeout
 	queue bind "$q" amq.direct "$q"
 	queue bind "$t" amq.direct "$q"
 	move -v -W 30 --filter k=a --rate 5 -e amq.direct "$q" 2>err
@@ -53,7 +53,7 @@ fill() {
 }
 
 @test "a peek that is too slow for the timeout does not start over for ever" {
-	fill
+	fill_with_timeout
 	run -75 receive -q "$q" --peek --rate 10 -W 120
 	[[ $output == *"the peek is incomplete: it had to start over three times without progress: "* ]]
 	await_depth 30 20 "$q"

@@ -9,6 +9,8 @@
 bats_require_minimum_version 1.5.0
 load ../broker
 
+RANDOM=$RMQ_SEED
+
 setup_file() { new_vhost; }
 setup() { cd "$BATS_TEST_TMPDIR" || return; }
 teardown() {
@@ -98,11 +100,13 @@ kill_broker() { # TYPE
 
 @test "receivers are killed, a quorum queue" { kill_receivers quorum; }
 
+# bats test_tags=harm
 @test "the broker is killed, a classic queue" {
 	need_control kill start
 	kill_broker classic
 }
 
+# bats test_tags=harm
 @test "the broker is killed, a quorum queue" {
 	need_control kill start
 	kill_broker quorum

@@ -55,14 +55,17 @@ stop_reading() { # TYPE
 	echo "# $q: $(($(wc -l <got) - 100)) twice; $(tr '\n' '|' <stuck.err)" >&3
 }
 
+# bats test_tags=harm
 @test "a reader that stops past the consumer timeout: classic queue" {
 	limits_classic || skip "these brokers do not limit it"
 	stop_reading classic
 }
 
+# bats test_tags=harm
 @test "a reader that stops past the consumer timeout: quorum queue" { stop_reading quorum; }
 
 # The first prefetch takes this reader more than twice the timeout.
+# bats test_tags=harm
 @test "a reader that is too slow for the first prefetch still empties the queue" {
 	need_control ctl
 	be_impatient 1000 250
@@ -91,6 +94,7 @@ stop_reading() { # TYPE
 	done
 }
 
+# bats test_tags=harm
 @test "the broker's default prefetch does not make the type probe subscribe to a stream" {
 	need_control ctl
 	queue declare --queue-type=stream events

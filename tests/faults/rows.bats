@@ -35,13 +35,9 @@ fill_disk() {
 	await 20 is_alarmed
 }
 
-holds() { # N QUEUE
-	[ "$(depth "$2" 2>/dev/null || echo 0)" -ge "$1" ]
-}
-
 # A user of the virtual host for some time; $user_url is the present URL for it.
 new_user() { # PERMISSIONS...
-	user=u$RANDOM
+	user=u$$_${#users[@]}
 	users+=("$user")
 	undo=forget_users
 	manage_user add_user "$user" pw
@@ -63,6 +59,7 @@ spawn_sender() { # ARG...
 	await 5 holds 1 "$q"
 }
 
+# bats test_tags=harm
 @test "a disk alarm: a sender keeps its deadline, 75, or goes on when there is space again; a receiver goes on" {
 	need_control ctl
 	declare_queue "$q"
@@ -79,6 +76,7 @@ spawn_sender() { # ARG...
 	[ "$(depth "$q")" -ge 3000 ]
 }
 
+# bats test_tags=harm
 @test "a broker that is stopped in order and comes back: all arrives, each program says that it was away" {
 	need_control stop start
 	seq 20000 >file

@@ -43,10 +43,6 @@ is_alarmed() { # on|off
 	[ $seen = "$1" ]
 }
 
-holds() { # N QUEUE
-	[ "$(depth "$2" 2>/dev/null || echo 0)" -ge "$1" ]
-}
-
 # Each number from 1 to N is in the queue, each at most twice.
 holds_all() { # N QUEUE
 	local n
@@ -55,6 +51,7 @@ holds_all() { # N QUEUE
 	peer get "$2" "$n" | sort -nu | cmp - <(seq "$1")
 }
 
+# bats test_tags=harm
 @test "a broker that takes no messages: input waits, and goes on afterwards" {
 	need_control ctl
 	declare_queue blocked
@@ -67,6 +64,7 @@ holds_all() { # N QUEUE
 	holds_all 5000 blocked
 }
 
+# bats test_tags=harm
 @test "a broker that takes no messages: the deadline is kept, 75 if a message is in doubt" {
 	need_control ctl
 	declare_queue deadline
@@ -79,6 +77,7 @@ holds_all() { # N QUEUE
 	[ "$(reported confirmed in_doubt next_input_offset)" = "0 1000 0" ]
 }
 
+# bats test_tags=harm
 @test "a broker that takes no messages: the first signal waits for ten seconds, the second ends it at once" {
 	need_control ctl
 	declare_queue signals
@@ -97,6 +96,7 @@ holds_all() { # N QUEUE
 	alarm off
 }
 
+# bats test_tags=harm
 @test "a broker that is killed and comes back: nothing is missing, 0" {
 	need_control kill start
 	declare_queue senders_killed
@@ -114,6 +114,7 @@ holds_all() { # N QUEUE
 	holds_all 12000 senders_killed
 }
 
+# bats test_tags=harm
 @test "a broker that is killed and does not come back: 75, or 69 if nothing is in doubt, and where to go on" {
 	need_control kill start
 	declare_queue senders_gone
@@ -136,6 +137,7 @@ holds_all() { # N QUEUE
 	holds_all 12000 senders_gone
 }
 
+# bats test_tags=harm
 @test "a checkpoint through a kill of the broker and one of the sender" {
 	need_control kill start
 	declare_queue both

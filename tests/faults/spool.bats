@@ -5,6 +5,8 @@
 bats_require_minimum_version 1.5.0
 load ../broker
 
+RANDOM=$RMQ_SEED
+
 setup_file() { new_vhost; }
 
 # Hundreds of short programs: a sanitizer's search for leaks takes a second at the end of each.
@@ -67,6 +69,7 @@ flush_until_done() { # USECS
 	drop spool_many
 }
 
+# bats test_tags=harm
 @test "a broker that takes no messages for now" {
 	need_control ctl
 	queue declare spool_full

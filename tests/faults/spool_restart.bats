@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # Log lines that were spooled while the broker was down.
+# bats file_tags=harm
 
 bats_require_minimum_version 1.5.0
 load ../broker

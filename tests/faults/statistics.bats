@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # broker.bash and spawn assign them
 # SPDX-License-Identifier: MIT
 # queue list, check and wait when the broker's statistics are disabled or slow, or another queue is stuck.
+# bats file_tags=harm
 
 bats_require_minimum_version 1.5.0
 load ../broker

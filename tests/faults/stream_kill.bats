@@ -7,6 +7,8 @@
 bats_require_minimum_version 1.5.0
 load ../broker
 
+RANDOM=$RMQ_SEED
+
 setup_file() { new_vhost; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
@@ -67,6 +69,7 @@ went_on() {
 	grep -q '"offset"' state && ! cmp -s state state.before
 }
 
+# bats test_tags=harm
 @test "the broker is killed, and a reader of what is new goes on where it was" {
 	need_control kill start
 	spawn recv receive --chat=always -q "$q" --offset next -F '%s\n'

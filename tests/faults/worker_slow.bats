@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # worker whose command takes longer than the broker waits for acknowledgements. The broker must be
 # one's own.
+# bats file_tags=harm
 
 # Assigned in broker.bash and by spawn; for await.
 # shellcheck disable=SC2154,SC2016
@@ -106,7 +107,7 @@ done_once() { # JOBS LINES
 		n=$(taken); until [ "$(taken)" -gt "$n" ]; do sleep 0.05; done'
 	await_depth 40 1 later.dead
 	[ "$(paste -s -d ' ' log)" = "1 1 2" ]
-	timeout 60 /usr/bin/python3 "$tests/peer.py" get-json later.dead | grep -q '"x-dead-reason": "timeout"'
+	peer get-json later.dead | grep -q '"x-dead-reason": "timeout"'
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	[ "$(depth later)" -eq 0 ]
@@ -125,7 +126,7 @@ done_once() { # JOBS LINES
 	await_log "exceeded the broker's consumer timeout twice; it goes to 'twice.dead'" w.err
 	lines_are 2 a log
 	lines_are 2 b log
-	[ "$(timeout 60 /usr/bin/python3 "$tests/peer.py" get-json twice.dead 2 | grep -c '"x-dead-reason": "timeout"')" -eq 2 ]
+	[ "$(peer get-json twice.dead 2 | grep -c '"x-dead-reason": "timeout"')" -eq 2 ]
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	[ "$(depth twice)" -eq 0 ]

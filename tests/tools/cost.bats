@@ -2,6 +2,7 @@
 # What the programs cost, where that can be counted: instructions, system calls, libraries. The bounds on
 # instructions are a tenth above what was counted last, for other compilers; a fifth for a whole run, which also
 # depends on the C library and the environment's size. Times are nothing for a test: see bench/.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -77,11 +78,13 @@ receive_lines() { # COUNTER N OPTION...
 	grep -q libssl "$BATS_TEST_TMPDIR/opened"
 }
 
+# bats test_tags=soak
 @test "instructions of --help" {
 	need_valgrind
 	at_most 470000 "$(instructions emit_log --help)"
 }
 
+# bats test_tags=soak
 @test "instructions of one message" {
 	need_valgrind
 	send -q costs warm
@@ -89,6 +92,7 @@ receive_lines() { # COUNTER N OPTION...
 	at_most 520000 "$(instructions emit_log_topic key hello)"
 }
 
+# bats test_tags=soak
 @test "instructions of 1,000 lines sent" {
 	need_valgrind
 	drop costs
@@ -105,11 +109,13 @@ received_at_most() { # BOUND OPTION
 	return 1
 }
 
+# bats test_tags=soak
 @test "instructions of 1,000 bodies received" {
 	need_valgrind
 	received_at_most 2870000 --raw
 }
 
+# bats test_tags=soak
 @test "instructions of 1,000 messages received as JSON" {
 	need_valgrind
 	received_at_most 11300000 -J

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Passwords that change and tokens that end, while a program runs. With RMQ_SOAK=1 tokens live for ten seconds.
+# bats file_tags=harm
 
 # shellcheck disable=SC2016 # code for other shells
 

@@ -14,11 +14,6 @@ setup() {
 	q=limit_$BATS_TEST_NUMBER
 }
 
-fill() { # N [OPTION...]
-	queue declare --queue-type quorum "${@:2}" "$q"
-	seq "$1" | send -l -q "$q" -H k=a
-}
-
 # Each run stops by SIGTERM during its first job; a last one does the rest.
 stop_repeatedly() { # TIMES [OPTION...]
 	for _ in $(seq "$1"); do
@@ -28,7 +23,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 }
 
 @test "--order-by with 24 stops by --max-jobs runs each message once, in order" {
-	fill 100
+	fill "$q" 100 --queue-type quorum
 	for _ in {1..24}; do worker -q "$q" -P4 --order-by header:k --max-jobs 1 -- awk 1; done >got 2>err
 	receive -q "$q" --until-empty >>got
 	diff got <(seq 100)
@@ -36,7 +31,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 }
 
 @test "--order-by with 24 stops by signal loses nothing, and names the setting that keeps the order" {
-	fill 100 --delivery-limit 20
+	fill "$q" 100 --queue-type quorum --delivery-limit 20
 	stop_repeatedly 24 >got 2>err
 	sort -n got | diff - <(seq 100)
 	limits_classic || diff got <(seq 100)
@@ -46,13 +41,13 @@ stop_repeatedly() { # TIMES [OPTION...]
 @test "--order-by keeps the order silently with that setting" {
 	for limit in -1 128; do
 		q=$q.$limit
-		fill 100 --delivery-limit $limit
+		fill "$q" 100 --queue-type quorum --delivery-limit $limit
 		stop_repeatedly 13 --delivery-limit $limit 2>&1 | diff - <(seq 100)
 	done
 }
 
 @test "--max-jobs keeps the order after a worker with a larger prefetch" {
-	fill 100
+	fill "$q" 100 --queue-type quorum
 	{
 		worker -q "$q" -P4 --order-by header:k -- sh -c 'awk 1; kill $PPID'
 		for n in 1 3 1 3 3; do
@@ -66,19 +61,19 @@ stop_repeatedly() { # TIMES [OPTION...]
 @test "--order-by loses nothing to a low limit that is stated" {
 	for limit in 0 2; do
 		q=$q.$limit
-		fill 80 --delivery-limit $limit
+		fill "$q" 80 --queue-type quorum --delivery-limit $limit
 		stop_repeatedly 5 --delivery-limit $limit | sort -n | diff - <(seq 80)
 	done
 }
 
 @test "--order-by on 4.3 keeps messages and order under a low limit that is not stated" {
 	can_delay || skip "this broker counts every requeue"
-	fill 10 --delivery-limit 2
+	fill "$q" 10 --queue-type quorum --delivery-limit 2
 	stop_repeatedly 5 | diff - <(seq 10)
 }
 
 @test "a burst of acknowledgements just before the end is not lost" {
-	fill 200
+	fill "$q" 200 --queue-type quorum
 	seq 201 300 | send -l -q "$q" -H k=b
 	queue declare "$q.to"
 	move --filter k=b -c 100 "$q" "$q.to"
@@ -89,7 +84,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 }
 
 @test "a limit of -1 is no limit on every broker, however it is declared" {
-	fill 5 --delivery-limit -1
+	fill "$q" 5 --queue-type quorum --delivery-limit -1
 	seq 5 | send -l -q "$q.arg" --queue-type quorum --arg x-delivery-limit=-1
 	worker --setup -q "$q.setup" --attempts 1 --delivery-limit -1
 	seq 5 | send -l -q "$q.setup"
@@ -110,7 +105,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 	to=$q.to
 	for limit in 0 1; do
 		q=$q.$limit
-		fill 5 --delivery-limit $limit
+		fill "$q" 5 --queue-type quorum --delivery-limit $limit
 		for _ in 1 2; do
 			receive -q "$q" --peek --delivery-limit $limit
 			move --delivery-limit $limit --filter k=b "$q" "$to"
@@ -125,7 +120,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 	limits_classic || skip "this broker does not count basic.nack"
 	for command in "receive --peek -q" "move --filter k=b -e amq.direct" "move --dry-run -e amq.direct"; do
 		q=$q.x
-		fill 5
+		fill "$q" 5 --queue-type quorum
 		# shellcheck disable=SC2086 # several words
 		run -0 --separate-stderr $command "$q"
 		[[ $stderr == *"warning: queue '$q' counts each requeue, and drops messages if its delivery limit is below 10; state the limit with --delivery-limit"* ]]
@@ -135,7 +130,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 @test "a dead letter that travelled through another queue survives a peek" {
 	queue declare --queue-type quorum --delivery-limit 1 "$q.end"
 	queue declare --message-ttl 1 --dead-letter-exchange '' --dead-letter-routing-key "$q.end" "$q.via"
-	fill 1 --delivery-limit 1 --dead-letter-exchange '' --dead-letter-routing-key "$q.via"
+	fill "$q" 1 --queue-type quorum --delivery-limit 1 --dead-letter-exchange '' --dead-letter-routing-key "$q.via"
 	for _ in 1 2; do run -137 worker -q "$q" -- sh -c 'kill -KILL $PPID'; done
 	await_depth 30 1 "$q.end"
 	[ "$(receive -q "$q.end" --peek)" = 1 ]
@@ -185,7 +180,7 @@ copy_of_routed() { # KEY BODY...
 	for stop in --count=5 --max-jobs=7 --timeout=50ms --resident; do
 		q=$q.${stop:2:1} command=(-- awk 1)
 		[ "$stop" != --resident ] || command=(--count=5 -- sh -c "$handler")
-		fill 300 --delivery-limit 1
+		fill "$q" 300 --queue-type quorum --delivery-limit 1
 		receive -q "$q" --peek --delivery-limit 1 >/dev/null
 		for _ in {1..15}; do
 			worker -q "$q" --delivery-limit 1 -P4 "$stop" "${command[@]}" ||
@@ -198,7 +193,7 @@ copy_of_routed() { # KEY BODY...
 
 # The job sleeps because elapsed time is the condition: at the stop, the acks are older than the wait for deliveries.
 @test "a stop loses nothing while the broker is slow to take the last acknowledgements" {
-	fill 100 --delivery-limit 1
+	fill "$q" 100 --queue-type quorum --delivery-limit 1
 	receive -q "$q" --peek --delivery-limit 1 >/dev/null
 	spawn_proxy --stall 60.80
 	worker --url "$through$vhost" -q "$q" --delivery-limit 1 -P4 -- \

@@ -509,11 +509,11 @@ shredded="holds random bytes, as after shred; they are not sent"
 }
 
 @test "a log of random records is sent whole" {
-	record() { head -c 2000 /dev/urandom | tr -d '\n' && echo; }
-	record >app.log
+	record() { random_bytes 2000 "$1" | tr -d '\n' && echo; }
+	record 1 >app.log
 	quietly_once
 	mv app.log app.log.2
-	await 5 eval 'record >app.log.1 && [ app.log.1 -nt app.log.2 ]'
+	await 5 eval 'record 2 >app.log.1 && [ app.log.1 -nt app.log.2 ]'
 	echo text >app.log
 	quietly_once
 	receive -q "$q" --until-empty | cmp - <(cat app.log.2 app.log.1 app.log)

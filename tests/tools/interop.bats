@@ -57,7 +57,7 @@ reaches() { await 10 "$@" 2>/dev/null; }
 }
 
 @test "bytes of any kind go through both" {
-	head -c 300000 /dev/urandom >big
+	random_bytes 300000 >big
 	send -q "$q" - <big
 	peer get "$q" >got
 	{ cat big && echo; } | cmp - got

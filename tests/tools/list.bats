@@ -43,8 +43,8 @@ lists() { # EXPECTED FIELDS ARG...
 	await_log '^shop.hung  *0  *400  *steady$' live.out
 }
 
+# bats test_tags=soak
 @test "queue list reads all pages" {
-	[ -n "${RMQ_SOAK:-}" ] || skip "1,200 queues take long to declare"
 	need_management
 	/usr/bin/python3 -c 'import os, pika
 channel = pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])).channel()

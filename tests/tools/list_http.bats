@@ -7,7 +7,7 @@ load ../broker
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	# The default ports are used on a loopback address where no real broker is likely to be.
-	host=127.58.70.$((1 + RANDOM % 250))
+	host=127.58.70.$((1 + $$ % 250))
 	export AMQP_URL=amqp://me:pw@$host no_proxy='*' XDG_CONFIG_HOME=$PWD
 	unset AMQP_MANAGEMENT_URL AMQP_CONTEXT
 	umask 077

@@ -456,6 +456,7 @@ deeper_than() { # N QUEUE
 	[ "$(depth "$q")" = 0 ]
 }
 
+# bats test_tags=harm
 @test "a broker that takes no messages for a while" {
 	need_control ctl
 	seq 2000 | send -q "$q" -l

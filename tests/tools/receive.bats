@@ -114,7 +114,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 }
 
 @test "bytes arrive as they are: NUL, CR, none, a megabyte, no final newline" {
-	head -c 1000000 /dev/urandom | tr -d '\n' >big
+	random_bytes 1000000 | tr -d '\n' >big
 	{ printf 'a\0b\n\r\n\n' && cat big && printf '\n\xff\xfe'; } >sent
 	send -q "$q" -l <sent
 	receive -q "$q" -c 5 | cat >piped
@@ -456,7 +456,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 }
 
 @test "a large message is in memory once, however slow the reader" {
-	head -c 50000000 /dev/urandom >big
+	random_bytes 50000000 >big
 	send -q "$q" -f big 2>big.err || skip "$(cat big.err)"
 	send -q "$q" last
 	ASAN_OPTIONS=quarantine_size_mb=1:malloc_context_size=0 spawn_stuck -c 2

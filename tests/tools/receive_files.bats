@@ -14,7 +14,7 @@ setup() {
 }
 
 @test "a file holds a body, and names sort as the messages came" {
-	head -c 1000000 /dev/urandom | tr '\n' x >big
+	random_bytes 1000000 | tr '\n' x >big
 	{ printf 'one\na\0b\n\n' && cat big; } | send -q "$q" -l
 	run -0 receive -q "$q" --output-dir files -c 4
 	[ -z "$output" ]

@@ -25,7 +25,7 @@ EOF
 look() { receive -q "$q" --peek "$@"; }
 
 # What is to be seen, before and after all looks.
-holds() { # FIRST LAST
+drains_to() { # FIRST LAST
 	await_depth 5 $(($2 - $1 + 1)) "$q"
 	receive -q "$q" --until-empty | cmp - <(seq "$1" "$2")
 }
@@ -34,7 +34,7 @@ holds() { # FIRST LAST
 	seq 300 | send -q "$q" -l
 	look | cmp - <(seq 300)
 	look | cmp - <(seq 300)
-	holds 1 300
+	drains_to 1 300
 }
 
 @test "an empty queue" {
@@ -57,7 +57,7 @@ holds() { # FIRST LAST
 	run -0 --separate-stderr look -p 700
 	[ "$output" = "$(seq 600)" ]
 	[ -z "$stderr" ]
-	holds 1 600
+	drains_to 1 600
 }
 
 @test "-c is how many, however many" {
@@ -66,7 +66,7 @@ holds() { # FIRST LAST
 	[ "$output" = $'1\n2' ]
 	[ -z "$stderr" ]
 	look -c 900 | cmp - <(seq 900)
-	holds 1 1000
+	drains_to 1 1000
 }
 
 @test "several queues, as envelopes" {
@@ -81,7 +81,7 @@ holds() { # FIRST LAST
 	seq 3 | send -q "$q" -l
 	look --output-dir files
 	cat files/* | cmp - <(printf 123)
-	holds 1 3
+	drains_to 1 3
 }
 
 @test "a full device is 74, a closed pipe the signal, and nothing is taken" {
@@ -91,7 +91,7 @@ holds() { # FIRST LAST
 	run -0 bash -c "receive -q $q --peek -F '%0100d%s' 2>&1 | head -n 1"
 	await_depth 10 1000 "$q"
 	[ "$(look | head -n 1)" = 1 ]
-	holds 1 1000
+	drains_to 1 1000
 }
 
 # It cannot write on, and all messages are in its hands.
@@ -106,7 +106,7 @@ spawn_looker() { # MESSAGES
 @test "a kill takes nothing" {
 	spawn_looker 100
 	kill -KILL "$looker_pid"
-	holds 1 100
+	drains_to 1 100
 }
 
 @test "SIGTERM gives back at once" {
@@ -115,14 +115,14 @@ spawn_looker() { # MESSAGES
 	exec 8<fifo 7>&-
 	cat <&8 >seen
 	expect_status 0 looker
-	holds 1 300
+	drains_to 1 300
 }
 
 @test "a classic queue may be looked at for ever" {
 	declare_queue "$q" '{"x-queue-type": "classic"}'
 	send -q "$q" 1
 	for _ in {1..25}; do [ "$(look 2>&1)" = 1 ]; done
-	holds 1 1
+	drains_to 1 1
 }
 
 @test "a quorum queue that counts looks: a warning, and a copy before the message is worn out" {
@@ -141,7 +141,7 @@ spawn_looker() { # MESSAGES
 	run -0 --separate-stderr look
 	[ "$output" = 1 ]
 	[[ $stderr != *copies* ]]
-	holds 1 1
+	drains_to 1 1
 }
 
 @test "a quorum queue of today may be looked at for ever" {
@@ -149,7 +149,7 @@ spawn_looker() { # MESSAGES
 	declare_queue "$q" '{"x-queue-type": "quorum"}'
 	send -q "$q" 1
 	for _ in {1..25}; do [ "$(look 2>&1)" = 1 ]; done
-	holds 1 1
+	drains_to 1 1
 }
 
 @test "what does not go with it is 64" {

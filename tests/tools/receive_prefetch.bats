@@ -18,7 +18,7 @@ setup() {
 
 teardown() { end_spawned; }
 
-fill() { # OPTION...
+send_wanted() { # OPTION...
 	queue declare "$@" "$q"
 	send -q "$q" -l <"$wanted"
 }
@@ -45,7 +45,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 
 @test "prefetch grows with what is taken, and the order stays" {
 	need_control ctl
-	fill
+	send_wanted
 	spawn recv receive -q "$q" --no-sync
 	stop_after 8000 recv.out
 	[ "$(prefetch)" -ge 256 ]
@@ -58,14 +58,14 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 }
 
 @test "the same of a quorum queue" {
-	fill --queue-type=quorum
+	send_wanted --queue-type=quorum
 	receive -q "$q" --until-empty --no-sync >got
 	cmp got "$wanted"
 }
 
 @test "when the reader falls behind it is small again" {
 	need_control ctl
-	fill
+	send_wanted
 	mkfifo fifo
 	spawn recv bash -c 'exec receive -q "$1" >fifo' receive "$q"
 	exec 7<fifo
@@ -80,7 +80,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 
 @test "--prefetch fixes it" {
 	need_control ctl
-	fill
+	send_wanted
 	spawn recv receive -q "$q" --no-sync -p 100
 	stop_after 8000 recv.out
 	[ "$(prefetch)" -eq 100 ]
@@ -88,7 +88,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 
 @test "it does not grow while the reader is slow" {
 	need_control ctl
-	fill
+	send_wanted
 	mkfifo fifo
 	spawn recv bash -c 'exec receive -q "$1" >fifo' receive "$q"
 	exec 7<fifo
@@ -101,7 +101,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 }
 
 @test "who has little time and a slow reader gives little back" {
-	fill
+	send_wanted
 	for _ in 1 2 3; do
 		receive -q "$q" -W 0.3 | { sleep 0.5 && cat; } >>got
 	done
@@ -111,7 +111,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 }
 
 @test "a count takes no more, and little comes back" {
-	fill
+	send_wanted
 	receive -q "$q" -c 12000 --no-sync >got
 	head -n 12000 "$wanted" | cmp - got
 	[ "$(depth "$q")" -eq 8000 ]
@@ -121,7 +121,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 
 @test "a single active consumer stays alone" {
 	need_control ctl
-	fill --single-active-consumer
+	send_wanted --single-active-consumer
 	spawn recv receive -q "$q" --no-sync
 	stop_after 8000 recv.out
 	[ "$(prefetch)" -eq 64 ]
@@ -131,7 +131,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 }
 
 @test "a single active consumer sleeps while its reader is slow" {
-	fill --single-active-consumer
+	send_wanted --single-active-consumer
 	mkfifo reader
 	spawn recv sh -c 'exec receive -q "$1" >reader' sh "$q"
 	exec 7<reader

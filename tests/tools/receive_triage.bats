@@ -49,8 +49,8 @@ count_by() { receive -q "$q" --peek --count-by "$@"; }
 	[ "$stderr" = 'receive: the counts may be incomplete: stopped after 3 messages' ]
 }
 
+# bats test_tags=soak
 @test "--count-by holds 65535 messages by default" {
-	[ -n "${RMQ_SOAK:-}" ] || skip "only with RMQ_SOAK"
 	seq 65540 | send -q "$q" -l
 	run -1 count_by k
 	[[ $output == *'has 5 more messages; raise --prefetch to examine more' ]]

@@ -36,7 +36,7 @@ restrict() { # CONFIGURE WRITE READ
 	permit returner "$@"
 }
 
-fill() { # N
+send_distinct_keys() { # N
 	seq "$1" | awk -v q="$q" '{ printf "{\"routing_key\":\"%s.%d\",\"payload\":\"%d\"}\n", q, $1, $1 }' |
 		send -J -e amq.topic
 }
@@ -54,7 +54,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 @test "with the documented permissions the keys are kept" {
 	restrict "^$x\$" "^($x|$q)\$" "^($x|$s)\$"
 	queue declare "$q"
-	fill 3
+	send_distinct_keys 3
 	run -0 move -u "$guest_url" "$s" "$q"
 	[ -z "$output" ]
 	came_with_keys 3
@@ -66,7 +66,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 		no_exchange
 		# shellcheck disable=SC2086
 		restrict $rights
-		fill 1500
+		send_distinct_keys 1500
 		run -0 move -u "$guest_url" "$s" "$q"
 		warned_once
 		came_by_name 1500
@@ -79,7 +79,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	exchange declare --durable "$x" fanout
 	queue bind "$q" "$x"
 	for url in "$guest_url" "$AMQP_URL"; do
-		fill 3
+		send_distinct_keys 3
 		run -0 move -u "$url" "$s" "$q"
 		[ -z "$output" ]
 		came_with_keys 3
@@ -89,14 +89,14 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 @test "an exchange that is unbound or of another type is not used" {
 	queue declare "$q"
 	exchange declare "$x" fanout
-	fill 3
+	send_distinct_keys 3
 	run -0 move --require-route=no "$s" "$q"
 	warned_once
 	came_by_name 3
 	exchange delete "$x"
 	exchange declare "$x" topic
 	queue bind "$s" "$x" '#'
-	fill 3
+	send_distinct_keys 3
 	run -0 move "$s" "$q"
 	warned_once
 	came_by_name 3
@@ -148,7 +148,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 
 @test "an exchange that vanishes is declared again" {
 	queue declare "$q"
-	fill 3
+	send_distinct_keys 3
 	receive -q "$s" --until-empty -J >backup
 	mkfifo input
 	spawn restore send -J --restore -q "$q" -f input
@@ -166,7 +166,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 
 @test "a move loses nothing when the exchange vanishes, and is 67 when the queue does" {
 	queue declare "$q"
-	fill 600
+	send_distinct_keys 600
 	spawn move move --rate 200 "$s" "$q"
 	queue wait --messages 1 "$q"
 	exchange delete "$x"
@@ -174,7 +174,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	drain >got
 	[ "$(wc -l <got)" = 600 ] || grep 'a return exchange vanished, and .* may have arrived twice' move.err
 	sort -u -k2n got | cmp - <(seq 600 | sed "s/.*/$q.& &/")
-	fill 2000
+	send_distinct_keys 2000
 	spawn again move --rate 100 "$s" "$q"
 	queue wait --messages 1 "$q"
 	queue delete "$q"

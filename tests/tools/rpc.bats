@@ -95,7 +95,7 @@ for line in sys.stdin:
 
 @test "a request from standard input or a file; without a word about it standard input is left alone" {
 	serve 'cat'
-	head -c 300000 /dev/urandom >bytes
+	random_bytes 300000 >bytes
 	rpc-call -q "$q" --raw - <bytes >got
 	cmp bytes got
 	rpc-call -q "$q" --raw -f bytes >got
@@ -327,7 +327,7 @@ for line in sys.stdin:
 }
 
 @test "what the command prints is the reply, byte by byte, with the id of the request" {
-	head -c 300000 /dev/urandom >bytes
+	random_bytes 300000 >bytes
 	serve 'cat; exit 7'
 	declare_queue "answers_$q"
 	publish_pika '' "$q" - "{\"reply_to\": \"answers_$q\", \"correlation_id\": \"c-1\"}" <bytes

@@ -16,7 +16,7 @@ setup() {
 	queue declare "$t"
 }
 
-fill() { # TYPE COUNT
+fill_transient() { # TYPE COUNT
 	queue declare --queue-type="$1" "$q"
 	seq "$2" | send -l --transient -q "$q"
 }
@@ -33,19 +33,19 @@ move_tenth() { # OPTION...
 	local type
 	for type in classic quorum; do
 		drop "$q"
-		fill $type 7000
+		fill_transient $type 7000
 		move_tenth
 	done
 }
 
 @test "also within a channel limit" {
-	fill quorum 7000
+	fill_transient quorum 7000
 	move_tenth -u "$AMQP_URL?channel_max=3"
 }
 
 @test "a user's channel limit, which is not announced, loses nothing" {
 	need_control ctl
-	fill classic 7000
+	fill_transient classic 7000
 	add_guest scanner
 	"$broker" ctl set_user_limits scanner '{"max-channels": 4}'
 	run -0 move -u "$guest_url" --filter 'body=7000' "$q" "$t"
@@ -55,7 +55,7 @@ move_tenth() { # OPTION...
 }
 
 @test "a move that routes each message passes over as many as its dry run" {
-	fill classic 3000
+	fill_transient classic 3000
 	send -q "$q" -H "to=$t" last
 	run -65 --separate-stderr move --dry-run --routing-key-from header:to "$q"
 	[ "${#lines[@]}" -eq 1 ]
@@ -64,7 +64,7 @@ move_tenth() { # OPTION...
 }
 
 @test "a scan that stops at its limit says how many it did not examine" {
-	fill classic 6000
+	fill_transient classic 6000
 	run -1 move --filter 'body=6000' -p 4500 "$q" "$t"
 	[[ $output == *"the skipped ones fill the prefetch of 4500 (see --prefetch); 1500 not examined"* ]]
 	await_depth 30 6000 "$q"
@@ -75,7 +75,7 @@ move_tenth() { # OPTION...
 @test "a peek can go beyond 65,535 messages" {
 	local type
 	for type in classic quorum; do
-		fill $type 66000
+		fill_transient $type 66000
 		run -0 receive -q "$q" --peek --filter 'body~6553[56]' --delivery-limit -1
 		[[ $output == *65535*"has 465 more messages"* || $output == *"has 465 more messages"*65535 ]]
 		await_depth 60 66000 "$q"
@@ -87,7 +87,7 @@ move_tenth() { # OPTION...
 }
 
 @test "--peek --until-empty reads a whole stream" {
-	fill stream 66000
+	fill_transient stream 66000
 	receive -q "$q" --peek --until-empty --offset=first | cmp - <(seq 66000)
 }
 

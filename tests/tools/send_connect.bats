@@ -12,9 +12,6 @@ teardown() { end_spawned; }
 
 refuse_port=amqp://127.0.0.1:1
 
-holds() { # N QUEUE
-	[ "$(depth "$2" 2>/dev/null || echo 0)" -ge "$1" ]
-}
 
 # The URL with another user and password.
 login_as() { # USER:PASSWORD

@@ -221,6 +221,7 @@ usual_limits() {
 	limited=
 }
 
+# bats test_tags=harm
 @test "a broker with other limits than before: every message arrives once, and what is known is right again" {
 	need_control ctl
 	declare_queue eager.limits

@@ -59,7 +59,7 @@ END
 @test "binary bodies, and bodies of any length" {
 	run -0 send -J -q binary < <(echo '{"payload":"AP8K","payload_encoding":"base64","payload_bytes":3}')
 	[ "$(get_pika binary | xxd -p)" = 00ff0a0a ]
-	head -c 3000000 /dev/urandom | base64 -w0 >"$BATS_TEST_TMPDIR/base64"
+	random_bytes 3000000 | base64 -w0 >"$BATS_TEST_TMPDIR/base64"
 	{ printf '{"payload_encoding":"base64","payload":"'; cat "$BATS_TEST_TMPDIR/base64"; echo '"}'; } | send -J -q binary
 	get_pika binary | head -c 3000000 | base64 -w0 | cmp - "$BATS_TEST_TMPDIR/base64"
 	run -65 send -J -q binary --max-message 2 < <(echo '{"payload":"abc"}')

@@ -19,9 +19,6 @@ teardown() {
 	end_spawned
 }
 
-# Put each argument into the queue.
-put() { printf '%s\n' "$@" | work-publish -q "$queue" -l; }
-
 # A command that notes its body in "log", then waits for the file "go".
 write_job() {
 	cat >job <<-'JOB'
@@ -89,7 +86,7 @@ all_gone() { # FILE
 }
 
 @test "a body with any bytes arrives as it is" {
-	head -c 100000 /dev/urandom >bytes
+	random_bytes 100000 >bytes
 	work-publish -q "$queue" - <bytes
 	worker -q "$queue" -c 1 cat >copy
 	cmp bytes copy

@@ -19,8 +19,6 @@ teardown() {
 	end_spawned
 }
 
-put() { printf '%s\n' "$@" | work-publish -q "$queue" -l; }
-
 lines_are() { # N FILE
 	[ "$(wc -l 2>/dev/null <"$2")" = "$1" ]
 }

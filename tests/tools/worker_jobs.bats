@@ -19,7 +19,6 @@ teardown() {
 	end_spawned
 }
 
-put() { printf '%s\n' "$@" | work-publish -q "$queue" -l; }
 has_lines() { [ -e "$2" ] && [ "$(wc -l <"$2")" -ge "$1" ]; } # N FILE
 
 # A script whose child does the work, until there is a file "go".
@@ -63,7 +62,7 @@ children_end() {
 @test "killing every process with the worker's name spares the guard" {
 	write_job
 	put task
-	name=worker-$$-$RANDOM # no other process has it
+	name=worker-$$-$EPOCHSECONDS # no other process has it
 	spawn w bash -c 'exec -a "$0" worker -q "$1" ./job' "$name" "$queue"
 	await 10 has_lines 1 children
 	[ "$(pgrep -f "^$name")" = "$w_pid" ]

@@ -19,9 +19,6 @@ teardown() {
 	end_spawned
 }
 
-# Put each argument into the queue.
-put() { printf '%s\n' "$@" | work-publish -q "$queue" -l; }
-
 lines_are() { # N PATTERN FILE
 	[ "$(grep -c "$2" "$3" 2>/dev/null)" = "$1" ]
 }

@@ -24,7 +24,7 @@ set_up() {
 }
 
 # What is in the dead queue, as an object a line.
-dead() { timeout 60 /usr/bin/python3 "$tests/peer.py" get-json "$queue.dead" 1; }
+dead() { peer get-json "$queue.dead" 1; }
 
 @test "a broker that cannot do it: 78, and nothing is declared or taken" {
 	need_control ctl

@@ -19,7 +19,7 @@ teardown() {
 	end_spawned
 }
 
-put() { # ID...
+put_with_ids() { # ID...
 	for id in "$@"; do
 		send -d -q "$queue" --message-id "$id" "$id"
 	done
@@ -30,11 +30,11 @@ lines_are() { # N FILE
 }
 
 @test "a message-id that is done is acknowledged, and not run by a later worker" {
-	put a
+	put_with_ids a
 	run -0 worker -q "$queue" -c 1 --once state cat
 	[ "$output" = a ]
 	[ "$(cat state)" = "# queues and message-ids of what worker --once has done"$'\n'"$queue	a" ]
-	put a b
+	put_with_ids a b
 	run -0 --separate-stderr worker -q "$queue" -c 2 --once state cat
 	[ "$output" = b ]
 	[ "$stderr" = "worker: message 'a' is recorded as done (--once); acknowledged without running it" ]
@@ -44,15 +44,15 @@ lines_are() { # N FILE
 
 @test "what was done before is no success of now" {
 	worker --setup -q "$queue" --attempts 1
-	put d
+	put_with_ids d
 	worker -q "$queue" -c 1 --attempts 1 --once state true
-	put b1 d b2 d b3 d b4 d
+	put_with_ids b1 d b2 d b3 d b4 d
 	run -75 worker -q "$queue" --once state --attempts 1 --halt-after 3 false
 	[[ $output == *"3 different messages failed in a row: stopping (--halt-after)"* ]]
 }
 
 @test "another queue's message of the same id is another one, and so is one that failed" {
-	put a
+	put_with_ids a
 	run -1 worker -q "$queue" -c 1 --once state false
 	run -0 --separate-stderr worker -q "$queue" -c 1 --once state cat
 	[ "$output" = a ]
@@ -62,7 +62,7 @@ lines_are() { # N FILE
 }
 
 @test "the second one waits until it is known what became of the first" {
-	put a a b
+	put_with_ids a a b
 	spawn w worker -q "$queue" -P 3 --once state sh -c 'echo "$(cat)" >>log; until [ -e go ]; do sleep 0.05; done'
 	await 30 lines_are 2 log
 	await_depth 30 0 "$queue"
@@ -75,10 +75,10 @@ lines_are() { # N FILE
 }
 
 @test "ids may have any bytes" {
-	put "$(printf 'a\tb\n\\c')"
+	put_with_ids "$(printf 'a\tb\n\\c')"
 	worker -q "$queue" -c 1 --once state true
 	[ "$(tail -n +2 state)" = "$queue	a\\x09b\\x0a\\x5cc" ]
-	put "$(printf 'a\tb\n\\c')"
+	put_with_ids "$(printf 'a\tb\n\\c')"
 	run -0 worker -q "$queue" -c 1 --once state cat
 	[[ $output == *"is recorded as done (--once); acknowledged without running it" ]]
 }
@@ -108,10 +108,10 @@ lines_are() { # N FILE
 }
 
 @test "the last 100000 are certain to be kept, and the file does not grow for ever" {
-	put 1
+	put_with_ids 1
 	worker -q "$queue" -c 1 --once state true
 	{ head -n 1 state && seq -f "$queue	%.0f" 200001; } >long
-	put 1 200001
+	put_with_ids 1 200001
 	run -0 --separate-stderr worker -q "$queue" -c 2 --once long cat
 	[ "$output" = 1 ]
 	lines_are 100003 long
@@ -135,20 +135,20 @@ lines_are() { # N FILE
 }
 
 @test "a file saved by an editor gives the clean file's result, also after more is appended" {
-	put 1 2
+	put_with_ids 1 2
 	worker -q "$queue" -c 2 --once clean true
 	sed 's/$/\r/' clean >crlf
 	tr '\n' '\r' <clean >cr
 	{ printf '\xef\xbb\xbf' && cat crlf && printf '# a comment'; } >notepad
 	for file in crlf cr notepad; do
-		put 1 2 3 1 2 3
+		put_with_ids 1 2 3 1 2 3
 		[ "$(worker -q "$queue" -c 3 --once $file cat)" = 3 ]
 		[ "$(worker -q "$queue" -c 3 --once $file cat)" = "" ]
 	done
 }
 
 @test "a file that cannot be read as it was written names the cause" {
-	put 1
+	put_with_ids 1
 	worker -q "$queue" -c 1 --once clean true
 	iconv -t UTF-16 clean >wide
 	run -73 worker -q "$queue" --once wide true
@@ -162,7 +162,7 @@ lines_are() { # N FILE
 }
 
 @test "what is not a regular file is refused before any job runs: 73" {
-	put a
+	put_with_ids a
 	mkfifo pipe
 	for file in pipe /dev/null; do
 		run -73 worker -q "$queue" -c 1 --once $file touch ran
@@ -173,7 +173,7 @@ lines_are() { # N FILE
 }
 
 @test "what cannot be noted is not acknowledged: 74" {
-	put a
+	put_with_ids a
 	worker -q "$queue" -c 1 --once state true
 	send -q "$queue" --message-id b ''
 	run -74 bash -c "trap '' XFSZ; ulimit -f 0; exec worker -q $queue --once state true"

@@ -20,7 +20,7 @@ teardown() {
 }
 
 # The letter that a body begins with is its key.
-put() { # BODY...
+put_by_customer() { # BODY...
 	for body in "$@"; do
 		send -d -q "$queue" -H "customer=${body:0:1}" "$body"
 	done
@@ -40,7 +40,7 @@ end_worker() {
 }
 
 @test "one job for a key at a time, keys in parallel" {
-	put a1 a2 a3 b1 c1
+	put_by_customer a1 a2 a3 b1 c1
 	spawn w worker -q "$queue" -P 5 --order-by header:customer sh -c 'b=$(cat); echo "+$b" >>log
 		until [ "$(grep -c + log)" -ge 3 ]; do sleep 0.05; done; echo "-$b" >>log'
 	await 30 eval '[ "$(count -)" -eq 5 ]'
@@ -51,7 +51,7 @@ end_worker() {
 }
 
 @test "by routing key; without the header nobody waits" {
-	put a1 b1
+	put_by_customer a1 b1
 	spawn w worker -q "$queue" -P 5 --order-by routing-key sh -c 'cat >>log; until [ -e go ]; do sleep 0.05; done'
 	await_log . log 30
 	await_depth 30 0 "$queue"
@@ -60,14 +60,14 @@ end_worker() {
 	touch go
 	expect_status 0 w 30
 	rm go log
-	put a1
+	put_by_customer a1
 	spawn v worker -q "$queue" -P 5 --order-by header:none sh -c 'cat >>log; until [ -e go ]; do sleep 0.05; done'
 	await 30 eval '[ "$(wc -c 2>/dev/null <log)" -eq 4 ]'
 }
 
 @test "those behind a failed one wait until it succeeds, whatever its pauses are" {
 	worker --setup -q "$queue"
-	put a1 a2 b1
+	put_by_customer a1 a2 b1
 	spawn w worker -q "$queue" -P 2 --hold 0.1 --delays 100ms,1s --order-by header:customer sh -c 'b=$(cat)
 		echo "$b" >>log; [ $b != a1 ] || [ $(grep -c a1 log) -gt 2 ]'
 	await 30 eval '[ "$(count a2)" -eq 1 ]'
@@ -78,7 +78,7 @@ end_worker() {
 }
 
 @test "the same without retry queues, and until it is dead with them" {
-	put a1 a2
+	put_by_customer a1 a2
 	spawn w worker -q "$queue" --order-by header:customer sh -c 'b=$(cat); echo "$b" >>log
 		[ $b != a1 ] || [ $(grep -c a1 log) -gt 1 ]'
 	await 30 eval '[ "$(count a2)" -eq 1 ]'
@@ -87,7 +87,7 @@ end_worker() {
 	kill -TERM "$w_pid"
 	expect_status 0 w 30
 	worker --setup -q "$queue"
-	put a3 a4
+	put_by_customer a3 a4
 	spawn v worker -q "$queue" --attempts 2 --delays 100ms --order-by header:customer sh -c 'b=$(cat)
 		echo "$b" >>log; [ $b != a3 ]'
 	await 30 eval '[ "$(count a4)" -eq 1 ]'
@@ -96,7 +96,7 @@ end_worker() {
 }
 
 @test "when the worker stops, those behind a running one go back after it, in order" {
-	put a1 a2 a3
+	put_by_customer a1 a2 a3
 	spawn w worker -q "$queue" -P 2 --order-by header:customer sh -c 'cat >>log; until [ -e go ]; do sleep 0.05; done'
 	await_log a1 log 30
 	await_depth 30 0 "$queue"
@@ -141,7 +141,7 @@ end_worker() {
 }
 
 @test "killed in the middle: nothing is lost, and nothing overtakes" {
-	for i in $(seq 10 29); do put "a$i" "b$i"; done
+	for i in $(seq 10 29); do put_by_customer "a$i" "b$i"; done
 	spawn w worker -q "$queue" -P 4 --order-by header:customer sh -c 'echo "$(cat)" >>log'
 	await 30 eval '[ "$(count .)" -gt 10 ]'
 	kill -KILL "$w_pid"
@@ -158,14 +158,14 @@ end_worker() {
 
 @test "what waited for a message that is dead starts at once, not at the next heartbeat" {
 	worker --setup -q "$queue" --attempts 1
-	put a1 a2 a3
+	put_by_customer a1 a2 a3
 	run worker -q "$queue" -P 3 --order-by header:customer --attempts 1 --heartbeat 120 --until-empty --timeout 40 \
 		-- sh -c 'cat >>ran; exit 65'
 	[ "$(cat ran)" = a1a2a3 ]
 }
 
 @test "a paused worker does not end for having nothing to do" {
-	put a1
+	put_by_customer a1
 	spawn w worker -q "$queue" --order-by header:customer --idle-timeout 2 sh -c 'cat >>log
 		until [ -e go ]; do sleep 0.05; done; echo >>finished'
 	await_log a1 log 30
@@ -180,7 +180,7 @@ end_worker() {
 }
 
 @test "paused while the first one waits for its next attempt: it is still the first" {
-	put a1 a2
+	put_by_customer a1 a2
 	spawn w worker -q "$queue" --order-by header:customer sh -c 'b=$(cat); echo "$b" >>log; [ "$b" != a1 ] || [ -e go ]'
 	await_log "trying again in 1 s" w.err 30
 	kill -USR1 "$w_pid"

@@ -19,9 +19,6 @@ teardown() {
 	end_spawned
 }
 
-# Put each argument into the queue.
-put() { printf '%s\n' "$@" | work-publish -q "$queue" -l; }
-
 # The lines of what each message's command wrote, told by the tag, in one file each: got.TAG.
 by_tag() { # FILE
 	awk -F '\t' '{ tag = $1; sub(/^[^\t]*\t/, ""); print >"got." tag }' "$1"
@@ -332,7 +329,7 @@ worker: no job succeeded; 1 attempt failed" ]]
 }
 
 @test "5 MB that a command does not read harm nobody, and 5 MB that it copies arrive" {
-	head -c 5000000 /dev/urandom >bytes
+	random_bytes 5000000 >bytes
 	for option in --tag --collect "--tag --collect"; do
 		work-publish -q "$queue" - <bytes
 		# shellcheck disable=SC2086 # two words

@@ -21,8 +21,6 @@ teardown() {
 	[ -z "$alarm" ] || "$broker" ctl set_vm_memory_high_watermark 0.6
 }
 
-put() { printf '%s\n' "$@" | work-publish -q "$queue" -l; }
-
 # Pauses of a blink in the worker, then of half a second in a queue.
 quick=(--hold 0.3 --delays "100ms,200ms,500ms" --attempts 4)
 
@@ -32,7 +30,7 @@ set_up() {
 
 # What is in the dead queue, as an object a line.
 dead() { # [N]
-	timeout 60 /usr/bin/python3 "$tests/peer.py" get-json "$queue.dead" "${1:-1}"
+	peer get-json "$queue.dead" "${1:-1}"
 }
 
 field() { # NAME: of objects on standard input; headers.NAME for a header
@@ -302,8 +300,8 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	dead | field body | grep -qx bad
 }
 
+# bats test_tags=soak
 @test "no queue for the delay for a minute: 67, and the message is back" {
-	[ -n "${RMQ_SOAK:-}" ] || skip "takes a minute"
 	set_up
 	put bad
 	spawn w worker -q "$queue" "${quick[@]}" sh -c 'echo >>log; until [ -e dropped ]; do sleep 0.05; done; false'
@@ -339,6 +337,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	[ "$(depth "$queue.dead")" -eq 0 ]
 }
 
+# bats test_tags=harm
 @test "a broker that takes no messages: failed ones are held, others are acknowledged" {
 	need_control ctl
 	worker --setup -q "$queue" --attempts 1

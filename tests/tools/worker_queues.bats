@@ -20,12 +20,6 @@ teardown() {
 	end_spawned
 }
 
-put() { # QUEUE BODY...
-	local queue=$1
-	shift
-	printf '%s\n' "$@" | work-publish -q "$queue" -l
-}
-
 depths() { echo "$(depth "$a") $(depth "$b")"; }
 
 depths_are() { [ "$(depths)" = "$1" ]; }
@@ -35,8 +29,8 @@ has_lines() { # N FILE
 }
 
 @test "all queues are served, and a command knows from which its message is" {
-	put "$a" 1 2
-	put "$b" 3 4
+	queue=$a put 1 2
+	queue=$b put 3 4
 	run -0 worker -q "$a" -q "$b" -c 4 sh -c 'echo "$AMQP_QUEUE $(cat)"'
 	[ "$(sort <<<"$output" | tr '\n' ' ')" = "$a 1 $a 2 $b 3 $b 4 " ]
 	[ "$(depths)" = "0 0" ]
@@ -44,14 +38,14 @@ has_lines() { # N FILE
 
 @test "one that has much keeps none waiting that has little" {
 	seq 300 | work-publish -q "$a" -l
-	put "$b" first
+	queue=$b put first
 	run -0 worker -q "$a" -q "$b" -p 4 -c 20 sh -c 'echo "$AMQP_QUEUE"'
 	[ "$(grep -c "$b" <<<"$output")" -eq 1 ]
 	await_depth 10 281 "$a"
 }
 
 @test "any queue can fill all jobs; --prefetch is divided" {
-	put "$a" 1 2 3 4 5 6 7 8
+	queue=$a put 1 2 3 4 5 6 7 8
 	spawn w worker -q "$a" -q "$b" -P 4 sh -c 'echo >>begun; until [ -e go ]; do sleep 0.02; done'
 	await 10 eval 'has_lines 4 begun'
 	await_depth 10 4 "$a"
@@ -68,11 +62,11 @@ has_lines() { # N FILE
 }
 
 @test "--until-empty: all of them are" {
-	put "$b" 1 2 3
+	queue=$b put 1 2 3
 	queue declare "$a"
 	run -0 worker -q "$a" -q "$b" --until-empty sh -c 'cat; echo'
 	[ "$output" = $'1\n2\n3' ]
-	put "$a" 4
+	queue=$a put 4
 	run -0 worker -q "$a" -q "$b" --until-empty cat
 	[ "$output" = 4 ]
 	run -0 timeout 60 worker -q "$a" -q "$b" --until-empty cat
@@ -80,8 +74,8 @@ has_lines() { # N FILE
 
 @test "--setup makes the queues of all, and what fails goes to those of its own" {
 	run -0 worker --setup -q "$a" -q "$b" --hold 0 --delays 500ms --attempts 2
-	put "$a" bad
-	put "$b" worse
+	queue=$a put bad
+	queue=$b put worse
 	run -1 worker -q "$a" -q "$b" --hold 0 --delays 500ms --attempts 2 -c 2 --joblog log --joblog-format json false
 	[[ $output == *"; it goes to '$a.retry.500ms'"* ]]
 	[[ $output == *"; it goes to '$b.retry.500ms'"* ]]
@@ -94,8 +88,8 @@ has_lines() { # N FILE
 
 @test "a queue whose failed messages have places, and one whose have none" {
 	worker --setup -q "$a" --attempts 1
-	put "$a" bad
-	put "$b" worse
+	queue=$a put bad
+	queue=$b put worse
 	spawn w worker -q "$a" -q "$b" --attempts 1 false
 	await_log "; it goes to '$a.dead'$" w.err
 	await_log "; it goes back to its queue in 1 s$" w.err
@@ -108,8 +102,8 @@ has_lines() { # N FILE
 }
 
 @test "what is interrupted goes back to the queue that it came from" {
-	put "$a" 1
-	put "$b" 2
+	queue=$a put 1
+	queue=$b put 2
 	spawn w worker -q "$a" -q "$b" -P 2 sh -c 'echo >>begun; until [ -e go ]; do sleep 0.02; done'
 	await 10 eval 'has_lines 2 begun'
 	kill -TERM "$w_pid"
@@ -147,8 +141,8 @@ has_lines() { # N FILE
 @test "a time limit for jobs does not need queues that know it" {
 	queue declare --queue-type=quorum "$a"
 	queue declare --queue-type=classic "$b"
-	put "$a" 1 2 3
-	put "$b" 4 5 6
+	queue=$a put 1 2 3
+	queue=$b put 4 5 6
 	run -0 --separate-stderr worker -q "$a" -q "$b" --until-empty --job-timeout 2h sh -c 'cat; echo'
 	[ "$(sort <<<"$output" | tr -d '\n')" = 123456 ]
 	[ -z "$stderr" ]
@@ -179,7 +173,7 @@ has_lines() { # N FILE
 }
 
 @test "requests come to rpc_queue, unless other queues are named" {
-	put "$a" x
+	queue=$a put x
 	run -0 worker --reply -q "$a" --until-empty cat
 	[ "$output" = x ]
 	run -0 rpc_server -q "$b" -q "$a" -W 1 cat
@@ -192,9 +186,9 @@ has_lines() { # N FILE
 	spawn busy worker -q "$a" -p 1 sh -c 'touch begun; until [ -e go ]; do sleep 0.02; done'
 	spawn idle worker -q "$a" -p 1 --consumer-priority=-1 sh -c 'cat >>left'
 	await_consumers 10 2 "$a"
-	put "$a" first
+	queue=$a put first
 	await 10 test -e begun
-	put "$a" second
+	queue=$a put second
 	await_log second left
 	[ "$(<left)" = second ]
 	run -78 worker -q "$a" --consume-arg x-priority=high true

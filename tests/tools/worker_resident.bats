@@ -16,12 +16,9 @@ setup() {
 
 teardown() { end_spawned; }
 
-put() { printf '%s\n' "$@" | send -q "$queue" -l; }
 bodies() { cut -d ' ' -f 1 seen; }
 processes() { awk '{ print $NF }' seen | sort -u | wc -l; }
 has_seen() { [ -e seen ] && [ "$(wc -l <seen)" -ge "$1" ]; }
-ready() { queue stat "$1" | awk '{ print $2 }'; }
-holds() { [ "$(ready "$2")" -eq "$1" ]; }
 each_once() { [ "$(bodies | grep '^[0-9]' | sort -n)" = "$(seq "$1")" ]; }
 
 with_retries() { # OPTION...
@@ -38,7 +35,7 @@ dead_headers() { # N JQ-FILTER
 	run -0 "${resident[@]}" -P 3 -c 3000 "$handler"
 	each_once 3000
 	[ "$(processes)" -eq 3 ]
-	holds 0 "$queue"
+	[ "$(depth "$queue")" -eq 0 ]
 }
 
 @test "a request is the envelope with the attempt; output and errors are only logs" {
@@ -65,8 +62,8 @@ dead_headers() { # N JQ-FILTER
 	put 'say:ID 75 after=10m' 'say:ID 75 after=1d' 'first:ID 1 after=70ms busy'
 	run -0 "${resident[@]}" --until-empty "$handler"
 	[[ $output == *'(busy); trying again in 0.07 s'* ]]
-	await 10 holds 1 "$queue.retry.1h"
-	await 10 holds 1 "$queue.retry.2h"
+	await_depth 10 1 "$queue.retry.1h"
+	await_depth 10 1 "$queue.retry.2h"
 }
 
 @test "a broken answer or an exit fails that attempt and restarts the handler" {
@@ -121,8 +118,8 @@ dead_headers() { # N JQ-FILTER
 	[ "$output" = 'worker: cannot run ./missing: No such file or directory' ]
 	run -126 "${resident[@]}" -P 2 /usr/bin/python3 -c 'import no_such_module'
 	[[ $output == *no_such_module*'cannot start '*': the handler ended 3 times before reading a message, last with exit status 1'* ]]
-	await 10 holds 3 "$queue"
-	holds 0 "$queue.dead"
+	await_depth 10 3 "$queue"
+	[ "$(depth "$queue.dead")" -eq 0 ]
 }
 
 @test "a handler that answers on standard output gets a hint, and nothing is acknowledged" {
@@ -131,7 +128,7 @@ dead_headers() { # N JQ-FILTER
 	await_log 'no answer from sh so far: a resident handler must write "ID STATUS" and a newline to descriptor 3, and flush it' worker.err
 	kill -TERM "$worker_pid"
 	expect_status 0 worker
-	await 10 holds 1 "$queue"
+	await_depth 10 1 "$queue"
 }
 
 @test "--recycle replaces a handler after exactly N messages" {
@@ -167,7 +164,7 @@ dead_headers() { # N JQ-FILTER
 	await_log wait seen
 	kill -TERM "$worker_pid"
 	expect_status 75 worker
-	await 10 holds 1 "$queue"
+	await_depth 10 1 "$queue"
 }
 
 @test "long jobs are shared among the handlers" {
@@ -242,7 +239,7 @@ dead_headers() { # N JQ-FILTER
 	touch go
 	fleet -c 1 "$queue" drain
 	expect_status 0 worker
-	await 10 holds 1 "$queue"
+	await_depth 10 1 "$queue"
 }
 
 @test "a cut connection loses nothing, and --on-lost=kill ends the current job" {
