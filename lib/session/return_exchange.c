@@ -9,6 +9,7 @@
 #include "session/session.h"
 
 enum { RETRY_UNUSABLE_MS = 60000 };	/* permissions may change, but the broker logs each refusal */
+enum { MAX_VANISHED = 3 };	/* between its declaration and the probe */
 
 static int
 compare(const struct return_exchange *a, const struct return_exchange *b)
@@ -125,8 +126,9 @@ return_exchange_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_
 	return add_by_name(mq, m, "there is no room for the BCC header", e);
 }
 
-struct return_exchange *
-return_exchange_probed(const struct rmq *mq)
+/* Returns NULL if no probe is in flight. */
+static struct return_exchange *
+probed(const struct rmq *mq)
 {
 	return mq->returns.probe_epoch == mq->epoch ? mq->returns.probed : NULL;
 }
@@ -209,7 +211,7 @@ return_exchange_prepare(struct rmq *mq)
 {
 	const struct publisher *p = &mq->publisher;
 
-	if (return_exchange_probed(mq) != NULL && p->first > mq->returns.probe_index) {
+	if (probed(mq) != NULL && p->first > mq->returns.probe_index) {
 		mq->returns.probed->state = RETURN_USABLE;
 		mq->returns.probed = NULL;
 	}
@@ -218,16 +220,17 @@ return_exchange_prepare(struct rmq *mq)
 		release_held(mq);
 }
 
-void
-return_exchange_give_up(const struct rmq *mq, struct return_exchange *x)
+static void
+give_up(const struct rmq *mq, struct return_exchange *x)
 {
 	x->state = x->queue_missing ? RETURN_NO_QUEUE : RETURN_UNUSABLE;
 	x->retry_at = rmq_now() + RETRY_UNUSABLE_MS;
 	x->last_cookie = mq->publisher.last_cookie;
 }
 
-void
-return_exchange_reset_usable(struct rmq *mq)
+/* Each is probed again before its next use. */
+static void
+reset_usable(struct rmq *mq)
 {
 	struct return_exchange *x;
 
@@ -244,14 +247,14 @@ return_exchange_returned(struct rmq *mq, struct record *r)
 
 	if (x == NULL)
 		return false;
-	if (x == return_exchange_probed(mq) && x->state != PROBE_DECLARED) {
-		return_exchange_give_up(mq, x);
+	if (x == probed(mq) && x->state != PROBE_DECLARED) {
+		give_up(mq, x);
 		mq->returns.probed = NULL;
 		mq->state = SESSION_REOPENING;
 		awaited_ask(mq, AMQP_CHANNEL_CLOSE_METHOD, &(amqp_channel_close_t){ .reply_code = 200 }, NULL);
 		return true;
 	}
-	if (x == return_exchange_probed(mq))
+	if (x == probed(mq))
 		mq->returns.probed = NULL;
 	if (x->state == RETURN_USABLE)
 		reset(mq, x);
@@ -259,4 +262,67 @@ return_exchange_returned(struct rmq *mq, struct record *r)
 	if (r->copy & COPY_OPTIONAL)
 		r->flags &= (uint8_t)~RECORD_RETURNED;
 	return r->copy & COPY_OPTIONAL;
+}
+
+/* While its queue is down, copies keep their key, and are retried when the broker returns them: see absent.c. */
+static void
+probe_refused(const struct rmq *mq, struct return_exchange *x, amqp_method_number_t method, const struct refusal *r)
+{
+	bool not_found = r->code == AMQP_NOT_FOUND, binding = method == AMQP_QUEUE_BIND_METHOD;
+	bool no_queue = binding && not_found && refusal_names_queue(r, x->queue_name);
+
+	if (r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN) {
+		x->state = RETURN_USABLE;
+	} else if (x->state == PROBE_DECLARED && not_found && !no_queue && ++x->vanished < MAX_VANISHED) {
+		return;
+	} else if (binding) {
+		x->queue_missing = no_queue;
+		x->state = PROBE_CLEANED_UP;
+	} else if (method == AMQP_BASIC_PUBLISH_METHOD || rmq_refusal_differs(&r->cause, "type")) {
+		give_up(mq, x);
+	} else {
+		x->state = PROBE_EXISTING;
+	}
+}
+
+/*
+ * An exchange has vanished, or its permission.  The refusal does not say which record it is about, so all exchanges are
+ * probed again, and other records go one by one.  Those before the refused one may have arrived without a confirm.
+ */
+static bool
+recover(struct rmq *mq)
+{
+	struct publisher *p = &mq->publisher;
+	uint64_t copies = 0, others = 0;
+
+	for (uint64_t i = p->first; i < p->unsent + publisher_in_record(p); i++)
+		if (!(record_at(p, i)->flags & RECORD_DONE))
+			*(record_at(p, i)->copy != 0 ? &copies : &others) += 1;
+	if (copies == 0)
+		return false;
+	reset_usable(mq);
+	if (others > 0)
+		p->careful_until = p->unsent + 1;
+	p->counts.repeated += copies + others - 1;
+	channel_replace(mq, copies + others == 1);
+	return true;
+}
+
+bool
+return_exchange_refused(struct rmq *mq, amqp_method_number_t method, const struct refusal *r)
+{
+	struct return_exchange *x = probed(mq);
+	bool of_record = method == AMQP_BASIC_PUBLISH_METHOD;
+
+	if (of_record && r->code != AMQP_ACCESS_REFUSED && r->code != AMQP_NOT_FOUND)
+		return false;
+	if (x == NULL)
+		return of_record && recover(mq);
+	if (r->code == AMQP_ACCESS_REFUSED && login_has_ended(mq)) {
+		connection_down(&mq->connection, RMQ_DENIED, r->code, "cannot publish: %.*s", RMQ_TEXT(r->text));
+		return true;
+	}
+	probe_refused(mq, x, method, r);
+	channel_replace(mq, true);
+	return true;
 }

@@ -56,9 +56,4 @@ bool	return_exchange_refused(struct rmq *mq, amqp_method_number_t method, const 
 bool	return_exchange_returned(struct rmq *mq, struct record *r);
 void	return_exchange_free(struct rmq *mq);
 
-/* For return_refused.c. */
-struct return_exchange *return_exchange_probed(const struct rmq *mq);	/* NULL: no probe is in flight */
-void	return_exchange_give_up(const struct rmq *mq, struct return_exchange *x);
-void	return_exchange_reset_usable(struct rmq *mq);	/* each is probed again before its next use */
-
 #endif

@@ -189,10 +189,6 @@ bool	consume_refused(struct rmq *mq, struct consumer *asked, amqp_method_number_
 int64_t	consume_idle_deadline(const struct rmq *mq);
 void	consume_inspected(struct rmq *mq);	/* after each inspection */
 
-/* step_lookup.c */
-const char *steps_bound_exchange(const struct rmq *mq);	/* of the server-named queue, or NULL */
-struct step *steps_find_queue(const struct rmq *mq, struct rmq_bytes name);	/* NULL: none, or it was skipped */
-
 /* describe.c: for every refused step; true if that was a describing one, which never fails the session */
 bool	describe_refused(struct step *s, const struct refusal *r);
 
@@ -276,6 +272,8 @@ void	recovery_timers(struct rmq *, bool unread);	/* unread: what was there befor
 void	write_all(struct rmq *);		/* that goes without waiting */
 
 /* steps.c: what the caller declares */
+const char *steps_bound_exchange(const struct rmq *mq);	/* of the server-named queue, or NULL */
+struct step *steps_find_queue(const struct rmq *mq, struct rmq_bytes name);	/* NULL: none, or it was skipped */
 void	steps_free(struct rmq *);
 
 #endif
