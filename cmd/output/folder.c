@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See folder.h. */
 
-#include <sys/stat.h>
-
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -12,6 +10,7 @@
 #include <unistd.h>
 
 #include "output/folder.h"
+#include "tool/save.h"
 #include "tool/trust.h"
 
 enum { MICROSECONDS = 1000000, MODE = 0600, TRIES = 100 };
@@ -20,7 +19,7 @@ int
 folder_open(struct folder *f, const char *path, bool sync)
 {
 	*f = (struct folder){ .sync = sync };
-	if (mkdir(path, 0700) == -1 && errno != EEXIST)
+	if (!save_directory(path))
 		return errno;
 	f->fd = trust_open(path, O_RDONLY | O_DIRECTORY, 0);
 	return f->fd == -1 ? errno : 0;

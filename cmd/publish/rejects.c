@@ -84,6 +84,8 @@ begin(struct rejects *r)
 	const unsigned char *delimiter = r->delimiter.data;
 	bool cut = !r->begun && r->delimiter.len > 0 && save_is_cut(r->name, delimiter[r->delimiter.len - 1]);
 
+	if (!r->begun)
+		save_name(r->name);
 	r->begun = true;
 	return !cut || write_all(r, r->delimiter.data, r->delimiter.len);
 }

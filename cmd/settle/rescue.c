@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* See settle/rescue.h. */
-#include <sys/stat.h>
-
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -20,8 +18,7 @@ make_parents(char *path)
 {
 	for (char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
 		*slash = '\0';
-		if (mkdir(path, 0700) == 0)
-			save_name(path);
+		(void)save_directory(path);
 		*slash = '/';
 	}
 }

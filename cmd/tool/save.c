@@ -93,6 +93,18 @@ save_name(const char *path)
 		sync_directory(copy);
 }
 
+bool
+save_directory(const char *path)
+{
+	char parent[PATH_MAX];
+
+	if (mkdir(path, 0700) == -1)
+		return errno == EEXIST;
+	if (snprintf(parent, sizeof parent, "%s/../", path) < PATH_MAX)
+		sync_directory(parent);
+	return true;
+}
+
 /* In the same directory, and as nobody else calls a file, another process neither. */
 static bool
 name_draft(const char *path, char draft[PATH_MAX])

@@ -24,5 +24,7 @@ int	save_locked(const char *path, const char *text, mode_t);
 bool	save_is_cut(const char *path, int delimiter);
 /* Of a file that may be new: its name is on the disk too, if its directory can be synced. */
 void	save_name(const char *path);
+/* Creates a private directory unless the name exists, and syncs its parent.  On failure, errno is set. */
+bool	save_directory(const char *path);
 
 #endif

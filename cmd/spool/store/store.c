@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* See store.h. */
-#include <sys/stat.h>
-
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -15,7 +13,7 @@
 #include "tool/save.h"
 #include "tool/trust.h"
 
-enum { OWN_FOLDER = 0700, OWN_FILE = 0600 };
+enum { OWN_FILE = 0600 };
 
 bool
 store_path(char path[static PATH_MAX], const char *dir, const char *shelf, const char *name)
@@ -24,12 +22,6 @@ store_path(char path[static PATH_MAX], const char *dir, const char *shelf, const
 		return true;
 	errno = ENAMETOOLONG;
 	return false;
-}
-
-static bool
-make_folder(const char *path)
-{
-	return mkdir(path, OWN_FOLDER) == 0 || errno == EEXIST;
 }
 
 /* Is it a folder, and nobody else's trap? */
@@ -47,10 +39,10 @@ store_open(const char *dir, bool make)
 	static const char *const shelves[] = { STORE_NEW, STORE_FAILED, STORE_BAD };
 	char path[PATH_MAX];
 
-	if ((make && !make_folder(dir)) || !is_sound(dir))
+	if ((make && !save_directory(dir)) || !is_sound(dir))
 		return false;
 	for (size_t i = 0; i < sizeof shelves / sizeof shelves[0]; i++)
-		if (!store_path(path, dir, ".", shelves[i]) || !make_folder(path) || !is_sound(path))
+		if (!store_path(path, dir, ".", shelves[i]) || !save_directory(path) || !is_sound(path))
 			return false;
 	return true;
 }
