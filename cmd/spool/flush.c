@@ -113,7 +113,8 @@ spool_flush(const char *dir, const char *id)
 	f.config.confirm = f.config.own_exchanges = true;
 	if (f.config.retry_limit == 0)
 		f.config.retry_limit = limit;
-	f.config.nack_limit = limit / 3;	/* others may go on then */
+	/* A full queue must leave time for the other messages. */
+	f.config.nack_limit = f.config.retry_limit == RMQ_NO_RETRY ? RMQ_NO_RETRY : limit / 3;
 	f.envelope = rmq_envelope_new();
 	if (f.envelope == NULL)
 		tool_fail(EX_OSERR, "cannot read the messages: out of memory");
