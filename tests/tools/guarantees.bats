@@ -194,6 +194,24 @@ assert os.read(0, 2) == b"1\n"' <pipe
 	drains_to "$q" 1 2 3 4
 }
 
+@test "worker: the ack of a later job does not cover one that still runs" {
+	seq 3 | send -l -q "$q"
+	spawn it worker -q "$q" -P 2 -p 2 -- sh -c 'grep -q 2 || exec sleep 60'
+	await_depth 60 0 "$q" # only an ack makes room for the third
+	crash
+	drains_to "$q" 1 3
+}
+
+# This idles for the ten seconds in which the copy is retried. It is in the first tier because nothing quicker gets there.
+@test "worker: a failed job whose copy is refused stays" {
+	declare_queue "$q.dead" "$full"
+	send -q "$q" a
+	spawn it worker -q "$q" --attempts 1 -- false
+	await_log 'dead-letter queue rejects messages' it.err
+	crash
+	drains_to "$q" a
+}
+
 @test "worker: a failed job is acknowledged only after its copy is confirmed" {
 	declare_queue "$q.dead"
 	send -q "$q" a
@@ -331,4 +349,32 @@ route() {
 
 @test "exchange delete: an unanswered request is not repeated, and is status 75" {
 	unroutes_once 40.21 exchange delete "$q.inner"
+}
+
+# Losses that are announced
+
+@test "--follow warns of a log that was truncated between runs, and continues" {
+	echo sent >log
+	send -q "$q" -l -f log --follow=once --checkpoint state
+	echo lost >>log
+	echo new >log
+	run -0 send -q "$q" -l -f log --follow=once --checkpoint state
+	[[ $output == *"warning: 'log' was truncated"*'any lines after byte 5 cannot be recovered' ]]
+	drains_to "$q" sent new
+}
+
+# Retention runs in the background when a segment is full.
+overflows() { # STREAM
+	printf %01000d 0 | send -q "$1" -
+	send -q "$1" 0 # keeps the stream from becoming empty
+	[[ $(receive -q "$1" --offset first -c 1 -W 60) == 0* ]]
+}
+
+@test "--checkpoint warns of messages that a stream's retention removed between runs" {
+	declare_queue "$q.stream" '{"x-queue-type": "stream", "x-max-length-bytes": 2000, "x-stream-max-segment-size-bytes": 1000}'
+	seq 2 | send -l -q "$q.stream"
+	receive -q "$q.stream" --checkpoint state -c 1 -W 60
+	await 60 overflows "$q.stream"
+	run -0 receive -q "$q.stream" --checkpoint state -c 1 -W 60
+	[[ $output == *'its retention has removed any unread messages from offset 1 up to there'* ]]
 }
