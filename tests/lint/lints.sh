@@ -64,6 +64,22 @@ echo 'cannot do this' >"$tmp/tests/a.bats"
 plant cmd/tool/a.c '	f("cannot do this: %" PRIu32 " is wrong in every way", 1);'
 finds messages.sh 'a.c: no test has "is wrong in every way"' "$tmp"
 
+mkdir "$tmp/tests/planted"
+cp "$here/../planted/run" "$tmp/tests/planted"
+printf '%s\n' 'promise: p' 'file: cmd/tool/a.c' 'old: f(*a)' 'new: 0' 'test: tests/a.bats' 'case: it' \
+	>"$tmp/tests/planted/a.fault"
+finds planted.sh 'has the old text 0 times' "$tmp"
+plant cmd/tool/a.c 'f(*a) + f(*a)'
+finds planted.sh 'has the old text 2 times' "$tmp"
+plant cmd/tool/a.c 'f(*a)'
+finds planted.sh "has no case 'it'" "$tmp"
+for scope in file test; do
+	printf '%s\n' "# bats ${scope}_tags=slow" '@test "it" {' >"$tmp/tests/a.bats"
+	finds planted.sh 'is tagged slow' "$tmp"
+done
+printf '%s\n' '# bats test_tags=slow' '@test "other" {' '@test "it" {' >"$tmp/tests/a.bats"
+sh "$here/planted.sh" "$tmp" || bad=1
+
 cd "$tmp" || exit
 echo 'int g(void); int f(void); int f(void) { return g(); }' >f.c
 echo 'int g(void); int h(void); int g(void) { return h(); }' >g.c

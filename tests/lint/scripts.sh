@@ -6,7 +6,7 @@ command -v shellcheck > /dev/null || exit 77
 is_shell() { head -n 1 "$1" | grep -qE '^#!.*\b(sh|bash)\b'; }
 
 set --
-for file in scripts/* scripts/*.d/* tests/*.bash tests/*.sh tests/*/*.bash tests/*/*/*.bash tests/*/*.sh bench/* examples/* packaging/* .ci/*; do
+for file in scripts/* scripts/*.d/* tests/*.bash tests/*.sh tests/*/*.bash tests/*/*/*.bash tests/*/*.sh tests/planted/run bench/* examples/* packaging/* .ci/*; do
 	[ -f "$file" ] || continue
 	case $file in
 	*.sh | *.bash) set -- "$@" "$file" ;;

@@ -1,0 +1,7 @@
+#!/bin/sh
+# SPDX-License-Identifier: MIT
+# Each planted fault still applies exactly once, and the case that catches it is still in the first tier.
+#
+# usage: planted.sh [TREE]
+
+exec "${1:-.}/tests/planted/run" --check
