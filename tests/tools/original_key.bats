@@ -170,9 +170,9 @@ has_key() { # QUEUE KEY
 	start --queue-type quorum
 	for how in origin restore peek; do
 		case $how in
-		origin) dies && move --to-origin "$dlq" ;;
-		restore) receive -q "$q" -c 1 -J >backup && send -J --restore -f backup ;;
-		peek) receive -q "$q" --peek --delivery-limit 0 && receive -q "$q" --peek --delivery-limit 0 ;;
+		origin) dies; move --to-origin "$dlq" ;;
+		restore) receive -q "$q" -c 1 -J >backup; send -J --restore -f backup ;;
+		peek) receive -q "$q" --peek --delivery-limit 0; receive -q "$q" --peek --delivery-limit 0 ;;
 		esac
 		peer republish "$q"
 		has_key "$q" "$key"
