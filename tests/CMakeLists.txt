@@ -121,4 +121,6 @@ set_property(TEST tools_smoke APPEND PROPERTY LABELS smoke) # scripts/test --qui
 set_tests_properties(conservation_compare.slow conservation_conservation.slow PROPERTIES COST 150000)
 
 add_test(NAME soak_fuzz COMMAND ${PROJECT_SOURCE_DIR}/scripts/fuzz 600)
-set_tests_properties(soak_fuzz PROPERTIES LABELS soak TIMEOUT 2400 SKIP_RETURN_CODE 69 PROCESSORS 2)
+add_test(NAME soak_planted COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/planted/run)
+set_tests_properties(soak_fuzz soak_planted PROPERTIES LABELS soak TIMEOUT 3600 PROCESSORS 2 COST 100000)
+set_tests_properties(soak_fuzz PROPERTIES SKIP_RETURN_CODE 69)
