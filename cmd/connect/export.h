@@ -12,6 +12,8 @@ void	  export_keep_url(void);
  * valid until the next call.  Exits 71 if memory runs out.
  */
 const struct environ_variable *export_connection(void);
+/* After connect_config(): whether they replace an AMQP_URL that names another broker, virtual host or user. */
+bool	  export_replaces_url(void);
 
 /* Copies our environment, in which connect_config() hides the passwords.  Exits 71 if memory runs out. */
 char	**export_copy(void);
