@@ -51,8 +51,14 @@ warn_undecided(struct condition *c, enum condition_verdict verdict)
 	free(reason);
 }
 
-bool
-match_all(const struct match_list *list, const struct rmq_properties *p, const struct rmq_delivery *d)
+static bool
+awaits_field(const struct condition *c)
+{
+	return c->cautious && c->deletes && !c->selector.found;
+}
+
+static enum match_result
+evaluate(const struct match_list *list, const struct rmq_properties *p, const struct rmq_delivery *d, bool may_defer)
 {
 	enum condition_verdict overall = CONDITION_TRUE, verdict;
 	struct condition *undecided = NULL;
@@ -60,7 +66,8 @@ match_all(const struct match_list *list, const struct rmq_properties *p, const s
 
 	for (size_t i = 0; i < list->count; i++) {
 		/* An excluded message can still show that a later condition's field exists. */
-		if (overall == CONDITION_FALSE && !condition_is_unproven(list->items[i]))
+		if (overall == CONDITION_FALSE && !condition_is_unproven(list->items[i]) &&
+		    !awaits_field(list->items[i]))
 			continue;
 		verdict = condition_evaluate(list->items[i], p, d, &value);
 		if (verdict != CONDITION_TRUE && overall != CONDITION_FALSE) {
@@ -68,9 +75,33 @@ match_all(const struct match_list *list, const struct rmq_properties *p, const s
 			undecided = verdict != CONDITION_FALSE ? list->items[i] : NULL;
 		}
 	}
+	if (undecided != NULL && may_defer && overall == CONDITION_MISSPELT && awaits_field(undecided))
+		return MATCH_DEFERRED;
 	if (undecided != NULL)
 		warn_undecided(undecided, overall);
-	return overall == CONDITION_TRUE;
+	return overall == CONDITION_TRUE ? MATCH_YES : MATCH_NO;
+}
+
+bool
+match_all(const struct match_list *list, const struct rmq_properties *p, const struct rmq_delivery *d)
+{
+	return evaluate(list, p, d, false) == MATCH_YES;
+}
+
+enum match_result
+match_or_defer(const struct match_list *list, const struct rmq_properties *p, const struct rmq_delivery *d)
+{
+	return evaluate(list, p, d, true);
+}
+
+size_t
+match_fields_found(const struct match_list *list)
+{
+	size_t found = 0;
+
+	for (size_t i = 0; i < list->count; i++)
+		found += list->items[i]->selector.found;
+	return found;
 }
 
 void

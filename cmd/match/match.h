@@ -25,6 +25,11 @@ void	match_prepare(const struct match_list *list, enum match_action action);
  */
 bool	match_all(const struct match_list *list, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
+/* As match_all(), but without a warning if only a later message can show that an absent field is no typing error. */
+enum match_result { MATCH_NO, MATCH_YES, MATCH_DEFERRED };
+enum match_result match_or_defer(const struct match_list *list, const struct rmq_properties *properties,
+	    const struct rmq_delivery *delivery);
+size_t	match_fields_found(const struct match_list *list);	/* when this grows, retry the deferred messages */
 void	match_report(const struct match_list *list);	/* at the end; see condition_report() */
 
 #endif

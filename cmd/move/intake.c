@@ -20,6 +20,8 @@ struct waiting {
 struct intake {
 	STAILQ_HEAD(, waiting) backlog;
 	size_t		 backlog_bytes;
+	STAILQ_HEAD(, waiting) deferred;	/* see match_or_defer(); they count as unmatched and held */
+	size_t		 deferred_bytes, fields_found;
 	struct hooks	*hooks;		/* NULL without commands; has one delivery at most */
 };
 
@@ -29,11 +31,12 @@ intake_open(struct mover *m)
 	if ((m->intake = calloc(1, sizeof *m->intake)) == NULL)
 		tool_fail(EX_OSERR, "cannot move a message: out of memory");
 	STAILQ_INIT(&m->intake->backlog);
+	STAILQ_INIT(&m->intake->deferred);
 	m->intake->hooks = hooks_open(hooks_options());
 }
 
-static void
-push(struct intake *in, const struct rmq_delivery *d)
+static struct waiting *
+new_waiting(const struct rmq_delivery *d)
 {
 	struct waiting *w = malloc(sizeof *w);
 
@@ -41,6 +44,14 @@ push(struct intake *in, const struct rmq_delivery *d)
 		w->delivery = *d;
 	if (w == NULL || (w->bytes = duplicate_bytes(&w->delivery)) == NULL)
 		tool_fail(EX_OSERR, "cannot move a message: out of memory");
+	return w;
+}
+
+static void
+push(struct intake *in, const struct rmq_delivery *d)
+{
+	struct waiting *w = new_waiting(d);
+
 	in->backlog_bytes += d->properties.len + d->body.len;
 	STAILQ_INSERT_TAIL(&in->backlog, w, next);
 }
@@ -96,11 +107,56 @@ start(struct mover *m, const struct rmq_delivery *d)
 static bool
 passes_filters(struct mover *m, const struct rmq_delivery *d)
 {
+	struct intake *in = m->intake;
+	enum match_result result;
 	struct rmq_properties p;
 	struct rmq_error error;
 
-	return m->plan->filters.count == 0 || !rmq_decode_properties(m->from, d, &p, &error) ||
-	    match_all(&m->plan->filters, &p, d);
+	if (m->plan->filters.count == 0 || !rmq_decode_properties(m->from, d, &p, &error))
+		return true;
+	if (in->deferred_bytes >= MAX_BACKLOG_BYTES || is_stopping(m))
+		return match_all(&m->plan->filters, &p, d);
+	if ((result = match_or_defer(&m->plan->filters, &p, d)) == MATCH_DEFERRED) {
+		struct waiting *w = new_waiting(d);
+
+		in->deferred_bytes += d->properties.len + d->body.len;
+		STAILQ_INSERT_TAIL(&in->deferred, w, next);
+	}
+	return result == MATCH_YES;
+}
+
+/* Empties the list.  With `retry' each is filtered again, which at the end of the run only causes the warnings. */
+static void
+flush_deferred(struct mover *m, bool retry)
+{
+	struct intake *in = m->intake;
+	struct waiting *w = STAILQ_FIRST(&in->deferred), *next;
+
+	STAILQ_INIT(&in->deferred);
+	in->deferred_bytes = 0;
+	for (; w != NULL; w = next) {
+		if (retry && passes_filters(m, &w->delivery) && !is_stopping(m)) {
+			m->unmatched--;
+			m->held--;
+			push(in, &w->delivery);
+		}
+		next = STAILQ_NEXT(w, next);
+		free(w->bytes);
+		free(w);
+	}
+}
+
+/* The deferred deliveries that this one decides enter the backlog before it. */
+static bool
+is_selected(struct mover *m, const struct rmq_delivery *d)
+{
+	bool selected = passes_filters(m, d);
+	size_t found = match_fields_found(&m->plan->filters);
+
+	if (found > m->intake->fields_found)
+		flush_deferred(m, true);
+	m->intake->fields_found = found;
+	return selected;
 }
 
 void
@@ -113,7 +169,7 @@ intake_add(struct mover *m, const struct rmq_delivery *d)
 	} else if (repeat) {
 		m->repeated++;
 		m->held++;
-	} else if (!passes_filters(m, d)) {
+	} else if (!is_selected(m, d)) {
 		m->unmatched++;
 		m->held++;
 	} else if (intake_is_empty(m) && can_start(m)) {
@@ -179,6 +235,7 @@ intake_cancel(struct mover *m)
 	struct intake *in = m->intake;
 	struct hooks_result result;
 
+	flush_deferred(m, is_stopping(m));
 	hooks_cancel(in->hooks);
 	while (hooks_next(in->hooks, m->from, &result))
 		m->held++;

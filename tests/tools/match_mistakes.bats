@@ -84,6 +84,28 @@ fails() { # REASON OPTION...
 	await_depth 10 1 "$q"
 }
 
+@test "once a message has shown the field, the similar names before it are no typing errors either" {
+	q=$q.order
+	for before in 0 1 2500; do
+		{ seq "$before"; echo order; echo last; } | sed 's/.*/{"order_id":"&"}/; s/_id":"order"/":1/' >sent
+		send -l -q "$q" -f sent
+		run -0 move --discard="saved$before" --filter '!.order' "$q"
+		[[ $output != *warning* ]]
+		[ "$(receive -q "$q" --until-empty)" = '{"order":1}' ]
+		send -J -f "saved$before"
+		receive -q "$q" --until-empty | cmp - <(grep order_id sent)
+	done
+}
+
+@test "a message that another condition excludes shows the field too, and --count takes the first" {
+	q=$q.excluded
+	printf '%s\n' '{"k":1,"order_id":1}' '{"k":1,"order_id":2}' '{"k":2,"order":1}' | send -l -q "$q"
+	run -0 move --discard -c 1 --filter .k=1 --filter '!.order' "$q"
+	[[ $output != *warning* ]]
+	await_depth 10 2 "$q"
+	[ "$(get_pika "$q")" = '{"k":1,"order_id":2}' ]
+}
+
 # shellcheck disable=SC1111,SC1112 # they are the mistake under test
 @test "typographic quotes get a warning, delete nothing that they were to keep, and pass no test" {
 	keeps 'region!=“eu”' "the typographic quotes around 'eu' are part of the value; use plain quotes"
