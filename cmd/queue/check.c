@@ -15,7 +15,7 @@
 #include "queue/verdict.h"
 #include "tool/tool.h"
 
-enum { ATTEMPTS = 3, PAUSE_MS = 300, MAX_CLOCK_SKEW = 60 };
+enum { ATTEMPTS = 3, PAUSE_MS = 300, MAX_CLOCK_SKEW = 60, MANY_QUEUES = 50 };
 
 enum { LIMIT_MS = 7000, LAST_REPLY_MS = 700 };	/* NRPE and similar agents give up after 10 s */
 
@@ -86,14 +86,20 @@ fail_unanswered(const struct order_session *s)
 	tool_fail(EX_UNAVAILABLE, "the broker did not answer within %g s", (double)s->limit / 1000);
 }
 
-/* False if it is worth asking again. */
-static bool
-count(struct order_session *s, struct verdict_queue *q)
+static void
+request_count(struct order_session *s, const struct verdict_queue *q)
 {
 	const struct threshold *consumers = &verdict.limits[VERDICT_CONSUMERS];
-	struct rmq_event e;
 
 	(consumers->critical > 0 || consumers->warning > 0 ? rmq_count_consumers : rmq_count_queue)(s->mq, q->name);
+}
+
+/* False if it is worth asking again. */
+static bool
+await_count(struct order_session *s, struct verdict_queue *q)
+{
+	struct rmq_event e;
+
 	if (!order_answer(s, &e))
 		fail_unanswered(s);
 	*q->reason = '\0';
@@ -120,9 +126,12 @@ count_all(struct order_session *s)
 	for (int attempt = 0; attempt < ATTEMPTS && !complete; attempt++) {
 		if (attempt > 0 && !order_pause(s, PAUSE_MS, s->deadline))
 			break;
+		for (size_t i = 0; i < verdict.count; i++)
+			if (!counted[i])
+				request_count(s, &verdict.queues[i]);
 		complete = true;
 		for (size_t i = 0; i < verdict.count; i++) {
-			counted[i] = counted[i] || count(s, &verdict.queues[i]);
+			counted[i] = counted[i] || await_count(s, &verdict.queues[i]);
 			complete = complete && counted[i];
 		}
 	}
@@ -179,7 +188,7 @@ is_outdated(const struct statistics *s, const struct verdict_queue *q)
 static void
 add_statistics(struct verdict_queue *q)
 {
-	struct statistics s = statistics_fetch(q->name);
+	struct statistics s = statistics_fetch(q->name, verdict.count >= MANY_QUEUES);
 
 	if (is_limited(VERDICT_UNACKED) || is_outdated(&s, q))
 		statistics_ask_all(&s, q->name, true);

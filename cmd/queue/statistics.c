@@ -107,14 +107,16 @@ take_live_counts(struct statistics *s, const json_t *row)
 }
 
 struct statistics
-statistics_fetch(const char *queue)
+statistics_fetch(const char *queue, bool one_of_many)
 {
 	json_t *row = pages_find("queues", sample_query, queue);
 	struct statistics s = from_sample(row);
 	struct rmq_error error;
 
 	json_decref(row);
-	if (s.classic && !s.down) {
+	if (one_of_many)
+		statistics_ask_all(&s, queue, true);
+	if (s.classic && !s.down && !s.live) {
 		row = api_find("queues", queue, live_query, OPTIONAL_MS, &error);
 		take_live_counts(&s, row);
 		json_decref(row);

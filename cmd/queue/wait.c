@@ -67,7 +67,7 @@ poll_statistics(const char *name, const struct rmq_event *e)
 
 	if (e->code != 0 || e->messages > 0 || (was_done && e->count == RMQ_COUNT_UNKNOWN))
 		drain.freshness = (struct freshness){ 0 };
-	drain.statistics = statistics_fetch(name);
+	drain.statistics = statistics_fetch(name, false);
 	if (e->code == 0 && e->messages == 0)
 		statistics_ask_all(&drain.statistics, name, false);
 	if (drain.statistics.stream)

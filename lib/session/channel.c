@@ -52,7 +52,7 @@ channel_forget(struct rmq *mq, bool connection_lost)
 	mq->flow_off = mq->delivered = false;
 	delivery_reset(mq);
 	parking_reset(mq);
-	orders_reset(mq);
+	orders_reset(mq, connection_lost);
 	inspect_abandon(mq, mq->consumers);
 	consumers_reset(mq->consumers, connection_lost);
 }

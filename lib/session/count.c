@@ -20,6 +20,13 @@ count_sent(struct rmq *mq, struct count *c)
 }
 
 void
+count_is_next(const struct rmq *mq, struct count *c)
+{
+	if (c->sent_at < rmq_now() - mq->open_took)
+		c->sent_at = rmq_now() - mq->open_took;
+}
+
+void
 count_reported(struct rmq *mq, struct count *c, const amqp_queue_declare_ok_t *ok)
 {
 	c->reported = true;
@@ -43,6 +50,8 @@ ask(struct rmq *mq, struct count *c, enum inspect_request request)
 {
 	if (!inspect_busy(mq)) {
 		inspect_queue(mq, c, request, c->queue, consume_any(mq) ? CONSUMER_LIMIT_MS : LIMIT_MS);
+		c->asked = request;
+	} else if (request == INSPECT_GET && inspect_pipeline_get(mq, c, c->queue)) {
 		c->asked = request;
 	}
 	return RMQ_COUNT_NONE;
@@ -110,6 +119,8 @@ count_decide(struct rmq *mq, struct count *c)
 	const struct inspect_result *r;
 	enum rmq_count count;
 
+	if (!inspect_pending(mq, c))
+		c->asked = INSPECT_NONE;
 	if (c->asked != INSPECT_NONE) {
 		if ((r = inspect_take(mq, c)) == NULL)
 			return RMQ_COUNT_NONE;

@@ -34,6 +34,8 @@ struct count {
 };
 
 void	count_sent(struct rmq *mq, struct count *c);
+/* The request before this pipelined one was answered.  Its duration does not make this one slow. */
+void	count_is_next(const struct rmq *mq, struct count *c);
 void	count_reported(struct rmq *mq, struct count *c, const amqp_queue_declare_ok_t *ok);
 /* After count_reported() and after each inspection.  RMQ_COUNT_NONE: not decided yet. */
 enum rmq_count count_decide(struct rmq *mq, struct count *c);

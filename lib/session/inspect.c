@@ -33,6 +33,7 @@ begin(struct rmq *mq, const void *owner, enum inspect_request request, const cha
 	}
 	i->request = request;
 	i->owner = owner;
+	i->limit_ms = limit_ms;
 	i->deadline = rmq_now() + limit_ms;
 	strlcpy(i->queue, queue, sizeof i->queue);
 }
@@ -78,6 +79,41 @@ inspect_binding(struct rmq *mq, const void *owner, const char *exchange, int64_t
 	    .exchange = text_to_amqp(exchange), .routing_key = text_to_amqp("rmq-tools.idle-check") });
 }
 
+bool
+inspect_pipeline_get(struct rmq *mq, const void *owner, const char *queue)
+{
+	struct inspection *i = &mq->inspection;
+
+	if (i->request != INSPECT_GET || i->npipelined == INSPECT_MAX_PIPELINED)
+		return false;
+	i->pipelined[i->npipelined++] = (struct pipelined_get){ owner, queue };
+	put(mq, AMQP_BASIC_GET_METHOD, &(amqp_basic_get_t){ .queue = text_to_amqp(queue) });
+	return true;
+}
+
+bool
+inspect_pending(const struct rmq *mq, const void *owner)
+{
+	const struct inspection *i = &mq->inspection;
+
+	for (size_t n = 0; n < i->npipelined; n++)
+		if (i->pipelined[n].owner == owner)
+			return true;
+	return i->owner == owner;
+}
+
+/* The next pipelined request becomes the current one once the last result is taken or abandoned. */
+static void
+advance(struct rmq *mq)
+{
+	struct inspection *i = &mq->inspection;
+
+	if (inspect_busy(mq) || i->npipelined == 0)
+		return;
+	begin(mq, i->pipelined[0].owner, INSPECT_GET, i->pipelined[0].queue, i->limit_ms);
+	memmove(i->pipelined, i->pipelined + 1, --i->npipelined * sizeof *i->pipelined);
+}
+
 const struct inspect_result *
 inspect_take(struct rmq *mq, const void *owner)
 {
@@ -86,14 +122,21 @@ inspect_take(struct rmq *mq, const void *owner)
 	if (i->owner != owner || i->request != INSPECT_NONE)
 		return NULL;
 	i->owner = NULL;
+	advance(mq);
 	return &i->result;
 }
 
 void
 inspect_abandon(struct rmq *mq, const void *owner)
 {
-	if (mq->inspection.owner == owner)
-		mq->inspection.owner = NULL;
+	struct inspection *i = &mq->inspection;
+
+	for (size_t n = 0; n < i->npipelined; n++)
+		if (i->pipelined[n].owner == owner)
+			i->pipelined[n] = (struct pipelined_get){ NULL, "" };
+	if (i->owner == owner)
+		i->owner = NULL;
+	advance(mq);
 }
 
 static void
@@ -121,6 +164,7 @@ on_close(struct rmq *mq, const amqp_channel_close_t *close)
 
 	put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &(amqp_channel_close_ok_t){ 0 });
 	i->channel = INSPECT_CLOSED;
+	i->npipelined = 0;
 	if (i->request != INSPECT_NONE)
 		finish(i, (struct inspect_result){
 		    .code = code, .outage = r.cause.kind == RMQ_REFUSAL_QUEUE_DOWN, .type = refused_type(&r) });
@@ -180,6 +224,7 @@ inspect_frame(struct rmq *mq, const struct frame *f)
 		on_method(mq, codec_method_id(f->payload), method);
 	else
 		session_failed(mq);
+	advance(mq);
 }
 
 /* A broker with an alarm reads no requests, and on a slow link the reply comes behind the deliveries. */

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * inspect - one request at a time about a queue, on a second channel
+ * inspect - requests about queues, on a second channel
  *
  * Some of these requests are meant to be refused, and others can block for as long as a queue has no leader.  On a
  * channel of their own, neither affects deliveries or confirms.  The channel is opened on demand.
+ * One request is in flight at a time, except that basic.get can be pipelined.
  */
 #ifndef RMQ_INSPECT_H
 #define RMQ_INSPECT_H
@@ -11,7 +12,12 @@
 #include "wire/codec.h"
 #include "wire/inspection.h"
 
-enum { INSPECT_CHANNEL = 2 };
+enum { INSPECT_CHANNEL = 2, INSPECT_MAX_PIPELINED = 32 };
+
+struct pipelined_get {
+	const void	*owner;			/* NULL: abandoned */
+	const char	*queue;			/* borrowed from the owner */
+};
 
 struct inspection {
 	enum { INSPECT_CLOSED, INSPECT_OPENING, INSPECT_OPEN } channel;
@@ -20,6 +26,9 @@ struct inspection {
 	int64_t		 deadline;		/* for the reply */
 	struct inspect_result result;
 	char		 queue[256];
+	int64_t		 limit_ms;
+	struct pipelined_get pipelined[INSPECT_MAX_PIPELINED];	/* in flight behind `request' */
+	size_t		 npipelined;
 	bool		 channel_refused;	/* the broker limits the number of channels */
 	bool		 met_stream;		/* basic.get on a stream has closed a connection */
 };
@@ -30,6 +39,9 @@ bool	inspect_busy(const struct rmq *mq);
 void	inspect_queue(struct rmq *mq, const void *owner, enum inspect_request request, const char *queue,
 	    int64_t limit_ms);
 void	inspect_binding(struct rmq *mq, const void *owner, const char *exchange, int64_t limit_ms);
+/* Sends basic.get behind another one.  False if that is not possible.  The refusal of an earlier one discards it. */
+bool	inspect_pipeline_get(struct rmq *mq, const void *owner, const char *queue);
+bool	inspect_pending(const struct rmq *mq, const void *owner);	/* its request, or a result that was not taken */
 /* Hands out the result of this owner's request once; NULL if it has not arrived. */
 const struct inspect_result *inspect_take(struct rmq *mq, const void *owner);
 void	inspect_abandon(struct rmq *mq, const void *owner);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Orders: what is done once and answered.  One is under way at a time, so a
- * channel that the broker closes belongs to the first one.
+ * Orders: what is done once and answered.  One is in flight at a time, or one batch of counts.  A channel that the
+ * broker closes belongs to the first order without a reply.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -19,10 +19,12 @@ struct order {
 	struct order	*next;
 	bool		 sent;
 	bool		 denied;		/* known in advance; sending it would close the channel */
+	bool		 refused;		/* as mq->refused says; reported once it is the first order */
 	amqp_method_number_t method;
 	struct rmq_buffer frame;		/* with the method, as it is sent */
 	bool		 counts;
 	struct count	 count;
+	enum rmq_count	 verdict;		/* RMQ_COUNT_NONE: not decided yet */
 };
 
 static void
@@ -52,33 +54,60 @@ answer(struct rmq *mq, struct rmq_event ev)
 	session_event(mq, ev);
 }
 
+static bool
+send_order(struct rmq *mq, struct order *o)
+{
+	o->sent = true;
+	if (o->counts)
+		count_sent(mq, &o->count);
+	if (!awaited_add(mq, o->method, NULL))
+		return false;
+	mq->awaited[mq->nawaited - 1].is_order = true;
+	codec_frame_start((uint8_t *)o->frame.data, FRAME_METHOD, session_channel(mq), o->frame.len - FRAME_OVERHEAD);
+	return rmq_buffer_add(&mq->connection.out, o->frame.data, o->frame.len) || session_no_memory(mq);
+}
+
+static bool
+can_pipeline(const struct rmq *mq, const struct order *o)
+{
+	return o != NULL && o->counts && !o->denied && !consume_any(mq) && !mq->config.confirm;
+}
+
 void
 orders_run(struct rmq *mq)
 {
 	struct order *o;
+	int sent = 0;
 
 	while ((o = mq->orders) != NULL && o->denied)
 		answer(mq, (struct rmq_event){ .code = AMQP_ACCESS_REFUSED, .text = rmq_bytes("ACCESS_REFUSED") });
 	if (mq->state != SESSION_READY || o == NULL || o->sent || consumers_defer(mq->consumers))
 		return;
-	o->sent = true;
-	if (o->counts)
-		count_sent(mq, &o->count);
-	if (!awaited_add(mq, o->method, NULL))
-		return;
-	mq->awaited[mq->nawaited - 1].is_order = true;
-	codec_frame_start((uint8_t *)o->frame.data, FRAME_METHOD, session_channel(mq), o->frame.len - FRAME_OVERHEAD);
-	if (!rmq_buffer_add(&mq->connection.out, o->frame.data, o->frame.len))
-		session_no_memory(mq);
+	while (send_order(mq, o) && ++sent < INSPECT_MAX_PIPELINED && o->counts && can_pipeline(mq, o->next))
+		o = o->next;
 }
 
-void
-orders_reset(struct rmq *mq)
+static struct order *
+first_without_reply(const struct rmq *mq)
 {
-	if (mq->orders == NULL)
-		return;
-	mq->orders->sent = mq->orders->count.reported = false;
-	inspect_abandon(mq, &mq->orders->count);
+	struct order *o = mq->orders;
+
+	while (o != NULL && (o->count.reported || o->refused))
+		o = o->next;
+	return o;
+}
+
+/* A refusal within a batch leaves the replies before it valid. */
+void
+orders_reset(struct rmq *mq, bool connection_lost)
+{
+	struct order *o = !connection_lost && can_pipeline(mq, mq->orders) ? first_without_reply(mq) : mq->orders;
+
+	for (; o != NULL && o->sent; o = o->next) {
+		o->sent = o->refused = o->count.reported = false;
+		o->verdict = RMQ_COUNT_NONE;
+		inspect_abandon(mq, &o->count);
+	}
 }
 
 const char *
@@ -127,24 +156,49 @@ is_verifying(const struct rmq *mq)
 	return mq->orders != NULL && mq->orders->count.reported;
 }
 
-void
-orders_inspected(struct rmq *mq)
+static void
+answer_count(struct rmq *mq)
 {
-	struct rmq_event ev = { 0 };
-	struct count *c;
+	const struct count *c = &mq->orders->count;
+	struct rmq_event ev = { .count = mq->orders->verdict, .messages = c->messages, .consumers = c->consumers };
 
-	if (!is_verifying(mq))
-		return;
-	c = &mq->orders->count;
-	if ((ev.count = count_decide(mq, c)) == RMQ_COUNT_NONE)
-		return;
-	ev.messages = c->messages;
-	ev.consumers = c->consumers;
 	ev.others = c->consumers - (c->consumer != NULL && c->consumers > 0);
 	if (ev.count == RMQ_COUNT_UNKNOWN)
 		ev.text = rmq_bytes(NO_LEADER);
 	leave_if_unknown(mq, ev.count == RMQ_COUNT_UNKNOWN, c->proof != COUNT_AS_REPORTED);
 	answer(mq, ev);
+}
+
+static void
+answer_refusal(struct rmq *mq, const struct refusal *r)
+{
+	struct rmq_event ev = { .code = r->code, .text = r->text, .refusal = &r->cause };
+
+	if (r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN) {
+		ev.code = RMQ_CODE_UNAVAILABLE;
+		ev.count = mq->orders->counts ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_NONE;
+		ev.text = rmq_bytes(REFUSAL_OUTAGE);
+		leave_if_unknown(mq, true, true);
+	}
+	answer(mq, ev);
+}
+
+/* Inspections start in the order of the counts, so none overtakes a count that waits for the second channel. */
+void
+orders_inspected(struct rmq *mq)
+{
+	if (!is_verifying(mq))
+		return;
+	for (struct order *o = mq->orders; o != NULL && o->count.reported; o = o->next) {
+		if (o->verdict == RMQ_COUNT_NONE)
+			o->verdict = count_decide(mq, &o->count);
+		if (o->verdict == RMQ_COUNT_NONE && o->count.asked == INSPECT_NONE)
+			break;
+	}
+	while (mq->orders != NULL && mq->orders->verdict != RMQ_COUNT_NONE)
+		answer_count(mq);
+	if (mq->orders != NULL && mq->orders->refused)
+		answer_refusal(mq, &mq->refused);
 	orders_run(mq);
 }
 
@@ -164,9 +218,12 @@ orders_answered(struct rmq *mq, amqp_method_number_t reply, void *method)
 	const amqp_queue_purge_ok_t *purged = method;
 	const amqp_queue_delete_ok_t *deleted = method;
 	struct rmq_event ev = { 0 };
+	struct order *o = first_without_reply(mq);
 
-	if (mq->orders->counts) {
-		count_reported(mq, &mq->orders->count, declared);
+	if (o->counts) {
+		count_reported(mq, &o->count, declared);
+		if (o->next != NULL)
+			count_is_next(mq, &o->next->count);
 		orders_inspected(mq);
 		return;
 	}
@@ -181,15 +238,10 @@ orders_answered(struct rmq *mq, amqp_method_number_t reply, void *method)
 void
 orders_refused(struct rmq *mq, const struct refusal *r)
 {
-	struct rmq_event ev = { .code = r->code, .text = r->text, .refusal = &r->cause };
-
-	if (r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN) {
-		ev.code = RMQ_CODE_UNAVAILABLE;
-		ev.count = mq->orders->counts ? RMQ_COUNT_UNKNOWN : RMQ_COUNT_NONE;
-		ev.text = rmq_bytes(REFUSAL_OUTAGE);
-		leave_if_unknown(mq, true, true);
-	}
-	answer(mq, ev);
+	if (is_verifying(mq))
+		first_without_reply(mq)->refused = true;
+	else
+		answer_refusal(mq, r);
 }
 
 /* NULL: the session has ended. */

@@ -61,7 +61,7 @@ struct awaited {
 	amqp_method_number_t reply;
 	struct step	*step;			/* NULL: the channel's own, or */
 	struct consumer	*consumer;		/* this one's, or */
-	bool		 is_order;		/* the first order's */
+	bool		 is_order;		/* an order's */
 };
 
 /* Content that does not lie whole in the input buffer. */
@@ -214,7 +214,7 @@ bool	topology_refused(struct rmq *, struct step *, const struct refusal *r);
 
 /* orders.c: what is done once and answered */
 void	orders_run(struct rmq *);		/* sends the first, if the channel is ready and it is not sent yet */
-void	orders_reset(struct rmq *);		/* the channel is gone */
+void	orders_reset(struct rmq *mq, bool connection_lost);	/* the channel is gone */
 void	orders_answered(struct rmq *, amqp_method_number_t reply, void *method);
 void	orders_inspected(struct rmq *mq);	/* after each inspection */
 void	orders_lost(struct rmq *mq);		/* the connection is down */

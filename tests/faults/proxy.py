@@ -4,6 +4,7 @@
 
 usage: proxy.py                 one connection, and no other one after it
        proxy.py --idle SECS     a load balancer: cuts every connection on which no byte went for this time
+       proxy.py --delay SECS    a distant broker: what it says arrives at least this much later
        proxy.py --silence CLASS.METHOD[@N]  of each connection: nothing of the channel on which the broker says this,
                                 from the first or N-th time on
        proxy.py --poison TEXT   closes each connection, as a crash of the broker does, in place of a frame with this text
@@ -68,6 +69,13 @@ class Connection:
         while (left := self.heard + idle - time.monotonic()) > 0:
             time.sleep(left)
         self.cut()
+
+
+def delay(seconds):
+    def delayed(data):
+        time.sleep(float(seconds))
+        return data
+    return delayed
 
 
 class Silence:
@@ -173,7 +181,7 @@ def connect(client, answers=bytes, requests=bytes):
     return connection
 
 
-FILTERS = {"--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold}
+FILTERS = {"--delay": delay, "--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold}
 how, value = (sys.argv[1:] + [None, None])[:2]
 listener = socket.create_server(("127.0.0.1", 0))
 print(listener.getsockname()[1], flush=True)

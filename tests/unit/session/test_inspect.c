@@ -83,6 +83,45 @@ expect_count(struct peer *p, enum rmq_count count, uint32_t messages)
 }
 
 static void
+send_zeros(struct peer *p)
+{
+	p->channel = CHANNEL;
+	peer_send(p, AMQP_QUEUE_DECLARE_OK_METHOD, &(amqp_queue_declare_ok_t){ peer_string("q"), 0, 0 });
+	peer_turns(p);
+}
+
+/* The first queue has no leader, the second refuses basic.get, and the third is therefore asked again. */
+static void
+test_counts_are_pipelined(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	peer_listen(&p, &(struct rmq_config){ .heartbeat = 3600000 });
+	for (int i = 0; i < 3; i++)
+		rmq_count_queue(p.mq, "q");
+	accept_session(&p);
+	peer_event(&p, RMQ_READY);
+	for (int i = 0; i < 3; i++)
+		peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
+	peer_wait(&p, 250);
+	for (int i = 0; i < 3; i++)
+		send_zeros(&p);
+	expect_count(&p, RMQ_COUNT_UNKNOWN, 0);
+	open_second(&p);
+	peer_expect(&p, AMQP_BASIC_GET_METHOD);
+	peer_expect(&p, AMQP_BASIC_GET_METHOD);
+	peer_refuse_step(&p, AMQP_ACCESS_REFUSED, "ACCESS_REFUSED", AMQP_BASIC_GET_METHOD);
+	peer_expect(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+	expect_count(&p, RMQ_COUNT_EXACT, 0);
+	peer_no_event(&p);
+	open_second(&p);
+	find_empty(&p);
+	expect_count(&p, RMQ_COUNT_EXACT, 0);
+	peer_close(&p);
+}
+
+static void
 test_only_zeros_are_verified(void **state)
 {
 	struct peer p;
@@ -463,6 +502,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_counts_are_pipelined),
 		cmocka_unit_test(test_only_zeros_are_verified),
 		cmocka_unit_test(test_late_zero_takes_no_message),
 		cmocka_unit_test(test_fetched_message_is_requeued),
