@@ -48,6 +48,18 @@ need_release() { # [NAME]
 	[[ $output != *'DIFFERENT stdout'* ]]
 }
 
+# bats test_tags=slow
+@test "nothing permits a message that is in no queue" {
+	mkdir changed
+	ln -s "$programs"/* changed
+	rm changed/send
+	printf '#!/bin/sh\nsed 1d | "%s/send" "$@"\n' "$programs" >changed/send
+	chmod +x changed/send
+	printf '[anything]\ndifference = .*\n' >permitted
+	run -1 compare "$programs" changed --scenarios 0 --permitted permitted
+	[[ $output == *'DIFFERENT in no queue: 1,'* ]]
+}
+
 @test "a release that the history lacks is status 69" {
 	run -69 "$tests/compat/build-release" . 0.0.0
 	[ "${lines[-1]}" = 'the git history here does not have release 0.0.0' ]

@@ -20,7 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import results
-from account import Broker, order_is_promised, suffixes_in_use
+from account import Broker, order_is_promised, saved_numbers, suffixes_in_use
 from generate import Generator
 from run import run_script
 from scenario import QUEUES
@@ -39,6 +39,7 @@ def observe(scenario, programs):
         if scenario.queue.name != "stream":  # its last step has read it
             queues = {suffix: broker.take_all(name + suffix) for suffix in [*suffixes_in_use(scenario), ".bystander"]}
             stages.append(results.of_queues(name, queues, ordered))
+        stages[-1].saved = set(map(str, saved_numbers(folder)))
         broker.delete(name)
         log = list(dict.fromkeys((folder / "log").read_text(errors="replace").splitlines()))[-4:]
     if failure:
@@ -57,6 +58,8 @@ class Comparison:
         self.reported = set()
 
     def reason(self, difference):
+        if difference.loss:
+            return None
         for reason in self.reasons:
             entry = self.permitted[reason]
             if re.search(entry["after"], difference.after) and any(
@@ -68,7 +71,7 @@ class Comparison:
         with ThreadPoolExecutor() as pool:
             (old, old_log), (new, new_log) = pool.map(observe, [scenario] * 2, [self.options.old, self.options.new])
         log = [*(f"old: {line}" for line in old_log), *(f"new: {line}" for line in new_log)]
-        return list(dict.fromkeys(results.differences(old, new))), log
+        return list(dict.fromkeys([*results.losses(old, new), *results.differences(old, new)])), log
 
     def check(self, number, scenario):
         found, log = self.attempt(scenario)

@@ -15,6 +15,7 @@ VOLATILE = re.compile(r"message_id|timestamp|.*\.(time|\$timestamp|x-(first|last
 # These depend on how far the broker had sent ahead.
 IGNORED = re.compile(r"redelivered|delivery_tag|.*headers\.x-(delivery|acquired)-count(\..*)?")
 ABSENT = "absent"
+WITNESSES = "$q.bystander", "$q.by-name"  # these queues only detect extra copies
 
 
 @dataclass
@@ -22,6 +23,7 @@ class Stage:
     command: str
     lines: dict = field(default_factory=dict)  # statuses, lines of output or bodies, by where they are
     fields: dict = field(default_factory=dict)  # by place and body: the flattened messages with that body
+    saved: set = field(default_factory=set)  # the bodies in rescue files
 
     def add_lines(self, place, lines, ordered):
         self.lines[place] = lines if ordered else sorted(lines)
@@ -39,6 +41,7 @@ class Stage:
 class Difference:
     after: str  # the command lines so far
     text: str  # "WHERE: OLD -> NEW"
+    loss: bool = False  # which nothing can permit
 
     def kind(self):
         """Equal for most appearances of one change, so that it is reported once."""
@@ -107,6 +110,19 @@ def compare_fields(old, new):
             if before[path] != now[path]:
                 values = (" ".join(sorted(side[path])) or ABSENT for side in (before, now))
                 yield f"{place} {path}: " + " -> ".join(values).replace(f".{body}.", ".N.")
+
+
+def surviving(stages):
+    """The bodies that were processed, or saved from a full queue, or are in a queue at the end."""
+    taken = [line for stage in stages for place in ("processed", "consumed") for line in stage.lines.get(place, [])]
+    queued = [body for place, bodies in stages[-1].lines.items() if place.startswith("$q") and place not in WITNESSES
+              for body in bodies]
+    return {line.partition(" ")[0] for line in taken + queued} | stages[-1].saved
+
+
+def losses(old, new):
+    if lost := surviving(old) - surviving(new):
+        yield Difference(new[-1].command, "in no queue: " + ", ".join(sorted(lost)), loss=True)
 
 
 def differences(old, new):
