@@ -95,6 +95,7 @@ enum rmq_event_type {
 	RMQ_NACKED,		/* a record the broker did not take; it is sent again unless it is given_up */
 	RMQ_REFUSED,		/* a record that the broker never takes: text says why; its neighbours are safe */
 	RMQ_KEY_REPLACED,	/* once: an original key (in routing_key) cannot be kept; text says why */
+	RMQ_KEY_DROPPED,	/* the same, if dead-lettering cannot route by it either */
 	RMQ_SUBSCRIBED,		/* a consumer that was asked for after RMQ_READY is there now */
 	RMQ_STOPPED,		/* rmq_stop_consuming() is done: no delivery comes after this */
 	RMQ_BLOCKED,		/* the broker takes no messages for now: text says why */
@@ -251,6 +252,7 @@ const char	*rmq_named_queue(const struct rmq *);	/* of the queue without a name;
  * RMQ_ANSWERED.  A refusal (404, 403, 406) is an answer, not the session's failure.
  * If the connection is lost before the answer, a look is repeated.  A purge, delete or
  * unbind is not, since it could destroy something newer: the session fails with RMQ_UNCONFIRMED.
+ * Consecutive counts are pipelined in a session that neither consumes nor confirms; the answers keep their order.
  */
 /* Two zeros are RMQ_COUNT_UNKNOWN.  With several hosts they are verified every 15 s, to notice a cut-off node. */
 void		 rmq_look_at_queue(struct rmq *, const char *queue);
@@ -290,7 +292,8 @@ void		 rmq_unbind(struct rmq *, const struct rmq_binding *);
 /*
  * A copy for the default exchange can keep the keys of its original, in a session without consumers.  It then goes
  * through QUEUE.rmq-return, a fanout exchange that is declared on demand and bound to that queue only.  Events still
- * name the queue.  Without that exchange the copy goes by name (RMQ_KEY_REPLACED), or is refused if it needs the key.
+ * name the queue.  Without that exchange the copy goes by name (RMQ_KEY_REPLACED), with its keys in the CC header for
+ * dead-lettering.  A key that may name a queue is left out (RMQ_KEY_DROPPED), or the copy refused if it needs its keys.
  */
 #define RMQ_KEY_NEEDED "its routing key cannot be kept"	/* the start of that refusal's text */
 struct rmq_original {
@@ -319,6 +322,7 @@ struct rmq_counts {
 	uint64_t	 unsettled;		/* all others */
 	uint64_t	 in_doubt;		/* of these: were on the wire at least once */
 	uint64_t	 settled_through;	/* cookie of the last record before the first unsettled one */
+	bool		 used_return_exchange;	/* for a confirmed record */
 };
 
 /*

@@ -213,6 +213,8 @@ bool	 rmq_table_last_death(const struct rmq_table *, struct rmq_bytes *exchange,
  * without CC and BCC, which would route the copy elsewhere again.  https://www.rabbitmq.com/docs/sender-selected
  */
 void	 rmq_table_scrub(struct rmq_table *);
+/* CC starts with x-origin-routing-key, as in a copy that went by name.  The deaths above report that key. */
+bool	 rmq_table_key_in_cc(const struct rmq_table *headers);
 /* The queue whose return exchange has this name (see struct rmq_original); absent for any other exchange. */
 #define RMQ_RETURN_SUFFIX ".rmq-return"
 struct rmq_bytes rmq_return_queue(struct rmq_bytes exchange);

@@ -285,6 +285,7 @@ on_event(struct receiver *r, const struct rmq_event *e)
 	case RMQ_NACKED:
 	case RMQ_REFUSED:
 	case RMQ_KEY_REPLACED:
+	case RMQ_KEY_DROPPED:
 	case RMQ_BLOCKED:	/* consumers may go on */
 	case RMQ_UNBLOCKED:
 		break;

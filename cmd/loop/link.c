@@ -62,8 +62,20 @@ warn_key_replaced(const struct rmq_event *e)
 	static bool warned;
 
 	if (!warned)
-		tool_warn("warning: cannot keep routing key '%.*s': %.*s; consumers and dead-letter exchanges will see "
-		    "the queue's name as the key", RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
+		tool_warn("warning: cannot keep routing key '%.*s': %.*s; consumers will see the queue's name as the "
+		    "key, and must remove a copy's CC header before they forward it", RMQ_TEXT(e->routing_key),
+		    RMQ_TEXT(e->text));
+	warned = true;
+}
+
+static void
+warn_key_dropped(const struct rmq_event *e)
+{
+	static bool warned;
+
+	if (!warned)
+		tool_warn("warning: a copy will be lost if its dead-letter exchange routes by key '%.*s', which it "
+		    "cannot carry: %.*s", RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
 	warned = true;
 }
 
@@ -82,6 +94,9 @@ link_event(struct link *l, const struct rmq_event *e)
 		return blocked(l, e);
 	case RMQ_KEY_REPLACED:
 		warn_key_replaced(e);
+		return NULL;
+	case RMQ_KEY_DROPPED:
+		warn_key_dropped(e);
 		return NULL;
 	case RMQ_UNBLOCKED:
 		l->blocked[0] = '\0';

@@ -55,7 +55,17 @@ origin_known(const struct rmq_delivery *d, const struct rmq_table *headers, cons
 bool
 origin_may_differ(const struct rmq_delivery *d)
 {
-	return origin_is_copy_exchange(d->exchange) && rmq_bytes_contain(d->properties, "x-origin-queue");
+	return rmq_bytes_contain(d->properties, "x-origin-queue");
+}
+
+/* The dead letter of a copy that went by name still has the name of that queue as its key. */
+static struct rmq_bytes
+effective_key(const struct rmq_delivery *d, const struct rmq_table *headers)
+{
+	struct rmq_bytes exchange, key, queue;
+
+	return rmq_table_key_in_cc(headers) && rmq_table_last_death(headers, &exchange, &key, &queue) &&
+	    rmq_bytes_equal(queue, d->routing_key) ? key : d->routing_key;
 }
 
 struct rmq_delivery
@@ -68,7 +78,9 @@ origin_as_published(const struct rmq_delivery *d, const struct rmq_table *header
 	    rmq_table_string(headers, "x-origin-exchange", &original.exchange) &&
 	    rmq_table_string(headers, "x-origin-routing-key", &original.routing_key))
 		return original;
-	return *d;
+	original.exchange = d->exchange;
+	original.routing_key = effective_key(d, headers);
+	return original;
 }
 
 static bool
@@ -94,8 +106,8 @@ note_bcc(struct rmq_table *headers, struct rmq_error *e)
 	struct rmq_bytes exchange, key, queue;
 
 	if (!rmq_table_has(headers, "x-origin-queue") || !rmq_table_death(headers, &exchange, &key, &queue) ||
-	    rmq_return_queue(exchange).data == NULL || header_is(headers, "x-origin-queue", queue) ||
-	    rmq_table_has(headers, "x-origin-bcc"))
+	    !origin_is_copy_exchange(exchange) || (exchange.len == 0 && rmq_bytes_equal(key, queue)) ||
+	    header_is(headers, "x-origin-queue", queue) || rmq_table_has(headers, "x-origin-bcc"))
 		return true;
 	return headers_set(headers, "x-origin-bcc", queue, e);
 }
@@ -107,7 +119,7 @@ origin_note(struct rmq_table *headers, const struct rmq_table *received, const s
 	if (origin_known(d, headers, queue))
 		return true;
 	return note_bcc(headers, e) && headers_set(headers, "x-origin-exchange", d->exchange, e) &&
-	    headers_set(headers, "x-origin-routing-key", d->routing_key, e) &&
+	    headers_set(headers, "x-origin-routing-key", effective_key(d, received), e) &&
 	    headers_set(headers, "x-origin-queue", rmq_bytes(queue), e) && note_cc(headers, received, e);
 }
 

@@ -3,8 +3,8 @@
  * origin - where a message came from before a copy of it was put into a queue
  *
  * A copy goes through its queue's return exchange with the original key (see struct rmq_original), or else through the
- * default exchange with the queue's name.  Version 0.4.0 used the default exchange with the original key.  What the
- * message had is in headers of the copy:
+ * default exchange with the queue's name, and that key in CC.  Version 0.4.0 used the default exchange with the
+ * original key.  What the message had is in headers of the copy:
  *
  *	x-origin-exchange, x-origin-routing-key, x-origin-queue
  *	x-origin-cc	its CC header, which must not route it to other queues again
@@ -19,7 +19,7 @@
 bool	origin_known(const struct rmq_delivery *, const struct rmq_table *headers, const char *queue);
 /*
  * The delivery with its original exchange and key, if it is a copy that kept its key or is in its original queue.
- * Borrows from the headers, which may be NULL.
+ * The dead letter of a copy that went by name gets its original key.  Borrows from the headers, which may be NULL.
  */
 struct rmq_delivery origin_as_published(const struct rmq_delivery *d, const struct rmq_table *headers);
 bool	origin_may_differ(const struct rmq_delivery *d);	/* false: that function needs no headers for it */

@@ -8,6 +8,7 @@
 #include "input/options.h"
 #include "message/properties.h"
 #include "publish/memory.h"
+#include "publish/restore.h"
 #include "publish/sender.h"
 #include "spool/store/store.h"
 #include "tool/tool.h"
@@ -31,6 +32,8 @@ open_envelope(struct sender *s, struct rmq_bytes record, struct rmq_error *why)
 		return false;
 	m->original = (struct rmq_original){ 0 };
 	if (s->target->rewrite_envelope != NULL && !s->target->rewrite_envelope(env, &m->original, why))
+		return false;
+	if (s->target->routing_key != NULL && !restore_remove_cc(env, why))
 		return false;
 	if (env->body.len > (size_t)input_options.max_message)
 		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the payload is longer than --max-message");

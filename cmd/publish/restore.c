@@ -78,6 +78,19 @@ readdress_copy(struct rmq_envelope *envelope, struct rmq_original *original)
 }
 
 bool
+restore_remove_cc(struct rmq_envelope *envelope, struct rmq_error *why)
+{
+	if (!rmq_table_key_in_cc(envelope->properties.headers))
+		return true;
+	rmq_table_free(headers);
+	if ((headers = rmq_table_copy(envelope->properties.headers)) == NULL)
+		return rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
+	rmq_table_remove(headers, "CC");
+	envelope->properties.headers = headers;
+	return true;
+}
+
+bool
 restore_rekey(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why)
 {
 	(void)original;
@@ -92,7 +105,10 @@ restore_suggest(struct rmq_envelope *envelope, struct rmq_original *original, st
 {
 	static bool warned;
 
-	(void)why;
+	if (envelope->exchange.len == 0 && rmq_table_key_in_cc(envelope->properties.headers)) {
+		*original = origin_keys(envelope->properties.headers, envelope->routing_key);
+		return restore_remove_cc(envelope, why);
+	}
 	if (!readdress_copy(envelope, original) && !warned && is_backup(envelope) && may_reach_other_queues(envelope)) {
 		tool_warn("warning: replaying messages of queue '%.*s' to their exchange, so other queues may get them "
 		    "again; --restore sends them to that queue only", RMQ_TEXT(envelope->queue));

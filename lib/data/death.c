@@ -22,7 +22,7 @@ has_string(const amqp_table_t *t, const char *name, struct rmq_bytes wanted)
 {
 	struct rmq_bytes got;
 
-	return table_string(t, name, &got) && got.len == wanted.len && memcmp(got.data, wanted.data, got.len) == 0;
+	return table_string(t, name, &got) && rmq_bytes_equal(got, wanted);
 }
 
 /* A queue that saw it die again comes to the front: only other headers tell which was the first. */
@@ -50,9 +50,23 @@ first_death(const amqp_table_t *headers)
 	return NULL;
 }
 
-/* The keys of the CC header follow the routing key. */
 static bool
-tell(const amqp_table_t *death, struct rmq_bytes *exchange, struct rmq_bytes *routing_key, struct rmq_bytes *queue)
+is_origin_key(const amqp_table_t *headers, const amqp_array_t *keys, int i)
+{
+	return i < keys->num_entries && keys->entries[i].kind == AMQP_FIELD_KIND_UTF8 &&
+	    has_string(headers, "x-origin-routing-key", bytes_from_amqp(keys->entries[i].value.bytes));
+}
+
+bool
+rmq_table_key_in_cc(const struct rmq_table *headers)
+{
+	return is_origin_key(table_amqp(headers), get_array(table_amqp(headers), "CC"), 0);
+}
+
+/* The keys of the CC header follow the routing key.  A copy that went by name has its original key there. */
+static bool
+tell(const amqp_table_t *headers, const amqp_table_t *death, struct rmq_bytes *exchange, struct rmq_bytes *routing_key,
+    struct rmq_bytes *queue)
 {
 	const amqp_array_t *keys;
 
@@ -62,6 +76,8 @@ tell(const amqp_table_t *death, struct rmq_bytes *exchange, struct rmq_bytes *ro
 	if (keys->num_entries == 0 || keys->entries[0].kind != AMQP_FIELD_KIND_UTF8)
 		return false;
 	*routing_key = bytes_from_amqp(keys->entries[0].value.bytes);
+	if (exchange->len == 0 && rmq_bytes_equal(*routing_key, *queue) && is_origin_key(headers, keys, 1))
+		*routing_key = bytes_from_amqp(keys->entries[1].value.bytes);
 	return true;
 }
 
@@ -69,7 +85,7 @@ bool
 rmq_table_death(const struct rmq_table *t, struct rmq_bytes *exchange, struct rmq_bytes *routing_key,
     struct rmq_bytes *queue)
 {
-	return tell(first_death(table_amqp(t)), exchange, routing_key, queue);
+	return tell(table_amqp(t), first_death(table_amqp(t)), exchange, routing_key, queue);
 }
 
 bool
@@ -79,7 +95,7 @@ rmq_table_last_death(const struct rmq_table *t, struct rmq_bytes *exchange, stru
 	const amqp_array_t *deaths = get_array(table_amqp(t), "x-death");
 
 	return deaths->num_entries > 0 && deaths->entries[0].kind == AMQP_FIELD_KIND_TABLE &&
-	    tell(&deaths->entries[0].value.table, exchange, routing_key, queue);
+	    tell(table_amqp(t), &deaths->entries[0].value.table, exchange, routing_key, queue);
 }
 
 void

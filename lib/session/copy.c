@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * See copy.h.  A fanout exchange ignores the keys in BCC, but a dead-letter exchange routes by them.  Consumers never
- * see that header.  https://www.rabbitmq.com/docs/sender-selected, https://www.rabbitmq.com/docs/dlx#routing
+ * see that header.  A copy that goes by name uses CC instead, which survives when its consumer republishes it.
+ * https://www.rabbitmq.com/docs/sender-selected, https://www.rabbitmq.com/docs/dlx#routing
  */
 #include <stdlib.h>
 #include <string.h>
@@ -39,18 +40,19 @@ copy_needs_exchange(const struct rmq_message *m)
 const char *
 copy_obstacle(const struct rmq_message *m)
 {
-	struct rmq_bytes queue = m->routing_key;
-
 	if (m->exchange.len > 0 || table_find(headers_of(m), rmq_bytes("CC")) != NULL ||
 	    table_find(headers_of(m), rmq_bytes("BCC")) != NULL)
 		return "the message does not go directly to one queue";
 	if (m->original.key.len > UINT8_MAX)
 		return "it has more than 255 bytes";
-	if (queue.len > MAX_QUEUE_NAME || memchr(queue.data, '\0', queue.len) != NULL || !rmq_utf8(queue) ||
-	    (queue.len >= 4 && memcmp(queue.data, "amq.", 4) == 0))
-		return "no exchange can be named after the queue "
-		    "(use a name of at most 244 bytes, not starting with amq.)";
 	return NULL;
+}
+
+bool
+copy_can_name_exchange(struct rmq_bytes queue)
+{
+	return queue.len <= MAX_QUEUE_NAME && memchr(queue.data, '\0', queue.len) == NULL && rmq_utf8(queue) &&
+	    (queue.len < 4 || memcmp(queue.data, "amq.", 4) != 0);
 }
 
 static bool
@@ -58,25 +60,34 @@ add(struct publisher *p, const struct rmq_message *m, const char *exchange, stru
 {
 	struct rmq_message routed = *m;
 
+	if (exchange == NULL)
+		return publisher_add(p, m, e);
 	routed.exchange = rmq_bytes(exchange);
 	routed.routing_key = m->original.key;
 	routed.mandatory = true;	/* a return reveals a missing binding */
 	return publisher_add(p, &routed, e);
 }
 
+static amqp_field_value_t
+key_value(struct rmq_bytes key)
+{
+	return (amqp_field_value_t){ .kind = AMQP_FIELD_KIND_UTF8, .value.bytes = bytes_to_amqp(key) };
+}
+
 /* Brokers accept only strings as keys. */
 static amqp_field_value_t
-list_keys(const struct rmq_message *m, amqp_field_value_t *keys)
+list_keys(const struct rmq_message *m, bool with_original, amqp_field_value_t *keys)
 {
 	const amqp_array_t others = other_keys(m);
 	int n = 0;
 
+	if (with_original)
+		keys[n++] = key_value(m->original.key);
 	for (int i = 0; i < others.num_entries; i++)
 		if (others.entries[i].kind == AMQP_FIELD_KIND_UTF8)
 			keys[n++] = others.entries[i];
 	if (m->original.queue_is_key)
-		keys[n++] = (amqp_field_value_t){
-		    .kind = AMQP_FIELD_KIND_UTF8, .value.bytes = bytes_to_amqp(m->routing_key) };
+		keys[n++] = key_value(m->routing_key);
 	return (amqp_field_value_t){ .kind = AMQP_FIELD_KIND_ARRAY, .value.array = { n, keys } };
 }
 
@@ -86,7 +97,7 @@ add_with_bcc(struct publisher *p, const struct rmq_message *m, const char *excha
 {
 	const amqp_table_t *given = headers_of(m);
 	amqp_table_entry_t *entries = reallocarray(NULL, (size_t)given->num_entries + 1, sizeof *entries);
-	amqp_field_value_t *keys = reallocarray(NULL, (size_t)other_keys(m).num_entries + 1, sizeof *keys);
+	amqp_field_value_t *keys = reallocarray(NULL, (size_t)other_keys(m).num_entries + 2, sizeof *keys);
 	struct rmq_properties properties = m->properties != NULL ? *m->properties : (struct rmq_properties){ 0 };
 	struct rmq_table headers = { .table = { given->num_entries + 1, entries } };
 	struct rmq_message extended = *m;
@@ -95,7 +106,8 @@ add_with_bcc(struct publisher *p, const struct rmq_message *m, const char *excha
 	if (entries != NULL && keys != NULL) {
 		for (int i = 0; i < given->num_entries; i++)
 			entries[i] = given->entries[i];
-		entries[given->num_entries] = (amqp_table_entry_t){ text_to_amqp("BCC"), list_keys(m, keys) };
+		entries[given->num_entries] =
+		    (amqp_table_entry_t){ text_to_amqp("BCC"), list_keys(m, exchange == NULL, keys) };
 		properties.headers = &headers;
 		extended.properties = &properties;
 		added = add(p, &extended, exchange, e);
@@ -108,30 +120,64 @@ add_with_bcc(struct publisher *p, const struct rmq_message *m, const char *excha
 bool
 copy_add(struct publisher *p, const struct rmq_message *m, const char *exchange, bool held, struct rmq_error *e)
 {
-	bool has_bcc = m->original.queue_is_key || other_keys(m).num_entries > 0;
+	bool has_bcc = exchange == NULL || m->original.queue_is_key || other_keys(m).num_entries > 0;
 
 	if (!(has_bcc ? add_with_bcc : add)(p, m, exchange, e))
 		return false;
-	record_at(p, p->next - 1)->copy = (uint8_t)(COPY_ROUTED | (held ? COPY_HELD : 0) |
+	record_at(p, p->next - 1)->copy = (uint8_t)((exchange != NULL ? COPY_ROUTED : 0) | (held ? COPY_HELD : 0) |
 	    (m->original.required ? COPY_KEY_REQUIRED : 0) | (m->mandatory ? 0 : COPY_OPTIONAL));
 	return true;
 }
 
-bool
-copy_readdress(struct publisher *p, struct record *r, struct rmq_bytes queue)
+static void
+add_key(struct decoded_copy *c, struct rmq_bytes key)
 {
-	struct rmq_properties properties;
-	struct rmq_error error = { 0 };
-	struct rmq_table headers;
-	bool done;
+	for (int i = 0; i < c->keys.num_entries; i++)
+		if (rmq_bytes_equal(key, bytes_from_amqp(c->keys.entries[i].value.bytes)))
+			return;
+	if (!rmq_bytes_equal(key, c->queue))
+		c->keys.entries[c->keys.num_entries++] = key_value(key);
+}
 
-	table_init(&headers);
-	if ((done = properties_decode(record_properties(p, r), &headers, &properties, &error))) {
-		rmq_table_remove(&headers, "BCC");
-		done = record_shorten(p, r, &(struct rmq_message){ .exchange = rmq_bytes(""), .routing_key = queue,
-		    .properties = &properties, .mandatory = !(r->copy & COPY_OPTIONAL) });
-	}
-	table_done(&headers);
+bool
+copy_decode(const struct publisher *p, const struct record *r, struct decoded_copy *c)
+{
+	struct rmq_error error = { 0 };
+	const amqp_table_entry_t *bcc;
+	amqp_array_t others = { 0 };
+	struct rmq_event address;
+
+	record_address(r, record_bytes(p, r), &address);
+	*c = (struct decoded_copy){ .queue = address.routing_key };
+	table_init(&c->headers);
+	if (!properties_decode(record_properties(p, r), &c->headers, &c->properties, &error))
+		return false;
+	if ((bcc = table_find(&c->headers.table, rmq_bytes("BCC"))) != NULL)
+		others = bcc->value.value.array;
+	rmq_table_remove(&c->headers, "BCC");
+	c->keys.entries = amqp_pool_alloc(&c->headers.pool, ((size_t)others.num_entries + 1) * sizeof *others.entries);
+	if (c->keys.entries == NULL)
+		return false;
+	add_key(c, record_key(p, r));
+	for (int i = 0; i < others.num_entries; i++)
+		add_key(c, bytes_from_amqp(others.entries[i].value.bytes));
+	return true;
+}
+
+bool
+copy_readdress(struct publisher *p, struct record *r, struct decoded_copy *c, struct rmq_error *e)
+{
+	const amqp_field_value_t cc = { .kind = AMQP_FIELD_KIND_ARRAY, .value.array = c->keys };
+
+	if (c->keys.num_entries == 0)
+		rmq_table_remove(&c->headers, "CC");
+	else if (table_put(&c->headers, rmq_bytes("CC"), &cc))
+		c->properties.headers = &c->headers;
+	else
+		return rmq_no_memory(e);
+	if (!record_rewrite(p, r, &(struct rmq_message){ .exchange = rmq_bytes(""), .routing_key = c->queue,
+	    .properties = &c->properties, .mandatory = !(r->copy & COPY_OPTIONAL) }, e))
+		return false;
 	r->copy = 0;
-	return done;
+	return true;
 }

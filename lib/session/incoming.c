@@ -207,6 +207,7 @@ on_other_channel(struct rmq *mq, const struct frame *f)
 		if (mq->state >= SESSION_LEAVING || session_is_down(mq))
 			return;
 		absent_inspected(mq);
+		queue_lookup_inspected(mq);
 		consume_inspected(mq);
 		orders_inspected(mq);
 	} else if (!parking_frame(mq, f)) {

@@ -71,6 +71,7 @@ rmq_free(struct rmq *mq)
 	empty_amqp_pool(&mq->event_pool);
 	free(mq->awaited);
 	return_exchange_free(mq);
+	queue_lookup_free(mq);
 	rmq_buffer_free(&mq->events);
 	free(mq);
 }

@@ -192,7 +192,7 @@ forget_settled(struct publisher *p)
 		p->first++;
 	if (p->return_hint < p->first)
 		p->return_hint = p->first;
-	p->log_first = p->first < p->next ? record_at(p, p->first)->head : p->log_end;
+	p->log_first = p->first < p->next ? record_at(p, p->first)->log_from : p->log_end;
 }
 
 static void
@@ -202,6 +202,8 @@ confirmed(struct publisher *p, struct record *r)
 		p->counts.returned++;
 	else
 		p->counts.confirmed++;
+	if (r->copy & COPY_ROUTED && !(r->flags & RECORD_RETURNED))
+		p->counts.used_return_exchange = true;
 	if (p->moved > 0)
 		nacked_has_room(p, r);
 	record_settle(p, r);

@@ -23,6 +23,7 @@ enum { CHANNEL = 1 };		/* for everything but session/inspect.h */
 
 struct record {
 	uint64_t	 head;		/* position in the log */
+	uint64_t	 log_from;	/* its first position, which no later record precedes */
 	uint32_t	 head_len;	/* method, header, and the body if it is small */
 	uint8_t		 flags;
 	uint8_t		 nacks;

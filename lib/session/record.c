@@ -154,7 +154,7 @@ record_encode(struct publisher *p, struct record *r, const struct rmq_message *m
 	method = encode_method(out, m);
 	if ((header = encode_header(out + method, p->frame_max, m, e)) == 0)
 		return false;
-	*r = (struct record){ .head = p->log_end, .cookie = m->cookie };
+	*r = (struct record){ .head = p->log_end, .log_from = p->log_end, .cookie = m->cookie };
 	if (m->body.len <= BODY_INLINE)
 		body = encode_body(out + method + header, m->body);
 	else if (!keep_body(r, m, e))
@@ -173,7 +173,7 @@ record_add(struct publisher *p, const struct record *r, const char *head)
 		return false;
 	to = record_at(p, p->next++);
 	*to = *r;
-	to->head = p->log_end;
+	to->head = to->log_from = p->log_end;
 	memcpy(record_bytes(p, to), head, r->head_len);
 	p->log_end += r->head_len;
 	return true;
@@ -274,9 +274,10 @@ void
 record_address(const struct record *r, const char *head, struct rmq_event *event)
 {
 	const uint8_t *name = exchange_in(head);
+	bool routed = r->copy & COPY_ROUTED;
 
-	event->exchange = (struct rmq_bytes){ r->copy != 0 ? 0 : name[0], name + 1 };
-	event->routing_key = r->copy != 0 ? rmq_return_queue((struct rmq_bytes){ name[0], name + 1 }) : key_in(head);
+	event->exchange = (struct rmq_bytes){ routed ? 0 : name[0], name + 1 };
+	event->routing_key = routed ? rmq_return_queue((struct rmq_bytes){ name[0], name + 1 }) : key_in(head);
 }
 
 struct rmq_bytes
@@ -285,31 +286,31 @@ record_key(const struct publisher *p, const struct record *r)
 	return key_in(record_bytes(p, r));
 }
 
-/* The new frames end where the old ones did, so a small body stays in place. */
+/* The record moves to the end of the log.  The message may borrow from the log, so it is encoded before that grows. */
 bool
-record_shorten(struct publisher *p, struct record *r, const struct rmq_message *m)
+record_rewrite(struct publisher *p, struct record *r, const struct rmq_message *m, struct rmq_error *e)
 {
-	char *head = record_bytes(p, r);
-	const char *old_header = head + frame_size(head);
-	size_t old_len = frame_size(head) + frame_size(old_header), method, header;
-	uint8_t *frames = malloc(METHOD_MOST + old_len);
-	struct rmq_error error = { 0 };
+	const char *head = record_bytes(p, r), *old_header = head + frame_size(head);
+	size_t old_len = frame_size(head) + frame_size(old_header), body = r->head_len - old_len, method, header;
+	uint8_t *frames = malloc(most_of_it(m) + body);
 	struct rmq_message sized = *m;
+	bool done;
 
 	if (frames == NULL)
-		return false;
+		return rmq_no_memory(e);
 	sized.body.len = (size_t)codec_u64((const uint8_t *)old_header + FRAME_START + 4);
 	method = encode_method(frames, m);
-	if ((header = encode_header(frames + method, frame_size(old_header), &sized, &error)) > 0) {
-		size_t saved = old_len - method - header;
-
-		memcpy(head + saved, frames, method + header);
-		r->head += saved;
-		r->head_len -= (uint32_t)saved;
-		p->bytes -= saved;
+	header = encode_header(frames + method, p->frame_max, &sized, e);
+	memcpy(frames + method + header, head + old_len, body);
+	if ((done = header > 0 && (log_room(p, method + header + body) || rmq_no_memory(e)))) {
+		p->bytes = p->bytes - old_len + method + header;
+		r->head = p->log_end;
+		r->head_len = (uint32_t)(method + header + body);
+		memcpy(record_bytes(p, r), frames, r->head_len);
+		p->log_end += r->head_len;
 	}
 	free(frames);
-	return header > 0;
+	return done;
 }
 
 bool

@@ -16,10 +16,10 @@ enum {
 	RECORD_ABSENT = 32		/* returned, but its queue may come back: its confirm counts as a nack */
 };
 
-/* A record that is addressed to a return exchange: see return_exchange.h. */
+/* A copy that keeps its keys: see return_exchange.h. */
 enum {
-	COPY_ROUTED = 1,
-	COPY_HELD = 2,			/* it and all later records wait until the exchange is known to work */
+	COPY_ROUTED = 1,		/* addressed to a return exchange */
+	COPY_HELD = 2,			/* it and all later records wait until its route is decided */
 	COPY_KEY_REQUIRED = 4,
 	COPY_OPTIONAL = 8		/* the caller did not make it mandatory */
 };
@@ -52,8 +52,8 @@ void	record_settle(struct publisher *p, struct record *r);	/* it no longer count
 /* Sets the event's exchange and routing key as the caller gave them; they point into the head. */
 void	record_address(const struct record *r, const char *head, struct rmq_event *event);
 struct rmq_bytes record_key(const struct publisher *p, const struct record *r);	/* as it is sent */
-/* Replaces the address and the properties with ones that need no more bytes.  False: no memory. */
-bool	record_shorten(struct publisher *p, struct record *r, const struct rmq_message *m);
+/* Replaces the address and the properties of an unsent record.  On failure it is unchanged. */
+bool	record_rewrite(struct publisher *p, struct record *r, const struct rmq_message *m, struct rmq_error *e);
 /* Both have the same record_address(). */
 bool	record_same_target(const struct record *a, const char *a_head, const struct record *b, const char *b_head);
 size_t	record_wire_size(const struct publisher *, const struct record *);

@@ -24,7 +24,7 @@ RB_GENERATE_INTERNAL(return_exchange_tree, return_exchange, node, compare, __att
 static void
 reset(const struct rmq *mq, struct return_exchange *x)
 {
-	x->state = mq->config.declare_nothing ? PROBE_EXISTING : PROBE_DECLARED;
+	x->state = mq->config.declare_nothing ? PROBE_BOUND : PROBE_DECLARED;
 	x->queue_missing = false;
 	x->vanished = 0;
 }
@@ -77,53 +77,57 @@ return_exchange_free(struct rmq *mq)
 	}
 }
 
-static const char *
-describe_unusable(const struct return_exchange *x, char *text, size_t size)
+static void
+warn_once(struct rmq *mq, enum rmq_event_type type, struct rmq_bytes key, const char *reason)
 {
-	snprintf(text, size, "exchange '%s' can be neither declared nor used (bind a fanout exchange of that name to "
-	    "the queue, and grant write permission on it)", x->name);
-	return text;
+	bool *warned = type == RMQ_KEY_DROPPED ? &mq->returns.warned_dropped : &mq->returns.warned_replaced;
+
+	if (!*warned)
+		session_publish_event(mq,
+		    (struct rmq_event){ .type = type, .routing_key = key, .text = rmq_bytes(reason) });
+	*warned = true;
 }
 
 static void
-warn_replaced(struct rmq *mq, struct rmq_bytes key, const char *reason)
+warn_unusable(struct rmq *mq, const struct return_exchange *x, struct rmq_bytes key)
 {
-	if (!mq->returns.warned)
-		session_publish_event(mq, (struct rmq_event){
-		    .type = RMQ_KEY_REPLACED, .routing_key = key, .text = rmq_bytes(reason) });
-	mq->returns.warned = true;
+	char reason[512];
+
+	snprintf(reason, sizeof reason, "exchange '%s' can be neither declared nor used (bind a fanout exchange of "
+	    "that name to the queue, and grant write permission on it)", x->name);
+	warn_once(mq, RMQ_KEY_REPLACED, key, reason);
 }
 
 static bool
-add_by_name(struct rmq *mq, const struct rmq_message *m, const char *reason, struct rmq_error *e)
+add_without_keys(struct rmq *mq, const struct rmq_message *m, const char *reason, struct rmq_error *e)
 {
 	if (m->original.required)
 		return rmq_fail(e, RMQ_BAD_RECORD, 0, RMQ_KEY_NEEDED ": %s", reason);
 	if (!publisher_add(&mq->publisher, m, e))
 		return false;
-	warn_replaced(mq, m->original.key, reason);
+	warn_once(mq, RMQ_KEY_DROPPED, m->original.key, reason);
 	return true;
 }
 
 bool
 return_exchange_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e)
 {
-	const struct return_exchange *x;
+	const struct return_exchange *x = NULL;
 	const char *reason;
-	char text[512];
 
 	if (!copy_needs_exchange(m))
 		return publisher_add(&mq->publisher, m, e);
 	if ((reason = copy_obstacle(m)) != NULL)
-		return add_by_name(mq, m, reason, e);
-	if ((x = find(mq, m->routing_key, m->cookie)) == NULL)
+		return add_without_keys(mq, m, reason, e);
+	if (!copy_can_name_exchange(m->routing_key))
+		warn_once(mq, RMQ_KEY_REPLACED, m->original.key, "no exchange can be named after the queue "
+		    "(use a name of at most 244 bytes, not starting with amq.)");
+	else if ((x = find(mq, m->routing_key, m->cookie)) == NULL)
 		return rmq_no_memory(e);
-	if (x->state == RETURN_UNUSABLE)
-		return add_by_name(mq, m, describe_unusable(x, text, sizeof text), e);
-	if (copy_add(&mq->publisher, m, x->name, x->state != RETURN_USABLE, e))
+	if (copy_add(&mq->publisher, m, x != NULL ? x->name : NULL, x == NULL || x->state != RETURN_USABLE, e))
 		return true;
 	*e = (struct rmq_error){ 0 };
-	return add_by_name(mq, m, "there is no room for the BCC header", e);
+	return add_without_keys(mq, m, "there is no room for the BCC header", e);
 }
 
 /* Returns NULL if no probe is in flight. */
@@ -133,23 +137,109 @@ probed(const struct rmq *mq)
 	return mq->returns.probe_epoch == mq->epoch ? mq->returns.probed : NULL;
 }
 
-/* The methods ask for no reply: the probe's confirm implies their success. */
+static void
+give_up(const struct rmq *mq, struct return_exchange *x)
+{
+	x->state = x->queue_missing ? RETURN_NO_QUEUE : RETURN_UNUSABLE;
+	x->retry_at = rmq_now() + RETRY_UNUSABLE_MS;
+	x->last_cookie = mq->publisher.last_cookie;
+}
+
+/* Everything before record i is settled, and the broker takes requests. */
+static bool
+may_ask(const struct rmq *mq, uint64_t i)
+{
+	return i == mq->publisher.first && mq->state == SESSION_READY && !session_blocked(mq);
+}
+
+/* Returns false if the record was refused instead; the next one has then taken its place. */
+static bool
+drop_key(struct rmq *mq, uint64_t i, const amqp_field_value_t *key, const char *reason)
+{
+	const struct record *r = record_at(&mq->publisher, i);
+	char text[256];
+
+	if (!(r->copy & COPY_KEY_REQUIRED)) {
+		warn_once(mq, RMQ_KEY_DROPPED, bytes_from_amqp(key->value.bytes), reason);
+		return true;
+	}
+	snprintf(text, sizeof text, RMQ_KEY_NEEDED ": %s", reason);
+	session_publish_event(mq,
+	    (struct rmq_event){ .type = RMQ_REFUSED, .cookie = r->cookie, .text = rmq_bytes(text) });
+	publisher_refuse_unsent(&mq->publisher, i);
+	return false;
+}
+
+/* Keeps the keys that name no queue.  Returns false while a lookup is pending. */
+static bool
+readdress_decoded(struct rmq *mq, uint64_t i, struct decoded_copy *c)
+{
+	static const char *const reasons[] = {
+		[LOOKUP_EXISTS] = "a queue of that name would get the message too",
+		[LOOKUP_DENIED] = "the user lacks permission to check that no queue has that name",
+		[LOOKUP_IMPOSSIBLE] = "the broker cannot be asked whether a queue has that name",
+		[LOOKUP_TOO_MANY] = "there are too many different keys to check that no queue has that name",
+	};
+	const amqp_array_t keys = c->keys;
+	struct rmq_error e = { 0 };
+
+	c->keys.num_entries = 0;
+	for (const amqp_field_value_t *key = keys.entries; key < keys.entries + keys.num_entries; key++) {
+		enum lookup_result result = queue_lookup(mq, bytes_from_amqp(key->value.bytes), may_ask(mq, i));
+
+		if (result == LOOKUP_PENDING)
+			return false;
+		if (result == LOOKUP_ABSENT)
+			c->keys.entries[c->keys.num_entries++] = *key;
+		else if (!drop_key(mq, i, key, reasons[result]))
+			return true;
+	}
+	while (!copy_readdress(&mq->publisher, record_at(&mq->publisher, i), c, &e)) {
+		if (e.status == RMQ_SYSTEM || c->keys.num_entries == 0)
+			return session_fail(mq, e.status, 0, "cannot publish: %s", e.text);
+		if (!drop_key(mq, i, &keys.entries[--c->keys.num_entries], "there is no room for the CC header"))
+			break;
+		e = (struct rmq_error){ 0 };
+	}
+	return true;
+}
+
+/* Addresses a held copy to its queue's name, or refuses it.  Returns false if it must wait. */
+static bool
+readdress(struct rmq *mq, uint64_t i, bool with_keys)
+{
+	struct decoded_copy c;
+	bool done = copy_decode(&mq->publisher, record_at(&mq->publisher, i), &c) || session_no_memory(mq);
+
+	if (!with_keys)
+		c.keys.num_entries = 0;
+	done = done && readdress_decoded(mq, i, &c);
+	table_done(&c.headers);
+	return done;
+}
+
+/*
+ * The methods ask for no reply: the probe's confirm implies their success.  If the queue is missing the probe goes by
+ * name, because an alternate exchange would keep the broker from returning it.
+ */
 static void
 start_probe(struct rmq *mq, struct return_exchange *x)
 {
 	struct publisher *p = &mq->publisher;
 	amqp_bytes_t name = text_to_amqp(x->name);
 
-	if (x->state == PROBE_DECLARED) {
+	if (x->queue_missing && !readdress(mq, p->unsent, false))
+		return;
+	if (x->state == PROBE_DECLARED)
 		session_put(mq, AMQP_EXCHANGE_DECLARE_METHOD, &(amqp_exchange_declare_t){
 		    .exchange = name, .type = text_to_amqp("fanout"), .durable = 1, .auto_delete = 1, .nowait = 1 });
+	if (x->state == PROBE_DECLARED || x->state == PROBE_BOUND)
 		session_put(mq, AMQP_QUEUE_BIND_METHOD, &(amqp_queue_bind_t){
 		    .queue = text_to_amqp(x->queue_name), .exchange = name, .routing_key = text_to_amqp(""),
 		    .nowait = 1 });
-	} else if (x->state == PROBE_CLEANED_UP) {
+	if (x->state == PROBE_CLEANED_UP)
 		session_put(mq, AMQP_EXCHANGE_DELETE_METHOD,
 		    &(amqp_exchange_delete_t){ .exchange = name, .if_unused = 1, .nowait = 1 });
-	}
 	mq->returns.probed = x;
 	mq->returns.probe_index = p->unsent;
 	mq->returns.probe_epoch = mq->epoch;
@@ -157,53 +247,48 @@ start_probe(struct rmq *mq, struct return_exchange *x)
 	publisher_send_alone(p);
 }
 
-/* Returns false if the record was refused instead, so that the next one has taken its place. */
+/* Takes one step for a held copy.  Returns false if it and all later records must wait. */
 static bool
-readdress(struct rmq *mq, uint64_t i, const struct return_exchange *x)
+release(struct rmq *mq, uint64_t i)
 {
-	struct publisher *p = &mq->publisher;
-	struct record *r = record_at(p, i);
-	char reason[512], text[sizeof RMQ_KEY_NEEDED + 2 + sizeof reason];
+	struct record *r = record_at(&mq->publisher, i);
+	struct return_exchange *x;
+	enum lookup_result queue;
 
-	describe_unusable(x, reason, sizeof reason);
-	if (x->state == RETURN_UNUSABLE && r->copy & COPY_KEY_REQUIRED) {
-		snprintf(text, sizeof text, RMQ_KEY_NEEDED ": %s", reason);
-		session_publish_event(mq,
-		    (struct rmq_event){ .type = RMQ_REFUSED, .cookie = r->cookie, .text = rmq_bytes(text) });
-		publisher_refuse_unsent(p, i);
+	if (!(r->copy & COPY_ROUTED))
+		return readdress(mq, i, true);
+	if ((x = find_for_record(mq, r)) == NULL)
 		return false;
+	if (x->state == RETURN_USABLE) {
+		r->copy &= (uint8_t)~COPY_HELD;
+		return true;
 	}
 	if (x->state == RETURN_UNUSABLE)
-		warn_replaced(mq, record_key(p, r), reason);
-	if (!copy_readdress(p, r, x->queue))
-		session_no_memory(mq);
-	return true;
+		warn_unusable(mq, x, record_key(&mq->publisher, r));
+	if (x->state > RETURN_USABLE)
+		return readdress(mq, i, x->state == RETURN_UNUSABLE);
+	if (!may_ask(mq, i))
+		return false;
+	/* A cached absence may be outdated, so these copies keep their keys. */
+	queue = x->state == PROBE_EXISTING ? queue_lookup(mq, x->queue, true) : LOOKUP_EXISTS;
+	if (queue == LOOKUP_ABSENT)
+		give_up(mq, x);
+	else if (queue != LOOKUP_PENDING)
+		start_probe(mq, x);
+	return queue == LOOKUP_ABSENT;
 }
 
-/* Stops at the first copy that needs a probe, so each record is visited once. */
+/* Stops at the first copy that must wait, so each record is visited once. */
 static void
 release_held(struct rmq *mq)
 {
-	struct publisher *p = &mq->publisher;
-	struct return_exchange *x;
+	const struct publisher *p = &mq->publisher;
 
-	for (uint64_t i = p->unsent; i < p->next && !rmq_failed(mq);) {
-		struct record *r = record_at(p, i);
-
-		if (!(r->copy & COPY_HELD)) {
+	for (uint64_t i = p->unsent; i < p->next && !rmq_failed(mq);)
+		if (!(record_at(p, i)->copy & COPY_HELD))
 			i++;
-		} else if ((x = find_for_record(mq, r)) == NULL) {
+		else if (!release(mq, i))
 			return;
-		} else if (x->state == RETURN_USABLE) {
-			r->copy &= (uint8_t)~COPY_HELD;
-		} else if (x->state > RETURN_USABLE) {
-			i += readdress(mq, i, x);
-		} else {
-			if (i == p->first && mq->state == SESSION_READY && !session_blocked(mq))
-				start_probe(mq, x);
-			return;
-		}
-	}
 }
 
 void
@@ -212,20 +297,15 @@ return_exchange_prepare(struct rmq *mq)
 	const struct publisher *p = &mq->publisher;
 
 	if (probed(mq) != NULL && p->first > mq->returns.probe_index) {
-		mq->returns.probed->state = RETURN_USABLE;
+		if (mq->returns.probed->queue_missing)
+			give_up(mq, mq->returns.probed);
+		else
+			mq->returns.probed->state = RETURN_USABLE;
 		mq->returns.probed = NULL;
 	}
 	if (mq->state < SESSION_LEAVING && p->unsent < p->next && !publisher_in_record(p) &&
 	    record_at(p, p->unsent)->copy & COPY_HELD)
 		release_held(mq);
-}
-
-static void
-give_up(const struct rmq *mq, struct return_exchange *x)
-{
-	x->state = x->queue_missing ? RETURN_NO_QUEUE : RETURN_UNUSABLE;
-	x->retry_at = rmq_now() + RETRY_UNUSABLE_MS;
-	x->last_cookie = mq->publisher.last_cookie;
 }
 
 /* Each is probed again before its next use. */
@@ -271,17 +351,18 @@ probe_refused(const struct rmq *mq, struct return_exchange *x, amqp_method_numbe
 	bool not_found = r->code == AMQP_NOT_FOUND, binding = method == AMQP_QUEUE_BIND_METHOD;
 	bool no_queue = binding && not_found && refusal_names_queue(r, x->queue_name);
 
+	x->queue_missing = x->queue_missing || (no_queue && r->cause.kind != RMQ_REFUSAL_QUEUE_DOWN);
 	if (r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN) {
 		x->state = RETURN_USABLE;
 	} else if (x->state == PROBE_DECLARED && not_found && !no_queue && ++x->vanished < MAX_VANISHED) {
 		return;
-	} else if (binding) {
-		x->queue_missing = no_queue;
+	} else if (binding && x->state == PROBE_DECLARED) {
 		x->state = PROBE_CLEANED_UP;
-	} else if (method == AMQP_BASIC_PUBLISH_METHOD || rmq_refusal_differs(&r->cause, "type")) {
+	} else if (x->queue_missing || not_found || method == AMQP_BASIC_PUBLISH_METHOD ||
+	    rmq_refusal_differs(&r->cause, "type")) {
 		give_up(mq, x);
 	} else {
-		x->state = PROBE_EXISTING;
+		x->state = x->state == PROBE_DECLARED ? PROBE_BOUND : PROBE_EXISTING;
 	}
 }
 

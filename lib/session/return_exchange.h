@@ -6,6 +6,9 @@
  * publish can show that, and a refusal closes the channel.  So the first copy is a probe: it follows the declaration
  * and the binding once everything before it is confirmed, and nothing else is in flight until its outcome is known.
  * A refused probe therefore duplicates nothing and keeps the order.
+ *
+ * Without that exchange the copy goes by name, with its keys in CC.  The default exchange would also deliver it to a
+ * queue that is named like one of them, so the copy waits until each key has been looked up.
  */
 #ifndef RMQ_RETURN_EXCHANGE_H
 #define RMQ_RETURN_EXCHANGE_H
@@ -18,8 +21,9 @@
 enum return_state {
 	/* What precedes the next probe. */
 	PROBE_DECLARED,		/* exchange.declare and queue.bind */
+	PROBE_BOUND,		/* queue.bind: the exchange cannot be declared, but may exist */
 	PROBE_CLEANED_UP,	/* exchange.delete if unused: the binding failed, so auto-delete would never happen */
-	PROBE_EXISTING,		/* nothing */
+	PROBE_EXISTING,		/* a lookup of the queue: binding is not permitted */
 	/* Results. */
 	RETURN_USABLE,
 	RETURN_UNUSABLE,	/* until retry_at */
@@ -44,7 +48,7 @@ struct return_exchanges {
 	struct return_exchange *probed;		/* the probe is in flight while probe_epoch is the channel's */
 	uint64_t	 probe_index;		/* of its record */
 	uint16_t	 probe_epoch;
-	bool		 warned;		/* RMQ_KEY_REPLACED was sent */
+	bool		 warned_replaced, warned_dropped;
 };
 
 bool	return_exchange_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e);

@@ -11,6 +11,7 @@
 #include "session/count.h"
 #include "session/parking.h"
 #include "session/publisher.h"
+#include "session/queue_lookup.h"
 #include "session/return_exchange.h"
 #include "wire/connection.h"
 #include "wire/refusal.h"
@@ -130,6 +131,7 @@ struct rmq {
 	struct inspection inspection;
 	struct nack_streak nacks;
 	struct return_exchanges returns;
+	struct queue_lookups lookups;
 
 	uint16_t	 epoch;			/* of delivery tags: one channel's life */
 	bool		 reopened;		/* the channel, on this connection */

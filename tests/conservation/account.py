@@ -115,7 +115,8 @@ def collect(broker, scenario, name, folder):
     while scenario.queue.name != "stream":
         for suffix in suffixes_in_use(scenario):
             places[PLACES[suffix]] += broker.drain(name + suffix)
-        if set(scenario.published()) <= set().union(*places.values()) or time.monotonic() > deadline:
+        found = set().union(*(numbers for place, numbers in places.items() if place != "dead by name"))
+        if set(scenario.published()) <= found or time.monotonic() > deadline:
             break
         broker.connection.sleep(0.1)
     return places
@@ -163,6 +164,7 @@ def violations(broker, scenario, name, folder):
     places = collect(broker, scenario, name, folder)
     published = Counter(scenario.published())
     saved = places.pop("saved")  # as a precaution, so it may also be elsewhere
+    dead_by_name = places.pop("dead by name")  # in addition, for a copy that went by name
     found = Counter(number for numbers in places.values() for number in numbers)
     broadcast = Counter(scenario.broadcast() + numbers_in(folder / "rebroadcast"))
     if scenario.expired:
@@ -178,11 +180,11 @@ def violations(broker, scenario, name, folder):
     if keys_are_promised(scenario):
         result["dispatched by another key"] = [n for n, key in consumed(folder) if key != scenario.routing_key(n)]
     if not scenario.restricted:
-        result["dead-lettered by its queue's name"] = places["dead by name"]
+        result["dead-lettered by its queue's name"] = dead_by_name
     if not any(step.fault for step in scenario.steps):
         most = math.prod(1 + step.bounces for step in scenario.steps)
         result["duplicated"] = [number for number, copies in found.items() if copies > most]
-        dead = {*places["dead"], *places["dead by name"]}
+        dead = {*places["dead"], *dead_by_name}
         result["dead-lettered without a reason"] = dead - set(numbers_in(folder / "refused"))
     if all(step.read_only for step in scenario.steps):
         result["taken by a read-only command"] = places["moved"]

@@ -240,8 +240,7 @@ class Generator:
         count = 30 if queue.times_out else self.pick(6, 30, 100)
         has_user = "RESTRICTED_URL" in os.environ and queue.url_variable == "AMQP_URL"
         restricted = has_user and self.pick(False, queue.dead_letters, False, True)  # more often where it can expire
-        # By name, an expired message would lose the key that its queue dead-letters by, so move refuses it.
-        expired = (queue.dead_letters or (queue.keyed and not restricted)) and self.pick(False, True)
+        expired = (queue.dead_letters or queue.keyed) and self.pick(False, True)
         steps = [Step(f"move --to-origin --unset expiration {queue.dead}", ordered=False)] if expired else []
         steps += self.steps()
         consumer = self.pick("", "dispatch", "retry") if steps[-1].copies_in else ""

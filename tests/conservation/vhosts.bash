@@ -14,9 +14,9 @@ prepare_vhosts() {
 	export DEFAULT_TYPE_URL=${AMQP_URL}_quorum
 }
 
-# The least that docs/configuration.md asks for: read the queues, write to $q and amq.default, configure nothing.
+# The least that the manual asks for: read the queues and keys, write to $q and amq.default, configure nothing.
 add_restricted_user() {
-	add_guest "$VHOST" '' '^(c[0-9a-f]+|amq\.default)$' '^c[0-9a-f]+(\.[0-9a-z]+)*$'
+	add_guest "$VHOST" '' '^(c[0-9a-f]+|amq\.default)$' '^c[0-9a-f]+(\.[0-9a-z]+)*$|^order\.'
 	export RESTRICTED_URL=$guest_url
 }
 

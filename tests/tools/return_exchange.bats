@@ -24,16 +24,18 @@ setup() {
 	queue bind "$s" amq.topic "$q.#"
 }
 
-warned_once() {
-	[ "${#lines[@]}" = 1 ]
+warned_once() { # [LINES]
+	[ "${#lines[@]}" = "${1:-1}" ]
+	output=${lines[0]}
 	[[ $output == *": warning: cannot keep routing key '$q."*"': exchange '$x' can be"* ]]
 	[[ $output == *"can be neither declared nor used (bind a fanout exchange of that name to the queue, and grant write permission on it); "* ]]
-	[[ $output == *"consumers and dead-letter exchanges will see the queue's name as the key" ]]
+	[[ $output == *"consumers will see the queue's name as the key, and must remove a copy's CC header before they forward it" ]]
 }
 
+# Newer brokers look up a key as a queue name only for a user with some permission on that name.
 restrict() { # CONFIGURE WRITE READ
 	need_control ctl
-	permit returner "$@"
+	permit returner "$1" "$2" "$3|^$q\.[0-9]+\$"
 }
 
 send_distinct_keys() { # N
@@ -60,7 +62,8 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	came_with_keys 3
 }
 
-@test "a missing permission means one warning, each message once and in order, and no stray exchange" {
+# bats test_tags=slow
+@test "a missing permission means each warning once, each message once and in order, and no stray exchange" {
 	queue declare "$q"
 	for rights in "^\$ amq.default $s" "$x amq.default|$x $s|$x" "$x amq.default|$q\$ $s|$x"; do
 		no_exchange
@@ -68,7 +71,8 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 		restrict $rights
 		send_distinct_keys 1500
 		run -0 move -u "$guest_url" "$s" "$q"
-		warned_once
+		[[ ${lines[1]} == *"there are too many different keys to check that no queue has that name" ]]
+		warned_once 2
 		came_by_name 1500
 	done
 }
@@ -86,11 +90,12 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	done
 }
 
-@test "an exchange that is unbound or of another type is not used" {
+@test "an exchange that cannot be bound or is of another type is not used" {
+	restrict "^$q\$" "^($x|amq\.default)\$" '.*'
 	queue declare "$q"
 	exchange declare "$x" fanout
 	send_distinct_keys 3
-	run -0 move --require-route=no "$s" "$q"
+	run -0 move -u "$guest_url" --require-route=no "$s" "$q"
 	warned_once
 	came_by_name 3
 	exchange delete "$x"
@@ -107,7 +112,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	publish_pika amq.topic "$q.1" 1 '{"headers": {"CC": ["'"$s"'"]}}'
 	receive -q "$s" -c 1 -J >backup
 	run -0 send --declare=none -J --restore -q "$q" -f backup
-	warned_once
+	warned_once 2
 	came_by_name 1
 	no_exchange
 	[ "$(depth "$s")" = 0 ]
@@ -122,12 +127,14 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	[ -z "$output" ]
 	run -0 move "${q:1}" "$q"
 	[[ $output == *"no exchange can be named after the queue (use a name of at most 244 bytes, not starting with amq.)"* ]]
+	[[ $(receive -q "$q" --peek -F %h) == *"\"CC\":[\"${s%.*}.1\"]"* ]]
 	came_by_name 1
 }
 
 @test "an expired message stays only if its key cannot be kept and may be what routes it" {
 	restrict '^$' '^amq\.default$' "^$s\$"
 	queue declare "$q" --message-ttl 0 --dead-letter-exchange amq.topic
+	queue declare "$q.1"
 	queue bind "$q" amq.direct "$q.1"
 	send -e amq.direct -r "$q.1" 1
 	await_depth 30 1 "$s"
@@ -142,7 +149,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	send -e amq.direct -r "$q.1" --expiration 0 1
 	await_depth 30 1 "$s"
 	run -0 move -u "$guest_url" --to-origin "$s"
-	warned_once
+	warned_once 2
 	came_by_name 1
 }
 
@@ -179,4 +186,63 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	queue wait --messages 1 "$q"
 	queue delete "$q"
 	expect_status 67 again
+}
+
+# What $x cannot route goes to $q.swallowed.
+add_alternate() {
+	need_control ctl
+	exchange declare "$q.alternate" fanout
+	queue declare "$q.swallowed"
+	queue bind "$q.swallowed" "$q.alternate"
+	"$broker" ctl set_policy -p "$VHOST" --apply-to exchanges "$q" "^$x\$" "{\"alternate-exchange\": \"$q.alternate\"}"
+}
+
+@test "a hand-made exchange is bound, so that its alternate exchange gets nothing" {
+	add_alternate
+	restrict '^$' '.*' '.*'
+	queue declare "$q"
+	for how in administrator restricted undeclared; do
+		exchange declare --durable "$x" fanout
+		send_distinct_keys 3
+		case $how in
+		administrator) move "$s" "$q" ;;
+		restricted) move -u "$guest_url" "$s" "$q" ;;
+		undeclared) receive -q "$s" -c 3 -J | send -J --restore --declare=none -q "$q" ;;
+		esac
+		came_with_keys 3
+		exchange delete "$x"
+	done
+	[ "$(depth "$q.swallowed")" = 0 ]
+}
+
+@test "dead letters of a missing queue stay, whatever else its return exchange leads to" {
+	add_alternate
+	queue declare "$q" --message-ttl 0 --dead-letter-exchange amq.topic
+	queue bind "$q" amq.direct "$q.1"
+	seq 3 | send -l -e amq.direct -r "$q.1"
+	await_depth 30 3 "$s"
+	queue delete "$q"
+	exchange declare --durable --auto-delete "$x" fanout
+	queue bind "$q.swallowed" "$x"
+	run -67 move --to-origin "$s"
+	exchange delete "$x"
+	exchange declare --durable "$x" fanout
+	run -67 move --to-origin "$s"
+	for write in '.*' "^($x|amq\.default)\$"; do
+		restrict '^$' "$write" '.*'
+		run -67 move -u "$guest_url" --to-origin "$s"
+	done
+	await_depth 30 3 "$s"
+	[ "$(depth "$q.swallowed")" = 0 ]
+}
+
+@test "on a terminal, move points to the manual if it has used a return exchange" {
+	queue declare "$q"
+	send_distinct_keys 1
+	run -0 on_terminal "move $s $q"
+	[[ $output == *"copies went through QUEUE.rmq-return; with federation, exchange policies, Celery or 0.4.0 workers, see 'Return exchanges' in 'rmq help formats'"* ]]
+	grep -qx '## Return exchanges' "$BATS_TEST_DIRNAME/../../docs/formats.md"
+	send -q "$s" 2
+	run -0 on_terminal "move $s $q"
+	[[ $output == *'moved 1'* && $output != *rmq-return* ]]
 }

@@ -82,6 +82,80 @@ test_declared_once_after_earlier_confirms(void **state)
 }
 
 static void
+refuse_exchange(struct peer *p, const char *key)
+{
+	expect_declared_probe(p, key);
+	refuse(p, AMQP_ACCESS_REFUSED, "ACCESS_REFUSED", AMQP_EXCHANGE_DECLARE_METHOD);
+	peer_expect(p, AMQP_QUEUE_BIND_METHOD);
+	expect_key(p, key);
+	peer_refuse_step(p, AMQP_NOT_FOUND, "NOT_FOUND - no exchange", AMQP_QUEUE_BIND_METHOD);
+	peer_expect(p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+	peer_channel(p);
+	assert_string_equal(peer_event(p, RMQ_KEY_REPLACED)->routing_key, key);
+	peer_event(p, RMQ_READY);
+}
+
+static void
+refuse_lookup(struct peer *p, int code)
+{
+	p->channel = INSPECT_CHANNEL;
+	peer_expect(p, AMQP_CHANNEL_OPEN_METHOD);
+	peer_ok(p, AMQP_CHANNEL_OPEN_OK_METHOD);
+	peer_expect(p, AMQP_QUEUE_DECLARE_METHOD);
+	peer_refuse_step(p, code, "refused", AMQP_QUEUE_DECLARE_METHOD);
+	peer_expect(p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+	p->channel = 0;
+}
+
+static void
+test_one_lookup_for_each_key(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	start(&p, 0);
+	publish(&p, "a", 1, true);
+	publish(&p, "a", 2, true);
+	publish(&p, "b", 3, false);
+	refuse_exchange(&p, "a");
+	refuse_lookup(&p, AMQP_NOT_FOUND);
+	expect_key(&p, NULL);
+	peer_ack(&p, 1, false);
+	expect_key(&p, NULL);
+	peer_expect_nothing(&p);
+	peer_ack(&p, 2, true);
+	refuse_lookup(&p, AMQP_RESOURCE_LOCKED);
+	expect_key(&p, NULL);
+	assert_string_equal(peer_event(&p, RMQ_KEY_DROPPED)->routing_key, "b");
+	peer_close(&p);
+}
+
+static void
+test_headers_without_room_for_cc(void **state)
+{
+	static char large[FRAME_MAX_OURS - 100], key[200];
+	struct rmq_table *headers = rmq_table_new();
+	struct rmq_error error = { 0 };
+	struct peer p;
+
+	(void)state;
+	memset(large, 'x', sizeof large - 1);
+	memset(key, 'k', sizeof key - 1);
+	assert_true(rmq_table_set(headers, "large", RMQ_STRING, large, &error));
+	start(&p, 0);
+	publish(&p, key, 1, true);
+	assert_true(rmq_publish(p.mq, &(struct rmq_message){ .routing_key = rmq_bytes("queue"), .cookie = 2,
+	    .original = { .key = rmq_bytes(key), .required = true },
+	    .properties = &(struct rmq_properties){ .headers = headers } }, &error));
+	refuse_exchange(&p, key);
+	refuse_lookup(&p, AMQP_NOT_FOUND);
+	expect_key(&p, NULL);
+	assert_non_null(strstr(peer_event(&p, RMQ_REFUSED)->text, "there is no room for the CC header"));
+	rmq_table_free(headers);
+	peer_close(&p);
+}
+
+static void
 test_unusable_for_a_minute(void **state)
 {
 	struct peer p;
@@ -90,19 +164,16 @@ test_unusable_for_a_minute(void **state)
 	start(&p, 0);
 	publish(&p, "a", 1, true);
 	publish(&p, "b", 2, false);
-	expect_declared_probe(&p, "a");
-	refuse(&p, AMQP_ACCESS_REFUSED, "ACCESS_REFUSED", AMQP_EXCHANGE_DECLARE_METHOD);
-	expect_key(&p, "a");
-	peer_refuse_step(&p, AMQP_NOT_FOUND, "NOT_FOUND", AMQP_BASIC_PUBLISH_METHOD);
-	peer_expect(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
-	peer_channel(&p);
+	refuse_exchange(&p, "a");
+	refuse_lookup(&p, AMQP_ACCESS_REFUSED);
+	refuse_lookup(&p, AMQP_NOT_FOUND);
 	expect_key(&p, NULL);
 	assert_int_equal(peer_event(&p, RMQ_REFUSED)->cookie, 1);
-	assert_string_equal(peer_event(&p, RMQ_KEY_REPLACED)->routing_key, "b");
-	assert_false(publish(&p, "c", 3, true));
+	publish(&p, "a", 3, true);
+	assert_int_equal(peer_event(&p, RMQ_REFUSED)->cookie, 3);
 	peer_ack(&p, 1, false);
 	peer_turns(&p);
-	assert_int_equal(rmq_counts(p.mq).settled_through, 2);
+	assert_int_equal(rmq_counts(p.mq).settled_through, 3);
 	assert_int_equal(p.mq->publisher.bytes, 0);
 	for (int i = 0; i < 3; i++) {
 		peer_frame(&p, FRAME_HEARTBEAT, 0, "", 0);
@@ -226,6 +297,8 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_declared_once_after_earlier_confirms),
+		cmocka_unit_test(test_one_lookup_for_each_key),
+		cmocka_unit_test(test_headers_without_room_for_cc),
 		cmocka_unit_test(test_unusable_for_a_minute),
 		cmocka_unit_test(test_vanished_exchange),
 		cmocka_unit_test(test_queue_that_is_down_keeps_the_key),
