@@ -280,14 +280,7 @@ on_event(struct receiver *r, const struct rmq_event *e)
 		if (!bookmark_counted(r, e))
 			receiver_answered(r, e);
 		break;
-	case RMQ_SUBSCRIBED:
-	case RMQ_RETURNED:	/* of publishers */
-	case RMQ_NACKED:
-	case RMQ_REFUSED:
-	case RMQ_KEY_REPLACED:
-	case RMQ_KEY_DROPPED:
-	case RMQ_BLOCKED:	/* consumers may go on */
-	case RMQ_UNBLOCKED:
+	default:	/* RMQ_SUBSCRIBED, and what concerns only publishers */
 		break;
 	}
 }

@@ -41,7 +41,7 @@ void	inspect_queue(struct rmq *mq, const void *owner, enum inspect_request reque
 void	inspect_binding(struct rmq *mq, const void *owner, const char *exchange, int64_t limit_ms);
 /* Sends basic.get behind another one.  False if that is not possible.  The refusal of an earlier one discards it. */
 bool	inspect_pipeline_get(struct rmq *mq, const void *owner, const char *queue);
-bool	inspect_pending(const struct rmq *mq, const void *owner);	/* its request, or a result that was not taken */
+bool	inspect_pending(const struct rmq *mq, const void *owner);	/* its request, or an untaken result */
 /* Hands out the result of this owner's request once; NULL if it has not arrived. */
 const struct inspect_result *inspect_take(struct rmq *mq, const void *owner);
 void	inspect_abandon(struct rmq *mq, const void *owner);
