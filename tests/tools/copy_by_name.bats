@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # A copy that cannot use a return exchange still survives its next dead-lettering, and reaches no other queue.
+# shellcheck disable=SC2030,SC2031 # each test is a shell of its own
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -31,8 +32,8 @@ start() { # [OPTION...]
 	send -e amq.direct -r "$key" hello
 }
 
-dies() { # [QUEUE]
-	run -1 worker -q "${1:-$q}" -c 1 -W 60 --exit-map 1=reject -- false
+dies() {
+	run -1 worker -q "$q" -c 1 -W 60 --exit-map 1=reject -- false
 	[[ $output != *'routing key is now'* ]]
 	queue wait -W 30 --messages 1 "$dlq"
 }

@@ -15,6 +15,17 @@ teardown() { end_spawned; }
 	run -0 queue check -u "${through:?}${vhost:?}" --max-ready 0 many{1..150}
 }
 
+# bats test_tags=slow
+@test "many classic queues share the request for their unacknowledged messages" {
+	need_control management
+	for name in shared{1..50}; do queue declare --queue-type classic "$name"; done
+	send -q shared50 job
+	spawn holder worker -q shared50 -- sh -c 'touch started; exec sleep 600'
+	await 30 test -e started
+	no_proxy='*' run -2 queue check --management-url "$("${broker:?}" management-url)" -W 60 --max-unacked 0 shared{1..50}
+	[[ $output == 'QUEUE CRITICAL - shared50: '*'unacked 1'* && $output != *unknown* ]]
+}
+
 @test "each answer belongs to its name, among missing queues, streams and refused requests" {
 	need_control ctl
 	add_guest checker '.*' '' '^[^d]'
