@@ -83,7 +83,7 @@ orders_run(struct rmq *mq)
 		answer(mq, (struct rmq_event){ .code = AMQP_ACCESS_REFUSED, .text = rmq_bytes("ACCESS_REFUSED") });
 	if (mq->state != SESSION_READY || o == NULL || o->sent || consumers_defer(mq->consumers))
 		return;
-	while (send_order(mq, o) && ++sent < INSPECT_MAX_PIPELINED && o->counts && can_pipeline(mq, o->next))
+	while (send_order(mq, o) && ++sent < INSPECT_MAX_PIPELINED && can_pipeline(mq, o) && can_pipeline(mq, o->next))
 		o = o->next;
 }
 
