@@ -2,7 +2,9 @@
 /* See data/delivery_limit.h. */
 #include <string.h>
 
+#include "base/error.h"
 #include "data/delivery_limit.h"
+#include "data/table.h"
 
 #define ARGUMENT "x-delivery-limit"
 
@@ -10,6 +12,7 @@ bool
 delivery_limit_adapt(struct rmq_table *arguments, const char *version, struct rmq_error *e)
 {
 	unsigned release = rmq_parse_version(version);
+	const amqp_field_value_t highest = { .kind = AMQP_FIELD_KIND_I64, .value.i64 = INT32_MAX };
 	struct rmq_buffer text = { 0 };
 	bool negative;
 
@@ -20,7 +23,7 @@ delivery_limit_adapt(struct rmq_table *arguments, const char *version, struct rm
 	if (!negative)
 		return true;
 	rmq_table_remove(arguments, ARGUMENT);
-	return release != 0 || rmq_table_set_integer(arguments, ARGUMENT, RMQ_INT64, INT32_MAX, e);
+	return release != 0 || table_put(arguments, rmq_bytes(ARGUMENT), &highest) || rmq_no_memory(e);
 }
 
 bool
