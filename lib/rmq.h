@@ -49,6 +49,11 @@ struct rmq	*rmq_open(const struct rmq_config *);	/* NULL: no memory */
 void		 rmq_free(struct rmq *);		/* at once; NULL is fine */
 /* Says goodbye once nothing is unsettled any more and acknowledgements are processed; RMQ_CLOSED tells the end. */
 void		 rmq_close(struct rmq *);
+/*
+ * For a caller that has got a signal or reached its time limit.  From now on a reply has 5 s and a close 2 s, and
+ * deliveries ahead of it extend that only up to the reply_limit.
+ */
+void		 rmq_hurry(struct rmq *mq);
 bool		 rmq_failed(const struct rmq *);
 const struct rmq_error *rmq_error(const struct rmq *);
 /* Why there is no connection, in the words of the last loss or attempt; "": there is one, or nothing to say. */

@@ -34,15 +34,23 @@ int64_t
 receiver_deadline(const struct receiver *r)
 {
 	if (r->ending >= ENDING_STOPPING)
-		return loop_earlier(r->give_up_at, r->cancel_at);
+		return loop_earlier(loop_earlier(r->give_up_at, r->cancel_at), r->hurried ? -1 : r->end_at);
 	return loop_earlier(r->end_at, idle_end(r));
+}
+
+static void
+hurry(struct receiver *r)
+{
+	r->hurried = true;
+	rmq_hurry(r->mq);
+	receiver_stop(r);
 }
 
 void
 receiver_check_limits(struct receiver *r)
 {
-	if (r->ending < ENDING_STOPPING && passed(receiver_deadline(r)))
-		receiver_stop(r);
+	if (passed(r->ending < ENDING_STOPPING ? receiver_deadline(r) : r->end_at))
+		hurry(r);
 }
 
 void
@@ -59,7 +67,7 @@ receiver_check_signals(struct receiver *r)
 		}
 		r->signal = sig;
 		r->give_up_at = rmq_now() + LINK_GRACE;
-		receiver_stop(r);
+		hurry(r);
 	}
 }
 

@@ -82,6 +82,7 @@ struct receiver {
 	bool		 active;	/* a message came in this turn */
 	bool		 held;		/* deliveries stayed in the session */
 	enum ending	 ending;
+	bool		 hurried;	/* by a signal or a time limit */
 	bool		 no_ack;	/* the broker forgets what it sends */
 	bool		 takes;		/* what is printed is acknowledged */
 	bool		 copy_failed;	/* from unsettled_errors(), kept for the report */

@@ -218,6 +218,7 @@ loop_goodbye(struct rmq *mq)
 	struct rmq_event e = { 0 };
 	int sig = 0;
 
+	rmq_hurry(mq);
 	rmq_close(mq);
 	while (e.type != RMQ_CLOSED && !rmq_failed(mq) && rmq_now() < until && (sig = loop_signal()) == 0)
 		if (!rmq_next(mq, &e))

@@ -46,7 +46,7 @@ move_deadline(const struct mover *m)
 	t = loop_earlier(t, unsettled_deadline(m->unsettled));
 	if (m->ending < ENDING_STOPPING)
 		t = loop_earlier(loop_earlier(t, end_time(m)), rate_time(&m->rate));
-	else if (m->give_up_at < 0 && m->count > 0)
+	else if (m->give_up_at < 0 && (m->count > 0 || !move_is_late(m)))
 		t = loop_earlier(t, m->end_at);
 	return loop_earlier(t, look_time(m));
 }
@@ -166,6 +166,8 @@ move_check_limits(struct mover *m)
 	const char *why = trouble(m), *gap = *why != '\0' ? ": " : "";
 
 	move_look(m);
+	if (m->signal != 0 || move_is_late(m))
+		rmq_hurry(m->from);
 	if (rmq_failed(m->from) && m->give_up_at < 0) {
 		m->give_up_at = rmq_now() + LINK_GRACE;		/* for the target to confirm what it has */
 		move_stop(m);

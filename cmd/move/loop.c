@@ -11,8 +11,6 @@
 #include "output/progress.h"
 #include "tool/tool.h"
 
-enum { REQUEUED_PER_MS = 5 };	/* by a busy broker */
-
 /* An unknown first count needs no basic.get: the next one has this consumer as its evidence. */
 enum { SUBSCRIBE_FROM = 1000 };	/* messages, for which a consumer is worth another round trip */
 
@@ -232,8 +230,6 @@ say_goodbye(struct mover *m)
 	if (m->source_link.up && !unsettled_idle(m->unsettled))
 		return;
 	ending_reach(&m->ending, ENDING_CLOSING);
-	if (m->give_up_at < 0)
-		m->give_up_at = rmq_now() + LINK_GOODBYE + (int64_t)(m->held / REQUEUED_PER_MS);
 	target_close(m->to);
 	if (!m->source_link.up) {	/* nobody will hear whether the last acknowledgements arrived */
 		m->doubt = m->doubt || (m->source_link.was_up && m->moved > 0);

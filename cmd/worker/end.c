@@ -108,6 +108,7 @@ asked_to_end(struct worker *w, int sig)
 			tell_what_runs(w);
 		if (w->signal == 0)	/* else the reader of its output has gone */
 			w->signal = sig;
+		w->hurried = true;
 		worker_stop(w, EX_OK);
 	}
 }
@@ -216,6 +217,8 @@ worker_check_limits(struct worker *w, int64_t now)
 		worker_stop(w, w->obstacle);
 	if (worker_has_begun_all(w) && worker_works(w))
 		finish_jobs(w, now);
+	if (when != -1 && when <= now)
+		w->hurried = true;
 	if (((w->against & AGAINST_COUNT) && schedule_empty(&w->schedule)) || (when != -1 && when <= now))
 		worker_stop(w, EX_OK);
 }
@@ -238,6 +241,8 @@ leave(struct worker *w)
 		settle_leave_rest(w);
 	if (!schedule_empty(&w->schedule))
 		return;
+	if (w->hurried)
+		rmq_hurry(w->mq);
 	if (w->stage < LEAVING) {
 		enter(w, STAGE_IDLE, LEAVE_MS);
 		queues_leave(w);

@@ -140,6 +140,7 @@ struct worker {
 	enum serving	 serving;
 	unsigned	 against, told;	/* AGAINST_, TOLD_ */
 	bool		 wish;		/* it is to stop: the loop sees to it */
+	bool		 hurried;	/* by a signal or a time limit */
 	bool		 consuming;	/* deliveries may still come */
 	bool		 closing;	/* the goodbye is said */
 	bool		 failed;	/* the session */

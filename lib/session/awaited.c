@@ -5,23 +5,25 @@
 
 #include "session/session.h"
 
-enum { STOP_LIMIT = 5000, CLOSE_LIMIT = 2000, LATEST = 10 };
+enum { HURRIED_LIMIT = 5000 };
 
 /*
- * For the next answer.  A node that says nothing more on the first connection leaves time for the other ones; and who
- * stops wants to end.
+ * For the next answer.  A node that says nothing more on the first connection leaves time for the other ones.  Only a
+ * consumer's close proves anything, and with parked channels it requeues many messages first.
  */
 static int64_t
 answer_limit(const struct rmq *mq)
 {
 	int64_t limit = mq->config.reply_limit;
 
+	if (mq->state == SESSION_LEAVING && mq->parking.count > 0)
+		return limit;
 	if (!mq->was_ready && mq->share < limit)
 		limit = mq->share;
-	if (consumers_stopping(mq->consumers) && limit > STOP_LIMIT)
-		limit = STOP_LIMIT;
-	if (mq->closing && limit > CLOSE_LIMIT)
-		limit = CLOSE_LIMIT;
+	if (mq->hurried && limit > HURRIED_LIMIT)
+		limit = HURRIED_LIMIT;
+	if (mq->closing && (mq->hurried || !consume_any(mq)) && limit > LEAVE_LIMIT)
+		limit = LEAVE_LIMIT;
 	return limit;
 }
 
@@ -30,18 +32,27 @@ awaited_hurry(struct rmq *mq)
 {
 	int64_t deadline = rmq_now() + answer_limit(mq);
 
-	if (mq->nawaited > 0 && mq->state != SESSION_LEAVING && deadline < mq->reply_deadline)
+	if (mq->nawaited > 0 && deadline < mq->reply_deadline)
 		mq->reply_deadline = deadline;
 }
 
-/* Whatever comes before it, the reply has a limit; that of who wants to end is an ordinary one. */
+void
+rmq_hurry(struct rmq *mq)
+{
+	if (mq->hurried)
+		return;
+	mq->hurried = true;
+	mq->reply_latest = rmq_now() + mq->config.reply_limit;
+	awaited_hurry(mq);
+}
+
 static void
 begin_waiting(struct rmq *mq)
 {
-	int64_t now = rmq_now(), limit = mq->config.reply_limit;
+	int64_t now = rmq_now();
 
 	mq->reply_deadline = now + answer_limit(mq);
-	mq->reply_latest = now + (consumers_stopping(mq->consumers) || mq->closing ? limit : LATEST * limit);
+	mq->reply_latest = now + mq->config.reply_limit;
 }
 
 /* On a slow link, or with large messages, that takes longer than any answer. */
@@ -51,10 +62,10 @@ awaited_go_on(struct rmq *mq)
 	int64_t deadline;
 
 	mq->delivered_at = mq->connection.last_received;
-	if (mq->nawaited == 0 || mq->state == SESSION_LEAVING)
+	if (mq->nawaited == 0)
 		return;
 	deadline = mq->connection.last_received + answer_limit(mq);
-	if (deadline > mq->reply_latest)
+	if (mq->hurried && deadline > mq->reply_latest)
 		deadline = mq->reply_latest;
 	if (mq->reply_deadline < deadline)
 		mq->reply_deadline = deadline;
@@ -82,7 +93,7 @@ awaited_add(struct rmq *mq, amqp_method_number_t asked, struct step *step)
 		mq->awaited_size = size;
 	}
 	mq->awaited[mq->nawaited++] = (struct awaited){ .reply = awaited_reply(asked), .step = step };
-	if (mq->state != SESSION_LEAVING && !mq->connection.guessing)
+	if (!mq->connection.guessing)
 		begin_waiting(mq);
 	return true;
 }

@@ -75,7 +75,6 @@ channel_leave(struct rmq *mq)
 	const struct consumer *c;
 
 	mq->state = SESSION_LEAVING;
-	mq->reply_deadline = rmq_now() + LEAVE_LIMIT + (mq->parking.count > 0 ? mq->config.reply_limit : 0);
 	for (size_t i = 0; settled && (c = consumers_at(mq->consumers, i)) != NULL; i++) {
 		struct consumer_status status = consumer_status(c);
 		const struct step *s = steps_find_queue(mq, rmq_bytes(status.queue));

@@ -104,7 +104,6 @@ void
 rmq_stop_consuming(struct rmq *mq)
 {
 	consumers_stop(mq->consumers);
-	awaited_hurry(mq);
 	consume_run(mq, TURN_STOPS);
 }
 

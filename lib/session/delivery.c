@@ -219,7 +219,6 @@ delivery_part(struct rmq *mq, const struct frame *f, struct rmq_event *ev)
 
 	if (c->id == 0)
 		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a content frame outside a message");
-	awaited_go_on(mq);
 	if (!(c->header.len > 0 ? add_body(mq, f) : add_header(mq, f)))
 		return 0;
 	return c->body.len == c->body_size ? collected(mq, ev) : 0;

@@ -152,6 +152,7 @@ while_closing(struct rmq *mq, const struct frame *f)
 		channel_replace_later(mq);
 	} else if (id == AMQP_CHANNEL_CLOSE_OK_METHOD) {
 		mq->nawaited = 0;
+		mq->reply_deadline = rmq_now() + LEAVE_LIMIT;
 		if (parking_closed(mq))
 			channel_leave(mq);
 		else
@@ -214,12 +215,24 @@ on_other_channel(struct rmq *mq, const struct frame *f)
 	}
 }
 
+/* On a slow link, a single frame can take longer than a reply may. */
+static bool
+content_is_arriving(const struct rmq *mq)
+{
+	const struct connection *c = &mq->connection;
+
+	return (mq->content.id != 0 || is_closing(mq)) && c->in_start < c->in_end &&
+	    (c->in[c->in_start] == FRAME_HEADER || c->in[c->in_start] == FRAME_BODY);
+}
+
 int
 incoming_next(struct rmq *mq, struct rmq_event *ev)
 {
 	struct frame f;
 	int n = connection_peek(&mq->connection, 0, &f);
 
+	if (content_is_arriving(mq))
+		awaited_go_on(mq);
 	if (n != 1)
 		return -1;
 	if (f.channel != session_channel(mq)) {

@@ -17,7 +17,7 @@
 
 #define SESSION_NEVER NO_DEADLINE
 
-enum { LEAVE_LIMIT = 2000 };	/* ms, for the reply to a close */
+enum { LEAVE_LIMIT = 2000 };	/* ms, for the reply to a close that proves nothing, or is hurried */
 
 enum session_state {
 	SESSION_WAITING,	/* for the time of the next attempt */
@@ -110,7 +110,8 @@ struct rmq {
 	int64_t		 retry_at;
 	int64_t		 deadline;		/* to be ready (again) */
 	int64_t		 share;			/* ms: of the time to be ready, what this attempt has */
-	int64_t		 reply_deadline, reply_latest;	/* the second one whatever comes before the reply */
+	int64_t		 reply_deadline, reply_latest;	/* deliveries extend the first; if hurried, up to the second */
+	bool		 hurried;		/* rmq_hurry() was called */
 	int64_t		 confirm_deadline;
 	int64_t		 blocked_deadline;
 	int64_t		 blocked_tell_at;	/* not before it another change is told */
@@ -174,7 +175,7 @@ void	awaited_go_on(struct rmq *);		/* they come behind a message, of which a par
 amqp_method_number_t awaited_reply(amqp_method_number_t asked);
 bool	awaited_add(struct rmq *, amqp_method_number_t asked, struct step *);
 bool	awaited_ask(struct rmq *, amqp_method_number_t, void *method, struct step *);	/* says it, too */
-void	awaited_hurry(struct rmq *);		/* who stops or closes waits for less time */
+void	awaited_hurry(struct rmq *);		/* applies a lowered limit to the current wait */
 struct awaited *awaited_first(struct rmq *, amqp_method_number_t reply);	/* NULL: none */
 struct awaited *awaited_now(struct rmq *, amqp_method_number_t reply);	/* it may come next; NULL: it may not */
 struct awaited awaited_take(struct rmq *, struct awaited *);		/* it came */

@@ -9,7 +9,7 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --poison TEXT   closes each connection, as a crash of the broker does, in place of a frame with this text
        proxy.py --reset TEXT    once, at a frame with this text: resets the client's side, and keeps the broker's open
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
-       proxy.py --stall CLASS.METHOD  of each connection: delays the client for two seconds when it first says this
+       proxy.py --stall CLASS.METHOD[:SECS]  of each connection: delays the client (2 s) when it first says this
 Prints its port.
 """
 
@@ -156,13 +156,15 @@ class Stall:
     """Holds back the client's bytes once, as a slow network or a busy broker does."""
 
     def __init__(self, text):
-        self.method = struct.pack(">HH", *(int(part) for part in text.split(".")))
+        method, _, secs = text.partition(":")
+        self.method = struct.pack(">HH", *(int(part) for part in method.split(".")))
+        self.secs = float(secs or 2)
         self.done = False
 
     def __call__(self, data):
         if not self.done and self.method in data:
             self.done = True
-            time.sleep(2)
+            time.sleep(self.secs)
         return data
 
 

@@ -143,7 +143,7 @@ late='no answer from 127.0.0.1:*: timed out'
 		60.31 | 0 | 9 | receive -q $q -W 1 | receive: stopped while disconnected: no answer from *: timed out waiting for a reply
 		60.31 | 75 | 9 | worker -q $q.b -W 1 true | worker: $unknown
 		60.31 | 0 | 9 | receive_logs -W 1 | receive_logs: stopped while disconnected: no answer from *
-		60.31 | 75 | 9 | move $q.c $q.to | move: *
+		60.31 | 75 | 9 | move -W 5 $q.c $q.to | move: *
 		20.41 | 75 | 6 | receive -q $q.b -c 1 -W 3 | receive: cannot tell whether the last acknowledgements arrived: no answer
 	EOS
 }

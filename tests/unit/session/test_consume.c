@@ -456,6 +456,9 @@ test_consumer_goodbye(void **state)
 	consumer_ready(&p);
 	rmq_close(p.mq);
 	peer_expect(&p, AMQP_CHANNEL_CLOSE_METHOD);
+	peer_wait(&p, 7000);
+	peer_no_event(&p);
+	rmq_hurry(p.mq);
 	peer_wait(&p, 2100);
 	peer_failed(&p, RMQ_UNCONFIRMED, "no answer");
 	peer_close(&p);
@@ -566,6 +569,7 @@ test_stop_unanswered(void **state)
 		if (asked == 1)
 			rmq_look_at_queue(p.mq, "q");
 		rmq_stop_consuming(p.mq);
+		rmq_hurry(p.mq);
 		peer_turns(&p);
 		peer_wait(&p, 4500);
 		peer_no_event(&p);

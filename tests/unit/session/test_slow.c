@@ -129,8 +129,9 @@ test_answer_behind_messages(void **state)
 	(void)state;
 	consume(&p, true);
 	stop_consuming(&p);
-	for (uint64_t tag = 1; tag <= 6; tag++) {
-		peer_wait(&p, 4000);
+	for (uint64_t tag = 1; tag <= 20; tag++) {
+		peer_wait(&p, 25000);
+		peer_turns(&p);
 		peer_deliver(&p, tag, "c0", rmq_bytes("x"), 10);
 		peer_event(&p, RMQ_DELIVERED);
 	}
@@ -138,7 +139,29 @@ test_answer_behind_messages(void **state)
 	peer_close(&p);
 }
 
-/* But messages for ever are no answer. */
+static void
+test_close_behind_one_slow_frame(void **state)
+{
+	static const uint8_t frame[] = { FRAME_BODY, 0, CHANNEL, 0, 0, 0, 1, 'x', FRAME_END };
+	struct peer p;
+
+	(void)state;
+	consume(&p, true);
+	rmq_close(p.mq);
+	peer_expect_close(&p);
+	for (size_t i = 0; i < sizeof frame; i++) {
+		peer_wait(&p, 25000);
+		peer_turns(&p);
+		peer_raw(&p, &frame[i], 1);
+		peer_turns(&p);
+	}
+	peer_ok(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+	peer_ok(&p, AMQP_CONNECTION_CLOSE_OK_METHOD);
+	peer_event(&p, RMQ_CLOSED);
+	peer_close(&p);
+}
+
+/* After a signal or a time limit, messages for ever are no answer. */
 static void
 test_no_answer_behind_messages(void **state)
 {
@@ -147,6 +170,7 @@ test_no_answer_behind_messages(void **state)
 	(void)state;
 	consume(&p, true);
 	stop_consuming(&p);
+	rmq_hurry(p.mq);
 	for (uint64_t tag = 1; tag <= 10 && p.mq->state == SESSION_READY; tag++) {
 		peer_wait(&p, 4000);
 		peer_deliver(&p, tag, "c0", rmq_bytes("x"), 10);
@@ -261,6 +285,7 @@ main(void)
 		cmocka_unit_test(test_alarm_that_ended_while_the_caller_was_stopped),
 		cmocka_unit_test(test_handshake_of_a_slow_reader),
 		cmocka_unit_test(test_answer_behind_messages),
+		cmocka_unit_test(test_close_behind_one_slow_frame),
 		cmocka_unit_test(test_no_answer_behind_messages),
 		cmocka_unit_test(test_lost_before_it_is_ready),
 		cmocka_unit_test(test_gone_while_nobody_reads),
