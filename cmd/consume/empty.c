@@ -52,21 +52,29 @@ static bool
 gives_none(struct source *s, const struct rmq_event *e, const char *queue)
 {
 	if (e->messages > 0 && !s->stalled)
-		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers nothing here: another consumer is "
-		    "probably its single active consumer", queue, e->messages, plural(e->messages));
+		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers nothing here: %s", queue, e->messages,
+		    plural(e->messages), e->count == RMQ_COUNT_STREAM ? "this node's replica may be behind" :
+		    "another consumer is probably its single active consumer");
 	s->stalled = true;
 	return peek_only;
 }
 
+/*
+ * A stream's replica starts the first delivery.  After that the channel reads the log itself at each ack, so its
+ * answers cannot overtake a message.
+ */
 static enum empty_verdict
 judge(struct receiver *r, const struct source *s, const struct rmq_event *e)
 {
-	int64_t quiet_ms = rmq_now() - r->last;
+	struct rmq_window window = rmq_window(r->mq, (unsigned)(s - r->sources));
+	enum empty_verdict verdict = empty_judge(&r->empty, e, window, rmq_now() - r->last);
 
-	if (peek_only && e->messages > 0 && s->held == 0 &&
-	    quiet_ms >= FIRST_MESSAGE_MS + r->browse.prefetch / LOADED_PER_MS)
-		quiet_ms = EMPTY_STALL;
-	return empty_judge(&r->empty, e, rmq_window(r->mq, (unsigned)(s - r->sources)), quiet_ms);
+	if (e->count == RMQ_COUNT_STREAM && e->messages > 0 && !s->seen && stream_reads_backlog())
+		return r->empty.quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_STALLED;
+	if (peek_only && verdict == EMPTY_NO && e->messages > 0 && s->held == 0 &&
+	    r->empty.quiet_ms >= FIRST_MESSAGE_MS + r->browse.prefetch / LOADED_PER_MS)
+		return EMPTY_STALLED;
+	return verdict;
 }
 
 static bool

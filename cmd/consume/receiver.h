@@ -135,6 +135,7 @@ void	stream_check(void);				/* the options; exits 64 */
 bool	stream_expected(void);				/* the user says that it is one */
 bool	stream_has_offset(void);			/* so the broker refuses any other queue */
 bool	stream_offset_is_relative(void);		/* to the time of the subscription: next, last, an age */
+bool	stream_reads_backlog(void);			/* so a stream that is not empty must deliver */
 void	stream_insist(void);				/* the broker refuses what is none */
 bool	stream_misses(const struct receiver *);		/* what is published while it is away may not come */
 bool	stream_began_at_end(const struct source *s);	/* it proved to be one, and no offset was given */

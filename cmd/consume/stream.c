@@ -120,6 +120,16 @@ stream_offset_is_relative(void)
 	    (word.len != strlen("first") || memcmp(word.data, "first", word.len) != 0);
 }
 
+bool
+stream_reads_backlog(void)
+{
+	struct rmq_bytes word;
+
+	return !rmq_table_has(consumer_arguments, "x-stream-filter") &&
+	    rmq_table_string(consumer_arguments, STREAM_OFFSET, &word) &&
+	    (rmq_bytes_equal(word, rmq_bytes("first")) || rmq_bytes_equal(word, rmq_bytes("last")));
+}
+
 /* From what is the end when it subscribes. */
 static bool
 follows(void)

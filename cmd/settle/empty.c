@@ -6,6 +6,7 @@
 enum {
 	PAUSE_MS = 20,		/* without a message, before the broker is asked */
 	AGAIN_MS = 100,		/* after a round that found something */
+	MAX_GAP_MS = 200,	/* of the time between two answers, what counts as quiet */
 	QUIET_MS = 500,		/* what sent nothing for so long is at its end */
 	NODE_DOWN_MS = 150000	/* a cluster declares a node down after a minute, on 4.3 after two */
 };
@@ -48,16 +49,26 @@ is_shared(const struct empty *e, uint32_t others, struct rmq_window window)
 	return (e->others > 0 || others > 0) && (window.uses_get || others != e->others + 1);
 }
 
+static void
+measure_quiet(struct empty *e, int64_t since_activity_ms)
+{
+	int64_t now = rmq_now(), gap = now - e->answered_at;
+
+	e->answered_at = now;
+	e->quiet_ms = since_activity_ms <= gap ? 0 : e->quiet_ms + (gap < MAX_GAP_MS ? gap : MAX_GAP_MS);
+}
+
 enum empty_verdict
 empty_judge(struct empty *e, const struct rmq_event *count, struct rmq_window window, int64_t quiet_ms)
 {
+	measure_quiet(e, quiet_ms);
 	if (count->count == RMQ_COUNT_UNKNOWN)
 		return quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_UNKNOWN;
 	if (window.owed == 0 && !window.may_owe)
 		e->others = count->others;
 	if (count->count == RMQ_COUNT_EXACT && count->messages > 0)
-		return quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_STALLED;
-	if (count->count != RMQ_COUNT_EXACT && quiet_ms < QUIET_MS)
+		return e->quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_STALLED;
+	if (count->count != RMQ_COUNT_EXACT && e->quiet_ms < QUIET_MS)
 		return EMPTY_NO;
 	if (window.owed == 0 || count->count == RMQ_COUNT_STREAM || is_shared(e, count->others, window))
 		return EMPTY_YES;

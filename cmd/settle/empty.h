@@ -7,7 +7,8 @@
  * So two rounds in a row must find nothing, and nothing may come between.
  *
  * Streams cannot be asked: what is read stays in them.  There, and where the
- * broker refuses to count, a time without messages decides.  A queue whose
+ * broker refuses to count, a time without messages decides.  It begins at an
+ * answer, and runs only while the broker goes on answering.  A queue whose
  * count is unknown is not empty.
  *
  *	if (rmq_now() >= empty_time(&e, last)) {
@@ -39,6 +40,8 @@ struct empty {
 	unsigned	 rounds;	/* of questions that found nothing */
 	bool		 found;		/* something, since this round began */
 	int64_t		 ask_at;	/* not before */
+	int64_t		 answered_at;
+	int64_t		 quiet_ms;	/* without activity, while the broker was answering */
 	uint32_t	 others;	/* consumers, at the last count with nothing owed */
 };
 

@@ -123,15 +123,22 @@ queues_declare(struct worker *w)
 
 	if (limit_options.until_empty)
 		automatic = declare_is_given() ? RMQ_FIND_OR_MAKE : RMQ_FIND;
-	QUEUES_FOREACH(q, w)
+	QUEUES_FOREACH(q, w) {
+		enum rmq_declare how = declare_how(q->name, automatic);
+
+		/* A denied count closes the channel, so --until-empty has to find that out before it subscribes. */
+		if (how == RMQ_ASSUME && limit_options.until_empty)
+			how = RMQ_FIND;
 		rmq_declare_queue(w->mq, &(struct rmq_queue){
 		    .name = q->name,
-		    .declare = declare_how(q->name, automatic),
+		    .declare = how,
 		    .exclusive = declare_options.exclusive,
+		    .denied_will_do = limit_options.until_empty && how == RMQ_FIND,
 		    .no_stream = true,
 		    .tell_made = true,
 		    .accept = DECLARE_ACCEPT,
 		    .arguments = declare_options.arguments });
+	}
 }
 
 struct rmq **

@@ -18,7 +18,7 @@ enum {
 struct order {
 	struct order	*next;
 	bool		 sent;
-	bool		 denied;		/* known in advance; sending it would close the channel */
+	bool		 denied;		/* known in advance; it would close the channel, so basic.qos is sent */
 	amqp_method_number_t method;
 	struct rmq_buffer frame;		/* with the method, as it is sent */
 	bool		 counts;
@@ -55,10 +55,8 @@ answer(struct rmq *mq, struct rmq_event ev)
 void
 orders_run(struct rmq *mq)
 {
-	struct order *o;
+	struct order *o = mq->orders;
 
-	while ((o = mq->orders) != NULL && o->denied)
-		answer(mq, (struct rmq_event){ .code = AMQP_ACCESS_REFUSED, .text = rmq_bytes("ACCESS_REFUSED") });
 	if (mq->state != SESSION_READY || o == NULL || o->sent || consumers_defer(mq->consumers))
 		return;
 	o->sent = true;
@@ -165,7 +163,9 @@ orders_answered(struct rmq *mq, amqp_method_number_t reply, void *method)
 	const amqp_queue_delete_ok_t *deleted = method;
 	struct rmq_event ev = { 0 };
 
-	if (mq->orders->counts) {
+	if (mq->orders->denied) {
+		ev = (struct rmq_event){ .code = AMQP_ACCESS_REFUSED, .text = rmq_bytes("ACCESS_REFUSED") };
+	} else if (mq->orders->counts) {
 		count_reported(mq, &mq->orders->count, declared);
 		orders_inspected(mq);
 		return;
@@ -197,6 +197,7 @@ static struct order *
 add(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 {
 	struct order *o, **end = &mq->orders;
+	amqp_basic_qos_t barrier = { 0 };
 
 	if (mq->state >= SESSION_LEAVING || !session_takes_name(mq, name))
 		return NULL;
@@ -207,9 +208,9 @@ add(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 	while (*end != NULL)
 		end = &(*end)->next;
 	*end = o;
-	o->method = id;
 	o->denied = id == AMQP_QUEUE_DECLARE_METHOD && permission_denies_look(mq, name);
-	if (codec_put_method(&o->frame, CHANNEL, id, method, &mq->error))
+	o->method = o->denied ? AMQP_BASIC_QOS_METHOD : id;
+	if (codec_put_method(&o->frame, CHANNEL, o->method, o->denied ? &barrier : method, &mq->error))
 		return o;
 	session_failed(mq);
 	return NULL;

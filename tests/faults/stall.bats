@@ -40,3 +40,44 @@ finish_despite() { # CLASS.METHOD:SECS
 @test "a stall at a cancel, for a scan's next page or at the end" { finish_despite 60.30:5.5; }
 
 @test "a stall at the close" { finish_despite 20.40:5.5; }
+
+@test "--until-empty drains a queue that it may not count" {
+	local name url
+	need_control ctl
+	add_guest "$q"
+	queue declare "$q"
+	for name in receive worker undeclared move; do
+		seq 5 | send -l -q "$q.$name"
+	done
+	spawn_proxy --stall 60.80
+	AMQP_URL=$through$vhost spawn strict /usr/bin/python3 "$tests/faults/no_passive.py"
+	await 5 test -s strict.out
+	url=amqp://$q:secret@127.0.0.1:$(cat strict.out)$vhost
+	spawn receive receive -u "$url" -q "$q.receive" -p 1 --until-empty
+	spawn worker worker -u "$url" -q "$q.worker" -p 1 --until-empty awk 1
+	spawn undeclared worker -u "$url" -q "$q.undeclared" -p 1 --until-empty --declare=none awk 1
+	spawn move move -u "$url" -p 1 "$q.move" "$q"
+	for name in receive worker undeclared; do
+		expect_status 0 "$name"
+		[ "$(cat "$name.out" "$name.err")" = "$(seq 5)" ]
+	done
+	expect_status 0 move
+	[ "$(depth "$q")" -eq 5 ]
+	delete_guest "$q"
+}
+
+@test "--until-empty reads a stream to its last offset" {
+	queue declare --queue-type stream "$q"
+	for n in 1 2 3 4 5; do send -q "$q" "$n"; done
+	spawn_proxy --stall 60.80
+	run -0 receive -u "$through$vhost" -q "$q" -p 1 --offset first --until-empty
+	[ "$output" = "$(seq 5)" ]
+}
+
+@test "a stream that reports messages and delivers none is not empty" {
+	send -q "$q" --queue-type stream missing
+	await_depth 20 1 "$q"
+	spawn_proxy --withhold missing
+	run -1 receive -u "$through$vhost" -q "$q" --offset first --peek --until-empty
+	[ "$output" = "receive: queue '$q' has 1 message but delivers nothing here: this node's replica may be behind" ]
+}
