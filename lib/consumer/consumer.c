@@ -46,6 +46,7 @@ struct consumer {
 	unsigned	 confirmed;		/* subscriptions with a lower serial number have had their consume-ok */
 	int64_t		 replaced_at;		/* 0: this is the first subscription since IDLE */
 	int64_t		 credit;		/* DRAINING: deliveries that may still come */
+	int64_t		 draining_since;
 	int64_t		 until;			/* the end of DRAINING, or of a TRIAL whose requests are answered */
 	uint16_t	 trial_prefetch;
 	bool		 recounted;		/* TRIAL: the second count was asked for */
@@ -266,18 +267,28 @@ begin_draining(struct consumer *c)
 	c->credit = prefetch_credit(&c->prefetch, &c->account);
 	c->ready = UNKNOWN;
 	c->until = safe ? 0 : credited_at + (c->goal == CONSUMER_RUN ? PATIENCE_MS / 2 : 0) + in_flight_ms(c);
-	if (!safe && c->credit > 0 && may_count(c))
+	c->draining_since = rmq_now();
+	if (safe || c->credit <= 0)
+		return;
+	c->ready = COUNTING;
+	if (may_count(c))
 		count_queue(c);
+	else
+		c->host->request(c->host->mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ 0 }, c);
 }
 
-/* A count can overtake a requeue, so then a zero shows only that the broker is reading. */
+/*
+ * A count can overtake a requeue, so then a zero shows only that the broker is reading, as basic.qos-ok does.  A broker
+ * that was slow to answer gets as long again to deliver.
+ */
 static void
-drain_counted(struct consumer *c)
+drain_answered(struct consumer *c)
 {
-	int64_t until = rmq_now() + (c->ready > 0 ? PATIENCE_MS : in_flight_ms(c));
+	int64_t now = rmq_now(), took = now - c->draining_since;
+	int64_t until = now + in_flight_ms(c) + (c->ready > 0 || took > PATIENCE_MS ? PATIENCE_MS : took);
 
 	c->until = until > c->until ? until : c->until;
-	if (c->context->settler.requeued)
+	if (c->context->settler.requeued || c->ready == COUNTING)
 		c->ready = UNKNOWN;
 }
 
@@ -445,7 +456,7 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 	} else if (id == AMQP_QUEUE_DECLARE_OK_METHOD) {
 		c->ready = ((const amqp_queue_declare_ok_t *)reply)->message_count;
 		if (c->state == DRAINING)
-			drain_counted(c);
+			drain_answered(c);
 		else if (c->ready > 0)
 			prefetch_retry(&c->prefetch);
 	} else if (id == AMQP_BASIC_GET_OK_METHOD || id == AMQP_BASIC_GET_EMPTY_METHOD) {
@@ -455,6 +466,8 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 		transition(c, STOP);
 	else if (c->pending == 0 && c->state == TRIAL)
 		trial_answered(c);
+	else if (c->pending == 0 && c->state == DRAINING && c->ready == COUNTING)
+		drain_answered(c);
 }
 
 /* A count that is refused beside a subscription means that the queue is gone, as if the broker had cancelled it. */

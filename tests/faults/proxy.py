@@ -38,6 +38,7 @@ class Connection:
 
     def start(self):
         client, broker = self.ends
+        broker.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # what a stall held back arrives together
         threading.Thread(target=self.copy, args=(broker, client, self.answers), daemon=True).start()
         threading.Thread(target=self.copy, args=(client, broker, self.requests), daemon=True).start()
 

@@ -81,3 +81,20 @@ finish_despite() { # CLASS.METHOD:SECS
 	run -1 receive -u "$through$vhost" -q "$q" --offset first --peek --until-empty
 	[ "$output" = "receive: queue '$q' has 1 message but delivers nothing here: this node's replica may be behind" ]
 }
+
+# The job sleeps so that the first acks are older than any wait for deliveries.
+stop_at_delivery_limit() { # LAST-JOB OPTION...
+	queue declare --queue-type quorum --delivery-limit 1 "$q"
+	seq 20 | send -l -q "$q" -H k=a
+	receive -q "$q" --peek --delivery-limit 1 >/dev/null
+	spawn_proxy --stall 60.80
+	# shellcheck disable=SC2016 # the command's own shell
+	worker -u "$through$vhost" -q "$q" --delivery-limit 1 "${@:2}" -- \
+		sh -c 'read -r n; echo "$n"; [ "$n" != "$0" ] || { sleep 0.5; kill $PPID; }' "$1" >got
+	receive -q "$q" --until-empty --delivery-limit 1 >>got
+	sort -n got | diff - <(seq 20)
+}
+
+@test "a stop with --declare=none loses nothing at the delivery limit" {
+	stop_at_delivery_limit 4 -P4 -p4 --declare=none
+}

@@ -39,6 +39,8 @@ stop_after_ack(struct peer *p, enum rmq_declare declare)
 	assert_true(rmq_ack(p->mq, first, false));
 	rmq_stop_consuming(p->mq);
 	peer_expect(p, AMQP_BASIC_ACK_METHOD);
+	if (declare == RMQ_ASSUME)
+		peer_expect(p, AMQP_BASIC_QOS_METHOD);
 	return second;
 }
 
@@ -51,6 +53,7 @@ cancel_precedes_later_settlements(void **state)
 
 	(void)state;
 	assert_true(rmq_ack(p.mq, tag, false));
+	peer_ok(&p, AMQP_BASIC_QOS_OK_METHOD);
 	peer_expect_nothing(&p);
 	assert_in_range(peer_sleep(&p), 0, IN_FLIGHT_MS);
 	assert_true(rmq_nack(p.mq, deliver(&p, 3), false, true));
@@ -70,8 +73,11 @@ time_or_an_empty_queue_ends_the_wait(void **state)
 
 	(void)state;
 	stop_after_ack(&p, RMQ_ASSUME);
+	peer_wait(&p, STALL_MS);
 	peer_expect_nothing(&p);
-	peer_wait(&p, IN_FLIGHT_MS);
+	peer_ok(&p, AMQP_BASIC_QOS_OK_METHOD);
+	peer_expect_nothing(&p);
+	peer_wait(&p, STALL_MS);
 	peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);
 	peer_close(&p);
 	stop_after_ack(&p, RMQ_FIND);
