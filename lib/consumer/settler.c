@@ -4,18 +4,15 @@
 
 #include "consumer/settler.h"
 
-enum { SOFT_LIMIT = 32, PAUSE_MS = 1000, COMMIT_MS = 200 };
+enum { SOFT_LIMIT = 32, COMMIT_MS = 200 };
 
 bool
 settler_send(struct settler *s, const struct consumer_host *host, const struct settlement *frame, bool defer)
 {
-	int64_t now;
-
 	if (defer)
 		return rmq_buffer_add(&s->deferred, frame, sizeof *frame) || host->no_memory(host->mq);
-	now = rmq_now();
-	s->burst = now - s->settled_at > PAUSE_MS ? 1 : s->burst + 1;
-	s->settled_at = now;
+	s->burst++;
+	s->settled_at = rmq_now();
 	s->requeued = s->requeued || frame->requeue;
 	return host->settle(host->mq, frame);
 }
@@ -43,7 +40,7 @@ bool
 settler_may_close(struct settler *s, const struct consumer_host *host, bool linger)
 {
 	if (!s->barrier_sent) {
-		if (s->settled_at == 0 || rmq_now() - s->settled_at > PAUSE_MS || (s->burst < SOFT_LIMIT && !linger))
+		if (s->settled_at == 0 || (s->burst < SOFT_LIMIT && !linger))
 			return true;
 		s->barrier_sent = true;
 		host->request(host->mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ 0 }, NULL);

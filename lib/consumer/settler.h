@@ -16,7 +16,7 @@ struct settler {
 	int64_t		 settled_at;			/* when the last frame was sent; 0: never */
 	bool		 requeued;			/* a frame on this channel has requeued a message */
 	struct rmq_buffer deferred;			/* of struct settlement */
-	uint64_t	 burst;				/* frames since the last pause or commit */
+	uint64_t	 burst;				/* frames since the last commit, however old */
 	bool		 barrier_sent;
 	int64_t		 close_at;			/* 0: not waiting */
 };

@@ -98,3 +98,13 @@ stop_at_delivery_limit() { # LAST-JOB OPTION...
 @test "a stop with --declare=none loses nothing at the delivery limit" {
 	stop_at_delivery_limit 4 -P4 -p4 --declare=none
 }
+
+# The first job ends last, so that each of the others needs an ack of its own.
+@test "acknowledgements that the broker reads together with the close are committed" {
+	seq 60 | send -l -q "$q" --queue-type quorum
+	spawn_proxy --stall 60.80:3
+	# shellcheck disable=SC2016
+	worker -u "$through$vhost" -q "$q" -P 60 -c 60 -- sh -c 'read -r n; sleep $((n == 1 ? 3 : 1))'
+	run -0 receive -q "$q" --until-empty
+	[ -z "$output" ]
+}

@@ -154,6 +154,28 @@ a_count_precedes_the_close(void **state)
 }
 
 static void
+an_old_burst_delays_the_close(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	subscribe(&p, RMQ_ASSUME);
+	for (uint64_t tag = 1; tag <= 40; tag++) {
+		assert_true(rmq_ack(p.mq, deliver(&p, tag), false));
+		peer_expect(&p, AMQP_BASIC_ACK_METHOD);
+		if (tag % 20 == 0)
+			peer_wait(&p, STALL_MS);
+	}
+	rmq_close(p.mq);
+	peer_expect(&p, AMQP_BASIC_QOS_METHOD);
+	peer_ok(&p, AMQP_BASIC_QOS_OK_METHOD);
+	peer_expect_nothing(&p);
+	peer_wait(&p, IN_FLIGHT_MS);
+	peer_expect_close(&p);
+	peer_close(&p);
+}
+
+static void
 close_sends_deferred_acks(void **state)
 {
 	struct peer p;
@@ -189,6 +211,7 @@ main(void)
 		cmocka_unit_test(a_count_proves_nothing_after_a_requeue),
 		cmocka_unit_test(an_unanswered_ack_is_awaited_however_old),
 		cmocka_unit_test(a_count_precedes_the_close),
+		cmocka_unit_test(an_old_burst_delays_the_close),
 		cmocka_unit_test(close_sends_deferred_acks),
 		cmocka_unit_test(lost_channel_completes_the_stop),
 	};

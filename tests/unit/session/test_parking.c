@@ -56,8 +56,12 @@ requeues_follow_the_order_of_the_channels(void **state)
 	assert_true(rmq_nack(p.mq, tag - 1, true, true) && rmq_nack(p.mq, tag + 1, true, true));
 	p.channel = CHANNEL;
 	assert_int_equal(((amqp_basic_ack_t *)peer_expect(&p, AMQP_BASIC_ACK_METHOD))->delivery_tag, HELD);
-	peer_wait(&p, 2000);
 	rmq_close(p.mq);
+	p.channel = NEXT_CHANNEL;
+	peer_expect(&p, AMQP_BASIC_QOS_METHOD);
+	peer_ok(&p, AMQP_BASIC_QOS_OK_METHOD);
+	peer_expect_nothing(&p);
+	peer_wait(&p, 2000);
 	for (p.channel = CHANNEL; p.channel <= NEXT_CHANNEL; p.channel += NEXT_CHANNEL - CHANNEL) {
 		assert_true(((amqp_basic_nack_t *)peer_expect(&p, AMQP_BASIC_NACK_METHOD))->multiple);
 		peer_expect(&p, AMQP_CHANNEL_CLOSE_METHOD);
