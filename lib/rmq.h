@@ -236,12 +236,15 @@ void		 rmq_prefetch(struct rmq *mq, unsigned consumer, uint16_t count, size_t se
 struct rmq_window {
 	uint16_t	 prefetch;		/* in effect */
 	bool		 saturated;		/* it is used up */
+	bool		 pending;		/* a change of the subscription, or rmq_ping(), is not complete */
 	bool		 uses_get;		/* so the broker counts no consumer for it */
 	size_t		 unsettled;
 	size_t		 owed;			/* unsettled when a connection was lost, and not redelivered since */
 	bool		 may_owe;		/* nothing shows yet that the broker has noticed that loss */
 };
 struct rmq_window rmq_window(const struct rmq *mq, unsigned consumer);
+/* Keeps an active consumer's window pending until the broker has read all that was sent so far. */
+void		 rmq_ping(struct rmq *mq, unsigned consumer);
 /*
  * From its next subscription on the n-th rmq_consume() reads its stream from this offset, whatever its
  * arguments say; or as they say, should the broker know no offsets there.

@@ -142,12 +142,23 @@ consumer_status(const struct consumer *c)
 	};
 }
 
+/* Only a delivery shows that the queue is no stream, which would give each subscription everything. */
+static int64_t
+replace_at(const struct consumer *c)
+{
+	if (c->deliveries == 0 || c->browses || c->subscription.exclusive || c->subscription.no_ack ||
+	    c->context->consumer_limit || isolates(c))
+		return NO_DEADLINE;
+	return prefetch_deadline(&c->prefetch, &c->account);
+}
+
 struct rmq_window
 consumer_window(const struct consumer *c)
 {
 	return (struct rmq_window){
 		.prefetch = c->state == IDLE ? c->prefetch.wanted : c->prefetch.current,
 		.saturated = c->state == ACTIVE && prefetch_credit(&c->prefetch, &c->account) <= 0,
+		.pending = c->pending > 0 || consumer_defers(c) || (c->state == ACTIVE && replace_at(c) == 0),
 		.unsettled = c->account.unsettled, .owed = c->account.owed,
 		.may_owe = c->account.awaited != RETURN_PROVEN, .uses_get = uses_get(c),
 	};
@@ -178,6 +189,13 @@ void
 consumer_sent(struct consumer *c)
 {
 	c->pending++;
+}
+
+/* basic.qos needs no permission, and applies only to later subscriptions, which send their own. */
+void
+consumer_ping(struct consumer *c)
+{
+	c->host->request(c->host->mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ 0 }, c);
 }
 
 static void
@@ -274,7 +292,7 @@ begin_draining(struct consumer *c)
 	if (may_count(c))
 		count_queue(c);
 	else
-		c->host->request(c->host->mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ 0 }, c);
+		consumer_ping(c);
 }
 
 /*
@@ -330,16 +348,6 @@ withdraw(struct consumer *c)
 		prefetch_fix(&c->prefetch);
 	else
 		prefetch_postpone(&c->prefetch, rmq_now() + (c->ready == 0 ? POLL_MS : BLIND_RETRY_MS));
-}
-
-/* Only a delivery shows that the queue is no stream, which would give each subscription everything. */
-static int64_t
-replace_at(const struct consumer *c)
-{
-	if (c->deliveries == 0 || c->browses || c->subscription.exclusive || c->subscription.no_ack ||
-	    c->context->consumer_limit || isolates(c))
-		return NO_DEADLINE;
-	return prefetch_deadline(&c->prefetch, &c->account);
 }
 
 static void

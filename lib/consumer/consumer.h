@@ -78,6 +78,7 @@ void	consumer_set_prefetch(struct consumer *c, uint16_t count, size_t set_aside)
 void	consumer_read_from(struct consumer *c, uint64_t offset);
 
 void	consumer_subscribe(struct consumer *c);		/* if it is idle; the channel must be open */
+void	consumer_ping(struct consumer *c);		/* a request without effect; the channel must be open */
 void	consumer_run(struct consumer *c, enum consumer_turn turn);
 int64_t	consumer_deadline(const struct consumer *c, enum consumer_turn turn);
 

@@ -135,6 +135,15 @@ rmq_read_from(struct rmq *mq, unsigned consumer, uint64_t offset)
 		consumer_read_from(c, offset);
 }
 
+void
+rmq_ping(struct rmq *mq, unsigned consumer)
+{
+	struct consumer *c = consumers_at(mq->consumers, consumer);
+
+	if (c != NULL && mq->state == SESSION_READY)
+		consumer_ping(c);
+}
+
 struct rmq_window
 rmq_window(const struct rmq *mq, unsigned consumer)
 {

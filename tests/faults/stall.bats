@@ -99,6 +99,10 @@ stop_at_delivery_limit() { # LAST-JOB OPTION...
 	stop_at_delivery_limit 4 -P4 -p4 --declare=none
 }
 
+@test "a stop with --order-by loses nothing at the delivery limit" {
+	stop_at_delivery_limit 1 -p1 --order-by header:k
+}
+
 # The first job ends last, so that each of the others needs an ack of its own.
 @test "acknowledgements that the broker reads together with the close are committed" {
 	seq 60 | send -l -q "$q" --queue-type quorum

@@ -51,14 +51,23 @@ handover_cancel(struct handover *h)
 	rmq_stop_consuming(h->mq);
 }
 
+/* The time for deliveries in flight runs from the broker's answer. */
 static bool
 all_arrived(struct handover *h, size_t prefetch)
 {
-	if (h->wait_until == 0)
-		h->wait_until = rmq_now() + IN_FLIGHT_MS + 2 * rmq_round_trip(h->mq);
-	if (h->held < prefetch + h->added && !h->queue_empty && rmq_now() < h->wait_until)
-		return false;
-	h->queue_empty = h->held < prefetch + h->added;
+	bool missing = h->held < prefetch + h->added;
+
+	if (missing && !h->queue_empty) {
+		if (h->wait_until == 0) {
+			rmq_ping(h->mq, 0);
+			h->wait_until = -1;
+		}
+		if (h->wait_until == -1 && !rmq_window(h->mq, 0).pending)
+			h->wait_until = rmq_now() + IN_FLIGHT_MS + 2 * rmq_round_trip(h->mq);
+		if (h->wait_until == -1 || rmq_now() < h->wait_until)
+			return false;
+	}
+	h->queue_empty = missing;
 	h->wait_until = 0;
 	return true;
 }

@@ -19,7 +19,7 @@ struct handover {
 	size_t		 held;
 	uint64_t	 newest_tag;
 	bool		 newest_requeued;	/* by a quorum queue, which may have more such messages */
-	int64_t		 wait_until;	/* for deliveries in flight; 0: not waiting */
+	int64_t		 wait_until;	/* for deliveries in flight; 0: not waiting; -1: for an answer first */
 	bool		 queue_empty;	/* that wait ran out */
 	bool		 near_limit, cancelled, returned;
 	bool		 warned;
