@@ -218,6 +218,8 @@ void		 rmq_consume(struct rmq *, const struct rmq_consumer *);
  * A queue with a very long name is only known to be one of the other two types, and is read with basic.get.
  */
 enum rmq_queue_type rmq_queue_type(const struct rmq *mq, unsigned consumer);
+/* Starts to find out an unknown type, unless another inspection is running.  The broker logs this as an error. */
+void		 rmq_probe_type(struct rmq *mq, unsigned consumer);
 /* After RMQ_READY.  Nothing is known without the configure permission, of amq.*, or of what a policy sets. */
 struct rmq_exchange_facts {
 	const char	*type;			/* NULL: unknown */

@@ -8,6 +8,7 @@
  *
  * Resident handlers need thousands on a far link.  Their prefetch changes in large steps, because each one has a cost.
  */
+#include "connect/version.h"
 #include "worker/worker.h"
 
 enum {
@@ -16,6 +17,7 @@ enum {
 	MOST_RESTING = 256,
 	LONG = 5,		/* times as long without an end: jobs are not short any more */
 	DOUBT = 1000,		/* ms, after that */
+	KEEP_MS = 10000,	/* before a requeue that sends messages to the end of their queue */
 	SHRINK_AFTER_MS = 250	/* for which half of the prefetch would have done */
 };
 
@@ -156,21 +158,57 @@ hold_time(const struct worker *w)
 
 	if (w->hold_fixed || !worker_works(w) || schedule_at_work(&w->schedule) == 0)
 		return -1;
-	if (w->pace.ahead > 0 || w->hold > w->load * w->nqueues || waits_in_vain(w))
+	if (w->pace.ahead > 0 || w->hold > w->load * w->nqueues || w->pace.requeue_due || waits_in_vain(w))
 		return soon;
 	tried = failed_wait_until(w);
 	return tried == -1 || tried > soon ? tried : soon;
+}
+
+/* Before RabbitMQ 4.0, a quorum queue has no delivery limit by default, and then requeues to its end. */
+static int64_t
+requeue_delay(struct worker *w, unsigned i)
+{
+	if (!version_reaches(w->mq, 4, 0) && rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC) {
+		rmq_probe_type(w->mq, i);
+		return KEEP_MS;
+	}
+	return rmq_window(w->mq, i).saturated ? 0 : LONG * span(w);
+}
+
+/*
+ * The subscription with the small prefetch first gets messages from behind those in hand.  They are awaited and
+ * requeued last, which keeps the order.  Cancelling before the requeue instead would delete an auto-delete queue.
+ */
+static void
+requeue_prefetched(struct worker *w, int64_t now)
+{
+	struct hold *h = &w->pace;
+
+	h->requeue_due = h->requeue_due && w->hold <= w->load * w->nqueues && settle_untried(w) > 0;
+	if (!h->requeue_due) {
+		h->shrunk_at = 0;
+		return;
+	}
+	for (unsigned i = 0; i < w->nqueues; i++)
+		if (rmq_window(w->mq, i).pending)
+			return;
+	if (h->shrunk_at == 0)
+		h->shrunk_at = now;
+	for (unsigned i = 0; i < w->nqueues; i++)
+		if (now < h->shrunk_at + requeue_delay(w, i))
+			return;
+	settle_nack_untried(w);
+	h->requeue_due = false;
+	h->shrunk_at = 0;
 }
 
 static void
 check_long_jobs(struct worker *w, int64_t now)
 {
 	int64_t when = hold_time(w), tried;
+	bool surplus = now < w->pace.doubt_until && !w->pace.requeue_due && waits_in_vain(w);
 
-	/* What was on its way then goes back as well. */
-	if (now < w->pace.doubt_until && waits_in_vain(w))
-		settle_nack_untried(w);
-	if (when == -1 || now < when)
+	if (!surplus && (when == -1 || now < when))
 		return;
 	w->pace.ahead = w->pace.ended = 0;
 	w->pace.since = w->pace.last = now;
@@ -178,7 +216,7 @@ check_long_jobs(struct worker *w, int64_t now)
 	for (size_t i = 0; i < w->nqueues; i++)
 		rmq_prefetch(w->mq, (unsigned)i, (uint16_t)w->load, 0);
 	queues_share(w, w->load, true);
-	settle_nack_untried(w);
+	w->pace.requeue_due = true;
 	tried = failed_wait_until(w);
 	if (tried != -1 && now >= tried)
 		failed_move_tried(w);
@@ -212,4 +250,5 @@ hold_adjust(struct worker *w, int64_t now)
 	check_long_jobs(w, now);
 	for (size_t i = 0; i < w->nqueues; i++)
 		adjust(w, (unsigned)i, now);
+	requeue_prefetched(w, now);
 }

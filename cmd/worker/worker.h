@@ -83,6 +83,8 @@ struct hold {
 	size_t		 ahead;		/* messages to take ahead */
 	size_t		 body_size;	/* moving average */
 	int64_t		 doubt_until;	/* nothing is taken ahead before */
+	bool		 requeue_due;	/* of what was taken ahead */
+	int64_t		 shrunk_at;	/* when the small prefetch for that took effect; 0: not yet */
 };
 
 struct worker {

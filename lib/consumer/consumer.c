@@ -137,6 +137,7 @@ consumer_status(const struct consumer *c)
 		.confirmed = confirmed, .stopped = c->state == STOPPED, .suspect = c->idle.failures > 0,
 		.needs_barrier = c->deliveries > 0 && s->queue != NULL && !s->no_ack && c->type != RMQ_QUEUE_QUORUM &&
 		    c->type != RMQ_QUEUE_STREAM,
+		.needs_type = confirmed && s->queue != NULL && idle_needs_type(&c->idle, c->type),
 		.inspectable = running && c->state == ACTIVE && !uses_get(c) && !c->idle.denied &&
 		    prefetch_credit(&c->prefetch, &c->account) > 0 && strcmp(queue_of(c), DIRECT_REPLY_TO) != 0,
 	};

@@ -61,6 +61,7 @@ struct consumer_status {
 	bool		 confirmed;	/* running, and the broker has said so */
 	bool		 stopped;
 	bool		 needs_barrier;	/* channel.close-ok does not prove that its queue has the settlements */
+	bool		 needs_type;	/* its next idle check probes that */
 	bool		 inspectable, suspect;	/* for the idle check: it applies; the last one failed */
 };
 

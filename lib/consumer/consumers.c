@@ -245,6 +245,15 @@ inspect(struct consumers *all)
 	consumer_inspect(all->list[all->checked], rmq_now() - all->unsettled_at >= ACK_MS);
 }
 
+void
+consumers_probe_type(struct consumers *all, size_t number)
+{
+	if (number >= all->count || !consumer_status(all->list[number]).needs_type)
+		return;
+	all->checked = number;
+	inspect(all);
+}
+
 /* The queues take turns, but one that has failed is checked again. */
 void
 consumers_check_idle(struct consumers *all, int64_t now, int64_t due, bool possible)

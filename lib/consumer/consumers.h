@@ -40,6 +40,7 @@ void	consumers_reset(struct consumers *all, bool connection_lost);
 int64_t	consumers_idle_deadline(const struct consumers *all, int64_t active_at);
 /* At every turn.  A check that is due but not `possible' is skipped. */
 void	consumers_check_idle(struct consumers *all, int64_t now, int64_t due, bool possible);
+void	consumers_probe_type(struct consumers *all, size_t number);	/* if unknown, by an early idle check */
 enum idle_verdict consumers_inspected(struct consumers *all, const struct inspect_result *r);
 
 #endif

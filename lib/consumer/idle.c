@@ -4,13 +4,19 @@
 
 enum { MAX_FAILURES = 2 };	/* one may be an election, or a busy moment */
 
+bool
+idle_needs_type(const struct idle *i, enum rmq_queue_type type)
+{
+	return !i->probed && (type == RMQ_QUEUE_UNKNOWN || type == RMQ_QUEUE_NOT_STREAM);
+}
+
 /* With deliveries unsettled there is no basic.get: during an election it closes the connection. */
 enum inspect_request
 idle_choose(struct idle *i, const struct subscription *s, enum rmq_queue_type type, bool settled)
 {
 	if (s->queue == NULL)
 		i->asked = INSPECT_UNBIND;
-	else if (!i->probed && (type == RMQ_QUEUE_UNKNOWN || type == RMQ_QUEUE_NOT_STREAM))
+	else if (idle_needs_type(i, type))
 		i->asked = INSPECT_TYPE;
 	else if (type == RMQ_QUEUE_QUORUM && !i->no_get && settled)
 		i->asked = INSPECT_GET;

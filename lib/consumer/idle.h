@@ -38,6 +38,7 @@ struct idle {
 	uint64_t	 deliveries;	/* of the consumer, at the last result */
 };
 
+bool	idle_needs_type(const struct idle *i, enum rmq_queue_type type);
 /* `settled': no delivery is unsettled, or was a moment ago. */
 enum inspect_request idle_choose(struct idle *i, const struct subscription *s, enum rmq_queue_type type, bool settled);
 enum idle_verdict idle_judge(struct idle *i, const struct subscription *s, enum rmq_queue_type type,

@@ -160,6 +160,13 @@ rmq_queue_type(const struct rmq *mq, unsigned consumer)
 	return c != NULL ? consumer_type(c) : RMQ_QUEUE_UNKNOWN;
 }
 
+void
+rmq_probe_type(struct rmq *mq, unsigned consumer)
+{
+	if (consume_idle_deadline(mq) != SESSION_NEVER)
+		consumers_probe_type(mq->consumers, consumer);
+}
+
 bool
 rmq_consuming(const struct rmq *mq)
 {
