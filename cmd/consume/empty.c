@@ -64,10 +64,10 @@ gives_none(struct source *s, const struct rmq_event *e, const char *queue)
  * answers cannot overtake a message.
  */
 static enum empty_verdict
-judge(struct receiver *r, const struct source *s, const struct rmq_event *e)
+judge(struct receiver *r, struct source *s, const struct rmq_event *e)
 {
 	struct rmq_window window = rmq_window(r->mq, (unsigned)(s - r->sources));
-	enum empty_verdict verdict = empty_judge(&r->empty, e, window, rmq_now() - r->last);
+	enum empty_verdict verdict = empty_judge(&r->empty, &s->others, e, window, rmq_now() - r->last);
 
 	if (e->count == RMQ_COUNT_STREAM && e->messages > 0 && !s->seen && stream_reads_backlog())
 		return r->empty.quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_STALLED;
@@ -111,7 +111,7 @@ receiver_answered(struct receiver *r, const struct rmq_event *e)
 	s = &r->sources[r->what->nqueues - r->empty.waiting];
 	r->drained = empty_answered(&r->empty, is_done(r, s, e) && hooks_pending(r->hooks) == 0);
 	if (r->drained && !peek_only && !r->no_ack)
-		empty_warn_owed(&r->empty, r->mq, r->what->nqueues, &r->link, e);
+		empty_warn_owed(&r->empty, &r->link);
 	if (r->drained)
 		receiver_stop(r);
 }

@@ -42,6 +42,7 @@ struct source {
 	uint32_t	 rest;		/* --peek: messages beyond the prefetch */
 	int64_t		 end;		/* --until-empty: the first offset published after the start */
 	bool		 at_end;	/* the stream was read up to there */
+	uint32_t	 others;	/* for empty_judge() */
 	bool		 shared;	/* the queue has other consumers */
 	bool		 owed;		/* a lost connection still holds messages of it */
 	bool		 stalled;	/* it sends nothing: it has a single active consumer, or no leader */

@@ -87,7 +87,7 @@ stop_at_empty(struct mover *m, const struct rmq_event *e, enum empty_verdict ver
 
 	m->full = e->count == RMQ_COUNT_NONE && m->held >= m->browse.limit;
 	if (verdict == EMPTY_YES) {
-		empty_warn_owed(&m->empty, m->from, 1, &m->source_link, e);
+		empty_warn_owed(&m->empty, &m->source_link);
 		move_stop(m);
 	} else if (rmq_now() >= m->delivered + EMPTY_STALL) {
 		move_fail(m, EX_TEMPFAIL, "cannot tell whether queue '%s' is empty: %s, and %zu message%s did not come "
@@ -101,7 +101,7 @@ static void
 follow_verdict(struct mover *m, const struct rmq_event *e, bool quiet)
 {
 	int64_t unknown_since = m->audit.unknown_since, since = e->count == RMQ_COUNT_NONE ? m->active : m->delivered;
-	enum empty_verdict verdict = empty_judge(&m->empty, e, rmq_window(m->from, 0),
+	enum empty_verdict verdict = empty_judge(&m->empty, &m->others, e, rmq_window(m->from, 0),
 	    rmq_now() - (unknown_since != 0 && unknown_since < since ? unknown_since : since));
 	const char *source = m->plan->source;
 

@@ -105,6 +105,7 @@ struct mover {
 	bool		 full;		/* no more can be held */
 	uint32_t	 unexamined;	/* for that reason; 0: unknown */
 	bool		 more;		/* the source had messages when it was asked, and none came since */
+	uint32_t	 others;	/* for empty_judge() */
 	struct empty	 empty;		/* the source */
 	int64_t		 active, delivered;	/* when something happened; when a message came */
 	int64_t		 end_at, give_up_at;	/* rmq_now(); negative: none */

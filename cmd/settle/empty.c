@@ -25,7 +25,7 @@ void
 empty_asked(struct empty *e, size_t queues)
 {
 	e->waiting = queues;
-	e->found = false;
+	e->found = e->may_owe = e->unshared = false;
 }
 
 void
@@ -44,9 +44,9 @@ empty_gave_back(struct empty *e)
 
 /* Another consumer may have taken what is owed.  But one more than before may be that of the lost connection. */
 static bool
-is_shared(const struct empty *e, uint32_t others, struct rmq_window window)
+is_shared(uint32_t before, uint32_t others, struct rmq_window window)
 {
-	return (e->others > 0 || others > 0) && (window.uses_get || others != e->others + 1);
+	return (before > 0 || others > 0) && (window.uses_get || others != before + 1);
 }
 
 static void
@@ -59,18 +59,23 @@ measure_quiet(struct empty *e, int64_t since_activity_ms)
 }
 
 enum empty_verdict
-empty_judge(struct empty *e, const struct rmq_event *count, struct rmq_window window, int64_t quiet_ms)
+empty_judge(struct empty *e, uint32_t *others, const struct rmq_event *count, struct rmq_window window,
+    int64_t quiet_ms)
 {
 	measure_quiet(e, quiet_ms);
 	if (count->count == RMQ_COUNT_UNKNOWN)
 		return quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_UNKNOWN;
-	if (window.owed == 0 && !window.may_owe)
-		e->others = count->others;
+	if (window.owed == 0 && !window.may_owe) {
+		*others = count->others;
+	} else if (count->count == RMQ_COUNT_EXACT) {
+		e->may_owe = true;
+		e->unshared = e->unshared || (window.may_owe && !is_shared(*others, count->others, window));
+	}
 	if (count->count == RMQ_COUNT_EXACT && count->messages > 0)
 		return e->quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_STALLED;
 	if (count->count != RMQ_COUNT_EXACT && e->quiet_ms < QUIET_MS)
 		return EMPTY_NO;
-	if (window.owed == 0 || count->count == RMQ_COUNT_STREAM || is_shared(e, count->others, window))
+	if (window.owed == 0 || count->count == RMQ_COUNT_STREAM || is_shared(*others, count->others, window))
 		return EMPTY_YES;
 	return EMPTY_OWED;
 }
@@ -101,22 +106,14 @@ empty_warn_unknown(const struct rmq_event *count, const char *queue)
 }
 
 void
-empty_warn_owed(const struct empty *e, const struct rmq *mq, size_t queues, const struct link *link,
-    const struct rmq_event *count)
+empty_warn_owed(const struct empty *e, const struct link *link)
 {
-	bool may_owe = false;
-	size_t owed = 0;
-
-	if (count->count != RMQ_COUNT_EXACT || rmq_now() - link->heard_at >= NODE_DOWN_MS)
+	if (!e->may_owe || rmq_now() - link->heard_at >= NODE_DOWN_MS)
 		return;
-	for (unsigned i = 0; i < queues; i++) {
-		may_owe = may_owe || rmq_window(mq, i).may_owe;
-		owed += rmq_window(mq, i).owed;
-	}
-	if (may_owe && !is_shared(e, count->others, rmq_window(mq, 0)))
+	if (e->unshared)
 		tool_warn("warning: nothing was redelivered after the lost connection; messages that it held may "
 		    "return to the queue within a minute or two");
-	else if (may_owe || owed > 0)
+	else
 		tool_warn("warning: not all messages of the lost connection were redelivered; another consumer has "
 		    "them, or they may return to the queue within a minute or two");
 }

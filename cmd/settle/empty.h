@@ -17,7 +17,7 @@
  *	}
  *	...
  *	case RMQ_ANSWERED:
- *		if (empty_answered(&e, empty_judge(&e, event, rmq_window(mq, 0), quiet_ms) == EMPTY_YES))
+ *		if (empty_answered(&e, empty_judge(&e, &others, event, rmq_window(mq, 0), quiet_ms) == EMPTY_YES))
  *			there is nothing left;
  */
 #ifndef EMPTY_H
@@ -42,7 +42,8 @@ struct empty {
 	int64_t		 ask_at;	/* not before */
 	int64_t		 answered_at;
 	int64_t		 quiet_ms;	/* without activity, while the broker was answering */
-	uint32_t	 others;	/* consumers, at the last count with nothing owed */
+	bool		 may_owe;	/* in this round: a lost connection may hold messages of a queue */
+	bool		 unshared;	/* of one that has redelivered nothing and has no other consumer */
 };
 
 /* When the next round is due, if something came or went last then; -1: one is under way. */
@@ -50,14 +51,16 @@ int64_t	empty_time(const struct empty *, int64_t last);
 void	empty_asked(struct empty *, size_t queues);
 void	empty_found(struct empty *);		/* a message, or a new connection */
 void	empty_gave_back(struct empty *);	/* a message, which its queue may have again only in a moment */
-/* `quiet_ms': since the last delivery or other activity. */
-enum empty_verdict empty_judge(struct empty *e, const struct rmq_event *count, struct rmq_window window,
-	    int64_t quiet_ms);
+/*
+ * `others': kept by the caller for each queue, at first 0; its other consumers at the last count with nothing owed.
+ * `quiet_ms': since the last delivery or other activity.
+ */
+enum empty_verdict empty_judge(struct empty *e, uint32_t *others, const struct rmq_event *count,
+	    struct rmq_window window, int64_t quiet_ms);
 bool	empty_answered(struct empty *, bool nothing);	/* true: there is nothing left in any of them */
 
 void	empty_warn_unknown(const struct rmq_event *count, const char *queue);	/* once */
 /* For a program that stops at empty queues: warns if a lost connection may still hold messages of them. */
-void	empty_warn_owed(const struct empty *e, const struct rmq *mq, size_t queues, const struct link *link,
-	    const struct rmq_event *count);
+void	empty_warn_owed(const struct empty *e, const struct link *link);
 
 #endif

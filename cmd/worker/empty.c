@@ -52,7 +52,7 @@ worker_answered(struct worker *w, const struct rmq_event *e)
 	if (w->empty.waiting == 0)
 		return;
 	if (schedule_empty(&w->schedule))
-		verdict = empty_judge(&w->empty, e, rmq_window(w->mq, i), rmq_now() - w->active);
+		verdict = empty_judge(&w->empty, &w->queues[i].others, e, rmq_window(w->mq, i), rmq_now() - w->active);
 	if (verdict == EMPTY_STALLED)
 		warn_passed_over(&w->queues[i], e);
 	if (verdict == EMPTY_UNKNOWN)
@@ -60,6 +60,6 @@ worker_answered(struct worker *w, const struct rmq_event *e)
 	if (!empty_answered(&w->empty, verdict == EMPTY_YES || verdict == EMPTY_OWED) || !w->consuming ||
 	    worker_paused(w))
 		return;
-	empty_warn_owed(&w->empty, w->mq, w->nqueues, &w->link, e);
+	empty_warn_owed(&w->empty, &w->link);
 	worker_stop(w, EX_OK);
 }

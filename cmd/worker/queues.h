@@ -19,6 +19,7 @@ struct worker_queue {
 	const char	*name;
 	size_t		 hold;		/* its prefetch */
 	int64_t		 needed_at;	/* when over half of that was last wanted */
+	uint32_t	 others;	/* for empty_judge() */
 	struct copies	 copies;
 	bool		 created;	/* by this worker, and not yet warned of */
 	bool		 policy_told;	/* that failed messages have no queues */
