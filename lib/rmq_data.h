@@ -234,6 +234,9 @@ struct rmq_properties {
 	uint64_t	 timestamp;		/* seconds since 1970 */
 };
 
+/* In encoded properties.  If these cannot be decoded, the name counts wherever it occurs. */
+bool	 rmq_has_header(struct rmq_bytes encoded, const char *name);
+
 /* Decodes RFC 4648 base64 into `out', which has room for text.len bytes; false: it is not base64. */
 bool	 rmq_base64_decode(struct rmq_bytes text, uint8_t *out, size_t *len);
 

@@ -109,8 +109,8 @@ audit_delivered(struct mover *m, const struct rmq_delivery *d)
 
 	a->unknown_since = 0;
 	if (m->received == 1 && m->moved == 0)
-		a->dead_letters = m->plan->origin != ORIGIN_NONE || rmq_bytes_contain(d->properties, "x-death") ||
-		    rmq_bytes_contain(d->properties, "x-dead-reason");
+		a->dead_letters = m->plan->origin != ORIGIN_NONE || rmq_has_header(d->properties, "x-death") ||
+		    rmq_has_header(d->properties, "x-dead-reason");
 }
 
 /* After a consumer timeout the queue has all earlier acks.  A classic queue that became unreachable may lack them. */

@@ -49,8 +49,8 @@ autodelete_probe(struct autodelete *a, const struct rmq_config *config, const ch
 bool
 autodelete_is_quorum(const struct rmq_delivery *d)
 {
-	return rmq_bytes_contain(d->properties, "x-delivery-count") ||
-	    rmq_bytes_contain(d->properties, "x-acquired-count");
+	return rmq_has_header(d->properties, "x-delivery-count") ||
+	    rmq_has_header(d->properties, "x-acquired-count");
 }
 
 /* Quorum queues are never auto-delete. */

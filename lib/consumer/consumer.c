@@ -422,12 +422,12 @@ consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delive
 {
 	unsigned subscription = serial != NULL ? *serial : c->account.subscription;
 
-	if (subscription >= c->confirmed && !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT))
+	if (subscription >= c->confirmed && !rmq_has_header(d->properties, STREAM_OFFSET_ARGUMENT))
 		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: a delivery for an unknown consumer");
 	if (prefetch_exceeded(&c->prefetch, &c->account, d))
 		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: %zu messages were delivered and not "
 		    "acknowledged, with a prefetch of %zu", c->account.unsettled, c->prefetch.granted);
-	if (c->deliveries++ == 0 && rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT))
+	if (c->deliveries++ == 0 && rmq_has_header(d->properties, STREAM_OFFSET_ARGUMENT))
 		prefetch_fix(&c->prefetch);
 	if (c->state == TRIAL && subscription == c->subscription.next - 1 && subscription < c->confirmed) {
 		promote(c, c->trial_prefetch);

@@ -81,7 +81,7 @@ prefetch_exceeded(const struct prefetch *p, const struct account *a, const struc
 	size_t limit = TIMES * p->granted + SLACK;
 
 	return p->current > 0 && a->unsettled >= limit &&
-	    (a->unsettled >= limit + CHUNK || !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT));
+	    (a->unsettled >= limit + CHUNK || !rmq_has_header(d->properties, STREAM_OFFSET_ARGUMENT));
 }
 
 int64_t

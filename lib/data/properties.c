@@ -222,3 +222,19 @@ properties_decode(struct rmq_bytes encoded, struct rmq_table *headers, struct rm
 	}
 	return true;
 }
+
+bool
+rmq_has_header(struct rmq_bytes encoded, const char *name)
+{
+	struct rmq_error error = { 0 };
+	struct rmq_properties p;
+	struct rmq_table *headers;
+	bool found;
+
+	if (!rmq_bytes_contain(encoded, name))
+		return false;
+	headers = rmq_table_new();
+	found = headers == NULL || !properties_decode(encoded, headers, &p, &error) || rmq_table_has(p.headers, name);
+	rmq_table_free(headers);
+	return found;
+}

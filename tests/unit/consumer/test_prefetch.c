@@ -19,9 +19,8 @@ counted(struct peer *p, uint32_t messages)
 	peer_turns(p);
 }
 
-/* Its prefetch of 1 is used up. */
-static uint64_t
-saturate(struct peer *p)
+static void
+subscribe(struct peer *p)
 {
 	peer_open(p, &(struct rmq_config){ .heartbeat = 3600000 });
 	rmq_declare_queue(p->mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND });
@@ -31,6 +30,13 @@ saturate(struct peer *p)
 	counted(p, 0);
 	peer_consumed(p, "c0");
 	peer_event(p, RMQ_READY);
+}
+
+/* Its prefetch of 1 is used up. */
+static uint64_t
+saturate(struct peer *p)
+{
+	subscribe(p);
 	return deliver(p, 1, "c0");
 }
 
@@ -125,6 +131,32 @@ an_empty_queue_postpones_the_trial(void **state)
 	peer_close(&p);
 }
 
+/* Content headers without a body, and with one string header. */
+static void
+only_an_offset_header_fixes_the_prefetch(void **state)
+{
+	static const char frames[][41] = {
+		"\0\x3c\0\0\0\0\0\0\0\0\0\0\x20\0\0\0\0\26\1kS\0\0\0\17x-stream-offset",
+		"\0\x3c\0\0\0\0\0\0\0\0\0\0\x20\0\0\0\0\26\17x-stream-offsetS\0\0\0\1k",
+	};
+	struct peer p;
+
+	(void)state;
+	for (int is_name = 0; is_name <= 1; is_name++) {
+		subscribe(&p);
+		peer_send(&p, AMQP_BASIC_DELIVER_METHOD,
+		    &(amqp_basic_deliver_t){ .consumer_tag = peer_string("c0"), .delivery_tag = 1 });
+		peer_frame(&p, FRAME_HEADER, CHANNEL, frames[is_name], sizeof *frames - 1);
+		peer_event(&p, RMQ_DELIVERED);
+		rmq_prefetch(p.mq, 0, 2, 0);
+		if (is_name)
+			peer_expect_nothing(&p);
+		else
+			trial(&p, "c0.1", 5);
+		peer_close(&p);
+	}
+}
+
 static const char *
 failure_after_consume_ok(struct peer *p, const char *tag)
 {
@@ -154,6 +186,7 @@ main(void)
 		cmocka_unit_test(a_delivery_ends_the_trial),
 		cmocka_unit_test(a_single_active_consumer_keeps_its_subscription),
 		cmocka_unit_test(an_empty_queue_postpones_the_trial),
+		cmocka_unit_test(only_an_offset_header_fixes_the_prefetch),
 		cmocka_unit_test(consume_ok_may_be_repeated),
 	};
 
