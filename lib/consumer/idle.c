@@ -21,7 +21,7 @@ idle_choose(struct idle *i, const struct subscription *s, enum rmq_queue_type ty
 	else if (type == RMQ_QUEUE_QUORUM && !i->no_get && settled)
 		i->asked = INSPECT_GET;
 	else
-		i->asked = INSPECT_DECLARE;
+		i->asked = type == RMQ_QUEUE_STREAM ? INSPECT_STREAM : INSPECT_DECLARE;
 	return i->asked;
 }
 
@@ -47,7 +47,7 @@ interpret(struct idle *i, const struct subscription *s, enum rmq_queue_type type
 		return IDLE_CUT_OFF;
 	if (r->code != 0 || type == RMQ_QUEUE_HIDDEN)
 		return IDLE_PASSED;
-	if (i->asked != INSPECT_DECLARE)
+	if (i->asked != INSPECT_DECLARE && i->asked != INSPECT_STREAM)
 		return r->messages == 0 ? IDLE_PASSED : IDLE_CUT_OFF;
 	if (type == RMQ_QUEUE_STREAM)
 		return subscription_reads_all(s) && has_grown(i, r->messages) ? IDLE_STALLED : IDLE_PASSED;

@@ -8,6 +8,8 @@
  * - Quorum queue: basic.get, which needs a majority, whereas a deposed leader goes on reporting its last counts.  It
  *   finds no message, because a consumer with free prefetch would have got it.
  * - Stream: a passive declare, whose count must not grow.  A reader is not told when its replica is replaced.
+ *   A cut-off leader's count stays the same, so with several hosts a brief subscription comes first.  The broker
+ *   registers it with the stream coordinator, which needs a majority.
  * - Server-named queue: the removal of a binding that it does not have, which needs a majority with Khepri.
  * - Otherwise a passive declare, which must count a consumer.
  */

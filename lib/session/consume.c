@@ -23,6 +23,8 @@ request(struct rmq *mq, amqp_method_number_t id, void *method, struct consumer *
 static void
 inspect(struct rmq *mq, enum inspect_request what, const char *queue)
 {
+	if (what == INSPECT_STREAM && !session_has_other_host(mq))
+		what = INSPECT_DECLARE;
 	if (what != INSPECT_UNBIND)
 		inspect_queue(mq, mq->consumers, what, queue, IDLE_LIMIT_MS);
 	else if (!mq->config.confirm && steps_bound_exchange(mq) != NULL)

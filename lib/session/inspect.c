@@ -38,18 +38,18 @@ begin(struct rmq *mq, const void *owner, enum inspect_request request, const cha
 }
 
 /*
- * AMQP has no method that returns the queue type.  RabbitMQ refuses this subscription for every type, and names the
- * type: a stream lacks a prefetch, once the broker's default is overridden, and other queues know no offset.
+ * AMQP has no method that returns the queue type.  With a prefetch of 0, RabbitMQ refuses this subscription for every
+ * type, and names the type: a stream needs a prefetch, and other queues know no offset.
  */
 static void
-probe_type(struct rmq *mq, amqp_bytes_t queue)
+subscribe(struct rmq *mq, amqp_bytes_t queue, uint16_t prefetch)
 {
 	amqp_table_entry_t offset = {
 		text_to_amqp(STREAM_OFFSET_ARGUMENT),
 		{ .kind = AMQP_FIELD_KIND_UTF8, .value.bytes = text_to_amqp("next") }
 	};
 
-	put(mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ 0 });
+	put(mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ .prefetch_count = prefetch });
 	put(mq, AMQP_BASIC_CONSUME_METHOD, &(amqp_basic_consume_t){ .queue = queue, .arguments = { 1, &offset } });
 }
 
@@ -59,8 +59,8 @@ inspect_queue(struct rmq *mq, const void *owner, enum inspect_request request, c
 	amqp_bytes_t name = text_to_amqp(queue);
 
 	begin(mq, owner, request, queue, limit_ms);
-	if (request == INSPECT_TYPE)
-		probe_type(mq, name);
+	if (request == INSPECT_TYPE || request == INSPECT_STREAM)
+		subscribe(mq, name, request == INSPECT_STREAM ? 1 : 0);
 	else if (request == INSPECT_GET)
 		put(mq, AMQP_BASIC_GET_METHOD, &(amqp_basic_get_t){ .queue = name });
 	else
@@ -145,6 +145,24 @@ on_consume_ok(struct rmq *mq)
 }
 
 static void
+on_subscribed(struct rmq *mq, const amqp_basic_consume_ok_t *ok)
+{
+	put(mq, AMQP_BASIC_CANCEL_METHOD, &(amqp_basic_cancel_t){ .consumer_tag = ok->consumer_tag });
+	put(mq, AMQP_QUEUE_DECLARE_METHOD,
+	    &(amqp_queue_declare_t){ .queue = text_to_amqp(mq->inspection.queue), .passive = 1 });
+}
+
+/* A stream's cancel-ok can follow the reply that ends the inspection.  Its deliveries need no settlement. */
+static bool
+is_ignored(const struct inspection *i, amqp_method_number_t id)
+{
+	if (id == AMQP_BASIC_QOS_OK_METHOD)
+		return i->request == INSPECT_TYPE || i->request == INSPECT_STREAM;
+	return id == AMQP_BASIC_CANCEL_OK_METHOD ||
+	    (i->request == INSPECT_STREAM && (id == AMQP_BASIC_DELIVER_METHOD || id == AMQP_BASIC_CANCEL_METHOD));
+}
+
+static void
 on_method(struct rmq *mq, amqp_method_number_t id, void *method)
 {
 	struct inspection *i = &mq->inspection;
@@ -158,13 +176,15 @@ on_method(struct rmq *mq, amqp_method_number_t id, void *method)
 		on_get_ok(mq, method);
 	else if (id == AMQP_BASIC_CONSUME_OK_METHOD && i->request == INSPECT_TYPE)
 		on_consume_ok(mq);
-	else if (id == AMQP_QUEUE_DECLARE_OK_METHOD && i->request == INSPECT_DECLARE)
+	else if (id == AMQP_BASIC_CONSUME_OK_METHOD && i->request == INSPECT_STREAM)
+		on_subscribed(mq, method);
+	else if (id == AMQP_QUEUE_DECLARE_OK_METHOD && (i->request == INSPECT_DECLARE || i->request == INSPECT_STREAM))
 		finish(i, (struct inspect_result){
 		    .messages = declared->message_count, .consumers = declared->consumer_count });
 	else if ((id == AMQP_BASIC_GET_EMPTY_METHOD && i->request == INSPECT_GET) ||
 	    (id == AMQP_QUEUE_UNBIND_OK_METHOD && i->request == INSPECT_UNBIND))
 		finish(i, (struct inspect_result){ 0 });
-	else if (id != AMQP_BASIC_QOS_OK_METHOD || i->request != INSPECT_TYPE)
+	else if (!is_ignored(i, id))
 		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: unexpected method %u.%u", id >> 16, id & 0xffff);
 }
 

@@ -103,9 +103,8 @@ orders_in_doubt(const struct rmq *mq)
 static bool
 is_unknown_for(const struct rmq *mq, int64_t ms)
 {
-	bool has_other_host = mq->config.nuris > 1 || mq->config.uris[0].nhosts > 1;
-
-	return has_other_host && !consume_any(mq) && mq->unknown_since != 0 && rmq_now() - mq->unknown_since >= ms;
+	return session_has_other_host(mq) && !consume_any(mq) && mq->unknown_since != 0 &&
+	    rmq_now() - mq->unknown_since >= ms;
 }
 
 static void

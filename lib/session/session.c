@@ -144,3 +144,9 @@ rmq_error(const struct rmq *mq)
 {
 	return &mq->error;
 }
+
+bool
+session_has_other_host(const struct rmq *mq)
+{
+	return mq->config.nuris > 1 || mq->config.uris[0].nhosts > 1;
+}

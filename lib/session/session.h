@@ -157,6 +157,7 @@ struct rmq {
 bool	session_fail(struct rmq *, enum rmq_status, int code, const char *fmt, ...)
 	    __attribute__((format(printf, 4, 5)));
 bool	session_failed(struct rmq *);		/* its error says why */
+bool	session_has_other_host(const struct rmq *mq);
 bool	session_no_memory(struct rmq *);
 bool	session_takes_name(struct rmq *, const char *);	/* else it fails: the name is too long */
 void	session_event(struct rmq *, struct rmq_event);

@@ -7,7 +7,10 @@
 
 #define STREAM_OFFSET_ARGUMENT "x-stream-offset"	/* https://www.rabbitmq.com/docs/streams#consuming */
 
-enum inspect_request { INSPECT_NONE, INSPECT_TYPE, INSPECT_GET, INSPECT_DECLARE, INSPECT_UNBIND };
+enum inspect_request {
+	INSPECT_NONE, INSPECT_TYPE, INSPECT_GET, INSPECT_DECLARE, INSPECT_UNBIND,
+	INSPECT_STREAM		/* a brief subscription, and then INSPECT_DECLARE */
+};
 
 struct inspect_result {
 	int		 code;			/* of a refusal, or 0 */

@@ -102,13 +102,19 @@ on_node() { # N PROGRAM ARG...
 	on_node 1 queue declare --queue-type=stream events
 	seq 10 | on_node 1 send -l -q events
 	spawn reader cluster enter receive -q events --offset=first
+	spawn pinned cluster enter receive -u "$(cluster url 1)" -q events --offset=first
 	await_log '^10$' reader.out
+	await_log '^10$' pinned.out
 	cluster partition 1
 	await 180 on_node 2 send -W 10 -q events 11
+	await_log '^11$' reader.out 180
+	grep -q 'may be cut off from its cluster' reader.err
 	cluster heal
 	seq 12 20 | on_node 2 send -l -q events
 	await_log '^20$' reader.out 180
+	await_log '^20$' pinned.out 180
 	[ "$(uniq reader.out)" = "$(seq 20)" ]
+	[ "$(uniq pinned.out)" = "$(seq 20)" ]
 }
 
 # The source's leader goes on answering counts, and the target on its node goes on confirming.

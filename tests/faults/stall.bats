@@ -112,3 +112,16 @@ stop_at_delivery_limit() { # LAST-JOB OPTION...
 	run -0 receive -q "$q" --until-empty
 	[ -z "$output" ]
 }
+
+# The second consume-ok of a connection is that of the first idle check.
+@test "an idle stream's reader leaves a node that cannot register a subscription, and no other" {
+	send -q "$q" --queue-type stream 1
+	spawn_proxy --silence 60.21@2
+	spawn stays receive -u "${AMQP_URL%/*}$past$vhost" -q "$q" --offset first -c 2
+	spawn leaves receive -u "$through$past$vhost" -q "$q" --offset first -c 2
+	await_log 'may be cut off from its cluster' leaves.err
+	send -q "$q" 2
+	expect_status 0 stays
+	expect_status 0 leaves
+	[ "$(cat stays.out stays.err leaves.out)" = "$(seq 2 && seq 2)" ]
+}
