@@ -67,7 +67,10 @@ channel_taken_back(struct rmq *mq, const char *why)
 	return true;
 }
 
-/* channel.close-ok does not prove that settlements have reached a classic queue on another node; its count does. */
+/*
+ * channel.close-ok does not prove that settlements have reached a classic queue on another node.  A count gives them a
+ * round trip's time, but is no proof either: they pass through a delegate process (delegate.erl), and requests do not.
+ */
 void
 channel_leave(struct rmq *mq)
 {
