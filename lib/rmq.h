@@ -49,6 +49,11 @@ struct rmq	*rmq_open(const struct rmq_config *);	/* NULL: no memory */
 void		 rmq_free(struct rmq *);		/* at once; NULL is fine */
 /* Says goodbye once nothing is unsettled any more and acknowledgements are processed; RMQ_CLOSED tells the end. */
 void		 rmq_close(struct rmq *);
+/*
+ * For a caller that has got a signal or reached its time limit.  From now on a reply has 5 s and a close 2 s, and
+ * deliveries ahead of it extend that only up to the reply_limit.
+ */
+void		 rmq_hurry(struct rmq *mq);
 bool		 rmq_failed(const struct rmq *);
 const struct rmq_error *rmq_error(const struct rmq *);
 /* Why there is no connection, in the words of the last loss or attempt; "": there is one, or nothing to say. */
@@ -214,6 +219,8 @@ void		 rmq_consume(struct rmq *, const struct rmq_consumer *);
  * A queue with a very long name is only known to be one of the other two types, and is read with basic.get.
  */
 enum rmq_queue_type rmq_queue_type(const struct rmq *mq, unsigned consumer);
+/* Starts to find out an unknown type, unless another inspection is running.  The broker logs this as an error. */
+void		 rmq_probe_type(struct rmq *mq, unsigned consumer);
 /* After RMQ_READY.  Nothing is known without the configure permission, of amq.*, or of what a policy sets. */
 struct rmq_exchange_facts {
 	const char	*type;			/* NULL: unknown */
@@ -232,12 +239,15 @@ void		 rmq_prefetch(struct rmq *mq, unsigned consumer, uint16_t count, size_t se
 struct rmq_window {
 	uint16_t	 prefetch;		/* in effect */
 	bool		 saturated;		/* it is used up */
+	bool		 pending;		/* a change of the subscription, or rmq_ping(), is not complete */
 	bool		 uses_get;		/* so the broker counts no consumer for it */
 	size_t		 unsettled;
 	size_t		 owed;			/* unsettled when a connection was lost, and not redelivered since */
 	bool		 may_owe;		/* nothing shows yet that the broker has noticed that loss */
 };
 struct rmq_window rmq_window(const struct rmq *mq, unsigned consumer);
+/* Keeps an active consumer's window pending until the broker has read all that was sent so far. */
+void		 rmq_ping(struct rmq *mq, unsigned consumer);
 /*
  * From its next subscription on the n-th rmq_consume() reads its stream from this offset, whatever its
  * arguments say; or as they say, should the broker know no offsets there.

@@ -42,6 +42,7 @@ struct source {
 	uint32_t	 rest;		/* --peek: messages beyond the prefetch */
 	int64_t		 end;		/* --until-empty: the first offset published after the start */
 	bool		 at_end;	/* the stream was read up to there */
+	uint32_t	 others;	/* for empty_judge() */
 	bool		 shared;	/* the queue has other consumers */
 	bool		 owed;		/* a lost connection still holds messages of it */
 	bool		 stalled;	/* it sends nothing: it has a single active consumer, or no leader */
@@ -82,6 +83,7 @@ struct receiver {
 	bool		 active;	/* a message came in this turn */
 	bool		 held;		/* deliveries stayed in the session */
 	enum ending	 ending;
+	bool		 hurried;	/* by a signal or a time limit */
 	bool		 no_ack;	/* the broker forgets what it sends */
 	bool		 takes;		/* what is printed is acknowledged */
 	bool		 copy_failed;	/* from unsettled_errors(), kept for the report */
@@ -134,6 +136,7 @@ void	stream_check(void);				/* the options; exits 64 */
 bool	stream_expected(void);				/* the user says that it is one */
 bool	stream_has_offset(void);			/* so the broker refuses any other queue */
 bool	stream_offset_is_relative(void);		/* to the time of the subscription: next, last, an age */
+bool	stream_reads_backlog(void);			/* so a stream that is not empty must deliver */
 void	stream_insist(void);				/* the broker refuses what is none */
 bool	stream_misses(const struct receiver *);		/* what is published while it is away may not come */
 bool	stream_began_at_end(const struct source *s);	/* it proved to be one, and no offset was given */

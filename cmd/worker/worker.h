@@ -83,6 +83,8 @@ struct hold {
 	size_t		 ahead;		/* messages to take ahead */
 	size_t		 body_size;	/* moving average */
 	int64_t		 doubt_until;	/* nothing is taken ahead before */
+	bool		 requeue_due;	/* of what was taken ahead */
+	int64_t		 shrunk_at;	/* when the small prefetch for that took effect; 0: not yet */
 };
 
 struct worker {
@@ -140,6 +142,7 @@ struct worker {
 	enum serving	 serving;
 	unsigned	 against, told;	/* AGAINST_, TOLD_ */
 	bool		 wish;		/* it is to stop: the loop sees to it */
+	bool		 hurried;	/* by a signal or a time limit */
 	bool		 consuming;	/* deliveries may still come */
 	bool		 closing;	/* the goodbye is said */
 	bool		 failed;	/* the session */

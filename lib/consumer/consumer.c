@@ -46,6 +46,7 @@ struct consumer {
 	unsigned	 confirmed;		/* subscriptions with a lower serial number have had their consume-ok */
 	int64_t		 replaced_at;		/* 0: this is the first subscription since IDLE */
 	int64_t		 credit;		/* DRAINING: deliveries that may still come */
+	int64_t		 draining_since;
 	int64_t		 until;			/* the end of DRAINING, or of a TRIAL whose requests are answered */
 	uint16_t	 trial_prefetch;
 	bool		 recounted;		/* TRIAL: the second count was asked for */
@@ -136,9 +137,20 @@ consumer_status(const struct consumer *c)
 		.confirmed = confirmed, .stopped = c->state == STOPPED, .suspect = c->idle.failures > 0,
 		.needs_barrier = c->deliveries > 0 && s->queue != NULL && !s->no_ack && c->type != RMQ_QUEUE_QUORUM &&
 		    c->type != RMQ_QUEUE_STREAM,
+		.needs_type = confirmed && s->queue != NULL && idle_needs_type(&c->idle, c->type),
 		.inspectable = running && c->state == ACTIVE && !uses_get(c) && !c->idle.denied &&
 		    prefetch_credit(&c->prefetch, &c->account) > 0 && strcmp(queue_of(c), DIRECT_REPLY_TO) != 0,
 	};
+}
+
+/* Only a delivery shows that the queue is no stream, which would give each subscription everything. */
+static int64_t
+replace_at(const struct consumer *c)
+{
+	if (c->deliveries == 0 || c->browses || c->subscription.exclusive || c->subscription.no_ack ||
+	    c->context->consumer_limit || isolates(c))
+		return NO_DEADLINE;
+	return prefetch_deadline(&c->prefetch, &c->account);
 }
 
 struct rmq_window
@@ -147,6 +159,7 @@ consumer_window(const struct consumer *c)
 	return (struct rmq_window){
 		.prefetch = c->state == IDLE ? c->prefetch.wanted : c->prefetch.current,
 		.saturated = c->state == ACTIVE && prefetch_credit(&c->prefetch, &c->account) <= 0,
+		.pending = c->pending > 0 || consumer_defers(c) || (c->state == ACTIVE && replace_at(c) == 0),
 		.unsettled = c->account.unsettled, .owed = c->account.owed,
 		.may_owe = c->account.awaited != RETURN_PROVEN, .uses_get = uses_get(c),
 	};
@@ -177,6 +190,13 @@ void
 consumer_sent(struct consumer *c)
 {
 	c->pending++;
+}
+
+/* basic.qos needs no permission, and applies only to later subscriptions, which send their own. */
+void
+consumer_ping(struct consumer *c)
+{
+	c->host->request(c->host->mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ 0 }, c);
 }
 
 static void
@@ -266,18 +286,28 @@ begin_draining(struct consumer *c)
 	c->credit = prefetch_credit(&c->prefetch, &c->account);
 	c->ready = UNKNOWN;
 	c->until = safe ? 0 : credited_at + (c->goal == CONSUMER_RUN ? PATIENCE_MS / 2 : 0) + in_flight_ms(c);
-	if (!safe && c->credit > 0 && may_count(c))
+	c->draining_since = rmq_now();
+	if (safe || c->credit <= 0)
+		return;
+	c->ready = COUNTING;
+	if (may_count(c))
 		count_queue(c);
+	else
+		consumer_ping(c);
 }
 
-/* A count can overtake a requeue, so then a zero shows only that the broker is reading. */
+/*
+ * A count can overtake a requeue, so then a zero shows only that the broker is reading, as basic.qos-ok does.  A broker
+ * that was slow to answer gets as long again to deliver.
+ */
 static void
-drain_counted(struct consumer *c)
+drain_answered(struct consumer *c)
 {
-	int64_t until = rmq_now() + (c->ready > 0 ? PATIENCE_MS : in_flight_ms(c));
+	int64_t now = rmq_now(), took = now - c->draining_since;
+	int64_t until = now + in_flight_ms(c) + (c->ready > 0 || took > PATIENCE_MS ? PATIENCE_MS : took);
 
 	c->until = until > c->until ? until : c->until;
-	if (c->context->settler.requeued)
+	if (c->context->settler.requeued || c->ready == COUNTING)
 		c->ready = UNKNOWN;
 }
 
@@ -319,16 +349,6 @@ withdraw(struct consumer *c)
 		prefetch_fix(&c->prefetch);
 	else
 		prefetch_postpone(&c->prefetch, rmq_now() + (c->ready == 0 ? POLL_MS : BLIND_RETRY_MS));
-}
-
-/* Only a delivery shows that the queue is no stream, which would give each subscription everything. */
-static int64_t
-replace_at(const struct consumer *c)
-{
-	if (c->deliveries == 0 || c->browses || c->subscription.exclusive || c->subscription.no_ack ||
-	    c->context->consumer_limit || isolates(c))
-		return NO_DEADLINE;
-	return prefetch_deadline(&c->prefetch, &c->account);
 }
 
 static void
@@ -402,12 +422,12 @@ consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delive
 {
 	unsigned subscription = serial != NULL ? *serial : c->account.subscription;
 
-	if (subscription >= c->confirmed && !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT))
+	if (subscription >= c->confirmed && !rmq_has_header(d->properties, STREAM_OFFSET_ARGUMENT))
 		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: a delivery for an unknown consumer");
 	if (prefetch_exceeded(&c->prefetch, &c->account, d))
 		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: %zu messages were delivered and not "
 		    "acknowledged, with a prefetch of %zu", c->account.unsettled, c->prefetch.granted);
-	if (c->deliveries++ == 0 && rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT))
+	if (c->deliveries++ == 0 && rmq_has_header(d->properties, STREAM_OFFSET_ARGUMENT))
 		prefetch_fix(&c->prefetch);
 	if (c->state == TRIAL && subscription == c->subscription.next - 1 && subscription < c->confirmed) {
 		promote(c, c->trial_prefetch);
@@ -445,7 +465,7 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 	} else if (id == AMQP_QUEUE_DECLARE_OK_METHOD) {
 		c->ready = ((const amqp_queue_declare_ok_t *)reply)->message_count;
 		if (c->state == DRAINING)
-			drain_counted(c);
+			drain_answered(c);
 		else if (c->ready > 0)
 			prefetch_retry(&c->prefetch);
 	} else if (id == AMQP_BASIC_GET_OK_METHOD || id == AMQP_BASIC_GET_EMPTY_METHOD) {
@@ -455,6 +475,8 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 		transition(c, STOP);
 	else if (c->pending == 0 && c->state == TRIAL)
 		trial_answered(c);
+	else if (c->pending == 0 && c->state == DRAINING && c->ready == COUNTING)
+		drain_answered(c);
 }
 
 /* A count that is refused beside a subscription means that the queue is gone, as if the broker had cancelled it. */

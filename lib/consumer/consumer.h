@@ -20,7 +20,7 @@
  * rabbit_fifo_client.erl).  That changes the order, and before 4.3 counts against the delivery limit, although the
  * client never sees the message.  So all settlements are deferred, and the cancel waits until nothing is in flight:
  * the prefetch is used up, or the queue reports no messages.  Without either proof it waits for a time,
- * from the broker's answer to the count, or from the last settlement if the queue may not be counted.
+ * from the broker's answer to the count, or to a basic.qos if the queue may not be counted.
  *
  * Browsing.  A subscription triggers auto-delete when it ends, and gets nothing behind a single active consumer.
  * basic.get has neither problem, but suits classic queues only: a quorum queue syncs its log for each one and requeues
@@ -61,6 +61,7 @@ struct consumer_status {
 	bool		 confirmed;	/* running, and the broker has said so */
 	bool		 stopped;
 	bool		 needs_barrier;	/* channel.close-ok does not prove that its queue has the settlements */
+	bool		 needs_type;	/* its next idle check probes that */
 	bool		 inspectable, suspect;	/* for the idle check: it applies; the last one failed */
 };
 
@@ -78,6 +79,7 @@ void	consumer_set_prefetch(struct consumer *c, uint16_t count, size_t set_aside)
 void	consumer_read_from(struct consumer *c, uint64_t offset);
 
 void	consumer_subscribe(struct consumer *c);		/* if it is idle; the channel must be open */
+void	consumer_ping(struct consumer *c);		/* a request without effect; the channel must be open */
 void	consumer_run(struct consumer *c, enum consumer_turn turn);
 int64_t	consumer_deadline(const struct consumer *c, enum consumer_turn turn);
 

@@ -4,18 +4,24 @@
 
 enum { MAX_FAILURES = 2 };	/* one may be an election, or a busy moment */
 
+bool
+idle_needs_type(const struct idle *i, enum rmq_queue_type type)
+{
+	return !i->probed && (type == RMQ_QUEUE_UNKNOWN || type == RMQ_QUEUE_NOT_STREAM);
+}
+
 /* With deliveries unsettled there is no basic.get: during an election it closes the connection. */
 enum inspect_request
 idle_choose(struct idle *i, const struct subscription *s, enum rmq_queue_type type, bool settled)
 {
 	if (s->queue == NULL)
 		i->asked = INSPECT_UNBIND;
-	else if (!i->probed && (type == RMQ_QUEUE_UNKNOWN || type == RMQ_QUEUE_NOT_STREAM))
+	else if (idle_needs_type(i, type))
 		i->asked = INSPECT_TYPE;
 	else if (type == RMQ_QUEUE_QUORUM && !i->no_get && settled)
 		i->asked = INSPECT_GET;
 	else
-		i->asked = INSPECT_DECLARE;
+		i->asked = type == RMQ_QUEUE_STREAM ? INSPECT_STREAM : INSPECT_DECLARE;
 	return i->asked;
 }
 
@@ -41,7 +47,7 @@ interpret(struct idle *i, const struct subscription *s, enum rmq_queue_type type
 		return IDLE_CUT_OFF;
 	if (r->code != 0 || type == RMQ_QUEUE_HIDDEN)
 		return IDLE_PASSED;
-	if (i->asked != INSPECT_DECLARE)
+	if (i->asked != INSPECT_DECLARE && i->asked != INSPECT_STREAM)
 		return r->messages == 0 ? IDLE_PASSED : IDLE_CUT_OFF;
 	if (type == RMQ_QUEUE_STREAM)
 		return subscription_reads_all(s) && has_grown(i, r->messages) ? IDLE_STALLED : IDLE_PASSED;

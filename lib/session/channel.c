@@ -67,7 +67,10 @@ channel_taken_back(struct rmq *mq, const char *why)
 	return true;
 }
 
-/* channel.close-ok does not prove that settlements have reached a classic queue on another node; its count does. */
+/*
+ * channel.close-ok does not prove that settlements have reached a classic queue on another node.  A count gives them a
+ * round trip's time, but is no proof either: they pass through a delegate process (delegate.erl), and requests do not.
+ */
 void
 channel_leave(struct rmq *mq)
 {
@@ -75,7 +78,6 @@ channel_leave(struct rmq *mq)
 	const struct consumer *c;
 
 	mq->state = SESSION_LEAVING;
-	mq->reply_deadline = rmq_now() + LEAVE_LIMIT + (mq->parking.count > 0 ? mq->config.reply_limit : 0);
 	for (size_t i = 0; settled && (c = consumers_at(mq->consumers, i)) != NULL; i++) {
 		struct consumer_status status = consumer_status(c);
 		const struct step *s = steps_find_queue(mq, rmq_bytes(status.queue));

@@ -23,6 +23,8 @@ request(struct rmq *mq, amqp_method_number_t id, void *method, struct consumer *
 static void
 inspect(struct rmq *mq, enum inspect_request what, const char *queue)
 {
+	if (what == INSPECT_STREAM && !session_has_other_host(mq))
+		what = INSPECT_DECLARE;
 	if (what != INSPECT_UNBIND)
 		inspect_queue(mq, mq->consumers, what, queue, IDLE_LIMIT_MS);
 	else if (!mq->config.confirm && steps_bound_exchange(mq) != NULL)
@@ -104,7 +106,6 @@ void
 rmq_stop_consuming(struct rmq *mq)
 {
 	consumers_stop(mq->consumers);
-	awaited_hurry(mq);
 	consume_run(mq, TURN_STOPS);
 }
 
@@ -136,6 +137,15 @@ rmq_read_from(struct rmq *mq, unsigned consumer, uint64_t offset)
 		consumer_read_from(c, offset);
 }
 
+void
+rmq_ping(struct rmq *mq, unsigned consumer)
+{
+	struct consumer *c = consumers_at(mq->consumers, consumer);
+
+	if (c != NULL && mq->state == SESSION_READY)
+		consumer_ping(c);
+}
+
 struct rmq_window
 rmq_window(const struct rmq *mq, unsigned consumer)
 {
@@ -150,6 +160,13 @@ rmq_queue_type(const struct rmq *mq, unsigned consumer)
 	const struct consumer *c = consumers_at(mq->consumers, consumer);
 
 	return c != NULL ? consumer_type(c) : RMQ_QUEUE_UNKNOWN;
+}
+
+void
+rmq_probe_type(struct rmq *mq, unsigned consumer)
+{
+	if (consume_idle_deadline(mq) != SESSION_NEVER)
+		consumers_probe_type(mq->consumers, consumer);
 }
 
 bool

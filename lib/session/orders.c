@@ -18,7 +18,7 @@ enum {
 struct order {
 	struct order	*next;
 	bool		 sent;
-	bool		 denied;		/* known in advance; sending it would close the channel */
+	bool		 denied;		/* known in advance; it would close the channel, so basic.qos is sent */
 	bool		 refused;		/* as mq->refused says; reported once it is the first order */
 	amqp_method_number_t method;
 	struct rmq_buffer frame;		/* with the method, as it is sent */
@@ -76,11 +76,9 @@ can_pipeline(const struct rmq *mq, const struct order *o)
 void
 orders_run(struct rmq *mq)
 {
-	struct order *o;
+	struct order *o = mq->orders;
 	int sent = 0;
 
-	while ((o = mq->orders) != NULL && o->denied)
-		answer(mq, (struct rmq_event){ .code = AMQP_ACCESS_REFUSED, .text = rmq_bytes("ACCESS_REFUSED") });
 	if (mq->state != SESSION_READY || o == NULL || o->sent || consumers_defer(mq->consumers))
 		return;
 	while (send_order(mq, o) && ++sent < INSPECT_MAX_PIPELINED && can_pipeline(mq, o) && can_pipeline(mq, o->next))
@@ -134,9 +132,8 @@ orders_in_doubt(const struct rmq *mq)
 static bool
 is_unknown_for(const struct rmq *mq, int64_t ms)
 {
-	bool has_other_host = mq->config.nuris > 1 || mq->config.uris[0].nhosts > 1;
-
-	return has_other_host && !consume_any(mq) && mq->unknown_since != 0 && rmq_now() - mq->unknown_since >= ms;
+	return session_has_other_host(mq) && !consume_any(mq) && mq->unknown_since != 0 &&
+	    rmq_now() - mq->unknown_since >= ms;
 }
 
 static void
@@ -220,7 +217,9 @@ orders_answered(struct rmq *mq, amqp_method_number_t reply, void *method)
 	struct rmq_event ev = { 0 };
 	struct order *o = first_without_reply(mq);
 
-	if (o->counts) {
+	if (o->denied) {
+		ev = (struct rmq_event){ .code = AMQP_ACCESS_REFUSED, .text = rmq_bytes("ACCESS_REFUSED") };
+	} else if (o->counts) {
 		count_reported(mq, &o->count, declared);
 		if (o->next != NULL)
 			count_is_next(mq, &o->next->count);
@@ -249,6 +248,7 @@ static struct order *
 add(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 {
 	struct order *o, **end = &mq->orders;
+	amqp_basic_qos_t barrier = { 0 };
 
 	if (mq->state >= SESSION_LEAVING || !session_takes_name(mq, name))
 		return NULL;
@@ -259,9 +259,9 @@ add(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 	while (*end != NULL)
 		end = &(*end)->next;
 	*end = o;
-	o->method = id;
 	o->denied = id == AMQP_QUEUE_DECLARE_METHOD && permission_denies_look(mq, name);
-	if (codec_put_method(&o->frame, CHANNEL, id, method, &mq->error))
+	o->method = o->denied ? AMQP_BASIC_QOS_METHOD : id;
+	if (codec_put_method(&o->frame, CHANNEL, o->method, o->denied ? &barrier : method, &mq->error))
 		return o;
 	session_failed(mq);
 	return NULL;

@@ -10,7 +10,7 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --poison TEXT   closes each connection, as a crash of the broker does, in place of a frame with this text
        proxy.py --reset TEXT    once, at a frame with this text: resets the client's side, and keeps the broker's open
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
-       proxy.py --stall CLASS.METHOD  of each connection: delays the client for two seconds when it first says this
+       proxy.py --stall CLASS.METHOD[:SECS]  of each connection: delays the client (2 s) when it first says this
 Prints its port.
 """
 
@@ -39,6 +39,7 @@ class Connection:
 
     def start(self):
         client, broker = self.ends
+        broker.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # what a stall held back arrives together
         threading.Thread(target=self.copy, args=(broker, client, self.answers), daemon=True).start()
         threading.Thread(target=self.copy, args=(client, broker, self.requests), daemon=True).start()
 
@@ -164,13 +165,15 @@ class Stall:
     """Holds back the client's bytes once, as a slow network or a busy broker does."""
 
     def __init__(self, text):
-        self.method = struct.pack(">HH", *(int(part) for part in text.split(".")))
+        method, _, secs = text.partition(":")
+        self.method = struct.pack(">HH", *(int(part) for part in method.split(".")))
+        self.secs = float(secs or 2)
         self.done = False
 
     def __call__(self, data):
         if not self.done and self.method in data:
             self.done = True
-            time.sleep(2)
+            time.sleep(self.secs)
         return data
 
 
