@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # Today's programs against the options, output, files and queues of every release. See add-release and scenarios.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

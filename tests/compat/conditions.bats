@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Conditions that d2c89ad took literally and 0.3.0 refused.
 # shellcheck disable=SC2154 # variables of run
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # Command lines that worked in d2c89ad and that 0.3.0 refused or read differently.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # What the worker of d2c89ad did right, and 0.3.0 did not.
 # shellcheck disable=SC2154 # assigned by run
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # --until-empty with a quorum queue that is too busy to report its counts.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

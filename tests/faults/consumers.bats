@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # What programs that consume say of a connection that was not there when they ended.
+# bats file_tags=slow
 
 # Assigned in broker.bash and by spawn; each test is a shell of its own.
 # shellcheck disable=SC2154,SC2153,SC2030,SC2031

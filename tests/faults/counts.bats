@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # broker.bash and spawn assign them
 # SPDX-License-Identifier: MIT
 # Queues that exist but cannot answer: a quorum queue without a leader, and a classic queue that is stopped.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

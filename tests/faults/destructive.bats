@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # A purge, delete or unbind whose answer is lost is not sent again.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

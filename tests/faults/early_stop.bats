@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # Consumers that are stopped while they subscribe, or while their first deliveries are in flight.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

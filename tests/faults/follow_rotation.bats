@@ -2,6 +2,7 @@
 # --follow under logrotate, loggers and an editor: follow_rotation.py compares what arrived with what is in the files.
 # RMQ_SOAK=1 rotates and kills more often. The broker must be one's own.
 # shellcheck disable=SC2154 # broker.bash sets broker and tests
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -5,6 +5,7 @@
 # With RMQ_SOAK=MINUTES each is done forty times instead of 24, and a worker whose command always fails runs for that
 # long; 17 minutes were enough to lose a message.
 # shellcheck disable=SC2016,SC2154,SC2086 # code for other shells; variables of run and spawn; a number
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

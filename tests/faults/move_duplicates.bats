@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # move tells of the duplicates that it may have caused, and causes no more than it must.
 # shellcheck disable=SC2154 # variables of spawn and spawn_proxy
+# bats file_tags=slow
 
 # shellcheck disable=SC2030,SC2031 # each test is a shell of its own
 

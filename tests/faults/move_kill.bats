@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # move, killed again and again: no message is lost, and few are there twice. With RMQ_SOAK=1 there
 # are 100,000 messages.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

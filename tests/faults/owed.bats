@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Messages that a consumer cannot see: those that a lost connection still holds, and those that a replica lacks.
 # shellcheck disable=SC2154 # variables of spawn and spawn_proxy
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

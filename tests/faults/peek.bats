@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Looking at a queue that is already in trouble makes nothing worse: a long one, a full one, one with a poison message.
 # shellcheck disable=SC2016,SC2030,SC2031,SC2086,SC2154 # code for other shells; variables of tests, run and spawn; words
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

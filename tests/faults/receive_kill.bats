@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # receive into a file while it, or the broker, is killed: what was acknowledged is in the file, and
 # duplicates are no more than what was held. RMQ_SOAK=1 kills more often. The broker must be one's own.
+# bats file_tags=slow
 
 # Assigned in broker.bash and by spawn.
 # shellcheck disable=SC2154

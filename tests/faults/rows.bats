@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # send and receive: events that come while they work, from the broker, the network and the disk. What
 # is wrong from the start is in tools/. The broker must be one's own.
+# bats file_tags=slow
 
 # Assigned in broker.bash and by spawn; each test is a shell of its own.
 # shellcheck disable=SC2154,SC2153,SC2030,SC2031

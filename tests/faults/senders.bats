@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Senders whose broker takes no messages, dies, or never comes back. It must be a broker of one's own.
+# bats file_tags=slow
 
 # Assigned in broker.bash and by spawn.
 # shellcheck disable=SC2154

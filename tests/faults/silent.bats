@@ -3,6 +3,7 @@
 # A broker that is there, sends heartbeats, and does not answer: each program, at each method whose answer it waits
 # for, ends in time, with its status and its line; and a load balancer that cuts what is silent. None of our programs
 # uses basic.get or transactions.
+# bats file_tags=slow
 
 # Assigned in broker.bash and by spawn; each test is a shell of its own.
 # shellcheck disable=SC2154,SC2153,SC2030,SC2031

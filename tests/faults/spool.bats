@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # --spool and spool flush under SIGKILL: what a sender answered for with exit status 0 arrives.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Streams while the reader, or the broker, is killed: nothing is missed, and little comes twice.
+# bats file_tags=slow
 
 # Assigned in broker.bash and by spawn.
 # shellcheck disable=SC2154

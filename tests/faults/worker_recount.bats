@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # worker --count when an ack is lost with the connection.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Programs and a broker that lies, is silent, or says too much: the status and the reason are those that are
 # promised, in bounded time, memory and lines. play.py plays what is in the other files here; no broker is needed.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -50,6 +50,7 @@ check() {
 	[ -z "$wrong" ]
 }
 
+# bats test_tags=slow
 @test "senders and readers" {
 	check <<-'EOF'
 		0 queue declare classic; queue declare --queue-type=quorum quorum; queue declare --queue-type=stream stream
@@ -87,6 +88,7 @@ check() {
 	EOF
 }
 
+# bats test_tags=slow
 @test "workers" {
 	check <<-'EOF'
 		1 work-publish -q plain x; worker -q plain -c 1 true
@@ -98,6 +100,7 @@ check() {
 	EOF
 }
 
+# bats test_tags=slow
 @test "a fleet, and a worker's first pause" {
 	export broker paused=paused.$$.$RANDOM
 	worker -q "$paused" --setup

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # The programs beside a real Celery: tests/interop/celery_app.py is its application and its client.
 # shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -21,6 +21,7 @@ setup() {
 	[ "$output" = '2 2 {"a":"1","b":"2"}' ]
 }
 
+# bats test_tags=slow
 @test "two destinations or input files get a warning, and the last one is used" {
 	echo a >first
 	echo b >second

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # What shells complete: options and their values, commands of queue and exchange, and the command that a worker runs.
 # shellcheck disable=SC2016 # code for other shells
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

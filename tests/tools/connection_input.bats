@@ -27,6 +27,7 @@ sends_silently() { # OPTION...
 	sends_silently -k
 }
 
+# bats test_tags=slow
 @test "white space and quotes around a URL are ignored" {
 	for url in "$AMQP_URL"$'\r' " $AMQP_URL " "\"$AMQP_URL\""$'\r' "'$AMQP_URL'" "\"$AMQP_URL\", \"$AMQP_URL\""; do
 		sends_silently -u "$url"

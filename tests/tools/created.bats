@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # On a terminal, programs report a queue or exchange that they create under a name which the user gave.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

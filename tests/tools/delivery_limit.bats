@@ -22,6 +22,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 	receive -q "$q" --until-empty
 }
 
+# bats test_tags=slow
 @test "--order-by with 24 stops by --max-jobs runs each message once, in order" {
 	fill "$q" 100 --queue-type quorum
 	for _ in {1..24}; do worker -q "$q" -P4 --order-by header:k --max-jobs 1 -- awk 1; done >got 2>err
@@ -30,6 +31,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 	[ ! -s err ]
 }
 
+# bats test_tags=slow
 @test "--order-by with 24 stops by signal loses nothing, and names the setting that keeps the order" {
 	fill "$q" 100 --queue-type quorum --delivery-limit 20
 	stop_repeatedly 24 >got 2>err
@@ -38,6 +40,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 	[ "$(head -n 1 err)" = "worker: warning: queue '$q' counts each stop as a delivery; to keep the order over many stops it needs a delivery limit of 128 or more, or none, stated with --delivery-limit" ]
 }
 
+# bats test_tags=slow
 @test "--order-by keeps the order silently with that setting" {
 	for limit in -1 128; do
 		q=$q.$limit
@@ -46,6 +49,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 	done
 }
 
+# bats test_tags=slow
 @test "--max-jobs keeps the order after a worker with a larger prefetch" {
 	fill "$q" 100 --queue-type quorum
 	{
@@ -58,6 +62,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 	} | diff - <(seq 100)
 }
 
+# bats test_tags=slow
 @test "--order-by loses nothing to a low limit that is stated" {
 	for limit in 0 2; do
 		q=$q.$limit
@@ -100,6 +105,7 @@ stop_repeatedly() { # TIMES [OPTION...]
 	[[ $(peer version) != 3.* || $output == *warning:*x-delivery-limit* ]]
 }
 
+# bats test_tags=slow
 @test "a stated low limit survives peeks, filters, dry runs and failed jobs" {
 	queue declare "$q.to"
 	to=$q.to
@@ -175,6 +181,7 @@ copy_of_routed() { # KEY BODY...
 }
 
 # Each stop cancels the consumer while messages with a delivery count are in flight.
+# bats test_tags=slow
 @test "short runs of a worker lose and repeat nothing of a backlog that was requeued before" {
 	handler='while read -r id envelope; do n=${envelope##*\"payload\":\"}; echo "${n%%\"*}"; echo "$id 0" >&3; done'
 	for stop in --count=5 --max-jobs=7 --timeout=50ms --resident; do
@@ -192,6 +199,7 @@ copy_of_routed() { # KEY BODY...
 }
 
 # The job sleeps because elapsed time is the condition: at the stop, the acks are older than the wait for deliveries.
+# bats test_tags=slow
 @test "a stop loses nothing while the broker is slow to take the last acknowledgements" {
 	fill "$q" 100 --queue-type quorum --delivery-limit 1
 	receive -q "$q" --peek --delivery-limit 1 >/dev/null

@@ -48,6 +48,7 @@ install_copy() {
 	[[ ${output//[$'\t\n']/ } == 'help open a manual page unpack create links and completion '*'new-task alias of work-publish'* ]]
 }
 
+# bats test_tags=slow
 @test "rmq help lists, completes and opens every page of docs/ by its file's name" {
 	diff - <(rmq help | sed -n '/^Help topics/,/^$/p' | grep .) <<-'END'
 		Help topics tutorial      the six RabbitMQ tutorials
@@ -97,6 +98,7 @@ install_copy() {
 	receive --help | grep -q -e --filter
 }
 
+# bats test_tags=slow
 @test "every program and alias of the build runs through rmq" {
 	for program in "$bin"/*; do
 		name=${program##*/}
@@ -138,6 +140,7 @@ install_copy() {
 	[[ $output == 'rmq: needs the name of a program'* ]]
 }
 
+# bats test_tags=slow
 @test "rmq needs no other executable, and runs the program that its own name says" {
 	install_copy
 	for program in "$bin"/*; do
@@ -191,6 +194,7 @@ install_copy() {
 	[[ $(man rmq-worker) == *'WORKER(1)'* && $(man 7 rmq-worker) == 'RMQ-WORKER(7)'* ]]
 }
 
+# bats test_tags=slow
 @test "rmq help prints a page's source where the page or man is missing" {
 	text() { grep -v -e '^<!--' -e '^$' "$@"; }
 	install_copy

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # expect and receive-logs warn when their binding takes messages away from other queues.
 # shellcheck disable=SC2154 # variables of run
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

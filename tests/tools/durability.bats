@@ -16,6 +16,7 @@ setup() {
 	caveat=$(khepri_caveat)
 }
 
+# bats test_tags=slow
 @test "binding something durable to a transient exchange warns" {
 	warning="warning: exchange 'volatile' is transient: a broker restart removes it, and the binding of durable"
 	for key in '#' ''; do

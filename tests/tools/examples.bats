@@ -7,6 +7,7 @@
 # that examples speak of, on a broker with their queues and listeners. It must exit 0 and be silent on standard error.
 # What receives must print something, what emits must be heard, what serves must answer. What does not end by itself is
 # ended as a person would do it.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

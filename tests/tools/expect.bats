@@ -51,6 +51,7 @@ while_it_lasts=6
 	expect -e "$x" --body-json '.=5' -- send -e "$x" -r a 5
 }
 
+# bats test_tags=slow
 @test "what differs is shown, and of several messages that of the nearest one" {
 	run -1 expect -W "$while_it_lasts" -e "$x" -H region=eu -H n=6 -H absent=1 --body-json .total=41 \
 		--body-json .zip=10115 --body-json .id=17 -- \
@@ -83,6 +84,7 @@ while_it_lasts=6
 	END
 }
 
+# bats test_tags=slow
 @test "fewer than --count are a failure" {
 	run -1 expect -W "$while_it_lasts" -e "$x" -c 3 --body x -- send -e "$x" -r a -l < <(printf '%s\n' x y x)
 	diff - <(echo "$output") <<-END
@@ -93,6 +95,7 @@ while_it_lasts=6
 	END
 }
 
+# bats test_tags=slow
 @test "--none: a message that fits is a failure, and others are none" {
 	run -0 expect --none -W "$while_it_lasts" -e "$x" --body bad -- send -e "$x" -r a good
 	[ -z "$output" ]
@@ -105,6 +108,7 @@ while_it_lasts=6
 	run -64 expect --none -c 1 -e "$x"
 }
 
+# bats test_tags=slow
 @test "--none: what had come when the time was over counts, though nobody had looked at it yet" {
 	spawn watcher expect --none -W 3 --chat=always -e "$x" --body bad
 	await_log 'Waiting for messages' watcher.out

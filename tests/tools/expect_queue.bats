@@ -22,6 +22,7 @@ listen() { # OPTION...
 	await_log 'Waiting for messages' e.out
 }
 
+# bats test_tags=slow
 @test "a new message matches, an old one does not, and all stay in order" {
 	for type in classic quorum; do
 		queue declare --queue-type $type "$q.$type"
@@ -81,6 +82,7 @@ listen() { # OPTION...
 	[ "${lines[0]}" = "expect: warning: queue '$q' has another consumer, which may take messages before expect sees them" ]
 }
 
+# bats test_tags=slow
 @test "another consumer fails --none and --exactly, also one that the command starts" {
 	for type in classic quorum; do
 		queue declare "$q.$type" --queue-type $type
@@ -114,6 +116,7 @@ listen() { # OPTION...
 	expect_status 75 e
 }
 
+# bats test_tags=slow
 @test "a backlog that cannot be held passes no test" {
 	seq 70000 | send -q "$q" -l --transient
 	run -75 expect -q "$q" --none -- touch ran
@@ -121,6 +124,7 @@ listen() { # OPTION...
 	[ ! -e ran ]
 }
 
+# bats test_tags=slow
 @test "a backlog that only a single active consumer gets is an error" {
 	queue declare --queue-type quorum --arg x-single-active-consumer=true "$q"
 	seq 5 | send -q "$q" -l

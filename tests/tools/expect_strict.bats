@@ -78,6 +78,7 @@ forbids() { # BODY OPTION...
 	expect -W 60 -e "$x.topic" -r copy -- send -e "$x.topic" -r other -H 'BCC:json=["copy"]' hello
 }
 
+# bats test_tags=slow
 @test "--none does not pass on a stalled connection" {
 	spawn_proxy
 	run -75 expect --none -W 2 -u "$through$vhost" -e "$x" -- sh -c "kill -STOP $proxy_pid"
@@ -109,6 +110,7 @@ expect: cannot tell what arrived, as only 'amq.topic' was watched; run one expec
 	[ "$output" = 'expect: warning: there is no command after --' ]
 }
 
+# bats test_tags=slow
 @test "--exactly catches duplicates and missing messages" {
 	watch_lines 0 a $'x\ny\nx' --exactly 2 --body x
 	watch_lines 1 a $'x\ny\nx' --exactly 1 --body x -W 60

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # The command of worker --pass-url, expect or sandbox reaches the same broker as the same user.
 # shellcheck disable=SC2016,SC2154 # code for other shells; variables of spawn
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

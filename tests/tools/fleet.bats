@@ -77,6 +77,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	[[ $output == '{"host":"'* && $output != *$'\033'* ]]
 }
 
+# bats test_tags=slow
 @test "--watch writes the new table over the old one, until Ctrl+C" {
 	start_workers a
 	spawn_terminal it "sh -c 'echo \$\$ >pid; exec fleet --watch=0.2 $f'; echo \"status \$?\""
@@ -134,6 +135,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	[ "$(depth "$q.a")" -eq 0 ]
 }
 
+# bats test_tags=slow
 @test "--select: all must fit, and patterns are those of a shell" {
 	start_workers a b
 	run -0 fleet --select "queue=*.a" "$f" pause
@@ -168,6 +170,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	exchange delete "fleet.$f"
 }
 
+# bats test_tags=slow
 @test "a worker that may not join works without its fleet, and joins when it may" {
 	need_control ctl
 	declare_queue "$q"
@@ -198,6 +201,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	fleet -c 1 "$f"
 }
 
+# bats test_tags=slow
 @test "what is no request is ignored, and the work goes on" {
 	need_control ctl
 	local named
@@ -234,6 +238,7 @@ fleet_connection() {
 	"$broker" ctl list_connections pid client_properties | grep -F "worker[$a_pid]@$host, fleet" | cut -f 1
 }
 
+# bats test_tags=slow
 @test "the operator closes the connection to the fleet: it comes back, and the work does not notice" {
 	need_control ctl
 	start_workers a

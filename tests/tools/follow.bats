@@ -30,6 +30,7 @@ load ../follow
 	queue_has three
 }
 
+# bats test_tags=slow
 @test "an unterminated line is sent when its file is finished" {
 	printf 'one\ncompressed' >app.log
 	once

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # --follow beside loggers, links, globs, compressors and editors: every line arrives, or a warning says that it may not.
 # shellcheck disable=SC2154,SC2034,SC2030,SC2031 # follow.bash sets q and reads log
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

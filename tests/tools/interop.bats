@@ -128,6 +128,7 @@ make_fib() {
 	done
 }
 
+# bats test_tags=slow
 @test "rpc: a server of each kind share the requests of both" {
 	make_fib
 	spawn_pika_server

@@ -3,6 +3,7 @@
 # receive -J | send -J: the bytes of properties and bodies at the broker stay as they are, for a message
 # of each kind. RabbitMQ before 4.0 passes bytes on; later ones write them anew, so what is compared
 # has been through the broker once.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

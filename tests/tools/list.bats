@@ -23,6 +23,7 @@ lists() { # EXPECTED FIELDS ARG...
 	[ "$(queue list "${@:3}" | cut -f "$2" | tr '\t\n' ' ,')" = "$1" ]
 }
 
+# bats test_tags=slow
 @test "queue list shows the messages that a hung consumer holds, and sorts" {
 	need_management
 	queue declare --queue-type quorum shop.backlog

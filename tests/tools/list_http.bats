@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # How listings find the management API, log in there, and deal with wrong replies. Needs no broker.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

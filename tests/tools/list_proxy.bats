@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # The management API behind nginx, and behind proxies that fail.
+# bats file_tags=slow
 
 # shellcheck disable=SC2030,SC2031,SC2153 # each test is a shell of its own; VHOST is from broker.bash
 

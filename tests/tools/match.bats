@@ -54,6 +54,7 @@ peek() { receive --peek -q "$q" "$@"; }
 	[ "$(peek --transform "sh -c '(sleep 0.2; seq 100000) &'" --raw | cksum)" = "$(seq 100000 | cksum)" ]
 }
 
+# bats test_tags=slow
 @test "commands are limited in time and output, and the message stays" {
 	run -70 move --discard --judge 'sleep 600' --command-timeout 0.2 "$q"
 	[[ $output == *'cannot judge a message: sleep did not finish within 0.2 s (--command-timeout)'* ]]

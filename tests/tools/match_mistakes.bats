@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # A condition that cannot mean what it says deletes nothing, passes no test, and is not silent.
 # shellcheck disable=SC2016,SC2154 # code for other shells; variables of run
+# bats file_tags=slow
 
 # shellcheck disable=SC2030,SC2031,SC2210 # each test is a shell of its own; redirections are the mistake under test
 

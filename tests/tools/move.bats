@@ -28,6 +28,7 @@ declare_mortal() {
 	queue bind "$mortal" amq.topic "$q.key"
 }
 
+# bats test_tags=slow
 @test "wrong operands and options" {
 	run -64 move
 	[[ $output == *'needs the name of a queue'* ]]
@@ -48,6 +49,7 @@ declare_mortal() {
 	[[ $output != *a:b* ]]
 }
 
+# bats test_tags=slow
 @test "everything, in order" {
 	seq 3000 | send -q "$q" -l
 	run -0 move "$q" "$t"
@@ -167,6 +169,7 @@ declare_mortal() {
 	[ "$(bodies "$q")" = $'three\nfour' ]
 }
 
+# bats test_tags=slow
 @test "filters: properties, and headers that are called so" {
 	local f
 	send -q "$q" --message-id m1 --message-type order --priority 3 --timestamp 17 one
@@ -224,6 +227,7 @@ has_stalled() {
 	[ "$left" -lt 7500 ] && sleeps "$mover_pid" && [ "$(depth "$q")" = "$left" ]
 }
 
+# bats test_tags=slow
 @test "--dry-run and a reader who is slow, or takes nothing" {
 	seq 10000 | send -q "$q" -l
 	run -74 sh -c 'move --dry-run "$1" "$2" >/dev/full' sh "$q" "$t"
@@ -248,6 +252,7 @@ has_stalled() {
 	done
 }
 
+# bats test_tags=slow
 @test "--dry-run tells what it could not show" {
 	seq 10000 | send -q "$q" -l
 	mkfifo reader
@@ -281,6 +286,7 @@ has_stalled() {
 	expect -e amq.topic -r "$q.key" --body one -- move --to-origin=exchange "$dead"
 }
 
+# bats test_tags=slow
 @test "an exchange that is gone keeps no other message: 67" {
 	declare_mortal
 	peer exchange "$q-gone" fanout
@@ -376,6 +382,7 @@ has_stalled() {
 	run -69 move --timeout 0.5 --target-url amqp://127.0.0.1:1 "$q" "$t"
 }
 
+# bats test_tags=slow
 @test "a time limit and --rate: what comes after the last message is no delay" {
 	seq 2 | send -q "$q" -l
 	run -0 move --rate 0.5 --timeout 3.5 "$q" "$t"
@@ -411,6 +418,7 @@ deeper_than() { # N QUEUE
 	[ "$(depth "$2")" -gt "$1" ]
 }
 
+# bats test_tags=slow
 @test "SIGTERM and SIGINT: what was sent is acknowledged, the rest stays" {
 	seq 100000 | send -q "$q" -l
 	spawn term move "$q" "$t"
@@ -445,6 +453,7 @@ deeper_than() { # N QUEUE
 	grep -q "^move: a signal ended the move after [0-9]* of the 200000 messages asked for in queue '$q'$" term.err
 }
 
+# bats test_tags=slow
 @test "connections that are lost: everything arrives" {
 	need_control ctl
 	seq 50000 | send -q "$q" -l

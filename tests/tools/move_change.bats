@@ -104,6 +104,7 @@ bodies() { receive -q "$1" --until-empty; }
 }
 
 # What was not acknowledged yet is in both places.
+# bats test_tags=slow
 @test "--discard=FILE, killed: no message is lost" {
 	local n
 	seq 20000 | send -q "$q" -l

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # move: selecting and repairing dead letters.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Names that a broker alters, or that look like the words of its errors.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -62,6 +62,7 @@ has_key() { # QUEUE KEY
 	has_key "$q" "$key"
 }
 
+# bats test_tags=slow
 @test "parked and moved back, backed up and restored, or replayed" {
 	start
 	queue declare "$q.parked"
@@ -88,6 +89,7 @@ has_key() { # QUEUE KEY
 	[ "$(depth "$key")" = 0 ]
 }
 
+# bats test_tags=slow
 @test "distinct keys keep their order, and cost no requests" {
 	queue declare "$q"
 	queue declare "$q.parked"
@@ -103,6 +105,7 @@ has_key() { # QUEUE KEY
 		cmp - <(seq 1000 | awk '{ print "k" $1, $1 }')
 }
 
+# bats test_tags=slow
 @test "of two equal dead letters, the one whose queue is gone stays" {
 	start
 	queue declare --dead-letter-exchange "$q.dlx" "$q.gone"
@@ -166,6 +169,7 @@ has_key() { # QUEUE KEY
 	[ "$(depth "$dlq")" = 1 ]
 }
 
+# bats test_tags=slow
 @test "a consumer that republishes a copy gets it again, and no other queue does" {
 	start --queue-type quorum
 	for how in origin restore peek; do
@@ -182,6 +186,7 @@ has_key() { # QUEUE KEY
 	done
 }
 
+# bats test_tags=slow
 @test "a shovel whose destination lacks the return exchange keeps the copy" {
 	start
 	dies
@@ -214,6 +219,7 @@ has_key() { # QUEUE KEY
 	run -1 peer exchange "$q.other.rmq-return" fanout '{"passive": true}'
 }
 
+# bats test_tags=slow
 @test "a returned message is not dead-lettered by its queue's name" {
 	queue declare "$q.by-name"
 	queue bind "$q.by-name" "$q.dlx" "$q"
@@ -237,6 +243,7 @@ start_elsewhere() {
 	move "$q" "$u"
 }
 
+# bats test_tags=slow
 @test "a moved message is dead-lettered by the name of its new queue, each time" {
 	start_elsewhere
 	for how in direct restored direct; do
@@ -252,6 +259,7 @@ start_elsewhere() {
 	has_key "$dlq" "$key"
 }
 
+# bats test_tags=slow
 @test "a worker's dead letter returns to the queue that it was moved into" {
 	start_elsewhere
 	options=(-q "$u" --retry-type classic --delays 100ms --attempts 2)
@@ -266,6 +274,7 @@ start_elsewhere() {
 	has_key "$dlq" "$key"
 }
 
+# bats test_tags=slow
 @test "a message that arrived by CC is dead-lettered again" {
 	start
 	queue purge "$q"
@@ -286,6 +295,7 @@ start_elsewhere() {
 	done
 }
 
+# bats test_tags=slow
 @test "a copy of 0.4.0 is returned, restored and replayed through the return exchange" {
 	start
 	queue purge "$q"
@@ -310,6 +320,7 @@ start_elsewhere() {
 	is_new_copy
 }
 
+# bats test_tags=slow
 @test "a copy is replayed where its return exchange is missing, and -r still names a queue" {
 	start
 	dies

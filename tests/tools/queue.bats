@@ -182,6 +182,7 @@ setup() {
 	run -0 queue delete --if-unused --if-empty "$q"
 }
 
+# bats test_tags=slow
 @test "what a queue's type cannot do is one line, and 78" {
 	queue declare --queue-type=quorum "$q"
 	run -78 queue delete --if-unused "$q"
@@ -283,6 +284,7 @@ while True:
 	expect_status 0 waiting
 }
 
+# bats test_tags=slow
 @test "wait for a queue, for messages, for a consumer, until it is empty" {
 	spawn there queue wait --ready "$q"
 	spawn filled queue wait --messages 2 "$q"
@@ -303,6 +305,7 @@ while True:
 	expect_status 0 consumed
 }
 
+# bats test_tags=slow
 @test "what does not come is 1" {
 	queue declare "$q"
 	send -q "$q" one

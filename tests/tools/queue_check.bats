@@ -75,6 +75,7 @@ check_says() { # TEXT ARG...
 	done
 }
 
+# bats test_tags=slow
 @test "check gives up before the 10 s of a monitoring agent" {
 	send -q "$q" x
 	spawn_proxy --silence 50.11
@@ -149,6 +150,7 @@ check_says() { # TEXT ARG...
 	[ "$output" = "QUEUE CRITICAL - a_b\\n='c: no such queue | 'a_b\\n__c.ready'=U;;;0 'a_b\\n__c.consumers'=U;;;0" ]
 }
 
+# bats test_tags=slow
 @test "every failure of check is unknown, on standard output, unless something is critical" {
 	send -q "$q" x
 	run -3 --separate-stderr queue check "$q" --max-ready many
@@ -166,6 +168,7 @@ check_says() { # TEXT ARG...
 	[[ $output == *'; the broker did not answer within 3 s | '* ]]
 }
 
+# bats test_tags=slow
 @test "--drained waits for a classic queue's unacknowledged messages, which check counts at once" {
 	need_management
 	queue declare --queue-type classic "$q"
@@ -181,6 +184,7 @@ check_says() { # TEXT ARG...
 	expect_status 0 drained
 }
 
+# bats test_tags=slow
 @test "--drained does not believe a quorum queue's stale zero" {
 	need_management
 	queue declare --queue-type quorum "$q"
@@ -193,6 +197,7 @@ check_says() { # TEXT ARG...
 	expect_status 0 drained 180
 }
 
+# bats test_tags=slow
 @test "statistics that are absent or never change are not an answer" {
 	queue declare q
 	for behaviour in zeroed absent frozen stateless partial; do
@@ -211,6 +216,7 @@ check_says() { # TEXT ARG...
 	[[ $output == *'ready unknown, consumers unknown, unacked unknown (the queue is down or has no quorum) | '* ]]
 }
 
+# bats test_tags=slow
 @test "--drained needs the API and a queue that can drain" {
 	queue declare --queue-type stream "$q"
 	run -69 queue wait --drained "$q"
@@ -227,6 +233,7 @@ check_says() { # TEXT ARG...
 	run -3 queue check "$q" --min-consumers 1
 }
 
+# bats test_tags=slow
 @test "the age is that of the first message's timestamp, and unknown without one" {
 	need_management
 	for name in old plain future huge empty; do queue declare --queue-type classic "$q.$name"; done
@@ -250,6 +257,7 @@ check_says() { # TEXT ARG...
 	await 60 check_says 'age unknown (the first message has no timestamp)' "$q.plain" --max-age 2h
 }
 
+# bats test_tags=slow
 @test "a message that the last sample lacks is young" {
 	need_management
 	queue declare --queue-type classic "$q"
@@ -263,6 +271,7 @@ check_says() { # TEXT ARG...
 }
 
 # From 4.0 on, the broker keeps only the first large body in memory; before that, lazy queues keep none.
+# bats test_tags=slow
 @test "a large message on disk has no age, and that is given as the reason" {
 	need_management
 	declare_queue "$q" '{"x-queue-type": "classic", "x-queue-mode": "lazy"}'

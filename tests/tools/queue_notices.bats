@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # spawn_turns assigns them
 # SPDX-License-Identifier: MIT
 # queue: what delete reports on a terminal, and why a wait has no answer.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

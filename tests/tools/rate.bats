@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # --rate of those who take messages out of a queue: never faster, and nothing is lost or forgotten for it.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -199,6 +199,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	[ "$(depth "$BATS_TEST_NUMBER.full")" -eq 0 ]
 }
 
+# bats test_tags=slow
 @test "a reader may go once it has what was asked for" {
 	seq 20 | send -q "$BATS_TEST_NUMBER" -l
 	for n in $(seq 20); do
@@ -216,6 +217,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	[ "$(depth "$q")" -eq 95 ]
 }
 
+# bats test_tags=slow
 @test "a slow reader does not cost the connection" {
 	send_many
 	spawn_stuck -c 100 --heartbeat 1
@@ -240,6 +242,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	[ ! -s recv.err ]
 }
 
+# bats test_tags=slow
 @test "SIGTERM in the middle of a stream loses and doubles nothing" {
 	seq 20000 | send -q "$q" -l
 	spawn recv receive -q "$q" -p 10
@@ -440,6 +443,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	cmp rest <(tail -n +"$first" many)
 }
 
+# bats test_tags=slow
 @test "a slow reader does not cost memory" {
 	local i before
 	for i in {1..40}; do send_many; done
@@ -455,6 +459,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	[ ! -s stuck.err ]
 }
 
+# bats test_tags=slow
 @test "a large message is in memory once, however slow the reader" {
 	random_bytes 50000000 >big
 	send -q "$q" -f big 2>big.err || skip "$(cat big.err)"
@@ -467,6 +472,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	{ cat big && printf '\nlast\n'; } | cmp - got
 }
 
+# bats test_tags=slow
 @test "several queues until all are empty, beside somebody who sends" {
 	seq 2000 | send -q "$q.a" -l
 	seq 2000 | send -q "$q.b" -l
@@ -475,6 +481,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	[ "$(depth "$q.a")$(depth "$q.b")$(depth "$q.c")" = 000 ]
 }
 
+# bats test_tags=slow
 @test "--until-empty needs no guess: an empty queue ends it, a full one only when it is empty" {
 	local i
 	send -q "$q" one

@@ -40,12 +40,14 @@ behind_active_consumer() { # TYPE
 	[ "$stderr" = "receive: warning: messages that the consumers of queue '$q' are working on are not counted" ]
 }
 
+# bats test_tags=slow
 @test "a quorum queue behind a single active consumer is reported, with status 1" {
 	behind_active_consumer quorum
 	run -1 receive -q "$q" --peek
 	[ "$output" = "receive: queue '$q' has 1 message but delivers nothing here: another consumer is probably its single active consumer" ]
 }
 
+# bats test_tags=slow
 @test "a quorum queue keeps its order" {
 	queue declare --queue-type=quorum "$q.default"
 	queue declare --queue-type=quorum --delivery-limit 50 "$q.limited"

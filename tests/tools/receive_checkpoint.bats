@@ -22,6 +22,7 @@ read_on() { # OPTION...
 	receive -q "$q" --checkpoint state "$@"
 }
 
+# bats test_tags=slow
 @test "each message is read once, from the first on" {
 	read_on -c 30 | cmp - <(seq 0 29)
 	read_on -c 1 | cmp - <(seq 30 30)
@@ -120,6 +121,7 @@ read_on() { # OPTION...
 	done
 }
 
+# bats test_tags=slow
 @test "a stream that dropped what was not read yet: a warning" {
 	local i
 	declare_queue "$q.short" '{"x-queue-type": "stream", "x-max-length-bytes": 2000, "x-stream-max-segment-size-bytes": 1000}'
@@ -138,6 +140,7 @@ shows_nothing() { # STREAM
 	[ -z "$(receive -q "$1" --offset first --until-empty)" ]
 }
 
+# bats test_tags=slow
 @test "a stream that dropped all it had: the next message is the first one" {
 	declare_queue "$q.gone" '{"x-queue-type": "stream", "x-max-length-bytes": 500, "x-stream-max-segment-size-bytes": 1000}'
 	seq 2 | send -q "$q.gone" -l # more could fill the first segment
@@ -155,6 +158,7 @@ shows_nothing() { # STREAM
 	[ -z "$output" ]
 }
 
+# bats test_tags=slow
 @test "a stream that was made anew is read whole, and not only when it has come as far" {
 	read_on -c 50
 	drop "$q"

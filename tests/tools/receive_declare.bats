@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # What the receivers declare, and what they do without the permission to.
+# bats file_tags=slow
 
 # Variables are assigned by spawn and by bats; single-quoted scripts are for other shells.
 # shellcheck disable=SC2154,SC2016

@@ -146,6 +146,7 @@ receive_on_disk() { # MOUNT-OPTIONS ARG...
 	cat kept/* | cmp - <(tr -d '\n' <many)
 }
 
+# bats test_tags=slow
 @test "a kill loses nothing, and what has a name is complete" {
 	seq 100000 109999 | send -q "$q" -l
 	spawn kept receive -q "$q" --output-dir files
@@ -160,6 +161,7 @@ receive_on_disk() { # MOUNT-OPTIONS ARG...
 		cmp - <(seq 100000 109999)
 }
 
+# bats test_tags=slow
 @test "SIGTERM ends it with what was begun, and the rest stays in order" {
 	seq 10000 | send -q "$q" -l
 	spawn kept receive -q "$q" --output-dir files

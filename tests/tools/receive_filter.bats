@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # receive --filter and receive-logs --filter: only what fits is shown, and nobody loses the rest.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

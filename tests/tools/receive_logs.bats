@@ -92,6 +92,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	expect_status 0 logs
 }
 
+# bats test_tags=slow
 @test "every name is its options" {
 	local name
 	for name in receive-logs receive_logs; do

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # --long: a message laid out for a person, by receive, receive-logs and move --dry-run.
 # shellcheck disable=SC2154,SC2016 # set by spawn; JSON has dollar signs
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -118,6 +118,7 @@ spawn_looker() { # MESSAGES
 	drains_to 1 300
 }
 
+# bats test_tags=slow
 @test "a classic queue may be looked at for ever" {
 	declare_queue "$q" '{"x-queue-type": "classic"}'
 	send -q "$q" 1
@@ -125,6 +126,7 @@ spawn_looker() { # MESSAGES
 	drains_to 1 1
 }
 
+# bats test_tags=slow
 @test "a quorum queue that counts looks: a warning, and a copy before the message is worn out" {
 	counts_looks || skip "this broker counts looks apart"
 	declare_queue "$q" '{"x-queue-type": "quorum"}'

@@ -46,6 +46,7 @@ pipeline() { bash -c "$1"'; exit "${PIPESTATUS[0]}"'; }
 	receive -q "$q" --checkpoint state -c 98 -W 30 | cmp - <(seq 3 100)
 }
 
+# bats test_tags=slow
 @test "a parent that reads only after the exit gets everything" {
 	seq 1000 | send -q "$q" -l
 	/usr/bin/python3 -c 'import subprocess, sys
@@ -56,6 +57,7 @@ sys.stdout.buffer.write(child.stdout.read())' timeout 100 receive -q "$q" --unti
 	[ "$(depth "$q")" -eq 0 ]
 }
 
+# bats test_tags=slow
 @test "a stalled pipeline is waited for, and that is no idle time" {
 	seq 200 | send -q "$q" -l
 	mkfifo fifo
@@ -83,6 +85,7 @@ sys.stdout.buffer.write(child.stdout.read())' timeout 100 receive -q "$q" --unti
 	[ "$(tail -n 1 recv.err)" = 'receive: the connection was lost, and 1 of the 8 printed messages may be duplicates' ]
 }
 
+# bats test_tags=slow
 @test "JSON on a terminal is valid in any locale, and has no control characters" {
 	text=$'Gr\xc3\xb6\xc3\x9fe \xf0\x9f\x90\x87 \x7f \xc2\x9b \xe2\x80\xae'
 	escaped='Gr\u00f6\u00dfe \ud83d\udc07 \u007f \u009b \u202e'

@@ -16,6 +16,7 @@ setup() {
 	seq 0 99 | send -q "$q" -l
 }
 
+# bats test_tags=slow
 @test "first, an offset, an age, a time" {
 	receive -q "$q" --offset first --until-empty | cmp - <(seq 0 99)
 	receive -q "$q" --offset 90 --until-empty | cmp - <(seq 90 99)
@@ -52,6 +53,7 @@ setup() {
 	receive -q "$q" --offset first -p 7 --until-empty | cmp - <(seq 0 99)
 }
 
+# bats test_tags=slow
 @test "draining without an offset prints nothing, and says why" {
 	local how
 	for how in '' --stream-filter=red; do
@@ -98,6 +100,7 @@ setup() {
 	seq 0 109 | cmp - recv.out
 }
 
+# bats test_tags=slow
 @test "what was copied from a stream to another queue has offsets, too, and is read whole" {
 	need_control ctl
 	[ -n "$VHOST" ] || skip "no virtual host of its own"

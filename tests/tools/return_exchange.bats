@@ -171,6 +171,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	{ cat got; drain; } | uniq | cmp - <(seq 3 | sed "s/.*/$q.& &/")
 }
 
+# bats test_tags=slow
 @test "a move loses nothing when the exchange vanishes, and is 67 when the queue does" {
 	queue declare "$q"
 	send_distinct_keys 600

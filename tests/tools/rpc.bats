@@ -71,6 +71,7 @@ for line in sys.stdin:
 	[[ $output == *"no job succeeded; 1 attempt failed" ]]
 }
 
+# bats test_tags=slow
 @test "a reply that ends with a newline gets no second one" {
 	serve 'cat; echo'
 	rpc-call -q "$q" x >got
@@ -159,6 +160,7 @@ for line in sys.stdin:
 
 # What is sent
 
+# bats test_tags=slow
 @test "a request says where its reply goes, what it belongs to, and when nobody waits any more" {
 	declare_queue "$q"
 	run -75 rpc-call -q "$q" -W 1500ms -C text/plain -H n:int=5 request
@@ -175,6 +177,7 @@ for line in sys.stdin:
 	[ "$(member expiration <got)" -le 9000 ]
 }
 
+# bats test_tags=slow
 @test "when the time is over nobody gets the request, in a classic and in a quorum queue" {
 	for type in classic quorum; do
 		peer drop "$q"
@@ -326,6 +329,7 @@ for line in sys.stdin:
 	run -64 rpc-serve -q named
 }
 
+# bats test_tags=slow
 @test "what the command prints is the reply, byte by byte, with the id of the request" {
 	random_bytes 300000 >bytes
 	serve 'cat; exit 7'
@@ -420,6 +424,7 @@ worker: cannot run ./missing: No such file or directory" ]
 	requests_are 0
 }
 
+# bats test_tags=slow
 @test "no name of a queue for the reply stops a server" {
 	serve 'cat' -P 4
 	long=$(printf 'x%.0s' {1..255})
@@ -455,6 +460,7 @@ worker: cannot run ./missing: No such file or directory" ]
 	grep -qx "rpc_server: message '.*': cannot send the reply: the output is longer than 128 MiB" s.err
 }
 
+# bats test_tags=slow
 @test "the caller's queue is full: said, and the request is done" {
 	declare_queue "answers_$q" '{"x-max-length": 1, "x-overflow": "reject-publish"}'
 	send -q "answers_$q" full

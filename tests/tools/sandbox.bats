@@ -39,6 +39,7 @@ all_deleted() { # COUNT
 	for name in $(<names); do [ "$(vhost_request GET "$name")" = 404 ] || return; done
 }
 
+# bats test_tags=slow
 @test "eight sandboxes at once see only their own messages, and leave nothing" {
 	cat >job <<-'END'
 		set -e
@@ -68,6 +69,7 @@ all_deleted() { # COUNT
 	[[ $output == 'sandbox: needs a command to run, as in: sandbox -- ./run-tests'* ]]
 }
 
+# bats test_tags=slow
 @test "a signal ends the command, then the virtual host is deleted" {
 	for signal in INT TERM HUP; do
 		spawn "$signal" sandbox sh -c "$record; echo running; exec sleep 600"
@@ -124,6 +126,7 @@ all_deleted() { # COUNT
 	run -67 queue stat defined
 }
 
+# bats test_tags=slow
 @test "examples/conftest.py gives each parallel pytest process a sandbox" {
 	/usr/bin/python3 -c 'import xdist' || skip "no pytest-xdist"
 	cp "$tests/../examples/conftest.py" .
@@ -151,6 +154,7 @@ tls_front() { # NAME HOST:PORT
 	port=$(sed -n '/listening on/{s/.*://p;q}' "$1.err")
 }
 
+# bats test_tags=slow
 @test "TLS options reach the command" {
 	"$broker" certs tls
 	address=${AMQP_URL##*@} login=${AMQP_URL#*//}
@@ -162,6 +166,7 @@ tls_front() { # NAME HOST:PORT
 	[ "$output" = $'secret\ninside\namqps' ]
 }
 
+# bats test_tags=slow
 @test "--keep leaves the virtual host, and --prune deletes only old ones that sandbox made" {
 	run -0 sandbox --keep sh -c "$record"
 	kept=$(<names)

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Commands that select see the whole queue, say what they left out, and keep its order.
 # shellcheck disable=SC2154 # stderr and guest_url
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -83,6 +83,7 @@ teardown() { end_spawned; }
 	cmp "$BATS_TEST_TMPDIR/long" "$BATS_TEST_TMPDIR/got"
 }
 
+# bats test_tags=slow
 @test "-0 and -D choose another delimiter" {
 	printf 'a\nb\0c' | send -q delimited -0
 	run -0 peer get-json delimited 2
@@ -96,6 +97,7 @@ teardown() { end_spawned; }
 	[ "$output" = $'a\nb' ]
 }
 
+# bats test_tags=slow
 @test "-f reads a file, whole or in lines" {
 	printf 'one\ntwo\n' >"$BATS_TEST_TMPDIR/file"
 	send -q file -f "$BATS_TEST_TMPDIR/file"
@@ -337,6 +339,7 @@ teardown() { end_spawned; }
 	expect_status 0 sender
 }
 
+# bats test_tags=slow
 @test "long work shows progress on a terminal" {
 	run -0 on_terminal "(seq 10; sleep 1.5; echo 11) | send -q progress -l"
 	[[ $output == *"10 confirmed, "*"/s, 0 in flight"* ]]
@@ -344,6 +347,7 @@ teardown() { end_spawned; }
 	[ "$output" = "" ]
 }
 
+# bats test_tags=slow
 @test "20,000 lines arrive in order" {
 	seq 20000 | send -q order -l
 	peer get order 20000 | cmp - <(seq 20000)

@@ -136,6 +136,7 @@ teardown() { end_spawned; }
 	run -64 send --checkpoint state x
 }
 
+# bats test_tags=slow
 @test "killed again and again, it sends the whole file" {
 	seq 30000 >file
 	for wait in 0.3 1.2 0.5 1.6 0.1; do

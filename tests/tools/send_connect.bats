@@ -18,6 +18,7 @@ login_as() { # USER:PASSWORD
 	echo "${AMQP_URL%%://*}://$1@${AMQP_URL##*@}"
 }
 
+# bats test_tags=slow
 @test "no broker: 69 within the limit" {
 	run -69 send -u $refuse_port --connect-timeout 3 x
 	[ "${#lines[@]}" -eq 1 ]
@@ -36,6 +37,7 @@ login_as() { # USER:PASSWORD
 	[[ $output == "send: cannot connect to localhost:5673: "* && $output != *AMQP_URL* ]]
 }
 
+# bats test_tags=slow
 @test "an unknown host: 68" {
 	run -68 send -u amqp://no.such.host.invalid --connect-timeout 3 x
 	[[ $output == "send: cannot resolve no.such.host.invalid: "* ]]
@@ -63,6 +65,7 @@ login_as() { # USER:PASSWORD
 	[[ $output != *S3CRET* ]]
 }
 
+# bats test_tags=slow
 @test "URLs are tried in turn: by option, by comma, by comma between hosts" {
 	run -0 send -q turn -u $refuse_port -u "$AMQP_URL" x
 	run -0 send -q turn -u "$refuse_port,$AMQP_URL" x
@@ -71,6 +74,7 @@ login_as() { # USER:PASSWORD
 	[ "$(depth turn)" = 3 ]
 }
 
+# bats test_tags=slow
 @test "the environment: AMQP_URL, then RABBITMQ_URL, then CLOUDAMQP_URL" {
 	url=$AMQP_URL
 	run -0 env -u AMQP_URL RABBITMQ_URL="$url" CLOUDAMQP_URL=$refuse_port send -q env x
@@ -78,6 +82,7 @@ login_as() { # USER:PASSWORD
 	run -69 env AMQP_URL=$refuse_port RABBITMQ_URL="$url" send --connect-timeout 3 x
 }
 
+# bats test_tags=slow
 @test "single options refine the URL" {
 	port=${AMQP_URL##*:}
 	port=${port%%/*}
@@ -183,6 +188,7 @@ interrupts() { # PARENT
 	return 1
 }
 
+# bats test_tags=slow
 @test "who does not answer the question for a password can end each program" {
 	local words how='-u amqp://guest@127.0.0.1:1 --ask-password'
 	for words in 'send @ x' 'emit_log @ x' 'receive @ -q a' 'receive_logs @' 'worker @ true' 'move @ a b' \
@@ -231,6 +237,7 @@ interrupts() { # PARENT
 	run -64 send --sasl=magic y
 }
 
+# bats test_tags=slow
 @test "-v says what each program is connected to" {
 	local words
 	for words in 'emit_log -v x' 'work-publish -q met -v x' 'worker -q met -v -c 1 true' 'send -q met -v x' \
@@ -269,6 +276,7 @@ interrupts() { # PARENT
 	[[ $output == "send: no answer from "*": timed out ($hint)" ]]
 }
 
+# bats test_tags=slow
 @test "a connection that the broker cuts is made again, and every line arrives" {
 	need_control ctl
 	drop cut
@@ -302,6 +310,7 @@ unlimit() {
 	"$broker" ctl clear_vhost_limits -p "$VHOST"
 }
 
+# bats test_tags=slow
 @test "a limit of connections is waited for, then 69; when there is room, 0" {
 	limit '{"max-connections": 0}'
 	run send -q limited --connect-timeout 3 x
@@ -312,6 +321,7 @@ unlimit() {
 	expect_status 0 waits 20
 }
 
+# bats test_tags=slow
 @test "a limit of queues is waited for, then 69" {
 	limit '{"max-queues": 0}'
 	run send -q "unlimited_$RANDOM" --connect-timeout 3 x
@@ -320,6 +330,7 @@ unlimit() {
 	[[ $output == *"queue limit in vhost "*" (0) is reached"* ]]
 }
 
+# bats test_tags=slow
 @test "a token that is too long, frames that are too small: 78 with the reason, unless the broker takes them" {
 	(umask 077 && printf '%09000d' 0 >"$BATS_TEST_TMPDIR/token")
 	run -78 send -u "${AMQP_URL/:guest@/@}" --password-file "$BATS_TEST_TMPDIR/token" x

@@ -7,6 +7,7 @@ load ../broker
 setup_file() { new_vhost; }
 setup() { cd "$BATS_TEST_TMPDIR" || return; }
 
+# bats test_tags=slow
 @test "the shorter delay comes first, with all that the message had" {
 	send -q later --delay 5 -H n:int=5 --message-id a --priority 3 five
 	send -q later --delay 2s two
@@ -19,6 +20,7 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 	[ "$(json 'it["properties"]["headers"]["n"]' last)" = 5 ]
 }
 
+# bats test_tags=slow
 @test "nothing comes early, from work-publish neither" {
 	local begin=${EPOCHREALTIME/./}
 	work-publish --delay 3 x
@@ -34,6 +36,7 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 	[ "$output" = $'amq.topic order.new 1\namq.topic order.new 2\namq.topic order.new 3' ]
 }
 
+# bats test_tags=slow
 @test "--at: a time of day, and a date" {
 	local begin
 	begin=$(date -d '3 seconds' +%s)
@@ -51,6 +54,7 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 	[ "$(receive -q delay_again -c 1 --timeout 60)" = x ]
 }
 
+# bats test_tags=slow
 @test "one that died afterwards goes back to its queue, not to where it waited" {
 	queue declare --dead-letter-exchange '' --dead-letter-routing-key buried --message-ttl 1ms ill
 	queue declare buried

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # --eager: all at once to a broker that is known, what is remembered, and what if it is wrong.
+# bats file_tags=slow
 
 # Assigned in broker.bash and by spawn.
 # shellcheck disable=SC2154

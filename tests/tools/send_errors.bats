@@ -13,6 +13,7 @@ teardown() { end_spawned; }
 refuse_port=amqp://127.0.0.1:1
 
 
+# bats test_tags=slow
 @test "a bad header or property is a usage error" {
 	run -64 send -H novalue x
 	[ "$output" = "send: -H novalue: needs NAME=VALUE (see send --help)" ]
@@ -76,6 +77,7 @@ refuse_port=amqp://127.0.0.1:1
 	[ "$(receive -q paced --until-empty)" = $'one\ntwo\nthree' ]
 }
 
+# bats test_tags=slow
 @test "a deadline is for what is not done: not for a stream that goes on" {
 	queue declare --max-length 10 steady
 	(timeout 4 yes || true) | send -q steady -l -W 3
@@ -115,6 +117,7 @@ refuse_port=amqp://127.0.0.1:1
 	[[ ${lines[1]} == *" next-input-offset=0" ]]
 }
 
+# bats test_tags=slow
 @test "a message that is nacked is tried again as long as a lost connection, then 75" {
 	declare_queue full '{"x-max-length": 1, "x-overflow": "reject-publish"}'
 	run -0 send -q full x
@@ -127,6 +130,7 @@ refuse_port=amqp://127.0.0.1:1
 	[ "${lines[1]}" = "send: confirmed=0 returned=0 nacked=1 in-doubt=0 unsent=0 next-input-offset=0" ]
 }
 
+# bats test_tags=slow
 @test "a retry through an exchange warns once that other queues get duplicates" {
 	local warning="warning: a queue behind exchange 'crowded' refused a message; each retry also reaches the other queues"
 	cd "$BATS_TEST_TMPDIR"
@@ -214,6 +218,7 @@ refuse_port=amqp://127.0.0.1:1
 	[[ $output == "send: cannot write standard output: "* ]]
 }
 
+# bats test_tags=slow
 @test "a signal ends the input: what was read is confirmed, and the signal is passed on" {
 	mkfifo "$BATS_TEST_TMPDIR/fifo"
 	for pair in TERM:143 INT:130 HUP:129; do
@@ -298,6 +303,7 @@ astray() { # QUEUE EXCHANGE EXCHANGE
 	done
 }
 
+# bats test_tags=slow
 @test "an envelope's exchange that is not there, 67, or may not be written to, 77: its line, the others are safe" {
 	file=$BATS_TEST_TMPDIR/astray
 	peer exchange inner fanout '{"internal": true}'
@@ -317,6 +323,7 @@ astray() { # QUEUE EXCHANGE EXCHANGE
 	END
 }
 
+# bats test_tags=slow
 @test "--on-error=skip: so are records whose exchange cannot be used; the status is that of the first" {
 	file=$BATS_TEST_TMPDIR/astray rejects=$BATS_TEST_TMPDIR/rejects
 	peer exchange inner fanout '{"internal": true}'
@@ -360,6 +367,7 @@ astray() { # QUEUE EXCHANGE EXCHANGE
 	[ ! -s "$rejects" ]
 }
 
+# bats test_tags=slow
 @test "a message that is too large for the broker, in the middle: 65, its line, and the neighbours arrive" {
 	drop large
 	{ seq 100; head -c 140000000 /dev/zero | tr '\0' x; echo; seq 101 200; } >"$BATS_TEST_TMPDIR/large"
@@ -381,6 +389,7 @@ astray() { # QUEUE EXCHANGE EXCHANGE
 	[ "$(xxd -p "$BATS_TEST_TMPDIR/rejects")" = 61620a6364006c6f6e67657200 ]
 }
 
+# bats test_tags=slow
 @test "skipped: what no queue takes, 67; what is nacked, 75; a file of both can be sent again" {
 	rejects=$BATS_TEST_TMPDIR/rejects
 	run -67 send -q away --declare=none -l --on-error=skip --reject-file "$rejects" < <(seq 2000)
@@ -437,6 +446,7 @@ interrupted() { # LOG
 	grep -q nobody rejects
 }
 
+# bats test_tags=slow
 @test "a message that makes the broker's channel crash each time is set aside, and the others arrive" {
 	cd "$BATS_TEST_TMPDIR" || return
 	queue declare --queue-type=stream crashes

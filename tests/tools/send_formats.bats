@@ -16,6 +16,7 @@ queue_has() { diff <(printf '%s\n' "$@") <(receive -q "$q" --until-empty); }
 has_clean() { queue_has one '}]"{' three; }
 as_notepad() { printf '\xef\xbb\xbf' && sed 's/$/\r/'; }
 
+# bats test_tags=slow
 @test "-J takes blank lines, a BOM, CRLF, pretty-printed objects and arrays" {
 	for form in 'sed G' as_notepad 'jq .' 'jq -j .' 'jq -s .' 'jq -scj .' 'jq -s --tab . | as_notepad' 'jq "[], [.]"'; do
 		eval "$form" <clean >input

@@ -66,6 +66,7 @@ END
 	[ "${lines[0]}" = "send: cannot send line 1 of standard input: the payload is longer than --max-message" ]
 }
 
+# bats test_tags=slow
 @test "a bad envelope: 65 with line and column, and nothing after it" {
 	for bad in '{"payload":"x"' 'x' '[1]' '{"payload":1}' '{"payload":"x","routing":"y"}' '{"payload":"x","payload":"y"}' \
 		'{"payload":"x","properties":{"priority":256}}' '{"payload":"x","payload_bytes":2}'; do

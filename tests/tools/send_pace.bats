@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # send --pace: messages go out again as they came.
+# bats file_tags=slow
 
 # Assigned by spawn and expected by bats.
 # shellcheck disable=SC2154

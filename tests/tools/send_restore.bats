@@ -24,6 +24,7 @@ back_up() {
 	receive -q "$q.mail" --until-empty -J >backup
 }
 
+# bats test_tags=slow
 @test "only the source queue is refilled, and the origin survives a second round" {
 	back_up
 	run -0 send -J --restore -f backup

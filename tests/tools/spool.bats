@@ -27,6 +27,7 @@ keep() { # COMMAND...
 
 waiting() { find kept/new -type f | wc -l; }
 
+# bats test_tags=slow
 @test "without a broker the message waits on the disk, 0; flush sends it as it was" {
 	run -0 work-publish -u "$closed" --spool kept -q "$q" -H n:int=5 --priority 3 --message-id m1 $'caf\xe9\n'
 	[ "${#lines[@]}" -eq 1 ]
@@ -55,6 +56,7 @@ waiting() { find kept/new -type f | wc -l; }
 	[ "$(get_pika "$q" 4 | tr -d '\n')" = 1234 ]
 }
 
+# bats test_tags=slow
 @test "a message that comes slowly is waited for, with a broker and without" {
 	(sleep 3.5 && echo late) | send --spool kept -q "$q" -
 	[ "$(waiting)" -eq 0 ]
@@ -77,6 +79,7 @@ waiting() { find kept/new -type f | wc -l; }
 	peer drop-exchange "$q-logs"
 }
 
+# bats test_tags=slow
 @test "a message that the broker does not confirm waits too, and what it does not take" {
 	spawn_proxy --silence 60.80
 	run -0 send --spool kept -u "$through$vhost" -q "$q" x
@@ -110,6 +113,7 @@ waiting() { find kept/new -type f | wc -l; }
 	[ "$output" = "send: cannot use spool 'file': Not a directory" ]
 }
 
+# bats test_tags=slow
 @test "a full disk is told, with the reason why there was a need for it" {
 	need_mounts
 	run -69 on_small_disk size=64k 'mkdir disk/kept; dd if=/dev/zero of=disk/rest bs=1k 2>/dev/null
@@ -117,6 +121,7 @@ waiting() { find kept/new -type f | wc -l; }
 	[[ $output == "send: cannot keep the message in spool 'disk/kept': No space left on device; cannot connect to "* ]]
 }
 
+# bats test_tags=slow
 @test "what is delivered and cannot be removed is told: it would be delivered each time" {
 	need_mounts
 	queue declare "$q"
@@ -160,6 +165,7 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	[[ $output == *" unknown value 'somewhere'"* ]]
 }
 
+# bats test_tags=slow
 @test "a message that a broker refuses does not stop the others; retry and drop" {
 	keep send --spool kept -r "$q-nobody" 1
 	keep send --spool kept -e "$q-nowhere" -r x 2
@@ -268,6 +274,7 @@ is_interrupted() {
 }
 
 # As cron and systemd would run them.
+# bats test_tags=slow
 @test "the crontab and the units of its page" {
 	queue declare "$q"
 	queue bind "$q" amq.topic 'backup.*'

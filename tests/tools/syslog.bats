@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # emit-log as logger(1) is used, and receive-logs --syslog.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

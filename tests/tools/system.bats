@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # What the system refuses or lacks: one line that says so, and a status. No broker is asked.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # What long work shows on the terminal of standard error, beside what it writes elsewhere.
 # shellcheck disable=SC2016 # code for other shells
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # A trace goes through a queue: from the environment of a sender to that of a worker's command.
 # shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

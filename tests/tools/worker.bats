@@ -158,6 +158,7 @@ all_gone() { # FILE
 	grep -q 'SigIgn:.*0000000000000000' got
 }
 
+# bats test_tags=slow
 @test "eight jobs that append to one file lose no line" {
 	seq -f 'line %06.0f of a shared file' 400 >wanted
 	sed 's/$/\n/' wanted | tr '\n' '\0' | sed 's/\x00\x00/\n\x00/g' | work-publish -q "$queue" -0
@@ -392,6 +393,7 @@ worker: cannot run ./job: Permission denied" ]
 	[ "$(depth "$queue")" -eq 4 ]
 }
 
+# bats test_tags=slow
 @test "messages that wait for a free job keep their bodies" {
 	seq -f 'body number %04.0f' 500 >wanted
 	work-publish -q "$queue" -l -f wanted
@@ -453,6 +455,7 @@ worker: cannot run ./job: Permission denied" ]
 	[ "$(depth "$queue")" -eq 1 ]
 }
 
+# bats test_tags=slow
 @test "a command that ignores SIGTERM is killed five seconds later, or at a third signal" {
 	put task
 	spawn w worker -q "$queue" sh -c 'trap "" TERM; echo $$ >pid; sleep 100 & echo $! >>pid; wait; wait'
@@ -492,6 +495,7 @@ worker: cannot run ./job: Permission denied" ]
 
 # The connection
 
+# bats test_tags=slow
 @test "a command of five heartbeats is acknowledged on the same connection" {
 	need_control ctl vhosts
 	put task

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # A worker on queues that are not what it assumes: auto-delete, streams, policies, narrow permissions.
 # shellcheck disable=SC2016,SC2030,SC2031,SC2154 # code for other shells; variables of each test, of run and spawn
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

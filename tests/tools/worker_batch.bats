@@ -71,6 +71,7 @@ note='paste -s -d " " >>log'
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+# bats test_tags=slow
 @test "a put-off batch returns whole, although settling it takes several clock ticks" {
 	worker --setup -q "$queue" --delays 3s
 	seq 1000 | work-publish -q "$queue" -l

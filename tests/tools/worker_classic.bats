@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # worker --retry-type=classic, and the queues and messages that the first release left behind with it.
 # shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # The resident handlers in examples/.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # worker beside supervisors and wrappers, and jobs that use the broker themselves.
 # shellcheck disable=SC2016,SC2154,SC2030,SC2031 # code for other shells; variables of run and spawn
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -223,6 +223,7 @@ eight_jobs() {
 	[ "$(receive -q "$queue" --peek --until-empty | sort -n | tr '\n' ' ')" = "$(seq -s ' ' 20) " ]
 }
 
+# bats test_tags=slow
 @test "a job of Kubernetes: done is 0, to be tried again 1 or 69, never to be tried again 64, 67, 77, 78, 126 or 127" {
 	BROKER_URL=$AMQP_URL QUEUE=$queue
 	unset AMQP_URL

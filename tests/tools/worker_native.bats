@@ -3,6 +3,7 @@
 # worker --retry-type=native: what failed waits in its own queue, which RabbitMQ can do since 4.3.
 # Assigned by run and spawn, and code for other shells:
 # shellcheck disable=SC2154,SC2016
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -107,6 +107,7 @@ lines_are() { # N FILE
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+# bats test_tags=slow
 @test "the last 100000 are certain to be kept, and the file does not grow for ever" {
 	put_with_ids 1
 	worker -q "$queue" -c 1 --once state true
@@ -134,6 +135,7 @@ lines_are() { # N FILE
 	[ "$output" = "worker: cannot use 'none/state': No such file or directory" ]
 }
 
+# bats test_tags=slow
 @test "a file saved by an editor gives the clean file's result, also after more is appended" {
 	put_with_ids 1 2
 	worker -q "$queue" -c 2 --once clean true

@@ -77,6 +77,7 @@ end_worker() {
 	expect_status 0 w 30
 }
 
+# bats test_tags=slow
 @test "the same without retry queues, and until it is dead with them" {
 	put_by_customer a1 a2
 	spawn w worker -q "$queue" --order-by header:customer sh -c 'b=$(cat); echo "$b" >>log
@@ -120,6 +121,7 @@ end_worker() {
 	done
 }
 
+# bats test_tags=slow
 @test "a single active consumer hands over in order, however it ends or pauses" {
 	local job='read -r n; sleep 0.02; echo "$NAME $n" >>log'
 	worker --setup -q "$queue" --arg x-single-active-consumer=true
@@ -140,6 +142,7 @@ end_worker() {
 	cut -d ' ' -f 2 log | cmp - <(seq 200)
 }
 
+# bats test_tags=slow
 @test "killed in the middle: nothing is lost, and nothing overtakes" {
 	for i in $(seq 10 29); do put_by_customer "a$i" "b$i"; done
 	spawn w worker -q "$queue" -P 4 --order-by header:customer sh -c 'echo "$(cat)" >>log'
@@ -164,6 +167,7 @@ end_worker() {
 	[ "$(cat ran)" = a1a2a3 ]
 }
 
+# bats test_tags=slow
 @test "a paused worker does not end for having nothing to do" {
 	put_by_customer a1
 	spawn w worker -q "$queue" --order-by header:customer --idle-timeout 2 sh -c 'cat >>log
@@ -179,6 +183,7 @@ end_worker() {
 	grep -q "resumed" w.err
 }
 
+# bats test_tags=slow
 @test "paused while the first one waits for its next attempt: it is still the first" {
 	put_by_customer a1 a2
 	spawn w worker -q "$queue" --order-by header:customer sh -c 'b=$(cat); echo "$b" >>log; [ "$b" != a1 ] || [ -e go ]'

@@ -42,6 +42,7 @@ by_tag() { # FILE
 	[ "$output" = $'a\\tb\\nc\ttask' ]
 }
 
+# bats test_tags=slow
 @test "--tag: eight jobs lose and mix no line, in a file and in a pipe" {
 	seq 200 | work-publish -q "$queue" -l
 	worker -q "$queue" -P 8 -c 100 --tag sh -c 'b=$(cat); for i in 1 2 3 4 5; do echo "$b: line $i of a command"; done' >file
@@ -52,6 +53,7 @@ by_tag() { # FILE
 	[ "$(cut -f 1 file | sort -u | wc -l)" -eq 200 ]
 }
 
+# bats test_tags=slow
 @test "--tag: much of eight commands at once, byte for byte and in order" {
 	for i in 1 2 3 4 5 6 7 8; do work-publish -q "$queue" --message-id "$i" "$i"; done
 	worker -q "$queue" -P 8 -c 8 --tag sh -c 'b=$(cat); seq -f "$b %.0f" 50000' | cat >file
@@ -76,6 +78,7 @@ by_tag() { # FILE
 	[ "$(tail -n 1 got)" = short ]
 }
 
+# bats test_tags=slow
 @test "--tag: a command waits while nobody reads, and the connection lives on" {
 	need_control ctl
 	put task
@@ -98,6 +101,7 @@ by_tag() { # FILE
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+# bats test_tags=slow
 @test "--tag, --collect: the reader goes away: SIGPIPE, and the message is back" {
 	for option in --tag --collect "--tag --collect"; do
 		put task
@@ -130,6 +134,7 @@ by_tag() { # FILE
 	done
 }
 
+# bats test_tags=slow
 @test "--tag, --collect: a full disk: 74, and the message is back" {
 	for option in --tag --collect; do
 		put task
@@ -152,6 +157,7 @@ output_waits() {
 	grep -q "0 running, .* 1 writing output" w.err
 }
 
+# bats test_tags=slow
 @test "--tag, --collect: acknowledged after the output is written" {
 	mkfifo pipe
 	for n in 8000 30000; do
@@ -226,6 +232,7 @@ output_waits() {
 	cat <(seq 30000) <(seq 30000) | cmp - file
 }
 
+# bats test_tags=slow
 @test "--tag: a second signal while nobody reads: 75, and the message is back" {
 	put task
 	mkfifo pipe
@@ -297,6 +304,7 @@ output_waits() {
 	[ "$(head -n 1 file | cut -f 2 | wc -c)" -eq 1000001 ]
 }
 
+# bats test_tags=slow
 @test "--collect: 100 MB through a pipe, byte for byte, with little memory" {
 	put 1 2
 	worker -q "$queue" -c 2 --collect sh -c 'grep VmHWM /proc/$PPID/status >>memory; head -c 100000000 /dev/zero' |
@@ -328,6 +336,7 @@ output_waits() {
 worker: no job succeeded; 1 attempt failed" ]]
 }
 
+# bats test_tags=slow
 @test "5 MB that a command does not read harm nobody, and 5 MB that it copies arrive" {
 	random_bytes 5000000 >bytes
 	for option in --tag --collect "--tag --collect"; do

@@ -73,6 +73,7 @@ all_gone() { # FILE
 	[[ $output == *x-queue-type* ]]
 }
 
+# bats test_tags=slow
 @test "--setup uses the main queue that is there, and warns" {
 	declare_queue "$queue" '{"x-queue-type": "quorum"}'
 	run -0 set_up
@@ -108,6 +109,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 
 # Attempts
 
+# bats test_tags=slow
 @test "short pauses here, a longer one in a queue, then the dead" {
 	set_up
 	put bad
@@ -138,6 +140,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+# bats test_tags=slow
 @test "65 and 100 go to the dead at once, signals are tried again" {
 	set_up
 	put 65 100 killed
@@ -150,6 +153,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	grep '"body": "killed"' got | field headers.x-dead-reason | grep -qx attempts
 }
 
+# bats test_tags=slow
 @test "75 puts a message off: the same pauses, and no attempt is used up" {
 	set_up
 	put early
@@ -163,6 +167,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	[ "$(depth "$queue")$(depth "$queue.dead")" = 00 ]
 }
 
+# bats test_tags=slow
 @test "a message that was put off 1000 times: then 75 is a failure" {
 	set_up
 	publish_pika "" "$queue" early '{"headers": {"x-later": 999}}'
@@ -182,6 +187,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	[ "$(depth "$queue")" -eq 1 ]
 }
 
+# bats test_tags=slow
 @test "a command is told where its message came from at first" {
 	set_up
 	peer exchange "$queue.x" topic '{"durable": true}'
@@ -194,6 +200,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	peer drop-exchange "$queue.x"
 }
 
+# bats test_tags=slow
 @test "nothing in a message sends its copy elsewhere" {
 	set_up
 	declare_queue "$queue.other"
@@ -313,6 +320,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	[ "$(depth "$queue")" -eq 1 ]
 }
 
+# bats test_tags=slow
 @test "a full queue takes no copy: the original is kept" {
 	declare_queue "$queue.dead"
 	declare_queue "$queue.retry.1h" '{"x-max-length": 1, "x-overflow": "reject-publish"}'
@@ -368,6 +376,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	await_log "a job succeeded; resuming at full speed" w.err 20
 }
 
+# bats test_tags=slow
 @test "when all fail, ten are moved at most, and work goes on afterwards" {
 	worker --setup -q "$queue" --attempts 1
 	seq 40 | work-publish -q "$queue" -l
@@ -451,6 +460,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 	await_depth 10 0 "$queue"
 }
 
+# bats test_tags=slow
 @test "--max-jobs: what failed before the last command takes its attempts to the next worker" {
 	local slow=(--hold 5 --delays "5s,6s" --attempts 3)
 	worker --setup -q "$queue" "${slow[@]}"

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # How many messages a worker has in hand, and queues that are none.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

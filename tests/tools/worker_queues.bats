@@ -148,6 +148,7 @@ has_lines() { # N FILE
 	[ -z "$stderr" ]
 }
 
+# bats test_tags=slow
 @test "a queue that refuses the time limit does not use up another one's delivery limit" {
 	queue declare --queue-type=quorum --delivery-limit 2 "$a"
 	queue declare --queue-type=classic "$b"

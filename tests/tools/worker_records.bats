@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # The input formats of --batch, and output that a reader never takes.
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -66,6 +66,7 @@ dead_headers() { # N JQ-FILTER
 	await_depth 10 1 "$queue.retry.2h"
 }
 
+# bats test_tags=slow
 @test "a broken answer or an exit fails that attempt and restarts the handler" {
 	with_retries --attempts 1
 	put 'say:999 0' 1 say:ok 2 endless 3 exit:0 4 close 5
@@ -102,6 +103,7 @@ dead_headers() { # N JQ-FILTER
 	[ "$(processes)" -eq 3 ]
 }
 
+# bats test_tags=slow
 @test "--job-timeout fails the attempt, and SIGKILL follows SIGTERM" {
 	with_retries --attempts 1
 	put slow quick
@@ -122,6 +124,7 @@ dead_headers() { # N JQ-FILTER
 	[ "$(depth "$queue.dead")" -eq 0 ]
 }
 
+# bats test_tags=slow
 @test "a handler that answers on standard output gets a hint, and nothing is acknowledged" {
 	put 1
 	spawn worker "${resident[@]}" sh -c 'while read -r id _; do echo "$id 0"; done'
@@ -175,6 +178,7 @@ dead_headers() { # N JQ-FILTER
 }
 
 # The shell reads no further than the end of a line.
+# bats test_tags=slow
 @test "what was sent behind a long job goes to other workers, and no combined ack covers that job" {
 	local script='while read -r id m; do
 		case $m in *long*) echo long >>seen; sleep 600 ;; esac; echo short >>seen; echo "$id 0" >&3; done'
