@@ -94,13 +94,15 @@ drains_to() { # FIRST LAST
 	drains_to 1 1000
 }
 
-# It cannot write on, and all messages are in its hands.
+holds_several() { [ "$(depth "$q")" -lt $(($1 - 1)) ]; } # MESSAGES
+
+# It cannot write on, and holds the messages that it has asked for.
 spawn_looker() { # MESSAGES
 	seq "$1" | send -q "$q" -l
 	mkfifo fifo
 	exec 7<>fifo
 	spawn looker bash -c 'exec receive "$@" --peek -F "%s %j %j %j %j %j %j %j\n" >fifo' receive -q "$q"
-	await_depth 10 0 "$q"
+	await 10 holds_several "$1"
 }
 
 @test "a kill takes nothing" {
