@@ -11,6 +11,7 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --reset TEXT    once, at a frame with this text: resets the client's side, and keeps the broker's open
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
        proxy.py --stall CLASS.METHOD[:SECS]  of each connection: delays the client (2 s) when it first says this
+       proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
 Prints its port.
 """
 
@@ -45,7 +46,7 @@ class Connection:
 
     def copy(self, source, target, keep):
         try:
-            while data := source.recv(65536):
+            while data := source.recv(getattr(keep, "piece", 65536)):
                 self.heard = time.monotonic()
                 target.sendall(keep(data))
             if not self.abandoned:
@@ -177,14 +178,29 @@ class Stall:
         return data
 
 
+class Throttle:
+    """Delays each piece by the time that it takes at the given rate."""
+
+    def __init__(self, text):
+        self.rate = float(text)
+        self.piece = max(1, int(self.rate / 50))
+
+    def __call__(self, data):
+        time.sleep(len(data) / self.rate)
+        return data
+
+
 def connect(client, answers=bytes, requests=bytes):
     url = urllib.parse.urlsplit(os.environ["AMQP_URL"])
     connection = Connection(client, socket.create_connection((url.hostname, url.port or 5672)), answers, requests)
+    client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     connection.start()
     return connection
 
 
-FILTERS = {"--delay": delay, "--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold}
+FILTERS = {"--delay": delay, "--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold,
+           "--rate": Throttle}
+REQUEST_FILTERS = {"--stall": Stall, "--rate": Throttle}
 how, value = (sys.argv[1:] + [None, None])[:2]
 listener = socket.create_server(("127.0.0.1", 0))
 print(listener.getsockname()[1], flush=True)
@@ -196,6 +212,6 @@ if how is None:
 while True:
     client, _ = listener.accept()
     connection = connect(client, FILTERS[how](value) if how in FILTERS else bytes,
-                         Stall(value) if how == "--stall" else bytes)
+                         REQUEST_FILTERS[how](value) if how in REQUEST_FILTERS else bytes)
     if how == "--idle":
         threading.Thread(target=connection.watch, args=(float(value),), daemon=True).start()
