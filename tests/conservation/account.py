@@ -111,12 +111,13 @@ def collect(broker, scenario, name, folder):
     places.update(processed=numbers_in(folder / "processed"), saved=saved_numbers(folder))
     if scenario.consumer:
         places[PLACES[scenario.consumed_queue().removeprefix("$q")]] = [number for number, _ in consumed(folder)]
+    published = {*scenario.published(), *numbers_in(folder / "arrived")}
     deadline = time.monotonic() + SETTLE_SECONDS
     while scenario.queue.name != "stream":
         for suffix in suffixes_in_use(scenario):
             places[PLACES[suffix]] += broker.drain(name + suffix)
         found = set().union(*(numbers for place, numbers in places.items() if place != "dead by name"))
-        if set(scenario.published()) <= found or time.monotonic() > deadline:
+        if published <= found or time.monotonic() > deadline:
             break
         broker.connection.sleep(0.1)
     return places
@@ -156,17 +157,19 @@ def wrongly_selected(scenario, places):
 def keys_are_promised(scenario):
     """Dead-lettering with a key replaces it, as do a quorum retry queue and a copy that must go by name."""
     retried = any("--delays" in step.command and not step.command.endswith("poison") for step in scenario.steps)
-    return not (scenario.queue.name == "chain-end" or scenario.uses("$q.bouncing") or retried or scenario.restricted)
+    return not (scenario.queue.name == "chain-end" or scenario.uses("$q.bouncing") or retried
+                or scenario.lacks_permissions())
 
 
 def violations(broker, scenario, name, folder):
     """Returns the offending numbers by kind of violation; empty if all is well."""
     places = collect(broker, scenario, name, folder)
-    published = Counter(scenario.published())
+    arrived = numbers_in(folder / "arrived")
+    published = Counter(scenario.published() + arrived)
     saved = places.pop("saved")  # as a precaution, so it may also be elsewhere
     dead_by_name = places.pop("dead by name")  # in addition, for a copy that went by name
     found = Counter(number for numbers in places.values() for number in numbers)
-    broadcast = Counter(scenario.broadcast() + numbers_in(folder / "rebroadcast"))
+    broadcast = Counter(scenario.broadcast() + arrived + numbers_in(folder / "rebroadcast"))
     if scenario.expired:
         broadcast -= Counter(range(1, scenario.count + 1))
     bystander = Counter(broker.drain(name + ".bystander"))
@@ -179,7 +182,7 @@ def violations(broker, scenario, name, folder):
     }
     if keys_are_promised(scenario):
         result["dispatched by another key"] = [n for n, key in consumed(folder) if key != scenario.routing_key(n)]
-    if not scenario.restricted:
+    if not scenario.lacks_permissions():
         result["dead-lettered by its queue's name"] = dead_by_name
     if not any(step.fault for step in scenario.steps):
         most = math.prod(1 + step.bounces for step in scenario.steps)
@@ -190,6 +193,9 @@ def violations(broker, scenario, name, folder):
         result["taken by a read-only command"] = places["moved"]
     if len(scenario.steps) == 1 and scenario.steps[0].drains:
         result["left in the queue"] = set(places["queued"]) - set(places["processed"])
+    # Under a low delivery limit, a prefetched message that is requeued twice goes to the end of the queue.
+    if scenario.steps[0].serial and scenario.queue.ordered and scenario.queue.delivery_limit <= 0:
+        result["jobs out of order"] = list(out_of_order(scenario, places["processed"][:scenario.count]))
     if order_is_promised(scenario, broker.version()):
         result["out of order"] = [*out_of_order(scenario, places["processed"] + places["queued"]),
                                   *out_of_order(scenario, places["moved"])]

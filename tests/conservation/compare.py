@@ -110,7 +110,7 @@ def parse_options():
 
 def main():
     options = parse_options()
-    queues = [queue for queue in QUEUES if not queue.times_out]
+    queues = [queue for queue in QUEUES if not queue.times_out and not queue.low_memory]
     comparison, deadline = Comparison(options), time.monotonic() + options.seconds
     for number in options.scenarios or itertools.count():
         queue, choose = queues[number % len(queues)], random.Random(f"{options.seed}.{number}").choice

@@ -15,12 +15,18 @@ impatient() { # COMMAND
 		AMQP_URL='' "$broker" "$@" 3>&-
 }
 
+# So does a memory alarm.
+small() { BROKER_DIR=$SMALL_DIR BROKER_BACKEND=private BROKER_MANAGEMENT=no AMQP_URL='' "$broker" "$@" 3>&-; } # COMMAND
+
 teardown_file() {
+	small down
 	impatient down
 	remove_user
 }
 
 setup_file() {
+	export SMALL_DIR=$BATS_FILE_TMPDIR/small SMALL_URL
+	SMALL_URL=$(small up) || echo '# no memory alarms, because no private node can be started' >&3
 	prepare_vhosts
 	TIMEOUT_URL=$(impatient up) || echo '# no consumer timeouts, because no private node can be started' >&3
 	export TIMEOUT_URL

@@ -8,7 +8,7 @@ A repeatable scenario has no fault, and no result that depends on a clock or a r
 import os
 from dataclasses import replace
 
-from scenario import ALL_FAILED, Scenario, Step
+from scenario import ALL_FAILED, AS_CONSUMER, LARGE_COUNT, Scenario, Step
 
 # With the keys that they select; c stands for the messages that steps publish.
 FILTERS = {"--filter k=b": "b", "--filter k=a": "a", "--filter k=neither": "", "--filter routing-key=order.b": "b",
@@ -32,6 +32,21 @@ class Generator:
             self.filters = [f for f in self.filters if not f.endswith("=order.b")]
         self.next_number = 1001
         self.may_add_queue = not queue.bounded and queue.name != "auto-delete"
+        ordinary = not (queue.times_out or queue.low_memory)
+        self.thin_link = ordinary and self.condition(8)
+        self.steady_publisher = ordinary and not queue.bounded and self.condition(4)
+        self.narrow_consumer = "CONSUMER_URL" in os.environ and queue.url_variable == "AMQP_URL" and self.condition(4)
+
+    def condition(self, one_in):
+        return not self.repeatable and self.pick(*[False] * (one_in - 1), True)
+
+    def user(self, command):
+        return AS_CONSUMER if self.narrow_consumer and command.startswith(("receive", "worker")) else ""
+
+    def publisher(self, command, ending):
+        """Only a scan, or a command with a limit, ends while messages keep arriving."""
+        ends = ending in ("count", "jobs", "time") or any(o in command for o in ("--peek", "--dry-run", "--filter"))
+        return "steady.py $q" if self.steady_publisher and ends else ""
 
     def pick(self, *choices):
         return self.choose(choices)
@@ -57,6 +72,8 @@ class Generator:
         if self.repeatable:
             # What a quorum queue has sent ahead of an early stop changes its order and its delivery counts.
             return "empty" if self.queue.quorum else self.pick("empty", "count", *(e for e in extra if e != "pause"))
+        if self.queue.low_memory:
+            return "alarm"
         endings = ["empty", "count", "time", "term", *extra]
         # A lost connection counts as a delivery, and past the limit only a dead-letter exchange keeps the message.
         if self.queue.delivery_limit <= 0 or self.queue.dead_letters:
@@ -65,9 +82,11 @@ class Generator:
 
     def step(self, command, ending, tail="", **traits):
         """Makes a command that would run until its queue is empty end in the given way."""
+        prefix = words(self.user(command), self.publisher(command, ending))
         if ending == "empty":
-            return Step(words(command, tail), **traits)
+            return Step(words(prefix, command, tail), **traits)
         traits.pop("drains", None)
+        traits.pop("serial", None)
         n = self.pick(1, 2, 5, 11)
         when = self.moment(n) if ending in ("term", "pause", "cut") else None
         line, statuses = {
@@ -78,9 +97,10 @@ class Generator:
             "term": (f"interrupt.py term {when} {command}", (0, 1, 75, SIGTERM_STATUS)),
             "pause": (f"interrupt.py pause {when} {command}", (0, ALL_FAILED)),
             "cut": (f"interrupt.py cut {when} {command}", (0, 69, 75)),
+            "alarm": (f"interrupt.py alarm {n * n} {command}", (0, 1)),
             "reader": (f"{command} | reader.sh {n}", (1,)),
         }[ending]
-        return Step(words(line, tail), statuses, fault=ending == "cut", **traits)
+        return Step(words(prefix, line, tail), statuses, fault=ending == "cut", **traits)
 
     def receive(self):
         ending = self.ending("reader")
@@ -88,9 +108,15 @@ class Generator:
         return self.step(command, ending, self.pick(">>processed", "| cat >>processed"), drains=True)
 
     def peek(self):
-        command = words("receive -q $q --peek", self.limit, self.pick("", *self.filters),
+        whole = "--until-empty" if self.steady_publisher or self.queue.low_memory else ""
+        command = words("receive -q $q --peek", whole, self.limit, self.pick("", *self.filters),
                         self.pick("", "-J", r"-F '%e %r %s\n'"))
         return self.step(command, self.ending("reader"), ">seen", read_only=True, copies_in="$q")
+
+    def peek_first(self):
+        """Often enough to pass the delivery limit with whatever it asks for and does not read."""
+        return Step(words("receive -q $q --peek --filter k -c 1", self.limit, ">seen"), (0, 75) if self.queue.bounded
+                    else (0,), repeats=25, read_only=True)
 
     def dry_run(self):
         command = words("move --dry-run", self.limit, self.pick("", *self.filters))
@@ -115,7 +141,8 @@ class Generator:
 
     def deaths(self, queue, options, dead):
         """A worker refuses messages and they are returned, up to three times. They end up dead or returned."""
-        die = Step(words("worker -q", queue, "--until-empty", options, "-- handler.sh lines poison"), (0, ALL_FAILED))
+        worker = words(self.user("worker"), "worker -q", queue, "--until-empty", options)
+        die = Step(f"{worker} -- handler.sh lines poison", (0, ALL_FAILED))
         *earlier, last = ([die, Step(f"move --to-origin {dead}")] * 3)[:self.pick(3, 2, 4, 5)]
         command = "; ".join([*(step.line() for step in earlier), last.command])
         return replace(last, command=command, ordered=False, copies_in="" if last is die else queue)
@@ -192,9 +219,11 @@ class Generator:
         if ending == "count" and ("--order-by" in mode or "--batch" in mode):
             ending = "jobs"
         command = words("worker", queues, "--until-empty", self.limit, mode, resident, retries)
-        handler = f"-- handler.sh {'resident' if resident else 'lines'} {behaviour}"
+        serial = behaviour == "ok" and "-P4" not in mode
+        pace = "uneven" if serial and self.condition(2) else behaviour
+        handler = f"-- handler.sh {'resident' if resident else 'lines'} {pace}"
         ordered = "--order-by" in mode or (mode != "-P4" and behaviour == "ok" and ending != "pause")
-        return self.step(command, ending, handler, ordered=ordered, drains=behaviour == "ok")
+        return self.step(command, ending, handler, ordered=ordered, serial=serial, drains=behaviour == "ok")
 
     def read_stream(self):
         command = words("receive -q $q --offset next --checkpoint offset --until-empty", self.prefetch())
@@ -203,6 +232,7 @@ class Generator:
     def repeated(self, step):
         """Often enough to pass the default delivery limit of 20, for steps that are quick and requeue messages."""
         slow = "--rate" in step.command or "pause" in step.command or self.queue.name == "stream"
+        slow = slow or self.thin_link or self.queue.low_memory or "steady.py" in step.command
         if step.fault or step.publishes or step.drains or step.bounces or slow or "--to-origin" in step.command:
             return step
         often = 25 if self.queue.quorum or not self.repeatable else 2  # a comparison runs everything twice or more
@@ -224,6 +254,8 @@ class Generator:
         if self.queue.times_out:
             steps = [self.outlast_timeout() for _ in range(self.pick(1, 2))]
             return [replace(step, statuses=(*step.statuses, 75), fault=True) for step in steps]
+        if self.queue.low_memory:
+            return self.sequence("peek", "dry_run", "move")[:2]
         if self.queue.bounded:
             # Where a full quorum queue refuses a protective copy, the command saves a backup and exits with 75.
             steps = self.sequence("peek", "peek", "dry_run", "move", "receive", "worker", "expect_none")
@@ -231,6 +263,9 @@ class Generator:
         if self.queue.keyed:
             return [*self.sequence("peek", "dry_run", "move", "restore", "publish", "worker", "expect_none"),
                     self.fail_again()]
+        if self.condition(8):
+            worker = words("worker -q $q --until-empty", self.limit)
+            return [self.step(worker, "empty", "-- handler.sh lines uneven", serial=True, drains=True)]
         return self.sequence("receive", "peek", "dry_run", "move", "move_back", "restore", "publish",
                              "spool", "worker", "worker", "worker", "move_to_full", "fail_again", "fail_elsewhere",
                              "expect", "expect_none")
@@ -238,10 +273,15 @@ class Generator:
     def scenario(self):
         queue = self.queue
         count = 30 if queue.times_out else self.pick(6, 30, 100)
+        if queue.low_memory and not queue.quorum:
+            count = self.pick(count, LARGE_COUNT)
         has_user = "RESTRICTED_URL" in os.environ and queue.url_variable == "AMQP_URL"
         restricted = has_user and self.pick(False, queue.dead_letters, False, True)  # more often where it can expire
         expired = (queue.dead_letters or queue.keyed) and self.pick(False, True)
         steps = [Step(f"move --to-origin --unset expiration {queue.dead}", ordered=False)] if expired else []
+        if self.thin_link and queue.quorum and self.pick(False, True):
+            steps.append(self.peek_first())
         steps += self.steps()
         consumer = self.pick("", "dispatch", "retry") if steps[-1].copies_in else ""
-        return Scenario(queue, count, tuple(steps), self.distinct_keys, expired, restricted, consumer)
+        return Scenario(queue, count, tuple(steps), self.distinct_keys, expired, restricted, consumer,
+                        self.narrow_consumer, self.thin_link)

@@ -2,14 +2,16 @@
 # SPDX-License-Identifier: MIT
 # A job that appends each message's number to ./processed, and a line to ./jobs.succeeded or ./jobs.failed.
 #
-# usage: handler.sh lines|resident ok|flaky|later|poison|slow
+# usage: handler.sh lines|resident ok|flaky|later|poison|slow|uneven
 #   Multiples of 7 fail once (flaky), are postponed once (later), or are refused and noted in ./refused (poison).
 #   The first run of 7 outlasts a consumer timeout of one second (slow).
+#   15 and 50 take a second, so a worker lowers the prefetch that the quick jobs have raised (uneven).
 
 behaviour=$2
 
 failure() { # NUMBER: sets status
 	status=0
+	case $behaviour.$1 in uneven.15 | uneven.50) sleep 1 ;; esac
 	[ $(($1 % 7)) -eq 0 ] || return 0
 	case $behaviour in
 	poison) status=65; echo "$1" >>refused ;;

@@ -3,6 +3,7 @@
 """Run a command through a relay to the broker of AMQP_URL, and interrupt it.
 
 usage: interrupt.py term|pause|cut WHEN COMMAND...    send SIGTERM, send SIGUSR1 twice, or cut its connections
+       interrupt.py alarm WHEN COMMAND...             lower the memory watermark of SMALL_DIR's broker for a while
        interrupt.py offline 0 COMMAND...              refuse every connection
 
 WHEN is N for the Nth delivery or confirm, which then races with the signal. With consume-ok:N, deliver:N, or method:N
@@ -32,6 +33,8 @@ COUNTED_METHODS = {
     "method": lambda method: True,
 }
 PAUSE_SECONDS = 0.4
+ALARM_SECONDS = 2
+BROKER = Path(__file__).resolve().parents[2] / "scripts/broker"
 
 
 def in_background(function, *arguments):
@@ -43,6 +46,11 @@ def shut_down(connection, how):
         connection.shutdown(how)
 
 
+def set_watermark(fraction):
+    subprocess.run([BROKER, "ctl", "eval", f"vm_memory_monitor:set_vm_memory_high_watermark({fraction})."], check=True,
+                   stdout=subprocess.DEVNULL, env={**os.environ, "AMQP_URL": "", "BROKER_DIR": os.environ["SMALL_DIR"]})
+
+
 class Relay:
     def __init__(self, action, when, child):
         self.kind, _, number = when.rpartition(":")
@@ -50,6 +58,7 @@ class Relay:
         self.counts = COUNTED_METHODS[self.kind]
         self.counter = itertools.count(1)
         self.sockets = []
+        self.alarmed = threading.Event()
 
     def serve(self, listener, address):
         while True:
@@ -89,6 +98,16 @@ class Relay:
     def pause(self):
         self.child.send_signal(signal.SIGUSR1)
         threading.Timer(PAUSE_SECONDS, self.child.send_signal, [signal.SIGUSR1]).start()
+
+    def alarm(self):
+        def hold_alarm():
+            set_watermark(0.0001)
+            self.alarmed.set()
+            time.sleep(ALARM_SECONDS)
+            set_watermark(0.4)
+
+        threading.Thread(target=hold_alarm, daemon=False).start()  # so the alarm ends before this process does
+        self.alarmed.wait()
 
     def cut(self):
         for end in list(self.sockets):

@@ -14,7 +14,10 @@ HERE = Path(__file__).resolve().parent
 QUORUM = "--queue-type quorum"
 DEAD_LETTERS = "--dead-letter-exchange '' --dead-letter-routing-key"
 KEYED = "--dead-letter-exchange $q.dlx"
+AS_CONSUMER = "AMQP_URL=$CONSUMER_URL"  # see vhosts.bash
 SECOND_QUEUE = range(501, 511)
+THIN_LINK_RATE, THIN_LINK_PADDING = 100000, 8000  # bytes a second, and in each initial message
+LARGE_COUNT, LARGE_PADDING = 900, 100000  # more than a scan holds without watching for an alarm
 ALL_FAILED = "all-failed"  # stands for status 1, if jobs have run and none has succeeded
 STATUS_IN = f"""status_in() {{
     local status=$? allowed=" $* "
@@ -35,6 +38,7 @@ class Queue:
     bounded: bool = False  # and filled by the initial messages
     keyed: bool = False  # dead letters reach $q.parked only under their original routing key
     times_out: bool = False  # on a broker whose consumer timeout is a second
+    low_memory: bool = False  # on a broker whose memory watermark the steps may lower
     url_variable: str = "AMQP_URL"  # names a prepared virtual host; without it, the queue is left out
 
     @property
@@ -71,6 +75,8 @@ QUEUES = [
     Queue("keyed-quorum", f"{QUORUM} {KEYED}", quorum=True, keyed=True),
     Queue("timeout", times_out=True, url_variable="TIMEOUT_URL"),
     Queue("timeout-quorum", QUORUM, quorum=True, times_out=True, url_variable="TIMEOUT_URL"),
+    Queue("low-memory", low_memory=True, url_variable="SMALL_URL"),
+    Queue("low-memory-quorum", QUORUM, quorum=True, low_memory=True, url_variable="SMALL_URL"),
 ]
 
 
@@ -81,6 +87,7 @@ class Step:
     repeats: int = 1
     fault: bool = False  # a cut connection or a consumer timeout, after which duplicates are allowed
     ordered: bool = True  # keeps the order of the messages of each key
+    serial: bool = False  # runs one job at a time until the queue is empty, and none fails
     read_only: bool = False
     drains: bool = False
     publishes: range = range(0)
@@ -102,9 +109,14 @@ class Scenario:
     expired: bool = False  # the initial messages have expired, and the first step returns them
     restricted: bool = False  # the steps run as the user of RESTRICTED_URL, who may declare nothing
     consumer: str = ""  # the mode of consumer.py
+    narrow_consumer: bool = False  # only the consumers lack permissions; they use CONSUMER_URL
+    thin_link: bool = False
 
     def uses(self, text):
         return any(text in step.command for step in self.steps)
+
+    def lacks_permissions(self):
+        return self.restricted or self.uses(AS_CONSUMER)
 
     def consumed_queue(self):
         return self.steps[-1].copies_in
@@ -161,6 +173,8 @@ class Scenario:
         options = f"-e $q -H k={key} --message-id auto"
         options += " --priority 3" if self.queue.name == "priority" and key == "b" else ""
         options += " --expiration 0" if self.expired else ""
+        if padding := LARGE_PADDING if self.count == LARGE_COUNT else THIN_LINK_PADDING * self.thin_link:
+            options += f" -H padding=$(printf %0{padding}d 0)"
         if not self.distinct_keys:
             return f"seq {first} {last} | send -l -r order.{key} {options}"
         envelope = f'{{"routing_key": "order.&.{key}", "payload": "&"}}'
@@ -175,14 +189,22 @@ class Scenario:
         yield from (self.publication(*block) for block in self.blocks())
         if self.queue.name == "chain-end" or self.expired:
             yield f"queue wait --messages $count {self.queue.dead if self.expired else '$q'}"
+        if self.uses("steady.py"):
+            yield "export DIRECT_URL=$AMQP_URL"
         if self.restricted:
             yield "export AMQP_URL=$RESTRICTED_URL  # see vhosts.bash"
+        if self.thin_link:
+            yield f"read -r port < <(exec /usr/bin/python3 {HERE.parent}/faults/proxy.py --rate {THIN_LINK_RATE})"
+            yield 'trap "kill $!" EXIT'
+            for url in "AMQP_URL", *["CONSUMER_URL"] * self.narrow_consumer:
+                yield rf'{url}=$(sed -E "s|//(.*@)?[^/]*|//\1127.0.0.1:$port|" <<<"${url}")'
         yield "set +e"
 
     def commands(self):
         yield from (step.line() for step in self.steps)
         if self.consumer:
-            yield Step(f"consumer.py {self.consumer} {self.consumed_queue()} >consumed").line()
+            user = f"{AS_CONSUMER} " * self.narrow_consumer
+            yield Step(f"{user}consumer.py {self.consumer} {self.consumed_queue()} >consumed").line()
 
     def script(self, name):
         return "\n".join([*self.preparation(name), *self.commands()]) + "\n"

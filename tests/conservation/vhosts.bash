@@ -6,6 +6,7 @@ prepare_vhosts() {
 	new_vhost
 	[ -n "$VHOST" ] || return 0
 	add_restricted_user
+	add_consumer
 	"$broker" vhosts "${VHOST}_policy" "${VHOST}_quorum"
 	"$broker" ctl set_policy -p "${VHOST}_policy" --apply-to queues limit '^c[0-9a-f]+$' '{"delivery-limit": 3}'
 	export POLICY_URL=${AMQP_URL}_policy
@@ -20,4 +21,10 @@ add_restricted_user() {
 	export RESTRICTED_URL=$guest_url
 }
 
-remove_user() { [ -z "${VHOST:-}" ] || delete_guest "$VHOST"; }
+# A consumer of what an administrator has returned. To republish such a copy, it must write to the return exchange.
+add_consumer() {
+	add_guest "$VHOST.consumer" '' '^(c[0-9a-f]+|amq\.default)$|\.rmq-return$' '^c[0-9a-f]+(\.[0-9a-z]+)*$|^order\.'
+	export CONSUMER_URL=$guest_url
+}
+
+remove_user() { [ -z "${VHOST:-}" ] || { delete_guest "$VHOST" && delete_guest "$VHOST.consumer"; }; }
