@@ -151,6 +151,7 @@ struct rmq_event {
 };
 
 bool		 rmq_next(struct rmq *, struct rmq_event *);	/* false: nothing more before the next rmq_io() */
+bool		 rmq_blocked_by_memory(struct rmq_bytes text);	/* of RMQ_BLOCKED */
 
 /*
  * Topology: calls are remembered, carried out in their order together with
@@ -248,6 +249,15 @@ struct rmq_window {
 struct rmq_window rmq_window(const struct rmq *mq, unsigned consumer);
 /* Keeps an active consumer's window pending until the broker has read all that was sent so far. */
 void		 rmq_ping(struct rmq *mq, unsigned consumer);
+/*
+ * Spare channels, on which a browser resumes when it holds many deliveries, are opened before its next subscription.
+ * A user's channel limit then closes the connection (RMQ_LOST with RMQ_REFUSAL_LIMIT), so nothing should be in doubt.
+ * The next connection opens fewer.
+ */
+void		 rmq_reserve_channels(struct rmq *mq, size_t count);
+/* Requeues the deliveries of the channels that a stopped browser had left before this tag, by closing them. */
+void		 rmq_release_before(struct rmq *mq, uint64_t tag);
+bool		 rmq_needs_channel(const struct rmq *mq);	/* another one, to requeue in order */
 /*
  * From its next subscription on the n-th rmq_consume() reads its stream from this offset, whatever its
  * arguments say; or as they say, should the broker know no offsets there.

@@ -85,20 +85,29 @@ default_limit(void)
 	return PREFETCH;
 }
 
+static bool
+browses(void)
+{
+	return peek_only && !stream_has_offset();
+}
+
 /* A count needs no more, unless some do not count; and who looks holds all that there is to see. */
 static void
 choose_prefetch(struct receiver *r)
 {
 	int64_t count = receiver_selects() ? -1 : limit_options.count;
 	int64_t limit = prefetch > 0 ? prefetch : default_limit();
+	uint16_t window;
 
 	if (count >= 0 && (count < limit || (peek_only && prefetch == 0)))
 		limit = count;
 	if (prefetch == 0 && !peek_only && rate_in_hand(rate) < limit)
 		limit = rate_in_hand(rate);
-	r->browse.limit = (uint64_t)limit;
-	r->browse.prefetch = limit < UINT16_MAX ? (uint16_t)limit : UINT16_MAX;
-	pace_begin(r, r->browse.prefetch, prefetch > 0 || no_ack || peek_only || stream_expected());
+	r->limit = (uint64_t)limit;
+	window = limit < UINT16_MAX ? (uint16_t)limit : UINT16_MAX;
+	r->browse = browse_new(&(struct browse_config){ .queues = r->what->queues, .limit = r->limit,
+	    .nqueues = browses() ? r->what->nqueues : 0, .prefetch = window, .fixed = !browses() }, r->mq, &config);
+	pace_begin(r, browse_first_page(r->browse), prefetch > 0 || no_ack || peek_only || stream_expected());
 }
 
 static void
@@ -110,7 +119,7 @@ subscribe(struct receiver *r)
 	for (size_t i = 0; i < r->what->nqueues; i++)
 		rmq_consume(r->mq, &(struct rmq_consumer){
 		    .queue = r->what->queues[i], .prefetch = (uint16_t)r->sources[i].pace.first, .no_ack = no_ack,
-		    .browse = peek_only && !stream_has_offset(), .arguments = consumer_arguments });
+		    .browse = browses(), .arguments = consumer_arguments });
 	bookmark_start(r);
 	probe_start(r);
 }
@@ -193,9 +202,8 @@ static void
 forget_tags(struct receiver *r)
 {
 	unsettled_lost(r->unsettled);
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		r->sources[i].held = r->sources[i].dropped = 0;
-	browse_lost(&r->browse, r->mq, r->what->nqueues);
+	for (struct source *s = r->sources; s < r->sources + r->what->nqueues; s++)
+		s->held = s->dropped = s->examined = s->surplus = 0;
 	pace_lost(r, r->link.taken_back);
 }
 
@@ -235,8 +243,8 @@ static void
 on_stopped(struct receiver *r)
 {
 	r->last = rmq_now();
-	if (r->ending < ENDING_STOPPING)	/* paused by the scan, or by bookmark.c */
-		browse_resume(&r->browse, r->mq, r->what->nqueues);
+	if (r->ending < ENDING_STOPPING)	/* paused by bookmark.c */
+		rmq_resume_consuming(r->mq);
 	else
 		ending_reach(&r->ending, ENDING_STOPPED);
 }
@@ -253,6 +261,10 @@ on_delivered(struct receiver *r, const struct rmq_delivery *d)
 static void
 on_event(struct receiver *r, const struct rmq_event *e)
 {
+	if (peek_only && browse_event(r->browse, e, r->ending >= ENDING_STOPPING)) {
+		r->active = r->active || e->type == RMQ_STOPPED;
+		return;
+	}
 	switch (e->type) {
 	case RMQ_READY:
 		on_ready(r, e);
@@ -307,8 +319,7 @@ take_events(struct receiver *r)
 	if (holds(r) && rmq_pending(r->mq) && rmq_next(r->mq, &e))
 		on_event(r, &e);
 	r->held = holds(r);
-	for (unsigned i = 0; i < r->what->nqueues && r->ending < ENDING_STOPPING && !stream_has_offset(); i++)
-		browse_run(&r->browse, r->mq, i, r->sources[i].held - r->sources[i].dropped);
+	peek_run(r);
 	if (r->active || receiver_is_busy(r))
 		r->last = rmq_now();
 }
@@ -323,7 +334,8 @@ reader_may_go(const struct receiver *r)
 static void
 wait_for_more(struct receiver *r)
 {
-	struct rmq *const sessions[] = { rmq_failed(r->mq) ? NULL : r->mq, unsettled_session(r->unsettled) };
+	struct rmq *const sessions[] = { rmq_failed(r->mq) ? NULL : r->mq, unsettled_session(r->unsettled),
+	    r->ending < ENDING_STOPPING ? browse_session(r->browse) : NULL };
 	int64_t deadline = loop_earlier(output_deadline(&r->out), receiver_deadline(r)), count = limit_options.count;
 	struct pollfd fds[2];
 
@@ -331,7 +343,7 @@ wait_for_more(struct receiver *r)
 	deadline = loop_earlier(deadline, receiver_ask_time(r));
 	deadline = loop_earlier(deadline, loop_earlier(pace_time(r), loop_earlier(r->ack_due, r->group_due)));
 	if (r->ending < ENDING_STOPPING)
-		deadline = loop_earlier(deadline, rate_time(&r->rate));
+		deadline = loop_earlier(deadline, loop_earlier(rate_time(&r->rate), browse_deadline(r->browse)));
 	if (r->held && !holds(r))
 		deadline = 0;		/* what was held can be taken now */
 	fds[0] = (struct pollfd){
@@ -341,7 +353,7 @@ wait_for_more(struct receiver *r)
 	progress_tell(&(struct progress_state){
 	    .counts = { { r->taken, "received" } }, .at = r->taken, .size = count >= 0 ? (uint64_t)count : 0 });
 	deadline = loop_earlier(deadline, progress_time());
-	loop_wait(sessions, 2, fds, 2, deadline);
+	loop_wait(sessions, 3, fds, 2, deadline);
 	r->revents = fds[0].revents;
 }
 
@@ -377,6 +389,7 @@ consume(struct rmq *mq, const struct consume *what)
 	rmq_free(mq);
 	status = receiver_report(&r, &error);
 	print_close(&r.out, &r.folder);
+	browse_free(r.browse);
 	free(r.sources);
 	return status;
 }

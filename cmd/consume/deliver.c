@@ -54,7 +54,7 @@ take(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 		summary_add(r->mq, d);
 	else
 		print(r, d, offset);
-	if (summary_wanted() || r->browse.limit > r->browse.prefetch)
+	if (summary_wanted() || r->limit > UINT16_MAX)
 		skip(r, d, offset);
 	r->taken++;
 	rate_spend(&r->rate);
@@ -76,12 +76,17 @@ deliver_message(struct receiver *r, const struct rmq_delivery *d)
 
 	if (s->stream && !probe_admits(r, s))
 		return false;
+	if (!r->no_ack && !r->what->misses && (!s->stream || is_browsed_queue(r, d)))
+		unsettled_add(r->unsettled, d, receiver_queue(r, d->consumer));
+	if (peek_only && !stream_has_offset() && !browse_delivered(r->browse, d)) {
+		s->surplus++;
+		return false;
+	}
 	wanted = wanted && receiver_wants(r, d);
 	s->held++;
 	empty_found(&r->empty);
 	pace_came(r, d);
-	if (!r->no_ack && !r->what->misses && (!s->stream || is_browsed_queue(r, d)))
-		unsettled_add(r->unsettled, d, receiver_queue(r, d->consumer));
+	s->examined += r->hooks == NULL && r->ending < ENDING_STOPPING;
 	if (r->hooks != NULL && r->ending < ENDING_STOPPING) {
 		hooks_submit(r->hooks, d, receiver_queue(r, d->consumer), !wanted);
 		deliver_results(r);
@@ -128,6 +133,7 @@ deliver_results(struct receiver *r)
 		int64_t offset = receiver_header(r, &result.delivery, STREAM_OFFSET);
 
 		r->last = rmq_now();
+		r->sources[result.delivery.consumer].examined++;
 		result.delivery.body = result.body;
 		if (result.outcome == HOOKS_SELECTED)
 			take(r, &result.delivery, offset);

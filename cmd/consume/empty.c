@@ -10,8 +10,7 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 
-/* A peek waits this long for the first message, plus the time that a busy queue needs to load the prefetch. */
-enum { FIRST_MESSAGE_MS = 2000, LOADED_PER_MS = 8 };
+enum { FIRST_MESSAGE_MS = 2000 };	/* for a peek */
 
 /* A stream that is being fed is never quiet, so a queue whose messages have offsets is asked at once. */
 static bool
@@ -23,16 +22,25 @@ suspects_stream(const struct receiver *r)
 	return false;
 }
 
+static bool
+is_exhausted(const struct receiver *r)
+{
+	for (unsigned i = 0; i < r->what->nqueues; i++)
+		if (!browse_progress(r->browse, i).exhausted)
+			return false;
+	return true;
+}
+
 int64_t
 receiver_ask_time(const struct receiver *r)
 {
 	if (!limit_options.until_empty || !r->link.up || r->ending >= ENDING_STOPPING || bookmark_deadline(r) >= 0)
 		return -1;
-	if (r->browse.pausing)
+	if (browse_pausing(r->browse))
 		return -1;
 	if (suspects_stream(r))
 		return empty_time(&r->empty, 0);
-	return receiver_is_busy(r) ? -1 : empty_time(&r->empty, r->last);
+	return receiver_is_busy(r) ? -1 : empty_time(&r->empty, is_exhausted(r) ? 0 : r->last);
 }
 
 void
@@ -72,7 +80,7 @@ judge(struct receiver *r, struct source *s, const struct rmq_event *e)
 	if (e->count == RMQ_COUNT_STREAM && e->messages > 0 && !s->seen && stream_reads_backlog())
 		return r->empty.quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_STALLED;
 	if (peek_only && verdict == EMPTY_NO && e->messages > 0 && s->held == 0 &&
-	    r->empty.quiet_ms >= FIRST_MESSAGE_MS + r->browse.prefetch / LOADED_PER_MS)
+	    r->empty.quiet_ms >= FIRST_MESSAGE_MS)
 		return EMPTY_STALLED;
 	return verdict;
 }
@@ -81,7 +89,7 @@ static bool
 is_done(struct receiver *r, struct source *s, const struct rmq_event *e)
 {
 	unsigned consumer = (unsigned)(s - r->sources);
-	bool at_limit = peek_only && s->held - s->dropped >= r->browse.limit && e->count == RMQ_COUNT_EXACT;
+	bool at_limit = peek_only && s->held - s->dropped >= r->limit && e->count == RMQ_COUNT_EXACT;
 	enum empty_verdict verdict = judge(r, s, e);
 
 	if (e->count == RMQ_COUNT_EXACT || e->count == RMQ_COUNT_STREAM)
@@ -104,12 +112,17 @@ is_done(struct receiver *r, struct source *s, const struct rmq_event *e)
 void
 receiver_answered(struct receiver *r, const struct rmq_event *e)
 {
+	struct rmq_event count = *e;
 	struct source *s;
 
 	if (r->empty.waiting == 0 || r->ending >= ENDING_STOPPING)
 		return;
 	s = &r->sources[r->what->nqueues - r->empty.waiting];
-	r->drained = empty_answered(&r->empty, is_done(r, s, e) && hooks_pending(r->hooks) == 0);
+	if (browse_progress(r->browse, (unsigned)(s - r->sources)).complete && s->held < r->limit)
+		count.messages = 0;	/* they have arrived since the start */
+	else
+		count.messages += (uint32_t)s->surplus;
+	r->drained = empty_answered(&r->empty, is_done(r, s, &count) && hooks_pending(r->hooks) == 0);
 	if (r->drained && !peek_only && !r->no_ack)
 		empty_warn_owed(&r->empty, &r->link);
 	if (r->drained)

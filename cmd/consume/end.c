@@ -49,8 +49,10 @@ hurry(struct receiver *r)
 void
 receiver_check_limits(struct receiver *r)
 {
-	if (passed(r->ending < ENDING_STOPPING ? receiver_deadline(r) : r->end_at))
-		hurry(r);
+	if (!passed(r->ending < ENDING_STOPPING ? receiver_deadline(r) : r->end_at))
+		return;
+	r->timed_out = r->timed_out || r->ending < ENDING_STOPPING;
+	hurry(r);
 }
 
 void
@@ -75,7 +77,7 @@ receiver_check_signals(struct receiver *r)
 bool
 receiver_over(const struct receiver *r)
 {
-	return r->ending >= ENDING_CLOSED || (rmq_failed(r->mq) && !output_pending(&r->out)) || passed(r->give_up_at);
+	return ((r->ending >= ENDING_CLOSED || rmq_failed(r->mq)) && !output_pending(&r->out)) || passed(r->give_up_at);
 }
 
 static bool
@@ -183,6 +185,11 @@ receiver_report(const struct receiver *r, const struct rmq_error *error)
 	}
 	if (r->in_doubt || (r->ending < ENDING_CLOSED && r->takes))
 		return report_doubt(r);
+	if (browse_abandoned(r->browse)) {
+		peek_report(r);
+		tool_warn(BROWSE_ABANDONED);
+		return EX_TEMPFAIL;
+	}
 	if (r->copy_failed)
 		return EX_TEMPFAIL;
 	if (r->signal == SIGINT)

@@ -48,6 +48,18 @@ peek_check(void)
 		tool_usage("--count-by cannot be combined with --format, --raw, --timestamps or --output-dir");
 }
 
+void
+peek_run(struct receiver *r)
+{
+	if (!peek_only || r->ending >= ENDING_STOPPING)
+		return;
+	browse_run(r->browse, 0, r->empty.waiting == 0);
+	if (browse_alarmed(r->browse)) {
+		tool_warn(BROWSE_ALARM);
+		receiver_stop(r);
+	}
+}
+
 /* A peek starts over after each loss, so one that is slower than the consumer timeout would never end. */
 void
 peek_lost(struct receiver *r)
@@ -95,7 +107,7 @@ report_unseen(const struct receiver *r, const struct source *s, const char *queu
 	if (s->rest > 0)
 		tool_warn("%squeue '%s' has %" PRIu32 " more message%s; %s", lead, queue, s->rest, plural(s->rest),
 		    advice);
-	else if (s->count != RMQ_COUNT_EXACT && !s->at_end && unacknowledged >= r->browse.limit)
+	else if (s->count != RMQ_COUNT_EXACT && !s->at_end && unacknowledged >= r->limit)
 		tool_warn("%squeue '%s' may have more messages; %s", lead, queue, advice);
 	else if (stream_began_at_end(s))
 		tool_warn("%squeue '%s' seems to be a stream; --offset=first reads it from the start", lead, queue);
@@ -104,13 +116,30 @@ report_unseen(const struct receiver *r, const struct source *s, const char *queu
 	return true;
 }
 
+static void
+report_cut_short(const struct receiver *r, unsigned source)
+{
+	int64_t length = browse_progress(r->browse, source).length, examined = (int64_t)r->sources[source].examined;
+	const char *queue = r->what->queues[source];
+
+	if (length < 0)
+		tool_warn("the peek ended early; queue '%s' may have more messages", queue);
+	else if (length > examined)
+		tool_warn("the peek ended early and left out %" PRId64 " message%s of queue '%s'", length - examined,
+		    plural((uint64_t)(length - examined)), queue);
+}
+
 int
 peek_report(const struct receiver *r)
 {
-	bool unseen = false, stalled = false;
+	bool unseen = false, stalled = false, alarmed = browse_alarmed(r->browse);
 
 	if (report_interrupted(r))
 		return EX_TEMPFAIL;
+	for (unsigned i = 0; i < r->what->nqueues && peek_only && (r->timed_out || alarmed); i++)
+		report_cut_short(r, i);
+	if (alarmed)
+		return EX_FEWER;
 	if (summary_wanted() && !r->drained) {
 		tool_warn("the counts may be incomplete: stopped after %" PRIu64 " message%s", r->taken,
 		    plural(r->taken));

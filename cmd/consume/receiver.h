@@ -33,6 +33,8 @@ struct source {
 	struct pace	 pace;
 	uint64_t	 held;		/* delivered on this connection */
 	uint64_t	 dropped;	/* of these: acknowledged without being printed */
+	uint64_t	 examined;	/* of these: printed, counted or passed over */
+	uint64_t	 surplus;	/* --peek: delivered beyond the end or the limit */
 	uint64_t	 requeued;	/* --peek: the most that it held when they were lost */
 	bool		 seen;		/* it sent a message */
 	bool		 stream;	/* known when it did, unless it has copies from one */
@@ -51,7 +53,8 @@ struct source {
 struct receiver {
 	const struct consume *what;
 	struct source	*sources;	/* one for each queue */
-	struct browse	 browse;		/* its limit is the prefetch, unless a peek examines more */
+	uint64_t	 limit;		/* of the unsettled deliveries of each queue */
+	struct browse	*browse;	/* without queues, unless they are peeked at */
 	struct rmq	*mq;
 	struct output	 out;
 	struct folder	 folder;	/* --output-dir */
@@ -76,6 +79,7 @@ struct receiver {
 	struct empty	 empty;		/* --until-empty */
 	unsigned	 restarts;	/* --peek: losses in a row after which it got no further */
 	bool		 drained;	/* that is what ended the run */
+	bool		 timed_out;	/* a time limit did */
 
 	struct link	 link;
 	bool		 ready_in_time;	/* the subscriptions stood before a stop was requested */
@@ -104,7 +108,7 @@ void	receiver_ask(struct receiver *);		/* if it is time to */
 void	receiver_answered(struct receiver *, const struct rmq_event *);
 
 /* deliver.c */
-bool	deliver_message(struct receiver *r, const struct rmq_delivery *d);	/* false: past a stream's end */
+bool	deliver_message(struct receiver *r, const struct rmq_delivery *d);	/* false: past the end */
 void	deliver_results(struct receiver *r);	/* of --judge and --transform; at every turn */
 void	deliver_cancel(struct receiver *r);	/* the running command; its message stays unacknowledged */
 
@@ -166,6 +170,7 @@ int	bookmark_report(const struct receiver *);	/* says so: the exit status, 0: it
 extern bool peek_only;		/* --peek: nothing is taken */
 void	peek_check(void);			/* the options; exits 64 */
 void	peek_lost(struct receiver *r);		/* before the deliveries are forgotten; may stop the run */
+void	peek_run(struct receiver *r);		/* at every turn; may stop the run */
 int	peek_report(const struct receiver *r);	/* says what was not seen; the exit status */
 
 /* settle.c */

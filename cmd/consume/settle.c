@@ -105,6 +105,7 @@ receiver_settle(struct receiver *r)
 		go_on(r);
 	else
 		acknowledge(r);
-	if (r->ending >= ENDING_STOPPED && r->ending < ENDING_CLOSING && !output_pending(&r->out))
+	if (r->ending >= ENDING_STOPPED && r->ending < ENDING_CLOSING &&
+	    (!output_pending(&r->out) || browse_alarmed(r->browse)))
 		say_goodbye(r);
 }

@@ -9,6 +9,9 @@
 #include "loop/link.h"
 #include "loop/loop.h"
 #include "match/memory.h"
+#include "message/consumer.h"
+#include "message/headers.h"
+#include "settle/browse.h"
 #include "settle/empty.h"
 #include "settle/unsettled.h"
 #include "tool/tool.h"
@@ -19,13 +22,14 @@ struct browser {
 	struct rmq	*mq;
 	const char	*queue;
 	struct unsettled *unsettled;
+	struct browse	*browse;
 	struct drain	 backlog;
 	uint64_t	 held;
 	uint64_t	 length;	/* of the queue at the last answer, with what is held */
 	int64_t		 progress_at;	/* of the last delivery of the backlog; -1: not subscribed yet */
 	int64_t		 poll_at;
 	bool		 polling;	/* a question of ours is unanswered */
-	bool		 stream, lost, stopped;
+	bool		 stream, lost, stopping, stopped;
 	bool		 shared;	/* the queue had another consumer */
 };
 
@@ -36,7 +40,10 @@ browser_open(struct rmq *mq, const struct rmq_config *config, const char *queue)
 
 	*b = (struct browser){ .mq = mq, .queue = queue, .progress_at = -1 };
 	b->unsettled = unsettled_new(config, mq, true);
-	rmq_consume(mq, &(struct rmq_consumer){ .queue = queue, .prefetch = MAX_HELD, .browse = true });
+	b->browse = browse_new(&(struct browse_config){
+	    .queues = &b->queue, .nqueues = 1, .limit = MAX_HELD, .prefetch = MAX_HELD, .follows = true }, mq, config);
+	rmq_consume(mq, &(struct rmq_consumer){
+	    .queue = queue, .prefetch = browse_first_page(b->browse), .browse = true });
 	return b;
 }
 
@@ -62,7 +69,13 @@ browser_is_shared(const struct browser *b)
 static void
 hold(struct browser *b, const struct rmq_delivery *d)
 {
+	struct rmq_properties p;
+	struct rmq_error error = { 0 };
+
+	browse_delivered(b->browse, d);
 	if (b->stream) {
+		if (rmq_decode_properties(b->mq, d, &p, &error))
+			rmq_read_from(b->mq, 0, (uint64_t)headers_number(p.headers, STREAM_OFFSET, INT64_MAX) + 1);
 		rmq_ack(b->mq, d->tag, false);
 		return;
 	}
@@ -86,6 +99,8 @@ browser_event(struct browser *b, const struct rmq_event *e)
 {
 	bool is_backlog = browser_has_backlog(b), is_ours = b->polling;
 
+	if (browse_event(b->browse, e, b->stopping))
+		return false;
 	if (is_backlog)
 		drain_event(&b->backlog, e);
 	switch (e->type) {
@@ -140,6 +155,22 @@ browser_run(struct browser *b, struct result *result)
 	return result->why != NULL ? 0 : b->progress_at + EMPTY_STALL;
 }
 
+int64_t
+browser_turn(struct browser *b, struct result *result)
+{
+	browse_run(b->browse, 0, false);
+	if (!browse_alarmed(b->browse))
+		return browse_deadline(b->browse);
+	result_fail(result, EX_TEMPFAIL, BROWSE_ALARM);
+	return 0;
+}
+
+struct rmq *
+browser_probe(const struct browser *b)
+{
+	return browse_session(b->browse);
+}
+
 static bool
 is_connected(const struct browser *b)
 {
@@ -170,6 +201,7 @@ browser_close(struct browser *b, struct result *result)
 	int64_t deadline = rmq_now() + LINK_GRACE;
 	int sig = 0;
 
+	b->stopping = true;
 	rmq_stop_consuming(b->mq);
 	while (sig == 0 && is_connected(b) && !b->stopped && rmq_now() < deadline)
 		sig = take_turn(b, deadline);
@@ -180,6 +212,9 @@ browser_close(struct browser *b, struct result *result)
 	if (unsettled_errors(b->unsettled).not_copied)
 		result_fail(result, EX_TEMPFAIL, "queue '%s' may have dropped a message that expect requeued",
 		    b->queue);
+	if ((b->lost || !b->stopped) && browse_abandoned(b->browse))
+		result_fail(result, EX_TEMPFAIL, BROWSE_ABANDONED);
+	browse_free(b->browse);
 	unsettled_free(b->unsettled);
 	free(b);
 	return sig;

@@ -168,10 +168,15 @@ is_late(const struct watch *w, uint64_t before, int64_t *last)
 static void
 wait_until(struct watch *w, int64_t deadline)
 {
+	struct rmq *sessions[] = { w->mq, NULL };
 	struct pollfd judge;
 
+	if (w->browser != NULL) {
+		deadline = loop_earlier(deadline, browser_turn(w->browser, &w->result));
+		sessions[1] = browser_probe(w->browser);
+	}
 	deadline = loop_earlier(deadline, hooks_prepare(w->judge, &judge));
-	loop_wait(&w->mq, watch_is_deaf(w) ? 0 : 1, &judge, 1, deadline);
+	loop_wait(sessions, watch_is_deaf(w) ? 0 : 2, &judge, 1, deadline);
 	check_signals(w);
 }
 

@@ -22,7 +22,7 @@ acks_sent(const struct mover *m)
 static uint64_t
 unchecked_acks(const struct mover *m)
 {
-	return smaller(acks_sent(m) - m->audit.checked.acks, m->browse.prefetch);
+	return smaller(acks_sent(m) - m->audit.checked.acks, m->window.prefetch);
 }
 
 static bool
@@ -43,7 +43,7 @@ audit_time(const struct mover *m)
 {
 	const struct audit *a = &m->audit;
 
-	if (!can_count(m) || m->empty.waiting > 0)
+	if (!can_count(m) || m->empty.waiting > 0 || browse_pausing(m->browse))
 		return -1;
 	if (audit_pending(m) || (m->to->nacks > 0 && m->count > 0))
 		return a->asked_at + NACK_INTERVAL_MS;
@@ -113,10 +113,15 @@ audit_delivered(struct mover *m, const struct rmq_delivery *d)
 		    rmq_has_header(d->properties, "x-dead-reason");
 }
 
-/* After a consumer timeout the queue has all earlier acks.  A classic queue that became unreachable may lack them. */
+/*
+ * After a consumer timeout the queue has all earlier acks.  A classic queue that became unreachable may lack them.
+ * A channel is opened, and so refused, only after a cancel that has followed them all.
+ */
 static bool
 acks_were_kept(const struct mover *m)
 {
+	if (m->source_link.cause == RMQ_REFUSAL_LIMIT)
+		return true;
 	return m->source_link.taken_back &&
 	    (rmq_queue_type(m->from, 0) == RMQ_QUEUE_QUORUM || m->source_link.cause == RMQ_REFUSAL_ACK_TIMEOUT);
 }

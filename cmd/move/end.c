@@ -19,14 +19,16 @@ is_quiet(const struct mover *m)
 	bool due = rate_time(&m->rate) < 0 || move_is_late(m);
 
 	return m->consuming && m->source_link.up && m->ending < ENDING_STOPPING && m->count == 0 && due &&
-	    !m->browse.pausing && target_has_room(m->to) && intake_is_empty(m);
+	    !browse_pausing(m->browse) && target_has_room(m->to) && intake_is_empty(m);
 }
 
 /* When the source is to be counted, -1: not yet. */
 static int64_t
 look_time(const struct mover *m)
 {
-	return loop_earlier(is_quiet(m) ? empty_time(&m->empty, m->active) : -1, audit_time(m));
+	int64_t active = browse_progress(m->browse, 0).exhausted ? 0 : m->active;
+
+	return loop_earlier(is_quiet(m) ? empty_time(&m->empty, active) : -1, audit_time(m));
 }
 
 /* A limit is for what is there to be done: the broker is asked before anybody says that there is more. */
@@ -45,7 +47,8 @@ move_deadline(const struct mover *m)
 
 	t = loop_earlier(t, unsettled_deadline(m->unsettled));
 	if (m->ending < ENDING_STOPPING)
-		t = loop_earlier(loop_earlier(t, end_time(m)), rate_time(&m->rate));
+		t = loop_earlier(loop_earlier(t, end_time(m)),
+		    loop_earlier(rate_time(&m->rate), browse_deadline(m->browse)));
 	else if (m->give_up_at < 0 && (m->count > 0 || !move_is_late(m)))
 		t = loop_earlier(t, m->end_at);
 	return loop_earlier(t, look_time(m));
@@ -85,7 +88,7 @@ stop_at_empty(struct mover *m, const struct rmq_event *e, enum empty_verdict ver
 {
 	size_t owed = rmq_window(m->from, 0).owed;
 
-	m->full = e->count == RMQ_COUNT_NONE && m->held >= m->browse.limit;
+	m->full = e->count == RMQ_COUNT_NONE && m->held >= m->window.limit;
 	if (verdict == EMPTY_YES) {
 		empty_warn_owed(&m->empty, &m->source_link);
 		move_stop(m);
@@ -110,7 +113,7 @@ follow_verdict(struct mover *m, const struct rmq_event *e, bool quiet)
 	} else if (verdict == EMPTY_UNKNOWN && m->ending < ENDING_STOPPING) {
 		move_fail(m, m->received > 0 ? EX_FEWER : EX_UNAVAILABLE,
 		    "cannot tell whether queue '%s' is empty: %.*s", source, RMQ_TEXT(e->text));
-	} else if (quiet && e->messages > 0 && m->held >= m->browse.limit) {
+	} else if (quiet && e->messages > 0 && m->held >= m->window.limit) {
 		m->full = true;
 		m->unexamined = e->messages;
 		move_stop(m);
@@ -133,6 +136,8 @@ move_looked(struct mover *m, const struct rmq_event *answer)
 	if (e->count == RMQ_COUNT_STREAM)
 		e->count = RMQ_COUNT_EXACT;	/* a stream would have refused the subscription */
 	audit_answered(m, e);
+	if (browse_progress(m->browse, 0).complete)
+		e->messages = 0;	/* they have arrived since the start */
 	if (e->count == RMQ_COUNT_NONE && e->code != REPLY_ACCESS_REFUSED) {
 		move_fail(m, status_of_refusal(e->code, EX_CONFIG), "cannot find queue '%s': %.*s",
 		    m->plan->source, RMQ_TEXT(e->text));

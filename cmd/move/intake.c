@@ -160,11 +160,11 @@ is_selected(struct mover *m, const struct rmq_delivery *d)
 }
 
 void
-intake_add(struct mover *m, const struct rmq_delivery *d)
+intake_add(struct mover *m, const struct rmq_delivery *d, bool past_end)
 {
 	bool repeat = repeats_check(&m->repeats, m->from, d);
 
-	if (is_stopping(m)) {
+	if (is_stopping(m) || (past_end && !repeat)) {
 		m->held++;
 	} else if (repeat) {
 		m->repeated++;

@@ -79,15 +79,19 @@ on_lost(struct mover *m, const struct rmq_event *e, const char *words)
 static void
 on_delivered(struct mover *m, const struct rmq_delivery *d)
 {
+	bool past_end = !browse_delivered(m->browse, d);
+
 	m->received++;
-	m->active = m->delivered = rmq_now();
-	m->more = move_is_late(m);
-	empty_found(&m->empty);
+	if (!past_end) {
+		m->active = m->delivered = rmq_now();
+		m->more = move_is_late(m);
+		empty_found(&m->empty);
+	}
 	unsettled_add(m->unsettled, d, m->plan->source);
 	audit_delivered(m, d);
 	if (m->tally != TALLY_DONE)
 		repeats_expect(&m->repeats, 1);
-	intake_add(m, d);
+	intake_add(m, d, past_end);
 }
 
 /* Only a stream refuses a consumer priority, even the default one. */
@@ -97,7 +101,7 @@ subscribe(struct mover *m, bool may_subscribe)
 	struct rmq_table *arguments = arguments_new(NULL);
 
 	arguments_suggest_number(arguments, "x-priority", 0);
-	rmq_consume(m->from, &(struct rmq_consumer){ .queue = m->plan->source, .prefetch = m->browse.prefetch,
+	rmq_consume(m->from, &(struct rmq_consumer){ .queue = m->plan->source, .prefetch = browse_first_page(m->browse),
 	    .browse = true, .may_subscribe = may_subscribe, .arguments = arguments });
 	rmq_table_free(arguments);
 }
@@ -109,6 +113,8 @@ subscribe(struct mover *m, bool may_subscribe)
 static void
 start_reading(struct mover *m, const struct rmq_event *count)
 {
+	if (!m->plan->dry_run)
+		browse_reserve(m->browse, count->count != RMQ_COUNT_NONE ? count->messages : BROWSE_DEFAULT_LIMIT);
 	m->probing = count->messages >= SUBSCRIBE_FROM && count->consumers == 0 && !plan_leaves_messages(m->plan) &&
 	    (m->plan->count < 0 || m->plan->count >= SUBSCRIBE_FROM);
 	if (m->probing)
@@ -157,6 +163,8 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 {
 	const char *words = link_event(&m->source_link, e);
 
+	if (e->type != RMQ_DELIVERED && browse_event(m->browse, e, m->ending >= ENDING_STOPPING))
+		return;
 	switch (e->type) {
 	case RMQ_READY:
 		m->active = m->delivered = rmq_now();
@@ -169,10 +177,7 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 		(m->probing ? on_probed : on_answered)(m, e);
 		break;
 	case RMQ_STOPPED:
-		if (m->ending < ENDING_STOPPING)
-			browse_resume(&m->browse, m->from, 1);
-		else
-			ending_reach(&m->ending, ENDING_STOPPED);
+		ending_reach(&m->ending, ENDING_STOPPED);
 		break;
 	case RMQ_CLOSED:
 		ending_reach(&m->ending, ENDING_CLOSED);
@@ -211,6 +216,20 @@ take_events(struct mover *m)
 	m->active = m->delivered = rmq_now();	/* what is held may be all that there is */
 	if (rmq_pending(m->from) && rmq_next(m->from, &e))
 		on_source_event(m, &e);
+}
+
+static void
+browse(struct mover *m)
+{
+	size_t unsettled = rmq_window(m->from, 0).unsettled;
+
+	if (m->ending == ENDING_STOPPED && browse_alarmed(m->browse))
+		move_release(m);
+	if (m->ending >= ENDING_STOPPING)
+		return;
+	browse_run(m->browse, unsettled > m->held ? unsettled - m->held : 0, m->empty.waiting == 0);
+	if (browse_alarmed(m->browse))
+		move_fail(m, EX_FEWER, BROWSE_ALARM);
 }
 
 static bool
@@ -254,13 +273,13 @@ wait_for_more(struct mover *m)
 	struct pollfd fds[2];
 	int64_t deadline = loop_earlier(move_deadline(m), intake_prepare(m, &fds[1]));
 	struct rmq *const sessions[] = { m->from, m->to->state == TARGET_FAILED ? NULL : m->to->session,
-	    unsettled_session(m->unsettled) };
+	    unsettled_session(m->unsettled), m->ending < ENDING_STOPPING ? browse_session(m->browse) : NULL };
 
 	progress_tell(&(struct progress_state){
 	    .counts = { { move_done(m), m->to->verb }, { m->count, "in flight" }, { m->unmatched, "unmatched" } },
 	    .at = move_examined(m), .size = m->size });
 	deadline = loop_earlier(deadline, target_prepare(m->to, &fds[0]));
-	loop_wait(sessions, 3, fds, 2, deadline);
+	loop_wait(sessions, 4, fds, 2, deadline);
 	target_io(m->to, fds[0].revents);
 }
 
@@ -274,8 +293,7 @@ move_run(struct mover *m)
 		intake_run(m);
 		take_failures(m);	/* those of target_stop_retrying(), which would pass for confirmed */
 		move_settle(m);
-		if (m->ending < ENDING_STOPPING)
-			browse_run(&m->browse, m->from, 0, m->held);
+		browse(m);
 		unsettled_run(m->unsettled, rmq_now());
 		move_check_limits(m);
 		say_goodbye(m);

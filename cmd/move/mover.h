@@ -77,7 +77,8 @@ struct mover {
 	struct unsettled *unsettled;
 	bool		 copy_failed;	/* from unsettled_errors(), kept for the report */
 	struct rate	 rate;
-	struct browse	 browse;
+	struct browse_config window;
+	struct browse	*browse;
 	struct intake	*intake;
 	struct repeats	 repeats;
 	struct audit	 audit;
@@ -125,6 +126,7 @@ struct moving *move_find(struct mover *, uint64_t cookie);
 void	move_refused(struct mover *, int status, struct rmq_bytes why);	/* one more */
 void	move_name(struct mover *, enum move_stay, struct rmq_bytes id, struct rmq_bytes key);	/* if it is the first */
 void	move_settle(struct mover *);	/* acknowledges what is confirmed */
+void	move_release(struct mover *m);	/* during a memory alarm, once the consumer has stopped */
 void	move_disown(struct mover *);	/* all tags are void */
 
 void	move_stop(struct mover *);	/* takes no more messages */

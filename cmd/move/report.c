@@ -82,7 +82,7 @@ report_end(struct mover *m)
 		snprintf(rest, sizeof rest, "; %" PRIu32 " not examined", m->unexamined);
 	if (m->full && m->repeated == 0)
 		move_fail(m, EX_FEWER, "cannot examine all messages of queue '%s': the skipped ones fill the prefetch "
-		    "of %" PRIu64 " (see --prefetch)%s", m->plan->source, m->browse.limit, rest);
+		    "of %" PRIu64 " (see --prefetch)%s", m->plan->source, m->window.limit, rest);
 	if (m->signal != SIGINT && m->plan->count >= 0 && m->wanted < (uint64_t)m->plan->count)
 		move_fail(m, EX_FEWER, "%s %" PRIu64 " of the %" PRId64 " message%s asked for in queue '%s'",
 		    m->signal != 0 ? "a signal ended the move after" : "found only", m->wanted, m->plan->count,
@@ -94,6 +94,12 @@ static uint64_t
 resent_and_moved(const struct mover *m)
 {
 	return m->to->resent > m->count ? m->to->resent - m->count : 0;
+}
+
+static bool
+has_worked(const struct mover *m)
+{
+	return m->wanted + m->unmatched + m->nowhere + m->refused + m->untransformed > 0;
 }
 
 /* Each of these may leave a message in both places. */
@@ -109,6 +115,8 @@ report_doubt(struct mover *m)
 	else if (incomplete && unverified > 0)
 		move_fail(m, EX_TEMPFAIL, "cannot tell whether queue '%s' got the last %" PRIu64 " acknowledgement%s: "
 		    "it does not answer", m->plan->source, unverified, plural(unverified));
+	else if (browse_abandoned(m->browse) && (m->status == EX_OK || has_worked(m)))
+		move_fail(m, EX_TEMPFAIL, BROWSE_ABANDONED);
 	if ((m->copy_failed && m->status == EX_OK) || (incomplete && (m->copy_failed || twice > 0)))
 		m->status = EX_TEMPFAIL;
 	if (twice > 0)
@@ -117,12 +125,6 @@ report_doubt(struct mover *m)
 	if (resent_and_moved(m) > 0)
 		tool_warn("warning: the connection to the target was lost, and %" PRIu64 " message%s may have arrived "
 		    "twice", resent_and_moved(m), plural(resent_and_moved(m)));
-}
-
-static bool
-has_worked(const struct mover *m)
-{
-	return m->wanted + m->unmatched + m->nowhere + m->refused + m->untransformed > 0;
 }
 
 static void
@@ -158,6 +160,7 @@ move_report(struct mover *m, const struct rmq_error *from)
 	report_end(m);
 	report_doubt(m);
 	match_report(&m->plan->filters);
+	browse_free(m->browse);
 	free(m->ring);
 	if (m->plan->talk && !connect_verbose && m->status == EX_OK)
 		summarize_for_terminal(m);

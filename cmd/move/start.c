@@ -13,7 +13,7 @@
 enum { PREFETCH = 2000 };
 
 /* Where messages may be passed over, --prefetch limits those, and the bound on duplicates stays as it is. */
-static struct browse
+static struct browse_config
 choose_prefetch(const struct move_plan *plan)
 {
 	bool scans = plan_leaves_messages(plan) || plan_routes_each(plan);
@@ -28,7 +28,9 @@ choose_prefetch(const struct move_plan *plan)
 		prefetch = plan->count;
 	if (!plan_leaves_messages(plan) && rate_in_hand(plan->rate) < prefetch)
 		prefetch = rate_in_hand(plan->rate);
-	return (struct browse){ .limit = (uint64_t)(scans ? limit : prefetch), .prefetch = (uint16_t)prefetch };
+	return (struct browse_config){ .queues = &plan->source, .nqueues = 1, .filters = plan->filters.count > 0,
+	    .limit = (uint64_t)(scans ? limit : prefetch), .prefetch = (uint16_t)prefetch,
+	    .fixed = !scans && plan->prefetch > 0 };
 }
 
 static struct move_target *
@@ -55,6 +57,7 @@ open_source(struct mover *m, const struct rmq_config *config)
 	m->from = connect_open(config);
 	rmq_declare_queue(m->from, &(struct rmq_queue){
 	    .name = m->plan->source, .declare = RMQ_FIND, .denied_will_do = true });
+	m->browse = browse_new(&m->window, m->from, config);
 	m->unsettled = unsettled_new(config, m->from, plan_leaves_messages(m->plan));
 }
 
@@ -66,7 +69,7 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 
 	match_prepare(&plan->filters, !plan->discard ? MATCH_MOVE :
 	    plan->dry_run ? MATCH_DELETE_DRY_RUN : MATCH_DELETE);
-	m.browse = choose_prefetch(plan);
+	m.window = choose_prefetch(plan);
 	plan->talk = connect_verbose || isatty(STDERR_FILENO);
 	if (plan->timeout >= 0)
 		m.end_at = rmq_now() + plan->timeout;

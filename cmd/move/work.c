@@ -158,11 +158,31 @@ move_settle(struct mover *m)
 	unsettled_flush(m->unsettled, 1);
 }
 
+/*
+ * Copies in flight may be blocked until the held messages are requeued.  If most of those can go back only with the
+ * connection, the copies get little time.
+ */
+void
+move_release(struct mover *m)
+{
+	uint64_t oldest = UINT64_MAX;
+
+	if (m->count == 0)
+		return;
+	for (size_t i = 0; i < m->count; i++)
+		if (moving(m, i)->owned && moving(m, i)->tag < oldest)
+			oldest = moving(m, i)->tag;
+	if (rmq_queue_type(m->from, 0) == RMQ_QUEUE_CLASSIC)
+		rmq_release_before(m->from, oldest);
+	if (m->give_up_at < 0 && rmq_window(m->from, 0).unsettled > m->held / 2 + m->window.prefetch)
+		m->give_up_at = rmq_now() + LINK_GOODBYE;
+}
+
 /* Deliveries that come again and are no repeats.  A lost connection, unlike a timeout, can lose many acks too. */
 static uint64_t
 expected_redeliveries(const struct mover *m)
 {
-	uint64_t room = m->held + m->browse.prefetch, prefetch = room < m->browse.limit ? room : m->browse.limit;
+	uint64_t room = m->held + m->window.prefetch, prefetch = room < m->window.limit ? room : m->window.limit;
 	uint64_t n = m->source_link.taken_back ? m->held + m->count : m->received;
 
 	n = n < prefetch ? n : prefetch;
@@ -177,7 +197,6 @@ move_disown(struct mover *m)
 	m->received = 0;
 	for (size_t i = 0; i < m->count; i++)
 		moving(m, i)->owned = false;
-	browse_lost(&m->browse, m->from, 1);
 	if (m->ending < ENDING_STOPPING) {	/* they are looked at again */
 		m->unmatched = m->nowhere = m->refused = m->returned = m->repeated = m->untransformed = 0;
 		m->wanted = m->moved - m->again;

@@ -1,42 +1,363 @@
 /* SPDX-License-Identifier: MIT */
 /* See browse.h. */
+#include <stdlib.h>
+
+#include "loop/loop.h"
+#include "settle/alarm.h"
 #include "settle/browse.h"
+#include "settle/wear.h"
+#include "tool/tool.h"
 
-/* Near the limit, nothing may be in flight: the last prefetch must be exact. */
-void
-browse_run(struct browse *s, struct rmq *mq, unsigned consumer, uint64_t held)
+enum {
+	PAGE_MS = 2000,
+	GROWTH = 32,					/* from one page to the next, at most */
+	SMALL_PAGE = 64, SMALL_PAGE_BYTES = 128 << 10,	/* allowed on any link: a second at 1 Mbit/s */
+	MAX_PAGE_BYTES = 64 << 20,
+	COUNT_INTERVAL_MS = 500,
+	PRIORITY_SLACK = 16,				/* messages that may overtake the last ones */
+	CLASSIC_COST = 2500, QUORUM_COST = 400		/* broker bytes for a held message, without its content */
+};
+
+struct page {
+	uint64_t	 size, deliveries, bytes;
+	int64_t		 started_at;
+};
+
+/* One queue, since the last loss. */
+struct cursor {
+	struct page	 page;
+	uint64_t	 deliveries, bytes;
+	int64_t		 length;		/* at the start; -1: unknown */
+	int64_t		 last_count;		/* not yet applied: it may have overtaken deliveries; -1: none */
+	int64_t		 remaining;		/* first deliveries without a priority, until the end */
+	int64_t		 remaining_any;		/* the same, with or without a priority */
+};
+
+struct browse {
+	struct browse_config config;
+	struct rmq	*mq;
+	struct alarm	*alarm;
+	uint64_t	 in_flight;
+	size_t		 awaited;	/* answers to its own counts */
+	int64_t		 count_at;
+	bool		 may_count;	/* as of the last turn */
+	bool		 bounded;	/* the end applies */
+	bool		 pausing;
+	bool		 settled;	/* every ack has preceded the pause */
+	bool		 at_risk;	/* a quorum queue may have unsettled deliveries */
+	bool		 lost;		/* the connection that had them */
+	struct cursor	 cursors[];
+};
+
+static uint64_t
+smaller(uint64_t a, uint64_t b)
 {
-	struct rmq_window w;
-
-	if (held == 0 || s->pausing || s->limit <= s->prefetch)
-		return;
-	w = rmq_window(mq, consumer);
-	if (!w.saturated || w.unsettled >= s->limit ||
-	    w.unsettled > held + (s->limit - w.unsettled >= s->prefetch ? w.prefetch / 2 : 0))
-		return;
-	s->in_flight = (uint16_t)(w.unsettled > held ? w.unsettled - held : 0);
-	s->pausing = true;
-	rmq_stop_consuming(mq);
+	return a < b ? a : b;
 }
 
-void
-browse_resume(struct browse *s, struct rmq *mq, size_t consumers)
+uint16_t
+browse_first_page(const struct browse *b)
 {
-	uint16_t prefetch = (uint16_t)(s->prefetch - s->in_flight);
+	return b->config.fixed ? b->config.prefetch : 1;
+}
 
-	for (unsigned i = 0; i < consumers && s->pausing; i++) {
-		uint64_t unsettled = rmq_window(mq, i).unsettled;
-		uint64_t room = unsettled < s->limit ? s->limit - unsettled : 0;
-
-		rmq_prefetch(mq, i, room < prefetch ? (uint16_t)room : prefetch, 0);
+static void
+restart(struct browse *b)
+{
+	b->count_at = 0;
+	b->bounded = false;
+	for (unsigned i = 0; i < b->config.nqueues; i++) {
+		b->cursors[i] = (struct cursor){ .page = { .size = browse_first_page(b), .started_at = rmq_now() },
+		    .length = -1, .last_count = -1, .remaining = INT64_MAX, .remaining_any = INT64_MAX };
+		rmq_prefetch(b->mq, i, browse_first_page(b), 0);
 	}
-	s->pausing = false;
-	rmq_resume_consuming(mq);
+}
+
+struct browse *
+browse_new(const struct browse_config *config, struct rmq *mq, const struct rmq_config *session)
+{
+	struct browse *b = calloc(1, sizeof *b + config->nqueues * sizeof *b->cursors);
+
+	if (b == NULL || (b->alarm = alarm_new(session)) == NULL)
+		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
+	b->config = *config;
+	b->mq = mq;
+	restart(b);
+	return b;
 }
 
 void
-browse_lost(const struct browse *s, struct rmq *mq, size_t consumers)
+browse_free(struct browse *b)
 {
-	for (unsigned i = 0; i < consumers && s->limit > s->prefetch; i++)
-		rmq_prefetch(mq, i, s->prefetch, 0);
+	alarm_free(b->alarm);
+	free(b);
+}
+
+/* A page ends when at least half of it is held. */
+void
+browse_reserve(struct browse *b, uint64_t messages)
+{
+	enum { HELD_PER_CHANNEL = 1000 };
+
+	if (b->config.limit > b->config.prefetch && messages > b->config.prefetch)
+		rmq_reserve_channels(b->mq, (size_t)(smaller(messages, b->config.limit) / HELD_PER_CHANNEL));
+}
+
+static bool
+is_complete(const struct cursor *c)
+{
+	return c->remaining <= 0 || c->remaining_any <= 0;
+}
+
+static bool
+has_priority(struct rmq *mq, const struct rmq_delivery *d)
+{
+	struct rmq_properties p;
+	struct rmq_error error = { 0 };
+
+	return rmq_decode_properties(mq, d, &p, &error) && p.priority > 0;
+}
+
+static void
+note_risk(struct browse *b, unsigned consumer)
+{
+	enum rmq_queue_type type = rmq_queue_type(b->mq, consumer);
+
+	if ((type == RMQ_QUEUE_QUORUM || type == RMQ_QUEUE_NOT_STREAM) && wear_limit() >= 0) {
+		b->at_risk = true;
+		b->lost = false;
+	}
+}
+
+/* All consumers resume together, so beside other queues one that is at its limit still gets a message. */
+bool
+browse_delivered(struct browse *b, const struct rmq_delivery *d)
+{
+	struct cursor *c = &b->cursors[d->consumer];
+	size_t bytes = d->properties.len + d->body.len;
+
+	b->in_flight++;		/* until the next turn tells */
+	c->page.deliveries++;
+	c->page.bytes += bytes;
+	c->bytes += bytes;
+	if (c->deliveries++ == 0)
+		note_risk(b, d->consumer);
+	if (is_complete(c) || (b->config.nqueues > 1 && c->deliveries > b->config.limit))
+		return false;
+	if (c->length >= 0 && !d->redelivered) {
+		c->remaining_any--;
+		c->remaining -= !has_priority(b->mq, d);
+	}
+	return true;
+}
+
+/* Every delivery that the last count left out has arrived. */
+static void
+apply_count(struct cursor *c, struct rmq_window w)
+{
+	uint64_t rest;
+
+	if (c->last_count < 0)
+		return;
+	rest = (uint64_t)c->last_count + w.owed + w.may_owe;
+	if (c->length < 0)
+		c->length = (int64_t)c->deliveries + c->last_count;
+	c->remaining = (int64_t)smaller((uint64_t)c->remaining, rest);
+	c->remaining_any = (int64_t)smaller((uint64_t)c->remaining_any, 2 * rest + PRIORITY_SLACK);
+	c->last_count = -1;
+}
+
+/* A count can overtake deliveries, but the next count cannot, nor can the end of a pause. */
+static void
+on_count(struct browse *b, const struct rmq_event *e)
+{
+	unsigned consumer = (unsigned)(b->config.nqueues - b->awaited--);
+	enum rmq_queue_type type = rmq_queue_type(b->mq, consumer);
+	struct rmq_window w = rmq_window(b->mq, consumer);
+	struct cursor *c = &b->cursors[consumer];
+
+	b->count_at = b->bounded ? rmq_now() + COUNT_INTERVAL_MS : 0;
+	if (e->count != RMQ_COUNT_EXACT || type == RMQ_QUEUE_STREAM || !b->bounded)
+		return;
+	apply_count(c, w);
+	c->last_count = e->messages;
+	if (w.saturated || type == RMQ_QUEUE_CLASSIC)
+		apply_count(c, w);
+}
+
+static uint64_t
+next_size(const struct browse *b, const struct page *p)
+{
+	uint64_t mean, size, small;
+
+	if (b->config.fixed || p->deliveries < p->size)
+		return p->size;
+	mean = p->bytes / p->deliveries + 1;
+	size = p->deliveries * PAGE_MS / (uint64_t)(rmq_now() - p->started_at + 1);
+	size = smaller(smaller(size, GROWTH * p->deliveries), MAX_PAGE_BYTES / mean);
+	small = smaller(SMALL_PAGE, SMALL_PAGE_BYTES / mean + 1);
+	return smaller(size > small ? size : small, b->config.prefetch);
+}
+
+/* 0: the queue is at its end or limit, or too much is in flight. */
+static uint64_t
+next_prefetch(const struct browse *b, const struct cursor *c, struct rmq_window w)
+{
+	uint64_t room = smaller(b->config.limit - smaller(w.unsettled, b->config.limit),
+	    b->config.prefetch - smaller(b->in_flight, b->config.prefetch));
+
+	return is_complete(c) ? 0 : smaller(smaller(next_size(b, &c->page), room), (uint64_t)c->remaining);
+}
+
+static void
+resume(struct browse *b)
+{
+	for (unsigned i = 0; i < b->config.nqueues; i++) {
+		struct rmq_window w = rmq_window(b->mq, i);
+		struct cursor *c = &b->cursors[i];
+		uint64_t size;
+
+		apply_count(c, w);
+		size = next_prefetch(b, c, w);
+		c->page = (struct page){ .size = size > 0 ? size : 1, .started_at = rmq_now() };
+		rmq_prefetch(b->mq, i, (uint16_t)c->page.size, 0);
+	}
+	if (b->settled && rmq_needs_channel(b->mq))
+		rmq_reserve_channels(b->mq, 1);
+	b->pausing = false;
+	rmq_resume_consuming(b->mq);
+}
+
+static void
+on_lost(struct browse *b, const struct rmq_event *e)
+{
+	if (e->refusal->kind == RMQ_REFUSAL_LIMIT && b->config.nqueues > 0)
+		tool_warn("warning: continuing with fewer channels because of a channel limit: %.*s",
+		    RMQ_TEXT(e->text));
+	b->lost = b->lost || !e->taken_back;
+	restart(b);
+}
+
+bool
+browse_event(struct browse *b, const struct rmq_event *e, bool stopping)
+{
+	if (e->type == RMQ_ANSWERED && b->awaited > 0) {
+		on_count(b, e);
+		return true;
+	}
+	if (e->type == RMQ_STOPPED && b->pausing && !stopping) {
+		resume(b);
+		return true;
+	}
+	b->pausing = b->pausing && e->type != RMQ_STOPPED;
+	for (unsigned i = 0; i < b->config.nqueues && e->type == RMQ_STOPPED; i++)
+		apply_count(&b->cursors[i], rmq_window(b->mq, i));
+	for (unsigned i = 0; i < b->config.nqueues && (e->type == RMQ_READY || e->type == RMQ_SUBSCRIBED); i++)
+		note_risk(b, i);
+	if (e->type == RMQ_LOST)
+		on_lost(b, e);
+	else if (e->type == RMQ_CLOSED && !b->lost)
+		b->at_risk = false;
+	return false;
+}
+
+/*
+ * A page ends when it can double, or when half of it is held.  All of it must be held near the limit, where the last
+ * prefetch has to be exact, and before a channel is opened.
+ */
+static bool
+page_is_over(const struct browse *b, const struct cursor *c, struct rmq_window w)
+{
+	uint64_t next = c->page.deliveries >= c->page.size ? next_prefetch(b, c, w) : 0;
+	bool exact;
+
+	if (next == 0 || next >= 2 * c->page.size)
+		return next > 0;
+	exact = b->config.limit - w.unsettled < b->config.prefetch || rmq_needs_channel(b->mq);
+	return w.saturated && b->in_flight <= (exact ? 0 : c->page.size / 2);
+}
+
+/* What the broker will need for the held messages, if the rest of the queue is like those seen so far. */
+static double
+estimate_bytes(const struct browse *b, unsigned consumer, uint64_t held)
+{
+	const struct cursor *c = &b->cursors[consumer];
+	bool quorum = rmq_queue_type(b->mq, consumer) == RMQ_QUEUE_QUORUM;
+
+	if (c->deliveries > 1 + SMALL_PAGE && c->length > (int64_t)c->deliveries)
+		held = smaller(held * (uint64_t)c->length / c->deliveries, b->config.limit);
+	return (double)held * (quorum ? QUORUM_COST : CLASSIC_COST + (double)c->bytes / (double)c->deliveries);
+}
+
+void
+browse_run(struct browse *b, uint64_t in_flight, bool may_count)
+{
+	bool pause = false, incomplete = false;
+	double estimate = 0;
+
+	b->in_flight = in_flight;
+	for (unsigned i = 0; i < b->config.nqueues; i++) {
+		const struct cursor *c = &b->cursors[i];
+		struct rmq_window w = rmq_window(b->mq, i);
+		uint64_t held = w.unsettled - smaller(in_flight, w.unsettled);
+
+		incomplete = incomplete || !is_complete(c);
+		if (c->deliveries == 0)
+			continue;
+		b->bounded = !b->config.follows && (b->bounded || b->config.filters || held > 0);
+		estimate += estimate_bytes(b, i, held);
+		pause = pause || (!b->pausing && page_is_over(b, c, w));
+	}
+	alarm_run(b->alarm, estimate);
+	b->may_count = may_count && b->bounded && incomplete && !b->pausing;
+	if (b->may_count && b->awaited == 0 && rmq_now() >= b->count_at)
+		while (b->awaited < b->config.nqueues)
+			rmq_look_at_queue(b->mq, b->config.queues[b->awaited++]);
+	if (pause) {
+		b->pausing = true;
+		b->settled = in_flight == 0 && (b->config.nqueues > 1 || rmq_window(b->mq, 0).saturated);
+		rmq_stop_consuming(b->mq);
+	}
+}
+
+int64_t
+browse_deadline(const struct browse *b)
+{
+	return loop_earlier(b->may_count && b->awaited == 0 ? b->count_at : -1, alarm_deadline(b->alarm));
+}
+
+struct rmq *
+browse_session(const struct browse *b)
+{
+	return alarm_session(b->alarm);
+}
+
+bool
+browse_pausing(const struct browse *b)
+{
+	return b->pausing;
+}
+
+struct browse_progress
+browse_progress(const struct browse *b, unsigned consumer)
+{
+	const struct cursor *c;
+
+	if (consumer >= b->config.nqueues)
+		return (struct browse_progress){ .length = -1 };
+	c = &b->cursors[consumer];
+	return (struct browse_progress){ .length = c->length, .complete = is_complete(c), .exhausted = is_complete(c) ||
+	    (c->length >= 0 && c->deliveries == smaller((uint64_t)c->length, b->config.limit)) };
+}
+
+bool
+browse_alarmed(const struct browse *b)
+{
+	return alarm_raised(b->alarm);
+}
+
+bool
+browse_abandoned(const struct browse *b)
+{
+	return b->at_risk;
 }

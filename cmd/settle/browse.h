@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * browse - lets a browser hold more deliveries than its prefetch
+ * browse - reads queues page by page, and knows when a scan has seen what they had at its start
  *
- * A command that selects holds what it passes over until it ends, and these deliveries use up the prefetch.  So the
- * consumers are stopped when that is at least half used up in this way, and resumed with a new one, until the limit.
- * The prefetch thus still bounds the deliveries in flight.
+ * Pages.  A scan holds what it passes over, and these deliveries use up the prefetch.  So the consumers are paused and
+ * resumed with a new prefetch, until the limit.  A stop has to wait for everything that was asked for, so the first
+ * page is one message, and each further one is what the last one suggests will arrive within two seconds.
  *
- *	each turn:	browse_run(&browse, mq, consumer, held);
- *	RMQ_STOPPED:	browse_resume(&browse, mq, consumers), unless the program itself is stopping
+ * The end.  The queues are counted after the first delivery and then twice a second.  What a queue had at the start is
+ * either delivered or part of such a count, so each count bounds the rest of the scan.  Requeued messages and those
+ * with a priority can overtake older ones.  The former do not count towards the bound; the latter have a wider one.
  */
 #ifndef BROWSE_H
 #define BROWSE_H
@@ -16,15 +17,45 @@
 
 enum { BROWSE_DEFAULT_LIMIT = UINT16_MAX, BROWSE_MAX_LIMIT = INT32_MAX };
 
-struct browse {
+struct browse_config {
+	const char *const *queues;	/* in the order of their consumers */
+	size_t		 nqueues;
 	uint64_t	 limit;		/* of the unsettled deliveries of each queue */
-	uint16_t	 prefetch;	/* at most the limit */
-	uint16_t	 in_flight;	/* unsettled and not held, when the pause began */
-	bool		 pausing;
+	uint16_t	 prefetch;	/* bounds a page, and the deliveries in flight; at most the limit */
+	bool		 fixed;		/* every page is the whole prefetch */
+	bool		 filters;	/* the end applies even while nothing is held */
+	bool		 follows;	/* there is no end, and the caller counts the queues */
 };
 
-void	browse_run(struct browse *s, struct rmq *mq, unsigned consumer, uint64_t held);
-void	browse_resume(struct browse *s, struct rmq *mq, size_t consumers);
-void	browse_lost(const struct browse *s, struct rmq *mq, size_t consumers);	/* on RMQ_LOST */
+struct browse_progress {
+	int64_t		 length;	/* of the queue at the start; -1: unknown */
+	bool		 complete;	/* all of those messages were delivered */
+	bool		 exhausted;	/* no further delivery is expected, so a count need not wait for silence */
+};
+
+/* The session and the names must outlive it.  Exits if there is no memory. */
+struct browse *browse_new(const struct browse_config *config, struct rmq *mq, const struct rmq_config *session);
+void	browse_free(struct browse *b);
+uint16_t browse_first_page(const struct browse *b);	/* the prefetch for rmq_consume() */
+/* Before the first delivery, for a caller that will acknowledge some of so many messages and hold the others. */
+void	browse_reserve(struct browse *b, uint64_t messages);
+
+/* False: it is beyond the end or the limit, and is to be held unexamined.  May call rmq_decode_properties(). */
+bool	browse_delivered(struct browse *b, const struct rmq_delivery *d);
+/* For every event; true if it is the browser's own.  `stopping': the caller has stopped the consumers. */
+bool	browse_event(struct browse *b, const struct rmq_event *e, bool stopping);
+/* At every turn until the caller stops.  `in_flight': unsettled and not held.  `may_count': no order is pending. */
+void	browse_run(struct browse *b, uint64_t in_flight, bool may_count);
+int64_t	browse_deadline(const struct browse *b);	/* for the next browse_run(); -1: none */
+struct rmq *browse_session(const struct browse *b);	/* see alarm.h; for loop_wait(), and may be NULL */
+
+bool	browse_pausing(const struct browse *b);
+struct browse_progress browse_progress(const struct browse *b, unsigned consumer);
+bool	browse_alarmed(const struct browse *b);		/* the caller must stop, with BROWSE_ALARM */
+bool	browse_abandoned(const struct browse *b);	/* at the end: the caller must fail, with BROWSE_ABANDONED */
+
+#define BROWSE_ALARM "stopped early to release the held messages: the broker is low on memory and blocks all publishers"
+#define BROWSE_ABANDONED "the connection ended before its messages were requeued; a quorum queue counts that, and " \
+	"drops those at its delivery limit"
 
 #endif

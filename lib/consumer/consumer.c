@@ -50,6 +50,7 @@ struct consumer {
 	int64_t		 until;			/* the end of DRAINING, or of a TRIAL whose requests are answered */
 	uint16_t	 trial_prefetch;
 	bool		 recounted;		/* TRIAL: the second count was asked for */
+	size_t		 lost_pages;
 	struct subscription subscription;
 	struct prefetch	 prefetch;
 	struct account	 account;
@@ -110,6 +111,20 @@ enum rmq_queue_type
 consumer_type(const struct consumer *c)
 {
 	return c->type;
+}
+
+size_t
+consumer_held_pages(const struct consumer *c, bool with_current)
+{
+	if (!c->browses || c->type != RMQ_QUEUE_QUORUM)
+		return 0;
+	return ledger_subscriptions(c->context->ledger, &c->account) - (!with_current && c->account.in_window > 0);
+}
+
+size_t
+consumer_lost_pages(const struct consumer *c)
+{
+	return c->account.owed > 0 ? c->lost_pages : 0;
 }
 
 bool
@@ -523,6 +538,7 @@ consumer_learn_type(struct consumer *c, enum rmq_queue_type type)
 bool
 consumer_closed(struct consumer *c, bool suspicious)
 {
+	c->lost_pages = consumer_lost_pages(c) + consumer_held_pages(c, false);
 	if (!consumer_status(c).running)
 		return false;
 	poison_closed(&c->poison, suspicious, c->prefetch.current + c->account.unsettled - c->account.in_window);

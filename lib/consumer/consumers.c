@@ -184,6 +184,12 @@ consumers_settle(struct consumers *all, const struct settlement *s)
 	return settler_send(&c->settler, &c->host, s, c->settler.deferred.len > 0 || consumers_defer(all));
 }
 
+void
+consumers_released(struct consumers *all, uint64_t through)
+{
+	ledger_settled(all->context.ledger, through, true, true);
+}
+
 bool
 consumers_have_settled(const struct consumers *all)
 {

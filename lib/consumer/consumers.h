@@ -28,6 +28,7 @@ void	consumers_run(struct consumers *all, enum consumer_turn turn);
 int64_t	consumers_deadline(const struct consumers *all, enum consumer_turn turn);
 
 bool	consumers_settle(struct consumers *all, const struct settlement *s);
+void	consumers_released(struct consumers *all, uint64_t through);	/* by closing their channel */
 bool	consumers_have_settled(const struct consumers *all);		/* anything, on this channel */
 bool	consumers_may_close(struct consumers *all, bool linger);	/* see settler_may_close() */
 

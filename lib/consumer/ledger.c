@@ -254,6 +254,20 @@ ledger_count(const struct ledger *l)
 }
 
 size_t
+ledger_subscriptions(const struct ledger *l, const struct account *a)
+{
+	unsigned newest = 0;
+	size_t count = 0;
+
+	for (size_t i = l->first; i < l->end; i++)
+		if (l->entries[i].account == a && (count == 0 || l->entries[i].subscription > newest)) {
+			newest = l->entries[i].subscription;
+			count++;
+		}
+	return count;
+}
+
+size_t
 ledger_prefix(const struct ledger *l, const uint64_t *tags, size_t ntags)
 {
 	size_t n = 0;

@@ -34,6 +34,7 @@ bool	ledger_void(struct ledger *l, bool owed);
 void	ledger_connection_lost(struct account *a);	/* after ledger_void() */
 
 size_t	ledger_count(const struct ledger *l);
+size_t	ledger_subscriptions(const struct ledger *l, const struct account *a);	/* with unsettled deliveries */
 size_t	ledger_prefix(const struct ledger *l, const uint64_t *tags, size_t ntags);	/* as rmq_ack_span() */
 uint64_t ledger_through(const struct ledger *l, size_t n, uint64_t max_tag);	/* as rmq_unacked_through() */
 

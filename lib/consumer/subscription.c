@@ -57,13 +57,15 @@ subscription_reads_all(const struct subscription *s)
 	    rmq_table_string(s->arguments, STREAM_OFFSET_ARGUMENT, &word));
 }
 
+/* The broker requeues in the alphabetical order of the tags, so an x precedes the serial for each further digit. */
 static void
 format_tag(const struct subscription *s, unsigned serial, char tag[static sizeof s->tag])
 {
 	if (serial == 0)
 		snprintf(tag, sizeof s->tag, "c%u", s->number);
 	else
-		snprintf(tag, sizeof s->tag, "c%u.%u", s->number, serial);
+		snprintf(tag, sizeof s->tag, "c%u.%.*s%u", s->number, snprintf(NULL, 0, "%u", serial) - 1, "xxxxx",
+		    serial);
 }
 
 unsigned
@@ -126,7 +128,7 @@ subscription_match(const struct subscription *s, struct rmq_bytes tag, unsigned 
 	if (s->next == s->first || is_tag(s->tag, tag))
 		return s->next > s->first;
 	snprintf(older, sizeof older, "%.*s", RMQ_TEXT(tag));
-	*serial = (dot = strchr(older, '.')) != NULL ? (unsigned)strtoul(dot + 1, NULL, 10) : 0;
+	*serial = (dot = strchr(older, '.')) != NULL ? (unsigned)strtoul(dot + strspn(dot, ".x"), NULL, 10) : 0;
 	format_tag(s, *serial, older);
 	return *serial >= s->first && *serial < s->next && is_tag(older, tag);
 }

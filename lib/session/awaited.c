@@ -9,14 +9,14 @@ enum { HURRIED_LIMIT = 5000 };
 
 /*
  * For the next answer.  A node that says nothing more on the first connection leaves time for the other ones.  Only a
- * consumer's close proves anything, and with parked channels it requeues many messages first.
+ * consumer's close proves anything, and a scan's requeues many messages first.
  */
 static int64_t
 answer_limit(const struct rmq *mq)
 {
 	int64_t limit = mq->config.reply_limit;
 
-	if (mq->state == SESSION_LEAVING && mq->parking.count > 0)
+	if (mq->state == SESSION_LEAVING && parking_holds_many(mq))
 		return limit;
 	if (!mq->was_ready && mq->share < limit)
 		limit = mq->share;

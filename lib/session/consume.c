@@ -70,13 +70,6 @@ consume_run(struct rmq *mq, enum consumer_turn turn)
 		consumers_run(mq->consumers, turn);
 }
 
-static void
-subscribe(struct rmq *mq)
-{
-	if (mq->state == SESSION_SETTING_UP || mq->state == SESSION_READY)
-		consumers_subscribe(mq->consumers);
-}
-
 void
 rmq_consume(struct rmq *mq, const struct rmq_consumer *config)
 {
@@ -89,7 +82,7 @@ rmq_consume(struct rmq *mq, const struct rmq_consumer *config)
 	else if (!consumers_add(mq->consumers, config))
 		session_no_memory(mq);
 	else
-		subscribe(mq);
+		parking_subscribe(mq);
 }
 
 void
@@ -113,7 +106,7 @@ void
 rmq_resume_consuming(struct rmq *mq)
 {
 	if (mq->state < SESSION_LEAVING && consumers_resume(mq->consumers) && !parking_resume(mq))
-		subscribe(mq);
+		parking_subscribe(mq);
 }
 
 /* The change begins at once, so that later settlements are deferred. */

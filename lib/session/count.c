@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See count.h. */
 #include <stdio.h>
+#include <string.h>
 
 #include "session/session.h"
 
@@ -19,6 +20,32 @@ count_sent(struct rmq *mq, struct count *c)
 	c->asked = INSPECT_NONE;
 }
 
+static size_t
+reduce(size_t n, size_t by, size_t least)
+{
+	if (n <= least)
+		return n;
+	return n - least > by ? n - by : least;
+}
+
+/*
+ * A quorum queue counts a cancelled subscription as a consumer until its deliveries are settled.  A browser is to count
+ * once, and so is its lost connection.
+ */
+static uint32_t
+without_held_pages(const struct rmq *mq, const struct count *c, size_t consumers)
+{
+	size_t running = c->consumer != NULL;
+	const struct consumer *own;
+
+	for (size_t i = 0; (own = consumers_at(mq->consumers, i)) != NULL; i++)
+		if (strcmp(consumer_status(own).queue, c->queue) == 0) {
+			consumers = reduce(consumers, consumer_held_pages(own, own != c->consumer), running);
+			consumers = reduce(consumers, consumer_lost_pages(own), running + 1);
+		}
+	return (uint32_t)consumers;
+}
+
 void
 count_is_next(const struct rmq *mq, struct count *c)
 {
@@ -32,7 +59,7 @@ count_reported(struct rmq *mq, struct count *c, const amqp_queue_declare_ok_t *o
 	c->reported = true;
 	c->slow = rmq_now() - c->sent_at >= mq->open_took + SLOW_MS;
 	c->messages = ok->message_count;
-	c->consumers = ok->consumer_count;
+	c->consumers = without_held_pages(mq, c, ok->consumer_count);
 	/* The broker strips line breaks from the name in a declaration, but not in other methods. */
 	snprintf(c->queue, sizeof c->queue, "%.*s", RMQ_TEXT(bytes_from_amqp(ok->queue)));
 	c->type = RMQ_QUEUE_UNKNOWN;

@@ -4,12 +4,12 @@
 
 #include "session/session.h"
 
-enum { TAG_BITS = 48, PARK_FROM = 500 };
+enum { TAG_BITS = 48, PARK_FROM = 1000, MAX_PAGES = 24, FIRST_SPARE = INSPECT_CHANNEL + 1 };
 
 void
 parking_init(struct rmq *mq)
 {
-	mq->parking = (struct parking){ .current.channel = CHANNEL, .limit = SIZE_MAX };
+	mq->parking = (struct parking){ .current.channel = CHANNEL, .spare.limit = SIZE_MAX };
 }
 
 /* The epoch in its high bits puts a void tag outside the valid ones. */
@@ -20,40 +20,72 @@ parking_reset(struct rmq *mq)
 	uint64_t base = (uint64_t)mq->epoch << TAG_BITS;
 
 	free(p->parked);
-	*p = (struct parking){ .current = { CHANNEL, base, base }, .limit = p->limit };
+	*p = (struct parking){ .current = { CHANNEL, base, base }, .spare = p->spare };
 }
 
-/* A user's channel limit is not announced, and exceeding it closes the connection. */
+/* Half of what the limit allowed is left to the user's other connections. */
 void
 parking_lost(struct rmq *mq, const struct rmq_error *e)
 {
-	if (mq->parking.count > 0 && e->refusal.kind == RMQ_REFUSAL_LIMIT)
-		mq->parking.limit = mq->parking.count > 2 ? mq->parking.count - 2 : 0;
+	struct spare_channels *s = &mq->parking.spare;
+
+	if (s->requested > 0 && e->refusal.kind == RMQ_REFUSAL_LIMIT)
+		s->limit = s->open / 2;
+	s->requested = s->open = 0;
 }
 
-static uint16_t
-next_channel(const struct parking *p)
+static bool
+may_open(const struct rmq *mq)
 {
-	return (uint16_t)(p->current.channel == CHANNEL ? INSPECT_CHANNEL + 1 : p->current.channel + 1);
+	const struct spare_channels *s = &mq->parking.spare;
+
+	return !mq->config.confirm && s->requested < s->limit &&
+	    FIRST_SPARE + s->requested <= mq->connection.channel_max;
+}
+
+/* The broker counts a user's channels with a delay, so one large batch could exceed the limit unnoticed. */
+void
+parking_subscribe(struct rmq *mq)
+{
+	struct spare_channels *s = &mq->parking.spare;
+
+	if (s->open < s->requested || (mq->state != SESSION_SETTING_UP && mq->state != SESSION_READY))
+		return;
+	while (s->requested < s->wanted && (s->requested == 0 || s->requested < 2 * s->open) && may_open(mq))
+		connection_put(&mq->connection, (uint16_t)(FIRST_SPARE + s->requested++), AMQP_CHANNEL_OPEN_METHOD,
+		    &(amqp_channel_open_t){ 0 });
+	if (s->open == s->requested)
+		consumers_subscribe(mq->consumers);
+}
+
+void
+rmq_reserve_channels(struct rmq *mq, size_t count)
+{
+	mq->parking.spare.wanted = mq->parking.count + count;
+}
+
+bool
+rmq_needs_channel(const struct rmq *mq)
+{
+	return mq->parking.pages >= MAX_PAGES && mq->parking.spare.requested == mq->parking.count && may_open(mq);
 }
 
 bool
 parking_resume(struct rmq *mq)
 {
 	struct parking *p = &mq->parking;
-	bool browses = false;
+	bool quorum = false;
 	size_t unsettled = 0;
 	struct consumer *c;
 
 	for (size_t i = 0; (c = consumers_at(mq->consumers, i)) != NULL; i++) {
-		struct consumer_status status = consumer_status(c);
-
-		browses = browses || status.browses;
 		unsettled += consumer_window(c).unsettled;
-		p->requeues = i == 0 && status.browses && consumer_type(c) == RMQ_QUEUE_QUORUM;
+		quorum = quorum || consumer_type(c) == RMQ_QUEUE_QUORUM;
 	}
-	p->due = browses && !mq->config.confirm && unsettled >= PARK_FROM * (p->count + 1) && p->count < p->limit &&
-	    next_channel(p) != 0 && next_channel(p) <= mq->connection.channel_max;
+	p->pages += quorum;
+	p->due = p->count < p->spare.open && p->spare.open == p->spare.requested &&
+	    (unsettled >= PARK_FROM * (p->count + 1) || p->pages > MAX_PAGES);
+	p->requeues = p->requeues || (p->due && quorum && consumers_at(mq->consumers, 1) == NULL);
 	return p->due;
 }
 
@@ -73,22 +105,27 @@ parking_run(struct rmq *mq)
 		return;
 	}
 	p->parked = parked;
-	p->parked[p->count++] = p->current;
-	p->current = (struct tag_range){ next_channel(p), p->current.last, p->current.last };
-	mq->opened_at = rmq_now();
-	if (awaited_ask(mq, AMQP_CHANNEL_OPEN_METHOD, &(amqp_channel_open_t){ 0 }, NULL))
-		consumers_subscribe(mq->consumers);
+	p->parked[p->count] = p->current;
+	p->current = (struct tag_range){ (uint16_t)(FIRST_SPARE + p->count++), p->current.last, p->current.last };
+	p->pages = 0;
+	consumers_subscribe(mq->consumers);
 }
 
 /* The broker has nothing to say on a parked channel, except that it takes the deliveries back. */
 bool
 parking_frame(struct rmq *mq, const struct frame *f)
 {
-	const struct parking *p = &mq->parking;
+	struct parking *p = &mq->parking;
 
+	if (p->spare.open < p->spare.requested && f->type == FRAME_METHOD &&
+	    codec_method_id(f->payload) == AMQP_CHANNEL_OPEN_OK_METHOD) {
+		p->spare.open++;
+		parking_subscribe(mq);
+		return true;
+	}
 	if (p->count == 0 || f->channel == INSPECT_CHANNEL || f->channel > p->current.channel)
 		return false;
-	if (mq->state != SESSION_LEAVING) {
+	if (mq->state != SESSION_LEAVING && (p->closed == 0 || f->channel > p->parked[p->closed - 1].channel)) {
 		connection_down(&mq->connection, RMQ_UNAVAILABLE, 0,
 		    "the broker took back messages that were held too long");
 		mq->connection.error.refusal.kind = RMQ_REFUSAL_ACK_TIMEOUT;
@@ -141,6 +178,14 @@ parking_settle(struct rmq *mq, const struct settlement *s)
 	return connection_put(c, r->channel, s->id, &(amqp_basic_nack_t){ tag, s->multiple, s->requeue });
 }
 
+bool
+parking_holds_many(const struct rmq *mq)
+{
+	const struct ledger *l = consumers_ledger(mq->consumers);
+
+	return mq->parking.count > 0 || (l != NULL && ledger_count(l) > PARK_FROM);
+}
+
 static void
 requeue_all(struct rmq *mq, uint16_t channel)
 {
@@ -155,7 +200,7 @@ parking_flush(struct rmq *mq)
 
 	if (!p->withheld || mq->state != SESSION_READY)
 		return;
-	for (size_t i = 0; i < p->count; i++)
+	for (size_t i = p->closed; i < p->count; i++)
 		requeue_all(mq, p->parked[i].channel);
 	requeue_all(mq, p->current.channel);
 }
@@ -164,6 +209,21 @@ void
 parking_requeue(struct rmq *mq)
 {
 	requeue_all(mq, session_channel(mq));
+}
+
+/* A classic queue takes linear time for a closed channel, and quadratic time for nacks. */
+void
+rmq_release_before(struct rmq *mq, uint64_t tag)
+{
+	struct parking *p = &mq->parking;
+
+	while (mq->state == SESSION_READY && p->closed < p->count && p->parked[p->closed].last < tag) {
+		const struct tag_range *r = &p->parked[p->closed++];
+
+		consumers_released(mq->consumers, r->last);
+		connection_put(&mq->connection, r->channel, AMQP_CHANNEL_CLOSE_METHOD,
+		    &(amqp_channel_close_t){ .reply_code = 200 });
+	}
 }
 
 bool

@@ -99,11 +99,16 @@ session_left(struct rmq *mq)
 void
 session_lost(struct rmq *mq, const char *why, bool taken_back)
 {
+	static const struct rmq_refusal limit = { .kind = RMQ_REFUSAL_LIMIT };
+	const struct rmq_refusal *refusal = why == mq->refused_text ? &mq->refused.cause : NULL;
+
+	if (!taken_back && mq->connection.error.refusal.kind == RMQ_REFUSAL_LIMIT)
+		refusal = &limit;
 	mq->resubscribing = taken_back;
 	snprintf(mq->lost_text, sizeof mq->lost_text, "%s", why);
 	session_event(mq, (struct rmq_event){
 	    .type = RMQ_LOST, .text = rmq_bytes(mq->lost_text), .taken_back = taken_back,
-	    .heard_at = mq->connection.last_received, .refusal = why == mq->refused_text ? &mq->refused.cause : NULL });
+	    .heard_at = mq->connection.last_received, .refusal = refusal });
 }
 
 int64_t

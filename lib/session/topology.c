@@ -94,7 +94,7 @@ topology_run(struct rmq *mq)
 	TAILQ_FOREACH(s, &mq->steps, next)
 		if (!s->done && !s->skipped && !topology_send(mq, s))
 			return;
-	consumers_subscribe(mq->consumers);
+	parking_subscribe(mq);
 }
 
 /* To look tells nothing of arguments, so a queue with some is declared first. */

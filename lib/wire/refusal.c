@@ -156,3 +156,10 @@ rmq_refusal_rejects(const struct rmq_refusal *r, const char *argument)
 {
 	return r->kind == RMQ_REFUSAL_INVALID_ARGUMENT && strcmp(r->argument, argument) == 0;
 }
+
+/* "low on memory", or "low on disk & memory" */
+bool
+rmq_blocked_by_memory(struct rmq_bytes text)
+{
+	return rmq_bytes_contain(text, "memory");
+}

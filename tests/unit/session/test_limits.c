@@ -171,7 +171,7 @@ test_taken_back_for_ever(void **state)
 		peer_channel(&p);
 		peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
 		peer_declared(&p, "q");
-		snprintf(tag, sizeof tag, "c0.%d", i + 1);
+		snprintf(tag, sizeof tag, "c0.%s%d", i + 1 < 10 ? "" : "x", i + 1);
 		peer_consumed(&p, tag);
 		peer_event(&p, RMQ_READY);
 	}

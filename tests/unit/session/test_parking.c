@@ -4,7 +4,16 @@
 
 #define QUORUM "PRECONDITION_FAILED - invalid arg 'x-stream-offset' for queue 'q' of queue type rabbit_quorum_queue"
 
-enum { HELD = 500, NEXT_CHANNEL = 3 };
+enum { HELD = 1000, NEXT_CHANNEL = 3 };
+
+static void
+pause_consumer(struct peer *p)
+{
+	rmq_stop_consuming(p->mq);
+	peer_expect(p, AMQP_BASIC_CANCEL_METHOD);
+	peer_ok(p, AMQP_BASIC_CANCEL_OK_METHOD);
+	peer_event(p, RMQ_STOPPED);
+}
 
 /* Returns the last tag of the parked channel. */
 static uint64_t
@@ -28,14 +37,18 @@ park(struct peer *p)
 		peer_deliver(p, i, "c0.1", rmq_bytes("x"), 10);
 		tag = peer_event(p, RMQ_DELIVERED)->tag;
 	}
-	rmq_stop_consuming(p->mq);
-	peer_expect(p, AMQP_BASIC_CANCEL_METHOD);
-	peer_ok(p, AMQP_BASIC_CANCEL_OK_METHOD);
-	peer_event(p, RMQ_STOPPED);
+	pause_consumer(p);
+	rmq_reserve_channels(p->mq, 1);
 	rmq_resume_consuming(p->mq);
 	p->channel = NEXT_CHANNEL;
 	peer_channel(p);
+	p->channel = CHANNEL;
 	peer_consumed(p, "c0.2");
+	peer_event(p, RMQ_SUBSCRIBED);
+	pause_consumer(p);
+	rmq_resume_consuming(p->mq);
+	p->channel = NEXT_CHANNEL;
+	peer_consumed(p, "c0.3");
 	peer_event(p, RMQ_SUBSCRIBED);
 	return tag;
 }
@@ -48,7 +61,7 @@ requeues_follow_the_order_of_the_channels(void **state)
 
 	(void)state;
 	peer_send(&p, AMQP_BASIC_DELIVER_METHOD,
-	    &(amqp_basic_deliver_t){ .consumer_tag = peer_string("c0.2"), .delivery_tag = 1 });
+	    &(amqp_basic_deliver_t){ .consumer_tag = peer_string("c0.3"), .delivery_tag = 1 });
 	peer_frame(&p, FRAME_HEADER, NEXT_CHANNEL, "\0\x3c\0\0\0\0\0\0\0\0\0\0\0\0", 14);
 	assert_int_equal(peer_event(&p, RMQ_DELIVERED)->tag, tag + 1);
 	assert_int_equal(rmq_unacked_through(p.mq, SIZE_MAX), tag);

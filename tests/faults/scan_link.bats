@@ -1,0 +1,167 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# A scan asks for what its link can deliver, and ends although its queue keeps growing.
+# shellcheck disable=SC2016,SC2030,SC2031,SC2086,SC2154 # code for other shells; words; variables of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=scan_link_$BATS_TEST_NUMBER
+	t=$q.target
+	queue declare "$t"
+}
+
+fill() { # TYPE COUNT [BYTES]
+	queue declare --queue-type="$1" "$q"
+	seq -f "%0${3:-1}.0f" "$2" | send -l -q "$q" -H k=1
+}
+
+# Drains the queue, and prints how many of its messages had been delivered before.
+touched() { receive -q "$q" -c "$1" -W 60 -F '%d\n' | grep -c true; } # COUNT
+
+# Sends without a pause that could pass for the end of the queue.
+publish_steadily() {
+	spawn publisher bash -c 'exec send -l --transient --rate 200 "$@" < <(yes new)' send -q "$q"
+}
+
+@test "a peek whose first message matches asks for no other" {
+	spawn_proxy --rate 125000
+	for type in quorum classic; do
+		q=$q.$type
+		fill $type 100 20000
+		[ "$(receive -u "$through$vhost" -q "$q" --peek --filter k=1 -c 1 -F %S)" = 20000 ]
+		[ "$(touched 100)" -eq 1 ]
+	done
+}
+
+# bats test_tags=slow
+@test "21 such peeks at 1 Mbit/s leave all messages of 100 kB" {
+	fill quorum 100 100000
+	spawn_proxy --rate 125000
+	for _ in {1..21}; do receive -u "$through$vhost" -q "$q" --peek --filter k=1 -c 1 >/dev/null; done
+	[ "$(receive -q "$q" -c 100 -W 60 | sed 's/^0*//' | sort -n)" = "$(seq 100)" ]
+}
+
+# bats test_tags=slow
+@test "a scan that is stopped on a thin link has asked for a few seconds of it" {
+	spawn_proxy --rate 125000
+	for command in "receive --peek --until-empty -q" "move --filter k=2 -e amq.direct" "expect -q"; do
+		q=$q.x
+		fill quorum 100 100000
+		AMQP_URL=$through$vhost spawn scan $command "$q"
+		await 60 eval '[ "$(depth "$q")" -lt 99 ]'
+		kill -TERM "$scan_pid"
+		await_end "$scan_pid" 60
+		run ! grep 'the connection ended' scan.err
+		[ "$(touched 100)" -lt 30 ]
+	done
+}
+
+# bats test_tags=slow
+@test "a quorum queue keeps its order after many pages" {
+	fill quorum 36 140000
+	receive -q "$q" --peek --judge 'sleep 1.1' >/dev/null
+	await_depth 60 36 "$q"
+	receive -q "$q" -c 36 -W 60 | sed 's/^0*//' | diff - <(seq 36)
+}
+
+@test "a scan that loses its connection while it stops is 75" {
+	fill quorum 3
+	for command in "receive --peek -q" "move --dry-run"; do
+		rm -f proxy.out
+		# The text is basic.cancel-ok, up to the length of its tag.
+		spawn_proxy --poison $'\x1f\x04c0.1'
+		[[ $command == move* ]] && target=$t || target=
+		run -75 $command "$q" $target -c 1 -u "$through$vhost"
+		[[ $output == *"the connection ended before its messages were requeued; a quorum queue counts that, and drops those at its delivery limit"* ]]
+	done
+}
+
+@test "a peek ends beside a steady publisher, also when it is repeated" {
+	for type in classic quorum; do
+		q=$q.$type
+		fill $type 200
+		publish_steadily
+		for _ in 1 2; do
+			timeout 60 receive -q "$q" --peek --until-empty >seen
+			grep -vx new seen | diff - <(seq 200)
+		done
+		end_spawned
+	done
+}
+
+@test "so does a filtered move" {
+	for type in classic quorum; do
+		q=$q.$type
+		fill $type 200
+		publish_steadily
+		timeout 60 move --filter 'body~*0' "$q" "$t"
+		end_spawned
+		receive -q "$t" --until-empty | diff - <(seq 10 10 200)
+	done
+}
+
+@test "a scan leaves out what arrives after its start" {
+	fill classic 5
+	receive -q "$q" --peek --judge "sh -c 'grep -qx 1 || send -u $AMQP_URL -q $q new'" | diff - <(seq 5)
+}
+
+@test "arrivals with a higher priority hide no older message" {
+	queue declare --queue-type classic --max-priority 5 "$q"
+	seq 100 | send -l -q "$q"
+	receive -q "$q" --peek --judge "sh -c '! grep -qx [2-4] || send -u $AMQP_URL -q $q --priority 3 new'" >seen
+	grep -vx new seen | diff - <(seq 100)
+}
+
+@test "each of several queues has its own limit and end" {
+	fill quorum 100
+	seq 3 | send -l -q "$t"
+	run -0 --separate-stderr receive -q "$q" -q "$t" --peek -p 70 --delivery-limit 20
+	[ "${#lines[@]}" -eq 73 ]
+	[ "$stderr" = "receive: queue '$q' has 30 more messages; raise --prefetch to examine more" ]
+}
+
+@test "the pages of a scan are not taken for other consumers" {
+	fill quorum 100
+	[ "$(receive -q "$q" --peek --count-by k --delivery-limit 20 2>&1)" = $'100\t1' ]
+}
+
+@test "a peek pages through a quorum queue as its single active consumer" {
+	queue declare --queue-type quorum --single-active-consumer "$q"
+	seq 100 | send -l -q "$q"
+	receive -q "$q" --peek | diff - <(seq 100)
+}
+
+# bats test_tags=slow
+@test "a peek that -W cuts short says how many it left out" {
+	fill classic 100
+	run -0 --separate-stderr receive -q "$q" --peek --rate 2 -W 4
+	[ "$stderr" = "receive: the peek ended early and left out $((100 - ${#lines[@]})) messages of queue '$q'" ]
+	q=$q.stream
+	fill stream 100
+	run -0 --separate-stderr receive -q "$q" --peek --offset first --rate 2 -W 4
+	[ "$stderr" = "receive: the peek ended early; queue '$q' may have more messages" ]
+}
+
+# bats test_tags=slow
+@test "a user's channel limit is named, and makes no duplicates" {
+	need_control ctl
+	add_guest few_channels
+	"$broker" ctl set_user_limits few_channels '{"max-channels": 5}'
+	for type in classic quorum; do
+		q=$q.$type
+		fill $type 9000
+		run -0 move -u "$guest_url" --filter 'body~*0' --delivery-limit -1 "$q" "$t"
+		[[ $output == "move: warning: continuing with fewer channels because of a channel limit: "*"limit of "*5* ]]
+		[[ $output != *lost* ]]
+		receive -q "$t" --until-empty | cmp - <(seq 10 10 9000)
+		await_depth 60 8100 "$q"
+		drop "$q"
+	done
+	delete_guest few_channels
+}
