@@ -10,7 +10,7 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 
-enum { FIRST_MESSAGE_MS = 2000 };	/* for a peek */
+enum { FIRST_MESSAGE_MS = 2000 };	/* for a peek or a stream */
 
 /* A stream that is being fed is never quiet, so a queue whose messages have offsets is asked at once. */
 static bool
@@ -60,25 +60,37 @@ static bool
 gives_none(struct source *s, const struct rmq_event *e, const char *queue)
 {
 	if (e->messages > 0 && !s->stalled)
-		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers nothing here: %s", queue, e->messages,
-		    plural(e->messages), e->count == RMQ_COUNT_STREAM ? "this node's replica may be behind" :
-		    "another consumer is probably its single active consumer");
+		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers nothing here: another consumer is "
+		    "probably its single active consumer", queue, e->messages, plural(e->messages));
 	s->stalled = true;
 	return peek_only;
 }
 
 /*
  * A stream's replica starts the first delivery.  After that the channel reads the log itself at each ack, so its
- * answers cannot overtake a message.
+ * answers cannot overtake a message.  The wait is limited because a stream still reports a few messages after its
+ * retention has removed them all.
  */
+static enum empty_verdict
+judge_silent_stream(const struct receiver *r, struct source *s, uint32_t messages)
+{
+	if (r->empty.quiet_ms < FIRST_MESSAGE_MS)
+		return EMPTY_NO;
+	tool_warn("warning: stream '%s' reports %" PRIu32 " message%s but delivered none; its retention has emptied "
+	    "it, or this node's replica is behind", receiver_queue(r, (unsigned)(s - r->sources)), messages,
+	    plural(messages));
+	s->silent = true;
+	return EMPTY_YES;
+}
+
 static enum empty_verdict
 judge(struct receiver *r, struct source *s, const struct rmq_event *e)
 {
 	struct rmq_window window = rmq_window(r->mq, (unsigned)(s - r->sources));
 	enum empty_verdict verdict = empty_judge(&r->empty, &s->others, e, window, rmq_now() - r->last);
 
-	if (e->count == RMQ_COUNT_STREAM && e->messages > 0 && !s->seen && stream_reads_backlog())
-		return r->empty.quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_STALLED;
+	if (e->count == RMQ_COUNT_STREAM && e->messages > 0 && !s->seen && !s->silent && stream_reads_backlog())
+		return judge_silent_stream(r, s, e->messages);
 	if (peek_only && verdict == EMPTY_NO && e->messages > 0 && s->held == 0 &&
 	    r->empty.quiet_ms >= FIRST_MESSAGE_MS)
 		return EMPTY_STALLED;

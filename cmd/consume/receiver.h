@@ -48,6 +48,7 @@ struct source {
 	bool		 shared;	/* the queue has other consumers */
 	bool		 owed;		/* a lost connection still holds messages of it */
 	bool		 stalled;	/* it sends nothing: it has a single active consumer, or no leader */
+	bool		 silent;	/* a stream that delivered nothing despite its count; warned of once */
 };
 
 struct receiver {

@@ -74,12 +74,12 @@ finish_despite() { # CLASS.METHOD:SECS
 	[ "$output" = "$(seq 5)" ]
 }
 
-@test "a stream that reports messages and delivers none is not empty" {
+@test "a stream that reports messages and delivers none gets a warning" {
 	send -q "$q" --queue-type stream missing
 	await_depth 20 1 "$q"
 	spawn_proxy --withhold missing
-	run -1 receive -u "$through$vhost" -q "$q" --offset first --peek --until-empty
-	[ "$output" = "receive: queue '$q' has 1 message but delivers nothing here: this node's replica may be behind" ]
+	run -0 receive -u "$through$vhost" -q "$q" --offset first --until-empty
+	[ "$output" = "receive: warning: stream '$q' reports 1 message but delivered none; its retention has emptied it, or this node's replica may be behind" ]
 }
 
 # The job sleeps so that the first acks are older than any wait for deliveries.
