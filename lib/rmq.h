@@ -58,6 +58,7 @@ bool		 rmq_failed(const struct rmq *);
 const struct rmq_error *rmq_error(const struct rmq *);
 /* Why there is no connection, in the words of the last loss or attempt; "": there is one, or nothing to say. */
 const char	*rmq_trouble(const struct rmq *);
+unsigned	 rmq_attempts(const struct rmq *mq);	/* to connect, including the current one */
 /*
  * What this broker asked for, for the next time; borrows from the configuration.  False before the first RMQ_READY:
  * then only its host is known, or NULL while none has answered.

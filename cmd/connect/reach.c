@@ -5,10 +5,13 @@
 #include "connect/reach.h"
 #include "tool/tool.h"
 
-enum { PATIENCE = 700 };	/* ms */
+enum {
+	PATIENCE = 700,		/* ms */
+	SLOW_LINK_MS = 2300	/* added while the first attempt has not failed */
+};
 
 static int64_t	 late_at;	/* 0: nobody has asked yet; negative: that is settled */
-static bool	 reached, always_warn;
+static bool	 reached, always_warn, extended;
 
 void
 reach_always_warn(void)
@@ -30,6 +33,10 @@ look_for_answer(const struct rmq *mq, bool verbose)
 {
 	bool answered = *rmq_server_version(mq) != '\0' || rmq_failed(mq);
 
+	if (!extended && rmq_now() >= late_at && rmq_attempts(mq) <= 1) {
+		late_at += SLOW_LINK_MS;
+		extended = true;
+	}
 	if (!answered && rmq_now() < late_at)
 		return;
 	late_at = -1;

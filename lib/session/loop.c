@@ -20,6 +20,12 @@ rmq_trouble(const struct rmq *mq)
 	return mq->trouble;
 }
 
+unsigned
+rmq_attempts(const struct rmq *mq)
+{
+	return mq->attempts;
+}
+
 bool
 rmq_hint(const struct rmq *mq, struct rmq_hint *hint)
 {
