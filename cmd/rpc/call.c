@@ -21,6 +21,8 @@ static const char reply_queue[] = "amq.rabbitmq.reply-to";
 
 enum stage { LOOKING, READY_TO_SEND, SENT, ANSWERED };
 
+enum { MAX_RECOUNTS = 2 };	/* for the warning of a missing server; a slow count of zero proves nothing */
+
 struct caller {
 	const struct call *what;
 	struct rmq	*mq;
@@ -33,6 +35,7 @@ struct caller {
 	int		 status;
 	int64_t		 limit, deadline;	/* ms and rmq_now(); -1: none yet */
 	bool		 nacked;	/* the request, as yet */
+	unsigned	 recounts;
 	struct output	 out;
 	struct folder	 folder;
 };
@@ -137,7 +140,7 @@ on_looked(struct caller *c, const struct rmq_event *e)
 {
 	if (e->code == RMQ_CODE_UNAVAILABLE)	/* the session waits for a declared queue to be back */
 		rmq_declare_queue(c->mq, &(struct rmq_queue){ .name = c->what->queue, .declare = RMQ_FIND });
-	if (e->count == RMQ_COUNT_UNKNOWN && (e->code != 0 || c->what->needs_server)) {
+	if (e->count == RMQ_COUNT_UNKNOWN && (e->code != 0 || c->what->needs_server || c->recounts++ < MAX_RECOUNTS)) {
 		rmq_count_queue(c->mq, c->what->queue);
 		return;
 	}
