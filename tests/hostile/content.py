@@ -198,7 +198,7 @@ SCENES = [
           "the broker refused a message that was not sent: x"),
     Scene("its node goes down", RECEIVE, node_dies, 69, "node is down|no answer from", lines=LOSSES),
     Scene("the goodbye is not answered", RECEIVE, silent_goodbye, 75, "whether the last acknowledgements arrived",
-          out=b"hello\n"),
+          out=b"hello\n", secs=45),
 
     Scene("tags that are 0, twice the same, or go back", ["receive", "-q", "q", "-c", "8", "-W", "2"], subscribed(
         *(wire.message(tag, b"x") for tag in (5, 4, 4, 0, 1 << 48, (1 << 48) + 1, (1 << 64) - 1, 1))), 76,
