@@ -279,6 +279,9 @@ holds() { # N QUEUE...
 	[ "$sum" -ge "$1" ]
 }
 
+# Has the broker got the acknowledgement for every message of a queue?
+is_settled() { "$broker" ctl list_queues -p "$VHOST" name messages | grep -qx "$1.0"; } # QUEUE
+
 # Print arbitrary bytes, the same for the same seed and variant.
 random_bytes() { # COUNT [VARIANT]
 	head -c "$1" /dev/zero | openssl enc -aes-128-ctr -K "$(printf %032x "$RMQ_SEED")" -iv "$(printf %016x "${2:-0}" 0)"

@@ -390,6 +390,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	spawn_receive -c 2
 	send -q "$q" one
 	await_log 'Received one' recv.out
+	await 10 is_settled "$q"
 	"$broker" ctl close_all_connections -p "$VHOST" 'closed by a test'
 	await_log 'receive: reconnected after [0-9.]* s$' recv.err
 	send -q "$q" two

@@ -110,7 +110,7 @@ setup() {
 	send -J -f all.json -q "$q.copy"
 	spawn recv receive -q "$q.copy" -c 201
 	await 10 eval '[ "$(wc -l <recv.out)" -eq 200 ]'
-	await 10 eval '"$broker" ctl list_queues -p "$VHOST" name messages | grep -qx "$q.copy.0"' # all acknowledged
+	await 10 is_settled "$q.copy"
 	"$broker" ctl close_all_connections -p "$VHOST" 'closed by a test'
 	await_log 'receive: reconnected after [0-9.]* s$' recv.err
 	send -q "$q.copy" 100
