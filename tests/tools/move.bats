@@ -149,6 +149,7 @@ declare_mortal() {
 }
 
 @test "what a full queue does not take stays, 75" {
+	need_steady_broker
 	queue declare --max-length 5 --overflow reject-publish "$q-full"
 	seq 20 | send -q "$q" -l
 	run -75 move --retry-time 1 "$q" "$q-full"
@@ -373,6 +374,7 @@ has_stalled() {
 }
 
 @test "a time limit" {
+	need_steady_broker
 	queue declare --queue-type=quorum --single-active-consumer "$q-sac"
 	spawn holder worker -q "$q-sac" sleep 60
 	await_consumers 5 1 "$q-sac"
@@ -384,6 +386,7 @@ has_stalled() {
 
 # bats test_tags=slow
 @test "a time limit and --rate: what comes after the last message is no delay" {
+	need_steady_broker
 	seq 2 | send -q "$q" -l
 	run -0 move --rate 0.5 --timeout 3.5 "$q" "$t"
 	seq 5 | send -q "$q" -l
@@ -406,6 +409,7 @@ has_stalled() {
 }
 
 @test "a time limit that comes when all is moved" {
+	need_steady_broker
 	local limit
 	for limit in 0.08 0.09 0.1; do
 		send -q "$q" $limit

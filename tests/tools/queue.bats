@@ -232,6 +232,7 @@ setup() {
 }
 
 @test "a bare wait means --ready; other conditions need a queue" {
+	need_steady_broker
 	queue wait
 	run -1 queue wait -W 1 "$q"
 	run -64 queue wait --drained

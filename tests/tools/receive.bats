@@ -165,6 +165,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 }
 
 @test "fewer than asked for is 1 and a line" {
+	need_steady_broker
 	send -q "$q" one
 	run -1 --separate-stderr receive -q "$q" -c 2 --until-empty
 	[ "$output" = one ]
@@ -176,6 +177,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 }
 
 @test "a limit without a count is 0" {
+	need_steady_broker
 	send -q "$q" one
 	run -0 --separate-stderr receive -q "$q" -W 1
 	[ "$output" = one ]

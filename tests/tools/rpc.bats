@@ -189,6 +189,7 @@ for line in sys.stdin:
 }
 
 @test "--no-expiration leaves it, --expiration gives it another time" {
+	need_steady_broker
 	declare_queue "$q"
 	run -75 rpc-call -q "$q" -W 1 --no-expiration one
 	run -75 rpc-call -q "$q" -W 1 --expiration 1h two

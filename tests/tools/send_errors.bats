@@ -70,6 +70,7 @@ refuse_port=amqp://127.0.0.1:1
 }
 
 @test "a deadline is for what is not done: not for the pace after the last record" {
+	need_steady_broker
 	run -0 send -q paced -l --rate 0.1 -W 3 <<<one
 	run -0 send -q paced -l --rate 0.1 -W 3 -f <(printf two)
 	run -69 send -q paced -l --rate 0.1 -W 2 <<<$'three\nfour'
@@ -79,6 +80,7 @@ refuse_port=amqp://127.0.0.1:1
 
 # bats test_tags=slow
 @test "a deadline is for what is not done: not for a stream that goes on" {
+	need_steady_broker
 	queue declare --max-length 10 steady
 	(timeout 4 yes || true) | send -q steady -l -W 3
 }
@@ -95,6 +97,7 @@ refuse_port=amqp://127.0.0.1:1
 }
 
 @test "a deadline is for what is not done: not for a writer that takes its time" {
+	need_steady_broker
 	mkfifo "$BATS_TEST_TMPDIR/fifo"
 	spawn sender send -q leisure -l -W 2 -f "$BATS_TEST_TMPDIR/fifo"
 	exec 7>"$BATS_TEST_TMPDIR/fifo"

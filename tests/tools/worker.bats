@@ -336,6 +336,7 @@ worker: cannot run ./job: Permission denied" ]
 }
 
 @test "--idle-timeout and --timeout end: 0, or 1 if -c wants more" {
+	need_steady_broker
 	put 1
 	run -0 worker -q "$queue" --idle-timeout 300ms true
 	run -0 worker -q "$queue" -W 1 true
@@ -344,6 +345,7 @@ worker: cannot run ./job: Permission denied" ]
 }
 
 @test "a time limit lets a running command finish" {
+	need_steady_broker
 	put task
 	run -0 worker -q "$queue" -W 1 sh -c 'sleep 2; echo done'
 	[ "$output" = "done" ]

@@ -69,6 +69,7 @@ supervise() {
 }
 
 @test "signs of life, while a command runs too, and none that are meant for others" {
+	need_steady_broker
 	supervise
 	put task
 	WATCHDOG_USEC=200000 spawn w worker -q "$queue" sh -c 'env >vars; until [ -e go ]; do sleep 0.02; done'

@@ -223,6 +223,7 @@ will not reach '$queue.dead' unless a policy sends them there" ]
 }
 
 @test "attempts before a lower --attempts count, too" {
+	need_steady_broker
 	set_up
 	publish_pika "" "$queue" again '{"headers": {"x-attempt": 4}}'
 	worker -q "$queue" --idle-timeout 1 --attempts 2 false

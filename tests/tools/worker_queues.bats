@@ -174,6 +174,7 @@ has_lines() { # N FILE
 }
 
 @test "requests come to rpc_queue, unless other queues are named" {
+	need_steady_broker
 	queue=$a put x
 	run -0 worker --reply -q "$a" --until-empty cat
 	[ "$output" = x ]
