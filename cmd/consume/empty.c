@@ -77,7 +77,7 @@ judge_silent_stream(const struct receiver *r, struct source *s, uint32_t message
 	if (r->empty.quiet_ms < FIRST_MESSAGE_MS)
 		return EMPTY_NO;
 	tool_warn("warning: stream '%s' reports %" PRIu32 " message%s but delivered none; its retention has emptied "
-	    "it, or this node's replica is behind", receiver_queue(r, (unsigned)(s - r->sources)), messages,
+	    "it, or the replica on this node is behind", receiver_queue(r, (unsigned)(s - r->sources)), messages,
 	    plural(messages));
 	s->silent = true;
 	return EMPTY_YES;
