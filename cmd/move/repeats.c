@@ -47,6 +47,12 @@ repeats_expect(struct repeats *r, uint64_t deliveries)
 }
 
 void
+repeats_requeued(struct repeats *r)
+{
+	r->requeued = true;
+}
+
+void
 repeats_remember(struct repeats *r, const struct rmq_message *copy)
 {
 	struct rmq_bytes id = copy->properties->message_id;
@@ -58,20 +64,25 @@ repeats_remember(struct repeats *r, const struct rmq_message *copy)
 	*word |= mask;
 }
 
-/* The body is looked up even if there is an id: a worker adds one to a dead letter that has none. */
-bool
-repeats_check(struct repeats *r, struct rmq *mq, const struct rmq_delivery *d)
+static bool
+has_published_id(const struct repeats *r, struct rmq *mq, const struct rmq_delivery *d)
 {
 	struct rmq_properties p;
 	struct rmq_error error;
 
-	if (r->expected > 0) {
+	return rmq_decode_properties(mq, d, &p, &error) && p.message_id.len > 0 && was_published(r, p.message_id);
+}
+
+/* The body is looked up even if there is an id: a worker adds one to a dead letter that has none. */
+bool
+repeats_check(struct repeats *r, struct rmq *mq, const struct rmq_delivery *d)
+{
+	if (r->expected > 0 && !(r->requeued && has_published_id(r, mq, d))) {
 		r->expected--;
 		return false;
 	}
 	r->unexpected++;
-	return was_published(r, d->body) ||
-	    (rmq_decode_properties(mq, d, &p, &error) && p.message_id.len > 0 && was_published(r, p.message_id));
+	return was_published(r, d->body) || has_published_id(r, mq, d);
 }
 
 uint64_t

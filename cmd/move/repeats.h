@@ -18,9 +18,11 @@ struct repeats {
 	uint64_t	 unexpected;	/* deliveries beyond those */
 	uint64_t	*published;	/* the Bloom filter, sized for the expected deliveries */
 	size_t		 words;
+	bool		 requeued;	/* repeats were requeued, and may come before the expected deliveries */
 };
 
 void	repeats_expect(struct repeats *r, uint64_t deliveries);
+void	repeats_requeued(struct repeats *r);	/* from now on, a published message id marks a repeat at any position */
 void	repeats_remember(struct repeats *r, const struct rmq_message *copy);
 /* To be called once for each delivery; true if it is a repeat.  May call rmq_decode_properties(). */
 bool	repeats_check(struct repeats *r, struct rmq *mq, const struct rmq_delivery *d);

@@ -194,6 +194,8 @@ void
 move_disown(struct mover *m)
 {
 	repeats_expect(&m->repeats, expected_redeliveries(m));
+	if (m->repeated > 0)
+		repeats_requeued(&m->repeats);
 	m->received = 0;
 	for (size_t i = 0; i < m->count; i++)
 		moving(m, i)->owned = false;
