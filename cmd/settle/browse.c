@@ -235,6 +235,7 @@ on_lost(struct browse *b, const struct rmq_event *e)
 		tool_warn("warning: continuing with fewer channels because of a channel limit: %.*s",
 		    RMQ_TEXT(e->text));
 	b->lost = b->lost || !e->taken_back;
+	b->at_risk = b->at_risk && b->lost;
 	restart(b);
 }
 
