@@ -151,6 +151,12 @@ bookmark_open(const struct consume *what, const struct rmq_config *config)
 }
 
 bool
+bookmark_resumes(void)
+{
+	return positioned;
+}
+
+bool
 bookmark_lacks_position(void)
 {
 	return bookmark_file != NULL && !positioned;

@@ -153,6 +153,7 @@ bool	stream_wants(struct receiver *, struct source *, const struct rmq_delivery 
 extern const char *bookmark_file;		/* NULL: there is none */
 /* Exits 64, 73 or 78 with a message if it cannot be used. */
 void	bookmark_open(const struct consume *, const struct rmq_config *);
+bool	bookmark_resumes(void);				/* at a saved offset, whatever --offset says */
 bool	bookmark_lacks_position(void);		/* there is a checkpoint, and it has no offset yet */
 void	bookmark_set_position(uint64_t offset);	/* saves where the first run began */
 void	bookmark_start(const struct receiver *);	/* once it has subscribed */

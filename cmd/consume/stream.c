@@ -125,7 +125,7 @@ stream_reads_backlog(void)
 {
 	struct rmq_bytes word;
 
-	return !rmq_table_has(consumer_arguments, "x-stream-filter") &&
+	return !bookmark_resumes() && !rmq_table_has(consumer_arguments, "x-stream-filter") &&
 	    rmq_table_string(consumer_arguments, STREAM_OFFSET, &word) &&
 	    (rmq_bytes_equal(word, rmq_bytes("first")) || rmq_bytes_equal(word, rmq_bytes("last")));
 }
