@@ -75,10 +75,11 @@ def worn_quorum_queue(liar):
                         "of queue type rabbit_quorum_queue", wire.CONSUME)
         else:
             liar.answer(wire.CHANNEL, wire.CONSUME, arguments, False)
-            liar.say(wire.deliver(1, liar.tags[-1], redelivered=1), WORN_CONTENT)
+            if len(liar.tags) == 1:
+                liar.say(wire.deliver(1, liar.tags[-1], redelivered=1), WORN_CONTENT)
     liar.shake_hands()
     liar.serve(confirm=False, instead={wire.CONSUME: subscribe,
-                                       wire.DECLARE: lambda _: liar.say(wire.declare_ok("q", 0, len(liar.tags)))})
+                                       wire.DECLARE: lambda _: liar.say(wire.declare_ok("q", 0, len(liar.tags[:1])))})
 
 
 SCENES = [
