@@ -63,7 +63,7 @@ teardown() { end_spawned; }
 	seq 9 >file
 	mkdir there
 	spawn sender send -q full -l -f file --checkpoint there/state
-	await 10 test -e there/state
+	await_depth 10 1 full # so the first checkpoint is complete
 	mv there gone
 	receive -q full -c 2 -W 60 # makes room, so that there is progress to record
 	await_log 'cannot write checkpoint' sender.err
