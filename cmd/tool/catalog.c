@@ -47,6 +47,7 @@ static const struct topic {
 	{ "tutorial", NULL, "the six RabbitMQ tutorials" },
 	{ "recipes", "rmq-tools-cookbook", "backlogs, dead letters, backups, logs, CI" },
 	{ "guarantees", NULL, "how messages can be lost or repeated" },
+	{ "troubleshooting", NULL, "symptoms, causes and remedies" },
 	{ "conventions", "rmq-tools", "values, output formats, exit statuses" },
 	{ "configuration", NULL, "URLs, passwords, TLS, permissions" },
 	{ "filters", NULL, "selecting and transforming messages" },
@@ -138,7 +139,7 @@ catalog_overview(bool with_topics)
 	for (const struct topic *t = topics; with_topics && t < topics + TOPICS; t++) {
 		size_t len = strlen(text);
 
-		snprintf(text + len, sizeof text - len, "%s%-14s%s",
+		snprintf(text + len, sizeof text - len, "%s%-16s%s",
 		    t == topics ? "\n\nHelp topics " : "\n            ", t->name, t->about);
 	}
 	return text;

@@ -51,22 +51,23 @@ install_copy() {
 # bats test_tags=slow
 @test "rmq help lists, completes and opens every page of docs/ by its file's name" {
 	diff - <(rmq help | sed -n '/^Help topics/,/^$/p' | grep .) <<-'END'
-		Help topics tutorial      the six RabbitMQ tutorials
-		            recipes       backlogs, dead letters, backups, logs, CI
-		            guarantees    how messages can be lost or repeated
-		            conventions   values, output formats, exit statuses
-		            configuration URLs, passwords, TLS, permissions
-		            filters       selecting and transforming messages
-		            formats       JSON envelopes, headers, stored files
-		            follow        shipping a log file
-		            workers       retries, order, batches
-		            resident      long-lived job handlers
-		            deployment    workers under systemd and Kubernetes
-		            install       packages and source builds
-		            upgrading     changes since earlier releases
-		            amqp-tools    translating amqp-publish and amqp-consume
-		            performance   measured speed and memory
-		            design        reasons for design decisions
+		Help topics tutorial        the six RabbitMQ tutorials
+		            recipes         backlogs, dead letters, backups, logs, CI
+		            guarantees      how messages can be lost or repeated
+		            troubleshooting symptoms, causes and remedies
+		            conventions     values, output formats, exit statuses
+		            configuration   URLs, passwords, TLS, permissions
+		            filters         selecting and transforming messages
+		            formats         JSON envelopes, headers, stored files
+		            follow          shipping a log file
+		            workers         retries, order, batches
+		            resident        long-lived job handlers
+		            deployment      workers under systemd and Kubernetes
+		            install         packages and source builds
+		            upgrading       changes since earlier releases
+		            amqp-tools      translating amqp-publish and amqp-consume
+		            performance     measured speed and memory
+		            design          reasons for design decisions
 	END
 	mkdir fake
 	printf '#!/bin/sh\necho "$1"\n' >fake/man
