@@ -13,7 +13,7 @@ static const struct commands commands = {
 	.program = "exchange",
 	.about = "declare, bind, list, check and delete exchanges",
 	.all = {
-		{ "declare", "NAME TYPE", 1, 2, "create one, or check its settings",
+		{ "declare", "NAME TYPE", 1, 2, "create an exchange, or check settings",
 		    exchange_declare_options, exchange_declare },
 		{ "bind", "DEST SOURCE [KEY]", 2, 3, "pass messages of SOURCE on to DEST",
 		    order_binding_options, exchange_bind },
@@ -21,7 +21,7 @@ static const struct commands commands = {
 		{ "delete", "NAME", 1, 1, "delete an exchange and its bindings",
 		    exchange_delete_options, exchange_delete },
 		{ "list", "[GLOB]", 0, 1, "list exchanges and their bindings", exchange_list_options, exchange_list },
-		{ "stat", "NAME ...", 1, INT32_MAX, "print those that exist", NULL, exchange_stat },
+		{ "stat", "NAME ...", 1, INT32_MAX, "check that the exchanges exist", NULL, exchange_stat },
 	},
 	.examples = { "@ declare shop topic", "@ bind shop amq.topic 'order.#'" },
 };

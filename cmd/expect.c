@@ -31,9 +31,10 @@ static const struct opt options[] = {
 	    .min = 1, .max = UINT32_MAX, .common = true },
 	{ 'c', "count", "N", opt_number, &at_least, "at least N must match (default: 1)",
 	    .min = 1, .max = INT64_MAX, .common = true },
-	{ 0, "exactly", "N", opt_number, &exactly, "exactly N must match, in the whole time", .common = true },
-	{ 0, "none", NULL, opt_number, &exactly, "no message may match, for the whole time", .common = true },
-	{ 0, "chat", "WHEN", opt_choice, &chat, "without a command, tell when it is listening (default: auto)",
+	{ 0, "exactly", "N", opt_number, &exactly, "exactly N must match within the time limit", .common = true },
+	{ 0, "none", NULL, opt_number, &exactly, "no message may match within the time limit", .common = true },
+	{ 0, "chat", "WHEN", opt_choice, &chat,
+	    "without a command, print a line once expect is listening (default: auto)",
 	    .choices = chat_words },
 	{ 0 }
 };

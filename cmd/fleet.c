@@ -20,16 +20,16 @@ static struct fleet_question question = { .limit = -1 };
 static const struct opt options[] = {
 	{ .help = "Workers" },
 	{ 0, "select", "NAME=PATTERN", request_select, &question.select,
-	    "only workers whose host, pid, queue or state fits, as host=web*; with several, all must fit",
+	    "only workers whose host, pid, queue or state matches, as in host=web*; all patterns must match",
 	    .many = true, .common = true },
 	{ 'c', "count", "N", opt_number, &question.count, "stop after N answers, and fail with fewer",
 	    .min = 1, .max = INT64_MAX, .common = true },
 	{ 'W', "timeout", "SECS", opt_seconds, &question.limit,
-	    "time limit for answers (default: 1 after the last one)", .min = 1, .max = INT64_C(86400000),
+	    "time limit for answers (default: until none has come for 1 second)", .min = 1, .max = INT64_C(86400000),
 	    .common = true },
 	{ .help = "Output" },
 	{ 'J', "json", NULL, opt_flag, &question.json, "print one JSON object per worker", .common = true },
-	{ 0, "watch", "[SECS]", opt_seconds, &question.every, "ask again and again (default: every 2 seconds)",
+	{ 0, "watch", "[SECS]", opt_seconds, &question.every, "repeat the request (default: every 2 seconds)",
 	    .min = 100, .max = INT64_C(86400000), .value = EVERY, .common = true },
 	{ 0 }
 };

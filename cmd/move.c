@@ -48,10 +48,10 @@ static const struct opt options[] = {
 	{ 0, "dry-run", NULL, opt_flag, &plan.dry_run, "print what would go where, and move nothing",
 	    .common = true },
 	{ 0, "long", NULL, opt_flag, &plan.detailed, "with --dry-run, show each message in full" },
-	{ 0, "rate", "N[/s]", rate_set, &plan.rate, "messages per second at most" },
+	{ 0, "rate", "N[/s]", rate_set, &plan.rate, "maximum number of messages per second" },
 	{ 'W', "timeout", "SECS", opt_seconds, &plan.timeout, "stop after this time", .common = true },
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &plan.prefetch,
-	    "unacknowledged messages at most (default: 2000; 65535 where some may be passed over)",
+	    "limit on unacknowledged messages (default: 2000; 65535 if messages are selected or routed individually)",
 	    .min = 1, .max = BROWSE_MAX_LIMIT },
 	{ 0, "force", NULL, opt_flag, &(bool){ false } },	/* accepted for old scripts; has no effect */
 	{ 0 }

@@ -38,7 +38,7 @@ static const struct opt options[] = {
 	{ 0, "type", "TYPE", set_type, NULL, "exchange type, or a plugin's",
 	    .choices = types, .common = true },
 	{ 0, "match", "HOW", opt_choice, &match, "which headers must match (default: all)", .choices = matches },
-	{ 'q', "queue", "NAME", name_set, &queue, "durable queue, kept while nobody receives",
+	{ 'q', "queue", "NAME", name_set, &queue, "use a durable queue that outlives the run",
 	    .common = true },
 	{ 0, "syslog", NULL, set_syslog, &output_options.format,
 	    "print lines for syslog daemons (RFC 5424), as --format='%y\\n' does" },

@@ -26,16 +26,16 @@ static const struct command {
 static const struct tool tool = {
 	.name = "spool",
 	.about = "send messages that were kept while no broker took them\n"
-	    "\n  flush DIR         send what waits"
-	    "\n  status DIR        count what waits, list what was set aside"
-	    "\n  retry DIR [ID]    let refused messages wait again"
+	    "\n  flush DIR         send the waiting messages"
+	    "\n  status DIR        count waiting messages, and list failed ones"
+	    "\n  retry DIR [ID]    put failed messages back for the next flush"
 	    "\n  drop DIR ID       remove a message",
 	.operands = "COMMAND DIR [ID]",
 	.name_operands = true,
 	.groups = { spool_options, opt_connect },
 	.examples = { "@ flush outgoing", "@ status outgoing" },
-	.commands = "flush\tsend what waits\nstatus\tcount what waits, list what was set aside\n"
-	    "retry\tlet refused messages wait again\ndrop\tremove a message\n",
+	.commands = "flush\tsend the waiting messages\nstatus\tcount waiting messages, and list failed ones\n"
+	    "retry\tput failed messages back for the next flush\ndrop\tremove a message\n",
 };
 
 static const struct command *

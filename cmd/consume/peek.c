@@ -23,7 +23,7 @@ static bool force;	/* accepted for old scripts; a peek no longer refuses any mes
 
 const struct opt opt_peek[] = {
 	{ .help = "Peeking" },
-	{ 0, "peek", NULL, opt_flag, &peek_only, "print the queue's messages, take nothing",
+	{ 0, "peek", NULL, opt_flag, &peek_only, "print messages without removing them",
 	    .common = true },
 	{ 0, "count-by", "FIELDS", summary_set_fields, NULL,
 	    "with --peek, count the messages by the values of FIELD[,FIELD...]", .common = false },

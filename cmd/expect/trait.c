@@ -21,14 +21,14 @@ const struct opt opt_traits[] = {
 	{ .help = "Expected message" },
 	{ 0, "body", "TEXT", set_body, NULL, "the body is TEXT", .common = true, .override = OPT_WARN },
 	{ 0, "body-json", "PATH=VALUE", add_member, NULL,
-	    "the JSON body has this value there, as in .items[0].id=17; can be repeated",
+	    "the JSON body has VALUE at PATH, as in .items[0].id=17; can be repeated",
 	    .many = true, .common = true },
 	{ 'H', "header", "NAME=VALUE", add_header, NULL,
 	    "a header or property has this value",
 	    .many = true, .common = true },
 	{ 0, "filter", "EXPR", add_filter, NULL,
 	    "any condition, such as '.total>40' or 'body~*error*'; can be repeated", .many = true },
-	{ 0, "judge", "COMMAND", set_judge, NULL, "COMMAND decides on it: 0 is yes, 1 is no", .common = true,
+	{ 0, "judge", "COMMAND", set_judge, NULL, "COMMAND, given the body, exits with 0", .common = true,
 	    .override = OPT_WARN },
 	{ 0 }
 };

@@ -12,7 +12,7 @@ struct rmq_table *consumer_arguments;
 const struct opt opt_consumer[] = {
 	{ .help = "Subscription" },
 	{ 0, "consumer-priority", "N", set_priority, NULL,
-	    "leave messages to consumers with a higher number while these can take more (default: 0)",
+	    "consumer priority; the broker prefers consumers with a higher number (default: 0)",
 	    .min = INT32_MIN, .max = INT32_MAX },
 	{ 0, "consume-arg", "NAME=VALUE", set_argument, NULL,
 	    "argument of the subscription; NAME:TYPE=VALUE for other types than string, number and boolean",

@@ -79,8 +79,8 @@ const struct opt opt_change[] = {
 	{ 0, "message-id", "ID", set_message_id, NULL, "message identifier; \"auto\": a new UUID each", .max = SHORT },
 	{ 0, "timestamp", "TIME", set_timestamp, NULL, "a date, seconds since 1970, or \"now\"", .max = INT64_MAX },
 	REPLY_TO(0),
-	{ 0, "persistent", NULL, opt_value, &delivery_mode, "they survive a broker restart", .value = 2 },
-	{ 0, "transient", NULL, opt_value, &delivery_mode, "they are lost when the broker restarts", .value = 1 },
+	{ 0, "persistent", NULL, opt_value, &delivery_mode, "the copies survive a broker restart", .value = 2 },
+	{ 0, "transient", NULL, opt_value, &delivery_mode, "the copies are lost when the broker restarts", .value = 1 },
 	{ 0 }
 };
 

@@ -19,7 +19,7 @@ const struct opt order_binding_options[] = {
 	{ .help = "For bind and unbind" },
 	{ 0, "arg", "NAME=VALUE", set_header, NULL,
 	    "header to match, for a headers exchange; a string, or NAME:TYPE=VALUE", .many = true, .common = true },
-	{ 0, "match", "HOW", opt_choice, &match, "which of them must match (default: all)", .choices = matches,
+	{ 0, "match", "HOW", opt_choice, &match, "which --arg headers must match (default: all)", .choices = matches,
 	    .common = true },
 	{ 0 }
 };

@@ -26,8 +26,9 @@ const struct opt opt_output[] = {
 	{ 0, "output-dir", "DIR", opt_string, &output_options.directory,
 	    "write each message to its own file in DIR", .common = true },
 	{ 0, "name", "HOW", opt_choice, &output_options.name,
-	    "what these files are named by (default: time)", .choices = name_words },
-	{ 0, "chat", "WHEN", opt_choice, &output_options.chat, "print the tutorials' texts (default: auto)",
+	    "how to name the files of --output-dir (default: time)", .choices = name_words },
+	{ 0, "chat", "WHEN", opt_choice, &output_options.chat,
+	    "print the RabbitMQ tutorials' status lines (default: auto)",
 	    .choices = chat_words },
 	{ 0 }
 };

@@ -20,9 +20,10 @@ static struct {
 
 const struct opt opt_due[] = {
 	{ .help = "Delay" },
-	{ 0, "delay", "TIME", set_delay, &due, "let the messages arrive after this time: 30, 10m, 2h, 1d",
+	{ 0, "delay", "TIME", set_delay, &due, "deliver the messages after this time: 30, 10m, 2h, 1d",
 	    .max = MOST, .common = true },
-	{ 0, "at", "TIME", set_at, &due, "let them arrive at HH:MM[:SS], an ISO 8601 date, or seconds since 1970" },
+	{ 0, "at", "TIME", set_at, &due,
+	    "deliver the messages at HH:MM[:SS], an ISO 8601 date, or seconds since 1970" },
 	{ 0 }
 };
 

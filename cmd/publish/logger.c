@@ -30,8 +30,8 @@ const struct opt opt_logger[] = {
 	{ 'p', "severity", "SEVERITY", set_priority, &priority,
 	    "severity, such as error or kern.critical; replaces KEY", .common = true },
 	{ 't', "tag", "TAG", set_tag, &tag, "name of the program that logs; sets --app-id" },
-	{ 'i', NULL, NULL, set_own_id, &id, "add the number of this process" },
-	{ 0, "id", "ID", opt_string, &id, "add this number of a process, such as $$" },
+	{ 'i', NULL, NULL, set_own_id, &id, "add this process's ID as the header procid" },
+	{ 0, "id", "ID", opt_string, &id, "add ID as the header procid, such as $$" },
 	{ 0, "prio-prefix", NULL, opt_flag, &by_prefix,
 	    "each line begins with its severity as a number: <13>", .common = true },
 	{ 0 }

@@ -31,8 +31,8 @@ static opt_set set_help, set_version;
 
 static const struct opt standard[] = {
 	{ .help = "Help" },
-	{ 'h', NULL, NULL, set_help, NULL, "show what is used most, and exit" },
-	{ 0, "help", "[all]", set_help, NULL, "the same, or show all options" },
+	{ 'h', NULL, NULL, set_help, NULL, "show the common options, and exit" },
+	{ 0, "help", "[all]", set_help, NULL, "like -h; with =all, show all options" },
 	{ 'V', "version", NULL, set_version, NULL, "show the version, and exit" },
 	{ 0 }
 };

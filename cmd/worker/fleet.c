@@ -23,7 +23,7 @@ static const char *name;
 
 const struct opt opt_fleet[] = {
 	{ .help = "Remote control" },
-	{ 0, "fleet", "NAME", request_fleet, &name, "let the program fleet list, pause and drain this worker" },
+	{ 0, "fleet", "NAME", request_fleet, &name, "join the fleet NAME, which rmq fleet can list, pause and drain" },
 	{ 0 }
 };
 

@@ -15,7 +15,7 @@ const struct opt opt_work_output[] = {
 	    "write each command's output in one piece, when it has ended" },
 	{ 0, "joblog", "FILE", opt_string, &work_output_options.joblog, "append a line per ended command to FILE" },
 	{ 0, "joblog-format", "FORMAT", opt_choice, &work_output_options.joblog_format,
-	    "as GNU parallel writes it, or a JSON object (default: parallel)", .choices = formats },
+	    "format of the job log (default: parallel)", .choices = formats },
 	{ 'C', "content-type", "TYPE", opt_string, &reply_options.content_type,
 	    "with --reply: media type of replies, such as application/json", .max = 255 },
 	{ 'E', "content-encoding", "CODING", opt_string, &reply_options.content_encoding,

@@ -15,12 +15,13 @@ struct turns_options turns_options;
 const struct opt opt_turns[] = {
 	{ .help = "Scheduling" },
 	{ 0, "once", "FILE", opt_string, &turns_options.once,
-	    "write down what succeeded in FILE, and run none of it again" },
+	    "record the message-ids of successful jobs in FILE, and skip them in future" },
 	{ 0, "batch", "N[,SECS]", set_batch, &turns_options.batch,
-	    "messages for each command; SECS: time to wait for N (default: 1)" },
+	    "give each command up to N messages, and wait up to SECS for a full batch (default: 1)" },
 	{ 0, "order-by", "KEY", set_order, &turns_options.order_by,
-	    "run one at a time of each KEY, in order: routing-key or header:NAME" },
-	{ 0, "rate", "N[/s]", rate_set, &turns_options.rate, "commands per second at most, repeated ones too" },
+	    "run jobs with the same KEY one at a time, in order; KEY is routing-key or header:NAME" },
+	{ 0, "rate", "N[/s]", rate_set, &turns_options.rate,
+	    "maximum number of commands per second, including retries" },
 	{ 0 }
 };
 

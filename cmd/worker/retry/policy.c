@@ -40,7 +40,7 @@ const struct opt opt_policy[] = {
 	{ 0, "delays", "LIST", set_delays, NULL,
 	    "pauses between attempts, with retry queues (default: 1s,3s,5s,30s,5m)" },
 	{ 0, "hold", "SECS", opt_seconds, &policy_options.hold,
-	    "pauses up to this are spent in the worker, longer ones in a retry queue (default: 3)" },
+	    "longest delay for which the worker holds a message; longer delays use a retry queue (default: 3)" },
 	{ 0, "exit-map", "LIST", exit_map_set, NULL,
 	    "meaning of exit statuses: STATUS=ACTION,... or \"strict\" (default: 0=ack,65=dead,75=later,100=dead)",
 	    .many = true },

@@ -192,8 +192,8 @@ help(void **state)
 	    "  -e, --exchange=NAME         use this exchange\n"
 	    "      --type=TYPE             its type (fanout or topic)\n"
 	    "\nHelp:\n"
-	    "  -h                          show what is used most, and exit\n"
-	    "      --help[=all]            the same, or show all options\n"
+	    "  -h                          show the common options, and exit\n"
+	    "      --help[=all]            like -h; with =all, show all options\n"
 	    "  -V, --version               show the version, and exit\n"
 	    "\nExit status:\n"
 	    "  0         done\n");
