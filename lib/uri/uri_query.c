@@ -5,6 +5,7 @@
  * What is unknown, given twice or malformed is an error, and so is a
  * parameter of TLS without TLS: its author does not expect plain text.
  */
+#include <ctype.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -149,13 +150,31 @@ parse_value(struct rmq_uri *u, const struct parameter *p, struct span s, struct 
 	return ok;
 }
 
+/* Other clients write frameMax or frame-max. */
+static bool
+is_spelling_of(const char *name, const char *ours)
+{
+	for (;; name++, ours++) {
+		name += strspn(name, "_-");
+		ours += strspn(ours, "_");
+		if (*ours == '\0' || tolower((unsigned char)*name) != *ours)
+			return *name == *ours;
+	}
+}
+
 /* Where an @ comes later, the "name" may be the end of a password with a bare question mark in it. */
 static bool
 unknown(struct span query, const char *name, struct rmq_error *e)
 {
-	if (span_has(query, '@') || name[strspn(name, "abcdefghijklmnopqrstuvwxyz_")] != '\0')
+	if (span_has(query, '@'))
 		return rmq_fail(e, RMQ_USAGE, 0,
 		    "unknown parameter (a ? in a user name or password is written as %%3f)");
+	for (size_t i = 0; i < NPARAMETERS; i++)
+		if (is_spelling_of(name, parameters[i].name))
+			return rmq_fail(e, RMQ_USAGE, 0, "unknown parameter %s, did you mean %s?", name,
+			    parameters[i].name);
+	if (name[strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_-.")] != '\0')
+		return rmq_fail(e, RMQ_USAGE, 0, "unknown parameter");
 	return rmq_fail(e, RMQ_USAGE, 0, "unknown parameter %s", name);
 }
 
