@@ -125,6 +125,7 @@ main(int argc, char *argv[])
 	if (!named)
 		exchange = exchanges[type];
 	target.exchange = exchange;
+	target.show_name = !named && argc - taken > 1;
 	target.route = route_wish(ROUTE_WARN);	/* logs without a listener are nobody's fault */
 	name_target(&target);
 	mq = publish_open(false);

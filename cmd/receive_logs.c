@@ -11,6 +11,7 @@
 
 #include "connect/connect.h"
 #include "consume/consume.h"
+#include "consume/exchange_type.h"
 #include "consume/tap.h"
 #include "loop/limits.h"
 #include "match/hooks.h"
@@ -20,6 +21,7 @@
 #include "output/options.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
+#include "tool/typed.h"
 
 enum type { FANOUT, DIRECT, TOPIC, HEADERS, OTHER };
 
@@ -31,6 +33,7 @@ static const char *const matches[] = { "all", "any", NULL };
 
 static const char	*exchange, *queue, *type_name = "fanout";
 static int		 type = FANOUT, match = -1;
+static bool		 type_known;
 
 static const struct opt options[] = {
 	{ .help = "Exchange" },
@@ -68,14 +71,46 @@ set_syslog(const struct opt *o, char *arg)
 	return NULL;
 }
 
+static void
+use_type(const char *name)
+{
+	for (type = FANOUT; type < OTHER && strcmp(types[type], name) != 0; type++)
+		;
+	type_name = name;
+	type_known = true;
+}
+
 static const char *
 set_type(const struct opt *o, char *arg)
 {
 	(void)o;
-	for (type = FANOUT; type < OTHER && strcmp(types[type], arg) != 0; type++)
-		;
-	type_name = arg;
+	use_type(arg);
 	return name_wrong(arg, strlen(arg));
+}
+
+static void
+use_existing_type(int nkeys)
+{
+	const char *found;
+
+	if (type_known || exchange == NULL || *exchange == '\0' || declare_options.how == DECLARE_STRICT)
+		return;
+	if ((found = exchange_type_find(consume_config(tool.name), exchange, type_name)) == NULL) {
+		type = nkeys > 0 ? OTHER : FANOUT;
+		tool_warn("warning: the type of exchange '%s' is unknown without declaring it; %s", exchange, nkeys > 0 ?
+		    "a fanout or headers exchange ignores the keys" : "if nothing arrives, name the routing keys");
+		return;
+	}
+	use_type(found);
+	if (nkeys == 0 && (type == DIRECT || type == OTHER))
+		tool_usage("'%s' is a %s exchange, which has no wildcard: name the routing keys", exchange, found);
+}
+
+/* A named queue would keep the binding.  An exchange that cannot be declared may be a topic exchange. */
+static bool
+binds_wildcard(int nkeys)
+{
+	return nkeys == 0 && exchange != NULL && queue == NULL && (!type_known || (type == TOPIC && typed_command()));
 }
 
 static void
@@ -83,7 +118,7 @@ check_operands(int argc, char *argv[])
 {
 	if (type == FANOUT && argc > 0)
 		tool_usage("a fanout exchange ignores keys such as '%s'; add --type=direct or --type=topic", argv[0]);
-	if ((type == DIRECT || type == TOPIC) && argc == 0)
+	if ((type == DIRECT || type == TOPIC) && argc == 0 && !binds_wildcard(argc))
 		tool_usage("needs at least one %s", type == DIRECT ? "severity" : "pattern");
 	if (type == OTHER && exchange == NULL)
 		tool_usage("--type=%s is not built in, so --exchange must name an existing exchange", type_name);
@@ -115,12 +150,17 @@ criteria(int argc, char *argv[])
 int
 main(int argc, char *argv[])
 {
+	static char empty[] = "", wildcard[] = "#", *everything[] = { empty, wildcard, NULL };
 	struct rmq_table *headers;
 	struct consume what;
 	struct rmq *mq;
 
 	tool_start(&tool, &argc, &argv);
+	if (typed_command())
+		use_existing_type(argc);
 	check_operands(argc, argv);
+	if (binds_wildcard(argc))
+		argv = everything;
 	if (exchange == NULL)
 		exchange = exchanges[type];
 	headers = type == HEADERS ? criteria(argc, argv) : NULL;

@@ -8,6 +8,7 @@
  * Nothing is dropped unless --exit-map asks for it.
  */
 #include <limits.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "connect/connect.h"
@@ -19,6 +20,7 @@
 #include "output/options.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
+#include "tool/typed.h"
 #include "worker/input_options.h"
 #include "worker/results.h"
 #include "worker/retry/setup.h"
@@ -78,6 +80,8 @@ set_up_all(struct worker *w)
 	const struct worker_queue *q;
 	int status = EX_OK;
 
+	if (w->command != NULL && (queues.count > 0 || w->command[1] != NULL || strchr(*w->command, '/') != NULL))
+		tool_usage("--setup runs no command: run this line once without the command, then without --setup");
 	if (w->command != NULL)
 		tool_usage("--setup runs no command: for queue '%s' use -q %s", *w->command, *w->command);
 	QUEUES_FOREACH(q, w)
@@ -105,6 +109,17 @@ take_options(struct worker *w, char **command)
 	w->replies_to = reply;
 }
 
+/* The tutorial's worker acknowledges messages without processing them. */
+static void
+refuse_missing_command(const struct worker *w)
+{
+	if (w->command != NULL || !w->queues_named || chat == CHAT_ALWAYS || !typed_command())
+		return;
+	tool_warn("without a command, the messages would be deleted unprocessed");
+	tool_warn("you probably meant: %s -- COMMAND", typed_options());
+	tool_fail(EX_USAGE, "to insist: %s --chat=always", typed_options());
+}
+
 int
 main(int argc, char *argv[])
 {
@@ -129,6 +144,7 @@ main(int argc, char *argv[])
 		config.retry_limit = -1;
 	reply_check_options(reply);
 	worker_check_input(*argv != NULL);
+	refuse_missing_command(&w);
 	turns_begin(&w, &prefetch);
 	hold_begin(&w, prefetch);
 	worker_begin(&w, (int)notify_fd);

@@ -63,10 +63,21 @@ check_options(const struct consume *what)
 	limit_options.until_empty = limit_options.until_empty || peek_only;
 }
 
+const struct rmq_config *
+consume_config(const char *program)
+{
+	static bool loaded;
+
+	if (!loaded)
+		config = connect_config(program);
+	loaded = true;
+	return &config;
+}
+
 struct rmq *
 consume_open(const char *program, const struct consume *what)
 {
-	config = connect_config(program);
+	consume_config(program);
 	check_options(what);
 	print_choose(what->line, what->chat);
 	bookmark_open(what, &config);
@@ -104,6 +115,7 @@ choose_prefetch(struct receiver *r)
 	if (prefetch == 0 && !peek_only && rate_in_hand(rate) < limit)
 		limit = rate_in_hand(rate);
 	r->limit = (uint64_t)limit;
+	r->limit_is_default = prefetch == 0 && count < 0 && !whole_queue;
 	window = limit < UINT16_MAX ? (uint16_t)limit : UINT16_MAX;
 	r->browse = browse_new(&(struct browse_config){ .queues = r->what->queues, .limit = r->limit,
 	    .nqueues = browses() ? r->what->nqueues : 0, .prefetch = window, .fixed = !browses() }, r->mq, &config);

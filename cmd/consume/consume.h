@@ -39,6 +39,8 @@ struct consume {
 	bool		 misses;	/* what is published while the connection is away never comes */
 };
 
+/* The configuration of the connection, which the first call reads. */
+const struct rmq_config *consume_config(const char *program);
 /* Checks the options; a session that connects again for ever, unless the user says otherwise. */
 struct rmq	*consume_open(const char *program, const struct consume *);
 /* Subscribes, receives until a limit, a signal or an error, frees the session: the exit status. */

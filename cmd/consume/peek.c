@@ -101,7 +101,8 @@ static bool
 report_unseen(const struct receiver *r, const struct source *s, const char *queue)
 {
 	const char *lead = summary_wanted() ? "the counts are incomplete: " : "";
-	const char *advice = "raise --prefetch to examine more";
+	const char *advice = r->limit_is_default ? "add --until-empty to examine all" :
+	    "raise --prefetch to examine more";
 	uint64_t unacknowledged = s->held - s->dropped;
 
 	if (s->rest > 0)

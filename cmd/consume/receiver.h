@@ -55,6 +55,7 @@ struct receiver {
 	const struct consume *what;
 	struct source	*sources;	/* one for each queue */
 	uint64_t	 limit;		/* of the unsettled deliveries of each queue */
+	bool		 limit_is_default;	/* --until-empty would lift it */
 	struct browse	*browse;	/* without queues, unless they are peeked at */
 	struct rmq	*mq;
 	struct output	 out;

@@ -170,10 +170,11 @@ command_run(const struct commands *commands, int argc, char **argv)
 {
 	static const struct opt none[] = { { 0 } };
 	static char name[256];
-	const struct command *c = argc > 1 ? find(commands, argv[1]) : NULL;
+	const struct command *c;
 	struct tool tool = { .name = commands->program, .name_operands = true };
 
-	if (c == NULL)
+	opt_move_operand_first(opt_connect, argc, argv);
+	if (argc < 2 || (c = find(commands, argv[1])) == NULL)
 		no_command(commands, argc, argv);
 	tool.subcommand = c->name;
 	tool.about = c->about;

@@ -16,6 +16,7 @@
 #include "output/options.h"
 #include "output/print.h"
 #include "tool/tool.h"
+#include "tool/typed.h"
 
 enum { NOTHING = -1 };
 
@@ -222,6 +223,23 @@ print_detail(struct output *out, struct rmq *mq, const struct rmq_delivery *d, c
 	detail_put(out, &(struct received){ .delivery = d, .properties = decode(mq, d), .queue = queue }, ++printed);
 }
 
+/* Text has no control characters below BEL. */
+static void
+suggest_raw(const struct output *out, struct rmq_bytes body)
+{
+	static bool suggested;
+	const struct output_options *o = &output_options;
+	const unsigned char *bytes = body.data;
+
+	if (out->kind != OUTPUT_FILE || terminator != '\n' || o->json || o->detailed || !typed_command())
+		return;
+	for (size_t i = 0; i < body.len && !suggested; i++)
+		if (bytes[i] < '\a') {
+			tool_warn("hint: a binary body is written as a line, with a newline; --raw writes it unchanged");
+			suggested = true;
+		}
+}
+
 void
 print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, const char *queue, uint64_t cookie)
 {
@@ -230,6 +248,7 @@ print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, 
 	bool named = output_options.name == NAME_MESSAGE_ID;
 	char byte = (char)terminator;
 
+	suggest_raw(out, d->body);
 	if (once && is_line(d->body))
 		line.body.len--;
 	if (output_options.timestamps)

@@ -16,8 +16,10 @@
 #include "output/progress.h"
 #include "publish/sender.h"
 #include "tool/escape.h"
+#include "tool/plural.h"
 #include "tool/save.h"
 #include "tool/tool.h"
+#include "tool/typed.h"
 
 static void
 report_error(struct sender *s)
@@ -157,6 +159,16 @@ chat(struct sender *s)
 	free(safe_body);
 }
 
+static void
+report_sent(const struct sender *s)
+{
+	uint64_t n = s->in.whole ? s->message.body.len : s->counts.accepted;
+
+	if (typed_command() && s->chat == CHAT_AUTO && (s->in.name != NULL || s->target->show_name))
+		tool_warn("sent %ju %s%s to %s", (uintmax_t)n, s->in.whole ? "byte" : "message", plural(n),
+		    s->target->name);
+}
+
 /* A signal is passed on unless all of the input was read and confirmed all the same. */
 static bool
 is_unfinished(const struct sender *s)
@@ -192,6 +204,8 @@ end_conclude(struct sender *s)
 	unfinished = unfinished && (s->skip || s->status == EX_OK);	/* what was set aside hides no signal */
 	if (sender_chats(s) && s->status == EX_OK && !unfinished)
 		chat(s);
+	if (s->status == EX_OK && !unfinished)
+		report_sent(s);
 	if (connect_verbose || ((s->status != EX_OK || unfinished) && s->counts.accepted + s->bad > 0 && !s->single))
 		summarize(s);
 	if (!unfinished)

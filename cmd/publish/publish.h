@@ -26,6 +26,7 @@ struct target {
 	const char	*name;		/* for messages: "queue 'hello'" */
 	enum route	 route;		/* what it means that no queue gets a message */
 	bool		 show_key;	/* in chat: 'key':'body' */
+	bool		 show_name;	/* it is the default, and the first word may have been meant as its name */
 	sender_prepare	*prepare;	/* what is done to each message before it is sent, or NULL */
 	/* Changes each envelope after it is parsed, and may give it an original key; or NULL.  false: a bad record. */
 	bool		(*rewrite_envelope)(struct rmq_envelope *envelope, struct rmq_original *original,

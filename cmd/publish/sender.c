@@ -9,6 +9,7 @@
 #include "output/options.h"
 #include "publish/sender.h"
 #include "tool/tool.h"
+#include "tool/typed.h"
 
 enum { KEPT_MOST = 64 << 20, RECORDS_MOST = 4 << 20 };	/* bytes of the input; records */
 
@@ -41,6 +42,8 @@ sender_keeps(const struct sender *s, int status)
 bool
 sender_chats(const struct sender *s)
 {
+	if (s->chat == CHAT_AUTO && typed_command() && s->in.name != NULL)
+		return false;
 	return s->single && (s->chat == CHAT_ALWAYS || (s->chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
 }
 

@@ -63,6 +63,15 @@ static const struct topic {
 	{ "design", NULL, "reasons for design decisions" },
 };
 
+/* Subjects that are sections of a topic. */
+static const char *const sections[][2] = {
+	{ "context", "configuration" }, { "contexts", "configuration" }, { "config", "configuration" },
+	{ "urls", "configuration" }, { "passwords", "configuration" }, { "tls", "configuration" },
+	{ "permissions", "configuration" }, { "retries", "workers" }, { "batches", "workers" },
+	{ "envelopes", "formats" }, { "headers", "formats" }, { "systemd", "deployment" },
+	{ "kubernetes", "deployment" },
+};
+
 /* Commands of other tools. */
 static const struct {
 	const char	*word, *ours;
@@ -94,6 +103,15 @@ catalog_program(const char *name)
 		if (programs[i].task == NULL && strcmp(name, programs[i].name) == 0)
 			return programs[i].about;
 	return name;
+}
+
+const char *
+catalog_topic(const char *word)
+{
+	for (size_t i = 0; i < sizeof sections / sizeof *sections; i++)
+		if (strcmp(word, sections[i][0]) == 0)
+			return sections[i][1];
+	return word;
 }
 
 const char *

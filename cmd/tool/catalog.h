@@ -19,5 +19,7 @@ bool	catalog_suggest(const char *word, bool with_topics, char *text, size_t size
 /* The texts for .about and .commands of struct tool. */
 const char *catalog_overview(bool with_topics);
 const char *catalog_completions(bool with_topics);
+/* The topic that covers a subject such as "contexts"; otherwise the word itself. */
+const char *catalog_topic(const char *word);
 
 #endif

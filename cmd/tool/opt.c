@@ -205,6 +205,40 @@ take_value(struct parser *p, const struct opt *o)
 	return *p->next++;
 }
 
+int
+opt_span(const struct opt *const *groups, int argc, char *argv[])
+{
+	struct parser p = { .next = argv + 1, .end = argv + argc };
+	const char *word = argv[0];
+	const struct opt *o;
+	size_t len;
+
+	if (word[0] != '-' || word[1] == '\0')
+		return 0;
+	len = word[1] == '-' ? strcspn(word, "=") : 2;
+	o = word[1] == '-' ? find_long(groups, word + 2, len - 2) : find_short(groups, word[1]);
+	if (o == NULL || o->set == NULL || (o->arg == NULL && word[len] != '\0'))
+		return 0;
+	return o->arg != NULL && word[len] == '\0' && take_value(&p, o) != NULL ? 2 : 1;
+}
+
+void
+opt_move_operand_first(const struct opt *group, int argc, char *argv[])
+{
+	const struct opt *const groups[] = { group, NULL };
+	char *operand;
+	int i = 1, n;
+
+	/* What follows the refused --password must not be shown as an unknown command. */
+	while (i < argc && strcmp(argv[i], "--password") != 0 && (n = opt_span(groups, argc - i, argv + i)) > 0)
+		i += n;
+	if (i >= argc || argv[i][0] == '-')
+		return;
+	operand = argv[i];
+	memmove(argv + 2, argv + 1, (size_t)(i - 1) * sizeof *argv);
+	argv[1] = operand;
+}
+
 /* The name that was probably meant. */
 static const char *
 guess(const struct parser *p, const char *word, size_t wordlen, size_t *guesslen)

@@ -124,6 +124,11 @@ bool	opt_was_overridden(const void *to);
 /* Would this word be one of these options, "-q" or "--queue=x", had it stood before the operands? */
 bool	opt_is_option(const struct opt *const *groups, const char *word);
 
+/* The number of words that the option in argv[0] and its value take; 0 if it is none of these options. */
+int	opt_span(const struct opt *const *groups, int argc, char *argv[]);
+/* If only these options precede the first operand, moves it to argv[1]. */
+void	opt_move_operand_first(const struct opt *group, int argc, char *argv[]);
+
 /* The same table for people, all of it or what most use, for mdoc(7) and for shells. */
 void	opt_help(const struct opt *const *groups, FILE *);
 void	opt_brief(const struct opt *const *groups, FILE *);

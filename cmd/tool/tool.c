@@ -22,6 +22,7 @@
 #include "tool/help.h"
 #include "tool/spelling.h"
 #include "tool/tool.h"
+#include "tool/typed.h"
 
 enum { MAX_ALIAS_ARGS = 5, KEPT_BLOCK = 8 << 20, KEPT_MEMORY = 16 << 20 };
 
@@ -317,19 +318,32 @@ keep_memory(void)
 #endif
 }
 
+static _Noreturn void
+refuse_late_option(const char *option, char *argv[])
+{
+	bool runs = self.tool->runs_operands;
+
+	tool_warn("'%.*s' would be %s: options go before all other words", (int)strcspn(option, "="), option,
+	    runs ? "given to the command" : "sent as text");
+	tool_warn("you probably meant: %s%s", typed_options(), typed_reordered(self.groups, argv, runs));
+	tool_fail(EX_USAGE, "to insist: %s --%s", typed_options(), typed_operands());
+}
+
 /* People write what they forgot at the end.  Many a command has a short option like ours, few have a long one. */
 static void
-warn_of_late_options(char **operand)
+check_late_options(char *argv[], int first)
 {
 	const struct opt *const foreign[] = { foreign_options(command), NULL };
 	bool runs = self.tool->runs_operands;
 
-	for (; *operand != NULL && strcmp(*operand, "--") != 0; operand++) {
+	for (char **operand = argv + first; *operand != NULL && strcmp(*operand, "--") != 0; operand++) {
 		int len = (int)strcspn(*operand, "=");
 
 		if (!opt_is_option(self.groups, *operand) || opt_is_option(foreign, *operand) ||
 		    (runs && (*operand)[1] != '-'))
 			continue;
+		if (typed_command() && self.tool->commands == NULL && self.tool->operands != NULL)
+			refuse_late_option(*operand, argv);
 		if (runs)
 			tool_warn("warning: '%.*s' is given to the command, not to %s: "
 			    "move it before the command, or put -- there to silence this", len, *operand, self.name);
@@ -354,12 +368,15 @@ tool_start(const struct tool *tool, int *argc, char ***argv)
 	keep_memory_private();
 	name_command(tool);
 	collect_groups();
+	if (tool_has_terminal())
+		typed_detect(self.name, *argc, *argv);
 	if (self.alias != NULL)
 		parse_alias();
 	if (*argc > 0)
 		first = parse(*argc, *argv);
+	typed_set_first_operand(first);
 	if (first > 0 && !tool->name_operands && strcmp((*argv)[first - 1], "--") != 0)
-		warn_of_late_options(*argv + first);
+		check_late_options(*argv, first);
 	ends_with_separator = first > 1 && first == *argc && strcmp((*argv)[first - 1], "--") == 0;
 	*argc -= first;
 	*argv += first;

@@ -7,6 +7,7 @@
 #include "loop/loop.h"
 #include "message/declare.h"
 #include "tool/tool.h"
+#include "tool/typed.h"
 #include "worker/worker.h"
 
 static void
@@ -85,6 +86,16 @@ queues_created(struct worker *w, const struct rmq_event *e)
 		q->created |= strcmp(q->name, e->text.data) == 0;
 }
 
+static void
+suggest_setup(struct worker_queue *q)
+{
+	if (!typed_command() || q->policy_told || q->copies.state != COPIES_OFF || q->denied || !policy_is_given())
+		return;
+	q->policy_told = true;
+	tool_warn("warning: failed messages return to their queue without limit: %s", q->copies.missing);
+	tool_warn("to declare the retry queues, run: %s --setup", typed_options());
+}
+
 /* One queue at a time, so that each answer has one owner. */
 void
 queues_look(struct worker *w, const struct rmq_event *answer)
@@ -101,6 +112,7 @@ queues_look(struct worker *w, const struct rmq_event *answer)
 		if (q->copies.state == COPIES_LOOKING)
 			return;
 		warn_if_recreated(q);
+		suggest_setup(q);
 	}
 }
 

@@ -60,7 +60,7 @@ worker_introduce(const struct worker *w)
 		strlcat(command, *word, sizeof command);
 	}
 	tool_warn("serving queue%s '%s', %zu job%s at once:%s", w->nqueues == 1 ? "" : "s", names, w->jobs,
-	    w->jobs == 1 ? "" : "s", command);
+	    w->jobs == 1 ? "" : "s", w->command == replies_tutorial_command() ? " Fibonacci numbers" : command);
 }
 
 void

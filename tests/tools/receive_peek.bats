@@ -50,7 +50,7 @@ drains_to() { # FIRST LAST
 	seq 600 | send -q "$q" -l
 	run -0 --separate-stderr look
 	[ "$output" = "$(seq 500)" ]
-	[ "$stderr" = "receive: queue '$q' has 100 more messages; raise --prefetch to examine more" ]
+	[ "$stderr" = "receive: queue '$q' has 100 more messages; add --until-empty to examine all" ]
 	run -0 --separate-stderr look -p 7
 	[ "$output" = "$(seq 7)" ]
 	[ "$stderr" = "receive: queue '$q' has 593 more messages; raise --prefetch to examine more" ]

@@ -54,7 +54,7 @@ count_by() { receive -q "$q" --peek --count-by "$@"; }
 @test "--count-by holds 65535 messages by default" {
 	seq 65540 | send -q "$q" -l
 	run -1 count_by k
-	[[ $output == *'has 5 more messages; raise --prefetch to examine more' ]]
+	[[ $output == *'has 5 more messages; add --until-empty to examine all' ]]
 }
 
 @test "--count-by counts each message once across a cut connection" {

@@ -106,6 +106,18 @@ policy_native_works(const struct rmq *mq)
 	return false;
 }
 
+bool
+policy_is_given(void)
+{
+	static const char *const names[] = { "attempts", "delays", "hold", "retry-type" };
+	const struct opt *const groups[] = { opt_policy, NULL };
+
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+		if (opt_is_given(opt_find(groups, names[i], strlen(names[i]))))
+			return true;
+	return false;
+}
+
 int64_t
 policy_delay(unsigned attempt)
 {

@@ -51,6 +51,7 @@ struct policy_options {
 };
 extern struct policy_options policy_options;
 
+bool	policy_is_given(void);	/* by an option that needs retry queues */
 /* The pause after this attempt, the first is 1; POLICY_DEAD: it was the last. */
 int64_t	policy_delay(unsigned attempt);
 /* The pause when its command has said "later" so many times, the first is 1; one that failed messages have, too. */

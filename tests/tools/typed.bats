@@ -1,0 +1,115 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# Lines typed at a prompt, and the same lines in a script that is started there.
+# shellcheck disable=SC2016,SC2154 # code for other shells; variables of broker.bash
+# bats file_tags=slow
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=typed_$BATS_TEST_NUMBER
+}
+
+typed() { "$BATS_TEST_DIRNAME/../prompt.py" "${2:-bash}" "$1"; }          # LINE [SHELL]
+scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SHELL]
+
+@test "a late option is refused only when typed" {
+	line="rmq send -q $q hi --context staging"
+	for shell in bash zsh; do
+		run -64 typed "$line" $shell
+		[[ $output == *"sent as text"*"you probably meant: rmq send -q $q --context staging hi"* ]]
+	done
+	run -0 typed "${output##*to insist: }"
+	for form in "$line" "exec $line" "set -m; $line; true"; do scripted "$form"; done
+	for form in "bash -c '$line'" "sh -c '$line'" "timeout 60 $line"; do typed "$form"; done
+	scripted "$line" fish
+	await_depth 60 8 "$q"
+	run -64 typed 'rmq send hi -u "$AMQP_URL"'
+	[[ $output == *'rmq send -u URL hi'* ]]
+}
+
+@test "a typed worker needs a command, except on the tutorial's queue" {
+	fill "$q" 2
+	run -64 typed "rmq worker -q $q -c 1"
+	[[ $output == *'without a command, the messages would be deleted unprocessed'* ]]
+	typed "${output##*to insist: }"
+	scripted "rmq worker -q $q -c 1"
+	run -0 typed 'new_task First message; worker -c 1'
+	[[ $output == *'[x] Done'* ]]
+}
+
+@test "receive-logs uses the exchange's type" {
+	exchange declare "$q" topic
+	run -78 scripted "receive-logs -e $q"
+	run -64 typed 'receive-logs -e amq.direct'
+	[[ $output == *'direct exchange, which has no wildcard: name the routing keys'* ]]
+	for option in '' --declare=passive; do
+		spawn logs "$BATS_TEST_DIRNAME/../prompt.py" bash "receive-logs -e $q -c 1 $option"
+		await 60 send -e "$q" -r a.b heard
+		expect_status 0 logs
+		grep heard logs.out
+		exchange delete "$q"
+		exchange declare "$q" topic
+	done
+	grep 'the type of exchange .* is unknown without declaring it; if nothing arrives, name the routing keys' logs.out
+	run -0 typed "receive-logs -e $q --declare=passive --until-empty a"
+	[[ $output == *'a fanout or headers exchange ignores the keys'* ]]
+}
+
+@test "sizes, counts, destinations and the hint for a binary body" {
+	printf 'a\0\nb' >file
+	run -0 typed "send -q $q - <file; send -q $q -l <file; send orders hi; receive -q $q -c 1 >out"
+	[[ $output == *"send: sent 4 bytes to queue"* && $output != *"Sent 'a"* ]]
+	[[ $output == *"sent 2 messages to queue '$q'"*"sent 9 bytes to queue 'hello'"* ]]
+	[[ $output == *'a binary body is written as a line, with a newline; --raw writes it unchanged'* ]]
+	run -0 scripted "send -q $q -l <file; send orders hi; receive -q $q -c 1 >out"
+	[ "$output" = " [x] Sent 'orders hi'" ]
+}
+
+@test "the --setup line of a worker works" {
+	fill "$q" 3
+	line="worker -q $q --attempts 2 -c 1 -- true"
+	run -0 scripted "$line"
+	[ -z "$output" ]
+	run -0 typed "$line"
+	typed "${output##*to declare the retry queues, run: }"
+	run -0 typed "$line"
+	[ -z "$output" ]
+}
+
+@test "first guesses work or get advice" {
+	fill "$q" 501
+	for how in typed scripted; do
+		run -0 $how "rmq -u $AMQP_URL queue stat $q && MANPAGER=cat rmq help contexts >page"
+		grep -q AMQP_CONTEXT page
+		run -0 $how "receive -q $q --peek >out"
+		[[ $output == *'add --until-empty to examine all'* ]]
+		run -64 $how 'worker --setup ./job.sh'
+		[[ $output == *'run this line once without the command, then without --setup'* ]]
+		run ! $how "send -u '$AMQP_URL?frameMax=1' hi"
+		[[ $output == *'did you mean frame_max?'* ]]
+	done
+}
+
+@test "rpc_server names its built-in command" {
+	spawn_terminal server rpc_server
+	await_log 'at once: Fibonacci numbers' server.out
+}
+
+@test "expect exports the default broker" {
+	unshare --map-root-user --net ip link set lo up || skip "no network namespaces here"
+	[[ $AMQP_URL == amqp://guest:guest@* ]] || skip "the broker has no default user"
+	address=${AMQP_URL#*@}
+	spawn relay socat UNIX-LISTEN:broker,fork "TCP:${address%%/*}"
+	await 60 test -S broker
+	run -0 env -u AMQP_URL unshare --map-root-user --net sh -c 'ip link set lo up
+		socat TCP-LISTEN:5672,fork UNIX-CONNECT:broker >/dev/null 2>&1 3>&- &
+		trap "kill $!" EXIT
+		expect --wait -W 60 -e amq.fanout -- sh -c "printenv AMQP_URL && send -e amq.fanout hi"'
+	[[ $output == *amqp://*localhost* ]]
+}
