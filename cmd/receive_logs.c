@@ -97,8 +97,9 @@ use_existing_type(int nkeys)
 		return;
 	if ((found = exchange_type_find(consume_config(tool.name), exchange, type_name)) == NULL) {
 		type = nkeys > 0 ? OTHER : FANOUT;
-		tool_warn("warning: the type of exchange '%s' is unknown without declaring it; %s", exchange, nkeys > 0 ?
-		    "a fanout or headers exchange ignores the keys" : "if nothing arrives, name the routing keys");
+		tool_warn("warning: the type of exchange '%s' is unknown without declaring it; %s", exchange,
+		    nkeys > 0 ? "a fanout or headers exchange ignores the keys" :
+		    "if nothing arrives, name the routing keys");
 		return;
 	}
 	use_type(found);

@@ -235,7 +235,8 @@ suggest_raw(const struct output *out, struct rmq_bytes body)
 		return;
 	for (size_t i = 0; i < body.len && !suggested; i++)
 		if (bytes[i] < '\a') {
-			tool_warn("hint: a binary body is written as a line, with a newline; --raw writes it unchanged");
+			tool_warn("hint: a binary body is written as a line, with a newline; "
+			    "--raw writes it unchanged");
 			suggested = true;
 		}
 }
