@@ -14,6 +14,7 @@ enum move_origin { ORIGIN_NONE, ORIGIN_QUEUE, ORIGIN_EXCHANGE };
 
 /* What the user asked for. */
 struct move_plan {
+	char		 source_label[400], target_label[400];	/* appended to errors; "" without --target-url */
 	const char	*source;
 	const char	*target;	/* a queue, or NULL */
 	const char	*exchange;	/* or NULL */

@@ -50,7 +50,7 @@ follow_link(struct publisher *p, const struct rmq_event *e)
 
 	link_check_retry(&p->link, e);
 	if (e->type == RMQ_BLOCKED || (e->type == RMQ_LOST && t->plan->talk && !p->closing && !rmq_failed(t->session)))
-		tool_warn("%s", words);
+		tool_warn("%s%s", words, t->plan->target_label);
 	if (e->type == RMQ_LOST && !rmq_failed(t->session))
 		t->resent += rmq_counts(t->session).in_doubt;
 	t->stalled = !p->link.up || p->link.blocked[0] != '\0';
@@ -138,7 +138,7 @@ finish(struct move_target *t)
 	uint64_t repeated = rmq_counts(t->session).repeated;
 
 	if (status != EX_OK)
-		tool_warn("%s", error->text);
+		tool_warn("%s%s", error->text, t->plan->target_label);
 	if (repeated > 0 && status == EX_OK)
 		tool_warn("warning: a return exchange vanished, and %" PRIu64 " message%s may have arrived twice",
 		    repeated, plural(repeated));

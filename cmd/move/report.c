@@ -19,7 +19,7 @@ report_session(struct mover *m, const struct rmq_error *e, bool doubt)
 		move_fail(m, EX_CONFIG, "cannot take messages out of '%s': it is a stream (receive --offset=first "
 		    "reads it)", m->plan->source);
 	else if (e->status != RMQ_OK)
-		move_fail(m, status_in_doubt(e->status, doubt), "%s", e->text);
+		move_fail(m, status_in_doubt(e->status, doubt), "%s%s", e->text, m->plan->source_label);
 }
 
 /* In both places, or not: this comes before all that is known. */

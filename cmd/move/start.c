@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* How a move begins: its sessions, and what it watches. */
 
+#include <stdio.h>
 #include <unistd.h>
 
 #include "connect/connect.h"
@@ -33,10 +34,21 @@ choose_prefetch(const struct move_plan *plan)
 	    .fixed = !scans && plan->prefetch > 0 };
 }
 
+static void
+label_broker(char *label, size_t size, const char *role, const struct rmq_uri *uri)
+{
+	if (uri->ambiguous)	/* its host may be part of a password */
+		snprintf(label, size, " (%s broker)", role);
+	else
+		snprintf(label, size, " (%s broker %s port %u)", role, uri->hosts->name, uri->hosts->port);
+}
+
 static struct move_target *
 open_target(struct move_plan *plan, struct rmq_config config, const struct urls *urls)
 {
 	if (urls->count > 0) {
+		label_broker(plan->source_label, sizeof plan->source_label, "source", config.uris);
+		label_broker(plan->target_label, sizeof plan->target_label, "target", urls->uris);
 		config.uris = urls->uris;
 		config.nuris = urls->count;
 		config.new_passwords = false;
