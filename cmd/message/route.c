@@ -2,6 +2,7 @@
 /* See route.h. */
 
 #include "message/route.h"
+#include "tool/tool.h"
 
 enum { UNASKED = -1 };
 
@@ -22,4 +23,15 @@ enum route
 route_wish(enum route otherwise)
 {
 	return wish == UNASKED ? otherwise : (enum route)wish;
+}
+
+const char *
+route_explain(const struct rmq_event *returned)
+{
+	static char text[256];
+	bool by_name = returned->exchange.len == 0;
+
+	snprintf(text, sizeof text, "%s (%.*s%s)", by_name ? "there is no such queue" : "no binding matches",
+	    RMQ_TEXT(returned->text), !by_name && tool_has_terminal() ? "; see 'rmq exchange list'" : "");
+	return text;
 }

@@ -9,6 +9,8 @@
 #ifndef ROUTE_H
 #define ROUTE_H
 
+#include <rmq.h>
+
 #include "tool/opt.h"
 
 enum route {
@@ -20,5 +22,8 @@ enum route {
 extern const struct opt opt_route[];
 
 enum route route_wish(enum route otherwise);	/* as the option says, if it was given */
+
+/* Why a message was returned, for an error message.  Valid until the next call. */
+const char *route_explain(const struct rmq_event *returned);
 
 #endif

@@ -8,6 +8,7 @@
 #include "loop/status.h"
 #include "message/declare.h"
 #include "output/progress.h"
+#include "message/route.h"
 #include "publish/sender.h"
 #include "tool/tool.h"
 
@@ -28,14 +29,6 @@ keep_returned_to(struct sender *s, const struct rmq_event *e)
 		    RMQ_TEXT(e->exchange), RMQ_TEXT(e->routing_key));
 }
 
-/* By the default exchange a queue is missing, by others a binding may be. */
-static void
-keep_reason(struct sender *s, const struct rmq_event *e)
-{
-	snprintf(s->returned, sizeof s->returned, "%s (%.*s)",
-	    e->exchange.len == 0 ? "there is no such queue" : "no binding matches", RMQ_TEXT(e->text));
-}
-
 static void
 note_first(uint64_t *first, uint64_t number)
 {
@@ -49,7 +42,7 @@ on_returned(struct sender *s, const struct rmq_event *e)
 	bool first = s->returned[0] == '\0';
 
 	if (first) {
-		keep_reason(s, e);
+		snprintf(s->returned, sizeof s->returned, "%s", route_explain(e));
 		keep_returned_to(s, e);
 	}
 	if (s->target->route != ROUTE_YES) {

@@ -13,6 +13,7 @@
 #include "loop/status.h"
 #include "message/outcome.h"
 #include "message/properties.h"
+#include "message/route.h"
 #include "output/print.h"
 #include "rpc/call.h"
 #include "tool/tool.h"
@@ -198,8 +199,7 @@ on_event(struct caller *c, const struct rmq_event *e)
 		on_delivered(c, &e->delivery);
 		break;
 	case RMQ_RETURNED:
-		fail(c, EX_NOUSER, "cannot call %s: %s (%.*s)", c->what->name,
-		    e->exchange.len == 0 ? "there is no such queue" : "no binding matches", RMQ_TEXT(e->text));
+		fail(c, EX_NOUSER, "cannot call %s: %s", c->what->name, route_explain(e));
 		break;
 	case RMQ_NACKED:
 		c->nacked = true;
