@@ -118,6 +118,12 @@ opt_find(const struct opt *const *groups, const char *name, size_t len)
 	return find_long(groups, name, len);
 }
 
+const struct opt *
+opt_find_short(const struct opt *const *groups, char key)
+{
+	return find_short(groups, key);
+}
+
 bool
 opt_is_given(const struct opt *o)
 {
@@ -248,7 +254,7 @@ parse_long(struct parser *p, char *word)
 {
 	size_t len = strcspn(word, "=");
 	char *value = word[len] == '=' ? word + len + 1 : NULL;
-	const struct opt *o = resolve_long(p, word + 2, len - 2);
+	const struct opt *o = resolve_long(p, word + 2, len - 2), *exact = find_long(p->groups, word + 2, len - 2);
 
 	if (o == NULL)
 		return unknown(p, word, len);
@@ -260,7 +266,10 @@ parse_long(struct parser *p, char *word)
 		value = take_value(p, o);
 	if (value == NULL && o->arg != NULL && *o->arg != '[')
 		return complain(p, "%s: needs an argument", word);
-	return apply(p, o, true, value);
+	if (apply(p, o, true, value) == 0)
+		return 0;
+	/* An abbreviation that is also another tool's option was meant as the latter if the value does not fit. */
+	return exact != NULL && exact->set == NULL ? redirect(p, exact, word, len) : -1;
 }
 
 /* Letters in one word, of which the last may have its value behind it. */

@@ -118,6 +118,8 @@ bool	opt_is_given(const struct opt *);
 /* The first of a group for which that is true, or NULL. */
 const struct opt *opt_given_of(const struct opt *group);
 
+const struct opt *opt_find_short(const struct opt *const *groups, char key);	/* or NULL */
+
 /* Whether a warning said that the value of the option that stores to `to' was replaced. */
 bool	opt_was_overridden(const void *to);
 
