@@ -3,7 +3,7 @@
  * queue - declare queues, bind, empty, delete, look at and wait for them
  *
  * The first operand is a command, which has options and operands of its own.
- * Only list, globs, unacknowledged messages and ages need the management plugin; the rest is AMQP.
+ * Only list, most of info, globs, unacknowledged messages and ages need the management plugin; the rest is AMQP.
  */
 #include <string.h>
 
@@ -27,6 +27,7 @@ static const struct commands commands = {
 		{ "list", "[GLOB]", 0, 1, "list queues with backlog and rates", queue_list_options, queue_list },
 		{ "stat", "NAME ...", 1, INT32_MAX, "print name, ready messages, consumers",
 		    queue_stat_options, queue_stat },
+		{ "info", "NAME", 1, 1, "show settings, consumers and problems", queue_info_options, queue_info },
 		{ "check", "NAME ...", 1, INT32_MAX, "compare with limits, for monitoring",
 		    queue_check_options, queue_check },
 		{ "wait", "[NAME]", 0, 1, "wait until --ready, --empty, --drained",

@@ -11,10 +11,16 @@ With a directory of certificates it speaks TLS and requires a client certificate
 import collections
 import http.server
 import json
+import os
 import socketserver
 import ssl
 import sys
 import urllib.parse
+
+IDENTITY = {
+    "/api/cluster-name": {"name": "mock"},
+    "/api/vhosts": [{"cluster_state": dict.fromkeys(os.environ.get("MOCK_NODES", "").split(), "running")}],
+}
 
 
 def page(names, number, ready=3):
@@ -61,6 +67,9 @@ def reply(behaviour, number, requests, login, totals):
         "other": (200, '{"status": "ok"}'),
         "redirect": (302, ""),
         "down": (503, ""),
+        "unknown": (404, '{"reason": "Not Found"}'),
+        "unsampled": classic(incoming=[]),
+        "no-search": (503, "") if requests > 1 else fine,
         "flaky": (503, "") if requests == 2 else fine,
         "restarts": (404, '{"reason": "Not Found"}') if requests == 2 else fine,
         "expires": (401, "") if requests > 1 and login.endswith(".old") or "Basic" in login else fine,
@@ -94,6 +103,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         print(url.path, login, flush=True)
         totals = "enable_queue_totals=true" in url.query
         status, body = reply(url.path.split("/")[1], number, Handler.requests, login, totals)
+        if url.path in IDENTITY or url.path.endswith("/api/cluster-name"):
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(json.dumps(IDENTITY.get(url.path, {})).encode())
+            return
         _, vhost, *name = url.path.split("/api/")[-1].split("/")
         body = body.replace('{"name":', f'{{"vhost": {json.dumps(urllib.parse.unquote(vhost))}, "name":')
         if name and status == 200:

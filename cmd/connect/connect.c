@@ -22,6 +22,7 @@
 #include "loop/loop.h"
 #include "message/declare.h"
 #include "tool/tool.h"
+#include "tool/typed.h"
 #include "tool/words.h"
 
 enum { SECOND = 1000, DEFAULT_WAIT = 60 * SECOND };
@@ -35,7 +36,7 @@ static struct overrides	 overrides = { .sasl = SASL_UNSET };
 static struct password_from password_from;
 static int64_t		 connect_timeout, wait_time, retry_time;
 static bool		 in_file;		/* options come from there */
-bool			 connect_verbose;
+bool			 connect_verbose, connect_never_prompts;
 
 static struct rmq_advice advice = {
 	.untrusted_ca = "; pass the broker's CA with --tls-ca",
@@ -215,6 +216,10 @@ use_context(void)
 
 	if (given.count > 0 && context != NULL)
 		tool_usage("--url and --context exclude each other");
+	if (given.count == 0 && context == NULL && urls_variable() != NULL && named != NULL && *named != '\0' &&
+	    typed_at_prompt())
+		tool_warn("warning: %s is set, so %s=%s is ignored; unset it, or use --context", urls_variable(),
+		    urls_context_variable, named);
 	if (given.count > 0 || (context == NULL && urls_variable() != NULL))
 		return;
 	in_file = true;
@@ -288,6 +293,9 @@ connect_warn(const struct urls *to)
 static char *
 find_password(void)
 {
+	if (connect_never_prompts && password_from.source != PASSWORD_OF_URL &&
+	    password_from.source != PASSWORD_OF_FILE)
+		exit(EX_NOPERM);
 	switch (password_from.source) {
 	case PASSWORD_OF_URL:
 		return NULL;

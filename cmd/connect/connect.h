@@ -11,6 +11,7 @@
 /* --url, --server ..., TLS, --heartbeat, --connect-timeout, --wait, --retry-time, -v */
 extern const struct opt opt_connect[];
 extern bool connect_verbose;
+extern bool connect_never_prompts;	/* exit 77 silently rather than ask for a password or run its command */
 
 /*
  * What opt_connect says, with the environment and the defaults: exits 64 or 78 with a message if it is

@@ -258,3 +258,18 @@ context_use(const char *name, const struct opt *const *groups, bool (*is_overrid
 	free(text);
 	free(lines);
 }
+
+void
+context_list(void (*visit)(const char *name))
+{
+	char *text = read_file(NULL), *rest = text;
+	struct ini_line line = { 0 };
+
+	if (text == NULL)
+		return;
+	while (ini_next(&rest, &line))
+		if (line.kind == INI_SECTION && line.name != NULL)
+			visit(line.name);
+	explicit_bzero(text, MOST_BYTES);
+	free(text);
+}

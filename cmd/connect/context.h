@@ -17,5 +17,6 @@
  * `is_overridden' is asked before each part of the file is applied, and names further options to skip in it.
  */
 void	context_use(const char *name, const struct opt *const *groups, bool (*is_overridden)(const struct opt *o));
+void	context_list(void (*visit)(const char *name));	/* instead of context_use() */
 
 #endif

@@ -19,6 +19,12 @@ reach_always_warn(void)
 	always_warn = true;
 }
 
+void
+reach_never_warn(void)
+{
+	late_at = -1;
+}
+
 int64_t
 reach_time(void)
 {

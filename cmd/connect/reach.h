@@ -9,5 +9,6 @@
 int64_t	reach_time(void);
 void	reach_look(const struct rmq *mq, bool verbose);
 void	reach_always_warn(void);	/* of a late connection, also without a terminal */
+void	reach_never_warn(void);	/* for a connection that the command can do without */
 
 #endif

@@ -12,13 +12,15 @@
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "management/api.h"
+#include "management/cluster.h"
 #include "management/endpoint.h"
 #include "management/http.h"
 #include "management/reply.h"
 #include "management/text.h"
 #include "tool/tool.h"
+#include "tool/typed.h"
 
-enum { NOT_FOUND_RETRIES = 20 };
+enum { NOT_FOUND_RETRIES = 20, VERIFY_MS = 3000 };
 enum { BACKOFF_MS = 500, MIN_TIMEOUT_MS = 1000, MAX_TIMEOUT_MS = 86400 * 1000, DEFAULT_RETRY_MS = 60 * 1000 };
 enum { WRITE_TIMEOUT_MS = 60 * 1000 };	/* a virtual host starts or stops on every node */
 
@@ -42,6 +44,12 @@ api_open_with(const struct rmq_config *config, int64_t deadline)
 		return;
 	api.config = *config;
 	api.endpoints = endpoint_list(&api.config, connect_management_url(), &api.count);
+}
+
+const char *
+api_address(void)
+{
+	return api.endpoints[api.current].label;
 }
 
 void
@@ -198,6 +206,8 @@ make_url(const struct api_request *r)
 		putc('/', url.out);
 		urls_put_encoded(url.out, *segment);
 	}
+	if (r->suffix != NULL)
+		fprintf(url.out, "/%s", r->suffix);
 	if (r->query != NULL)
 		fprintf(url.out, "?%s", r->query);
 	return text_close(&url);
@@ -228,10 +238,80 @@ is_temporary(const struct rmq_error *e)
 }
 
 static json_t *
+get_global(const char *resource, const char *query, int64_t end, struct rmq_error *e)
+{
+	return ask_current(&(struct api_request){
+	    .method = "GET", .resource = resource, .vhost = api_no_vhost, .query = query, .end = end }, e);
+}
+
+/* Unlike /api/nodes, a virtual host shows the nodes to a user who has only the management tag. */
+static bool
+is_same_cluster(const char *api_name, const char *amqp_name)
+{
+	struct rmq_error e;
+	json_t *vhosts;
+	bool same;
+
+	if (strcmp(api_name, amqp_name) == 0)
+		return true;
+	vhosts = get_global("vhosts", "columns=cluster_state", 0, &e);
+	same = cluster_has_node(json_object_get(json_array_get(vhosts, 0), "cluster_state"), amqp_name);
+	json_decref(vhosts);
+	return same;
+}
+
+bool
+api_is_other_cluster(const char *name)
+{
+	struct rmq_error e;
+	json_t *reply = get_global("cluster-name", NULL, 0, &e);
+	const char *api_name = text_member(reply, "name");
+	bool other = *name != '\0' && *api_name != '\0' && !is_same_cluster(api_name, name);
+
+	json_decref(reply);
+	return other;
+}
+
+/* A listing works without AMQP, so an unreachable port is no failure. */
+static void
+compare_clusters(const struct endpoint *endpoint, const char *api_name, int64_t limit_ms)
+{
+	const struct rmq_host *host = endpoint->unverified;
+	char *name = cluster_fetch_name(api.config, limit_ms);
+
+	if (*name != '\0' && !is_same_cluster(api_name, name))
+		tool_fail(EX_CONFIG, "cannot use the management API at %s: it belongs to cluster '%s', but %s port %u "
+		    "is cluster '%s'; give the right address to --management-url", endpoint->label, api_name,
+		    host->name, host->port, name);
+	if (*name == '\0' && typed_at_prompt())
+		tool_warn("warning: %s port %u does not answer, so the management API at %s may be another broker's",
+		    host->name, host->port, endpoint->label);
+	free(name);
+}
+
+/* False if the endpoint is unavailable.  Any other failure is left to the request itself to report. */
+static bool
+verify_endpoint(const struct api_request *r, struct rmq_error *e)
+{
+	struct endpoint *endpoint = &api.endpoints[api.current];
+	json_t *reply;
+
+	if (endpoint->unverified == NULL)
+		return true;
+	reply = get_global("cluster-name", NULL, r->end, e);
+	if (*text_member(reply, "name") != '\0') {
+		compare_clusters(endpoint, text_member(reply, "name"), loop_earlier(timeout_ms(r), VERIFY_MS));
+		endpoint->unverified = NULL;
+	}
+	json_decref(reply);
+	return !is_temporary(e);
+}
+
+static json_t *
 ask_any(const struct api_request *r, struct rmq_error *e)
 {
 	for (size_t tried = 1;; tried++) {
-		json_t *reply = ask_current(r, e);
+		json_t *reply = verify_endpoint(r, e) ? ask_current(r, e) : NULL;
 
 		if (!is_temporary(e) || tried == api.count || (r->end != 0 && rmq_now() >= r->end))
 			return reply;

@@ -5,6 +5,9 @@
  *
  * Each of the broker's hosts is tried.  An unavailable API is retried at first for the time of --wait or
  * --connect-timeout, and once it has answered for that of --retry-time.  A caught signal ends the retries.
+ *
+ * An address that is guessed for an unusual AMQP port is verified before its first use: the program exits 78 if it
+ * belongs to another cluster.
  */
 #ifndef API_H
 #define API_H
@@ -21,11 +24,11 @@ enum {
 	HTTP_HEADERS_TOO_LARGE = 431
 };
 
-/* METHOD /api/RESOURCE[/VHOST[/NAME]][?QUERY], which must be safe to repeat. */
+/* METHOD /api/RESOURCE[/VHOST[/NAME]][/SUFFIX][?QUERY], which must be safe to repeat. */
 struct api_request {
 	const char	*method, *resource;
 	const char	*vhost;		/* NULL: that of the connection options; any other needs an administrator */
-	const char	*name, *query, *body;	/* optional */
+	const char	*name, *suffix, *query, *body;	/* optional */
 	const char	*action;	/* for messages: "list queues" */
 	bool		 no_retry;
 	int64_t		 end;		/* if not 0, it is given up at this time of rmq_now() */
@@ -36,6 +39,7 @@ extern const char api_no_vhost[];	/* as .vhost: the path has none */
 /* `deadline' is in the time of rmq_now(); without one (negative) each request has 10 s. */
 void	 api_open(int64_t deadline);
 void	 api_open_with(const struct rmq_config *config, int64_t deadline);	/* after connect_config() */
+const char *api_address(void);		/* of the endpoint in use, for messages */
 void	 api_stop_at(int64_t end);	/* otherwise each request has a second even after the deadline */
 
 /* Returns the reply's body, if any.  The error's code is the HTTP status if the API itself refused, else 0. */
@@ -58,6 +62,9 @@ void	 api_fail_if_unavailable(const char *resource, const struct rmq_error *erro
  */
 bool	 api_is_own_row(const char *resource, const json_t *row);
 bool	 api_vhost_has_slash(void);	/* and is not "/" */
+
+/* Whether the API is known to belong to another cluster than the one that announces this name over AMQP. */
+bool	 api_is_other_cluster(const char *name);
 
 /* Exits 76, for a reply that is JSON of the wrong shape. */
 _Noreturn void api_reject_reply(const char *resource);

@@ -10,7 +10,7 @@
 #include "management/text.h"
 #include "tool/tool.h"
 
-enum { HTTP_PORT = 15672, HTTPS_PORT = 15671 };
+enum { AMQP_PORT = 5672, AMQPS_PORT = 5671, HTTP_PORT = 15672, HTTPS_PORT = 15671 };
 
 static char *
 address(const char *prefix, const char *host, bool tls)
@@ -24,9 +24,9 @@ address(const char *prefix, const char *host, bool tls)
 
 /* As over AMQP, the certificate is checked against the URL's server_name_indication if it has one. */
 static struct endpoint
-derive(const struct rmq_uri *u, const char *host)
+derive(const struct rmq_uri *u, const struct rmq_host *amqp)
 {
-	const char *scheme = u->tls ? "https://" : "http://";
+	const char *host = amqp->name, *scheme = u->tls ? "https://" : "http://";
 	const char *name = u->server_name != NULL && *u->server_name != '\0' ? u->server_name : host;
 
 	return (struct endpoint){
@@ -34,6 +34,7 @@ derive(const struct rmq_uri *u, const char *host)
 		.label = address(scheme, host, u->tls),
 		.connect_to = address("::", host, u->tls),
 		.broker = u,
+		.unverified = amqp->port != (u->tls ? AMQPS_PORT : AMQP_PORT) ? amqp : NULL,
 	};
 }
 
@@ -101,7 +102,7 @@ endpoint_list(const struct rmq_config *config, const char *url, size_t *count)
 	for (const struct rmq_uri *u = config->uris; u < config->uris + config->nuris; u++) {
 		list = text_check(reallocarray(list, *count + u->nhosts, sizeof *list));
 		for (size_t i = 0; i < u->nhosts; i++)
-			list[(*count)++] = derive(u, u->hosts[i].name);
+			list[(*count)++] = derive(u, &u->hosts[i]);
 	}
 	return list;
 }

@@ -10,6 +10,7 @@ struct endpoint {
 	char		*label;		/* the same without a login, for messages */
 	char		*connect_to;	/* see struct http_request */
 	const struct rmq_uri *broker;
+	const struct rmq_host *unverified;	/* the AMQP address, if its unusual port makes the URL a guess */
 };
 
 /* One endpoint for a `url' that the user gave, else one for each of the broker's hosts.  Exits 78 if it is unusable. */

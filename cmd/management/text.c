@@ -28,6 +28,20 @@ text_close(struct text *text)
 	return text_check(!ferror(text->out) && fclose(text->out) == 0 ? text->data : NULL);
 }
 
+void
+text_set(json_t *object, const char *name, json_t *value)
+{
+	if (json_object_set_new(object, name, value) == -1)
+		text_check(NULL);
+}
+
+void
+text_append(json_t *array, json_t *value)
+{
+	if (json_array_append_new(array, value) == -1)
+		text_check(NULL);
+}
+
 const char *
 text_member(const json_t *object, const char *name)
 {

@@ -24,7 +24,12 @@ static const struct {
 	{ "empty", "purge", NULL },
 	{ "ls", "list", NULL },
 	{ "show", "stat", NULL },
-	{ "info", "stat", NULL },
+	{ "info", "list", NULL },
+	{ "consumers", "info", NULL },
+	{ "bindings", "info", NULL },
+	{ "bindings", "list", NULL },
+	{ "describe", "info", NULL },
+	{ "describe", "list", NULL },
 	{ "status", "stat", NULL },
 	{ "count", "stat", NULL },
 	{ "get", NULL, "receive" },
@@ -68,7 +73,7 @@ overview(const struct commands *commands)
 static const char *
 for_shells(const struct commands *commands)
 {
-	static char text[512];
+	static char text[1024];
 	const struct command *c;
 
 	for (c = commands->all; c->name != NULL; c++) {

@@ -11,7 +11,7 @@
 
 #include "tool/opt.h"
 
-enum { COMMANDS = 10 };	/* of a program at most, with the one that ends them */
+enum { COMMANDS = 11 };	/* of a program at most, with the one that ends them */
 
 struct command {
 	const char	*name, *operands;

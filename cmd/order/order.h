@@ -35,6 +35,7 @@ void	order_open(struct order_session *, const char *kind, int64_t limit);
 /* Its two halves, for a command that connects only on demand.  Each copy of a prepared session can connect once. */
 void	order_prepare(struct order_session *s, const char *kind, int64_t limit);
 void	order_connect(struct order_session *s);
+void	order_connect_quietly(struct order_session *s);	/* without the notice that it takes long */
 /* What the last order brought; false: the session failed, or there was no answer in time. */
 bool	order_answer(struct order_session *, struct rmq_event *);
 /*

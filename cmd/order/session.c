@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "connect/connect.h"
+#include "connect/reach.h"
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "message/declare.h"
@@ -39,6 +40,13 @@ order_connect(struct order_session *s)
 	if (config.retry_limit == 0)
 		config.retry_limit = s->limit;
 	s->mq = connect_open(&config);
+}
+
+void
+order_connect_quietly(struct order_session *s)
+{
+	reach_never_warn();
+	order_connect(s);
 }
 
 void

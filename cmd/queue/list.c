@@ -16,9 +16,11 @@
 #include "queue/queue.h"
 #include "queue/statistics.h"
 #include "tool/tool.h"
+#include "tool/typed.h"
 
 enum { CONNECT_MS = 2000 };	/* for AMQP, which need not be reachable from here */
 enum { MAX_LEADERLESS = 2 };	/* each can take 5 s */
+enum { SHORT_LIST = 50 };
 enum { SORT_NAME, SORT_TYPE, SORT_FIRST_METRIC };
 
 static const char *const sort_keys[] = { "name", "type", "ready", "unacked", "consumers", "in", "out", NULL };
@@ -26,6 +28,7 @@ static const char *const sort_keys[] = { "name", "type", "ready", "unacked", "co
 static const char totals_query[] = "enable_queue_totals=true&"
     "columns=vhost,name,messages,messages_ready,messages_unacknowledged";
 static const char query[] = "columns=vhost,name,type,state,messages,messages_ready,messages_unacknowledged,"
+    "exclusive,arguments,effective_policy_definition,"
     "consumers,message_stats.publish_details.rate,message_stats.ack_details.rate,"
     "message_stats.deliver_no_ack_details.rate,message_stats.get_no_ack_details.rate";
 
@@ -43,50 +46,6 @@ const struct opt queue_list_options[] = {
 	{ 0 }
 };
 
-static double
-number(const json_t *object, const char *name)
-{
-	const json_t *member = json_object_get(object, name);
-	double value = json_number_value(member);
-
-	return json_is_number(member) && value >= 0 && value < (double)INT64_MAX ? value : ROW_UNKNOWN;
-}
-
-static double
-rate(const json_t *queue, const char *name)
-{
-	return number(json_object_get(json_object_get(queue, "message_stats"), name), "rate");
-}
-
-/* Not the rate of deliveries, which is high for a consumer that requeues everything. */
-static double
-rate_out(const json_t *queue)
-{
-	static const char *const parts[] = { "ack_details", "deliver_no_ack_details", "get_no_ack_details" };
-	double sum = ROW_UNKNOWN, part;
-
-	for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
-		if ((part = rate(queue, parts[i])) >= 0)
-			sum = sum < 0 ? part : sum + part;
-	return sum;
-}
-
-static struct row
-to_row(const char *name, const json_t *queue)
-{
-	const char *type = text_member(queue, "type");
-
-	if (!statistics_has_counts(queue) && json_object_get(queue, "verified") == NULL)
-		queue = NULL;
-	return (struct row){ name, *type != '\0' ? type : "unknown", {
-		[ROW_READY] = number(queue, "messages_ready"),
-		[ROW_UNACKED] = number(queue, "messages_unacknowledged"),
-		[ROW_CONSUMERS] = number(queue, "consumers"),
-		[ROW_RATE_IN] = rate(queue, "publish_details"),
-		[ROW_RATE_OUT] = rate_out(queue),
-	} };
-}
-
 static int
 compare(const void *first, const void *second)
 {
@@ -98,23 +57,6 @@ compare(const void *first, const void *second)
 	else if (metric >= 0)
 		order = (a->metrics[metric] < b->metrics[metric]) - (a->metrics[metric] > b->metrics[metric]);
 	return order != 0 ? order : strcmp(a->name, b->name);
-}
-
-static json_t *
-metric_json(const struct row *row, enum row_metric m)
-{
-	double value = row->metrics[m];
-
-	return value < 0 ? json_null() : m >= ROW_RATE_IN ? json_real(value) : json_integer((json_int_t)value);
-}
-
-static json_t *
-row_json(const struct row *row)
-{
-	return json_pack("{s:s,s:s,s:o,s:o,s:o,s:o,s:o}", "queue", row->name, "type", row->type,
-	    "ready", metric_json(row, ROW_READY), "unacked", metric_json(row, ROW_UNACKED),
-	    "consumers", metric_json(row, ROW_CONSUMERS),
-	    "rate_in", metric_json(row, ROW_RATE_IN), "rate_out", metric_json(row, ROW_RATE_OUT));
 }
 
 static void
@@ -155,49 +97,82 @@ lacks_statistics(json_t *queues)
 	json_t *queue;
 
 	json_object_foreach(queues, name, queue)
-		if (number(queue, "messages_ready") >= 0)
+		if (row_number(queue, "messages_ready") >= 0)
 			return false;
 	return json_object_size(queues) > 0;
 }
 
+/* AMQP does not count a stream's consumers, and its messages only with a delay. */
 static bool
-is_doubtful_zero(const json_t *queue)
+is_recountable(const json_t *queue)
 {
-	return strcmp(text_member(queue, "type"), "quorum") == 0 && number(queue, "messages") == 0 &&
-	    !statistics_has_counts(queue) && !statistics_is_down(queue);
+	return row_is_countable(queue) && strcmp(text_member(queue, "type"), "stream") != 0;
 }
 
 /* A quorum queue's totals are zero also if it has no leader.  Only AMQP can tell the difference. */
+static bool
+is_doubtful_zero(const json_t *queue)
+{
+	return strcmp(text_member(queue, "type"), "quorum") == 0 && row_number(queue, "messages") == 0 &&
+	    !statistics_has_counts(queue) && !statistics_is_down(queue);
+}
+
+static bool
+connect_for_counts(struct order_session *s)
+{
+	struct rmq_event e;
+
+	s->config.first_limit = CONNECT_MS;
+	s->succeeded = true;
+	if (interval_ms > 0) {
+		s->deadline = -1;
+		s->limit = LINK_ONE_SHOT;
+	}
+	order_connect_quietly(s);
+	return order_await(s, RMQ_READY, -1, &e) && !api_is_other_cluster(rmq_cluster_name(s->mq));
+}
+
 static void
-verify_zeros(json_t *queues)
+set_count(json_t *queue, const char *name, uint32_t count)
+{
+	text_set(queue, name, json_integer(count));
+	text_set(queue, "verified", json_true());
+}
+
+/*
+ * Replaces the ready counts of the selected queues with those of AMQP, and returns how many are now current.  A zero on
+ * which both sides agree is not verified further, since that takes a basic.get.
+ */
+static size_t
+verify_counts(json_t *queues, bool (*is_selected)(const json_t *queue))
 {
 	struct order_session s = prepared;
-	int leaderless = 0;
+	size_t verified = 0, leaderless = 0;
 	struct rmq_event e;
 	const char *name;
 	json_t *queue;
 
-	s.config.first_limit = CONNECT_MS;
-	s.succeeded = true;
-	if (interval_ms > 0) {
-		s.deadline = -1;
-		s.limit = LINK_ONE_SHOT;
-	}
 	json_object_foreach(queues, name, queue) {
-		if (!is_doubtful_zero(queue))
+		bool was_empty = row_from_api(name, queue).metrics[ROW_READY] == 0;
+
+		if (!is_selected(queue))
 			continue;
-		if (s.mq == NULL)
-			order_connect(&s);
-		rmq_count_queue(s.mq, name);
-		if (!order_answer(&s, &e) || (e.count == RMQ_COUNT_UNKNOWN && ++leaderless > MAX_LEADERLESS))
+		if (s.mq == NULL && !connect_for_counts(&s))
 			break;
-		if (e.code == 0 && e.count == RMQ_COUNT_EXACT &&
-		    (json_object_set_new(queue, "messages_ready", json_integer(e.messages)) == -1 ||
-		    json_object_set_new(queue, "verified", json_true()) == -1))
-			text_check(NULL);
+		(was_empty ? rmq_look_at_queue : rmq_count_queue)(s.mq, name);
+		if (!order_answer(&s, &e) ||
+		    (e.count == RMQ_COUNT_UNKNOWN && !was_empty && ++leaderless > MAX_LEADERLESS))
+			break;
+		if (e.code != 0 || (e.count != RMQ_COUNT_EXACT && !was_empty))
+			continue;
+		set_count(queue, "messages_ready", e.messages);
+		if (is_selected == is_recountable)
+			set_count(queue, "consumers", e.consumers);
+		verified++;
 	}
 	if (s.mq != NULL)
 		order_close(&s, EX_OK);
+	return verified;
 }
 
 /*
@@ -217,22 +192,29 @@ fetch_queues(const char *glob)
 		if ((queue = json_object_get(queues, name)) != NULL && json_object_update(queue, counts) == -1)
 			text_check(NULL);
 	json_decref(totals);
-	verify_zeros(queues);
+	verify_counts(queues, is_doubtful_zero);
 	return queues;
 }
 
+/* Only a table is recounted: a script that adds a current ready count to an older unacked one would miss messages. */
 static void
 list_once(const char *glob)
 {
 	json_t *queues = fetch_queues(glob), *queue;
 	struct row *rows = text_check(calloc(json_object_size(queues) + 1, sizeof *rows));
 	const char *name;
-	size_t count = 0;
+	bool is_table = !json && interval_ms == 0 && isatty(STDOUT_FILENO);
+	size_t count = 0, verified = 0;
 
+	if (is_table && json_object_size(queues) <= SHORT_LIST)
+		verified = verify_counts(queues, is_recountable);
 	json_object_foreach(queues, name, queue)
-		rows[count++] = to_row(name, queue);
+		rows[count++] = row_from_api(name, queue);
 	qsort(rows, count, sizeof *rows, compare);
 	print_rows(rows, count);
+	if (is_table && count > 0 && typed_at_prompt())
+		tool_warn("%s", verified == count ? "unacked and the rates can lag by 10 s or more" :
+		    "counts can lag by 10 s or more; 'queue stat' has current ones");
 	free(rows);
 	json_decref(queues);
 }

@@ -6,7 +6,7 @@
 #include "tool/opt.h"
 
 extern const struct opt queue_declare_options[], queue_delete_options[], queue_stat_options[], queue_wait_options[];
-extern const struct opt queue_list_options[], queue_check_options[];
+extern const struct opt queue_list_options[], queue_check_options[], queue_info_options[];
 
 int	queue_declare(char **operands);
 int	queue_bind(char **operands);
@@ -15,6 +15,7 @@ int	queue_delete(char **operands);
 int	queue_purge(char **operands);
 int	queue_list(char **operands);
 int	queue_stat(char **operands);
+int	queue_info(char **operands);
 int	queue_check(char **operands);
 int	queue_wait(char **operands);
 

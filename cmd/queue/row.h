@@ -3,6 +3,8 @@
 #ifndef ROW_H
 #define ROW_H
 
+#include <jansson.h>
+#include <stdbool.h>
 #include <stddef.h>
 
 enum row_metric { ROW_READY, ROW_UNACKED, ROW_CONSUMERS, ROW_RATE_IN, ROW_RATE_OUT, ROW_METRICS };
@@ -12,5 +14,12 @@ struct row {
 	const char	*name, *type;
 	double		 metrics[ROW_METRICS];	/* negative: unknown */
 };
+
+double		 row_number(const json_t *object, const char *name);	/* a member, or ROW_UNKNOWN */
+struct row	 row_from_api(const char *name, const json_t *queue);	/* borrows from both */
+json_t		*row_json(const struct row *row);
+
+/* False if a count over AMQP would be refused, or would postpone the expiry of this queue of the API. */
+bool		 row_is_countable(const json_t *queue);
 
 #endif

@@ -71,8 +71,8 @@ classic_head(const json_t *row)
 	return bytes / messages >= EMBEDDED_BYTES ? HEAD_ON_DISK : HEAD_MAYBE_ON_DISK;
 }
 
-static struct statistics
-from_sample(const json_t *row)
+struct statistics
+statistics_from_sample(const json_t *row)
 {
 	const char *type = text_member(row, "type");
 	const json_t *counts = strcmp(type, "stream") != 0 && statistics_has_counts(row) ? row : NULL;
@@ -110,7 +110,7 @@ struct statistics
 statistics_fetch(const char *queue, bool one_of_many)
 {
 	json_t *row = pages_find("queues", sample_query, queue);
-	struct statistics s = from_sample(row);
+	struct statistics s = statistics_from_sample(row);
 	struct rmq_error error;
 
 	json_decref(row);

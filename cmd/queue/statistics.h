@@ -48,6 +48,7 @@ struct freshness {
 
 /* Involves no other queue, unless it is one_of_many: these share one request for their live counts. */
 struct statistics statistics_fetch(const char *queue, bool one_of_many);
+struct statistics statistics_from_sample(const json_t *row);
 bool	statistics_is_down(const json_t *row);
 bool	statistics_has_counts(const json_t *row);	/* the row needs type, state, consumers and messages */
 

@@ -40,6 +40,12 @@ rmq_server_version(const struct rmq *mq)
 }
 
 const char *
+rmq_cluster_name(const struct rmq *mq)
+{
+	return mq->connection.cluster_name;
+}
+
+const char *
 rmq_user(const struct rmq *mq)
 {
 	return mq->config.uris[0].user;

@@ -118,7 +118,7 @@ static bool
 on_start(struct connection *c, const amqp_connection_start_t *start)
 {
 	const char *mechanism = c->uri->external ? "EXTERNAL" : "PLAIN";
-	struct rmq_bytes version;
+	struct rmq_bytes version, cluster;
 
 	if (start->version_major != 0 || start->version_minor != 9)
 		return connection_down(c, RMQ_PROTOCOL, 0, "the server speaks AMQP %u-%u, not 0-9",
@@ -127,6 +127,8 @@ on_start(struct connection *c, const amqp_connection_start_t *start)
 		return connection_down(c, RMQ_DENIED, 0, "cannot log in: the broker does not offer %s", mechanism);
 	if (table_string(&start->server_properties, "version", &version))
 		snprintf(c->server_version, sizeof c->server_version, "%.*s", RMQ_TEXT(version));
+	if (table_string(&start->server_properties, "cluster_name", &cluster) && cluster.len < sizeof c->cluster_name)
+		snprintf(c->cluster_name, sizeof c->cluster_name, "%.*s", RMQ_TEXT(cluster));
 	c->heard.plain = has_word(start->mechanisms, "PLAIN");
 	c->heard.external = has_word(start->mechanisms, "EXTERNAL");
 	c->state = CONNECTION_TUNING;

@@ -82,7 +82,7 @@ load ../broker
 		move --discard --unset type a|--discard publishes nothing, so it cannot be combined with --unset
 		receive --filter a=b|--filter would delete the other messages; add --peek, or use move (on a stream, add --offset)
 		receive-logs -q a --filter a=b|--filter would delete the other messages
-		queue|needs a command: declare, bind, unbind, delete, purge, list, stat, check or wait
+		queue|needs a command: declare, bind, unbind, delete, purge, list, stat, info, check or wait
 		queue --if-empty delete a|the command delete goes first, before all options
 		queue add a|there is no command 'add': use declare
 		queue clear a|there is no command 'clear': use purge

@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: MIT */
+/* See lookup.h. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "connect/urls.h"
+#include "management/api.h"
+#include "management/http.h"
+#include "management/lookup.h"
+#include "management/text.h"
+
+static char	failure[1024] = "libcurl is not available";
+static bool	timed_out;
+
+enum { REQUEST_MS = 5000 };
+
+static json_t *
+get(struct api_request request, json_type type)
+{
+	struct rmq_error error;
+	json_t *reply;
+
+	if (timed_out || !http_available())
+		return json_null();
+	request.method = "GET";
+	request.no_retry = true;
+	request.end = rmq_now() + REQUEST_MS;
+	if ((reply = api_send(&request, &error)) != NULL && json_typeof(reply) == type)
+		return reply;
+	json_decref(reply);
+	timed_out = rmq_now() >= request.end - 1;
+	snprintf(failure, sizeof failure, "%s: %s", api_address(), error.code == HTTP_NOT_FOUND ? "not found there" :
+	    error.status != RMQ_OK ? error.text : "unexpected reply");
+	return error.code == HTTP_NOT_FOUND && type == JSON_OBJECT ? json_false() : json_null();
+}
+
+json_t *
+lookup_row(const char *resource, const char *name, const char *query)
+{
+	json_t *row = get((struct api_request){ .resource = resource, .name = name, .query = query }, JSON_OBJECT);
+
+	if (!json_is_object(row) || (strcmp(text_member(row, "name"), name) == 0 && api_is_own_row(resource, row)))
+		return row;
+	snprintf(failure, sizeof failure, "%s: unexpected reply", api_address());
+	json_decref(row);
+	return json_null();
+}
+
+json_t *
+lookup_list(const char *resource, const char *name, const char *suffix)
+{
+	return get((struct api_request){ .resource = resource, .name = name, .suffix = suffix }, JSON_ARRAY);
+}
+
+json_t *
+lookup_containing(const char *resource, const char *substring)
+{
+	struct text query;
+	json_t *page, *rows;
+
+	fprintf(text_open(&query), "page=1&page_size=%d&disable_stats=true&name=", LOOKUP_MAX_ROWS);
+	urls_put_encoded(query.out, substring);
+	page = get((struct api_request){ .resource = resource, .query = text_close(&query) }, JSON_OBJECT);
+	rows = json_object_get(page, "items");
+	rows = json_is_array(rows) ? json_incref(rows) : json_null();
+	json_decref(page);
+	free(query.data);
+	return rows;
+}
+
+/* The name stands where other resources have their virtual host. */
+json_t *
+lookup_connection(const char *name)
+{
+	return get((struct api_request){ .resource = "connections", .vhost = name }, JSON_OBJECT);
+}
+
+const char *
+lookup_failure(void)
+{
+	return failure;
+}

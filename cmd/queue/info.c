@@ -1,0 +1,278 @@
+/* SPDX-License-Identifier: MIT */
+/* queue info: collects the report from AMQP and the management API, without taking a message */
+
+#include <ctype.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "loop/status.h"
+#include "management/api.h"
+#include "management/lookup.h"
+#include "management/text.h"
+#include "order/order.h"
+#include "queue/info.h"
+#include "queue/queue.h"
+#include "queue/row.h"
+#include "queue/statistics.h"
+#include "tool/tool.h"
+
+enum { MAX_NAME = 255 };
+
+static bool json;
+
+const struct opt queue_info_options[] = {
+	{ .help = "For info" },
+	{ 'J', "json", NULL, opt_flag, &json, "print one JSON object", .common = true },
+	{ 0 }
+};
+
+/* A broker's text need not be UTF-8. */
+static json_t *
+string_or_null(const char *text)
+{
+	json_t *string = *text != '\0' ? json_string(text) : NULL;
+
+	return string != NULL ? string : json_null();
+}
+
+/* Before a queue's first sample, only the reply without statistics can have its policy. */
+static json_t *
+fetch_queue(const char *name)
+{
+	json_t *row = lookup_row("queues", name, NULL), *plain;
+
+	if (!json_is_object(row) || json_object_get(row, "effective_policy_definition") != NULL)
+		return row;
+	plain = lookup_row("queues", name, "disable_stats=true");
+	if (json_is_object(plain) && json_object_update_missing(row, plain) == -1)
+		text_check(NULL);
+	json_decref(plain);
+	return row;
+}
+
+/*
+ * AMQP reports no messages and no consumers also for a replicated queue that is busy or has no leader.  Verifying that
+ * would take a basic.get, so the API has to agree instead.
+ */
+static bool
+confirms_zero(const json_t *row)
+{
+	size_t online = json_array_size(json_object_get(row, "online"));
+
+	return strcmp(text_member(row, "type"), "classic") == 0 ||
+	    (2 * online > json_array_size(json_object_get(row, "members")) && row_number(row, "messages_ready") <= 0);
+}
+
+/* Overwrites sampled counts with current ones; false if there are none.  `e' is AMQP's answer, or all zero. */
+static bool
+recount(struct order_session *s, const json_t *row, struct row *counts, struct rmq_event *e)
+{
+	*e = (struct rmq_event){ 0 };
+	if (!row_is_countable(row) || s->late || rmq_failed(s->mq))
+		return false;
+	rmq_look_at_queue(s->mq, counts->name);
+	if (!order_answer(s, e) || e->code != 0 || (e->count == RMQ_COUNT_UNKNOWN && !confirms_zero(row)))
+		return false;
+	counts->metrics[ROW_READY] = e->messages;
+	if (strcmp(counts->type, "stream") != 0)
+		counts->metrics[ROW_CONSUMERS] = e->consumers;
+	return true;
+}
+
+/* From RabbitMQ 4.0 on, totals are available without statistics.  Only a classic queue's zeros are reliable. */
+static struct row
+sampled_counts(const char *name, const json_t *row)
+{
+	struct row counts = row_from_api(name, row);
+	json_t *totals;
+
+	if (!json_is_object(row) || statistics_is_down(row))
+		return counts;
+	totals = lookup_row("queues", name, "disable_stats=true&enable_queue_totals=true");
+	if (row_number(totals, "messages") >= (strcmp(counts.type, "classic") == 0 ? 0 : 1)) {
+		counts.metrics[ROW_READY] = row_number(totals, "messages_ready");
+		counts.metrics[ROW_UNACKED] = row_number(totals, "messages_unacknowledged");
+	}
+	json_decref(totals);
+	return counts;
+}
+
+static json_t *
+oldest_age(const json_t *row, const struct row *counts)
+{
+	struct statistics sample = statistics_from_sample(row);
+	int64_t now = time(NULL);
+
+	if (counts->metrics[ROW_READY] == 0 && counts->metrics[ROW_UNACKED] == 0)
+		return json_false();
+	return sample.head == HEAD_TIMESTAMP && sample.head_timestamp <= now ?
+	    json_integer(now - sample.head_timestamp) : json_null();
+}
+
+static void
+add_identity(json_t *report, const struct order_session *s, const json_t *row)
+{
+	static const char *const copied[] = { "type", "state", "durable", "exclusive", "auto_delete", NULL };
+	struct rmq_hint broker;
+
+	for (const char *const *member = copied; *member != NULL; member++)
+		text_set(report, *member, json_pack("O?", json_object_get(row, *member)));
+	(void)rmq_hint(s->mq, &broker);
+	text_set(report, "host", string_or_null(broker.host != NULL ? broker.host->name : ""));
+	text_set(report, "port", broker.host != NULL ? json_integer(broker.host->port) : json_null());
+	text_set(report, "cluster", string_or_null(rmq_cluster_name(s->mq)));
+	text_set(report, "version", string_or_null(rmq_server_version(s->mq)));
+	text_set(report, "vhost", string_or_null(s->config.uris->vhost));
+}
+
+/* Adds nothing if AMQP does not find the queue. */
+static void
+add_related(json_t *related, struct order_session *s, const char *name, const json_t *row)
+{
+	struct row counts = row_from_api(name, row);
+	struct rmq_event e;
+	json_t *queue;
+
+	if (!recount(s, row, &counts, &e) && e.code != 0 && !json_is_object(row))
+		return;
+	queue = row_json(&counts);
+	text_set(queue, "type", string_or_null(text_member(row, "type")));
+	info_add_settings(queue, row, rmq_server_version(s->mq));
+	text_append(related, queue);
+}
+
+static bool
+is_retry_queue(const char *name, const char *queue)
+{
+	size_t len = strlen(queue), infix = strlen(".retry.");
+
+	return strncmp(name, queue, len) == 0 &&
+	    (strncmp(name + len, ".retry.", infix) == 0 || strncmp(name + len, ".delay.", infix) == 0) &&
+	    isdigit((unsigned char)name[len + infix]);
+}
+
+/* Their names contain arbitrary delays, so the broker has to search for them.  False if it did not. */
+static bool
+add_retry_queues(json_t *related, struct order_session *s, const char *queue)
+{
+	char prefix[MAX_NAME + 2];
+	json_t *matches, *match, *row;
+	bool complete;
+	size_t i;
+
+	snprintf(prefix, sizeof prefix, "%s.", queue);
+	matches = lookup_containing("queues", prefix);
+	complete = json_is_array(matches) && json_array_size(matches) < LOOKUP_MAX_ROWS;
+	json_array_foreach(matches, i, match) {
+		if (!is_retry_queue(text_member(match, "name"), queue))
+			continue;
+		row = fetch_queue(text_member(match, "name"));
+		add_related(related, s, text_member(match, "name"), row);
+		json_decref(row);
+	}
+	json_decref(matches);
+	return complete;
+}
+
+static void
+add_missing(json_t *report, const char *text)
+{
+	text_append(json_object_get(report, "missing"), string_or_null(text));
+}
+
+/* worker --setup creates no retry queue without the dead queue, so most queues need no search. */
+static void
+add_related_queues(json_t *report, struct order_session *s, bool has_api)
+{
+	const char *queue = text_member(report, "queue");
+	json_t *related = json_array(), *row;
+	char dead[MAX_NAME + 1];
+
+	text_set(report, "related_queues", related);
+	if (snprintf(dead, sizeof dead, "%s.dead", queue) > MAX_NAME)
+		return;
+	row = has_api ? fetch_queue(dead) : json_null();
+	if (json_is_false(row))
+		return;
+	if (has_api && !add_retry_queues(related, s, queue))
+		add_missing(report, "The list of retry queues may be incomplete.");
+	add_related(related, s, dead, row);
+	if (json_array_size(related) == 0)
+		text_set(report, "related_queues", json_null());
+	json_decref(row);
+}
+
+static void
+explain_missing(json_t *report, const json_t *row, bool current, const struct rmq_event *e)
+{
+	char text[1200];
+
+	text_set(report, "missing", json_array());
+	if (!json_is_object(row)) {
+		snprintf(text, sizeof text, "Settings, rates, bindings, consumers' details and retry queues need the "
+		    "management API: %s.", lookup_failure());
+		add_missing(report, text);
+	} else if (!statistics_from_sample(row).sampled) {
+		add_missing(report, "The broker's statistics are disabled (management_agent.disable_metrics_collector),"
+		    " so rates, ages, consumers' details and, on older brokers, policies are unknown.");
+	} else if (row_number(row, "reductions") < 0 ||
+	    row_number(report, "consumers") > (double)json_array_size(json_object_get(row, "consumer_details"))) {
+		add_missing(report, "The broker's statistics lag; try again in 10 seconds.");
+	}
+	if (!current)
+		add_missing(report, e->count == RMQ_COUNT_UNKNOWN && e->code == 0 ? "AMQP reports no messages and no "
+		    "consumers, as it also does for an unavailable queue; 'queue stat' verifies that." :
+		    "The queue was not counted over AMQP, so its counts can lag.");
+}
+
+static int
+report_on(struct order_session *s, const char *name, const json_t *row)
+{
+	struct row counts = sampled_counts(name, row);
+	struct rmq_event e;
+	bool current = recount(s, row, &counts, &e);
+	json_t *report;
+
+	if (s->late || rmq_failed(s->mq))
+		return order_unanswered(s, "find", name, EX_UNAVAILABLE);
+	if (e.code == REPLY_NOT_FOUND || (e.code != 0 && !json_is_object(row)))
+		return order_refused(s, "find", name, &e);
+	report = row_json(&counts);
+	text_set(report, "oldest_age_seconds", oldest_age(row, &counts));
+	add_identity(report, s, row);
+	explain_missing(report, row, current, &e);
+	info_add_settings(report, row, rmq_server_version(s->mq));
+	add_related_queues(report, s, json_is_object(row));
+	info_add_topology(report, row);
+	info_add_findings(report);
+	if (json)
+		text_print_json(json_incref(report), isatty(STDOUT_FILENO));
+	else
+		info_print(report);
+	json_decref(report);
+	s->succeeded = true;
+	return EX_OK;
+}
+
+int
+queue_info(char **operands)
+{
+	const char *name = operands[0];
+	struct order_session s;
+	struct rmq_event e;
+	json_t *row;
+	int status;
+
+	if (*name == '\0')
+		tool_usage("a queue needs a name");
+	order_open(&s, "queue", LINK_ONE_SHOT);
+	if (!order_await(&s, RMQ_READY, -1, &e))
+		return order_close(&s, EX_OK);
+	api_open_with(&s.config, s.deadline);
+	s.deadline = -1;	/* AMQP must still be asked after a silent API has used up -W */
+	row = fetch_queue(name);
+	status = report_on(&s, name, row);
+	json_decref(row);
+	return order_close(&s, status);
+}

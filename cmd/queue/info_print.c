@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: MIT */
+/* queue info: the report as text */
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "management/text.h"
+#include "queue/info.h"
+#include "tool/escape.h"
+#include "tool/screen.h"
+
+enum { LABEL_WIDTH = 14, MAX_ITEMS = 10 };
+
+static void
+put_value(FILE *out, const json_t *value)
+{
+	if (value == NULL || json_is_null(value))
+		fputs("unknown", out);
+	else if (json_is_string(value))
+		fputs(json_string_value(value), out);
+	else if (json_is_real(value))
+		fprintf(out, "%.1f", json_real_value(value));
+	else
+		json_dumpf(value, out, JSON_COMPACT | JSON_ENCODE_ANY);
+}
+
+/* On a terminal, long lines are broken at blanks. */
+static void
+print_wrapped(const char *label, const char *text)
+{
+	int width = isatty(STDOUT_FILENO) ? screen_width() - LABEL_WIDTH : 0;
+
+	while (width > 0 && (int)strlen(text) > width) {
+		int len = width;
+
+		while (len > 0 && text[len] != ' ')
+			len--;
+		if (len == 0)
+			break;
+		printf("%-*s%.*s\n", LABEL_WIDTH, label, len, text);
+		text += len + 1;
+		label = "";
+	}
+	printf("%-*s%s\n", LABEL_WIDTH, label, text);
+}
+
+/*
+ * In the template, {NAME} is a member of the object and {} is the object itself.  A part in [brackets] is left out if
+ * its first member is false or an empty object; {?NAME} is such a member that is not printed, and must be true.
+ */
+static void
+print_line(const char *label, const char *template, const json_t *object)
+{
+	struct text line;
+	char *safe;
+
+	text_open(&line);
+	for (const char *p = template; *p != '\0'; p++) {
+		const char *name = *p == '[' || *p == '{' ? strchr(p, '{') + 1 : "";
+		bool is_flag = *name == '?';
+		const json_t *value;
+		char member[32];
+
+		snprintf(member, sizeof member, "%.*s", (int)strcspn(name + is_flag, "}"), name + is_flag);
+		value = *member != '\0' ? json_object_get(object, member) : object;
+		if (*p == '{') {
+			if (!is_flag)
+				put_value(line.out, value);
+			p = strchr(p, '}');
+		} else if (*p == '[' && (is_flag ? !json_is_true(value) :
+		    json_is_false(value) || (json_is_object(value) && json_object_size(value) == 0))) {
+			p = strchr(p, ']');
+		} else if (*p != '[' && *p != ']') {
+			putc(*p, line.out);
+		}
+	}
+	text_close(&line);
+	safe = text_check(escape(line.data, line.len));
+	print_wrapped(label, safe);
+	free(safe);
+	free(line.data);
+}
+
+static void
+print_list(const char *label, const char *template, const json_t *list)
+{
+	size_t count = json_array_size(list), shown = count > MAX_ITEMS && isatty(STDOUT_FILENO) ? MAX_ITEMS : count;
+
+	if (count == 0)
+		print_wrapped(label, json_is_array(list) ? "none" : "unknown");
+	for (size_t i = 0; i < shown; i++)
+		print_line(i == 0 ? label : "", template, json_array_get(list, i));
+	if (shown < count)
+		printf("%*sand %zu more, which -J shows\n", LABEL_WIDTH, "", count - shown);
+}
+
+static void
+print_settings(const json_t *report)
+{
+	json_t *settings = json_object_get(report, "settings"), *setting;
+	json_t *list = json_is_object(settings) ? json_array() : json_null();
+	const char *name;
+
+	print_line("policy", json_is_false(json_object_get(report, "policy")) ?
+	    "none[, operator policy {operator_policy}]" : "{policy}[, operator policy {operator_policy}]", report);
+	json_object_foreach(settings, name, setting) {
+		json_t *item = json_copy(setting), *value = json_object_get(setting, "value");
+
+		text_set(item, "name", json_string(name));
+		if (json_is_string(value) && json_string_length(value) == 0)
+			text_set(item, "value", json_string("''"));
+		text_append(list, item);
+	}
+	print_list(json_is_null(json_object_get(report, "policy")) ? "arguments" : "settings",
+	    "{name} = {value} ({source})", list);
+	json_decref(list);
+}
+
+static void
+print_dead_letters(const json_t *route)
+{
+	if (!json_is_object(route)) {
+		print_wrapped("dead letters", json_is_false(route) ? "dropped (no dead-letter exchange)" : "unknown");
+		return;
+	}
+	print_line("dead letters", *text_member(route, "exchange") != '\0' ?
+	    "exchange {exchange}[, key '{routing_key}']" : "default exchange[, key '{routing_key}']", route);
+	print_list("  bound to", "{type} {name}", json_object_get(route, "destinations"));
+}
+
+void
+info_print(const json_t *report)
+{
+	const json_t *missing = json_object_get(report, "missing"), *findings = json_object_get(report, "findings");
+	const json_t *age = json_object_get(report, "oldest_age_seconds");
+
+	print_line("queue", "{queue}, type {type}[{?durable}, durable][{?exclusive}, exclusive]"
+	    "[{?auto_delete}, auto-delete]", report);
+	print_line("broker", "{host} port {port}, cluster {cluster}, RabbitMQ {version}", report);
+	print_line("virtual host", "{vhost}", report);
+	print_settings(report);
+	print_line("counts", "ready {ready}, unacked {unacked}, consumers {consumers}", report);
+	print_line("per second", "in {rate_in}, out {rate_out}", report);
+	print_line("oldest", json_is_integer(age) ? "{} s" : json_is_false(age) ? "none" :
+	    "unknown (needs a classic queue, timestamps and statistics)", age);
+	print_list("bindings", "exchange {exchange}, key '{routing_key}'[, {arguments}]",
+	    json_object_get(report, "bindings"));
+	print_list("consumers", "[name {connection_name}, ]{host}:{port}, user {user}, prefetch {prefetch}"
+	    "[{?standby}, on standby]", json_object_get(report, "consumer_details"));
+	print_dead_letters(json_object_get(report, "dead_letters"));
+	print_list("retry, dead", "{queue}: ready {ready}[, policy {policy}]",
+	    json_object_get(report, "related_queues"));
+	if (json_array_size(missing) > 0)
+		print_list("missing", "{}", missing);
+	if (json_array_size(missing) > 0 && json_array_size(findings) == 0)
+		print_wrapped("findings", "none in what is known");
+	else
+		print_list("findings", "{text}", findings);
+}

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: MIT */
+/* See row.h. */
+
+#include "management/text.h"
+#include "queue/row.h"
+#include "queue/statistics.h"
+
+double
+row_number(const json_t *object, const char *name)
+{
+	const json_t *member = json_object_get(object, name);
+	double value = json_number_value(member);
+
+	return json_is_number(member) && value >= 0 && value < (double)INT64_MAX ? value : ROW_UNKNOWN;
+}
+
+static double
+rate(const json_t *queue, const char *name)
+{
+	return row_number(json_object_get(json_object_get(queue, "message_stats"), name), "rate");
+}
+
+/* Not the rate of deliveries, which is high for a consumer that requeues everything. */
+static double
+rate_out(const json_t *queue)
+{
+	static const char *const parts[] = { "ack_details", "deliver_no_ack_details", "get_no_ack_details" };
+	double sum = ROW_UNKNOWN, part;
+
+	for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+		if ((part = rate(queue, parts[i])) >= 0)
+			sum = sum < 0 ? part : sum + part;
+	return sum;
+}
+
+struct row
+row_from_api(const char *name, const json_t *queue)
+{
+	const char *type = text_member(queue, "type");
+
+	if (!statistics_has_counts(queue) && json_object_get(queue, "verified") == NULL)
+		queue = NULL;
+	return (struct row){ name, *type != '\0' ? type : "unknown", {
+		[ROW_READY] = row_number(queue, "messages_ready"),
+		[ROW_UNACKED] = row_number(queue, "messages_unacknowledged"),
+		[ROW_CONSUMERS] = row_number(queue, "consumers"),
+		[ROW_RATE_IN] = rate(queue, "publish_details"),
+		[ROW_RATE_OUT] = rate_out(queue),
+	} };
+}
+
+static json_t *
+metric_json(const struct row *row, enum row_metric m)
+{
+	double value = row->metrics[m];
+
+	return value < 0 ? json_null() : m >= ROW_RATE_IN ? json_real(value) : json_integer((json_int_t)value);
+}
+
+json_t *
+row_json(const struct row *row)
+{
+	return json_pack("{s:s,s:s,s:o,s:o,s:o,s:o,s:o}", "queue", row->name, "type", row->type,
+	    "ready", metric_json(row, ROW_READY), "unacked", metric_json(row, ROW_UNACKED),
+	    "consumers", metric_json(row, ROW_CONSUMERS),
+	    "rate_in", metric_json(row, ROW_RATE_IN), "rate_out", metric_json(row, ROW_RATE_OUT));
+}
+
+bool
+row_is_countable(const json_t *queue)
+{
+	return !statistics_is_down(queue) && !json_is_true(json_object_get(queue, "exclusive")) &&
+	    row_number(json_object_get(queue, "arguments"), "x-expires") < 0 &&
+	    row_number(json_object_get(queue, "effective_policy_definition"), "expires") < 0;
+}

@@ -1,0 +1,180 @@
+# SPDX-License-Identifier: MIT
+# queue info, the hints that lead to it, and current counts in queue list.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	need_control management
+	cd "$BATS_TEST_TMPDIR" || return
+	AMQP_MANAGEMENT_URL=$("$broker" management-url)
+	export AMQP_MANAGEMENT_URL LC_ALL=C.UTF-8 no_proxy='*' XDG_CONFIG_HOME=$PWD
+}
+
+typed() { /usr/bin/python3 "$tests/keys.py" 'bash --norc +o history' "PS1=REA''DY\\>" "$@"; } # LINE...
+finds() { [ "$(queue info -J "$1" | grep -o '"code":"[a-z_]*' | cut -c 9- | xargs)" = "$2" ]; } # QUEUE CODES
+shows() { queue info "${@:2}" | grep -E "$1"; }                                                # PATTERN ARG...
+
+says() { # QUEUE TEXT...
+	local text
+	run -0 queue info "$1"
+	for text in "${@:2}"; do [[ $output == *"$text"* ]] || return; done
+}
+
+spawn_mock() {
+	spawn mock /usr/bin/python3 "$tests/management_mock.py" 127.0.0.1 0
+	await 30 test -s mock.out
+	api=http://127.0.0.1:$(cat mock.out)
+}
+
+@test "queue info shows current counts and bindings, and takes no message" {
+	queue declare --queue-type classic --message-ttl 1h plain
+	queue bind plain amq.topic $'a.\e'
+	seq 3 | send -l -q plain
+	run -0 queue info plain
+	[ "${lines[0]}" = 'queue         plain, type classic, durable' ]
+	[[ $output == *'message-ttl = 3600000 (argument)'*'ready 3, '*"exchange amq.topic, key 'a.\\033'"*'The queue has no consumer.'* ]]
+	[[ $output == *'per second'*'unknown (needs a classic queue, timestamps and statistics)'*'retry, dead   none'* ]]
+	run -0 receive -q plain -c 3 -J
+	[[ $output != *'"redelivered":true'* ]]
+	run -67 queue info absent
+}
+
+# bats test_tags=slow
+@test "limits without a dead-letter exchange, and dead letters that reach no queue" {
+	queue declare --queue-type quorum --delivery-limit 3 --message-ttl 1h --max-length 5 limited
+	await 60 finds limited 'no_consumer delivery_limit_drops ttl_drops length_limit_drops'
+	says limited 'dropped (no dead-letter exchange)' \
+		'Messages that exceed the length limit are dropped, because there is no dead-letter exchange.'
+	queue declare --queue-type classic --max-length 5 --overflow reject-publish refusing
+	await 60 finds refusing 'no_consumer length_limit_rejects'
+	says refusing 'At its length limit the queue refuses new messages.'
+	queue declare --queue-type classic --dead-letter-exchange '' --dead-letter-routing-key nobody named
+	finds named 'no_consumer dead_letters_unroutable'
+	says named "Dead letters go to 'nobody', which does not exist."
+	queue declare --queue-type classic --message-ttl 1h --dead-letter-exchange dlx --dead-letter-routing-key k routed
+	finds routed 'no_consumer dead_letter_exchange_missing'
+	says routed "Dead letters reach no queue, because exchange 'dlx' does not exist."
+	exchange declare dlx direct
+	says routed "exchange 'dlx' has no binding for them."
+	finds routed 'no_consumer dead_letters_unroutable'
+	queue bind limited dlx other
+	finds routed 'no_consumer dead_letters_unroutable'
+	queue bind limited dlx k
+	finds routed no_consumer
+	shows 'bound to +queue limited' routed
+}
+
+# bats test_tags=slow
+@test "consumers at their prefetch, also for a user who may not see their connections" {
+	need_control ctl
+	queue declare --queue-type classic busy
+	for _ in 1 2 3; do publish_pika '' busy x '{"timestamp": 1000}'; done
+	spawn w worker -q busy -p 1 --connection-name billing -- sleep 600
+	await 60 finds busy at_prefetch
+	says busy 'All consumers are at their prefetch limit, and get no more messages until they acknowledge one.'
+	await 60 shows '^consumers +name billing, .*:[0-9]+, user .*, prefetch 1$' busy
+	await 60 shows '^oldest +[0-9]{10} s$' busy
+	add_guest info_reader
+	AMQP_URL=$guest_url shows "lacks the 'management' tag" busy
+	"$broker" ctl set_user_tags info_reader management
+	AMQP_URL=$guest_url shows '^consumers +name unknown, .*prefetch 1$' busy
+	delete_guest info_reader
+}
+
+# bats test_tags=slow
+@test "retry queues, effective settings, and a policy that reaches too far" {
+	need_control ctl vhosts
+	worker -q jobs --attempts 2 --delays 77s --setup
+	send -q jobs.dead x
+	exchange declare jobs.rmq-return fanout
+	queue bind jobs jobs.rmq-return
+	await 60 shows 'jobs.retry.77s: ready 0' jobs
+	await 60 shows 'jobs.dead: ready 1' jobs
+	"$broker" ctl set_policy -p "$VHOST" wide '^jobs' '{"delivery-limit": 5, "dead-letter-exchange": "other"}'
+	await 60 finds jobs 'no_consumer policy_on_retry_queue policy_on_return_exchange'
+	says jobs "'wide' reaches retry or dead queues, such as" 'An expiry, TTL or limit in it can drop their messages.' \
+		"'wide' reaches the return exchange" 'If it federates, returned messages are copied to the other site.'
+	await 60 shows 'delivery-limit = 5 \(policy\)' jobs
+	shows "dead-letter-exchange = '' \\(argument\\)" jobs
+	"$broker" ctl clear_policy -p "$VHOST" wide
+}
+
+# bats test_tags=slow
+@test "without the API, the rest is unknown" {
+	spawn_mock
+	queue declare --queue-type classic --message-ttl 1h bare
+	AMQP_MANAGEMENT_URL=$api/down says bare 'ready unknown' 'operator policy unknown' 'none in what is known' \
+		"Settings, rates, bindings, consumers' details and retry queues need the management API" \
+		"AMQP reports no messages and no consumers, as it also does for an unavailable queue; 'queue stat' verifies that."
+	AMQP_MANAGEMENT_URL=$api/fine says bare 'unexpected reply'
+	AMQP_MANAGEMENT_URL=$api/unknown says bare 'not found there'
+	: >libcurl.so.4
+	: >libcurl-gnutls.so.4
+	LD_LIBRARY_PATH=$PWD says bare 'libcurl is not available'
+	send -q bare x
+	run -0 queue info -J --management-url "$api/down" bare
+	[[ $output == *'"type":null,"ready":1,"unacked":null,"consumers":0,'*'need the management API: '* ]]
+	[[ $output == *'"settings":null,"related_queues":null,"bindings":null,"dead_letters":null,'* ]]
+}
+
+# bats test_tags=slow
+@test "looking does not keep a queue from expiring" {
+	has_expired() { on_terminal 'queue list brief' && ! queue info brief; }
+	queue declare --queue-type classic --expires 4s brief
+	await 60 has_expired
+}
+
+# bats test_tags=slow
+@test "a short list has current ready counts, and only a typed one mentions the lag" {
+	queue declare --queue-type classic fresh
+	seq 7 | send -l -q fresh
+	run -0 typed 'queue list fresh'
+	[[ $output =~ fresh\ +classic\ +7\ .*'unacked and the rates can lag by 10 s or more' ]]
+	await 60 sh -c 'queue list -J fresh | grep "ready.:7"'
+	queue purge fresh
+	run -0 typed "sh -c 'queue list fresh'"
+	[[ $output =~ fresh\ +classic\ +0\  && $output != *lag* ]]
+}
+
+# bats test_tags=slow
+@test "first guesses point to the right command" {
+	run -0 typed 'queue consumers q' 'queue bindings q' 'exchange info e' 'send -e amq.direct -r none x' \
+		'queue declare --queue=x'
+	[[ $output == *"'consumers': use info"*"'bindings': use info"*"'info': use list"* ]]
+	[[ $output == *"(NO_ROUTE; see 'rmq exchange list')"*"--queue: the queue's name is an operand"* ]]
+	run -64 on_terminal 'queue declare --queue x'
+	[[ $output == *"the queue's name is an operand"* ]]
+	queue declare --queue=quorum abbreviated
+	shows 'type quorum' abbreviated
+}
+
+# bats test_tags=slow
+@test "an API that knows only a part says which" {
+	spawn_mock
+	queue declare --queue-type classic q
+	AMQP_MANAGEMENT_URL=$api/no-search says q 'The list of retry queues may be incomplete.' 'bindings      unknown'
+	AMQP_MANAGEMENT_URL=$api/absent says q 'unacked unknown' 'dead letters  unknown' \
+		"The broker's statistics are disabled (management_agent.disable_metrics_collector), so rates, ages, consumers' details and, on older brokers, policies are unknown."
+	AMQP_MANAGEMENT_URL=$api/unsampled says q "The broker's statistics lag; try again in 10 seconds."
+	AMQP_MANAGEMENT_URL=$api/minority says q 'ready unknown' "The queue is unavailable: its state is 'minority'." \
+		'The queue was not counted over AMQP, so its counts can lag.'
+	AMQP_MANAGEMENT_URL=$api/minority run -0 typed 'queue list'
+	[[ $output == *"counts can lag by 10 s or more; 'queue stat' has current ones"* ]]
+}
+
+# bats test_tags=slow
+@test "a consumer on standby has no capacity, and a long list is cut on a terminal" {
+	queue declare --queue-type classic --single-active-consumer single
+	seq 3 | send -l -q single
+	spawn first worker -q single -p 1 -- sleep 600
+	spawn second worker -q single -p 1 -- sleep 600
+	await 60 shows 'on standby' single
+	await 60 finds single at_prefetch
+	for key in {1..12}; do queue bind single amq.direct "$key"; done
+	run -0 on_terminal 'queue info single'
+	[[ $output == *'and 2 more, which -J shows'* ]]
+}
