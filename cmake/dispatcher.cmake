@@ -52,7 +52,7 @@ endforeach()
 file(GENERATE OUTPUT ${generated}/programs.h CONTENT "#pragma once\n${prototypes}#define PROGRAM_MAINS${rows}\n")
 
 target_include_directories(dispatcher PRIVATE cmd ${generated})
-target_link_libraries(dispatcher PRIVATE flags cmd_bundle engines rmq)
+target_link_libraries(dispatcher PRIVATE flags cmd_bundle cmd_complete engines rmq)
 set_target_properties(dispatcher PROPERTIES OUTPUT_NAME rmq RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 install(TARGETS dispatcher DESTINATION ${CMAKE_INSTALL_BINDIR})
 set_property(GLOBAL APPEND PROPERTY TOOLS dispatcher)

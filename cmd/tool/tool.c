@@ -43,6 +43,7 @@ static struct self	 self = { .name = "rmq-tools", .groups = groups };
 static bool		 ends_with_separator;
 
 void (*tool_make_room)(void);
+void (*tool_on_start)(const struct tool *tool, char **arguments);
 void (*tool_on_failure)(const char *text);
 
 bool
@@ -352,6 +353,8 @@ tool_start(const struct tool *tool, int *argc, char ***argv)
 	if (has_more_rights_than_its_caller())
 		tool_fail(EX_USAGE, "refusing to run setuid, setgid or with file capabilities");
 	keep_memory_private();
+	if (tool_on_start != NULL)
+		tool_on_start(tool, *argv + 1);
 	name_command(tool);
 	collect_groups();
 	if (self.alias != NULL)

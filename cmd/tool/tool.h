@@ -85,6 +85,9 @@ struct tool {
  */
 void	tool_start(const struct tool *, int *argc, char ***argv);
 
+/* If set, tool_start() passes the arguments to it instead of parsing them; it must not return. */
+extern void (*tool_on_start)(const struct tool *tool, char **arguments);
+
 bool	tool_lacks_command(void);	/* the arguments end with "--", as when a variable after it is unset */
 
 /* Flushes and closes standard output; the status, or EX_IOERR if that failed. */

@@ -13,7 +13,7 @@ lib=$(find lib -name '*.[ch]')
 
 # A room, and those that it may include beside itself. "programs" are the files of cmd/ itself.
 rooms='
-programs            tool bundle message loop connect settle input output publish consume rpc move order queue exchange spool expect sandbox worker worker/retry fleet fleet/request match
+programs            tool bundle complete message loop connect settle input output publish consume rpc move order queue exchange spool expect sandbox worker worker/retry fleet fleet/request match
 cmd/tool
 cmd/bundle          tool
 cmd/message         tool
@@ -34,6 +34,7 @@ cmd/order           connect loop message tool
 cmd/management      connect loop message tool
 cmd/queue           management order loop message tool
 cmd/exchange        management order message tool
+cmd/complete        management connect tool
 cmd/sandbox         management connect loop tool
 cmd/match           process settle message tool
 cmd/expect          match process output settle connect loop message tool
