@@ -217,7 +217,7 @@ use_context(void)
 	if (given.count > 0 && context != NULL)
 		tool_usage("--url and --context exclude each other");
 	if (given.count == 0 && context == NULL && urls_variable() != NULL && named != NULL && *named != '\0' &&
-	    typed_at_prompt())
+	    typed_command())
 		tool_warn("warning: %s is set, so %s=%s is ignored; unset it, or use --context", urls_variable(),
 		    urls_context_variable, named);
 	if (given.count > 0 || (context == NULL && urls_variable() != NULL))

@@ -283,7 +283,7 @@ compare_clusters(const struct endpoint *endpoint, const char *api_name, int64_t 
 		tool_fail(EX_CONFIG, "cannot use the management API at %s: it belongs to cluster '%s', but %s port %u "
 		    "is cluster '%s'; give the right address to --management-url", endpoint->label, api_name,
 		    host->name, host->port, name);
-	if (*name == '\0' && typed_at_prompt())
+	if (*name == '\0' && typed_command())
 		tool_warn("warning: %s port %u does not answer, so the management API at %s may be another broker's",
 		    host->name, host->port, endpoint->label);
 	free(name);

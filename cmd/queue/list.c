@@ -212,7 +212,7 @@ list_once(const char *glob)
 		rows[count++] = row_from_api(name, queue);
 	qsort(rows, count, sizeof *rows, compare);
 	print_rows(rows, count);
-	if (is_table && count > 0 && typed_at_prompt())
+	if (is_table && count > 0 && typed_command())
 		tool_warn("%s", verified == count ? "unacked and the rates can lag by 10 s or more" :
 		    "counts can lag by 10 s or more; 'queue stat' has current ones");
 	free(rows);

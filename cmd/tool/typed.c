@@ -8,7 +8,7 @@
 #include "tool/typed.h"
 
 bool
-typed_at_prompt(void)
+typed_command(void)
 {
 	const char *path = getenv("_"), *slash = path != NULL ? strrchr(path, '/') : NULL;
 

@@ -6,6 +6,6 @@
 #include <stdbool.h>
 
 /* A foreground job outside its parent's process group, which $_ names.  False in doubt. */
-bool	typed_at_prompt(void);
+bool	typed_command(void);
 
 #endif

@@ -15,7 +15,7 @@ setup() {
 	export AMQP_MANAGEMENT_URL LC_ALL=C.UTF-8 no_proxy='*' XDG_CONFIG_HOME=$PWD
 }
 
-typed() { /usr/bin/python3 "$tests/keys.py" 'bash --norc +o history' "PS1=REA''DY\\>" "$@"; } # LINE...
+typed() { HOME=$PWD /usr/bin/python3 "$tests/keys.py" 'bash --norc' "PS1=REA''DY\\>" "$@"; } # LINE...
 
 # Forwards an unusual port to the broker, on a loopback address where SERVER has the API's default port.
 forward_beside() { # SERVER [ARG...]
