@@ -5,6 +5,8 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <limits.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -59,17 +61,70 @@ has_read_end(long pid, const struct stat *fifo, bool if_unknown)
 	return found;
 }
 
-/* An orphan is adopted by process 1, which most users cannot inspect. */
-bool
-ancestor_reads_pipe(int fd)
+static bool
+is_shell(long pid)
 {
-	long pid = getppid();
-	struct stat fifo;
+	static const char *const shells[] = { "sh", "bash", "dash", "zsh", "ksh", "mksh", "busybox" };
+	char path[64], program[PATH_MAX] = "", *name;
 
-	if (fstat(fd, &fifo) == -1 || has_read_end(pid, &fifo, pid != 1))
-		return true;
-	while ((pid = parent_of(pid)) > 0)
-		if (has_read_end(pid, &fifo, false))
+	snprintf(path, sizeof path, "/proc/%ld/exe", pid);
+	if (readlink(path, program, sizeof program - 1) == -1 || (name = strrchr(program, '/')) == NULL)
+		return false;
+	name[strcspn(name, " -0123456789")] = '\0';	/* a version, or " (deleted)" */
+	for (size_t i = 0; i < sizeof shells / sizeof *shells; i++)
+		if (strcmp(name + 1, shells[i]) == 0)
 			return true;
 	return false;
+}
+
+/* Of a file about the main thread; "" if there is none.  Valid until the next call. */
+static const char *
+last_word(long pid, const char *name)
+{
+	static char word[64];
+	char path[96];
+	FILE *file;
+
+	word[0] = '\0';
+	snprintf(path, sizeof path, "/proc/%ld/task/%ld/%s", pid, pid, name);
+	if ((file = fopen(path, "re")) == NULL)
+		return word;
+	while (fscanf(file, "%63s", word) == 1)
+		;
+	fclose(file);
+	return word;
+}
+
+/* Children are listed oldest first.  A younger one is taken for a command of the shell's loop. */
+static bool
+shell_waits_for(long pid, long child)
+{
+	const char *call = last_word(pid, "wchan");
+
+	return (strstr(call, "do_wait") != NULL || strstr(call, "sigsuspend") != NULL) &&
+	    strtol(last_word(pid, "children"), NULL, 10) == child;
+}
+
+/* In `program < <(receive)', the program becomes the parent without knowing it. */
+static bool
+may_wait_for(long pid, long child, const struct stat *fifo)
+{
+	char input[64];
+
+	snprintf(input, sizeof input, "/proc/%ld/fd/0", pid);
+	return is_shell(pid) ? shell_waits_for(pid, child) : !is_read_end(AT_FDCWD, input, fifo);
+}
+
+/* An orphan is adopted by process 1, which most users cannot inspect. */
+enum ancestor
+ancestor_of_pipe(int fd)
+{
+	struct stat fifo;
+
+	if (fstat(fd, &fifo) == -1)
+		return ANCESTOR_WAITING;
+	for (long child = getpid(), pid = getppid(); pid > 0 || child == getpid(); child = pid, pid = parent_of(pid))
+		if (has_read_end(pid, &fifo, child == getpid() && pid != 1))
+			return may_wait_for(pid, child, &fifo) ? ANCESTOR_WAITING : ANCESTOR_BUSY;
+	return ANCESTOR_NONE;
 }

@@ -3,9 +3,12 @@
 #ifndef OUTPUT_ANCESTOR_H
 #define OUTPUT_ANCESTOR_H
 
-#include <stdbool.h>
+enum ancestor {
+	ANCESTOR_NONE,		/* no ancestor has the pipe open for reading */
+	ANCESTOR_BUSY,		/* a shell that does not wait for us now, or a program whose standard input it is */
+	ANCESTOR_WAITING	/* any other; also a parent whose descriptors /proc does not show */
+};
 
-/* True if an ancestor has the pipe open for reading, or if /proc does not show the parent's descriptors. */
-bool	ancestor_reads_pipe(int fd);
+enum ancestor ancestor_of_pipe(int fd);
 
 #endif

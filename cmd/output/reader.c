@@ -17,6 +17,7 @@ enum {
 	SLOW_MS = 50,
 	FIRST_READ_MS = 3000,	/* an ancestor that has read nothing by then is taken to wait for our exit */
 	NEXT_READ_MS = 30000,	/* the same between two reads, where it is more likely to be busy */
+	OBSERVE_MS = 1000,	/* a shell seems to wait for us in the moment when one of its commands ends */
 	WARN_MS = 10000
 };
 
@@ -74,19 +75,32 @@ reader_wait_briefly(struct reader *reader, int fd)
 	}
 }
 
+static bool
+ancestor_waits(struct reader *reader, int fd)
+{
+	enum ancestor ancestor = reader->unrelated ? ANCESTOR_NONE : ancestor_of_pipe(fd);
+
+	reader->unrelated = ancestor == ANCESTOR_NONE;
+	if (ancestor != ANCESTOR_WAITING)
+		reader->busy_at = rmq_now();
+	return ancestor == ANCESTOR_WAITING && rmq_now() - reader->busy_at >= OBSERVE_MS;
+}
+
 void
 reader_check_stall(struct reader *reader, int fd)
 {
-	int64_t stalled_ms;
+	int64_t stalled_ms, limit_ms = reader->read == 0 ? FIRST_READ_MS : NEXT_READ_MS;
 
 	if (!reader->will_exit || !reader_pending(reader))
 		return;
 	stalled_ms = rmq_now() - reader->stalled_since;
-	if (stalled_ms < (reader->read == 0 ? FIRST_READ_MS : NEXT_READ_MS))
+	if (stalled_ms < limit_ms - OBSERVE_MS)
 		return;
-	if (reader->kind == READER_UNKNOWN)
-		reader->kind = ancestor_reads_pipe(fd) ? READER_ANCESTOR : READER_OTHER;
-	if (reader->kind == READER_ANCESTOR) {
+	if (ancestor_waits(reader, fd) && stalled_ms >= limit_ms) {
+		if (reader->read > 0 && !reader->handed_over)
+			tool_warn("warning: the parent process has stopped reading; the messages in the pipe count as "
+			    "delivered, and are lost unless it reads them");
+		reader->handed_over = true;
 		reader->delivered = reader->written;
 	} else if (reader->read == 0 && stalled_ms >= WARN_MS && !reader->warned) {
 		tool_warn("waiting for standard output to be read");

@@ -7,8 +7,8 @@
  * side.  No event announces a read, so the pipe is polled, less often the longer it stays unchanged.
  *
  * A parent may wait for our exit before it reads.  To avoid that deadlock, unread bytes count as delivered when the
- * program is bound to exit, an ancestor process holds the read end, and reading has stalled.  Any other reader, such
- * as the next command of a pipeline, is waited for.
+ * program is bound to exit, an ancestor process holds the read end and may be waiting, and reading has stalled.  Any
+ * other reader, such as the next command of a pipeline or a shell's loop, is waited for.
  */
 #ifndef OUTPUT_READER_H
 #define OUTPUT_READER_H
@@ -24,7 +24,9 @@ struct reader {
 	int64_t		 stalled_since;		/* last read, or first write into the empty pipe */
 	uint64_t	 backlog_end;		/* the value of written at backlog_since; renewed once it is read */
 	int64_t		 backlog_since;
-	enum { READER_UNKNOWN, READER_ANCESTOR, READER_OTHER } kind;
+	bool		 unrelated;		/* no ancestor holds the read end */
+	int64_t		 busy_at;		/* when an ancestor was last seen doing something else */
+	bool		 handed_over;		/* unread bytes were left to a waiting parent */
 	bool		 warned;
 };
 

@@ -58,6 +58,46 @@ sys.stdout.buffer.write(child.stdout.read())' timeout 100 receive -q "$q" --unti
 }
 
 # bats test_tags=slow
+@test "a shell that reads only after the exit gets everything" {
+	for shell in bash dash zsh; do
+		seq 3 | send -q "$q" -l
+		mkfifo $shell
+		run -0 timeout 60 $shell -c "exec 3<>$shell; receive -q $q --until-empty >&3 && head -n 3 <&3"
+		[ "$output" = "$(seq 3)" ]
+	done
+	seq 3 | send -q "$q" -l
+	run -0 timeout 60 bash -c "exec < <(receive -q $q --until-empty); wait \$! && cat"
+	[ "$output" = "$(seq 3)" ]
+	[ "$(depth "$q")" -eq 0 ]
+}
+
+# bats test_tags=slow
+@test "a loop over a process substitution leaves the backlog after a long job; another parent is warned" {
+	local source='<(receive -q "$0" --until-empty)' n
+	local -a loops=(
+		"bash while read -r _; do sleep 35; exit; done < $source"
+		"zsh while read -r line; do sleep 35; exit; done < $source"
+		"bash while read -ru 3 _; do read -rt 35 _ <>prompt; exit 0; done 3< $source"
+		"bash { while ((SECONDS < 8)); do sleep 0.01; done; read -r _; } < $source"
+		"bash /usr/bin/python3 -c 'import os, time; os.read(0, 2); time.sleep(35)' < $source"
+	)
+	mkfifo prompt
+	for n in "${!loops[@]}"; do
+		fill "$q.$n" 500
+		spawn "loop$n" "${loops[n]%% *}" -c "${loops[n]#* }" "$q.$n"
+	done
+	fill "$q" 500
+	run -0 /usr/bin/python3 -c 'import subprocess, sys
+child = subprocess.Popen(sys.argv[1:], stdout=subprocess.PIPE, bufsize=0)
+assert child.stdout.readline() and child.wait(100) == 0 and len(child.stdout.readlines()) == 499' receive -q "$q" --until-empty
+	[ "$output" = "receive: warning: the parent process has stopped reading; the messages in the pipe count as delivered, and are lost unless it reads them" ]
+	for n in "${!loops[@]}"; do
+		expect_status 0 "loop$n"
+		await_depth 10 499 "$q.$n"
+	done
+}
+
+# bats test_tags=slow
 @test "a stalled pipeline is waited for, and that is no idle time" {
 	seq 200 | send -q "$q" -l
 	mkfifo fifo
