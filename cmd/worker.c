@@ -62,7 +62,7 @@ static const struct opt options[] = {
 
 static const struct tool tool = {
 	.name = "worker",
-	.about = "run a command for each message of a queue",
+	.about = "run a command for each message, with the body on its standard input",
 	.operands = "[--] [command [argument ...]]",
 	.runs_operands = true,
 	.groups = { options, opt_turns, opt_fleet, opt_consumer, opt_work_input, opt_work_output, opt_policy, opt_limit,
@@ -143,7 +143,7 @@ main(int argc, char *argv[])
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
 	reply_check_options(reply);
-	worker_check_input(*argv != NULL);
+	worker_check_input(argv);
 	refuse_missing_command(&w);
 	turns_begin(&w, &prefetch);
 	hold_begin(&w, prefetch);

@@ -62,6 +62,7 @@ marks_advance(struct output *out)
 		out->boundary = m.at;
 		if (out->reader.tracked && out->reader.delivered < m.at)
 			out->reader.delivered = m.at;
+		out->ndelivered += m.cookie != 0;
 		if (m.cookie != 0)
 			*cookie = m.cookie;
 		if (out->sync && out->nunsynced++ == 0)

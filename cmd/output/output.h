@@ -62,6 +62,7 @@ struct output {
 	struct folder	*folder;	/* of OUTPUT_FOLDER */
 	int64_t		 torn_at;	/* where an incomplete record had to be left in the file, or -1 */
 	uint64_t	 settled;	/* cookie of the last settled record that had one */
+	uint64_t	 ndelivered;	/* records with a cookie that were written, or read from a tracked pipe */
 
 	struct reader	 reader;	/* of a pipe */
 	bool		 blocked;	/* the reader takes no more for now */

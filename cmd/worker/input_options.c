@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/input_options.h. */
+#include <string.h>
+
 #include "tool/tool.h"
+#include "tool/typed.h"
 #include "worker/input_options.h"
 #include "worker/results.h"
 #include "worker/turns.h"
@@ -32,15 +35,40 @@ check_resident(bool has_command)
 		    work_output_options.tag ? "tag" : "collect");
 }
 
+static bool
+uses_braces(const char *word)
+{
+	static const char *const programs[] = { "xargs", "find", "parallel", "fd", "fdfind", "jq", "yq" };
+	const char *slash = strrchr(word, '/');
+
+	for (size_t i = 0; i < sizeof programs / sizeof *programs; i++)
+		if (strcmp(slash != NULL ? slash + 1 : word, programs[i]) == 0)
+			return true;
+	return false;
+}
+
+/* Every word is checked, because a wrapper such as env may come first. */
+static void
+explain_braces(char *const *word)
+{
+	while (*word != NULL && !uses_braces(*word) && strcmp(*word, "{}") != 0)
+		word++;
+	if (*word != NULL && !uses_braces(*word))
+		tool_warn("hint: {} is not replaced, as the body comes on standard input; to make it an argument, put "
+		    "'xargs -0 -I {}' before the command");
+}
+
 void
-worker_check_input(bool has_command)
+worker_check_input(char *const *command)
 {
 	const struct work_input_options *o = &work_input_options;
 
 	if (o->resident)
-		check_resident(has_command);
+		check_resident(*command != NULL);
 	else if (o->recycle > 0)
 		tool_usage("--recycle needs --resident");
 	if (o->batch_format != BATCH_LINES && turns_options.batch == 0)
 		tool_usage("--%s needs --batch", o->batch_format == BATCH_NUL ? "null" : "json");
+	if (typed_command())
+		explain_braces(command);
 }

@@ -15,6 +15,6 @@ struct work_input_options {
 extern struct work_input_options work_input_options;
 extern const struct opt opt_work_input[];
 
-void	worker_check_input(bool has_command);	/* ends the program if the options have no meaning together */
+void	worker_check_input(char *const *command);	/* ends the program if the options have no meaning together */
 
 #endif

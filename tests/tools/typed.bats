@@ -61,6 +61,20 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	[[ $output == *'a fanout or headers exchange ignores the keys'* ]]
 }
 
+@test "receive-logs hears a topic exchange that its user may not declare" {
+	need_control ctl
+	add_guest "$q" '^amq\.gen' '.*' '.*'
+	echo "receive-logs -e $q.2 -c 1" >script
+	for line in "receive-logs -e $q.1 -c 1" 'bash script'; do
+		exchange declare "$q.$((++n))" topic
+		AMQP_URL=$guest_url spawn logs "$tests/prompt.py" bash "$line"
+		await 60 send -e "$q.$n" -r a.b heard
+		expect_status 0 logs
+		grep heard logs.out
+	done
+	delete_guest "$q"
+}
+
 @test "sizes, counts, destinations and the hint for a binary body" {
 	printf 'a\0\nb' >file
 	run -0 typed "send -q $q - <file; send -q $q -l <file; send orders hi; receive -q $q -c 1 >out"
@@ -82,6 +96,26 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	[ -z "$output" ]
 }
 
+@test "receive into head says how many messages it took" {
+	fill "$q" 2000
+	run -0 typed "receive -q $q | head -3"
+	[[ $output =~ "the reader took "([0-9]+)" messages from the queue, whether or not it used them; -c 3 takes only three, and --peek takes none" ]]
+	await_depth 60 $((2000 - BASH_REMATCH[1])) "$q"
+	run -0 scripted "receive -q $q | head -3"
+	[[ $output != *hint:* ]]
+}
+
+@test "a bare {} gets a hint, unless the command uses it" {
+	fill "$q" 3
+	run -0 typed "worker -q $q -c 1 echo {}"
+	[[ $output == *"{} is not replaced, as the body comes on standard input; to make it an argument, put 'xargs -0 -I {}' before the command"* ]]
+	run -0 typed "worker -q $q -c 1 env xargs -0 -I {} echo {}"
+	[ "$output" = 2 ]
+	run -0 scripted "worker -q $q -c 1 echo {}"
+	[ "$output" = '{}' ]
+	worker --help | grep 'body on its standard input'
+}
+
 @test "first guesses work or get advice" {
 	fill "$q" 501
 	for how in typed scripted; do
@@ -97,8 +131,13 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 }
 
 @test "rpc_server names its built-in command" {
-	spawn_terminal server rpc_server
-	await_log 'at once: Fibonacci numbers' server.out
+	queue declare rpc_queue
+	for how in typed scripted; do
+		spawn call rpc-call -W 60 10
+		run -0 $how 'rpc_server -c 1'
+		[[ $output == *'at once: Fibonacci numbers'* ]]
+		expect_status 0 call
+	done
 }
 
 @test "expect exports the default broker" {
@@ -107,9 +146,12 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	address=${AMQP_URL#*@}
 	spawn relay socat UNIX-LISTEN:broker,fork "TCP:${address%%/*}"
 	await 60 test -S broker
-	run -0 env -u AMQP_URL unshare --map-root-user --net sh -c 'ip link set lo up
-		socat TCP-LISTEN:5672,fork UNIX-CONNECT:broker >/dev/null 2>&1 3>&- &
-		trap "kill $!" EXIT
-		expect --wait -W 60 -e amq.fanout -- sh -c "printenv AMQP_URL && send -e amq.fanout hi"'
-	[[ $output == *amqp://*localhost* ]]
+	echo 'expect --wait -W 60 -e amq.fanout -- sh -c "printenv AMQP_URL && send -e amq.fanout hi"' >script
+	for line in "$(<script)" 'bash script'; do
+		run -0 env -u AMQP_URL unshare --map-root-user --net sh -c 'ip link set lo up
+			socat TCP-LISTEN:5672,fork UNIX-CONNECT:broker >/dev/null 2>&1 3>&- &
+			trap "kill $!" EXIT
+			"$0" bash "$1"' "$tests/prompt.py" "$line"
+		[[ $output == *amqp://*localhost* ]]
+	done
 }

@@ -436,3 +436,23 @@ split_login() {
 		try disk/public'
 	[ "${lines[*]}" = "78 0 78" ]
 }
+
+@test "a body has no added newline, so a read loop needs the manual's form" {
+	put one two three
+	run -0 worker -q "$queue" -c 1 sh -c 'while read -r f; do echo "$f"; done'
+	[ -z "$output" ]
+	run -0 worker -q "$queue" -c 1 sh -c 'while IFS= read -r f || [ -n "$f" ]; do echo "$f"; done'
+	[ "$output" = two ]
+	run -0 worker -q "$queue" -c 1 sh -c 'f=$(cat); echo "$f"'
+	[ "$output" = three ]
+}
+
+@test "after --setup, a job's background child outlives the worker only with its own standard error" {
+	worker --setup -q "$queue"
+	put task
+	echo 'until [ -e go ]; do sleep 0.05; done; sh -c "echo late >&2"; echo $? >"$1"' >child
+	worker -q "$queue" -c 1 sh -c 'sh child inherited & sh child redirected >>log 2>&1 &' >out 2>err 3>&-
+	touch go
+	await_log '^141$' inherited
+	await_log '^0$' redirected
+}
