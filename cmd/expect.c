@@ -29,7 +29,7 @@ static const struct opt options[] = {
 	{ 'W', "within|timeout", "SECS", opt_seconds, &what.within,
 	    "time limit for the message and the command (default: 10)",
 	    .min = 1, .max = UINT32_MAX, .common = true },
-	{ 'c', "count", "N", opt_number, &at_least, "at least N must match (default: 1)",
+	{ 'c', "count", "N", opt_number, &at_least, "require at least N matches (default: 1)",
 	    .min = 1, .max = INT64_MAX, .common = true },
 	{ 0, "exactly", "N", opt_number, &exactly, "exactly N must match within the time limit", .common = true },
 	{ 0, "none", NULL, opt_number, &exactly, "no message may match within the time limit", .common = true },

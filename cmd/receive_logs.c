@@ -38,7 +38,7 @@ static bool		 type_known;
 static const struct opt options[] = {
 	{ .help = "Exchange" },
 	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange (default: logs, or TYPE_logs)", .common = true },
-	{ 0, "type", "TYPE", set_type, NULL, "exchange type, or a plugin's",
+	{ 0, "type", "TYPE", set_type, NULL, "exchange type; a plugin's type works too",
 	    .choices = types, .common = true },
 	{ 0, "match", "HOW", opt_choice, &match, "which headers must match (default: all)", .choices = matches },
 	{ 'q', "queue", "NAME", name_set, &queue, "use a durable queue that outlives the run",

@@ -36,7 +36,7 @@ static struct rmq_config config;
 static const struct opt options[] = {
 	{ .help = "Work" },
 	{ 'q', "queue", "NAME", name_add, &queues,
-	    "queue; can be repeated (default: task_queue, with --reply rpc_queue)",
+	    "queue; can be repeated (default: task_queue, or rpc_queue with --reply)",
 	    .many = true, .common = true },
 	{ 'P', "jobs", "N", opt_number, &jobs, "commands to run at once (default: 1)", .min = 1, .max = 65535,
 	    .common = true },
@@ -52,7 +52,7 @@ static const struct opt options[] = {
 	{ 0, "grace", "SECS", opt_seconds, &grace,
 	    "time for running commands to finish when the worker stops (default: 30)" },
 	{ 0, "notify-fd", "N", opt_number, &notify_fd,
-	    "write a newline to this descriptor when ready", .min = 3, .max = INT_MAX },
+	    "write a newline to this descriptor once the worker has subscribed", .min = 3, .max = INT_MAX },
 	{ 0, "pass-url", NULL, opt_flag, &pass_url, "give commands this connection, with its password, in AMQP_URL" },
 	{ 0, "chat", "WHEN", opt_choice, &chat,
 	    "print the RabbitMQ tutorials' status lines if there is no command (default: auto)",

@@ -38,7 +38,7 @@ const struct opt opt_consume[] = {
 	    "limit on unacknowledged messages (default: automatic)",
 	    .min = 1, .max = BROWSE_MAX_LIMIT },
 	{ 0, "filter", "EXPR", match_add, &receiver_filters,
-	    "only matching messages, as '.total>100'; see rmq help filters",
+	    "select messages by a condition such as '.total>100'; see rmq help filters",
 	    .many = true, .common = true },
 	{ 0, "rate", "N[/s]", rate_set, &rate, "maximum number of messages per second" },
 	{ 'A', "no-ack", NULL, opt_flag, &no_ack, "receive without acknowledgements; what is not printed is lost" },

@@ -18,7 +18,8 @@ static struct rmq_table *arguments;
 
 const struct opt exchange_declare_options[] = {
 	{ .help = "For declare" },
-	{ 0, "if-missing", NULL, opt_value, &how, "leave an exchange of this type as it is, whatever else differs",
+	{ 0, "if-missing", NULL, opt_value, &how,
+	    "accept an existing exchange of this type, even if its other settings differ",
 	    .value = IF_MISSING, .common = true },
 	{ 0, "must-exist", NULL, opt_value, &how, "create nothing, only check that the exchange exists",
 	    .value = MUST_EXIST, .common = true },

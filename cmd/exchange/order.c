@@ -14,7 +14,7 @@ static bool if_unused;
 
 const struct opt exchange_delete_options[] = {
 	{ .help = "For delete" },
-	{ 0, "if-unused", NULL, opt_flag, &if_unused, "only if nothing is bound to it", .common = true },
+	{ 0, "if-unused", NULL, opt_flag, &if_unused, "delete it only if nothing is bound to it", .common = true },
 	{ 0 }
 };
 

@@ -22,7 +22,7 @@ const struct opt opt_input[] = {
 	{ '0', "null", NULL, set_delimiter, &input_options.delimiter, "one message per NUL-terminated record",
 	    .value = '\0' },
 	{ 'D', "delimiter", "BYTE", set_delimiter, &input_options.delimiter,
-	    "one message per record that ends with BYTE, or with \\r\\n" },
+	    "split the input into messages at each BYTE, which can also be \\r\\n" },
 	{ 'J', "json", NULL, set_json, NULL, "one message per JSON envelope (receive -J)", .common = true },
 	{ 'f', "file", "FILE", opt_string, &input_options.file,
 	    "read FILE instead of standard input", .common = true },

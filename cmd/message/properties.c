@@ -37,19 +37,21 @@ static enum { UNASKED, NEW, GIVEN, NONE } which_id, which_time;
 	    "add a header; a string, or NAME:TYPE=VALUE", \
 	    .many = true, .common = true }, \
 	{ 0, "correlation-id", "ID", opt_string, &correlation_id, "correlation identifier", .max = SHORT }, \
-	{ 0, "priority", "N", set_priority, NULL, "0 to 255; higher is delivered first", .max = 255 }, \
+	{ 0, "priority", "N", set_priority, NULL, \
+	    "priority from 0 to 255; a priority queue delivers higher ones first", .max = 255 }, \
 	{ 0, "expiration", "MS", set_expiration, NULL, \
-	    "time to live in a queue: milliseconds, or 10s, 5m", .max = UINT32_MAX }, \
+	    "time to live in a queue, in milliseconds or with a unit, as in 10s", .max = UINT32_MAX }, \
 	{ 0, "message-type", "TYPE", opt_string, &message_type, "kind of message, for its consumers", .max = SHORT }, \
 	{ 0, "app-id", "ID", opt_string, &app_id, "name of the sending application", .max = SHORT }, \
-	{ 0, "user-id", "ID", opt_string, &user_id, "user who sends it; the broker verifies that", .max = SHORT }
+	{ 0, "user-id", "ID", opt_string, &user_id, \
+	    "name of the sending user, which the broker compares with the login", .max = SHORT }
 
 const struct opt opt_message[] = {
 	PROPERTIES,
 	{ 0, "message-id", "ID", set_message_id, NULL,
-	    "message identifier; \"auto\": a new UUID each (default), \"none\"", .max = SHORT },
+	    "message identifier, \"auto\" for a new UUID per message (default), or \"none\"", .max = SHORT },
 	{ 0, "timestamp", "TIME", set_timestamp, NULL,
-	    "a date, seconds since 1970, \"now\" (default) or \"none\"", .max = INT64_MAX },
+	    "timestamp of the message: a date, seconds since 1970, \"now\" (default) or \"none\"", .max = INT64_MAX },
 	{ 0, "no-trace", NULL, opt_unflag, &traces, "do not add TRACEPARENT and TRACESTATE as headers" },
 	{ 'm', "message", .ours = "the message goes last, after all options" },
 	{ 'b', "body", .ours = "the message goes last, after all options" },
@@ -76,8 +78,10 @@ const struct opt opt_request[] = { PERSISTENCE('p'), { 0 } };
 const struct opt opt_change[] = {
 	{ .help = "Changes to the copies" },
 	PROPERTIES,
-	{ 0, "message-id", "ID", set_message_id, NULL, "message identifier; \"auto\": a new UUID each", .max = SHORT },
-	{ 0, "timestamp", "TIME", set_timestamp, NULL, "a date, seconds since 1970, or \"now\"", .max = INT64_MAX },
+	{ 0, "message-id", "ID", set_message_id, NULL,
+	    "message identifier, or \"auto\" for a new UUID per message", .max = SHORT },
+	{ 0, "timestamp", "TIME", set_timestamp, NULL,
+	    "timestamp of the copies: a date, seconds since 1970, or \"now\"", .max = INT64_MAX },
 	REPLY_TO(0),
 	{ 0, "persistent", NULL, opt_value, &delivery_mode, "the copies survive a broker restart", .value = 2 },
 	{ 0, "transient", NULL, opt_value, &delivery_mode, "the copies are lost when the broker restarts", .value = 1 },

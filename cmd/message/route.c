@@ -13,7 +13,7 @@ static const char *const wishes[] = { [ROUTE_YES] = "yes", [ROUTE_NO] = "no", [R
 const struct opt opt_route[] = {
 	{ .help = "Unroutable messages" },
 	{ 0, "require-route", "[HOW]", opt_choice, &wish,
-	    "when no queue takes a message: fail, ignore it, or warn", .choices = wishes,
+	    "whether it is an error if no queue takes a message", .choices = wishes,
 	    .value = ROUTE_YES },
 	{ 0, "mandatory", .ours = "use --require-route" },
 	{ 0 }

@@ -11,7 +11,7 @@ static const char *const name_words[] = { "time", "message-id", NULL };
 const struct opt opt_output[] = {
 	{ .help = "Output" },
 	{ 'F', "format", "FORMAT", opt_string, &output_options.format,
-	    "format with %s, %r...; see rmq-tools(7)", .common = true },
+	    "output template; see rmq help conventions", .common = true },
 	{ 'J', "json", NULL, opt_flag, &output_options.json,
 	    "one JSON envelope per line, for send -J", .common = true },
 	{ 0, "long", NULL, opt_flag, &output_options.detailed,

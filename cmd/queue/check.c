@@ -54,7 +54,7 @@ const struct opt queue_check_options[] = {
 	{ 0, "max-unacked", "N", set_threshold, &verdict.limits[VERDICT_UNACKED],
 	    "critical above N unacknowledged messages", .max = UINT32_MAX, .common = true },
 	{ 0, "max-age", "SECS", set_threshold, &verdict.limits[VERDICT_AGE_MS],
-	    "critical if the first message's timestamp is older", .common = true },
+	    "critical if the first message's timestamp is more than SECS ago", .common = true },
 	{ 'J', "json", NULL, opt_flag, &verdict.json, "print one JSON object", .common = true },
 	{ 0 }
 };

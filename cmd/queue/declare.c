@@ -66,7 +66,7 @@ const struct opt queue_declare_options[] = {
 	{ 0, "overflow", "HOW", set_choice, ARGUMENT("x-overflow"), "what happens when the queue is full",
 	    .choices = overflows },
 	{ 0, "delivery-limit", "N", set_number, ARGUMENT("x-delivery-limit"),
-	    "dead-letter or drop a message that was returned more than N times; -1: never",
+	    "dead-letter or drop a message that was returned more than N times; -1 sets no limit",
 	    .min = -1, .max = INT64_MAX },
 	{ 0, "max-priority", "N", set_number, ARGUMENT("x-max-priority"), "highest priority",
 	    .min = 1, .max = 255 },

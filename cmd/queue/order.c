@@ -16,8 +16,8 @@ static bool if_empty, if_unused;
 
 const struct opt queue_delete_options[] = {
 	{ .help = "For delete" },
-	{ 0, "if-empty", NULL, opt_flag, &if_empty, "only if it has no ready messages", .common = true },
-	{ 0, "if-unused", NULL, opt_flag, &if_unused, "only if it has no consumers", .common = true },
+	{ 0, "if-empty", NULL, opt_flag, &if_empty, "delete only a queue without ready messages", .common = true },
+	{ 0, "if-unused", NULL, opt_flag, &if_unused, "delete only a queue without consumers", .common = true },
 	{ 0 }
 };
 

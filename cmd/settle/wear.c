@@ -14,7 +14,7 @@ static int64_t stated_limit = UNSTATED;
 const struct opt opt_delivery_limit[] = {
 	{ .help = "Quorum queues" },
 	{ 0, "delivery-limit", "N", opt_number, &stated_limit,
-	    "the queue's delivery limit, so that requeuing stays below it; -1 means no limit (default: 20)",
+	    "tell the program the queue's delivery limit, so that it stays below it; -1 for none (default: 20)",
 	    .min = -1, .max = INT32_MAX },
 	{ 0 }
 };

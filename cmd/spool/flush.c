@@ -24,7 +24,7 @@ static int64_t limit = 30000;
 const struct opt spool_options[] = {
 	{ .help = "Time" },
 	{ 'W', "timeout", "SECS", opt_seconds, &limit,
-	    "flush: give up when the broker confirms nothing for this time (default: 30)",
+	    "end a flush if the broker confirms nothing for this time (default: 30)",
 	    .min = 1, .max = INT64_MAX / 2, .common = true },
 	{ 0 }
 };

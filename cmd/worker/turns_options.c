@@ -17,7 +17,7 @@ const struct opt opt_turns[] = {
 	{ 0, "once", "FILE", opt_string, &turns_options.once,
 	    "record the message-ids of successful jobs in FILE, and skip them in future" },
 	{ 0, "batch", "N[,SECS]", set_batch, &turns_options.batch,
-	    "give each command up to N messages, and wait up to SECS for a full batch (default: 1)" },
+	    "give each command up to N messages, and wait up to SECS (default: 1) for a full batch" },
 	{ 0, "order-by", "KEY", set_order, &turns_options.order_by,
 	    "run jobs with the same KEY one at a time, in order; KEY is routing-key or header:NAME" },
 	{ 0, "rate", "N[/s]", rate_set, &turns_options.rate,
