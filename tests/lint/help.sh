@@ -33,7 +33,7 @@ check() { # PROGRAM [COMMAND]
 for program in "$RMQ_BIN"/*; do
 	check "$(basename "$program")"
 done
-for command in declare bind unbind delete purge stat check wait list; do
+for command in declare bind unbind delete purge stat check wait list info; do
 	check queue "$command"
 done
 for command in declare bind unbind delete stat list; do

@@ -134,7 +134,7 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	queue declare rpc_queue
 	for how in typed scripted; do
 		spawn call rpc-call -W 60 10
-		run -0 $how 'rpc_server -c 1'
+		run -0 $how 'rpc_server --max-jobs 1'
 		[[ $output == *'at once: Fibonacci numbers'* ]]
 		expect_status 0 call
 	done
