@@ -44,7 +44,7 @@ function(find_package_for out package)
   set(${out} ${found} PARENT_SCOPE)
 endfunction()
 
-find_package_for(RABBITMQ librabbitmq>=0.11)
+find_package_for(RABBITMQ librabbitmq>=0.10)
 find_package_for(JANSSON jansson>=2.10)
 # compat/ has what macOS and FreeBSD lack, as headers that overlay the system's in the manner of libbsd's.
 if(APPLE)
