@@ -2,7 +2,7 @@
 #
 # Only libcurl's headers are used here.  The library and its many dependencies are loaded when a request needs
 # them, since linking them would multiply the start time of every other command.  The static rmq links the small
-# libcurl that scripts/static builds.
+# libcurl that scripts/static builds, and has no management API without it.
 
 option(MANAGEMENT "Use the management API, if libcurl is found" ON)
 if(APPLE)
@@ -11,9 +11,9 @@ else()
   set(soname libcurl.so.4)
 endif()
 set(LIBCURL_FILE ${soname} CACHE STRING "The name or path by which libcurl is loaded")
+set(LIBCURL_PREFIX "" CACHE PATH "With STATIC, where the static libcurl is installed")
 
-if(MANAGEMENT AND STATIC)
-  set(LIBCURL_PREFIX "" CACHE PATH "Where the static libcurl is installed")
+if(MANAGEMENT AND STATIC AND LIBCURL_PREFIX)
   target_include_directories(cmd_management SYSTEM PRIVATE ${LIBCURL_PREFIX}/include)
   target_link_libraries(cmd_management PRIVATE ${LIBCURL_PREFIX}/lib/libcurl.a ${OPENSSL})
   target_compile_definitions(cmd_management PRIVATE LIBCURL_LINKED)
@@ -21,7 +21,7 @@ if(MANAGEMENT AND STATIC)
 endif()
 
 pkg_check_modules(LIBCURL libcurl>=7.61)
-if(MANAGEMENT AND LIBCURL_FOUND)
+if(MANAGEMENT AND LIBCURL_FOUND AND NOT STATIC)
   target_compile_definitions(cmd_management PRIVATE LIBCURL_FILE="${LIBCURL_FILE}")
   target_include_directories(cmd_management SYSTEM PRIVATE ${LIBCURL_INCLUDE_DIRS})
   target_link_libraries(cmd_management PRIVATE ${CMAKE_DL_LIBS})
