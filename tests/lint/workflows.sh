@@ -34,5 +34,12 @@ for file in sys.argv[1:]:
     for job in [*it.get('jobs', {}).values(), it.get('runs', {})]:
         for step in job.get('steps', []):
             check_step(file, step)
+
+with open('.github/workflows/release.yml') as text:
+    jobs = yaml.safe_load(text)['jobs']
+check(jobs['make'].get('container') == min(jobs['check']['strategy']['matrix']['image']), 'not built on the oldest system')
+check(jobs['publish']['needs'] == 'check', 'a release is published unchecked')
+for step in jobs['publish']['steps']:
+    check(('attest' in step.get('uses', '')) == ('continue-on-error' in step), 'only the attestation may fail:', step)
 sys.exit(bad)
 END

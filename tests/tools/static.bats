@@ -26,7 +26,7 @@ prepare() {
 	unshare --mount true || unshare --mount --map-root-user true || { echo 'no mount namespaces'; return; }
 	file=$("$tests/../scripts/static") || status=$?
 	case $status in
-	0) cp "$file" rmq ;;
+	0) cp "$file" "${file%/bin/rmq}/link.map" . ;;
 	69 | 77) echo "the static rmq needs Debian's or Ubuntu's archive"; return ;;
 	*) return "$status" ;;
 	esac
@@ -83,6 +83,19 @@ need_management() {
 	echo third >root/new && mv root/new root/app.log
 	in_root send -q static.log -l --follow=once -f app.log --checkpoint state
 	[ "$(in_root receive -q static.log --until-empty)" = $'first\nsecond\nthird' ]
+}
+
+@test "the notice offers glibc's source, and the SPDX list has the version of every archive that was linked" {
+	in_root rmq unpack /
+	grep -q '^Source offer' root/share/doc/rmq-tools/licenses/NOTICE
+	"$tests/../scripts/sbom" 1 0 root/bin/rmq >list
+	grep -q '"name": "curl", "versionInfo": "[0-9]' list
+	archives=$(grep -o '^/[^(]*\.a' "$BATS_FILE_TMPDIR/link.map" | grep -v /libcurl.a | sort -u)
+	[[ $archives == */libc.a* ]]
+	for archive in $archives; do
+		owner=$(dpkg-query -S "$(realpath "$archive")")
+		grep -F "$(dpkg-query -W -f '"name": "${source:Package}", "versionInfo": "${source:Version}"' "${owner%: *}")" list
+	done
 }
 
 @test "AMQP and the management API trust the CA certificates of Debian, Alpine and Fedora" {
