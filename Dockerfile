@@ -5,20 +5,22 @@
 #	docker run --rm -e AMQP_URL=amqp://guest:guest@broker rmq-tools send -q orders hello
 #
 # Any other image can take the file: COPY --from=rmq-tools /usr/bin/rmq /usr/local/bin/
+# If the mirror lacks curl's source package, rmq is linked dynamically instead, and works only in this image.
 # The base can come from a registry of your own: --build-arg BASE=registry.example/debian:13
 ARG BASE=debian:trixie-slim
 
 FROM ${BASE} AS build
 COPY . /src
-RUN install "$(/src/scripts/static)" /rmq
+RUN /src/packaging/build-image /out
 
 FROM ${BASE}
 LABEL org.opencontainers.image.title="rmq-tools" \
 	org.opencontainers.image.description="RabbitMQ from the shell, with confirms and acknowledgements" \
 	org.opencontainers.image.licenses="MIT"
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates && \
+COPY --from=build /out /usr
+RUN if [ -d /usr/lib/rmq-tools ]; then libraries='libssl3 libcurl4 zlib1g'; fi && \
+	apt-get update && apt-get install -y --no-install-recommends ca-certificates $libraries && \
 	rm -rf /var/lib/apt/lists/* /var/cache/apt/*
-COPY --from=build /rmq /usr/bin/
 RUN rmq unpack /usr
 USER 65534:65534
 CMD ["rmq"]
