@@ -24,10 +24,11 @@ make_root() {
 prepare() {
 	local file status=0
 	unshare --mount true || unshare --mount --map-root-user true || { echo 'no mount namespaces'; return; }
-	file=$("$tests/../scripts/static") || status=$?
+	file=$("$tests/../scripts/static" 2>log) || status=$?
+	cat log >&2
 	case $status in
 	0) cp "$file" "${file%/bin/rmq}/link.map" . ;;
-	69 | 77) echo "the static rmq needs Debian's or Ubuntu's archive"; return ;;
+	69 | 77) echo "the static rmq needs Debian's or Ubuntu's archive: $(grep -m 1 '^E:' log || tail -n 1 log)"; return ;;
 	*) return "$status" ;;
 	esac
 	apt-get -q download busybox-static >&2 || { echo 'busybox-static cannot be downloaded'; return; }
