@@ -15,7 +15,7 @@ refuses() { # TEXT COMMAND...
 echo 'BASH_VERSION=3.2.57' > "$tmp/old"
 for script in scripts/*; do
 	case ${script#*/} in *.d | certs | sbom) continue ;; esac # these need nothing of bash 4
-	[ -f "$script" ] && head -n 1 "$script" | grep -q bash || continue
+	grep -qs "^#!.*bash" "$script" || continue
 	refuses "${script#*/}: needs bash 4" env BASH_ENV="$tmp/old" "$script" --help
 done
 
