@@ -24,10 +24,11 @@ make_root() {
 prepare() {
 	local file status=0
 	unshare --mount true || unshare --mount --map-root-user true || { echo 'no mount namespaces'; return; }
-	file=$("$tests/../scripts/static") || status=$?
+	file=$("$tests/../scripts/static" 2>log) || status=$?
+	cat log >&2
 	case $status in
-	0) cp "$file" rmq ;;
-	69 | 77) echo "the static rmq needs Debian's or Ubuntu's archive"; return ;;
+	0) cp "$file" "${file%/bin/rmq}/link.map" . ;;
+	69 | 77) echo "the static rmq needs Debian's or Ubuntu's archive: $(grep -m 1 '^E:' log || tail -n 1 log)"; return ;;
 	*) return "$status" ;;
 	esac
 	apt-get -q download busybox-static >&2 || { echo 'busybox-static cannot be downloaded'; return; }
@@ -83,6 +84,19 @@ need_management() {
 	echo third >root/new && mv root/new root/app.log
 	in_root send -q static.log -l --follow=once -f app.log --checkpoint state
 	[ "$(in_root receive -q static.log --until-empty)" = $'first\nsecond\nthird' ]
+}
+
+@test "the notice offers glibc's source, and the SPDX list has the version of every archive that was linked" {
+	in_root rmq unpack /
+	grep -q '^Source offer' root/share/doc/rmq-tools/licenses/NOTICE
+	"$tests/../scripts/sbom" 1 0 root/bin/rmq >list
+	grep -q '"name": "curl", "versionInfo": "[0-9]' list
+	archives=$(grep -o '^/[^(]*\.a' "$BATS_FILE_TMPDIR/link.map" | grep -v /libcurl.a | sort -u)
+	[[ $archives == */libc.a* ]]
+	for archive in $archives; do
+		owner=$(dpkg-query -S "$(realpath "$archive")")
+		grep -F "$(dpkg-query -W -f '"name": "${source:Package}", "versionInfo": "${source:Version}"' "${owner%: *}")" list
+	done
 }
 
 @test "AMQP and the management API trust the CA certificates of Debian, Alpine and Fedora" {
