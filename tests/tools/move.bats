@@ -412,6 +412,7 @@ has_stalled() {
 	need_steady_broker
 	local limit
 	for limit in 0.08 0.09 0.1; do
+		queue purge "$q" # an earlier run may have timed out before it moved its message
 		send -q "$q" $limit
 		run move -v --timeout $limit "$q" "$t"
 		[[ $status -eq 0 || $output != *moved=1* ]]
