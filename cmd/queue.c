@@ -7,6 +7,7 @@
  */
 #include <string.h>
 
+#include "connect/connect.h"
 #include "order/command.h"
 #include "order/order.h"
 #include "queue/queue.h"
@@ -39,6 +40,7 @@ static const struct commands commands = {
 int
 main(int argc, char *argv[])
 {
+	opt_move_operand_first(opt_connect, argc, argv);
 	if (argc > 1 && strcmp(argv[1], "check") == 0)
 		tool_on_failure = queue_check_failed;
 	return tool_end(command_run(&commands, argc, argv));

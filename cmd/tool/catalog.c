@@ -114,6 +114,15 @@ catalog_topic(const char *word)
 	return word;
 }
 
+bool
+catalog_has_page(const char *word)
+{
+	for (size_t i = 0; i < TOPICS; i++)
+		if (strcmp(catalog_topic(word), topics[i].name) == 0)
+			return true;
+	return catalog_find(catalog_topic(word)) != NULL;
+}
+
 const char *
 catalog_page(const char *word)
 {

@@ -21,5 +21,6 @@ const char *catalog_overview(bool with_topics);
 const char *catalog_completions(bool with_topics);
 /* The topic that covers a subject such as "contexts"; otherwise the word itself. */
 const char *catalog_topic(const char *word);
+bool	catalog_has_page(const char *word);	/* is it a program, an alias, a topic or such a subject? */
 
 #endif

@@ -16,6 +16,7 @@ struct parser {
 	const char		*command;
 	char			**next, **end;	/* the words that are not yet looked at */
 	struct opt_error	*error;
+	const char		*(*check_flag)(const char *letters, const char *next);
 };
 
 enum { SHOWN = 80 };	/* bytes of a wrong value, so that there is room for what is wrong with it */
@@ -306,6 +307,14 @@ parse_long(struct parser *p, char *word)
 	return exact != NULL && exact->set == NULL ? redirect(p, exact, word, len) : -1;
 }
 
+static int
+apply_short_flag(struct parser *p, const struct opt *o, const char *letters)
+{
+	const char *hint = p->check_flag != NULL ? p->check_flag(letters, p->next < p->end ? *p->next : NULL) : NULL;
+
+	return hint != NULL ? complain(p, "-%c takes no argument: %s", *letters, hint) : apply(p, o, false, NULL);
+}
+
 /* Letters in one word, of which the last may have its value behind it. */
 static int
 parse_short(struct parser *p, char *letters)
@@ -321,7 +330,7 @@ parse_short(struct parser *p, char *letters)
 		if (o->ours != NULL && redirect(p, o, letter, 2) == -1)
 			return -1;
 		if (o->arg == NULL) {
-			if (apply(p, o, false, NULL) == -1)
+			if (apply_short_flag(p, o, letters) == -1)
 				return -1;
 			continue;
 		}
@@ -377,7 +386,8 @@ parse(struct parser *p, bool permute)
 int
 opt_parse_command(const struct opt_syntax *syntax, int argc, char *argv[], struct opt_error *error)
 {
-	struct parser p = { syntax->groups, syntax->command, .next = argv + 1, .end = argv + argc, .error = error };
+	struct parser p = { syntax->groups, syntax->command, .next = argv + 1, .end = argv + argc, .error = error,
+	    .check_flag = syntax->check_flag };
 
 	error->no_memory = false;
 	opt_override_begin();

@@ -106,6 +106,8 @@ struct opt_syntax {
 	const struct opt *const	*groups;
 	const char		*command;	/* selects the abbreviations: "send", "queue stat"; NULL: none */
 	bool			 permute;	/* options may follow operands, which are moved to the end of argv */
+	/* Sees each short flag with the rest of its word and the next word, or NULL.  Returns a hint to refuse it. */
+	const char		*(*check_flag)(const char *letters, const char *next);
 };
 
 /* As opt_parse(), for a program's command line. */

@@ -7,6 +7,7 @@
 #include <sys/prctl.h>
 
 #include <assert.h>
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #if defined(__GLIBC__)
@@ -17,6 +18,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tool/catalog.h"
 #include "tool/escape.h"
 #include "tool/foreign.h"
 #include "tool/help.h"
@@ -281,11 +283,50 @@ collect_groups(void)
 	groups[n] = foreign_options(command);
 }
 
+/* Does the text have this word between two of these separators, or at its start before one? */
+static bool
+lists_word(const char *text, const char *word, const char *before, const char *after)
+{
+	if (text == NULL || *word == '\0')
+		return false;
+	for (const char *p = text; (p = strstr(p, word)) != NULL; p++)
+		if ((p == text || strchr(before, p[-1]) != NULL) && strspn(p + strlen(word), after) > 0)
+			return true;
+	return false;
+}
+
+/* As in "queue -h declare", "fleet -h pause" or "rmq -h contexts". */
+static bool
+is_help_subject(const char *word)
+{
+	if (strcmp(self.tool->name, "rmq") == 0 && catalog_has_page(word))
+		return true;
+	return strcmp(word, "all") == 0 || lists_word(self.tool->commands, word, "\n", "\t") ||
+	    lists_word(self.tool->operands, word, "[ ", " ]");
+}
+
+/* Other tools take a host after -h and a virtual host after -V.  Help with status 0 would pass for success. */
+static const char *
+check_flag(const char *letters, const char *next)
+{
+	bool has_value;
+
+	if ((*letters != 'h' && *letters != 'V') || strcmp(letters, "help") == 0 || strcmp(letters, "Version") == 0)
+		return NULL;
+	if (letters[1] != '\0')	/* one more letter is another flag */
+		has_value = letters[2] != '\0' || !isalpha((unsigned char)letters[1]);
+	else
+		has_value = next != NULL && *next != '-' && !is_help_subject(next);
+	if (!has_value)
+		return NULL;
+	return *letters == 'h' ? "for a host, use --server" : "for a virtual host, use --vhost";
+}
+
 static int
 parse(int argc, char *argv[])
 {
 	struct opt_error error = { .warn = tool_warn };
-	const struct opt_syntax syntax = { self.groups, command, self.tool->name_operands };
+	const struct opt_syntax syntax = { self.groups, command, self.tool->name_operands, check_flag };
 	int first = opt_parse_command(&syntax, argc, argv, &error);
 
 	if (first == -1 && error.no_memory)
