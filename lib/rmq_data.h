@@ -213,6 +213,13 @@ bool	 rmq_table_last_death(const struct rmq_table *, struct rmq_bytes *exchange,
  * without CC and BCC, which would route the copy elsewhere again.  https://www.rabbitmq.com/docs/sender-selected
  */
 void	 rmq_table_scrub(struct rmq_table *);
+/*
+ * Scrubs, but keeps the deaths in the table x-origin-death, where a broker does not take them for a cycle.  The
+ * functions that read deaths use that table if there is no x-death.  Returns false if memory runs out.
+ */
+bool	 rmq_table_archive_deaths(struct rmq_table *t);
+/* As rmq_table_string(), for a header such as x-first-death-reason, which may be archived. */
+bool	 rmq_table_death_string(const struct rmq_table *t, const char *name, struct rmq_bytes *value);
 /* CC starts with x-origin-routing-key, as in a copy that went by name.  The deaths above report that key. */
 bool	 rmq_table_key_in_cc(const struct rmq_table *headers);
 /* The queue whose return exchange has this name (see struct rmq_original); absent for any other exchange. */

@@ -89,7 +89,7 @@ has_expired(struct rmq_bytes queue, const struct rmq_table *headers, const char 
 {
 	struct rmq_bytes reason;
 
-	if (!rmq_table_string(headers, reason_header, &reason))
+	if (!rmq_table_death_string(headers, reason_header, &reason))
 		return is_retry_queue(queue);
 	return rmq_bytes_equal(reason, rmq_bytes("expired"));
 }

@@ -27,14 +27,18 @@ restore_envelope(struct rmq_envelope *envelope, struct rmq_original *original, s
 	char name[NAME_BYTES + 1];
 	struct republish how = {
 		.origin = origin.routing_key.data != NULL ? &origin : NULL, .queue = name, .user = publisher,
+		.keep_deaths = true,
 	};
+	bool same_queue;
 
 	if (source.len == 0)
 		return rmq_fail(why, RMQ_BAD_RECORD, 0, "it does not name the queue that it came from (use --queue)");
 	snprintf(name, sizeof name, "%.*s", RMQ_TEXT(source));
-	how.keep_deaths = envelope->queue.len > 0 && (target_queue == NULL || strcmp(target_queue, name) == 0);
+	same_queue = envelope->queue.len > 0 && (target_queue == NULL || strcmp(target_queue, name) == 0);
 	rmq_table_free(headers);
 	headers = republish_prepare(&envelope->properties, &how, why);
+	if (headers != NULL && !same_queue && !rmq_table_archive_deaths(headers))
+		return rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
 	envelope->exchange = rmq_bytes("");
 	envelope->routing_key = target_queue != NULL ? rmq_bytes(target_queue) : source;
 	*original = origin_keys(headers, envelope->routing_key);

@@ -8,6 +8,8 @@
 
 #include "data/table.h"
 
+#define ARCHIVE "x-origin-death"
+
 static const amqp_array_t *
 get_array(const amqp_table_t *t, const char *name)
 {
@@ -15,6 +17,18 @@ get_array(const amqp_table_t *t, const char *name)
 	const amqp_table_entry_t *entry = table_find(t, rmq_bytes(name));
 
 	return entry != NULL && entry->value.kind == AMQP_FIELD_KIND_ARRAY ? &entry->value.value.array : &none;
+}
+
+/* The table that has x-death: the headers themselves, or else their archive. */
+static const amqp_table_t *
+history(const struct rmq_table *t)
+{
+	const amqp_table_t *headers = table_amqp(t);
+	const amqp_table_entry_t *archive = table_find(headers, rmq_bytes(ARCHIVE));
+
+	if (archive == NULL || archive->value.kind != AMQP_FIELD_KIND_TABLE || rmq_table_has(t, "x-death"))
+		return headers;
+	return &archive->value.value.table;
 }
 
 static bool
@@ -85,17 +99,23 @@ bool
 rmq_table_death(const struct rmq_table *t, struct rmq_bytes *exchange, struct rmq_bytes *routing_key,
     struct rmq_bytes *queue)
 {
-	return tell(table_amqp(t), first_death(table_amqp(t)), exchange, routing_key, queue);
+	return tell(table_amqp(t), first_death(history(t)), exchange, routing_key, queue);
 }
 
 bool
 rmq_table_last_death(const struct rmq_table *t, struct rmq_bytes *exchange, struct rmq_bytes *routing_key,
     struct rmq_bytes *queue)
 {
-	const amqp_array_t *deaths = get_array(table_amqp(t), "x-death");
+	const amqp_array_t *deaths = get_array(history(t), "x-death");
 
 	return deaths->num_entries > 0 && deaths->entries[0].kind == AMQP_FIELD_KIND_TABLE &&
 	    tell(table_amqp(t), &deaths->entries[0].value.table, exchange, routing_key, queue);
+}
+
+bool
+rmq_table_death_string(const struct rmq_table *t, const char *name, struct rmq_bytes *value)
+{
+	return table_string(history(t), name, value);
 }
 
 void
@@ -104,11 +124,34 @@ rmq_table_scrub(struct rmq_table *t)
 	static const char *const names[] = {
 		"x-death", "x-first-death-exchange", "x-first-death-queue", "x-first-death-reason",
 		"x-last-death-exchange", "x-last-death-queue", "x-last-death-reason",
-		"x-delivery-count", "x-acquired-count", "CC", "BCC"
+		"x-delivery-count", "x-acquired-count", "CC", "BCC", ARCHIVE
 	};
 
 	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
 		rmq_table_remove(t, names[i]);
+}
+
+bool
+rmq_table_archive_deaths(struct rmq_table *t)
+{
+	static const char *const names[] = { "x-death", "x-first-death-queue", "x-first-death-reason" };
+	const size_t count = sizeof names / sizeof *names;
+	amqp_table_t archive = { 0 };
+
+	for (size_t i = 0; i < count; i++) {
+		const amqp_table_entry_t *entry = table_find(history(t), rmq_bytes(names[i]));
+
+		if (entry == NULL)
+			continue;
+		if (archive.entries == NULL)
+			archive.entries = amqp_pool_alloc(&t->pool, count * sizeof *entry);
+		if (archive.entries == NULL)
+			return false;
+		archive.entries[archive.num_entries++] = *entry;
+	}
+	rmq_table_scrub(t);
+	return archive.num_entries == 0 || table_put(t, rmq_bytes(ARCHIVE),
+	    &(amqp_field_value_t){ .kind = AMQP_FIELD_KIND_TABLE, .value.table = archive });
 }
 
 struct rmq_bytes

@@ -84,3 +84,44 @@ back_up() {
 	run -65 send -J --restore <<<'{"exchange":"amq.topic","payload":"x"}'
 	[[ $output == *'it does not name the queue that it came from (use --queue)'* ]]
 }
+
+# A message expires in $q. The file "dump" gets its dead letter as rabbitmqadmin prints it, without a queue.
+dump_dead_letter() {
+	queue declare "$q.dlq"
+	queue declare --dead-letter-exchange= --dead-letter-routing-key="$q.dlq" "$q"
+	queue bind "$q" amq.direct "$q.key"
+	send -e amq.direct -r "$q.key" --expiration 0 x
+	receive -q "$q.dlq" -c 1 -W 30 -J >backup
+	jq -s 'map({exchange, routing_key, properties, payload, payload_encoding: "string"})' backup >dump
+}
+
+@test "a dump that names no queue keeps its origin" {
+	dump_dead_letter
+	run -0 send -J --restore -q "$q.dlq" -f dump
+	[ -z "$output" ]
+	move --to-origin "$q.dlq"
+	run -0 peer get-json "$q"
+	[[ $output == *"\"routing_key\": \"$q.key\""* && $output != *death* ]]
+}
+
+# bats test_tags=slow
+@test "the origin survives restores into other queues" {
+	dump_dead_letter
+	send -J --restore -q "$q.second" -f backup
+	receive -q "$q.second" -c 1 -W 30 -J | send -J --restore -q "$q.third"
+	move --to-origin=exchange "$q.third"
+	[ "$(receive -q "$q" -c 1 -W 30 -J | jq -r '.exchange + " " + .routing_key')" = "amq.direct $q.key" ]
+}
+
+# bats test_tags=slow
+@test "a kept origin makes no dead-letter cycle, and yields to a later death" {
+	dump_dead_letter
+	queue declare --message-ttl=0 --dead-letter-exchange= --dead-letter-routing-key="$q" "$q.wait"
+	send -J --restore -q "$q.wait" -f dump
+	[ "$(get_pika "$q")" = x ]
+	queue declare --dead-letter-exchange= --dead-letter-routing-key="$q.dlq" "$q.other"
+	send -J --restore -q "$q.other" --expiration 0 -f dump
+	await_depth 30 1 "$q.dlq"
+	move --to-origin "$q.dlq"
+	[ "$(get_pika "$q.other")" = x ]
+}
