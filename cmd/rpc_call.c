@@ -6,9 +6,7 @@
  * standard output and says that the request was fulfilled.
  */
 
-#include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "connect/connect.h"
 #include "input/default.h"
@@ -78,30 +76,10 @@ choose_target(void)
 	what.name = name;
 }
 
-/* All of it is there before anybody is called. */
-static struct rmq_bytes
-read_request(struct input *in, int argc, char *argv[])
-{
-	struct rmq_bytes body = { 0 };
-	enum input_status got;
-
-	default_check(argc, &(struct destination_options){ queue, exchange, routing_key, NULL }, "-f FILE");
-	source_open(in, "30", argc, argv);
-	while ((got = input_next(in, &body)) == INPUT_MORE)
-		input_await(in);
-	if (got == INPUT_TOO_LONG)
-		tool_fail(EX_DATAERR, "cannot send %s: longer than %zu bytes (see --max-message)", source_place(in, 1),
-		    in->max_message);
-	if (got == INPUT_FAILED)
-		tool_fail(EX_IOERR, "cannot read %s: %s", in->name, strerror(in->error));
-	return body;
-}
-
 int
 main(int argc, char *argv[])
 {
 	struct rmq_config config;
-	struct rmq_bytes body;
 	struct input in;
 	int status;
 
@@ -115,8 +93,9 @@ main(int argc, char *argv[])
 		config.first_limit = CONNECT_MS;
 	if (what.limit >= 0 && what.limit < config.first_limit)
 		config.first_limit = what.limit;
-	body = read_request(&in, argc, argv);
-	status = call(&config, &what, body);
+	default_check(argc, &(struct destination_options){ queue, exchange, routing_key, NULL }, "-f FILE");
+	source_open(&in, "30", argc, argv);
+	status = call(&config, &what, &in);
 	input_close(&in);
 	return tool_end(status);
 }

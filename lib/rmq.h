@@ -355,6 +355,9 @@ bool		 rmq_can_publish(const struct rmq *);	/* there is room in the window, and 
 /* false: the message can never be sent as it is, nothing was taken; the error says why. */
 bool		 rmq_publish(struct rmq *, const struct rmq_message *, struct rmq_error *);
 struct rmq_counts rmq_counts(const struct rmq *);
+/* Visits each record that has no outcome yet, in any order.  Also works after the session has failed. */
+typedef void	 rmq_visit(void *arg, uint64_t cookie);
+void		 rmq_each_unsettled(const struct rmq *mq, rmq_visit *visit, void *arg);
 /* Gives up the nacked records that wait to be sent again, and each further one at its first nack. */
 void		 rmq_stop_retrying(struct rmq *mq);
 

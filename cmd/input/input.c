@@ -339,20 +339,26 @@ input_reserve(struct input *in)
 }
 
 void
-input_read(struct input *in)
+input_read_from(struct input *in, int fd, size_t size)
 {
 	char *space = input_reserve(in);
 	ssize_t n;
 
 	if (space == NULL)
 		return;
-	n = read(in->fd, space, INPUT_READ_SIZE);
+	n = read(fd, space, size);
 	if (n > 0)
 		in->buffer.len += (size_t)n;
 	else if (n == 0)
 		in->at_end = true;
 	else if (errno != EINTR && errno != EAGAIN)
 		in->error = errno;
+}
+
+void
+input_read(struct input *in)
+{
+	input_read_from(in, in->fd, INPUT_READ_SIZE);
 }
 
 void

@@ -81,6 +81,7 @@ bool	input_seek(struct input *, struct input_position, uint64_t records);
 /* The next piece of a record that is too long or malformed.  INPUT_RECORD: it was the last, INPUT_MORE: it was not. */
 enum input_status input_skip(struct input *, struct rmq_bytes *piece);
 void	input_read(struct input *);	/* once; blocks unless poll() said otherwise */
+void	input_read_from(struct input *in, int fd, size_t size);	/* the same; at most INPUT_READ_SIZE bytes */
 /* For a caller that reads by itself, and sets .buffer.len, .at_end or .error: INPUT_READ_SIZE bytes, or NULL. */
 char	*input_reserve(struct input *in);
 void	input_await(struct input *);	/* the same, and waits even if the descriptor does not block */

@@ -206,6 +206,8 @@ end_conclude(struct sender *s)
 		chat(s);
 	if (s->status == EX_OK && !unfinished)
 		report_sent(s);
+	if (s->status != EX_OK || unfinished)
+		unsent_report(s);
 	if (connect_verbose || ((s->status != EX_OK || unfinished) && s->counts.accepted + s->bad > 0 && !s->single))
 		summarize(s);
 	if (!unfinished)

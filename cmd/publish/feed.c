@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "input/options.h"
+#include "input/pipe.h"
 #include "message/properties.h"
 #include "publish/memory.h"
 #include "publish/restore.h"
@@ -257,6 +258,10 @@ feed_followed(struct sender *s)
 void
 feed_session(struct sender *s)
 {
+	if (s->previewed > 0 && s->link.was_up) {
+		input_discard(&s->in, s->previewed);
+		s->previewed = 0;
+	}
 	while (feed_is_due(s) && may_feed(s) && feed_one(s))
 		;
 	s->counts = rmq_counts(s->mq);
@@ -264,12 +269,22 @@ feed_session(struct sender *s)
 		feed_followed(s);
 }
 
-int
-feed_fd(const struct sender *s)
+/* The writer of a pipe, such as receive(1), may acknowledge whatever is read. */
+static bool
+may_read(const struct sender *s)
+{
+	return !s->piped || s->link.was_up;
+}
+
+/* A single message is previewed at POLLHUP, so that it can be sent with the declarations and save a round trip. */
+struct pollfd
+feed_pollfd(const struct sender *s)
 {
 	if (s->follow != NULL)
-		return follow_fd(s->follow);
-	return awaits_input(s) ? s->in.fd : -1;
+		return (struct pollfd){ .fd = follow_fd(s->follow), .events = POLLIN };
+	if (!awaits_input(s) || (!may_read(s) && !s->may_preview))
+		return (struct pollfd){ .fd = -1 };
+	return (struct pollfd){ .fd = s->in.fd, .events = may_read(s) ? POLLIN : 0 };
 }
 
 void
@@ -277,6 +292,9 @@ feed_readable(struct sender *s)
 {
 	if (s->follow != NULL)
 		follow_notified(s->follow);
-	else
+	else if (may_read(s))
 		input_read(&s->in);
+	else
+		s->previewed = input_preview(&s->in);
+	s->may_preview = false;
 }

@@ -41,7 +41,9 @@ write_reject(struct sender *s, uint64_t number)
 static void
 set_aside(struct sender *s, uint64_t number)
 {
-	if (!s->skip || !write_reject(s, number))
+	bool written = (s->skip || s->piped) && write_reject(s, number);
+
+	if (!s->skip || !written)
 		ledger_note_failed(s, number);
 }
 

@@ -13,6 +13,7 @@
 #include "connect/eager.h"
 #include "connect/reach.h"
 #include "input/options.h"
+#include "input/pipe.h"
 #include "loop/loop.h"
 #include "message/declare.h"
 #include "message/headers.h"
@@ -150,7 +151,7 @@ tell_progress(struct sender *s)
 static void
 run(struct sender *s)
 {
-	struct pollfd input = { .events = POLLIN };
+	struct pollfd input;
 
 	for (;;) {
 		feed_session(s);
@@ -159,8 +160,7 @@ run(struct sender *s)
 		if (is_over(s))
 			return;
 		set_deadline(s);
-		input.fd = feed_fd(s);
-		input.revents = 0;
+		input = feed_pollfd(s);
 		loop_wait(&s->mq, 1, &input, 1, watch_next_time(s));
 		if (input.revents != 0)
 			feed_readable(s);
@@ -190,6 +190,8 @@ open_files(struct sender *s)
 	if (pace != 0 && !input_options.json)
 		tool_usage("--pace needs --json: only envelopes say when they were received");
 	s->skip = on_error == SKIP;
+	s->piped = spool == NULL && input_is_pipe(&s->in);
+	s->may_preview = s->piped && s->in.whole;
 	rejects_open(&s->rejects, reject_file, &s->in);
 	if (is_following()) {
 		s->follow = follow_open(&s->in, input_options.follow == INPUT_FOLLOW_ONCE);

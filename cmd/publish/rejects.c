@@ -70,8 +70,10 @@ write_all(struct rejects *r, const char *bytes, size_t len)
 	r->written = true;
 	for (; len > 0; len -= (size_t)n, bytes += n)
 		if ((n = write(r->fd, bytes, len)) == -1) {
-			if (errno != EINTR)
+			if (errno != EINTR) {
+				r->write_error = errno;
 				return false;
+			}
 			n = 0;
 		}
 	return true;

@@ -17,6 +17,7 @@ struct rejects {
 	uint64_t	 from;
 	bool		 begun;		/* the file ends with a whole record, or with ours */
 	bool		 written;	/* and not synced */
+	int		 write_error;	/* errno of the last write that failed */
 	int		 error;		/* errno of the sync that failed: no later one tells of what was lost then */
 };
 

@@ -39,6 +39,9 @@ struct sender {
 	struct rate		 rate;
 	struct replay		 replay;
 	uint64_t		 input_size;
+	bool			 piped;		/* the input cannot be read again, and there is no spool */
+	bool			 may_preview;	/* input_preview() has yet to be tried */
+	size_t			 previewed;	/* bytes of the input that are buffered, but still in the pipe */
 
 	struct rmq_counts	 counts;
 	struct link		 link;
@@ -76,7 +79,7 @@ bool	sender_has_room(const struct sender *);	/* for one record more */
 /* feed.c: from the input to the session */
 void	feed_session(struct sender *);		/* as long as it takes records */
 bool	feed_is_due(const struct sender *);	/* there is more to feed, or to keep */
-int	feed_fd(const struct sender *s);	/* to poll for more input, or -1 */
+struct pollfd feed_pollfd(const struct sender *s);	/* for more input; its descriptor may be -1 */
 void	feed_readable(struct sender *s);	/* poll() reported it */
 
 /* keep.c: what no broker takes now */
@@ -103,6 +106,9 @@ void	ledger_note_failed(struct sender *, uint64_t number);	/* the input is resum
 void	ledger_settle(struct sender *);	/* what the counts say: which records need no more attention */
 uint64_t ledger_next_offset(const struct sender *);	/* all before it was delivered, or set aside */
 void	ledger_save_checkpoint(struct sender *);
+
+/* unsent.c: at exit, counts the records that were taken from a pipe and not delivered, and rejects them */
+void	unsent_report(struct sender *s);
 
 /* end.c: what became of it all; frees.  The exit status, unless a signal is passed on. */
 int	end_conclude(struct sender *);

@@ -3,11 +3,14 @@
  * See call.h.  The stages: until the queue was looked at; until the request
  * is handed to the session; until its reply is there; until that is printed.
  */
+#include <errno.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "connect/connect.h"
+#include "input/pipe.h"
+#include "input/source.h"
 #include "loop/link.h"
 #include "loop/loop.h"
 #include "loop/status.h"
@@ -27,7 +30,8 @@ enum { MAX_RECOUNTS = 2 };	/* for the warning of a missing server; a slow count 
 struct caller {
 	const struct call *what;
 	struct rmq	*mq;
-	struct rmq_bytes body;
+	struct input	*in;
+	struct rmq_bytes body;		/* absent until all of the input is read */
 	char		 id[256];	/* the correlation-id, and its length */
 	size_t		 id_len;
 	enum stage	 stage;
@@ -68,6 +72,46 @@ in_doubt(const struct caller *c)
 }
 
 /* Sending. */
+
+/* Returns false if more input is needed. */
+static bool
+take_request(struct caller *c)
+{
+	enum input_status got = input_next(c->in, &c->body);
+
+	if (got == INPUT_TOO_LONG)
+		fail(c, EX_DATAERR, "cannot send %s: longer than %zu bytes (see --max-message)", source_place(c->in, 1),
+		    c->in->max_message);
+	if (got == INPUT_FAILED)
+		fail(c, EX_IOERR, "cannot read %s: %s", c->in->name, strerror(c->in->error));
+	return got != INPUT_MORE;
+}
+
+/* A pipe is read only once the queue is found, because its writer may acknowledge whatever is read. */
+static void
+await_request(struct caller *c)
+{
+	if (input_is_pipe(c->in)) {
+		while (poll(&(struct pollfd){ .fd = c->in->fd, .events = POLLIN }, 1, -1) == -1 && errno == EINTR)
+			;
+		return;
+	}
+	while (!take_request(c))
+		input_await(c->in);
+}
+
+/* Waiting for the writer does not count against the time limit. */
+static void
+read_pipe(struct caller *c)
+{
+	struct pollfd input = { .fd = c->in->fd, .events = POLLIN };
+	int64_t since = rmq_now();
+
+	loop_wait(&c->mq, 1, &input, 1, -1);
+	if (input.revents != 0)
+		input_read(c->in);
+	c->deadline += rmq_now() - since;
+}
 
 /* Nobody shall work for a caller who has gone. */
 static void
@@ -118,7 +162,7 @@ send_request(struct caller *c)
 static void
 send_if_possible(struct caller *c)
 {
-	if (c->stage == READY_TO_SEND && c->link.up && !c->over && rmq_can_publish(c->mq))
+	if (c->stage == READY_TO_SEND && take_request(c) && c->link.up && !c->over && rmq_can_publish(c->mq))
 		send_request(c);
 }
 
@@ -301,7 +345,10 @@ run(struct caller *c)
 		c->over = c->over || c->out.error != 0;
 		if (c->over || (c->stage == ANSWERED && !output_pending(&c->out)))
 			return;
-		wait_for_more(c);
+		if (c->stage == READY_TO_SEND && c->body.data == NULL)
+			read_pipe(c);
+		else
+			wait_for_more(c);
 		check_signals(c);
 	}
 }
@@ -316,10 +363,13 @@ start(struct caller *c, const struct rmq_config *config)
 }
 
 int
-call(const struct rmq_config *config, const struct call *what, struct rmq_bytes body)
+call(const struct rmq_config *config, const struct call *what, struct input *in)
 {
-	struct caller c = { .what = what, .body = body, .limit = what->limit, .deadline = -1 };
+	struct caller c = { .what = what, .in = in, .limit = what->limit, .deadline = -1 };
 
+	await_request(&c);
+	if (c.over)
+		return c.status;
 	start(&c, config);
 	if (what->limit >= 0)
 		c.deadline = rmq_now() + what->limit;

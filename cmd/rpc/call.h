@@ -14,6 +14,8 @@
 
 #include <rmq.h>
 
+#include "input/input.h"
+
 struct call {
 	const char	*exchange, *routing_key;
 	const char	*queue;		/* whose consumers are counted before; NULL: it is not known */
@@ -26,7 +28,7 @@ struct call {
 
 enum { CALL_MS = 30 * 1000 };
 
-/* Sends this body, prints the reply as opt_output says: the exit status, or an end by a signal. */
-int	call(const struct rmq_config *, const struct call *, struct rmq_bytes body);
+/* Sends this input, prints the reply as opt_output says: the exit status, or an end by a signal. */
+int	call(const struct rmq_config *, const struct call *, struct input *in);
 
 #endif

@@ -351,3 +351,9 @@ rmq_counts(const struct rmq *mq)
 {
 	return publisher_counts(&mq->publisher);
 }
+
+void
+rmq_each_unsettled(const struct rmq *mq, rmq_visit *visit, void *arg)
+{
+	publisher_each_unsettled(&mq->publisher, visit, arg);
+}

@@ -117,6 +117,15 @@ nacked_oldest(const struct publisher *p)
 	return oldest;
 }
 
+void
+nacked_each(const struct publisher *p, rmq_visit *visit, void *arg)
+{
+	const struct nacked *n;
+
+	TAILQ_FOREACH(n, &p->nacked, next)
+		visit(arg, n->record.cookie);
+}
+
 bool
 nacked_give_up(struct publisher *p, publisher_report *report, void *arg)
 {

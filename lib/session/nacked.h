@@ -20,6 +20,7 @@ bool	nacked_keep(struct publisher *, uint64_t i, bool *given_up);
 bool	nacked_wake(struct publisher *, int64_t now);
 void	nacked_has_room(struct publisher *, const struct record *confirmed);
 const struct record *nacked_oldest(const struct publisher *);	/* NULL: none waits */
+void	nacked_each(const struct publisher *p, rmq_visit *visit, void *arg);
 void	nacked_free(struct publisher *);
 bool	nacked_give_up(struct publisher *p, publisher_report *report, void *arg);	/* false: no memory */
 

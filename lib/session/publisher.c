@@ -382,3 +382,12 @@ publisher_counts(const struct publisher *p)
 	counts.settled_through = oldest != NULL ? oldest->before : p->last_cookie;
 	return counts;
 }
+
+void
+publisher_each_unsettled(const struct publisher *p, rmq_visit *visit, void *arg)
+{
+	for (uint64_t i = p->first; i < p->next; i++)
+		if (!(record_at(p, i)->flags & (RECORD_DONE | RECORD_REFUSED)))
+			visit(arg, record_at(p, i)->cookie);
+	nacked_each(p, visit, arg);
+}

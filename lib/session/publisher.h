@@ -111,5 +111,6 @@ void	publisher_refuse_unsent(struct publisher *p, uint64_t i);	/* later records 
 /* The broker broke down, perhaps over a record.  True: over this one, again and again; it is given up. */
 bool	publisher_crashed(struct publisher *, uint64_t *cookie);
 struct rmq_counts publisher_counts(const struct publisher *);
+void	publisher_each_unsettled(const struct publisher *p, rmq_visit *visit, void *arg);
 
 #endif

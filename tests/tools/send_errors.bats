@@ -171,7 +171,7 @@ refuse_port=amqp://127.0.0.1:1
 @test "a message over --max-message: 65 and the line" {
 	run -65 send -q big --max-message 3 -l < <(printf 'abc\nabcd\nx\n')
 	[ "${lines[0]}" = "send: cannot send line 2 of standard input: longer than 3 bytes (see --max-message)" ]
-	[[ ${lines[1]} == "send: confirmed=1 "*" next-input-offset=4" ]]
+	[[ ${lines[-1]} == "send: confirmed=1 "*" next-input-offset=4" ]]
 	run -65 send -q big --max-message 3 abcd
 	[ "$output" = "send: cannot send the message: longer than 3 bytes (see --max-message)" ]
 	run -65 send -u $refuse_port --max-message 3 abcd
@@ -358,12 +358,12 @@ astray() { # QUEUE EXCHANGE EXCHANGE
 @test "an exchange that an option names ends the run, whatever --on-error says" {
 	rejects=$BATS_TEST_TMPDIR/rejects
 	peer exchange inner fanout '{"internal": true}'
+	file=$BATS_TEST_TMPDIR/envelope
+	echo '{"exchange":"other","routing_key":"a","payload":"x"}' >"$file"
 	for program in send emit-log; do
-		run -77 $program -J -e inner --declare=none --on-error=skip --reject-file "$rejects" \
-			< <(echo '{"exchange":"other","routing_key":"a","payload":"x"}')
+		run -77 $program -J -e inner --declare=none --on-error=skip --reject-file "$rejects" <"$file"
 		[[ ${lines[0]} == "$program: cannot publish: ACCESS_REFUSED - "* ]]
-		run -67 $program -J -e gone --declare=none --on-error=skip --reject-file "$rejects" \
-			< <(echo '{"exchange":"other","routing_key":"a","payload":"x"}')
+		run -67 $program -J -e gone --declare=none --on-error=skip --reject-file "$rejects" <"$file"
 		[[ ${lines[0]} == "$program: cannot publish: NOT_FOUND - no exchange 'gone' in vhost "* ]]
 		[[ ${lines[1]} == *" in-doubt=1 unsent=0 next-input-offset=0" ]]
 	done
@@ -420,7 +420,8 @@ astray() { # QUEUE EXCHANGE EXCHANGE
 	report=$BATS_TEST_TMPDIR/report
 	run -0 send -q report --report "$report" x
 	[ "$(cat "$report")" = '{"confirmed": 1, "returned": 0, "nacked": 0, "refused": 0, "in_doubt": 0, "unsent": 0, "next_input_offset": 1, "status": 0, "error": null}' ]
-	run -69 send -u $refuse_port --connect-timeout 1 --report "$report" -l < <(printf 'a\nb\n')
+	seq 2 >"$BATS_TEST_TMPDIR/lines"
+	run -69 send -u $refuse_port --connect-timeout 1 --report "$report" -l <"$BATS_TEST_TMPDIR/lines"
 	[[ $(reported unsent status error) == "2 69 cannot connect to 127.0.0.1"* ]]
 	run -67 send -r unrouted --report "$report" x
 	[ "$(reported returned status)" = "1 67" ]
