@@ -83,5 +83,5 @@ unsent_report(struct sender *s)
 		tool_warn("cannot write reject file '%s': %s", s->rejects.name, strerror(error));
 	/* Otherwise the error message has already accounted for the records. */
 	if (!s->in.whole && (s->counts.unsettled > 0 || s->in.records > processed))
-		print_count(s, partial, error == 0);
+		print_count(s, partial, error == 0 && s->status != EX_OSERR);	/* no memory to keep one */
 }
