@@ -16,7 +16,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 NOT_REACHED = 99
 SECS = 20
-OTHER = rb'confirmed=|warning: |no job succeeded|no message arrived'  # what is said beside the reason
+# what is said beside the reason
+OTHER = rb'confirmed=|read from .* but not sent|warning: |no job succeeded|no message arrived'
 
 parser = argparse.ArgumentParser()
 parser.add_argument('library')

@@ -73,7 +73,7 @@ END
 		drop bad
 		run -65 send -J -q bad < <(printf '{"payload":"one"}\n%s\n{"payload":"three"}\n' "$bad")
 		[[ ${lines[0]} == "send: cannot send line 2 of standard input: "* ]]
-		[[ ${lines[1]} == "send: confirmed=1 "*" next-input-offset=18" ]]
+		[[ ${lines[-1]} == "send: confirmed=1 "*" next-input-offset=18" ]]
 		[ "$(depth bad)" = 1 ]
 	done
 	run -65 send -J -q bad < <(printf '{"payload":"one",}\n')

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: MIT
 # Senders leave a pipe unread until they can send, and account for what they have read.
 
-# Assigned in broker.bash and by spawn.
-# shellcheck disable=SC2154
+# Variables are assigned in broker.bash and by spawn, or expanded by an inner shell.
+# shellcheck disable=SC2154,SC2016
 
 bats_require_minimum_version 1.5.0
 load ../broker
