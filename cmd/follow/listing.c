@@ -9,9 +9,11 @@
 #include <time.h>
 
 #include "follow/listing.h"
+#include "follow/pattern.h"
 
 enum {
 	DATE_DIGITS = 8,
+	DATE_TIME_DIGITS = 12,
 	TAI64N_DIGITS = 24,
 	TIMESTAMP_GRANULARITY = 2,	/* seconds, on the coarsest file systems */
 	MAX_LISTING_AGE = 60		/* seconds; some file systems do not update a directory's times */
@@ -52,6 +54,21 @@ size_t
 listing_uncompressed_length(const char *name)
 {
 	return is_archive(name) ? stem_length(name) : strlen(name);
+}
+
+bool
+listing_strip_temporary(const char *path, char stripped[static PATH_MAX])
+{
+	static const char *const extensions[] = { ".tmp", ".temp", ".part", ".partial" };
+	size_t len = stem_length(path);
+
+	for (size_t i = 0; i < sizeof extensions / sizeof extensions[0]; i++)
+		if (strcmp(path + len, extensions[i]) == 0) {
+			snprintf(stripped, PATH_MAX, "%.*s", (int)len, path);
+			stripped[listing_uncompressed_length(stripped)] = '\0';
+			return true;
+		}
+	return false;
 }
 
 /* Returns how many digits make up the number. */
@@ -125,7 +142,8 @@ listing_classify(const char *base, const char *name)
 	else if (strncmp(name + len - (base_len - stem), base + stem, base_len - stem) == 0 &&
 	    parse_stamp(name + stem, len - base_len, &e))	/* app-2.log may be another instance's log */
 		e.kind = e.dated || name[stem] == '.' ? LISTING_ROTATED : LISTING_SIMILAR;
-	else if (strcmp(name + stem_length(name), ".tmp") == 0)	/* Logback's name for a file that it compresses */
+	else if (strcmp(name + stem_length(name), ".tmp") == 0 &&	/* Logback's name for a file that it compresses */
+	    !pattern_is_glob(base + stem))	/* app.log.1.tmp is no sign of a log that is named "app.log*" */
 		e.kind = LISTING_SIMILAR;
 	return e;
 }
@@ -145,8 +163,8 @@ listing_classify_member(const char *name)
 static bool
 starts_with_date(const char *text)
 {
-	return fnmatch("2[0-9][0-9][0-9][01][0-9][0-3][0-9]*", text, 0) == 0 ||
-	    fnmatch("2[0-9][0-9][0-9][._-][01][0-9][._-][0-3][0-9]*", text, 0) == 0;
+	return text[0] == '2' && (fnmatch("2[0-9][0-9][0-9][01][0-9][0-3][0-9]*", text, 0) == 0 ||
+	    fnmatch("2[0-9][0-9][0-9][._-][01][0-9][._-][0-3][0-9]*", text, 0) == 0);
 }
 
 /* A date, and the time or counter after it; 0 if the text does not start with a date. */
@@ -160,15 +178,38 @@ date_length(const char *text)
 	return len;
 }
 
+/* Finds the offset at which both names have a date after the same prefix. */
+static bool
+find_dates(const char *a, const char *b, size_t *at)
+{
+	for (*at = 0; a[*at] != '\0' && a[*at] == b[*at]; ++*at)
+		if (starts_with_date(a + *at))
+			return starts_with_date(b + *at);
+	return false;
+}
+
+/* Compares dates and times of day, but not a counter after a date, which may run either way.  0: undecided. */
+static int
+compare_dates(const char *a, const char *b)
+{
+	uint64_t number = 0;
+	size_t at, len;
+
+	if (!find_dates(a, b, &at))
+		return 0;
+	len = date_length(a + at);
+	if (len != date_length(b + at) || parse_digits(a + at, len, &number) < DATE_TIME_DIGITS)
+		len = isdigit((unsigned char)a[at + strlen("2026")]) ? DATE_DIGITS : strlen("2026-01-31");
+	return strncmp(a + at, b + at, len);
+}
+
 bool
 listing_differs_in_date(const char *dated_name, const char *name)
 {
-	size_t at = 0, len = listing_uncompressed_length(name), end;
+	size_t at, len = listing_uncompressed_length(name), end;
 	const char *suffix;
 
-	while (dated_name[at] != '\0' && dated_name[at] == name[at] && !starts_with_date(dated_name + at))
-		at++;
-	if (!starts_with_date(dated_name + at) || !starts_with_date(name + at))
+	if (!find_dates(dated_name, name, &at))
 		return false;
 	suffix = dated_name + at + date_length(dated_name + at);
 	end = at + date_length(name + at);
@@ -221,11 +262,41 @@ compare_entries(const void *left, const void *right)
 	return listing_compare_names(a, b);
 }
 
+/*
+ * True if the names show that `a` is the earlier generation, although it was modified later.  NAME.DATE precedes NAME.
+ * An archive may have the time of its compression, so dates decide; other numbers, which may wrap or run either way,
+ * only place it before a file that is not compressed yet.
+ */
+static bool
+precedes_by_name(const struct listing_entry *a, const struct listing_entry *b)
+{
+	size_t len = strlen(b->path);
+	int order;
+
+	if (strncmp(a->path, b->path, len) == 0 && a->path[len] != '\0' && starts_with_date(a->path + len + 1))
+		return true;
+	if (!a->archive || !listing_differs_in_digits(a->path, b->path))
+		return false;
+	order = compare_dates(listing_basename(a->path), listing_basename(b->path));
+	return order != 0 ? order < 0 : !b->archive && listing_compare_names(a, b) < 0;
+}
+
+/* The names give only a partial order, which qsort(3) cannot use, so an insertion pass applies it. */
 void
 listing_sort(struct listing *listing)
 {
+	struct listing_entry *entries = listing->entries;
+
 	if (listing->count > 0)
-		qsort(listing->entries, listing->count, sizeof listing->entries[0], compare_entries);
+		qsort(entries, listing->count, sizeof entries[0], compare_entries);
+	for (size_t i = 1; i < listing->count && entries[i].kind == LISTING_ROTATED; i++) {
+		struct listing_entry moved = entries[i];
+		size_t at = i;
+
+		for (; at > 0 && precedes_by_name(&moved, &entries[at - 1]); at--)
+			entries[at] = entries[at - 1];
+		entries[at] = moved;
+	}
 }
 
 bool

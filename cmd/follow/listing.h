@@ -43,6 +43,8 @@ struct listing {
 
 const char *listing_basename(const char *path);
 size_t	listing_uncompressed_length(const char *name);	/* without a compressor's extension */
+/* Gives NAME for NAME.tmp, NAME.gz.part and the like.  false: the path has no temporary extension. */
+bool	listing_strip_temporary(const char *path, char stripped[static PATH_MAX]);
 /* What the name says of a sibling of the log `base`: .kind, .archive, .number and .dated. */
 struct listing_entry listing_classify(const char *base, const char *name);
 /* The same for a name that is known to be a generation of the log. */

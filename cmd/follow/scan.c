@@ -1,15 +1,23 @@
 /* SPDX-License-Identifier: MIT */
 /* See scan.h. */
 
+#include <ctype.h>
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
+#include <rmq.h>
+
 #include "follow/scan.h"
 #include "follow/shred.h"
 
-enum { MAX_TRUNCATE_DELAY = 60 };	/* seconds from the end of a copy to the truncation of its original */
+enum {
+	MAGIC_BYTES = 2,		/* a file that was shorter when it was listed may yet prove to be gzip */
+	MAX_FLUSH_DELAY = 2,		/* seconds from the removal of a compressor's input to its last write */
+	MAX_TRUNCATE_DELAY = 60		/* seconds from the end of a copy to the truncation of its original */
+};
 
 /* The content decides the format: logrotate calls every compressor's output .gz, and svlogd none. */
 static bool
@@ -81,28 +89,57 @@ search_index(const struct scan *scan, struct candidate **index, comparison *comp
 	return found != NULL ? *found : NULL;
 }
 
-/* A compressor removes its input when the archive is complete.  An older archive may have the same name by chance. */
-static bool
-is_unfinished_archive(const struct scan *scan, const struct candidate *c)
+static struct candidate *
+find_path(const struct scan *scan, char *path)
 {
-	const struct candidate *input;
-	char path[PATH_MAX];
-
-	if (!listing_input_of(c->entry, path))
-		return false;
-	input = search_index(scan, scan->by_path, compare_paths, (struct listing_entry){ .path = path });
-	return input != NULL && (c->fingerprint.head.len == 0 || input->fingerprint.head.len == 0 ||
-	    fingerprint_heads_agree(&c->fingerprint, &input->fingerprint));
+	return search_index(scan, scan->by_path, compare_paths, (struct listing_entry){ .path = path });
 }
 
+/* A compressor removes its input when the archive is complete.  An older archive may have the same name by chance. */
+static void
+ignore_if_unfinished(struct candidate *archive, const struct candidate *input)
+{
+	if (input == NULL || archive->entry->kind == LISTING_LIVE)
+		return;
+	if (archive->entry->info.size < MAGIC_BYTES || archive->fingerprint.head.len == 0 ||
+	    input->fingerprint.head.len == 0 || fingerprint_heads_agree(&archive->fingerprint, &input->fingerprint)) {
+		logfile_close(&archive->file);
+		archive->error = 0;
+	}
+}
+
+/* Logback renames its log to NAME<digits>.tmp, and compresses that to NAME.gz. */
+static void
+ignore_archive_of_temporary(const struct scan *scan, const struct candidate *input, const char *stem)
+{
+	char path[PATH_MAX + sizeof ".gz"];
+	int len = (int)strlen(stem);
+
+	do {
+		struct candidate *archive;
+
+		snprintf(path, sizeof path, "%.*s.gz", len, stem);
+		archive = find_path(scan, path);
+		if (archive != NULL && archive->entry->info.mtime_ns >= input->entry->info.mtime_ns)
+			ignore_if_unfinished(archive, input);
+	} while (len > 0 && isdigit((unsigned char)stem[--len]));
+}
+
+/* The content tells whether a temporary file is a compressor's output; with plain text, it stays a part of the log. */
 static void
 ignore_unfinished_archives(struct scan *scan)
 {
-	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
-		if (c->entry->kind != LISTING_LIVE && is_unfinished_archive(scan, c)) {
-			logfile_close(&c->file);
-			c->error = 0;
-		}
+	char path[PATH_MAX];
+
+	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
+		bool is_plain = c->error == 0 && !c->file.compressed && c->entry->info.size >= MAGIC_BYTES;
+		bool is_temporary = listing_strip_temporary(c->entry->path, path);
+
+		if (is_temporary ? !is_plain : listing_input_of(c->entry, path))
+			ignore_if_unfinished(c, find_path(scan, path));
+		else if (is_temporary && c->entry->kind == LISTING_ROTATED)
+			ignore_archive_of_temporary(scan, c, path);
+	}
 }
 
 /* The live file comes first: if it is found truncated, the copy that is opened after it is complete. */
@@ -163,11 +200,17 @@ may_have_moved(const struct segment *s, const struct candidate *c)
 	return s->file.info.deleted && !(s->live && strcmp(s->path, c->entry->path) == 0);
 }
 
-/* An inode that is not held open may have been reused for the new live file. */
+/*
+ * An inode that is not held open may have been reused for the new live file.  But the newest segment can also become
+ * live again: the kubelet undoes its rename if the container's runtime cannot reopen the log.
+ */
 static bool
 is_same_file(const struct segment *s, struct candidate *c)
 {
-	return (c->entry->kind != LISTING_LIVE || s->live || s->file.open) && has_content(s, c);
+	bool may_be_live = s->live || s->file.open ||
+	    (TAILQ_NEXT(s, link) == NULL && fingerprint_end(&s->fingerprint) > MAX_BANNER_BYTES);
+
+	return (c->entry->kind != LISTING_LIVE || may_be_live) && has_content(s, c);
 }
 
 static bool
@@ -203,6 +246,18 @@ was_empty(const struct segment *s, struct candidate *c)
 	return s->fingerprint.head.len == 0 && s->live && c->entry->kind == LISTING_LIVE;
 }
 
+/* Such a file is newer than `s` only because it was compressed or written late.  It may not be matched yet. */
+static bool
+holds_earlier_segment(const struct candidate *c, const struct segment *s)
+{
+	bool is_distinct = c->segment == NULL && !fingerprint_heads_agree(&s->fingerprint, &c->fingerprint);
+
+	while ((s = TAILQ_PREV(s, segments, link)) != NULL)
+		if (c->segment == s || (is_distinct && fingerprint_heads_agree(&s->fingerprint, &c->fingerprint)))
+			return true;
+	return false;
+}
+
 /*
  * A short segment may have expired, and a later one begin with the same text.  It is not in a file that was rotated
  * after another one that is already newer than the segment.
@@ -215,7 +270,8 @@ is_later_rotation(const struct scan *scan, const struct segment *s, const struct
 		return false;
 	for (const struct candidate *older = c; older > scan->candidates &&
 	    (--older)->entry->info.mtime_ns > s->seen.mtime_ns;)
-		if (older->file.open && listing_compare_names(older->entry, c->entry) < 0)
+		if (older->file.open && listing_compare_names(older->entry, c->entry) < 0 &&
+		    !holds_earlier_segment(older, s))
 			return true;
 	return false;
 }
@@ -324,6 +380,26 @@ scan_match(struct scan *scan, struct segments *segments)
 	shred_exclude(scan, segments);
 	if (scan->live == NULL && scan->listing->is_glob)
 		scan->live = newest_generation(scan, segments);
+}
+
+/* Older kubelets remove the input before they write the end of the archive. */
+bool
+scan_awaits_archive(const struct scan *scan, const struct segments *segments, int64_t deferred_at)
+{
+	const struct segment *s;
+
+	if (deferred_at != 0 && (rmq_now() - deferred_at) / 1000 >= MAX_FLUSH_DELAY)
+		return false;
+	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
+		if (!c->is_new || !c->file.compressed)
+			continue;
+		TAILQ_FOREACH(s, segments, link)
+			if (!s->gone && scan_find(scan, s) == NULL &&
+			    fingerprint_heads_agree(&s->fingerprint, &c->fingerprint) &&
+			    time(NULL) - c->file.info.mtime_ns / NS_PER_SECOND < MAX_FLUSH_DELAY)
+				return true;
+	}
+	return false;
 }
 
 bool

@@ -38,6 +38,8 @@ struct scan {
 /* false: errno tells why, EAGAIN if the listing is out of date.  To be closed in either case. */
 bool	scan_open(struct scan *scan, const struct listing *listing);
 void	scan_match(struct scan *scan, struct segments *segments);
+/* True if a missing segment may be in an archive that is being completed.  deferred_at is as for rewrite_detect(). */
+bool	scan_awaits_archive(const struct scan *scan, const struct segments *segments, int64_t deferred_at);
 bool	scan_is_consistent(struct scan *scan, const struct listing *after);
 void	scan_assign(const struct scan *scan, struct candidate *candidate, struct segment *segment);
 struct candidate *scan_find(const struct scan *scan, const struct segment *segment);	/* or NULL */

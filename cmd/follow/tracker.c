@@ -145,13 +145,21 @@ add_segment(struct tracker *t, const struct scan *scan, struct candidate *c, boo
 	attach(t, s, c, c == scan->live);
 }
 
+/* Files that the scan ignores, such as an unfinished archive, do not count. */
+static bool
+is_last_generation(const struct scan *scan, const struct candidate *c)
+{
+	while (++c < scan->candidates + scan->count && c->entry->kind == LISTING_ROTATED)
+		if (c->file.open || c->segment != NULL || c->error != 0)
+			return false;
+	return true;
+}
+
 /* The first run starts with the live file.  That of a glob may still be empty, and so not be a segment yet. */
 static bool
 is_history(const struct tracker *t, const struct scan *scan, const struct candidate *c)
 {
-	bool is_last = c + 1 == scan->candidates + scan->count || c[1].entry->kind != LISTING_ROTATED;
-
-	return !(c == scan->live && is_last) && c->file.info.mtime_ns <= t->history_ns;
+	return !(c == scan->live && is_last_generation(scan, c)) && c->file.info.mtime_ns <= t->history_ns;
 }
 
 /* With a checkpoint from a run without --follow, history ends at the file that it describes. */
@@ -220,6 +228,7 @@ reconcile(struct tracker *t)
 		error = confirm_scan(t, &scan);
 	}
 	if (error == 0 && (shred_in_progress(&scan, &t->segments, t->deferred_at) ||
+	    scan_awaits_archive(&scan, &t->segments, t->deferred_at) ||
 	    !rewrite_detect(&scan, &t->segments, t->deferred_at))) {
 		error = EAGAIN;
 		t->deferred_at = t->deferred_at != 0 ? t->deferred_at : rmq_now();

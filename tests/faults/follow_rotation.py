@@ -38,7 +38,8 @@ MODES = {
     "olddir": ["create", "olddir old"],
     "lz4": ["create", "compress", f"compresscmd {shutil.which('lz4')}", "compressext .gz"],
 }
-GLOBS = {"olddir-glob": "{,old/}app.log*", "dated": "logs/app-*.log", "numbered": "logs/*.log"}
+GLOBS = {"olddir-glob": "{,old/}app.log*", "dated": "logs/app-*.log", "numbered": "logs/*.log",
+         "kubelet": "logs/*.log*"}
 LOGGERS = {"svlogd": ["svlogd", "."], "s6-log": ["s6-log", "-b", "s16384", "n1000", "./"]}
 WITH_GAPS = ("olddir", "lz4")
 
@@ -218,6 +219,27 @@ class NewNames(OwnRotation):
             self.write_to(file)
 
 
+class Kubelet(OwnRotation):
+    """Compresses the previous rotation through a temporary name. The container restarts in every third round."""
+
+    def rotate(self):
+        live = self.directory / f"logs/{self.rotations // 3}.log"
+        with live.open("ab", buffering=0) as file:
+            self.write_to(file)
+            if self.rotations % 3 == 2:
+                return
+            for rotated in list(live.parent.glob(f"{live.name}.*[0-9]")):
+                with gzip.open(f"{rotated}.tmp", "wb") as archive:
+                    for text in rotated.read_bytes().splitlines(keepends=True):
+                        archive.write(text)
+                        archive.flush()
+                        self.write_for(file, 0.001)
+                os.rename(f"{rotated}.tmp", f"{rotated}.gz")
+                rotated.unlink()
+            live.rename(f"{live}.20260131-{self.rotations:06}")
+            self.write_line(file)
+
+
 class Edited(OwnRotation):
     def rotate(self):
         with self.path.open("ab", buffering=0) as file:
@@ -256,7 +278,8 @@ def kill_broker(times):
 def main(rotations, kills):
     print("RMQ_SEED", SEED, file=sys.stderr)
     BROKER_UP.set()
-    layouts = {Log: MODES, NewNames: ["link", "dated", "numbered"], Edited: ["editor"], Logger: LOGGERS}
+    layouts = {Log: MODES, NewNames: ["link", "dated", "numbered"], Edited: ["editor"], Logger: LOGGERS,
+               Kubelet: ["kubelet"]}
     logs = [layout(mode, kills > 0) for layout, modes in layouts.items() for mode in modes]
     with concurrent.futures.ThreadPoolExecutor(len(logs) + 1) as pool:
         killer = pool.submit(kill_broker, kills)

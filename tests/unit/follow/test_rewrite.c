@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A scan in the middle of an editor's save. */
+/* A scan in the middle of an editor's save, or before a compressor's last write. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -111,6 +111,28 @@ skips_the_old_file_if_the_new_one_grows_during_the_scan(void **state)
 	assert_int_equal(unlink("app.log") | unlink("app.log~"), 0);
 }
 
+/* The time in the future keeps the archive recent on a slow machine. */
+static void
+continues_in_an_archive_that_is_completed_after_its_input_is_removed(void **state)
+{
+	struct tracker t;
+	struct segment *s = read_2000_lines(&t);
+
+	(void)state;
+	assert_int_equal(system("gzip <app.log >whole && head -c 2000 whole >app.log.1.gz && "
+	    "touch -t 203701010000 app.log.1.gz && rm app.log && echo new >app.log"), 0);
+	t.stale = true;
+	assert_true(tracker_scan(&t, NULL));
+	assert_true(t.stale);
+	assert_int_equal(system("tail -c +2001 whole >>app.log.1.gz"), 0);
+	assert_true(tracker_scan(&t, NULL));
+	assert_false(t.stale);
+	assert_string_equal(s->path, "app.log.1.gz");
+	assert_ptr_equal(TAILQ_NEXT(s, link), segment_newest(&t.segments));
+	tracker_free(&t);
+	assert_int_equal(unlink("app.log") | unlink("app.log.1.gz") | unlink("whole"), 0);
+}
+
 int
 main(void)
 {
@@ -118,6 +140,7 @@ main(void)
 		cmocka_unit_test(continues_once_the_file_is_complete),
 		cmocka_unit_test(starts_over_if_the_file_stays_shorter),
 		cmocka_unit_test(skips_the_old_file_if_the_new_one_grows_during_the_scan),
+		cmocka_unit_test(continues_in_an_archive_that_is_completed_after_its_input_is_removed),
 	};
 	char folder[] = "/tmp/test_rewrite.XXXXXX";
 	int failed;
