@@ -213,15 +213,16 @@ follow_through_steps() { # COMMAND
 
 # Rotates app.log to each name in turn, after a run that saw it empty.
 rotate_to() { # NAME...
-	local name n=0
+	local name n=1
 	rm -f app* state
 	put app.log </dev/null
 	quietly_once
 	for name; do
-		put app.log <<<$((++n))
+		put app.log <<<"$n"
 		mv app.log "$name"
+		n=$((n + 1))
 	done
-	put app.log <<<$((++n))
+	put app.log <<<"$n"
 }
 
 # bats test_tags=slow

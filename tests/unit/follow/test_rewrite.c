@@ -111,6 +111,12 @@ skips_the_old_file_if_the_new_one_grows_during_the_scan(void **state)
 	assert_int_equal(unlink("app.log") | unlink("app.log~"), 0);
 }
 
+static void
+shell(const char *command)
+{
+	assert_int_equal(system(command), 0);	/* NOLINT(cert-env33-c): the commands are constants */
+}
+
 /* The time in the future keeps the archive recent on a slow machine. */
 static void
 continues_in_an_archive_that_is_completed_after_its_input_is_removed(void **state)
@@ -119,12 +125,12 @@ continues_in_an_archive_that_is_completed_after_its_input_is_removed(void **stat
 	struct segment *s = read_2000_lines(&t);
 
 	(void)state;
-	assert_int_equal(system("gzip <app.log >whole && head -c 2000 whole >app.log.1.gz && "
-	    "touch -t 203701010000 app.log.1.gz && rm app.log && echo new >app.log"), 0);
+	shell("gzip <app.log >whole && head -c 2000 whole >app.log.1.gz && "
+	    "touch -t 203701010000 app.log.1.gz && rm app.log && echo new >app.log");
 	t.stale = true;
 	assert_true(tracker_scan(&t, NULL));
 	assert_true(t.stale);
-	assert_int_equal(system("tail -c +2001 whole >>app.log.1.gz"), 0);
+	shell("tail -c +2001 whole >>app.log.1.gz");
 	assert_true(tracker_scan(&t, NULL));
 	assert_false(t.stale);
 	assert_string_equal(s->path, "app.log.1.gz");
