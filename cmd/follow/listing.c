@@ -142,7 +142,7 @@ listing_classify(const char *base, const char *name)
 	else if (strncmp(name + len - (base_len - stem), base + stem, base_len - stem) == 0 &&
 	    parse_stamp(name + stem, len - base_len, &e))	/* app-2.log may be another instance's log */
 		e.kind = e.dated || name[stem] == '.' ? LISTING_ROTATED : LISTING_SIMILAR;
-	else if (strcmp(name + stem_length(name), ".tmp") == 0 &&	/* Logback's name for a file that it compresses */
+	else if (strcmp(name + stem_length(name), ".tmp") == 0 &&	/* a file that Logback compresses */
 	    !pattern_is_glob(base + stem))	/* app.log.1.tmp is no sign of a log that is named "app.log*" */
 		e.kind = LISTING_SIMILAR;
 	return e;
