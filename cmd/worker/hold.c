@@ -9,6 +9,7 @@
  * Resident handlers need thousands on a far link.  Their prefetch changes in large steps, because each one has a cost.
  */
 #include "connect/version.h"
+#include "settle/wear.h"
 #include "worker/worker.h"
 
 enum {
@@ -164,11 +165,11 @@ hold_time(const struct worker *w)
 	return tried == -1 || tried > soon ? tried : soon;
 }
 
-/* Before RabbitMQ 4.0, a quorum queue has no delivery limit by default, and then requeues to its end. */
+/* A quorum queue without a delivery limit requeues to its end.  That is the default before RabbitMQ 4.0. */
 static int64_t
 requeue_delay(struct worker *w, unsigned i)
 {
-	if (!version_reaches(w->mq, 4, 0) && rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC) {
+	if ((wear_limit() < 0 || !version_reaches(w->mq, 4, 0)) && rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC) {
 		rmq_probe_type(w->mq, i);
 		return KEEP_MS;
 	}

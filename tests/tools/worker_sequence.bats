@@ -29,6 +29,12 @@ runs_in_order() { # JOBS OPTION...
 	runs_in_order 100 --until-empty
 }
 
+@test "a quorum queue without a delivery limit" {
+	[[ $(peer version) != 3.* ]] || skip "this broker takes no delivery limit of -1"
+	queue declare --queue-type quorum --delivery-limit -1 "$q"
+	runs_in_order 100 --until-empty --delivery-limit -1
+}
+
 @test "an auto-delete queue" {
 	queue declare --auto-delete "$q"
 	runs_in_order 100 --until-empty
