@@ -154,10 +154,13 @@ def wrongly_selected(scenario, places):
                     and scenario.key(number) in last.selects)
 
 
+def retries(scenario):
+    return any("--delays" in step.command and not step.command.endswith("poison") for step in scenario.steps)
+
+
 def keys_are_promised(scenario):
     """Dead-lettering with a key replaces it, as do a quorum retry queue and a copy that must go by name."""
-    retried = any("--delays" in step.command and not step.command.endswith("poison") for step in scenario.steps)
-    return not (scenario.queue.name == "chain-end" or scenario.uses("$q.bouncing") or retried
+    return not (scenario.queue.name == "chain-end" or scenario.uses("$q.bouncing") or retries(scenario)
                 or scenario.lacks_permissions())
 
 
@@ -168,6 +171,7 @@ def violations(broker, scenario, name, folder):
     published = Counter(scenario.published() + arrived)
     saved = places.pop("saved")  # as a precaution, so it may also be elsewhere
     dead_by_name = places.pop("dead by name")  # in addition, for a copy that went by name
+    retried = [n for n in dead_by_name if retries(scenario) and (folder / f"tried.{n}").exists()]
     found = Counter(number for numbers in places.values() for number in numbers)
     broadcast = Counter(scenario.broadcast() + arrived + numbers_in(folder / "rebroadcast"))
     if scenario.expired:
@@ -175,7 +179,7 @@ def violations(broker, scenario, name, folder):
     bystander = Counter(broker.drain(name + ".bystander"))
     resent = {number for step in scenario.steps if step.fault for number in step.publishes}
     result = {
-        "lost": published - found - Counter(saved),
+        "lost": published - found - Counter(saved + retried),
         "never published": found.keys() - published.keys(),
         "bystander changed": (broadcast - bystander).keys() | (bystander - broadcast).keys() - resent,
         "wrongly selected": list(wrongly_selected(scenario, places)),
@@ -183,7 +187,7 @@ def violations(broker, scenario, name, folder):
     if keys_are_promised(scenario):
         result["dispatched by another key"] = [n for n, key in consumed(folder) if key != scenario.routing_key(n)]
     if not scenario.lacks_permissions():
-        result["dead-lettered by its queue's name"] = dead_by_name
+        result["dead-lettered by its queue's name"] = set(dead_by_name) - set(retried)
     if not any(step.fault for step in scenario.steps):
         most = math.prod(1 + step.bounces for step in scenario.steps)
         result["duplicated"] = [number for number, copies in found.items() if copies > most]
