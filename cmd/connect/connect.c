@@ -357,6 +357,8 @@ connect_config(const char *program)
 		state.other_user = check(strdup(urls.uris[0].user));
 	overrides_apply(&overrides, &urls, password);
 	connect_warn(&urls);
+	if (overrides.insecure && !urls.uris[0].tls && !overrides.https && typed_command())
+		tool_warn("warning: -k means --insecure, which has no effect without TLS; -r sets a routing key");
 	if (is_default)
 		parent_warn_if_other(&urls.uris[0]);
 	if (password != NULL)

@@ -26,8 +26,8 @@ receiver_check_filters(const struct consume *what)
 	if (!receiver_selects() || peek_only || what->misses)
 		return;
 	if (!stream_expected())
-		tool_usage("--%s would delete the other messages; add --peek, or use move (on a stream, add --offset)",
-		    option);
+		tool_usage("--%s would delete the other messages; add --peek (on a stream, --offset), or remove only "
+		    "the matches with move --discard", option);
 	stream_insist();
 }
 

@@ -12,6 +12,9 @@
 
 enum { COLUMN = 29 };
 
+#define BACKUP	"receive -q QUEUE --peek --until-empty -J > FILE"
+#define RESTORE	"send -J --restore -q QUEUE -f FILE"
+
 /* Words of other tools, and what to do here: a command of ours, if the program has it, or another program. */
 static const struct {
 	const char	*word, *command, *program;
@@ -33,7 +36,13 @@ static const struct {
 	{ "status", "stat", NULL },
 	{ "count", "stat", NULL },
 	{ "get", NULL, "receive" },
-	{ "peek", NULL, "receive --peek" },
+	{ "peek", NULL, "receive --peek -q QUEUE, with --long for headers and errors" },
+	{ "dump", NULL, BACKUP },
+	{ "export", NULL, BACKUP },
+	{ "backup", NULL, BACKUP },
+	{ "restore", NULL, RESTORE },
+	{ "import", NULL, RESTORE },
+	{ "requeue", NULL, "move --to-origin QUEUE" },
 	{ "publish", NULL, "send, or send --exchange" },
 	{ "move", NULL, "move, a program of its own" },
 };

@@ -83,6 +83,13 @@ static const struct {
 	{ "ls", "'rmq queue list' or 'rmq exchange list'" },
 	{ "list", "'rmq queue list' or 'rmq exchange list'" },
 	{ "purge", "'rmq queue purge'" },
+	{ "ping", "'rmq queue wait --ready'" },
+	{ "status", "'rmq queue wait --ready' or 'rmq queue list'" },
+	{ "health", "'rmq queue wait --ready' or 'rmq queue check'" },
+	{ "tap", "'rmq receive-logs -e EXCHANGE'" },
+	{ "tail", "'rmq receive-logs -e EXCHANGE'" },
+	{ "bind", "'rmq queue bind'" },
+	{ "definitions", "'rabbitmqctl export_definitions'" },
 };
 
 enum { PROGRAMS = sizeof programs / sizeof *programs, TOPICS = sizeof topics / sizeof *topics, LINE = 80 };

@@ -116,6 +116,15 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	worker --help | grep 'body on its standard input'
 }
 
+@test "-k and --timeout say what they do not mean" {
+	line="send -q $q -k key hi && worker -q $q --timeout 5 sleep 6"
+	run -0 typed "$line"
+	[[ $output == *'-k means --insecure, which has no effect without TLS; -r sets a routing key'* ]]
+	[[ $output == *'time limit reached; waiting for running jobs (--job-timeout limits a job)'* ]]
+	run -0 scripted "$line"
+	[[ $output != *insecure* && $output != *job-timeout* ]]
+}
+
 @test "first guesses work or get advice" {
 	fill "$q" 501
 	for how in typed scripted; do

@@ -80,7 +80,7 @@ load ../broker
 		move --discard -H a=b a|--discard publishes nothing, so it cannot be combined with --header
 		move --discard --priority 0 a|--discard publishes nothing, so it cannot be combined with --priority
 		move --discard --unset type a|--discard publishes nothing, so it cannot be combined with --unset
-		receive --filter a=b|--filter would delete the other messages; add --peek, or use move (on a stream, add --offset)
+		receive --filter a=b|--filter would delete the other messages; add --peek (on a stream, --offset), or remove only the matches with move --discard
 		receive-logs -q a --filter a=b|--filter would delete the other messages
 		queue|needs a command: declare, bind, unbind, delete, purge, list, stat, info, check or wait
 		queue --if-empty delete a|the command delete goes first, before all options
@@ -88,7 +88,12 @@ load ../broker
 		queue clear a|there is no command 'clear': use purge
 		queue show a|there is no command 'show': use stat
 		queue get a|there is no command 'get': use receive
-		queue peek a|there is no command 'peek': use receive --peek
+		queue peek a|there is no command 'peek': use receive --peek -q QUEUE, with --long for headers and errors
+		queue dump a|there is no command 'dump': use receive -q QUEUE --peek --until-empty -J > FILE
+		queue restore a|there is no command 'restore': use send -J --restore -q QUEUE -f FILE
+		queue requeue a|there is no command 'requeue': use move --to-origin QUEUE
+		receive --grep a|unknown option --grep: use --filter 'body~*TEXT*'
+		worker --retry-delay 1|unknown option --retry-delay: use --delays
 		queue publish a|there is no command 'publish': use send, or send --exchange
 		queue move a|there is no command 'move': use move, a program of its own
 		queue bind --match=any a amq.headers|--match needs headers to match; add --arg NAME=VALUE

@@ -60,6 +60,7 @@ const struct opt opt_policy[] = {
 	    "type of the retry queues (default: that of the existing ones, or else quorum)",
 	    .choices = retry_words },
 	{ 0, "retries", .ours = "use --attempts" },
+	{ 0, "retry-delay|backoff", .ours = "use --delays" },
 	{ 0, "dlq|dead-letter-queue", .ours = "use --setup" },
 	{ 0 }
 };
