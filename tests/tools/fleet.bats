@@ -15,6 +15,7 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	f=f$BATS_TEST_NUMBER
 	q=fleet_$BATS_TEST_NUMBER
+	need_steady_broker # fleet waits one second for answers
 	host=$(hostname)
 	guest=fleet_$BATS_TEST_NUMBER
 }
@@ -55,7 +56,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	send -q "$q.a" --message-id 'order "17"' x
 	send -q "$q.a" --message-id none y
 	await 10 eval '[ "$(grep -c . begun)" = 2 ]'
-	fleet -J "$f" >it
+	fleet -J -c 1 -W 60 "$f" >it
 	[ "$(json 'it["pid"], it["queues"], it["state"], it["running"], it["jobs"], it["succeeded"], it["failed"]' it)" = \
 		"[$a_pid, [\"$q\", \"$q.a\"], \"working\", 2, 2, 0, 0]" ]
 	[ "$(json '[(c["message_id"], c["routing_key"], c["queue"], c["attempt"]) for c in it["commands"]]' it)" = \
@@ -70,7 +71,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	send -q "$q.a" --message-id $'a\033[31mb' x
 	await 10 test -s begun
 	run -0 on_terminal "fleet -c 1 $f"
-	[[ ${lines[0]} =~ ^"host "\ *"  pid  since "\ *"  state    running  succeeded  failed  queues"$ ]]
+	[[ ${lines[0]} =~ ^"host"\ *"  pid  since "\ *"  state    running  succeeded  failed  queues"$ ]]
 	[[ ${lines[1]} =~ ^"$host "\ *"$a_pid  20"[0-9-]+T[0-9:]+"Z  working      1/2          0       0  $q,$q.a"$ ]]
 	[[ ${lines[2]} =~ ^"  0:00:"[0-9][0-9]"  message 'a\\033[31mb'"$ ]]
 	run -0 on_terminal "fleet -J -c 1 $f"
