@@ -49,6 +49,7 @@ const struct opt queue_check_options[] = {
 	{ 0, "max-ready", "N", set_threshold, &verdict.limits[VERDICT_READY],
 	    "critical above N ready messages; each limit also takes WARNING,CRITICAL",
 	    .max = UINT32_MAX, .common = true },
+	{ 0, "max-messages|max-depth", .ours = "use --max-ready" },
 	{ 0, "min-consumers", "N", set_threshold, &verdict.limits[VERDICT_CONSUMERS], "critical below N consumers",
 	    .max = UINT32_MAX, .common = true },
 	{ 0, "max-unacked", "N", set_threshold, &verdict.limits[VERDICT_UNACKED],

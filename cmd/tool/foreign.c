@@ -56,6 +56,12 @@ static const struct opt deletion[] = {
 	{ 0 }
 };
 
+static const struct opt purge[] = {
+	CONNECTION,
+	{ 0, "filter|body-json", .ours = "use move --discard --filter" },
+	{ 0 }
+};
+
 static const struct {
 	const char		*command;
 	const struct opt	*options;
@@ -68,6 +74,7 @@ static const struct {
 	{ "worker", worker },
 	{ "queue declare", declaration },
 	{ "queue delete", deletion },
+	{ "queue purge", purge },
 };
 
 const struct opt *

@@ -133,6 +133,11 @@ check_says() { # TEXT ARG...
 	[[ $output == "QUEUE OK - a: ready 0, consumers 0 | 'a.ready'=0;;;0 'a.consumers'=0;;;0" ]]
 }
 
+@test "--max-messages points to --max-ready" {
+	run -3 queue check "$q" --max-messages 2
+	[[ $output == *'unknown option --max-messages: use --max-ready'* ]]
+}
+
 @test "purge and delete take names, and say so if a name like a glob does not exist" {
 	send -q "$q.a" x
 	run -67 queue purge "$q.*"

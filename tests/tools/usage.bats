@@ -92,6 +92,7 @@ load ../broker
 		queue dump a|there is no command 'dump': use receive -q QUEUE --peek --until-empty -J > FILE
 		queue restore a|there is no command 'restore': use send -J --restore -q QUEUE -f FILE
 		queue requeue a|there is no command 'requeue': use move --to-origin QUEUE
+		queue purge a --filter b|unknown option --filter: use move --discard --filter
 		receive --grep a|unknown option --grep: use --filter 'body~*TEXT*'
 		worker --retry-delay 1|unknown option --retry-delay: use --delays
 		queue publish a|there is no command 'publish': use send, or send --exchange
