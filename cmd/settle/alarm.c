@@ -65,9 +65,9 @@ alarm_run(struct alarm *a, double estimated_bytes)
 {
 	struct rmq_event e;
 
-	if (!a->warned && estimated_bytes > THRESHOLD_BYTES) {
+	if (!a->warned && estimated_bytes > (double)THRESHOLD_BYTES) {
 		tool_warn("warning: holding the messages of this scan can take %.0f MB of the broker's memory or more; "
-		    "a memory alarm will end it", estimated_bytes / MB);
+		    "a memory alarm will end it", estimated_bytes / (double)MB);
 		a->warned = true;
 		a->mq = connect_open(&a->config);
 	}

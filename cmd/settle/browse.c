@@ -287,7 +287,7 @@ estimate_bytes(const struct browse *b, unsigned consumer, uint64_t held)
 
 	if (c->deliveries > 1 + SMALL_PAGE && c->length > (int64_t)c->deliveries)
 		held = smaller(held * (uint64_t)c->length / c->deliveries, b->config.limit);
-	return (double)held * (quorum ? QUORUM_COST : CLASSIC_COST + (double)c->bytes / (double)c->deliveries);
+	return (double)held * (double)(quorum ? QUORUM_COST : CLASSIC_COST + c->bytes / c->deliveries);
 }
 
 void

@@ -57,6 +57,6 @@ compat_poll(struct pollfd *fds, nfds_t count, int timeout_ms)
 	} while (ready == 0 && timeout_ms != 0);
 	return ready;
 }
-#define poll(fds, count, timeout_ms) compat_poll(fds, count, timeout_ms)
+#define poll(...) compat_poll(__VA_ARGS__)
 
 #endif
