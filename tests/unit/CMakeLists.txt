@@ -28,7 +28,7 @@ target_include_directories(test_macos SYSTEM BEFORE PRIVATE ${PROJECT_SOURCE_DIR
 if(CMAKE_SYSTEM_NAME STREQUAL Linux)
   add_unit_test(test_macos_poll compat/test_macos_poll.c)
   target_include_directories(test_macos_poll SYSTEM BEFORE PRIVATE ${PROJECT_SOURCE_DIR}/compat/macos)
-  target_compile_definitions(test_macos_poll PRIVATE F_FULLFSYNC=-1)
+  target_compile_definitions(test_macos_poll PRIVATE "F_FULLFSYNC=(-1)")
   target_link_options(test_macos_poll PRIVATE -Wl,--wrap=poll)
 endif()
 
