@@ -222,6 +222,9 @@ spawn_terminal() { # NAME WORDS
 	spawn "$1" /usr/bin/python3 -S "$tests/terminal.py" "$2"
 }
 
+# Types the line at the prompt of an interactive shell.
+typed() { "$tests/prompt.py" "${2:-bash}" "$1"; } # LINE [SHELL]
+
 # Print what a Python expression says of `it`, the JSON value in a file, as JSON.
 json() { # EXPRESSION FILE
 	/usr/bin/python3 -S -c 'import json, sys

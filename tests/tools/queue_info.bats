@@ -14,7 +14,6 @@ setup() {
 	export AMQP_MANAGEMENT_URL LC_ALL=C.UTF-8 no_proxy='*' XDG_CONFIG_HOME=$PWD
 }
 
-typed() { HOME=$PWD /usr/bin/python3 "$tests/keys.py" 'bash --norc' "PS1=REA''DY\\>" "$@"; } # LINE...
 finds() { [ "$(queue info -J "$1" | grep -o '"code":"[a-z_]*' | cut -c 9- | xargs)" = "$2" ]; } # QUEUE CODES
 shows() { queue info "${@:2}" | grep -E "$1"; }                                                # PATTERN ARG...
 

@@ -15,8 +15,6 @@ setup() {
 	export AMQP_MANAGEMENT_URL LC_ALL=C.UTF-8 no_proxy='*' XDG_CONFIG_HOME=$PWD
 }
 
-typed() { HOME=$PWD /usr/bin/python3 "$tests/keys.py" 'bash --norc' "PS1=REA''DY\\>" "$@"; } # LINE...
-
 # Forwards an unusual port to the broker, on a loopback address where SERVER has the API's default port.
 forward_beside() { # SERVER [ARG...]
 	host=127.58.72.$((1 + $$ % 250))

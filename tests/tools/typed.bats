@@ -15,7 +15,6 @@ setup() {
 	q=typed_$BATS_TEST_NUMBER
 }
 
-typed() { "$BATS_TEST_DIRNAME/../prompt.py" "${2:-bash}" "$1"; }          # LINE [SHELL]
 scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SHELL]
 
 @test "a late option is refused only when typed" {
