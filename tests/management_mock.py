@@ -18,7 +18,7 @@ import sys
 import urllib.parse
 
 IDENTITY = {
-    "/api/cluster-name": {"name": "mock"},
+    "/api/cluster-name": {"name": os.environ.get("MOCK_CLUSTER", "mock")},
     "/api/vhosts": [{"cluster_state": dict.fromkeys(os.environ.get("MOCK_NODES", "").split(), "running")}],
 }
 
@@ -69,6 +69,7 @@ def reply(behaviour, number, requests, login, totals):
         "down": (503, ""),
         "unknown": (404, '{"reason": "Not Found"}'),
         "unsampled": classic(incoming=[]),
+        "unlisted": classic(incoming=[], reductions=1),
         "no-search": (503, "") if requests > 1 else fine,
         "flaky": (503, "") if requests == 2 else fine,
         "restarts": (404, '{"reason": "Not Found"}') if requests == 2 else fine,

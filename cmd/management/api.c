@@ -18,7 +18,6 @@
 #include "management/reply.h"
 #include "management/text.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 
 enum { NOT_FOUND_RETRIES = 20, VERIFY_MS = 3000 };
 enum { BACKOFF_MS = 500, MIN_TIMEOUT_MS = 1000, MAX_TIMEOUT_MS = 86400 * 1000, DEFAULT_RETRY_MS = 60 * 1000 };
@@ -272,20 +271,29 @@ api_is_other_cluster(const char *name)
 	return other;
 }
 
+static void
+warn_unverified(struct endpoint *endpoint, const char *side)
+{
+	if (endpoint->unverified != NULL)
+		tool_warn("warning: the management API at %s may be another broker's, because the %s gave no cluster "
+		    "name; confirm the address with --management-url", endpoint->label, side);
+	endpoint->unverified = NULL;
+}
+
 /* A listing works without AMQP, so an unreachable port is no failure. */
 static void
-compare_clusters(const struct endpoint *endpoint, const char *api_name, int64_t limit_ms)
+compare_clusters(struct endpoint *endpoint, const char *api_name, int64_t limit_ms)
 {
 	const struct rmq_host *host = endpoint->unverified;
 	char *name = cluster_fetch_name(api.config, limit_ms);
 
-	if (*name != '\0' && !is_same_cluster(api_name, name))
+	if (*name == '\0')
+		warn_unverified(endpoint, "AMQP port");
+	else if (!is_same_cluster(api_name, name))
 		tool_fail(EX_CONFIG, "cannot use the management API at %s: it belongs to cluster '%s', but %s port %u "
 		    "is cluster '%s'; give the right address to --management-url", endpoint->label, api_name,
 		    host->name, host->port, name);
-	if (*name == '\0' && typed_command())
-		tool_warn("warning: %s port %u does not answer, so the management API at %s may be another broker's",
-		    host->name, host->port, endpoint->label);
+	endpoint->unverified = NULL;
 	free(name);
 }
 
@@ -299,10 +307,8 @@ verify_endpoint(const struct api_request *r, struct rmq_error *e)
 	if (endpoint->unverified == NULL)
 		return true;
 	reply = get_global("cluster-name", NULL, r->end, e);
-	if (*text_member(reply, "name") != '\0') {
+	if (*text_member(reply, "name") != '\0')
 		compare_clusters(endpoint, text_member(reply, "name"), loop_earlier(timeout_ms(r), VERIFY_MS));
-		endpoint->unverified = NULL;
-	}
 	json_decref(reply);
 	return !is_temporary(e);
 }
@@ -313,6 +319,8 @@ ask_any(const struct api_request *r, struct rmq_error *e)
 	for (size_t tried = 1;; tried++) {
 		json_t *reply = verify_endpoint(r, e) ? ask_current(r, e) : NULL;
 
+		if (e->status == RMQ_OK)
+			warn_unverified(&api.endpoints[api.current], "API");
 		if (!is_temporary(e) || tried == api.count || (r->end != 0 && rmq_now() >= r->end))
 			return reply;
 		api.current = (api.current + 1) % api.count;

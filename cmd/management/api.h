@@ -7,7 +7,7 @@
  * --connect-timeout, and once it has answered for that of --retry-time.  A caught signal ends the retries.
  *
  * An address that is guessed for an unusual AMQP port is verified before its first use: the program exits 78 if it
- * belongs to another cluster.
+ * belongs to another cluster, and warns if that is unknown.
  */
 #ifndef API_H
 #define API_H

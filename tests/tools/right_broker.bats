@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # A command uses the broker that was meant, or says that it does not.
+# shellcheck disable=SC2154 # variables of bats and broker.bash
 # bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
@@ -48,12 +49,24 @@ forward_beside() { # SERVER [ARG...]
 	forward_beside forward.py "$AMQP_MANAGEMENT_URL"
 	run -0 queue list -u "$forwarded" q
 	[[ ${#lines[@]} == 1 && $output == q$'\t'* ]]
+}
+
+@test "a guessed API that cannot be verified is used with one warning" {
+	queue declare q
+	forward_beside forward.py "$AMQP_MANAGEMENT_URL"
 	kill "$amqp_pid"
 	await_end "$amqp_pid"
-	run -0 on_terminal "queue list -J -u $forwarded q"
-	[ "${#lines[@]}" -eq 1 ]
-	run -0 typed "queue list -u $forwarded q"
-	[[ $output == *"does not answer, so the management API at http://$host:15672 may be another broker's"* ]]
+	run -0 --separate-stderr queue list -u "$forwarded" q
+	[[ $output == q$'\t'* && ${#stderr_lines[@]} == 1 ]]
+	[[ $stderr == *"the management API at http://$host:15672 may be another broker's, because the AMQP port gave no cluster name; confirm the address with --management-url" ]]
+	run -0 --separate-stderr queue list -u "$forwarded" --management-url "http://$host:15672" q
+	[ -z "$stderr" ]
+}
+
+@test "a guessed API without a cluster name is used with one warning" {
+	MOCK_CLUSTER='' forward_beside management_mock.py
+	run -0 --separate-stderr queue list -u "$forwarded"
+	[[ $stderr == *'because the API gave no cluster name'* && ${#stderr_lines[@]} == 1 ]]
 }
 
 @test "the nodes of an unnamed cluster may announce different names" {
