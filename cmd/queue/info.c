@@ -216,9 +216,12 @@ explain_missing(json_t *report, const json_t *row, bool current, const struct rm
 	} else if (!statistics_from_sample(row).sampled) {
 		add_missing(report, "The broker's statistics are disabled (management_agent.disable_metrics_collector),"
 		    " so rates, ages, consumers' details and, on older brokers, policies are unknown.");
-	} else if (row_number(row, "reductions") < 0 ||
-	    row_number(report, "consumers") > (double)json_array_size(json_object_get(row, "consumer_details"))) {
+	} else if (row_number(row, "reductions") < 0) {
 		add_missing(report, "The broker's statistics lag; try again in 10 seconds.");
+	} else if (row_number(report, "consumers") >
+	    (double)json_array_size(json_object_get(row, "consumer_details"))) {
+		add_missing(report, "The broker counts more consumers than it lists: its statistics lag, or a "
+		    "cancelled consumer still holds messages.");
 	}
 	if (!current)
 		add_missing(report, e->count == RMQ_COUNT_UNKNOWN && e->code == 0 ? "AMQP reports no messages and no "

@@ -177,3 +177,13 @@ spawn_mock() {
 	run -0 on_terminal 'queue info single'
 	[[ $output == *'and 2 more, which -J shows'* ]]
 }
+
+# bats test_tags=slow
+@test "a consumer that the API does not list is explained" {
+	spawn_mock
+	queue declare --queue-type classic q
+	spawn consumer receive -q q
+	await_consumers 30 1 q
+	AMQP_MANAGEMENT_URL=$api/unlisted says q \
+		'The broker counts more consumers than it lists: its statistics lag, or a cancelled consumer still holds messages.'
+}
