@@ -384,7 +384,7 @@ check_late_options(char *argv[], int first)
 		if (!opt_is_option(self.groups, *operand) || opt_is_option(foreign, *operand) ||
 		    (runs && (*operand)[1] != '-'))
 			continue;
-		if (typed_command() && self.tool->commands == NULL && self.tool->operands != NULL)
+		if (typed_command() && self.tool->operands != NULL)
 			refuse_late_option(*operand, argv);
 		if (runs)
 			tool_warn("warning: '%.*s' is given to the command, not to %s: "
@@ -419,7 +419,7 @@ tool_start(const struct tool *tool, int *argc, char ***argv)
 	if (*argc > 0)
 		first = parse(*argc, *argv);
 	typed_set_first_operand(first);
-	if (first > 0 && !tool->name_operands && strcmp((*argv)[first - 1], "--") != 0)
+	if (first > 0 && !tool->name_operands && tool->commands == NULL && strcmp((*argv)[first - 1], "--") != 0)
 		check_late_options(*argv, first);
 	ends_with_separator = first > 1 && first == *argc && strcmp((*argv)[first - 1], "--") == 0;
 	*argc -= first;

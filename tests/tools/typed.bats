@@ -84,6 +84,18 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	[ "$output" = " [x] Sent 'orders hi'" ]
 }
 
+@test "the advice for unread input keeps the options" {
+	run -64 typed "echo hi | send -q $q --vhost other"
+	[[ $output == *"use 'send -q $q --vhost other -' or "* ]]
+}
+
+@test "options after an unknown command get no warning of their own" {
+	for how in typed scripted; do
+		run -64 $how "queue peek $q --json"
+		[[ ${lines[0]} == "queue: there is no command 'peek'"* ]]
+	done
+}
+
 @test "the --setup line of a worker works" {
 	fill "$q" 3
 	line="worker -q $q --attempts 2 -c 1 -- true"
