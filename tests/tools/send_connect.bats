@@ -259,6 +259,16 @@ interrupts() { # PARENT
 		"$BATS_TEST_TMPDIR/late.out"
 }
 
+# bats test_tags=slow
+@test "a slow link is not reported as a failure to connect" {
+	need_steady_broker
+	cd "$BATS_TEST_TMPDIR"
+	declare_queue slow_link
+	spawn_proxy --delay 0.9
+	run -0 on_terminal "send -u $through$vhost -q slow_link x"
+	[ "$output" = " [x] Sent 'x'" ]
+}
+
 @test "ports of RabbitMQ that do not speak AMQP are named" {
 	run send -u amqp://127.0.0.1:15672 --connect-timeout 200ms x
 	[[ $output == *" (15672 is the port of the management UI, 5672 that of AMQP)" ]]
