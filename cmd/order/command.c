@@ -43,6 +43,8 @@ static const struct {
 	{ "restore", NULL, RESTORE },
 	{ "import", NULL, RESTORE },
 	{ "requeue", NULL, "move --to-origin QUEUE" },
+	{ "replay", NULL, "move --to-origin QUEUE" },
+	{ "redrive", NULL, "move --to-origin QUEUE" },
 	{ "publish", NULL, "send, or send --exchange" },
 	{ "move", NULL, "move, a program of its own" },
 };

@@ -89,6 +89,8 @@ static const struct {
 	{ "tap", "'rmq receive-logs -e EXCHANGE'" },
 	{ "tail", "'rmq receive-logs -e EXCHANGE'" },
 	{ "bind", "'rmq queue bind'" },
+	{ "replay", "'rmq move --to-origin QUEUE'" },
+	{ "vhost", "'rabbitmqctl add_vhost', or 'rmq sandbox' for a temporary one" },
 	{ "definitions", "'rabbitmqctl export_definitions'" },
 };
 

@@ -23,6 +23,7 @@ static const struct opt receiver[] = {
 	CONNECTION,
 	{ 'e', "exchange", .ours = "use receive-logs -e, or bind the queue with 'queue bind'" },
 	{ 'r', "routing-key", .ours = "use receive-logs -e, or bind the queue with 'queue bind'" },
+	{ 0, "reject|nack", .ours = "use worker -q QUEUE -c 1 --exit-map 1=reject -- false" },
 	{ 0 }
 };
 
@@ -59,6 +60,7 @@ static const struct opt deletion[] = {
 static const struct opt purge[] = {
 	CONNECTION,
 	{ 0, "filter|body-json", .ours = "use move --discard --filter" },
+	{ 0, "grep", .ours = "use move --discard --filter 'body~*TEXT*'" },
 	{ 0 }
 };
 

@@ -87,7 +87,8 @@ install_copy() {
 	for row in "publish:'rmq send'" "get:'rmq receive -c 1'" "peek:'rmq receive --peek'" "purge:'rmq queue purge'" \
 		"ping:'rmq queue wait --ready'" "status:'rmq queue wait --ready' or 'rmq queue list'" \
 		"health:'rmq queue wait --ready' or 'rmq queue check'" "tap:'rmq receive-logs -e EXCHANGE'" \
-		"definitions:'rabbitmqctl export_definitions'" \
+		"definitions:'rabbitmqctl export_definitions'" "replay:'rmq move --to-origin QUEUE'" \
+		"vhost:'rabbitmqctl add_vhost', or 'rmq sandbox' for a temporary one" \
 		"consume:'rmq receive' to print messages, or 'rmq worker' to run a command for each" \
 		"ls:'rmq queue list' or 'rmq exchange list'"; do
 		run -64 rmq "${row%%:*}"

@@ -107,6 +107,26 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	[ -z "$output" ]
 }
 
+@test "a worker with a count says why a failed job is not dead-lettered" {
+	fill "$q" 1
+	line="worker -q $q -c 1 -- sh -c 'exit 65'"
+	run ! typed "$line"
+	[[ $output == *'it goes back to its queue'*'worker --setup with the same options'* ]]
+	run ! scripted "$line"
+	[[ $output == *'it goes back to its queue'* && $output != *--setup* ]]
+}
+
+@test "the line that deletes queues by pattern works" {
+	need_control management
+	for name in "$q" "$q a" "$q b"; do declare_queue "$name"; done
+	run -0 typed "queue delete '$q *'"
+	line=${output##*hint: to delete every match: }
+	[ "$line" = "rmq queue list 'PATTERN' | cut -f 1 | xargs -r -d '\n' -n 1 rmq queue delete --" ]
+	AMQP_MANAGEMENT_URL=$("$broker" management-url) typed "${line/PATTERN/$q *}"
+	for name in "$q a" "$q b"; do run -67 queue stat "$name"; done
+	queue stat "$q"
+}
+
 @test "receive into head says how many messages it took" {
 	fill "$q" 2000
 	run -0 typed "receive -q $q | head -3"

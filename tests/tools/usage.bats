@@ -93,6 +93,9 @@ load ../broker
 		queue restore a|there is no command 'restore': use send -J --restore -q QUEUE -f FILE
 		queue requeue a|there is no command 'requeue': use move --to-origin QUEUE
 		queue purge a --filter b|unknown option --filter: use move --discard --filter
+		queue purge a --grep b|unknown option --grep: use move --discard --filter 'body~*TEXT*'
+		queue replay a|there is no command 'replay': use move --to-origin QUEUE
+		receive --reject|unknown option --reject: use worker -q QUEUE -c 1 --exit-map 1=reject -- false
 		receive --grep a|unknown option --grep: use --filter 'body~*TEXT*'
 		worker --retry-delay 1|unknown option --retry-delay: use --delays
 		queue publish a|there is no command 'publish': use send, or send --exchange
