@@ -141,8 +141,7 @@ spawn_mock() {
 
 # bats test_tags=slow
 @test "first guesses point to the right command" {
-	run -0 typed 'queue consumers q' 'queue bindings q' 'exchange info e' 'send -e amq.direct -r none x' \
-		'queue declare --queue=x'
+	run -64 typed 'queue consumers q; queue bindings q; exchange info e; send -e amq.direct -r none x; queue declare --queue=x'
 	[[ $output == *"'consumers': use info"*"'bindings': use info"*"'info': use list"* ]]
 	[[ $output == *"(NO_ROUTE; see 'rmq exchange list')"*"--queue: the queue's name is an operand"* ]]
 	run -64 on_terminal 'queue declare --queue x'
