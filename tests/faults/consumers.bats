@@ -48,6 +48,7 @@ cut_off() { # STATUS PROGRAM ARG...
 }
 
 # The program empties the queue, slowly, and the queue's leader stops in the middle.
+# It needs a fixed prefetch, or the leader may stop during a new subscription, which times out instead.
 pause_leader() { # LINE COMMAND...
 	local line=$1
 	shift
@@ -65,12 +66,12 @@ pause_leader() { # LINE COMMAND...
 	queue declare --queue-type=quorum "$q"
 	queue declare "$q.to"
 	pause_leader "receive: cannot tell whether queue '$q' is empty: it has no leader, or is too busy to answer; waiting" \
-		receive --rate 500 --until-empty -q "$q"
+		receive -p 512 --rate 500 --until-empty -q "$q"
 	kill -TERM "$it_pid"
 	expect_status 0 it
 	queue purge "$q"
 	pause_leader "move: cannot tell whether queue '$q' is empty: it has no leader, or is too busy to answer" \
-		move --rate 500 "$q" "$q.to"
+		move -p 2000 --rate 500 "$q" "$q.to"
 	# Whether the leader answers again before move ends decides whether its acks are in doubt.
 	await_end "$it_pid" 60
 	if grep -q 'in-doubt=[1-9]' it.err; then expect_status 75 it; else expect_status 1 it; fi
