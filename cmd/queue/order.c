@@ -63,8 +63,8 @@ tell_deleted(const char *name, bool existed, uint32_t messages)
 		tool_warn("nothing was deleted: there is no queue '%s'%s", name,
 		    is_like_pattern(name) ? "; delete takes a name, not a pattern" : "");
 	if (!existed && is_like_pattern(name) && typed_command())
-		tool_warn("hint: to delete every match: rmq queue list 'PATTERN' | cut -f 1 | "
-		    "xargs -r -d '\\n' -n 1 rmq queue delete --");
+		tool_warn("hint: to delete every match, give both commands your connection options: "
+		    "rmq queue list 'PATTERN' | cut -f 1 | xargs -r -d '\\n' -n 1 rmq queue delete --");
 }
 
 static int
