@@ -95,7 +95,7 @@ spawn_mock() {
 	await 60 shows 'jobs.dead: ready 1' jobs
 	"$broker" ctl set_policy -p "$VHOST" wide '^jobs' '{"delivery-limit": 5, "dead-letter-exchange": "other"}'
 	await 60 finds jobs 'no_consumer policy_on_retry_queue policy_on_return_exchange'
-	says jobs "'wide' reaches retry or dead queues, such as" 'An expiry, TTL or limit in it can drop their messages.' \
+	await 60 says jobs "'wide' reaches retry or dead queues, such as" 'An expiry, TTL or limit in it can drop their messages.' \
 		"'wide' reaches the return exchange" 'If it federates, returned messages are copied to the other site.'
 	await 60 shows 'delivery-limit = 5 \(policy\)' jobs
 	shows "dead-letter-exchange = '' \\(argument\\)" jobs
