@@ -160,7 +160,7 @@ expect_status() { # STATUS NAME [SECS]
 # Clients come to $url, and what each says before it listens is a line of turns.out in the test's directory.
 spawn_turns() { # [PORT [ANSWER]]
 	local rest=${AMQP_URL##*@}
-	spawn turns /usr/bin/python3 -S "$tests/turns.py" "$@"
+	spawn turns /usr/bin/python3 -S "$tests/helpers/turns.py" "$@"
 	await 5 test -s turns.out
 	port=$(head -n 1 turns.out)
 	url=${AMQP_URL%"$rest"}127.0.0.1:$port/${rest#*/}
@@ -190,18 +190,18 @@ age_queues() {
 	sleep 2
 }
 
-# pika at the other end; tests/peer.py says what it can. Another python3 may be first in PATH.
+# pika at the other end; tests/helpers/peer.py says what it can. Another python3 may be first in PATH.
 peer() { # COMMAND ARG...
 	local -
 	set +T
 	ask_peer "$@" || return
 }
 
-# scripts/test starts tests/peer_server.py, which cannot read our standard input.
+# scripts/test starts tests/helpers/peer_server.py, which cannot read our standard input.
 ask_peer() { # COMMAND ARG...
 	local error
 	if [[ -z ${RMQ_PEER_PORT:-} || ${4:-} == - ]]; then
-		/usr/bin/python3 "$tests/peer.py" "$@"
+		/usr/bin/python3 "$tests/helpers/peer.py" "$@"
 		return
 	fi
 	{
@@ -214,16 +214,16 @@ ask_peer() { # COMMAND ARG...
 
 # Run words of /bin/sh on a terminal; what they write there, on either output, is printed.
 on_terminal() { # WORDS
-	/usr/bin/python3 -S "$tests/terminal.py" "$1" </dev/null
+	/usr/bin/python3 -S "$tests/helpers/terminal.py" "$1" </dev/null
 }
 
 # The same beside the test: see spawn. What they wrote is in NAME.out; the terminal goes when the test ends.
 spawn_terminal() { # NAME WORDS
-	spawn "$1" /usr/bin/python3 -S "$tests/terminal.py" "$2"
+	spawn "$1" /usr/bin/python3 -S "$tests/helpers/terminal.py" "$2"
 }
 
 # Types the line at the prompt of an interactive shell.
-typed() { "$tests/prompt.py" "${2:-bash}" "$1"; } # LINE [SHELL]
+typed() { "$tests/helpers/prompt.py" "${2:-bash}" "$1"; } # LINE [SHELL]
 
 # Print what a Python expression says of `it`, the JSON value in a file, as JSON.
 json() { # EXPRESSION FILE

@@ -94,8 +94,8 @@ def main(kind, jobs, kills, broker_kills):
     random.seed(os.environ.get("RMQ_SEED"))
     random.shuffle(victims)
     work(options, jobs, victims)
-    subprocess.run(["/usr/bin/python3", os.path.join(os.path.dirname(__file__), "..", "peer.py"), "await-consumers",
-                    str(PEACE), "0", queue], check=True)
+    subprocess.run(["/usr/bin/python3", os.path.join(os.path.dirname(__file__), "../helpers/peer.py"),
+                    "await-consumers", str(PEACE), "0", queue], check=True)
     status = start([*options, "--until-empty", "--timeout", "900"]).wait()
     dead = set(map(int, subprocess.check_output(["receive", "-q", f"{queue}.dead", "--until-empty"]).split()))
     done = [number for number, _ in records()]

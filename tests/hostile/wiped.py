@@ -12,7 +12,7 @@ import subprocess
 import sys
 import threading
 
-sys.path.append(str(pathlib.Path(__file__).parent.parent))
+sys.path.append(str(pathlib.Path(__file__).parent.parent / "helpers"))
 
 from liar import Listener  # noqa: E402 (it needs what is in the folder above)
 from scene import is_sanitized  # noqa: E402

@@ -25,7 +25,8 @@ configure() {
 
 # The line is completed, and then given to printf, which shows the words that a program would get.
 becomes() { # KEYS LAST-WORD
-	HOME=$PWD /usr/bin/python3 "$tests/keys.py" "$shell" "$prepare" "$1"$'\t\001'"printf '%s\\n' "$'\005 >words'
+	HOME=$PWD /usr/bin/python3 "$tests/helpers/keys.py" "$shell" "$prepare" \
+		"$1"$'\t\001'"printf '%s\\n' "$'\005 >words'
 	[ "$(tail -n 1 words)" = "$2" ]
 }
 
@@ -75,7 +76,7 @@ completes() { # SHELL PREPARATION
 
 @test "the line's connection options count, nothing prompts, and a silent API is given up" {
 	configure
-	spawn mock /usr/bin/python3 "$tests/management_mock.py" 127.0.0.1 0
+	spawn mock /usr/bin/python3 "$tests/helpers/management_mock.py" 127.0.0.1 0
 	await 30 test -s mock.out
 	api=http://127.0.0.1:$(cat mock.out)
 	await 20 sh -c "rmq __complete '' send --management-url $api -q | grep -x q"

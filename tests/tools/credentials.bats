@@ -56,7 +56,7 @@ need_tokens() {
 }
 
 token() { # SECS: the command that prints one, and keeps it in ./tokens
-	echo "/usr/bin/python3 $tests/signed.py $KEY $1 $PWD/tokens"
+	echo "/usr/bin/python3 $tests/helpers/signed.py $KEY $1 $PWD/tokens"
 }
 
 has_tokens() { # N
@@ -176,7 +176,7 @@ cut_connections() {
 @test "a token that the broker does not know is refused with 77" {
 	need_tokens
 	echo other >other
-	run -77 send -u "$url" -q "$name" --password-command "/usr/bin/python3 $tests/signed.py other 60" x
+	run -77 send -u "$url" -q "$name" --password-command "/usr/bin/python3 $tests/helpers/signed.py other 60" x
 }
 
 @test "--password-command: no password is 78, with the reason" {

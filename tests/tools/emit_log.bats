@@ -14,7 +14,7 @@ teardown() { end_spawned; }
 subscribe() { # NAME EXCHANGE TYPE N KEY...
 	local name=$1
 	shift
-	spawn "$name" /usr/bin/python3 "$tests/peer.py" subscribe "$@"
+	spawn "$name" /usr/bin/python3 "$tests/helpers/peer.py" subscribe "$@"
 	await_log Waiting "$BATS_TEST_TMPDIR/$name.out"
 }
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # The examples of README.md and of the manual work as they are written.
 #
-# README.md and the pages that are not about one program tell what terminals show: tests/session.py sees to these.
+# README.md and the pages that are not about one program tell what terminals show: session.py sees to these.
 # Elsewhere an example is a command line in an sh block of docs/reference/. Each runs in a directory with the files
 # that examples speak of, on a broker with their queues and listeners. It must exit 0 and be silent on standard error.
 # What receives must print something, what emits must be heard, what serves must answer. What does not end by itself is
@@ -224,7 +224,7 @@ alone() { # COMMAND...
 
 # A page whose sh blocks are terminals.
 walk() { # PAGE
-	alone /usr/bin/python3 "$tests/session.py" "$1"
+	alone /usr/bin/python3 "$tests/helpers/session.py" "$1"
 }
 
 @test "the pages by topic" {
@@ -243,7 +243,7 @@ walk() { # PAGE
 	printf two >msg-0000
 	echo '{"headers": null, "properties": {"timestamp": "2026-11-23 08:00:00 +0100 CET"}}' >msg-0000-headers+properties.json
 	drop_all
-	/usr/bin/python3 "$tests/session.py" "$root/docs/recipes.md"
+	/usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md"
 	[ "$(receive -q rehearsal --until-empty)" = $'disk is slow\ndisk is gone' ]
 	[ "$(receive -q imported --until-empty -F '%s:%T ')" = 'one: two:1795417200 ' ]
 	drop_all
@@ -275,7 +275,7 @@ walk() { # PAGE
 	for name in send receive worker move queue exchange spool expect sandbox fleet; do
 		ln -s "$(type -P false)" "shadow/$name"
 	done
-	alone env -C empty PATH="$PWD/shadow:$PATH" /usr/bin/python3 "$tests/session.py" "$root/README.md"
+	alone env -C empty PATH="$PWD/shadow:$PATH" /usr/bin/python3 "$tests/helpers/session.py" "$root/README.md"
 }
 
 @test "the picture in README.md" {

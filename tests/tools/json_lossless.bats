@@ -11,8 +11,8 @@ load ../broker
 setup() { cd "$BATS_TEST_TMPDIR" || return; }
 setup_file() { new_vhost; }
 
-corpus() { "$tests/frames.py" corpus "$1"; }
-bytes() { "$tests/frames.py" get "$1"; }
+corpus() { "$tests/helpers/frames.py" corpus "$1"; }
+bytes() { "$tests/helpers/frames.py" get "$1"; }
 
 @test "every property, every type, names and bodies of any bytes" {
 	corpus original

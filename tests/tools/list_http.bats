@@ -12,7 +12,7 @@ setup() {
 	export AMQP_URL=amqp://me:pw@$host no_proxy='*' XDG_CONFIG_HOME=$PWD
 	unset AMQP_MANAGEMENT_URL AMQP_CONTEXT
 	umask 077
-	spawn mock /usr/bin/python3 "$tests/management_mock.py" 127.0.0.1 0
+	spawn mock /usr/bin/python3 "$tests/helpers/management_mock.py" 127.0.0.1 0
 	await 5 test -s mock.out
 	api=http://127.0.0.1:$(cat mock.out)
 }
@@ -20,7 +20,7 @@ setup() {
 teardown() { end_spawned; }
 
 serve_default_port() { # PORT [CERTIFICATES]
-	spawn default /usr/bin/python3 "$tests/management_mock.py" "$host" "$@"
+	spawn default /usr/bin/python3 "$tests/helpers/management_mock.py" "$host" "$@"
 	await 5 grep -q . default.out default.err
 	[ -s default.out ] || skip "cannot listen on $host:$1"
 }
@@ -36,7 +36,7 @@ fails() { # STATUS BEHAVIOUR REASON
 	serve_default_port 15672
 	run -0 queue list -u "amqp://me:pw@$host:1/a%2Fb"
 	[ "$(tail -n 1 default.out)" = "/api/queues/a%2Fb Basic bWU6cHc=" ]
-	spawn second /usr/bin/python3 "$tests/management_mock.py" "${host/.70./.71.}" 15672
+	spawn second /usr/bin/python3 "$tests/helpers/management_mock.py" "${host/.70./.71.}" 15672
 	await 5 test -s second.out
 	kill "$default_pid"
 	await_end "$default_pid"

@@ -20,7 +20,7 @@ need_management() {
 }
 
 use_mock() { # BEHAVIOUR
-	[ -e mock.out ] || spawn mock /usr/bin/python3 "$tests/management_mock.py" 127.0.0.1 0
+	[ -e mock.out ] || spawn mock /usr/bin/python3 "$tests/helpers/management_mock.py" 127.0.0.1 0
 	await 5 test -s mock.out
 	AMQP_MANAGEMENT_URL=http://127.0.0.1:$(head -n 1 mock.out)/$1
 }

@@ -24,7 +24,7 @@ says() { # QUEUE TEXT...
 }
 
 spawn_mock() {
-	spawn mock /usr/bin/python3 "$tests/management_mock.py" 127.0.0.1 0
+	spawn mock /usr/bin/python3 "$tests/helpers/management_mock.py" 127.0.0.1 0
 	await 30 test -s mock.out
 	api=http://127.0.0.1:$(cat mock.out)
 }

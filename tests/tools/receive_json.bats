@@ -67,7 +67,7 @@ setup() {
 }
 
 @test "properties that cannot be decoded are kept as they are, and the body is there" {
-	"$tests/frames.py" deep "$q" 200
+	"$tests/helpers/frames.py" deep "$q" 200
 	run -0 --separate-stderr receive -q "$q" -c 1 -J
 	[[ $output == *'"properties":{"$undecodable":"'*'"},"payload_bytes":4,"payload":"deep",'* ]]
 	[[ $stderr == 'receive: cannot decode the properties of message with key '"'$q': "* ]]

@@ -158,7 +158,7 @@ make_dead_letter() {
 }
 
 @test "a message whose properties cannot be decoded still shows its body" {
-	"$tests/frames.py" deep "$q" 200
+	"$tests/helpers/frames.py" deep "$q" 200
 	run -0 --separate-stderr receive -q "$q" -c 1 --long
 	[[ $output == *$'\nproperties  cannot be decoded\nbody        4 bytes of text\n  deep' ]]
 }

@@ -19,10 +19,10 @@ setup() {
 # Forwards an unusual port to the broker, on a loopback address where SERVER has the API's default port.
 forward_beside() { # SERVER [ARG...]
 	host=127.58.72.$((1 + $$ % 250))
-	spawn api /usr/bin/python3 "$tests/$1" "$host" 15672 "${@:2}"
+	spawn api /usr/bin/python3 "$tests/helpers/$1" "$host" 15672 "${@:2}"
 	await 30 grep -q . api.out api.err
 	[ -s api.out ] || skip "cannot listen on $host:15672"
-	spawn amqp /usr/bin/python3 "$tests/forward.py" "$host" 0 "$AMQP_URL"
+	spawn amqp /usr/bin/python3 "$tests/helpers/forward.py" "$host" 0 "$AMQP_URL"
 	await 30 test -s amqp.out
 	forwarded=${AMQP_URL%@*}@$host:$(cat amqp.out)/${AMQP_URL##*/}
 }

@@ -208,7 +208,7 @@ tls_front() { # NAME HOST:PORT
 }
 
 @test "each write that fails is reported, and what may exist is deleted" {
-	spawn mock /usr/bin/python3 "$tests/management_mock.py" 127.0.0.1 0
+	spawn mock /usr/bin/python3 "$tests/helpers/management_mock.py" 127.0.0.1 0
 	await 5 test -s mock.out
 	mock=http://127.0.0.1:$(<mock.out)
 	run -69 sandbox --management-url "$mock/fail-1-504" touch ran

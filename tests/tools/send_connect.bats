@@ -193,7 +193,7 @@ interrupts() { # PARENT
 	local words how='-u amqp://guest@127.0.0.1:1 --ask-password'
 	for words in 'send @ x' 'emit_log @ x' 'receive @ -q a' 'receive_logs @' 'worker @ true' 'move @ a b' \
 		'rpc-call @ x' 'queue stat @ a'; do
-		spawn asked /usr/bin/python3 "$tests/terminal.py" "exec ${words/@/"$how"}"
+		spawn asked /usr/bin/python3 "$tests/helpers/terminal.py" "exec ${words/@/"$how"}"
 		await 10 grep -q "Password for guest: " "$BATS_TEST_TMPDIR/asked.out"
 		await 10 interrupts "$asked_pid"
 		expect_status 254 asked
@@ -254,7 +254,7 @@ interrupts() { # PARENT
 }
 
 @test "who waits on a terminal hears for what, and what to do" {
-	spawn late /usr/bin/python3 "$tests/terminal.py" 'exec send -u amqp://127.0.0.1:1 x'
+	spawn late /usr/bin/python3 "$tests/helpers/terminal.py" 'exec send -u amqp://127.0.0.1:1 x'
 	await_log '^send: cannot connect to 127.0.0.1:1: .*; still trying (--wait sets the time limit)$' \
 		"$BATS_TEST_TMPDIR/late.out"
 }

@@ -17,7 +17,7 @@ listen() { # NAME COMMAND-LINE
 }
 
 observe() { # EXCHANGE TYPE COUNT KEY...
-	spawn pika /usr/bin/python3 "$tests/peer.py" subscribe "$@"
+	spawn pika /usr/bin/python3 "$tests/helpers/peer.py" subscribe "$@"
 	await_log Waiting pika.out
 }
 

@@ -48,7 +48,7 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	run -64 typed 'receive-logs -e amq.direct'
 	[[ $output == *'direct exchange, which has no wildcard: name the routing keys'* ]]
 	for option in '' --declare=passive; do
-		spawn logs "$BATS_TEST_DIRNAME/../prompt.py" bash "receive-logs -e $q -c 1 $option"
+		spawn logs "$tests/helpers/prompt.py" bash "receive-logs -e $q -c 1 $option"
 		await 60 send -e "$q" -r a.b heard
 		expect_status 0 logs
 		grep heard logs.out
@@ -66,7 +66,7 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	echo "receive-logs -e $q.2 -c 1" >script
 	for line in "receive-logs -e $q.1 -c 1" 'bash script'; do
 		exchange declare "$q.$((++n))" topic
-		AMQP_URL=$guest_url spawn logs "$tests/prompt.py" bash "$line"
+		AMQP_URL=$guest_url spawn logs "$tests/helpers/prompt.py" bash "$line"
 		await 60 send -e "$q.$n" -r a.b heard
 		expect_status 0 logs
 		grep heard logs.out
@@ -191,7 +191,7 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 		run -0 env -u AMQP_URL unshare --map-root-user --net sh -c 'ip link set lo up
 			socat TCP-LISTEN:5672,fork UNIX-CONNECT:broker >/dev/null 2>&1 3>&- &
 			trap "kill $!" EXIT
-			"$0" bash "$1"' "$tests/prompt.py" "$line"
+			"$0" bash "$1"' "$tests/helpers/prompt.py" "$line"
 		[[ $output == *amqp://*localhost* ]]
 	done
 }

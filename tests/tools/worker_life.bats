@@ -26,7 +26,7 @@ lines_are() { # N PATTERN FILE
 # --- what it tells --------------------------------------------------------------------------------
 
 supervise() {
-	spawn supervisor /usr/bin/python3 "$tests/supervisor.py" "$PWD/notify"
+	spawn supervisor /usr/bin/python3 "$tests/helpers/supervisor.py" "$PWD/notify"
 	await 5 test -S notify
 	export NOTIFY_SOCKET=$PWD/notify
 }
