@@ -21,7 +21,6 @@
 #include "output/options.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 
 enum type { FANOUT, DIRECT, TOPIC, HEADERS, OTHER };
 
@@ -111,7 +110,7 @@ use_existing_type(int nkeys)
 static bool
 binds_wildcard(int nkeys)
 {
-	return nkeys == 0 && exchange != NULL && queue == NULL && (!type_known || (type == TOPIC && typed_command()));
+	return nkeys == 0 && exchange != NULL && queue == NULL && (!type_known || type == TOPIC);
 }
 
 static void
@@ -157,8 +156,7 @@ main(int argc, char *argv[])
 	struct rmq *mq;
 
 	tool_start(&tool, &argc, &argv);
-	if (typed_command())
-		use_existing_type(argc);
+	use_existing_type(argc);
 	check_operands(argc, argv);
 	if (binds_wildcard(argc))
 		argv = everything;

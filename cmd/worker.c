@@ -20,7 +20,6 @@
 #include "output/options.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 #include "worker/input_options.h"
 #include "worker/results.h"
 #include "worker/retry/setup.h"
@@ -109,17 +108,6 @@ take_options(struct worker *w, char **command)
 	w->replies_to = reply;
 }
 
-/* The tutorial's worker acknowledges messages without processing them. */
-static void
-refuse_missing_command(const struct worker *w)
-{
-	if (w->command != NULL || !w->queues_named || chat == CHAT_ALWAYS || !typed_command())
-		return;
-	tool_warn("without a command, the messages would be deleted unprocessed");
-	tool_warn("you probably meant: %s -- COMMAND", typed_options());
-	tool_fail(EX_USAGE, "to insist: %s --chat=always", typed_options());
-}
-
 int
 main(int argc, char *argv[])
 {
@@ -144,11 +132,9 @@ main(int argc, char *argv[])
 		config.retry_limit = -1;
 	reply_check_options(reply);
 	worker_check_input(argv);
-	refuse_missing_command(&w);
 	turns_begin(&w, &prefetch);
 	hold_begin(&w, prefetch);
 	worker_begin(&w, (int)notify_fd);
-	queues_warn_if_pretending(&w);
 	worker_run(&w);
 	worker_free(&w);
 	return tool_end(worker_verdict(&w));

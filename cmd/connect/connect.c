@@ -22,7 +22,6 @@
 #include "loop/loop.h"
 #include "message/declare.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 #include "tool/words.h"
 
 enum { SECOND = 1000, DEFAULT_WAIT = 60 * SECOND };
@@ -217,7 +216,7 @@ use_context(void)
 	if (given.count > 0 && context != NULL)
 		tool_usage("--url and --context exclude each other");
 	if (given.count == 0 && context == NULL && urls_variable() != NULL && named != NULL && *named != '\0' &&
-	    typed_command())
+	    tool_has_terminal())
 		tool_warn("warning: %s is set, so %s=%s is ignored; unset it, or use --context", urls_variable(),
 		    urls_context_variable, named);
 	if (given.count > 0 || (context == NULL && urls_variable() != NULL))
@@ -357,7 +356,7 @@ connect_config(const char *program)
 		state.other_user = check(strdup(urls.uris[0].user));
 	overrides_apply(&overrides, &urls, password);
 	connect_warn(&urls);
-	if (overrides.insecure && !urls.uris[0].tls && !overrides.https && typed_command())
+	if (overrides.insecure && !urls.uris[0].tls && !overrides.https && tool_has_terminal())
 		tool_warn("warning: -k means --insecure, which has no effect without TLS; -r sets a routing key");
 	if (is_default)
 		parent_warn_if_other(&urls.uris[0]);

@@ -13,7 +13,6 @@
 #include "loop/status.h"
 #include "output/print.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 
 static bool
 passed(int64_t deadline)
@@ -164,7 +163,7 @@ report_output(const struct receiver *r)
 
 	if (r->out.error == EPIPE && reader->tracked && (reader_pending(reader) || reader->read == 0))
 		tool_warn("the reader of standard output has exited; unread messages stay in the queue");
-	if (r->out.error == EPIPE && typed_command() && r->takes && !r->what->misses && !r->sources->stream &&
+	if (r->out.error == EPIPE && tool_has_terminal() && r->takes && !r->what->misses && !r->sources->stream &&
 	    r->out.ndelivered > 1)
 		tool_warn("hint: the reader took %" PRIu64 " messages from the queue, whether or not it used them; "
 		    "-c 3 takes only three, and --peek takes none", r->out.ndelivered);

@@ -8,8 +8,8 @@
 
 #include "input/default.h"
 #include "input/source.h"
+#include "tool/cmdline.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 
 enum { COMMAND_SIZE = 1024 };
 
@@ -40,8 +40,8 @@ suggest_input(const struct destination_options *destination, const char *other_i
 	append(command, "-q ", destination->queue);
 	append(command, "-e ", destination->exchange);
 	append(command, "-r ", destination->routing_key);
-	if (typed_command())	/* with all of its options, which may select another broker */
-		strlcpy(command, typed_options(), sizeof command);
+	if (tool_has_terminal())	/* with all of its options, which may select another broker */
+		strlcpy(command, cmdline_options(), sizeof command);
 	append(operands, "", destination->operands);
 	tool_usage("nothing to send: standard input is read only on request; use '%s%s -' or '%s %s%s'", command,
 	    operands, command, other_input, operands);

@@ -16,7 +16,6 @@
 #include "output/options.h"
 #include "output/print.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 
 enum { NOTHING = -1 };
 
@@ -231,7 +230,7 @@ suggest_raw(const struct output *out, struct rmq_bytes body)
 	const struct output_options *o = &output_options;
 	const unsigned char *bytes = body.data;
 
-	if (out->kind != OUTPUT_FILE || terminator != '\n' || o->json || o->detailed || !typed_command())
+	if (out->kind != OUTPUT_FILE || terminator != '\n' || o->json || o->detailed || !tool_has_terminal())
 		return;
 	for (size_t i = 0; i < body.len && !suggested; i++)
 		if (bytes[i] < '\a') {

@@ -19,7 +19,6 @@
 #include "tool/plural.h"
 #include "tool/save.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 
 static void
 report_error(struct sender *s)
@@ -164,7 +163,7 @@ report_sent(const struct sender *s)
 {
 	uint64_t n = s->in.whole ? s->message.body.len : s->counts.accepted;
 
-	if (typed_command() && s->chat == CHAT_AUTO && (s->in.name != NULL || s->target->show_name))
+	if (tool_has_terminal() && s->chat == CHAT_AUTO && (s->in.name != NULL || s->target->show_name))
 		tool_warn("sent %ju %s%s to %s", (uintmax_t)n, s->in.whole ? "byte" : "message", plural(n),
 		    s->target->name);
 }

@@ -9,7 +9,6 @@
 #include "output/options.h"
 #include "publish/sender.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 
 enum { KEPT_MOST = 64 << 20, RECORDS_MOST = 4 << 20 };	/* bytes of the input; records */
 
@@ -42,7 +41,7 @@ sender_keeps(const struct sender *s, int status)
 bool
 sender_chats(const struct sender *s)
 {
-	if (s->chat == CHAT_AUTO && typed_command() && s->in.name != NULL)
+	if (s->chat == CHAT_AUTO && tool_has_terminal() && s->in.name != NULL)
 		return false;
 	return s->single && (s->chat == CHAT_ALWAYS || (s->chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
 }

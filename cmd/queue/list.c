@@ -16,7 +16,6 @@
 #include "queue/queue.h"
 #include "queue/statistics.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 
 enum { CONNECT_MS = 2000 };	/* for AMQP, which need not be reachable from here */
 enum { MAX_LEADERLESS = 2 };	/* each can take 5 s */
@@ -212,7 +211,7 @@ list_once(const char *glob)
 		rows[count++] = row_from_api(name, queue);
 	qsort(rows, count, sizeof *rows, compare);
 	print_rows(rows, count);
-	if (is_table && count > 0 && typed_command())
+	if (is_table && count > 0 && tool_has_terminal())
 		tool_warn("%s", verified == count ? "unacked and the rates can lag by 10 s or more" :
 		    "counts can lag by 10 s or more; 'queue stat' has current ones");
 	free(rows);

@@ -11,7 +11,6 @@
 #include "queue/queue.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 
 static bool if_empty, if_unused;
 
@@ -62,7 +61,7 @@ tell_deleted(const char *name, bool existed, uint32_t messages)
 	else if (!existed)
 		tool_warn("nothing was deleted: there is no queue '%s'%s", name,
 		    is_like_pattern(name) ? "; delete takes a name, not a pattern" : "");
-	if (!existed && is_like_pattern(name) && typed_command())
+	if (!existed && is_like_pattern(name) && tool_has_terminal())
 		tool_warn("hint: to delete every match, give both commands your connection options: "
 		    "rmq queue list 'PATTERN' | cut -f 1 | xargs -r -d '\\n' -n 1 rmq queue delete --");
 }

@@ -19,12 +19,12 @@
 #include <unistd.h>
 
 #include "tool/catalog.h"
+#include "tool/cmdline.h"
 #include "tool/escape.h"
 #include "tool/foreign.h"
 #include "tool/help.h"
 #include "tool/spelling.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 
 enum { MAX_ALIAS_ARGS = 5, KEPT_BLOCK = 8 << 20, KEPT_MEMORY = 16 << 20 };
 
@@ -360,17 +360,6 @@ keep_memory(void)
 #endif
 }
 
-static _Noreturn void
-refuse_late_option(const char *option, char *argv[])
-{
-	bool runs = self.tool->runs_operands;
-
-	tool_warn("'%.*s' would be %s: options go before all other words", (int)strcspn(option, "="), option,
-	    runs ? "given to the command" : "sent as text");
-	tool_warn("you probably meant: %s%s", typed_options(), typed_reordered(self.groups, argv, runs));
-	tool_fail(EX_USAGE, "to insist: %s --%s", typed_options(), typed_operands());
-}
-
 /* People write what they forgot at the end.  Many a command has a short option like ours, few have a long one. */
 static void
 check_late_options(char *argv[], int first)
@@ -384,14 +373,15 @@ check_late_options(char *argv[], int first)
 		if (!opt_is_option(self.groups, *operand) || opt_is_option(foreign, *operand) ||
 		    (runs && (*operand)[1] != '-'))
 			continue;
-		if (typed_command() && self.tool->operands != NULL)
-			refuse_late_option(*operand, argv);
 		if (runs)
 			tool_warn("warning: '%.*s' is given to the command, not to %s: "
 			    "move it before the command, or put -- there to silence this", len, *operand, self.name);
 		else
 			tool_warn("warning: '%.*s' is not read as an option: options go before all other words",
 			    len, *operand);
+		if (tool_has_terminal() && self.tool->operands != NULL)
+			tool_warn("you probably meant: %s%s", cmdline_options(),
+			    cmdline_reordered(self.groups, argv, runs));
 		return;
 	}
 }
@@ -412,13 +402,13 @@ tool_start(const struct tool *tool, int *argc, char ***argv)
 		tool_on_start(tool, *argv + 1);
 	name_command(tool);
 	collect_groups();
-	if (tool_has_terminal())
-		typed_detect(self.name, *argc, *argv);
+	if (tool_has_terminal() && !cmdline_save(self.name, *argc, *argv))
+		tool_fail(EX_OSERR, "out of memory");
 	if (self.alias != NULL)
 		parse_alias();
 	if (*argc > 0)
 		first = parse(*argc, *argv);
-	typed_set_first_operand(first);
+	cmdline_set_first_operand(first);
 	if (first > 0 && !tool->name_operands && tool->commands == NULL && strcmp((*argv)[first - 1], "--") != 0)
 		check_late_options(*argv, first);
 	ends_with_separator = first > 1 && first == *argc && strcmp((*argv)[first - 1], "--") == 0;

@@ -16,7 +16,6 @@
 #include "output/progress.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 #include "worker/notify.h"
 #include "worker/results.h"
 #include "worker/turns.h"
@@ -219,7 +218,7 @@ worker_check_limits(struct worker *w, int64_t now)
 	if (worker_has_begun_all(w) && worker_works(w))
 		finish_jobs(w, now);
 	if (when != -1 && when <= now) {
-		if (!w->hurried && typed_command() && schedule_at_work(&w->schedule) > 0)
+		if (!w->hurried && tool_has_terminal() && schedule_at_work(&w->schedule) > 0)
 			tool_warn("time limit reached; waiting for running jobs (--job-timeout limits a job)");
 		w->hurried = true;
 	}

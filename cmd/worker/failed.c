@@ -15,7 +15,6 @@
 #include "message/headers.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 #include "worker/worker.h"
 
 enum {
@@ -75,7 +74,7 @@ failed_go_back(struct worker *w, struct task *t, const char *what)
 
 	if (!has_time(w)) {
 		tool_warn("%s; it goes back to its queue", what);
-		if (typed_command())
+		if (tool_has_terminal())
 			tell_no_policy(t->queue);
 		settle_reject(w, t);
 		return;

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "tool/tool.h"
-#include "tool/typed.h"
 #include "worker/input_options.h"
 #include "worker/results.h"
 #include "worker/turns.h"
@@ -69,6 +68,6 @@ worker_check_input(char *const *command)
 		tool_usage("--recycle needs --resident");
 	if (o->batch_format != BATCH_LINES && turns_options.batch == 0)
 		tool_usage("--%s needs --batch", o->batch_format == BATCH_NUL ? "null" : "json");
-	if (typed_command())
+	if (tool_has_terminal())
 		explain_braces(command);
 }

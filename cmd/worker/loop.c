@@ -261,6 +261,7 @@ worker_begin(struct worker *w, int notify_fd)
 	w->sessions = calloc(w->nqueues * QUEUE_SESSIONS + OWN_SESSIONS, sizeof *w->sessions);
 	if (w->sessions == NULL || !schedule_open(&w->schedule, w->nqueues))
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
+	queues_warn_if_no_command(w);
 	w->began = rmq_now();
 	w->replies = outbox_new(w->config, "replies");
 	progress_start(progress_beside_output());

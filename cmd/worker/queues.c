@@ -6,9 +6,11 @@
 #include "loop/limits.h"
 #include "loop/loop.h"
 #include "message/declare.h"
+#include "tool/cmdline.h"
 #include "tool/tool.h"
-#include "tool/typed.h"
 #include "worker/worker.h"
+
+enum { CANCEL_WAIT_MS = 3000 };
 
 static void
 check(const struct worker *w, const struct worker_queue *last)
@@ -36,18 +38,23 @@ queues_choose(struct worker *w, const struct opt_list *names, const char *otherw
 	}
 }
 
-/* On a terminal, the chat shows what the worker does. */
+/* A signal ends the wait and stays pending, so the main loop handles it before it subscribes. */
 void
-queues_warn_if_pretending(const struct worker *w)
+queues_warn_if_no_command(const struct worker *w)
 {
 	const struct worker_queue *q;
 
-	if (w->command != NULL || w->chats)
+	if (w->command != NULL || !w->queues_named)
 		return;
 	QUEUES_FOREACH(q, w)
 		if (strcmp(q->name, QUEUES_TUTORIAL) != 0)
-			tool_warn("warning: no command was given, so the messages of queue '%s' are acknowledged "
+			tool_warn("warning: no command was given, so the messages of queue '%s' will be deleted "
 			    "without being processed", q->name);
+	if (tool_has_terminal()) {
+		tool_warn("starting in %d seconds; to keep them, press Ctrl-C and add -- COMMAND",
+		    CANCEL_WAIT_MS / 1000);
+		loop_wait(NULL, 0, NULL, 0, rmq_now() + CANCEL_WAIT_MS);
+	}
 }
 
 void
@@ -89,11 +96,12 @@ queues_created(struct worker *w, const struct rmq_event *e)
 static void
 suggest_setup(struct worker_queue *q)
 {
-	if (!typed_command() || q->policy_told || q->copies.state != COPIES_OFF || q->denied || !policy_is_given())
+	if (!tool_has_terminal() || q->policy_told || q->copies.state != COPIES_OFF || q->denied ||
+	    !policy_is_given())
 		return;
 	q->policy_told = true;
 	tool_warn("warning: failed messages return to their queue without limit: %s", q->copies.missing);
-	tool_warn("to declare the retry queues, run: %s --setup", typed_options());
+	tool_warn("to declare the retry queues, run: %s --setup", cmdline_options());
 }
 
 /* One queue at a time, so that each answer has one owner. */

@@ -37,7 +37,8 @@ enum { QUEUE_SESSIONS = 4 };	/* of each queue, at most */
 
 /* Those that were asked for, or the other one.  A wrong name ends the program. */
 void	queues_choose(struct worker *, const struct opt_list *, const char *otherwise);
-void	queues_warn_if_pretending(const struct worker *w);	/* without a command, outside the tutorial */
+/* On a terminal it also waits: call it after signals are caught, and before the time limits start. */
+void	queues_warn_if_no_command(const struct worker *w);
 void	queues_share(struct worker *, size_t hold, bool all);	/* all: each has as much, else they divide it */
 
 /* Finds out whether failed messages have queues.  For each RMQ_READY (answer: NULL) and RMQ_ANSWERED. */

@@ -152,7 +152,7 @@ with contextlib.suppress(ChildProcessError):
 	run -64 rpc-server -W 1 --
 	[ "$(depth "$queue")" -eq 1 ]
 	run -0 worker -q "$queue" --until-empty
-	[ "$output" = "worker: warning: no command was given, so the messages of queue '$queue' are acknowledged without being processed" ]
+	[ "$output" = "worker: warning: no command was given, so the messages of queue '$queue' will be deleted without being processed" ]
 	run -0 on_terminal "worker -q $queue --until-empty"
 	[[ $output != *warning* ]]
 	work-publish task

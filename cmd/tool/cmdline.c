@@ -1,77 +1,16 @@
 /* SPDX-License-Identifier: MIT */
-/* See typed.h. */
-
-#include <sys/stat.h>
+/* See cmdline.h. */
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "tool/typed.h"
+#include "tool/cmdline.h"
 
 enum { LINE_SIZE = 4096 };
 
-extern char **environ;
-
 static const char *program;
-static char **words;	/* the quoted arguments; NULL unless the command was typed */
+static char **words;	/* the quoted arguments */
 static int nwords, first_operand;
-
-static bool
-is_foreground_job(void)
-{
-	pid_t parent = getppid();
-
-	return tcgetpgrp(STDERR_FILENO) == getpgrp() && getsid(parent) == getsid(0) && getpgid(parent) != getpgrp();
-}
-
-/* A shell appends $_ to the environment; `bash -c COMMAND' replaces the inherited one, which it lists before SHLVL. */
-static const char *
-appended_path(void)
-{
-	const char *path = NULL;
-
-	for (char **variable = environ; *variable != NULL; variable++)
-		if (strncmp(*variable, "_=", 2) == 0)
-			path = *variable + 2;
-		else if (strncmp(*variable, "SHLVL=", strlen("SHLVL=")) == 0)
-			path = NULL;
-	return path;
-}
-
-static bool
-is_named_by_shell(void)
-{
-	const char *path = appended_path();
-	struct stat named, self;
-
-	return path != NULL && stat(path, &named) == 0 && stat("/proc/self/exe", &self) == 0 &&
-	    named.st_dev == self.st_dev && named.st_ino == self.st_ino;
-}
-
-/* A script can have job control too (set -m), but then its shell has an operand, or reads from a file or pipe. */
-static bool
-parent_is_interactive(void)
-{
-	char path[64], *word = NULL;
-	bool interactive, is_value = true;
-	struct stat input;
-	size_t size = 0;
-	FILE *arguments;
-
-	snprintf(path, sizeof path, "/proc/%ld/fd/0", (long)getppid());
-	interactive = stat(path, &input) == 0 && S_ISCHR(input.st_mode);
-	snprintf(path, sizeof path, "/proc/%ld/cmdline", (long)getppid());
-	if ((arguments = fopen(path, "re")) == NULL)
-		return false;
-	while (interactive && getdelim(&word, &size, '\0', arguments) > 0) {
-		interactive = is_value || *word == '-';
-		is_value = strcmp(word, "--rcfile") == 0 || strcmp(word, "--init-file") == 0;
-	}
-	free(word);
-	fclose(arguments);
-	return interactive;
-}
 
 static char *
 quote(const char *word)
@@ -109,25 +48,18 @@ quote_without_secret(const char *previous, const char *word)
 	return asprintf(&text, "%.*s%s", (int)kept, word, is_url ? "URL" : "PASSWORD") != -1 ? text : NULL;
 }
 
-void
-typed_detect(const char *name, int argc, char *argv[])
+bool
+cmdline_save(const char *name, int argc, char *argv[])
 {
-	if (!is_foreground_job() || !is_named_by_shell() || !parent_is_interactive())
-		return;
 	program = name;
 	words = calloc((size_t)argc + 1, sizeof *words);
 	for (nwords = 1; words != NULL && nwords < argc; nwords++)
 		words[nwords] = quote_without_secret(argv[nwords - 1], argv[nwords]);
-}
-
-bool
-typed_command(void)
-{
 	return words != NULL;
 }
 
 void
-typed_set_first_operand(int index)
+cmdline_set_first_operand(int index)
 {
 	first_operand = index;
 }
@@ -145,7 +77,7 @@ append(char line[LINE_SIZE], int from, int to)
 }
 
 const char *
-typed_options(void)
+cmdline_options(void)
 {
 	static char line[LINE_SIZE];
 	const char *last = words[first_operand - 1];
@@ -155,16 +87,7 @@ typed_options(void)
 }
 
 const char *
-typed_operands(void)
-{
-	static char line[LINE_SIZE];
-
-	line[0] = '\0';
-	return append(line, first_operand, nwords);
-}
-
-const char *
-typed_reordered(const struct opt *const *groups, char *argv[], bool long_only)
+cmdline_reordered(const struct opt *const *groups, char *argv[], bool long_only)
 {
 	static char line[2 * LINE_SIZE];
 	char operands[LINE_SIZE] = "";
