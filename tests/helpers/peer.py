@@ -16,7 +16,7 @@ usage: peer.py COMMAND ...      on the broker of AMQP_URL; 1 and a line on stder
   publish EXCHANGE KEY BODY [PROPERTIES] confirmed; a BODY of - is standard input
   get QUEUE [N]                          print N bodies, a line each, and acknowledge them
   get-json QUEUE [N]                     the same with all properties, an object a line
-  republish QUEUE                        publish its message to the exchange and key of the delivery, as
+  republish QUEUE [EXCHANGE KEY]         publish its message, by default to the exchange and key of the delivery, as
                                          a retrying consumer or a shovel without a destination does
   refuse QUEUE DEAD                      give its message back until it is in the queue DEAD, and
                                          print how often it came
@@ -152,10 +152,11 @@ def get(channel, queue, count="1"):
         sys.stdout.flush()
 
 
-def republish(channel, queue):
+def republish(channel, queue, exchange=None, key=None):
     channel.confirm_delivery()
     for method, properties, body in take(channel, queue, 1):
-        channel.basic_publish(method.exchange, method.routing_key, body, properties)
+        channel.basic_publish(method.exchange if exchange is None else exchange, key or method.routing_key, body,
+                              properties)
 
 
 def refuse(channel, queue, dead):

@@ -43,34 +43,60 @@ by_name() { # COMMAND...
 	[[ ${#lines[@]} = 1 && $output == *"cannot keep routing key '$key'"* ]]
 }
 
-has_route() { # QUEUE KEY CC
+has_route() { # QUEUE KEY
 	peer get-json "$1" >got
-	[ "$(json 'it["routing_key"], it["headers"].get("CC")' got)" = "[\"$2\", $3]" ]
+	[ "$(json 'it["routing_key"], "CC" in it["headers"], "BCC" in it["headers"]' got)" = "[\"$2\", false, false]" ]
 }
 
-returns_repeatedly() { # TYPE
-	start --queue-type "$1"
+returns_repeatedly() { # TYPE [OPTION...]
+	start --queue-type "$@"
 	for how in "--to-origin $dlq" "$dlq $q" "--to-origin $dlq"; do
 		dies
 		# shellcheck disable=SC2086
 		by_name move $how
 	done
-	peer republish "$q"
 	dies
-	has_route "$dlq" "$q" "[\"$key\"]"
+	has_route "$dlq" "$q"
 	[ "$(depth "$dlq")" = 0 ]
+}
+
+next_stage() {
+	queue declare "$q.next"
+	queue bind "$q.next" amq.direct "$q.next"
+}
+
+forwards_once() {
+	peer republish "$q" amq.direct "$q.next"
+	has_route "$q.next" "$q.next"
+	[[ $(depth "$q") = 0 && $(depth "$q.next") = 0 ]]
+}
+
+shows_origin() { # QUEUE
+	[ "$(receive -q "$1" --peek --filter "routing-key=$key" -F '%e %r')" = "amq.direct $key" ]
+	[ "$(receive -q "$1" --peek --count-by routing-key)" = $'1\t'"$key" ]
 }
 
 warns_of_loss() { # REASON
 	[[ ${lines[1]} == *"warning: a copy will be lost if its dead-letter exchange routes by key '"*"', which it cannot carry: $1" ]]
 }
 
-@test "it dies again after each return to a classic queue, and after its consumer republished it" {
+@test "it dies again after each return to a classic queue" {
 	returns_repeatedly classic
 }
 
-@test "it dies again after each return to a quorum queue, and after its consumer republished it" {
+@test "it dies again after each return to a quorum queue" {
 	returns_repeatedly quorum
+}
+
+@test "it dies again after each return to a queue that dead-letters at least once" {
+	returns_repeatedly quorum --overflow reject-publish --arg x-dead-letter-strategy=at-least-once
+}
+
+@test "the warning names the loss of a copy that its consumer republishes" {
+	start
+	dies
+	by_name move --to-origin "$dlq"
+	[[ $output == *"a copy that they republish can be lost if its dead-letter exchange routes by key" ]]
 }
 
 @test "an expired message is returned and expires again, until a queue is named like its key" {
@@ -119,20 +145,111 @@ warns_of_loss() { # REASON
 	by_name move --to-origin "$dlq"
 	dies
 	move --to-origin "$dlq"
-	has_route "$q" "$key" null
+	has_route "$q" "$key"
 }
 
-@test "our own programs forward it without its CC header" {
+@test "the dead letter of a moved copy dies again after a restore into another queue and a return" {
 	start
-	queue declare "$q.next"
-	queue bind "$q.next" amq.direct "$q.next"
+	queue declare "$q.parked"
+	queue declare --dead-letter-exchange "$q.dlx" "$q.other"
+	by_name move "$q" "$q.other"
+	for how in "--to-origin $q.parked" "$q.parked $q.other"; do
+		q=$q.other dies
+		by_name move --to-origin "$dlq"
+		q=$q.other dies
+		receive -q "$dlq" -c 1 -J >backup
+		by_name send -J --restore -q "$q.parked" -f backup
+		# shellcheck disable=SC2086
+		by_name move $how
+	done
+	q=$q.other dies
+}
+
+@test "a consumer that forwards a moved, restored or peeked message with its properties makes one copy" {
+	start --queue-type quorum
+	next_stage
+	receive -q "$q" --peek -J >backup
 	dies
 	by_name move --to-origin "$dlq"
-	receive -q "$q" --peek -J | send -J -e amq.direct -r "$q.next"
+	forwards_once
+	by_name send -J --restore -f backup
+	forwards_once
+	send -e amq.direct -r "$key" hello
+	for _ in {1..13}; do
+		receive -u "$guest_url" -q "$q" --peek
+	done
+	forwards_once
+}
+
+@test "our own programs forward it once, also with the CC header of version 0.6.0" {
+	start
+	next_stage
+	dies
+	by_name move --to-origin "$dlq"
+	publish_pika '' "$q" old '{"headers": {"CC": ["'"$key"'"], "x-origin-exchange": "amq.direct",
+		"x-origin-routing-key": "'"$key"'", "x-origin-queue": "'"$q"'"}}'
+	receive -q "$q" --peek -J >backup
 	move -e amq.direct -r "$q.next" "$q"
-	has_route "$q.next" "$q.next" null
-	has_route "$q.next" "$q.next" null
-	[ "$(depth "$q")" = 0 ]
+	send -J -e amq.direct -r "$q.next" -f backup
+	new_exchange='s/"exchange":""/"exchange":"amq.direct"/' new_key="s/\"routing_key\":\"$q/&.next/"
+	sed "$new_exchange; $new_key" backup | send -J
+	sed "$new_key" backup | send -J
+	sed "$new_key" backup | send -J -e amq.direct
+	for _ in {1..10}; do has_route "$q.next" "$q.next"; done
+	run -67 send -J < <(sed "$new_exchange" backup)
+	[[ $(depth "$q") = 0 && $(depth "$q.next") = 0 ]]
+}
+
+@test "a replay of it or of its dead letter to an exchange is routed by the original key" {
+	start
+	dies
+	by_name move --to-origin "$dlq"
+	receive -q "$q" -c 1 -J >copy
+	send -J -e amq.direct -f copy
+	dies
+	receive -q "$dlq" -c 1 -J >dead
+	send -J -f dead
+	has_route "$dlq" "$q"
+	send -J -e amq.direct -f dead
+	receive -q "$q" -c 1 -J >copy
+	by_name send -J --restore -f copy
+	dies
+}
+
+@test "it comes back through a retry queue that dead-letters by key" {
+	start
+	dies
+	by_name move --to-origin "$dlq"
+	queue declare --message-ttl 0 --dead-letter-exchange amq.direct "$q.retry"
+	queue bind "$q.retry" "$q.dlx" "$key"
+	dies
+	dies
+	await_depth 30 2 "$dlq"
+}
+
+@test "filters and counts see the original key of a worker's dead letter, and of a moved message" {
+	for key in "$key" "private.$key"; do
+		q=$q.x
+		worker --setup -q "$q" --delays 1s
+		queue declare "$q.parked"
+		queue bind "$q" amq.direct "$key"
+		send -e amq.direct -r "$key" hello
+		run -1 worker -u "$guest_url" -q "$q" --delays 1s -c 1 -W 60 -- sh -c 'exit 65'
+		shows_origin "$q.dead"
+		move -u "$guest_url" --filter "routing-key=$key" "$q.dead" "$q.parked"
+		shows_origin "$q.parked"
+		move --unset x-origin-keys -e '' -r "$q.dead" "$q.parked" # as version 0.5.0 stored it
+		shows_origin "$q.dead"
+	done
+}
+
+@test "a copy that its consumer has forwarded to a queue has that queue's name as its key" {
+	start
+	next_stage
+	dies
+	by_name move --to-origin "$dlq"
+	peer republish "$q" '' "$q.next"
+	[ "$(receive -q "$q.next" -c 1 -F %r)" = "$q.next" ]
 }
 
 @test "an empty key is carried too" {
@@ -149,7 +266,7 @@ warns_of_loss() { # REASON
 	dies
 	run -0 move -u "$guest_url" --to-origin "$dlq"
 	warns_of_loss "a queue of that name would get the message too"
-	has_route "$q" "$q" null
+	has_route "$q" "$q"
 	[ "$(depth "$key")" = 0 ]
 }
 
@@ -161,7 +278,7 @@ warns_of_loss() { # REASON
 	[ "$status" = 77 ] || skip "this broker lets anybody look up a queue"
 	run -0 move -u "$guest_url" --to-origin "$dlq"
 	warns_of_loss "the user lacks permission to check that no queue has that name"
-	has_route "$q" "$q" null
+	has_route "$q" "$q"
 }
 
 @test "a key is left out if there is no channel for its lookup" {
@@ -169,7 +286,7 @@ warns_of_loss() { # REASON
 	dies
 	run -0 move -u "$guest_url?channel_max=1" --to-origin "$dlq"
 	warns_of_loss "the broker cannot be asked whether a queue has that name"
-	has_route "$q" "$q" null
+	has_route "$q" "$q"
 }
 
 @test "small and large copies keep their bodies and order, and all die again" {

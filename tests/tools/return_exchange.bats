@@ -29,7 +29,7 @@ warned_once() { # [LINES]
 	output=${lines[0]}
 	[[ $output == *": warning: cannot keep routing key '$q."*"': exchange '$x' can be"* ]]
 	[[ $output == *"can be neither declared nor used (bind a fanout exchange of that name to the queue, and grant write permission on it); "* ]]
-	[[ $output == *"consumers will see the queue's name as the key, and must remove a copy's CC header before they forward it" ]]
+	[[ $output == *"consumers will see the queue's name as the key, and a copy that they republish can be lost if its dead-letter exchange routes by key" ]]
 }
 
 # Newer brokers look up a key as a queue name only for a user with some permission on that name.
@@ -127,7 +127,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	[ -z "$output" ]
 	run -0 move "${q:1}" "$q"
 	[[ $output == *"no exchange can be named after the queue (use a name of at most 244 bytes, not starting with amq.)"* ]]
-	[[ $(receive -q "$q" --peek -F %h) == *"\"CC\":[\"${s%.*}.1\"]"* ]]
+	[[ $(receive -q "$q" --peek -F %h) == *"\"x-origin-keys\":{\"$q\":[\"${s%.*}.1\"]"* ]]
 	came_by_name 1
 }
 

@@ -32,7 +32,8 @@ expect_key(struct peer *p, const char *key)
 	peer_expect_publish(p, &content);
 	assert_string_equal(content.exchange, key != NULL ? EXCHANGE : "");
 	assert_string_equal(content.routing_key, key != NULL ? key : "queue");
-	assert_int_equal(memmem(content.properties.data, content.properties.len, "BCC", 3) != NULL, key != NULL);
+	assert_true(key == NULL || memmem(content.properties.data, content.properties.len, "BCC", 3) != NULL);
+	assert_null(memmem(content.properties.data, content.properties.len, "\2CC", 3));
 	assert_int_equal(content.mandatory, key != NULL);
 	assert_memory_equal(content.body.data, "body", 4);
 	peer_content_free(&content);
@@ -150,7 +151,7 @@ test_headers_without_room_for_cc(void **state)
 	refuse_exchange(&p, key);
 	refuse_lookup(&p, AMQP_NOT_FOUND);
 	expect_key(&p, NULL);
-	assert_non_null(strstr(peer_event(&p, RMQ_REFUSED)->text, "there is no room for the CC header"));
+	assert_non_null(strstr(peer_event(&p, RMQ_REFUSED)->text, "there is no room for the BCC header"));
 	rmq_table_free(headers);
 	peer_close(&p);
 }
