@@ -314,7 +314,7 @@ void		 rmq_unbind(struct rmq *, const struct rmq_binding *);
 /*
  * A copy for the default exchange can keep the keys of its original, in a session without consumers.  It then goes
  * through QUEUE.rmq-return, a fanout exchange that is declared on demand and bound to that queue only.  Events still
- * name the queue.  Without that exchange the copy goes by name (RMQ_KEY_REPLACED), with its keys in the CC header for
+ * name the queue.  Without that exchange the copy goes by name (RMQ_KEY_REPLACED), with its keys in the BCC header for
  * dead-lettering.  A key that may name a queue is left out (RMQ_KEY_DROPPED), or the copy refused if it needs its keys.
  */
 #define RMQ_KEY_NEEDED "its routing key cannot be kept"	/* the start of that refusal's text */

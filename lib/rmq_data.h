@@ -220,8 +220,10 @@ void	 rmq_table_scrub(struct rmq_table *);
 bool	 rmq_table_archive_deaths(struct rmq_table *t);
 /* As rmq_table_string(), for a header such as x-first-death-reason, which may be archived. */
 bool	 rmq_table_death_string(const struct rmq_table *t, const char *name, struct rmq_bytes *value);
-/* CC starts with x-origin-routing-key, as in a copy that went by name.  The deaths above report that key. */
-bool	 rmq_table_key_in_cc(const struct rmq_table *headers);
+#define RMQ_ORIGIN_KEYS "x-origin-keys"	/* a table: for each queue that a copy went to by name, its BCC keys */
+bool	 rmq_table_by_name(const struct rmq_table *headers, struct rmq_bytes queue);
+/* Only for such a copy: removes the CC that version 0.6.0 added, and may put its keys into BCC.  False: no memory. */
+bool	 rmq_table_replay_keys(struct rmq_table *t, struct rmq_bytes queue, bool as_bcc);
 /* The queue whose return exchange has this name (see struct rmq_original); absent for any other exchange. */
 #define RMQ_RETURN_SUFFIX ".rmq-return"
 struct rmq_bytes rmq_return_queue(struct rmq_bytes exchange);

@@ -63,8 +63,8 @@ warn_key_replaced(const struct rmq_event *e)
 
 	if (!warned)
 		tool_warn("warning: cannot keep routing key '%.*s': %.*s; consumers will see the queue's name as the "
-		    "key, and must remove a copy's CC header before they forward it", RMQ_TEXT(e->routing_key),
-		    RMQ_TEXT(e->text));
+		    "key, and a copy that they republish can be lost if its dead-letter exchange routes by key",
+		    RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
 	warned = true;
 }
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See message/origin.h. */
+#include <string.h>
+
 #include "message/headers.h"
 #include "message/origin.h"
 
@@ -48,8 +50,8 @@ origin_known(const struct rmq_delivery *d, const struct rmq_table *headers, cons
 {
 	if (origin_key_kept(d, headers))
 		return true;
-	return d->exchange.len == 0 && rmq_bytes_equal(d->routing_key, rmq_bytes(queue)) &&
-	    headers_have(headers, "x-origin-routing-key");
+	return (d->exchange.len == 0 || rmq_table_by_name(headers, d->routing_key)) &&
+	    rmq_bytes_equal(d->routing_key, rmq_bytes(queue)) && headers_have(headers, "x-origin-routing-key");
 }
 
 bool
@@ -64,8 +66,26 @@ effective_key(const struct rmq_delivery *d, const struct rmq_table *headers)
 {
 	struct rmq_bytes exchange, key, queue;
 
-	return rmq_table_key_in_cc(headers) && rmq_table_last_death(headers, &exchange, &key, &queue) &&
+	return rmq_table_by_name(headers, d->routing_key) && rmq_table_last_death(headers, &exchange, &key, &queue) &&
 	    rmq_bytes_equal(queue, d->routing_key) ? key : d->routing_key;
+}
+
+bool
+origin_is_dead_queue(struct rmq_bytes name, struct rmq_bytes queue)
+{
+	return name.len == queue.len + strlen(".dead") && memcmp(name.data, queue.data, queue.len) == 0 &&
+	    memcmp((const char *)name.data + queue.len, ".dead", strlen(".dead")) == 0;
+}
+
+/* Retried messages, and the copies of versions before 0.7.0, have no x-origin-keys. */
+static bool
+went_by_name(const struct rmq_table *headers, struct rmq_bytes queue)
+{
+	struct rmq_bytes origin;
+
+	return rmq_table_string(headers, "x-origin-queue", &origin) &&
+	    (rmq_table_by_name(headers, queue) || rmq_bytes_equal(origin, queue) ||
+	    (origin_is_dead_queue(queue, origin) && origin_keys(headers, queue).key.data != NULL));
 }
 
 struct rmq_delivery
@@ -73,8 +93,7 @@ origin_as_published(const struct rmq_delivery *d, const struct rmq_table *header
 {
 	struct rmq_delivery original = *d;
 
-	if ((origin_key_kept(d, headers) ||
-	    (d->exchange.len == 0 && header_is(headers, "x-origin-queue", d->routing_key))) &&
+	if ((origin_key_kept(d, headers) || (d->exchange.len == 0 && went_by_name(headers, d->routing_key))) &&
 	    rmq_table_string(headers, "x-origin-exchange", &original.exchange) &&
 	    rmq_table_string(headers, "x-origin-routing-key", &original.routing_key))
 		return original;
@@ -83,14 +102,16 @@ origin_as_published(const struct rmq_delivery *d, const struct rmq_table *header
 	return original;
 }
 
+/* For a copy that died after going by name, an empty list tells origin_keys() that its key is no queue's name. */
 static bool
-note_cc(struct rmq_table *headers, const struct rmq_table *received, struct rmq_error *e)
+note_cc(struct rmq_table *headers, const struct rmq_table *received, const char *queue, struct rmq_error *e)
 {
 	struct rmq_buffer json = { 0 };
 	bool noted;
 
 	if (!rmq_table_has(received, "CC"))
-		return true;
+		return !rmq_table_by_name(received, rmq_bytes(queue)) || rmq_table_has(headers, "x-origin-cc") ||
+		    rmq_table_set(headers, "x-origin-cc", RMQ_JSON, "[]", e);
 	if (rmq_table_value_json(received, "CC", &json) && rmq_buffer_add(&json, "", 1))
 		noted = rmq_table_set(headers, "x-origin-cc", RMQ_JSON, json.data, e);
 	else
@@ -120,7 +141,7 @@ origin_note(struct rmq_table *headers, const struct rmq_table *received, const s
 		return true;
 	return note_bcc(headers, e) && headers_set(headers, "x-origin-exchange", d->exchange, e) &&
 	    headers_set(headers, "x-origin-routing-key", effective_key(d, received), e) &&
-	    headers_set(headers, "x-origin-queue", rmq_bytes(queue), e) && note_cc(headers, received, e);
+	    headers_set(headers, "x-origin-queue", rmq_bytes(queue), e) && note_cc(headers, received, queue, e);
 }
 
 bool

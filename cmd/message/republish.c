@@ -20,6 +20,7 @@ remove_broker_headers(struct rmq_table *headers, bool keep_deaths)
 
 	if (!keep_deaths) {
 		rmq_table_scrub(headers);
+		rmq_table_remove(headers, RMQ_ORIGIN_KEYS);
 		return;
 	}
 	for (size_t i = 0; i < sizeof of_delivery / sizeof *of_delivery; i++)

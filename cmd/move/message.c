@@ -157,7 +157,7 @@ goes_by_name(const struct move_plan *plan, const struct rmq_delivery *first, con
 		return true;
 	if (same(key, plan->source))
 		return first->exchange.len == 0 || (death != NULL && !same(death->routing_key, plan->source));
-	return same(key, plan->target) && !rmq_table_has(old, "CC");
+	return same(key, plan->target) && !rmq_table_has(old, "CC") && !rmq_table_by_name(old, key);
 }
 
 /* For a named target queue.  A dead letter of that queue gets the key that it had there. */

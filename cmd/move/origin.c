@@ -9,16 +9,6 @@
 #include "message/pause.h"
 #include "move/origin.h"
 
-/* As `worker --setup' calls it. */
-static bool
-is_dead_queue_of(const char *name, struct rmq_bytes queue)
-{
-	static const char suffix[] = ".dead";
-
-	return strlen(name) == queue.len + strlen(suffix) && memcmp(name, queue.data, queue.len) == 0 &&
-	    strcmp(name + queue.len, suffix) == 0;
-}
-
 static bool
 read_noted(struct origin *o, const struct rmq_table *headers)
 {
@@ -120,7 +110,7 @@ origin_find(struct origin *o, const struct origin_question *q, const struct rmq_
 	*o = (struct origin){ 0 };
 	if (headers == NULL)
 		return ORIGIN_UNKNOWN;
-	if (read_noted(o, headers) && is_dead_queue_of(q->source, o->queue))
+	if (read_noted(o, headers) && origin_is_dead_queue(rmq_bytes(q->source), o->queue))
 		return ORIGIN_WORKER;
 	o->moved = false;
 	if (!rmq_table_death(headers, &o->exchange, &o->routing_key, &o->queue))

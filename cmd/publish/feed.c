@@ -34,7 +34,7 @@ open_envelope(struct sender *s, struct rmq_bytes record, struct rmq_error *why)
 	m->original = (struct rmq_original){ 0 };
 	if (s->target->rewrite_envelope != NULL && !s->target->rewrite_envelope(env, &m->original, why))
 		return false;
-	if (s->target->routing_key != NULL && !restore_remove_cc(env, why))
+	if (!restore_replay_keys(env, s->target->exchange, s->target->routing_key, why))
 		return false;
 	if (env->body.len > (size_t)input_options.max_message)
 		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the payload is longer than --max-message");

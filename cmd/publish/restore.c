@@ -81,17 +81,30 @@ readdress_copy(struct rmq_envelope *envelope, struct rmq_original *original)
 	return true;
 }
 
-bool
-restore_remove_cc(struct rmq_envelope *envelope, struct rmq_error *why)
+static bool
+has_edited_key(const struct rmq_envelope *envelope)
 {
-	if (!rmq_table_key_in_cc(envelope->properties.headers))
+	return envelope->exchange.len == 0 && envelope->queue.len > 0 &&
+	    !rmq_bytes_equal(envelope->queue, envelope->routing_key);
+}
+
+/* An exchange routes a copy by name, or its dead letter, by its original keys too, unless it has got a new key. */
+bool
+restore_replay_keys(struct rmq_envelope *envelope, const char *exchange, const char *key, struct rmq_error *why)
+{
+	const struct rmq_delivery d = { .exchange = envelope->exchange, .routing_key = envelope->routing_key };
+	static struct rmq_table *copy;
+	bool as_bcc;
+
+	if (!rmq_table_by_name(envelope->properties.headers, d.routing_key))
 		return true;
-	rmq_table_free(headers);
-	if ((headers = rmq_table_copy(envelope->properties.headers)) == NULL)
-		return rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
-	rmq_table_remove(headers, "CC");
-	envelope->properties.headers = headers;
-	return true;
+	rmq_table_free(copy);
+	envelope->properties.headers = copy = rmq_table_copy(envelope->properties.headers);
+	as_bcc = key == NULL && !has_edited_key(envelope) &&
+	    (exchange != NULL ? rmq_bytes(exchange) : d.exchange).len > 0 &&
+	    !rmq_bytes_equal(origin_as_published(&d, copy).routing_key, d.routing_key);
+	return (copy != NULL && rmq_table_replay_keys(copy, d.routing_key, as_bcc)) ||
+	    rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
 }
 
 bool
@@ -109,9 +122,11 @@ restore_suggest(struct rmq_envelope *envelope, struct rmq_original *original, st
 {
 	static bool warned;
 
-	if (envelope->exchange.len == 0 && rmq_table_key_in_cc(envelope->properties.headers)) {
-		*original = origin_keys(envelope->properties.headers, envelope->routing_key);
-		return restore_remove_cc(envelope, why);
+	(void)why;
+	if (envelope->exchange.len == 0 && rmq_table_by_name(envelope->properties.headers, envelope->routing_key)) {
+		if (!has_edited_key(envelope))
+			*original = origin_keys(envelope->properties.headers, envelope->routing_key);
+		return true;
 	}
 	if (!readdress_copy(envelope, original) && !warned && is_backup(envelope) && may_reach_other_queues(envelope)) {
 		tool_warn("warning: replaying messages of queue '%.*s' to their exchange, so other queues may get them "

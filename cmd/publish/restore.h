@@ -18,7 +18,7 @@ bool	restore_envelope(struct rmq_envelope *envelope, struct rmq_original *origin
 bool	restore_suggest(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why);
 /* For a replay with another routing key, which a return exchange would ignore: a copy gets the default exchange. */
 bool	restore_rekey(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why);
-/* Removes the CC header of a copy that went by name, which would also route it by its original key. */
-bool	restore_remove_cc(struct rmq_envelope *envelope, struct rmq_error *why);
+/* For every envelope, with the options that override its address or NULL.  A copy by name loses the CC of 0.6.0. */
+bool	restore_replay_keys(struct rmq_envelope *envelope, const char *exchange, const char *key, struct rmq_error *why);
 
 #endif

@@ -66,7 +66,7 @@ warn_key_replaced(struct worker *w, const struct task *t)
 	if (warned || t->copy == NULL || !rmq_decode_properties(w->mq, &t->delivery, &p, &error) ||
 	    !origin_known(&t->delivery, p.headers, t->queue->name) || origin_key_kept(&t->delivery, p.headers) ||
 	    (key = origin_keys(p.headers, t->delivery.routing_key).key).data == NULL ||
-	    rmq_bytes_equal(key, rmq_bytes(t->queue->name)) || rmq_table_key_in_cc(p.headers))
+	    rmq_bytes_equal(key, rmq_bytes(t->queue->name)) || rmq_table_by_name(p.headers, t->delivery.routing_key))
 		return;
 	warned = true;
 	tool_warn("warning: rejecting a retried message, whose routing key is now '%s' instead of '%.*s'; if the "

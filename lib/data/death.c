@@ -23,12 +23,7 @@ get_array(const amqp_table_t *t, const char *name)
 static const amqp_table_t *
 history(const struct rmq_table *t)
 {
-	const amqp_table_t *headers = table_amqp(t);
-	const amqp_table_entry_t *archive = table_find(headers, rmq_bytes(ARCHIVE));
-
-	if (archive == NULL || archive->value.kind != AMQP_FIELD_KIND_TABLE || rmq_table_has(t, "x-death"))
-		return headers;
-	return &archive->value.value.table;
+	return rmq_table_has(t, "x-death") ? table_amqp(t) : table_nested(table_amqp(t), ARCHIVE);
 }
 
 static bool
@@ -67,17 +62,39 @@ first_death(const amqp_table_t *headers)
 static bool
 is_origin_key(const amqp_table_t *headers, const amqp_array_t *keys, int i)
 {
-	return i < keys->num_entries && keys->entries[i].kind == AMQP_FIELD_KIND_UTF8 &&
+	return keys != NULL && i < keys->num_entries && keys->entries[i].kind == AMQP_FIELD_KIND_UTF8 &&
 	    has_string(headers, "x-origin-routing-key", bytes_from_amqp(keys->entries[i].value.bytes));
 }
 
-bool
-rmq_table_key_in_cc(const struct rmq_table *headers)
+/* The keys with which a copy went to this queue by name, or NULL.  Version 0.6.0 had them in CC. */
+static const amqp_array_t *
+carried_keys(const amqp_table_t *headers, struct rmq_bytes queue)
 {
-	return is_origin_key(table_amqp(headers), get_array(table_amqp(headers), "CC"), 0);
+	const amqp_table_entry_t *entry = table_find(table_nested(headers, RMQ_ORIGIN_KEYS), queue);
+	const amqp_array_t *cc = get_array(headers, "CC");
+
+	if (entry != NULL && entry->value.kind == AMQP_FIELD_KIND_ARRAY)
+		return &entry->value.value.array;
+	return is_origin_key(headers, cc, 0) ? cc : NULL;
 }
 
-/* The keys of the CC header follow the routing key.  A copy that went by name has its original key there. */
+bool
+rmq_table_by_name(const struct rmq_table *headers, struct rmq_bytes queue)
+{
+	return carried_keys(table_amqp(headers), queue) != NULL;
+}
+
+bool
+rmq_table_replay_keys(struct rmq_table *t, struct rmq_bytes queue, bool as_bcc)
+{
+	const amqp_field_value_t bcc = { .kind = AMQP_FIELD_KIND_ARRAY, .value.array = *carried_keys(&t->table, queue) };
+
+	if (is_origin_key(&t->table, get_array(&t->table, "CC"), 0))
+		rmq_table_remove(t, "CC");
+	return !as_bcc || bcc.value.array.num_entries == 0 || table_put(t, rmq_bytes("BCC"), &bcc);
+}
+
+/* A copy that went by name is reported with its original key.  x-death lists the keys of CC, but not those of BCC. */
 static bool
 tell(const amqp_table_t *headers, const amqp_table_t *death, struct rmq_bytes *exchange, struct rmq_bytes *routing_key,
     struct rmq_bytes *queue)
@@ -90,8 +107,9 @@ tell(const amqp_table_t *headers, const amqp_table_t *death, struct rmq_bytes *e
 	if (keys->num_entries == 0 || keys->entries[0].kind != AMQP_FIELD_KIND_UTF8)
 		return false;
 	*routing_key = bytes_from_amqp(keys->entries[0].value.bytes);
-	if (exchange->len == 0 && rmq_bytes_equal(*routing_key, *queue) && is_origin_key(headers, keys, 1))
-		*routing_key = bytes_from_amqp(keys->entries[1].value.bytes);
+	if (rmq_bytes_equal(*routing_key, *queue) &&
+	    (is_origin_key(headers, keys, 1) || is_origin_key(headers, carried_keys(headers, *queue), 0)))
+		table_string(headers, "x-origin-routing-key", routing_key);
 	return true;
 }
 

@@ -141,6 +141,14 @@ rmq_table_remove(struct rmq_table *t, const char *name)
 	}
 }
 
+const amqp_table_t *
+table_nested(const amqp_table_t *t, const char *name)
+{
+	const amqp_table_entry_t *e = table_find(t, rmq_bytes(name));
+
+	return e != NULL && e->value.kind == AMQP_FIELD_KIND_TABLE ? &e->value.value.table : table_amqp(NULL);
+}
+
 bool
 table_string(const amqp_table_t *t, const char *name, struct rmq_bytes *out)
 {

@@ -32,6 +32,7 @@ const amqp_table_entry_t *table_find(const amqp_table_t *, struct rmq_bytes name
 bool	 table_put(struct rmq_table *, struct rmq_bytes name, const amqp_field_value_t *);	/* false: no memory */
 /* False: there is no such string. */
 bool	 table_string(const amqp_table_t *, const char *name, struct rmq_bytes *);
+const amqp_table_t *table_nested(const amqp_table_t *t, const char *name);	/* empty if there is no such table */
 const amqp_table_t *table_amqp(const struct rmq_table *);	/* of NULL: an empty one */
 size_t	 table_encoded_size(const struct rmq_table *);	/* with the four bytes of its length */
 /* Names, depth and numbers are such that a broker takes them. */

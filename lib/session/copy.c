@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * See copy.h.  A fanout exchange ignores the keys in BCC, but a dead-letter exchange routes by them.  Consumers never
- * see that header.  A copy that goes by name uses CC instead, which survives when its consumer republishes it.
+ * see that header, so one that forwards a copy cannot multiply it, as it would with CC.
  * https://www.rabbitmq.com/docs/sender-selected, https://www.rabbitmq.com/docs/dlx#routing
  */
 #include <stdlib.h>
@@ -154,7 +154,6 @@ copy_decode(const struct publisher *p, const struct record *r, struct decoded_co
 		return false;
 	if ((bcc = table_find(&c->headers.table, rmq_bytes("BCC"))) != NULL)
 		others = bcc->value.value.array;
-	rmq_table_remove(&c->headers, "BCC");
 	c->keys.entries = amqp_pool_alloc(&c->headers.pool, ((size_t)others.num_entries + 1) * sizeof *others.entries);
 	if (c->keys.entries == NULL)
 		return false;
@@ -164,20 +163,39 @@ copy_decode(const struct publisher *p, const struct record *r, struct decoded_co
 	return true;
 }
 
+/* The entries of other queues stay, because the deaths of a restored dead letter refer to them. */
+static bool
+note_keys(struct decoded_copy *c, const amqp_field_value_t *keys)
+{
+	const amqp_table_t *old = table_nested(&c->headers.table, RMQ_ORIGIN_KEYS);
+	amqp_table_t t = { 1, amqp_pool_alloc(&c->headers.pool, ((size_t)old->num_entries + 1) * sizeof *t.entries) };
+
+	if (t.entries == NULL)
+		return false;
+	t.entries[0] = (amqp_table_entry_t){ bytes_to_amqp(c->queue), *keys };
+	for (int i = 0; i < old->num_entries; i++)
+		if (!rmq_bytes_equal(bytes_from_amqp(old->entries[i].key), c->queue))
+			t.entries[t.num_entries++] = old->entries[i];
+	return table_put(&c->headers, rmq_bytes(RMQ_ORIGIN_KEYS),
+	    &(amqp_field_value_t){ .kind = AMQP_FIELD_KIND_TABLE, .value.table = t });
+}
+
 bool
 copy_readdress(struct publisher *p, struct record *r, struct decoded_copy *c, struct rmq_error *e)
 {
-	const amqp_field_value_t cc = { .kind = AMQP_FIELD_KIND_ARRAY, .value.array = c->keys };
+	const amqp_field_value_t bcc = { .kind = AMQP_FIELD_KIND_ARRAY, .value.array = c->keys };
+	const struct rmq_message m = { .exchange = rmq_bytes(""), .routing_key = c->queue,
+	    .properties = &c->properties, .mandatory = !(r->copy & COPY_OPTIONAL) };
 
-	if (c->keys.num_entries == 0)
-		rmq_table_remove(&c->headers, "CC");
-	else if (table_put(&c->headers, rmq_bytes("CC"), &cc))
-		c->properties.headers = &c->headers;
-	else
+	c->properties.headers = &c->headers;
+	rmq_table_remove(&c->headers, "BCC");
+	if (!note_keys(c, &bcc) || (c->keys.num_entries > 0 && !table_put(&c->headers, rmq_bytes("BCC"), &bcc)))
 		return rmq_no_memory(e);
-	if (!record_rewrite(p, r, &(struct rmq_message){ .exchange = rmq_bytes(""), .routing_key = c->queue,
-	    .properties = &c->properties, .mandatory = !(r->copy & COPY_OPTIONAL) }, e))
-		return false;
+	if (!record_rewrite(p, r, &m, &(struct rmq_error){ 0 })) {
+		rmq_table_remove(&c->headers, RMQ_ORIGIN_KEYS);	/* in a full frame, the keys matter more */
+		if (!record_rewrite(p, r, &m, e))
+			return false;
+	}
 	r->copy = 0;
 	return true;
 }

@@ -23,7 +23,7 @@ struct decoded_copy {
 
 /* False: no memory.  Call table_done() on its headers in either case. */
 bool	copy_decode(const struct publisher *p, const struct record *r, struct decoded_copy *c);
-/* Makes it an ordinary record for the default exchange, with any keys in CC.  On failure the record is unchanged. */
+/* Makes it an ordinary record for the default exchange, with any keys in BCC.  On failure the record is unchanged. */
 bool	copy_readdress(struct publisher *p, struct record *r, struct decoded_copy *c, struct rmq_error *e);
 
 #endif

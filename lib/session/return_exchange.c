@@ -197,7 +197,7 @@ readdress_decoded(struct rmq *mq, uint64_t i, struct decoded_copy *c)
 	while (!copy_readdress(&mq->publisher, record_at(&mq->publisher, i), c, &e)) {
 		if (e.status == RMQ_SYSTEM || c->keys.num_entries == 0)
 			return session_fail(mq, e.status, 0, "cannot publish: %s", e.text);
-		if (!drop_key(mq, i, &keys.entries[--c->keys.num_entries], "there is no room for the CC header"))
+		if (!drop_key(mq, i, &keys.entries[--c->keys.num_entries], "there is no room for the BCC header"))
 			break;
 		e = (struct rmq_error){ 0 };
 	}

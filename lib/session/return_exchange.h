@@ -7,7 +7,7 @@
  * and the binding once everything before it is confirmed, and nothing else is in flight until its outcome is known.
  * A refused probe therefore duplicates nothing and keeps the order.
  *
- * Without that exchange the copy goes by name, with its keys in CC.  The default exchange would also deliver it to a
+ * Without that exchange the copy goes by name, with its keys in BCC.  The default exchange would also deliver it to a
  * queue that is named like one of them, so the copy waits until each key has been looked up.
  */
 #ifndef RMQ_RETURN_EXCHANGE_H
