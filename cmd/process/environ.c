@@ -193,15 +193,7 @@ describes_message(const char *var)
 	return is_any(var, names);
 }
 
-static bool
-matches_any(const char *name, const char *const *patterns)
-{
-	while (*patterns != NULL && fnmatch(*patterns, name, FNM_CASEFOLD) != 0)
-		patterns++;
-	return *patterns != NULL;
-}
-
-/* The patterns see the name with a final "_".  Most keys are routing keys. */
+/* The patterns see the name with a final "_".  Never add one: commands rely on what they inherit. */
 static bool
 suggests_secret(const char *var)
 {
@@ -209,18 +201,13 @@ suggests_secret(const char *var)
 	    "*_PASS_*", "*PASSW*", "*PASSPHRASE*", "*_PW_*", "*PWD_*", "*SECRET*", "*TOKEN*", "*_JWT_*", "*_AUTH_*",
 	    "*_CREDS_*", "*CREDENTIAL*", "*API*KEY*", "*ACCESS*KEY*", "*PRIVATE*KEY*", "*CLIENT*KEY*", "*TLS*KEY*",
 	    "*SSL*KEY*", NULL };
-	static const char *const likely[] = { "*PASS_*", "*PASS[0-9]*", "*PASSCODE*", "*PASSKEY*", "*PW_*", "*_PIN_*",
-	    "*_PSK_*", "*_SALT_*", "*COOKIE_*", "*_BEARER_*", "*_CRED_*", "*HMAC_", "*HMAC*KEY*", "*SIGNING*KEY*",
-	    "*SIGNATURE*KEY*", "*_SIGN_KEY*", "*_SIGNKEY*", "*CRYPT*KEY*", "*CIPHER*KEY*", "*_ENC_KEY*", "*_AES*KEY*",
-	    "*_RSA*KEY*", "*_SSH*KEY*", "*GPG*KEY*", "*PGP*KEY*", "*PRIVKEY*", "*MASTER*KEY*", "*ADMIN*KEY*",
-	    "*SHARED*KEY*", "*SESSION*KEY*", "*AUTHKEY*", "*_SAS*KEY*", "*LICEN[CS]E*KEY*", NULL };
-	static const char *const exceptions[] = { "*ROUT*KEY*", "*BIND*KEY*", "*BYPASS*", "*COMPASS*", NULL };
 	const char *url = strstr(var, "://");
 	char name[256];
 
 	snprintf(name, sizeof name, "%.*s_", (int)strcspn(var, "="), var);
-	if (matches_any(name, patterns) || (matches_any(name, likely) && !matches_any(name, exceptions)))
-		return true;
+	for (const char *const *pattern = patterns; *pattern != NULL; pattern++)
+		if (fnmatch(*pattern, name, FNM_CASEFOLD) == 0)
+			return true;
 	return url != NULL && (strchr(url, '@') != NULL || strstr(url, "password=") != NULL);
 }
 

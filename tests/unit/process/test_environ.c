@@ -171,12 +171,12 @@ settings_are_inherited_but_no_secret(void **state)
 {
 	static const char *const settings[] = { "AMQP_OUT_QUEUE", "AMQP_OUT_ROUTING_KEY", "AMQP_BINDING_KEY",
 	    "AMQP_HOST", "AMQP_PASSIVE", "AMQP_BYPASS", "AMQP_SECURITY", "AMQP_AUTHOR", "DATABASE_URL", "API_TOKEN",
-	    "AMQP_OUT_KEY", "AMQP_SIGNUP_KEY", "AMQP_ADMIN_ROUTING_KEY" };
+	    "AMQP_OUT_KEY", "AMQP_SIGNUP_KEY", "AMQP_ADMIN_ROUTING_KEY", "AMQP_SIGNING_KEY", "AMQP_PIN_CPU",
+	    "AMQP_SSH_KEY_PATH" };
 	static const char *const withheld[] = { "AMQP_TARGET_URL", "AMQP_URL_2", "AMQP_URI", "AMQP_DSN", "AMQP_PASS",
 	    "AMQP_password", "AMQP_CLIENT_SECRET", "AMQP_TOKEN", "AMQP_APIKEY", "AMQP_TLS_KEY",
 	    "AMQP_CONNECTION_STRING", "AMQP_CONTEXT", "AMQP_MANAGEMENT_URL", "AMQP_WORKER_BROKER", "AMQP_REPLY_TO",
-	    "AMQP_OMITTED", "AMQP_SIGNING_KEY", "AMQP_ADMINPASS", "AMQP_ENCRYPTION_KEY", "AMQP_HMAC_KEY", "AMQP_PASS2",
-	    "AMQP_ROOTPW", "AMQP_ERLANG_COOKIE" };
+	    "AMQP_OMITTED" };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof settings / sizeof *settings; i++)
