@@ -211,12 +211,13 @@ static void
 use_context(void)
 {
 	static const struct opt *const groups[] = { opt_connect, NULL };
-	const char *named = context != NULL ? context : getenv(urls_context_variable);
+	const char *named = context != NULL ? context : urls_context(), *parents = getenv(inherit_context_variable);
 
 	if (given.count > 0 && context != NULL)
 		tool_usage("--url and --context exclude each other");
-	if (given.count == 0 && context == NULL && urls_variable() != NULL && named != NULL && *named != '\0' &&
-	    tool_has_terminal())
+	/* A command may not know that its parent exported a URL, so it is warned even without a terminal. */
+	if (given.count == 0 && context == NULL && urls_variable() != NULL && named != NULL &&
+	    (parents != NULL ? strcmp(named, parents) != 0 : tool_has_terminal()))
 		tool_warn("warning: %s is set, so %s=%s is ignored; unset it, or use --context", urls_variable(),
 		    urls_context_variable, named);
 	if (given.count > 0 || (context == NULL && urls_variable() != NULL))
@@ -334,9 +335,7 @@ first_limit(void)
 static bool
 uses_default(void)
 {
-	const char *named = getenv(urls_context_variable);
-
-	return given.count == 0 && context == NULL && (named == NULL || *named == '\0') && urls_variable() == NULL &&
+	return given.count == 0 && context == NULL && urls_context() == NULL && urls_variable() == NULL &&
 	    overrides.server == NULL && overrides.port == 0 && overrides.vhost == NULL;
 }
 
@@ -346,6 +345,7 @@ connect_config(const char *program)
 	bool is_default = uses_default();
 	char *password;
 
+	inherit_drop_defaults();
 	use_context();
 	find_management_url();
 	collect_urls();

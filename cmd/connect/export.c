@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See export.h. */
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,7 +12,7 @@
 #include "connect/urls.h"
 #include "tool/tool.h"
 
-enum { URL, OPTIONS, MANAGEMENT_URL, VARIABLES };
+enum { URL, OPTIONS, MANAGEMENT_URL, CONTEXT, VARIABLES };
 enum { MAX_ADDED = VARIABLES + 1 };
 
 extern char **environ;
@@ -29,9 +30,10 @@ check(void *allocation)
 void
 export_keep_url(void)
 {
-	const char *name = urls_variable(), *url = name != NULL ? getenv(name) : NULL;
+	const char *name, *url;
 
-	if (url != NULL)
+	inherit_drop_defaults();
+	if ((name = urls_variable()) != NULL && (url = getenv(name)) != NULL)
 		inherited_url = check(strdup(url));
 }
 
@@ -61,6 +63,7 @@ variables_for(const char *vhost)
 	static struct environ_variable variables[VARIABLES + 1];
 	static char *url, *options;
 	const struct connect_state *state = connect_state();
+	const char *context = urls_context();
 
 	if (url != NULL)
 		explicit_bzero(url, strlen(url));
@@ -71,6 +74,7 @@ variables_for(const char *vhost)
 	variables[URL] = (struct environ_variable){ urls_variables[0], url };
 	variables[OPTIONS] = (struct environ_variable){ inherit_variable, options };
 	variables[MANAGEMENT_URL] = (struct environ_variable){ urls_management_variable, connect_management_url() };
+	variables[CONTEXT] = (struct environ_variable){ inherit_context_variable, context != NULL ? context : "" };
 	return variables;
 }
 
@@ -136,15 +140,37 @@ set_variable(char **env, const char *name, const char *value, bool add)
 		check(NULL);
 }
 
-void
-export_broker(char **env, const char *sandbox)
+/* Returns the URL. */
+static const char *
+set_connection(char **env, const char *vhost)
 {
-	const struct environ_variable *variables = variables_for(sandbox);
+	const struct environ_variable *variables = variables_for(vhost);
 
 	for (const struct environ_variable *v = variables; v->name != NULL; v++)
 		set_variable(env, v->name, v->value != NULL ? v->value : "", v->value != NULL);
+	return variables[URL].value;
+}
+
+void
+export_default(char **env)
+{
+	const char *url = set_connection(env, NULL);
+	const char *management = getenv(urls_management_variable) == NULL ? connect_management_url() : NULL;
+	char hashes[40];
+
+	snprintf(hashes, sizeof hashes, "%" PRIx64 " %" PRIx64, rmq_hash(0, rmq_bytes(url)),
+	    rmq_hash(0, rmq_bytes(management)));
+	set_variable(env, inherit_defaults_variable, hashes, true);
+}
+
+void
+export_broker(char **env, const char *sandbox)
+{
+	const char *url = set_connection(env, sandbox);
+
 	for (const char *const *name = urls_variables + 1; *name != NULL; name++)
-		set_variable(env, *name, variables[URL].value, false);
+		set_variable(env, *name, url, false);
+	set_variable(env, inherit_defaults_variable, "", false);
 	if (sandbox != NULL)
 		set_variable(env, "RMQ_SANDBOX", sandbox, true);
 }

@@ -22,6 +22,7 @@ char	**export_copy(void);
  * A sandbox, unless NULL, becomes the virtual host and RMQ_SANDBOX.
  */
 void	  export_broker(char **env, const char *sandbox);
+void	  export_default(char **env);	/* for a broker that nobody chose: the command's own choice overrides it */
 void	  export_free(char **env);	/* may be NULL */
 
 #endif

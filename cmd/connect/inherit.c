@@ -8,11 +8,36 @@
 #include <unistd.h>
 
 #include "connect/inherit.h"
+#include "connect/urls.h"
 #include "tool/tool.h"
 
 enum { HASH, INSECURE, TLS_CA, TLS_CERT, TLS_KEY, PASSWORD_FILE, DIRECTORY, PASSWORD_COMMAND, FIELDS };
 
 const char inherit_variable[] = "AMQP_URL_OPTIONS";
+const char inherit_context_variable[] = "AMQP_URL_CONTEXT";
+const char inherit_defaults_variable[] = "AMQP_URL_DEFAULTS";
+
+static void
+unset_if_unchanged(const char *name, uint64_t hash)
+{
+	char *value = getenv(name);
+
+	if (value != NULL && rmq_hash(0, rmq_bytes(value)) == hash) {
+		urls_hide_in_text(value);
+		unsetenv(name);
+	}
+}
+
+void
+inherit_drop_defaults(void)
+{
+	char *hashes = getenv(inherit_defaults_variable);
+
+	if (hashes == NULL || (urls_context() == NULL && urls_first_set(urls_variables + 1) == NULL))
+		return;
+	unset_if_unchanged(urls_variables[0], strtoull(hashes, &hashes, 16));
+	unset_if_unchanged(urls_management_variable, strtoull(hashes, NULL, 16));
+}
 
 static void
 put_path(FILE *out, const char *directory, const char *path)

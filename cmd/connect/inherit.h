@@ -12,6 +12,11 @@
 #include "connect/renewal.h"
 
 extern const char inherit_variable[];
+extern const char inherit_context_variable[];	/* AMQP_CONTEXT as the exporting program saw it */
+extern const char inherit_defaults_variable[];	/* two hashes: of a default URL, and of its management URL */
+
+/* Unsets the URLs that a parent exported as defaults, if AMQP_CONTEXT or another variable names a broker. */
+void	 inherit_drop_defaults(void);
 
 /* The variable's value, to be freed; NULL if there is nothing to pass.  `from' may be NULL. */
 char	*inherit_format(const char *url, const struct overrides *options, const struct password_from *from);

@@ -3,7 +3,6 @@
 
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -236,16 +235,16 @@ configure(const char *program, struct command *command)
 	    "insecure", NULL });
 	struct rmq_config config = connect_config(program);
 	const char *other_user = connect_state()->other_user;
-	const char *context = getenv("AMQP_CONTEXT");
-	bool inherits_broker = urls_variable() != NULL || (context != NULL && *context != '\0');
 
 	if (command->argv == NULL)
 		return config;
 	if (!chose_broker && chose_user && other_user != NULL)
 		tool_warn("warning: the command keeps its login as '%s'; --username applies only to %s", other_user,
 		    tool_name());
-	else if (chose_broker || chose_user || chose_more || !inherits_broker)
+	else if (chose_broker || chose_user || chose_more)
 		export_broker(command->env, NULL);
+	else if (urls_variable() == NULL && urls_context() == NULL)
+		export_default(command->env);
 	return config;
 }
 

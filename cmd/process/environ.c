@@ -16,7 +16,7 @@
 
 extern char **environ;
 
-enum { MOST_OURS = 26 };	/* variables */
+enum { MOST_OURS = 27 };	/* variables */
 
 static bool
 omit(struct environ *e, const char *name)
