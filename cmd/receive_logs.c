@@ -33,6 +33,7 @@ static const char *const matches[] = { "all", "any", NULL };
 static const char	*exchange, *queue, *type_name = "fanout";
 static int		 type = FANOUT, match = -1;
 static bool		 type_known;
+static bool		 like_fanout;	/* amq.* without type or keys: scripts rely on bare bodies, and on the empty key */
 
 static const struct opt options[] = {
 	{ .help = "Exchange" },
@@ -96,13 +97,18 @@ use_existing_type(int nkeys)
 		return;
 	if ((found = exchange_type_find(consume_config(tool.name), exchange, type_name)) == NULL) {
 		type = nkeys > 0 ? OTHER : FANOUT;
-		tool_warn("warning: the type of exchange '%s' is unknown without declaring it; %s", exchange,
-		    nkeys > 0 ? "a fanout or headers exchange ignores the keys" :
-		    "if nothing arrives, name the routing keys");
+		if (nkeys > 0 || tool_has_terminal())
+			tool_warn("warning: the type of exchange '%s' is unknown without declaring it; %s", exchange,
+			    nkeys > 0 ? "a fanout or headers exchange ignores the keys" :
+			    "if nothing arrives, name the routing keys");
 		return;
 	}
 	use_type(found);
-	if (nkeys == 0 && (type == DIRECT || type == OTHER))
+	like_fanout = nkeys == 0 && strncmp(exchange, "amq.", strlen("amq.")) == 0;
+	if (like_fanout && (type == DIRECT || (type == TOPIC && queue != NULL)))
+		tool_warn("warning: only the empty key of %s exchange '%s' is bound: name the routing keys", found,
+		    exchange);
+	else if (nkeys == 0 && (type == DIRECT || type == OTHER))
 		tool_usage("'%s' is a %s exchange, which has no wildcard: name the routing keys", exchange, found);
 }
 
@@ -118,7 +124,7 @@ check_operands(int argc, char *argv[])
 {
 	if (type == FANOUT && argc > 0)
 		tool_usage("a fanout exchange ignores keys such as '%s'; add --type=direct or --type=topic", argv[0]);
-	if ((type == DIRECT || type == TOPIC) && argc == 0 && !binds_wildcard(argc))
+	if ((type == DIRECT || type == TOPIC) && argc == 0 && !binds_wildcard(argc) && !like_fanout)
 		tool_usage("needs at least one %s", type == DIRECT ? "severity" : "pattern");
 	if (type == OTHER && exchange == NULL)
 		tool_usage("--type=%s is not built in, so --exchange must name an existing exchange", type_name);
@@ -166,7 +172,7 @@ main(int argc, char *argv[])
 	what = (struct consume){
 		.queues = &queue,
 		.nqueues = 1,
-		.line = type == FANOUT ? "%s" : "%r:%s",
+		.line = type == FANOUT || like_fanout ? "%s" : "%r:%s",
 		.chat = type == FANOUT ? " [x] %s" : " [x] %r:%s",
 		.waiting = " [*] Waiting for logs. To exit press CTRL+C\n",
 		.bound_to = queue != NULL && !declare_options.exclusive ? exchange : NULL,

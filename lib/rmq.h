@@ -288,9 +288,9 @@ void		 rmq_count_queue(struct rmq *mq, const char *queue);
 void		 rmq_verify_empty(struct rmq *mq, const char *queue);
 /* As rmq_count_queue(), but also finds out whether "no consumers" beside messages is due to a stream. */
 void		 rmq_count_consumers(struct rmq *mq, const char *queue);
-/* Durable declarations of something known to exist: a refusal names the first property that differs. */
-void		 rmq_probe_queue(struct rmq *mq, const char *queue);
-void		 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type);
+/* Declarations of something known to exist: a refusal names the first property that differs. */
+void		 rmq_probe_queue(struct rmq *mq, const char *queue);	/* as durable */
+void		 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type, bool durable);
 void		 rmq_purge_queue(struct rmq *, const char *queue);
 void		 rmq_delete_queue(struct rmq *, const char *queue, bool if_unused, bool if_empty);
 void		 rmq_look_at_exchange(struct rmq *, const char *exchange);	/* is it there */

@@ -31,6 +31,7 @@ static int64_t	rate;			/* see rate.h */
 static bool	no_ack;
 static bool	sync_files = true;
 static struct rmq_config config;
+static int64_t started_at = -1;	/* when the configuration was loaded; --timeout counts from here */
 
 const struct opt opt_consume[] = {
 	{ .help = "Receiving" },
@@ -68,11 +69,12 @@ check_options(const struct consume *what)
 const struct rmq_config *
 consume_config(const char *program)
 {
-	static bool loaded;
-
-	if (!loaded)
-		config = connect_config(program);
-	loaded = true;
+	if (started_at >= 0)
+		return &config;
+	config = connect_config(program);
+	if (config.retry_limit == 0)
+		config.retry_limit = -1;
+	started_at = rmq_now();
 	return &config;
 }
 
@@ -83,8 +85,6 @@ consume_open(const char *program, const struct consume *what)
 	check_options(what);
 	print_choose(what->line, what->chat);
 	bookmark_open(what, &config);
-	if (config.retry_limit == 0)
-		config.retry_limit = -1;
 	return connect_open(&config);
 }
 
@@ -155,7 +155,7 @@ start(struct receiver *r)
 	choose_prefetch(r);
 	r->no_ack = no_ack;
 	r->takes = !no_ack && !peek_only && bookmark_file == NULL;
-	r->end_at = limit_options.timeout >= 0 ? rmq_now() + limit_options.timeout : -1;
+	r->end_at = limit_options.timeout >= 0 ? started_at + limit_options.timeout : -1;
 	r->give_up_at = r->ack_due = r->group_due = r->cancel_at = -1;
 	rate_start(&r->rate, rate);
 	loop_catch_end();

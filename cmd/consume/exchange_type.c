@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See exchange_type.h.  The refusal of a declaration with another type names the current one. */
 
+#include <signal.h>
 #include <string.h>
 
 #include "connect/connect.h"
@@ -20,16 +21,28 @@ static const char *const built_in[][2] = {
 	{ "amq.rabbitmq.event", "topic" },
 };
 
+/* With the statuses of a subscriber that has received nothing. */
+static void
+exit_if_signalled(int sig)
+{
+	if (sig == SIGINT)
+		loop_die(sig);
+	if (sig != 0)
+		tool_fail(limit_options.count >= 0 ? EX_FEWER : EX_OK, "stopped before it could subscribe");
+}
+
 static struct rmq_event
 await_answer(struct rmq *mq, int64_t deadline)
 {
 	struct rmq_event e;
+	int sig;
 
-	while (!rmq_failed(mq) && (deadline < 0 || rmq_now() < deadline))
+	while ((sig = loop_signal()) == 0 && !rmq_failed(mq) && (deadline < 0 || rmq_now() < deadline))
 		if (!rmq_next(mq, &e))
 			loop_wait(&mq, 1, NULL, 0, deadline);
 		else if (e.type == RMQ_ANSWERED)
 			return e;
+	exit_if_signalled(sig);
 	if (rmq_failed(mq))
 		tool_fail(status_in_doubt(rmq_error(mq)->status, false), "%s", rmq_error(mq)->text);
 	tool_fail(EX_UNAVAILABLE, "could not subscribe within the time limit");
@@ -44,10 +57,12 @@ ask(struct rmq *mq, const char *exchange, const char *if_missing)
 
 	rmq_look_at_exchange(mq, exchange);
 	e = await_answer(mq, deadline);
-	if (e.code != 0 || declare_options.how >= DECLARE_PASSIVE)
+	if (e.code != 0)
 		return e.code == NOT_FOUND ? if_missing : NULL;
-	rmq_probe_exchange(mq, exchange, "fanout");
+	rmq_probe_exchange(mq, exchange, "fanout", declare_options.durable);
 	e = await_answer(mq, deadline);
+	if (rmq_refusal_differs(e.refusal, "durable"))	/* avoids a second refusal in the broker's log */
+		declare_options.durable = true;
 	if (rmq_refusal_differs(e.refusal, "type"))
 		return strlcpy(type, e.refusal->current, sizeof type) > 0 ? type : NULL;
 	return e.code == 0 || e.refusal->kind == RMQ_REFUSAL_INEQUIVALENT ? "fanout" : NULL;
@@ -62,9 +77,12 @@ exchange_type_find(const struct rmq_config *config, const char *exchange, const 
 	for (size_t i = 0; i < sizeof built_in / sizeof *built_in; i++)
 		if (strcmp(exchange, built_in[i][0]) == 0)
 			return built_in[i][1];
+	if (declare_options.how >= DECLARE_PASSIVE)
+		return NULL;
+	loop_catch_end();
 	mq = connect_open(config);
 	type = ask(mq, exchange, if_missing);
-	loop_goodbye(mq);
+	exit_if_signalled(loop_goodbye(mq));
 	rmq_free(mq);
 	return type;
 }

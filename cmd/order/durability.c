@@ -44,10 +44,10 @@ of_exchange(struct order_session *s, const char *name, const char *likely_type)
 
 	if (*name == '\0' || strncmp(name, "amq.", 4) == 0)
 		return DURABLE;
-	rmq_probe_exchange(s->mq, name, likely_type);
+	rmq_probe_exchange(s->mq, name, likely_type, true);
 	if ((durability = await_durability(s, &e)) != UNKNOWN || e.code == 0 || e.refusal->current[0] == '\0')
 		return durability;
-	rmq_probe_exchange(s->mq, name, e.refusal->current);
+	rmq_probe_exchange(s->mq, name, e.refusal->current, true);
 	return await_durability(s, &e);
 }
 

@@ -41,9 +41,8 @@ sender_keeps(const struct sender *s, int status)
 bool
 sender_chats(const struct sender *s)
 {
-	if (s->chat == CHAT_AUTO && tool_has_terminal() && s->in.name != NULL)
-		return false;
-	return s->single && (s->chat == CHAT_ALWAYS || (s->chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
+	return s->single &&
+	    (s->chat == CHAT_ALWAYS || (s->chat == CHAT_AUTO && s->in.name == NULL && isatty(STDOUT_FILENO)));
 }
 
 /* A message that came back ends the input too. */

@@ -320,10 +320,10 @@ rmq_probe_queue(struct rmq *mq, const char *queue)
 }
 
 void
-rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type)
+rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type, bool durable)
 {
-	give(mq, exchange, AMQP_EXCHANGE_DECLARE_METHOD,
-	    &(amqp_exchange_declare_t){ .exchange = text_to_amqp(exchange), .type = text_to_amqp(type), .durable = 1 });
+	give(mq, exchange, AMQP_EXCHANGE_DECLARE_METHOD, &(amqp_exchange_declare_t){
+	    .exchange = text_to_amqp(exchange), .type = text_to_amqp(type), .durable = durable });
 }
 
 void

@@ -81,6 +81,7 @@ check() {
 		0 exchange declare durable fanout; queue declare bound; queue bind bound durable; send -e durable -r k x
 		1 emit-log -e durable x
 		1 receive-logs -e durable --until-empty
+		1 receive-logs -e missing --until-empty
 		0 emit-log -e durable --durable x; receive-logs -e durable --durable --until-empty
 		0 expect -e amq.topic -r k -- send -e amq.topic -r k x
 		1 expect -e durable -- send -e durable -r k x

@@ -128,14 +128,14 @@ spawn_mock() {
 }
 
 # bats test_tags=slow
-@test "a short list has current ready counts, and only a typed one mentions the lag" {
+@test "a short list has current ready counts, and mentions the lag only on a terminal" {
 	queue declare --queue-type classic fresh
 	seq 7 | send -l -q fresh
 	run -0 typed 'queue list fresh'
 	[[ $output =~ fresh\ +classic\ +7\ .*'unacked and the rates can lag by 10 s or more' ]]
 	await 60 sh -c 'queue list -J fresh | grep "ready.:7"'
 	queue purge fresh
-	run -0 typed "sh -c 'queue list fresh'"
+	run -0 typed 'queue list fresh 2>errors; cat errors'
 	[[ $output =~ fresh\ +classic\ +0\  && $output != *lag* ]]
 }
 

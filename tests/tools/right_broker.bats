@@ -85,9 +85,9 @@ forward_beside() { # SERVER [ARG...]
 	[[ $output == *"(source broker "*" port "[0-9]* ]]
 }
 
-@test "a typed command says that AMQP_URL hides AMQP_CONTEXT" {
+@test "a command on a terminal says that AMQP_URL hides AMQP_CONTEXT" {
 	run -0 typed 'AMQP_CONTEXT=prod queue declare q'
 	[[ $output == *"warning: AMQP_URL is set, so AMQP_CONTEXT=prod is ignored; unset it, or use --context"* ]]
-	run -0 typed "sh -c 'AMQP_CONTEXT=prod queue declare q'"
+	AMQP_CONTEXT=prod run -0 queue declare q
 	[[ $output != *warning* ]]
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# Lines typed at a prompt, and the same lines in a script that is started there.
+# A line does the same at a prompt, in a script and behind a wrapper. A terminal only adds hints.
 # shellcheck disable=SC2016,SC2154 # code for other shells; variables of broker.bash
 # bats file_tags=slow
 
@@ -16,47 +16,107 @@ setup() {
 }
 
 scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SHELL]
+wrapped() { typed "timeout 60 $1"; }                               # LINE
+unattended() { bash -c "$1"; }                                     # LINE
+ways=(typed scripted wrapped unattended)
 
-@test "a late option is refused only when typed" {
+@test "a late option is text, and a terminal shows the line that was probably meant" {
 	line="rmq send -q $q hi --context staging"
-	for shell in bash zsh; do
-		run -64 typed "$line" $shell
-		[[ $output == *"sent as text"*"you probably meant: rmq send -q $q --context staging hi"* ]]
+	for how in "${ways[@]}"; do
+		run -0 "$how" "$line"
+		[[ $output == *"'--context' is not read as an option"* ]]
+		[[ $how == unattended || $output == *"you probably meant: rmq send -q $q --context staging hi"* ]]
+		run -0 "$how" "worker -q $q -c 1 echo --jobs 2 >out"
+		[[ $how == unattended || $output == *"you probably meant: worker -q $q -c 1 --jobs 2 echo"* ]]
+		[ "$(<out)" = '--jobs 2' ]
 	done
-	run -0 typed "${output##*to insist: }"
-	for form in "$line" "exec $line" "set -m; $line; true"; do scripted "$form"; done
-	for form in "bash -c '$line'" "sh -c '$line'" "timeout 60 $line"; do typed "$form"; done
-	scripted "$line" fish
-	await_depth 60 8 "$q"
-	run -64 typed 'rmq send hi -u "$AMQP_URL"'
+	echo "$line" >sourced
+	typed "f() { $line; }; f && . ./sourced && bash -c 'true; $line' && (trap '$line' EXIT)"
+	echo "exec $line" >script
+	typed "$line && zsh -f script" zsh
+	typed "$line" fish
+	[ "$(receive -q "$q" --until-empty | uniq -c | xargs)" = '7 hi --context staging' ]
+	run -0 typed 'rmq send hi -u "$AMQP_URL"'
 	[[ $output == *'rmq send -u URL hi'* ]]
 }
 
-@test "a typed worker needs a command, except on the tutorial's queue" {
-	fill "$q" 2
-	run -64 typed "rmq worker -q $q -c 1"
-	[[ $output == *'without a command, the messages would be deleted unprocessed'* ]]
-	typed "${output##*to insist: }"
-	scripted "rmq worker -q $q -c 1"
+@test "a worker without a command warns, except on the tutorial's queue" {
+	fill "$q" 4
+	left=4
+	for how in "${ways[@]}"; do
+		run -0 "$how" "rmq worker -q $q -c 1 --chat=always"
+		[[ $output == *"the messages of queue '$q' will be deleted without being processed"* ]]
+		[[ $how == unattended || $output == *'starting in 3 seconds; to keep them, press Ctrl-C and add -- COMMAND'* ]]
+		await_depth 60 $((--left)) "$q"
+	done
+	[[ $output != *Ctrl-C* ]]
 	run -0 typed 'new_task First message; worker -c 1'
-	[[ $output == *'[x] Done'* ]]
+	[[ $output == *'[x] Done'* && $output != *deleted* && $output != *Ctrl-C* ]]
 }
 
-@test "receive-logs uses the exchange's type" {
-	exchange declare "$q" topic
-	run -78 scripted "receive-logs -e $q"
-	run -64 typed 'receive-logs -e amq.direct'
-	[[ $output == *'direct exchange, which has no wildcard: name the routing keys'* ]]
-	for option in '' --declare=passive; do
-		spawn logs "$tests/helpers/prompt.py" bash "receive-logs -e $q -c 1 $option"
-		await 60 send -e "$q" -r a.b heard
-		expect_status 0 logs
-		grep heard logs.out
-		exchange delete "$q"
-		exchange declare "$q" topic
+@test "an interrupt during that worker's wait keeps the messages, and its time limit starts afterwards" {
+	need_steady_broker
+	fill "$q" 2
+	spawn_terminal worker "echo \$\$ >pid; exec worker -q $q"
+	await_log 'press Ctrl-C' worker.out
+	kill -INT "$(<pid)"
+	await_end "$worker_pid"
+	await_depth 60 2 "$q"
+	typed "worker -q $q -c 2 -W 2.9"
+	await_depth 60 0 "$q"
+}
+
+@test "receive-logs finds the exchange's type, and enforces a stated one" {
+	exchange declare "$q" direct
+	for how in "${ways[@]}"; do
+		exchange declare "$q.$how" topic
+		"$how" "receive-logs -e $q.$how -c 1 -W 60 >out" 3>&- &
+		await 60 send -e "$q.$how" -r a.b heard
+		wait $!
+		[ "$(<out)" = a.b:heard ]
+		run -64 "$how" "receive-logs -e $q"
+		[[ $output == *'direct exchange, which has no wildcard: name the routing keys'* ]]
+		run -78 "$how" "receive-logs -e $q --type fanout"
+		run -78 "$how" "receive-logs-topic -e $q a"
 	done
+}
+
+@test "receive-logs without keys prints the bare bodies of a built-in exchange" {
+	for exchange in amq.headers amq.topic amq.direct; do
+		line="receive-logs -e $exchange -q $q.$exchange --until-empty >out"
+		unattended "$line"
+		for how in "${ways[@]}"; do
+			send -e $exchange heard
+			run -0 "$how" "$line"
+			[ "$(<out)" = heard ]
+		done
+	done
+	[[ $output == *"only the empty key of direct exchange 'amq.direct' is bound: name the routing keys"* ]]
+}
+
+@test "receive-logs can be stopped while it asks for the type" {
+	for row in 'INT 130' 'TERM 0' 'TERM 1 -c1'; do
+		read -r signal expected option <<<"$row"
+		spawn silent socat -d -d -u TCP-LISTEN:0,bind=127.0.0.1 OPEN:/dev/null
+		await_log 'listening on' silent.err
+		port=$(sed -n '/listening on/{s/.*://p;q}' silent.err)
+		spawn logs receive-logs -u "amqp://127.0.0.1:$port" --wait -e "$q" ${option:+"$option"}
+		await_log 'accepting connection' silent.err
+		kill "-$signal" "$logs_pid"
+		expect_status "$expected" logs
+		rm silent.err
+	done
+	grep 'stopped before it could subscribe' logs.err
+}
+
+@test "receive-logs --declare=passive does not know the type" {
+	exchange declare "$q" topic
+	spawn_terminal logs "receive-logs -e $q -c 1 --declare=passive"
+	await 60 send -e "$q" -r a.b heard
+	expect_status 0 logs
+	grep heard logs.out
 	grep 'the type of exchange .* is unknown without declaring it; if nothing arrives, name the routing keys' logs.out
-	run -0 typed "receive-logs -e $q --declare=passive --until-empty a"
+	run -0 receive-logs -e "$q" --declare=passive --until-empty a
 	[[ $output == *'a fanout or headers exchange ignores the keys'* ]]
 }
 
@@ -80,8 +140,8 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	[[ $output == *"send: sent 4 bytes to queue"* && $output != *"Sent 'a"* ]]
 	[[ $output == *"sent 2 messages to queue '$q'"*"sent 9 bytes to queue 'hello'"* ]]
 	[[ $output == *'a binary body is written as a line, with a newline; --raw writes it unchanged'* ]]
-	run -0 scripted "send -q $q -l <file; send orders hi; receive -q $q -c 1 >out"
-	[ "$output" = " [x] Sent 'orders hi'" ]
+	run -0 unattended "send -q $q -l <file; send orders hi; receive -q $q -c 1 >out"
+	[ -z "$output" ]
 }
 
 @test "the advice for unread input keeps the options" {
@@ -99,7 +159,7 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 @test "the --setup line of a worker works" {
 	fill "$q" 3
 	line="worker -q $q --attempts 2 -c 1 -- true"
-	run -0 scripted "$line"
+	run -0 unattended "$line"
 	[ -z "$output" ]
 	run -0 typed "$line"
 	typed "${output##*to declare the retry queues, run: }"
@@ -112,7 +172,7 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	line="worker -q $q -c 1 -- sh -c 'exit 65'"
 	run ! typed "$line"
 	[[ $output == *'it goes back to its queue'*'worker --setup with the same options'* ]]
-	run ! scripted "$line"
+	run ! unattended "$line"
 	[[ $output == *'it goes back to its queue'* && $output != *--setup* ]]
 }
 
@@ -132,7 +192,7 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	run -0 typed "receive -q $q | head -3"
 	[[ $output =~ "the reader took "([0-9]+)" messages from the queue, whether or not it used them; -c 3 takes only three, and --peek takes none" ]]
 	await_depth 60 $((2000 - BASH_REMATCH[1])) "$q"
-	run -0 scripted "receive -q $q | head -3"
+	run -0 unattended "receive -q $q | head -3"
 	[[ $output != *hint:* ]]
 }
 
@@ -142,7 +202,7 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	[[ $output == *"{} is not replaced, as the body comes on standard input; to make it an argument, put 'xargs -0 -I {}' before the command"* ]]
 	run -0 typed "worker -q $q -c 1 env xargs -0 -I {} echo {}"
 	[ "$output" = 2 ]
-	run -0 scripted "worker -q $q -c 1 echo {}"
+	run -0 unattended "worker -q $q -c 1 echo {}"
 	[ "$output" = '{}' ]
 	worker --help | grep 'body on its standard input'
 }
@@ -152,7 +212,7 @@ scripted() { echo "$1" >script && typed 'bash script' "${2:-bash}"; } # LINE [SH
 	run -0 typed "$line"
 	[[ $output == *'-k means --insecure, which has no effect without TLS; -r sets a routing key'* ]]
 	[[ $output == *'time limit reached; waiting for running jobs (--job-timeout limits a job)'* ]]
-	run -0 scripted "$line"
+	run -0 unattended "$line"
 	[[ $output != *insecure* && $output != *job-timeout* ]]
 }
 
