@@ -119,6 +119,8 @@ help(int argc, char *argv[])
 		argc = 2;
 		argv = overview;
 	}
+	if (opt_is_completing(argc, argv))
+		tool.groups[0] = opt_connect;
 	tool.about = catalog_overview(is_help);
 	tool.commands = catalog_completions(is_help);
 	tool_start(&tool, &argc, &argv);

@@ -229,12 +229,18 @@ opt_span(const struct opt *const *groups, int argc, char *argv[])
 	return o->arg != NULL && word[len] == '\0' && take_value(&p, o) != NULL ? 2 : 1;
 }
 
+bool
+opt_is_completing(int argc, char *argv[])
+{
+	return argc > 2 && strcmp(argv[1], "--help=complete") == 0;
+}
+
 void
 opt_move_operand_first(const struct opt *group, int argc, char *argv[])
 {
 	const struct opt *const groups[] = { group, NULL };
 	char *operand;
-	int i = 1, n;
+	int i = opt_is_completing(argc, argv) ? 2 : 1, n;
 
 	/* What follows the refused --password must not be shown as an unknown command. */
 	while (i < argc && strcmp(argv[i], "--password") != 0 && (n = opt_span(groups, argc - i, argv + i)) > 0)

@@ -18,7 +18,7 @@
  * but help is a heading.  An entry without help is parsed but never shown; one
  * with .ours is a name that people know from elsewhere or from before:
  *
- *		{ 0, "host|hostname", .ours = "use --server" },
+ *		{ 0, "hostname", .ours = "use --server" },
  *		{ 'n', NULL, "N", opt_number, &count, .ours = "-c" },
  */
 
@@ -130,7 +130,9 @@ bool	opt_is_option(const struct opt *const *groups, const char *word);
 
 /* The number of words that the option in argv[0] and its value take; 0 if it is none of these options. */
 int	opt_span(const struct opt *const *groups, int argc, char *argv[]);
-/* If only these options precede the first operand, moves it to argv[1]. */
+/* Shells put --help=complete before the words typed so far, which then only select a subcommand. */
+bool	opt_is_completing(int argc, char *argv[]);
+/* If only that and these options precede the first operand, moves it to argv[1]. */
 void	opt_move_operand_first(const struct opt *group, int argc, char *argv[]);
 
 /* The same table for people, all of it or what most use, for mdoc(7) and for shells. */

@@ -56,6 +56,12 @@ completes() { # SHELL
 	[ "$output" = --checkpoint= ]
 	run -0 "in_$1" 'rmq worker -q tasks -- mkfif'
 	[ "$output" = mkfifo ]
+	for row in 'rmq --context prod que|queue' 'rmq --context prod --vho|--vhost=' 'rmq --context=prod queue pur|purge' \
+		'rmq --context worker -v queue --vhost x stat --js|--json' 'queue --context prod count --js|--json' \
+		'rmq --context prod worker -- mkfif|mkfifo' 'rmq publish send --chec|--checkpoint='; do
+		run -0 "in_$1" "${row%|*}"
+		[ "$output" = "${row#*|}" ]
+	done
 }
 
 @test "bash" {
@@ -91,6 +97,9 @@ completes() { # SHELL
 		send_--chec --checkpoint=
 		send_--file=zeb zebra.txt
 		rmq_fle fleet
+		rmq_--context_prod_--vho --vhost=
+		rmq_--context_prod_queue_pur purge
+		rmq_--context_worker_queue_stat_--js --json
 		rmq_help_fle fleet
 		rmq_help_reci recipes
 		rmq_queue_pur purge
