@@ -125,7 +125,7 @@ main(int argc, char *argv[])
 	if (!named)
 		exchange = exchanges[type];
 	target.exchange = exchange;
-	target.show_name = !named && argc - taken > 1;
+	target.show_name = !named && default_check_name(type == FANOUT ? "-e" : NULL, argc - taken, argv + taken);
 	target.route = route_wish(ROUTE_WARN);	/* logs without a listener are nobody's fault */
 	name_target(&target);
 	mq = publish_open(false);

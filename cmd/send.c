@@ -112,7 +112,8 @@ main(int argc, char *argv[])
 	if (declare_options.arguments != NULL && (exchange != NULL || routing_key != NULL))
 		tool_usage("--arg and --queue-type need --queue instead of --exchange or --routing-key");
 	default_check(argc, &(struct destination_options){ queue, exchange, routing_key, NULL }, "-l");
-	target.show_name = queue == NULL && exchange == NULL && routing_key == NULL && argc > 1;
+	target.show_name = queue == NULL && exchange == NULL && routing_key == NULL &&
+	    default_check_name("-q", argc, argv);
 	by_envelopes = input_options.json && queue == NULL && exchange == NULL;
 	mq = publish_open(by_envelopes && !restore);
 	if (exchange != NULL)

@@ -54,7 +54,7 @@ main(int argc, char *argv[])
 		queue = "task_queue";
 	snprintf(name, sizeof name, "queue '%s'", queue);
 	target.name = name;
-	target.show_name = !named && argc > 1;
+	target.show_name = !named && default_check_name("-q", argc, argv);
 	target.routing_key = queue;
 	mq = publish_open(false);
 	publish_declare_queue(mq, &(struct rmq_queue){

@@ -57,3 +57,17 @@ default_check(int words, const struct destination_options *destination, const ch
 	if (destination->queue != NULL || destination->exchange != NULL || destination->routing_key != NULL)
 		tool_warn("warning: no message was given; sending the default text");
 }
+
+bool
+default_check_name(const char *option, int nwords, char *words[])
+{
+	struct stat st;
+
+	if (nwords == 0 || strcmp(words[0], "-") == 0 || !source_is_one_shot() || !tool_has_terminal() ||
+	    fstat(STDIN_FILENO, &st) == -1 || !(S_ISFIFO(st.st_mode) || S_ISREG(st.st_mode)))
+		return nwords > 1;
+	if (option != NULL)
+		tool_warn("standard input is not read; to send it: %s %s%s -", cmdline_options(), option,
+		    cmdline_first_operand());
+	return true;
+}

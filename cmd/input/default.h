@@ -3,6 +3,8 @@
 #ifndef INPUT_DEFAULT_H
 #define INPUT_DEFAULT_H
 
+#include <stdbool.h>
+
 /* Where the user said that messages should go; NULL: not given. */
 struct destination_options {
 	const char	*queue, *exchange, *routing_key;
@@ -15,5 +17,10 @@ struct destination_options {
  * other_input is the option to suggest besides "-".
  */
 void	default_check(int words, const struct destination_options *destination, const char *other_input);
+/*
+ * For a sender without a destination: returns whether the first word may have been meant as one.  If a pipe stays
+ * unread, a terminal gets a line that sends it, with that word after `option' unless that is NULL.
+ */
+bool	default_check_name(const char *option, int nwords, char *words[]);
 
 #endif

@@ -36,6 +36,19 @@ note_first(uint64_t *first, uint64_t number)
 		*first = number;
 }
 
+/* With the tutorials' names, this fits a row of 80 columns. */
+static void
+warn_unroutable(const struct rmq_event *e)
+{
+	if (e->exchange.len == 0)
+		tool_warn("warning: there is no queue '%.*s'", RMQ_TEXT(e->routing_key));
+	else if (e->routing_key.len == 0)
+		tool_warn("warning: no queue receives the message via '%.*s'", RMQ_TEXT(e->exchange));
+	else
+		tool_warn("warning: no queue receives '%.*s' via '%.*s'", RMQ_TEXT(e->routing_key),
+		    RMQ_TEXT(e->exchange));
+}
+
 static void
 on_returned(struct sender *s, const struct rmq_event *e)
 {
@@ -47,8 +60,7 @@ on_returned(struct sender *s, const struct rmq_event *e)
 	}
 	if (s->target->route != ROUTE_YES) {
 		if (first)
-			tool_warn("warning: no queue receives messages sent to %s: %s",
-			    s->returned_to, s->returned);
+			warn_unroutable(e);
 		return;
 	}
 	if (first && s->skip && s->follow != NULL)	/* the summary at exit may be months away */

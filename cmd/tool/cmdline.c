@@ -87,6 +87,15 @@ cmdline_options(void)
 }
 
 const char *
+cmdline_first_operand(void)
+{
+	static char line[LINE_SIZE];
+
+	line[0] = '\0';
+	return append(line, first_operand, first_operand + 1);
+}
+
+const char *
 cmdline_reordered(const struct opt *const *groups, char *argv[], bool long_only)
 {
 	static char line[2 * LINE_SIZE];

@@ -93,10 +93,10 @@ expect_lines() { # NAME LINE...
 
 @test "nobody there: a warning, once, and 0" {
 	run -0 emit_log x
-	[ "$output" = "emit_log: warning: no queue receives messages sent to fanout exchange 'logs': no binding matches (NO_ROUTE)" ]
+	[ "$output" = "emit_log: warning: no queue receives the message via 'logs'" ]
 	run -0 emit_log_topic -l a.b < <(seq 10)
 	[ "${#lines[@]}" -eq 1 ]
-	[ "$output" = "emit_log_topic: warning: no queue receives messages sent to topic exchange 'topic_logs' with routing key 'a.b': no binding matches (NO_ROUTE)" ]
+	[ "$output" = "emit_log_topic: warning: no queue receives 'a.b' via 'topic_logs'" ]
 }
 
 @test "--require-route: 67" {

@@ -144,6 +144,31 @@ ways=(typed scripted wrapped unattended)
 	[ -z "$output" ]
 }
 
+@test "a word beside a pipe is the message, and a terminal shows how to send the pipe" {
+	for row in 'send hello' 'work-publish task_queue'; do
+		read -r program default <<<"$row"
+		drop "$default"
+		run -0 typed "echo 'order 19' | rmq $program orders"
+		[[ $output == *"standard input is not read; to send it: rmq $program -q orders -"*"to queue '$default'" ]]
+		typed "echo 'order 19' | ${lines[0]#*to send it: }"
+		[ "$(receive -q orders --until-empty)" = 'order 19' ]
+		run -0 unattended "echo 'order 19' | rmq $program orders"
+		[ -z "$output" ]
+		[ "$(receive -q "$default" --until-empty)" = $'orders\norders' ]
+	done
+	run -0 typed 'echo hi | emit-log events'
+	[[ $output == *'emit-log -e events -'* ]]
+	run -0 typed "send hi; echo hi | send -; echo hi | send -q $q word"
+	[[ $output != *'not read'* ]]
+}
+
+@test "the warning of an unroutable log line fits one row" {
+	for line in emit-log 'emit-log-direct warning' 'emit-log-topic anonymous.info' 'emit-log-headers a=b --'; do
+		run -0 typed "rmq $line x"
+		[[ ${lines[0]} == *'warning: no queue receives '* && ${#lines[0]} -le 80 ]]
+	done
+}
+
 @test "the advice for unread input keeps the options" {
 	run -64 typed "echo hi | send -q $q --vhost other"
 	[[ $output == *"use 'send -q $q --vhost other -' or "* ]]

@@ -41,10 +41,11 @@ refuse_port=amqp://127.0.0.1:1
 }
 
 @test "whether a queue must take a message can be chosen" {
-	local to='exchange '"'amq.direct' with routing key 'nowhere'"
+	run -0 send -r nowhere --require-route=warn x
+	[ "$output" = "send: warning: there is no queue 'nowhere'" ]
 	run -67 send -e amq.direct -r nowhere --require-route=yes x
 	run -0 send -e amq.direct -r nowhere --require-route=warn -v x
-	[ "${lines[1]}" = "send: warning: no queue receives messages sent to $to: no binding matches (NO_ROUTE)" ]
+	[ "${lines[1]}" = "send: warning: no queue receives 'nowhere' via 'amq.direct'" ]
 	[[ ${lines[2]} == *"confirmed=0 returned=1 "* ]]
 	run -0 send -e amq.direct -r nowhere --require-route=no -v -l < <(seq 3)
 	[ "${#lines[@]}" -eq 2 ]
@@ -208,10 +209,10 @@ refuse_port=amqp://127.0.0.1:1
 }
 
 @test "words of other tools are told ours" {
-	run -64 send --host h x
-	[ "$output" = "send: unknown option --host: use --server (see send --help)" ]
-	run -64 queue stat --host h x
-	[[ $output == "queue stat: unknown option --host: use --server (see "* ]]
+	run -64 send --hostname h x
+	[ "$output" = "send: unknown option --hostname: use --server (see send --help)" ]
+	run -64 queue stat --hostname h x
+	[[ $output == "queue stat: unknown option --hostname: use --server (see "* ]]
 	run -64 rpc-call -m x
 	[ "$output" = "rpc-call: unknown option -m: the message goes last, after all options (see rpc-call --help)" ]
 }
