@@ -51,10 +51,11 @@ const struct opt opt_connect[] = {
 	    .many = true, .common = true },
 	{ 0, "context", "NAME", name_context, &context,
 	    "name of a URL in the configuration file (default: $AMQP_CONTEXT)" },
-	{ 0, "server", "HOST[:PORT]", opt_string, &overrides.server, "host to connect to", .max = 1024 },
+	{ 0, "server|host", "HOST[:PORT]", opt_string, &overrides.server, "host to connect to", .max = 1024 },
 	{ 0, "port", "PORT", opt_number, &overrides.port, "port to connect to", .min = 1, .max = UINT16_MAX },
 	{ 0, "vhost", "NAME", opt_string, &overrides.vhost, "virtual host", .max = 255 },
-	{ 0, "username", "NAME", opt_string, &overrides.username, "user name", .max = 255, .override = OPT_SILENT },
+	{ 0, "username|user", "NAME", opt_string, &overrides.username, "user name", .max = 255,
+	    .override = OPT_SILENT },
 	{ 0, "password-file", "FILE", set_password_from, &password_from,
 	    "read the password from FILE, which only you may read, or from a pipe", .value = PASSWORD_OF_FILE,
 	    .override = OPT_SILENT },
@@ -91,8 +92,7 @@ const struct opt opt_connect[] = {
 	{ 0, "management-url", "URL", set_management_url, &management_url,
 	    "URL of the management plugin (default: $AMQP_MANAGEMENT_URL)" },
 	{ 'v', "verbose", NULL, opt_flag, &connect_verbose, "report connections; senders also count what was sent" },
-	{ 0, "host|hostname", .ours = "use --server" },
-	{ 0, "user", .ours = "use --username" },
+	{ 0, "hostname", .ours = "use --server" },
 	{ 0 }
 };
 

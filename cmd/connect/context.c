@@ -172,7 +172,7 @@ static bool
 is_address(const char *line)
 {
 	static const char *const names[] = {
-		"server", "port", "vhost", "username", "password", "ask-password", "sasl" };
+		"server", "host", "port", "vhost", "user", "password", "ask-password", "sasl" };
 
 	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
 		if (begins_with(line, names[i]))

@@ -12,6 +12,7 @@ static opt_set set_alternate, set_any;
 
 enum { MUST_EXIST = 1, IF_MISSING };
 
+static const char *type;
 static int how;
 static bool internal, auto_delete, transient;
 static struct rmq_table *arguments;
@@ -23,7 +24,7 @@ const struct opt exchange_declare_options[] = {
 	    .value = IF_MISSING, .common = true },
 	{ 0, "must-exist", NULL, opt_value, &how, "create nothing, only check that the exchange exists",
 	    .value = MUST_EXIST, .common = true },
-	{ 0, "type", .ours = "give the type as the second operand" },
+	{ 0, "type", "TYPE", name_set, &type },	/* a synonym for the second operand */
 	{ 0, "alternate-exchange", "NAME", set_alternate, NULL, "exchange for messages that no queue takes",
 	    .common = true },
 	{ 0, "internal", NULL, opt_flag, &internal, "accept messages from other exchanges only", .common = true },
@@ -78,14 +79,18 @@ exchange_declare(char **operands)
 	struct rmq_event e;
 
 	exchange_check(operands[0]);
+	if (type == NULL)
+		type = operands[1];
+	else if (operands[1] != NULL && strcmp(type, operands[1]) != 0)
+		tool_usage("--type=%s contradicts the operand '%s'", type, operands[1]);
 	if (only_looks(operands[0]))
 		return find(operands[0]);
-	if (operands[1] == NULL || *operands[1] == '\0')
+	if (type == NULL || *type == '\0')
 		tool_usage("needs a type: direct, fanout, topic, headers, or one of a plugin");
 	order_open(&s, "exchange", LINK_ONE_SHOT);
 	rmq_declare_exchange(s.mq, &(struct rmq_exchange){
 	    .name = operands[0],
-	    .type = operands[1],
+	    .type = type,
 	    .declare = how == IF_MISSING ? RMQ_MAKE_OR_FIND : RMQ_MAKE,
 	    .durable = !transient,
 	    .auto_delete = auto_delete,

@@ -25,7 +25,6 @@ static const struct {
 	{ "remove", "delete", NULL },
 	{ "clear", "purge", NULL },
 	{ "empty", "purge", NULL },
-	{ "ls", "list", NULL },
 	{ "show", "stat", NULL },
 	{ "info", "list", NULL },
 	{ "consumers", "info", NULL },
@@ -34,7 +33,6 @@ static const struct {
 	{ "describe", "info", NULL },
 	{ "describe", "list", NULL },
 	{ "status", "stat", NULL },
-	{ "count", "stat", NULL },
 	{ "get", NULL, "receive" },
 	{ "peek", NULL, "receive --peek -q QUEUE, with --long for headers and errors" },
 	{ "dump", NULL, BACKUP },
@@ -59,7 +57,7 @@ find(const struct commands *commands, const char *name)
 	const struct command *c;
 
 	for (c = commands->all; c->name != NULL; c++)
-		if (strcmp(c->name, name) == 0)
+		if (strcmp(c->name, name) == 0 || (c->synonym != NULL && strcmp(c->synonym, name) == 0))
 			return c;
 	return NULL;
 }

@@ -19,6 +19,7 @@ struct command {
 	const char	*about;
 	const struct opt *options;		/* NULL: none */
 	int		(*run)(char **operands);	/* the exit status */
+	const char	*synonym;		/* accepted, but not shown; may be NULL */
 };
 
 struct commands {

@@ -76,7 +76,6 @@ static const char *const sections[][2] = {
 static const struct {
 	const char	*word, *ours;
 } hints[] = {
-	{ "publish", "'rmq send'" },
 	{ "consume", "'rmq receive' to print messages, or 'rmq worker' to run a command for each" },
 	{ "get", "'rmq receive -c 1'" },
 	{ "peek", "'rmq receive --peek'" },
@@ -99,6 +98,8 @@ enum { PROGRAMS = sizeof programs / sizeof *programs, TOPICS = sizeof topics / s
 const char *
 catalog_find(const char *word)
 {
+	if (strcmp(word, "publish") == 0)	/* a synonym: unlike an alias, it is neither listed nor installed */
+		return "send";
 	for (size_t i = 0; i < PROGRAMS; i++)
 		if (spelling_same_name(word, programs[i].name))
 			return programs[i].name;

@@ -84,7 +84,7 @@ install_copy() {
 }
 
 @test "other tools' commands get a hint" {
-	for row in "publish:'rmq send'" "get:'rmq receive -c 1'" "peek:'rmq receive --peek'" "purge:'rmq queue purge'" \
+	for row in "get:'rmq receive -c 1'" "peek:'rmq receive --peek'" "purge:'rmq queue purge'" \
 		"ping:'rmq queue wait --ready'" "status:'rmq queue wait --ready' or 'rmq queue list'" \
 		"health:'rmq queue wait --ready' or 'rmq queue check'" "tap:'rmq receive-logs -e EXCHANGE'" \
 		"definitions:'rabbitmqctl export_definitions'" "replay:'rmq move --to-origin QUEUE'" \

@@ -38,8 +38,6 @@ setup() {
 	[ "$output" = "queue: there is no command 'stats', did you mean stat? (see queue --help)" ]
 	run -64 queue de
 	[ "$output" = "queue: there is no command 'de', did you mean declare or delete? (see queue --help)" ]
-	run -64 queue ls
-	[[ $output == "queue: there is no command 'ls': use list "* ]]
 	run -64 queue rm "$q"
 	[ "$output" = "queue: there is no command 'rm': use delete (see queue --help)" ]
 	run -64 queue --if-empty delete "$q"

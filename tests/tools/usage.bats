@@ -44,7 +44,6 @@ load ../broker
 		worker --concurrency=4 true|unknown option --concurrency: use --jobs
 		worker --retries=4 true|unknown option --retries: use --attempts
 		worker --dlq=a true|unknown option --dlq: use --setup
-		queue declare --type=quorum a|unknown option --type: use --queue-type
 		queue declare --ttl=5 a|unknown option --ttl: use --message-ttl
 		queue declare --dlx=a b|unknown option --dlx: use --dead-letter-exchange
 		send --arg n:bool=2 x|'2' is neither true nor false
@@ -105,10 +104,9 @@ load ../broker
 		queue wait --empty --messages=1 a|--empty and --messages exclude each other
 		exchange|needs a command: declare, bind, unbind, delete, list or stat
 		exchange rm a|there is no command 'rm': use delete
-		exchange ls|there is no command 'ls': use list
 		exchange publish a|there is no command 'publish': use send, or send --exchange
 		exchange declare a|needs a type: direct, fanout, topic, headers, or one of a plugin
-		exchange declare --type=topic a|unknown option --type: give the type as the second operand
+		exchange declare --type=topic a direct|--type=topic contradicts the operand 'direct'
 		exchange declare '' topic|an exchange needs a name; the default exchange always exists and cannot be changed
 		exchange declare a topic b|unexpected operand 'b'
 		exchange bind a|needs DEST SOURCE [KEY]
