@@ -7,7 +7,8 @@ usage: session.py PAGE [SECTION]
 PAGE is Markdown. A block of commands between ```sh and ``` is a terminal; "# => TEXT" in it is a line that it shows,
 "..." in that is anything. A program that announces that it waits stays until the section ends, and gets a Ctrl+C then.
 Standard error is on the terminal too, so a block without such lines is one that shows nothing; only the notice of a
-created queue or exchange may be left out. Files that the page speaks of are in the working directory.
+created queue or exchange and a sender's summary may be left out. Files that the page speaks of are in the
+working directory.
 """
 
 import os
@@ -22,6 +23,7 @@ import tty
 SHOWN = "# => "
 PROGRESS = r"\r[0-9]+ [a-z]+,[^\r\n]*\r(\r *\r)?"  # where it takes longer than a second
 CREATED = r"[a-z_ -]+: created (queue|exchange) '.*'"  # depends on what ran before, so a page may omit it
+SUMMARY = r"[a-z_ -]+: sent [0-9]+ (byte|message)s? to .*"
 PATIENCE = 20
 
 
@@ -77,7 +79,7 @@ class Terminal:
         text = re.sub("\x1b\\[[0-9;]*m", "", self.output.decode(errors="replace"))  # jq is colourful
         text = re.sub(PROGRESS, "", text)
         lines = [line.strip() for line in text.splitlines()]
-        return [line for line in lines if line in self.wanted or not re.fullmatch(CREATED, line)]
+        return [line for line in lines if line in self.wanted or not re.fullmatch(f"{CREATED}|{SUMMARY}", line)]
 
     def is_right(self):
         shown = self.shown()
