@@ -16,7 +16,7 @@ root=$(cd "$(dirname "$BATS_TEST_FILENAME")/../.." && pwd)
 
 setup_file() {
 	new_vhost
-	export BROKER_URL=$AMQP_URL QUEUE=orders
+	export BROKER_URL=$AMQP_URL
 	if "$broker" can management; then
 		AMQP_MANAGEMENT_URL=$("$broker" management-url)
 		export AMQP_MANAGEMENT_URL no_proxy='*'
@@ -28,7 +28,7 @@ setup_file() {
 drop_all() {
 	drop copies payments orders task_queue hello files pictures results archive app_archive events \
 		tasks tasks.retry.1m tasks.dead old-orders failed-tasks failed invoices rpc_queue \
-		greetings numbers urgent checks tasks.retry.5s tasks.retry.30s tasks.retry.5m reminders.later reminders seen \
+		greetings numbers urgent checks tasks.retry.5s tasks.retry.30s tasks.retry.5m reminders.later reminders seen zipped \
 		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead shop.retry.{5s,30s,5m}
 }
 
@@ -53,6 +53,7 @@ listen_to_all() {
 	receive_logs_direct -q copies --until-empty info warning error
 	receive_logs_topic -q copies --until-empty '#'
 	receive_logs_headers -q copies --until-empty host=web1
+	queue bind copies orders order.new
 }
 
 make_files() {
@@ -259,6 +260,37 @@ walk() { # PAGE
 	receive_logs_topic -e app_logs --durable -q journal --until-empty '#'
 	eval "$(sed -n "/^journalctl/,/emit_log/{ s|/usr/share/doc/rmq-tools|\"\$root\"|; p; }" "$root/docs/recipes.md")"
 	[ "$(receive -q journal --until-empty -F '%r %s|')" = $'daemon.error app: two\nlines|cron.info job: ök|' ]
+}
+
+@test "the recipe for the firehose" {
+	"$broker" can vhosts || skip "cannot trace a virtual host of this broker"
+	sed -n '/^rabbitmqctl trace_on/,/trace_off/p' "$root/docs/recipes.md" |
+		sed "s|^rabbitmqctl|'$broker' ctl|; s|-p /|-p $VHOST|" >recipe
+	start_feeder
+	spawn example bash -e recipe
+	expect_status 0 example 60
+	example_pid=''
+	cat "$BATS_TEST_TMPDIR/example.out"
+	grep '^publish.direct_logs tick .*"routing_keys":\["error"]' "$BATS_TEST_TMPDIR/example.out"
+}
+
+@test "a container's log on Kubernetes" {
+	local logs=pods/shop_web-0_1234/nginx
+	sed -n '/^rmq send .*nginx.state/,/pods/{ s|/var/log/||; s|--follow|&=once|; p; }' "$root/docs/follow.md" >ship
+	drop archive
+	mkdir -p "$logs"
+	echo one >"$logs/0.log"
+	sh ship
+	echo two >>"$logs/0.log"
+	mv "$logs"/0.log{,.20260131-100000}
+	echo three >"$logs/0.log"
+	gzip <"$logs/0.log.20260131-100000" >"$logs/0.log.20260131-100000.tmp"
+	sh ship
+	mv "$logs"/0.log.20260131-100000.{tmp,gz}
+	rm "$logs/0.log.20260131-100000"
+	echo four >"$logs/1.log"
+	sh ship
+	[ "$(receive -q archive --until-empty | paste -sd ' ')" = 'one two three four' ]
 }
 
 @test "a worker with the arguments of its pod" {
