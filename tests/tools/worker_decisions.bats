@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # When a worker takes a message, when it frees a key of --order-by, and how often it requeues or copies a message.
 # Assigned by run and spawn, and code for other shells:
-# shellcheck disable=SC2154,SC2016
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016
 
 bats_require_minimum_version 1.5.0
 load ../broker
