@@ -9,13 +9,15 @@ from collections import Counter, namedtuple
 
 import pika
 
+from scenario import ORDER_JOURNAL
+
 SETTLE_SECONDS = 10  # for requeued and dead-lettered messages that are still on their way inside the broker
 DRAIN_SECONDS = 60
 MARKER = b"end "
 PLACES = {"": "queued", ".second": "queued", ".moved": "moved", ".full": "moved", ".bouncing": "moved",
           ".named": "moved", ".work": "moved",
           ".dead": "dead", ".parked": "dead", ".named.dead": "dead", ".work.dead": "dead", ".by-name": "dead by name"}
-SUFFIXES = [*PLACES, ".bystander", ".first", ".retry.50ms"]
+SUFFIXES = [*PLACES, ".bystander", ".first", ".retry.50ms", ".next", ".stray"]
 NOT_FOUND, PRECONDITION_FAILED = 404, 406
 
 Delivery = namedtuple("Delivery", "method properties body")
@@ -77,7 +79,7 @@ class Broker:
     def delete(self, name):
         for suffix in SUFFIXES:
             self.channel.queue_delete(name + suffix)
-        for suffix in "", ".dlx":
+        for suffix in "", ".dlx", ".stages":
             self.channel.exchange_delete(name + suffix)
 
     def close(self):
@@ -86,6 +88,12 @@ class Broker:
 
 def numbers_in(path):
     return [int(word) for word in path.read_text().split()] if path.exists() else []
+
+
+def journal(path):
+    """The worker, event and number of each complete line that handler.sh has written."""
+    lines = path.read_text().split("\n")[:-1] if path.exists() else []
+    return [(worker, event, int(number)) for worker, event, number in map(str.split, lines)]
 
 
 def consumed(folder):
@@ -143,6 +151,26 @@ def out_of_order(scenario, numbers):
         yield from (later for earlier, later in zip(run, run[1:]) if later < earlier)
 
 
+def freed_early(scenario, folder, dead):
+    """Jobs that had neither succeeded nor died when their worker started another job with the same key."""
+    if scenario.uses("--to-origin"):  # may have returned the dead letters since
+        dead = dead + numbers_in(folder / "refused")
+    unfinished = {}
+    for worker, event, number in journal(folder / ORDER_JOURNAL):
+        if key := scenario.key(number):
+            previous = unfinished.pop((worker, key), number)
+            if previous != number and previous not in dead:
+                yield previous
+            if event == "start":
+                unfinished[worker, key] = number
+
+
+def multiplied(broker, name, folder):
+    """What the broker delivered beyond one copy of each forwarded message. $q.stray is bound by all earlier keys."""
+    delivered = Counter(broker.drain(name + ".next") + broker.drain(name + ".stray"))
+    return delivered - Counter(number for number, _ in consumed(folder))
+
+
 def wrongly_selected(scenario, places):
     """What was moved although no filter selected it, and what the last command should have moved and did not."""
     last, keys = scenario.steps[-1], "".join(step.selects for step in scenario.steps)
@@ -183,7 +211,11 @@ def violations(broker, scenario, name, folder):
         "never published": found.keys() - published.keys(),
         "bystander changed": (broadcast - bystander).keys() | (bystander - broadcast).keys() - resent,
         "wrongly selected": list(wrongly_selected(scenario, places)),
+        "key freed early": set(freed_early(scenario, folder, places["dead"])),
+        "not started although a worker had a free slot": numbers_in(folder / "stranded"),
     }
+    if scenario.consumer == "forward":
+        result["multiplied by a forwarder"] = multiplied(broker, name, folder)
     if keys_are_promised(scenario):
         result["dispatched by another key"] = [n for n, key in consumed(folder) if key != scenario.routing_key(n)]
     if not scenario.lacks_permissions():

@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: MIT
 """Draws scenarios. The first choice of each list is the simplest, which is where shrinking ends.
 
-Only the exceptions in docs/guarantees.md are avoided; each has a comment here.
+Only the exceptions in docs/guarantees.md and docs/workers.md are avoided; each has a comment here.
 A repeatable scenario has no fault, and no result that depends on a clock or a race.
 """
 
 import os
 from dataclasses import replace
 
-from scenario import ALL_FAILED, AS_CONSUMER, LARGE_COUNT, Scenario, Step
+from scenario import ALL_FAILED, AS_CONSUMER, AS_READER, LARGE_COUNT, ORDER_JOURNAL, Scenario, Step
 
 # With the keys that they select; c stands for the messages that steps publish.
 FILTERS = {"--filter k=b": "b", "--filter k=a": "a", "--filter k=neither": "", "--filter routing-key=order.b": "b",
@@ -18,6 +18,14 @@ SIGTERM_STATUS = 143
 
 def words(*parts):
     return " ".join(part for part in parts if part)
+
+
+def journal_setting(command):
+    return f"JOURNAL={ORDER_JOURNAL}" if "--order-by" in command else ""
+
+
+def handler(resident, behaviour):
+    return f"-- handler.sh {'resident' if resident else 'lines'} {behaviour}"
 
 
 class Generator:
@@ -82,7 +90,8 @@ class Generator:
 
     def step(self, command, ending, tail="", **traits):
         """Makes a command that would run until its queue is empty end in the given way."""
-        prefix = words(self.user(command), self.publisher(command, ending))
+        journal = "" if ending == "cut" else journal_setting(command)  # a lost connection repeats earlier jobs
+        prefix = words(journal, self.user(command), self.publisher(command, ending))
         if ending == "empty":
             return Step(words(prefix, command, tail), **traits)
         traits.pop("drains", None)
@@ -208,7 +217,7 @@ class Generator:
     def worker(self, *endings):
         mode = self.pick("", "-P4 --order-by header:k", "-P4", "--batch 4,0.05", "--once once", "-p 10")
         resident = "" if "--batch" in mode else self.pick("", self.newer("--resident"))
-        behaviour = "ok" if endings else self.pick("ok", "ok", "flaky", "later", "poison")
+        behaviour = "ok" if endings else self.pick("ok", "ok", "flaky", "later", "poison", "crash")
         # A retry queue waits for minutes before it tries a full queue again.
         in_broker = () if self.queue.bounded else self.racy("--delays 50ms --hold 0")
         retries = "" if behaviour == "ok" else self.pick(*in_broker, "--delays 50ms")
@@ -221,9 +230,43 @@ class Generator:
         command = words("worker", queues, "--until-empty", self.limit, mode, resident, retries)
         serial = behaviour == "ok" and "-P4" not in mode
         pace = "uneven" if serial and self.condition(2) else behaviour
-        handler = f"-- handler.sh {'resident' if resident else 'lines'} {pace}"
         ordered = "--order-by" in mode or (mode != "-P4" and behaviour == "ok" and ending != "pause")
-        return self.step(command, ending, handler, ordered=ordered, serial=serial, drains=behaviour == "ok")
+        return self.step(command, ending, handler(resident, pace), ordered=ordered, serial=serial,
+                         drains=behaviour == "ok")
+
+    def mixed_lengths(self):
+        """Long jobs leave a slot free. A fixed prefetch, --order-by and --batch would let jobs wait behind them."""
+        workers, slots, resident = self.pick(2, 3), self.pick(1, 1, 2), self.pick("", self.newer("--resident"))
+        plan = [self.pick("40", "100")]
+        for _ in range(self.pick(workers * slots - 1, slots)):
+            plan += [*self.pick(["pause"], []), "long", *self.pick(["pause"], []), self.pick("4", "1", "20")]
+        plan += ["pause", "4"]
+        numbers = self.numbers(plan.count("long") + sum(int(item) for item in plan if item.isdigit()))
+        command = words(self.user("worker"), f"mixed.py $q {numbers[0]} {','.join(plan)} {workers} worker",
+                        self.queues(), f"-P{slots}", self.limit, resident, handler(resident, "gated"))
+        return Step(command, ordered=False, publishes=numbers)
+
+    def resident_crash(self):
+        """The handler dies among the last jobs, with a request of another key unread."""
+        jobs = self.pick(16, 12, 30, 50)
+        command = words(f"worker -q $q --until-empty --max-jobs {jobs} --resident --order-by header:k", self.limit,
+                        self.pick("", "-p 50", "-P2"), self.pick("", "--delays 50ms"))
+        return self.step(command, "empty", handler(True, f"ok {jobs - self.pick(1, 1, 2, 0)}"))
+
+    def denied_copy(self):
+        """The worker stops with 77 if it could see the dead-letter queue, and otherwise retries without end."""
+        mode = self.pick("--order-by header:k", "-P4 --order-by header:k", "", "-P4")
+        resident = self.pick("", self.newer("--resident"))
+        command = words(AS_READER, journal_setting(mode), "worker -q $q -W 1.5 --delays 50ms", self.limit, mode,
+                        resident, handler(resident, "poison"))
+        return Step(command, (0, 69, 75, 77), ordered="--order-by" in mode)
+
+    def scheduling_kinds(self):
+        kinds = [] if "--single-active-consumer" in self.queue.options else ["mixed_lengths"]
+        # Without a protective copy, a low delivery limit drops messages.
+        if "READER_URL" in os.environ and self.queue.url_variable == "AMQP_URL" and self.queue.delivery_limit <= 0:
+            kinds.append("denied_copy")
+        return self.racy(*kinds, "resident_crash")
 
     def read_stream(self):
         command = words("receive -q $q --offset next --checkpoint offset --until-empty", self.prefetch())
@@ -233,6 +276,7 @@ class Generator:
         """Often enough to pass the default delivery limit of 20, for steps that are quick and requeue messages."""
         slow = "--rate" in step.command or "pause" in step.command or self.queue.name == "stream"
         slow = slow or self.thin_link or self.queue.low_memory or "steady.py" in step.command
+        slow = slow or AS_READER in step.command
         if step.fault or step.publishes or step.drains or step.bounces or slow or "--to-origin" in step.command:
             return step
         often = 25 if self.queue.quorum or not self.repeatable else 2  # a comparison runs everything twice or more
@@ -263,12 +307,14 @@ class Generator:
         if self.queue.keyed:
             return [*self.sequence("peek", "dry_run", "move", "restore", "publish", "worker", "expect_none"),
                     self.fail_again()]
+        if self.condition(4):
+            return self.sequence(*self.scheduling_kinds(), "worker")[:2]
         if self.condition(8):
             worker = words("worker -q $q --until-empty", self.limit)
             return [self.step(worker, "empty", "-- handler.sh lines uneven", serial=True, drains=True)]
         return self.sequence("receive", "peek", "dry_run", "move", "move_back", "restore", "publish",
                              "spool", "worker", "worker", "worker", "move_to_full", "fail_again", "fail_elsewhere",
-                             "expect", "expect_none")
+                             "expect", "expect_none", *self.scheduling_kinds())
 
     def scenario(self):
         queue = self.queue
@@ -282,6 +328,6 @@ class Generator:
         if self.thin_link and queue.quorum and self.pick(False, True):
             steps.append(self.peek_first())
         steps += self.steps()
-        consumer = self.pick("", "dispatch", "retry") if steps[-1].copies_in else ""
+        consumer = self.pick("", "forward", "dispatch", "retry", "forward") if steps[-1].copies_in else ""
         return Scenario(queue, count, tuple(steps), self.distinct_keys, expired, restricted, consumer,
                         self.narrow_consumer, self.thin_link)

@@ -15,6 +15,8 @@ QUORUM = "--queue-type quorum"
 DEAD_LETTERS = "--dead-letter-exchange '' --dead-letter-routing-key"
 KEYED = "--dead-letter-exchange $q.dlx"
 AS_CONSUMER = "AMQP_URL=$CONSUMER_URL"  # see vhosts.bash
+AS_READER = "AMQP_URL=$READER_URL"
+ORDER_JOURNAL = "order.journal"  # see handler.sh
 SECOND_QUEUE = range(501, 511)
 THIN_LINK_RATE, THIN_LINK_PADDING = 100000, 8000  # bytes a second, and in each initial message
 LARGE_COUNT, LARGE_PADDING = 900, 100000  # more than a scan holds without watching for an alarm
@@ -156,6 +158,9 @@ class Scenario:
             yield "queue declare $q.named.dead; queue bind $q.named.dead $q.dlx $q.named"
         if self.uses("$q.work"):
             yield "worker --setup -q $q.work --attempts 1"
+        if self.consumer == "forward":
+            yield "exchange declare $q.stages topic; queue declare $q.next; queue bind $q.next $q.stages next"
+            yield "queue declare $q.stray; for key in order $q; do queue bind $q.stray $q.stages $key.#; done"
         if self.uses("$q.second"):
             yield f"queue declare {self.queue.options} $q.second"
             yield f"seq {SECOND_QUEUE[0]} {SECOND_QUEUE[-1]} | send -l -q $q.second"
@@ -189,7 +194,7 @@ class Scenario:
         yield from (self.publication(*block) for block in self.blocks())
         if self.queue.name == "chain-end" or self.expired:
             yield f"queue wait --messages $count {self.queue.dead if self.expired else '$q'}"
-        if self.uses("steady.py"):
+        if self.uses("steady.py") or self.uses("mixed.py") or self.consumer == "forward":
             yield "export DIRECT_URL=$AMQP_URL"
         if self.restricted:
             yield "export AMQP_URL=$RESTRICTED_URL  # see vhosts.bash"
@@ -203,7 +208,7 @@ class Scenario:
     def commands(self):
         yield from (step.line() for step in self.steps)
         if self.consumer:
-            user = f"{AS_CONSUMER} " * self.narrow_consumer
+            user = "AMQP_URL=$DIRECT_URL " if self.consumer == "forward" else f"{AS_CONSUMER} " * self.narrow_consumer
             yield Step(f"{user}consumer.py {self.consumer} {self.consumed_queue()} >consumed").line()
 
     def script(self, name):

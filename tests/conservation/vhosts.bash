@@ -7,6 +7,7 @@ prepare_vhosts() {
 	[ -n "$VHOST" ] || return 0
 	add_restricted_user
 	add_consumer
+	add_reader
 	"$broker" vhosts "${VHOST}_policy" "${VHOST}_quorum"
 	"$broker" ctl set_policy -p "${VHOST}_policy" --apply-to queues limit '^c[0-9a-f]+$' '{"delivery-limit": 3}'
 	export POLICY_URL=${AMQP_URL}_policy
@@ -27,4 +28,14 @@ add_consumer() {
 	export CONSUMER_URL=$guest_url
 }
 
-remove_user() { [ -z "${VHOST:-}" ] || { delete_guest "$VHOST" && delete_guest "$VHOST.consumer"; }; }
+# May only read $q, so the broker denies each copy.
+add_reader() {
+	add_guest "$VHOST.reader" '' '' '^c[0-9a-f]+$'
+	export READER_URL=$guest_url
+}
+
+remove_user() {
+	local user
+	[ -n "${VHOST:-}" ] || return 0
+	for user in "$VHOST"{,.consumer,.reader}; do delete_guest "$user"; done
+}
