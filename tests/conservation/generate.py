@@ -328,6 +328,7 @@ class Generator:
         if self.thin_link and queue.quorum and self.pick(False, True):
             steps.append(self.peek_first())
         steps += self.steps()
+        # The consumer comes last: a copy by name that it republishes has no key left for a dead-letter exchange.
         consumer = self.pick("", "forward", "dispatch", "retry", "forward") if steps[-1].copies_in else ""
         return Scenario(queue, count, tuple(steps), self.distinct_keys, expired, restricted, consumer,
                         self.narrow_consumer, self.thin_link)
