@@ -33,7 +33,7 @@ static const char *const matches[] = { "all", "any", NULL };
 static const char	*exchange, *queue, *type_name = "fanout";
 static int		 type = FANOUT, match = -1;
 static bool		 type_known;
-static bool		 like_fanout;	/* amq.* without type or keys: scripts rely on bare bodies, and on the empty key */
+static bool		 like_fanout;	/* amq.* without keys: scripts rely on bare bodies and the empty key */
 
 static const struct opt options[] = {
 	{ .help = "Exchange" },

@@ -45,7 +45,8 @@ await_answer(struct rmq *mq, int64_t deadline)
 	exit_if_signalled(sig);
 	if (rmq_failed(mq))
 		tool_fail(status_in_doubt(rmq_error(mq)->status, false), "%s", rmq_error(mq)->text);
-	tool_fail(EX_UNAVAILABLE, "could not subscribe within the time limit");
+	tool_fail(EX_UNAVAILABLE, "could not subscribe within the time limit%s%s", *rmq_trouble(mq) != '\0' ? ": " : "",
+	    rmq_trouble(mq));
 }
 
 static const char *

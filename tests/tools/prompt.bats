@@ -107,6 +107,8 @@ ways=(typed scripted wrapped unattended)
 		rm silent.err
 	done
 	grep 'stopped before it could subscribe' logs.err
+	run -69 receive-logs -e "$q" -W 0
+	[[ $output == *'could not subscribe within the time limit: '* ]]
 }
 
 @test "receive-logs --declare=passive does not know the type" {
