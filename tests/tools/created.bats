@@ -32,8 +32,12 @@ reports_once() { # LINES WORDS
 
 @test "a worker reports each new queue" {
 	queue declare "$name.old"
-	reports_once "worker: created queue '$name.a'
-worker: created queue '$name.b'" "worker -q $name.a -q $name.old -q $name.b --idle-timeout 100ms --chat=always >/dev/null"
+	line="worker -q $name.a -q $name.old -q $name.b --idle-timeout 100ms true"
+	run -0 on_terminal "$line"
+	[ "$(grep 'created queue' <<<"$output")" = "worker: created queue '$name.a'
+worker: created queue '$name.b'" ]
+	run -0 on_terminal "$line"
+	[[ $output != *'created queue'* ]]
 }
 
 @test "a worker does so without a terminal too, unless it is the default queue" {

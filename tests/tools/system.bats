@@ -17,7 +17,7 @@ with_few_descriptors() { # MESSAGE COMMAND...
 	local n said=''
 	for n in {4..12}; do
 		run bash -c 'ulimit -n "$1" && shift && exec "$@"' - "$n" "${@:2}" 3>&-
-		[ "$status" -eq 71 ] && [ "$output" = "$1" ] && return
+		[ "$status" -eq 71 ] && [ "$(grep -v 'no command was given' <<<"$output")" = "$1" ] && return
 		said+="$n: $status $output"$'\n'
 	done
 	echo "$said"

@@ -44,7 +44,7 @@ all_gone() { # FILE
 
 @test "without a command it pretends, in the tutorial's words" {
 	put "First task."
-	run -0 worker -q "$queue" -c 1 --chat=always
+	run -0 --separate-stderr worker -q "$queue" -c 1 --chat=always
 	[ "${lines[0]}" = " [*] Waiting for messages. To exit press CTRL+C" ]
 	[ "${lines[1]}" = " [x] Received First task." ]
 	[ "${lines[2]}" = " [x] Done" ]
@@ -70,7 +70,7 @@ all_gone() { # FILE
 @test "chat that cannot be written ends with 74" {
 	put "a task"
 	run -74 --separate-stderr bash -c "worker -q $queue --chat=always >/dev/full"
-	[ "$stderr" = "worker: cannot write standard output: No space left on device" ]
+	[ "${stderr#*$'without being processed\n'}" = "worker: cannot write standard output: No space left on device" ]
 	[ "$(depth "$queue")" -eq 0 ] || [ "$(depth "$queue")" -eq 1 ]
 }
 

@@ -154,7 +154,7 @@ with contextlib.suppress(ChildProcessError):
 	run -0 worker -q "$queue" --until-empty
 	[ "$output" = "worker: warning: no command was given, so the messages of queue '$queue' will be deleted without being processed" ]
 	run -0 on_terminal "worker -q $queue --until-empty"
-	[[ $output != *warning* ]]
+	[[ $output == *'will be deleted without being processed'*'press Ctrl-C'* ]]
 	work-publish task
 	run -0 worker -q task_queue -c 1
 	[ -z "$output" ]
