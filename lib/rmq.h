@@ -139,7 +139,7 @@ enum { RMQ_CODE_UNAVAILABLE = 506 };
 struct rmq_event {
 	enum rmq_event_type type;
 	struct rmq_delivery delivery;		/* RMQ_DELIVERED */
-	uint64_t	 cookie;		/* RMQ_RETURNED, RMQ_NACKED, RMQ_REFUSED: of the record */
+	uint64_t	 cookie;		/* of the record that failed, or of the order that is answered */
 	bool		 given_up;		/* RMQ_NACKED: its time is over; the record counts as nacked */
 	bool		 taken_back;		/* RMQ_LOST: only deliveries; the connection stands */
 	int64_t		 heard_at;		/* RMQ_LOST: when the last byte came, maybe long before */
@@ -275,25 +275,27 @@ const char	*rmq_named_queue(const struct rmq *);	/* of the queue without a name;
  * If the connection is lost before the answer, a look is repeated.  A purge, delete or
  * unbind is not, since it could destroy something newer: the session fails with RMQ_UNCONFIRMED.
  * Consecutive counts are pipelined in a session that neither consumes nor confirms; the answers keep their order.
+ * The result is the cookie that the answer will carry, or 0 if the session has ended.  Cookies count up from 1.
  */
+typedef uint64_t rmq_order(struct rmq *mq, const char *name);
 /* Two zeros are RMQ_COUNT_UNKNOWN.  With several hosts they are verified every 15 s, to notice a cut-off node. */
-void		 rmq_look_at_queue(struct rmq *, const char *queue);
+uint64_t	 rmq_look_at_queue(struct rmq *, const char *queue);
 /*
  * A broker reports no messages and no consumers also for a queue that has no leader or is busy.  rmq_count_queue()
  * verifies that answer; rmq_verify_empty() also verifies "no messages" beside consumers, which a leader may still say
  * after it was cut off.  Unless the session consumes from the queue, this takes a basic.get: a message that arrives at
  * that moment is requeued.  Without the read permission, a prompt answer is believed.
  */
-void		 rmq_count_queue(struct rmq *mq, const char *queue);
-void		 rmq_verify_empty(struct rmq *mq, const char *queue);
+uint64_t	 rmq_count_queue(struct rmq *mq, const char *queue);
+uint64_t	 rmq_verify_empty(struct rmq *mq, const char *queue);
 /* As rmq_count_queue(), but also finds out whether "no consumers" beside messages is due to a stream. */
-void		 rmq_count_consumers(struct rmq *mq, const char *queue);
+uint64_t	 rmq_count_consumers(struct rmq *mq, const char *queue);
 /* Declarations of something known to exist: a refusal names the first property that differs. */
-void		 rmq_probe_queue(struct rmq *mq, const char *queue);	/* as durable */
-void		 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type, bool durable);
-void		 rmq_purge_queue(struct rmq *, const char *queue);
+uint64_t	 rmq_probe_queue(struct rmq *mq, const char *queue);	/* as durable */
+uint64_t	 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type, bool durable);
+uint64_t	 rmq_purge_queue(struct rmq *, const char *queue);
 void		 rmq_delete_queue(struct rmq *, const char *queue, bool if_unused, bool if_empty);
-void		 rmq_look_at_exchange(struct rmq *, const char *exchange);	/* is it there */
+uint64_t	 rmq_look_at_exchange(struct rmq *, const char *exchange);	/* is it there */
 void		 rmq_delete_exchange(struct rmq *, const char *exchange, bool if_unused);
 void		 rmq_unbind(struct rmq *, const struct rmq_binding *);
 

@@ -63,6 +63,7 @@ struct rmq_refusal {
 	bool		 unset;		/* it exists without this argument */
 };
 bool	 rmq_refusal_differs(const struct rmq_refusal *r, const char *argument);	/* it is the inequivalent one */
+bool	 rmq_refusal_flags_match(const struct rmq_refusal *r);	/* durable and auto_delete are as declared */
 bool	 rmq_refusal_rejects(const struct rmq_refusal *r, const char *argument);	/* it is the invalid one */
 
 struct rmq_error {

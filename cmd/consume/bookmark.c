@@ -42,7 +42,7 @@ static int64_t		 saved_at;
 static uint64_t		 begin;		/* what is before this offset was written earlier; 0: nothing was */
 static uint64_t		 first_offset;	/* of the stream, once it was read from there */
 static unsigned		 counts;	/* that did not show a recreated stream */
-static bool		 counting;
+static uint64_t		 count_cookie;	/* 0: no count is in flight */
 static int		 error;		/* errno of the save that failed */
 
 /* What is to come first. */
@@ -225,9 +225,8 @@ look_further(struct receiver *r)
 	if (awaited == LAST) {
 		awaited = FIRST;
 		read_again(r);
-	} else if (!counting) {
-		counting = true;
-		rmq_look_at_queue(r->mq, state.what);
+	} else if (count_cookie == 0) {
+		count_cookie = rmq_look_at_queue(r->mq, state.what);
 	}
 }
 
@@ -235,9 +234,9 @@ look_further(struct receiver *r)
 bool
 bookmark_counted(struct receiver *r, const struct rmq_event *e)
 {
-	if (!counting)
+	if (e->cookie != count_cookie)
 		return false;
-	counting = false;
+	count_cookie = 0;
 	if (awaited != LAST_AGAIN || r->ending >= ENDING_STOPPING)
 		return true;
 	if (e->count == RMQ_COUNT_NONE || (e->messages > 0 && first_offset + e->messages < begin)) {

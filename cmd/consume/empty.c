@@ -51,8 +51,7 @@ receiver_ask(struct receiver *r)
 	if (when < 0 || rmq_now() < when)
 		return;
 	for (size_t i = 0; i < r->what->nqueues; i++)
-		rmq_count_queue(r->mq, receiver_queue(r, i));
-	empty_asked(&r->empty, r->what->nqueues);
+		empty_asked(&r->empty, rmq_count_queue(r->mq, receiver_queue(r, i)));
 }
 
 /* A peek does not wait for what another consumer will get. */
@@ -120,7 +119,6 @@ is_done(struct receiver *r, struct source *s, const struct rmq_event *e)
 	return verdict != EMPTY_NO && gives_none(s, e, receiver_queue(r, consumer));
 }
 
-/* Answers come in the order of the questions. */
 void
 receiver_answered(struct receiver *r, const struct rmq_event *e)
 {
@@ -129,7 +127,7 @@ receiver_answered(struct receiver *r, const struct rmq_event *e)
 
 	if (r->empty.waiting == 0 || r->ending >= ENDING_STOPPING)
 		return;
-	s = &r->sources[r->what->nqueues - r->empty.waiting];
+	s = &r->sources[e->cookie - r->empty.first_cookie];
 	if (browse_progress(r->browse, (unsigned)(s - r->sources)).complete && s->held < r->limit)
 		count.messages = 0;	/* they have arrived since the start */
 	else

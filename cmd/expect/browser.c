@@ -28,7 +28,7 @@ struct browser {
 	uint64_t	 length;	/* of the queue at the last answer, with what is held */
 	int64_t		 progress_at;	/* of the last delivery of the backlog; -1: not subscribed yet */
 	int64_t		 poll_at;
-	bool		 polling;	/* a question of ours is unanswered */
+	uint64_t	 poll_cookie;	/* of the count in flight; 0: none */
 	bool		 stream, lost, stopping, stopped;
 	bool		 shared;	/* the queue had another consumer */
 };
@@ -97,7 +97,7 @@ check_consumers(struct browser *b, uint32_t consumers)
 bool
 browser_event(struct browser *b, const struct rmq_event *e)
 {
-	bool is_backlog = browser_has_backlog(b), is_ours = b->polling;
+	bool is_backlog = browser_has_backlog(b), is_ours = e->cookie == b->poll_cookie;
 
 	if (browse_event(b->browse, e, b->stopping))
 		return false;
@@ -114,7 +114,8 @@ browser_event(struct browser *b, const struct rmq_event *e)
 	case RMQ_ANSWERED:
 		check_consumers(b, e->consumers);
 		b->length = b->held + e->messages;
-		b->polling = false;
+		if (is_ours)
+			b->poll_cookie = 0;
 		return !is_backlog && !is_ours;
 	case RMQ_LOST:
 		unsettled_lost(b->unsettled);
@@ -130,12 +131,11 @@ browser_event(struct browser *b, const struct rmq_event *e)
 static int64_t
 poll_queue(struct browser *b)
 {
-	if (!b->polling && rmq_now() >= b->poll_at) {
-		rmq_look_at_queue(b->mq, b->queue);
-		b->polling = true;
+	if (b->poll_cookie == 0 && rmq_now() >= b->poll_at) {
+		b->poll_cookie = rmq_look_at_queue(b->mq, b->queue);
 		b->poll_at = rmq_now() + POLL_INTERVAL_MS;
 	}
-	return b->polling ? -1 : b->poll_at;
+	return b->poll_cookie != 0 ? -1 : b->poll_at;
 }
 
 int64_t

@@ -6,10 +6,8 @@
 void
 drain_request(struct drain *drain, struct rmq *mq, const char *queue)
 {
-	if (drain->in_flight || drain->complete)
-		return;
-	drain->in_flight = true;
-	rmq_look_at_queue(mq, queue);
+	if (drain->cookie == 0 && !drain->complete)
+		drain->cookie = rmq_look_at_queue(mq, queue);
 }
 
 /* A refusal is no proof: the request stays in flight until the caller's time limit. */
@@ -18,9 +16,9 @@ drain_event(struct drain *drain, const struct rmq_event *event)
 {
 	if (event->type == RMQ_DELIVERED && drain->backlog > 0)
 		drain->backlog--;
-	if (event->type != RMQ_ANSWERED || !drain->in_flight || event->code != 0)
+	if (event->type != RMQ_ANSWERED || event->cookie != drain->cookie || event->code != 0)
 		return;
-	drain->in_flight = false;
+	drain->cookie = 0;
 	if (event->count != RMQ_COUNT_EXACT)
 		return;
 	if (++drain->answers == 2)

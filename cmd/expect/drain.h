@@ -15,7 +15,8 @@ enum { DRAIN_TIMEOUT_MS = 5000 };
 
 /* All zero at first. */
 struct drain {
-	bool		 in_flight, complete;
+	uint64_t	 cookie;	/* of the request in flight; 0: none */
+	bool		 complete;
 	uint64_t	 answers;
 	uint32_t	 depth;		/* in the last answer */
 	uint64_t	 backlog;	/* deliveries still to come at most, from the second answer on */

@@ -283,7 +283,7 @@ expect(const char *program, const struct expect *what)
 	result_tell(&w.result);
 	traits_report();
 	status = reports_end(&w.result);
-	if (!watch_is_deaf(&w) && (!w.drain.in_flight || what->queue != NULL))
+	if (!watch_is_deaf(&w) && (w.drain.cookie == 0 || what->queue != NULL))
 		loop_goodbye(w.mq);
 	rmq_free(w.mq);
 	end_commands(&w);

@@ -57,8 +57,7 @@ move_deadline(const struct mover *m)
 void
 move_count(struct mover *m)
 {
-	(m->counted ? rmq_count_queue : rmq_look_at_queue)(m->from, m->plan->source);
-	empty_asked(&m->empty, 1);
+	empty_asked(&m->empty, (m->counted ? rmq_count_queue : rmq_look_at_queue)(m->from, m->plan->source));
 	audit_asked(m);
 }
 

@@ -115,22 +115,11 @@ start_reading(struct mover *m, const struct rmq_event *count)
 {
 	if (!m->plan->dry_run)
 		browse_reserve(m->browse, count->count != RMQ_COUNT_NONE ? count->messages : BROWSE_DEFAULT_LIMIT);
-	m->probing = count->messages >= SUBSCRIBE_FROM && count->consumers == 0 && !plan_leaves_messages(m->plan) &&
-	    (m->plan->count < 0 || m->plan->count >= SUBSCRIBE_FROM);
-	if (m->probing)
-		rmq_probe_queue(m->from, m->plan->source);
+	if (count->messages >= SUBSCRIBE_FROM && count->consumers == 0 && !plan_leaves_messages(m->plan) &&
+	    (m->plan->count < 0 || m->plan->count >= SUBSCRIBE_FROM))
+		m->probe_cookie = rmq_probe_queue(m->from, m->plan->source);
 	else
 		subscribe(m, false);
-}
-
-/* The broker compares durable and auto-delete before the arguments, and names the first difference. */
-static void
-on_probed(struct mover *m, const struct rmq_event *e)
-{
-	m->probing = false;
-	if (m->ending < ENDING_STOPPING)
-		subscribe(m, e->code == 0 ||
-		    (e->refusal->kind == RMQ_REFUSAL_INEQUIVALENT && *e->refusal->argument == 'x'));
 }
 
 /*
@@ -174,7 +163,10 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 		on_delivered(m, &e->delivery);
 		break;
 	case RMQ_ANSWERED:
-		(m->probing ? on_probed : on_answered)(m, e);
+		if (e->cookie != m->probe_cookie)
+			on_answered(m, e);
+		else if (m->ending < ENDING_STOPPING)
+			subscribe(m, e->code == 0 || rmq_refusal_flags_match(e->refusal));
 		break;
 	case RMQ_STOPPED:
 		ending_reach(&m->ending, ENDING_STOPPED);

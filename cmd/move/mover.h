@@ -98,7 +98,7 @@ struct mover {
 	struct link	 source_link;
 	bool		 consuming;	/* it was asked for */
 	bool		 counted;
-	bool		 probing;	/* the next answer tells whether the source is auto-delete */
+	uint64_t	 probe_cookie;	/* its answer tells whether the source is auto-delete */
 	enum tally	 tally;
 	bool		 warned_inactive;	/* that another consumer gets all messages */
 	enum ending	 ending;	/* of the source */

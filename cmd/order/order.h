@@ -43,7 +43,7 @@ bool	order_answer(struct order_session *, struct rmq_event *);
  * Returns as order_answer() does.  At the time limit the answer is the last one, for order_refused(); s->late then
  * tells whether a repeated order is outstanding.
  */
-bool	order_count(struct order_session *s, const char *name, void (*ask)(struct rmq *, const char *name),
+bool	order_count(struct order_session *s, const char *name, rmq_order *ask,
 	    struct rmq_event *e);
 /* Says "cannot VERB KIND 'NAME'", for want of an answer; `status', but EX_OK if the session failed. */
 int	order_unanswered(struct order_session *, const char *verb, const char *name, int status);
@@ -52,7 +52,7 @@ int	order_refused(struct order_session *, const char *verb, const char *name, co
 /* The last order's answer as an exit status; says what is wrong, as the two above do. */
 int	order_done(struct order_session *, const char *verb, const char *name);
 /* Looks at each, and prints those that are there; the exit status tells of the first that is not. */
-int	order_stat(struct order_session *, char **names, void (*look)(struct rmq *, const char *name),
+int	order_stat(struct order_session *, char **names, rmq_order *look,
 	    void (*print)(const char *name, const struct rmq_event *));
 /* The next event of this type; false: the session failed, or the time (rmq_now(); negative: none) is over. */
 bool	order_await(struct order_session *, enum rmq_event_type, int64_t deadline, struct rmq_event *);

@@ -124,7 +124,7 @@ is_unavailable(const struct rmq_event *e)
 }
 
 bool
-order_count(struct order_session *s, const char *name, void (*ask)(struct rmq *, const char *), struct rmq_event *e)
+order_count(struct order_session *s, const char *name, rmq_order *ask, struct rmq_event *e)
 {
 	int64_t deadline = s->deadline >= 0 ? s->deadline : rmq_now() + s->limit, pause = RECOUNT_MS;
 	struct rmq_event again;
@@ -172,7 +172,7 @@ order_done(struct order_session *s, const char *verb, const char *name)
 }
 
 int
-order_stat(struct order_session *s, char **names, void (*look)(struct rmq *, const char *),
+order_stat(struct order_session *s, char **names, rmq_order *look,
     void (*print)(const char *, const struct rmq_event *))
 {
 	struct rmq_event e;

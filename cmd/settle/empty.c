@@ -22,9 +22,10 @@ empty_time(const struct empty *e, int64_t last)
 }
 
 void
-empty_asked(struct empty *e, size_t queues)
+empty_asked(struct empty *e, uint64_t cookie)
 {
-	e->waiting = queues;
+	if (e->waiting++ == 0)
+		e->first_cookie = cookie;
 	e->found = e->may_owe = e->unshared = false;
 }
 

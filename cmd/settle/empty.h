@@ -11,10 +11,8 @@
  * answer, and runs only while the broker goes on answering.  A queue whose
  * count is unknown is not empty.
  *
- *	if (rmq_now() >= empty_time(&e, last)) {
- *		rmq_count_queue(mq, queue);
- *		empty_asked(&e, 1);
- *	}
+ *	if (rmq_now() >= empty_time(&e, last))
+ *		empty_asked(&e, rmq_count_queue(mq, queue));
  *	...
  *	case RMQ_ANSWERED:
  *		if (empty_answered(&e, empty_judge(&e, &others, event, rmq_window(mq, 0), quiet_ms) == EMPTY_YES))
@@ -37,6 +35,7 @@ enum empty_verdict {
 
 struct empty {
 	size_t		 waiting;	/* for so many answers */
+	uint64_t	 first_cookie;	/* an answer's distance from it is the index of its queue */
 	unsigned	 rounds;	/* of questions that found nothing */
 	bool		 found;		/* something, since this round began */
 	int64_t		 ask_at;	/* not before */
@@ -48,7 +47,7 @@ struct empty {
 
 /* When the next round is due, if something came or went last then; -1: one is under way. */
 int64_t	empty_time(const struct empty *, int64_t last);
-void	empty_asked(struct empty *, size_t queues);
+void	empty_asked(struct empty *e, uint64_t cookie);	/* for each queue, with no other order between */
 void	empty_found(struct empty *);		/* a message, or a new connection */
 void	empty_gave_back(struct empty *);	/* a message, which its queue may have again only in a moment */
 /*

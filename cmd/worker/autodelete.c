@@ -12,13 +12,12 @@ start(struct autodelete *a, const struct rmq_config *config, const char *queue)
 	rmq_probe_queue(a->mq, queue);
 }
 
-/* The broker compares durable, auto_delete and the arguments in this order, and names the first difference. */
 static enum autodelete_answer
 interpret(const struct rmq_refusal *r)
 {
 	if (rmq_refusal_differs(r, "auto_delete"))
 		return AUTODELETE_YES;
-	return r->kind == RMQ_REFUSAL_INEQUIVALENT && *r->argument == 'x' ? AUTODELETE_NO : AUTODELETE_UNKNOWN;
+	return rmq_refusal_flags_match(r) ? AUTODELETE_NO : AUTODELETE_UNKNOWN;
 }
 
 void

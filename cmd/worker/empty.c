@@ -29,8 +29,7 @@ worker_ask(struct worker *w, int64_t now)
 	if (when == -1 || now < when)
 		return;
 	QUEUES_FOREACH(q, w)
-		rmq_count_queue(w->mq, q->name);
-	empty_asked(&w->empty, w->nqueues);
+		empty_asked(&w->empty, rmq_count_queue(w->mq, q->name));
 }
 
 static void

@@ -17,6 +17,7 @@ enum {
 
 struct order {
 	struct order	*next;
+	uint64_t	 cookie;
 	bool		 sent;
 	bool		 denied;		/* known in advance; it would close the channel, so basic.qos is sent */
 	bool		 refused;		/* as mq->refused says; reported once it is the first order */
@@ -48,6 +49,7 @@ orders_free(struct rmq *mq)
 static void
 answer(struct rmq *mq, struct rmq_event ev)
 {
+	ev.cookie = mq->orders->cookie;
 	drop_first(mq);
 	mq->deadline = SESSION_NEVER;
 	ev.type = RMQ_ANSWERED;
@@ -259,6 +261,7 @@ add(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 	while (*end != NULL)
 		end = &(*end)->next;
 	*end = o;
+	o->cookie = ++mq->order_cookie;
 	o->denied = id == AMQP_QUEUE_DECLARE_METHOD && permission_denies_look(mq, name);
 	o->method = o->denied ? AMQP_BASIC_QOS_METHOD : id;
 	if (codec_put_method(&o->frame, CHANNEL, o->method, o->denied ? &barrier : method, &mq->error))
@@ -267,69 +270,73 @@ add(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 	return NULL;
 }
 
-static void
+static uint64_t
 give(struct rmq *mq, const char *name, amqp_method_number_t id, void *method)
 {
-	if (add(mq, name, id, method) != NULL)
-		orders_run(mq);
+	if (add(mq, name, id, method) == NULL)
+		return 0;
+	orders_run(mq);
+	return mq->order_cookie;
 }
 
-static void
+static uint64_t
 give_count(struct rmq *mq, const char *queue, enum count_proof proof)
 {
 	struct order *o = add(mq, queue, AMQP_QUEUE_DECLARE_METHOD,
 	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue), .passive = 1 });
 
 	if (o == NULL)
-		return;
+		return 0;
 	o->counts = true;
 	o->count.proof = proof;
 	strlcpy(o->count.queue, queue, sizeof o->count.queue);
 	orders_run(mq);
+	return mq->order_cookie;
 }
 
-void
+uint64_t
 rmq_look_at_queue(struct rmq *mq, const char *queue)
 {
-	give_count(mq, queue, is_unknown_for(mq, UNVERIFIED_LIMIT_MS) ? COUNT_BLANK_VERIFIED : COUNT_AS_REPORTED);
+	return give_count(mq, queue,
+	    is_unknown_for(mq, UNVERIFIED_LIMIT_MS) ? COUNT_BLANK_VERIFIED : COUNT_AS_REPORTED);
 }
 
-void
+uint64_t
 rmq_count_queue(struct rmq *mq, const char *queue)
 {
-	give_count(mq, queue, COUNT_BLANK_VERIFIED);
+	return give_count(mq, queue, COUNT_BLANK_VERIFIED);
 }
 
-void
+uint64_t
 rmq_verify_empty(struct rmq *mq, const char *queue)
 {
-	give_count(mq, queue, COUNT_ZERO_VERIFIED);
+	return give_count(mq, queue, COUNT_ZERO_VERIFIED);
 }
 
-void
+uint64_t
 rmq_count_consumers(struct rmq *mq, const char *queue)
 {
-	give_count(mq, queue, COUNT_UNUSED_VERIFIED);
+	return give_count(mq, queue, COUNT_UNUSED_VERIFIED);
 }
 
-void
+uint64_t
 rmq_probe_queue(struct rmq *mq, const char *queue)
 {
-	give(mq, queue, AMQP_QUEUE_DECLARE_METHOD,
+	return give(mq, queue, AMQP_QUEUE_DECLARE_METHOD,
 	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue), .durable = 1 });
 }
 
-void
+uint64_t
 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type, bool durable)
 {
-	give(mq, exchange, AMQP_EXCHANGE_DECLARE_METHOD, &(amqp_exchange_declare_t){
+	return give(mq, exchange, AMQP_EXCHANGE_DECLARE_METHOD, &(amqp_exchange_declare_t){
 	    .exchange = text_to_amqp(exchange), .type = text_to_amqp(type), .durable = durable });
 }
 
-void
+uint64_t
 rmq_purge_queue(struct rmq *mq, const char *queue)
 {
-	give(mq, queue, AMQP_QUEUE_PURGE_METHOD, &(amqp_queue_purge_t){ .queue = text_to_amqp(queue) });
+	return give(mq, queue, AMQP_QUEUE_PURGE_METHOD, &(amqp_queue_purge_t){ .queue = text_to_amqp(queue) });
 }
 
 void
@@ -339,10 +346,10 @@ rmq_delete_queue(struct rmq *mq, const char *queue, bool if_unused, bool if_empt
 	    &(amqp_queue_delete_t){ .queue = text_to_amqp(queue), .if_unused = if_unused, .if_empty = if_empty });
 }
 
-void
+uint64_t
 rmq_look_at_exchange(struct rmq *mq, const char *exchange)
 {
-	give(mq, exchange, AMQP_EXCHANGE_DECLARE_METHOD,
+	return give(mq, exchange, AMQP_EXCHANGE_DECLARE_METHOD,
 	    &(amqp_exchange_declare_t){ .exchange = text_to_amqp(exchange), .passive = 1 });
 }
 

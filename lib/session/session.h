@@ -126,6 +126,7 @@ struct rmq {
 	int64_t		 qos_took;		/* ms, at best, on this connection; SESSION_NEVER: not known */
 	char		 named_queue[256];
 	struct order	*orders;		/* the first one is under way */
+	uint64_t	 order_cookie;		/* of the newest */
 	int64_t		 unknown_since;		/* counts on this connection; 0: the last one was known */
 	int64_t		 opened_at, open_took;	/* channel.open: when it was sent, and ms until its reply */
 	int64_t		 delivered_at;		/* when the last frame of a message came */

@@ -151,6 +151,13 @@ rmq_refusal_differs(const struct rmq_refusal *r, const char *argument)
 	return r->kind == RMQ_REFUSAL_INEQUIVALENT && strcmp(r->argument, argument) == 0;
 }
 
+/* The broker compares durable and auto_delete before the x- arguments, and names the first difference. */
+bool
+rmq_refusal_flags_match(const struct rmq_refusal *r)
+{
+	return r->kind == RMQ_REFUSAL_INEQUIVALENT && strncmp(r->argument, "x-", 2) == 0;
+}
+
 bool
 rmq_refusal_rejects(const struct rmq_refusal *r, const char *argument)
 {

@@ -184,6 +184,7 @@ on_answered(const struct rmq_event *e)
 	trace("  ANSWERED %d %.*s", e->code, (int)e->text.len, e->text.len > 0 ? (const char *)e->text.data : "");
 	require(r.answered < r.given, "an answer without an order");
 	require(e->code == r.orders[r.answered++ % (2 * CALLS)].code, "the answer to another order");
+	require(e->cookie == r.answered, "the cookie of another order");
 	total.answers++;
 }
 
@@ -340,7 +341,7 @@ cancel(void)
 }
 
 static void
-give(void (*call)(struct rmq *, const char *), const char *name, const char *queue, int code)
+give(rmq_order *call, const char *name, const char *queue, int code)
 {
 	trace("%s %s", name, queue);
 	r.orders[r.given++ % (2 * CALLS)] = (struct order){ code, call == rmq_purge_queue };

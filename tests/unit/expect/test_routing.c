@@ -44,8 +44,9 @@ types_of_exchanges(void **state)
 static bool
 completes(struct drain *drain, uint32_t depth)
 {
-	drain->in_flight = true;
-	drain_event(drain, &(struct rmq_event){ .type = RMQ_ANSWERED, .count = RMQ_COUNT_EXACT, .messages = depth });
+	drain->cookie = 1;
+	drain_event(drain,
+	    &(struct rmq_event){ .type = RMQ_ANSWERED, .cookie = 1, .count = RMQ_COUNT_EXACT, .messages = depth });
 	return drain->complete;
 }
 
