@@ -156,7 +156,8 @@ poison() { # OPTION...
 	worker --setup -q "$q"
 	declare_queue "$q.old.dead" '{"x-queue-type": "quorum", "x-delivery-limit": 1000000}'
 	for name in "$q.dead" "$q.old.dead"; do
-		send -q "$name" 1
+		send -q "${name%.dead}" 1
+		run -1 worker -q "${name%.dead}" --attempts 1 -c 1 false
 		[ "$(receive -q "$name" --peek 2>&1)" = 1 ]
 		run -0 move --filter .=0 -e amq.direct "$name"
 		[[ $output != *warning* ]]
