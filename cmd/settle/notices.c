@@ -3,43 +3,36 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "connect/connect.h"
-#include "loop/loop.h"
 #include "message/label.h"
 #include "settle/notices.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
 
-enum { PROBE_TIMEOUT_MS = 5000 };
-
-/*
- * True if `worker --setup' of some release made this queue, with a delivery limit of a million.  The broker accepts a
- * declaration only if its arguments are the queue's.  A refusal closes the channel, so this needs its own session.
- */
+/* A worker writes this header when it moves a message to QUEUE.dead, which `worker --setup' gives a high limit. */
 static bool
-made_by_setup(struct rmq_config config, const char *queue)
+is_dead_job(const struct rmq_delivery *d, const char *queue)
 {
 	const char *suffix = strrchr(queue, '.');
-	bool same = false, retry = suffix != NULL && strcmp(suffix, ".dead") == 0;
 
-	config.first_limit = PROBE_TIMEOUT_MS;
-	for (int drops_head = 0; drops_head <= 1 && retry; drops_head++) {
-		struct rmq *mq = connect_open(&config);
+	return suffix != NULL && strcmp(suffix, ".dead") == 0 && rmq_has_header(d->properties, "x-dead-reason");
+}
 
-		wear_declare_holding(mq, queue, false, drops_head);
-		same = loop_await(mq, RMQ_READY);
-		retry = !same && rmq_refusal_differs(&rmq_error(mq)->refusal, "x-overflow");
-		rmq_close(mq);
-		loop_await(mq, RMQ_CLOSED);
-		rmq_free(mq);
-	}
-	return same;
+static uint64_t
+bit_of(unsigned consumer)
+{
+	return consumer < 64 ? UINT64_C(1) << consumer : 0;
+}
+
+void
+notices_exempt(struct notices *n, unsigned consumer)
+{
+	n->exempt |= bit_of(consumer);
 }
 
 void
 notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue)
 {
-	uint64_t bit = d->consumer < 64 ? UINT64_C(1) << d->consumer : 0;
+	uint64_t bit = bit_of(d->consumer);
 	enum rmq_queue_type type;
 
 	if (!(d->redelivered || n->browsing) || n->counting != NULL || (n->exempt & bit) != 0 || wear_limit_stated())
@@ -47,7 +40,7 @@ notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *q
 	type = rmq_queue_type(n->mq, d->consumer);
 	if (type == RMQ_QUEUE_CLASSIC || (type != RMQ_QUEUE_QUORUM && wear_count(n->mq, d) < 0))
 		return;
-	if (n->browsing && bit != 0 && wear_nack_counts(n->mq) && made_by_setup(n->config, queue))
+	if (is_dead_job(d, queue))
 		n->exempt |= bit;
 	else
 		n->counting = queue;

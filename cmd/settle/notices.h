@@ -6,15 +6,14 @@
 #include <rmq.h>
 
 struct notices {
-	struct rmq_config config;
 	struct rmq	*mq;
 	bool		 browsing;	/* first deliveries will be requeued too */
-	uint64_t	 exempt;	/* a bit for each consumer whose queue is known to have a high limit */
+	uint64_t	 exempt;	/* a bit for each consumer whose queue is from `worker --setup' */
 	const char	*counting;	/* a queue that counts requeues against an unknown limit, or NULL */
 	bool		 warned_limit, warned_copying, warned_nacked;
 };
 
-/* When browsing, the first delivery from a queue named *.dead may block for a few round trips. */
+void	notices_exempt(struct notices *n, unsigned consumer);
 void	notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue);
 void	notices_requeued(struct notices *n);
 void	notices_copying(struct notices *n, const char *queue);

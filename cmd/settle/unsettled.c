@@ -58,10 +58,16 @@ unsettled_new(const struct rmq_config *config, struct rmq *mq, bool browsing)
 		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
 	copies.nack_limit = NACK_LIMIT_MS;
 	*u = (struct unsettled){ .mq = mq, .outbox = outbox_new(&copies, "requeued messages"),
-	    .notices = { .config = *config, .mq = mq, .browsing = browsing }, .retry_at = -1 };
+	    .notices = { .mq = mq, .browsing = browsing }, .retry_at = -1 };
 	for (int state = 0; state < STATES; state++)
 		TAILQ_INIT(&u->items[state]);
 	return u;
+}
+
+void
+unsettled_exempt(struct unsettled *u, unsigned consumer)
+{
+	notices_exempt(&u->notices, consumer);
 }
 
 bool

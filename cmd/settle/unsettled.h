@@ -28,6 +28,7 @@ struct unsettled_errors {
 /* `browsing': the caller requeues messages on purpose, as a peek does.  Exits if there is no memory. */
 struct unsettled *unsettled_new(const struct rmq_config *config, struct rmq *mq, bool browsing);
 void	unsettled_free(struct unsettled *u);
+void	unsettled_exempt(struct unsettled *u, unsigned consumer);	/* from the warning about an unknown limit */
 
 /* The queue's name must outlive the delivery.  Returns unsettled_needs_copy(). */
 bool	unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *queue);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See settle/wear.h. */
 #include "connect/version.h"
-#include "message/arguments.h"
 #include "message/headers.h"
 #include "settle/wear.h"
 
@@ -110,19 +109,4 @@ bool
 wear_may_be_last(struct rmq *mq, const struct rmq_delivery *d)
 {
 	return stated_limit <= 0 || wear_count(mq, d) >= stated_limit;
-}
-
-/* With reject-publish, the max-length of a policy refuses new messages instead of dropping old ones. */
-void
-wear_declare_holding(struct rmq *mq, const char *queue, bool classic, bool drops_head)
-{
-	struct rmq_table *table = arguments_new(NULL);
-
-	arguments_set(table, "x-queue-type", classic ? "classic" : "quorum");
-	if (!classic)
-		arguments_suggest_number(table, "x-delivery-limit", 1000000);
-	if (!drops_head)
-		arguments_set(table, "x-overflow", "reject-publish");
-	rmq_declare_queue(mq, &(struct rmq_queue){ .name = queue, .declare = RMQ_MAKE, .arguments = table });
-	rmq_table_free(table);
 }

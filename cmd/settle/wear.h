@@ -29,7 +29,4 @@ int64_t	wear_count(struct rmq *mq, const struct rmq_delivery *d);	/* -1: the mes
 enum wear wear_of(struct rmq *mq, const struct rmq_delivery *d);
 bool	wear_may_be_last(struct rmq *mq, const struct rmq_delivery *d);	/* the next requeue of a worn message */
 
-/* Declares a queue in which messages do not wear, as `worker --setup' does; before 0.3.0, it dropped its head. */
-void	wear_declare_holding(struct rmq *mq, const char *queue, bool classic, bool drops_head);
-
 #endif

@@ -119,6 +119,8 @@ queues_look(struct worker *w, const struct rmq_event *answer)
 			copies_answered(&q->copies, w->mq, answer);
 		if (q->copies.state == COPIES_LOOKING)
 			return;
+		if (q->copies.state == COPIES_ON && !q->copies.assumed && !q->created)
+			unsettled_exempt(w->unsettled, (unsigned)(q - w->queues));
 		warn_if_recreated(q);
 		suggest_setup(q);
 	}

@@ -27,6 +27,21 @@ struct setup {
 	bool		 drops_head;	/* the dead-letter queue is of an earlier release: no x-overflow */
 };
 
+/* With reject-publish, the max-length of a policy refuses new messages instead of dropping old ones. */
+static void
+declare_holding(const struct setup *s, const char *queue)
+{
+	struct rmq_table *table = arguments_new(NULL);
+
+	arguments_set(table, "x-queue-type", s->classic ? "classic" : "quorum");
+	if (!s->classic)
+		arguments_suggest_number(table, "x-delivery-limit", 1000000);
+	if (!s->drops_head)
+		arguments_set(table, "x-overflow", "reject-publish");
+	rmq_declare_queue(s->mq, &(struct rmq_queue){ .name = queue, .declare = RMQ_MAKE, .arguments = table });
+	rmq_table_free(table);
+}
+
 static void
 declare_retry(struct setup *s, int64_t delay)
 {
@@ -34,7 +49,7 @@ declare_retry(struct setup *s, int64_t delay)
 
 	if (s->classic) {
 		policy_classic_queue(s->queue, delay, name);
-		wear_declare_holding(s->mq, name, s->classic, s->drops_head);
+		declare_holding(s, name);
 		return;
 	}
 	policy_queue(s->queue, delay, name);
@@ -168,7 +183,7 @@ adopt_existing(struct setup *s, const struct rmq_refusal *r)
 static int
 declare_dead(struct setup *s)
 {
-	wear_declare_holding(s->mq, s->dead, s->classic, s->drops_head);
+	declare_holding(s, s->dead);
 	if (carry_out(s))
 		return EX_OK;
 	return adopt_existing(s, &rmq_error(s->mq)->refusal) ? AGAIN : failed(s);
