@@ -64,9 +64,11 @@ add_room(cmd worker/job process output settle message tool)
 add_room(cmd worker/retry worker/job settle connect loop message tool)
 add_room(cmd worker/runner worker/job process output loop message tool)
 add_room(cmd worker/schedule worker/job tool)
+add_room(cmd worker/control loop tool)
+add_room(cmd worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job settle loop message tool)
 add_room(cmd fleet/request message tool)
 add_room(cmd fleet fleet/request connect loop message tool)
-add_room(cmd worker worker/schedule worker/runner worker/retry worker/job fleet/request process output settle connect loop message tool)
+add_room(cmd worker worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job fleet/request process output settle connect loop message tool)
 target_compile_definitions(cmd_tool PRIVATE
   PROGRAM_PREFIX="${PROGRAM_PREFIX}" PROGRAM_VERSION="${PROJECT_VERSION}")
 add_library(engines INTERFACE) # all of cmd/ but the programs

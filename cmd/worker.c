@@ -21,6 +21,7 @@
 #include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/input_options.h"
+#include "worker/outcome/reply.h"
 #include "worker/results.h"
 #include "worker/retry/setup.h"
 #include "worker/turns.h"
@@ -99,10 +100,9 @@ take_options(struct worker *w, char **command)
 	w->config = &config;
 	w->command = *command != NULL ? command : NULL;
 	w->jobs = (size_t)jobs;
-	w->load = turns_load(w->jobs);
-	w->count = limit_options.count;
-	w->grace = grace;
-	w->max_jobs = max_jobs;
+	w->counters.max_taken = limit_options.count;
+	w->shutdown.grace_ms = grace;
+	w->counters.max_started = max_jobs;
 	w->chats = w->command == NULL && (chat == CHAT_ALWAYS || (chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
 	w->resident = work_input_options.resident;
 	w->replies_to = reply;
@@ -117,7 +117,7 @@ main(int argc, char *argv[])
 	if (tool_lacks_command() && !policy_options.setup)
 		tool_usage("there is no command after --");
 	if (reply && *argv == NULL && queues.count == 0 && !policy_options.setup && !work_input_options.resident)
-		argv = replies_tutorial_command();
+		argv = reply_tutorial_command();
 	take_options(&w, argv);
 	config = connect_config(tool.name);
 	queues_choose(&w, &queues, reply ? "rpc_queue" : QUEUES_TUTORIAL);
@@ -133,9 +133,8 @@ main(int argc, char *argv[])
 	reply_check_options(reply);
 	worker_check_input(argv);
 	turns_begin(&w, &prefetch);
-	hold_begin(&w, prefetch);
-	worker_begin(&w, (int)notify_fd);
-	worker_run(&w);
-	worker_free(&w);
-	return tool_end(worker_verdict(&w));
+	admission_init(&w.admission, &(struct admission_config){ .queues = w.nqueues, .slots = w.jobs,
+	    .load = turns_load(w.jobs), .prefetch = (size_t)prefetch, .ordered = turns_in_order(),
+	    .resident = w.resident, .counters = &w.counters });
+	return tool_end(worker_run(&w, (int)notify_fd));
 }

@@ -243,6 +243,7 @@ struct rmq_window {
 	uint16_t	 prefetch;		/* in effect */
 	bool		 saturated;		/* it is used up */
 	bool		 pending;		/* a change of the subscription, or rmq_ping(), is not complete */
+	bool		 replaceable;		/* rmq_prefetch() has worked, so other consumers get messages too */
 	bool		 uses_get;		/* so the broker counts no consumer for it */
 	size_t		 unsettled;
 	size_t		 owed;			/* unsettled when a connection was lost, and not redelivered since */

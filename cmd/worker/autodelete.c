@@ -52,14 +52,6 @@ autodelete_is_quorum(const struct rmq_delivery *d)
 	    rmq_has_header(d->properties, "x-acquired-count");
 }
 
-/* Quorum queues are never auto-delete. */
-void
-autodelete_observe(struct autodelete *a, const struct rmq_delivery *d)
-{
-	if (a->answer == AUTODELETE_UNKNOWN && autodelete_is_quorum(d))
-		a->answer = AUTODELETE_NO;
-}
-
 void
 autodelete_free(struct autodelete *a)
 {

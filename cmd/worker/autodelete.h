@@ -19,7 +19,6 @@ struct autodelete {
 
 /* Starts or continues the probe; does nothing once it is over. */
 void	autodelete_probe(struct autodelete *a, const struct rmq_config *config, const char *queue);
-void	autodelete_observe(struct autodelete *a, const struct rmq_delivery *d);
 bool	autodelete_is_quorum(const struct rmq_delivery *d);	/* false if the delivery does not show it */
 void	autodelete_free(struct autodelete *a);
 

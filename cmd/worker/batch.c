@@ -3,9 +3,9 @@
 #include "tool/tool.h"
 #include "worker/batch.h"
 #include "worker/input_options.h"
+#include "worker/run.h"
 #include "worker/runner/protocol.h"
 #include "worker/turns.h"
-#include "worker/worker.h"
 
 struct task *
 batch_next(const struct worker *w)
@@ -80,49 +80,4 @@ batch_run(struct worker *w, struct task *first)
 		run_launch(w, t, &(struct environ_source){ .queue = t->queue->name, .connection = w->connection,
 		    .broker = w->broker }, (struct rmq_bytes){ input.len, input.data });
 	rmq_buffer_free(&input);
-}
-
-static void
-try_alone(struct worker *w, struct task *t)
-{
-	t->alone = true;
-	t->attempt = 0;		/* its own first one is yet to come */
-	log_outcome(w, t, t->owned ? "retry" : "lost");
-	if (!t->owned)
-		schedule_remove(&w->schedule, t);
-	else if (worker_works(w))
-		schedule_move(&w->schedule, t, TASK_WAITING);
-	else
-		settle_nack(w, t);
-}
-
-void
-batch_split(struct worker *w, struct task *t)
-{
-	char how[64] = "a timeout";
-	size_t n = 0;
-
-	if (t->result.reason == REASON_NONE)
-		result_describe(t->result, how, sizeof how);
-	w->fallen++;
-	for (struct task *rest; t != NULL; t = rest, n++) {
-		rest = schedule_unjoin(t);
-		try_alone(w, t);
-	}
-	tool_warn("batch of %zu messages: command failed with %s; %s", n, how,
-	    worker_works(w) && !worker_has_begun_all(w) ? "trying them one by one" : "they go back to their queue");
-}
-
-void
-batch_settle(struct worker *w, struct task *t, void (*settle)(struct worker *, struct task *))
-{
-	struct result result = t->result;
-	int64_t now = rmq_now();
-
-	for (struct task *rest; t != NULL; t = rest) {
-		rest = schedule_unjoin(t);
-		t->result = result;
-		t->batch_ended = now;
-		settle(w, t);
-	}
 }

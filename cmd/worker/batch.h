@@ -16,8 +16,5 @@ struct worker;
 struct task	*batch_next(const struct worker *);	/* the first of those whose command may start; NULL: none */
 int64_t		 batch_time(const struct worker *);	/* when there is one if nothing more comes, -1: never */
 void		 batch_run(struct worker *, struct task *first);
-/* The command of these has ended. */
-void		 batch_split(struct worker *, struct task *);	/* it failed */
-void		 batch_settle(struct worker *, struct task *, void (*settle)(struct worker *, struct task *));
 
 #endif

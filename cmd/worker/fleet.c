@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/fleet.h. */
 #include <jansson.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -64,9 +63,9 @@ join(struct fleet *f)
 static const char *
 state(const struct worker *w)
 {
-	if (!worker_works(w))
+	if (shutdown_requested(&w->shutdown))
 		return "draining";
-	if (worker_paused(w))
+	if (w->admission.paused)
 		return "paused";
 	return w->link.up ? "working" : "connecting";
 }
@@ -117,8 +116,8 @@ describe(const struct worker *w)
 	return json_pack("{s:o, s:I, s:o, s:o, s:s, s:I, s:I, s:I, s:I, s:o}", "host", value_text(host),
 	    "pid", (json_int_t)getpid(), "started", value_text(w->fleet.since), "queues", queues(w),
 	    "state", state(w), "running", (json_int_t)runner_active(w->runner),
-	    "jobs", (json_int_t)w->jobs, "succeeded", (json_int_t)w->succeeded, "failed", (json_int_t)w->fallen,
-	    "commands", commands(w));
+	    "jobs", (json_int_t)w->jobs, "succeeded", (json_int_t)w->counters.succeeded,
+	    "failed", (json_int_t)w->counters.failed, "commands", commands(w));
 }
 
 /* Requests. */
@@ -127,17 +126,15 @@ describe(const struct worker *w)
 static void
 obey(struct worker *w, enum request_order order)
 {
-	bool pause = order == REQUEST_PAUSE && !worker_paused(w), resume = order == REQUEST_RESUME && worker_paused(w);
+	bool toggles = order == (w->admission.paused ? REQUEST_RESUME : REQUEST_PAUSE);
 
-	if (!worker_works(w) || !(pause || resume || order == REQUEST_DRAIN))
+	if (shutdown_requested(&w->shutdown) || !(toggles || order == REQUEST_DRAIN))
 		return;
 	tool_warn("fleet '%s' asks this worker to %s", name, request_orders[order]);
-	if (order != REQUEST_DRAIN) {
-		worker_caught(w, SIGUSR1);
-		return;
-	}
-	w->signal = SIGTERM;
-	worker_stop(w, EX_OK);
+	if (order == REQUEST_DRAIN)
+		shutdown_request(&w->shutdown, SHUTDOWN_FLEET, 0);
+	else
+		subscriber_toggle_pause(w);
 }
 
 static bool

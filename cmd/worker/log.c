@@ -9,8 +9,8 @@
 #include <time.h>
 
 #include "tool/tool.h"
+#include "worker/log.h"
 #include "worker/results.h"
-#include "worker/worker.h"
 
 void
 log_open(struct worker *w)
@@ -19,7 +19,7 @@ log_open(struct worker *w)
 
 	if (path == NULL)
 		return;
-	if (!joblog_open(&w->log, path, work_output_options.joblog_format == JOBLOG_JSON, w->command))
+	if (!joblog_open(&w->outcomes.log, path, work_output_options.joblog_format == JOBLOG_JSON, w->command))
 		tool_fail(EX_CANTCREAT, "cannot write job log '%s': %s", path, strerror(errno));
 }
 
@@ -27,7 +27,7 @@ void
 log_close(struct worker *w)
 {
 	if (work_output_options.joblog != NULL)
-		joblog_close(&w->log);
+		joblog_close(&w->outcomes.log);
 }
 
 static int64_t
@@ -86,31 +86,4 @@ log_ended(struct task *t, const struct runner_job *job)
 	t->record->seq = job->sequence;
 	t->record->ms = rmq_now() - job->started;
 	t->record->started = now_ms() - t->record->ms;
-}
-
-void
-log_outcome(struct worker *w, struct task *t, const char *outcome)
-{
-	struct job_record *r = t->record;
-
-	if (r == NULL)
-		return;
-	if (t->result.kind != RESULT_NONE) {
-		r->result = t->result;
-		r->received = task_output_size(t);
-		r->outcome = outcome;
-		joblog_write(&w->log, r);
-	}
-	task_forget_record(t);
-}
-
-/* The commands of these have ended, and nobody will say any more what became of their messages. */
-void
-log_lost(struct worker *w)
-{
-	struct task *t;
-
-	SCHEDULE_FOREACH(t, &w->schedule)
-		if (t->state == TASK_REPLYING || (t->state == TASK_COPYING && t->outgoing == NULL))
-			log_outcome(w, t, "lost");
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The loop of a worker: its session, its commands, and what happened to them. */
+/* The worker's main loop, and the events of its session. */
 #include <signal.h>
 #include <stdlib.h>
 
@@ -10,45 +10,36 @@
 #include "output/progress.h"
 #include "process/job.h"
 #include "tool/tool.h"
+#include "worker/dispatch.h"
+#include "worker/log.h"
 #include "worker/notify.h"
+#include "worker/outcome/reply.h"
+#include "worker/outcome/transfer.h"
+#include "worker/report.h"
 #include "worker/results.h"
+#include "worker/run.h"
+#include "worker/stop.h"
 #include "worker/turns.h"
-#include "worker/worker.h"
+#include "worker/until_empty.h"
+#include "worker/wait.h"
 
 enum {
-	OWN_SESSIONS = 4,	/* the worker's, for replies, for what goes back, and for its fleet */
-	FINISHED = 256		/* messages to remember, at least */
+	OWN_SESSIONS = 4,	/* the worker's, and those for replies, requeued copies and the fleet */
+	MIN_FINISHED = 256	/* messages that are remembered until their redelivery */
 };
 
 static void
-tell_loss(const struct worker *w, const char *words)
+void_tags(struct worker *w)
 {
-	bool cancelled = w->link.taken_back && w->link.cause != RMQ_REFUSAL_ACK_TIMEOUT;
-	const char *running = "";
-
-	if (schedule_count(&w->schedule, TASK_RUNNING) > 0)
-		running = "; the messages of running commands will be delivered again";
-	tool_warn("%s%s%s", words, running, *running != '\0' && cancelled ? " if the queue still exists" : "");
+	outcome_lost(&w->outcomes);
+	runner_recall(w->runner);
+	if (policy_options.on_lost == ON_LOST_KILL)
+		runner_cancel(w->runner, SIGTERM, policy_options.kill_after);
 }
 
-/* What runs is no longer ours to acknowledge. */
+/* The broker does not say which job timed out, and checks only periodically.  So the oldest ones are blamed. */
 static void
-disown(struct worker *w)
-{
-	worker_take_again(w, (int64_t)schedule_owned(&w->schedule));
-	log_lost(w);
-	schedule_disown(&w->schedule);
-	unsettled_lost(w->unsettled);
-	handover_lost(&w->handover);
-	jobs_lost(w);
-}
-
-/*
- * Which one took too long the broker does not say: of those whose command was run, the one that was in hand the
- * longest, and those hardly younger, because the broker looks at the time only now and then.
- */
-static void
-note_overdue(struct worker *w)
+blame_oldest(struct worker *w)
 {
 	int64_t now = rmq_now(), until = 0;
 	const struct task *t;
@@ -59,77 +50,72 @@ note_overdue(struct worker *w)
 		if (until == 0)
 			until = t->started + (now - t->started) / 10;
 		if (t->started <= until)
-			policy_overdue(&w->policy, t->message);
+			policy_overdue(&w->outcomes.policy, t->message);
 	}
 }
 
 static void
-lost(struct worker *w, const struct rmq_event *e)
+on_lost(struct worker *w, const struct rmq_event *e)
 {
 	bool was_up = w->link.up || schedule_owned(&w->schedule) > 0;
-	bool over = w->closing || (w->stage == LEAVING && !e->taken_back);
+	bool closing = w->shutdown.stage == STAGE_CLOSING || (w->shutdown.stage == STAGE_RELEASING && !e->taken_back);
+	bool running = schedule_count(&w->schedule, TASK_RUNNING) > 0;
+	bool cancelled = e->taken_back && e->refusal->kind != RMQ_REFUSAL_ACK_TIMEOUT;
 	const char *words = link_event(&w->link, e);
 
-	if (over && w->taken == 0) {
+	if (closing && w->counters.taken == 0) {
 		snprintf(w->trouble, sizeof w->trouble, "%s", w->link.lost);
-	} else if (over) {
+	} else if (closing) {
 		tool_warn(LINK_DOUBT, w->link.lost);
-		w->status = EX_TEMPFAIL;
+		shutdown_request(&w->shutdown, SHUTDOWN_IN_DOUBT, 0);
 	} else if (was_up) {
 		if (e->taken_back)
-			note_overdue(w);
-		tell_loss(w, words);
-		disown(w);
+			blame_oldest(w);
+		tool_warn("%s%s%s", words, running ? "; the messages of running commands will be delivered again" : "",
+		    running && cancelled ? " if the queue still exists" : "");
+		void_tags(w);
 	}
-	w->consuming = false;
-	w->against &= ~AGAINST_BUSY;
-	if (schedule_at_work(&w->schedule) >= w->jobs) {
-		w->against |= AGAINST_BUSY;
-		rmq_stop_consuming(w->mq);
-	}
-	worker_notify(w);
+	admission_lost(&w->admission);
+	report_status(w);
 }
 
 static void
-ready(struct worker *w, const struct rmq_event *e)
+on_ready(struct worker *w, const struct rmq_event *e)
 {
-	bool first = !w->link.was_up, told = w->link.taken_back;
+	bool first = !w->link.was_up, reported = w->link.taken_back;
 	const char *words = link_event(&w->link, e);
 
-	w->active = rmq_now();
-	if (words != NULL && !told)
+	w->counters.active_at = rmq_now();
+	if (words != NULL && !reported)
 		tool_warn("%s", words);
 	if (first) {
-		worker_introduce(w);
+		report_start(w);
 		results_chat(w, " [*] Waiting for messages. To exit press CTRL+C\n");
 	}
 	empty_found(&w->empty);
-	if (w->serving == SUBSCRIBED)
-		w->serving = SERVED;
-	if (w->serving == SERVED)
-		w->trouble[0] = '\0';	/* it reconnected during the shutdown */
-	w->consuming = rmq_consuming(w->mq);
+	if ((w->was_subscribed |= rmq_consuming(w->mq)))
+		w->trouble[0] = '\0';
 	if (policy_native() && !policy_native_works(w->mq))
-		worker_stop(w, EX_CONFIG);
+		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_CONFIG);
 	else
 		queues_look(w, NULL);
-	worker_notify(w);
+	report_status(w);
 }
 
 static void
-handle(struct worker *w, const struct rmq_event *e)
+on_event(struct worker *w, const struct rmq_event *e)
 {
 	switch (e->type) {
 	case RMQ_READY:
-		ready(w, e);
+		on_ready(w, e);
 		break;
 	case RMQ_SUBSCRIBED:
-		w->serving = SERVED;
-		worker_notify(w);
+		w->was_subscribed = true;
+		report_status(w);
 		break;
 	case RMQ_DELIVERED:
 		link_delivered(&w->link, &e->delivery);
-		jobs_take(w, &e->delivery);
+		dispatch_delivery(w, &e->delivery);
 		break;
 	case RMQ_DIFFERS:
 		declare_warn_differs(e);
@@ -138,121 +124,91 @@ handle(struct worker *w, const struct rmq_event *e)
 		queues_created(w, e);
 		break;
 	case RMQ_LOST:
-		lost(w, e);
-		break;
-	case RMQ_STOPPED:
-		w->consuming = false;
-		worker_resume(w);
+		on_lost(w, e);
 		break;
 	case RMQ_ANSWERED:
 		queues_look(w, e);
-		worker_answered(w, e);
-		break;
-	case RMQ_CLOSED:
-		w->stage = stage_after(w->stage, STAGE_CLOSED);
+		subscriber_answered(&w->subscriber, e);
+		until_empty_answered(w, e);
 		break;
 	default:
-		break;
+		w->session_ended |= e->type == RMQ_CLOSED;
 	}
 }
 
 static void
-open_session(struct worker *w)
-{
-	w->mq = connect_open(w->config);
-	queues_declare(w);
-	w->unsettled = unsettled_new(w->config, w->mq, false);
-	w->handover.mq = w->mq;
-	w->handover.unsettled = w->unsettled;
-}
-
-static void
-check_session(struct worker *w)
-{
-	const struct rmq_error *error;
-
-	if (w->failed || !rmq_failed(w->mq))
-		return;
-	w->failed = true;
-	w->link.up = w->consuming = false;
-	error = rmq_error(w->mq);
-	tool_warn("%s%s", error->text, worker_advice(error));
-	disown(w);
-	worker_stop(w, status_of(error->status));
-}
-
-/* Not before it is known where failed messages can go. */
-static void
-subscribe_when_possible(struct worker *w)
-{
-	if (w->serving == NOT_SUBSCRIBED && w->link.up && worker_works(w) && !worker_paused(w) && queues_decided(w))
-		worker_subscribe(w);
-}
-
-/* Acks wait for each other only while more answers are about to come and the prefetch has room to spare. */
-static size_t
-ack_group(const struct worker *w)
-{
-	size_t spare = w->hold > w->load ? w->hold - w->load : 0;
-
-	return w->resident && worker_works(w) && runner_active(w->runner) > 0 ? spare / 4 : 1;
-}
-
-static void
-settle_ended(struct worker *w, int64_t now)
-{
-	struct task *t;
-
-	jobs_collect(w, now);
-	results_settle(w);
-	while ((t = results_written(w)) != NULL) {
-		w->active = now;
-		jobs_settle(w, t);
-	}
-	settle_noted(w);
-}
-
-/* What became of the connection is known before what became of a command. */
-void
-worker_run(struct worker *w)
+read_events(struct worker *w)
 {
 	struct rmq_event event;
-	int64_t now;
 	int sig;
 
-	for (;;) {
-		while (rmq_next(w->mq, &event))
-			handle(w, &event);
-		check_session(w);
-		while ((sig = loop_signal()) != 0)
-			worker_caught(w, sig);
-		now = rmq_now();
-		settle_ended(w, now);
-		jobs_due(w, now);
-		jobs_start(w);
-		hold_adjust(w, now);
-		copying_run(w, now);
-		replies_run(w);
-		unsettled_flush(w->unsettled, ack_group(w));
-		unsettled_run(w->unsettled, now);
-		subscribe_when_possible(w);
-		worker_ask(w, now);
-		fleet_run(w, now);
-		notify_alive(now);
-		worker_check_limits(w, now);
-		if (worker_over(w, now))
-			break;
-		wait_for_more(w);
+	while (rmq_next(w->mq, &event))
+		on_event(w, &event);
+	if (!w->session_ended && rmq_failed(w->mq)) {
+		w->session_ended = true;
+		w->link.up = false;
+		tool_warn("%s%s", rmq_error(w->mq)->text, subscriber_advice(rmq_error(w->mq)));
+		void_tags(w);
+		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, status_of(rmq_error(w->mq)->status));
 	}
-	progress_clear();
-	wait_for_handlers(w);
-	leftover_tell(w);
+	while ((sig = loop_signal()) != 0)
+		if (sig == SIGCHLD)
+			runner_reap(w->runner);
+		else if (sig == SIGUSR1)
+			subscriber_toggle_pause(w);
+		else if (sig == SIGUSR2)
+			report_jobs(w, rmq_now());
+		else
+			stop_signal(w, sig);
 }
 
-void
-worker_begin(struct worker *w, int notify_fd)
+/*
+ * Events come before results, so that no void tag is settled.  Every reason to stop is known before admission runs, so
+ * that a cancel precedes the requeues and acks of the same turn.  Returns false after the last turn.
+ */
+static bool
+take_turn(struct worker *w)
 {
-	notify_open(notify_fd);
+	struct worker_queue *q;
+	int64_t now;
+
+	read_events(w);
+	now = rmq_now();
+	dispatch_run(w, now);
+	QUEUES_FOREACH(q, w)
+		transfer_run(&w->outcomes, &q->copies, now);
+	reply_run(&w->outcomes);
+	fleet_run(w, now);
+	stop_check_limits(w, now);
+	do
+		subscriber_run(w, now);
+	while (stop_advance(w, now));
+	until_empty_run(w, now);
+	notify_alive(now);
+	return w->shutdown.stage != STAGE_EXITED;
+}
+
+static void
+open_outcomes(struct worker *w)
+{
+	struct outcomes *o = &w->outcomes;
+	size_t in_flight = w->resident ? runner_capacity(w->runner) : w->admission.config.load;
+
+	o->mq = o->handover.mq = w->mq;
+	o->unsettled = o->handover.unsettled = w->unsettled;
+	o->schedule = &w->schedule;
+	o->counters = &w->counters;
+	o->shutdown = &w->shutdown;
+	o->empty = &w->empty;
+	o->runner = w->runner;
+	o->unanswered.handlers = w->resident ? w->jobs : 0;
+	o->finished.places = in_flight > MIN_FINISHED ? in_flight : MIN_FINISHED;
+	o->replies = outbox_new(w->config, "replies");
+}
+
+static void
+open_worker(struct worker *w)
+{
 	job_setup();
 	loop_catch_end();
 	loop_catch(SIGCHLD);
@@ -263,28 +219,26 @@ worker_begin(struct worker *w, int notify_fd)
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
 	queues_warn_if_no_command(w);
 	w->began = rmq_now();
-	w->replies = outbox_new(w->config, "replies");
 	progress_start(progress_beside_output());
 	results_begin(w);
 	log_open(w);
-	once_open(&w->once, turns_options.once);
+	once_open(&w->outcomes.once, turns_options.once);
 	rate_start(&w->rate, turns_options.rate);
-	w->finished.places = w->load > FINISHED ? w->load : FINISHED;
 	run_open(w);
-	if (w->finished.places < runner_capacity(w->runner))
-		w->finished.places = runner_capacity(w->runner);
-	open_session(w);
+	w->mq = connect_open(w->config);
+	queues_declare(w);
+	w->unsettled = unsettled_new(w->config, w->mq, false);
+	open_outcomes(w);
 	fleet_begin(w);
 }
 
-void
-worker_free(struct worker *w)
+static void
+close_worker(struct worker *w)
 {
 	fleet_end(w);
 	runner_close(w->runner);
 	schedule_close(&w->schedule);
-	outbox_free(w->replies);
-	w->copy_failed = unsettled_errors(w->unsettled).not_copied;
+	outbox_free(w->outcomes.replies);
 	unsettled_free(w->unsettled);
 	rmq_free(w->mq);
 	queues_free(w);
@@ -292,6 +246,22 @@ worker_free(struct worker *w)
 	pipes_free(&w->pipes);
 	results_end(w);
 	log_close(w);
-	once_close(&w->once);
-	free(w->finished.memory);
+	once_close(&w->outcomes.once);
+	free(w->outcomes.finished.memory);
+}
+
+int
+worker_run(struct worker *w, int notify_fd)
+{
+	bool not_copied;
+
+	notify_open(notify_fd);
+	open_worker(w);
+	while (take_turn(w))
+		wait_for_more(w);
+	progress_clear();
+	wait_for_handlers(w);
+	not_copied = unsettled_errors(w->unsettled).not_copied;
+	close_worker(w);
+	return stop_conclude(w, not_copied);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* --tag, --collect, --joblog, --joblog-format, and the properties of replies. */
-#include "worker/reply.h"
+#include "worker/outcome/reply.h"
 #include "worker/results.h"
 
 struct work_output_options work_output_options;

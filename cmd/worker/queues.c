@@ -57,19 +57,6 @@ queues_warn_if_no_command(const struct worker *w)
 	}
 }
 
-void
-queues_share(struct worker *w, size_t hold, bool all)
-{
-	size_t n = w->nqueues, each;
-
-	w->hold = 0;
-	for (size_t i = 0; i < n; i++) {
-		each = all ? hold : hold / n + (i < hold % n);
-		w->queues[i].hold = each > 0 ? each : 1;
-		w->hold += w->queues[i].hold;
-	}
-}
-
 /* After worker --setup, a queue that this worker had to create is not what the dead-letter queue expects. */
 static void
 warn_if_recreated(struct worker_queue *q)
@@ -96,15 +83,14 @@ queues_created(struct worker *w, const struct rmq_event *e)
 static void
 suggest_setup(struct worker_queue *q)
 {
-	if (!tool_has_terminal() || q->policy_told || q->copies.state != COPIES_OFF || q->denied ||
+	if (!tool_has_terminal() || q->copies.warned_off || q->copies.state != COPIES_OFF || q->copies.denied ||
 	    !policy_is_given())
 		return;
-	q->policy_told = true;
+	q->copies.warned_off = true;
 	tool_warn("warning: failed messages return to their queue without limit: %s", q->copies.missing);
 	tool_warn("to declare the retry queues, run: %s --setup", cmdline_options());
 }
 
-/* One queue at a time, so that each answer has one owner. */
 void
 queues_look(struct worker *w, const struct rmq_event *answer)
 {
@@ -115,11 +101,11 @@ queues_look(struct worker *w, const struct rmq_event *answer)
 	QUEUES_FOREACH(q, w) {
 		if (q->copies.state == COPIES_UNKNOWN)
 			copies_look(&q->copies, w->mq, w->config, q->name);
-		else if (q->copies.state == COPIES_LOOKING && answer != NULL)
+		else if (answer != NULL)
 			copies_answered(&q->copies, w->mq, answer);
 		if (q->copies.state == COPIES_LOOKING)
 			return;
-		if (q->copies.state == COPIES_ON && !q->copies.assumed && !q->created)
+		if (q->copies.state == COPIES_ON && !q->copies.assumed && !q->created && !w->was_subscribed)
 			unsettled_exempt(w->unsettled, (unsigned)(q - w->queues));
 		warn_if_recreated(q);
 		suggest_setup(q);

@@ -17,15 +17,10 @@ struct worker;
 
 struct worker_queue {
 	const char	*name;
-	size_t		 hold;		/* its prefetch */
-	int64_t		 needed_at;	/* when over half of that was last wanted */
 	uint32_t	 others;	/* for empty_judge() */
 	struct copies	 copies;
 	bool		 created;	/* by this worker, and not yet warned of */
-	bool		 policy_told;	/* that failed messages have no queues */
 	bool		 passed_over;	/* it was reported to deliver nothing to this worker */
-	bool		 denied;	/* copies failed for lack of permission */
-	bool		 undelayed;	/* it was seen not to delay, despite --retry-type=native */
 	struct autodelete autodelete;
 };
 
@@ -39,7 +34,6 @@ enum { QUEUE_SESSIONS = 4 };	/* of each queue, at most */
 void	queues_choose(struct worker *, const struct opt_list *, const char *otherwise);
 /* On a terminal it also waits: call it after signals are caught, and before the time limits start. */
 void	queues_warn_if_no_command(const struct worker *w);
-void	queues_share(struct worker *, size_t hold, bool all);	/* all: each has as much, else they divide it */
 
 /* Finds out whether failed messages have queues.  For each RMQ_READY (answer: NULL) and RMQ_ANSWERED. */
 void	queues_look(struct worker *w, const struct rmq_event *answer);

@@ -10,7 +10,8 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 #include "worker/notify.h"
-#include "worker/worker.h"
+#include "worker/outcome/reply.h"
+#include "worker/report.h"
 
 static void
 report_job(const struct runner_job *job, int64_t now)
@@ -26,7 +27,7 @@ report_job(const struct runner_job *job, int64_t now)
 }
 
 void
-worker_report(const struct worker *w, int64_t now)
+report_jobs(const struct worker *w, int64_t now)
 {
 	size_t sent_ahead = schedule_count(&w->schedule, TASK_RUNNING) - runner_active(w->runner);
 	const struct runner_job *job;
@@ -35,21 +36,22 @@ worker_report(const struct worker *w, int64_t now)
 	    "%" PRId64 " job%s started in %.0f s, %" PRId64 " succeeded%s%s",
 	    runner_active(w->runner), schedule_count(&w->schedule, TASK_WAITING) + sent_ahead,
 	    schedule_count(&w->schedule, TASK_RESTING), schedule_count(&w->schedule, TASK_WRITING),
-	    schedule_count(&w->schedule, TASK_COPYING), schedule_count(&w->schedule, TASK_REPLYING), w->started,
-	    plural((uint64_t)w->started), (double)(now - w->began) / 1000, w->succeeded,
-	    worker_paused(w) ? "; paused" : "", w->breaker.open ? "; one at a time after repeated failures" : "");
+	    schedule_count(&w->schedule, TASK_COPYING), schedule_count(&w->schedule, TASK_REPLYING),
+	    w->counters.started, plural((uint64_t)w->counters.started), (double)(now - w->began) / 1000,
+	    w->counters.succeeded, w->admission.paused ? "; paused" : "",
+	    w->outcomes.breaker.open ? "; one at a time after repeated failures" : "");
 	RUNNER_FOREACH(job, w->runner)
 		report_job(job, now);
 }
 
 /* Who sees nothing happen should know what it waits for; a worker that ends by itself tells how. */
 void
-worker_introduce(const struct worker *w)
+report_start(const struct worker *w)
 {
 	char names[256] = "", command[512] = "";
 	const struct worker_queue *q;
 
-	if (w->command == NULL || w->count >= 0 || limit_options.until_empty || !tool_has_terminal())
+	if (w->command == NULL || w->counters.max_taken >= 0 || limit_options.until_empty || !tool_has_terminal())
 		return;
 	QUEUES_FOREACH(q, w) {
 		strlcat(names, q == w->queues ? "" : "', '", sizeof names);
@@ -60,34 +62,35 @@ worker_introduce(const struct worker *w)
 		strlcat(command, *word, sizeof command);
 	}
 	tool_warn("serving queue%s '%s', %zu job%s at once:%s", w->nqueues == 1 ? "" : "s", names, w->jobs,
-	    w->jobs == 1 ? "" : "s", w->command == replies_tutorial_command() ? " Fibonacci numbers" : command);
+	    w->jobs == 1 ? "" : "s", w->command == reply_tutorial_command() ? " Fibonacci numbers" : command);
 }
 
 void
-worker_show(const struct worker *w)
+report_progress(const struct worker *w)
 {
 	if (progress_time() == -1)
 		return;
 	progress_tell(&(struct progress_state){
 	    .counts = {
-		{ (uint64_t)w->succeeded, "done" },
-		{ (uint64_t)w->fallen, "failed" },
+		{ (uint64_t)w->counters.succeeded, "done" },
+		{ (uint64_t)w->counters.failed, "failed" },
 		{ runner_active(w->runner), "running" } },
-	    .at = (uint64_t)w->succeeded, .size = w->count >= 0 ? (uint64_t)w->count : 0 });
+	    .at = (uint64_t)w->counters.succeeded,
+	    .size = w->counters.max_taken >= 0 ? (uint64_t)w->counters.max_taken : 0 });
 }
 
 /* Called when one of these has changed; the first subscription makes it ready. */
 void
-worker_notify(const struct worker *w)
+report_status(const struct worker *w)
 {
-	if (!worker_works(w))
+	if (shutdown_requested(&w->shutdown))
 		return;
 	if (!w->link.up)
 		notify_status("no connection to the broker");
-	else if (worker_paused(w))
+	else if (w->admission.paused)
 		notify_status("paused");
-	else if (w->against & AGAINST_BUSY)
+	else if (w->admission.state == ADMISSION_BUSY || w->admission.state == ADMISSION_YIELDING)
 		notify_status("all jobs are busy");
-	else if (w->consuming)
+	else if (rmq_consuming(w->mq))
 		notify_ready("taking messages");
 }

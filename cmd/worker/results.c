@@ -4,7 +4,6 @@
  */
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -255,17 +254,17 @@ check_error(struct worker *w)
 {
 	int error = w->out.error;
 
-	if (error == 0 || (w->told & TOLD_OUTPUT) || w->stage == LEAVING)
+	if (error == 0 || w->warned_output || w->shutdown.stage >= STAGE_RELEASING)
 		return;
-	w->told |= TOLD_OUTPUT;
+	w->warned_output = true;
 	if (error == EPIPE && reader_pending(&w->out.reader))
 		tool_warn("the reader left output unread; its messages go back to their queue");
 	if (error == EPIPE && loop_sigpipe_was_default())
-		w->signal = SIGPIPE;
+		shutdown_request(&w->shutdown, SHUTDOWN_BROKEN_PIPE, 0);
 	else
 		tool_warn("cannot write standard output: %s", strerror(error));
 	close_streams(w);
-	worker_stop(w, EX_IOERR);
+	shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_IOERR);
 }
 
 bool
@@ -279,8 +278,8 @@ will_exit(const struct worker *w)
 {
 	const struct limit_options *o = &limit_options;
 
-	return !worker_works(w) || w->count >= 0 || w->max_jobs > 0 || o->until_empty || o->timeout >= 0 ||
-	    o->idle_timeout >= 0;
+	return shutdown_requested(&w->shutdown) || w->counters.max_taken >= 0 || w->counters.max_started > 0 ||
+	    o->until_empty || o->timeout >= 0 || o->idle_timeout >= 0;
 }
 
 void
@@ -315,7 +314,7 @@ results_written(const struct worker *w)
 int64_t
 results_poll(const struct worker *w, struct pollfd *p)
 {
-	bool finished = w->stage >= LEAVING && !output_pending(&w->out);
+	bool finished = w->shutdown.stage >= STAGE_RELEASING && !output_pending(&w->out);
 
 	p[0] = (struct pollfd){ .fd = w->writes && !finished && w->out.error == 0 ? w->out.fd : -1 };
 	p[1] = (struct pollfd){ .fd = w->err.error == 0 ? w->err.fd : -1 };

@@ -11,9 +11,13 @@
 #include "message/origin.h"
 #include "tool/tool.h"
 #include "worker/input_options.h"
+#include "worker/log.h"
+#include "worker/outcome/attempt.h"
+#include "worker/outcome/failure.h"
+#include "worker/outcome/reply.h"
 #include "worker/results.h"
+#include "worker/run.h"
 #include "worker/turns.h"
-#include "worker/worker.h"
 
 enum { MOST_OVERDUE = 2 };
 
@@ -28,7 +32,7 @@ run_open(struct worker *w)
 		.chat = w->chats ? &w->out : NULL,
 		.environment = { .queue = w->nqueues == 1 ? w->queues[0].name : NULL, .connection = w->connection,
 		    .broker = w->broker },
-		.grace_ms = w->grace,
+		.grace_ms = w->shutdown.grace_ms,
 		.recycle = work_input_options.recycle,
 		.send_ahead = turns_options.rate == 0,	/* a backlog would be worked off faster than the rate */
 		.pipes = &w->pipes,
@@ -40,20 +44,6 @@ run_open(struct worker *w)
 		w->runner = runner_open_resident(&config);
 	else
 		w->runner = w->command != NULL ? runner_open_spawn(&config) : runner_open_pretend(&config);
-}
-
-static void
-not_started(struct worker *w, struct task *t, int error)
-{
-	if (w->obstacle != 0 || runner_failure(w->runner) != 0) {
-		settle_nack(w, t);
-	} else if (t->reply != NULL) {
-		tool_warn("%s: cannot run %s: %s; replying with the error", task_called(t), w->command[0],
-		    strerror(error));
-		t->reply->outcome.status = -1;
-		replies_send(w, t, strerror(error));
-	} else
-		failed_attempt(w, t, "cannot run %s: %s", w->command[0], strerror(error));
 }
 
 /* How often its command was run, as the headers say. */
@@ -114,23 +104,23 @@ older_self(const struct worker *w, const struct task *t)
 static bool
 known(struct worker *w, struct task *t, const struct rmq_delivery *d)
 {
-	bool noted = t->once != NULL && once_has(&w->once, t->once);
+	bool noted = t->once != NULL && once_has(&w->outcomes.once, t->once);
 	bool succeeded = noted;
 	struct task *other;
 
 	if (!noted && (!d->redelivered || t->content == 0))
 		return false;
-	if (noted || finished_take(&w->finished, t, &succeeded)) {
+	if (noted || finished_take(&w->outcomes.finished, t, &succeeded)) {
 		tool_warn("message '%s' %s; acknowledged without running it", t->label,
 		    noted ? "is recorded as done (--once)" : "was redelivered after its job ended");
-		settle_done(w, t, succeeded);
+		outcome_dispose(&w->outcomes, t, succeeded ? FATE_SUCCEEDED : FATE_ACK);
 		return true;
 	}
 	if ((other = older_self(w, t)) == NULL)
 		return false;
 	other->tag = t->tag;
 	other->owned = true;
-	schedule_remove(&w->schedule, t);
+	outcome_dispose(&w->outcomes, t, FATE_FORGET);
 	return true;
 }
 
@@ -158,18 +148,19 @@ run_launch(struct worker *w, struct task *t, const struct environ_source *messag
 	} else {
 		error = errno;
 		tool_warn("cannot run %s: %s", w->command[0], strerror(error));
-		w->obstacle = EX_OSERR;
+		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_OSERR);
 	}
 	if (request.errors != -1)
 		close(request.errors);
 	if (request.output != -1)
 		close(request.output);
 	if (error != 0) {
-		not_started(w, t, error);
+		attempt_not_started(&w->outcomes, t, w->command != NULL ? w->command[0] : "", error);
 		return;
 	}
-	w->started++;
+	w->counters.started++;
 	t->started = rmq_now();
+	admission_job_started(&w->admission, t->started);
 	schedule_move(&w->schedule, t, TASK_RUNNING);
 }
 
@@ -181,19 +172,19 @@ run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct 
 	*p = (struct rmq_properties){ 0 };
 	if (!rmq_decode_properties(w->mq, d, p, &error)) {
 		t->message = policy_name(d, &(struct rmq_properties){ 0 }) + d->consumer;
-		failed_attempt(w, t, "cannot read its properties: %s", error.text);
+		failure_handle(&w->outcomes, t, "cannot read its properties: %s", error.text);
 		return false;
 	}
 	if (t->attempt == 0) {
 		look_at(t, d, p);
-		if (w->count >= 0 && d->redelivered && w->link.loss != NULL)
-			recount_redelivered(&w->recount, t->message);
+		if (w->counters.max_taken >= 0 && d->redelivered && w->link.loss != NULL)
+			recount_redelivered(&w->outcomes.recount, t->message);
 	}
-	if (known(w, t, d) || (d->redelivered && failed_undelayed(w, t)))
+	if (known(w, t, d) || (d->redelivered && failure_delay_early(&w->outcomes, t)))
 		return false;
-	if (policy_times_overdue(&w->policy, t->message) >= MOST_OVERDUE && t->queue->copies.state == COPIES_ON) {
+	if (policy_times_overdue(&w->outcomes.policy, t->message) >= MOST_OVERDUE && t->copies->state == COPIES_ON) {
 		t->failure.reason = "timeout";
-		failed_attempt(w, t, "exceeded the broker's consumer timeout twice");
+		failure_handle(&w->outcomes, t, "exceeded the broker's consumer timeout twice");
 		return false;
 	}
 	return true;
@@ -217,7 +208,7 @@ run(struct worker *w, struct task *t, const struct rmq_delivery *d)
 	if (!run_look(w, t, d, &properties))
 		return;
 	if (w->replies_to && t->reply == NULL && properties.reply_to.len > 0 &&
-	    (t->reply = reply_wanted(&properties)) == NULL)
+	    (t->reply = reply_new(&properties)) == NULL)
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
 	from = run_message(w, t, d, &properties);
 	run_launch(w, t, &from, d->body);

@@ -4,8 +4,9 @@
 
 #include "message/origin.h"
 #include "tool/tool.h"
+#include "worker/job/exit_map.h"
+#include "worker/run.h"
 #include "worker/turns.h"
-#include "worker/worker.h"
 
 bool
 turns_taken(void)
@@ -35,7 +36,7 @@ begin_order(struct worker *w, int64_t *prefetch)
 {
 	if (turns_options.batch > 0)
 		tool_usage("--order-by and --batch exclude each other");
-	if (w->count >= 0)
+	if (w->counters.max_taken >= 0)
 		tool_usage("--order-by and --count exclude each other");
 	if (policy_native())
 		tool_usage("--order-by and --retry-type=native exclude each other");
@@ -44,9 +45,9 @@ begin_order(struct worker *w, int64_t *prefetch)
 	policy_options.hold = INT64_MAX;
 	if (*prefetch == 0)
 		*prefetch = (int64_t)w->jobs < UINT16_MAX / TURNS_AHEAD ? (int64_t)w->jobs * TURNS_AHEAD : UINT16_MAX;
-	if (w->nqueues == 1 && w->max_jobs > 0 && w->max_jobs < *prefetch) {
-		w->handover.spare = (size_t)(*prefetch - w->max_jobs);
-		*prefetch = w->max_jobs;
+	if (w->nqueues == 1 && w->counters.max_started > 0 && w->counters.max_started < *prefetch) {
+		w->outcomes.handover.spare = (size_t)(*prefetch - w->counters.max_started);
+		*prefetch = w->counters.max_started;
 	}
 }
 
@@ -68,10 +69,10 @@ turns_begin(struct worker *w, int64_t *prefetch)
 static void
 tell_no_id(struct worker *w)
 {
-	if (!(w->told & TOLD_NO_ID))
+	if (!w->warned_no_id)
 		tool_warn("warning: a message without a message-id runs at every delivery, because --once "
 		    "identifies jobs by that id");
-	w->told |= TOLD_NO_ID;
+	w->warned_no_id = true;
 }
 
 static void
@@ -110,11 +111,12 @@ turns_enter(struct worker *w, struct task *t)
 	if (!rmq_decode_properties(w->mq, &t->delivery, &p, &error))
 		return;
 	t->alone = run_attempts_before(p.headers) > 0 ||
-	    policy_has_failed(&w->policy, policy_name(&t->delivery, &p) + t->delivery.consumer);
+	    policy_has_failed(&w->outcomes.policy, policy_name(&t->delivery, &p) + t->delivery.consumer);
 	if (turns_options.once != NULL)
 		note_id(w, t, &p);
 	if (turns_in_order()) {
 		note_key(t, &p);
-		handover_check(&w->handover, &t->delivery, t->queue->name, t->queue->hold);
+		handover_check(&w->outcomes.handover, &t->delivery, t->queue->name,
+		    admission_prefetch(&w->admission, t->delivery.consumer));
 	}
 }

@@ -1,13 +1,18 @@
 /* SPDX-License-Identifier: MIT */
-/* What a worker polls: its sessions, its runner, and the output of commands. */
+/* See wait.h. */
 #include <signal.h>
 
 #include "loop/loop.h"
+#include "output/progress.h"
 #include "tool/tool.h"
+#include "worker/dispatch.h"
 #include "worker/notify.h"
+#include "worker/report.h"
 #include "worker/results.h"
+#include "worker/stop.h"
 #include "worker/turns.h"
-#include "worker/worker.h"
+#include "worker/until_empty.h"
+#include "worker/wait.h"
 
 /* There is more than half of what may wait.  To be woken by each delivery costs a sixth with short commands. */
 static bool
@@ -16,7 +21,8 @@ stocked(const struct worker *w)
 	size_t waiting = schedule_count(&w->schedule, TASK_WAITING);
 	size_t resting = schedule_count(&w->schedule, TASK_RESTING);
 
-	return !turns_taken() && !w->resident && waiting > 0 && 2 * waiting + w->jobs + resting > w->hold;
+	return !turns_taken() && !w->resident && waiting > 0 &&
+	    2 * waiting + w->jobs + resting > admission_total_prefetch(&w->admission);
 }
 
 /* Waits for the runner, the output of commands, and the first `nsessions' sessions. */
@@ -36,28 +42,40 @@ wait_for(struct worker *w, size_t nsessions, int64_t deadline)
 	results_io(w, fds);
 }
 
+static int64_t
+next_deadline(const struct worker *w)
+{
+	const int64_t all[] = { w->subscriber.deadline, dispatch_deadline(w), stop_deadline(w), until_empty_deadline(w),
+	    unsettled_deadline(w->unsettled), queues_deadline(w), fleet_time(w), notify_time(), progress_time() };
+	int64_t when = -1;
+
+	for (size_t i = 0; i < sizeof all / sizeof *all; i++)
+		when = loop_earlier(when, all[i]);
+	return when;
+}
+
 void
 wait_for_more(struct worker *w)
 {
 	struct rmq **session = w->sessions;
 
-	*session++ = w->failed ? NULL : w->mq;
-	*session++ = outbox_session(w->replies);
+	*session++ = w->session_ended ? NULL : w->mq;
+	*session++ = outbox_session(w->outcomes.replies);
 	*session++ = unsettled_session(w->unsettled);
 	session = queues_sessions(w, session);
 	if (w->fleet.mq != NULL)
 		*session++ = w->fleet.mq;
 	rmq_stocked(w->mq, stocked(w));
-	jobs_recall(w);
-	worker_show(w);
-	wait_for(w, (size_t)(session - w->sessions), loop_earlier(worker_deadline(w), fleet_time(w)));
+	dispatch_recall(w);
+	report_progress(w);
+	wait_for(w, (size_t)(session - w->sessions), next_deadline(w));
 }
 
 /* All messages are settled, but resident handlers may still be cleaning up.  A signal cuts that short. */
 void
 wait_for_handlers(struct worker *w)
 {
-	int64_t limit_ms = w->grace + policy_options.kill_after, end = rmq_now() + limit_ms;
+	int64_t limit_ms = w->shutdown.grace_ms + policy_options.kill_after, end = rmq_now() + limit_ms;
 	int sig;
 
 	if (runner_stop(w->runner) || !schedule_empty(&w->schedule))

@@ -136,7 +136,8 @@ consumer_acks(const struct consumer *c)
 bool
 consumer_defers(const struct consumer *c)
 {
-	return c->state == DRAINING || c->state == TRIAL;
+	return c->state == DRAINING || c->state == TRIAL ||
+	    (c->state == ASKED && c->replaced_at != 0 && c->goal != CONSUMER_RUN);
 }
 
 struct consumer_status
@@ -175,6 +176,7 @@ consumer_window(const struct consumer *c)
 		.prefetch = c->state == IDLE ? c->prefetch.wanted : c->prefetch.current,
 		.saturated = c->state == ACTIVE && prefetch_credit(&c->prefetch, &c->account) <= 0,
 		.pending = c->pending > 0 || consumer_defers(c) || (c->state == ACTIVE && replace_at(c) == 0),
+		.replaceable = c->prefetch.replace == REPLACE_WORKS && !c->context->consumer_limit,
 		.unsettled = c->account.unsettled, .owed = c->account.owed,
 		.may_owe = c->account.awaited != RETURN_PROVEN, .uses_get = uses_get(c),
 	};

@@ -13,7 +13,7 @@ lib=$(find lib -name '*.[ch]')
 
 # A room, and those that it may include beside itself. "programs" are the files of cmd/ itself.
 rooms='
-programs            tool bundle complete message loop connect settle input output publish consume rpc move order queue exchange spool expect sandbox worker worker/retry fleet fleet/request match
+programs            tool bundle complete message loop connect settle input output publish consume rpc move order queue exchange spool expect sandbox worker worker/outcome worker/retry fleet fleet/request match
 cmd/tool
 cmd/bundle          tool
 cmd/message         tool
@@ -42,9 +42,11 @@ cmd/worker/job      process output settle message tool
 cmd/worker/retry    worker/job settle connect loop message tool
 cmd/worker/runner   worker/job process output loop message tool
 cmd/worker/schedule worker/job tool
+cmd/worker/control  loop tool
+cmd/worker/outcome  worker/control worker/schedule worker/runner worker/retry worker/job settle loop message tool
 cmd/fleet/request   message tool
 cmd/fleet           fleet/request connect loop message tool
-cmd/worker          worker/schedule worker/runner worker/retry worker/job fleet/request process output settle connect loop message tool
+cmd/worker          worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job fleet/request process output settle connect loop message tool
 lib/base
 lib/uri             base
 lib/data            base

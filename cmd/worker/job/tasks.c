@@ -20,6 +20,7 @@ task_new(const struct rmq_delivery *d)
 	t->output.file = -1;
 	t->tag = d->tag;
 	t->owned = true;
+	t->fate = FATE_REQUEUE;
 	return t;
 }
 

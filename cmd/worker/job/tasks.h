@@ -25,12 +25,26 @@
 
 /*
  * WRITING: its command has ended, but its output is not yet where it has to be.  NOTING: it has succeeded, and the file
- * of --once is to know it.  JOINED: another one of its batch has the command.
+ * of --once is to know it.  JOINED: another one of its batch has the command.  REQUEUING: it is requeued as
+ * soon as worker/control/admission.h allows.
  */
 enum task_state {
-	TASK_WAITING, TASK_RUNNING, TASK_WRITING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING, TASK_JOINED
+	TASK_WAITING, TASK_RUNNING, TASK_WRITING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING, TASK_JOINED,
+	TASK_REQUEUING
 };
-enum { TASK_STATES = TASK_JOINED + 1 };
+enum { TASK_STATES = TASK_REQUEUING + 1 };
+
+/* For outcome_dispose().  Those up to FATE_COPIED acknowledge the message, and those from FATE_REQUEUE requeue it. */
+enum task_fate {
+	FATE_SUCCEEDED,
+	FATE_ACK,		/* although the job failed */
+	FATE_COPIED,		/* a retry or dead-letter queue has confirmed its copy */
+	FATE_REJECT, FATE_NACK,	/* the broker dead-letters or drops it */
+	FATE_FORGET,		/* nothing is left to settle */
+	FATE_REQUEUE,		/* not the message's fault */
+	FATE_REQUEUE_FAILED,
+	FATE_REQUEUE_DELAYED	/* to a queue that delays it */
+};
 
 enum task_key { TASK_KEY_ORDER, TASK_KEY_ONCE, TASK_KEYS };
 
@@ -71,7 +85,9 @@ struct worker_queue;
 struct task {
 	struct task_place	 place;
 	enum task_state		 state;		/* changed only by worker/schedule */
+	enum task_fate		 fate;		/* in TASK_REQUEUING */
 	struct worker_queue	*queue;		/* it came from */
+	struct copies		*copies;	/* of that queue */
 	uint64_t		 tag;
 	bool			 owned;		/* the tag is good */
 	bool			 worn;		/* it came back often: see settle/unsettled.h */
@@ -88,7 +104,7 @@ struct task {
 	int64_t			 until;		/* the end of a rest, or of the pause before a copy; 0: none */
 	struct result		 result;	/* of the last attempt */
 	bool			 again;		/* when it has rested: the next attempt here */
-	bool			 suspended;	/* it rests before its failure counts: see worker/unanswered.h */
+	bool			 suspended;	/* it rests before its failure counts: see outcome/unanswered.h */
 	int64_t			 held_since;	/* by an open breaker; 0: it is not */
 	int64_t			 no_queue_since;	/* its copy comes back; 0: it does not */
 	struct command_pipe		*errors;	/* the command's standard error, or NULL: it is ours */
@@ -116,5 +132,11 @@ void		 task_release_output(struct task *);
 void		 task_free(struct task *t);
 /* Bytes that its command wrote to its standard output so far; -1: not known, as it is ours. */
 int64_t		 task_output_size(const struct task *);
+
+static inline bool
+task_is_untried(const struct task *t)
+{
+	return t->message == 0;
+}
 
 #endif

@@ -63,7 +63,7 @@ look_up_next(struct copies *c, struct rmq *mq)
 	if (c->found > 0 && policy_queued_delay(c->found - 1) == POLICY_DEAD)
 		on(c);
 	else if (name_looked_up(c, name))
-		rmq_look_at_queue(mq, name);
+		c->cookie = rmq_look_at_queue(mq, name);
 	else
 		off(c, "the queue's name is too long for retry queues");
 }
@@ -71,12 +71,26 @@ look_up_next(struct copies *c, struct rmq *mq)
 void
 copies_look(struct copies *c, struct rmq *mq, const struct rmq_config *config, const char *queue)
 {
+	struct rmq_config own = *config;
+
+	if (config->retry_limit == RMQ_NO_RETRY)
+		own.nack_limit = RMQ_NO_RETRY;
 	c->config = config;
 	c->queue = queue;
 	c->classic = policy_options.retry_type == RETRY_CLASSIC;
 	c->state = COPIES_LOOKING;
-	c->outbox = outbox_new(config, "failed messages");
+	c->outbox = outbox_new(&own, "failed messages");
 	look_up_next(c, mq);
+}
+
+void
+copies_recount(struct copies *c, struct rmq *mq)
+{
+	char name[POLICY_NAME];
+
+	for (size_t i = 1; i < c->found && c->state == COPIES_ON; i++)
+		if (copies_target(c, policy_queued_delay(i - 1), name))
+			c->cookie = rmq_look_at_queue(mq, name);
 }
 
 /* Since RabbitMQ 4.2.6 looking needs a permission on the queue, which publishing to it does not. */
@@ -85,6 +99,13 @@ copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e)
 {
 	char name[POLICY_NAME], why[sizeof c->missing];
 
+	if (c->state == COPIES_ON && e->cookie <= c->cookie && c->cookie - e->cookie + 1 < c->found) {
+		c->depths[c->found - 2 - (c->cookie - e->cookie)] = e->messages;
+		if (e->code != 0)
+			c->found = 0;	/* A refusal closes the channel, so it is not repeated. */
+	}
+	if (c->state != COPIES_LOOKING || e->cookie != c->cookie)
+		return;
 	name_looked_up(c, name);
 	if (e->code == 0 || e->code == RMQ_CODE_UNAVAILABLE) {
 		c->found++;

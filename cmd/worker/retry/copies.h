@@ -46,13 +46,18 @@ struct copies {
 	bool			 classic;	/* the delays have QUEUE.delay.* queues */
 	bool			 assumed;	/* this user may not look: the first copy shows whether they exist */
 	char			 missing[512];	/* COPIES_OFF: why */
-	size_t			 found;		/* COPIES_LOOKING: queues so far */
+	bool			 denied;	/* copies failed for lack of permission */
+	bool			 warned_off;
+	bool			 undelayed;	/* the queue was seen not to delay, despite --retry-type=native */
+	size_t			 found;		/* queues so far, with the dead-letter queue */
+	uint64_t		 cookie;	/* of the last lookup */
+	uint32_t		 depths[POLICY_DELAYS];	/* of the retry queues, after copies_recount() */
 	int64_t			 warn_at;	/* of a missing connection; 0: none is awaited */
 };
 
-/* While the state is COPIES_LOOKING, the session's next RMQ_ANSWERED is for copies_answered(). */
 void	copies_look(struct copies *c, struct rmq *mq, const struct rmq_config *config, const char *queue);
-void	copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e);
+void	copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e);	/* for every answer */
+void	copies_recount(struct copies *c, struct rmq *mq);	/* while no delivery is unsettled */
 bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as policy_queue() */
 /* A copy failed for want of a queue or permission.  True if the queues were only assumed; they are off then. */
 bool	copies_retract(struct copies *c, const char *why);

@@ -44,13 +44,6 @@ handover_hold(struct handover *h, const struct rmq_delivery *d, bool set_up)
 		h->near_limit = true;
 }
 
-void
-handover_cancel(struct handover *h)
-{
-	h->cancelled = true;
-	rmq_stop_consuming(h->mq);
-}
-
 /* The time for deliveries in flight runs from the broker's answer. */
 static bool
 all_arrived(struct handover *h, size_t prefetch)
@@ -95,20 +88,20 @@ take_requeued(struct handover *h, size_t prefetch)
 
 /* The cancel waits for deliveries in flight: the broker would requeue those ahead of the held ones. */
 bool
-handover_run(struct handover *h, size_t prefetch, bool consuming)
+handover_run(struct handover *h, size_t prefetch, bool cancelled, bool consuming)
 {
 	/* With nothing held, only a delivery still in flight can show that the limit is near. */
-	if (!h->cancelled && h->held == 0 && !all_arrived(h, prefetch))
+	if (!cancelled && h->held == 0 && !all_arrived(h, prefetch))
 		return false;
-	if (!h->cancelled && !take_requeued(h, prefetch))
+	if (!cancelled && !take_requeued(h, prefetch))
 		return false;
 	if (!h->near_limit && wear_threshold() > 0) {
 		h->wait_until = 0;
 		return true;
 	}
-	if (!h->cancelled && all_arrived(h, prefetch))
-		handover_cancel(h);
-	if (h->cancelled && !consuming && !h->returned) {
+	if (!cancelled && all_arrived(h, prefetch))
+		h->needs_cancel = true;
+	if (cancelled && !consuming && !h->returned) {
 		h->returned = true;
 		unsettled_requeue_all(h->unsettled);
 	}

@@ -21,18 +21,16 @@ struct handover {
 	bool		 newest_requeued;	/* by a quorum queue, which may have more such messages */
 	int64_t		 wait_until;	/* for deliveries in flight; 0: not waiting; -1: for an answer first */
 	bool		 queue_empty;	/* that wait ran out */
-	bool		 near_limit, cancelled, returned;
-	bool		 warned;
+	bool		 needs_cancel;	/* the caller must now cancel the consumers */
+	bool		 near_limit, returned, warned;
 };
 
 /* For each delivery: warns once if its queue cannot keep the order over many stops. */
 void	handover_check(struct handover *h, const struct rmq_delivery *d, const char *queue, size_t prefetch);
 /* Holds a delivery that was added to unsettled until the end.  set_up: its queue has those of --setup. */
 void	handover_hold(struct handover *h, const struct rmq_delivery *d, bool set_up);
-/* Cancels the consumers; safe for the order only while nothing is in flight. */
-void	handover_cancel(struct handover *h);
 /* At every turn once no job is left.  True: the session may be closed once unsettled_idle(). */
-bool	handover_run(struct handover *h, size_t prefetch, bool consuming);
+bool	handover_run(struct handover *h, size_t prefetch, bool cancelled, bool consuming);
 int64_t	handover_deadline(const struct handover *h);	/* -1: none */
 void	handover_lost(struct handover *h);		/* all delivery tags are void */
 

@@ -161,6 +161,13 @@ schedule_at_work(const struct schedule *s)
 }
 
 size_t
+schedule_in_progress(const struct schedule *s)
+{
+	return schedule_at_work(s) + s->counts[TASK_RESTING] + s->counts[TASK_COPYING] + s->counts[TASK_REPLYING] +
+	    s->counts[TASK_NOTING];
+}
+
+size_t
 schedule_owned(const struct schedule *s)
 {
 	const struct task *t;

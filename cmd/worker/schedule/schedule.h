@@ -51,6 +51,7 @@ bool	schedule_empty(const struct schedule *s);
 size_t	schedule_count(const struct schedule *s, enum task_state state);
 size_t	schedule_count_lane(const struct schedule *s, unsigned lane, enum task_state state);
 size_t	schedule_at_work(const struct schedule *s);	/* running, or writing their output */
+size_t	schedule_in_progress(const struct schedule *s);	/* neither waiting, joined nor to be requeued */
 size_t	schedule_owned(const struct schedule *s);
 
 /* These return NULL if there is no such task. */

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 #include <stdlib.h>
 
-#include "worker/finished.h"
+#include "worker/outcome/finished.h"
 
 static void
 it_is_known_once_and_how_it_ended(void **state)

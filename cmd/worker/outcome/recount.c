@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See recount.h. */
-#include "worker/recount.h"
+#include "worker/outcome/recount.h"
 
 void
 recount_acked(struct recount *recount, uint64_t message)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See worker/once.h. */
+/* See worker/outcome/once.h. */
 #include <sys/file.h>
 #include <sys/stat.h>
 
@@ -15,7 +15,7 @@
 #include "tool/save.h"
 #include "tool/tool.h"
 #include "tool/trust.h"
-#include "worker/once.h"
+#include "worker/outcome/once.h"
 
 enum { SPELT = sizeof "\\x00", MOST = 2 * ONCE_KEPT, CHUNK = 64 * 1024 };	/* bytes, lines, bytes */
 

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* See worker/unanswered.h. */
+/* See worker/outcome/unanswered.h. */
 #include "tool/tool.h"
-#include "worker/unanswered.h"
-#include "worker/worker.h"
+#include "worker/outcome/outcome.h"
 
 enum { SUSPEND_MS = 2000, UNUSABLE_COMMAND = 126 };
 
@@ -30,34 +29,35 @@ count_message(struct unanswered *u, const struct task *t)
 }
 
 static void
-stop(struct worker *w)
+stop(struct outcomes *o)
 {
 	tool_warn("stopping: the handler has never answered, on %zu different messages, which are requeued; it must "
 	    "answer on descriptor 3, so start it without a wrapper that closes that, such as npm or sudo",
-	    w->unanswered.count);
-	w->unanswered.proved = true;
-	w->obstacle = UNUSABLE_COMMAND;
+	    o->unanswered.count);
+	o->unanswered.proved = true;
+	shutdown_request(o->shutdown, SHUTDOWN_ERROR, UNUSABLE_COMMAND);
 }
 
 bool
-unanswered_suspend(struct worker *w, struct task *t)
+unanswered_suspend(struct outcomes *o, struct task *t)
 {
-	struct unanswered *u = &w->unanswered;
-	bool resumed = t->suspended, others_run = runner_active(w->runner) > 0, is_new;
+	struct unanswered *u = &o->unanswered;
+	bool resumed = t->suspended, others_run = runner_active(o->runner) > 0, is_new;
 
 	t->suspended = false;
-	if (!w->resident || u->disproved || t->result.reason == REASON_CANCELLED)
+	if (u->handlers == 0 || u->disproved || t->result.reason == REASON_CANCELLED)
 		return false;
 	is_new = !resumed && count_message(u, t);
-	if (!u->proved && u->count > 1 && (!others_run || u->count > w->jobs))
-		stop(w);
+	if (!u->proved && u->count > 1 && (!others_run || u->count > u->handlers))
+		stop(o);
 	if (u->proved) {
-		settle_nack(w, t);
+		outcome_dispose(o, t, FATE_REQUEUE);
 		return true;
 	}
-	if (!(is_new || others_run) || !worker_works(w) || worker_has_begun_all(w) || w->count == 1)
+	if (!(is_new || others_run) || shutdown_requested(o->shutdown) || counters_all_started(o->counters) ||
+	    o->counters->max_taken == 1)
 		return false;
 	t->suspended = true;
-	schedule_rest(&w->schedule, t, rmq_now() + SUSPEND_MS);
+	schedule_rest(o->schedule, t, rmq_now() + SUSPEND_MS);
 	return true;
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* See worker/finished.h. */
+/* See worker/outcome/finished.h. */
 #include <stdlib.h>
 #include <string.h>
 
-#include "worker/finished.h"
+#include "worker/outcome/finished.h"
 
 void
 finished_add(struct finished *f, const struct task *t, bool succeeded)

@@ -13,8 +13,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct outcomes;
 struct task;
-struct worker;
 
 struct unanswered_message {
 	uint64_t	 name, body;	/* hashes */
@@ -22,6 +22,7 @@ struct unanswered_message {
 };
 
 struct unanswered {
+	size_t		 handlers;	/* 0: commands are not resident */
 	bool		 disproved;	/* a handler has answered */
 	bool		 proved;	/* the worker is stopping because none has */
 	size_t		 count;		/* of different messages without an answer */
@@ -32,6 +33,6 @@ struct unanswered {
  * For an attempt that failed without an answer, and again when its task has rested with .suspended set.  Returns
  * false if the failure counts now; otherwise the task rests or is requeued.
  */
-bool	unanswered_suspend(struct worker *w, struct task *t);
+bool	unanswered_suspend(struct outcomes *o, struct task *t);
 
 #endif

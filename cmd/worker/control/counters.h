@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT */
+/* counters - what a worker has done so far, and the limits on that */
+#ifndef COUNTERS_H
+#define COUNTERS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct counters {
+	int64_t		 max_taken;	/* --count; -1: no limit */
+	int64_t		 max_started;	/* --max-jobs; 0: no limit */
+	int64_t		 taken;		/* messages, without those that were requeued before their job, or lost */
+	int64_t		 started, succeeded, failed;
+	int64_t		 dead;		/* messages that were moved to a dead-letter queue */
+	const char	*dead_from;	/* their work queue; NULL: several */
+	int64_t		 active_at;	/* when a message last arrived or advanced */
+};
+
+/* This can become false again, when a resident handler returns a request unread. */
+static inline bool
+counters_all_started(const struct counters *c)
+{
+	return c->max_started > 0 && c->started >= c->max_started;
+}
+
+#endif

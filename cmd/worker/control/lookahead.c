@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: MIT */
+/* See lookahead.h. */
+#include "worker/control/lookahead.h"
+
+enum { SPAN_MS = 20, LONG_SPANS = 5, BACKOFF_MS = 1000, MAX_PER_SLOT = 32 };
+
+/* For resident handlers.  A broker is near if a round trip takes less than FAR_MS. */
+enum { STEP = 8, MAX_NEAR = 1024, MAX_FAR = 4096, FAR_MS = 2, MAX_BYTES = 4 * 1024 * 1024 };
+
+static int64_t
+span_ms(const struct lookahead *l)
+{
+	return SPAN_MS + 4 * l->round_trip_ms;
+}
+
+int64_t
+lookahead_long_ms(const struct lookahead *l)
+{
+	return LONG_SPANS * span_ms(l);
+}
+
+static void
+start_sample(struct lookahead *l, int64_t now)
+{
+	l->sample_jobs = 0;
+	l->sample_at = l->ended_at = now;
+}
+
+/* Idle time says nothing about the length of jobs. */
+void
+lookahead_delivered(struct lookahead *l, size_t body_size, bool was_idle, int64_t now)
+{
+	l->body_size = l->body_size == 0 ? body_size : (7 * l->body_size + body_size) / 8;
+	if (l->resident && was_idle && now - l->ended_at > span_ms(l))
+		start_sample(l, now);
+}
+
+static size_t
+maximum(const struct lookahead *l)
+{
+	size_t n = l->round_trip_ms < FAR_MS ? MAX_NEAR : MAX_FAR;
+
+	while (n > 1 && l->body_size > MAX_BYTES / n)
+		n /= 2;
+	return l->resident ? n : MAX_PER_SLOT * l->load;
+}
+
+/* A resident estimate steps up when a whole prefetch is done within a span, and down when little of it is used. */
+void
+lookahead_job_ended(struct lookahead *l, int64_t now)
+{
+	size_t span = (size_t)span_ms(l), took = (size_t)(now - l->sample_at), jobs = ++l->sample_jobs, n = l->estimate;
+
+	l->ended_at = now;
+	if (!l->resident && took >= span) {
+		n = jobs * span / took > l->load ? jobs * span / took : 0;
+	} else if (took >= LONG_SPANS * span) {
+		while (n > jobs * span / took * 2 * STEP)
+			n /= STEP;
+		l->slowed |= l->estimate > 0;
+	} else if (!l->resident || jobs <= n || jobs < 2 * l->load) {
+		return;
+	} else if (took < span) {
+		n = STEP * (n > 0 ? n : 2 * l->load);
+	}
+	l->estimate = now < l->zero_until ? 0 : n < maximum(l) ? n : maximum(l);
+	l->slowed &= l->estimate == 0;
+	start_sample(l, now);
+}
+
+void
+lookahead_reset(struct lookahead *l, int64_t now)
+{
+	l->estimate = 0;
+	l->slowed = true;
+	l->zero_until = now + BACKOFF_MS;
+	start_sample(l, now);
+}
+
+static bool
+is_near(int64_t limit, int64_t reached, size_t n)
+{
+	return limit > 0 && limit - reached < (int64_t)(2 * n);
+}
+
+size_t
+lookahead_within(const struct lookahead *l, const struct counters *c)
+{
+	size_t n = l->estimate;
+
+	while (n > 0 && (is_near(c->max_started, c->started, n) || is_near(c->max_taken, c->taken, n)))
+		n = l->resident ? n / 4 : 0;
+	return n;
+}

@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: MIT */
+/* See dispatch.h. */
+#include <stdlib.h>
+
+#include "loop/loop.h"
+#include "tool/tool.h"
+#include "worker/batch.h"
+#include "worker/dispatch.h"
+#include "worker/log.h"
+#include "worker/outcome/attempt.h"
+#include "worker/outcome/failure.h"
+#include "worker/results.h"
+#include "worker/run.h"
+#include "worker/turns.h"
+
+enum { QUORUM_REQUEUE_MS = 5 * 60 * 1000 };
+
+/* An open breaker admits one job at a time.  A job from before it opened does not count, as that may take hours. */
+static bool
+breaker_admits(const struct worker *w)
+{
+	const struct breaker *b = &w->outcomes.breaker;
+	const struct task *t;
+
+	if (!b->open)
+		return true;
+	SCHEDULE_FOREACH(t, &w->schedule)
+		if ((t->state == TASK_RUNNING || t->state == TASK_WRITING) && t->started > b->opened)
+			return false;
+	return rmq_now() >= b->until;
+}
+
+static bool
+may_start(const struct worker *w)
+{
+	return !shutdown_requested(&w->shutdown) && !w->admission.paused && !counters_all_started(&w->counters) &&
+	    schedule_at_work(&w->schedule) < runner_capacity(w->runner) && !results_choked(w) &&
+	    rate_time(&w->rate) < 0 && runner_has_room(w->runner) && breaker_admits(w);
+}
+
+/* A task that starts at once, and needs its message for nothing else, borrows the delivery instead of copying it. */
+void
+dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
+{
+	struct worker_queue *q = &w->queues[d->consumer];
+	int64_t now = w->counters.active_at = rmq_now();
+	bool worn = unsettled_add(w->unsettled, d, q->name);
+	bool accepted = !shutdown_requested(&w->shutdown) &&
+	    admission_delivered(&w->admission, d->body.len, schedule_empty(&w->schedule), now);
+	bool at_once = accepted && !turns_taken() && schedule_count(&w->schedule, TASK_WAITING) == 0 && may_start(w);
+	bool keep = turns_taken() || (accepted && (!at_once || worn || w->resident || q->copies.state == COPIES_ON));
+	struct task *t = task_new(d);
+
+	empty_found(&w->empty);
+	if (t == NULL || (keep && !task_keep(t, d)))
+		tool_fail(EX_OSERR, "cannot take a message: out of memory");
+	t->queue = q;
+	t->copies = &q->copies;
+	t->worn = worn;
+	t->since = now;
+	if (accepted && turns_taken())
+		turns_enter(w, t);
+	if (!schedule_add(&w->schedule, t, d->consumer))
+		tool_fail(EX_OSERR, "cannot take a message: out of memory");
+	w->counters.taken += accepted;
+	if (at_once) {
+		rate_spend(&w->rate);
+		run_command(w, t, keep ? &t->delivery : d);
+	} else if (!accepted) {
+		/* The periodic requeues of a paused worker must not use up a delivery limit. */
+		schedule_move(&w->schedule, t, TASK_REQUEUING);
+		t->until = autodelete_is_quorum(d) ? now + QUORUM_REQUEUE_MS : 0;
+	}
+}
+
+/* A resident handler's text is the reply, or the explanation that a copy of the message carries. */
+static void
+take_text(struct task *t, struct runner_job *job)
+{
+	struct tail tail;
+
+	free(t->failure.said);
+	t->failure.said = NULL;
+	if (job->text.len > 0 && t->reply == NULL) {
+		tail.len = 0;
+		tail_keep(&tail, job->text.data, job->text.len);
+		t->failure.said = tail_text(&tail);
+	}
+	if (job->result.kind == RESULT_ANSWERED) {
+		t->output.text = job->text;
+		job->text = (struct rmq_buffer){ 0 };
+	}
+}
+
+/* The runner never began the job, so it counts neither as an attempt nor towards --max-jobs. */
+static void
+on_returned(struct worker *w, struct task *t)
+{
+	w->counters.started--;
+	if (!t->tried)
+		t->message = t->attempt = 0;
+	if (t->owned)
+		schedule_move(&w->schedule, t, TASK_WAITING);
+	else
+		outcome_dispose(&w->outcomes, t, FATE_FORGET);
+}
+
+/* A job that the shutdown has terminated is not done, whatever its status. */
+static void
+on_ended(struct worker *w, struct task *t, struct runner_job *job, int64_t now)
+{
+	bool terminated = w->shutdown.stage >= STAGE_TERMINATING;
+
+	t->result = job->result;
+	t->requested_ms = job->requested_ms;
+	t->tried = true;
+	w->outcomes.unanswered.disproved |= job->result.kind == RESULT_ANSWERED;
+	take_text(t, job);
+	if (w->command != NULL)
+		admission_job_ended(&w->admission, now - job->started, now);
+	log_ended(t, job);
+	schedule_move(&w->schedule, t, TASK_WRITING);
+	if (results_ended(w, t) || terminated)
+		attempt_ended(&w->outcomes, t, terminated || results_lost(w, t));
+}
+
+void
+dispatch_recall(struct worker *w)
+{
+	if (shutdown_requested(&w->shutdown))
+		(void)runner_stop(w->runner);
+	else if (w->admission.paused || w->outcomes.breaker.open)
+		runner_recall(w->runner);
+}
+
+static void
+collect_results(struct worker *w, int64_t now)
+{
+	struct runner_job *job;
+	struct task *t;
+
+	runner_run(w->runner, now);
+	dispatch_recall(w);
+	while ((job = runner_next(w->runner)) != NULL) {
+		w->counters.active_at = now;
+		if (job->result.kind == RESULT_NONE)
+			on_returned(w, job->owner);
+		else
+			on_ended(w, job->owner, job, now);
+	}
+	results_settle(w);
+	while ((t = results_written(w)) != NULL) {
+		w->counters.active_at = now;
+		attempt_ended(&w->outcomes, t, results_lost(w, t));
+	}
+	outcome_sync_once(&w->outcomes);
+}
+
+/* When retries that wait behind long jobs are left to other workers; -1: never. */
+static int64_t
+retries_overdue_at(const struct worker *w)
+{
+	int64_t long_at = admission_long_at(&w->admission), when;
+
+	if (long_at == -1 || schedule_at_work(&w->schedule) == 0 || shutdown_requested(&w->shutdown))
+		return -1;
+	when = failure_move_at(&w->outcomes, w->admission.config.load);
+	return when == -1 || when > long_at ? when : long_at;
+}
+
+void
+dispatch_run(struct worker *w, int64_t now)
+{
+	bool batches = turns_options.batch > 0;
+	struct task *t;
+	int64_t overdue_at;
+
+	collect_results(w, now);
+	attempt_resume_due(&w->outcomes, now);
+	(void)rate_ready(&w->rate);
+	while ((t = batches ? batch_next(w) : schedule_next(&w->schedule)) != NULL && may_start(w)) {
+		rate_spend(&w->rate);
+		if (batches)
+			batch_run(w, t);
+		else
+			run_command(w, t, &t->delivery);
+	}
+	overdue_at = counters_all_started(&w->counters) ? now : retries_overdue_at(w);
+	if (overdue_at != -1 && overdue_at <= now && !shutdown_requested(&w->shutdown))
+		failure_move_retries(&w->outcomes);
+}
+
+int64_t
+dispatch_deadline(const struct worker *w)
+{
+	const struct breaker *b = &w->outcomes.breaker;
+	int64_t when = loop_earlier(schedule_deadline(&w->schedule), runner_deadline(w->runner));
+
+	if (schedule_count(&w->schedule, TASK_WAITING) == 0)
+		return when;
+	when = loop_earlier(when, loop_earlier(rate_time(&w->rate), retries_overdue_at(w)));
+	if (b->open && b->until > rmq_now())
+		when = loop_earlier(when, b->until);
+	if (schedule_next(&w->schedule) != NULL && may_start(w))
+		when = loop_earlier(when, turns_options.batch > 0 ? batch_time(w) : rmq_now());
+	return when;
+}

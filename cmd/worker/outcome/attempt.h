@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: MIT */
+/* attempt - turns the result of a job into the next step for each of its tasks */
+#ifndef ATTEMPT_H
+#define ATTEMPT_H
+
+#include "worker/outcome/outcome.h"
+
+/* Call this once the job's output has been written or, with `output_lost', never will be. */
+void	attempt_ended(struct outcomes *o, struct task *t, bool output_lost);
+void	attempt_not_started(struct outcomes *o, struct task *t, const char *command, int error);
+void	attempt_resume_due(struct outcomes *o, int64_t now);	/* the tasks whose delay has ended */
+
+#endif

@@ -1,0 +1,289 @@
+/* SPDX-License-Identifier: MIT */
+/* See failure.h. */
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <time.h>
+
+#include "loop/loop.h"
+#include "message/headers.h"
+#include "settle/wear.h"
+#include "tool/tool.h"
+#include "worker/job/exit_map.h"
+#include "worker/outcome/failure.h"
+
+enum {
+	BREAKER_LIMIT = 10,
+	MAX_DELAY_MS = 5 * 60 * 1000	/* in the worker; well below the broker's default consumer timeout */
+};
+
+/* After the delay, the task is retried in this worker or else requeued. */
+static void
+delay_task(struct outcomes *o, struct task *t, int64_t delay_ms, bool retry_here)
+{
+	outcome_log(o, t, retry_here ? "retry" : "requeued");
+	t->again = retry_here;
+	schedule_rest(o->schedule, t, (t->batch_ended != 0 ? t->batch_ended : rmq_now()) + delay_ms);
+	t->batch_ended = 0;
+}
+
+/* With --count, or after the last start of --max-jobs, a message gets no second attempt in this worker. */
+static bool
+is_limited(const struct outcomes *o)
+{
+	return o->counters->max_taken >= 0 || counters_all_started(o->counters);
+}
+
+static bool
+can_wait(const struct outcomes *o)
+{
+	return !shutdown_requested(o->shutdown) && !is_limited(o);
+}
+
+static void
+warn_no_retry_queues(struct copies *c)
+{
+	if (c->warned_off || c->state != COPIES_OFF)
+		return;
+	c->warned_off = true;
+	tool_warn("warning: failed messages return to their queue without limit: %s%s", c->missing,
+	    c->denied ? "" : " (worker --setup with the same options declares retry queues)");
+}
+
+/* A message stays if others wait for its key.  Near its delivery limit, it stays as long as is safe. */
+void
+failure_back_off(struct outcomes *o, struct task *t, const char *warning)
+{
+	int64_t delay = policy_failed(&o->policy, t->message);
+	bool stays = t->key != NULL ||
+	    (t->worn && (unsettled_errors(o->unsettled).cannot_publish || rmq_now() - t->since < MAX_DELAY_MS));
+
+	if (!can_wait(o)) {
+		tool_warn("%s; it goes back to its queue", warning);
+		if (tool_has_terminal())
+			warn_no_retry_queues(t->copies);
+		outcome_dispose(o, t, FATE_REQUEUE_FAILED);
+		return;
+	}
+	if (t->requested_ms > 0)
+		delay = loop_earlier(t->requested_ms, MAX_DELAY_MS);
+	if (o->breaker.open && o->breaker.pause > delay)
+		delay = o->breaker.pause;
+	tool_warn("%s; %s in %.3g s", warning, stays ? "trying again" : "it goes back to its queue",
+	    (double)delay / 1000);
+	warn_no_retry_queues(t->copies);
+	delay_task(o, t, delay, stays);
+}
+
+static void
+start_transfer(struct outcomes *o, struct task *t, const char *warning, int64_t delay)
+{
+	char target[POLICY_NAME];
+
+	copies_target(t->copies, delay, target);
+	tool_warn("%s; it goes to '%s'", warning, target);
+	if (t->errors != NULL && t->failure.said == NULL)
+		t->failure.said = tail_text(&t->errors->tail);
+	t->failure.delay = delay;
+	schedule_move(o->schedule, t, TASK_COPYING);
+	t->until = 0;
+}
+
+static bool
+is_movable(const struct task *t)
+{
+	return (t->state == TASK_WAITING || (t->state == TASK_RESTING && t->again)) && t->attempt > 0 &&
+	    t->copies->state == COPIES_ON && policy_queued_delay(0) != POLICY_DEAD;
+}
+
+/* A retry is overdue when the first retry queue would have returned it.  During an outage, none is. */
+int64_t
+failure_move_at(const struct outcomes *o, size_t load)
+{
+	const struct task *t;
+	int64_t since = -1;
+	size_t n = 0;
+
+	SCHEDULE_FOREACH_IN(t, o->schedule, TASK_WAITING)
+		if (is_movable(t)) {
+			since = loop_earlier(since, t->until);
+			n++;
+		}
+	return n > load && !o->breaker.open ? since + policy_queued_delay(0) : -1;
+}
+
+void
+failure_move_retries(struct outcomes *o)
+{
+	char warning[400];
+	struct task *t;
+
+	SCHEDULE_FOREACH(t, o->schedule) {
+		if (!is_movable(t))
+			continue;
+		t->attempt -= !t->put_off;	/* The next attempt was already counted. */
+		snprintf(warning, sizeof warning, "%s: this worker has no free slot for its retry", task_called(t));
+		start_transfer(o, t, warning, policy_queued_delay(0));
+	}
+}
+
+/* A short delay is exact.  A longer one takes the shortest retry queue that is long enough, or else the longest. */
+static int64_t
+nearest_delay(int64_t requested_ms)
+{
+	int64_t best = POLICY_DEAD, delay;
+
+	if (policy_held(requested_ms))
+		return loop_earlier(requested_ms, MAX_DELAY_MS);
+	for (size_t i = 0; (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
+		if (best < requested_ms ? delay > best : delay >= requested_ms && delay < best)
+			best = delay;
+	return best != POLICY_DEAD ? best : policy_options.hold;
+}
+
+static int64_t
+next_delay(const struct outcomes *o, struct task *t)
+{
+	int64_t delay;
+
+	if (t->put_off)
+		delay = policy_later(++t->later);
+	else
+		delay = t->failure.reason != NULL ? POLICY_DEAD : policy_delay(t->attempt);
+	if (delay != POLICY_DEAD && t->requested_ms > 0)
+		delay = nearest_delay(t->requested_ms);
+	if (delay == POLICY_DEAD && t->failure.reason == NULL)
+		t->failure.reason = "attempts";
+	if (is_limited(o) && policy_held(delay) && policy_queued_delay(0) != POLICY_DEAD)
+		delay = policy_queued_delay(0);
+	return delay;
+}
+
+/* The delay may come from a policy, which AMQP does not show: only an early redelivery reveals that there is none. */
+bool
+failure_delay_early(struct outcomes *o, struct task *t)
+{
+	unsigned attempt = policy_undelayed(&o->policy, t->message, t->since);
+
+	if (attempt == 0)
+		return false;
+	if (!t->copies->undelayed)
+		tool_warn("warning: queue '%s' does not delay failed messages, so they wait in the worker "
+		    "(--retry-type=native needs a quorum queue with delayed retry)", t->copies->queue);
+	t->copies->undelayed = true;
+	t->attempt = attempt + 1;
+	delay_task(o, t, policy_delay(attempt), true);
+	return true;
+}
+
+static void
+follow_policy(struct outcomes *o, struct task *t, const char *warning)
+{
+	int64_t delay = next_delay(o, t);
+	bool native = policy_native() && delay != POLICY_DEAD;
+	bool at_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
+
+	if (native && !t->copies->undelayed && !at_limit) {
+		tool_warn("%s; the broker will redeliver it after a delay", warning);
+		policy_rejected(&o->policy, t->message, t->attempt, rmq_now());
+		outcome_dispose(o, t, FATE_REQUEUE_DELAYED);
+	} else if (!native && !policy_held(delay)) {
+		start_transfer(o, t, warning, delay);
+	} else if (!can_wait(o)) {
+		failure_back_off(o, t, warning);
+	} else {
+		tool_warn("%s; trying again in %.3g s", warning, (double)delay / 1000);
+		t->attempt += !t->put_off;
+		delay_task(o, t, delay, true);
+	}
+}
+
+static bool
+asks_for_later(const struct task *t)
+{
+	return result_has_status(t->result) && exit_map_action(t->result) == ACTION_LATER;
+}
+
+/* Returns true if the failure is blamed on an outage, so that the task is retried without using an attempt. */
+static bool
+wait_for_breaker(struct outcomes *o, struct task *t, const char *warning)
+{
+	int64_t now = rmq_now(), since = t->held_since != 0 ? t->held_since : now;
+	int64_t delay = o->breaker.until > now ? o->breaker.until - now : 0;
+
+	t->held_since = 0;
+	if (t->failure.reason != NULL || !can_wait(o) || asks_for_later(t) || !breaker_holds(&o->breaker, since, now))
+		return false;
+	t->held_since = since;
+	tool_warn("%s; trying again in %" PRId64 " s", warning, (delay + 999) / 1000);
+	delay_task(o, t, delay, true);
+	return true;
+}
+
+/* A message that is permanently bad, or that fails again, is no sign of an outage. */
+static void
+update_breaker(struct outcomes *o, const struct task *t)
+{
+	bool halts = policy_options.halt_after > 0;
+	unsigned limit = halts ? (unsigned)policy_options.halt_after : BREAKER_LIMIT;
+
+	if (t->failure.reason != NULL || t->state == TASK_JOINED || (t->attempt + t->later > 1 && !o->breaker.open) ||
+	    (!halts && (o->counters->max_taken >= 0 || asks_for_later(t))) || shutdown_requested(o->shutdown) ||
+	    !breaker_failed(&o->breaker, t->message, limit, rmq_now()))
+		return;
+	tool_warn("%u different messages failed in a row: %s", limit,
+	    halts ? "stopping (--halt-after)" : "pausing, then running one job at a time until one succeeds");
+	if (halts)
+		shutdown_request(o->shutdown, SHUTDOWN_ERROR, EX_TEMPFAIL);
+}
+
+void
+failure_handle(struct outcomes *o, struct task *t, const char *fmt, ...)
+{
+	char why[600], warning[900];
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(why, sizeof why, fmt, ap);
+	va_end(ap);
+	snprintf(warning, sizeof warning, "%s: %s", task_called(t), why);
+	if (!t->put_off) {
+		o->counters->failed++;
+		t->alone = true;
+		t->failure.last = time(NULL);
+		if (t->failure.first == 0)
+			t->failure.first = t->failure.last;
+	}
+	if (!t->owned) {
+		tool_warn("%s", warning);
+		outcome_dispose(o, t, FATE_FORGET);
+		return;
+	}
+	update_breaker(o, t);
+	if (t->copies->state != COPIES_ON || t->attempt == 0)
+		failure_back_off(o, t, warning);
+	else if (!wait_for_breaker(o, t, warning))
+		follow_policy(o, t, warning);
+}
+
+/* A queue that delays by itself counts every attempt, and without retry queues nothing counts them. */
+bool
+failure_can_put_off(const struct task *t)
+{
+	return t->copies->state == COPIES_ON && !policy_native();
+}
+
+void
+failure_put_off(struct outcomes *o, struct task *t)
+{
+	struct rmq_properties p;
+	struct rmq_error error;
+	int64_t n;
+
+	if (!failure_can_put_off(t))
+		return;
+	if (t->later == 0 && rmq_decode_properties(o->mq, &t->delivery, &p, &error) &&
+	    (n = headers_number(p.headers, "x-later", POLICY_LATER_MAX)) > 0)
+		t->later = (unsigned)n;
+	t->put_off = t->later < POLICY_LATER_MAX;
+}

@@ -1,0 +1,201 @@
+/* SPDX-License-Identifier: MIT */
+/* See outcome.h. */
+#include <string.h>
+
+#include "message/origin.h"
+#include "tool/tool.h"
+#include "worker/outcome/outcome.h"
+
+enum { MIN_RETRY_MS = 1000 };
+
+void
+outcome_log(struct outcomes *o, struct task *t, const char *outcome)
+{
+	struct job_record *r = t->record;
+
+	if (r != NULL && t->result.kind != RESULT_NONE) {
+		r->result = t->result;
+		r->received = task_output_size(t);
+		r->outcome = outcome;
+		joblog_write(&o->log, r);
+	}
+	task_forget_record(t);
+}
+
+static const char *
+log_word(const struct task *t, enum task_fate fate)
+{
+	static const char *const words[] = { [FATE_SUCCEEDED] = "acked", [FATE_ACK] = "acked",
+	    [FATE_REJECT] = "rejected", [FATE_NACK] = "rejected", [FATE_FORGET] = "lost", [FATE_REQUEUE] = "requeued",
+	    [FATE_REQUEUE_FAILED] = "requeued", [FATE_REQUEUE_DELAYED] = "retry" };
+
+	if (fate == FATE_COPIED)
+		return t->failure.delay == POLICY_DEAD ? "dead" : "retry";
+	return t->owned ? words[fate] : "lost";
+}
+
+/* A message whose tag is void is acknowledged when it is redelivered. */
+static void
+acknowledge(struct outcomes *o, const struct task *t, bool succeeded)
+{
+	if (t->owned)
+		unsettled_ack_later(o->unsettled, t->tag);
+	else
+		finished_add(&o->finished, t, succeeded);
+	if (t->owned && succeeded) {
+		o->counters->succeeded++;
+		recount_acked(&o->recount, t->message);
+	}
+	if (succeeded && t->result.kind != RESULT_NONE && breaker_succeeded(&o->breaker))
+		tool_warn("a job succeeded; resuming at full speed");
+}
+
+/* A retry queue returns a message under the name of the work queue. */
+static void
+warn_key_replaced(struct outcomes *o, const struct task *t)
+{
+	const char *queue = t->copies->queue;
+	struct rmq_properties p;
+	struct rmq_error error;
+	struct rmq_bytes key;
+
+	if (o->warned_key || t->copy == NULL || !rmq_decode_properties(o->mq, &t->delivery, &p, &error) ||
+	    !origin_known(&t->delivery, p.headers, queue) || origin_key_kept(&t->delivery, p.headers) ||
+	    (key = origin_keys(p.headers, t->delivery.routing_key).key).data == NULL ||
+	    rmq_bytes_equal(key, rmq_bytes(queue)) || rmq_table_by_name(p.headers, t->delivery.routing_key))
+		return;
+	o->warned_key = true;
+	tool_warn("warning: rejecting a retried message, whose routing key is now '%s' instead of '%.*s'; if the "
+	    "dead-letter exchange routes by key, use --retry-type=classic", queue, RMQ_TEXT(key));
+}
+
+/* While jobs can still start, a requeue would let the next message of the key overtake, so it becomes a retry. */
+static void
+mark_requeue(struct outcomes *o, struct task *t, enum task_fate fate)
+{
+	outbox_cancel(t->outgoing);
+	if (t->key != NULL && !shutdown_requested(o->shutdown)) {
+		int64_t delay = t->attempt > 0 ? policy_delay(t->attempt) : 0;
+
+		t->again = true;
+		schedule_rest(o->schedule, t, rmq_now() + (delay > MIN_RETRY_MS ? delay : MIN_RETRY_MS));
+		return;
+	}
+	schedule_move(o->schedule, t, TASK_REQUEUING);
+	t->fate = fate;
+	t->until = 0;
+}
+
+void
+outcome_dispose(struct outcomes *o, struct task *t, enum task_fate fate)
+{
+	for (struct task *rest; t != NULL; t = rest) {
+		rest = fate >= FATE_REQUEUE ? schedule_unjoin(t) : NULL;
+		if (t->record != NULL)
+			outcome_log(o, t, log_word(t, fate));
+		if (fate <= FATE_COPIED) {
+			acknowledge(o, t, fate == FATE_SUCCEEDED);
+			if (fate != FATE_COPIED || t->failure.delay == POLICY_DEAD)
+				policy_succeeded(&o->policy, t->message);
+		} else if (t->owned && fate >= FATE_REQUEUE) {
+			mark_requeue(o, t, fate);
+			continue;
+		} else if (t->owned && fate != FATE_FORGET) {
+			warn_key_replaced(o, t);
+			unsettled_discard(o->unsettled, t->tag, fate == FATE_REJECT);
+			empty_gave_back(o->empty);
+		}
+		schedule_remove(o->schedule, t);
+	}
+}
+
+void
+outcome_succeeded(struct outcomes *o, struct task *t)
+{
+	if (t->once == NULL)
+		outcome_dispose(o, t, FATE_SUCCEEDED);
+	else if (once_add(&o->once, t->once))
+		schedule_move(o->schedule, t, TASK_NOTING);
+	else
+		tool_fail(EX_OSERR, "cannot acknowledge a message: out of memory");
+}
+
+void
+outcome_sync_once(struct outcomes *o)
+{
+	bool synced = schedule_count(o->schedule, TASK_NOTING) == 0 || once_sync(&o->once);
+	struct task *t;
+
+	if (!synced && !o->warned_once) {
+		o->warned_once = true;
+		tool_warn("cannot write '%s': %s; requeuing the jobs that could not be recorded", o->once.path,
+		    strerror(o->once.error));
+		shutdown_request(o->shutdown, SHUTDOWN_ERROR, EX_IOERR);
+	}
+	while ((t = schedule_first(o->schedule, TASK_NOTING)) != NULL)
+		outcome_dispose(o, t, synced ? FATE_SUCCEEDED : FATE_REQUEUE);
+}
+
+/* RabbitMQ 4.3 counts basic.reject as a failed attempt, which is safe only in a queue with a dead-letter exchange. */
+static void
+send_requeue(struct outcomes *o, struct task *t, bool hand_over)
+{
+	bool set_up = t->copies->state == COPIES_ON;
+
+	t->delivery.tag = t->tag;
+	if (hand_over)
+		handover_hold(&o->handover, &t->delivery, set_up);
+	else if (t->fate == FATE_REQUEUE_DELAYED)
+		unsettled_reject(o->unsettled, t->tag);
+	else
+		unsettled_requeue(o->unsettled, t->tag, t->fate == FATE_REQUEUE_FAILED && set_up && !t->put_off);
+	empty_gave_back(o->empty);
+	outcome_dispose(o, t, FATE_FORGET);
+}
+
+/* Waiting tasks are requeued in the order of their arrival, together with the marked ones. */
+void
+outcome_send_requeues(struct outcomes *o, enum admission_requeue level, int64_t now)
+{
+	struct task *t, *following;
+
+	if (level == REQUEUE_MARKED)
+		while ((t = schedule_first(o->schedule, TASK_REQUEUING)) != NULL)
+			send_requeue(o, t, false);
+	if (level <= REQUEUE_MARKED)
+		return;
+	SCHEDULE_FOREACH_SAFE(t, o->schedule, following) {
+		bool waiting = t->state == TASK_WAITING && (level > REQUEUE_UNTRIED || task_is_untried(t));
+
+		o->counters->taken -= waiting;
+		if (waiting || (t->state == TASK_REQUEUING && t->until <= now))
+			send_requeue(o, t, level == REQUEUE_HANDOVER);
+	}
+}
+
+void
+outcome_abandon(struct outcomes *o, bool all)
+{
+	static const enum task_state ended[] = { TASK_WRITING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING };
+	struct task *t, *following;
+
+	for (size_t i = 0; i < sizeof ended / sizeof *ended; i++)
+		SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, ended[i], following)
+			if (all || t->state == TASK_RESTING || (t->state == TASK_COPYING && t->outgoing == NULL))
+				outcome_dispose(o, t, all ? FATE_REQUEUE : FATE_REQUEUE_FAILED);
+}
+
+void
+outcome_lost(struct outcomes *o)
+{
+	struct task *t;
+
+	SCHEDULE_FOREACH(t, o->schedule) {
+		o->counters->taken -= t->owned && t->state != TASK_REQUEUING;
+		if (t->state == TASK_REPLYING || (t->state == TASK_COPYING && t->outgoing == NULL))
+			outcome_log(o, t, "lost");
+	}
+	schedule_disown(o->schedule);
+	unsettled_lost(o->unsettled);
+	handover_lost(&o->handover);
+}

@@ -1,0 +1,280 @@
+/* SPDX-License-Identifier: MIT */
+/* See reply.h. */
+
+#include <sys/stat.h>
+
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "loop/status.h"
+#include "message/outcome.h"
+#include "message/pairs.h"
+#include "message/properties.h"
+#include "tool/tool.h"
+#include "worker/outcome/reply.h"
+
+enum { MAX_BODY = 128 << 20, MAX_LOSSES = 2 };
+
+struct reply {
+	char		 to[256], id[256];
+	uint8_t		 to_len, id_len;
+	bool		 has_id;
+	struct outcome	 outcome;
+	char		 error[400];	/* "": none */
+	bool		 no_body;	/* the body could not be sent */
+	unsigned	 losses;	/* of connections, while it was in flight */
+};
+
+struct reply_options reply_options;
+
+/* https://www.rabbitmq.com/tutorials/tutorial-six-python; fib(92) is the last that fits in 64 bits. */
+#define FIBONACCI \
+	"read -r n; case $n in [0-9]|[1-8][0-9]|9[0-2]) ;; *) exit 65;; esac; a=0 b=1; " \
+	"while [ $n -gt 0 ]; do a=$((a + b)); b=$((a - b)); n=$((n - 1)); done; printf %s $a"
+
+char **
+reply_tutorial_command(void)
+{
+	static char shell[] = "sh", option[] = "-c", script[] = FIBONACCI;
+	static char *argv[] = { shell, option, script, NULL };
+
+	return argv;
+}
+
+const char *
+reply_add_header(const struct opt *o, char *arg)
+{
+	(void)o;
+	return pairs_add(&reply_options.headers, arg);
+}
+
+void
+reply_check_options(bool replies)
+{
+	const struct reply_options *o = &reply_options;
+
+	if (!replies && (o->content_type != NULL || o->content_encoding != NULL || o->headers != NULL))
+		tool_usage("-C, -E and -H describe replies, so they need --reply");
+}
+
+static void
+keep(char *to, uint8_t *len, struct rmq_bytes from)
+{
+	*len = (uint8_t)from.len;
+	if (from.len > 0)
+		memcpy(to, from.data, from.len);
+}
+
+struct reply *
+reply_new(const struct rmq_properties *p)
+{
+	struct reply *r;
+
+	if ((r = calloc(1, sizeof *r)) == NULL)
+		return NULL;
+	keep(r->to, &r->to_len, p->reply_to);
+	keep(r->id, &r->id_len, p->correlation_id);
+	r->has_id = p->correlation_id.data != NULL;
+	return r;
+}
+
+static bool
+read_all(struct rmq_buffer *b, int file, struct rmq_error *e)
+{
+	struct stat st;
+	ssize_t n = 1;
+
+	if (fstat(file, &st) == -1)
+		return rmq_fail(e, RMQ_SYSTEM, 0, "%s", strerror(errno));
+	if (st.st_size > MAX_BODY)
+		return rmq_fail(e, RMQ_BAD_RECORD, 0, "the output is longer than 128 MiB");
+	if (!rmq_buffer_reserve(b, (size_t)st.st_size))
+		return rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
+	while (n != 0 && b->len < (size_t)st.st_size) {
+		n = pread(file, b->data + b->len, (size_t)st.st_size - b->len, (off_t)b->len);
+		if (n == -1 && errno != EINTR)
+			return rmq_fail(e, RMQ_SYSTEM, 0, "%s", strerror(errno));
+		if (n > 0)
+			b->len += (size_t)n;
+	}
+	return true;
+}
+
+static bool
+submit(struct outbox *to, struct task *t, struct rmq_bytes body, const struct rmq_table *headers, struct rmq_error *e)
+{
+	const struct reply *r = t->reply;
+	struct rmq_properties p = *properties_make();
+	const struct rmq_message m = {
+		.exchange = rmq_bytes(""),
+		.routing_key = { r->to_len, r->to },
+		.properties = &p,
+		.body = body,
+		.mandatory = true,
+	};
+
+	if (r->has_id)
+		p.correlation_id = (struct rmq_bytes){ r->id_len, r->id };
+	p.content_type = rmq_bytes(reply_options.content_type);
+	p.content_encoding = rmq_bytes(reply_options.content_encoding);
+	p.headers = headers;
+	return outbox_submit(to, &m, &t->outgoing, t, e);
+}
+
+/* Returns false if the reply can never be sent as it is. */
+static bool
+build_and_submit(struct outbox *outbox, struct task *t, struct rmq_error *e)
+{
+	const struct reply *r = t->reply;
+	struct rmq_bytes text = { t->output.text.len, t->output.text.data };
+	int file = t->output.file;
+	const char *error = r->error[0] != '\0' ? r->error : NULL;
+	struct rmq_table *headers = rmq_table_copy(reply_options.headers);
+	struct rmq_buffer body = { 0 };
+	bool good;
+
+	if (headers == NULL)
+		return rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
+	if (r->no_body)
+		text.len = 0;
+	good = outcome_set(headers, &r->outcome, error, e) &&
+	    (file == -1 || r->no_body || read_all(&body, file, e)) &&
+	    submit(outbox, t, file == -1 ? text : (struct rmq_bytes){ body.len, body.data }, headers, e);
+	rmq_buffer_free(&body);
+	rmq_table_free(headers);
+	return good;
+}
+
+void
+reply_with_error(struct outcomes *o, struct task *t, const char *error)
+{
+	t->reply->outcome.status = -1;
+	strlcpy(t->reply->error, error, sizeof t->reply->error);
+	schedule_move(o->schedule, t, TASK_REPLYING);
+}
+
+/* A job that timed out or gave no answer is reported as failed, whatever its status. */
+void
+reply_with_result(struct outcomes *o, struct task *t)
+{
+	struct reply *r = t->reply;
+	char how[64];
+
+	r->outcome = (struct outcome){ .status = result_has_status(t->result) ? t->result.code : -1,
+	    .signal = t->result.kind == RESULT_SIGNALED ? t->result.code : 0 };
+	if (t->result.reason != REASON_NONE) {
+		if (t->result.reason == REASON_NO_ANSWER && t->result.code == 0)
+			r->outcome.status = -1;
+		else if (t->result.reason != REASON_NO_ANSWER && r->outcome.signal == 0)
+			r->outcome = (struct outcome){ .status = -1, .signal = SIGTERM };
+		result_explain(t->result, policy_options.job_timeout, r->error, sizeof r->error);
+		tool_warn("%s: %s; replying with the error", task_called(t), r->error);
+	} else if (r->outcome.status != 0) {
+		result_describe(t->result, how, sizeof how);
+		tool_warn("%s: command failed with %s; replying with the error", task_called(t), how);
+	}
+	schedule_move(o->schedule, t, TASK_REPLYING);
+}
+
+/* The request is acknowledged even if its reply was lost, because running the job again would not help. */
+static void
+finish(struct outcomes *o, struct task *t, const char *why_lost)
+{
+	bool succeeded = t->reply->outcome.status == 0 && t->reply->error[0] == '\0';
+
+	if (why_lost != NULL)
+		tool_warn("%s: cannot send the reply to '%.*s': %s; acknowledging the request anyway", task_called(t),
+		    (int)t->reply->to_len, t->reply->to, why_lost);
+	o->counters->active_at = rmq_now();
+	o->counters->failed += !succeeded;
+	outcome_dispose(o, t, succeeded ? FATE_SUCCEEDED : FATE_ACK);
+}
+
+/* Replaces the body with the reason.  Returns false, and finishes the task, if that has been tried already. */
+static bool
+drop_body(struct outcomes *o, struct task *t, const char *why)
+{
+	if (t->reply->no_body) {
+		finish(o, t, why);
+		return false;
+	}
+	strlcpy(t->reply->error, "the reply cannot be sent: ", sizeof t->reply->error);
+	strlcat(t->reply->error, why, sizeof t->reply->error);
+	return t->reply->no_body = true;
+}
+
+static void
+on_event(struct outcomes *o, const struct outbox_event *e)
+{
+	struct task *t = e->owner;
+
+	switch (e->type) {
+	case OUTBOX_CONFIRMED:
+		finish(o, t, NULL);
+		o->warned_caller = false;
+		break;
+	case OUTBOX_UNROUTABLE:
+		finish(o, t, o->warned_caller ? NULL : "the caller's queue no longer exists");
+		o->warned_caller = true;
+		break;
+	case OUTBOX_NACKED:
+		finish(o, t, "the caller's queue rejected it, and may be full");
+		break;
+	case OUTBOX_REFUSED:
+		tool_warn("%s: the broker refused the reply: %s", task_called(t), e->error->text);
+		drop_body(o, t, e->error->text);
+		break;
+	case OUTBOX_ABORTED:
+		if (++t->reply->losses >= MAX_LOSSES)
+			finish(o, t, "the connection was lost twice while sending it");
+		break;
+	case OUTBOX_DISCONNECTED:
+		outbox_reset(o->replies);	/* The session would resend all replies together. */
+		break;
+	case OUTBOX_FAILED:
+		tool_warn("cannot send replies: %s", e->error->text);
+		shutdown_request(o->shutdown, SHUTDOWN_ERROR, status_of(e->error->status));
+		while ((t = schedule_first(o->schedule, TASK_REPLYING)) != NULL)
+			outcome_dispose(o, t, FATE_REQUEUE);
+		break;
+	}
+}
+
+static void
+send_reply(struct outcomes *o, struct task *t)
+{
+	struct rmq_error error = { 0 };
+
+	if (build_and_submit(o->replies, t, &error))
+		return;
+	tool_warn("%s: cannot send the reply: %s", task_called(t), error.text);
+	if (drop_body(o, t, error.text))
+		send_reply(o, t);
+}
+
+void
+reply_run(struct outcomes *o)
+{
+	bool in_flight = false, suspect = false;
+	struct task *t, *following;
+	struct outbox_event e;
+
+	while (outbox_next(o->replies, &e))
+		on_event(o, &e);
+	SCHEDULE_FOREACH_IN(t, o->schedule, TASK_REPLYING) {
+		in_flight |= t->outgoing != NULL;
+		suspect |= t->outgoing != NULL && t->reply->losses > 0;
+	}
+	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_REPLYING, following) {
+		if (t->outgoing != NULL)
+			continue;
+		if (suspect || (t->reply->losses > 0 && in_flight) || !outbox_ready(o->replies))
+			return;
+		suspect = t->reply->losses > 0;
+		in_flight = true;
+		send_reply(o, t);
+	}
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * reply - answers a request, and acknowledges it once the reply is confirmed, whatever became of its job
+ *
+ * The reply goes to the request's reply-to address, with its correlation-id.  The body is the job's standard output,
+ * and the headers are those of -H and of message/outcome.h.
+ *
+ * RabbitMQ 3.10 and 4.0 close the connection for some addresses that begin with amq.rabbitmq.reply-to.  A reply that
+ * was in flight when the connection was lost is therefore resent alone, and is given up if that happens again.
+ */
+#ifndef REPLY_H
+#define REPLY_H
+
+#include "worker/outcome/outcome.h"
+
+struct reply_options {
+	const char	*content_type, *content_encoding;
+	struct rmq_table *headers;
+};
+
+extern struct reply_options reply_options;
+opt_set	reply_add_header;
+void	reply_check_options(bool replies);	/* exits with 64 if they are given without --reply */
+char	**reply_tutorial_command(void);		/* for a server without a command or a queue */
+
+struct reply *reply_new(const struct rmq_properties *request);	/* NULL: no memory */
+void	reply_with_result(struct outcomes *o, struct task *t);
+void	reply_with_error(struct outcomes *o, struct task *t, const char *error);	/* for a job that never ran */
+void	reply_run(struct outcomes *o);	/* at every turn */
+
+#endif

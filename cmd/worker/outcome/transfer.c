@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: MIT */
+/* See transfer.h. */
+#include <stdio.h>
+#include <string.h>
+
+#include "loop/status.h"
+#include "tool/tool.h"
+#include "worker/outcome/failure.h"
+#include "worker/outcome/transfer.h"
+
+enum { BACKOFF_MS = 1000, MISSING_LIMIT_MS = 60 * 1000 };
+
+static void
+resend_later(struct outcomes *o, struct task *t, int64_t now)
+{
+	if (shutdown_requested(o->shutdown))
+		outcome_dispose(o, t, FATE_REQUEUE_FAILED);
+	else
+		t->until = now + BACKOFF_MS;
+}
+
+static void
+give_up(struct outcomes *o, struct task *t, const char *why)
+{
+	char warning[900];
+
+	snprintf(warning, sizeof warning, "cannot copy %s: %s", task_called(t), why);
+	failure_back_off(o, t, warning);
+}
+
+/* A queue that existed at the start is given time, because somebody may be recreating it. */
+static void
+on_unroutable(struct outcomes *o, struct task *t, int64_t now)
+{
+	char target[POLICY_NAME], why[2 * POLICY_NAME];
+
+	copies_target(t->copies, t->failure.delay, target);
+	snprintf(why, sizeof why, "there is no queue '%s'", target);
+	if (copies_retract(t->copies, why)) {
+		give_up(o, t, why);
+		return;
+	}
+	if (!o->warned_missing)
+		tool_warn("cannot move %s to '%s': the queue no longer exists; holding the message until "
+		    "worker --setup recreates it", task_called(t), target);
+	o->warned_missing = true;
+	if (t->no_queue_since == 0)
+		t->no_queue_since = now;
+	if (now - t->no_queue_since >= MISSING_LIMIT_MS && !shutdown_requested(o->shutdown)) {
+		tool_warn("cannot move messages to '%s': the queue has been missing for a minute; run worker --setup",
+		    target);
+		shutdown_request(o->shutdown, SHUTDOWN_ERROR, EX_NOUSER);
+	}
+	resend_later(o, t, now);
+}
+
+static void
+on_outcome(struct outcomes *o, const struct outbox_event *e, int64_t now)
+{
+	struct counters *c = o->counters;
+	struct task *t = e->owner;
+
+	if (e->type == OUTBOX_CONFIRMED) {
+		o->warned_full = o->warned_missing = false;
+		c->active_at = now;
+		if (t->failure.delay == POLICY_DEAD)
+			c->dead_from = c->dead++ == 0 || c->dead_from == t->copies->queue ? t->copies->queue : NULL;
+		outcome_dispose(o, t, FATE_COPIED);
+	} else if (!t->owned) {
+		outcome_dispose(o, t, FATE_FORGET);
+	} else if (e->type == OUTBOX_UNROUTABLE) {
+		on_unroutable(o, t, now);
+	} else if (e->type == OUTBOX_REFUSED) {
+		give_up(o, t, e->error->text);
+	} else if (t->copies->config->retry_limit == RMQ_NO_RETRY) {
+		give_up(o, t, "the queue is full or unavailable");
+	} else {
+		if (!o->warned_full)
+			tool_warn("a retry or dead-letter queue rejects messages, and may be full; holding them and "
+			    "trying again");
+		o->warned_full = true;
+		resend_later(o, t, now);
+	}
+}
+
+static void
+on_session_failed(struct outcomes *o, struct copies *c, const struct rmq_error *error)
+{
+	struct task *t, *following;
+	char why[sizeof c->missing];
+
+	c->denied = error->status == RMQ_DENIED;
+	strlcpy(why, error->text, sizeof why);
+	if (error->refusal.kind == RMQ_REFUSAL_DEFAULT_EXCHANGE)
+		snprintf(why, sizeof why, "user '%.255s' needs write permission on amq.default to retry jobs",
+		    rmq_user(o->mq));
+	tool_warn("cannot move failed messages: %s", why);
+	if (!c->denied || !copies_retract(c, why))
+		shutdown_request(o->shutdown, SHUTDOWN_ERROR, status_of(error->status));
+	c->state = COPIES_OFF;
+	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_COPYING, following)
+		if (t->copies == c)
+			outcome_dispose(o, t, FATE_REQUEUE_FAILED);
+}
+
+void
+transfer_run(struct outcomes *o, struct copies *c, int64_t now)
+{
+	struct task *t, *following;
+	struct outbox_event e;
+
+	delayed_run(&c->delayed, now);
+	while (outbox_next(c->outbox, &e))
+		if (e.owner != NULL)
+			on_outcome(o, &e, now);
+		else if (e.type == OUTBOX_FAILED)
+			on_session_failed(o, c, e.error);
+	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_COPYING, following) {
+		struct rmq_error error;
+
+		if (t->copies != c || t->outgoing != NULL || t->until > now)
+			continue;
+		error = (struct rmq_error){ 0 };
+		if (!copies_send(c, o->mq, t, &error))
+			give_up(o, t, error.text);
+	}
+}

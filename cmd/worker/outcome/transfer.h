@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: MIT */
+/* transfer - publishes the copy of each task in TASK_COPYING, and acknowledges the original once that is confirmed */
+#ifndef TRANSFER_H
+#define TRANSFER_H
+
+#include "worker/outcome/outcome.h"
+
+void	transfer_run(struct outcomes *o, struct copies *copies, int64_t now);	/* for each queue, at every turn */
+
+#endif

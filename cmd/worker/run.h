@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: MIT */
+/* run - prepares a task for its next attempt, and passes it to the runner */
+#ifndef WORKER_RUN_H
+#define WORKER_RUN_H
+
+#include "worker/worker.h"
+
+void	run_open(struct worker *w);	/* the runner that the options ask for */
+void	run_command(struct worker *w, struct task *t, const struct rmq_delivery *d);
+unsigned run_attempts_before(const struct rmq_table *headers);
+
+/* The steps of run_command().  The first returns false if it has dealt with the task without running it. */
+bool	run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct rmq_properties *p);
+struct environ_source run_message(const struct worker *w, const struct task *t, const struct rmq_delivery *d,
+	    const struct rmq_properties *p);
+void	run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input);
+
+#endif

@@ -1,0 +1,191 @@
+/* SPDX-License-Identifier: MIT */
+/* See stop.h. */
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+
+#include "loop/limits.h"
+#include "loop/loop.h"
+#include "tool/plural.h"
+#include "tool/tool.h"
+#include "worker/notify.h"
+#include "worker/results.h"
+#include "worker/stop.h"
+
+enum { CONFIRM_MS = 10000 };	/* for the copy or reply of the last job of --max-jobs */
+
+void
+stop_signal(struct worker *w, int sig)
+{
+	size_t running = runner_active(w->runner);
+
+	if (sig == SIGINT && running > 0 && !shutdown_has(&w->shutdown, SHUTDOWN_SIGNAL))
+		tool_warn("waiting %.3g s at most for %zu running command%s; interrupt again to end %s",
+		    (double)w->shutdown.grace_ms / 1000, running, plural(running), running == 1 ? "it" : "them");
+	shutdown_request(&w->shutdown, SHUTDOWN_SIGNAL, sig);
+}
+
+/* When --timeout or --idle-timeout expires; -1: neither is running. */
+static int64_t
+time_limit(const struct worker *w)
+{
+	int64_t when = limit_options.timeout >= 0 ? w->began + limit_options.timeout : -1;
+
+	if (limit_options.idle_timeout >= 0 && subscriber_is_idle(w))
+		when = loop_earlier(when, w->counters.active_at + limit_options.idle_timeout);
+	return when;
+}
+
+/* When the work that --count or --max-jobs asks for is finished; -1: not known yet. */
+static int64_t
+finished_at(const struct worker *w)
+{
+	const struct schedule *s = &w->schedule;
+	const struct counters *c = &w->counters;
+
+	if (c->taken == c->max_taken && schedule_empty(s))
+		return 0;
+	if (!counters_all_started(c) || schedule_at_work(s) > 0)
+		return -1;
+	return schedule_count(s, TASK_COPYING) + schedule_count(s, TASK_REPLYING) > 0 ? c->active_at + CONFIRM_MS : 0;
+}
+
+void
+stop_check_limits(struct worker *w, int64_t now)
+{
+	int64_t limit = time_limit(w), finished = finished_at(w);
+
+	if (runner_failure(w->runner) != 0)
+		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, runner_failure(w->runner));
+	if (shutdown_requested(&w->shutdown))
+		return;
+	if (limit != -1 && limit <= now) {
+		if (tool_has_terminal() && schedule_at_work(&w->schedule) > 0)
+			tool_warn("time limit reached; waiting for running jobs (--job-timeout limits a job)");
+		shutdown_request(&w->shutdown, SHUTDOWN_TIME_LIMIT, 0);
+	} else if (finished != -1 && finished <= now) {
+		shutdown_request(&w->shutdown, SHUTDOWN_FINISHED, 0);
+	}
+}
+
+int64_t
+stop_deadline(const struct worker *w)
+{
+	if (!shutdown_requested(&w->shutdown))
+		return loop_earlier(time_limit(w), finished_at(w));
+	return loop_earlier(w->shutdown.deadline, handover_deadline(&w->outcomes.handover));
+}
+
+/* Returns true once closing the session can neither drop nor reorder a message. */
+static bool
+release(struct worker *w)
+{
+	const struct admission *a = &w->admission;
+	bool consuming = rmq_consuming(w->mq), released = !consuming;
+
+	if (a->config.ordered)
+		released = handover_run(&w->outcomes.handover, admission_total_prefetch(a), a->state != ADMISSION_OPEN,
+		    consuming);
+	return released && unsettled_idle(w->unsettled);
+}
+
+static void
+enter_stage(struct worker *w, enum shutdown_stage previous, enum shutdown_step step)
+{
+	const char *why = step == STEP_INTERRUPTED ? "interrupted again" :
+	    previous == STAGE_DRAINING ? "--grace has expired" : "timed out";
+	enum shutdown_stage stage = w->shutdown.stage;
+
+	if (stage == STAGE_DRAINING) {
+		if (!w->link.up)
+			snprintf(w->trouble, sizeof w->trouble, "%s", rmq_trouble(w->mq));
+		outcome_abandon(&w->outcomes, false);
+		unsettled_shutdown(w->unsettled);
+	} else if (stage == STAGE_TERMINATING) {
+		tool_warn("terminating running commands (%s); their messages are requeued", why);
+		runner_cancel(w->runner, SIGTERM, -1);
+		outcome_abandon(&w->outcomes, true);
+	} else if (stage == STAGE_KILLING) {
+		runner_cancel(w->runner, SIGKILL, -1);
+	} else if (stage == STAGE_RELEASING) {
+		queues_leave(w);
+		outbox_close(w->outcomes.replies);
+	} else if (stage == STAGE_CLOSING) {
+		rmq_close(w->mq);
+	} else if (stage == STAGE_FLUSHING && step != STEP_COMPLETED && previous != STAGE_KILLING) {
+		unsettled_abort(w->unsettled, why);
+		tool_warn(LINK_DOUBT, why);
+	}
+}
+
+bool
+stop_advance(struct worker *w, int64_t now)
+{
+	struct shutdown *s = &w->shutdown;
+	const enum shutdown_stage previous = s->stage;
+	struct shutdown_facts f = { .now = now };
+	enum shutdown_step step;
+
+	if (!shutdown_requested(s))
+		return false;
+	if (previous == STAGE_RELEASING || previous == STAGE_CLOSING) {
+		if (shutdown_has(s, SHUTDOWN_SIGNAL) || shutdown_has(s, SHUTDOWN_TIME_LIMIT))
+			rmq_hurry(w->mq);
+		f.released = previous == STAGE_RELEASING && w->link.up && release(w);
+	}
+	f.idle = schedule_empty(&w->schedule);
+	f.closed = w->session_ended || (!w->link.up && !rmq_consuming(w->mq));
+	f.flushed = outbox_session(w->outcomes.replies) == NULL && queues_gone(w) && !results_pending(w);
+	if ((step = shutdown_advance(s, &f)) == STEP_NONE)
+		return w->outcomes.handover.needs_cancel && w->admission.state == ADMISSION_OPEN;
+	if (s->stage <= STAGE_RELEASING)
+		notify_stopping(s->deadline - now);
+	enter_stage(w, previous, step);
+	return true;
+}
+
+static void
+explain_fewer(const struct counters *c, const char *trouble)
+{
+	const char *gap = *trouble != '\0' ? "; disconnected: " : "";
+	char failures[POLICY_NAME + 64] = "";
+
+	if (c->dead_from != NULL)
+		snprintf(failures, sizeof failures, "; %" PRId64 " message%s went to '%s.dead'", c->dead,
+		    plural((uint64_t)c->dead), c->dead_from);
+	else if (c->dead > 0)
+		snprintf(failures, sizeof failures, "; %" PRId64 " messages went to dead-letter queues", c->dead);
+	else if (c->failed > 0)
+		snprintf(failures, sizeof failures, "; %" PRId64 " attempt%s failed", c->failed,
+		    plural((uint64_t)c->failed));
+	if (c->succeeded > 0)
+		tool_warn("only %" PRId64 " of %" PRId64 " jobs succeeded%s%s%s", c->succeeded, c->max_taken, failures,
+		    gap, trouble);
+	else if (c->taken == 0 && c->started == 0)
+		tool_warn("no message arrived%s%s", gap, trouble);
+	else
+		tool_warn("no job succeeded%s%s%s", failures, gap, trouble);
+}
+
+int
+stop_conclude(const struct worker *w, bool not_copied)
+{
+	bool disconnected = w->trouble[0] != '\0';
+	size_t repeats = w->outcomes.recount.repeats;
+	struct shutdown_verdict v = shutdown_verdict(&w->shutdown, &(struct shutdown_summary){ .counters = &w->counters,
+	    .until_empty = limit_options.until_empty, .not_copied = not_copied, .recounted = repeats > 0,
+	    .unreachable = !w->link.was_up || (!w->was_subscribed && disconnected) });
+
+	if (v.signal != 0)
+		loop_die(v.signal);
+	if (v.cause == VERDICT_UNREACHABLE)
+		tool_warn("could not subscribe within the time limit%s%s", disconnected ? ": " : "", w->trouble);
+	else if (v.cause == VERDICT_RECOUNTED)
+		tool_warn("%s, and %zu of the %" PRId64 " finished messages may be duplicates", w->link.loss, repeats,
+		    w->counters.succeeded);
+	else if (v.cause == VERDICT_FEWER)
+		explain_fewer(&w->counters, w->trouble);
+	else if (v.cause == VERDICT_OK && disconnected)
+		tool_warn("stopped while disconnected: %s", w->trouble);
+	return v.status;
+}

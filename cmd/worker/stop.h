@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: MIT */
+/* stop - watches the worker's limits, gathers the facts for worker/control/shutdown.h, and carries out its stages */
+#ifndef STOP_H
+#define STOP_H
+
+#include "worker/worker.h"
+
+void	stop_signal(struct worker *w, int sig);
+void	stop_check_limits(struct worker *w, int64_t now);
+bool	stop_advance(struct worker *w, int64_t now);	/* true: something changed, so admission must run again */
+int64_t	stop_deadline(const struct worker *w);		/* -1: none */
+int	stop_conclude(const struct worker *w, bool not_copied);	/* explains the exit status, and returns it */
+
+#endif

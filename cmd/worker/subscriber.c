@@ -1,0 +1,224 @@
+/* SPDX-License-Identifier: MIT */
+/* See subscriber.h. */
+#include <stdlib.h>
+
+#include "connect/version.h"
+#include "loop/limits.h"
+#include "loop/loop.h"
+#include "message/arguments.h"
+#include "message/consumer.h"
+#include "message/declare.h"
+#include "message/headers.h"
+#include "settle/wear.h"
+#include "tool/tool.h"
+#include "worker/report.h"
+#include "worker/worker.h"
+
+/* For quorum queues since RabbitMQ 4.3: https://www.rabbitmq.com/docs/consumers#acknowledgement-timeout */
+#define TIMEOUT_ARGUMENT "x-consumer-timeout"
+
+enum { BREAKER_MS = 5 * 60 * 1000, MARGIN_MS = 60 * 1000, RECOUNT_MS = 400, MAX_HELD_RETRIES = 256 };
+
+/* A message stays unacknowledged during its own attempts, those of earlier messages, and a pause of the breaker. */
+static int64_t
+consumer_timeout(const struct admission *a)
+{
+	int64_t one = policy_options.job_timeout + policy_options.kill_after, all = one, delay;
+	size_t rounds = (admission_total_prefetch(a) + a->config.load - 1) / a->config.load;
+	unsigned attempt = 1;
+
+	while (attempt <= POLICY_DELAYS && policy_held(delay = policy_delay(attempt++)))
+		all += delay + one;
+	return all * (int64_t)rounds + BREAKER_MS + MARGIN_MS;
+}
+
+/* Where streams are the default type, a declaration does not reveal one.  But only a stream refuses x-priority. */
+static struct rmq_consumer
+describe_consumer(const struct worker *w, size_t i, struct rmq_table *arguments)
+{
+	bool timed = policy_options.job_timeout > 0 && version_reaches(w->mq, 4, 3) &&
+	    !headers_have(consumer_arguments, TIMEOUT_ARGUMENT);
+	struct rmq_error error = { 0 };
+
+	if (arguments == NULL || (timed &&
+	    !rmq_table_set_integer(arguments, TIMEOUT_ARGUMENT, RMQ_INT64, consumer_timeout(&w->admission), &error)))
+		tool_fail(EX_OSERR, "cannot subscribe: out of memory");
+	if ((declare_options.how < DECLARE_PASSIVE || limit_options.until_empty) &&
+	    !rmq_table_has(arguments, STREAM_OFFSET))
+		arguments_suggest_number(arguments, "x-priority", 0);
+	return (struct rmq_consumer){ .queue = w->queues[i].name, .arguments = arguments,
+	    .prefetch = (uint16_t)admission_prefetch(&w->admission, i), .optional = timed ? TIMEOUT_ARGUMENT : NULL,
+	    .probe_optional = w->nqueues > 1 };
+}
+
+const char *
+subscriber_advice(const struct rmq_error *error)
+{
+	if (!rmq_refusal_rejects(&error->refusal, "x-priority") || error->refusal.queue_type != RMQ_QUEUE_STREAM)
+		return "";
+	return " (it is a stream, which receive --offset=first reads; create work queues with --queue-type=quorum)";
+}
+
+/* A quorum queue without a delivery limit requeues to its end.  That is the default before RabbitMQ 4.0. */
+static void
+gather_queue_facts(struct worker *w, struct admission_facts *f)
+{
+	f->saturated = f->replaceable = f->classic = f->quorum = f->survives_cancel = true;
+	for (unsigned i = 0; i < w->nqueues; i++) {
+		struct worker_queue *q = &w->queues[i];
+		struct rmq_window window = rmq_window(w->mq, i);
+		enum rmq_queue_type type = rmq_queue_type(w->mq, i);
+
+		if (q->autodelete.mq != NULL)
+			autodelete_probe(&q->autodelete, w->config, q->name);
+		if (type == RMQ_QUEUE_QUORUM || declare_options.exclusive)
+			q->autodelete.answer = AUTODELETE_NO;
+		f->changing |= window.pending;
+		f->saturated &= window.saturated;
+		f->replaceable &= window.replaceable;
+		f->prefetch = window.prefetch > f->prefetch ? window.prefetch : f->prefetch;
+		f->classic &= type == RMQ_QUEUE_CLASSIC;
+		f->quorum &= type == RMQ_QUEUE_QUORUM;
+		f->survives_cancel &= q->autodelete.answer == AUTODELETE_NO;
+	}
+	f->reorders = f->untried > 0 && !f->classic && (wear_limit() < 0 || !version_reaches(w->mq, 4, 0));
+}
+
+static struct admission_facts
+gather_facts(struct worker *w, int64_t now)
+{
+	const struct handover *handover = &w->outcomes.handover;
+	const struct schedule *s = &w->schedule;
+	struct admission_facts f = { .now = now,
+	    .round_trip_ms = w->resident ? rmq_answer_time(w->mq) : rmq_round_trip(w->mq),
+	    .ready = w->link.up && queues_decided(w), .stopping = shutdown_requested(&w->shutdown),
+	    .breaker_open = w->outcomes.breaker.open, .handover_cancels = handover->needs_cancel,
+	    .busy_slots = runner_active(w->runner) + schedule_count(s, TASK_WRITING),
+	    .in_progress = schedule_in_progress(s), .all_acked = schedule_empty(s) && handover->held == 0,
+	    .consuming = rmq_consuming(w->mq), .peers = w->subscriber.peers };
+	const struct task *t;
+
+	if (f.busy_slots > 0 && admission_long_at(&w->admission) != -1)
+		SCHEDULE_FOREACH_IN(t, s, TASK_WAITING)
+			f.untried += task_is_untried(t);
+	gather_queue_facts(w, &f);
+	return f;
+}
+
+/* The only function that starts or cancels the worker's consumers.  A resume has no effect before RMQ_STOPPED. */
+static void
+apply_state(struct worker *w, bool first, const struct admission_facts *f, bool refill)
+{
+	const struct admission *a = &w->admission;
+
+	if (a->state != ADMISSION_OPEN) {
+		rmq_stop_consuming(w->mq);
+		return;
+	}
+	for (unsigned i = 0; i < w->nqueues; i++)
+		if (first) {
+			struct rmq_table *arguments = rmq_table_copy(consumer_arguments);
+			const struct rmq_consumer consumer = describe_consumer(w, i, arguments);
+
+			rmq_consume(w->mq, &consumer);
+			rmq_table_free(arguments);
+		} else if (a->automatic) {
+			size_t held = schedule_count_lane(&w->schedule, i, TASK_RESTING);
+
+			held = held < MAX_HELD_RETRIES ? held : MAX_HELD_RETRIES;
+			if (a->prefetch < a->config.load)
+				held += schedule_at_work(&w->schedule) + schedule_count(&w->schedule, TASK_JOINED);
+			rmq_prefetch(w->mq, i, (uint16_t)a->prefetch, refill ? held : 0);
+		}
+	if (!f->consuming) {
+		rmq_resume_consuming(w->mq);
+		w->counters.active_at = f->now;
+	}
+}
+
+/* A refused count would close the channel.  During a change of the subscription, the worker would count itself. */
+static void
+count_peers(struct worker *w, int64_t now)
+{
+	struct subscriber *s = &w->subscriber;
+
+	if (s->count_cookie != 0 || !w->link.up || rmq_window(w->mq, 0).pending)
+		return;
+	if (now < s->count_at) {
+		s->deadline = loop_earlier(s->deadline, s->count_at);
+	} else if (declare_how(w->queues->name, RMQ_FIND) != RMQ_ASSUME) {
+		s->count_cookie = rmq_look_at_queue(w->mq, w->queues->name);
+	} else if (s->peers != PEERS_UNKNOWN) {
+		s->peers = PEERS_UNKNOWN;
+		s->deadline = now;
+	}
+}
+
+/* The interval is random, or two workers could keep yielding to each other at the same moment. */
+void
+subscriber_answered(struct subscriber *s, const struct rmq_event *e)
+{
+	if (e->cookie != s->count_cookie)
+		return;
+	s->count_cookie = 0;
+	s->count_at = rmq_now() + RECOUNT_MS + arc4random_uniform(RECOUNT_MS);
+	s->peers = e->count != RMQ_COUNT_EXACT ? PEERS_UNKNOWN : e->others > 0 ? PEERS_SOME : PEERS_NONE;
+}
+
+/* Acks wait for each other only while more answers are about to come and the prefetch has room to spare. */
+static size_t
+ack_group(const struct admission *a, const struct admission_facts *f)
+{
+	size_t prefetch = admission_total_prefetch(a), load = a->config.load;
+
+	return a->config.resident && !f->stopping && f->busy_slots > 0 && prefetch > load ? (prefetch - load) / 4 : 1;
+}
+
+void
+subscriber_run(struct worker *w, int64_t now)
+{
+	struct admission *a = &w->admission;
+	const enum admission_state previous = a->state;
+	const struct admission_facts facts = gather_facts(w, now);
+	const struct admission_decision d = admission_decide(a, &facts);
+
+	if (a->state != ADMISSION_STARTING)
+		apply_state(w, previous == ADMISSION_STARTING, &facts, d.refill);
+	if (a->state != previous && (a->state == ADMISSION_YIELDING || a->state == ADMISSION_BUSY))
+		report_status(w);
+	outcome_send_requeues(&w->outcomes, d.requeue, a->state == ADMISSION_OPEN && !facts.stopping ? now : INT64_MAX);
+	unsettled_flush(w->unsettled, ack_group(a, &facts));
+	unsettled_run(w->unsettled, now);
+	w->subscriber.deadline = d.deadline;
+	if (d.ask_peers)
+		count_peers(w, now);
+	else
+		w->subscriber = (struct subscriber){ .deadline = d.deadline };
+	for (unsigned i = 0; i < w->nqueues; i++) {
+		struct worker_queue *q = &w->queues[i];
+
+		if (d.ask_autodelete)
+			autodelete_probe(&q->autodelete, w->config, q->name);
+		if (d.ask_type || (d.ask_autodelete && q->autodelete.answer == AUTODELETE_UNKNOWN))
+			rmq_probe_type(w->mq, i);
+	}
+}
+
+/* If the consumers were cancelled, the status is reported when they are back. */
+void
+subscriber_toggle_pause(struct worker *w)
+{
+	if (shutdown_requested(&w->shutdown))
+		return;
+	admission_toggle_pause(&w->admission);
+	tool_warn(w->admission.paused ? "paused" : "resumed");
+	if (w->admission.paused || w->admission.state != ADMISSION_CLOSED)
+		report_status(w);
+}
+
+bool
+subscriber_is_idle(const struct worker *w)
+{
+	return w->admission.state == ADMISSION_OPEN && !w->admission.paused && !shutdown_requested(&w->shutdown) &&
+	    schedule_empty(&w->schedule) && unsettled_idle(w->unsettled) && w->link.up && rmq_consuming(w->mq);
+}

@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: MIT */
+/* The decisions of admission, as tables of facts. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "worker/control/admission.h"
+
+enum { START = 5000, LONG_MS = 100 };
+
+#define STALLED .busy_slots = 1, .replaceable = true, .prefetch = 1, .saturated = true
+#define PLAIN .classic = true, .survives_cancel = true
+
+static const struct row {
+	const char	*name;
+	enum admission_state state;
+	enum admission_requeue requeue;
+	struct admission_facts facts;
+	int64_t		 delay_ms;	/* before that requeue */
+	struct counters	 counters;
+	bool		 ordered, paused, lost;
+} rows[] = {
+	{ "idle", ADMISSION_OPEN, REQUEUE_MARKED },
+	{ "stop", ADMISSION_CLOSED, REQUEUE_WAITING, { .stopping = true } },
+	{ "--count", ADMISSION_CLOSED, REQUEUE_MARKED, .counters = { .max_taken = 9, .taken = 9 } },
+	{ "--max-jobs", ADMISSION_CLOSED, REQUEUE_WAITING, .counters = { .max_started = 9, .started = 9 } },
+	{ "pause", ADMISSION_CLOSED, REQUEUE_WAITING, { PLAIN }, .paused = true },
+	{ "pause, auto-delete", ADMISSION_OPEN, REQUEUE_WAITING, { .classic = true }, 1000, .paused = true },
+	{ "reconnect", ADMISSION_OPEN, REQUEUE_MARKED, .lost = true },
+	{ "reconnect, busy", ADMISSION_BUSY, REQUEUE_MARKED, { .busy_slots = 1 }, .lost = true },
+
+	{ "long job, no credit", ADMISSION_OPEN, REQUEUE_MARKED, { STALLED, PLAIN, .peers = PEERS_SOME } },
+	{ "long job, credit", ADMISSION_YIELDING, REQUEUE_MARKED,
+	    { .busy_slots = 1, .replaceable = true, PLAIN, .peers = PEERS_SOME } },
+	{ "cancel in flight", ADMISSION_YIELDING, REQUEUE_MARKED,
+	    { STALLED, PLAIN, .untried = 1, .peers = PEERS_SOME, .consuming = true } },
+	{ "cancelled", ADMISSION_YIELDING, REQUEUE_UNTRIED, { STALLED, PLAIN, .untried = 1, .peers = PEERS_SOME } },
+	{ "only consumer", ADMISSION_OPEN, REQUEUE_MARKED, { STALLED, PLAIN, .untried = 1, .peers = PEERS_NONE } },
+	{ "only consumer, surplus", ADMISSION_OPEN, REQUEUE_UNTRIED, { STALLED, .untried = 2, .peers = PEERS_NONE } },
+	{ "no count yet", ADMISSION_OPEN, REQUEUE_UNTRIED, { STALLED, .untried = 2 }, 10000 },
+	{ "no count", ADMISSION_OPEN, REQUEUE_UNTRIED, { STALLED, PLAIN, .untried = 1, .peers = PEERS_UNKNOWN }, 500 },
+	{ "auto-delete", ADMISSION_OPEN, REQUEUE_UNTRIED,
+	    { STALLED, .classic = true, .untried = 1, .peers = PEERS_SOME }, 500 },
+	{ "unknown type", ADMISSION_OPEN, REQUEUE_MARKED, { STALLED, .untried = 1, .peers = PEERS_SOME } },
+	{ "quorum, no limit", ADMISSION_YIELDING, REQUEUE_UNTRIED,
+	    { STALLED, .quorum = true, .reorders = true, .untried = 1, .peers = PEERS_UNKNOWN }, 10000 },
+	{ "single active consumer", ADMISSION_OPEN, REQUEUE_MARKED,
+	    { .busy_slots = 1, PLAIN, .untried = 1, .peers = PEERS_SOME } },
+
+	{ "ordered, pause", ADMISSION_OPEN, REQUEUE_MARKED, { PLAIN }, .ordered = true, .paused = true },
+	{ "ordered, drain", ADMISSION_OPEN, REQUEUE_NOTHING, { .stopping = true, .in_progress = 1 }, .ordered = true },
+	{ "ordered, drained", ADMISSION_OPEN, REQUEUE_HANDOVER, { .stopping = true }, .ordered = true },
+	{ "ordered, near the limit", ADMISSION_CLOSED, REQUEUE_HANDOVER,
+	    { .stopping = true, .handover_cancels = true }, .ordered = true },
+	{ "ordered, last ack", ADMISSION_CLOSED, REQUEUE_HANDOVER,
+	    { .stopping = true, .all_acked = true, .saturated = true }, .ordered = true },
+};
+
+static void
+subscribe(struct admission *a, struct admission_config config)
+{
+	static const struct counters unlimited = { .max_taken = -1 };
+
+	config.load = config.slots;
+	config.counters = config.counters != NULL ? config.counters : &unlimited;
+	admission_init(a, &config);
+	admission_decide(a, &(struct admission_facts){ .now = 1 });
+	assert_int_equal(a->state, ADMISSION_STARTING);
+	admission_decide(a, &(struct admission_facts){ .now = 1, .ready = true });
+	assert_int_equal(a->state, ADMISSION_OPEN);
+}
+
+static void
+decisions(void **state)
+{
+	(void)state;
+	for (const struct row *r = rows; r < rows + sizeof rows / sizeof *rows; r++) {
+		struct admission_facts f = r->facts;
+		struct counters c = r->counters;
+		struct admission_decision d;
+		struct admission a;
+
+		c.max_taken = c.max_taken > 0 ? c.max_taken : -1;
+		subscribe(&a, (struct admission_config){ 1, 1, .prefetch = r->ordered, r->ordered, .counters = &c });
+		if (r->paused)
+			admission_toggle_pause(&a);
+		if (r->lost)
+			admission_lost(&a);
+		f.now = START;
+		admission_decide(&a, &f);
+		d = admission_decide(&a, &f);
+		if (r->delay_ms > 0 ? d.requeue >= r->requeue || d.deadline != START + r->delay_ms : d.deadline != -1)
+			fail_msg("%s: requeue %d, deadline %ld", r->name, d.requeue, (long)d.deadline);
+		f.now += r->delay_ms;
+		d = admission_decide(&a, &f);
+		if (a.state != r->state || d.requeue != r->requeue)
+			fail_msg("%s: state %d, requeue %d", r->name, a.state, d.requeue);
+	}
+}
+
+static void
+a_long_job_lowers_only_an_automatic_prefetch(void **state)
+{
+	(void)state;
+	for (size_t fixed = 0; fixed <= 10; fixed += 10) {
+		struct admission_facts f = { .now = START, .busy_slots = 1 };
+		struct admission a;
+
+		subscribe(&a, (struct admission_config){ 1, 1, .prefetch = fixed });
+		while (f.now < START + 200)
+			admission_job_ended(&a, 1, ++f.now);
+		assert_int_equal(admission_decide(&a, &f).deadline, fixed > 0 ? -1 : f.now + LONG_MS);
+		assert_int_equal(admission_prefetch(&a, 0), fixed > 0 ? fixed : 25);
+		f.now += LONG_MS;
+		admission_decide(&a, &f);
+		assert_int_equal(admission_prefetch(&a, 0), fixed > 0 ? fixed : 1);
+		assert_int_equal(admission_decide(&a, &f).deadline, -1);
+	}
+}
+
+static void
+slots_are_refilled_one_by_one_after_yielding(void **state)
+{
+	struct admission_facts f = { .now = START, .busy_slots = 8, .replaceable = true, PLAIN, .peers = PEERS_SOME };
+	struct admission a;
+
+	(void)state;
+	subscribe(&a, (struct admission_config){ 1, 8 });
+	admission_decide(&a, &f);
+	assert_int_equal(a.state, ADMISSION_YIELDING);
+	while (f.busy_slots-- > 0) {
+		admission_job_ended(&a, START, f.now += LONG_MS);
+		assert_true(admission_decide(&a, &f).refill);
+		assert_int_equal(a.state, ADMISSION_OPEN);
+		assert_int_equal(admission_prefetch(&a, 0), f.busy_slots >= 4 ? 1 : 8);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(decisions),
+		cmocka_unit_test(a_long_job_lowers_only_an_automatic_prefetch),
+		cmocka_unit_test(slots_are_refilled_one_by_one_after_yielding),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
