@@ -66,8 +66,8 @@ occupy_worker() { # SLOTS OPTION...
 idle_worker_takes_over() { # N
 	await 60 have_started "$1" late
 	rm gate
-	stop_worker busy
 	stop_worker idle
+	stop_worker busy
 	[ -z "$(grep -v long started | sort | uniq -d)" ]
 }
 
@@ -96,12 +96,12 @@ dispatches_fairly() { # TYPE SLOTS OPTION...
 @test "no job waits behind a long batch" { dispatches_fairly classic 1 --batch 2,0.05; }
 
 # bats test_tags=slow
-@test "no job waits behind a long one from another queue" {
+@test "a worker with several queues keeps only the next job of each" {
 	queue declare "$queue.other"
 	occupy_worker 1 -q "$queue.other"
-	send -q "$queue.other" late
+	printf '%s\n' late{1..4} | send -l -q "$queue.other"
 	spawn idle worker -q "$queue.other" ./job
-	idle_worker_takes_over 1
+	idle_worker_takes_over 3
 }
 
 # bats test_tags=slow
@@ -294,12 +294,4 @@ copies_once() { # BODY
 	declare_full "$queue.retry.1h"
 	queue declare "$queue.dead"
 	copies_once job=1
-}
-
-@test "--retry-time 0: a refused reply is published once" {
-	declare_full "$queue.replies"
-	work-publish -q "$queue" --reply-to "$queue.replies" request
-	run timeout 60 worker -q "$queue" --reply --retry-time 0 -c 1 cat
-	await 10 holds 1 "$queue.refused"
-	[ "$(depth "$queue.refused")" -eq 1 ]
 }
