@@ -235,7 +235,7 @@ class Generator:
                          drains=behaviour == "ok")
 
     def mixed_lengths(self):
-        """Long jobs leave a slot free. A fixed prefetch, --order-by and --batch would let jobs wait behind them."""
+        """Long jobs leave a slot free. With --prefetch, --order-by, --batch or two queues, jobs could still wait."""
         workers, slots, resident = self.pick(2, 3), self.pick(1, 1, 2), self.pick("", self.newer("--resident"))
         plan = [self.pick("40", "100")]
         for _ in range(self.pick(workers * slots - 1, slots)):
@@ -243,7 +243,7 @@ class Generator:
         plan += ["pause", "4"]
         numbers = self.numbers(plan.count("long") + sum(int(item) for item in plan if item.isdigit()))
         command = words(self.user("worker"), f"mixed.py $q {numbers[0]} {','.join(plan)} {workers} worker",
-                        self.queues(), f"-P{slots}", self.limit, resident, handler(resident, "gated"))
+                        f"-q $q -P{slots}", self.limit, resident, handler(resident, "gated"))
         return Step(command, ordered=False, publishes=numbers)
 
     def resident_crash(self):
