@@ -10,6 +10,8 @@ RUN printf '%s\n' 'loopback_users.guest = false' 'log.console = true' >10-defaul
 # Since 4.3 the official build refuses transient queues that are not exclusive, and Debian's permits them.
 RUN if dpkg --compare-versions "$(dpkg-query -W rabbitmq-server | cut -f 2)" ge 4.3; then \
     echo 'deprecated_features.permit.transient_nonexcl_queues = false' >>10-defaults.conf; fi
+# Only Debian links erl_call into the PATH.
+RUN rm /usr/bin/erl_call
 WORKDIR /
 VOLUME /var/lib/rabbitmq
 CMD ["setpriv", "--reuid=rabbitmq", "--regid=rabbitmq", "--init-groups", "rabbitmq-server"]

@@ -3,6 +3,10 @@
 # rabbitmqctl needs most of a second of CPU time to start, and erl_call a hundredth of that. So the commands that
 # the tests use often are translated to Erlang and evaluated in the node. All others go to rabbitmqctl.
 
+# Erlang's installation links erl into the PATH, but not erl_call. Both are in the bin folder of its root.
+# shellcheck disable=SC2016,SC2034 # the backends run it where the node is
+ctl_erl_call=(sh -c 'erl=$(readlink -f "$(command -v erl)"); PATH=${erl%/*}:$PATH; exec erl_call "$@"' sh)
+
 # Sets expression to Erlang that does what the command does. Fails if there is no translation.
 ctl_translate() { # ARG...
 	local vhost='<<"/">>' word text IFS=' '

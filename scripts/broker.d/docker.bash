@@ -96,7 +96,7 @@ docker_rabbitmqctl() { # ARG...
 }
 
 docker_erl_call() { # ARG...
-	docker exec -i -u rabbitmq "$(<"$dir/container")" erl_call -address 127.0.0.1:25672 "$@"
+	docker exec -i -u rabbitmq "$(<"$dir/container")" "${ctl_erl_call[@]}" -address 127.0.0.1:25672 "$@"
 }
 
 docker_ctl() {

@@ -159,7 +159,7 @@ private_can() {
 }
 
 private_erl_call() { # ARG...
-	(private_env erl_call -address "$private_address:$(($(<"$dir/port") + 10000))" "$@")
+	(private_env "${ctl_erl_call[@]}" -address "$private_address:$(($(<"$dir/port") + 10000))" "$@")
 }
 
 private_rabbitmqctl() { # ARG...
