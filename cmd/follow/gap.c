@@ -10,15 +10,15 @@
 #include "tool/tool.h"
 
 /* Only a sibling that is newer than every known segment can have lines that were not seen. */
-static int64_t
-known_until(const struct tracker *t)
+static bool
+is_unseen(const struct tracker *t, const struct listing_entry *e, int64_t known_ns)
 {
-	int64_t known_ns = MAX(t->reported_ns, t->history_ns);
 	const struct segment *s;
 
 	TAILQ_FOREACH(s, &t->segments, link)
-		known_ns = MAX(known_ns, s->seen.mtime_ns);
-	return known_ns;
+		if (!logfile_is_future(s->seen.mtime_ns) || logfile_is_future(e->info.mtime_ns))
+			known_ns = MAX(known_ns, s->seen.mtime_ns);
+	return e->info.mtime_ns > known_ns;
 }
 
 /* shred(1) writes a file several times. */
@@ -37,9 +37,9 @@ report_unreadable(struct tracker *t, const struct scan *scan, int64_t known_ns)
 		const struct listing_entry *e = c->entry;
 		bool unreadable = c->error != 0 && e->info.size > 0 && e->kind != LISTING_SIMILAR;
 
-		if (c->shredded && (c->is_new || e->info.mtime_ns > known_ns))
+		if (c->shredded && (c->is_new || is_unseen(t, e, known_ns)))
 			warn_shredded(t, e);
-		if (unreadable && (c == scan->live ? !t->live_unreadable : e->info.mtime_ns > known_ns)) {
+		if (unreadable && (c == scan->live ? !t->live_unreadable : is_unseen(t, e, known_ns))) {
 			tool_warn("warning: cannot read '%s': %s; its lines are not sent", e->path,
 			    c->error == EACCES ? strerror(c->error) : "not in gzip format, or damaged");
 			t->reported_ns = e->info.mtime_ns;
@@ -74,7 +74,7 @@ report_skipped(struct tracker *t, const struct scan *scan, int64_t known_ns)
 		const struct listing_entry *e = c->entry;
 		bool has_lines = c->file.open ? c->fingerprint.head.len > 0 : c->error != 0;
 
-		if (e->kind != LISTING_SIMILAR || c->segment != NULL || !has_lines || e->info.mtime_ns <= known_ns ||
+		if (e->kind != LISTING_SIMILAR || c->segment != NULL || !has_lines || !is_unseen(t, e, known_ns) ||
 		    !listing_differs_in_digits(e->path, known->entry->path))
 			continue;
 		tool_warn("warning: '%s' is not sent, because its name may be that of another log; give --file a glob "
@@ -204,7 +204,7 @@ gap_report(struct tracker *t, const struct scan *scan)
 {
 	const struct segment *newest = segment_newest(&t->segments);
 	const struct candidate *next = oldest_new(scan), *known = newest != NULL ? scan_find(scan, newest) : NULL;
-	int64_t known_ns = known_until(t);
+	int64_t known_ns = MAX(t->reported_ns, t->history_ns);
 
 	report_unreadable(t, scan, known_ns);
 	report_skipped(t, scan, known_ns);

@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "follow/logfile.h"
@@ -324,4 +325,11 @@ logfile_close(struct logfile *file)
 	free(file->parked_path);
 	file->parked_path = NULL;
 	file->open = false;
+}
+
+/* time() can lag behind the clock that stamps files. */
+bool
+logfile_is_future(int64_t time_ns)
+{
+	return time_ns / NS_PER_SECOND > time(NULL) + 1;
 }

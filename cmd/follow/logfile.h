@@ -58,5 +58,6 @@ bool	logfile_verify(struct logfile *file);
 bool	logfile_is_prefix(struct logfile *part, struct logfile *whole, uint64_t from);
 void	logfile_end_stream(struct logfile *file);	/* frees zlib's memory until the next read */
 void	logfile_close(struct logfile *file);
+bool	logfile_is_future(int64_t time_ns);
 
 #endif

@@ -155,6 +155,25 @@ is_last_generation(const struct scan *scan, const struct candidate *c)
 	return true;
 }
 
+/* Do the names run in the order of the known rotations, and place this file before them? */
+static bool
+is_named_earlier(const struct tracker *t, const struct scan *scan, const struct candidate *c)
+{
+	const struct segment *first = TAILQ_FIRST(&t->segments), *next = first != NULL ? TAILQ_NEXT(first, link) : NULL;
+	const struct candidate *a, *b;
+
+	return next != NULL && (a = scan_find(scan, first)) != NULL && (b = scan_find(scan, next)) != NULL &&
+	    listing_compare_names(c->entry, a->entry) < 0 && listing_compare_names(a->entry, b->entry) < 0;
+}
+
+/* Behind a dropped horizon, a file was sent if its time is still to come, or if its name says so. */
+static bool
+was_forgotten(const struct tracker *t, const struct scan *scan, const struct candidate *c)
+{
+	return t->dropped_ns > 0 && c->entry->kind == LISTING_ROTATED && c->file.info.mtime_ns <= t->dropped_ns &&
+	    (logfile_is_future(c->file.info.mtime_ns) || is_named_earlier(t, scan, c));
+}
+
 /* The first run starts with the live file.  That of a glob may still be empty, and so not be a segment yet. */
 static bool
 is_history(const struct tracker *t, const struct scan *scan, const struct candidate *c)
@@ -171,7 +190,7 @@ add_new_segments(struct tracker *t, struct scan *scan)
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
 		past_known = past_known || c->segment != NULL;
 		if (c->is_new)
-			add_segment(t, scan, c, !past_known && is_history(t, scan, c));
+			add_segment(t, scan, c, (!past_known && is_history(t, scan, c)) || was_forgotten(t, scan, c));
 	}
 	if (scan->live != NULL && scan->live->segment != NULL) {
 		TAILQ_REMOVE(&t->segments, scan->live->segment, link);
@@ -195,7 +214,7 @@ apply(struct tracker *t, struct scan *scan)
 			detach(t, s);
 	}
 	add_new_segments(t, scan);
-	t->history_ns = 0;
+	t->history_ns = t->dropped_ns = 0;
 	t->watched = t->watching;
 	t->watch.creations = 0;
 	t->watch.overflowed = false;
@@ -292,6 +311,17 @@ assign_descriptors(struct tracker *t, const struct segment *current)
 	}
 }
 
+/* After the clock was set back, such a limit would hide new files. */
+static void
+drop_if_future(struct tracker *t, int64_t *limit_ns)
+{
+	if (*limit_ns == INT64_MAX || !logfile_is_future(*limit_ns))
+		return;
+	t->dropped_ns = MAX(t->dropped_ns, *limit_ns);
+	*limit_ns = 0;
+	t->stale = t->changed = true;
+}
+
 bool
 tracker_scan(struct tracker *t, const struct segment *current)
 {
@@ -300,6 +330,8 @@ tracker_scan(struct tracker *t, const struct segment *current)
 	int error;
 
 	tracker_read_events(t);
+	drop_if_future(t, &t->horizon_ns);
+	drop_if_future(t, &t->history_ns);
 	if (!t->stale && listing_is_current(&t->listing)) {
 		assign_descriptors(t, current);
 		return true;
@@ -334,7 +366,7 @@ forgettable_until(const struct tracker *t, const struct segment *current)
 
 		if (s == current || s->live || !s->listed || s->file.info.deleted || !segment_is_sent(s))
 			limit_ns = MIN(limit_ns, MAX(mtime_ns, 0) - 1);
-		for (size_t i = 0; i <= KEPT_SEGMENTS; i++) {
+		for (size_t i = 0; i <= KEPT_SEGMENTS && !logfile_is_future(s->seen.mtime_ns); i++) {
 			int64_t smaller_ns = MIN(mtime_ns, newest_ns[i]);
 
 			newest_ns[i] = MAX(mtime_ns, newest_ns[i]);

@@ -16,6 +16,7 @@ struct tracker {
 	struct fileset	 set;
 	struct segments	 segments;
 	int64_t		 horizon_ns;	/* siblings that were not modified after this are ignored */
+	int64_t		 dropped_ns;	/* until the next scan: a horizon that lay in the future */
 	int64_t		 history_ns;	/* for the first scan: files rotated before this are not to be sent */
 	int64_t		 live_birth_ns;	/* of the newest segment's file; 0: unknown */
 	int64_t		 deferred_at;	/* see rewrite_detect() and shred_in_progress() */

@@ -386,3 +386,49 @@ load ../follow
 	LD_LIBRARY_PATH=$PWD run -78 once
 	[[ $output == "send: cannot load zlib: "* ]]
 }
+
+# Leaves the files and the checkpoint as they are after the clock was set back an hour.
+rotate_in_the_future() {
+	local n
+	for n in {1..12}; do
+		echo "old $n" >"app.log.$n"
+		touch -d "$((n < 12 ? 60 - n : -60)) minutes" "app.log.$n"
+	done
+	echo 1 >app.log
+	touch -d '1 hour' app.log
+	quietly_once
+	/usr/bin/python3 -c 'import json, os
+state = json.load(open("state"))
+state.update(horizon_ns=os.stat("app.log.8").st_mtime_ns, files=state["files"][-8:])
+json.dump(state, open("state", "w"))'
+}
+
+@test "files that are rotated after the clock was set back are sent, and old ones are not" {
+	rotate_in_the_future
+	for n in 2 3; do
+		echo "$n" >>app.log
+		rotate
+	done
+	echo 4 >app.log
+	quietly_once
+	quietly_once
+	queue_has 1 2 3 4
+}
+
+@test "a damaged archive is reported after the clock was set back" {
+	rotate_in_the_future
+	echo damaged >app.log.0.gz
+	run -0 once
+	[[ $output == *"cannot read 'app.log.0.gz'"* ]]
+}
+
+@test "a checkpoint from a run without --follow hides no file after the clock was set back" {
+	echo 1 >app.log
+	send -q "$q" -l -f app.log --checkpoint state
+	touch -d '1 hour' app.log state
+	mv app.log app.log.2
+	echo 2 >app.log.1
+	echo 3 >app.log
+	quietly_once
+	queue_has 1 2 3
+}
