@@ -13,6 +13,7 @@
 #if defined(__GLIBC__)
 #include <malloc.h>
 #endif
+#include <signal.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -235,6 +236,21 @@ keep_memory_private(void)
 	(void)prctl(PR_SET_DUMPABLE, 0);
 }
 
+static void
+exit_by_signal(int sig)
+{
+	_exit(128 + sig);
+}
+
+/* The kernel takes no default action for process 1.  A program's own handling replaces this later. */
+static void
+emulate_default_signals(void)
+{
+	for (const int *sig = (const int[]){ SIGHUP, SIGINT, SIGTERM, 0 }; *sig != 0; sig++)
+		if (signal(*sig, exit_by_signal) == SIG_IGN)
+			signal(*sig, SIG_IGN);
+}
+
 static const char *
 skip_prefix(const char *s, const char *prefix)
 {
@@ -392,6 +408,8 @@ tool_start(const struct tool *tool, int *argc, char ***argv)
 	int first = 0;
 
 	self.tool = tool;
+	if (getpid() == 1)
+		emulate_default_signals();
 	keep_memory();
 	open_standard_descriptors();
 	find_name((*argv)[0]);

@@ -152,3 +152,19 @@ piped() { # COMMAND...
 	run -0 rpc-call -q "$q" -W 5 - < <(printf a; sleep 6; printf b)
 	[ "$output" = ab ]
 }
+
+@test "as process 1, a program ends on a signal while it waits for a FIFO" {
+	local row name inner
+	unshare --pid --fork true || skip "no namespaces here"
+	mkfifo -m 600 unopened
+	for row in 'TERM send -q x -f' 'INT receive -q x --password-file' 'HUP queue stat x --password-file'; do
+		name=${row%% *}
+		# shellcheck disable=SC2086 # a command and its options
+		spawn first unshare --pid --fork --kill-child ${row#* } unopened
+		await 10 pgrep -P "$first_pid"
+		inner=$(pgrep -P "$first_pid")
+		await_log 'wait_for_partner\|fifo_open\|pipe_wait\|poll' "/proc/$inner/wchan"
+		kill "-$name" "$inner"
+		expect_status $((128 + $(kill -l "$name"))) first
+	done
+}
