@@ -29,7 +29,8 @@ up(struct link *l)
 	l->taken_back = false;
 	if (taken_back)
 		return say(l, "%s: %s; subscribed again", l->loss, l->lost);
-	return !again ? NULL : say(l, "reconnected after %.1f s", (double)(rmq_now() - l->heard_at) / 1000);
+	return !again ? NULL : say(l, "reconnected after %.1f s (since the loss was noticed)",
+	    (double)(rmq_now() - l->lost_at) / 1000);
 }
 
 static const char *
@@ -38,6 +39,7 @@ lost(struct link *l, const struct rmq_event *e)
 	l->up = false;
 	l->taken_back = e->taken_back;
 	l->heard_at = e->heard_at;
+	l->lost_at = rmq_now();
 	l->cause = e->refusal->kind;
 	l->blocked[0] = '\0';
 	l->loss = e->taken_back ? REQUEUED : "the connection was lost";

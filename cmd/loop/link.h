@@ -21,6 +21,7 @@ struct link {
 	bool	 retry_warned;
 	uint64_t repeated;	/* deliveries with that flag */
 	int64_t	 heard_at;	/* when the last byte came over the connection that was lost */
+	int64_t	 lost_at;	/* when the loss was noticed; the start of an outage is unknown */
 	const char *loss;	/* what was lost last, the connection or the messages, in words; NULL: nothing */
 	char	 lost[256];	/* and why */
 	enum rmq_refusal_kind cause;

@@ -68,7 +68,7 @@ kill_receivers() { # TYPE
 }
 
 reconnected() { # TIMES
-	[ "$(grep -c ': reconnected after [0-9.]* s$' recv.err)" -eq "$1" ]
+	[ "$(grep -c ': reconnected after [0-9.]* s (since the loss was noticed)$' recv.err)" -eq "$1" ]
 }
 
 kill_broker() { # TYPE

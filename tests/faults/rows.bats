@@ -135,8 +135,9 @@ spawn_sender() { # ARG...
 	await 20 eval '[ "$(sort -u recv.out | wc -l)" -eq 1500 ]'
 	kill -TERM "$recv_pid"
 	expect_status 0 recv
-	# The silence counts, which took two heartbeats to be noticed.
-	grep -qE ': reconnected after ([2-9]|[1-9][0-9])\.[0-9] s$' recv.err
+	# The silence, which took two heartbeats to be noticed, and the reconnection are reported separately.
+	grep -qE 'no data or heartbeat for ([2-9]|[1-9][0-9]) s' recv.err
+	grep -q ': reconnected after [0-9.]* s (since the loss was noticed)$' recv.err
 	[ "$(wc -l <recv.out)" -le 1510 ]
 	sort -nu recv.out | cmp - <(seq 1500)
 }

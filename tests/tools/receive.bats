@@ -394,7 +394,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	await_log 'Received one' recv.out
 	await 10 is_settled "$q"
 	"$broker" ctl close_all_connections -p "$VHOST" 'closed by a test'
-	await_log 'receive: reconnected after [0-9.]* s$' recv.err
+	await_log 'receive: reconnected after [0-9.]* s (since the loss was noticed)$' recv.err
 	send -q "$q" two
 	expect_status 0 recv
 	grep -q 'closed by a test.*; connecting again$' recv.err

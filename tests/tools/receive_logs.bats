@@ -217,7 +217,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	[ -n "$VHOST" ] || skip "no virtual host of its own"
 	spawn_logs receive_logs -e "$e" -c 1
 	"$broker" ctl close_all_connections -p "$VHOST" 'closed by a test'
-	await_log '^receive_logs: reconnected after [0-9.]* s; messages published meanwhile were not received$' logs.err
+	await_log '^receive_logs: reconnected after [0-9.]* s (since the loss was noticed); messages published meanwhile were not received$' logs.err
 	emit_log -e "$e" yes
 	expect_status 0 logs
 	[ "$(came)" = yes ]

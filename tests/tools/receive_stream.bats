@@ -94,7 +94,7 @@ setup() {
 	spawn recv receive -q "$q" --offset first -p 10 -c 110
 	await_log '^99$' recv.out
 	"$broker" ctl close_all_connections -p "$VHOST" 'closed by a test'
-	await_log 'receive: reconnected after [0-9.]* s$' recv.err
+	await_log 'receive: reconnected after [0-9.]* s (since the loss was noticed)$' recv.err
 	seq 100 109 | send -q "$q" -l
 	expect_status 0 recv
 	seq 0 109 | cmp - recv.out
@@ -112,7 +112,7 @@ setup() {
 	await 10 eval '[ "$(wc -l <recv.out)" -eq 200 ]'
 	await 10 is_settled "$q.copy"
 	"$broker" ctl close_all_connections -p "$VHOST" 'closed by a test'
-	await_log 'receive: reconnected after [0-9.]* s$' recv.err
+	await_log 'receive: reconnected after [0-9.]* s (since the loss was noticed)$' recv.err
 	send -q "$q.copy" 100
 	expect_status 0 recv
 	{ seq 0 99; seq 0 100; } | cmp - recv.out

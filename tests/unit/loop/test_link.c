@@ -42,10 +42,10 @@ test_lost_and_back(void **state)
 	(void)state;
 	link_event(&l, &ready);
 	assert_string_equal(link_event(&l, &(struct rmq_event){
-	    .type = RMQ_LOST, .text = rmq_bytes("gone"), .heard_at = rmq_now(), .refusal = &(struct rmq_refusal){ 0 } }),
-	    "gone; connecting again");
+	    .type = RMQ_LOST, .text = rmq_bytes("gone"), .heard_at = rmq_now() - 9000,
+	    .refusal = &(struct rmq_refusal){ 0 } }), "gone; connecting again");
 	assert_false(l.up);
-	assert_string_equal(link_event(&l, &ready), "reconnected after 0.0 s");
+	assert_string_equal(link_event(&l, &ready), "reconnected after 0.0 s (since the loss was noticed)");
 }
 
 int
