@@ -161,7 +161,8 @@ report_output(const struct receiver *r)
 {
 	const struct reader *reader = &r->out.reader;
 
-	if (r->out.error == EPIPE && reader->tracked && (reader_pending(reader) || reader->read == 0))
+	if (r->out.error == EPIPE && reader->tracked && !reader_report_loss(reader) &&
+	    (reader_pending(reader) || reader->read == 0))
 		tool_warn("the reader of standard output has exited; unread messages stay in the queue");
 	if (r->out.error == EPIPE && tool_has_terminal() && r->takes && !r->what->misses && !r->sources->stream &&
 	    r->out.ndelivered > 1)

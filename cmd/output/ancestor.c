@@ -3,10 +3,11 @@
 
 #include <sys/stat.h>
 
-#include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
+#include <glob.h>
 #include <limits.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,117 +15,136 @@
 
 #include "output/ancestor.h"
 
-/* 0: none, or unknown. */
-static long
-parent_of(long pid)
-{
-	static const char key[] = "PPid:";
-	char line[256];
-	long parent = 0;
-	FILE *status;
+#define PROC_PATH(...) (snprintf(path, sizeof path, "/proc/" __VA_ARGS__), path)
 
-	snprintf(line, sizeof line, "/proc/%ld/status", pid);
-	if ((status = fopen(line, "re")) == NULL)
-		return 0;
-	while (parent == 0 && fgets(line, sizeof line, status) != NULL)
-		if (strncmp(line, key, strlen(key)) == 0)
-			parent = strtol(line + strlen(key), NULL, 10);
-	fclose(status);
-	return parent;
+static char path[64];
+
+/* Joins the files that match, with blanks for NUL bytes; "" if none can be read.  Valid until the next call. */
+static char *
+read_files(const char *pattern)
+{
+	static char text[64 * 1024];
+	glob_t found = { 0 };
+	size_t len = 0;
+	FILE *file;
+
+	(void)glob(pattern, 0, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		if ((file = fopen(found.gl_pathv[i], "re")) != NULL) {
+			for (int c; len < sizeof text - 1 && (c = getc(file)) != EOF; len++)
+				text[len] = (char)(c != '\0' ? c : ' ');
+			fclose(file);
+		}
+	globfree(&found);
+	text[len] = '\0';
+	return text;
+}
+
+/* 0 if it is missing.  A leading zero means octal. */
+static long
+read_field(const char *file, const char *key)
+{
+	const char *field = strstr(read_files(file), key);
+
+	return field != NULL ? strtol(field + strlen(key), NULL, 0) : 0;
 }
 
 /* The permissions of the link reflect the descriptor's access mode. */
 static bool
-is_read_end(int directory, const char *name, const struct stat *fifo)
+is_read_end(long pid, long fd, const struct stat *fifo)
 {
 	struct stat st;
 
-	if (fstatat(directory, name, &st, AT_SYMLINK_NOFOLLOW) == -1 || !(st.st_mode & S_IRUSR))
-		return false;
-	return fstatat(directory, name, &st, 0) == 0 && st.st_dev == fifo->st_dev && st.st_ino == fifo->st_ino;
+	return lstat(PROC_PATH("%ld/fd/%ld", pid, fd), &st) == 0 && (st.st_mode & S_IRUSR) && stat(path, &st) == 0 &&
+	    st.st_dev == fifo->st_dev && st.st_ino == fifo->st_ino;
 }
 
+/* As standard input, or as /dev/fd/N or /proc/self/fd/N in an argument. */
 static bool
-has_read_end(long pid, const struct stat *fifo, bool if_unknown)
+was_given(long pid, const struct stat *fifo)
 {
-	const struct dirent *entry;
-	char path[64];
-	bool found = false;
-	DIR *descriptors;
-
-	snprintf(path, sizeof path, "/proc/%ld/fd", pid);
-	if ((descriptors = opendir(path)) == NULL)
-		return if_unknown;
-	while (!found && (entry = readdir(descriptors)) != NULL)
-		found = is_read_end(dirfd(descriptors), entry->d_name, fifo);
-	closedir(descriptors);
-	return found;
-}
-
-static bool
-is_shell(long pid)
-{
-	static const char *const shells[] = { "sh", "bash", "dash", "zsh", "ksh", "mksh", "busybox" };
-	char path[64], program[PATH_MAX] = "", *name;
-
-	snprintf(path, sizeof path, "/proc/%ld/exe", pid);
-	if (readlink(path, program, sizeof program - 1) == -1 || (name = strrchr(program, '/')) == NULL)
-		return false;
-	name[strcspn(name, " -0123456789")] = '\0';	/* a version, or " (deleted)" */
-	for (size_t i = 0; i < sizeof shells / sizeof *shells; i++)
-		if (strcmp(name + 1, shells[i]) == 0)
+	for (char *p = read_files(PROC_PATH("%ld/cmdline", pid)); (p = strstr(p, "/fd/")) != NULL;)
+		if (is_read_end(pid, strtol(p + strlen("/fd/"), &p, 10), fifo))
 			return true;
-	return false;
+	return is_read_end(pid, STDIN_FILENO, fifo);
 }
 
-/* Of a file about the main thread; "" if there is none.  Valid until the next call. */
-static const char *
-last_word(long pid, const char *name)
-{
-	static char word[64];
-	char path[96];
-	FILE *file;
-
-	word[0] = '\0';
-	snprintf(path, sizeof path, "/proc/%ld/task/%ld/%s", pid, pid, name);
-	if ((file = fopen(path, "re")) == NULL)
-		return word;
-	while (fscanf(file, "%63s", word) == 1)
-		;
-	fclose(file);
-	return word;
-}
-
-/* Children are listed oldest first.  A younger one is taken for a command of the shell's loop. */
+/* /etc/shells would miss those that a user installed. */
 static bool
-shell_waits_for(long pid, long child)
+may_be_shell(long pid)
 {
-	const char *call = last_word(pid, "wchan");
+	char program[PATH_MAX] = "", *name;
+
+	if (readlink(PROC_PATH("%ld/exe", pid), program, PATH_MAX - 1) == -1 || (name = strrchr(program, '/')) == NULL)
+		return true;
+	name[strcspn(name, " -0123456789")] = '\0';	/* a version, or " (deleted)" */
+	return fnmatch("*sh", name, 0) == 0 || strcmp(name, "/busybox") == 0;
+}
+
+/*
+ * A shell makes pipes for its commands, and anyone can open one that has a path.  A descriptor with O_CLOEXEC was not
+ * inherited; Java does not set that flag, but has a thread that waits for each child.
+ */
+static bool
+made_for_itself(long pid, long fd, const struct stat *fifo)
+{
+	char first;
+
+	if (may_be_shell(pid) || was_given(pid, fifo) || readlink(PROC_PATH("%ld/fd/%ld", pid, fd), &first, 1) != 1 ||
+	    first == '/')
+		return false;
+	return (read_field(PROC_PATH("%ld/fdinfo/%ld", pid, fd), "\nflags:") & O_CLOEXEC) ||
+	    (read_field(PROC_PATH("%ld/status", pid), "\nThreads:") > 1 &&
+	    strstr(read_files(PROC_PATH("%ld/task/*/wchan", pid)), "do_wait") != NULL);
+}
+
+static bool
+only_waits(long pid)
+{
+	const char *call = read_files(PROC_PATH("%ld/wchan", pid));
 
 	return (strstr(call, "do_wait") != NULL || strstr(call, "sigsuspend") != NULL) &&
-	    strtol(last_word(pid, "children"), NULL, 10) == child;
+	    read_field(PROC_PATH("%ld/status", pid), "\nThreads:") == 1;
 }
 
-/* In `program < <(receive)', the program becomes the parent without knowing it. */
+/* A zombie has no arguments. */
 static bool
-may_wait_for(long pid, long child, const struct stat *fifo)
+hides_descriptors(long pid)
 {
-	char input[64];
-
-	snprintf(input, sizeof input, "/proc/%ld/fd/0", pid);
-	return is_shell(pid) ? shell_waits_for(pid, child) : !is_read_end(AT_FDCWD, input, fifo);
+	return access(PROC_PATH("%ld/fd/0", pid), F_OK) == -1 && errno == EACCES &&
+	    *read_files(PROC_PATH("%ld/cmdline", pid)) != '\0';
 }
 
-/* An orphan is adopted by process 1, which most users cannot inspect. */
+/* Children are listed oldest first.  One that is younger than ours may be the reader, or the one that is waited for. */
+static enum ancestor
+examine_holder(long pid, long fd, long ours, const struct stat *fifo, bool was_read)
+{
+	char *children = strdup(read_files(PROC_PATH("%ld/task/*/children", pid))), *p = children;
+	bool given = false, hidden = children == NULL;
+	long child, youngest = 0;
+
+	for (; p != NULL && (child = strtol(p, &p, 10)) > 0; youngest = child) {
+		given = given || (child != ours && was_given(child, fifo));
+		hidden = hidden || (child > ours && hides_descriptors(child));
+	}
+	free(children);
+	if (given)
+		return ANCESTOR_NONE;
+	if ((youngest == ours && only_waits(pid)) || (!was_read && !hidden && made_for_itself(pid, fd, fifo)))
+		return ANCESTOR_WAITING;
+	return ANCESTOR_UNKNOWN;
+}
+
 enum ancestor
-ancestor_of_pipe(int fd)
+ancestor_of_pipe(int fd, bool was_read)
 {
 	struct stat fifo;
 
 	if (fstat(fd, &fifo) == -1)
-		return ANCESTOR_WAITING;
-	for (long child = getpid(), pid = getppid(); pid > 0 || child == getpid(); child = pid, pid = parent_of(pid))
-		if (has_read_end(pid, &fifo, child == getpid() && pid != 1))
-			return may_wait_for(pid, child, &fifo) ? ANCESTOR_WAITING : ANCESTOR_BUSY;
+		return ANCESTOR_NONE;
+	for (long child = getpid(), pid; (pid = read_field(PROC_PATH("%ld/status", child), "\nPPid:")) > 0; child = pid)
+		for (long n = 0, count = read_field(PROC_PATH("%ld/status", pid), "\nFDSize:"); n < count; n++)
+			if (is_read_end(pid, n, &fifo))
+				return examine_holder(pid, n, child, &fifo, was_read);
 	return ANCESTOR_NONE;
 }

@@ -1,14 +1,21 @@
 /* SPDX-License-Identifier: MIT */
-/* ancestor - whether a pipe leads to a process that may be waiting for this one */
+/*
+ * ancestor - whether a pipe leads to a process that reads it only after this one has exited
+ *
+ * That takes evidence from /proc.  An ancestor holds the read end and has given it to none of its other children.  It
+ * either does nothing but wait for us, or made the pipe for itself and has not begun to read.
+ */
 #ifndef OUTPUT_ANCESTOR_H
 #define OUTPUT_ANCESTOR_H
 
+#include <stdbool.h>
+
 enum ancestor {
-	ANCESTOR_NONE,		/* no ancestor has the pipe open for reading */
-	ANCESTOR_BUSY,		/* a shell that does not wait for us now, or a program whose standard input it is */
-	ANCESTOR_WAITING	/* any other; also a parent whose descriptors /proc does not show */
+	ANCESTOR_NONE,		/* the reader is no ancestor that can be inspected; this is final */
+	ANCESTOR_UNKNOWN,
+	ANCESTOR_WAITING
 };
 
-enum ancestor ancestor_of_pipe(int fd);
+enum ancestor ancestor_of_pipe(int fd, bool was_read);
 
 #endif

@@ -76,7 +76,8 @@ output_fail(struct output *out, int error)
 	if (out->error != 0)
 		return;
 	out->error = error;
-	reader_measure(&out->reader, out->fd, out->written);
+	if (error != ECONNRESET)	/* the write has cleared the error that marks a socket's bytes as unread */
+		reader_measure(&out->reader, out->fd, out->written);
 	marks_advance(out);
 	sink_drop_torn(out);
 	(void)sync_file(out);
@@ -307,7 +308,7 @@ output_end(struct output *out, uint64_t cookie)
 size_t
 output_unread(const struct output *out)
 {
-	return out->pipe ? reader_unread(out->fd) : 0;
+	return out->pipe ? reader_unread(&out->reader, out->fd) : 0;
 }
 
 bool

@@ -3,6 +3,7 @@
 
 #include <sys/ioctl.h>
 
+#include <poll.h>
 #include <time.h>
 
 #include <rmq.h>
@@ -15,18 +16,22 @@ enum {
 	BRIEF_WAIT_NS = 10000, BRIEF_WAITS = 3,
 	MAX_POLL_MS = 100,
 	SLOW_MS = 50,
-	FIRST_READ_MS = 3000,	/* an ancestor that has read nothing by then is taken to wait for our exit */
-	NEXT_READ_MS = 30000,	/* the same between two reads, where it is more likely to be busy */
+	FIRST_READ_MS = 3000,	/* how long a waiting ancestor is given to begin reading */
+	NEXT_READ_MS = 30000,	/* and to continue */
 	OBSERVE_MS = 1000,	/* a shell seems to wait for us in the moment when one of its commands ends */
 	WARN_MS = 10000
 };
 
+/* A socket counts its overhead too.  If its reader leaves bytes unread, it drops them and reports an error. */
 size_t
-reader_unread(int fd)
+reader_unread(const struct reader *reader, int fd)
 {
+	struct pollfd p = { .fd = fd };
 	int n = 0;
 
-	return ioctl(fd, FIONREAD, &n) == -1 ? 0 : (size_t)n;
+	if (ioctl(fd, reader->is_socket ? TIOCOUTQ : FIONREAD, &n) == -1)
+		return 0;
+	return reader->is_socket && poll(&p, 1, 0) == 1 && (p.revents & POLLERR) ? INT32_MAX : (size_t)n;
 }
 
 void
@@ -37,7 +42,7 @@ reader_measure(struct reader *reader, int fd, uint64_t written)
 
 	if (!reader->tracked || reader->read == written)
 		return;
-	unread = reader_unread(fd);
+	unread = reader_unread(reader, fd);
 	now = rmq_now();
 	if (reader->read == reader->written)
 		reader->stalled_since = now;
@@ -61,6 +66,14 @@ reader_pending(const struct reader *reader)
 }
 
 bool
+reader_report_loss(const struct reader *reader)
+{
+	if (reader->handed_over > reader->read)
+		tool_warn("the parent process has closed the pipe without reading it; acknowledged messages are lost");
+	return reader->handed_over > reader->read;
+}
+
+bool
 reader_is_slow(const struct reader *reader)
 {
 	return reader_pending(reader) && rmq_now() - reader->backlog_since >= SLOW_MS;
@@ -78,7 +91,7 @@ reader_wait_briefly(struct reader *reader, int fd)
 static bool
 ancestor_waits(struct reader *reader, int fd)
 {
-	enum ancestor ancestor = reader->unrelated ? ANCESTOR_NONE : ancestor_of_pipe(fd);
+	enum ancestor ancestor = reader->unrelated ? ANCESTOR_NONE : ancestor_of_pipe(fd, reader->read > 0);
 
 	reader->unrelated = ancestor == ANCESTOR_NONE;
 	if (ancestor != ANCESTOR_WAITING)
@@ -97,12 +110,11 @@ reader_check_stall(struct reader *reader, int fd)
 	if (stalled_ms < limit_ms - OBSERVE_MS)
 		return;
 	if (ancestor_waits(reader, fd) && stalled_ms >= limit_ms) {
-		if (reader->read > 0 && !reader->handed_over)
+		if (reader->read > 0 && reader->handed_over == 0)
 			tool_warn("warning: the parent process has stopped reading; the messages in the pipe count as "
 			    "delivered, and are lost unless it reads them");
-		reader->handed_over = true;
-		reader->delivered = reader->written;
-	} else if (reader->read == 0 && stalled_ms >= WARN_MS && !reader->warned) {
+		reader->handed_over = reader->delivered = reader->written;
+	} else if (stalled_ms >= (reader->read == 0 ? WARN_MS : NEXT_READ_MS) && !reader->warned) {
 		tool_warn("waiting for standard output to be read");
 		reader->warned = true;
 	}

@@ -7,8 +7,7 @@
  * side.  No event announces a read, so the pipe is polled, less often the longer it stays unchanged.
  *
  * A parent may wait for our exit before it reads.  To avoid that deadlock, unread bytes count as delivered when the
- * program is bound to exit, an ancestor process holds the read end and may be waiting, and reading has stalled.  Any
- * other reader, such as the next command of a pipeline or a shell's loop, is waited for.
+ * program is bound to exit, reading has stalled, and ancestor.h finds such a parent.  Any other reader is waited for.
  */
 #ifndef OUTPUT_READER_H
 #define OUTPUT_READER_H
@@ -18,19 +17,20 @@
 #include <stdint.h>
 
 struct reader {
-	bool		 tracked, will_exit;	/* set by the owner */
+	bool		 tracked, will_exit, is_socket;	/* set by the owner */
 	uint64_t	 written, read;		/* bytes at the last measurement */
 	uint64_t	 delivered;		/* bytes read, or left to a waiting parent */
 	int64_t		 stalled_since;		/* last read, or first write into the empty pipe */
 	uint64_t	 backlog_end;		/* the value of written at backlog_since; renewed once it is read */
 	int64_t		 backlog_since;
-	bool		 unrelated;		/* no ancestor holds the read end */
+	bool		 unrelated;		/* ANCESTOR_NONE was found */
 	int64_t		 busy_at;		/* when an ancestor was last seen doing something else */
-	bool		 handed_over;		/* unread bytes were left to a waiting parent */
+	uint64_t	 handed_over;		/* the end of the bytes that were left to a waiting parent */
 	bool		 warned;
 };
 
-size_t	reader_unread(int fd);
+size_t	reader_unread(const struct reader *reader, int fd);
+bool	reader_report_loss(const struct reader *reader);	/* after EPIPE; false: nothing is lost */
 void	reader_measure(struct reader *reader, int fd, uint64_t written);
 /* Gives a fast reader a fraction of a millisecond to empty the pipe, which is less than poll() can wait. */
 void	reader_wait_briefly(struct reader *reader, int fd);

@@ -35,7 +35,8 @@ sink_open(struct output *out)
 	int own;
 
 	(void)fstat(out->fd, &st);
-	out->pipe = S_ISFIFO(st.st_mode);
+	out->reader.is_socket = st.st_mode == (S_IFSOCK | S_IWUSR);	/* as ksh93 makes them for a pipeline */
+	out->pipe = S_ISFIFO(st.st_mode) || out->reader.is_socket;
 	if (S_ISREG(st.st_mode))
 		out->kind = OUTPUT_FILE;
 	else if (S_ISSOCK(st.st_mode))

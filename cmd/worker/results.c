@@ -257,7 +257,7 @@ check_error(struct worker *w)
 	if (error == 0 || w->warned_output || w->shutdown.stage >= STAGE_RELEASING)
 		return;
 	w->warned_output = true;
-	if (error == EPIPE && reader_pending(&w->out.reader))
+	if (error == EPIPE && !reader_report_loss(&w->out.reader) && reader_pending(&w->out.reader))
 		tool_warn("the reader left output unread; its messages go back to their queue");
 	if (error == EPIPE && loop_sigpipe_was_default())
 		shutdown_request(&w->shutdown, SHUTDOWN_BROKEN_PIPE, 0);

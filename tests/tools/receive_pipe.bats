@@ -97,6 +97,85 @@ assert child.stdout.readline() and child.wait() == 0 and len(child.stdout.readli
 	done
 }
 
+# Run scripts side by side, each with 500 messages in the queue $Q and a silent broker at $DOWN.
+each_leaves() { # COUNT 'INTERPRETER SCRIPT'...
+	local n pid
+	spawn down /usr/bin/python3 -uc 'import signal, socket
+server = socket.create_server(("127.0.0.1", 0)); print(server.getsockname()[1]); signal.pause()'
+	await_log . down.out
+	for ((n = 2; n <= $#; n++)); do
+		fill "$q.$n" 500
+		Q=$q.$n DOWN=amqp://127.0.0.1:$(<down.out) spawn "row$n" "${!n%% *}" -c "${!n#* }"
+	done
+	for ((n = 2; n <= $#; n++)); do
+		echo "${!n}"
+		pid=row${n}_pid
+		await_end "${!pid}" 100
+		await_log "$exited" "row$n.err"
+		await_depth 10 "$1" "$q.$n"
+	done
+}
+
+take='rmq receive -q $Q --until-empty -J'
+fail='rmq send -J -q x -u $DOWN --connect-timeout 6'
+python="/usr/bin/python3 from subprocess import *; import time; p = Popen('exec $take', shell=True, stdout=PIPE, bufsize=0)"
+
+# bats test_tags=slow
+@test "a parent that cannot be inspected is not assumed to wait" {
+	[ "$EUID" -eq 0 ] || skip 'not root'
+	cp "$(command -v rmq)" . && chmod 755 . rmq
+	PATH=$PATH:/usr/sbin:/sbin ASAN_OPTIONS=detect_leaks=0 XDG_CONFIG_HOME=/nonexistent \
+		each_leaves 500 "bash runuser -u nobody -- ./$take | $fail"
+}
+
+# bats test_tags=slow
+@test "a program that was given the pipe and fails takes nothing" {
+	cp "$(command -v fish)" renamed
+	each_leaves 500 "bash out=\$($fail -f <($take))" \
+		"bash exec sleep 6 3< <($take)" \
+		"bash mkfifo fifo; $take >fifo & exec $fail -f fifo" \
+		"fish function f; $fail; end; $take | f" \
+		"./renamed function f; $fail; end; $take | f" \
+		"fish function f; sleep 6 </dev/null; end; $take | f" \
+		"ksh $take | $fail" \
+		"$python; run('exec $fail', shell=True, stdin=p.stdout)"
+}
+
+# bats test_tags=slow
+@test "a parent that has begun to read leaves the backlog after a long job" {
+	each_leaves 499 "fish $take | while read l; sleep 35; break; end" "$python; p.stdout.readline(); time.sleep(35)"
+	grep -q 'waiting for standard output to be read' row2.err
+}
+
+@test "a pipeline of ksh, which is a socket, delivers everything" {
+	fill "$q" 1000
+	ksh -o pipefail -c "receive -q $q -c 5 | head -n 5 && receive -q $q --until-empty | cat" >got
+	seq 1000 | cmp - got
+	[ "$(depth "$q")" -eq 0 ]
+}
+
+# bats test_tags=slow
+@test "a waiting parent may have other children, or wait in a thread as Java does" {
+	local wait
+	for wait in 'other = Popen("cat", stdin=PIPE); p.wait()' \
+		'os.set_inheritable(p.stdout.fileno(), True); t = threading.Thread(target=p.wait); t.start(); t.join()'; do
+		fill "$q" 5
+		Q=$q run -0 timeout 60 "${python%% *}" -c "${python#* }; import os, threading; $wait
+print(p.returncode, len(p.stdout.readlines()))"
+		[ "$output" = '0 5' ]
+	done
+}
+
+# bats test_tags=slow
+@test "messages that were left to a parent are not said to stay in the queue" {
+	fill "$q" 5
+	Q=$q spawn parent "${python%% *}" -c "$(sed 's/^[^ ]* //; s/--until-empty/-c 6/' <<<"$python"); p.wait()"
+	await 30 is_settled "$q"
+	kill "$parent_pid"
+	await_log . parent.err
+	[ "$(<parent.err)" = 'rmq receive: the parent process has closed the pipe without reading it; acknowledged messages are lost' ]
+}
+
 # bats test_tags=slow
 @test "a stalled pipeline is waited for, and that is no idle time" {
 	seq 200 | send -q "$q" -l
