@@ -6,13 +6,7 @@
 #include "expect/routing.h"
 #include "match/compare.h"
 #include "message/name.h"
-
-enum { MAX_WORDS = NAME_BYTES + 1 };
-
-struct words {
-	struct rmq_bytes items[MAX_WORDS];
-	size_t		 count;
-};
+#include "message/topic.h"
 
 enum routing
 routing_of_exchange(const char *name, const char *type)
@@ -37,75 +31,21 @@ routing_of_exchange(const char *name, const char *type)
 	return type != NULL ? ROUTING_BY_BROKER : ROUTING_UNKNOWN;
 }
 
-/* The empty key has no words. */
-static void
-split(struct rmq_bytes key, struct words *words)
-{
-	const char *text = key.data;
-	size_t start = 0;
-
-	words->count = 0;
-	for (size_t i = 0; key.len > 0 && i <= key.len && words->count < MAX_WORDS; i++)
-		if (i == key.len || text[i] == '.') {
-			words->items[words->count++] = (struct rmq_bytes){ i - start, text + start };
-			start = i + 1;
-		}
-}
-
-static bool
-is_wildcard(struct rmq_bytes word, char wildcard)
-{
-	return word.len == 1 && *(const char *)word.data == wildcard;
-}
-
 bool
 routing_needs_patterns(const struct opt_list *keys)
 {
-	struct words words;
-
-	for (size_t i = 0; i < keys->count; i++) {
-		split(rmq_bytes(keys->items[i]), &words);
-		for (size_t j = 0; j < words.count; j++)
-			if (is_wildcard(words.items[j], '#') || is_wildcard(words.items[j], '*'))
-				return true;
-	}
+	for (size_t i = 0; i < keys->count; i++)
+		if (topic_has_wildcard(keys->items[i]))
+			return true;
 	return keys->count == 0;
-}
-
-static bool
-word_matches(struct rmq_bytes pattern, struct rmq_bytes word)
-{
-	return is_wildcard(pattern, '*') || (pattern.len == word.len && memcmp(pattern.data, word.data, word.len) == 0);
-}
-
-static bool
-pattern_matches(const struct words *pattern, const struct words *key)
-{
-	bool covers[MAX_WORDS + 1] = { true };	/* the pattern so far matches this many words of the key */
-
-	for (size_t i = 0; i < pattern->count; i++)
-		if (is_wildcard(pattern->items[i], '#')) {
-			for (size_t n = 1; n <= key->count; n++)
-				covers[n] = covers[n] || covers[n - 1];
-		} else {
-			for (size_t n = key->count; n > 0; n--)
-				covers[n] = covers[n - 1] && word_matches(pattern->items[i], key->items[n - 1]);
-			covers[0] = false;
-		}
-	return covers[key->count];
 }
 
 bool
 routing_matches(const struct opt_list *keys, struct rmq_bytes routing_key)
 {
-	struct words pattern, key;
-
-	split(routing_key, &key);
-	for (size_t i = 0; i < keys->count; i++) {
-		split(rmq_bytes(keys->items[i]), &pattern);
-		if (pattern_matches(&pattern, &key))
+	for (size_t i = 0; i < keys->count; i++)
+		if (topic_compare(keys->items[i], TOPIC_MATCHES, routing_key))
 			return true;
-	}
 	return keys->count == 0;
 }
 
