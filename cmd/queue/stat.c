@@ -41,6 +41,7 @@ print_json(const char *name, const struct rmq_event *e)
 	if (t == NULL || !rmq_table_set(t, "queue", RMQ_STRING, name, &error) ||
 	    !rmq_table_set_integer(t, "messages", RMQ_INT64, e->messages, &error) ||
 	    !rmq_table_set_integer(t, "consumers", RMQ_INT64, e->consumers, &error) ||
+	    !rmq_table_set_integer(t, "ready", RMQ_INT64, e->messages, &error) ||
 	    !rmq_table_json(t, &line))
 		tool_fail(EX_OSERR, "cannot print the counts of queue '%s': out of memory", name);
 	printf("%.*s\n", (int)line.len, line.data);

@@ -218,7 +218,7 @@ setup() {
 @test "a name of any kind" {
 	queue declare $'a "b"\n\xc3\xa4'
 	run -0 queue stat -J $'a "b"\n\xc3\xa4'
-	[ "$output" = $'{"queue":"a \\"b\\"\\n\xc3\xa4","messages":0,"consumers":0}' ]
+	[ "$output" = $'{"queue":"a \\"b\\"\\n\xc3\xa4","messages":0,"consumers":0,"ready":0}' ]
 	queue delete $'a "b"\n\xc3\xa4'
 }
 
