@@ -186,6 +186,8 @@ parse_reply(const struct api_request *r, const struct http_response *response, s
 	json_t *reply = reply_parse(response->body);
 	long status = response->status;
 
+	if (r->health_check && status == HTTP_UNAVAILABLE && reply != NULL)
+		return reply;
 	if (is_read(r) ? status == HTTP_OK && reply != NULL : status == HTTP_CREATED || status == HTTP_NO_CONTENT)
 		return reply;
 	if (strcmp(text_member(reply, "error"), "page_out_of_range") != 0)
@@ -224,7 +226,7 @@ ask_current(const struct api_request *r, struct rmq_error *e)
 	if (connect_verbose)
 		tool_warn("%s %s%s", r->method, endpoint->label, url + strlen(endpoint->url));
 	ok = send_request(r, url, &response, e);
-	if (ok && response.status == HTTP_UNAUTHORIZED && api.has_answered && renewal_refresh())
+	if (ok && response.status == HTTP_UNAUTHORIZED && api.has_answered && !r->privileged && renewal_refresh())
 		ok = send_request(r, url, &response, e);
 	free(url);
 	return ok ? parse_reply(r, &response, e) : NULL;

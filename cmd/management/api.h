@@ -21,7 +21,7 @@
 enum {
 	HTTP_OK = 200, HTTP_CREATED = 201, HTTP_NO_CONTENT = 204, HTTP_BAD_REQUEST = 400, HTTP_UNAUTHORIZED = 401,
 	HTTP_FORBIDDEN = 403, HTTP_NOT_FOUND = 404, HTTP_REQUEST_TIMEOUT = 408, HTTP_TOO_MANY_REQUESTS = 429,
-	HTTP_HEADERS_TOO_LARGE = 431
+	HTTP_HEADERS_TOO_LARGE = 431, HTTP_UNAVAILABLE = 503
 };
 
 /* METHOD /api/RESOURCE[/VHOST[/NAME]][/SUFFIX][?QUERY], which must be safe to repeat. */
@@ -31,6 +31,8 @@ struct api_request {
 	const char	*name, *suffix, *query, *body;	/* optional */
 	const char	*action;	/* for messages: "list queues" */
 	bool		 no_retry;
+	bool		 privileged;	/* 401 means that the user lacks a tag, not that the password has expired */
+	bool		 health_check;	/* 503 comes with a valid reply */
 	int64_t		 end;		/* if not 0, it is given up at this time of rmq_now() */
 };
 
