@@ -24,7 +24,7 @@ get(struct api_request request, json_type type)
 	if (timed_out || !http_available())
 		return json_null();
 	request.method = "GET";
-	request.no_retry = true;
+	request.no_retry = request.privileged = true;
 	request.end = rmq_now() + REQUEST_MS;
 	if ((reply = api_send(&request, &error)) != NULL && json_typeof(reply) == type)
 		return reply;
@@ -71,9 +71,17 @@ lookup_containing(const char *resource, const char *substring)
 
 /* The name stands where other resources have their virtual host. */
 json_t *
-lookup_connection(const char *name)
+lookup_global(const char *resource, const char *name)
 {
-	return get((struct api_request){ .resource = "connections", .vhost = name }, JSON_OBJECT);
+	return get((struct api_request){ .resource = resource, .vhost = name }, JSON_OBJECT);
+}
+
+json_t *
+lookup_health(const char *check)
+{
+	const struct api_request request = { .resource = "health/checks", .vhost = check, .health_check = true };
+
+	return get(request, JSON_OBJECT);
 }
 
 const char *

@@ -15,7 +15,8 @@ enum { LOOKUP_MAX_ROWS = 500 };	/* of lookup_containing() */
 json_t	*lookup_row(const char *resource, const char *name, const char *query);
 json_t	*lookup_list(const char *resource, const char *name, const char *suffix);	/* both may be NULL */
 json_t	*lookup_containing(const char *resource, const char *substring);	/* rows without statistics */
-json_t	*lookup_connection(const char *name);
+json_t	*lookup_global(const char *resource, const char *name);	/* a connection or a channel */
+json_t	*lookup_health(const char *check);
 
 const char *lookup_failure(void);	/* why the last unknown answer is unknown */
 

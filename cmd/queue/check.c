@@ -202,6 +202,7 @@ add_statistics(struct verdict_queue *q)
 		set_reason(q, no_statistics);
 	} else {
 		q->values[VERDICT_UNACKED] = s.unacked;
+		q->held = s.held;
 		if (is_limited(VERDICT_AGE_MS))
 			find_age(q, &s);
 	}

@@ -10,11 +10,11 @@
 #include "queue/grid.h"
 #include "tool/escape.h"
 
-enum column { NAME, TYPE, READY, UNACKED, CONSUMERS, RATE_IN, RATE_OUT, DEPTH, FORECAST, COLUMNS };
+enum column { NAME, TYPE, READY, UNACKED, CONSUMERS, RATE_IN, RATE_OUT, HELD, DEPTH, FORECAST, COLUMNS };
 enum { GAP = 2, MIN_NAME_WIDTH = 8 };
 
 static const char *const headings[COLUMNS] = {
-	"queue", "type", "ready", "unacked", "consumers", "in/s", "out/s", "depth", "empty in",
+	"queue", "type", "ready", "unacked", "consumers", "in/s", "out/s", "held", "depth", "empty in",
 };
 
 /* Advances over one character of escaped text and returns its width. */
@@ -57,6 +57,12 @@ shorten(char *text, int max_width)
 	memmove(middle + 1, tail, strlen(tail) + 1);
 }
 
+static double
+number(const struct row *row, enum column c)
+{
+	return c == HELD ? row->held : row->metrics[c - READY];
+}
+
 /* Line 0 has the headings.  To be freed. */
 static char *
 cell(const struct grid *g, size_t line, enum column c)
@@ -72,9 +78,18 @@ cell(const struct grid *g, size_t line, enum column c)
 		trend_sparkline(&g->trends[line - 1], strcmp(nl_langinfo(CODESET), "UTF-8") == 0, buffer);
 	else if (c == FORECAST)
 		trend_forecast(&g->trends[line - 1], buffer);
-	else if (g->rows[line - 1].metrics[c - READY] >= 0)
-		snprintf(buffer, sizeof buffer, "%.*f", c >= RATE_IN ? 1 : 0, g->rows[line - 1].metrics[c - READY]);
+	else if (number(&g->rows[line - 1], c) >= 0)
+		snprintf(buffer, sizeof buffer, "%.*f", c == RATE_IN || c == RATE_OUT, number(&g->rows[line - 1], c));
 	return text_check(escape(text, strlen(text)));
+}
+
+static bool
+has_held_messages(const struct grid *g)
+{
+	for (size_t i = 0; i < g->count; i++)
+		if (g->rows[i].held > 0)
+			return true;
+	return false;
 }
 
 /* 0 for a column that is not shown. */
@@ -83,6 +98,8 @@ column_width(const struct grid *g, enum column c)
 {
 	int widest = c == DEPTH ? TREND_SAMPLES : 0;
 
+	if (c == HELD && !has_held_messages(g))
+		return 0;
 	if (c >= DEPTH ? g->trends == NULL : g->amqp_only && c != NAME && c != READY && c != CONSUMERS)
 		return 0;
 	for (size_t line = 0; line <= g->count; line++) {

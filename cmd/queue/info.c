@@ -11,7 +11,9 @@
 #include "management/lookup.h"
 #include "management/text.h"
 #include "order/order.h"
+#include "queue/findings.h"
 #include "queue/info.h"
+#include "queue/objects.h"
 #include "queue/queue.h"
 #include "queue/row.h"
 #include "queue/statistics.h"
@@ -34,21 +36,6 @@ string_or_null(const char *text)
 	json_t *string = *text != '\0' ? json_string(text) : NULL;
 
 	return string != NULL ? string : json_null();
-}
-
-/* Before a queue's first sample, only the reply without statistics can have its policy. */
-static json_t *
-fetch_queue(const char *name)
-{
-	json_t *row = lookup_row("queues", name, NULL), *plain;
-
-	if (!json_is_object(row) || json_object_get(row, "effective_policy_definition") != NULL)
-		return row;
-	plain = lookup_row("queues", name, "disable_stats=true");
-	if (json_is_object(plain) && json_object_update_missing(row, plain) == -1)
-		text_check(NULL);
-	json_decref(plain);
-	return row;
 }
 
 /*
@@ -93,6 +80,7 @@ sampled_counts(const char *name, const json_t *row)
 	if (row_number(totals, "messages") >= (strcmp(counts.type, "classic") == 0 ? 0 : 1)) {
 		counts.metrics[ROW_READY] = row_number(totals, "messages_ready");
 		counts.metrics[ROW_UNACKED] = row_number(totals, "messages_unacknowledged");
+		counts.held = (double)statistics_held(totals);
 	}
 	json_decref(totals);
 	return counts;
@@ -104,10 +92,34 @@ oldest_age(const json_t *row, const struct row *counts)
 	struct statistics sample = statistics_from_sample(row);
 	int64_t now = time(NULL);
 
-	if (counts->metrics[ROW_READY] == 0 && counts->metrics[ROW_UNACKED] == 0)
+	if (counts->metrics[ROW_READY] == 0 && counts->metrics[ROW_UNACKED] == 0 && counts->held == 0)
 		return json_false();
 	return sample.head == HEAD_TIMESTAMP && sample.head_timestamp <= now ?
 	    json_integer(now - sample.head_timestamp) : json_null();
+}
+
+static void
+add_held(json_t *report, const json_t *row, double held)
+{
+	double dead = held == 0 ? 0 : row_number(row, "messages_dlx"), delayed = row_number(row, "messages_delayed");
+
+	if (held == 0 || (delayed < 0 && dead >= 0))	/* a broker before 4.3 delays nothing */
+		delayed = 0;
+	text_set(report, "held", row_count_json(held));
+	text_set(report, "messages_delayed", row_count_json(delayed));
+	text_set(report, "messages_dlx", row_count_json(dead));
+}
+
+/* Unlike /api/nodes, the health check needs no monitoring tag. */
+static json_t *
+fetch_alarms(void)
+{
+	json_t *reply = lookup_health("alarms"), *alarms = json_object_get(reply, "alarms");
+
+	alarms = json_is_array(alarms) ? json_incref(alarms) :
+	    strcmp(text_member(reply, "status"), "ok") == 0 ? json_array() : json_null();
+	json_decref(reply);
+	return alarms;
 }
 
 static void
@@ -138,6 +150,7 @@ add_related(json_t *related, struct order_session *s, const char *name, const js
 		return;
 	queue = row_json(&counts);
 	text_set(queue, "type", string_or_null(text_member(row, "type")));
+	text_set(queue, "held", row_count_json(counts.held));
 	info_add_settings(queue, row, rmq_server_version(s->mq));
 	text_append(related, queue);
 }
@@ -157,7 +170,7 @@ static bool
 add_retry_queues(json_t *related, struct order_session *s, const char *queue)
 {
 	char prefix[MAX_NAME + 2];
-	json_t *matches, *match, *row;
+	json_t *matches, *match;
 	bool complete;
 	size_t i;
 
@@ -165,11 +178,10 @@ add_retry_queues(json_t *related, struct order_session *s, const char *queue)
 	matches = lookup_containing("queues", prefix);
 	complete = json_is_array(matches) && json_array_size(matches) < LOOKUP_MAX_ROWS;
 	json_array_foreach(matches, i, match) {
-		if (!is_retry_queue(text_member(match, "name"), queue))
-			continue;
-		row = fetch_queue(text_member(match, "name"));
-		add_related(related, s, text_member(match, "name"), row);
-		json_decref(row);
+		const char *name = text_member(match, "name");
+
+		if (is_retry_queue(name, queue))
+			add_related(related, s, name, objects_queue(name));
 	}
 	json_decref(matches);
 	return complete;
@@ -186,13 +198,14 @@ static void
 add_related_queues(json_t *report, struct order_session *s, bool has_api)
 {
 	const char *queue = text_member(report, "queue");
-	json_t *related = json_array(), *row;
+	json_t *related = json_array();
+	const json_t *row;
 	char dead[MAX_NAME + 1];
 
 	text_set(report, "related_queues", related);
 	if (snprintf(dead, sizeof dead, "%s.dead", queue) > MAX_NAME)
 		return;
-	row = has_api ? fetch_queue(dead) : json_null();
+	row = has_api ? objects_queue(dead) : json_null();
 	if (json_is_false(row))
 		return;
 	if (has_api && !add_retry_queues(related, s, queue))
@@ -200,7 +213,6 @@ add_related_queues(json_t *report, struct order_session *s, bool has_api)
 	add_related(related, s, dead, row);
 	if (json_array_size(related) == 0)
 		text_set(report, "related_queues", json_null());
-	json_decref(row);
 }
 
 static void
@@ -247,8 +259,12 @@ report_on(struct order_session *s, const char *name, const json_t *row)
 	explain_missing(report, row, current, &e);
 	info_add_settings(report, row, rmq_server_version(s->mq));
 	add_related_queues(report, s, json_is_object(row));
-	info_add_topology(report, row);
-	info_add_findings(report);
+	info_add_bindings(report, row);
+	info_add_consumers(report, row);
+	add_held(report, row, counts.held);
+	text_set(report, "full", info_is_full(report, row));
+	text_set(report, "alarms", json_is_object(row) ? fetch_alarms() : json_null());
+	findings_collect(report);
 	if (json)
 		text_print_json(json_incref(report), isatty(STDOUT_FILENO));
 	else
@@ -264,8 +280,6 @@ queue_info(char **operands)
 	const char *name = operands[0];
 	struct order_session s;
 	struct rmq_event e;
-	json_t *row;
-	int status;
 
 	if (*name == '\0')
 		tool_usage("a queue needs a name");
@@ -274,8 +288,5 @@ queue_info(char **operands)
 		return order_close(&s, EX_OK);
 	api_open_with(&s.config, s.deadline);
 	s.deadline = -1;	/* AMQP must still be asked after a silent API has used up -W */
-	row = fetch_queue(name);
-	status = report_on(&s, name, row);
-	json_decref(row);
-	return order_close(&s, status);
+	return order_close(&s, report_on(&s, name, objects_queue(name)));
 }

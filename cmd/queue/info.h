@@ -3,21 +3,31 @@
  * info - the parts of `queue info'
  *
  * The report is the JSON object that -J prints, in which null means unknown.  The findings and the text form are
- * derived from it alone.  A `row' is a queue as lookup_row() returns it.
+ * derived from it.  A `row' is a queue as lookup_row() returns it.
  */
 #ifndef QUEUE_INFO_H
 #define QUEUE_INFO_H
 
 #include <jansson.h>
+#include <stdbool.h>
 
 /* Sets "policy", "operator_policy" (false: none) and "settings", which maps names to a value and its source. */
 void	 info_add_settings(json_t *report, const json_t *row, const char *broker_version);
 json_t	*info_setting(const json_t *report, const char *name);	/* the value, or NULL */
+bool	 info_setting_is(const json_t *report, const char *name, const char *value);
+bool	 info_knows_settings(const json_t *report);
+bool	 info_has_type(const json_t *report, const char *type);
+bool	 info_has_limit(const json_t *report, const char *name);
+bool	 info_has_length_limit(const json_t *report);
+bool	 info_rejects_publishes(const json_t *report);	/* when it is full */
+json_t	*info_is_full(const json_t *report, const json_t *row);	/* true, false or null; needs "ready" */
 
-/* Sets "bindings", "consumer_details", "dead_letters" and "return_exchange"; needs the settings. */
-void	 info_add_topology(json_t *report, const json_t *row);
+/* Sets "bindings", then "dead_letters" and "return_exchange", which depend on them; needs the settings. */
+void	 info_add_bindings(json_t *report, const json_t *row);
+void	 info_add_dead_letters(json_t *report);
 
-void	 info_add_findings(json_t *report);
+void	 info_add_consumers(json_t *report, const json_t *row);
+
 void	 info_print(const json_t *report);
 
 #endif

@@ -45,9 +45,20 @@ print_wrapped(const char *label, const char *text)
 	printf("%-*s%s\n", LABEL_WIDTH, label, text);
 }
 
+static bool
+is_shown(char condition, const json_t *value)
+{
+	if (condition == '?')
+		return json_is_true(value) || json_integer_value(value) > 0;
+	if (condition == '!')
+		return json_is_false(value);
+	return !json_is_false(value) && !(json_is_object(value) && json_object_size(value) == 0);
+}
+
 /*
  * In the template, {NAME} is a member of the object and {} is the object itself.  A part in [brackets] is left out if
- * its first member is false or an empty object; {?NAME} is such a member that is not printed, and must be true.
+ * its first member is false or an empty object.  {?NAME} and {!NAME} are such members that are not printed: the former
+ * must be true or positive, the latter false.
  */
 static void
 print_line(const char *label, const char *template, const json_t *object)
@@ -58,7 +69,7 @@ print_line(const char *label, const char *template, const json_t *object)
 	text_open(&line);
 	for (const char *p = template; *p != '\0'; p++) {
 		const char *name = *p == '[' || *p == '{' ? strchr(p, '{') + 1 : "";
-		bool is_flag = *name == '?';
+		bool is_flag = *name == '?' || *name == '!';
 		const json_t *value;
 		char member[32];
 
@@ -68,8 +79,7 @@ print_line(const char *label, const char *template, const json_t *object)
 			if (!is_flag)
 				put_value(line.out, value);
 			p = strchr(p, '}');
-		} else if (*p == '[' && (is_flag ? !json_is_true(value) :
-		    json_is_false(value) || (json_is_object(value) && json_object_size(value) == 0))) {
+		} else if (*p == '[' && !is_shown(*name, value)) {
 			p = strchr(p, ']');
 		} else if (*p != '[' && *p != ']') {
 			putc(*p, line.out);
@@ -120,19 +130,67 @@ print_settings(const json_t *report)
 static void
 print_dead_letters(const json_t *route)
 {
+	const char *binding = "{type} {name}[, key '{routing_key}']";
+
 	if (!json_is_object(route)) {
 		print_wrapped("dead letters", json_is_false(route) ? "dropped (no dead-letter exchange)" : "unknown");
 		return;
 	}
 	print_line("dead letters", *text_member(route, "exchange") != '\0' ?
 	    "exchange {exchange}[, key '{routing_key}']" : "default exchange[, key '{routing_key}']", route);
-	print_list("  bound to", "{type} {name}", json_object_get(route, "destinations"));
+	if (strcmp(text_member(route, "outcome"), "arrives") == 0)
+		print_list("  bound to", binding, json_object_get(route, "destinations"));
+	else if (*text_member(route, "exchange") != '\0')
+		print_list("  bound to", binding, json_object_get(route, "bindings"));
+	print_list("  route", "key [{?pattern}like ]'{routing_key}': {outcome}[ in queue {queue}][ ({reason})]",
+	    json_object_get(route, "routes"));
+}
+
+static void
+print_counts(const json_t *report)
+{
+	print_line("counts", json_integer_value(json_object_get(report, "consumers_waiting")) > 0 ?
+	    "ready {ready}, unacked {unacked}, consumers {consumers_active} active, {consumers_waiting} waiting" :
+	    "ready {ready}, unacked {unacked}, consumers {consumers}", report);
+	if (json_integer_value(json_object_get(report, "held")) > 0)
+		print_line("held", "{held}[{?messages_delayed}, delayed {messages_delayed}]"
+		    "[{?messages_dlx}, dead letters {messages_dlx}]", report);
+}
+
+/* Prints nothing for an empty list. */
+static void
+print_sentence(const char *label, const char *start, const json_t *subjects)
+{
+	size_t count = json_array_size(subjects);
+	struct text sentence;
+
+	if (count == 0)
+		return;
+	fputs(start, text_open(&sentence));
+	for (size_t i = 0; i < count; i++)
+		fprintf(sentence.out, " %s%s", json_string_value(json_array_get(subjects, i)),
+		    i + 1 == count ? "." : i + 2 == count ? " or" : ",");
+	print_wrapped(label, text_close(&sentence));
+	free(sentence.data);
+}
+
+static void
+print_findings(const json_t *report)
+{
+	const json_t *findings = json_object_get(report, "findings"), *checked = json_object_get(report, "checked");
+
+	if (json_array_size(findings) > 0)
+		print_list("findings", "{text}", findings);
+	else
+		print_sentence("findings", "No problem was found with", checked);
+	print_sentence(json_array_size(findings) + json_array_size(checked) > 0 ? "" : "findings",
+	    "It was not possible to check", json_object_get(report, "unchecked"));
 }
 
 void
 info_print(const json_t *report)
 {
-	const json_t *missing = json_object_get(report, "missing"), *findings = json_object_get(report, "findings");
+	const json_t *missing = json_object_get(report, "missing");
 	const json_t *age = json_object_get(report, "oldest_age_seconds");
 
 	print_line("queue", "{queue}, type {type}[{?durable}, durable][{?exclusive}, exclusive]"
@@ -140,21 +198,20 @@ info_print(const json_t *report)
 	print_line("broker", "{host} port {port}, cluster {cluster}, RabbitMQ {version}", report);
 	print_line("virtual host", "{vhost}", report);
 	print_settings(report);
-	print_line("counts", "ready {ready}, unacked {unacked}, consumers {consumers}", report);
+	print_counts(report);
 	print_line("per second", "in {rate_in}, out {rate_out}", report);
 	print_line("oldest", json_is_integer(age) ? "{} s" : json_is_false(age) ? "none" :
 	    "unknown (needs a classic queue, timestamps and statistics)", age);
 	print_list("bindings", "exchange {exchange}, key '{routing_key}'[, {arguments}]",
 	    json_object_get(report, "bindings"));
-	print_list("consumers", "[name {connection_name}, ]{host}:{port}, user {user}, prefetch {prefetch}"
+	print_list("consumers", "[name {connection_name}, ]{host}:{port}, user {user}"
+	    "[{?acknowledges}, prefetch {prefetch}][{!acknowledges}, does not acknowledge]"
+	    "[{?channel_prefetch}, channel prefetch {channel_prefetch}]"
 	    "[{?standby}, on standby]", json_object_get(report, "consumer_details"));
 	print_dead_letters(json_object_get(report, "dead_letters"));
-	print_list("retry, dead", "{queue}: ready {ready}[, policy {policy}]",
+	print_list("retry, dead", "{queue}: ready {ready}[{?held}, held {held}][, policy {policy}]",
 	    json_object_get(report, "related_queues"));
 	if (json_array_size(missing) > 0)
 		print_list("missing", "{}", missing);
-	if (json_array_size(missing) > 0 && json_array_size(findings) == 0)
-		print_wrapped("findings", "none in what is known");
-	else
-		print_list("findings", "{text}", findings);
+	print_findings(report);
 }

@@ -131,13 +131,6 @@ connect_for_counts(struct order_session *s)
 	return order_await(s, RMQ_READY, -1, &e) && !api_is_other_cluster(rmq_cluster_name(s->mq));
 }
 
-static void
-set_count(json_t *queue, const char *name, uint32_t count)
-{
-	text_set(queue, name, json_integer(count));
-	text_set(queue, "verified", json_true());
-}
-
 /*
  * Replaces the ready counts of the selected queues with those of AMQP, and returns how many are now current.  A zero on
  * which both sides agree is not verified further, since that takes a basic.get.
@@ -164,9 +157,9 @@ verify_counts(json_t *queues, bool (*is_selected)(const json_t *queue))
 			break;
 		if (e.code != 0 || (e.count != RMQ_COUNT_EXACT && !was_empty))
 			continue;
-		set_count(queue, "messages_ready", e.messages);
+		text_set(queue, "verified_ready", json_integer(e.messages));
 		if (is_selected == is_recountable)
-			set_count(queue, "consumers", e.consumers);
+			text_set(queue, "consumers", json_integer(e.consumers));
 		verified++;
 	}
 	if (s.mq != NULL)

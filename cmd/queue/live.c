@@ -21,7 +21,7 @@ depth_of(const struct row *row)
 {
 	double ready = row->metrics[ROW_READY], unacked = row->metrics[ROW_UNACKED];
 
-	return ready >= 0 && unacked >= 0 ? ready + unacked : ready;
+	return ready >= 0 && unacked >= 0 ? ready + unacked + (row->held > 0 ? row->held : 0) : ready;
 }
 
 static void

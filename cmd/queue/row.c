@@ -14,8 +14,8 @@ row_number(const json_t *object, const char *name)
 	return json_is_number(member) && value >= 0 && value < (double)INT64_MAX ? value : ROW_UNKNOWN;
 }
 
-static double
-rate(const json_t *queue, const char *name)
+double
+row_rate(const json_t *queue, const char *name)
 {
 	return row_number(json_object_get(json_object_get(queue, "message_stats"), name), "rate");
 }
@@ -28,7 +28,7 @@ rate_out(const json_t *queue)
 	double sum = ROW_UNKNOWN, part;
 
 	for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
-		if ((part = rate(queue, parts[i])) >= 0)
+		if ((part = row_rate(queue, parts[i])) >= 0)
 			sum = sum < 0 ? part : sum + part;
 	return sum;
 }
@@ -37,16 +37,23 @@ struct row
 row_from_api(const char *name, const json_t *queue)
 {
 	const char *type = text_member(queue, "type");
+	double verified = row_number(queue, "verified_ready");
 
-	if (!statistics_has_counts(queue) && json_object_get(queue, "verified") == NULL)
+	if (!statistics_has_counts(queue) && verified < 0)
 		queue = NULL;
 	return (struct row){ name, *type != '\0' ? type : "unknown", {
-		[ROW_READY] = row_number(queue, "messages_ready"),
+		[ROW_READY] = verified >= 0 ? verified : row_number(queue, "messages_ready"),
 		[ROW_UNACKED] = row_number(queue, "messages_unacknowledged"),
 		[ROW_CONSUMERS] = row_number(queue, "consumers"),
-		[ROW_RATE_IN] = rate(queue, "publish_details"),
+		[ROW_RATE_IN] = row_rate(queue, "publish_details"),
 		[ROW_RATE_OUT] = rate_out(queue),
-	} };
+	}, (double)statistics_held(queue) };
+}
+
+json_t *
+row_count_json(double count)
+{
+	return count < 0 ? json_null() : json_integer((json_int_t)count);
 }
 
 static json_t *
@@ -54,7 +61,7 @@ metric_json(const struct row *row, enum row_metric m)
 {
 	double value = row->metrics[m];
 
-	return value < 0 ? json_null() : m >= ROW_RATE_IN ? json_real(value) : json_integer((json_int_t)value);
+	return value >= 0 && m >= ROW_RATE_IN ? json_real(value) : row_count_json(value);
 }
 
 json_t *

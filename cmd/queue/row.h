@@ -13,9 +13,12 @@ enum row_metric { ROW_READY, ROW_UNACKED, ROW_CONSUMERS, ROW_RATE_IN, ROW_RATE_O
 struct row {
 	const char	*name, *type;
 	double		 metrics[ROW_METRICS];	/* negative: unknown */
+	double		 held;			/* see statistics_held() */
 };
 
 double		 row_number(const json_t *object, const char *name);	/* a member, or ROW_UNKNOWN */
+double		 row_rate(const json_t *queue, const char *name);	/* of a member of "message_stats" */
+json_t		*row_count_json(double count);				/* null if unknown */
 struct row	 row_from_api(const char *name, const json_t *queue);	/* borrows from both */
 json_t		*row_json(const struct row *row);
 

@@ -18,7 +18,7 @@ enum { COLLECT_SECS = 5 };
  * "reductions" is the work that the queue's process has done, and is written together with the counts.  "incoming" is
  * present even before the first sample, unless statistics are disabled.
  */
-static const char sample_query[] = COLUMNS ",reductions,incoming,"
+static const char sample_query[] = COLUMNS ",reductions,incoming,messages_ready,"
     "head_message_timestamp,message_bytes,messages_ram,messages_persistent,messages_paged_out";
 /* Only for classic queues: for others, this gives the last sample, or zeros if there is none. */
 static const char live_query[] = COLUMNS "&disable_stats=true&enable_queue_totals=true";
@@ -49,6 +49,19 @@ statistics_has_counts(const json_t *row)
 {
 	return !statistics_is_down(row) && (strcmp(text_member(row, "type"), "quorum") != 0 ||
 	    integer(row, "consumers") >= 0 || integer(row, "messages") > 0);
+}
+
+/* Unlike "messages_delayed" and "messages_dlx", the difference is also available without statistics. */
+int64_t
+statistics_held(const json_t *row)
+{
+	int64_t ready = integer(row, "messages_ready"), unacked = integer(row, "messages_unacknowledged");
+	int64_t total = integer(row, "messages");
+
+	if (strcmp(text_member(row, "type"), "quorum") != 0)
+		return *text_member(row, "type") != '\0' ? 0 : STATISTICS_UNKNOWN;
+	return statistics_has_counts(row) && ready >= 0 && unacked >= 0 && total - ready >= unacked ?
+	    total - ready - unacked : STATISTICS_UNKNOWN;
 }
 
 /* "messages" is collected at other moments than the timestamp, so only the members beside that prove an empty queue. */
@@ -83,6 +96,7 @@ statistics_from_sample(const json_t *row)
 		.sampled = json_object_get(row, "incoming") != NULL || integer(row, "reductions") >= 0,
 		.messages = integer(counts, "messages"),
 		.unacked = integer(counts, "messages_unacknowledged"),
+		.held = statistics_held(row),
 		.sample_id = integer(row, "reductions"),
 		.head_timestamp = integer(row, "head_message_timestamp"),
 	};
@@ -189,7 +203,7 @@ static int64_t
 measure_interval_secs(void)
 {
 	const struct api_request request = {
-		.method = "GET", .resource = "nodes", .vhost = api_no_vhost, .no_retry = true,
+		.method = "GET", .resource = "nodes", .vhost = api_no_vhost, .no_retry = true, .privileged = true,
 		.query = "node_stats_age=600&node_stats_incr=5&columns=running,context_switches_details.samples",
 		.end = rmq_now() + OPTIONAL_MS,
 	};

@@ -35,6 +35,7 @@ struct statistics {
 	int64_t	messages;	/* all that it holds, also delayed ones and dead letters on their way */
 	int64_t	unacked;
 	int64_t	sample_id;	/* differs between any two samples; the rest is from a sample too */
+	int64_t	held;
 	enum statistics_head head;
 	int64_t	head_timestamp;	/* in seconds */
 };
@@ -51,6 +52,7 @@ struct statistics statistics_fetch(const char *queue, bool one_of_many);
 struct statistics statistics_from_sample(const json_t *row);
 bool	statistics_is_down(const json_t *row);
 bool	statistics_has_counts(const json_t *row);	/* the row needs type, state, consumers and messages */
+int64_t	statistics_held(const json_t *row);	/* delayed messages, and dead letters that wait for their target */
 
 /*
  * Tries to make a classic queue's counts live by having the broker ask every queue; `reuse' accepts the reply to an

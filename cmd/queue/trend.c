@@ -50,8 +50,8 @@ trend_sparkline(const struct trend *t, bool utf8, char text[TREND_TEXT_SIZE])
 	}
 }
 
-static void
-format_duration(double seconds, char text[TREND_TEXT_SIZE])
+void
+trend_duration(double seconds, char text[TREND_TEXT_SIZE])
 {
 	int s = seconds < 1 ? 1 : seconds < MAX_DAYS * DAY ? (int)seconds : MAX_DAYS * DAY;
 
@@ -95,6 +95,6 @@ trend_forecast(const struct trend *t, char text[TREND_TEXT_SIZE])
 		return;
 	}
 	last = &t->samples[t->count - 1];
-	format_duration(last->depth * (double)(last->time_ms - peak->time_ms) / 1000 / (peak->depth - last->depth),
+	trend_duration(last->depth * (double)(last->time_ms - peak->time_ms) / 1000 / (peak->depth - last->depth),
 	    text);
 }

@@ -104,6 +104,8 @@ print_summary(const struct verdict *v, const struct verdict_queue *q)
 			printf(" (%s %.15g%s)", m == VERDICT_CONSUMERS ? "min" : "max",
 			    in_units(m, state == WARNING ? v->limits[m].warning : v->limits[m].critical), unit(m));
 	}
+	if (q->held > 0)
+		printf(", %lld held for a retry or for dead-lettering", (long long)q->held);
 	if (*q->reason != '\0') {
 		fputs(" (", stdout);
 		print_safely(q->reason, "|");

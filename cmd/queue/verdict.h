@@ -16,6 +16,7 @@ struct verdict_queue {
 	const char	*name;
 	bool		 missing;
 	int64_t		 values[VERDICT_METRICS];	/* negative: unknown */
+	int64_t		 held;				/* see statistics_held() */
 	char		 reason[512];			/* why something is unknown */
 };
 

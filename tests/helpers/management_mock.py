@@ -70,6 +70,12 @@ def reply(behaviour, number, requests, login, totals):
         "unknown": (404, '{"reason": "Not Found"}'),
         "unsampled": classic(incoming=[]),
         "unlisted": classic(incoming=[], reductions=1),
+        "just-started": classic(exclusive=True, messages_ready=9, messages_unacknowledged=1, consumers=1,
+                                consumer_details=[{"prefetch_count": 1}], message_stats={"ack_details": {"rate": 0}},
+                                messages_unacknowledged_details={"samples": [{"sample": n} for n in (1, 1, 0)]}),
+        "dlx-unread": classic(incoming=[], arguments={"x-dead-letter-exchange": "x"}, effective_policy_definition={}),
+        "dlx-plugin": classic(incoming=[], arguments={"x-dead-letter-exchange": "q"}, effective_policy_definition={}),
+        "dlx-no-policy": classic(incoming=[], arguments={"x-dead-letter-exchange": ""}),
         "no-search": (503, "") if requests > 1 else fine,
         "flaky": (503, "") if requests == 2 else fine,
         "restarts": (404, '{"reason": "Not Found"}') if requests == 2 else fine,
@@ -111,7 +117,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return
         _, vhost, *name = url.path.split("/api/")[-1].split("/")
         body = body.replace('{"name":', f'{{"vhost": {json.dumps(urllib.parse.unquote(vhost))}, "name":')
-        if name and status == 200:
+        if name[1:] == ["bindings", "source"]:
+            body = json.dumps([{"destination_type": "queue", "destination": "sink", "routing_key": "1"}])
+        elif name and status == 200:
             body = json.dumps(json.loads(body)["items"][0])
         self.send_response(status)
         self.send_header("Location", "/followed?page=1")

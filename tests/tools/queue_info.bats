@@ -3,31 +3,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../broker
-
-setup_file() { new_vhost; }
-teardown() { end_spawned; }
-
-setup() {
-	need_control management
-	cd "$BATS_TEST_TMPDIR" || return
-	AMQP_MANAGEMENT_URL=$("$broker" management-url)
-	export AMQP_MANAGEMENT_URL LC_ALL=C.UTF-8 no_proxy='*' XDG_CONFIG_HOME=$PWD
-}
-
-finds() { [ "$(queue info -J "$1" | grep -o '"code":"[a-z_]*' | cut -c 9- | xargs)" = "$2" ]; } # QUEUE CODES
-shows() { queue info "${@:2}" | grep -E "$1"; }                                                # PATTERN ARG...
-
-says() { # QUEUE TEXT...
-	local text
-	run -0 queue info "$1"
-	for text in "${@:2}"; do [[ $output == *"$text"* ]] || return; done
-}
-
-spawn_mock() {
-	spawn mock /usr/bin/python3 "$tests/helpers/management_mock.py" 127.0.0.1 0
-	await 30 test -s mock.out
-	api=http://127.0.0.1:$(cat mock.out)
-}
+load queue_info
 
 @test "queue info shows current counts and bindings, and takes no message" {
 	queue declare --queue-type classic --message-ttl 1h plain
@@ -53,7 +29,7 @@ spawn_mock() {
 	says refusing 'At its length limit the queue refuses new messages.'
 	queue declare --queue-type classic --dead-letter-exchange '' --dead-letter-routing-key nobody named
 	finds named 'no_consumer dead_letters_unroutable'
-	says named "Dead letters go to 'nobody', which does not exist."
+	says named "Dead letters are dropped, because queue 'nobody' does not exist."
 	queue declare --queue-type classic --message-ttl 1h --dead-letter-exchange dlx --dead-letter-routing-key k routed
 	finds routed 'no_consumer dead_letter_exchange_missing'
 	says routed "Dead letters reach no queue, because exchange 'dlx' does not exist."
@@ -63,7 +39,8 @@ spawn_mock() {
 	queue bind limited dlx other
 	finds routed 'no_consumer dead_letters_unroutable'
 	queue bind limited dlx k
-	finds routed no_consumer
+	soon finds routed 'no_consumer dead_letters_expire'
+	says routed "they expire in queue 'limited', which has no dead-letter exchange"
 	shows 'bound to +queue limited' routed
 }
 
@@ -74,7 +51,7 @@ spawn_mock() {
 	for _ in 1 2 3; do publish_pika '' busy x '{"timestamp": 1000}'; done
 	spawn w worker -q busy -p 1 --connection-name billing -- sleep 600
 	await 60 finds busy at_prefetch
-	says busy 'All consumers are at their prefetch limit, and get no more messages until they acknowledge one.'
+	soon says busy 'Consumers hold 1 message, and have acknowledged none in the last few seconds. They get no more messages until they acknowledge one.'
 	await 60 shows '^consumers +name billing, .*:[0-9]+, user .*, prefetch 1$' busy
 	await 60 shows '^oldest +[0-9]{10} s$' busy
 	add_guest info_reader
@@ -95,7 +72,7 @@ spawn_mock() {
 	await 60 shows 'jobs.dead: ready 1' jobs
 	"$broker" ctl set_policy -p "$VHOST" wide '^jobs' '{"delivery-limit": 5, "dead-letter-exchange": "other"}'
 	await 60 finds jobs 'no_consumer policy_on_retry_queue policy_on_return_exchange'
-	await 60 says jobs "'wide' reaches retry or dead queues, such as" 'An expiry, TTL or limit in it can drop their messages.' \
+	await 60 says jobs "'wide' reaches retry or dead queues, such as" 'Its delivery-limit can drop or delay their messages.' \
 		"'wide' reaches the return exchange" 'If it federates, returned messages are copied to the other site.'
 	await 60 shows 'delivery-limit = 5 \(policy\)' jobs
 	shows "dead-letter-exchange = '' \\(argument\\)" jobs
@@ -106,7 +83,8 @@ spawn_mock() {
 @test "without the API, the rest is unknown" {
 	spawn_mock
 	queue declare --queue-type classic --message-ttl 1h bare
-	AMQP_MANAGEMENT_URL=$api/down says bare 'ready unknown' 'operator policy unknown' 'none in what is known' \
+	AMQP_MANAGEMENT_URL=$api/down says bare 'ready unknown' 'operator policy unknown' \
+		'findings      It was not possible to check alarms, consumers, held messages, limits, dead-letter routes or policies.' \
 		"Settings, rates, bindings, consumers' details and retry queues need the management API" \
 		"AMQP reports no messages and no consumers, as it also does for an unavailable queue; 'queue stat' verifies that."
 	AMQP_MANAGEMENT_URL=$api/fine says bare 'unexpected reply'

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: MIT */
+/* findings - why messages wait or get lost, judged from a report (info.h).  Unknown values prove nothing. */
+#ifndef QUEUE_FINDINGS_H
+#define QUEUE_FINDINGS_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+enum finding_time { FINDING_POSSIBLE, FINDING_NOW };
+
+void	findings_collect(json_t *report);	/* sets "findings", "checked" and "unchecked" */
+void	findings_add(json_t *report, enum finding_time time, const char *code, const char *format, ...)
+	    __attribute__((format(printf, 4, 5)));
+
+/* Each returns false if a value that it needs is unknown. */
+bool	findings_check_consumers(json_t *report);
+bool	findings_check_limits(json_t *report);
+bool	findings_check_dead_letters(json_t *report);
+bool	findings_check_policies(json_t *report);
+
+#endif

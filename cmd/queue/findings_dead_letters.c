@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: MIT */
+/* queue info: dead letters that do not reach a queue, or do not stay in it */
+
+#include <string.h>
+
+#include "management/text.h"
+#include "queue/findings.h"
+#include "queue/info.h"
+
+static bool
+has_outcome(const json_t *fate, const char *outcome)
+{
+	return strcmp(text_member(fate, "outcome"), outcome) == 0;
+}
+
+/* NULL if the fate is no finding. */
+static const char *
+predicate(const json_t *fate)
+{
+	return has_outcome(fate, "dropped") ? "are dropped" : has_outcome(fate, "held") ? "are held back" :
+	    has_outcome(fate, "depends") ? "may reach no queue" : NULL;
+}
+
+static bool
+dead_letters_at_a_limit(const json_t *report)
+{
+	return info_has_limit(report, "message-ttl") || info_has_limit(report, "delivery-limit") ||
+	    (info_has_length_limit(report) && !info_setting_is(report, "overflow", "reject-publish"));
+}
+
+static void
+add_unroutable(json_t *report, const json_t *dead_letters, const json_t *route)
+{
+	if (!has_outcome(dead_letters, "depends"))
+		findings_add(report, FINDING_POSSIBLE, "dead_letters_unroutable", "Dead letters %s, because %s.",
+		    predicate(route), text_member(route, "reason"));
+	else
+		findings_add(report, FINDING_POSSIBLE, "dead_letters_at_risk", "Dead letters with the key '%s' %s, "
+		    "because %s.", text_member(route, "routing_key"), predicate(route), text_member(route, "reason"));
+}
+
+/* Each kind of finding is made for the first key that has it; the report lists the routes of all keys. */
+bool
+findings_check_dead_letters(json_t *report)
+{
+	const json_t *dead_letters = json_object_get(report, "dead_letters"), *route, *unroutable = NULL, *lost = NULL;
+	const char *cause = dead_letters_at_a_limit(report) ? "after_limit" : "after_rejection";
+	bool checked = !json_is_null(dead_letters);
+	size_t i;
+
+	json_array_foreach(json_object_get(dead_letters, "routes"), i, route) {
+		checked = checked && !has_outcome(route, "unchecked") &&
+		    !has_outcome(json_object_get(route, cause), "unchecked");
+		if (unroutable == NULL && predicate(route) != NULL)
+			unroutable = route;
+		if (lost == NULL && has_outcome(route, "arrives") && predicate(json_object_get(route, cause)) != NULL)
+			lost = route;
+	}
+	if (json_is_false(json_object_get(dead_letters, "exists")))
+		findings_add(report, FINDING_POSSIBLE, "dead_letter_exchange_missing", "Dead letters reach no queue, "
+		    "because exchange '%s' does not exist.", text_member(dead_letters, "exchange"));
+	else if (unroutable != NULL)
+		add_unroutable(report, dead_letters, unroutable);
+	if ((route = json_object_get(lost, cause)) != NULL)
+		findings_add(report, FINDING_POSSIBLE,
+		    json_is_true(json_object_get(route, "cycle")) ? "dead_letter_cycle" : "dead_letters_expire",
+		    "Unless they are consumed in time, dead letters with the key '%s' %s, because %s.",
+		    text_member(lost, "routing_key"), predicate(route), text_member(route, "reason"));
+	return checked;
+}

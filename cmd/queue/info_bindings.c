@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: MIT */
+/* queue info: the exchanges that a queue is bound to */
+
+#include <string.h>
+
+#include <rmq.h>
+
+#include "management/lookup.h"
+#include "management/text.h"
+#include "queue/info.h"
+#include "queue/objects.h"
+
+/* Without the implicit binding to the default exchange. */
+static json_t *
+fetch_bindings(const char *queue)
+{
+	json_t *rows = lookup_list("queues", queue, "bindings"), *row;
+	json_t *bindings = json_is_array(rows) ? json_array() : json_null();
+	size_t i;
+
+	json_array_foreach(rows, i, row)
+		if (*text_member(row, "source") != '\0')
+			text_append(bindings, json_pack("{s:s,s:s,s:O?}", "exchange", text_member(row, "source"),
+			    "routing_key", text_member(row, "routing_key"),
+			    "arguments", json_object_get(row, "arguments")));
+	json_decref(rows);
+	return bindings;
+}
+
+/* A return exchange exists only while it is bound to its queue. */
+static json_t *
+fetch_return_exchange(const char *queue, const json_t *bindings)
+{
+	json_t *binding, *exchange, *policy;
+	size_t i, len = strlen(queue);
+
+	json_array_foreach(bindings, i, binding) {
+		const char *name = text_member(binding, "exchange");
+
+		if (strncmp(name, queue, len) != 0 || strcmp(name + len, RMQ_RETURN_SUFFIX) != 0)
+			continue;
+		exchange = objects_exchange(name);
+		policy = json_object_get(exchange, "policy");
+		return json_pack("{s:s,s:O}", "exchange", name, "policy",
+		    json_is_string(policy) ? policy : json_is_object(exchange) ? json_false() : json_null());
+	}
+	return json_is_array(bindings) ? json_false() : json_null();
+}
+
+void
+info_add_bindings(json_t *report, const json_t *row)
+{
+	const char *queue = text_member(report, "queue");
+	json_t *bindings = json_is_object(row) ? fetch_bindings(queue) : json_null();
+
+	text_set(report, "bindings", bindings);
+	info_add_dead_letters(report);
+	text_set(report, "return_exchange", fetch_return_exchange(queue, bindings));
+}

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: MIT */
+/* queue info: the keys that a queue's dead letters can have, and the route of each */
+
+#include <string.h>
+
+#include "management/text.h"
+#include "message/topic.h"
+#include "queue/info.h"
+#include "queue/objects.h"
+#include "queue/walk.h"
+
+static const struct walk_key any_key = { "#", true };
+
+static struct walk_key
+key_admitted_by(const json_t *binding)
+{
+	const char *type = text_member(objects_exchange(text_member(binding, "exchange")), "type");
+	const char *key = text_member(binding, "routing_key");
+
+	if (strcmp(type, "topic") == 0)
+		return (struct walk_key){ key, topic_has_wildcard(key) };
+	return strcmp(type, "direct") == 0 ? (struct walk_key){ key, false } : any_key;
+}
+
+static void
+add_route(json_t *routes, struct walk walk, struct walk_key key)
+{
+	json_t *route;
+	size_t i;
+
+	json_array_foreach(routes, i, route)
+		if (strcmp(text_member(route, "routing_key"), key.text) == 0 &&
+		    json_is_true(json_object_get(route, "pattern")) == key.is_pattern)
+			return;
+	route = fate_json(walk_dead_letter(walk, key));
+	text_set(route, "routing_key", json_string(key.text));
+	text_set(route, "pattern", json_boolean(key.is_pattern));
+	walk.destinations = NULL;
+	walk.follow_ttl = true;
+	text_set(route, "after_rejection", fate_json(walk_dead_letter(walk, key)));
+	walk.rejected = false;
+	text_set(route, "after_limit", fate_json(walk_dead_letter(walk, key)));
+	text_append(routes, route);
+}
+
+/* Without a dead-letter key, a message keeps the key with which it came through a binding or the default exchange. */
+static json_t *
+find_routes(const json_t *report, const char *key, json_t *destinations)
+{
+	const struct walk walk = { report, .rejected = true, .destinations = destinations };
+	const json_t *bindings = key == NULL ? json_object_get(report, "bindings") : NULL, *binding;
+	json_t *routes = text_check(json_array());
+	size_t i;
+
+	if (json_is_null(bindings))
+		add_route(routes, walk, any_key);
+	json_array_foreach(bindings, i, binding)
+		add_route(routes, walk, key_admitted_by(binding));
+	add_route(routes, walk, (struct walk_key){ key != NULL ? key : text_member(report, "queue"), false });
+	return routes;
+}
+
+static const char *
+common_outcome(const json_t *routes)
+{
+	const char *outcome = text_member(json_array_get(routes, 0), "outcome");
+	const json_t *route;
+	size_t i;
+
+	json_array_foreach(routes, i, route)
+		if (strcmp(text_member(route, "outcome"), outcome) != 0)
+			return "depends";
+	return outcome;
+}
+
+static json_t *
+describe_bindings(const char *exchange)
+{
+	const json_t *rows = json_is_false(objects_exchange(exchange)) ? NULL : objects_bindings(exchange), *row;
+	json_t *bindings = json_is_null(rows) ? json_null() : json_array();
+	size_t i;
+
+	json_array_foreach(rows, i, row)
+		text_append(bindings, walk_describe_binding(row));
+	return bindings;
+}
+
+static json_t *
+describe(const json_t *report, const char *name, const char *key)
+{
+	json_t *exchange = *name != '\0' ? objects_exchange(name) : json_true();
+	json_t *destinations = text_check(json_array()), *routes = find_routes(report, key, destinations);
+	const char *outcome = common_outcome(routes);
+
+	if ((*name == '\0' && key == NULL) ||
+	    (json_array_size(destinations) == 0 && !json_is_false(exchange) && strcmp(outcome, "unchecked") == 0)) {
+		json_decref(destinations);
+		destinations = json_null();
+	}
+	return json_pack("{s:s,s:o,s:O,s:o,s:o,s:s,s:o}", "exchange", name,
+	    "routing_key", key != NULL ? json_string(key) : json_false(),
+	    "exists", json_is_object(exchange) ? json_true() : exchange, "destinations", destinations,
+	    "bindings", describe_bindings(name), "outcome", outcome, "routes", routes);
+}
+
+void
+info_add_dead_letters(json_t *report)
+{
+	const char *exchange = json_string_value(info_setting(report, "dead-letter-exchange"));
+	const char *key = json_string_value(info_setting(report, "dead-letter-routing-key"));
+	json_t *none = json_is_null(json_object_get(report, "policy")) ? json_null() : json_false();
+
+	text_set(report, "dead_letters",
+	    exchange != NULL && !info_has_type(report, "stream") ? describe(report, exchange, key) : none);
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * objects - a cache of the queues, exchanges and policies that `queue info' reads from the management API
+ *
+ * The results are borrowed.  As in lookup.h, JSON null means unknown, and JSON false that there is no such object.
+ */
+#ifndef QUEUE_OBJECTS_H
+#define QUEUE_OBJECTS_H
+
+#include <jansson.h>
+
+json_t	*objects_queue(const char *name);	/* with the three samples of the last 10 s */
+json_t	*objects_exchange(const char *name);
+json_t	*objects_bindings(const char *source_exchange);
+json_t	*objects_policies(const char *resource);	/* "policies" or "operator-policies" */
+json_t	*objects_policy_definition(const char *resource, const char *name);	/* NULL if unknown */
+
+#endif

@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: MIT
+# Limits, policies, alarms and held messages in queue info, list and check.
+# bats file_tags=slow
+
+bats_require_minimum_version 1.5.0
+load ../broker
+load queue_info
+
+watermark() { "$broker" ctl eval "vm_memory_monitor:set_vm_memory_high_watermark($1)." >/dev/null; }
+
+teardown() {
+	end_spawned
+	[ -z "${alarmed:-}" ] || watermark 0.4
+}
+
+is_not_shown_empty() { # QUEUE
+	run -0 queue info "$1"
+	[[ $output != *'oldest        none'* ]]
+	listed() { [[ $(on_terminal "queue list $1 2>/dev/null") =~ out/s\ +held.*quorum\ +0\ +0\ .*\ 3[[:space:]]*$ ]]; }
+	soon listed "$1"
+	[ "$(queue list "$1" | wc -w)" -eq 7 ]
+	run -0 queue check --max-unacked 1 "$1"
+	[[ $output == *'unacked 0, 3 held for a retry or for dead-lettering |'* ]]
+}
+
+@test "dead letters that wait for their target are shown" {
+	fill waiting 3 --queue-type quorum --message-ttl 1 --overflow reject-publish --dead-letter-strategy at-least-once \
+		--dead-letter-exchange '' --dead-letter-routing-key nowhere
+	soon says waiting 'held          3, dead letters 3' 'Dead letters are waiting until their target accepts them (3).' \
+		"Dead letters are held back, because queue 'nowhere' does not exist."
+	is_not_shown_empty waiting
+}
+
+@test "delayed retries are shown, and a policy decides their type" {
+	need_control ctl vhosts
+	can_delay || skip 'needs RabbitMQ 4.3'
+	worker -q native --retry-type=native --delays 10m --attempts 2 --setup
+	seq 3 | send -l -q native
+	spawn w worker -q native --retry-type=native --delays 10m --attempts 2 -- false
+	soon says native 'held          3, delayed 3' 'Messages are waiting for a delayed retry (3).'
+	is_not_shown_empty native
+	"$broker" ctl set_policy -p "$VHOST" native '^native$' '{"delayed-retry-type": "disabled"}'
+	soon says native 'delayed-retry-type = disabled (policy)'
+}
+
+@test "what a limit does now comes before what it could do" {
+	fill refusing 2 --queue-type classic --max-length 2 --overflow reject-publish --dead-letter-exchange absent
+	fill dropping 3 --queue-type quorum --max-length 2 --overflow reject-publish-dlx --delivery-limit 3
+	fill expiring 1 --queue-type classic --expires 1h
+	queue declare --queue-type stream --max-age 1h retained
+	soon finds refusing 'no_consumer length_limit_rejects dead_letter_exchange_missing'
+	says refusing 'The queue is full, and refuses new messages.'
+	soon finds dropping 'no_consumer length_limit_drops delivery_limit_drops'
+	says dropping 'The queue is full, and drops its oldest messages as new ones arrive.'
+	[ "$(receive -q dropping -c 1)" = 2 ]
+	soon says expiring 'The queue expires when it has been unused for 3600 s. Its messages are then deleted, not dead-lettered.'
+	says retained 'At its size or age limit the stream drops its oldest messages, read or not.'
+}
+
+@test "the recommended policy is harmless, and a policy's expiry wins before 4.0" {
+	local expiry='3600000 (argument)'
+	need_control ctl vhosts
+	"$broker" ctl set_policy -p "$VHOST" --priority 10 --apply-to queues tasks-failed \
+		'^tasks\.(dead|retry\.|delay\.)' '{"overflow": "reject-publish"}'
+	"$broker" ctl set_policy -p "$VHOST" lease '^leased$' '{"expires": 7200000}'
+	worker -q tasks --attempts 2 --delays 77s --setup
+	queue declare --queue-type quorum --expires 1h leased
+	soon says tasks 'tasks.retry.77s: ready 0, policy tasks-failed' 'tasks.dead: ready 0, policy tasks-failed'
+	finds tasks no_consumer
+	[[ $(peer version) != 3.* ]] || expiry='7200000 (policy)'
+	soon says leased 'policy        lease' "expires = $expiry"
+}
+
+# bats test_tags=harm
+@test "an alarm is named" {
+	need_control ctl
+	queue declare --queue-type classic quiet
+	alarmed=1
+	watermark 0.0001
+	soon finds quiet 'alarm no_consumer'
+	says quiet ' has a memory alarm, so the broker blocks publishers.'
+}
