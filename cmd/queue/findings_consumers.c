@@ -17,10 +17,9 @@ find_unlimited(const json_t *consumers)
 	size_t i;
 
 	json_array_foreach(consumers, i, consumer)
-		if (row_number(consumer, "prefetch") == 0 && row_number(consumer, "channel_prefetch") <= 0 &&
-		    json_is_true(json_object_get(consumer, "acknowledges")) &&
+		if (row_number(consumer, "prefetch") == 0 && json_is_true(json_object_get(consumer, "acknowledges")) &&
 		    !json_is_true(json_object_get(consumer, "standby")) &&
-		    (found == NULL || row_number(consumer, "channel_unacked") > row_number(found, "channel_unacked")))
+		    (found == NULL || row_number(consumer, "unacked") > row_number(found, "unacked")))
 			found = consumer;
 	return found;
 }
@@ -98,14 +97,15 @@ check_progress(json_t *report)
 	return true;
 }
 
+/* The API hides a prefetch per channel, which only classic queues support.  Messages that stay ready reveal it. */
 static void
 check_prefetch(json_t *report)
 {
 	const json_t *consumer = find_unlimited(json_object_get(report, "consumer_details"));
 	double unacked = row_number(report, "unacked");
-	bool holds_all = row_number(consumer, "channel_unacked") >= unacked;
+	bool holds_all = row_number(consumer, "unacked") >= unacked;
 
-	if (consumer != NULL && unacked > 1)
+	if (consumer != NULL && unacked > 1 && !(info_has_type(report, "classic") && row_number(report, "ready") > 0))
 		findings_add(report, holds_all ? FINDING_NOW : FINDING_POSSIBLE, "no_prefetch", "One consumer, %s:%.0f,"
 		    " has no prefetch limit of its own, and %s %.0f unacknowledged messages.",
 		    text_member(consumer, "host"), row_number(consumer, "port"), holds_all ? "holds all" :

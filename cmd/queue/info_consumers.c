@@ -7,6 +7,7 @@
 #include "queue/row.h"
 
 enum { MAX_DETAILED = 100 };	/* each takes up to two requests */
+enum { RECENT_SAMPLES = 3 };	/* they span 10 s, by which the rates can lag */
 
 /* Another user's connections and channels need the monitoring tag.  The broker logs each refusal, so one is enough. */
 static json_t *
@@ -20,7 +21,7 @@ fetch_private(const char *resource, const char *name, const char *user, json_t *
 	return row;
 }
 
-/* A consumer without a prefetch of its own can still be limited by its channel. */
+/* The broker counts unacknowledged messages by channel, so the number is a consumer's only if it is alone there. */
 static json_t *
 describe(const json_t *details, bool detailed, json_t *hidden_users)
 {
@@ -34,14 +35,13 @@ describe(const json_t *details, bool detailed, json_t *hidden_users)
 		channel = fetch_private("channels", text_member(peer, "name"), user, hidden_users);
 	properties = json_object_get(connection, "client_properties");
 	name = json_object_get(properties, "connection_name");
-	consumer = json_pack("{s:O?,s:O?,s:O?,s:O?,s:O?,s:O?,s:b,s:O?,s:O?}",
+	consumer = json_pack("{s:O?,s:O?,s:O?,s:O?,s:O?,s:O?,s:b,s:O?}",
 	    "connection_name", name == NULL && properties != NULL ? json_false() : name,
 	    "host", json_object_get(peer, "peer_host"), "port", json_object_get(peer, "peer_port"),
 	    "user", json_object_get(peer, "user"), "prefetch", json_object_get(details, "prefetch_count"),
 	    "acknowledges", json_object_get(details, "ack_required"),
 	    "standby", json_is_false(json_object_get(details, "active")),
-	    "channel_prefetch", json_object_get(channel, "global_prefetch_count"),
-	    "channel_unacked", json_array_size(json_object_get(channel, "consumer_details")) == 1 ?
+	    "unacked", json_array_size(json_object_get(channel, "consumer_details")) == 1 ?
 	    json_object_get(channel, "messages_unacknowledged") : NULL);
 	json_decref(channel);
 	json_decref(connection);
@@ -54,17 +54,15 @@ rate_json(const json_t *row, const char *name)
 	return row_rate(row, name) >= 0 ? json_real(row_rate(row, name)) : json_null();
 }
 
-/* Null for a queue that is too young to have all of its samples. */
 static json_t *
 lowest_sample(const json_t *row, const char *name)
 {
-	const json_t *samples = json_object_get(json_object_get(row, name), "samples"), *sample;
-	double lowest = row_number(json_array_get(samples, 2), "sample");
-	size_t i;
+	const json_t *samples = json_object_get(json_object_get(row, name), "samples");
+	double lowest = row_number(json_array_get(samples, 0), "sample");
 
-	json_array_foreach(samples, i, sample)
-		if (row_number(sample, "sample") < lowest)
-			lowest = row_number(sample, "sample");
+	for (size_t i = 1; i < RECENT_SAMPLES; i++)
+		if (row_number(json_array_get(samples, i), "sample") < lowest)
+			lowest = row_number(json_array_get(samples, i), "sample");
 	return row_count_json(lowest);
 }
 

@@ -206,7 +206,6 @@ info_print(const json_t *report)
 	    json_object_get(report, "bindings"));
 	print_list("consumers", "[name {connection_name}, ]{host}:{port}, user {user}"
 	    "[{?acknowledges}, prefetch {prefetch}][{!acknowledges}, does not acknowledge]"
-	    "[{?channel_prefetch}, channel prefetch {channel_prefetch}]"
 	    "[{?standby}, on standby]", json_object_get(report, "consumer_details"));
 	print_dead_letters(json_object_get(report, "dead_letters"));
 	print_list("retry, dead", "{queue}: ready {ready}[{?held}, held {held}][, policy {policy}]",

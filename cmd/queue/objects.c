@@ -40,7 +40,7 @@ find_by_name(const json_t *rows, const char *name)
 static json_t *
 fetch_queue(const char *name)
 {
-	json_t *row = lookup_row("queues", name, "lengths_age=10&lengths_incr=5"), *plain;
+	json_t *row = lookup_row("queues", name, "lengths_age=30&lengths_incr=5"), *plain;
 
 	statistics_enabled = statistics_enabled || statistics_from_sample(row).sampled;
 	if (!json_is_object(row) || json_object_get(row, "effective_policy_definition") != NULL)

@@ -9,7 +9,7 @@
 
 #include <jansson.h>
 
-json_t	*objects_queue(const char *name);	/* with the three samples of the last 10 s */
+json_t	*objects_queue(const char *name);	/* with recent samples of its lengths, the newest first */
 json_t	*objects_exchange(const char *name);
 json_t	*objects_bindings(const char *source_exchange);
 json_t	*objects_policies(const char *resource);	/* "policies" or "operator-policies" */

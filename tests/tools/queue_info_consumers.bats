@@ -13,7 +13,7 @@ consume() { spawn "$1" /usr/bin/python3 "$tests/tools/queue_info_consumer.py" "$
 	fill celery 10 --queue-type classic
 	consume celery hold 4 channel
 	soon finds celery at_prefetch
-	soon says celery 'prefetch 0, channel prefetch 4' 'Consumers hold 4 messages, and have acknowledged none'
+	soon says celery 'Consumers hold 4 messages, and have acknowledged none'
 }
 
 @test "one consumer holds everything, or is the single active one" {
