@@ -15,6 +15,7 @@ static const struct {
 	[FATE_EXCHANGE_LOOP] = { "the route leads back to exchange", "" },
 	[FATE_EXPIRES] = { "they expire in queue", ", which has no dead-letter exchange" },
 	[FATE_CYCLE] = { "they would return to queue", " in a cycle without a rejection" },
+	[FATE_OLD_STREAM] = { "stream", " takes only at-least-once dead letters before RabbitMQ 3.12" },
 	[FATE_BY_MESSAGE] = { "their key or headers decide the route at exchange", "" },
 	[FATE_FULL] = { "queue", " is full" },
 	[FATE_UNKNOWN_EXCHANGE] = { "exchange", " could not be read" },

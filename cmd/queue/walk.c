@@ -21,6 +21,7 @@ struct hop {
 	const char	*name;
 	bool		 is_queue;
 	struct walk_key	 key;
+	bool		 at_least_once;	/* the strategy of the last queue */
 };
 
 static struct fate leave_queue(struct walk *w, const json_t *queue, struct hop hop);
@@ -91,6 +92,7 @@ static struct fate
 enter_queue(struct walk *w, const struct hop *from, const char *name)
 {
 	bool is_origin = strcmp(name, text_member(w->report, "queue")) == 0;
+	unsigned version = rmq_parse_version(text_member(w->report, "version"));
 	json_t *row = objects_queue(name);
 	const json_t *queue, *full;
 
@@ -101,12 +103,14 @@ enter_queue(struct walk *w, const struct hop *from, const char *name)
 		return (struct fate){ FATE_UNROUTED, FATE_NO_QUEUE, name };
 	if (json_is_null(row) || statistics_is_down(row))
 		return (struct fate){ FATE_ANY, FATE_UNKNOWN_QUEUE, name };
+	if (info_has_type(row, "stream") && !from->at_least_once && version != 0 && version < RMQ_VERSION(3, 12))
+		return (struct fate){ FATE_DROPPED, FATE_OLD_STREAM, name };
 	queue = is_origin ? w->report : describe_queue(w, row);
 	full = info_is_full(queue, row);
 	if (!json_is_false(full))
 		return (struct fate){ FATE_ANY, json_is_true(full) ? FATE_FULL : FATE_UNKNOWN_QUEUE, name };
 	if (w->follow_ttl && !is_origin && info_has_limit(queue, "message-ttl") && !info_has_type(queue, "stream"))
-		return leave_queue(w, queue, (struct hop){ from, name, true, from->key });
+		return leave_queue(w, queue, (struct hop){ from, name, true, .key = from->key });
 	return (struct fate){ FATE_ARRIVES, FATE_NO_REASON, name };
 }
 
@@ -164,6 +168,7 @@ follow_bindings(struct walk *w, const struct hop *hop, const json_t *exchange, c
 static struct fate
 enter_exchange(struct walk *w, const struct hop *from, const char *name)
 {
+	const struct hop here = { from, name, false, from->key, from->at_least_once };
 	const json_t *exchange = objects_exchange(name);
 
 	for (const struct hop *hop = from; !hop->is_queue; hop = hop->previous)
@@ -175,7 +180,7 @@ enter_exchange(struct walk *w, const struct hop *from, const char *name)
 		return (struct fate){ FATE_UNROUTED, FATE_NO_EXCHANGE, name };
 	if (json_is_null(exchange) || json_is_null(objects_bindings(name)))
 		return (struct fate){ FATE_ANY, FATE_UNKNOWN_EXCHANGE, name };
-	return follow_bindings(w, &(struct hop){ from, name, false, from->key }, exchange, objects_bindings(name));
+	return follow_bindings(w, &here, exchange, objects_bindings(name));
 }
 
 static struct fate
@@ -194,17 +199,17 @@ leave_queue(struct walk *w, const json_t *queue, struct hop hop)
 {
 	const char *exchange = json_string_value(info_setting(queue, "dead-letter-exchange"));
 	const char *key = json_string_value(info_setting(queue, "dead-letter-routing-key"));
-	bool keeps = info_has_type(queue, "quorum") && info_rejects_publishes(queue) &&
-	    info_setting_is(queue, "dead-letter-strategy", "at-least-once");
 	struct fate fate;
 
 	if (exchange == NULL)
 		return (struct fate){ FATE_DROPPED, FATE_EXPIRES, hop.name };
 	if (key != NULL)
 		hop.key = (struct walk_key){ key, false };
+	hop.at_least_once = info_has_type(queue, "quorum") && info_rejects_publishes(queue) &&
+	    info_setting_is(queue, "dead-letter-strategy", "at-least-once");
 	fate = *exchange != '\0' ? enter_exchange(w, &hop, exchange) : enter_default_exchange(w, &hop);
 	if (fate.outcomes & FATE_UNROUTED)
-		fate.outcomes = (fate.outcomes - FATE_UNROUTED) | (keeps ? FATE_HELD : FATE_DROPPED);
+		fate.outcomes = (fate.outcomes - FATE_UNROUTED) | (hop.at_least_once ? FATE_HELD : FATE_DROPPED);
 	return fate;
 }
 
@@ -212,7 +217,7 @@ struct fate
 walk_dead_letter(struct walk walk, struct walk_key key)
 {
 	const char *name = text_member(walk.report, "queue");
-	struct fate fate = leave_queue(&walk, walk.report, (struct hop){ NULL, name, true, key });
+	struct fate fate = leave_queue(&walk, walk.report, (struct hop){ NULL, name, true, .key = key });
 
 	return info_knows_settings(walk.report) ? fate : (struct fate){ FATE_ANY, FATE_UNKNOWN_QUEUE, name };
 }

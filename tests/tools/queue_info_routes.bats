@@ -62,6 +62,15 @@ classic() { queue declare --queue-type classic "$@"; }
 	finds backoff no_consumer
 }
 
+@test "an old broker drops dead letters on their way to a stream" {
+	local answer='arrives in queue archive'
+	queue declare --queue-type stream archive
+	classic archived --dead-letter-exchange '' --dead-letter-routing-key archive
+	[[ $(peer version) != 3.1[01].* ]] ||
+		answer="dropped (stream 'archive' takes only at-least-once dead letters before RabbitMQ 3.12)"
+	says archived "$answer"
+}
+
 @test "a full target, and routes that cannot be checked" {
 	fill brimming 1 --queue-type classic --max-length 1 --overflow reject-publish
 	classic feeder --dead-letter-exchange '' --dead-letter-routing-key brimming
