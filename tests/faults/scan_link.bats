@@ -16,8 +16,8 @@ setup() {
 	queue declare "$t"
 }
 
-fill() { # TYPE COUNT [BYTES]
-	queue declare --queue-type="$1" "$q"
+fill() { # TYPE COUNT [BYTES [OPTION...]]
+	queue declare --queue-type="$1" "${@:4}" "$q"
 	seq -f "%0${3:-1}.0f" "$2" | send -l -q "$q" -H k=1
 }
 
@@ -25,8 +25,8 @@ fill() { # TYPE COUNT [BYTES]
 touched() { receive -q "$q" -c "$1" -W 60 -F '%d\n' | grep -c true; } # COUNT
 
 # Sends without a pause that could pass for the end of the queue.
-publish_steadily() {
-	spawn publisher bash -c 'exec send -l --transient --rate 200 "$@" < <(yes new)' send -q "$q"
+publish_steadily() { # [RATE]
+	spawn publisher bash -c 'exec send -l --transient "$@" < <(yes new)' send -q "$q" --rate "${1:-200}"
 }
 
 @test "a peek whose first message matches asks for no other" {
@@ -59,6 +59,69 @@ publish_steadily() {
 		await_end "$scan_pid" 60
 		run ! grep 'the connection ended' scan.err
 		[ "$(touched 100)" -lt 30 ]
+	done
+}
+
+# bats test_tags=slow
+@test "a small first message makes no large page, so peeks with a time limit leave all messages" {
+	fill quorum 1 100 --arg x-delivery-limit:int=2
+	seq -f %0100000.0f 2 100 | send -l -q "$q"
+	spawn_proxy --rate 125000
+	for _ in 1 2 3; do
+		receive -u "$through$vhost" -q "$q" --peek --until-empty -W 3 --delivery-limit 2 >/dev/null
+	done
+	receive -q "$q" -c 100 -W 60 -F '%d %s\n' | sed 's/ 0*/ /' >all
+	[ "$(grep -c true all)" -lt 30 ]
+	cut -d ' ' -f 2 all | sort -n | diff - <(seq 100)
+}
+
+# Starts a command on a queue of its own.  A page of large messages follows those of 1, 4 and 16 small ones.
+start_long_page() { # NAME COMMAND...
+	q=$q.$1 fill quorum 21
+	seq -f %0100000.0f 50 | send -l -q "$q.$1"
+	AMQP_URL=$through$vhost spawn "$@" "$q.$1"
+	await_depth 60 0 "$q.$1"
+}
+
+# bats test_tags=slow
+@test "only a second signal abandons a quorum queue's messages while they are arriving" {
+	notice='waiting for messages that are still arriving, which a quorum queue could otherwise drop; a second signal abandons them'
+	spawn_proxy --rate 125000
+	start_long_page timed receive --peek --until-empty -F '' -W 5 -q
+	start_long_page peek receive --peek --until-empty -F '' -q
+	start_long_page move move --filter k=2 -e amq.direct
+	start_long_page expect expect -W 90 -q
+	start_long_page twice receive --peek --until-empty -F '' -q
+	kill -TERM "$peek_pid" "$move_pid" "$expect_pid" "$twice_pid"
+	await 60 grep -q "$notice" twice.err
+	kill -TERM "$twice_pid"
+	await 60 grep -q 'interrupted again' twice.err
+	for name in timed peek move expect; do
+		pid=${name}_pid
+		await_end "${!pid}" 120
+		grep -q "$notice" $name.err
+		run ! grep 'the connection ended' $name.err
+		await_depth 60 71 "$q.$name"
+	done
+}
+
+# bats test_tags=slow
+@test "a stopped consumer waits for arriving messages that are at their delivery limit" {
+	spawn_proxy --rate 125000
+	for command in receive worker; do
+		q=$q.x
+		fill quorum 20 100000 --arg x-delivery-limit:int=1
+		spawn holder worker -q "$q" -p 20 sleep 60
+		await_depth 60 0 "$q"
+		kill -KILL "$holder_pid"
+		await_depth 60 20 "$q"
+		[ $command = worker ] && job=cat || job=
+		spawn $command $command -u "$through$vhost" -q "$q" -p 20 --delivery-limit 1 $job
+		pid=${command}_pid
+		await 60 test -s $command.out
+		kill -TERM "${!pid}"
+		await_end "${!pid}" 120
+		await_depth 60 $((20 - $(tr -d '\n' <$command.out | wc -c) / 100000)) "$q"
 	done
 }
 
@@ -106,9 +169,36 @@ publish_steadily() {
 	done
 }
 
-@test "a scan leaves out what arrives after its start" {
-	fill classic 5
-	receive -q "$q" --peek --judge "sh -c 'grep -qx 1 || send -u $AMQP_URL -q $q new'" | diff - <(seq 5)
+# bats test_tags=slow
+@test "a scan that never catches up with new messages ends, and says that it may be incomplete" {
+	for command in "receive --peek --until-empty -q" "move -e amq.direct"; do
+		q=$q.x
+		fill classic 30
+		run -0 ${command%% *} --judge "sh -c 'seq 9 | send -l -u $AMQP_URL -q $q; exit 1'" ${command#* } "$q"
+		[[ $output == *"warning: the scan of queue '$q' may be incomplete: new messages kept arriving, and can overtake older ones of a lower priority"* ]]
+	done
+}
+
+# Since RabbitMQ 4.3, a message without a priority overtakes those of priority 1.
+# bats test_tags=slow
+@test "arrivals without a priority hide no older message of a low priority" {
+	spawn_proxy --delay 0.024
+	rm proxy.out
+	AMQP_URL=$through$vhost spawn_proxy --rate 1250000
+	for command in peek move; do
+		q=$q.x
+		fill quorum 2900 1000
+		seq -f 'low%.0f' 100 | send -l -q "$q" --priority 1
+		publish_steadily 50
+		if [ $command = peek ]; then
+			receive -u "$through$vhost" -q "$q" --peek --until-empty >seen
+		else
+			move -u "$through$vhost" --filter 'body~low*' "$q" "$t"
+			receive -q "$t" --until-empty >seen
+		fi
+		kill "$publisher_pid"
+		[ "$(grep -c low seen)" -eq 100 ]
+	done
 }
 
 @test "arrivals with a higher priority hide no older message" {
