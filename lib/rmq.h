@@ -54,6 +54,7 @@ void		 rmq_close(struct rmq *);
  * deliveries ahead of it extend that only up to the reply_limit.
  */
 void		 rmq_hurry(struct rmq *mq);
+int64_t		 rmq_await_deliveries(struct rmq *mq);	/* lifts that bound; returns when their last bytes arrived */
 bool		 rmq_failed(const struct rmq *);
 const struct rmq_error *rmq_error(const struct rmq *);
 /* Why there is no connection, in the words of the last loss or attempt; "": there is one, or nothing to say. */

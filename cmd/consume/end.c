@@ -49,6 +49,8 @@ hurry(struct receiver *r)
 void
 receiver_check_limits(struct receiver *r)
 {
+	if (r->hurried)
+		r->give_up_at = unsettled_extend(r->unsettled, r->give_up_at, browse_abandoned(r->browse));
 	if (!passed(r->ending < ENDING_STOPPING ? receiver_deadline(r) : r->end_at))
 		return;
 	r->timed_out = r->timed_out || r->ending < ENDING_STOPPING;

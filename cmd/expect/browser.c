@@ -29,6 +29,7 @@ struct browser {
 	int64_t		 progress_at;	/* of the last delivery of the backlog; -1: not subscribed yet */
 	int64_t		 poll_at;
 	uint64_t	 poll_cookie;	/* of the count in flight; 0: none */
+	int		 signal, signals;	/* the last one during browser_close(), and their total number */
 	bool		 stream, lost, stopping, stopped;
 	bool		 shared;	/* the queue had another consumer */
 };
@@ -177,8 +178,7 @@ is_connected(const struct browser *b)
 	return !b->lost && !rmq_failed(b->mq);
 }
 
-/* Returns a signal that asks to end, or 0. */
-static int
+static void
 take_turn(struct browser *b, int64_t deadline)
 {
 	struct rmq *const sessions[] = { b->mq, unsettled_session(b->unsettled) };
@@ -189,25 +189,30 @@ take_turn(struct browser *b, int64_t deadline)
 	while (!b->lost && rmq_next(b->mq, &e))
 		browser_event(b, &e);
 	unsettled_run(b->unsettled, rmq_now());
-	while ((sig = loop_signal()) == SIGCHLD)
-		;
-	return sig;
+	while ((sig = loop_signal()) != 0)
+		if (sig != SIGCHLD) {
+			b->signal = sig;
+			b->signals++;
+		}
 }
 
 /* Consuming stops first, or the queue would deliver again what it has just got back. */
 int
-browser_close(struct browser *b, struct result *result)
+browser_close(struct browser *b, struct result *result, bool signalled)
 {
 	int64_t deadline = rmq_now() + LINK_GRACE;
-	int sig = 0;
+	int sig;
 
+	b->signals = signalled;
 	b->stopping = true;
 	rmq_stop_consuming(b->mq);
-	while (sig == 0 && is_connected(b) && !b->stopped && rmq_now() < deadline)
-		sig = take_turn(b, deadline);
+	while (b->signals < 2 && is_connected(b) && !b->stopped && rmq_now() < deadline) {
+		take_turn(b, deadline);
+		deadline = unsettled_extend(b->unsettled, deadline, browse_abandoned(b->browse));
+	}
 	unsettled_requeue_all(b->unsettled);
-	while (sig == 0 && is_connected(b) && !unsettled_idle(b->unsettled))
-		sig = take_turn(b, -1);
+	while (b->signals < 2 && is_connected(b) && !unsettled_idle(b->unsettled))
+		take_turn(b, -1);
 	unsettled_finish(b->unsettled);
 	if (unsettled_errors(b->unsettled).not_copied)
 		result_fail(result, EX_TEMPFAIL, "queue '%s' may have dropped a message that expect requeued",
@@ -216,6 +221,7 @@ browser_close(struct browser *b, struct result *result)
 		result_fail(result, EX_TEMPFAIL, BROWSE_ABANDONED);
 	browse_free(b->browse);
 	unsettled_free(b->unsettled);
+	sig = b->signal;
 	free(b);
 	return sig;
 }

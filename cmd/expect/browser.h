@@ -28,8 +28,8 @@ int64_t	browser_turn(struct browser *browser, struct result *result);
 struct rmq *browser_probe(const struct browser *browser);	/* see settle/alarm.h; may be NULL */
 /*
  * Requeues everything and frees the browser; close the session afterwards.  Fails the result if a message may be
- * dropped.  Returns a signal that cut this short, or 0.
+ * dropped.  Returns a signal that arrived meanwhile, or 0.  Only the second one of the run cuts this short.
  */
-int	browser_close(struct browser *browser, struct result *result);
+int	browser_close(struct browser *browser, struct result *result, bool signalled);
 
 #endif

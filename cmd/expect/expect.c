@@ -120,11 +120,11 @@ end_commands(struct watch *w)
 	command_end(&w->command);
 }
 
-/* Returns a signal that cut this short, or 0. */
+/* Returns a signal that arrived meanwhile, or 0. */
 static int
-leave_queue(struct watch *w)
+leave_queue(struct watch *w, bool signalled)
 {
-	int sig = w->browser != NULL ? browser_close(w->browser, &w->result) : 0;
+	int sig = w->browser != NULL ? browser_close(w->browser, &w->result, signalled) : 0;
 
 	w->browser = NULL;
 	return sig;
@@ -133,7 +133,7 @@ leave_queue(struct watch *w)
 static _Noreturn void
 die(struct watch *w, int sig)
 {
-	if (w->browser != NULL && leave_queue(w) == 0 && !watch_is_deaf(w))
+	if (w->browser != NULL && leave_queue(w, true) == 0 && !watch_is_deaf(w))
 		loop_goodbye(w->mq);
 	rmq_free(w->mq);
 	end_commands(w);
@@ -278,7 +278,7 @@ expect(const char *program, const struct expect *what)
 	run(&w);
 	confirm_count(&w);
 	watch_report(&w);
-	if ((sig = leave_queue(&w)) != 0)
+	if ((sig = leave_queue(&w, false)) != 0)
 		die(&w, sig);
 	result_tell(&w.result);
 	traits_report();

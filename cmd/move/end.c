@@ -172,6 +172,8 @@ move_check_limits(struct mover *m)
 	move_look(m);
 	if (m->signal != 0 || move_is_late(m))
 		rmq_hurry(m->from);
+	if (m->ending >= ENDING_STOPPING)
+		m->give_up_at = unsettled_extend(m->unsettled, m->give_up_at, browse_abandoned(m->browse));
 	if (rmq_failed(m->from) && m->give_up_at < 0) {
 		m->give_up_at = rmq_now() + LINK_GRACE;		/* for the target to confirm what it has */
 		move_stop(m);

@@ -10,8 +10,8 @@
 
 enum {
 	PAGE_MS = 2000,
-	GROWTH = 32,					/* from one page to the next, at most */
-	SMALL_PAGE = 64, SMALL_PAGE_BYTES = 128 << 10,	/* allowed on any link: a second at 1 Mbit/s */
+	GROWTH = 4,					/* from one page to the next, at most */
+	MIN_SAMPLE = 66,				/* deliveries, for an estimate of the whole queue */
 	MAX_PAGE_BYTES = 64 << 20,
 	COUNT_INTERVAL_MS = 500,
 	PRIORITY_SLACK = 16,				/* messages that may overtake the last ones */
@@ -29,8 +29,8 @@ struct cursor {
 	uint64_t	 deliveries, bytes;
 	int64_t		 length;		/* at the start; -1: unknown */
 	int64_t		 last_count;		/* not yet applied: it may have overtaken deliveries; -1: none */
-	int64_t		 remaining;		/* first deliveries without a priority, until the end */
-	int64_t		 remaining_any;		/* the same, with or without a priority */
+	int64_t		 remaining;		/* first deliveries until the end; negative: some came after it */
+	bool		 drained;		/* a count has shown that no message was left out */
 };
 
 struct browse {
@@ -68,7 +68,7 @@ restart(struct browse *b)
 	b->bounded = false;
 	for (unsigned i = 0; i < b->config.nqueues; i++) {
 		b->cursors[i] = (struct cursor){ .page = { .size = browse_first_page(b), .started_at = rmq_now() },
-		    .length = -1, .last_count = -1, .remaining = INT64_MAX, .remaining_any = INT64_MAX };
+		    .length = -1, .last_count = -1, .remaining = INT64_MAX };
 		rmq_prefetch(b->mq, i, browse_first_page(b), 0);
 	}
 }
@@ -89,6 +89,10 @@ browse_new(const struct browse_config *config, struct rmq *mq, const struct rmq_
 void
 browse_free(struct browse *b)
 {
+	for (unsigned i = 0; i < b->config.nqueues; i++)
+		if (b->cursors[i].remaining <= 0 && !b->cursors[i].drained)
+			tool_warn("warning: the scan of queue '%s' may be incomplete: new messages kept arriving, and "
+			    "can overtake older ones of a lower priority", b->config.queues[i]);
 	alarm_free(b->alarm);
 	free(b);
 }
@@ -106,16 +110,7 @@ browse_reserve(struct browse *b, uint64_t messages)
 static bool
 is_complete(const struct cursor *c)
 {
-	return c->remaining <= 0 || c->remaining_any <= 0;
-}
-
-static bool
-has_priority(struct rmq *mq, const struct rmq_delivery *d)
-{
-	struct rmq_properties p;
-	struct rmq_error error = { 0 };
-
-	return rmq_decode_properties(mq, d, &p, &error) && p.priority > 0;
+	return c->remaining <= 0;
 }
 
 static void
@@ -142,28 +137,25 @@ browse_delivered(struct browse *b, const struct rmq_delivery *d)
 	c->bytes += bytes;
 	if (c->deliveries++ == 0)
 		note_risk(b, d->consumer);
-	if (is_complete(c) || (b->config.nqueues > 1 && c->deliveries > b->config.limit))
-		return false;
-	if (c->length >= 0 && !d->redelivered) {
-		c->remaining_any--;
-		c->remaining -= !has_priority(b->mq, d);
-	}
-	return true;
+	if (c->length >= 0 && (!d->redelivered || is_complete(c)))
+		c->remaining--;
+	if (c->length >= 0 && c->deliveries > (uint64_t)c->length)
+		b->count_at = 0;
+	return c->remaining >= 0 && (b->config.nqueues == 1 || c->deliveries <= b->config.limit);
 }
 
 /* Every delivery that the last count left out has arrived. */
 static void
 apply_count(struct cursor *c, struct rmq_window w)
 {
-	uint64_t rest;
+	uint64_t rest = (uint64_t)c->last_count + w.owed + w.may_owe;
 
-	if (c->last_count < 0)
+	if (c->last_count < 0 || c->remaining < 0)
 		return;
-	rest = (uint64_t)c->last_count + w.owed + w.may_owe;
 	if (c->length < 0)
 		c->length = (int64_t)c->deliveries + c->last_count;
-	c->remaining = (int64_t)smaller((uint64_t)c->remaining, rest);
-	c->remaining_any = (int64_t)smaller((uint64_t)c->remaining_any, 2 * rest + PRIORITY_SLACK);
+	c->drained = c->drained || rest == 0;
+	c->remaining = c->drained ? 0 : (int64_t)smaller((uint64_t)c->remaining, 2 * rest + PRIORITY_SLACK);
 	c->last_count = -1;
 }
 
@@ -185,18 +177,17 @@ on_count(struct browse *b, const struct rmq_event *e)
 		apply_count(c, w);
 }
 
+/* The round trips that start a page are added to its time, or pages would never grow on a distant link. */
 static uint64_t
 next_size(const struct browse *b, const struct page *p)
 {
-	uint64_t mean, size, small;
+	uint64_t size, ms = (uint64_t)(PAGE_MS + 4 * rmq_answer_time(b->mq));
 
 	if (b->config.fixed || p->deliveries < p->size)
 		return p->size;
-	mean = p->bytes / p->deliveries + 1;
-	size = p->deliveries * PAGE_MS / (uint64_t)(rmq_now() - p->started_at + 1);
-	size = smaller(smaller(size, GROWTH * p->deliveries), MAX_PAGE_BYTES / mean);
-	small = smaller(SMALL_PAGE, SMALL_PAGE_BYTES / mean + 1);
-	return smaller(size > small ? size : small, b->config.prefetch);
+	size = smaller(p->deliveries * ms / (uint64_t)(rmq_now() - p->started_at + 1), GROWTH * p->deliveries);
+	size = smaller(size, MAX_PAGE_BYTES / (p->bytes / p->deliveries + 1));
+	return smaller(size > 0 ? size : 1, b->config.prefetch);
 }
 
 /* 0: the queue is at its end or limit, or too much is in flight. */
@@ -285,7 +276,7 @@ estimate_bytes(const struct browse *b, unsigned consumer, uint64_t held)
 	const struct cursor *c = &b->cursors[consumer];
 	bool quorum = rmq_queue_type(b->mq, consumer) == RMQ_QUEUE_QUORUM;
 
-	if (c->deliveries > 1 + SMALL_PAGE && c->length > (int64_t)c->deliveries)
+	if (c->deliveries >= MIN_SAMPLE && c->length > (int64_t)c->deliveries)
 		held = smaller(held * (uint64_t)c->length / c->deliveries, b->config.limit);
 	return (double)held * (double)(quorum ? QUORUM_COST : CLASSIC_COST + c->bytes / c->deliveries);
 }

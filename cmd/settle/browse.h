@@ -7,8 +7,8 @@
  * page is one message, and each further one is what the last one suggests will arrive within two seconds.
  *
  * The end.  The queues are counted after the first delivery and then twice a second.  What a queue had at the start is
- * either delivered or part of such a count, so each count bounds the rest of the scan.  Requeued messages and those
- * with a priority can overtake older ones.  The former do not count towards the bound; the latter have a wider one.
+ * either delivered or part of such a count.  Any new message may overtake older ones, so only a count of zero proves
+ * the scan complete.  Otherwise it ends with a warning after twice as many first deliveries as a count has shown.
  */
 #ifndef BROWSE_H
 #define BROWSE_H
@@ -29,18 +29,18 @@ struct browse_config {
 
 struct browse_progress {
 	int64_t		 length;	/* of the queue at the start; -1: unknown */
-	bool		 complete;	/* all of those messages were delivered */
+	bool		 complete;	/* the scan has reached its end */
 	bool		 exhausted;	/* no further delivery is expected, so a count need not wait for silence */
 };
 
 /* The session and the names must outlive it.  Exits if there is no memory. */
 struct browse *browse_new(const struct browse_config *config, struct rmq *mq, const struct rmq_config *session);
-void	browse_free(struct browse *b);
+void	browse_free(struct browse *b);	/* warns of each queue whose scan ended unproven */
 uint16_t browse_first_page(const struct browse *b);	/* the prefetch for rmq_consume() */
 /* Before the first delivery, for a caller that will acknowledge some of so many messages and hold the others. */
 void	browse_reserve(struct browse *b, uint64_t messages);
 
-/* False: it is beyond the end or the limit, and is to be held unexamined.  May call rmq_decode_properties(). */
+/* False: it is beyond the end or the limit, and is to be held unexamined. */
 bool	browse_delivered(struct browse *b, const struct rmq_delivery *d);
 /* For every event; true if it is the browser's own.  `stopping': the caller has stopped the consumers. */
 bool	browse_event(struct browse *b, const struct rmq_event *e, bool stopping);
@@ -52,7 +52,7 @@ struct rmq *browse_session(const struct browse *b);	/* see alarm.h; for loop_wai
 bool	browse_pausing(const struct browse *b);
 struct browse_progress browse_progress(const struct browse *b, unsigned consumer);
 bool	browse_alarmed(const struct browse *b);		/* the caller must stop, with BROWSE_ALARM */
-bool	browse_abandoned(const struct browse *b);	/* at the end: the caller must fail, with BROWSE_ABANDONED */
+bool	browse_abandoned(const struct browse *b);	/* if the caller ends now, it must fail with BROWSE_ABANDONED */
 
 #define BROWSE_ALARM "stopped early to release the held messages: the broker is low on memory and blocks all publishers"
 #define BROWSE_ABANDONED "the connection ended before its messages were requeued; a quorum queue counts that, and " \

@@ -15,6 +15,7 @@
 
 enum {
 	COPY_TIMEOUT_MS = 5000,	/* without a confirm, during shutdown */
+	DRAIN_MS = 5000,	/* without bytes of a delivery, during a stop */
 	NACK_LIMIT_MS = 2000,
 	BACKOFF_MS = 1000,
 	NACK_BATCH = 512	/* a classic queue takes quadratic time for a multiple nack */
@@ -45,6 +46,8 @@ struct unsettled {
 	int64_t		 retry_at;	/* of copies, after a nack; -1: at once */
 	int64_t		 give_up_at;	/* of pending copies, during shutdown */
 	struct unsettled_errors errors;
+	int64_t		 notice_at;	/* of the wait for deliveries; 0: no stop has begun */
+	bool		 counted;	/* a delivery had a delivery count */
 	bool		 shutdown, requeue_all;
 };
 
@@ -78,6 +81,7 @@ unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *que
 	struct item *item;
 
 	u->queue_types |= 1U << type;
+	u->counted = u->counted || (d->redelivered && wear_count(u->mq, d) > 0);
 	notices_delivered(&u->notices, d, queue);
 	if (wear == FRESH)
 		return false;
@@ -233,6 +237,24 @@ requeue_rest(struct unsettled *u)
 	if (may_count && !wear_nack_counts(u->mq))
 		while ((tag = rmq_unacked_through(u->mq, batch)) != 0 && rmq_nack(u->mq, tag, true, true))
 			forget_through(u, HELD, tag);
+}
+
+int64_t
+unsettled_extend(struct unsettled *u, int64_t deadline, bool limited)
+{
+	int64_t active;
+
+	if (wear_limit() < 0 || !(limited || u->counted))
+		return deadline;
+	if (u->notice_at == 0)
+		u->notice_at = rmq_now() + DRAIN_MS;
+	if ((active = rmq_await_deliveries(u->mq)) >= u->notice_at) {
+		tool_warn("waiting for messages that are still arriving, which a quorum queue could otherwise drop; "
+		    "a second signal abandons them");
+		u->notice_at = INT64_MAX;
+	}
+	active = active + DRAIN_MS > u->give_up_at ? active + DRAIN_MS : u->give_up_at;
+	return deadline >= 0 && deadline < active ? active : deadline;
 }
 
 void

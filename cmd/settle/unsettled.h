@@ -46,6 +46,11 @@ bool	unsettled_reject(struct unsettled *u, uint64_t tag);	/* requeues, and alway
 void	unsettled_ack_later(struct unsettled *u, uint64_t tag);
 void	unsettled_flush(struct unsettled *u, size_t min_count);
 
+/*
+ * At every turn of a stop.  Postpones the caller's deadline (-1: none) while deliveries that a limit may drop are
+ * arriving or being copied.  `limited': a queue is known to count deliveries, even if none has shown a count.
+ */
+int64_t	unsettled_extend(struct unsettled *u, int64_t deadline, bool limited);
 void	unsettled_shutdown(struct unsettled *u);	/* from now on, copies have a time limit */
 /* Implies shutdown, and may be repeated.  The consumers must be cancelled, and the session closed afterwards. */
 void	unsettled_requeue_all(struct unsettled *u);

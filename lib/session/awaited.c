@@ -46,6 +46,13 @@ rmq_hurry(struct rmq *mq)
 	awaited_hurry(mq);
 }
 
+int64_t
+rmq_await_deliveries(struct rmq *mq)
+{
+	mq->draining = true;
+	return mq->delivered_at;
+}
+
 static void
 begin_waiting(struct rmq *mq)
 {
@@ -65,7 +72,7 @@ awaited_go_on(struct rmq *mq)
 	if (mq->nawaited == 0)
 		return;
 	deadline = mq->connection.last_received + answer_limit(mq);
-	if (mq->hurried && deadline > mq->reply_latest)
+	if (mq->hurried && !mq->draining && deadline > mq->reply_latest)
 		deadline = mq->reply_latest;
 	if (mq->reply_deadline < deadline)
 		mq->reply_deadline = deadline;

@@ -112,7 +112,7 @@ struct rmq {
 	int64_t		 deadline;		/* to be ready (again) */
 	int64_t		 share;			/* ms: of the time to be ready, what this attempt has */
 	int64_t		 reply_deadline, reply_latest;	/* deliveries extend the first; if hurried, up to the second */
-	bool		 hurried;		/* rmq_hurry() was called */
+	bool		 hurried, draining;	/* set by rmq_hurry() and rmq_await_deliveries() */
 	int64_t		 confirm_deadline;
 	int64_t		 blocked_deadline;
 	int64_t		 blocked_tell_at;	/* not before it another change is told */
