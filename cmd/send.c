@@ -85,15 +85,6 @@ find_queue(struct rmq *mq, struct target *target)
 		});
 }
 
-/* What they name is somebody else's to declare. */
-static void
-leave_to_envelopes(struct target *target)
-{
-	target->routing_key = routing_key;
-	target->name = "the broker";
-	target->rewrite_envelope = routing_key == NULL ? restore_suggest : restore_rekey;
-}
-
 int
 main(int argc, char *argv[])
 {
@@ -116,15 +107,15 @@ main(int argc, char *argv[])
 	    default_check_name("-q", argc, argv);
 	by_envelopes = input_options.json && queue == NULL && exchange == NULL;
 	mq = publish_open(by_envelopes && !restore);
-	if (exchange != NULL)
+	if (exchange != NULL) {
 		find_exchange(mq, &target);
-	else if (by_envelopes)
-		leave_to_envelopes(&target);
-	else
+	} else if (by_envelopes) {	/* their destinations are not declared */
+		target.routing_key = routing_key;
+		target.name = "the broker";
+	} else {
 		find_queue(mq, &target);
-	if (restore) {
-		restore_start(rmq_user(mq), queue);
-		target.rewrite_envelope = restore_envelope;
 	}
+	if (restore)
+		restore_start(rmq_user(mq), queue);
 	return tool_end(publish(mq, &target, "Hello World!", argc, argv));
 }

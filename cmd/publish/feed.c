@@ -31,10 +31,7 @@ open_envelope(struct sender *s, struct rmq_bytes record, struct rmq_error *why)
 
 	if (!rmq_envelope_parse(env, record.data, record.len, why))
 		return false;
-	m->original = (struct rmq_original){ 0 };
-	if (s->target->rewrite_envelope != NULL && !s->target->rewrite_envelope(env, &m->original, why))
-		return false;
-	if (!restore_replay_keys(env, s->target->exchange, s->target->routing_key, why))
+	if (!restore_envelope(env, s->target->exchange, s->target->routing_key, &m->original, why))
 		return false;
 	if (env->body.len > (size_t)input_options.max_message)
 		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the payload is longer than --max-message");

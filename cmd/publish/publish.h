@@ -28,9 +28,6 @@ struct target {
 	bool		 show_key;	/* in chat: 'key':'body' */
 	bool		 show_name;	/* it is the default, and the first word may have been meant as its name */
 	sender_prepare	*prepare;	/* what is done to each message before it is sent, or NULL */
-	/* Changes each envelope after it is parsed, and may give it an original key; or NULL.  false: a bad record. */
-	bool		(*rewrite_envelope)(struct rmq_envelope *envelope, struct rmq_original *original,
-			    struct rmq_error *why);
 };
 
 /* own_exchanges: each envelope names its own, so one that cannot be used is the fault of its record. */

@@ -10,17 +10,19 @@
 #include "tool/tool.h"
 
 static const char	*publisher, *target_queue;
+static bool		 restoring;
 static struct rmq_table	*headers;	/* of the latest envelope */
 
 void
 restore_start(const char *user, const char *queue)
 {
+	restoring = true;
 	publisher = user;
 	target_queue = queue;
 }
 
-bool
-restore_envelope(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why)
+static bool
+restore(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why)
 {
 	const struct rmq_delivery origin = { .exchange = envelope->exchange, .routing_key = envelope->routing_key };
 	struct rmq_bytes source = envelope->queue.len > 0 ? envelope->queue : rmq_bytes(target_queue);
@@ -81,53 +83,39 @@ readdress_copy(struct rmq_envelope *envelope, struct rmq_original *original)
 	return true;
 }
 
+/* For a copy by name, or its dead letter.  Its original keys still apply unless it has got a new key. */
 static bool
-has_edited_key(const struct rmq_envelope *envelope)
-{
-	return envelope->exchange.len == 0 && envelope->queue.len > 0 &&
-	    !rmq_bytes_equal(envelope->queue, envelope->routing_key);
-}
-
-/* An exchange routes a copy by name, or its dead letter, by its original keys too, unless it has got a new key. */
-bool
-restore_replay_keys(struct rmq_envelope *envelope, const char *exchange, const char *key, struct rmq_error *why)
+replay_by_name(struct rmq_envelope *envelope, const char *exchange, const char *key, struct rmq_original *original)
 {
 	const struct rmq_delivery d = { .exchange = envelope->exchange, .routing_key = envelope->routing_key };
-	static struct rmq_table *copy;
-	bool as_bcc;
+	bool to_exchange = (exchange != NULL ? rmq_bytes(exchange) : d.exchange).len > 0;
+	bool same_key = key == NULL &&
+	    (d.exchange.len > 0 || envelope->queue.len == 0 || rmq_bytes_equal(envelope->queue, d.routing_key));
 
-	if (!rmq_table_by_name(envelope->properties.headers, d.routing_key))
-		return true;
-	rmq_table_free(copy);
-	envelope->properties.headers = copy = rmq_table_copy(envelope->properties.headers);
-	as_bcc = key == NULL && !has_edited_key(envelope) &&
-	    (exchange != NULL ? rmq_bytes(exchange) : d.exchange).len > 0 &&
-	    !rmq_bytes_equal(origin_as_published(&d, copy).routing_key, d.routing_key);
-	return (copy != NULL && rmq_table_replay_keys(copy, d.routing_key, as_bcc)) ||
-	    rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
+	if (same_key && !to_exchange && exchange == NULL)
+		*original = origin_keys(envelope->properties.headers, d.routing_key);
+	rmq_table_free(headers);
+	envelope->properties.headers = headers = rmq_table_copy(envelope->properties.headers);
+	return headers != NULL && rmq_table_replay_keys(headers, d.routing_key, same_key && to_exchange &&
+	    !rmq_bytes_equal(origin_as_published(&d, headers).routing_key, d.routing_key));
 }
 
 bool
-restore_rekey(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why)
+restore_envelope(struct rmq_envelope *envelope, const char *exchange, const char *key, struct rmq_original *original,
+    struct rmq_error *why)
 {
-	(void)original;
-	(void)why;
-	if (rmq_return_queue(envelope->exchange).data != NULL)
-		envelope->exchange = rmq_bytes("");
-	return true;
-}
-
-bool
-restore_suggest(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq_error *why)
-{
+	bool by_name = rmq_table_by_name(envelope->properties.headers, envelope->routing_key);
 	static bool warned;
 
-	(void)why;
-	if (envelope->exchange.len == 0 && rmq_table_by_name(envelope->properties.headers, envelope->routing_key)) {
-		if (!has_edited_key(envelope))
-			*original = origin_keys(envelope->properties.headers, envelope->routing_key);
+	*original = (struct rmq_original){ 0 };
+	if (restoring)
+		return restore(envelope, original, why);
+	if (key != NULL && rmq_return_queue(envelope->exchange).data != NULL)
+		envelope->exchange = rmq_bytes("");	/* a return exchange would ignore the key */
+	if (by_name && !replay_by_name(envelope, exchange, key, original))
+		return rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
+	if (exchange != NULL || key != NULL || (by_name && envelope->exchange.len == 0))
 		return true;
-	}
 	if (!readdress_copy(envelope, original) && !warned && is_backup(envelope) && may_reach_other_queues(envelope)) {
 		tool_warn("warning: replaying messages of queue '%.*s' to their exchange, so other queues may get them "
 		    "again; --restore sends them to that queue only", RMQ_TEXT(envelope->queue));

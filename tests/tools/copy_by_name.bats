@@ -60,6 +60,8 @@ returns_repeatedly() { # TYPE [OPTION...]
 	[ "$(depth "$dlq")" = 0 ]
 }
 
+peek_often() { for _ in {1..13}; do receive -u "$guest_url" -q "$q" --peek; done; }
+
 next_stage() {
 	queue declare "$q.next"
 	queue bind "$q.next" amq.direct "$q.next"
@@ -122,9 +124,7 @@ warns_of_loss() { # REASON
 
 @test "it dies again after many peeks" {
 	start --queue-type quorum
-	for _ in {1..13}; do
-		receive -u "$guest_url" -q "$q" --peek
-	done
+	peek_often
 	dies
 }
 
@@ -175,9 +175,7 @@ warns_of_loss() { # REASON
 	by_name send -J --restore -f backup
 	forwards_once
 	send -e amq.direct -r "$key" hello
-	for _ in {1..13}; do
-		receive -u "$guest_url" -q "$q" --peek
-	done
+	peek_often
 	forwards_once
 }
 
