@@ -78,7 +78,7 @@ deliver_message(struct receiver *r, const struct rmq_delivery *d)
 		return false;
 	if (!r->no_ack && !r->what->misses && (!s->stream || is_browsed_queue(r, d)))
 		unsettled_add(r->unsettled, d, receiver_queue(r, d->consumer));
-	if (peek_only && !stream_has_offset() && !browse_delivered(r->browse, d)) {
+	if (peek_only && !stream_has_offset() && !browse_delivered(r->browse, d, false)) {
 		s->surplus++;
 		return false;
 	}

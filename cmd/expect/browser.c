@@ -73,7 +73,7 @@ hold(struct browser *b, const struct rmq_delivery *d)
 	struct rmq_properties p;
 	struct rmq_error error = { 0 };
 
-	browse_delivered(b->browse, d);
+	browse_delivered(b->browse, d, false);
 	if (b->stream) {
 		if (rmq_decode_properties(b->mq, d, &p, &error))
 			rmq_read_from(b->mq, 0, (uint64_t)headers_number(p.headers, STREAM_OFFSET, INT64_MAX) + 1);

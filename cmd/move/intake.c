@@ -159,10 +159,11 @@ is_selected(struct mover *m, const struct rmq_delivery *d)
 	return selected;
 }
 
-void
-intake_add(struct mover *m, const struct rmq_delivery *d, bool past_end)
+bool
+intake_add(struct mover *m, const struct rmq_delivery *d)
 {
 	bool repeat = repeats_check(&m->repeats, m->from, d);
+	bool past_end = !browse_delivered(m->browse, d, repeat && m->repeated < m->wanted);
 
 	if (is_stopping(m) || (past_end && !repeat)) {
 		m->held++;
@@ -177,6 +178,7 @@ intake_add(struct mover *m, const struct rmq_delivery *d, bool past_end)
 	} else {
 		push(m->intake, d);
 	}
+	return !past_end;
 }
 
 static void

@@ -13,7 +13,7 @@
 
 void	intake_open(struct mover *m);
 bool	intake_has_room(const struct mover *m);		/* the source may be read */
-void	intake_add(struct mover *m, const struct rmq_delivery *d, bool past_end);
+bool	intake_add(struct mover *m, const struct rmq_delivery *d);	/* false: it is beyond the scan's end */
 void	intake_run(struct mover *m);			/* moves what is due; once stopping, holds all the rest */
 bool	intake_is_empty(const struct mover *m);
 int64_t	intake_prepare(const struct mover *m, struct pollfd *fd);	/* before poll(); the deadline, or -1 */

@@ -79,19 +79,16 @@ on_lost(struct mover *m, const struct rmq_event *e, const char *words)
 static void
 on_delivered(struct mover *m, const struct rmq_delivery *d)
 {
-	bool past_end = !browse_delivered(m->browse, d);
-
 	m->received++;
-	if (!past_end) {
-		m->active = m->delivered = rmq_now();
-		m->more = move_is_late(m);
-		empty_found(&m->empty);
-	}
 	unsettled_add(m->unsettled, d, m->plan->source);
 	audit_delivered(m, d);
 	if (m->tally != TALLY_DONE)
 		repeats_expect(&m->repeats, 1);
-	intake_add(m, d, past_end);
+	if (intake_add(m, d)) {
+		m->active = m->delivered = rmq_now();
+		m->more = move_is_late(m);
+		empty_found(&m->empty);
+	}
 }
 
 /* Only a stream refuses a consumer priority, even the default one. */

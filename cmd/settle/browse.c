@@ -126,7 +126,7 @@ note_risk(struct browse *b, unsigned consumer)
 
 /* All consumers resume together, so beside other queues one that is at its limit still gets a message. */
 bool
-browse_delivered(struct browse *b, const struct rmq_delivery *d)
+browse_delivered(struct browse *b, const struct rmq_delivery *d, bool returned)
 {
 	struct cursor *c = &b->cursors[d->consumer];
 	size_t bytes = d->properties.len + d->body.len;
@@ -137,7 +137,7 @@ browse_delivered(struct browse *b, const struct rmq_delivery *d)
 	c->bytes += bytes;
 	if (c->deliveries++ == 0)
 		note_risk(b, d->consumer);
-	if (c->length >= 0 && (!d->redelivered || is_complete(c)))
+	if (c->length >= 0 && (!(d->redelivered || returned) || is_complete(c)))
 		c->remaining--;
 	if (c->length >= 0 && c->deliveries > (uint64_t)c->length)
 		b->count_at = 0;

@@ -40,8 +40,8 @@ uint16_t browse_first_page(const struct browse *b);	/* the prefetch for rmq_cons
 /* Before the first delivery, for a caller that will acknowledge some of so many messages and hold the others. */
 void	browse_reserve(struct browse *b, uint64_t messages);
 
-/* False: it is beyond the end or the limit, and is to be held unexamined. */
-bool	browse_delivered(struct browse *b, const struct rmq_delivery *d);
+/* False: it is beyond the end or the limit, and is to be held unexamined.  `returned': it is the caller's own copy. */
+bool	browse_delivered(struct browse *b, const struct rmq_delivery *d, bool returned);
 /* For every event; true if it is the browser's own.  `stopping': the caller has stopped the consumers. */
 bool	browse_event(struct browse *b, const struct rmq_event *e, bool stopping);
 /* At every turn until the caller stops.  `in_flight': unsettled and not held.  `may_count': no order is pending. */
