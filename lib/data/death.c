@@ -87,7 +87,7 @@ rmq_table_by_name(const struct rmq_table *headers, struct rmq_bytes queue)
 bool
 rmq_table_replay_keys(struct rmq_table *t, struct rmq_bytes queue, bool as_bcc)
 {
-	const amqp_field_value_t bcc = { .kind = AMQP_FIELD_KIND_ARRAY, .value.array = *carried_keys(&t->table, queue) };
+	amqp_field_value_t bcc = { .kind = AMQP_FIELD_KIND_ARRAY, .value.array = *carried_keys(&t->table, queue) };
 
 	if (is_origin_key(&t->table, get_array(&t->table, "CC"), 0))
 		rmq_table_remove(t, "CC");

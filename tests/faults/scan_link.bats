@@ -75,10 +75,10 @@ publish_steadily() { # [RATE]
 	cut -d ' ' -f 2 all | sort -n | diff - <(seq 100)
 }
 
-# Starts a command on a queue of its own.  A page of large messages follows those of 1, 4 and 16 small ones.
+# Starts a command on a queue of its own. The second message takes 40 s to arrive.
 start_long_page() { # NAME COMMAND...
-	q=$q.$1 fill quorum 21
-	seq -f %0100000.0f 50 | send -l -q "$q.$1"
+	q=$q.$1 fill quorum 1
+	head -c 5000000 /dev/zero | send -q "$q.$1" -
 	AMQP_URL=$through$vhost spawn "$@" "$q.$1"
 	await_depth 60 0 "$q.$1"
 }
@@ -87,7 +87,7 @@ start_long_page() { # NAME COMMAND...
 @test "only a second signal abandons a quorum queue's messages while they are arriving" {
 	notice='waiting for messages that are still arriving, which a quorum queue could otherwise drop; a second signal abandons them'
 	spawn_proxy --rate 125000
-	start_long_page timed receive --peek --until-empty -F '' -W 5 -q
+	start_long_page timed receive --peek --until-empty -F '' -W 8 -q
 	start_long_page peek receive --peek --until-empty -F '' -q
 	start_long_page move move --filter k=2 -e amq.direct
 	start_long_page expect expect -W 90 -q
@@ -101,7 +101,7 @@ start_long_page() { # NAME COMMAND...
 		await_end "${!pid}" 120
 		grep -q "$notice" $name.err
 		run ! grep 'the connection ended' $name.err
-		await_depth 60 71 "$q.$name"
+		await_depth 60 2 "$q.$name"
 	done
 }
 
@@ -115,7 +115,7 @@ start_long_page() { # NAME COMMAND...
 		await_depth 60 0 "$q"
 		kill -KILL "$holder_pid"
 		await_depth 60 20 "$q"
-		[ $command = worker ] && job=cat || job=
+		[ $command = worker ] && job='cat' || job=
 		spawn $command $command -u "$through$vhost" -q "$q" -p 20 --delivery-limit 1 $job
 		pid=${command}_pid
 		await 60 test -s $command.out
