@@ -132,6 +132,7 @@ stop_advance(struct worker *w, int64_t now)
 		if (shutdown_has(s, SHUTDOWN_SIGNAL) || shutdown_has(s, SHUTDOWN_TIME_LIMIT))
 			rmq_hurry(w->mq);
 		f.released = previous == STAGE_RELEASING && w->link.up && release(w);
+		f.busy_until = unsettled_extend(w->unsettled, s->deadline, false);
 	}
 	f.idle = schedule_empty(&w->schedule);
 	f.closed = w->session_ended || (!w->link.up && !rmq_consuming(w->mq));
