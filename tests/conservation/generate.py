@@ -104,7 +104,7 @@ class Generator:
             # On a busy machine the limit can pass before the connection is open.
             "time": (f"{command} --rate 30 -W 0.3", (0, 1, 69, 75)),
             "term": (f"interrupt.py term {when} {command}", (0, 1, 75, SIGTERM_STATUS)),
-            "pause": (f"interrupt.py pause {when} {command}", (0, ALL_FAILED)),
+            "pause": (f"interrupt.py pause {when} {command}", (0,)),
             "cut": (f"interrupt.py cut {when} {command}", (0, 69, 75)),
             "alarm": (f"interrupt.py alarm {n * n} {command}", (0, 1)),
             "reader": (f"{command} | reader.sh {n}", (1,)),
@@ -231,8 +231,10 @@ class Generator:
         serial = behaviour == "ok" and "-P4" not in mode
         pace = "uneven" if serial and self.condition(2) else behaviour
         ordered = "--order-by" in mode or (mode != "-P4" and behaviour == "ok" and ending != "pause")
-        return self.step(command, ending, handler(resident, pace), ordered=ordered, serial=serial,
+        step = self.step(command, ending, handler(resident, pace), ordered=ordered, serial=serial,
                          drains=behaviour == "ok")
+        # Earlier steps may have left only messages that fail.
+        return step if behaviour == "ok" else replace(step, statuses=(*step.statuses, ALL_FAILED))
 
     def mixed_lengths(self):
         """Long jobs leave a slot free. With --prefetch, --order-by, --batch or two queues, jobs could still wait."""
