@@ -206,6 +206,7 @@ browser_close(struct browser *b, struct result *result, bool signalled)
 	b->signals = signalled;
 	b->stopping = true;
 	rmq_stop_consuming(b->mq);
+	take_turn(b, rmq_now());	/* Events that arrived together with a signal are still unread. */
 	while (b->signals < 2 && is_connected(b) && !b->stopped && rmq_now() < deadline) {
 		take_turn(b, deadline);
 		deadline = unsettled_extend(b->unsettled, deadline, browse_abandoned(b->browse));

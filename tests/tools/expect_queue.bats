@@ -133,3 +133,12 @@ listen() { # OPTION...
 	run -75 expect -q "$q" --none
 	[ "${lines[-1]}" = "expect: cannot watch queue '$q': its messages were not delivered within 10 s; it may have a single active consumer, or no leader" ]
 }
+
+@test "a signal that arrives together with a reply does not delay the cancel" {
+	need_steady_broker
+	fill "$q" 6 --queue-type quorum
+	for _ in 1 2 3; do
+		run -143 timeout 9 "$tests/conservation/interrupt.py" term 5 expect -q "$q" --none -W 60
+		await_depth 10 6 "$q"
+	done
+}
