@@ -38,7 +38,7 @@ struct browse {
 	struct rmq	*mq;
 	struct alarm	*alarm;
 	uint64_t	 in_flight;
-	size_t		 awaited;	/* answers to its own counts */
+	uint64_t	 cookie;	/* of the last of its own counts, one for each queue; 0: all are answered */
 	int64_t		 count_at;
 	bool		 may_count;	/* as of the last turn */
 	bool		 bounded;	/* the end applies */
@@ -163,7 +163,7 @@ apply_count(struct cursor *c, struct rmq_window w)
 static void
 on_count(struct browse *b, const struct rmq_event *e)
 {
-	unsigned consumer = (unsigned)(b->config.nqueues - b->awaited--);
+	unsigned consumer = (unsigned)(b->config.nqueues - 1 - (b->cookie - e->cookie));
 	enum rmq_queue_type type = rmq_queue_type(b->mq, consumer);
 	struct rmq_window w = rmq_window(b->mq, consumer);
 	struct cursor *c = &b->cursors[consumer];
@@ -233,8 +233,9 @@ on_lost(struct browse *b, const struct rmq_event *e)
 bool
 browse_event(struct browse *b, const struct rmq_event *e, bool stopping)
 {
-	if (e->type == RMQ_ANSWERED && b->awaited > 0) {
+	if (e->type == RMQ_ANSWERED && b->cookie - e->cookie < b->config.nqueues) {
 		on_count(b, e);
+		b->cookie = e->cookie == b->cookie ? 0 : b->cookie;
 		return true;
 	}
 	if (e->type == RMQ_STOPPED && b->pausing && !stopping) {
@@ -302,9 +303,9 @@ browse_run(struct browse *b, uint64_t in_flight, bool may_count)
 	}
 	alarm_run(b->alarm, estimate);
 	b->may_count = may_count && b->bounded && incomplete && !b->pausing;
-	if (b->may_count && b->awaited == 0 && rmq_now() >= b->count_at)
-		while (b->awaited < b->config.nqueues)
-			rmq_look_at_queue(b->mq, b->config.queues[b->awaited++]);
+	if (b->may_count && b->cookie == 0 && rmq_now() >= b->count_at)
+		for (size_t i = 0; i < b->config.nqueues; i++)
+			b->cookie = rmq_look_at_queue(b->mq, b->config.queues[i]);
 	if (pause) {
 		b->pausing = true;
 		b->settled = in_flight == 0 && (b->config.nqueues > 1 || rmq_window(b->mq, 0).saturated);
@@ -315,7 +316,7 @@ browse_run(struct browse *b, uint64_t in_flight, bool may_count)
 int64_t
 browse_deadline(const struct browse *b)
 {
-	return loop_earlier(b->may_count && b->awaited == 0 ? b->count_at : -1, alarm_deadline(b->alarm));
+	return loop_earlier(b->may_count && b->cookie == 0 ? b->count_at : -1, alarm_deadline(b->alarm));
 }
 
 struct rmq *
