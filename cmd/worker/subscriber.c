@@ -17,7 +17,7 @@
 /* For quorum queues since RabbitMQ 4.3: https://www.rabbitmq.com/docs/consumers#acknowledgement-timeout */
 #define TIMEOUT_ARGUMENT "x-consumer-timeout"
 
-enum { BREAKER_MS = 5 * 60 * 1000, MARGIN_MS = 60 * 1000, RECOUNT_MS = 400, MAX_HELD_RETRIES = 256 };
+enum { BREAKER_MS = 5 * 60 * 1000, MARGIN_MS = 60 * 1000, RECOUNT_MS = 400, JITTER_MS = 200, MAX_HELD_RETRIES = 256 };
 
 /* A message stays unacknowledged during its own attempts, those of earlier messages, and a pause of the breaker. */
 static int64_t
@@ -69,8 +69,10 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 		struct rmq_window window = rmq_window(w->mq, i);
 		enum rmq_queue_type type = rmq_queue_type(w->mq, i);
 
-		if (q->autodelete.mq != NULL)
+		if (q->autodelete.mq != NULL) {
 			autodelete_probe(&q->autodelete, w->config, q->name);
+			w->subscriber = (struct subscriber){ 0 };	/* A cancel needs a fresh count of peers. */
+		}
 		if (type == RMQ_QUEUE_QUORUM || declare_options.exclusive)
 			q->autodelete.answer = AUTODELETE_NO;
 		f->changing |= window.pending;
@@ -81,6 +83,7 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 		f->quorum &= type == RMQ_QUEUE_QUORUM;
 		f->survives_cancel &= q->autodelete.answer == AUTODELETE_NO;
 	}
+	f->peers = w->subscriber.peers;
 	f->reorders = f->untried > 0 && !f->classic && (wear_limit() < 0 || !version_reaches(w->mq, 4, 0));
 }
 
@@ -95,7 +98,7 @@ gather_facts(struct worker *w, int64_t now)
 	    .breaker_open = w->outcomes.breaker.open, .handover_cancels = handover->needs_cancel,
 	    .busy_slots = runner_active(w->runner) + schedule_count(s, TASK_WRITING),
 	    .in_progress = schedule_in_progress(s), .all_acked = schedule_empty(s) && handover->held == 0,
-	    .consuming = rmq_consuming(w->mq), .peers = w->subscriber.peers };
+	    .consuming = rmq_consuming(w->mq) };
 	const struct task *t;
 
 	if (f.busy_slots > 0 && admission_long_at(&w->admission) != -1)
@@ -136,7 +139,10 @@ apply_state(struct worker *w, bool first, const struct admission_facts *f, bool 
 	}
 }
 
-/* A refused count would close the channel.  During a change of the subscription, the worker would count itself. */
+/*
+ * A refused count would close the channel, and during a change of the subscription the worker would count itself.
+ * Two workers may yield to each other at the same moment.  Jitter makes that rare, and a count after the cancel brief.
+ */
 static void
 count_peers(struct worker *w, int64_t now)
 {
@@ -144,6 +150,8 @@ count_peers(struct worker *w, int64_t now)
 
 	if (s->count_cookie != 0 || !w->link.up || rmq_window(w->mq, 0).pending)
 		return;
+	if (s->count_at == 0)
+		s->count_at = now + arc4random_uniform(JITTER_MS);
 	if (now < s->count_at) {
 		s->deadline = loop_earlier(s->deadline, s->count_at);
 	} else if (declare_how(w->queues->name, RMQ_FIND) != RMQ_ASSUME) {
@@ -154,14 +162,13 @@ count_peers(struct worker *w, int64_t now)
 	}
 }
 
-/* The interval is random, or two workers could keep yielding to each other at the same moment. */
 void
 subscriber_answered(struct subscriber *s, const struct rmq_event *e)
 {
 	if (e->cookie != s->count_cookie)
 		return;
 	s->count_cookie = 0;
-	s->count_at = rmq_now() + RECOUNT_MS + arc4random_uniform(RECOUNT_MS);
+	s->count_at = rmq_now() + RECOUNT_MS + arc4random_uniform(JITTER_MS);
 	s->peers = e->count != RMQ_COUNT_EXACT ? PEERS_UNKNOWN : e->others > 0 ? PEERS_SOME : PEERS_NONE;
 }
 
@@ -184,8 +191,10 @@ subscriber_run(struct worker *w, int64_t now)
 
 	if (a->state != ADMISSION_STARTING)
 		apply_state(w, previous == ADMISSION_STARTING, &facts, d.refill);
-	if (a->state != previous && (a->state == ADMISSION_YIELDING || a->state == ADMISSION_BUSY))
+	if (a->state != previous && (a->state == ADMISSION_YIELDING || a->state == ADMISSION_BUSY)) {
 		report_status(w);
+		w->subscriber.count_at = now;
+	}
 	outcome_send_requeues(&w->outcomes, d.requeue, a->state == ADMISSION_OPEN && !facts.stopping ? now : INT64_MAX);
 	unsettled_flush(w->unsettled, ack_group(a, &facts));
 	unsettled_run(w->unsettled, now);

@@ -128,6 +128,33 @@ dispatches_fairly() { # TYPE SLOTS OPTION...
 }
 
 # bats test_tags=slow
+@test "a busy worker subscribes again when the queue's other consumer leaves" {
+	queue declare --queue-type classic "$queue"
+	occupy_worker 1 --resident
+	spawn idle worker -q "$queue" ./job
+	put late{1..4}
+	await 60 have_started 4 late
+	stop_worker idle
+	await_consumers 30 1 "$queue"
+}
+
+# bats test_tags=slow
+@test "a worker fills all of its slots again after it has yielded" {
+	queue declare --queue-type classic "$queue"
+	occupy_worker 3 --resident
+	spawn idle worker -q "$queue" ./job
+	put late{1..4}
+	await 60 have_started 4 late
+	stop_worker idle
+	rm gate
+	put quick
+	await 60 have_started 201 quick
+	touch gate
+	put long long long
+	await 60 eval 'kill -USR2 "$busy_pid"; grep -q "3 running" busy.err'
+}
+
+# bats test_tags=slow
 @test "a job that only a busy worker can take is not requeued again and again" {
 	queue declare --queue-type quorum "$queue"
 	occupy_worker 1
