@@ -139,6 +139,17 @@ refuses_barrier(struct rmq *mq, const struct frame *f)
 	    refusal_parse(close->reply_code, bytes_from_amqp(close->reply_text)).cause.kind != RMQ_REFUSAL_QUEUE_DOWN;
 }
 
+static void
+on_channel_closed(struct rmq *mq)
+{
+	mq->nawaited = 0;
+	mq->reply_deadline = rmq_now() + LEAVE_LIMIT;
+	if (parking_closed(mq))
+		channel_leave(mq);
+	else
+		connection_close(&mq->connection);
+}
+
 /* Once channel.close is on its way, only its answer counts (the broker may have closed the channel itself). */
 static void
 while_closing(struct rmq *mq, const struct frame *f)
@@ -151,14 +162,12 @@ while_closing(struct rmq *mq, const struct frame *f)
 	if (id == AMQP_CHANNEL_CLOSE_OK_METHOD && mq->state == SESSION_REOPENING) {
 		channel_replace_later(mq);
 	} else if (id == AMQP_CHANNEL_CLOSE_OK_METHOD) {
-		mq->nawaited = 0;
-		mq->reply_deadline = rmq_now() + LEAVE_LIMIT;
-		if (parking_closed(mq))
-			channel_leave(mq);
-		else
-			connection_close(&mq->connection);
+		on_channel_closed(mq);
 	} else if (id == AMQP_CHANNEL_CLOSE_METHOD && (mq->state == SESSION_REOPENING || refuses_barrier(mq, f))) {
 		session_put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &ok);
+		/* The refusal proves as much as a close-ok, which RabbitMQ does not always send when closes cross. */
+		if (mq->state == SESSION_LEAVING && mq->parking.count == 0)
+			on_channel_closed(mq);
 	} else if (id == AMQP_CHANNEL_CLOSE_METHOD) {
 		session_fail(mq, RMQ_UNCONFIRMED, 0, "the broker closed the channel during shutdown");
 	}

@@ -145,8 +145,10 @@ a_count_precedes_the_close(void **state)
 	(void)state;
 	close_after_ack(&p, "NOT_FOUND - no queue 'q' in vhost '/'");
 	peer_expect(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
-	peer_ok(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
 	peer_expect(&p, AMQP_CONNECTION_CLOSE_METHOD);
+	peer_ok(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+	peer_no_event(&p);
+	assert_false(rmq_failed(p.mq));
 	peer_close(&p);
 	close_after_ack(&p, "NOT_FOUND - home node 'n' of durable queue 'q' in vhost '/' is down or inaccessible");
 	peer_failed(&p, RMQ_UNCONFIRMED, "the broker closed the channel during shutdown");
