@@ -253,7 +253,9 @@ class Generator:
         jobs = self.pick(16, 12, 30, 50)
         command = words(f"worker -q $q --until-empty --max-jobs {jobs} --resident --order-by header:k", self.limit,
                         self.pick("", "-p 50", "-P2"), self.pick("", "--delays 50ms"))
-        return self.step(command, "empty", handler(True, f"ok {jobs - self.pick(1, 1, 2, 0)}"))
+        # Between runs, a quorum queue keeps the order only with equal prefetches and a delivery limit of twice that.
+        return self.step(command, "empty", handler(True, f"ok {jobs - self.pick(1, 1, 2, 0)}"),
+                         ordered=not self.queue.quorum)
 
     def denied_copy(self):
         """The worker stops with 77 if it could see the dead-letter queue, and otherwise retries without end."""
@@ -261,7 +263,7 @@ class Generator:
         resident = self.pick("", self.newer("--resident"))
         command = words(AS_READER, journal_setting(mode), "worker -q $q -W 1.5 --delays 50ms", self.limit, mode,
                         resident, handler(resident, "poison"))
-        return Step(command, (0, 69, 75, 77), ordered="--order-by" in mode)
+        return Step(command, (0, 69, 75, 77), ordered="--order-by" in mode and not self.queue.quorum)
 
     def scheduling_kinds(self):
         kinds = [] if "--single-active-consumer" in self.queue.options else ["mixed_lengths"]
