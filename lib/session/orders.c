@@ -350,7 +350,8 @@ uint64_t
 rmq_look_at_exchange(struct rmq *mq, const char *exchange)
 {
 	return give(mq, exchange, AMQP_EXCHANGE_DECLARE_METHOD,
-	    &(amqp_exchange_declare_t){ .exchange = text_to_amqp(exchange), .passive = 1 });
+	    &(amqp_exchange_declare_t){ .exchange = text_to_amqp(exchange), .type = text_to_amqp("direct"),
+	    .passive = 1 });
 }
 
 void
