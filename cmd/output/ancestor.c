@@ -13,9 +13,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <rmq.h>
+
 #include "output/ancestor.h"
 
 #define PROC_PATH(...) (snprintf(path, sizeof path, "/proc/" __VA_ARGS__), path)
+
+enum { MAX_POLL_INTERVAL_MS = 500 };
 
 static char path[64];
 
@@ -107,6 +111,22 @@ only_waits(long pid)
 	    read_field(PROC_PATH("%ld/status", pid), "\nThreads:") == 1;
 }
 
+/* A wait with a time limit, such as Python's, is a series of short sleeps.  "0" means that it is between two. */
+static bool
+only_polls(long pid)
+{
+	static long last_sleeps;
+	static int64_t woke_at;
+	long sleeps = read_field(PROC_PATH("%ld/status", pid), "\nvoluntary_ctxt_switches:");
+	const char *call = read_files(PROC_PATH("%ld/wchan", pid));
+
+	if (sleeps != last_sleeps)
+		woke_at = rmq_now();
+	last_sleeps = sleeps;
+	return (strstr(call, "nanosleep") != NULL || strstr(call, "select") != NULL || strcmp(call, "0") == 0) &&
+	    rmq_now() - woke_at < MAX_POLL_INTERVAL_MS && read_field(PROC_PATH("%ld/status", pid), "\nThreads:") == 1;
+}
+
 /* A zombie has no arguments. */
 static bool
 hides_descriptors(long pid)
@@ -130,7 +150,8 @@ examine_holder(long pid, long fd, long ours, const struct stat *fifo, bool was_r
 	free(children);
 	if (given)
 		return ANCESTOR_NONE;
-	if ((youngest == ours && only_waits(pid)) || (!was_read && !hidden && made_for_itself(pid, fd, fifo)))
+	if ((youngest == ours && only_waits(pid)) ||
+	    ((!was_read || (youngest == ours && only_polls(pid))) && !hidden && made_for_itself(pid, fd, fifo)))
 		return ANCESTOR_WAITING;
 	return ANCESTOR_UNKNOWN;
 }

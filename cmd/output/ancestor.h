@@ -3,7 +3,7 @@
  * ancestor - whether a pipe leads to a process that reads it only after this one has exited
  *
  * That takes evidence from /proc.  An ancestor holds the read end and has given it to none of its other children.  It
- * either does nothing but wait for us, or made the pipe for itself and has not begun to read.
+ * either does nothing but wait for us, or made the pipe for itself and has not begun to read or only polls.
  */
 #ifndef OUTPUT_ANCESTOR_H
 #define OUTPUT_ANCESTOR_H

@@ -89,7 +89,7 @@ sys.stdout.buffer.write(child.stdout.read())' timeout 100 receive -q "$q" --unti
 	fill "$q" 500
 	run -0 timeout 100 /usr/bin/python3 -c 'import subprocess, sys
 child = subprocess.Popen(sys.argv[1:], stdout=subprocess.PIPE, bufsize=0)
-assert child.stdout.readline() and child.wait() == 0 and len(child.stdout.readlines()) == 499' receive -q "$q" --until-empty
+assert child.stdout.readline() and child.wait(100) == 0 and len(child.stdout.readlines()) == 499' receive -q "$q" --until-empty
 	[ "$output" = "receive: warning: the parent process has stopped reading; the messages in the pipe count as delivered, and are lost unless it reads them" ]
 	for n in "${!loops[@]}"; do
 		expect_status 0 "loop$n"
