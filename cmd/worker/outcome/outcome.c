@@ -95,7 +95,7 @@ outcome_dispose(struct outcomes *o, struct task *t, enum task_fate fate)
 			outcome_log(o, t, log_word(t, fate));
 		if (fate <= FATE_COPIED) {
 			acknowledge(o, t, fate == FATE_SUCCEEDED);
-			if (fate != FATE_COPIED || t->failure.delay == POLICY_DEAD)
+			if (fate == FATE_COPIED ? t->failure.delay == POLICY_DEAD : t->owned)
 				policy_succeeded(&o->policy, t->message);
 		} else if (t->owned && fate >= FATE_REQUEUE) {
 			mark_requeue(o, t, fate);
