@@ -151,13 +151,14 @@ adjust_prefetch(struct admission *a, const struct admission_facts *f)
 {
 	const struct admission_config *c = &a->config;
 	size_t ahead = lookahead_within(&a->lookahead, c->counters), n = rounded(ahead / c->queues) + c->load;
+	size_t one_slot = c->load / c->slots;
 	bool urgent = a->lookahead.slowed || ahead < a->lookahead.estimate;
 
 	if (a->state == ADMISSION_YIELDING)
 		a->slotwise = SLOTWISE_JOBS * c->slots;
 	else if (ahead > 0 || 2 * f->busy_slots < c->slots)
 		a->slotwise = 0;
-	n = a->slotwise > 0 ? c->load / c->slots : n < UINT16_MAX ? n : UINT16_MAX;
+	n = a->slotwise > 0 ? one_slot : n < UINT16_MAX ? n : UINT16_MAX;
 	if (n >= a->prefetch || (2 * n > a->prefetch && n > c->load))
 		a->needed_at = f->now;
 	if (n > a->prefetch ? !f->breaker_open : urgent || a->slotwise > 0 || f->now - a->needed_at >= SHRINK_AFTER_MS)
