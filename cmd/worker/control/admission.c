@@ -117,11 +117,12 @@ may_yield(const struct admission_facts *f)
 	return f->quorum ? f->peers >= PEERS_SOME : f->classic && f->survives_cancel && f->peers == PEERS_SOME;
 }
 
-/* An ordered worker cancels by itself only before acks that use up the prefetch, which leaves nothing to hand over. */
+/* If the last jobs of --max-jobs use up the prefetch, a cancel before their acks leaves nothing to hand over. */
 static enum admission_state
 next_state(const struct admission *a, const struct admission_facts *f)
 {
-	bool awaits_handover = a->config.ordered && !f->handover_cancels && !(f->all_acked && f->saturated);
+	bool last_acks = f->all_acked && f->saturated && counters_all_started(a->config.counters);
+	bool awaits_handover = a->config.ordered && !f->handover_cancels && !last_acks;
 
 	if (f->stopping)
 		return a->state == ADMISSION_OPEN && awaits_handover ? ADMISSION_OPEN : ADMISSION_CLOSED;

@@ -56,7 +56,8 @@ static const struct row {
 	{ "ordered, near the limit", ADMISSION_CLOSED, REQUEUE_HANDOVER,
 	    { .stopping = true, .handover_cancels = true }, .ordered = true },
 	{ "ordered, last ack", ADMISSION_CLOSED, REQUEUE_HANDOVER,
-	    { .stopping = true, .all_acked = true, .saturated = true }, .ordered = true },
+	    { .stopping = true, .all_acked = true, .saturated = true }, .ordered = true,
+	    .counters = { .max_started = 1, .started = 1 } },
 };
 
 static void
