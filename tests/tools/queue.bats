@@ -201,7 +201,7 @@ setup() {
 	[ "$output" = "$q 2 0"$'\n'"$q-2 0 0" ]
 	[[ $stderr == "queue stat: cannot find queue 'no-such-queue': NOT_FOUND"* ]]
 	run -0 queue stat --json "$q"
-	[ "$output" = "{\"queue\":\"$q\",\"messages\":2,\"consumers\":0}" ]
+	[ "$output" = "{\"queue\":\"$q\",\"messages\":2,\"consumers\":0,\"ready\":2}" ]
 	run -67 queue stat no-such-queue
 }
 
