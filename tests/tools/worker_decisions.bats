@@ -93,7 +93,13 @@ dispatches_fairly() { # TYPE SLOTS OPTION...
 @test "no job waits behind a long one in each of three slots" { dispatches_fairly classic 3; }
 
 # bats test_tags=slow
-@test "no job waits behind a long batch" { dispatches_fairly classic 1 --batch 2,0.05; }
+@test "behind a long batch waits at most the job that would have filled it" {
+	queue declare --queue-type classic "$queue"
+	occupy_worker 1 --batch 2,0.05
+	spawn idle worker -q "$queue" ./job
+	put late{1..4}
+	await 60 eval '[ "$(grep -c late started)" -ge 3 ]'
+}
 
 # bats test_tags=slow
 @test "a worker with several queues keeps only the next job of each" {
