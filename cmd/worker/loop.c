@@ -25,6 +25,7 @@
 
 enum {
 	OWN_SESSIONS = 4,	/* the worker's, and those for replies, requeued copies and the fleet */
+	MAX_DECLINED = 128,	/* deliveries whose requeue waits for the end of the turn */
 	MIN_FINISHED = 256	/* messages that are remembered until their redelivery */
 };
 
@@ -116,6 +117,8 @@ on_event(struct worker *w, const struct rmq_event *e)
 	case RMQ_DELIVERED:
 		link_delivered(&w->link, &e->delivery);
 		dispatch_delivery(w, &e->delivery);
+		if (schedule_count(&w->schedule, TASK_REQUEUING) >= MAX_DECLINED)
+			subscriber_run(w, rmq_now());
 		break;
 	case RMQ_DIFFERS:
 		declare_warn_differs(e);
