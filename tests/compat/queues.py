@@ -38,6 +38,8 @@ def take(channel, queue):
         raise SystemExit(f"no message in {queue}")
     if method.exchange == "" and method.routing_key != queue:  # it came by BCC, which the broker hides
         properties.headers = {**(properties.headers or {}), "BCC": [queue]}
+    elif method.routing_key in (properties.headers or {}).get("x-origin-keys", {}):  # a copy by name or its dead letter
+        properties.headers["BCC"] = properties.headers["x-origin-keys"][method.routing_key]
     return {"exchange": method.exchange, "routing_key": method.routing_key, "body": body.decode(),
             "properties": tagged({name: value for name, value in vars(properties).items() if value is not None})}
 
