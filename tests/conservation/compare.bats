@@ -26,7 +26,7 @@ need_release() { # [NAME]
 	return 1
 }
 
-@test "statuses, output and the messages in each queue are those of the previous release" {
+@test "statuses, output, warnings and the messages in each queue are those of the previous release" {
 	local -a options=(--scenarios {0..59})
 	need_release
 	[ -z "${RMQ_SOAK:-}" ] || options=(--seconds 600)
@@ -46,6 +46,21 @@ need_release() { # [NAME]
 	run -1 compare "$programs" changed --scenarios 0 --permitted permitted
 	[[ $output == *"DIFFERENT \$q.bystander app_id: absent -> 'shop'"*'permitted in 1: chatter' ]]
 	[[ $output != *'DIFFERENT stdout'* ]]
+}
+
+@test "a warning that appears or vanishes fails the comparison, and another wording does not" {
+	for wording in careful beware; do
+		mkdir $wording
+		ln -s "$programs"/* $wording
+		rm $wording/send
+		printf '#!/bin/sh\necho %s >&2\nexec "%s/send" "$@"\n' $wording "$programs" >$wording/send
+		chmod +x $wording/send
+	done
+	run -1 compare "$programs" careful --scenarios 0
+	[[ $output == *'DIFFERENT warnings: 0 -> 1'* ]]
+	run -1 compare careful "$programs" --scenarios 0
+	[[ $output == *'DIFFERENT warnings: 1 -> 0'* ]]
+	run -0 compare careful beware --scenarios 0
 }
 
 # bats test_tags=slow

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: MIT
 """Runs repeatable scenarios with two builds on the broker of AMQP_URL, and prints how their results differ.
 
-The results are each command's status and output, and the messages that pika then finds in each queue.
+The results are each command's status, output and number of warnings, and the messages that pika then finds in each
+queue.
 """
 
 import argparse

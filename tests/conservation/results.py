@@ -45,7 +45,7 @@ class Difference:
 
     def kind(self):
         """Equal for most appearances of one change, so that it is reported once."""
-        if "status:" in self.text:
+        if self.text.startswith(("status:", "warnings:")):
             return self.text, self.after.splitlines()[-1]
         return frozenset(re.findall(r"[^\d\s,]+", self.text))
 
@@ -62,12 +62,19 @@ def flattened(value, path=""):
 
 def recording_script(scenario, name, programs):
     """The scenario's script, which keeps each stage's statuses and output in a numbered folder instead of checking."""
-    lines = [f"PATH='{programs.resolve()}':$PATH; exec >>stdout", *scenario.preparation(name),
+    lines = [f"PATH='{programs.resolve()}':$PATH; exec >>stdout 2>>stderr", *scenario.preparation(name),
              "status_in() { echo $? >>status; }",
-             f"stage() {{ mkdir $1; mv status {' '.join(OUTPUTS)} $1 2>/dev/null; exec >>stdout; }}", "stage 0"]
+             f"stage() {{ mkdir $1; cat stderr >>log; mv status stderr {' '.join(OUTPUTS)} $1 2>/dev/null",
+             "exec >>stdout 2>>stderr; }", "stage 0"]
     for number, command in enumerate(scenario.commands(), 1):
         lines += [command, f"stage {number}"]
     return "\n".join(lines) + "\n"
+
+
+def count_warnings(path):
+    """Lines that differ only in names and numbers are one warning, and the wording is not compared."""
+    lines = path.read_text(errors="replace").splitlines() if path.exists() else []
+    return len({re.sub(r"'[^']*'|[\d.]+", "", line) for line in lines})
 
 
 def of_commands(scenario, name, folder, ordered):
@@ -81,6 +88,7 @@ def of_commands(scenario, name, folder, ordered):
                 stage.add_messages(place, [json.loads(line) for line in lines], ordered)
             else:
                 stage.add_lines(place, lines, ordered or place == "status")
+        stage.lines["warnings"] = [str(count_warnings(folder / str(number) / "stderr"))]
         yield stage
 
 
