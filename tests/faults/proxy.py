@@ -12,6 +12,8 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
        proxy.py --stall CLASS.METHOD[:SECS]  of each connection: delays the client (2 s) when it first says this
        proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
+       proxy.py --trace FILE    appends "subscribed" for each subscription, "rejected" for each basic.reject, and
+                                "returned N" for each delivery count or redelivered flag, which counts as 1
 Prints its port.
 """
 
@@ -24,7 +26,7 @@ import time
 import urllib.parse
 
 METHOD, HEADER, HEARTBEAT = 1, 2, 8
-DELIVER = 60, 60
+CONSUME_OK, DELIVER, REJECT = (60, 21), (60, 60), (60, 90)
 
 
 class HalfOpen(Exception):
@@ -162,6 +164,26 @@ class Withhold(Silence):
         return passed
 
 
+class Trace(Silence):
+    def __init__(self, path):
+        self.file, self.rest = open(path, "a", buffering=1), b""
+
+    def size(self):
+        return 8 if self.rest.startswith(b"AMQP") else super().size()
+
+    def keeps(self, frame):
+        method = frame[0] == METHOD and struct.unpack_from(">HH", frame, 7)
+        if method == CONSUME_OK:
+            self.file.write("subscribed\n")
+        elif method == REJECT:
+            self.file.write("rejected\n")
+        elif method == DELIVER and frame[20 + frame[11]]:  # the flag follows the consumer tag and the delivery tag
+            self.file.write("returned 1\n")
+        elif frame[0] == HEADER and (count := frame.partition(b"\x10x-delivery-countl")[2][:8]):
+            self.file.write(f"returned {int.from_bytes(count, 'big')}\n")
+        return False
+
+
 class Stall:
     """Holds back the client's bytes once, as a slow network or a busy broker does."""
 
@@ -199,8 +221,8 @@ def connect(client, answers=bytes, requests=bytes):
 
 
 FILTERS = {"--delay": delay, "--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold,
-           "--rate": Throttle}
-REQUEST_FILTERS = {"--stall": Stall, "--rate": Throttle}
+           "--rate": Throttle, "--trace": Trace}
+REQUEST_FILTERS = {"--stall": Stall, "--rate": Throttle, "--trace": Trace}
 how, value = (sys.argv[1:] + [None, None])[:2]
 listener = socket.create_server(("127.0.0.1", 0))
 print(listener.getsockname()[1], flush=True)

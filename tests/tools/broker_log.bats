@@ -4,6 +4,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../broker
+load ../broker_log
 
 setup_file() { new_vhost; }
 teardown() { end_spawned; }
@@ -11,26 +12,6 @@ teardown() { end_spawned; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	need_control log vhosts
-}
-
-# Also updates the copy of the log in broker.log.
-is_logged() { # PATTERN
-	"${broker:?}" log >broker.log && grep -q "$1" broker.log
-}
-
-# Leaves one error in the log, and waits for it.
-mark() { # NAME
-	run -67 queue purge "$1"
-	await 10 is_logged "no queue '$1' in vhost '$VHOST'"
-}
-
-# The first line of an entry names the virtual host, and the second one the cause.
-entries_between() { # MARK MARK
-	awk -v vhost="vhost: '$VHOST'" -v from="no queue '$1'" -v to="no queue '$2'" '
-		index($0, to) { exit }
-		on && ours { print }
-		index($0, from) { on = 1 }
-		{ ours = /\[(error|warning)\]/ && index($0, vhost) }' broker.log
 }
 
 # Each line of the input is "ENTRIES COMMAND".
