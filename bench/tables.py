@@ -202,6 +202,18 @@ def worker(bench):
                   for c, r in ((c, rows[c.name]) for c in cases)]) + bench.note(turns, ", %s jobs" % number(count))
 
 
+def relayed(bench):
+    """The relay answers TCP's handshake at once, as an SSH tunnel or a sidecar does."""
+    turns, count = bench.rounds(5), bench.scaled(2000)
+    bench.broker.delay(20)
+    cases = [case for case in make.workers(bench, count) if case.name in ("worker -P 1", "amqp-consume")][::-1]
+    rows = drained(bench, cases, turns)
+    bench.broker.delay(0)
+    return table(["jobs through a relay, 20 ms", "a second", "x"],
+                 [[c.name, median(rows[c.name], "rate"), ratio(rows[c.name], rows[cases[0].name], "rate")]
+                  for c in cases]) + bench.note(turns, ", %s jobs" % number(count))
+
+
 # Resident handlers.
 
 def drained(bench, cases, turns):
@@ -300,5 +312,5 @@ def startup(bench):
                      1, ", " + platform.machine())
 
 
-TABLES = [oneshot, far, stream, follow, consume, pipe, messages, sizes, distances, programs, latency, worker, resident, rpc,
-          ordered, move, keys, peek, scan, memory, startup, sandbox, check]
+TABLES = [oneshot, far, stream, follow, consume, pipe, messages, sizes, distances, programs, latency, worker, relayed,
+          resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox, check]

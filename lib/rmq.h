@@ -251,6 +251,8 @@ struct rmq_window {
 	bool		 may_owe;		/* nothing shows yet that the broker has noticed that loss */
 };
 struct rmq_window rmq_window(const struct rmq *mq, unsigned consumer);
+/* Those that still have unsettled deliveries.  A quorum queue counts each of them as a consumer. */
+size_t		 rmq_cancelled_subscriptions(const struct rmq *mq, unsigned consumer);
 /* Keeps an active consumer's window pending until the broker has read all that was sent so far. */
 void		 rmq_ping(struct rmq *mq, unsigned consumer);
 /*
@@ -267,8 +269,7 @@ bool		 rmq_needs_channel(const struct rmq *mq);	/* another one, to requeue in or
  * arguments say; or as they say, should the broker know no offsets there.
  */
 void		 rmq_read_from(struct rmq *, unsigned consumer, uint64_t offset);
-int64_t		 rmq_round_trip(const struct rmq *);	/* ms to this broker, as its TCP handshake took */
-int64_t		 rmq_answer_time(const struct rmq *);	/* the same of a consumer, beyond proxies too */
+int64_t		 rmq_answer_time(const struct rmq *);	/* ms of a consumer's round trip, beyond proxies too */
 const char	*rmq_named_queue(const struct rmq *);	/* of the queue without a name; "" before RMQ_READY */
 
 /*

@@ -21,7 +21,7 @@ enum {
 	NACK_BATCH = 512	/* a classic queue takes quadratic time for a multiple nack */
 };
 
-enum state { HELD, COPY_DUE, COPY_IN_FLIGHT, COPY_FAILED, STATES };
+enum state { HELD, COPY_DUE, COPY_IN_FLIGHT, COPY_FAILED, TO_RECLAIM, RECLAIMED, STATES };
 
 struct item {
 	TAILQ_ENTRY(item)	 next;
@@ -30,6 +30,7 @@ struct item {
 	char			*bytes;		/* of the delivery */
 	const char		*queue;
 	bool			 needs_copy;	/* otherwise it must only not be rejected */
+	bool			 optional;	/* its copy is from unsettled_replace() */
 	struct outbox_message	*copy;
 };
 
@@ -73,24 +74,35 @@ unsettled_exempt(struct unsettled *u, unsigned consumer)
 	notices_exempt(&u->notices, consumer);
 }
 
+/* A replaced or reclaimed delivery can be older than those that are held. */
+static struct item *
+hold(struct unsettled *u, const struct rmq_delivery *d, const char *queue, bool needs_copy)
+{
+	struct item *item = malloc(sizeof *item), *older = TAILQ_LAST(&u->items[HELD], items);
+
+	if (item != NULL)
+		*item = (struct item){ .delivery = *d, .queue = queue, .needs_copy = needs_copy };
+	if (item == NULL || (item->bytes = duplicate_bytes(&item->delivery)) == NULL)
+		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
+	while (older != NULL && older->delivery.tag > d->tag)
+		older = TAILQ_PREV(older, items, next);
+	if (older != NULL)
+		TAILQ_INSERT_AFTER(&u->items[HELD], older, item, next);
+	else
+		TAILQ_INSERT_HEAD(&u->items[HELD], item, next);
+	return item;
+}
+
 bool
 unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *queue)
 {
 	enum rmq_queue_type type = rmq_queue_type(u->mq, d->consumer);
 	enum wear wear = type == RMQ_QUEUE_CLASSIC ? FRESH : wear_of(u->mq, d);
-	struct item *item;
 
 	u->queue_types |= 1U << type;
 	u->counted = u->counted || (d->redelivered && wear_count(u->mq, d) > 0);
 	notices_delivered(&u->notices, d, queue);
-	if (wear == FRESH)
-		return false;
-	if ((item = malloc(sizeof *item)) != NULL)
-		*item = (struct item){ .delivery = *d, .queue = queue, .needs_copy = wear == WORN_BY_RETURNS };
-	if (item == NULL || (item->bytes = duplicate_bytes(&item->delivery)) == NULL)
-		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
-	TAILQ_INSERT_TAIL(&u->items[HELD], item, next);
-	return item->needs_copy;
+	return wear != FRESH && hold(u, d, queue, wear == WORN_BY_RETURNS)->needs_copy;
 }
 
 static void
@@ -191,7 +203,8 @@ start_copy(struct unsettled *u, struct item *item)
 	if (unsettled_idle(u))
 		u->give_up_at = rmq_now() + COPY_TIMEOUT_MS;
 	set_state(u, item, COPY_DUE);
-	notices_copying(&u->notices, item->queue);
+	if (!item->optional)
+		notices_copying(&u->notices, item->queue);
 	outbox_connect(u->outbox);
 }
 
@@ -208,6 +221,37 @@ unsettled_requeue(struct unsettled *u, uint64_t tag, bool failed)
 	forget(u, item);
 	notices_requeued(&u->notices);
 	return reject ? rmq_reject(u->mq, tag, true) : rmq_nack(u->mq, tag, false, true);
+}
+
+void
+unsettled_requeue_first(struct unsettled *u, uint64_t tag)
+{
+	forget(u, find_held(u, tag));
+	rmq_nack(u->mq, tag, false, true);
+}
+
+void
+unsettled_replace(struct unsettled *u, const struct rmq_delivery *d, const char *queue)
+{
+	struct item *item = find_held(u, d->tag);
+
+	if (item == NULL)
+		item = hold(u, d, queue, false);
+	item->optional = true;
+	start_copy(u, item);
+}
+
+bool
+unsettled_reclaim(struct unsettled *u, struct rmq_delivery *d)
+{
+	struct item *item = TAILQ_FIRST(&u->items[TO_RECLAIM]);
+
+	forget_through(u, RECLAIMED, UINT64_MAX);
+	if (item == NULL)
+		return false;
+	set_state(u, item, RECLAIMED);
+	*d = item->delivery;
+	return true;
 }
 
 static void
@@ -277,11 +321,20 @@ unsettled_requeue_all(struct unsettled *u)
 static void
 give_up(struct unsettled *u, struct item *item, const char *why)
 {
+	bool reclaim = item->optional && !u->shutdown;
+
+	outbox_cancel(item->copy);
+	set_state(u, item, reclaim ? TO_RECLAIM : COPY_FAILED);
+	u->errors.cannot_replace |= item->optional;
+	if (reclaim)
+		return;
+	if (!item->needs_copy) {
+		notices_requeued(&u->notices);
+		return;
+	}
 	notices_not_copied(&u->notices, &item->delivery, item->queue, why);
 	if (wear_may_be_last(u->mq, &item->delivery))
 		rescue_add(&u->rescue, u->mq, &item->delivery, item->queue);
-	outbox_cancel(item->copy);
-	set_state(u, item, COPY_FAILED);
 	u->errors.not_copied = true;
 }
 
@@ -318,7 +371,7 @@ take_outcome(struct unsettled *u, const struct outbox_event *e, int64_t now)
 		rmq_ack(u->mq, item->delivery.tag, false);
 		forget(u, item);
 		u->give_up_at = now + COPY_TIMEOUT_MS;
-	} else if (e->type == OUTBOX_NACKED && !u->shutdown) {
+	} else if (e->type == OUTBOX_NACKED && !u->shutdown && !item->optional) {
 		notices_nacked(&u->notices, item->queue);
 		set_state(u, item, COPY_DUE);
 		u->retry_at = now + BACKOFF_MS;
@@ -377,6 +430,12 @@ unsettled_abort(struct unsettled *u, const char *why)
 	rmq_flush(u->mq);
 }
 
+void
+unsettled_close(struct unsettled *u)
+{
+	outbox_close(u->outbox);
+}
+
 /* The broker redelivers the originals, so unconfirmed copies must not be resent. */
 void
 unsettled_lost(struct unsettled *u)
@@ -394,6 +453,8 @@ unsettled_deadline(const struct unsettled *u)
 {
 	int64_t deadline = acks_deadline(&u->acks);
 
+	if (!TAILQ_EMPTY(&u->items[TO_RECLAIM]))
+		return 0;
 	if (!TAILQ_EMPTY(&u->items[COPY_DUE]) && outbox_ready(u->outbox))
 		deadline = loop_earlier(deadline, u->retry_at >= 0 ? u->retry_at : 0);
 	return u->shutdown && !unsettled_idle(u) ? loop_earlier(deadline, u->give_up_at) : deadline;
@@ -408,7 +469,8 @@ unsettled_session(const struct unsettled *u)
 bool
 unsettled_idle(const struct unsettled *u)
 {
-	return TAILQ_EMPTY(&u->items[COPY_DUE]) && TAILQ_EMPTY(&u->items[COPY_IN_FLIGHT]);
+	return TAILQ_EMPTY(&u->items[COPY_DUE]) && TAILQ_EMPTY(&u->items[COPY_IN_FLIGHT]) &&
+	    TAILQ_EMPTY(&u->items[TO_RECLAIM]);
 }
 
 struct unsettled_errors

@@ -23,6 +23,7 @@ struct unsettled;
 struct unsettled_errors {
 	bool	not_copied;	/* a message was requeued without the copy that it needed */
 	bool	cannot_publish;	/* the session for copies has failed, and none was confirmed since */
+	bool	cannot_replace;	/* a copy of unsettled_replace() has failed */
 };
 
 /* `browsing': the caller requeues messages on purpose, as a peek does.  Exits if there is no memory. */
@@ -42,6 +43,15 @@ bool	unsettled_discard(struct unsettled *u, uint64_t tag, bool reject);	/* with 
 bool	unsettled_requeue(struct unsettled *u, uint64_t tag, bool failed);
 bool	unsettled_reject(struct unsettled *u, uint64_t tag);	/* requeues, and always counts */
 
+/*
+ * For a message that was only prefetched.  A first requeue exceeds no limit above 0, so it needs no warning.  In place
+ * of a later one, unsettled_replace() makes a copy, whatever the limit.  If that fails before the shutdown,
+ * unsettled_reclaim() returns the delivery, which the caller must add again; it stays valid until the next call.
+ */
+void	unsettled_requeue_first(struct unsettled *u, uint64_t tag);
+void	unsettled_replace(struct unsettled *u, const struct rmq_delivery *d, const char *queue);
+bool	unsettled_reclaim(struct unsettled *u, struct rmq_delivery *d);
+
 /* Collects acks, which unsettled_flush() combines once there are `min_count' or the first has waited a few ms. */
 void	unsettled_ack_later(struct unsettled *u, uint64_t tag);
 void	unsettled_flush(struct unsettled *u, size_t min_count);
@@ -55,6 +65,7 @@ void	unsettled_shutdown(struct unsettled *u);	/* from now on, copies have a time
 /* Implies shutdown, and may be repeated.  The consumers must be cancelled, and the session closed afterwards. */
 void	unsettled_requeue_all(struct unsettled *u);
 void	unsettled_abort(struct unsettled *u, const char *why);	/* requeues now what still needs a copy, and writes */
+void	unsettled_close(struct unsettled *u);		/* the session of the copies, once unsettled_idle() */
 void	unsettled_lost(struct unsettled *u);		/* on RMQ_LOST */
 
 void	unsettled_run(struct unsettled *u, int64_t now);

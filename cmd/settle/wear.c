@@ -104,6 +104,14 @@ wear_of(struct rmq *mq, const struct rmq_delivery *d)
 	return count >= wear_threshold() ? WORN_BY_FAILURES : FRESH;
 }
 
+/* A limit of 1 is left for the broker, which itself requeues a delivery that crosses any consumer's cancel. */
+bool
+wear_is_counted(struct rmq *mq, const struct rmq_delivery *d)
+{
+	return (stated_limit == 1 || (d->redelivered && wear_count(mq, d) > 0)) && wear_limit() >= 0 &&
+	    wear_nack_counts(mq) && rmq_queue_type(mq, d->consumer) != RMQ_QUEUE_CLASSIC;
+}
+
 /* A limit that is not stated may be lower than the default. */
 bool
 wear_may_be_last(struct rmq *mq, const struct rmq_delivery *d)

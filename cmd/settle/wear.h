@@ -27,6 +27,7 @@ bool	wear_nack_counts(const struct rmq *mq);	/* against the limit, on this broke
 /* These may call rmq_decode_properties(). */
 int64_t	wear_count(struct rmq *mq, const struct rmq_delivery *d);	/* -1: the message shows no delivery count */
 enum wear wear_of(struct rmq *mq, const struct rmq_delivery *d);
+bool	wear_is_counted(struct rmq *mq, const struct rmq_delivery *d);	/* a nack could exceed a limit of 1 */
 bool	wear_may_be_last(struct rmq *mq, const struct rmq_delivery *d);	/* the next requeue of a worn message */
 
 #endif

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "loop/loop.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/batch.h"
 #include "worker/dispatch.h"
@@ -44,11 +45,11 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 {
 	struct worker_queue *q = &w->queues[d->consumer];
 	int64_t now = w->counters.active_at = rmq_now();
-	bool worn = unsettled_add(w->unsettled, d, q->name);
+	bool worn = unsettled_add(w->unsettled, d, q->name), counted = worn || wear_is_counted(w->mq, d);
 	bool accepted = !shutdown_requested(&w->shutdown) &&
-	    admission_delivered(&w->admission, d->body.len, schedule_empty(&w->schedule), now);
+	    admission_delivered(&w->admission, d->body.len, counted, schedule_empty(&w->schedule), now);
 	bool at_once = accepted && !turns_taken() && schedule_count(&w->schedule, TASK_WAITING) == 0 && may_start(w);
-	bool keep = turns_taken() || (accepted && (!at_once || worn || w->resident || q->copies.state == COPIES_ON));
+	bool keep = turns_taken() || counted || (accepted && (!at_once || w->resident || q->copies.state == COPIES_ON));
 	struct task *t = task_new(d);
 
 	empty_found(&w->empty);
@@ -57,6 +58,7 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	t->queue = q;
 	t->copies = &q->copies;
 	t->worn = worn;
+	t->counted = counted;
 	t->since = now;
 	if (accepted && turns_taken())
 		turns_enter(w, t);
@@ -117,7 +119,7 @@ on_ended(struct worker *w, struct task *t, struct runner_job *job, int64_t now)
 	w->outcomes.unanswered.disproved |= job->result.kind == RESULT_ANSWERED;
 	take_text(t, job);
 	if (w->command != NULL)
-		admission_job_ended(&w->admission, now - job->started, now);
+		admission_job_ended(&w->admission, now);
 	log_ended(t, job);
 	schedule_move(&w->schedule, t, TASK_WRITING);
 	if (results_ended(w, t) || terminated)

@@ -131,7 +131,7 @@ on_event(struct worker *w, const struct rmq_event *e)
 		break;
 	case RMQ_ANSWERED:
 		queues_look(w, e);
-		subscriber_answered(&w->subscriber, e);
+		subscriber_answered(&w->subscriber, w->mq, e);
 		until_empty_answered(w, e);
 		break;
 	default:
@@ -145,6 +145,8 @@ read_events(struct worker *w)
 	struct rmq_event event;
 	int sig;
 
+	while (unsettled_reclaim(w->unsettled, &event.delivery))
+		dispatch_delivery(w, &event.delivery);
 	while (rmq_next(w->mq, &event))
 		on_event(w, &event);
 	if (!w->session_ended && rmq_failed(w->mq)) {

@@ -111,6 +111,7 @@ enter_stage(struct worker *w, enum shutdown_stage previous, enum shutdown_step s
 		queues_leave(w);
 		outbox_close(w->outcomes.replies);
 	} else if (stage == STAGE_CLOSING) {
+		unsettled_close(w->unsettled);
 		rmq_close(w->mq);
 	} else if (stage == STAGE_FLUSHING && step != STEP_COMPLETED && previous != STAGE_KILLING) {
 		unsettled_abort(w->unsettled, why);

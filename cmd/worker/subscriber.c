@@ -83,8 +83,25 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 		f->quorum &= type == RMQ_QUEUE_QUORUM;
 		f->survives_cancel &= q->autodelete.answer == AUTODELETE_NO;
 	}
-	f->peers = w->subscriber.peers;
+	f->peers = f->quorum && w->subscriber.only_own ? PEERS_NONE : w->subscriber.peers;
+	f->backlog = w->subscriber.backlog;
 	f->reorders = f->untried > 0 && !f->classic && (wear_limit() < 0 || !version_reaches(w->mq, 4, 0));
+}
+
+static void
+count_untried(const struct worker *w, struct admission_facts *f)
+{
+	bool can_copy = !unsettled_errors(w->unsettled).cannot_replace;
+	const struct task *t;
+
+	f->counted_since = f->now;
+	SCHEDULE_FOREACH_IN(t, &w->schedule, TASK_WAITING)
+		if (task_is_untried(t) && !t->counted) {
+			f->untried++;
+		} else if (task_is_untried(t) && can_copy) {
+			f->counted++;
+			f->counted_since = loop_earlier(f->counted_since, t->since);
+		}
 }
 
 static struct admission_facts
@@ -92,18 +109,15 @@ gather_facts(struct worker *w, int64_t now)
 {
 	const struct handover *handover = &w->outcomes.handover;
 	const struct schedule *s = &w->schedule;
-	struct admission_facts f = { .now = now,
-	    .round_trip_ms = w->resident ? rmq_answer_time(w->mq) : rmq_round_trip(w->mq),
+	struct admission_facts f = { .now = now, .round_trip_ms = rmq_answer_time(w->mq),
 	    .ready = w->link.up && queues_decided(w), .stopping = shutdown_requested(&w->shutdown),
 	    .breaker_open = w->outcomes.breaker.open, .handover_cancels = handover->needs_cancel,
 	    .busy_slots = runner_active(w->runner) + schedule_count(s, TASK_WRITING),
 	    .in_progress = schedule_in_progress(s), .all_acked = schedule_empty(s) && handover->held == 0,
 	    .consuming = rmq_consuming(w->mq) };
-	const struct task *t;
 
 	if (f.busy_slots > 0 && admission_long_at(&w->admission) != -1)
-		SCHEDULE_FOREACH_IN(t, s, TASK_WAITING)
-			f.untried += task_is_untried(t);
+		count_untried(w, &f);
 	gather_queue_facts(w, &f);
 	return f;
 }
@@ -129,8 +143,6 @@ apply_state(struct worker *w, bool first, const struct admission_facts *f, bool 
 			size_t held = schedule_count_lane(&w->schedule, i, TASK_RESTING);
 
 			held = held < MAX_HELD_RETRIES ? held : MAX_HELD_RETRIES;
-			if (a->prefetch < a->config.load)
-				held += schedule_at_work(&w->schedule) + schedule_count(&w->schedule, TASK_JOINED);
 			rmq_prefetch(w->mq, i, (uint16_t)a->prefetch, refill ? held : 0);
 		}
 	if (!f->consuming) {
@@ -163,13 +175,15 @@ count_peers(struct worker *w, int64_t now)
 }
 
 void
-subscriber_answered(struct subscriber *s, const struct rmq_event *e)
+subscriber_answered(struct subscriber *s, const struct rmq *mq, const struct rmq_event *e)
 {
 	if (e->cookie != s->count_cookie)
 		return;
 	s->count_cookie = 0;
 	s->count_at = rmq_now() + RECOUNT_MS + arc4random_uniform(JITTER_MS);
 	s->peers = e->count != RMQ_COUNT_EXACT ? PEERS_UNKNOWN : e->others > 0 ? PEERS_SOME : PEERS_NONE;
+	s->only_own = s->peers == PEERS_SOME && e->others <= rmq_cancelled_subscriptions(mq, 0);
+	s->backlog = e->count == RMQ_COUNT_EXACT && e->messages > 0;
 }
 
 /* Acks wait for each other only while more answers are about to come and the prefetch has room to spare. */

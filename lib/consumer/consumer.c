@@ -114,11 +114,15 @@ consumer_type(const struct consumer *c)
 }
 
 size_t
+consumer_subscriptions(const struct consumer *c, bool with_current)
+{
+	return ledger_subscriptions(c->context->ledger, &c->account) - (!with_current && c->account.in_window > 0);
+}
+
+size_t
 consumer_held_pages(const struct consumer *c, bool with_current)
 {
-	if (!c->browses || c->type != RMQ_QUEUE_QUORUM)
-		return 0;
-	return ledger_subscriptions(c->context->ledger, &c->account) - (!with_current && c->account.in_window > 0);
+	return c->browses && c->type == RMQ_QUEUE_QUORUM ? consumer_subscriptions(c, with_current) : 0;
 }
 
 size_t

@@ -70,6 +70,7 @@ void	consumer_free(struct consumer *c);
 struct consumer_status consumer_status(const struct consumer *c);
 struct rmq_window consumer_window(const struct consumer *c);
 enum rmq_queue_type consumer_type(const struct consumer *c);
+size_t	consumer_subscriptions(const struct consumer *c, bool with_current);	/* with unsettled deliveries */
 size_t	consumer_held_pages(const struct consumer *c, bool with_current);	/* of a quorum queue's browser */
 size_t	consumer_lost_pages(const struct consumer *c);	/* the same of a lost connection that may still hold them */
 bool	consumer_acks(const struct consumer *c);

@@ -160,18 +160,12 @@ awaited_take(struct rmq *mq, struct awaited *a)
 	return taken;
 }
 
-int64_t
-rmq_round_trip(const struct rmq *mq)
-{
-	return mq->connection.transport.round_trip;
-}
-
 /* basic.qos can be held up for seconds behind a declaration that waits for its queue; channel.open cannot. */
 int64_t
 rmq_answer_time(const struct rmq *mq)
 {
 	enum { DECLARE_MS = 250 };
-	int64_t tcp = rmq_round_trip(mq), most = mq->open_took + DECLARE_MS;
+	int64_t tcp = mq->connection.transport.round_trip, most = mq->open_took + DECLARE_MS;
 	int64_t took = mq->qos_took < most ? mq->qos_took : most;
 
 	return mq->qos_took != SESSION_NEVER && took > tcp ? took : tcp;

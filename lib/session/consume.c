@@ -147,6 +147,14 @@ rmq_window(const struct rmq *mq, unsigned consumer)
 	return c != NULL ? consumer_window(c) : (struct rmq_window){ 0 };
 }
 
+size_t
+rmq_cancelled_subscriptions(const struct rmq *mq, unsigned consumer)
+{
+	const struct consumer *c = consumers_at(mq->consumers, consumer);
+
+	return c != NULL ? consumer_subscriptions(c, !consumer_status(c).running) : 0;
+}
+
 enum rmq_queue_type
 rmq_queue_type(const struct rmq *mq, unsigned consumer)
 {

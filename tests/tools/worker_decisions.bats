@@ -6,6 +6,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../broker
+load ../broker_log
 
 setup_file() { new_vhost; }
 
@@ -173,6 +174,113 @@ dispatches_fairly() { # TYPE SLOTS OPTION...
 	[ "$(requeues)" -le 2 ]
 }
 
+@test "a quorum queue's only worker does not take its cancelled subscription for a peer" {
+	worker --setup -q "$queue" --delays 10m --hold 10m
+	spawn_proxy --trace trace
+	spawn busy worker -u "$through$vhost" -q "$queue" -P 2 --delays 10m --hold 10m ./job
+	put long bad=1 long late
+	await 60 have_started 2 long
+	sleeps "$busy_pid"
+	rm gate
+	await 60 have_started 1 late
+	[ "$(grep -c subscribed trace)" -eq 2 ]
+	run -1 grep 'returned [1-9]' trace
+}
+
+# --- fair dispatch under a delivery limit ---------------------------------------------------------
+
+declare_limited() { # LIMIT
+	limits_classic || skip 'a requeue does not count on this broker'
+	queue declare --queue-type quorum --delivery-limit "$1" "$queue"
+}
+
+# The worker `busy' has a long job, and behind it 12 late ones that have used up the limit of 1.
+hold_redelivered() {
+	local login=${guest_url:-$AMQP_URL}
+	put long late{1..12}
+	spawn holder worker -q "$queue" -p 13 sleep 600
+	await_depth 60 0 "$queue"
+	spawn_proxy --delay 0.05 # With this round trip, the jobs are quick even on a busy machine.
+	spawn busy worker -u "${login%@*}@${through#*@}$vhost" -q "$queue" --resident ./job
+	put quick{1..200}
+	await 60 have_started 200 quick
+	kill -KILL "$holder_pid"
+	await 60 have_started 1 long
+	await_depth 60 0 "$queue"
+}
+
+# bats test_tags=slow
+@test "redelivered jobs behind a long one reach an idle worker, without another requeue" {
+	declare_limited 1
+	hold_redelivered
+	spawn idle worker -q "$queue" -p 1 ./job
+	idle_worker_takes_over 12
+	[ "$(cat busy.err idle.err)" = '' ]
+}
+
+# bats test_tags=slow
+@test "a stop does not requeue redelivered jobs that the worker has prefetched" {
+	declare_limited 1
+	hold_redelivered
+	kill -TERM "$busy_pid"
+	await 60 holds 1 "$queue"
+	rm gate
+	expect_status 0 busy
+	worker -q "$queue" -p 1 --until-empty ./job
+	have_started 12 late
+	[ ! -s busy.err ]
+}
+
+# bats test_tags=slow
+@test "a worker that may not copy redelivered jobs keeps them" {
+	need_control ctl vhosts log
+	declare_limited 1
+	add_guest "$queue" '' '' '.*'
+	hold_redelivered
+	spawn idle worker -q "$queue" -p 1 ./job
+	await 60 is_logged "basic.publish.*'$VHOST' refused for user '$queue'"
+	rm gate
+	await 60 have_started 12 late
+	stop_worker busy
+	[ ! -s busy.err ]
+}
+
+# bats test_tags=slow
+@test "a worker that may not copy redelivered jobs requeues them at a stop, and warns" {
+	need_control ctl vhosts
+	declare_limited 3
+	add_guest "$queue" '' '' '.*'
+	hold_redelivered
+	kill -TERM "$busy_pid"
+	await_log 'counts each requeue' busy.err
+	rm gate
+	expect_status 0 busy
+	await_depth 60 $((12 - $(grep -c late started))) "$queue"
+}
+
+@test "little of a backlog that is all redelivered waits behind a long job" {
+	declare_limited 1
+	put quick{1..400} long late{1..600}
+	receive -q "$queue" --peek --until-empty >/dev/null
+	spawn busy worker -q "$queue" --resident ./job
+	await 60 have_started 1 long
+	sleeps "$busy_pid"
+	holds 500 "$queue"
+	rm gate
+	await 60 have_started 600 late
+}
+
+# bats test_tags=slow
+@test "under a stated limit of 1, nothing is requeued for fairness" {
+	declare_limited 1
+	occupy_worker 1 --resident --delivery-limit 1
+	put late{1..4}
+	spawn_proxy --trace trace
+	spawn idle worker -u "$through$vhost" -q "$queue" -p 1 ./job
+	idle_worker_takes_over 4
+	run -1 grep 'returned [1-9]' trace
+}
+
 # --- order ----------------------------------------------------------------------------------------
 
 # The letter that a body begins with is its key.
@@ -287,6 +395,17 @@ requeues_once() { # STATUS ARG...
 	add_guest "$queue" '' '' "^$queue"
 	run -77 timeout 60 worker -u "$guest_url" -q "$queue" --attempts 1 ./job
 	[ "$(requeues)" -eq 1 ]
+}
+
+@test "failures without a dead-letter queue do not use up a low delivery limit" {
+	local -a limit=()
+	! limits_classic || limit=(--delivery-limit 3) # Before RabbitMQ 4.3, every requeue counts.
+	queue declare --queue-type quorum --delivery-limit 3 "$queue"
+	put job
+	spawn_proxy --trace trace
+	for _ in {1..6}; do run -1 worker -u "$through$vhost" -q "$queue" "${limit[@]}" -c 1 -W 30 false; done
+	await_depth 10 1 "$queue"
+	run -1 grep rejected trace
 }
 
 @test "no warning that a queue from --setup drops what is requeued" {

@@ -217,3 +217,11 @@ short_ones_and_a_long_one() { # OPTION...
 	run -78 worker -q "$queue" --setup
 	[[ $output == *" (it is a stream, which cannot requeue or remove messages; read it with receive --offset=first)"* ]]
 }
+
+@test "behind a nearby proxy, a worker prefetches for the broker's distance" {
+	need_control ctl vhosts
+	seq 2000 | work-publish -q "$queue" -l
+	spawn_proxy --delay 0.05
+	spawn w worker -u "$through$vhost" -q "$queue" sleep 0.03
+	await 60 eval '"$broker" ctl list_consumers -p "$VHOST" queue_name prefetch_count | grep -qE "^$queue\s([3-9]|..)"'
+}

@@ -7,8 +7,8 @@ enum {
 	SHRINK_AFTER_MS = 250,
 	PAUSED_REQUEUE_MS = 1000,
 	YIELDING_REQUEUE_MS = 500,
-	KEEP_MS = 10000,	/* before a requeue that may change the order */
-	SLOTWISE_JOBS = 4	/* for each slot */
+	KEEP_MS = 10000,		/* before a copy, or a requeue that may change the order */
+	KEEP_SURPLUS_MS = 5 * 60 * 1000	/* before a copy that no peer waits for */
 };
 
 void
@@ -61,9 +61,9 @@ has_taken_all(const struct admission *a)
 }
 
 bool
-admission_delivered(struct admission *a, size_t body_size, bool was_idle, int64_t now)
+admission_delivered(struct admission *a, size_t body_size, bool counted, bool was_idle, int64_t now)
 {
-	lookahead_delivered(&a->lookahead, body_size, was_idle, now);
+	lookahead_delivered(&a->lookahead, body_size, counted, was_idle, now);
 	return a->config.ordered || !(a->paused || has_taken_all(a));
 }
 
@@ -74,10 +74,9 @@ admission_job_started(struct admission *a, int64_t now)
 }
 
 void
-admission_job_ended(struct admission *a, int64_t took_ms, int64_t now)
+admission_job_ended(struct admission *a, int64_t now)
 {
 	a->progress_at = now;
-	a->slotwise -= a->slotwise > 0 && took_ms < lookahead_long_ms(&a->lookahead);
 	lookahead_job_ended(&a->lookahead, now);
 }
 
@@ -94,27 +93,43 @@ admission_lost(struct admission *a)
 		a->state = ADMISSION_BUSY;
 }
 
+static bool
+is_full(const struct admission *a, const struct admission_facts *f)
+{
+	return f->busy_slots >= a->config.slots;
+}
+
 /* True if every slot has a long job, and the worker has untried messages or could get some. */
 static bool
 is_oversupplied(const struct admission *a, const struct admission_facts *f)
 {
-	return a->automatic && !a->paused && a->config.queues == 1 && f->replaceable &&
-	    f->busy_slots >= a->config.slots && (f->now >= long_at(a) || a->state == ADMISSION_YIELDING) &&
-	    (f->untried > 0 || !f->saturated);
+	bool shares_queue = a->automatic && !a->paused && a->config.queues == 1 && f->replaceable;
+	bool stalled = is_full(a, f) && (f->now >= long_at(a) || a->state == ADMISSION_YIELDING);
+
+	return shares_queue && stalled && (f->untried + f->counted > 0 || !f->saturated);
+}
+
+/* The peers to which a subscribed worker would yield. */
+static enum admission_peers
+waiting_peers(const struct admission *a, const struct admission_facts *f)
+{
+	return a->state == ADMISSION_OPEN && a->config.slots > 1 && f->backlog ? PEERS_NONE : f->peers;
 }
 
 /* True if more messages wait than the subscriptions would deliver again after a requeue. */
 static bool
-has_surplus(const struct admission *a, const struct admission_facts *f)
+is_surplus(const struct admission *a, size_t waiting)
 {
-	return f->untried > a->config.load * a->config.queues;
+	return waiting > a->config.load * a->config.queues;
 }
 
 /* A quorum queue counts a cancelled consumer until its jobs are done, so it never looks unserved. */
 static bool
-may_yield(const struct admission_facts *f)
+may_yield(const struct admission *a, const struct admission_facts *f)
 {
-	return f->quorum ? f->peers >= PEERS_SOME : f->classic && f->survives_cancel && f->peers == PEERS_SOME;
+	enum admission_peers peers = waiting_peers(a, f);
+
+	return f->quorum ? peers >= PEERS_SOME : f->classic && f->survives_cancel && peers == PEERS_SOME;
 }
 
 /* If the last jobs of --max-jobs use up the prefetch, a cancel before their acks leaves nothing to hand over. */
@@ -130,9 +145,9 @@ next_state(const struct admission *a, const struct admission_facts *f)
 		return f->ready && !a->paused ? ADMISSION_OPEN : ADMISSION_STARTING;
 	if (!a->config.ordered && (has_taken_all(a) || (a->paused && f->survives_cancel)))
 		return ADMISSION_CLOSED;
-	if (a->state >= ADMISSION_BUSY && f->busy_slots >= a->config.slots)
+	if (a->state >= ADMISSION_BUSY && is_full(a, f))
 		return ADMISSION_BUSY;
-	return is_oversupplied(a, f) && may_yield(f) ? ADMISSION_YIELDING : ADMISSION_OPEN;
+	return is_oversupplied(a, f) && may_yield(a, f) ? ADMISSION_YIELDING : ADMISSION_OPEN;
 }
 
 /* Rounds up to a power of two or the midpoint between two, so that the prefetch changes rarely. */
@@ -146,24 +161,34 @@ rounded(size_t n)
 	return (n + step - 1) / step * step;
 }
 
-/* After yielding, a full prefetch beside long jobs would only be requeued again, so slots are refilled one by one. */
 static void
 adjust_prefetch(struct admission *a, const struct admission_facts *f)
 {
 	const struct admission_config *c = &a->config;
-	size_t ahead = lookahead_within(&a->lookahead, c->counters), n = rounded(ahead / c->queues) + c->load;
-	size_t one_slot = c->load / c->slots;
+	size_t ahead = lookahead_within(&a->lookahead, c->counters), sum = rounded(ahead / c->queues) + c->load;
+	size_t wanted = sum < UINT16_MAX ? sum : UINT16_MAX;
+	bool needed = wanted >= a->prefetch || (2 * wanted > a->prefetch && wanted > c->load);
 	bool urgent = a->lookahead.slowed || ahead < a->lookahead.estimate;
+	bool may_shrink = urgent || (!needed && f->now - a->needed_at >= SHRINK_AFTER_MS);
 
-	if (a->state == ADMISSION_YIELDING)
-		a->slotwise = SLOTWISE_JOBS * c->slots;
-	else if (ahead > 0 || 2 * f->busy_slots < c->slots)
-		a->slotwise = 0;
-	n = a->slotwise > 0 ? one_slot : n < UINT16_MAX ? n : UINT16_MAX;
-	if (n >= a->prefetch || (2 * n > a->prefetch && n > c->load))
+	if (needed)
 		a->needed_at = f->now;
-	if (n > a->prefetch ? !f->breaker_open : urgent || a->slotwise > 0 || f->now - a->needed_at >= SHRINK_AFTER_MS)
-		a->prefetch = n;
+	if (wanted > a->prefetch ? !f->breaker_open : may_shrink)
+		a->prefetch = wanted;
+}
+
+/* Resets the lookahead once the running jobs are long.  Returns when to decide again; -1: no time is set. */
+static int64_t
+watch_jobs(struct admission *a, const struct admission_facts *f)
+{
+	bool took_ahead = a->lookahead.estimate > 0 || a->prefetch > a->config.load || is_surplus(a, f->untried);
+
+	if (f->now < long_at(a))
+		return long_at(a);
+	if (a->lookahead.slowed || !took_ahead)
+		return -1;
+	lookahead_reset(&a->lookahead, f->now);
+	return f->now;
 }
 
 /*
@@ -174,7 +199,9 @@ adjust_prefetch(struct admission *a, const struct admission_facts *f)
 static int64_t
 untried_delay(const struct admission *a, const struct admission_facts *f)
 {
-	bool surplus = a->lookahead.slowed && has_surplus(a, f), unfair = is_oversupplied(a, f) && f->now >= long_at(a);
+	bool surplus = a->lookahead.slowed && is_surplus(a, f->untried);
+	bool unfair = is_oversupplied(a, f) && f->now >= long_at(a);
+	bool may_yet_yield = unfair && !f->classic && waiting_peers(a, f) != PEERS_NONE;
 
 	if (f->untried == 0 || !(surplus || unfair))
 		return -1;
@@ -183,10 +210,23 @@ untried_delay(const struct admission *a, const struct admission_facts *f)
 	if (f->changing || f->prefetch > a->prefetch)
 		return -1;
 	if (!surplus)
-		return f->classic && f->peers >= PEERS_SOME ? YIELDING_REQUEUE_MS : -1;
-	if (f->reorders || (unfair && !f->classic && f->peers != PEERS_NONE))
+		return f->classic && waiting_peers(a, f) >= PEERS_SOME ? YIELDING_REQUEUE_MS : -1;
+	if (f->reorders || may_yet_yield)
 		return KEEP_MS;
 	return f->saturated ? 0 : lookahead_long_ms(&a->lookahead);
+}
+
+/* When counted messages are replaced with copies; -1: never.  Without a backlog, a copy loses no place in the queue. */
+static int64_t
+replace_at(const struct admission *a, const struct admission_facts *f)
+{
+	bool peer_waits = a->state == ADMISSION_YIELDING && !f->consuming && !f->backlog;
+
+	if (f->counted > 0 && peer_waits)
+		return f->counted_since + KEEP_MS;
+	if (!is_surplus(a, f->counted))
+		return -1;
+	return f->counted_since + (a->config.queues > 1 ? KEEP_MS : KEEP_SURPLUS_MS);
 }
 
 static bool
@@ -205,6 +245,7 @@ static enum admission_requeue
 select_requeue(struct admission *a, const struct admission_facts *f, int64_t *deadline)
 {
 	bool ending = f->stopping || counters_all_started(a->config.counters);
+	int64_t copy_at = replace_at(a, f);
 
 	if (a->config.ordered && f->stopping && f->in_progress == 0)
 		return REQUEUE_HANDOVER;
@@ -214,31 +255,38 @@ select_requeue(struct admission *a, const struct admission_facts *f, int64_t *de
 		return REQUEUE_WAITING;
 	if (a->paused)
 		return requeue_is_due(a, PAUSED_REQUEUE_MS, f->now, deadline) ? REQUEUE_WAITING : REQUEUE_NOTHING;
+	if (copy_at != -1 && copy_at <= f->now)
+		return REQUEUE_COUNTED;
+	*deadline = loop_earlier(*deadline, copy_at);
 	return requeue_is_due(a, untried_delay(a, f), f->now, deadline) ? REQUEUE_UNTRIED : REQUEUE_MARKED;
+}
+
+/* The probes leave an error in the broker's log, so each waits until a decision depends on it. */
+static void
+select_questions(const struct admission *a, const struct admission_facts *f, struct admission_decision *d)
+{
+	bool may_probe = a->state == ADMISSION_OPEN && !a->config.ordered;
+	bool wants_to_yield = is_oversupplied(a, f) && waiting_peers(a, f) >= PEERS_SOME;
+	bool holds_for_order = f->reorders && !a->paused && a->requeue_since != 0;
+
+	d->ask_peers = a->state <= ADMISSION_YIELDING && is_oversupplied(a, f);
+	d->ask_type = may_probe && (wants_to_yield || holds_for_order);
+	d->ask_autodelete = may_probe && (a->paused || (wants_to_yield && f->classic && f->peers == PEERS_SOME));
 }
 
 struct admission_decision
 admission_decide(struct admission *a, const struct admission_facts *f)
 {
-	struct admission_decision d = { .refill = !f->breaker_open && f->busy_slots < a->config.slots, .deadline = -1 };
+	struct admission_decision d = { .refill = !f->breaker_open && !is_full(a, f), .deadline = -1 };
 	bool adapts = a->automatic && !f->stopping;
 
 	a->lookahead.round_trip_ms = f->round_trip_ms;
-	if (adapts && f->busy_slots > 0 && f->now < long_at(a)) {
-		d.deadline = long_at(a);
-	} else if (adapts && f->busy_slots > 0 && !a->lookahead.slowed &&
-	    (a->lookahead.estimate > 0 || a->prefetch > a->config.load || has_surplus(a, f))) {
-		lookahead_reset(&a->lookahead, f->now);
-		d.deadline = f->now;
-	}
+	if (adapts && f->busy_slots > 0)
+		d.deadline = watch_jobs(a, f);
 	a->state = next_state(a, f);
 	if (adapts)
 		adjust_prefetch(a, f);
 	d.requeue = select_requeue(a, f, &d.deadline);
-	d.ask_peers = a->state <= ADMISSION_YIELDING && is_oversupplied(a, f);
-	if (a->state != ADMISSION_OPEN || a->config.ordered)
-		return d;
-	d.ask_type = (d.ask_peers && f->peers >= PEERS_SOME) || (f->reorders && !a->paused && a->requeue_since != 0);
-	d.ask_autodelete = a->paused || (d.ask_peers && f->classic && f->peers == PEERS_SOME);
+	select_questions(a, f, &d);
 	return d;
 }

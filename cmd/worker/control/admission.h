@@ -8,7 +8,16 @@
  * can therefore have a long job in every slot and still get messages.  If its queue has other consumers, it then
  * yields: it cancels its consumer and requeues the untried messages.  A queue's only consumer stays, because a queue
  * without one can expire, and looks unserved to monitoring and to RPC clients.  A worker with several queues does not
- * yield, because the queue that delivers first after each new subscription would starve the others.
+ * yield, because the queue that delivers first after each new subscription would starve the others.  One with
+ * several slots does not yield during a backlog: no peer is idle, and it would subscribe again for every job.
+ *
+ * A message is counted if it has been requeued before, and its queue counts each requeue against a delivery limit.  As
+ * that limit may be 1, a counted message is never requeued for fairness.  One that waits too long is replaced with a
+ * copy: soon if an idle peer can take it, and otherwise only in time for the broker's consumer timeout.
+ *
+ * Untried messages also stay behind long jobs if the prefetch is fixed or has never changed, if a resident handler has
+ * read them, and for a while if a requeue may change their order.  A worker that does not yield keeps one for each slot
+ * and queue.
  *
  * Where a cancel might delete the queue, a paused or yielding worker stays subscribed and requeues periodically.
  * With --order-by, it stays subscribed and keeps its messages until the handover at the end.
@@ -30,7 +39,8 @@ enum admission_state {
 enum admission_requeue {
 	REQUEUE_NOTHING,
 	REQUEUE_MARKED,		/* the tasks in TASK_REQUEUING */
-	REQUEUE_UNTRIED,
+	REQUEUE_UNTRIED,	/* except counted ones */
+	REQUEUE_COUNTED,
 	REQUEUE_WAITING,
 	REQUEUE_HANDOVER	/* through worker/retry/handover.h */
 };
@@ -51,8 +61,12 @@ struct admission_facts {
 	bool		 stopping, breaker_open, handover_cancels;
 	size_t		 busy_slots;
 	size_t		 in_progress;	/* tasks that neither wait for a slot nor are to be requeued */
-	size_t		 untried;	/* needed only while admission_long_at() is not -1 */
 	bool		 all_acked;	/* no task or handed-over message is left, although acks may be unsent */
+
+	/* Of untried tasks; needed only while admission_long_at() is not -1. */
+	size_t		 untried;	/* without the counted ones */
+	size_t		 counted;	/* 0 if they cannot be copied */
+	int64_t		 counted_since;	/* when the oldest of them arrived */
 
 	/* Of the subscriptions. */
 	bool		 consuming;	/* deliveries can still arrive */
@@ -64,6 +78,7 @@ struct admission_facts {
 	bool		 classic, quorum, survives_cancel;
 	bool		 reorders;	/* a requeue may move a message to the end */
 	enum admission_peers peers;
+	bool		 backlog;	/* the count of the peers found ready messages */
 };
 
 struct admission_decision {
@@ -80,7 +95,6 @@ struct admission {
 	enum admission_state state;
 	bool		 automatic, paused;
 	size_t		 prefetch;	/* automatic: of each queue */
-	size_t		 slotwise;	/* short jobs that must end before a subscription fills more than one slot */
 	int64_t		 needed_at;	/* when over half of the prefetch was last needed */
 	int64_t		 progress_at;	/* when a job last started or ended */
 	int64_t		 requeue_since;	/* when a delayed requeue was first wanted; 0: none is */
@@ -94,9 +108,9 @@ size_t	admission_total_prefetch(const struct admission *a);
 int64_t	admission_long_at(const struct admission *a);
 
 /* Returns false if the delivery must be requeued.  `was_idle': the worker had no task. */
-bool	admission_delivered(struct admission *a, size_t body_size, bool was_idle, int64_t now);
+bool	admission_delivered(struct admission *a, size_t body_size, bool counted, bool was_idle, int64_t now);
 void	admission_job_started(struct admission *a, int64_t now);
-void	admission_job_ended(struct admission *a, int64_t took_ms, int64_t now);
+void	admission_job_ended(struct admission *a, int64_t now);
 void	admission_toggle_pause(struct admission *a);
 void	admission_lost(struct admission *a);	/* the subscriptions */
 

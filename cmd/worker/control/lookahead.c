@@ -2,10 +2,17 @@
 /* See lookahead.h. */
 #include "worker/control/lookahead.h"
 
-enum { SPAN_MS = 20, LONG_SPANS = 5, BACKOFF_MS = 1000, MAX_PER_SLOT = 32 };
+enum { SPAN_MS = 20, LONG_SPANS = 5, BACKOFF_MS = 1000, MAX_PER_SLOT = 32, STEP = 8 };
 
 /* For resident handlers.  A broker is near if a round trip takes less than FAR_MS. */
-enum { STEP = 8, MAX_NEAR = 1024, MAX_FAR = 4096, FAR_MS = 2, MAX_BYTES = 4 * 1024 * 1024 };
+enum { MAX_COUNTED = 64, MAX_NEAR = 1024, MAX_FAR = 4096, FAR_MS = 2, MAX_BYTES = 4 * 1024 * 1024 };
+
+/* True if a round trip costs many times as much as starting a process. */
+static bool
+is_slow_link(const struct lookahead *l)
+{
+	return 2 * l->round_trip_ms >= SPAN_MS;
+}
 
 static int64_t
 span_ms(const struct lookahead *l)
@@ -28,8 +35,9 @@ start_sample(struct lookahead *l, int64_t now)
 
 /* Idle time says nothing about the length of jobs. */
 void
-lookahead_delivered(struct lookahead *l, size_t body_size, bool was_idle, int64_t now)
+lookahead_delivered(struct lookahead *l, size_t body_size, bool counted, bool was_idle, int64_t now)
 {
+	l->counted = counted;
 	l->body_size = l->body_size == 0 ? body_size : (7 * l->body_size + body_size) / 8;
 	if (l->resident && was_idle && now - l->ended_at > span_ms(l))
 		start_sample(l, now);
@@ -38,11 +46,20 @@ lookahead_delivered(struct lookahead *l, size_t body_size, bool was_idle, int64_
 static size_t
 maximum(const struct lookahead *l)
 {
-	size_t n = l->round_trip_ms < FAR_MS ? MAX_NEAR : MAX_FAR;
+	size_t n = l->counted ? MAX_COUNTED : l->round_trip_ms < FAR_MS ? MAX_NEAR : MAX_FAR;
 
 	while (n > 1 && l->body_size > MAX_BYTES / n)
 		n /= 2;
 	return l->resident ? n : MAX_PER_SLOT * l->load;
+}
+
+/* A rate of nearly one prefetch for each round trip shows the link's limit, and the jobs may be much quicker. */
+static size_t
+spawned_estimate(const struct lookahead *l, size_t jobs_per_span)
+{
+	if (is_slow_link(l) && jobs_per_span >= 3 * (l->estimate + l->load))
+		return STEP * jobs_per_span;
+	return jobs_per_span > l->load ? jobs_per_span : 0;
 }
 
 /* A resident estimate steps up when a whole prefetch is done within a span, and down when little of it is used. */
@@ -53,7 +70,7 @@ lookahead_job_ended(struct lookahead *l, int64_t now)
 
 	l->ended_at = now;
 	if (!l->resident && took >= span) {
-		n = jobs * span / took > l->load ? jobs * span / took : 0;
+		n = spawned_estimate(l, jobs * span / took);
 	} else if (took >= LONG_SPANS * span) {
 		while (n > jobs * span / took * 2 * STEP)
 			n /= STEP;
@@ -89,6 +106,6 @@ lookahead_within(const struct lookahead *l, const struct counters *c)
 	size_t n = l->estimate;
 
 	while (n > 0 && (is_near(c->max_started, c->started, n) || is_near(c->max_taken, c->taken, n)))
-		n = l->resident ? n / 4 : 0;
+		n = l->resident || is_slow_link(l) ? n / 4 : 0;
 	return n;
 }

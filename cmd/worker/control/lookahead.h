@@ -23,10 +23,11 @@ struct lookahead {
 	size_t		 sample_jobs;	/* that have ended since sample_at */
 	int64_t		 sample_at, ended_at;
 	size_t		 body_size;	/* moving average */
+	bool		 counted;	/* the last delivery could not be requeued, so few are prefetched */
 };
 
 int64_t	lookahead_long_ms(const struct lookahead *l);
-void	lookahead_delivered(struct lookahead *l, size_t body_size, bool was_idle, int64_t now);
+void	lookahead_delivered(struct lookahead *l, size_t body_size, bool counted, bool was_idle, int64_t now);
 void	lookahead_job_ended(struct lookahead *l, int64_t now);
 void	lookahead_reset(struct lookahead *l, int64_t now);	/* after a job has turned out to be long */
 /* The estimate, without what --count or --max-jobs would leave over. */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "message/origin.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/outcome/outcome.h"
 
@@ -136,21 +137,47 @@ outcome_sync_once(struct outcomes *o)
 		outcome_dispose(o, t, synced ? FATE_SUCCEEDED : FATE_REQUEUE);
 }
 
+/*
+ * Workers that stop or pause in turn pass on what they prefetched of their own accord, which must not use up a limit
+ * either.  unsettled_requeue() is enough for a worn message, and under a stated limit above 1.
+ */
+static bool
+needs_replacing(const struct outcomes *o, const struct task *t, enum admission_requeue level)
+{
+	bool is_safe = t->worn || (wear_limit_stated() && wear_limit() > 1);
+
+	if (!task_is_untried(t) || !t->counted || unsettled_errors(o->unsettled).cannot_replace)
+		return false;
+	return level == REQUEUE_COUNTED || (!is_safe && rmq_window(o->mq, t->delivery.consumer).replaceable);
+}
+
 /* RabbitMQ 4.3 counts basic.reject as a failed attempt, which is safe only in a queue with a dead-letter exchange. */
 static void
-send_requeue(struct outcomes *o, struct task *t, bool hand_over)
+send_requeue(struct outcomes *o, struct task *t, enum admission_requeue level)
 {
 	bool set_up = t->copies->state == COPIES_ON;
 
 	t->delivery.tag = t->tag;
-	if (hand_over)
+	if (level == REQUEUE_HANDOVER)
 		handover_hold(&o->handover, &t->delivery, set_up);
+	else if (needs_replacing(o, t, level))
+		unsettled_replace(o->unsettled, &t->delivery, t->copies->queue);
+	else if (task_is_untried(t) && !t->counted)
+		unsettled_requeue_first(o->unsettled, t->tag);
 	else if (t->fate == FATE_REQUEUE_DELAYED)
 		unsettled_reject(o->unsettled, t->tag);
 	else
 		unsettled_requeue(o->unsettled, t->tag, t->fate == FATE_REQUEUE_FAILED && set_up && !t->put_off);
 	empty_gave_back(o->empty);
 	outcome_dispose(o, t, FATE_FORGET);
+}
+
+static enum admission_requeue
+lowest_level(const struct task *waiting)
+{
+	if (!task_is_untried(waiting))
+		return REQUEUE_WAITING;
+	return waiting->counted ? REQUEUE_COUNTED : REQUEUE_UNTRIED;
 }
 
 /* Waiting tasks are requeued in the order of their arrival, together with the marked ones. */
@@ -161,15 +188,15 @@ outcome_send_requeues(struct outcomes *o, enum admission_requeue level, int64_t 
 
 	if (level == REQUEUE_MARKED)
 		while ((t = schedule_first(o->schedule, TASK_REQUEUING)) != NULL)
-			send_requeue(o, t, false);
+			send_requeue(o, t, level);
 	if (level <= REQUEUE_MARKED)
 		return;
 	SCHEDULE_FOREACH_SAFE(t, o->schedule, following) {
-		bool waiting = t->state == TASK_WAITING && (level > REQUEUE_UNTRIED || task_is_untried(t));
+		bool waiting = t->state == TASK_WAITING && level >= lowest_level(t);
 
 		o->counters->taken -= waiting;
 		if (waiting || (t->state == TASK_REQUEUING && t->until <= now))
-			send_requeue(o, t, level == REQUEUE_HANDOVER);
+			send_requeue(o, t, level);
 	}
 }
 

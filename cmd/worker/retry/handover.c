@@ -56,7 +56,7 @@ all_arrived(struct handover *h, size_t prefetch)
 			h->wait_until = -1;
 		}
 		if (h->wait_until == -1 && !rmq_window(h->mq, 0).pending)
-			h->wait_until = rmq_now() + IN_FLIGHT_MS + 2 * rmq_round_trip(h->mq);
+			h->wait_until = rmq_now() + IN_FLIGHT_MS + 2 * rmq_answer_time(h->mq);
 		if (h->wait_until == -1 || rmq_now() < h->wait_until)
 			return false;
 	}

@@ -12,6 +12,7 @@
 enum { START = 5000, LONG_MS = 100 };
 
 #define STALLED .busy_slots = 1, .replaceable = true, .prefetch = 1, .saturated = true
+#define COUNTED(n) STALLED, .quorum = true, .counted = (n), .counted_since = START
 #define PLAIN .classic = true, .survives_cancel = true
 
 static const struct row {
@@ -49,6 +50,12 @@ static const struct row {
 	    { STALLED, .quorum = true, .reorders = true, .untried = 1, .peers = PEERS_UNKNOWN }, 10000 },
 	{ "single active consumer", ADMISSION_OPEN, REQUEUE_MARKED,
 	    { .busy_slots = 1, PLAIN, .untried = 1, .peers = PEERS_SOME } },
+
+	{ "counted", ADMISSION_YIELDING, REQUEUE_COUNTED, { COUNTED(1), .peers = PEERS_SOME }, 10000 },
+	{ "counted, backlog", ADMISSION_YIELDING, REQUEUE_MARKED,
+	    { COUNTED(1), .peers = PEERS_SOME, .backlog = true } },
+	{ "counted, only consumer", ADMISSION_OPEN, REQUEUE_MARKED, { COUNTED(1), .peers = PEERS_NONE } },
+	{ "counted, surplus", ADMISSION_OPEN, REQUEUE_COUNTED, { COUNTED(2), .peers = PEERS_NONE }, 300000 },
 
 	{ "ordered, pause", ADMISSION_OPEN, REQUEUE_MARKED, { PLAIN }, .ordered = true, .paused = true },
 	{ "ordered, drain", ADMISSION_OPEN, REQUEUE_NOTHING, { .stopping = true, .in_progress = 1 }, .ordered = true },
@@ -112,7 +119,7 @@ a_long_job_lowers_only_an_automatic_prefetch(void **state)
 
 		subscribe(&a, (struct admission_config){ 1, 1, .prefetch = fixed });
 		while (f.now < START + 200)
-			admission_job_ended(&a, 1, ++f.now);
+			admission_job_ended(&a, ++f.now);
 		assert_int_equal(admission_decide(&a, &f).deadline, fixed > 0 ? -1 : f.now + LONG_MS);
 		assert_int_equal(admission_prefetch(&a, 0), fixed > 0 ? fixed : 25);
 		f.now += LONG_MS;
@@ -123,21 +130,27 @@ a_long_job_lowers_only_an_automatic_prefetch(void **state)
 }
 
 static void
-slots_are_refilled_one_by_one_after_yielding(void **state)
+several_slots_yield_only_without_a_backlog(void **state)
 {
-	struct admission_facts f = { .now = START, .busy_slots = 8, .replaceable = true, PLAIN, .peers = PEERS_SOME };
+	struct admission_facts f = { .now = START, .busy_slots = 8, .replaceable = true, PLAIN, .peers = PEERS_SOME,
+	    .untried = 7, .prefetch = 8, .backlog = true };
 	struct admission a;
 
 	(void)state;
 	subscribe(&a, (struct admission_config){ 1, 8 });
+	assert_int_equal(admission_decide(&a, &f).deadline, -1);
+	assert_true(admission_decide(&a, &f).ask_peers);
+	assert_int_equal(a.state, ADMISSION_OPEN);
+	f.backlog = false;
+	assert_int_equal(admission_decide(&a, &f).requeue, REQUEUE_UNTRIED);
+	f.backlog = true;	/* of what it has requeued */
 	admission_decide(&a, &f);
 	assert_int_equal(a.state, ADMISSION_YIELDING);
-	while (f.busy_slots-- > 0) {
-		admission_job_ended(&a, START, f.now += LONG_MS);
-		assert_true(admission_decide(&a, &f).refill);
-		assert_int_equal(a.state, ADMISSION_OPEN);
-		assert_int_equal(admission_prefetch(&a, 0), f.busy_slots >= 4 ? 1 : 8);
-	}
+	f.busy_slots--;
+	admission_job_ended(&a, f.now);
+	admission_decide(&a, &f);
+	assert_int_equal(a.state, ADMISSION_OPEN);
+	assert_int_equal(admission_prefetch(&a, 0), 8);
 }
 
 int
@@ -146,7 +159,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(decisions),
 		cmocka_unit_test(a_long_job_lowers_only_an_automatic_prefetch),
-		cmocka_unit_test(slots_are_refilled_one_by_one_after_yielding),
+		cmocka_unit_test(several_slots_yield_only_without_a_backlog),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
