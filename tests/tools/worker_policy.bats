@@ -77,12 +77,18 @@ all_gone() { # FILE
 @test "--setup uses the main queue that is there, and warns" {
 	declare_queue "$queue" '{"x-queue-type": "quorum"}'
 	run -0 set_up
-	[ "${#lines[@]}" -eq 1 ]
-	[ "$output" = "worker: warning: '$queue' has no dead-letter exchange, so messages that expire or overflow \
-will not reach '$queue.dead' unless a policy sends them there" ]
+	[ "$output" = "worker: warning: '$queue' has no dead-letter exchange, so messages that expire, overflow or exceed \
+a quorum queue's delivery limit will not reach '$queue.dead' unless a policy sends them there; give workers that limit \
+with --delivery-limit" ]
+	declare_queue "$queue.low" '{"x-queue-type": "quorum", "x-delivery-limit": 3}'
+	run -0 worker --setup -q "$queue.low" --attempts 1
+	[[ $output == *'expire, overflow or exceed its delivery limit of 3 will not reach'* ]]
+	declare_queue "$queue.classic" '{"x-queue-type": "classic"}'
+	run -0 worker --setup -q "$queue.classic" --attempts 1
+	[[ $output == *"expire or overflow will not reach '$queue.classic.dead' unless a policy sends them there" ]]
 	queue declare "$queue.other" --dead-letter-exchange amq.fanout
 	run -0 worker --setup -q "$queue.other" --attempts 1
-	[[ $output == *"exists and keeps its own settings, so messages that expire or overflow may not reach \
+	[[ $output == *"exists and keeps its own settings, so messages that expire"*" may not reach \
 '$queue.other.dead' ("*x-dead-letter-exchange*")" ]]
 	run -78 worker --setup -q "$queue" "${quick[@]}" --declare=strict
 }

@@ -2,6 +2,8 @@
 /*
  * worker --setup
  */
+#include <ctype.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "connect/connect.h"
@@ -109,15 +111,42 @@ failed(const struct setup *s)
 	return status_of(error->status);
 }
 
-static void
-warn_of_difference(const struct setup *s, const struct rmq_error *e)
+/* Declares the queue as a plain quorum queue.  The refusal shows a classic queue, or a limit among its arguments. */
+static struct rmq_refusal
+probe_limit(const char *queue, const struct rmq_config *config)
 {
+	struct setup probe = { .mq = connect_open(config) };
+	struct rmq_table *table = arguments_new(NULL);
+	struct rmq_refusal refusal = { 0 };
+
+	arguments_set(table, "x-queue-type", "quorum");
+	rmq_declare_queue(probe.mq, &(struct rmq_queue){ .name = queue, .declare = RMQ_MAKE, .arguments = table });
+	if (!carry_out(&probe))
+		refusal = rmq_error(probe.mq)->refusal;
+	rmq_table_free(table);
+	rmq_free(probe.mq);
+	return refusal;
+}
+
+/* Workers with retry queues do not warn about the delivery limit, so this is the only place that does. */
+static void
+warn_of_difference(const struct setup *s, const struct rmq_config *config, const struct rmq_error *e)
+{
+	const struct rmq_refusal r = probe_limit(s->queue, config);
+	char causes[160] = "expire, overflow or exceed a quorum queue's delivery limit";
+	bool classic = rmq_refusal_differs(&r, "x-queue-type");
+	const char *advice = classic || wear_limit_stated() ? "" : "; give workers that limit with --delivery-limit";
+
+	if (classic)
+		strlcpy(causes, "expire or overflow", sizeof causes);
+	else if (rmq_refusal_differs(&r, "x-delivery-limit") && isdigit((unsigned char)*r.current))
+		snprintf(causes, sizeof causes, "expire, overflow or exceed its delivery limit of %s", r.current);
 	if (rmq_refusal_differs(&e->refusal, "x-dead-letter-exchange") && e->refusal.unset)
-		tool_warn("warning: '%s' has no dead-letter exchange, so messages that expire or overflow "
-		    "will not reach '%s' unless a policy sends them there", s->queue, s->dead);
+		tool_warn("warning: '%s' has no dead-letter exchange, so messages that %s "
+		    "will not reach '%s' unless a policy sends them there%s", s->queue, causes, s->dead, advice);
 	else
-		tool_warn("warning: '%s' exists and keeps its own settings, so messages that expire or overflow "
-		    "may not reach '%s' (%s)", s->queue, s->dead, e->text);
+		tool_warn("warning: '%s' exists and keeps its own settings, so messages that %s "
+		    "may not reach '%s' (%s)", s->queue, causes, s->dead, e->text);
 }
 
 /* A queue that was there before is used as it is, but its user should know what it does with what it gives up. */
@@ -131,7 +160,7 @@ compare_main(struct setup *s, const struct rmq_config *config)
 	s->mq = connect_open(config);
 	declare_main(s, RMQ_MAKE);
 	if (!carry_out(s))
-		warn_of_difference(s, rmq_error(s->mq));
+		warn_of_difference(s, config, rmq_error(s->mq));
 	rmq_free(s->mq);
 }
 
