@@ -71,7 +71,7 @@ all_gone() { # FILE
 	put "a task"
 	run -74 --separate-stderr bash -c "worker -q $queue --chat=always >/dev/full"
 	[ "${stderr#*$'without being processed\n'}" = "worker: cannot write standard output: No space left on device" ]
-	[ "$(depth "$queue")" -eq 0 ] || [ "$(depth "$queue")" -eq 1 ]
+	await_depth 10 1 "$queue"
 }
 
 # What a command gets
