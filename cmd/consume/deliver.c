@@ -80,7 +80,7 @@ deliver_message(struct receiver *r, const struct rmq_delivery *d)
 		unsettled_add(r->unsettled, d, receiver_queue(r, d->consumer));
 	if (peek_only && !stream_has_offset() && !browse_delivered(r->browse, d, false)) {
 		s->surplus++;
-		return false;
+		return !browse_progress(r->browse, d->consumer).complete;
 	}
 	wanted = wanted && receiver_wants(r, d);
 	s->held++;

@@ -163,9 +163,9 @@ bool
 intake_add(struct mover *m, const struct rmq_delivery *d)
 {
 	bool repeat = repeats_check(&m->repeats, m->from, d);
-	bool past_end = !browse_delivered(m->browse, d, repeat && m->repeated < m->wanted);
+	bool admitted = browse_delivered(m->browse, d, repeat && m->repeats.unexpected <= m->wanted);
 
-	if (is_stopping(m) || (past_end && !repeat)) {
+	if (is_stopping(m) || !admitted) {
 		m->held++;
 	} else if (repeat) {
 		m->repeated++;
@@ -178,7 +178,7 @@ intake_add(struct mover *m, const struct rmq_delivery *d)
 	} else {
 		push(m->intake, d);
 	}
-	return !past_end;
+	return admitted || !browse_progress(m->browse, 0).complete;
 }
 
 static void

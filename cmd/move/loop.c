@@ -281,7 +281,8 @@ move_run(struct mover *m)
 		take_events(m);
 		intake_run(m);
 		take_failures(m);	/* those of target_stop_retrying(), which would pass for confirmed */
-		move_settle(m);
+		if (m->ending >= ENDING_STOPPING || !browse_defers_acks(m->browse))
+			move_settle(m);
 		browse(m);
 		unsettled_run(m->unsettled, rmq_now());
 		move_check_limits(m);

@@ -2,9 +2,11 @@
 /* See browse.h. */
 #include <stdlib.h>
 
+#include "connect/version.h"
 #include "loop/loop.h"
 #include "settle/alarm.h"
 #include "settle/browse.h"
+#include "settle/cutoff.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
 
@@ -14,7 +16,7 @@ enum {
 	MIN_SAMPLE = 66,				/* deliveries, for an estimate of the whole queue */
 	MAX_PAGE_BYTES = 64 << 20,
 	COUNT_INTERVAL_MS = 500,
-	PRIORITY_SLACK = 16,				/* messages that may overtake the last ones */
+	QUORUM_PRIORITY = 4,				/* of a message without one */
 	CLASSIC_COST = 2500, QUORUM_COST = 400		/* broker bytes for a held message, without its content */
 };
 
@@ -27,10 +29,9 @@ struct page {
 struct cursor {
 	struct page	 page;
 	uint64_t	 deliveries, bytes;
-	int64_t		 length;		/* at the start; -1: unknown */
-	int64_t		 last_count;		/* not yet applied: it may have overtaken deliveries; -1: none */
-	int64_t		 remaining;		/* first deliveries until the end; negative: some came after it */
-	bool		 drained;		/* a count has shown that no message was left out */
+	struct cutoff	 cutoff;
+	struct cutoff_count last_count;
+	bool		 count_pending;		/* it is not yet applied, since it may have overtaken deliveries */
 };
 
 struct browse {
@@ -42,6 +43,7 @@ struct browse {
 	int64_t		 count_at;
 	bool		 may_count;	/* as of the last turn */
 	bool		 bounded;	/* the end applies */
+	bool		 counted;	/* a count was answered, even if without a number */
 	bool		 pausing;
 	bool		 settled;	/* every ack has preceded the pause */
 	bool		 at_risk;	/* a quorum queue may have unsettled deliveries */
@@ -65,10 +67,10 @@ static void
 restart(struct browse *b)
 {
 	b->count_at = 0;
-	b->bounded = false;
+	b->bounded = b->counted = false;
 	for (unsigned i = 0; i < b->config.nqueues; i++) {
-		b->cursors[i] = (struct cursor){ .page = { .size = browse_first_page(b), .started_at = rmq_now() },
-		    .length = -1, .last_count = -1, .remaining = INT64_MAX };
+		b->cursors[i] = (struct cursor){ .page = { .size = browse_first_page(b), .started_at = rmq_now() } };
+		cutoff_init(&b->cursors[i].cutoff);
 		rmq_prefetch(b->mq, i, browse_first_page(b), 0);
 	}
 }
@@ -90,7 +92,7 @@ void
 browse_free(struct browse *b)
 {
 	for (unsigned i = 0; i < b->config.nqueues; i++)
-		if (b->cursors[i].remaining <= 0 && !b->cursors[i].drained)
+		if (cutoff_reached(&b->cursors[i].cutoff) && !b->cursors[i].cutoff.complete)
 			tool_warn("warning: the scan of queue '%s' may be incomplete: new messages kept arriving, and "
 			    "can overtake older ones of a lower priority", b->config.queues[i]);
 	alarm_free(b->alarm);
@@ -110,7 +112,7 @@ browse_reserve(struct browse *b, uint64_t messages)
 static bool
 is_complete(const struct cursor *c)
 {
-	return c->remaining <= 0;
+	return cutoff_reached(&c->cutoff);
 }
 
 static void
@@ -124,12 +126,36 @@ note_risk(struct browse *b, unsigned consumer)
 	}
 }
 
+/* A quorum queue has two priorities since RabbitMQ 4.0, and 32 since 4.3.  https://www.rabbitmq.com/docs/priority */
+static struct cutoff_delivery
+describe(struct rmq *mq, const struct rmq_delivery *d, bool returned)
+{
+	struct cutoff_delivery out = { .max_priority = UINT8_MAX, .redelivered = d->redelivered, .own_copy = returned };
+	enum rmq_queue_type type = rmq_queue_type(mq, d->consumer);
+	struct rmq_error error = { 0 };
+	struct rmq_properties p;
+
+	if (!rmq_decode_properties(mq, d, &p, &error))
+		return out;
+	out.min_priority = out.max_priority = p.priority;
+	if (type != RMQ_QUEUE_CLASSIC && version_reaches(mq, 4, 3))
+		out.max_priority = p.has & RMQ_HAS_PRIORITY ? p.priority : QUORUM_PRIORITY;
+	else if (type == RMQ_QUEUE_QUORUM)
+		out.max_priority = p.priority > QUORUM_PRIORITY && version_reaches(mq, 4, 0);
+	if (type == RMQ_QUEUE_QUORUM)
+		out.min_priority = out.max_priority;
+	return out;
+}
+
 /* All consumers resume together, so beside other queues one that is at its limit still gets a message. */
 bool
 browse_delivered(struct browse *b, const struct rmq_delivery *d, bool returned)
 {
 	struct cursor *c = &b->cursors[d->consumer];
 	size_t bytes = d->properties.len + d->body.len;
+	bool may_end = b->bounded || c->deliveries == 0;	/* otherwise the priority is not worth decoding */
+	bool admitted = cutoff_delivered(&c->cutoff, may_end ? describe(b->mq, d, returned) :
+	    (struct cutoff_delivery){ .redelivered = d->redelivered });
 
 	b->in_flight++;		/* until the next turn tells */
 	c->page.deliveries++;
@@ -137,26 +163,19 @@ browse_delivered(struct browse *b, const struct rmq_delivery *d, bool returned)
 	c->bytes += bytes;
 	if (c->deliveries++ == 0)
 		note_risk(b, d->consumer);
-	if (c->length >= 0 && (!(d->redelivered || returned) || is_complete(c)))
-		c->remaining--;
-	if (c->length >= 0 && c->deliveries > (uint64_t)c->length)
+	if (cutoff_needs_count(&c->cutoff))
 		b->count_at = 0;
-	return c->remaining >= 0 && (b->config.nqueues == 1 || c->deliveries <= b->config.limit);
+	return admitted && (b->config.nqueues == 1 || c->deliveries <= b->config.limit);
 }
 
 /* Every delivery that the last count left out has arrived. */
 static void
 apply_count(struct cursor *c, struct rmq_window w)
 {
-	uint64_t rest = (uint64_t)c->last_count + w.owed + w.may_owe;
-
-	if (c->last_count < 0 || c->remaining < 0)
-		return;
-	if (c->length < 0)
-		c->length = (int64_t)c->deliveries + c->last_count;
-	c->drained = c->drained || rest == 0;
-	c->remaining = c->drained ? 0 : (int64_t)smaller((uint64_t)c->remaining, 2 * rest + PRIORITY_SLACK);
-	c->last_count = -1;
+	c->last_count.owed = (int64_t)w.owed + w.may_owe;
+	if (c->count_pending)
+		cutoff_counted(&c->cutoff, c->last_count);
+	c->count_pending = false;
 }
 
 /* A count can overtake deliveries, but the next count cannot, nor can the end of a pause. */
@@ -168,11 +187,14 @@ on_count(struct browse *b, const struct rmq_event *e)
 	struct rmq_window w = rmq_window(b->mq, consumer);
 	struct cursor *c = &b->cursors[consumer];
 
+	b->counted = b->bounded;
 	b->count_at = b->bounded ? rmq_now() + COUNT_INTERVAL_MS : 0;
 	if (e->count != RMQ_COUNT_EXACT || type == RMQ_QUEUE_STREAM || !b->bounded)
 		return;
 	apply_count(c, w);
-	c->last_count = e->messages;
+	c->last_count = (struct cutoff_count){ .ready = e->messages, .shared = e->others > 0,
+	    .classic = type == RMQ_QUEUE_CLASSIC };
+	c->count_pending = true;
 	if (w.saturated || type == RMQ_QUEUE_CLASSIC)
 		apply_count(c, w);
 }
@@ -197,7 +219,7 @@ next_prefetch(const struct browse *b, const struct cursor *c, struct rmq_window 
 	uint64_t room = smaller(b->config.limit - smaller(w.unsettled, b->config.limit),
 	    b->config.prefetch - smaller(b->in_flight, b->config.prefetch));
 
-	return is_complete(c) ? 0 : smaller(smaller(next_size(b, &c->page), room), (uint64_t)c->remaining);
+	return smaller(smaller(next_size(b, &c->page), room), cutoff_page_limit(&c->cutoff));
 }
 
 static void
@@ -277,8 +299,8 @@ estimate_bytes(const struct browse *b, unsigned consumer, uint64_t held)
 	const struct cursor *c = &b->cursors[consumer];
 	bool quorum = rmq_queue_type(b->mq, consumer) == RMQ_QUEUE_QUORUM;
 
-	if (c->deliveries >= MIN_SAMPLE && c->length > (int64_t)c->deliveries)
-		held = smaller(held * (uint64_t)c->length / c->deliveries, b->config.limit);
+	if (c->deliveries >= MIN_SAMPLE && c->cutoff.length > (int64_t)c->deliveries)
+		held = smaller(held * (uint64_t)c->cutoff.length / c->deliveries, b->config.limit);
 	return (double)held * (double)(quorum ? QUORUM_COST : CLASSIC_COST + c->bytes / c->deliveries);
 }
 
@@ -290,10 +312,12 @@ browse_run(struct browse *b, uint64_t in_flight, bool may_count)
 
 	b->in_flight = in_flight;
 	for (unsigned i = 0; i < b->config.nqueues; i++) {
-		const struct cursor *c = &b->cursors[i];
+		struct cursor *c = &b->cursors[i];
 		struct rmq_window w = rmq_window(b->mq, i);
 		uint64_t held = w.unsettled - smaller(in_flight, w.unsettled);
 
+		if (c->cutoff.saw_arrival && held >= b->config.limit)
+			cutoff_give_up(&c->cutoff);
 		incomplete = incomplete || !is_complete(c);
 		if (c->deliveries == 0)
 			continue;
@@ -331,16 +355,24 @@ browse_pausing(const struct browse *b)
 	return b->pausing;
 }
 
+bool
+browse_defers_acks(const struct browse *b)
+{
+	return b->config.filters && !b->counted && b->cursors[0].deliveries > 0;
+}
+
 struct browse_progress
 browse_progress(const struct browse *b, unsigned consumer)
 {
 	const struct cursor *c;
+	int64_t length;
 
 	if (consumer >= b->config.nqueues)
 		return (struct browse_progress){ .length = -1 };
 	c = &b->cursors[consumer];
-	return (struct browse_progress){ .length = c->length, .complete = is_complete(c), .exhausted = is_complete(c) ||
-	    (c->length >= 0 && c->deliveries == smaller((uint64_t)c->length, b->config.limit)) };
+	length = c->cutoff.length;
+	return (struct browse_progress){ .length = length, .complete = is_complete(c), .exhausted = is_complete(c) ||
+	    (length >= 0 && c->deliveries == smaller((uint64_t)length, b->config.limit)) };
 }
 
 bool

@@ -6,9 +6,8 @@
  * resumed with a new prefetch, until the limit.  A stop has to wait for everything that was asked for, so the first
  * page is one message, and each further one is what the last one suggests will arrive within two seconds.
  *
- * The end.  The queues are counted after the first delivery and then twice a second.  What a queue had at the start is
- * either delivered or part of such a count.  Any new message may overtake older ones, so only a count of zero proves
- * the scan complete.  Otherwise it ends with a warning after twice as many first deliveries as a count has shown.
+ * The end.  The queues are counted after the first delivery and then twice a second.  From these counts and the
+ * deliveries, cutoff.h decides which messages are later arrivals, and when the scan ends.
  */
 #ifndef BROWSE_H
 #define BROWSE_H
@@ -40,7 +39,10 @@ uint16_t browse_first_page(const struct browse *b);	/* the prefetch for rmq_cons
 /* Before the first delivery, for a caller that will acknowledge some of so many messages and hold the others. */
 void	browse_reserve(struct browse *b, uint64_t messages);
 
-/* False: it is beyond the end or the limit, and is to be held unexamined.  `returned': it is the caller's own copy. */
+/*
+ * False: it is a later arrival, or beyond the end or the limit, and is to be held unexamined.  `returned': it is the
+ * caller's own copy.  May call rmq_decode_properties().
+ */
 bool	browse_delivered(struct browse *b, const struct rmq_delivery *d, bool returned);
 /* For every event; true if it is the browser's own.  `stopping': the caller has stopped the consumers. */
 bool	browse_event(struct browse *b, const struct rmq_event *e, bool stopping);
@@ -50,6 +52,8 @@ int64_t	browse_deadline(const struct browse *b);	/* for the next browse_run(); -
 struct rmq *browse_session(const struct browse *b);	/* see alarm.h; for loop_wait(), and may be NULL */
 
 bool	browse_pausing(const struct browse *b);
+/* Until the first count is answered: the delivery that an ack frees could be both counted and added to the count. */
+bool	browse_defers_acks(const struct browse *b);
 struct browse_progress browse_progress(const struct browse *b, unsigned consumer);
 bool	browse_alarmed(const struct browse *b);		/* the caller must stop, with BROWSE_ALARM */
 bool	browse_abandoned(const struct browse *b);	/* if the caller ends now, it must fail with BROWSE_ABANDONED */

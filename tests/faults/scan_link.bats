@@ -169,12 +169,17 @@ start_long_page() { # NAME COMMAND...
 	done
 }
 
+@test "a scan leaves out what arrives after its start" {
+	fill classic 5
+	receive -q "$q" --peek --judge "sh -c 'grep -qx 1 || send -u $AMQP_URL -q $q new'" | diff - <(seq 5)
+}
+
 # bats test_tags=slow
-@test "a scan that never catches up with new messages ends, and says that it may be incomplete" {
+@test "a scan that never catches up with messages of a higher priority ends, and says that it may be incomplete" {
 	for command in "receive --peek --until-empty -q" "move -e amq.direct"; do
 		q=$q.x
-		fill classic 30
-		run -0 ${command%% *} --judge "sh -c 'seq 9 | send -l -u $AMQP_URL -q $q; exit 1'" ${command#* } "$q"
+		fill classic 30 1 --max-priority 5
+		run -0 "$tests/helpers/arrivals.py" "seq 3000 | send -l -q $q --priority 3" $command "$q" --filter k=2
 		[[ $output == *"warning: the scan of queue '$q' may be incomplete: new messages kept arriving, and can overtake older ones of a lower priority"* ]]
 	done
 }
