@@ -110,7 +110,8 @@ choose_prefetch(struct receiver *r)
 {
 	int64_t count = receiver_selects() ? -1 : limit_options.count;
 	int64_t limit = prefetch > 0 ? prefetch : default_limit();
-	uint16_t window;
+	/* The broker loads a stream's whole prefetch into memory, and answers nothing until that is done. */
+	uint16_t max_window = prefetch == 0 && stream_has_offset() ? PREFETCH : UINT16_MAX, window;
 
 	if (count >= 0 && (count < limit || (peek_only && prefetch == 0)))
 		limit = count;
@@ -118,7 +119,7 @@ choose_prefetch(struct receiver *r)
 		limit = rate_in_hand(rate);
 	r->limit = (uint64_t)limit;
 	r->limit_is_default = prefetch == 0 && count < 0 && !whole_queue;
-	window = limit < UINT16_MAX ? (uint16_t)limit : UINT16_MAX;
+	window = limit < max_window ? (uint16_t)limit : max_window;
 	r->browse = browse_new(&(struct browse_config){ .queues = r->what->queues, .limit = r->limit,
 	    .nqueues = browses() ? r->what->nqueues : 0, .prefetch = window, .fixed = !browses() }, r->mq, &config);
 	pace_begin(r, browse_first_page(r->browse), prefetch > 0 || no_ack || peek_only || stream_expected());
@@ -217,7 +218,7 @@ forget_tags(struct receiver *r)
 {
 	unsettled_lost(r->unsettled);
 	for (struct source *s = r->sources; s < r->sources + r->what->nqueues; s++)
-		s->held = s->dropped = s->examined = s->surplus = 0;
+		s->held = s->dropped = s->credited = s->examined = s->surplus = 0;
 	pace_lost(r, r->link.taken_back);
 }
 

@@ -45,6 +45,16 @@ print(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 		r->repeats++;
 }
 
+/* A stream delivers one more message for each ack, so a peek acknowledges until its prefetch reaches to the limit. */
+static void
+grant_credit(struct receiver *r, const struct rmq_delivery *d)
+{
+	struct source *s = &r->sources[d->consumer];
+
+	if (is_stream(s) && s->credited + s->pace.n < r->limit && unsettled_ack(r->unsettled, d->tag))
+		s->credited++;
+}
+
 static void
 take(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 {
@@ -56,6 +66,8 @@ take(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 		print(r, d, offset);
 	if (summary_wanted() || r->limit > UINT16_MAX)
 		skip(r, d, offset);
+	else if (peek_only)
+		grant_credit(r, d);
 	r->taken++;
 	rate_spend(&r->rate);
 	if (limit_options.count >= 0 && r->taken >= (uint64_t)limit_options.count)

@@ -33,6 +33,7 @@ struct source {
 	struct pace	 pace;
 	uint64_t	 held;		/* delivered on this connection */
 	uint64_t	 dropped;	/* of these: acknowledged without being printed */
+	uint64_t	 credited;	/* of these: printed by a peek of a stream, and acknowledged to get more */
 	uint64_t	 examined;	/* of these: printed, counted or passed over */
 	uint64_t	 surplus;	/* --peek: delivered beyond the end or the limit */
 	uint64_t	 requeued;	/* --peek: the most that it held when they were lost */

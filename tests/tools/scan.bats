@@ -17,6 +17,8 @@ setup() {
 	queue declare "$t"
 }
 
+teardown() { end_spawned; }
+
 fill_transient() { # TYPE COUNT
 	queue declare --queue-type="$1" "$q"
 	seq "$2" | send -l --transient -q "$q"
@@ -90,6 +92,35 @@ move_tenth() { # OPTION...
 @test "--peek --until-empty reads a whole stream" {
 	fill_transient stream 66000
 	receive -q "$q" --peek --until-empty --offset=first | cmp - <(seq 66000)
+}
+
+unacknowledged() {
+	"$broker" ctl -q list_channels vhost messages_unacknowledged |
+		awk -v vhost="$VHOST" '$1 == vhost && $2 > most { most = $2 } END { print most }'
+}
+
+@test "a peek does not make the broker load a whole stream at once" {
+	local option
+	need_control ctl vhosts
+	fill_transient stream 20000
+	for option in --until-empty '--filter=body~*' --count=20000; do
+		spawn peek receive -q "$q" --peek --offset=first --rate 1 "$option"
+		await_log '^1$' peek.out
+		# Some brokers deliver the rest of a chunk beyond the prefetch.
+		await 10 eval '[ "$(unacknowledged)" -lt 10000 ]'
+		end_spawned
+	done
+}
+
+@test "a peek of a stream continues beyond its prefetch, up to its limit" {
+	fill_transient stream 80000
+	receive -q "$q" --peek --offset=first -c 30000 | cmp - <(seq 30000)
+	receive -q "$q" --peek --offset=first --filter 'body~*0' 2>err | cmp - <(seq 10 10 80000)
+	[ ! -s err ]
+	receive -q "$q" --peek --offset=first --filter 'body~*' >out 2>err
+	head -n 65535 out | cmp - <(seq 65535)
+	[ "$(wc -l <out)" -lt 80000 ]
+	grep -q 'may have more messages; add --until-empty' err
 }
 
 @test "only a scan takes a prefetch above 65,535" {
