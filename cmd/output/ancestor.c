@@ -16,6 +16,7 @@
 #include <rmq.h>
 
 #include "output/ancestor.h"
+#include "tool/installed.h"
 
 #define PROC_PATH(...) (snprintf(path, sizeof path, "/proc/" __VA_ARGS__), path)
 
@@ -127,7 +128,22 @@ only_polls(long pid)
 	    rmq_now() - woke_at < MAX_POLL_INTERVAL_MS && read_field(PROC_PATH("%ld/status", pid), "\nThreads:") == 1;
 }
 
-/* A zombie has no arguments. */
+/* Our programs that neither read messages from a descriptor nor pass one on.  The kernel truncates their names. */
+static bool
+takes_no_input(long pid)
+{
+	static const char *const names[] = { "worker", "receive", "receive[-_]*", "rpc[-_]serve*", "move", "queue",
+	    "exchange", "fleet", "spool" };
+	char *name = read_files(PROC_PATH("%ld/comm", pid));
+
+	name[strcspn(name, "\n")] = '\0';
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+		if (fnmatch(names[i], installed_plain_name(name), 0) == 0)
+			return true;
+	return false;
+}
+
+/* All of our programs do, because they are not dumpable.  A zombie has no arguments. */
 static bool
 hides_descriptors(long pid)
 {
@@ -145,7 +161,7 @@ examine_holder(long pid, long fd, long ours, const struct stat *fifo, bool was_r
 
 	for (; p != NULL && (child = strtol(p, &p, 10)) > 0; youngest = child) {
 		given = given || (child != ours && was_given(child, fifo));
-		hidden = hidden || (child > ours && hides_descriptors(child));
+		hidden = hidden || (child > ours && hides_descriptors(child) && !takes_no_input(child));
 	}
 	free(children);
 	if (given)

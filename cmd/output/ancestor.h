@@ -2,8 +2,14 @@
 /*
  * ancestor - whether a pipe leads to a process that reads it only after this one has exited
  *
- * That takes evidence from /proc.  An ancestor holds the read end and has given it to none of its other children.  It
- * either does nothing but wait for us, or made the pipe for itself and has not begun to read or only polls.
+ * That takes evidence from /proc.  An ancestor that can be inspected holds the read end, has given it to none of its
+ * other children, and either:
+ *
+ * - has one thread, which is blocked waiting for us as its latest child; or
+ * - is no shell, made the pipe for itself, and has read nothing yet or only polls.
+ *
+ * The second rule does not apply while a later child may be the reader: its descriptors cannot be inspected, and it is
+ * not one of our programs that take no input.  reader.h says what follows from the answer.
  */
 #ifndef OUTPUT_ANCESTOR_H
 #define OUTPUT_ANCESTOR_H

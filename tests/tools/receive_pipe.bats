@@ -128,6 +128,37 @@ python="/usr/bin/python3 from subprocess import *; import time; p = Popen('exec 
 		each_leaves 500 "bash runuser -u nobody -- ./$take | $fail"
 }
 
+# Only root can see the descriptors of our programs. Sets $python to run as another user.
+drop_root() {
+	cp "$(command -v rmq)" . && ln -s rmq worker && chmod 755 . rmq
+	local switch='import os
+if os.geteuid() == 0:
+    os.setgid(65534); os.setuid(65534)
+    os.environ.update(PATH=".:/usr/bin:/bin", ASAN_OPTIONS="detect_leaks=0", XDG_CONFIG_HOME="/nonexistent")
+    os.execv("/usr/bin/python3", open("/proc/self/cmdline").read().split("\0")[:-1])
+'
+	python="${python%% *} $switch${python#* }"
+}
+
+# bats test_tags=slow
+@test "an ordinary user's parent may start our consumers before it waits" {
+	drop_root
+	fill "$q" 5
+	queue declare "$q.jobs"
+	Q=$q run -0 timeout 60 "${python%% *}" -c "${python#* }
+others = [Popen(line.split()) for line in ('worker -q $q.jobs true', 'rmq worker -q $q.jobs true', 'rmq receive_logs_topic x')]
+print(p.wait(), len(p.stdout.readlines()), *(other.poll() for other in others))
+for other in others: other.terminate(); other.wait()"
+	[ "$output" = '0 5 None None None' ]
+}
+
+# bats test_tags=slow
+@test "an ordinary user's sender that was given the pipe and fails takes nothing" {
+	drop_root
+	each_leaves 500 "$python; run('exec $fail', shell=True, stdin=p.stdout)" \
+		"$python; run('exec ${fail/send -J -q x/emit_log -l}', shell=True, stdin=p.stdout)"
+}
+
 # bats test_tags=slow
 @test "a program that was given the pipe and fails takes nothing" {
 	cp "$(command -v fish)" renamed
