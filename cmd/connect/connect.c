@@ -50,8 +50,9 @@ const struct opt opt_connect[] = {
 	    "URL of the broker (default: $AMQP_URL), as amqp://user:password@host:port/vhost",
 	    .many = true, .common = true },
 	{ 0, "context", "NAME", name_context, &context,
-	    "name of a URL in the configuration file (default: $AMQP_CONTEXT)" },
-	{ 0, "server|host", "HOST[:PORT]", opt_string, &overrides.server, "host to connect to", .max = 1024 },
+	    "name of a URL in the configuration file (default: $AMQP_CONTEXT)", .ignore_empty = true },
+	{ 0, "server|host", "HOST[:PORT]", opt_string, &overrides.server, "host to connect to", .max = 1024,
+	    .ignore_empty = true },
 	{ 0, "port", "PORT", opt_number, &overrides.port, "port to connect to", .min = 1, .max = UINT16_MAX },
 	{ 0, "vhost", "NAME", opt_string, &overrides.vhost, "virtual host", .max = 255 },
 	{ 0, "username|user", "NAME", opt_string, &overrides.username, "user name", .max = 255,
@@ -223,7 +224,7 @@ use_context(void)
 	if (given.count > 0 || (context == NULL && urls_variable() != NULL))
 		return;
 	in_file = true;
-	context_use(named != NULL && *named != '\0' ? named : NULL, groups, is_overridden);
+	context_use(named, groups, is_overridden);
 }
 
 /* The variable goes with AMQP_URL: where options name another broker, it would get the wrong login. */

@@ -4,7 +4,7 @@
  *
  * The file is rmq-tools/config in the folder of the user's configuration.  Each line is a long option without its
  * dashes, "vhost = shop"; those behind a line "[prod]" are for the context of that name, those before the first such
- * line for all.
+ * line for all.  If a section appears twice, the first is used, with a warning.
  */
 #ifndef CONTEXT_H
 #define CONTEXT_H

@@ -99,6 +99,8 @@ api_is_own_row(const char *resource, const json_t *row)
 		api_reject_reply(resource);
 	if (strcmp(vhost, current_vhost()) == 0)
 		return true;
+	if (*current_vhost() == '\0')
+		fail(resource, RMQ_PROTOCOL, "the name of the virtual host is empty");
 	if (strcmp(current_vhost(), "/") != 0)
 		fail(resource, RMQ_PROTOCOL, "the reply is about another virtual host; "
 		    "a proxy must not decode %2F (in nginx, give proxy_pass no path)");

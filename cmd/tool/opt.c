@@ -186,6 +186,11 @@ apply(struct parser *p, const struct opt *o, bool spelled, char *value)
 	const char *wrong, *shown = value != NULL ? value : "";
 	char letter[3] = { '-', (char)o->key };
 
+	if (o->ignore_empty && *shown == '\0') {
+		if (p->error->warn != NULL)
+			p->error->warn("warning: %s is empty, so it is ignored", label(o));
+		return 0;
+	}
 	wrong = o->set(o, value);
 	if (wrong == NULL && !opt_override_note(o, label(o), shown, p->error))
 		wrong = opt_no_memory;

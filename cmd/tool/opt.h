@@ -57,6 +57,7 @@ struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is t
 	int64_t		 min, max;	/* limits for numbers; both 0: anything from 0 on */
 	int64_t		 value;		/* for opt_value; for an optional argument left out */
 	bool		 many;		/* can be given again, and then adds something */
+	bool		 ignore_empty;	/* with an empty value it counts as not given, and gets a warning */
 	enum opt_override override;
 	const char *const *choices;	/* for opt_choice: words, then NULL */
 	bool		 common;	/* --help shows it, not only --help=all */

@@ -152,3 +152,10 @@ for i in range(1, 1201):
 	run -0 --separate-stderr timeout 60 sh -c 'queue stat --watch=100ms piped | head -n 2'
 	[ "$output" = $'piped 0 0\npiped 0 0' ]
 }
+
+@test "an empty --vhost is named as the cause, and lists nothing" {
+	need_management
+	queue declare empty_vhost
+	run -76 queue list --vhost ''
+	[[ ${#lines[@]} -eq 1 && $output == *': the name of the virtual host is empty' ]]
+}
