@@ -295,6 +295,27 @@ resolve_long(const struct parser *p, const char *name, size_t len)
 	return find_long(p->groups, name, len);
 }
 
+const char *
+opt_peek_value(const struct opt_syntax *syntax, char key, char *argv[])
+{
+	const char *word = argv[0];
+	size_t len = strcspn(word, "=");
+	const struct opt *o;
+
+	if (word[0] != '-')
+		return NULL;
+	if (word[1] == '-') {
+		o = resolve_long(&(struct parser){ syntax->groups, syntax->command }, word + 2, len - 2);
+		if (o == NULL || o->key != key)
+			return NULL;
+		return word[len] == '=' ? word + len + 1 : argv[1];
+	}
+	while (*++word != key)
+		if (*word == '\0' || (o = find_short(syntax->groups, *word)) == NULL || o->arg != NULL)
+			return NULL;
+	return word[1] != '\0' ? word + 1 : argv[1];
+}
+
 static int
 parse_long(struct parser *p, char *word)
 {

@@ -129,6 +129,9 @@ bool	opt_was_overridden(const void *to);
 /* Would this word be one of these options, "-q" or "--queue=x", had it stood before the operands? */
 bool	opt_is_option(const struct opt *const *groups, const char *word);
 
+/* The value that argv[0], in any spelling, would give to the option with this letter, or NULL.  Sets nothing. */
+const char *opt_peek_value(const struct opt_syntax *syntax, char key, char *argv[]);
+
 /* The number of words that the option in argv[0] and its value take; 0 if it is none of these options. */
 int	opt_span(const struct opt *const *groups, int argc, char *argv[]);
 /* Shells put --help=complete before the words typed so far, which then only select a subcommand. */

@@ -376,6 +376,39 @@ keep_memory(void)
 #endif
 }
 
+/* The URLs are not parsed, because a malformed one reveals its password too. */
+static bool
+has_password(const char *urls)
+{
+	const char *colon = NULL, *p = strstr(urls, "://");
+
+	if (p == NULL)
+		return false;
+	for (; *p != '\0'; p++) {
+		if (strncmp(p, "://", strlen("://")) == 0)
+			colon = NULL;
+		else if (*p == ':' && colon == NULL)
+			colon = p;
+		else if (*p == '@' && colon != NULL && p > colon + 1)
+			return true;
+	}
+	return strstr(urls, "password=") != NULL;
+}
+
+static void
+refuse_late_password(char *operands[])
+{
+	const struct opt_syntax syntax = { self.groups, command };
+
+	for (; *operands != NULL && strcmp(*operands, "--") != 0; operands++) {
+		const char *urls = opt_peek_value(&syntax, 'u', operands);
+
+		if (urls != NULL && has_password(urls))
+			tool_usage("a misplaced -u or --url would publish its password: "
+			    "put it before all other words, or put -- there to send it as text");
+	}
+}
+
 /* People write what they forgot at the end.  Many a command has a short option like ours, few have a long one. */
 static void
 check_late_options(char *argv[], int first)
@@ -383,6 +416,8 @@ check_late_options(char *argv[], int first)
 	const struct opt *const foreign[] = { foreign_options(command), NULL };
 	bool runs = self.tool->runs_operands;
 
+	if (!runs && self.tool->operands != NULL)
+		refuse_late_password(argv + first);
 	for (char **operand = argv + first; *operand != NULL && strcmp(*operand, "--") != 0; operand++) {
 		int len = (int)strcspn(*operand, "=");
 

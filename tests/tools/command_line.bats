@@ -144,3 +144,36 @@ setup() {
 		queue delete -e jobs|use --if-empty
 	END
 }
+
+@test "a misplaced URL option with a password sends nothing" {
+	url=amqp://app:secret@127.0.0.1:1/shop
+	refusal='a misplaced -u or --url would publish its password:'
+	refusal+=' put it before all other words, or put -- there to send it as text'
+	queue declare "$q"
+	for late in {-u,-vu,--url,--uri,--ur}" $url" {-u,-u=,-vu,--url=,--uri=}"$url" "--vhost x -u $url more" \
+		"-u amqp://127.0.0.1:1,$url" "-u ${url/secret/a/b#%}" '-u amqps://127.0.0.1:1?password=secret'; do
+		read -ra words <<<"$late"
+		run -64 rmq send -q "$q" text "${words[@]}"
+		[ "$output" = "rmq send: $refusal (see rmq send --help)" ]
+	done
+	for command in {work-publish,'rpc-call -W 1'}" -q $q" emit_log{,_direct,_topic,_headers}; do
+		read -ra words <<<"$command"
+		run -64 "${words[@]}" a=b "--url=$url"
+		[[ $output == *"$refusal"* && $output != *secret* ]]
+	done
+	[ "$(depth "$q")" -eq 0 ]
+}
+
+@test "a URL stays text after --, without a password, or without its option; a command keeps it" {
+	url=amqp://app:secret@127.0.0.1:1/shop
+	for text in "-- a -u $url" "a -- -u $url" "a $url" "a -qu $url" 'a -u' 'a -u root' \
+		'a -u amqp://app@127.0.0.1:1,amqp://app:@[::1]:1'; do
+		read -ra words <<<"$text"
+		send -q "$q" "${words[@]}"
+		[ "$(receive -q "$q" -c 1)" = "${text#-- }" ]
+	done
+	send -q "$q" job
+	[ "$(worker -q "$q" -c 1 echo --url "$url")" = "--url $url" ]
+	expect -W 60 -q "$q" sh -c 'echo "$@" >arguments; send -q "$0" x' "$q" --url "$url"
+	[ "$(<arguments)" = "--url $url" ]
+}

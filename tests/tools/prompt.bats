@@ -36,8 +36,9 @@ ways=(typed scripted wrapped unattended)
 	typed "$line && zsh -f script" zsh
 	typed "$line" fish
 	[ "$(receive -q "$q" --until-empty | uniq -c | xargs)" = '7 hi --context staging' ]
-	run -0 typed 'rmq send hi -u "$AMQP_URL"'
-	[[ $output == *'rmq send -u URL hi'* ]]
+	run -0 typed 'rmq send -u "$AMQP_URL" hi -v'
+	[[ $output == *'rmq send -u URL -v hi'* ]]
+	run -64 typed 'rmq send hi -u amqp://app:secret@127.0.0.1:1'
 }
 
 @test "a worker without a command warns, except on the tutorial's queue" {
