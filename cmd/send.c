@@ -9,6 +9,7 @@
  */
 
 #include <stdio.h>
+#include <string.h>
 
 #include "connect/connect.h"
 #include "input/default.h"
@@ -61,6 +62,13 @@ find_exchange(struct rmq *mq, struct target *target)
 	});
 }
 
+/* Under this name, the operands may be rabbitmqadmin's, such as routing_key=orders. */
+static bool
+is_called_publish(void)
+{
+	return strstr(tool_name(), "publish") != NULL;
+}
+
 /* A key without an exchange is the name of a queue that is somebody else's to declare. */
 static void
 find_queue(struct rmq *mq, struct target *target)
@@ -70,6 +78,9 @@ find_queue(struct rmq *mq, struct target *target)
 
 	if (!named)
 		queue = "hello";
+	if (!named && routing_key == NULL && is_called_publish())
+		tool_warn("warning: no destination was given, so the queue is '%s'; use -q QUEUE or -e EXCHANGE -r KEY",
+		    queue);
 	target->exchange = "";
 	target->routing_key = routing_key != NULL ? routing_key : queue;
 	snprintf(name, sizeof name, "queue '%s'", target->routing_key);

@@ -77,7 +77,7 @@ static const struct {
 	const char	*word, *ours;
 } hints[] = {
 	{ "consume", "'rmq receive' to print messages, or 'rmq worker' to run a command for each" },
-	{ "get", "'rmq receive -c 1'" },
+	{ "get", "'rmq receive -c 1 --peek' to look at a message, or 'rmq receive -c 1' to remove it" },
 	{ "peek", "'rmq receive --peek'" },
 	{ "ls", "'rmq queue list' or 'rmq exchange list'" },
 	{ "list", "'rmq queue list' or 'rmq exchange list'" },

@@ -84,7 +84,8 @@ install_copy() {
 }
 
 @test "other tools' commands get a hint" {
-	for row in "get:'rmq receive -c 1'" "peek:'rmq receive --peek'" "purge:'rmq queue purge'" \
+	for row in "get:'rmq receive -c 1 --peek' to look at a message, or 'rmq receive -c 1' to remove it" \
+		"peek:'rmq receive --peek'" "purge:'rmq queue purge'" \
 		"ping:'rmq queue wait --ready'" "status:'rmq queue wait --ready' or 'rmq queue list'" \
 		"health:'rmq queue wait --ready' or 'rmq queue check'" "tap:'rmq receive-logs -e EXCHANGE'" \
 		"definitions:'rabbitmqctl export_definitions'" "replay:'rmq move --to-origin QUEUE'" \

@@ -23,6 +23,22 @@ setup() {
 	run -77 send --user nobody hi
 }
 
+@test "rmq publish warns of a missing destination, also without a terminal" {
+	warning="rmq publish: warning: no destination was given, so the queue is 'hello'; use -q QUEUE or -e EXCHANGE -r KEY"
+	run -0 rmq publish routing_key=orders payload=hi
+	[ "$output" = "$warning" ]
+	run -0 rmq publish -l <<<line
+	[ "$output" = "$warning" ]
+	{
+		rmq send 1
+		rmq publish -r hello 2
+		rmq publish -e '' -r hello 3
+		rmq publish -J <<<'{"routing_key": "hello", "payload": "4"}'
+	} 2>err
+	[ ! -s err ]
+	[ "$(receive --until-empty | paste -sd ,)" = 'routing_key=orders payload=hi,line,1,2,3,4' ]
+}
+
 @test "a context with its own URL takes neither host nor user from the general part" {
 	mkdir rmq-tools
 	umask 077
