@@ -31,7 +31,8 @@ route_explain(const struct rmq_event *returned)
 	static char text[256];
 	bool by_name = returned->exchange.len == 0;
 
-	snprintf(text, sizeof text, "%s (%.*s%s)", by_name ? "there is no such queue" : "no binding matches",
+	snprintf(text, sizeof text, "%s (%.*s%s)",
+	    by_name ? "there is no such queue, or its node is down" : "no binding matches",
 	    RMQ_TEXT(returned->text), !by_name && tool_has_terminal() ? "; see 'rmq exchange list'" : "");
 	return text;
 }

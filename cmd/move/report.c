@@ -57,7 +57,8 @@ report_nowhere(struct mover *m)
 static void
 report_messages(struct mover *m)
 {
-	report_stay(m, STAY_RETURNED, EX_NOUSER, m->returned, "the target queue does not exist, or no binding matches");
+	report_stay(m, STAY_RETURNED, EX_NOUSER, m->returned,
+	    "the target queue does not exist, its node is down, or no binding matches");
 	report_stay(m, STAY_REFUSED, m->refused_status, m->refused, m->why);
 	report_stay(m, STAY_NACKED, EX_TEMPFAIL, m->nacked,
 	    "the target is full, or its node is down");

@@ -63,7 +63,7 @@ struct sender {
 	uint64_t		 first_failed;	/* the first record that was neither delivered nor set aside, 0: none */
 	struct input_position	 resume_at;	/* where in the input that one begins */
 	uint64_t		 first_returned, first_nacked;	/* the first record, 0: none */
-	char			 returned[64];	/* why the first one came back */
+	char			 returned[256];	/* why the first one came back */
 	char			 returned_to[600];	/* and where it was to go */
 	int64_t			 nacked_at;	/* rmq_now(), the last time; 0: never */
 	char			 error[1024];	/* the first failure */

@@ -41,7 +41,7 @@ static void
 warn_unroutable(const struct rmq_event *e)
 {
 	if (e->exchange.len == 0)
-		tool_warn("warning: there is no queue '%.*s'", RMQ_TEXT(e->routing_key));
+		tool_warn("warning: there is no queue '%.*s', or its node is down", RMQ_TEXT(e->routing_key));
 	else if (e->routing_key.len == 0)
 		tool_warn("warning: no queue receives the message via '%.*s'", RMQ_TEXT(e->exchange));
 	else

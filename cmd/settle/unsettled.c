@@ -378,7 +378,7 @@ take_outcome(struct unsettled *u, const struct outbox_event *e, int64_t now)
 	} else if (e->type == OUTBOX_NACKED) {
 		give_up(u, item, "the queue is full or unavailable");
 	} else if (e->type == OUTBOX_UNROUTABLE) {
-		give_up(u, item, "the queue no longer exists");
+		give_up(u, item, "there is no such queue, or its node is down");
 	} else if (e->type == OUTBOX_FAILED) {
 		u->errors.cannot_publish = true;
 		give_up_all(u, e->error->text);

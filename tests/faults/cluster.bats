@@ -44,7 +44,7 @@ on_node() { # N PROGRAM ARG...
 }
 
 @test "maintenance of a classic queue's node is an outage, and a leader's pause is not an empty queue" {
-	for queue in home running; do on_node 1 queue declare "$queue"; done
+	for queue in home running restored; do on_node 1 queue declare "$queue"; done
 	on_node 1 queue declare --queue-type=quorum backlog
 	seq 100 | on_node 1 send -l -q backlog
 	cluster pause 1
@@ -63,6 +63,8 @@ on_node() { # N PROGRAM ARG...
 	exec 5>&-
 	run -69 on_node 2 send -W 2 -q home job
 	[[ $output == *'its node is down or in maintenance' ]]
+	run ! on_node 2 send -J --restore -v -W 10 <<<'{"queue": "restored", "payload": "x"}'
+	[[ $output == *'its node is down'* ]] # Mnesia returns the message, and Khepri rejects it
 	cluster start 1
 	on_node 2 send -W 60 -q home job
 	expect_status 0 worker

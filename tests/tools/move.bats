@@ -143,7 +143,7 @@ declare_mortal() {
 	send -q "$q" --message-id m1 1
 	seq 2 3 | send -q "$q" -l
 	run -67 move --exchange amq.direct --routing-key nobody "$q"
-	[ "${lines[0]}" = "move: cannot move 3 messages of queue '$q': the target queue does not exist, or no binding matches (the first is message 'm1')" ]
+	[ "${lines[0]}" = "move: cannot move 3 messages of queue '$q': the target queue does not exist, its node is down, or no binding matches (the first is message 'm1')" ]
 	[[ ${lines[1]} == 'move: moved=0 returned=3 '* ]]
 	[ "$(bodies "$q")" = $'1\n2\n3' ]
 }

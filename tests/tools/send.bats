@@ -261,7 +261,7 @@ teardown() { end_spawned; }
 
 @test "-r alone names a queue that is not declared" {
 	run -67 send -r undeclared x
-	[ "$output" = "send: cannot deliver to queue 'undeclared': there is no such queue (NO_ROUTE)" ]
+	[ "$output" = "send: cannot deliver to queue 'undeclared': there is no such queue, or its node is down (NO_ROUTE)" ]
 	run -64 send -q a -r b x
 	run -64 send -q a -e b x
 }
@@ -298,7 +298,7 @@ teardown() { end_spawned; }
 	[ "${#lines[@]}" -eq 1 ]
 	[[ $output == "send: "*"absent"*"NOT_FOUND"* ]]
 	run -67 send -q absent --declare=none x
-	[ "$output" = "send: cannot deliver to queue 'absent': there is no such queue (NO_ROUTE)" ]
+	[ "$output" = "send: cannot deliver to queue 'absent': there is no such queue, or its node is down (NO_ROUTE)" ]
 	run -0 send -q present -d x
 	run -0 send -q present --declare=passive x
 	run -0 send -q present --declare=none x

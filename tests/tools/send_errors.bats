@@ -36,13 +36,13 @@ refuse_port=amqp://127.0.0.1:1
 
 @test "unroutable lines: 67, how many, and where to go on" {
 	run -67 send -q gone --declare=none -l < <(printf 'a\nb\nc\n')
-	[ "${lines[0]}" = "send: cannot deliver to queue 'gone': there is no such queue (NO_ROUTE), 3 of 3 messages were unroutable, the first is line 1 of standard input" ]
+	[ "${lines[0]}" = "send: cannot deliver to queue 'gone': there is no such queue, or its node is down (NO_ROUTE), 3 of 3 messages were unroutable, the first is line 1 of standard input" ]
 	[ "${lines[1]}" = "send: confirmed=0 returned=3 nacked=0 in-doubt=0 unsent=0 next-input-offset=0" ]
 }
 
 @test "whether a queue must take a message can be chosen" {
 	run -0 send -r nowhere --require-route=warn x
-	[ "$output" = "send: warning: there is no queue 'nowhere'" ]
+	[ "$output" = "send: warning: there is no queue 'nowhere', or its node is down" ]
 	run -67 send -e amq.direct -r nowhere --require-route=yes x
 	run -0 send -e amq.direct -r nowhere --require-route=warn -v x
 	[ "${lines[1]}" = "send: warning: no queue receives 'nowhere' via 'amq.direct'" ]

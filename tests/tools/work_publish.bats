@@ -74,7 +74,7 @@ teardown() { end_spawned; }
 	run -67 work-publish -q absent --declare=passive x
 	[ "${#lines[@]}" -eq 1 ]
 	run -67 work-publish -q absent --declare=none x
-	[ "$output" = "work-publish: cannot deliver to queue 'absent': there is no such queue (NO_ROUTE)" ]
+	[ "$output" = "work-publish: cannot deliver to queue 'absent': there is no such queue, or its node is down (NO_ROUTE)" ]
 }
 
 @test "-l sends a task a line" {

@@ -308,7 +308,7 @@ with --delivery-limit" ]
 	await 10 lines_are 1 '' log
 	drop "$queue.retry.500ms"
 	touch dropped
-	await_log "the queue no longer exists; holding the message until worker --setup recreates it" w.err
+	await_log "the queue no longer exists, or its node is down; holding the message until it is back or worker --setup recreates it" w.err
 	[ "$(depth "$queue.dead")" -eq 0 ]
 	set_up
 	dead | field body | grep -qx bad

@@ -41,8 +41,8 @@ on_unroutable(struct outcomes *o, struct task *t, int64_t now)
 		return;
 	}
 	if (!o->warned_missing)
-		tool_warn("cannot move %s to '%s': the queue no longer exists; holding the message until "
-		    "worker --setup recreates it", task_called(t), target);
+		tool_warn("cannot move %s to '%s': the queue no longer exists, or its node is down; holding the "
+		    "message until it is back or worker --setup recreates it", task_called(t), target);
 	o->warned_missing = true;
 	if (t->no_queue_since == 0)
 		t->no_queue_since = now;

@@ -238,7 +238,7 @@ take_outcome(struct delayed *r, const struct outbox_event *e, int64_t now)
 	else if (e->type == OUTBOX_NACKED)
 		postpone(r, item, "the queue rejects them, and may be full", BACKOFF_MS);
 	else if (e->type == OUTBOX_UNROUTABLE)
-		postpone(r, item, "there is no such queue", BACKOFF_MS);
+		postpone(r, item, "there is no such queue, or its node is down", BACKOFF_MS);
 	else if (e->type == OUTBOX_REFUSED)
 		postpone(r, item, e->error->text, r->max_hold_ms);
 	else if (e->type == OUTBOX_FAILED)
