@@ -135,7 +135,7 @@ refuses_barrier(struct rmq *mq, const struct frame *f)
 	if (!codec_get_method(f->payload, &mq->pool, &method, &mq->error))
 		return false;
 	close = method;
-	return (amqp_method_number_t)(close->class_id << 16 | close->method_id) == AMQP_QUEUE_DECLARE_METHOD &&
+	return ((amqp_method_number_t)close->class_id << 16 | close->method_id) == AMQP_QUEUE_DECLARE_METHOD &&
 	    refusal_parse(close->reply_code, bytes_from_amqp(close->reply_text)).cause.kind != RMQ_REFUSAL_QUEUE_DOWN;
 }
 
