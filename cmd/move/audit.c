@@ -2,6 +2,7 @@
 /* See audit.h. */
 
 #include "move/audit.h"
+#include "move/intake.h"
 #include "move/mover.h"
 
 enum { ACK_INTERVAL_MS = 1000, NACK_INTERVAL_MS = 100, MIN_EQUAL_GROWTH = 8 };
@@ -79,6 +80,7 @@ check_growth(struct mover *m, uint32_t ready)
 	if (added <= a->added || (m->repeated == 0 && !a->dead_letters && !equal && a->added == 0))
 		return;
 	a->added = added;
+	a->stopped_early |= m->ending < ENDING_STOPPING && (m->repeats.expected > 0 || !intake_is_empty(m));
 	target_stop_retrying(m->to);
 	move_stop(m);
 }
@@ -131,8 +133,11 @@ audit_lost(struct mover *m)
 {
 	struct audit *a = &m->audit;
 
-	if (m->to->ops->effect != NULL && !acks_were_kept(m))
+	if (m->to->ops->effect != NULL && !acks_were_kept(m)) {
 		a->lost_acks += unchecked_acks(m);
+		if (m->source_link.taken_back)	/* after a lost connection, move_disown() expects them */
+			repeats_expect(&m->repeats, unchecked_acks(m));
+	}
 	a->checked.acks = acks_sent(m);
 	a->unknown_since = 0;
 }

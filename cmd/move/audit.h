@@ -31,6 +31,7 @@ struct audit {
 	int64_t		 unknown_since;	/* of counts in a row without an answer or a delivery; 0: none */
 	bool		 denied;	/* the source cannot be counted */
 	bool		 dead_letters;	/* the source has some */
+	bool		 stopped_early;	/* because of `added', with messages left to examine */
 };
 
 int64_t	audit_time(const struct mover *m);	/* when a count is due, or -1 */

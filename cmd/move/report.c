@@ -66,6 +66,9 @@ report_messages(struct mover *m)
 	if (m->untransformed > 0)
 		move_fail(m, EX_DATAERR, "cannot move %" PRIu64 " message%s of queue '%s': the transform failed",
 		    m->untransformed, m->untransformed == 1 ? "" : "s", m->plan->source);
+	if (m->audit.stopped_early && m->status == EX_OK)
+		move_fail(m, EX_TEMPFAIL, "cannot finish moving queue '%s': it grew after the target refused copies",
+		    m->plan->source);
 	if (m->audit.added > 0)
 		tool_warn("warning: the full target dead-lettered %" PRIu64 " refused cop%s back to queue '%s'; the "
 		    "originals are there too", m->audit.added, m->audit.added == 1 ? "y" : "ies", m->plan->source);

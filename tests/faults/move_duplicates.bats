@@ -117,6 +117,22 @@ stops_and_counts() { # ARG...
 	await_depth 30 $((30 + BASH_REMATCH[1])) "$q"
 }
 
+# bats test_tags=slow
+@test "a move that stops for a growing source fails, even if each refused copy has arrived since" {
+	queue declare --queue-type classic "$q"
+	queue declare --queue-type classic "$q.refused"
+	fill "$t" 50 --queue-type classic --max-length 50 --overflow reject-publish-dlx --dead-letter-exchange= \
+		--dead-letter-routing-key "$q.refused"
+	seq 50 | send -l -q "$q" -H x-dead-reason=exit
+	spawn m move --rate 1 "$q" "$t"
+	await 60 holds 1 "$q.refused"
+	queue purge "$t"
+	await 60 holds 3 "$t"
+	seq 101 200 | send -l -q "$q"
+	expect_status 75 m
+	grep -q -e "cannot finish moving queue '$q': it grew after the target refused copies" -e 'the target is full' m.err
+}
+
 @test "--retry-time 0 leaves time for a new channel after a routing key was looked up" {
 	for name in "$q" "$t"; do queue declare "$name"; done
 	queue bind "$q" amq.topic '#'
