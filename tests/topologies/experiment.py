@@ -50,7 +50,10 @@ class Experiment:
             return {"outcome": "dropped" if dead_letters is False else "unchecked"}
         route, = [route for route in dead_letters["routes"] if dead_letters["routing_key"] is not False
                   or (route["routing_key"], route["pattern"]) == (pattern or key, bool(pattern))]
-        return route[member] if member else route
+        is_bound = any(target == self.source.name for _, target, _, _ in self.topology.bindings)
+        bypasses = is_bound and key == self.source.name and dead_letters["routing_key"] is False
+        self.expect(route["expected"] or bypasses, f"the key {key} is not expected")
+        return {**(route[member] if member else route), "expected": route["expected"]}
 
     def send(self, cause, member, ways, **properties):
         """Returns whether the last message was accepted. No claim is checked for a refused one."""
@@ -140,7 +143,9 @@ class Experiment:
     def has_warned_of(self, probe):
         """A message's own TTL is invisible to info, and a rejection without a dead-letter exchange is deliberate."""
         codes = {finding["code"] for finding in self.report["findings"]}
-        if probe.claim["outcome"] == "unchecked" or (probe.cause == "expire" and not self.source.has("message-ttl")):
+        if probe.claim["outcome"] in ("unchecked", "depends") or probe.claim.get("expected") is False:
+            return True
+        if probe.cause == "expire" and not self.source.has("message-ttl"):
             return True
         if self.report["dead_letters"]:
             return any(code.startswith("dead_letter") for code in codes)
