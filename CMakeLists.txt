@@ -55,6 +55,7 @@ add_room(cmd move match output settle connect loop message tool)
 add_room(cmd order connect loop message tool)
 add_room(cmd management connect loop message tool)
 add_room(cmd queue management order loop message tool)
+add_room(cmd queue/info queue management order loop message tool)
 add_room(cmd exchange management order message tool)
 add_room(cmd complete management connect tool)
 add_room(cmd sandbox management connect loop tool)
@@ -72,7 +73,7 @@ add_room(cmd worker worker/outcome worker/control worker/schedule worker/runner 
 target_compile_definitions(cmd_tool PRIVATE
   PROGRAM_PREFIX="${PROGRAM_PREFIX}" PROGRAM_VERSION="${PROJECT_VERSION}")
 add_library(engines INTERFACE) # all of cmd/ but the programs
-target_link_libraries(engines INTERFACE cmd_publish cmd_consume cmd_rpc cmd_move cmd_queue cmd_exchange cmd_spool
+target_link_libraries(engines INTERFACE cmd_publish cmd_consume cmd_rpc cmd_move cmd_queue_info cmd_exchange cmd_spool
   cmd_expect cmd_sandbox cmd_fleet cmd_worker)
 
 add_tool(send ROOM publish)
@@ -82,7 +83,7 @@ add_tool(worker ROOM worker ALIASES rpc-serve rpc-server)
 add_tool(emit-log ROOM publish ALIASES emit-log-direct emit-log-topic emit-log-headers)
 add_tool(receive-logs ROOM consume ALIASES receive-logs-direct receive-logs-topic receive-logs-headers)
 add_tool(move ROOM move)
-add_tool(queue ROOM queue)
+add_tool(queue ROOM queue_info)
 add_tool(exchange ROOM exchange)
 add_tool(spool ROOM spool)
 add_tool(rpc-call ROOM rpc ALIASES rpc-client)

@@ -5,6 +5,8 @@
 
 #include <rmq_data.h>
 
+#define RMQ_PRODUCT "rmq-tools"	/* in the client properties */
+
 /*
  * What a broker asked for the last time.  A session that knows it answers
  * before it is asked: all that is there to be said travels at once, two round

@@ -369,7 +369,7 @@ connect_config(const char *program)
 		.nuris = urls.count,
 		.name = overrides.connection_name == NULL && program != NULL ? default_name(program) :
 		    overrides.connection_name,
-		.product = "rmq-tools",
+		.product = RMQ_PRODUCT,
 		.version = tool_version,
 		.advice = advice,
 		.declare_nothing = declare_options.how >= DECLARE_PASSIVE,

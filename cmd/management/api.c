@@ -57,6 +57,12 @@ api_stop_at(int64_t end)
 	api.end = end;
 }
 
+bool
+api_is_past_deadline(void)
+{
+	return api.deadline >= 0 && rmq_now() >= api.deadline - 1;	/* libcurl rounds its timeout down */
+}
+
 void
 api_open(int64_t deadline)
 {

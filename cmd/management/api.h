@@ -43,6 +43,7 @@ void	 api_open(int64_t deadline);
 void	 api_open_with(const struct rmq_config *config, int64_t deadline);	/* after connect_config() */
 const char *api_address(void);		/* of the endpoint in use, for messages */
 void	 api_stop_at(int64_t end);	/* otherwise each request has a second even after the deadline */
+bool	 api_is_past_deadline(void);
 
 /* Returns the reply's body, if any.  The error's code is the HTTP status if the API itself refused, else 0. */
 json_t	*api_send(const struct api_request *request, struct rmq_error *error);

@@ -11,7 +11,7 @@
 #include "management/text.h"
 
 static char	failure[1024] = "libcurl is not available";
-static bool	timed_out;
+static bool	has_asked, timed_out;
 
 enum { REQUEST_MS = 5000 };
 
@@ -21,6 +21,8 @@ get(struct api_request request, json_type type)
 	struct rmq_error error;
 	json_t *reply;
 
+	timed_out = timed_out || (has_asked && api_is_past_deadline());
+	has_asked = true;
 	if (timed_out || !http_available())
 		return json_null();
 	request.method = "GET";
@@ -29,7 +31,7 @@ get(struct api_request request, json_type type)
 	if ((reply = api_send(&request, &error)) != NULL && json_typeof(reply) == type)
 		return reply;
 	json_decref(reply);
-	timed_out = rmq_now() >= request.end - 1;
+	timed_out = rmq_now() >= request.end - 1 || api_is_past_deadline();
 	snprintf(failure, sizeof failure, "%s: %s", api_address(), error.code == HTTP_NOT_FOUND ? "not found there" :
 	    error.status != RMQ_OK ? error.text : "unexpected reply");
 	return error.code == HTTP_NOT_FOUND && type == JSON_OBJECT ? json_false() : json_null();
@@ -71,9 +73,11 @@ lookup_containing(const char *resource, const char *substring)
 
 /* The name stands where other resources have their virtual host. */
 json_t *
-lookup_global(const char *resource, const char *name)
+lookup_global(const char *resource, const char *name, const char *query)
 {
-	return get((struct api_request){ .resource = resource, .vhost = name }, JSON_OBJECT);
+	const char *segment = name != NULL ? name : api_no_vhost;
+
+	return get((struct api_request){ .resource = resource, .vhost = segment, .query = query }, JSON_OBJECT);
 }
 
 json_t *
@@ -84,8 +88,25 @@ lookup_health(const char *check)
 	return get(request, JSON_OBJECT);
 }
 
+bool
+lookup_is_available(void)
+{
+	static json_t *page;
+
+	if (page == NULL)
+		page = get((struct api_request){ .resource = "exchanges",
+		    .query = "page=1&page_size=1&disable_stats=true" }, JSON_OBJECT);
+	return json_is_object(page);
+}
+
 const char *
 lookup_failure(void)
 {
 	return failure;
+}
+
+bool
+lookup_timed_out(void)
+{
+	return timed_out;
 }

@@ -42,6 +42,19 @@ text_append(json_t *array, json_t *value)
 		text_check(NULL);
 }
 
+void
+text_insert(json_t *array, size_t index, json_t *value)
+{
+	if (json_array_insert_new(array, index, value) == -1)
+		text_check(NULL);
+}
+
+bool
+text_is_true(const json_t *object, const char *name)
+{
+	return json_is_true(json_object_get(object, name));
+}
+
 const char *
 text_member(const json_t *object, const char *name)
 {

@@ -18,9 +18,11 @@ void	*text_check(void *allocation);		/* returns its argument unless that is NULL
 FILE	*text_open(struct text *text);
 char	*text_close(struct text *text);		/* to be freed */
 
-void	 text_set(json_t *object, const char *name, json_t *value);	/* both take over the value */
+void	 text_set(json_t *object, const char *name, json_t *value);	/* these take over the value */
 void	 text_append(json_t *array, json_t *value);
+void	 text_insert(json_t *array, size_t index, json_t *value);
 
+bool	 text_is_true(const json_t *object, const char *name);
 const char *text_member(const json_t *object, const char *name);	/* "" if there is no such string */
 
 /* Safe for a terminal; elsewhere only tabs and line ends are escaped, which would shift the columns. */

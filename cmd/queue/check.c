@@ -7,6 +7,7 @@
 
 #include "loop/status.h"
 #include "management/api.h"
+#include "management/lookup.h"
 #include "management/text.h"
 #include "order/order.h"
 #include "queue/pattern.h"
@@ -104,6 +105,7 @@ await_count(struct order_session *s, struct verdict_queue *q)
 	if (!order_answer(s, &e))
 		fail_unanswered(s);
 	*q->reason = '\0';
+	q->denied = e.code == REPLY_ACCESS_REFUSED;
 	if (e.count != RMQ_COUNT_UNKNOWN && e.code == REPLY_NOT_FOUND) {
 		q->missing = true;
 	} else if (e.count == RMQ_COUNT_UNKNOWN || e.code != 0) {
@@ -191,8 +193,18 @@ add_statistics(struct verdict_queue *q)
 {
 	struct statistics s = statistics_fetch(q->name, verdict.count >= MANY_QUEUES);
 
-	if (is_limited(VERDICT_UNACKED) || is_outdated(&s, q))
+	if (q->denied || is_limited(VERDICT_UNACKED) || is_outdated(&s, q))
 		statistics_ask_all(&s, q->name, true);
+	q->asked_api = true;
+	q->held = s.held;
+	q->delayed = s.delayed;
+	q->dead_letters = s.dead_letters;
+	if (q->denied) {
+		q->missing = s.missing;
+		q->values[VERDICT_READY] = s.ready;
+		q->values[VERDICT_CONSUMERS] = s.consumers;
+		set_reason(q, s.consumers < 0 ? no_statistics : "");
+	}
 	if (s.down) {
 		q->values[VERDICT_READY] = q->values[VERDICT_CONSUMERS] = -1;
 		set_reason(q, "the queue is down or has no quorum");
@@ -202,7 +214,6 @@ add_statistics(struct verdict_queue *q)
 		set_reason(q, no_statistics);
 	} else {
 		q->values[VERDICT_UNACKED] = s.unacked;
-		q->held = s.held;
 		if (is_limited(VERDICT_AGE_MS))
 			find_age(q, &s);
 	}
@@ -237,6 +248,7 @@ count_selected(struct order_session *s, char **operands)
 int
 queue_check(char **operands)
 {
+	bool needs_api = is_limited(VERDICT_UNACKED) || is_limited(VERDICT_AGE_MS);
 	struct order_session s;
 
 	for (char **operand = operands; *operand != NULL; operand++)
@@ -249,11 +261,14 @@ queue_check(char **operands)
 	count_selected(&s, operands);
 	s.succeeded = true;
 	order_close(&s, EX_OK);
-	if (is_limited(VERDICT_UNACKED) || is_limited(VERDICT_AGE_MS)) {
-		api_open_with(&s.config, s.deadline);
-		for (size_t i = 0; i < verdict.count; i++)
-			if (verdict.queues[i].values[VERDICT_READY] >= 0)
-				add_statistics(&verdict.queues[i]);
-	}
+	for (struct verdict_queue *q = verdict.queues; q < verdict.queues + verdict.count; q++)
+		if (q->denied || (needs_api && q->values[VERDICT_READY] >= 0)) {
+			api_open_with(&s.config, s.deadline);
+			if (!q->denied || lookup_is_available())
+				add_statistics(q);
+			else
+				snprintf(strchr(q->reason, '\0'), sizeof q->reason - strlen(q->reason), "; %s",
+				    lookup_failure());
+		}
 	return verdict_print(&verdict);
 }

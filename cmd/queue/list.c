@@ -27,7 +27,7 @@ static const char *const sort_keys[] = { "name", "type", "ready", "unacked", "co
 static const char totals_query[] = "enable_queue_totals=true&"
     "columns=vhost,name,messages,messages_ready,messages_unacknowledged";
 static const char query[] = "columns=vhost,name,type,state,messages,messages_ready,messages_unacknowledged,"
-    "exclusive,arguments,effective_policy_definition,"
+    "messages_delayed,messages_dlx,exclusive,arguments,effective_policy_definition,"
     "consumers,message_stats.publish_details.rate,message_stats.ack_details.rate,"
     "message_stats.deliver_no_ack_details.rate,message_stats.get_no_ack_details.rate";
 
@@ -79,7 +79,7 @@ print_rows(const struct row *rows, size_t count)
 
 	if (json)
 		for (size_t i = 0; i < count; i++)
-			text_print_json(row_json(&rows[i]), terminal);
+			text_print_json(row_add_held(row_json(&rows[i]), &rows[i]), terminal);
 	else if (!terminal)
 		for (size_t i = 0; i < count; i++)
 			print_columns(&rows[i]);

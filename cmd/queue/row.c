@@ -47,7 +47,7 @@ row_from_api(const char *name, const json_t *queue)
 		[ROW_CONSUMERS] = row_number(queue, "consumers"),
 		[ROW_RATE_IN] = row_rate(queue, "publish_details"),
 		[ROW_RATE_OUT] = rate_out(queue),
-	}, (double)statistics_held(queue) };
+	}, (double)statistics_held(queue), row_number(queue, "messages_delayed"), row_number(queue, "messages_dlx") };
 }
 
 json_t *
@@ -56,21 +56,32 @@ row_count_json(double count)
 	return count < 0 ? json_null() : json_integer((json_int_t)count);
 }
 
-static json_t *
-metric_json(const struct row *row, enum row_metric m)
+json_t *
+row_rate_json(double rate)
 {
-	double value = row->metrics[m];
-
-	return value >= 0 && m >= ROW_RATE_IN ? json_real(value) : row_count_json(value);
+	return rate < 0 ? json_null() : json_real(rate);
 }
 
 json_t *
 row_json(const struct row *row)
 {
+	const double *m = row->metrics;
+
 	return json_pack("{s:s,s:s,s:o,s:o,s:o,s:o,s:o}", "queue", row->name, "type", row->type,
-	    "ready", metric_json(row, ROW_READY), "unacked", metric_json(row, ROW_UNACKED),
-	    "consumers", metric_json(row, ROW_CONSUMERS),
-	    "rate_in", metric_json(row, ROW_RATE_IN), "rate_out", metric_json(row, ROW_RATE_OUT));
+	    "ready", row_count_json(m[ROW_READY]), "unacked", row_count_json(m[ROW_UNACKED]),
+	    "consumers", row_count_json(m[ROW_CONSUMERS]),
+	    "rate_in", row_rate_json(m[ROW_RATE_IN]), "rate_out", row_rate_json(m[ROW_RATE_OUT]));
+}
+
+json_t *
+row_add_held(json_t *object, const struct row *row)
+{
+	bool cannot_delay = row->delayed < 0 && row->dead_letters >= 0;	/* before RabbitMQ 4.3 */
+
+	text_set(object, "held", row_count_json(row->held));
+	text_set(object, "messages_delayed", row_count_json(row->held == 0 || cannot_delay ? 0 : row->delayed));
+	text_set(object, "messages_dlx", row_count_json(row->held == 0 ? 0 : row->dead_letters));
+	return object;
 }
 
 bool

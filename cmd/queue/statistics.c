@@ -8,7 +8,7 @@
 #include "management/text.h"
 #include "queue/statistics.h"
 
-#define COLUMNS "columns=vhost,name,type,state,consumers,messages,messages_unacknowledged"
+#define COLUMNS "columns=vhost,name,type,state,consumers,messages,messages_ready,messages_unacknowledged"
 
 enum { OPTIONAL_MS = 2000 };		/* for a request whose failure only costs precision */
 enum { EMBEDDED_BYTES = 4096 };		/* queue_index_embed_msgs_below: larger messages are loaded on delivery only */
@@ -18,7 +18,7 @@ enum { COLLECT_SECS = 5 };
  * "reductions" is the work that the queue's process has done, and is written together with the counts.  "incoming" is
  * present even before the first sample, unless statistics are disabled.
  */
-static const char sample_query[] = COLUMNS ",reductions,incoming,messages_ready,"
+static const char sample_query[] = COLUMNS ",reductions,incoming,messages_delayed,messages_dlx,"
     "head_message_timestamp,message_bytes,messages_ram,messages_persistent,messages_paged_out";
 /* Only for classic queues: for others, this gives the last sample, or zeros if there is none. */
 static const char live_query[] = COLUMNS "&disable_stats=true&enable_queue_totals=true";
@@ -90,13 +90,18 @@ statistics_from_sample(const json_t *row)
 	const char *type = text_member(row, "type");
 	const json_t *counts = strcmp(type, "stream") != 0 && statistics_has_counts(row) ? row : NULL;
 	struct statistics s = {
+		.missing = row == NULL,
 		.classic = strcmp(type, "classic") == 0,
 		.stream = strcmp(type, "stream") == 0,
 		.down = statistics_is_down(row),
 		.sampled = json_object_get(row, "incoming") != NULL || integer(row, "reductions") >= 0,
 		.messages = integer(counts, "messages"),
 		.unacked = integer(counts, "messages_unacknowledged"),
+		.ready = statistics_has_counts(row) ? integer(row, "messages_ready") : STATISTICS_UNKNOWN,
+		.consumers = integer(counts, "consumers"),
 		.held = statistics_held(row),
+		.delayed = integer(row, "messages_delayed"),
+		.dead_letters = integer(row, "messages_dlx"),
 		.sample_id = integer(row, "reductions"),
 		.head_timestamp = integer(row, "head_message_timestamp"),
 	};
@@ -116,6 +121,7 @@ take_live_counts(struct statistics *s, const json_t *row)
 	} else if (integer(row, "messages") >= 0) {
 		s->live = true;
 		s->messages = integer(row, "messages");
+		s->ready = integer(row, "messages_ready");
 		s->unacked = integer(row, "messages_unacknowledged");
 	}
 }

@@ -27,15 +27,16 @@ enum statistics_head {
 };
 
 struct statistics {
+	bool	missing;
 	bool	classic;
 	bool	stream;		/* it has no counts */
 	bool	down;		/* or in a minority; it has no counts */
 	bool	sampled;	/* the broker's statistics are known to be enabled */
-	bool	live;		/* messages and unacked are current, not from a sample */
+	bool	live;		/* messages, ready and unacked are current, not from a sample */
 	int64_t	messages;	/* all that it holds, also delayed ones and dead letters on their way */
-	int64_t	unacked;
+	int64_t	ready, unacked;
 	int64_t	sample_id;	/* differs between any two samples; the rest is from a sample too */
-	int64_t	held;
+	int64_t	consumers, held, delayed, dead_letters;
 	enum statistics_head head;
 	int64_t	head_timestamp;	/* in seconds */
 };

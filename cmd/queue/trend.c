@@ -50,7 +50,7 @@ trend_sparkline(const struct trend *t, bool utf8, char text[TREND_TEXT_SIZE])
 	}
 }
 
-void
+static void
 trend_duration(double seconds, char text[TREND_TEXT_SIZE])
 {
 	int s = seconds < 1 ? 1 : seconds < MAX_DAYS * DAY ? (int)seconds : MAX_DAYS * DAY;

@@ -20,7 +20,6 @@ struct trend {
 
 void	trend_add(struct trend *t, int64_t time_ms, double depth);	/* an unknown (negative) depth clears it */
 void	trend_sparkline(const struct trend *t, bool utf8, char text[TREND_TEXT_SIZE]);
-void	trend_duration(double seconds, char text[TREND_TEXT_SIZE]);
 /* A time such as "3m20s", or "empty", "steady", "growing" or "?". */
 void	trend_forecast(const struct trend *t, char text[TREND_TEXT_SIZE]);
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "management/text.h"
+#include "queue/row.h"
 #include "queue/verdict.h"
 #include "tool/escape.h"
 
@@ -177,6 +178,9 @@ queue_json(const struct verdict *v, const struct verdict_queue *q)
 		if (json_object_set_new(object, labels[m], value) == -1)
 			text_check(NULL);
 	}
+	if (q->asked_api)
+		row_add_held(object, &(struct row){
+		    .held = (double)q->held, .delayed = (double)q->delayed, .dead_letters = (double)q->dead_letters });
 	if (*reason != '\0')
 		json_object_set_new(object, "reason", json_string(reason));
 	return object;

@@ -15,8 +15,9 @@ enum verdict_metric { VERDICT_READY, VERDICT_CONSUMERS, VERDICT_UNACKED, VERDICT
 struct verdict_queue {
 	const char	*name;
 	bool		 missing;
+	bool		 denied, asked_api;		/* denied: the count over AMQP */
 	int64_t		 values[VERDICT_METRICS];	/* negative: unknown */
-	int64_t		 held;				/* see statistics_held() */
+	int64_t		 held, delayed, dead_letters;	/* see statistics_held() */
 	char		 reason[512];			/* why something is unknown */
 };
 

@@ -20,7 +20,7 @@ set_defaults(struct rmq_config *c)
 	if (c->max_message == 0)
 		c->max_message = 128 << 20;
 	if (c->product == NULL)
-		c->product = "rmq-tools";
+		c->product = RMQ_PRODUCT;
 }
 
 struct rmq *

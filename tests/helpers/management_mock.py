@@ -15,6 +15,7 @@ import os
 import socketserver
 import ssl
 import sys
+import time
 import urllib.parse
 
 IDENTITY = {
@@ -70,9 +71,10 @@ def reply(behaviour, number, requests, login, totals):
         "unknown": (404, '{"reason": "Not Found"}'),
         "unsampled": classic(incoming=[]),
         "unlisted": classic(incoming=[], reductions=1),
-        "just-started": classic(exclusive=True, messages_ready=9, messages_unacknowledged=1, consumers=1,
-                                consumer_details=[{"prefetch_count": 1}], message_stats={"ack_details": {"rate": 0}},
-                                messages_unacknowledged_details={"samples": [{"sample": n} for n in (1, 1, 0)]}),
+        "in-transit": quorum(messages=1, messages_ready=0, messages_unacknowledged=0, messages_dlx=1, consumers=0,
+                             exclusive=True, messages_details=history(1, 2, 1, 1, 1, 1, 1),
+                             messages_ready_details=history(*[0] * 7),
+                             messages_unacknowledged_details=history(*[0] * 7)),
         "dlx-unread": classic(incoming=[], arguments={"x-dead-letter-exchange": "x"}, effective_policy_definition={}),
         "dlx-plugin": classic(incoming=[], arguments={"x-dead-letter-exchange": "q"}, effective_policy_definition={}),
         "dlx-no-policy": classic(incoming=[], arguments={"x-dead-letter-exchange": ""}),
@@ -81,6 +83,59 @@ def reply(behaviour, number, requests, login, totals):
         "restarts": (404, '{"reason": "Not Found"}') if requests == 2 else fine,
         "expires": (401, "") if requests > 1 and login.endswith(".old") or "Basic" in login else fine,
     }.get(behaviour, fine)
+
+
+def history(*samples):
+    return {"rate": (samples[0] - samples[1]) / 5, "samples": [{"sample": n} for n in samples]}
+
+
+def channel(unacked, delivered, acked=(0, 0, 0), redelivered=(0, 0, 0), prefetch=1, consumers=1):
+    counters = {"deliver_get_details": delivered, "deliver_details": delivered, "ack_details": acked,
+                "redeliver_details": redelivered}
+    return {"messages_unacknowledged": unacked, "prefetch_count": prefetch, "consumer_details": [{}] * consumers,
+            "message_stats": {name: history(*samples) for name, samples in counters.items()}}
+
+
+def holders(state, resource, name):
+    """Below /holders-STATE: a queue's unacked messages, newest sample first, its consumer count and channels."""
+    hung, working = channel(1, (1, 1, 1)), channel(1, (39, 20, 1), (38, 19, 0))
+    quick = channel(0, (900, 600, 300), (900, 600, 300), prefetch=10)
+    unacked, count, channels = {
+        "three": ((7, 7, 7), 2, [working, hung]),
+        "many-more": ((50, 50, 50), 1, [quick]),
+        "just-started": ((1, 1, 0), 1, [channel(1, (1, 1, 0))]),
+        "restarted": ((1, 1, 1), 1, [channel(1, (1, 0, 0), redelivered=(1, 0, 0))]),
+        "quick": ((9, 7, 10), 1, [quick]),
+        "replaced": ((7, 7, 7), 2, [working]),
+        "not-listed-yet": ((7, 7, 7), 1, []),
+        "counter-lags": ((2, 2, 2), 1, [channel(2, (1, 0, 0), prefetch=2)]),
+        "backlog": ((0, 0, 0), 1, [channel(1, (0, 0, 0))]),
+        "other-queue": ((0, 0, 0), 1, [channel(1, (1, 1, 1), consumers=2)]),
+        "lowered-prefetch": ((50, 50, 50), 1, [quick]),
+        "peeked": ((20, 20, 0), 1, []),
+        "peeked-by-get": ((20, 20, 0), 1, [channel(0, (0, 0, 0))]),
+        "all-redelivered": ((10, 10, 10), 1, [channel(10, (910, 605, 305), (900, 600, 300), (910, 605, 305), 10)]),
+        "gone": ((0, 5, 5), 0, [hung]),
+        "slow": ((100, 100, 100), 100, [hung] * 100),
+    }[state]
+    if resource == "channels":
+        time.sleep(0.2 if state == "slow" else 0)
+        return channels[int(name)]
+    if resource == "connections":
+        product = "rmq-tools" if state == "lowered-prefetch" else "Pika"
+        return {"client_properties": {"connection_name": f"billing-{int(name) + 1}", "product": product}}
+    counters = (channels or [channel(0, (40, 6, 0)) if state == "peeked" else working])[0]["message_stats"]
+    if state == "peeked-by-get":
+        counters["deliver_get_details"] = history(40, 6, 0)
+    ready = 9 if state == "backlog" else 0
+    details = [{"prefetch_count": each["prefetch_count"], "ack_required": True, "channel_details": {
+        "name": str(i), "connection_name": str(i), "peer_host": "127.0.0.1", "peer_port": 60000 + i, "user": "app"}}
+        for i, each in enumerate(channels)]
+    return {"name": "q", "vhost": urllib.parse.unquote(name), "exclusive": True, "reductions": 1,
+            "type": "classic" if channels else "quorum", "consumers": count, "consumer_details": details,
+            "message_stats": counters,
+            "messages_ready": ready, "messages_ready_details": history(ready, ready, ready),
+            "messages_unacknowledged": unacked[0], "messages_unacknowledged_details": history(*unacked)}
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -115,9 +170,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.end_headers()
             self.wfile.write(json.dumps(IDENTITY.get(url.path, {})).encode())
             return
-        _, vhost, *name = url.path.split("/api/")[-1].split("/")
+        resource, _, rest = url.path.split("/api/")[-1].partition("/")
+        vhost, *name = rest.split("/")
         body = body.replace('{"name":', f'{{"vhost": {json.dumps(urllib.parse.unquote(vhost))}, "name":')
-        if name[1:] == ["bindings", "source"]:
+        if url.path.startswith("/holders-"):
+            body = json.dumps(holders(url.path.split("/")[1].partition("-")[2], resource, vhost))
+        elif name[1:] == ["bindings", "source"]:
             body = json.dumps([{"destination_type": "queue", "destination": "sink", "routing_key": "1"}])
         elif name and status == 200:
             body = json.dumps(json.loads(body)["items"][0])

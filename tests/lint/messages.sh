@@ -32,7 +32,7 @@ function split_text(text, part, i, n) {
 	return n
 }
 function check_text(file, text, part, i, n, longest) {
-	if (file ~ /info_print/) gsub(/[{][^}]*[}]|[][]/, "%s", text)	# the conversions of its templates
+	if (file ~ /info.print/) gsub(/[{][^}]*[}]|[][]/, "%s", text)	# the conversions of its templates
 	n = split_text(text, part)
 	longest = 1
 	for (i = 2; i <= n; i++)

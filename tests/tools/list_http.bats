@@ -125,7 +125,7 @@ fails() { # STATUS BEHAVIOUR REASON
 	run -0 queue list --management-url "$api/rates"
 	[ "$output" = $'q\tunknown\tunknown\tunknown\tunknown\t2.4\t1.5' ]
 	run -0 queue list -J --management-url "$api/rates"
-	[[ $output == *'"ready":null,"unacked":null,"consumers":null,"rate_in":2.4,"rate_out":1.5}' ]]
+	[[ $output == *'"ready":null,"unacked":null,"consumers":null,"rate_in":2.4,"rate_out":1.5,"held":null,"messages_delayed":null,"messages_dlx":null}' ]]
 	run -0 on_terminal "queue list --management-url $api"
 	[ "${lines[1]}" = 'q      classic      3        ?          ?     ?      ?' ]
 }

@@ -21,6 +21,8 @@ says() { # QUEUE TEXT...
 	for text in "${@:2}"; do [[ $output == *"$text"* ]] || return; done
 }
 
+consume() { spawn "$1" /usr/bin/python3 "$tests/tools/queue_info_consumer.py" "$@"; } # QUEUE BEHAVIOUR PREFETCH [channel]
+
 spawn_mock() {
 	spawn mock /usr/bin/python3 "$tests/helpers/management_mock.py" 127.0.0.1 0
 	await 30 test -s mock.out

@@ -18,6 +18,43 @@ load queue_info
 	run -67 queue info absent
 }
 
+@test "the consumer that holds a message without acks comes first, and the remainder last" {
+	spawn_mock
+	AMQP_MANAGEMENT_URL=$api/holders-three says q '
+consumers     billing-2, 127.0.0.1:60001, user app, prefetch 1
+                holds 1, no acks
+              billing-1, 127.0.0.1:60000, user app, prefetch 1
+                holds 1, 3.8 acks a second
+              5 more are held by no listed consumer' \
+		'Messages are held by billing-2 at 127.0.0.1:60001, with no acknowledgement for 10 s or more and no room for another message. A long job looks the same.' \
+		'Messages are held by a cancelled consumer, a client that uses basic.get, or an rmq worker that has unsubscribed while it is busy.'
+	AMQP_MANAGEMENT_URL=$api/holders-three finds q 'at_prefetch unlisted_holder'
+	AMQP_MANAGEMENT_URL=$api/holders-many-more says q 'at least 40 more are held'
+}
+
+@test "at the time limit, the report is printed with the rest as unknown" {
+	need_steady_broker
+	spawn_mock
+	run -0 queue info -W 3 --management-url "$api/holders-slow" q
+	[[ $output == *'holds unknown'*'The management API did not answer every request in time, so the rest is unknown.'* ]]
+	[ "$(grep -c /api/channels/ mock.out)" -le 16 ]
+}
+
+@test "queue check serves a monitoring user who has no permissions" {
+	need_control ctl
+	fill watched 7 --queue-type classic
+	add_guest info_monitor '^$' '^$' '^$'
+	if can_delay; then
+		AMQP_URL=$guest_url run -3 queue check watched
+		[[ $output == *'ready unknown'*refused*"lacks the 'management' tag"* ]]
+	fi
+	"$broker" ctl set_user_tags info_monitor monitoring
+	AMQP_URL=$guest_url run -2 queue check --max-ready 5 watched absent
+	[[ $output == *'watched: ready 7 (max 5)'*'absent: no such queue'* ]]
+	AMQP_URL=$guest_url run -0 queue check --max-ready 7 --max-unacked 0 watched
+	delete_guest info_monitor
+}
+
 # bats test_tags=slow
 @test "limits without a dead-letter exchange, and dead letters that reach no queue" {
 	queue declare --queue-type quorum --delivery-limit 3 --message-ttl 1h --max-length 5 limited
@@ -51,8 +88,8 @@ load queue_info
 	for _ in 1 2 3; do publish_pika '' busy x '{"timestamp": 1000}'; done
 	spawn w worker -q busy -p 1 --connection-name billing -- sleep 600
 	await 60 finds busy at_prefetch
-	soon says busy 'Consumers hold 1 message, and have acknowledged none in the last few seconds. They get no more messages until they acknowledge one.'
-	await 60 shows '^consumers +name billing, .*:[0-9]+, user .*, prefetch 1$' busy
+	soon says busy 'Messages are held by billing at '
+	await 60 shows '^consumers +billing, .*:[0-9]+, user .*, prefetch 1$' busy
 	await 60 shows '^oldest +[0-9]{10} s$' busy
 	add_guest info_reader
 	AMQP_URL=$guest_url shows "lacks the 'management' tag" busy
@@ -84,7 +121,7 @@ load queue_info
 	spawn_mock
 	queue declare --queue-type classic --message-ttl 1h bare
 	AMQP_MANAGEMENT_URL=$api/down says bare 'ready unknown' 'operator policy unknown' \
-		'findings      It was not possible to check alarms, consumers, held messages, limits, dead-letter routes or policies.' \
+		'findings      It was not possible to check alarms, consumers, held messages, limits, dead-letter routes or policies on retry queues.' \
 		"Settings, rates, bindings, consumers' details and retry queues need the management API" \
 		"AMQP reports no messages and no consumers, as it also does for an unavailable queue; 'queue stat' verifies that."
 	AMQP_MANAGEMENT_URL=$api/fine says bare 'unexpected reply'

@@ -6,14 +6,62 @@ bats_require_minimum_version 1.5.0
 load ../broker
 load queue_info
 
-consume() { spawn "$1" /usr/bin/python3 "$tests/tools/queue_info_consumer.py" "$@"; } # QUEUE BEHAVIOUR PREFETCH [channel]
+@test "one consumer works, one hangs, and one has cancelled" {
+	for type in classic quorum; do
+		fill "three_$type" 5000 --queue-type "$type"
+		consume "three_$type" ack 1
+		consume "three_$type" hold 1
+		consume "three_$type" cancel 5
+		fill "left_$type" 5 --queue-type "$type"
+		consume "left_$type" cancel 5
+		await_depth 60 0 "left_$type"
+		consume "left_$type" ack 1
+		fill "got_$type" 1 --queue-type "$type"
+		consume "got_$type" get 1
+	done
+	for type in classic quorum; do
+		soon says "three_$type" 'consumers     hold, ' 'holds 1, no acks, idle for ' ' acks a second' \
+			'  5 more are held by no listed consumer' 'Messages are held by hold at '
+		[[ $output != *'ack at '* ]]
+		soon says "left_$type" 'holds 0' '  5 more are held by no listed consumer'
+		[[ $output != *'no room'* ]]
+		soon says "got_$type" 'consumers     1 is held by no listed consumer'
+	done
+}
+
+# Quick jobs raise the prefetch. The long job then lasts until the worker is gone.
+@test "workers that have yielded still hold their messages" {
+	cat >handler <<-'END'
+		while read -r id envelope; do
+			case $envelope in *'"long"'*) exec cat >/dev/null ;; esac
+			echo "$id 0" >&3
+		done
+	END
+	queue declare --queue-type quorum yielded
+	for name in first second; do spawn "$name" worker -q yielded --resident -- sh handler; done
+	await_consumers 60 2 yielded
+	{ seq 2000; printf 'long\n%.0s' {1..5000}; } | send -l -q yielded
+	has_yielded() { shows '^consumers +[0-9]+ (is|are) held by no listed consumer' "$1"; }
+	soon has_yielded yielded
+	soon says yielded 'out 0.0, delivered 0.0' 'an rmq worker that has unsubscribed'
+}
+
+@test "a shared channel has joint figures, and is fetched once" {
+	fill crowded 100 --queue-type classic
+	consume crowded crowd 1
+	soon says crowded 'channel of 100 consumers holds 100, no acks' 'held by the channel of crowd at ' ' and 97 more, '
+	[[ $output != *'no listed consumer'* ]]
+	queue info -v crowded 2>requests
+	grep /api/channels/ requests
+	[ -z "$(grep GET requests | sort | uniq -d)" ]
+}
 
 @test "a hung consumer whose prefetch is per channel, as Celery's is" {
 	limits_classic || skip 'RabbitMQ 4.3 has no prefetch per channel'
 	fill celery 10 --queue-type classic
 	consume celery hold 4 channel
 	soon finds celery at_prefetch
-	soon says celery 'Consumers hold 4 messages, and have acknowledged none'
+	soon says celery 'holds 4, no acks' 'no room for another message'
 }
 
 @test "one consumer holds everything, or is the single active one" {
@@ -26,11 +74,11 @@ consume() { spawn "$1" /usr/bin/python3 "$tests/tools/queue_info_consumer.py" "$
 	consume greedy ack 0
 	consume single hold 1
 	consume single hold 1
-	soon says greedy 'consumers 2' 'One consumer, ' 'has no prefetch limit of its own, and holds all 300 unacknowledged messages.'
+	soon says greedy 'consumers 2' 'One consumer, ' 'has no prefetch limit of its own, and holds 300 unacknowledged messages.'
 	soon finds greedy 'not_acknowledging no_prefetch'
-	soon says capped 'holds all 2000 unacknowledged messages.' 'They get no more messages'
-	soon says shared 'may hold most of the 4000'
-	soon says single 'consumers 1 active, 1 waiting' 'Consumers hold 1 message,' 'They get no more messages'
+	soon says capped 'holds 2000 unacknowledged messages.' 'no room'
+	soon says shared 'unacked 4000' 'holds 2000 unacknowledged'
+	soon says single 'consumers 1 active, 1 waiting' 'holds 1,' 'no room'
 }
 
 @test "consumers that requeue, reject, drain, fall behind or do not acknowledge" {
@@ -41,27 +89,26 @@ consume() { spawn "$1" /usr/bin/python3 "$tests/tools/queue_info_consumer.py" "$
 	for name in behind careless idle; do queue declare --queue-type classic "$name"; done
 	fill mixed 5000 --queue-type classic
 	for behaviour in requeue requeue ack; do consume mixed "$behaviour" 1; done
+	fill half 5000 --queue-type classic
+	consume half reject-half 1
 	consume behind ack 1
 	seq 20000 >numbers
-	spawn sender sh -c 'exec send -l -q behind --rate 60 <numbers'
+	spawn sender sh -c 'exec send -l -q behind --delay 1s --rate 60 <numbers'
 	consume careless no-ack 1
 	consume idle ack 1
 	soon says requeue 'Messages are redelivered ' ' times a second, and none is acknowledged.'
-	[[ $output != *'no more messages'* ]]
+	[[ $output != *'no room'* ]]
 	soon says mixed 'fewer are acknowledged.'
 	soon says reject 'Consumers get ' ' messages a second, and have acknowledged none in the last few seconds.'
-	soon says ack 'Consumers are busy with ' ' messages a second, and will drain the queue in about '
-	[[ $output =~ about\ [0-9]+[hm][0-9]+[ms]\. && $output != *'acknowledged none'* ]]
-	soon says behind ' messages a second, but ' ' arrive, so the backlog does not shrink.'
+	for name in ack behind; do
+		soon says "$name" 'Consumers are busy with ' " messages a second; 'queue stat --watch' shows whether the backlog shrinks."
+		[[ $output != *drain* && $output != *'acknowledged none'* ]]
+	done
+	loses_half() { [[ $(queue info "$1") =~ out\ ([1-9][0-9]*)\..,\ delivered\ ([0-9]+) ]] && ((BASH_REMATCH[2] > BASH_REMATCH[1])); }
+	soon loses_half half
 	soon says careless ', does not acknowledge' 'A consumer does not acknowledge, so the messages sent to it are lost if it fails.'
 	[[ $output != *prefetch* ]]
-	soon says idle 'findings      No problem was found with alarms, consumers, held messages, limits, dead-letter routes or policies.'
-}
-
-@test "a rate of zero proves nothing about a consumer that has just got its first message" {
-	spawn_mock
-	AMQP_MANAGEMENT_URL=$api/just-started says q 'It was not possible to check alarms, consumers' \
-		'Consumers hold 1 message, which is their limit. The statistics do not show yet whether they make progress.'
+	soon says idle 'findings      No problem was found with alarms, consumers, held messages, limits, dead-letter routes or policies on retry queues.'
 }
 
 # shellcheck disable=SC2154 # set by spawn
@@ -81,11 +128,11 @@ consume() { spawn "$1" /usr/bin/python3 "$tests/tools/queue_info_consumer.py" "$
 	consume foreign hold 1
 	add_guest info_manager
 	"$broker" ctl set_user_tags info_manager management
-	soon says foreign 'Consumers hold 2 messages, and have'
+	soon says foreign 'Messages are held by hold at ' ', hold at '
 	printf '#!/bin/sh\nmkdir asked && echo secret\n' >password
 	chmod +x password
 	AMQP_URL=${guest_url/:secret/} run -0 queue info -v --password-command ./password foreign
 	delete_guest info_manager
-	[[ $output == *'name unknown'*'Consumers hold 2 messages'* && $output != *mkdir* && $output != *'not possible'* ]]
-	[ "$(grep -c /api/connections/ <<<"$output")" -eq 1 ]
+	[[ $output == *'name unknown'*'holds unknown'*'Messages are held, with no'* && $output != *mkdir* && $output != *'not possible'* ]]
+	[ "$(grep -cE '/api/(connections|channels)/' <<<"$output")" -eq 1 ]
 }

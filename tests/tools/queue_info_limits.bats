@@ -11,9 +11,10 @@ watermark() { "$broker" ctl eval "vm_memory_monitor:set_vm_memory_high_watermark
 teardown() {
 	end_spawned
 	[ -z "${alarmed:-}" ] || watermark 0.4
+	[ ! -d "$BATS_TEST_TMPDIR/rateless" ] || BROKER_DIR=$BATS_TEST_TMPDIR/rateless AMQP_URL='' "$broker" down
 }
 
-is_not_shown_empty() { # QUEUE
+is_not_shown_empty() { # QUEUE MEMBER
 	run -0 queue info "$1"
 	[[ $output != *'oldest        none'* ]]
 	listed() { [[ $(on_terminal "queue list $1 2>/dev/null") =~ out/s\ +held.*quorum\ +0\ +0\ .*\ 3[[:space:]]*$ ]]; }
@@ -21,14 +22,26 @@ is_not_shown_empty() { # QUEUE
 	[ "$(queue list "$1" | wc -w)" -eq 7 ]
 	run -0 queue check --max-unacked 1 "$1"
 	[[ $output == *'unacked 0, 3 held for a retry or for dead-lettering |'* ]]
+	[[ $(queue list -J "$1") == *'"held":3,'*"\"$2\":3"* ]]
+	[[ $(queue check -J --max-unacked 1 "$1") == *'"held":3,'*"\"$2\":3"* ]]
+	add_guest held_monitor '^$' '^$' '^$'
+	"$broker" ctl set_user_tags held_monitor monitoring
+	AMQP_URL=$guest_url run -2 queue check --min-consumers 2 "$1"
+	delete_guest held_monitor
+	[[ $output == *'ready 0, consumers '[01]' (min 2)'* ]]
 }
 
 @test "dead letters that wait for their target are shown" {
+	need_control ctl
 	fill waiting 3 --queue-type quorum --message-ttl 1 --overflow reject-publish --dead-letter-strategy at-least-once \
 		--dead-letter-exchange '' --dead-letter-routing-key nowhere
+	fill target 1 --queue-type classic --max-length 1 --overflow reject-publish
+	fill refused 3 --queue-type quorum --message-ttl 1 --overflow reject-publish --dead-letter-strategy at-least-once \
+		--dead-letter-exchange '' --dead-letter-routing-key target
 	soon says waiting 'held          3, dead letters 3' 'Dead letters are waiting until their target accepts them (3).' \
 		"Dead letters are held back, because queue 'nowhere' does not exist."
-	is_not_shown_empty waiting
+	is_not_shown_empty waiting messages_dlx
+	soon finds refused 'no_consumer dead_letters_waiting'
 }
 
 @test "delayed retries are shown, and a policy decides their type" {
@@ -38,7 +51,7 @@ is_not_shown_empty() { # QUEUE
 	seq 3 | send -l -q native
 	spawn w worker -q native --retry-type=native --delays 10m --attempts 2 -- false
 	soon says native 'held          3, delayed 3' 'Messages are waiting for a delayed retry (3).'
-	is_not_shown_empty native
+	is_not_shown_empty native messages_delayed
 	"$broker" ctl set_policy -p "$VHOST" native '^native$' '{"delayed-retry-type": "disabled"}'
 	soon says native 'delayed-retry-type = disabled (policy)'
 }
@@ -69,6 +82,27 @@ is_not_shown_empty() { # QUEUE
 	finds tasks no_consumer
 	[[ $(peer version) != 3.* ]] || expiry='7200000 (policy)'
 	soon says leased 'policy        lease' "expires = $expiry"
+}
+
+@test "a policy that does not apply to the queue's type is not called checked" {
+	need_control ctl vhosts
+	"$broker" ctl set_policy -p "$VHOST" unfit '^unfit$' '{"delivery-limit": 5}'
+	queue declare --queue-type classic unfit
+	consume unfit ack 1
+	soon says unfit 'No problem was found with ' ' or policies on retry queues.'
+}
+
+@test "a broker without rates still shows who holds the messages" {
+	[ "$("$broker" backend)" != docker ] || skip 'needs a private broker'
+	unset AMQP_URL
+	export BROKER_DIR=$BATS_TEST_TMPDIR/rateless BROKER_BACKEND=private
+	BROKER_ERL_ARGS='-rabbitmq_management rates_mode none -rabbitmq_management_agent rates_mode none' "$broker" up 3>&-
+	AMQP_MANAGEMENT_URL=$("$broker" management-url)
+	AMQP_URL=$("$broker" url)
+	export AMQP_URL AMQP_MANAGEMENT_URL
+	fill q 3 --queue-type classic
+	consume q hold 1
+	soon says q 'The broker reports no rates (management.rates_mode = none).' 'holds 1, idle for ' 'Messages are held by hold at '
 }
 
 # bats test_tags=harm

@@ -17,12 +17,36 @@ classic() { queue declare --queue-type classic "$@"; }
 	says keyless "bound to    queue sink, key 'failed'" "key 'new': dropped" "key 'keyless': dropped" \
 		"Dead letters are dropped, because exchange 'own' has no binding for them."
 	queue bind sink own new
-	says keyless "key 'new': arrives in queue sink" "Dead letters with the key 'keyless' are dropped"
-	queue bind sink own keyless
+	says keyless "key 'new': arrives in queue sink" "key 'keyless': dropped"
 	finds keyless no_consumer
 	queue bind keyless amq.topic '*'
+	finds keyless no_consumer
+	says keyless "key like '*': depends (their key or headers decide the route at exchange 'own')"
+	queue bind keyless amq.direct keyless
 	finds keyless 'no_consumer dead_letters_at_risk'
-	says keyless "key like '*': depends" "may reach no queue, because their key or headers decide the route at exchange 'own'."
+	says keyless "Dead letters with the key 'keyless' are dropped"
+}
+
+@test "a return exchange does not hide the loss of messages that come by name" {
+	classic returned --dead-letter-exchange amq.direct
+	classic sink
+	queue bind sink amq.direct elsewhere
+	exchange declare returned.rmq-return fanout
+	queue bind returned returned.rmq-return
+	finds returned 'no_consumer dead_letters_at_risk'
+}
+
+@test "with many bindings on both sides, the remaining keys are unchecked" {
+	exchange declare wide topic
+	classic wide --dead-letter-exchange wide
+	classic sink
+	/usr/bin/python3 -c 'import os, pika
+channel = pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])).channel()
+for i in range(400):
+    channel.queue_bind("wide", "amq.topic", f"k{i}.*")
+    channel.queue_bind("sink", "wide", f"k{i}.*")'
+	says wide 'arrives in queue sink' 'unchecked (too many routes' 'It was not possible to check dead-letter routes.'
+	finds wide no_consumer
 }
 
 @test "a topic binding must match" {
@@ -78,7 +102,7 @@ classic() { queue declare --queue-type classic "$@"; }
 	for pair in maze{1..7}:maze{1..7}; do exchange bind "${pair%:*}" "${pair#*:}"; done
 	classic lost --dead-letter-exchange maze1
 	says lost 'unchecked (too many routes lead to exchange' 'It was not possible to check dead-letter routes.'
-	soon says feeder "may reach no queue, because queue 'brimming' is full."
+	soon says feeder "depends (queue 'brimming' is full)"
 	spawn_mock
 	classic q
 	AMQP_MANAGEMENT_URL=$api/dlx-unread says q "unchecked (exchange 'x' could not be read)"

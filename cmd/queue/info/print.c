@@ -6,7 +6,8 @@
 #include <unistd.h>
 
 #include "management/text.h"
-#include "queue/info.h"
+#include "queue/info/report.h"
+#include "queue/row.h"
 #include "tool/escape.h"
 #include "tool/screen.h"
 
@@ -50,15 +51,15 @@ is_shown(char condition, const json_t *value)
 {
 	if (condition == '?')
 		return json_is_true(value) || json_integer_value(value) > 0;
-	if (condition == '!')
-		return json_is_false(value);
+	if (condition == '!' || condition == '~')
+		return condition == '!' ? json_is_false(value) : json_is_null(value);
 	return !json_is_false(value) && !(json_is_object(value) && json_object_size(value) == 0);
 }
 
 /*
  * In the template, {NAME} is a member of the object and {} is the object itself.  A part in [brackets] is left out if
- * its first member is false or an empty object.  {?NAME} and {!NAME} are such members that are not printed: the former
- * must be true or positive, the latter false.
+ * its first member is false or an empty object.  {?NAME}, {!NAME} and {~NAME} are such members that are not printed:
+ * they must be true or positive, false, and null, respectively.
  */
 static void
 print_line(const char *label, const char *template, const json_t *object)
@@ -69,7 +70,7 @@ print_line(const char *label, const char *template, const json_t *object)
 	text_open(&line);
 	for (const char *p = template; *p != '\0'; p++) {
 		const char *name = *p == '[' || *p == '{' ? strchr(p, '{') + 1 : "";
-		bool is_flag = *name == '?' || *name == '!';
+		bool is_flag = *name == '?' || *name == '!' || *name == '~';
 		const json_t *value;
 		char member[32];
 
@@ -93,16 +94,58 @@ print_line(const char *label, const char *template, const json_t *object)
 }
 
 static void
-print_list(const char *label, const char *template, const json_t *list)
+print_items(const char *label, const char *template, const json_t *list, void (*print_rest)(const json_t *item))
 {
 	size_t count = json_array_size(list), shown = count > MAX_ITEMS && isatty(STDOUT_FILENO) ? MAX_ITEMS : count;
 
 	if (count == 0)
 		print_wrapped(label, json_is_array(list) ? "none" : "unknown");
-	for (size_t i = 0; i < shown; i++)
+	for (size_t i = 0; i < shown; i++) {
 		print_line(i == 0 ? label : "", template, json_array_get(list, i));
+		if (print_rest != NULL)
+			print_rest(json_array_get(list, i));
+	}
 	if (shown < count)
 		printf("%*sand %zu more, which -J shows\n", LABEL_WIDTH, "", count - shown);
+}
+
+static void
+print_list(const char *label, const char *template, const json_t *list)
+{
+	print_items(label, template, list, NULL);
+}
+
+static void
+print_channel(const json_t *consumer)
+{
+	const json_t *channel = json_object_get(consumer, "channel");
+	double rate = row_number(channel, "rate_ack");
+	char template[160];
+
+	snprintf(template, sizeof template, "  %sholds {unacked}%s[{?idle_seconds}, idle for {idle_seconds}s]",
+	    row_number(channel, "consumers") > 1 ? "channel of {consumers} consumers " : "",
+	    rate > 0 ? ", {rate_ack} acks a second" : rate == 0 ? ", no acks" : "");
+	if (!json_is_false(json_object_get(consumer, "acknowledges")))
+		print_line("", template, channel);
+}
+
+static void
+print_consumers(const json_t *report)
+{
+	const json_t *consumers = json_object_get(report, "consumer_details");
+	double unlisted = row_number(report, "unacked_unlisted"), rest = row_number(report, "unacked");
+	size_t count = json_array_size(consumers);
+
+	if (count > 0 || unlisted <= 0)
+		print_items("consumers", "[{~connection_name}name ][{connection_name}, ]{host}:{port}, user {user}"
+		    "[{?acknowledges}, prefetch {prefetch}][{!acknowledges}, does not acknowledge]"
+		    "[{?standby}, on standby]", consumers, print_channel);
+	for (size_t i = 0; i < count; i++)
+		rest -= json_number_value(json_object_get(json_array_get(consumers, i), "unacked"));
+	if (unlisted > 0)
+		printf("%-*s%s%.0f%s %s held by no listed consumer\n", LABEL_WIDTH, count > 0 ? "" : "consumers",
+		    unlisted < rest ? "at least " : "", unlisted, count > 0 ? " more" : "",
+		    unlisted > 1 ? "are" : "is");
 }
 
 static void
@@ -167,9 +210,12 @@ print_sentence(const char *label, const char *start, const json_t *subjects)
 	if (count == 0)
 		return;
 	fputs(start, text_open(&sentence));
-	for (size_t i = 0; i < count; i++)
-		fprintf(sentence.out, " %s%s", json_string_value(json_array_get(subjects, i)),
+	for (size_t i = 0; i < count; i++) {
+		const char *subject = json_string_value(json_array_get(subjects, i));
+
+		fprintf(sentence.out, " %s%s", strcmp(subject, "policies") == 0 ? "policies on retry queues" : subject,
 		    i + 1 == count ? "." : i + 2 == count ? " or" : ",");
+	}
 	print_wrapped(label, text_close(&sentence));
 	free(sentence.data);
 }
@@ -199,14 +245,12 @@ info_print(const json_t *report)
 	print_line("virtual host", "{vhost}", report);
 	print_settings(report);
 	print_counts(report);
-	print_line("per second", "in {rate_in}, out {rate_out}", report);
+	print_line("per second", "in {rate_in}, out {rate_out}, delivered {rate_delivered}", report);
 	print_line("oldest", json_is_integer(age) ? "{} s" : json_is_false(age) ? "none" :
 	    "unknown (needs a classic queue, timestamps and statistics)", age);
 	print_list("bindings", "exchange {exchange}, key '{routing_key}'[, {arguments}]",
 	    json_object_get(report, "bindings"));
-	print_list("consumers", "[name {connection_name}, ]{host}:{port}, user {user}"
-	    "[{?acknowledges}, prefetch {prefetch}][{!acknowledges}, does not acknowledge]"
-	    "[{?standby}, on standby]", json_object_get(report, "consumer_details"));
+	print_consumers(report);
 	print_dead_letters(json_object_get(report, "dead_letters"));
 	print_list("retry, dead", "{queue}: ready {ready}[{?held}, held {held}][, policy {policy}]",
 	    json_object_get(report, "related_queues"));

@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 
-#include "queue/fate.h"
+#include "queue/info/fate.h"
 
 struct walk_key {
 	const char	*text;
@@ -19,11 +19,12 @@ struct walk {
 	const json_t	*report;	/* on the queue in which the message dies */
 	bool		 rejected;	/* by a consumer, so that it may return to that queue */
 	bool		 follow_ttl;	/* continue from each queue in which it would expire */
-	json_t		*destinations;	/* if not NULL, collects where the dead-letter exchange itself may send it */
+	json_t		*destinations;	/* an object that collects the targets of the first exchange, or NULL */
+	long		*budget;	/* comparisons of keys that are left for all walks together */
 	int		 steps;
 };
 
 struct fate walk_dead_letter(struct walk walk, struct walk_key key);
-json_t	*walk_describe_binding(const json_t *binding);	/* as an entry of .destinations */
+json_t	*walk_destination(const char *type, const char *name, const char *key);	/* as a value of .destinations */
 
 #endif

@@ -5,12 +5,14 @@
 
 #include "management/lookup.h"
 #include "management/text.h"
-#include "queue/objects.h"
+#include "queue/info/objects.h"
 #include "queue/statistics.h"
+
+#define COUNTER_SAMPLES "msg_rates_age=30&msg_rates_incr=5"
 
 enum { MAX_OBJECTS = 200 };	/* of each kind; further ones are unknown */
 
-static json_t	*queues, *exchanges, *bindings, *policies;
+static json_t	*queues, *exchanges, *bindings, *policies, *channels, *connections, *hidden_users;
 static bool	 statistics_enabled;
 
 static json_t *
@@ -40,7 +42,7 @@ find_by_name(const json_t *rows, const char *name)
 static json_t *
 fetch_queue(const char *name)
 {
-	json_t *row = lookup_row("queues", name, "lengths_age=30&lengths_incr=5"), *plain;
+	json_t *row = lookup_row("queues", name, "lengths_age=40&lengths_incr=5&" COUNTER_SAMPLES), *plain;
 
 	statistics_enabled = statistics_enabled || statistics_from_sample(row).sampled;
 	if (!json_is_object(row) || json_object_get(row, "effective_policy_definition") != NULL)
@@ -78,6 +80,38 @@ static json_t *
 fetch_policies(const char *resource)
 {
 	return lookup_list(resource, NULL, NULL);
+}
+
+static json_t *
+fetch_channel(const char *name)
+{
+	return lookup_global("channels", name, COUNTER_SAMPLES);
+}
+
+static json_t *
+fetch_connection(const char *name)
+{
+	return lookup_global("connections", name, NULL);
+}
+
+/* Another user's channels need the monitoring tag.  The broker logs each refusal, so one is enough. */
+json_t *
+objects_channel(const json_t *peer)
+{
+	const char *user = text_member(peer, "user"), *name = text_member(peer, "name");
+
+	if (hidden_users == NULL)
+		hidden_users = text_check(json_object());
+	if (json_object_get(hidden_users, user) == NULL && json_is_null(cached(&channels, name, fetch_channel)))
+		text_set(hidden_users, user, json_true());
+	return json_object_get(channels, name) != NULL ? json_object_get(channels, name) : json_null();
+}
+
+json_t *
+objects_connection(const json_t *peer)
+{
+	return json_is_null(objects_channel(peer)) ? json_null() :
+	    cached(&connections, text_member(peer, "connection_name"), fetch_connection);
 }
 
 json_t *

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* queue info: the limits at which a queue drops or refuses messages */
 
-#include "queue/findings.h"
-#include "queue/info.h"
+#include "queue/info/findings.h"
+#include "queue/info/report.h"
 #include "queue/row.h"
+
+enum { NOMINAL_DELIVERY_LIMIT = 1000000 };	/* stands for none, which older brokers cannot express */
 
 static void
 add_drop(json_t *report, const char *code, const char *limit)
@@ -47,7 +49,8 @@ findings_check_limits(json_t *report)
 	if (expires_ms > 0 && row_number(report, "consumers") == 0 && (ready > 0 || row_number(report, "held") > 0))
 		findings_add(report, FINDING_NOW, "queue_expires", "The queue expires when it has been unused for "
 		    "%.15g s. Its messages are then deleted, not dead-lettered.", expires_ms / 1000);
-	if (info_has_limit(report, "delivery-limit") && info_has_type(report, "quorum"))
+	if (info_has_limit(report, "delivery-limit") && info_has_type(report, "quorum") &&
+	    json_integer_value(info_setting(report, "delivery-limit")) < NOMINAL_DELIVERY_LIMIT)
 		add_drop(report, "delivery_limit_drops", "delivery limit");
 	if (info_has_limit(report, "message-ttl"))
 		add_drop(report, "ttl_drops", "TTL");

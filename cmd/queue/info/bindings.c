@@ -7,8 +7,8 @@
 
 #include "management/lookup.h"
 #include "management/text.h"
-#include "queue/info.h"
-#include "queue/objects.h"
+#include "queue/info/objects.h"
+#include "queue/info/report.h"
 
 /* Without the implicit binding to the default exchange. */
 static json_t *
@@ -52,8 +52,10 @@ info_add_bindings(json_t *report, const json_t *row)
 {
 	const char *queue = text_member(report, "queue");
 	json_t *bindings = json_is_object(row) ? fetch_bindings(queue) : json_null();
+	json_t *return_exchange = fetch_return_exchange(queue, bindings);
+	size_t own = json_is_object(return_exchange) ? 1 : 0;
 
 	text_set(report, "bindings", bindings);
-	info_add_dead_letters(report);
-	text_set(report, "return_exchange", fetch_return_exchange(queue, bindings));
+	info_add_dead_letters(report, json_is_array(bindings) && json_array_size(bindings) == own);
+	text_set(report, "return_exchange", return_exchange);
 }

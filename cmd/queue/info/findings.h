@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* findings - why messages wait or get lost, judged from a report (info.h).  Unknown values prove nothing. */
+/* findings - why messages wait or get lost, judged from a report (report.h).  Unknown values prove nothing. */
 #ifndef QUEUE_FINDINGS_H
 #define QUEUE_FINDINGS_H
 
@@ -8,7 +8,6 @@
 
 enum finding_time { FINDING_POSSIBLE, FINDING_NOW };
 
-void	findings_collect(json_t *report);	/* sets "findings", "checked" and "unchecked" */
 void	findings_add(json_t *report, enum finding_time time, const char *code, const char *format, ...)
 	    __attribute__((format(printf, 4, 5)));
 

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "management/text.h"
-#include "queue/findings.h"
-#include "queue/info.h"
-#include "queue/objects.h"
+#include "queue/info/findings.h"
+#include "queue/info/objects.h"
+#include "queue/info/report.h"
 
 /* Any overflow other than reject-publish turns off at-least-once dead-lettering. */
 static const struct {

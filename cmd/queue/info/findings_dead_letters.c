@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "management/text.h"
-#include "queue/findings.h"
-#include "queue/info.h"
+#include "queue/info/findings.h"
+#include "queue/info/report.h"
 
 static bool
 has_outcome(const json_t *fate, const char *outcome)
@@ -17,8 +17,7 @@ has_outcome(const json_t *fate, const char *outcome)
 static const char *
 predicate(const json_t *fate)
 {
-	return has_outcome(fate, "dropped") ? "are dropped" : has_outcome(fate, "held") ? "are held back" :
-	    has_outcome(fate, "depends") ? "may reach no queue" : NULL;
+	return has_outcome(fate, "dropped") ? "are dropped" : has_outcome(fate, "held") ? "are held back" : NULL;
 }
 
 static bool
@@ -49,11 +48,13 @@ findings_check_dead_letters(json_t *report)
 	size_t i;
 
 	json_array_foreach(json_object_get(dead_letters, "routes"), i, route) {
-		checked = checked && !has_outcome(route, "unchecked") &&
-		    !has_outcome(json_object_get(route, cause), "unchecked");
+		if (!text_is_true(route, "expected"))
+			continue;
+		checked = checked && (predicate(json_object_get(route, cause)) != NULL ||
+		    has_outcome(json_object_get(route, cause), "arrives"));
 		if (unroutable == NULL && predicate(route) != NULL)
 			unroutable = route;
-		if (lost == NULL && has_outcome(route, "arrives") && predicate(json_object_get(route, cause)) != NULL)
+		if (lost == NULL && predicate(route) == NULL && predicate(json_object_get(route, cause)) != NULL)
 			lost = route;
 	}
 	if (json_is_false(json_object_get(dead_letters, "exists")))

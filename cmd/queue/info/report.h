@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * info - the parts of `queue info'
+ * report - the parts of `queue info'
  *
  * The report is the JSON object that -J prints, in which null means unknown.  The findings and the text form are
  * derived from it.  A `row' is a queue as lookup_row() returns it.
  */
-#ifndef QUEUE_INFO_H
-#define QUEUE_INFO_H
+#ifndef QUEUE_REPORT_H
+#define QUEUE_REPORT_H
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -24,10 +24,10 @@ json_t	*info_is_full(const json_t *report, const json_t *row);	/* true, false or
 
 /* Sets "bindings", then "dead_letters" and "return_exchange", which depend on them; needs the settings. */
 void	 info_add_bindings(json_t *report, const json_t *row);
-void	 info_add_dead_letters(json_t *report);
+void	 info_add_dead_letters(json_t *report, bool unbound);	/* unbound: publishers must use its name */
 
-void	 info_add_consumers(json_t *report, const json_t *row);
-
+void	 info_add_consumers(json_t *report, const json_t *row, bool live);	/* live: "unacked" is current */
+void	 info_diagnose(json_t *report);	/* sets "findings", "checked" and "unchecked" */
 void	 info_print(const json_t *report);
 
 #endif

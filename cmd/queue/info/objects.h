@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * objects - a cache of the queues, exchanges and policies that `queue info' reads from the management API
+ * objects - a cache of the objects that `queue info' reads from the management API
  *
  * The results are borrowed.  As in lookup.h, JSON null means unknown, and JSON false that there is no such object.
  */
@@ -9,7 +9,9 @@
 
 #include <jansson.h>
 
-json_t	*objects_queue(const char *name);	/* with recent samples of its lengths, the newest first */
+json_t	*objects_queue(const char *name);	/* with recent samples of its lengths and counters */
+json_t	*objects_channel(const json_t *peer);	/* likewise; `peer' is a consumer's "channel_details" */
+json_t	*objects_connection(const json_t *peer);
 json_t	*objects_exchange(const char *name);
 json_t	*objects_bindings(const char *source_exchange);
 json_t	*objects_policies(const char *resource);	/* "policies" or "operator-policies" */

@@ -1,31 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-/* See findings.h. */
+/* queue info: runs every check, and records which of them were possible */
 
-#include <stdarg.h>
 #include <string.h>
 
 #include "management/text.h"
-#include "queue/findings.h"
+#include "queue/info/findings.h"
+#include "queue/info/report.h"
 #include "queue/row.h"
 #include "queue/statistics.h"
-
-/* What is happening now comes before what could happen. */
-void
-findings_add(json_t *report, enum finding_time time, const char *code, const char *format, ...)
-{
-	json_t *findings = json_object_get(report, "findings"), *finding;
-	size_t position = time == FINDING_NOW ? 0 : json_array_size(findings);
-	va_list arguments;
-
-	va_start(arguments, format);
-	finding = json_pack("{s:s,s:o,s:b}", "code", code, "text", json_vsprintf(format, arguments),
-	    "now", time == FINDING_NOW);
-	va_end(arguments);
-	while (json_is_true(json_object_get(json_array_get(findings, position), "now")))
-		position++;
-	if (json_array_insert_new(findings, position, finding) == -1)
-		text_check(NULL);
-}
 
 static bool
 check_alarms(json_t *report)
@@ -43,18 +25,21 @@ check_alarms(json_t *report)
 	return json_is_array(alarms);
 }
 
+/* A sample also counts the dead letters that are just on their way to a working target. */
 static bool
 check_held(json_t *report)
 {
 	double delayed = row_number(report, "messages_delayed"), dead = row_number(report, "messages_dlx");
+	bool stuck = text_is_true(report, "held_persists") ||
+	    strcmp(text_member(json_object_get(report, "dead_letters"), "outcome"), "held") == 0;
 
 	if (delayed > 0)
 		findings_add(report, FINDING_NOW, "delayed", "Messages are waiting for a delayed retry (%.0f).",
 		    delayed);
-	if (dead > 0)
+	if (dead > 0 && stuck)
 		findings_add(report, FINDING_NOW, "dead_letters_waiting",
 		    "Dead letters are waiting until their target accepts them (%.0f).", dead);
-	return delayed >= 0 && dead >= 0 && delayed + dead >= row_number(report, "held");
+	return delayed >= 0 && (dead == 0 || (dead > 0 && stuck)) && delayed + dead >= row_number(report, "held");
 }
 
 static void
@@ -64,7 +49,7 @@ record(json_t *report, const char *subject, bool checked)
 }
 
 void
-findings_collect(json_t *report)
+info_diagnose(json_t *report)
 {
 	bool down = statistics_is_down(report);
 

@@ -9,8 +9,8 @@
 #include <rmq.h>
 
 #include "management/text.h"
-#include "queue/info.h"
-#include "queue/objects.h"
+#include "queue/info/objects.h"
+#include "queue/info/report.h"
 #include "queue/row.h"
 #include "queue/statistics.h"
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "management/text.h"
-#include "queue/fate.h"
+#include "queue/info/fate.h"
 
 static const struct {
 	const char	*before, *after;	/* the name */

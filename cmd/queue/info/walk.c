@@ -5,13 +5,13 @@
 
 #include "management/text.h"
 #include "message/topic.h"
-#include "queue/info.h"
-#include "queue/objects.h"
+#include "queue/info/objects.h"
+#include "queue/info/report.h"
+#include "queue/info/walk.h"
 #include "queue/row.h"
 #include "queue/statistics.h"
-#include "queue/walk.h"
 
-enum { MAX_STEPS = 500 };
+enum { MAX_STEPS = 500, KEY_BYTES_PER_COMPARISON = 32 };
 
 enum match { MATCH_NEVER, MATCH_MAYBE, MATCH_ALWAYS, MATCH_UNKNOWN };
 
@@ -27,31 +27,23 @@ struct hop {
 static struct fate leave_queue(struct walk *w, const json_t *queue, struct hop hop);
 static struct fate enter_exchange(struct walk *w, const struct hop *from, const char *name);
 
-/* Takes over the item. */
 static void
-collect(json_t *list, json_t *item)
+collect(struct walk *w, const char *type, const char *name, const char *key)
 {
-	size_t i = 0;
+	char id[1024];
 
-	while (i < json_array_size(list) && !json_equal(json_array_get(list, i), item))
-		i++;
-	if (list != NULL && i == json_array_size(list))
-		text_append(list, item);
-	else
-		json_decref(item);
+	if (w->destinations == NULL)
+		return;
+	snprintf(id, sizeof id, "%s %zu %s%s", type, strlen(name), name, key != NULL ? key : "");
+	if (json_object_get(w->destinations, id) == NULL)
+		text_set(w->destinations, id, walk_destination(type, name, key));
 }
 
 json_t *
-walk_describe_binding(const json_t *binding)
+walk_destination(const char *type, const char *name, const char *key)
 {
-	return json_pack("{s:s,s:s,s:s}", "type", text_member(binding, "destination_type"),
-	    "name", text_member(binding, "destination"), "routing_key", text_member(binding, "routing_key"));
-}
-
-static json_t *
-describe_keyless(const char *type, const char *name)
-{
-	return json_pack("{s:s,s:s,s:b}", "type", type, "name", name, "routing_key", false);
+	return json_pack("{s:s,s:s,s:o}", "type", type, "name", name,
+	    "routing_key", key != NULL ? json_string(key) : json_false());
 }
 
 static enum match
@@ -127,7 +119,7 @@ follow_alternate(struct walk *w, const struct hop *hop, const json_t *exchange)
 	if (*(name = text_member(source, "alternate-exchange")) == '\0')
 		return (struct fate){ FATE_UNROUTED, FATE_NO_BINDING, hop->name };
 	if (hop->previous->is_queue)
-		collect(w->destinations, describe_keyless("alternate", name));
+		collect(w, "alternate", name, NULL);
 	return enter_exchange(w, hop, name);
 }
 
@@ -141,17 +133,18 @@ follow_bindings(struct walk *w, const struct hop *hop, const json_t *exchange, c
 
 	json_array_foreach(bindings, i, binding) {
 		enum match match = match_binding(text_member(exchange, "type"), binding, hop->key);
-		const char *target = text_member(binding, "destination");
+		const char *target = text_member(binding, "destination"), *kind;
 
 		if (match == MATCH_NEVER)
 			continue;
+		kind = text_member(binding, "destination_type");
 		if (hop->previous->is_queue)
-			collect(w->destinations, walk_describe_binding(binding));
+			collect(w, kind, target, text_member(binding, "routing_key"));
 		if (match == MATCH_UNKNOWN)
 			next = (struct fate){ FATE_ANY, FATE_UNKNOWN_TYPE, hop->name };
 		else if (certain.outcomes == FATE_ARRIVES)	/* saves a request for each further queue */
 			continue;
-		else if (strcmp(text_member(binding, "destination_type"), "queue") == 0)
+		else if (strcmp(kind, "queue") == 0)
 			next = enter_queue(w, hop, target);
 		else
 			next = enter_exchange(w, hop, target);
@@ -174,12 +167,14 @@ enter_exchange(struct walk *w, const struct hop *from, const char *name)
 	for (const struct hop *hop = from; !hop->is_queue; hop = hop->previous)
 		if (strcmp(hop->name, name) == 0)
 			return (struct fate){ FATE_UNROUTED, FATE_EXCHANGE_LOOP, name };
-	if (++w->steps > MAX_STEPS)
+	if (++w->steps > MAX_STEPS || *w->budget <= 0)
 		return (struct fate){ FATE_ANY, FATE_TOO_COMPLEX, name };
 	if (json_is_false(exchange))
 		return (struct fate){ FATE_UNROUTED, FATE_NO_EXCHANGE, name };
 	if (json_is_null(exchange) || json_is_null(objects_bindings(name)))
 		return (struct fate){ FATE_ANY, FATE_UNKNOWN_EXCHANGE, name };
+	*w->budget -= (long)(json_array_size(objects_bindings(name)) *
+	    (1 + strlen(here.key.text) / KEY_BYTES_PER_COMPARISON));
 	return follow_bindings(w, &here, exchange, objects_bindings(name));
 }
 
@@ -189,7 +184,7 @@ enter_default_exchange(struct walk *w, const struct hop *from)
 	if (from->key.is_pattern)
 		return (struct fate){ FATE_ANY, FATE_BY_MESSAGE, "amq.default" };
 	if (json_is_object(objects_queue(from->key.text)))
-		collect(w->destinations, describe_keyless("queue", from->key.text));
+		collect(w, "queue", from->key.text, NULL);
 	return enter_queue(w, from, from->key.text);
 }
 

@@ -11,9 +11,8 @@
 #include "management/lookup.h"
 #include "management/text.h"
 #include "order/order.h"
-#include "queue/findings.h"
-#include "queue/info.h"
-#include "queue/objects.h"
+#include "queue/info/objects.h"
+#include "queue/info/report.h"
 #include "queue/queue.h"
 #include "queue/row.h"
 #include "queue/statistics.h"
@@ -69,7 +68,7 @@ recount(struct order_session *s, const json_t *row, struct row *counts, struct r
 
 /* From RabbitMQ 4.0 on, totals are available without statistics.  Only a classic queue's zeros are reliable. */
 static struct row
-sampled_counts(const char *name, const json_t *row)
+sampled_counts(const char *name, const json_t *row, bool *live)
 {
 	struct row counts = row_from_api(name, row);
 	json_t *totals;
@@ -81,6 +80,7 @@ sampled_counts(const char *name, const json_t *row)
 		counts.metrics[ROW_READY] = row_number(totals, "messages_ready");
 		counts.metrics[ROW_UNACKED] = row_number(totals, "messages_unacknowledged");
 		counts.held = (double)statistics_held(totals);
+		*live = strcmp(counts.type, "classic") == 0;
 	}
 	json_decref(totals);
 	return counts;
@@ -96,18 +96,6 @@ oldest_age(const json_t *row, const struct row *counts)
 		return json_false();
 	return sample.head == HEAD_TIMESTAMP && sample.head_timestamp <= now ?
 	    json_integer(now - sample.head_timestamp) : json_null();
-}
-
-static void
-add_held(json_t *report, const json_t *row, double held)
-{
-	double dead = held == 0 ? 0 : row_number(row, "messages_dlx"), delayed = row_number(row, "messages_delayed");
-
-	if (held == 0 || (delayed < 0 && dead >= 0))	/* a broker before 4.3 delays nothing */
-		delayed = 0;
-	text_set(report, "held", row_count_json(held));
-	text_set(report, "messages_delayed", row_count_json(delayed));
-	text_set(report, "messages_dlx", row_count_json(dead));
 }
 
 /* Unlike /api/nodes, the health check needs no monitoring tag. */
@@ -241,13 +229,25 @@ explain_missing(json_t *report, const json_t *row, bool current, const struct rm
 		    "The queue was not counted over AMQP, so its counts can lag.");
 }
 
+static void
+explain_missing_rates(json_t *report, const json_t *row)
+{
+	json_t *overview = statistics_from_sample(row).sampled && row_number(report, "rate_out") < 0 ?
+	    lookup_global("overview", NULL, "disable_stats=true&columns=rates_mode") : NULL;
+
+	if (strcmp(text_member(overview, "rates_mode"), "none") == 0)
+		add_missing(report, "The broker reports no rates (management.rates_mode = none).");
+	json_decref(overview);
+}
+
 static int
 report_on(struct order_session *s, const char *name, const json_t *row)
 {
-	struct row counts = sampled_counts(name, row);
+	bool live = false;
+	struct row counts = sampled_counts(name, row, &live);
 	struct rmq_event e;
 	bool current = recount(s, row, &counts, &e);
-	json_t *report;
+	json_t *report, *alarms;
 
 	if (s->late || rmq_failed(s->mq))
 		return order_unanswered(s, "find", name, EX_UNAVAILABLE);
@@ -258,13 +258,17 @@ report_on(struct order_session *s, const char *name, const json_t *row)
 	add_identity(report, s, row);
 	explain_missing(report, row, current, &e);
 	info_add_settings(report, row, rmq_server_version(s->mq));
+	alarms = json_is_object(row) ? fetch_alarms() : json_null();	/* before the rest can use up the time */
 	add_related_queues(report, s, json_is_object(row));
 	info_add_bindings(report, row);
-	info_add_consumers(report, row);
-	add_held(report, row, counts.held);
+	info_add_consumers(report, row, live);
+	row_add_held(report, &counts);
 	text_set(report, "full", info_is_full(report, row));
-	text_set(report, "alarms", json_is_object(row) ? fetch_alarms() : json_null());
-	findings_collect(report);
+	text_set(report, "alarms", alarms);
+	explain_missing_rates(report, row);
+	if (json_is_object(row) && lookup_timed_out())
+		add_missing(report, "The management API did not answer every request in time, so the rest is unknown.");
+	info_diagnose(report);
 	if (json)
 		text_print_json(json_incref(report), isatty(STDOUT_FILENO));
 	else
@@ -286,7 +290,7 @@ queue_info(char **operands)
 	order_open(&s, "queue", LINK_ONE_SHOT);
 	if (!order_await(&s, RMQ_READY, -1, &e))
 		return order_close(&s, EX_OK);
-	api_open_with(&s.config, s.deadline);
+	api_open_with(&s.config, s.deadline >= 0 ? s.deadline : rmq_now() + s.limit);
 	s.deadline = -1;	/* AMQP must still be asked after a silent API has used up -W */
 	return order_close(&s, report_on(&s, name, objects_queue(name)));
 }
