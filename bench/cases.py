@@ -15,12 +15,12 @@ NODE = "node " + os.path.join(HERE, "handler.js")
 EXCHANGE, KEY = "topic_logs", "kern.critical"
 
 
-def lines(count, size):
+def lines(count, size, prefix=""):
     """A file of so many lines of so many bytes."""
-    name = path("lines.%d.%d" % (count, size))
+    name = path("lines.%s%d.%d" % (prefix, count, size))
     if not os.path.exists(name):
         with open(name, "w") as file:
-            line = "x" * size + "\n"
+            line = prefix + "x" * size + "\n"
             for _ in range(count):
                 file.write(line)
     return name
@@ -72,6 +72,7 @@ def senders(bench, count, size):
               Case("blast, full", bench.peer("blast -f %s %d %d" % (QUEUE, count, size)), count),
               Case("blast, transient", bench.peer("blast -t %s %d %d" % (QUEUE, count, size)), count),
               Case("blast, transient, full", bench.peer("blast -t -f %s %d %d" % (QUEUE, count, size)), count),
+              Case("send -K", bench.tool("send --exchange= -K :"), count, lines(count, size, QUEUE + ":")),
               Case("send -l --transient", bench.tool("send -q %s -l --transient" % QUEUE), count, text)]
     if bench.broker.tls:
         secure = "send -k -u %s -q %s -l" % (bench.broker.tls, QUEUE)

@@ -16,6 +16,7 @@
 #include "message/declare.h"
 #include "message/name.h"
 #include "message/properties.h"
+#include "publish/key.h"
 #include "publish/logger.h"
 #include "publish/publish.h"
 #include "tool/tool.h"
@@ -44,8 +45,8 @@ static const struct tool tool = {
 	.name = "emit-log",
 	.about = "publish log lines to an exchange",
 	.operands = "[KEY | NAME=VALUE ... --] [WORD ... | -]",
-	.groups = { options, opt_route, opt_logger, opt_input, opt_log_delivery, opt_message, opt_publish,
-	    opt_declare_exchange, opt_connect },
+	.groups = { options, opt_route, opt_logger, opt_input, opt_key_delimiter, opt_log_delivery, opt_message,
+	    opt_publish, opt_declare_exchange, opt_connect },
 	.examples = { "@ 'disk full'", "@ --type=topic -l -f app.log app.info" },
 	.aliases = {
 		{ "emit-log-direct", { "--type=direct" }, "[SEVERITY [WORD ... | -]]",
@@ -63,6 +64,8 @@ take_key(struct target *target, int argc, char *argv[])
 {
 	target->routing_key = input_options.json ? NULL : keys[type];
 	if ((type != DIRECT && type != TOPIC) || argc == 0 || logger_has_priority())
+		return 0;
+	if (input_options.keyed && strcmp(argv[0], "-") == 0)
 		return 0;
 	name_check("routing key", argv[0]);
 	target->routing_key = argv[0];
@@ -118,8 +121,12 @@ main(int argc, char *argv[])
 	int taken;
 
 	tool_start(&tool, &argc, &argv);
+	if (input_options.keyed && type != DIRECT && type != TOPIC)
+		tool_usage("--key-delimiter needs a direct or topic exchange; add --type");
 	taken = take_key(&target, argc, argv) + take_headers(argc, argv);
 	logger_start(&target, severity_keys[type], taken > 0);
+	if (input_options.keyed)
+		key_start(&target, taken > 0 ? argv[0] : NULL);
 	check_default(&target, argc - taken);
 	named = exchange != NULL;
 	if (!named)

@@ -18,6 +18,7 @@
 #include "message/name.h"
 #include "message/properties.h"
 #include "publish/due.h"
+#include "publish/key.h"
 #include "publish/publish.h"
 #include "publish/restore.h"
 #include "tool/tool.h"
@@ -38,8 +39,8 @@ static const struct tool tool = {
 	.name = "send",
 	.about = "put messages into a queue",
 	.operands = "[WORD ... | -]",
-	.groups = { options, opt_due, opt_route, opt_input, opt_delivery, opt_message, opt_publish, opt_declare,
-	    opt_connect },
+	.groups = { options, opt_due, opt_route, opt_input, opt_key_delimiter, opt_delivery, opt_message, opt_publish,
+	    opt_declare, opt_connect },
 	.examples = { "@ -q orders 'order 17'", "@ -q orders -l -f orders.txt" },
 };
 
@@ -51,6 +52,8 @@ find_exchange(struct rmq *mq, struct target *target)
 
 	target->exchange = exchange;
 	target->routing_key = routing_key != NULL || input_options.json ? routing_key : "";
+	if (input_options.keyed)
+		key_start(target, routing_key);
 	if (target->routing_key != NULL)
 		snprintf(name, sizeof name, "exchange '%s' with routing key '%s'", exchange, target->routing_key);
 	else
@@ -110,6 +113,8 @@ main(int argc, char *argv[])
 		tool_usage("--restore needs --json");
 	if (restore && (exchange != NULL || routing_key != NULL))
 		tool_usage("--restore cannot be combined with --exchange or --routing-key");
+	if (input_options.keyed && exchange == NULL)
+		tool_usage("--key-delimiter needs --exchange");
 	target.route = route_wish(ROUTE_YES);
 	if (declare_options.arguments != NULL && (exchange != NULL || routing_key != NULL))
 		tool_usage("--arg and --queue-type need --queue instead of --exchange or --routing-key");

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* -l, -0, -D, -J, -f, --follow, --max-message. */
+/* -l, -0, -D, -J, -K, -f, --follow, --max-message. */
 
 #include <string.h>
 
 #include "input/options.h"
 
-static opt_set set_delimiter, set_json;
+static opt_set set_delimiter, set_json, set_key_delimiter;
 
 struct input_options input_options = {
 	.follow = INPUT_FOLLOW_NO,
@@ -34,12 +34,38 @@ const struct opt opt_input[] = {
 	{ 0 }
 };
 
+const struct opt opt_key_delimiter[] = {
+	{ 'K', "key-delimiter", "BYTE", set_key_delimiter, &input_options.key_delimiter,
+	    "each line is a routing key, BYTE and the body" },
+	{ 0 }
+};
+
+static bool
+is_crlf(const char *arg)
+{
+	return strcmp(arg, "\\r\\n") == 0 || strcmp(arg, "\r\n") == 0;
+}
+
+static const char *
+set_key_delimiter(const struct opt *o, char *arg)
+{
+	static unsigned char byte;
+	int value = 0;
+	const char *wrong = is_crlf(arg) ? NULL : opt_delimiter(&(struct opt){ .to = &value }, arg);
+
+	(void)o;
+	byte = (unsigned char)value;
+	input_options.key_delimiter = is_crlf(arg) ? rmq_bytes("\r\n") : (struct rmq_bytes){ 1, &byte };
+	input_options.lines = input_options.keyed = true;
+	return wrong;
+}
+
 static const char *
 set_delimiter(const struct opt *o, char *arg)
 {
 	int byte = (int)o->value;
 	const struct opt it = { .to = &byte };
-	bool crlf = arg != NULL && (strcmp(arg, "\\r\\n") == 0 || strcmp(arg, "\r\n") == 0);
+	bool crlf = arg != NULL && is_crlf(arg);
 	const char *wrong = arg != NULL && !crlf ? opt_delimiter(&it, arg) : NULL;
 
 	input_options.lines = true;

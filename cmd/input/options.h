@@ -6,21 +6,26 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include <rmq.h>
+
 #include "tool/opt.h"
 
 /* -l, -0, -D, -J, -f, --follow, --max-message */
 extern const struct opt opt_input[];
+extern const struct opt opt_key_delimiter[];	/* -K, for senders to an exchange */
 
 enum { INPUT_FOLLOW_NO = -1, INPUT_FOLLOW_FOREVER, INPUT_FOLLOW_ONCE };
 
 struct input_options {
 	const char	*file;		/* -f */
 	int		 follow;
-	bool		 lines;		/* -l, -0, -D or -J */
+	bool		 lines;		/* -l, -0, -D, -J or -K */
 	bool		 json;		/* -J: each is an envelope */
 	unsigned char	 delimiter;
 	bool		 crlf;		/* -D '\r\n' */
 	bool		 binary;	/* -0, or -D with one byte: the input need not be text */
+	bool		 keyed;		/* -K: each begins with its routing key */
+	struct rmq_bytes key_delimiter;
 	int64_t		 max_message;
 };
 extern struct input_options input_options;

@@ -64,7 +64,8 @@ source_open(struct input *in, const char *default_text, int argc, char *argv[])
 	if (!dash && !input_options.lines && input_options.file == NULL)
 		take_words(in, default_text, argc, argv);
 	else if (argc > 0 && !dash)
-		tool_usage("a message given as operands cannot be combined with -l, -0, -D, -J or -f%s",
+		tool_usage("a message given as operands cannot be combined with %s%s",
+		    input_options.keyed ? "-K" : "-l, -0, -D, -J or -f",
 		    input_options.follow != INPUT_FOLLOW_NO ? "; if --file is a glob, quote it" : "");
 	else
 		open_input(in);
@@ -105,6 +106,6 @@ source_hint(const struct input *in, struct rmq_bytes first)
 		return;
 	if (encoding_line_length(first.data, first.len) < first.len && isatty(STDERR_FILENO))
 		tool_warn("hint: %s has CRLF line ends and -l keeps the CR; -D '\\r\\n' strips it", in->name);
-	else if (encoding_bom_length(first.data, first.len) > 0 && isatty(STDERR_FILENO))
+	else if (!input_options.keyed && encoding_bom_length(first.data, first.len) > 0 && isatty(STDERR_FILENO))
 		tool_warn("hint: %s starts with a byte order mark, which -l keeps in the first message", in->name);
 }

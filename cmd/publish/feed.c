@@ -8,6 +8,7 @@
 #include "input/options.h"
 #include "input/pipe.h"
 #include "message/properties.h"
+#include "publish/key.h"
 #include "publish/memory.h"
 #include "publish/restore.h"
 #include "publish/sender.h"
@@ -81,7 +82,9 @@ publish_record(struct sender *s, struct rmq_bytes record)
 	if (!s->in.whole)
 		memory_expect(record.len);
 	s->message.cookie = number;
-	if (make_message(s, record, &why) && (rmq_failed(s->mq) || rmq_publish(s->mq, &s->message, &why))) {
+	if (key_skips(record)) {
+		s->empty_lines++;
+	} else if (make_message(s, record, &why) && (rmq_failed(s->mq) || rmq_publish(s->mq, &s->message, &why))) {
 		rate_spend(&s->rate);
 	} else if (why.status == RMQ_BAD_RECORD) {
 		s->bad++;

@@ -58,6 +58,7 @@ struct sender {
 	struct rejects		 rejects;
 	struct checkpoint	 checkpoint;
 	uint64_t		 bad;		/* records that were not even handed to the session */
+	uint64_t		 empty_lines;	/* records that are no message: see key_skips() */
 	uint64_t		 first_rejected;	/* the first record that was skipped with a word, 0: none */
 	int			 rejected_status;	/* exit status that it would have ended the run with */
 	uint64_t		 first_failed;	/* the first record that was neither delivered nor set aside, 0: none */

@@ -52,7 +52,8 @@ static void
 print_count(const struct sender *s, size_t partial, bool saved)
 {
 	const struct rmq_counts *c = &s->counts;
-	uint64_t count = s->in.records - c->confirmed - (s->target->route == ROUTE_YES ? 0 : c->returned);
+	uint64_t count = s->in.records - s->empty_lines - c->confirmed -
+	    (s->target->route == ROUTE_YES ? 0 : c->returned);
 	char doubt[64] = "", file[1024] = "", rest[80] = "";
 
 	if (c->in_doubt > 0)

@@ -58,7 +58,8 @@ completes() { # SHELL
 	[ "$output" = mkfifo ]
 	for row in 'rmq --context prod que|queue' 'rmq --context prod --vho|--vhost=' 'rmq --context=prod queue pur|purge' \
 		'rmq --context worker -v queue --vhost x stat --js|--json' 'queue --context prod count --js|--json' \
-		'rmq --context prod worker -- mkfif|mkfifo' 'rmq publish send --chec|--checkpoint='; do
+		'rmq --context prod worker -- mkfif|mkfifo' 'rmq publish send --chec|--checkpoint=' \
+		'emit_log_topic --key|--key-delimiter='; do
 		run -0 "in_$1" "${row%|*}"
 		[ "$output" = "${row#*|}" ]
 	done

@@ -58,6 +58,7 @@ listen_to_all() {
 
 make_files() {
 	seq -f 'order %.0f' 3 >orders.txt
+	printf 'order.new\t%s\n' 17 18 >orders.tsv
 	seq -f 'line %.0f of a log' 3 >app.log
 	printf '\x89PNG\r\n\x1a\n\0\0' >picture.png
 	touch web.conf 16.jpg 17.jpg

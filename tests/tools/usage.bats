@@ -63,6 +63,20 @@ load ../broker
 		receive --no-ack --checkpoint=state|--no-ack cannot be used with a stream, which needs acknowledgements
 		send --max-message=4z x|--max-message=4z: not a size (4096, 64k, 1.5M)
 		send -D ab x|-D ab: not one byte (a character, \n, \t, \0 or \xNN)
+		send -e x -K ab|-K ab: not one byte (a character, \n, \t, \0 or \xNN)
+		send -K :|--key-delimiter needs --exchange
+		send -K : -q x|--key-delimiter needs --exchange
+		send -K : -e x -J|--key-delimiter cannot be combined with --json
+		send -K : -e x -r k --delay 1|--key-delimiter cannot be combined with --delay or --at
+		send -K : -e x --spool saved|--spool needs a single message, given as operands or as - for standard input
+		send -K : -e x -D :|--key-delimiter must differ from the delimiter between messages
+		send -K : -e x a:b|a message given as operands cannot be combined with -K
+		work-publish -K :|unknown option -K
+		emit-log -K :|--key-delimiter needs a direct or topic exchange; add --type
+		emit-log-headers -K : a=b|--key-delimiter needs a direct or topic exchange; add --type
+		emit-log-topic -K : -J|--key-delimiter cannot be combined with --json
+		emit-log-topic -K : --prio-prefix|--key-delimiter cannot be combined with --severity or --prio-prefix
+		emit-log-direct -K : -p error|--key-delimiter cannot be combined with --severity or --prio-prefix
 		send --checkpoint state x|--checkpoint needs --file with a regular file, and one of -l, -0, -D or -J
 		send -l -f input --reject-file input|--reject-file is the input itself
 		receive-logs --match=any|--match needs --type=headers

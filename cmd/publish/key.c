@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: MIT */
+/* See key.h. */
+
+#include <string.h>
+
+#include "input/options.h"
+#include "publish/due.h"
+#include "publish/key.h"
+#include "tool/encoding.h"
+#include "tool/tool.h"
+
+static const char	*fallback_key;
+static sender_prepare	*next_prepare;
+
+/* Applies to every record, because files get concatenated. */
+static struct rmq_bytes
+without_bom(struct rmq_bytes record)
+{
+	size_t bom = encoding_bom_length(record.data, record.len);
+
+	return (struct rmq_bytes){ record.len - bom, (const char *)record.data + bom };
+}
+
+static bool
+split(struct rmq_message *m, struct rmq_error *why)
+{
+	struct rmq_bytes line = without_bom(m->body), delimiter = input_options.key_delimiter;
+	const char *start = line.data, *end = memmem(start, line.len, delimiter.data, delimiter.len);
+
+	if (end != NULL) {
+		m->routing_key = (struct rmq_bytes){ (size_t)(end - start), start };
+		m->body = (struct rmq_bytes){ line.len - m->routing_key.len - delimiter.len, end + delimiter.len };
+	} else if (fallback_key != NULL) {
+		m->routing_key = rmq_bytes(fallback_key);
+	} else {
+		return rmq_fail(why, RMQ_BAD_RECORD, 0, "it has no key delimiter, and no routing key was given");
+	}
+	if (!rmq_utf8(m->routing_key))
+		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the routing key is not UTF-8");
+	return next_prepare == NULL || next_prepare(m, why);
+}
+
+void
+key_start(struct target *target, const char *default_key)
+{
+	struct rmq_bytes delimiter = input_options.key_delimiter;
+
+	if (input_options.json || due_later())
+		tool_usage("--key-delimiter cannot be combined with %s", due_later() ? "--delay or --at" : "--json");
+	if (input_options.crlf ? rmq_bytes_equal(delimiter, rmq_bytes("\r\n")) :
+	    memchr(delimiter.data, input_options.delimiter, delimiter.len) != NULL)
+		tool_usage("--key-delimiter must differ from the delimiter between messages");
+	fallback_key = default_key;
+	next_prepare = target->prepare;
+	target->prepare = split;
+	target->routing_key = NULL;
+}
+
+bool
+key_skips(struct rmq_bytes record)
+{
+	if (!input_options.keyed || fallback_key != NULL)
+		return false;
+	record = without_bom(record);
+	return encoding_line_length(record.data, record.len) == 0 &&
+	    memmem(record.data, record.len, input_options.key_delimiter.data, input_options.key_delimiter.len) == NULL;
+}
