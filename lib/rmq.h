@@ -349,7 +349,6 @@ struct rmq_counts {
 	uint64_t	 unsettled;		/* all others */
 	uint64_t	 in_doubt;		/* of these: were on the wire at least once */
 	uint64_t	 settled_through;	/* cookie of the last record before the first unsettled one */
-	bool		 used_return_exchange;	/* for a confirmed record */
 };
 
 /*

@@ -142,9 +142,6 @@ finish(struct move_target *t)
 	if (repeated > 0 && status == EX_OK)
 		tool_warn("warning: a return exchange vanished, and %" PRIu64 " message%s may have arrived twice",
 		    repeated, plural(repeated));
-	if (t->plan->talk && rmq_counts(t->session).used_return_exchange)
-		tool_warn("copies went through QUEUE" RMQ_RETURN_SUFFIX "; with federation, exchange policies, Celery "
-		    "or 0.4.0 workers, see 'Return exchanges' in 'rmq help formats'");
 	rmq_free(t->session);
 	return status;
 }

@@ -202,8 +202,6 @@ confirmed(struct publisher *p, struct record *r)
 		p->counts.returned++;
 	else
 		p->counts.confirmed++;
-	if (r->copy & COPY_ROUTED && !(r->flags & RECORD_RETURNED))
-		p->counts.used_return_exchange = true;
 	if (p->moved > 0)
 		nacked_has_room(p, r);
 	record_settle(p, r);

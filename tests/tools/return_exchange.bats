@@ -237,13 +237,10 @@ add_alternate() {
 	[ "$(depth "$q.swallowed")" = 0 ]
 }
 
-@test "on a terminal, move points to the manual if it has used a return exchange" {
+@test "on a terminal, a move through a return exchange prints only its totals" {
 	queue declare "$q"
 	send_distinct_keys 1
 	run -0 on_terminal "move $s $q"
-	[[ $output == *"copies went through QUEUE.rmq-return; with federation, exchange policies, Celery or 0.4.0 workers, see 'Return exchanges' in 'rmq help formats'"* ]]
-	grep -qx '## Return exchanges' "$BATS_TEST_DIRNAME/../../docs/formats.md"
-	send -q "$s" 2
-	run -0 on_terminal "move $s $q"
-	[[ $output == *'moved 1'* && $output != *rmq-return* ]]
+	[[ $output == *"move: examined 1 message of queue '$s', moved 1"* && ${#lines[@]} -eq 1 ]]
+	send -e "$q.rmq-return" --declare=none exists
 }
