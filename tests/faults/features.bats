@@ -105,13 +105,13 @@ send_by_context() {
 	printf '#!/bin/sh\necho >>asked\necho "%s"\n' "${login#*:}" >password
 	chmod 700 password
 	spawn sender env -u AMQP_URL XDG_CONFIG_HOME="$PWD" \
-		send --context here -q lines -l -v --rate 2000 -f <(numbers 3>&-)
+		send --context here -q lines -l -v --rate 2000 --retry-time 5m -f <(numbers 3>&-)
 }
 
 # The severities of user, 8 to 15, in turn.
 log_with_severities() {
 	spawn logger emit_log_topic -e amq.topic -l -v --rate 2000 --prio-prefix -p cron.info -t backup --id 17 \
-		-f <(numbers awk '{ print "<" 8 + $1 % 8 ">" $1 }' 3>&-)
+		--retry-time 5m -f <(numbers awk '{ print "<" 8 + $1 % 8 ">" $1 }' 3>&-)
 }
 
 # Those that were not confirmed when the connection was lost are sent again.

@@ -78,7 +78,7 @@ kill_broker() { # TYPE
 	age_queues
 	spawn recv receive -q "$1" -p "$prefetch"
 	for ((i = 0; i < times; i++)); do
-		seq $((100000 + n)) $((104999 + n)) | send -q "$1" -l --wait 60 --retry-time 60 3>&- &
+		seq $((100000 + n)) $((104999 + n)) | send -q "$1" -l --wait 300 --retry-time 300 3>&- &
 		n=$((n + 5000))
 		pause 900
 		killed=1

@@ -83,7 +83,7 @@ spawn_sender() { # ARG...
 	seq 20000 >file
 	declare_queue "$q"
 	spawn recv receive -q "$q"
-	spawn sender send -q "$q" -l -f file --rate 10000 -v --report report
+	spawn sender send -q "$q" -l -f file --rate 10000 --retry-time 5m -v --report report
 	await 10 grep -q '^2000$' recv.out
 	undo=start_broker
 	"$broker" stop >/dev/null

@@ -103,7 +103,7 @@ holds_all() { # N QUEUE
 	declare_queue senders_killed
 	age_queues
 	seq 12000 >file
-	spawn sender send -q senders_killed -l -f file --rate 3000 -v --report report
+	spawn sender send -q senders_killed -l -f file --rate 3000 --retry-time 5m -v --report report
 	await 10 holds 2000 senders_killed
 	killed=1
 	"$broker" kill
