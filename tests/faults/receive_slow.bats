@@ -27,8 +27,11 @@ send_many() { # QUEUE
 # Brokers before 4.3 close the channel, which stays so until the client agrees; later ones end the consumer
 # of a quorum queue.
 gives_up_on() { # QUEUE
-	"$broker" ctl eval "[sys:get_state(C) || C <- rabbit_channel:list()]." | grep -q '{conf,closing,' ||
-		"$broker" ctl --silent list_queues -p "$VHOST" name consumers messages_ready | grep -q "^$1	0	[1-9]"
+	if limits_classic; then
+		"$broker" ctl eval "[sys:get_state(C) || C <- rabbit_channel:list()]." | grep -q '{conf,closing,'
+	else
+		holds 1 "$1"
+	fi
 }
 
 stop_reading() { # TYPE

@@ -173,6 +173,7 @@ late='no answer from 127.0.0.1:*: timed out'
 	spawn w worker --connect-timeout 4 -u "$through$past$vhost" -q "$q.b" sh -c 'cat; echo'
 	kill -TERM "$recv_pid"
 	expect_status 0 recv
+	await 10 catches_signals "$w_pid"
 	kill -TERM "$w_pid"
 	expect_status 0 w
 }

@@ -95,6 +95,7 @@ has_lines() { # N FILE
 	await_log "; it goes back to its queue in 1 s$" w.err
 	await_log "warning: failed messages return to their queue without limit: cannot find queue '$b.dead'" w.err
 	await_log "(worker --setup with the same options declares retry queues)$" w.err
+	await_depth 10 1 "$a.dead"
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	await 10 depths_are "0 1"
