@@ -25,6 +25,13 @@ plant() { # FILE LINE
 	printf '/* SPDX-License-Identifier: MIT */\n%s\n' "$2" >"$tmp/$1"
 }
 
+plant cmd/tool/a.c 'warn("the queue " "is full"); /* "it is empty" */'
+mkdir "$tmp/docs"
+echo "If \`the queue is full\`, wait." >"$tmp/docs/troubleshooting.md"
+sh "$here/quotes.sh" "$tmp" || bad=1
+echo "If \`it is empty\`, send." >"$tmp/docs/troubleshooting.md"
+finds quotes.sh "no program prints 'it is empty'" "$tmp"
+
 plant cmd/tool/good.c '#include "tool/tool.h"'
 sh "$here/rooms.sh" "$tmp" || bad=1
 plant cmd/tool/a.c '#include "loop/loop.h"'

@@ -1,0 +1,9 @@
+#!/bin/sh
+# SPDX-License-Identifier: MIT
+# See quotes.py.
+#
+# usage: quotes.sh [TREE]
+
+[ -x /usr/bin/python3 ] || exit 77
+here=$(cd "$(dirname "$0")" && pwd)
+cd "${1:-.}" && exec /usr/bin/python3 "$here/quotes.py"
