@@ -1,5 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* listing - the files of a log at one moment, and what their names say about them */
+/*
+ * listing - the files of a log at one moment, and what their names say about them
+ *
+ * Files are ordered by modification time.  Some rotators give an archive the time of its compression, so archives are
+ * also ordered by the dates in their names, if the year comes first, and app.log.2.gz goes before an uncompressed
+ * app.log.1.  Archives without such names go in the order of their compression.
+ */
 #ifndef LISTING_H
 #define LISTING_H
 

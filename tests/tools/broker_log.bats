@@ -71,6 +71,23 @@ check() {
 }
 
 # bats test_tags=slow
+@test "the options that the senders' pages recommend, also through a spool" {
+	export away='-u amqp://127.0.0.1:1 --connect-timeout 100ms --spool saved'
+	worker -q tasks --setup
+	exchange declare app_logs topic
+	for exchange in app_logs amq.topic; do queue bind tasks "$exchange" k; done
+	check <<-'EOF'
+		1 work-publish -q tasks x
+		1 work-publish -q tasks --queue-type=quorum x
+		0 work-publish -q tasks --declare=passive x
+		0 work-publish -q tasks --declare=passive $away x; spool flush saved
+		1 emit_log_topic -e app_logs $away k x; spool flush saved
+		0 emit_log_topic -e app_logs --durable $away k x; spool flush saved
+		0 emit_log_topic -e app_logs --durable k x; emit_log_topic -e amq.topic k x
+	EOF
+}
+
+# bats test_tags=slow
 @test "workers" {
 	check <<-'EOF'
 		1 work-publish -q plain x; worker -q plain -c 1 true

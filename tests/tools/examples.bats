@@ -240,6 +240,7 @@ walk() { # PAGE
 @test "the recipes" {
 	command -v jq >/dev/null || skip "no jq"
 	printf '{"payload": "disk is %s", "received_at": %s}\n' slow 1795417200.250 gone 1795417203 >incident.json
+	cp "$root/examples/dump-to-json.sh" .
 	printf one >rabtap-1.dat
 	echo '{"Exchange": "", "RoutingKey": "k", "DeliveryMode": 2, "DeliveryTag": 1, "Headers": null, "Body": ""}' >rabtap-1.json
 	printf two >msg-0000
@@ -273,6 +274,35 @@ walk() { # PAGE
 	example_pid=''
 	cat "$BATS_TEST_TMPDIR/example.out"
 	grep '^publish.direct_logs tick .*"routing_keys":\["error"]' "$BATS_TEST_TMPDIR/example.out"
+}
+
+@test "the crontab of spool" {
+	backup() { :; }
+	logger() { cat; }
+	drop archive
+	receive_logs_topic -e app_logs --durable -q archive --until-empty '#'
+	HOME=$PWD run -0 eval "$(sed -n 's/^[0-9* ]* \* //p' "$root/docs/reference/spool.md")"
+	[ -z "$output" ]
+	[ "$(receive -q archive --until-empty -F '%r %s')" = 'backup.ok web1' ]
+}
+
+# Runs our side of the row that begins with this command.
+translated() { # COMMAND
+	eval "$(awk -F '`' -v theirs="$1" '$2 == theirs { print $6 }' "$root/docs/amqp-tools.md")"
+}
+
+@test "the table for rabbitmqadmin" {
+	need_control management
+	translated 'declare queue name=Q'
+	run -1 translated 'get queue=Q'
+	for _ in 1 2; do translated 'publish routing_key=Q payload=TEXT'; done
+	[ "$(translated 'get queue=Q')" = TEXT ]
+	await_depth 60 2 Q
+	[ "$(translated 'get queue=Q ackmode=ack_requeue_false')" = TEXT ]
+	await_depth 60 1 Q
+	translated 'purge queue name=Q'
+	[ "$(depth Q)" -eq 0 ]
+	translated 'list queues' | grep -w ^Q
 }
 
 @test "a container's log on Kubernetes" {

@@ -277,7 +277,8 @@ is_interrupted() {
 # bats test_tags=slow
 @test "the crontab and the units of its page" {
 	queue declare "$q"
-	queue bind "$q" amq.topic 'backup.*'
+	exchange declare app_logs topic
+	for name in app_logs amq.topic; do queue bind "$q" $name 'backup.*'; done
 	cp "$root/docs/reference/spool.md" page
 	mkdir bin
 	printf '#!/bin/sh\n' >bin/backup
