@@ -12,8 +12,9 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
        proxy.py --stall CLASS.METHOD[:SECS]  of each connection: delays the client (2 s) when it first says this
        proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
-       proxy.py --trace FILE    appends "subscribed" for each subscription, "rejected" for each basic.reject, and
-                                "returned N" for each delivery count or redelivered flag, which counts as 1
+       proxy.py --trace FILE    appends "subscribed" for each subscription, "rejected" for each basic.reject,
+                                "returned N" for each delivery count or redelivered flag, which counts as 1, and
+                                "requeued again" when the client requeues a delivery whose count is above 0
 Prints its port.
 """
 
@@ -26,7 +27,8 @@ import time
 import urllib.parse
 
 METHOD, HEADER, HEARTBEAT = 1, 2, 8
-CONSUME_OK, DELIVER, REJECT = (60, 21), (60, 60), (60, 90)
+CHANNEL_CLOSE, CONSUME_OK, DELIVER = (20, 40), (60, 21), (60, 60)
+ACK, REJECT, NACK = (60, 80), (60, 90), (60, 120)
 
 
 class HalfOpen(Exception):
@@ -165,22 +167,43 @@ class Withhold(Silence):
 
 
 class Trace(Silence):
-    def __init__(self, path):
-        self.file, self.rest = open(path, "a", buffering=1), b""
+    """Both directions of a connection share `counted`, the channel and tag of unsettled deliveries with a count."""
+
+    def __init__(self, path, counted):
+        self.file, self.counted, self.rest, self.delivery = open(path, "a", buffering=1), counted, b"", None
 
     def size(self):
         return 8 if self.rest.startswith(b"AMQP") else super().size()
 
+    def settle(self, channel, tag, multiple, requeue):
+        settled = {(c, t) for c, t in self.counted.copy() if c == channel and (t == tag or multiple and t < tag)}
+        self.counted -= settled
+        if requeue:
+            self.file.write("requeued again\n" * len(settled))
+
     def keeps(self, frame):
-        method = frame[0] == METHOD and struct.unpack_from(">HH", frame, 7)
+        kind, channel = struct.unpack_from(">BH", frame)
+        method = kind == METHOD and struct.unpack_from(">HH", frame, 7)
         if method == CONSUME_OK:
             self.file.write("subscribed\n")
+        elif method == DELIVER:
+            tag, redelivered = struct.unpack_from(">QB", frame, 12 + frame[11])  # after the consumer tag
+            self.delivery = channel, tag
+            if redelivered:
+                self.file.write("returned 1\n")
+        elif kind == HEADER and (count := frame.partition(b"\x10x-delivery-countl")[2][:8]):
+            self.file.write(f"returned {int.from_bytes(count, 'big')}\n")
+            if any(count) and self.delivery:
+                self.counted.add(self.delivery)
         elif method == REJECT:
             self.file.write("rejected\n")
-        elif method == DELIVER and frame[20 + frame[11]]:  # the flag follows the consumer tag and the delivery tag
-            self.file.write("returned 1\n")
-        elif frame[0] == HEADER and (count := frame.partition(b"\x10x-delivery-countl")[2][:8]):
-            self.file.write(f"returned {int.from_bytes(count, 'big')}\n")
+            tag, requeue = struct.unpack_from(">QB", frame, 11)
+            self.settle(channel, tag, False, requeue)
+        elif method in (ACK, NACK) and not self.delivery:  # from the broker, these are confirms
+            tag, flags = struct.unpack_from(">QB", frame, 11)
+            self.settle(channel, tag, flags & 1, flags & 2)
+        elif method == CHANNEL_CLOSE:
+            self.settle(channel, 2 ** 64, True, True)
         return False
 
 
@@ -221,8 +244,8 @@ def connect(client, answers=bytes, requests=bytes):
 
 
 FILTERS = {"--delay": delay, "--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold,
-           "--rate": Throttle, "--trace": Trace}
-REQUEST_FILTERS = {"--stall": Stall, "--rate": Throttle, "--trace": Trace}
+           "--rate": Throttle}
+REQUEST_FILTERS = {"--stall": Stall, "--rate": Throttle}
 how, value = (sys.argv[1:] + [None, None])[:2]
 listener = socket.create_server(("127.0.0.1", 0))
 print(listener.getsockname()[1], flush=True)
@@ -233,6 +256,10 @@ if how is None:
     threading.Event().wait()
 while True:
     client, _ = listener.accept()
+    if how == "--trace":
+        counted = set()
+        connect(client, Trace(value, counted), Trace(value, counted))
+        continue
     connection = connect(client, FILTERS[how](value) if how in FILTERS else bytes,
                          REQUEST_FILTERS[how](value) if how in REQUEST_FILTERS else bytes)
     if how == "--idle":

@@ -40,6 +40,7 @@ def observed():
         "Log": lines("errors"),
         "Subscriptions": round(trace.count("subscribed") / sum(sent.values()), 2),
         "Returns": max((int(line.split()[1]) for line in trace if line.startswith("returned")), default=0),
+        "Again": trace.count("requeued again"),
         "Consumers": statistics.median_low(map(int, lines("counts"))),
         "Findings": findings(),
     }
