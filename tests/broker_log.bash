@@ -1,10 +1,17 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
-# For bats files: the errors and warnings of their virtual host in the broker's log. Needs the controls log and vhosts.
+# For bats files: the errors and warnings of their virtual host in the broker's log.
+
+# Call this first. By default a broker silently drops log entries beyond 500 a second, which parallel tests can reach.
+need_log() {
+	need_control ctl log vhosts
+	"${broker:?}" ctl eval 'Limits = #{burst_limit_enable => false, drop_mode_qlen => 100000, flush_qlen => 100000},
+		[ok = logger:update_handler_config(H, config, Limits) || H <- logger:get_handler_ids()].' >/dev/null
+}
 
 # Also updates the copy of the log in broker.log.
 is_logged() { # PATTERN
-	"${broker:?}" log >broker.log && grep -q "$1" broker.log
+	"$broker" log >broker.log && grep -q "$1" broker.log
 }
 
 # Leaves one error in the log, and waits for it.

@@ -4,7 +4,8 @@
 
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
-	need_control log vhosts management
+	need_log
+	need_control management
 	new_vhost
 	AMQP_MANAGEMENT_URL=$("$broker" management-url)
 	export AMQP_MANAGEMENT_URL no_proxy='*'

@@ -11,7 +11,7 @@ teardown() { end_spawned; }
 
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
-	need_control log vhosts
+	need_log
 }
 
 # Each line of the input is "ENTRIES COMMAND".

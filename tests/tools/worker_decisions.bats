@@ -233,7 +233,7 @@ hold_redelivered() {
 
 # bats test_tags=slow
 @test "a worker that may not copy redelivered jobs keeps them" {
-	need_control ctl vhosts log
+	need_log
 	declare_limited 1
 	add_guest "$queue" '' '' '.*'
 	hold_redelivered
