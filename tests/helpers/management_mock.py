@@ -112,17 +112,23 @@ def holders(state, resource, name):
         "backlog": ((0, 0, 0), 1, [channel(1, (0, 0, 0))]),
         "other-queue": ((0, 0, 0), 1, [channel(1, (1, 1, 1), consumers=2)]),
         "lowered-prefetch": ((50, 50, 50), 1, [quick]),
+        "unknown-client": ((50, 50, 50), 1, [quick]),
+        "unknown-acks": ((50, 50, 50), 1, [channel(10, (900, 600, 300), redelivered=(900, 600, 300), prefetch=10)]),
         "peeked": ((20, 20, 0), 1, []),
         "peeked-by-get": ((20, 20, 0), 1, [channel(0, (0, 0, 0))]),
         "all-redelivered": ((10, 10, 10), 1, [channel(10, (910, 605, 305), (900, 600, 300), (910, 605, 305), 10)]),
         "gone": ((0, 5, 5), 0, [hung]),
         "slow": ((100, 100, 100), 100, [hung] * 100),
     }[state]
+    if state == "unknown-acks":
+        del channels[0]["message_stats"]["ack_details"]
     if resource == "channels":
         time.sleep(0.2 if state == "slow" else 0)
         return channels[int(name)]
     if resource == "connections":
-        product = "rmq-tools" if state == "lowered-prefetch" else "Pika"
+        if state == "unknown-client":
+            return {}
+        product = "rmq-tools" if state in ("lowered-prefetch", "unknown-acks") else "Pika"
         return {"client_properties": {"connection_name": f"billing-{int(name) + 1}", "product": product}}
     counters = (channels or [channel(0, (40, 6, 0)) if state == "peeked" else working])[0]["message_stats"]
     if state == "peeked-by-get":

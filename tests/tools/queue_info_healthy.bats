@@ -61,6 +61,14 @@ framework() { /usr/bin/python3 "$tests/helpers/frameworks.py" "$@"; }
 	AMQP_MANAGEMENT_URL=$api/holders-lowered-prefetch finds q ''
 }
 
+@test "an unknown client may be such a worker, and unknown acks are not zero" {
+	spawn_mock
+	for state in unknown-client unknown-acks; do
+		AMQP_MANAGEMENT_URL=$api/holders-$state run -0 queue info -J q
+		[[ $output == *'"unacked_unlisted":null'* && $output == *'"findings":[]'* ]]
+	done
+}
+
 # bats test_tags=slow
 @test "quick consumers raise no alarm, from their start on" {
 	need_steady_broker

@@ -104,12 +104,13 @@ most_held(const json_t *details, const json_t *channel)
 {
 	double unacked = row_number(channel, "messages_unacknowledged"), limit = row_number(details, "prefetch_count");
 	double acks = increase(channel, "ack_details", 2, 0);
-	bool adapts = strcmp(text_member(client_properties(details), "product"), RMQ_PRODUCT) == 0;
+	const json_t *client = client_properties(details);
+	bool may_adapt = client == NULL || strcmp(text_member(client, "product"), RMQ_PRODUCT) == 0;
 
 	if (unacked >= 0 && increase(channel, "deliver_get_details", 2, 0) <= 0 &&
 	    (acks == 0 || idle_seconds(channel) > 0))
 		return unacked;
-	return limit <= 0 ? INFINITY : MAX(limit, unacked) + (adapts ? MAX(acks, 0) : 0);
+	return limit <= 0 || (may_adapt && acks < 0) ? INFINITY : MAX(limit, unacked) + (may_adapt ? acks : 0);
 }
 
 /* Unknown while consumers come and go.  A quorum queue counts every holder of a message as a consumer. */

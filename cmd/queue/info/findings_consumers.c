@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* queue info: what the consumers are doing.  A long job looks like a hung one, so these are only observations. */
 
-#include <sys/param.h>
-
 #include <stdlib.h>
 
 #include "management/text.h"
@@ -78,7 +76,7 @@ check_rates(json_t *report, const json_t *consumers)
 
 	for (size_t i = 0; i < json_array_size(consumers) && unacked == 0; i++)	/* their samples may be newer */
 		unacked = json_number_value(json_object_get(json_array_get(consumers, i), "unacked"));
-	if (redelivered > out && row_number(report, "recent_min_redelivered") > 1.5 * MAX(acks, 0) / 2)
+	if (acks >= 0 && redelivered > out && row_number(report, "recent_min_redelivered") > 1.5 * acks / 2)
 		findings_add(report, FINDING_NOW, "redelivering", "Messages are redelivered %.1f times a second, and "
 		    "%s acknowledged.", redelivered, out > 0 ? "fewer are" : "none is");
 	else if (listed && out == 0 && acks == 0 && row_number(report, "recent_min_delivered") > 0 &&
