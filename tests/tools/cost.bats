@@ -26,23 +26,24 @@ need_valgrind() {
 }
 
 instructions() { # COMMAND...
-	valgrind --tool=callgrind --callgrind-out-file=/dev/null "$@" 2>"$BATS_TEST_TMPDIR/callgrind" >/dev/null
+	valgrind --tool=callgrind --callgrind-out-file=/dev/null "$@" 2>"$BATS_TEST_TMPDIR/callgrind" >/dev/null || return
 	sed -n 's/.*Collected : //p' "$BATS_TEST_TMPDIR/callgrind"
 }
 
 calls() { # COMMAND...
-	strace -f -qq -o "$BATS_TEST_TMPDIR/calls" "$@" >/dev/null
-	grep -cE '^[0-9]+ +[a-z0-9_]+\(' "$BATS_TEST_TMPDIR/calls"
+	strace -f -qq -o "$BATS_TEST_TMPDIR/calls" "$@" >/dev/null || return
+	grep -cE '^[0-9]+ +[a-z0-9_]+\(' "$BATS_TEST_TMPDIR/calls" | grep -vx 0
 }
 
 # How many more for each of 1,000 further messages: what two runs differ by, without what both begin with.
+# The result can be 0 or less if the broker delivers the short run in smaller batches.
 slope() { # FEW MANY, for 2,000 and 12,000 messages
-	echo $((($2 - $1) / 10))
+	[ -n "$1" ] && [ -n "$2" ] && echo $((($2 - $1) / 10))
 }
 
 at_most() { # BOUND VALUE
 	echo "# $BATS_TEST_DESCRIPTION: $2, at most $1" >&3
-	[ -n "$2" ] && [ "$2" -gt 0 ] && [ "$2" -le "$1" ]
+	[ -n "$2" ] && [ "$2" -le "$1" ]
 }
 
 send_lines() { # COUNTER N
