@@ -82,6 +82,9 @@ spawn_sender() { # ARG...
 	need_control stop start
 	seq 20000 >file
 	declare_queue "$q"
+	declare_queue "$q.idle"
+	spawn idle receive -q "$q.idle"
+	await_consumers 60 1 "$q.idle"
 	spawn recv receive -q "$q"
 	spawn sender send -q "$q" -l -f file --rate 10000 --retry-time 5m -v --report report
 	await 10 grep -q '^2000$' recv.out
@@ -95,7 +98,9 @@ spawn_sender() { # ARG...
 	kill -TERM "$recv_pid"
 	expect_status 0 recv
 	grep -q 'send: .*CONNECTION_FORCED.*; connecting again$' sender.err
-	grep -q 'receive: .*CONNECTION_FORCED.*; connecting again$' recv.err
+	grep -q 'receive: .*CONNECTION_FORCED.*; connecting again$' idle.err
+	# The broker hangs up without its reason if that is still queued behind deliveries.
+	grep -qE 'receive: .*(CONNECTION_FORCED|lost the connection).*; connecting again$' recv.err
 	[ "$(reported confirmed in_doubt unsent)" = "20000 0 0" ]
 	{ cat recv.out && receive -q "$q" --until-empty; } | sort -nu | cmp - <(seq 20000)
 }
