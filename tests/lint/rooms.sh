@@ -13,7 +13,7 @@ lib=$(find lib -name '*.[ch]')
 
 # A room, and those that it may include beside itself. "programs" are the files of cmd/ itself.
 rooms='
-programs            tool bundle complete message loop connect settle input output publish consume rpc move order queue exchange spool expect sandbox worker worker/outcome worker/retry fleet fleet/request match
+programs            tool bundle complete message loop connect settle tap input output publish consume rpc move order queue exchange spool expect sandbox worker worker/outcome worker/retry fleet fleet/request match
 cmd/tool
 cmd/bundle          tool
 cmd/message         tool
@@ -21,13 +21,14 @@ cmd/loop            message tool
 cmd/process         loop message tool
 cmd/connect         process loop message tool
 cmd/settle          connect loop message tool
+cmd/tap             connect loop message tool
 cmd/input           message tool
 cmd/output          loop message tool
 cmd/spool/store     message tool
 cmd/spool           spool/store connect loop message tool
 cmd/follow          input tool
 cmd/publish         follow spool/store input output connect loop message tool
-cmd/consume         match output settle connect loop message tool
+cmd/consume         tap match output settle connect loop message tool
 cmd/rpc             input output connect loop message tool
 cmd/move            match output settle connect loop message tool
 cmd/order           connect loop message tool
@@ -47,7 +48,7 @@ cmd/worker/control  loop tool
 cmd/worker/outcome  worker/control worker/schedule worker/runner worker/retry worker/job settle loop message tool
 cmd/fleet/request   message tool
 cmd/fleet           fleet/request connect loop message tool
-cmd/worker          worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job fleet/request process output settle connect loop message tool
+cmd/worker          worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job fleet/request tap process output settle connect loop message tool
 lib/base
 lib/uri             base
 lib/data            base

@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "connect/connect.h"
-#include "consume/exchange_type.h"
 #include "loop/limits.h"
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "message/declare.h"
+#include "tap/exchange_type.h"
 #include "tool/tool.h"
 
 enum { NOT_FOUND = 404 };

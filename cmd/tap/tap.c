@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: MIT */
+/* See tap.h. */
+#include <string.h>
+
+#include "message/declare.h"
+#include "message/name.h"
+#include "tap/exchange_type.h"
+#include "tap/tap.h"
+#include "tool/tool.h"
+
+#define DEFAULT_TYPE "fanout"
+
+const char *const tap_types[] = { "fanout", "direct", "topic", "headers", NULL };
+
+static enum tap_kind
+kind_of(const char *type)
+{
+	enum tap_kind kind = TAP_FANOUT;
+
+	while (kind < TAP_OTHER && strcmp(tap_types[kind], type) != 0)
+		kind++;
+	return kind;
+}
+
+bool
+tap_needs_type(const struct tap *t)
+{
+	return t->type == NULL && t->exchange != NULL && *t->exchange != '\0' && declare_options.how != DECLARE_STRICT;
+}
+
+void
+tap_find_type(struct tap *t, const struct rmq_config *config)
+{
+	bool has_keys = t->nkeys > 0;
+
+	if ((t->type = exchange_type_find(config, t->exchange, DEFAULT_TYPE)) == NULL) {
+		t->kind = has_keys ? TAP_OTHER : TAP_FANOUT;
+		if (has_keys || tool_has_terminal())
+			tool_warn("warning: the type of exchange '%s' is unknown without declaring it; %s", t->exchange,
+			    has_keys ? "a fanout or headers exchange ignores the keys" :
+			    "if nothing arrives, name the routing keys");
+		return;
+	}
+	t->kind = kind_of(t->type);
+	t->like_fanout = !has_keys && strncmp(t->exchange, "amq.", strlen("amq.")) == 0;
+	if (t->like_fanout && (t->kind == TAP_DIRECT || (t->kind == TAP_TOPIC && t->queue != NULL)))
+		tool_warn("warning: only the empty key of %s exchange '%s' is bound: name the routing keys", t->type,
+		    t->exchange);
+	else if (!has_keys && (t->kind == TAP_DIRECT || t->kind == TAP_OTHER))
+		tool_usage("'%s' is a %s exchange, which has no wildcard: name the routing keys", t->exchange, t->type);
+}
+
+/* A named queue would keep the binding.  An exchange that cannot be declared may be a topic exchange. */
+static bool
+binds_wildcard(const struct tap *t)
+{
+	return t->nkeys == 0 && t->named && t->queue == NULL && (t->type == NULL || t->kind == TAP_TOPIC);
+}
+
+void
+tap_check(struct tap *t)
+{
+	t->named = t->exchange != NULL;
+	if (t->type != NULL)
+		t->kind = kind_of(t->type);
+	if (t->kind == TAP_FANOUT && t->nkeys > 0)
+		tool_usage("a fanout exchange ignores keys such as '%s'; add --type=direct or --type=topic", *t->keys);
+	if ((t->kind == TAP_DIRECT || t->kind == TAP_TOPIC) && t->nkeys == 0 && !binds_wildcard(t) && !t->like_fanout)
+		tool_usage("needs at least one %s", t->kind == TAP_DIRECT ? "severity" : "pattern");
+	if (t->kind == TAP_OTHER && !t->named)
+		tool_usage("--type=%s is not built in, so --exchange must name an existing exchange", t->type);
+	for (size_t i = 0; i < t->nkeys && t->kind != TAP_HEADERS; i++)
+		name_check("routing key", t->keys[i]);
+	if (t->queue != NULL && *t->queue == '\0')
+		tool_usage("a queue needs a name");
+	if (t->named && *t->exchange == '\0')
+		tool_usage("the default exchange takes no bindings; use receive -q QUEUE");
+}
+
+static void
+declare_exchange(struct rmq *mq, const struct tap *t)
+{
+	rmq_declare_exchange(mq, &(struct rmq_exchange){
+	    .name = t->exchange,
+	    .type = t->type != NULL ? t->type : DEFAULT_TYPE,
+	    .declare = declare_how(t->exchange, t->kind == TAP_OTHER ? RMQ_FIND : RMQ_MAKE_OR_FIND),
+	    .durable = declare_options.durable,
+	    .describe = t->queue == NULL,
+	    .tell_made = t->named && t->kind != TAP_OTHER && tool_has_terminal(),
+	    .type_option = DECLARE_TYPE_OPTION,
+	});
+}
+
+static void
+declare_queue(struct rmq *mq, const struct tap *t)
+{
+	bool exclusive = t->queue == NULL || declare_options.exclusive;
+
+	rmq_declare_queue(mq, &(struct rmq_queue){
+	    .name = t->queue,
+	    .declare = t->queue == NULL ? RMQ_MAKE : declare_how(t->queue, RMQ_FIND_OR_MAKE),
+	    .transient = exclusive,
+	    .exclusive = exclusive,
+	    .tell_made = t->queue != NULL && tool_has_terminal(),
+	    .arguments = declare_options.arguments,
+	});
+}
+
+static void
+bind_key(struct rmq *mq, const struct tap *t, const char *key, const struct rmq_table *headers)
+{
+	rmq_bind(mq, &(struct rmq_binding){
+	    .queue = t->queue, .exchange = t->exchange, .routing_key = key, .arguments = headers });
+}
+
+static void
+bind_keys(struct rmq *mq, const struct tap *t, const struct rmq_table *headers)
+{
+	if (t->nkeys == 0 || headers != NULL)
+		bind_key(mq, t, "", headers);
+	if (binds_wildcard(t))
+		bind_key(mq, t, "#", NULL);
+	for (size_t i = 0; i < t->nkeys && headers == NULL; i++)
+		bind_key(mq, t, t->keys[i], NULL);
+}
+
+void
+tap_declare(struct rmq *mq, const struct tap *t, const struct rmq_table *headers)
+{
+	/* Behind a refused exchange, the broker would log an error for each use of a queue that has no name yet. */
+	if (t->queue == NULL)
+		declare_queue(mq, t);
+	declare_exchange(mq, t);
+	if (t->queue != NULL)
+		declare_queue(mq, t);
+	bind_keys(mq, t, headers);
+}
