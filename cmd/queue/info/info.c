@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* queue info: collects the report from AMQP and the management API, without taking a message */
 
-#include <ctype.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
@@ -10,6 +9,7 @@
 #include "management/api.h"
 #include "management/lookup.h"
 #include "management/text.h"
+#include "message/retry_name.h"
 #include "order/order.h"
 #include "queue/info/objects.h"
 #include "queue/info/report.h"
@@ -17,8 +17,6 @@
 #include "queue/row.h"
 #include "queue/statistics.h"
 #include "tool/tool.h"
-
-enum { MAX_NAME = 255 };
 
 static bool json;
 
@@ -143,21 +141,11 @@ add_related(json_t *related, struct order_session *s, const char *name, const js
 	text_append(related, queue);
 }
 
-static bool
-is_retry_queue(const char *name, const char *queue)
-{
-	size_t len = strlen(queue), infix = strlen(".retry.");
-
-	return strncmp(name, queue, len) == 0 &&
-	    (strncmp(name + len, ".retry.", infix) == 0 || strncmp(name + len, ".delay.", infix) == 0) &&
-	    isdigit((unsigned char)name[len + infix]);
-}
-
 /* Their names contain arbitrary delays, so the broker has to search for them.  False if it did not. */
 static bool
 add_retry_queues(json_t *related, struct order_session *s, const char *queue)
 {
-	char prefix[MAX_NAME + 2];
+	char prefix[NAME_BYTES + 2];
 	json_t *matches, *match;
 	bool complete;
 	size_t i;
@@ -168,7 +156,7 @@ add_retry_queues(json_t *related, struct order_session *s, const char *queue)
 	json_array_foreach(matches, i, match) {
 		const char *name = text_member(match, "name");
 
-		if (is_retry_queue(name, queue))
+		if (retry_name_delay(name, queue) >= 0)
 			add_related(related, s, name, objects_queue(name));
 	}
 	json_decref(matches);
@@ -188,10 +176,10 @@ add_related_queues(json_t *report, struct order_session *s, bool has_api)
 	const char *queue = text_member(report, "queue");
 	json_t *related = json_array();
 	const json_t *row;
-	char dead[MAX_NAME + 1];
+	char dead[NAME_BYTES + 1];
 
 	text_set(report, "related_queues", related);
-	if (snprintf(dead, sizeof dead, "%s.dead", queue) > MAX_NAME)
+	if (!retry_name_dead(queue, dead))
 		return;
 	row = has_api ? objects_queue(dead) : json_null();
 	if (json_is_false(row))

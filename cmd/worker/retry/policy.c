@@ -2,12 +2,11 @@
 /*
  * The options for failures, delays and their queues, and the memory for failures.
  */
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "connect/version.h"
+#include "message/retry_name.h"
 #include "tool/tool.h"
 #include "worker/job/exit_map.h"
 #include "worker/retry/policy.h"
@@ -173,43 +172,16 @@ policy_queued_delay(size_t i)
 	return POLICY_DEAD;
 }
 
-/* In the largest unit that leaves no rest, so that 300s and 5m are one queue. */
-static void
-spell(int64_t ms, char *text, size_t size)
-{
-	static const struct {
-		int64_t		 ms;
-		const char	*name;
-	} units[] = { { 86400000, "d" }, { 3600000, "h" }, { 60000, "m" }, { 1000, "s" }, { 1, "ms" } };
-	size_t i = 0;
-
-	while (ms % units[i].ms != 0)
-		i++;
-	snprintf(text, size, "%" PRId64 "%s", ms / units[i].ms, units[i].name);
-}
-
-static bool
-name_queue(const char *queue, const char *kind, int64_t delay, char name[POLICY_NAME])
-{
-	char suffix[40] = "dead", time[24];
-
-	if (delay != POLICY_DEAD) {
-		spell(delay, time, sizeof time);
-		snprintf(suffix, sizeof suffix, "%s.%s", kind, time);
-	}
-	return snprintf(name, POLICY_NAME, "%s.%s", queue, suffix) < POLICY_NAME;
-}
-
 bool
 policy_queue(const char *queue, int64_t delay, char name[POLICY_NAME])
 {
-	return name_queue(queue, "retry", delay, name);
+	return delay == POLICY_DEAD ? retry_name_dead(queue, name) : retry_name(queue, delay, false, name);
 }
 
 bool
 policy_classic_queue(const char *queue, int64_t delay, char name[POLICY_NAME])
 {
-	return name_queue(queue, "delay", delay, name);
+	return delay == POLICY_DEAD ? retry_name_dead(queue, name) : retry_name(queue, delay, true, name);
 }
 
 /* http://www.isthe.com/chongo/tech/comp/fnv/ */
