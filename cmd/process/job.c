@@ -138,11 +138,13 @@ fill(int fd, struct rmq_bytes body)
 }
 
 static int
-input_file(struct rmq_bytes body)
+input_file(const struct job *job)
 {
 	int error, fd;
 
-	if ((fd = job_nameless_file()) == -1 || fill(fd, body))
+	if (job->null_input)
+		return open("/dev/null", O_RDONLY | O_CLOEXEC);
+	if ((fd = job_nameless_file()) == -1 || fill(fd, job->input))
 		return fd;
 	error = errno;
 	close(fd);
@@ -323,7 +325,7 @@ job_start(const struct job *job, struct job_error *why)
 	pid_t pid;
 	int fd = -1;
 
-	if (!job->has_our_input && job->requests == 0 && (fd = input_file(job->input)) == -1) {
+	if (!job->has_our_input && job->requests == 0 && (fd = input_file(job)) == -1) {
 		*why = (struct job_error){ JOB_NO_RESOURCES, errno };
 		return -1;
 	}

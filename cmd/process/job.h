@@ -2,7 +2,7 @@
 /*
  * job - runs a command with a message as its standard input
  *
- * No shell and no byte of the message in the arguments.  The command gets a
+ * No shell is involved.  The command gets a
  * process group of its own, default signals and no descriptor but 0 to 2 and `answers'.
  * Standard input is a file without a name, unless it is ours: whether and when
  * the command reads it is its own affair.
@@ -31,6 +31,7 @@ struct job {
 	struct rmq_bytes input;
 	int		 output, errors;	/* become its standard output and error, -1: it has ours */
 	bool		 has_our_input;		/* as its standard input: `input' is not used */
+	bool		 null_input;		/* its standard input is /dev/null, and `input' is not used */
 	int		 requests, answers;	/* unless 0: become descriptors 0 and 3, and `input' is not used */
 	bool		 in_our_group;		/* so it can prompt on the terminal; job_kill() does not reach it */
 	const char	*directory;		/* in which it starts; NULL: ours */

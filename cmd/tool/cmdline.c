@@ -12,8 +12,8 @@ static const char *program;
 static char **words;	/* the quoted arguments */
 static int nwords, first_operand;
 
-static char *
-quote(const char *word)
+char *
+cmdline_quote(const char *word)
 {
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+=.,:/@%";
 	char *text, *end;
@@ -42,7 +42,7 @@ quote_without_secret(const char *previous, const char *word)
 	if (strcmp(previous, "--password") == 0)
 		return strdup("PASSWORD");
 	if (!is_url && strncmp(word, "--password=", strlen("--password=")) != 0)
-		return quote(word);
+		return cmdline_quote(word);
 	if (word[0] == '-')
 		kept = word[1] == '-' ? strcspn(word, "=:") + 1 : 2;
 	return asprintf(&text, "%.*s%s", (int)kept, word, is_url ? "URL" : "PASSWORD") != -1 ? text : NULL;

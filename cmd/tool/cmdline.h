@@ -7,6 +7,8 @@
 
 #include "tool/opt.h"
 
+char	*cmdline_quote(const char *word);	/* for a shell; to be freed; NULL: no memory */
+
 /* Call before parsing, which modifies the arguments.  Returns false if memory is short. */
 bool	cmdline_save(const char *name, int argc, char *argv[]);
 void	cmdline_set_first_operand(int index);

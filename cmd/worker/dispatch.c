@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See dispatch.h. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "loop/loop.h"
 #include "settle/wear.h"
@@ -82,7 +83,7 @@ take_text(struct task *t, struct runner_job *job)
 	struct tail tail;
 
 	free(t->failure.said);
-	t->failure.said = NULL;
+	t->failure.said = job->result.kind == RESULT_REFUSED ? strdup(t->argument->fault) : NULL;
 	if (job->text.len > 0 && t->reply == NULL) {
 		tail.len = 0;
 		tail_keep(&tail, job->text.data, job->text.len);

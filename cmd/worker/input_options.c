@@ -11,6 +11,8 @@ struct work_input_options work_input_options;
 
 const struct opt opt_work_input[] = {
 	{ .help = "Input of commands" },
+	{ 'I', "replace", "STRING", opt_string, &work_input_options.placeholder,
+	    "replace the argument STRING with the body", .common = true },
 	{ 0, "resident", NULL, opt_flag, &work_input_options.resident, "keep commands running between messages",
 	    .common = true },
 	{ 0, "recycle", "N", opt_number, &work_input_options.recycle, "replace a resident command after N messages",
@@ -34,6 +36,38 @@ check_resident(bool has_command)
 		    work_output_options.tag ? "tag" : "collect");
 }
 
+/* A body inside a longer argument, such as a script, would let any publisher run commands. */
+static const char *
+find_misuse(char *const *command, const char *placeholder)
+{
+	bool found = false;
+
+	for (char *const *word = command; *word != NULL; word++) {
+		if (strstr(*word, placeholder) == NULL)
+			continue;
+		if (strcmp(*word, placeholder) != 0)
+			return "is replaced only as a whole argument";
+		if (word == command)
+			return "cannot be the command";
+		found = true;
+	}
+	return found ? NULL : "is not among the command's arguments";
+}
+
+static void
+check_placeholder(char *const *command, const char *placeholder)
+{
+	const char *misuse = find_misuse(command, placeholder);
+
+	if (work_input_options.resident || turns_options.batch > 0)
+		tool_usage("-I and --%s exclude each other", work_input_options.resident ? "resident" : "batch");
+	if (*placeholder == '\0')
+		tool_usage("-I needs a string, such as {}");
+	if (misuse != NULL)
+		tool_usage("-I: '%s' %s; use a form such as: sh -c 'convert \"$1\" \"out/$1\"' -- %s", placeholder,
+		    misuse, placeholder);
+}
+
 static bool
 uses_braces(const char *word)
 {
@@ -54,7 +88,7 @@ explain_braces(char *const *word)
 		word++;
 	if (*word != NULL && !uses_braces(*word))
 		tool_warn("hint: {} is not replaced, as the body comes on standard input; to make it an argument, put "
-		    "'xargs -0 -I {}' before the command");
+		    "'-I {}' before the command");
 }
 
 void
@@ -62,12 +96,14 @@ worker_check_input(char *const *command)
 {
 	const struct work_input_options *o = &work_input_options;
 
+	if (o->placeholder != NULL)
+		check_placeholder(command, o->placeholder);
 	if (o->resident)
 		check_resident(*command != NULL);
 	else if (o->recycle > 0)
 		tool_usage("--recycle needs --resident");
 	if (o->batch_format != BATCH_LINES && turns_options.batch == 0)
 		tool_usage("--%s needs --batch", o->batch_format == BATCH_NUL ? "null" : "json");
-	if (tool_has_terminal())
+	if (o->placeholder == NULL && tool_has_terminal())
 		explain_braces(command);
 }

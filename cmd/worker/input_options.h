@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* input_options - how messages reach the command: --resident, --recycle, and -0 and -J of --batch */
+/* input_options - how messages reach the command: -I, --resident, --recycle, and -0 and -J of --batch */
 #ifndef WORK_INPUT_OPTIONS_H
 #define WORK_INPUT_OPTIONS_H
 
@@ -8,6 +8,7 @@
 enum { BATCH_LINES, BATCH_NUL, BATCH_ENVELOPES };
 
 struct work_input_options {
+	const char *placeholder;	/* of -I; NULL: none */
 	bool	resident;
 	int64_t	recycle;	/* 0: never */
 	int	batch_format;

@@ -71,6 +71,7 @@ log_begin(struct task *t, const struct runner_request *request)
 		return false;
 	r->queue = t->queue->name;
 	r->attempt = message->delivery != NULL ? environ_attempt(message) : t->attempt;
+	r->argument = t->argument;
 	r->sent = request->input.len;
 	if (message->delivery == NULL)
 		return name_batch(t, &r->batch);

@@ -139,7 +139,7 @@ void
 run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input)
 {
 	struct runner_request request = { .owner = t, .message = *message, .input = input, .output = -1, .errors = -1,
-	    .wants_reply = t->reply != NULL };
+	    .argument = t->argument, .wants_reply = t->reply != NULL };
 	int error;
 
 	forget_last_attempt(t);
@@ -202,16 +202,20 @@ run_message(const struct worker *w, const struct task *t, const struct rmq_deliv
 static void
 run(struct worker *w, struct task *t, const struct rmq_delivery *d)
 {
+	const char *placeholder = work_input_options.placeholder;
 	struct rmq_properties properties;
 	struct environ_source from;
 
+	if (placeholder != NULL && t->argument == NULL &&
+	    (t->argument = argument_new(w->command, placeholder, d->body)) == NULL)
+		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
 	if (!run_look(w, t, d, &properties))
 		return;
 	if (w->replies_to && t->reply == NULL && properties.reply_to.len > 0 &&
 	    (t->reply = reply_new(&properties)) == NULL)
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
 	from = run_message(w, t, d, &properties);
-	run_launch(w, t, &from, d->body);
+	run_launch(w, t, &from, placeholder == NULL ? d->body : (struct rmq_bytes){ 0 });
 }
 
 void

@@ -227,7 +227,7 @@ ways=(typed scripted wrapped unattended)
 @test "a bare {} gets a hint, unless the command uses it" {
 	fill "$q" 3
 	run -0 typed "worker -q $q -c 1 echo {}"
-	[[ $output == *"{} is not replaced, as the body comes on standard input; to make it an argument, put 'xargs -0 -I {}' before the command"* ]]
+	[[ $output == *"{} is not replaced, as the body comes on standard input; to make it an argument, put '-I {}' before the command"* ]]
 	run -0 typed "worker -q $q -c 1 env xargs -0 -I {} echo {}"
 	[ "$output" = 2 ]
 	run -0 unattended "worker -q $q -c 1 echo {}"

@@ -14,6 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "tool/cmdline.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
 #include "tool/trust.h"
@@ -24,16 +25,18 @@
 
 /* The words of the command with blanks between; false: no memory. */
 static bool
-join(char *const *argv, struct rmq_buffer *text)
+join(char *const *argv, bool quoted, struct rmq_buffer *text)
 {
 	bool ok = true;
-	char *word;
 
 	for (; ok && *argv != NULL; argv++) {
-		if ((word = escape(*argv, strlen(*argv))) == NULL)
-			return false;
-		ok = (text->len == 0 || rmq_buffer_add(text, " ", 1)) && rmq_buffer_add(text, word, strlen(word));
-		free(word);
+		char *safe = escape(*argv, strlen(*argv)), *word = quoted && safe != NULL ? cmdline_quote(safe) : safe;
+
+		ok = word != NULL && (text->len == 0 || rmq_buffer_add(text, " ", 1)) &&
+		    rmq_buffer_add(text, word, strlen(word));
+		if (word != safe)
+			free(word);
+		free(safe);
 	}
 	return ok && rmq_buffer_add(text, "", 1);
 }
@@ -64,20 +67,21 @@ exit_value(struct result result)
 	return result.code == 0 && result.reason != REASON_NONE ? -1 : result.code;
 }
 
-/* The message comes after it as a comment of the shell. */
+/* The message follows as a comment.  A command with a body is quoted, as `parallel --retry-failed' runs it. */
 static char *
 parallel_line(const struct joblog *log, const struct job_record *r)
 {
 	bool killed = r->result.kind == RESULT_SIGNALED;
 	char *safe = called(r), *line = NULL;
+	struct rmq_buffer command = { 0 };
 
-	if (safe == NULL)
-		return NULL;
-	if (asprintf(&line, "%" PRIu64 "\t:\t%" PRId64 ".%03d\t%10.3f\t%" PRIu64 "\t%" PRId64 "\t%d\t%d\t%s # %s\n",
+	if (safe != NULL && join(r->argument != NULL ? r->argument->argv : log->argv, r->argument != NULL, &command) &&
+	    asprintf(&line, "%" PRIu64 "\t:\t%" PRId64 ".%03d\t%10.3f\t%" PRIu64 "\t%" PRId64 "\t%d\t%d\t%s # %s\n",
 	    r->seq, r->started / 1000, (int)(r->started % 1000), (double)r->ms / 1000, r->sent,
 	    r->received > 0 ? r->received : 0, killed ? 0 : exit_value(r->result), killed ? r->result.code : 0,
-	    log->command, safe) == -1)
+	    command.data, safe) == -1)
 		line = NULL;
+	rmq_buffer_free(&command);
 	free(safe);
 	return line;
 }
@@ -132,14 +136,15 @@ json_line(const struct joblog *log, const struct job_record *r)
 	char *line = NULL, *whole = NULL;
 	json_t *json;
 
-	json = json_pack("{s:I, s:o, s:o, s:o, s:I, s:o, s:f, s:I, s:o, s:i, s:s, s:o}",
+	json = json_pack("{s:I, s:o, s:o, s:o, s:I, s:o, s:f, s:I, s:o, s:i, s:s, s:o, s:o*}",
 	    "seq", (json_int_t)r->seq, "message_id", value_text(r->message_id),
 	    "routing_key", value_text(r->routing_key), "queue", value_text(r->queue),
 	    "attempt", (json_int_t)r->attempt, "started", timestamp(r->started),
 	    "seconds", (double)r->ms / 1000, "sent", (json_int_t)r->sent,
 	    "received", r->received >= 0 ? json_integer(r->received) : json_null(),
 	    killed ? "signal" : "exit", r->result.code,
-	    "outcome", r->outcome, "command", words(log->argv));
+	    "outcome", r->outcome, "command", words(r->argument != NULL ? r->argument->argv : log->argv),
+	    "argument", r->argument != NULL ? value_text(r->argument->text) : NULL);
 	if (json != NULL && (r->batch.len == 0 || add_batch(json, &r->batch)))
 		line = json_dumps(json, JSON_COMPACT | JSON_REAL_PRECISION(15));
 	json_decref(json);
@@ -200,20 +205,6 @@ put(struct joblog *log, const char *line)
 	return mend(log) && append(log, line, strlen(line));
 }
 
-static bool
-begin(struct joblog *log)
-{
-	struct rmq_buffer joined = { 0 };
-
-	if (!join(log->argv, &joined)) {
-		rmq_buffer_free(&joined);
-		errno = ENOMEM;
-		return false;
-	}
-	log->command = joined.data;
-	return size_of(log) > 0 || add_header(log);
-}
-
 bool
 joblog_open(struct joblog *log, const char *path, bool json, char *const *argv)
 {
@@ -221,7 +212,7 @@ joblog_open(struct joblog *log, const char *path, bool json, char *const *argv)
 
 	*log = (struct joblog){ .path = path, .json = json, .argv = argv };
 	log->fd = trust_open(path, O_WRONLY | O_CREAT | O_APPEND | O_NONBLOCK, 0666);
-	if (log->fd != -1 && begin(log))
+	if (log->fd != -1 && (size_of(log) > 0 || add_header(log)))
 		return true;
 	error = errno;
 	joblog_close(log);
@@ -252,6 +243,4 @@ joblog_close(struct joblog *log)
 	if (log->fd != -1)
 		close(log->fd);
 	log->fd = -1;
-	free(log->command);
-	log->command = NULL;
 }

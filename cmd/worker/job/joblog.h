@@ -16,6 +16,7 @@
 
 #include <rmq.h>
 
+#include "worker/job/argument.h"
 #include "worker/job/result.h"
 
 struct joblog {
@@ -23,7 +24,6 @@ struct joblog {
 	const char	*path;
 	bool		 json;
 	char		*const *argv;	/* the command, ends with NULL */
-	char		*command;	/* the same in one line */
 	uint64_t	 missing;	/* lines, since one was written */
 	bool		 torn;		/* the last line in the file has no end */
 };
@@ -32,6 +32,7 @@ struct job_record {
 	uint64_t	 seq;
 	char		*message_id, *routing_key;	/* NULL: none */
 	struct rmq_buffer batch;	/* the ids, or else routing keys, of all messages; each ends with a NUL */
+	const struct argument *argument;	/* borrowed; NULL: none */
 	const char	*queue;
 	unsigned	 attempt;
 	int64_t		 started;	/* ms since 1970 */

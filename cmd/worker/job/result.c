@@ -18,7 +18,7 @@ result_of_wait(int wait_status, enum result_reason reason)
 bool
 result_has_status(struct result result)
 {
-	return result.kind == RESULT_EXITED || result.kind == RESULT_ANSWERED;
+	return result.kind == RESULT_EXITED || result.kind == RESULT_ANSWERED || result.kind == RESULT_REFUSED;
 }
 
 void

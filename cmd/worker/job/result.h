@@ -11,7 +11,8 @@ enum result_kind {
 	RESULT_NONE,		/* the attempt was not made, or has not ended */
 	RESULT_EXITED,		/* the code is an exit status */
 	RESULT_SIGNALED,	/* the code is a signal */
-	RESULT_ANSWERED		/* the code is a status that means what an exit status means */
+	RESULT_ANSWERED,	/* the code is a status that means what an exit status means */
+	RESULT_REFUSED		/* the same, but no command ran, because the body cannot be an argument */
 };
 
 /* Why an attempt failed regardless of its code. */

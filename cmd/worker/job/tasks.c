@@ -4,7 +4,9 @@
  */
 #include <sys/stat.h>
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "settle/duplicate.h"
@@ -35,9 +37,15 @@ task_keep(struct task *t, const struct rmq_delivery *d)
 const char *
 task_called(const struct task *t)
 {
+	static char text[TASK_CALLED_SIZE];
 	struct rmq_bytes name = rmq_bytes(t->label), none = { 0 };
+	const char *label = label_message(t->content != 0 ? name : none, name);
 
-	return label_message(t->content != 0 ? name : none, name);
+	if (t->argument == NULL)
+		return label;
+	snprintf(text, sizeof text, "%s (argument '%.*s%s')", label, TASK_LABEL - 1, t->argument->text,
+	    strlen(t->argument->text) >= TASK_LABEL ? "..." : "");
+	return text;
 }
 
 void
@@ -72,6 +80,7 @@ task_free(struct task *t)
 		pipe_release(t->errors);
 	task_release_output(t);
 	task_forget_record(t);
+	argument_free(t->argument);
 	free(t->failure.said);
 	free(t->reply);
 	free(t->once);

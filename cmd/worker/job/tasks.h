@@ -19,6 +19,7 @@
 
 #include "message/label.h"
 #include "settle/outbox.h"
+#include "worker/job/argument.h"
 #include "worker/job/joblog.h"
 #include "worker/job/pipes.h"
 #include "worker/job/result.h"
@@ -78,7 +79,7 @@ struct task_output {
 	uint64_t	 cookie;	/* of the end of it in our own output; 0: it is not there */
 };
 
-enum { TASK_LABEL = 256 };
+enum { TASK_LABEL = 256, TASK_CALLED_SIZE = LABEL_SIZE + TASK_LABEL + 32 };
 
 struct worker_queue;
 
@@ -96,6 +97,7 @@ struct task {
 	uint64_t		 message;	/* its policy_name() */
 	uint64_t		 content;	/* its policy_content(); 0: it has no id */
 	char			 label[TASK_LABEL];	/* its id, or else its routing key */
+	struct argument		*argument;	/* with -I; else NULL */
 	unsigned		 attempt;	/* which one it is now; 0: not looked at yet */
 	unsigned		 later;		/* how often it was put off; 0: not looked at yet, or never */
 	bool			 tried;		/* an attempt has ended in this worker */

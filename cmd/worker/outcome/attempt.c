@@ -11,6 +11,12 @@
 
 enum { MAX_SHOWN = 200 };	/* bytes of a handler's answer in a warning */
 
+static bool
+follows_retry_policy(enum exit_action action)
+{
+	return action == ACTION_RETRY || action == ACTION_DEAD || action == ACTION_LATER;
+}
+
 static void
 apply_action(struct outcomes *o, struct task *t, enum exit_action action)
 {
@@ -26,7 +32,9 @@ apply_action(struct outcomes *o, struct task *t, enum exit_action action)
 		t->failure.reason = "exit";
 	if (action == ACTION_LATER)
 		failure_put_off(o, t);
-	if (action == ACTION_RETRY || action == ACTION_DEAD || action == ACTION_LATER) {
+	if (follows_retry_policy(action) && t->result.kind == RESULT_REFUSED) {
+		failure_handle(o, t, "not run: %s", t->argument->fault);
+	} else if (follows_retry_policy(action)) {
 		failure_handle(o, t, "command %s with %s", t->put_off ? "asked for a later retry" : "failed", how);
 	} else if (action == ACTION_STOP) {
 		tool_warn("%s: command ended with %s, which --exit-map maps to 'stop'; requeuing it and stopping",
@@ -46,6 +54,8 @@ conclude(struct outcomes *o, struct task *t)
 	enum exit_action action = t->attempt > 0 ? exit_map_action(t->result) : ACTION_ACK;
 	char why[128];
 
+	if (t->result.kind == RESULT_REFUSED && t->reply == NULL && !follows_retry_policy(action))
+		tool_warn("%s: not run: %s", task_called(t), t->argument->fault);
 	if (t->reply != NULL) {
 		reply_with_result(o, t);
 	} else if (t->result.reason == REASON_NONE && action == ACTION_ACK) {

@@ -115,7 +115,7 @@ failure_move_at(const struct outcomes *o, size_t load)
 void
 failure_move_retries(struct outcomes *o)
 {
-	char warning[400];
+	char warning[TASK_CALLED_SIZE + 100];
 	struct task *t;
 
 	SCHEDULE_FOREACH(t, o->schedule) {
@@ -240,7 +240,7 @@ update_breaker(struct outcomes *o, const struct task *t)
 void
 failure_handle(struct outcomes *o, struct task *t, const char *fmt, ...)
 {
-	char why[600], warning[900];
+	char why[600], warning[TASK_CALLED_SIZE + sizeof why + 2];
 	va_list ap;
 
 	va_start(ap, fmt);

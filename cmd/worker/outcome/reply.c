@@ -172,6 +172,9 @@ reply_with_result(struct outcomes *o, struct task *t)
 			r->outcome = (struct outcome){ .status = -1, .signal = SIGTERM };
 		result_explain(t->result, policy_options.job_timeout, r->error, sizeof r->error);
 		tool_warn("%s: %s; replying with the error", task_called(t), r->error);
+	} else if (t->result.kind == RESULT_REFUSED) {
+		strlcpy(r->error, t->argument->fault, sizeof r->error);
+		tool_warn("%s: not run: %s; replying with the error", task_called(t), r->error);
 	} else if (r->outcome.status != 0) {
 		result_describe(t->result, how, sizeof how);
 		tool_warn("%s: command failed with %s; replying with the error", task_called(t), how);

@@ -22,7 +22,7 @@ resend_later(struct outcomes *o, struct task *t, int64_t now)
 static void
 give_up(struct outcomes *o, struct task *t, const char *why)
 {
-	char warning[900];
+	char warning[TASK_CALLED_SIZE + 600];
 
 	snprintf(warning, sizeof warning, "cannot copy %s: %s", task_called(t), why);
 	failure_back_off(o, t, warning);

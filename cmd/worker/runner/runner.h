@@ -19,6 +19,7 @@
 
 #include "output/output.h"
 #include "process/environ.h"
+#include "worker/job/argument.h"
 #include "worker/job/pipes.h"
 #include "worker/job/result.h"
 
@@ -45,6 +46,7 @@ struct runner_request {
 	void		*owner;		/* the caller's; returned with the result */
 	struct environ_source message;
 	struct rmq_bytes input;
+	const struct argument *argument;	/* for a process of its own, whose input is then /dev/null; or NULL */
 	int		 output, errors;	/* for a process of its own; -1: the worker's */
 	bool		 wants_reply;
 };

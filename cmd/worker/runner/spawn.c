@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* A process for each request: the input is its standard input, and the message is described in its environment. */
+/* One process per request: the body is its standard input or an argument, and the rest is in its environment. */
 #include <signal.h>
 
 #include "process/executable.h"
@@ -7,13 +7,26 @@
 #include "worker/runner/backend.h"
 
 static int
+refuse(struct runner *r, const struct runner_request *request)
+{
+	struct runner_job *job = backend_job(request);
+
+	backend_activate(r, job, 0);
+	backend_finish(r, job, (struct result){ .kind = RESULT_REFUSED, .code = EX_DATAERR });
+	return 0;
+}
+
+static int
 start(struct runner *r, const struct runner_request *request)
 {
-	struct job process = { .argv = r->config.argv, .input = request->input, .output = request->output,
-	    .errors = request->errors };
+	const struct argument *argument = request->argument;
+	struct job process = { .argv = argument != NULL ? argument->argv : r->config.argv, .input = request->input,
+	    .null_input = argument != NULL, .output = request->output, .errors = request->errors };
 	struct job_error why;
 	pid_t pid;
 
+	if (argument != NULL && argument->fault != NULL)
+		return refuse(r, request);
 	if (!environ_make(&r->environ, &request->message))
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", r->config.argv[0]);
 	process.env = r->environ.vars;

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * argument - a message's body as an argument of the command (-I)
+ *
+ * Only whole arguments are replaced, so that a body never becomes part of a script.
+ */
+#ifndef WORKER_ARGUMENT_H
+#define WORKER_ARGUMENT_H
+
+#include <rmq.h>
+
+struct argument {
+	char		*text;		/* with a fault: only the escaped start of the body, for diagnostics */
+	const char	*fault;		/* why the body cannot be an argument, or NULL */
+	char		*argv[];	/* the command with the text in place; ends with NULL */
+};
+
+/* Borrows the words of the command, one of which must be the placeholder.  Returns NULL if there is no memory. */
+struct argument	*argument_new(char *const *command, const char *placeholder, struct rmq_bytes body);
+void		 argument_free(struct argument *a);
+
+#endif

@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: MIT
+# worker -I: the body as an argument.
+# shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	queue=replace_$BATS_TEST_NUMBER
+	worker=(worker -q "$queue" -I {})
+	export LC_ALL=C.UTF-8
+}
+
+teardown() { end_spawned; }
+
+send_body() { printf '%b' "$1" | send -q "$queue" "${@:2}" -; } # ESCAPED-BODY [OPTION...]
+letters() { head -c "$1" /dev/zero | tr '\0' a; }               # COUNT
+
+dead_letters() { # N JQ-FILTER
+	receive -q "$queue.dead" -c "$1" -W 60 -J | jq -r ".properties.headers | $2"
+}
+
+@test "each placeholder becomes the body, less one final newline" {
+	for body in 'é 1.jpg\n' 'two\n\n' '' '\n' '$(touch x); "*" {}' 'crlf\r\n' '\0377'; do send_body "$body"; done
+	"${worker[@]}" -c 7 -- printf '[%s|%s|%s]' {} and {} >got
+	for text in 'é 1.jpg' $'two\n' '' '' '$(touch x); "*" {}' $'crlf\r' $'\377'; do
+		printf '[%s|and|%s]' "$text" "$text"
+	done | cmp - got
+}
+
+@test "standard input is /dev/null, and other braces stay" {
+	send_body body --message-id m1
+	run -0 worker -q "$queue" --replace @ -c 1 -- sh -c '[ /dev/stdin -ef /dev/null ] && echo "$AMQP_MESSAGE_ID $*"' \
+		-- {} @ <<<ours
+	[ "$output" = 'm1 {} body' ]
+}
+
+@test "a placeholder that is not a whole argument is refused" {
+	local hint="; use a form such as: sh -c 'convert \"\$1\" \"out/\$1\"' -- {}"
+	run -64 "${worker[@]}" -- {} x
+	[[ $output == *"-I: '{}' cannot be the command$hint"* ]]
+	run -64 "${worker[@]}" -- cp {} out/{}
+	[[ $output == *"-I: '{}' is replaced only as a whole argument$hint"* ]]
+	run -64 "${worker[@]}" -- ./{} {}
+	run -64 "${worker[@]}" -- cat
+	[[ $output == *"-I: '{}' is not among the command's arguments$hint"* ]]
+	run -64 "${worker[@]}"
+	run -64 worker -q "$queue" -I '' -- echo ''
+	[[ $output == *'-I needs a string, such as {}'* ]]
+	for option in --resident --batch=2; do
+		run -64 "${worker[@]}" "$option" -- echo {}
+		[[ $output == *"-I and ${option%=2} exclude each other"* ]]
+	done
+	run ! depth "$queue"
+}
+
+@test "a body that cannot be an argument is dead at once, with the reason" {
+	worker --setup -q "$queue"
+	send_body 'a\0b' --message-id nul
+	send_body -rf --message-id dash
+	send_body "$(letters 131072)" --message-id long
+	send_body "$(letters 131071)\n"
+	run -0 --separate-stderr "${worker[@]}" --until-empty --joblog log --joblog-format json -- expr length {}
+	[ "$output" = 131071 ]
+	local nul='the body has a NUL byte, which an argument cannot hold'
+	local dash="the body begins with '-', and the command has no -- before it"
+	local long='the body is too long for an argument (128 KiB or more)'
+	[ "${stderr_lines[0]}" = "worker: message 'nul' (argument 'a\\0b'): not run: $nul; it goes to '$queue.dead'" ]
+	[ "${stderr_lines[1]}" = "worker: message 'dash' (argument '-rf'): not run: $dash; it goes to '$queue.dead'" ]
+	[[ ${stderr_lines[2]} == *"(argument '$(letters 255)...'): not run: $long; it goes to '$queue.dead'" ]]
+	[ "$(dead_letters 3 '"\(."x-last-exit"[]) \(."x-last-error")"')" = "$(printf '65 %s\n' "$nul" "$dash" "$long")" ]
+	[ "$(jq -r '"\(.seq),\(.exit),\(.outcome)"' log | sort | xargs)" = '1,65,dead 2,65,dead 3,65,dead 4,0,acked' ]
+}
+
+@test "a leading dash needs -- before the first placeholder" {
+	send_body -n
+	run -1 "${worker[@]}" -c 1 -- echo {} -- {}
+	[[ ${lines[0]} == *"not run: the body begins with '-'"*'it goes back to its queue' ]]
+	run -0 "${worker[@]}" -c 1 -- echo -- {}
+	[ "$output" = '-- -n' ]
+}
+
+@test "a refused body follows the exit map for 65, also with collected output" {
+	declare_queue "$queue.rejected"
+	queue declare "$queue" --dead-letter-exchange '' --dead-letter-routing-key "$queue.rejected"
+	for option in --tag --collect; do
+		send_body -x
+		run -1 "${worker[@]}" -c 1 "$option" --exit-map 65=reject -- echo {}
+		[[ ${#lines[@]} = 2 && ${lines[0]} == *"(argument '-x'): not run: the body begins with '-'"* ]]
+	done
+	await_depth 30 2 "$queue.rejected"
+}
+
+@test "failure lines and the job log show the argument" {
+	worker --setup -q "$queue" --attempts 2 --delays 10ms
+	send_body "é it's\t\033[0m" --message-id m1
+	run -1 "${worker[@]}" --attempts 2 --delays 10ms --until-empty --joblog log -- sh -c 'exit 3' -- {}
+	local failed="worker: message 'm1' (argument 'é it's\\t\\033[0m'): command failed with exit status 3"
+	[ "${lines[0]}" = "$failed; trying again in 0.01 s" ]
+	[ "${lines[1]}" = "$failed; it goes to '$queue.dead'" ]
+	[ "$(tail -n 1 log | cut -f 5,7,9)" = $'0\t3\t'"sh -c 'exit 3' -- 'é it'\\''s\\t\\033[0m' # m1" ]
+	move "$queue.dead" "$queue"
+	"${worker[@]}" -c 1 --joblog log.json --joblog-format json -- true {}
+	[ "$(jq -c '[.argument, .command[1]] | unique' log.json)" = "[\"é it's\\t\\u001b[0m\"]" ]
+}
+
+@test "a caller gets the output, or the reason for a refusal" {
+	spawn server rpc-server -q "$queue" -I {} -- echo got {}
+	queue wait --consumers 1 "$queue"
+	[ "$(rpc-call -q "$queue" a b)" = 'got a b' ]
+	run -65 rpc-call -q "$queue" --pass-status -- -n
+	[[ $output == *"failed with exit status 65: the body begins with '-'"* ]]
+	grep -q "(argument '-n'): not run: the body begins .*; replying with the error" server.err
+}
+
+@test "--repl still means --reply" {
+	run -64 worker -q "$queue" --repl
+	[[ $output == *'--reply needs a command'* ]]
+}
