@@ -65,6 +65,7 @@ unsigned	 rmq_attempts(const struct rmq *mq);	/* to connect, including the curre
  * then only its host is known, or NULL while none has answered.
  */
 bool		 rmq_hint(const struct rmq *, struct rmq_hint *);
+const char	*rmq_server_product(const struct rmq *mq);	/* "RabbitMQ"; "" if unknown */
 const char	*rmq_server_version(const struct rmq *);	/* "4.3.6"; "" before it is known */
 const char	*rmq_cluster_name(const struct rmq *mq);	/* "" if unknown; known even if the login fails */
 const char	*rmq_user(const struct rmq *mq);		/* login name of the first URI */

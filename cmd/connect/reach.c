@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "connect/reach.h"
+#include "connect/version.h"
 #include "tool/tool.h"
 
 enum {
@@ -64,5 +65,5 @@ reach_look(const struct rmq *mq, bool verbose)
 		return;
 	reached = true;
 	if (verbose)
-		tool_warn("connected to %s port %u, RabbitMQ %s", to.host->name, to.host->port, rmq_server_version(mq));
+		tool_warn("connected to %s port %u, %s", to.host->name, to.host->port, version_describe(mq));
 }

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See connect/version.h. */
+#include <stdio.h>
+#include <string.h>
+
 #include "connect/version.h"
 
 bool
@@ -17,4 +20,29 @@ version_transient_caveat(const struct rmq *mq)
 	if (version >= RMQ_VERSION(4, 3))
 		return NULL;
 	return version == 0 || version >= RMQ_VERSION(3, 13) ? " (unless the broker uses Khepri)" : "";
+}
+
+/* Commercial builds have a longer name, and the same version numbers. */
+enum version_support
+version_support(const struct rmq *mq)
+{
+	const char *product = rmq_server_product(mq);
+
+	if (strstr(product, "RabbitMQ") == NULL)
+		return *product != '\0' ? VERSION_UNSUPPORTED : VERSION_UNKNOWN;
+	if (rmq_parse_version(rmq_server_version(mq)) == 0)
+		return VERSION_UNKNOWN;
+	return version_reaches(mq, 3, 10) ? VERSION_SUPPORTED : VERSION_UNSUPPORTED;
+}
+
+const char *
+version_describe(const struct rmq *mq)
+{
+	const char *product = rmq_server_product(mq), *version = rmq_server_version(mq);
+	static char text[256];
+
+	snprintf(text, sizeof text, "%s %s%s", *product != '\0' ? product : "unknown product",
+	    *version != '\0' ? version : "of unknown version",
+	    version_support(mq) == VERSION_UNSUPPORTED ? " " VERSION_ADVICE : "");
+	return text;
 }

@@ -10,4 +10,12 @@ bool	version_reaches(const struct rmq *, unsigned long major, unsigned long mino
 /* To follow the claim that a restart removes a transient exchange; NULL if this broker never does that. */
 const char *version_transient_caveat(const struct rmq *mq);
 
+#define VERSION_ADVICE "(unsupported; use RabbitMQ 3.10 or later)"
+
+enum version_support { VERSION_UNKNOWN, VERSION_SUPPORTED, VERSION_UNSUPPORTED };
+
+enum version_support version_support(const struct rmq *mq);
+/* The product and version that the broker reports, and whether it is unsupported.  Valid until the next call. */
+const char *version_describe(const struct rmq *mq);
+
 #endif

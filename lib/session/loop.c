@@ -34,6 +34,12 @@ rmq_hint(const struct rmq *mq, struct rmq_hint *hint)
 }
 
 const char *
+rmq_server_product(const struct rmq *mq)
+{
+	return mq->connection.server_product;
+}
+
+const char *
 rmq_server_version(const struct rmq *mq)
 {
 	return mq->connection.server_version;

@@ -52,7 +52,7 @@ struct connection {
 	bool			 hung_up;	/* the other side, and what it said is not all read */
 	bool			 blocked;
 	char			 blocked_reason[256];
-	char			 server_version[64], cluster_name[256];
+	char			 server_product[64], server_version[64], cluster_name[256];
 };
 
 void	connection_init(struct connection *, const struct rmq_config *);

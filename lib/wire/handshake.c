@@ -118,13 +118,15 @@ static bool
 on_start(struct connection *c, const amqp_connection_start_t *start)
 {
 	const char *mechanism = c->uri->external ? "EXTERNAL" : "PLAIN";
-	struct rmq_bytes version, cluster;
+	struct rmq_bytes product, version, cluster;
 
 	if (start->version_major != 0 || start->version_minor != 9)
 		return connection_down(c, RMQ_PROTOCOL, 0, "the server speaks AMQP %u-%u, not 0-9",
 		    start->version_major, start->version_minor);
 	if (!has_word(start->mechanisms, mechanism))
 		return connection_down(c, RMQ_DENIED, 0, "cannot log in: the broker does not offer %s", mechanism);
+	if (table_string(&start->server_properties, "product", &product))
+		snprintf(c->server_product, sizeof c->server_product, "%.*s", RMQ_TEXT(product));
 	if (table_string(&start->server_properties, "version", &version))
 		snprintf(c->server_version, sizeof c->server_version, "%.*s", RMQ_TEXT(version));
 	if (table_string(&start->server_properties, "cluster_name", &cluster) && cluster.len < sizeof c->cluster_name)

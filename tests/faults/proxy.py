@@ -10,6 +10,7 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --poison TEXT   closes each connection, as a crash of the broker does, in place of a frame with this text
        proxy.py --reset TEXT    once, at a frame with this text: resets the client's side, and keeps the broker's open
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
+       proxy.py --product NAME/VERSION  the broker reports these; an empty part is left out
        proxy.py --stall CLASS.METHOD[:SECS]  of each connection: delays the client (2 s) when it first says this
        proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
        proxy.py --trace FILE    appends "subscribed" for each subscription, "rejected" for each basic.reject,
@@ -166,6 +167,26 @@ class Withhold(Silence):
         return passed
 
 
+class Product(Silence):
+    """Replaces the server properties of connection.start, which is the first frame."""
+
+    def __init__(self, text):
+        self.rest, self.done = b"", False
+        self.table = b"".join(bytes([len(name)]) + name + b"S" + struct.pack(">I", len(value)) + value
+                              for name, value in zip((b"product", b"version"), text.encode().split(b"/")) if value)
+
+    def __call__(self, data):
+        if self.done:
+            return data
+        self.rest += data
+        if (size := self.size()) > len(self.rest):
+            return b""
+        self.done = True
+        after = 17 + struct.unpack_from(">I", self.rest, 13)[0]
+        start = self.rest[7:13] + struct.pack(">I", len(self.table)) + self.table + self.rest[after:size - 1]
+        return struct.pack(">BHI", METHOD, 0, len(start)) + start + self.rest[size - 1:]
+
+
 class Trace(Silence):
     """Both directions of a connection share `counted`, the channel and tag of unsettled deliveries with a count."""
 
@@ -244,7 +265,7 @@ def connect(client, answers=bytes, requests=bytes):
 
 
 FILTERS = {"--delay": delay, "--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold,
-           "--rate": Throttle}
+           "--rate": Throttle, "--product": Product}
 REQUEST_FILTERS = {"--stall": Stall, "--rate": Throttle}
 how, value = (sys.argv[1:] + [None, None])[:2]
 listener = socket.create_server(("127.0.0.1", 0))

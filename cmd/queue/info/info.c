@@ -5,6 +5,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "connect/version.h"
 #include "loop/status.h"
 #include "management/api.h"
 #include "management/lookup.h"
@@ -112,6 +113,7 @@ static void
 add_identity(json_t *report, const struct order_session *s, const json_t *row)
 {
 	static const char *const copied[] = { "type", "state", "durable", "exclusive", "auto_delete", NULL };
+	enum version_support support = version_support(s->mq);
 	struct rmq_hint broker;
 
 	for (const char *const *member = copied; *member != NULL; member++)
@@ -120,7 +122,10 @@ add_identity(json_t *report, const struct order_session *s, const json_t *row)
 	text_set(report, "host", string_or_null(broker.host != NULL ? broker.host->name : ""));
 	text_set(report, "port", broker.host != NULL ? json_integer(broker.host->port) : json_null());
 	text_set(report, "cluster", string_or_null(rmq_cluster_name(s->mq)));
+	text_set(report, "product", string_or_null(rmq_server_product(s->mq)));
 	text_set(report, "version", string_or_null(rmq_server_version(s->mq)));
+	text_set(report, "supported",
+	    support == VERSION_UNKNOWN ? json_null() : json_boolean(support == VERSION_SUPPORTED));
 	text_set(report, "vhost", string_or_null(s->config.uris->vhost));
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "connect/version.h"
 #include "management/text.h"
 #include "queue/info/report.h"
 #include "queue/row.h"
@@ -241,7 +242,8 @@ info_print(const json_t *report)
 
 	print_line("queue", "{queue}, type {type}[{?durable}, durable][{?exclusive}, exclusive]"
 	    "[{?auto_delete}, auto-delete]", report);
-	print_line("broker", "{host} port {port}, cluster {cluster}, RabbitMQ {version}", report);
+	print_line("broker", "{host} port {port}, cluster {cluster}, {product}[{~product} product] "
+	    "[{~version}of ]{version}[{~version} version][{!supported} " VERSION_ADVICE "]", report);
 	print_line("virtual host", "{vhost}", report);
 	print_settings(report);
 	print_counts(report);
