@@ -160,6 +160,7 @@ bool		 rmq_blocked_by_memory(struct rmq_bytes text);	/* of RMQ_BLOCKED */
 /*
  * Topology: calls are remembered, carried out in their order together with
  * connecting, and repeated after a reconnect.  A failure is the session's.
+ * In a session with confirms, FIND and FIND_OR_MAKE also accept another connection's exclusive queue.
  */
 enum rmq_declare {
 	RMQ_FIND_OR_MAKE,	/* use what is there, else declare it durable (queues; exchanges as MAKE_OR_FIND);

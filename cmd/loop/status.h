@@ -6,7 +6,7 @@
 #include <rmq.h>
 
 /* https://www.rabbitmq.com/amqp-0-9-1-reference#constants */
-enum { REPLY_ACCESS_REFUSED = 403, REPLY_NOT_FOUND = 404, REPLY_NOT_IMPLEMENTED = 540 };
+enum { REPLY_ACCESS_REFUSED = 403, REPLY_NOT_FOUND = 404, REPLY_LOCKED = 405, REPLY_NOT_IMPLEMENTED = 540 };
 
 int	status_of(enum rmq_status);
 /* "Unavailable" promises that nothing can have arrived: with a message in doubt it is "try again", with care. */

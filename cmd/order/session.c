@@ -177,6 +177,7 @@ order_stat(struct order_session *s, char **names, rmq_order *look,
 {
 	struct rmq_event e;
 	int status = EX_OK, refused, unanswered;
+	bool exists;
 
 	for (; *names != NULL; names++) {
 		if (!order_count(s, *names, look, &e)) {
@@ -189,7 +190,8 @@ order_stat(struct order_session *s, char **names, rmq_order *look,
 		}
 		if (e.code == REPLY_NOT_FOUND && s->skips_missing)
 			continue;
-		refused = order_refused(s, e.count == RMQ_COUNT_UNKNOWN ? "count" : "find", *names, &e);
+		exists = e.count == RMQ_COUNT_UNKNOWN || e.code == REPLY_LOCKED;
+		refused = order_refused(s, exists ? "count" : "find", *names, &e);
 		status = status == EX_OK ? refused : status;
 		if (s->late)
 			break;		/* the outstanding answer would be taken for that of the next name */

@@ -105,7 +105,7 @@ await_count(struct order_session *s, struct verdict_queue *q)
 	if (!order_answer(s, &e))
 		fail_unanswered(s);
 	*q->reason = '\0';
-	q->denied = e.code == REPLY_ACCESS_REFUSED;
+	q->denied = e.code == REPLY_ACCESS_REFUSED || e.code == REPLY_LOCKED;
 	if (e.count != RMQ_COUNT_UNKNOWN && e.code == REPLY_NOT_FOUND) {
 		q->missing = true;
 	} else if (e.count == RMQ_COUNT_UNKNOWN || e.code != 0) {

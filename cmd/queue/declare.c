@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "loop/status.h"
 #include "message/age.h"
 #include "message/name.h"
 #include "message/pairs.h"
@@ -182,5 +183,7 @@ queue_declare(char **operands)
 	});
 	if (order_await(&s, RMQ_READY, -1, &e) && !transient)
 		durability_check_dead_letters(&s, operands[0], arguments);
+	else if (rmq_failed(s.mq) && rmq_error(s.mq)->code == REPLY_LOCKED)
+		s.succeeded = declares[how] != RMQ_MAKE;	/* it exists, as another connection's exclusive queue */
 	return order_close(&s, EX_OK);
 }

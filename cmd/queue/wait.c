@@ -39,14 +39,18 @@ const struct opt queue_wait_options[] = {
 	{ 0 }
 };
 
+static bool
+needs_count(void)
+{
+	return empty || drained || messages >= 0 || consumers >= 0;
+}
+
 static void
 check_operands(const char *name)
 {
-	bool inside = empty || drained || messages >= 0 || consumers >= 0;
-
 	if ((empty || drained) && messages >= 0)
 		tool_usage("--%s and --messages exclude each other", empty ? "empty" : "drained");
-	if (inside && name == NULL)
+	if (needs_count() && name == NULL)
 		tool_usage("needs the name of a queue");
 }
 
@@ -150,6 +154,8 @@ watch(struct order_session *s, const char *name, int64_t deadline)
 		seen = e;
 		if (met(&e))
 			return EX_OK;
+		if (e.code == REPLY_LOCKED)
+			return needs_count() ? order_refused(s, "count", name, &e) : EX_OK;
 		if (e.code != 0 && e.code != REPLY_NOT_FOUND && e.count != RMQ_COUNT_UNKNOWN)
 			return order_refused(s, "find", name, &e);
 		pause = pause * 3 / 2 < MOST_PAUSE ? pause * 3 / 2 : MOST_PAUSE;

@@ -74,6 +74,9 @@ step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, co
 bool
 step_error_drop(struct rmq *mq, const struct step *s, enum rmq_status status, const struct refusal *r)
 {
+	if (r->code == AMQP_RESOURCE_LOCKED && mq->config.confirm && s->accept != NULL && !s->exclusive)
+		return connection_down(&mq->connection, status, r->code, "cannot %s '%s': it is exclusive to another "
+		    "connection, and so not durable (accept it with %s)", verb(s), subject(s), s->accept);
 	return connection_down(&mq->connection, status, r->code, "cannot %s '%s': %s", verb(s), subject(s),
 	    r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN ? REFUSAL_OUTAGE : mq->refused_text);
 }

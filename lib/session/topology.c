@@ -210,6 +210,18 @@ denied(struct rmq *mq, struct step *s, const struct refusal *r)
 	return s->denied = s->passive = true;
 }
 
+/* Another connection's exclusive queue exists and accepts messages, but is not durable. */
+static bool
+locked(struct rmq *mq, struct step *s, const struct refusal *r)
+{
+	bool any_will_do = s->declare == RMQ_FIND || s->declare == RMQ_FIND_OR_MAKE;
+
+	if (s->kind == STEP_QUEUE && mq->config.confirm && any_will_do && !s->exclusive)
+		return s->skipped = true;
+	/* After a reconnect, this session's lost connection may still hold the queue. */
+	return step_error_drop(mq, s, mq->was_ready ? RMQ_UNAVAILABLE : RMQ_CONFIG, r);
+}
+
 bool
 topology_refused(struct rmq *mq, struct step *s, const struct refusal *r)
 {
@@ -229,8 +241,8 @@ topology_refused(struct rmq *mq, struct step *s, const struct refusal *r)
 		return denied(mq, s, r);
 	case AMQP_NOT_FOUND:
 		return missing(mq, s, r);
-	case AMQP_RESOURCE_LOCKED:		/* perhaps our own lost connection still holds it */
-		return step_error_drop(mq, s, mq->was_ready ? RMQ_UNAVAILABLE : RMQ_CONFIG, r);
+	case AMQP_RESOURCE_LOCKED:
+		return locked(mq, s, r);
 	case AMQP_PRECONDITION_FAILED:
 		return differs(mq, s, r);
 	default:

@@ -117,7 +117,7 @@ setup() {
 	spawn holder receive -q "$q" -x --chat=always
 	await_log Waiting holder.out
 	run -78 queue stat "$q"
-	[[ $output == "queue stat: cannot find queue '$q': RESOURCE_LOCKED"* ]]
+	[[ $output == "queue stat: cannot count queue '$q': RESOURCE_LOCKED"* ]]
 	run -78 queue purge "$q"
 }
 

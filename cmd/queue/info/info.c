@@ -244,7 +244,7 @@ report_on(struct order_session *s, const char *name, const json_t *row)
 
 	if (s->late || rmq_failed(s->mq))
 		return order_unanswered(s, "find", name, EX_UNAVAILABLE);
-	if (e.code == REPLY_NOT_FOUND || (e.code != 0 && !json_is_object(row)))
+	if (e.code == REPLY_NOT_FOUND || (e.code != 0 && e.code != REPLY_LOCKED && !json_is_object(row)))
 		return order_refused(s, "find", name, &e);
 	report = row_json(&counts);
 	text_set(report, "oldest_age_seconds", oldest_age(row, &counts));
