@@ -179,6 +179,20 @@ no_command(const struct commands *commands, int argc, char **argv)
 	unknown(commands, argv[0]);
 }
 
+/* rabbitmqadmin takes KEY=VALUE operands.  Such a name is legal, so it is used as it is. */
+static void
+warn_of_assignment(const char *operand)
+{
+	static const char *const keys[] = {
+		"name=", "queue=", "exchange=", "source=", "destination=", "destination_type=", "routing_key=", NULL
+	};
+
+	for (const char *const *key = keys; *key != NULL; key++)
+		if (strncmp(operand, *key, strlen(*key)) == 0)
+			tool_warn("warning: all of '%s' is taken as the name; unlike rabbitmqadmin, this command "
+			    "needs no '%s'", operand, *key);
+}
+
 int
 command_run(const struct commands *commands, int argc, char **argv)
 {
@@ -206,5 +220,7 @@ command_run(const struct commands *commands, int argc, char **argv)
 		tool_usage("unexpected operand '%s'", argv[c->most]);
 	for (int i = 0; i < argc; i++)
 		name_check("name", argv[i]);
+	if (argc > 0)
+		warn_of_assignment(argv[0]);
 	return c->run(argv);
 }
