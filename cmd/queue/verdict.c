@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "management/text.h"
 #include "queue/row.h"
@@ -76,7 +77,7 @@ unit(enum verdict_metric m)
 static void
 print_safely(const char *text, const char *reserved)
 {
-	char *safe = text_check(escape(text, strlen(text)));
+	char *safe = text_check(escape_for(isatty(STDOUT_FILENO), text, strlen(text)));
 
 	for (const char *c = safe; *c != '\0'; c++)
 		putchar(strchr(reserved, *c) != NULL ? '_' : *c);

@@ -10,6 +10,8 @@
 #include <wchar.h>
 #include <wctype.h>
 
+#include <rmq_data.h>
+
 #include "tool/escape.h"
 
 /* A static program breaks on the modules of another glibc, which read what is not UTF-8. */
@@ -57,6 +59,22 @@ printable(const char *s, size_t len)
 	return n;
 }
 
+/* The same for a UTF-8 character beyond ASCII, whatever the locale is. */
+static size_t
+printable_utf8(const char *s, size_t len)
+{
+	unsigned char first = (unsigned char)s[0];
+	size_t n = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
+	wint_t c = first & (0x7fU >> n);
+
+	if (first < 0x80 || n > len || !rmq_utf8((struct rmq_bytes){ n, s }))
+		return 0;
+	for (size_t i = 1; i < n; i++)
+		c = c << 6 | ((unsigned char)s[i] & 0x3fU);
+	/* C1 controls, line and paragraph separators, and noncharacters such as U+FFFF */
+	return c < 0xa0 || c == 0x2028 || c == 0x2029 || (c & 0xfffe) == 0xfffe || reorders(c) ? 0 : n;
+}
+
 static char *
 escape_byte(char *to, const char *s, size_t len)
 {
@@ -71,6 +89,12 @@ escape_byte(char *to, const char *s, size_t len)
 char *
 escape(const void *bytes, size_t len)
 {
+	return escape_for(true, bytes, len);
+}
+
+char *
+escape_for(bool terminal, const void *bytes, size_t len)
+{
 	const char *s = bytes;
 	char *text = calloc(len + 1, LONGEST);
 	char *to = text;
@@ -79,7 +103,8 @@ escape(const void *bytes, size_t len)
 	if (text == NULL)
 		return NULL;
 	for (; len > 0; s += n, len -= n) {
-		n = printable(s, len);
+		if (terminal || (n = printable_utf8(s, len)) == 0)
+			n = printable(s, len);
 		if (n > 0)
 			to = (char *)memcpy(to, s, n) + n;
 		else {

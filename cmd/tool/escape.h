@@ -7,10 +7,13 @@
 #ifndef ESCAPE_H
 #define ESCAPE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* The escaped text, to be freed; NULL if there is no memory. */
 char	*escape(const void *bytes, size_t len);
+/* Outside a terminal, printable UTF-8 also stays where the locale lacks it, as under cron. */
+char	*escape_for(bool terminal, const void *bytes, size_t len);
 void	escape_locale(void);	/* from now on characters are the user's, for fnmatch(3) as well */
 
 #endif

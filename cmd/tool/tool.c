@@ -88,7 +88,7 @@ tool_is_standard_option(const char *word)
 static void
 say(const char *text, const char *hint)
 {
-	char *safe = escape(text, strlen(text));
+	char *safe = escape_for(tool_has_terminal(), text, strlen(text));
 
 	if (tool_make_room != NULL)
 		tool_make_room();

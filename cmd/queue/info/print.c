@@ -88,7 +88,7 @@ print_line(const char *label, const char *template, const json_t *object)
 		}
 	}
 	text_close(&line);
-	safe = text_check(escape(line.data, line.len));
+	safe = text_check(escape_for(isatty(STDOUT_FILENO), line.data, line.len));
 	print_wrapped(label, safe);
 	free(safe);
 	free(line.data);
