@@ -376,13 +376,13 @@ keep_memory(void)
 #endif
 }
 
-/* The URLs are not parsed, because a malformed one reveals its password too. */
+/* For AMQP URLs only.  They are not parsed, because a malformed one reveals its password too. */
 static bool
 has_password(const char *urls)
 {
 	const char *colon = NULL, *p = strstr(urls, "://");
 
-	if (p == NULL)
+	if (strcasestr(urls, "amqp://") == NULL && strcasestr(urls, "amqps://") == NULL)
 		return false;
 	for (; *p != '\0'; p++) {
 		if (strncmp(p, "://", strlen("://")) == 0)

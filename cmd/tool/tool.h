@@ -82,7 +82,7 @@ struct tool {
  * alias, parses the options of the alias and then the user's, and leaves the
  * operands: argv[0] is the first one.  Answers --help and --version itself.
  * An option that stands among operands other than names is warned of, unless "--" was before it.
- * In message text, a -u or --url with a password exits 64 instead.
+ * In message text, a -u or --url with a password in an AMQP URL exits 64 instead.
  */
 void	tool_start(const struct tool *, int *argc, char ***argv);
 

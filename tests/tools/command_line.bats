@@ -177,3 +177,13 @@ setup() {
 	expect -W 60 -q "$q" sh -c 'echo "$@" >arguments; send -q "$0" x' "$q" --url "$url"
 	[ "$(<arguments)" = "--url $url" ]
 }
+
+@test "a URL of another scheme after --url stays text" {
+	for url in http://localhost:3000/users/ann@example.com 'https://example.com/reset?password=1'; do
+		run -0 work-publish -q "$q" fetch --url "$url"
+		[[ $output == *"'--url' is not read as an option"* ]]
+		[ "$(receive -q "$q" -c 1)" = "fetch --url $url" ]
+	done
+	run -64 work-publish -q "$q" fetch --url AMQPS://app:secret@127.0.0.1:1
+	[[ $output == *'would publish its password'* ]]
+}
