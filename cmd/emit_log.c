@@ -105,10 +105,10 @@ name_target(struct target *target)
 static void
 check_default(const struct target *target, int words)
 {
-	struct destination_options destination = { .exchange = exchange };
+	struct destination_options destination = { .exchange = exchange, .header_operands = type == HEADERS };
 
-	if (type != FANOUT)
-		destination.operands = type == HEADERS ? "NAME=VALUE --" : target->routing_key;
+	if ((type == DIRECT || type == TOPIC) && !logger_has_priority())
+		destination.key_operand = target->routing_key;
 	default_check(words, &destination, "-l");
 }
 

@@ -11,7 +11,7 @@
 #include "tool/cmdline.h"
 #include "tool/tool.h"
 
-enum { COMMAND_SIZE = 1024 };
+enum { COMMAND_SIZE = 4096 };
 
 /* A terminal is a character device, as is /dev/null, which also replaces a closed descriptor. */
 static bool
@@ -22,29 +22,38 @@ has_standard_input(void)
 	return fstat(STDIN_FILENO, &st) == 0 && !S_ISCHR(st.st_mode);
 }
 
-static void
-append(char command[COMMAND_SIZE], const char *option, const char *value)
+/* Returns the number of values that were appended. */
+static size_t
+append(char line[COMMAND_SIZE], const char *option, const char *value)
 {
-	size_t len = strlen(command);
+	size_t len = strlen(line);
 
 	if (value != NULL)
-		snprintf(command + len, COMMAND_SIZE - len, " %s%s", option, *value != '\0' ? value : "\"\"");
+		snprintf(line + len, COMMAND_SIZE - len, " %s%s", option, cmdline_word(value));
+	return value != NULL;
 }
 
+/* Only a terminal is shown all options, because their values may be secrets that must not reach a log. */
 static _Noreturn void
 suggest_input(const struct destination_options *destination, const char *other_input)
 {
 	char command[COMMAND_SIZE], operands[COMMAND_SIZE] = "";
+	size_t shown;
+	char mark;
 
 	strlcpy(command, tool_name(), sizeof command);
-	append(command, "-q ", destination->queue);
-	append(command, "-e ", destination->exchange);
-	append(command, "-r ", destination->routing_key);
-	if (tool_has_terminal())	/* with all of its options, which may select another broker */
+	shown = append(command, "-q ", destination->queue);
+	shown += append(command, "-e ", destination->exchange);
+	shown += append(command, "-r ", destination->routing_key);
+	if (tool_has_terminal())
 		strlcpy(command, cmdline_options(), sizeof command);
-	append(operands, "", destination->operands);
-	tool_usage("nothing to send: standard input is read only on request; use '%s%s -' or '%s %s%s'", command,
-	    operands, command, other_input, operands);
+	append(operands, "", destination->key_operand);
+	if (destination->header_operands)
+		strlcat(operands, " NAME=VALUE --", sizeof operands);
+	mark = strchr(command, '\'') != NULL || strchr(operands, '\'') != NULL ? '"' : '\'';
+	tool_usage("nothing to send: standard input is read only on request; use %c%s%s -%c or %c%s %s%s%c%s",
+	    mark, command, operands, mark, mark, command, other_input, operands, mark,
+	    !tool_has_terminal() && opt_count_given() > shown ? ", and keep any other options" : "");
 }
 
 void

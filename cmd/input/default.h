@@ -8,7 +8,8 @@
 /* Where the user said that messages should go; NULL: not given. */
 struct destination_options {
 	const char	*queue, *exchange, *routing_key;
-	const char	*operands;	/* what precedes the message's words, such as a key */
+	const char	*key_operand;		/* a routing key that precedes the message's words */
+	bool		 header_operands;	/* NAME=VALUE pairs and "--" precede them */
 };
 
 /*

@@ -31,6 +31,16 @@ cmdline_quote(const char *word)
 	return text;
 }
 
+const char *
+cmdline_word(const char *word)
+{
+	static char *text;
+
+	free(text);
+	text = cmdline_quote(word);
+	return text != NULL ? text : "...";
+}
+
 /* A value that may have a password becomes a placeholder. */
 static char *
 quote_without_secret(const char *previous, const char *word)

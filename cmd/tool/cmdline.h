@@ -8,6 +8,7 @@
 #include "tool/opt.h"
 
 char	*cmdline_quote(const char *word);	/* for a shell; to be freed; NULL: no memory */
+const char *cmdline_word(const char *word);	/* the same for a message; valid until the next call */
 
 /* Call before parsing, which modifies the arguments.  Returns false if memory is short. */
 bool	cmdline_save(const char *name, int argc, char *argv[]);

@@ -76,3 +76,20 @@ bind_to() { # TYPE KEY [ARGUMENTS]
 	run -0 receive -q "$q" -c 2 -W 30 -F '%r %{app-id} %{severity} %s\n'
 	[ "$output" = $'Disk backup notice full\ncron.error backup error Disk full' ]
 }
+
+@test "a suggested command is quoted, and says if options are left out" {
+	run -64 send -q 'a;b' <<<hi
+	[[ $output == *"use \"send -q 'a;b' -\" or \"send -q 'a;b' -l\" (see "* ]]
+	run -64 send -e '' -r "it's" <<<hi
+	[[ $output == *"use \"send -e '' -r 'it'\\''s' -\" or "* ]]
+	run -64 emit_log_topic 'a b' <<<hi
+	[[ $output == *"use \"emit_log_topic 'a b' -\" or \"emit_log_topic -l 'a b'\""* ]]
+	run -64 emit_log_headers a=b <<<hi
+	[[ $output == *"use 'emit_log_headers NAME=VALUE -- -' or "* ]]
+	for option in --vhost=secret "--url=amqp://app:secret@127.0.0.1:1" --context=secret --port=1; do
+		run -64 send -q "$q" "$option" <<<hi
+		[[ $output == *"'send -q $q -l', and keep any other options (see "* && $output != *secret* ]]
+	done
+	run -64 typed 'echo hi | emit_log_topic -p cron.err'
+	[[ $output == *"use 'emit_log_topic -p cron.err -' or 'emit_log_topic -p cron.err -l' (see "* ]]
+}
