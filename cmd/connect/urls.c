@@ -13,6 +13,7 @@
 #include "tool/encoding.h"
 
 #define WHITE_SPACE " \t\r\n"
+#define BEFORE_URL WHITE_SPACE "\"'"
 
 void
 urls_hide_variables(void)
@@ -86,21 +87,53 @@ add(struct urls *urls, const char *url, struct rmq_error *error)
 	return true;
 }
 
-/* Cuts the list after its first URL; what follows, or NULL. */
+/* The first such separator that a URL follows, or else the end of the list. */
 static char *
-cut(char *list)
+find_separator(char *list, char separator)
 {
-	char *comma = list, *url;
+	for (char *at = list; (at = strchr(at, separator)) != NULL; at++) {
+		const char *url = at + 1 + strspn(at + 1, BEFORE_URL);
 
-	while ((comma = strchr(comma, ',')) != NULL) {
-		comma++;
-		url = comma + strspn(comma, WHITE_SPACE "\"'");
-		if (strncasecmp(url, "amqp://", 7) == 0 || strncasecmp(url, "amqps://", 8) == 0) {
-			comma[-1] = '\0';
-			return comma;
-		}
+		if (strncasecmp(url, "amqp://", 7) == 0 || strncasecmp(url, "amqps://", 8) == 0)
+			return at;
 	}
-	return NULL;
+	return list + strlen(list);
+}
+
+static bool
+has_url(char *value)
+{
+	return value != NULL && *find_separator(value, ';') != '\0';
+}
+
+/* Whether this is one valid URL, whose ";amqp://" belongs to a password or to the connection's name. */
+static bool
+embeds_url(const char *url)
+{
+	struct rmq_error error;
+	struct rmq_uri u;
+	bool embeds = rmq_uri_parse(&u, url, &error) &&
+	    (has_url(u.password) || has_url(u.key_password) || has_url(u.connection_name));
+
+	rmq_uri_free(&u);
+	return embeds;
+}
+
+/* Cuts the list after its first URL, and stores the byte that stood there.  Returns what follows, or NULL. */
+static char *
+cut(char *list, char *separator)
+{
+	char *end = find_separator(list, ',');
+
+	*separator = *end;
+	*end = '\0';
+	if (has_url(list) && !embeds_url(list + strspn(list, BEFORE_URL))) {
+		*end = *separator;
+		end = find_separator(list, ';');
+		*separator = ';';
+		*end = '\0';
+	}
+	return *separator != '\0' ? end + 1 : NULL;
 }
 
 void
@@ -126,27 +159,27 @@ urls_hide_in_text(char *text)
 void
 urls_hide(char *list)
 {
-	char *url, *next;
+	char *url, *next, separator;
 
 	for (url = list; url != NULL; url = next) {
-		next = cut(url);
+		next = cut(url, &separator);
 		rmq_uri_hide(url);
 		if (next != NULL)
-			next[-1] = ',';
+			next[-1] = separator;
 	}
 }
 
 bool
 urls_add(struct urls *urls, const char *list, struct rmq_error *error)
 {
-	char *copy = strdup(list), *url, *next;
+	char *copy = strdup(list), *url, *next, separator;
 	size_t len = strlen(list);
 	bool ok = true;
 
 	if (copy == NULL)
 		return rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");
 	for (url = urls_trim(copy); url != NULL && ok; url = next) {
-		next = cut(url);
+		next = cut(url, &separator);
 		ok = add(urls, urls_trim(url), error);
 	}
 	explicit_bzero(copy, len);

@@ -16,9 +16,8 @@ struct urls {
 };
 
 /*
- * Adds one URL or several with commas between them.  A comma ends a URL only if
- * another one follows: hosts have commas between them too.  false: the error
- * says what is wrong, without a secret.
+ * Adds one URL or several with commas or, as Celery has it, semicolons between them.  These end a URL only if another
+ * one follows: hosts have commas between them too.  false: the error says what is wrong, without a secret.
  */
 bool	urls_add(struct urls *, const char *list, struct rmq_error *);
 /* Overwrites what is secret in a list that was copied, as rmq_uri_hide() does, so that argv does not show it. */

@@ -5,6 +5,7 @@ bats_require_minimum_version 1.5.0
 load ../broker
 
 setup_file() { new_vhost; }
+teardown() { end_spawned; }
 
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
@@ -90,4 +91,38 @@ sends_silently() { # OPTION...
 		run -78 send "$option" x
 		[[ $output == *"it is UTF-16 text; save it as UTF-8"* ]]
 	done
+}
+
+@test "semicolons separate URLs, as for Celery" {
+	sends_silently -u "amqp://guest:guest@127.0.0.1:1//;$AMQP_URL"
+	AMQP_URL="amqp://127.0.0.1:1?heartbeat=5; amqp://127.0.0.1:1,$AMQP_URL;amqp://127.0.0.1:1" sends_silently
+	run -78 send -u "amqps://${AMQP_URL##*@}?cacertfile=absent;amqps://app:secret@127.0.0.1:1?cacertfile=absent" x
+	[[ $output == *'cannot read certificates from absent: '* ]]
+}
+
+@test "a list with semicolons is hidden among the arguments" {
+	mkfifo fifo
+	spawn sender send -q listed -l -f fifo -u "amqp://a:Secret@127.0.0.1:1//;amqp://b:Secret@127.0.0.1:1//;$AMQP_URL"
+	exec 7>fifo
+	echo one >&7
+	await 30 holds 1 listed
+	# shellcheck disable=SC2154 # set by spawn
+	grep -aq 'amqp://a:xxxxxx@127.0.0.1:1//;amqp://b:xxxxxx@127.0.0.1:1//;amqp' "/proc/$sender_pid/cmdline"
+	exec 7>&-
+	expect_status 0 sender
+}
+
+@test "a password or a connection's name may still contain a semicolon and a URL" {
+	run -77 send -u "amqp://guest:a;amqp://b@${AMQP_URL##*@}" x
+	sends_silently -u "$AMQP_URL?connection_name=a;amqp://not:a:url"
+}
+
+@test "a path beyond the virtual host is refused with both remedies" {
+	local encode='a / in the name of a virtual host must be written as %2f'
+	for path in %2f/messages shop/; do
+		run -64 send -u "amqp://127.0.0.1:1/$path" x
+		[[ $output == *"the path must end after the virtual host, so remove its last / and what follows; $encode"* ]]
+	done
+	run -64 send -u amqp://127.0.0.1:1//shop x
+	[[ $output == *"$encode"* && $output != *remove* ]]
 }

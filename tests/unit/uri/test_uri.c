@@ -120,8 +120,11 @@ static const struct {
 	{ "amqp://h#f", "a fragment is not allowed (a # itself is written as %23)" },
 	{ "amqp://h/v#", "a fragment is not allowed (a # itself is written as %23)" },
 	{ "amqp://h?heartbeat=1#f", "a fragment is not allowed (a # itself is written as %23)" },
-	{ "amqp://h/a/b", "a / in the name of a virtual host must be written as %2f" },
-	{ "amqp://h/v/", "a / in the name of a virtual host must be written as %2f" },
+	{ "amqp://h//v", "a / in the name of a virtual host must be written as %2f" },
+	{ "amqp://h/a/b", "the path must end after the virtual host, so remove its last / and what follows; "
+	    "a / in the name of a virtual host must be written as %2f" },
+	{ "amqp://h/v/", "the path must end after the virtual host, so remove its last / and what follows; "
+	    "a / in the name of a virtual host must be written as %2f" },
 	{ "amqp://::1", "a host has more than one colon (put an IPv6 address in brackets)" },
 	{ "amqp://h:1:2", "a host has more than one colon (put an IPv6 address in brackets)" },
 	{ "amqp://[::1", "a [ has no ]" },
