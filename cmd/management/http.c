@@ -230,6 +230,16 @@ describe(CURLcode code, const char *details)
 	return *details != '\0' ? details : curl.strerror(code);
 }
 
+/* A wrong host name has the same code, but leaves the result of the chain's verification at 0 (valid) or 1 (unset). */
+static bool
+is_untrusted(CURLcode code)
+{
+	long result = 0;
+
+	curl.getinfo(handle, CURLINFO_SSL_VERIFYRESULT, &result);
+	return code == CURLE_PEER_FAILED_VERIFICATION && result > 1;
+}
+
 static bool
 explain(CURLcode code, const char *details, struct rmq_error *error)
 {
@@ -238,7 +248,7 @@ explain(CURLcode code, const char *details, struct rmq_error *error)
 
 	if (is_cut_handshake(code, details))
 		return rmq_fail(error, RMQ_UNAVAILABLE, 0, "the server closed the connection during the TLS handshake");
-	if (code == CURLE_PEER_FAILED_VERIFICATION && strstr(details, "certificate problem") != NULL)
+	if (is_untrusted(code))
 		return rmq_fail(error, status, 0, "%s; pass the server's CA with --tls-ca", text);
 	if (*proxy_variable == '\0')
 		return rmq_fail(error, status, 0, "%s", text);
@@ -254,6 +264,7 @@ http_send(const struct http_request *request, struct http_response *response, st
 	struct curl_slist connect_to = { (char *)request->connect_to, NULL };
 	char details[CURL_ERROR_SIZE] = "";
 	CURLcode code;
+	bool ok;
 
 	if (handle == NULL)
 		load();
@@ -272,8 +283,9 @@ http_send(const struct http_request *request, struct http_response *response, st
 	code = curl.perform(handle);
 	*response = (struct http_response){ .body = { body.len, body.data } };
 	curl.getinfo(handle, CURLINFO_RESPONSE_CODE, &response->status);
+	ok = code == CURLE_OK || explain(code, details, error);
 	curl.reset(handle);
-	return code == CURLE_OK || explain(code, details, error);
+	return ok;
 }
 #else
 #define NOT_BUILT "this build was made without it; use a package, or build with its headers"

@@ -69,6 +69,8 @@ load_trust(struct tls *t, const struct tls_options *o, struct rmq_error *e)
 		if (SSL_CTX_load_verify_locations(t->context, o->cacertfile, NULL) != 1)
 			return rmq_fail(e, RMQ_CONFIG, 0, "cannot read certificates from %s: %s", o->cacertfile,
 			    reason());
+		/* As in curl, a certificate in this file is trusted even if it is not a root. */
+		X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(t->context), X509_V_FLAG_PARTIAL_CHAIN);
 	} else if (o->verify && SSL_CTX_set_default_verify_paths(t->context) != 1)
 		return fail_to_start(e);
 	SSL_CTX_set_verify(t->context, o->verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, NULL);

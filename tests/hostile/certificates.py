@@ -28,13 +28,22 @@ def authority(name):
 
 
 @functools.lru_cache
-def certificate(name, *extensions, issuer="ours", kind=CURVE, digest="-sha256"):
+def certificate(name, *extensions, issuer="ours", kind=CURVE, digest="-sha256", subject="x"):
     """Files NAME.pem and NAME.key."""
-    authority(issuer)
+    if not (HERE / f"{issuer}.pem").exists():
+        authority(issuer)
     (HERE / f"{name}.ext").write_text("\n".join(extensions or (NAMES,)) + "\n")
-    openssl("req", *kind, "-nodes", "-keyout", f"{name}.key", "-out", f"{name}.csr", "-subj", "/CN=x")
+    openssl("req", *kind, "-nodes", "-keyout", f"{name}.key", "-out", f"{name}.csr", "-subj", f"/CN={subject}")
     openssl("x509", "-req", "-in", f"{name}.csr", "-CA", f"{issuer}.pem", "-CAkey", f"{issuer}.key", "-CAcreateserial",
             "-out", f"{name}.pem", "-days", "2", "-extfile", f"{name}.ext", digest)
+    return name
+
+
+def chain(name):
+    """A certificate from the intermediate authority NAME-ca.pem, followed by that one's."""
+    issuer = certificate(f"{name}-ca", "basicConstraints=critical,CA:TRUE", subject=f"{name}-ca")
+    with (HERE / f"{certificate(name, issuer=issuer)}.pem").open("a") as file:
+        file.write((HERE / f"{issuer}.pem").read_text())
     return name
 
 

@@ -8,7 +8,7 @@ import time
 import warnings
 
 import wire
-from certificates import HERE, certificate, nothing_in_openssl, server
+from certificates import HERE, certificate, chain, nothing_in_openssl, server
 from scene import RECEIVE_2, SEND, SEND_2, Scene
 
 warnings.simplefilter("ignore", DeprecationWarning)  # of old versions, which are meant
@@ -20,6 +20,7 @@ RSA = ("-newkey", "rsa:2048")
 GOOD = certificate("good")
 OTHER = certificate("other", issuer="theirs")
 WRONG = certificate("wrong", "subjectAltName=DNS:elsewhere.example")
+CHAINED = chain("chained")
 MINE = f"&certfile={HERE}/{certificate('mine')}.pem&keyfile={HERE}/mine.key"
 THEIRS = f"&certfile={HERE}/{OTHER}.pem&keyfile={HERE}/{OTHER}.key"
 
@@ -99,6 +100,12 @@ SCENES = [
     scene("honest", server(GOOD), 0),
     scene("honest, TLS 1.2", server(GOOD, VERSION.TLSv1_2), 0),
     scene("the system's authorities", server(GOOD), 76, UNTRUSTED, url=PLAIN_URL),
+    scene("an intermediate authority's root", server(CHAINED), 0),
+    scene("an intermediate authority", server(CHAINED), 0, url=PLAIN_URL + f"?cacertfile={HERE}/chained-ca.pem"),
+    scene("an intermediate authority that issued another certificate", server(GOOD), 76, UNTRUSTED,
+          url=PLAIN_URL + f"?cacertfile={HERE}/chained-ca.pem"),
+    scene("an intermediate authority among the system's", server(CHAINED), 76, UNTRUSTED, url=PLAIN_URL,
+          env={"SSL_CERT_FILE": f"{HERE}/chained-ca.pem"}),
     shown("of another authority", issuer="theirs", line=UNTRUSTED),
     shown("of another host", "subjectAltName=DNS:elsewhere.example"),
     shown("of every host", "subjectAltName=DNS:*"),

@@ -110,6 +110,16 @@ ready_is() { # COUNT ARG...
 	SSL_CERT_FILE=$tls/ca.pem SSL_CERT_DIR=$PWD/trusted run -76 queue list --tls-ca "$tls/other-ca.pem"
 }
 
+@test "the hint for --tls-ca is not given for a wrong host name" {
+	cp "$tls/ca.pem" .
+	openssl req -new -key "$tls/server.key" -subj /CN=elsewhere.example |
+		openssl x509 -req -CA ca.pem -CAkey "$tls/ca.key" -CAcreateserial -out elsewhere.pem
+	spawn server openssl s_server -www -accept "127.0.0.1:$spare" -cert elsewhere.pem -key "$tls/server.key"
+	await_log ACCEPT server.out
+	run -76 queue list --management-url "https://127.0.0.1:$spare" --tls-ca ca.pem
+	[[ $output == *elsewhere.example* && $output != *--tls-ca* ]]
+}
+
 @test "HTTP 429 is temporary" {
 	touch limit
 	AMQP_MANAGEMENT_URL+=/limited
