@@ -60,17 +60,28 @@ report_nacked(struct sender *s)
 	    s->target->name, (uintmax_t)s->counts.nacked, (uintmax_t)s->counts.accepted, which(s, s->first_nacked));
 }
 
+/* Counts all that is in the reject file.  If all were unroutable, or all nacked, other reports say more. */
 static void
 report_rejected(struct sender *s)
 {
-	sender_fail(s, s->rejected_status, "cannot send %ju of %ju messages: they are in '%s'",
-	    (uintmax_t)(s->counts.refused + s->bad), (uintmax_t)(s->counts.accepted + s->bad), s->rejects.name);
+	uint64_t invalid = s->counts.refused + s->bad, nacked = s->counts.nacked;
+	uint64_t returned = s->target->route == ROUTE_YES ? s->counts.returned : 0, all = invalid + returned + nacked;
+	char causes[160] = "";
+
+	if (all == returned || all == nacked)
+		return;
+	if (all > invalid)
+		snprintf(causes, sizeof causes, " (%ju invalid, %ju unroutable, %ju refused by a queue)",
+		    (uintmax_t)invalid, (uintmax_t)returned, (uintmax_t)nacked);
+	sender_fail(s, invalid > 0 ? s->rejected_status : EX_NOUSER,
+	    "cannot send %ju of %ju messages%s: they are in '%s'", (uintmax_t)all,
+	    (uintmax_t)(s->counts.accepted + s->bad), causes, s->rejects.name);
 }
 
 static void
 report(struct sender *s)
 {
-	if (s->skip && s->counts.refused + s->bad > 0)
+	if (s->skip)
 		report_rejected(s);
 	if (s->counts.returned > 0 && s->target->route == ROUTE_YES)
 		report_returned(s);

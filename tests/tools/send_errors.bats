@@ -474,3 +474,24 @@ interrupted() { # LOG
 	expect_status 143 sender
 	exec 7>&-
 }
+
+@test "the count of skipped records is that of the reject file, and names each cause" {
+	cd "$BATS_TEST_TMPDIR"
+	declare_queue counted
+	printf '%s\n' nowhere:1 counted:2 plain nowhere:4 >input
+	run -65 send -e '' -K : -f input --on-error=skip --reject-file bad
+	[ "${lines[1]}" = "send: cannot send 3 of 4 messages (1 invalid, 2 unroutable, 0 refused by a queue): they are in 'bad'" ]
+	[ "$(wc -l <bad)" -eq 3 ]
+	run -65 send -e '' -K : -f input --on-error=skip --reject-file tolerant --require-route=warn
+	[[ $output == *"send: cannot send 1 of 4 messages: they are in 'tolerant'"* ]]
+	[ "$(<tolerant)" = plain ]
+}
+
+# bats test_tags=slow
+@test "unroutable and nacked records are counted together" {
+	cd "$BATS_TEST_TMPDIR"
+	declare_queue closed '{"x-max-length": 0, "x-overflow": "reject-publish"}'
+	run -67 send -e '' -K : --retry-time 1 --on-error=skip --reject-file bad <<<$'closed:1\nnowhere:2'
+	[[ $output == *"cannot send 2 of 2 messages (0 invalid, 1 unroutable, 1 refused by a queue): they are in 'bad'"* ]]
+	[ "$(wc -l <bad)" -eq 2 ]
+}
