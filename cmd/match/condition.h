@@ -65,5 +65,7 @@ char	*condition_explain(struct condition *condition, enum condition_verdict verd
 /* For the end of a run: warns if no message had the field, or none with the operand's type. */
 void	condition_report(const struct condition *condition);
 void	condition_warn_of_doubt(const struct condition *condition);	/* if it has one */
+/* Warns, once in a run, if both conditions require a value of the same field, and the values differ. */
+void	condition_warn_of_conflict(const struct condition *a, const struct condition *b);
 
 #endif

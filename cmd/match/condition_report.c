@@ -3,7 +3,9 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "match/compare.h"
 #include "match/condition.h"
 #include "match/memory.h"
 #include "tool/tool.h"
@@ -83,4 +85,29 @@ condition_warn_of_doubt(const struct condition *c)
 	else if (c->unquoted != NULL)
 		tool_warn("warning: the typographic quotes around '%s' are part of the value; use plain quotes",
 		    c->unquoted);
+}
+
+static bool
+require_same_field(const struct condition *a, const struct condition *b)
+{
+	const struct selector *x = &a->selector, *y = &b->selector;
+
+	return a->test == TEST_EQUAL && b->test == TEST_EQUAL && !a->negated && !b->negated &&
+	    (strcmp(x->name, y->name) == 0 || (x->field.property != NULL && x->field.property == y->field.property));
+}
+
+void
+condition_warn_of_conflict(const struct condition *a, const struct condition *b)
+{
+	static bool warned;
+	struct rmq_bytes x = operand_text(&a->operand), y = operand_text(&b->operand);
+	int order = compare_bytes(x, y);
+
+	if (warned || !require_same_field(a, b) || order == 0 ||
+	    ((compare_numbers(x, y, &order) || compare_dates(x, y, &order)) && order == 0))
+		return;
+	warned = true;
+	tool_warn("warning: all conditions must hold, but '%s' cannot be both '%s' and '%s'; "
+	    "to select from a list of values, use --judge", a->selector.name, a->operand.text.data,
+	    b->operand.text.data);
 }

@@ -33,6 +33,8 @@ match_prepare(const struct match_list *list, enum match_action action)
 		if (action >= MATCH_DELETE_DRY_RUN && c->negated && c->doubt != NULL)
 			tool_usage("the filter on '%s' could delete every message: %s", c->selector.name, c->doubt);
 		condition_warn_of_doubt(c);
+		for (size_t j = 0; j < i; j++)
+			condition_warn_of_conflict(list->items[j], c);
 		redirect_check(c, action == MATCH_DELETE);
 		c->cautious = action != MATCH_PRINT && c->negated;
 		c->deletes = action >= MATCH_DELETE_DRY_RUN;

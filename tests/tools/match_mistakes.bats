@@ -196,3 +196,17 @@ fails() { # REASON OPTION...
 @test "generated mistakes are never both harmful and silent" {
 	"$BATS_TEST_DIRNAME/misspell.py" "$q" 30
 }
+
+@test "two values for one field get one warning" {
+	warning="warning: all conditions must hold, but 'region' cannot be both 'eu' and 'us';"
+	warning+=' to select from a list of values, use --judge'
+	run peek --filter region=eu --filter .ok=true --filter region=us --filter region=asia
+	[ "$(grep 'must hold' <<<"$output")" = "receive: $warning" ]
+	run move --discard --filter region=eu --filter 'region: us' "$q"
+	[ "${lines[0]}" = "move: $warning" ]
+	run peek --filter content-type=a --filter content_type=b
+	[[ $output == *"'content-type' cannot be both 'a' and 'b'"* ]]
+	run -0 peek --filter region=eu --filter region=eu --filter 'region!=us' --filter 'region~e*' \
+		--filter .total=120 --filter .total=120.0 --filter '.total>3'
+	[ "$output" = "$body" ]
+}
