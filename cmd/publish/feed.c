@@ -41,6 +41,10 @@ open_envelope(struct sender *s, struct rmq_bytes record, struct rmq_error *why)
 	if (m->exchange.data == NULL && m->routing_key.data == NULL)
 		return rmq_fail(why, RMQ_BAD_RECORD, 0,
 		    "the envelope has no exchange or routing key; add -q, -e or -r");
+	if (env->undefined_header && !s->warned_of_undefined)
+		tool_warn("warning: a header in %s is sent as the text \"undefined\", which the management API writes "
+		    "for null; see rmq help formats", source_place(&s->in, s->in.records));
+	s->warned_of_undefined |= env->undefined_header;
 	m->body = env->body;
 	m->properties = properties_complete(&env->properties);
 	return m->properties != NULL || rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
@@ -86,6 +90,7 @@ publish_record(struct sender *s, struct rmq_bytes record)
 		s->empty_lines++;
 	} else if (make_message(s, record, &why) && (rmq_failed(s->mq) || rmq_publish(s->mq, &s->message, &why))) {
 		rate_spend(&s->rate);
+		key_check(&s->in, s->message.routing_key);
 	} else if (why.status == RMQ_BAD_RECORD) {
 		s->bad++;
 		ledger_reject(s, number, EX_DATAERR, why.text, strlen(why.text));

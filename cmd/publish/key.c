@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 /* See key.h. */
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "input/options.h"
+#include "input/source.h"
 #include "publish/due.h"
 #include "publish/key.h"
 #include "tool/encoding.h"
+#include "tool/escape.h"
 #include "tool/tool.h"
 
 static const char	*fallback_key;
@@ -54,6 +57,40 @@ key_start(struct target *target, const char *default_key)
 	next_prepare = target->prepare;
 	target->prepare = split;
 	target->routing_key = NULL;
+}
+
+/* A quote at the start suffices, because the delimiter may have cut a quoted field in two. */
+static const char *
+find_mistake(struct rmq_bytes key)
+{
+	const unsigned char *text = key.data;
+
+	if (key.len == 0)
+		return "is empty";
+	if (text[0] == '"' || text[0] == '\'')
+		return "is quoted";
+	if (text[0] == ' ' || text[key.len - 1] == ' ')
+		return "begins or ends with a blank";
+	for (size_t i = 0; i < key.len; i++)
+		if (text[i] < ' ' || text[i] == 0x7f)
+			return "has a control character";
+	return NULL;
+}
+
+void
+key_check(const struct input *in, struct rmq_bytes key)
+{
+	static bool warned;
+	const char *mistake;
+	char *shown;
+
+	if (!input_options.keyed || warned || key.data == fallback_key || (mistake = find_mistake(key)) == NULL)
+		return;
+	warned = true;
+	shown = escape(key.data, key.len);
+	tool_warn("warning: the routing key '%s' in %s %s; -K does not read CSV, and sends each key as it is",
+	    shown != NULL ? shown : "...", source_place(in, in->records), mistake);
+	free(shown);
 }
 
 bool

@@ -3,6 +3,7 @@
 #ifndef PUBLISH_KEY_H
 #define PUBLISH_KEY_H
 
+#include "input/input.h"
 #include "publish/publish.h"
 
 /*
@@ -10,6 +11,8 @@
  * default_key is for records without the delimiter; if it is NULL, they are bad records.
  */
 void	key_start(struct target *target, const char *default_key);
+/* Warns, once in a run, if the key that was split from the latest record is probably not the one that was meant. */
+void	key_check(const struct input *in, struct rmq_bytes key);
 /* Whether the record is an empty line for which there is no key. */
 bool	key_skips(struct rmq_bytes record);
 

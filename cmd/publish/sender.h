@@ -36,6 +36,7 @@ struct sender {
 	const char		*spool;		/* a folder for the message if no broker takes it now, or NULL */
 	bool			 behind;	/* others wait there, so it is not even tried */
 	struct rmq_envelope	*envelope;	/* what the records are, or NULL */
+	bool			 warned_of_undefined;	/* see rmq_envelope.undefined_header */
 	struct rate		 rate;
 	struct replay		 replay;
 	uint64_t		 input_size;

@@ -8,6 +8,7 @@
 
 #include "tool/opt.h"
 #include "tool/quantity.h"
+#include "tool/tool.h"
 
 const char opt_no_memory[] = "out of memory";
 
@@ -215,6 +216,10 @@ opt_delimiter(const struct opt *o, char *arg)
 		byte = (unsigned char)arg[0];
 	if (byte == -1)
 		return "not one byte (a character, \\n, \\t, \\0 or \\xNN)";
+	/* The shell turns an unquoted \t into t, and \0 into 0. */
+	if (arg[1] == '\0' && byte < 0x80 && (isalpha(byte) || byte == '0'))
+		tool_warn("warning: the delimiter is the character %c; put quotes around an escape such as '\\t', "
+		    "or write '\\x%02x' to silence this", byte, (unsigned)byte);
 	*(int *)o->to = byte;
 	return NULL;
 }

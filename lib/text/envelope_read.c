@@ -182,8 +182,8 @@ check_size(const struct json_reader *r, const json_t *json, size_t size)
 	const json_t *wanted = json_object_get(json, "payload_bytes");
 
 	return wanted == NULL || json_integer_value(wanted) == (json_int_t)size ||
-	    rmq_fail(r->error, r->bad, 0, "payload has %zu bytes, payload_bytes says %lld",
-		size, (long long)json_integer_value(wanted));
+	    rmq_fail(r->error, r->bad, 0, "payload has %zu bytes, payload_bytes says %lld; "
+		"if you edited the payload, delete payload_bytes", size, (long long)json_integer_value(wanted));
 }
 
 static const struct member {
@@ -260,6 +260,21 @@ convert_if_foreign(struct parsed *p, const struct json_reader *r)
 }
 
 static bool
+contains_undefined(json_t *json)
+{
+	const char *name;
+	json_t *member;
+
+	json_object_foreach(json, name, member)
+		if (contains_undefined(member))
+			return true;
+	for (size_t i = 0; i < json_array_size(json); i++)
+		if (contains_undefined(json_array_get(json, i)))
+			return true;
+	return is_text(json, "undefined");
+}
+
+static bool
 read_message(struct parsed *p, const struct json_reader *r)
 {
 	struct rmq_envelope *to = &p->envelope;
@@ -267,6 +282,8 @@ read_message(struct parsed *p, const struct json_reader *r)
 	if (!convert_if_foreign(p, r) || !check_members(r, p->json))
 		return false;
 	to->received_at = (int64_t)(json_number_value(json_object_get(p->json, "received_at")) * 1000 + 0.5);
+	to->undefined_header = json_object_get(p->json, "message_count") != NULL &&
+	    contains_undefined(json_object_get(json_object_get(p->json, "properties"), "headers"));
 	return read_address(r, "exchange", p->json, &to->exchange) &&
 	    read_address(r, "routing_key", p->json, &to->routing_key) &&
 	    read_address(r, "queue", p->json, &to->queue) &&

@@ -194,3 +194,34 @@ rabtap_message() { # BODY
 	run -0 on_terminal "send -q $q -l -f input"
 	[[ $output == *"hint: input starts with a byte order mark, which -l keeps in the first message"* ]]
 }
+
+@test "a null header in a dump of the management API gets one warning, and jq restores it" {
+	need_control management
+	for _ in 1 2; do send -q "$q" -H 'eta:json=null' -H 'timelimit:json=[null,5]' undefined; done
+	login=${AMQP_URL#*://}
+	curl -sSf -u "${login%%@*}" -d '{"count":2,"ackmode":"ack_requeue_false","encoding":"auto"}' \
+		"$("$broker" management-url)/api/queues/${VHOST:-%2F}/$q/get" >dump
+	run -0 send -J -q "$q.raw" -f dump
+	warning='is sent as the text "undefined", which the management API writes for null; see rmq help formats'
+	[ "$output" = "send: warning: a header in line 1 of dump $warning" ]
+	jq '(.[].properties.headers? | .. | select(. == "undefined")) = null' dump >mended
+	run -0 send -J -q "$q" -f mended
+	[ -z "$output" ]
+	[ "$(receive -q "$q" -c 1 -F '%h %s')" = '{"eta":null,"timelimit":[null,5]} undefined' ]
+}
+
+@test "the text undefined is suspect at any depth of a dump's headers, but not in other envelopes" {
+	envelope='"payload":"a","properties":{"headers":{"a":[{"b":"undefined"}]}}'
+	run -0 send -J -q "$q" <<<"{$envelope,\"message_count\":0}"
+	[[ $output == *'is sent as the text "undefined"'* ]]
+	run -0 send -J -q "$q" <<<"{$envelope}"
+	[ -z "$output" ]
+}
+
+@test "an edited payload is sent once payload_bytes is deleted" {
+	echo '{"payload":"edited","payload_bytes":117}' >input
+	run -65 send -J -q "$q" -f input
+	[[ ${lines[0]} == *'payload_bytes says 117; if you edited the payload, delete payload_bytes' ]]
+	jq 'del(.payload_bytes)' input | send -J -q "$q"
+	queue_has edited
+}

@@ -27,7 +27,7 @@ arrived() { # KEY=BODY...
 	printf 'a.b:Login: root\n:no key\nempty:\n ö : \0\xff\r\nlast:line' >input
 	for sender in send emit_log_topic; do
 		run -0 "$sender" -e "$q" -K : --rate 1000 <input
-		[ -z "$output" ]
+		[[ $output == "$sender: warning: the routing key '' in line 2 of standard input is empty; "* ]]
 		arrived 'a.b=Login: root' '=no key' empty= ' ö = \0\xff\r' last=line
 	done
 	queue bind "$q" amq.direct "$q"
@@ -160,4 +160,36 @@ arrived() { # KEY=BODY...
 		run -64 send -u amqp://127.0.0.1:1 -e "$q" "$option" : x
 		[[ $output == *'cannot use --tls-key'* ]]
 	done
+}
+
+@test "the first suspicious key gets a warning, and is sent as it is" {
+	local advice='-K does not read CSV, and sends each key as it is'
+	while IFS='|' read -r key mistake; do
+		printf '%b\n' 'grüß dich,1' "$key,2" '"again",3' >input
+		run -0 emit_log_topic -e "$q" -K , -f input
+		[ "$output" = "emit_log_topic: warning: the routing key '$key' in line 2 of input $mistake; $advice" ]
+		arrived 'grüß dich=1' "$key=2" '"again"=3'
+	done <<-'END'
+		"app.error"|is quoted
+		'app|is quoted
+		|is empty
+		app |begins or ends with a blank
+		 app|begins or ends with a blank
+		app\t|has a control character
+		a\0p|has a control character
+	END
+	run -0 send -e "$q" -r '' -K , <<<'no key'
+	[ -z "$output" ]
+}
+
+@test "a letter or 0 as a delimiter gets a warning" {
+	local advice="put quotes around an escape such as '\\t', or write '\\x74' to silence this"
+	run -0 send -e "$q" -K t <<<'atb'
+	[ "$output" = "send: warning: the delimiter is the character t; $advice" ]
+	run -0 send -e "$q" -r k -D 0 < <(printf 102)
+	[[ $output == 'send: warning: the delimiter is the character 0; '* ]]
+	run -0 send -e "$q" -K '\x74' <<<'atc'
+	[ -z "$output" ]
+	run -0 receive -q "$q" --until-empty -D n
+	[[ ${lines[0]} == 'receive: warning: the delimiter is the character n; '* && ${lines[1]} == bn1n2ncn ]]
 }
