@@ -10,6 +10,7 @@
 
 #include "connect/connect.h"
 #include "fleet/fleet.h"
+#include "tool/cmdline.h"
 #include "tool/spelling.h"
 #include "tool/tool.h"
 
@@ -59,7 +60,7 @@ unknown(const char *name, const char *word)
 	char near[128];
 
 	if (order(name) != -1)
-		tool_usage("the name of the fleet goes first: %s %s", word, name);
+		tool_usage("the name of the fleet goes first: %s %s", cmdline_word(word), name);
 	if (spelling_near(word, request_orders, REQUEST_DRAIN + 1, near, sizeof near))
 		tool_usage("there is no command '%s', did you mean %s?", word, near);
 	tool_usage("there is no command '%s': list, pause, resume or drain", word);

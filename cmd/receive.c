@@ -14,6 +14,7 @@
 #include "message/name.h"
 #include "output/options.h"
 #include "settle/wear.h"
+#include "tool/cmdline.h"
 #include "tool/tool.h"
 
 static struct opt_list queues;
@@ -78,7 +79,7 @@ main(int argc, char *argv[])
 
 	tool_start(&tool, &argc, &argv);
 	if (argc > 0)
-		tool_usage("takes no operands: for queue '%s' use -q %s", argv[0], argv[0]);
+		tool_usage("takes no operands: for queue '%s' use -q %s", argv[0], cmdline_word(argv[0]));
 	named = queues.count > 0;
 	choose_queues();
 	what = (struct consume){

@@ -19,6 +19,7 @@
 #include "message/name.h"
 #include "output/options.h"
 #include "settle/wear.h"
+#include "tool/cmdline.h"
 #include "tool/tool.h"
 #include "worker/input_options.h"
 #include "worker/outcome/reply.h"
@@ -83,7 +84,7 @@ set_up_all(struct worker *w)
 	if (w->command != NULL && (queues.count > 0 || w->command[1] != NULL || strchr(*w->command, '/') != NULL))
 		tool_usage("--setup runs no command: run this line once without the command, then without --setup");
 	if (w->command != NULL)
-		tool_usage("--setup runs no command: for queue '%s' use -q %s", *w->command, *w->command);
+		tool_usage("--setup runs no command: for queue '%s' use -q %s", *w->command, cmdline_word(*w->command));
 	QUEUES_FOREACH(q, w)
 		if (status == EX_OK)
 			status = setup(&config, q->name);

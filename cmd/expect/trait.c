@@ -120,6 +120,9 @@ traits_given(bool exact)
 		if (c == NULL)
 			continue;
 		condition_warn_of_doubt(c);
+		for (size_t j = 0; j < i; j++)
+			if (traits.all[j].condition != NULL)
+				condition_warn_of_conflict(traits.all[j].condition, c);
 		redirect_check(c, false);
 		c->cautious = exact || c->negated;
 	}

@@ -204,6 +204,8 @@ fails() { # REASON OPTION...
 	[ "$(grep 'must hold' <<<"$output")" = "receive: $warning" ]
 	run move --discard --filter region=eu --filter 'region: us' "$q"
 	[ "${lines[0]}" = "move: $warning" ]
+	run -1 expect -q "$q" -W 0.1 --filter region=eu -H region=us -- true
+	[ "${lines[0]}" = "expect: $warning" ]
 	run peek --filter content-type=a --filter content_type=b
 	[[ $output == *"'content-type' cannot be both 'a' and 'b'"* ]]
 	run -0 peek --filter region=eu --filter region=eu --filter 'region!=us' --filter 'region~e*' \

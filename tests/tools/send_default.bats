@@ -77,6 +77,15 @@ bind_to() { # TYPE KEY [ARGUMENTS]
 	[ "$output" = $'Disk backup notice full\ncron.error backup error Disk full' ]
 }
 
+@test "a name in advice is quoted for the shell" {
+	run -64 receive 'a;b'
+	[[ $output == *"use -q 'a;b' (see "* ]]
+	run -64 worker --setup 'a;b'
+	[[ $output == *"use -q 'a;b' (see "* ]]
+	run -64 fleet pause 'a;b'
+	[[ $output == *"goes first: 'a;b' pause (see "* ]]
+}
+
 @test "a suggested command is quoted, and says if options are left out" {
 	run -64 send -q 'a;b' <<<hi
 	[[ $output == *"use \"send -q 'a;b' -\" or \"send -q 'a;b' -l\" (see "* ]]
