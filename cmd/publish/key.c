@@ -71,6 +71,8 @@ find_mistake(struct rmq_bytes key)
 		return "is quoted";
 	if (text[0] == ' ' || text[key.len - 1] == ' ')
 		return "begins or ends with a blank";
+	if (memmem(text, key.len, "\xc2\xa0", 2) != NULL)
+		return "has a no-break space";
 	for (size_t i = 0; i < key.len; i++)
 		if (text[i] < ' ' || text[i] == 0x7f)
 			return "has a control character";

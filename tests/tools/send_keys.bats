@@ -180,6 +180,19 @@ arrived() { # KEY=BODY...
 	END
 	run -0 send -e "$q" -r '' -K , <<<'no key'
 	[ -z "$output" ]
+	run -0 send -e "$q" -K , <<<$'app\xc2\xa0,1'
+	[[ $output == *'has a no-break space'* ]]
+}
+
+@test "input whose lines end with CR alone gets a warning" {
+	printf 'a:1\rb:2\r' >input
+	run -0 send -e "$q" -K : -f input
+	[ "$output" = "send: warning: input has no LF, so all of it is one message; -D '\r' splits at CR" ]
+	run -0 send -e "$q" -K : -D '\r' -f input
+	[ -z "$output" ]
+	run -0 send -e "$q" -K : <<<$'c:3\r4'
+	[ -z "$output" ]
+	arrived 'a=1\rb:2\r' a=1 b=2 'c=3\r4'
 }
 
 @test "a letter or 0 as a delimiter gets a warning" {
