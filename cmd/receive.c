@@ -6,6 +6,8 @@
  * written.  Without a limit it goes on until a signal.
  */
 
+#include <string.h>
+
 #include "connect/connect.h"
 #include "consume/consume.h"
 #include "loop/limits.h"
@@ -78,6 +80,8 @@ main(int argc, char *argv[])
 	size_t i;
 
 	tool_start(&tool, &argc, &argv);
+	if (argc > 0 && strstr(argv[0], "://") != NULL)	/* it may have a password */
+		tool_usage("takes no operands: for a broker's URL use -u");
 	if (argc > 0)
 		tool_usage("takes no operands: for queue '%s' use -q %s", argv[0], cmdline_word(argv[0]));
 	named = queues.count > 0;

@@ -66,7 +66,8 @@ warn_if_recreated(struct worker_queue *q)
 		return;
 	q->created = false;
 	tool_warn("warning: queue '%s' was missing, and is created without a dead-letter exchange: messages that "
-	    "expire or overflow will not reach '%s.dead'; delete it and run worker --setup", q->name, q->name);
+	    "expire or overflow will not reach '%s.dead'; delete it and run worker --setup with the same options",
+	    q->name, q->name);
 }
 
 void

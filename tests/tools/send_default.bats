@@ -80,6 +80,8 @@ bind_to() { # TYPE KEY [ARGUMENTS]
 @test "a name in advice is quoted for the shell" {
 	run -64 receive 'a;b'
 	[[ $output == *"use -q 'a;b' (see "* ]]
+	run -64 receive amqp://app:secret@127.0.0.1:1
+	[ "$output" = "receive: takes no operands: for a broker's URL use -u (see receive --help)" ]
 	run -64 worker --setup 'a;b'
 	[[ $output == *"use -q 'a;b' (see "* ]]
 	run -64 fleet pause 'a;b'

@@ -323,7 +323,7 @@ with --delivery-limit" ]
 	drop "$queue.retry.500ms"
 	touch dropped
 	expect_status 67 w 90
-	grep -qx "worker: cannot move messages to '$queue.retry.500ms': the queue has been missing for a minute; run worker --setup" w.err
+	grep -qx "worker: cannot move messages to '$queue.retry.500ms': the queue has been missing for a minute; run worker --setup with the same options" w.err
 	[ "$(depth "$queue")" -eq 1 ]
 }
 

@@ -47,8 +47,8 @@ on_unroutable(struct outcomes *o, struct task *t, int64_t now)
 	if (t->no_queue_since == 0)
 		t->no_queue_since = now;
 	if (now - t->no_queue_since >= MISSING_LIMIT_MS && !shutdown_requested(o->shutdown)) {
-		tool_warn("cannot move messages to '%s': the queue has been missing for a minute; run worker --setup",
-		    target);
+		tool_warn("cannot move messages to '%s': the queue has been missing for a minute; "
+		    "run worker --setup with the same options", target);
 		shutdown_request(o->shutdown, SHUTDOWN_ERROR, EX_NOUSER);
 	}
 	resend_later(o, t, now);
