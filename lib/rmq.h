@@ -111,7 +111,7 @@ enum rmq_event_type {
 	RMQ_UNBLOCKED,
 	RMQ_LOST,		/* the connection, unless taken_back: text says why; all tags are void */
 	RMQ_DIFFERS,		/* what is there differs from what was declared with arguments: text says how */
-	RMQ_MADE,		/* with tell_made, it was missing and is created: text, and exchange if it is one */
+	RMQ_MADE,		/* with tell_made or if it vanished, it is created: text, and exchange if it is one */
 	RMQ_ANSWERED,		/* an order (see below): code 0 and counts, or the code and text of the refusal */
 	RMQ_CLOSED		/* after rmq_close(): all is settled */
 };
@@ -144,6 +144,8 @@ struct rmq_event {
 	uint64_t	 cookie;		/* of the record that failed, or of the order that is answered */
 	bool		 given_up;		/* RMQ_NACKED: its time is over; the record counts as nacked */
 	bool		 taken_back;		/* RMQ_LOST: only deliveries; the connection stands */
+	bool		 vanished;		/* RMQ_MADE: a queue that an earlier connection had found or declared */
+	bool		 rebound;		/* RMQ_MADE: the session has bindings for that queue */
 	int64_t		 heard_at;		/* RMQ_LOST: when the last byte came, maybe long before */
 	int		 code;			/* RMQ_RETURNED, RMQ_REFUSED: AMQP reply code */
 	struct rmq_bytes text;		/* RMQ_RETURNED, RMQ_REFUSED, RMQ_BLOCKED, RMQ_LOST, RMQ_DIFFERS, RMQ_MADE */

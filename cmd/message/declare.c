@@ -99,5 +99,12 @@ declare_warn_differs(const struct rmq_event *e)
 void
 declare_tell_made(const struct rmq_event *e)
 {
-	tool_warn("created %s '%.*s'", e->exchange.len > 0 ? "exchange" : "queue", RMQ_TEXT(e->text));
+	if (e->rebound)
+		tool_warn("warning: queue '%.*s' had vanished, and is created and bound again: it has lost its "
+		    "messages and any other bindings and arguments", RMQ_TEXT(e->text));
+	else if (e->vanished)
+		tool_warn("warning: queue '%.*s' had vanished, and is created again: it has lost its messages, "
+		    "bindings and arguments", RMQ_TEXT(e->text));
+	else
+		tool_warn("created %s '%.*s'", e->exchange.len > 0 ? "exchange" : "queue", RMQ_TEXT(e->text));
 }

@@ -24,7 +24,10 @@ extern struct declare_options declare_options;
 #define DECLARE_ACCEPT "--declare=passive"	/* what is there, as it is */
 #define DECLARE_TYPE_OPTION "--type="
 
-/* For RMQ_MADE.  Asked for on a terminal (a worker: always), for names that the user gave and may have mistyped. */
+/*
+ * For RMQ_MADE.  Asked for on a terminal (a worker: always), for names that the user gave and may have mistyped.
+ * A consumer also gets the event unasked, if its queue has vanished.
+ */
 void	declare_tell_made(const struct rmq_event *e);
 /* Of RMQ_DIFFERS: a line that what is there is used as it is. */
 void	declare_warn_differs(const struct rmq_event *);

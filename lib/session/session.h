@@ -46,6 +46,7 @@ struct step {
 	bool		 describes;		/* exchange: it only learns the next two; see describe.c */
 	bool		 type_known, has_alternate;
 	bool		 tell_made, was_missing;
+	bool		 existed;		/* queue: an earlier connection completed this step */
 	bool		 look_first;		/* a passive declare precedes the real one, to learn was_missing */
 	unsigned	 tries;
 	char		*queue, *exchange, *routing_key, *type;

@@ -114,6 +114,8 @@ topology_reset(struct rmq *mq)
 	TAILQ_FOREACH(s, &mq->steps, next) {
 		s->tries = 0;
 		s->passive = topology_looks_first(s);
+		s->existed |= s->kind == STEP_QUEUE && s->done && !s->exclusive;
+		s->tell_made |= s->existed && consume_any(mq);
 		s->look_first = s->tell_made && !s->passive && (s->look_first || s->kind == STEP_QUEUE);
 		s->done = s->denied = s->other_durability = false;
 	}
@@ -121,12 +123,24 @@ topology_reset(struct rmq *mq)
 	mq->named_queue[0] = '\0';
 }
 
+static bool
+is_bound(const struct rmq *mq, const char *queue)
+{
+	const struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->kind == STEP_BIND && s->queue != NULL && strcmp(s->queue, queue) == 0)
+			return true;
+	return false;
+}
+
 static void
 tell_made(struct rmq *mq, struct step *s)
 {
 	if (s->tell_made && s->was_missing && !s->passive)
 		session_event(mq, (struct rmq_event){ .type = RMQ_MADE, .exchange = rmq_bytes(s->exchange),
-		    .text = rmq_bytes(s->kind == STEP_QUEUE ? s->queue : s->exchange) });
+		    .text = rmq_bytes(s->kind == STEP_QUEUE ? s->queue : s->exchange), .vanished = s->existed,
+		    .rebound = s->existed && is_bound(mq, s->queue) });
 	s->was_missing = false;
 }
 
