@@ -10,6 +10,7 @@
 #include "connect/connect.h"
 #include "consume/consume.h"
 #include "loop/limits.h"
+#include "loop/loop.h"
 #include "match/hooks.h"
 #include "message/declare.h"
 #include "message/name.h"
@@ -88,8 +89,12 @@ main(int argc, char *argv[])
 	tool_start(&tool, &argc, &argv);
 	tap.keys = (const char *const *)argv;
 	tap.nkeys = (size_t)argc;
-	if (tap_needs_type(&tap))
-		tap_find_type(&tap, consume_config(tool.name));
+	if (tap_needs_type(&tap)) {
+		const struct rmq_config *config = consume_config(tool.name);
+
+		loop_catch_end();
+		tap_find_type(&tap, config);
+	}
 	tap_check(&tap);
 	if (tap.kind != TAP_HEADERS && match != -1)
 		tool_usage("--match needs --type=headers");

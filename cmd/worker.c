@@ -21,6 +21,7 @@
 #include "settle/wear.h"
 #include "tool/cmdline.h"
 #include "tool/tool.h"
+#include "worker/binding.h"
 #include "worker/input_options.h"
 #include "worker/outcome/reply.h"
 #include "worker/results.h"
@@ -66,8 +67,8 @@ static const struct tool tool = {
 	.about = "run a command for each message, with the body on its standard input",
 	.operands = "[--] [command [argument ...]]",
 	.runs_operands = true,
-	.groups = { options, opt_turns, opt_fleet, opt_consumer, opt_work_input, opt_work_output, opt_policy, opt_limit,
-	    opt_delivery_limit, opt_declare, opt_connect, NULL },
+	.groups = { options, opt_binding, opt_turns, opt_fleet, opt_consumer, opt_work_input, opt_work_output,
+	    opt_policy, opt_limit, opt_delivery_limit, opt_declare_tap, opt_connect, NULL },
 	.examples = { "@ -q tasks -P 4 -- ./resize", "@ --setup -q tasks" },
 	.aliases = {
 		{ "rpc-serve", { "--reply" }, .example = "@ -q rpc_queue -- ./fib" },
@@ -85,9 +86,10 @@ set_up_all(struct worker *w)
 		tool_usage("--setup runs no command: run this line once without the command, then without --setup");
 	if (w->command != NULL)
 		tool_usage("--setup runs no command: for queue '%s' use -q %s", *w->command, cmdline_word(*w->command));
+	w->tap = binding_choose(&config, &queues);
 	QUEUES_FOREACH(q, w)
 		if (status == EX_OK)
-			status = setup(&config, q->name);
+			status = setup(&config, q->name, w->tap);
 	return status;
 }
 
@@ -134,6 +136,7 @@ main(int argc, char *argv[])
 	reply_check_options(reply);
 	worker_check_input(argv);
 	turns_begin(&w, &prefetch);
+	w.tap = binding_choose(&config, &queues);
 	admission_init(&w.admission, &(struct admission_config){ .queues = w.nqueues, .slots = w.jobs,
 	    .load = turns_load(w.jobs), .prefetch = (size_t)prefetch, .ordered = turns_in_order(),
 	    .resident = w.resident, .counters = &w.counters });

@@ -80,7 +80,6 @@ exchange_type_find(const struct rmq_config *config, const char *exchange, const 
 			return built_in[i][1];
 	if (declare_options.how >= DECLARE_PASSIVE)
 		return NULL;
-	loop_catch_end();
 	mq = connect_open(config);
 	type = ask(mq, exchange, if_missing);
 	exit_if_signalled(loop_goodbye(mq));

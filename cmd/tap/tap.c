@@ -2,7 +2,9 @@
 /* See tap.h. */
 #include <string.h>
 
+#include "connect/version.h"
 #include "message/declare.h"
+#include "message/diversion.h"
 #include "message/name.h"
 #include "tap/exchange_type.h"
 #include "tap/tap.h"
@@ -66,7 +68,8 @@ tap_check(struct tap *t)
 	if (t->kind == TAP_FANOUT && t->nkeys > 0)
 		tool_usage("a fanout exchange ignores keys such as '%s'; add --type=direct or --type=topic", *t->keys);
 	if ((t->kind == TAP_DIRECT || t->kind == TAP_TOPIC) && t->nkeys == 0 && !binds_wildcard(t) && !t->like_fanout)
-		tool_usage("needs at least one %s", t->kind == TAP_DIRECT ? "severity" : "pattern");
+		tool_usage("needs at least one %s",
+		    t->key_name != NULL ? t->key_name : t->kind == TAP_DIRECT ? "severity" : "pattern");
 	if (t->kind == TAP_OTHER && !t->named)
 		tool_usage("--type=%s is not built in, so --exchange must name an existing exchange", t->type);
 	for (size_t i = 0; i < t->nkeys && t->kind != TAP_HEADERS; i++)
@@ -134,4 +137,23 @@ tap_declare(struct rmq *mq, const struct tap *t, const struct rmq_table *headers
 	if (t->queue != NULL)
 		declare_queue(mq, t);
 	bind_keys(mq, t, headers);
+}
+
+void
+tap_bind(struct rmq *mq, const struct tap *t)
+{
+	declare_exchange(mq, t);
+	bind_keys(mq, t, NULL);
+}
+
+void
+tap_warn(const struct rmq *mq, const struct tap *t)
+{
+	const char *caveat = version_transient_caveat(mq);
+
+	if (t->queue == NULL)
+		diversion_warn(mq, t->exchange);
+	else if (!declare_options.exclusive && caveat != NULL && rmq_exchange_is_transient(mq, t->exchange))
+		tool_warn("warning: exchange '%s' is transient: a broker restart can drop its binding to queue '%s'%s; "
+		    "use an exchange created with --durable", t->exchange, t->queue, caveat);
 }

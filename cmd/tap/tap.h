@@ -23,6 +23,7 @@ struct tap {
 	const char	*queue;		/* NULL: a temporary one, which ends with the connection */
 	const char *const *keys;
 	size_t		 nkeys;
+	const char	*key_name;	/* for usage errors; NULL: "severity" or "pattern" */
 
 	/* Set by tap_find_type() and tap_check(). */
 	enum tap_kind	 kind;
@@ -31,10 +32,16 @@ struct tap {
 };
 
 bool	tap_needs_type(const struct tap *t);
-/* Adopts the type of an existing exchange, or warns that it is unknown.  Exits if there is no broker. */
+/*
+ * Adopts the type of an existing exchange, or warns that it is unknown.  Exits if there is no broker.  After
+ * loop_catch_end(), a signal ends the program with the status of a subscriber that has received nothing.
+ */
 void	tap_find_type(struct tap *t, const struct rmq_config *config);
 void	tap_check(struct tap *t);	/* exits with a usage error if the keys do not suit the type */
 /* Declares and binds as opt_declare says, whose arguments are the queue's.  `headers' replace the keys, or are NULL. */
 void	tap_declare(struct rmq *mq, const struct tap *t, const struct rmq_table *headers);
+void	tap_bind(struct rmq *mq, const struct tap *t);	/* the same, for a queue that the caller has declared */
+/* After the first RMQ_READY: warns if a restart can drop the binding, or if it takes messages from other queues. */
+void	tap_warn(const struct rmq *mq, const struct tap *t);
 
 #endif

@@ -35,8 +35,6 @@ static const struct opt subscriber[] = {
 
 static const struct opt worker[] = {
 	CONNECTION,
-	{ 'e', "exchange", .ours = "bind the queue first: queue bind QUEUE EXCHANGE KEY" },
-	{ 'r', "routing-key", .ours = "bind the queue first: queue bind QUEUE EXCHANGE KEY" },
 	{ 'A', "no-ack", .ours = "a worker acknowledges after its command; --exit-map can drop failed messages" },
 	{ 0 }
 };

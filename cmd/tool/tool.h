@@ -61,7 +61,7 @@ struct alias {
 	const char	*example;	/* NULL: the tool's */
 };
 
-enum { TOOL_GROUPS = 12 };	/* at most, with the NULL */
+enum { TOOL_GROUPS = 14 };	/* at most, with the NULL */
 
 struct tool {
 	const char		*name;

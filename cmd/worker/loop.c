@@ -69,6 +69,9 @@ on_lost(struct worker *w, const struct rmq_event *e)
 	} else if (closing) {
 		tool_warn(LINK_DOUBT, w->link.lost);
 		shutdown_request(&w->shutdown, SHUTDOWN_IN_DOUBT, 0);
+	} else if (was_up && w->queues->temporary && !e->taken_back) {
+		tool_warn("%s; the messages that were waiting in the temporary queue are lost", words);
+		void_tags(w);
 	} else if (was_up) {
 		if (e->taken_back)
 			blame_oldest(w);
@@ -88,7 +91,9 @@ on_ready(struct worker *w, const struct rmq_event *e)
 
 	w->counters.active_at = rmq_now();
 	if (words != NULL && !reported)
-		tool_warn("%s", words);
+		tool_warn("%s%s", words,
+		    w->queues->temporary ? "; messages published meanwhile were not received" : "");
+	queues_ready(w, first);
 	if (first) {
 		report_start(w);
 		results_chat(w, " [*] Waiting for messages. To exit press CTRL+C\n");

@@ -75,10 +75,10 @@ queues_created(struct worker *w, const struct rmq_event *e)
 {
 	struct worker_queue *q;
 
-	if (w->queues_named)
+	if (w->queues_named || e->vanished || e->exchange.len > 0)
 		declare_tell_made(e);
 	QUEUES_FOREACH(q, w)
-		q->created |= strcmp(q->name, e->text.data) == 0;
+		q->created |= e->exchange.len == 0 && strcmp(q->name, e->text.data) == 0;
 }
 
 static void
@@ -124,8 +124,8 @@ queues_decided(const struct worker *w)
 	return true;
 }
 
-void
-queues_declare(struct worker *w)
+static void
+declare_named(struct worker *w)
 {
 	enum rmq_declare automatic = w->replies_to ? RMQ_FIND_OR_MAKE : RMQ_MAKE_OR_FIND;
 	const struct worker_queue *q;
@@ -148,6 +148,31 @@ queues_declare(struct worker *w)
 		    .accept = DECLARE_ACCEPT,
 		    .arguments = declare_options.arguments });
 	}
+}
+
+void
+queues_declare(struct worker *w)
+{
+	struct worker_queue *q = w->queues;
+
+	if (w->tap != NULL && w->tap->queue == NULL) {
+		q->temporary = true;
+		q->name = q->generated;
+		copies_do_without(&q->copies, w->config, q->name);
+		tap_declare(w->mq, w->tap, NULL);
+		return;
+	}
+	declare_named(w);
+	if (w->tap != NULL)
+		tap_bind(w->mq, w->tap);
+}
+
+void
+queues_ready(struct worker *w, bool first)
+{
+	strlcpy(w->queues->generated, rmq_named_queue(w->mq), sizeof w->queues->generated);
+	if (first && w->tap != NULL)
+		tap_warn(w->mq, w->tap);
 }
 
 struct rmq **

@@ -17,6 +17,8 @@ struct worker;
 
 struct worker_queue {
 	const char	*name;
+	bool		 temporary;	/* the broker names it, and deletes it with the connection */
+	char		 generated[POLICY_NAME];	/* the name of the latest such queue */
 	uint32_t	 others;	/* for empty_judge() */
 	struct copies	 copies;
 	bool		 created;	/* by this worker, and not yet warned of */
@@ -40,6 +42,7 @@ void	queues_look(struct worker *w, const struct rmq_event *answer);
 bool	queues_decided(const struct worker *);	/* that is known of all */
 void	queues_created(struct worker *w, const struct rmq_event *e);	/* for RMQ_MADE */
 void	queues_declare(struct worker *w);
+void	queues_ready(struct worker *w, bool first);	/* for RMQ_READY */
 struct rmq **queues_sessions(const struct worker *w, struct rmq **list);	/* appends them; returns the end */
 int64_t	queues_deadline(const struct worker *w);	/* -1: none */
 bool	queues_returning(const struct worker *w);	/* delayed_busy() for any of them */

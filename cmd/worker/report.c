@@ -55,14 +55,15 @@ report_start(const struct worker *w)
 		return;
 	QUEUES_FOREACH(q, w) {
 		strlcat(names, q == w->queues ? "" : "', '", sizeof names);
-		strlcat(names, q->name, sizeof names);
+		strlcat(names, q->temporary ? w->tap->exchange : q->name, sizeof names);
 	}
 	for (char **word = w->command; *word != NULL; word++) {
 		strlcat(command, " ", sizeof command);
 		strlcat(command, *word, sizeof command);
 	}
-	tool_warn("serving queue%s '%s', %zu job%s at once:%s", w->nqueues == 1 ? "" : "s", names, w->jobs,
-	    w->jobs == 1 ? "" : "s", w->command == reply_tutorial_command() ? " Fibonacci numbers" : command);
+	tool_warn("serving %s%s '%s', %zu job%s at once:%s", w->queues->temporary ? "exchange" : "queue",
+	    plural(w->nqueues), names, w->jobs, plural(w->jobs),
+	    w->command == reply_tutorial_command() ? " Fibonacci numbers" : command);
 }
 
 void

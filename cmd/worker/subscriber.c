@@ -36,7 +36,8 @@ consumer_timeout(const struct admission *a)
 static struct rmq_consumer
 describe_consumer(const struct worker *w, size_t i, struct rmq_table *arguments)
 {
-	bool timed = policy_options.job_timeout > 0 && version_reaches(w->mq, 4, 3) &&
+	const struct worker_queue *q = &w->queues[i];
+	bool timed = policy_options.job_timeout > 0 && !q->temporary && version_reaches(w->mq, 4, 3) &&
 	    !headers_have(consumer_arguments, TIMEOUT_ARGUMENT);
 	struct rmq_error error = { 0 };
 
@@ -46,7 +47,7 @@ describe_consumer(const struct worker *w, size_t i, struct rmq_table *arguments)
 	if ((declare_options.how < DECLARE_PASSIVE || limit_options.until_empty) &&
 	    !rmq_table_has(arguments, STREAM_OFFSET))
 		arguments_suggest_number(arguments, "x-priority", 0);
-	return (struct rmq_consumer){ .queue = w->queues[i].name, .arguments = arguments,
+	return (struct rmq_consumer){ .queue = q->temporary ? NULL : q->name, .arguments = arguments,
 	    .prefetch = (uint16_t)admission_prefetch(&w->admission, i), .optional = timed ? TIMEOUT_ARGUMENT : NULL,
 	    .probe_optional = w->nqueues > 1 };
 }
@@ -67,13 +68,13 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 	for (unsigned i = 0; i < w->nqueues; i++) {
 		struct worker_queue *q = &w->queues[i];
 		struct rmq_window window = rmq_window(w->mq, i);
-		enum rmq_queue_type type = rmq_queue_type(w->mq, i);
+		enum rmq_queue_type type = q->temporary ? RMQ_QUEUE_CLASSIC : rmq_queue_type(w->mq, i);
 
 		if (q->autodelete.mq != NULL) {
 			autodelete_probe(&q->autodelete, w->config, q->name);
 			w->subscriber = (struct subscriber){ 0 };	/* A cancel needs a fresh count of peers. */
 		}
-		if (type == RMQ_QUEUE_QUORUM || declare_options.exclusive)
+		if (type == RMQ_QUEUE_QUORUM || declare_options.exclusive || q->temporary)
 			q->autodelete.answer = AUTODELETE_NO;
 		f->changing |= window.pending;
 		f->saturated &= window.saturated;
@@ -83,7 +84,7 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 		f->quorum &= type == RMQ_QUEUE_QUORUM;
 		f->survives_cancel &= q->autodelete.answer == AUTODELETE_NO;
 	}
-	f->peers = f->quorum && w->subscriber.only_own ? PEERS_NONE : w->subscriber.peers;
+	f->peers = (f->quorum && w->subscriber.only_own) || w->queues->temporary ? PEERS_NONE : w->subscriber.peers;
 	f->backlog = w->subscriber.backlog;
 	f->reorders = f->untried > 0 && !f->classic && (wear_limit() < 0 || !version_reaches(w->mq, 4, 0));
 }
@@ -213,7 +214,7 @@ subscriber_run(struct worker *w, int64_t now)
 	unsettled_flush(w->unsettled, ack_group(a, &facts));
 	unsettled_run(w->unsettled, now);
 	w->subscriber.deadline = d.deadline;
-	if (d.ask_peers)
+	if (d.ask_peers && !w->queues->temporary)
 		count_peers(w, now);
 	else
 		w->subscriber = (struct subscriber){ .deadline = d.deadline };

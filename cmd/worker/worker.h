@@ -10,6 +10,7 @@
 
 #include "connect/parent.h"
 #include "loop/rate.h"
+#include "tap/tap.h"
 #include "worker/fleet.h"
 #include "worker/outcome/outcome.h"
 #include "worker/queues.h"
@@ -22,6 +23,7 @@ struct worker {
 	char		**command;	/* NULL: the tutorial's simulated work */
 	struct worker_queue *queues;
 	size_t		 nqueues;
+	const struct tap *tap;		/* -e; NULL: none */
 	size_t		 jobs;		/* commands that may run at once */
 	environ_export	*connection;	/* for the commands' environment */
 	char		 broker[PARENT_TEXT];	/* likewise */

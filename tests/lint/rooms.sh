@@ -41,7 +41,7 @@ cmd/sandbox         management connect loop tool
 cmd/match           process settle message tool
 cmd/expect          match process output settle connect loop message tool
 cmd/worker/job      process output settle message tool
-cmd/worker/retry    worker/job settle connect loop message tool
+cmd/worker/retry    worker/job tap settle connect loop message tool
 cmd/worker/runner   worker/job process output loop message tool
 cmd/worker/schedule worker/job tool
 cmd/worker/control  loop tool

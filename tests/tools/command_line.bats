@@ -136,8 +136,6 @@ setup() {
 		receive -e logs|use receive-logs -e
 		receive-logs -r key|routing keys are operands
 		worker -A cat|a worker acknowledges after its command
-		worker -e logs cat|bind the queue first
-		worker --routing-key=key cat|bind the queue first
 		queue declare -q jobs|the queue's name is an operand
 		queue declare jobs -d|queues are durable without it
 		queue delete --queue=jobs|the queue's name is an operand

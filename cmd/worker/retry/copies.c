@@ -84,6 +84,14 @@ copies_look(struct copies *c, struct rmq *mq, const struct rmq_config *config, c
 }
 
 void
+copies_do_without(struct copies *c, const struct rmq_config *config, const char *queue)
+{
+	c->config = config;
+	c->queue = queue;
+	off(c, "a temporary queue has no retry queues, so name one with -q");
+}
+
+void
 copies_recount(struct copies *c, struct rmq *mq)
 {
 	char name[POLICY_NAME];

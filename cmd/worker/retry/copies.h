@@ -56,6 +56,7 @@ struct copies {
 };
 
 void	copies_look(struct copies *c, struct rmq *mq, const struct rmq_config *config, const char *queue);
+void	copies_do_without(struct copies *c, const struct rmq_config *config, const char *queue);	/* instead */
 void	copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e);	/* for every answer */
 void	copies_recount(struct copies *c, struct rmq *mq);	/* while no delivery is unsettled */
 bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as policy_queue() */

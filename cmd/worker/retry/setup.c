@@ -24,6 +24,7 @@ enum { CRASHES = 20 };	/* of workers over one message, before the broker gives i
 struct setup {
 	struct rmq	*mq;
 	const char	*queue, *type;	/* main, and of what kind it is to be */
+	const struct tap *tap;
 	char		 dead[POLICY_NAME];
 	bool		 classic;	/* the type of the other queues */
 	bool		 drops_head;	/* the dead-letter queue is of an earlier release: no x-overflow */
@@ -226,7 +227,13 @@ declare_all(struct setup *s)
 	for (size_t i = 0; (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
 		declare_retry(s, delay);
 	declare_main(s, declare_how(s->queue, RMQ_FIND_OR_MAKE));
-	return carry_out(s) ? EX_OK : failed(s);
+	if (s->tap != NULL)
+		tap_bind(s->mq, s->tap);
+	if (!carry_out(s))
+		return failed(s);
+	if (s->tap != NULL)
+		tap_warn(s->mq, s->tap);
+	return EX_OK;
 }
 
 static int
@@ -243,9 +250,9 @@ in_session(struct setup *s, const struct rmq_config *config, int (*what)(struct 
 }
 
 int
-setup(const struct rmq_config *config, const char *queue)
+setup(const struct rmq_config *config, const char *queue, const struct tap *tap)
 {
-	struct setup s = { .queue = queue, .type = type_of_main(),
+	struct setup s = { .queue = queue, .tap = tap, .type = type_of_main(),
 	    .classic = policy_options.retry_type == RETRY_CLASSIC };
 	int status;
 

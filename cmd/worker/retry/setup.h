@@ -15,9 +15,9 @@
 #ifndef SETUP_H
 #define SETUP_H
 
-#include <rmq.h>
+#include "tap/tap.h"
 
-/* The exit status; what is wrong is told. */
-int	setup(const struct rmq_config *, const char *queue);
+/* Also binds the queue, unless `tap' is NULL.  Reports errors, and returns the exit status. */
+int	setup(const struct rmq_config *config, const char *queue, const struct tap *tap);
 
 #endif

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: MIT */
+/* See binding.h. */
+#include <string.h>
+
+#include "loop/limits.h"
+#include "loop/loop.h"
+#include "message/declare.h"
+#include "message/name.h"
+#include "tool/cmdline.h"
+#include "tool/tool.h"
+#include "worker/binding.h"
+#include "worker/retry/policy.h"
+#include "worker/turns.h"
+
+static struct tap tap = { .key_name = "routing key (-r)" };
+static struct opt_list keys;
+
+const struct opt opt_binding[] = {
+	{ .help = "Exchange" },
+	{ 'e', "exchange", "NAME", name_set, &tap.exchange, "bind the queue, or a temporary one, to it",
+	    .common = true },
+	{ 'r', "routing-key", "KEY", name_add, &keys, "key or pattern for -e; can be repeated", .many = true,
+	    .common = true },
+	{ 0, "type", "TYPE", name_set, &tap.type, "exchange type (default: that of the existing exchange, or fanout)",
+	    .choices = tap_types },
+	{ 0 }
+};
+
+static void
+check_temporary(void)
+{
+	static const char *const lasting[] = { "setup", "attempts", "delays", "hold", "retry-type", "once",
+	    "until-empty", "queue-type" };
+	const struct opt *const groups[] = { opt_policy, opt_turns, opt_limit, opt_declare_tap, NULL };
+
+	for (size_t i = 0; i < sizeof lasting / sizeof *lasting; i++)
+		if (opt_is_given(opt_find(groups, lasting[i], strlen(lasting[i]))))
+			tool_usage("--%s needs a queue that outlives the worker: name one with -q", lasting[i]);
+}
+
+/* amqp-consume splits its key at commas. */
+static void
+warn_of_commas(void)
+{
+	for (size_t i = 0; i < keys.count; i++)
+		if (strchr(keys.items[i], ',') != NULL)
+			tool_warn("warning: '%s' is bound as one key; repeat -r for several", keys.items[i]);
+}
+
+const struct tap *
+binding_choose(const struct rmq_config *config, const struct opt_list *queues)
+{
+	if (tap.exchange == NULL && (keys.count > 0 || tap.type != NULL))
+		tool_usage("--%s needs --exchange", keys.count > 0 ? "routing-key" : "type");
+	if (tap.exchange == NULL)
+		return NULL;
+	if (*tap.exchange == '\0')
+		tool_usage("the default exchange takes no bindings; use -q QUEUE without -e");
+	if (queues->count > 1)
+		tool_usage("--exchange binds one queue; bind several with: queue bind QUEUE EXCHANGE KEY");
+	if (queues->count == 0)
+		check_temporary();
+	tap.queue = queues->count > 0 ? queues->items[0] : NULL;
+	tap.keys = keys.items;
+	tap.nkeys = keys.count;
+	if (!policy_options.setup && !limit_options.until_empty)
+		loop_catch_end();
+	if (tap_needs_type(&tap))
+		tap_find_type(&tap, config);
+	tap_check(&tap);
+	if (tap.kind == TAP_HEADERS)
+		tool_usage("a headers exchange ignores keys; use -q QUEUE without -e, after: queue bind QUEUE %s "
+		    "NAME=VALUE", cmdline_word(tap.exchange));
+	warn_of_commas();
+	return &tap;
+}
