@@ -43,11 +43,15 @@ lookahead_delivered(struct lookahead *l, size_t body_size, bool counted, bool wa
 		start_sample(l, now);
 }
 
+/* Counted messages are copied at a stop, so only enough to fill the link are taken: MAX_COUNTED per ms of it. */
 static size_t
 maximum(const struct lookahead *l)
 {
-	size_t n = l->counted ? MAX_COUNTED : l->round_trip_ms < FAR_MS ? MAX_NEAR : MAX_FAR;
+	bool near = l->round_trip_ms < FAR_MS;
+	size_t n = near ? MAX_NEAR : MAX_FAR, counted = MAX_COUNTED * (near ? 1 : (size_t)l->round_trip_ms);
 
+	if (l->counted && counted < n)
+		n = counted;
 	while (n > 1 && l->body_size > MAX_BYTES / n)
 		n /= 2;
 	return l->resident ? n : MAX_PER_SLOT * l->load;

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: MIT */
+/* The limits of a resident handler's lookahead. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "worker/control/lookahead.h"
+
+/* The estimate after many jobs that took no time. */
+static size_t
+limit(int64_t round_trip_ms, bool counted, size_t body_size)
+{
+	struct lookahead l = { .load = 1, .resident = true, .round_trip_ms = round_trip_ms };
+
+	for (int i = 0; i < 20000; i++) {
+		lookahead_delivered(&l, body_size, counted, false, 0);
+		lookahead_job_ended(&l, 0);
+	}
+	return l.estimate;
+}
+
+static void
+test_counted_limit_grows_with_the_distance(void **state)
+{
+	(void)state;
+	assert_int_equal(limit(0, false, 100), 1024);
+	assert_int_equal(limit(0, true, 100), 64);
+	assert_int_equal(limit(2, true, 100), 128);
+	assert_int_equal(limit(20, false, 100), 4096);
+	assert_int_equal(limit(20, true, 100), 1280);
+	assert_int_equal(limit(200, true, 100), 4096);
+	assert_in_range(limit(20, true, 1 << 20), 1, 4);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_counted_limit_grows_with_the_distance) };
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
