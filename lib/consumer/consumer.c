@@ -8,8 +8,6 @@
 #include "consumer/poison.h"
 #include "consumer/prefetch.h"
 
-#define DIRECT_REPLY_TO "amq.rabbitmq.reply-to"
-
 enum {
 	IN_FLIGHT_MS = 100,			/* for a delivery that may be in flight */
 	PATIENCE_MS = 1000,			/* for one that must be, or where nobody waits */

@@ -16,6 +16,9 @@ subscription_init(struct subscription *s, const struct rmq_consumer *config, uns
 		.probe = config->browse || (config->probe_optional && config->optional != NULL &&
 		    !rmq_table_has(config->arguments, STREAM_OFFSET_ARGUMENT)),
 	};
+	/* LavinMQ routes a direct reply by the tag alone, so callers must not share one. */
+	if (config->queue != NULL && strcmp(config->queue, DIRECT_REPLY_TO) == 0)
+		snprintf(s->unique, sizeof s->unique, "-%08x%08x", arc4random(), arc4random());
 	return (config->queue == NULL || (s->queue = strdup(config->queue)) != NULL) &&
 	    (s->arguments = rmq_table_copy(config->arguments)) != NULL;
 }
@@ -62,10 +65,10 @@ static void
 format_tag(const struct subscription *s, unsigned serial, char tag[static sizeof s->tag])
 {
 	if (serial == 0)
-		snprintf(tag, sizeof s->tag, "c%u", s->number);
+		snprintf(tag, sizeof s->tag, "c%u%s", s->number, s->unique);
 	else
-		snprintf(tag, sizeof s->tag, "c%u.%.*s%u", s->number, snprintf(NULL, 0, "%u", serial) - 1, "xxxxx",
-		    serial);
+		snprintf(tag, sizeof s->tag, "c%u%s.%.*s%u", s->number, s->unique, snprintf(NULL, 0, "%u", serial) - 1,
+		    "xxxxx", serial);
 }
 
 unsigned

@@ -14,6 +14,8 @@
 #include "consumer/host.h"
 #include "wire/refusal.h"
 
+#define DIRECT_REPLY_TO "amq.rabbitmq.reply-to"
+
 /* Written only by subscription.c. */
 struct subscription {
 	char		*queue;			/* NULL: the one that the broker named */
@@ -25,7 +27,8 @@ struct subscription {
 	uint64_t	 offset;
 	unsigned	 number;		/* of the consumer */
 	unsigned	 first, next;		/* the serial numbers that may deliver: [first, next) */
-	char		 tag[24];		/* of the newest */
+	char		 unique[18];		/* a random part of the tags, or "" */
+	char		 tag[48];		/* of the newest */
 };
 
 bool	subscription_init(struct subscription *s, const struct rmq_consumer *config, unsigned number);
