@@ -132,6 +132,7 @@ results_open(struct worker *w, struct task *t, struct runner_request *request)
 		tag = "";
 	if (!open_output(w, t, &request->output))
 		return false;
+	request->reply_file = t->output.file;
 	return !errors || (t->errors = pipe_open(&w->pipes, &w->err, tag, &request->errors)) != NULL;
 }
 

@@ -461,6 +461,24 @@ worker: cannot run ./missing: No such file or directory" ]
 	grep -qx "rpc_server: message '.*': cannot send the reply: the output is longer than 128 MiB" s.err
 }
 
+@test "a command is killed when its reply passes 128 MiB, and the server goes on" {
+	serve '[ "$(cat)" = small ] && exec echo fine; trap "" TERM; head -c 134217729 /dev/zero; sleep 600 & echo $! >child; wait' -P 2
+	run -1 --separate-stderr rpc-call -q "$q" -W 60 large
+	[ "$stderr" = "rpc-call: the request failed: the reply cannot be sent: the output is longer than 128 MiB" ]
+	[[ $(grep -v created s.err) == "rpc_server: message '"*"': cannot send the reply: the output is longer than 128 MiB" ]]
+	[ "$(grep -vc created s.err)" = 1 ]
+	[ ! -s child ] || await_end "$(<child)"
+	[ "$(rpc-call -q "$q" small)" = fine ]
+}
+
+# LavinMQ routes direct replies by the tag alone.
+@test "each caller consumes with a tag of its own" {
+	serve cat
+	spawn_turns
+	for _ in 1 2; do [ "$(rpc-call -u "$url" -q "$q" x)" = x ]; done
+	[ "$(grep -o 'amq.rabbitmq.reply-to\\x13c0-[0-9a-f]\{16\}' turns.out | sort -u | wc -l)" = 2 ]
+}
+
 # bats test_tags=slow
 @test "the caller's queue is full: said, and the request is done" {
 	declare_queue "answers_$q" '{"x-max-length": 1, "x-overflow": "reject-publish"}'

@@ -7,6 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+enum { RESULT_MAX_REPLY = 128 << 20 };	/* bytes */
+
 enum result_kind {
 	RESULT_NONE,		/* the attempt was not made, or has not ended */
 	RESULT_EXITED,		/* the code is an exit status */
@@ -20,6 +22,7 @@ enum result_reason {
 	REASON_NONE,
 	REASON_TIMEOUT,
 	REASON_CANCELLED,
+	REASON_REPLY_LIMIT,	/* its output exceeded RESULT_MAX_REPLY */
 	REASON_NO_ANSWER,	/* a resident handler ended without one */
 	REASON_PROTOCOL		/* it sent something else */
 };

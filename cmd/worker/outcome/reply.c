@@ -16,7 +16,7 @@
 #include "tool/tool.h"
 #include "worker/outcome/reply.h"
 
-enum { MAX_BODY = 128 << 20, MAX_LOSSES = 2 };
+enum { MAX_LOSSES = 2 };
 
 struct reply {
 	char		 to[256], id[256];
@@ -82,14 +82,15 @@ reply_new(const struct rmq_properties *p)
 }
 
 static bool
-read_all(struct rmq_buffer *b, int file, struct rmq_error *e)
+read_all(struct rmq_buffer *b, const struct task *t, struct rmq_error *e)
 {
+	int file = t->output.file;
 	struct stat st;
 	ssize_t n = 1;
 
 	if (fstat(file, &st) == -1)
 		return rmq_fail(e, RMQ_SYSTEM, 0, "%s", strerror(errno));
-	if (st.st_size > MAX_BODY)
+	if (st.st_size > RESULT_MAX_REPLY || t->result.reason == REASON_REPLY_LIMIT)
 		return rmq_fail(e, RMQ_BAD_RECORD, 0, "the output is longer than 128 MiB");
 	if (!rmq_buffer_reserve(b, (size_t)st.st_size))
 		return rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
@@ -141,7 +142,7 @@ build_and_submit(struct outbox *outbox, struct task *t, struct rmq_error *e)
 	if (r->no_body)
 		text.len = 0;
 	good = outcome_set(headers, &r->outcome, error, e) &&
-	    (file == -1 || r->no_body || read_all(&body, file, e)) &&
+	    (file == -1 || r->no_body || read_all(&body, t, e)) &&
 	    submit(outbox, t, file == -1 ? text : (struct rmq_bytes){ body.len, body.data }, headers, e);
 	rmq_buffer_free(&body);
 	rmq_table_free(headers);
@@ -165,7 +166,9 @@ reply_with_result(struct outcomes *o, struct task *t)
 
 	r->outcome = (struct outcome){ .status = result_has_status(t->result) ? t->result.code : -1,
 	    .signal = t->result.kind == RESULT_SIGNALED ? t->result.code : 0 };
-	if (t->result.reason != REASON_NONE) {
+	if (t->result.reason == REASON_REPLY_LIMIT) {
+		r->outcome = (struct outcome){ .status = -1 };	/* read_all() gives the reason */
+	} else if (t->result.reason != REASON_NONE) {
 		if (t->result.reason == REASON_NO_ANSWER && t->result.code == 0)
 			r->outcome.status = -1;
 		else if (t->result.reason != REASON_NO_ANSWER && r->outcome.signal == 0)

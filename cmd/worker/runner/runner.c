@@ -41,6 +41,7 @@ backend_job(const struct runner_request *request)
 	struct runner_job *job = allocate(sizeof *job);
 
 	job->owner = request->owner;
+	job->reply_file = request->wants_reply ? request->reply_file : -1;
 	return job;
 }
 

@@ -49,6 +49,7 @@ struct runner_request {
 	const struct argument *argument;	/* for a process of its own, whose input is then /dev/null; or NULL */
 	int		 output, errors;	/* for a process of its own; -1: the worker's */
 	bool		 wants_reply;
+	int		 reply_file;	/* with wants_reply: a duplicate of `output' that is open until the job ends */
 };
 
 /* An accepted request.  Read-only for the caller, who may however take over the text of an ended job. */
@@ -60,6 +61,7 @@ struct runner_job {
 	int64_t		 started;
 	int64_t		 deadline;	/* -1: none */
 	struct result	 result;	/* the reason is set as soon as the job is being terminated */
+	int		 reply_file;	/* of a process of its own; -1: none */
 
 	/* Of resident handlers. */
 	struct rmq_buffer text;		/* of the answer, or else what explains its absence */

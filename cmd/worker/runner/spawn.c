@@ -1,10 +1,26 @@
 /* SPDX-License-Identifier: MIT */
 /* One process per request: the body is its standard input or an argument, and the rest is in its environment. */
+#include <sys/stat.h>
+
 #include <signal.h>
 
+#include "loop/loop.h"
 #include "process/executable.h"
 #include "tool/tool.h"
 #include "worker/runner/backend.h"
+
+enum { MAX_BYTES_PER_MS = 4 << 20 };	/* that a command is assumed to write */
+
+struct spawner {
+	struct runner	 runner;
+	int64_t		 check_at;	/* of the sizes of replies; -1: none is being written */
+};
+
+static void
+schedule_check(struct spawner *s, off_t reply_size)
+{
+	s->check_at = loop_earlier(s->check_at, rmq_now() + 1 + (RESULT_MAX_REPLY - reply_size) / MAX_BYTES_PER_MS);
+}
 
 static int
 refuse(struct runner *r, const struct runner_request *request)
@@ -32,6 +48,8 @@ start(struct runner *r, const struct runner_request *request)
 	process.env = r->environ.vars;
 	if ((pid = job_start(&process, &why)) > 0) {
 		backend_activate(r, backend_job(request), pid);
+		if (request->wants_reply)
+			schedule_check((struct spawner *)r, 0);
 		return 0;
 	}
 	if (why.fault != JOB_TOO_LARGE || request->message.delivery == NULL)
@@ -66,6 +84,35 @@ expired(struct runner *r, struct runner_job *job)
 		terminate(job, job->result.reason, SIGKILL, -1);
 }
 
+/* Sizes are polled because a command may seek in its reply, which rules out a pipe. */
+static void
+check_replies(struct runner *r, int64_t now)
+{
+	struct spawner *s = (struct spawner *)r;
+	struct runner_job *job;
+	struct stat st;
+
+	if (s->check_at == -1 || now < s->check_at)
+		return;
+	s->check_at = -1;
+	TAILQ_FOREACH(job, &r->active, link) {
+		if (job->reply_file == -1 || fstat(job->reply_file, &st) == -1)
+			continue;
+		if (st.st_size <= RESULT_MAX_REPLY)
+			schedule_check(s, st.st_size);
+		else
+			terminate(job, job->result.reason != REASON_NONE ? job->result.reason : REASON_REPLY_LIMIT,
+			    SIGKILL, -1);
+	}
+}
+
+static int64_t
+next_check(struct runner *r, struct pollfd *fds)
+{
+	(void)fds;
+	return ((struct spawner *)r)->check_at;
+}
+
 static void
 exited(struct runner *r, pid_t pid, int wait_status)
 {
@@ -84,9 +131,13 @@ exited(struct runner *r, pid_t pid, int wait_status)
 struct runner *
 runner_open_spawn(const struct runner_config *config)
 {
-	static const struct runner_ops ops = { .start = start, .cancel = cancel, .expired = expired, .exited = exited };
+	static const struct runner_ops ops = { .start = start, .cancel = cancel, .expired = expired, .exited = exited,
+	    .prepare = next_check, .run = check_replies };
+	struct spawner *s;
 
 	executable_warn_if_missing(config->argv[0]);
 	executable_warn_of_interpreter(config->argv[0]);
-	return backend_open(sizeof(struct runner), &ops, config);
+	s = backend_open(sizeof *s, &ops, config);
+	s->check_at = -1;
+	return &s->runner;
 }
