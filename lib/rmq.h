@@ -103,7 +103,7 @@ enum rmq_event_type {
 	RMQ_RETURNED,		/* a mandatory record was unroutable; final, reported with its confirm */
 	RMQ_NACKED,		/* a record the broker did not take; it is sent again unless it is given_up */
 	RMQ_REFUSED,		/* a record that the broker never takes: text says why; its neighbours are safe */
-	RMQ_KEY_REPLACED,	/* once: an original key (in routing_key) cannot be kept; text says why */
+	RMQ_KEY_REPLACED,	/* once, at a confirm: a copy lost its key (in routing_key); text says why */
 	RMQ_KEY_DROPPED,	/* the same, if dead-lettering cannot route by it either */
 	RMQ_SUBSCRIBED,		/* a consumer that was asked for after RMQ_READY is there now */
 	RMQ_STOPPED,		/* rmq_stop_consuming() is done: no delivery comes after this */

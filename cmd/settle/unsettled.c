@@ -203,8 +203,6 @@ start_copy(struct unsettled *u, struct item *item)
 	if (unsettled_idle(u))
 		u->give_up_at = rmq_now() + COPY_TIMEOUT_MS;
 	set_state(u, item, COPY_DUE);
-	if (!item->optional)
-		notices_copying(&u->notices, item->queue);
 	outbox_connect(u->outbox);
 }
 
@@ -368,6 +366,8 @@ take_outcome(struct unsettled *u, const struct outbox_event *e, int64_t now)
 
 	if (e->type == OUTBOX_CONFIRMED) {
 		u->errors.cannot_publish = false;
+		if (!item->optional)
+			notices_copying(&u->notices, item->queue);
 		rmq_ack(u->mq, item->delivery.tag, false);
 		forget(u, item);
 		u->give_up_at = now + COPY_TIMEOUT_MS;

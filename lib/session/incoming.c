@@ -47,12 +47,14 @@ on_reply(struct rmq *mq, amqp_method_number_t id, void *method)
 static void
 on_confirm(struct rmq *mq, uint64_t tag, bool multiple, bool ack)
 {
-	uint64_t unsettled = mq->publisher.counts.unsettled;
+	uint64_t unsettled = mq->publisher.counts.unsettled, confirmed = mq->publisher.counts.confirmed;
 
 	if (!publisher_confirm(&mq->publisher, tag, multiple, ack, session_publish_event, mq, &mq->error))
 		session_failed(mq);
 	else
 		limits_outcome(mq, ack && mq->publisher.counts.unsettled < unsettled);
+	if (mq->publisher.counts.confirmed > confirmed)
+		return_exchange_confirmed(mq);
 }
 
 /*

@@ -80,12 +80,32 @@ return_exchange_free(struct rmq *mq)
 static void
 warn_once(struct rmq *mq, enum rmq_event_type type, struct rmq_bytes key, const char *reason)
 {
-	bool *warned = type == RMQ_KEY_DROPPED ? &mq->returns.warned_dropped : &mq->returns.warned_replaced;
+	struct key_warning *w = type == RMQ_KEY_DROPPED ? &mq->returns.dropped : &mq->returns.replaced;
 
-	if (!*warned)
-		session_publish_event(mq,
-		    (struct rmq_event){ .type = type, .routing_key = key, .text = rmq_bytes(reason) });
-	*warned = true;
+	if (w->state != WARNING_NONE)
+		return;
+	w->state = WARNING_PENDING;
+	w->key_len = key.len < sizeof w->key ? key.len : sizeof w->key;
+	if (w->key_len > 0)
+		memcpy(w->key, key.data, w->key_len);
+	strlcpy(w->reason, reason, sizeof w->reason);
+}
+
+static void
+give_warning(struct rmq *mq, enum rmq_event_type type, struct key_warning *w)
+{
+	if (w->state != WARNING_PENDING)
+		return;
+	w->state = WARNING_GIVEN;
+	session_event(mq,
+	    (struct rmq_event){ .type = type, .routing_key = { w->key_len, w->key }, .text = rmq_bytes(w->reason) });
+}
+
+void
+return_exchange_confirmed(struct rmq *mq)
+{
+	give_warning(mq, RMQ_KEY_REPLACED, &mq->returns.replaced);
+	give_warning(mq, RMQ_KEY_DROPPED, &mq->returns.dropped);
 }
 
 static void

@@ -42,13 +42,20 @@ struct return_exchange {
 	char		 queue_name[256], name[256];
 };
 
+/* It waits for the next confirm, because the broker may yet refuse the copy. */
+struct key_warning {
+	enum { WARNING_NONE, WARNING_PENDING, WARNING_GIVEN } state;
+	size_t		 key_len;
+	char		 key[255], reason[512];
+};
+
 struct return_exchanges {
 	RB_HEAD(return_exchange_tree, return_exchange) by_queue;
 	struct return_exchange *newest;		/* the list that owns them */
 	struct return_exchange *probed;		/* the probe is in flight while probe_epoch is the channel's */
 	uint64_t	 probe_index;		/* of its record */
 	uint16_t	 probe_epoch;
-	bool		 warned_replaced, warned_dropped;
+	struct key_warning replaced, dropped;
 };
 
 bool	return_exchange_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e);
@@ -58,6 +65,7 @@ void	return_exchange_prepare(struct rmq *mq);
 bool	return_exchange_refused(struct rmq *mq, amqp_method_number_t method, const struct refusal *r);
 /* For each basic.return.  True if it was handled here, and is not to be reported. */
 bool	return_exchange_returned(struct rmq *mq, struct record *r);
+void	return_exchange_confirmed(struct rmq *mq);	/* after a queue has taken a record */
 void	return_exchange_free(struct rmq *mq);
 
 #endif

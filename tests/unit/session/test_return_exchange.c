@@ -92,7 +92,6 @@ refuse_exchange(struct peer *p, const char *key)
 	peer_refuse_step(p, AMQP_NOT_FOUND, "NOT_FOUND - no exchange", AMQP_QUEUE_BIND_METHOD);
 	peer_expect(p, AMQP_CHANNEL_CLOSE_OK_METHOD);
 	peer_channel(p);
-	assert_string_equal(peer_event(p, RMQ_KEY_REPLACED)->routing_key, key);
 	peer_event(p, RMQ_READY);
 }
 
@@ -122,11 +121,13 @@ test_one_lookup_for_each_key(void **state)
 	refuse_lookup(&p, AMQP_NOT_FOUND);
 	expect_key(&p, NULL);
 	peer_ack(&p, 1, false);
+	assert_string_equal(peer_event(&p, RMQ_KEY_REPLACED)->routing_key, "a");
 	expect_key(&p, NULL);
 	peer_expect_nothing(&p);
 	peer_ack(&p, 2, true);
 	refuse_lookup(&p, AMQP_RESOURCE_LOCKED);
 	expect_key(&p, NULL);
+	peer_ack(&p, 3, false);
 	assert_string_equal(peer_event(&p, RMQ_KEY_DROPPED)->routing_key, "b");
 	peer_close(&p);
 }
