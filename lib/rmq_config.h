@@ -44,6 +44,8 @@ struct rmq_config {
 	const char	*product, *version;
 	const char	*cacertfile;		/* NULL: the system's store */
 	struct rmq_advice advice;
+	unsigned	 min_version;		/* an RMQ_VERSION(): a broker that is known to be older is refused */
+	const char	*min_version_for;	/* what needs it, as in "cannot ..." */
 	int64_t		 heartbeat;		/* 0: 30 s; at least 1 s */
 	int64_t		 first_limit;		/* to be connected the first time; 0: 10 s */
 	int64_t		 retry_limit;		/* to be connected again after a loss; 0: 60 s */

@@ -109,6 +109,16 @@ first_power(unsigned seconds)
 	return power;
 }
 
+/* Older quorum queues accept x-message-ttl and ignore it, so a message would wait for ever. */
+void
+delay_configure(struct rmq_config *config)
+{
+	if (!due_later())
+		return;
+	config->min_version = RMQ_VERSION(3, 10);
+	config->min_version_for = "delay messages";
+}
+
 void
 delay_start(struct rmq *mq, const struct target *target)
 {

@@ -115,8 +115,9 @@ publish_open(bool own_exchanges)
 	if (time_limit >= 0 && time_limit < config.first_limit)
 		config.first_limit = time_limit;
 	first_limit = config.first_limit;
-	/* What a delivery limit means depends on the version of the broker, so its greeting has to be awaited. */
-	if (eager && source_is_one_shot() && !headers_have(declare_options.arguments, "x-delivery-limit"))
+	delay_configure(&config);
+	/* Delays and delivery limits depend on the version of the broker, so its greeting has to be awaited. */
+	if (eager && source_is_one_shot() && !due_later() && !headers_have(declare_options.arguments, "x-delivery-limit"))
 		eager_recall(&config);
 	return connect_open(&config);
 }
