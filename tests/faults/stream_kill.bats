@@ -31,6 +31,9 @@ whole_lines() { # FILE...
 	for file; do sed -n '/^[0-9]\{6\}$/p' "$file"; done
 }
 
+duplicates() { whole_lines "$@" | awk 'seen[$0]++' | wc -l; } # FILE...
+has_lines() { [ "$(wc -l <"$2")" -ge "$1" ]; }                # N FILE
+
 @test "readers are killed, and the last one completes what they have" {
 	local i wait
 	seq 100000 139999 | send -q "$q" -l
@@ -44,6 +47,23 @@ whole_lines() { # FILE...
 	done
 	receive -q "$q" --checkpoint state --until-empty >rest
 	whole_lines r*.out rest | sort -u | cmp - <(seq 100000 139999)
+	for i in r*.out rest; do whole_lines "$i" | sort -cu; done
+}
+
+# The checkpoint is saved once a second.  Each reader has printed more than two seconds' worth.
+@test "a killed reader leaves less than two seconds of its output to repeat" {
+	local i
+	seq 100000 100999 | send -q "$q" -l
+	for i in 0 1; do
+		spawn "r$i" receive -q "$q" --checkpoint state --rate 100
+		await 20 has_lines 250 "r$i.out"
+		kill -KILL "${spawned[-1]}"
+		wait "${spawned[-1]}" 2>/dev/null || true
+	done
+	receive -q "$q" --checkpoint state --until-empty >rest
+	whole_lines r*.out rest | sort -u | cmp - <(seq 100000 100999)
+	[ "$(duplicates r0.out r1.out)" -lt 200 ]
+	[ "$(duplicates r1.out rest)" -lt 200 ]
 }
 
 # One in ten fits, and they are printed so slowly that no reader comes to the end before it is killed.
@@ -64,6 +84,7 @@ whole_lines() { # FILE...
 	receive -q "$q" --checkpoint state --filter last=7 --until-empty >rest
 	[ "$(head -n 1 rest)" -gt 100007 ]
 	whole_lines f*.out rest | sort -u | cmp - <(seq 100007 10 119999)
+	[ "$(duplicates f*.out rest)" -le $((3 * 50)) ] # a second for each kill, which closely followed a checkpoint
 }
 
 went_on() {

@@ -36,15 +36,17 @@ calls() { # COMMAND...
 }
 
 # How many more for each of 1,000 further messages: what two runs differ by, without what both begin with.
-# The result can be 0 or less if the broker delivers the short run in smaller batches.
 slope() { # FEW MANY, for 2,000 and 12,000 messages
 	[ -n "$1" ] && [ -n "$2" ] && echo $((($2 - $1) / 10))
 }
 
-at_most() { # BOUND VALUE
+# For a slope of system calls, which is 0 or less if the broker delivers the short run in smaller batches.
+calls_at_most() { # BOUND VALUE
 	echo "# $BATS_TEST_DESCRIPTION: $2, at most $1" >&3
 	[ -n "$2" ] && [ "$2" -le "$1" ]
 }
+
+at_most() { calls_at_most "$@" && [ "$2" -gt 0 ]; } # BOUND VALUE
 
 send_lines() { # COUNTER N
 	"$1" send -q costs -l <"$BATS_FILE_TMPDIR/$2"
@@ -147,11 +149,11 @@ received_at_most() { # BOUND OPTION
 @test "system calls of 1,000 lines sent" {
 	need_strace
 	drop costs
-	at_most 50 "$(slope "$(send_lines calls 2000)" "$(send_lines calls 12000)")"
+	calls_at_most 50 "$(slope "$(send_lines calls 2000)" "$(send_lines calls 12000)")"
 }
 
 # How many deliveries come at once is the broker's affair: what must not be is a call for each.
 @test "system calls of 1,000 bodies received" {
 	need_strace
-	at_most 500 "$(slope "$(receive_lines calls 2000 --raw)" "$(receive_lines calls 12000 --raw)")"
+	calls_at_most 500 "$(slope "$(receive_lines calls 2000 --raw)" "$(receive_lines calls 12000 --raw)")"
 }
