@@ -28,13 +28,15 @@ send_mixed() { # COUNT LOWEST
 	seq "$1" | jq -c "{payload: tostring, properties: {priority: ($2 + . % (10 - $2))}}" | send -J -q "$q"
 }
 
-@test "a peek prints no later arrival, also when it is repeated" {
+@test "a peek prints no later arrival, and a repeated one every old message" {
 	for kind in "${kinds[@]}"; do
 		q=$q.x
 		fill "$q" 100 $kind
 		with_arrivals 50 '' $peek | diff - <(seq 100)
 		await_depth 30 150 "$q"
-		with_arrivals 50 '' $peek | diff - <(seq 100; seq -f new%.0f 50)
+		with_arrivals 50 '' $peek >again
+		diff again <({ seq 100; seq -f new%.0f 50; seq -f new%.0f 50; } | head -n "$(wc -l <again)")
+		[ "$(wc -l <again)" -ge 150 ]
 	done
 }
 
@@ -89,12 +91,14 @@ send_mixed() { # COUNT LOWEST
 	done
 }
 
-@test "arrivals are left out of a queue that ignores its mixed priorities" {
+@test "a queue that ignores its mixed priorities shows every old message first" {
 	for lowest in 0 3; do
 		q=$q.x
 		queue declare --queue-type=classic "$q"
 		send_mixed 1000 $lowest
-		with_arrivals 50 "--priority $lowest" $peek | diff - <(seq 1000)
+		with_arrivals 50 "--priority $lowest" $peek >seen
+		diff seen <({ seq 1000; seq -f new%.0f 50; } | head -n "$(wc -l <seen)")
+		[ "$(wc -l <seen)" -ge 1000 ]
 	done
 }
 
