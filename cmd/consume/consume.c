@@ -121,7 +121,8 @@ choose_prefetch(struct receiver *r)
 	r->limit_is_default = prefetch == 0 && count < 0 && !whole_queue;
 	window = limit < max_window ? (uint16_t)limit : max_window;
 	r->browse = browse_new(&(struct browse_config){ .queues = r->what->queues, .limit = r->limit,
-	    .nqueues = browses() ? r->what->nqueues : 0, .prefetch = window, .fixed = !browses() }, r->mq, &config);
+	    .nqueues = browses() ? r->what->nqueues : 0, .prefetch = window, .fixed = !browses(), .peeks = true },
+	    r->mq, &config);
 	pace_begin(r, browse_first_page(r->browse), prefetch > 0 || no_ack || peek_only || stream_expected());
 }
 

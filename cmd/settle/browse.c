@@ -70,7 +70,7 @@ restart(struct browse *b)
 	b->bounded = b->counted = false;
 	for (unsigned i = 0; i < b->config.nqueues; i++) {
 		b->cursors[i] = (struct cursor){ .page = { .size = browse_first_page(b), .started_at = rmq_now() } };
-		cutoff_init(&b->cursors[i].cutoff);
+		cutoff_init(&b->cursors[i].cutoff, b->config.peeks);
 		rmq_prefetch(b->mq, i, browse_first_page(b), 0);
 	}
 }

@@ -22,6 +22,7 @@ struct browse_config {
 	uint64_t	 limit;		/* of the unsettled deliveries of each queue */
 	uint16_t	 prefetch;	/* bounds a page, and the deliveries in flight; at most the limit */
 	bool		 fixed;		/* every page is the whole prefetch */
+	bool		 peeks;		/* see cutoff.h */
 	bool		 filters;	/* the end applies even while nothing is held */
 	bool		 follows;	/* there is no end, and the caller counts the queues */
 };

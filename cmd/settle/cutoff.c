@@ -7,27 +7,16 @@
 enum { BUDGET_SLACK = 1000 };	/* so that a burst does not end the scan of a short queue */
 
 void
-cutoff_init(struct cutoff *c)
+cutoff_init(struct cutoff *c, bool peeks)
 {
-	*c = (struct cutoff){ .length = -1, .remaining = INT64_MAX, .budget = INT64_MAX,
-	    .lowest_first = CUTOFF_PRIORITIES, .lowest = CUTOFF_PRIORITIES, .ceiling = CUTOFF_PRIORITIES };
+	*c = (struct cutoff){ .length = -1, .peeks = peeks, .remaining = INT64_MAX, .budget = INT64_MAX,
+	    .lowest_first = CUTOFF_PRIORITIES };
 }
 
 static int64_t
 remaining_at(const struct cutoff *c, int priority)
 {
-	return c->remaining + (priority < c->ceiling ? c->overtakers[priority] : 0);
-}
-
-static void
-track_inversions(struct cutoff *c, struct cutoff_delivery d)
-{
-	if (d.max_priority < c->lowest) {
-		c->lowest = d.max_priority;
-		c->inversions = 0;
-	} else if (d.min_priority > c->lowest) {
-		c->inversions++;
-	}
+	return c->remaining + c->overtakers[priority];
 }
 
 static bool
@@ -56,10 +45,9 @@ cutoff_delivered(struct cutoff *c, struct cutoff_delivery d)
 		c->lowest_first = MIN(c->lowest_first, d.min_priority);
 	if (c->length < 0)
 		return true;
-	track_inversions(c, d);
 	if (!d.redelivered)
 		return admit_first_delivery(c, d);
-	if (!c->shared && d.max_priority < c->lowest_first)
+	if (!c->peeks && !c->shared && d.max_priority < c->lowest_first)
 		c->remaining--;
 	return true;
 }
@@ -75,8 +63,6 @@ cutoff_counted(struct cutoff *c, struct cutoff_count count)
 		c->length = c->deliveries + count.ready;
 	growth = c->deliveries + count.ready - c->length;
 	c->shared = c->shared || count.shared || count.owed > 0 || (count.classic && growth < 0);
-	if (count.classic && !c->shared && c->inversions > growth)
-		c->ceiling = c->lowest;
 	for (int priority = 0; priority < CUTOFF_PRIORITIES; priority++)
 		c->overtakers[priority] = MIN(remaining_at(c, priority), bound) - remaining;
 	c->remaining = remaining;
@@ -106,7 +92,7 @@ overrun(const struct cutoff *c)
 bool
 cutoff_needs_count(const struct cutoff *c)
 {
-	return overrun(c) > 0 || (c->inversions > 0 && c->ceiling > c->lowest && !c->shared);
+	return overrun(c) > 0;
 }
 
 /* A page stops at the expected end.  Further ones have 1, 4, 16, ... messages, so that few arrivals are requeued. */

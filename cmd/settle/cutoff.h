@@ -7,11 +7,10 @@
  * every other delivery is taken to be old.  The scan is complete when that holds for priority 0, or at a count of zero.
  * If neither happens, it gives up after twice a count plus 1,000 first deliveries.
  *
- * A requeued message overtakes too.  A redelivery therefore uses up the bound only if the queue has no other consumer
- * and it comes before the first deliveries, as after a peek or a dry run.
- *
- * AMQP does not reveal whether a classic queue has priorities.  If it has, each message that follows one of a lower
- * priority has just arrived.  More such inversions than the queue has grown by show that it ignores the difference.
+ * A requeued message overtakes too, and AMQP does not reveal who requeued it or when.  Where old and new messages
+ * cannot be told apart, a peek may show too much, and a move may take too little.  So in a peek no redelivery uses up
+ * the bound.  In a move it does if the queue has no other consumer and it comes before the first deliveries, as after
+ * a dry run.  Nor does AMQP reveal whether a classic queue has priorities; it is taken to have them.
  */
 #ifndef SETTLE_CUTOFF_H
 #define SETTLE_CUTOFF_H
@@ -39,18 +38,16 @@ struct cutoff {
 	int64_t		 length;	/* of the queue at the first count; -1: unknown */
 	bool		 complete;	/* no old message is left */
 	bool		 saw_arrival;
+	bool		 peeks;
 	bool		 shared;	/* others take or requeue messages */
 	int64_t		 deliveries;
 	int64_t		 remaining;	/* old messages at most, if none was overtaken */
 	int64_t		 overtakers[CUTOFF_PRIORITIES];	/* to be added to that, for each priority */
 	int64_t		 budget;	/* first deliveries until it gives up; negative: some were not examined */
 	int		 lowest_first;	/* priority of a first delivery */
-	int		 lowest;	/* priority since the first count */
-	int64_t		 inversions;	/* deliveries above that, since it last fell */
-	int		 ceiling;	/* the queue treats higher priorities like this one */
 };
 
-void	cutoff_init(struct cutoff *c);
+void	cutoff_init(struct cutoff *c, bool peeks);
 bool	cutoff_delivered(struct cutoff *c, struct cutoff_delivery d);	/* false: it is not to be examined */
 void	cutoff_counted(struct cutoff *c, struct cutoff_count count);	/* after all deliveries that it left out */
 void	cutoff_give_up(struct cutoff *c);

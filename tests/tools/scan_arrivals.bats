@@ -115,6 +115,36 @@ send_mixed() { # COUNT LOWEST
 	done
 }
 
+# bats test_tags=slow
+@test "expired messages do not let arrivals of a higher priority hide old ones" {
+	for scan in "$peek" 'move --discard=seen --filter body=old'; do
+		q=$q.x
+		queue declare --queue-type=classic --max-priority=9 "$q"
+		seq 5000 | jq -c '{payload: "old", properties: ({priority: 1} + if . % 100 == 50 then {expiration: "1"} else {} end)}' |
+			send -J -q "$q"
+		spawn publisher bash -c 'exec send -l "$@" < <(yes new)' send -q "$q" --rate 200 --priority 5
+		await 30 holds 5001 "$q"
+		${scan/ / --rate 2000 } "$q" >>seen
+		[ "$(grep -c old seen)" -eq 4950 ]
+		end_spawned
+		rm seen
+	done
+}
+
+@test "a holder without a consumer that lets go hides nothing from a peek" {
+	fill "$q" 100 --queue-type=classic
+	receive -q "$q" --peek -c 80 >/dev/null
+	await_depth 30 100 "$q"
+	spawn holder /usr/bin/python3 -c 'import os, signal, sys, pika
+channel = pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])).channel()
+for _ in range(10):
+    channel.basic_get(sys.argv[1])
+signal.pause()' "$q"
+	await_depth 30 90 "$q"
+	"$tests/helpers/arrivals.py" "kill -KILL $holder_pid; queue wait --messages 99 $q" $peek "$q" 2>&1 | sort -n |
+		diff - <(seq 100)
+}
+
 @test "arrivals that fill the prefetch end a scan with a warning" {
 	for scan in "$peek" 'move --discard --filter body=x'; do
 		q=$q.x

@@ -43,9 +43,21 @@ take(struct queue *q)
 	return next;
 }
 
-/* Checks that every old message is examined.  Returns how many arrivals were examined too. */
+static void
+expire(struct queue *q, int old, int *found)
+{
+	int i = (int)seeded_below((uint64_t)old);
+
+	if (q->taken[i])
+		return;
+	q->taken[i] = true;
+	q->ready--;
+	++*found;
+}
+
+/* Checks that every old message is examined, unless it expired.  Returns how many arrivals were examined too. */
 static int
-scan(int spread)
+scan(int spread, bool peeks, bool expires)
 {
 	struct queue q = { .max_priority = (int)seeded_below(5), .base = (int)seeded_below(3), .spread = spread };
 	int old = 1 + (int)seeded_below(MAX_OLD), peeked = (int)seeded_below(MAX_OLD), found = 0, arrivals = 0;
@@ -54,13 +66,15 @@ scan(int spread)
 
 	while (q.published < old)
 		publish(&q, q.published < peeked);
-	for (cutoff_init(&c); !cutoff_reached(&c);) {
+	for (cutoff_init(&c, peeks); !cutoff_reached(&c);) {
 		int i = take(&q);
 
 		assert_true(cutoff_page_limit(&c) > 0);
 		*(i < old ? &found : &arrivals) += cutoff_delivered(&c, q.messages[i]);
 		while (c.length >= 0 && q.published < MAX_MESSAGES && seeded_below(interval) == 0)
 			publish(&q, false);
+		if (expires && seeded_below(4) == 0)
+			expire(&q, old, &found);
 		if (c.length < 0 || q.ready == 0 || seeded_below(10) == 0)
 			cutoff_counted(&c, (struct cutoff_count){ .ready = q.ready, .classic = true });
 	}
@@ -74,15 +88,38 @@ every_old_message_is_examined(void **state)
 {
 	(void)state;
 	for (int i = 0; i < ROUNDS; i++)
-		scan(2 + i % 4);
+		scan(2 + i % 4, i % 3 == 0, false);
 }
 
 static void
-no_arrival_is_examined_if_priorities_are_equal(void **state)
+expiry_hides_no_old_message_from_a_peek(void **state)
 {
 	(void)state;
 	for (int i = 0; i < ROUNDS; i++)
-		assert_int_equal(scan(1), 0);
+		scan(1 + i % 4, true, true);
+}
+
+/* Two messages are ready, the first of them peeked before.  A holder returns a third one after the first count. */
+static void
+a_returned_message_hides_no_old_one_from_a_peek(void **state)
+{
+	const struct cutoff_delivery again = { .redelivered = true }, first = { 0 };
+	struct cutoff c;
+
+	(void)state;
+	cutoff_init(&c, true);
+	cutoff_counted(&c, (struct cutoff_count){ .ready = 2, .classic = true });
+	assert_true(cutoff_delivered(&c, again));
+	assert_true(cutoff_delivered(&c, again));
+	assert_true(cutoff_delivered(&c, first));
+}
+
+static void
+a_move_examines_no_arrival_if_priorities_are_equal(void **state)
+{
+	(void)state;
+	for (int i = 0; i < ROUNDS; i++)
+		assert_int_equal(scan(1, false, false), 0);
 }
 
 int
@@ -90,7 +127,9 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_old_message_is_examined),
-		cmocka_unit_test(no_arrival_is_examined_if_priorities_are_equal),
+		cmocka_unit_test(expiry_hides_no_old_message_from_a_peek),
+		cmocka_unit_test(a_returned_message_hides_no_old_one_from_a_peek),
+		cmocka_unit_test(a_move_examines_no_arrival_if_priorities_are_equal),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
