@@ -225,6 +225,8 @@ void		 rmq_consume(struct rmq *, const struct rmq_consumer *);
  * other consumers then have a prefetch of 1 until they are past the requeued messages.
  * A browser knows its queue's type by its first delivery; other consumers may learn it later.
  * A queue with a very long name is only known to be one of the other two types, and is read with basic.get.
+ * Some brokers accept a stream offset for any queue.  RMQ_QUEUE_STREAM therefore becomes RMQ_QUEUE_NOT_STREAM with the
+ * first delivery that has no offset.
  */
 enum rmq_queue_type rmq_queue_type(const struct rmq *mq, unsigned consumer);
 /* Starts to find out an unknown type, unless another inspection is running.  The broker logs this as an error. */

@@ -80,6 +80,13 @@ is_browsed_queue(const struct receiver *r, const struct rmq_delivery *d)
 	return peek_only && rmq_queue_type(r->mq, d->consumer) != RMQ_QUEUE_STREAM;
 }
 
+/* A later cumulative ack would delete what is skipped, and a checkpoint acknowledges before it writes. */
+static bool
+needs_stream(const struct receiver *r)
+{
+	return bookmark_file != NULL || (r->takes && !r->what->misses && (receiver_selects() || stream_filters()));
+}
+
 bool
 deliver_message(struct receiver *r, const struct rmq_delivery *d)
 {
@@ -90,6 +97,11 @@ deliver_message(struct receiver *r, const struct rmq_delivery *d)
 		return false;
 	if (!r->no_ack && !r->what->misses && (!s->stream || is_browsed_queue(r, d)))
 		unsettled_add(r->unsettled, d, receiver_queue(r, d->consumer));
+	if (!s->stream && needs_stream(r) && rmq_queue_type(r->mq, d->consumer) != RMQ_QUEUE_STREAM) {
+		r->no_stream = receiver_queue(r, d->consumer);
+		receiver_stop(r);
+		return false;
+	}
 	if (peek_only && !stream_has_offset() && !browse_delivered(r->browse, d, false)) {
 		s->surplus++;
 		return !browse_progress(r->browse, d->consumer).complete;

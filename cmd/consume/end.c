@@ -184,6 +184,11 @@ receiver_report(const struct receiver *r, const struct rmq_error *error)
 		stream_report(r);
 	if (r->out.error != 0)
 		return report_output(r);
+	if (r->no_stream != NULL) {
+		tool_warn("cannot consume from queue '%s': it is not a stream, although the broker accepted an offset",
+		    r->no_stream);
+		return EX_CONFIG;
+	}
 	if ((status = bookmark_report(r)) != EX_OK)
 		return status;
 	if (error->status != RMQ_OK) {

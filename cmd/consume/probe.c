@@ -78,6 +78,12 @@ probe_delivered(struct receiver *r, const struct rmq_delivery *d)
 {
 	int64_t offset = receiver_header(r, d, STREAM_OFFSET);
 
+	if (rmq_queue_type(r->mq, d->consumer) == RMQ_QUEUE_NOT_STREAM) {	/* so the probe has taken a message */
+		rmq_cancel(r->mq, d->consumer);
+		unsettled_requeue(r->unsettled, d->tag, false);
+		empty_gave_back(&r->empty);
+		return;
+	}
 	if (offset < 0 || cancel_sent(r))
 		return;
 	if (d->consumer != tail.consumer) {

@@ -81,6 +81,7 @@ struct receiver {
 
 	struct empty	 empty;		/* --until-empty */
 	unsigned	 restarts;	/* --peek: losses in a row after which it got no further */
+	const char	*no_stream;	/* a queue that had to be a stream and is none, or NULL */
 	bool		 drained;	/* that is what ended the run */
 	bool		 timed_out;	/* a time limit did */
 
@@ -140,6 +141,7 @@ bool	receiver_wants(const struct receiver *, const struct rmq_delivery *);
 
 /* stream.c */
 void	stream_check(void);				/* the options; exits 64 */
+bool	stream_filters(void);				/* --stream-filter */
 bool	stream_expected(void);				/* the user says that it is one */
 bool	stream_has_offset(void);			/* so the broker refuses any other queue */
 bool	stream_offset_is_relative(void);		/* to the time of the subscription: next, last, an age */

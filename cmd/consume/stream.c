@@ -95,6 +95,12 @@ declares_stream(void)
 }
 
 bool
+stream_filters(void)
+{
+	return filter != NULL;
+}
+
+bool
 stream_expected(void)
 {
 	return bookmark_file != NULL || headers_have(consumer_arguments, STREAM_OFFSET) || declares_stream();

@@ -31,6 +31,7 @@ struct browser {
 	uint64_t	 poll_cookie;	/* of the count in flight; 0: none */
 	int		 signal, signals;	/* the last one during browser_close(), and their total number */
 	bool		 stream, lost, stopping, stopped;
+	bool		 misjudged;	/* the broker passed it off as a stream, so its backlog was not read first */
 	bool		 shared;	/* the queue had another consumer */
 };
 
@@ -74,7 +75,8 @@ hold(struct browser *b, const struct rmq_delivery *d)
 	struct rmq_error error = { 0 };
 
 	browse_delivered(b->browse, d, false);
-	if (b->stream) {
+	b->misjudged = b->misjudged || (b->stream && rmq_queue_type(b->mq, 0) != RMQ_QUEUE_STREAM);
+	if (b->stream && !b->misjudged) {
 		if (rmq_decode_properties(b->mq, d, &p, &error))
 			rmq_read_from(b->mq, 0, (uint64_t)headers_number(p.headers, STREAM_OFFSET, INT64_MAX) + 1);
 		rmq_ack(b->mq, d->tag, false);
@@ -111,7 +113,7 @@ browser_event(struct browser *b, const struct rmq_event *e)
 		return true;
 	case RMQ_DELIVERED:
 		hold(b, &e->delivery);
-		return !is_backlog;
+		return !is_backlog && !b->misjudged;
 	case RMQ_ANSWERED:
 		check_consumers(b, e->consumers);
 		b->length = b->held + e->messages;
@@ -142,6 +144,11 @@ poll_queue(struct browser *b)
 int64_t
 browser_run(struct browser *b, struct result *result)
 {
+	if (b->misjudged) {
+		result_fail(result, EX_CONFIG, "cannot watch queue '%s': the broker does not reveal its type; that "
+		    "needs RabbitMQ 3.10 or later", b->queue);
+		return 0;
+	}
 	if (b->progress_at < 0 || b->stream || b->lost)
 		return -1;
 	if (b->length >= MAX_HELD)

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "connect/version.h"
 #include "message/label.h"
 #include "settle/notices.h"
 #include "settle/wear.h"
@@ -34,11 +35,13 @@ notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *q
 {
 	uint64_t bit = bit_of(d->consumer);
 	enum rmq_queue_type type;
+	bool expects_count;
 
 	if (!(d->redelivered || n->browsing) || n->counting != NULL || (n->exempt & bit) != 0 || wear_limit_stated())
 		return;
 	type = rmq_queue_type(n->mq, d->consumer);
-	if (type == RMQ_QUEUE_CLASSIC || (type != RMQ_QUEUE_QUORUM && wear_count(n->mq, d) < 0))
+	expects_count = type == RMQ_QUEUE_QUORUM && version_support(n->mq) != VERSION_UNSUPPORTED;
+	if (type == RMQ_QUEUE_CLASSIC || (!expects_count && wear_count(n->mq, d) < 0))
 		return;
 	if (is_dead_job(d, queue))
 		n->exempt |= bit;

@@ -38,6 +38,7 @@ struct consumer {
 	enum rmq_queue_type type;
 	bool		 browses, may_subscribe;
 	bool		 check_first;		/* the broker cancelled it, so the queue may be gone */
+	enum { UNDECLARED, DECLARING, DECLARED } declared;	/* to learn the type: see subscription.h */
 	unsigned	 pending;		/* unanswered requests */
 	int64_t		 ready;			/* messages in the queue, as last reported; UNKNOWN; COUNTING */
 	uint64_t	 deliveries;		/* on this channel */
@@ -120,7 +121,9 @@ consumer_subscriptions(const struct consumer *c, bool with_current)
 size_t
 consumer_held_pages(const struct consumer *c, bool with_current)
 {
-	return c->browses && c->type == RMQ_QUEUE_QUORUM ? consumer_subscriptions(c, with_current) : 0;
+	bool may_be_quorum = c->type == RMQ_QUEUE_QUORUM || (c->type == RMQ_QUEUE_NOT_STREAM && !uses_get(c));
+
+	return c->browses && may_be_quorum ? consumer_subscriptions(c, with_current) : 0;
 }
 
 size_t
@@ -248,6 +251,17 @@ activate(struct consumer *c)
 		c->host->report(c->host->mq, RMQ_SUBSCRIBED);
 }
 
+static void
+probe_by_declare(struct consumer *c)
+{
+	amqp_queue_declare_t declare;
+
+	if (!c->host->type_by_declare(c->host->mq, queue_of(c), &declare))
+		return;
+	c->declared = DECLARING;
+	c->host->request(c->host->mq, AMQP_QUEUE_DECLARE_METHOD, &declare, c);
+}
+
 void
 consumer_subscribe(struct consumer *c)
 {
@@ -261,6 +275,8 @@ consumer_subscribe(struct consumer *c)
 	c->ready = 1;
 	if (c->check_first)
 		count_queue(c);
+	else if (c->browses && c->declared != DECLARED)
+		probe_by_declare(c);
 	if (uses_get(c)) {
 		activate(c);
 	} else {
@@ -435,6 +451,15 @@ consumer_match(const struct consumer *c, struct rmq_bytes tag, unsigned *serial)
 	return subscription_match(&c->subscription, tag, serial);
 }
 
+/* The broker has accepted an offset for a queue that is no stream.  A browser has subscribed, and goes on that way. */
+static void
+disprove_stream(struct consumer *c)
+{
+	c->type = RMQ_QUEUE_NOT_STREAM;
+	c->may_subscribe = true;
+	subscription_end_probe(&c->subscription);
+}
+
 /* A stream with two consumers on this channel may deliver to the second ahead of its consume-ok. */
 bool
 consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delivery *d, struct rmq_error *error)
@@ -448,6 +473,9 @@ consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delive
 		    "acknowledged, with a prefetch of %zu", c->account.unsettled, c->prefetch.granted);
 	if (c->deliveries++ == 0 && rmq_has_header(d->properties, STREAM_OFFSET_ARGUMENT))
 		prefetch_fix(&c->prefetch);
+	if (c->type == RMQ_QUEUE_STREAM &&
+	    (d->redelivered || !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT)))
+		disprove_stream(c);
 	if (c->state == TRIAL && subscription == c->subscription.next - 1 && subscription < c->confirmed) {
 		promote(c, c->trial_prefetch);
 		transition(c, ACTIVATE);
@@ -478,9 +506,12 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 	if (id == AMQP_BASIC_CONSUME_OK_METHOD && c->state == TRIAL) {
 		c->confirmed = c->subscription.next;
 	} else if (id == AMQP_BASIC_CONSUME_OK_METHOD) {
-		if (c->state == PROBING || (c->replaced_at == 0 && subscription_has_offset(&c->subscription)))
+		if (c->type != RMQ_QUEUE_NOT_STREAM &&
+		    (c->state == PROBING || (c->replaced_at == 0 && subscription_has_offset(&c->subscription))))
 			c->type = RMQ_QUEUE_STREAM;
 		activate(c);
+	} else if (id == AMQP_QUEUE_DECLARE_OK_METHOD && c->declared == DECLARING) {
+		c->declared = DECLARED;
 	} else if (id == AMQP_QUEUE_DECLARE_OK_METHOD) {
 		c->ready = ((const amqp_queue_declare_ok_t *)reply)->message_count;
 		if (c->state == DRAINING)
@@ -502,6 +533,13 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 bool
 consumer_adapt(struct consumer *c, amqp_method_number_t refused, const struct refusal *r)
 {
+	if (refused == AMQP_QUEUE_DECLARE_METHOD && c->declared == DECLARING) {
+		c->declared = DECLARED;
+		c->type = r->cause.queue_type;
+		if (c->type == RMQ_QUEUE_CLASSIC || c->type == RMQ_QUEUE_QUORUM)
+			subscription_end_probe(&c->subscription);
+		return true;
+	}
 	if (refused == AMQP_QUEUE_DECLARE_METHOD) {
 		bool first = c->check_first;
 
@@ -560,6 +598,7 @@ consumer_reset(struct consumer *c, bool connection_lost)
 		subscription_restart(&c->subscription, c->browses);
 		ledger_connection_lost(&c->account);
 		c->check_first = false;
+		c->declared = UNDECLARED;
 	}
 	if (connection_lost || !c->browses)
 		c->type = RMQ_QUEUE_UNKNOWN;

@@ -28,6 +28,8 @@ struct consumer_host {
 	bool		 (*no_memory)(struct rmq *mq);
 	bool		 (*may_declare)(const struct rmq *mq, const char *queue);	/* passively; false: unknown */
 	const char	*(*named_queue)(const struct rmq *mq);
+	/* See inspect_by_declare() in session/inspect.h. */
+	bool		 (*type_by_declare)(const struct rmq *mq, const char *queue, amqp_queue_declare_t *declare);
 	int64_t		 (*answer_time)(const struct rmq *mq);
 };
 

@@ -148,8 +148,14 @@ subscription_adapt(struct subscription *s, const struct refusal *r)
 	} else {
 		return false;
 	}
-	s->probe = false;
+	subscription_end_probe(s);
 	return true;
+}
+
+void
+subscription_end_probe(struct subscription *s)
+{
+	s->probe = false;
 }
 
 void

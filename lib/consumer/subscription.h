@@ -6,7 +6,8 @@
  *
  * AMQP has no method that returns the queue type.  So a probe subscribes with a stream offset: a stream accepts it,
  * and for other queues RabbitMQ names the type in its refusal, before any consumer exists.  This needs only the read
- * permission.  With a broker that ignores the argument, the result is an ordinary consumer.
+ * permission.  A broker that ignores the argument is asked with a declaration first.  If that reveals nothing, the
+ * result is an ordinary consumer, whose first delivery has no offset.
  */
 #ifndef RMQ_SUBSCRIPTION_H
 #define RMQ_SUBSCRIPTION_H
@@ -47,6 +48,7 @@ void	subscription_cancel(const struct subscription *s, const struct consumer_hos
 bool	subscription_match(const struct subscription *s, struct rmq_bytes tag, unsigned *serial);
 /* Ends a probe, or drops the refused argument.  False if the next request would be the same. */
 bool	subscription_adapt(struct subscription *s, const struct refusal *r);
+void	subscription_end_probe(struct subscription *s);
 void	subscription_forget(struct subscription *s);			/* no tag may deliver any more */
 void	subscription_restart(struct subscription *s, bool probe);	/* on a new connection */
 

@@ -44,7 +44,7 @@ consume_new(struct rmq *mq)
 	return consumers_new(&(struct consumer_host){
 	    .mq = mq, .request = request, .settle = parking_settle, .inspect = inspect, .report = report,
 	    .no_memory = session_no_memory, .may_declare = permission_allows_look, .named_queue = rmq_named_queue,
-	    .answer_time = rmq_answer_time });
+	    .type_by_declare = inspect_by_declare, .answer_time = rmq_answer_time });
 }
 
 bool

@@ -54,13 +54,30 @@ subscribe(struct rmq *mq, amqp_bytes_t queue, uint16_t prefetch)
 	put(mq, AMQP_BASIC_CONSUME_METHOD, &(amqp_basic_consume_t){ .queue = queue, .arguments = { 1, &offset } });
 }
 
+/* No queue has such a type, and RabbitMQ from 3.8 on creates none with it.  Others might, so they are only asked. */
+bool
+inspect_by_declare(const struct rmq *mq, const char *queue, amqp_queue_declare_t *declare)
+{
+	static char name[] = "x-queue-type";
+	static amqp_table_entry_t invalid_type = { { sizeof name - 1, name }, { .kind = AMQP_FIELD_KIND_BOOLEAN } };
+	unsigned version = rmq_parse_version(rmq_server_version(mq));
+	bool foreign = strcmp(rmq_server_product(mq), "LavinMQ") == 0;
+
+	*declare = (amqp_queue_declare_t){ .queue = text_to_amqp(queue), .durable = 1,
+	    .passive = foreign || version < RMQ_VERSION(3, 8), .arguments = { 1, &invalid_type } };
+	return foreign || (version != 0 && version < RMQ_VERSION(3, 10));
+}
+
 void
 inspect_queue(struct rmq *mq, const void *owner, enum inspect_request request, const char *queue, int64_t limit_ms)
 {
 	amqp_bytes_t name = text_to_amqp(queue);
+	amqp_queue_declare_t declare;
 
 	begin(mq, owner, request, queue, limit_ms);
-	if (request == INSPECT_TYPE || request == INSPECT_STREAM)
+	if (request == INSPECT_TYPE && inspect_by_declare(mq, queue, &declare))
+		put(mq, AMQP_QUEUE_DECLARE_METHOD, &declare);
+	else if (request == INSPECT_TYPE || request == INSPECT_STREAM)
 		subscribe(mq, name, request == INSPECT_STREAM ? 1 : 0);
 	else if (request == INSPECT_GET)
 		put(mq, AMQP_BASIC_GET_METHOD, &(amqp_basic_get_t){ .queue = name });
@@ -220,6 +237,8 @@ on_method(struct rmq *mq, amqp_method_number_t id, void *method)
 		on_get_ok(mq, method);
 	else if (id == AMQP_BASIC_CONSUME_OK_METHOD && i->request == INSPECT_TYPE)
 		on_consume_ok(mq);
+	else if (id == AMQP_QUEUE_DECLARE_OK_METHOD && i->request == INSPECT_TYPE)
+		finish(i, (struct inspect_result){ .type = RMQ_QUEUE_HIDDEN });
 	else if (id == AMQP_BASIC_CONSUME_OK_METHOD && i->request == INSPECT_STREAM)
 		on_subscribed(mq, method);
 	else if (id == AMQP_QUEUE_DECLARE_OK_METHOD && (i->request == INSPECT_DECLARE || i->request == INSPECT_STREAM))

@@ -33,6 +33,12 @@ struct inspection {
 	bool		 met_stream;		/* basic.get on a stream has closed a connection */
 };
 
+/*
+ * RabbitMQ before 3.10 and LavinMQ accept a stream offset for any queue.  A subscription with one then reveals no type,
+ * takes messages, and deletes an auto-delete queue when it ends.  For such a broker this returns true, and fills in a
+ * declaration whose refusal usually names the type.
+ */
+bool	inspect_by_declare(const struct rmq *mq, const char *queue, amqp_queue_declare_t *declare);
 bool	inspect_possible(const struct rmq *mq);
 bool	inspect_busy(const struct rmq *mq);
 /* Requires !inspect_busy().  Without a reply within limit_ms, the connection is dropped. */

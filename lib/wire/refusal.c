@@ -98,7 +98,10 @@ queue_type(const char *text, const struct rmq_refusal *r)
 	const char *declared = rmq_refusal_differs(r, "x-queue-type") ? r->current : "";
 	const char *module = r->kind == RMQ_REFUSAL_INVALID_ARGUMENT ? text : "";
 
-	if (strcmp(declared, "classic") == 0 || ends_with(module, " rabbit_classic_queue"))
+	if (strcmp(declared, "classic") == 0 || ends_with(module, " rabbit_classic_queue") ||
+	    (rmq_refusal_differs(r, "x-queue-type") && r->unset) ||
+	    (rmq_refusal_differs(r, "durable") && strcmp(r->current, "false") == 0) ||
+	    (rmq_refusal_differs(r, "auto_delete") && strcmp(r->current, "true") == 0))
 		return RMQ_QUEUE_CLASSIC;
 	if (strcmp(declared, "quorum") == 0 || ends_with(module, " rabbit_quorum_queue"))
 		return RMQ_QUEUE_QUORUM;

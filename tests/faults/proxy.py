@@ -12,6 +12,7 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
        proxy.py --product NAME/VERSION  the broker reports these; an empty part is left out
        proxy.py --stall CLASS.METHOD[:SECS]  of each connection: delays the client (2 s) when it first says this
+       proxy.py --ignore NAME   the broker ignores the argument with this name, as RabbitMQ 3.9 does a stream offset
        proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
        proxy.py --trace FILE    appends "subscribed" for each subscription, "rejected" for each basic.reject,
                                 "returned N" for each delivery count or redelivered flag, which counts as 1, and
@@ -244,6 +245,16 @@ class Stall:
         return data
 
 
+class Ignore:
+    """Capitalizes the name in the client's requests, each of which arrives in one piece."""
+
+    def __init__(self, text):
+        self.name = text.encode()
+
+    def __call__(self, data):
+        return data.replace(self.name, self.name.upper())
+
+
 class Throttle:
     """Delays each piece by the time that it takes at the given rate."""
 
@@ -266,7 +277,7 @@ def connect(client, answers=bytes, requests=bytes):
 
 FILTERS = {"--delay": delay, "--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold,
            "--rate": Throttle, "--product": Product}
-REQUEST_FILTERS = {"--stall": Stall, "--rate": Throttle}
+REQUEST_FILTERS = {"--stall": Stall, "--ignore": Ignore, "--rate": Throttle}
 how, value = (sys.argv[1:] + [None, None])[:2]
 listener = socket.create_server(("127.0.0.1", 0))
 print(listener.getsockname()[1], flush=True)

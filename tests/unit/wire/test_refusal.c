@@ -18,7 +18,7 @@ static const struct sample {
 	struct rmq_refusal expected;
 } samples[] = {
 	{ 406, DIFFERS("durable"), VHOST ": received 'true' but current is 'false'",
-	    { RMQ_REFUSAL_INEQUIVALENT, .argument = "durable", .current = "false" } },
+	    { RMQ_REFUSAL_INEQUIVALENT, RMQ_QUEUE_CLASSIC, .argument = "durable", .current = "false" } },
 	{ 406, DIFFERS("type"), VHOST ": received 'topic' but current is ''x-random''",
 	    { RMQ_REFUSAL_INEQUIVALENT, .argument = "type", .current = "x-random" } },
 	{ 406, DIFFERS("x-queue-type"), VHOST ": received none but current is the value 'quorum' of type 'longstr'",
