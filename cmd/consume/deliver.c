@@ -27,8 +27,11 @@ skip(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 
 	if (stream && bookmark_file != NULL)
 		bookmark_left_out(r, (uint64_t)offset);
-	if ((stream || r->what->misses) && !r->no_ack && unsettled_ack(r->unsettled, d->tag))
-		s->dropped++;
+	if (!(stream || r->what->misses) || r->no_ack)
+		return;
+	if (peek_only)
+		unsettled_ack_later(r->unsettled, d->tag);
+	s->dropped += peek_only || unsettled_ack(r->unsettled, d->tag);
 }
 
 /* The cookie is what settle.c needs once the record is delivered: a tag, or the checkpoint's next offset. */
@@ -51,8 +54,10 @@ grant_credit(struct receiver *r, const struct rmq_delivery *d)
 {
 	struct source *s = &r->sources[d->consumer];
 
-	if (is_stream(s) && s->credited + s->pace.n < r->limit && unsettled_ack(r->unsettled, d->tag))
-		s->credited++;
+	if (!is_stream(s) || s->credited + s->pace.n >= r->limit)
+		return;
+	unsettled_ack_later(r->unsettled, d->tag);
+	s->credited++;
 }
 
 static void

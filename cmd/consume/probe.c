@@ -91,6 +91,8 @@ probe_delivered(struct receiver *r, const struct rmq_delivery *d)
 
 		s->end = offset < s->end ? offset : s->end;
 		rmq_cancel(r->mq, d->consumer);
+		if (peek_only)		/* or no later ack could be cumulative */
+			unsettled_ack_later(r->unsettled, d->tag);
 	} else if (tail.active) {
 		tail.next_offset = (uint64_t)offset + 1;
 		r->last = rmq_now();

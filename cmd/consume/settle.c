@@ -101,6 +101,7 @@ receiver_settle(struct receiver *r)
 		r->cancel_at = -1;
 		rmq_stop_consuming(r->mq);
 	}
+	unsettled_flush(r->unsettled, r->sources->pace.n / 2);
 	if (bookmark_file != NULL)
 		go_on(r);
 	else

@@ -15,6 +15,7 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --ignore NAME   the broker ignores the argument with this name, as RabbitMQ 3.9 does a stream offset
        proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
        proxy.py --trace FILE    appends "subscribed" for each subscription, "rejected" for each basic.reject,
+                                "acked" for each basic.ack,
                                 "returned N" for each delivery count or redelivered flag, which counts as 1, and
                                 "requeued again" when the client requeues a delivery whose count is above 0
 Prints its port.
@@ -224,6 +225,7 @@ class Trace(Silence):
         elif method in (ACK, NACK) and not self.delivery:  # from the broker, these are confirms
             tag, flags = struct.unpack_from(">QB", frame, 11)
             self.settle(channel, tag, flags & 1, flags & 2)
+            self.file.write("acked\n" * (method == ACK))
         elif method == CHANNEL_CLOSE:
             self.settle(channel, 2 ** 64, True, True)
         return False

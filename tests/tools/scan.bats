@@ -123,6 +123,17 @@ unacknowledged() {
 	grep -q 'may have more messages; add --until-empty' err
 }
 
+@test "a peek of a stream combines its acknowledgements" {
+	local option
+	fill_transient stream 20000
+	spawn_proxy --trace trace
+	for option in --until-empty --count=20000 '--filter=body~*0' --count-by=routing-key; do
+		receive -u "$through$vhost" -q "$q" --peek --offset=first "$option" >out
+		grep -q 20000 out
+	done
+	[ "$(grep -c acked trace)" -lt 8000 ]
+}
+
 @test "only a scan takes a prefetch above 65,535" {
 	run -64 receive -q "$q" -p 65536
 	[[ $output == *"a --prefetch above 65535 needs --peek"* ]]
