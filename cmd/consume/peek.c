@@ -151,9 +151,9 @@ peek_report(const struct receiver *r)
 
 		unseen = report_unseen(r, s, r->what->queues[i]) || unseen;
 		stalled = stalled || s->stalled;
-		if (summary_wanted() && s->shared && !s->stalled)
-			tool_warn("warning: messages that the consumers of queue '%s' are working on are not counted",
-			    r->what->queues[i]);
+		if (s->shared && !s->stalled && (summary_wanted() || receiver_selects() || tool_has_terminal()))
+			tool_warn(BROWSE_HELD, r->what->queues[i],
+			    summary_wanted() ? "are not counted" : "were not examined");
 	}
 	return stalled || (unseen && summary_wanted()) ? EX_FEWER : EX_OK;
 }

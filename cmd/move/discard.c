@@ -27,7 +27,8 @@ struct archive {
 static void
 summarize(const struct move_plan *plan, const struct target_totals *n)
 {
-	tool_warn("discarded %" PRIu64 " message%s of queue '%s'", n->done, plural(n->done), plan->source);
+	tool_warn("discarded %" PRIu64 " message%s of queue '%s'%s", n->done, plural(n->done), plan->source,
+	    n->ready_words);
 }
 
 static bool

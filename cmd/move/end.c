@@ -10,6 +10,7 @@
 #include "tool/tool.h"
 
 enum { LAST_LOOK = 1000 };	/* ms past the time limit, to hear that nothing is left */
+enum { OWN_CONSUMER_MS = 1000 };	/* for a quorum queue to apply the last acks */
 enum { INACTIVE_MS = 2000 };	/* without a delivery, before another consumer is named as the cause */
 
 /* Is there nothing to do but to wait for messages? */
@@ -81,6 +82,14 @@ warn_inactive(struct mover *m)
 	    m->plan->source);
 }
 
+/* A quorum queue counts a cancelled subscription until it has applied the acks of its deliveries. */
+static bool
+may_count_itself(const struct mover *m, const struct rmq_event *e)
+{
+	return e->others > 0 && plan_selects(m->plan) && m->moved > 0 && !rmq_window(m->from, 0).uses_get &&
+	    rmq_now() < m->active + OWN_CONSUMER_MS;
+}
+
 /* A cluster keeps the deliveries of a lost connection out of the count until it declares their node down. */
 static void
 stop_at_empty(struct mover *m, const struct rmq_event *e, enum empty_verdict verdict)
@@ -88,10 +97,11 @@ stop_at_empty(struct mover *m, const struct rmq_event *e, enum empty_verdict ver
 	size_t owed = rmq_window(m->from, 0).owed;
 
 	m->full = e->count == RMQ_COUNT_NONE && m->held >= m->window.limit;
-	if (verdict == EMPTY_YES) {
+	if (verdict == EMPTY_YES && !may_count_itself(m, e)) {
+		m->shared = e->others > 0;
 		empty_warn_owed(&m->empty, &m->source_link);
 		move_stop(m);
-	} else if (rmq_now() >= m->delivered + EMPTY_STALL) {
+	} else if (verdict == EMPTY_OWED && rmq_now() >= m->delivered + EMPTY_STALL) {
 		move_fail(m, EX_TEMPFAIL, "cannot tell whether queue '%s' is empty: %s, and %zu message%s did not come "
 		    "back; try again in two minutes", m->plan->source, m->source_link.loss, owed, plural(owed));
 	} else {
@@ -135,6 +145,7 @@ move_looked(struct mover *m, const struct rmq_event *answer)
 	if (e->count == RMQ_COUNT_STREAM)
 		e->count = RMQ_COUNT_EXACT;	/* a stream would have refused the subscription */
 	audit_answered(m, e);
+	m->ready = browse_progress(m->browse, 0).complete ? m->surplus + e->messages : 0;
 	if (browse_progress(m->browse, 0).complete)
 		e->messages = 0;	/* they have arrived since the start */
 	if (e->count == RMQ_COUNT_NONE && e->code != REPLY_ACCESS_REFUSED) {

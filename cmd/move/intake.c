@@ -165,6 +165,7 @@ intake_add(struct mover *m, const struct rmq_delivery *d)
 	bool repeat = repeats_check(&m->repeats, m->from, d);
 	bool admitted = browse_delivered(m->browse, d, repeat && m->repeats.unexpected <= m->wanted);
 
+	m->surplus += !admitted;
 	if (is_stopping(m) || !admitted) {
 		m->held++;
 	} else if (repeat) {

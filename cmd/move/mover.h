@@ -105,6 +105,9 @@ struct mover {
 	bool		 doubt;		/* the broker may not have got the last acknowledgements */
 	bool		 full;		/* no more can be held */
 	uint32_t	 unexamined;	/* for that reason; 0: unknown */
+	uint64_t	 surplus;	/* deliveries beyond the end of the scan */
+	uint64_t	 ready;		/* at that end, with the surplus */
+	bool		 shared;	/* at that end, the source had other consumers */
 	bool		 more;		/* the source had messages when it was asked, and none came since */
 	uint32_t	 others;	/* for empty_judge() */
 	struct empty	 empty;		/* the source */

@@ -29,10 +29,15 @@ plan_routes_each(const struct move_plan *plan)
 }
 
 bool
+plan_selects(const struct move_plan *plan)
+{
+	return plan->filters.count > 0 || hooks_options()->judge != NULL;
+}
+
+bool
 plan_leaves_messages(const struct move_plan *plan)
 {
-	return plan->dry_run || plan->filters.count > 0 || hooks_options()->judge != NULL ||
-	    hooks_options()->transform != NULL;
+	return plan->dry_run || plan_selects(plan) || hooks_options()->transform != NULL;
 }
 
 static void

@@ -37,6 +37,7 @@ struct move_plan {
 opt_set	plan_set_field;		/* a struct selector *, which it allocates */
 /* Ends the program if the operands and options do not name one source and one target. */
 void	plan_take_operands(struct move_plan *plan, int argc, char **argv, bool has_target_url);
+bool	plan_selects(const struct move_plan *plan);
 bool	plan_leaves_messages(const struct move_plan *plan);	/* in the source, on purpose */
 bool	plan_routes_each(const struct move_plan *plan);	/* each message names its own destination, or stays */
 

@@ -151,8 +151,8 @@ summarize(const struct move_plan *plan, const struct target_totals *n)
 {
 	(void)plan;
 	tool_warn("moved=%" PRIu64 " returned=%" PRIu64 " refused=%" PRIu64 " nacked=%" PRIu64 " unmatched=%" PRIu64
-	    " without-origin=%" PRIu64 " in-doubt=%" PRIu64, n->done, n->returned, n->refused, n->nacked, n->unmatched,
-	    n->without_origin, n->in_doubt);
+	    " without-origin=%" PRIu64 " in-doubt=%" PRIu64 "%s", n->done, n->returned, n->refused, n->nacked,
+	    n->unmatched, n->without_origin, n->in_doubt, n->ready_field);
 }
 
 static const struct target_ops ops = {

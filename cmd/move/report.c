@@ -82,6 +82,8 @@ report_end(struct mover *m)
 {
 	char rest[32] = "";
 
+	if (m->shared && (plan_selects(m->plan) || (m->plan->dry_run && tool_has_terminal())))
+		tool_warn(BROWSE_HELD, m->plan->source, "were not examined");
 	if (m->unexamined > 0)
 		snprintf(rest, sizeof rest, "; %" PRIu32 " not examined", m->unexamined);
 	if (m->full && m->repeated == 0)
@@ -131,24 +133,35 @@ report_doubt(struct mover *m)
 		    "twice", resent_and_moved(m), plural(resent_and_moved(m)));
 }
 
-static void
-summarize_for_terminal(const struct mover *m)
+static struct target_totals
+totals(const struct mover *m)
 {
-	uint64_t examined = move_examined(m);
-
-	tool_warn("examined %" PRIu64 " message%s of queue '%s', %s %" PRIu64, examined, examined == 1 ? "" : "s",
-	    m->plan->source, m->to->verb, move_done(m));
-}
-
-static void
-summarize(struct mover *m)
-{
-	m->to->ops->summarize(m->plan, &(struct target_totals){
+	struct target_totals n = {
 	    .selected = m->wanted, .done = m->moved, .returned = m->returned + m->to->unrouted,
 	    .refused = m->refused + m->untransformed, .nacked = m->nacked, .unmatched = m->unmatched,
 	    .without_origin = m->nowhere,
 	    .in_doubt = m->again + m->count + m->audit.lost_acks + m->source_link.repeated + resent_and_moved(m) +
-		(m->status != EX_OK ? audit_unverified(m) : 0) });
+		(m->status != EX_OK ? audit_unverified(m) : 0) };
+
+	if (m->ready > 0) {
+		snprintf(n.ready_field, sizeof n.ready_field, " still-ready=%" PRIu64, m->ready);
+		snprintf(n.ready_words, sizeof n.ready_words, "; %" PRIu64 " still ready and not examined", m->ready);
+	}
+	return n;
+}
+
+static void
+summarize(const struct mover *m)
+{
+	struct target_totals n = totals(m);
+	uint64_t examined = move_examined(m);
+
+	if (m->plan->talk && !connect_verbose && m->status == EX_OK)
+		tool_warn("examined %" PRIu64 " message%s of queue '%s', %s %" PRIu64 "%s", examined, plural(examined),
+		    m->plan->source, m->to->verb, move_done(m), n.ready_words);
+	else if (connect_verbose || m->to->ops->always_summarizes ||
+	    ((m->status != EX_OK || m->signal != 0) && has_worked(m)))
+		m->to->ops->summarize(m->plan, &n);
 }
 
 int
@@ -166,11 +179,7 @@ move_report(struct mover *m, const struct rmq_error *from)
 	match_report(&m->plan->filters);
 	browse_free(m->browse);
 	free(m->ring);
-	if (m->plan->talk && !connect_verbose && m->status == EX_OK)
-		summarize_for_terminal(m);
-	else if (connect_verbose || m->to->ops->always_summarizes ||
-	    ((m->status != EX_OK || m->signal != 0) && has_worked(m)))
-		summarize(m);
+	summarize(m);
 	free(m->to);
 	if (m->signal == SIGINT && m->status == EX_OK)
 		loop_die(SIGINT);

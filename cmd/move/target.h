@@ -27,6 +27,7 @@ struct target_failure {
 
 struct target_totals {
 	uint64_t	 selected, done, returned, refused, nacked, unmatched, without_origin, in_doubt;
+	char		 ready_field[40], ready_words[64];	/* for the end of a summary; empty if none was ready */
 };
 
 enum target_state { TARGET_OPENING, TARGET_OPEN, TARGET_CLOSED, TARGET_FAILED };

@@ -205,6 +205,6 @@ move_disown(struct mover *m)
 	}
 	if (m->to->ops->effect == NULL)
 		m->count = 0;	/* nothing was done with them */
-	m->held = 0;
+	m->held = m->surplus = 0;
 	unsettled_lost(m->unsettled);
 }

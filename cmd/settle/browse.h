@@ -59,6 +59,7 @@ struct browse_progress browse_progress(const struct browse *b, unsigned consumer
 bool	browse_alarmed(const struct browse *b);		/* the caller must stop, with BROWSE_ALARM */
 bool	browse_abandoned(const struct browse *b);	/* if the caller ends now, it must fail with BROWSE_ABANDONED */
 
+#define BROWSE_HELD "warning: messages that the consumers of queue '%s' are working on %s"
 #define BROWSE_ALARM "stopped early to release the held messages: the broker is low on memory and blocks all publishers"
 #define BROWSE_ABANDONED "the connection ended before its messages were requeued; a quorum queue counts that, and " \
 	"drops those at its delivery limit"

@@ -47,9 +47,19 @@ send_mixed() { # COUNT LOWEST
 		[ "$(move --dry-run --discard --filter 'body~*1' "$q" | wc -l)" -eq 10 ]
 		await_depth 30 100 "$q"
 		run -0 with_arrivals 50 '' move --discard --filter 'body~*1'
-		[ "$output" = "move: discarded 10 messages of queue '$q'" ]
+		[ "$output" = "move: discarded 10 messages of queue '$q'; 50 still ready and not examined" ]
 		await_depth 30 140 "$q"
 	done
+}
+
+@test "each summary of a move says how many messages were still ready" {
+	fill "$q" 100 --queue-type=classic
+	queue declare "$q.target"
+	run -0 with_arrivals 7 '' move -v --dry-run --filter body=1 -e amq.fanout
+	[[ $output == *"would-move=1 unmatched=99 without-origin=0 still-ready=7" ]]
+	await_depth 30 107 "$q"
+	run -0 with_arrivals 5 '' move -v --filter body=1 --routing-key "$q.target" -e ''
+	[[ $output == *"unmatched=106 without-origin=0 in-doubt=0 still-ready=5" ]]
 }
 
 @test "a filter that selects every message selects no later arrival" {
@@ -57,7 +67,7 @@ send_mixed() { # COUNT LOWEST
 		q=$q.x
 		fill "$q" 100 $kind
 		run -0 with_arrivals 50 '' move --discard --filter 'body~*'
-		[ "$output" = "move: discarded 100 messages of queue '$q'" ]
+		[ "$output" = "move: discarded 100 messages of queue '$q'; 50 still ready and not examined" ]
 	done
 }
 
@@ -167,7 +177,7 @@ signal.pause()' "$q"
 }
 
 # bats test_tags=slow
-@test "a scan beside a live publisher and consumer is silent" {
+@test "a scan beside a live publisher and consumer warns only of the consumer, and only if it selects" {
 	for kind in "${kinds[@]}"; do
 		q=$q.x
 		queue declare $kind "$q"
@@ -179,7 +189,7 @@ signal.pause()' "$q"
 		run -0 --separate-stderr $peek "$q" --delivery-limit 20
 		[ -z "$stderr" ]
 		run -0 move --filter 'body~*0' --delivery-limit 20 "$q" "$q.target"
-		[ -z "$output" ]
+		[ "$output" = "move: warning: messages that the consumers of queue '$q' are working on were not examined" ]
 		end_spawned
 	done
 }
