@@ -80,7 +80,8 @@ rescue_commit(struct rescue *r)
 		rescue_close(r);	/* it may end with half a line */
 	} else {
 		tool_warn("saved a backup of %zu message%s in '%s'; restore dropped ones with "
-		    "send -J --restore -f FILE", r->pending, plural(r->pending), r->path);
+		    "send -J --restore -f FILE and the same connection options", r->pending, plural(r->pending),
+		    r->path);
 	}
 	r->pending = 0;
 	r->error = 0;
