@@ -35,6 +35,10 @@ docker_usable() {
 	timeout 600 docker pull -q "$docker_image" >/dev/null 2>&1
 }
 
+docker_version() {
+	echo "${docker_image#*:}"
+}
+
 docker_up() {
 	local port
 	port=$(free_port) || return

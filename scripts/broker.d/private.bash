@@ -15,6 +15,18 @@ private_sbin() {
 	die 69 "cannot start a private node: no rabbitmq-server is installed (scripts/bootstrap --broker)"
 }
 
+# Of the installed server, or else of the package that scripts/bootstrap would install.
+private_version() {
+	local sbin server plugins
+	if sbin=$(private_sbin 2>/dev/null); then
+		server=$(readlink -f "$sbin/rabbitmq-server")
+		plugins=("${server%/*}"/../plugins/rabbit-[0-9]*)
+		echo "${plugins[0]##*/rabbit-}"
+	else
+		LC_ALL=C apt-cache policy rabbitmq-server 2>/dev/null | sed -nE 's/^ *Candidate: ([0-9]+:)?//p'
+	fi
+}
+
 private_up() {
 	local sbin try port
 	sbin=$(private_sbin) || return
