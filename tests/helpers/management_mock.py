@@ -118,6 +118,12 @@ def holders(state, resource, name):
         "peeked-by-get": ((20, 20, 0), 1, [channel(0, (0, 0, 0))]),
         "all-redelivered": ((10, 10, 10), 1, [channel(10, (910, 605, 305), (900, 600, 300), (910, 605, 305), 10)]),
         "gone": ((0, 5, 5), 0, [hung]),
+        "crowd": ((201, 201, 201), 201, [hung] * 201),
+        "shovel": ((1, 1, 1), 1, [hung]),
+        "no-channel": ((1, 1, 1), 1, [hung]),
+        "timed-out": ((0, 0, 0), 0, [hung]),
+        "new-on-quorum": ((0, 0, 0), 0, [channel(1, (1, 0, 0))]),
+        "resubscribed": ((0, 0, 0), 0, [working]),
         "slow": ((100, 100, 100), 100, [hung] * 100),
     }[state]
     if state == "unknown-acks":
@@ -137,8 +143,15 @@ def holders(state, resource, name):
     details = [{"prefetch_count": each["prefetch_count"], "ack_required": True, "channel_details": {
         "name": str(i), "connection_name": str(i), "peer_host": "127.0.0.1", "peer_port": 60000 + i, "user": "app"}}
         for i, each in enumerate(channels)]
-    return {"name": "q", "vhost": urllib.parse.unquote(name), "exclusive": True, "reductions": 1,
-            "type": "classic" if channels else "quorum", "consumers": count, "consumer_details": details,
+    if state == "shovel":
+        details[0]["channel_details"].update(peer_host="undefined", peer_port="undefined")
+    if state == "no-channel":
+        details[0]["channel_details"] = {}
+    uncounted = state in ("timed-out", "new-on-quorum", "resubscribed")
+    return {"name": "q", "vhost": urllib.parse.unquote(name), "exclusive": not uncounted, "reductions": 1,
+            "messages": unacked[0] + ready,
+            "type": "classic" if channels and not uncounted else "quorum",
+            "consumers": count, "consumer_details": details,
             "message_stats": counters,
             "messages_ready": ready, "messages_ready_details": history(ready, ready, ready),
             "messages_unacknowledged": unacked[0], "messages_unacknowledged_details": history(*unacked)}

@@ -73,6 +73,13 @@ client_properties(const json_t *details)
 	return json_object_get(objects_connection(json_object_get(details, "channel_details")), "client_properties");
 }
 
+/* A direct connection, such as a shovel's, has no address, which the API reports in Erlang's word for that. */
+static json_t *
+defined(const json_t *peer, const char *name)
+{
+	return strcmp(text_member(peer, name), "undefined") != 0 ? json_object_get(peer, name) : NULL;
+}
+
 /* The acks of a shared channel may all be another consumer's, and its messages another queue's. */
 static json_t *
 describe(const json_t *details, const json_t *channel, double queue_unacked)
@@ -88,8 +95,8 @@ describe(const json_t *details, const json_t *channel, double queue_unacked)
 		stalled = json_null();
 	return json_pack("{s:O?,s:O?,s:O?,s:O?,s:O?,s:O?,s:b,s:o,s:o,s:o}",
 	    "connection_name", name == NULL && properties != NULL ? json_false() : name,
-	    "host", json_object_get(peer, "peer_host"), "port", json_object_get(peer, "peer_port"),
-	    "user", json_object_get(peer, "user"), "prefetch", json_object_get(details, "prefetch_count"),
+	    "host", defined(peer, "peer_host"), "port", defined(peer, "peer_port"),
+	    "user", defined(peer, "user"), "prefetch", json_object_get(details, "prefetch_count"),
 	    "acknowledges", json_object_get(details, "ack_required"),
 	    "standby", json_is_false(json_object_get(details, "active")),
 	    "unacked", row_count_json(sharing == 1 ? unacked : ROW_UNKNOWN), "stalled", stalled,
@@ -146,22 +153,61 @@ keeps_holding(const json_t *row)
 
 /* Returns the number of messages that were unacknowledged in all recent samples, and still are. */
 static double
-add_history(json_t *report, const json_t *row)
+add_history(json_t *report, const json_t *row, bool has_counters)
 {
+	const json_t *counters = has_counters ? row : NULL;
 	double lowest = recent_min(row, "messages_unacknowledged_details");
 	double lasting = MIN(lowest, row_number(report, "unacked"));
 
-	text_set(report, "rate_delivered", row_rate_json(row_rate(row, "deliver_get_details")));
-	text_set(report, "rate_redelivered", row_rate_json(row_rate(row, "redeliver_details")));
+	if (!has_counters)
+		text_set(report, "rate_out", json_null());
+	text_set(report, "rate_delivered", row_rate_json(row_rate(counters, "deliver_get_details")));
+	text_set(report, "rate_redelivered", row_rate_json(row_rate(counters, "redeliver_details")));
 	text_set(report, "recent_min_ready", row_count_json(recent_min(row, "messages_ready_details")));
 	text_set(report, "recent_min_unacked", row_count_json(lowest));
-	text_set(report, "recent_min_delivered", recent_min_increase(row, "deliver_details"));	/* no basic.get */
-	text_set(report, "recent_min_redelivered", recent_min_increase(row, "redeliver_details"));
-	text_set(report, "recent_deliveries", row_count_json(increase(row, "deliver_get_details", 2, 0)));
-	text_set(report, "recent_acks", row_count_json(increase(row, "ack_details", 2, 0)));
-	text_set(report, "stalled", is_stalled(row, lasting));
+	/* This counter leaves out basic.get. */
+	text_set(report, "recent_min_delivered", recent_min_increase(counters, "deliver_details"));
+	text_set(report, "recent_min_redelivered", recent_min_increase(counters, "redeliver_details"));
+	text_set(report, "recent_deliveries", row_count_json(increase(counters, "deliver_get_details", 2, 0)));
+	text_set(report, "recent_acks", row_count_json(increase(counters, "ack_details", 2, 0)));
+	text_set(report, "stalled", is_stalled(counters, lasting));
 	text_set(report, "held_persists", json_boolean(keeps_holding(row)));
 	return lasting;
+}
+
+/* Only channels count deliveries and acks, and an AMQP 1.0 consumer has none. */
+bool
+info_all_have_channels(const json_t *all)
+{
+	for (size_t i = 0; i < json_array_size(all); i++)
+		if (*text_member(json_object_get(json_array_get(all, i), "channel_details"), "name") == '\0')
+			return false;
+	return true;
+}
+
+/*
+ * From RabbitMQ 4.3 on, a quorum queue keeps a consumer after its timeout, but leaves it out of the API's count.
+ * That count also lacks a consumer that is newer than the sample, so no channel may be new, and one must be suspect.
+ */
+static bool
+has_timed_out(const json_t *report, const json_t *row, const json_t *all)
+{
+	double listed = (double)json_array_size(all), counted = row_number(row, "consumers");
+	bool suspect = false;
+
+	if (!info_has_type(report, "quorum") || rmq_parse_version(text_member(report, "version")) < RMQ_VERSION(4, 3) ||
+	    counted < 0 || counted >= listed || row_number(report, "consumers") < listed)
+		return false;
+	for (size_t i = 0; i < json_array_size(all); i++) {
+		const json_t *channel = objects_channel(json_object_get(json_array_get(all, i), "channel_details"));
+		const json_t *consumer = json_array_get(json_object_get(report, "consumer_details"), i);
+
+		if (!json_is_null(channel) && idle_seconds(channel) < 0 &&
+		    sample(json_object_get(channel, "message_stats"), "deliver_get_details", 2) <= 0)
+			return false;
+		suspect = suspect || !json_is_false(json_object_get(consumer, "stalled"));
+	}
+	return suspect;
 }
 
 void
@@ -171,7 +217,7 @@ info_add_consumers(json_t *report, const json_t *row, bool live)
 	const json_t *all = none ? NULL : json_object_get(row, "consumer_details"), *details;
 	bool known = none || json_array_size(all) > 0;
 	json_t *consumers = known ? json_array() : json_null();
-	double lasting = add_history(report, row), remainder = lasting;
+	double lasting = add_history(report, row, info_all_have_channels(all)), remainder = lasting;
 	double to_others = row_number(report, "recent_deliveries");	/* perhaps to consumers that came or went */
 	size_t i, waiting = 0, stalled = 0;
 
@@ -189,5 +235,6 @@ info_add_consumers(json_t *report, const json_t *row, bool live)
 	text_set(report, "consumer_details", consumers);
 	text_set(report, "consumers_active", known ? json_integer((json_int_t)(i - waiting)) : json_null());
 	text_set(report, "consumers_waiting", known ? json_integer((json_int_t)waiting) : json_null());
+	text_set(report, "consumer_timed_out", json_boolean(has_timed_out(report, row, all)));
 	text_set(report, "unacked_unlisted", row_count_json(count_unlisted(report, row, i, remainder, live)));
 }

@@ -16,6 +16,16 @@ has_backlog(const json_t *report)
 	return row_number(report, "ready") > 0 && row_number(report, "recent_min_ready") > 0;
 }
 
+/* Valid until the next call. */
+static const char *
+address(const json_t *consumer)
+{
+	static char text[300];
+
+	snprintf(text, sizeof text, "%s:%.0f", text_member(consumer, "host"), row_number(consumer, "port"));
+	return row_number(consumer, "port") >= 0 ? text : "an unknown address";
+}
+
 /* The stalled consumers come first in the list.  A backlog shows that they are at a limit, whatever imposes it. */
 static void
 add_stalled(json_t *report, const json_t *consumers)
@@ -31,9 +41,8 @@ add_stalled(json_t *report, const json_t *consumers)
 
 		full = full && row_number(c, "prefetch") > 0 && row_number(c, "unacked") >= row_number(c, "prefetch");
 		if (i < MAX_NAMED)
-			fprintf(names.out, "%s%s%s%s%s:%.0f", i > 0 ? ", " : " by ", row_number(c, "unacked") < 0 ?
-			    "the channel of " : "", name, *name != '\0' ? " at " : "", text_member(c, "host"),
-			    row_number(c, "port"));
+			fprintf(names.out, "%s%s%s%s%s", i > 0 ? ", " : " by ", row_number(c, "unacked") < 0 ?
+			    "the channel of " : "", name, *name != '\0' ? " at " : "", address(c));
 	}
 	if (i > MAX_NAMED)
 		fprintf(names.out, " and %zu more", i - MAX_NAMED);
@@ -111,8 +120,8 @@ check_options(json_t *report, const json_t *consumers)
 	}
 	if (most != NULL && unacked > 1 && !(info_has_type(report, "classic") && row_number(report, "ready") > 0))
 		findings_add(report, held >= unacked ? FINDING_NOW : FINDING_POSSIBLE, "no_prefetch", "One consumer, "
-		    "%s:%.0f, has no prefetch limit of its own, and holds %.0f unacknowledged messages.",
-		    text_member(most, "host"), row_number(most, "port"), held);
+		    "%s, has no prefetch limit of its own, and holds %.0f unacknowledged messages.",
+		    address(most), held);
 	if (no_ack)
 		findings_add(report, FINDING_POSSIBLE, "no_ack",
 		    "A consumer does not acknowledge, so the messages sent to it are lost if it fails.");
@@ -144,6 +153,10 @@ findings_check_consumers(json_t *report)
 		add_no_consumer(report);
 	if (info_has_type(report, "stream"))
 		return none;
+	if (text_is_true(report, "consumer_timed_out"))
+		findings_add(report, FINDING_NOW, "consumer_timeout", "A listed consumer has exceeded its consumer "
+		    "timeout: the queue has taken its messages back, and sends it no more. One that has just "
+		    "subscribed can look the same.");
 	checked = check_holders(report, consumers);
 	checked = none || (check_rates(report, consumers) && checked);
 	check_options(report, consumers);

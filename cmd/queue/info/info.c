@@ -233,6 +233,20 @@ explain_missing_rates(json_t *report, const json_t *row)
 	json_decref(overview);
 }
 
+static void
+explain_missing_details(json_t *report, const json_t *row)
+{
+	char text[100];
+
+	snprintf(text, sizeof text, "Only the first %d channels were fetched, so the other consumers' details are "
+	    "unknown.", OBJECTS_MAX);
+	if (objects_skipped_channels())
+		add_missing(report, text);
+	if (!info_all_have_channels(json_object_get(row, "consumer_details")))
+		add_missing(report, "The broker counts no deliveries or acks for a consumer without a channel, as with "
+		    "AMQP 1.0.");
+}
+
 static int
 report_on(struct order_session *s, const char *name, const json_t *row)
 {
@@ -259,6 +273,7 @@ report_on(struct order_session *s, const char *name, const json_t *row)
 	text_set(report, "full", info_is_full(report, row));
 	text_set(report, "alarms", alarms);
 	explain_missing_rates(report, row);
+	explain_missing_details(report, row);
 	if (json_is_object(row) && lookup_timed_out())
 		add_missing(report, "The management API did not answer every request in time, so the rest is unknown.");
 	info_diagnose(report);

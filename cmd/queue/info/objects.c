@@ -10,8 +10,6 @@
 
 #define COUNTER_SAMPLES "msg_rates_age=30&msg_rates_incr=5"
 
-enum { MAX_OBJECTS = 200 };	/* of each kind; further ones are unknown */
-
 static json_t	*queues, *exchanges, *bindings, *policies, *channels, *connections, *hidden_users;
 static bool	 statistics_enabled;
 
@@ -21,7 +19,7 @@ cached(json_t **cache, const char *name, json_t *(*fetch)(const char *name))
 	if (*cache == NULL)
 		*cache = text_check(json_object());
 	if (json_object_get(*cache, name) == NULL && json_object_set_new_nocheck(*cache, name,
-	    *name == '\0' ? json_false() : json_object_size(*cache) < MAX_OBJECTS ? fetch(name) : json_null()) == -1)
+	    *name == '\0' ? json_false() : json_object_size(*cache) < OBJECTS_MAX ? fetch(name) : json_null()) == -1)
 		text_check(NULL);
 	return json_object_get(*cache, name);
 }
@@ -105,6 +103,12 @@ objects_channel(const json_t *peer)
 	if (json_object_get(hidden_users, user) == NULL && json_is_null(cached(&channels, name, fetch_channel)))
 		text_set(hidden_users, user, json_true());
 	return json_object_get(channels, name) != NULL ? json_object_get(channels, name) : json_null();
+}
+
+bool
+objects_skipped_channels(void)
+{
+	return json_object_size(channels) > OBJECTS_MAX;
 }
 
 json_t *

@@ -8,9 +8,13 @@
 #define QUEUE_OBJECTS_H
 
 #include <jansson.h>
+#include <stdbool.h>
+
+enum { OBJECTS_MAX = 200 };	/* of each kind; further ones are unknown */
 
 json_t	*objects_queue(const char *name);	/* with recent samples of its lengths and counters */
 json_t	*objects_channel(const json_t *peer);	/* likewise; `peer' is a consumer's "channel_details" */
+bool	 objects_skipped_channels(void);	/* because of OBJECTS_MAX */
 json_t	*objects_connection(const json_t *peer);
 json_t	*objects_exchange(const char *name);
 json_t	*objects_bindings(const char *source_exchange);

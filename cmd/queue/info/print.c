@@ -138,9 +138,9 @@ print_consumers(const json_t *report)
 	size_t count = json_array_size(consumers);
 
 	if (count > 0 || unlisted <= 0)
-		print_items("consumers", "[{~connection_name}name ][{connection_name}, ]{host}:{port}, user {user}"
-		    "[{?acknowledges}, prefetch {prefetch}][{!acknowledges}, does not acknowledge]"
-		    "[{?standby}, on standby]", consumers, print_channel);
+		print_items("consumers", "[{~connection_name}name ][{connection_name}, ][{~host}address ]{host}"
+		    "[{?port}:{port}], user {user}[{?acknowledges}, prefetch {prefetch}]"
+		    "[{!acknowledges}, does not acknowledge][{?standby}, on standby]", consumers, print_channel);
 	for (size_t i = 0; i < count; i++)
 		rest -= json_number_value(json_object_get(json_array_get(consumers, i), "unacked"));
 	if (unlisted > 0)

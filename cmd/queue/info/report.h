@@ -27,6 +27,7 @@ void	 info_add_bindings(json_t *report, const json_t *row);
 void	 info_add_dead_letters(json_t *report, bool unbound);	/* unbound: publishers must use its name */
 
 void	 info_add_consumers(json_t *report, const json_t *row, bool live);	/* live: "unacked" is current */
+bool	 info_all_have_channels(const json_t *all);	/* of a row's "consumer_details" */
 void	 info_diagnose(json_t *report);	/* sets "findings", "checked" and "unchecked" */
 void	 info_print(const json_t *report);
 
