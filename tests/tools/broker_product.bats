@@ -13,7 +13,6 @@ setup() {
 	queue declare q
 }
 
-# shellcheck disable=SC2154 # set by spawn_proxy
 is_described() { # PRODUCT/VERSION TEXT JSON
 	rm -f proxy.out
 	spawn_proxy --product "$1"

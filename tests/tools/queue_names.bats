@@ -9,7 +9,6 @@ setup() { export AMQP_MANAGEMENT_URL=http://127.0.0.1:1 no_proxy='*'; }
 
 warns() { # KEY=VALUE COMMAND...
 	run --separate-stderr "${@:2}"
-	# shellcheck disable=SC2154 # set by run
 	[ "${stderr_lines[0]}" = "$2 $3: warning: all of '$1' is taken as the name; unlike rabbitmqadmin, this command needs no '${1%=*}='" ]
 }
 

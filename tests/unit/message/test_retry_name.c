@@ -18,8 +18,9 @@ names_and_delays_agree(void **state)
 		bool		 classic;
 		const char	*name;
 	} cases[] = {
-		{ 1500, false, "a.b.retry.1500ms" }, { 90000, true, "a.b.delay.90s" }, { 300000, false, "a.b.retry.5m" },
-		{ 7200000, true, "a.b.delay.2h" }, { 86400000, false, "a.b.retry.1d" },
+		{ 1500, false, "a.b.retry.1500ms" }, { 90000, true, "a.b.delay.90s" },
+		{ 300000, false, "a.b.retry.5m" }, { 7200000, true, "a.b.delay.2h" },
+		{ 86400000, false, "a.b.retry.1d" },
 	};
 	char name[NAME_BYTES + 1];
 
