@@ -130,6 +130,20 @@ pages_match(const char *resource, const char *query, const char *glob)
 	return fetch((struct listing){ resource, query, .glob = glob, .name = glob });
 }
 
+json_t *
+pages_with_prefix(const char *resource, const char *query, const char *prefix)
+{
+	struct text glob;
+	json_t *rows;
+
+	for (text_open(&glob); *prefix != '\0'; prefix++)
+		fprintf(glob.out, "%s%c", strchr("*?[\\", *prefix) != NULL ? "\\" : "", *prefix);
+	putc('*', glob.out);
+	rows = pages_fetch(resource, query, text_close(&glob));
+	free(glob.data);
+	return rows;
+}
+
 /* The list is searched only if the row's own URL fails, as it does behind a proxy that decodes %2F. */
 json_t *
 pages_find(const char *resource, const char *query, const char *name)

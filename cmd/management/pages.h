@@ -12,6 +12,7 @@
  */
 json_t	*pages_fetch(const char *resource, const char *query, const char *glob);
 json_t	*pages_match(const char *resource, const char *query, const char *glob);	/* also a row named `glob' */
+json_t	*pages_with_prefix(const char *resource, const char *query, const char *prefix);
 json_t	*pages_find(const char *resource, const char *query, const char *name);	/* one row, or NULL */
 
 /* All rows, in a single request that is given up at `end' (see api_request).  NULL if that fails. */

@@ -161,6 +161,16 @@ progress_tell(const struct progress_state *s)
 }
 
 void
+progress_say(const char *text)
+{
+	if (!progress.wanted || rmq_now() < progress_time() || in_background())
+		return;
+	fprintf(stderr, "\r%-*.*s\r", (int)width(), (int)width(), text);
+	progress.shown = true;
+	progress.told = rmq_now();
+}
+
+void
 progress_clear(void)
 {
 	if (progress.shown)

@@ -28,6 +28,7 @@ bool	progress_beside_output(void);
 void	progress_start(bool wanted);		/* where standard error is a terminal */
 int64_t	progress_time(void);			/* when there is something to tell, -1: never */
 void	progress_tell(const struct progress_state *);	/* if it is time for it */
+void	progress_say(const char *text);		/* likewise, but this ASCII text instead of counts */
 void	progress_clear(void);
 
 #endif

@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 /* queue wait: for a broker that is starting, for a queue, for what is in it */
+#include <sys/param.h>
+
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "loop/status.h"
 #include "management/api.h"
 #include "order/order.h"
+#include "output/progress.h"
+#include "queue/drain.h"
 #include "queue/queue.h"
-#include "queue/statistics.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
 
@@ -15,15 +19,9 @@ enum { LEAST_PAUSE = 50, MOST_PAUSE = 1000, MINUTE = 60000 };	/* ms */
 enum { LAST_COUNT_MS = 2000 };	/* beyond the time limit */
 enum { NO_ANSWER = -1 };	/* in place of a reply code */
 
-static bool ready, empty, drained;
+static bool ready, empty, drained, done;
 static int64_t messages = -1, consumers = -1;
-
-/* For --drained: what the management API said last. */
-static struct {
-	struct statistics	statistics;
-	struct freshness	freshness;
-	bool			done;		/* a fresh zero, which AMQP has yet to confirm */
-} drain;
+static struct drain drain;	/* for --drained and --done */
 
 const struct opt queue_wait_options[] = {
 	{ .help = "For wait" },
@@ -32,6 +30,8 @@ const struct opt queue_wait_options[] = {
 	{ 0, "empty", NULL, opt_flag, &empty, "until there are no ready messages", .common = true },
 	{ 0, "drained", NULL, opt_flag, &drained,
 	    "until no message is ready or unacknowledged; needs the management API", .common = true },
+	{ 0, "done", NULL, opt_flag, &done, "like --drained, and until the queue's retry queues are empty too",
+	    .common = true },
 	{ 0, "messages", "N", opt_number, &messages, "until there are at least N ready messages",
 	    .min = 1, .max = UINT32_MAX, .common = true },
 	{ 0, "consumers", "N", opt_number, &consumers, "until there are at least N consumers",
@@ -49,7 +49,7 @@ static void
 check_operands(const char *name)
 {
 	if ((empty || drained) && messages >= 0)
-		tool_usage("--%s and --messages exclude each other", empty ? "empty" : "drained");
+		tool_usage("--%s and --messages exclude each other", empty ? "empty" : done ? "done" : "drained");
 	if (needs_count() && name == NULL)
 		tool_usage("needs the name of a queue");
 }
@@ -59,36 +59,38 @@ met(const struct rmq_event *e)
 {
 	bool is_empty = e->count != RMQ_COUNT_UNKNOWN && e->messages == 0;
 
-	return e->code == 0 && (!empty || is_empty) && (!drained || (is_empty && drain.done)) &&
+	return e->code == 0 && (!empty || is_empty) && (!drained || (is_empty && drain_is_done(&drain))) &&
 	    (int64_t)e->messages >= messages && (int64_t)e->consumers >= consumers;
 }
 
-/* Returns whether the queue has just been found drained.  Samples from before a sign of messages no longer count. */
-static bool
-poll_statistics(const char *name, const struct rmq_event *e)
+/* The queue that the wait depends on at present. */
+static const char *
+awaited_queue(const char *name, const struct rmq_event *e)
 {
-	bool was_done = drain.done;
+	return drained && e->code == 0 && e->messages == 0 && !drain_is_done(&drain) ? drain.backlog.queue : name;
+}
 
-	if (e->code != 0 || e->messages > 0 || (was_done && e->count == RMQ_COUNT_UNKNOWN))
-		drain.freshness = (struct freshness){ 0 };
-	drain.statistics = statistics_fetch(name, false);
-	if (e->code == 0 && e->messages == 0)
-		statistics_ask_all(&drain.statistics, name, false);
-	if (drain.statistics.stream)
-		tool_fail(EX_CONFIG, "queue '%s' is a stream, which keeps its messages and never drains", name);
-	drain.done = statistics_are_fresh(&drain.freshness, &drain.statistics) && drain.statistics.messages == 0;
-	return drain.done && !was_done;
+static int64_t
+messages_left(const struct rmq_event *e)
+{
+	return !empty && !drained ? 0 : e->messages > 0 ? e->messages : drain.backlog.messages;
+}
+
+static bool
+lacks_statistics(const struct rmq_event *e)
+{
+	return drained && e->code == 0 && messages_left(e) <= 0 && !drain_is_done(&drain);
 }
 
 static void
 describe(char *text, size_t size, const struct rmq_event *e)
 {
-	int64_t left = e->messages > 0 ? e->messages : drain.statistics.messages;
-	bool unacked = e->messages == 0 && left == drain.statistics.unacked;
+	int64_t left = messages_left(e);
+	bool unacked = e->messages == 0 && drain.backlog.unacked;
 
 	if (e->code != 0)
 		snprintf(text, size, "does not exist");
-	else if ((empty || drained) && left > 0)
+	else if (left > 0)
 		snprintf(text, size, "still has %" PRId64 " %smessage%s", left, unacked ? "unacknowledged " : "",
 		    plural((uint64_t)left));
 	else if ((int64_t)e->messages < messages)
@@ -97,6 +99,24 @@ describe(char *text, size_t size, const struct rmq_event *e)
 	else
 		snprintf(text, size, "has %" PRIu32 " of %" PRId64 " consumer%s", e->consumers, consumers,
 		    plural((uint64_t)consumers));
+}
+
+/* The line has no name in it, which could be too long. */
+static void
+show_progress(const char *name, const struct rmq_event *e)
+{
+	const char *queue = awaited_queue(name, e);
+	bool is_retry = strcmp(queue, name) != 0, unknown = e->count == RMQ_COUNT_UNKNOWN;
+	bool no_consumer = messages_left(e) > 0 && e->code == 0 && e->consumers == 0 && (!unknown || drain.no_consumer);
+	char state[80] = "cannot be counted", line[160];
+
+	if (lacks_statistics(e))
+		strlcpy(state, "seems empty, but has no fresh statistics yet", sizeof state);
+	else if (!unknown || (e->code == 0 && !empty))
+		describe(state, sizeof state, e);
+	snprintf(line, sizeof line, "waiting: the %s%s %s%s", is_retry ? "retry queue for " : "queue",
+	    is_retry ? strrchr(queue, '.') + 1 : "", state, no_consumer ? "; no consumer" : "");
+	progress_say(line);
 }
 
 /* Reports the last answer. */
@@ -112,12 +132,12 @@ not_met(const struct order_session *s, const char *name, const struct rmq_event 
 		tool_warn("timed out after %g s: cannot ask about queue '%s': %s", seconds, name, rmq_trouble(s->mq));
 	} else if (seen->code == NO_ANSWER) {
 		tool_warn("timed out after %g s: no answer about queue '%s'", seconds, name);
-	} else if (drained && seen->code == 0 && seen->messages == 0 && drain.statistics.messages <= 0 && !drain.done) {
+	} else if (lacks_statistics(seen)) {
 		tool_warn("timed out after %g s: the management API has no fresh statistics for queue '%s'; "
-		    "they take up to 15 s, and must not be disabled", seconds, name);
+		    "they take up to 15 s, and must not be disabled", seconds, awaited_queue(name, seen));
 	} else {
 		describe(state, sizeof state, seen);
-		tool_warn("timed out after %g s: queue '%s' %s", seconds, name, state);
+		tool_warn("timed out after %g s: queue '%s' %s", seconds, awaited_queue(name, seen), state);
 		return EX_FEWER;
 	}
 	return EX_UNAVAILABLE;
@@ -138,17 +158,31 @@ verify_last(struct order_session *s, const char *name, struct rmq_event *seen)
 		*seen = e;
 }
 
+/* Shortens the pause if a zero is to be confirmed, or a job could pass through a retry queue within it. */
+static int
+poll_drain(struct order_session *s, const struct rmq_event *e, int64_t deadline, int64_t *pause)
+{
+	bool was_done = drain_is_done(&drain);
+	int status = drain_poll(&drain, s, e, deadline);
+
+	*pause = drain.empty_polls > 0 && !was_done ? LEAST_PAUSE : MIN(*pause, MAX(drain.max_pause_ms, LEAST_PAUSE));
+	return status;
+}
+
 /* Looks at it again and again, less and less often. */
 static int
 watch(struct order_session *s, const char *name, int64_t deadline)
 {
 	struct rmq_event e, seen = { .code = NO_ANSWER };
 	int64_t pause = LEAST_PAUSE;
+	int status;
 
-	if (drained)
+	if (drained) {
 		api_open_with(&s->config, deadline + LAST_COUNT_MS);
+		drain_start(&drain, name, done);
+	}
 	do {
-		(empty || drain.done ? rmq_verify_empty : rmq_look_at_queue)(s->mq, name);
+		(empty || drain_is_done(&drain) ? rmq_verify_empty : rmq_look_at_queue)(s->mq, name);
 		if ((s->late = !order_await(s, RMQ_ANSWERED, deadline, &e)))
 			break;
 		seen = e;
@@ -159,8 +193,9 @@ watch(struct order_session *s, const char *name, int64_t deadline)
 		if (e.code != 0 && e.code != REPLY_NOT_FOUND && e.count != RMQ_COUNT_UNKNOWN)
 			return order_refused(s, "find", name, &e);
 		pause = pause * 3 / 2 < MOST_PAUSE ? pause * 3 / 2 : MOST_PAUSE;
-		if (drained && poll_statistics(name, &e))
-			pause = LEAST_PAUSE;
+		if (drained && (status = poll_drain(s, &e, deadline, &pause)) != EX_OK)
+			return status;
+		show_progress(name, &e);
 	} while (order_pause(s, pause, deadline));
 	verify_last(s, name, &seen);
 	return rmq_failed(s->mq) || met(&seen) ? EX_OK : not_met(s, name, &seen);
@@ -175,9 +210,13 @@ queue_wait(char **operands)
 	struct rmq_event e;
 	int status = EX_OK;
 
+	drained = drained || done;
 	check_operands(name);
 	order_open(&s, "queue", MINUTE);
+	s.reports_loss = tool_has_terminal();
+	progress_start(true);
 	if (order_await(&s, RMQ_READY, -1, &e) && name != NULL)
 		status = watch(&s, name, s.deadline >= 0 ? s.deadline : rmq_now() + s.limit);
+	progress_clear();
 	return order_close(&s, status);
 }

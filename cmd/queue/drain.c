@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: MIT */
+/* See drain.h. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "loop/loop.h"
+#include "loop/status.h"
+#include "management/pages.h"
+#include "management/text.h"
+#include "message/retry_name.h"
+#include "queue/drain.h"
+#include "tool/tool.h"
+
+static void
+restart(struct drain *d)
+{
+	for (size_t i = 0; i < d->count; i++)
+		d->queues[i].freshness = (struct freshness){ 0 };
+	d->empty_polls = 0;
+}
+
+static void
+add_queue(struct drain *d, const char *name)
+{
+	for (size_t i = 0; i < d->count; i++)
+		if (strcmp(d->queues[i].name, name) == 0)
+			return;
+	d->queues = text_check(reallocarray(d->queues, d->count + 1, sizeof *d->queues));
+	strlcpy(d->queues[d->count++].name, name, sizeof d->queues->name);
+	restart(d);
+}
+
+static void
+add_retry_queues(struct drain *d)
+{
+	json_t *rows = pages_with_prefix("queues", "disable_stats=true&columns=vhost,name", d->queues->name), *row;
+	const char *name;
+	int64_t delay;
+
+	json_object_foreach(rows, name, row)
+		if ((delay = retry_name_delay(name, d->queues->name)) >= 0) {
+			add_queue(d, name);
+			d->max_pause_ms = loop_earlier(d->max_pause_ms, delay / 2);
+		}
+	json_decref(rows);
+}
+
+void
+drain_start(struct drain *d, const char *queue, bool with_retries)
+{
+	*d = (struct drain){ .with_retries = with_retries, .max_pause_ms = INT64_MAX };
+	add_queue(d, queue);
+	strlcpy(d->backlog.queue, queue, sizeof d->backlog.queue);
+	if (with_retries)
+		add_retry_queues(d);
+}
+
+/* Returns whether the queue has a fresh zero.  Samples from before a sign of messages no longer count. */
+static bool
+poll_queue(struct drain *d, struct drain_queue *q, const struct rmq_event *e, struct drain_backlog *backlog)
+{
+	struct statistics statistics = statistics_fetch(q->name, false);
+
+	if (e->code != 0 || e->messages > 0 || (q == d->queues && drain_is_done(d) && e->count == RMQ_COUNT_UNKNOWN))
+		q->freshness = (struct freshness){ 0 };
+	if (e->code == 0 && e->messages == 0)
+		statistics_ask_all(&statistics, q->name, false);
+	if (statistics.stream)
+		tool_fail(EX_CONFIG, "queue '%s' is a stream, which keeps its messages and never drains", q->name);
+	if (q == d->queues)
+		d->no_consumer = statistics.consumers == 0;
+	strlcpy(backlog->queue, q->name, sizeof backlog->queue);
+	backlog->messages = e->code != 0 ? STATISTICS_UNKNOWN : e->messages > 0 ? e->messages : statistics.messages;
+	backlog->unacked = q == d->queues && e->messages == 0 && backlog->messages == statistics.unacked;
+	return statistics_are_fresh(&q->freshness, &statistics) && backlog->messages == 0;
+}
+
+int
+drain_poll(struct drain *d, struct order_session *s, const struct rmq_event *e, int64_t deadline)
+{
+	struct drain_backlog backlog = { 0 };
+	struct rmq_event answer = *e;
+	bool empty = true;
+
+	if (d->with_retries && d->empty_polls > 0)
+		add_retry_queues(d);
+	for (struct drain_queue *q = d->queues; q < d->queues + d->count && backlog.messages == 0; q++) {
+		if (q != d->queues) {
+			rmq_look_at_queue(s->mq, q->name);
+			if ((s->late = !order_await(s, RMQ_ANSWERED, deadline, &answer)))
+				break;
+			if (answer.code == REPLY_NOT_FOUND) {
+				*q-- = d->queues[--d->count];
+				continue;
+			}
+			if (answer.code != 0 && answer.count != RMQ_COUNT_UNKNOWN)
+				return order_refused(s, "count", q->name, &answer);
+		}
+		if (!poll_queue(d, q, &answer, &backlog) && (empty || backlog.messages != 0)) {
+			d->backlog = backlog;
+			empty = false;
+		}
+	}
+	if (backlog.messages != 0 && d->count > 1)
+		restart(d);
+	if (empty && !s->late)
+		d->backlog.messages = 0;
+	d->empty_polls = empty && !s->late ? d->empty_polls + 1 : 0;
+	return EX_OK;
+}
+
+bool
+drain_is_done(const struct drain *d)
+{
+	return d->empty_polls >= (d->with_retries ? 2 : 1);
+}
