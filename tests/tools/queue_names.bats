@@ -5,7 +5,7 @@ bats_require_minimum_version 1.5.0
 load ../broker
 
 setup_file() { new_vhost; }
-setup() { export AMQP_MANAGEMENT_URL=http://127.0.0.1:1 no_proxy='*'; }
+setup() { export AMQP_MANAGEMENT_URL=http://127.0.0.1:1 no_proxy='*' LC_ALL=C; }
 
 warns() { # KEY=VALUE COMMAND...
 	run --separate-stderr "${@:2}"
@@ -30,7 +30,6 @@ warns() { # KEY=VALUE COMMAND...
 }
 
 @test "without a locale, printable UTF-8 is escaped only on a terminal" {
-	export LC_ALL=C
 	queue declare 'büro€😀'
 	run -0 queue check 'büro€😀'
 	[[ $output == "QUEUE OK - büro€😀: ready 0, consumers 0 | 'büro€😀.ready'=0"* ]]
@@ -43,7 +42,6 @@ warns() { # KEY=VALUE COMMAND...
 }
 
 @test "controls, separators and marks that reorder a line are escaped everywhere" {
-	export LC_ALL=C
 	local name='a\033b\302\233c\342\200\250d\342\200\256e\357\277\277'
 	run -2 --separate-stderr queue check "$(printf %b "${name//\\/\\0}")"
 	[[ $output == "QUEUE CRITICAL - $name: no such queue"* ]]

@@ -66,13 +66,11 @@ struct scripted_refusal {
 
 static const struct scripted_refusal queue_refusals[] = {
 	{ RMQ_FIND_OR_MAKE, 403, "ACCESS_REFUSED", RMQ_DENIED },
-	{ RMQ_FIND_OR_MAKE, 405, "RESOURCE_LOCKED", RMQ_CONFIG },
 	{ RMQ_MAKE_OR_FIND, 404, "NOT_FOUND", RMQ_NO_DESTINATION },
 	{ RMQ_MAKE_OR_FIND, 405, "RESOURCE_LOCKED", RMQ_CONFIG },
 	{ RMQ_MAKE_OR_FIND, 406, not_durable, RMQ_CONFIG },
 	{ RMQ_FIND, 403, "ACCESS_REFUSED", RMQ_DENIED },
 	{ RMQ_FIND, 404, "NOT_FOUND", RMQ_NO_DESTINATION },
-	{ RMQ_FIND, 405, "RESOURCE_LOCKED", RMQ_CONFIG },
 	{ RMQ_FIND, 406, other_type, RMQ_CONFIG },
 	{ RMQ_MAKE, 403, "ACCESS_REFUSED", RMQ_DENIED },
 	{ RMQ_MAKE, 404, "NOT_FOUND", RMQ_NO_DESTINATION },
@@ -80,6 +78,24 @@ static const struct scripted_refusal queue_refusals[] = {
 	{ RMQ_MAKE, 406, not_durable, RMQ_CONFIG },
 	{ RMQ_MAKE, 406, other_type, RMQ_CONFIG },
 };
+
+static void
+test_locked_queue_serves_publisher(void **state)
+{
+	static const enum rmq_declare ways[] = { RMQ_FIND, RMQ_FIND_OR_MAKE };
+	struct peer p;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof ways / sizeof *ways; i++) {
+		with_queue(&p, ways[i], false);
+		peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
+		peer_refuse_step(&p, 405, "RESOURCE_LOCKED", AMQP_QUEUE_DECLARE_METHOD);
+		peer_expect(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+		peer_channel(&p);
+		peer_event(&p, RMQ_READY);
+		peer_close(&p);
+	}
+}
 
 static void
 test_queue_refused(void **state)
@@ -603,6 +619,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_queue_refused),
+		cmocka_unit_test(test_locked_queue_serves_publisher),
 		cmocka_unit_test(test_queue_accepted),
 		cmocka_unit_test(test_find_or_make),
 		cmocka_unit_test(test_arguments_differ),
