@@ -31,7 +31,7 @@
 
 static struct opt_list queues;
 static int64_t jobs = 1, prefetch, grace = 30000, max_jobs, notify_fd = -1;
-static bool pass_url, reply;
+static bool pass_url, reply, until_done;
 static int chat;
 static struct rmq_config config;
 
@@ -49,6 +49,7 @@ static const struct opt options[] = {
 	{ 0, "reply", NULL, opt_flag, &reply, "send each command's output as the reply", .common = true },
 	{ 0, "max-jobs", "N", opt_number, &max_jobs, "stop after N commands, including failed ones",
 	    .min = 1, .max = INT64_MAX },
+	{ 0, "until-done", NULL, opt_flag, &until_done, "stop when no job is left, retries included", .common = true },
 	{ 0, "concurrency|parallel", .ours = "use --jobs" },
 	{ 0, "max-time", "SECS", opt_seconds, &limit_options.timeout, .ours = "--timeout" },
 	{ 0, "grace", "SECS", opt_seconds, &grace,
@@ -109,6 +110,8 @@ take_options(struct worker *w, char **command)
 	w->chats = w->command == NULL && (chat == CHAT_ALWAYS || (chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
 	w->resident = work_input_options.resident;
 	w->replies_to = reply;
+	w->until_done.wanted = until_done;
+	limit_options.until_empty |= until_done;
 }
 
 int

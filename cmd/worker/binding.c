@@ -30,9 +30,11 @@ static void
 check_temporary(void)
 {
 	static const char *const lasting[] = { "setup", "attempts", "delays", "hold", "retry-type", "once",
-	    "until-empty", "queue-type" };
-	const struct opt *const groups[] = { opt_policy, opt_turns, opt_limit, opt_declare_tap, NULL };
+	    "queue-type" };
+	const struct opt *const groups[] = { opt_policy, opt_turns, opt_declare_tap, NULL };
 
+	if (limit_options.until_empty)
+		tool_usage("--until-empty and --until-done need a queue that outlives the worker: name one with -q");
 	for (size_t i = 0; i < sizeof lasting / sizeof *lasting; i++)
 		if (opt_is_given(opt_find(groups, lasting[i], strlen(lasting[i]))))
 			tool_usage("--%s needs a queue that outlives the worker: name one with -q", lasting[i]);

@@ -10,6 +10,7 @@
 #include "output/progress.h"
 #include "process/job.h"
 #include "tool/tool.h"
+#include "worker/backlog.h"
 #include "worker/dispatch.h"
 #include "worker/log.h"
 #include "worker/notify.h"
@@ -89,7 +90,7 @@ on_ready(struct worker *w, const struct rmq_event *e)
 	bool first = !w->link.was_up, reported = w->link.taken_back;
 	const char *words = link_event(&w->link, e);
 
-	w->counters.active_at = rmq_now();
+	w->counters.active_at = w->until_done.connected_at = rmq_now();
 	if (words != NULL && !reported)
 		tool_warn("%s%s", words,
 		    w->queues->temporary ? "; messages published meanwhile were not received" : "");
@@ -121,6 +122,8 @@ on_event(struct worker *w, const struct rmq_event *e)
 		break;
 	case RMQ_DELIVERED:
 		link_delivered(&w->link, &e->delivery);
+		if (w->until_done.wanted)
+			departures_delivered(&w->queues[e->delivery.consumer].copies.departures, &e->delivery);
 		dispatch_delivery(w, &e->delivery);
 		if (schedule_count(&w->schedule, TASK_REQUEUING) >= MAX_DECLINED)
 			subscriber_run(w, rmq_now());
@@ -137,6 +140,7 @@ on_event(struct worker *w, const struct rmq_event *e)
 	case RMQ_ANSWERED:
 		queues_look(w, e);
 		subscriber_answered(&w->subscriber, w->mq, e);
+		backlog_answered(w, e);
 		until_empty_answered(w, e);
 		break;
 	default:
@@ -194,6 +198,7 @@ take_turn(struct worker *w)
 		subscriber_run(w, now);
 	while (stop_advance(w, now));
 	until_empty_run(w, now);
+	backlog_run(w, now);
 	notify_alive(now);
 	return w->shutdown.stage != STAGE_EXITED;
 }
@@ -229,7 +234,7 @@ open_worker(struct worker *w)
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
 	queues_warn_if_no_command(w);
 	w->began = rmq_now();
-	progress_start(progress_beside_output());
+	progress_start(report_shows_progress(w));
 	results_begin(w);
 	log_open(w);
 	once_open(&w->outcomes.once, turns_options.once);
@@ -263,7 +268,7 @@ close_worker(struct worker *w)
 int
 worker_run(struct worker *w, int notify_fd)
 {
-	bool not_copied;
+	struct shutdown_summary summary = { .counters = &w->counters, .until_done = w->until_done.wanted };
 
 	notify_open(notify_fd);
 	open_worker(w);
@@ -271,7 +276,10 @@ worker_run(struct worker *w, int notify_fd)
 		wait_for_more(w);
 	progress_clear();
 	wait_for_handlers(w);
-	not_copied = unsettled_errors(w->unsettled).not_copied;
+	summary.not_copied = unsettled_errors(w->unsettled).not_copied;
+	summary.gave_up = until_done_given_up(w) > 0;
+	if (w->until_done.wanted)
+		until_done_report(w);
 	close_worker(w);
-	return stop_conclude(w, not_copied);
+	return stop_conclude(w, summary);
 }

@@ -170,6 +170,10 @@ queues_declare(struct worker *w)
 void
 queues_ready(struct worker *w, bool first)
 {
+	struct worker_queue *q;
+
+	QUEUES_FOREACH(q, w)
+		q->shared |= !first;
 	strlcpy(w->queues->generated, rmq_named_queue(w->mq), sizeof w->queues->generated);
 	if (first && w->tap != NULL)
 		tap_warn(w->mq, w->tap);
@@ -211,6 +215,12 @@ queues_returning(const struct worker *w)
 		if (delayed_busy(&q->copies.delayed))
 			return true;
 	return false;
+}
+
+int64_t
+queues_own_retries(const struct worker_queue *q)
+{
+	return !q->shared && q->copies.departures.retrying > 0 ? q->copies.departures.retrying : 0;
 }
 
 void

@@ -24,6 +24,12 @@ struct worker_queue {
 	bool		 created;	/* by this worker, and not yet warned of */
 	bool		 passed_over;	/* it was reported to deliver nothing to this worker */
 	struct autodelete autodelete;
+
+	/* See worker/backlog.h. */
+	uint64_t	 count_cookie;	/* 0: no count is in flight */
+	uint32_t	 ready;		/* valid if `counted' */
+	bool		 counted;
+	bool		 shared;	/* another consumer may have taken messages during this run */
 };
 
 enum { QUEUE_SESSIONS = 4 };	/* of each queue, at most */
@@ -46,6 +52,7 @@ void	queues_ready(struct worker *w, bool first);	/* for RMQ_READY */
 struct rmq **queues_sessions(const struct worker *w, struct rmq **list);	/* appends them; returns the end */
 int64_t	queues_deadline(const struct worker *w);	/* -1: none */
 bool	queues_returning(const struct worker *w);	/* delayed_busy() for any of them */
+int64_t	queues_own_retries(const struct worker_queue *q);	/* that must come back to this very worker */
 void	queues_leave(struct worker *);
 bool	queues_gone(const struct worker *);
 void	queues_free(struct worker *);

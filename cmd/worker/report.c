@@ -4,14 +4,17 @@
  */
 #include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "loop/limits.h"
 #include "output/progress.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
+#include "worker/backlog.h"
 #include "worker/notify.h"
 #include "worker/outcome/reply.h"
 #include "worker/report.h"
+#include "worker/results.h"
 
 static void
 report_job(const struct runner_job *job, int64_t now)
@@ -66,18 +69,36 @@ report_start(const struct worker *w)
 	    w->command == reply_tutorial_command() ? " Fibonacci numbers" : command);
 }
 
+/* On the terminal, only output that passes through the worker in whole lines can clear the line first. */
+bool
+report_shows_progress(const struct worker *w)
+{
+	bool has_end = w->counters.max_taken >= 0 || w->counters.max_started > 0 || limit_options.until_empty ||
+	    limit_options.timeout >= 0 || limit_options.idle_timeout >= 0;
+	bool passes_through = work_output_options.tag || work_output_options.collect;
+
+	return progress_beside_output() || (has_end && passes_through && isatty(STDOUT_FILENO));
+}
+
+/* With --until-done, a job that will be retried is left, and has not failed yet. */
 void
 report_progress(const struct worker *w)
 {
+	uint64_t done = (uint64_t)w->counters.succeeded, failed, ended;
+	int64_t left;
+
 	if (progress_time() == -1)
 		return;
+	left = backlog_left(w);
+	failed = (uint64_t)(w->until_done.wanted ? until_done_given_up(w) : w->counters.failed);
+	ended = done + (w->until_done.wanted ? failed : 0);
 	progress_tell(&(struct progress_state){
 	    .counts = {
-		{ (uint64_t)w->counters.succeeded, "done" },
-		{ (uint64_t)w->counters.failed, "failed" },
-		{ runner_active(w->runner), "running" } },
-	    .at = (uint64_t)w->counters.succeeded,
-	    .size = w->counters.max_taken >= 0 ? (uint64_t)w->counters.max_taken : 0 });
+		{ done, "done" },
+		{ failed, "failed" },
+		{ left != -1 ? (uint64_t)left : runner_active(w->runner), left != -1 ? "left" : "running" } },
+	    .at = ended,
+	    .size = left != -1 ? ended + (uint64_t)left : 0 });
 }
 
 /* Called when one of these has changed; the first subscription makes it ready. */

@@ -7,6 +7,7 @@
 
 void	report_jobs(const struct worker *w, int64_t now);	/* for SIGUSR2 */
 void	report_start(const struct worker *w);
+bool	report_shows_progress(const struct worker *w);
 void	report_progress(const struct worker *w);
 void	report_status(const struct worker *w);	/* to the supervisor, after a change */
 

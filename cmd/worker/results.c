@@ -104,7 +104,11 @@ tag_of(const struct task *t)
 static bool
 open_file(struct worker *w, struct task *t, int *fd)
 {
-	if (!lines_begin(&t->output.lines, &w->out, tag_of(t), true) || (t->output.file = nameless_file()) == -1)
+	const char *tag = tag_of(t);
+
+	if (tag == NULL && w->out.escape && progress_time() != -1)
+		tag = "";	/* The progress line would overwrite a last line without a newline. */
+	if (!lines_begin(&t->output.lines, &w->out, tag, true) || (t->output.file = nameless_file()) == -1)
 		return false;
 	return (*fd = fcntl(t->output.file, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)) != -1;
 }

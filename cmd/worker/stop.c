@@ -170,14 +170,16 @@ explain_fewer(const struct counters *c, const char *trouble)
 }
 
 int
-stop_conclude(const struct worker *w, bool not_copied)
+stop_conclude(const struct worker *w, struct shutdown_summary summary)
 {
 	bool disconnected = w->trouble[0] != '\0';
 	size_t repeats = w->outcomes.recount.repeats;
-	struct shutdown_verdict v = shutdown_verdict(&w->shutdown, &(struct shutdown_summary){ .counters = &w->counters,
-	    .until_empty = limit_options.until_empty, .not_copied = not_copied, .recounted = repeats > 0,
-	    .unreachable = !w->link.was_up || (!w->was_subscribed && disconnected) });
+	struct shutdown_verdict v;
 
+	summary.until_empty = limit_options.until_empty && !summary.until_done;
+	summary.recounted = repeats > 0;
+	summary.unreachable = !w->link.was_up || (!w->was_subscribed && disconnected);
+	v = shutdown_verdict(&w->shutdown, &summary);
 	if (v.signal != 0)
 		loop_die(v.signal);
 	if (v.cause == VERDICT_UNREACHABLE)
@@ -187,6 +189,8 @@ stop_conclude(const struct worker *w, bool not_copied)
 		    w->counters.succeeded);
 	else if (v.cause == VERDICT_FEWER)
 		explain_fewer(&w->counters, w->trouble);
+	else if (v.cause == VERDICT_UNFINISHED)
+		tool_warn("stopped before all jobs were done%s%s", disconnected ? "; disconnected: " : "", w->trouble);
 	else if (v.cause == VERDICT_OK && disconnected)
 		tool_warn("stopped while disconnected: %s", w->trouble);
 	return v.status;

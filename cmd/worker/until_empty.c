@@ -10,9 +10,12 @@
 int64_t
 until_empty_deadline(const struct worker *w)
 {
-	if (!limit_options.until_empty || !subscriber_is_idle(w) || queues_returning(w))
+	int64_t when;
+
+	if (!limit_options.until_empty || !subscriber_is_idle(w) || queues_returning(w) ||
+	    (when = empty_time(&w->empty, w->counters.active_at)) == -1)
 		return -1;
-	return empty_time(&w->empty, w->counters.active_at);
+	return when > w->until_done.next_round_at ? when : w->until_done.next_round_at;
 }
 
 void
@@ -23,11 +26,13 @@ until_empty_run(struct worker *w, int64_t now)
 
 	if (when == -1 || now < when)
 		return;
-	if (w->empty.rounds > 0 && tool_has_terminal())
+	if (w->until_done.wanted)
+		until_done_ask(w, now);
+	else if (w->empty.rounds > 0 && tool_has_terminal())
 		QUEUES_FOREACH(q, w)
-			copies_recount(&q->copies, w->mq);
+			copies_recount(&q->copies, w->mq, false);
 	QUEUES_FOREACH(q, w)
-		empty_asked(&w->empty, rmq_count_queue(w->mq, q->name));
+		empty_asked(&w->empty, q->count_cookie = rmq_count_queue(w->mq, q->name));
 }
 
 static bool
@@ -43,7 +48,20 @@ is_empty(struct worker *w, unsigned i, const struct rmq_event *e)
 	q->passed_over |= verdict == EMPTY_STALLED;
 	if (verdict == EMPTY_UNKNOWN)
 		empty_warn_unknown(e, q->name);
-	return verdict == EMPTY_YES || verdict == EMPTY_OWED;
+	if (verdict != EMPTY_YES && verdict != EMPTY_OWED)
+		return false;
+	return !w->until_done.wanted || !until_done_has_retries(w, q);
+}
+
+static void
+warn_of_retries(const struct copies *c)
+{
+	char name[POLICY_NAME];
+
+	for (size_t i = 0; i < POLICY_DELAYS; i++)
+		if (c->counts[i].messages > 0 && copies_target(c, policy_queued_delay(i), name))
+			tool_warn("'%s' still has %" PRIu32 " job%s to retry; --until-empty does not wait for retry "
+			    "queues, but --until-done does", name, c->counts[i].messages, plural(c->counts[i].messages));
 }
 
 void
@@ -51,17 +69,13 @@ until_empty_answered(struct worker *w, const struct rmq_event *e)
 {
 	uint64_t i = e->cookie - w->empty.first_cookie;
 	const struct worker_queue *q;
-	char name[POLICY_NAME];
 
 	if (w->empty.waiting == 0 || i >= w->nqueues ||
 	    !empty_answered(&w->empty, schedule_empty(&w->schedule) && is_empty(w, (unsigned)i, e)) ||
-	    !subscriber_is_idle(w))
+	    !subscriber_is_idle(w) || (w->until_done.wanted && !until_done_is_settled(w)))
 		return;
 	empty_warn_owed(&w->empty, &w->link);
 	shutdown_request(&w->shutdown, SHUTDOWN_FINISHED, 0);
 	QUEUES_FOREACH(q, w)
-		for (size_t n = 0; n < POLICY_DELAYS; n++)
-			if (q->copies.depths[n] > 0 && copies_target(&q->copies, policy_queued_delay(n), name))
-				tool_warn("'%s' still has %" PRIu32 " job%s to retry; --until-empty does not wait for "
-				    "retry queues", name, q->copies.depths[n], plural(q->copies.depths[n]));
+		warn_of_retries(&q->copies);
 }

@@ -15,6 +15,7 @@
 #include "worker/outcome/outcome.h"
 #include "worker/queues.h"
 #include "worker/subscriber.h"
+#include "worker/until_done.h"
 
 enum output_mode { OUTPUT_OURS, OUTPUT_LINES, OUTPUT_PIECE };	/* see worker/results.h */
 
@@ -48,6 +49,8 @@ struct worker {
 	struct rate	 rate;
 	struct fleet	 fleet;
 	struct empty	 empty;
+	struct until_done until_done;
+	int64_t		 sampled_at;	/* see worker/backlog.h */
 
 	/* See worker/results.h. */
 	enum output_mode output;

@@ -89,7 +89,8 @@ delete_unused() { await_consumers 60 0 "$1" && drop "$1"; } # QUEUE
 		-e amq.fanout --hold 1 cat|--hold needs a queue that outlives
 		-e amq.fanout --retry-type classic cat|--retry-type needs a queue that outlives
 		-e amq.fanout --once file cat|--once needs a queue that outlives
-		-e amq.fanout --until-empty cat|--until-empty needs a queue that outlives
+		-e amq.fanout --until-empty cat|--until-empty and --until-done need a queue that outlives the worker: name one with -q
+		-e amq.fanout --until-done cat|--until-done need a queue that outlives
 		-e amq.fanout --queue-type quorum cat|--queue-type needs a queue that outlives
 	EOF
 	run ! depth "$name"

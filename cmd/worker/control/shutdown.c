@@ -93,5 +93,9 @@ shutdown_verdict(const struct shutdown *s, const struct shutdown_summary *run)
 		return (struct shutdown_verdict){ EX_TEMPFAIL, 0, VERDICT_RECOUNTED };
 	if (c->succeeded < c->max_taken || (run->until_empty && !stopped && c->succeeded == 0 && c->failed > 0))
 		return (struct shutdown_verdict){ EX_FEWER, 0, VERDICT_FEWER };
+	if (run->until_done && !shutdown_has(s, SHUTDOWN_FINISHED))
+		return (struct shutdown_verdict){ EX_FEWER, 0, VERDICT_UNFINISHED };
+	if (run->until_done && run->gave_up)
+		return (struct shutdown_verdict){ EX_FEWER, 0, VERDICT_REPORTED };
 	return (struct shutdown_verdict){ EX_OK, 0, VERDICT_OK };
 }

@@ -11,7 +11,7 @@
 #include "worker/control/counters.h"
 
 enum shutdown_reason {
-	SHUTDOWN_FINISHED,	/* --count, --max-jobs or --until-empty */
+	SHUTDOWN_FINISHED,	/* --count, --max-jobs, --until-empty or --until-done */
 	SHUTDOWN_TIME_LIMIT,
 	SHUTDOWN_FLEET,
 	SHUTDOWN_SIGNAL,	/* the code is the signal */
@@ -51,7 +51,8 @@ enum shutdown_step { STEP_NONE, STEP_COMPLETED, STEP_INTERRUPTED, STEP_TIMED_OUT
 
 struct shutdown_summary {
 	const struct counters *counters;
-	bool		 until_empty;
+	bool		 until_empty, until_done;
+	bool		 gave_up;	/* on a job, which will not be retried */
 	bool		 unreachable;	/* the worker could never subscribe */
 	bool		 not_copied;	/* a message was requeued without the copy that it needed */
 	bool		 recounted;	/* a message may have counted twice towards --count */
@@ -60,7 +61,9 @@ struct shutdown_summary {
 struct shutdown_verdict {
 	int		 status;
 	int		 signal;	/* by which the process must die instead; 0: none */
-	enum { VERDICT_OK, VERDICT_REPORTED, VERDICT_UNREACHABLE, VERDICT_RECOUNTED, VERDICT_FEWER } cause;
+	enum {
+		VERDICT_OK, VERDICT_REPORTED, VERDICT_UNREACHABLE, VERDICT_RECOUNTED, VERDICT_FEWER, VERDICT_UNFINISHED
+	} cause;
 };
 
 void	shutdown_request(struct shutdown *s, enum shutdown_reason reason, int code);

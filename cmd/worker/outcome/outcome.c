@@ -94,6 +94,7 @@ outcome_dispose(struct outcomes *o, struct task *t, enum task_fate fate)
 		rest = fate >= FATE_REQUEUE ? schedule_unjoin(t) : NULL;
 		if (t->record != NULL)
 			outcome_log(o, t, log_word(t, fate));
+		departures_add(&t->copies->departures, t, fate);
 		if (fate <= FATE_COPIED) {
 			acknowledge(o, t, fate == FATE_SUCCEEDED);
 			if (fate == FATE_COPIED ? t->failure.delay == POLICY_DEAD : t->owned)

@@ -92,13 +92,35 @@ copies_do_without(struct copies *c, const struct rmq_config *config, const char 
 }
 
 void
-copies_recount(struct copies *c, struct rmq *mq)
+copies_recount(struct copies *c, struct rmq *mq, bool verify)
 {
+	rmq_order *count = verify ? rmq_count_queue : rmq_look_at_queue;
 	char name[POLICY_NAME];
 
-	for (size_t i = 1; i < c->found && c->state == COPIES_ON; i++)
-		if (copies_target(c, policy_queued_delay(i - 1), name))
-			c->cookie = rmq_look_at_queue(mq, name);
+	c->verifying = verify;
+	c->count_unknown = false;
+	for (size_t i = 0; i + 1 < c->found && c->state == COPIES_ON; i++)
+		if (!c->counts[i].refused && copies_target(c, policy_queued_delay(i), name))
+			c->counts[i].cookie = count(mq, name);
+}
+
+static void
+take_count(struct copies *c, struct retry_count *count, const struct rmq_event *e)
+{
+	count->messages = e->messages;
+	count->refused = e->code != 0 && e->code != RMQ_CODE_UNAVAILABLE;
+	c->count_unknown |= c->verifying && e->count == RMQ_COUNT_UNKNOWN;
+	c->assumed |= e->code == REPLY_ACCESS_REFUSED;
+}
+
+int64_t
+copies_waiting(const struct copies *c)
+{
+	int64_t sum = delayed_held(&c->delayed);
+
+	for (size_t i = 0; i + 1 < c->found; i++)
+		sum += c->counts[i].messages;
+	return sum;
 }
 
 /* Since RabbitMQ 4.2.6 looking needs a permission on the queue, which publishing to it does not. */
@@ -107,11 +129,9 @@ copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e)
 {
 	char name[POLICY_NAME], why[sizeof c->missing];
 
-	if (c->state == COPIES_ON && e->cookie <= c->cookie && c->cookie - e->cookie + 1 < c->found) {
-		c->depths[c->found - 2 - (c->cookie - e->cookie)] = e->messages;
-		if (e->code != 0)
-			c->found = 0;	/* A refusal closes the channel, so it is not repeated. */
-	}
+	for (size_t i = 0; i + 1 < c->found; i++)
+		if (e->cookie == c->counts[i].cookie)
+			take_count(c, &c->counts[i], e);
 	if (c->state != COPIES_LOOKING || e->cookie != c->cookie)
 		return;
 	name_looked_up(c, name);

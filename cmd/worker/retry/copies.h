@@ -28,6 +28,7 @@
 #include "settle/outbox.h"
 #include "worker/job/tasks.h"
 #include "worker/retry/delayed.h"
+#include "worker/retry/departures.h"
 #include "worker/retry/policy.h"
 
 enum copies_state {
@@ -35,6 +36,12 @@ enum copies_state {
 	COPIES_LOOKING,
 	COPIES_OFF,		/* the queues are not there, or may not be used */
 	COPIES_ON
+};
+
+struct retry_count {
+	uint64_t	 cookie;
+	uint32_t	 messages;
+	bool		 refused;	/* A refusal closes the channel, so the count is not repeated. */
 };
 
 struct copies {
@@ -51,14 +58,17 @@ struct copies {
 	bool			 undelayed;	/* the queue was seen not to delay, despite --retry-type=native */
 	size_t			 found;		/* queues so far, with the dead-letter queue */
 	uint64_t		 cookie;	/* of the last lookup */
-	uint32_t		 depths[POLICY_DELAYS];	/* of the retry queues, after copies_recount() */
+	struct retry_count	 counts[POLICY_DELAYS];	/* of the retry queues, after copies_recount() */
+	bool			 verifying, count_unknown;	/* likewise; only a verified count can be unknown */
+	struct departures	 departures;
 	int64_t			 warn_at;	/* of a missing connection; 0: none is awaited */
 };
 
 void	copies_look(struct copies *c, struct rmq *mq, const struct rmq_config *config, const char *queue);
 void	copies_do_without(struct copies *c, const struct rmq_config *config, const char *queue);	/* instead */
 void	copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e);	/* for every answer */
-void	copies_recount(struct copies *c, struct rmq *mq);	/* while no delivery is unsettled */
+void	copies_recount(struct copies *c, struct rmq *mq, bool verify);	/* while no delivery is unsettled */
+int64_t	copies_waiting(const struct copies *c);	/* in the retry queues, by that count */
 bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as policy_queue() */
 /* A copy failed for want of a queue or permission.  True if the queues were only assumed; they are off then. */
 bool	copies_retract(struct copies *c, const char *why);

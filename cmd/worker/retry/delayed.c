@@ -325,6 +325,17 @@ delayed_busy(const struct delayed *r)
 	return r->syncs > 0;
 }
 
+int64_t
+delayed_held(const struct delayed *r)
+{
+	const struct delayed_item *item;
+	int64_t n = 0;
+
+	TAILQ_FOREACH(item, &r->items, next)
+		n++;
+	return n;
+}
+
 void
 delayed_leave(struct delayed *r)
 {

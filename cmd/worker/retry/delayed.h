@@ -35,6 +35,7 @@ void	delayed_start(struct delayed *r, const struct rmq_config *config, const cha
 void	delayed_run(struct delayed *r, int64_t now);	/* at every turn */
 int64_t	delayed_deadline(const struct delayed *r);	/* -1: none */
 bool	delayed_busy(const struct delayed *r);		/* a due message may still be on its way to the queue */
+int64_t	delayed_held(const struct delayed *r);		/* messages, which no count of their queues includes */
 void	delayed_leave(struct delayed *r);		/* both sessions are NULL when it is done */
 void	delayed_free(struct delayed *r);
 

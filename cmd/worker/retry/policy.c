@@ -172,6 +172,24 @@ policy_queued_delay(size_t i)
 	return POLICY_DEAD;
 }
 
+int64_t
+policy_native_delay(unsigned failures)
+{
+	int64_t delay = policy_options.delays[0] * failures, last = policy_options.delays[policy_options.ndelays - 1];
+
+	return delay < last ? delay : last;
+}
+
+int64_t
+policy_longest_delay(void)
+{
+	int64_t longest = policy_native() ? policy_native_delay((unsigned)policy_options.attempts - 1) : 0, delay;
+
+	for (size_t i = 0; (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
+		longest = delay > longest ? delay : longest;
+	return longest;
+}
+
 bool
 policy_queue(const char *queue, int64_t delay, char name[POLICY_NAME])
 {

@@ -63,6 +63,8 @@ int64_t	policy_queued_delay(size_t i);
 bool	policy_queue(const char *queue, int64_t delay, char name[POLICY_NAME]);
 bool	policy_classic_queue(const char *queue, int64_t delay, char name[POLICY_NAME]);	/* see worker/retry/delayed.h */
 bool	policy_native(void);	/* the queue delays failed messages by itself */
+int64_t	policy_native_delay(unsigned failures);
+int64_t	policy_longest_delay(void);	/* that a message spends in the broker; 0: none */
 bool	policy_native_works(const struct rmq *);	/* with this broker; else it is told why not */
 
 struct policy {

@@ -52,6 +52,11 @@ static const struct row {
 	{ "F", STAGE_DRAINING, 1, 0, { .until_empty = true }, { .failed = 1 } },
 	{ "F", STAGE_DRAINING, 0, 0, { .until_empty = true }, { .failed = 1, .succeeded = 1 } },
 	{ "D", STAGE_DRAINING, 0, 0, { .until_empty = true }, { .failed = 1 } },
+	{ "F", STAGE_DRAINING, 0, 0, { .until_done = true }, { .failed = 1 } },
+	{ "F", STAGE_DRAINING, 1, 0, { .until_done = true, .gave_up = true }, { .succeeded = 1 } },
+	{ "F", STAGE_DRAINING, 0, 0, { .gave_up = true } },
+	{ "L", STAGE_DRAINING, 1, 0, { .until_done = true } },
+	{ "T", STAGE_DRAINING, 1, 0, { .until_done = true } },
 };
 
 static void

@@ -1,0 +1,195 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# worker --until-done, and the progress of a worker that has an end.
+# shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	queue=done_$BATS_TEST_NUMBER
+	touch log
+	install /dev/stdin job <<-'EOF'
+		#!/bin/sh
+		body=$(cat)
+		case $body in
+		bad*) exit 65 ;;
+		flaky*) ! mkdir "tried.$body" 2>/dev/null || exit 1 ;;
+		gated*) until [ -e go ]; do sleep 0.1; done ;;
+		esac
+		echo "$body" >>log
+	EOF
+}
+
+teardown() {
+	touch go
+	end_spawned
+}
+
+set_up() { # TYPE DELAY [SETUP-OPTION...]
+	[ "$1" != native ] || can_delay || skip "this broker does not delay what is rejected"
+	options=(-q "$queue" --retry-type "$1" --delays "$2" --hold 0 --attempts 3)
+	worker --setup "${options[@]}" "${@:3}"
+}
+
+# One retry is left by an earlier run, and one is the worker's own.
+finishes_retries() { # TYPE
+	set_up "$1" 1500ms
+	put flaky1
+	run -1 worker "${options[@]}" -c 1 ./job
+	run -0 worker "${options[@]}" --until-done ./job
+	[ "$(<log)" = flaky1 ]
+	put flaky2 bad1 ok bad2
+	run -1 worker "${options[@]}" --until-done ./job
+	[ "${lines[-1]}" = "worker: gave up on 2 jobs, now in queue '$queue.dead'" ]
+	[ "$(<log)" = $'flaky1\nok\nflaky2' ]
+	[ "$(depth "$queue.dead")" = 2 ]
+}
+
+@test "it waits for quorum retry queues" { finishes_retries quorum; }
+
+# bats test_tags=slow
+@test "it waits for classic retry queues" { finishes_retries classic; }
+
+# bats test_tags=slow
+@test "it waits for a queue that delays by itself" { finishes_retries native; }
+
+# bats test_tags=slow
+@test "three workers leave no job behind" {
+	for type in quorum classic native; do
+		[ $type != native ] || can_delay || continue
+		queue=done_$type
+		set_up $type 1100ms
+		seq -f "flaky-$type%g" 15 | tee -a sent | work-publish -q "$queue" -l
+		for name in a b c; do spawn $name worker "${options[@]}" --halt-after 99 --until-done ./job; done
+		for name in a b c; do expect_status 0 $name; done
+		[ "$(sort log)" = "$(sort sent)" ]
+	done
+}
+
+# bats test_tags=slow
+@test "it ends within two seconds of the last job, also on a distant broker" {
+	need_steady_broker
+	worker --setup -q "$queue"
+	spawn_proxy --delay 0.02
+	put last
+	AMQP_URL=$through$vhost worker -q "$queue" --until-done sh -c 'date +%s%3N >ended'
+	[ $(($(date +%s%3N) - $(<ended))) -lt 2000 ]
+}
+
+# The work queue is full when the retry is due, so the broker holds it where no count shows it.
+strand_retry() {
+	set_up quorum 1s --queue-type classic --arg x-max-length=1 --arg x-overflow=reject-publish
+	put flaky
+	spawn w worker "${options[@]}" --until-done -p 1 ./job
+	await_depth 10 1 "$queue.retry.1s"
+	put gated
+	await_depth 10 0 "$queue"
+	put filler
+	await_depth 10 0 "$queue.retry.1s"
+	sleep 1 # for the broker's attempt, which nothing shows
+	touch go
+}
+
+# bats test_tags=slow
+@test "it waits for a job that is between a retry queue and its work queue" {
+	need_steady_broker
+	strand_retry
+	await 30 eval 'grep -q "did not return" w.err || grep -q flaky log'
+	grep -q flaky log ||
+		grep -qx "worker: 1 retried job did not return to queue '$queue' yet; waiting up to 200 s, as the broker may still hold them" w.err
+}
+
+# bats test_tags=soak
+@test "such a job is done when the broker tries again, and one that was purged is 75" {
+	strand_retry
+	stranded=$queue
+	queue=$queue.purged
+	set_up quorum 5s
+	put flaky-purged
+	spawn purged worker "${options[@]}" --until-done ./job
+	await_depth 10 1 "$queue.retry.5s"
+	queue purge "$queue.retry.5s"
+	expect_status 0 w 300
+	grep -qx flaky log
+	[ "$(depth "$stranded")" = 0 ]
+	expect_status 75 purged 300
+	grep -qx "worker: cannot tell whether all jobs are done: 1 never returned to queue '$queue'" purged.err
+}
+
+@test "an end before that is status 1" {
+	set_up quorum 10m
+	put flaky
+	spawn w worker "${options[@]}" --until-done ./job
+	await_depth 10 1 "$queue.retry.10m"
+	kill -TERM "$w_pid"
+	expect_status 1 w
+	[ "$(tail -n 1 w.err)" = 'worker: stopped before all jobs were done' ]
+	run -1 on_terminal "worker ${options[*]} --until-done -W 2 ./job"
+	[ "$output" = "worker: waiting for 1 job in the retry queues of '$queue'
+worker: stopped before all jobs were done" ]
+	run -0 worker "${options[@]}" --until-empty ./job
+}
+
+# bats test_tags=slow
+@test "rejected jobs and error replies are given up too, queue by queue" {
+	put bad ok
+	send -q "$queue.b" --reply-to "$queue.replies" bad
+	declare_queue "$queue.replies"
+	run -1 worker -q "$queue" -q "$queue.b" --reply --exit-map 65=reject --until-done ./job
+	[ "${lines[-2]}" = "worker: gave up on 1 job, rejected to the dead-letter exchange of queue '$queue' if it has one" ]
+	[ "${lines[-1]}" = "worker: gave up on 1 request of queue '$queue.b', answered with an error" ]
+}
+
+# bats test_tags=slow
+@test "a deleted retry queue is empty, and the others are still awaited" {
+	set_up quorum 3s,10m
+	put flaky
+	spawn w worker "${options[@]}" --until-done ./job
+	await_depth 10 1 "$queue.retry.3s"
+	drop "$queue.retry.10m"
+	expect_status 0 w
+	[ "$(<log)" = flaky ]
+}
+
+# bats test_tags=slow
+@test "a user who may not look at the retry queues still gets every job done" {
+	need_control ctl
+	set_up quorum 2s
+	add_guest "$queue" '' '^amq\.default$' "^$queue\$"
+	put flaky1
+	run -1 worker "${options[@]}" -c 1 ./job
+	put flaky2
+	AMQP_URL=$guest_url run -0 worker "${options[@]}" --until-done ./job
+	delete_guest "$queue"
+	[ "$(sort log)" = $'flaky1\nflaky2' ]
+}
+
+# bats test_tags=slow
+@test "a long wait for delayed jobs that cannot be counted is announced" {
+	set_up native 1m
+	spawn w worker "${options[@]}" --until-done ./job
+	await_log "^worker: cannot count the delayed jobs of queue '$queue'; waiting [0-9]* s for any that return$" w.err
+}
+
+# bats test_tags=slow
+@test "a terminal shows jobs done, failed and left, unless commands write to it directly" {
+	set_up quorum 10m
+	for output in '>out' --tag --collect; do
+		rm -f log
+		queue purge "$queue"
+		queue purge "$queue.retry.10m"
+		put ok1 ok2 bad "flaky${output#?}" gated ok3 ok4
+		spawn_terminal watched "worker ${options[*]} -p 1 --until-done $output sh -c './job && printf whole'"
+		await_log '2 done, 43 %, .*/s, 1 failed, 4 left' watched.out
+		[ "$output" = '>out' ] || [ "$(tr '\r' '\n' <watched.out | grep -c 'whole$')" = 2 ]
+		end_spawned
+		await_consumers 30 0 "$queue"
+	done
+	touch go
+	run -0 on_terminal "worker ${options[*]} --until-empty --rate 1 ./job"
+	[[ $output != *done,* ]]
+}
