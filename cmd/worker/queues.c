@@ -92,6 +92,32 @@ suggest_setup(struct worker_queue *q)
 	tool_warn("to declare the retry queues, run: %s --setup", cmdline_options());
 }
 
+static void
+warn_if_incomplete(struct worker_queue *q)
+{
+	struct copies *c = &q->copies;
+
+	if (c->warned_off || c->state != COPIES_OFF || c->found == 0)
+		return;
+	c->warned_off = true;
+	tool_warn("warning: failed messages return to their queue without limit: %s; '%s.dead' exists, so give this "
+	    "worker the --delays, --hold, --attempts and --retry-type of its setup, or add --setup to its options once",
+	    c->missing, q->name);
+}
+
+static void
+warn_if_never_returned(const struct worker *w, struct worker_queue *q)
+{
+	struct copies *c = &q->copies;
+
+	if (c->warned_quorum || c->state != COPIES_ON || c->classic || c->found < 2 || policy_quorum_works(w->mq))
+		return;
+	c->warned_quorum = true;
+	tool_warn("warning: failed jobs never return from the quorum queues '%s.retry.*' before RabbitMQ 3.10, and "
+	    "this broker is %s; move their messages back, delete them, and run worker --setup --retry-type=classic",
+	    q->name, rmq_server_version(w->mq));
+}
+
 void
 queues_look(struct worker *w, const struct rmq_event *answer)
 {
@@ -109,6 +135,8 @@ queues_look(struct worker *w, const struct rmq_event *answer)
 		if (q->copies.state == COPIES_ON && !q->copies.assumed && !q->created && !w->was_subscribed)
 			unsettled_exempt(w->unsettled, (unsigned)(q - w->queues));
 		warn_if_recreated(q);
+		warn_if_incomplete(q);
+		warn_if_never_returned(w, q);
 		suggest_setup(q);
 	}
 }

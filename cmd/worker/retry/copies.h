@@ -54,7 +54,7 @@ struct copies {
 	bool			 assumed;	/* this user may not look: the first copy shows whether they exist */
 	char			 missing[512];	/* COPIES_OFF: why */
 	bool			 denied;	/* copies failed for lack of permission */
-	bool			 warned_off;
+	bool			 warned_off, warned_quorum;
 	bool			 undelayed;	/* the queue was seen not to delay, despite --retry-type=native */
 	size_t			 found;		/* queues so far, with the dead-letter queue */
 	uint64_t		 cookie;	/* of the last lookup */

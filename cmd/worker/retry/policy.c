@@ -107,6 +107,15 @@ policy_native_works(const struct rmq *mq)
 	return false;
 }
 
+/* Other products have version numbers of their own, which are lower. */
+bool
+policy_quorum_works(const struct rmq *mq)
+{
+	unsigned version = rmq_parse_version(rmq_server_version(mq));
+
+	return version < RMQ_VERSION(3, 0) || version >= RMQ_VERSION(3, 10);
+}
+
 bool
 policy_is_given(void)
 {

@@ -27,17 +27,19 @@ struct setup {
 	const struct tap *tap;
 	char		 dead[POLICY_NAME];
 	bool		 classic;	/* the type of the other queues */
+	bool		 old_broker;	/* its quorum queues never return a retry */
+	bool		 quorum_dead;	/* there, an earlier release's dead-letter queue beside classic retry queues */
 	bool		 drops_head;	/* the dead-letter queue is of an earlier release: no x-overflow */
 };
 
 /* With reject-publish, the max-length of a policy refuses new messages instead of dropping old ones. */
 static void
-declare_holding(const struct setup *s, const char *queue)
+declare_holding(const struct setup *s, const char *queue, bool classic)
 {
 	struct rmq_table *table = arguments_new(NULL);
 
-	arguments_set(table, "x-queue-type", s->classic ? "classic" : "quorum");
-	if (!s->classic)
+	arguments_set(table, "x-queue-type", classic ? "classic" : "quorum");
+	if (!classic)
 		arguments_suggest_number(table, "x-delivery-limit", 1000000);
 	if (!s->drops_head)
 		arguments_set(table, "x-overflow", "reject-publish");
@@ -52,7 +54,7 @@ declare_retry(struct setup *s, int64_t delay)
 
 	if (s->classic) {
 		policy_classic_queue(s->queue, delay, name);
-		declare_holding(s, name);
+		declare_holding(s, name, true);
 		return;
 	}
 	policy_queue(s->queue, delay, name);
@@ -188,15 +190,15 @@ check_names(struct setup *s)
 		tool_usage("--queue: the name is too long to add the suffixes of retry queues");
 }
 
-/* Brokers before 4.3 take these arguments too, and do nothing about them. */
+/* Older brokers accept the arguments of native and of quorum retries, and ignore them. */
 static int
 look_at_broker(struct setup *s)
 {
-	if (!policy_native())
-		return EX_OK;
 	if (!carry_out(s))
 		return failed(s);
-	return policy_native_works(s->mq) ? EX_OK : EX_CONFIG;
+	s->old_broker = !policy_quorum_works(s->mq);
+	s->classic |= s->old_broker && policy_options.retry_type == RETRY_DEFAULT;
+	return !policy_native() || policy_native_works(s->mq) ? EX_OK : EX_CONFIG;
 }
 
 /* Follows the settings of an existing dead-letter queue, if some release's --setup could have declared them. */
@@ -207,13 +209,15 @@ adopt_existing(struct setup *s, const struct rmq_refusal *r)
 		return s->drops_head = true;
 	if (!s->classic && policy_options.retry_type == RETRY_DEFAULT && rmq_refusal_differs(r, "x-queue-type"))
 		return s->classic = true;
+	if (s->classic && s->old_broker && !s->quorum_dead && rmq_refusal_differs(r, "x-queue-type"))
+		return s->quorum_dead = true;
 	return false;
 }
 
 static int
 declare_dead(struct setup *s)
 {
-	declare_holding(s, s->dead);
+	declare_holding(s, s->dead, s->classic && !s->quorum_dead);
 	if (carry_out(s))
 		return EX_OK;
 	return adopt_existing(s, &rmq_error(s->mq)->refusal) ? AGAIN : failed(s);

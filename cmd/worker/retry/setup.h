@@ -5,7 +5,7 @@
  *	QUEUE		if it is missing: what the broker gives up goes to QUEUE.dead
  *	QUEUE.retry.*	one for each delay, from where messages go back to QUEUE;
  *			none with --retry-type=native, where QUEUE does it
- *	QUEUE.delay.*	instead of these with --retry-type=classic, or if QUEUE.dead is classic
+ *	QUEUE.delay.*	instead of these with --retry-type=classic, if QUEUE.dead is classic, or before 3.10
  *	QUEUE.dead
  *
  * The dead-letter exchange of QUEUE never leads to a retry queue: a message

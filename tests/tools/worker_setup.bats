@@ -1,0 +1,64 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# What a worker says at its start of retry queues that cannot work.
+# shellcheck disable=SC2154 # variables of run and spawn_proxy
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	queue=setup_$BATS_TEST_NUMBER
+	options=(-q "$queue" --delays 100ms --hold 0)
+}
+
+teardown() { end_spawned; }
+
+report_version() { # VERSION
+	spawn_proxy --product "RabbitMQ/$1"
+	AMQP_URL=$through$vhost
+}
+
+retry_returns() {
+	put job
+	run -0 worker "${options[@]}" --until-done sh -c '! mkdir once 2>/dev/null'
+	[ "${#lines[@]}" -eq 1 ]
+	[[ $output == *"it goes to '$queue.delay.100ms'" ]]
+}
+
+@test "a worker whose delays differ from those of the setup says so at once, and only once" {
+	worker --setup -q "$queue" --delays 2s
+	run -0 worker -q "$queue" --until-empty cat
+	[[ $output == "worker: warning: failed messages return to their queue without limit: cannot find queue '$queue.retry.5s': "*"; '$queue.dead' exists, so give this worker the --delays, --hold, --attempts and --retry-type of its setup, or add --setup to its options once" ]]
+	put job
+	run -0 worker -q "$queue" --until-empty sh -c '! mkdir once 2>/dev/null'
+	[ "$(grep -c 'without limit' <<<"$output")" -eq 1 ]
+	run -0 worker -q "$queue" --delays 2s --until-empty cat
+	[ -z "$output" ]
+	worker -q "$queue" --until-empty --setup
+	run -0 worker -q "$queue" --until-empty cat
+	[ -z "$output" ]
+}
+
+@test "before RabbitMQ 3.10, the retry queues are classic by default" {
+	report_version 3.9.13
+	run -0 worker --setup "${options[@]}"
+	[ -z "$output" ]
+	run ! depth "$queue.retry.100ms"
+	retry_returns
+}
+
+@test "there, quorum retry queues get a warning whose advice works" {
+	report_version 3.9.13
+	worker --setup "${options[@]}" --retry-type quorum
+	run -0 worker "${options[@]}" --until-empty cat
+	[ "$output" = "worker: warning: failed jobs never return from the quorum queues '$queue.retry.*' before RabbitMQ 3.10, and this broker is 3.9.13; move their messages back, delete them, and run worker --setup --retry-type=classic" ]
+	run -0 worker -q "$queue" --delays 100ms --until-empty cat
+	[ -z "$output" ]
+	worker --setup "${options[@]}"
+	drop "$queue.retry.100ms"
+	worker --setup "${options[@]}" --retry-type classic
+	retry_returns
+}
