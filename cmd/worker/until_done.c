@@ -68,8 +68,8 @@ until_done_is_settled(struct worker *w)
 		int64_t n = queues_own_retries(q);
 
 		if (n > 0 && rounds == LATE_ROUNDS)
-			tool_warn("%" PRId64 " retried job%s did not return to queue '%s' yet; waiting up to %d s, as the "
-			    "broker may still hold them", n, plural((uint64_t)n), q->name, LAST_ROUND * ROUND_MS / 1000);
+			tool_warn("%" PRId64 " retried job%s did not return to queue '%s' yet; waiting up to %d s for "
+			    "the broker", n, plural((uint64_t)n), q->name, LAST_ROUND * ROUND_MS / 1000);
 		if (n > 0 && rounds == LAST_ROUND) {
 			tool_warn("cannot tell whether all jobs are done: %" PRId64 " never returned to queue '%s'", n,
 			    q->name);
@@ -103,8 +103,8 @@ until_done_report(const struct worker *w)
 			tool_warn("gave up on %" PRId64 " job%s, now in queue '%s.dead'", d->dead,
 			    plural((uint64_t)d->dead), q->name);
 		if (d->rejected > 0)
-			tool_warn("gave up on %" PRId64 " job%s, rejected to the dead-letter exchange of queue '%s' if it "
-			    "has one", d->rejected, plural((uint64_t)d->rejected), q->name);
+			tool_warn("gave up on %" PRId64 " job%s, rejected to the dead-letter exchange of queue '%s' "
+			    "if it has one", d->rejected, plural((uint64_t)d->rejected), q->name);
 		if (d->error_replies > 0)
 			tool_warn("gave up on %" PRId64 " request%s of queue '%s', answered with an error",
 			    d->error_replies, plural((uint64_t)d->error_replies), q->name);

@@ -61,7 +61,8 @@ warn_of_retries(const struct copies *c)
 	for (size_t i = 0; i < POLICY_DELAYS; i++)
 		if (c->counts[i].messages > 0 && copies_target(c, policy_queued_delay(i), name))
 			tool_warn("'%s' still has %" PRIu32 " job%s to retry; --until-empty does not wait for retry "
-			    "queues, but --until-done does", name, c->counts[i].messages, plural(c->counts[i].messages));
+			    "queues, but --until-done does", name, c->counts[i].messages,
+			    plural(c->counts[i].messages));
 }
 
 void

@@ -100,7 +100,7 @@ strand_retry() {
 	strand_retry
 	await 30 eval 'grep -q "did not return" w.err || grep -q flaky log'
 	grep -q flaky log ||
-		grep -qx "worker: 1 retried job did not return to queue '$queue' yet; waiting up to 200 s, as the broker may still hold them" w.err
+		grep -qx "worker: 1 retried job did not return to queue '$queue' yet; waiting up to 200 s for the broker" w.err
 }
 
 # bats test_tags=soak
@@ -156,6 +156,21 @@ worker: stopped before all jobs were done" ]
 }
 
 # bats test_tags=slow
+@test "a retry queue whose leader is busy is not empty" {
+	need_control ctl vhosts
+	set_up quorum 3s
+	put flaky
+	run -1 worker "${options[@]}" -c 1 ./job
+	id="{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"$VHOST\">>, queue, <<\"$queue.retry.3s\">>)), Id = amqqueue:get_pid(Q)"
+	"$broker" ctl eval "$id, sys:suspend(Id)."
+	spawn w worker "${options[@]}" --until-done ./job
+	await_log "^worker: cannot tell whether the retry queues of '$queue' are empty; waiting$" w.err
+	"$broker" ctl eval "$id, sys:resume(Id)."
+	expect_status 0 w
+	[ "$(<log)" = flaky ]
+}
+
+# bats test_tags=slow
 @test "a user who may not look at the retry queues still gets every job done" {
 	need_control ctl
 	set_up quorum 2s
@@ -179,7 +194,7 @@ worker: stopped before all jobs were done" ]
 @test "a terminal shows jobs done, failed and left, unless commands write to it directly" {
 	set_up quorum 10m
 	for output in '>out' --tag --collect; do
-		rm -f log
+		rm -f go
 		queue purge "$queue"
 		queue purge "$queue.retry.10m"
 		put ok1 ok2 bad "flaky${output#?}" gated ok3 ok4
@@ -187,9 +202,10 @@ worker: stopped before all jobs were done" ]
 		await_log '2 done, 43 %, .*/s, 1 failed, 4 left' watched.out
 		[ "$output" = '>out' ] || [ "$(tr '\r' '\n' <watched.out | grep -c 'whole$')" = 2 ]
 		end_spawned
+		touch go
 		await_consumers 30 0 "$queue"
 	done
-	touch go
+	put ok5 ok6 ok7
 	run -0 on_terminal "worker ${options[*]} --until-empty --rate 1 ./job"
 	[[ $output != *done,* ]]
 }

@@ -326,7 +326,7 @@ it must answer on descriptor 3, so start it without a wrapper that closes that, 
 	run -1 worker "${options[@]}" --until-empty false
 	[[ $output != *"still has"* ]]
 	run -0 on_terminal "worker ${options[*]} --until-empty true"
-	[[ $output == *"'$queue.retry.10m' still has 2 jobs to retry; --until-empty does not wait for retry queues"* ]]
+	[[ $output == *"'$queue.retry.10m' still has 2 jobs to retry; --until-empty does not wait for retry queues, but --until-done does"* ]]
 }
 
 @test "--until-empty warns behind another single active consumer, and takes over from it" {

@@ -65,7 +65,7 @@ bool	policy_classic_queue(const char *queue, int64_t delay, char name[POLICY_NAM
 bool	policy_native(void);	/* the queue delays failed messages by itself */
 int64_t	policy_native_delay(unsigned failures);
 int64_t	policy_longest_delay(void);	/* that a message spends in the broker; 0: none */
-bool	policy_quorum_works(const struct rmq *mq);	/* the broker's quorum queues expire messages, or it is unknown */
+bool	policy_quorum_works(const struct rmq *mq);	/* false if the broker is known to ignore their TTL */
 bool	policy_native_works(const struct rmq *);	/* with this broker; else it is told why not */
 
 struct policy {
