@@ -21,7 +21,7 @@ setup() {
 		q=$q.x
 		fill "$q" 300 --queue-type=$type
 		run -78 expect -u "$lax" -q "$q" --delivery-limit 20 -W 30 -- true
-		[[ $output == *"cannot watch queue '$q': the broker does not reveal its type; that needs RabbitMQ 3.10"* ]]
+		[[ $output == *"cannot watch queue '$q': the broker does not reveal its type; that needs RabbitMQ 3.10 or later"* ]]
 		await_depth 30 300 "$q"
 	done
 }
