@@ -19,7 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "consume/receiver.h"
+#include "consume/bookmark.h"
 #include "loop/limits.h"
 #include "message/headers.h"
 #include "message/pairs.h"
@@ -32,8 +32,7 @@ enum {
 	MAX_COUNTS = 6			/* of a lagging replica's stream, in a run that is to end by itself */
 };
 
-const char *bookmark_file;
-
+static const char	*file;		/* NULL: there is none */
 static struct state	 state;
 static const char	*vhost;
 static uint64_t		 saved;		/* offset */
@@ -43,6 +42,7 @@ static uint64_t		 begin;		/* what is before this offset was written earlier; 0: 
 static uint64_t		 first_offset;	/* of the stream, once it was read from there */
 static unsigned		 counts;	/* that did not show a recreated stream */
 static uint64_t		 count_cookie;	/* 0: no count is in flight */
+static bool		 gave_up;	/* on a replica that lags */
 static int		 error;		/* errno of the save that failed */
 
 /* What is to come first. */
@@ -116,36 +116,34 @@ next_offset(void)
 }
 
 void
-bookmark_start(const struct receiver *r)
+bookmark_start(struct rmq *mq)
 {
 	if (begin > 0)
-		rmq_read_from(r->mq, 0, next_offset());
+		rmq_read_from(mq, 0, next_offset());
 }
 
-/* The subscription begins anew when this one has ended: see consume.c. */
+/* The subscription begins anew when this one has ended: see scan_event(). */
 static void
-read_again(struct receiver *r)
+read_again(struct rmq *mq)
 {
-	rmq_read_from(r->mq, 0, next_offset());
-	rmq_stop_consuming(r->mq);
-	r->last = rmq_now();
+	rmq_read_from(mq, 0, next_offset());
+	rmq_stop_consuming(mq);
 }
 
 void
-bookmark_open(const struct consume *what, const struct rmq_config *config)
+bookmark_open(const char *name, const struct consume *what, const struct rmq_config *config)
 {
 	json_t *json;
 
-	if (bookmark_file == NULL)
-		return;
+	file = name;
 	if (what->nqueues != 1 || what->queues[0] == NULL)
 		tool_usage("--checkpoint needs exactly one stream; name it with --queue");
 	vhost = config->uris[0].vhost;
-	json = state_open(&state, bookmark_file, what->queues[0]);
+	json = state_open(&state, file, what->queues[0]);
 	if (json != NULL)
 		take(json);
 	else if (!write_state(0))
-		tool_fail(EX_CANTCREAT, "cannot write checkpoint '%s': %s", bookmark_file, strerror(errno));
+		tool_fail(EX_CANTCREAT, "cannot write checkpoint '%s': %s", file, strerror(errno));
 	json_decref(json);
 	choose_offset();
 }
@@ -159,7 +157,7 @@ bookmark_resumes(void)
 bool
 bookmark_lacks_position(void)
 {
-	return bookmark_file != NULL && !positioned;
+	return file != NULL && !positioned;
 }
 
 void
@@ -181,13 +179,13 @@ tell_gap(uint64_t offset)
 }
 
 bool
-bookmark_passed(struct receiver *r, uint64_t offset)
+bookmark_passed(struct rmq *mq, uint64_t offset)
 {
 	if (awaited != ANY && offset + 1 < begin) {
 		if (awaited == FIRST)
 			first_offset = offset;
 		awaited = LAST_AGAIN;
-		read_again(r);
+		read_again(mq);
 		return true;
 	}
 	if (awaited != ANY)
@@ -198,73 +196,63 @@ bookmark_passed(struct receiver *r, uint64_t offset)
 
 /* While others are on their way to the output, the place is theirs. */
 void
-bookmark_left_out(struct receiver *r, uint64_t offset)
+bookmark_left_out(struct output *out, uint64_t offset)
 {
-	bool all_written = r->ending < ENDING_STOPPING && r->out.error == 0 && !output_pending(&r->out);
-
-	if (all_written && offset >= begin && offset >= r->out.settled)
-		r->out.settled = offset + 1;
+	if (out->error == 0 && !output_pending(out) && offset >= begin && offset >= out->settled)
+		out->settled = offset + 1;
 }
 
 int64_t
-bookmark_deadline(const struct receiver *r)
+bookmark_deadline(int64_t quiet_since)
 {
-	if (awaited == ANY || awaited == FIRST || !r->link.up || r->ending >= ENDING_STOPPING)
-		return -1;
-	return r->last + (awaited == LAST ? SILENCE : PATIENCE);
+	return awaited == ANY || awaited == FIRST ? -1 : quiet_since + (awaited == LAST ? SILENCE : PATIENCE);
 }
 
-static void
-look_further(struct receiver *r)
+void
+bookmark_look_further(struct rmq *mq)
 {
-	int64_t deadline = bookmark_deadline(r);
-
-	if (deadline < 0 || rmq_now() < deadline)
-		return;
-	r->last = rmq_now();
 	if (awaited == LAST) {
 		awaited = FIRST;
-		read_again(r);
+		read_again(mq);
 	} else if (count_cookie == 0) {
-		count_cookie = rmq_look_at_queue(r->mq, state.what);
+		count_cookie = rmq_look_at_queue(mq, state.what);
 	}
 }
 
 /* A node that cannot reach the leader reports no messages, although older ones have arrived. */
 bool
-bookmark_counted(struct receiver *r, const struct rmq_event *e)
+bookmark_counted(struct rmq *mq, const struct rmq_event *e, bool stopping)
 {
 	if (e->cookie != count_cookie)
 		return false;
 	count_cookie = 0;
-	if (awaited != LAST_AGAIN || r->ending >= ENDING_STOPPING)
+	if (awaited != LAST_AGAIN || stopping)
 		return true;
 	if (e->count == RMQ_COUNT_NONE || (e->messages > 0 && first_offset + e->messages < begin)) {
 		tool_warn("stream '%s' ends before the checkpoint (offset %" PRIu64 "), so it was recreated; "
 		    "reading it from the start", state.what, begin - 1);
 		begin = saved = 0;
 		awaited = ANY;
-		read_again(r);
+		read_again(mq);
 	} else if (++counts == 1) {
 		tool_warn("warning: this node's replica of stream '%s' has not reached the checkpoint (offset %" PRIu64
 		    "); waiting", state.what, begin - 1);
 	} else if (counts >= MAX_COUNTS && (limit_options.until_empty || limit_options.idle_timeout >= 0)) {
-		receiver_stop(r);
+		gave_up = true;
 	}
 	return true;
 }
 
 bool
-bookmark_good(struct receiver *r)
+bookmark_good(void)
 {
-	look_further(r);
-	return error == 0;
+	return error == 0 && !gave_up;
 }
 
 int64_t
 bookmark_time(uint64_t offset)
 {
-	return bookmark_file == NULL || error != 0 || offset <= saved ? -1 : saved_at + PAUSE;
+	return file == NULL || error != 0 || offset <= saved ? -1 : saved_at + PAUSE;
 }
 
 void
@@ -277,13 +265,13 @@ bookmark_save(uint64_t offset)
 }
 
 int
-bookmark_report(const struct receiver *r)
+bookmark_report(bool connected)
 {
 	if (error != 0) {
-		tool_warn("cannot write checkpoint '%s': %s", bookmark_file, strerror(error));
+		tool_warn("cannot write checkpoint '%s': %s", file, strerror(error));
 		return EX_IOERR;
 	}
-	if (awaited != LAST_AGAIN || !r->link.up)
+	if (awaited != LAST_AGAIN || !connected)
 		return EX_OK;
 	tool_warn("cannot tell whether stream '%s' was recreated: the run ended before the checkpoint's message "
 	    "(offset %" PRIu64 ") arrived; allow more time", state.what, begin - 1);

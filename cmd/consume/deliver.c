@@ -1,78 +1,55 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * The path of one delivery: --filter, then --judge and --transform, then the output or the summary.
- *
- * A delivery that is neither printed nor dropped stays unacknowledged, and settle.c requeues it at the end.
- */
-
+/* The path of one delivery: --filter, then --judge and --transform, then the output, and its fate by mode.h. */
 #include "consume/receiver.h"
 #include "consume/summary.h"
 #include "loop/limits.h"
 #include "output/print.h"
 #include "tool/tool.h"
 
-/* A message copied from a stream has an offset header too, so a peek relies on the broker's accepting an offset. */
-static bool
-is_stream(const struct source *s)
+static struct mode_rule
+rule_for(const struct receiver *r, const struct rmq_delivery *d)
 {
-	return s->stream && (!peek_only || stream_has_offset());
+	return mode_rule(r->plan->mode, r->streams[d->consumer].kind);
 }
 
-/* An unwanted message is acknowledged only if that takes it from nobody else. */
 static void
 skip(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 {
-	struct source *s = &r->sources[d->consumer];
-	bool stream = is_stream(s);
-
-	if (stream && bookmark_file != NULL)
-		bookmark_left_out(r, (uint64_t)offset);
-	if (!(stream || r->what->misses) || r->no_ack)
+	if (rule_for(r, d).skipped != FATE_ACK)
 		return;
-	if (peek_only)
-		unsettled_ack_later(r->unsettled, d->tag);
-	s->dropped += peek_only || unsettled_ack(r->unsettled, d->tag);
+	if (r->plan->mode == MODE_CHECKPOINT && !scan_stopping(&r->scan))
+		bookmark_left_out(&r->out, (uint64_t)offset);
+	if (r->peek != NULL)
+		peek_ack(r->peek, d);
+	else
+		unsettled_ack(r->scan.unsettled, d->tag);
 }
 
-/* The cookie is what settle.c needs once the record is delivered: a tag, or the checkpoint's next offset. */
+/* The cookie is what deliver_acks() needs once the record is settled: a tag, or the checkpoint's next offset. */
 static void
-print(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
+print(struct receiver *r, const struct rmq_delivery *d, enum fate fate, int64_t offset)
 {
-	uint64_t cookie = r->takes ? d->tag : 0;
+	uint64_t cookie = fate == FATE_ACK_WRITTEN ? d->tag : fate == FATE_ACK ? (uint64_t)offset + 1 : 0;
 
-	r->sources[d->consumer].tag = d->tag;
-	if (bookmark_file != NULL)
-		cookie = (uint64_t)offset + 1;
+	acker_printed(&r->acker, d->tag);
 	print_message(&r->out, r->mq, d, receiver_queue(r, d->consumer), cookie);
 	if (d->redelivered && r->repeats < r->taken_at_loss)
 		r->repeats++;
 }
 
-/* A stream delivers one more message for each ack, so a peek acknowledges until its prefetch reaches to the limit. */
-static void
-grant_credit(struct receiver *r, const struct rmq_delivery *d)
-{
-	struct source *s = &r->sources[d->consumer];
-
-	if (!is_stream(s) || s->credited + s->pace.n >= r->limit)
-		return;
-	unsettled_ack_later(r->unsettled, d->tag);
-	s->credited++;
-}
-
 static void
 take(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 {
-	if (r->ending >= ENDING_STOPPING)
+	enum fate fate = rule_for(r, d).printed;
+
+	if (scan_stopping(&r->scan))
 		return;
 	if (summary_wanted())
 		summary_add(r->mq, d);
 	else
-		print(r, d, offset);
-	if (summary_wanted() || r->limit > UINT16_MAX)
-		skip(r, d, offset);
-	else if (peek_only)
-		grant_credit(r, d);
+		print(r, d, fate, offset);
+	if (fate == FATE_CREDIT)
+		peek_credit(r->peek, d);
 	r->taken++;
 	rate_spend(&r->rate);
 	if (limit_options.count >= 0 && r->taken >= (uint64_t)limit_options.count)
@@ -80,64 +57,63 @@ take(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 }
 
 static bool
-is_browsed_queue(const struct receiver *r, const struct rmq_delivery *d)
+passes_filters(const struct receiver *r, const struct rmq_delivery *d)
 {
-	return peek_only && rmq_queue_type(r->mq, d->consumer) != RMQ_QUEUE_STREAM;
+	struct rmq_properties p;
+	struct rmq_error error;
+
+	return r->plan->filters->count == 0 ||
+	    match_all(r->plan->filters, rmq_decode_properties(r->mq, d, &p, &error) ? &p : NULL, d);
 }
 
-/* A later cumulative ack would delete what is skipped, and a checkpoint acknowledges before it writes. */
+/* A stop is needed only where the broker has accepted an offset for a queue that is no stream. */
 static bool
-needs_stream(const struct receiver *r)
+admit(struct receiver *r, const struct rmq_delivery *d)
 {
-	return bookmark_file != NULL || (r->takes && !r->what->misses && (receiver_selects() || stream_filters()));
+	struct mode_rule rule = rule_for(r, d);
+
+	if (rule.guarded)
+		unsettled_add(r->scan.unsettled, d, receiver_queue(r, d->consumer));
+	if (rule.printed == FATE_STOP || (rule.skipped == FATE_STOP && (r->plan->selects || stream_filters()))) {
+		r->no_stream = receiver_queue(r, d->consumer);
+		receiver_stop(r);
+		return false;
+	}
+	return r->peek == NULL || peek_admit(r->peek, d);
 }
 
 bool
 deliver_message(struct receiver *r, const struct rmq_delivery *d)
 {
-	struct source *s = &r->sources[d->consumer];
-	bool wanted = stream_wants(r, s, d);
+	struct stream *s = &r->streams[d->consumer];
+	bool wanted = stream_delivered(s, r->plan, r->mq, d);
 
-	if (s->stream && !probe_admits(r, s))
+	if (s->offset >= 0)
+		probe_preempt(r->mq, (uint64_t)s->offset);
+	if (s->offset >= 0 && s->at_end)
 		return false;
-	if (!r->no_ack && !r->what->misses && (!s->stream || is_browsed_queue(r, d)))
-		unsettled_add(r->unsettled, d, receiver_queue(r, d->consumer));
-	if (!s->stream && needs_stream(r) && rmq_queue_type(r->mq, d->consumer) != RMQ_QUEUE_STREAM) {
-		r->no_stream = receiver_queue(r, d->consumer);
-		receiver_stop(r);
-		return false;
-	}
-	if (peek_only && !stream_has_offset() && !browse_delivered(r->browse, d, false)) {
-		s->surplus++;
-		return !browse_progress(r->browse, d->consumer).complete;
-	}
-	wanted = wanted && receiver_wants(r, d);
-	s->held++;
+	if (!admit(r, d))
+		return !browse_progress(r->scan.browse, d->consumer).complete;
+	wanted = wanted && passes_filters(r, d);
 	empty_found(&r->empty);
 	pace_came(r, d);
-	s->examined += r->hooks == NULL && r->ending < ENDING_STOPPING;
-	if (r->hooks != NULL && r->ending < ENDING_STOPPING) {
+	if (r->hooks != NULL && !scan_stopping(&r->scan)) {
 		hooks_submit(r->hooks, d, receiver_queue(r, d->consumer), !wanted);
 		deliver_results(r);
-	} else if (wanted) {
-		take(r, d, s->offset);
-	} else {
-		skip(r, d, s->offset);
+		return true;
 	}
+	if (r->peek != NULL && !scan_stopping(&r->scan))
+		peek_examined(r->peek, d->consumer);
+	(wanted ? take : skip)(r, d, s->offset);
 	return true;
 }
 
-/* Acknowledgements and checkpoints are cumulative, so a message that has to stay ends the run. */
 static void
 command_failed(struct receiver *r, const struct hooks_result *result, int64_t offset)
 {
-	const struct source *s = &r->sources[result->delivery.consumer];
-	bool can_pass = peek_only || r->no_ack || r->what->misses ||
-	    (s->stream && stream_expected() && bookmark_file == NULL);
-
 	tool_warn("%s", result->error);
 	r->command_status = result->status;
-	if (can_pass && result->status == EX_DATAERR)
+	if (result->status == EX_DATAERR && rule_for(r, &result->delivery).failed != FATE_STOP)
 		skip(r, &result->delivery, offset);
 	else
 		receiver_stop(r);
@@ -158,19 +134,53 @@ deliver_results(struct receiver *r)
 {
 	struct hooks_result result;
 
-	while (r->ending < ENDING_STOPPING && hooks_next(r->hooks, r->mq, &result)) {
-		int64_t offset = receiver_header(r, &result.delivery, STREAM_OFFSET);
+	while (!scan_stopping(&r->scan) && hooks_next(r->hooks, r->mq, &result)) {
+		int64_t offset = stream_offset_of(r->mq, &result.delivery);
 
-		r->last = rmq_now();
-		r->sources[result.delivery.consumer].examined++;
+		r->active_at = rmq_now();
+		if (r->peek != NULL)
+			peek_examined(r->peek, result.delivery.consumer);
 		result.delivery.body = result.body;
-		if (result.outcome == HOOKS_SELECTED)
-			take(r, &result.delivery, offset);
-		else if (result.outcome == HOOKS_SKIPPED)
-			skip(r, &result.delivery, offset);
-		else
+		if (result.outcome == HOOKS_FAILED)
 			command_failed(r, &result, offset);
+		else
+			(result.outcome == HOOKS_SELECTED ? take : skip)(r, &result.delivery, offset);
 	}
-	if (r->ending >= ENDING_STOPPING)
+	if (scan_stopping(&r->scan))
 		deliver_cancel(r);
+}
+
+static void
+advance_checkpoint(struct receiver *r)
+{
+	int64_t deadline = receiver_proof_deadline(r);
+
+	probe_save(&r->scan, !r->link.up && r->link.loss != NULL);
+	if (rmq_now() >= bookmark_time(r->out.settled))
+		bookmark_save(r->out.settled);
+	if (deadline >= 0 && rmq_now() >= deadline) {
+		r->active_at = rmq_now();
+		bookmark_look_further(r->mq);
+	}
+	if (!bookmark_good())
+		receiver_stop(r);
+}
+
+/* Beside a checkpoint an ack only asks for more, so it waits for nothing. */
+void
+deliver_acks(struct receiver *r)
+{
+	bool checkpoints = r->plan->mode == MODE_CHECKPOINT, running = !scan_stopping(&r->scan);
+	bool spares_rest = running && r->plan->mode == MODE_TAKE && r->what->nqueues == 1 && r->streams->offset < 0 &&
+	    r->link.loss == NULL;
+	uint64_t tag = acker_decide(&r->acker, &(struct acker_facts){ .now = rmq_now(),
+	    .settled = checkpoints ? r->acker.printed : r->out.settled,
+	    .group = running && !checkpoints ? r->out.group : 0, .prefetch = r->sources->pace.n, .taken = r->taken,
+	    .count = spares_rest ? limit_options.count : -1 });
+
+	if (tag != 0)
+		unsettled_ack_through(r->scan.unsettled, tag);
+	unsettled_flush(r->scan.unsettled, r->plan->prefetch / 2);
+	if (checkpoints)
+		advance_checkpoint(r);
 }

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * --until-empty of a receiver: see empty.h.
- */
-
+/* --until-empty of a receiver: see settle/empty.h. */
 #include <inttypes.h>
 
 #include "consume/receiver.h"
@@ -17,8 +14,8 @@ static bool
 suspects_stream(const struct receiver *r)
 {
 	for (size_t i = 0; i < r->what->nqueues; i++)
-		if (r->sources[i].stream && r->sources[i].count != RMQ_COUNT_EXACT && !r->sources[i].at_end)
-			return !stream_has_offset();
+		if (r->streams[i].offset >= 0 && r->streams[i].count != RMQ_COUNT_EXACT && !r->streams[i].at_end)
+			return !r->plan->has_offset;
 	return false;
 }
 
@@ -26,7 +23,7 @@ static bool
 is_exhausted(const struct receiver *r)
 {
 	for (unsigned i = 0; i < r->what->nqueues; i++)
-		if (!browse_progress(r->browse, i).exhausted)
+		if (!browse_progress(r->scan.browse, i).exhausted)
 			return false;
 	return true;
 }
@@ -34,13 +31,12 @@ is_exhausted(const struct receiver *r)
 int64_t
 receiver_ask_time(const struct receiver *r)
 {
-	if (!limit_options.until_empty || !r->link.up || r->ending >= ENDING_STOPPING || bookmark_deadline(r) >= 0)
-		return -1;
-	if (browse_pausing(r->browse))
+	if (!limit_options.until_empty || !r->link.up || scan_stopping(&r->scan) ||
+	    receiver_proof_deadline(r) >= 0 || browse_pausing(r->scan.browse))
 		return -1;
 	if (suspects_stream(r))
 		return empty_time(&r->empty, 0);
-	return receiver_is_busy(r) ? -1 : empty_time(&r->empty, is_exhausted(r) ? 0 : r->last);
+	return receiver_is_busy(r) ? -1 : empty_time(&r->empty, is_exhausted(r) ? 0 : r->active_at);
 }
 
 void
@@ -54,87 +50,77 @@ receiver_ask(struct receiver *r)
 		empty_asked(&r->empty, rmq_count_queue(r->mq, receiver_queue(r, i)));
 }
 
-/* A peek does not wait for what another consumer will get. */
-static bool
-gives_none(struct source *s, const struct rmq_event *e, const char *queue)
-{
-	if (e->messages > 0 && !s->stalled)
-		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers nothing here: another consumer is "
-		    "probably its single active consumer", queue, e->messages, plural(e->messages));
-	s->stalled = true;
-	return peek_only;
-}
-
 /*
  * A stream's replica starts the first delivery.  After that the channel reads the log itself at each ack, so its
  * answers cannot overtake a message.  The wait is limited because a stream still reports a few messages after its
  * retention has removed them all.
  */
 static enum empty_verdict
-judge_silent_stream(const struct receiver *r, struct source *s, uint32_t messages)
+judge_silent_stream(struct receiver *r, unsigned source, uint32_t messages)
 {
 	if (r->empty.quiet_ms < FIRST_MESSAGE_MS)
 		return EMPTY_NO;
 	tool_warn("warning: stream '%s' reports %" PRIu32 " message%s but delivered none; its retention has emptied "
-	    "it, or the replica on this node is behind", receiver_queue(r, (unsigned)(s - r->sources)), messages,
-	    plural(messages));
-	s->silent = true;
+	    "it, or the replica on this node is behind", receiver_queue(r, source), messages, plural(messages));
+	r->sources[source].silent = true;
 	return EMPTY_YES;
 }
 
 static enum empty_verdict
-judge(struct receiver *r, struct source *s, const struct rmq_event *e)
+judge(struct receiver *r, unsigned source, const struct rmq_event *e)
 {
-	struct rmq_window window = rmq_window(r->mq, (unsigned)(s - r->sources));
-	enum empty_verdict verdict = empty_judge(&r->empty, &s->others, e, window, rmq_now() - r->last);
+	struct source *s = &r->sources[source];
+	enum empty_verdict verdict = empty_judge(&r->empty, &s->others, e, rmq_window(r->mq, source),
+	    rmq_now() - r->active_at);
 
-	if (e->count == RMQ_COUNT_STREAM && e->messages > 0 && !s->seen && !s->silent && stream_reads_backlog())
-		return judge_silent_stream(r, s, e->messages);
-	if (peek_only && verdict == EMPTY_NO && e->messages > 0 && s->held == 0 &&
+	if (e->count == RMQ_COUNT_STREAM && e->messages > 0 && r->streams[source].kind == KIND_UNKNOWN && !s->silent &&
+	    stream_reads_backlog())
+		return judge_silent_stream(r, source, e->messages);
+	if (r->peek != NULL && verdict == EMPTY_NO && e->messages > 0 && !peek_has_delivery(r->peek, source) &&
 	    r->empty.quiet_ms >= FIRST_MESSAGE_MS)
 		return EMPTY_STALLED;
 	return verdict;
 }
 
+/* A peek does not wait for what another consumer will get. */
 static bool
-is_done(struct receiver *r, struct source *s, const struct rmq_event *e)
+is_done(struct receiver *r, unsigned source, const struct rmq_event *e)
 {
-	unsigned consumer = (unsigned)(s - r->sources);
-	bool at_limit = peek_only && s->held - s->dropped >= r->limit && e->count == RMQ_COUNT_EXACT;
-	enum empty_verdict verdict = judge(r, s, e);
+	enum empty_verdict verdict = judge(r, source, e);
+	const char *queue = receiver_queue(r, source);
 
-	if (e->count == RMQ_COUNT_EXACT || e->count == RMQ_COUNT_STREAM)
-		s->count = e->count;
-	if (s->stream && e->count == RMQ_COUNT_STREAM && e->messages > 0 && !stream_has_offset())
-		s->at_end = true;	/* without an offset, reading began at the end */
+	stream_counted(&r->streams[source], r->plan, e);
 	if (verdict == EMPTY_UNKNOWN)
-		empty_warn_unknown(e, receiver_queue(r, consumer));
-	if (s->at_end)
+		empty_warn_unknown(e, queue);
+	if (r->streams[source].at_end || (r->peek != NULL && peek_counted(r->peek, source, e, verdict)) ||
+	    verdict == EMPTY_YES || verdict == EMPTY_OWED)
 		return true;
-	s->shared = e->others > 0;
-	s->rest = at_limit ? e->messages : 0;
-	s->owed = verdict == EMPTY_OWED || (at_limit && rmq_window(r->mq, consumer).owed > 0);
-	if (at_limit || verdict == EMPTY_YES || verdict == EMPTY_OWED)
-		return true;
-	return verdict != EMPTY_NO && gives_none(s, e, receiver_queue(r, consumer));
+	if (verdict == EMPTY_NO)
+		return false;
+	if (e->messages > 0 && !r->sources[source].stalled)
+		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers nothing here: another consumer is "
+		    "probably its single active consumer", queue, e->messages, plural(e->messages));
+	r->sources[source].stalled = true;
+	return r->peek != NULL;
 }
 
 void
 receiver_answered(struct receiver *r, const struct rmq_event *e)
 {
+	unsigned source = (unsigned)(e->cookie - r->empty.first_cookie);
 	struct rmq_event count = *e;
-	struct source *s;
+	bool done;
 
-	if (r->empty.waiting == 0 || r->ending >= ENDING_STOPPING)
+	if (r->empty.waiting == 0 || scan_stopping(&r->scan))
 		return;
-	s = &r->sources[e->cookie - r->empty.first_cookie];
-	if (browse_progress(r->browse, (unsigned)(s - r->sources)).complete && s->held < r->limit)
-		count.messages = 0;	/* they have arrived since the start */
-	else
-		count.messages += (uint32_t)s->surplus;
-	r->drained = empty_answered(&r->empty, is_done(r, s, &count) && hooks_pending(r->hooks) == 0);
-	if (r->drained && !peek_only && !r->no_ack)
+	if (r->peek != NULL)
+		count.messages = peek_remaining(r->peek, source, e->messages);
+	done = is_done(r, source, &count);
+	scan_counted(&r->scan, source, e->messages, e->others > 0 && !r->sources[source].stalled);
+	if (!empty_answered(&r->empty, done && hooks_pending(r->hooks) == 0))
+		return;
+	if (r->peek == NULL && r->plan->mode != MODE_NO_ACK)
 		empty_warn_owed(&r->empty, &r->link);
-	if (r->drained)
-		receiver_stop(r);
+	scan_drained(&r->scan);
+	receiver_stop(r);
 }

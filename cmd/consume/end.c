@@ -25,16 +25,16 @@ static int64_t
 idle_end(const struct receiver *r)
 {
 	int64_t idle = limit_options.idle_timeout;
-	bool waits = r->link.up && !receiver_is_busy(r) && r->ack_due < 0 && bookmark_deadline(r) < 0;
+	bool waits = r->link.up && !receiver_is_busy(r) && r->acker.delay_until < 0 && receiver_proof_deadline(r) < 0;
 
-	return idle >= 0 && waits ? r->last + idle : -1;
+	return idle >= 0 && waits ? r->active_at + idle : -1;
 }
 
 int64_t
 receiver_deadline(const struct receiver *r)
 {
-	if (r->ending >= ENDING_STOPPING)
-		return loop_earlier(loop_earlier(r->give_up_at, r->cancel_at), r->hurried ? -1 : r->end_at);
+	if (scan_stopping(&r->scan))
+		return loop_earlier(r->give_up_at, r->hurried ? -1 : r->end_at);
 	return loop_earlier(r->end_at, idle_end(r));
 }
 
@@ -50,10 +50,10 @@ void
 receiver_check_limits(struct receiver *r)
 {
 	if (r->hurried)
-		r->give_up_at = unsettled_extend(r->unsettled, r->give_up_at, browse_abandoned(r->browse));
-	if (!passed(r->ending < ENDING_STOPPING ? receiver_deadline(r) : r->end_at))
+		r->give_up_at = scan_extend(&r->scan, r->give_up_at);
+	if (!passed(!scan_stopping(&r->scan) ? receiver_deadline(r) : r->end_at))
 		return;
-	r->timed_out = r->timed_out || r->ending < ENDING_STOPPING;
+	r->timed_out = r->timed_out || !scan_stopping(&r->scan);
 	hurry(r);
 }
 
@@ -64,8 +64,7 @@ receiver_check_signals(struct receiver *r)
 
 	while ((sig = loop_signal()) != 0) {
 		if (r->signal != 0) {
-			unsettled_requeue_all(r->unsettled);
-			unsettled_abort(r->unsettled, "interrupted again");
+			scan_finish(&r->scan, true);
 			rmq_free(r->mq);
 			tool_fail(EX_TEMPFAIL, "interrupted again: messages that were printed may be delivered again");
 		}
@@ -79,7 +78,8 @@ receiver_check_signals(struct receiver *r)
 bool
 receiver_over(const struct receiver *r)
 {
-	return ((r->ending >= ENDING_CLOSED || rmq_failed(r->mq)) && !output_pending(&r->out)) || passed(r->give_up_at);
+	return ((r->scan.ending >= ENDING_CLOSED || rmq_failed(r->mq)) && !output_pending(&r->out)) ||
+	    passed(r->give_up_at);
 }
 
 static bool
@@ -97,15 +97,31 @@ report_doubt(const struct receiver *r)
 	return EX_TEMPFAIL;
 }
 
+static bool
+has_stalled(const struct receiver *r)
+{
+	for (size_t i = 0; i < r->what->nqueues; i++)
+		if (r->sources[i].stalled)
+			return true;
+	return false;
+}
+
+static int
+report_peek(const struct receiver *r)
+{
+	int status = r->peek != NULL ? peek_report(r->peek, &r->link, r->taken, r->timed_out) : EX_OK;
+
+	return status == EX_OK && r->peek != NULL && r->scan.drained && has_stalled(r) ? EX_FEWER : status;
+}
+
 static const char *
 describe_limit(const struct receiver *r, char *text, size_t size)
 {
 	if (r->signal != 0)
 		return " before the run was interrupted";
-	for (size_t i = 0; i < r->what->nqueues && r->drained; i++)
-		if (r->sources[i].rest > 0 || r->sources[i].stalled)
-			return " among those examined";
-	if (r->drained)
+	if (r->scan.drained && (has_stalled(r) || (r->peek != NULL && peek_left_rest(r->peek))))
+		return " among those examined";
+	if (r->scan.drained)
 		return " before the end of the queue";
 	if (passed(r->end_at))
 		snprintf(text, size, " within %g s", (double)limit_options.timeout / 1000);
@@ -122,7 +138,7 @@ report_few(const struct receiver *r)
 	if (r->taken > 0)
 		snprintf(subject, sizeof subject, "only %" PRIu64 " of %" PRId64 " messages", r->taken,
 		    limit_options.count);
-	tool_warn("%s %s%s%s%s", subject, receiver_selects() ? "matched" : "arrived",
+	tool_warn("%s %s%s%s%s", subject, r->plan->selects ? "matched" : "arrived",
 	    describe_limit(r, limit, sizeof limit), has_trouble(r) ? "; disconnected: " : "", r->trouble);
 	return EX_FEWER;
 }
@@ -146,7 +162,7 @@ report_limits(const struct receiver *r)
 		tool_warn("could not subscribe within the time limit%s%s", has_trouble(r) ? ": " : "", r->trouble);
 		return EX_UNAVAILABLE;
 	}
-	if ((status = peek_report(r)) == EX_TEMPFAIL)
+	if ((status = report_peek(r)) == EX_TEMPFAIL)
 		return status;
 	if (count >= 0 && r->taken < (uint64_t)count)
 		status = report_few(r);
@@ -166,22 +182,33 @@ report_output(const struct receiver *r)
 	if (r->out.error == EPIPE && reader->tracked && !reader_report_loss(reader) &&
 	    (reader_pending(reader) || reader->read == 0))
 		tool_warn("the reader of standard output has exited; unread messages stay in the queue");
-	if (r->out.error == EPIPE && tool_has_terminal() && r->takes && !r->what->misses && !r->sources->stream &&
+	if (r->out.error == EPIPE && tool_has_terminal() && r->plan->mode == MODE_TAKE && r->streams->offset < 0 &&
 	    r->out.ndelivered > 1)
 		tool_warn("hint: the reader took %" PRIu64 " messages from the queue, whether or not it used them; "
 		    "-c 3 takes only three, and --peek takes none", r->out.ndelivered);
 	return print_failed(&r->out);
 }
 
+/* A stream's count lags by seconds, so even one that reports no messages may have some. */
+static void
+report_unexamined(const struct receiver *r)
+{
+	match_report(r->plan->filters);
+	summary_report();
+	scan_report(&r->scan, summary_wanted() ? SCAN_COUNTS : r->plan->selects ? SCAN_SELECTS : SCAN_SHOWS);
+	for (size_t i = 0; i < r->what->nqueues && r->peek == NULL; i++)
+		if (stream_began_at_end(&r->streams[i], r->plan))
+			tool_warn("warning: queue '%s' is a stream, so reading began at its end; add --offset=first "
+			    "for the messages that it already has", receiver_queue(r, i));
+}
+
 int
 receiver_report(const struct receiver *r, const struct rmq_error *error)
 {
+	bool owes_acks = mode_rule(r->plan->mode, KIND_UNKNOWN).printed == FATE_ACK_WRITTEN;
 	int status;
 
-	match_report(&receiver_filters);
-	summary_report();
-	if (!peek_only)
-		stream_report(r);
+	report_unexamined(r);
 	if (r->out.error != 0)
 		return report_output(r);
 	if (r->no_stream != NULL) {
@@ -189,24 +216,24 @@ receiver_report(const struct receiver *r, const struct rmq_error *error)
 		    r->no_stream);
 		return EX_CONFIG;
 	}
-	if ((status = bookmark_report(r)) != EX_OK)
+	if ((status = bookmark_report(r->link.up)) != EX_OK)
 		return status;
 	if (error->status != RMQ_OK) {
 		tool_warn("%s", error->text);
 		return status_in_doubt(error->status, r->in_doubt);
 	}
-	if (r->in_doubt || (r->ending < ENDING_CLOSED && r->takes))
+	if (r->in_doubt || (r->scan.ending < ENDING_CLOSED && owes_acks))
 		return report_doubt(r);
-	if (browse_abandoned(r->browse)) {
-		peek_report(r);
-		tool_warn(BROWSE_ABANDONED);
+	if (browse_abandoned(r->scan.browse)) {
+		report_peek(r);
+		tool_warn(SCAN_ABANDONED);
 		return EX_TEMPFAIL;
 	}
-	if (r->copy_failed)
+	if (r->scan.copy_failed)
 		return EX_TEMPFAIL;
 	if (r->signal == SIGINT)
 		loop_die(SIGINT);
 	if (r->command_status != 0)
-		peek_report(r);
+		report_peek(r);
 	return r->command_status != 0 ? r->command_status : report_limits(r);
 }

@@ -139,7 +139,7 @@ fewer(const struct receiver *r, const struct pace *p)
 {
 	bool slow = r->out.blocked || reader_is_slow(&r->out.reader);
 
-	return p->n > p->first && slow && r->link.up && r->ending < ENDING_STOPPING ? p->since + LONG * span(r) : -1;
+	return p->n > p->first && slow && r->link.up && !scan_stopping(&r->scan) ? p->since + LONG * span(r) : -1;
 }
 
 static void
@@ -164,7 +164,7 @@ adjust(struct receiver *r, struct source *s, int64_t now)
 void
 pace_adjust(struct receiver *r, int64_t now)
 {
-	if (!r->link.up || r->ending >= ENDING_STOPPING)
+	if (!r->link.up || scan_stopping(&r->scan))
 		return;
 	for (size_t i = 0; i < r->what->nqueues; i++)
 		if (!r->sources[i].pace.fixed)

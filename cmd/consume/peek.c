@@ -1,96 +1,156 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * --peek: everything is printed, nothing taken.
- *
- * The queue is browsed (see rmq.h), and all messages are requeued at the end.
- * Brokers before 4.3 count that in a quorum queue as an attempt to deliver
- * them: see settle/unsettled.h.
- */
-
+/* See peek.h. */
 #include <inttypes.h>
+#include <stdlib.h>
 
-#include "consume/receiver.h"
+#include "consume/peek.h"
 #include "consume/summary.h"
 #include "loop/limits.h"
-#include "output/options.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
 
 enum { MAX_RESTARTS = 3 };
 
-bool peek_only;
-static bool force;	/* accepted for old scripts; a peek no longer refuses any message */
-
-const struct opt opt_peek[] = {
-	{ .help = "Peeking" },
-	{ 0, "peek", NULL, opt_flag, &peek_only, "print messages without removing them",
-	    .common = true },
-	{ 0, "count-by", "FIELDS", summary_set_fields, NULL,
-	    "with --peek, count the messages by the values of FIELD[,FIELD...]", .common = false },
-	{ 0, "force", NULL, opt_flag, &force, .help = NULL },
-	{ 0 }
+struct peek_source {
+	uint64_t	 admitted;	/* on this connection; of these: */
+	uint64_t	 dropped;	/* acknowledged, and not counted against the limit */
+	uint64_t	 credited;	/* acknowledged, and counted */
+	uint64_t	 examined;
+	uint64_t	 most_lost;	/* admitted on one connection that was lost */
+	uint32_t	 rest;		/* messages beyond the limit */
+	bool		 owed;		/* a lost connection still holds messages */
 };
 
-void
-peek_check(void)
-{
-	const struct output_options *o = &output_options;
+struct peek {
+	const struct consume *what;
+	const struct consume_plan *plan;
+	const struct scan *scan;
+	const struct stream *streams;
+	unsigned	 restarts;	/* losses in a row after which it got no further */
+	struct peek_source sources[];
+};
 
-	if (force && !peek_only)
-		tool_usage("--force needs --peek");
-	if (peek_only && bookmark_file != NULL)
-		tool_usage("--checkpoint and --peek exclude each other");
-	if (summary_wanted() && !peek_only)
-		tool_usage("--count-by needs --peek");
-	if (summary_wanted() && o->detailed)
-		tool_usage("--count-by and --long exclude each other");
-	if (summary_wanted() && (o->format != NULL || o->directory != NULL || o->raw || o->timestamps))
-		tool_usage("--count-by cannot be combined with --format, --raw, --timestamps or --output-dir");
+struct peek *
+peek_new(const struct consume *what, const struct consume_plan *plan, const struct scan *scan,
+    const struct stream *streams)
+{
+	struct peek *p = calloc(1, sizeof *p + what->nqueues * sizeof *p->sources);
+
+	if (p == NULL)
+		tool_fail(EX_OSERR, "cannot receive: out of memory");
+	*p = (struct peek){ what, plan, scan, streams };
+	return p;
+}
+
+bool
+peek_admit(struct peek *p, const struct rmq_delivery *d)
+{
+	bool admitted = !p->plan->browses || browse_delivered(p->scan->browse, d, false);
+
+	p->sources[d->consumer].admitted += admitted;
+	return admitted;
 }
 
 void
-peek_run(struct receiver *r)
+peek_examined(struct peek *p, unsigned source)
 {
-	if (!peek_only || r->ending >= ENDING_STOPPING)
-		return;
-	browse_run(r->browse, 0, r->empty.waiting == 0);
-	if (browse_alarmed(r->browse)) {
-		tool_warn(BROWSE_ALARM);
-		receiver_stop(r);
+	p->sources[source].examined++;
+}
+
+void
+peek_ack(struct peek *p, const struct rmq_delivery *d)
+{
+	unsettled_ack_later(p->scan->unsettled, d->tag);
+	p->sources[d->consumer].dropped++;
+}
+
+void
+peek_credit(struct peek *p, const struct rmq_delivery *d)
+{
+	struct peek_source *s = &p->sources[d->consumer];
+
+	if (summary_wanted() || p->plan->limit > UINT16_MAX) {
+		peek_ack(p, d);
+	} else if (s->credited + p->plan->prefetch < p->plan->limit) {
+		unsettled_ack_later(p->scan->unsettled, d->tag);
+		s->credited++;
 	}
 }
 
-/* A peek starts over after each loss, so one that is slower than the consumer timeout would never end. */
-void
-peek_lost(struct receiver *r)
+/* A peek at a queue starts over after each loss, so one that is slower than the consumer timeout would never end. */
+bool
+peek_lost(struct peek *p)
 {
 	bool further = false;
 
-	if (!peek_only || stream_expected() || r->ending >= ENDING_STOPPING)
-		return;
-	for (struct source *s = r->sources; s < r->sources + r->what->nqueues; s++)
-		if (!s->stream && s->held > s->requeued) {
-			s->requeued = s->held;
+	for (size_t i = 0; i < p->what->nqueues; i++) {
+		struct peek_source *s = &p->sources[i];
+
+		if (p->streams[i].offset < 0 && s->admitted > s->most_lost) {
+			s->most_lost = s->admitted;
 			further = true;
 		}
-	r->restarts = further ? 1 : r->restarts + 1;
-	if (r->restarts >= MAX_RESTARTS)
-		receiver_stop(r);
+		s->admitted = s->dropped = s->credited = s->examined = 0;
+	}
+	if (!p->plan->expects_stream && !scan_stopping(p->scan))
+		p->restarts = further ? 1 : p->restarts + 1;
+	return p->restarts < MAX_RESTARTS;
+}
+
+bool
+peek_has_delivery(const struct peek *p, unsigned source)
+{
+	return p->sources[source].admitted > 0;
+}
+
+/* What is ready after the scan's end has arrived since its start. */
+uint32_t
+peek_remaining(const struct peek *p, unsigned source, uint32_t ready)
+{
+	struct browse_progress progress = browse_progress(p->scan->browse, source);
+
+	return progress.complete && p->sources[source].admitted < p->plan->limit ? 0 :
+	    ready + (uint32_t)progress.surplus;
+}
+
+static bool
+holds_limit(const struct peek *p, size_t source)
+{
+	return p->sources[source].admitted - p->sources[source].dropped >= p->plan->limit;
+}
+
+bool
+peek_counted(struct peek *p, unsigned source, const struct rmq_event *count, enum empty_verdict verdict)
+{
+	struct peek_source *s = &p->sources[source];
+	bool at_limit = holds_limit(p, source) && count->count == RMQ_COUNT_EXACT;
+
+	s->rest = at_limit ? count->messages : 0;
+	s->owed = verdict == EMPTY_OWED || (at_limit && rmq_window(p->scan->mq, source).owed > 0);
+	return at_limit;
+}
+
+bool
+peek_left_rest(const struct peek *p)
+{
+	for (size_t i = 0; i < p->what->nqueues; i++)
+		if (p->sources[i].rest > 0)
+			return true;
+	return false;
 }
 
 /* The broker keeps the messages of a lost connection hidden until it notices the loss. */
 static bool
-report_interrupted(const struct receiver *r)
+report_interrupted(const struct peek *p, const struct link *link)
 {
-	if (r->restarts >= MAX_RESTARTS) {
-		tool_warn("the peek is incomplete: it had to start over three times without progress: %s",
-		    r->link.lost);
+	if (p->restarts >= MAX_RESTARTS) {
+		tool_warn("the peek is incomplete: it had to start over three times without progress: %s", link->lost);
 		return true;
 	}
-	for (size_t i = 0; i < r->what->nqueues && r->drained; i++)
-		if (peek_only && r->sources[i].owed && !stream_expected()) {
+	for (size_t i = 0; i < p->what->nqueues && p->scan->drained; i++)
+		if (p->sources[i].owed && !p->plan->expects_stream) {
 			tool_warn("the peek is incomplete: %s, and queue '%s' has not redelivered all "
-			    "messages; try again", r->link.loss, r->what->queues[i]);
+			    "messages; try again", link->loss, p->what->queues[i]);
 			return true;
 		}
 	return false;
@@ -98,19 +158,19 @@ report_interrupted(const struct receiver *r)
 
 /* Returns true if part of the queue was not examined. */
 static bool
-report_unseen(const struct receiver *r, const struct source *s, const char *queue)
+report_unseen(const struct peek *p, size_t source)
 {
-	const char *lead = summary_wanted() ? "the counts are incomplete: " : "";
-	const char *advice = r->limit_is_default ? "add --until-empty to examine all" :
+	const char *lead = summary_wanted() ? "the counts are incomplete: " : "", *queue = p->what->queues[source];
+	const char *advice = p->plan->limit_is_default ? "add --until-empty to examine all" :
 	    "raise --prefetch to examine more";
-	uint64_t unacknowledged = s->held - s->dropped;
+	const struct stream *stream = &p->streams[source];
+	uint32_t rest = p->sources[source].rest;
 
-	if (s->rest > 0)
-		tool_warn("%squeue '%s' has %" PRIu32 " more message%s; %s", lead, queue, s->rest, plural(s->rest),
-		    advice);
-	else if (s->count != RMQ_COUNT_EXACT && !s->at_end && unacknowledged >= r->limit)
+	if (rest > 0)
+		tool_warn("%squeue '%s' has %" PRIu32 " more message%s; %s", lead, queue, rest, plural(rest), advice);
+	else if (stream->count != RMQ_COUNT_EXACT && !stream->at_end && holds_limit(p, source))
 		tool_warn("%squeue '%s' may have more messages; %s", lead, queue, advice);
-	else if (stream_began_at_end(s))
+	else if (stream_began_at_end(stream, p->plan))
 		tool_warn("%squeue '%s' seems to be a stream; --offset=first reads it from the start", lead, queue);
 	else
 		return false;
@@ -118,42 +178,35 @@ report_unseen(const struct receiver *r, const struct source *s, const char *queu
 }
 
 static void
-report_cut_short(const struct receiver *r, unsigned source)
+report_cut_short(const struct peek *p, unsigned source)
 {
-	int64_t length = browse_progress(r->browse, source).length, examined = (int64_t)r->sources[source].examined;
-	const char *queue = r->what->queues[source];
+	int64_t length = browse_progress(p->scan->browse, source).length;
+	int64_t left = length - (int64_t)p->sources[source].examined;
+	const char *queue = p->what->queues[source];
 
 	if (length < 0)
 		tool_warn("the peek ended early; queue '%s' may have more messages", queue);
-	else if (length > examined)
-		tool_warn("the peek ended early and left out %" PRId64 " message%s of queue '%s'", length - examined,
-		    plural((uint64_t)(length - examined)), queue);
+	else if (left > 0)
+		tool_warn("the peek ended early and left out %" PRId64 " message%s of queue '%s'", left,
+		    plural((uint64_t)left), queue);
 }
 
 int
-peek_report(const struct receiver *r)
+peek_report(const struct peek *p, const struct link *link, uint64_t taken, bool timed_out)
 {
-	bool unseen = false, stalled = false, alarmed = browse_alarmed(r->browse);
+	bool unseen = false, alarmed = browse_alarmed(p->scan->browse);
 
-	if (report_interrupted(r))
+	if (report_interrupted(p, link))
 		return EX_TEMPFAIL;
-	for (unsigned i = 0; i < r->what->nqueues && peek_only && (r->timed_out || alarmed); i++)
-		report_cut_short(r, i);
+	for (unsigned i = 0; i < p->what->nqueues && (timed_out || alarmed); i++)
+		report_cut_short(p, i);
 	if (alarmed)
 		return EX_FEWER;
-	if (summary_wanted() && !r->drained) {
-		tool_warn("the counts may be incomplete: stopped after %" PRIu64 " message%s", r->taken,
-		    plural(r->taken));
+	if (summary_wanted() && !p->scan->drained) {
+		tool_warn("the counts may be incomplete: stopped after %" PRIu64 " message%s", taken, plural(taken));
 		return limit_options.count >= 0 ? EX_OK : EX_FEWER;
 	}
-	for (size_t i = 0; i < r->what->nqueues && peek_only && r->drained; i++) {
-		const struct source *s = &r->sources[i];
-
-		unseen = report_unseen(r, s, r->what->queues[i]) || unseen;
-		stalled = stalled || s->stalled;
-		if (s->shared && !s->stalled && (summary_wanted() || receiver_selects() || tool_has_terminal()))
-			tool_warn(BROWSE_HELD, r->what->queues[i],
-			    summary_wanted() ? "are not counted" : "were not examined");
-	}
-	return stalled || (unseen && summary_wanted()) ? EX_FEWER : EX_OK;
+	for (size_t i = 0; i < p->what->nqueues && p->scan->drained; i++)
+		unseen = report_unseen(p, i) || unseen;
+	return unseen && summary_wanted() ? EX_FEWER : EX_OK;
 }

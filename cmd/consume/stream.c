@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * Streams: where to begin, not to begin anew after a lost connection, and which messages are wanted.
- * https://www.rabbitmq.com/docs/streams#consuming
- */
-
+/* See stream.h. */
 #include <stdlib.h>
 #include <string.h>
 
-#include "consume/receiver.h"
+#include "consume/bookmark.h"
+#include "consume/stream.h"
 #include "message/age.h"
 #include "message/declare.h"
 #include "message/headers.h"
@@ -16,7 +13,7 @@
 
 static opt_set set_offset;
 
-static const char	*filter;	/* NULL: none */
+static const char	*filter, *checkpoint;	/* NULL: none */
 static bool		 match_unfiltered;
 static bool		 offset_implied;	/* by stream_insist(), not given by the user */
 
@@ -24,7 +21,7 @@ const struct opt opt_stream[] = {
 	{ .help = "Streams" },
 	{ 0, "offset", "WHERE", set_offset, NULL,
 	    "where to start in a stream: first, last, next, an offset, a time, or an age such as 1h (default: next)" },
-	{ 0, "checkpoint", "STATE", opt_string, &bookmark_file,
+	{ 0, "checkpoint", "STATE", opt_string, &checkpoint,
 	    "remember in STATE how far a stream was read, and resume from there" },
 	{ 0, "stream-filter", "VALUE", opt_string, &filter,
 	    "only messages of a stream that were published with this filter value", .override = OPT_WARN },
@@ -49,18 +46,17 @@ set_offset(const struct opt *o, char *arg)
 	return wrong == NULL ? NULL : "not first, last, next, an offset, a time (2026-11-23T07:00:00Z) or an age (1h)";
 }
 
-/* With an offset, though it be the default, it does. */
 void
 stream_insist(void)
 {
-	if (bookmark_file != NULL || headers_have(consumer_arguments, STREAM_OFFSET))
+	if (checkpoint != NULL || headers_have(consumer_arguments, STREAM_OFFSET))
 		return;
 	offset_implied = true;
 	if (pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_STRING, "next") != NULL)
 		tool_fail(EX_OSERR, "cannot receive: out of memory");
 }
 
-/* What is no stream filters nothing. */
+/* Another type of queue would ignore the filter. */
 static const char *
 add_filter(void)
 {
@@ -76,7 +72,7 @@ add_filter(void)
 void
 stream_check(void)
 {
-	const char *wrong = filter != NULL && bookmark_file == NULL ? add_filter() : NULL;
+	const char *wrong = filter != NULL && checkpoint == NULL ? add_filter() : NULL;
 
 	if (wrong != NULL)
 		tool_usage("--stream-filter: %s", wrong);
@@ -94,6 +90,12 @@ declares_stream(void)
 	return is;
 }
 
+const char *
+stream_checkpoint(void)
+{
+	return checkpoint;
+}
+
 bool
 stream_filters(void)
 {
@@ -103,19 +105,13 @@ stream_filters(void)
 bool
 stream_expected(void)
 {
-	return bookmark_file != NULL || headers_have(consumer_arguments, STREAM_OFFSET) || declares_stream();
+	return checkpoint != NULL || headers_have(consumer_arguments, STREAM_OFFSET) || declares_stream();
 }
 
 bool
 consume_finds_stream(void)
 {
 	return stream_expected() && !declares_stream();
-}
-
-bool
-stream_has_offset(void)
-{
-	return rmq_table_has(consumer_arguments, STREAM_OFFSET);
 }
 
 bool
@@ -137,43 +133,45 @@ stream_reads_backlog(void)
 	    (rmq_bytes_equal(word, rmq_bytes("first")) || rmq_bytes_equal(word, rmq_bytes("last")));
 }
 
-/* From what is the end when it subscribes. */
-static bool
-follows(void)
+bool
+stream_misses(const struct stream *s)
 {
 	char *offset = headers_text(consumer_arguments, STREAM_OFFSET);
-	bool end = offset == NULL || strcmp(offset, "last") == 0 || strcmp(offset, "next") == 0;
+	bool from_end = offset == NULL || strcmp(offset, "last") == 0 || strcmp(offset, "next") == 0;
 
 	free(offset);
-	return end;
-}
-
-/* Before the first message nobody knows where the end was. */
-bool
-stream_misses(const struct receiver *r)
-{
-	if (!stream_expected() || !follows() || bookmark_file != NULL)
-		return false;
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		if (!r->sources[i].seen)
-			return true;
-	return false;
+	return from_end && stream_expected() && checkpoint == NULL && s->kind == KIND_UNKNOWN && s->offset < 0;
 }
 
 bool
-stream_began_at_end(const struct source *s)
+stream_began_at_end(const struct stream *s, const struct consume_plan *plan)
 {
-	return s->count == RMQ_COUNT_STREAM && bookmark_file == NULL && (offset_implied || !stream_has_offset());
+	return s->count == RMQ_COUNT_STREAM && (offset_implied || !plan->has_offset);
 }
 
-/* A stream's count lags by seconds, so even one that reports no messages may have some. */
+/* Without an offset, reading began at the end. */
 void
-stream_report(const struct receiver *r)
+stream_counted(struct stream *s, const struct consume_plan *plan, const struct rmq_event *e)
 {
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		if (stream_began_at_end(&r->sources[i]))
-			tool_warn("warning: queue '%s' is a stream, so reading began at its end; add --offset=first "
-			    "for the messages that it already has", receiver_queue(r, i));
+	if (e->count == RMQ_COUNT_EXACT || e->count == RMQ_COUNT_STREAM)
+		s->count = e->count;
+	if (s->offset >= 0 && e->count == RMQ_COUNT_STREAM && e->messages > 0 && !plan->has_offset)
+		s->at_end = true;
+}
+
+void
+stream_ends_at(struct stream *s, int64_t offset)
+{
+	s->end = offset < s->end ? offset : s->end;
+}
+
+int64_t
+stream_offset_of(struct rmq *mq, const struct rmq_delivery *d)
+{
+	struct rmq_properties p;
+	struct rmq_error error = { 0 };
+
+	return rmq_decode_properties(mq, d, &p, &error) ? headers_number(p.headers, STREAM_OFFSET, INT64_MAX) : -1;
 }
 
 /*
@@ -181,7 +179,7 @@ stream_report(const struct receiver *r)
  * https://www.rabbitmq.com/docs/streams#filtering
  */
 static bool
-wanted(const struct receiver *r, const struct rmq_delivery *d)
+passes_filter(struct rmq *mq, const struct rmq_delivery *d)
 {
 	struct rmq_properties p;
 	struct rmq_error error = { 0 };
@@ -189,25 +187,32 @@ wanted(const struct receiver *r, const struct rmq_delivery *d)
 
 	if (filter == NULL)
 		return true;
-	if (!rmq_decode_properties(r->mq, d, &p, &error) || p.headers == NULL ||
+	if (!rmq_decode_properties(mq, d, &p, &error) || p.headers == NULL ||
 	    !rmq_table_string(p.headers, "x-stream-filter-value", &value))
 		return match_unfiltered;
 	return value.len == strlen(filter) && memcmp(value.data, filter, value.len) == 0;
 }
 
 /*
- * After a lost connection it goes on behind the last one.  Messages that were copied from a stream have such a header
- * in any queue; but what comes from a stream is never called redelivered.
+ * A stream never redelivers.  Its offsets must be confirmed, by a browser's probe or else by the options.  A delivery
+ * whose properties cannot be decoded leaves the verdict to the library.
  */
 bool
-stream_wants(struct receiver *r, struct source *s, const struct rmq_delivery *d)
+stream_delivered(struct stream *s, const struct consume_plan *plan, struct rmq *mq, const struct rmq_delivery *d)
 {
-	if (s->seen && !s->stream)
-		return true;
-	s->seen = true;
-	s->offset = d->redelivered ? -1 : receiver_header(r, d, STREAM_OFFSET);
-	s->stream = s->offset >= 0;
-	if (s->stream)
-		rmq_read_from(r->mq, d->consumer, (uint64_t)s->offset + 1);
-	return !(s->stream && bookmark_passed(r, (uint64_t)s->offset)) && wanted(r, d);
+	int64_t offset = s->kind == KIND_QUEUE || d->redelivered ? -1 : stream_offset_of(mq, d);
+	bool accepted = s->kind != KIND_QUEUE && rmq_queue_type(mq, d->consumer) == RMQ_QUEUE_STREAM;
+
+	if (offset < 0 && !accepted) {
+		s->kind = KIND_QUEUE;
+		s->offset = -1;
+	} else if (plan->browses ? accepted : plan->expects_stream) {
+		s->kind = KIND_STREAM;
+	}
+	if (offset < 0)
+		return passes_filter(mq, d);
+	s->offset = offset;
+	s->at_end = s->at_end || offset >= s->end;
+	rmq_read_from(mq, d->consumer, (uint64_t)offset + 1);
+	return !bookmark_passed(mq, (uint64_t)offset) && passes_filter(mq, d);
 }

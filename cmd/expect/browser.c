@@ -11,9 +11,8 @@
 #include "match/memory.h"
 #include "message/consumer.h"
 #include "message/headers.h"
-#include "settle/browse.h"
 #include "settle/empty.h"
-#include "settle/unsettled.h"
+#include "settle/scan.h"
 #include "tool/tool.h"
 
 enum { POLL_INTERVAL_MS = 25, MAX_HELD = UINT16_MAX };
@@ -21,8 +20,7 @@ enum { POLL_INTERVAL_MS = 25, MAX_HELD = UINT16_MAX };
 struct browser {
 	struct rmq	*mq;
 	const char	*queue;
-	struct unsettled *unsettled;
-	struct browse	*browse;
+	struct scan	 scan;
 	struct drain	 backlog;
 	uint64_t	 held;
 	uint64_t	 length;	/* of the queue at the last answer, with what is held */
@@ -30,7 +28,7 @@ struct browser {
 	int64_t		 poll_at;
 	uint64_t	 poll_cookie;	/* of the count in flight; 0: none */
 	int		 signal, signals;	/* the last one during browser_close(), and their total number */
-	bool		 stream, lost, stopping, stopped;
+	bool		 stream, lost;
 	bool		 misjudged;	/* the broker passed it off as a stream, so its backlog was not read first */
 	bool		 shared;	/* the queue had another consumer */
 };
@@ -41,11 +39,10 @@ browser_open(struct rmq *mq, const struct rmq_config *config, const char *queue)
 	struct browser *b = match_allocated(calloc(1, sizeof *b));
 
 	*b = (struct browser){ .mq = mq, .queue = queue, .progress_at = -1 };
-	b->unsettled = unsettled_new(config, mq, true);
-	b->browse = browse_new(&(struct browse_config){
-	    .queues = &b->queue, .nqueues = 1, .limit = MAX_HELD, .prefetch = MAX_HELD, .follows = true }, mq, config);
+	scan_init(&b->scan, &(struct browse_config){ .queues = &b->queue, .nqueues = 1, .limit = MAX_HELD,
+	    .prefetch = MAX_HELD, .follows = true }, mq, config, true);
 	rmq_consume(mq, &(struct rmq_consumer){
-	    .queue = queue, .prefetch = browse_first_page(b->browse), .browse = true });
+	    .queue = queue, .prefetch = browse_first_page(b->scan.browse), .browse = true });
 	return b;
 }
 
@@ -74,7 +71,7 @@ hold(struct browser *b, const struct rmq_delivery *d)
 	struct rmq_properties p;
 	struct rmq_error error = { 0 };
 
-	browse_delivered(b->browse, d, false);
+	browse_delivered(b->scan.browse, d, false);
 	b->misjudged = b->misjudged || (b->stream && rmq_queue_type(b->mq, 0) != RMQ_QUEUE_STREAM);
 	if (b->stream && !b->misjudged) {
 		if (rmq_decode_properties(b->mq, d, &p, &error))
@@ -82,7 +79,7 @@ hold(struct browser *b, const struct rmq_delivery *d)
 		rmq_ack(b->mq, d->tag, false);
 		return;
 	}
-	unsettled_add(b->unsettled, d, b->queue);
+	unsettled_add(b->scan.unsettled, d, b->queue);
 	b->held++;
 	b->progress_at = rmq_now();
 }
@@ -102,7 +99,7 @@ browser_event(struct browser *b, const struct rmq_event *e)
 {
 	bool is_backlog = browser_has_backlog(b), is_ours = e->cookie == b->poll_cookie;
 
-	if (browse_event(b->browse, e, b->stopping))
+	if (e->type != RMQ_DELIVERED && scan_event(&b->scan, e))
 		return false;
 	if (is_backlog)
 		drain_event(&b->backlog, e);
@@ -120,12 +117,8 @@ browser_event(struct browser *b, const struct rmq_event *e)
 		if (is_ours)
 			b->poll_cookie = 0;
 		return !is_backlog && !is_ours;
-	case RMQ_LOST:
-		unsettled_lost(b->unsettled);
-		b->lost = true;
-		return true;
 	default:
-		b->stopped = b->stopped || e->type == RMQ_STOPPED;
+		b->lost = b->lost || e->type == RMQ_LOST;
 		return true;
 	}
 }
@@ -164,38 +157,25 @@ browser_run(struct browser *b, struct result *result)
 }
 
 int64_t
-browser_turn(struct browser *b, struct result *result)
+browser_prepare(struct browser *b, struct result *result, struct rmq *sessions[static 2])
 {
-	browse_run(b->browse, 0, false);
-	if (!browse_alarmed(b->browse))
-		return browse_deadline(b->browse);
-	result_fail(result, EX_TEMPFAIL, BROWSE_ALARM);
+	if (scan_page(&b->scan, 0, false))
+		return scan_prepare(&b->scan, sessions);
+	result_fail(result, EX_TEMPFAIL, SCAN_ALARM);
 	return 0;
-}
-
-struct rmq *
-browser_probe(const struct browser *b)
-{
-	return browse_session(b->browse);
-}
-
-static bool
-is_connected(const struct browser *b)
-{
-	return !b->lost && !rmq_failed(b->mq);
 }
 
 static void
 take_turn(struct browser *b, int64_t deadline)
 {
-	struct rmq *const sessions[] = { b->mq, unsettled_session(b->unsettled) };
+	struct rmq *sessions[3] = { b->mq };
 	struct rmq_event e;
 	int sig;
 
-	loop_wait(sessions, 2, NULL, 0, loop_earlier(deadline, unsettled_deadline(b->unsettled)));
+	loop_wait(sessions, 3, NULL, 0, loop_earlier(deadline, scan_prepare(&b->scan, sessions + 1)));
 	while (!b->lost && rmq_next(b->mq, &e))
 		browser_event(b, &e);
-	unsettled_run(b->unsettled, rmq_now());
+	scan_run(&b->scan);
 	while ((sig = loop_signal()) != 0)
 		if (sig != SIGCHLD) {
 			b->signal = sig;
@@ -203,7 +183,6 @@ take_turn(struct browser *b, int64_t deadline)
 		}
 }
 
-/* Consuming stops first, or the queue would deliver again what it has just got back. */
 int
 browser_close(struct browser *b, struct result *result, bool signalled)
 {
@@ -211,24 +190,20 @@ browser_close(struct browser *b, struct result *result, bool signalled)
 	int sig;
 
 	b->signals = signalled;
-	b->stopping = true;
-	rmq_stop_consuming(b->mq);
+	scan_stop(&b->scan, -1);
 	take_turn(b, rmq_now());	/* Events that arrived together with a signal are still unread. */
-	while (b->signals < 2 && is_connected(b) && !b->stopped && rmq_now() < deadline) {
-		take_turn(b, deadline);
-		deadline = unsettled_extend(b->unsettled, deadline, browse_abandoned(b->browse));
+	while (b->signals < 2 && !b->lost && !rmq_failed(b->mq) && !scan_requeue(&b->scan, true) &&
+	    (b->scan.ending == ENDING_STOPPED || rmq_now() < deadline)) {
+		take_turn(b, b->scan.ending == ENDING_STOPPED ? -1 : deadline);
+		deadline = scan_extend(&b->scan, deadline);
 	}
-	unsettled_requeue_all(b->unsettled);
-	while (b->signals < 2 && is_connected(b) && !unsettled_idle(b->unsettled))
-		take_turn(b, -1);
-	unsettled_finish(b->unsettled);
-	if (unsettled_errors(b->unsettled).not_copied)
+	scan_finish(&b->scan, false);
+	if (b->scan.copy_failed)
 		result_fail(result, EX_TEMPFAIL, "queue '%s' may have dropped a message that expect requeued",
 		    b->queue);
-	if ((b->lost || !b->stopped) && browse_abandoned(b->browse))
-		result_fail(result, EX_TEMPFAIL, BROWSE_ABANDONED);
-	browse_free(b->browse);
-	unsettled_free(b->unsettled);
+	if ((b->lost || b->scan.ending != ENDING_STOPPED) && browse_abandoned(b->scan.browse))
+		result_fail(result, EX_TEMPFAIL, SCAN_ABANDONED);
+	scan_free(&b->scan);
 	sig = b->signal;
 	free(b);
 	return sig;

@@ -24,8 +24,7 @@ bool	browser_is_shared(const struct browser *browser);	/* another consumer may h
 /* At every turn: polls the queue, and fails the result if it cannot be watched.  Returns the next deadline, or -1. */
 int64_t	browser_run(struct browser *browser, struct result *result);
 /* Before every wait: asks for the next page, and fails the result at a memory alarm.  Returns a deadline, or -1. */
-int64_t	browser_turn(struct browser *browser, struct result *result);
-struct rmq *browser_probe(const struct browser *browser);	/* see settle/alarm.h; may be NULL */
+int64_t	browser_prepare(struct browser *browser, struct result *result, struct rmq *sessions[static 2]);
 /*
  * Requeues everything and frees the browser; close the session afterwards.  Fails the result if a message may be
  * dropped.  Returns a signal that arrived meanwhile, or 0.  Only the second one of the run cuts this short.

@@ -27,7 +27,7 @@ bind_queue(struct rmq *mq, const struct expect *what, bool judged)
 {
 	const struct opt_list *keys = &what->keys;
 
-	/* The queue comes first, for the reason given in consume/tap.c. */
+	/* The queue comes first, for the reason given in tap/tap.c. */
 	rmq_declare_queue(mq, &(struct rmq_queue){ .declare = RMQ_MAKE, .transient = true, .exclusive = true });
 	rmq_declare_exchange(mq, &(struct rmq_exchange){
 	    .name = what->exchange, .type = "", .declare = RMQ_FIND, .describe = true });
@@ -169,15 +169,13 @@ is_late(const struct watch *w, uint64_t before, int64_t *last)
 static void
 wait_until(struct watch *w, int64_t deadline)
 {
-	struct rmq *sessions[] = { w->mq, NULL };
+	struct rmq *sessions[3] = { w->mq };
 	struct pollfd judge;
 
-	if (w->browser != NULL) {
-		deadline = loop_earlier(deadline, browser_turn(w->browser, &w->result));
-		sessions[1] = browser_probe(w->browser);
-	}
+	if (w->browser != NULL)
+		deadline = loop_earlier(deadline, browser_prepare(w->browser, &w->result, sessions + 1));
 	deadline = loop_earlier(deadline, hooks_prepare(w->judge, &judge));
-	loop_wait(sessions, watch_is_deaf(w) ? 0 : 2, &judge, 1, deadline);
+	loop_wait(sessions, watch_is_deaf(w) ? 0 : 3, &judge, 1, deadline);
 	check_signals(w);
 }
 

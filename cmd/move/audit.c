@@ -23,13 +23,13 @@ acks_sent(const struct mover *m)
 static uint64_t
 unchecked_acks(const struct mover *m)
 {
-	return smaller(acks_sent(m) - m->audit.checked.acks, m->window.prefetch);
+	return smaller(acks_sent(m) - m->audit.checked.acks, m->scan.config.prefetch);
 }
 
 static bool
 can_count(const struct mover *m)
 {
-	return m->counted && !m->audit.denied && m->source_link.up && m->ending < ENDING_CLOSING;
+	return m->counted && !m->audit.denied && m->source_link.up && m->scan.ending < ENDING_CLOSING;
 }
 
 bool
@@ -44,11 +44,11 @@ audit_time(const struct mover *m)
 {
 	const struct audit *a = &m->audit;
 
-	if (!can_count(m) || m->empty.waiting > 0 || browse_pausing(m->browse))
+	if (!can_count(m) || m->empty.waiting > 0 || browse_pausing(m->scan.browse))
 		return -1;
 	if (audit_pending(m) || (m->to->nacks > 0 && m->count > 0))
 		return a->asked_at + NACK_INTERVAL_MS;
-	return m->ending < ENDING_STOPPING && unchecked_acks(m) > 0 ? a->asked_at + ACK_INTERVAL_MS : -1;
+	return !scan_stopping(&m->scan) && unchecked_acks(m) > 0 ? a->asked_at + ACK_INTERVAL_MS : -1;
 }
 
 void
@@ -80,7 +80,7 @@ check_growth(struct mover *m, uint32_t ready)
 	if (added <= a->added || (m->repeated == 0 && !a->dead_letters && !equal && a->added == 0))
 		return;
 	a->added = added;
-	a->stopped_early |= m->ending < ENDING_STOPPING && (m->repeats.expected > 0 || !intake_is_empty(m));
+	a->stopped_early |= !scan_stopping(&m->scan) && (m->repeats.expected > 0 || !intake_is_empty(m));
 	target_stop_retrying(m->to);
 	move_stop(m);
 }
@@ -93,7 +93,7 @@ audit_answered(struct mover *m, const struct rmq_event *answer)
 	a->checked.nacks = a->asked.nacks;
 	a->denied = answer->count == RMQ_COUNT_NONE;
 	if (answer->count == RMQ_COUNT_UNKNOWN) {
-		if (a->unknown_since == 0 && m->ending < ENDING_STOPPING)
+		if (a->unknown_since == 0 && !scan_stopping(&m->scan))
 			a->unknown_since = rmq_now();
 		return;
 	}
@@ -145,5 +145,5 @@ audit_lost(struct mover *m)
 uint64_t
 audit_unverified(const struct mover *m)
 {
-	return m->audit.unknown_since != 0 || m->ending < ENDING_CLOSED ? unchecked_acks(m) : 0;
+	return m->audit.unknown_since != 0 || m->scan.ending < ENDING_CLOSED ? unchecked_acks(m) : 0;
 }

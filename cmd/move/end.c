@@ -19,15 +19,15 @@ is_quiet(const struct mover *m)
 {
 	bool due = rate_time(&m->rate) < 0 || move_is_late(m);
 
-	return m->consuming && m->source_link.up && m->ending < ENDING_STOPPING && m->count == 0 && due &&
-	    !browse_pausing(m->browse) && target_has_room(m->to) && intake_is_empty(m);
+	return m->consuming && m->source_link.up && !scan_stopping(&m->scan) && m->count == 0 && due &&
+	    !browse_pausing(m->scan.browse) && target_has_room(m->to) && intake_is_empty(m);
 }
 
 /* When the source is to be counted, -1: not yet. */
 static int64_t
 look_time(const struct mover *m)
 {
-	int64_t active = browse_progress(m->browse, 0).exhausted ? 0 : m->active;
+	int64_t active = browse_progress(m->scan.browse, 0).exhausted ? 0 : m->active;
 
 	return loop_earlier(is_quiet(m) ? empty_time(&m->empty, active) : -1, audit_time(m));
 }
@@ -36,7 +36,7 @@ look_time(const struct mover *m)
 static int64_t
 end_time(const struct mover *m)
 {
-	bool open = m->consuming && m->source_link.up && m->ending < ENDING_STOPPING && !m->more;
+	bool open = m->consuming && m->source_link.up && !scan_stopping(&m->scan) && !m->more;
 
 	return m->end_at >= 0 && open ? m->end_at + LAST_LOOK : m->end_at;
 }
@@ -46,10 +46,8 @@ move_deadline(const struct mover *m)
 {
 	int64_t t = loop_earlier(m->give_up_at, progress_time());
 
-	t = loop_earlier(t, unsettled_deadline(m->unsettled));
-	if (m->ending < ENDING_STOPPING)
-		t = loop_earlier(loop_earlier(t, end_time(m)),
-		    loop_earlier(rate_time(&m->rate), browse_deadline(m->browse)));
+	if (!scan_stopping(&m->scan))
+		t = loop_earlier(t, loop_earlier(end_time(m), rate_time(&m->rate)));
 	else if (m->give_up_at < 0 && (m->count > 0 || !move_is_late(m)))
 		t = loop_earlier(t, m->end_at);
 	return loop_earlier(t, look_time(m));
@@ -96,9 +94,9 @@ stop_at_empty(struct mover *m, const struct rmq_event *e, enum empty_verdict ver
 {
 	size_t owed = rmq_window(m->from, 0).owed;
 
-	m->full = e->count == RMQ_COUNT_NONE && m->held >= m->window.limit;
+	m->full = e->count == RMQ_COUNT_NONE && m->held >= m->scan.config.limit;
 	if (verdict == EMPTY_YES && !may_count_itself(m, e)) {
-		m->shared = e->others > 0;
+		scan_drained(&m->scan);
 		empty_warn_owed(&m->empty, &m->source_link);
 		move_stop(m);
 	} else if (verdict == EMPTY_OWED && rmq_now() >= m->delivered + EMPTY_STALL) {
@@ -119,10 +117,10 @@ follow_verdict(struct mover *m, const struct rmq_event *e, bool quiet)
 
 	if (empty_answered(&m->empty, quiet && !m->more && (verdict == EMPTY_YES || verdict == EMPTY_OWED))) {
 		stop_at_empty(m, e, verdict);
-	} else if (verdict == EMPTY_UNKNOWN && m->ending < ENDING_STOPPING) {
+	} else if (verdict == EMPTY_UNKNOWN && !scan_stopping(&m->scan)) {
 		move_fail(m, m->received > 0 ? EX_FEWER : EX_UNAVAILABLE,
 		    "cannot tell whether queue '%s' is empty: %.*s", source, RMQ_TEXT(e->text));
-	} else if (quiet && e->messages > 0 && m->held >= m->window.limit) {
+	} else if (quiet && e->messages > 0 && m->held >= m->scan.config.limit) {
 		m->full = true;
 		m->unexamined = e->messages;
 		move_stop(m);
@@ -145,8 +143,8 @@ move_looked(struct mover *m, const struct rmq_event *answer)
 	if (e->count == RMQ_COUNT_STREAM)
 		e->count = RMQ_COUNT_EXACT;	/* a stream would have refused the subscription */
 	audit_answered(m, e);
-	m->ready = browse_progress(m->browse, 0).complete ? m->surplus + e->messages : 0;
-	if (browse_progress(m->browse, 0).complete)
+	scan_counted(&m->scan, 0, e->messages, e->others > 0);
+	if (browse_progress(m->scan.browse, 0).complete)
 		e->messages = 0;	/* they have arrived since the start */
 	if (e->count == RMQ_COUNT_NONE && e->code != REPLY_ACCESS_REFUSED) {
 		move_fail(m, status_of_refusal(e->code, EX_CONFIG), "cannot find queue '%s': %.*s",
@@ -183,15 +181,15 @@ move_check_limits(struct mover *m)
 	move_look(m);
 	if (m->signal != 0 || move_is_late(m))
 		rmq_hurry(m->from);
-	if (m->ending >= ENDING_STOPPING)
-		m->give_up_at = unsettled_extend(m->unsettled, m->give_up_at, browse_abandoned(m->browse));
+	if (scan_stopping(&m->scan))
+		m->give_up_at = scan_extend(&m->scan, m->give_up_at);
 	if (rmq_failed(m->from) && m->give_up_at < 0) {
 		m->give_up_at = rmq_now() + LINK_GRACE;		/* for the target to confirm what it has */
 		move_stop(m);
 	}
-	if (m->ending >= ENDING_STOPPING && m->give_up_at < 0 && m->count > 0 && move_is_late(m))
+	if (scan_stopping(&m->scan) && m->give_up_at < 0 && m->count > 0 && move_is_late(m))
 		m->give_up_at = rmq_now() + LINK_GRACE;		/* --count is sent, but not confirmed */
-	if (m->ending >= ENDING_STOPPING || m->end_at < 0 || rmq_now() < end_time(m))
+	if (scan_stopping(&m->scan) || m->end_at < 0 || rmq_now() < end_time(m))
 		return;
 	m->give_up_at = rmq_now() + LINK_GRACE;
 	if (m->consuming && m->source_link.was_up)
@@ -210,8 +208,7 @@ move_check_signals(struct mover *m)
 	while ((sig = loop_signal()) != 0) {
 		if (m->signal != 0) {
 			intake_close(m);
-			unsettled_requeue_all(m->unsettled);
-			unsettled_abort(m->unsettled, "interrupted again");
+			scan_finish(&m->scan, true);
 			rmq_free(m->from);
 			rmq_free(m->to->session);
 			tool_fail(EX_TEMPFAIL, "interrupted again: some messages may be in both places");

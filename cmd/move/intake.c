@@ -70,7 +70,7 @@ pop(struct intake *in)
 static bool
 is_stopping(const struct mover *m)
 {
-	return m->ending >= ENDING_STOPPING || move_is_late(m);
+	return scan_stopping(&m->scan) || move_is_late(m);
 }
 
 /* A working target has room again within a round trip, so reading ahead of it would only cost memory. */
@@ -163,9 +163,8 @@ bool
 intake_add(struct mover *m, const struct rmq_delivery *d)
 {
 	bool repeat = repeats_check(&m->repeats, m->from, d);
-	bool admitted = browse_delivered(m->browse, d, repeat && m->repeats.unexpected <= m->wanted);
+	bool admitted = browse_delivered(m->scan.browse, d, repeat && m->repeats.unexpected <= m->wanted);
 
-	m->surplus += !admitted;
 	if (is_stopping(m) || !admitted) {
 		m->held++;
 	} else if (repeat) {
@@ -179,7 +178,7 @@ intake_add(struct mover *m, const struct rmq_delivery *d)
 	} else {
 		push(m->intake, d);
 	}
-	return admitted || !browse_progress(m->browse, 0).complete;
+	return admitted || !browse_progress(m->scan.browse, 0).complete;
 }
 
 static void

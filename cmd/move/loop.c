@@ -18,7 +18,7 @@ enum { SUBSCRIBE_FROM = 1000 };	/* messages, for which a consumer is worth anoth
 static void
 consume(struct mover *m)
 {
-	if (m->consuming || m->ending >= ENDING_STOPPING || m->to->state != TARGET_OPEN)
+	if (m->consuming || scan_stopping(&m->scan) || m->to->state != TARGET_OPEN)
 		return;
 	m->consuming = true;
 	move_count(m);
@@ -55,7 +55,7 @@ check_progress(struct mover *m)
 	bool stuck = m->moved == m->moved_at_timeout && m->count == 0 && rate_time(&m->rate) < 0;
 
 	m->moved_at_timeout = m->moved;
-	if (stuck && m->ending < ENDING_STOPPING && !intake_is_empty(m))
+	if (stuck && !scan_stopping(&m->scan) && !intake_is_empty(m))
 		move_fail(m, EX_FEWER, "the broker's consumer timeout ends before queue '%s' is examined; lower "
 		    "--prefetch: %s", m->plan->source, m->source_link.lost);
 }
@@ -63,12 +63,10 @@ check_progress(struct mover *m)
 static void
 on_lost(struct mover *m, const struct rmq_event *e, const char *words)
 {
-	if (m->plan->talk && m->ending < ENDING_STOPPING && !rmq_failed(m->from))
+	if (m->plan->talk && !scan_stopping(&m->scan) && !rmq_failed(m->from))
 		tool_warn("%s", words);
-	if (m->ending >= ENDING_STOPPING) {
+	if (scan_stopping(&m->scan))
 		m->doubt = m->moved > 0 || m->count > 0;
-		ending_lost(&m->ending);
-	}
 	if ((m->source_link.taken_back || e->refusal->kind == RMQ_REFUSAL_ACK_TIMEOUT) && m->held > 0)
 		check_progress(m);
 	audit_lost(m);
@@ -80,7 +78,7 @@ static void
 on_delivered(struct mover *m, const struct rmq_delivery *d)
 {
 	m->received++;
-	unsettled_add(m->unsettled, d, m->plan->source);
+	unsettled_add(m->scan.unsettled, d, m->plan->source);
 	audit_delivered(m, d);
 	if (m->tally != TALLY_DONE)
 		repeats_expect(&m->repeats, 1);
@@ -98,8 +96,8 @@ subscribe(struct mover *m, bool may_subscribe)
 	struct rmq_table *arguments = arguments_new(NULL);
 
 	arguments_suggest_number(arguments, "x-priority", 0);
-	rmq_consume(m->from, &(struct rmq_consumer){ .queue = m->plan->source, .prefetch = browse_first_page(m->browse),
-	    .browse = true, .may_subscribe = may_subscribe, .arguments = arguments });
+	rmq_consume(m->from, &(struct rmq_consumer){ .queue = m->plan->source, .browse = true,
+	    .prefetch = browse_first_page(m->scan.browse), .may_subscribe = may_subscribe, .arguments = arguments });
 	rmq_table_free(arguments);
 }
 
@@ -111,7 +109,7 @@ static void
 start_reading(struct mover *m, const struct rmq_event *count)
 {
 	if (!m->plan->dry_run)
-		browse_reserve(m->browse, count->count != RMQ_COUNT_NONE ? count->messages : BROWSE_DEFAULT_LIMIT);
+		browse_reserve(m->scan.browse, count->count != RMQ_COUNT_NONE ? count->messages : BROWSE_DEFAULT_LIMIT);
 	if (count->messages >= SUBSCRIBE_FROM && count->consumers == 0 && !plan_leaves_messages(m->plan) &&
 	    (m->plan->count < 0 || m->plan->count >= SUBSCRIBE_FROM))
 		m->probe_cookie = rmq_probe_queue(m->from, m->plan->source);
@@ -129,7 +127,7 @@ on_answered(struct mover *m, const struct rmq_event *e)
 	bool first = !m->counted, unknown = e->count == RMQ_COUNT_UNKNOWN;
 
 	move_looked(m, e);
-	if (m->tally != TALLY_COUNTING || m->ending >= ENDING_STOPPING) {
+	if (m->tally != TALLY_COUNTING || scan_stopping(&m->scan)) {
 		m->tally = TALLY_DONE;
 		return;
 	}
@@ -149,7 +147,7 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 {
 	const char *words = link_event(&m->source_link, e);
 
-	if (e->type != RMQ_DELIVERED && browse_event(m->browse, e, m->ending >= ENDING_STOPPING))
+	if (e->type != RMQ_DELIVERED && scan_event(&m->scan, e))
 		return;
 	switch (e->type) {
 	case RMQ_READY:
@@ -162,14 +160,8 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 	case RMQ_ANSWERED:
 		if (e->cookie != m->probe_cookie)
 			on_answered(m, e);
-		else if (m->ending < ENDING_STOPPING)
+		else if (!scan_stopping(&m->scan))
 			subscribe(m, e->code == 0 || rmq_refusal_flags_match(e->refusal));
-		break;
-	case RMQ_STOPPED:
-		ending_reach(&m->ending, ENDING_STOPPED);
-		break;
-	case RMQ_CLOSED:
-		ending_reach(&m->ending, ENDING_CLOSED);
 		break;
 	case RMQ_LOST:
 		on_lost(m, e, words);
@@ -212,13 +204,10 @@ browse(struct mover *m)
 {
 	size_t unsettled = rmq_window(m->from, 0).unsettled;
 
-	if (m->ending == ENDING_STOPPED && browse_alarmed(m->browse))
+	if (m->scan.ending == ENDING_STOPPED && browse_alarmed(m->scan.browse))
 		move_release(m);
-	if (m->ending >= ENDING_STOPPING)
-		return;
-	browse_run(m->browse, unsettled > m->held ? unsettled - m->held : 0, m->empty.waiting == 0);
-	if (browse_alarmed(m->browse))
-		move_fail(m, EX_FEWER, BROWSE_ALARM);
+	if (!scan_page(&m->scan, unsettled > m->held ? unsettled - m->held : 0, m->empty.waiting == 0))
+		move_fail(m, EX_FEWER, SCAN_ALARM);
 }
 
 static bool
@@ -230,27 +219,19 @@ has_in_flight(const struct mover *m)
 static void
 say_goodbye(struct mover *m)
 {
-	if (m->ending >= ENDING_CLOSING || m->ending < ENDING_STOPPED || has_in_flight(m))
+	if (has_in_flight(m) || target_has_output(m->to) || !intake_is_empty(m) || audit_pending(m) ||
+	    !scan_requeue(&m->scan, m->source_link.up))
 		return;
-	if (target_has_output(m->to) || !intake_is_empty(m) || audit_pending(m))
-		return;
-	unsettled_requeue_all(m->unsettled);
-	if (m->source_link.up && !unsettled_idle(m->unsettled))
-		return;
-	ending_reach(&m->ending, ENDING_CLOSING);
 	target_close(m->to);
-	if (!m->source_link.up) {	/* nobody will hear whether the last acknowledgements arrived */
+	if (!m->source_link.up)		/* nobody will hear whether the last acknowledgements arrived */
 		m->doubt = m->doubt || (m->source_link.was_up && m->moved > 0);
-		ending_reach(&m->ending, ENDING_CLOSED);
-		return;
-	}
-	rmq_close(m->from);
+	scan_disconnect(&m->scan, m->source_link.up);
 }
 
 static bool
 is_over(const struct mover *m)
 {
-	bool closed = m->ending >= ENDING_CLOSED && m->to->state >= TARGET_CLOSED;
+	bool closed = m->scan.ending >= ENDING_CLOSED && m->to->state >= TARGET_CLOSED;
 
 	return closed || (rmq_failed(m->from) && !has_in_flight(m) && !target_has_output(m->to)) ||
 	    (m->give_up_at >= 0 && rmq_now() >= m->give_up_at);
@@ -261,14 +242,13 @@ wait_for_more(struct mover *m)
 {
 	struct pollfd fds[2];
 	int64_t deadline = loop_earlier(move_deadline(m), intake_prepare(m, &fds[1]));
-	struct rmq *const sessions[] = { m->from, m->to->state == TARGET_FAILED ? NULL : m->to->session,
-	    unsettled_session(m->unsettled), m->ending < ENDING_STOPPING ? browse_session(m->browse) : NULL };
+	struct rmq *sessions[4] = { m->from, m->to->state == TARGET_FAILED ? NULL : m->to->session };
 
 	progress_tell(&(struct progress_state){
 	    .counts = { { move_done(m), m->to->verb }, { m->count, "in flight" }, { m->unmatched, "unmatched" } },
 	    .at = move_examined(m), .size = m->size });
 	deadline = loop_earlier(deadline, target_prepare(m->to, &fds[0]));
-	loop_wait(sessions, 4, fds, 2, deadline);
+	loop_wait(sessions, 4, fds, 2, loop_earlier(deadline, scan_prepare(&m->scan, sessions + 2)));
 	target_io(m->to, fds[0].revents);
 }
 
@@ -281,10 +261,10 @@ move_run(struct mover *m)
 		take_events(m);
 		intake_run(m);
 		take_failures(m);	/* those of target_stop_retrying(), which would pass for confirmed */
-		if (m->ending >= ENDING_STOPPING || !browse_defers_acks(m->browse))
+		if (scan_stopping(&m->scan) || !browse_defers_acks(m->scan.browse))
 			move_settle(m);
 		browse(m);
-		unsettled_run(m->unsettled, rmq_now());
+		scan_run(&m->scan);
 		move_check_limits(m);
 		say_goodbye(m);
 		if (is_over(m))
@@ -293,13 +273,10 @@ move_run(struct mover *m)
 		move_check_signals(m);
 	}
 	intake_close(m);
-	unsettled_finish(m->unsettled);
+	scan_finish(&m->scan, false);
 	from = *rmq_error(m->from);
 	repeats_free(&m->repeats);
-	m->copy_failed = unsettled_errors(m->unsettled).not_copied;
-	unsettled_free(m->unsettled);
 	rmq_free(m->from);
-	ending_reach(&m->ending, ENDING_STOPPING);
 	progress_clear();
 	return move_report(m, &from);
 }

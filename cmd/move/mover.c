@@ -32,14 +32,8 @@ move_fail(struct mover *m, int status, const char *fmt, ...)
 void
 move_stop(struct mover *m)
 {
-	if (m->ending >= ENDING_STOPPING)
-		return;
-	ending_reach(&m->ending, ENDING_STOPPING);
 	m->to->stopping = true;
-	if (m->consuming)
-		rmq_stop_consuming(m->from);	/* without a connection too: the next one is not to subscribe */
-	else
-		ending_reach(&m->ending, ENDING_STOPPED);
+	scan_stop(&m->scan, -1);
 }
 
 bool

@@ -19,7 +19,6 @@
 
 #include <rmq.h>
 
-#include "loop/ending.h"
 #include "loop/link.h"
 #include "loop/rate.h"
 #include "message/label.h"
@@ -29,9 +28,8 @@
 #include "move/plan.h"
 #include "move/repeats.h"
 #include "move/target.h"
-#include "settle/browse.h"
 #include "settle/empty.h"
-#include "settle/unsettled.h"
+#include "settle/scan.h"
 
 struct urls;
 
@@ -74,11 +72,8 @@ struct mover {
 	const struct move_plan *plan;
 	struct rmq	*from;
 	struct move_target *to;
-	struct unsettled *unsettled;
-	bool		 copy_failed;	/* from unsettled_errors(), kept for the report */
+	struct scan	 scan;
 	struct rate	 rate;
-	struct browse_config window;
-	struct browse	*browse;
 	struct intake	*intake;
 	struct repeats	 repeats;
 	struct audit	 audit;
@@ -101,13 +96,9 @@ struct mover {
 	uint64_t	 probe_cookie;	/* its answer tells whether the source is auto-delete */
 	enum tally	 tally;
 	bool		 warned_inactive;	/* that another consumer gets all messages */
-	enum ending	 ending;	/* of the source */
 	bool		 doubt;		/* the broker may not have got the last acknowledgements */
 	bool		 full;		/* no more can be held */
 	uint32_t	 unexamined;	/* for that reason; 0: unknown */
-	uint64_t	 surplus;	/* deliveries beyond the end of the scan */
-	uint64_t	 ready;		/* at that end, with the surplus */
-	bool		 shared;	/* at that end, the source had other consumers */
 	bool		 more;		/* the source had messages when it was asked, and none came since */
 	uint32_t	 others;	/* for empty_judge() */
 	struct empty	 empty;		/* the source */

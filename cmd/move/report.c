@@ -72,7 +72,7 @@ report_messages(struct mover *m)
 	if (m->audit.added > 0)
 		tool_warn("warning: the full target dead-lettered %" PRIu64 " refused cop%s back to queue '%s'; the "
 		    "originals are there too", m->audit.added, m->audit.added == 1 ? "y" : "ies", m->plan->source);
-	else if (m->repeated > 0 && m->ending == ENDING_CLOSED)
+	else if (m->repeated > 0 && m->scan.ending == ENDING_CLOSED)
 		tool_warn("warning: moved messages seem to come back to queue '%s'; they were left there",
 		    m->plan->source);
 }
@@ -82,13 +82,11 @@ report_end(struct mover *m)
 {
 	char rest[32] = "";
 
-	if (m->shared && (plan_selects(m->plan) || (m->plan->dry_run && tool_has_terminal())))
-		tool_warn(BROWSE_HELD, m->plan->source, "were not examined");
 	if (m->unexamined > 0)
 		snprintf(rest, sizeof rest, "; %" PRIu32 " not examined", m->unexamined);
 	if (m->full && m->repeated == 0)
 		move_fail(m, EX_FEWER, "cannot examine all messages of queue '%s': the skipped ones fill the prefetch "
-		    "of %" PRIu64 " (see --prefetch)%s", m->plan->source, m->window.limit, rest);
+		    "of %" PRIu64 " (see --prefetch)%s", m->plan->source, m->scan.config.limit, rest);
 	if (m->signal != SIGINT && m->plan->count >= 0 && m->wanted < (uint64_t)m->plan->count)
 		move_fail(m, EX_FEWER, "%s %" PRIu64 " of the %" PRId64 " message%s asked for in queue '%s'",
 		    m->signal != 0 ? "a signal ended the move after" : "found only", m->wanted, m->plan->count,
@@ -115,15 +113,15 @@ report_doubt(struct mover *m)
 	uint64_t unverified = audit_unverified(m), twice = m->again + m->audit.lost_acks;
 	bool incomplete = m->status == EX_FEWER || m->status == EX_UNAVAILABLE;
 
-	if (m->doubt || (m->ending < ENDING_CLOSED && m->moved > 0))
+	if (m->doubt || (m->scan.ending < ENDING_CLOSED && m->moved > 0))
 		move_fail(m, EX_TEMPFAIL, LINK_DOUBT,
 		    m->doubt ? m->source_link.loss : "the broker did not answer in time");
 	else if (incomplete && unverified > 0)
 		move_fail(m, EX_TEMPFAIL, "cannot tell whether queue '%s' got the last %" PRIu64 " acknowledgement%s: "
 		    "it does not answer", m->plan->source, unverified, plural(unverified));
-	else if (browse_abandoned(m->browse) && (m->status == EX_OK || has_worked(m)))
-		move_fail(m, EX_TEMPFAIL, BROWSE_ABANDONED);
-	if ((m->copy_failed && m->status == EX_OK) || (incomplete && (m->copy_failed || twice > 0)))
+	else if (browse_abandoned(m->scan.browse) && (m->status == EX_OK || has_worked(m)))
+		move_fail(m, EX_TEMPFAIL, SCAN_ABANDONED);
+	if ((m->scan.copy_failed && m->status == EX_OK) || (incomplete && (m->scan.copy_failed || twice > 0)))
 		m->status = EX_TEMPFAIL;
 	if (twice > 0)
 		tool_warn("warning: %s, and %" PRIu64 " message%s may have been %s twice", m->source_link.loss, twice,
@@ -136,6 +134,7 @@ report_doubt(struct mover *m)
 static struct target_totals
 totals(const struct mover *m)
 {
+	uint64_t ready = m->scan.rest->ready;
 	struct target_totals n = {
 	    .selected = m->wanted, .done = m->moved, .returned = m->returned + m->to->unrouted,
 	    .refused = m->refused + m->untransformed, .nacked = m->nacked, .unmatched = m->unmatched,
@@ -143,9 +142,9 @@ totals(const struct mover *m)
 	    .in_doubt = m->again + m->count + m->audit.lost_acks + m->source_link.repeated + resent_and_moved(m) +
 		(m->status != EX_OK ? audit_unverified(m) : 0) };
 
-	if (m->ready > 0) {
-		snprintf(n.ready_field, sizeof n.ready_field, " still-ready=%" PRIu64, m->ready);
-		snprintf(n.ready_words, sizeof n.ready_words, "; %" PRIu64 " still ready and not examined", m->ready);
+	if (ready > 0) {
+		snprintf(n.ready_field, sizeof n.ready_field, " still-ready=%" PRIu64, ready);
+		snprintf(n.ready_words, sizeof n.ready_words, "; %" PRIu64 " still ready and not examined", ready);
 	}
 	return n;
 }
@@ -177,9 +176,10 @@ move_report(struct mover *m, const struct rmq_error *from)
 	report_end(m);
 	report_doubt(m);
 	match_report(&m->plan->filters);
-	browse_free(m->browse);
+	scan_report(&m->scan, plan_selects(m->plan) ? SCAN_SELECTS : m->plan->dry_run ? SCAN_SHOWS : SCAN_TAKES);
 	free(m->ring);
 	summarize(m);
+	scan_free(&m->scan);
 	free(m->to);
 	if (m->signal == SIGINT && m->status == EX_OK)
 		loop_die(SIGINT);

@@ -64,24 +64,24 @@ open_target(struct move_plan *plan, struct rmq_config config, const struct urls 
 }
 
 static void
-open_source(struct mover *m, const struct rmq_config *config)
+open_source(struct mover *m, const struct browse_config *window, const struct rmq_config *config)
 {
 	m->from = connect_open(config);
 	rmq_declare_queue(m->from, &(struct rmq_queue){
 	    .name = m->plan->source, .declare = RMQ_FIND, .denied_will_do = true });
-	m->browse = browse_new(&m->window, m->from, config);
-	m->unsettled = unsettled_new(config, m->from, plan_leaves_messages(m->plan));
+	scan_init(&m->scan, window, m->from, config, plan_leaves_messages(m->plan));
 }
 
 int
 move(struct move_plan *plan, const char *program, const struct urls *target)
 {
 	struct mover m = { .plan = plan, .end_at = -1, .give_up_at = -1 };
+	struct browse_config window;
 	struct rmq_config config;
 
 	match_prepare(&plan->filters, !plan->discard ? MATCH_MOVE :
 	    plan->dry_run ? MATCH_DELETE_DRY_RUN : MATCH_DELETE);
-	m.window = choose_prefetch(plan);
+	window = choose_prefetch(plan);
 	plan->talk = connect_verbose || isatty(STDERR_FILENO);
 	if (plan->timeout >= 0)
 		m.end_at = rmq_now() + plan->timeout;
@@ -90,7 +90,7 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 	intake_open(&m);
 	config = connect_config(program);
 	m.to = open_target(plan, config, target);
-	open_source(&m, &config);
+	open_source(&m, &window, &config);
 	m.to->source = m.from;
 	loop_catch_end();
 	return move_run(&m);

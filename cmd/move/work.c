@@ -153,9 +153,9 @@ move_settle(struct mover *m)
 		} else if (p.failed) {
 			m->held++;
 		} else
-			unsettled_ack_later(m->unsettled, p.tag);
+			unsettled_ack_later(m->scan.unsettled, p.tag);
 	}
-	unsettled_flush(m->unsettled, 1);
+	unsettled_flush(m->scan.unsettled, 1);
 }
 
 /*
@@ -174,7 +174,7 @@ move_release(struct mover *m)
 			oldest = moving(m, i)->tag;
 	if (rmq_queue_type(m->from, 0) == RMQ_QUEUE_CLASSIC)
 		rmq_release_before(m->from, oldest);
-	if (m->give_up_at < 0 && rmq_window(m->from, 0).unsettled > m->held / 2 + m->window.prefetch)
+	if (m->give_up_at < 0 && rmq_window(m->from, 0).unsettled > m->held / 2 + m->scan.config.prefetch)
 		m->give_up_at = rmq_now() + LINK_GOODBYE;
 }
 
@@ -182,7 +182,8 @@ move_release(struct mover *m)
 static uint64_t
 expected_redeliveries(const struct mover *m)
 {
-	uint64_t room = m->held + m->window.prefetch, prefetch = room < m->window.limit ? room : m->window.limit;
+	uint64_t room = m->held + m->scan.config.prefetch;
+	uint64_t prefetch = room < m->scan.config.limit ? room : m->scan.config.limit;
 	uint64_t n = m->source_link.taken_back ? m->held + m->count : m->received;
 
 	n = n < prefetch ? n : prefetch;
@@ -199,12 +200,11 @@ move_disown(struct mover *m)
 	m->received = 0;
 	for (size_t i = 0; i < m->count; i++)
 		moving(m, i)->owned = false;
-	if (m->ending < ENDING_STOPPING) {	/* they are looked at again */
+	if (!scan_stopping(&m->scan)) {	/* they are looked at again */
 		m->unmatched = m->nowhere = m->refused = m->returned = m->repeated = m->untransformed = 0;
 		m->wanted = m->moved - m->again;
 	}
 	if (m->to->ops->effect == NULL)
 		m->count = 0;	/* nothing was done with them */
-	m->held = m->surplus = 0;
-	unsettled_lost(m->unsettled);
+	m->held = 0;
 }

@@ -28,7 +28,7 @@ struct page {
 /* One queue, since the last loss. */
 struct cursor {
 	struct page	 page;
-	uint64_t	 deliveries, bytes;
+	uint64_t	 deliveries, surplus, bytes;
 	struct cutoff	 cutoff;
 	struct cutoff_count last_count;
 	bool		 count_pending;		/* it is not yet applied, since it may have overtaken deliveries */
@@ -91,10 +91,6 @@ browse_new(const struct browse_config *config, struct rmq *mq, const struct rmq_
 void
 browse_free(struct browse *b)
 {
-	for (unsigned i = 0; i < b->config.nqueues; i++)
-		if (cutoff_reached(&b->cursors[i].cutoff) && !b->cursors[i].cutoff.complete)
-			tool_warn("warning: the scan of queue '%s' may be incomplete: new messages kept arriving, and "
-			    "can overtake older ones of a lower priority", b->config.queues[i]);
 	alarm_free(b->alarm);
 	free(b);
 }
@@ -165,7 +161,9 @@ browse_delivered(struct browse *b, const struct rmq_delivery *d, bool returned)
 		note_risk(b, d->consumer);
 	if (cutoff_needs_count(&c->cutoff))
 		b->count_at = 0;
-	return admitted && (b->config.nqueues == 1 || c->deliveries <= b->config.limit);
+	admitted = admitted && (b->config.nqueues == 1 || c->deliveries <= b->config.limit);
+	c->surplus += !admitted;
+	return admitted;
 }
 
 /* Every delivery that the last count left out has arrived. */
@@ -371,7 +369,8 @@ browse_progress(const struct browse *b, unsigned consumer)
 		return (struct browse_progress){ .length = -1 };
 	c = &b->cursors[consumer];
 	length = c->cutoff.length;
-	return (struct browse_progress){ .length = length, .complete = is_complete(c), .exhausted = is_complete(c) ||
+	return (struct browse_progress){ .length = length, .surplus = c->surplus, .complete = is_complete(c),
+	    .gave_up = is_complete(c) && !c->cutoff.complete, .exhausted = is_complete(c) ||
 	    (length >= 0 && c->deliveries == smaller((uint64_t)length, b->config.limit)) };
 }
 

@@ -29,13 +29,15 @@ struct browse_config {
 
 struct browse_progress {
 	int64_t		 length;	/* of the queue at the start; -1: unknown */
+	uint64_t	 surplus;	/* deliveries that are not to be examined */
 	bool		 complete;	/* the scan has reached its end */
+	bool		 gave_up;	/* so old messages may be left */
 	bool		 exhausted;	/* no further delivery is expected, so a count need not wait for silence */
 };
 
 /* The session and the names must outlive it.  Exits if there is no memory. */
 struct browse *browse_new(const struct browse_config *config, struct rmq *mq, const struct rmq_config *session);
-void	browse_free(struct browse *b);	/* warns of each queue whose scan ended unproven */
+void	browse_free(struct browse *b);
 uint16_t browse_first_page(const struct browse *b);	/* the prefetch for rmq_consume() */
 /* Before the first delivery, for a caller that will acknowledge some of so many messages and hold the others. */
 void	browse_reserve(struct browse *b, uint64_t messages);
@@ -56,12 +58,7 @@ bool	browse_pausing(const struct browse *b);
 /* Until the first count is answered: the delivery that an ack frees could be both counted and added to the count. */
 bool	browse_defers_acks(const struct browse *b);
 struct browse_progress browse_progress(const struct browse *b, unsigned consumer);
-bool	browse_alarmed(const struct browse *b);		/* the caller must stop, with BROWSE_ALARM */
-bool	browse_abandoned(const struct browse *b);	/* if the caller ends now, it must fail with BROWSE_ABANDONED */
-
-#define BROWSE_HELD "warning: messages that the consumers of queue '%s' are working on %s"
-#define BROWSE_ALARM "stopped early to release the held messages: the broker is low on memory and blocks all publishers"
-#define BROWSE_ABANDONED "the connection ended before its messages were requeued; a quorum queue counts that, and " \
-	"drops those at its delivery limit"
+bool	browse_alarmed(const struct browse *b);		/* the caller must stop, with SCAN_ALARM */
+bool	browse_abandoned(const struct browse *b);	/* if the caller ends now, it must fail with SCAN_ABANDONED */
 
 #endif

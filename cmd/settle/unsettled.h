@@ -74,12 +74,4 @@ struct rmq *unsettled_session(const struct unsettled *u);	/* of the copies, for 
 bool	unsettled_idle(const struct unsettled *u);	/* no copy is pending */
 struct unsettled_errors unsettled_errors(const struct unsettled *u);
 
-/* For use after the main loop has ended. */
-static inline void
-unsettled_finish(struct unsettled *u)
-{
-	unsettled_requeue_all(u);
-	unsettled_abort(u, "the run ended before the broker confirmed the copy");
-}
-
 #endif

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: MIT */
+/* See plan.h. */
+#include <sys/param.h>
+
+#include "consume/bookmark.h"
+#include "consume/plan.h"
+#include "consume/stream.h"
+#include "consume/summary.h"
+#include "loop/limits.h"
+#include "loop/rate.h"
+#include "match/hooks.h"
+#include "output/options.h"
+#include "output/print.h"
+#include "settle/browse.h"
+#include "tool/tool.h"
+
+enum { PREFETCH = 500 };	/* where it is fixed and no option states it */
+
+static int64_t prefetch, rate;	/* 0: automatic; unlimited */
+static bool no_ack, peek, sync_files = true;
+static bool force;		/* accepted for old scripts; has no effect */
+static struct match_list filters;
+
+const struct opt opt_consume[] = {
+	{ .help = "Receiving" },
+	{ 'p', "prefetch|prefetch-count", "N", opt_number, &prefetch,
+	    "limit on unacknowledged messages (default: automatic)",
+	    .min = 1, .max = BROWSE_MAX_LIMIT },
+	{ 0, "filter", "EXPR", match_add, &filters,
+	    "select messages by a condition such as '.total>100'; see rmq help filters",
+	    .many = true, .common = true },
+	{ 0, "rate", "N[/s]", rate_set, &rate, "maximum number of messages per second" },
+	{ 'A', "no-ack", NULL, opt_flag, &no_ack, "receive without acknowledgements; what is not printed is lost" },
+	{ 0, "grep", .ours = "use --filter 'body~*TEXT*'" },
+	{ 0, "body-json", .ours = "use --filter" },
+	{ 0, "auto-ack", .ours = "use --no-ack" },
+	{ 0, "no-sync", NULL, opt_unflag, &sync_files, "acknowledge before an output file is synced to disk" },
+	{ 0 }
+};
+
+const struct opt opt_peek[] = {
+	{ .help = "Peeking" },
+	{ 0, "peek", NULL, opt_flag, &peek, "print messages without removing them",
+	    .common = true },
+	{ 0, "count-by", "FIELDS", summary_set_fields, NULL,
+	    "with --peek, count the messages by the values of FIELD[,FIELD...]", .common = false },
+	{ 0, "force", NULL, opt_flag, &force, .help = NULL },
+	{ 0 }
+};
+
+/* A queue cannot keep what one consumer skips for the others, unless nothing is taken or there are no others. */
+static void
+check_selection(const struct consume *what)
+{
+	if (peek || what->misses)
+		return;
+	if (!stream_expected())
+		tool_usage("--%s would delete the other messages; add --peek (on a stream, --offset), or remove only "
+		    "the matches with move --discard", filters.count > 0 ? "filter" : "judge");
+	stream_insist();
+}
+
+static void
+check_mode(void)
+{
+	const struct output_options *o = &output_options;
+
+	if (no_ack && peek)
+		tool_usage("--no-ack and --peek exclude each other");
+	if (no_ack && stream_expected())
+		tool_usage("--no-ack cannot be used with a stream, which needs acknowledgements");
+	if (prefetch > UINT16_MAX && !peek)
+		tool_usage("a --prefetch above %d needs --peek", UINT16_MAX);
+	if (force && !peek)
+		tool_usage("--force needs --peek");
+	if (peek && stream_checkpoint() != NULL)
+		tool_usage("--checkpoint and --peek exclude each other");
+	if (summary_wanted() && !peek)
+		tool_usage("--count-by needs --peek");
+	if (summary_wanted() && o->detailed)
+		tool_usage("--count-by and --long exclude each other");
+	if (summary_wanted() && (o->format != NULL || o->directory != NULL || o->raw || o->timestamps))
+		tool_usage("--count-by cannot be combined with --format, --raw, --timestamps or --output-dir");
+}
+
+static int64_t
+default_limit(const struct consume_plan *p)
+{
+	if (peek && limit_options.until_empty)
+		return BROWSE_MAX_LIMIT;
+	return (p->selects && peek) || (summary_wanted() && !p->expects_stream) ? BROWSE_DEFAULT_LIMIT : PREFETCH;
+}
+
+/*
+ * --count needs no more messages than that, unless some are skipped.  The broker loads a stream's whole prefetch into
+ * memory, and answers nothing until that is done.
+ */
+static void
+choose_prefetch(struct consume_plan *p)
+{
+	int64_t count = p->selects ? -1 : limit_options.count, limit = prefetch > 0 ? prefetch : default_limit(p);
+
+	if (count >= 0 && (count < limit || (peek && prefetch == 0)))
+		limit = count;
+	if (prefetch == 0 && !peek)
+		limit = MIN(limit, rate_in_hand(rate));
+	p->limit = (uint64_t)limit;
+	p->limit_is_default = prefetch == 0 && count < 0 && !limit_options.until_empty;
+	p->prefetch = (uint16_t)MIN(limit, prefetch == 0 && p->has_offset ? PREFETCH : UINT16_MAX);
+	p->prefetch_is_fixed = prefetch > 0 || no_ack || peek || p->expects_stream;
+}
+
+struct consume_plan
+consume_plan(const struct consume *what, const struct rmq_config *config)
+{
+	struct consume_plan p = { .filters = &filters, .selects = filters.count > 0 || hooks_options()->judge != NULL,
+	    .syncs = sync_files && !no_ack && !peek, .rate = rate };
+
+	match_prepare(&filters, MATCH_PRINT);
+	if (p.selects)
+		check_selection(what);
+	stream_check();
+	check_mode();
+	print_choose(what->line, what->chat);
+	p.mode = no_ack ? MODE_NO_ACK : peek ? MODE_PEEK : stream_checkpoint() != NULL ? MODE_CHECKPOINT :
+	    what->misses ? MODE_TAP : MODE_TAKE;
+	if (p.mode == MODE_CHECKPOINT)
+		bookmark_open(stream_checkpoint(), what, config);
+	p.expects_stream = stream_expected();
+	p.has_offset = rmq_table_has(consumer_arguments, STREAM_OFFSET);
+	p.browses = peek && !p.has_offset;
+	choose_prefetch(&p);
+	limit_options.until_empty = limit_options.until_empty || peek;
+	return p;
+}

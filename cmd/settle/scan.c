@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: MIT */
+/* See scan.h. */
+#include <stdlib.h>
+
+#include "loop/loop.h"
+#include "settle/scan.h"
+#include "tool/tool.h"
+
+void
+scan_init(struct scan *s, const struct browse_config *config, struct rmq *mq, const struct rmq_config *session,
+    bool browsing)
+{
+	*s = (struct scan){ .config = *config, .mq = mq, .browse = browse_new(config, mq, session),
+	    .unsettled = unsettled_new(session, mq, browsing), .cancel_at = -1 };
+	if ((s->rest = calloc(config->nqueues + 1, sizeof *s->rest)) == NULL)
+		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
+}
+
+void
+scan_free(struct scan *s)
+{
+	browse_free(s->browse);
+	free(s->rest);
+}
+
+/* A stop does not wait for another connection.  Without a stop, a caller has cancelled to subscribe anew. */
+bool
+scan_event(struct scan *s, const struct rmq_event *e)
+{
+	if (browse_event(s->browse, e, scan_stopping(s)))
+		return true;
+	if (e->type == RMQ_LOST)
+		unsettled_lost(s->unsettled);
+	if (e->type == RMQ_LOST && scan_stopping(s))
+		ending_lost(&s->ending);
+	else if (e->type == RMQ_STOPPED && scan_stopping(s))
+		ending_reach(&s->ending, ENDING_STOPPED);
+	else if (e->type == RMQ_STOPPED)
+		rmq_resume_consuming(s->mq);
+	else if (e->type == RMQ_CLOSED)
+		ending_reach(&s->ending, ENDING_CLOSED);
+	return false;
+}
+
+bool
+scan_page(struct scan *s, uint64_t in_flight, bool may_count)
+{
+	if (scan_stopping(s))
+		return true;
+	browse_run(s->browse, in_flight, may_count);
+	return !browse_alarmed(s->browse);
+}
+
+void
+scan_run(struct scan *s)
+{
+	unsettled_run(s->unsettled, rmq_now());
+	if (s->cancel_at >= 0 && (rmq_now() >= s->cancel_at || s->ending >= ENDING_STOPPED)) {
+		s->cancel_at = -1;
+		rmq_stop_consuming(s->mq);
+	}
+}
+
+int64_t
+scan_prepare(const struct scan *s, struct rmq *sessions[static 2])
+{
+	sessions[0] = unsettled_session(s->unsettled);
+	sessions[1] = scan_stopping(s) ? NULL : browse_session(s->browse);
+	return loop_earlier(unsettled_deadline(s->unsettled),
+	    scan_stopping(s) ? s->cancel_at : browse_deadline(s->browse));
+}
+
+void
+scan_counted(struct scan *s, unsigned queue, uint32_t messages, bool shared)
+{
+	struct browse_progress p = browse_progress(s->browse, queue);
+
+	if (queue < s->config.nqueues)
+		s->rest[queue] = (struct scan_rest){ .ready = p.complete ? p.surplus + messages : 0, .shared = shared };
+}
+
+void
+scan_drained(struct scan *s)
+{
+	s->drained = true;
+}
+
+/* The cancel applies without a connection too, so that the next one does not subscribe. */
+void
+scan_stop(struct scan *s, int64_t cancel_at)
+{
+	if (scan_stopping(s))
+		return;
+	s->ending = ENDING_STOPPING;
+	s->cancel_at = cancel_at;
+	if (cancel_at < 0)
+		rmq_stop_consuming(s->mq);
+}
+
+int64_t
+scan_extend(struct scan *s, int64_t deadline)
+{
+	return unsettled_extend(s->unsettled, deadline, browse_abandoned(s->browse));
+}
+
+bool
+scan_requeue(struct scan *s, bool connected)
+{
+	if (s->ending != ENDING_STOPPED)
+		return false;
+	unsettled_requeue_all(s->unsettled);
+	return !connected || unsettled_idle(s->unsettled);
+}
+
+void
+scan_disconnect(struct scan *s, bool connected)
+{
+	s->ending = connected ? ENDING_CLOSING : ENDING_CLOSED;
+	if (connected)
+		rmq_close(s->mq);
+}
+
+void
+scan_finish(struct scan *s, bool interrupted)
+{
+	unsettled_requeue_all(s->unsettled);
+	unsettled_abort(s->unsettled,
+	    interrupted ? "interrupted again" : "the run ended before the broker confirmed the copy");
+	s->copy_failed = unsettled_errors(s->unsettled).not_copied;
+	unsettled_free(s->unsettled);
+	ending_reach(&s->ending, ENDING_STOPPING);
+}
+
+void
+scan_report(const struct scan *s, enum scan_purpose purpose)
+{
+	bool wants_all = purpose >= SCAN_SELECTS || (purpose == SCAN_SHOWS && tool_has_terminal());
+
+	for (unsigned i = 0; i < s->config.nqueues; i++) {
+		if (browse_progress(s->browse, i).gave_up)
+			tool_warn("warning: the scan of queue '%s' may be incomplete: new messages kept arriving, and "
+			    "can overtake older ones of a lower priority", s->config.queues[i]);
+		if (s->drained && s->rest[i].shared && wants_all)
+			tool_warn("warning: messages that the consumers of queue '%s' are working on %s",
+			    s->config.queues[i], purpose == SCAN_COUNTS ? "are not counted" : "were not examined");
+	}
+}
