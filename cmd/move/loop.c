@@ -85,8 +85,8 @@ on_delivered(struct mover *m, const struct rmq_delivery *d)
 	if (intake_add(m, d)) {
 		m->active = m->delivered = rmq_now();
 		m->more = move_is_late(m);
-		empty_found(&m->empty);
 	}
+	empty_found(&m->empty);		/* also beyond the scan's end, or the last count could leave it out */
 }
 
 /* Only a stream refuses a consumer priority, even the default one. */
