@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See binding.h. */
+#include <signal.h>
 #include <string.h>
 
 #include "loop/limits.h"
@@ -49,6 +50,21 @@ warn_of_commas(void)
 			tool_warn("warning: '%s' is bound as one key; repeat -r for several", keys.items[i]);
 }
 
+/* SIGUSR1 and SIGUSR2 stay pending until the main loop catches them.  Unfinished work must not exit with 0. */
+static void
+find_type(const struct rmq_config *config)
+{
+	sigset_t deferred;
+
+	sigemptyset(&deferred);
+	sigaddset(&deferred, SIGUSR1);
+	sigaddset(&deferred, SIGUSR2);
+	sigprocmask(SIG_BLOCK, &deferred, NULL);
+	if (!policy_options.setup && !limit_options.until_empty)
+		loop_catch_end();
+	tap_find_type(&tap, config);
+}
+
 const struct tap *
 binding_choose(const struct rmq_config *config, const struct opt_list *queues)
 {
@@ -65,10 +81,8 @@ binding_choose(const struct rmq_config *config, const struct opt_list *queues)
 	tap.queue = queues->count > 0 ? queues->items[0] : NULL;
 	tap.keys = keys.items;
 	tap.nkeys = keys.count;
-	if (!policy_options.setup && !limit_options.until_empty)
-		loop_catch_end();
 	if (tap_needs_type(&tap))
-		tap_find_type(&tap, config);
+		find_type(config);
 	tap_check(&tap);
 	if (tap.kind == TAP_HEADERS)
 		tool_usage("a headers exchange ignores keys; use -q QUEUE without -e, after: queue bind QUEUE %s "

@@ -118,6 +118,15 @@ delete_unused() { await_consumers 60 0 "$1" && drop "$1"; } # QUEUE
 	[ "$(<w.err)" = $'worker: paused\nworker: resumed' ]
 }
 
+@test "a pause that comes while the exchange's type is looked up takes effect" {
+	peer exchange "$name" fanout
+	spawn_proxy --stall 40.10:1
+	AMQP_URL=$through$vhost spawn w worker -e "$name" ./note
+	await 10 catches_signals "$w_pid"
+	kill -USR1 "$w_pid"
+	await_log '^worker: paused$' w.err
+}
+
 @test "a failed job returns to the temporary queue" {
 	start_worker -e amq.topic -r "$name" sh -c '! mkdir once 2>/dev/null && ./note'
 	send -e amq.topic -r "$name" x
