@@ -227,6 +227,9 @@ class Generator:
             ending = "empty"
         if ending == "count" and ("--order-by" in mode or "--batch" in mode):
             ending = "jobs"
+        # A chain-end queue is bound through another queue.
+        if queues == "-q $q" and self.queue.name != "chain-end" and self.newer("--exchange") and self.condition(3):
+            queues += " -e $q --type fanout --durable"
         command = words("worker", queues, "--until-empty", self.limit, mode, resident, retries)
         serial = behaviour == "ok" and "-P4" not in mode
         pace = "uneven" if serial and self.condition(2) else behaviour
@@ -235,6 +238,23 @@ class Generator:
                          drains=behaviour == "ok")
         # Earlier steps may have left only messages that fail.
         return step if behaviour == "ok" else replace(step, statuses=(*step.statuses, ALL_FAILED))
+
+    def batch(self):
+        """Workers share the jobs and their retries. xargs exits with 123 if one of them gave up on a job."""
+        workers, behaviour = self.pick(1, 2, 3), self.pick("flaky", "later", "poison")
+        resident = self.pick("", self.newer("--resident"))
+        command = words(f"seq {workers} |", self.user("worker"), f"xargs -I@ -P{workers} worker -q $q --until-done",
+                        "--delays 50ms --hold 0", self.limit, self.pick("", "-P4"), resident,
+                        handler(resident, behaviour))
+        return Step(f"{command}; [ $? -eq $([ -s refused ] && echo 123 || echo 0) ]", ordered=False, drains=True)
+
+    def exchange_listener(self):
+        """A worker with a temporary queue hears all that is published after its readiness, and takes it from nobody."""
+        numbers = self.numbers(30)
+        publish, worker = f"seq {numbers[0]} {numbers[-1]}", words("worker -e $q -c 30", self.pick("", "-P4", "-p 1"))
+        command = words(f": >heard; AMQP_URL=$DIRECT_URL {worker} --notify-fd 3 -- sh -c 'awk 1 >>heard' 3>&1 |",
+                        f"{{ read -r _; {publish} | send -l -e $q -r order.c; }} && sort -n heard | cmp - <({publish})")
+        return Step(command, publishes=numbers)
 
     def mixed_lengths(self):
         """Long jobs leave a slot free. With --prefetch, --order-by, --batch or two queues, jobs could still wait."""
@@ -311,6 +331,8 @@ class Generator:
         if self.queue.keyed:
             return [*self.sequence("peek", "dry_run", "move", "restore", "publish", "worker", "expect_none"),
                     self.fail_again()]
+        if self.newer("--until-done") and self.condition(8):
+            return [self.batch()]
         if self.condition(4):
             return self.sequence(*self.scheduling_kinds(), "worker")[:2]
         if self.condition(8):
@@ -318,7 +340,7 @@ class Generator:
             return [self.step(worker, "empty", "-- handler.sh lines uneven", serial=True, drains=True)]
         return self.sequence("receive", "peek", "dry_run", "move", "move_back", "restore", "publish",
                              "spool", "worker", "worker", "worker", "move_to_full", "fail_again", "fail_elsewhere",
-                             "expect", "expect_none", *self.scheduling_kinds())
+                             "expect", "expect_none", *self.scheduling_kinds(), *self.racy("exchange_listener"))
 
     def scenario(self):
         queue = self.queue

@@ -129,7 +129,8 @@ def parse_options():
     parser.add_argument("--keep-going", action="store_true", help="print every failure instead of shrinking one")
     parser.add_argument("--queues", nargs="+", choices=[queue.name for queue in QUEUES])
     parser.add_argument("--without", nargs="+", default=[],
-                        choices=["delivery-limit", "expect", "resident", "restore", "transform"],
+                        choices=["delivery-limit", "exchange", "expect", "resident", "restore", "transform",
+                                 "until-done"],
                         help="options to leave out, for testing an earlier release")
     return parser.parse_args()
 
