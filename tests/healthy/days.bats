@@ -39,6 +39,39 @@ load day
 	end_day
 }
 
+@test "batch, 3 workers --until-done" {
+	worker --setup -q "$queue" --delays 1s --hold 0
+	begin_day
+	{ bodies job 59 0.1 && echo job:fails-once; } | submit
+	for name in a b c; do start $name worker -q "$queue" --delays 1s --hold 0 --until-done -- "$job"; done
+	for name in a b c; do finish $name; done
+	all_have_run
+	end_day
+}
+
+@test "worker bound to an exchange" {
+	worker --setup -q "$queue" -e orders --type topic --durable -r 'order.*'
+	begin_day
+	start_worker a -e orders --type topic --durable -r 'order.*' -P 4
+	bodies order 200 | submit -e orders -r order.new
+	end_day
+}
+
+# The queue of this day only shows that the worker takes nothing from others.
+@test "pager with a temporary queue" {
+	queue declare --queue-type classic "$queue"
+	queue bind "$queue" amq.topic '#'
+	begin_day
+	start pager worker -e amq.topic -r '*.critical' --notify-fd 9 -- "$job" 9>ready
+	await 10 test -s ready
+	{ bodies quick 200 && bodies long 3 1; } | submit -e amq.topic -r kern.critical
+	await 60 all_have_run
+	stop pager
+	[ "$(depth "$queue")" -eq 203 ]
+	queue purge "$queue"
+	end_day
+}
+
 @test "long jobs, 3 spawned, limit 3" {
 	declare_foreign_queue
 	begin_day

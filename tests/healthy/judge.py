@@ -56,8 +56,9 @@ def main(day):
     for column, cell in expected(day).items():
         value = found[column]
         number, evidence = (len(value), value) if isinstance(value, list) else (value, [])
-        row.append(f"{column.lower()} {number}")
-        if not permits(cell, number):
+        unchecked = cell.startswith("?")
+        row.append(f"{column.lower()} {number}" + " (unchecked)" * unchecked)
+        if not unchecked and not permits(cell, number):
             wrong += [f"{column} is {number}, not {cell}", *(f"  {line}" for line in evidence[:20])]
     print(f"# {day}:", ", ".join(row))
     return "\n".join(wrong) or 0
