@@ -3,7 +3,9 @@
 
 import os
 import re
+import shlex
 import subprocess
+from typing import Any
 
 from broker import QUEUE
 from measure import Case, have, path, say
@@ -120,6 +122,18 @@ def workers(bench, count):
         cases += [Case("amqp-consume", "%s %s" % (consume, job), count),
                   Case("amqp-consume -p 1", "%s -p 1 %s" % (consume, job), count)]
     return bench.chosen(cases)
+
+
+def arguments(bench: Any, count: int) -> list[Case]:
+    """A job for each line, which is its argument. The cases with a queue include publishing."""
+    job, text = bench.peer("tick"), lines(count, 10)
+    worker = "%s && exec %s" % (bench.tool("send -q %s -l" % QUEUE), bench.tool("worker -q %s -P 2 -c %d" % (QUEUE, count)))
+    commands = {"xargs -P 2 -n 1: no queue": "xargs -P 2 -n 1 " + job,
+                "send -l, worker -P 2 -I {}": "%s -I {} -- %s {}" % (worker, job),
+                "send -l, worker -P 2 -- xargs": "%s -- xargs -0 -I {} %s {}" % (worker, job)}
+    if have("parallel"):
+        commands["GNU parallel -j 2: no queue"] = "parallel -j 2 " + job
+    return bench.chosen([Case(name, "sh -c " + shlex.quote(command), count, text) for name, command in commands.items()])
 
 
 def piped_receivers(bench, count):

@@ -4,6 +4,7 @@
 import platform
 import re
 import subprocess
+from typing import Any
 
 import cases as make
 from broker import QUEUE
@@ -202,6 +203,17 @@ def worker(bench):
                   for c, r in ((c, rows[c.name]) for c in cases)]) + bench.note(turns, ", %s jobs" % number(count))
 
 
+def arguments(bench: Any) -> str:
+    turns, count = bench.rounds(15), bench.scaled(2000)
+    cases = make.arguments(bench, count)
+    rows = rounds(cases, turns, bench.timed, lambda case: bench.broker.empty_queue(),
+                  lambda case, row: bench.broker.expect_depth(case.name, 0), warm=False)
+    base = rows[cases[0].name]
+    return table(["a line as the argument", "a second", "x", "CPU us each", "x"],
+                 [[name, median(r, "rate"), ratio(r, base, "rate"), median(r, "us"), ratio(r, base, "us")]
+                  for name, r in rows.items()]) + bench.note(turns, ", %s jobs" % number(count))
+
+
 def relayed(bench):
     """The relay answers TCP's handshake at once, as an SSH tunnel or a sidecar does."""
     turns, count = bench.rounds(5), bench.scaled(2000)
@@ -312,5 +324,5 @@ def startup(bench):
                      1, ", " + platform.machine())
 
 
-TABLES = [oneshot, far, stream, follow, consume, pipe, messages, sizes, distances, programs, latency, worker, relayed,
-          resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox, check]
+TABLES = [oneshot, far, stream, follow, consume, pipe, messages, sizes, distances, programs, latency, worker, arguments,
+          relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox, check]
