@@ -29,7 +29,8 @@ drop_all() {
 	drop copies payments orders task_queue hello files pictures results archive app_archive events \
 		tasks tasks.retry.1m tasks.dead old-orders failed-tasks failed invoices rpc_queue \
 		greetings numbers urgent checks tasks.retry.5s tasks.retry.30s tasks.retry.5m reminders.later reminders seen zipped \
-		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead shop.retry.{5s,30s,5m}
+		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead shop.retry.{5s,30s,5m} \
+		pages bills bills.parked sales restored thumbs thumbs.dead thumbs.retry.{5s,30s,5m}
 }
 
 teardown_file() { drop_all; }
@@ -61,7 +62,8 @@ make_files() {
 	printf 'order.new\t%s\n' 17 18 >orders.tsv
 	seq -f 'line %.0f of a log' 3 >app.log
 	printf '\x89PNG\r\n\x1a\n\0\0' >picture.png
-	touch web.conf 16.jpg 17.jpg
+	echo pixels | tee 16.jpg >17.jpg
+	touch web.conf
 	mkdir outgoing
 	printf '#!/bin/sh\nread -r file; echo "resized $file"\n' >resize
 	printf '#!/bin/sh\ncat\n' >job
@@ -74,7 +76,14 @@ make_files() {
 	END
 	printf '#!/bin/sh\ngrep -q total\n' >check-order
 	printf '#!/bin/sh\nsend -q orders 17 && receive -q orders -c 1\n' >run-tests
-	chmod +x run-tests resize job fib place-order check-order
+	printf '#!/bin/sh\necho "paging: $(cat)"\n' >page-me
+	cat >thumbnail <<-'END'
+		#!/bin/sh
+		[ -s "$1" ] || { echo 'empty file' >&2; exit 65; }
+		echo "thumbnail of $1"
+	END
+	echo '[{"payload": "x", "properties": {"headers": {"eta": "undefined"}}, "message_count": 0}]' >dump.json
+	chmod +x run-tests resize job fib place-order check-order page-me thumbnail
 }
 
 # --- where examples are ---------------------------------------------------------------------------
@@ -119,6 +128,7 @@ feed() {
 		emit_log_direct error tick
 		emit_log_topic kern.critical tick
 		emit_log_topic app.info tick
+		send --require-route=no -e amq.topic -r kern.critical tick
 		emit_log_headers host=web1 level=warning -- tick
 		sleep 0.1
 	done
@@ -187,7 +197,7 @@ end_first() {
 run_example() { # COMMAND
 	printf '%s' "$1"
 	touch ../stamp
-	case $1 in *receive[-_]logs*) start_feeder ;; esac
+	case $1 in *receive[-_]logs* | *'worker -e'*) start_feeder ;; esac
 	if calls "$1"; then start_server; fi
 	if steers "$1"; then start_fleet; fi
 	SECONDS=0
@@ -245,11 +255,22 @@ walk() { # PAGE
 	echo '{"Exchange": "", "RoutingKey": "k", "DeliveryMode": 2, "DeliveryTag": 1, "Headers": null, "Body": ""}' >rabtap-1.json
 	printf two >msg-0000
 	echo '{"headers": null, "properties": {"timestamp": "2026-11-23 08:00:00 +0100 CET"}}' >msg-0000-headers+properties.json
+	mkdir photos backup
+	echo pixels | tee "photos/été "{6..200}.jpg "backup/scan "{1..5}.jpg >/dev/null
+	touch "photos/scan "{1..5}.jpg
 	drop_all
 	/usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md"
+	diff <(printf 'thumbnail of %s\n' photos/* | sort) <(grep '^thumbnail of' thumbs.log | sort)
 	[ "$(receive -q rehearsal --until-empty)" = $'disk is slow\ndisk is gone' ]
 	[ "$(receive -q imported --until-empty -F '%s:%T ')" = 'one: two:1795417200 ' ]
 	drop_all
+}
+
+@test "the remedy for a dump of the management API" {
+	command -v jq >/dev/null || skip "no jq"
+	drop restored
+	/usr/bin/python3 "$tests/helpers/session.py" "$root/docs/formats.md" 'Envelope members'
+	[ "$(receive -q restored --until-empty -F %h)" = '{"eta":null}' ]
 }
 
 @test "the recipe for the journal" {
