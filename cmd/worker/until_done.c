@@ -70,7 +70,7 @@ until_done_is_settled(struct worker *w)
 		if (n > 0 && rounds == LATE_ROUNDS)
 			tool_warn("%" PRId64 " retried job%s did not return to queue '%s' yet; waiting up to %d s for "
 			    "the broker", n, plural((uint64_t)n), q->name, LAST_ROUND * ROUND_MS / 1000);
-		if (n > 0 && rounds == LAST_ROUND) {
+		if (n > 0 && rounds >= LAST_ROUND) {
 			tool_warn("cannot tell whether all jobs are done: %" PRId64 " never returned to queue '%s'", n,
 			    q->name);
 			shutdown_request(&w->shutdown, SHUTDOWN_IN_DOUBT, 0);

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # worker --until-done, and the progress of a worker that has an end.
-# shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+# shellcheck disable=SC2016,SC2030,SC2031,SC2154 # code for other shells; each case has its own variables; run and spawn
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -18,7 +18,7 @@ teardown() { end_spawned; }
 
 report_version() { # VERSION
 	spawn_proxy --product "RabbitMQ/$1"
-	AMQP_URL=$through$vhost
+	export AMQP_URL=$through$vhost
 }
 
 retry_returns() {
