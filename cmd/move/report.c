@@ -134,7 +134,7 @@ report_doubt(struct mover *m)
 static struct target_totals
 totals(const struct mover *m)
 {
-	uint64_t ready = m->scan.rest->ready;
+	uint64_t ready = m->scan.drained ? m->scan.rest->ready : 0;
 	struct target_totals n = {
 	    .selected = m->wanted, .done = m->moved, .returned = m->returned + m->to->unrouted,
 	    .refused = m->refused + m->untransformed, .nacked = m->nacked, .unmatched = m->unmatched,

@@ -76,7 +76,8 @@ scan_counted(struct scan *s, unsigned queue, uint32_t messages, bool shared)
 	struct browse_progress p = browse_progress(s->browse, queue);
 
 	if (queue < s->config.nqueues)
-		s->rest[queue] = (struct scan_rest){ .ready = p.complete ? p.surplus + messages : 0, .shared = shared };
+		s->rest[queue] = (struct scan_rest){ .ready = p.surplus + (p.complete ? messages : 0),
+		    .shared = shared };
 }
 
 void
