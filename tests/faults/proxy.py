@@ -12,7 +12,7 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
        proxy.py --product NAME/VERSION  the broker reports these; an empty part is left out
        proxy.py --stall CLASS.METHOD[:SECS]  of each connection: delays the client (2 s) when it first says this
-       proxy.py --ignore NAME   the broker ignores the argument with this name, as RabbitMQ 3.9 does a stream offset
+       proxy.py --ignore TEXT   the broker ignores arguments with this in their name, as RabbitMQ 3.9 does a stream offset
        proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
        proxy.py --trace FILE    appends "subscribed" for each subscription, "rejected" for each basic.reject,
                                 "acked" for each basic.ack,
@@ -248,7 +248,7 @@ class Stall:
 
 
 class Ignore:
-    """Capitalizes the name in the client's requests, each of which arrives in one piece."""
+    """Capitalizes the text in the client's requests, each of which arrives in one piece."""
 
     def __init__(self, text):
         self.name = text.encode()

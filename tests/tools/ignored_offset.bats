@@ -12,7 +12,7 @@ teardown() { end_spawned; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	q=ignored_offset_$BATS_TEST_NUMBER
-	spawn_proxy --ignore x-stream-offset
+	spawn_proxy --ignore x-stream-
 	lax=$through$vhost
 }
 
