@@ -212,6 +212,7 @@ def violations(broker, scenario, name, folder):
         "bystander changed": (broadcast - bystander).keys() | (bystander - broadcast).keys() - resent,
         "wrongly selected": list(wrongly_selected(scenario, places)),
         "key freed early": set(freed_early(scenario, folder, places["dead"])),
+        "ready throughout a peek that neither printed it nor warned": numbers_in(folder / "missed"),
         "not started although a worker had a free slot": numbers_in(folder / "stranded"),
     }
     if scenario.consumer == "forward":

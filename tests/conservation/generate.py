@@ -127,6 +127,12 @@ class Generator:
         return Step(words("receive -q $q --peek --filter k -c 1", self.limit, ">seen"), (0, 75) if self.queue.bounded
                     else (0,), repeats=25, read_only=True)
 
+    def disturbed_peek(self, *conditions):
+        numbers = self.numbers(300)
+        return Step(words(f"disturb.py $q {numbers[0]} {numbers[-1]} {','.join(conditions)}",
+                          "receive -q $q --peek --until-empty --rate 200", self.limit), publishes=numbers,
+                    ordered=False, read_only=True)
+
     def dry_run(self):
         command = words("move --dry-run", self.limit, self.pick("", *self.filters))
         return self.step(command, self.ending(), "$q $q.moved >seen", read_only=True, copies_in="$q")
@@ -333,6 +339,12 @@ class Generator:
                     self.fail_again()]
         if self.newer("--until-done") and self.condition(8):
             return [self.batch()]
+        # The holder and the earlier peek of disturb.py make no protective copies.
+        if self.queue.delivery_limit <= 0 and self.queue.name != "chain-end" and not self.thin_link:
+            if self.queue.name == "priority" and self.condition(2):
+                return [self.disturbed_peek("expiry", *self.pick([], ["holder"]))]
+            if "--single-active-consumer" not in self.queue.options and self.condition(6):
+                return [self.disturbed_peek(*self.pick(["holder"], ["expiry"], ["holder", "expiry"]))]
         if self.condition(4):
             return self.sequence(*self.scheduling_kinds(), "worker")[:2]
         if self.condition(8):

@@ -194,7 +194,7 @@ class Scenario:
         yield from (self.publication(*block) for block in self.blocks())
         if self.queue.name == "chain-end" or self.expired:
             yield f"queue wait --messages $count {self.queue.dead if self.expired else '$q'}"
-        if self.uses("steady.py") or self.uses("mixed.py") or self.uses("heard") or self.consumer == "forward":
+        if any(map(self.uses, ("steady.py", "mixed.py", "disturb.py", "heard"))) or self.consumer == "forward":
             yield "export DIRECT_URL=$AMQP_URL"
         if self.restricted:
             yield "export AMQP_URL=$RESTRICTED_URL  # see vhosts.bash"
