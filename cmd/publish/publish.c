@@ -117,7 +117,8 @@ publish_open(bool own_exchanges)
 	first_limit = config.first_limit;
 	delay_configure(&config);
 	/* Delays and delivery limits depend on the version of the broker, so its greeting has to be awaited. */
-	if (eager && source_is_one_shot() && !due_later() && !headers_have(declare_options.arguments, "x-delivery-limit"))
+	if (eager && source_is_one_shot() && !due_later() &&
+	    !headers_have(declare_options.arguments, "x-delivery-limit"))
 		eager_recall(&config);
 	return connect_open(&config);
 }

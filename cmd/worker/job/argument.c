@@ -8,16 +8,23 @@
 
 enum { MAX_SIZE = 128 * 1024, MAX_SHOWN = 256 };	/* Linux's MAX_ARG_STRLEN, which includes the NUL */
 
-static const char *
-find_fault(char *const *word, const char *placeholder, const char *text, size_t len)
+static bool
+ends_options_first(char *const *word, const char *placeholder)
 {
-	while (strcmp(*word, placeholder) != 0 && strcmp(*word, "--") != 0)
-		word++;
+	for (; *word != NULL && strcmp(*word, placeholder) != 0; word++)
+		if (strcmp(*word, "--") == 0)
+			return true;
+	return false;
+}
+
+static const char *
+find_fault(char *const *command, const char *placeholder, const char *text, size_t len)
+{
 	if (len >= MAX_SIZE)
 		return "the body is too long for an argument (128 KiB or more)";
 	if (memchr(text, '\0', len) != NULL)
 		return "the body has a NUL byte, which an argument cannot hold";
-	if (*text == '-' && strcmp(*word, placeholder) == 0)
+	if (*text == '-' && !ends_options_first(command, placeholder))
 		return "the body begins with '-', and the command has no -- before it";
 	return NULL;
 }

@@ -15,7 +15,7 @@ struct argument {
 	char		*argv[];	/* the command with the text in place; ends with NULL */
 };
 
-/* Borrows the words of the command, one of which must be the placeholder.  Returns NULL if there is no memory. */
+/* Borrows the words of the command.  Returns NULL if there is no memory. */
 struct argument	*argument_new(char *const *command, const char *placeholder, struct rmq_bytes body);
 void		 argument_free(struct argument *a);
 
