@@ -18,7 +18,7 @@ setup() {
 		case $body in
 		bad*) exit 65 ;;
 		flaky*) ! mkdir "tried.$body" 2>/dev/null || exit 1 ;;
-		gated*) until [ -e go ]; do sleep 0.1; done ;;
+		gated*) touch started; until [ -e go ]; do sleep 0.1; done ;;
 		esac
 		echo "$body" >>log
 	EOF
@@ -82,14 +82,14 @@ finishes_retries() { # TYPE
 
 # The work queue is full when the retry is due, so the broker holds it where no count shows it.
 strand_retry() {
-	set_up quorum 1s --queue-type classic --arg x-max-length=1 --arg x-overflow=reject-publish
+	set_up quorum 3s --queue-type classic --arg x-max-length=1 --arg x-overflow=reject-publish
 	put flaky
 	spawn w worker "${options[@]}" --until-done -p 1 ./job
-	await_depth 10 1 "$queue.retry.1s"
+	await_depth 10 1 "$queue.retry.3s"
 	put gated
-	await_depth 10 0 "$queue"
-	put filler
-	await_depth 10 0 "$queue.retry.1s"
+	await 10 test -e started
+	publish_pika '' "$queue" filler || skip "the retry was due before the queue was full"
+	await_depth 10 0 "$queue.retry.3s"
 	sleep 1 # for the broker's attempt, which nothing shows
 	touch go
 }
@@ -98,9 +98,7 @@ strand_retry() {
 @test "it waits for a job that is between a retry queue and its work queue" {
 	need_steady_broker
 	strand_retry
-	await 30 eval 'grep -q "did not return" w.err || grep -q flaky log'
-	grep -q flaky log ||
-		grep -qx "worker: 1 retried job did not return to queue '$queue' yet; waiting up to 200 s for the broker" w.err
+	await_log "^worker: 1 retried job did not return to queue '$queue' yet; waiting up to 200 s for the broker$" w.err
 }
 
 # bats test_tags=soak
