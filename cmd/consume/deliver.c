@@ -72,7 +72,7 @@ admit(struct receiver *r, const struct rmq_delivery *d)
 {
 	struct mode_rule rule = rule_for(r, d);
 
-	if (rule.guarded)
+	if (rule.guarded && rmq_queue_type(r->mq, d->consumer) != RMQ_QUEUE_STREAM)	/* which refuses a requeue */
 		unsettled_add(r->scan.unsettled, d, receiver_queue(r, d->consumer));
 	if (rule.printed == FATE_STOP || (rule.skipped == FATE_STOP && (r->plan->selects || stream_filters()))) {
 		r->no_stream = receiver_queue(r, d->consumer);

@@ -194,8 +194,8 @@ passes_filter(struct rmq *mq, const struct rmq_delivery *d)
 }
 
 /*
- * A stream never redelivers.  Its offsets must be confirmed, by a browser's probe or else by the options.  A delivery
- * whose properties cannot be decoded leaves the verdict to the library.
+ * A stream never redelivers.  Copies of its messages have offsets too, and RabbitMQ 3.9 accepts a browser's probe for any
+ * queue, so only the options can confirm it.  A delivery whose properties cannot be decoded is left to the library.
  */
 bool
 stream_delivered(struct stream *s, const struct consume_plan *plan, struct rmq *mq, const struct rmq_delivery *d)
@@ -206,7 +206,7 @@ stream_delivered(struct stream *s, const struct consume_plan *plan, struct rmq *
 	if (offset < 0 && !accepted) {
 		s->kind = KIND_QUEUE;
 		s->offset = -1;
-	} else if (plan->browses ? accepted : plan->expects_stream) {
+	} else if (plan->expects_stream && !plan->browses) {
 		s->kind = KIND_STREAM;
 	}
 	if (offset < 0)

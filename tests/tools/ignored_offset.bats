@@ -48,6 +48,16 @@ setup() {
 	done
 }
 
+@test "a peek deletes nothing from a queue of messages that were copied from a stream" {
+	queue declare "$q"
+	for options in '--filter body=200' --until-empty '--count-by routing-key'; do
+		seq 300 | send -l -q "$q" -H x-stream-offset:int=5
+		run -0 receive -u "$lax" -q "$q" --peek $options
+		await_depth 30 300 "$q"
+		queue purge "$q"
+	done
+}
+
 @test "a real stream is read there" {
 	queue declare --queue-type=stream "$q"
 	expect -u "$lax" -q "$q" --filter body=new -W 30 -- send -u "$AMQP_URL" -q "$q" new
