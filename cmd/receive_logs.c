@@ -107,8 +107,7 @@ main(int argc, char *argv[])
 		.line = tap.kind == TAP_FANOUT || tap.like_fanout ? "%s" : "%r:%s",
 		.chat = tap.kind == TAP_FANOUT ? " [x] %s" : " [x] %r:%s",
 		.waiting = " [*] Waiting for logs. To exit press CTRL+C\n",
-		.bound_to = tap.queue != NULL && !declare_options.exclusive ? tap.exchange : NULL,
-		.listens_to = tap.queue == NULL ? tap.exchange : NULL,
+		.tap = &tap,
 		.misses = tap.queue == NULL,
 	};
 	mq = consume_open(tool.name, &what);

@@ -4,12 +4,10 @@
 #include <stdlib.h>
 
 #include "connect/connect.h"
-#include "connect/version.h"
 #include "consume/receiver.h"
 #include "consume/summary.h"
 #include "loop/limits.h"
 #include "loop/loop.h"
-#include "message/diversion.h"
 #include "message/declare.h"
 #include "output/print.h"
 #include "output/progress.h"
@@ -87,16 +85,6 @@ start(struct receiver *r)
 }
 
 static void
-warn_transient(const struct receiver *r)
-{
-	const char *exchange = r->what->bound_to, *caveat = version_transient_caveat(r->mq);
-
-	if (exchange != NULL && caveat != NULL && rmq_exchange_is_transient(r->mq, exchange))
-		tool_warn("warning: exchange '%s' is transient: a broker restart can drop its binding to queue '%s'%s; "
-		    "use an exchange created with --durable", exchange, r->what->queues[0], caveat);
-}
-
-static void
 on_ready(struct receiver *r, const struct rmq_event *e)
 {
 	bool first = !r->link.was_up, misses = r->what->misses;
@@ -104,10 +92,8 @@ on_ready(struct receiver *r, const struct rmq_event *e)
 
 	for (size_t i = 0; i < r->what->nqueues; i++)
 		misses = misses || stream_misses(&r->streams[i]);
-	if (first)
-		warn_transient(r);
-	if (first && r->what->listens_to != NULL)
-		diversion_warn(r->mq, r->what->listens_to);
+	if (first && r->what->tap != NULL)
+		tap_warn(r->mq, r->what->tap);
 	probe_ready(&r->scan);
 	if (first && !scan_stopping(&r->scan) && !limit_options.until_empty)
 		print_chat(&r->out, r->what->waiting);

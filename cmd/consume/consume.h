@@ -21,6 +21,7 @@
 #include <rmq.h>
 
 #include "message/consumer.h"	/* its options are those of receivers too */
+#include "tap/tap.h"
 #include "tool/opt.h"
 
 /* How messages are received; opt_output and opt_limit count too. */
@@ -34,8 +35,7 @@ struct consume {
 	const char	*line;		/* the format of a message for programs */
 	const char	*chat;		/* and for people */
 	const char	*waiting;	/* tells people that the subscription stands */
-	const char	*bound_to;	/* the exchange that a durable queue is bound to, or NULL */
-	const char	*listens_to;	/* the exchange of a temporary queue, or NULL */
+	const struct tap *tap;		/* how the only queue is bound, or NULL */
 	bool		 misses;	/* what is published while the connection is away never comes */
 };
 
