@@ -106,14 +106,17 @@ has_url(char *value)
 	return value != NULL && *find_separator(value, ';') != '\0';
 }
 
-/* Whether this is one valid URL, whose ";amqp://" belongs to a password or to the connection's name. */
+/*
+ * Whether this is one valid URL, whose ";amqp://" belongs to a password or to the connection's name.  A name never
+ * takes in the next URL's login, because the broker logs and shows names.
+ */
 static bool
 embeds_url(const char *url)
 {
 	struct rmq_error error;
 	struct rmq_uri u;
-	bool embeds = rmq_uri_parse(&u, url, &error) &&
-	    (has_url(u.password) || has_url(u.key_password) || has_url(u.connection_name));
+	bool embeds = rmq_uri_parse(&u, url, &error) && (has_url(u.password) || has_url(u.key_password) ||
+	    (has_url(u.connection_name) && strchr(strchr(u.connection_name, ';'), '@') == NULL));
 
 	rmq_uri_free(&u);
 	return embeds;

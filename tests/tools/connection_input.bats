@@ -126,3 +126,7 @@ sends_silently() { # OPTION...
 	run -64 send -u amqp://127.0.0.1:1//shop x
 	[[ $output == *"$encode"* && $output != *remove* ]]
 }
+
+@test "the login of the next URL does not become a part of the connection's name" {
+	sends_silently -u "amqp://guest:guest@127.0.0.1:1/?connection_name=app;$AMQP_URL?connection_name=app"
+}
