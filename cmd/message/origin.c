@@ -4,6 +4,7 @@
 
 #include "message/headers.h"
 #include "message/origin.h"
+#include "message/retry_name.h"
 
 static bool
 header_is(const struct rmq_table *headers, const char *name, struct rmq_bytes value)
@@ -70,13 +71,6 @@ effective_key(const struct rmq_delivery *d, const struct rmq_table *headers)
 	    rmq_bytes_equal(queue, d->routing_key) ? key : d->routing_key;
 }
 
-bool
-origin_is_dead_queue(struct rmq_bytes name, struct rmq_bytes queue)
-{
-	return name.len == queue.len + strlen(".dead") && memcmp(name.data, queue.data, queue.len) == 0 &&
-	    memcmp((const char *)name.data + queue.len, ".dead", strlen(".dead")) == 0;
-}
-
 /* Retried messages, and the copies of versions before 0.7.0, have no x-origin-keys. */
 static bool
 went_by_name(const struct rmq_table *headers, struct rmq_bytes queue)
@@ -85,7 +79,7 @@ went_by_name(const struct rmq_table *headers, struct rmq_bytes queue)
 
 	return rmq_table_string(headers, "x-origin-queue", &origin) &&
 	    (rmq_table_by_name(headers, queue) || rmq_bytes_equal(origin, queue) ||
-	    (origin_is_dead_queue(queue, origin) && origin_keys(headers, queue).key.data != NULL));
+	    (retry_name_is_dead(queue, &origin) && origin_keys(headers, queue).key.data != NULL));
 }
 
 struct rmq_delivery

@@ -25,7 +25,6 @@ bool	origin_known(const struct rmq_delivery *, const struct rmq_table *headers, 
 struct rmq_delivery origin_as_published(const struct rmq_delivery *d, const struct rmq_table *headers);
 bool	origin_may_differ(const struct rmq_delivery *d);	/* false: that function needs no headers for it */
 bool	origin_is_copy_exchange(struct rmq_bytes exchange);	/* the default exchange or a return exchange */
-bool	origin_is_dead_queue(struct rmq_bytes name, struct rmq_bytes queue);	/* as `worker --setup' names it */
 /* How to publish a copy with these headers to this queue.  Borrows from the headers. */
 struct rmq_original origin_keys(const struct rmq_table *headers, struct rmq_bytes queue);
 bool	origin_key_kept(const struct rmq_delivery *d, const struct rmq_table *headers);	/* it is a copy with that key */

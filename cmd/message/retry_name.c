@@ -7,6 +7,8 @@
 
 #include "message/retry_name.h"
 
+#define DEAD ".dead"
+
 static const struct unit {
 	int64_t		 ms;
 	const char	*name;
@@ -27,7 +29,16 @@ retry_name(const char *queue, int64_t delay_ms, bool classic, char name[NAME_BYT
 bool
 retry_name_dead(const char *queue, char name[NAME_BYTES + 1])
 {
-	return snprintf(name, NAME_BYTES + 1, "%s.dead", queue) <= NAME_BYTES;
+	return snprintf(name, NAME_BYTES + 1, "%s" DEAD, queue) <= NAME_BYTES;
+}
+
+bool
+retry_name_is_dead(struct rmq_bytes name, const struct rmq_bytes *queue)
+{
+	struct rmq_bytes stem = { name.len - strlen(DEAD), name.data };
+
+	return name.len >= strlen(DEAD) && memcmp((const char *)name.data + stem.len, DEAD, strlen(DEAD)) == 0 &&
+	    (queue == NULL || rmq_bytes_equal(stem, *queue));
 }
 
 int64_t

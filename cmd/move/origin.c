@@ -7,6 +7,7 @@
 
 #include "message/origin.h"
 #include "message/pause.h"
+#include "message/retry_name.h"
 #include "move/origin.h"
 
 static bool
@@ -110,7 +111,7 @@ origin_find(struct origin *o, const struct origin_question *q, const struct rmq_
 	*o = (struct origin){ 0 };
 	if (headers == NULL)
 		return ORIGIN_UNKNOWN;
-	if (read_noted(o, headers) && origin_is_dead_queue(rmq_bytes(q->source), o->queue))
+	if (read_noted(o, headers) && retry_name_is_dead(rmq_bytes(q->source), &o->queue))
 		return ORIGIN_WORKER;
 	o->moved = false;
 	if (!rmq_table_death(headers, &o->exchange, &o->routing_key, &o->queue))

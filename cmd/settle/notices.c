@@ -5,6 +5,7 @@
 
 #include "connect/version.h"
 #include "message/label.h"
+#include "message/retry_name.h"
 #include "settle/notices.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
@@ -13,9 +14,7 @@
 static bool
 is_dead_job(const struct rmq_delivery *d, const char *queue)
 {
-	const char *suffix = strrchr(queue, '.');
-
-	return suffix != NULL && strcmp(suffix, ".dead") == 0 && rmq_has_header(d->properties, "x-dead-reason");
+	return retry_name_is_dead(rmq_bytes(queue), NULL) && rmq_has_header(d->properties, "x-dead-reason");
 }
 
 static uint64_t

@@ -45,11 +45,25 @@ other_names_have_no_delay(void **state)
 		assert_true(retry_name_delay(names[i], "q") == -1);
 }
 
+static void
+dead_queues_are_recognised(void **state)
+{
+	const struct rmq_bytes queue = rmq_bytes("q");
+
+	(void)state;
+	assert_true(retry_name_is_dead(rmq_bytes("q.dead"), &queue));
+	assert_true(retry_name_is_dead(rmq_bytes("r.dead"), NULL));
+	assert_false(retry_name_is_dead(rmq_bytes("r.dead"), &queue));
+	assert_false(retry_name_is_dead(rmq_bytes("q.dead.x"), NULL));
+	assert_false(retry_name_is_dead(rmq_bytes("dead"), NULL));
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(names_and_delays_agree), cmocka_unit_test(other_names_have_no_delay),
+		cmocka_unit_test(dead_queues_are_recognised),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
