@@ -44,6 +44,9 @@ use_mock() { # STATE
 		use_mock "$state"
 		finds q ''
 	done
+	for api in "$api/holders-new-on-quorum" http://127.0.0.1:1; do
+		[ "$(AMQP_MANAGEMENT_URL=$api queue info -J q | jq .consumer_timed_out)" = null ]
+	done
 }
 
 # bats test_tags=slow

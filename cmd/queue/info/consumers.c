@@ -189,25 +189,29 @@ info_all_have_channels(const json_t *all)
  * From RabbitMQ 4.3 on, a quorum queue keeps a consumer after its timeout, but leaves it out of the API's count.
  * That count also lacks a consumer that is newer than the sample, so no channel may be new, and one must be suspect.
  */
-static bool
+static json_t *
 has_timed_out(const json_t *report, const json_t *row, const json_t *all)
 {
 	double listed = (double)json_array_size(all), counted = row_number(row, "consumers");
 	bool suspect = false;
 
-	if (!info_has_type(report, "quorum") || rmq_parse_version(text_member(report, "version")) < RMQ_VERSION(4, 3) ||
-	    counted < 0 || counted >= listed || row_number(report, "consumers") < listed)
-		return false;
+	if (rmq_parse_version(text_member(report, "version")) < RMQ_VERSION(4, 3) ||
+	    row_number(report, "consumers") == 0 || info_has_type(report, "classic") || info_has_type(report, "stream"))
+		return json_false();
+	if (listed > 0 && counted >= listed)
+		return json_false();
+	if (listed == 0 || counted < 0 || row_number(report, "consumers") < listed)
+		return json_null();
 	for (size_t i = 0; i < json_array_size(all); i++) {
 		const json_t *channel = objects_channel(json_object_get(json_array_get(all, i), "channel_details"));
 		const json_t *consumer = json_array_get(json_object_get(report, "consumer_details"), i);
 
 		if (!json_is_null(channel) && idle_seconds(channel) < 0 &&
 		    sample(json_object_get(channel, "message_stats"), "deliver_get_details", 2) <= 0)
-			return false;
+			return json_null();
 		suspect = suspect || !json_is_false(json_object_get(consumer, "stalled"));
 	}
-	return suspect;
+	return json_boolean(suspect);
 }
 
 void
@@ -235,6 +239,6 @@ info_add_consumers(json_t *report, const json_t *row, bool live)
 	text_set(report, "consumer_details", consumers);
 	text_set(report, "consumers_active", known ? json_integer((json_int_t)(i - waiting)) : json_null());
 	text_set(report, "consumers_waiting", known ? json_integer((json_int_t)waiting) : json_null());
-	text_set(report, "consumer_timed_out", json_boolean(has_timed_out(report, row, all)));
+	text_set(report, "consumer_timed_out", has_timed_out(report, row, all));
 	text_set(report, "unacked_unlisted", row_count_json(count_unlisted(report, row, i, remainder, live)));
 }
