@@ -103,7 +103,7 @@ print_line(const struct part *p, size_t number, struct rmq_bytes line, size_t fr
 {
 	bool cut = line.len - from > MOST_BYTES;
 	size_t start = character_start(line, from), end = cut ? character_start(line, from + MOST_BYTES) : line.len;
-	char *text = escape((const char *)line.data + start, end - start);
+	char *text = escape_for(false, (const char *)line.data + start, end - start);
 
 	fprintf(p->to, "%c %s", p->sign, p->name);
 	if (number > 0)

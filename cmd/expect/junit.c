@@ -64,7 +64,7 @@ put_result(FILE *to, const struct result *r)
 	fputs("\">", to);
 	put(to, r->why);
 	fputs("\n", to);
-	put(to, r->difference_utf8.data != NULL ? r->difference_utf8.data : "");
+	put(to, r->difference.data != NULL ? r->difference.data : "");
 	fprintf(to, "</%s>\n", element);
 }
 

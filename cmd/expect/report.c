@@ -2,7 +2,6 @@
 /* What is said of a test that has not passed. */
 
 #include <inttypes.h>
-#include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -44,26 +43,12 @@ report_missing(struct watch *w)
 }
 
 static void
-print_difference(const struct watch *w, struct rmq_buffer *text)
+report_difference(struct watch *w)
 {
-	FILE *to = result_open(text);
+	FILE *to = result_open(&w->result.difference);
 
 	sighting_print(&w->nearest, w->traits, to);
 	fclose(to);
-}
-
-/* What gets escaped depends on the locale, but XML is UTF-8 in any locale. */
-static void
-report_difference(struct watch *w)
-{
-	locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
-
-	print_difference(w, &w->result.difference);
-	uselocale(utf8);
-	print_difference(w, &w->result.difference_utf8);
-	uselocale(LC_GLOBAL_LOCALE);
-	if (utf8 != (locale_t)0)
-		freelocale(utf8);
 }
 
 static void

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <rmq.h>
 
@@ -101,7 +102,7 @@ reports_begin(const struct expect *what)
 static void
 print_name(void)
 {
-	char *text = escape(name, strlen(name));
+	char *text = escape_for(isatty(STDOUT_FILENO), name, strlen(name));
 
 	if (text == NULL)
 		fail_for_memory();
@@ -114,17 +115,14 @@ print_name(void)
 static void
 print_tap(const struct result *r)
 {
-	char *why = r->why != NULL ? escape(r->why, strlen(r->why)) : NULL;
-	const char *line = r->difference.data;
+	char *why = r->why != NULL ? escape_for(false, r->why, strlen(r->why)) : NULL;
 
 	if (tap == TAP_ALONE)
 		puts("1..1");
 	printf("%sok %" PRId64 " - ", r->why != NULL ? "not " : "", tap == TAP_ALONE ? 1 : tap);
 	print_name();
-	if (why != NULL)
-		printf("# %s\n", why);
-	for (; line != NULL && *line != '\0'; line += strcspn(line, "\n") + 1)
-		printf("# %.*s\n", (int)strcspn(line, "\n"), line);
+	result_print_lines(stdout, "# ", why);
+	result_print_lines(stdout, "# ", r->difference.data);
 	free(why);
 }
 

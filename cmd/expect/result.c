@@ -3,8 +3,11 @@
 
 #include <stdarg.h>
 #include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
 
 #include "expect/result.h"
+#include "tool/escape.h"
 #include "tool/tool.h"
 
 static _Noreturn void
@@ -38,12 +41,24 @@ result_open(struct rmq_buffer *text)
 }
 
 void
+result_print_lines(FILE *to, const char *prefix, const char *text)
+{
+	for (size_t len; text != NULL && *text != '\0'; text += len + (text[len] == '\n')) {
+		char *safe = escape_for(isatty(fileno(to)), text, len = strcspn(text, "\n"));
+
+		if (safe == NULL)
+			fail_for_memory();
+		fprintf(to, "%s%s\n", prefix, safe);
+		free(safe);
+	}
+}
+
+void
 result_tell(const struct result *r)
 {
 	if (r->why != NULL)
 		tool_warn("%s", r->why);
-	if (r->difference.data != NULL)
-		fputs(r->difference.data, stderr);
+	result_print_lines(stderr, "", r->difference.data);
 }
 
 void
@@ -51,5 +66,4 @@ result_free(struct result *r)
 {
 	free(r->why);
 	rmq_buffer_free(&r->difference);
-	rmq_buffer_free(&r->difference_utf8);
 }

@@ -106,7 +106,7 @@ summarize(const struct sender *s)
 static json_t *
 text_or_null(const char *text)
 {
-	char *safe = *text != '\0' ? escape(text, strlen(text)) : NULL;
+	char *safe = *text != '\0' ? escape_for(false, text, strlen(text)) : NULL;
 	json_t *json = safe != NULL ? json_string(safe) : NULL;
 
 	free(safe);

@@ -89,7 +89,7 @@ key_check(const struct input *in, struct rmq_bytes key)
 	if (!input_options.keyed || warned || key.data == fallback_key || (mistake = find_mistake(key)) == NULL)
 		return;
 	warned = true;
-	shown = escape(key.data, key.len);
+	shown = escape_for(false, key.data, key.len);
 	tool_warn("warning: the routing key '%s' in %s %s; -K does not read CSV, and sends each key as it is",
 	    shown != NULL ? shown : "...", source_place(in, in->records), mistake);
 	free(shown);

@@ -113,7 +113,7 @@ reason_path(char path[static PATH_MAX], const char *dir, const char *which, cons
 static bool
 write_reason(const char *dir, const char *which, const char *name, const char *why)
 {
-	char path[PATH_MAX], *safe = escape(why, strlen(why)), *line = NULL;
+	char path[PATH_MAX], *safe = escape_for(false, why, strlen(why)), *line = NULL;
 	bool ok = reason_path(path, dir, which, name) && safe != NULL && asprintf(&line, "%s\n", safe) != -1 &&
 	    save_file(path, line, 0600);
 

@@ -2,9 +2,11 @@
 /* The commands that need no broker: status, retry, drop. */
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "spool/shelf.h"
 #include "spool/spool.h"
@@ -21,10 +23,12 @@ list_aside(const char *dir, const char *which)
 	shelf_list(&s, dir, which);
 	n = s.count;
 	for (i = 0; i < n; i++) {
-		char *name = escape(s.names[i], strlen(s.names[i]));
+		char line[PATH_MAX], *safe;
 
-		printf("%s %s %s\n", which, name != NULL ? name : "?", shelf_reason(dir, which, s.names[i]));
-		free(name);
+		snprintf(line, sizeof line, "%s %s %s", which, s.names[i], shelf_reason(dir, which, s.names[i]));
+		safe = escape_for(isatty(STDOUT_FILENO), line, strlen(line));
+		puts(safe != NULL ? safe : "?");
+		free(safe);
 	}
 	shelf_free(&s);
 	return n;

@@ -41,7 +41,7 @@ argument_new(char *const *command, const char *placeholder, struct rmq_bytes bod
 	if ((a = calloc(1, sizeof *a + (count + 1) * sizeof *a->argv)) == NULL)
 		return NULL;
 	a->fault = find_fault(command, placeholder, text, len);
-	a->text = a->fault == NULL ? strndup(text, len) : escape(text, len < MAX_SHOWN ? len : MAX_SHOWN);
+	a->text = a->fault == NULL ? strndup(text, len) : escape_for(false, text, len < MAX_SHOWN ? len : MAX_SHOWN);
 	if (a->text == NULL) {
 		free(a);
 		return NULL;

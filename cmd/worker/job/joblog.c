@@ -30,7 +30,8 @@ join(char *const *argv, bool quoted, struct rmq_buffer *text)
 	bool ok = true;
 
 	for (; ok && *argv != NULL; argv++) {
-		char *safe = escape(*argv, strlen(*argv)), *word = quoted && safe != NULL ? cmdline_quote(safe) : safe;
+		char *safe = escape_for(false, *argv, strlen(*argv));
+		char *word = quoted && safe != NULL ? cmdline_quote(safe) : safe;
 
 		ok = word != NULL && (text->len == 0 || rmq_buffer_add(text, " ", 1)) &&
 		    rmq_buffer_add(text, word, strlen(word));
@@ -49,13 +50,13 @@ called(const struct job_record *r)
 	char *names, *safe, *nul;
 
 	if (r->batch.len == 0)
-		return escape(name != NULL ? name : "", name != NULL ? strlen(name) : 0);
+		return escape_for(false, name != NULL ? name : "", name != NULL ? strlen(name) : 0);
 	if ((names = malloc(r->batch.len)) == NULL)
 		return NULL;
 	memcpy(names, r->batch.data, r->batch.len);
 	while ((nul = memchr(names, '\0', r->batch.len - 1)) != NULL)
 		*nul = ' ';
-	safe = escape(names, r->batch.len - 1);
+	safe = escape_for(false, names, r->batch.len - 1);
 	free(names);
 	return safe;
 }

@@ -31,7 +31,7 @@ tail_text(const struct tail *t)
 	while (len > 0 && (t->text[len - 1] == '\n' || t->text[len - 1] == ' '))
 		len--;
 	for (; start < len; start += (escaped - TAIL_SIZE + 3) / 4) {
-		if ((text = escape(t->text + start, len - start)) == NULL)
+		if ((text = escape_for(false, t->text + start, len - start)) == NULL)
 			return NULL;
 		if ((escaped = strlen(text)) <= TAIL_SIZE)
 			return text;

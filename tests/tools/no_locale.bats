@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: MIT
+# Without a locale, as under cron, printable UTF-8 is escaped only on a terminal.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=no_locale_$BATS_TEST_NUMBER
+	export LC_ALL=C
+}
+
+@test "a sender's warning and report keep UTF-8" {
+	run -67 send -e '' -K , <<<'tür ,1'
+	[[ ${lines[0]} == "send: warning: the routing key 'tür ' in line 1 "* ]]
+	run -67 send -r tür --report report x
+	[[ $(jq -r .error report) == *"'tür'"* ]]
+}
+
+@test "the job log and the error header keep UTF-8" {
+	worker --setup -q "$q" --attempts 1
+	send -q "$q" --message-id büro tür
+	# shellcheck disable=SC2016 # code for another shell
+	run -1 worker -q "$q" --attempts 1 --until-empty --joblog log -I {} -- sh -c 'echo "$1" >&2; false' -- {}
+	[[ $(tail -n 1 log) == *" -- 'tür' # büro" ]]
+	[ "$(receive -q "$q.dead" -c 1 -W 60 -F '%{x-last-error}')" = tür ]
+}
+
+@test "spool status keeps UTF-8 outside a terminal" {
+	mkdir -p kept/new
+	touch kept/new/0 # a waiting message makes the sender spool at once
+	send --spool kept -e tür -r x 1
+	rm kept/new/0
+	run -1 spool flush kept
+	run -1 spool status kept
+	[[ ${lines[1]} == *"cannot find exchange 'tür'"* ]]
+	run on_terminal 'spool status kept'
+	[[ $output == *"cannot find exchange 't\\303\\274r'"* ]]
+}
+
+@test "expect keeps UTF-8 outside a terminal" {
+	local command='expect --none -W 60 -e amq.topic --tap --name büro -- send -e amq.topic -r k tür'
+	run -1 $command
+	[[ $output == *'not ok 1 - büro'* && $output == *'#   body: tür'* && $output != *303* ]]
+	run on_terminal "$command"
+	[[ $output == *'body: t\303\274r'* && $output != *ü* ]]
+}
