@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See scan.h. */
+#include <sys/param.h>
+
 #include <stdlib.h>
 
 #include "loop/loop.h"
@@ -32,13 +34,13 @@ scan_event(struct scan *s, const struct rmq_event *e)
 	if (e->type == RMQ_LOST)
 		unsettled_lost(s->unsettled);
 	if (e->type == RMQ_LOST && scan_stopping(s))
-		ending_lost(&s->ending);
+		s->ending = s->ending >= ENDING_CLOSING ? ENDING_CLOSED : ENDING_STOPPED;
 	else if (e->type == RMQ_STOPPED && scan_stopping(s))
-		ending_reach(&s->ending, ENDING_STOPPED);
+		s->ending = MAX(s->ending, ENDING_STOPPED);
 	else if (e->type == RMQ_STOPPED)
 		rmq_resume_consuming(s->mq);
 	else if (e->type == RMQ_CLOSED)
-		ending_reach(&s->ending, ENDING_CLOSED);
+		s->ending = ENDING_CLOSED;
 	return false;
 }
 
@@ -129,7 +131,7 @@ scan_finish(struct scan *s, bool interrupted)
 	    interrupted ? "interrupted again" : "the run ended before the broker confirmed the copy");
 	s->copy_failed = unsettled_errors(s->unsettled).not_copied;
 	unsettled_free(s->unsettled);
-	ending_reach(&s->ending, ENDING_STOPPING);
+	s->ending = MAX(s->ending, ENDING_STOPPING);
 }
 
 void

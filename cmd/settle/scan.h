@@ -15,9 +15,11 @@
 #ifndef SETTLE_SCAN_H
 #define SETTLE_SCAN_H
 
-#include "loop/ending.h"
 #include "settle/browse.h"
 #include "settle/unsettled.h"
+
+/* Never decreases.  STOPPED: no more deliveries can come.  CLOSED: the broker has confirmed the close, or is gone. */
+enum ending { ENDING_NOT, ENDING_STOPPING, ENDING_STOPPED, ENDING_CLOSING, ENDING_CLOSED };
 
 /* Read-only outside scan.c. */
 struct scan {
