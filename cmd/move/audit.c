@@ -1,17 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* See audit.h. */
+#include <sys/param.h>
 
 #include "move/audit.h"
 #include "move/intake.h"
 #include "move/mover.h"
 
 enum { ACK_INTERVAL_MS = 1000, NACK_INTERVAL_MS = 100, MIN_EQUAL_GROWTH = 8 };
-
-static uint64_t
-smaller(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
 
 static uint64_t
 acks_sent(const struct mover *m)
@@ -23,7 +18,7 @@ acks_sent(const struct mover *m)
 static uint64_t
 unchecked_acks(const struct mover *m)
 {
-	return smaller(acks_sent(m) - m->audit.checked.acks, m->scan.config.prefetch);
+	return MIN(acks_sent(m) - m->audit.checked.acks, m->scan.config.prefetch);
 }
 
 static bool
@@ -74,7 +69,7 @@ static void
 check_growth(struct mover *m, uint32_t ready)
 {
 	struct audit *a = &m->audit;
-	uint64_t growth = repeats_growth(&m->repeats, ready), added = smaller(growth, m->to->nacks);
+	uint64_t growth = repeats_growth(&m->repeats, ready), added = MIN(growth, m->to->nacks);
 	bool equal = follows_nacks(a, growth, m->to->nacks);
 
 	if (added <= a->added || (m->repeated == 0 && !a->dead_letters && !equal && a->added == 0))

@@ -60,15 +60,6 @@ move_count(struct mover *m)
 	audit_asked(m);
 }
 
-void
-move_look(struct mover *m)
-{
-	int64_t when = look_time(m);
-
-	if (when >= 0 && rmq_now() >= when)
-		move_count(m);
-}
-
 /* The consumer count is no evidence: some brokers leave out the waiting ones. */
 static void
 warn_inactive(struct mover *m)
@@ -177,8 +168,10 @@ void
 move_check_limits(struct mover *m)
 {
 	const char *why = trouble(m), *gap = *why != '\0' ? ": " : "";
+	int64_t look_at = look_time(m);
 
-	move_look(m);
+	if (look_at >= 0 && rmq_now() >= look_at)
+		move_count(m);
 	if (m->signal != 0 || move_is_late(m))
 		rmq_hurry(m->from);
 	if (scan_stopping(&m->scan))

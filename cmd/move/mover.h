@@ -125,7 +125,6 @@ void	move_disown(struct mover *);	/* all tags are void */
 
 void	move_stop(struct mover *);	/* takes no more messages */
 void	move_count(struct mover *m);	/* asks how many messages the source has */
-void	move_look(struct mover *);	/* whether the source is empty, if it is time for that */
 void	move_looked(struct mover *, const struct rmq_event *);
 uint64_t move_done(const struct mover *m);	/* moved, or shown by a dry run */
 uint64_t move_examined(const struct mover *m);
