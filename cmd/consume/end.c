@@ -189,7 +189,7 @@ report_output(const struct receiver *r)
 	return print_failed(&r->out);
 }
 
-/* A stream's count lags by seconds, so even one that reports no messages may have some. */
+/* A stream is warned of even at a count of zero, because its count lags by seconds. */
 static void
 report_unexamined(const struct receiver *r)
 {

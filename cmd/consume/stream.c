@@ -194,8 +194,8 @@ passes_filter(struct rmq *mq, const struct rmq_delivery *d)
 }
 
 /*
- * A stream never redelivers.  Copies of its messages have offsets too, and RabbitMQ 3.9 accepts a browser's probe for any
- * queue, so only the options can confirm it.  A delivery whose properties cannot be decoded is left to the library.
+ * A stream never redelivers.  Copies of its messages have offsets too, and RabbitMQ 3.9 accepts a browser's probe for
+ * any queue, so only the options confirm a stream.  The library judges a delivery whose properties cannot be decoded.
  */
 bool
 stream_delivered(struct stream *s, const struct consume_plan *plan, struct rmq *mq, const struct rmq_delivery *d)
