@@ -42,7 +42,7 @@ setup() {
 
 @test "expect keeps UTF-8 outside a terminal" {
 	local command='expect --none -W 60 -e amq.topic --tap --name büro -- send -e amq.topic -r k tür'
-	run -1 $command
+	run -1 sh -c "$command"
 	[[ $output == *'not ok 1 - büro'* && $output == *'#   body: tür'* && $output != *303* ]]
 	run on_terminal "$command"
 	[[ $output == *'body: t\303\274r'* && $output != *ü* ]]
