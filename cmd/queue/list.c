@@ -18,6 +18,7 @@
 #include "tool/tool.h"
 
 enum { CONNECT_MS = 2000 };	/* for AMQP, which need not be reachable from here */
+enum { CONSUMERS_MS = 2000 };	/* for a request whose failure only costs precision */
 enum { MAX_LEADERLESS = 2 };	/* each can take 5 s */
 enum { SHORT_LIST = 50 };
 enum { SORT_NAME, SORT_TYPE, SORT_FIRST_METRIC };
@@ -188,6 +189,41 @@ fetch_queues(const char *glob)
 	return queues;
 }
 
+/*
+ * Only channels count acks, and an AMQP 1.0 consumer has none.  Listing the consumers is costly for the broker, so it
+ * is done only for a queue that looks stuck.
+ */
+static void
+verify_rates(struct row *rows, size_t count)
+{
+	const struct api_request request = {
+		.method = "GET", .resource = "consumers", .query = "columns=queue,channel_details",
+		.no_retry = true, .end = rmq_now() + CONSUMERS_MS
+	};
+	json_t *uncounted, *consumers, *consumer;
+	struct rmq_error error;
+	bool looks_stuck = false;
+	size_t i;
+
+	for (i = 0; i < count; i++) {
+		const double *m = rows[i].metrics;
+
+		looks_stuck |= m[ROW_RATE_OUT] == 0 && m[ROW_CONSUMERS] > 0 && (m[ROW_READY] > 0 || m[ROW_RATE_IN] > 0);
+	}
+	if (!looks_stuck)
+		return;
+	uncounted = text_check(json_object());
+	consumers = api_send(&request, &error);
+	json_array_foreach(consumers, i, consumer)
+		if (*text_member(json_object_get(consumer, "channel_details"), "name") == '\0')
+			text_set(uncounted, text_member(json_object_get(consumer, "queue"), "name"), json_true());
+	for (i = 0; i < count; i++)
+		if (json_object_get(uncounted, rows[i].name) != NULL && rows[i].metrics[ROW_RATE_OUT] == 0)
+			rows[i].metrics[ROW_RATE_OUT] = ROW_UNKNOWN;
+	json_decref(uncounted);
+	json_decref(consumers);
+}
+
 /* Only a table is recounted: a script that adds a current ready count to an older unacked one would miss messages. */
 static void
 list_once(const char *glob)
@@ -202,6 +238,7 @@ list_once(const char *glob)
 		verified = verify_counts(queues, is_recountable);
 	json_object_foreach(queues, name, queue)
 		rows[count++] = row_from_api(name, queue);
+	verify_rates(rows, count);
 	qsort(rows, count, sizeof *rows, compare);
 	print_rows(rows, count);
 	if (is_table && count > 0 && tool_has_terminal())

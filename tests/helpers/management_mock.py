@@ -59,6 +59,9 @@ def reply(behaviour, number, requests, login, totals):
                           '"messages_unacknowledged": 2, "consumers": -1e999}], "page_count": 1}'),
         "long-token": (431, ""),
         "rates": (200, json.dumps({"items": [{"name": "q", "message_stats": stats}], "page_count": 1})),
+        "no-acks": (200, json.dumps({"page_count": 1, "items": [
+            {"name": name, "messages_ready": 5, "consumers": 1, "message_stats": {"ack_details": {"rate": 0}}}
+            for name in ("hung", "no-channel")]})),
         "disabled": page(["b"], number) if totals else page(["a", "b"], number, None),
         "shrinks-once": page(names[requests > 1:], number),
         "shrinks": page(names[requests:], number),
@@ -194,6 +197,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         body = body.replace('{"name":', f'{{"vhost": {json.dumps(urllib.parse.unquote(vhost))}, "name":')
         if url.path.startswith("/holders-"):
             body = json.dumps(holders(url.path.split("/")[1].partition("-")[2], resource, vhost))
+        elif url.path.startswith("/no-acks/api/consumers/"):
+            body = json.dumps([{"queue": {"name": "hung"}, "channel_details": {"name": "1"}},
+                               {"queue": {"name": "no-channel"}, "channel_details": {}}])
         elif name[1:] == ["bindings", "source"]:
             body = json.dumps([{"destination_type": "queue", "destination": "sink", "routing_key": "1"}])
         elif name and status == 200:

@@ -24,6 +24,13 @@ use_mock() { # STATE
 	finds q ''
 }
 
+@test "queue list does not show those acks as 0 either" {
+	spawn_mock
+	[ "$(AMQP_MANAGEMENT_URL=$api/no-acks queue list | cut -f 1,7)" = $'hung\t0.0\nno-channel\tunknown' ]
+	AMQP_MANAGEMENT_URL=$api/rates queue list
+	run ! grep /rates/api/consumers mock.out
+}
+
 @test "the limit of 200 channels is stated" {
 	use_mock crowd
 	shows "Only the first 200 channels were fetched, so the other consumers' details are unknown." -W 120 q
