@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # A broker that accepts a stream offset for any queue, as RabbitMQ 3.9 and LavinMQ do, loses no message.
-# shellcheck disable=SC2086,SC2154 # words; variables of run and spawn_proxy
+# shellcheck disable=SC2030,SC2031,SC2086,SC2154 # words; variables of run and spawn_proxy
 
 bats_require_minimum_version 1.5.0
 load ../broker
