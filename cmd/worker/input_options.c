@@ -35,6 +35,28 @@ check_resident(bool has_command)
 		    work_output_options.tag ? "tag" : "collect");
 }
 
+static bool
+is_among(const char *path, const char *const *programs)
+{
+	const char *slash = strrchr(path, '/');
+
+	while (*programs != NULL && strcmp(slash != NULL ? slash + 1 : path, *programs) != 0)
+		programs++;
+	return *programs != NULL;
+}
+
+/* Whether only options, including -c, stand between a shell and this word. */
+static bool
+is_shell_script(char *const *command, char *const *word)
+{
+	static const char *const shells[] = { "sh", "ash", "bash", "dash", "ksh", "zsh", NULL };
+	bool has_c = false;
+
+	while (--word > command && **word == '-')
+		has_c |= (*word)[1] != '-' && strchr(*word, 'c') != NULL;
+	return has_c && is_among(*word, shells);
+}
+
 /* A body inside a longer argument, such as a script, would let any publisher run commands. */
 static const char *
 find_misuse(char *const *command, const char *placeholder)
@@ -48,11 +70,14 @@ find_misuse(char *const *command, const char *placeholder)
 			return "is replaced only as a whole argument";
 		if (word == command)
 			return "cannot be the command";
+		if (is_shell_script(command, word))
+			return "cannot be a shell's script";
 		found = true;
 	}
 	return found ? NULL : "is not among the command's arguments";
 }
 
+/* The hint names the shell's $0 "sh": a -- there would admit bodies that the script passes on as options. */
 static void
 check_placeholder(char *const *command, const char *placeholder)
 {
@@ -63,29 +88,19 @@ check_placeholder(char *const *command, const char *placeholder)
 	if (*placeholder == '\0')
 		tool_usage("-I needs a string, such as {}");
 	if (misuse != NULL)
-		tool_usage("-I: '%s' %s; use a form such as: sh -c 'convert \"$1\" \"out/$1\"' -- %s", placeholder,
+		tool_usage("-I: '%s' %s; use a form such as: sh -c 'convert \"$1\" \"out/$1\"' sh %s", placeholder,
 		    misuse, placeholder);
-}
-
-static bool
-uses_braces(const char *word)
-{
-	static const char *const programs[] = { "xargs", "find", "parallel", "fd", "fdfind", "jq", "yq" };
-	const char *slash = strrchr(word, '/');
-
-	for (size_t i = 0; i < sizeof programs / sizeof *programs; i++)
-		if (strcmp(slash != NULL ? slash + 1 : word, programs[i]) == 0)
-			return true;
-	return false;
 }
 
 /* Every word is checked, because a wrapper such as env may come first. */
 static void
 explain_braces(char *const *word)
 {
-	while (*word != NULL && !uses_braces(*word) && strcmp(*word, "{}") != 0)
+	static const char *const use_braces[] = { "xargs", "find", "parallel", "fd", "fdfind", "jq", "yq", NULL };
+
+	while (*word != NULL && !is_among(*word, use_braces) && strcmp(*word, "{}") != 0)
 		word++;
-	if (*word != NULL && !uses_braces(*word))
+	if (*word != NULL && !is_among(*word, use_braces))
 		tool_warn("hint: {} is not replaced, as the body comes on standard input; to make it an argument, put "
 		    "'-I {}' before the command");
 }

@@ -39,7 +39,7 @@ dead_letters() { # N JQ-FILTER
 }
 
 @test "a placeholder that is not a whole argument is refused" {
-	local hint="; use a form such as: sh -c 'convert \"\$1\" \"out/\$1\"' -- {}"
+	local hint="; use a form such as: sh -c 'convert \"\$1\" \"out/\$1\"' sh {}"
 	run -64 "${worker[@]}" -- {} x
 	[[ $output == *"-I: '{}' cannot be the command$hint"* ]]
 	run -64 "${worker[@]}" -- cp {} out/{}
@@ -55,6 +55,23 @@ dead_letters() { # N JQ-FILTER
 		[[ $output == *"-I and ${option%=2} exclude each other"* ]]
 	done
 	run ! depth "$queue"
+}
+
+@test "a body cannot be a shell's script, and the suggested form lets none become an option" {
+	for shell in 'sh -c' '/bin/bash -ec' 'env dash -c -e --'; do
+		# shellcheck disable=SC2086 # several words
+		run -64 "${worker[@]}" -W 1 -- $shell {}
+		[[ $output == *"-I: '{}' cannot be a shell's script; use a form such as: sh -c "* ]]
+	done
+	form=${output#*such as: }
+	eval "form=(${form% (see*})"
+	send_body -version
+	run -1 "${worker[@]}" -c 1 -- "${form[@]}"
+	[[ ${lines[0]} == *"not run: the body begins with '-'"* ]]
+	queue purge "$queue"
+	send_body /dev/null
+	run -0 "${worker[@]}" -c 1 -- wc -c {}
+	[ "$output" = '0 /dev/null' ]
 }
 
 @test "a body that cannot be an argument is dead at once, with the reason" {
