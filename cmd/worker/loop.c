@@ -256,7 +256,7 @@ close_worker(struct worker *w)
 	outbox_free(w->outcomes.replies);
 	unsettled_free(w->unsettled);
 	rmq_free(w->mq);
-	queues_free(w);
+	queues_close(w);
 	free(w->sessions);
 	pipes_free(&w->pipes);
 	results_end(w);
@@ -268,7 +268,8 @@ close_worker(struct worker *w)
 int
 worker_run(struct worker *w, int notify_fd)
 {
-	struct shutdown_summary summary = { .counters = &w->counters, .until_done = w->until_done.wanted };
+	bool not_copied;
+	int status;
 
 	notify_open(notify_fd);
 	open_worker(w);
@@ -276,10 +277,9 @@ worker_run(struct worker *w, int notify_fd)
 		wait_for_more(w);
 	progress_clear();
 	wait_for_handlers(w);
-	summary.not_copied = unsettled_errors(w->unsettled).not_copied;
-	summary.gave_up = until_done_given_up(w) > 0;
-	if (w->until_done.wanted)
-		until_done_report(w);
+	not_copied = unsettled_errors(w->unsettled).not_copied;
 	close_worker(w);
-	return stop_conclude(w, summary);
+	status = stop_conclude(w, not_copied);
+	free(w->queues);
+	return status;
 }

@@ -275,7 +275,7 @@ queues_gone(const struct worker *w)
 }
 
 void
-queues_free(struct worker *w)
+queues_close(struct worker *w)
 {
 	struct worker_queue *q;
 
@@ -284,7 +284,4 @@ queues_free(struct worker *w)
 		delayed_free(&q->copies.delayed);
 		autodelete_free(&q->autodelete);
 	}
-	free(w->queues);
-	w->queues = NULL;
-	w->nqueues = 0;
 }

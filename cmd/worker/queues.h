@@ -55,6 +55,6 @@ bool	queues_returning(const struct worker *w);	/* delayed_busy() for any of them
 int64_t	queues_own_retries(const struct worker_queue *q);	/* that must come back to this very worker */
 void	queues_leave(struct worker *);
 bool	queues_gone(const struct worker *);
-void	queues_free(struct worker *);
+void	queues_close(struct worker *w);	/* their sessions; names and counts remain */
 
 #endif

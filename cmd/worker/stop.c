@@ -147,16 +147,23 @@ stop_advance(struct worker *w, int64_t now)
 }
 
 static void
-explain_fewer(const struct counters *c, const char *trouble)
+explain_fewer(const struct worker *w)
 {
-	const char *gap = *trouble != '\0' ? "; disconnected: " : "";
+	const struct counters *c = &w->counters;
+	const char *trouble = w->trouble, *gap = *trouble != '\0' ? "; disconnected: " : "";
+	const struct worker_queue *q, *last = w->queues;
 	char failures[POLICY_NAME + 64] = "";
+	int64_t dead = 0;
 
-	if (c->dead_from != NULL)
-		snprintf(failures, sizeof failures, "; %" PRId64 " message%s went to '%s.dead'", c->dead,
-		    plural((uint64_t)c->dead), c->dead_from);
-	else if (c->dead > 0)
-		snprintf(failures, sizeof failures, "; %" PRId64 " messages went to dead-letter queues", c->dead);
+	QUEUES_FOREACH(q, w) {
+		dead += q->copies.departures.dead;
+		last = q->copies.departures.dead > 0 ? q : last;
+	}
+	if (dead > last->copies.departures.dead)
+		snprintf(failures, sizeof failures, "; %" PRId64 " messages went to dead-letter queues", dead);
+	else if (dead > 0)
+		snprintf(failures, sizeof failures, "; %" PRId64 " message%s went to '%s.dead'", dead,
+		    plural((uint64_t)dead), last->name);
 	else if (c->failed > 0)
 		snprintf(failures, sizeof failures, "; %" PRId64 " attempt%s failed", c->failed,
 		    plural((uint64_t)c->failed));
@@ -170,16 +177,17 @@ explain_fewer(const struct counters *c, const char *trouble)
 }
 
 int
-stop_conclude(const struct worker *w, struct shutdown_summary summary)
+stop_conclude(const struct worker *w, bool not_copied)
 {
 	bool disconnected = w->trouble[0] != '\0';
 	size_t repeats = w->outcomes.recount.repeats;
-	struct shutdown_verdict v;
+	struct shutdown_verdict v = shutdown_verdict(&w->shutdown, &(struct shutdown_summary){ .counters = &w->counters,
+	    .until_empty = limit_options.until_empty && !w->until_done.wanted, .until_done = w->until_done.wanted,
+	    .gave_up = until_done_given_up(w) > 0, .not_copied = not_copied, .recounted = repeats > 0,
+	    .unreachable = !w->link.was_up || (!w->was_subscribed && disconnected) });
 
-	summary.until_empty = limit_options.until_empty && !summary.until_done;
-	summary.recounted = repeats > 0;
-	summary.unreachable = !w->link.was_up || (!w->was_subscribed && disconnected);
-	v = shutdown_verdict(&w->shutdown, &summary);
+	if (w->until_done.wanted)
+		until_done_report(w);
 	if (v.signal != 0)
 		loop_die(v.signal);
 	if (v.cause == VERDICT_UNREACHABLE)
@@ -188,7 +196,7 @@ stop_conclude(const struct worker *w, struct shutdown_summary summary)
 		tool_warn("%s, and %zu of the %" PRId64 " finished messages may be duplicates", w->link.loss, repeats,
 		    w->counters.succeeded);
 	else if (v.cause == VERDICT_FEWER)
-		explain_fewer(&w->counters, w->trouble);
+		explain_fewer(w);
 	else if (v.cause == VERDICT_UNFINISHED)
 		tool_warn("stopped before all jobs were done%s%s", disconnected ? "; disconnected: " : "", w->trouble);
 	else if (v.cause == VERDICT_OK && disconnected)

@@ -9,7 +9,6 @@ void	stop_signal(struct worker *w, int sig);
 void	stop_check_limits(struct worker *w, int64_t now);
 bool	stop_advance(struct worker *w, int64_t now);	/* true: something changed, so admission must run again */
 int64_t	stop_deadline(const struct worker *w);		/* -1: none */
-/* Completes the summary, explains the exit status, and returns it. */
-int	stop_conclude(const struct worker *w, struct shutdown_summary summary);
+int	stop_conclude(const struct worker *w, bool not_copied);	/* explains the exit status, and returns it */
 
 #endif

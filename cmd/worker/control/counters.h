@@ -11,8 +11,6 @@ struct counters {
 	int64_t		 max_started;	/* --max-jobs; 0: no limit */
 	int64_t		 taken;		/* messages, without those that were requeued before their job, or lost */
 	int64_t		 started, succeeded, failed;
-	int64_t		 dead;		/* messages that were moved to a dead-letter queue */
-	const char	*dead_from;	/* their work queue; NULL: several */
 	int64_t		 active_at;	/* when a message last arrived or advanced */
 };
 

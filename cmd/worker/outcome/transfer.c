@@ -57,14 +57,11 @@ on_unroutable(struct outcomes *o, struct task *t, int64_t now)
 static void
 on_outcome(struct outcomes *o, const struct outbox_event *e, int64_t now)
 {
-	struct counters *c = o->counters;
 	struct task *t = e->owner;
 
 	if (e->type == OUTBOX_CONFIRMED) {
 		o->warned_full = o->warned_missing = false;
-		c->active_at = now;
-		if (t->failure.delay == POLICY_DEAD)
-			c->dead_from = c->dead++ == 0 || c->dead_from == t->copies->queue ? t->copies->queue : NULL;
+		o->counters->active_at = now;
 		outcome_dispose(o, t, FATE_COPIED);
 	} else if (!t->owned) {
 		outcome_dispose(o, t, FATE_FORGET);
