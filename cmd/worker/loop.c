@@ -90,7 +90,7 @@ on_ready(struct worker *w, const struct rmq_event *e)
 	bool first = !w->link.was_up, reported = w->link.taken_back;
 	const char *words = link_event(&w->link, e);
 
-	w->counters.active_at = w->until_done.connected_at = rmq_now();
+	w->counters.active_at = rmq_now();
 	if (words != NULL && !reported)
 		tool_warn("%s%s", words,
 		    w->queues->temporary ? "; messages published meanwhile were not received" : "");

@@ -200,8 +200,10 @@ queues_ready(struct worker *w, bool first)
 {
 	struct worker_queue *q;
 
-	QUEUES_FOREACH(q, w)
+	QUEUES_FOREACH(q, w) {
 		q->shared |= !first;
+		departures_expect(&q->copies.departures, policy_longest_delay());	/* of earlier workers */
+	}
 	strlcpy(w->queues->generated, rmq_named_queue(w->mq), sizeof w->queues->generated);
 	if (first && w->tap != NULL)
 		tap_warn(w->mq, w->tap);

@@ -25,25 +25,16 @@ until_done_ask(struct worker *w, int64_t now)
 		copies_recount(&q->copies, w->mq, w->empty.rounds > 0);
 }
 
-/* Until when a retry may be where it cannot be counted; 0: there is no such place. */
-static int64_t
-hidden_until(const struct worker *w, const struct copies *c)
-{
-	int64_t earlier_due_at = w->until_done.connected_at + policy_longest_delay();
-
-	if (c->state != COPIES_ON || !(c->assumed || policy_native()))
-		return 0;
-	return c->departures.due_at > earlier_due_at ? c->departures.due_at : earlier_due_at;
-}
-
 bool
 until_done_has_retries(struct worker *w, const struct worker_queue *q)
 {
-	int64_t now = rmq_now(), hidden_ms = hidden_until(w, &q->copies) - now, n = copies_waiting(&q->copies);
-	bool stalled = q->copies.count_unknown && now - w->counters.active_at >= EMPTY_STALL;
+	const struct copies *c = &q->copies;
+	bool hidden = c->state == COPIES_ON && (c->assumed || policy_native());
+	bool unknown = c->count_unknown && w->empty.rounds > 0;	/* an unverified zero is always unknown */
+	int64_t now = rmq_now(), hidden_ms = hidden ? c->departures.due_at - now : 0, n = copies_waiting(c);
 	bool *told = &w->until_done.told_waiting;
 
-	if (!*told && stalled) {
+	if (!*told && unknown && now - w->counters.active_at >= EMPTY_STALL) {
 		tool_warn("cannot tell whether the retry queues of '%s' are empty; waiting", q->name);
 		*told = true;
 	} else if (!*told && hidden_ms > (tool_has_terminal() ? 0 : EMPTY_STALL)) {
@@ -54,7 +45,7 @@ until_done_has_retries(struct worker *w, const struct worker_queue *q)
 		tool_warn("waiting for %" PRId64 " job%s in the retry queues of '%s'", n, plural((uint64_t)n), q->name);
 		*told = true;
 	}
-	return n > 0 || hidden_ms > 0 || q->copies.count_unknown;
+	return n > 0 || hidden_ms > 0 || unknown;
 }
 
 bool

@@ -23,7 +23,6 @@ struct worker_queue;
 struct until_done {
 	bool	 wanted;
 	bool	 told_waiting;
-	int64_t	 connected_at;
 	int64_t	 next_round_at;
 };
 

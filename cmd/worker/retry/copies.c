@@ -97,7 +97,6 @@ copies_recount(struct copies *c, struct rmq *mq, bool verify)
 	rmq_order *count = verify ? rmq_count_queue : rmq_look_at_queue;
 	char name[POLICY_NAME];
 
-	c->verifying = verify;
 	c->count_unknown = false;
 	for (size_t i = 0; i + 1 < c->found && c->state == COPIES_ON; i++)
 		if (!c->counts[i].refused && copies_target(c, policy_queued_delay(i), name))
@@ -109,7 +108,7 @@ take_count(struct copies *c, struct retry_count *count, const struct rmq_event *
 {
 	count->messages = e->messages;
 	count->refused = e->code != 0 && e->code != RMQ_CODE_UNAVAILABLE;
-	c->count_unknown |= c->verifying && e->count == RMQ_COUNT_UNKNOWN;
+	c->count_unknown |= e->count == RMQ_COUNT_UNKNOWN;
 	c->assumed |= e->code == REPLY_ACCESS_REFUSED;
 }
 

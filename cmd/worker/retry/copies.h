@@ -59,7 +59,7 @@ struct copies {
 	size_t			 found;		/* queues so far, with the dead-letter queue */
 	uint64_t		 cookie;	/* of the last lookup */
 	struct retry_count	 counts[POLICY_DELAYS];	/* of the retry queues, after copies_recount() */
-	bool			 verifying, count_unknown;	/* likewise; only a verified count can be unknown */
+	bool			 count_unknown;	/* likewise, for any of them */
 	struct departures	 departures;
 	int64_t			 warn_at;	/* of a missing connection; 0: none is awaited */
 };

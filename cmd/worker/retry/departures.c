@@ -3,28 +3,27 @@
 #include "worker/retry/departures.h"
 #include "worker/retry/policy.h"
 
-static void
-add_retry(struct departures *d, int64_t delay_ms)
+void
+departures_expect(struct departures *d, int64_t delay_ms)
 {
 	int64_t due_at = rmq_now() + delay_ms;
 
-	d->retrying++;
 	d->due_at = due_at > d->due_at ? due_at : d->due_at;
 }
 
 void
 departures_add(struct departures *d, const struct task *t, enum task_fate fate)
 {
-	if (fate == FATE_COPIED && t->failure.delay == POLICY_DEAD)
+	if (fate == FATE_COPIED && t->failure.delay == POLICY_DEAD) {
 		d->dead++;
-	else if (fate == FATE_COPIED)
-		add_retry(d, t->failure.delay);
-	else if (fate == FATE_REQUEUE_DELAYED && t->owned)
-		add_retry(d, policy_native_delay(t->attempt));
-	else if (fate == FATE_REJECT || fate == FATE_NACK)
+	} else if (fate == FATE_COPIED || (fate == FATE_REQUEUE_DELAYED && t->owned)) {
+		d->retrying++;
+		departures_expect(d, fate == FATE_COPIED ? t->failure.delay : policy_native_delay(t->attempt));
+	} else if (fate == FATE_REJECT || fate == FATE_NACK) {
 		d->rejected += t->owned;
-	else if (fate == FATE_ACK)
+	} else if (fate == FATE_ACK) {
 		d->error_replies += t->reply != NULL;
+	}
 }
 
 void
