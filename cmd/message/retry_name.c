@@ -20,16 +20,12 @@ retry_name(const char *queue, int64_t delay_ms, bool classic, char name[NAME_BYT
 {
 	const struct unit *u = units;
 
+	if (delay_ms == RETRY_NAME_DEAD)
+		return snprintf(name, NAME_BYTES + 1, "%s" DEAD, queue) <= NAME_BYTES;
 	while (delay_ms % u->ms != 0)
 		u++;
 	return snprintf(name, NAME_BYTES + 1, "%s.%s.%" PRId64 "%s", queue, classic ? "delay" : "retry",
 	    delay_ms / u->ms, u->name) <= NAME_BYTES;
-}
-
-bool
-retry_name_dead(const char *queue, char name[NAME_BYTES + 1])
-{
-	return snprintf(name, NAME_BYTES + 1, "%s" DEAD, queue) <= NAME_BYTES;
 }
 
 bool

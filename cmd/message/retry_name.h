@@ -16,9 +16,10 @@
 
 #include "message/name.h"
 
-/* These return false if the name would be too long. */
+enum { RETRY_NAME_DEAD = -1 };	/* in place of a delay */
+
+/* Returns false if the name would be too long. */
 bool	retry_name(const char *queue, int64_t delay_ms, bool classic, char name[NAME_BYTES + 1]);
-bool	retry_name_dead(const char *queue, char name[NAME_BYTES + 1]);
 
 bool	retry_name_is_dead(struct rmq_bytes name, const struct rmq_bytes *queue);	/* NULL: of any queue */
 int64_t	retry_name_delay(const char *name, const char *queue);	/* in ms; -1 if it names no retry queue of `queue' */

@@ -67,7 +67,7 @@ check_delays(void)
 	for (size_t i = 0; i < policy_options.ndelays; i++)
 		FUZZ_CHECK(policy_options.delays[i] >= 1 && policy_options.delays[i] <= UINT32_MAX);
 	for (unsigned attempt = 1; policy_options.ndelays > 0 && attempt < WORDS; attempt++)
-		policy_queue("q", policy_delay(attempt), name);
+		retry_name("q", policy_delay(attempt), false, name);
 }
 
 /* Who parses may write over the words, as over those of a process. */

@@ -184,7 +184,7 @@ add_related_queues(json_t *report, struct order_session *s, bool has_api)
 	char dead[NAME_BYTES + 1];
 
 	text_set(report, "related_queues", related);
-	if (!retry_name_dead(queue, dead))
+	if (!retry_name(queue, RETRY_NAME_DEAD, false, dead))
 		return;
 	row = has_api ? objects_queue(dead) : json_null();
 	if (json_is_false(row))

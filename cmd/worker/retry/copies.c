@@ -37,7 +37,7 @@ copies_retract(struct copies *c, const char *why)
 bool
 copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME])
 {
-	return (c->classic ? policy_classic_queue : policy_queue)(c->queue, delay, name);
+	return retry_name(c->queue, delay, c->classic, name);
 }
 
 /* The dead-letter queue is looked up first, and then one queue for each delay. */

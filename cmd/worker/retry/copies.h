@@ -69,7 +69,7 @@ void	copies_do_without(struct copies *c, const struct rmq_config *config, const 
 void	copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e);	/* for every answer */
 void	copies_recount(struct copies *c, struct rmq *mq, bool verify);	/* while no delivery is unsettled */
 int64_t	copies_waiting(const struct copies *c);	/* in the retry queues, by that count */
-bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as policy_queue() */
+bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as retry_name() */
 /* A copy failed for want of a queue or permission.  True if the queues were only assumed; they are off then. */
 bool	copies_retract(struct copies *c, const char *why);
 /* False: it can never be sent as it is; else t->outgoing is NULL as long as there is no room for it. */

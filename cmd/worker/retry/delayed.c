@@ -47,7 +47,7 @@ synchronise(struct delayed *r, size_t consumer)
 {
 	char name[POLICY_NAME];
 
-	policy_classic_queue(r->queue, policy_queued_delay(consumer), name);
+	retry_name(r->queue, policy_queued_delay(consumer), true, name);
 	rmq_look_at_queue(r->mq, name);
 	rmq_look_at_queue(r->mq, name);
 	r->syncs += 2;
@@ -61,7 +61,7 @@ open_session(struct delayed *r)
 	r->mq = connect_open(&r->config);
 	r->unsettled = unsettled_new(&r->config, r->mq, false);
 	for (size_t i = 0; policy_queued_delay(i) != POLICY_DEAD; i++) {
-		policy_classic_queue(r->queue, policy_queued_delay(i), name);
+		retry_name(r->queue, policy_queued_delay(i), true, name);
 		rmq_consume(r->mq, &(struct rmq_consumer){ .queue = name, .prefetch = PREFETCH });
 		synchronise(r, i);
 	}

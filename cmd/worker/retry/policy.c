@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "connect/version.h"
-#include "message/retry_name.h"
 #include "tool/tool.h"
 #include "worker/job/exit_map.h"
 #include "worker/retry/policy.h"
@@ -197,18 +196,6 @@ policy_longest_delay(void)
 	for (size_t i = 0; (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
 		longest = delay > longest ? delay : longest;
 	return longest;
-}
-
-bool
-policy_queue(const char *queue, int64_t delay, char name[POLICY_NAME])
-{
-	return delay == POLICY_DEAD ? retry_name_dead(queue, name) : retry_name(queue, delay, false, name);
-}
-
-bool
-policy_classic_queue(const char *queue, int64_t delay, char name[POLICY_NAME])
-{
-	return delay == POLICY_DEAD ? retry_name_dead(queue, name) : retry_name(queue, delay, true, name);
 }
 
 /* http://www.isthe.com/chongo/tech/comp/fnv/ */

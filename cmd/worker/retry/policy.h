@@ -21,13 +21,14 @@
 
 #include <rmq.h>
 
+#include "message/retry_name.h"
 #include "tool/opt.h"
 
 enum {
 	POLICY_PLACES = 1024,
 	POLICY_DELAYS = 32,
 	POLICY_NAME = 256,	/* of a queue, with its NUL */
-	POLICY_DEAD = -1,	/* no delay: QUEUE.dead */
+	POLICY_DEAD = RETRY_NAME_DEAD,	/* no delay: QUEUE.dead */
 	POLICY_HALT_MAX = 1000,
 	POLICY_LATER_MAX = 1000,	/* times that a message is put off */
 	POLICY_ATTEMPTS_MAX = 1000000
@@ -59,9 +60,6 @@ int64_t	policy_later(unsigned times);
 bool	policy_held(int64_t delay);
 /* The i-th delay that has a queue; POLICY_DEAD: there are no more. */
 int64_t	policy_queued_delay(size_t i);
-/* The queue for a delay or, for POLICY_DEAD, the dead; false: its name would be too long. */
-bool	policy_queue(const char *queue, int64_t delay, char name[POLICY_NAME]);
-bool	policy_classic_queue(const char *queue, int64_t delay, char name[POLICY_NAME]);	/* see worker/retry/delayed.h */
 bool	policy_native(void);	/* the queue delays failed messages by itself */
 int64_t	policy_native_delay(unsigned failures);
 int64_t	policy_longest_delay(void);	/* that a message spends in the broker; 0: none */

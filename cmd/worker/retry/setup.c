@@ -52,14 +52,12 @@ declare_retry(struct setup *s, int64_t delay)
 {
 	char name[POLICY_NAME];
 
-	if (s->classic) {
-		policy_classic_queue(s->queue, delay, name);
+	retry_name(s->queue, delay, s->classic, name);
+	if (s->classic)
 		declare_holding(s, name, true);
-		return;
-	}
-	policy_queue(s->queue, delay, name);
-	pause_declare(s->mq, &(struct pause){
-	    .queue = name, .ms = delay, .exchange = "", .routing_key = s->queue });
+	else
+		pause_declare(s->mq, &(struct pause){
+		    .queue = name, .ms = delay, .exchange = "", .routing_key = s->queue });
 }
 
 /* The broker's limit is for what crashes workers: attempts that fail are counted by the worker. */
@@ -180,12 +178,12 @@ type_of_main(void)
 static void
 check_names(struct setup *s)
 {
-	bool fit = policy_queue(s->queue, POLICY_DEAD, s->dead);
+	bool fit = retry_name(s->queue, POLICY_DEAD, false, s->dead);
 	char name[POLICY_NAME];
 	int64_t delay;
 
 	for (size_t i = 0; fit && (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
-		fit = policy_queue(s->queue, delay, name);
+		fit = retry_name(s->queue, delay, false, name);
 	if (!fit)
 		tool_usage("--queue: the name is too long to add the suffixes of retry queues");
 }

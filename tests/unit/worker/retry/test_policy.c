@@ -100,19 +100,19 @@ queues_have_names(void **state)
 	char name[POLICY_NAME], longest[POLICY_NAME];
 
 	(void)state;
-	assert_true(policy_queue("q", POLICY_DEAD, name));
+	assert_true(retry_name("q", POLICY_DEAD, false, name));
 	assert_string_equal(name, "q.dead");
-	assert_true(policy_queue("q", 300000, name));
+	assert_true(retry_name("q", 300000, false, name));
 	assert_string_equal(name, "q.retry.5m");
-	assert_true(policy_queue("q", 90000, name));
+	assert_true(retry_name("q", 90000, false, name));
 	assert_string_equal(name, "q.retry.90s");
-	assert_true(policy_queue("q", 1500, name));
+	assert_true(retry_name("q", 1500, false, name));
 	assert_string_equal(name, "q.retry.1500ms");
 	assert_non_null(set("retry-type", "stream"));
 	memset(longest, 'q', sizeof longest);
 	longest[255 - strlen(".dead")] = '\0';
-	assert_true(policy_queue(longest, POLICY_DEAD, name));
-	assert_false(policy_queue(longest, 1000, name));
+	assert_true(retry_name(longest, POLICY_DEAD, false, name));
+	assert_false(retry_name(longest, 1000, false, name));
 }
 
 static void
