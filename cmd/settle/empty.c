@@ -7,8 +7,7 @@ enum {
 	PAUSE_MS = 20,		/* without a message, before the broker is asked */
 	AGAIN_MS = 100,		/* after a round that found something */
 	MAX_GAP_MS = 200,	/* of the time between two answers, what counts as quiet */
-	QUIET_MS = 500,		/* what sent nothing for so long is at its end */
-	NODE_DOWN_MS = 150000	/* a cluster declares a node down after a minute, on 4.3 after two */
+	QUIET_MS = 500		/* what sent nothing for so long is at its end */
 };
 
 int64_t
@@ -109,7 +108,7 @@ empty_warn_unknown(const struct rmq_event *count, const char *queue)
 void
 empty_warn_owed(const struct empty *e, const struct link *link)
 {
-	if (!e->may_owe || rmq_now() - link->heard_at >= NODE_DOWN_MS)
+	if (!e->may_owe || rmq_now() - link->heard_at >= EMPTY_NODE_DOWN)
 		return;
 	if (e->unshared)
 		tool_warn("warning: nothing was redelivered after the lost connection; messages that it held may "

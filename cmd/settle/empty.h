@@ -24,6 +24,7 @@
 #include "loop/link.h"
 
 enum { EMPTY_STALL = 10 * 1000 };	/* ms for a queue that has messages to send one, or to say what it has */
+enum { EMPTY_NODE_DOWN = 150 * 1000 };	/* ms; a cluster declares a node down after a minute, on 4.3 after two */
 
 enum empty_verdict {
 	EMPTY_YES,

@@ -48,6 +48,20 @@ until_done_has_retries(struct worker *w, const struct worker_queue *q)
 	return n > 0 || hidden_ms > 0 || unknown;
 }
 
+/* While the broker takes the lost connection for alive, it counts its subscription among the other consumers. */
+bool
+until_done_is_owed(struct worker *w, struct rmq_window window, uint32_t others)
+{
+	int64_t wait_ms = w->link.heard_at + EMPTY_NODE_DOWN - rmq_now();
+
+	if (!window.may_owe || (window.owed == 0 && others == 0) || wait_ms <= 0)
+		return false;
+	if (!w->until_done.told_owed)
+		tool_warn("the lost connection may still hold jobs; waiting up to %" PRId64 " s for them to return",
+		    (wait_ms + 999) / 1000);
+	return w->until_done.told_owed = true;
+}
+
 bool
 until_done_is_settled(struct worker *w)
 {

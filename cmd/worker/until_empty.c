@@ -40,7 +40,8 @@ is_empty(struct worker *w, unsigned i, const struct rmq_event *e)
 {
 	struct worker_queue *q = &w->queues[i];
 	int64_t quiet_ms = rmq_now() - w->counters.active_at;
-	enum empty_verdict verdict = empty_judge(&w->empty, &q->others, e, rmq_window(w->mq, i), quiet_ms);
+	struct rmq_window window = rmq_window(w->mq, i);
+	enum empty_verdict verdict = empty_judge(&w->empty, &q->others, e, window, quiet_ms);
 
 	if (verdict == EMPTY_STALLED && !q->passed_over)
 		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers none to this worker; another consumer is "
@@ -50,7 +51,7 @@ is_empty(struct worker *w, unsigned i, const struct rmq_event *e)
 		empty_warn_unknown(e, q->name);
 	if (verdict != EMPTY_YES && verdict != EMPTY_OWED)
 		return false;
-	return !w->until_done.wanted || !until_done_has_retries(w, q);
+	return !w->until_done.wanted || !(until_done_has_retries(w, q) || until_done_is_owed(w, window, e->others));
 }
 
 static void

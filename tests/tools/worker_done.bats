@@ -118,6 +118,18 @@ strand_retry() {
 	grep -qx "worker: cannot tell whether all jobs are done: 1 never returned to queue '$queue'" purged.err
 }
 
+# bats test_tags=slow
+@test "it waits for a job that its half-open connection holds" {
+	put ok1 held ok2
+	spawn_proxy --reset held
+	spawn w worker -u "$through$past$vhost" -q "$queue" -p 1 --until-done ./job
+	await_log '^worker: the lost connection may still hold jobs; waiting up to [0-9]* s for them to return$' w.err
+	await 10 grep -qx ok2 log
+	kill -KILL "$proxy_pid"
+	expect_status 0 w
+	[ "$(sort -u log | xargs)" = 'held ok1 ok2' ]
+}
+
 @test "an end before that is status 1" {
 	set_up quorum 10m
 	put flaky
