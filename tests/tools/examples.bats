@@ -177,6 +177,7 @@ ended() { gone "$example_pid"; }
 
 # It has ended; or it is of a kind that need not end, has done something, and had time for more.
 had_time() { # COMMAND
+	[[ $1 != *--until-done* ]] || { ended; return; }
 	ended || { serves "$1" && answers; } || { [ "$SECONDS" -ge 2 ] && receives "$1" && printed; }
 }
 
