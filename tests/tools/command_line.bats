@@ -112,8 +112,8 @@ setup() {
 
 @test "options in a message or a command are left alone" {
 	send -q "$q" ls -l
-	run -0 worker -q "$q" -c 1 xargs echo -c 2 --exchange
-	[ "$output" = '-c 2 --exchange ls -l' ]
+	run -0 worker -q "$q" -c 1 xargs echo -c 2 --colour
+	[ "$output" = '-c 2 --colour ls -l' ]
 }
 
 @test "-q=NAME keeps the equals sign, with a warning" {

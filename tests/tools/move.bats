@@ -517,7 +517,7 @@ fail_task() {
 	run -0 move --delivery-limit 1000000 --dry-run --to-origin "$q.dead"
 	[ "$output" = "4 bytes to queue '$q'" ]
 	run -0 move --to-origin "$q.dead"
-	run -0 worker -q "$q" -c 1 sh -c 'echo "$AMQP_EXCHANGE $AMQP_ROUTING_KEY $AMQP_ATTEMPT"; echo "$AMQP_HEADERS"'
+	run -0 worker -q "$q" --attempts=1 -c 1 sh -c 'echo "$AMQP_EXCHANGE $AMQP_ROUTING_KEY $AMQP_ATTEMPT"; echo "$AMQP_HEADERS"'
 	[ "${lines[0]}" = "amq.topic $q.key 1" ]
 	[[ ${lines[1]} != *x-dead-reason* && ${lines[1]} != *x-last-exit* && ${lines[1]} == *'"n":'* ]]
 }
