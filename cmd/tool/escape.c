@@ -65,14 +65,14 @@ printable_utf8(const char *s, size_t len)
 {
 	unsigned char first = (unsigned char)s[0];
 	size_t n = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-	wint_t c = first & (0x7fU >> n);
+	unsigned c = first & (0x7fU >> n);
 
 	if (first < 0x80 || n > len || !rmq_utf8((struct rmq_bytes){ n, s }))
 		return 0;
 	for (size_t i = 1; i < n; i++)
 		c = c << 6 | ((unsigned char)s[i] & 0x3fU);
 	/* C1 controls, line and paragraph separators, and noncharacters such as U+FFFF */
-	return c < 0xa0 || c == 0x2028 || c == 0x2029 || (c & 0xfffe) == 0xfffe || reorders(c) ? 0 : n;
+	return c < 0xa0 || c == 0x2028 || c == 0x2029 || (c & 0xfffe) == 0xfffe || reorders((wint_t)c) ? 0 : n;
 }
 
 static char *
