@@ -275,7 +275,7 @@ bool		 rmq_needs_channel(const struct rmq *mq);	/* another one, to requeue in or
  * arguments say; or as they say, should the broker know no offsets there.
  */
 void		 rmq_read_from(struct rmq *, unsigned consumer, uint64_t offset);
-int64_t		 rmq_answer_time(const struct rmq *);	/* ms of a consumer's round trip, beyond proxies too */
+int64_t		 rmq_answer_time(const struct rmq *);	/* ms of a round trip, beyond proxies too */
 const char	*rmq_named_queue(const struct rmq *);	/* of the queue without a name; "" before RMQ_READY */
 
 /*

@@ -99,7 +99,8 @@ awaited_add(struct rmq *mq, amqp_method_number_t asked, struct step *step)
 		mq->awaited = awaited;
 		mq->awaited_size = size;
 	}
-	mq->awaited[mq->nawaited++] = (struct awaited){ .reply = awaited_reply(asked), .step = step };
+	mq->awaited[mq->nawaited++] = (struct awaited){ .reply = awaited_reply(asked), .step = step,
+	    .asked_at = rmq_now() };
 	if (!mq->connection.guessing)
 		begin_waiting(mq);
 	return true;
@@ -144,14 +145,12 @@ struct awaited
 awaited_take(struct rmq *mq, struct awaited *a)
 {
 	struct awaited taken = *a;
+	int64_t took = rmq_now() - taken.asked_at;
 
 	if (taken.reply == AMQP_CHANNEL_OPEN_OK_METHOD)
-		mq->open_took = rmq_now() - mq->opened_at;
-	if (taken.reply == AMQP_BASIC_QOS_OK_METHOD && mq->qos_at != 0) {
-		if (rmq_now() - mq->qos_at < mq->qos_took)
-			mq->qos_took = rmq_now() - mq->qos_at;
-		mq->qos_at = 0;
-	}
+		mq->open_took = took;
+	if (took < mq->fastest_reply)
+		mq->fastest_reply = took;
 	mq->nawaited--;
 	memmove(a, a + 1, (size_t)(mq->awaited + mq->nawaited - a) * sizeof *a);
 	mq->reply_deadline = SESSION_NEVER;
@@ -160,13 +159,11 @@ awaited_take(struct rmq *mq, struct awaited *a)
 	return taken;
 }
 
-/* basic.qos can be held up for seconds behind a declaration that waits for its queue; channel.open cannot. */
+/* The fastest reply has waited least for a queue or a busy broker. */
 int64_t
 rmq_answer_time(const struct rmq *mq)
 {
-	enum { DECLARE_MS = 250 };
-	int64_t tcp = mq->connection.transport.round_trip, most = mq->open_took + DECLARE_MS;
-	int64_t took = mq->qos_took < most ? mq->qos_took : most;
+	int64_t tcp = mq->connection.transport.round_trip;
 
-	return mq->qos_took != SESSION_NEVER && took > tcp ? took : tcp;
+	return mq->fastest_reply != SESSION_NEVER && mq->fastest_reply > tcp ? mq->fastest_reply : tcp;
 }

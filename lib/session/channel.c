@@ -47,7 +47,6 @@ channel_forget(struct rmq *mq, bool connection_lost)
 {
 	mq->epoch++;
 	mq->nawaited = 0;
-	mq->qos_at = 0;
 	mq->reply_deadline = SESSION_NEVER;
 	mq->flow_off = mq->delivered = false;
 	delivery_reset(mq);
@@ -98,7 +97,6 @@ channel_open(struct rmq *mq)
 	amqp_confirm_select_t select = { 0 };
 
 	mq->state = SESSION_SETTING_UP;
-	mq->opened_at = rmq_now();
 	mq->publisher.frame_max = mq->connection.frame_max;
 	mq->publisher.holds_large = true;
 	if (awaited_ask(mq, AMQP_CHANNEL_OPEN_METHOD, &open, NULL) &&

@@ -11,8 +11,6 @@ request(struct rmq *mq, amqp_method_number_t id, void *method, struct consumer *
 {
 	if (!awaited_ask(mq, id, method, NULL))
 		return false;
-	if (id == AMQP_BASIC_QOS_METHOD && mq->qos_at == 0)
-		mq->qos_at = rmq_now();
 	mq->awaited[mq->nawaited - 1].consumer = sender;
 	if (sender != NULL)
 		consumer_sent(sender);

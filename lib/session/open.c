@@ -41,7 +41,7 @@ rmq_open(const struct rmq_config *config)
 	set_defaults(&mq->config);
 	init_amqp_pool(&mq->pool, 4096);
 	init_amqp_pool(&mq->event_pool, 4096);
-	mq->qos_took = mq->inspection.deadline = SESSION_NEVER;
+	mq->fastest_reply = mq->inspection.deadline = SESSION_NEVER;
 	connection_init(&mq->connection, &mq->config);
 	publisher_init(&mq->publisher, &mq->config);
 	mq->deadline = session_after(mq->config.first_limit);

@@ -64,6 +64,7 @@ struct awaited {
 	struct step	*step;			/* NULL: the channel's own, or */
 	struct consumer	*consumer;		/* this one's, or */
 	bool		 is_order;		/* an order's */
+	int64_t		 asked_at;
 };
 
 /* Content that does not lie whole in the input buffer. */
@@ -123,13 +124,12 @@ struct rmq {
 	struct parking	 parking;
 	struct awaited	*awaited;		/* [0, nawaited), in the order of asking */
 	size_t		 nawaited, awaited_size;
-	int64_t		 qos_at;		/* the first that is not answered was sent; 0: there is none */
-	int64_t		 qos_took;		/* ms, at best, on this connection; SESSION_NEVER: not known */
+	int64_t		 fastest_reply;		/* ms, on this connection; SESSION_NEVER: not known */
 	char		 named_queue[256];
 	struct order	*orders;		/* the first one is under way */
 	uint64_t	 order_cookie;		/* of the newest */
 	int64_t		 unknown_since;		/* counts on this connection; 0: the last one was known */
-	int64_t		 opened_at, open_took;	/* channel.open: when it was sent, and ms until its reply */
+	int64_t		 open_took;		/* ms until the reply to channel.open */
 	int64_t		 delivered_at;		/* when the last frame of a message came */
 	struct inspection inspection;
 	struct nack_streak nacks;

@@ -119,7 +119,7 @@ topology_reset(struct rmq *mq)
 		s->look_first = s->tell_made && !s->passive && (s->look_first || s->kind == STEP_QUEUE);
 		s->done = s->denied = s->other_durability = false;
 	}
-	mq->qos_took = SESSION_NEVER;
+	mq->fastest_reply = SESSION_NEVER;
 	mq->named_queue[0] = '\0';
 }
 
