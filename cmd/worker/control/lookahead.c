@@ -43,12 +43,15 @@ lookahead_delivered(struct lookahead *l, size_t body_size, bool counted, bool wa
 		start_sample(l, now);
 }
 
-/* Counted messages are copied at a stop, so only enough to fill the link are taken: MAX_COUNTED per ms of it. */
+/*
+ * Counted messages cannot be requeued, so few are taken.  A slow link needs MAX_COUNTED per ms to be filled; a shorter
+ * round trip may be that of a busy broker nearby.
+ */
 static size_t
 maximum(const struct lookahead *l)
 {
-	bool near = l->round_trip_ms < FAR_MS;
-	size_t n = near ? MAX_NEAR : MAX_FAR, counted = MAX_COUNTED * (near ? 1 : (size_t)l->round_trip_ms);
+	size_t n = l->round_trip_ms < FAR_MS ? MAX_NEAR : MAX_FAR;
+	size_t counted = MAX_COUNTED * (is_slow_link(l) ? (size_t)l->round_trip_ms : 1);
 
 	if (l->counted && counted < n)
 		n = counted;

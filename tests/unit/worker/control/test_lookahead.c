@@ -28,7 +28,8 @@ test_counted_limit_grows_with_the_distance(void **state)
 	(void)state;
 	assert_int_equal(limit(0, false, 100), 1024);
 	assert_int_equal(limit(0, true, 100), 64);
-	assert_int_equal(limit(2, true, 100), 128);
+	assert_int_equal(limit(9, true, 100), 64);
+	assert_int_equal(limit(10, true, 100), 640);
 	assert_int_equal(limit(20, false, 100), 4096);
 	assert_int_equal(limit(20, true, 100), 1280);
 	assert_int_equal(limit(200, true, 100), 4096);
