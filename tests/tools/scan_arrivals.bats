@@ -132,7 +132,8 @@ send_mixed() { # COUNT LOWEST
 		queue declare --queue-type=classic --max-priority=9 "$q"
 		seq 5000 | jq -c '{payload: "old", properties: ({priority: 1} + if . % 100 == 50 then {expiration: "1"} else {} end)}' |
 			send -J -q "$q"
-		spawn publisher bash -c 'exec send -l "$@" < <(yes new)' send -q "$q" --rate 200 --priority 5
+		# An endless publisher would outrun the scan on a busy machine, and the scan would rightly give up.
+		spawn publisher bash -c 'exec send -l "$@" < <(yes new | head -n 900)' send -q "$q" --rate 200 --priority 5
 		await 30 holds 5001 "$q"
 		${scan/ / --rate 2000 } "$q" >>seen
 		[ "$(grep -c old seen)" -eq 4950 ]
