@@ -80,6 +80,8 @@ on_lost(struct worker *w, const struct rmq_event *e)
 		    running && cancelled ? " if the queue still exists" : "");
 		void_tags(w);
 	}
+	if (!e->taken_back)
+		until_done_lost(w);
 	admission_lost(&w->admission);
 	report_status(w);
 }

@@ -48,13 +48,23 @@ until_done_has_retries(struct worker *w, const struct worker_queue *q)
 	return n > 0 || hidden_ms > 0 || unknown;
 }
 
+/* The first delivery may have been in flight. */
+void
+until_done_lost(struct worker *w)
+{
+	for (unsigned i = 0; i < w->nqueues; i++)
+		w->queues[i].lost_undelivered = !rmq_window(w->mq, i).may_owe;
+}
+
 /* While the broker takes the lost connection for alive, it counts its subscription among the other consumers. */
 bool
-until_done_is_owed(struct worker *w, struct rmq_window window, uint32_t others)
+until_done_is_owed(struct worker *w, unsigned queue, uint32_t others)
 {
+	struct rmq_window window = rmq_window(w->mq, queue);
+	bool may_owe = window.may_owe || w->queues[queue].lost_undelivered;
 	int64_t wait_ms = w->link.heard_at + EMPTY_NODE_DOWN - rmq_now();
 
-	if (!window.may_owe || (window.owed == 0 && others == 0) || wait_ms <= 0)
+	if (!may_owe || (window.owed == 0 && others == 0) || wait_ms <= 0)
 		return false;
 	if (!w->until_done.told_owed)
 		tool_warn("the lost connection may still hold jobs; waiting up to %" PRId64 " s for them to return",

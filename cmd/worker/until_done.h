@@ -31,7 +31,8 @@ struct until_done {
 
 void	until_done_ask(struct worker *w, int64_t now);	/* at each round, before the work queues are counted */
 bool	until_done_has_retries(struct worker *w, const struct worker_queue *q);	/* by the answers to that */
-bool	until_done_is_owed(struct worker *w, struct rmq_window window, uint32_t others);	/* of an empty queue */
+void	until_done_lost(struct worker *w);		/* after a lost connection */
+bool	until_done_is_owed(struct worker *w, unsigned queue, uint32_t others);	/* of an empty queue */
 bool	until_done_is_settled(struct worker *w);	/* after a round that found nothing */
 int64_t	until_done_given_up(const struct worker *w);
 void	until_done_report(const struct worker *w);	/* where those jobs are */

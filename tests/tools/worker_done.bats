@@ -130,6 +130,17 @@ strand_retry() {
 	[ "$(sort -u log | xargs)" = 'held ok1 ok2' ]
 }
 
+# bats test_tags=slow
+@test "it waits for a half-open connection that was lost before its first delivery" {
+	put held
+	spawn_proxy --reset held
+	spawn w worker -u "$through$past$vhost" -q "$queue" --until-done ./job
+	await_log '^worker: the lost connection may still hold jobs' w.err
+	kill -KILL "$proxy_pid"
+	expect_status 0 w
+	[ "$(<log)" = held ]
+}
+
 @test "an end before that is status 1" {
 	set_up quorum 10m
 	put flaky
