@@ -4,6 +4,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include <wchar.h>
 
 #include <rmq.h>
@@ -72,7 +73,7 @@ cell(const json_t *worker, const struct column *c)
 	}
 	if (text.len == 0)
 		add(&text, "-", 1);
-	safe = check(escape(text.data, text.len));
+	safe = check(escape_for(isatty(STDOUT_FILENO), text.data, text.len));
 	rmq_buffer_free(&text);
 	return safe;
 }

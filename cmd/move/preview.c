@@ -39,10 +39,11 @@ allocated(void *p)
 
 /* To be freed. */
 static char *
-describe_destination(const struct move_plan *plan, const struct rmq_message *m)
+describe_destination(const struct preview *p, const struct rmq_message *m)
 {
-	char *exchange = allocated(escape(m->exchange.data, m->exchange.len)), *text;
-	char *key = allocated(escape(m->routing_key.data, m->routing_key.len));
+	const struct move_plan *plan = p->target.plan;
+	char *exchange = allocated(escape_for(p->out.escape, m->exchange.data, m->exchange.len)), *text;
+	char *key = allocated(escape_for(p->out.escape, m->routing_key.data, m->routing_key.len));
 	int n;
 
 	if (plan->discard)
@@ -117,7 +118,7 @@ submit(struct move_target *t, const struct rmq_message *copy, const struct rmq_d
     struct rmq_error *error)
 {
 	struct preview *p = (struct preview *)t;
-	char *destination = describe_destination(t->plan, copy);
+	char *destination = describe_destination(p, copy);
 
 	(void)error;
 	if (t->plan->detailed)

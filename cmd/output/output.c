@@ -209,7 +209,7 @@ output_escape(struct output *out, const void *data, size_t len)
 	size_t n;
 
 	for (; len > 0 && out->error == 0; s += n, len -= n) {
-		char *safe = escape(s, n = step(s, len));
+		char *safe = escape_for(out->escape, s, n = step(s, len));
 
 		if (safe == NULL)
 			output_fail(out, ENOMEM);

@@ -155,8 +155,8 @@ chat(struct sender *s)
 	const char *key = s->target->routing_key;
 	char *safe_body, *safe_key;
 
-	safe_body = escape(s->message.body.data, s->message.body.len);
-	safe_key = escape(key, strlen(key));
+	safe_body = escape_for(isatty(STDOUT_FILENO), s->message.body.data, s->message.body.len);
+	safe_key = escape_for(isatty(STDOUT_FILENO), key, strlen(key));
 	if (safe_body == NULL || safe_key == NULL)
 		tool_warn("cannot tell about the message: out of memory");
 	else if (s->target->show_key)

@@ -47,3 +47,23 @@ setup() {
 	run on_terminal "$command"
 	[[ $output == *'body: t\303\274r'* && $output != *ü* ]]
 }
+
+@test "tags, previews and the tutorials' lines keep UTF-8 outside a terminal" {
+	[ "$(send -q "$q" --chat=always --message-id büro tür)" = " [x] Sent 'tür'" ]
+	run -0 receive -q "$q" --peek -c 1 -W 60 --long
+	[[ $output == *büro*tür* ]]
+	await_depth 30 1 "$q"
+	run -0 move --dry-run -e amq.topic --routing-key schlüssel "$q"
+	[[ $output == *"with key 'schlüssel'"* ]]
+	await_depth 30 1 "$q"
+	run on_terminal "move --dry-run -e amq.topic --routing-key schlüssel $q"
+	[[ $output == *'b\303\274ro'*'schl\303\274ssel'* ]]
+	[ "$(worker -q "$q" -c 1 --tag -- echo ok)" = $'büro\tok' ]
+}
+
+@test "fleet keeps UTF-8 outside a terminal" {
+	need_steady_broker
+	spawn w worker --fleet "$q" -q "$q.büro" true
+	await 20 eval 'fleet -c 1 "$q" list >list 2>&1'
+	grep -q büro list
+}

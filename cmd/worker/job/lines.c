@@ -19,7 +19,7 @@ lines_begin(struct lines *l, struct output *to, const char *tag, bool alone)
 	*l = (struct lines){ .to = to, .alone = alone };
 	if (tag == NULL)
 		return true;
-	if ((safe = escape(tag, strlen(tag))) == NULL)
+	if ((safe = escape_for(to->escape, tag, strlen(tag))) == NULL)
 		return false;
 	size = strlen(safe) + sizeof "\t";
 	if ((l->tag = malloc(size)) != NULL)
