@@ -149,7 +149,7 @@ awaited_take(struct rmq *mq, struct awaited *a)
 
 	if (taken.reply == AMQP_CHANNEL_OPEN_OK_METHOD)
 		mq->open_took = took;
-	if (took < mq->fastest_reply)
+	else if (took < mq->fastest_reply && taken.reply != AMQP_CHANNEL_CLOSE_OK_METHOD)
 		mq->fastest_reply = took;
 	mq->nawaited--;
 	memmove(a, a + 1, (size_t)(mq->awaited + mq->nawaited - a) * sizeof *a);
@@ -159,11 +159,16 @@ awaited_take(struct rmq *mq, struct awaited *a)
 	return taken;
 }
 
-/* The fastest reply has waited least for a queue or a busy broker. */
+/*
+ * The fastest reply has waited least for a busy broker.  Those to channel.open and channel.close do not count, because
+ * a pooling proxy sends them itself.  The others can all be held up behind a declaration that waits for its queue.
+ */
 int64_t
 rmq_answer_time(const struct rmq *mq)
 {
-	int64_t tcp = mq->connection.transport.round_trip;
+	enum { DECLARE_MS = 250 };
+	int64_t tcp = mq->connection.transport.round_trip, most = mq->open_took + DECLARE_MS;
+	int64_t took = mq->fastest_reply < most ? mq->fastest_reply : most;
 
-	return mq->fastest_reply != SESSION_NEVER && mq->fastest_reply > tcp ? mq->fastest_reply : tcp;
+	return mq->fastest_reply != SESSION_NEVER && took > tcp ? took : tcp;
 }

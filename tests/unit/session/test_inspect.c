@@ -285,23 +285,39 @@ test_idle_quorum_queue(void **state)
 	peer_close(&p);
 }
 
-static void
-test_slow_declaration_is_no_round_trip(void **state)
+/* Only channel.open is answered at once. */
+static int64_t
+answer_time_after(int64_t ms)
 {
 	struct peer p;
+	int64_t answer_time;
 
-	(void)state;
 	peer_listen(&p, &(struct rmq_config){ .heartbeat = 3600000 });
 	rmq_declare_queue(p.mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND });
 	rmq_consume(p.mq, &(struct rmq_consumer){ .queue = "q", .prefetch = 1 });
 	accept_session(&p);
 	peer_turns(&p);
-	peer_wait(&p, 8000);
+	peer_wait(&p, ms);
 	report(&p, 1, 0, 0);
 	peer_consumed(&p, "c0");
 	peer_event(&p, RMQ_READY);
-	assert_in_range(rmq_answer_time(p.mq), 0, 4000);
+	answer_time = rmq_answer_time(p.mq);
 	peer_close(&p);
+	return answer_time;
+}
+
+static void
+test_slow_declaration_is_no_round_trip(void **state)
+{
+	(void)state;
+	assert_in_range(answer_time_after(8000), 0, 4000);
+}
+
+static void
+test_reply_of_a_pooling_proxy_is_no_round_trip(void **state)
+{
+	(void)state;
+	assert_in_range(answer_time_after(20), 20, 4000);
 }
 
 static void
@@ -511,6 +527,7 @@ main(void)
 		cmocka_unit_test(test_channel_limit),
 		cmocka_unit_test(test_idle_quorum_queue),
 		cmocka_unit_test(test_slow_declaration_is_no_round_trip),
+		cmocka_unit_test(test_reply_of_a_pooling_proxy_is_no_round_trip),
 		cmocka_unit_test(test_idle_without_acks),
 		cmocka_unit_test(test_idle_single_active_consumer),
 		cmocka_unit_test(test_idle_stream),
