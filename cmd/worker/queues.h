@@ -23,7 +23,6 @@ struct worker_queue {
 	struct copies	 copies;
 	bool		 created;	/* by this worker, and not yet warned of */
 	bool		 passed_over;	/* it was reported to deliver nothing to this worker */
-	bool		 lost_undelivered;	/* a connection was lost before its first delivery from it */
 	struct autodelete autodelete;
 
 	/* See worker/backlog.h. */

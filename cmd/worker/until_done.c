@@ -53,18 +53,18 @@ void
 until_done_lost(struct worker *w)
 {
 	for (unsigned i = 0; i < w->nqueues; i++)
-		w->queues[i].lost_undelivered = !rmq_window(w->mq, i).may_owe;
+		if (rmq_window(w->mq, i).may_owe)
+			return;
+	w->until_done.owed_until = w->link.heard_at + EMPTY_NODE_DOWN;
 }
 
 /* While the broker takes the lost connection for alive, it counts its subscription among the other consumers. */
 bool
-until_done_is_owed(struct worker *w, unsigned queue, uint32_t others)
+until_done_is_owed(struct worker *w, struct rmq_window window, uint32_t others)
 {
-	struct rmq_window window = rmq_window(w->mq, queue);
-	bool may_owe = window.may_owe || w->queues[queue].lost_undelivered;
-	int64_t wait_ms = w->link.heard_at + EMPTY_NODE_DOWN - rmq_now();
+	int64_t wait_ms = (window.may_owe ? w->link.heard_at + EMPTY_NODE_DOWN : w->until_done.owed_until) - rmq_now();
 
-	if (!may_owe || (window.owed == 0 && others == 0) || wait_ms <= 0)
+	if ((window.owed == 0 && others == 0) || wait_ms <= 0)
 		return false;
 	if (!w->until_done.told_owed)
 		tool_warn("the lost connection may still hold jobs; waiting up to %" PRId64 " s for them to return",

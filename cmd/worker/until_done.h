@@ -11,6 +11,7 @@
  * - In a queue that delays by itself, or in retry queues that the user may not look at.  There the worker waits until
  *   its own retries are due, and for the longest delay after each connect, to cover those of earlier workers.
  * - With a lost connection that the broker has not noticed yet.  The worker waits a limited time for a redelivery.
+ *   If that connection had delivered nothing yet, no redelivery is proof, so it waits while there are other consumers.
  */
 #ifndef WORKER_UNTIL_DONE_H
 #define WORKER_UNTIL_DONE_H
@@ -27,12 +28,13 @@ struct until_done {
 	bool	 wanted;
 	bool	 told_waiting, told_owed;
 	int64_t	 next_round_at;
+	int64_t	 owed_until;	/* after a connection that was lost before its first delivery */
 };
 
 void	until_done_ask(struct worker *w, int64_t now);	/* at each round, before the work queues are counted */
 bool	until_done_has_retries(struct worker *w, const struct worker_queue *q);	/* by the answers to that */
 void	until_done_lost(struct worker *w);		/* after a lost connection */
-bool	until_done_is_owed(struct worker *w, unsigned queue, uint32_t others);	/* of an empty queue */
+bool	until_done_is_owed(struct worker *w, struct rmq_window window, uint32_t others);	/* of an empty queue */
 bool	until_done_is_settled(struct worker *w);	/* after a round that found nothing */
 int64_t	until_done_given_up(const struct worker *w);
 void	until_done_report(const struct worker *w);	/* where those jobs are */

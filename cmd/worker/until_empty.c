@@ -51,7 +51,7 @@ is_empty(struct worker *w, unsigned i, const struct rmq_event *e)
 		empty_warn_unknown(e, q->name);
 	if (verdict != EMPTY_YES && verdict != EMPTY_OWED)
 		return false;
-	return !w->until_done.wanted || !(until_done_has_retries(w, q) || until_done_is_owed(w, i, e->others));
+	return !w->until_done.wanted || !(until_done_has_retries(w, q) || until_done_is_owed(w, window, e->others));
 }
 
 static void

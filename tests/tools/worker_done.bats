@@ -131,14 +131,24 @@ strand_retry() {
 }
 
 # bats test_tags=slow
-@test "it waits for a half-open connection that was lost before its first delivery" {
+@test "it waits for a half-open connection that was lost before its first delivery, also after a second loss" {
 	put held
+	spawn second /usr/bin/python3 -S "$tests/faults/proxy.py"
+	await 5 test -s second.out
 	spawn_proxy --reset held
-	spawn w worker -u "$through$past$vhost" -q "$queue" --until-done ./job
+	spawn w worker -u "$through,127.0.0.1:$(<second.out)$past$vhost" -q "$queue" --until-done ./job
 	await_log '^worker: the lost connection may still hold jobs' w.err
+	put gated
+	await 10 test -e started
+	kill -KILL "$second_pid"
+	await 30 eval '[ "$(grep -c reconnected w.err)" -eq 2 ]'
+	touch go
+	await 10 grep -qx gated log
+	sleep 3 # A worker that was done would end within two seconds.
+	run ! gone "$w_pid"
 	kill -KILL "$proxy_pid"
 	expect_status 0 w
-	[ "$(<log)" = held ]
+	grep -qx held log
 }
 
 @test "an end before that is status 1" {
