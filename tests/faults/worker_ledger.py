@@ -7,8 +7,7 @@ usage: worker_ledger.py QUEUE RETRY-TYPE JOBS KILLS WORKERS BROKER-KILLS
 The queues of `worker --setup' for QUEUE are there.  JOBS messages are
 published.  A third of them fail twice, one in seventeen always; WORKERS workers run, and one of them
 after the other is killed with SIGKILL and replaced, BROKER-KILLS times the broker instead
-(scripts/broker kill and start).  Then the work may end in peace.  The command that workers run is
-this file too: `worker_ledger.py --job LOG' notes what it gets and how it ends.
+(scripts/broker kill and start).  Then the work may end in peace.
 """
 
 import collections
@@ -27,23 +26,19 @@ from killed_broker import BROKER, PEACE, connect
 
 OPTIONS = ["--attempts", "4", "--delays", "100ms,1s", "--hold", "0.2"]
 
+# Sleeps, so that kills find it running, and appends the number of a job that succeeds to the file $0.
+JOB = """
+read -r number kind
+sleep 0.$((2 + number % 3))
+case $kind.$AMQP_ATTEMPT in poison.* | twice.[12]) echo "cannot do $number" >&2; exit 1 ;; esac
+echo "$number" >>"$0"
+"""
+
 
 def kind(number):
     if number % 17 == 0:
         return "poison"
     return "twice" if number % 3 == 0 else "good"
-
-
-def job(log):
-    """Note what was done, in one write."""
-    body = sys.stdin.read()
-    attempt = int(os.environ["AMQP_ATTEMPT"])
-    fd = os.open(log, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
-    time.sleep(random.uniform(0, 0.05))
-    number, what = body.split()
-    if what == "poison" or (what == "twice" and attempt < 3):
-        sys.exit(f"cannot do {number}")
-    os.write(fd, f"{number}\n".encode())
 
 
 def publish(queue, jobs):
@@ -57,7 +52,7 @@ def publish(queue, jobs):
 
 
 def spawn(queue, log, errors):
-    command = ["worker", "-q", queue, "-P", "2", "--wait=60", *OPTIONS, sys.executable, __file__, "--job", log]
+    command = ["worker", "-q", queue, "-P", "2", "--wait=60", *OPTIONS, "sh", "-c", JOB, log]
     return subprocess.Popen(command, stdin=subprocess.DEVNULL, stderr=errors, start_new_session=True)
 
 
@@ -172,9 +167,6 @@ def main(queue, jobs, kills, workers, broker_kills):
         sys.exit(f"ledger: failed; the workers ended with {statuses}")
 
 
-if sys.argv[1:2] == ["--job"]:
-    job(sys.argv[2])
-else:
-    logging.disable()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("ledger: ended"))
-    main(*sys.argv[1:])
+logging.disable()
+signal.signal(signal.SIGTERM, lambda *_: sys.exit("ledger: ended"))
+main(*sys.argv[1:])
