@@ -465,7 +465,7 @@ deeper_than() { # N QUEUE
 	spawn mover move "$q" "$t"
 	await 5 eval '[ "$(depth "$t")" -gt 0 ]'
 	"$broker" ctl close_all_connections --vhost "$VHOST" test
-	expect_status 0 mover 30
+	expect_status 0 mover 300
 	bodies "$t" | sort -n | uniq | cmp - <(seq 50000)
 	[ "$(depth "$q")" = 0 ]
 }

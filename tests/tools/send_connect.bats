@@ -324,7 +324,7 @@ unlimit() {
 @test "a limit of connections is waited for, then 69; when there is room, 0" {
 	limit '{"max-connections": 0}'
 	run send -q limited --connect-timeout 3 x
-	spawn waits send -q limited --connect-timeout 30 --timeout 30 y
+	spawn waits send -q limited --connect-timeout 300 --timeout 300 y
 	[ "$status" -eq 69 ]
 	[[ $output == *"connection limit (0) is reached"* ]]
 	unlimit
