@@ -132,7 +132,9 @@ class Workloads:
 
     def restore(self, lane):
         lane.add("prepare", "must receive -q $q --until-empty -J >backup")
-        return f"send -J --restore -f backup --rate 30 {SENDING}", "0"
+        # A classic queue can be unroutable while its node is down, and only a sender that names it retries then.
+        target = "-q $q" if lane.queue_type == "classic" else "--restore"
+        return f"send -J {target} -f backup --rate 30 {SENDING}", "0"
 
     def counts(self, count):
         """Questions about a queue that nobody touches. Each answer is right or says that it is unknown."""
