@@ -265,7 +265,7 @@ hold_redelivered() {
 	spawn busy worker -q "$queue" --resident ./job
 	await 60 have_started 1 long
 	sleeps "$busy_pid"
-	holds 500 "$queue"
+	await 60 holds 500 "$queue" # Without a peer, the worker keeps its surplus for five minutes.
 	rm gate
 	await 60 have_started 600 late
 }
