@@ -28,6 +28,13 @@ send_mixed() { # COUNT LOWEST
 	seq "$1" | jq -c "{payload: tostring, properties: {priority: ($2 + . % (10 - $2))}}" | send -J -q "$q"
 }
 
+# A quorum queue's last count can overtake the delivery of the first arrival, and then leaves that one out.
+discarded_and_left_50() { # COUNT
+	local ready=50
+	[[ $kind != *quorum ]] || ready='@(49|50)'
+	[[ $output == "move: discarded $1 messages of queue '$q'; "$ready" still ready and not examined" ]]
+}
+
 @test "a peek prints no later arrival, and a repeated one every old message" {
 	for kind in "${kinds[@]}"; do
 		q=$q.x
@@ -47,7 +54,7 @@ send_mixed() { # COUNT LOWEST
 		[ "$(move --dry-run --discard --filter 'body~*1' "$q" | wc -l)" -eq 10 ]
 		await_depth 30 100 "$q"
 		run -0 with_arrivals 50 '' move --discard --filter 'body~*1'
-		[ "$output" = "move: discarded 10 messages of queue '$q'; 50 still ready and not examined" ]
+		discarded_and_left_50 10
 		await_depth 30 140 "$q"
 	done
 }
@@ -67,7 +74,7 @@ send_mixed() { # COUNT LOWEST
 		q=$q.x
 		fill "$q" 100 $kind
 		run -0 with_arrivals 50 '' move --discard --filter 'body~*'
-		[ "$output" = "move: discarded 100 messages of queue '$q'; 50 still ready and not examined" ]
+		discarded_and_left_50 100
 	done
 }
 
