@@ -4,7 +4,6 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 #include <wchar.h>
 
 #include <rmq.h>
@@ -61,7 +60,7 @@ add_value(struct rmq_buffer *to, const json_t *value)
 
 /* To be freed. */
 static char *
-cell(const json_t *worker, const struct column *c)
+cell(const json_t *worker, const struct column *c, bool for_people)
 {
 	struct rmq_buffer text = { 0 };
 	char *safe;
@@ -73,7 +72,7 @@ cell(const json_t *worker, const struct column *c)
 	}
 	if (text.len == 0)
 		add(&text, "-", 1);
-	safe = check(escape_for(isatty(STDOUT_FILENO), text.data, text.len));
+	safe = check(escape_for(for_people, text.data, text.len));
 	rmq_buffer_free(&text);
 	return safe;
 }
@@ -97,7 +96,7 @@ measure(int *widths, const json_t *answers)
 		widths[c] = width(columns[c].heading);
 	json_array_foreach(answers, i, worker)
 		for (int c = 0; c < COLUMNS; c++) {
-			text = cell(worker, &columns[c]);
+			text = cell(worker, &columns[c], true);
 			if (width(text) > widths[c])
 				widths[c] = width(text);
 			free(text);
@@ -139,7 +138,7 @@ print_worker(FILE *f, const json_t *worker, const int *widths)
 	json_t *command;
 
 	for (int c = 0; c < COLUMNS; c++) {
-		text = cell(worker, &columns[c]);
+		text = cell(worker, &columns[c], widths != NULL);
 		print_cell(f, text, c, widths != NULL ? widths[c] : 0);
 		free(text);
 	}
