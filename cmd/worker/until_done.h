@@ -11,7 +11,8 @@
  * - In a queue that delays by itself, or in retry queues that the user may not look at.  There the worker waits until
  *   its own retries are due, and for the longest delay after each connect, to cover those of earlier workers.
  * - With a lost connection that the broker has not noticed yet.  The worker waits a limited time for a redelivery.
- *   If that connection had delivered nothing yet, no redelivery is proof, so it waits while there are other consumers.
+ *   If that connection had delivered nothing yet, a redelivery proves nothing, so the worker waits for that time while
+ *   there are other consumers.
  */
 #ifndef WORKER_UNTIL_DONE_H
 #define WORKER_UNTIL_DONE_H
