@@ -30,9 +30,8 @@ send_mixed() { # COUNT LOWEST
 
 # A quorum queue's last count can overtake the delivery of the first arrival, and then leaves that one out.
 discarded_and_left_50() { # COUNT
-	local ready=50
-	[[ $kind != *quorum ]] || ready='@(49|50)'
-	[[ $output == "move: discarded $1 messages of queue '$q'; "$ready" still ready and not examined" ]]
+	local before="move: discarded $1 messages of queue '$q'; " after=' still ready and not examined'
+	[[ $output == "${before}50$after" || ($kind == *quorum && $output == "${before}49$after") ]]
 }
 
 @test "a peek prints no later arrival, and a repeated one every old message" {
