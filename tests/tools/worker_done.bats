@@ -70,7 +70,7 @@ finishes_retries() { # TYPE
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=harm
 @test "it ends within two seconds of the last job, also on a distant broker" {
 	need_steady_broker
 	worker --setup -q "$queue"
