@@ -109,12 +109,13 @@ judge() {
 @test "--judge has no more time than the message, and none of its processes stays" {
 	judge j 'echo $$ >pid; sleep 600 & echo $! >child; wait'
 	for none in '' --none; do
-		run -1 expect $none -W 2 -e "$x" --judge ./j -- send -e "$x" -r a hello
-		[ "$output" = 'expect: timed out after 2 s: the judge is still running, and has decided on 0 messages' ]
+		run -1 expect $none -W "$while_it_lasts" -e "$x" --judge ./j -- send -e "$x" -r a hello
+		[ "$output" = "expect: timed out after $while_it_lasts s: the judge is still running, and has decided on 0 messages" ]
 		gone "$(<pid)"
 		await_end "$(<child)"
+		rm pid child
 	done
-	spawn e expect -W 600 -e "$x" --judge ./j -- sh -c "rm pid; send -e $x -r a hello"
+	spawn e expect -W 600 -e "$x" --judge ./j -- send -e "$x" -r a hello
 	await 10 test -s pid
 	kill -TERM "$e_pid"
 	expect_status 143 e
