@@ -96,9 +96,11 @@ describe(char *text, size_t size, const struct rmq_event *e)
 	else if ((int64_t)e->messages < messages)
 		snprintf(text, size, "has %" PRIu32 " of %" PRId64 " message%s", e->messages, messages,
 		    plural((uint64_t)messages));
-	else
+	else if ((int64_t)e->consumers < consumers)
 		snprintf(text, size, "has %" PRIu32 " of %" PRId64 " consumer%s", e->consumers, consumers,
 		    plural((uint64_t)consumers));
+	else
+		snprintf(text, size, "seems empty");	/* the next poll verifies it */
 }
 
 /* The line has no name in it, which could be too long. */

@@ -97,6 +97,7 @@ outlasts_retries() { # FAILURES JOB-SECS WORKER-OPTION...
 	touch finish
 	expect_status 0 waiter 30
 	[[ $(<waiter.out) =~ $'\r'\ +$'\r'$ ]]
+	run -1 grep -q ' of .* consumer' waiter.out
 }
 
 # The broker's slow answer of two zeros is what it also gives for a queue without a leader.
