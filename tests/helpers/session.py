@@ -21,7 +21,7 @@ import time
 import tty
 
 SHOWN = "# => "
-PROGRESS = r"\r[0-9]+ [a-z]+,[^\r\n]*\r(\r *\r)?"  # where it takes longer than a second
+PROGRESS = r"\r([0-9]+ [a-z]+,|waiting: )[^\r\n]*\r(\r *\r)?"  # where it takes longer than a second
 CREATED = r"[a-z_ -]+: created (queue|exchange) '.*'"  # depends on what ran before, so a page may omit it
 SUMMARY = r"[a-z_ -]+: sent [0-9]+ (byte|message)s? to .*"
 PATIENCE = 20
