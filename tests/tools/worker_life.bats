@@ -80,7 +80,7 @@ supervise() {
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	: >supervisor.out
-	WATCHDOG_USEC=200000 WATCHDOG_PID=1 worker -q "$queue" -W 500ms true
+	WATCHDOG_USEC=200000 WATCHDOG_PID=1 worker -q "$queue" -W 3 true
 	await_log STOPPING supervisor.out
 	run ! grep WATCHDOG=1 supervisor.out
 }
@@ -244,7 +244,7 @@ eight_jobs() {
 	run -77 take_one --username=nobody-here cat
 	run -69 worker --url=amqp://127.0.0.1:1 --connect-timeout=1 -c 1 cat
 	AMQP_URL=$BROKER_URL await_depth 10 1 "$queue"
-	QUEUE=$queue.empty run -1 take_one -W 1 cat
+	QUEUE=$queue.empty run -1 take_one -W 4 cat
 	[ "$output" = "worker: created queue '$queue.empty'
 worker: no message arrived" ]
 }
