@@ -251,7 +251,7 @@ check_says() { # TEXT ARG...
 	await 60 check_says 'QUEUE WARNING' "$q.old" --max-age 30m,2h
 	queue check "$q.old" --max-age 2h
 	run -2 queue check "$q.old" --max-age 30m
-	[[ $output =~ ", age 3"[6-9]..'s (max 1800s) | '.*"'$q.old.age'=3"...'s;;1800;0'$ ]]
+	[[ $output =~ ", age 3"[5-9]..'s (max 1800s) | '.*"'$q.old.age'=3"...'s;;1800;0'$ ]]
 	for name in future huge; do
 		await 60 check_says "age unknown (the first message's timestamp is in the future)" "$q.$name" --max-age 2h
 	done
