@@ -94,6 +94,7 @@ without_leader() { # BREAK MEND
 }
 
 @test "a stopped classic queue is an outage, not a missing queue" {
+	need_steady_broker
 	queue declare "$q"
 	queue declare --queue-type=quorum "$q.other"
 	send -q "$q.other" other

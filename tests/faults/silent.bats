@@ -14,6 +14,7 @@ load ../broker
 setup_file() { new_vhost; }
 
 setup() {
+	need_steady_broker
 	q=silent_$BATS_TEST_NUMBER
 	cd "$BATS_TEST_TMPDIR" || return
 	queue declare "$q"

@@ -306,6 +306,7 @@ while True:
 
 # bats test_tags=slow
 @test "what does not come is 1" {
+	need_steady_broker
 	queue declare "$q"
 	send -q "$q" one
 	run -1 queue wait --empty --timeout 1 "$q"
