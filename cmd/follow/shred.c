@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See shred.h. */
 
+#include <sys/param.h>
+
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -47,7 +49,7 @@ is_live_inode(const struct candidate *c, const struct segments *segments)
 	    c->file.info.size >= newest->seen.size;
 }
 
-/* A segment that was skipped, as history or as shredded, proves nothing. */
+/* The head of a segment proves nothing if it was skipped, as history or as shredded. */
 static bool
 may_have_random_records(const struct scan *scan, const struct segments *segments)
 {
@@ -58,12 +60,34 @@ may_have_random_records(const struct scan *scan, const struct segments *segments
 		return true;
 	TAILQ_FOREACH(s, segments, link) {
 		const struct fingerprint *fp = &s->fingerprint;
-		bool skipped = fp->tail.len == 0 && s->confirmed.offset > fp->head.offset;
+		bool from_start = fp->tail.len == 0 && s->confirmed.offset <= fp->head.offset;
 
-		if (!skipped && looks_random(&fp->head))
+		if (looks_random(from_start ? &fp->head : &fp->tail))
 			return true;
 	}
 	return TAILQ_EMPTY(segments);
+}
+
+/*
+ * Returns the offset of the text that follows the random bytes, but at least old_size.  That text may also be what
+ * shred has not reached yet, so a sample of it joins the fingerprint, and overwriting it causes another scan.
+ */
+static uint64_t
+skip_random_bytes(struct candidate *c, uint64_t old_size)
+{
+	uint64_t end = c->file.info.size;
+	struct sample block;
+
+	while (end > 0 && end >= old_size) {
+		block.offset = MAX((end - 1) / SAMPLE_SIZE * SAMPLE_SIZE, end > old_size ? old_size : 0);
+		block.len = (size_t)(end - block.offset);
+		if (logfile_read(&c->file, block.bytes, block.len, block.offset) != (ssize_t)block.len ||
+		    looks_random(&block))
+			break;
+		c->fingerprint.tail = block;
+		end = block.offset;
+	}
+	return MAX(end, old_size);
 }
 
 void
@@ -79,7 +103,7 @@ shred_exclude(struct scan *scan, const struct segments *segments)
 		checked = true;
 		if (is_live_inode(c, segments)) {
 			c->shredded = true;
-			c->sent = c->file.info.size;
+			c->sent = skip_random_bytes(c, segment_newest(segments)->seen.size);
 		} else if (c != scan->live) {
 			c->shredded = true;
 			c->is_new = false;

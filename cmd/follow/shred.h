@@ -10,7 +10,7 @@
 
 #include "follow/scan.h"
 
-/* Marks new candidates as shredded.  The live one stays new, from its present end; the others are closed. */
+/* Marks new candidates as shredded.  The live one stays new, after its random bytes; the others are closed. */
 void	shred_exclude(struct scan *scan, const struct segments *segments);
 /* true: a file may be being shredded and is still too short to tell; scan again.  See rewrite_detect() for the time. */
 bool	shred_in_progress(const struct scan *scan, const struct segments *segments, int64_t deferred_at);

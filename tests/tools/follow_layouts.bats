@@ -495,6 +495,40 @@ shredded="holds random bytes, as after shred; they are not sent"
 	queue_has
 }
 
+@test "lines that follow a shred are sent, also if the sender sees both at once" {
+	seq 500 >app.log
+	quietly_once
+	shred --exact app.log
+	seq 501 1000 >>app.log
+	run -0 once
+	[[ $output == *"send: warning: 'app.log' $shredded"* ]]
+	for n in 1001 1002; do
+		shred app.log
+		echo "$n" >>app.log
+		once
+	done
+	# shellcheck disable=SC2046
+	queue_has $(seq 1002)
+}
+
+@test "a log that the sender sees in the middle of a shred is not sent" {
+	overwrite() { random_bytes "$1" "$2" | dd of=app.log conv=notrunc status=none; } # COUNT PASS
+	seq 3000 >app.log
+	quietly_once
+	overwrite 8192 1
+	run -0 once
+	[[ $output == *"send: warning: 'app.log' $shredded"* ]]
+	# The end of the first pass fills the last block.
+	overwrite 16384 1
+	once
+	overwrite 16384 2
+	once
+	echo 3001 >>app.log
+	quietly_once
+	# shellcheck disable=SC2046
+	queue_has $(seq 3001)
+}
+
 @test "an archive that is shredded before its turn is not sent" {
 	echo 1 >app.log
 	quietly_once
