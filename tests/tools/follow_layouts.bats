@@ -479,15 +479,17 @@ shredded="holds random bytes, as after shred; they are not sent"
 }
 
 @test "files that are shredded while they are followed are not sent, but what is appended is" {
+	# A pass over two bytes that ends with a newline by chance is a line like any other.
+	random_bytes 100000 | tr -d '\n\0' >noise
 	echo 1 >app.log
 	start
 	arrives 1
 	mv app.log app.log.1
 	echo 2 >app.log
 	arrives 2
-	shred app.log.1
+	shred --random-source=noise app.log.1
 	await_log "'app.log.1' $shredded" sender.err
-	shred app.log
+	shred --random-source=noise app.log
 	await_log "'app.log' $shredded" sender.err
 	echo 3 >>app.log
 	arrives 3
