@@ -12,7 +12,11 @@
 
 #include "follow/shred.h"
 
-enum { BYTE_VALUES = UCHAR_MAX + 1, SETTLE_SECONDS = 2 };
+enum {
+	BYTE_VALUES = UCHAR_MAX + 1,
+	MIN_SAMPLE = 128,	/* fewer random bytes can pass for text */
+	SETTLE_SECONDS = 2
+};
 
 static bool
 is_control(unsigned char byte)
@@ -49,7 +53,7 @@ is_live_inode(const struct candidate *c, const struct segments *segments)
 	    c->file.info.size >= newest->seen.size;
 }
 
-/* The head of a segment proves nothing if it was skipped, as history or as shredded. */
+/* A segment that was skipped, as history or as shredded, proves nothing. */
 static bool
 may_have_random_records(const struct scan *scan, const struct segments *segments)
 {
@@ -60,9 +64,9 @@ may_have_random_records(const struct scan *scan, const struct segments *segments
 		return true;
 	TAILQ_FOREACH(s, segments, link) {
 		const struct fingerprint *fp = &s->fingerprint;
-		bool from_start = fp->tail.len == 0 && s->confirmed.offset <= fp->head.offset;
+		bool skipped = s->shredded || (fp->tail.len == 0 && s->confirmed.offset > fp->head.offset);
 
-		if (looks_random(from_start ? &fp->head : &fp->tail))
+		if (!skipped && looks_random(&fp->head))
 			return true;
 	}
 	return TAILQ_EMPTY(segments);
@@ -79,7 +83,9 @@ skip_random_bytes(struct candidate *c, uint64_t old_size)
 	struct sample block;
 
 	while (end > 0 && end >= old_size) {
-		block.offset = MAX((end - 1) / SAMPLE_SIZE * SAMPLE_SIZE, end > old_size ? old_size : 0);
+		block.offset = (end - 1) / SAMPLE_SIZE * SAMPLE_SIZE;
+		if (end >= old_size + MIN_SAMPLE)	/* shred --exact does not fill the last block */
+			block.offset = MAX(block.offset, old_size);
 		block.len = (size_t)(end - block.offset);
 		if (logfile_read(&c->file, block.bytes, block.len, block.offset) != (ssize_t)block.len ||
 		    looks_random(&block))

@@ -531,6 +531,31 @@ shredded="holds random bytes, as after shred; they are not sent"
 	queue_has $(seq 3001)
 }
 
+@test "a few bytes of padding from shred are not taken for text" {
+	seq 1040 >app.log
+	quietly_once
+	{ random_bytes 4093 && printf pad; } >app.log
+	once
+	echo 1041 >>app.log
+	quietly_once
+	# shellcheck disable=SC2046
+	queue_has $(seq 1041)
+}
+
+@test "a shredded rotated file stays unsent when the shredded log goes on" {
+	echo 1 >app.log
+	quietly_once
+	mv app.log app.log.1
+	echo 2 >app.log
+	quietly_once
+	shred app.log.1 app.log
+	for n in 3 4; do
+		echo "$n" >>app.log
+		once
+	done
+	queue_has 1 2 3 4
+}
+
 @test "an archive that is shredded before its turn is not sent" {
 	echo 1 >app.log
 	quietly_once
@@ -545,9 +570,9 @@ shredded="holds random bytes, as after shred; they are not sent"
 	grep -q "app.log.1.gz" sender.err
 }
 
-@test "a log of random records is sent whole" {
+@test "a log of random records is sent whole, also if it ends with text" {
 	record() { random_bytes 2000 "$1" | tr -d '\n' && echo; }
-	record 1 >app.log
+	{ record 1 && seq 500; } >app.log
 	quietly_once
 	mv app.log app.log.2
 	await 5 eval 'record 2 >app.log.1 && [ app.log.1 -nt app.log.2 ]'
