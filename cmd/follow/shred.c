@@ -53,7 +53,7 @@ is_live_inode(const struct candidate *c, const struct segments *segments)
 	    c->file.info.size >= newest->seen.size;
 }
 
-/* A segment that was skipped, as history or as shredded, proves nothing. */
+/* Skipped bytes prove nothing, so history does not count, and a shredded segment only by what was read later. */
 static bool
 may_have_random_records(const struct scan *scan, const struct segments *segments)
 {
@@ -64,9 +64,9 @@ may_have_random_records(const struct scan *scan, const struct segments *segments
 		return true;
 	TAILQ_FOREACH(s, segments, link) {
 		const struct fingerprint *fp = &s->fingerprint;
-		bool skipped = s->shredded || (fp->tail.len == 0 && s->confirmed.offset > fp->head.offset);
+		bool skipped = fp->tail.len == 0 && s->confirmed.offset > fp->head.offset;
 
-		if (!skipped && looks_random(&fp->head))
+		if (!skipped && looks_random(s->shredded ? &fp->tail : &fp->head))
 			return true;
 	}
 	return TAILQ_EMPTY(segments);

@@ -581,6 +581,21 @@ shredded="holds random bytes, as after shred; they are not sent"
 	receive -q "$q" --until-empty | cmp - <(cat app.log.2 app.log.1 app.log)
 }
 
+@test "random records that follow a shred count as the log's own" {
+	record() { random_bytes 2000 "$1" | tr -d '\n' && echo; }
+	echo 1 >app.log
+	quietly_once
+	shred app.log
+	once
+	record 1 >>app.log
+	quietly_once
+	mv app.log app.log.2
+	await 5 eval 'record 2 >app.log.1 && [ app.log.1 -nt app.log.2 ]'
+	echo text >app.log
+	quietly_once
+	receive -q "$q" --until-empty | cmp - <(echo 1 && record 1 && cat app.log.1 app.log)
+}
+
 @test "log4j's numbered files: a generation that is skipped is named, another instance's log is not" {
 	write_later() { await 5 eval "echo $1 >$2 && [ $2 -nt $3 ]"; }
 	echo 1 >app.log
