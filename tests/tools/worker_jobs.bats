@@ -456,3 +456,13 @@ split_login() {
 	await_log '^141$' inherited
 	await_log '^0$' redirected
 }
+
+@test "a dead letter names the time limit that its job exceeded, before the job's last words" {
+	local limit='command did not end within 1 s (--job-timeout)'
+	worker --setup -q "$queue" --attempts 1
+	put silent talks
+	run -1 worker -q "$queue" --attempts 1 --job-timeout 1 -P 2 -c 2 -I {} -- \
+		sh -c '[ "$1" = silent ] || { trap "exit 0" TERM; echo begun >&2; }; sleep 100 & wait' sh {}
+	receive -q "$queue.dead" -c 2 -W 60 -F '%s: %{x-last-error}\n' | sort >got
+	printf '%s\n' "silent: $limit" "talks: $limit\\nbegun" | cmp - got
+}

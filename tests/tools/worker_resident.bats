@@ -110,7 +110,7 @@ dead_headers() { # N JQ-FILTER
 	run -0 "${resident[@]}" --job-timeout 1 --kill-after 0.1 --until-empty sh -c 'trap "" TERM
 		while read -r id m; do case $m in *slow*) sleep 600 ;; esac; echo "$id 0" >&3; done'
 	[[ $output == *'command did not end within 1 s'* ]]
-	[ "$(dead_headers 1 '."x-last-signal"[]')" = 9 ]
+	[ "$(dead_headers 1 '"\(."x-last-signal"[]) \(."x-last-error")"')" = '9 command did not end within 1 s (--job-timeout)' ]
 }
 
 @test "a handler that cannot start stops the worker and harms no message" {

@@ -41,5 +41,5 @@ result_explain(struct result result, int64_t timeout_ms, char *text, size_t size
 	else if (result.reason == REASON_PROTOCOL)
 		snprintf(text, size, "handler gave no valid answer");
 	else
-		snprintf(text, size, "command did not end within %.3g s", (double)timeout_ms / 1000);
+		snprintf(text, size, "command did not end within %.10g s", (double)timeout_ms / 1000);
 }

@@ -173,6 +173,17 @@ set_number(struct copy *c, const char *name, enum rmq_type type, int64_t number)
 	c->good = c->good && rmq_table_set_integer(c->headers, name, type, number, c->error);
 }
 
+/* The signal that ended a command does not tell that it ran out of time. */
+static void
+set_timeout_error(struct copy *c, struct result result, const char *said)
+{
+	char why[64], text[sizeof why + TAIL_SIZE + 32];
+
+	result_explain(result, policy_options.job_timeout, why, sizeof why);
+	snprintf(text, sizeof text, "%s (--job-timeout)%s%s", why, said != NULL ? "\\n" : "", said != NULL ? said : "");
+	set(c, "x-last-error", RMQ_STRING, text);
+}
+
 static void
 set_end(struct copy *c, struct result result, const struct failure *f)
 {
@@ -180,7 +191,9 @@ set_end(struct copy *c, struct result result, const struct failure *f)
 		set_number(c, "x-last-signal", RMQ_INT32, result.code);
 	else if (result_has_status(result))
 		set_number(c, "x-last-exit", RMQ_INT32, result.code);
-	if (f->said != NULL)
+	if (result.reason == REASON_TIMEOUT)
+		set_timeout_error(c, result, f->said);
+	else if (f->said != NULL)
 		set(c, "x-last-error", RMQ_STRING, f->said);
 	if (f->delay == POLICY_DEAD)
 		set(c, "x-dead-reason", RMQ_STRING, f->reason);

@@ -11,7 +11,7 @@
  *	x-later				how often it was put off
  *	x-first-failed-at, x-last-failed-at
  *	x-last-exit or x-last-signal	how the command ended
- *	x-last-error			the end of its standard error
+ *	x-last-error			the time limit, if it exceeded that; the end of its standard error
  *	x-dead-reason			attempts, exit or timeout; for the dead
  *	x-origin-user-id, x-origin-expiration
  *					what the copy itself must not have
