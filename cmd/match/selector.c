@@ -64,6 +64,12 @@ selector_parse(struct selector *s, const char *text, size_t len, bool fields_onl
 }
 
 void
+selector_init_nested(struct selector *s, const char *name)
+{
+	*s = (struct selector){ .name = match_allocated(strdup(name)) };
+}
+
+void
 selector_free(struct selector *s)
 {
 	free(s->name);
@@ -179,12 +185,15 @@ root_length(const struct selector *s, const struct rmq_table *headers)
 	return longest;
 }
 
-static struct selector_value
-get_from_header(struct selector *s, const struct rmq_properties *p, size_t root_len)
+struct selector_value
+selector_get_nested(struct selector *s, const struct rmq_properties *p)
 {
+	size_t root_len = p != NULL && !rmq_table_has(p->headers, s->name) ? root_length(s, p->headers) : 0;
 	struct path_position start;
 	struct rmq_bytes text;
 
+	if (root_len == 0)
+		return (struct selector_value){ SELECTED_NOTHING };
 	if (root_len != s->root.len) {
 		s->root.len = 0;
 		match_append(&s->root, s->name, root_len);
@@ -204,7 +213,6 @@ static struct selector_value
 get_field(struct selector *s, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
 	struct rmq_bytes text = field_text(&s->field, p, d);
-	size_t root_len;
 
 	if (text.data != NULL)
 		return get_scalar(s, &s->field, p, text);
@@ -212,9 +220,7 @@ get_field(struct selector *s, const struct rmq_properties *p, const struct rmq_d
 		text = header_json(s, p->headers, s->field.header);
 		return (struct selector_value){ SELECTED_STRUCTURE, text, text };
 	}
-	if ((root_len = root_length(s, p->headers)) > 0)
-		return get_from_header(s, p, root_len);
-	return (struct selector_value){ SELECTED_NOTHING };
+	return selector_get_nested(s, p);
 }
 
 static void

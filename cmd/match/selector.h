@@ -64,12 +64,15 @@ size_t	selector_span(const char *text, const char *delimiters);
  * fields_only, every name is that of a property or header.
  */
 const char *selector_parse(struct selector *selector, const char *text, size_t len, bool fields_only);
+void	selector_init_nested(struct selector *selector, const char *name);	/* only for selector_get_nested() */
 void	selector_free(struct selector *selector);
 opt_set	selector_set_list;	/* struct selector_list: replaced by FIELD[,FIELD...] */
 
 /* Borrows from the message, and from the selector until its next use.  The properties may be NULL. */
 struct selector_value selector_get(struct selector *selector, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
+/* Likewise, but selects nothing unless the name is a path into a header, which is then in `root'. */
+struct selector_value selector_get_nested(struct selector *selector, const struct rmq_properties *properties);
 /*
  * For a message without the field: whether it has one that differs only in case, separators or a leading dot.  With
  * `typos', any name that would be suggested counts too, until some message has had the field.

@@ -3,11 +3,12 @@
 
 #include <stdlib.h>
 
-#include "message/field.h"
+#include "match/selector.h"
 #include "message/properties.h"
 #include "move/change.h"
+#include "tool/tool.h"
 
-static struct field	*gone;
+static struct selector	*gone;
 static size_t		 ngone;
 
 static opt_set add_unset, unset_expiration;
@@ -21,15 +22,16 @@ const struct opt opt_unset[] = {
 static const char *
 add_unset(const struct opt *o, char *arg)
 {
-	struct field *more = reallocarray(gone, ngone + 1, sizeof *more);
+	struct selector *more = reallocarray(gone, ngone + 1, sizeof *more);
 	const char *wrong;
 
 	(void)o;
 	if (more == NULL)
 		return opt_no_memory;
 	gone = more;
-	wrong = field_find(&gone[ngone], arg);
-	if (wrong == NULL && !field_can_go(&gone[ngone]))
+	selector_init_nested(&gone[ngone], arg);
+	wrong = field_find(&gone[ngone].field, arg);
+	if (wrong == NULL && !field_can_go(&gone[ngone].field))
 		wrong = "not a header or property";
 	ngone += wrong == NULL;
 	return wrong;
@@ -47,7 +49,15 @@ unset_expiration(const struct opt *o, char *arg)
 bool
 change_copy(struct rmq_properties *p, struct rmq_table *headers)
 {
-	for (size_t i = 0; i < ngone; i++)
-		field_remove(&gone[i], p, headers);
+	for (size_t i = 0; i < ngone; i++) {
+		struct selector *s = &gone[i];
+
+		if (!s->warned && selector_get_nested(s, p).text.data != NULL) {
+			tool_warn("warning: --unset cannot remove '%s', which is a part of the header '%s'; "
+			    "it removes only whole headers", s->name, s->root.data);
+			s->warned = true;
+		}
+		field_remove(&s->field, p, headers);
+	}
 	return properties_change(p);
 }

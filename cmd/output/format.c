@@ -9,6 +9,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "match/selector.h"
 #include "output/format.h"
 #include "output/syslog.h"
 #include "output/terminal.h"
@@ -75,6 +76,12 @@ get_field(struct format *f, const struct format_piece *p, const struct received 
 {
 	(void)f;
 	*text = field_text(&p->field, r->properties, r->delivery);
+	if (text->data == NULL && p->nested != NULL) {
+		struct selector_value value = selector_get_nested(p->nested, r->properties);
+
+		if (value.kind != SELECTED_STRUCTURE)
+			*text = value.text;
+	}
 	return true;
 }
 
@@ -175,6 +182,9 @@ compile_name(struct compiler *c, struct format_piece *p, const char *name)
 	c->out[len] = '\0';
 	if (field_find(&p->field, c->out) != NULL)
 		return complain(c, "unknown", c->in, (size_t)(name + len + 1 - c->in));
+	if ((p->nested = malloc(sizeof *p->nested)) == NULL)
+		return complain(c, "out of", "memory", 6);
+	selector_init_nested(p->nested, c->out);
 	p->letter = &named;
 	c->out += len + 1;
 	c->in = name + len + 1;
@@ -284,6 +294,11 @@ format_compile(struct format *f, const char *spec, char *why, size_t size)
 void
 format_free(struct format *f)
 {
+	for (size_t i = 0; i < f->npieces; i++) {
+		if (f->pieces[i].nested != NULL)
+			selector_free(f->pieces[i].nested);
+		free(f->pieces[i].nested);
+	}
 	free(f->pieces);
 	free(f->text);
 	rmq_buffer_free(&f->json);

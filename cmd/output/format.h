@@ -20,6 +20,7 @@
 struct format_piece {
 	const struct format_letter *letter;	/* NULL: text */
 	struct field	 field;		/* of some letters */
+	struct selector	*nested;	/* of %{NAME} */
 	size_t		 width;		/* at least: blanks before it, */
 	bool		 left;		/* or behind */
 	const char	*text;

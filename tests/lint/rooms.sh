@@ -23,7 +23,7 @@ cmd/connect         process loop message tool
 cmd/settle          connect loop message tool
 cmd/tap             connect loop message tool
 cmd/input           message tool
-cmd/output          loop message tool
+cmd/output          match loop message tool
 cmd/spool/store     message tool
 cmd/spool           spool/store connect loop message tool
 cmd/follow          input tool

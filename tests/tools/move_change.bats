@@ -118,3 +118,28 @@ bodies() { receive -q "$1" --until-empty; }
 	bodies "$q" >left
 	sed -n 's/.*"payload":"\([0-9]*\)".*}$/\1/p' kept.* | cat - left | sort -nu | cmp - <(seq 20000)
 }
+
+@test "--unset warns once about a path into a header, and removes a header with the whole name" {
+	seq 2 | send -l -q "$q" -H 'app:json={"attempts":3}'
+	run -0 move --unset app.attempts --unset app.absent "$q" "$t"
+	[ "$output" = "move: warning: --unset cannot remove 'app.attempts', which is a part of the header 'app'; it removes only whole headers" ]
+	queue purge "$t"
+	send -q "$q" -H 'app:json={"attempts":3}' -H app.attempts=7 x
+	run -0 move --unset app.attempts "$q" "$t"
+	[ -z "$output" ]
+	[ "$(receive -q "$t" -c 1 -F %h)" = '{"app":{"attempts":3}}' ]
+}
+
+@test "a format follows a path into a header as a filter does, unless a header has the whole name" {
+	# shellcheck disable=SC2016 # a type tag
+	local headers=(-H 'app:json={"attempts":3,"tags":["a b"],"id":{"$int16":5}}' -H 'text={"k":"v"}')
+	local format='%{app.attempts}|%{app.tags[0]}|%{app.id}|%{text.k}|%{app.tags}|%{app.absent}|%{header:app.attempts}\n'
+	send -q "$q" "${headers[@]}" x
+	send -q "$q" "${headers[@]}" -H app.attempts=7 x
+	send -q "$q" x
+	diff <(receive -q "$q" -c 3 -F "$format" 2>&1) - <<-'EOF'
+		3|a b|5|v|||
+		7|a b|5|v|||7
+		||||||
+	EOF
+}
