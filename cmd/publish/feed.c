@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* From the input to the session. */
 
+#include <sys/param.h>
+
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -23,6 +25,20 @@ either(const char *name, struct rmq_bytes other)
 	return name != NULL ? rmq_bytes(name) : other;
 }
 
+/* The parser advises -l for objects that are not envelopes, but that needs one object on each line. */
+static bool
+refuse_envelope(const struct input *in, struct rmq_bytes record, struct rmq_error *why)
+{
+	static const char advice[] = "use -l";
+	size_t len = strlen(why->text), at = len - MIN(len, strlen(advice));
+
+	if (strcmp(why->text + at, advice) == 0 && in->delimiter == '\n' &&
+	    (in->splitter.in_array || memchr(record.data, '\n', record.len) != NULL))
+		snprintf(why->text + at, sizeof why->text - at, "pipe the input through jq -c %s and %s",
+		    in->splitter.in_array ? "'.[]'" : ".", advice);
+	return false;
+}
+
 /* The record becomes the message that it describes. */
 static bool
 open_envelope(struct sender *s, struct rmq_bytes record, struct rmq_error *why)
@@ -31,7 +47,7 @@ open_envelope(struct sender *s, struct rmq_bytes record, struct rmq_error *why)
 	struct rmq_message *m = &s->message;
 
 	if (!rmq_envelope_parse(env, record.data, record.len, why))
-		return false;
+		return refuse_envelope(&s->in, record, why);
 	if (!restore_envelope(env, s->target->exchange, s->target->routing_key, &m->original, why))
 		return false;
 	if (env->body.len > (size_t)input_options.max_message)

@@ -98,6 +98,18 @@ as_notepad() { printf '\xef\xbb\xbf' && sed 's/$/\r/'; }
 	[[ ${lines[0]} == *": unknown member 'id'; if these are not envelopes, use -l" ]]
 }
 
+@test "if they are in an array or on several lines, the advice begins with jq" {
+	printf '[\n  {"id": 1},\n  {"id": 2}\n]\n' >array
+	run -65 work-publish -q "$q" -J -f array
+	[[ ${lines[0]} == *"to send each line as a message, pipe the input through jq -c '.[]' and use -l" ]]
+	jq -c '.[]' array | work-publish -q "$q" -l
+	queue_has '{"id":1}' '{"id":2}'
+	run -65 send -q "$q" -J <<<'[{"id":1,"payload":"x"}]'
+	[[ ${lines[0]} == *"if these are not envelopes, pipe the input through jq -c '.[]' and use -l" ]]
+	run -65 send -q "$q" -J < <(jq '.[]' array)
+	[[ ${lines[0]} == *", pipe the input through jq -c . and use -l" ]]
+}
+
 rabtap_message() { # BODY
 	jq -n --arg q "$q" --arg body "$1" '{Headers: {n: 5}, ContentType: "text/plain", ContentEncoding: "",
 		DeliveryMode: 2, Priority: 0, CorrelationID: "c", ReplyTo: "", Expiration: "", MessageID: "",
