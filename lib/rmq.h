@@ -66,7 +66,10 @@ unsigned	 rmq_attempts(const struct rmq *mq);	/* to connect, including the curre
  */
 bool		 rmq_hint(const struct rmq *, struct rmq_hint *);
 const char	*rmq_server_product(const struct rmq *mq);	/* "RabbitMQ"; "" if unknown */
-const char	*rmq_server_version(const struct rmq *);	/* "4.3.6"; "" before it is known */
+const char	*rmq_server_version(const struct rmq *);	/* of that product, for messages: "4.3.6", or "" */
+/* RMQ_VERSION() of RabbitMQ.  0: unknown, as with any other product, which may be a proxy for any release. */
+unsigned	 rmq_server_release(const struct rmq *mq);
+bool		 rmq_server_is_foreign(const struct rmq *mq);	/* it is known to be a broker other than RabbitMQ */
 const char	*rmq_cluster_name(const struct rmq *mq);	/* "" if unknown; known even if the login fails */
 const char	*rmq_user(const struct rmq *mq);		/* login name of the first URI */
 

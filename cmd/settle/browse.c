@@ -134,12 +134,12 @@ describe(struct rmq *mq, const struct rmq_delivery *d, bool returned)
 	if (!rmq_decode_properties(mq, d, &p, &error))
 		return out;
 	out.min_priority = out.max_priority = p.priority;
-	if (type != RMQ_QUEUE_CLASSIC && version_reaches(mq, 4, 3))
+	if (type != RMQ_QUEUE_CLASSIC && (rmq_server_release(mq) == 0 || version_reaches(mq, 4, 3)))
 		out.max_priority = p.has & RMQ_HAS_PRIORITY ? p.priority : QUORUM_PRIORITY;
 	else if (type == RMQ_QUEUE_QUORUM)
 		out.max_priority = p.priority > QUORUM_PRIORITY && version_reaches(mq, 4, 0);
 	if (type == RMQ_QUEUE_QUORUM)
-		out.min_priority = out.max_priority;
+		out.min_priority = rmq_server_release(mq) != 0 ? out.max_priority : 0;
 	return out;
 }
 

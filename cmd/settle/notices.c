@@ -54,8 +54,9 @@ notices_requeued(struct notices *n)
 	if (n->counting == NULL || n->warned_limit || !wear_nack_counts(n->mq))
 		return;
 	n->warned_limit = true;
-	tool_warn("warning: queue '%s' counts each requeue, and drops messages if its delivery limit is below %" PRId64
-	    "; state the limit with --delivery-limit", n->counting, wear_threshold());
+	tool_warn("warning: queue '%s' counts each requeue%s, and drops messages if its delivery limit is below "
+	    "%" PRId64 "; state the limit with --delivery-limit", n->counting,
+	    rmq_server_release(n->mq) == 0 ? " before RabbitMQ 4.3" : "", wear_threshold());
 }
 
 void

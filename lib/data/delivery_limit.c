@@ -9,9 +9,8 @@
 #define ARGUMENT "x-delivery-limit"
 
 bool
-delivery_limit_adapt(struct rmq_table *arguments, const char *version, struct rmq_error *e)
+delivery_limit_adapt(struct rmq_table *arguments, unsigned release, struct rmq_error *e)
 {
-	unsigned release = rmq_parse_version(version);
 	const amqp_field_value_t highest = { .kind = AMQP_FIELD_KIND_I64, .value.i64 = INT32_MAX };
 	struct rmq_buffer text = { 0 };
 	bool negative;
@@ -27,10 +26,8 @@ delivery_limit_adapt(struct rmq_table *arguments, const char *version, struct rm
 }
 
 bool
-delivery_limit_is_harmful(const struct rmq_table *arguments, const struct rmq_refusal *refusal, const char *version)
+delivery_limit_is_harmful(const struct rmq_table *arguments, const struct rmq_refusal *refusal, unsigned release)
 {
-	unsigned release = rmq_parse_version(version);
-
 	return release != 0 && release < RMQ_VERSION(4, 0) && !rmq_table_has(arguments, ARGUMENT) &&
 	    strcmp(refusal->argument, ARGUMENT) == 0 && refusal->current[0] == '-';
 }

@@ -9,12 +9,12 @@
 #include <rmq_data.h>
 
 /*
- * Removes a negative limit from queue arguments (may be NULL) if this broker would misread it.  If its version is
- * unknown, the limit becomes one that is never reached.  False: no memory.
+ * Removes a negative limit from queue arguments (may be NULL) if this broker would misread it.  If its release is
+ * unknown (0), the limit becomes one that is never reached.  False: no memory.
  */
-bool	delivery_limit_adapt(struct rmq_table *arguments, const char *version, struct rmq_error *e);
+bool	delivery_limit_adapt(struct rmq_table *arguments, unsigned release, struct rmq_error *e);
 /* True if a declaration without a limit was refused because the existing queue has such a misread one. */
 bool	delivery_limit_is_harmful(const struct rmq_table *arguments, const struct rmq_refusal *refusal,
-	    const char *version);
+	    unsigned release);
 
 #endif

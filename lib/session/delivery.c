@@ -67,18 +67,17 @@ fetched(struct rmq *mq, const amqp_basic_get_ok_t *ok, const struct content_head
 
 /*
  * Before 4.2, RabbitMQ returns each mandatory message for a direct reply-to address, although it delivers it.
- * https://www.rabbitmq.com/docs/direct-reply-to
+ * Such a return therefore proves nothing if the release is unknown.  https://www.rabbitmq.com/docs/direct-reply-to
  */
 static bool
-is_spurious(const struct returned *m, const char *version)
+is_spurious(const struct rmq *mq, const struct returned *m)
 {
 	static const char prefix[] = "amq.rabbitmq.reply-to.";
-	unsigned number = rmq_parse_version(version);
 
 	if (m->exchange.len > 0 || m->routing_key.len < sizeof prefix - 1 ||
 	    memcmp(m->routing_key.data, prefix, sizeof prefix - 1) != 0)
 		return false;
-	return number != 0 && number < RMQ_VERSION(4, 2);
+	return !rmq_server_is_foreign(mq) && rmq_server_release(mq) < RMQ_VERSION(4, 2);
 }
 
 static void
@@ -91,7 +90,7 @@ returned(struct rmq *mq, const amqp_basic_return_t *r, const struct content_head
 	};
 	struct record *record;
 
-	if (is_spurious(&m, mq->connection.server_version))
+	if (is_spurious(mq, &m))
 		return;
 	if ((record = publisher_returned(&mq->publisher, &m)) == NULL)
 		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: the broker returned a message that was not sent");

@@ -60,11 +60,11 @@ inspect_by_declare(const struct rmq *mq, const char *queue, amqp_queue_declare_t
 {
 	static char name[] = "x-queue-type";
 	static amqp_table_entry_t invalid_type = { { sizeof name - 1, name }, { .kind = AMQP_FIELD_KIND_BOOLEAN } };
-	unsigned version = rmq_parse_version(rmq_server_version(mq));
-	bool foreign = strcmp(rmq_server_product(mq), "LavinMQ") == 0;
+	unsigned version = rmq_server_release(mq);
+	bool foreign = rmq_server_is_foreign(mq);
 
 	*declare = (amqp_queue_declare_t){ .queue = text_to_amqp(queue), .durable = 1,
-	    .passive = foreign || version < RMQ_VERSION(3, 8), .arguments = { 1, &invalid_type } };
+	    .passive = version < RMQ_VERSION(3, 8), .arguments = { 1, &invalid_type } };
 	return foreign || (version != 0 && version < RMQ_VERSION(3, 10));
 }
 

@@ -45,6 +45,18 @@ rmq_server_version(const struct rmq *mq)
 	return mq->connection.server_version;
 }
 
+unsigned
+rmq_server_release(const struct rmq *mq)
+{
+	return mq->connection.server_release;
+}
+
+bool
+rmq_server_is_foreign(const struct rmq *mq)
+{
+	return strcmp(rmq_server_product(mq), "LavinMQ") == 0;
+}
+
 const char *
 rmq_cluster_name(const struct rmq *mq)
 {

@@ -26,7 +26,7 @@ send_queue(struct rmq *mq, struct step *s)
 
 	if (s->look_first && !awaited_ask(mq, AMQP_QUEUE_DECLARE_METHOD, &look, s))
 		return false;
-	if (!delivery_limit_adapt(s->arguments, mq->connection.server_version, &mq->error))
+	if (!delivery_limit_adapt(s->arguments, rmq_server_release(mq), &mq->error))
 		return session_failed(mq);
 	d.arguments = *table_amqp(s->arguments);
 	return awaited_ask(mq, AMQP_QUEUE_DECLARE_METHOD, &d, s);
@@ -180,7 +180,7 @@ differs(struct rmq *mq, struct step *s, const struct refusal *r)
 	const char *vital = s->kind == STEP_EXCHANGE ? "type" : "durable";
 
 	if (s->kind == STEP_QUEUE && !s->passive &&
-	    delivery_limit_is_harmful(s->arguments, &r->cause, mq->connection.server_version)) {
+	    delivery_limit_is_harmful(s->arguments, &r->cause, rmq_server_release(mq))) {
 		tell_difference(mq, s, r->text);	/* declared by an earlier release */
 		return s->passive = true;
 	}

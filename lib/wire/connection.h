@@ -53,6 +53,7 @@ struct connection {
 	bool			 blocked;
 	char			 blocked_reason[256];
 	char			 server_product[64], server_version[64], cluster_name[256];
+	unsigned		 server_release;	/* see rmq_server_release() */
 };
 
 void	connection_init(struct connection *, const struct rmq_config *);

@@ -119,7 +119,7 @@ on_start(struct connection *c, const amqp_connection_start_t *start)
 {
 	const char *mechanism = c->uri->external ? "EXTERNAL" : "PLAIN";
 	struct rmq_bytes product, version, cluster;
-	unsigned release = 0, needed = c->config->min_version;
+	unsigned needed = c->config->min_version;
 
 	if (start->version_major != 0 || start->version_minor != 9)
 		return connection_down(c, RMQ_PROTOCOL, 0, "the server speaks AMQP %u-%u, not 0-9",
@@ -128,11 +128,11 @@ on_start(struct connection *c, const amqp_connection_start_t *start)
 		return connection_down(c, RMQ_DENIED, 0, "cannot log in: the broker does not offer %s", mechanism);
 	if (table_string(&start->server_properties, "product", &product))
 		snprintf(c->server_product, sizeof c->server_product, "%.*s", RMQ_TEXT(product));
-	if (table_string(&start->server_properties, "version", &version)) {
+	if (table_string(&start->server_properties, "version", &version))
 		snprintf(c->server_version, sizeof c->server_version, "%.*s", RMQ_TEXT(version));
-		release = rmq_parse_version(c->server_version);
-	}
-	if (release != 0 && release < needed)
+	/* Commercial builds have a longer name, and the same version numbers. */
+	c->server_release = strstr(c->server_product, "RabbitMQ") != NULL ? rmq_parse_version(c->server_version) : 0;
+	if (c->server_release != 0 && c->server_release < needed)
 		return connection_down(c, RMQ_CONFIG, 0, "cannot %s: RabbitMQ %u.%u or newer is needed, and %s is %s",
 		    c->config->min_version_for, needed / RMQ_VERSION(1, 0), needed % RMQ_VERSION(1, 0), c->peer,
 		    c->server_version);

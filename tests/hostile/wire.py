@@ -40,7 +40,10 @@ def method(id, arguments=b"", channel=CHANNEL):
 BEAT = frame(HEARTBEAT, 0, b"")
 
 
-def start(mechanisms="PLAIN AMQPLAIN", properties=b"\x07versionS" + long("4.0.5"), version=(0, 9), channel=0):
+RABBITMQ = b"\x07productS" + long("RabbitMQ") + b"\x07versionS" + long("4.0.5")
+
+
+def start(mechanisms="PLAIN AMQPLAIN", properties=RABBITMQ, version=(0, 9), channel=0):
     return method(START, bytes(version) + long(properties) + long(mechanisms) + long("en_US"), channel)
 
 

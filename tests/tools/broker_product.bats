@@ -35,6 +35,7 @@ is_described() { # PRODUCT/VERSION TEXT JSON
 
 @test "what a broker does not report stays unknown" {
 	is_described RabbitMQ/0.0.0 'RabbitMQ 0.0.0' '["RabbitMQ", "0.0.0", null]'
+	is_described AMQProxy/3.1.3 'AMQProxy 3.1.3' '["AMQProxy", "3.1.3", null]'
 	is_described /3.9.13 'unknown product 3.9.13' '[null, "3.9.13", null]'
 	is_described RabbitMQ/ 'RabbitMQ of unknown version' '["RabbitMQ", null, null]'
 }

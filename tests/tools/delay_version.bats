@@ -37,11 +37,11 @@ teardown() { end_spawned; }
 }
 
 @test "3.10 and unknown versions are accepted" {
-	for product in RabbitMQ/{3.10.0,,0.0.0,unknown} LavinMQ/2.4.0; do
+	for product in RabbitMQ/{3.10.0,,0.0.0,unknown} LavinMQ/2.4.0 AMQProxy/3.1.3; do
 		spawn_proxy --product "$product"
 		send -u "$through$vhost" -q "$q" --delay 0 x
 		end_spawned
 		rm proxy.out
 	done
-	await_depth 30 5 "$q"
+	await_depth 30 6 "$q"
 }

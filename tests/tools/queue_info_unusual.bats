@@ -68,3 +68,10 @@ use_mock() { # STATE
 		soon says "$name" 'A listed consumer has exceeded its consumer timeout: the queue has taken its messages back'
 	done
 }
+
+@test "if neither a proxy nor the API reveals the broker's version, the report says so" {
+	queue declare q
+	spawn_proxy --product AMQProxy/3.1.3
+	use_mock shovel
+	AMQP_URL=$through$vhost says q "The broker's version is unknown, and so is its default delivery limit."
+}

@@ -19,10 +19,14 @@ peer_start(struct peer *p, const char *mechanisms)
 		.version_major = 0, .version_minor = 9, .mechanisms = peer_string(mechanisms),
 		.locales = peer_string("en_US"),
 	};
-	amqp_table_entry_t version = { peer_string("version"), { .kind = AMQP_FIELD_KIND_UTF8 } };
+	amqp_table_entry_t properties[] = {
+		{ peer_string("product"), { .kind = AMQP_FIELD_KIND_UTF8 } },
+		{ peer_string("version"), { .kind = AMQP_FIELD_KIND_UTF8 } },
+	};
 
-	version.value.value.bytes = peer_string(p->version != NULL ? p->version : "4.0.5");
-	start.server_properties = (amqp_table_t){ 1, &version };
+	properties[0].value.value.bytes = peer_string("RabbitMQ");
+	properties[1].value.value.bytes = peer_string(p->version != NULL ? p->version : "4.0.5");
+	start.server_properties = (amqp_table_t){ 2, properties };
 	peer_send(p, AMQP_CONNECTION_START_METHOD, &start);
 }
 

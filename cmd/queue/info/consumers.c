@@ -195,12 +195,12 @@ has_timed_out(const json_t *report, const json_t *row, const json_t *all)
 	double listed = (double)json_array_size(all), counted = row_number(row, "consumers");
 	bool suspect = false;
 
-	if (rmq_parse_version(text_member(report, "version")) < RMQ_VERSION(4, 3) ||
+	if ((objects_release() != 0 && objects_release() < RMQ_VERSION(4, 3)) ||
 	    row_number(report, "consumers") == 0 || info_has_type(report, "classic") || info_has_type(report, "stream"))
 		return json_false();
 	if (listed > 0 && counted >= listed)
 		return json_false();
-	if (listed == 0 || counted < 0 || row_number(report, "consumers") < listed)
+	if (objects_release() == 0 || listed == 0 || counted < 0 || row_number(report, "consumers") < listed)
 		return json_null();
 	for (size_t i = 0; i < json_array_size(all); i++) {
 		const json_t *channel = objects_channel(json_object_get(json_array_get(all, i), "channel_details"));

@@ -142,7 +142,7 @@ add_related(json_t *related, struct order_session *s, const char *name, const js
 	queue = row_json(&counts);
 	text_set(queue, "type", string_or_null(text_member(row, "type")));
 	text_set(queue, "held", row_count_json(counts.held));
-	info_add_settings(queue, row, rmq_server_version(s->mq));
+	info_add_settings(queue, row);
 	text_append(related, queue);
 }
 
@@ -216,6 +216,8 @@ explain_missing(json_t *report, const json_t *row, bool current, const struct rm
 		add_missing(report, "The broker counts more consumers than it lists: its statistics lag, or a "
 		    "cancelled consumer still holds messages.");
 	}
+	if (json_is_object(row) && objects_release() == 0)
+		add_missing(report, "The broker's version is unknown, and so is its default delivery limit.");
 	if (!current)
 		add_missing(report, e->count == RMQ_COUNT_UNKNOWN && e->code == 0 ? "AMQP reports no messages and no "
 		    "consumers, as it also does for an unavailable queue; 'queue stat' verifies that." :
@@ -263,8 +265,9 @@ report_on(struct order_session *s, const char *name, const json_t *row)
 	report = row_json(&counts);
 	text_set(report, "oldest_age_seconds", oldest_age(row, &counts));
 	add_identity(report, s, row);
+	objects_find_release(rmq_server_release(s->mq), json_is_object(row));
 	explain_missing(report, row, current, &e);
-	info_add_settings(report, row, rmq_server_version(s->mq));
+	info_add_settings(report, row);
 	alarms = json_is_object(row) ? fetch_alarms() : json_null();	/* before the rest can use up the time */
 	add_related_queues(report, s, json_is_object(row));
 	info_add_bindings(report, row);

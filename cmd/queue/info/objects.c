@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include <rmq.h>
+
 #include "management/lookup.h"
 #include "management/text.h"
 #include "queue/info/objects.h"
@@ -12,6 +14,7 @@
 
 static json_t	*queues, *exchanges, *bindings, *policies, *channels, *connections, *hidden_users;
 static bool	 statistics_enabled;
+static unsigned	 release;
 
 static json_t *
 cached(json_t **cache, const char *name, json_t *(*fetch)(const char *name))
@@ -146,4 +149,20 @@ json_t *
 objects_policy_definition(const char *resource, const char *name)
 {
 	return json_object_get(find_by_name(objects_policies(resource), name), "definition");
+}
+
+void
+objects_find_release(unsigned greeted, bool has_api)
+{
+	json_t *overview = greeted == 0 && has_api ?
+	    lookup_global("overview", NULL, "disable_stats=true&columns=rabbitmq_version") : NULL;
+
+	release = greeted != 0 ? greeted : rmq_parse_version(text_member(overview, "rabbitmq_version"));
+	json_decref(overview);
+}
+
+unsigned
+objects_release(void)
+{
+	return release;
 }

@@ -20,5 +20,8 @@ json_t	*objects_exchange(const char *name);
 json_t	*objects_bindings(const char *source_exchange);
 json_t	*objects_policies(const char *resource);	/* "policies" or "operator-policies" */
 json_t	*objects_policy_definition(const char *resource, const char *name);	/* NULL if unknown */
+/* RMQ_VERSION() of the broker, or 0.  If the greeting does not reveal it, as behind a proxy, the API is asked. */
+void	 objects_find_release(unsigned greeted, bool has_api);
+unsigned objects_release(void);
 
 #endif

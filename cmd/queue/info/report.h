@@ -12,7 +12,7 @@
 #include <stdbool.h>
 
 /* Sets "policy", "operator_policy" (false: none) and "settings", which maps names to a value and its source. */
-void	 info_add_settings(json_t *report, const json_t *row, const char *broker_version);
+void	 info_add_settings(json_t *report, const json_t *row);
 json_t	*info_setting(const json_t *report, const char *name);	/* the value, or NULL */
 bool	 info_setting_is(const json_t *report, const char *name, const char *value);
 bool	 info_knows_settings(const json_t *report);

@@ -99,7 +99,7 @@ policy_wins(const char *type, unsigned version, const char *name, const json_t *
 	if (argument == NULL || strcmp(type, "stream") == 0)
 		return true;
 	if (strcmp(type, "quorum") == 0 && (strcmp(name, "overflow") == 0 || strcmp(name, "delayed-retry-type") == 0 ||
-	    (strcmp(name, "expires") == 0 && version < RMQ_VERSION(4, 0))))
+	    (strcmp(name, "expires") == 0 && version != 0 && version < RMQ_VERSION(4, 0))))
 		return true;
 	return json_is_integer(policy) && json_is_integer(argument) && limit >= 0 && (limit < own || own < 0);
 }
@@ -125,7 +125,7 @@ policy_name(const json_t *row, const char *member, const char *resource)
 }
 
 void
-info_add_settings(json_t *report, const json_t *row, const char *broker_version)
+info_add_settings(json_t *report, const json_t *row)
 {
 	const char *type = text_member(row, "type"), *name;
 	json_t *settings = json_is_object(row) ? json_object() : json_null(), *value;
@@ -137,9 +137,9 @@ info_add_settings(json_t *report, const json_t *row, const char *broker_version)
 		if (strncmp(name, "x-", 2) == 0 && strcmp(name, "x-queue-type") != 0)
 			set(settings, name + 2, json_incref(value), "argument");
 	json_object_foreach(json_object_get(row, "effective_policy_definition"), name, value)
-		if (policy_wins(type, rmq_parse_version(broker_version), name, value, info_setting(report, name)))
+		if (policy_wins(type, objects_release(), name, value, info_setting(report, name)))
 			set(settings, name, json_incref(value), "policy");
-	if (strcmp(type, "quorum") == 0 && rmq_parse_version(broker_version) >= RMQ_VERSION(4, 0) &&
+	if (strcmp(type, "quorum") == 0 && objects_release() >= RMQ_VERSION(4, 0) &&
 	    info_setting(report, "delivery-limit") == NULL && !json_is_null(json_object_get(report, "policy")))
 		set(settings, "delivery-limit", json_integer(DEFAULT_DELIVERY_LIMIT), "default");
 }

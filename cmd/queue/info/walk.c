@@ -68,14 +68,14 @@ match_binding(const char *type, const json_t *binding, struct walk_key key)
 
 /* A queue's counts and settings in the form of a report.  It is cached in the row, since fates borrow its names. */
 static const json_t *
-describe_queue(const struct walk *w, json_t *row)
+describe_queue(json_t *row)
 {
 	struct row counts = row_from_api(text_member(row, "name"), row);
 	json_t *queue = json_object_get(row, "report");
 
 	if (queue == NULL) {
 		text_set(row, "report", queue = row_json(&counts));
-		info_add_settings(queue, row, text_member(w->report, "version"));
+		info_add_settings(queue, row);
 	}
 	return queue;
 }
@@ -84,7 +84,7 @@ static struct fate
 enter_queue(struct walk *w, const struct hop *from, const char *name)
 {
 	bool is_origin = strcmp(name, text_member(w->report, "queue")) == 0;
-	unsigned version = rmq_parse_version(text_member(w->report, "version"));
+	unsigned version = objects_release();
 	json_t *row = objects_queue(name);
 	const json_t *queue, *full;
 
@@ -97,7 +97,7 @@ enter_queue(struct walk *w, const struct hop *from, const char *name)
 		return (struct fate){ FATE_ANY, FATE_UNKNOWN_QUEUE, name };
 	if (info_has_type(row, "stream") && !from->at_least_once && version != 0 && version < RMQ_VERSION(3, 12))
 		return (struct fate){ FATE_DROPPED, FATE_OLD_STREAM, name };
-	queue = is_origin ? w->report : describe_queue(w, row);
+	queue = is_origin ? w->report : describe_queue(row);
 	full = info_is_full(queue, row);
 	if (!json_is_false(full))
 		return (struct fate){ FATE_ANY, json_is_true(full) ? FATE_FULL : FATE_UNKNOWN_QUEUE, name };

@@ -102,17 +102,15 @@ policy_native_works(const struct rmq *mq)
 {
 	if (version_reaches(mq, 4, 3))
 		return true;
-	tool_warn("--retry-type=native needs RabbitMQ 4.3 or later, this broker is %s", rmq_server_version(mq));
+	tool_warn("--retry-type=native needs RabbitMQ 4.3 or later, this broker is %s",
+	    rmq_server_release(mq) != 0 ? rmq_server_version(mq) : "not known to be that; -v shows what it reports");
 	return false;
 }
 
-/* Other products have version numbers of their own, which are lower. */
 bool
 policy_quorum_works(const struct rmq *mq)
 {
-	unsigned version = rmq_parse_version(rmq_server_version(mq));
-
-	return version < RMQ_VERSION(3, 0) || version >= RMQ_VERSION(3, 10);
+	return rmq_server_release(mq) == 0 || version_reaches(mq, 3, 10);
 }
 
 bool
