@@ -43,7 +43,7 @@ teardown() { [ -z "${fresh:-}" ] || "$tests/../.ci/root" drop "$fresh"; }
 }
 
 @test "a fresh root makes a release that passes its check, with a Ninja that dpkg does not know" {
-	fresh=$("$tests/../.ci/root" make) || skip 'no fresh root'
+	fresh=$("$tests/../.ci/root" make --host) || skip 'no fresh root'
 	cp unoptimised "$fresh/"
 	"$tests/../.ci/root" run "$fresh" env CMAKE_C_COMPILER_LAUNCHER=/unoptimised sh -ec '
 		scripts/bootstrap
