@@ -15,6 +15,7 @@ tests=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 broker=$tests/../scripts/broker
 PATH=${RMQ_BIN:-$tests/../build/dev/bin}:$PATH
 spawned=()
+least_wait=60
 
 # LeakSanitizer guesses the size of a loaded library's thread-local storage from its address, and crashes with status 1
 # if that is 16 bytes into a page.
@@ -76,9 +77,16 @@ await() { # SECS COMMAND...
 	poll "$@" || return
 }
 
+# For a case about a deadline: run await, await_log, await_end, await_depth, await_consumers or expect_status with its
+# limit as given. Choose one well below what the program would take if it ignored the deadline.
+strictly() { # HELPER ARG...
+	local least_wait=0
+	"$@"
+}
+
 # Reading a FIFO that nobody writes is a pause without a new process.
 poll() { # SECS COMMAND...
-	local secs=$(($1 > 60 ? $1 : 60))
+	local secs=$(($1 > least_wait ? $1 : least_wait))
 	local end=$((SECONDS + secs))
 	shift
 	until "$@"; do
@@ -258,13 +266,15 @@ on_small_disk() { # MOUNT-OPTIONS WORDS [ARG...]
 }
 
 # A depth counts ready messages. 0 does not say that they are done: a consumer or a retry queue may have them.
-depth() { peer depth "$@"; }                     # QUEUE
-await_depth() { peer await-depth "$@"; }         # SECS N QUEUE
-await_consumers() { peer await-consumers "$@"; } # SECS N QUEUE
-declare_queue() { peer declare "$@"; }           # QUEUE [ARGUMENTS [OPTIONS]]
-drop() { peer drop "$@"; }                       # QUEUE...
-publish_pika() { peer publish "$@"; }            # EXCHANGE KEY BODY [PROPERTIES]
-get_pika() { peer get "$@"; }                    # QUEUE [N]
+depth() { peer depth "$@"; }                      # QUEUE
+await_depth() { await_count depth "$@"; }         # SECS N QUEUE
+await_consumers() { await_count consumers "$@"; } # SECS N QUEUE
+declare_queue() { peer declare "$@"; }            # QUEUE [ARGUMENTS [OPTIONS]]
+drop() { peer drop "$@"; }                        # QUEUE...
+publish_pika() { peer publish "$@"; }             # EXCHANGE KEY BODY [PROPERTIES]
+get_pika() { peer get "$@"; }                     # QUEUE [N]
+
+await_count() { peer "await-$1" $(($2 > least_wait ? $2 : least_wait)) "${@:3}"; } # WHAT SECS N QUEUE
 
 # Publish a task for each body to the queue $queue.
 # shellcheck disable=SC2154 # set by the file

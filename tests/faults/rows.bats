@@ -124,7 +124,7 @@ spawn_sender() { # ARG...
 	spawn sender send -u "$through$vhost" -q "$q" -l -f file --rate 5000 --heartbeat 1 --retry-time 1 --report report
 	await 5 holds 500 "$q"
 	kill -STOP "$proxy_pid"
-	expect_status 75 sender 15
+	strictly expect_status 75 sender 15
 	[ "$(reported status)" = 75 ]
 	[ "$(reported in_doubt)" -gt 0 ]
 }

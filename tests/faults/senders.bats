@@ -92,7 +92,7 @@ holds_all() { # N QUEUE
 	sleep 1
 	kill -0 "$sender_pid"
 	kill -TERM "$sender_pid"
-	expect_status 75 sender 2
+	strictly expect_status 75 sender 5
 	exec 7>&-
 	alarm off
 }

@@ -72,8 +72,7 @@ def await_queue(channel, queue, end):
 
 
 def await_count(channel, name, secs, count, queue):
-    secs = max(float(secs), 60)  # a busy machine is slow
-    end = time.monotonic() + secs
+    end = time.monotonic() + float(secs)
     channel = await_queue(channel, queue, end)
     while True:
         seen = getattr(passive(channel, queue), name)

@@ -445,7 +445,7 @@ deeper_than() { # N QUEUE
 	await 10 deeper_than 0 "$q-jam"
 	kill -TERM "$mover_pid"
 	signal_again TERM "$mover_pid"
-	expect_status 75 mover
+	strictly expect_status 75 mover 5
 	grep -qx 'move: interrupted again: some messages may be in both places' mover.err
 }
 

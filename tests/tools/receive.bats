@@ -264,7 +264,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	kill -TERM "$stuck_pid"
 	await_consumers 5 0 "$q"
 	signal_again TERM "$stuck_pid"
-	expect_status 75 stuck 5
+	strictly expect_status 75 stuck 5
 	grep -q '^receive: interrupted again: messages that were printed may be delivered again$' stuck.err
 }
 

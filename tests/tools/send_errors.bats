@@ -160,7 +160,7 @@ refuse_port=amqp://127.0.0.1:1
 	await_log 'its node is down; retrying$' "$BATS_TEST_TMPDIR/sender.err"
 	kill -TERM "$sender_pid"
 	signal_again TERM "$sender_pid"
-	expect_status 75 sender
+	strictly expect_status 75 sender 5
 	grep -qx 'send: interrupted before everything was confirmed' "$BATS_TEST_TMPDIR/sender.err"
 }
 
@@ -244,7 +244,7 @@ refuse_port=amqp://127.0.0.1:1
 	spawn sender send -u $refuse_port x
 	await 5 catches_signals "$sender_pid"
 	kill -TERM "$sender_pid"
-	expect_status 143 sender 2
+	strictly expect_status 143 sender 5
 }
 
 @test "a hang-up that was ignored stays ignored" {

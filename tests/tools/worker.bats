@@ -450,7 +450,7 @@ worker: cannot run ./job: Permission denied" ]
 	kill -TERM "$w_pid"
 	await_consumers 10 0 "$queue"
 	signal_again TERM "$w_pid"
-	expect_status 75 w
+	strictly expect_status 75 w 15
 	all_gone pid
 	[ "$(cat w.err)" = \
 		"worker: terminating running commands (interrupted again); their messages are requeued" ]
@@ -466,7 +466,7 @@ worker: cannot run ./job: Permission denied" ]
 	await_consumers 10 0 "$queue"
 	signal_again TERM "$w_pid"
 	SECONDS=0
-	expect_status 75 w
+	strictly expect_status 75 w 15
 	[ "$SECONDS" -ge 4 ]
 	all_gone pid
 	[ "$(depth "$queue")" -eq 1 ]
@@ -477,7 +477,7 @@ worker: cannot run ./job: Permission denied" ]
 	spawn w worker -q "$queue" --grace 200ms sh -c 'echo $$ >pid; exec sleep 100'
 	await 10 lines_are 1 . pid
 	kill -TERM "$w_pid"
-	expect_status 75 w
+	strictly expect_status 75 w 15
 	await 5 gone "$(cat pid)"
 	[ "$(cat w.err)" = \
 		"worker: terminating running commands (--grace has expired); their messages are requeued" ]

@@ -159,7 +159,7 @@ note='paste -s -d " " >>log'
 	spawn w worker -q "$queue" --batch 3 --grace 0 sh -c "$note; exec sleep 60"
 	await 30 lines_are 1 log
 	kill -TERM "$w_pid"
-	expect_status 75 w 20
+	strictly expect_status 75 w 20
 	[ "$(depth "$queue")" -eq 3 ]
 }
 

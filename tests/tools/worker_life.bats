@@ -217,7 +217,7 @@ eight_jobs() {
 @test "SIGTERM twice with eight jobs: 75, no child left, and all of them are back" {
 	eight_jobs
 	signal_again TERM "$w_pid"
-	expect_status 75 w
+	strictly expect_status 75 w 15
 	await 5 none_alive pids
 	[ ! -e ended ]
 	[ "$(depth "$queue")" -eq 20 ]

@@ -242,7 +242,7 @@ output_waits() {
 	kill -TERM "$w_pid"
 	await_consumers 10 0 "$queue"
 	signal_again TERM "$w_pid"
-	expect_status 75 w
+	strictly expect_status 75 w 25
 	exec 8>&-
 	[ "$(depth "$queue")" -eq 1 ]
 }

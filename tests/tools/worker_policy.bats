@@ -380,7 +380,7 @@ with --delivery-limit" ]
 	spawn w worker -q "$queue" -P 2 sh -c 'read -r x; [ "$x" != long ] || exec sleep 60; test -e healed'
 	await_log "10 different messages failed in a row: pausing" w.err
 	touch healed
-	await_log "a job succeeded; resuming at full speed" w.err 20
+	strictly await_log "a job succeeded; resuming at full speed" w.err 20
 }
 
 # bats test_tags=slow

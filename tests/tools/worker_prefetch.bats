@@ -103,7 +103,7 @@ lists_one_consumer() {
 	spawn worker worker -q "$queue" sh -c 'read -r x; echo "$x" >>done; [ "$x" != long ] || exec sleep 60'
 	await 60 grep -qs long "done"
 	# A later one may come before it, and where it came by an added consumer, the first one has one in hand.
-	await 20 eval '[ $(($(depth "$queue") + $(wc -l <done))) -ge 250 ]'
+	strictly await 20 eval '[ $(($(depth "$queue") + $(wc -l <done))) -ge 250 ]'
 }
 
 # After short ones, which are what something is taken ahead for.
@@ -167,7 +167,7 @@ short_ones_and_a_long_one() { # OPTION...
 	await 60 test -e begun
 	# shellcheck disable=SC2016
 	spawn two worker -q "$queue" sh -c 'read -r x; echo "$x $AMQP_ATTEMPT" >>log'
-	await 30 eval '[ "$(grep -csE "bad [2-9]" log)" -ge 8 ]'
+	strictly await 30 eval '[ "$(grep -csE "bad [2-9]" log)" -ge 8 ]'
 }
 
 @test "a worker that is to end sleeps until its last command has ended" {

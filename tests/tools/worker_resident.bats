@@ -166,7 +166,7 @@ dead_headers() { # N JQ-FILTER
 	spawn worker "${resident[@]}" --grace 0.1 "$handler"
 	await_log wait seen
 	kill -TERM "$worker_pid"
-	expect_status 75 worker
+	strictly expect_status 75 worker 15
 	await_depth 10 1 "$queue"
 }
 
