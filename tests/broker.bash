@@ -15,6 +15,7 @@ tests=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 broker=$tests/../scripts/broker
 PATH=${RMQ_BIN:-$tests/../build/dev/bin}:$PATH
 spawned=()
+spawned_errors=()
 least_wait=60
 
 # LeakSanitizer guesses the size of a loaded library's thread-local storage from its address, and crashes with status 1
@@ -143,6 +144,7 @@ spawn() { # NAME COMMAND...
 	env --default-signal=INT,QUIT "$@" </dev/null \
 		>"$BATS_TEST_TMPDIR/$name.out" 2>"$BATS_TEST_TMPDIR/$name.err" 3>&- &
 	spawned+=($!)
+	spawned_errors+=("$BATS_TEST_TMPDIR/$name.err")
 	printf -v "${name}_pid" %s $!
 	await 5 is_itself $!
 }
@@ -185,11 +187,22 @@ spawn_proxy() { # ARG...
 	past=,${rest%%/*} vhost=/${rest#*/}
 }
 
-# For teardown: nothing that a test spawned may outlive it.
+# A program that crashed shows only as a wait that ran out, unless its standard error is printed too.
+show_errors() {
+	local file
+	printf '%s\n' "${spawned_errors[@]}" | sort -u | while read -r file; do
+		[[ -f $file && -s $file ]] || continue
+		echo "the end of ${file##*/}:"
+		tail -n 40 "$file" | cut -b -500 | sed 's/^/    /'
+	done
+}
+
+# For teardown: nothing that a test spawned may outlive it. Bats shows what this prints only if the case fails.
 end_spawned() {
 	[ ${#spawned[@]} -gt 0 ] || return 0
 	{ kill -KILL "${spawned[@]}" && wait "${spawned[@]}"; } 2>/dev/null || true
-	spawned=()
+	[ -n "${BATS_TEST_COMPLETED:-}" ] || show_errors >&2
+	spawned=() spawned_errors=()
 }
 
 # Let what was declared grow old enough to survive a SIGKILL of the broker. In its first moments a

@@ -12,6 +12,8 @@ setup() {
 	export LC_ALL=C
 }
 
+teardown() { end_spawned; }
+
 @test "a sender's warning and report keep UTF-8" {
 	run -67 send -e '' -K , <<<'tür ,1'
 	[[ ${lines[0]} == "send: warning: the routing key 'tür ' in line 1 "* ]]

@@ -15,6 +15,8 @@ setup() {
 	seq 3 | send -q "$q" -l
 }
 
+teardown() { end_spawned; }
+
 # The first goes at once, each other one a second after the one before.
 takes_two_seconds() { # COMMAND...
 	local begin
