@@ -259,13 +259,12 @@ hold_redelivered() {
 }
 
 # The limit grows with the round trip from 10 ms on, and a broker that other tests saturate is that slow.
+# bats test_tags=harm
 @test "little of a backlog that is all redelivered waits behind a long job" {
 	declare_limited 1
-	"${CC:-cc}" -D_GNU_SOURCE -shared -fPIC -o slow_clock.so "$tests/preload/slow_clock.c"
 	put quick{1..400} long late{1..600}
 	receive -q "$queue" --peek --until-empty >/dev/null
-	spawn busy LD_PRELOAD="$PWD/slow_clock.so" ASAN_OPTIONS="${ASAN_OPTIONS:-}:verify_asan_link_order=0" \
-		worker -q "$queue" --resident ./job
+	spawn busy worker -q "$queue" --resident ./job
 	await 60 have_started 1 long
 	sleeps "$busy_pid"
 	await 60 holds 500 "$queue" # Without a peer, the worker keeps its surplus for five minutes.
