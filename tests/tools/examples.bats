@@ -30,7 +30,8 @@ drop_all() {
 		tasks tasks.retry.1m tasks.dead old-orders failed-tasks failed invoices rpc_queue \
 		greetings numbers urgent checks tasks.retry.5s tasks.retry.30s tasks.retry.5m reminders.later reminders seen zipped \
 		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead shop.retry.{5s,30s,5m} \
-		pages bills bills.parked sales restored thumbs thumbs.dead thumbs.retry.{5s,30s,5m}
+		pages bills bills.parked sales restored thumbs thumbs.dead thumbs.retry.{5s,30s,5m} \
+		charges charges.failed sizes ledger ledger.tmp hung
 }
 
 teardown_file() { drop_all; }
@@ -67,6 +68,7 @@ make_files() {
 	mkdir outgoing
 	printf '#!/bin/sh\nread -r file; echo "resized $file"\n' >resize
 	printf '#!/bin/sh\ncat\n' >job
+	printf '#!/bin/sh\necho "$2 at $1"\n' >scale
 	printf '%s\n' '#!/bin/sh' \
 		"awk '{ for (b = 1; n < \$1; n++) { c = a + b; a = b; b = c } printf \"%d\", a }'" >fib
 	cat >place-order <<-'END'
@@ -83,7 +85,7 @@ make_files() {
 		echo "thumbnail of $1"
 	END
 	echo '[{"payload": "x", "properties": {"headers": {"eta": "undefined"}}, "message_count": 0}]' >dump.json
-	chmod +x run-tests resize job fib place-order check-order page-me thumbnail
+	chmod +x run-tests resize job fib place-order check-order page-me thumbnail scale
 }
 
 # --- where examples are ---------------------------------------------------------------------------
@@ -248,6 +250,11 @@ walk() { # PAGE
 	done
 }
 
+classic_ledger() {
+	queue declare ledger --queue-type classic
+	queue bind ledger amq.topic 'ledger.#'
+}
+
 @test "the recipes" {
 	command -v jq >/dev/null || skip "no jq"
 	printf '{"payload": "disk is %s", "received_at": %s}\n' slow 1795417200.250 gone 1795417203 >incident.json
@@ -260,11 +267,78 @@ walk() { # PAGE
 	echo pixels | tee "photos/été "{6..200}.jpg "backup/scan "{1..5}.jpg >/dev/null
 	touch "photos/scan "{1..5}.jpg
 	drop_all
+	classic_ledger
 	/usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md"
+	[ "$(cat ./*-*.png)" = $'16.jpg at 320\n16.jpg at 640\n17.jpg at 320' ]
 	diff <(printf 'thumbnail of %s\n' photos/* | sort) <(grep '^thumbnail of' thumbs.log | sort)
 	[ "$(receive -q rehearsal --until-empty)" = $'disk is slow\ndisk is gone' ]
 	[ "$(receive -q imported --until-empty -F '%s:%T ')" = 'one: two:1795417200 ' ]
 	drop_all
+}
+
+@test "the recipe for a quorum queue loses nothing while a publisher goes on" {
+	drop_all
+	classic_ledger
+	seq 1000 | send -l -e amq.topic -r ledger.old
+	spawn publisher bash -c 'for ((n = 1001; ; n++)); do
+		[ ! -e stop ] || break
+		echo "$n"
+		sleep 0.01
+	done | tee sent | send -l -e amq.topic -r ledger.new'
+	queue wait --messages 1001 -W 60 ledger
+	/usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'into a quorum queue'
+	touch stop
+	expect_status 0 publisher 60
+	send -e amq.topic -r ledger.last bound
+	queue declare ledger --queue-type quorum
+	run -67 queue stat ledger.tmp
+	receive -q ledger --until-empty -F '%r %s\n' >received
+	diff <({ seq -f 'ledger.old %.0f' 1000; sed 's/^/ledger.new /' sent; echo ledger.last bound; } | sort) \
+		<(sort -u received)
+	diff <(seq -f 'ledger.old %.0f' 1000) <(grep old received)
+}
+
+@test "the recipe for a quorum queue keeps the messages that a consumer holds" {
+	drop_all
+	classic_ledger
+	send -q ledger held
+	spawn holder worker -q ledger -p 1 --grace 0 -- sh -c 'touch started; exec sleep 600'
+	await 60 test -e started
+	run -1 /usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'into a quorum queue'
+	[[ $output == *'this ends with 78'* ]]
+	end_spawned
+	[ "$(receive -q ledger -c 1 -W 60)" = held ]
+}
+
+shows_address() { queue info hung | grep -oE '[0-9.]+:[0-9]+, user' | cut -d , -f 1 | grep . >address; }
+
+@test "the recipe for a stuck consumer" {
+	need_control management ctl
+	send -q hung held
+	spawn holder worker -q hung --heartbeat 600 -p 1 -- sh -c 'touch started; exec sleep 600'
+	await 60 test -e started
+	await 60 shows_address
+	kill -STOP "$holder_pid"
+	sed -n '/^pid=.*list_connections/,/close_connection/p' "$root/docs/recipes.md" |
+		sed "s|rabbitmqctl|'$broker' ctl|; s|127.0.0.1:60626|$(cat address)|" >recipe
+	sh -e recipe
+	[ "$(receive -q hung -c 1 -W 60)" = held ]
+}
+
+@test "the verdict on a Job of Kubernetes" {
+	need_control management
+	local verdict
+	verdict=$(grep '^rmq queue wait --done' "$root/docs/deployment.md")
+	drop pictures pictures.dead
+	worker --setup -q pictures --attempts 1
+	work-publish -q pictures 17.jpg
+	run -1 sh -c "${verdict/--done/--done -W 3}"
+	run -1 worker -q pictures --attempts 1 --until-done -- false
+	run -2 sh -c "$verdict"
+	move --to-origin pictures.dead
+	worker -q pictures --attempts 1 --until-done -- true
+	sh -c "$verdict"
+	drop pictures pictures.dead
 }
 
 @test "the remedy for a dump of the management API" {
