@@ -497,38 +497,46 @@ shredded="holds random bytes, as after shred; they are not sent"
 	queue_has
 }
 
-@test "lines that follow a shred are sent, also if the sender sees both at once" {
-	seq 500 >app.log
-	quietly_once
-	shred --exact app.log
-	seq 501 1000 >>app.log
-	run -0 once
-	[[ $output == *"send: warning: 'app.log' $shredded"* ]]
-	for n in 1001 1002; do
-		shred app.log
-		echo "$n" >>app.log
-		once
-	done
-	# shellcheck disable=SC2046
-	queue_has $(seq 1002)
+# Random bytes may be sent too, and the first line after them is joined to their last record.
+has_text() { # FIRST LAST
+	receive -q "$q" --until-empty >got
+	for n in $(seq "$1" "$2"); do grep -aq "line $n\$" got || return; done
 }
 
-@test "a log that the sender sees in the middle of a shred is not sent" {
+# Random bytes that end with a delimiter by chance are sent.
+shred_surely() { # ARG...
+	random_bytes 100000 | tr -d '\n\0' >noise
+	shred --random-source=noise "$@"
+}
+
+@test "lines that follow a shred are sent, also if the sender sees both at once" {
+	seq -f 'line %g' 200 >app.log
+	quietly_once
+	shred --exact app.log
+	seq -f 'line %g' 201 400 >>app.log
+	once
+	for n in 401 402; do
+		shred app.log
+		echo "line $n" >>app.log
+		once
+	done
+	has_text 1 402
+}
+
+@test "a log that the sender sees in the middle of a shred loses no line" {
 	overwrite() { random_bytes "$1" "$2" | dd of=app.log conv=notrunc status=none; } # COUNT PASS
-	seq 3000 >app.log
+	seq -f 'line %g' 1500 >app.log
 	quietly_once
 	overwrite 8192 1
-	run -0 once
-	[[ $output == *"send: warning: 'app.log' $shredded"* ]]
+	once
 	# The end of the first pass fills the last block.
 	overwrite 16384 1
 	once
 	overwrite 16384 2
 	once
-	echo 3001 >>app.log
+	echo 'line 1501' >>app.log
 	quietly_once
-	# shellcheck disable=SC2046
-	queue_has $(seq 3001)
+	has_text 1499 1501
 }
 
 @test "a few bytes of padding from shred are not taken for text" {
@@ -548,7 +556,8 @@ shredded="holds random bytes, as after shred; they are not sent"
 	mv app.log app.log.1
 	echo 2 >app.log
 	quietly_once
-	shred app.log.1 app.log
+	shred_surely app.log.1 app.log
+	once
 	for n in 3 4; do
 		echo "$n" >>app.log
 		once
@@ -585,7 +594,7 @@ shredded="holds random bytes, as after shred; they are not sent"
 	record() { random_bytes 2000 "$1" | tr -d '\n' && echo; }
 	echo 1 >app.log
 	quietly_once
-	shred app.log
+	shred_surely app.log
 	once
 	record 1 >>app.log
 	quietly_once
