@@ -222,7 +222,7 @@ print_detail(struct output *out, struct rmq *mq, const struct rmq_delivery *d, c
 	detail_put(out, &(struct received){ .delivery = d, .properties = decode(mq, d), .queue = queue }, ++printed);
 }
 
-/* Text has no control characters below BEL. */
+/* Text has no control characters below BEL.  Scripts are told only of a NUL. */
 static void
 suggest_raw(const struct output *out, struct rmq_bytes body)
 {
@@ -230,14 +230,13 @@ suggest_raw(const struct output *out, struct rmq_bytes body)
 	const struct output_options *o = &output_options;
 	const unsigned char *bytes = body.data;
 
-	if (out->kind != OUTPUT_FILE || terminator != '\n' || o->json || o->detailed || !tool_has_terminal())
+	if (out->kind != OUTPUT_FILE || terminator != '\n' || o->json || o->detailed || suggested || body.len == 0)
 		return;
-	for (size_t i = 0; i < body.len && !suggested; i++)
-		if (bytes[i] < '\a') {
-			tool_warn("hint: a binary body is written as a line, with a newline; "
-			    "--raw writes it unchanged");
-			suggested = true;
-		}
+	suggested = memchr(bytes, '\0', body.len) != NULL;
+	for (size_t i = 0, end = tool_has_terminal() ? body.len : 0; i < end && !suggested; i++)
+		suggested = bytes[i] < '\a';
+	if (suggested)
+		tool_warn("warning: a binary body is written as a line, with a newline; --raw writes it unchanged");
 }
 
 void

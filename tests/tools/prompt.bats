@@ -143,7 +143,7 @@ ways=(typed scripted wrapped unattended)
 	[[ $output == *"send: sent 4 bytes to queue"* && $output != *"Sent 'a"* ]]
 	[[ $output == *"sent 2 messages to queue '$q'"*"sent 9 bytes to queue 'hello'"* ]]
 	[[ $output == *'a binary body is written as a line, with a newline; --raw writes it unchanged'* ]]
-	run -0 unattended "send -q $q -l <file; send orders hi; receive -q $q -c 1 >out"
+	run -0 unattended "send -q $q -l <file; send orders hi; receive -q $q -c 1 --raw >out"
 	[ -z "$output" ]
 }
 

@@ -177,3 +177,19 @@ receive_on_disk() { # MOUNT-OPTIONS ARG...
 	[ "$output" = 'receive: --name needs --output-dir (see receive --help)' ]
 	run -64 receive -q "$q" --output-dir files --name=body
 }
+
+@test "a body with a NUL that goes to a file as a line gets one warning, also in a script" {
+	printf 'a\0b' >body
+	for _ in {1..6}; do send -q "$q" - <body; done
+	receive -q "$q" -c 2 >copy 2>err
+	cmp copy <(cat body && echo && cat body && echo)
+	[ "$(<err)" = 'receive: warning: a binary body is written as a line, with a newline; --raw writes it unchanged' ]
+	{
+		receive -q "$q" -c 1 | cat >copy
+		receive -q "$q" -c 1 -F '%s\n' >copy
+		receive -q "$q" -c 1 -J >copy
+		receive -q "$q" -c 1 --raw >copy
+	} 2>err
+	cmp copy body
+	diff /dev/null err
+}
