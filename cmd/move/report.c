@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 #include <stdlib.h>
 
 #include "connect/connect.h"
@@ -51,6 +52,9 @@ report_nowhere(struct mover *m)
 		snprintf(why, sizeof why, "field '%s' or '%s' is missing", exchange->name, key->name);
 	else if (exchange != NULL || key != NULL)
 		snprintf(why, sizeof why, "field '%s' is missing", (key != NULL ? key : exchange)->name);
+	else if (m->saw_spring)
+		strlcat(why, "; for Spring's headers, replace --to-origin with "
+		    "--exchange-from x-original-exchange --routing-key-from x-original-routingKey", sizeof why);
 	report_stay(m, STAY_NOWHERE, EX_DATAERR, m->nowhere, why);
 }
 

@@ -126,6 +126,7 @@ move_take(struct mover *m, const struct rmq_delivery *d)
 		break;
 	case MOVE_NOWHERE:
 		m->nowhere++;
+		m->saw_spring |= rmq_table_has(l.properties.headers, "x-original-exchange");
 		move_name(m, STAY_NOWHERE, l.properties.message_id, d->routing_key);
 		m->held++;
 		break;

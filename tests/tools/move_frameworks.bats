@@ -43,6 +43,18 @@ drain() { receive -q "$1" --until-empty "${@:2}"; }
 	[ "$(drain "$q")" = lost ]
 }
 
+@test "Spring: --to-origin names the options that its headers need" {
+	send -q "$q" -H x-original-exchange= -H x-original-routingKey="$q.b" direct
+	for option in --to-origin --to-origin=exchange; do
+		run -65 move "$option" "$q"
+		[[ ${lines[0]} == *"; for Spring's headers, replace --to-origin with --exchange-from x-original-exchange --routing-key-from x-original-routingKey ("* ]]
+	done
+	queue purge "$q"
+	send -q "$q" other
+	run -65 move --to-origin "$q"
+	[[ $output != *Spring* ]]
+}
+
 @test "Symfony: a transport is selected by its stamp, and the stamps of the failure go" {
 	stamp='X-Message-Stamp-Symfony\Component\Messenger\Stamp'
 	for transport in async mail; do
