@@ -184,7 +184,10 @@ setup() {
 @test "what a queue's type cannot do is one line, and 78" {
 	queue declare --queue-type=quorum "$q"
 	run -78 queue delete --if-unused "$q"
-	[ "$output" = "queue delete: cannot delete queue '$q': quorum queues support neither --if-empty nor --if-unused" ]
+	[ "$output" = "queue delete: cannot delete queue '$q': quorum queues support neither --if-empty nor --if-unused; instead stop its clients, check it with 'queue wait --empty' or 'queue stat', and run 'queue delete' without these options" ]
+	queue wait --empty "$q"
+	[ "$(queue stat "$q")" = "$q 0 0" ]
+	queue delete "$q"
 	queue declare --queue-type=stream "$q-s"
 	seq 3 | send -q "$q-s" -l
 	await 10 eval '[ "$(queue stat "$q-s")" = "$q-s 3 0" ]'
