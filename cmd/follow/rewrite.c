@@ -92,7 +92,6 @@ continue_in_heir(const struct scan *scan, const struct replacement *r, struct se
 	TAILQ_REMOVE(segments, rest, link);
 	TAILQ_INSERT_BEFORE(s, rest, link);
 	rest->fingerprint = s->fingerprint;
-	rest->shredded = s->shredded;
 	rest->seen = r->old->info;
 	rest->confirmed = s->confirmed;
 	rest->read_offset = rest->confirmed.offset = common;

@@ -17,7 +17,6 @@ struct segment {
 	struct file_info seen;		/* of the file in the directory, when it was last looked at */
 	bool		 live;		/* that file is the one that the log is written to */
 	bool		 exhausted;	/* a compressed file was read to its end */
-	bool		 shredded;	/* it begins with random bytes that were skipped */
 
 	char		*path;		/* for messages; NULL until it is found */
 	struct logfile	 file;		/* stays open for a while after it is deleted or moved away */

@@ -14,7 +14,7 @@
 
 enum {
 	BYTE_VALUES = UCHAR_MAX + 1,
-	MIN_SAMPLE = 128,	/* fewer random bytes can pass for text */
+	BLOCK_SIZE = 4096,	/* shred fills the last block, unless it is given --exact */
 	SETTLE_SECONDS = 2
 };
 
@@ -22,6 +22,12 @@ static bool
 is_control(unsigned char byte)
 {
 	return byte < ' ' && strchr("\t\n\r\033", byte) == NULL;
+}
+
+static bool
+ends_with_delimiter(const struct sample *sample)
+{
+	return sample->bytes[sample->len - 1] == '\n' || sample->bytes[sample->len - 1] == '\0';
 }
 
 /* Not text, and with nearly as many different bytes as chance gives: 251 in a full sample, where text has about 60. */
@@ -53,63 +59,45 @@ is_live_inode(const struct candidate *c, const struct segments *segments)
 	    c->file.info.size >= newest->seen.size;
 }
 
-/* Skipped bytes prove nothing, so history does not count, and a shredded segment only by what was read later. */
+/* True too before anything is known of the log. */
 static bool
-may_have_random_records(const struct scan *scan, const struct segments *segments)
+may_have_random_records(const struct segments *segments)
 {
-	const struct candidate *live = scan->live;
 	const struct segment *s;
 
-	if (live != NULL && live->is_new && !is_live_inode(live, segments) && looks_random(&live->fingerprint.head))
-		return true;
-	TAILQ_FOREACH(s, segments, link) {
-		const struct fingerprint *fp = &s->fingerprint;
-		bool skipped = fp->tail.len == 0 && s->confirmed.offset > fp->head.offset;
-
-		if (!skipped && looks_random(s->shredded ? &fp->tail : &fp->head))
+	TAILQ_FOREACH(s, segments, link)
+		if (looks_random(&s->fingerprint.tail))
 			return true;
-	}
 	return TAILQ_EMPTY(segments);
 }
 
-/*
- * Returns the offset of the text that follows the random bytes, but at least old_size.  That text may also be what
- * shred has not reached yet, so a sample of it joins the fingerprint, and overwriting it causes another scan.
- */
-static uint64_t
-skip_random_bytes(struct candidate *c, uint64_t old_size)
+/* A short line can hide in a sample, so a final delimiter is doubt, except in the full block of an old file. */
+static bool
+is_all_random(struct candidate *c, bool live)
 {
-	uint64_t end = c->file.info.size;
-	struct sample block;
+	uint64_t size = c->file.info.size;
+	bool may_end_with_line = live || size % BLOCK_SIZE != 0;
+	struct sample block = { .len = (size_t)MIN(size, SAMPLE_SIZE) };
 
-	while (end > 0 && end >= old_size) {
-		block.offset = (end - 1) / SAMPLE_SIZE * SAMPLE_SIZE;
-		if (end >= old_size + MIN_SAMPLE)	/* shred --exact does not fill the last block */
-			block.offset = MAX(block.offset, old_size);
-		block.len = (size_t)(end - block.offset);
+	for (uint64_t end = size; end > 0; end = block.offset) {
+		block.offset = end - MIN(end, block.len);
 		if (logfile_read(&c->file, block.bytes, block.len, block.offset) != (ssize_t)block.len ||
-		    looks_random(&block))
-			break;
-		c->fingerprint.tail = block;
-		end = block.offset;
+		    !looks_random(&block) || (may_end_with_line && end == size && ends_with_delimiter(&block)))
+			return false;
 	}
-	return MAX(end, old_size);
+	return true;
 }
 
 void
 shred_exclude(struct scan *scan, const struct segments *segments)
 {
-	bool checked = false;
-
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
-		if (!c->is_new || c->file.compressed || !looks_random(&c->fingerprint.head))
+		if (!c->is_new || c->file.compressed || !looks_random(&c->fingerprint.head) ||
+		    may_have_random_records(segments) || !is_all_random(c, c == scan->live))
 			continue;
-		if (!checked && may_have_random_records(scan, segments))
-			return;
-		checked = true;
 		if (is_live_inode(c, segments)) {
 			c->shredded = true;
-			c->sent = skip_random_bytes(c, segment_newest(segments)->seen.size);
+			c->sent = c->file.info.size;
 		} else if (c != scan->live) {
 			c->shredded = true;
 			c->is_new = false;
@@ -118,18 +106,7 @@ shred_exclude(struct scan *scan, const struct segments *segments)
 	}
 }
 
-static bool
-replaces_segment(const struct candidate *c, const struct segments *segments)
-{
-	const struct segment *s;
-
-	TAILQ_FOREACH(s, segments, link)
-		if (logfile_same_inode(&s->seen, &c->file.info) && s->seen.size == c->file.info.size)
-			return true;
-	return false;
-}
-
-/* GNU shred overwrites a small file at its exact size first, and then its whole block. */
+/* A pass takes time, and GNU shred overwrites a small file at its exact size before it fills the block. */
 bool
 shred_in_progress(const struct scan *scan, const struct segments *segments, int64_t deferred_at)
 {
@@ -138,9 +115,9 @@ shred_in_progress(const struct scan *scan, const struct segments *segments, int6
 	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
 		const struct sample *head = &c->fingerprint.head;
 
-		if (c->is_new && head->len > 0 && head->len < SAMPLE_SIZE && head->bytes[head->len - 1] != '\n' &&
+		if (c->is_new && head->len > 0 && (c != scan->live || is_live_inode(c, segments)) &&
 		    llabs(time(NULL) - c->file.info.mtime_ns / NS_PER_SECOND) < SETTLE_SECONDS &&
-		    replaces_segment(c, segments))
+		    ((head->len < SAMPLE_SIZE && !ends_with_delimiter(head)) || (!c->shredded && looks_random(head))))
 			return true;
 	}
 	return false;

@@ -2,8 +2,8 @@
 /*
  * shred - tells a file that was overwritten with random bytes from a new generation
  *
- * Only the content can tell, since inodes are reused and a copy may be written over an older one.  A log whose own
- * records look random is sent as it is.
+ * Only the content can tell, since inodes are reused and a copy may be written over an older one.  When in doubt, a
+ * file is sent: it is skipped only if all of it looks random, and the log's own records do not.
  */
 #ifndef SHRED_H
 #define SHRED_H
@@ -12,7 +12,7 @@
 
 /* Marks new candidates as shredded.  The live one stays new, after its random bytes; the others are closed. */
 void	shred_exclude(struct scan *scan, const struct segments *segments);
-/* true: a file may be being shredded and is still too short to tell; scan again.  See rewrite_detect() for the time. */
+/* true: a file may be being shredded and it is too early to tell; scan again.  See rewrite_detect() for the time. */
 bool	shred_in_progress(const struct scan *scan, const struct segments *segments, int64_t deferred_at);
 
 #endif

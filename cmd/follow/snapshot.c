@@ -133,7 +133,7 @@ bool
 snapshot_read(struct tracker *t, json_t *json, int64_t saved_ns, struct rmq_error *why)
 {
 	json_int_t version, horizon_ns, live_birth_ns = 0;
-	json_t *files, *shredded = json_object_get(json, "shredded");
+	json_t *files;
 	json_error_t e;
 
 	if (json_unpack_ex(json, &e, 0, "{s:I}", "version", &version) == -1)
@@ -148,11 +148,9 @@ snapshot_read(struct tracker *t, json_t *json, int64_t saved_ns, struct rmq_erro
 	t->horizon_ns = horizon_ns;
 	t->live_birth_ns = live_birth_ns;
 	files = json_object_get(json, "files");
-	for (size_t i = 0; i < json_array_size(files); i++) {
+	for (size_t i = 0; i < json_array_size(files); i++)
 		if (!read_segment(t, json_array_get(files, i), why))
 			return false;
-		segment_newest(&t->segments)->shredded = json_is_true(json_array_get(shredded, i));
-	}
 	return read_fileset(t, json, why);
 }
 
@@ -189,9 +187,9 @@ write_segment(const struct segment *s)
 char *
 snapshot_write(const struct tracker *t)
 {
-	json_t *json = json_pack("{s:i, s:o, s:[], s:I, s:I, s:[], s:[]}", "version", VERSION,
+	json_t *json = json_pack("{s:i, s:o, s:[], s:I, s:I, s:[]}", "version", VERSION,
 	    "path", encode_hex(t->set.path, strlen(t->set.path)), "targets", "horizon_ns", (json_int_t)t->horizon_ns,
-	    "live_birth_ns", (json_int_t)t->live_birth_ns, "files", "shredded");
+	    "live_birth_ns", (json_int_t)t->live_birth_ns, "files");
 	const struct segment *s;
 	bool ok = json != NULL;
 	char *body, *text = NULL;
@@ -201,8 +199,7 @@ snapshot_write(const struct tracker *t)
 		    encode_hex(t->set.targets[i], strlen(t->set.targets[i]))) == 0;
 	TAILQ_FOREACH(s, &t->segments, link)
 		if (ok && !(s->gone && segment_is_sent(s)))
-			ok = json_array_append_new(json_object_get(json, "files"), write_segment(s)) == 0 &&
-			    json_array_append_new(json_object_get(json, "shredded"), json_boolean(s->shredded)) == 0;
+			ok = json_array_append_new(json_object_get(json, "files"), write_segment(s)) == 0;
 	body = ok ? json_dumps(json, JSON_INDENT(1)) : NULL;
 	if (body != NULL && asprintf(&text, "%s\n", body) == -1)
 		text = NULL;

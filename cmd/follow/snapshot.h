@@ -4,7 +4,7 @@
  *
  * Version 2 lists the segments.  Version 1, which a sender without --follow writes, is read as one live segment.
  * Its keys "path", "targets" and "live_birth_ns" are optional, since 0.3.0 neither writes nor reads them.
- * So is "shredded", which has a flag for each segment, because older releases refuse an unknown key in a segment.
+ * Other keys are ignored, such as "shredded" of 0.9.0.
  */
 #ifndef SNAPSHOT_H
 #define SNAPSHOT_H

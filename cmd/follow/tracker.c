@@ -138,7 +138,6 @@ add_segment(struct tracker *t, const struct scan *scan, struct candidate *c, boo
 	struct segment *s = segment_append(&t->segments);
 
 	s->fingerprint = c->fingerprint;
-	s->shredded = c->shredded;
 	s->seen = c->file.info;
 	s->read_offset = s->confirmed.offset = is_history ? s->seen.size : MAX(s->fingerprint.head.offset, c->sent);
 	scan_assign(scan, c, s);

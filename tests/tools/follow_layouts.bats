@@ -565,6 +565,76 @@ shred_surely() { # ARG...
 	queue_has 1 2 3 4
 }
 
+@test "text is sent, however much of its rotated file looks random" {
+	record() { random_bytes "$1" | tr -d '\n' && echo; }
+	large_text() { record 1200 && seq 1000; }
+	short_text() { record 3000 && echo a; }
+	whole_blocks() { record 1200 | head -c 1099 && echo && seq 100000 100427; }
+	for content in large_text short_text whole_blocks; do
+		rm -f app.log* state
+		echo 1 >app.log
+		quietly_once
+		mv app.log app.log.2
+		await 5 eval "$content >app.log.1 && [ app.log.1 -nt app.log.2 ]"
+		echo 2 >app.log
+		quietly_once
+		receive -q "$q" --until-empty | cmp - <(cat app.log.2 app.log.1 app.log)
+	done
+}
+
+@test "short lines after shred --exact are sent" {
+	seq 1040 >app.log
+	quietly_once
+	shred --exact app.log
+	printf '%s\n' first second >>app.log
+	once
+	receive -q "$q" --until-empty | tail -c 13 | diff - <(lines_of first second)
+}
+
+@test "a large old file that logrotate shreds beside a running sender is not sent" {
+	seq 20000 >app.log
+	start
+	receive -q "$q" -c 20000 -W 60 | cmp - <(seq 20000)
+	for n in 1 2 3; do
+		rotate 'rotate 1' shred create
+		echo "$n" >>app.log
+		arrives "$n"
+	done
+	stop
+	queue_has
+}
+
+@test "a rotated file that the sender sees in the middle of a pass is not sent" {
+	overwrite() { random_bytes "$1" | dd of=app.log.1 conv=notrunc status=none; }
+	need_steady_broker
+	seq 3000 >app.log
+	quietly_once
+	mv app.log app.log.1
+	echo 3001 >app.log
+	start
+	receive -q "$q" -c 3001 -W 60 | cmp - <(seq 3001)
+	overwrite 8192
+	sleep 0.3
+	overwrite 16384
+	await_log "'app.log.1' $shredded" sender.err
+	echo 3002 >>app.log
+	arrives 3002
+}
+
+@test "a checkpoint of 0.9.0 with its key for shredded files opens whole" {
+	echo 1 >app.log
+	quietly_once
+	shred_surely app.log
+	once
+	echo 2 >>app.log
+	once
+	jq '.shredded = [.files[] | true]' state >old
+	cat old >state
+	echo 3 >>app.log
+	quietly_once
+	queue_has 1 2 3
+}
+
 @test "an archive that is shredded before its turn is not sent" {
 	echo 1 >app.log
 	quietly_once
