@@ -78,6 +78,17 @@ report_rejected(struct sender *s)
 	    (uintmax_t)(s->counts.accepted + s->bad), causes, s->rejects.name);
 }
 
+/* A checkpoint does not pass a record that has failed, and a follower meets it again. */
+static void
+suggest_skip(const struct sender *s)
+{
+	uint64_t failed = s->bad + s->counts.refused + (s->target->route == ROUTE_YES ? s->counts.returned : 0);
+
+	if (failed > 0 && !s->in.whole && (s->follow != NULL || s->checkpoint.state.path != NULL))
+		tool_warn("no run gets past a record that keeps failing; to set such records aside, "
+		    "use --on-error=skip --reject-file FILE");
+}
+
 static void
 report(struct sender *s)
 {
@@ -87,6 +98,8 @@ report(struct sender *s)
 		report_returned(s);
 	if (s->counts.nacked > 0)
 		report_nacked(s);
+	if (!s->skip)
+		suggest_skip(s);
 }
 
 static void

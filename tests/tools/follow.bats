@@ -432,3 +432,26 @@ json.dump(state, open("state", "w"))'
 	quietly_once
 	queue_has 1 2 3
 }
+
+@test "a line that stops every run gets advice that works, also with only a checkpoint" {
+	local advice='send: no run gets past a record that keeps failing; to set such records aside, use --on-error=skip --reject-file FILE'
+	envelopes() { printf '{"routing_key":"%s","payload":"%s"}\n' "$@"; }
+	envelopes "$q" 1 "$q" "$(seq -s ' ' 100)" "$q" 2 >long
+	envelopes "$q" 1 nowhere x "$q" 2 >unroutable
+	for row in '65 long --follow=once' '67 unroutable --follow=once' '65 long' '67 unroutable'; do
+		read -r expected file follow <<<"$row"
+		local options=(-J -f "$file" --max-message 100 --checkpoint state ${follow:+"$follow"})
+		for _ in 1 2; do
+			run -"$expected" send "${options[@]}"
+			[[ $output == *"$advice"* ]]
+		done
+		run -"$expected" send "${options[@]}" --on-error=skip --reject-file rejects
+		[[ $output != *'no run gets past'* ]]
+		diff rejects <(sed -n 2p "$file")
+		send "${options[@]}"
+		[ "$(receive -q "$q" --until-empty | sort -u | xargs)" = '1 2' ]
+		rm state rejects
+	done
+	run -65 send -J -f long --max-message 100
+	[[ $output != *'no run gets past'* ]]
+}
