@@ -19,7 +19,7 @@ enum { COLLECT_SECS = 5 };
  * present even before the first sample, unless statistics are disabled.
  */
 static const char sample_query[] = COLUMNS ",reductions,incoming,messages_delayed,messages_dlx,"
-    "head_message_timestamp,message_bytes,messages_ram,messages_persistent,messages_paged_out";
+    "head_message_timestamp,message_bytes,messages_ram,messages_persistent,messages_paged_out,message_stats.publish";
 /* Only for classic queues: for others, this gives the last sample, or zeros if there is none. */
 static const char live_query[] = COLUMNS "&disable_stats=true&enable_queue_totals=true";
 
@@ -102,6 +102,7 @@ statistics_from_sample(const json_t *row)
 		.held = statistics_held(row),
 		.delayed = integer(row, "messages_delayed"),
 		.dead_letters = integer(row, "messages_dlx"),
+		.published = integer(json_object_get(row, "message_stats"), "publish"),
 		.sample_id = integer(row, "reductions"),
 		.head_timestamp = integer(row, "head_message_timestamp"),
 	};

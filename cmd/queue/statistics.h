@@ -36,7 +36,7 @@ struct statistics {
 	int64_t	messages;	/* all that it holds, also delayed ones and dead letters on their way */
 	int64_t	ready, unacked;
 	int64_t	sample_id;	/* differs between any two samples; the rest is from a sample too */
-	int64_t	consumers, held, delayed, dead_letters;
+	int64_t	consumers, held, delayed, dead_letters, published;
 	enum statistics_head head;
 	int64_t	head_timestamp;	/* in seconds */
 };

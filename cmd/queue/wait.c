@@ -17,6 +17,7 @@
 
 enum { LEAST_PAUSE = 50, MOST_PAUSE = 1000, MINUTE = 60000 };	/* ms */
 enum { LAST_COUNT_MS = 2000 };	/* beyond the time limit */
+enum { DEAD_COUNT_MS = 20000 };	/* enough for fresh statistics */
 enum { NO_ANSWER = -1 };	/* in place of a reply code */
 
 static bool ready, empty, drained, done;
@@ -210,6 +211,7 @@ queue_wait(char **operands)
 	const char *name = operands[0];
 	struct order_session s;
 	struct rmq_event e;
+	int64_t deadline = -1;
 	int status = EX_OK;
 
 	drained = drained || done;
@@ -217,8 +219,14 @@ queue_wait(char **operands)
 	order_open(&s, "queue", MINUTE);
 	s.reports_loss = tool_has_terminal();
 	progress_start(true);
-	if (order_await(&s, RMQ_READY, -1, &e) && name != NULL)
-		status = watch(&s, name, s.deadline >= 0 ? s.deadline : rmq_now() + s.limit);
+	if (order_await(&s, RMQ_READY, -1, &e) && name != NULL) {
+		deadline = s.deadline >= 0 ? s.deadline : rmq_now() + s.limit;
+		status = watch(&s, name, deadline);
+	}
 	progress_clear();
+	if (done && status == EX_OK && !rmq_failed(s.mq)) {
+		s.succeeded = true;
+		drain_report_dead(&drain, &s, MIN(deadline + LAST_COUNT_MS, rmq_now() + DEAD_COUNT_MS));
+	}
 	return order_close(&s, status);
 }

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # queue wait --done, and the progress line of queue wait.
+# shellcheck disable=SC2154 # set by add_guest
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -47,7 +48,7 @@ outlasts_retries() { # FAILURES JOB-SECS WORKER-OPTION...
 	for name in "$odd" "$odd.delay.5m" "$odd.dead" "$odd.x.delay.5m"; do queue declare --queue-type classic "$name"; done
 	for name in "$odd.dead" "$odd.x.delay.5m"; do send -q "$name" x; done
 	run -0 queue wait --done "$odd"
-	[ -z "$output" ]
+	[ "$output" = "queue wait: queue '$odd.dead' holds 1 failed job" ]
 	send -q "$odd.delay.5m" x
 	queue wait --drained "$odd"
 	run -1 queue wait --done -W 3 "$odd"
@@ -108,4 +109,56 @@ outlasts_retries() { # FAILURES JOB-SECS WORKER-OPTION...
 	spawn_proxy --stall 50.10
 	run -0 on_terminal "queue wait --empty -u $through$vhost $q"
 	[[ $output == *'waiting: the queue cannot be counted'* ]]
+}
+
+@test "--done counts the failed jobs that an earlier run left, and keeps its status" {
+	queue declare --queue-type classic "$q"
+	queue declare --queue-type quorum "$q.dead"
+	run -0 queue wait --done "$q"
+	[ -z "$output" ]
+	send -q "$q.dead" x
+	run -0 queue wait --done "$q"
+	[ "$output" = "queue wait: queue '$q.dead' holds 1 failed job" ]
+	run -0 queue wait --drained "$q"
+	[ -z "$output" ]
+}
+
+as_worker() { # COMMAND...
+	AMQP_URL=$guest_url "$@"
+}
+
+# The manual's permissions for a worker.  RabbitMQ 4.3 then refuses to count the other queues over AMQP.
+add_worker() {
+	need_control ctl
+	add_guest "$q" '' '^amq\.default$' "^$q\$"
+	"$broker" ctl set_user_tags "$q" management >/dev/null
+}
+
+# bats test_tags=slow
+@test "--done needs only a worker's permissions" {
+	local options=(-q "$q" --attempts 5 --delays 2s --hold 0)
+	add_worker
+	worker --setup "${options[@]}"
+	spawn w worker "${options[@]}" -- sh -c 'sleep 2; false'
+	work-publish -q "$q" job
+	run -0 as_worker queue wait --done -W 180 "$q"
+	[ "$output" = "queue wait: queue '$q.dead' holds 1 failed job" ]
+	send -q "$q.retry.2s" x
+	run -0 as_worker queue wait --done -W 180 "$q"
+	[ "$output" = "queue wait: queue '$q.dead' holds 2 failed jobs" ]
+	delete_guest "$q"
+}
+
+# bats test_tags=slow
+@test "a number of failed jobs that is unknown is not taken for zero" {
+	add_worker
+	queue declare --queue-type classic "$q"
+	fill "$q.dead" 2 --queue-type quorum
+	run -0 as_worker queue wait --done -W 1 "$q"
+	if as_worker queue stat "$q.dead"; then
+		[ "$output" = "queue wait: queue '$q.dead' holds 2 failed jobs" ]
+	else
+		[ "$output" = "queue wait: warning: cannot tell whether queue '$q.dead' holds failed jobs" ]
+	fi
+	delete_guest "$q"
 }
