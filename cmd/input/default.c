@@ -77,6 +77,6 @@ default_check_name(const char *option, int nwords, char *words[])
 		return nwords > 1;
 	if (option != NULL)
 		tool_warn("standard input is not read; to send it: %s %s%s -", cmdline_options(), option,
-		    cmdline_first_operand());
+		    cmdline_operands(1));
 	return true;
 }

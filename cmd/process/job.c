@@ -347,6 +347,32 @@ job_ended(int *status)
 	return pid;
 }
 
+/* Only Linux's /proc tells of processes that are not our children. */
+pid_t
+job_find_stopped(pid_t pid)
+{
+	siginfo_t info = { 0 };
+	char path[64], word[256];
+	pid_t found = 0;
+	FILE *file;
+
+	if (waitid(P_PID, (id_t)pid, &info, WSTOPPED | WNOHANG | WNOWAIT) == 0 && info.si_code == CLD_STOPPED)
+		return pid;
+	snprintf(path, sizeof path, "/proc/%ld/status", (long)pid);
+	if ((file = fopen(path, "r")) == NULL)
+		return 0;
+	while (found == 0 && fgets(word, sizeof word, file) != NULL)
+		found = strncmp(word, "State:\tT", strlen("State:\tT")) == 0 ? pid : 0;
+	fclose(file);
+	snprintf(path, sizeof path, "/proc/%ld/task/%ld/children", (long)pid, (long)pid);
+	if ((file = fopen(path, "r")) == NULL)
+		return found;
+	while (found == 0 && fscanf(file, "%20s", word) == 1)
+		found = job_find_stopped((pid_t)strtol(word, NULL, 10));
+	fclose(file);
+	return found;
+}
+
 bool
 job_succeeded(int status)
 {
@@ -365,5 +391,6 @@ job_describe(int status, char *text, size_t size)
 void
 job_kill(pid_t pid, int sig)
 {
-	kill(-pid, sig);
+	if (kill(-pid, sig) == 0 && sig != SIGKILL)
+		kill(-pid, SIGCONT);	/* A stopped process would not act on the signal. */
 }

@@ -53,6 +53,7 @@ int	job_nameless_file(void);
 pid_t	job_start(const struct job *, struct job_error *);
 
 pid_t	job_ended(int *status);		/* one that has, does not wait; 0: none; the status is that of waitpid() */
+pid_t	job_find_stopped(pid_t pid);	/* this process or a descendant, if a signal has stopped it; else 0 */
 bool	job_succeeded(int status);
 void	job_describe(int status, char *text, size_t size);	/* "exit status 3", "signal 9 (Killed)" */
 void	job_kill(pid_t, int sig);	/* the whole process group */

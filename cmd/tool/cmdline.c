@@ -97,12 +97,12 @@ cmdline_options(void)
 }
 
 const char *
-cmdline_first_operand(void)
+cmdline_operands(int most)
 {
 	static char line[LINE_SIZE];
 
 	line[0] = '\0';
-	return append(line, first_operand, first_operand + 1);
+	return append(line, first_operand, most < nwords - first_operand ? first_operand + most : nwords);
 }
 
 const char *

@@ -14,9 +14,9 @@ const char *cmdline_word(const char *word);	/* the same for a message; valid unt
 bool	cmdline_save(const char *name, int argc, char *argv[]);
 void	cmdline_set_first_operand(int index);
 
-/* The line is saved only if tool_has_terminal().  Its options must precede its operands. */
+/* The line is saved only if tool_has_terminal() or it runs a command.  Its options must precede its operands. */
 const char *cmdline_options(void);	/* the program's name and its options */
-const char *cmdline_first_operand(void);	/* after a blank; there must be one */
+const char *cmdline_operands(int most);	/* each after a blank */
 /* The operands, each after a blank, with the options among them moved to the front. */
 const char *cmdline_reordered(const struct opt *const *groups, char *argv[], bool long_only);
 

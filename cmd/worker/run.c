@@ -21,6 +21,12 @@
 
 enum { MOST_OVERDUE = 2 };
 
+static const char *
+describe(const void *task)
+{
+	return task_called(task);
+}
+
 void
 run_open(struct worker *w)
 {
@@ -30,6 +36,7 @@ run_open(struct worker *w)
 		.timeout_ms = policy_options.job_timeout,
 		.kill_after_ms = policy_options.kill_after,
 		.chat = w->chats ? &w->out : NULL,
+		.describe = describe,
 		.environment = { .queue = w->nqueues == 1 ? w->queues[0].name : NULL, .connection = w->connection,
 		    .broker = w->broker },
 		.grace_ms = w->shutdown.grace_ms,

@@ -294,6 +294,20 @@ it must answer on descriptor 3, so start it without a wrapper that closes that, 
 	stops_behind -P 2 -- /usr/bin/python3 -c 'import subprocess; subprocess.run("./handler")'
 }
 
+@test "two messages that crash the handler at every start are set aside by the command that the error gives" {
+	write_handler
+	worker --setup -q "$queue"
+	put poison poison2 1 2
+	run -126 worker -q "$queue" --until-empty --resident -- bash -c 'exec ./handler'
+	advice=${output#*if these messages crash the handler instead, dead-letter them by running this once for each: }
+	advice=${advice%%$'\n'*}
+	[ "$advice" = "worker -q $queue --until-empty --resident --attempts 1 --max-jobs 1 -- bash -c 'exec ./handler'" ]
+	for _ in 1 2 too-many; do sh -c "$advice" || true; done
+	run -0 worker -q "$queue" --until-empty --resident ./handler
+	[ "$(receive -q "$queue.dead" --until-empty | sort | xargs)" = 'poison poison2' ]
+	[ "$(grep -vc poison seen)" -eq 2 ]
+}
+
 @test "a poison message that comes first is dead-lettered, alone or before others" {
 	write_handler
 	options=(-q "$queue" --attempts 2 --delays 10ms)
@@ -465,4 +479,34 @@ split_login() {
 		sh -c '[ "$1" = silent ] || { trap "exit 0" TERM; echo begun >&2; }; sleep 100 & wait' sh {}
 	receive -q "$queue.dead" -c 2 -W 60 -F '%s: %{x-last-error}\n' | sort >got
 	printf '%s\n' "silent: $limit" "talks: $limit\\nbegun" | cmp - got
+}
+
+reports_stopped() { # WORKER-ARGUMENT...: the job writes the number of the process that stops to "pid"
+	rm -f pid
+	send -q "$queue" --message-id m1 x
+	spawn w worker -q "$queue" -c 1 "$@"
+	await_log 'is stopped' w.err
+	[ "$(head -n 1 w.err)" = "worker: message 'm1': its job holds a slot while process $(<pid) is stopped, by a signal \
+or for using the terminal; resume it with 'kill -CONT $(<pid)', or limit jobs with --job-timeout" ]
+	kill -CONT "$(<pid)"
+	expect_status 0 w
+	[ "$(grep -c 'is stopped' w.err)" -eq 1 ]
+}
+
+@test "a stopped job is reported, and so is a stopped resident handler" {
+	reports_stopped sh -c 'echo $$ >pid; kill -STOP $$'
+	reports_stopped --resident sh -c 'read -r id _; echo $$ >pid; kill -STOP $$; echo "$id 0" >&3; cat'
+}
+
+@test "a stopped descendant of a job is reported, also if it stops later" {
+	[ -e "/proc/$$/task/$$/children" ] || skip "nothing lists a process's children here"
+	echo 'sleep 3; echo $$ >pid; kill -STOP $$' >child
+	reports_stopped sh -c 'sh -c "sh child; true"; true'
+}
+
+@test "a job that the terminal has stopped is reported, and ends with SIGTERM at its time limit" {
+	put x
+	run on_terminal "worker -q $queue -c 1 --job-timeout 3 --kill-after 30 --joblog log sh -c 'stty -echo </dev/tty; true'"
+	[[ $output == *'its job holds a slot while process '*' is stopped'*'command did not end within 3 s'* ]]
+	[ "$(tail -n 1 log | cut -f 8)" = 15 ]
 }

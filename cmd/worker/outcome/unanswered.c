@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/outcome/unanswered.h. */
+#include <limits.h>
+
+#include "tool/cmdline.h"
 #include "tool/tool.h"
 #include "worker/outcome/outcome.h"
 
@@ -29,11 +32,14 @@ count_message(struct unanswered *u, const struct task *t)
 }
 
 static void
-stop(struct outcomes *o)
+stop(struct outcomes *o, const struct task *t)
 {
 	tool_warn("stopping: the handler has never answered, on %zu different messages, which are requeued; it must "
 	    "answer on descriptor 3, so start it without a wrapper that closes that, such as npm or sudo",
 	    o->unanswered.count);
+	if (t->copies->outbox != NULL)	/* A temporary queue has none, and ends with the worker. */
+		tool_warn("if these messages crash the handler instead, dead-letter them by running this once for "
+		    "each: %s --attempts 1 --max-jobs 1 --%s", cmdline_options(), cmdline_operands(INT_MAX));
 	o->unanswered.proved = true;
 	shutdown_request(o->shutdown, SHUTDOWN_ERROR, UNUSABLE_COMMAND);
 }
@@ -49,7 +55,7 @@ unanswered_suspend(struct outcomes *o, struct task *t)
 		return false;
 	is_new = !resumed && count_message(u, t);
 	if (!u->proved && u->count > 1 && (!others_run || u->count > u->handlers))
-		stop(o);
+		stop(o, t);
 	if (u->proved) {
 		outcome_dispose(o, t, FATE_REQUEUE);
 		return true;

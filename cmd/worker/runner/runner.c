@@ -10,6 +10,8 @@
 #include "tool/tool.h"
 #include "worker/runner/backend.h"
 
+enum { FIRST_CHECK_MS = 2000, MAX_CHECK_MS = 30 * 1000 };	/* between checks whether a job is stopped */
+
 static void *
 allocate(size_t size)
 {
@@ -52,6 +54,7 @@ backend_activate(struct runner *r, struct runner_job *job, pid_t pid)
 	job->sequence = ++r->sequence;
 	job->started = rmq_now();
 	job->deadline = r->config.timeout_ms > 0 ? job->started + r->config.timeout_ms : -1;
+	job->check_at = pid > 0 ? job->started + FIRST_CHECK_MS : -1;
 	TAILQ_INSERT_TAIL(&r->active, job, link);
 	r->nactive++;
 }
@@ -153,7 +156,7 @@ runner_deadline(const struct runner *r)
 	if (!TAILQ_EMPTY(&r->ended))
 		return 0;
 	TAILQ_FOREACH(job, &r->active, link)
-		nearest = loop_earlier(nearest, job->deadline);
+		nearest = loop_earlier(nearest, loop_earlier(job->deadline, job->check_at));
 	return nearest;
 }
 
@@ -171,6 +174,19 @@ runner_reap(struct runner *r)
 	}
 }
 
+static void
+check_stopped(const struct runner *r, struct runner_job *job, int64_t now)
+{
+	pid_t pid = job_find_stopped(job->pid);
+
+	if (pid != 0 && pid != job->stopped)
+		tool_warn("%s: its job holds a slot while process %ld is stopped, by a signal or for using the "
+		    "terminal; resume it with 'kill -CONT %ld', or limit jobs with --job-timeout",
+		    r->config.describe(job->owner), (long)pid, (long)pid);
+	job->stopped = pid != 0 ? pid : job->stopped;
+	job->check_at = now + loop_earlier(now - job->started, MAX_CHECK_MS);
+}
+
 void
 runner_run(struct runner *r, int64_t now)
 {
@@ -181,6 +197,8 @@ runner_run(struct runner *r, int64_t now)
 	TAILQ_FOREACH_SAFE(job, &r->active, link, following)
 		if (job->deadline >= 0 && job->deadline <= now)
 			r->ops->expired(r, job);
+		else if (job->check_at >= 0 && job->check_at <= now)
+			check_stopped(r, job, now);
 }
 
 static void

@@ -6,8 +6,8 @@
  *	pretend.c	the tutorial's second for each dot
  *	resident.c	long-lived handlers
  *
- * A runner knows nothing of brokers, retries or scheduling.  It never blocks and never calls back: each request that
- * runner_start() accepted comes out of runner_next() exactly once, with RESULT_NONE if work on it never began.
+ * A runner knows nothing of brokers, retries or scheduling.  It never blocks and calls back only for a name: each
+ * request that runner_start() accepted comes out of runner_next() exactly once, with RESULT_NONE if it never began.
  */
 #ifndef RUNNER_H
 #define RUNNER_H
@@ -31,6 +31,7 @@ struct runner_config {
 	int64_t		 timeout_ms;	/* for one request; 0: none */
 	int64_t		 kill_after_ms;	/* from SIGTERM to SIGKILL at a time limit */
 	struct output	*chat;		/* for the tutorial's texts, or NULL */
+	const char	*(*describe)(const void *owner);	/* a request, for a warning */
 
 	/* For resident handlers. */
 	struct environ_source environment;
@@ -60,6 +61,8 @@ struct runner_job {
 	uint64_t	 sequence;	/* of its start, from 1 */
 	int64_t		 started;
 	int64_t		 deadline;	/* -1: none */
+	int64_t		 check_at;	/* whether it is stopped; -1: never */
+	pid_t		 stopped;	/* the process that was last reported as stopped; 0: none */
 	struct result	 result;	/* the reason is set as soon as the job is being terminated */
 	int		 reply_file;	/* of a process of its own; -1: none */
 
