@@ -47,6 +47,7 @@ main(int argc, char *argv[])
 	bool named;
 
 	tool_start(&tool, &argc, &argv);
+	input_options.always_hint = true;
 	target.route = route_wish(ROUTE_YES);
 	default_check(argc, &(struct destination_options){ .queue = queue }, "-l");
 	named = queue != NULL;

@@ -25,6 +25,7 @@ struct input_options {
 	bool		 crlf;		/* -D '\r\n' */
 	bool		 binary;	/* -0, or -D with one byte: the input need not be text */
 	bool		 keyed;		/* -K: each begins with its routing key */
+	bool		 always_hint;	/* of CRLF and a BOM, also without a terminal */
 	struct rmq_bytes key_delimiter;
 	int64_t		 max_message;
 };

@@ -100,6 +100,8 @@ source_place(const struct input *in, uint64_t number)
 void
 source_hint(const struct input *in, struct rmq_bytes first)
 {
+	bool hints = input_options.always_hint || isatty(STDERR_FILENO);
+
 	if (in->crlf && in->end - in->start == first.len && memchr(first.data, '\n', first.len) != NULL)
 		tool_warn("warning: %s has no CRLF, so all of it is one message; -l splits at LF", in->name);
 	if (!in->text || in->json || in->crlf)
@@ -107,8 +109,8 @@ source_hint(const struct input *in, struct rmq_bytes first)
 	if (in->end - in->start == first.len &&
 	    memchr(first.data, '\r', encoding_line_length(first.data, first.len)) != NULL)
 		tool_warn("warning: %s has no LF, so all of it is one message; -D '\\r' splits at CR", in->name);
-	else if (encoding_line_length(first.data, first.len) < first.len && isatty(STDERR_FILENO))
+	else if (encoding_line_length(first.data, first.len) < first.len && hints)
 		tool_warn("hint: %s has CRLF line ends and -l keeps the CR; -D '\\r\\n' strips it", in->name);
-	else if (!input_options.keyed && encoding_bom_length(first.data, first.len) > 0 && isatty(STDERR_FILENO))
+	else if (!input_options.keyed && encoding_bom_length(first.data, first.len) > 0 && hints)
 		tool_warn("hint: %s starts with a byte order mark, which -l keeps in the first message", in->name);
 }

@@ -45,15 +45,30 @@ is_among(const char *path, const char *const *programs)
 	return *programs != NULL;
 }
 
-/* Whether only options, including -c, stand between a shell and this word. */
+static bool
+is_shell_option(const char *word)
+{
+	return *word == '-' || *word == '+';
+}
+
+/* As in `-euo pipefail' and `-O extglob'. */
+static bool
+takes_value(const char *word)
+{
+	static const char *const long_options[] = { "--rcfile", "--init-file", "--emulate", NULL };
+
+	return is_shell_option(word) && (word[1] == '-' ? is_among(word, long_options) : strpbrk(word, "oO") != NULL);
+}
+
+/* Whether only options, including -c, and their values stand between a shell and this word. */
 static bool
 is_shell_script(char *const *command, char *const *word)
 {
 	static const char *const shells[] = { "sh", "ash", "bash", "dash", "ksh", "zsh", NULL };
 	bool has_c = false;
 
-	while (--word > command && **word == '-')
-		has_c |= (*word)[1] != '-' && strchr(*word, 'c') != NULL;
+	while (--word > command && !is_among(*word, shells) && (is_shell_option(*word) || takes_value(word[-1])))
+		has_c |= is_shell_option(*word) && (*word)[1] != '-' && strchr(*word, 'c') != NULL;
 	return has_c && is_among(*word, shells);
 }
 
@@ -92,15 +107,35 @@ check_placeholder(char *const *command, const char *placeholder)
 		    misuse, placeholder);
 }
 
+/* Returns a replacement string of GNU parallel that the word has, other than {}; or NULL. */
+static const char *
+find_parallel_string(const char *word)
+{
+	static const char *const strings[] = { "{.}", "{/}", "{//}", "{/.}" };
+
+	for (size_t i = 0; i < sizeof strings / sizeof *strings; i++)
+		if (strstr(word, strings[i]) != NULL)
+			return strings[i];
+	return strcmp(word, "{1}") == 0 ? word : NULL;
+}
+
 /* Every word is checked, because a wrapper such as env may come first. */
 static void
-explain_braces(char *const *word)
+explain_braces(char *const *word, const char *placeholder)
 {
 	static const char *const use_braces[] = { "xargs", "find", "parallel", "fd", "fdfind", "jq", "yq", NULL };
+	const char *foreign = NULL;
+	bool has_braces = false;
 
-	while (*word != NULL && !is_among(*word, use_braces) && strcmp(*word, "{}") != 0)
-		word++;
-	if (*word != NULL && !is_among(*word, use_braces))
+	for (; *word != NULL && !is_among(*word, use_braces) && foreign == NULL; word++) {
+		has_braces |= strcmp(*word, "{}") == 0;
+		if ((placeholder == NULL || strcmp(*word, placeholder) != 0) && strstr(*word, "parallel ") == NULL)
+			foreign = find_parallel_string(*word);
+	}
+	if (foreign != NULL)
+		tool_warn("warning: %s is not replaced, so every job gets it as text; use a form such as: "
+		    "-I {} -- sh -c 'cp \"$1\" \"${1%%.*}.bam\"' sh {}", foreign);
+	else if (has_braces && placeholder == NULL && tool_has_terminal())
 		tool_warn("hint: {} is not replaced, as the body comes on standard input; to make it an argument, put "
 		    "'-I {}' before the command");
 }
@@ -118,6 +153,5 @@ worker_check_input(char *const *command)
 		tool_usage("--recycle needs --resident");
 	if (o->batch_format != BATCH_LINES && turns_options.batch == 0)
 		tool_usage("--%s needs --batch", o->batch_format == BATCH_NUL ? "null" : "json");
-	if (o->placeholder == NULL && tool_has_terminal())
-		explain_braces(command);
+	explain_braces(command, o->placeholder);
 }

@@ -222,7 +222,12 @@ run(struct worker *w, struct task *t, const struct rmq_delivery *d)
 	    (t->reply = reply_new(&properties)) == NULL)
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
 	from = run_message(w, t, d, &properties);
-	run_launch(w, t, &from, placeholder == NULL ? d->body : (struct rmq_bytes){ 0 });
+	if (!argument_is_empty(t->argument))
+		run_launch(w, t, &from, placeholder == NULL ? d->body : (struct rmq_bytes){ 0 });
+	else if (t->reply != NULL)
+		reply_with_error(&w->outcomes, t, "the body is empty, so no command was run");
+	else
+		attempt_skip(&w->outcomes, t);
 }
 
 void

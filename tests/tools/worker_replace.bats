@@ -23,12 +23,74 @@ dead_letters() { # N JQ-FILTER
 	receive -q "$queue.dead" -c "$1" -W 60 -J | jq -r ".properties.headers | $2"
 }
 
-@test "each placeholder becomes the body, less one final newline" {
-	for body in 'é 1.jpg\n' 'two\n\n' '' '\n' '$(touch x); "*" {}' 'crlf\r\n' '\0377'; do send_body "$body"; done
+@test "each placeholder becomes the body, less a byte order mark and one line end" {
+	for body in 'é 1.jpg\n' 'two\n\n' ' ' '$(touch x); "*" {}' '\xef\xbb\xbfcrlf\r\n' 'a\rb\r' '\0377'; do
+		send_body "$body"
+	done
 	"${worker[@]}" -c 7 -- printf '[%s|%s|%s]' {} and {} >got
-	for text in 'é 1.jpg' $'two\n' '' '' '$(touch x); "*" {}' $'crlf\r' $'\377'; do
+	for text in 'é 1.jpg' $'two\n' ' ' '$(touch x); "*" {}' crlf $'a\rb' $'\377'; do
 		printf '[%s|and|%s]' "$text" "$text"
 	done | cmp - got
+}
+
+@test "an empty argument runs no command, with one warning, and is acknowledged as a message of --count" {
+	mkdir -p cache/{a,b,kept}
+	for body in '' a '\n' '\r' '\xef\xbb\xbf\r\n' b ''; do send_body "$body" --message-id m; done
+	run -0 "${worker[@]}" -c 7 -W 60 --joblog log --joblog-format json -- sh -c 'rm -r "cache/$1"' sh {}
+	[ "$output" = "worker: message 'm' (argument ''): not run; messages with an empty argument are acknowledged and skipped" ]
+	[ "$(ls cache)" = kept ]
+	[ "$(jq -r .argument log | xargs -d '\n')" = 'a b' ]
+	[ "$(depth "$queue")" -eq 0 ]
+}
+
+@test "an empty argument is no job: it is no success, no failure, and not recorded as done" {
+	worker --setup -q "$queue"
+	for end in --count=1 --until-empty --until-done; do
+		send_body ''
+		run -0 "${worker[@]}" "$end" -- false {}
+	done
+	for end in --count=2 --until-empty --until-done; do
+		send_body '' && send_body bad
+		run -1 "${worker[@]}" "$end" -- sh -c 'exit 65' sh {}
+	done
+	send_body '' --message-id m1 && send_body a --message-id m1
+	run -0 --separate-stderr "${worker[@]}" --max-jobs 1 -W 60 --once finished -- echo {}
+	[ "$output" = a ]
+	[ "$(depth "$queue")" -eq 0 ]
+}
+
+@test "an empty request is answered with an error, and does not fail the batch" {
+	declare_queue "$queue.replies"
+	printf 'a\n\n' | work-publish -q "$queue" -l --reply-to "$queue.replies"
+	run -0 "${worker[@]}" --reply --until-done -- echo {}
+	receive -q "$queue.replies" -c 2 -W 60 -F '%h\n' | grep -q 'the body is empty, so no command was run'
+}
+
+@test "a list that was saved on Windows gives the same arguments, and work-publish hints at its form in scripts too" {
+	run -0 work-publish -q "$queue" -l < <(printf '\xef\xbb\xbf17\r\n18\r\n\r\n')
+	[ "$output" = "work-publish: hint: standard input has CRLF line ends and -l keeps the CR; -D '\r\n' strips it" ]
+	run -0 work-publish -q "$queue" -l < <(printf '\xef\xbb\xbf19\n')
+	[[ $output == *'hint: standard input starts with a byte order mark, which -l keeps in the first message' ]]
+	[ "$(receive -q "$queue" --peek -F '%S ')" = '6 3 1 5 ' ]
+	[ "$("${worker[@]}" --until-empty -- printf '[%s]' {})" = '[17][18][19]' ]
+}
+
+@test "GNU parallel's other replacement strings get a warning, with a form that works" {
+	declare_queue "$queue"
+	local form='-I {} -- sh -c '\''cp "$1" "${1%.*}.bam"'\'' sh {}'
+	for string in '{.}' '{/}' '{//}' '{/.}'; do
+		run -0 "${worker[@]}" --until-empty -- cp {} "out/$string.bam"
+		[ "$output" = "worker: warning: $string is not replaced, so every job gets it as text; use a form such as: $form" ]
+	done
+	run -0 worker -q "$queue" --until-empty -- env echo '{1}'
+	[[ $output == 'worker: warning: {1} is not replaced'* ]]
+	for command in 'nice parallel gzip {.}' 'grep -E a{1}' 'sh -c "ls | parallel echo {/}"' '-I {1} echo {1}'; do
+		eval "run -0 worker -q $queue --until-empty $command"
+		[ -z "$output" ]
+	done
+	touch 'a b.sam' && put 'a b.sam'
+	eval "run -0 worker -q $queue -c 1 $form"
+	[[ -z $output && -e 'a b.bam' ]]
 }
 
 @test "standard input is /dev/null, and other braces stay" {
@@ -58,7 +120,8 @@ dead_letters() { # N JQ-FILTER
 }
 
 @test "a body cannot be a shell's script, and the suggested form lets none become an option" {
-	for shell in 'sh -c' '/bin/bash -ec' 'env dash -c -e --'; do
+	for shell in 'sh -c' '/bin/bash -ec' 'env dash -c -e --' 'bash -euo pipefail -c' 'sh +e -c' 'sh +c' \
+		'bash -c -O extglob +o posix' 'bash --rcfile rc -c' 'nice -o sh -c'; do
 		# shellcheck disable=SC2086 # several words
 		run -64 "${worker[@]}" -W 1 -- $shell {}
 		[[ $output == *"-I: '{}' cannot be a shell's script; use a form such as: sh -c "* ]]
@@ -72,6 +135,10 @@ dead_letters() { # N JQ-FILTER
 	send_body /dev/null
 	run -0 "${worker[@]}" -c 1 -- wc -c {}
 	[ "$output" = '0 /dev/null' ]
+	echo 'echo "$@"' >script
+	put a b
+	[ "$("${worker[@]}" -c 1 -- bash -euo pipefail script -c {})" = '-c a' ]
+	[ "$("${worker[@]}" -c 1 -- bash -euo pipefail -c 'echo "$0"' {})" = b ]
 }
 
 @test "a body that cannot be an argument is dead at once, with the reason" {

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tool/encoding.h"
 #include "tool/escape.h"
 #include "worker/job/argument.h"
 
@@ -32,8 +33,9 @@ find_fault(char *const *command, const char *placeholder, const char *text, size
 struct argument *
 argument_new(char *const *command, const char *placeholder, struct rmq_bytes body)
 {
-	const char *text = body.len > 0 ? body.data : "";
-	size_t len = body.len - (body.len > 0 && text[body.len - 1] == '\n'), count = 0;
+	size_t bom = encoding_bom_length(body.data, body.len), count = 0;
+	const char *text = body.len > 0 ? (const char *)body.data + bom : "";
+	size_t len = encoding_line_length(text, body.len - bom);
 	struct argument *a;
 
 	while (command[count] != NULL)

@@ -2,6 +2,7 @@
 /*
  * argument - a message's body as an argument of the command (-I)
  *
+ * The argument is the body without a leading byte order mark and a final LF, CRLF or CR.
  * Only whole arguments are replaced, so that a body never becomes part of a script.
  */
 #ifndef WORKER_ARGUMENT_H
@@ -18,5 +19,11 @@ struct argument {
 /* Borrows the words of the command.  Returns NULL if there is no memory. */
 struct argument	*argument_new(char *const *command, const char *placeholder, struct rmq_bytes body);
 void		 argument_free(struct argument *a);
+
+static inline bool
+argument_is_empty(const struct argument *a)
+{
+	return a != NULL && a->text[0] == '\0';
+}
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See attempt.h. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "tool/tool.h"
@@ -140,6 +141,23 @@ attempt_not_started(struct outcomes *o, struct task *t, const char *command, int
 	} else {
 		failure_handle(o, t, "cannot run %s: %s", command, strerror(error));
 	}
+}
+
+/* It is one of the messages of --count, but no job: it neither succeeds nor fails. */
+void
+attempt_skip(struct outcomes *o, struct task *t)
+{
+	static bool warned;
+
+	if (!warned)
+		tool_warn("%s: not run; messages with an empty argument are acknowledged and skipped", task_called(t));
+	warned = true;
+	o->counters->taken--;
+	o->counters->max_taken -= o->counters->max_taken > 0;
+	recount_acked(&o->recount, t->message);
+	free(t->reply);
+	t->reply = NULL;
+	outcome_dispose(o, t, FATE_ACK);
 }
 
 void

@@ -14,6 +14,7 @@
 #include "message/pairs.h"
 #include "message/properties.h"
 #include "tool/tool.h"
+#include "worker/outcome/attempt.h"
 #include "worker/outcome/reply.h"
 
 enum { MAX_LOSSES = 2 };
@@ -195,6 +196,10 @@ finish(struct outcomes *o, struct task *t, const char *why_lost)
 		tool_warn("%s: cannot send the reply to '%.*s': %s; acknowledging the request anyway", task_called(t),
 		    (int)t->reply->to_len, t->reply->to, why_lost);
 	o->counters->active_at = rmq_now();
+	if (argument_is_empty(t->argument)) {
+		attempt_skip(o, t);
+		return;
+	}
 	o->counters->failed += !succeeded;
 	outcome_dispose(o, t, succeeded ? FATE_SUCCEEDED : FATE_ACK);
 }
