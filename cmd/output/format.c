@@ -13,8 +13,10 @@
 #include "output/format.h"
 #include "output/syslog.h"
 #include "output/terminal.h"
+#include "tool/escape.h"
 
 enum { SPARE = 1024 * 1024, WIDEST = 1000 };	/* a larger buffer is given back; blanks and text of a letter */
+enum { MAX_LABEL_VALUE = 255 };	/* bytes, before they are escaped */
 
 /* What a letter stands for.  False: no memory. */
 
@@ -47,6 +49,14 @@ get_queue(struct format *f, const struct format_piece *p, const struct received 
 {
 	(void)f, (void)p;
 	*text = rmq_bytes(r->queue);
+	return true;
+}
+
+static bool
+get_argument(struct format *f, const struct format_piece *p, const struct received *r, struct rmq_bytes *text)
+{
+	(void)f, (void)p;
+	*text = rmq_bytes(r->argument);
 	return true;
 }
 
@@ -144,6 +154,7 @@ static const struct format_letter letters[] = {
 };
 
 static const struct format_letter named = { '{', true, get_field, NULL };
+static const struct format_letter argument = { 0, false, get_argument, NULL };
 
 /* A specification becomes pieces. */
 
@@ -153,7 +164,14 @@ struct compiler {
 	char		*out;		/* where the next byte of text goes */
 	char		*why;
 	size_t		 size;
+	const char	*placeholder;	/* of the argument; NULL: none */
 };
+
+static bool
+at_placeholder(const struct compiler *c)
+{
+	return c->placeholder != NULL && strncmp(c->in, c->placeholder, strlen(c->placeholder)) == 0;
+}
 
 static bool
 complain(struct compiler *c, const char *problem, const char *what, size_t len)
@@ -260,7 +278,7 @@ compile_text(struct compiler *c)
 {
 	const char *begin = c->out;
 
-	while (*c->in != '\0') {
+	while (*c->in != '\0' && !at_placeholder(c)) {
 		if (c->in[0] == '%' && c->in[1] != '%')
 			break;
 		if (*c->in == '\\') {
@@ -275,10 +293,10 @@ compile_text(struct compiler *c)
 	return true;
 }
 
-bool
-format_compile(struct format *f, const char *spec, char *why, size_t size)
+static bool
+compile(struct format *f, const char *spec, const char *placeholder, char *why, size_t size)
 {
-	struct compiler c = { .format = f, .in = spec, .why = why, .size = size };
+	struct compiler c = { .format = f, .in = spec, .why = why, .size = size, .placeholder = placeholder };
 
 	*f = (struct format){ 0 };
 	f->pieces = calloc(strlen(spec) + 1, sizeof *f->pieces);
@@ -286,8 +304,31 @@ format_compile(struct format *f, const char *spec, char *why, size_t size)
 	if (f->pieces == NULL || f->text == NULL)
 		return complain(&c, "out of", "memory", 6);
 	while (*c.in != '\0')
-		if (!(*c.in == '%' && c.in[1] != '%' ? compile_letter(&c) : compile_text(&c)))
+		if (at_placeholder(&c)) {
+			f->pieces[f->npieces++].letter = &argument;
+			c.in += strlen(placeholder);
+		} else if (!(*c.in == '%' && c.in[1] != '%' ? compile_letter(&c) : compile_text(&c)))
 			return false;
+	return true;
+}
+
+bool
+format_compile(struct format *f, const char *spec, char *why, size_t size)
+{
+	return compile(f, spec, NULL, why, size);
+}
+
+bool
+format_compile_label(struct format *f, const char *spec, const char *placeholder, char *why, size_t size)
+{
+	if (!compile(f, spec, placeholder, why, size))
+		return false;
+	for (const struct format_piece *p = f->pieces; p < f->pieces + f->npieces; p++)
+		if (p->letter != NULL ? p->letter->get == NULL :
+		    memchr(p->text, '\n', p->len) != NULL || memchr(p->text, '\0', p->len) != NULL) {
+			strlcpy(why, "a prefix cannot have \\n, \\0 or %y", size);
+			return false;
+		}
 	return true;
 }
 
@@ -375,4 +416,35 @@ format_put(struct format *f, const struct received *r, struct output *out)
 			output_add(out, p->text, p->len);
 		else
 			put(f, p, r, out);
+}
+
+static bool
+add_to_label(const struct format_piece *p, struct rmq_bytes text, bool terminal, struct rmq_buffer *label)
+{
+	size_t len = text.len < MAX_LABEL_VALUE ? text.len : MAX_LABEL_VALUE;
+	char *safe = escape_for(terminal, text.data, len), value[10 * WIDEST + 4 * MAX_LABEL_VALUE + sizeof "..."];
+	int blanks;
+
+	if (safe == NULL)
+		return false;
+	blanks = (int)missing(p, rmq_bytes(safe));
+	snprintf(value, sizeof value, "%*s%s%s%*s", p->left ? 0 : blanks, "", safe, len < text.len ? "..." : "",
+	    p->left ? blanks : 0, "");
+	free(safe);
+	return rmq_buffer_add(label, value, strlen(value));
+}
+
+bool
+format_label(struct format *f, const struct received *r, bool terminal, struct rmq_buffer *label)
+{
+	bool ok = true;
+
+	for (const struct format_piece *p = f->pieces; ok && p < f->pieces + f->npieces; p++) {
+		struct rmq_bytes text = { 0 };
+
+		ok = p->letter == NULL ? rmq_buffer_add(label, p->text, p->len) :
+		    p->letter->get(f, p, r, &text) && add_to_label(p, text, terminal, label);
+		rmq_buffer_free(&f->json);
+	}
+	return ok;
 }

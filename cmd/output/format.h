@@ -41,6 +41,7 @@ struct received {
 	const struct rmq_delivery *delivery;
 	const struct rmq_properties *properties;	/* NULL: none, or not decoded */
 	const char	*queue;
+	const char	*argument;	/* for the placeholder of a label */
 };
 
 /* false and what is wrong with it; format_free() is due all the same. */
@@ -48,5 +49,10 @@ bool	format_compile(struct format *, const char *spec, char *why, size_t size);
 void	format_free(struct format *);
 bool	format_ends_line(const struct format *format);	/* its last byte is a newline of its own */
 void	format_put(struct format *, const struct received *, struct output *);
+
+/* A label is a prefix for lines.  The placeholder, unless it is NULL, stands for received.argument. */
+bool	format_compile_label(struct format *format, const char *spec, const char *placeholder, char *why, size_t size);
+/* Appends the label, with each value from the message shortened and always escaped.  False: no memory. */
+bool	format_label(struct format *format, const struct received *r, bool terminal, struct rmq_buffer *label);
 
 #endif

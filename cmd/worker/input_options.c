@@ -30,9 +30,9 @@ check_resident(bool has_command)
 		tool_usage("--resident needs a command");
 	if (turns_options.batch > 0)
 		tool_usage("--resident and --batch exclude each other");
-	if (work_output_options.tag || work_output_options.collect)
+	if (work_output_options.tag != NULL || work_output_options.collect)
 		tool_usage("--resident and --%s exclude each other: a handler's output belongs to no single message",
-		    work_output_options.tag ? "tag" : "collect");
+		    work_output_options.tag != NULL ? work_output_options.tag : "collect");
 }
 
 static bool

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* --tag, --collect, --joblog, --joblog-format, and the properties of replies. */
+/* --tag, --tagstring, --collect, --joblog, --joblog-format, and the properties of replies. */
 #include "worker/outcome/reply.h"
 #include "worker/results.h"
 
@@ -7,10 +7,20 @@ struct work_output_options work_output_options;
 
 static const char *const formats[] = { "parallel", "json", NULL };
 
+static const char *
+set_tag(const struct opt *o, char *arg)
+{
+	work_output_options.tag = o->name;
+	work_output_options.tagstring = arg;
+	return NULL;
+}
+
 const struct opt opt_work_output[] = {
 	{ .help = "Output of commands" },
-	{ 0, "tag", NULL, opt_flag, &work_output_options.tag,
+	{ 0, "tag", NULL, set_tag, &work_output_options.tag,
 	    "begin each line of output with the message-id and a tab" },
+	{ 0, "tagstring", "FORMAT", set_tag, &work_output_options.tag,
+	    "like --tag, with a prefix in the language of receive -F; the STRING of -I stands for the argument" },
 	{ 0, "collect", NULL, opt_flag, &work_output_options.collect,
 	    "write each command's output in one piece, when it has ended" },
 	{ 0, "joblog", "FILE", opt_string, &work_output_options.joblog, "append a line per ended command to FILE" },

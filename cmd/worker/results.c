@@ -15,6 +15,7 @@
 #include "process/job.h"
 #include "tool/tool.h"
 #include "worker/results.h"
+#include "worker/tag.h"
 #include "worker/worker.h"
 
 enum {
@@ -27,7 +28,7 @@ chosen(void)
 {
 	if (work_output_options.collect)
 		return OUTPUT_PIECE;
-	return work_output_options.tag ? OUTPUT_LINES : OUTPUT_OURS;
+	return work_output_options.tag != NULL ? OUTPUT_LINES : OUTPUT_OURS;
 }
 
 static void
@@ -35,8 +36,8 @@ refuse_options(void)
 {
 	const struct work_output_options *o = &work_output_options;
 
-	if (o->tag || o->collect || o->joblog != NULL)
-		tool_usage("--%s needs a command", o->tag ? "tag" : o->collect ? "collect" : "joblog");
+	if (o->tag != NULL || o->collect || o->joblog != NULL)
+		tool_usage("--%s needs a command", o->tag != NULL ? o->tag : o->collect ? "collect" : "joblog");
 }
 
 void
@@ -44,6 +45,8 @@ results_begin(struct worker *w)
 {
 	if (w->command == NULL)
 		refuse_options();
+	if (work_output_options.tag != NULL)
+		tag_compile();
 	w->output = chosen();
 	w->writes = w->chats || w->output != OUTPUT_OURS;
 	if (w->writes)
@@ -82,30 +85,9 @@ nameless_file(void)
 	return fd;
 }
 
-/* The message, and how many others have the same command; NULL: no tags. */
-static const char *
-tag_of(const struct task *t)
-{
-	static char tag[TASK_LABEL + 24];
-	const char *name = t->label[0] != '\0' ? t->label : "-";
-	const struct task *other;
-	size_t others = 0;
-
-	if (!work_output_options.tag)
-		return NULL;
-	if (t->joined == NULL)
-		return name;
-	for (other = t->joined; other != NULL; other = other->joined)
-		others++;
-	snprintf(tag, sizeof tag, "%s+%zu", name, others);
-	return tag;
-}
-
 static bool
-open_file(struct worker *w, struct task *t, int *fd)
+open_file(struct worker *w, struct task *t, const char *tag, int *fd)
 {
-	const char *tag = tag_of(t);
-
 	if (tag == NULL && w->out.escape && progress_time() != -1)
 		tag = "";	/* The progress line would overwrite a last line without a newline. */
 	if (!lines_begin(&t->output.lines, &w->out, tag, true) || (t->output.file = nameless_file()) == -1)
@@ -114,28 +96,28 @@ open_file(struct worker *w, struct task *t, int *fd)
 }
 
 static bool
-open_output(struct worker *w, struct task *t, int *fd)
+open_output(struct worker *w, struct task *t, const char *tag, int *fd)
 {
 	if (t->reply != NULL || w->output == OUTPUT_PIECE)
-		return open_file(w, t, fd);
+		return open_file(w, t, tag, fd);
 	if (w->output == OUTPUT_OURS)
 		return true;
-	return (t->output.pipe = pipe_open(&w->pipes, &w->out, tag_of(t), fd)) != NULL;
+	return (t->output.pipe = pipe_open(&w->pipes, &w->out, tag, fd)) != NULL;
 }
 
 bool
 results_open(struct worker *w, struct task *t, struct runner_request *request)
 {
 	bool shows = progress_time() != -1;	/* on the same terminal: then lines come whole */
-	bool errors = shows || work_output_options.tag || t->queue->copies.state == COPIES_ON;
-	const char *tag = tag_of(t);
+	bool errors = shows || work_output_options.tag != NULL || t->queue->copies.state == COPIES_ON;
+	const char *tag;
 
 	if (w->command == NULL || w->resident)
 		return true;
-	if (tag == NULL && shows)
-		tag = "";
-	if (!open_output(w, t, &request->output))
+	if (!open_output(w, t, tag_of(w, request, &w->out), &request->output))
 		return false;
+	if ((tag = tag_of(w, request, &w->err)) == NULL && shows)
+		tag = "";
 	request->reply_file = t->output.file;
 	return !errors || (t->errors = pipe_open(&w->pipes, &w->err, tag, &request->errors)) != NULL;
 }

@@ -33,7 +33,9 @@ struct worker;
 enum { JOBLOG_PARALLEL, JOBLOG_JSON };
 
 struct work_output_options {
-	bool		 tag, collect;
+	const char	*tag;		/* the option that asks for tags: "tag" or "tagstring"; NULL: none */
+	const char	*tagstring;	/* NULL: none */
+	bool		 collect;
 	const char	*joblog;	/* NULL: none */
 	int		 joblog_format;
 };

@@ -42,6 +42,48 @@ by_tag() { # FILE
 	[ "$output" = $'a\\tb\\nc\ttask' ]
 }
 
+@test "--tagstring: the prefix is a format, in which the placeholder of -I is the argument" {
+	for collect in --tag --collect; do
+		printf 'a 100%%s\r\n' | send -q "$queue" --message-id m -H size=7 -
+		run -0 --separate-stderr worker -q "$queue" -c 1 "$collect" --tagstring '|%3i|%-2{size}|%S\t{}' -I {} -- \
+			sh -c 'echo out; echo err >&2' sh {}
+		[ "$output" = $'|  m|7 |9\ta 100%s\tout' ]
+		[ "$stderr" = $'|  m|7 |9\ta 100%s\terr' ]
+	done
+	put x
+	[ "$(worker -q "$queue" -c 1 --tagstring '<%>' -I % -- echo %)" = $'<x>\tx' ]
+}
+
+@test "--tagstring: a body forges no line or column, and its prefix is bounded" {
+	printf 'a\tb\nc\033\0' | send -q "$queue" -
+	send -q "$queue" - </dev/null
+	head -c 100000 /dev/zero | tr '\0' x | send -q "$queue" -
+	worker -q "$queue" -c 3 --tagstring %s echo out >got
+	printf '%s\tout\n' 'a\tb\nc\033\0' - "$(printf 'x%.0s' $(seq 255))..." | cmp - got
+}
+
+@test "--tagstring: a batch has the prefix of its first message" {
+	printf 'a\nb\nc\n' | send -q "$queue" -l -H k=v
+	[ "$(worker -q "$queue" -c 3 --batch 3,60 --tagstring '%s %{k}' wc -l)" = $'a v+2\t3' ]
+}
+
+@test "--tagstring: mistakes are named, and abbreviations still mean --tag" {
+	run -64 worker -q "$queue" --tagstring %z cat
+	[[ $output == *'--tagstring=%z: unknown %z'* ]]
+	for format in '%s\n' '\0' %y; do
+		run -64 worker -q "$queue" --tagstring "$format" cat
+		[[ $output == *'a prefix cannot have \n, \0 or %y'* ]]
+	done
+	run -64 worker -q "$queue" --tagstring %s
+	[[ $output == *'--tagstring needs a command'* ]]
+	run -64 worker -q "$queue" --tagstring %s --resident cat
+	[[ $output == *'--resident and --tagstring exclude each other'* ]]
+	for _ in 1 2; do send -q "$queue" --message-id m x; done
+	run -0 worker -q "$queue" -c 1 --tagstring {} cat
+	[ "${lines[0]}" = "worker: warning: --tagstring replaces {} only with '-I {}'; %s stands for the body" ]
+	[ "$(worker -q "$queue" -c 1 --ta -I {} echo {})" = $'m\tx' ]
+}
+
 # bats test_tags=slow
 @test "--tag: eight jobs lose and mix no line, in a file and in a pipe" {
 	seq 200 | work-publish -q "$queue" -l

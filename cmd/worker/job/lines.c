@@ -7,24 +7,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tool/escape.h"
 #include "worker/job/lines.h"
 
 bool
 lines_begin(struct lines *l, struct output *to, const char *tag, bool alone)
 {
 	size_t size;
-	char *safe;
 
 	*l = (struct lines){ .to = to, .alone = alone };
 	if (tag == NULL)
 		return true;
-	if ((safe = escape_for(to->escape, tag, strlen(tag))) == NULL)
-		return false;
-	size = strlen(safe) + sizeof "\t";
+	size = strlen(tag) + sizeof "\t";
 	if ((l->tag = malloc(size)) != NULL)
-		snprintf(l->tag, size, "%s%s", safe, *safe != '\0' ? "\t" : "");
-	free(safe);
+		snprintf(l->tag, size, "%s%s", tag, *tag != '\0' ? "\t" : "");
 	return l->tag != NULL;
 }
 

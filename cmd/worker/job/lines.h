@@ -23,7 +23,7 @@ struct lines {
 	struct rmq_buffer held;		/* the beginning of a line */
 };
 
-/* The tag may be any text: what cannot be seen in it is escaped.  False: no memory. */
+/* The caller has escaped the tag.  False: no memory. */
 bool	lines_begin(struct lines *, struct output *to, const char *tag, bool alone);
 void	lines_add(struct lines *, const void *, size_t);
 void	lines_finish(struct lines *);	/* a last line without a newline gets one */

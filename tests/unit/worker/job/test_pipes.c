@@ -84,14 +84,14 @@ lines_of_two_are_whole(void **state)
 }
 
 static void
-a_tag_is_a_word(void **state)
+a_tag_may_have_columns(void **state)
 {
 	struct lines l;
 
 	(void)state;
-	assert_true(lines_begin(&l, &out, "a\tb\n\033", false));
+	assert_true(lines_begin(&l, &out, "a\tb", false));
 	add(&l, "x\t\033\n");
-	assert_written("a\\tb\\n\\033\tx\t\033\n");
+	assert_written("a\tb\tx\t\033\n");
 	lines_free(&l);
 }
 
@@ -285,7 +285,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(lines_of_two_are_whole, to_file, done),
-		cmocka_unit_test_setup_teardown(a_tag_is_a_word, to_file, done),
+		cmocka_unit_test_setup_teardown(a_tag_may_have_columns, to_file, done),
 		cmocka_unit_test_setup_teardown(without_a_tag_nothing_changes, to_file, done),
 		cmocka_unit_test_setup_teardown(long_lines_lose_nothing, to_file, done),
 		cmocka_unit_test_setup_teardown(who_is_alone_holds_nothing, to_file, done),
