@@ -546,3 +546,24 @@ worker: cannot run ./missing: No such file or directory" ]
 	run -0 rpc-call -q "$q" request
 	[ "$output" = request ]
 }
+
+@test "a reply has the request's message-id as its correlation-id if the request has none" {
+	declare_queue "$q.replies"
+	send -q "$q" -t "$q.replies" --message-id m1 x
+	send -q "$q" -t "$q.replies" --message-id m2 --correlation-id c2 x
+	send -q "$q" -t "$q.replies" --message-id none x
+	run -1 worker -q "$q" --reply -c 3 false
+	[[ $output != *'not retried'* ]]
+	[ "$(receive -q "$q.replies" -c 3 -W 60 -J | jq -r .properties.correlation_id | xargs)" = 'm1 c2 null' ]
+}
+
+@test "with --attempts, the first failed request warns that requests are not retried" {
+	local warning='worker: warning: requests are not retried, despite --attempts; the caller gets the first failure'
+	declare_queue "$q.replies"
+	worker --setup -q "$q" --attempts 2
+	printf '%s\n' 0 1 1 | send -q "$q" -t "$q.replies" -l
+	run -0 worker -q "$q" --reply --attempts 2 -c 1 sh -c 'exit "$(cat)"'
+	[ -z "$output" ]
+	run -1 worker -q "$q" --reply --attempts 2 -c 2 sh -c 'exit "$(cat)"'
+	[ "$(grep -cxF "$warning" <<<"$output")" -eq 1 ]
+}

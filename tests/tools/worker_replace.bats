@@ -185,9 +185,10 @@ dead_letters() { # N JQ-FILTER
 	local failed="worker: message 'm1' (argument 'é it's\\t\\033[0m'): command failed with exit status 3"
 	[ "${lines[0]}" = "$failed; trying again in 0.01 s" ]
 	[ "${lines[1]}" = "$failed; it goes to '$queue.dead'" ]
-	[ "$(tail -n 1 log | cut -f 5,7,9)" = $'0\t3\t'"sh -c 'exit 3' -- 'é it'\\''s\\t\\033[0m' # m1" ]
+	[ "$(tail -n 1 log | cut -f 5,7,9)" = $'12\t3\t'"sh -c 'exit 3' -- 'é it'\\''s\\t\\033[0m' # m1" ]
 	move "$queue.dead" "$queue"
 	"${worker[@]}" -c 1 --joblog log.json --joblog-format json -- true {}
+	[ "$(jq .sent log.json)" = 12 ]
 	[ "$(jq -c '[.argument, .command[1]] | unique' log.json)" = "[\"é it's\\t\\u001b[0m\"]" ]
 }
 

@@ -72,13 +72,14 @@ keep(char *to, uint8_t *len, struct rmq_bytes from)
 struct reply *
 reply_new(const struct rmq_properties *p)
 {
+	struct rmq_bytes id = p->correlation_id.data != NULL ? p->correlation_id : p->message_id;
 	struct reply *r;
 
 	if ((r = calloc(1, sizeof *r)) == NULL)
 		return NULL;
 	keep(r->to, &r->to_len, p->reply_to);
-	keep(r->id, &r->id_len, p->correlation_id);
-	r->has_id = p->correlation_id.data != NULL;
+	keep(r->id, &r->id_len, id);
+	r->has_id = id.data != NULL;
 	return r;
 }
 
@@ -186,6 +187,17 @@ reply_with_result(struct outcomes *o, struct task *t)
 	schedule_move(o->schedule, t, TASK_REPLYING);
 }
 
+static void
+warn_not_retried(void)
+{
+	static const struct opt *const groups[] = { opt_policy, NULL };
+	static bool warned;
+
+	if (!warned && opt_is_given(opt_find(groups, "attempts", strlen("attempts"))))
+		tool_warn("warning: requests are not retried, despite --attempts; the caller gets the first failure");
+	warned = true;
+}
+
 /* The request is acknowledged even if its reply was lost, because running the job again would not help. */
 static void
 finish(struct outcomes *o, struct task *t, const char *why_lost)
@@ -200,6 +212,8 @@ finish(struct outcomes *o, struct task *t, const char *why_lost)
 		attempt_skip(o, t);
 		return;
 	}
+	if (!succeeded)
+		warn_not_retried();
 	o->counters->failed += !succeeded;
 	outcome_dispose(o, t, succeeded ? FATE_SUCCEEDED : FATE_ACK);
 }

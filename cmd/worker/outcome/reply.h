@@ -2,8 +2,8 @@
 /*
  * reply - answers a request, and acknowledges it once the reply is confirmed, whatever became of its job
  *
- * The reply goes to the request's reply-to address, with its correlation-id.  The body is the job's standard output,
- * and the headers are those of -H and of message/outcome.h.
+ * The reply goes to the request's reply-to address, with its correlation-id, or else its message-id as that.  The body
+ * is the job's standard output, and the headers are those of -H and of message/outcome.h.
  *
  * RabbitMQ 3.10 and 4.0 close the connection for some addresses that begin with amq.rabbitmq.reply-to.  A reply that
  * was in flight when the connection was lost is therefore resent alone, and is given up if that happens again.
