@@ -306,7 +306,7 @@ compile(struct format *f, const char *spec, const char *placeholder, char *why, 
 	while (*c.in != '\0')
 		if (at_placeholder(&c)) {
 			f->pieces[f->npieces++].letter = &argument;
-			c.in += strlen(placeholder);
+			c.in += strlen(c.placeholder);
 		} else if (!(*c.in == '%' && c.in[1] != '%' ? compile_letter(&c) : compile_text(&c)))
 			return false;
 	return true;
