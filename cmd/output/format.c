@@ -324,7 +324,7 @@ format_compile_label(struct format *f, const char *spec, const char *placeholder
 	if (!compile(f, spec, placeholder, why, size))
 		return false;
 	for (const struct format_piece *p = f->pieces; p < f->pieces + f->npieces; p++)
-		if (p->letter != NULL ? p->letter->get == NULL :
+		if (p->text == NULL ? p->letter != NULL && p->letter->get == NULL :
 		    memchr(p->text, '\n', p->len) != NULL || memchr(p->text, '\0', p->len) != NULL) {
 			strlcpy(why, "a prefix cannot have \\n, \\0 or %y", size);
 			return false;
