@@ -17,27 +17,13 @@
 
 enum { QUORUM_REQUEUE_MS = 5 * 60 * 1000 };
 
-/* An open breaker admits one job at a time.  A job from before it opened does not count, as that may take hours. */
-static bool
-breaker_admits(const struct worker *w)
-{
-	const struct breaker *b = &w->outcomes.breaker;
-	const struct task *t;
-
-	if (!b->open)
-		return true;
-	SCHEDULE_FOREACH(t, &w->schedule)
-		if ((t->state == TASK_RUNNING || t->state == TASK_WRITING) && t->started > b->opened)
-			return false;
-	return rmq_now() >= b->until;
-}
-
 static bool
 may_start(const struct worker *w)
 {
 	return !shutdown_requested(&w->shutdown) && !w->admission.paused && !counters_all_started(&w->counters) &&
 	    schedule_at_work(&w->schedule) < runner_capacity(w->runner) && !results_choked(w) &&
-	    rate_time(&w->rate) < 0 && runner_has_room(w->runner) && breaker_admits(w);
+	    rate_time(&w->rate) < 0 && runner_has_room(w->runner) &&
+	    (!w->outcomes.breaker.open || breaker_admits(&w->outcomes.breaker, &w->schedule, rmq_now()));
 }
 
 /* A task that starts at once, and needs its message for nothing else, borrows the delivery instead of copying it. */
@@ -60,7 +46,8 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	t->copies = &q->copies;
 	t->worn = worn;
 	t->counted = counted;
-	t->since = now;
+	t->since = t->held_since = now;
+	failure_recall(&w->outcomes, t, d);
 	if (accepted && turns_taken())
 		turns_enter(w, t);
 	if (!schedule_add(&w->schedule, t, d->consumer))
@@ -171,19 +158,32 @@ retries_overdue_at(const struct worker *w)
 	return when == -1 || when > long_at ? when : long_at;
 }
 
+/* While the breaker is open, no batch is formed, so that a bad message cannot make a good one fail. */
+static struct task *
+next_task(const struct worker *w)
+{
+	struct task *t;
+
+	if (!w->outcomes.breaker.open)
+		return turns_options.batch > 0 ? batch_next(w) : schedule_next(&w->schedule);
+	if ((t = may_start(w) ? breaker_next(&w->schedule) : NULL) != NULL)
+		t->alone = true;
+	return t;
+}
+
 void
 dispatch_run(struct worker *w, int64_t now)
 {
-	bool batches = turns_options.batch > 0;
 	struct task *t;
 	int64_t overdue_at;
 
 	collect_results(w, now);
 	attempt_resume_due(&w->outcomes, now);
+	failure_release(&w->outcomes, now);
 	(void)rate_ready(&w->rate);
-	while ((t = batches ? batch_next(w) : schedule_next(&w->schedule)) != NULL && may_start(w)) {
+	while ((t = next_task(w)) != NULL && may_start(w)) {
 		rate_spend(&w->rate);
-		if (batches)
+		if (turns_options.batch > 0)
 			batch_run(w, t);
 		else
 			run_command(w, t, &t->delivery);
@@ -202,9 +202,8 @@ dispatch_deadline(const struct worker *w)
 	if (schedule_count(&w->schedule, TASK_WAITING) == 0)
 		return when;
 	when = loop_earlier(when, loop_earlier(rate_time(&w->rate), retries_overdue_at(w)));
-	if (b->open && b->until > rmq_now())
-		when = loop_earlier(when, b->until);
+	when = loop_earlier(when, breaker_deadline(b, rmq_now()));
 	if (schedule_next(&w->schedule) != NULL && may_start(w))
-		when = loop_earlier(when, turns_options.batch > 0 ? batch_time(w) : rmq_now());
+		when = loop_earlier(when, turns_options.batch > 0 && !b->open ? batch_time(w) : rmq_now());
 	return when;
 }

@@ -17,7 +17,7 @@
 /* For quorum queues since RabbitMQ 4.3: https://www.rabbitmq.com/docs/consumers#acknowledgement-timeout */
 #define TIMEOUT_ARGUMENT "x-consumer-timeout"
 
-enum { BREAKER_MS = 5 * 60 * 1000, MARGIN_MS = 60 * 1000, RECOUNT_MS = 400, JITTER_MS = 200, MAX_HELD_RETRIES = 256 };
+enum { MARGIN_MS = 60 * 1000, RECOUNT_MS = 400, JITTER_MS = 200, MAX_HELD_RETRIES = 256 };
 
 /* A message stays unacknowledged during its own attempts, those of earlier messages, and a pause of the breaker. */
 static int64_t
@@ -29,7 +29,7 @@ consumer_timeout(const struct admission *a)
 
 	while (attempt <= POLICY_DELAYS && policy_held(delay = policy_delay(attempt++)))
 		all += delay + one;
-	return all * (int64_t)rounds + BREAKER_MS + MARGIN_MS;
+	return all * (int64_t)rounds + BREAKER_HOLD_MS + MARGIN_MS;
 }
 
 /* Where streams are the default type, a declaration does not reveal one.  But only a stream refuses x-priority. */
@@ -115,7 +115,7 @@ gather_facts(struct worker *w, int64_t now)
 	    .breaker_open = w->outcomes.breaker.open, .handover_cancels = handover->needs_cancel,
 	    .busy_slots = runner_active(w->runner) + schedule_count(s, TASK_WRITING),
 	    .in_progress = schedule_in_progress(s), .all_acked = schedule_empty(s) && handover->held == 0,
-	    .consuming = rmq_consuming(w->mq) };
+	    .consuming = rmq_consuming(w->mq), .needs_untried = breaker_needs_untried(&w->outcomes.breaker, s) };
 
 	if (f.busy_slots > 0 && admission_long_at(&w->admission) != -1)
 		count_untried(w, &f);
@@ -141,7 +141,8 @@ apply_state(struct worker *w, bool first, const struct admission_facts *f, bool 
 			rmq_consume(w->mq, &consumer);
 			rmq_table_free(arguments);
 		} else if (a->automatic) {
-			size_t held = schedule_count_lane(&w->schedule, i, TASK_RESTING);
+			size_t held = schedule_count_lane(&w->schedule, i, TASK_RESTING) +
+			    (f->needs_untried ? schedule_count_lane(&w->schedule, i, TASK_WAITING) : 0);
 
 			held = held < MAX_HELD_RETRIES ? held : MAX_HELD_RETRIES;
 			rmq_prefetch(w->mq, i, (uint16_t)a->prefetch, refill ? held : 0);

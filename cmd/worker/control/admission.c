@@ -277,7 +277,8 @@ select_questions(const struct admission *a, const struct admission_facts *f, str
 struct admission_decision
 admission_decide(struct admission *a, const struct admission_facts *f)
 {
-	struct admission_decision d = { .refill = !f->breaker_open && !is_full(a, f), .deadline = -1 };
+	struct admission_decision d = { .refill = (!f->breaker_open || f->needs_untried) && !is_full(a, f),
+	    .deadline = -1 };
 	bool adapts = a->automatic && !f->stopping;
 
 	a->lookahead.round_trip_ms = f->round_trip_ms;

@@ -59,6 +59,7 @@ struct admission_facts {
 	int64_t		 now, round_trip_ms;
 	bool		 ready;		/* connected, and the retry queues have been looked up */
 	bool		 stopping, breaker_open, handover_cancels;
+	bool		 needs_untried;	/* the open breaker has no untried message to run */
 	size_t		 busy_slots;
 	size_t		 in_progress;	/* tasks that neither wait for a slot nor are to be requeued */
 	bool		 all_acked;	/* no task or handed-over message is left, although acks may be unsent */

@@ -108,7 +108,9 @@ struct task {
 	struct result		 result;	/* of the last attempt */
 	bool			 again;		/* when it has rested: the next attempt here */
 	bool			 suspended;	/* it rests before its failure counts: see outcome/unanswered.h */
-	int64_t			 held_since;	/* by an open breaker; 0: it is not */
+	int64_t			 failed_at;	/* when its message last failed; 0: never, as far as is known */
+	int64_t			 held_since;	/* for outcome/breaker.h */
+	bool			 owes_attempt;	/* likewise */
 	int64_t			 no_queue_since;	/* its copy comes back; 0: it does not */
 	struct command_pipe		*errors;	/* the command's standard error, or NULL: it is ours */
 	struct task_output	 output;

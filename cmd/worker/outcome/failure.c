@@ -12,10 +12,8 @@
 #include "worker/job/exit_map.h"
 #include "worker/outcome/failure.h"
 
-enum {
-	BREAKER_LIMIT = 10,
-	MAX_DELAY_MS = 5 * 60 * 1000	/* in the worker; well below the broker's default consumer timeout */
-};
+enum { MAX_DELAY_MS = 5 * 60 * 1000 };	/* in the worker; well below the broker's default consumer timeout */
+enum { LONG_AGO = 1 };			/* for failed_at */
 
 /* After the delay, the task is retried in this worker or else requeued. */
 static void
@@ -50,13 +48,19 @@ warn_no_retry_queues(struct copies *c)
 	    c->denied ? "" : " (worker --setup with the same options declares retry queues)");
 }
 
-/* A message stays if others wait for its key.  Near its delivery limit, it stays as long as is safe. */
+static bool
+may_requeue(const struct outcomes *o, const struct task *t)
+{
+	return !t->worn || !unsettled_errors(o->unsettled).cannot_publish;
+}
+
+/* A message stays if others wait for its key.  Near its delivery limit or in an outage, it stays as long as is safe. */
 void
 failure_back_off(struct outcomes *o, struct task *t, const char *warning)
 {
 	int64_t delay = policy_failed(&o->policy, t->message);
-	bool stays = t->key != NULL ||
-	    (t->worn && (unsettled_errors(o->unsettled).cannot_publish || rmq_now() - t->since < MAX_DELAY_MS));
+	bool stays = t->key != NULL || !may_requeue(o, t) ||
+	    ((t->worn || o->breaker.open) && rmq_now() - t->since < MAX_DELAY_MS);
 
 	if (!can_wait(o)) {
 		tool_warn("%s; it goes back to its queue", warning);
@@ -67,8 +71,6 @@ failure_back_off(struct outcomes *o, struct task *t, const char *warning)
 	}
 	if (t->requested_ms > 0)
 		delay = loop_earlier(t->requested_ms, MAX_DELAY_MS);
-	if (o->breaker.open && o->breaker.pause > delay)
-		delay = o->breaker.pause;
 	tool_warn("%s; %s in %.3g s", warning, stays ? "trying again" : "it goes back to its queue",
 	    (double)delay / 1000);
 	warn_no_retry_queues(t->copies);
@@ -112,19 +114,32 @@ failure_move_at(const struct outcomes *o, size_t load)
 	return n > load && !o->breaker.open ? since + policy_queued_delay(0) : -1;
 }
 
+/* The start of a warning, valid until the next call. */
+static const char *
+why_released(const struct outcomes *o, const struct task *t)
+{
+	static char warning[TASK_CALLED_SIZE + 100];
+
+	snprintf(warning, sizeof warning, "%s: %s", task_called(t), o->breaker.open ?
+	    "held for five minutes while every job failed" : "this worker has no free slot for its retry");
+	return warning;
+}
+
+static void
+move_retry(struct outcomes *o, struct task *t)
+{
+	t->attempt -= !t->put_off;	/* The next attempt was already counted. */
+	start_transfer(o, t, why_released(o, t), policy_exit_delay());
+}
+
 void
 failure_move_retries(struct outcomes *o)
 {
-	char warning[TASK_CALLED_SIZE + 100];
 	struct task *t;
 
-	SCHEDULE_FOREACH(t, o->schedule) {
-		if (!is_movable(t))
-			continue;
-		t->attempt -= !t->put_off;	/* The next attempt was already counted. */
-		snprintf(warning, sizeof warning, "%s: this worker has no free slot for its retry", task_called(t));
-		start_transfer(o, t, warning, policy_queued_delay(0));
-	}
+	SCHEDULE_FOREACH(t, o->schedule)
+		if (is_movable(t))
+			move_retry(o, t);
 }
 
 /* A short delay is exact.  A longer one takes the shortest retry queue that is long enough, or else the longest. */
@@ -176,8 +191,9 @@ failure_delay_early(struct outcomes *o, struct task *t)
 	return true;
 }
 
+/* `must_leave': the message may not wait in the worker, however short its delay. */
 static void
-follow_policy(struct outcomes *o, struct task *t, const char *warning)
+follow_policy(struct outcomes *o, struct task *t, const char *warning, bool must_leave)
 {
 	int64_t delay = next_delay(o, t);
 	bool native = policy_native() && delay != POLICY_DEAD;
@@ -189,6 +205,8 @@ follow_policy(struct outcomes *o, struct task *t, const char *warning)
 		outcome_dispose(o, t, FATE_REQUEUE_DELAYED);
 	} else if (!native && !policy_held(delay)) {
 		start_transfer(o, t, warning, delay);
+	} else if (!native && must_leave) {
+		start_transfer(o, t, warning, policy_exit_delay());
 	} else if (!can_wait(o)) {
 		failure_back_off(o, t, warning);
 	} else {
@@ -204,43 +222,37 @@ asks_for_later(const struct task *t)
 	return result_has_status(t->result) && exit_map_action(t->result) == ACTION_LATER;
 }
 
-/* Returns true if the failure is blamed on an outage, so that the task is retried without using an attempt. */
+/* Records the failure.  Returns true if it is blamed on an outage. */
 static bool
-wait_for_breaker(struct outcomes *o, struct task *t, const char *warning)
+consult_breaker(struct outcomes *o, struct task *t)
 {
-	int64_t now = rmq_now(), since = t->held_since != 0 ? t->held_since : now;
-	int64_t delay = o->breaker.until > now ? o->breaker.until - now : 0;
+	enum breaker_event event = BREAKER_UNCHANGED;
+	int64_t now = rmq_now();
+	bool excused;
 
-	t->held_since = 0;
-	if (t->failure.reason != NULL || !can_wait(o) || asks_for_later(t) || !breaker_holds(&o->breaker, since, now))
-		return false;
-	t->held_since = since;
-	tool_warn("%s; trying again in %" PRId64 " s", warning, (delay + 999) / 1000);
-	delay_task(o, t, delay, true);
-	return true;
-}
-
-/* A message that is permanently bad, or that fails again, is no sign of an outage. */
-static void
-update_breaker(struct outcomes *o, const struct task *t)
-{
-	bool halts = policy_options.halt_after > 0;
-	unsigned limit = halts ? (unsigned)policy_options.halt_after : BREAKER_LIMIT;
-
-	if (t->failure.reason != NULL || t->state == TASK_JOINED || (t->attempt + t->later > 1 && !o->breaker.open) ||
-	    (!halts && (o->counters->max_taken >= 0 || asks_for_later(t))) || shutdown_requested(o->shutdown) ||
-	    !breaker_failed(&o->breaker, t->message, limit, rmq_now()))
-		return;
-	tool_warn("%u different messages failed in a row: %s", limit,
-	    halts ? "stopping (--halt-after)" : "pausing, then running one job at a time until one succeeds");
-	if (halts)
+	if (t->failed_at == 0)
+		t->failed_at = policy_failed_at(&o->policy, t->message);
+	if (!shutdown_requested(o->shutdown))
+		event = breaker_failed(&o->breaker, t, asks_for_later(t), now);
+	if (event == BREAKER_OPENED) {
+		tool_warn("%d different messages failed in a row: pausing, then running one job at a time until one "
+		    "succeeds; %sstatus 65, or --exit-map 1=dead, sets a hopeless message aside at once", BREAKER_LIMIT,
+		    t->copies->state == COPIES_ON ? "" : "with retry queues, ");
+	} else if (event == BREAKER_HALTED) {
+		tool_warn("%" PRId64 " different messages failed in a row: stopping (--halt-after)",
+		    policy_options.halt_after);
 		shutdown_request(o->shutdown, SHUTDOWN_ERROR, EX_TEMPFAIL);
+	}
+	excused = breaker_excuses(&o->breaker, t, asks_for_later(t));
+	policy_note_failure(&o->policy, t->message, t->failed_at = now);
+	return excused;
 }
 
 void
 failure_handle(struct outcomes *o, struct task *t, const char *fmt, ...)
 {
 	char why[600], warning[TASK_CALLED_SIZE + sizeof why + 2];
+	bool has_attempts = t->copies->state == COPIES_ON && t->attempt > 0;
 	va_list ap;
 
 	va_start(ap, fmt);
@@ -259,11 +271,54 @@ failure_handle(struct outcomes *o, struct task *t, const char *fmt, ...)
 		outcome_dispose(o, t, FATE_FORGET);
 		return;
 	}
-	update_breaker(o, t);
-	if (t->copies->state != COPIES_ON || t->attempt == 0)
+	if (consult_breaker(o, t) && can_wait(o) && (has_attempts || t->requested_ms == 0)) {
+		tool_warn("%s; holding it for another try", warning);
+		warn_no_retry_queues(t->copies);
+		delay_task(o, t, 0, true);
+	} else if (has_attempts) {
+		follow_policy(o, t, warning, false);
+	} else {
 		failure_back_off(o, t, warning);
-	else if (!wait_for_breaker(o, t, warning))
-		follow_policy(o, t, warning);
+	}
+}
+
+/* A retry queue returns a copy, which is not marked as redelivered, and can have a new message-id. */
+void
+failure_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
+{
+	bool retried = o->breaker.open && rmq_has_header(d->properties, "x-attempt");
+	struct rmq_properties p;
+	struct rmq_error error = { 0 };
+	uint64_t message;
+
+	if (!retried && (!d->redelivered || o->policy.count == 0))
+		return;
+	if (!rmq_decode_properties(o->mq, d, &p, &error))
+		p = (struct rmq_properties){ 0 };
+	message = policy_name(d, &p) + d->consumer;
+	if ((t->failed_at = policy_failed_at(&o->policy, message)) == 0 && retried)
+		t->failed_at = LONG_AGO;
+	if (o->breaker.open && t->failed_at != 0)
+		t->message = message;	/* so that it is not requeued as a surplus, only to be fetched again */
+}
+
+void
+failure_release(struct outcomes *o, int64_t now)
+{
+	struct task *t, *following;
+
+	if (!breaker_review_due(&o->breaker, now) || shutdown_requested(o->shutdown))
+		return;
+	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_WAITING, following) {
+		enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), now);
+
+		if (how == BREAKER_CHARGE)
+			follow_policy(o, t, why_released(o, t), t->key == NULL);
+		else if (how == BREAKER_MOVE)
+			move_retry(o, t);
+		else if (how == BREAKER_REQUEUE)
+			outcome_dispose(o, t, FATE_REQUEUE);
+	}
 }
 
 /* A queue that delays by itself counts every attempt, and without retry queues nothing counts them. */

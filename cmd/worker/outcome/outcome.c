@@ -47,7 +47,7 @@ acknowledge(struct outcomes *o, const struct task *t, bool succeeded)
 		o->counters->succeeded++;
 		recount_acked(&o->recount, t->message);
 	}
-	if (succeeded && t->result.kind != RESULT_NONE && breaker_succeeded(&o->breaker))
+	if (succeeded && t->result.kind != RESULT_NONE && breaker_succeeded(&o->breaker, rmq_now()))
 		tool_warn("a job succeeded; resuming at full speed");
 }
 
@@ -75,6 +75,8 @@ static void
 mark_requeue(struct outcomes *o, struct task *t, enum task_fate fate)
 {
 	outbox_cancel(t->outgoing);
+	if (t->state == TASK_WRITING)
+		policy_note_failure(&o->policy, t->message, rmq_now());
 	if (t->key != NULL && !shutdown_requested(o->shutdown)) {
 		int64_t delay = t->attempt > 0 ? policy_delay(t->attempt) : 0;
 

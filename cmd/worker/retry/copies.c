@@ -37,6 +37,8 @@ copies_retract(struct copies *c, const char *why)
 bool
 copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME])
 {
+	if (delay == POLICY_NO_DELAY)
+		return strlcpy(name, c->queue, POLICY_NAME) < POLICY_NAME;
 	return retry_name(c->queue, delay, c->classic, name);
 }
 
@@ -252,7 +254,7 @@ make_copy(const struct copies *c, struct rmq *from, struct task *t, const char *
 	copy.good = origin_adopt(copy.headers, c->queue, e) &&
 	    headers_set(copy.headers, "x-origin-expiration", p.expiration, e);
 	set_headers(&copy, t, failed_before);
-	if (c->classic && t->failure.delay != POLICY_DEAD)
+	if (c->classic && t->failure.delay > POLICY_NO_DELAY)
 		set_number(&copy, DELAYED_DUE, RMQ_INT64, delayed_due(t->failure.delay));
 	published = copy.good && submit(c->outbox, t, &p, target, e);
 	rmq_table_free(copy.headers);

@@ -2,6 +2,7 @@
 /*
  * The options for failures, delays and their queues, and the memory for failures.
  */
+#include <search.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -179,6 +180,14 @@ policy_queued_delay(size_t i)
 }
 
 int64_t
+policy_exit_delay(void)
+{
+	int64_t first = policy_queued_delay(0);
+
+	return first != POLICY_DEAD ? first : POLICY_NO_DELAY;
+}
+
+int64_t
 policy_native_delay(unsigned failures)
 {
 	int64_t delay = policy_options.delays[0] * failures, last = policy_options.delays[policy_options.ndelays - 1];
@@ -227,59 +236,91 @@ policy_content(const struct rmq_delivery *d, const struct rmq_properties *p)
 	return hash_delivery(hash(start, p->message_id), d) | 1;
 }
 
-/* Its place in memory, cleared if another message had it. */
-static size_t
-place_of(struct policy *policy, uint64_t message)
+static int
+compare(const void *a, const void *b)
 {
-	size_t place = message % POLICY_PLACES;
+	uint64_t x = ((const struct policy_entry *)a)->message, y = ((const struct policy_entry *)b)->message;
 
-	if (policy->memory[place].message != message)
-		memset(&policy->memory[place], 0, sizeof policy->memory[place]);
-	policy->memory[place].message = message;
-	return place;
+	return x < y ? -1 : x > y;
+}
+
+static struct policy_entry *
+find(const struct policy *policy, uint64_t message)
+{
+	struct policy_entry **found = tfind(&(struct policy_entry){ .message = message }, &policy->index, compare);
+
+	return found != NULL ? *found : NULL;
+}
+
+static struct policy_entry *
+find_or_add(struct policy *policy, uint64_t message)
+{
+	struct policy_entry *entry = find(policy, message);
+
+	if (entry != NULL)
+		return entry;
+	entry = &policy->entries[policy->count % POLICY_REMEMBERED];
+	if (policy->count++ >= POLICY_REMEMBERED)
+		tdelete(entry, &policy->index, compare);
+	*entry = (struct policy_entry){ .message = message };
+	if (tsearch(entry, &policy->index, compare) == NULL)
+		tool_fail(EX_OSERR, "cannot take messages: out of memory");
+	return entry;
 }
 
 int64_t
 policy_failed(struct policy *policy, uint64_t message)
 {
-	size_t place = place_of(policy, message);
 	int64_t pause = FIRST_PAUSE;
 
-	for (unsigned n = policy->memory[place].failures; n > 0 && pause < LONGEST_PAUSE; n--)
+	for (unsigned n = find_or_add(policy, message)->failures++; n > 0 && pause < LONGEST_PAUSE; n--)
 		pause *= 2;
-	policy->memory[place].failures++;
 	return pause < LONGEST_PAUSE ? pause : LONGEST_PAUSE;
 }
 
 bool
 policy_has_failed(const struct policy *policy, uint64_t message)
 {
-	size_t place = message % POLICY_PLACES;
+	const struct policy_entry *entry = find(policy, message);
 
-	return policy->memory[place].message == message && policy->memory[place].failures > 0;
+	return entry != NULL && entry->failures > 0;
+}
+
+void
+policy_note_failure(struct policy *policy, uint64_t message, int64_t now)
+{
+	find_or_add(policy, message)->failed_at = now;
+}
+
+int64_t
+policy_failed_at(const struct policy *policy, uint64_t message)
+{
+	const struct policy_entry *entry = find(policy, message);
+
+	return entry != NULL ? entry->failed_at : 0;
 }
 
 void
 policy_succeeded(struct policy *policy, uint64_t message)
 {
-	size_t place = message % POLICY_PLACES;
+	struct policy_entry *entry = find(policy, message);
 
-	if (policy->memory[place].message == message)
-		policy->memory[place].failures = policy->memory[place].overdue = 0;
+	if (entry != NULL)
+		*entry = (struct policy_entry){ .message = message };
 }
 
 void
 policy_overdue(struct policy *policy, uint64_t message)
 {
-	policy->memory[place_of(policy, message)].overdue++;
+	find_or_add(policy, message)->overdue++;
 }
 
 unsigned
 policy_times_overdue(const struct policy *policy, uint64_t message)
 {
-	size_t place = message % POLICY_PLACES;
+	const struct policy_entry *entry = find(policy, message);
 
-	return policy->memory[place].message == message ? policy->memory[place].overdue : 0;
+	return entry != NULL ? entry->overdue : 0;
 }
 
 void
@@ -287,19 +328,19 @@ policy_rejected(struct policy *policy, uint64_t message, unsigned attempt, int64
 {
 	const struct policy_options *o = &policy_options;
 	int64_t first = o->delays[0], last = o->delays[o->ndelays - 1];
-	size_t place = place_of(policy, message);
+	struct policy_entry *entry = find_or_add(policy, message);
 
-	policy->memory[place].rejected_attempt = attempt;
-	policy->memory[place].delayed_until = now + (first < last ? first : last) / 2;
+	entry->rejected_attempt = attempt;
+	entry->delayed_until = now + (first < last ? first : last) / 2;
 }
 
 unsigned
 policy_undelayed(struct policy *policy, uint64_t message, int64_t now)
 {
-	size_t place = message % POLICY_PLACES;
+	struct policy_entry *entry = find(policy, message);
 
-	if (policy->memory[place].message != message || now >= policy->memory[place].delayed_until)
+	if (entry == NULL || now >= entry->delayed_until)
 		return 0;
-	policy->memory[place].delayed_until = 0;
-	return policy->memory[place].rejected_attempt;
+	entry->delayed_until = 0;
+	return entry->rejected_attempt;
 }

@@ -13,8 +13,8 @@
  *
  * Where these queues do not exist, a message rests in the worker and goes
  * back: one second at first, twice as long after each further failure, a
- * minute at most.  Failures are remembered while the process lives; of two
- * messages that claim the same place in memory the later one stays.
+ * minute at most.  The process remembers the last POLICY_REMEMBERED messages
+ * that have failed.
  */
 #ifndef POLICY_H
 #define POLICY_H
@@ -25,10 +25,11 @@
 #include "tool/opt.h"
 
 enum {
-	POLICY_PLACES = 1024,
+	POLICY_REMEMBERED = 8192,
 	POLICY_DELAYS = 32,
 	POLICY_NAME = 256,	/* of a queue, with its NUL */
 	POLICY_DEAD = RETRY_NAME_DEAD,	/* no delay: QUEUE.dead */
+	POLICY_NO_DELAY = 0,		/* the work queue itself */
 	POLICY_HALT_MAX = 1000,
 	POLICY_LATER_MAX = 1000,	/* times that a message is put off */
 	POLICY_ATTEMPTS_MAX = 1000000
@@ -60,19 +61,24 @@ int64_t	policy_later(unsigned times);
 bool	policy_held(int64_t delay);
 /* The i-th delay that has a queue; POLICY_DEAD: there are no more. */
 int64_t	policy_queued_delay(size_t i);
+int64_t	policy_exit_delay(void);	/* for a retry that cannot wait in the worker: the first of those, or none */
 bool	policy_native(void);	/* the queue delays failed messages by itself */
 int64_t	policy_native_delay(unsigned failures);
 int64_t	policy_longest_delay(void);	/* that a message spends in the broker; 0: none */
 bool	policy_quorum_works(const struct rmq *mq);	/* false if the broker is known to ignore their TTL */
 bool	policy_native_works(const struct rmq *);	/* with this broker; else it is told why not */
 
+struct policy_entry {
+	uint64_t	 message;
+	unsigned	 failures, overdue;
+	unsigned	 rejected_attempt;
+	int64_t		 failed_at, delayed_until;
+};
+
 struct policy {
-	struct {
-		uint64_t	 message;
-		unsigned	 failures, overdue;
-		unsigned	 rejected_attempt;
-		int64_t		 delayed_until;
-	} memory[POLICY_PLACES];
+	struct policy_entry entries[POLICY_REMEMBERED];	/* a ring */
+	size_t		 count;		/* of all that were ever added */
+	void		*index;		/* see tsearch(3) */
 };
 
 /* What a message is known by: its id, or, as a tag is new at each delivery, what it says and where it was sent. */
@@ -81,6 +87,9 @@ uint64_t policy_name(const struct rmq_delivery *, const struct rmq_properties *)
 uint64_t policy_content(const struct rmq_delivery *, const struct rmq_properties *);
 int64_t	 policy_failed(struct policy *, uint64_t message);	/* how long it rests without queues, ms */
 bool	 policy_has_failed(const struct policy *, uint64_t message);	/* and has not succeeded since */
+/* For every job that leaves its message unfinished, with or without retry queues. */
+void	 policy_note_failure(struct policy *policy, uint64_t message, int64_t now);
+int64_t	 policy_failed_at(const struct policy *policy, uint64_t message);	/* 0: not since it last succeeded */
 void	 policy_succeeded(struct policy *, uint64_t message);
 /* The broker took it back because it was not acknowledged in time, and how often it had done so. */
 void	 policy_overdue(struct policy *, uint64_t message);

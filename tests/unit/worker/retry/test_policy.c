@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Failed messages: delays and their queues, exit statuses, failures in a row.
+ * Failed messages: delays and their queues, exit statuses, the memory of failures.
  */
 #include <setjmp.h>
 #include <signal.h>
@@ -13,10 +13,7 @@
 #include <cmocka.h>
 
 #include "worker/job/exit_map.h"
-#include "worker/retry/breaker.h"
 #include "worker/retry/policy.h"
-
-enum { LIMIT = 10 };
 
 #define EXITED(status) ((struct result){ .kind = RESULT_EXITED, .code = (status) })
 #define KILLED ((struct result){ .kind = RESULT_SIGNALED, .code = SIGKILL })
@@ -168,46 +165,6 @@ exits_have_meanings(void **state)
 }
 
 static void
-breaker_opens_for_different_messages(void **state)
-{
-	static struct breaker b;
-
-	(void)state;
-	for (int i = 0; i < 100; i++)
-		assert_false(breaker_failed(&b, 1, LIMIT, 0));
-	for (uint64_t i = 2; i < LIMIT; i++)
-		assert_false(breaker_failed(&b, i, LIMIT, 0));
-	assert_false(breaker_holds(&b, 0, 0));
-	assert_true(breaker_failed(&b, LIMIT, LIMIT, 0));
-	assert_true(breaker_holds(&b, 0, 0));
-	assert_int_equal(b.until, 1000);
-	assert_false(breaker_failed(&b, 11, LIMIT, 500));
-	assert_int_equal(b.until, 1000);
-	assert_false(breaker_failed(&b, 11, LIMIT, 1500));
-	assert_int_equal(b.until, 3500);
-	assert_true(breaker_succeeded(&b));
-	assert_false(breaker_succeeded(&b));
-	assert_false(breaker_failed(&b, 12, LIMIT, 4000));
-}
-
-/* One message is tried for some minutes, then it is the next one's turn. */
-static void
-breaker_lets_go(void **state)
-{
-	static struct breaker b;
-	int64_t now = 0;
-
-	(void)state;
-	assert_true(breaker_failed(&b, 1, 1, now));
-	while (breaker_holds(&b, 0, now)) {
-		now = b.until;
-		breaker_failed(&b, 1, 1, now);
-	}
-	assert_in_range(now, 100 * 1000, 300 * 1000);
-	assert_true(breaker_holds(&b, now, now));
-}
-
-static void
 pauses_grow_and_end(void **state)
 {
 	static const int64_t expected[] = { 1000, 2000, 4000, 8000, 16000, 32000, 60000, 60000 };
@@ -221,7 +178,20 @@ pauses_grow_and_end(void **state)
 	assert_int_equal(policy_failed(&policy, 7), 1000);
 	for (int i = 0; i < 100; i++)
 		assert_true(policy_failed(&policy, 7) <= 60000);
-	assert_int_equal(policy_failed(&policy, 7 + (uint64_t)POLICY_PLACES), 1000);
+}
+
+static void
+only_the_oldest_failures_are_forgotten(void **state)
+{
+	static struct policy policy;
+
+	(void)state;
+	for (int64_t i = 1; i <= POLICY_REMEMBERED + 100; i++)
+		policy_note_failure(&policy, (uint64_t)i << 32, i);
+	for (int64_t i = 1; i <= POLICY_REMEMBERED + 100; i++)
+		assert_int_equal(policy_failed_at(&policy, (uint64_t)i << 32), i > 100 ? i : 0);
+	policy_succeeded(&policy, UINT64_C(101) << 32);
+	assert_int_equal(policy_failed_at(&policy, UINT64_C(101) << 32), 0);
 }
 
 static void
@@ -255,9 +225,8 @@ main(void)
 		cmocka_unit_test(a_queue_that_delays_needs_no_others),
 		cmocka_unit_test(delays_are_checked),
 		cmocka_unit_test(exits_have_meanings),
-		cmocka_unit_test(breaker_opens_for_different_messages),
-		cmocka_unit_test(breaker_lets_go),
 		cmocka_unit_test(pauses_grow_and_end),
+		cmocka_unit_test(only_the_oldest_failures_are_forgotten),
 		cmocka_unit_test(messages_are_known_again),
 	};
 

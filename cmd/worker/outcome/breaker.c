@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: MIT */
+/* See breaker.h. */
+#include "worker/outcome/breaker.h"
+#include "worker/retry/copies.h"
+
+enum { FIRST_PAUSE_MS = 1000, LONGEST_PAUSE_MS = 8000, REVIEW_MS = 1000 };
+
+static void
+pause_for(struct breaker *b, int64_t pause_ms, int64_t now)
+{
+	b->pause_ms = pause_ms < LONGEST_PAUSE_MS ? pause_ms : LONGEST_PAUSE_MS;
+	b->until = now + b->pause_ms;
+}
+
+/* Returns the number of different messages that have failed in a row. */
+static unsigned
+count_message(struct breaker *b, uint64_t message)
+{
+	for (unsigned i = 0; i < b->count; i++)
+		if (b->names[i] == message)
+			return b->count;
+	b->names[b->count] = message;
+	return ++b->count;
+}
+
+/* A message that is known to be hopeless, or that fails again, is no sign of an outage. */
+enum breaker_event
+breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
+{
+	bool first_attempt = t->attempt + t->later <= 1;
+
+	if (t->failure.reason != NULL || t->state == TASK_JOINED)
+		return BREAKER_UNCHANGED;
+	if (policy_options.halt_after > 0)
+		return first_attempt && count_message(b, t->message) >= policy_options.halt_after ? BREAKER_HALTED :
+		    BREAKER_UNCHANGED;
+	if (b->open && !later && now >= b->until)
+		pause_for(b, 2 * b->pause_ms, now);
+	if (b->open || !b->pauses || later || !first_attempt || t->failed_at != 0 ||
+	    count_message(b, t->message) < BREAKER_LIMIT)
+		return BREAKER_UNCHANGED;
+	b->open = true;
+	b->changed_at = b->review_at = now;
+	pause_for(b, FIRST_PAUSE_MS, now);
+	return BREAKER_OPENED;
+}
+
+bool
+breaker_excuses(const struct breaker *b, struct task *t, bool later)
+{
+	bool excused = b->open && t->failure.reason == NULL && !later;
+
+	t->owes_attempt = excused && t->failed_at != 0;
+	return excused;
+}
+
+bool
+breaker_succeeded(struct breaker *b, int64_t now)
+{
+	b->count = 0;
+	if (!b->open)
+		return false;
+	b->open = false;
+	b->changed_at = now;
+	b->review_at = now + LONGEST_PAUSE_MS;
+	return true;
+}
+
+/* A job from before it opened does not count, as that may take hours. */
+bool
+breaker_admits(const struct breaker *b, const struct schedule *s, int64_t now)
+{
+	const struct task *t;
+
+	if (now < b->until)
+		return false;
+	SCHEDULE_FOREACH(t, s)
+		if ((t->state == TASK_RUNNING || t->state == TASK_WRITING) && t->started > b->changed_at)
+			return false;
+	return true;
+}
+
+struct task *
+breaker_next(const struct schedule *s)
+{
+	struct task *t, *next = NULL;
+
+	SCHEDULE_FOREACH(t, s)
+		if (t->state == TASK_WAITING && !keys_block(t) && (next == NULL || t->failed_at < next->failed_at))
+			next = t;
+	return next;
+}
+
+bool
+breaker_needs_untried(const struct breaker *b, const struct schedule *s)
+{
+	const struct task *next = b->open ? breaker_next(s) : NULL;
+
+	return b->open && (next == NULL || next->failed_at != 0);
+}
+
+bool
+breaker_review_due(struct breaker *b, int64_t now)
+{
+	if (b->review_at == 0 || now < b->review_at)
+		return false;
+	b->review_at = b->open ? now + REVIEW_MS : 0;
+	return true;
+}
+
+/* A message with an --order-by key cannot leave, as later ones would overtake it.  Its hold begins again instead. */
+enum breaker_release
+breaker_release(const struct breaker *b, struct task *t, bool may_requeue, int64_t now)
+{
+	bool has_attempts = t->copies->state == COPIES_ON && t->attempt > 0, owes = b->open && t->owes_attempt;
+
+	if (b->open ? now - t->held_since < BREAKER_HOLD_MS : t->failed_at == 0 || t->failed_at > b->changed_at)
+		return BREAKER_KEEP;
+	t->held_since = now;
+	t->owes_attempt = false;
+	if (has_attempts && owes)
+		return BREAKER_CHARGE;
+	if (t->key != NULL)
+		return BREAKER_KEEP;
+	if (has_attempts && !policy_native())
+		return BREAKER_MOVE;
+	return may_requeue ? BREAKER_REQUEUE : BREAKER_KEEP;
+}
+
+int64_t
+breaker_deadline(const struct breaker *b, int64_t now)
+{
+	if (b->open && b->until > now && b->until < b->review_at)
+		return b->until;
+	return b->review_at != 0 ? b->review_at : -1;
+}

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * breaker - tells an outage from bad messages, and decides what the worker does until a job succeeds again
+ *
+ * It opens when ten different messages fail for the first time without a success between them.  The worker then runs
+ * one job after each pause: that of an untried message if there is one, and else that of the message whose last failure
+ * is oldest.  So no bad message can keep it open.
+ *
+ * While it is open, a failed message stays in the worker without using an attempt.  A requeue would put it ahead of the
+ * untried ones.  It is released after BREAKER_HOLD_MS, or soon after the breaker has closed, in time for the broker's
+ * consumer timeout.  Only a message that has failed repeatedly pays an attempt for that.  A long outage therefore costs
+ * a backlog nothing, and bad messages still reach the dead-letter queue if no good one ever arrives.
+ *
+ * This module does no I/O and reads no clock.  worker/dispatch.c and failure.c carry out its decisions.
+ */
+#ifndef BREAKER_H
+#define BREAKER_H
+
+#include "worker/retry/policy.h"
+#include "worker/schedule/schedule.h"
+
+enum { BREAKER_LIMIT = 10, BREAKER_HOLD_MS = 5 * 60 * 1000 };
+
+/* Read-only outside breaker.c, once `pauses' is set. */
+struct breaker {
+	bool		 pauses;	/* false: it never opens, and only --halt-after applies */
+	uint64_t	 names[POLICY_HALT_MAX];	/* of the messages that have failed since the last success */
+	unsigned	 count;
+	bool		 open;
+	int64_t		 changed_at;	/* when it last opened or closed */
+	int64_t		 pause_ms, until;	/* no job starts before `until' */
+	int64_t		 review_at;	/* of the waiting tasks; 0: none is needed */
+};
+
+enum breaker_event { BREAKER_UNCHANGED, BREAKER_OPENED, BREAKER_HALTED };
+
+enum breaker_release {
+	BREAKER_KEEP,
+	BREAKER_REQUEUE,
+	BREAKER_MOVE,		/* as a copy, which carries its count of attempts */
+	BREAKER_CHARGE		/* its last failure counts as an attempt after all */
+};
+
+/* For each failure, before t->failed_at is updated.  `later': the job has asked for a later retry. */
+enum breaker_event breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now);
+/* After breaker_failed(): true if the task is to wait for its next turn, without using an attempt. */
+bool	breaker_excuses(const struct breaker *b, struct task *t, bool later);
+bool	breaker_succeeded(struct breaker *b, int64_t now);	/* true if this closes it */
+
+/* While it is open: whether a job may start, and which; NULL: none is ready. */
+bool	breaker_admits(const struct breaker *b, const struct schedule *s, int64_t now);
+struct task *breaker_next(const struct schedule *s);
+bool	breaker_needs_untried(const struct breaker *b, const struct schedule *s);	/* from the broker */
+
+/* If this returns true, breaker_release() must be asked about each waiting task. */
+bool	breaker_review_due(struct breaker *b, int64_t now);
+/* `may_requeue': a requeue cannot drop the message. */
+enum breaker_release breaker_release(const struct breaker *b, struct task *t, bool may_requeue, int64_t now);
+int64_t	breaker_deadline(const struct breaker *b, int64_t now);	/* -1: none */
+
+#endif

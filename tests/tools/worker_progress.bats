@@ -1,0 +1,124 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# Bad messages do not stop good ones.  tests/unit/worker/outcome/test_breaker.c has the long cases, in simulated time.
+# shellcheck disable=SC2016,SC2154 # code for other shells; assigned by run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	queue=progress_$BATS_TEST_NUMBER
+	touch log
+	install /dev/stdin job <<-'EOF'
+		#!/bin/sh
+		bodies=$(cat)
+		echo "$bodies" >>tried
+		case $bodies in *bad*) exit 1 ;; esac
+		[ ! -e outage ] && echo "$bodies" >>log
+	EOF
+}
+
+teardown() { end_spawned; }
+
+has_done() { [ "$(sort -u log | wc -l)" -eq "$1" ]; } # N
+has_tried() { [ "$(grep -c "$2" tried)" -ge "$1" ]; } # N PATTERN
+
+redeliveries_do_not_pause() { # PUBLISH-COMMAND...
+	seq 12 | sed 's/.*/bad&\ngood&/' | "$@"
+	await 30 has_tried 36 bad
+	echo later | "$@"
+	await 10 has_done 13
+	run ! grep 'in a row' w.err
+}
+
+@test "the redeliveries of bad messages do not pause the worker" {
+	spawn w worker -q "$queue" ./job
+	await_consumers 10 1 "$queue"
+	redeliveries_do_not_pause work-publish -q "$queue" -l
+}
+
+# bats test_tags=slow
+@test "nor do they on a temporary queue, where the warning does not advise --setup" {
+	spawn w sh -c 'exec worker -e amq.fanout --notify-fd 4 ./job 4>ready'
+	await 10 test -s ready
+	redeliveries_do_not_pause send -e amq.fanout -r '' -l
+	grep -q 'return to their queue without limit: .* -q' w.err
+	run ! grep -e --setup w.err
+}
+
+survives_outage() { # WORKER-OPTION...
+	touch outage
+	{ echo bad && seq 12; } | while read -r body; do work-publish -q "$queue" -H "key=$body" "$body"; done
+	spawn w worker -q "$queue" "$@" ./job
+	await_log 'failed in a row: pausing, .*status 65, or --exit-map 1=dead, sets a hopeless message aside' w.err
+	await 30 has_tried 1 '^12$'
+	rm outage
+	await 60 has_done 12
+	kill -TERM "$w_pid"
+	expect_status 0 w
+	holds 1 "$queue" "$queue".retry.{5s,30s,5m}
+}
+
+# bats test_tags=slow
+@test "good messages that failed in an outage run although an older one is bad" {
+	worker --setup -q "$queue"
+	survives_outage
+}
+
+# bats test_tags=slow
+@test "they also run without retry queues" { survives_outage; }
+
+# bats test_tags=slow
+@test "they also run with --batch" { survives_outage --batch 13; }
+
+# bats test_tags=slow
+@test "they also run with --order-by" { survives_outage --order-by header:key; }
+
+# bats test_tags=slow
+@test "a good message runs after a row of bad ones, each of which is tried once during the pauses" {
+	worker --setup -q "$queue.retried"
+	for name in "$queue" "$queue.retried"; do
+		rm -f tried log
+		{ seq -f bad%g 13 && echo good; } | work-publish -q "$name" -l
+		spawn w worker -q "$name" ./job
+		await 60 test -s log
+		[ "$(sed '/^good$/q' tried | tail -n 4 | xargs)" = 'bad11 bad12 bad13 good' ]
+		end_spawned
+	done
+}
+
+@test "--until-done does not pause, so each job has exactly its attempts" {
+	worker --setup -q "$queue" --attempts 3 --delays 100ms
+	seq -f bad%g 12 | work-publish -q "$queue" -l
+	run -1 worker -q "$queue" --attempts 3 --delays 100ms --until-done -W 60 ./job
+	[[ $output != *'in a row'* ]]
+	[ "$(depth "$queue.dead")" = 12 ]
+	[ "$(wc -l <tried)" = 36 ]
+}
+
+# bats test_tags=soak
+@test "an outage of twelve minutes dead-letters nothing, and no message is held for much over five" {
+	need_control ctl
+	touch outage
+	worker --setup -q "$queue.few"
+	worker --setup -q "$queue.many"
+	worker --setup -q "$queue.held" --attempts 4 --delays 1s
+	seq -f few%g 12 | work-publish -q "$queue.few" -l
+	seq -f many%g 2000 | work-publish -q "$queue.many" -l
+	seq -f held%g 12 | work-publish -q "$queue.held" -l
+	seq -f plain%g 100 | work-publish -q "$queue.plain" -l
+	spawn few worker -q "$queue.few" ./job
+	spawn many worker -q "$queue.many" ./job
+	spawn held worker -q "$queue.held" --attempts 4 --delays 1s ./job
+	spawn plain sh -c 'exec worker -q "$0" -p 100 sh -c "echo \$AMQP_REDELIVERED >>flags; exec ./job"' "$queue.plain"
+	sleep 720 # the outage
+	grep -q "held for five minutes while every job failed; it goes to '$queue.few.retry.5s'" few.err
+	grep -q "held for five minutes while every job failed; it goes to '$queue.held'" held.err
+	[ "$(tail -n 30 flags | sort -u | wc -l)" = 1 ] && [ "$(tail -n 1 flags)" != "$(head -n 1 flags)" ]
+	rm outage
+	await 600 has_done 2124
+	for name in few many held; do [ "$(depth "$queue.$name.dead")" = 0 ]; done
+}

@@ -1,0 +1,435 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The breaker in simulated time.  A worker with one slot uses the real breaker, schedule and policy; the broker, the
+ * jobs and the steps of outcome/failure.c are modelled.
+ */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "worker/outcome/breaker.h"
+#include "worker/retry/copies.h"
+
+#define SECOND INT64_C(1000)
+#define MINUTE (60 * SECOND)
+#define HOUR (60 * MINUTE)
+
+enum { STEP_MS = 100, MAX_MESSAGES = 10000, MAX_SET_ASIDE = 256, START = 1000 };
+
+struct message {
+	enum { QUEUED, DELIVERED, DONE, DEAD } place;
+	bool		 bad;
+	int64_t		 position;	/* in the queue, and the time from which it is ready */
+	unsigned	 attempts;	/* as its header counts them */
+};
+
+static struct simulation {
+	/* The scenario. */
+	size_t		 count, prefetch;	/* 0: automatic */
+	int64_t		 job_ms, outage_until;
+	bool		 ordered;		/* each message has a key of its own */
+	struct copies	 copies;
+	struct message	 messages[MAX_MESSAGES];
+
+	struct schedule	 schedule;
+	struct breaker	 breaker;
+	struct policy	 policy;
+	struct task	*running;
+	int64_t		 now, next_ready_at;	/* no message in the broker is ready before */
+
+	size_t		 done, dead, openings;
+	int64_t		 longest_hold_ms, resumed_at;
+} sim;
+
+static struct policy_options defaults;
+
+static struct message *
+message_of(const struct task *t)
+{
+	return &sim.messages[t->tag];
+}
+
+static void
+settle(struct task *t, int place)
+{
+	if (sim.now - t->since > sim.longest_hold_ms)
+		sim.longest_hold_ms = sim.now - t->since;
+	message_of(t)->place = place;
+	sim.next_ready_at = place == QUEUED ? 0 : sim.next_ready_at;
+	sim.dead += place == DEAD;
+	schedule_remove(&sim.schedule, t);
+}
+
+static void
+copy(struct task *t, unsigned attempts, int64_t delay)
+{
+	message_of(t)->attempts = attempts;
+	message_of(t)->position = sim.now + delay;
+	settle(t, delay == POLICY_DEAD ? DEAD : QUEUED);
+}
+
+static void
+rest(struct task *t, int64_t delay, bool again)
+{
+	t->again = again;
+	schedule_rest(&sim.schedule, t, sim.now + delay);
+}
+
+static void
+count_attempt(struct task *t, bool must_leave)
+{
+	int64_t delay = policy_delay(t->attempt);
+
+	if (policy_held(delay) && !must_leave) {
+		t->attempt++;
+		rest(t, delay, true);
+	} else {
+		copy(t, t->attempt, policy_held(delay) ? policy_exit_delay() : delay);
+	}
+}
+
+static void
+fail_job(struct task *t)
+{
+	bool excused;
+
+	sim.openings += breaker_failed(&sim.breaker, t, false, sim.now) == BREAKER_OPENED;
+	excused = breaker_excuses(&sim.breaker, t, false);
+	policy_note_failure(&sim.policy, t->message, t->failed_at = sim.now);
+	if (excused)
+		rest(t, 0, true);
+	else if (sim.copies.state == COPIES_ON)
+		count_attempt(t, false);
+	else
+		rest(t, policy_failed(&sim.policy, t->message), t->key != NULL);
+}
+
+static void
+end_job(void)
+{
+	struct task *t = sim.running;
+
+	sim.running = NULL;
+	if (message_of(t)->bad || t->started < sim.outage_until) {
+		fail_job(t);
+		return;
+	}
+	breaker_succeeded(&sim.breaker, sim.now);
+	sim.resumed_at = sim.done++ == 0 ? t->started : sim.resumed_at;
+	settle(t, DONE);
+}
+
+static void
+release(void)
+{
+	struct task *t, *following;
+
+	SCHEDULE_FOREACH_IN_SAFE(t, &sim.schedule, TASK_WAITING, following) {
+		enum breaker_release how = breaker_release(&sim.breaker, t, true, sim.now);
+
+		if (how == BREAKER_CHARGE)
+			count_attempt(t, t->key == NULL);
+		else if (how == BREAKER_MOVE)
+			copy(t, t->attempt - 1, policy_exit_delay());
+		else if (how == BREAKER_REQUEUE)
+			settle(t, QUEUED);
+	}
+}
+
+static bool
+deliver(void)
+{
+	struct message *first = NULL;
+	struct task *t;
+	char key[32];
+
+	for (struct message *m = sim.messages; m < sim.messages + sim.count && sim.now >= sim.next_ready_at; m++)
+		if (m->place == QUEUED && (first == NULL || m->position < first->position))
+			first = m;
+	if (first == NULL || first->position > sim.now) {
+		if (sim.now >= sim.next_ready_at)
+			sim.next_ready_at = first != NULL ? first->position : INT64_MAX;
+		return false;
+	}
+	first->place = DELIVERED;
+	assert_non_null(t = task_new(&(struct rmq_delivery){ .tag = (uint64_t)(first - sim.messages) }));
+	snprintf(key, sizeof key, "%d", (int)t->tag);
+	t->key = sim.ordered ? strdup(key) : NULL;
+	t->copies = &sim.copies;
+	t->since = t->held_since = sim.now;
+	t->failed_at = policy_failed_at(&sim.policy, t->tag + 1);
+	assert_true(schedule_add(&sim.schedule, t, 0));
+	return true;
+}
+
+static size_t
+credit(void)
+{
+	size_t waiting = schedule_count(&sim.schedule, TASK_WAITING), held = schedule_count(&sim.schedule, TASK_RESTING);
+	size_t all = waiting + held + (sim.running != NULL), limit;
+
+	if (breaker_needs_untried(&sim.breaker, &sim.schedule))
+		held += waiting;
+	else if (sim.breaker.open)
+		held = 0;
+	limit = sim.prefetch > 0 ? sim.prefetch : 1 + (held < MAX_SET_ASIDE ? held : MAX_SET_ASIDE);
+	return limit > all ? limit - all : 0;
+}
+
+static void
+start_job(void)
+{
+	struct task *t = schedule_next(&sim.schedule);
+
+	if (sim.breaker.open)
+		t = breaker_admits(&sim.breaker, &sim.schedule, sim.now) ? breaker_next(&sim.schedule) : NULL;
+	if (t == NULL)
+		return;
+	if (t->attempt == 0)
+		t->attempt = message_of(t)->attempts + 1;
+	t->message = t->tag + 1;
+	t->started = sim.now;
+	schedule_move(&sim.schedule, sim.running = t, TASK_RUNNING);
+}
+
+static void
+run_for(int64_t ms)
+{
+	struct task *t;
+
+	for (int64_t end = sim.now + ms; sim.now < end; sim.now += STEP_MS) {
+		if (sim.running != NULL && sim.now >= sim.running->started + sim.job_ms)
+			end_job();
+		while ((t = schedule_due(&sim.schedule, sim.now)) != NULL)
+			if (t->again)
+				schedule_move(&sim.schedule, t, TASK_WAITING);
+			else
+				settle(t, QUEUED);
+		if (breaker_review_due(&sim.breaker, sim.now))
+			release();
+		while (credit() > 0 && deliver())
+			continue;
+		if (sim.running == NULL)
+			start_job();
+	}
+}
+
+static int
+end(void **state)
+{
+	(void)state;
+	if (sim.schedule.lanes != NULL)
+		schedule_close(&sim.schedule);
+	sim.schedule.lanes = NULL;
+	return 0;
+}
+
+/* The queue has `count' messages, of which the first `bad' ones always fail. */
+static void
+begin(size_t count, size_t bad, bool retry_queues, int64_t outage_ms)
+{
+	end(NULL);
+	for (size_t i = 0; i < sim.policy.count && i < POLICY_REMEMBERED; i++)
+		policy_succeeded(&sim.policy, sim.policy.entries[i].message);
+	memset(sim.messages, 0, sizeof sim.messages);
+	for (size_t i = 0; i < count; i++)
+		sim.messages[i] = (struct message){ .bad = i < bad, .position = (int64_t)i - MAX_MESSAGES };
+	policy_options = defaults;
+	sim.breaker = (struct breaker){ .pauses = true };
+	sim.copies.state = retry_queues ? COPIES_ON : COPIES_OFF;
+	sim.count = count;
+	sim.now = START;
+	sim.job_ms = STEP_MS;
+	sim.outage_until = START + outage_ms;
+	sim.running = NULL;
+	sim.ordered = false;
+	sim.prefetch = sim.done = sim.dead = sim.openings = 0;
+	sim.next_ready_at = sim.longest_hold_ms = sim.resumed_at = 0;
+	assert_true(schedule_open(&sim.schedule, 1));
+}
+
+static void
+bad_messages_between_good_ones_do_not_open_it(void **state)
+{
+	(void)state;
+	begin(124, 0, false, 0);
+	for (size_t i = 0; i < 124; i += 2)
+		sim.messages[i].bad = true;
+	run_for(3 * HOUR);
+	assert_int_equal(sim.done, 62);
+	assert_int_equal(sim.openings, 0);
+}
+
+static void
+a_bad_message_does_not_keep_it_open(void **state)
+{
+	(void)state;
+	for (int retry_queues = 0; retry_queues <= 1; retry_queues++) {
+		begin(13, 1, retry_queues, 5 * SECOND);
+		run_for(20 * SECOND);
+		assert_int_equal(sim.openings, 1);
+		assert_int_equal(sim.done, 12);
+	}
+}
+
+static void
+each_bad_message_in_a_row_costs_one_pause(void **state)
+{
+	(void)state;
+	for (size_t bad = 30; bad <= 240; bad *= 2)
+		for (int retry_queues = 0; retry_queues <= 1; retry_queues++) {
+			begin(bad + 5, bad, retry_queues, 0);
+			run_for((int64_t)(bad - BREAKER_LIMIT) * (8 * SECOND + STEP_MS) + 2 * SECOND);
+			assert_in_range(sim.done, 1, 5);
+			run_for(3 * MINUTE);
+			assert_int_equal(sim.openings, 1);
+			assert_int_equal(sim.done, 5);
+		}
+}
+
+/* The hold ends for all of them at once, and they return in their old order. */
+static void
+every_failed_message_gets_its_turn(void **state)
+{
+	(void)state;
+	begin(100, 99, false, HOUR);
+	sim.prefetch = 100;
+	run_for(HOUR + 101 * (8 * SECOND + STEP_MS));
+	assert_int_equal(sim.done, 1);
+}
+
+static void
+survive_outage(size_t count, int64_t job_ms, size_t prefetch, bool retry_queues)
+{
+	begin(count, 0, retry_queues, 20 * MINUTE);
+	sim.job_ms = job_ms;
+	sim.prefetch = prefetch;
+	run_for(20 * MINUTE);
+	assert_in_range(sim.longest_hold_ms, 0, BREAKER_HOLD_MS + job_ms + SECOND);
+	sim.job_ms = STEP_MS;
+	run_for(10 * MINUTE + (int64_t)count * STEP_MS);
+	assert_int_equal(sim.dead, 0);
+	assert_int_equal(sim.done, count);
+	assert_in_range(sim.longest_hold_ms, 0, BREAKER_HOLD_MS + 2 * MINUTE);
+	if (count > 100 || !retry_queues)
+		assert_in_range(sim.resumed_at - sim.outage_until, 0, 8 * SECOND + job_ms);
+}
+
+static void
+an_outage_of_twenty_minutes_dead_letters_nothing(void **state)
+{
+	static const int64_t job_ms[] = { STEP_MS, SECOND, 10 * SECOND };
+
+	(void)state;
+	for (int retry_queues = 0; retry_queues <= 1; retry_queues++) {
+		for (size_t i = 0; i < sizeof job_ms / sizeof *job_ms; i++)
+			survive_outage(12, job_ms[i], 0, retry_queues);
+		survive_outage(MAX_MESSAGES, STEP_MS, 0, retry_queues);
+		survive_outage(1000, STEP_MS, 500, retry_queues);
+	}
+}
+
+static void
+a_long_outage_costs_a_backlog_no_attempts(void **state)
+{
+	(void)state;
+	begin(3000, 0, true, 4 * HOUR);
+	policy_options.attempts = 1;
+	run_for(5 * HOUR);
+	assert_int_equal(sim.dead, BREAKER_LIMIT - 1);
+	assert_int_equal(sim.done, 3000 - sim.dead);
+}
+
+static void
+bad_messages_alone_are_dead_lettered_in_the_end(void **state)
+{
+	(void)state;
+	for (int64_t attempts = 1; attempts <= 6; attempts++) {
+		begin(60, 60, true, 0);
+		policy_options.attempts = attempts;
+		run_for(2 * HOUR);
+		assert_int_equal(sim.dead, 60);
+		assert_in_range(sim.longest_hold_ms, 0, BREAKER_HOLD_MS + 2 * SECOND);
+	}
+}
+
+static void
+keys_take_turns_and_never_leave(void **state)
+{
+	(void)state;
+	for (int retry_queues = 0; retry_queues <= 1; retry_queues++) {
+		begin(12, 1, retry_queues, 20 * MINUTE);
+		policy_options.hold = INT64_MAX;
+		sim.ordered = true;
+		sim.prefetch = 16;
+		run_for(20 * MINUTE);
+		assert_int_equal(sim.longest_hold_ms, 0);
+		run_for(6 * MINUTE);
+		assert_int_equal(sim.done, 11);
+	}
+}
+
+static void
+held_messages_do_not_wait_behind_long_jobs_after_an_outage(void **state)
+{
+	(void)state;
+	begin(100, 0, false, 4 * MINUTE);
+	run_for(4 * MINUTE);
+	sim.job_ms = 2 * MINUTE;
+	run_for(4 * HOUR);
+	assert_int_equal(sim.done, 100);
+	assert_in_range(sim.longest_hold_ms, 0, 10 * MINUTE);
+}
+
+static void
+without_pauses_attempts_are_exact(void **state)
+{
+	(void)state;
+	begin(12, 12, true, 0);
+	sim.breaker.pauses = false;
+	policy_options.attempts = 3;
+	run_for(10 * SECOND);
+	assert_int_equal(sim.dead, 12);
+	assert_int_equal(sim.openings, 0);
+}
+
+static void
+halt_after_counts_redeliveries_but_no_message_twice(void **state)
+{
+	static struct breaker b;
+	struct task t = { .attempt = 1, .failed_at = START, .message = 1 };
+
+	(void)state;
+	policy_options.halt_after = 2;
+	assert_int_equal(breaker_failed(&b, &t, false, START), BREAKER_UNCHANGED);
+	assert_int_equal(breaker_failed(&b, &t, false, START), BREAKER_UNCHANGED);
+	t.message = 2;
+	assert_int_equal(breaker_failed(&b, &t, true, START), BREAKER_HALTED);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(bad_messages_between_good_ones_do_not_open_it),
+		cmocka_unit_test(a_bad_message_does_not_keep_it_open),
+		cmocka_unit_test(each_bad_message_in_a_row_costs_one_pause),
+		cmocka_unit_test(every_failed_message_gets_its_turn),
+		cmocka_unit_test(an_outage_of_twenty_minutes_dead_letters_nothing),
+		cmocka_unit_test(a_long_outage_costs_a_backlog_no_attempts),
+		cmocka_unit_test(bad_messages_alone_are_dead_lettered_in_the_end),
+		cmocka_unit_test(keys_take_turns_and_never_leave),
+		cmocka_unit_test(held_messages_do_not_wait_behind_long_jobs_after_an_outage),
+		cmocka_unit_test(without_pauses_attempts_are_exact),
+		cmocka_unit_test(halt_after_counts_redeliveries_but_no_message_twice),
+	};
+
+	defaults = policy_options;
+	return cmocka_run_group_tests(tests, NULL, end);
+}
