@@ -26,6 +26,18 @@ may_start(const struct worker *w)
 	    (!w->outcomes.breaker.open || breaker_admits(&w->outcomes.breaker, &w->schedule, rmq_now()));
 }
 
+static void
+start_task(struct worker *w, struct task *t, const struct rmq_delivery *d)
+{
+	rate_spend(&w->rate);
+	if (t->failed_at == 0)
+		stall_clear(w, &t->queue->stall);
+	if (turns_options.batch > 0)
+		batch_run(w, t);
+	else
+		run_command(w, t, d);
+}
+
 /* A task that starts at once, and needs its message for nothing else, borrows the delivery instead of copying it. */
 void
 dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
@@ -54,8 +66,7 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 		tool_fail(EX_OSERR, "cannot take a message: out of memory");
 	w->counters.taken += accepted;
 	if (at_once) {
-		rate_spend(&w->rate);
-		run_command(w, t, keep ? &t->delivery : d);
+		start_task(w, t, keep ? &t->delivery : d);
 	} else if (!accepted) {
 		/* The periodic requeues of a paused worker must not use up a delivery limit. */
 		schedule_move(&w->schedule, t, TASK_REQUEUING);
@@ -181,13 +192,8 @@ dispatch_run(struct worker *w, int64_t now)
 	attempt_resume_due(&w->outcomes, now);
 	failure_release(&w->outcomes, now);
 	(void)rate_ready(&w->rate);
-	while ((t = next_task(w)) != NULL && may_start(w)) {
-		rate_spend(&w->rate);
-		if (turns_options.batch > 0)
-			batch_run(w, t);
-		else
-			run_command(w, t, &t->delivery);
-	}
+	while ((t = next_task(w)) != NULL && may_start(w))
+		start_task(w, t, &t->delivery);
 	overdue_at = counters_all_started(&w->counters) ? now : retries_overdue_at(w);
 	if (overdue_at != -1 && overdue_at <= now && !shutdown_requested(&w->shutdown))
 		failure_move_retries(&w->outcomes);

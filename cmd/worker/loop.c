@@ -143,6 +143,7 @@ on_event(struct worker *w, const struct rmq_event *e)
 		queues_look(w, e);
 		subscriber_answered(&w->subscriber, w->mq, e);
 		backlog_answered(w, e);
+		stall_answered(w, e);
 		until_empty_answered(w, e);
 		break;
 	default:
@@ -201,6 +202,7 @@ take_turn(struct worker *w)
 	while (stop_advance(w, now));
 	until_empty_run(w, now);
 	backlog_run(w, now);
+	stall_run(w, now);
 	notify_alive(now);
 	return w->shutdown.stage != STAGE_EXITED;
 }

@@ -15,6 +15,7 @@
 
 #include <rmq.h>
 
+#include "tool/escape.h"
 #include "tool/tool.h"
 #include "worker/notify.h"
 
@@ -131,9 +132,10 @@ tell_ready(void)
 void
 notify_status(const char *status)
 {
-	char text[256];
+	char text[1024], *escaped = escape(status, strlen(status));
 
-	snprintf(text, sizeof text, "STATUS=%s", status);
+	snprintf(text, sizeof text, "STATUS=%s", escaped != NULL ? escaped : "");
+	free(escaped);
 	tell(text);
 }
 

@@ -285,5 +285,6 @@ queues_close(struct worker *w)
 		outbox_free(q->copies.outbox);
 		delayed_free(&q->copies.delayed);
 		autodelete_free(&q->autodelete);
+		free(q->stall.text);
 	}
 }

@@ -12,6 +12,7 @@
 #include "tool/opt.h"
 #include "worker/autodelete.h"
 #include "worker/retry/copies.h"
+#include "worker/stall.h"
 
 struct worker;
 
@@ -24,6 +25,7 @@ struct worker_queue {
 	bool		 created;	/* by this worker, and not yet warned of */
 	bool		 passed_over;	/* it was reported to deliver nothing to this worker */
 	struct autodelete autodelete;
+	struct stall	 stall;
 
 	/* See worker/backlog.h. */
 	uint64_t	 count_cookie;	/* 0: no count is in flight */

@@ -34,6 +34,7 @@ report_jobs(const struct worker *w, int64_t now)
 {
 	size_t sent_ahead = schedule_count(&w->schedule, TASK_RUNNING) - runner_active(w->runner);
 	const struct runner_job *job;
+	const struct worker_queue *q;
 
 	tool_warn("%zu running, %zu waiting, %zu awaiting a retry, %zu writing output, %zu being moved, %zu replying; "
 	    "%" PRId64 " job%s started in %.0f s, %" PRId64 " succeeded%s%s",
@@ -43,6 +44,9 @@ report_jobs(const struct worker *w, int64_t now)
 	    w->counters.started, plural((uint64_t)w->counters.started), (double)(now - w->began) / 1000,
 	    w->counters.succeeded, w->admission.paused ? "; paused" : "",
 	    w->outcomes.breaker.open ? "; one at a time after repeated failures" : "");
+	QUEUES_FOREACH(q, w)
+		if (q->stall.text != NULL)
+			tool_warn("stalled: %s", q->stall.text);
 	RUNNER_FOREACH(job, w->runner)
 		report_job(job, now);
 }
@@ -105,12 +109,19 @@ report_progress(const struct worker *w)
 void
 report_status(const struct worker *w)
 {
+	const struct worker_queue *q;
+	const char *stall = NULL;
+
 	if (shutdown_requested(&w->shutdown))
 		return;
+	QUEUES_FOREACH(q, w)
+		stall = stall != NULL ? stall : q->stall.text;
 	if (!w->link.up)
 		notify_status("no connection to the broker");
 	else if (w->admission.paused)
 		notify_status("paused");
+	else if (stall != NULL)
+		notify_status(stall);
 	else if (w->admission.state == ADMISSION_BUSY || w->admission.state == ADMISSION_YIELDING)
 		notify_status("all jobs are busy");
 	else if (rmq_consuming(w->mq))

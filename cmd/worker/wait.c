@@ -47,8 +47,8 @@ static int64_t
 next_deadline(const struct worker *w)
 {
 	const int64_t all[] = { w->subscriber.deadline, dispatch_deadline(w), stop_deadline(w), until_empty_deadline(w),
-	    backlog_deadline(w), unsettled_deadline(w->unsettled), queues_deadline(w), fleet_time(w), notify_time(),
-	    progress_time() };
+	    backlog_deadline(w), stall_deadline(w), unsettled_deadline(w->unsettled), queues_deadline(w), fleet_time(w),
+	    notify_time(), progress_time() };
 	int64_t when = -1;
 
 	for (size_t i = 0; i < sizeof all / sizeof *all; i++)

@@ -51,6 +51,7 @@ struct worker {
 	struct empty	 empty;
 	struct until_done until_done;
 	int64_t		 sampled_at;	/* see worker/backlog.h */
+	int64_t		 stall_sampled_at;
 
 	/* See worker/results.h. */
 	enum output_mode output;

@@ -9,6 +9,7 @@
 struct key_group {
 	const char	*name;		/* stored behind the struct */
 	struct tasks	 tasks;
+	size_t		 count;
 };
 
 static int
@@ -28,6 +29,7 @@ find_or_add(void **tree, const char *name)
 	if ((group = malloc(sizeof *group + size)) == NULL)
 		return NULL;
 	group->name = memcpy(group + 1, name, size);
+	group->count = 0;
 	TAILQ_INIT(&group->tasks);
 	if (tsearch(group, tree, compare) != NULL)
 		return group;
@@ -45,6 +47,7 @@ keys_add(struct keys *keys, struct task *t, enum task_key kind, const char *name
 	if ((group = find_or_add(&keys->trees[kind], name)) == NULL)
 		return false;
 	t->place.groups[kind] = group;
+	group->count++;
 	TAILQ_INSERT_TAIL(&group->tasks, t, place.same_key[kind]);
 	return true;
 }
@@ -59,7 +62,7 @@ keys_remove(struct keys *keys, struct task *t, enum task_key kind)
 		return NULL;
 	was_oldest = TAILQ_FIRST(&group->tasks) == t;
 	TAILQ_REMOVE(&group->tasks, t, place.same_key[kind]);
-	if (!TAILQ_EMPTY(&group->tasks))
+	if (--group->count > 0)
 		return was_oldest ? TAILQ_FIRST(&group->tasks) : NULL;
 	tdelete(group, &keys->trees[kind], compare);
 	free(group);
@@ -73,4 +76,12 @@ keys_block(const struct task *t)
 		if (t->place.groups[kind] != NULL && TAILQ_FIRST(&t->place.groups[kind]->tasks) != t)
 			return true;
 	return false;
+}
+
+size_t
+keys_followers(const struct task *t)
+{
+	const struct key_group *group = t->place.groups[TASK_KEY_ORDER];
+
+	return group != NULL && TAILQ_FIRST(&group->tasks) == t ? group->count - 1 : 0;
 }

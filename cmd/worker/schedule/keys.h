@@ -15,5 +15,6 @@ bool		 keys_add(struct keys *keys, struct task *t, enum task_key kind, const cha
 /* Returns the task that has become the oldest with that key, or NULL. */
 struct task	*keys_remove(struct keys *keys, struct task *t, enum task_key kind);
 bool		 keys_block(const struct task *t);	/* an older task has one of its keys */
+size_t		 keys_followers(const struct task *t);	/* that wait for its --order-by key, if it is the oldest */
 
 #endif
