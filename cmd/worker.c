@@ -70,7 +70,7 @@ static const struct tool tool = {
 	.runs_operands = true,
 	.groups = { options, opt_binding, opt_turns, opt_fleet, opt_consumer, opt_work_input, opt_work_output,
 	    opt_policy, opt_limit, opt_delivery_limit, opt_declare_tap, opt_connect, NULL },
-	.examples = { "@ -q tasks -P 4 -- ./resize", "@ --setup -q tasks" },
+	.examples = { "@ -q tasks -P 4 -- ./resize", "@ -q tasks --attempts 3 --until-done -- ./resize" },
 	.aliases = {
 		{ "rpc-serve", { "--reply" }, .example = "@ -q rpc_queue -- ./fib" },
 		{ "rpc-server", { "--reply" }, .example = "@ -q rpc_queue -- ./fib" },

@@ -192,8 +192,11 @@ take_turn(struct worker *w)
 	read_events(w);
 	now = rmq_now();
 	dispatch_run(w, now);
-	QUEUES_FOREACH(q, w)
+	QUEUES_FOREACH(q, w) {
+		if (copies_provide(&q->copies, w->mq))
+			queues_look(w, NULL);
 		transfer_run(&w->outcomes, &q->copies, now);
+	}
 	reply_run(&w->outcomes);
 	fleet_run(w, now);
 	stop_check_limits(w, now);

@@ -6,8 +6,8 @@
 #include "loop/limits.h"
 #include "loop/loop.h"
 #include "message/declare.h"
-#include "tool/cmdline.h"
 #include "tool/tool.h"
+#include "worker/job/exit_map.h"
 #include "worker/worker.h"
 
 enum { CANCEL_WAIT_MS = 3000 };
@@ -61,13 +61,13 @@ queues_warn_if_no_command(const struct worker *w)
 static void
 warn_if_recreated(struct worker_queue *q)
 {
-	if (!q->created || q->copies.state != COPIES_ON || q->copies.assumed ||
+	if (!q->created || q->copies.state != COPIES_ON || q->copies.assumed || q->copies.declared ||
 	    rmq_table_has(declare_options.arguments, "x-dead-letter-exchange"))
 		return;
 	q->created = false;
 	tool_warn("warning: queue '%s' was missing, and is created without a dead-letter exchange: messages that "
-	    "expire or overflow will not reach '%s.dead'; delete it and run worker --setup with the same options",
-	    q->name, q->name);
+	    "expire or overflow will not reach '%s.dead'%s", q->name, q->name,
+	    policy_wants_queues() ? "" : "; delete it and run worker --setup with the same options");
 }
 
 void
@@ -81,28 +81,22 @@ queues_created(struct worker *w, const struct rmq_event *e)
 		q->created |= e->exchange.len == 0 && strcmp(q->name, e->text.data) == 0;
 }
 
-static void
-suggest_setup(struct worker_queue *q)
+static bool
+retries_failures(const struct worker *w)
 {
-	if (!tool_has_terminal() || q->copies.warned_off || q->copies.state != COPIES_OFF || q->copies.denied ||
-	    !policy_is_given())
-		return;
-	q->copies.warned_off = true;
-	tool_warn("warning: failed messages return to their queue without limit: %s", q->copies.missing);
-	tool_warn("to declare the retry queues, run: %s --setup", cmdline_options());
+	for (int status = 1; status <= UINT8_MAX && !w->replies_to; status++)
+		if (exit_map_action((struct result){ .kind = RESULT_EXITED, .code = status }) <= ACTION_LATER)
+			return true;
+	return false;
 }
 
+/* Where nobody seems to expect a limit, the warning waits for the first failure. */
 static void
-warn_if_incomplete(struct worker_queue *q)
+warn_if_unlimited(const struct worker *w, struct copies *c)
 {
-	struct copies *c = &q->copies;
-
-	if (c->warned_off || c->state != COPIES_OFF || c->found == 0)
-		return;
-	c->warned_off = true;
-	tool_warn("warning: failed messages return to their queue without limit: %s; '%s.dead' exists, so give this "
-	    "worker the --delays, --hold, --attempts and --retry-type of its setup, or add --setup to its options once",
-	    c->missing, q->name);
+	if (c->state == COPIES_OFF && !c->warned_off && retries_failures(w) &&
+	    (policy_wants_queues() || c->found > 0 || (policy_is_given() && tool_has_terminal())))
+		copies_warn_off(c);
 }
 
 static void
@@ -132,12 +126,12 @@ queues_look(struct worker *w, const struct rmq_event *answer)
 			copies_answered(&q->copies, w->mq, answer);
 		if (q->copies.state == COPIES_LOOKING)
 			return;
-		if (q->copies.state == COPIES_ON && !q->copies.assumed && !q->created && !w->was_subscribed)
+		if (q->copies.state == COPIES_ON && !q->copies.assumed && !q->copies.declared && !q->created &&
+		    !w->was_subscribed)
 			unsettled_exempt(w->unsettled, (unsigned)(q - w->queues));
 		warn_if_recreated(q);
-		warn_if_incomplete(q);
+		warn_if_unlimited(w, &q->copies);
 		warn_if_never_returned(w, q);
-		suggest_setup(q);
 	}
 }
 
@@ -216,7 +210,7 @@ queues_sessions(const struct worker *w, struct rmq **list)
 
 	QUEUES_FOREACH(q, w) {
 		struct rmq *const own[QUEUE_SESSIONS] = { outbox_session(q->copies.outbox), q->copies.delayed.mq,
-		    outbox_session(q->copies.delayed.outbox), q->autodelete.mq };
+		    outbox_session(q->copies.delayed.outbox), q->autodelete.mq, q->copies.provision.mq };
 
 		for (size_t i = 0; i < QUEUE_SESSIONS; i++)
 			if (own[i] != NULL)
@@ -283,6 +277,7 @@ queues_close(struct worker *w)
 
 	QUEUES_FOREACH(q, w) {
 		outbox_free(q->copies.outbox);
+		rmq_free(q->copies.provision.mq);
 		delayed_free(&q->copies.delayed);
 		autodelete_free(&q->autodelete);
 		free(q->stall.text);

@@ -34,7 +34,7 @@ struct worker_queue {
 	bool		 shared;	/* another consumer may have taken messages during this run */
 };
 
-enum { QUEUE_SESSIONS = 4 };	/* of each queue, at most */
+enum { QUEUE_SESSIONS = 5 };	/* of each queue, at most */
 
 #define QUEUES_TUTORIAL "task_queue"
 

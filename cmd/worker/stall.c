@@ -52,8 +52,7 @@ take_sample(const struct worker *w, const struct worker_queue *q)
 static void
 describe_cause(const struct worker_queue *q, const struct sample *s, bool saturated, char *text, size_t size)
 {
-	const char *limit = q->copies.state == COPIES_ON ? "let hopeless jobs exit with 65" :
-	    q->temporary ? "name a queue with -q, and give --attempts" : "give --attempts to set them aside";
+	const char *limit = q->copies.state == COPIES_ON ? "let hopeless jobs exit with 65" : copies_remedy(&q->copies);
 	char target[POLICY_NAME];
 
 	if (s->blocker->state == TASK_COPYING && copies_target(&q->copies, s->blocker->failure.delay, target))

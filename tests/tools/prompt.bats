@@ -184,24 +184,13 @@ ways=(typed scripted wrapped unattended)
 	done
 }
 
-@test "the --setup line of a worker works" {
-	fill "$q" 3
-	line="worker -q $q --attempts 2 -c 1 -- true"
-	run -0 unattended "$line"
-	[ -z "$output" ]
-	run -0 typed "$line"
-	typed "${output##*to declare the retry queues, run: }"
-	run -0 typed "$line"
-	[ -z "$output" ]
-}
-
 @test "a worker with a count says why a failed job is not dead-lettered" {
 	fill "$q" 1
 	line="worker -q $q -c 1 -- sh -c 'exit 65'"
 	run ! typed "$line"
-	[[ $output == *'it goes back to its queue'*'worker --setup with the same options'* ]]
+	[[ $output == *'it goes back to its queue'*'give --attempts'* ]]
 	run ! unattended "$line"
-	[[ $output == *'it goes back to its queue'* && $output != *--setup* ]]
+	[[ $output == *'it goes back to its queue'* && $output != *--attempts* ]]
 }
 
 @test "the line that deletes queues by pattern works" {

@@ -131,7 +131,7 @@ delete_unused() { await_consumers 60 0 "$1" && drop "$1"; } # QUEUE
 	start_worker -e amq.topic -r "$name" sh -c '! mkdir once 2>/dev/null && ./note'
 	send -e amq.topic -r "$name" x
 	await 30 logged 1
-	grep -q 'without limit: a temporary queue has no retry queues, so name one with -q' w.err
+	grep -q 'without limit: a temporary queue has no retry queues (name a queue with -q, and give --attempts)$' w.err
 }
 
 @test "after a lost connection a temporary queue is bound again, and the gap is reported" {

@@ -296,7 +296,6 @@ it must answer on descriptor 3, so start it without a wrapper that closes that, 
 
 @test "two messages that crash the handler at every start are set aside by the command that the error gives" {
 	write_handler
-	worker --setup -q "$queue"
 	put poison poison2 1 2
 	run -126 worker -q "$queue" --until-empty --resident -- bash -c 'exec ./handler'
 	advice=${output#*if these messages crash the handler instead, dead-letter them by running this once for each: }

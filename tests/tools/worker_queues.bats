@@ -90,7 +90,7 @@ has_lines() { # N FILE
 	worker --setup -q "$a" --attempts 1
 	queue=$a put bad
 	queue=$b put worse
-	spawn w worker -q "$a" -q "$b" --attempts 1 false
+	spawn w worker -q "$a" -q "$b" --attempts 1 --declare=passive false
 	await_log "; it goes to '$a.dead'$" w.err
 	await_log "; it goes back to its queue in 1 s$" w.err
 	await_log "warning: failed messages return to their queue without limit: cannot find queue '$b.dead'" w.err

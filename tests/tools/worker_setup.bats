@@ -31,7 +31,7 @@ retry_returns() {
 @test "a worker whose delays differ from those of the setup says so at once, and only once" {
 	worker --setup -q "$queue" --delays 2s
 	run -0 worker -q "$queue" --until-empty cat
-	[[ $output == "worker: warning: failed messages return to their queue without limit: cannot find queue '$queue.retry.5s': "*"; '$queue.dead' exists, so give this worker the --delays, --hold, --attempts and --retry-type of its setup, or add --setup to its options once" ]]
+	[[ $output == "worker: warning: failed messages return to their queue without limit: cannot find queue '$queue.retry.5s': "*" (give --attempts, and the --delays and --hold of the queue's other workers)" ]]
 	put job
 	run -0 worker -q "$queue" --until-empty sh -c '! mkdir once 2>/dev/null'
 	[ "$(grep -c 'without limit' <<<"$output")" -eq 1 ]

@@ -38,16 +38,6 @@ can_wait(const struct outcomes *o)
 	return !shutdown_requested(o->shutdown) && !is_limited(o);
 }
 
-static void
-warn_no_retry_queues(struct copies *c)
-{
-	if (c->warned_off || c->state != COPIES_OFF)
-		return;
-	c->warned_off = true;
-	tool_warn("warning: failed messages return to their queue without limit: %s%s", c->missing,
-	    c->denied ? "" : " (worker --setup with the same options declares retry queues)");
-}
-
 static bool
 may_requeue(const struct outcomes *o, const struct task *t)
 {
@@ -65,7 +55,7 @@ failure_back_off(struct outcomes *o, struct task *t, const char *warning)
 	if (!can_wait(o)) {
 		tool_warn("%s; it goes back to its queue", warning);
 		if (tool_has_terminal())
-			warn_no_retry_queues(t->copies);
+			copies_warn_off(t->copies);
 		outcome_dispose(o, t, FATE_REQUEUE_FAILED);
 		return;
 	}
@@ -73,7 +63,7 @@ failure_back_off(struct outcomes *o, struct task *t, const char *warning)
 		delay = loop_earlier(t->requested_ms, MAX_DELAY_MS);
 	tool_warn("%s; %s in %.3g s", warning, stays ? "trying again" : "it goes back to its queue",
 	    (double)delay / 1000);
-	warn_no_retry_queues(t->copies);
+	copies_warn_off(t->copies);
 	delay_task(o, t, delay, stays);
 }
 
@@ -157,7 +147,7 @@ nearest_delay(int64_t requested_ms)
 }
 
 static int64_t
-next_delay(const struct outcomes *o, struct task *t)
+next_delay(struct task *t)
 {
 	int64_t delay;
 
@@ -169,8 +159,6 @@ next_delay(const struct outcomes *o, struct task *t)
 		delay = nearest_delay(t->requested_ms);
 	if (delay == POLICY_DEAD && t->failure.reason == NULL)
 		t->failure.reason = "attempts";
-	if (is_limited(o) && policy_held(delay) && policy_queued_delay(0) != POLICY_DEAD)
-		delay = policy_queued_delay(0);
 	return delay;
 }
 
@@ -195,7 +183,7 @@ failure_delay_early(struct outcomes *o, struct task *t)
 static void
 follow_policy(struct outcomes *o, struct task *t, const char *warning, bool must_leave)
 {
-	int64_t delay = next_delay(o, t);
+	int64_t delay = next_delay(t);
 	bool native = policy_native() && delay != POLICY_DEAD;
 	bool at_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
 
@@ -273,10 +261,11 @@ failure_handle(struct outcomes *o, struct task *t, const char *fmt, ...)
 	}
 	if (consult_breaker(o, t) && can_wait(o) && (has_attempts || t->requested_ms == 0)) {
 		tool_warn("%s; holding it for another try", warning);
-		warn_no_retry_queues(t->copies);
+		copies_warn_off(t->copies);
 		delay_task(o, t, 0, true);
 	} else if (has_attempts) {
-		follow_policy(o, t, warning, false);
+		follow_policy(o, t, warning, is_limited(o) && t->key == NULL &&
+		    (!t->put_off || policy_queued_delay(0) != POLICY_DEAD));
 	} else {
 		failure_back_off(o, t, warning);
 	}

@@ -2,8 +2,8 @@
 /*
  * failure - applies worker/retry/policy.h to a failed attempt
  *
- * With the queues of `worker --setup', a message is retried in the worker after a short delay, or is copied to a retry
- * queue or the dead-letter queue.  Without them, it is requeued after a backoff.
+ * With retry queues, a message is retried in the worker after a short delay, or is copied to a retry queue or the
+ * dead-letter queue.  Without them, it is requeued after a backoff.
  */
 #ifndef FAILURE_H
 #define FAILURE_H

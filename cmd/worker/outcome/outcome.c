@@ -154,11 +154,14 @@ needs_replacing(const struct outcomes *o, const struct task *t, enum admission_r
 	return level == REQUEUE_COUNTED || (!is_safe && rmq_window(o->mq, t->delivery.consumer).replaceable);
 }
 
-/* RabbitMQ 4.3 counts basic.reject as a failed attempt, which is safe only in a queue with a dead-letter exchange. */
+/*
+ * RabbitMQ 4.3 counts basic.reject as a failed attempt, which is safe only in a queue with a dead-letter exchange.
+ * Retry queues are a sign of one, unless a worker may have declared them.
+ */
 static void
 send_requeue(struct outcomes *o, struct task *t, enum admission_requeue level)
 {
-	bool set_up = t->copies->state == COPIES_ON;
+	bool set_up = t->copies->state == COPIES_ON && (!policy_wants_queues() || wear_limit_stated());
 
 	t->delivery.tag = t->tag;
 	if (level == REQUEUE_HANDOVER)

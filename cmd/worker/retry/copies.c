@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "loop/status.h"
+#include "message/declare.h"
 #include "message/headers.h"
 #include "message/origin.h"
 #include "message/properties.h"
@@ -90,7 +91,7 @@ copies_do_without(struct copies *c, const struct rmq_config *config, const char 
 {
 	c->config = config;
 	c->queue = queue;
-	off(c, "a temporary queue has no retry queues, so name one with -q");
+	off(c, "a temporary queue has no retry queues");
 }
 
 void
@@ -124,6 +125,14 @@ copies_waiting(const struct copies *c)
 	return sum;
 }
 
+/* An exclusive work queue would be gone before its retries return. */
+static bool
+may_declare(const struct copies *c)
+{
+	return policy_wants_queues() && !c->declared && declare_options.how < DECLARE_PASSIVE &&
+	    !declare_options.exclusive && provision_names_fit(c->queue);
+}
+
 /* Since RabbitMQ 4.2.6 looking needs a permission on the queue, which publishing to it does not. */
 void
 copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e)
@@ -150,8 +159,69 @@ copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e)
 		c->classic = true;
 		c->found = 1;
 		look_up_next(c, mq);
+	} else if (may_declare(c)) {
+		c->declared = true;
+		provision_start(&c->provision, c->config, c->queue, mq, true);
 	} else
 		off(c, why);
+}
+
+static void
+report_declared(const struct copies *c)
+{
+	const char *infix = c->classic ? "delay" : "retry";
+
+	if (c->found > 0)
+		tool_warn("declared the missing queues '%s.%s.*' for failed jobs", c->queue, infix);
+	else if (policy_queued_delay(0) != POLICY_DEAD)
+		tool_warn("declared the queues '%s.dead' and '%s.%s.*' for failed jobs", c->queue, c->queue, infix);
+	else
+		tool_warn("declared the queue '%s.dead' for failed jobs", c->queue);
+}
+
+bool
+copies_provide(struct copies *c, struct rmq *mq)
+{
+	const struct rmq_error *error = &c->provision.error;
+
+	if (c->provision.mq == NULL || !provision_run(&c->provision))
+		return false;
+	c->missing[0] = '\0';
+	c->classic = c->provision.classic;
+	if (error->status == RMQ_OK) {
+		report_declared(c);
+		c->found = 0;
+		look_up_next(c, mq);
+	} else {
+		c->denied = error->refusal.kind == RMQ_REFUSAL_DEFAULT_EXCHANGE;
+		off(c, c->denied ? "this user may not publish their copies" : error->text);
+	}
+	return true;
+}
+
+const char *
+copies_remedy(const struct copies *c)
+{
+	if (c->outbox == NULL)	/* after copies_do_without() */
+		return "name a queue with -q, and give --attempts";
+	if (c->denied)
+		return "grant the write permission on amq.default";
+	if (!provision_names_fit(c->queue) || declare_options.exclusive)
+		return "--attempts needs a shorter name, and a queue that is not exclusive";
+	if (policy_wants_queues())
+		return "worker --setup with the same options declares retry queues";
+	if (c->found > 0)
+		return "give --attempts, and the --delays and --hold of the queue's other workers";
+	return "give --attempts to move them to a dead-letter queue";
+}
+
+void
+copies_warn_off(struct copies *c)
+{
+	if (c->warned_off || c->state != COPIES_OFF)
+		return;
+	c->warned_off = true;
+	tool_warn("warning: failed messages return to their queue without limit: %s (%s)", c->missing, copies_remedy(c));
 }
 
 /* Of the attempt before. */

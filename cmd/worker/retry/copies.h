@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * copies - failed messages leave for the queues that `worker --setup' made
+ * copies - failed messages leave for the retry queues and the dead-letter queue
  *
  * The worker's own session looks them up before it subscribes, when a refusal
- * requeues nothing.  The outbox connects when the first copy is to be sent.
+ * requeues nothing.  With --attempts or --delays, it then declares those that
+ * are missing.  The outbox connects when the first copy is to be sent.
  *
  * The body and the properties are the message's own, except:
  *
@@ -30,6 +31,7 @@
 #include "worker/retry/delayed.h"
 #include "worker/retry/departures.h"
 #include "worker/retry/policy.h"
+#include "worker/retry/provision.h"
 
 enum copies_state {
 	COPIES_UNKNOWN,
@@ -48,6 +50,8 @@ struct copies {
 	enum copies_state	 state;
 	struct outbox		*outbox;	/* NULL before copies_look() */
 	struct delayed		 delayed;
+	struct provision	 provision;
+	bool			 declared;	/* by this worker, or it has tried to */
 	const struct rmq_config	*config;
 	const char		*queue;
 	bool			 classic;	/* the delays have QUEUE.delay.* queues */
@@ -67,6 +71,9 @@ struct copies {
 void	copies_look(struct copies *c, struct rmq *mq, const struct rmq_config *config, const char *queue);
 void	copies_do_without(struct copies *c, const struct rmq_config *config, const char *queue);	/* instead */
 void	copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e);	/* for every answer */
+bool	copies_provide(struct copies *c, struct rmq *mq);	/* at every turn; true: a declaration has ended */
+const char *copies_remedy(const struct copies *c);	/* for COPIES_OFF */
+void	copies_warn_off(struct copies *c);	/* once, if that is the state */
 void	copies_recount(struct copies *c, struct rmq *mq, bool verify);	/* while no delivery is unsettled */
 int64_t	copies_waiting(const struct copies *c);	/* in the retry queues, by that count */
 bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as retry_name() */

@@ -34,10 +34,10 @@ static const char *const retry_words[] = { "quorum", "classic", "native", NULL }
 const struct opt opt_policy[] = {
 	{ .help = "Failures" },
 	{ 0, "attempts", "N", opt_number, &policy_options.attempts,
-	    "attempts per message; needs the retry queues of --setup (default: 6)",
+	    "attempts per message; declares the retry queues (default: 6)",
 	    .min = 1, .max = POLICY_ATTEMPTS_MAX },
 	{ 0, "delays", "LIST", set_delays, NULL,
-	    "pauses between attempts; needs the retry queues of --setup (default: 1s,3s,5s,30s,5m)" },
+	    "pauses between attempts; declares the retry queues (default: 1s,3s,5s,30s,5m)" },
 	{ 0, "hold", "SECS", opt_seconds, &policy_options.hold,
 	    "longest delay for which the worker holds a message; longer delays use a retry queue (default: 3)" },
 	{ 0, "exit-map", "LIST", exit_map_set, NULL,
@@ -60,7 +60,7 @@ const struct opt opt_policy[] = {
 	    .choices = retry_words },
 	{ 0, "retries", .ours = "use --attempts" },
 	{ 0, "retry-delay|backoff", .ours = "use --delays" },
-	{ 0, "dlq|dead-letter-queue", .ours = "use --setup" },
+	{ 0, "dlq|dead-letter-queue", .ours = "use --attempts" },
 	{ 0 }
 };
 
@@ -114,16 +114,24 @@ policy_quorum_works(const struct rmq *mq)
 	return rmq_server_release(mq) == 0 || version_reaches(mq, 3, 10);
 }
 
+static bool
+is_given(const char *name)
+{
+	const struct opt *const groups[] = { opt_policy, NULL };
+
+	return opt_is_given(opt_find(groups, name, strlen(name)));
+}
+
+bool
+policy_wants_queues(void)
+{
+	return is_given("attempts") || is_given("delays");
+}
+
 bool
 policy_is_given(void)
 {
-	static const char *const names[] = { "attempts", "delays", "hold", "retry-type" };
-	const struct opt *const groups[] = { opt_policy, NULL };
-
-	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-		if (opt_is_given(opt_find(groups, names[i], strlen(names[i]))))
-			return true;
-	return false;
+	return policy_wants_queues() || is_given("hold") || is_given("retry-type");
 }
 
 int64_t

@@ -53,6 +53,7 @@ struct policy_options {
 };
 extern struct policy_options policy_options;
 
+bool	policy_wants_queues(void);	/* --attempts or --delays is given, so the worker declares them */
 bool	policy_is_given(void);	/* by an option that needs retry queues */
 /* The pause after this attempt, the first is 1; POLICY_DEAD: it was the last. */
 int64_t	policy_delay(unsigned attempt);

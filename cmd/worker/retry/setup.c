@@ -12,13 +12,12 @@
 #include "message/arguments.h"
 #include "message/declare.h"
 #include "message/headers.h"
-#include "message/pause.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/retry/policy.h"
+#include "worker/retry/provision.h"
 #include "worker/retry/setup.h"
 
-enum { AGAIN = -1 };	/* instead of an exit status: repeat the step in a new session */
 enum { CRASHES = 20 };	/* of workers over one message, before the broker gives it up */
 
 struct setup {
@@ -26,39 +25,7 @@ struct setup {
 	const char	*queue, *type;	/* main, and of what kind it is to be */
 	const struct tap *tap;
 	char		 dead[POLICY_NAME];
-	bool		 classic;	/* the type of the other queues */
-	bool		 old_broker;	/* its quorum queues never return a retry */
-	bool		 quorum_dead;	/* there, an earlier release's dead-letter queue beside classic retry queues */
-	bool		 drops_head;	/* the dead-letter queue is of an earlier release: no x-overflow */
 };
-
-/* With reject-publish, the max-length of a policy refuses new messages instead of dropping old ones. */
-static void
-declare_holding(const struct setup *s, const char *queue, bool classic)
-{
-	struct rmq_table *table = arguments_new(NULL);
-
-	arguments_set(table, "x-queue-type", classic ? "classic" : "quorum");
-	if (!classic)
-		arguments_suggest_number(table, "x-delivery-limit", 1000000);
-	if (!s->drops_head)
-		arguments_set(table, "x-overflow", "reject-publish");
-	rmq_declare_queue(s->mq, &(struct rmq_queue){ .name = queue, .declare = RMQ_MAKE, .arguments = table });
-	rmq_table_free(table);
-}
-
-static void
-declare_retry(struct setup *s, int64_t delay)
-{
-	char name[POLICY_NAME];
-
-	retry_name(s->queue, delay, s->classic, name);
-	if (s->classic)
-		declare_holding(s, name, true);
-	else
-		pause_declare(s->mq, &(struct pause){
-		    .queue = name, .ms = delay, .exchange = "", .routing_key = s->queue });
-}
 
 /* The broker's limit is for what crashes workers: attempts that fail are counted by the worker. */
 static void
@@ -104,10 +71,8 @@ carry_out(struct setup *s)
 }
 
 static int
-failed(const struct setup *s)
+failed(const struct rmq_error *error)
 {
-	const struct rmq_error *error = rmq_error(s->mq);
-
 	tool_warn("%s", error->text);
 	return status_of(error->status);
 }
@@ -175,99 +140,56 @@ type_of_main(void)
 	return type != NULL ? type : "quorum";
 }
 
-static void
-check_names(struct setup *s)
-{
-	bool fit = retry_name(s->queue, POLICY_DEAD, false, s->dead);
-	char name[POLICY_NAME];
-	int64_t delay;
-
-	for (size_t i = 0; fit && (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
-		fit = retry_name(s->queue, delay, false, name);
-	if (!fit)
-		tool_usage("--queue: the name is too long to add the suffixes of retry queues");
-}
-
 /* Older brokers accept the arguments of native and of quorum retries, and ignore them. */
 static int
-look_at_broker(struct setup *s)
+declare_retry_queues(struct setup *s, const struct rmq_config *config)
 {
+	struct provision p;
+
 	if (!carry_out(s))
-		return failed(s);
-	s->old_broker = !policy_quorum_works(s->mq);
-	s->classic |= s->old_broker && policy_options.retry_type == RETRY_DEFAULT;
-	return !policy_native() || policy_native_works(s->mq) ? EX_OK : EX_CONFIG;
-}
-
-/* Follows the settings of an existing dead-letter queue, if some release's --setup could have declared them. */
-static bool
-adopt_existing(struct setup *s, const struct rmq_refusal *r)
-{
-	if (!s->drops_head && rmq_refusal_differs(r, "x-overflow"))
-		return s->drops_head = true;
-	if (!s->classic && policy_options.retry_type == RETRY_DEFAULT && rmq_refusal_differs(r, "x-queue-type"))
-		return s->classic = true;
-	if (s->classic && s->old_broker && !s->quorum_dead && rmq_refusal_differs(r, "x-queue-type"))
-		return s->quorum_dead = true;
-	return false;
+		return failed(rmq_error(s->mq));
+	if (policy_native() && !policy_native_works(s->mq))
+		return EX_CONFIG;
+	provision_start(&p, config, s->queue, s->mq, false);
+	while (!provision_run(&p))
+		loop_wait(&p.mq, 1, NULL, 0, -1);
+	return p.error.status == RMQ_OK ? EX_OK : failed(&p.error);
 }
 
 static int
-declare_dead(struct setup *s)
+declare_work_queue(struct setup *s)
 {
-	declare_holding(s, s->dead, s->classic && !s->quorum_dead);
-	if (carry_out(s))
-		return EX_OK;
-	return adopt_existing(s, &rmq_error(s->mq)->refusal) ? AGAIN : failed(s);
-}
-
-static int
-declare_all(struct setup *s)
-{
-	int64_t delay;
-
-	for (size_t i = 0; (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
-		declare_retry(s, delay);
 	declare_main(s, declare_how(s->queue, RMQ_FIND_OR_MAKE));
 	if (s->tap != NULL)
 		tap_bind(s->mq, s->tap);
 	if (!carry_out(s))
-		return failed(s);
+		return failed(rmq_error(s->mq));
 	if (s->tap != NULL)
 		tap_warn(s->mq, s->tap);
 	return EX_OK;
 }
 
-static int
-in_session(struct setup *s, const struct rmq_config *config, int (*what)(struct setup *))
-{
-	int status;
-
-	do {
-		s->mq = connect_open(config);
-		status = what(s);
-		rmq_free(s->mq);
-	} while (status == AGAIN);
-	return status;
-}
-
 int
 setup(const struct rmq_config *config, const char *queue, const struct tap *tap)
 {
-	struct setup s = { .queue = queue, .tap = tap, .type = type_of_main(),
-	    .classic = policy_options.retry_type == RETRY_CLASSIC };
+	struct setup s = { .queue = queue, .tap = tap, .type = type_of_main() };
 	int status;
 
 	if (strcmp(s.type, "stream") == 0 || declare_options.exclusive)
 		tool_usage("--setup cannot create an exclusive queue or a stream");
 	if (policy_native() && strcmp(s.type, "quorum") != 0)
 		tool_usage("--retry-type=native is for quorum queues");
-	check_names(&s);
-	status = in_session(&s, config, look_at_broker);
-	if (status == EX_OK)
-		status = in_session(&s, config, declare_dead);
-	if (status == EX_OK)
-		status = in_session(&s, config, declare_all);
+	if (!provision_names_fit(queue))
+		tool_usage("--queue: the name is too long to add the suffixes of retry queues");
+	retry_name(queue, POLICY_DEAD, false, s.dead);
+	s.mq = connect_open(config);
+	status = declare_retry_queues(&s, config);
+	rmq_free(s.mq);
+	if (status != EX_OK)
+		return status;
+	s.mq = connect_open(config);
+	status = declare_work_queue(&s);
+	rmq_free(s.mq);
 	if (status == EX_OK)
 		compare_main(&s, config);
 	return status;

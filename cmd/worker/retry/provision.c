@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: MIT */
+/* See provision.h. */
+#include "connect/connect.h"
+#include "message/arguments.h"
+#include "message/pause.h"
+#include "worker/retry/policy.h"
+#include "worker/retry/provision.h"
+
+enum { RECONNECT_MS = 10 * 1000 };	/* while a worker waits to subscribe */
+
+bool
+provision_names_fit(const char *queue)
+{
+	char name[POLICY_NAME];
+	bool fit = retry_name(queue, POLICY_DEAD, false, name);
+	int64_t delay;
+
+	for (size_t i = 0; fit && (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
+		fit = retry_name(queue, delay, false, name);
+	return fit;
+}
+
+/*
+ * With reject-publish, the max-length of a policy refuses new messages instead of dropping old ones.
+ *
+ * Copies need the write permission on the default exchange.  The broker checks that for a dead-letter exchange before
+ * it refuses an invalid TTL, so such a declaration tests the permission without publishing or creating anything.
+ */
+static void
+declare_holding(const struct provision *p, int64_t delay, bool classic)
+{
+	struct rmq_table *table = arguments_new(NULL);
+	char name[POLICY_NAME];
+
+	retry_name(p->queue, delay, classic, name);
+	arguments_set(table, "x-queue-type", classic ? "classic" : "quorum");
+	if (!classic)
+		arguments_suggest_number(table, "x-delivery-limit", 1000000);
+	if (!p->drops_head)
+		arguments_set(table, "x-overflow", "reject-publish");
+	if (p->step == PROVISION_PERMISSION) {
+		arguments_set(table, "x-dead-letter-exchange", "");
+		arguments_set(table, "x-message-ttl", "permission check");
+	}
+	rmq_declare_queue(p->mq, &(struct rmq_queue){ .name = name, .declare = RMQ_MAKE, .arguments = table });
+	rmq_table_free(table);
+}
+
+static void
+declare_retry_queues(struct provision *p)
+{
+	char name[POLICY_NAME];
+	int64_t delay;
+
+	for (size_t i = 0; (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
+		if (p->classic)
+			declare_holding(p, delay, true);
+		else if (retry_name(p->queue, delay, false, name))
+			pause_declare(p->mq, &(struct pause){
+			    .queue = name, .ms = delay, .exchange = "", .routing_key = p->queue });
+}
+
+static void
+open_session(struct provision *p)
+{
+	rmq_free(p->mq);
+	p->mq = connect_open(&p->config);
+	if (p->step == PROVISION_RETRY)
+		declare_retry_queues(p);
+	else
+		declare_holding(p, POLICY_DEAD, p->classic && !p->quorum_dead);
+}
+
+void
+provision_start(struct provision *p, const struct rmq_config *config, const char *queue, const struct rmq *broker,
+    bool for_own_use)
+{
+	*p = (struct provision){ .config = *config, .queue = queue, .old_broker = !policy_quorum_works(broker),
+	    .step = for_own_use ? PROVISION_PERMISSION : PROVISION_DEAD };
+	p->classic = policy_options.retry_type == RETRY_CLASSIC ||
+	    (p->old_broker && policy_options.retry_type == RETRY_DEFAULT);
+	if (for_own_use && config->retry_limit == -1)
+		p->config.retry_limit = RECONNECT_MS;
+	open_session(p);
+}
+
+/* Follows the settings of an existing dead-letter queue, if some release could have declared them. */
+static bool
+adopt_existing(struct provision *p, const struct rmq_refusal *r)
+{
+	if (!p->drops_head && rmq_refusal_differs(r, "x-overflow"))
+		return p->drops_head = true;
+	if (!p->classic && policy_options.retry_type == RETRY_DEFAULT && rmq_refusal_differs(r, "x-queue-type"))
+		return p->classic = true;
+	if (p->classic && p->old_broker && !p->quorum_dead && rmq_refusal_differs(r, "x-queue-type"))
+		return p->quorum_dead = true;
+	return false;
+}
+
+/* After the end of a session.  Returns true if another one is needed. */
+static bool
+advance(struct provision *p)
+{
+	const struct rmq_error *e = rmq_error(p->mq);
+
+	if (p->step == PROVISION_PERMISSION) {
+		p->step = PROVISION_DEAD;
+		return e->refusal.kind != RMQ_REFUSAL_DEFAULT_EXCHANGE && e->status != RMQ_UNAVAILABLE;
+	}
+	if (p->step == PROVISION_RETRY || rmq_failed(p->mq))
+		return p->step == PROVISION_DEAD && adopt_existing(p, &e->refusal);
+	p->step = PROVISION_RETRY;
+	return policy_queued_delay(0) != POLICY_DEAD;
+}
+
+bool
+provision_run(struct provision *p)
+{
+	struct rmq_event e = { 0 };
+
+	while (e.type != RMQ_CLOSED && rmq_next(p->mq, &e))
+		if (e.type == RMQ_READY)
+			rmq_close(p->mq);
+	if (e.type != RMQ_CLOSED && !rmq_failed(p->mq))
+		return false;
+	if (advance(p)) {
+		open_session(p);
+		return false;
+	}
+	p->error = *rmq_error(p->mq);
+	rmq_free(p->mq);
+	p->mq = NULL;
+	return true;
+}

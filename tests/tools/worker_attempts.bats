@@ -1,0 +1,107 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# A worker with --attempts or --delays declares the queues for failed jobs.
+# shellcheck disable=SC2016,SC2154 # code for other shells; assigned by run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	queue=attempts_$BATS_TEST_NUMBER
+	unlimited='worker: warning: failed messages return to their queue without limit'
+}
+
+teardown() {
+	end_spawned
+	[ -z "${guest_url:-}" ] || delete_guest "$queue"
+}
+
+@test "--attempts declares the dead-letter queue, says so once, and limits the attempts" {
+	put good bad
+	run -1 worker -q "$queue" --attempts 2 --until-done -W 60 sh -c 'tee -a tried | grep -q good'
+	[ "${lines[0]}" = "worker: declared the queue '$queue.dead' for failed jobs" ]
+	[ "$(<tried)" = goodbadbad ]
+	[ "$(get_pika "$queue.dead")" = bad ]
+	run -0 worker -q "$queue" --attempts 2 --until-empty true
+	[ -z "$output" ]
+}
+
+@test "--delays declares the queues as --setup does, and leaves the work queue plain" {
+	run -0 worker -q "$queue" --delays 100ms,1h --hold 0 --idle-timeout 0.1 true
+	[[ $output == *"worker: declared the queues '$queue.dead' and '$queue.retry.*' for failed jobs" ]]
+	[[ $output != *warning* ]]
+	declare_queue "$queue"
+	run -0 worker --setup -q "$queue" --delays 100ms,1h --hold 0
+	drop "$queue"
+	run -0 worker -q "$queue" --delays 100ms,1h --hold 0 --idle-timeout 0.1 true
+	[[ $output == *'without a dead-letter exchange'* && $output != *delete* ]]
+}
+
+@test "missing retry queues get the type of the dead-letter queue" {
+	worker --setup -q "$queue" --attempts 1 --retry-type classic
+	put job
+	run -0 worker -q "$queue" --delays 100ms --hold 0 --until-done -W 60 sh -c '! mkdir once 2>/dev/null'
+	[ "${lines[0]}" = "worker: declared the missing queues '$queue.delay.*' for failed jobs" ]
+	[[ ${lines[1]} == *"it goes to '$queue.delay.100ms'" ]]
+}
+
+# bats test_tags=slow
+@test "several workers declare them at once" {
+	seq 6 | work-publish -q "$queue" -l
+	for name in a b c d e f; do spawn $name worker -q "$queue" --attempts 2 --delays 200ms --hold 0 false; done
+	await_depth 60 6 "$queue.dead"
+	run ! grep -e warning -e cannot ./*.err
+}
+
+@test "--attempts also counts across runs with --count" {
+	put bad
+	for _ in 1 2 3; do run -1 worker -q "$queue" --attempts 3 -c 1 false; done
+	[ "$(get_pika "$queue.dead")" = bad ]
+	[ "$(depth "$queue")" = 0 ]
+}
+
+@test "a worker that may not declare warns at its start" {
+	declare_queue "$queue"
+	for how in passive none; do
+		run -0 worker -q "$queue" --attempts 2 --declare=$how --until-empty true
+		[[ $output == "$unlimited: cannot find queue '$queue.dead': "*" (worker --setup with the same options declares retry queues)" ]]
+	done
+	run -0 worker -q "$queue.exclusive" -x --attempts 2 --idle-timeout 0.1 true
+	[[ $output == *"$unlimited: "*" (--attempts needs a shorter name, and a queue that is not exclusive)" ]]
+	run ! depth "$queue.dead"
+	run ! depth "$queue.exclusive.dead"
+}
+
+# bats test_tags=slow
+@test "so does one that lacks a permission" {
+	need_control ctl
+	declare_queue "$queue"
+	add_guest "$queue" '' '.*' '.*'
+	AMQP_URL=$guest_url run -0 worker -q "$queue" --attempts 2 --until-empty true
+	[[ $output == "$unlimited: "*"access to queue '$queue.dead'"*'(worker --setup with the same options'* ]]
+	permit "$queue" "^$queue" "^$queue" "^$queue"
+	AMQP_URL=$guest_url run -0 worker -q "$queue" --attempts 2 --until-empty true
+	[ "$output" = "$unlimited: this user may not publish their copies (grant the write permission on amq.default)" ]
+	run ! depth "$queue.dead"
+}
+
+@test "a worker without these options declares nothing, and names --attempts" {
+	put job
+	run -0 worker -q "$queue" --until-empty sh -c '! mkdir once 2>/dev/null'
+	[[ ${lines[1]} == "$unlimited: "*" (give --attempts to move them to a dead-letter queue)" ]]
+	run ! depth "$queue.dead"
+}
+
+@test "a queue's own QUEUE.dead gets no warning from a worker that does not retry" {
+	declare_queue "$queue"
+	declare_queue "$queue.dead"
+	for option in --exit-map=strict --reply; do
+		run -0 worker -q "$queue" $option --until-empty true
+		[ -z "$output" ]
+	done
+	run -0 worker -q "$queue" --until-empty true
+	[[ $output == "$unlimited: "* ]]
+}
