@@ -87,7 +87,7 @@ set_up_all(struct worker *w)
 		tool_usage("--setup runs no command: run this line once without the command, then without --setup");
 	if (w->command != NULL)
 		tool_usage("--setup runs no command: for queue '%s' use -q %s", *w->command, cmdline_word(*w->command));
-	w->tap = binding_choose(&config, &queues);
+	w->tap = binding_choose(&config, &queues, w->finish.mode != FINISH_NEVER);
 	QUEUES_FOREACH(q, w)
 		if (status == EX_OK)
 			status = setup(&config, q->name, w->tap);
@@ -110,8 +110,7 @@ take_options(struct worker *w, char **command)
 	w->chats = w->command == NULL && (chat == CHAT_ALWAYS || (chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
 	w->resident = work_input_options.resident;
 	w->replies_to = reply;
-	w->until_done.wanted = until_done;
-	limit_options.until_empty |= until_done;
+	w->finish.mode = until_done ? FINISH_WHEN_DONE : limit_options.until_empty ? FINISH_WHEN_EMPTY : FINISH_NEVER;
 }
 
 int
@@ -139,7 +138,7 @@ main(int argc, char *argv[])
 	reply_check_options(reply);
 	worker_check_input(argv);
 	turns_begin(&w, &prefetch);
-	w.tap = binding_choose(&config, &queues);
+	w.tap = binding_choose(&config, &queues, w.finish.mode != FINISH_NEVER);
 	admission_init(&w.admission, &(struct admission_config){ .queues = w.nqueues, .slots = w.jobs,
 	    .load = turns_load(w.jobs), .prefetch = (size_t)prefetch, .ordered = turns_in_order(),
 	    .resident = w.resident, .counters = &w.counters });

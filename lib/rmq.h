@@ -150,7 +150,7 @@ struct rmq_event {
 	bool		 vanished;		/* RMQ_MADE: a queue that an earlier connection had found or declared */
 	bool		 rebound;		/* RMQ_MADE: the session has bindings for that queue */
 	int64_t		 heard_at;		/* RMQ_LOST: when the last byte came, maybe long before */
-	int		 code;			/* RMQ_RETURNED, RMQ_REFUSED: AMQP reply code */
+	int		 code;			/* RMQ_RETURNED, RMQ_REFUSED, RMQ_LOST: AMQP reply code, or 0 */
 	struct rmq_bytes text;		/* RMQ_RETURNED, RMQ_REFUSED, RMQ_BLOCKED, RMQ_LOST, RMQ_DIFFERS, RMQ_MADE */
 	struct rmq_bytes exchange, routing_key;	/* RMQ_RETURNED, RMQ_NACKED */
 	uint32_t	 messages, consumers;	/* RMQ_ANSWERED: ready messages (there, deleted, purged); consumers */

@@ -115,7 +115,8 @@ add_share(struct line *l, const struct progress_state *s)
 	if (s->size == 0 || s->at == 0 || s->at > s->size)
 		return;
 	add(l, "%.0f %%", 100.0 * (double)s->at / (double)s->size);
-	add_time(l, elapsed * (double)(s->size - s->at) / (double)s->at);
+	if (!s->no_estimate)
+		add_time(l, elapsed * (double)(s->size - s->at) / (double)s->at);
 }
 
 /* A job in the background leaves the terminal to others. */

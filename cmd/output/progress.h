@@ -21,6 +21,7 @@ struct progress_state {
 		const char	*what;		/* "confirmed"; NULL: there are no more */
 	} counts[3];				/* the most important one first: the rate is its own */
 	uint64_t	 at, size;		/* of the whole; size 0: nobody knows */
+	bool		 no_estimate;		/* the rate so far does not tell the time left */
 };
 
 /* Is standard output a file, so that nothing of it can come out on the same terminal? */

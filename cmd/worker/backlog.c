@@ -1,69 +1,112 @@
 /* SPDX-License-Identifier: MIT */
 /* See backlog.h.  Retry queues are not sampled: the refusal for a deleted one would requeue all deliveries. */
-#include "loop/limits.h"
 #include "loop/loop.h"
 #include "output/progress.h"
 #include "worker/backlog.h"
 
-enum { SAMPLE_MS = 500 };
+enum { SAMPLE_MS = 500, PROBE_ROUND = 4 };
 
 int64_t
 backlog_deadline(const struct worker *w)
 {
-	bool wanted = w->until_done.wanted || (limit_options.until_empty && progress_time() != -1);
+	bool wanted = w->finish.mode == FINISH_WHEN_DONE || (w->finish.mode != FINISH_NEVER && progress_time() != -1);
 
 	if (!wanted || !w->link.up || !w->was_subscribed || shutdown_requested(&w->shutdown))
 		return -1;
 	return w->sampled_at + SAMPLE_MS;
 }
 
+/*
+ * Notes what a count may take for other consumers: a second subscription while the prefetch changes, and in a quorum
+ * queue each cancelled one until the queue has applied its last ack.
+ */
+static void
+note_subscriptions(struct worker *w, unsigned i)
+{
+	struct worker_queue *q = &w->queues[i];
+	size_t cancelled = rmq_cancelled_subscriptions(w->mq, i);
+
+	q->resubscribed |= rmq_window(w->mq, i).pending;
+	q->cancelled = cancelled > q->cancelled ? cancelled : q->cancelled;
+}
+
 void
 backlog_run(struct worker *w, int64_t now)
 {
 	int64_t when = backlog_deadline(w);
-	struct worker_queue *q;
 
-	if (when == -1 || now < when)
-		return;
-	w->sampled_at = now;
-	QUEUES_FOREACH(q, w)
-		if (q->count_cookie == 0)
+	for (unsigned i = 0; i < w->nqueues && when != -1; i++) {
+		struct worker_queue *q = &w->queues[i];
+
+		if (q->copies.departures.alone)
+			note_subscriptions(w, i);
+		if (now >= when && q->count_cookie == 0)
 			q->count_cookie = rmq_look_at_queue(w->mq, q->name);
+	}
+	if (when != -1 && now >= when)
+		w->sampled_at = now;
 }
 
-/* A quorum queue also counts the worker's own cancelled subscriptions. */
 void
 backlog_answered(struct worker *w, const struct rmq_event *e)
 {
 	for (unsigned i = 0; i < w->nqueues; i++) {
 		struct worker_queue *q = &w->queues[i];
-		bool quorum = rmq_queue_type(w->mq, i) == RMQ_QUEUE_QUORUM;
 
 		if (e->cookie != q->count_cookie)
 			continue;
 		q->count_cookie = 0;
-		q->counted = e->count == RMQ_COUNT_EXACT;
+		q->counted_at = e->count == RMQ_COUNT_EXACT ? rmq_now() : 0;
 		q->ready = e->messages;
-		q->shared |= e->count == RMQ_COUNT_NONE ||
-		    e->others > (quorum ? rmq_cancelled_subscriptions(w->mq, i) : 0);
+		if (e->count == RMQ_COUNT_NONE || e->others > q->cancelled + q->resubscribed)
+			departures_forget(&q->copies.departures);
+		q->saw_cancelled |= e->others > q->resubscribed;
+		q->cancelled = 0;
+		q->resubscribed = false;
+		note_subscriptions(w, i);
 	}
 }
 
+/* The probe leaves an error in the broker's log, so it waits until a message has stayed away. */
+void
+backlog_check_alone(struct worker *w, unsigned queue)
+{
+	struct worker_queue *q = &w->queues[queue];
+	struct departures *d = &q->copies.departures;
+
+	if (d->retries + d->requeues == 0 || w->empty.rounds < PROBE_ROUND)
+		return;
+	rmq_probe_type(w->mq, queue);
+	if (q->saw_cancelled && w->empty.rounds >= 2 * PROBE_ROUND && rmq_queue_type(w->mq, queue) != RMQ_QUEUE_QUORUM)
+		departures_forget(d);
+}
+
 /* While the worker is busy, the retries that it has sent off stand in for the counts of the retry queues. */
-static int64_t
-in_queues(const struct worker *w)
+int64_t
+backlog_retries(const struct worker *w)
 {
 	const struct worker_queue *q;
 	int64_t sum = 0;
 
 	QUEUES_FOREACH(q, w) {
-		int64_t counted = subscriber_is_idle(w) ? copies_waiting(&q->copies) : 0, own = queues_own_retries(q);
+		int64_t counted = subscriber_is_idle(w) ? copies_waiting(&q->copies) : 0;
+		int64_t own = departures_delayed(&q->copies.departures, q->counted_at);
 
-		if (!q->counted)
+		sum += counted > own ? counted : own;
+	}
+	return w->finish.mode == FINISH_WHEN_DONE ? sum : 0;
+}
+
+static int64_t
+in_queues(const struct worker *w)
+{
+	const struct worker_queue *q;
+	int64_t sum = backlog_retries(w);
+
+	QUEUES_FOREACH(q, w) {
+		if (q->counted_at == 0)
 			return -1;
 		sum += q->ready;
-		if (w->until_done.wanted)
-			sum += counted > own ? counted : own;
 	}
 	return sum;
 }

@@ -8,7 +8,10 @@
 
 extern const struct opt opt_binding[];	/* -e, -r, --type */
 
-/* Checks the options, and may ask the broker for the exchange's type.  Returns NULL without -e. */
-const struct tap *binding_choose(const struct rmq_config *config, const struct opt_list *queues);
+/*
+ * Checks the options, and may ask the broker for the exchange's type.  Returns NULL without -e.
+ * `drains': the worker has --until-empty or --until-done.
+ */
+const struct tap *binding_choose(const struct rmq_config *config, const struct opt_list *queues, bool drains);
 
 #endif

@@ -60,6 +60,8 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	t->counted = counted;
 	t->since = t->held_since = now;
 	failure_recall(&w->outcomes, t, d);
+	departures_delivered(&q->copies.departures, t, d);
+	q->ready -= q->ready > 0;
 	if (accepted && turns_taken())
 		turns_enter(w, t);
 	if (!schedule_add(&w->schedule, t, d->consumer))

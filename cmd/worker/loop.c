@@ -21,7 +21,7 @@
 #include "worker/run.h"
 #include "worker/stop.h"
 #include "worker/turns.h"
-#include "worker/until_empty.h"
+#include "worker/until.h"
 #include "worker/wait.h"
 
 enum {
@@ -80,8 +80,7 @@ on_lost(struct worker *w, const struct rmq_event *e)
 		    running && cancelled ? " if the queue still exists" : "");
 		void_tags(w);
 	}
-	if (!e->taken_back)
-		until_done_lost(w);
+	until_lost(w, e);
 	admission_lost(&w->admission);
 	report_status(w);
 }
@@ -124,8 +123,6 @@ on_event(struct worker *w, const struct rmq_event *e)
 		break;
 	case RMQ_DELIVERED:
 		link_delivered(&w->link, &e->delivery);
-		if (w->until_done.wanted)
-			departures_delivered(&w->queues[e->delivery.consumer].copies.departures, &e->delivery);
 		dispatch_delivery(w, &e->delivery);
 		if (schedule_count(&w->schedule, TASK_REQUEUING) >= MAX_DECLINED)
 			subscriber_run(w, rmq_now());
@@ -144,7 +141,7 @@ on_event(struct worker *w, const struct rmq_event *e)
 		subscriber_answered(&w->subscriber, w->mq, e);
 		backlog_answered(w, e);
 		stall_answered(w, e);
-		until_empty_answered(w, e);
+		until_answered(w, e);
 		break;
 	default:
 		w->session_ended |= e->type == RMQ_CLOSED;
@@ -203,7 +200,7 @@ take_turn(struct worker *w)
 	do
 		subscriber_run(w, now);
 	while (stop_advance(w, now));
-	until_empty_run(w, now);
+	until_run(w, now);
 	backlog_run(w, now);
 	stall_run(w, now);
 	notify_alive(now);
@@ -223,7 +220,7 @@ open_outcomes(struct worker *w)
 	o->shutdown = &w->shutdown;
 	o->empty = &w->empty;
 	o->runner = w->runner;
-	o->breaker.pauses = w->counters.max_taken < 0 && !w->until_done.wanted;
+	o->breaker.pauses = w->counters.max_taken < 0 && w->finish.mode != FINISH_WHEN_DONE;
 	o->unanswered.handlers = w->resident ? w->jobs : 0;
 	o->finished.places = in_flight > MIN_FINISHED ? in_flight : MIN_FINISHED;
 	o->replies = outbox_new(w->config, "replies");

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "loop/limits.h"
 #include "loop/loop.h"
 #include "message/declare.h"
 #include "tool/tool.h"
@@ -150,21 +149,22 @@ static void
 declare_named(struct worker *w)
 {
 	enum rmq_declare automatic = w->replies_to ? RMQ_FIND_OR_MAKE : RMQ_MAKE_OR_FIND;
+	bool drains = w->finish.mode != FINISH_NEVER;
 	const struct worker_queue *q;
 
-	if (limit_options.until_empty)
+	if (drains)
 		automatic = declare_is_given() ? RMQ_FIND_OR_MAKE : RMQ_FIND;
 	QUEUES_FOREACH(q, w) {
 		enum rmq_declare how = declare_how(q->name, automatic);
 
 		/* A denied count closes the channel, so --until-empty has to find that out before it subscribes. */
-		if (how == RMQ_ASSUME && limit_options.until_empty)
+		if (how == RMQ_ASSUME && drains)
 			how = RMQ_FIND;
 		rmq_declare_queue(w->mq, &(struct rmq_queue){
 		    .name = q->name,
 		    .declare = how,
 		    .exclusive = declare_options.exclusive,
-		    .denied_will_do = limit_options.until_empty && how == RMQ_FIND,
+		    .denied_will_do = drains && how == RMQ_FIND,
 		    .no_stream = true,
 		    .tell_made = true,
 		    .accept = DECLARE_ACCEPT,
@@ -195,7 +195,7 @@ queues_ready(struct worker *w, bool first)
 	struct worker_queue *q;
 
 	QUEUES_FOREACH(q, w) {
-		q->shared |= !first;
+		q->copies.departures.alone |= first && w->finish.mode == FINISH_WHEN_DONE;
 		departures_expect(&q->copies.departures, policy_longest_delay());	/* of earlier workers */
 	}
 	strlcpy(w->queues->generated, rmq_named_queue(w->mq), sizeof w->queues->generated);
@@ -242,9 +242,14 @@ queues_returning(const struct worker *w)
 }
 
 int64_t
-queues_own_retries(const struct worker_queue *q)
+queues_given_up(const struct worker *w)
 {
-	return !q->shared && q->copies.departures.retrying > 0 ? q->copies.departures.retrying : 0;
+	const struct worker_queue *q;
+	int64_t sum = 0;
+
+	QUEUES_FOREACH(q, w)
+		sum += departures_given_up(&q->copies.departures);
+	return sum;
 }
 
 void
@@ -278,6 +283,7 @@ queues_close(struct worker *w)
 	QUEUES_FOREACH(q, w) {
 		outbox_free(q->copies.outbox);
 		rmq_free(q->copies.provision.mq);
+		departures_forget(&q->copies.departures);
 		delayed_free(&q->copies.delayed);
 		autodelete_free(&q->autodelete);
 		free(q->stall.text);

@@ -29,9 +29,11 @@ struct worker_queue {
 
 	/* See worker/backlog.h. */
 	uint64_t	 count_cookie;	/* 0: no count is in flight */
-	uint32_t	 ready;		/* valid if `counted' */
-	bool		 counted;
-	bool		 shared;	/* another consumer may have taken messages during this run */
+	int64_t		 counted_at;	/* 0: `ready' is unknown */
+	uint32_t	 ready;
+	size_t		 cancelled;	/* the most such subscriptions with unsettled deliveries, since then */
+	bool		 resubscribed;	/* since then */
+	bool		 saw_cancelled;	/* a count had other consumers, unless this is a quorum queue */
 };
 
 enum { QUEUE_SESSIONS = 5 };	/* of each queue, at most */
@@ -54,7 +56,7 @@ void	queues_ready(struct worker *w, bool first);	/* for RMQ_READY */
 struct rmq **queues_sessions(const struct worker *w, struct rmq **list);	/* appends them; returns the end */
 int64_t	queues_deadline(const struct worker *w);	/* -1: none */
 bool	queues_returning(const struct worker *w);	/* delayed_busy() for any of them */
-int64_t	queues_own_retries(const struct worker_queue *q);	/* that must come back to this very worker */
+int64_t	queues_given_up(const struct worker *w);	/* jobs that will not be retried */
 void	queues_leave(struct worker *);
 bool	queues_gone(const struct worker *);
 void	queues_close(struct worker *w);	/* their sessions; names and counts remain */

@@ -58,7 +58,7 @@ report_start(const struct worker *w)
 	char names[256] = "", command[512] = "";
 	const struct worker_queue *q;
 
-	if (w->command == NULL || w->counters.max_taken >= 0 || limit_options.until_empty || !tool_has_terminal())
+	if (w->command == NULL || w->counters.max_taken >= 0 || w->finish.mode != FINISH_NEVER || !tool_has_terminal())
 		return;
 	QUEUES_FOREACH(q, w) {
 		strlcat(names, q == w->queues ? "" : "', '", sizeof names);
@@ -77,7 +77,7 @@ report_start(const struct worker *w)
 bool
 report_shows_progress(const struct worker *w)
 {
-	bool has_end = w->counters.max_taken >= 0 || w->counters.max_started > 0 || limit_options.until_empty ||
+	bool has_end = w->counters.max_taken >= 0 || w->counters.max_started > 0 || w->finish.mode != FINISH_NEVER ||
 	    limit_options.timeout >= 0 || limit_options.idle_timeout >= 0;
 	bool passes_through = work_output_options.tag || work_output_options.collect;
 
@@ -89,18 +89,20 @@ void
 report_progress(const struct worker *w)
 {
 	uint64_t done = (uint64_t)w->counters.succeeded, failed, ended;
+	bool until_done = w->finish.mode == FINISH_WHEN_DONE;
 	int64_t left;
 
-	if (progress_time() == -1)
+	if (progress_time() == -1 || progress_time() > rmq_now())
 		return;
 	left = backlog_left(w);
-	failed = (uint64_t)(w->until_done.wanted ? until_done_given_up(w) : w->counters.failed);
-	ended = done + (w->until_done.wanted ? failed : 0);
+	failed = (uint64_t)(until_done ? queues_given_up(w) : w->counters.failed);
+	ended = done + (until_done ? failed : 0);
 	progress_tell(&(struct progress_state){
 	    .counts = {
 		{ done, "done" },
 		{ failed, "failed" },
 		{ left != -1 ? (uint64_t)left : runner_active(w->runner), left != -1 ? "left" : "running" } },
+	    .no_estimate = schedule_count(&w->schedule, TASK_RESTING) > 0 || backlog_retries(w) > 0,
 	    .at = ended,
 	    .size = left != -1 ? ended + (uint64_t)left : 0 });
 }

@@ -266,7 +266,7 @@ will_exit(const struct worker *w)
 	const struct limit_options *o = &limit_options;
 
 	return shutdown_requested(&w->shutdown) || w->counters.max_taken >= 0 || w->counters.max_started > 0 ||
-	    o->until_empty || o->timeout >= 0 || o->idle_timeout >= 0;
+	    w->finish.mode != FINISH_NEVER || o->timeout >= 0 || o->idle_timeout >= 0;
 }
 
 void

@@ -36,15 +36,15 @@ time_limit(const struct worker *w)
 	return when;
 }
 
-/* When the work that --count or --max-jobs asks for is finished; -1: not known yet. */
+/* When the work that --count or --max-jobs asks for is finished; -1: not known yet, or worker/until.h decides. */
 static int64_t
 finished_at(const struct worker *w)
 {
 	const struct schedule *s = &w->schedule;
 	const struct counters *c = &w->counters;
 
-	if (c->taken == c->max_taken && schedule_empty(s))
-		return 0;
+	if (counters_at_limit(c) && schedule_empty(s))
+		return w->finish.mode == FINISH_WHEN_DONE && c->succeeded >= c->max_taken ? -1 : 0;
 	if (!counters_all_started(c) || schedule_at_work(s) > 0)
 		return -1;
 	return schedule_count(s, TASK_COPYING) + schedule_count(s, TASK_REPLYING) > 0 ? c->active_at + CONFIRM_MS : 0;
@@ -182,12 +182,13 @@ stop_conclude(const struct worker *w, bool not_copied)
 	bool disconnected = w->trouble[0] != '\0';
 	size_t repeats = w->outcomes.recount.repeats;
 	struct shutdown_verdict v = shutdown_verdict(&w->shutdown, &(struct shutdown_summary){ .counters = &w->counters,
-	    .until_empty = limit_options.until_empty && !w->until_done.wanted, .until_done = w->until_done.wanted,
-	    .gave_up = until_done_given_up(w) > 0, .not_copied = not_copied, .recounted = repeats > 0,
-	    .unreachable = !w->link.was_up || (!w->was_subscribed && disconnected) });
+	    .until = w->finish.mode, .gave_up = queues_given_up(w) > 0, .not_copied = not_copied,
+	    .recounted = repeats > 0, .unreachable = !w->link.was_up || (!w->was_subscribed && disconnected) });
+	const struct worker_queue *q;
 
-	if (w->until_done.wanted)
-		until_done_report(w);
+	if (w->finish.mode == FINISH_WHEN_DONE)
+		QUEUES_FOREACH(q, w)
+			copies_warn_given_up(&q->copies);
 	if (v.signal != 0)
 		loop_die(v.signal);
 	if (v.cause == VERDICT_UNREACHABLE)

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "connect/version.h"
-#include "loop/limits.h"
 #include "loop/loop.h"
 #include "message/arguments.h"
 #include "message/consumer.h"
@@ -44,7 +43,7 @@ describe_consumer(const struct worker *w, size_t i, struct rmq_table *arguments)
 	if (arguments == NULL || (timed &&
 	    !rmq_table_set_integer(arguments, TIMEOUT_ARGUMENT, RMQ_INT64, consumer_timeout(&w->admission), &error)))
 		tool_fail(EX_OSERR, "cannot subscribe: out of memory");
-	if ((declare_options.how < DECLARE_PASSIVE || limit_options.until_empty) &&
+	if ((declare_options.how < DECLARE_PASSIVE || w->finish.mode != FINISH_NEVER) &&
 	    !rmq_table_has(arguments, STREAM_OFFSET))
 		arguments_suggest_number(arguments, "x-priority", 0);
 	return (struct rmq_consumer){ .queue = q->temporary ? NULL : q->name, .arguments = arguments,
@@ -244,6 +243,8 @@ subscriber_toggle_pause(struct worker *w)
 bool
 subscriber_is_idle(const struct worker *w)
 {
-	return w->admission.state == ADMISSION_OPEN && !w->admission.paused && !shutdown_requested(&w->shutdown) &&
-	    schedule_empty(&w->schedule) && unsettled_idle(w->unsettled) && w->link.up && rmq_consuming(w->mq);
+	bool open = w->admission.state == ADMISSION_OPEN && !w->admission.paused;
+
+	return !shutdown_requested(&w->shutdown) && schedule_empty(&w->schedule) && unsettled_idle(w->unsettled) &&
+	    w->link.up && (rmq_consuming(w->mq) ? open : counters_at_limit(&w->counters));
 }

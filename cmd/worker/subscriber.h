@@ -22,7 +22,7 @@ struct subscriber {
 void	subscriber_run(struct worker *w, int64_t now);
 void	subscriber_answered(struct subscriber *s, const struct rmq *mq, const struct rmq_event *e);
 void	subscriber_toggle_pause(struct worker *w);
-bool	subscriber_is_idle(const struct worker *w);	/* subscribed and not paused, but without any message */
+bool	subscriber_is_idle(const struct worker *w);	/* no message, and subscribed or past its last job */
 const char *subscriber_advice(const struct rmq_error *error);	/* to append to its text, or "" */
 
 #endif

@@ -12,7 +12,7 @@
 #include "worker/results.h"
 #include "worker/stop.h"
 #include "worker/turns.h"
-#include "worker/until_empty.h"
+#include "worker/until.h"
 #include "worker/wait.h"
 
 /* There is more than half of what may wait.  To be woken by each delivery costs a sixth with short commands. */
@@ -46,7 +46,7 @@ wait_for(struct worker *w, size_t nsessions, int64_t deadline)
 static int64_t
 next_deadline(const struct worker *w)
 {
-	const int64_t all[] = { w->subscriber.deadline, dispatch_deadline(w), stop_deadline(w), until_empty_deadline(w),
+	const int64_t all[] = { w->subscriber.deadline, dispatch_deadline(w), stop_deadline(w), until_deadline(w),
 	    backlog_deadline(w), stall_deadline(w), unsettled_deadline(w->unsettled), queues_deadline(w), fleet_time(w),
 	    notify_time(), progress_time() };
 	int64_t when = -1;

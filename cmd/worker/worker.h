@@ -2,7 +2,7 @@
 /*
  * worker - the state that the files of this folder share
  *
- * The decisions are made in control/ (admission and shutdown), schedule/ and outcome/, which do not see this header.
+ * The decisions are made in control/ (admission, finish, shutdown), schedule/ and outcome/, which do not see this header.
  * The files beside it connect those modules to the session, the runner and the output.
  */
 #ifndef WORKER_H
@@ -15,7 +15,6 @@
 #include "worker/outcome/outcome.h"
 #include "worker/queues.h"
 #include "worker/subscriber.h"
-#include "worker/until_done.h"
 
 enum output_mode { OUTPUT_OURS, OUTPUT_LINES, OUTPUT_PIECE };	/* see worker/results.h */
 
@@ -49,7 +48,9 @@ struct worker {
 	struct rate	 rate;
 	struct fleet	 fleet;
 	struct empty	 empty;
-	struct until_done until_done;
+	struct finish	 finish;
+	enum finish_verdict round_verdict;	/* see worker/until.h */
+	int64_t		 next_round_at;
 	int64_t		 sampled_at;	/* see worker/backlog.h */
 	int64_t		 stall_sampled_at;
 

@@ -165,6 +165,97 @@ worker: stopped before all jobs were done" ]
 	run -0 worker "${options[@]}" --until-empty ./job
 }
 
+@test "--count and --max-jobs give 1 if they leave jobs, and 0 if they do not" {
+	put 1 2 3 4 5
+	for limit in '-c 2' '--max-jobs 1' '--max-jobs 1 --order-by routing-key'; do
+		# shellcheck disable=SC2086 # several words
+		run -1 worker -q "$queue" --until-done $limit ./job
+		[ "$output" = 'worker: stopped before all jobs were done' ]
+	done
+	run -0 worker -q "$queue" --until-done -c 1 ./job
+	put 6
+	run -0 worker -q "$queue" --until-done --max-jobs 1 ./job
+	[ "$(xargs <log)" = '1 2 3 4 5 6' ]
+	set_up quorum 10m
+	put flaky
+	run -1 worker "${options[@]}" --until-done --max-jobs 1 ./job
+	[ "${lines[-1]}" = 'worker: stopped before all jobs were done' ]
+}
+
+never_returned() { # NAME
+	expect_status 1 "$1" 300
+	[ "$(tail -n 2 "$1.err")" = "worker: 1 requeued job never returned to queue '$queue.$1'; the cause can be expiry, a delivery limit, a long delay or another client
+worker: stopped before all jobs were done" ]
+}
+
+# bats test_tags=slow
+@test "a failed job that expires is status 1, also among messages that a peek has requeued" {
+	queue declare "$queue.ttl" --queue-type classic
+	work-publish -q "$queue.ttl" --expiration 5s doomed
+	seq 20 | work-publish -q "$queue.ttl" -l
+	receive -q "$queue.ttl" --peek >/dev/null
+	spawn ttl worker -q "$queue.ttl" --until-done sh -c '[ "$(cat)" != doomed ] && sleep 0.4'
+	never_returned ttl
+}
+
+# bats test_tags=slow
+@test "so is one that passes the delivery limit" {
+	! can_delay || skip "this broker does not count the worker's requeues"
+	queue declare "$queue.limit" --queue-type quorum --delivery-limit 1
+	queue=$queue.limit put bad ok1 ok2
+	spawn limit worker -q "$queue.limit" --until-done ./job
+	never_returned limit
+}
+
+# bats test_tags=slow
+@test "it waits for requeues that the queue delays" {
+	can_delay || skip "this broker does not delay what is requeued"
+	queue declare "$queue" --queue-type quorum --arg x-delayed-retry-type=all --arg x-delayed-retry-min:int=8000
+	{ seq 300 && echo gated && seq 301 320 && echo flaky; } | work-publish -q "$queue" -l
+	spawn w worker -q "$queue" --until-done ./job
+	await 30 test -e started
+	sleep 1 # a long job, behind which the worker requeues what it has prefetched
+	touch go
+	expect_status 0 w
+	[ "$(sort -u log | wc -l)" = 322 ]
+	grep -q "^worker: [0-9]* requeued jobs\? did not return to queue '$queue' yet; waiting up to 200 s" w.err
+}
+
+@test "a later run says how many jobs are in the dead-letter queue" {
+	put bad1 bad2
+	run -1 worker -q "$queue" --attempts 1 --until-done ./job
+	[[ $output != *holds* ]]
+	put ok
+	run -0 worker -q "$queue" --attempts 1 --until-done ./job
+	[ "$output" = "worker: queue '$queue.dead' holds 2 failed jobs" ]
+}
+
+# bats test_tags=slow
+@test "workers do not wait for connections that the broker has closed" {
+	need_control ctl vhosts
+	put gated1 gated2 gated3
+	for name in a b c; do spawn $name worker -q "$queue" --until-done -p 1 ./job; done
+	await_depth 10 0 "$queue"
+	await_consumers 10 3 "$queue"
+	put ok1 ok2 ok3
+	"$broker" ctl close_all_connections -p "$VHOST" test
+	for name in a b c; do await_log reconnected $name.err; done
+	touch go
+	for name in a b c; do strictly expect_status 0 $name 60; done
+	[ "$(sort -u log | wc -l)" = 6 ]
+	run ! grep 'lost connection' a.err b.err c.err
+}
+
+# bats test_tags=slow
+@test "the progress line counts no job twice, and has no estimate while a retry waits" {
+	set_up quorum 500ms,10m
+	{ echo never && seq 60; } | work-publish -q "$queue" -l
+	spawn_terminal watched "worker ${options[*]} --until-done >out sh -c '[ \"\$(cat)\" != never ] && sleep 0.05'"
+	await_log '60 done, 98 %, [0-9.]*/s, 0 failed, 1 left' watched.out
+	tr '\r' '\n' <watched.out | sed -n 's/^[^0-9]*\([0-9]*\) done,.* \([0-9]*\) left.*/\1 \2/p' >figures
+	awk '$1 + $2 > 61 { exit 1 } END { if (NR < 3) exit 1 }' figures
+}
+
 # bats test_tags=slow
 @test "rejected jobs and error replies are given up too, queue by queue" {
 	put bad ok

@@ -52,19 +52,11 @@ admission_long_at(const struct admission *a)
 	return a->automatic && a->lookahead.estimate == 0 ? long_at(a) : -1;
 }
 
-static bool
-has_taken_all(const struct admission *a)
-{
-	const struct counters *c = a->config.counters;
-
-	return c->taken == c->max_taken || counters_all_started(c);
-}
-
 bool
 admission_delivered(struct admission *a, size_t body_size, bool counted, bool was_idle, int64_t now)
 {
 	lookahead_delivered(&a->lookahead, body_size, counted, was_idle, now);
-	return a->config.ordered || !(a->paused || has_taken_all(a));
+	return a->config.ordered || !(a->paused || counters_at_limit(a->config.counters));
 }
 
 void
@@ -143,7 +135,7 @@ next_state(const struct admission *a, const struct admission_facts *f)
 		return a->state == ADMISSION_OPEN && awaits_handover ? ADMISSION_OPEN : ADMISSION_CLOSED;
 	if (a->state == ADMISSION_STARTING)
 		return f->ready && !a->paused ? ADMISSION_OPEN : ADMISSION_STARTING;
-	if (!a->config.ordered && (has_taken_all(a) || (a->paused && f->survives_cancel)))
+	if (!a->config.ordered && (counters_at_limit(a->config.counters) || (a->paused && f->survives_cancel)))
 		return ADMISSION_CLOSED;
 	if (a->state >= ADMISSION_BUSY && is_full(a, f))
 		return ADMISSION_BUSY;

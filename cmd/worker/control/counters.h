@@ -21,4 +21,10 @@ counters_all_started(const struct counters *c)
 	return c->max_started > 0 && c->started >= c->max_started;
 }
 
+static inline bool
+counters_at_limit(const struct counters *c)
+{
+	return c->taken == c->max_taken || counters_all_started(c);
+}
+
 #endif

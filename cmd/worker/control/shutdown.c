@@ -91,11 +91,12 @@ shutdown_verdict(const struct shutdown *s, const struct shutdown_summary *run)
 		return (struct shutdown_verdict){ EX_UNAVAILABLE, 0, VERDICT_UNREACHABLE };
 	if (run->recounted)
 		return (struct shutdown_verdict){ EX_TEMPFAIL, 0, VERDICT_RECOUNTED };
-	if (c->succeeded < c->max_taken || (run->until_empty && !stopped && c->succeeded == 0 && c->failed > 0))
+	if (c->succeeded < c->max_taken ||
+	    (run->until == FINISH_WHEN_EMPTY && !stopped && c->succeeded == 0 && c->failed > 0))
 		return (struct shutdown_verdict){ EX_FEWER, 0, VERDICT_FEWER };
-	if (run->until_done && !shutdown_has(s, SHUTDOWN_FINISHED))
+	if (run->until == FINISH_WHEN_DONE && !shutdown_has(s, SHUTDOWN_DRAINED))
 		return (struct shutdown_verdict){ EX_FEWER, 0, VERDICT_UNFINISHED };
-	if (run->until_done && run->gave_up)
+	if (run->until == FINISH_WHEN_DONE && run->gave_up)
 		return (struct shutdown_verdict){ EX_FEWER, 0, VERDICT_REPORTED };
 	return (struct shutdown_verdict){ EX_OK, 0, VERDICT_OK };
 }

@@ -9,9 +9,11 @@
 #define SHUTDOWN_H
 
 #include "worker/control/counters.h"
+#include "worker/control/finish.h"
 
 enum shutdown_reason {
-	SHUTDOWN_FINISHED,	/* --count, --max-jobs, --until-empty or --until-done */
+	SHUTDOWN_FINISHED,	/* --count or --max-jobs; or --until-done, with jobs that it cannot do */
+	SHUTDOWN_DRAINED,	/* --until-empty or --until-done has found nothing left */
 	SHUTDOWN_TIME_LIMIT,
 	SHUTDOWN_FLEET,
 	SHUTDOWN_SIGNAL,	/* the code is the signal */
@@ -51,7 +53,7 @@ enum shutdown_step { STEP_NONE, STEP_COMPLETED, STEP_INTERRUPTED, STEP_TIMED_OUT
 
 struct shutdown_summary {
 	const struct counters *counters;
-	bool		 until_empty, until_done;
+	enum finish_mode until;
 	bool		 gave_up;	/* on a job, which will not be retried */
 	bool		 unreachable;	/* the worker could never subscribe */
 	bool		 not_copied;	/* a message was requeued without the copy that it needed */

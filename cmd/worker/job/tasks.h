@@ -96,6 +96,7 @@ struct task {
 	int64_t			 since;		/* when it was taken */
 	uint64_t		 message;	/* its policy_name() */
 	uint64_t		 content;	/* its policy_content(); 0: it has no id */
+	uint64_t		 fingerprint;	/* for retry/departures.h */
 	char			 label[TASK_LABEL];	/* its id, or else its routing key */
 	struct argument		*argument;	/* with -I; else NULL */
 	unsigned		 attempt;	/* which one it is now; 0: not looked at yet */

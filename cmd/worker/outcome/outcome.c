@@ -164,6 +164,7 @@ send_requeue(struct outcomes *o, struct task *t, enum admission_requeue level)
 	bool set_up = t->copies->state == COPIES_ON && (!policy_wants_queues() || wear_limit_stated());
 
 	t->delivery.tag = t->tag;
+	departures_requeued(&t->copies->departures, t);
 	if (level == REQUEUE_HANDOVER)
 		handover_hold(&o->handover, &t->delivery, set_up);
 	else if (needs_replacing(o, t, level))

@@ -2,6 +2,7 @@
 /*
  * Looking for queues, and publishing copies into them.
  */
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -11,6 +12,7 @@
 #include "message/origin.h"
 #include "message/properties.h"
 #include "message/republish.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 #include "worker/retry/copies.h"
 #include "worker/retry/policy.h"
@@ -104,6 +106,8 @@ copies_recount(struct copies *c, struct rmq *mq, bool verify)
 	for (size_t i = 0; i + 1 < c->found && c->state == COPIES_ON; i++)
 		if (!c->counts[i].refused && copies_target(c, policy_queued_delay(i), name))
 			c->counts[i].cookie = count(mq, name);
+	if (verify && c->found > 0 && !c->dead.refused && copies_target(c, POLICY_DEAD, name))
+		c->dead.cookie = rmq_look_at_queue(mq, name);
 }
 
 static void
@@ -111,6 +115,8 @@ take_count(struct copies *c, struct retry_count *count, const struct rmq_event *
 {
 	count->messages = e->messages;
 	count->refused = e->code != 0 && e->code != RMQ_CODE_UNAVAILABLE;
+	if (count == &c->dead)
+		return;
 	c->count_unknown |= e->count == RMQ_COUNT_UNKNOWN;
 	c->assumed |= e->code == REPLY_ACCESS_REFUSED;
 }
@@ -123,6 +129,27 @@ copies_waiting(const struct copies *c)
 	for (size_t i = 0; i + 1 < c->found; i++)
 		sum += c->counts[i].messages;
 	return sum;
+}
+
+void
+copies_warn_waiting(const struct copies *c)
+{
+	char name[POLICY_NAME];
+
+	for (size_t i = 0; i < POLICY_DELAYS; i++)
+		if (c->counts[i].messages > 0 && copies_target(c, policy_queued_delay(i), name))
+			tool_warn("'%s' still has %" PRIu32 " job%s to retry; --until-empty does not wait for retry "
+			    "queues, but --until-done does", name, c->counts[i].messages,
+			    plural(c->counts[i].messages));
+}
+
+void
+copies_warn_given_up(const struct copies *c)
+{
+	departures_warn_given_up(&c->departures, c->queue);
+	if (c->dead.messages > c->departures.dead)
+		tool_warn("queue '%s.dead' holds %" PRIu32 " failed job%s", c->queue, c->dead.messages,
+		    plural(c->dead.messages));
 }
 
 /* An exclusive work queue would be gone before its retries return. */
@@ -142,6 +169,8 @@ copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e)
 	for (size_t i = 0; i + 1 < c->found; i++)
 		if (e->cookie == c->counts[i].cookie)
 			take_count(c, &c->counts[i], e);
+	if (e->cookie == c->dead.cookie)
+		take_count(c, &c->dead, e);
 	if (c->state != COPIES_LOOKING || e->cookie != c->cookie)
 		return;
 	name_looked_up(c, name);

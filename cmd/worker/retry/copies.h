@@ -64,6 +64,7 @@ struct copies {
 	uint64_t		 cookie;	/* of the last lookup */
 	struct retry_count	 counts[POLICY_DELAYS];	/* of the retry queues, after copies_recount() */
 	bool			 count_unknown;	/* likewise, for any of them */
+	struct retry_count	 dead;		/* likewise, if they were verified */
 	struct departures	 departures;
 	int64_t			 warn_at;	/* of a missing connection; 0: none is awaited */
 };
@@ -76,6 +77,8 @@ const char *copies_remedy(const struct copies *c);	/* for COPIES_OFF */
 void	copies_warn_off(struct copies *c);	/* once, if that is the state */
 void	copies_recount(struct copies *c, struct rmq *mq, bool verify);	/* while no delivery is unsettled */
 int64_t	copies_waiting(const struct copies *c);	/* in the retry queues, by that count */
+void	copies_warn_waiting(const struct copies *c);	/* of those, which --until-empty leaves */
+void	copies_warn_given_up(const struct copies *c);	/* says where the jobs are that nobody will retry */
 bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as retry_name() */
 /* A copy failed for want of a queue or permission.  True if the queues were only assumed; they are off then. */
 bool	copies_retract(struct copies *c, const char *why);

@@ -1,7 +1,52 @@
 /* SPDX-License-Identifier: MIT */
 /* See departures.h. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "tool/plural.h"
+#include "tool/tool.h"
 #include "worker/retry/departures.h"
 #include "worker/retry/policy.h"
+
+struct departure {
+	RB_ENTRY(departure) node;
+	uint64_t	 fingerprint;
+	int64_t		 due_at;	/* 0: it was requeued */
+};
+
+/* Equal messages are ordered by when they are due, and are never the same entry. */
+static int
+compare(const struct departure *a, const struct departure *b)
+{
+	if (a->fingerprint != b->fingerprint)
+		return a->fingerprint < b->fingerprint ? -1 : 1;
+	return a->due_at <= b->due_at ? -1 : 1;
+}
+
+/* NOLINTNEXTLINE(readability-function-size,clang-analyzer-core.NullDereference): the code is that of tree(3) */
+RB_GENERATE_INTERNAL(departure_set, departure, node, compare, __attribute__((unused)) static)
+
+static void
+remember(struct departures *d, const struct task *t, int64_t due_at)
+{
+	struct departure *entry;
+
+	d->due_at = due_at > d->due_at ? due_at : d->due_at;
+	if (!d->alone)
+		return;
+	if ((entry = malloc(sizeof *entry)) == NULL)
+		tool_fail(EX_OSERR, "cannot take messages: out of memory");
+	*entry = (struct departure){ .fingerprint = t->fingerprint, .due_at = due_at };
+	RB_INSERT(departure_set, &d->missing, entry);
+	++*(due_at != 0 ? &d->retries : &d->requeues);
+}
+
+static void
+forget(struct departures *d, struct departure *entry)
+{
+	--*(entry->due_at != 0 ? &d->retries : &d->requeues);
+	free(RB_REMOVE(departure_set, &d->missing, entry));
+}
 
 void
 departures_expect(struct departures *d, int64_t delay_ms)
@@ -12,22 +57,85 @@ departures_expect(struct departures *d, int64_t delay_ms)
 }
 
 void
-departures_add(struct departures *d, const struct task *t, enum task_fate fate)
+departures_delivered(struct departures *d, struct task *t, const struct rmq_delivery *delivery)
 {
-	if (fate == FATE_COPIED && t->failure.delay == POLICY_DEAD) {
-		d->dead++;
-	} else if (fate == FATE_COPIED || (fate == FATE_REQUEUE_DELAYED && t->owned)) {
-		d->retrying++;
-		departures_expect(d, fate == FATE_COPIED ? t->failure.delay : policy_native_delay(t->attempt));
-	} else if (fate == FATE_REJECT || fate == FATE_NACK) {
-		d->rejected += t->owned;
-	} else if (fate == FATE_ACK) {
-		d->error_replies += t->reply != NULL;
-	}
+	struct departure key = { 0 }, *entry;
+
+	d->redelivered |= delivery->redelivered;
+	if (!d->alone)
+		return;
+	key.fingerprint = t->fingerprint = rmq_hash(0, delivery->body);
+	if ((entry = RB_NFIND(departure_set, &d->missing, &key)) != NULL && entry->fingerprint == key.fingerprint &&
+	    (delivery->redelivered || t->counted || rmq_has_header(delivery->properties, "x-origin-queue")))
+		forget(d, entry);
 }
 
 void
-departures_delivered(struct departures *d, const struct rmq_delivery *delivery)
+departures_add(struct departures *d, const struct task *t, enum task_fate fate)
 {
-	d->retrying -= policy_native() ? delivery->redelivered : rmq_has_header(delivery->properties, "x-attempt");
+	if (fate == FATE_COPIED && t->failure.delay == POLICY_DEAD)
+		d->dead++;
+	else if (fate == FATE_COPIED)
+		remember(d, t, rmq_now() + t->failure.delay);
+	else if (fate == FATE_REJECT || fate == FATE_NACK)
+		d->rejected += t->owned;
+	else if (fate == FATE_ACK)
+		d->error_replies += t->reply != NULL;
+}
+
+void
+departures_requeued(struct departures *d, const struct task *t)
+{
+	remember(d, t, t->fate == FATE_REQUEUE_DELAYED ? rmq_now() + policy_native_delay(t->attempt) : 0);
+}
+
+void
+departures_forget(struct departures *d)
+{
+	d->alone = false;
+	while (!RB_EMPTY(&d->missing))
+		forget(d, RB_ROOT(&d->missing));
+}
+
+int64_t
+departures_delayed(const struct departures *d, int64_t when)
+{
+	struct departure_set set = d->missing;	/* RB_FOREACH takes no const */
+	struct departure *entry;
+	int64_t n = 0;
+
+	RB_FOREACH(entry, departure_set, &set)
+		n += entry->due_at > when;
+	return n;
+}
+
+int64_t
+departures_given_up(const struct departures *d)
+{
+	return d->dead + d->rejected + d->error_replies;
+}
+
+void
+departures_warn_missing(const struct departures *d, const char *queue)
+{
+	if (d->retries > 0)
+		tool_warn("cannot tell whether all jobs are done: %" PRId64 " never returned to queue '%s'", d->retries,
+		    queue);
+	if (d->requeues > 0)
+		tool_warn("%" PRId64 " requeued job%s never returned to queue '%s'; the cause can be expiry, a delivery "
+		    "limit, a long delay or another client", d->requeues, plural((uint64_t)d->requeues), queue);
+}
+
+void
+departures_warn_given_up(const struct departures *d, const char *queue)
+{
+	if (d->dead > 0)
+		tool_warn("gave up on %" PRId64 " job%s, now in queue '%s.dead'", d->dead, plural((uint64_t)d->dead),
+		    queue);
+	if (d->rejected > 0)
+		tool_warn("gave up on %" PRId64 " job%s, rejected to the dead-letter exchange of queue '%s' if it has "
+		    "one", d->rejected, plural((uint64_t)d->rejected), queue);
+	if (d->error_replies > 0)
+		tool_warn("gave up on %" PRId64 " request%s of queue '%s', answered with an error", d->error_replies,
+		    plural((uint64_t)d->error_replies), queue);
 }

@@ -11,8 +11,8 @@
 #include "worker/control/shutdown.h"
 
 /*
- * Capitals are requests: finished, time limit, fleet drain, SIGTERM, SIGINT, errors 70 and 74, broken pipe.  Small
- * letters are facts: idle, released, closed, flushed, deliveries arriving, and the deadline.
+ * Capitals are requests: finished, nothing left, time limit, fleet drain, SIGTERM, SIGINT, errors 70 and 74, broken
+ * pipe.  Small letters are facts: idle, released, closed, flushed, deliveries arriving, and the deadline.
  */
 static const struct row {
 	const char	*events;
@@ -49,14 +49,15 @@ static const struct row {
 	{ "F", STAGE_DRAINING, 75, 0, { .not_copied = true } },
 	{ "F", STAGE_DRAINING, 75, 0, { .recounted = true } },
 	{ "T", STAGE_DRAINING, 1, 0, .counters = { .max_taken = 2, .succeeded = 1 } },
-	{ "F", STAGE_DRAINING, 1, 0, { .until_empty = true }, { .failed = 1 } },
-	{ "F", STAGE_DRAINING, 0, 0, { .until_empty = true }, { .failed = 1, .succeeded = 1 } },
-	{ "D", STAGE_DRAINING, 0, 0, { .until_empty = true }, { .failed = 1 } },
-	{ "F", STAGE_DRAINING, 0, 0, { .until_done = true }, { .failed = 1 } },
-	{ "F", STAGE_DRAINING, 1, 0, { .until_done = true, .gave_up = true }, { .succeeded = 1 } },
+	{ "F", STAGE_DRAINING, 1, 0, { .until = FINISH_WHEN_EMPTY }, { .failed = 1 } },
+	{ "F", STAGE_DRAINING, 0, 0, { .until = FINISH_WHEN_EMPTY }, { .failed = 1, .succeeded = 1 } },
+	{ "D", STAGE_DRAINING, 0, 0, { .until = FINISH_WHEN_EMPTY }, { .failed = 1 } },
+	{ "N", STAGE_DRAINING, 0, 0, { .until = FINISH_WHEN_DONE }, { .failed = 1 } },
+	{ "F", STAGE_DRAINING, 1, 0, { .until = FINISH_WHEN_DONE }, { .succeeded = 1 } },
+	{ "N", STAGE_DRAINING, 1, 0, { .until = FINISH_WHEN_DONE, .gave_up = true }, { .succeeded = 1 } },
 	{ "F", STAGE_DRAINING, 0, 0, { .gave_up = true } },
-	{ "L", STAGE_DRAINING, 1, 0, { .until_done = true } },
-	{ "T", STAGE_DRAINING, 1, 0, { .until_done = true } },
+	{ "L", STAGE_DRAINING, 1, 0, { .until = FINISH_WHEN_DONE } },
+	{ "T", STAGE_DRAINING, 1, 0, { .until = FINISH_WHEN_DONE } },
 };
 
 static void
@@ -67,7 +68,7 @@ play(struct shutdown *s, const char *event)
 		int		 code;
 	} requests['a'] = { ['F'] = { SHUTDOWN_FINISHED }, ['L'] = { SHUTDOWN_TIME_LIMIT }, ['D'] = { SHUTDOWN_FLEET },
 	    ['T'] = { SHUTDOWN_SIGNAL, SIGTERM }, ['I'] = { SHUTDOWN_SIGNAL, SIGINT }, ['E'] = { SHUTDOWN_ERROR, 70 },
-	    ['O'] = { SHUTDOWN_ERROR, 74 }, ['P'] = { SHUTDOWN_BROKEN_PIPE } };
+	    ['O'] = { SHUTDOWN_ERROR, 74 }, ['P'] = { SHUTDOWN_BROKEN_PIPE }, ['N'] = { SHUTDOWN_DRAINED } };
 	struct shutdown_facts f = { .now = 1 };
 
 	for (; *event != '\0'; event++) {

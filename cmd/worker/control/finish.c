@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: MIT */
+/* See finish.h. */
+#include "worker/control/finish.h"
+
+enum {
+	SILENT_MS = 10 * 1000,	/* the longest wait that is not announced */
+	SETTLE_ROUNDS = 6,
+	LATE_ROUNDS = 5 * 1000 / FINISH_ROUND_MS,
+	LAST_ROUND = 200 * 1000 / FINISH_ROUND_MS	/* beyond dead_letter_worker_publisher_confirm_timeout */
+};
+
+void
+finish_lost(struct finish *f, int64_t until, bool had_delivered)
+{
+	f->owed_until = until;
+	if (!had_delivered)
+		f->blind_until = until;
+}
+
+static struct finish_decision
+wait_for(enum finish_cause cause, bool announce, int64_t wait_ms)
+{
+	return (struct finish_decision){ FINISH_WAIT, cause, announce, wait_ms };
+}
+
+/* Limits are counted in rounds, so that time passes only while the broker answers. */
+static struct finish_decision
+account(const struct finish_facts *f)
+{
+	bool retries = f->missing_retries > 0;
+	enum finish_cause cause = retries ? CAUSE_MISSING_RETRIES : CAUSE_MISSING_REQUEUES;
+	unsigned limit = retries || f->may_delay ? LAST_ROUND : LATE_ROUNDS;
+
+	if (f->rounds < limit)
+		return wait_for(cause, f->rounds >= LATE_ROUNDS, (int64_t)limit * FINISH_ROUND_MS);
+	return (struct finish_decision){ .verdict = retries ? FINISH_IN_DOUBT : FINISH_UNDONE, .cause = cause };
+}
+
+/* A first count of the retry queues is not verified, so its zeros are always unknown. */
+static struct finish_decision
+decide_done(const struct finish *state, const struct finish_facts *f)
+{
+	int64_t hidden_ms = f->hidden_until - f->now;
+	int64_t owed_ms = (f->may_owe ? state->owed_until : state->blind_until) - f->now;
+
+	if (f->at_limit && (f->has_ready || f->retries > 0))
+		return (struct finish_decision){ .verdict = FINISH_UNDONE, .cause = CAUSE_JOBS };
+	if (!f->empty)
+		return wait_for(CAUSE_JOBS, false, 0);
+	if (f->retries_unknown && f->rounds > 0)
+		return wait_for(CAUSE_UNCOUNTED_RETRIES, f->quiet_ms >= SILENT_MS, 0);
+	if (hidden_ms > 0)
+		return wait_for(CAUSE_HIDDEN_RETRIES, f->terminal || hidden_ms > SILENT_MS, hidden_ms);
+	if (f->retries > 0)
+		return wait_for(CAUSE_RETRIES, f->terminal, 0);
+	if (f->may_be_held && owed_ms > 0)
+		return wait_for(CAUSE_LOST_CONNECTION, true, owed_ms);
+	if (f->missing_retries + f->missing_requeues > 0)
+		return account(f);
+	if (f->settles && f->rounds < SETTLE_ROUNDS)
+		return wait_for(CAUSE_SETTLING, false, 0);
+	return (struct finish_decision){ .verdict = FINISH_DONE };
+}
+
+struct finish_decision
+finish_decide(struct finish *f, const struct finish_facts *facts)
+{
+	struct finish_decision d = { .verdict = FINISH_DONE };
+
+	if (f->mode == FINISH_WHEN_DONE)
+		d = decide_done(f, facts);
+	else if (!facts->empty)
+		d = wait_for(CAUSE_JOBS, false, 0);
+	d.announce = d.announce && (f->announced & 1U << d.cause) == 0;
+	f->announced |= (unsigned)d.announce << d.cause;
+	return d;
+}

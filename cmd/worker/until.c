@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: MIT */
+/* See until.h.  A task may still be requeued, so the queues are counted only while there is none. */
+#include <inttypes.h>
+
+#include "connect/version.h"
+#include "output/progress.h"
+#include "tool/plural.h"
+#include "tool/tool.h"
+#include "worker/backlog.h"
+#include "worker/until.h"
+
+int64_t
+until_deadline(const struct worker *w)
+{
+	int64_t when;
+
+	if (w->finish.mode == FINISH_NEVER || !subscriber_is_idle(w) || queues_returning(w) ||
+	    (when = empty_time(&w->empty, w->counters.active_at)) == -1)
+		return -1;
+	return when > w->next_round_at || w->empty.rounds == 1 ? when : w->next_round_at;
+}
+
+/* Verifying an empty queue can take a basic.get, so it is left to the rounds that may be the last ones. */
+void
+until_run(struct worker *w, int64_t now)
+{
+	bool all = w->finish.mode == FINISH_WHEN_DONE, may_end = w->empty.rounds > 0;
+	int64_t when = until_deadline(w);
+	struct worker_queue *q;
+
+	if (when == -1 || now < when)
+		return;
+	w->next_round_at = all ? now + FINISH_ROUND_MS : 0;
+	w->round_verdict = FINISH_DONE;
+	if (all || (may_end && tool_has_terminal()))
+		QUEUES_FOREACH(q, w)
+			copies_recount(&q->copies, w->mq, all && may_end);
+	QUEUES_FOREACH(q, w)
+		empty_asked(&w->empty, q->count_cookie = rmq_count_queue(w->mq, q->name));
+}
+
+void
+until_lost(struct worker *w, const struct rmq_event *e)
+{
+	bool had_delivered = false;
+
+	for (unsigned i = 0; i < w->nqueues; i++) {
+		had_delivered |= rmq_window(w->mq, i).may_owe;
+		departures_forget(&w->queues[i].copies.departures);
+	}
+	if (!e->taken_back && e->code == 0)
+		finish_lost(&w->finish, e->heard_at + EMPTY_NODE_DOWN, had_delivered);
+}
+
+static struct finish_facts
+gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
+{
+	struct worker_queue *q = &w->queues[i];
+	const struct copies *c = &q->copies;
+	const struct departures *d = &c->departures;
+	struct rmq_window window = rmq_window(w->mq, i);
+	int64_t now = rmq_now(), quiet_ms = now - w->counters.active_at;
+	enum empty_verdict verdict = empty_judge(&w->empty, &q->others, e, window, quiet_ms);
+	bool retries = c->state == COPIES_ON && policy_longest_delay() > 0;
+
+	if (verdict == EMPTY_STALLED && !q->passed_over)
+		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers none to this worker; another consumer is "
+		    "probably its single active consumer", q->name, e->messages, plural(e->messages));
+	q->passed_over |= verdict == EMPTY_STALLED;
+	if (verdict == EMPTY_UNKNOWN)
+		empty_warn_unknown(e, q->name);
+	backlog_check_alone(w, i);
+	return (struct finish_facts){ .now = now, .quiet_ms = quiet_ms, .rounds = w->empty.rounds,
+	    .empty = verdict == EMPTY_YES || verdict == EMPTY_OWED, .at_limit = counters_at_limit(&w->counters),
+	    .has_ready = e->messages > 0 || verdict == EMPTY_UNKNOWN, .terminal = tool_has_terminal(),
+	    .settles = retries || d->redelivered || w->link.loss != NULL, .retries = copies_waiting(c),
+	    .retries_unknown = c->count_unknown,
+	    .hidden_until = retries && (c->assumed || policy_native()) ? d->due_at : 0, .may_owe = window.may_owe,
+	    .may_be_held = window.owed > 0 || e->others > 0, .missing_retries = d->retries,
+	    .missing_requeues = d->requeues, .may_delay = rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC &&
+		(rmq_server_release(w->mq) == 0 || version_reaches(w->mq, 4, 3)) };
+}
+
+static void
+announce(const char *queue, const struct finish_facts *f, struct finish_decision d)
+{
+	int64_t secs = (d.wait_ms + 999) / 1000;
+	int64_t n = d.cause == CAUSE_MISSING_RETRIES ? f->missing_retries : f->missing_requeues;
+
+	if (d.cause == CAUSE_UNCOUNTED_RETRIES)
+		tool_warn("cannot tell whether the retry queues of '%s' are empty; waiting", queue);
+	else if (d.cause == CAUSE_HIDDEN_RETRIES)
+		tool_warn("cannot count the delayed jobs of queue '%s'; waiting %" PRId64 " s for any that return",
+		    queue, secs);
+	else if (d.cause == CAUSE_LOST_CONNECTION)
+		tool_warn("the lost connection may still hold jobs; waiting up to %" PRId64 " s for them to return",
+		    secs);
+	else if (d.cause != CAUSE_RETRIES)
+		tool_warn("%" PRId64 " %s job%s did not return to queue '%s' yet; waiting up to %" PRId64 " s for the "
+		    "broker", n, d.cause == CAUSE_MISSING_RETRIES ? "retried" : "requeued", plural((uint64_t)n), queue,
+		    secs);
+	else if (progress_time() == -1)
+		tool_warn("waiting for %" PRId64 " job%s in the retry queues of '%s'", f->retries,
+		    plural((uint64_t)f->retries), queue);
+}
+
+static void
+conclude(struct worker *w)
+{
+	static const enum shutdown_reason reasons[] = { [FINISH_DONE] = SHUTDOWN_DRAINED,
+	    [FINISH_UNDONE] = SHUTDOWN_FINISHED, [FINISH_IN_DOUBT] = SHUTDOWN_IN_DOUBT };
+	const struct worker_queue *q;
+
+	if (w->finish.owed_until != 0)
+		empty_warn_owed(&w->empty, &w->link);
+	shutdown_request(&w->shutdown, reasons[w->round_verdict], 0);
+	QUEUES_FOREACH(q, w)
+		if (w->finish.mode == FINISH_WHEN_EMPTY)
+			copies_warn_waiting(&q->copies);
+		else
+			departures_warn_missing(&q->copies.departures, q->name);
+}
+
+void
+until_answered(struct worker *w, const struct rmq_event *e)
+{
+	uint64_t i = e->cookie - w->empty.first_cookie;
+	struct finish_decision d = { .verdict = FINISH_WAIT, .cause = CAUSE_JOBS };
+	struct finish_facts facts;
+	bool settled;
+
+	if (w->empty.waiting == 0 || i >= w->nqueues)
+		return;
+	if (schedule_empty(&w->schedule)) {
+		facts = gather_facts(w, (unsigned)i, e);
+		if ((d = finish_decide(&w->finish, &facts)).announce)
+			announce(w->queues[i].name, &facts, d);
+	}
+	settled = empty_answered(&w->empty, d.cause < CAUSE_JOBS);
+	if (d.verdict == FINISH_UNDONE && d.cause == CAUSE_JOBS)
+		shutdown_request(&w->shutdown, SHUTDOWN_FINISHED, 0);
+	w->round_verdict = d.verdict > w->round_verdict ? d.verdict : w->round_verdict;
+	if (settled && w->round_verdict != FINISH_WAIT && subscriber_is_idle(w))
+		conclude(w);
+}
