@@ -17,7 +17,7 @@ MARKER = b"end "
 PLACES = {"": "queued", ".second": "queued", ".moved": "moved", ".full": "moved", ".bouncing": "moved",
           ".named": "moved", ".work": "moved",
           ".dead": "dead", ".parked": "dead", ".named.dead": "dead", ".work.dead": "dead", ".by-name": "dead by name"}
-SUFFIXES = [*PLACES, ".bystander", ".first", ".retry.50ms", ".next", ".stray"]
+SUFFIXES = [*PLACES, ".bystander", ".first", ".retry.50ms", ".retry.2s", ".next", ".stray"]
 NOT_FOUND, PRECONDITION_FAILED = 404, 406
 
 Delivery = namedtuple("Delivery", "method properties body")
@@ -214,6 +214,7 @@ def violations(broker, scenario, name, folder):
         "key freed early": set(freed_early(scenario, folder, places["dead"])),
         "ready throughout a peek that neither printed it nor warned": numbers_in(folder / "missed"),
         "not started although a worker had a free slot": numbers_in(folder / "stranded"),
+        "not run within its bound, and no stall explains that": numbers_in(folder / "overdue"),
     }
     if scenario.consumer == "forward":
         result["multiplied by a forwarder"] = multiplied(broker, name, folder)

@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: MIT
 # A job that appends each message's number to ./processed, and a line to ./jobs.succeeded or ./jobs.failed.
 #
-# usage: handler.sh lines|resident ok|flaky|later|poison|crash|slow|uneven|gated [N]
+# usage: handler.sh lines|resident ok|flaky|later|poison|crash|slow|uneven|gated|planned [N]
 #   Multiples of 7 fail once (flaky), are postponed once (later), or are refused and noted in ./refused (poison).
 #   Multiples of 7 kill the handler once (crash). With N, so does a resident handler's Nth request.
 #   The first run of 7 outlasts a consumer timeout of one second (slow).
 #   15 and 50 take a second, so a worker lowers the prefetch that the quick jobs have raised (uneven).
 #   A job lasts for as long as ./gate.NUMBER exists (gated).
+#   A job fails while ./outage exists, and is also noted in ./refused if ./bad.NUMBER exists (planned).
 # The file that JOURNAL names gets a line with the worker's process id for each start and each success.
 
 behaviour=$2 requests=0 fatal_request=${3:-0}
@@ -28,6 +29,10 @@ failure() { # NUMBER: sets status
 	case $behaviour.$1 in
 	uneven.15 | uneven.50) sleep 1 ;;
 	gated.*) while [ -e "gate.$1" ]; do sleep 0.1; done ;;
+	planned.*)
+		[ ! -e "bad.$1" ] || echo "$1" >>refused
+		if [ -e "bad.$1" ] || [ -e outage ]; then status=1; echo "$1" >>jobs.failed; fi
+		return ;;
 	esac
 	[ $(($1 % 7)) -eq 0 ] || return 0
 	case $behaviour in

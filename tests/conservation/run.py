@@ -58,12 +58,12 @@ def run_script(script, folder, seconds=SCRIPT_SECONDS):
         shell.wait()
 
 
-def play(scenario):
+def play(scenario, seconds=SCRIPT_SECONDS):
     """Returns a script that reproduces the failure, with the findings as comments; None if there is none."""
     name = "c" + uuid.uuid4().hex[:8]
     with tempfile.TemporaryDirectory() as path:
         folder = Path(path)
-        found = run_script(scenario.script(name), folder)
+        found = run_script(scenario.script(name), folder, seconds)
         with contextlib.closing(Broker(scenario.queue.url)) as broker:
             found = found or violations(broker, scenario, name, folder)
             broker.delete(name)

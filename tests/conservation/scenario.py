@@ -17,6 +17,7 @@ KEYED = "--dead-letter-exchange $q.dlx"
 AS_CONSUMER = "AMQP_URL=$CONSUMER_URL"  # see vhosts.bash
 AS_READER = "AMQP_URL=$READER_URL"
 ORDER_JOURNAL = "order.journal"  # see handler.sh
+DIRECT_CLIENTS = "steady.py", "mixed.py", "disturb.py", "progress.py", "heard"  # they use DIRECT_URL
 SECOND_QUEUE = range(501, 511)
 THIN_LINK_RATE, THIN_LINK_PADDING = 100000, 8000  # bytes a second, and in each initial message
 LARGE_COUNT, LARGE_PADDING = 900, 100000  # more than a scan holds without watching for an alarm
@@ -194,7 +195,7 @@ class Scenario:
         yield from (self.publication(*block) for block in self.blocks())
         if self.queue.name == "chain-end" or self.expired:
             yield f"queue wait --messages $count {self.queue.dead if self.expired else '$q'}"
-        if any(map(self.uses, ("steady.py", "mixed.py", "disturb.py", "heard"))) or self.consumer == "forward":
+        if any(map(self.uses, DIRECT_CLIENTS)) or self.consumer == "forward":
             yield "export DIRECT_URL=$AMQP_URL"
         if self.restricted:
             yield "export AMQP_URL=$RESTRICTED_URL  # see vhosts.bash"
