@@ -489,7 +489,7 @@ shredded="holds random bytes, as after shred; they are not sent"
 	arrives 2
 	shred --random-source=noise app.log.1
 	await_log "'app.log.1' $shredded" sender.err
-	shred --random-source=noise app.log
+	shred --random-source=noise -n 1 app.log
 	await_log "'app.log' $shredded" sender.err
 	echo 3 >>app.log
 	arrives 3
@@ -565,6 +565,7 @@ shred_surely() { # ARG...
 	queue_has 1 2 3 4
 }
 
+# shellcheck disable=SC2317 # called through $content
 @test "text is sent, however much of its rotated file looks random" {
 	record() { random_bytes "$1" | tr -d '\n' && echo; }
 	large_text() { record 1200 && seq 1000; }
@@ -605,8 +606,9 @@ shred_surely() { # ARG...
 }
 
 @test "a rotated file that the sender sees in the middle of a pass is not sent" {
-	overwrite() { random_bytes "$1" | dd of=app.log.1 conv=notrunc status=none; }
+	overwrite() { dd if=noise of=app.log.1 bs="$1" count=1 conv=notrunc status=none; }
 	need_steady_broker
+	random_bytes 16384 >noise
 	seq 3000 >app.log
 	quietly_once
 	mv app.log app.log.1
