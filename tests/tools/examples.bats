@@ -29,9 +29,9 @@ drop_all() {
 	drop copies payments orders task_queue hello files pictures results archive app_archive events \
 		tasks tasks.retry.1m tasks.dead old-orders failed-tasks failed invoices rpc_queue \
 		greetings numbers urgent checks tasks.retry.5s tasks.retry.30s tasks.retry.5m reminders.later reminders seen zipped \
-		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead shop.retry.{5s,30s,5m} \
-		pages bills bills.parked sales restored thumbs thumbs.dead thumbs.retry.{5s,30s,5m} \
-		charges charges.failed sizes ledger ledger.tmp hung
+		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead \
+		pages bills bills.parked sales restored thumbs thumbs.dead \
+		charges charges.failed sizes sizes.dead ledger ledger.tmp hung
 }
 
 teardown_file() { drop_all; }
@@ -81,7 +81,7 @@ make_files() {
 	printf '#!/bin/sh\necho "paging: $(cat)"\n' >page-me
 	cat >thumbnail <<-'END'
 		#!/bin/sh
-		[ -s "$1" ] || { echo 'empty file' >&2; exit 65; }
+		[ -s "$1" ] || { echo 'empty file' >&2; exit 1; }
 		echo "thumbnail of $1"
 	END
 	echo '[{"payload": "x", "properties": {"headers": {"eta": "undefined"}}, "message_count": 0}]' >dump.json
@@ -255,7 +255,14 @@ classic_ledger() {
 	queue bind ledger amq.topic 'ledger.#'
 }
 
+make_photos() {
+	mkdir photos backup
+	echo pixels | tee "photos/été "{3..200}.jpg "backup/scan "{1,2}.jpg >/dev/null
+	touch "photos/scan "{1,2}.jpg
+}
+
 @test "the recipes" {
+	need_control management
 	command -v jq >/dev/null || skip "no jq"
 	printf '{"payload": "disk is %s", "received_at": %s}\n' slow 1795417200.250 gone 1795417203 >incident.json
 	cp "$root/examples/dump-to-json.sh" .
@@ -263,17 +270,32 @@ classic_ledger() {
 	echo '{"Exchange": "", "RoutingKey": "k", "DeliveryMode": 2, "DeliveryTag": 1, "Headers": null, "Body": ""}' >rabtap-1.json
 	printf two >msg-0000
 	echo '{"headers": null, "properties": {"timestamp": "2026-11-23 08:00:00 +0100 CET"}}' >msg-0000-headers+properties.json
-	mkdir photos backup
-	echo pixels | tee "photos/été "{6..200}.jpg "backup/scan "{1..5}.jpg >/dev/null
-	touch "photos/scan "{1..5}.jpg
+	make_photos
 	drop_all
 	classic_ledger
 	/usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md"
 	[ "$(cat ./*-*.png)" = $'16.jpg at 320\n16.jpg at 640\n17.jpg at 320' ]
-	diff <(printf 'thumbnail of %s\n' photos/* | sort) <(grep '^thumbnail of' thumbs.log | sort)
+	diff <(printf 'thumbnail of %s\n' photos/* | sort) <(grep -o 'thumbnail of.*' thumbs.log | sort)
+	grep -Fx $'photos/été 3.jpg\tthumbnail of photos/été 3.jpg' thumbs.log
 	[ "$(receive -q rehearsal --until-empty)" = $'disk is slow\ndisk is gone' ]
 	[ "$(receive -q imported --until-empty -F '%s:%T ')" = 'one: two:1795417200 ' ]
 	drop_all
+}
+
+@test "the recipe for several workers has one true verdict" {
+	need_control management
+	sed -n '/^## Share a batch/,/^## Give/p' "$root/docs/recipes.md" | page_lines - >recipe
+	make_photos
+	drop_all
+	printf '%s\0' photos/* | work-publish -q thumbs -0
+	run -2 sh recipe
+	[[ $output == *"queue 'thumbs.dead' holds 2 failed jobs"* ]]
+	# No worker gives up on a job in this run, but the batch is still incomplete.
+	run -2 sh recipe
+	cp backup/* photos
+	move --to-origin thumbs.dead
+	run -0 sh recipe
+	diff <(printf 'thumbnail of %s\n' photos/* | sort) <(grep '^thumbnail of' thumbs.log | sort)
 }
 
 @test "the recipe for a quorum queue loses nothing while a publisher goes on" {
@@ -330,7 +352,6 @@ shows_address() { queue info hung | grep -oE '[0-9.]+:[0-9]+, user' | cut -d , -
 	local verdict
 	verdict=$(grep '^rmq queue wait --done' "$root/docs/deployment.md")
 	drop pictures pictures.dead
-	worker --setup -q pictures --attempts 1
 	work-publish -q pictures 17.jpg
 	run -1 sh -c "${verdict/--done/--done -W 3}"
 	run -1 worker -q pictures --attempts 1 --until-done -- false
@@ -453,7 +474,7 @@ help_lines() {
 
 @test "what -h shows" {
 	listen_to_all
-	worker --setup -q tasks
+	worker --setup -q tasks # or an example reports that it has declared these queues
 	help_lines | commands >../commands
 	run_examples ../commands
 }

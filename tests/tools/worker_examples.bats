@@ -18,7 +18,6 @@ teardown() { end_spawned; }
 # Text with a Unicode line separator, bytes, a failure, and a body larger than a pipe.
 try_handler() { # FILE INTERPRETER
 	command -v "$2" >/dev/null || skip "$2 is not installed"
-	worker --setup -q "$queue" --attempts 1
 	printf 'a\n\342\200\250\134' | send -q "$queue" -
 	printf '\377\0' | send -q "$queue" -
 	send -q "$queue" ''
@@ -54,7 +53,6 @@ try_handler() { # FILE INTERPRETER
 	spawn service /usr/bin/python3 service.py
 	await 10 test -s service.out
 	local options=(-q "$queue" --attempts 3 --delays '10m,1h')
-	worker --setup "${options[@]}"
 	printf '%s\n' 200 422 429 500 | send -q "$queue" -l
 	worker --resident "${options[@]}" --until-empty "$examples/http_post.py" "http://127.0.0.1:$(cat service.out)/jobs?a=1"
 	[ "$(grep -cF 'POST /jobs?a=1' service.err)" -eq 4 ]
