@@ -23,11 +23,15 @@ count_message(struct breaker *b, uint64_t message)
 	return ++b->count;
 }
 
-/* A message that is known to be hopeless, or that fails again, is no sign of an outage. */
+/*
+ * A message that is known to be hopeless, or that fails again, is no sign of an outage.  Where attempts are at stake,
+ * an excused failure is not held against it, or a single success in an outage would use up those of all held messages.
+ */
 enum breaker_event
 breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
 {
 	bool first_attempt = t->attempt + t->later <= 1;
+	bool is_new = first_attempt && (t->failed_at == 0 || t->copies->state == COPIES_ON);
 
 	if (t->failure.reason != NULL || t->state == TASK_JOINED)
 		return BREAKER_UNCHANGED;
@@ -36,8 +40,7 @@ breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
 		    BREAKER_UNCHANGED;
 	if (b->open && !later && now >= b->until)
 		pause_for(b, 2 * b->pause_ms, now);
-	if (b->open || !b->pauses || later || !first_attempt || t->failed_at != 0 ||
-	    count_message(b, t->message) < BREAKER_LIMIT)
+	if (b->open || !b->pauses || later || !is_new || count_message(b, t->message) < BREAKER_LIMIT)
 		return BREAKER_UNCHANGED;
 	b->open = true;
 	b->changed_at = b->review_at = now;
