@@ -90,6 +90,21 @@ survives_outage() { # WORKER-OPTION...
 	done
 }
 
+# bats test_tags=slow
+@test "a broken worker leaves new messages to a healthy one" {
+	seq -f old%g 10 | work-publish -q "$queue" -l
+	spawn broken worker -q "$queue" sh -c 'echo "$(cat)" >>failed; exit 1'
+	await_log 'failed in a row' broken.err
+	spawn healthy worker -q "$queue" ./job
+	await_consumers 10 2 "$queue"
+	for n in $(seq 60); do
+		put "new$n"
+		sleep 0.3 # over several pauses
+	done
+	await 10 eval '[ "$(cat failed log | grep new | sort -u | wc -l)" = 60 ]'
+	[ "$(grep new failed | sort -u | wc -l)" -le 2 ]
+}
+
 @test "--until-done does not pause, so each job has exactly its attempts" {
 	worker --setup -q "$queue" --attempts 3 --delays 100ms
 	seq -f bad%g 12 | work-publish -q "$queue" -l
