@@ -187,7 +187,7 @@ all_gone() { # FILE
 		worker: message 'm1': command failed with exit status 3; it goes back to its queue in 2 s
 	EOS
 	grep -v "warning: " w.err | cmp wanted -
-	[ "$(grep -c "warning: .*worker --setup" w.err)" -eq 1 ]
+	[ "$(grep -c "warning: .*give --attempts" w.err)" -eq 1 ]
 }
 
 @test "a command killed by a signal has failed" {

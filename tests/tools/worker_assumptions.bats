@@ -153,6 +153,6 @@ check_paused() {
 	send -q "$q-plain" job
 	AMQP_URL=$url run -0 worker -q "$q-plain" --attempts 1 --until-empty sh -c '! mkdir once'
 	[[ $output == *"failed messages return to their queue without limit"* ]]
-	[[ $output == *"there is no queue '$q-plain.dead'"* || $output == *NOT_FOUND* ]]
+	[[ $output == *"there is no queue '$q-plain.dead'"* || $output == *"cannot declare queue '$q-plain.dead'"* ]]
 	delete_guest "$q"
 }

@@ -11,6 +11,7 @@ setup_file() { new_vhost; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	queue=progress_$BATS_TEST_NUMBER
+	needs='with retry queues, '
 	touch log
 	install /dev/stdin job <<-'EOF'
 		#!/bin/sh
@@ -53,7 +54,8 @@ survives_outage() { # WORKER-OPTION...
 	touch outage
 	{ echo bad && seq 12; } | while read -r body; do work-publish -q "$queue" -H "key=$body" "$body"; done
 	spawn w worker -q "$queue" "$@" ./job
-	await_log 'failed in a row: pausing, .*status 65, or --exit-map 1=dead, sets a hopeless message aside' w.err
+	await_log "until one succeeds; $needs"'status 65, or --exit-map 1=dead, sets a hopeless message aside at once$' w.err
+	await_log 'exit status 1; holding it for another try$' w.err
 	await 30 has_tried 1 '^12$'
 	rm outage
 	await 60 has_done 12
@@ -65,7 +67,7 @@ survives_outage() { # WORKER-OPTION...
 # bats test_tags=slow
 @test "good messages that failed in an outage run although an older one is bad" {
 	worker --setup -q "$queue"
-	survives_outage
+	needs='' survives_outage
 }
 
 # bats test_tags=slow
