@@ -48,6 +48,14 @@ teardown() {
 	[[ ${lines[1]} == *"it goes to '$queue.delay.100ms'" ]]
 }
 
+@test "a dead-letter queue with arguments of its own is used as it is" {
+	declare_queue "$queue.dead" '{"x-message-ttl": 86400000}'
+	put bad
+	run -1 worker -q "$queue" --attempts 2 --delays 100ms --hold 0 --until-done -W 60 false
+	[[ ${lines[0]} == "worker: declared the missing queues '$queue."* ]]
+	[ "$(get_pika "$queue.dead")" = bad ]
+}
+
 # bats test_tags=slow
 @test "several workers declare them at once" {
 	seq 6 | work-publish -q "$queue" -l

@@ -40,7 +40,7 @@ declare_holding(const struct provision *p, int64_t delay, bool classic)
 		arguments_set(table, "x-overflow", "reject-publish");
 	if (p->step == PROVISION_PERMISSION) {
 		arguments_set(table, "x-dead-letter-exchange", "");
-		arguments_set(table, "x-message-ttl", "permission check");
+		arguments_set(table, "x-message-ttl", "permission-check");
 	}
 	rmq_declare_queue(p->mq, &(struct rmq_queue){ .name = name, .declare = RMQ_MAKE, .arguments = table });
 	rmq_table_free(table);
@@ -76,7 +76,7 @@ provision_start(struct provision *p, const struct rmq_config *config, const char
     bool for_own_use)
 {
 	*p = (struct provision){ .config = *config, .queue = queue, .old_broker = !policy_quorum_works(broker),
-	    .step = for_own_use ? PROVISION_PERMISSION : PROVISION_DEAD };
+	    .for_own_use = for_own_use, .step = for_own_use ? PROVISION_PERMISSION : PROVISION_DEAD };
 	p->classic = policy_options.retry_type == RETRY_CLASSIC ||
 	    (p->old_broker && policy_options.retry_type == RETRY_DEFAULT);
 	if (for_own_use && config->retry_limit == -1)
@@ -107,8 +107,11 @@ advance(struct provision *p)
 		p->step = PROVISION_DEAD;
 		return e->refusal.kind != RMQ_REFUSAL_DEFAULT_EXCHANGE && e->status != RMQ_UNAVAILABLE;
 	}
-	if (p->step == PROVISION_RETRY || rmq_failed(p->mq))
-		return p->step == PROVISION_DEAD && adopt_existing(p, &e->refusal);
+	if (p->step == PROVISION_DEAD && adopt_existing(p, &e->refusal))
+		return true;
+	if (p->step == PROVISION_RETRY ||
+	    (rmq_failed(p->mq) && !(p->for_own_use && e->refusal.kind == RMQ_REFUSAL_INEQUIVALENT)))
+		return false;
 	p->step = PROVISION_RETRY;
 	return policy_queued_delay(0) != POLICY_DEAD;
 }

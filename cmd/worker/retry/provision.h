@@ -15,6 +15,7 @@ struct provision {
 	struct rmq_config config;
 	const char	*queue;
 	enum { PROVISION_PERMISSION, PROVISION_DEAD, PROVISION_RETRY } step;	/* each in a new session */
+	bool		 for_own_use;
 	bool		 classic;	/* the type of the queues */
 	bool		 old_broker;	/* its quorum queues never return a retry */
 	bool		 quorum_dead;	/* there, an earlier release's dead-letter queue beside classic retry queues */
@@ -23,7 +24,10 @@ struct provision {
 };
 
 bool	provision_names_fit(const char *queue);
-/* `broker' is a session that has been ready.  `for_own_use': declare nothing unless this user may publish copies. */
+/*
+ * `broker' is a session that has been ready.  `for_own_use': declare nothing unless this user may publish copies, and
+ * accept an existing dead-letter queue with any arguments.
+ */
 void	provision_start(struct provision *p, const struct rmq_config *config, const char *queue,
 	    const struct rmq *broker, bool for_own_use);
 bool	provision_run(struct provision *p);	/* true: finished */
