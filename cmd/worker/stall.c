@@ -99,7 +99,7 @@ watch(struct worker *w, struct worker_queue *q, int64_t elapsed_ms)
 		s->stalled_ms += elapsed_ms;
 	if (!blocked)
 		return;
-	if (s->stalled_ms - s->warned_ms >= (s->warned_ms > 0 ? loop_earlier(s->warned_ms, MAX_INTERVAL_MS) : MINUTE_MS))
+	if (s->stalled_ms >= MINUTE_MS && s->stalled_ms >= s->warned_ms + loop_earlier(s->warned_ms, MAX_INTERVAL_MS))
 		warn_of_stall(w, q, &sample, saturated);
 	if (sample.behind == 0 && s->stalled_ms - s->counted_ms >= COUNT_MS &&
 	    declare_how(q->name, RMQ_FIND) != RMQ_ASSUME) {

@@ -20,7 +20,7 @@ stop_signal(struct worker *w, int sig)
 	size_t running = runner_active(w->runner);
 
 	if (sig == SIGINT && running > 0 && !shutdown_has(&w->shutdown, SHUTDOWN_SIGNAL))
-		tool_warn("waiting %.3g s at most for %zu running command%s; interrupt again to end %s",
+		tool_warn("waiting %g s at most for %zu running command%s; interrupt again to end %s",
 		    (double)w->shutdown.grace_ms / 1000, running, plural(running), running == 1 ? "it" : "them");
 	shutdown_request(&w->shutdown, SHUTDOWN_SIGNAL, sig);
 }

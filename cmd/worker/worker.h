@@ -2,7 +2,7 @@
 /*
  * worker - the state that the files of this folder share
  *
- * The decisions are made in control/ (admission, finish, shutdown), schedule/ and outcome/, which do not see this header.
+ * The decisions are made in control/, schedule/ and outcome/, which do not see this header.
  * The files beside it connect those modules to the session, the runner and the output.
  */
 #ifndef WORKER_H

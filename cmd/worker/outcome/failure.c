@@ -61,7 +61,7 @@ failure_back_off(struct outcomes *o, struct task *t, const char *warning)
 	}
 	if (t->requested_ms > 0)
 		delay = loop_earlier(t->requested_ms, MAX_DELAY_MS);
-	tool_warn("%s; %s in %.3g s", warning, stays ? "trying again" : "it goes back to its queue",
+	tool_warn("%s; %s in %g s", warning, stays ? "trying again" : "it goes back to its queue",
 	    (double)delay / 1000);
 	copies_warn_off(t->copies);
 	delay_task(o, t, delay, stays);
@@ -198,7 +198,7 @@ follow_policy(struct outcomes *o, struct task *t, const char *warning, bool must
 	} else if (!can_wait(o)) {
 		failure_back_off(o, t, warning);
 	} else {
-		tool_warn("%s; trying again in %.3g s", warning, (double)delay / 1000);
+		tool_warn("%s; trying again in %g s", warning, (double)delay / 1000);
 		t->attempt += !t->put_off;
 		delay_task(o, t, delay, true);
 	}

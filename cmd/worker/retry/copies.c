@@ -250,7 +250,8 @@ copies_warn_off(struct copies *c)
 	if (c->warned_off || c->state != COPIES_OFF)
 		return;
 	c->warned_off = true;
-	tool_warn("warning: failed messages return to their queue without limit: %s (%s)", c->missing, copies_remedy(c));
+	tool_warn("warning: failed messages return to their queue without limit: %s (%s)", c->missing,
+	    copies_remedy(c));
 }
 
 /* Of the attempt before. */

@@ -122,8 +122,9 @@ departures_warn_missing(const struct departures *d, const char *queue)
 		tool_warn("cannot tell whether all jobs are done: %" PRId64 " never returned to queue '%s'", d->retries,
 		    queue);
 	if (d->requeues > 0)
-		tool_warn("%" PRId64 " requeued job%s never returned to queue '%s'; the cause can be expiry, a delivery "
-		    "limit, a long delay or another client", d->requeues, plural((uint64_t)d->requeues), queue);
+		tool_warn("%" PRId64 " requeued job%s never returned to queue '%s'; the cause can be expiry, a "
+		    "delivery limit, a long delay or another client", d->requeues, plural((uint64_t)d->requeues),
+		    queue);
 }
 
 void
