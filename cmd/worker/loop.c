@@ -65,6 +65,7 @@ on_lost(struct worker *w, const struct rmq_event *e)
 	bool cancelled = e->taken_back && e->refusal->kind != RMQ_REFUSAL_ACK_TIMEOUT;
 	const char *words = link_event(&w->link, e);
 
+	until_lost(w, e);
 	if (closing && w->counters.taken == 0) {
 		snprintf(w->trouble, sizeof w->trouble, "%s", w->link.lost);
 	} else if (closing) {
@@ -80,7 +81,6 @@ on_lost(struct worker *w, const struct rmq_event *e)
 		    running && cancelled ? " if the queue still exists" : "");
 		void_tags(w);
 	}
-	until_lost(w, e);
 	admission_lost(&w->admission);
 	report_status(w);
 }

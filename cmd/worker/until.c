@@ -39,17 +39,23 @@ until_run(struct worker *w, int64_t now)
 		empty_asked(&w->empty, q->count_cookie = rmq_count_queue(w->mq, q->name));
 }
 
+/* If the broker has ended the deliveries itself, it has requeued them at once. */
 void
 until_lost(struct worker *w, const struct rmq_event *e)
 {
 	bool had_delivered = false;
+	const struct task *t;
 
+	SCHEDULE_FOREACH(t, &w->schedule)
+		if (t->owned)
+			departures_requeued(&t->copies->departures, t);
+	if (e->taken_back || e->code != 0)
+		return;
 	for (unsigned i = 0; i < w->nqueues; i++) {
 		had_delivered |= rmq_window(w->mq, i).may_owe;
 		departures_forget(&w->queues[i].copies.departures);
 	}
-	if (!e->taken_back && e->code == 0)
-		finish_lost(&w->finish, e->heard_at + EMPTY_NODE_DOWN, had_delivered);
+	finish_lost(&w->finish, e->heard_at + EMPTY_NODE_DOWN, had_delivered);
 }
 
 static struct finish_facts
@@ -111,8 +117,7 @@ conclude(struct worker *w)
 	    [FINISH_UNDONE] = SHUTDOWN_FINISHED, [FINISH_IN_DOUBT] = SHUTDOWN_IN_DOUBT };
 	const struct worker_queue *q;
 
-	if (w->finish.owed_until != 0)
-		empty_warn_owed(&w->empty, &w->link);
+	empty_warn_owed(&w->empty, &w->link);
 	shutdown_request(&w->shutdown, reasons[w->round_verdict], 0);
 	QUEUES_FOREACH(q, w)
 		if (w->finish.mode == FINISH_WHEN_EMPTY)

@@ -8,6 +8,6 @@
 int64_t	until_deadline(const struct worker *w);	/* -1: none */
 void	until_run(struct worker *w, int64_t now);
 void	until_answered(struct worker *w, const struct rmq_event *e);	/* for every answer */
-void	until_lost(struct worker *w, const struct rmq_event *e);	/* for RMQ_LOST */
+void	until_lost(struct worker *w, const struct rmq_event *e);	/* for RMQ_LOST, before tags are voided */
 
 #endif

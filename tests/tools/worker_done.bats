@@ -221,6 +221,22 @@ worker: stopped before all jobs were done" ]
 	grep -q "^worker: [0-9]* requeued jobs\? did not return to queue '$queue' yet; waiting up to 200 s" w.err
 }
 
+# bats test_tags=slow
+@test "it also waits for those of a connection that the broker has closed" {
+	can_delay || skip "this broker does not delay what is requeued"
+	need_control ctl vhosts
+	queue declare "$queue" --queue-type quorum --arg x-delayed-retry-type=all --arg x-delayed-retry-min:int=8000
+	put gated 1 2 3
+	spawn w worker -q "$queue" --until-done -p 10 ./job
+	await 30 test -e started
+	await_depth 10 0 "$queue"
+	"$broker" ctl close_all_connections -p "$VHOST" test
+	await_log reconnected w.err
+	touch go
+	expect_status 0 w
+	[ "$(sort -u log | wc -l)" = 4 ]
+}
+
 @test "a later run says how many jobs are in the dead-letter queue" {
 	put bad1 bad2
 	run -1 worker -q "$queue" --attempts 1 --until-done ./job
@@ -243,7 +259,7 @@ worker: stopped before all jobs were done" ]
 	touch go
 	for name in a b c; do strictly expect_status 0 $name 60; done
 	[ "$(sort -u log | wc -l)" = 6 ]
-	run ! grep 'lost connection' a.err b.err c.err
+	run ! grep 'may still hold' a.err b.err c.err
 }
 
 # bats test_tags=slow

@@ -18,7 +18,7 @@ struct departures {
 	int64_t	 rejected;	/* by --exit-map */
 	int64_t	 error_replies;
 	int64_t	 due_at;	/* when the last expected retry is due */
-	bool	 alone;		/* no other consumer has been seen, and no connection lost */
+	bool	 alone;		/* no other consumer has been seen, nor can a lost connection be one */
 	bool	 redelivered;	/* a message has come that some worker may be waiting for */
 	int64_t	 retries, requeues;	/* that have not come back */
 	struct departure_set missing;
