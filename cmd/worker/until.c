@@ -79,8 +79,8 @@ gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 	return (struct finish_facts){ .now = now, .quiet_ms = quiet_ms, .rounds = w->empty.rounds,
 	    .empty = verdict == EMPTY_YES || verdict == EMPTY_OWED, .at_limit = counters_at_limit(&w->counters),
 	    .has_ready = e->messages > 0 || verdict == EMPTY_UNKNOWN, .terminal = tool_has_terminal(),
-	    .settles = retries || d->redelivered || w->link.loss != NULL, .retries = copies_waiting(c),
-	    .retries_unknown = c->count_unknown,
+	    .settles = retries || c->found > 1 || d->redelivered || w->link.loss != NULL,
+	    .retries = copies_waiting(c), .retries_unknown = c->count_unknown,
 	    .hidden_until = retries && (c->assumed || policy_native()) ? d->due_at : 0, .may_owe = window.may_owe,
 	    .may_be_held = window.owed > 0 || e->others > 0, .missing_retries = d->retries,
 	    .missing_requeues = d->requeues, .may_delay = rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC &&

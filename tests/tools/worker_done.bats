@@ -237,6 +237,14 @@ worker: stopped before all jobs were done" ]
 	[ "$(sort -u log | wc -l)" = 4 ]
 }
 
+# bats test_tags=slow
+@test "a worker that lacks some retry queues still waits for those that it has found" {
+	put flaky
+	run -1 worker -q "$queue" --attempts 2 --delays 5s -c 1 ./job
+	run -0 worker -q "$queue" --until-done ./job
+	[ "$(<log)" = flaky ]
+}
+
 @test "a later run says how many jobs are in the dead-letter queue" {
 	put bad1 bad2
 	run -1 worker -q "$queue" --attempts 1 --until-done ./job

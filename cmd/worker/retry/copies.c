@@ -23,6 +23,10 @@ static void
 off(struct copies *c, const char *why)
 {
 	c->state = COPIES_OFF;
+	if (c->found_quorum > c->found) {	/* These return their jobs without this worker. */
+		c->found = c->found_quorum;
+		c->classic = false;
+	}
 	if (c->missing[0] == '\0')
 		snprintf(c->missing, sizeof c->missing, "%s", why);
 }
@@ -103,7 +107,7 @@ copies_recount(struct copies *c, struct rmq *mq, bool verify)
 	char name[POLICY_NAME];
 
 	c->count_unknown = false;
-	for (size_t i = 0; i + 1 < c->found && c->state == COPIES_ON; i++)
+	for (size_t i = 0; i + 1 < c->found && (c->state == COPIES_ON || !c->classic); i++)
 		if (!c->counts[i].refused && copies_target(c, policy_queued_delay(i), name))
 			c->counts[i].cookie = count(mq, name);
 	if (verify && c->found > 0 && !c->dead.refused && copies_target(c, POLICY_DEAD, name))
@@ -186,6 +190,7 @@ copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e)
 	} else if (policy_options.retry_type == RETRY_DEFAULT && !c->classic && c->found > 0) {
 		strlcpy(c->missing, why, sizeof c->missing);
 		c->classic = true;
+		c->found_quorum = c->found;
 		c->found = 1;
 		look_up_next(c, mq);
 	} else if (may_declare(c)) {

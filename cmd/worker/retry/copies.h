@@ -61,6 +61,7 @@ struct copies {
 	bool			 warned_off, warned_quorum;
 	bool			 undelayed;	/* the queue was seen not to delay, despite --retry-type=native */
 	size_t			 found;		/* queues so far, with the dead-letter queue */
+	size_t			 found_quorum;	/* that, when the lookup turned to classic queues */
 	uint64_t		 cookie;	/* of the last lookup */
 	struct retry_count	 counts[POLICY_DELAYS];	/* of the retry queues, after copies_recount() */
 	bool			 count_unknown;	/* likewise, for any of them */
