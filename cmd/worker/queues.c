@@ -125,7 +125,7 @@ queues_look(struct worker *w, const struct rmq_event *answer)
 			copies_answered(&q->copies, w->mq, answer);
 		if (q->copies.state == COPIES_LOOKING)
 			return;
-		if (q->copies.state == COPIES_ON && !q->copies.assumed && !q->copies.declared && !q->created &&
+		if (q->copies.state == COPIES_ON && !q->copies.assumed && !policy_wants_queues() && !q->created &&
 		    !w->was_subscribed)
 			unsettled_exempt(w->unsettled, (unsigned)(q - w->queues));
 		warn_if_recreated(q);

@@ -71,6 +71,16 @@ teardown() {
 	[ "$(depth "$queue")" = 0 ]
 }
 
+# bats test_tags=slow
+@test "queues that a worker has declared do not silence the warning about a delivery limit" {
+	! can_delay || skip "this broker does not count the worker's requeues"
+	queue declare "$queue" --queue-type quorum
+	put job
+	worker -q "$queue" --attempts 2 --exit-map 4=nack-requeue --max-jobs 1 sh -c 'exit 4'
+	run -0 worker -q "$queue" --attempts 2 --exit-map 4=nack-requeue --max-jobs 1 sh -c 'exit 4'
+	[[ $output == *'counts each requeue'* ]]
+}
+
 @test "a worker that may not declare warns at its start" {
 	declare_queue "$queue"
 	for how in passive none; do

@@ -94,7 +94,7 @@ probe_limit(const char *queue, const struct rmq_config *config)
 	return refusal;
 }
 
-/* Workers with retry queues do not warn about the delivery limit, so this is the only place that does. */
+/* Workers that rely on the setup do not warn about the delivery limit, so this is the only place that does. */
 static void
 warn_of_difference(const struct setup *s, const struct rmq_config *config, const struct rmq_error *e)
 {
