@@ -7,6 +7,7 @@
 #include "loop/loop.h"
 #include "message/declare.h"
 #include "tool/tool.h"
+#include "worker/job/exit_map.h"
 #include "worker/report.h"
 #include "worker/results.h"
 
@@ -39,7 +40,7 @@ take_sample(const struct worker *w, const struct worker_queue *q)
 		ready |= t->failed_at == 0 && t->state == TASK_WAITING && !keys_block(t);
 		if (t->failed_at == 0)
 			continue;
-		full &= t->state != TASK_RUNNING || q->copies.state == COPIES_ON;
+		full &= t->state != TASK_RUNNING || (q->copies.state == COPIES_ON && t->attempt > 1);
 		if (s.blocker == NULL || keys_followers(t) > s.behind || (s.behind == 0 && t->state == TASK_COPYING)) {
 			s.blocker = t;
 			s.behind = keys_followers(t);
@@ -61,6 +62,8 @@ describe_cause(const struct worker_queue *q, const struct sample *s, bool satura
 	else if (s->behind > 0)
 		snprintf(text, size, "the jobs of key '%.200s' wait for one that has failed%s; %s", s->blocker->key,
 		    saturated ? ", and fill the prefetch" : "", saturated ? "raise --prefetch" : limit);
+	else if (s->blocker->state == TASK_RUNNING && exit_map_requeues())
+		snprintf(text, size, "failed jobs are requeued ahead of others; let --exit-map retry them instead");
 	else if (q->copies.state == COPIES_ON)
 		snprintf(text, size, "failed jobs fill the prefetch until their retry; raise --prefetch, or %s", limit);
 	else

@@ -16,7 +16,7 @@ setup() {
 		case $(cat) in
 		bad*) [ -e cured ] ;;
 		hangs*) exec sleep 600 ;;
-		requeue*) sleep 0.2; exit 4 ;;
+		requeue*) sleep 2; exit 4 ;;
 		esac
 	EOF
 }
@@ -45,8 +45,8 @@ start_stalled() {
 	start single
 	fill_with turns hangs1 hangs2 good
 	start turns --job-timeout 61
-	fill_with spinning requeue good
-	start spinning --prefetch 1 --exit-map strict
+	fill_with mapped requeue good
+	start mapped --attempts 2 --exit-map strict
 	seq 300 | sed 's/.*/bad&\ngood&/' | work-publish -q many -l
 	start many
 	for key in bad $(seq 20); do work-publish -q keyed -H $'customer=7\n' "$key"; done
@@ -81,7 +81,8 @@ start_unstalled() {
 	local unlimited='failed jobs are retried without limit, and fill the prefetch; give --attempts .*'
 	start_unstalled
 	start_stalled
-	for name in fixed single many spinning busy turns; do warns $name "$unlimited"; done
+	for name in fixed single many busy turns; do warns $name "$unlimited"; done
+	warns mapped 'failed jobs are requeued ahead of others; let --exit-map retry them instead'
 	warns keyed "the jobs of key '7.n' wait for one that has failed, and fill the prefetch; raise --prefetch"
 	warns full "failed jobs are held because queue 'full.dead' does not take them; make room in it if it is full"
 	warns held 'failed jobs fill the prefetch until their retry; raise --prefetch, or let hopeless jobs exit with 65'
