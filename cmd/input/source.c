@@ -104,6 +104,8 @@ source_hint(const struct input *in, struct rmq_bytes first)
 
 	if (in->crlf && in->end - in->start == first.len && memchr(first.data, '\n', first.len) != NULL)
 		tool_warn("warning: %s has no CRLF, so all of it is one message; -l splits at LF", in->name);
+	if (in->text && !in->json && !input_options.keyed && encoding_bom_length(first.data, first.len) > 0 && hints)
+		tool_warn("hint: %s starts with a byte order mark, which -l keeps in the first message", in->name);
 	if (!in->text || in->json || in->crlf)
 		return;
 	if (in->end - in->start == first.len &&
@@ -111,6 +113,4 @@ source_hint(const struct input *in, struct rmq_bytes first)
 		tool_warn("warning: %s has no LF, so all of it is one message; -D '\\r' splits at CR", in->name);
 	else if (encoding_line_length(first.data, first.len) < first.len && hints)
 		tool_warn("hint: %s has CRLF line ends and -l keeps the CR; -D '\\r\\n' strips it", in->name);
-	else if (!input_options.keyed && encoding_bom_length(first.data, first.len) > 0 && hints)
-		tool_warn("hint: %s starts with a byte order mark, which -l keeps in the first message", in->name);
 }

@@ -24,18 +24,18 @@ dead_letters() { # N JQ-FILTER
 }
 
 @test "each placeholder becomes the body, less a byte order mark and one line end" {
-	for body in 'é 1.jpg\n' 'two\n\n' ' ' '$(touch x); "*" {}' '\xef\xbb\xbfcrlf\r\n' 'a\rb\r' '\0377'; do
+	for body in 'é 1.jpg\n' 'two\n\n' ' a ' '$(touch x); "*" {}' '\xef\xbb\xbfcrlf\r\n' 'a\rb\r' '\0377'; do
 		send_body "$body"
 	done
 	"${worker[@]}" -c 7 -- printf '[%s|%s|%s]' {} and {} >got
-	for text in 'é 1.jpg' $'two\n' ' ' '$(touch x); "*" {}' crlf $'a\rb' $'\377'; do
+	for text in 'é 1.jpg' $'two\n' ' a ' '$(touch x); "*" {}' crlf $'a\rb' $'\377'; do
 		printf '[%s|and|%s]' "$text" "$text"
 	done | cmp - got
 }
 
 @test "an empty argument runs no command, with one warning, and is acknowledged as a message of --count" {
 	mkdir -p cache/{a,b,kept}
-	for body in '' a '\n' '\r' '\xef\xbb\xbf\r\n' b ''; do send_body "$body" --message-id m; done
+	for body in '' a '\n' '\r' '\xef\xbb\xbf\r\n' b ' \t\r\n'; do send_body "$body" --message-id m; done
 	run -0 "${worker[@]}" -c 7 -W 60 --joblog log --joblog-format json -- sh -c 'rm -r "cache/$1"' sh {}
 	[ "$output" = "worker: message 'm' (argument ''): not run; messages with an empty argument are acknowledged and skipped" ]
 	[ "$(ls cache)" = kept ]
@@ -68,7 +68,8 @@ dead_letters() { # N JQ-FILTER
 
 @test "a list that was saved on Windows gives the same arguments, and work-publish hints at its form in scripts too" {
 	run -0 work-publish -q "$queue" -l < <(printf '\xef\xbb\xbf17\r\n18\r\n\r\n')
-	[ "$output" = "work-publish: hint: standard input has CRLF line ends and -l keeps the CR; -D '\r\n' strips it" ]
+	[[ ${lines[0]} == *'starts with a byte order mark'* ]]
+	[ "${lines[1]}" = "work-publish: hint: standard input has CRLF line ends and -l keeps the CR; -D '\r\n' strips it" ]
 	run -0 work-publish -q "$queue" -l < <(printf '\xef\xbb\xbf19\n')
 	[[ $output == *'hint: standard input starts with a byte order mark, which -l keeps in the first message' ]]
 	[ "$(receive -q "$queue" --peek -F '%S ')" = '6 3 1 5 ' ]
