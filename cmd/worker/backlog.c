@@ -5,29 +5,40 @@
 #include "worker/backlog.h"
 
 enum { SAMPLE_MS = 500, PROBE_ROUND = 4 };
+enum { WATCH_MS = 50 };	/* while a requeued message is missing, which a short-lived consumer may take */
 
 int64_t
 backlog_deadline(const struct worker *w)
 {
 	bool wanted = w->finish.mode == FINISH_WHEN_DONE || (w->finish.mode != FINISH_NEVER && progress_time() != -1);
+	const struct worker_queue *q;
+	bool missing = false;
 
 	if (!wanted || !w->link.up || !w->was_subscribed || shutdown_requested(&w->shutdown))
 		return -1;
-	return w->sampled_at + SAMPLE_MS;
+	QUEUES_FOREACH(q, w)
+		missing |= q->copies.departures.requeues > 0;
+	return w->sampled_at + (missing && !schedule_empty(&w->schedule) ? WATCH_MS : SAMPLE_MS);
 }
 
 /*
  * Notes what a count may take for other consumers: a second subscription while the prefetch changes, and in a quorum
- * queue each cancelled one until the queue has applied its last ack.
+ * queue each cancelled one.  The queue is given SAMPLE_MS to catch up after one has ended.
  */
 static void
-note_subscriptions(struct worker *w, unsigned i)
+note_subscriptions(struct worker *w, unsigned i, int64_t now)
 {
 	struct worker_queue *q = &w->queues[i];
 	size_t cancelled = rmq_cancelled_subscriptions(w->mq, i);
+	bool changing = rmq_window(w->mq, i).pending;
 
-	q->resubscribed |= rmq_window(w->mq, i).pending;
-	q->cancelled = cancelled > q->cancelled ? cancelled : q->cancelled;
+	if (changing || cancelled < q->own.last)
+		q->own.changed_at = now;
+	if (now - q->own.changed_at >= SAMPLE_MS && q->count_cookie == 0)
+		q->own.cancelled = q->own.trials = 0;
+	q->own.last = cancelled;
+	q->own.cancelled = cancelled > q->own.cancelled ? cancelled : q->own.cancelled;
+	q->own.trials |= changing;
 }
 
 void
@@ -39,7 +50,7 @@ backlog_run(struct worker *w, int64_t now)
 		struct worker_queue *q = &w->queues[i];
 
 		if (q->copies.departures.alone)
-			note_subscriptions(w, i);
+			note_subscriptions(w, i, now);
 		if (now >= when && q->count_cookie == 0)
 			q->count_cookie = rmq_look_at_queue(w->mq, q->name);
 	}
@@ -58,12 +69,9 @@ backlog_answered(struct worker *w, const struct rmq_event *e)
 		q->count_cookie = 0;
 		q->counted_at = e->count == RMQ_COUNT_EXACT ? rmq_now() : 0;
 		q->ready = e->messages;
-		if (e->count == RMQ_COUNT_NONE || e->others > q->cancelled + q->resubscribed)
+		if (e->count == RMQ_COUNT_NONE || e->others > q->own.cancelled + q->own.trials)
 			departures_forget(&q->copies.departures);
-		q->saw_cancelled |= e->others > q->resubscribed;
-		q->cancelled = 0;
-		q->resubscribed = false;
-		note_subscriptions(w, i);
+		q->own.counted |= e->others > q->own.trials;
 	}
 }
 
@@ -77,7 +85,7 @@ backlog_check_alone(struct worker *w, unsigned queue)
 	if (d->retries + d->requeues == 0 || w->empty.rounds < PROBE_ROUND)
 		return;
 	rmq_probe_type(w->mq, queue);
-	if (q->saw_cancelled && w->empty.rounds >= 2 * PROBE_ROUND && rmq_queue_type(w->mq, queue) != RMQ_QUEUE_QUORUM)
+	if (q->own.counted && w->empty.rounds >= 2 * PROBE_ROUND && rmq_queue_type(w->mq, queue) != RMQ_QUEUE_QUORUM)
 		departures_forget(d);
 }
 

@@ -31,9 +31,12 @@ struct worker_queue {
 	uint64_t	 count_cookie;	/* 0: no count is in flight */
 	int64_t		 counted_at;	/* 0: `ready' is unknown */
 	uint32_t	 ready;
-	size_t		 cancelled;	/* the most such subscriptions with unsettled deliveries, since then */
-	bool		 resubscribed;	/* since then */
-	bool		 saw_cancelled;	/* a count had other consumers, unless this is a quorum queue */
+	struct {
+		size_t	 cancelled, trials;	/* the most that there were recently */
+		size_t	 last;		/* cancelled ones at the last turn */
+		int64_t	 changed_at;
+		bool	 counted;	/* a count had other consumers, unless this is a quorum queue */
+	} own;			/* subscriptions beside the current one */
 };
 
 enum { QUEUE_SESSIONS = 5 };	/* of each queue, at most */

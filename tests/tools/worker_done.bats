@@ -245,6 +245,18 @@ worker: stopped before all jobs were done" ]
 	[ "$(<log)" = flaky ]
 }
 
+# bats test_tags=slow
+@test "a requeued job that another worker has done is not missed" {
+	need_steady_broker
+	put flaky gated
+	spawn w worker -q "$queue" --until-done ./job
+	await 30 test -e started
+	await_depth 10 1 "$queue"
+	worker -q "$queue" --until-empty sh -c './job && sleep 0.4'
+	touch go
+	expect_status 0 w
+}
+
 @test "a later run says how many jobs are in the dead-letter queue" {
 	put bad1 bad2
 	run -1 worker -q "$queue" --attempts 1 --until-done ./job
