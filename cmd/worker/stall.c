@@ -21,6 +21,7 @@ enum {
 
 struct sample {
 	const struct task *blocker;	/* the failed task to name; NULL: the queue has none */
+	bool		 saturated;	/* the prefetch is used up */
 	size_t		 behind;	/* tasks that wait for its key */
 	bool		 advancing;	/* an untried task has its turn coming, or the slots are in good use */
 };
@@ -31,7 +32,7 @@ take_sample(const struct worker *w, const struct worker_queue *q)
 {
 	size_t busy = runner_active(w->runner) + schedule_count(&w->schedule, TASK_WRITING);
 	bool full = busy >= (w->outcomes.breaker.open ? 1 : w->jobs), ready = false;
-	struct sample s = { 0 };
+	struct sample s = { .saturated = rmq_window(w->mq, (unsigned)(q - w->queues)).saturated };
 	const struct task *t;
 
 	SCHEDULE_FOREACH(t, &w->schedule) {
@@ -51,7 +52,7 @@ take_sample(const struct worker *w, const struct worker_queue *q)
 }
 
 static void
-describe_cause(const struct worker_queue *q, const struct sample *s, bool saturated, char *text, size_t size)
+describe_cause(const struct worker *w, const struct worker_queue *q, const struct sample *s, char *text, size_t size)
 {
 	const char *limit = q->copies.state == COPIES_ON ? "let hopeless jobs exit with 65" : copies_remedy(&q->copies);
 	char target[POLICY_NAME];
@@ -61,38 +62,44 @@ describe_cause(const struct worker_queue *q, const struct sample *s, bool satura
 		    "it is full", target);
 	else if (s->behind > 0)
 		snprintf(text, size, "the jobs of key '%.200s' wait for one that has failed%s; %s", s->blocker->key,
-		    saturated ? ", and fill the prefetch" : "", saturated ? "raise --prefetch" : limit);
+		    s->saturated ? ", and fill the prefetch" : "", s->saturated ? "raise --prefetch" : limit);
 	else if (s->blocker->state == TASK_RUNNING && exit_map_requeues())
 		snprintf(text, size, "failed jobs are requeued ahead of others; let --exit-map retry them instead");
 	else if (q->copies.state == COPIES_ON)
 		snprintf(text, size, "failed jobs fill the prefetch until their retry; raise --prefetch, or %s", limit);
 	else
-		snprintf(text, size, "failed jobs are retried without limit, and fill the prefetch; %s", limit);
+		snprintf(text, size, "failed jobs are retried without limit, and fill the prefetch; %s%s", limit,
+		    w->admission.automatic ? "" : ", or raise --prefetch");
+}
+
+static bool
+may_count(const struct worker_queue *q)
+{
+	return declare_how(q->name, RMQ_FIND) != RMQ_ASSUME;
 }
 
 static void
-warn_of_stall(struct worker *w, struct worker_queue *q, const struct sample *sample, bool saturated)
+warn_of_stall(struct worker *w, struct worker_queue *q, const struct sample *sample)
 {
 	struct stall *s = &q->stall;
+	bool known = sample->behind > 0 || may_count(q);
 	char cause[2 * POLICY_NAME];
 
-	describe_cause(q, sample, saturated, cause, sizeof cause);
+	describe_cause(w, q, sample, cause, sizeof cause);
 	s->warned_ms = s->stalled_ms - s->stalled_ms % MINUTE_MS;
 	free(s->text);
-	if (asprintf(&s->text, "no waiting message has started for %" PRId64 " min in queue '%s': %s",
-	    s->warned_ms / MINUTE_MS, q->name, cause) == -1)
+	if (asprintf(&s->text, "no waiting message has started for %" PRId64 " min in queue '%s'%s: %s",
+	    s->warned_ms / MINUTE_MS, q->name, known ? "" : ", if it has any", cause) == -1)
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
 	tool_warn("warning: %s", s->text);
 	report_status(w);
 }
 
-/* A queue that may not be counted is taken to have messages. */
 static void
 watch(struct worker *w, struct worker_queue *q, int64_t elapsed_ms)
 {
 	const struct sample sample = take_sample(w, q);
-	bool saturated = rmq_window(w->mq, (unsigned)(q - w->queues)).saturated;
-	bool blocked = sample.blocker != NULL && (sample.behind > 0 || saturated);
+	bool blocked = sample.blocker != NULL && (sample.behind > 0 || sample.saturated);
 	struct stall *s = &q->stall;
 
 	s->clear_ms = blocked ? 0 : s->clear_ms + elapsed_ms;
@@ -103,9 +110,8 @@ watch(struct worker *w, struct worker_queue *q, int64_t elapsed_ms)
 	if (!blocked)
 		return;
 	if (s->stalled_ms >= MINUTE_MS && s->stalled_ms >= s->warned_ms + loop_earlier(s->warned_ms, MAX_INTERVAL_MS))
-		warn_of_stall(w, q, &sample, saturated);
-	if (sample.behind == 0 && s->stalled_ms - s->counted_ms >= COUNT_MS &&
-	    declare_how(q->name, RMQ_FIND) != RMQ_ASSUME) {
+		warn_of_stall(w, q, &sample);
+	if (sample.behind == 0 && s->stalled_ms - s->counted_ms >= COUNT_MS && may_count(q)) {
 		s->counted_ms = s->stalled_ms;
 		s->cookie = rmq_look_at_queue(w->mq, q->name);
 	}

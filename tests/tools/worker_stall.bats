@@ -56,6 +56,8 @@ start_stalled() {
 	start full --attempts 1
 	fill_with held bad good
 	start held --prefetch 1 --attempts 2 --delays 10m --hold 10m
+	fill_with uncounted bad
+	start uncounted --prefetch 1 --declare none
 	fill_with busy bad good
 	start busy -q other --prefetch 2
 	spawn publisher sh -c 'while echo good; do sleep 0.5; done | work-publish -q other -l'
@@ -86,6 +88,7 @@ start_unstalled() {
 	warns keyed "the jobs of key '7.n' wait for one that has failed, and fill the prefetch; raise --prefetch"
 	warns full "failed jobs are held because queue 'full.dead' does not take them; make room in it if it is full"
 	warns held 'failed jobs fill the prefetch until their retry; raise --prefetch, or let hopeless jobs exit with 65'
+	await_log "in queue 'uncounted', if it has any: .*, or raise --prefetch$" uncounted.err
 	warns fixed "$unlimited" 2
 	[ "$(grep -c 'no waiting message' fixed.err)" = 2 ]
 	run ! grep 'no waiting message' long.err limited.err paused.err idle.err ordered.err
