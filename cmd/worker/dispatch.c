@@ -192,7 +192,7 @@ dispatch_run(struct worker *w, int64_t now)
 
 	collect_results(w, now);
 	attempt_resume_due(&w->outcomes, now);
-	failure_release(&w->outcomes, now);
+	failure_release(&w->outcomes, w->subscriber.peer_idle, now);
 	(void)rate_ready(&w->rate);
 	while ((t = next_task(w)) != NULL && may_start(w))
 		start_task(w, t, &t->delivery);

@@ -214,6 +214,7 @@ subscriber_run(struct worker *w, int64_t now)
 	unsettled_flush(w->unsettled, ack_group(a, &facts));
 	unsettled_run(w->unsettled, now);
 	w->subscriber.deadline = d.deadline;
+	w->subscriber.peer_idle = d.peer_idle;
 	if (d.ask_peers && !w->queues->temporary)
 		count_peers(w, now);
 	else

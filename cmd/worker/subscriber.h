@@ -13,6 +13,7 @@ struct subscriber {
 	enum admission_peers peers;
 	bool		 only_own;	/* in a quorum queue, these are the worker's own cancelled subscriptions */
 	bool		 backlog;
+	bool		 peer_idle;	/* as admission has last decided */
 	uint64_t	 count_cookie;	/* of the count of peers that is in flight; 0: none */
 	int64_t		 count_at;
 	int64_t		 deadline;	/* of the next run; -1: none */

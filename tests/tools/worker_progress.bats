@@ -92,19 +92,28 @@ survives_outage() { # WORKER-OPTION...
 	done
 }
 
-# bats test_tags=slow
-@test "a broken worker leaves new messages to a healthy one" {
-	seq -f old%g 10 | work-publish -q "$queue" -l
-	spawn broken worker -q "$queue" sh -c 'echo "$(cat)" >>failed; exit 1'
+# It can keep what returns to it, and its prefetch lets in one or two of those.
+leaves_jobs_to_peer() {
+	seq -f old%g 14 | work-publish -q "$queue" -l
+	spawn broken worker -q "$queue" false
 	await_log 'failed in a row' broken.err
+	await 30 eval '[ "$(grep -c "holding it" broken.err)" -ge 3 ]'
 	spawn healthy worker -q "$queue" ./job
-	await_consumers 10 2 "$queue"
 	for n in $(seq 60); do
 		put "new$n"
 		sleep 0.3 # over several pauses
 	done
-	await 10 eval '[ "$(cat failed log | grep new | sort -u | wc -l)" = 60 ]'
-	[ "$(grep new failed | sort -u | wc -l)" -le 2 ]
+	await 60 eval '[ "$(sort -u log | wc -l)" -ge 70 ]'
+}
+
+# bats test_tags=slow
+@test "a broken worker leaves its jobs to a healthy one" { leaves_jobs_to_peer; }
+
+# bats test_tags=slow
+@test "it does so with retry queues too" {
+	worker --setup -q "$queue"
+	leaves_jobs_to_peer
+	grep -q "leaving it to another worker; it goes to '$queue.retry.5s'" broken.err
 }
 
 @test "--until-done does not pause, so each job has exactly its attempts" {

@@ -263,7 +263,8 @@ select_questions(const struct admission *a, const struct admission_facts *f, str
 
 	d->ask_peers = a->state <= ADMISSION_YIELDING &&
 	    (is_oversupplied(a, f) || (f->needs_untried && a->automatic && a->config.queues == 1));
-	d->ask_type = may_probe && (wants_to_yield || holds_for_order);
+	d->ask_type = may_probe &&
+	    (wants_to_yield || holds_for_order || (f->needs_untried && f->peers == PEERS_SOME));
 	d->ask_autodelete = may_probe && (a->paused || (wants_to_yield && f->classic && f->peers == PEERS_SOME));
 }
 
@@ -289,6 +290,7 @@ admission_decide(struct admission *a, const struct admission_facts *f)
 	if (adapts)
 		adjust_prefetch(a, f);
 	d.requeue = select_requeue(a, f, &d.deadline);
+	d.peer_idle = f->needs_untried && (f->classic || f->quorum) && f->peers == PEERS_SOME && !f->backlog;
 	select_questions(a, f, &d);
 	return d;
 }

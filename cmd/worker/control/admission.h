@@ -85,6 +85,7 @@ struct admission_facts {
 struct admission_decision {
 	enum admission_requeue requeue;
 	bool		 refill;	/* a slot is free, so held messages must not use up the prefetch */
+	bool		 peer_idle;	/* while the breaker is open: another consumer has nothing to take */
 	bool		 ask_peers, ask_type, ask_autodelete;
 	int64_t		 deadline;	/* of the next decision; -1: none */
 };

@@ -113,11 +113,13 @@ breaker_review_due(struct breaker *b, int64_t now)
 
 /* A message with an --order-by key cannot leave, as later ones would overtake it.  Its hold begins again instead. */
 enum breaker_release
-breaker_release(const struct breaker *b, struct task *t, bool may_requeue, int64_t now)
+breaker_release(const struct breaker *b, struct task *t, bool may_requeue, bool offer, int64_t now)
 {
-	bool has_attempts = t->copies->state == COPIES_ON && t->attempt > 0, owes = b->open && t->owes_attempt;
+	bool has_attempts = t->copies->state == COPIES_ON && t->attempt > 0;
+	bool owes = b->open && t->owes_attempt && !offer;
+	bool failed_in_outage = t->failed_at != 0 && t->failed_at <= b->changed_at;
 
-	if (b->open ? now - t->held_since < BREAKER_HOLD_MS : t->failed_at == 0 || t->failed_at > b->changed_at)
+	if (!offer && (b->open ? now - t->held_since < BREAKER_HOLD_MS : !failed_in_outage))
 		return BREAKER_KEEP;
 	t->held_since = now;
 	t->owes_attempt = false;

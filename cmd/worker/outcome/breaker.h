@@ -54,8 +54,9 @@ bool	breaker_needs_untried(const struct breaker *b, const struct schedule *s);	/
 
 /* If this returns true, breaker_release() must be asked about each waiting task. */
 bool	breaker_review_due(struct breaker *b, int64_t now);
-/* `may_requeue': a requeue cannot drop the message. */
-enum breaker_release breaker_release(const struct breaker *b, struct task *t, bool may_requeue, int64_t now);
+/* `may_requeue': a requeue cannot drop the message.  `offer': an idle peer is to get its one chance at it. */
+enum breaker_release breaker_release(const struct breaker *b, struct task *t, bool may_requeue, bool offer,
+	    int64_t now);
 int64_t	breaker_deadline(const struct breaker *b, int64_t now);	/* -1: none */
 
 #endif

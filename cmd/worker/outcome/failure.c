@@ -15,6 +15,8 @@
 enum { MAX_DELAY_MS = 5 * 60 * 1000 };	/* in the worker; well below the broker's default consumer timeout */
 enum { LONG_AGO = 1 };			/* for failed_at */
 
+static const char no_slot[] = "this worker has no free slot for its retry";
+
 /* After the delay, the task is retried in this worker or else requeued. */
 static void
 delay_task(struct outcomes *o, struct task *t, int64_t delay_ms, bool retry_here)
@@ -106,20 +108,19 @@ failure_move_at(const struct outcomes *o, size_t load)
 
 /* The start of a warning, valid until the next call. */
 static const char *
-why_released(const struct outcomes *o, const struct task *t)
+about(const struct task *t, const char *why)
 {
 	static char warning[TASK_CALLED_SIZE + 100];
 
-	snprintf(warning, sizeof warning, "%s: %s", task_called(t), o->breaker.open ?
-	    "held for five minutes while every job failed" : "this worker has no free slot for its retry");
+	snprintf(warning, sizeof warning, "%s: %s", task_called(t), why);
 	return warning;
 }
 
 static void
-move_retry(struct outcomes *o, struct task *t)
+move_retry(struct outcomes *o, struct task *t, const char *why)
 {
 	t->attempt -= !t->put_off;	/* The next attempt was already counted. */
-	start_transfer(o, t, why_released(o, t), policy_exit_delay());
+	start_transfer(o, t, about(t, why), policy_exit_delay());
 }
 
 void
@@ -129,7 +130,7 @@ failure_move_retries(struct outcomes *o)
 
 	SCHEDULE_FOREACH(t, o->schedule)
 		if (is_movable(t))
-			move_retry(o, t);
+			move_retry(o, t, no_slot);
 }
 
 /* A short delay is exact.  A longer one takes the shortest retry queue that is long enough, or else the longest. */
@@ -292,19 +293,22 @@ failure_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 }
 
 void
-failure_release(struct outcomes *o, int64_t now)
+failure_release(struct outcomes *o, bool peer_idle, int64_t now)
 {
 	struct task *t, *following;
 
 	if (!breaker_review_due(&o->breaker, now) || shutdown_requested(o->shutdown))
 		return;
 	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_WAITING, following) {
-		enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), now);
+		bool offer = peer_idle && t->failed_at != 0 && policy_offer_once(&o->policy, t->message);
+		enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), offer, now);
+		const char *why = offer ? "leaving it to another worker" :
+		    o->breaker.open ? "held for five minutes while every job failed" : no_slot;
 
 		if (how == BREAKER_CHARGE)
-			follow_policy(o, t, why_released(o, t), t->key == NULL);
+			follow_policy(o, t, about(t, why), t->key == NULL);
 		else if (how == BREAKER_MOVE)
-			move_retry(o, t);
+			move_retry(o, t, why);
 		else if (how == BREAKER_REQUEUE)
 			outcome_dispose(o, t, FATE_REQUEUE);
 	}

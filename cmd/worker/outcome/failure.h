@@ -17,7 +17,7 @@ bool	failure_can_put_off(const struct task *t);
 void	failure_put_off(struct outcomes *o, struct task *t);	/* if possible, the attempt will not count */
 /* For each delivery: sets t->failed_at if its message is known to have failed. */
 void	failure_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d);
-void	failure_release(struct outcomes *o, int64_t now);	/* what the breaker may not hold any longer */
+void	failure_release(struct outcomes *o, bool peer_idle, int64_t now);	/* what the breaker no longer holds */
 /* For a redelivery.  Returns true if the queue should have delayed it, in which case the worker now does. */
 bool	failure_delay_early(struct outcomes *o, struct task *t);
 

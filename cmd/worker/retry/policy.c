@@ -308,6 +308,16 @@ policy_failed_at(const struct policy *policy, uint64_t message)
 	return entry != NULL ? entry->failed_at : 0;
 }
 
+bool
+policy_offer_once(struct policy *policy, uint64_t message)
+{
+	struct policy_entry *entry = find(policy, message);
+
+	if (entry == NULL || entry->offered)
+		return false;
+	return entry->offered = true;
+}
+
 void
 policy_succeeded(struct policy *policy, uint64_t message)
 {

@@ -131,7 +131,7 @@ release(void)
 	struct task *t, *following;
 
 	SCHEDULE_FOREACH_IN_SAFE(t, &sim.schedule, TASK_WAITING, following) {
-		enum breaker_release how = breaker_release(&sim.breaker, t, true, sim.now);
+		enum breaker_release how = breaker_release(&sim.breaker, t, true, false, sim.now);
 
 		if (how == BREAKER_CHARGE)
 			count_attempt(t, t->key == NULL);
