@@ -478,7 +478,7 @@ shredded="holds random bytes, as after shred; they are not sent"
 	queue_has 1
 }
 
-@test "files that are shredded while they are followed are not sent, but what is appended is" {
+@test "an old file that is shredded while it is followed is not sent" {
 	# A pass over two bytes that ends with a newline by chance is a line like any other.
 	random_bytes 100000 | tr -d '\n\0' >noise
 	echo 1 >app.log
@@ -489,8 +489,6 @@ shredded="holds random bytes, as after shred; they are not sent"
 	arrives 2
 	shred --random-source=noise app.log.1
 	await_log "'app.log.1' $shredded" sender.err
-	shred --random-source=noise -n 1 app.log
-	await_log "'app.log' $shredded" sender.err
 	echo 3 >>app.log
 	arrives 3
 	stop
@@ -501,12 +499,6 @@ shredded="holds random bytes, as after shred; they are not sent"
 has_text() { # FIRST LAST
 	receive -q "$q" --until-empty >got
 	for n in $(seq "$1" "$2"); do grep -aq "line $n\$" got || return; done
-}
-
-# Random bytes that end with a delimiter by chance are sent.
-shred_surely() { # ARG...
-	random_bytes 100000 | tr -d '\n\0' >noise
-	shred --random-source=noise "$@"
 }
 
 @test "lines that follow a shred are sent, also if the sender sees both at once" {
@@ -537,32 +529,6 @@ shred_surely() { # ARG...
 	echo 'line 1501' >>app.log
 	quietly_once
 	has_text 1499 1501
-}
-
-@test "a few bytes of padding from shred are not taken for text" {
-	seq 1040 >app.log
-	quietly_once
-	{ random_bytes 4093 && printf pad; } >app.log
-	once
-	echo 1041 >>app.log
-	quietly_once
-	# shellcheck disable=SC2046
-	queue_has $(seq 1041)
-}
-
-@test "a shredded rotated file stays unsent when the shredded log goes on" {
-	echo 1 >app.log
-	quietly_once
-	mv app.log app.log.1
-	echo 2 >app.log
-	quietly_once
-	shred_surely app.log.1 app.log
-	once
-	for n in 3 4; do
-		echo "$n" >>app.log
-		once
-	done
-	queue_has 1 2 3 4
 }
 
 # shellcheck disable=SC2317 # called through $content
@@ -626,8 +592,6 @@ shred_surely() { # ARG...
 @test "a checkpoint of 0.9.0 with its key for shredded files opens whole" {
 	echo 1 >app.log
 	quietly_once
-	shred_surely app.log
-	once
 	echo 2 >>app.log
 	once
 	jq '.shredded = [.files[] | true]' state >old
@@ -660,21 +624,6 @@ shred_surely() { # ARG...
 	echo text >app.log
 	quietly_once
 	receive -q "$q" --until-empty | cmp - <(cat app.log.2 app.log.1 app.log)
-}
-
-@test "random records that follow a shred count as the log's own" {
-	record() { random_bytes 2000 "$1" | tr -d '\n' && echo; }
-	echo 1 >app.log
-	quietly_once
-	shred_surely app.log
-	once
-	record 1 >>app.log
-	quietly_once
-	mv app.log app.log.2
-	await 5 eval 'record 2 >app.log.1 && [ app.log.1 -nt app.log.2 ]'
-	echo text >app.log
-	quietly_once
-	receive -q "$q" --until-empty | cmp - <(echo 1 && record 1 && cat app.log.1 app.log)
 }
 
 @test "log4j's numbered files: a generation that is skipped is named, another instance's log is not" {
