@@ -37,7 +37,7 @@ report_unreadable(struct tracker *t, const struct scan *scan, int64_t known_ns)
 		const struct listing_entry *e = c->entry;
 		bool unreadable = c->error != 0 && e->info.size > 0 && e->kind != LISTING_SIMILAR;
 
-		if (c->shredded && (c->is_new || is_unseen(t, e, known_ns)))
+		if (c->shredded && is_unseen(t, e, known_ns))
 			warn_shredded(t, e);
 		if (unreadable && (c == scan->live ? !t->live_unreadable : is_unseen(t, e, known_ns))) {
 			tool_warn("warning: cannot read '%s': %s; its lines are not sent", e->path,

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See shred.h. */
 
-#include <sys/param.h>
-
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,14 +13,16 @@
 enum {
 	BYTE_VALUES = UCHAR_MAX + 1,
 	BLOCK_SIZE = 4096,	/* shred fills the last block, unless it is given --exact */
+	MIN_DIFFERENT = 220,	/* bytes in a sample; chance gives 251, and text in any encoding far fewer */
+	ODDS = 1024,		/* against a random file having what counts as a line */
 	SETTLE_SECONDS = 2
 };
 
-static bool
-is_control(unsigned char byte)
-{
-	return byte < ' ' && strchr("\t\n\r\033", byte) == NULL;
-}
+/* The text that ends at the last byte examined. */
+struct text {
+	double		 chance;	/* that random bytes look like it */
+	int		 incomplete;	/* bytes that its last UTF-8 character lacks */
+};
 
 static bool
 ends_with_delimiter(const struct sample *sample)
@@ -30,33 +30,48 @@ ends_with_delimiter(const struct sample *sample)
 	return sample->bytes[sample->len - 1] == '\n' || sample->bytes[sample->len - 1] == '\0';
 }
 
-/* Not text, and with nearly as many different bytes as chance gives: 251 in a full sample, where text has about 60. */
 static bool
 looks_random(const struct sample *sample)
 {
-	bool seen[BYTE_VALUES] = { false }, has_control = false;
-	double expected = 0;
+	bool seen[BYTE_VALUES] = { false };
 	int different = 0;
 
 	for (size_t i = 0; i < sample->len; i++) {
-		unsigned char byte = sample->bytes[i];
-
-		has_control = has_control || is_control(byte);
-		different += !seen[byte];
-		seen[byte] = true;
-		expected += 1 - expected / (double)BYTE_VALUES;
+		different += !seen[sample->bytes[i]];
+		seen[sample->bytes[i]] = true;
 	}
-	return has_control && different >= expected * 7 / 8 &&
-	    !rmq_utf8((struct rmq_bytes){ sample->len, sample->bytes });
+	return different >= MIN_DIFFERENT;
 }
 
+/* Returns the chance of the text, with the newlines around it. */
+static double
+text_extend(struct text *t, unsigned char byte)
+{
+	const double newline = 1.0 / BYTE_VALUES, character = 0.42;
+	double chance = t->chance;
+
+	if (byte == '\n') {
+		*t = (struct text){ .chance = newline };
+		return chance * newline;
+	}
+	if (t->incomplete > 0 && (byte & 0xc0) == 0x80)
+		return --t->incomplete == 0 ? t->chance *= character : chance;
+	if (t->incomplete > 0)
+		t->chance = 1;
+	t->incomplete = byte > 0xf4 ? 0 : (byte >= 0xc2) + (byte >= 0xe0) + (byte >= 0xf0);
+	if (t->incomplete == 0)
+		t->chance = (byte >= ' ' && byte <= '~') || byte == '\t' || byte == '\r' ? t->chance * character : 1;
+	return t->chance;
+}
+
+/* If no name tells, it is the file that was live before. */
 static bool
-is_live_inode(const struct candidate *c, const struct segments *segments)
+is_live(const struct scan *scan, const struct candidate *c, const struct segments *segments)
 {
 	const struct segment *newest = segment_newest(segments);
 
-	return newest != NULL && newest->live && logfile_same_inode(&newest->seen, &c->file.info) &&
-	    c->file.info.size >= newest->seen.size;
+	return c == scan->live || (scan->live == NULL && scan->listing->is_glob && newest != NULL && newest->live &&
+	    logfile_same_inode(&newest->seen, &c->file.info));
 }
 
 /* True too before anything is known of the log. */
@@ -71,19 +86,23 @@ may_have_random_records(const struct segments *segments)
 	return TAILQ_EMPTY(segments);
 }
 
-/* A short line can hide in a sample, so a final delimiter is doubt, except in the full block of an old file. */
+/* Whole blocks of random bytes, without more text in a row than a random file of this size has by chance. */
 static bool
-is_all_random(struct candidate *c, bool live)
+is_shredded(struct candidate *c)
 {
 	uint64_t size = c->file.info.size;
-	bool may_end_with_line = live || size % BLOCK_SIZE != 0;
-	struct sample block = { .len = (size_t)MIN(size, SAMPLE_SIZE) };
+	struct sample block = { .len = SAMPLE_SIZE };
+	struct text text = { .chance = 1 };
 
-	for (uint64_t end = size; end > 0; end = block.offset) {
-		block.offset = end - MIN(end, block.len);
+	if (size % BLOCK_SIZE != 0)
+		return false;
+	for (; block.offset < size; block.offset += block.len) {
 		if (logfile_read(&c->file, block.bytes, block.len, block.offset) != (ssize_t)block.len ||
-		    !looks_random(&block) || (may_end_with_line && end == size && ends_with_delimiter(&block)))
+		    !looks_random(&block))
 			return false;
+		for (size_t i = 0; i < block.len; i++)
+			if (text_extend(&text, block.bytes[i]) * (double)size * ODDS < 1)
+				return false;
 	}
 	return true;
 }
@@ -91,33 +110,27 @@ is_all_random(struct candidate *c, bool live)
 void
 shred_exclude(struct scan *scan, const struct segments *segments)
 {
-	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
-		if (!c->is_new || c->file.compressed || !looks_random(&c->fingerprint.head) ||
-		    may_have_random_records(segments) || !is_all_random(c, c == scan->live))
-			continue;
-		if (is_live_inode(c, segments)) {
-			c->shredded = true;
-			c->sent = c->file.info.size;
-		} else if (c != scan->live) {
+	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
+		if (c->is_new && !c->file.compressed && !is_live(scan, c, segments) &&
+		    looks_random(&c->fingerprint.head) && !may_have_random_records(segments) && is_shredded(c)) {
 			c->shredded = true;
 			c->is_new = false;
 			logfile_close(&c->file);
 		}
-	}
 }
 
 /* A pass takes time, and GNU shred overwrites a small file at its exact size before it fills the block. */
 bool
-shred_in_progress(const struct scan *scan, const struct segments *segments, int64_t deferred_at)
+shred_in_progress(const struct scan *scan, int64_t deferred_at)
 {
 	if (deferred_at != 0 && (rmq_now() - deferred_at) / 1000 >= SETTLE_SECONDS)
 		return false;
 	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
 		const struct sample *head = &c->fingerprint.head;
 
-		if (c->is_new && head->len > 0 && (c != scan->live || is_live_inode(c, segments)) &&
+		if (c->is_new && head->len > 0 && c != scan->live &&
 		    llabs(time(NULL) - c->file.info.mtime_ns / NS_PER_SECOND) < SETTLE_SECONDS &&
-		    ((head->len < SAMPLE_SIZE && !ends_with_delimiter(head)) || (!c->shredded && looks_random(head))))
+		    ((head->len < SAMPLE_SIZE && !ends_with_delimiter(head)) || looks_random(head)))
 			return true;
 	}
 	return false;

@@ -246,7 +246,7 @@ reconcile(struct tracker *t)
 		scan_match(&scan, &t->segments);
 		error = confirm_scan(t, &scan);
 	}
-	if (error == 0 && (shred_in_progress(&scan, &t->segments, t->deferred_at) ||
+	if (error == 0 && (shred_in_progress(&scan, t->deferred_at) ||
 	    scan_awaits_archive(&scan, &t->segments, t->deferred_at) ||
 	    !rewrite_detect(&scan, &t->segments, t->deferred_at))) {
 		error = EAGAIN;

@@ -531,6 +531,46 @@ has_text() { # FIRST LAST
 	has_text 1499 1501
 }
 
+@test "a shredded live log is sent, whatever it ends with" {
+	for end in 'line 1\nline 2\nli' ''; do
+		rm -f state
+		seq 1000 >app.log
+		quietly_once
+		{ random_bytes 4096 && printf %b "$end"; } >app.log
+		quietly_once
+		echo 'ne 3' >>app.log
+		quietly_once
+		receive -q "$q" --until-empty | cmp - <(seq 1000 && cat app.log)
+	done
+}
+
+@test "text after a shred is sent with any delimiter, also if the log is rotated first" {
+	once_more() { send -q "$q" -D ';' -f app.log --follow=once --checkpoint state; }
+	printf '1;' >app.log
+	once_more
+	shred app.log
+	printf ';a;' >>app.log
+	mv app.log app.log.1
+	printf '2;' >app.log
+	once_more
+	receive -q "$q" --until-empty | tail -n 2 | diff - <(lines_of a 2)
+}
+
+@test "a line among whole blocks of random bytes is sent" {
+	for text in '\nTEXT1\n' '\nошибка\n' 'written without O_APPEND;'; do
+		rm -f app.log* state
+		echo 1 >app.log
+		quietly_once
+		mv app.log app.log.2
+		{ random_bytes 1020 && printf %b "$text" && random_bytes 4096 1; } | head -c 4096 >content
+		await 5 eval 'cat content >app.log.1 && [ app.log.1 -nt app.log.2 ]'
+		echo 2 >app.log
+		once
+		receive -q "$q" --until-empty >got
+		grep -aqF "${text//\\n/}" got
+	done
+}
+
 # shellcheck disable=SC2317 # called through $content
 @test "text is sent, however much of its rotated file looks random" {
 	record() { random_bytes "$1" | tr -d '\n' && echo; }
