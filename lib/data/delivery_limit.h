@@ -13,7 +13,15 @@
  * unknown (0), the limit becomes one that is never reached.  False: no memory.
  */
 bool	delivery_limit_adapt(struct rmq_table *arguments, unsigned release, struct rmq_error *e);
-/* True if a declaration without a limit was refused because the existing queue has such a misread one. */
+/*
+ * True if an unlimited queue was refused because the existing one says "unlimited" in another way, or has no argument
+ * on a broker of unknown release.  _match() then copies its way into the arguments, and _reset() puts -1 back.
+ */
+bool	delivery_limit_can_match(const struct rmq_table *arguments, const struct rmq_refusal *refusal,
+	    unsigned release);
+bool	delivery_limit_match(struct rmq_table *arguments, const struct rmq_refusal *refusal, struct rmq_error *e);
+bool	delivery_limit_reset(struct rmq_table *arguments, struct rmq_error *e);
+/* True if a declaration without a limit was refused because the existing queue has one that may be misread. */
 bool	delivery_limit_is_harmful(const struct rmq_table *arguments, const struct rmq_refusal *refusal,
 	    unsigned release);
 

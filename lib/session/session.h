@@ -43,6 +43,7 @@ struct step {
 	bool		 skipped;		/* may not be done, need not be */
 	bool		 denied;		/* may not be declared, so that it must be there */
 	bool		 other_durability;	/* it exists, and its durable flag is not the declared one */
+	bool		 limit_matched;	/* see delivery_limit_can_match() */
 	bool		 describes;		/* exchange: it only learns the next two; see describe.c */
 	bool		 type_known, has_alternate;
 	bool		 tell_made, was_missing;

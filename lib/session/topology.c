@@ -26,7 +26,7 @@ send_queue(struct rmq *mq, struct step *s)
 
 	if (s->look_first && !awaited_ask(mq, AMQP_QUEUE_DECLARE_METHOD, &look, s))
 		return false;
-	if (!delivery_limit_adapt(s->arguments, rmq_server_release(mq), &mq->error))
+	if (!s->limit_matched && !delivery_limit_adapt(s->arguments, rmq_server_release(mq), &mq->error))
 		return session_failed(mq);
 	d.arguments = *table_amqp(s->arguments);
 	return awaited_ask(mq, AMQP_QUEUE_DECLARE_METHOD, &d, s);
@@ -117,7 +117,9 @@ topology_reset(struct rmq *mq)
 		s->existed |= s->kind == STEP_QUEUE && s->done && !s->exclusive;
 		s->tell_made |= s->existed && consume_any(mq);
 		s->look_first = s->tell_made && !s->passive && (s->look_first || s->kind == STEP_QUEUE);
-		s->done = s->denied = s->other_durability = false;
+		if (s->limit_matched && !delivery_limit_reset(s->arguments, &mq->error))
+			session_failed(mq);
+		s->done = s->denied = s->other_durability = s->limit_matched = false;
 	}
 	mq->fastest_reply = SESSION_NEVER;
 	mq->named_queue[0] = '\0';
@@ -172,6 +174,17 @@ tell_difference(struct rmq *mq, struct step *s, struct rmq_bytes text)
 		session_event(mq, (struct rmq_event){ .type = RMQ_DIFFERS, .text = rmq_bytes(s->difference) });
 }
 
+/* The queue is declared again, because the broker names only the first difference. */
+static bool
+match_limit(struct rmq *mq, struct step *s, const struct refusal *r)
+{
+	if (r->cause.unset)
+		tell_difference(mq, s, rmq_bytes("it has no x-delivery-limit, so the broker's default limit applies "
+		    "(20 since RabbitMQ 4.0)"));
+	s->limit_matched = true;
+	return delivery_limit_match(s->arguments, &r->cause, &mq->error) || session_failed(mq);
+}
+
 /* What is there differs from what was declared: will it do? */
 static bool
 differs(struct rmq *mq, struct step *s, const struct refusal *r)
@@ -179,6 +192,9 @@ differs(struct rmq *mq, struct step *s, const struct refusal *r)
 	bool wanted = s->declare == RMQ_FIND_OR_MAKE || s->declare == RMQ_MAKE_OR_FIND;
 	const char *vital = s->kind == STEP_EXCHANGE ? "type" : "durable";
 
+	if (s->kind == STEP_QUEUE && !s->passive &&
+	    delivery_limit_can_match(s->arguments, &r->cause, rmq_server_release(mq)))
+		return match_limit(mq, s, r);
 	if (s->kind == STEP_QUEUE && !s->passive &&
 	    delivery_limit_is_harmful(s->arguments, &r->cause, rmq_server_release(mq))) {
 		tell_difference(mq, s, r->text);	/* declared by an earlier release */

@@ -25,6 +25,28 @@ greet_as() { # PRODUCT/VERSION
 	queue declare --queue-type quorum --delivery-limit 2147483647 "$q"
 }
 
+@test "an unlimited queue can be declared with and without the proxy, in either order" {
+	greet_as AMQProxy/3.1.3
+	local options=(--queue-type quorum --delivery-limit -1)
+	queue declare -u "$proxied" "${options[@]}" "$q"
+	run -0 queue declare "${options[@]}" "$q"
+	[ -z "$output" ]
+	run -78 queue declare "${options[@]}" --single-active-consumer "$q"
+	run -78 queue declare --queue-type quorum --delivery-limit 5 "$q"
+	queue declare "${options[@]}" "$q.direct"
+	queue declare -u "$proxied" "${options[@]}" "$q.direct"
+	queue declare -u "$proxied" --queue-type quorum "$q.direct"
+}
+
+@test "a queue without a limit of its own is accepted as unlimited, with a warning" {
+	greet_as AMQProxy/3.1.3
+	queue declare --queue-type quorum "$q"
+	run -0 queue declare -u "$proxied" --queue-type quorum --delivery-limit -1 "$q"
+	[[ $output == *"warning: "*"it has no x-delivery-limit, so the broker's default limit applies (20 since RabbitMQ 4.0)" ]]
+	queue declare --queue-type classic "$q.classic"
+	run -78 queue declare -u "$proxied" --queue-type quorum --delivery-limit -1 "$q.classic"
+}
+
 @test "a worker uses quorum retry queues without a warning" {
 	greet_as AMQProxy/3.1.3
 	local options=(-q "$q" --attempts 2 --delays 100ms --hold 0)
