@@ -537,7 +537,7 @@ has_text() { # FIRST LAST
 		seq 1000 >app.log
 		quietly_once
 		{ random_bytes 4096 && printf %b "$end"; } >app.log
-		quietly_once
+		once
 		echo 'ne 3' >>app.log
 		quietly_once
 		receive -q "$q" --until-empty | cmp - <(seq 1000 && cat app.log)
