@@ -52,7 +52,7 @@ delivery_limit_can_match(const struct rmq_table *arguments, const struct rmq_ref
 {
 	int64_t existing = strtoll(refusal->current, NULL, 10);
 
-	if (arguments == NULL || !rmq_refusal_differs(refusal, ARGUMENT))
+	if (arguments == NULL || strcmp(refusal->argument, ARGUMENT) != 0)
 		return false;
 	if (release != 0 && release < RMQ_VERSION(4, 0))
 		return existing == INT32_MAX && !rmq_table_has(arguments, ARGUMENT);
