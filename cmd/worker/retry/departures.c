@@ -92,9 +92,11 @@ departures_requeued(struct departures *d, const struct task *t)
 void
 departures_forget(struct departures *d)
 {
+	struct departure *entry, *following;
+
 	d->alone = false;
-	while (!RB_EMPTY(&d->missing))
-		forget(d, RB_ROOT(&d->missing));
+	RB_FOREACH_SAFE(entry, departure_set, &d->missing, following)
+		forget(d, entry);
 }
 
 int64_t
