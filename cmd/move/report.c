@@ -3,8 +3,8 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
-#include <string.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "connect/connect.h"
 #include "loop/loop.h"
