@@ -43,7 +43,7 @@ load ../broker
 		receive -F json|--format=json would print only that text; use %s for the body, or -J for JSON
 		worker --concurrency=4 true|unknown option --concurrency: use --jobs
 		worker --retries=4 true|unknown option --retries: use --attempts
-		worker --dlq=a true|unknown option --dlq: use --setup
+		worker --dlq=a true|unknown option --dlq: use --attempts
 		queue declare --ttl=5 a|unknown option --ttl: use --message-ttl
 		queue declare --dlx=a b|unknown option --dlx: use --dead-letter-exchange
 		send --arg n:bool=2 x|'2' is neither true nor false
