@@ -142,19 +142,29 @@ release(void)
 	}
 }
 
+/* The first messages have negative positions, in the order of the array, so the search can end at one of them. */
+static struct message *
+first_queued(void)
+{
+	struct message *first = NULL;
+
+	for (struct message *m = sim.messages; m < sim.messages + sim.count; m++)
+		if (m->place == QUEUED && (first == NULL || m->position < first->position) && (first = m)->position < 0)
+			break;
+	return first;
+}
+
 static bool
 deliver(void)
 {
-	struct message *first = NULL;
+	struct message *first;
 	struct task *t;
 	char key[32];
 
-	for (struct message *m = sim.messages; m < sim.messages + sim.count && sim.now >= sim.next_ready_at; m++)
-		if (m->place == QUEUED && (first == NULL || m->position < first->position))
-			first = m;
-	if (first == NULL || first->position > sim.now) {
-		if (sim.now >= sim.next_ready_at)
-			sim.next_ready_at = first != NULL ? first->position : INT64_MAX;
+	if (sim.now < sim.next_ready_at)
+		return false;
+	if ((first = first_queued()) == NULL || first->position > sim.now) {
+		sim.next_ready_at = first != NULL ? first->position : INT64_MAX;
 		return false;
 	}
 	first->place = DELIVERED;
