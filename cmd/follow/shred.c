@@ -14,9 +14,10 @@ enum {
 	BYTE_VALUES = UCHAR_MAX + 1,
 	BLOCK_SIZE = 4096,	/* shred fills the last block, unless it is given --exact */
 	MIN_DIFFERENT = 220,	/* bytes in a sample; chance gives 251, and text in any encoding far fewer */
-	ODDS = 1024,		/* against a random file having what counts as a line */
 	SETTLE_SECONDS = 2
 };
+
+static const double max_chance = 1.0 / 1024;	/* of a random file having what counts as a line */
 
 /* The text that ends at the last byte examined. */
 struct text {
@@ -47,7 +48,7 @@ looks_random(const struct sample *sample)
 static double
 text_extend(struct text *t, unsigned char byte)
 {
-	const double newline = 1.0 / BYTE_VALUES, character = 0.42;
+	const double newline = 1.0 / (UCHAR_MAX + 1), character = 0.42;
 	double chance = t->chance;
 
 	if (byte == '\n') {
@@ -101,7 +102,7 @@ is_shredded(struct candidate *c)
 		    !looks_random(&block))
 			return false;
 		for (size_t i = 0; i < block.len; i++)
-			if (text_extend(&text, block.bytes[i]) * (double)size * ODDS < 1)
+			if (text_extend(&text, block.bytes[i]) * (double)size < max_chance)
 				return false;
 	}
 	return true;
