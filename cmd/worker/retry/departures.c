@@ -14,13 +14,15 @@ struct departure {
 	int64_t		 due_at;	/* 0: it was requeued */
 };
 
-/* Equal messages are ordered by when they are due, and are never the same entry. */
+enum { ANY = -1 };	/* due_at in a search */
+
+/* Identical messages get entries of their own. */
 static int
 compare(const struct departure *a, const struct departure *b)
 {
 	if (a->fingerprint != b->fingerprint)
 		return a->fingerprint < b->fingerprint ? -1 : 1;
-	return a->due_at <= b->due_at ? -1 : 1;
+	return a->due_at != ANY;
 }
 
 /* NOLINTNEXTLINE(readability-function-size,clang-analyzer-core.NullDereference): the code is that of tree(3) */
@@ -45,7 +47,8 @@ static void
 forget(struct departures *d, struct departure *entry)
 {
 	--*(entry->due_at != 0 ? &d->retries : &d->requeues);
-	free(RB_REMOVE(departure_set, &d->missing, entry));
+	RB_REMOVE(departure_set, &d->missing, entry);
+	free(entry);
 }
 
 void
@@ -59,13 +62,13 @@ departures_expect(struct departures *d, int64_t delay_ms)
 void
 departures_delivered(struct departures *d, struct task *t, const struct rmq_delivery *delivery)
 {
-	struct departure key = { 0 }, *entry;
+	struct departure key = { .due_at = ANY }, *entry;
 
 	d->redelivered |= delivery->redelivered;
 	if (!d->alone)
 		return;
 	key.fingerprint = t->fingerprint = rmq_hash(0, delivery->body);
-	if ((entry = RB_NFIND(departure_set, &d->missing, &key)) != NULL && entry->fingerprint == key.fingerprint &&
+	if ((entry = RB_FIND(departure_set, &d->missing, &key)) != NULL &&
 	    (delivery->redelivered || t->counted || rmq_has_header(delivery->properties, "x-origin-queue")))
 		forget(d, entry);
 }
@@ -95,8 +98,10 @@ departures_forget(struct departures *d)
 	struct departure *entry, *following;
 
 	d->alone = false;
-	RB_FOREACH_SAFE(entry, departure_set, &d->missing, following)
+	for (entry = RB_MIN(departure_set, &d->missing); entry != NULL; entry = following) {
+		following = RB_NEXT(departure_set, &d->missing, entry);
 		forget(d, entry);
+	}
 }
 
 int64_t
