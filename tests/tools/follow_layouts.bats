@@ -451,11 +451,14 @@ make_daily_logs() { # FIRST LAST
 
 shredded="holds random bytes, as after shred; they are not sent"
 
+# A few in a thousand shredded files have a line of text by chance, and are sent.
+shred_seeded() { random_bytes 100000 >noise && shred --random-source=noise "$1"; } # FILE
+
 @test "a rotated file that was shredded between two runs is not sent" {
 	seq 3 >app.log
 	quietly_once
 	mv app.log app.log.1
-	shred app.log.1
+	shred_seeded app.log.1
 	await 5 eval 'echo 4 >app.log && [ app.log -nt app.log.1 ]'
 	run -0 once
 	[[ $output == *"send: warning: 'app.log.1' $shredded"* ]]
@@ -466,13 +469,13 @@ shredded="holds random bytes, as after shred; they are not sent"
 
 @test "shredded files stay unsent beside an empty log, and beside shredded history" {
 	echo history >app.log.9
-	shred app.log.9
+	shred_seeded app.log.9
 	echo 1 >app.log
 	quietly_once
 	mv app.log app.log.1
 	touch app.log
 	quietly_once
-	shred app.log.1
+	shred_seeded app.log.1
 	once
 	once
 	queue_has 1
