@@ -24,18 +24,18 @@ dead_letters() { # N JQ-FILTER
 }
 
 @test "each placeholder becomes the body, less a byte order mark and one line end" {
-	for body in 'é 1.jpg\n' 'two\n\n' ' a ' '$(touch x); "*" {}' '\xef\xbb\xbfcrlf\r\n' 'a\rb\r' '\0377'; do
+	for body in 'é 1.jpg\n' 'two\n\n' ' ' '$(touch x); "*" {}' '\xef\xbb\xbfcrlf\r\n' 'a\rb\r' '\0377'; do
 		send_body "$body"
 	done
 	"${worker[@]}" -c 7 -- printf '[%s|%s|%s]' {} and {} >got
-	for text in 'é 1.jpg' $'two\n' ' a ' '$(touch x); "*" {}' crlf $'a\rb' $'\377'; do
+	for text in 'é 1.jpg' $'two\n' ' ' '$(touch x); "*" {}' crlf $'a\rb' $'\377'; do
 		printf '[%s|and|%s]' "$text" "$text"
 	done | cmp - got
 }
 
 @test "an empty argument runs no command, with one warning, and is acknowledged as a message of --count" {
 	mkdir -p cache/{a,b,kept}
-	for body in '' a '\n' '\r' '\xef\xbb\xbf\r\n' b ' \t\r\n'; do send_body "$body" --message-id m; done
+	for body in '' a '\n' '\r' '\xef\xbb\xbf\r\n' b ''; do send_body "$body" --message-id m; done
 	run -0 "${worker[@]}" -c 7 -W 60 --joblog log --joblog-format json -- sh -c 'rm -r "cache/$1"' sh {}
 	[ "$output" = "worker: message 'm' (argument ''): not run; messages with an empty argument are acknowledged and skipped" ]
 	[ "$(ls cache)" = kept ]

@@ -33,15 +33,11 @@ find_fault(char *const *command, const char *placeholder, const char *text, size
 struct argument *
 argument_new(char *const *command, const char *placeholder, struct rmq_bytes body)
 {
-	size_t bom = encoding_bom_length(body.data, body.len), count = 0, blanks = 0;
+	size_t bom = encoding_bom_length(body.data, body.len), count = 0;
 	const char *text = body.len > 0 ? (const char *)body.data + bom : "";
 	size_t len = encoding_line_length(text, body.len - bom);
 	struct argument *a;
 
-	while (blanks < len && (text[blanks] == ' ' || text[blanks] == '\t'))
-		blanks++;
-	if (blanks == len)
-		len = 0;
 	while (command[count] != NULL)
 		count++;
 	if ((a = calloc(1, sizeof *a + (count + 1) * sizeof *a->argv)) == NULL)

@@ -2,7 +2,7 @@
 /*
  * argument - a message's body as an argument of the command (-I)
  *
- * The argument is the body without a leading byte order mark and a final LF, CRLF or CR.  A blank one is empty.
+ * The argument is the body without a leading byte order mark and a final LF, CRLF or CR.
  * Only whole arguments are replaced, so that a body never becomes part of a script.
  */
 #ifndef WORKER_ARGUMENT_H
