@@ -12,9 +12,8 @@ struct departure {
 	RB_ENTRY(departure) node;
 	uint64_t	 fingerprint;
 	int64_t		 due_at;	/* 0: it was requeued */
+	bool		 is_key;	/* of a search */
 };
-
-enum { ANY = -1 };	/* due_at in a search */
 
 /* Identical messages get entries of their own. */
 static int
@@ -22,7 +21,7 @@ compare(const struct departure *a, const struct departure *b)
 {
 	if (a->fingerprint != b->fingerprint)
 		return a->fingerprint < b->fingerprint ? -1 : 1;
-	return a->due_at != ANY;
+	return a->is_key ? 0 : 1;
 }
 
 /* NOLINTNEXTLINE(readability-function-size,clang-analyzer-core.NullDereference): the code is that of tree(3) */
@@ -62,7 +61,7 @@ departures_expect(struct departures *d, int64_t delay_ms)
 void
 departures_delivered(struct departures *d, struct task *t, const struct rmq_delivery *delivery)
 {
-	struct departure key = { .due_at = ANY }, *entry;
+	struct departure key = { .is_key = true }, *entry;
 
 	d->redelivered |= delivery->redelivered;
 	if (!d->alone)
