@@ -92,18 +92,21 @@ survives_outage() { # WORKER-OPTION...
 	done
 }
 
-# It can keep what returns to it, and its prefetch lets in one or two of those.
-leaves_jobs_to_peer() {
+breaks_alone() { # PEER-COMMAND...
 	seq -f old%g 14 | work-publish -q "$queue" -l
 	spawn broken worker -q "$queue" false
 	await_log 'failed in a row' broken.err
 	await 30 eval '[ "$(grep -c "holding it" broken.err)" -ge 3 ]'
-	spawn healthy worker -q "$queue" ./job
+	spawn healthy worker -q "$queue" "$@"
+}
+
+leaves_jobs_to_peer() {
+	breaks_alone ./job
 	for n in $(seq 60); do
 		put "new$n"
 		sleep 0.3 # over several pauses
 	done
-	await 60 eval '[ "$(sort -u log | wc -l)" -ge 70 ]'
+	await 60 has_done 74
 }
 
 # bats test_tags=slow
@@ -114,6 +117,19 @@ leaves_jobs_to_peer() {
 	worker --setup -q "$queue"
 	leaves_jobs_to_peer
 	grep -q "leaving it to another worker; it goes to '$queue.retry.5s'" broken.err
+}
+
+# bats test_tags=slow
+@test "it does not keep the jobs that wait for a slow peer" {
+	breaks_alone sh -c 'sleep 1; exec ./job'
+	await 90 has_done 14
+}
+
+# bats test_tags=slow
+@test "nor does it with retry queues" {
+	worker --setup -q "$queue"
+	breaks_alone sh -c 'sleep 1; exec ./job'
+	await 90 has_done 14
 }
 
 @test "--until-done does not pause, so each job has exactly its attempts" {

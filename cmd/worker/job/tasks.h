@@ -111,6 +111,7 @@ struct task {
 	bool			 suspended;	/* it rests before its failure counts: see outcome/unanswered.h */
 	int64_t			 failed_at;	/* when its message last failed; 0: never, as far as is known */
 	int64_t			 held_since;	/* for outcome/breaker.h */
+	int64_t			 offered_at;	/* likewise; when a peer was first offered it; 0: never */
 	bool			 owes_attempt;	/* likewise */
 	int64_t			 no_queue_since;	/* its copy comes back; 0: it does not */
 	struct command_pipe		*errors;	/* the command's standard error, or NULL: it is ours */

@@ -23,6 +23,15 @@ count_message(struct breaker *b, uint64_t message)
 	return ++b->count;
 }
 
+void
+breaker_recall(const struct breaker *b, struct task *t, int64_t failed_at, int64_t offered_at)
+{
+	if (b->open && offered_at >= b->changed_at)
+		t->offered_at = offered_at;
+	else
+		t->failed_at = failed_at;
+}
+
 /*
  * A message that is known to be hopeless, or that fails again, is no sign of an outage.  Where attempts are at stake,
  * an excused failure is not held against it, or a single success in an outage would use up those of all held messages.
@@ -113,8 +122,10 @@ breaker_review_due(struct breaker *b, int64_t now)
 
 /* A message with an --order-by key cannot leave, as later ones would overtake it.  Its hold begins again instead. */
 enum breaker_release
-breaker_release(const struct breaker *b, struct task *t, bool may_requeue, bool offer, int64_t now)
+breaker_release(const struct breaker *b, struct task *t, bool may_requeue, bool peer_idle, int64_t now)
 {
+	int64_t offered_at = t->offered_at != 0 ? t->offered_at : now;
+	bool offer = b->open && peer_idle && t->failed_at != 0 && t->key == NULL && now - offered_at < BREAKER_HOLD_MS;
 	bool has_attempts = t->copies->state == COPIES_ON && t->attempt > 0;
 	bool owes = b->open && t->owes_attempt && !offer;
 	bool failed_in_outage = t->failed_at != 0 && t->failed_at <= b->changed_at;
@@ -122,6 +133,7 @@ breaker_release(const struct breaker *b, struct task *t, bool may_requeue, bool 
 	if (!offer && (b->open ? now - t->held_since < BREAKER_HOLD_MS : !failed_in_outage))
 		return BREAKER_KEEP;
 	t->held_since = now;
+	t->offered_at = offer ? offered_at : 0;
 	t->owes_attempt = false;
 	if (has_attempts && owes)
 		return BREAKER_CHARGE;

@@ -11,6 +11,11 @@
  * consumer timeout.  Only a message that has failed repeatedly pays an attempt for that.  A long outage therefore costs
  * a backlog nothing, and bad messages still reach the dead-letter queue if no good one ever arrives.
  *
+ * The worker may be the only one that is broken, so it offers each failed message to an idle peer.  If the peer is
+ * slow, the offered messages look like a backlog.  One that comes back therefore counts as untried: the worker fetches
+ * no other until it has run it, and then offers it again.  The peers may be paused as well, so BREAKER_HOLD_MS after
+ * its first offer a message is held like any other.
+ *
  * This module does no I/O and reads no clock.  worker/dispatch.c and failure.c carry out its decisions.
  */
 #ifndef BREAKER_H
@@ -41,6 +46,8 @@ enum breaker_release {
 	BREAKER_CHARGE		/* its last failure counts as an attempt after all */
 };
 
+/* For a delivery of a message that the worker remembers.  0: it has not failed, or was not offered. */
+void	breaker_recall(const struct breaker *b, struct task *t, int64_t failed_at, int64_t offered_at);
 /* For each failure, before t->failed_at is updated.  `later': the job has asked for a later retry. */
 enum breaker_event breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now);
 /* After breaker_failed(): true if the task is to wait for its next turn, without using an attempt. */
@@ -54,8 +61,8 @@ bool	breaker_needs_untried(const struct breaker *b, const struct schedule *s);	/
 
 /* If this returns true, breaker_release() must be asked about each waiting task. */
 bool	breaker_review_due(struct breaker *b, int64_t now);
-/* `may_requeue': a requeue cannot drop the message.  `offer': an idle peer is to get its one chance at it. */
-enum breaker_release breaker_release(const struct breaker *b, struct task *t, bool may_requeue, bool offer,
+/* `may_requeue': a requeue cannot drop the message.  A release is an offer if t->offered_at is then set. */
+enum breaker_release breaker_release(const struct breaker *b, struct task *t, bool may_requeue, bool peer_idle,
 	    int64_t now);
 int64_t	breaker_deadline(const struct breaker *b, int64_t now);	/* -1: none */
 

@@ -280,14 +280,16 @@ failure_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 	struct rmq_properties p;
 	struct rmq_error error = { 0 };
 	uint64_t message;
+	int64_t failed_at;
 
 	if (!retried && (!d->redelivered || o->policy.count == 0))
 		return;
 	if (!rmq_decode_properties(o->mq, d, &p, &error))
 		p = (struct rmq_properties){ 0 };
 	message = policy_name(d, &p) + d->consumer;
-	if ((t->failed_at = policy_failed_at(&o->policy, message)) == 0 && retried)
-		t->failed_at = LONG_AGO;
+	if ((failed_at = policy_failed_at(&o->policy, message)) == 0 && retried)
+		failed_at = LONG_AGO;
+	breaker_recall(&o->breaker, t, failed_at, policy_offered_at(&o->policy, message));
 	if (o->breaker.open && t->failed_at != 0)
 		t->message = message;	/* so that it is not requeued as a surplus, only to be fetched again */
 }
@@ -300,11 +302,12 @@ failure_release(struct outcomes *o, bool peer_idle, int64_t now)
 	if (!breaker_review_due(&o->breaker, now) || shutdown_requested(o->shutdown))
 		return;
 	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_WAITING, following) {
-		bool offer = peer_idle && t->failed_at != 0 && policy_offer_once(&o->policy, t->message);
-		enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), offer, now);
-		const char *why = offer ? "leaving it to another worker" :
+		enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), peer_idle, now);
+		const char *why = t->offered_at != 0 ? "leaving it to another worker" :
 		    o->breaker.open ? "held for five minutes while every job failed" : no_slot;
 
+		if (how != BREAKER_KEEP && t->message != 0)
+			policy_note_offer(&o->policy, t->message, t->offered_at);
 		if (how == BREAKER_CHARGE)
 			follow_policy(o, t, about(t, why), t->key == NULL);
 		else if (how == BREAKER_MOVE)

@@ -308,14 +308,18 @@ policy_failed_at(const struct policy *policy, uint64_t message)
 	return entry != NULL ? entry->failed_at : 0;
 }
 
-bool
-policy_offer_once(struct policy *policy, uint64_t message)
+void
+policy_note_offer(struct policy *policy, uint64_t message, int64_t offered_at)
 {
-	struct policy_entry *entry = find(policy, message);
+	find_or_add(policy, message)->offered_at = offered_at;
+}
 
-	if (entry == NULL || entry->offered)
-		return false;
-	return entry->offered = true;
+int64_t
+policy_offered_at(const struct policy *policy, uint64_t message)
+{
+	const struct policy_entry *entry = find(policy, message);
+
+	return entry != NULL ? entry->offered_at : 0;
 }
 
 void

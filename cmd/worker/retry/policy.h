@@ -73,8 +73,7 @@ struct policy_entry {
 	uint64_t	 message;
 	unsigned	 failures, overdue;
 	unsigned	 rejected_attempt;
-	bool		 offered;
-	int64_t		 failed_at, delayed_until;
+	int64_t		 failed_at, offered_at, delayed_until;
 };
 
 struct policy {
@@ -92,7 +91,9 @@ bool	 policy_has_failed(const struct policy *, uint64_t message);	/* and has not
 /* For every job that leaves its message unfinished, with or without retry queues. */
 void	 policy_note_failure(struct policy *policy, uint64_t message, int64_t now);
 int64_t	 policy_failed_at(const struct policy *policy, uint64_t message);	/* 0: not since it last succeeded */
-bool	 policy_offer_once(struct policy *policy, uint64_t message);	/* true at the first call for it */
+/* Keeps the offered_at of a task until its message is delivered again. */
+void	 policy_note_offer(struct policy *policy, uint64_t message, int64_t offered_at);
+int64_t	 policy_offered_at(const struct policy *policy, uint64_t message);
 void	 policy_succeeded(struct policy *, uint64_t message);
 /* The broker took it back because it was not acknowledged in time, and how often it had done so. */
 void	 policy_overdue(struct policy *, uint64_t message);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The breaker in simulated time.  A worker with one slot uses the real breaker, schedule and policy; the broker, the
- * jobs and the steps of outcome/failure.c are modelled.
+ * jobs, a healthy peer and the steps of outcome/failure.c are modelled.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -34,6 +34,7 @@ static struct simulation {
 	size_t		 count, prefetch;	/* 0: automatic */
 	int64_t		 job_ms, outage_until;
 	bool		 ordered;		/* each message has a key of its own */
+	int64_t		 peer_job_ms;		/* 0: there is no peer */
 	struct copies	 copies;
 	struct message	 messages[MAX_MESSAGES];
 
@@ -42,6 +43,7 @@ static struct simulation {
 	struct policy	 policy;
 	struct task	*running;
 	int64_t		 now, next_ready_at;	/* no message in the broker is ready before */
+	int64_t		 peer_free_at;
 
 	size_t		 done, dead, openings;
 	int64_t		 longest_hold_ms, resumed_at;
@@ -99,6 +101,8 @@ fail_job(struct task *t)
 {
 	bool excused;
 
+	if (t->failed_at == 0)
+		t->failed_at = policy_failed_at(&sim.policy, t->message);
 	sim.openings += breaker_failed(&sim.breaker, t, false, sim.now) == BREAKER_OPENED;
 	excused = breaker_excuses(&sim.breaker, t, false);
 	policy_note_failure(&sim.policy, t->message, t->failed_at = sim.now);
@@ -125,23 +129,6 @@ end_job(void)
 	settle(t, DONE);
 }
 
-static void
-release(void)
-{
-	struct task *t, *following;
-
-	SCHEDULE_FOREACH_IN_SAFE(t, &sim.schedule, TASK_WAITING, following) {
-		enum breaker_release how = breaker_release(&sim.breaker, t, true, false, sim.now);
-
-		if (how == BREAKER_CHARGE)
-			count_attempt(t, t->key == NULL);
-		else if (how == BREAKER_MOVE)
-			copy(t, t->attempt - 1, policy_exit_delay());
-		else if (how == BREAKER_REQUEUE)
-			settle(t, QUEUED);
-	}
-}
-
 /* The first messages have negative positions, in the order of the array, so the search can end at one of them. */
 static struct message *
 first_queued(void)
@@ -154,26 +141,68 @@ first_queued(void)
 	return first;
 }
 
+static struct message *
+first_ready(void)
+{
+	struct message *first;
+
+	if (sim.now < sim.next_ready_at)
+		return NULL;
+	if ((first = first_queued()) != NULL && first->position <= sim.now)
+		return first;
+	sim.next_ready_at = first != NULL ? first->position : INT64_MAX;
+	return NULL;
+}
+
+static void
+run_peer(void)
+{
+	struct message *first;
+
+	if (sim.peer_job_ms == 0 || sim.now < sim.peer_free_at || (first = first_ready()) == NULL)
+		return;
+	first->place = DONE;
+	sim.done++;
+	sim.peer_free_at = sim.now + sim.peer_job_ms;
+}
+
+static void
+release(void)
+{
+	bool idle = sim.peer_job_ms > 0 && first_ready() == NULL;
+	struct task *t, *following;
+
+	SCHEDULE_FOREACH_IN_SAFE(t, &sim.schedule, TASK_WAITING, following) {
+		enum breaker_release how = breaker_release(&sim.breaker, t, true, idle, sim.now);
+
+		if (how != BREAKER_KEEP)
+			policy_note_offer(&sim.policy, t->tag + 1, t->offered_at);
+		if (how == BREAKER_CHARGE)
+			count_attempt(t, t->key == NULL);
+		else if (how == BREAKER_MOVE)
+			copy(t, t->attempt - 1, policy_exit_delay());
+		else if (how == BREAKER_REQUEUE)
+			settle(t, QUEUED);
+	}
+}
+
 static bool
 deliver(void)
 {
-	struct message *first;
+	struct message *first = first_ready();
 	struct task *t;
 	char key[32];
 
-	if (sim.now < sim.next_ready_at)
+	if (first == NULL)
 		return false;
-	if ((first = first_queued()) == NULL || first->position > sim.now) {
-		sim.next_ready_at = first != NULL ? first->position : INT64_MAX;
-		return false;
-	}
 	first->place = DELIVERED;
 	assert_non_null(t = task_new(&(struct rmq_delivery){ .tag = (uint64_t)(first - sim.messages) }));
 	snprintf(key, sizeof key, "%d", (int)t->tag);
 	t->key = sim.ordered ? strdup(key) : NULL;
 	t->copies = &sim.copies;
 	t->since = t->held_since = sim.now;
-	t->failed_at = policy_failed_at(&sim.policy, t->tag + 1);
+	breaker_recall(&sim.breaker, t, policy_failed_at(&sim.policy, t->tag + 1),
+	    policy_offered_at(&sim.policy, t->tag + 1));
 	assert_true(schedule_add(&sim.schedule, t, 0));
 	return true;
 }
@@ -223,6 +252,7 @@ run_for(int64_t ms)
 				settle(t, QUEUED);
 		if (breaker_review_due(&sim.breaker, sim.now))
 			release();
+		run_peer();
 		while (credit() > 0 && deliver())
 			continue;
 		if (sim.running == NULL)
@@ -260,7 +290,7 @@ begin(size_t count, size_t bad, bool retry_queues, int64_t outage_ms)
 	sim.running = NULL;
 	sim.ordered = false;
 	sim.prefetch = sim.done = sim.dead = sim.openings = 0;
-	sim.next_ready_at = sim.longest_hold_ms = sim.resumed_at = 0;
+	sim.next_ready_at = sim.longest_hold_ms = sim.resumed_at = sim.peer_job_ms = sim.peer_free_at = 0;
 	assert_true(schedule_open(&sim.schedule, 1));
 }
 
@@ -410,6 +440,51 @@ held_messages_do_not_wait_behind_long_jobs_after_an_outage(void **state)
 }
 
 static void
+a_slow_peer_gets_the_jobs_of_a_broken_worker(void **state)
+{
+	(void)state;
+	for (int64_t job_ms = SECOND; job_ms <= 8 * SECOND; job_ms *= 2)
+		for (int retry_queues = 0; retry_queues <= 1; retry_queues++) {
+			begin(20, 0, retry_queues, HOUR);
+			run_for(2 * MINUTE);
+			sim.peer_job_ms = job_ms;
+			run_for(20 * job_ms + MINUTE);
+			assert_int_equal(sim.done, 20);
+		}
+}
+
+static void
+a_peer_whose_jobs_outlast_the_offers_gets_them_in_the_end(void **state)
+{
+	(void)state;
+	for (int retry_queues = 0; retry_queues <= 1; retry_queues++) {
+		begin(20, 0, retry_queues, 2 * HOUR);
+		run_for(2 * MINUTE);
+		sim.peer_job_ms = MINUTE;
+		run_for(HOUR);
+		assert_int_equal(sim.done, 20);
+	}
+}
+
+/* A paused peer looks like an idle one. */
+static void
+offers_that_no_peer_takes_cost_no_attempts_and_save_no_bad_message(void **state)
+{
+	(void)state;
+	begin(60, 30, true, 20 * MINUTE);
+	sim.peer_job_ms = sim.peer_free_at = INT64_MAX;
+	run_for(20 * MINUTE);
+	assert_int_equal(sim.dead, 0);
+	run_for(30 * (8 * SECOND + STEP_MS) + 6 * MINUTE);
+	assert_int_equal(sim.done, 30);
+
+	begin(30, 30, true, 0);
+	sim.peer_job_ms = sim.peer_free_at = INT64_MAX;
+	run_for(2 * HOUR);
+	assert_int_equal(sim.dead, 30);
+}
+
+static void
 without_pauses_attempts_are_exact(void **state)
 {
 	(void)state;
@@ -449,6 +524,9 @@ main(void)
 		cmocka_unit_test(bad_messages_alone_are_dead_lettered_in_the_end),
 		cmocka_unit_test(keys_take_turns_and_never_leave),
 		cmocka_unit_test(held_messages_do_not_wait_behind_long_jobs_after_an_outage),
+		cmocka_unit_test(a_slow_peer_gets_the_jobs_of_a_broken_worker),
+		cmocka_unit_test(a_peer_whose_jobs_outlast_the_offers_gets_them_in_the_end),
+		cmocka_unit_test(offers_that_no_peer_takes_cost_no_attempts_and_save_no_bad_message),
 		cmocka_unit_test(without_pauses_attempts_are_exact),
 		cmocka_unit_test(halt_after_counts_redeliveries_but_no_message_twice),
 	};
