@@ -159,6 +159,17 @@ collect_results(struct worker *w, int64_t now)
 	outcome_sync_once(&w->outcomes);
 }
 
+static void
+release_held(struct worker *w, int64_t now)
+{
+	struct task *t, *following;
+
+	if (!breaker_review_due(&w->outcomes.breaker, now) || shutdown_requested(&w->shutdown))
+		return;
+	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_WAITING, following)
+		failure_release(&w->outcomes, t, peers_idle(w, (unsigned)(t->queue - w->queues)), now);
+}
+
 /* When retries that wait behind long jobs are left to other workers; -1: never. */
 static int64_t
 retries_overdue_at(const struct worker *w)
@@ -192,7 +203,7 @@ dispatch_run(struct worker *w, int64_t now)
 
 	collect_results(w, now);
 	attempt_resume_due(&w->outcomes, now);
-	failure_release(&w->outcomes, w->subscriber.peer_idle, now);
+	release_held(w, now);
 	(void)rate_ready(&w->rate);
 	while ((t = next_task(w)) != NULL && may_start(w))
 		start_task(w, t, &t->delivery);

@@ -138,7 +138,7 @@ on_event(struct worker *w, const struct rmq_event *e)
 		break;
 	case RMQ_ANSWERED:
 		queues_look(w, e);
-		subscriber_answered(&w->subscriber, w->mq, e);
+		peers_answered(w, e);
 		backlog_answered(w, e);
 		stall_answered(w, e);
 		until_answered(w, e);

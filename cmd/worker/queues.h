@@ -11,6 +11,7 @@
 
 #include "tool/opt.h"
 #include "worker/autodelete.h"
+#include "worker/peers.h"
 #include "worker/retry/copies.h"
 #include "worker/stall.h"
 
@@ -25,6 +26,7 @@ struct worker_queue {
 	bool		 created;	/* by this worker, and not yet warned of */
 	bool		 passed_over;	/* it was reported to deliver nothing to this worker */
 	struct autodelete autodelete;
+	struct peers	 peers;
 	struct stall	 stall;
 
 	/* See worker/backlog.h. */

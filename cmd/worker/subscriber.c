@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* See subscriber.h. */
-#include <stdlib.h>
-
 #include "connect/version.h"
 #include "loop/loop.h"
 #include "message/arguments.h"
@@ -16,7 +14,7 @@
 /* For quorum queues since RabbitMQ 4.3: https://www.rabbitmq.com/docs/consumers#acknowledgement-timeout */
 #define TIMEOUT_ARGUMENT "x-consumer-timeout"
 
-enum { MARGIN_MS = 60 * 1000, RECOUNT_MS = 400, JITTER_MS = 200, MAX_HELD_RETRIES = 256 };
+enum { MARGIN_MS = 60 * 1000, MAX_HELD_RETRIES = 256 };
 
 /* A message stays unacknowledged during its own attempts, those of earlier messages, and a pause of the breaker. */
 static int64_t
@@ -71,7 +69,7 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 
 		if (q->autodelete.mq != NULL) {
 			autodelete_probe(&q->autodelete, w->config, q->name);
-			w->subscriber = (struct subscriber){ 0 };	/* A cancel needs a fresh count of peers. */
+			q->peers = (struct peers){ 0 };	/* A cancel needs a fresh count of peers. */
 		}
 		if (type == RMQ_QUEUE_QUORUM || declare_options.exclusive || q->temporary)
 			q->autodelete.answer = AUTODELETE_NO;
@@ -83,8 +81,8 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 		f->quorum &= type == RMQ_QUEUE_QUORUM;
 		f->survives_cancel &= q->autodelete.answer == AUTODELETE_NO;
 	}
-	f->peers = (f->quorum && w->subscriber.only_own) || w->queues->temporary ? PEERS_NONE : w->subscriber.peers;
-	f->backlog = w->subscriber.backlog;
+	f->peers = peers_seen(w, 0);
+	f->backlog = w->queues->peers.backlog;
 	f->reorders = f->untried > 0 && !f->classic && (wear_limit() < 0 || !version_reaches(w->mq, 4, 0));
 }
 
@@ -144,47 +142,13 @@ apply_state(struct worker *w, bool first, const struct admission_facts *f, bool 
 			    (f->needs_untried ? schedule_count_lane(&w->schedule, i, TASK_WAITING) : 0);
 
 			held = held < MAX_HELD_RETRIES ? held : MAX_HELD_RETRIES;
-			rmq_prefetch(w->mq, i, (uint16_t)a->prefetch, refill ? held : 0);
+			rmq_prefetch(w->mq, i, (uint16_t)a->prefetch,
+			    refill && (!f->breaker_open || peers_allow_fetch(w, i)) ? held : 0);
 		}
 	if (!f->consuming) {
 		rmq_resume_consuming(w->mq);
 		w->counters.active_at = f->now;
 	}
-}
-
-/*
- * A refused count would close the channel, and during a change of the subscription the worker would count itself.
- * Two workers may yield to each other at the same moment.  Jitter makes that rare, and a count after the cancel brief.
- */
-static void
-count_peers(struct worker *w, int64_t now)
-{
-	struct subscriber *s = &w->subscriber;
-
-	if (s->count_cookie != 0 || !w->link.up || rmq_window(w->mq, 0).pending)
-		return;
-	if (s->count_at == 0)
-		s->count_at = now + arc4random_uniform(JITTER_MS);
-	if (now < s->count_at) {
-		s->deadline = loop_earlier(s->deadline, s->count_at);
-	} else if (declare_how(w->queues->name, RMQ_FIND) != RMQ_ASSUME) {
-		s->count_cookie = rmq_look_at_queue(w->mq, w->queues->name);
-	} else if (s->peers != PEERS_UNKNOWN) {
-		s->peers = PEERS_UNKNOWN;
-		s->deadline = now;
-	}
-}
-
-void
-subscriber_answered(struct subscriber *s, const struct rmq *mq, const struct rmq_event *e)
-{
-	if (e->cookie != s->count_cookie)
-		return;
-	s->count_cookie = 0;
-	s->count_at = rmq_now() + RECOUNT_MS + arc4random_uniform(JITTER_MS);
-	s->peers = e->count != RMQ_COUNT_EXACT ? PEERS_UNKNOWN : e->others > 0 ? PEERS_SOME : PEERS_NONE;
-	s->only_own = s->peers == PEERS_SOME && e->others <= rmq_cancelled_subscriptions(mq, 0);
-	s->backlog = e->count == RMQ_COUNT_EXACT && e->messages > 0;
 }
 
 /* Acks wait for each other only while more answers are about to come and the prefetch has room to spare. */
@@ -208,23 +172,23 @@ subscriber_run(struct worker *w, int64_t now)
 		apply_state(w, previous == ADMISSION_STARTING, &facts, d.refill);
 	if (a->state != previous && (a->state == ADMISSION_YIELDING || a->state == ADMISSION_BUSY)) {
 		report_status(w);
-		w->subscriber.count_at = now;
+		w->queues->peers.count_at = now;
 	}
 	outcome_send_requeues(&w->outcomes, d.requeue, a->state == ADMISSION_OPEN && !facts.stopping ? now : INT64_MAX);
 	unsettled_flush(w->unsettled, ack_group(a, &facts));
 	unsettled_run(w->unsettled, now);
-	w->subscriber.deadline = d.deadline;
-	w->subscriber.peer_idle = d.peer_idle;
-	if (d.ask_peers && !w->queues->temporary)
-		count_peers(w, now);
-	else
-		w->subscriber = (struct subscriber){ .deadline = d.deadline };
+	w->subscriber_at = d.deadline;
 	for (unsigned i = 0; i < w->nqueues; i++) {
 		struct worker_queue *q = &w->queues[i];
 
+		if (d.ask_peers)
+			w->subscriber_at = loop_earlier(w->subscriber_at, peers_count(w, i, now));
+		else
+			q->peers = (struct peers){ 0 };
 		if (d.ask_autodelete)
 			autodelete_probe(&q->autodelete, w->config, q->name);
-		if (d.ask_type || (d.ask_autodelete && q->autodelete.answer == AUTODELETE_UNKNOWN))
+		if (d.ask_type || (d.ask_autodelete && q->autodelete.answer == AUTODELETE_UNKNOWN) ||
+		    (d.ask_shared_type && q->peers.seen == PEERS_SOME))
 			rmq_probe_type(w->mq, i);
 	}
 }

@@ -46,7 +46,7 @@ wait_for(struct worker *w, size_t nsessions, int64_t deadline)
 static int64_t
 next_deadline(const struct worker *w)
 {
-	const int64_t all[] = { w->subscriber.deadline, dispatch_deadline(w), stop_deadline(w), until_deadline(w),
+	const int64_t all[] = { w->subscriber_at, dispatch_deadline(w), stop_deadline(w), until_deadline(w),
 	    backlog_deadline(w), stall_deadline(w), unsettled_deadline(w->unsettled), queues_deadline(w), fleet_time(w),
 	    notify_time(), progress_time() };
 	int64_t when = -1;

@@ -40,7 +40,7 @@ struct worker {
 
 	struct counters	 counters;
 	struct admission admission;
-	struct subscriber subscriber;
+	int64_t		 subscriber_at;	/* when subscriber_run() is next due; -1: no time is set */
 	struct shutdown	 shutdown;
 	struct schedule	 schedule;
 	struct outcomes	 outcomes;

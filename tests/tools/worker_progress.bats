@@ -12,6 +12,7 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	queue=progress_$BATS_TEST_NUMBER
 	needs='with retry queues, '
+	other_queues=()
 	touch log
 	install /dev/stdin job <<-'EOF'
 		#!/bin/sh
@@ -94,7 +95,7 @@ survives_outage() { # WORKER-OPTION...
 
 breaks_alone() { # PEER-COMMAND...
 	seq -f old%g 14 | work-publish -q "$queue" -l
-	spawn broken worker -q "$queue" false
+	spawn broken worker "${other_queues[@]}" -q "$queue" false
 	await_log 'failed in a row' broken.err
 	await 30 eval '[ "$(grep -c "holding it" broken.err)" -ge 3 ]'
 	spawn healthy worker -q "$queue" "$@"
@@ -128,6 +129,14 @@ leaves_jobs_to_peer() {
 # bats test_tags=slow
 @test "nor does it with retry queues" {
 	worker --setup -q "$queue"
+	breaks_alone sh -c 'sleep 1; exec ./job'
+	await 90 has_done 14
+}
+
+# bats test_tags=slow
+@test "nor does it if it has a backlog in another queue" {
+	other_queues=(-q "$queue.own")
+	seq -f own%g 100 | work-publish -q "$queue.own" -l
 	breaks_alone sh -c 'sleep 1; exec ./job'
 	await 90 has_done 14
 }

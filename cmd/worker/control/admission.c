@@ -261,25 +261,16 @@ select_questions(const struct admission *a, const struct admission_facts *f, str
 	bool wants_to_yield = is_oversupplied(a, f) && waiting_peers(a, f) >= PEERS_SOME;
 	bool holds_for_order = f->reorders && !a->paused && a->requeue_since != 0;
 
-	d->ask_peers = a->state <= ADMISSION_YIELDING &&
-	    (is_oversupplied(a, f) || (f->needs_untried && a->automatic && a->config.queues == 1));
-	d->ask_type = may_probe &&
-	    (wants_to_yield || holds_for_order || (f->needs_untried && f->peers == PEERS_SOME));
+	d->ask_peers = a->state <= ADMISSION_YIELDING && (is_oversupplied(a, f) || (f->breaker_open && a->automatic));
+	d->ask_type = may_probe && (wants_to_yield || holds_for_order);
+	d->ask_shared_type = may_probe && f->breaker_open;
 	d->ask_autodelete = may_probe && (a->paused || (wants_to_yield && f->classic && f->peers == PEERS_SOME));
-}
-
-/* A worker whose jobs all fail takes nothing that its peers take at once, as it may be the only one that is broken. */
-static bool
-may_fetch(const struct admission *a, const struct admission_facts *f)
-{
-	return f->needs_untried &&
-	    (f->backlog || f->peers == PEERS_NONE || f->peers == PEERS_UNKNOWN || a->config.queues > 1);
 }
 
 struct admission_decision
 admission_decide(struct admission *a, const struct admission_facts *f)
 {
-	struct admission_decision d = { .refill = (!f->breaker_open || may_fetch(a, f)) && !is_full(a, f),
+	struct admission_decision d = { .refill = (!f->breaker_open || f->needs_untried) && !is_full(a, f),
 	    .deadline = -1 };
 	bool adapts = a->automatic && !f->stopping;
 
@@ -290,7 +281,6 @@ admission_decide(struct admission *a, const struct admission_facts *f)
 	if (adapts)
 		adjust_prefetch(a, f);
 	d.requeue = select_requeue(a, f, &d.deadline);
-	d.peer_idle = f->needs_untried && (f->classic || f->quorum) && f->peers == PEERS_SOME && !f->backlog;
 	select_questions(a, f, &d);
 	return d;
 }

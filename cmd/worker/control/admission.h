@@ -78,15 +78,15 @@ struct admission_facts {
 	/* Of the queues.  The first three are false while unknown. */
 	bool		 classic, quorum, survives_cancel;
 	bool		 reorders;	/* a requeue may move a message to the end */
-	enum admission_peers peers;
+	enum admission_peers peers;	/* of the first queue, as a worker with several does not yield */
 	bool		 backlog;	/* the count of the peers found ready messages */
 };
 
 struct admission_decision {
 	enum admission_requeue requeue;
 	bool		 refill;	/* a slot is free, so held messages must not use up the prefetch */
-	bool		 peer_idle;	/* while the breaker is open: another consumer has nothing to take */
 	bool		 ask_peers, ask_type, ask_autodelete;
+	bool		 ask_shared_type;	/* of each queue that has peers */
 	int64_t		 deadline;	/* of the next decision; -1: none */
 };
 

@@ -295,26 +295,20 @@ failure_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 }
 
 void
-failure_release(struct outcomes *o, bool peer_idle, int64_t now)
+failure_release(struct outcomes *o, struct task *t, bool peer_idle, int64_t now)
 {
-	struct task *t, *following;
+	enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), peer_idle, now);
+	const char *why = t->offered_at != 0 ? "leaving it to another worker" :
+	    o->breaker.open ? "held for five minutes while every job failed" : no_slot;
 
-	if (!breaker_review_due(&o->breaker, now) || shutdown_requested(o->shutdown))
-		return;
-	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_WAITING, following) {
-		enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), peer_idle, now);
-		const char *why = t->offered_at != 0 ? "leaving it to another worker" :
-		    o->breaker.open ? "held for five minutes while every job failed" : no_slot;
-
-		if (how != BREAKER_KEEP && t->message != 0)
-			policy_note_offer(&o->policy, t->message, t->offered_at);
-		if (how == BREAKER_CHARGE)
-			follow_policy(o, t, about(t, why), t->key == NULL);
-		else if (how == BREAKER_MOVE)
-			move_retry(o, t, why);
-		else if (how == BREAKER_REQUEUE)
-			outcome_dispose(o, t, FATE_REQUEUE);
-	}
+	if (how != BREAKER_KEEP && t->message != 0)
+		policy_note_offer(&o->policy, t->message, t->offered_at);
+	if (how == BREAKER_CHARGE)
+		follow_policy(o, t, about(t, why), t->key == NULL);
+	else if (how == BREAKER_MOVE)
+		move_retry(o, t, why);
+	else if (how == BREAKER_REQUEUE)
+		outcome_dispose(o, t, FATE_REQUEUE);
 }
 
 /* A queue that delays by itself counts every attempt, and without retry queues nothing counts them. */

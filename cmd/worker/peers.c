@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: MIT */
+/* See peers.h. */
+#include <stdlib.h>
+
+#include "message/declare.h"
+#include "worker/worker.h"
+
+enum { RECOUNT_MS = 400, JITTER_MS = 200 };
+
+/*
+ * A refused count would close the channel, and during a change of the subscription the worker would count itself.
+ * Two workers may yield to each other at the same moment.  Jitter makes that rare, and a count after the cancel brief.
+ */
+int64_t
+peers_count(struct worker *w, unsigned queue, int64_t now)
+{
+	struct worker_queue *q = &w->queues[queue];
+	struct peers *p = &q->peers;
+
+	if (q->temporary || p->cookie != 0 || !w->link.up || rmq_window(w->mq, queue).pending)
+		return -1;
+	if (p->count_at == 0)
+		p->count_at = now + arc4random_uniform(JITTER_MS);
+	if (now < p->count_at)
+		return p->count_at;
+	if (declare_how(q->name, RMQ_FIND) != RMQ_ASSUME) {
+		p->cookie = rmq_look_at_queue(w->mq, q->name);
+	} else if (p->seen != PEERS_UNKNOWN) {
+		p->seen = PEERS_UNKNOWN;
+		return now;
+	}
+	return -1;
+}
+
+void
+peers_answered(struct worker *w, const struct rmq_event *e)
+{
+	for (unsigned i = 0; i < w->nqueues; i++) {
+		struct peers *p = &w->queues[i].peers;
+
+		if (e->cookie != p->cookie)
+			continue;
+		p->cookie = 0;
+		p->count_at = rmq_now() + RECOUNT_MS + arc4random_uniform(JITTER_MS);
+		p->seen = e->count != RMQ_COUNT_EXACT ? PEERS_UNKNOWN : e->others > 0 ? PEERS_SOME : PEERS_NONE;
+		p->only_own = p->seen == PEERS_SOME && e->others <= rmq_cancelled_subscriptions(w->mq, i);
+		p->backlog = e->count == RMQ_COUNT_EXACT && e->messages > 0;
+	}
+}
+
+enum admission_peers
+peers_seen(const struct worker *w, unsigned queue)
+{
+	const struct worker_queue *q = &w->queues[queue];
+
+	if (q->temporary || (q->peers.only_own && rmq_queue_type(w->mq, queue) == RMQ_QUEUE_QUORUM))
+		return PEERS_NONE;
+	return q->peers.seen;
+}
+
+bool
+peers_allow_fetch(const struct worker *w, unsigned queue)
+{
+	enum admission_peers seen = peers_seen(w, queue);
+
+	return w->queues[queue].peers.backlog || seen == PEERS_NONE || seen == PEERS_UNKNOWN;
+}
+
+bool
+peers_idle(const struct worker *w, unsigned queue)
+{
+	enum rmq_queue_type type = rmq_queue_type(w->mq, queue);
+
+	return (type == RMQ_QUEUE_CLASSIC || type == RMQ_QUEUE_QUORUM) && !peers_allow_fetch(w, queue) &&
+	    peers_seen(w, queue) == PEERS_SOME;
+}

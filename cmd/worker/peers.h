@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: MIT */
+/* peers - counts the other consumers of a work queue, and says what a paused worker leaves to them */
+#ifndef PEERS_H
+#define PEERS_H
+
+#include <rmq.h>
+
+#include "worker/control/admission.h"
+
+struct worker;
+
+/* Zeroed whenever the count is not needed, so that it is never stale. */
+struct peers {
+	enum admission_peers seen;
+	bool		 only_own;	/* in a quorum queue, these are the worker's own cancelled subscriptions */
+	bool		 backlog;	/* the count found ready messages */
+	uint64_t	 cookie;	/* of the count that is in flight; 0: none */
+	int64_t		 count_at;
+};
+
+int64_t	peers_count(struct worker *w, unsigned queue, int64_t now);	/* returns when to call again; -1: no time is set */
+void	peers_answered(struct worker *w, const struct rmq_event *e);	/* for every answer */
+enum admission_peers peers_seen(const struct worker *w, unsigned queue);
+
+/* A worker whose jobs all fail takes nothing that its peers take at once, as it may be the only one that is broken. */
+bool	peers_allow_fetch(const struct worker *w, unsigned queue);
+bool	peers_idle(const struct worker *w, unsigned queue);	/* another consumer has nothing to take */
+
+#endif
