@@ -13,7 +13,7 @@ setup() {
 	queue=progress_$BATS_TEST_NUMBER
 	needs='with retry queues, '
 	other_queues=()
-	touch log
+	touch log started
 	install /dev/stdin job <<-'EOF'
 		#!/bin/sh
 		bodies=$(cat)
@@ -79,6 +79,19 @@ survives_outage() { # WORKER-OPTION...
 
 # bats test_tags=slow
 @test "they also run with --order-by" { survives_outage --order-by header:key; }
+
+@test "a job that was running when the pauses began keeps its message" {
+	touch outage
+	spawn w worker -q "$queue" -P 12 sh -c 'echo >>started; until [ -e go ]; do sleep 0.1; done; exec ./job'
+	seq 12 | work-publish -q "$queue" -l
+	await 30 eval '[ "$(wc -l <started)" = 12 ]'
+	touch go
+	await 30 eval '[ "$(grep -c "exit status 1" w.err)" -ge 12 ]'
+	rm outage
+	await 60 has_done 12
+	[ "$(sort -n log)" = "$(seq 12)" ]
+	run ! grep 'cannot read' w.err
+}
 
 # bats test_tags=slow
 @test "a good message runs after a row of bad ones, each of which is tried once during the pauses" {

@@ -126,7 +126,7 @@ struct task {
 	int64_t			 batch_ended;	/* start of its next delay, shared by the batch; 0: none */
 	struct outbox_message	*outgoing;	/* the copy or reply in flight, or NULL */
 	struct rmq_delivery	 delivery;	/* if there is a copy */
-	char			*copy;
+	char			*copy;		/* NULL: the task cannot run again without a redelivery */
 };
 
 TAILQ_HEAD(tasks, task);

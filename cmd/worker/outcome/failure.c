@@ -52,7 +52,7 @@ failure_back_off(struct outcomes *o, struct task *t, const char *warning)
 {
 	int64_t delay = policy_failed(&o->policy, t->message);
 	bool stays = t->key != NULL || !may_requeue(o, t) ||
-	    ((t->worn || o->breaker.open) && rmq_now() - t->since < MAX_DELAY_MS);
+	    (t->copy != NULL && (t->worn || o->breaker.open) && rmq_now() - t->since < MAX_DELAY_MS);
 
 	if (!can_wait(o)) {
 		tool_warn("%s; it goes back to its queue", warning);
@@ -260,7 +260,7 @@ failure_handle(struct outcomes *o, struct task *t, const char *fmt, ...)
 		outcome_dispose(o, t, FATE_FORGET);
 		return;
 	}
-	if (consult_breaker(o, t) && can_wait(o) && (has_attempts || t->requested_ms == 0)) {
+	if (consult_breaker(o, t) && can_wait(o) && t->copy != NULL && (has_attempts || t->requested_ms == 0)) {
 		tool_warn("%s; holding it for another try", warning);
 		copies_warn_off(t->copies);
 		delay_task(o, t, 0, true);
