@@ -130,7 +130,7 @@ leaves_jobs_to_peer() {
 @test "it does so with retry queues too" {
 	worker --setup -q "$queue"
 	leaves_jobs_to_peer
-	grep -q "leaving it to another worker; it goes to '$queue.retry.5s'" broken.err
+	grep -q "leaving it to another worker; it goes to '$queue'" broken.err
 }
 
 # bats test_tags=slow

@@ -117,10 +117,10 @@ about(const struct task *t, const char *why)
 }
 
 static void
-move_retry(struct outcomes *o, struct task *t, const char *why)
+move_retry(struct outcomes *o, struct task *t, const char *why, int64_t delay)
 {
 	t->attempt -= !t->put_off;	/* The next attempt was already counted. */
-	start_transfer(o, t, about(t, why), policy_exit_delay());
+	start_transfer(o, t, about(t, why), delay);
 }
 
 void
@@ -130,7 +130,7 @@ failure_move_retries(struct outcomes *o)
 
 	SCHEDULE_FOREACH(t, o->schedule)
 		if (is_movable(t))
-			move_retry(o, t, no_slot);
+			move_retry(o, t, no_slot, policy_exit_delay());
 }
 
 /* A short delay is exact.  A longer one takes the shortest retry queue that is long enough, or else the longest. */
@@ -306,7 +306,7 @@ failure_release(struct outcomes *o, struct task *t, bool peer_idle, int64_t now)
 	if (how == BREAKER_CHARGE)
 		follow_policy(o, t, about(t, why), t->key == NULL);
 	else if (how == BREAKER_MOVE)
-		move_retry(o, t, why);
+		move_retry(o, t, why, t->offered_at != 0 ? POLICY_NO_DELAY : policy_exit_delay());
 	else if (how == BREAKER_REQUEUE)
 		outcome_dispose(o, t, FATE_REQUEUE);
 }

@@ -180,7 +180,7 @@ release(void)
 		if (how == BREAKER_CHARGE)
 			count_attempt(t, t->key == NULL);
 		else if (how == BREAKER_MOVE)
-			copy(t, t->attempt - 1, policy_exit_delay());
+			copy(t, t->attempt - 1, t->offered_at != 0 ? POLICY_NO_DELAY : policy_exit_delay());
 		else if (how == BREAKER_REQUEUE)
 			settle(t, QUEUED);
 	}
