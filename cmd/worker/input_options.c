@@ -51,13 +51,18 @@ is_shell_option(const char *word)
 	return *word == '-' || *word == '+';
 }
 
-/* As in `-euo pipefail' and `-O extglob'. */
-static bool
-takes_value(const char *word)
+/* As in `-euo pipefail' and `-oO errexit extglob'. */
+static int
+count_values(const char *option)
 {
 	static const char *const long_options[] = { "--rcfile", "--init-file", "--emulate", NULL };
+	int n = 0;
 
-	return is_shell_option(word) && (word[1] == '-' ? is_among(word, long_options) : strpbrk(word, "oO") != NULL);
+	if (option[1] == '-')
+		return is_among(option, long_options);
+	for (; *option != '\0'; option++)
+		n += *option == 'o' || *option == 'O';
+	return n;
 }
 
 /* Whether only options, including -c, and their values stand between a shell and this word. */
@@ -65,11 +70,20 @@ static bool
 is_shell_script(char *const *command, char *const *word)
 {
 	static const char *const shells[] = { "sh", "ash", "bash", "dash", "ksh", "zsh", NULL };
-	bool has_c = false;
+	bool in_options = false, has_c = false;
 
-	while (--word > command && !is_among(*word, shells) && (is_shell_option(*word) || takes_value(word[-1])))
-		has_c |= is_shell_option(*word) && (*word)[1] != '-' && strchr(*word, 'c') != NULL;
-	return has_c && is_among(*word, shells);
+	for (int values = 0; command < word; command++)
+		if (is_among(*command, shells)) {
+			in_options = true;
+			has_c = false;
+			values = 0;
+		} else if (in_options && is_shell_option(*command)) {
+			has_c |= (*command)[1] != '-' && strchr(*command, 'c') != NULL;
+			values = count_values(*command);
+		} else if (values-- <= 0) {
+			in_options = false;
+		}
+	return in_options && has_c;
 }
 
 /* A body inside a longer argument, such as a script, would let any publisher run commands. */

@@ -122,6 +122,7 @@ dead_letters() { # N JQ-FILTER
 
 @test "a body cannot be a shell's script, and the suggested form lets none become an option" {
 	for shell in 'sh -c' '/bin/bash -ec' 'env dash -c -e --' 'bash -euo pipefail -c' 'sh +e -c' 'sh +c' \
+		'bash -oO errexit extglob -c' \
 		'bash -c -O extglob +o posix' 'bash --rcfile rc -c' 'nice -o sh -c'; do
 		# shellcheck disable=SC2086 # several words
 		run -64 "${worker[@]}" -W 1 -- $shell {}
