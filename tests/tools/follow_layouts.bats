@@ -602,14 +602,20 @@ has_text() { # FIRST LAST
 }
 
 @test "a large old file that logrotate shreds beside a running sender is not sent" {
+	random_bytes 1000000 >noise
+	install -D /dev/stdin bin/shred <<-EOF
+		#!/bin/sh
+		touch "$PWD/seeded" && exec $(command -v shred) --random-source="$PWD/noise" "\$@"
+	EOF
 	seq 20000 >app.log
 	start
 	receive -q "$q" -c 20000 -W 60 | cmp - <(seq 20000)
 	for n in 1 2 3; do
-		rotate 'rotate 1' shred create
+		PATH=$PWD/bin:$PATH rotate 'rotate 1' shred create
 		echo "$n" >>app.log
 		arrives "$n"
 	done
+	[ -e seeded ]
 	stop
 	queue_has
 }
