@@ -18,7 +18,8 @@ struct peers {
 	int64_t		 count_at;
 };
 
-int64_t	peers_count(struct worker *w, unsigned queue, int64_t now);	/* returns when to call again; -1: no time is set */
+/* Returns when to call it again; -1: no time is set. */
+int64_t	peers_count(struct worker *w, unsigned queue, int64_t now);
 void	peers_answered(struct worker *w, const struct rmq_event *e);	/* for every answer */
 enum admission_peers peers_seen(const struct worker *w, unsigned queue);
 
