@@ -160,6 +160,7 @@ collect_results(struct worker *w, int64_t now)
 	outcome_sync_once(&w->outcomes);
 }
 
+/* Each offer needs a new count, so offers do not pile up in the queue ahead of untried messages. */
 static void
 release_held(struct worker *w, int64_t now)
 {
@@ -167,8 +168,12 @@ release_held(struct worker *w, int64_t now)
 
 	if (!breaker_review_due(&w->outcomes.breaker, now) || shutdown_requested(&w->shutdown))
 		return;
-	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_WAITING, following)
-		failure_release(&w->outcomes, t, peers_idle(w, (unsigned)(t->queue - w->queues)), now);
+	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_WAITING, following) {
+		unsigned queue = (unsigned)(t->queue - w->queues);
+
+		if (failure_release(&w->outcomes, t, peers_idle(w, queue), now))
+			peers_forget(w, queue);
+	}
 }
 
 /* When retries that wait behind long jobs are left to other workers; -1: never. */

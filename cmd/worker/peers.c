@@ -48,6 +48,12 @@ peers_answered(struct worker *w, const struct rmq_event *e)
 	}
 }
 
+void
+peers_forget(struct worker *w, unsigned queue)
+{
+	w->queues[queue].peers = (struct peers){ 0 };
+}
+
 enum admission_peers
 peers_seen(const struct worker *w, unsigned queue)
 {

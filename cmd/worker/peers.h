@@ -9,7 +9,6 @@
 
 struct worker;
 
-/* Zeroed whenever the count is not needed, so that it is never stale. */
 struct peers {
 	enum admission_peers seen;
 	bool		 only_own;	/* in a quorum queue, these are the worker's own cancelled subscriptions */
@@ -26,5 +25,6 @@ enum admission_peers peers_seen(const struct worker *w, unsigned queue);
 /* A worker whose jobs all fail takes nothing that its peers take at once, as it may be the only one that is broken. */
 bool	peers_allow_fetch(const struct worker *w, unsigned queue);
 bool	peers_idle(const struct worker *w, unsigned queue);	/* another consumer has nothing to take */
+void	peers_forget(struct worker *w, unsigned queue);		/* the count is outdated, or no longer needed */
 
 #endif

@@ -69,7 +69,7 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 
 		if (q->autodelete.mq != NULL) {
 			autodelete_probe(&q->autodelete, w->config, q->name);
-			q->peers = (struct peers){ 0 };	/* A cancel needs a fresh count of peers. */
+			peers_forget(w, i);	/* A cancel needs a fresh count of peers. */
 		}
 		if (type == RMQ_QUEUE_QUORUM || declare_options.exclusive || q->temporary)
 			q->autodelete.answer = AUTODELETE_NO;
@@ -184,7 +184,7 @@ subscriber_run(struct worker *w, int64_t now)
 		if (d.ask_peers)
 			w->subscriber_at = loop_earlier(w->subscriber_at, peers_count(w, i, now));
 		else
-			q->peers = (struct peers){ 0 };
+			peers_forget(w, i);
 		if (d.ask_autodelete)
 			autodelete_probe(&q->autodelete, w->config, q->name);
 		if (d.ask_type || (d.ask_autodelete && q->autodelete.answer == AUTODELETE_UNKNOWN) ||

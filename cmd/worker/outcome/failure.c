@@ -294,11 +294,12 @@ failure_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 		t->message = message;	/* so that it is not requeued as a surplus, only to be fetched again */
 }
 
-void
+bool
 failure_release(struct outcomes *o, struct task *t, bool peer_idle, int64_t now)
 {
 	enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), peer_idle, now);
-	const char *why = t->offered_at != 0 ? "leaving it to another worker" :
+	bool offered = how != BREAKER_KEEP && t->offered_at != 0;
+	const char *why = offered ? "leaving it to another worker" :
 	    o->breaker.open ? "held for five minutes while every job failed" : no_slot;
 
 	if (how != BREAKER_KEEP && t->message != 0)
@@ -306,9 +307,10 @@ failure_release(struct outcomes *o, struct task *t, bool peer_idle, int64_t now)
 	if (how == BREAKER_CHARGE)
 		follow_policy(o, t, about(t, why), t->key == NULL);
 	else if (how == BREAKER_MOVE)
-		move_retry(o, t, why, t->offered_at != 0 ? POLICY_NO_DELAY : policy_exit_delay());
+		move_retry(o, t, why, offered ? POLICY_NO_DELAY : policy_exit_delay());
 	else if (how == BREAKER_REQUEUE)
 		outcome_dispose(o, t, FATE_REQUEUE);
+	return offered;
 }
 
 /* A queue that delays by itself counts every attempt, and without retry queues nothing counts them. */

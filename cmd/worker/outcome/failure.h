@@ -17,8 +17,8 @@ bool	failure_can_put_off(const struct task *t);
 void	failure_put_off(struct outcomes *o, struct task *t);	/* if possible, the attempt will not count */
 /* For each delivery: sets t->failed_at if its message is known to have failed. */
 void	failure_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d);
-/* For each waiting task when the breaker's review is due: releases it unless the breaker still holds it. */
-void	failure_release(struct outcomes *o, struct task *t, bool peer_idle, int64_t now);
+/* For each waiting task when the breaker's review is due: releases it if it is time.  True: to an idle peer. */
+bool	failure_release(struct outcomes *o, struct task *t, bool peer_idle, int64_t now);
 /* For a redelivery.  Returns true if the queue should have delayed it, in which case the worker now does. */
 bool	failure_delay_early(struct outcomes *o, struct task *t);
 

@@ -177,6 +177,7 @@ release(void)
 
 		if (how != BREAKER_KEEP)
 			policy_note_offer(&sim.policy, t->tag + 1, t->offered_at);
+		idle &= how == BREAKER_KEEP || t->offered_at == 0;
 		if (how == BREAKER_CHARGE)
 			count_attempt(t, t->key == NULL);
 		else if (how == BREAKER_MOVE)
