@@ -280,14 +280,16 @@ failure_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 	struct rmq_properties p;
 	struct rmq_error error = { 0 };
 	uint64_t message;
-	int64_t failed_at;
+	int64_t failed_at = 0;
 
-	if (!retried && (!d->redelivered || o->policy.count == 0))
+	if (!o->breaker.open && (!d->redelivered || o->policy.count == 0))
 		return;
 	if (!rmq_decode_properties(o->mq, d, &p, &error))
 		p = (struct rmq_properties){ 0 };
 	message = policy_name(d, &p) + d->consumer;
-	if ((failed_at = policy_failed_at(&o->policy, message)) == 0 && retried)
+	if (retried || d->redelivered)
+		failed_at = policy_failed_at(&o->policy, message);
+	if (retried && failed_at == 0)
 		failed_at = LONG_AGO;
 	breaker_recall(&o->breaker, t, failed_at, policy_offered_at(&o->policy, message));
 	if (o->breaker.open && t->failed_at != 0)
@@ -297,7 +299,8 @@ failure_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 bool
 failure_release(struct outcomes *o, struct task *t, bool peer_idle, int64_t now)
 {
-	enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), peer_idle, now);
+	bool may_offer = peer_idle && !(t->counted && unsettled_errors(o->unsettled).cannot_replace);
+	enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), may_offer, now);
 	bool offered = how != BREAKER_KEEP && t->offered_at != 0;
 	const char *why = offered ? "leaving it to another worker" :
 	    o->breaker.open ? "held for five minutes while every job failed" : no_slot;
