@@ -131,7 +131,7 @@ bool
 origin_restore(struct rmq_table *headers, bool to_queue, struct rmq_error *error)
 {
 	static const char *const of_failures[] = { "x-first-failed-at", "x-last-failed-at", "x-last-exit",
-	    "x-last-signal", "x-last-error", "x-dead-reason", "x-attempt", "x-later" };
+	    "x-last-signal", "x-last-error", "x-dead-reason", "x-attempt", "x-later", "x-paused-at" };
 	static const char *const of_origin[] = { "x-origin-exchange", "x-origin-routing-key", "x-origin-queue" };
 
 	for (size_t i = 0; i < sizeof of_failures / sizeof *of_failures; i++)

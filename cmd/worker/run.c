@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "message/headers.h"
@@ -77,6 +78,10 @@ name_task(struct task *t, struct rmq_bytes name)
 static void
 look_at(struct task *t, const struct rmq_delivery *d, const struct rmq_properties *p)
 {
+	int64_t paused = headers_number(p->headers, "x-paused-at", UINT32_MAX);
+
+	if (paused > 0)	/* rounded up, as the header has whole seconds */
+		t->peer_paused_at = rmq_now() + (paused + 1 - time(NULL)) * 1000;
 	t->message = policy_name(d, p) + d->consumer;
 	name_task(t, p->message_id.len > 0 ? p->message_id : d->routing_key);
 	if (p->message_id.len > 0)

@@ -154,6 +154,35 @@ leaves_jobs_to_peer() {
 	await 90 has_done 14
 }
 
+# bats test_tags=slow
+@test "it hands over one job at a time, so that a good message does not wait behind them all" {
+	worker --setup -q "$queue"
+	breaks_alone -p 1 sleep 600
+	await 60 eval '[ "$(grep -c "leaving it" broken.err)" -ge 3 ]'
+	[ "$(depth "$queue")" -le 2 ]
+	kill -KILL "$healthy_pid"
+}
+
+# bats test_tags=slow
+@test "handing a job over counts at most once against a delivery limit" {
+	queue declare --queue-type quorum --delivery-limit 100 "$queue"
+	breaks_alone sh -c 'printenv AMQP_HEADERS >>headers; exec ./job'
+	await 90 has_done 14
+	jq -s -e 'map(."x-delivery-count" // 0) | length > 0 and max <= 1' headers
+}
+
+# bats test_tags=slow
+@test "a worker that starts during an outage pauses at the first job that is handed to it" {
+	touch outage
+	worker --setup -q "$queue"
+	breaks_alone ./job
+	await_log '^worker: a job from a paused worker failed here too: pausing, ' healthy.err
+	await 60 eval '[ "$(grep -c "holding it" healthy.err)" -ge 3 ]'
+	run ! grep -e 'trying again' -e '\.retry\.' <(sed '1,/failed here too/d' healthy.err)
+	rm outage
+	await 120 has_done 14
+}
+
 @test "--until-done does not pause, so each job has exactly its attempts" {
 	worker --setup -q "$queue" --attempts 3 --delays 100ms
 	seq -f bad%g 12 | work-publish -q "$queue" -l

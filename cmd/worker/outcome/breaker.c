@@ -41,6 +41,7 @@ breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
 {
 	bool first_attempt = t->attempt + t->later <= 1;
 	bool is_new = first_attempt && (t->failed_at == 0 || t->copies->state == COPIES_ON);
+	bool by_offer = t->peer_paused_at != 0 && (b->succeeded_at == 0 || b->succeeded_at < t->peer_paused_at);
 
 	if (t->failure.reason != NULL || t->state == TASK_JOINED)
 		return BREAKER_UNCHANGED;
@@ -49,12 +50,12 @@ breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
 		    BREAKER_UNCHANGED;
 	if (b->open && !later && now >= b->until)
 		pause_for(b, 2 * b->pause_ms, now);
-	if (b->open || !b->pauses || later || !is_new || count_message(b, t->message) < BREAKER_LIMIT)
+	if (b->open || !b->pauses || later || (!by_offer && (!is_new || count_message(b, t->message) < BREAKER_LIMIT)))
 		return BREAKER_UNCHANGED;
 	b->open = true;
 	b->changed_at = b->review_at = now;
 	pause_for(b, FIRST_PAUSE_MS, now);
-	return BREAKER_OPENED;
+	return by_offer ? BREAKER_OPENED_BY_OFFER : BREAKER_OPENED;
 }
 
 bool
@@ -63,6 +64,7 @@ breaker_excuses(const struct breaker *b, struct task *t, bool later)
 	bool excused = b->open && t->failure.reason == NULL && !later;
 
 	t->owes_attempt = excused && t->failed_at != 0;
+	t->peer_paused_at = 0;
 	return excused;
 }
 
@@ -70,6 +72,7 @@ bool
 breaker_succeeded(struct breaker *b, int64_t now)
 {
 	b->count = 0;
+	b->succeeded_at = now;
 	if (!b->open)
 		return false;
 	b->open = false;

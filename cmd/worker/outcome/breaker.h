@@ -14,7 +14,8 @@
  * The worker may be the only one that is broken, so it offers each failed message to an idle peer.  If the peer is
  * slow, the offered messages look like a backlog.  One that comes back therefore counts as untried: the worker fetches
  * no other until it has run it, and then offers it again.  The peers may be paused as well, so BREAKER_HOLD_MS after
- * its first offer a message is held like any other.
+ * its first offer a message is held like any other.  A peer that is not paused would use up the attempts of all that it
+ * is offered.  So its breaker opens at once if an offered job fails, unless it had a success while the other was open.
  *
  * This module does no I/O and reads no clock.  worker/dispatch.c and failure.c carry out its decisions.
  */
@@ -33,11 +34,12 @@ struct breaker {
 	unsigned	 count;
 	bool		 open;
 	int64_t		 changed_at;	/* when it last opened or closed */
+	int64_t		 succeeded_at;	/* 0: no job has */
 	int64_t		 pause_ms, until;	/* no job starts before `until' */
 	int64_t		 review_at;	/* of the waiting tasks; 0: none is needed */
 };
 
-enum breaker_event { BREAKER_UNCHANGED, BREAKER_OPENED, BREAKER_HALTED };
+enum breaker_event { BREAKER_UNCHANGED, BREAKER_OPENED, BREAKER_OPENED_BY_OFFER, BREAKER_HALTED };
 
 enum breaker_release {
 	BREAKER_KEEP,

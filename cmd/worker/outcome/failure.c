@@ -79,6 +79,8 @@ start_transfer(struct outcomes *o, struct task *t, const char *warning, int64_t 
 	if (t->errors != NULL && t->failure.said == NULL)
 		t->failure.said = tail_text(&t->errors->tail);
 	t->failure.delay = delay;
+	t->failure.paused = t->offered_at != 0 && delay == POLICY_NO_DELAY && o->breaker.open ?
+	    time(NULL) - (rmq_now() - o->breaker.changed_at) / 1000 : 0;
 	schedule_move(o->schedule, t, TASK_COPYING);
 	t->until = 0;
 }
@@ -227,6 +229,9 @@ consult_breaker(struct outcomes *o, struct task *t)
 		tool_warn("%d different messages failed in a row: pausing, then running one job at a time until one "
 		    "succeeds; %sstatus 65, or --exit-map 1=dead, sets a hopeless message aside at once", BREAKER_LIMIT,
 		    t->copies->state == COPIES_ON ? "" : "with retry queues, ");
+	} else if (event == BREAKER_OPENED_BY_OFFER) {
+		tool_warn("a job from a paused worker failed here too: pausing, then running one job at a time until "
+		    "one succeeds");
 	} else if (event == BREAKER_HALTED) {
 		tool_warn("%" PRId64 " different messages failed in a row: stopping (--halt-after)",
 		    policy_options.halt_after);

@@ -260,7 +260,8 @@ copies_warn_off(struct copies *c)
 }
 
 /* Of the attempt before. */
-static const char *const outdated[] = { "x-last-exit", "x-last-signal", "x-last-error", "x-dead-reason" };
+static const char *const outdated[] = { "x-last-exit", "x-last-signal", "x-last-error", "x-dead-reason",
+    "x-paused-at" };
 
 struct copy {
 	struct rmq_table	*headers;
@@ -318,6 +319,8 @@ set_headers(struct copy *c, const struct task *t, bool failed_before)
 		set_number(c, "x-first-failed-at", RMQ_TIMESTAMP, t->failure.first);
 	if (t->failure.last != 0)
 		set_number(c, "x-last-failed-at", RMQ_TIMESTAMP, t->failure.last);
+	if (t->failure.paused != 0)
+		set_number(c, "x-paused-at", RMQ_TIMESTAMP, t->failure.paused);
 	set_end(c, t->result, &t->failure);
 }
 

@@ -486,6 +486,20 @@ offers_that_no_peer_takes_cost_no_attempts_and_save_no_bad_message(void **state)
 }
 
 static void
+an_offered_job_opens_it_unless_a_job_has_succeeded_since_the_peer_paused(void **state)
+{
+	static struct breaker b = { .pauses = true };
+	struct task t = { .copies = &sim.copies, .attempt = 2, .message = 1, .peer_paused_at = 2 * START };
+
+	(void)state;
+	policy_options = defaults;
+	breaker_succeeded(&b, START);
+	assert_int_equal(breaker_failed(&b, &t, false, 3 * START), BREAKER_OPENED_BY_OFFER);
+	assert_true(breaker_succeeded(&b, 4 * START));
+	assert_int_equal(breaker_failed(&b, &t, false, 5 * START), BREAKER_UNCHANGED);
+}
+
+static void
 without_pauses_attempts_are_exact(void **state)
 {
 	(void)state;
@@ -528,6 +542,7 @@ main(void)
 		cmocka_unit_test(a_slow_peer_gets_the_jobs_of_a_broken_worker),
 		cmocka_unit_test(a_peer_whose_jobs_outlast_the_offers_gets_them_in_the_end),
 		cmocka_unit_test(offers_that_no_peer_takes_cost_no_attempts_and_save_no_bad_message),
+		cmocka_unit_test(an_offered_job_opens_it_unless_a_job_has_succeeded_since_the_peer_paused),
 		cmocka_unit_test(without_pauses_attempts_are_exact),
 		cmocka_unit_test(halt_after_counts_redeliveries_but_no_message_twice),
 	};
