@@ -14,8 +14,10 @@
  * The worker may be the only one that is broken, so it offers each failed message to an idle peer.  If the peer is
  * slow, the offered messages look like a backlog.  One that comes back therefore counts as untried: the worker fetches
  * no other until it has run it, and then offers it again.  The peers may be paused as well, so BREAKER_HOLD_MS after
- * its first offer a message is held like any other.  A peer that is not paused would use up the attempts of all that it
- * is offered.  So its breaker opens at once if an offered job fails, unless it had a success while the other was open.
+ * its first offer a message is held like any other.
+ *
+ * In an outage, a peer that is not yet paused would use up the attempts of every message that it is offered.  So its
+ * breaker opens at the first such failure, unless it has had a success since the offering worker paused.
  *
  * This module does no I/O and reads no clock.  worker/dispatch.c and failure.c carry out its decisions.
  */
