@@ -489,14 +489,14 @@ static void
 an_offered_job_opens_it_unless_a_job_has_succeeded_since_the_peer_paused(void **state)
 {
 	static struct breaker b = { .pauses = true };
-	struct task t = { .copies = &sim.copies, .attempt = 2, .message = 1, .peer_paused_at = 2 * START };
+	struct task t = { .copies = &sim.copies, .attempt = 2, .message = 1, .peer_paused_at = 2 * SECOND };
 
 	(void)state;
 	policy_options = defaults;
-	breaker_succeeded(&b, START);
-	assert_int_equal(breaker_failed(&b, &t, false, 3 * START), BREAKER_OPENED_BY_OFFER);
-	assert_true(breaker_succeeded(&b, 4 * START));
-	assert_int_equal(breaker_failed(&b, &t, false, 5 * START), BREAKER_UNCHANGED);
+	breaker_succeeded(&b, SECOND);
+	assert_int_equal(breaker_failed(&b, &t, false, 3 * SECOND), BREAKER_OPENED_BY_OFFER);
+	assert_true(breaker_succeeded(&b, 4 * SECOND));
+	assert_int_equal(breaker_failed(&b, &t, false, 5 * SECOND), BREAKER_UNCHANGED);
 }
 
 static void
