@@ -40,7 +40,7 @@ enum breaker_event
 breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
 {
 	bool first_attempt = t->attempt + t->later <= 1;
-	bool is_new = first_attempt && (t->failed_at == 0 || t->copies->state == COPIES_ON);
+	bool is_new = t->peer_paused_at != 0 || (first_attempt && (t->failed_at == 0 || t->copies->state == COPIES_ON));
 	bool by_offer = t->peer_paused_at != 0 && (b->succeeded_at == 0 || b->succeeded_at < t->peer_paused_at);
 
 	if (t->failure.reason != NULL || t->state == TASK_JOINED)

@@ -17,7 +17,8 @@
  * its first offer a message is held like any other.
  *
  * In an outage, a peer that is not yet paused would use up the attempts of every message that it is offered.  So its
- * breaker opens at the first such failure, unless it has had a success since the offering worker paused.
+ * breaker opens at the first such failure, unless it has had a success since the offering worker paused.  Even
+ * then, an offered message counts towards the ten.
  *
  * This module does no I/O and reads no clock.  worker/dispatch.c and failure.c carry out its decisions.
  */

@@ -496,7 +496,9 @@ an_offered_job_opens_it_unless_a_job_has_succeeded_since_the_peer_paused(void **
 	breaker_succeeded(&b, SECOND);
 	assert_int_equal(breaker_failed(&b, &t, false, 3 * SECOND), BREAKER_OPENED_BY_OFFER);
 	assert_true(breaker_succeeded(&b, 4 * SECOND));
-	assert_int_equal(breaker_failed(&b, &t, false, 5 * SECOND), BREAKER_UNCHANGED);
+	for (; t.message < BREAKER_LIMIT; t.message++)
+		assert_int_equal(breaker_failed(&b, &t, false, 5 * SECOND), BREAKER_UNCHANGED);
+	assert_int_equal(breaker_failed(&b, &t, false, 5 * SECOND), BREAKER_OPENED);
 }
 
 static void
