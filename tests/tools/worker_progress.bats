@@ -12,7 +12,7 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	queue=progress_$BATS_TEST_NUMBER
 	needs='with retry queues, '
-	other_queues=()
+	alarm=
 	touch log started
 	install /dev/stdin job <<-'EOF'
 		#!/bin/sh
@@ -23,7 +23,10 @@ setup() {
 	EOF
 }
 
-teardown() { end_spawned; }
+teardown() {
+	end_spawned
+	[ -z "$alarm" ] || "$broker" ctl set_vm_memory_high_watermark 0.6
+}
 
 has_done() { [ "$(sort -u log | wc -l)" -eq "$1" ]; } # N
 has_tried() { [ "$(grep -c "$2" tried)" -ge "$1" ]; } # N PATTERN
@@ -106,11 +109,17 @@ survives_outage() { # WORKER-OPTION...
 	done
 }
 
-breaks_alone() { # PEER-COMMAND...
+has_held() { [ "$(grep -c 'holding it' "$2")" -ge "$1" ]; } # N FILE
+
+start_broken() { # WORKER-OPTION...
 	seq -f old%g 14 | work-publish -q "$queue" -l
-	spawn broken worker "${other_queues[@]}" -q "$queue" false
+	spawn broken worker "$@" -q "$queue" sh -c '[ -e repaired ] && exec ./job'
 	await_log 'failed in a row' broken.err
-	await 30 eval '[ "$(grep -c "holding it" broken.err)" -ge 3 ]'
+	await 30 has_held 3 broken.err
+}
+
+breaks_alone() { # PEER-COMMAND...
+	start_broken
 	spawn healthy worker -q "$queue" "$@"
 }
 
@@ -148,9 +157,9 @@ leaves_jobs_to_peer() {
 
 # bats test_tags=slow
 @test "nor does it if it has a backlog in another queue" {
-	other_queues=(-q "$queue.own")
 	seq -f own%g 100 | work-publish -q "$queue.own" -l
-	breaks_alone sh -c 'sleep 1; exec ./job'
+	start_broken -q "$queue.own"
+	spawn healthy worker -q "$queue" sh -c 'sleep 1; exec ./job'
 	await 90 has_done 14
 }
 
@@ -177,10 +186,37 @@ leaves_jobs_to_peer() {
 	worker --setup -q "$queue"
 	breaks_alone ./job
 	await_log '^worker: a job from a paused worker failed here too: pausing, ' healthy.err
-	await 60 eval '[ "$(grep -c "holding it" healthy.err)" -ge 3 ]'
+	await 60 has_held 3 healthy.err
 	run ! grep -e 'trying again' -e '\.retry\.' <(sed '1,/failed here too/d' healthy.err)
 	rm outage
 	await 120 has_done 14
+}
+
+# bats test_tags=slow
+@test "a worker that may not publish hands each job over once" {
+	need_control ctl
+	queue declare --queue-type quorum "$queue"
+	add_guest "$queue" '' '' '.*'
+	start_broken -u "$guest_url"
+	spawn healthy worker -q "$queue" ./job
+	await 60 eval '[ "$(wc -l <log)" -ge 8 ]'
+	delete_guest "$queue"
+}
+
+# bats test_tags=harm
+@test "an alarm blocks one handover, and the other jobs run after the outage" {
+	need_control ctl
+	worker --setup -q "$queue"
+	start_broken
+	alarm=1
+	"$broker" ctl set_vm_memory_high_watermark 0.00001
+	spawn healthy worker -q "$queue" ./job
+	await_log 'has blocked publishing' broken.err
+	await 60 has_held $(($(grep -c 'holding it' broken.err) + 2)) broken.err
+	touch repaired
+	await 60 has_done 13
+	"$broker" ctl set_vm_memory_high_watermark 0.6
+	await 60 has_done 14
 }
 
 @test "--until-done does not pause, so each job has exactly its attempts" {

@@ -301,11 +301,22 @@ failure_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 		t->message = message;	/* so that it is not requeued as a surplus, only to be fetched again */
 }
 
+/*
+ * A copy can wait for hours during an alarm, and the worker needs its other tasks to notice the end of the outage.
+ * A counted message that cannot be copied is offered only once, because each requeue wears it.
+ */
+static bool
+may_offer(const struct outcomes *o, const struct task *t)
+{
+	if (schedule_count(o->schedule, TASK_COPYING) > 0 || !unsettled_idle(o->unsettled))
+		return false;
+	return !t->counted || !unsettled_errors(o->unsettled).cannot_replace || (t->offered_at == 0 && !t->worn);
+}
+
 bool
 failure_release(struct outcomes *o, struct task *t, bool peer_idle, int64_t now)
 {
-	bool may_offer = peer_idle && !(t->counted && unsettled_errors(o->unsettled).cannot_replace);
-	enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), may_offer, now);
+	enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), peer_idle && may_offer(o, t), now);
 	bool offered = how != BREAKER_KEEP && t->offered_at != 0;
 	const char *why = offered ? "leaving it to another worker" :
 	    o->breaker.open ? "held for five minutes while every job failed" : no_slot;
