@@ -316,7 +316,8 @@ may_offer(const struct outcomes *o, const struct task *t)
 bool
 failure_release(struct outcomes *o, struct task *t, bool peer_idle, int64_t now)
 {
-	enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), peer_idle && may_offer(o, t), now);
+	enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), peer_idle && may_offer(o, t),
+	    now);
 	bool offered = how != BREAKER_KEEP && t->offered_at != 0;
 	const char *why = offered ? "leaving it to another worker" :
 	    o->breaker.open ? "held for five minutes while every job failed" : no_slot;
