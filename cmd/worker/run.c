@@ -78,7 +78,7 @@ name_task(struct task *t, struct rmq_bytes name)
 static void
 look_at(struct task *t, const struct rmq_delivery *d, const struct rmq_properties *p)
 {
-	int64_t paused = headers_number(p->headers, "x-paused-at", UINT32_MAX);
+	int64_t paused = t->copies->state == COPIES_ON ? headers_number(p->headers, "x-paused-at", UINT32_MAX) : -1;
 
 	if (paused > 0)	/* rounded up, as the header has whole seconds */
 		t->peer_paused_at = rmq_now() + (paused + 1 - time(NULL)) * 1000;

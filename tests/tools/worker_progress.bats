@@ -54,6 +54,13 @@ redeliveries_do_not_pause() { # PUBLISH-COMMAND...
 	run ! grep -e --setup w.err
 }
 
+@test "a publisher's own x-paused-at does not pause a worker without retry queues" {
+	work-publish -q "$queue" -H "x-paused-at=$(date +%s)" bad
+	spawn w worker -q "$queue" ./job
+	await_log 'it goes back to its queue in 1 s' w.err
+	run ! grep pausing w.err
+}
+
 survives_outage() { # WORKER-OPTION...
 	touch outage
 	{ echo bad && seq 12; } | while read -r body; do work-publish -q "$queue" -H "key=$body" "$body"; done
