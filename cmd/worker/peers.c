@@ -77,6 +77,6 @@ peers_idle(const struct worker *w, unsigned queue)
 {
 	enum rmq_queue_type type = rmq_queue_type(w->mq, queue);
 
-	return (type == RMQ_QUEUE_CLASSIC || type == RMQ_QUEUE_QUORUM) && !peers_allow_fetch(w, queue) &&
+	return (type == RMQ_QUEUE_CLASSIC || type == RMQ_QUEUE_QUORUM) && !w->queues[queue].peers.backlog &&
 	    peers_seen(w, queue) == PEERS_SOME;
 }

@@ -143,7 +143,7 @@ outcome_sync_once(struct outcomes *o)
 /*
  * Workers that stop or pause in turn pass on what they prefetched of their own accord, which must not use up a limit
  * either.  unsettled_requeue() is enough for a worn message, and under a stated limit above 1.  The breaker's offers
- * must not wear a message at all, but with native retries a copy would reset its attempts.
+ * replace every counted message, but with native retries a copy would reset its attempts.
  */
 static bool
 needs_replacing(const struct outcomes *o, const struct task *t, enum admission_requeue level)
@@ -153,7 +153,7 @@ needs_replacing(const struct outcomes *o, const struct task *t, enum admission_r
 	if (!t->counted || unsettled_errors(o->unsettled).cannot_replace)
 		return false;
 	if (!task_is_untried(t))
-		return t->offered_at != 0 && level < REQUEUE_WAITING && !policy_native();
+		return t->offered_at != 0 && t->fate == FATE_REQUEUE && level < REQUEUE_WAITING && !policy_native();
 	return level == REQUEUE_COUNTED || (!is_safe && rmq_window(o->mq, t->delivery.consumer).replaceable);
 }
 
