@@ -220,7 +220,7 @@ open_outcomes(struct worker *w)
 	o->shutdown = &w->shutdown;
 	o->empty = &w->empty;
 	o->runner = w->runner;
-	o->breaker.pauses = w->counters.max_taken < 0 && w->finish.mode != FINISH_WHEN_DONE;
+	o->breaker.enabled = w->counters.max_taken < 0 && w->finish.mode != FINISH_WHEN_DONE;
 	o->unanswered.handlers = w->resident ? w->jobs : 0;
 	o->finished.places = in_flight > MIN_FINISHED ? in_flight : MIN_FINISHED;
 	o->replies = outbox_new(w->config, "replies");

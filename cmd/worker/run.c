@@ -78,10 +78,10 @@ name_task(struct task *t, struct rmq_bytes name)
 static void
 look_at(struct task *t, const struct rmq_delivery *d, const struct rmq_properties *p)
 {
-	int64_t paused = t->copies->state == COPIES_ON ? headers_number(p->headers, "x-paused-at", UINT32_MAX) : -1;
+	int64_t opened = t->copies->state == COPIES_ON ? headers_number(p->headers, "x-paused-at", UINT32_MAX) : -1;
 
-	if (paused > 0)	/* rounded up, as the header has whole seconds */
-		t->peer_paused_at = rmq_now() + (paused + 1 - time(NULL)) * 1000;
+	if (opened > 0)	/* rounded up, as the header has whole seconds */
+		t->peer_opened_at = rmq_now() + (opened + 1 - time(NULL)) * 1000;
 	t->message = policy_name(d, p) + d->consumer;
 	name_task(t, p->message_id.len > 0 ? p->message_id : d->routing_key);
 	if (p->message_id.len > 0)

@@ -83,20 +83,20 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 	}
 	f->peers = peers_seen(w, 0);
 	f->backlog = w->queues->peers.backlog;
-	f->reorders = f->untried > 0 && !f->classic && (wear_limit() < 0 || !version_reaches(w->mq, 4, 0));
+	f->reorders = f->unstarted > 0 && !f->classic && (wear_limit() < 0 || !version_reaches(w->mq, 4, 0));
 }
 
 static void
-count_untried(const struct worker *w, struct admission_facts *f)
+count_unstarted(const struct worker *w, struct admission_facts *f)
 {
 	bool can_copy = !unsettled_errors(w->unsettled).cannot_replace;
 	const struct task *t;
 
 	f->counted_since = f->now;
 	SCHEDULE_FOREACH_IN(t, &w->schedule, TASK_WAITING)
-		if (task_is_untried(t) && !t->counted) {
-			f->untried++;
-		} else if (task_is_untried(t) && can_copy) {
+		if (task_is_unstarted(t) && !t->counted) {
+			f->unstarted++;
+		} else if (task_is_unstarted(t) && can_copy) {
 			f->counted++;
 			f->counted_since = loop_earlier(f->counted_since, t->since);
 		}
@@ -115,7 +115,7 @@ gather_facts(struct worker *w, int64_t now)
 	    .consuming = rmq_consuming(w->mq), .needs_untried = breaker_needs_untried(&w->outcomes.breaker, s) };
 
 	if (f.busy_slots > 0 && admission_long_at(&w->admission) != -1)
-		count_untried(w, &f);
+		count_unstarted(w, &f);
 	gather_queue_facts(w, &f);
 	return f;
 }

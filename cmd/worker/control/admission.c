@@ -91,14 +91,14 @@ is_full(const struct admission *a, const struct admission_facts *f)
 	return f->busy_slots >= a->config.slots;
 }
 
-/* True if every slot has a long job, and the worker has untried messages or could get some. */
+/* True if every slot has a long job, and the worker has unstarted messages or could get some. */
 static bool
 is_oversupplied(const struct admission *a, const struct admission_facts *f)
 {
 	bool shares_queue = a->automatic && !a->paused && a->config.queues == 1 && f->replaceable;
 	bool stalled = is_full(a, f) && (f->now >= long_at(a) || a->state == ADMISSION_YIELDING);
 
-	return shares_queue && stalled && (f->untried + f->counted > 0 || !f->saturated);
+	return shares_queue && stalled && (f->unstarted + f->counted > 0 || !f->saturated);
 }
 
 /* The peers to which a subscribed worker would yield. */
@@ -173,7 +173,7 @@ adjust_prefetch(struct admission *a, const struct admission_facts *f)
 static int64_t
 watch_jobs(struct admission *a, const struct admission_facts *f)
 {
-	bool took_ahead = a->lookahead.estimate > 0 || a->prefetch > a->config.load || is_surplus(a, f->untried);
+	bool took_ahead = a->lookahead.estimate > 0 || a->prefetch > a->config.load || is_surplus(a, f->unstarted);
 
 	if (f->now < long_at(a))
 		return long_at(a);
@@ -184,18 +184,18 @@ watch_jobs(struct admission *a, const struct admission_facts *f)
 }
 
 /*
- * How long untried messages stay before they are requeued; -1: for good.  Deliveries in flight come from behind them in
- * the queue, and are awaited to keep the order.  A quorum queue loses the order if a message is requeued twice, so a
+ * How long unstarted messages stay before they are requeued; -1: for good.  Deliveries in flight come from behind them
+ * in the queue, and are awaited to keep the order.  A quorum queue loses the order if a message is requeued twice, so a
  * surplus also waits until it is clear whether the worker will yield.
  */
 static int64_t
-untried_delay(const struct admission *a, const struct admission_facts *f)
+unstarted_delay(const struct admission *a, const struct admission_facts *f)
 {
-	bool surplus = a->lookahead.slowed && is_surplus(a, f->untried);
+	bool surplus = a->lookahead.slowed && is_surplus(a, f->unstarted);
 	bool unfair = is_oversupplied(a, f) && f->now >= long_at(a);
 	bool may_yet_yield = unfair && !f->classic && waiting_peers(a, f) != PEERS_NONE;
 
-	if (f->untried == 0 || !(surplus || unfair))
+	if (f->unstarted == 0 || !(surplus || unfair))
 		return -1;
 	if (a->state != ADMISSION_OPEN)
 		return f->consuming ? -1 : f->reorders ? KEEP_MS : 0;
@@ -250,7 +250,7 @@ select_requeue(struct admission *a, const struct admission_facts *f, int64_t *de
 	if (copy_at != -1 && copy_at <= f->now)
 		return REQUEUE_COUNTED;
 	*deadline = loop_earlier(*deadline, copy_at);
-	return requeue_is_due(a, untried_delay(a, f), f->now, deadline) ? REQUEUE_UNTRIED : REQUEUE_MARKED;
+	return requeue_is_due(a, unstarted_delay(a, f), f->now, deadline) ? REQUEUE_UNSTARTED : REQUEUE_MARKED;
 }
 
 /* The probes leave an error in the broker's log, so each waits until a decision depends on it. */

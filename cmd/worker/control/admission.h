@@ -6,7 +6,7 @@
  *
  * Fair dispatch.  A prefetch changes only with a new subscription, against which running jobs do not count.  A worker
  * can therefore have a long job in every slot and still get messages.  If its queue has other consumers, it then
- * yields: it cancels its consumer and requeues the untried messages.  A queue's only consumer stays, because a queue
+ * yields: it cancels its consumer and requeues the unstarted messages.  A queue's only consumer stays, because a queue
  * without one can expire, and looks unserved to monitoring and to RPC clients.  A worker with several queues does not
  * yield, because the queue that delivers first after each new subscription would starve the others.  One with
  * several slots does not yield during a backlog: no peer is idle, and it would subscribe again for every job.
@@ -15,9 +15,9 @@
  * that limit may be 1, a counted message is never requeued for fairness.  One that waits too long is replaced with a
  * copy: soon if an idle peer can take it, and otherwise only in time for the broker's consumer timeout.
  *
- * Untried messages also stay behind long jobs if the prefetch is fixed or has never changed, if a resident handler has
- * read them, and for a while if a requeue may change their order.  A worker that does not yield keeps one for each slot
- * and queue.
+ * Unstarted messages also stay behind long jobs if the prefetch is fixed or has never changed, if a resident handler
+ * has read them, and for a while if a requeue may change their order.  A worker that does not yield keeps one for each
+ * slot and queue.
  *
  * Where a cancel might delete the queue, a paused or yielding worker stays subscribed and requeues periodically.
  * With --order-by, it stays subscribed and keeps its messages until the handover at the end.
@@ -39,7 +39,7 @@ enum admission_state {
 enum admission_requeue {
 	REQUEUE_NOTHING,
 	REQUEUE_MARKED,		/* the tasks in TASK_REQUEUING */
-	REQUEUE_UNTRIED,	/* except counted ones */
+	REQUEUE_UNSTARTED,	/* except counted ones */
 	REQUEUE_COUNTED,
 	REQUEUE_WAITING,
 	REQUEUE_HANDOVER	/* through worker/retry/handover.h */
@@ -64,8 +64,8 @@ struct admission_facts {
 	size_t		 in_progress;	/* tasks that neither wait for a slot nor are to be requeued */
 	bool		 all_acked;	/* no task or handed-over message is left, although acks may be unsent */
 
-	/* Of untried tasks; needed only while admission_long_at() is not -1. */
-	size_t		 untried;	/* without the counted ones */
+	/* Of unstarted tasks; needed only while admission_long_at() is not -1. */
+	size_t		 unstarted;	/* without the counted ones */
 	size_t		 counted;	/* 0 if they cannot be copied */
 	int64_t		 counted_since;	/* when the oldest of them arrived */
 

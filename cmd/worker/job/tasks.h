@@ -64,7 +64,7 @@ struct failure {
 	int64_t	 delay;			/* where the copy goes: to this delay's queue, or POLICY_DEAD */
 	const char *reason;		/* for the dead */
 	int64_t	 first, last;		/* seconds since 1970 */
-	int64_t	 paused;		/* likewise, for an offer to a peer: when the breaker opened; 0: it is none */
+	int64_t	 opened;		/* likewise, for an offer to a peer: when the breaker opened; 0: it is none */
 	char	*said;			/* the end of its standard error; NULL: nothing */
 };
 
@@ -113,7 +113,7 @@ struct task {
 	int64_t			 failed_at;	/* when its message last failed; 0: never, as far as is known */
 	int64_t			 held_since;	/* for outcome/breaker.h */
 	int64_t			 offered_at;	/* likewise; when a peer was first offered it; 0: never */
-	int64_t			 peer_paused_at;	/* likewise; of the worker that offered it; 0: none did */
+	int64_t			 peer_opened_at;	/* likewise; of the worker that offered it; 0: none did */
 	bool			 owes_attempt;	/* likewise */
 	int64_t			 no_queue_since;	/* its copy comes back; 0: it does not */
 	struct command_pipe		*errors;	/* the command's standard error, or NULL: it is ours */
@@ -143,7 +143,7 @@ void		 task_free(struct task *t);
 int64_t		 task_output_size(const struct task *);
 
 static inline bool
-task_is_untried(const struct task *t)
+task_is_unstarted(const struct task *t)
 {
 	return t->message == 0;
 }

@@ -3,13 +3,13 @@
 #include "worker/outcome/breaker.h"
 #include "worker/retry/copies.h"
 
-enum { FIRST_PAUSE_MS = 1000, LONGEST_PAUSE_MS = 8000, REVIEW_MS = 1000 };
+enum { FIRST_COOLDOWN_MS = 1000, MAX_COOLDOWN_MS = 8000, REVIEW_MS = 1000 };
 
 static void
-pause_for(struct breaker *b, int64_t pause_ms, int64_t now)
+cool_down(struct breaker *b, int64_t cooldown_ms, int64_t now)
 {
-	b->pause_ms = pause_ms < LONGEST_PAUSE_MS ? pause_ms : LONGEST_PAUSE_MS;
-	b->until = now + b->pause_ms;
+	b->cooldown_ms = cooldown_ms < MAX_COOLDOWN_MS ? cooldown_ms : MAX_COOLDOWN_MS;
+	b->until = now + b->cooldown_ms;
 }
 
 /* Returns the number of different messages that have failed in a row. */
@@ -40,8 +40,8 @@ enum breaker_event
 breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
 {
 	bool first_attempt = t->attempt + t->later <= 1;
-	bool is_new = t->peer_paused_at != 0 || (first_attempt && (t->failed_at == 0 || t->copies->state == COPIES_ON));
-	bool by_offer = t->peer_paused_at != 0 && (b->succeeded_at == 0 || b->succeeded_at < t->peer_paused_at);
+	bool is_new = t->peer_opened_at != 0 || (first_attempt && (t->failed_at == 0 || t->copies->state == COPIES_ON));
+	bool by_offer = t->peer_opened_at != 0 && (b->succeeded_at == 0 || b->succeeded_at < t->peer_opened_at);
 
 	if (t->failure.reason != NULL || t->state == TASK_JOINED)
 		return BREAKER_UNCHANGED;
@@ -49,12 +49,12 @@ breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
 		return first_attempt && count_message(b, t->message) >= policy_options.halt_after ? BREAKER_HALTED :
 		    BREAKER_UNCHANGED;
 	if (b->open && !later && now >= b->until)
-		pause_for(b, 2 * b->pause_ms, now);
-	if (b->open || !b->pauses || later || (!by_offer && (!is_new || count_message(b, t->message) < BREAKER_LIMIT)))
+		cool_down(b, 2 * b->cooldown_ms, now);
+	if (b->open || !b->enabled || later || (!by_offer && (!is_new || count_message(b, t->message) < BREAKER_LIMIT)))
 		return BREAKER_UNCHANGED;
 	b->open = true;
 	b->changed_at = b->review_at = now;
-	pause_for(b, FIRST_PAUSE_MS, now);
+	cool_down(b, FIRST_COOLDOWN_MS, now);
 	return by_offer ? BREAKER_OPENED_BY_OFFER : BREAKER_OPENED;
 }
 
@@ -64,7 +64,7 @@ breaker_excuses(const struct breaker *b, struct task *t, bool later)
 	bool excused = b->open && t->failure.reason == NULL && !later;
 
 	t->owes_attempt = excused && t->failed_at != 0;
-	t->peer_paused_at = 0;
+	t->peer_opened_at = 0;
 	return excused;
 }
 
@@ -77,7 +77,7 @@ breaker_succeeded(struct breaker *b, int64_t now)
 		return false;
 	b->open = false;
 	b->changed_at = now;
-	b->review_at = now + LONGEST_PAUSE_MS;
+	b->review_at = now + MAX_COOLDOWN_MS;
 	return true;
 }
 

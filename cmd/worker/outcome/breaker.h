@@ -3,7 +3,7 @@
  * breaker - tells an outage from bad messages, and decides what the worker does until a job succeeds again
  *
  * It opens when ten different messages fail for the first time without a success between them.  The worker then runs
- * one job after each pause: that of an untried message if there is one, and else that of the message whose last failure
+ * one job per cooldown: that of an untried message if there is one, and else that of the message whose last failure
  * is oldest.  So no bad message can keep it open.
  *
  * While it is open, a failed message stays in the worker without using an attempt.  A requeue would put it ahead of the
@@ -13,11 +13,11 @@
  *
  * The worker may be the only one that is broken, so it offers each failed message to an idle peer.  If the peer is
  * slow, the offered messages look like a backlog.  One that comes back therefore counts as untried: the worker fetches
- * no other until it has run it, and then offers it again.  The peers may be paused as well, so BREAKER_HOLD_MS after
+ * no other until it has run it, and then offers it again.  Their breakers may be open too, so BREAKER_HOLD_MS after
  * its first offer a message is held like any other.
  *
- * In an outage, a peer that is not yet paused would use up the attempts of every message that it is offered.  So its
- * breaker opens at the first such failure, unless it has had a success since the offering worker paused.  Even
+ * In an outage, a peer with a closed breaker would use up the attempts of every message that it is offered.  So its
+ * breaker opens at the first such failure, unless it has had a success since the offering one opened.  Even
  * then, an offered message counts towards the ten.
  *
  * This module does no I/O and reads no clock.  worker/dispatch.c and failure.c carry out its decisions.
@@ -30,15 +30,15 @@
 
 enum { BREAKER_LIMIT = 10, BREAKER_HOLD_MS = 5 * 60 * 1000 };
 
-/* Read-only outside breaker.c, once `pauses' is set. */
+/* Read-only outside breaker.c, once `enabled' is set. */
 struct breaker {
-	bool		 pauses;	/* false: it never opens, and only --halt-after applies */
+	bool		 enabled;	/* false: it never opens, and only --halt-after applies */
 	uint64_t	 names[POLICY_HALT_MAX];	/* of the messages that have failed since the last success */
 	unsigned	 count;
 	bool		 open;
 	int64_t		 changed_at;	/* when it last opened or closed */
 	int64_t		 succeeded_at;	/* 0: no job has */
-	int64_t		 pause_ms, until;	/* no job starts before `until' */
+	int64_t		 cooldown_ms, until;	/* no job starts before `until' */
 	int64_t		 review_at;	/* of the waiting tasks; 0: none is needed */
 };
 

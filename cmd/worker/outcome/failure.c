@@ -79,7 +79,7 @@ start_transfer(struct outcomes *o, struct task *t, const char *warning, int64_t 
 	if (t->errors != NULL && t->failure.said == NULL)
 		t->failure.said = tail_text(&t->errors->tail);
 	t->failure.delay = delay;
-	t->failure.paused = t->offered_at != 0 && delay == POLICY_NO_DELAY && o->breaker.open ?
+	t->failure.opened = t->offered_at != 0 && delay == POLICY_NO_DELAY && o->breaker.open ?
 	    time(NULL) - (rmq_now() - o->breaker.changed_at) / 1000 : 0;
 	schedule_move(o->schedule, t, TASK_COPYING);
 	t->until = 0;

@@ -152,7 +152,7 @@ needs_replacing(const struct outcomes *o, const struct task *t, enum admission_r
 
 	if (!t->counted || unsettled_errors(o->unsettled).cannot_replace)
 		return false;
-	if (!task_is_untried(t))
+	if (!task_is_unstarted(t))
 		return t->offered_at != 0 && t->fate == FATE_REQUEUE && level < REQUEUE_WAITING && !policy_native();
 	return level == REQUEUE_COUNTED || (!is_safe && rmq_window(o->mq, t->delivery.consumer).replaceable);
 }
@@ -172,7 +172,7 @@ send_requeue(struct outcomes *o, struct task *t, enum admission_requeue level)
 		handover_hold(&o->handover, &t->delivery, set_up);
 	else if (needs_replacing(o, t, level))
 		unsettled_replace(o->unsettled, &t->delivery, t->copies->queue);
-	else if (task_is_untried(t) && !t->counted)
+	else if (task_is_unstarted(t) && !t->counted)
 		unsettled_requeue_first(o->unsettled, t->tag);
 	else if (t->fate == FATE_REQUEUE_DELAYED)
 		unsettled_reject(o->unsettled, t->tag);
@@ -185,9 +185,9 @@ send_requeue(struct outcomes *o, struct task *t, enum admission_requeue level)
 static enum admission_requeue
 lowest_level(const struct task *waiting)
 {
-	if (!task_is_untried(waiting))
+	if (!task_is_unstarted(waiting))
 		return REQUEUE_WAITING;
-	return waiting->counted ? REQUEUE_COUNTED : REQUEUE_UNTRIED;
+	return waiting->counted ? REQUEUE_COUNTED : REQUEUE_UNSTARTED;
 }
 
 /* Waiting tasks are requeued in the order of their arrival, together with the marked ones. */

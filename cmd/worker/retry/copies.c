@@ -319,8 +319,8 @@ set_headers(struct copy *c, const struct task *t, bool failed_before)
 		set_number(c, "x-first-failed-at", RMQ_TIMESTAMP, t->failure.first);
 	if (t->failure.last != 0)
 		set_number(c, "x-last-failed-at", RMQ_TIMESTAMP, t->failure.last);
-	if (t->failure.paused != 0)
-		set_number(c, "x-paused-at", RMQ_TIMESTAMP, t->failure.paused);
+	if (t->failure.opened != 0)
+		set_number(c, "x-paused-at", RMQ_TIMESTAMP, t->failure.opened);
 	set_end(c, t->result, &t->failure);
 }
 

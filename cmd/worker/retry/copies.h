@@ -10,7 +10,7 @@
  *
  *	x-attempt			how often its command was run, without:
  *	x-later				how often it was put off
- *	x-paused-at			when the worker paused that offers it to a peer
+ *	x-paused-at			when the breaker opened that offers it to a peer
  *	x-first-failed-at, x-last-failed-at
  *	x-last-exit or x-last-signal	how the command ended
  *	x-last-error			the time limit, if it exceeded that; the end of its standard error

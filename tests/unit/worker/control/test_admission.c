@@ -37,19 +37,19 @@ static const struct row {
 	{ "long job, credit", ADMISSION_YIELDING, REQUEUE_MARKED,
 	    { .busy_slots = 1, .replaceable = true, PLAIN, .peers = PEERS_SOME } },
 	{ "cancel in flight", ADMISSION_YIELDING, REQUEUE_MARKED,
-	    { STALLED, PLAIN, .untried = 1, .peers = PEERS_SOME, .consuming = true } },
-	{ "cancelled", ADMISSION_YIELDING, REQUEUE_UNTRIED, { STALLED, PLAIN, .untried = 1, .peers = PEERS_SOME } },
-	{ "only consumer", ADMISSION_OPEN, REQUEUE_MARKED, { STALLED, PLAIN, .untried = 1, .peers = PEERS_NONE } },
-	{ "only consumer, surplus", ADMISSION_OPEN, REQUEUE_UNTRIED, { STALLED, .untried = 2, .peers = PEERS_NONE } },
-	{ "no count yet", ADMISSION_OPEN, REQUEUE_UNTRIED, { STALLED, .untried = 2 }, 10000 },
-	{ "no count", ADMISSION_OPEN, REQUEUE_UNTRIED, { STALLED, PLAIN, .untried = 1, .peers = PEERS_UNKNOWN }, 500 },
-	{ "auto-delete", ADMISSION_OPEN, REQUEUE_UNTRIED,
-	    { STALLED, .classic = true, .untried = 1, .peers = PEERS_SOME }, 500 },
-	{ "unknown type", ADMISSION_OPEN, REQUEUE_MARKED, { STALLED, .untried = 1, .peers = PEERS_SOME } },
-	{ "quorum, no limit", ADMISSION_YIELDING, REQUEUE_UNTRIED,
-	    { STALLED, .quorum = true, .reorders = true, .untried = 1, .peers = PEERS_UNKNOWN }, 10000 },
+	    { STALLED, PLAIN, .unstarted = 1, .peers = PEERS_SOME, .consuming = true } },
+	{ "cancelled", ADMISSION_YIELDING, REQUEUE_UNSTARTED, { STALLED, PLAIN, .unstarted = 1, .peers = PEERS_SOME } },
+	{ "only consumer", ADMISSION_OPEN, REQUEUE_MARKED, { STALLED, PLAIN, .unstarted = 1, .peers = PEERS_NONE } },
+	{ "only consumer, surplus", ADMISSION_OPEN, REQUEUE_UNSTARTED, { STALLED, .unstarted = 2, .peers = PEERS_NONE } },
+	{ "no count yet", ADMISSION_OPEN, REQUEUE_UNSTARTED, { STALLED, .unstarted = 2 }, 10000 },
+	{ "no count", ADMISSION_OPEN, REQUEUE_UNSTARTED, { STALLED, PLAIN, .unstarted = 1, .peers = PEERS_UNKNOWN }, 500 },
+	{ "auto-delete", ADMISSION_OPEN, REQUEUE_UNSTARTED,
+	    { STALLED, .classic = true, .unstarted = 1, .peers = PEERS_SOME }, 500 },
+	{ "unknown type", ADMISSION_OPEN, REQUEUE_MARKED, { STALLED, .unstarted = 1, .peers = PEERS_SOME } },
+	{ "quorum, no limit", ADMISSION_YIELDING, REQUEUE_UNSTARTED,
+	    { STALLED, .quorum = true, .reorders = true, .unstarted = 1, .peers = PEERS_UNKNOWN }, 10000 },
 	{ "single active consumer", ADMISSION_OPEN, REQUEUE_MARKED,
-	    { .busy_slots = 1, PLAIN, .untried = 1, .peers = PEERS_SOME } },
+	    { .busy_slots = 1, PLAIN, .unstarted = 1, .peers = PEERS_SOME } },
 
 	{ "counted", ADMISSION_YIELDING, REQUEUE_COUNTED, { COUNTED(1), .peers = PEERS_SOME }, 10000 },
 	{ "counted, backlog", ADMISSION_YIELDING, REQUEUE_MARKED,
@@ -133,7 +133,7 @@ static void
 several_slots_yield_only_without_a_backlog(void **state)
 {
 	struct admission_facts f = { .now = START, .busy_slots = 8, .replaceable = true, PLAIN, .peers = PEERS_SOME,
-	    .untried = 7, .prefetch = 8, .backlog = true };
+	    .unstarted = 7, .prefetch = 8, .backlog = true };
 	struct admission a;
 
 	(void)state;
@@ -142,7 +142,7 @@ several_slots_yield_only_without_a_backlog(void **state)
 	assert_true(admission_decide(&a, &f).ask_peers);
 	assert_int_equal(a.state, ADMISSION_OPEN);
 	f.backlog = false;
-	assert_int_equal(admission_decide(&a, &f).requeue, REQUEUE_UNTRIED);
+	assert_int_equal(admission_decide(&a, &f).requeue, REQUEUE_UNSTARTED);
 	f.backlog = true;	/* of what it has requeued */
 	admission_decide(&a, &f);
 	assert_int_equal(a.state, ADMISSION_YIELDING);

@@ -282,7 +282,7 @@ begin(size_t count, size_t bad, bool retry_queues, int64_t outage_ms)
 	for (size_t i = 0; i < count; i++)
 		sim.messages[i] = (struct message){ .bad = i < bad, .position = (int64_t)i - MAX_MESSAGES };
 	policy_options = defaults;
-	sim.breaker = (struct breaker){ .pauses = true };
+	sim.breaker = (struct breaker){ .enabled = true };
 	sim.copies.state = retry_queues ? COPIES_ON : COPIES_OFF;
 	sim.count = count;
 	sim.now = START;
@@ -488,8 +488,8 @@ offers_that_no_peer_takes_cost_no_attempts_and_save_no_bad_message(void **state)
 static void
 an_offered_job_opens_it_unless_a_job_has_succeeded_since_the_peer_paused(void **state)
 {
-	static struct breaker b = { .pauses = true };
-	struct task t = { .copies = &sim.copies, .attempt = 2, .message = 1, .peer_paused_at = 2 * SECOND };
+	static struct breaker b = { .enabled = true };
+	struct task t = { .copies = &sim.copies, .attempt = 2, .message = 1, .peer_opened_at = 2 * SECOND };
 
 	(void)state;
 	policy_options = defaults;
@@ -506,7 +506,7 @@ without_pauses_attempts_are_exact(void **state)
 {
 	(void)state;
 	begin(12, 12, true, 0);
-	sim.breaker.pauses = false;
+	sim.breaker.enabled = false;
 	policy_options.attempts = 3;
 	run_for(10 * SECOND);
 	assert_int_equal(sim.dead, 12);
