@@ -10,7 +10,7 @@
 #include "worker/dispatch.h"
 #include "worker/log.h"
 #include "worker/outcome/attempt.h"
-#include "worker/outcome/failure.h"
+#include "worker/outcome/held.h"
 #include "worker/results.h"
 #include "worker/run.h"
 #include "worker/turns.h"
@@ -60,7 +60,7 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	t->worn = worn;
 	t->counted = counted;
 	t->since = t->held_since = now;
-	failure_recall(&w->outcomes, t, d);
+	held_recall(&w->outcomes, t, d);
 	departures_delivered(&q->copies.departures, t, d);
 	q->ready -= q->ready > 0;
 	if (accepted && turns_taken())
@@ -171,7 +171,7 @@ release_held(struct worker *w, int64_t now)
 	SCHEDULE_FOREACH_IN_SAFE(t, &w->schedule, TASK_WAITING, following) {
 		unsigned queue = (unsigned)(t->queue - w->queues);
 
-		if (failure_release(&w->outcomes, t, peers_idle(w, queue), now))
+		if (held_review(&w->outcomes, t, peers_idle(w, queue), now))
 			peers_forget(w, queue);
 	}
 }
@@ -184,7 +184,7 @@ retries_overdue_at(const struct worker *w)
 
 	if (long_at == -1 || schedule_at_work(&w->schedule) == 0 || shutdown_requested(&w->shutdown))
 		return -1;
-	when = failure_move_at(&w->outcomes, w->admission.config.load);
+	when = held_overdue_at(&w->outcomes, w->admission.config.load);
 	return when == -1 || when > long_at ? when : long_at;
 }
 
@@ -215,7 +215,7 @@ dispatch_run(struct worker *w, int64_t now)
 		start_task(w, t, &t->delivery);
 	overdue_at = counters_all_started(&w->counters) ? now : retries_overdue_at(w);
 	if (overdue_at != -1 && overdue_at <= now && !shutdown_requested(&w->shutdown))
-		failure_move_retries(&w->outcomes);
+		held_evict(&w->outcomes);
 }
 
 int64_t

@@ -52,7 +52,7 @@ blame_oldest(struct worker *w)
 		if (until == 0)
 			until = t->started + (now - t->started) / 10;
 		if (t->started <= until)
-			policy_overdue(&w->outcomes.policy, t->message);
+			policy_note(&w->outcomes.policy, t->message)->overdue++;
 	}
 }
 

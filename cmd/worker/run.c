@@ -3,6 +3,7 @@
  * The start of the command for a message.
  */
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -19,8 +20,6 @@
 #include "worker/results.h"
 #include "worker/run.h"
 #include "worker/turns.h"
-
-enum { MOST_OVERDUE = 2 };
 
 static const char *
 describe(const void *task)
@@ -143,7 +142,7 @@ forget_last_attempt(struct task *t)
 		pipe_release(t->errors);
 	t->errors = NULL;
 	task_release_output(t);
-	t->again = t->put_off = false;
+	t->again = false;
 	t->result = (struct result){ .kind = RESULT_NONE };
 }
 
@@ -183,8 +182,11 @@ run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct 
 
 	*p = (struct rmq_properties){ 0 };
 	if (!rmq_decode_properties(w->mq, d, p, &error)) {
+		char why[sizeof error.text + 32];
+
+		snprintf(why, sizeof why, "cannot read its properties: %s", error.text);
 		t->message = policy_name(d, &(struct rmq_properties){ 0 }) + d->consumer;
-		failure_handle(&w->outcomes, t, "cannot read its properties: %s", error.text);
+		failure_handle(&w->outcomes, t, ACTION_RETRY, why);
 		return false;
 	}
 	if (t->attempt == 0) {
@@ -192,14 +194,7 @@ run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct 
 		if (w->counters.max_taken >= 0 && d->redelivered && w->link.loss != NULL)
 			recount_redelivered(&w->outcomes.recount, t->message);
 	}
-	if (known(w, t, d) || (d->redelivered && failure_delay_early(&w->outcomes, t)))
-		return false;
-	if (policy_times_overdue(&w->outcomes.policy, t->message) >= MOST_OVERDUE && t->copies->state == COPIES_ON) {
-		t->failure.reason = "timeout";
-		failure_handle(&w->outcomes, t, "exceeded the broker's consumer timeout twice");
-		return false;
-	}
-	return true;
+	return !known(w, t, d) && !failure_preempts(&w->outcomes, t, d->redelivered);
 }
 
 struct environ_source

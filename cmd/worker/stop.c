@@ -9,6 +9,7 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 #include "worker/notify.h"
+#include "worker/outcome/held.h"
 #include "worker/results.h"
 #include "worker/stop.h"
 
@@ -99,12 +100,12 @@ enter_stage(struct worker *w, enum shutdown_stage previous, enum shutdown_step s
 	if (stage == STAGE_DRAINING) {
 		if (!w->link.up)
 			snprintf(w->trouble, sizeof w->trouble, "%s", rmq_trouble(w->mq));
-		outcome_abandon(&w->outcomes, false);
+		held_abandon(&w->outcomes, false);
 		unsettled_shutdown(w->unsettled);
 	} else if (stage == STAGE_TERMINATING) {
 		tool_warn("terminating running commands (%s); their messages are requeued", why);
 		runner_cancel(w->runner, SIGTERM, -1);
-		outcome_abandon(&w->outcomes, true);
+		held_abandon(&w->outcomes, true);
 	} else if (stage == STAGE_KILLING) {
 		runner_cancel(w->runner, SIGKILL, -1);
 	} else if (stage == STAGE_RELEASING) {

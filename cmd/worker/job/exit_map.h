@@ -13,6 +13,7 @@
 #include "tool/opt.h"
 #include "worker/job/result.h"
 
+/* Those up to ACTION_LATER follow the retry policy. */
 enum exit_action {
 	ACTION_RETRY,
 	ACTION_DEAD,

@@ -20,6 +20,7 @@
 #include "message/label.h"
 #include "settle/outbox.h"
 #include "worker/job/argument.h"
+#include "worker/job/exit_map.h"
 #include "worker/job/joblog.h"
 #include "worker/job/pipes.h"
 #include "worker/job/result.h"
@@ -43,7 +44,8 @@ enum task_fate {
 	FATE_REJECT, FATE_NACK,	/* the broker dead-letters or drops it */
 	FATE_FORGET,		/* nothing is left to settle */
 	FATE_REQUEUE,		/* not the message's fault */
-	FATE_REQUEUE_FAILED,
+	FATE_REQUEUE_FAILED,	/* with basic.reject, unless it is worn */
+	FATE_REPLACE,		/* with a copy at the end of its queue, which no delivery limit counts */
 	FATE_REQUEUE_DELAYED	/* to a queue that delays it */
 };
 
@@ -100,10 +102,11 @@ struct task {
 	uint64_t		 fingerprint;	/* for retry/departures.h */
 	char			 label[TASK_LABEL];	/* its id, or else its routing key */
 	struct argument		*argument;	/* with -I; else NULL */
-	unsigned		 attempt;	/* which one it is now; 0: not looked at yet */
+	unsigned		 attempt;	/* the running or next one; 0: not looked at yet */
 	unsigned		 later;		/* how often it was put off; 0: not looked at yet, or never */
 	bool			 tried;		/* an attempt has ended in this worker */
-	bool			 put_off;	/* this attempt was: it does not count */
+	enum exit_action	 action;	/* of its last failure */
+	bool			 excused;	/* the breaker blames that on an outage */
 	int64_t			 requested_ms;	/* the delay that this attempt asked for; 0: none */
 	int64_t			 started;
 	int64_t			 until;		/* the end of a rest, or of the pause before a copy; 0: none */
@@ -125,7 +128,6 @@ struct task {
 	char			*key;		/* of --order-by, or NULL */
 	struct task		*joined;	/* the next of its batch, or NULL */
 	bool			 alone;		/* it joins no batch */
-	int64_t			 batch_ended;	/* start of its next delay, shared by the batch; 0: none */
 	struct outbox_message	*outgoing;	/* the copy or reply in flight, or NULL */
 	struct rmq_delivery	 delivery;	/* if there is a copy */
 	char			*copy;		/* NULL: the task cannot run again without a redelivery */

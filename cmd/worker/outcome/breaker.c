@@ -123,28 +123,20 @@ breaker_review_due(struct breaker *b, int64_t now)
 	return true;
 }
 
-/* A message with an --order-by key cannot leave, as later ones would overtake it.  Its hold begins again instead. */
-enum breaker_release
-breaker_release(const struct breaker *b, struct task *t, bool may_requeue, bool peer_idle, int64_t now)
+enum disposition_event
+breaker_release(const struct breaker *b, struct task *t, bool peer_idle, int64_t now)
 {
 	int64_t offered_at = t->offered_at != 0 ? t->offered_at : now;
 	bool offer = b->open && peer_idle && t->failed_at != 0 && t->key == NULL && now - offered_at < BREAKER_HOLD_MS;
-	bool has_attempts = t->copies->state == COPIES_ON && t->attempt > 0;
-	bool owes = b->open && t->owes_attempt && !offer;
+	bool owes = b->open && t->owes_attempt;
 	bool failed_in_outage = t->failed_at != 0 && t->failed_at <= b->changed_at;
 
 	if (!offer && (b->open ? now - t->held_since < BREAKER_HOLD_MS : !failed_in_outage))
-		return BREAKER_KEEP;
+		return EVENT_NONE;
 	t->held_since = now;
 	t->offered_at = offer ? offered_at : 0;
 	t->owes_attempt = false;
-	if (has_attempts && owes)
-		return BREAKER_CHARGE;
-	if (t->key != NULL)
-		return BREAKER_KEEP;
-	if (has_attempts && !policy_native())
-		return BREAKER_MOVE;
-	return may_requeue ? BREAKER_REQUEUE : BREAKER_KEEP;
+	return offer ? EVENT_OFFERED : owes ? EVENT_CHARGED : EVENT_RELEASED;
 }
 
 int64_t

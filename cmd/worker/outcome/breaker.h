@@ -20,11 +20,12 @@
  * breaker opens at the first such failure, unless it has had a success since the offering one opened.  Even
  * then, an offered message counts towards the ten.
  *
- * This module does no I/O and reads no clock.  worker/dispatch.c and failure.c carry out its decisions.
+ * This module does no I/O and reads no clock.  Its answers about a task are facts for disposition.h.
  */
 #ifndef BREAKER_H
 #define BREAKER_H
 
+#include "worker/outcome/disposition.h"
 #include "worker/retry/policy.h"
 #include "worker/schedule/schedule.h"
 
@@ -44,13 +45,6 @@ struct breaker {
 
 enum breaker_event { BREAKER_UNCHANGED, BREAKER_OPENED, BREAKER_OPENED_BY_OFFER, BREAKER_HALTED };
 
-enum breaker_release {
-	BREAKER_KEEP,
-	BREAKER_REQUEUE,
-	BREAKER_MOVE,		/* as a copy, which carries its count of attempts */
-	BREAKER_CHARGE		/* its last failure counts as an attempt after all */
-};
-
 /* For a delivery of a message that the worker remembers.  0: it has not failed, or was not offered. */
 void	breaker_recall(const struct breaker *b, struct task *t, int64_t failed_at, int64_t offered_at);
 /* For each failure, before t->failed_at is updated.  `later': the job has asked for a later retry. */
@@ -66,9 +60,8 @@ bool	breaker_needs_untried(const struct breaker *b, const struct schedule *s);	/
 
 /* If this returns true, breaker_release() must be asked about each waiting task. */
 bool	breaker_review_due(struct breaker *b, int64_t now);
-/* `may_requeue': a requeue cannot drop the message.  A release is an offer if t->offered_at is then set. */
-enum breaker_release breaker_release(const struct breaker *b, struct task *t, bool may_requeue, bool peer_idle,
-	    int64_t now);
+/* EVENT_CHARGED: its last failure counts after all.  If the task cannot leave, its hold begins again. */
+enum disposition_event breaker_release(const struct breaker *b, struct task *t, bool peer_idle, int64_t now);
 int64_t	breaker_deadline(const struct breaker *b, int64_t now);	/* -1: none */
 
 #endif

@@ -1,230 +1,127 @@
 /* SPDX-License-Identifier: MIT */
 /* See failure.h. */
+#include <sys/param.h>
+
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 
-#include "loop/loop.h"
 #include "message/headers.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
-#include "worker/job/exit_map.h"
 #include "worker/outcome/failure.h"
 
-enum { MAX_DELAY_MS = 5 * 60 * 1000 };	/* in the worker; well below the broker's default consumer timeout */
-enum { LONG_AGO = 1 };			/* for failed_at */
+enum { MAX_SHOWN = 200 };	/* bytes of a handler's answer in a warning */
+enum { MAX_OVERDUE = 2 };
 
-static const char no_slot[] = "this worker has no free slot for its retry";
-
-/* After the delay, the task is retried in this worker or else requeued. */
-static void
-delay_task(struct outcomes *o, struct task *t, int64_t delay_ms, bool retry_here)
+struct disposition
+failure_decide(const struct outcomes *o, const struct task *t, enum disposition_event event)
 {
-	outcome_log(o, t, retry_here ? "retry" : "requeued");
-	t->again = retry_here;
-	schedule_rest(o->schedule, t, (t->batch_ended != 0 ? t->batch_ended : rmq_now()) + delay_ms);
-	t->batch_ended = 0;
-}
+	const struct unsettled_errors errors = unsettled_errors(o->unsettled);
+	bool over_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
 
-/* With --count, or after the last start of --max-jobs, a message gets no second attempt in this worker. */
-static bool
-is_limited(const struct outcomes *o)
-{
-	return o->counters->max_taken >= 0 || counters_all_started(o->counters);
-}
-
-static bool
-can_wait(const struct outcomes *o)
-{
-	return !shutdown_requested(o->shutdown) && !is_limited(o);
-}
-
-static bool
-may_requeue(const struct outcomes *o, const struct task *t)
-{
-	return !t->worn || !unsettled_errors(o->unsettled).cannot_publish;
-}
-
-/* A message stays if others wait for its key.  Near its delivery limit or in an outage, it stays as long as is safe. */
-void
-failure_back_off(struct outcomes *o, struct task *t, const char *warning)
-{
-	int64_t delay = policy_failed(&o->policy, t->message);
-	bool stays = t->key != NULL || !may_requeue(o, t) ||
-	    (t->copy != NULL && (t->worn || o->breaker.open) && rmq_now() - t->since < MAX_DELAY_MS);
-
-	if (!can_wait(o)) {
-		tool_warn("%s; it goes back to its queue", warning);
-		if (tool_has_terminal())
-			copies_warn_off(t->copies);
-		outcome_dispose(o, t, FATE_REQUEUE_FAILED);
-		return;
-	}
-	if (t->requested_ms > 0)
-		delay = loop_earlier(t->requested_ms, MAX_DELAY_MS);
-	tool_warn("%s; %s in %g s", warning, stays ? "trying again" : "it goes back to its queue",
-	    (double)delay / 1000);
-	copies_warn_off(t->copies);
-	delay_task(o, t, delay, stays);
+	return disposition_decide(&(struct disposition_facts){ .event = event, .action = t->action,
+	    .attempt = t->attempt, .postponements = t->later, .requested_ms = t->requested_ms, .excused = t->excused,
+	    .keyed = t->key != NULL, .kept = t->copy != NULL, .worn = t->worn, .counted = t->counted,
+	    .held_ms = rmq_now() - t->since, .backoffs = policy_recall(&o->policy, t->message).backoffs,
+	    .has_attempts = t->copies->state == COPIES_ON && t->attempt > 0, .set_up = outcome_is_set_up(t),
+	    .native_fails = t->copies->undelayed || over_limit,
+	    .at_limit = o->counters->max_taken >= 0 || counters_all_started(o->counters),
+	    .stopping = shutdown_requested(o->shutdown), .breaker_open = o->breaker.open,
+	    .cannot_publish = errors.cannot_publish, .cannot_replace = errors.cannot_replace });
 }
 
 static void
-start_transfer(struct outcomes *o, struct task *t, const char *warning, int64_t delay)
+announce(struct task *t, struct disposition d, const char *why)
 {
+	bool waits = d.action == DO_RETRY || d.action == DO_BACK_OFF;
 	char target[POLICY_NAME];
 
-	copies_target(t->copies, delay, target);
-	tool_warn("%s; it goes to '%s'", warning, target);
+	if (!t->owned)
+		tool_warn("%s", why);
+	else if (d.action == DO_COPY && copies_target(t->copies, d.target, target))
+		tool_warn("%s; it goes to '%s'", why, target);
+	else if (waits && d.uses == USES_NOTHING)
+		tool_warn("%s; holding it for another try", why);
+	else if (waits)
+		tool_warn("%s; %s in %g s", why, d.action == DO_RETRY ? "trying again" : "it goes back to its queue",
+		    (double)d.delay_ms / 1000);
+	else if (d.fate == FATE_REQUEUE_DELAYED)
+		tool_warn("%s; the broker will redeliver it after a delay", why);
+	else if (d.uses != USES_NOTHING)
+		tool_warn("%s; it goes back to its queue", why);
+	if (t->owned && (waits || tool_has_terminal()))
+		copies_warn_off(t->copies);
+}
+
+static void
+start_copy(struct outcomes *o, struct task *t, int64_t target)
+{
 	if (t->errors != NULL && t->failure.said == NULL)
 		t->failure.said = tail_text(&t->errors->tail);
-	t->failure.delay = delay;
-	t->failure.opened = t->offered_at != 0 && delay == POLICY_NO_DELAY && o->breaker.open ?
+	if (target == POLICY_DEAD && t->failure.reason == NULL)
+		t->failure.reason = "attempts";
+	t->failure.delay = target;
+	t->failure.opened = t->offered_at != 0 && target == POLICY_NO_DELAY && o->breaker.open ?
 	    time(NULL) - (rmq_now() - o->breaker.changed_at) / 1000 : 0;
 	schedule_move(o->schedule, t, TASK_COPYING);
 	t->until = 0;
 }
 
-static bool
-is_movable(const struct task *t)
-{
-	return (t->state == TASK_WAITING || (t->state == TASK_RESTING && t->again)) && t->attempt > 0 &&
-	    t->copies->state == COPIES_ON && policy_queued_delay(0) != POLICY_DEAD;
-}
-
-/* A retry is overdue when the first retry queue would have returned it.  During an outage, none is. */
-int64_t
-failure_move_at(const struct outcomes *o, size_t load)
-{
-	const struct task *t;
-	int64_t since = -1;
-	size_t n = 0;
-
-	SCHEDULE_FOREACH_IN(t, o->schedule, TASK_WAITING)
-		if (is_movable(t)) {
-			since = loop_earlier(since, t->until);
-			n++;
-		}
-	return n > load && !o->breaker.open ? since + policy_queued_delay(0) : -1;
-}
-
-/* The start of a warning, valid until the next call. */
-static const char *
-about(const struct task *t, const char *why)
-{
-	static char warning[TASK_CALLED_SIZE + 100];
-
-	snprintf(warning, sizeof warning, "%s: %s", task_called(t), why);
-	return warning;
-}
-
+/* The delay runs from `now', which the messages of a batch share. */
 static void
-move_retry(struct outcomes *o, struct task *t, const char *why, int64_t delay)
+carry_out(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 {
-	t->attempt -= !t->put_off;	/* The next attempt was already counted. */
-	start_transfer(o, t, about(t, why), delay);
-}
-
-void
-failure_move_retries(struct outcomes *o)
-{
-	struct task *t;
-
-	SCHEDULE_FOREACH(t, o->schedule)
-		if (is_movable(t))
-			move_retry(o, t, no_slot, policy_exit_delay());
-}
-
-/* A short delay is exact.  A longer one takes the shortest retry queue that is long enough, or else the longest. */
-static int64_t
-nearest_delay(int64_t requested_ms)
-{
-	int64_t best = POLICY_DEAD, delay;
-
-	if (policy_held(requested_ms))
-		return loop_earlier(requested_ms, MAX_DELAY_MS);
-	for (size_t i = 0; (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
-		if (best < requested_ms ? delay > best : delay >= requested_ms && delay < best)
-			best = delay;
-	return best != POLICY_DEAD ? best : policy_options.hold;
-}
-
-static int64_t
-next_delay(struct task *t)
-{
-	int64_t delay;
-
-	if (t->put_off)
-		delay = policy_later(++t->later);
-	else
-		delay = t->failure.reason != NULL ? POLICY_DEAD : policy_delay(t->attempt);
-	if (delay != POLICY_DEAD && t->requested_ms > 0)
-		delay = nearest_delay(t->requested_ms);
-	if (delay == POLICY_DEAD && t->failure.reason == NULL)
-		t->failure.reason = "attempts";
-	return delay;
-}
-
-/* The delay may come from a policy, which AMQP does not show: only an early redelivery reveals that there is none. */
-bool
-failure_delay_early(struct outcomes *o, struct task *t)
-{
-	unsigned attempt = policy_undelayed(&o->policy, t->message, t->since);
-
-	if (attempt == 0)
-		return false;
-	if (!t->copies->undelayed)
-		tool_warn("warning: queue '%s' does not delay failed messages, so they wait in the worker "
-		    "(--retry-type=native needs a quorum queue with delayed retry)", t->copies->queue);
-	t->copies->undelayed = true;
-	t->attempt = attempt + 1;
-	delay_task(o, t, policy_delay(attempt), true);
-	return true;
-}
-
-/* `must_leave': the message may not wait in the worker, however short its delay. */
-static void
-follow_policy(struct outcomes *o, struct task *t, const char *warning, bool must_leave)
-{
-	int64_t delay = next_delay(t);
-	bool native = policy_native() && delay != POLICY_DEAD;
-	bool at_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
-
-	if (native && !t->copies->undelayed && !at_limit) {
-		tool_warn("%s; the broker will redeliver it after a delay", warning);
-		policy_rejected(&o->policy, t->message, t->attempt, rmq_now());
-		outcome_dispose(o, t, FATE_REQUEUE_DELAYED);
-	} else if (!native && !policy_held(delay)) {
-		start_transfer(o, t, warning, delay);
-	} else if (!native && must_leave) {
-		start_transfer(o, t, warning, policy_exit_delay());
-	} else if (!can_wait(o)) {
-		failure_back_off(o, t, warning);
+	if (!t->owned) {
+		outcome_dispose(o, t, FATE_FORGET);
+		return;
+	}
+	if (d.fate == FATE_REQUEUE_DELAYED)
+		policy_rejected(&o->policy, t->message, t->attempt, now);
+	if (d.uses == USES_BACKOFF)
+		policy_note(&o->policy, t->message)->backoffs++;
+	t->attempt += d.uses == USES_ATTEMPT;
+	t->later += d.uses == USES_POSTPONEMENT;
+	outbox_cancel(t->outgoing);
+	if (d.action == DO_SETTLE) {
+		outcome_dispose(o, t, d.fate);
+	} else if (d.action == DO_COPY) {
+		start_copy(o, t, d.target);
 	} else {
-		tool_warn("%s; trying again in %g s", warning, (double)delay / 1000);
-		t->attempt += !t->put_off;
-		delay_task(o, t, delay, true);
+		outcome_log(o, t, d.action == DO_RETRY ? "retry" : "requeued");
+		t->again = d.action != DO_BACK_OFF;
+		schedule_rest(o->schedule, t, now + d.delay_ms);
 	}
 }
 
-static bool
-asks_for_later(const struct task *t)
+bool
+failure_event(struct outcomes *o, struct task *t, enum disposition_event event, const char *why)
 {
-	return result_has_status(t->result) && exit_map_action(t->result) == ACTION_LATER;
+	const struct disposition d = failure_decide(o, t, event);
+	char text[TASK_CALLED_SIZE + 600];
+
+	if (d.action == DO_NOTHING)
+		return false;
+	if (why != NULL) {
+		snprintf(text, sizeof text, "%s%s: %s", event == EVENT_COPY_FAILED ? "cannot copy " : "",
+		    task_called(t), why);
+		announce(t, d, text);
+	}
+	carry_out(o, t, d, rmq_now());
+	return true;
 }
 
-/* Records the failure.  Returns true if it is blamed on an outage. */
-static bool
-consult_breaker(struct outcomes *o, struct task *t)
+static void
+consult_breaker(struct outcomes *o, struct task *t, int64_t now)
 {
+	struct policy_entry *entry = policy_note(&o->policy, t->message);
 	enum breaker_event event = BREAKER_UNCHANGED;
-	int64_t now = rmq_now();
-	bool excused;
 
 	if (t->failed_at == 0)
-		t->failed_at = policy_failed_at(&o->policy, t->message);
+		t->failed_at = entry->failed_at;
 	if (!shutdown_requested(o->shutdown))
-		event = breaker_failed(&o->breaker, t, asks_for_later(t), now);
+		event = breaker_failed(&o->breaker, t, t->action == ACTION_LATER, now);
 	if (event == BREAKER_OPENED) {
 		tool_warn("%d different messages failed in a row: pausing, then running one job at a time until one "
 		    "succeeds; %sstatus 65, or --exit-map 1=dead, sets a hopeless message aside at once", BREAKER_LIMIT,
@@ -237,120 +134,122 @@ consult_breaker(struct outcomes *o, struct task *t)
 		    policy_options.halt_after);
 		shutdown_request(o->shutdown, SHUTDOWN_ERROR, EX_TEMPFAIL);
 	}
-	excused = breaker_excuses(&o->breaker, t, asks_for_later(t));
-	policy_note_failure(&o->policy, t->message, t->failed_at = now);
-	return excused;
+	t->excused = breaker_excuses(&o->breaker, t, t->action == ACTION_LATER);
+	entry->failed_at = t->failed_at = now;
 }
 
-void
-failure_handle(struct outcomes *o, struct task *t, const char *fmt, ...)
+/* The start of a warning, valid until the next call. */
+static const char *
+describe(const struct task *t, const char *verb, const char *why)
 {
-	char why[600], warning[TASK_CALLED_SIZE + sizeof why + 2];
-	bool has_attempts = t->copies->state == COPIES_ON && t->attempt > 0;
-	va_list ap;
+	static char text[TASK_CALLED_SIZE + 600];
+	const struct rmq_buffer *answer = &t->output.text;
+	char how[100 + MAX_SHOWN];
 
-	va_start(ap, fmt);
-	vsnprintf(why, sizeof why, fmt, ap);
-	va_end(ap);
-	snprintf(warning, sizeof warning, "%s: %s", task_called(t), why);
-	if (!t->put_off) {
+	result_describe(t->result, how, sizeof how);
+	if (t->result.reason != REASON_NONE)
+		result_explain(t->result, policy_options.job_timeout, how, sizeof how);
+	else if (answer->len > 0)
+		snprintf(how + strlen(how), sizeof how - strlen(how), " (%.*s)",
+		    answer->len < MAX_SHOWN ? (int)answer->len : MAX_SHOWN, answer->data);
+	if (why != NULL || t->result.reason != REASON_NONE)
+		snprintf(text, sizeof text, "%s: %s", task_called(t), why != NULL ? why : how);
+	else if (t->result.kind == RESULT_REFUSED)
+		snprintf(text, sizeof text, "%s: not run: %s", task_called(t), t->argument->fault);
+	else
+		snprintf(text, sizeof text, "%s: command %s with %s", task_called(t), verb, how);
+	return text;
+}
+
+static void
+fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
+{
+	struct rmq_properties p;
+	struct disposition d;
+
+	if (t->action == ACTION_LATER && t->later == 0 && t->copies->state == COPIES_ON && t->copy != NULL &&
+	    rmq_decode_properties(o->mq, &t->delivery, &p, &(struct rmq_error){ 0 }))
+		t->later = (unsigned)MAX(headers_number(p.headers, "x-later", POLICY_LATER_MAX), 0);
+	if (t->action == ACTION_DEAD && why == NULL)
+		t->failure.reason = "exit";
+	if (t->action == ACTION_STOP) {
+		tool_warn("%s, which --exit-map maps to 'stop'; requeuing it and stopping", describe(t, "ended", why));
+		shutdown_request(o->shutdown, SHUTDOWN_ERROR, EX_SOFTWARE);
+	} else if (t->action <= ACTION_LATER && t->owned) {
+		consult_breaker(o, t, now);
+	}
+	d = failure_decide(o, t, EVENT_FAILED);
+	if (d.uses != USES_POSTPONEMENT && t->action != ACTION_STOP) {
 		o->counters->failed++;
 		t->alone = true;
 		t->failure.last = time(NULL);
-		if (t->failure.first == 0)
-			t->failure.first = t->failure.last;
+		t->failure.first = t->failure.first != 0 ? t->failure.first : t->failure.last;
 	}
-	if (!t->owned) {
-		tool_warn("%s", warning);
-		outcome_dispose(o, t, FATE_FORGET);
-		return;
-	}
-	if (consult_breaker(o, t) && can_wait(o) && t->copy != NULL && (has_attempts || t->requested_ms == 0)) {
-		tool_warn("%s; holding it for another try", warning);
-		copies_warn_off(t->copies);
-		delay_task(o, t, 0, true);
-	} else if (has_attempts) {
-		follow_policy(o, t, warning, is_limited(o) && t->key == NULL &&
-		    (!t->put_off || policy_queued_delay(0) != POLICY_DEAD));
-	} else {
-		failure_back_off(o, t, warning);
-	}
+	if (t->action <= ACTION_LATER)
+		announce(t, d, describe(t, d.uses == USES_POSTPONEMENT ? "asked for a later retry" : "failed", why));
+	else if (t->result.kind == RESULT_REFUSED && t->action != ACTION_STOP)
+		tool_warn("%s", describe(t, "failed", why));
+	carry_out(o, t, d, now);
 }
 
-/* A retry queue returns a copy, which is not marked as redelivered, and can have a new message-id. */
+static void
+split_batch(struct outcomes *o, struct task *t, const char *why)
+{
+	bool stopping = shutdown_requested(o->shutdown);
+	char how[64] = "a timeout";
+	size_t n = 0;
+
+	if (t->result.reason == REASON_NONE)
+		result_describe(t->result, how, sizeof how);
+	o->counters->failed++;
+	for (struct task *rest; t != NULL; t = rest, n++) {
+		rest = schedule_unjoin(t);
+		t->alone = true;
+		t->attempt = 0;
+		outcome_log(o, t, t->owned ? "retry" : "lost");
+		if (t->owned)
+			schedule_move(o->schedule, t, TASK_WAITING);
+		else
+			outcome_dispose(o, t, FATE_FORGET);
+	}
+	tool_warn("batch of %zu messages: command failed with %s; %s", n, why != NULL ? why : how,
+	    stopping || counters_all_started(o->counters) ? "they go back to their queue" : "trying them one by one");
+}
+
 void
-failure_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
+failure_handle(struct outcomes *o, struct task *t, enum exit_action action, const char *why)
 {
-	bool retried = o->breaker.open && rmq_has_header(d->properties, "x-attempt");
-	struct rmq_properties p;
-	struct rmq_error error = { 0 };
-	uint64_t message;
-	int64_t failed_at = 0;
+	int64_t now = rmq_now();
 
-	if (!o->breaker.open && (!d->redelivered || o->policy.count == 0))
+	t->action = action;
+	if (t->joined != NULL && failure_decide(o, t, EVENT_BATCH_FAILED).action == DO_SPLIT) {
+		split_batch(o, t, why);
 		return;
-	if (!rmq_decode_properties(o->mq, d, &p, &error))
-		p = (struct rmq_properties){ 0 };
-	message = policy_name(d, &p) + d->consumer;
-	if (retried || d->redelivered)
-		failed_at = policy_failed_at(&o->policy, message);
-	if (retried && failed_at == 0)
-		failed_at = LONG_AGO;
-	breaker_recall(&o->breaker, t, failed_at, policy_offered_at(&o->policy, message));
-	if (o->breaker.open && t->failed_at != 0)
-		t->message = message;	/* so that it is not requeued as a surplus, only to be fetched again */
+	}
+	for (struct task *rest; t != NULL; t = rest) {
+		rest = schedule_unjoin(t);
+		t->action = action;
+		fail_task(o, t, why, now);
+	}
 }
 
-/*
- * A copy can wait for hours during an alarm, and the worker needs its other tasks to notice the end of the outage.
- * A counted message that cannot be copied is offered only once, because each requeue wears it.
- */
-static bool
-may_offer(const struct outcomes *o, const struct task *t)
+/* A native delay may come from a policy, which AMQP does not show: only an early redelivery reveals its absence. */
+bool
+failure_preempts(struct outcomes *o, struct task *t, bool redelivered)
 {
-	if (schedule_count(o->schedule, TASK_COPYING) > 0 || !unsettled_idle(o->unsettled))
+	unsigned attempt = redelivered ? policy_undelayed(&o->policy, t->message, t->since) : 0;
+
+	if (attempt != 0) {
+		if (!t->copies->undelayed)
+			tool_warn("warning: queue '%s' does not delay failed messages, so they wait in the worker "
+			    "(--retry-type=native needs a quorum queue with delayed retry)", t->copies->queue);
+		t->copies->undelayed = true;
+		t->attempt = attempt;
+		return failure_event(o, t, EVENT_UNDELAYED, NULL);
+	}
+	if (t->copies->state != COPIES_ON || policy_recall(&o->policy, t->message).overdue < MAX_OVERDUE)
 		return false;
-	return !t->counted || !unsettled_errors(o->unsettled).cannot_replace || (t->offered_at == 0 && !t->worn);
-}
-
-bool
-failure_release(struct outcomes *o, struct task *t, bool peer_idle, int64_t now)
-{
-	enum breaker_release how = breaker_release(&o->breaker, t, may_requeue(o, t), peer_idle && may_offer(o, t),
-	    now);
-	bool offered = how != BREAKER_KEEP && t->offered_at != 0;
-	const char *why = offered ? "leaving it to another worker" :
-	    o->breaker.open ? "held for five minutes while every job failed" : no_slot;
-
-	if (how != BREAKER_KEEP && t->message != 0)
-		policy_note_offer(&o->policy, t->message, t->offered_at);
-	if (how == BREAKER_CHARGE)
-		follow_policy(o, t, about(t, why), t->key == NULL);
-	else if (how == BREAKER_MOVE)
-		move_retry(o, t, why, offered ? POLICY_NO_DELAY : policy_exit_delay());
-	else if (how == BREAKER_REQUEUE)
-		outcome_dispose(o, t, FATE_REQUEUE);
-	return offered;
-}
-
-/* A queue that delays by itself counts every attempt, and without retry queues nothing counts them. */
-bool
-failure_can_put_off(const struct task *t)
-{
-	return t->copies->state == COPIES_ON && !policy_native();
-}
-
-void
-failure_put_off(struct outcomes *o, struct task *t)
-{
-	struct rmq_properties p;
-	struct rmq_error error;
-	int64_t n;
-
-	if (!failure_can_put_off(t))
-		return;
-	if (t->later == 0 && rmq_decode_properties(o->mq, &t->delivery, &p, &error) &&
-	    (n = headers_number(p.headers, "x-later", POLICY_LATER_MAX)) > 0)
-		t->later = (unsigned)n;
-	t->put_off = t->later < POLICY_LATER_MAX;
+	t->failure.reason = "timeout";
+	failure_handle(o, t, ACTION_DEAD, "exceeded the broker's consumer timeout twice");
+	return true;
 }

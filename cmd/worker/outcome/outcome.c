@@ -7,8 +7,6 @@
 #include "tool/tool.h"
 #include "worker/outcome/outcome.h"
 
-enum { MIN_RETRY_MS = 1000 };
-
 void
 outcome_log(struct outcomes *o, struct task *t, const char *outcome)
 {
@@ -28,7 +26,7 @@ log_word(const struct task *t, enum task_fate fate)
 {
 	static const char *const words[] = { [FATE_SUCCEEDED] = "acked", [FATE_ACK] = "acked",
 	    [FATE_REJECT] = "rejected", [FATE_NACK] = "rejected", [FATE_FORGET] = "lost", [FATE_REQUEUE] = "requeued",
-	    [FATE_REQUEUE_FAILED] = "requeued", [FATE_REQUEUE_DELAYED] = "retry" };
+	    [FATE_REQUEUE_FAILED] = "requeued", [FATE_REQUEUE_DELAYED] = "retry", [FATE_REPLACE] = "requeued" };
 
 	if (fate == FATE_COPIED)
 		return t->failure.delay == POLICY_DEAD ? "dead" : "retry";
@@ -70,20 +68,12 @@ warn_key_replaced(struct outcomes *o, const struct task *t)
 	    "dead-letter exchange routes by key, use --retry-type=classic", queue, RMQ_TEXT(key));
 }
 
-/* While jobs can still start, a requeue would let the next message of the key overtake, so it becomes a retry. */
 static void
 mark_requeue(struct outcomes *o, struct task *t, enum task_fate fate)
 {
 	outbox_cancel(t->outgoing);
 	if (t->state == TASK_WRITING)
-		policy_note_failure(&o->policy, t->message, rmq_now());
-	if (t->key != NULL && !shutdown_requested(o->shutdown)) {
-		int64_t delay = t->attempt > 0 ? policy_delay(t->attempt) : 0;
-
-		t->again = true;
-		schedule_rest(o->schedule, t, rmq_now() + (delay > MIN_RETRY_MS ? delay : MIN_RETRY_MS));
-		return;
-	}
+		policy_note(&o->policy, t->message)->failed_at = rmq_now();
 	schedule_move(o->schedule, t, TASK_REQUEUING);
 	t->fate = fate;
 	t->until = 0;
@@ -142,42 +132,39 @@ outcome_sync_once(struct outcomes *o)
 
 /*
  * Workers that stop or pause in turn pass on what they prefetched of their own accord, which must not use up a limit
- * either.  unsettled_requeue() is enough for a worn message, and under a stated limit above 1.  The breaker's offers
- * replace every counted message, but with native retries a copy would reset its attempts.
+ * either.  unsettled_requeue() is enough for a worn message, and under a stated limit above 1.
  */
 static bool
 needs_replacing(const struct outcomes *o, const struct task *t, enum admission_requeue level)
 {
 	bool is_safe = t->worn || (wear_limit_stated() && wear_limit() > 1);
 
-	if (!t->counted || unsettled_errors(o->unsettled).cannot_replace)
+	if (!task_is_unstarted(t) || !t->counted || unsettled_errors(o->unsettled).cannot_replace)
 		return false;
-	if (!task_is_unstarted(t))
-		return t->offered_at != 0 && t->fate == FATE_REQUEUE && level < REQUEUE_WAITING && !policy_native();
 	return level == REQUEUE_COUNTED || (!is_safe && rmq_window(o->mq, t->delivery.consumer).replaceable);
 }
 
-/*
- * RabbitMQ 4.3 counts basic.reject as a failed attempt, which is safe only in a queue with a dead-letter exchange.
- * Retry queues are a sign of one, unless a worker may have declared them.
- */
+bool
+outcome_is_set_up(const struct task *t)
+{
+	return t->copies->state == COPIES_ON && (!policy_wants_queues() || wear_limit_stated());
+}
+
 static void
 send_requeue(struct outcomes *o, struct task *t, enum admission_requeue level)
 {
-	bool set_up = t->copies->state == COPIES_ON && (!policy_wants_queues() || wear_limit_stated());
-
 	t->delivery.tag = t->tag;
 	departures_requeued(&t->copies->departures, t);
 	if (level == REQUEUE_HANDOVER)
-		handover_hold(&o->handover, &t->delivery, set_up);
-	else if (needs_replacing(o, t, level))
+		handover_hold(&o->handover, &t->delivery, outcome_is_set_up(t));
+	else if (t->fate == FATE_REPLACE || needs_replacing(o, t, level))
 		unsettled_replace(o->unsettled, &t->delivery, t->copies->queue);
 	else if (task_is_unstarted(t) && !t->counted)
 		unsettled_requeue_first(o->unsettled, t->tag);
 	else if (t->fate == FATE_REQUEUE_DELAYED)
 		unsettled_reject(o->unsettled, t->tag);
 	else
-		unsettled_requeue(o->unsettled, t->tag, t->fate == FATE_REQUEUE_FAILED && set_up && !t->put_off);
+		unsettled_requeue(o->unsettled, t->tag, t->fate == FATE_REQUEUE_FAILED);
 	empty_gave_back(o->empty);
 	outcome_dispose(o, t, FATE_FORGET);
 }
@@ -208,18 +195,6 @@ outcome_send_requeues(struct outcomes *o, enum admission_requeue level, int64_t 
 		if (waiting || (t->state == TASK_REQUEUING && t->until <= now))
 			send_requeue(o, t, level);
 	}
-}
-
-void
-outcome_abandon(struct outcomes *o, bool all)
-{
-	static const enum task_state ended[] = { TASK_WRITING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING };
-	struct task *t, *following;
-
-	for (size_t i = 0; i < sizeof ended / sizeof *ended; i++)
-		SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, ended[i], following)
-			if (all || t->state == TASK_RESTING || (t->state == TASK_COPYING && t->outgoing == NULL))
-				outcome_dispose(o, t, all ? FATE_REQUEUE : FATE_REQUEUE_FAILED);
 }
 
 void

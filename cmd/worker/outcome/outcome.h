@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * outcome - decides what becomes of a task, and disposes of it
+ * outcome - disposes of tasks
  *
- *	attempt.h	from the result of a job to an ack, a discard, a reply or a failure
- *	failure.h	from a failure to a retry or a dead letter
+ *	attempt.h	from the result of a job to an ack, a reply or a failure
+ *	failure.h	from a failure to what disposition.h decides
  *	transfer.h	the copy in a retry or dead-letter queue, until it is confirmed
  *	reply.h		the reply, until it is confirmed
  *
@@ -56,8 +56,7 @@ void	outcome_log(struct outcomes *o, struct task *t, const char *outcome);	/* at
 
 /* Sends the requeues of this level.  Those that a task's `until' postpones beyond `now' stay. */
 void	outcome_send_requeues(struct outcomes *o, enum admission_requeue level, int64_t now);
-/* Marks held retries and unsent copies for a requeue; with `all', every task whose job has ended. */
-void	outcome_abandon(struct outcomes *o, bool all);
+bool	outcome_is_set_up(const struct task *t);	/* its queue seems to have a dead-letter exchange */
 void	outcome_lost(struct outcomes *o);	/* all delivery tags are void */
 
 #endif

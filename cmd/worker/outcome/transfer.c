@@ -14,18 +14,9 @@ static void
 resend_later(struct outcomes *o, struct task *t, int64_t now)
 {
 	if (shutdown_requested(o->shutdown))
-		outcome_dispose(o, t, FATE_REQUEUE_FAILED);
+		failure_event(o, t, EVENT_REQUEUE, NULL);
 	else
 		t->until = now + BACKOFF_MS;
-}
-
-static void
-give_up(struct outcomes *o, struct task *t, const char *why)
-{
-	char warning[TASK_CALLED_SIZE + 600];
-
-	snprintf(warning, sizeof warning, "cannot copy %s: %s", task_called(t), why);
-	failure_back_off(o, t, warning);
 }
 
 /* A queue that existed at the start is given time, because somebody may be recreating it. */
@@ -37,7 +28,7 @@ on_unroutable(struct outcomes *o, struct task *t, int64_t now)
 	copies_target(t->copies, t->failure.delay, target);
 	snprintf(why, sizeof why, "there is no queue '%s'", target);
 	if (copies_retract(t->copies, why)) {
-		give_up(o, t, why);
+		failure_event(o, t, EVENT_COPY_FAILED, why);
 		return;
 	}
 	if (!o->warned_missing)
@@ -68,9 +59,9 @@ on_outcome(struct outcomes *o, const struct outbox_event *e, int64_t now)
 	} else if (e->type == OUTBOX_UNROUTABLE) {
 		on_unroutable(o, t, now);
 	} else if (e->type == OUTBOX_REFUSED) {
-		give_up(o, t, e->error->text);
+		failure_event(o, t, EVENT_COPY_FAILED, e->error->text);
 	} else if (t->copies->config->retry_limit == RMQ_NO_RETRY) {
-		give_up(o, t, "the queue is full or unavailable");
+		failure_event(o, t, EVENT_COPY_FAILED, "the queue is full or unavailable");
 	} else {
 		if (!o->warned_full)
 			tool_warn("a retry or dead-letter queue rejects messages, and may be full; holding them and "
@@ -97,7 +88,7 @@ on_session_failed(struct outcomes *o, struct copies *c, const struct rmq_error *
 	c->state = COPIES_OFF;
 	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_COPYING, following)
 		if (t->copies == c)
-			outcome_dispose(o, t, FATE_REQUEUE_FAILED);
+			failure_event(o, t, EVENT_REQUEUE, NULL);
 }
 
 void
@@ -119,6 +110,6 @@ transfer_run(struct outcomes *o, struct copies *c, int64_t now)
 			continue;
 		error = (struct rmq_error){ 0 };
 		if (!copies_send(c, o->mq, t, &error))
-			give_up(o, t, error.text);
+			failure_event(o, t, EVENT_COPY_FAILED, error.text);
 	}
 }

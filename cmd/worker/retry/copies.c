@@ -312,7 +312,7 @@ set_headers(struct copy *c, const struct task *t, bool failed_before)
 {
 	for (size_t i = 0; i < sizeof outdated / sizeof *outdated; i++)
 		rmq_table_remove(c->headers, outdated[i]);
-	set_number(c, "x-attempt", RMQ_INT32, t->attempt - t->put_off);
+	set_number(c, "x-attempt", RMQ_INT32, t->attempt - 1);
 	if (t->later > 0)
 		set_number(c, "x-later", RMQ_INT32, t->later);
 	if (!failed_before && t->failure.first != 0)

@@ -88,7 +88,7 @@ departures_add(struct departures *d, const struct task *t, enum task_fate fate)
 void
 departures_requeued(struct departures *d, const struct task *t)
 {
-	remember(d, t, t->fate == FATE_REQUEUE_DELAYED ? rmq_now() + policy_native_delay(t->attempt) : 0);
+	remember(d, t, t->fate == FATE_REQUEUE_DELAYED ? rmq_now() + policy_native_delay(t->attempt - 1) : 0);
 }
 
 void

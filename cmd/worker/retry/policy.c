@@ -260,8 +260,8 @@ find(const struct policy *policy, uint64_t message)
 	return found != NULL ? *found : NULL;
 }
 
-static struct policy_entry *
-find_or_add(struct policy *policy, uint64_t message)
+struct policy_entry *
+policy_note(struct policy *policy, uint64_t message)
 {
 	struct policy_entry *entry = find(policy, message);
 
@@ -276,50 +276,22 @@ find_or_add(struct policy *policy, uint64_t message)
 	return entry;
 }
 
+struct policy_entry
+policy_recall(const struct policy *policy, uint64_t message)
+{
+	const struct policy_entry *entry = find(policy, message);
+
+	return entry != NULL ? *entry : (struct policy_entry){ 0 };
+}
+
 int64_t
-policy_failed(struct policy *policy, uint64_t message)
+policy_backoff(unsigned earlier)
 {
 	int64_t pause = FIRST_PAUSE;
 
-	for (unsigned n = find_or_add(policy, message)->failures++; n > 0 && pause < LONGEST_PAUSE; n--)
+	while (earlier-- > 0 && pause < LONGEST_PAUSE)
 		pause *= 2;
 	return pause < LONGEST_PAUSE ? pause : LONGEST_PAUSE;
-}
-
-bool
-policy_has_failed(const struct policy *policy, uint64_t message)
-{
-	const struct policy_entry *entry = find(policy, message);
-
-	return entry != NULL && entry->failures > 0;
-}
-
-void
-policy_note_failure(struct policy *policy, uint64_t message, int64_t now)
-{
-	find_or_add(policy, message)->failed_at = now;
-}
-
-int64_t
-policy_failed_at(const struct policy *policy, uint64_t message)
-{
-	const struct policy_entry *entry = find(policy, message);
-
-	return entry != NULL ? entry->failed_at : 0;
-}
-
-void
-policy_note_offer(struct policy *policy, uint64_t message, int64_t offered_at)
-{
-	find_or_add(policy, message)->offered_at = offered_at;
-}
-
-int64_t
-policy_offered_at(const struct policy *policy, uint64_t message)
-{
-	const struct policy_entry *entry = find(policy, message);
-
-	return entry != NULL ? entry->offered_at : 0;
 }
 
 void
@@ -332,25 +304,11 @@ policy_succeeded(struct policy *policy, uint64_t message)
 }
 
 void
-policy_overdue(struct policy *policy, uint64_t message)
-{
-	find_or_add(policy, message)->overdue++;
-}
-
-unsigned
-policy_times_overdue(const struct policy *policy, uint64_t message)
-{
-	const struct policy_entry *entry = find(policy, message);
-
-	return entry != NULL ? entry->overdue : 0;
-}
-
-void
 policy_rejected(struct policy *policy, uint64_t message, unsigned attempt, int64_t now)
 {
 	const struct policy_options *o = &policy_options;
 	int64_t first = o->delays[0], last = o->delays[o->ndelays - 1];
-	struct policy_entry *entry = find_or_add(policy, message);
+	struct policy_entry *entry = policy_note(policy, message);
 
 	entry->rejected_attempt = attempt;
 	entry->delayed_until = now + (first < last ? first : last) / 2;

@@ -59,6 +59,7 @@ bool	policy_is_given(void);	/* by an option that needs retry queues */
 int64_t	policy_delay(unsigned attempt);
 /* The pause when its command has said "later" so many times, the first is 1; one that failed messages have, too. */
 int64_t	policy_later(unsigned times);
+int64_t	policy_backoff(unsigned earlier);	/* ms before a requeue, after so many earlier backoffs */
 bool	policy_held(int64_t delay);
 /* The i-th delay that has a queue; POLICY_DEAD: there are no more. */
 int64_t	policy_queued_delay(size_t i);
@@ -71,7 +72,7 @@ bool	policy_native_works(const struct rmq *);	/* with this broker; else it is to
 
 struct policy_entry {
 	uint64_t	 message;
-	unsigned	 failures, overdue;
+	unsigned	 backoffs, overdue;	/* how often it had policy_backoff(), and a consumer timeout */
 	unsigned	 rejected_attempt;
 	int64_t		 failed_at, offered_at, delayed_until;
 };
@@ -86,18 +87,9 @@ struct policy {
 uint64_t policy_name(const struct rmq_delivery *, const struct rmq_properties *);
 /* What it says and where it was sent, together with its id; never 0. */
 uint64_t policy_content(const struct rmq_delivery *, const struct rmq_properties *);
-int64_t	 policy_failed(struct policy *, uint64_t message);	/* how long it rests without queues, ms */
-bool	 policy_has_failed(const struct policy *, uint64_t message);	/* and has not succeeded since */
-/* For every job that leaves its message unfinished, with or without retry queues. */
-void	 policy_note_failure(struct policy *policy, uint64_t message, int64_t now);
-int64_t	 policy_failed_at(const struct policy *policy, uint64_t message);	/* 0: not since it last succeeded */
-/* Keeps the offered_at of a task until its message is delivered again. */
-void	 policy_note_offer(struct policy *policy, uint64_t message, int64_t offered_at);
-int64_t	 policy_offered_at(const struct policy *policy, uint64_t message);
+struct policy_entry *policy_note(struct policy *policy, uint64_t message);	/* adds it if necessary */
+struct policy_entry policy_recall(const struct policy *policy, uint64_t message);	/* all zero if it is unknown */
 void	 policy_succeeded(struct policy *, uint64_t message);
-/* The broker took it back because it was not acknowledged in time, and how often it had done so. */
-void	 policy_overdue(struct policy *, uint64_t message);
-unsigned policy_times_overdue(const struct policy *, uint64_t message);
 /* With --retry-type=native: notes that this attempt was rejected for the queue to delay it. */
 void	 policy_rejected(struct policy *policy, uint64_t message, unsigned attempt, int64_t now);
 /* That attempt, if the message is back too soon to have been delayed; else 0. */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/schedule/schedule.h. */
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -72,11 +73,30 @@ schedule_add(struct schedule *s, struct task *t, unsigned lane)
 	return true;
 }
 
+bool
+schedule_may_move(enum task_state from, enum task_state to)
+{
+	enum { FAILED = 1 << TASK_RESTING | 1 << TASK_COPYING | 1 << TASK_REQUEUING };
+	static const unsigned allowed[TASK_STATES] = {
+		[TASK_WAITING] = FAILED | 1 << TASK_RUNNING | 1 << TASK_JOINED | 1 << TASK_REPLYING,
+		[TASK_RUNNING] = 1 << TASK_WAITING | 1 << TASK_WRITING,
+		[TASK_WRITING] = FAILED | 1 << TASK_WAITING | 1 << TASK_NOTING | 1 << TASK_REPLYING,
+		[TASK_JOINED] = FAILED | 1 << TASK_WAITING | 1 << TASK_NOTING,
+		[TASK_RESTING] = FAILED | 1 << TASK_WAITING,
+		[TASK_COPYING] = FAILED,
+		[TASK_REPLYING] = 1 << TASK_REQUEUING,
+		[TASK_NOTING] = 1 << TASK_REQUEUING,
+	};
+
+	return (allowed[from] & 1U << to) != 0;
+}
+
 void
 schedule_move(struct schedule *s, struct task *t, enum task_state state)
 {
 	if (t->state == state)
 		return;
+	assert(schedule_may_move(t->state, state));
 	leave_state(s, t);
 	enter_state(s, t, state);
 }
@@ -84,6 +104,7 @@ schedule_move(struct schedule *s, struct task *t, enum task_state state)
 void
 schedule_rest(struct schedule *s, struct task *t, int64_t until)
 {
+	assert(schedule_may_move(t->state, TASK_RESTING));
 	leave_state(s, t);
 	t->until = until;
 	enter_state(s, t, TASK_RESTING);

@@ -41,6 +41,7 @@ void	schedule_close(struct schedule *s);
 
 /* Takes over a new task, whose keys are set, as TASK_WAITING.  False: no memory. */
 bool	schedule_add(struct schedule *s, struct task *t, unsigned lane);
+bool	schedule_may_move(enum task_state from, enum task_state to);	/* asserted by the next two */
 void	schedule_move(struct schedule *s, struct task *t, enum task_state state);	/* any but TASK_RESTING */
 void	schedule_rest(struct schedule *s, struct task *t, int64_t until);
 void	schedule_remove(struct schedule *s, struct task *t);	/* and frees it */

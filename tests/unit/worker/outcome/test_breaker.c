@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The breaker in simulated time.  A worker with one slot uses the real breaker, schedule and policy; the broker, the
- * jobs, a healthy peer and the steps of outcome/failure.c are modelled.
+ * The breaker in simulated time.  A worker with one slot uses the real breaker, schedule, policy and disposition; the
+ * broker, the jobs and a healthy peer are modelled.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -68,50 +68,43 @@ settle(struct task *t, int place)
 	schedule_remove(&sim.schedule, t);
 }
 
-static void
-copy(struct task *t, unsigned attempts, int64_t delay)
+/* Returns false if the task stays as it is. */
+static bool
+dispose(struct task *t, enum disposition_event event)
 {
-	message_of(t)->attempts = attempts;
-	message_of(t)->position = sim.now + delay;
-	settle(t, delay == POLICY_DEAD ? DEAD : QUEUED);
-}
+	const struct disposition d = disposition_decide(&(struct disposition_facts){ .event = event,
+	    .attempt = t->attempt, .excused = t->excused, .keyed = t->key != NULL, .kept = true,
+	    .held_ms = sim.now - t->since, .backoffs = policy_recall(&sim.policy, t->message).backoffs,
+	    .has_attempts = sim.copies.state == COPIES_ON && t->attempt > 0, .breaker_open = sim.breaker.open });
 
-static void
-rest(struct task *t, int64_t delay, bool again)
-{
-	t->again = again;
-	schedule_rest(&sim.schedule, t, sim.now + delay);
-}
-
-static void
-count_attempt(struct task *t, bool must_leave)
-{
-	int64_t delay = policy_delay(t->attempt);
-
-	if (policy_held(delay) && !must_leave) {
-		t->attempt++;
-		rest(t, delay, true);
-	} else {
-		copy(t, t->attempt, policy_held(delay) ? policy_exit_delay() : delay);
+	t->attempt += d.uses == USES_ATTEMPT;
+	if (d.uses == USES_BACKOFF)
+		policy_note(&sim.policy, t->message)->backoffs++;
+	if (d.action == DO_COPY) {
+		message_of(t)->attempts = t->attempt - 1;
+		message_of(t)->position = sim.now + d.target;
+		settle(t, d.target == POLICY_DEAD ? DEAD : QUEUED);
+	} else if (d.action == DO_SETTLE) {
+		settle(t, QUEUED);
+	} else if (d.action != DO_NOTHING) {
+		t->again = d.action == DO_RETRY;
+		schedule_rest(&sim.schedule, t, sim.now + d.delay_ms);
 	}
+	return d.action != DO_NOTHING;
 }
 
 static void
 fail_job(struct task *t)
 {
-	bool excused;
+	struct policy_entry *entry = policy_note(&sim.policy, t->message);
 
+	schedule_move(&sim.schedule, t, TASK_WRITING);
 	if (t->failed_at == 0)
-		t->failed_at = policy_failed_at(&sim.policy, t->message);
+		t->failed_at = entry->failed_at;
 	sim.openings += breaker_failed(&sim.breaker, t, false, sim.now) == BREAKER_OPENED;
-	excused = breaker_excuses(&sim.breaker, t, false);
-	policy_note_failure(&sim.policy, t->message, t->failed_at = sim.now);
-	if (excused)
-		rest(t, 0, true);
-	else if (sim.copies.state == COPIES_ON)
-		count_attempt(t, false);
-	else
-		rest(t, policy_failed(&sim.policy, t->message), t->key != NULL);
+	t->excused = breaker_excuses(&sim.breaker, t, false);
+	entry->failed_at = t->failed_at = sim.now;
+	dispose(t, EVENT_FAILED);
 }
 
 static void
@@ -173,17 +166,14 @@ release(void)
 	struct task *t, *following;
 
 	SCHEDULE_FOREACH_IN_SAFE(t, &sim.schedule, TASK_WAITING, following) {
-		enum breaker_release how = breaker_release(&sim.breaker, t, true, idle, sim.now);
+		enum disposition_event event = breaker_release(&sim.breaker, t, idle, sim.now);
+		int64_t offered_at = t->offered_at;
+		uint64_t message = t->tag + 1;
 
-		if (how != BREAKER_KEEP)
-			policy_note_offer(&sim.policy, t->tag + 1, t->offered_at);
-		idle &= how == BREAKER_KEEP || t->offered_at == 0;
-		if (how == BREAKER_CHARGE)
-			count_attempt(t, t->key == NULL);
-		else if (how == BREAKER_MOVE)
-			copy(t, t->attempt - 1, t->offered_at != 0 ? POLICY_NO_DELAY : policy_exit_delay());
-		else if (how == BREAKER_REQUEUE)
-			settle(t, QUEUED);
+		if (event == EVENT_NONE || !dispose(t, event))
+			continue;
+		policy_note(&sim.policy, message)->offered_at = offered_at;
+		idle &= event != EVENT_OFFERED;
 	}
 }
 
@@ -202,8 +192,8 @@ deliver(void)
 	t->key = sim.ordered ? strdup(key) : NULL;
 	t->copies = &sim.copies;
 	t->since = t->held_since = sim.now;
-	breaker_recall(&sim.breaker, t, policy_failed_at(&sim.policy, t->tag + 1),
-	    policy_offered_at(&sim.policy, t->tag + 1));
+	breaker_recall(&sim.breaker, t, policy_recall(&sim.policy, t->tag + 1).failed_at,
+	    policy_recall(&sim.policy, t->tag + 1).offered_at);
 	assert_true(schedule_add(&sim.schedule, t, 0));
 	return true;
 }
@@ -250,7 +240,7 @@ run_for(int64_t ms)
 			if (t->again)
 				schedule_move(&sim.schedule, t, TASK_WAITING);
 			else
-				settle(t, QUEUED);
+				dispose(t, EVENT_REQUEUE);
 		if (breaker_review_due(&sim.breaker, sim.now))
 			release();
 		run_peer();

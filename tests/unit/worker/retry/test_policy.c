@@ -172,12 +172,12 @@ pauses_grow_and_end(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof expected / sizeof *expected; i++)
-		assert_int_equal(policy_failed(&policy, 7), expected[i]);
-	assert_int_equal(policy_failed(&policy, 8), 1000);
+		assert_int_equal(policy_backoff(policy_note(&policy, 7)->backoffs++), expected[i]);
+	assert_int_equal(policy_backoff(policy_note(&policy, 8)->backoffs++), 1000);
 	policy_succeeded(&policy, 7);
-	assert_int_equal(policy_failed(&policy, 7), 1000);
+	assert_int_equal(policy_backoff(policy_note(&policy, 7)->backoffs++), 1000);
 	for (int i = 0; i < 100; i++)
-		assert_true(policy_failed(&policy, 7) <= 60000);
+		assert_true(policy_backoff(policy_note(&policy, 7)->backoffs++) <= 60000);
 }
 
 static void
@@ -187,11 +187,11 @@ only_the_oldest_failures_are_forgotten(void **state)
 
 	(void)state;
 	for (int64_t i = 1; i <= POLICY_REMEMBERED + 100; i++)
-		policy_note_failure(&policy, (uint64_t)i << 32, i);
+		policy_note(&policy, (uint64_t)i << 32)->failed_at = i;
 	for (int64_t i = 1; i <= POLICY_REMEMBERED + 100; i++)
-		assert_int_equal(policy_failed_at(&policy, (uint64_t)i << 32), i > 100 ? i : 0);
+		assert_int_equal(policy_recall(&policy, (uint64_t)i << 32).failed_at, i > 100 ? i : 0);
 	policy_succeeded(&policy, UINT64_C(101) << 32);
-	assert_int_equal(policy_failed_at(&policy, UINT64_C(101) << 32), 0);
+	assert_int_equal(policy_recall(&policy, UINT64_C(101) << 32).failed_at, 0);
 }
 
 static void

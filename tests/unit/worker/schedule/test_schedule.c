@@ -82,10 +82,10 @@ random_operations(void **state)
 		} else if (pick(3) == 0) {
 			schedule_remove(&s, *t);
 			*t = NULL;
-		} else if (pick(3) == 0) {
+		} else if ((*t)->state != TASK_RUNNING && pick(3) == 0) {
 			schedule_rest(&s, *t, 1 + pick(50));
 		} else
-			schedule_move(&s, *t, pick(2) == 0 ? TASK_RUNNING : TASK_WAITING);
+			schedule_move(&s, *t, (*t)->state == TASK_WAITING ? TASK_RUNNING : TASK_WAITING);
 		compare_with_scan(&s);
 	}
 	schedule_close(&s);

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: MIT */
+/* See disposition.h. */
+#include <sys/param.h>
+
+#include "worker/outcome/disposition.h"
+#include "worker/retry/policy.h"
+
+enum { MIN_DEFER_MS = 1000 };
+enum { MAX_HOLD_MS = 5 * 60 * 1000 };	/* well below the broker's default consumer timeout */
+
+#define NOTHING		((struct disposition){ .action = DO_NOTHING })
+#define SETTLE(how)	((struct disposition){ .action = DO_SETTLE, .fate = (how) })
+#define COPY(to)	((struct disposition){ .action = DO_COPY, .target = (to) })
+#define AFTER(ms, what)	((struct disposition){ .action = (what), .delay_ms = (ms) })
+
+/* A queue that delays by itself counts every attempt, and without retry queues nothing counts them. */
+static bool
+is_postponed(const struct disposition_facts *f)
+{
+	return f->action == ACTION_LATER && f->has_attempts && !policy_native() && f->postponements < POLICY_LATER_MAX;
+}
+
+/*
+ * While jobs can still start, a requeue would let the next message of the key overtake.  RabbitMQ 4.3 counts
+ * basic.reject as a failed attempt, which is safe only in a queue with a dead-letter exchange.
+ */
+static struct disposition
+requeue(const struct disposition_facts *f)
+{
+	bool at_fault = f->action != ACTION_NACK_REQUEUE && f->action != ACTION_STOP && !is_postponed(f);
+
+	if (f->keyed && !f->stopping)
+		return AFTER(MAX(policy_delay(MAX(f->attempt, 1)), MIN_DEFER_MS), DO_DEFER);
+	return SETTLE(at_fault && f->set_up ? FATE_REQUEUE_FAILED : FATE_REQUEUE);
+}
+
+/* A message stays if others wait for its key.  Near its delivery limit or in an outage, it stays as long as is safe. */
+static struct disposition
+back_off(const struct disposition_facts *f)
+{
+	bool stays = f->keyed || (f->worn && f->cannot_publish) ||
+	    (f->kept && (f->worn || f->breaker_open) && f->held_ms < MAX_HOLD_MS);
+	int64_t delay = f->requested_ms > 0 ? MIN(f->requested_ms, MAX_HOLD_MS) : policy_backoff(f->backoffs);
+	struct disposition d = f->at_limit || f->stopping ? requeue(f) : AFTER(delay, stays ? DO_RETRY : DO_BACK_OFF);
+
+	d.uses = USES_BACKOFF;
+	return d;
+}
+
+/* A short request is met exactly.  A longer one takes the shortest retry queue that is long enough, or the longest. */
+static int64_t
+next_delay(const struct disposition_facts *f)
+{
+	int64_t delay = f->action == ACTION_DEAD ? POLICY_DEAD : policy_delay(f->attempt), best = POLICY_DEAD;
+
+	if (is_postponed(f))
+		delay = policy_later(f->postponements + 1);
+	if (delay == POLICY_DEAD || f->requested_ms == 0)
+		return delay;
+	if (policy_held(f->requested_ms))
+		return MIN(f->requested_ms, MAX_HOLD_MS);
+	for (size_t i = 0; (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
+		if (best < f->requested_ms ? delay > best : delay >= f->requested_ms && delay < best)
+			best = delay;
+	return best != POLICY_DEAD ? best : policy_options.hold;
+}
+
+static struct disposition
+count_failure(const struct disposition_facts *f)
+{
+	int64_t delay = next_delay(f), exit_delay = policy_exit_delay();
+	bool native = policy_native() && delay != POLICY_DEAD;
+	bool leaves = f->event == EVENT_CHARGED || (f->at_limit && (!is_postponed(f) || exit_delay != POLICY_NO_DELAY));
+	struct disposition d = AFTER(delay, DO_RETRY);
+
+	if (native && !f->native_fails)
+		d = SETTLE(FATE_REQUEUE_DELAYED);
+	else if (!native && !policy_held(delay))
+		d = COPY(delay);
+	else if (!native && leaves && !f->keyed)
+		d = COPY(exit_delay);
+	else if (f->at_limit || f->stopping)
+		d = requeue(f);
+	d.uses = is_postponed(f) ? USES_POSTPONEMENT : USES_ATTEMPT;
+	return d;
+}
+
+static struct disposition
+after_failure(const struct disposition_facts *f)
+{
+	if (f->action == ACTION_REJECT || f->action == ACTION_NACK)
+		return SETTLE(f->action == ACTION_REJECT ? FATE_REJECT : FATE_NACK);
+	if (f->action > ACTION_LATER)
+		return requeue(f);
+	if (f->excused && !f->at_limit && !f->stopping && f->kept && (f->has_attempts || f->requested_ms == 0))
+		return AFTER(0, DO_RETRY);
+	return f->has_attempts ? count_failure(f) : back_off(f);
+}
+
+/* Offers repeat, so they must not use up a delivery limit.  With native retries, a copy would reset the attempts. */
+static struct disposition
+release(const struct disposition_facts *f)
+{
+	bool offer = f->event == EVENT_OFFERED;
+
+	if (f->has_attempts && f->event == EVENT_CHARGED)
+		return count_failure(f);
+	if (f->has_attempts && !f->keyed && !policy_native())
+		return COPY(offer ? POLICY_NO_DELAY : policy_exit_delay());
+	if (f->keyed || (f->worn && f->cannot_publish))
+		return NOTHING;
+	return SETTLE(offer && f->counted && !f->cannot_replace && !policy_native() ? FATE_REPLACE : FATE_REQUEUE);
+}
+
+struct disposition
+disposition_decide(const struct disposition_facts *f)
+{
+	switch (f->event) {
+	case EVENT_FAILED:
+		return after_failure(f);
+	case EVENT_BATCH_FAILED:
+		return f->action > ACTION_LATER || is_postponed(f) ? NOTHING : AFTER(0, DO_SPLIT);
+	case EVENT_REQUEUE:
+		return requeue(f);
+	case EVENT_NO_SLOT:
+		return f->has_attempts && policy_exit_delay() != POLICY_NO_DELAY ? COPY(policy_exit_delay()) : NOTHING;
+	case EVENT_RELEASED:
+	case EVENT_OFFERED:
+	case EVENT_CHARGED:
+		return release(f);
+	case EVENT_UNDELAYED:
+		return (struct disposition){ DO_RETRY, .delay_ms = policy_delay(f->attempt), .uses = USES_ATTEMPT };
+	case EVENT_COPY_FAILED:
+		return back_off(f);
+	default:
+		return NOTHING;
+	}
+}

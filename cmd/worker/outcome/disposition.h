@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * disposition - decides what becomes of a message whose job has failed
+ *
+ * The decision depends only on the facts and on policy_options.  failure.c gathers the facts and carries it out.
+ */
+#ifndef DISPOSITION_H
+#define DISPOSITION_H
+
+#include "worker/job/tasks.h"
+
+enum disposition_event {
+	EVENT_FAILED,
+	EVENT_BATCH_FAILED,	/* DO_NOTHING: each of its messages gets EVENT_FAILED */
+	EVENT_REQUEUE,		/* a requeue that was decided earlier is due */
+	EVENT_NO_SLOT,		/* for a retry that waits in the worker */
+	EVENT_RELEASED, EVENT_OFFERED, EVENT_CHARGED,	/* see breaker_release() */
+	EVENT_UNDELAYED,	/* a native retry has come back too soon */
+	EVENT_COPY_FAILED,
+	EVENT_NONE
+};
+
+struct disposition_facts {
+	enum disposition_event event;
+
+	/* Of the last job. */
+	enum exit_action action;
+	unsigned	 attempt, postponements;
+	int64_t		 requested_ms;	/* the delay that it asked for; 0: none */
+	bool		 excused;	/* the breaker blames an outage */
+
+	/* Of the message. */
+	bool		 keyed;		/* later ones wait for its --order-by key */
+	bool		 kept;		/* it can run again without a redelivery */
+	bool		 worn, counted;	/* see struct task */
+	int64_t		 held_ms;	/* since its delivery */
+	unsigned	 backoffs;
+
+	/* Of its queue. */
+	bool		 has_attempts;	/* QUEUE.dead and the retry queues can be used */
+	bool		 set_up;	/* it has a dead-letter exchange */
+	bool		 native_fails;	/* it does not delay a rejected message, or would drop this one */
+
+	/* Of the worker. */
+	bool		 at_limit;	/* of --count or --max-jobs: no message gets a second attempt here */
+	bool		 stopping, breaker_open;
+	bool		 cannot_publish, cannot_replace;	/* see struct unsettled_errors */
+};
+
+struct disposition {
+	enum {
+		DO_NOTHING,
+		DO_SPLIT,	/* run each message of the batch alone */
+		DO_RETRY,	/* in this worker, after the delay */
+		DO_DEFER,	/* likewise, but the stop will probably requeue it first */
+		DO_BACK_OFF,	/* EVENT_REQUEUE follows after the delay */
+		DO_COPY,
+		DO_SETTLE
+	} action;
+	enum task_fate	 fate;		/* of DO_SETTLE */
+	int64_t		 target;	/* of DO_COPY: a retry queue's delay, POLICY_DEAD or POLICY_NO_DELAY */
+	int64_t		 delay_ms;
+	enum { USES_NOTHING, USES_ATTEMPT, USES_POSTPONEMENT, USES_BACKOFF } uses;
+};
+
+struct disposition disposition_decide(const struct disposition_facts *facts);
+
+#endif

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: MIT */
+/* See held.h. */
+#include "loop/loop.h"
+#include "worker/outcome/failure.h"
+#include "worker/outcome/held.h"
+
+enum { LONG_AGO = 1 };	/* for failed_at */
+
+static const char no_slot[] = "this worker has no free slot for its retry";
+
+/* A retry queue returns a copy, which is not marked as redelivered, and can have a new message-id. */
+void
+held_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
+{
+	bool retried = o->breaker.open && rmq_has_header(d->properties, "x-attempt");
+	struct rmq_properties p;
+	struct rmq_error error = { 0 };
+	uint64_t message;
+	int64_t failed_at = 0;
+
+	if (!o->breaker.open && (!d->redelivered || o->policy.count == 0))
+		return;
+	if (!rmq_decode_properties(o->mq, d, &p, &error))
+		p = (struct rmq_properties){ 0 };
+	message = policy_name(d, &p) + d->consumer;
+	if (retried || d->redelivered)
+		failed_at = policy_recall(&o->policy, message).failed_at;
+	if (retried && failed_at == 0)
+		failed_at = LONG_AGO;
+	breaker_recall(&o->breaker, t, failed_at, policy_recall(&o->policy, message).offered_at);
+	if (o->breaker.open && t->failed_at != 0)
+		t->message = message;	/* so that it is not requeued as a surplus, only to be fetched again */
+}
+
+/*
+ * A copy can wait for hours during an alarm, and the worker needs its other tasks to notice the end of the outage.
+ * A counted message that cannot be copied is offered only once, because each requeue wears it.
+ */
+static bool
+may_offer(const struct outcomes *o, const struct task *t)
+{
+	if (schedule_count(o->schedule, TASK_COPYING) > 0 || !unsettled_idle(o->unsettled))
+		return false;
+	return !t->counted || !unsettled_errors(o->unsettled).cannot_replace || (t->offered_at == 0 && !t->worn);
+}
+
+bool
+held_review(struct outcomes *o, struct task *t, bool peer_idle, int64_t now)
+{
+	enum disposition_event event = breaker_release(&o->breaker, t, peer_idle && may_offer(o, t), now);
+	const char *why = event == EVENT_OFFERED ? "leaving it to another worker" :
+	    o->breaker.open ? "held for five minutes while every job failed" : no_slot;
+
+	if (!failure_event(o, t, event, why))
+		return false;
+	if (t->message != 0)
+		policy_note(&o->policy, t->message)->offered_at = t->offered_at;
+	return event == EVENT_OFFERED;
+}
+
+void
+held_evict(struct outcomes *o)
+{
+	struct task *t;
+
+	SCHEDULE_FOREACH(t, o->schedule)
+		if (t->state == TASK_WAITING || (t->state == TASK_RESTING && t->again))
+			failure_event(o, t, EVENT_NO_SLOT, no_slot);
+}
+
+/* A retry is overdue when the first retry queue would have returned it.  During an outage, none is. */
+int64_t
+held_overdue_at(const struct outcomes *o, size_t load)
+{
+	const struct task *t;
+	int64_t since = -1;
+	size_t n = 0;
+
+	SCHEDULE_FOREACH_IN(t, o->schedule, TASK_WAITING)
+		if (t->attempt > 0 && failure_decide(o, t, EVENT_NO_SLOT).action == DO_COPY) {
+			since = loop_earlier(since, t->until);
+			n++;
+		}
+	return n > load && !o->breaker.open ? since + policy_queued_delay(0) : -1;
+}
+
+void
+held_abandon(struct outcomes *o, bool all)
+{
+	static const enum task_state ended[] = { TASK_WRITING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING };
+	struct task *t, *following;
+
+	for (size_t i = 0; i < sizeof ended / sizeof *ended; i++)
+		SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, ended[i], following)
+			if (all)
+				outcome_dispose(o, t, FATE_REQUEUE);
+			else if (t->state == TASK_RESTING || (t->state == TASK_COPYING && t->outgoing == NULL))
+				failure_event(o, t, EVENT_REQUEUE, NULL);
+}

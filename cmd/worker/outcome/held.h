@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MIT */
+/* held - finds the failed tasks that should no longer wait in the worker, and reports each to failure.h */
+#ifndef HELD_H
+#define HELD_H
+
+#include "worker/outcome/outcome.h"
+
+/* For each delivery: sets t->failed_at if its message is known to have failed. */
+void	held_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d);
+/* For each waiting task when the breaker's review is due.  Returns true if it was offered to an idle peer. */
+bool	held_review(struct outcomes *o, struct task *t, bool peer_idle, int64_t now);
+void	held_evict(struct outcomes *o);		/* the retries, for which no slot will be free */
+int64_t	held_overdue_at(const struct outcomes *o, size_t load);	/* of more than `load' retries; -1: never */
+/* Marks held retries and unsent copies for a requeue; with `all', every task whose job has ended. */
+void	held_abandon(struct outcomes *o, bool all);
+
+#endif
