@@ -196,7 +196,7 @@ take_turn(struct worker *w)
 	}
 	reply_run(&w->outcomes);
 	fleet_run(w, now);
-	stop_check_limits(w, now);
+	stop_run(w, now);
 	do
 		subscriber_run(w, now);
 	while (stop_advance(w, now));

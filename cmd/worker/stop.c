@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See stop.h. */
+#include <sys/param.h>
+
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
@@ -14,6 +16,7 @@
 #include "worker/stop.h"
 
 enum { CONFIRM_MS = 10000 };	/* for the copy or reply of the last job of --max-jobs */
+enum { PENDING_MS = 5000 };
 
 void
 stop_signal(struct worker *w, int sig)
@@ -51,8 +54,8 @@ finished_at(const struct worker *w)
 	return schedule_count(s, TASK_COPYING) + schedule_count(s, TASK_REPLYING) > 0 ? c->active_at + CONFIRM_MS : 0;
 }
 
-void
-stop_check_limits(struct worker *w, int64_t now)
+static void
+check_limits(struct worker *w, int64_t now)
 {
 	int64_t limit = time_limit(w), finished = finished_at(w);
 
@@ -69,12 +72,28 @@ stop_check_limits(struct worker *w, int64_t now)
 	}
 }
 
+/* How long a stop waits for the delays and copies of failed jobs, however short --grace is. */
+static int64_t
+pending_until(const struct worker *w)
+{
+	return MAX(w->counters.active_at, schedule_deadline(&w->schedule)) + PENDING_MS;
+}
+
+void
+stop_run(struct worker *w, int64_t now)
+{
+	check_limits(w, now);
+	if (shutdown_requested(&w->shutdown))
+		held_stop(&w->outcomes, now >= pending_until(w));
+}
+
 int64_t
 stop_deadline(const struct worker *w)
 {
 	if (!shutdown_requested(&w->shutdown))
 		return loop_earlier(time_limit(w), finished_at(w));
-	return loop_earlier(w->shutdown.deadline, handover_deadline(&w->outcomes.handover));
+	return loop_earlier(loop_earlier(w->shutdown.deadline, handover_deadline(&w->outcomes.handover)),
+	    pending_until(w) >= rmq_now() ? pending_until(w) : -1);
 }
 
 /* Returns true once closing the session can neither drop nor reorder a message. */
@@ -100,12 +119,11 @@ enter_stage(struct worker *w, enum shutdown_stage previous, enum shutdown_step s
 	if (stage == STAGE_DRAINING) {
 		if (!w->link.up)
 			snprintf(w->trouble, sizeof w->trouble, "%s", rmq_trouble(w->mq));
-		held_abandon(&w->outcomes, false);
 		unsettled_shutdown(w->unsettled);
 	} else if (stage == STAGE_TERMINATING) {
 		tool_warn("terminating running commands (%s); their messages are requeued", why);
 		runner_cancel(w->runner, SIGTERM, -1);
-		held_abandon(&w->outcomes, true);
+		held_abandon(&w->outcomes);
 	} else if (stage == STAGE_KILLING) {
 		runner_cancel(w->runner, SIGKILL, -1);
 	} else if (stage == STAGE_RELEASING) {
@@ -135,6 +153,8 @@ stop_advance(struct worker *w, int64_t now)
 			rmq_hurry(w->mq);
 		f.released = previous == STAGE_RELEASING && w->link.up && release(w);
 		f.busy_until = unsettled_extend(w->unsettled, s->deadline, false);
+	} else if (previous == STAGE_DRAINING && schedule_at_work(&w->schedule) == 0) {
+		f.busy_until = pending_until(w);
 	}
 	f.idle = schedule_empty(&w->schedule);
 	f.closed = w->session_ended || (!w->link.up && !rmq_consuming(w->mq));

@@ -6,7 +6,7 @@
 #include "worker/worker.h"
 
 void	stop_signal(struct worker *w, int sig);
-void	stop_check_limits(struct worker *w, int64_t now);
+void	stop_run(struct worker *w, int64_t now);
 bool	stop_advance(struct worker *w, int64_t now);	/* true: something changed, so admission must run again */
 int64_t	stop_deadline(const struct worker *w);		/* -1: none */
 int	stop_conclude(const struct worker *w, bool not_copied);	/* explains the exit status, and returns it */

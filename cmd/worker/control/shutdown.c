@@ -23,6 +23,12 @@ shutdown_has(const struct shutdown *s, enum shutdown_reason reason)
 	return (s->reasons & 1U << reason) != 0;
 }
 
+bool
+shutdown_is_urgent(const struct shutdown *s)
+{
+	return s->reasons >= 1U << SHUTDOWN_FLEET;
+}
+
 void
 shutdown_request(struct shutdown *s, enum shutdown_reason reason, int code)
 {

@@ -45,7 +45,7 @@ struct shutdown {
 
 struct shutdown_facts {
 	int64_t		 now;
-	int64_t		 busy_until;	/* postpones the deadline while deliveries are still arriving */
+	int64_t		 busy_until;	/* postpones the deadline while retries or deliveries are pending */
 	bool		 idle, released, closed, flushed;
 };
 
@@ -73,6 +73,7 @@ void	shutdown_request(struct shutdown *s, enum shutdown_reason reason, int code)
 enum shutdown_step shutdown_advance(struct shutdown *s, const struct shutdown_facts *facts);
 struct shutdown_verdict shutdown_verdict(const struct shutdown *s, const struct shutdown_summary *summary);
 bool	shutdown_has(const struct shutdown *s, enum shutdown_reason reason);
+bool	shutdown_is_urgent(const struct shutdown *s);	/* it has a reason other than a limit or an empty queue */
 
 static inline bool
 shutdown_requested(const struct shutdown *s)

@@ -28,7 +28,7 @@
 /*
  * WRITING: its command has ended, but its output is not yet where it has to be.  NOTING: it has succeeded, and the file
  * of --once is to know it.  JOINED: another one of its batch has the command.  REQUEUING: it is requeued as
- * soon as worker/control/admission.h allows.
+ * soon as worker/control/admission.h allows.  From WRITING to NOTING, its job has ended.
  */
 enum task_state {
 	TASK_WAITING, TASK_RUNNING, TASK_WRITING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING, TASK_JOINED,
@@ -104,6 +104,7 @@ struct task {
 	struct argument		*argument;	/* with -I; else NULL */
 	unsigned		 attempt;	/* the running or next one; 0: not looked at yet */
 	unsigned		 later;		/* how often it was put off; 0: not looked at yet, or never */
+	bool			 unsaved;	/* it has used an attempt since its delivery */
 	bool			 tried;		/* an attempt has ended in this worker */
 	enum exit_action	 action;	/* of its last failure */
 	bool			 excused;	/* the breaker blames that on an outage */

@@ -91,9 +91,7 @@ attempt_resume_due(struct outcomes *o, int64_t now)
 		o->counters->active_at = now;
 		if (t->suspended)
 			conclude(o, t);
-		else if (t->again)
+		else if (!failure_event(o, t, t->again ? EVENT_DUE : EVENT_REQUEUE, NULL))
 			schedule_move(o->schedule, t, TASK_WAITING);
-		else
-			failure_event(o, t, EVENT_REQUEUE, NULL);
 	}
 }

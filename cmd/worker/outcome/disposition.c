@@ -65,24 +65,55 @@ next_delay(const struct disposition_facts *f)
 	return best != POLICY_DEAD ? best : policy_options.hold;
 }
 
+static bool
+may_copy(const struct disposition_facts *f)
+{
+	return f->has_attempts && !f->keyed && !policy_native();
+}
+
+/* For a retry that cannot run here.  Any retry queue outlasts a short delay; without one, the worker has to wait. */
+static struct disposition
+move_out(const struct disposition_facts *f, int64_t remaining_ms)
+{
+	struct disposition d = COPY(policy_exit_delay());
+
+	d.delay_ms = d.target == POLICY_NO_DELAY && remaining_ms <= f->max_wait_ms ? remaining_ms : 0;
+	return d;
+}
+
 static struct disposition
 count_failure(const struct disposition_facts *f)
 {
-	int64_t delay = next_delay(f), exit_delay = policy_exit_delay();
-	bool native = policy_native() && delay != POLICY_DEAD;
-	bool leaves = f->event == EVENT_CHARGED || (f->at_limit && (!is_postponed(f) || exit_delay != POLICY_NO_DELAY));
+	int64_t delay = next_delay(f);
+	bool native = policy_native() && delay != POLICY_DEAD, postponed = is_postponed(f);
 	struct disposition d = AFTER(delay, DO_RETRY);
 
 	if (native && !f->native_fails)
 		d = SETTLE(FATE_REQUEUE_DELAYED);
 	else if (!native && !policy_held(delay))
 		d = COPY(delay);
-	else if (!native && leaves && !f->keyed)
-		d = COPY(exit_delay);
+	else if (may_copy(f) && f->event == EVENT_CHARGED)
+		d = move_out(f, 0);
+	else if (may_copy(f) && f->at_limit && (!postponed || f->unsaved || policy_exit_delay() != POLICY_NO_DELAY))
+		d = move_out(f, postponed ? 0 : delay);
 	else if (f->at_limit || f->stopping)
 		d = requeue(f);
-	d.uses = is_postponed(f) ? USES_POSTPONEMENT : USES_ATTEMPT;
+	d.uses = postponed ? USES_POSTPONEMENT : USES_ATTEMPT;
 	return d;
+}
+
+static struct disposition
+evict(const struct disposition_facts *f)
+{
+	const struct disposition d = move_out(f, f->remaining_ms);
+
+	if (may_copy(f) && f->at_limit && f->unsaved)
+		return d.delay_ms > 0 ? NOTHING : d;
+	if (f->event == EVENT_DUE)
+		return NOTHING;
+	if (f->stopping)
+		return requeue(f);
+	return may_copy(f) && d.target != POLICY_NO_DELAY ? d : NOTHING;
 }
 
 static struct disposition
@@ -105,7 +136,7 @@ release(const struct disposition_facts *f)
 
 	if (f->has_attempts && f->event == EVENT_CHARGED)
 		return count_failure(f);
-	if (f->has_attempts && !f->keyed && !policy_native())
+	if (may_copy(f))
 		return COPY(offer ? POLICY_NO_DELAY : policy_exit_delay());
 	if (f->keyed || (f->worn && f->cannot_publish))
 		return NOTHING;
@@ -122,8 +153,9 @@ disposition_decide(const struct disposition_facts *f)
 		return f->action > ACTION_LATER || is_postponed(f) ? NOTHING : AFTER(0, DO_SPLIT);
 	case EVENT_REQUEUE:
 		return requeue(f);
+	case EVENT_DUE:
 	case EVENT_NO_SLOT:
-		return f->has_attempts && policy_exit_delay() != POLICY_NO_DELAY ? COPY(policy_exit_delay()) : NOTHING;
+		return evict(f);
 	case EVENT_RELEASED:
 	case EVENT_OFFERED:
 	case EVENT_CHARGED:

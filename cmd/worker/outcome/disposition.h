@@ -2,6 +2,10 @@
 /*
  * disposition - decides what becomes of a message whose job has failed
  *
+ * With --attempts N, and unless an outage or a signal intervenes, a job that always fails runs N times, at least its
+ * delays apart, and is then in QUEUE.dead.  Only a copy carries the count to another worker, so a message that has used
+ * an attempt leaves as one, unless its queue counts by itself or it has an --order-by key.
+ *
  * The decision depends only on the facts and on policy_options.  failure.c gathers the facts and carries it out.
  */
 #ifndef DISPOSITION_H
@@ -13,6 +17,7 @@ enum disposition_event {
 	EVENT_FAILED,
 	EVENT_BATCH_FAILED,	/* DO_NOTHING: each of its messages gets EVENT_FAILED */
 	EVENT_REQUEUE,		/* a requeue that was decided earlier is due */
+	EVENT_DUE,		/* a retry is; DO_NOTHING: it waits for a slot */
 	EVENT_NO_SLOT,		/* for a retry that waits in the worker */
 	EVENT_RELEASED, EVENT_OFFERED, EVENT_CHARGED,	/* see breaker_release() */
 	EVENT_UNDELAYED,	/* a native retry has come back too soon */
@@ -34,6 +39,8 @@ struct disposition_facts {
 	bool		 kept;		/* it can run again without a redelivery */
 	bool		 worn, counted;	/* see struct task */
 	int64_t		 held_ms;	/* since its delivery */
+	int64_t		 remaining_ms;	/* of its delay */
+	bool		 unsaved;	/* it has used an attempt that its headers do not show */
 	unsigned	 backoffs;
 
 	/* Of its queue. */
@@ -42,7 +49,8 @@ struct disposition_facts {
 	bool		 native_fails;	/* it does not delay a rejected message, or would drop this one */
 
 	/* Of the worker. */
-	bool		 at_limit;	/* of --count or --max-jobs: no message gets a second attempt here */
+	bool		 at_limit;	/* of --count, --max-jobs or time: no message gets another attempt here */
+	int64_t		 max_wait_ms;	/* the longest delay that it then waits out */
 	bool		 stopping, breaker_open;
 	bool		 cannot_publish, cannot_replace;	/* see struct unsettled_errors */
 };
@@ -54,7 +62,7 @@ struct disposition {
 		DO_RETRY,	/* in this worker, after the delay */
 		DO_DEFER,	/* likewise, but the stop will probably requeue it first */
 		DO_BACK_OFF,	/* EVENT_REQUEUE follows after the delay */
-		DO_COPY,
+		DO_COPY,	/* after a delay, EVENT_DUE decides again */
 		DO_SETTLE
 	} action;
 	enum task_fate	 fate;		/* of DO_SETTLE */

@@ -13,7 +13,16 @@
 #include "worker/outcome/failure.h"
 
 enum { MAX_SHOWN = 200 };	/* bytes of a handler's answer in a warning */
-enum { MAX_OVERDUE = 2 };
+enum { MAX_OVERDUE = 2, MAX_OVERTIME_MS = 30 * 1000 };
+
+/* With --order-by, which holds every delay, none is short. */
+static int64_t
+max_wait_ms(const struct shutdown *s)
+{
+	if (shutdown_is_urgent(s) || policy_options.hold == INT64_MAX)
+		return 0;
+	return shutdown_has(s, SHUTDOWN_TIME_LIMIT) ? MAX_OVERTIME_MS : INT64_MAX;
+}
 
 struct disposition
 failure_decide(const struct outcomes *o, const struct task *t, enum disposition_event event)
@@ -25,9 +34,11 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	    .attempt = t->attempt, .postponements = t->later, .requested_ms = t->requested_ms, .excused = t->excused,
 	    .keyed = t->key != NULL, .kept = t->copy != NULL, .worn = t->worn, .counted = t->counted,
 	    .held_ms = rmq_now() - t->since, .backoffs = policy_recall(&o->policy, t->message).backoffs,
+	    .remaining_ms = t->state == TASK_RESTING ? MAX(t->until - rmq_now(), 0) : 0, .unsaved = t->unsaved,
 	    .has_attempts = t->copies->state == COPIES_ON && t->attempt > 0, .set_up = outcome_is_set_up(t),
 	    .native_fails = t->copies->undelayed || over_limit,
-	    .at_limit = o->counters->max_taken >= 0 || counters_all_started(o->counters),
+	    .at_limit = o->counters->max_taken >= 0 || counters_all_started(o->counters) ||
+		shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT), .max_wait_ms = max_wait_ms(o->shutdown),
 	    .stopping = shutdown_requested(o->shutdown), .breaker_open = o->breaker.open,
 	    .cannot_publish = errors.cannot_publish, .cannot_replace = errors.cannot_replace });
 }
@@ -35,12 +46,12 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 static void
 announce(struct task *t, struct disposition d, const char *why)
 {
-	bool waits = d.action == DO_RETRY || d.action == DO_BACK_OFF;
+	bool waits = d.action == DO_RETRY || (d.delay_ms > 0 && d.action != DO_DEFER);
 	char target[POLICY_NAME];
 
 	if (!t->owned)
 		tool_warn("%s", why);
-	else if (d.action == DO_COPY && copies_target(t->copies, d.target, target))
+	else if (d.action == DO_COPY && !waits && copies_target(t->copies, d.target, target))
 		tool_warn("%s; it goes to '%s'", why, target);
 	else if (waits && d.uses == USES_NOTHING)
 		tool_warn("%s; holding it for another try", why);
@@ -67,6 +78,7 @@ start_copy(struct outcomes *o, struct task *t, int64_t target)
 	    time(NULL) - (rmq_now() - o->breaker.changed_at) / 1000 : 0;
 	schedule_move(o->schedule, t, TASK_COPYING);
 	t->until = 0;
+	o->counters->active_at = rmq_now();
 }
 
 /* The delay runs from `now', which the messages of a batch share. */
@@ -82,14 +94,15 @@ carry_out(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 	if (d.uses == USES_BACKOFF)
 		policy_note(&o->policy, t->message)->backoffs++;
 	t->attempt += d.uses == USES_ATTEMPT;
+	t->unsaved |= d.uses == USES_ATTEMPT;
 	t->later += d.uses == USES_POSTPONEMENT;
 	outbox_cancel(t->outgoing);
 	if (d.action == DO_SETTLE) {
 		outcome_dispose(o, t, d.fate);
-	} else if (d.action == DO_COPY) {
+	} else if (d.action == DO_COPY && d.delay_ms == 0) {
 		start_copy(o, t, d.target);
 	} else {
-		outcome_log(o, t, d.action == DO_RETRY ? "retry" : "requeued");
+		outcome_log(o, t, d.action == DO_RETRY || d.action == DO_COPY ? "retry" : "requeued");
 		t->again = d.action != DO_BACK_OFF;
 		schedule_rest(o->schedule, t, now + d.delay_ms);
 	}

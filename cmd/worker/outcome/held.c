@@ -85,15 +85,25 @@ held_overdue_at(const struct outcomes *o, size_t load)
 }
 
 void
-held_abandon(struct outcomes *o, bool all)
+held_stop(struct outcomes *o, bool give_up)
 {
-	static const enum task_state ended[] = { TASK_WRITING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING };
 	struct task *t, *following;
 
-	for (size_t i = 0; i < sizeof ended / sizeof *ended; i++)
-		SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, ended[i], following)
-			if (all)
-				outcome_dispose(o, t, FATE_REQUEUE);
-			else if (t->state == TASK_RESTING || (t->state == TASK_COPYING && t->outgoing == NULL))
-				failure_event(o, t, EVENT_REQUEUE, NULL);
+	SCHEDULE_FOREACH_SAFE(t, o->schedule, following)
+		if (t->state == TASK_WAITING && t->tried)
+			failure_event(o, t, EVENT_DUE, NULL);
+		else if (t->state == TASK_RESTING && (!t->suspended || shutdown_is_urgent(o->shutdown)))
+			failure_event(o, t, t->again ? EVENT_NO_SLOT : EVENT_REQUEUE, NULL);
+		else if (t->state == TASK_COPYING && t->outgoing == NULL && (give_up || t->until != 0))
+			failure_event(o, t, EVENT_REQUEUE, NULL);
+}
+
+void
+held_abandon(struct outcomes *o)
+{
+	struct task *t;
+
+	for (enum task_state ended = TASK_WRITING; ended < TASK_JOINED; ended++)
+		while ((t = schedule_first(o->schedule, ended)) != NULL)
+			outcome_dispose(o, t, FATE_REQUEUE);
 }

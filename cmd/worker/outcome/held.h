@@ -11,7 +11,8 @@ void	held_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *
 bool	held_review(struct outcomes *o, struct task *t, bool peer_idle, int64_t now);
 void	held_evict(struct outcomes *o);		/* the retries, for which no slot will be free */
 int64_t	held_overdue_at(const struct outcomes *o, size_t load);	/* of more than `load' retries; -1: never */
-/* Marks held retries and unsent copies for a requeue; with `all', every task whose job has ended. */
-void	held_abandon(struct outcomes *o, bool all);
+/* At each turn of a stop.  `give_up': on copies that could not be sent yet. */
+void	held_stop(struct outcomes *o, bool give_up);
+void	held_abandon(struct outcomes *o);	/* requeues every task whose job has ended */
 
 #endif

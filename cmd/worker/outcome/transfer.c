@@ -10,15 +10,6 @@
 
 enum { BACKOFF_MS = 1000, MISSING_LIMIT_MS = 60 * 1000 };
 
-static void
-resend_later(struct outcomes *o, struct task *t, int64_t now)
-{
-	if (shutdown_requested(o->shutdown))
-		failure_event(o, t, EVENT_REQUEUE, NULL);
-	else
-		t->until = now + BACKOFF_MS;
-}
-
 /* A queue that existed at the start is given time, because somebody may be recreating it. */
 static void
 on_unroutable(struct outcomes *o, struct task *t, int64_t now)
@@ -42,7 +33,7 @@ on_unroutable(struct outcomes *o, struct task *t, int64_t now)
 		    "run worker --setup with the same options", target);
 		shutdown_request(o->shutdown, SHUTDOWN_ERROR, EX_NOUSER);
 	}
-	resend_later(o, t, now);
+	t->until = now + BACKOFF_MS;
 }
 
 static void
@@ -67,7 +58,7 @@ on_outcome(struct outcomes *o, const struct outbox_event *e, int64_t now)
 			tool_warn("a retry or dead-letter queue rejects messages, and may be full; holding them and "
 			    "trying again");
 		o->warned_full = true;
-		resend_later(o, t, now);
+		t->until = now + BACKOFF_MS;
 	}
 }
 

@@ -335,7 +335,7 @@ submit(struct outbox *to, struct task *t, struct rmq_properties *p, const char *
 		.mandatory = true,
 	};
 
-	if (t->failure.delay == POLICY_DEAD)
+	if (t->failure.delay == POLICY_DEAD || t->failure.delay == POLICY_NO_DELAY)
 		message.original = origin_keys(p->headers, message.routing_key);
 	p->expiration = (struct rmq_bytes){ 0 };
 	p->delivery_mode = 2;
