@@ -132,6 +132,7 @@ backlog_left(const struct worker *w)
 	if (c->max_taken >= 0)
 		left = loop_earlier(left, c->max_taken - c->taken + held);
 	if (c->max_started > 0)
-		left = loop_earlier(left, c->max_started - c->started + (int64_t)schedule_at_work(&w->schedule));
+		left = loop_earlier(left, (counters_all_started(c) ? 0 : c->max_started - c->started) +
+		    (int64_t)schedule_at_work(&w->schedule));
 	return left;
 }

@@ -17,10 +17,14 @@
 
 enum { QUORUM_REQUEUE_MS = 5 * 60 * 1000 };
 
+/* The messages of a failed batch run beyond --max-jobs, or the next worker would only repeat that batch. */
 static bool
 may_start(const struct worker *w)
 {
-	return !shutdown_requested(&w->shutdown) && !w->admission.paused && !counters_all_started(&w->counters) &&
+	const struct task *next = schedule_next(&w->schedule);
+	bool within_limit = !counters_all_started(&w->counters) || (next != NULL && next->split);
+
+	return !shutdown_requested(&w->shutdown) && !w->admission.paused && within_limit &&
 	    schedule_at_work(&w->schedule) < runner_capacity(w->runner) && !results_choked(w) &&
 	    rate_time(&w->rate) < 0 && runner_has_room(w->runner) &&
 	    (!w->outcomes.breaker.open || breaker_admits(&w->outcomes.breaker, &w->schedule, rmq_now()));

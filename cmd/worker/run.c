@@ -142,7 +142,7 @@ forget_last_attempt(struct task *t)
 		pipe_release(t->errors);
 	t->errors = NULL;
 	task_release_output(t);
-	t->again = false;
+	t->again = t->split = false;
 	t->result = (struct result){ .kind = RESULT_NONE };
 }
 

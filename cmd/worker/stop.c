@@ -46,11 +46,15 @@ finished_at(const struct worker *w)
 {
 	const struct schedule *s = &w->schedule;
 	const struct counters *c = &w->counters;
+	const struct task *t;
 
 	if (counters_at_limit(c) && schedule_empty(s))
 		return w->finish.mode == FINISH_WHEN_DONE && c->succeeded >= c->max_taken ? -1 : 0;
 	if (!counters_all_started(c) || schedule_at_work(s) > 0)
 		return -1;
+	SCHEDULE_FOREACH_IN(t, s, TASK_WAITING)
+		if (t->split)
+			return -1;
 	return schedule_count(s, TASK_COPYING) + schedule_count(s, TASK_REPLYING) > 0 ? c->active_at + CONFIRM_MS : 0;
 }
 

@@ -129,6 +129,7 @@ struct task {
 	char			*key;		/* of --order-by, or NULL */
 	struct task		*joined;	/* the next of its batch, or NULL */
 	bool			 alone;		/* it joins no batch */
+	bool			 split;		/* its batch has failed, and it has not run since */
 	struct outbox_message	*outgoing;	/* the copy or reply in flight, or NULL */
 	struct rmq_delivery	 delivery;	/* if there is a copy */
 	char			*copy;		/* NULL: the task cannot run again without a redelivery */

@@ -208,7 +208,6 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 static void
 split_batch(struct outcomes *o, struct task *t, const char *why)
 {
-	bool stopping = shutdown_requested(o->shutdown);
 	char how[64] = "a timeout";
 	size_t n = 0;
 
@@ -217,7 +216,7 @@ split_batch(struct outcomes *o, struct task *t, const char *why)
 	o->counters->failed++;
 	for (struct task *rest; t != NULL; t = rest, n++) {
 		rest = schedule_unjoin(t);
-		t->alone = true;
+		t->alone = t->split = true;
 		t->attempt = 0;
 		outcome_log(o, t, t->owned ? "retry" : "lost");
 		if (t->owned)
@@ -226,7 +225,7 @@ split_batch(struct outcomes *o, struct task *t, const char *why)
 			outcome_dispose(o, t, FATE_FORGET);
 	}
 	tool_warn("batch of %zu messages: command failed with %s; %s", n, why != NULL ? why : how,
-	    stopping || counters_all_started(o->counters) ? "they go back to their queue" : "trying them one by one");
+	    shutdown_requested(o->shutdown) ? "they go back to their queue" : "trying them one by one");
 }
 
 void

@@ -170,8 +170,10 @@ send_requeue(struct outcomes *o, struct task *t, enum admission_requeue level)
 }
 
 static enum admission_requeue
-lowest_level(const struct task *waiting)
+lowest_level(const struct outcomes *o, const struct task *waiting)
 {
+	if (waiting->split && counters_all_started(o->counters) && !shutdown_requested(o->shutdown))
+		return REQUEUE_HANDOVER;
 	if (!task_is_unstarted(waiting))
 		return REQUEUE_WAITING;
 	return waiting->counted ? REQUEUE_COUNTED : REQUEUE_UNSTARTED;
@@ -189,7 +191,7 @@ outcome_send_requeues(struct outcomes *o, enum admission_requeue level, int64_t 
 	if (level <= REQUEUE_MARKED)
 		return;
 	SCHEDULE_FOREACH_SAFE(t, o->schedule, following) {
-		bool waiting = t->state == TASK_WAITING && level >= lowest_level(t);
+		bool waiting = t->state == TASK_WAITING && level >= lowest_level(o, t);
 
 		o->counters->taken -= waiting;
 		if (waiting || (t->state == TASK_REQUEUING && t->until <= now))
