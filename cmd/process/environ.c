@@ -124,7 +124,7 @@ add_properties(struct environ *e, const struct rmq_properties *p)
 	if (!add(e, "AMQP_MESSAGE_ID", p->message_id) || !add(e, "AMQP_CORRELATION_ID", p->correlation_id) ||
 	    !add(e, "AMQP_REPLY_TO", p->reply_to) || !add(e, "AMQP_CONTENT_TYPE", p->content_type) ||
 	    !add(e, "AMQP_CONTENT_ENCODING", p->content_encoding) || !add(e, "AMQP_TYPE", p->type) ||
-	    !add(e, "AMQP_EXPIRATION", p->expiration) || !add(e, "AMQP_USER_ID", p->user_id) ||
+	    !add(e, "AMQP_USER_ID", p->user_id) ||
 	    !add(e, "AMQP_APP_ID", p->app_id) || !add(e, "AMQP_CLUSTER_ID", p->cluster_id))
 		return false;
 	if ((p->has & RMQ_HAS_PRIORITY) != 0 && !add_number(e, "AMQP_PRIORITY", p->priority))
@@ -155,6 +155,14 @@ environ_original(const struct environ_source *from)
 	return d;
 }
 
+struct rmq_bytes
+environ_expiration(const struct environ_source *from)
+{
+	struct rmq_bytes own = from->properties->expiration, noted = origin(from, "x-origin-expiration", own);
+
+	return own.data == NULL && noted.len > 0 ? noted : own;
+}
+
 static bool
 add_message(struct environ *e, const struct environ_source *from)
 {
@@ -162,6 +170,7 @@ add_message(struct environ *e, const struct environ_source *from)
 
 	return add(e, "AMQP_ROUTING_KEY", d.routing_key) && add(e, "AMQP_EXCHANGE", d.exchange) &&
 	    add(e, "AMQP_REDELIVERED", rmq_bytes(d.redelivered ? "1" : "0")) &&
+	    add(e, "AMQP_EXPIRATION", environ_expiration(from)) &&
 	    add_number(e, "AMQP_ATTEMPT", environ_attempt(from)) && add_properties(e, from->properties);
 }
 

@@ -56,5 +56,6 @@ void	environ_free(struct environ *);
 unsigned environ_attempt(const struct environ_source *from);
 /* The delivery with the exchange and routing key that it had before it was first copied. */
 struct rmq_delivery environ_original(const struct environ_source *from);
+struct rmq_bytes environ_expiration(const struct environ_source *from);	/* likewise; may be absent */
 
 #endif

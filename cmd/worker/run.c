@@ -2,6 +2,8 @@
 /*
  * The start of the command for a message.
  */
+#include <sys/param.h>
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -175,6 +177,24 @@ run_launch(struct worker *w, struct task *t, const struct environ_source *messag
 	schedule_move(&w->schedule, t, TASK_RUNNING);
 }
 
+/* A message is at least as old as its delivery, and as its first failure, which is noted in whole seconds. */
+static void
+warn_if_expired(const struct task *t, struct environ_source from)
+{
+	static bool warned;
+	struct rmq_bytes expiration = environ_expiration(&from);
+	int64_t first = headers_number(from.properties->headers, "x-first-failed-at", UINT32_MAX);
+	int64_t age_ms = MAX(rmq_now() - t->since, first > 0 ? delayed_due(0) - (first + 1) * 1000 : 0);
+	char ms[24];
+
+	if (warned || expiration.len == 0)
+		return;
+	snprintf(ms, sizeof ms, "%.*s", RMQ_TEXT(expiration));
+	if ((warned = age_ms > strtoll(ms, NULL, 10)))
+		tool_warn("warning: %s is retried although its expiration of %s ms has passed; a job can check "
+		    "AMQP_EXPIRATION and exit with 65", task_called(t), ms);
+}
+
 bool
 run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct rmq_properties *p)
 {
@@ -194,7 +214,11 @@ run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct 
 		if (w->counters.max_taken >= 0 && d->redelivered && w->link.loss != NULL)
 			recount_redelivered(&w->outcomes.recount, t->message);
 	}
-	return !known(w, t, d) && !failure_preempts(&w->outcomes, t, d->redelivered);
+	if (known(w, t, d) || failure_preempts(&w->outcomes, t, d->redelivered))
+		return false;
+	if (t->tried || headers_have(p->headers, "x-origin-expiration"))
+		warn_if_expired(t, run_message(w, t, d, p));
+	return true;
 }
 
 struct environ_source
