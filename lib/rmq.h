@@ -303,7 +303,7 @@ uint64_t	 rmq_verify_empty(struct rmq *mq, const char *queue);
 /* As rmq_count_queue(), but also finds out whether "no consumers" beside messages is due to a stream. */
 uint64_t	 rmq_count_consumers(struct rmq *mq, const char *queue);
 /* Declarations of something known to exist: a refusal names the first property that differs. */
-uint64_t	 rmq_probe_queue(struct rmq *mq, const char *queue);	/* as durable */
+uint64_t	 rmq_probe_queue(struct rmq *mq, const struct rmq_queue *queue);
 uint64_t	 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type, bool durable);
 uint64_t	 rmq_purge_queue(struct rmq *, const char *queue);
 void		 rmq_delete_queue(struct rmq *, const char *queue, bool if_unused, bool if_empty);

@@ -54,6 +54,7 @@ struct rmq_config {
 	bool		 confirm;		/* this session publishes */
 	bool		 own_exchanges;		/* records choose theirs: what that means, see Publishing */
 	bool		 declare_nothing;	/* use only return exchanges that exist: see struct rmq_original */
+	bool		 fail_at_limit;		/* do not wait for RMQ_REFUSAL_LIMIT to pass */
 	bool		 new_passwords;		/* the URIs' change: see rmq_wants_password() */
 	size_t		 window_messages, window_bytes;	/* unconfirmed at most; 0: 1000 and 4 MiB that grow */
 	size_t		 max_message;		/* larger deliveries are refused; 0: 128 MiB */

@@ -112,7 +112,7 @@ start_reading(struct mover *m, const struct rmq_event *count)
 		browse_reserve(m->scan.browse, count->count != RMQ_COUNT_NONE ? count->messages : BROWSE_DEFAULT_LIMIT);
 	if (count->messages >= SUBSCRIBE_FROM && count->consumers == 0 && !plan_leaves_messages(m->plan) &&
 	    (m->plan->count < 0 || m->plan->count >= SUBSCRIBE_FROM))
-		m->probe_cookie = rmq_probe_queue(m->from, m->plan->source);
+		m->probe_cookie = rmq_probe_queue(m->from, &(struct rmq_queue){ .name = m->plan->source });
 	else
 		subscribe(m, false);
 }

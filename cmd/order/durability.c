@@ -31,7 +31,7 @@ of_queue(struct order_session *s, const char *name)
 {
 	struct rmq_event e;
 
-	rmq_probe_queue(s->mq, name);
+	rmq_probe_queue(s->mq, &(struct rmq_queue){ .name = name });
 	return await_durability(s, &e);
 }
 

@@ -43,6 +43,12 @@ wear_nack_counts(const struct rmq *mq)
 	return !version_reaches(mq, 4, 3);
 }
 
+bool
+wear_shows_quorum(const struct rmq_delivery *d)
+{
+	return rmq_has_header(d->properties, COUNT) || rmq_has_header(d->properties, "x-acquired-count");
+}
+
 static const struct rmq_table *
 headers_of(struct rmq *mq, const struct rmq_delivery *d)
 {

@@ -23,6 +23,7 @@ bool	wear_limit_stated(void);
 int64_t	wear_limit(void);	/* -1: unlimited */
 int64_t	wear_threshold(void);	/* the delivery count from which a message is worn */
 bool	wear_nack_counts(const struct rmq *mq);	/* against the limit, on this broker */
+bool	wear_shows_quorum(const struct rmq_delivery *d);	/* every redelivery of a quorum queue does */
 
 /* These may call rmq_decode_properties(). */
 int64_t	wear_count(struct rmq *mq, const struct rmq_delivery *d);	/* -1: the message shows no delivery count */

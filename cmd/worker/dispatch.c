@@ -77,7 +77,7 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	} else if (!accepted) {
 		/* The periodic requeues of a paused worker must not use up a delivery limit. */
 		schedule_move(&w->schedule, t, TASK_REQUEUING);
-		t->until = autodelete_is_quorum(d) ? now + QUORUM_REQUEUE_MS : 0;
+		t->until = wear_shows_quorum(d) ? now + QUORUM_REQUEUE_MS : 0;
 	}
 }
 

@@ -188,6 +188,8 @@ take_turn(struct worker *w)
 
 	read_events(w);
 	now = rmq_now();
+	QUEUES_FOREACH(q, w)
+		probe_run(&q->copies.probe);
 	dispatch_run(w, now);
 	QUEUES_FOREACH(q, w) {
 		if (copies_provide(&q->copies, w->mq))

@@ -35,6 +35,8 @@ queues_choose(struct worker *w, const struct opt_list *names, const char *otherw
 		w->queues_named |= strcmp(names->items[i], otherwise) != 0;
 		check(w, &w->queues[i]);
 	}
+	for (size_t i = 0; i < w->nqueues; i++)
+		probe_reset(&w->queues[i].copies.probe, w->config, w->queues[i].name);
 }
 
 /* A signal ends the wait and stays pending, so the main loop handles it before it subscribes. */
@@ -195,6 +197,8 @@ queues_ready(struct worker *w, bool first)
 	struct worker_queue *q;
 
 	QUEUES_FOREACH(q, w) {
+		if (q->copies.probe.mq == NULL)		/* The queue may have been replaced. */
+			probe_reset(&q->copies.probe, w->config, q->name);
 		q->copies.departures.alone |= first && w->finish.mode == FINISH_WHEN_DONE;
 		departures_expect(&q->copies.departures, policy_longest_delay());	/* of earlier workers */
 	}
@@ -210,7 +214,7 @@ queues_sessions(const struct worker *w, struct rmq **list)
 
 	QUEUES_FOREACH(q, w) {
 		struct rmq *const own[QUEUE_SESSIONS] = { outbox_session(q->copies.outbox), q->copies.delayed.mq,
-		    outbox_session(q->copies.delayed.outbox), q->autodelete.mq, q->copies.provision.mq };
+		    outbox_session(q->copies.delayed.outbox), q->copies.probe.mq, q->copies.provision.mq };
 
 		for (size_t i = 0; i < QUEUE_SESSIONS; i++)
 			if (own[i] != NULL)
@@ -260,6 +264,8 @@ queues_leave(struct worker *w)
 	QUEUES_FOREACH(q, w) {
 		outbox_close(q->copies.outbox);
 		delayed_leave(&q->copies.delayed);
+		if (q->copies.probe.mq != NULL)
+			rmq_close(q->copies.probe.mq);
 	}
 }
 
@@ -270,7 +276,7 @@ queues_gone(const struct worker *w)
 
 	QUEUES_FOREACH(q, w)
 		if (outbox_session(q->copies.outbox) != NULL || q->copies.delayed.mq != NULL ||
-		    outbox_session(q->copies.delayed.outbox) != NULL)
+		    outbox_session(q->copies.delayed.outbox) != NULL || q->copies.probe.mq != NULL)
 			return false;
 	return true;
 }
@@ -285,7 +291,7 @@ queues_close(struct worker *w)
 		rmq_free(q->copies.provision.mq);
 		departures_forget(&q->copies.departures);
 		delayed_free(&q->copies.delayed);
-		autodelete_free(&q->autodelete);
+		probe_reset(&q->copies.probe, NULL, NULL);
 		free(q->stall.text);
 	}
 }

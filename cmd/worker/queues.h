@@ -10,7 +10,6 @@
 #define QUEUES_H
 
 #include "tool/opt.h"
-#include "worker/autodelete.h"
 #include "worker/peers.h"
 #include "worker/retry/copies.h"
 #include "worker/stall.h"
@@ -25,7 +24,6 @@ struct worker_queue {
 	struct copies	 copies;
 	bool		 created;	/* by this worker, and not yet warned of */
 	bool		 passed_over;	/* it was reported to deliver nothing to this worker */
-	struct autodelete autodelete;
 	struct peers	 peers;
 	struct stall	 stall;
 

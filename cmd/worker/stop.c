@@ -16,7 +16,7 @@
 #include "worker/stop.h"
 
 enum { CONFIRM_MS = 10000 };	/* for the copy or reply of the last job of --max-jobs */
-enum { PENDING_MS = 5000 };
+enum { PENDING_MS = 5000, RECHECK_MS = 1000 };
 
 void
 stop_signal(struct worker *w, int sig)
@@ -55,7 +55,7 @@ finished_at(const struct worker *w)
 	SCHEDULE_FOREACH_IN(t, s, TASK_WAITING)
 		if (t->split)
 			return -1;
-	return schedule_count(s, TASK_COPYING) + schedule_count(s, TASK_REPLYING) > 0 ? c->active_at + CONFIRM_MS : 0;
+	return schedule_in_progress(s) > schedule_count(s, TASK_RESTING) ? c->active_at + CONFIRM_MS : 0;
 }
 
 static void
@@ -97,7 +97,7 @@ stop_deadline(const struct worker *w)
 	if (!shutdown_requested(&w->shutdown))
 		return loop_earlier(time_limit(w), finished_at(w));
 	return loop_earlier(loop_earlier(w->shutdown.deadline, handover_deadline(&w->outcomes.handover)),
-	    pending_until(w) >= rmq_now() ? pending_until(w) : -1);
+	    MAX(pending_until(w), rmq_now() + RECHECK_MS));
 }
 
 /* Returns true once closing the session can neither drop nor reorder a message. */

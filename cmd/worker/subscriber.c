@@ -57,6 +57,16 @@ subscriber_advice(const struct rmq_error *error)
 	return " (it is a stream, which receive --offset=first reads; create work queues with --queue-type=quorum)";
 }
 
+static enum probe_answer
+auto_deletes(struct worker *w, unsigned queue, bool ask)
+{
+	struct probe *p = &w->queues[queue].copies.probe;
+
+	if (rmq_queue_type(w->mq, queue) == RMQ_QUEUE_QUORUM || declare_options.exclusive || w->queues->temporary)
+		return PROBE_NO;
+	return ask ? probe_ask(p, PROBE_AUTO_DELETE) : p->answers[PROBE_AUTO_DELETE];
+}
+
 /* A quorum queue without a delivery limit requeues to its end.  That is the default before RabbitMQ 4.0. */
 static void
 gather_queue_facts(struct worker *w, struct admission_facts *f)
@@ -67,19 +77,17 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 		struct rmq_window window = rmq_window(w->mq, i);
 		enum rmq_queue_type type = q->temporary ? RMQ_QUEUE_CLASSIC : rmq_queue_type(w->mq, i);
 
-		if (q->autodelete.mq != NULL) {
-			autodelete_probe(&q->autodelete, w->config, q->name);
+		if (q->copies.probe.mq != NULL) {
 			peers_forget(w, i);	/* A cancel needs a fresh count of peers. */
+			f->in_progress++;	/* A handover needs the answer. */
 		}
-		if (type == RMQ_QUEUE_QUORUM || declare_options.exclusive || q->temporary)
-			q->autodelete.answer = AUTODELETE_NO;
 		f->changing |= window.pending;
 		f->saturated &= window.saturated;
 		f->replaceable &= window.replaceable;
 		f->prefetch = window.prefetch > f->prefetch ? window.prefetch : f->prefetch;
 		f->classic &= type == RMQ_QUEUE_CLASSIC;
 		f->quorum &= type == RMQ_QUEUE_QUORUM;
-		f->survives_cancel &= q->autodelete.answer == AUTODELETE_NO;
+		f->survives_cancel &= auto_deletes(w, i, false) == PROBE_NO;
 	}
 	f->peers = peers_seen(w, 0);
 	f->backlog = w->queues->peers.backlog;
@@ -185,9 +193,7 @@ subscriber_run(struct worker *w, int64_t now)
 			w->subscriber_at = loop_earlier(w->subscriber_at, peers_count(w, i, now));
 		else
 			peers_forget(w, i);
-		if (d.ask_autodelete)
-			autodelete_probe(&q->autodelete, w->config, q->name);
-		if (d.ask_type || (d.ask_autodelete && q->autodelete.answer == AUTODELETE_UNKNOWN) ||
+		if ((d.ask_autodelete && auto_deletes(w, i, true) == PROBE_UNKNOWN) || d.ask_type ||
 		    (d.ask_shared_type && q->peers.seen == PEERS_SOME))
 			rmq_probe_type(w->mq, i);
 	}

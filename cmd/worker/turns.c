@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "message/origin.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/job/exit_map.h"
 #include "worker/run.h"
@@ -118,5 +119,8 @@ turns_enter(struct worker *w, struct task *t)
 		note_key(t, &p);
 		handover_check(&w->outcomes.handover, &t->delivery, t->queue->name,
 		    admission_prefetch(&w->admission, t->delivery.consumer));
+		if (t->copies->state == COPIES_ON && !wear_limit_stated() && !wear_nack_counts(w->mq) &&
+		    wear_count(w->mq, &t->delivery) >= HANDOVER_BUDGET)
+			probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);
 	}
 }

@@ -320,10 +320,10 @@ rmq_count_consumers(struct rmq *mq, const char *queue)
 }
 
 uint64_t
-rmq_probe_queue(struct rmq *mq, const char *queue)
+rmq_probe_queue(struct rmq *mq, const struct rmq_queue *q)
 {
-	return give(mq, queue, AMQP_QUEUE_DECLARE_METHOD,
-	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue), .durable = 1 });
+	return give(mq, q->name, AMQP_QUEUE_DECLARE_METHOD, &(amqp_queue_declare_t){ .queue = text_to_amqp(q->name),
+	    .durable = !q->transient, .auto_delete = q->auto_delete, .arguments = *table_amqp(q->arguments) });
 }
 
 uint64_t

@@ -108,6 +108,8 @@ worth_another_try(struct rmq *mq, const struct rmq_error *e)
 		return false;
 	if (others_may_do(mq, e))
 		return true;
+	if (e->refusal.kind == RMQ_REFUSAL_LIMIT && mq->config.fail_at_limit)
+		return ++mq->refusals <= SECOND_OPINION;	/* A closed connection can count for a moment. */
 	if (e->status == RMQ_DENIED)
 		return login_has_ended(mq) || (mq->was_ready && ++mq->refusals < REFUSALS);
 	if (e->status == RMQ_CONFIG && e->code != 0)

@@ -28,11 +28,12 @@
 /*
  * WRITING: its command has ended, but its output is not yet where it has to be.  NOTING: it has succeeded, and the file
  * of --once is to know it.  JOINED: another one of its batch has the command.  REQUEUING: it is requeued as
- * soon as worker/control/admission.h allows.  From WRITING to NOTING, its job has ended.
+ * soon as worker/control/admission.h allows.  PROBING: how to requeue it depends on worker/retry/probe.h.
+ * From WRITING to NOTING, its job has ended.
  */
 enum task_state {
-	TASK_WAITING, TASK_RUNNING, TASK_WRITING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING, TASK_JOINED,
-	TASK_REQUEUING
+	TASK_WAITING, TASK_RUNNING, TASK_WRITING, TASK_PROBING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING,
+	TASK_JOINED, TASK_REQUEUING
 };
 enum { TASK_STATES = TASK_REQUEUING + 1 };
 
@@ -46,7 +47,8 @@ enum task_fate {
 	FATE_REQUEUE,		/* not the message's fault */
 	FATE_REQUEUE_FAILED,	/* with basic.reject, unless it is worn */
 	FATE_REPLACE,		/* with a copy at the end of its queue, which no delivery limit counts */
-	FATE_REQUEUE_DELAYED	/* to a queue that delays it */
+	FATE_REQUEUE_COUNTED,	/* with basic.reject, even beyond the delivery limit */
+	FATE_REQUEUE_DELAYED	/* likewise, to a queue that delays it */
 };
 
 enum task_key { TASK_KEY_ORDER, TASK_KEY_ONCE, TASK_KEYS };

@@ -81,8 +81,10 @@ attempt_skip(struct outcomes *o, struct task *t)
 void
 attempt_resume_due(struct outcomes *o, int64_t now)
 {
-	struct task *t;
+	struct task *t, *following;
 
+	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_PROBING, following)
+		failure_event(o, t, EVENT_REQUEUE, NULL);
 	while ((t = schedule_due(o->schedule, now)) != NULL) {
 		if (t->state == TASK_COPYING) {
 			t->until = 0;

@@ -21,17 +21,31 @@ is_postponed(const struct disposition_facts *f)
 }
 
 /*
- * While jobs can still start, a requeue would let the next message of the key overtake.  RabbitMQ 4.3 counts
- * basic.reject as a failed attempt, which is safe only in a queue with a dead-letter exchange.
+ * While jobs can still start, a requeue would let the next message of the key overtake.  A delivery limit may count a
+ * requeue only if the limit is stated or leads to QUEUE.dead.  Since RabbitMQ 4.3 it does not count basic.nack.
  */
 static struct disposition
 requeue(const struct disposition_facts *f)
 {
 	bool at_fault = f->action != ACTION_NACK_REQUEUE && f->action != ACTION_STOP && !is_postponed(f);
+	struct disposition d = SETTLE(FATE_REQUEUE);
 
 	if (f->keyed && !f->stopping)
 		return AFTER(MAX(policy_delay(MAX(f->attempt, 1)), MIN_DEFER_MS), DO_DEFER);
-	return SETTLE(at_fault && f->set_up ? FATE_REQUEUE_FAILED : FATE_REQUEUE);
+	if (f->keyed || !f->has_attempts || !(at_fault || f->counted))
+		return d;
+	if (f->dead_route == PROBE_YES && !f->limit_stated && f->attempts_given && f->action == ACTION_REJECT_REQUEUE)
+		return SETTLE(FATE_REQUEUE_COUNTED);
+	if (f->dead_route == PROBE_YES || f->limit_stated)
+		return at_fault ? SETTLE(FATE_REQUEUE_FAILED) : d;
+	if (f->dead_route == PROBE_PENDING && !f->stopping)
+		return AFTER(0, DO_PROBE);
+	if (f->counted && !f->cannot_replace && !policy_native())
+		d = SETTLE(FATE_REPLACE);
+	else if (f->counted && !f->at_limit && !f->stopping)
+		d = AFTER(MIN_DEFER_MS, DO_DEFER);
+	d.evades_limit = f->dead_route != PROBE_PENDING;
+	return d;
 }
 
 /* A message stays if others wait for its key.  Near its delivery limit or in an outage, it stays as long as is safe. */

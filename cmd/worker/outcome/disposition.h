@@ -12,6 +12,7 @@
 #define DISPOSITION_H
 
 #include "worker/job/tasks.h"
+#include "worker/retry/probe.h"
 
 enum disposition_event {
 	EVENT_FAILED,
@@ -45,12 +46,14 @@ struct disposition_facts {
 
 	/* Of its queue. */
 	bool		 has_attempts;	/* QUEUE.dead and the retry queues can be used */
-	bool		 set_up;	/* it has a dead-letter exchange */
+	enum probe_answer dead_route;	/* its own dead letters go to QUEUE.dead */
+	bool		 limit_stated;	/* by --delivery-limit */
 	bool		 native_fails;	/* it does not delay a rejected message, or would drop this one */
 
 	/* Of the worker. */
 	bool		 at_limit;	/* of --count, --max-jobs or time: no message gets another attempt here */
 	int64_t		 max_wait_ms;	/* the longest delay that it then waits out */
+	bool		 attempts_given;	/* or --delays */
 	bool		 stopping, breaker_open;
 	bool		 cannot_publish, cannot_replace;	/* see struct unsettled_errors */
 };
@@ -60,8 +63,9 @@ struct disposition {
 		DO_NOTHING,
 		DO_SPLIT,	/* run each message of the batch alone */
 		DO_RETRY,	/* in this worker, after the delay */
-		DO_DEFER,	/* likewise, but the stop will probably requeue it first */
+		DO_DEFER,	/* likewise, in place of a requeue that is safe only at the stop */
 		DO_BACK_OFF,	/* EVENT_REQUEUE follows after the delay */
+		DO_PROBE,	/* EVENT_REQUEUE follows once `dead_route' is answered */
 		DO_COPY,	/* after a delay, EVENT_DUE decides again */
 		DO_SETTLE
 	} action;
@@ -69,6 +73,7 @@ struct disposition {
 	int64_t		 target;	/* of DO_COPY: a retry queue's delay, POLICY_DEAD or POLICY_NO_DELAY */
 	int64_t		 delay_ms;
 	enum { USES_NOTHING, USES_ATTEMPT, USES_POSTPONEMENT, USES_BACKOFF } uses;
+	bool		 evades_limit;	/* although a policy may give the queue a dead-letter exchange */
 };
 
 struct disposition disposition_decide(const struct disposition_facts *facts);

@@ -35,7 +35,8 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	    .keyed = t->key != NULL, .kept = t->copy != NULL, .worn = t->worn, .counted = t->counted,
 	    .held_ms = rmq_now() - t->since, .backoffs = policy_recall(&o->policy, t->message).backoffs,
 	    .remaining_ms = t->state == TASK_RESTING ? MAX(t->until - rmq_now(), 0) : 0, .unsaved = t->unsaved,
-	    .has_attempts = t->copies->state == COPIES_ON && t->attempt > 0, .set_up = outcome_is_set_up(t),
+	    .has_attempts = t->copies->state == COPIES_ON && t->attempt > 0, .attempts_given = policy_wants_queues(),
+	    .dead_route = t->copies->probe.answers[PROBE_DEAD_ROUTE], .limit_stated = wear_limit_stated(),
 	    .native_fails = t->copies->undelayed || over_limit,
 	    .at_limit = o->counters->max_taken >= 0 || counters_all_started(o->counters) ||
 		shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT), .max_wait_ms = max_wait_ms(o->shutdown),
@@ -67,6 +68,19 @@ announce(struct task *t, struct disposition d, const char *why)
 }
 
 static void
+warn_of_route(const struct task *t)
+{
+	struct copies *c = t->copies;
+
+	if (c->warned_route || !t->delivery.redelivered || !wear_shows_quorum(&t->delivery))
+		return;
+	c->warned_route = true;
+	tool_warn("warning: queue '%s' is not known to dead-letter to '%s.dead', so the worker keeps requeued jobs "
+	    "from its delivery limit%s, and they can return for ever; let --exit-map retry them, or give "
+	    "--delivery-limit", c->queue, c->queue, t->counted ? ", which counts each requeue" : "");
+}
+
+static void
 start_copy(struct outcomes *o, struct task *t, int64_t target)
 {
 	if (t->errors != NULL && t->failure.said == NULL)
@@ -89,6 +103,8 @@ carry_out(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 		outcome_dispose(o, t, FATE_FORGET);
 		return;
 	}
+	if (d.evades_limit)
+		warn_of_route(t);
 	if (d.fate == FATE_REQUEUE_DELAYED)
 		policy_rejected(&o->policy, t->message, t->attempt, now);
 	if (d.uses == USES_BACKOFF)
@@ -101,6 +117,10 @@ carry_out(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 		outcome_dispose(o, t, d.fate);
 	} else if (d.action == DO_COPY && d.delay_ms == 0) {
 		start_copy(o, t, d.target);
+	} else if (d.action == DO_PROBE) {
+		outcome_log(o, t, "requeued");
+		probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);
+		schedule_move(o->schedule, t, TASK_PROBING);
 	} else {
 		outcome_log(o, t, d.action == DO_RETRY || d.action == DO_COPY ? "retry" : "requeued");
 		t->again = d.action != DO_BACK_OFF;
@@ -190,6 +210,8 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 		shutdown_request(o->shutdown, SHUTDOWN_ERROR, EX_SOFTWARE);
 	} else if (t->action <= ACTION_LATER && t->owned) {
 		consult_breaker(o, t, now);
+	} else if (t->action == ACTION_REJECT_REQUEUE || t->action == ACTION_NACK_REQUEUE) {
+		policy_note(&o->policy, t->message)->failed_at = now;
 	}
 	d = failure_decide(o, t, EVENT_FAILED);
 	if (d.uses != USES_POSTPONEMENT && t->action != ACTION_STOP) {

@@ -94,7 +94,8 @@ held_stop(struct outcomes *o, bool give_up)
 			failure_event(o, t, EVENT_DUE, NULL);
 		else if (t->state == TASK_RESTING && (!t->suspended || shutdown_is_urgent(o->shutdown)))
 			failure_event(o, t, t->again ? EVENT_NO_SLOT : EVENT_REQUEUE, NULL);
-		else if (t->state == TASK_COPYING && t->outgoing == NULL && (give_up || t->until != 0))
+		else if (t->state == TASK_PROBING ||
+		    (t->state == TASK_COPYING && t->outgoing == NULL && (give_up || t->until != 0)))
 			failure_event(o, t, EVENT_REQUEUE, NULL);
 }
 

@@ -26,7 +26,8 @@ log_word(const struct task *t, enum task_fate fate)
 {
 	static const char *const words[] = { [FATE_SUCCEEDED] = "acked", [FATE_ACK] = "acked",
 	    [FATE_REJECT] = "rejected", [FATE_NACK] = "rejected", [FATE_FORGET] = "lost", [FATE_REQUEUE] = "requeued",
-	    [FATE_REQUEUE_FAILED] = "requeued", [FATE_REQUEUE_DELAYED] = "retry", [FATE_REPLACE] = "requeued" };
+	    [FATE_REQUEUE_FAILED] = "requeued", [FATE_REQUEUE_DELAYED] = "retry", [FATE_REPLACE] = "requeued",
+	    [FATE_REQUEUE_COUNTED] = "requeued" };
 
 	if (fate == FATE_COPIED)
 		return t->failure.delay == POLICY_DEAD ? "dead" : "retry";
@@ -72,8 +73,6 @@ static void
 mark_requeue(struct outcomes *o, struct task *t, enum task_fate fate)
 {
 	outbox_cancel(t->outgoing);
-	if (t->state == TASK_WRITING)
-		policy_note(&o->policy, t->message)->failed_at = rmq_now();
 	schedule_move(o->schedule, t, TASK_REQUEUING);
 	t->fate = fate;
 	t->until = 0;
@@ -144,24 +143,18 @@ needs_replacing(const struct outcomes *o, const struct task *t, enum admission_r
 	return level == REQUEUE_COUNTED || (!is_safe && rmq_window(o->mq, t->delivery.consumer).replaceable);
 }
 
-bool
-outcome_is_set_up(const struct task *t)
-{
-	return t->copies->state == COPIES_ON && (!policy_wants_queues() || wear_limit_stated());
-}
-
 static void
 send_requeue(struct outcomes *o, struct task *t, enum admission_requeue level)
 {
 	t->delivery.tag = t->tag;
 	departures_requeued(&t->copies->departures, t);
 	if (level == REQUEUE_HANDOVER)
-		handover_hold(&o->handover, &t->delivery, outcome_is_set_up(t));
+		handover_hold(&o->handover, &t->delivery, t->copies->probe.answers[PROBE_DEAD_ROUTE] == PROBE_YES);
 	else if (t->fate == FATE_REPLACE || needs_replacing(o, t, level))
 		unsettled_replace(o->unsettled, &t->delivery, t->copies->queue);
 	else if (task_is_unstarted(t) && !t->counted)
 		unsettled_requeue_first(o->unsettled, t->tag);
-	else if (t->fate == FATE_REQUEUE_DELAYED)
+	else if (t->fate >= FATE_REQUEUE_COUNTED)
 		unsettled_reject(o->unsettled, t->tag);
 	else
 		unsettled_requeue(o->unsettled, t->tag, t->fate == FATE_REQUEUE_FAILED);

@@ -56,7 +56,6 @@ void	outcome_log(struct outcomes *o, struct task *t, const char *outcome);	/* at
 
 /* Sends the requeues of this level.  Those that a task's `until' postpones beyond `now' stay. */
 void	outcome_send_requeues(struct outcomes *o, enum admission_requeue level, int64_t now);
-bool	outcome_is_set_up(const struct task *t);	/* its queue seems to have a dead-letter exchange */
 void	outcome_lost(struct outcomes *o);	/* all delivery tags are void */
 
 #endif

@@ -384,11 +384,30 @@ warn_if_unconnected(struct copies *c)
 	}
 }
 
+/* A quorum retry queue returns a message under the work queue's name.  False until it is known whether that harms. */
+static bool
+check_key(struct copies *c, const struct task *t)
+{
+	enum probe_answer harmless;
+
+	if (c->warned_key || c->classic || policy_options.retry_type != RETRY_DEFAULT ||
+	    t->failure.delay <= POLICY_NO_DELAY || rmq_bytes_equal(t->delivery.routing_key, rmq_bytes(c->queue)))
+		return true;
+	harmless = probe_ask(&c->probe, PROBE_FIXED_KEY);
+	if ((c->warned_key = harmless == PROBE_NO || harmless == PROBE_UNKNOWN))
+		tool_warn("warning: retries return with the routing key '%s' instead of '%.*s'; if the queue's "
+		    "dead-letter exchange routes by key, it can drop them: then give --retry-type=classic, and "
+		    "otherwise --retry-type=quorum", c->queue, RMQ_TEXT(t->delivery.routing_key));
+	return harmless != PROBE_PENDING;
+}
+
 bool
 copies_send(struct copies *c, struct rmq *from, struct task *t, struct rmq_error *e)
 {
 	char target[POLICY_NAME];
 
+	if (!check_key(c, t))
+		return true;
 	warn_if_unconnected(c);
 	if (!outbox_ready(c->outbox))
 		return true;

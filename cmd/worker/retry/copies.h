@@ -32,6 +32,7 @@
 #include "worker/retry/delayed.h"
 #include "worker/retry/departures.h"
 #include "worker/retry/policy.h"
+#include "worker/retry/probe.h"
 #include "worker/retry/provision.h"
 
 enum copies_state {
@@ -52,6 +53,7 @@ struct copies {
 	struct outbox		*outbox;	/* NULL before copies_look() */
 	struct delayed		 delayed;
 	struct provision	 provision;
+	struct probe		 probe;		/* of the work queue */
 	bool			 declared;	/* by this worker, or it has tried to */
 	const struct rmq_config	*config;
 	const char		*queue;
@@ -59,7 +61,7 @@ struct copies {
 	bool			 assumed;	/* this user may not look: the first copy shows whether they exist */
 	char			 missing[512];	/* COPIES_OFF: why */
 	bool			 denied;	/* copies failed for lack of permission */
-	bool			 warned_off, warned_quorum;
+	bool			 warned_off, warned_quorum, warned_route, warned_key;
 	bool			 undelayed;	/* the queue was seen not to delay, despite --retry-type=native */
 	size_t			 found;		/* queues so far, with the dead-letter queue */
 	size_t			 found_quorum;	/* that, when the lookup turned to classic queues */

@@ -4,10 +4,7 @@
 #include "tool/tool.h"
 #include "worker/retry/handover.h"
 
-enum {
-	UNKNOWN_LIMIT_BUDGET = 2,	/* deliveries that stops may use up: enough for a rolling restart */
-	IN_FLIGHT_MS = 500
-};
+enum { IN_FLIGHT_MS = 500 };
 
 static void
 note_newest(struct handover *h, const struct rmq_delivery *d)
@@ -40,7 +37,7 @@ handover_hold(struct handover *h, const struct rmq_delivery *d, bool set_up)
 
 	note_newest(h, d);
 	h->held++;
-	if (needs_copy || wear_count(h->mq, d) >= (cautious ? UNKNOWN_LIMIT_BUDGET : wear_threshold()))
+	if (needs_copy || wear_count(h->mq, d) >= (cautious ? HANDOVER_BUDGET : wear_threshold()))
 		h->near_limit = true;
 }
 

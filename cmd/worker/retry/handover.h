@@ -11,6 +11,8 @@
 
 #include "settle/unsettled.h"
 
+enum { HANDOVER_BUDGET = 2 };	/* of an unknown limit, which stops may use up: enough for a rolling restart */
+
 struct handover {
 	struct rmq	*mq;		/* set by the caller, */
 	struct unsettled *unsettled;	/* with its deliveries */
@@ -27,7 +29,7 @@ struct handover {
 
 /* For each delivery: warns once if its queue cannot keep the order over many stops. */
 void	handover_check(struct handover *h, const struct rmq_delivery *d, const char *queue, size_t prefetch);
-/* Holds a delivery that was added to unsettled until the end.  set_up: its queue has those of --setup. */
+/* Holds a delivery that was added to unsettled until the end.  set_up: its dead letters go to QUEUE.dead. */
 void	handover_hold(struct handover *h, const struct rmq_delivery *d, bool set_up);
 /* At every turn once no job is left.  True: the session may be closed once unsettled_idle(). */
 bool	handover_run(struct handover *h, size_t prefetch, bool cancelled, bool consuming);

@@ -1,12 +1,57 @@
 /* SPDX-License-Identifier: MIT */
 /* See provision.h. */
+#include <string.h>
+
 #include "connect/connect.h"
 #include "message/arguments.h"
 #include "message/pause.h"
+#include "settle/wear.h"
 #include "worker/retry/policy.h"
 #include "worker/retry/provision.h"
 
-enum { RECONNECT_MS = 10 * 1000 };	/* while a worker waits to subscribe */
+enum { CONNECT_MS = 10 * 1000 };
+enum { CRASHES = 20 };	/* of workers over one message, before the broker gives it up */
+
+/* The broker's limit is for what crashes workers: attempts that fail are counted by the worker. */
+static void
+set_native(struct rmq_table *table)
+{
+	const struct policy_options *o = &policy_options;
+
+	arguments_suggest(table, "x-delayed-retry-type", "failed");
+	arguments_suggest_number(table, "x-delayed-retry-min", o->delays[0]);
+	arguments_suggest_number(table, "x-delayed-retry-max", o->delays[o->ndelays - 1]);
+	arguments_suggest_number(table, "x-delivery-limit", o->attempts + CRASHES);
+}
+
+void
+provision_work_arguments(struct rmq_table *table, const char *queue, const char *type)
+{
+	char dead[POLICY_NAME];
+
+	retry_name(queue, POLICY_DEAD, false, dead);
+	arguments_suggest(table, "x-queue-type", type);
+	arguments_suggest(table, "x-dead-letter-exchange", "");
+	arguments_suggest(table, "x-dead-letter-routing-key", dead);
+	if (strcmp(type, "quorum") == 0) {
+		if (wear_limit_stated())
+			arguments_suggest_number(table, "x-delivery-limit", wear_limit());
+		if (policy_native())
+			set_native(table);
+		arguments_suggest_number(table, "x-delivery-limit", CRASHES);
+		arguments_suggest_safe_dead_lettering(table);
+	}
+}
+
+struct rmq *
+provision_connect(const struct rmq_config *config)
+{
+	struct rmq_config own = *config;
+
+	own.first_limit = own.retry_limit = CONNECT_MS;
+	own.fail_at_limit = true;
+	return connect_open(&own);
+}
 
 bool
 provision_names_fit(const char *queue)
@@ -64,7 +109,7 @@ static void
 open_session(struct provision *p)
 {
 	rmq_free(p->mq);
-	p->mq = connect_open(&p->config);
+	p->mq = p->for_own_use ? provision_connect(p->config) : connect_open(p->config);
 	if (p->step == PROVISION_RETRY)
 		declare_retry_queues(p);
 	else
@@ -75,12 +120,10 @@ void
 provision_start(struct provision *p, const struct rmq_config *config, const char *queue, const struct rmq *broker,
     bool for_own_use)
 {
-	*p = (struct provision){ .config = *config, .queue = queue, .old_broker = !policy_quorum_works(broker),
+	*p = (struct provision){ .config = config, .queue = queue, .old_broker = !policy_quorum_works(broker),
 	    .for_own_use = for_own_use, .step = for_own_use ? PROVISION_PERMISSION : PROVISION_DEAD };
 	p->classic = policy_options.retry_type == RETRY_CLASSIC ||
 	    (p->old_broker && policy_options.retry_type == RETRY_DEFAULT);
-	if (for_own_use && config->retry_limit == -1)
-		p->config.retry_limit = RECONNECT_MS;
 	open_session(p);
 }
 

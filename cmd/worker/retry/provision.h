@@ -12,7 +12,7 @@
 
 struct provision {
 	struct rmq	*mq;		/* NULL: not begun, or finished */
-	struct rmq_config config;
+	const struct rmq_config *config;
 	const char	*queue;
 	enum { PROVISION_PERMISSION, PROVISION_DEAD, PROVISION_RETRY } step;	/* each in a new session */
 	bool		 for_own_use;
@@ -23,6 +23,8 @@ struct provision {
 	struct rmq_error error;		/* once finished; RMQ_OK: all queues exist */
 };
 
+struct rmq *provision_connect(const struct rmq_config *config);	/* a session that jobs wait for, so it gives up soon */
+void	provision_work_arguments(struct rmq_table *table, const char *queue, const char *type);	/* those of --setup */
 bool	provision_names_fit(const char *queue);
 /*
  * `broker' is a session that has been ready.  `for_own_use': declare nothing unless this user may publish copies, and

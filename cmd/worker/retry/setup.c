@@ -18,8 +18,6 @@
 #include "worker/retry/provision.h"
 #include "worker/retry/setup.h"
 
-enum { CRASHES = 20 };	/* of workers over one message, before the broker gives it up */
-
 struct setup {
 	struct rmq	*mq;
 	const char	*queue, *type;	/* main, and of what kind it is to be */
@@ -27,34 +25,12 @@ struct setup {
 	char		 dead[POLICY_NAME];
 };
 
-/* The broker's limit is for what crashes workers: attempts that fail are counted by the worker. */
-static void
-set_native(struct rmq_table *table)
-{
-	const struct policy_options *o = &policy_options;
-
-	arguments_suggest(table, "x-delayed-retry-type", "failed");
-	arguments_suggest_number(table, "x-delayed-retry-min", o->delays[0]);
-	arguments_suggest_number(table, "x-delayed-retry-max", o->delays[o->ndelays - 1]);
-	arguments_suggest_number(table, "x-delivery-limit", o->attempts + CRASHES);
-}
-
 static void
 declare_main(struct setup *s, enum rmq_declare how)
 {
 	struct rmq_table *table = arguments_new(declare_options.arguments);
 
-	arguments_suggest(table, "x-queue-type", s->type);
-	arguments_suggest(table, "x-dead-letter-exchange", "");
-	arguments_suggest(table, "x-dead-letter-routing-key", s->dead);
-	if (strcmp(s->type, "quorum") == 0) {
-		if (wear_limit_stated())
-			arguments_suggest_number(table, "x-delivery-limit", wear_limit());
-		if (policy_native())
-			set_native(table);
-		arguments_suggest_number(table, "x-delivery-limit", CRASHES);
-		arguments_suggest_safe_dead_lettering(table);
-	}
+	provision_work_arguments(table, s->queue, s->type);
 	rmq_declare_queue(s->mq, &(struct rmq_queue){
 	    .name = s->queue, .declare = how, .no_stream = true, .accept = DECLARE_ACCEPT, .arguments = table });
 	rmq_table_free(table);

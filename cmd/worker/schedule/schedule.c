@@ -76,13 +76,14 @@ schedule_add(struct schedule *s, struct task *t, unsigned lane)
 bool
 schedule_may_move(enum task_state from, enum task_state to)
 {
-	enum { FAILED = 1 << TASK_RESTING | 1 << TASK_COPYING | 1 << TASK_REQUEUING };
+	enum { FAILED = 1 << TASK_PROBING | 1 << TASK_RESTING | 1 << TASK_COPYING | 1 << TASK_REQUEUING };
 	static const unsigned allowed[TASK_STATES] = {
 		[TASK_WAITING] = FAILED | 1 << TASK_RUNNING | 1 << TASK_JOINED | 1 << TASK_REPLYING,
 		[TASK_RUNNING] = 1 << TASK_WAITING | 1 << TASK_WRITING,
 		[TASK_WRITING] = FAILED | 1 << TASK_WAITING | 1 << TASK_NOTING | 1 << TASK_REPLYING,
 		[TASK_JOINED] = FAILED | 1 << TASK_WAITING | 1 << TASK_NOTING,
 		[TASK_RESTING] = FAILED | 1 << TASK_WAITING,
+		[TASK_PROBING] = FAILED,
 		[TASK_COPYING] = FAILED,
 		[TASK_REPLYING] = 1 << TASK_REQUEUING,
 		[TASK_NOTING] = 1 << TASK_REQUEUING,
@@ -185,7 +186,7 @@ size_t
 schedule_in_progress(const struct schedule *s)
 {
 	return schedule_at_work(s) + s->counts[TASK_RESTING] + s->counts[TASK_COPYING] + s->counts[TASK_REPLYING] +
-	    s->counts[TASK_NOTING];
+	    s->counts[TASK_NOTING] + s->counts[TASK_PROBING];
 }
 
 size_t
