@@ -52,7 +52,7 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	bool accepted = !shutdown_requested(&w->shutdown) &&
 	    admission_delivered(&w->admission, d->body.len, counted, schedule_empty(&w->schedule), now);
 	bool at_once = accepted && !turns_taken() && schedule_count(&w->schedule, TASK_WAITING) == 0 && may_start(w);
-	bool may_retry = q->copies.state == COPIES_ON || w->outcomes.breaker.open;
+	bool may_retry = q->copies.state == COPIES_ON || copies_postponed(&q->copies) || w->outcomes.breaker.open;
 	bool keep = turns_taken() || counted || (accepted && (!at_once || w->resident || may_retry));
 	struct task *t = task_new(d);
 

@@ -224,6 +224,8 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 		announce(t, d, describe(t, d.uses == USES_POSTPONEMENT ? "asked for a later retry" : "failed", why));
 	else if (t->result.kind == RESULT_REFUSED && t->action != ACTION_STOP)
 		tool_warn("%s", describe(t, "failed", why));
+	if (copies_postponed(t->copies) && !shutdown_requested(o->shutdown))
+		copies_redeclare(t->copies, o->mq, NULL);
 	carry_out(o, t, d, now);
 }
 

@@ -18,14 +18,17 @@ on_unroutable(struct outcomes *o, struct task *t, int64_t now)
 
 	copies_target(t->copies, t->failure.delay, target);
 	snprintf(why, sizeof why, "there is no queue '%s'", target);
-	if (copies_retract(t->copies, why)) {
+	if (t->copies->assumed)
+		copies_retract(t->copies, why);
+	if (t->copies->state != COPIES_ON || t->failure.delay == POLICY_NO_DELAY) {
 		failure_event(o, t, EVENT_COPY_FAILED, why);
 		return;
 	}
-	if (!o->warned_missing)
+	if (!copies_redeclare(t->copies, o->mq, target) && !o->warned_missing) {
 		tool_warn("cannot move %s to '%s': the queue no longer exists, or its node is down; holding the "
 		    "message until it is back or worker --setup recreates it", task_called(t), target);
-	o->warned_missing = true;
+		o->warned_missing = true;
+	}
 	if (t->no_queue_since == 0)
 		t->no_queue_since = now;
 	if (now - t->no_queue_since >= MISSING_LIMIT_MS && !shutdown_requested(o->shutdown)) {
@@ -36,6 +39,7 @@ on_unroutable(struct outcomes *o, struct task *t, int64_t now)
 	t->until = now + BACKOFF_MS;
 }
 
+/* A full work queue is not waited for, because only this worker may be able to make room in it. */
 static void
 on_outcome(struct outcomes *o, const struct outbox_event *e, int64_t now)
 {
@@ -51,7 +55,7 @@ on_outcome(struct outcomes *o, const struct outbox_event *e, int64_t now)
 		on_unroutable(o, t, now);
 	} else if (e->type == OUTBOX_REFUSED) {
 		failure_event(o, t, EVENT_COPY_FAILED, e->error->text);
-	} else if (t->copies->config->retry_limit == RMQ_NO_RETRY) {
+	} else if (t->copies->config->retry_limit == RMQ_NO_RETRY || t->failure.delay == POLICY_NO_DELAY) {
 		failure_event(o, t, EVENT_COPY_FAILED, "the queue is full or unavailable");
 	} else {
 		if (!o->warned_full)
@@ -62,11 +66,13 @@ on_outcome(struct outcomes *o, const struct outbox_event *e, int64_t now)
 	}
 }
 
+/* A denial is an error only if it keeps a running worker from queues that somebody else has set up for it. */
 static void
 on_session_failed(struct outcomes *o, struct copies *c, const struct rmq_error *error)
 {
 	struct task *t, *following;
 	char why[sizeof c->missing];
+	bool needed = false;
 
 	c->denied = error->status == RMQ_DENIED;
 	strlcpy(why, error->text, sizeof why);
@@ -74,9 +80,11 @@ on_session_failed(struct outcomes *o, struct copies *c, const struct rmq_error *
 		snprintf(why, sizeof why, "user '%.255s' needs write permission on amq.default to retry jobs",
 		    rmq_user(o->mq));
 	tool_warn("cannot move failed messages: %s", why);
-	if (!c->denied || !copies_retract(c, why))
+	SCHEDULE_FOREACH_IN(t, o->schedule, TASK_COPYING)
+		needed |= t->copies == c && t->failure.delay != POLICY_NO_DELAY;
+	if (!c->denied || (needed && !c->assumed && !c->declared && !shutdown_requested(o->shutdown)))
 		shutdown_request(o->shutdown, SHUTDOWN_ERROR, status_of(error->status));
-	c->state = COPIES_OFF;
+	copies_retract(c, why);
 	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_COPYING, following)
 		if (t->copies == c)
 			failure_event(o, t, EVENT_REQUEUE, NULL);

@@ -18,6 +18,7 @@
 #include "worker/retry/policy.h"
 
 enum { LONG = 10 * 1000 };	/* ms, unless --connect-timeout says otherwise */
+enum { REDECLARE_MS = 3000, WORK_QUEUE_NACK_MS = 1000 };
 
 static void
 off(struct copies *c, const char *why)
@@ -31,14 +32,11 @@ off(struct copies *c, const char *why)
 		snprintf(c->missing, sizeof c->missing, "%s", why);
 }
 
-bool
+void
 copies_retract(struct copies *c, const char *why)
 {
-	if (!c->assumed)
-		return false;
 	c->state = COPIES_OFF;
 	snprintf(c->missing, sizeof c->missing, "%s", why);
-	return true;
 }
 
 bool
@@ -60,7 +58,7 @@ static void
 on(struct copies *c)
 {
 	c->state = COPIES_ON;
-	if (c->classic)
+	if (c->classic && c->delayed.queue == NULL)
 		delayed_start(&c->delayed, c->config, c->queue);
 }
 
@@ -84,6 +82,8 @@ copies_look(struct copies *c, struct rmq *mq, const struct rmq_config *config, c
 
 	if (config->retry_limit == RMQ_NO_RETRY)
 		own.nack_limit = RMQ_NO_RETRY;
+	else if (policy_exit_delay() == POLICY_NO_DELAY)
+		own.nack_limit = WORK_QUEUE_NACK_MS;
 	c->config = config;
 	c->queue = queue;
 	c->classic = policy_options.retry_type == RETRY_CLASSIC;
@@ -160,7 +160,7 @@ copies_warn_given_up(const struct copies *c)
 static bool
 may_declare(const struct copies *c)
 {
-	return policy_wants_queues() && !c->declared && declare_options.how < DECLARE_PASSIVE &&
+	return policy_wants_queues() && declare_options.how < DECLARE_PASSIVE &&
 	    !declare_options.exclusive && provision_names_fit(c->queue);
 }
 
@@ -195,7 +195,7 @@ copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e)
 		look_up_next(c, mq);
 	} else if (may_declare(c)) {
 		c->declared = true;
-		provision_start(&c->provision, c->config, c->queue, mq, true);
+		provision_start(&c->provision, c->config, c->queue, mq, name);
 	} else
 		off(c, why);
 }
@@ -205,7 +205,10 @@ report_declared(const struct copies *c)
 {
 	const char *infix = c->classic ? "delay" : "retry";
 
-	if (c->found > 0)
+	if (c->state == COPIES_ON)
+		tool_warn("warning: queue '%s' had vanished with any jobs in it, and is declared again",
+		    c->provision.missing);
+	else if (c->found > 0)
 		tool_warn("declared the missing queues '%s.%s.*' for failed jobs", c->queue, infix);
 	else if (policy_queued_delay(0) != POLICY_DEAD)
 		tool_warn("declared the queues '%s.dead' and '%s.%s.*' for failed jobs", c->queue, c->queue, infix);
@@ -214,18 +217,46 @@ report_declared(const struct copies *c)
 }
 
 bool
+copies_postponed(const struct copies *c)
+{
+	return c->state == COPIES_OFF && (c->provision.error.status == RMQ_UNAVAILABLE || c->provision.mq != NULL);
+}
+
+bool
+copies_redeclare(struct copies *c, const struct rmq *mq, const char *missing)
+{
+	bool hopeful = may_declare(c) && c->provision.error.status == RMQ_OK;
+	char name[POLICY_NAME];
+
+	if (may_declare(c) && c->provision.mq == NULL && rmq_now() >= c->redeclare_at) {
+		strlcpy(name, missing != NULL ? missing : c->provision.missing, sizeof name);
+		provision_start(&c->provision, c->config, c->queue, mq, name);
+		c->provision.classic |= c->classic;
+	}
+	return hopeful;
+}
+
+bool
 copies_provide(struct copies *c, struct rmq *mq)
 {
 	const struct rmq_error *error = &c->provision.error;
 
+	if (c->delayed.missing[0] != '\0')
+		copies_redeclare(c, mq, c->delayed.missing);
+	c->delayed.missing[0] = '\0';
 	if (c->provision.mq == NULL || !provision_run(&c->provision))
+		return false;
+	c->redeclare_at = c->state != COPIES_LOOKING ? rmq_now() + REDECLARE_MS : 0;
+	if (c->state == COPIES_ON && error->status != RMQ_OK && error->refusal.kind != RMQ_REFUSAL_LIMIT)
 		return false;
 	c->missing[0] = '\0';
 	c->classic = c->provision.classic;
 	if (error->status == RMQ_OK) {
 		report_declared(c);
-		c->found = 0;
-		look_up_next(c, mq);
+		c->dead.refused = c->warned_off = false;
+		for (c->found = 1; policy_queued_delay(c->found - 1) != POLICY_DEAD; c->found++)
+			c->counts[c->found - 1].refused = false;
+		on(c);
 	} else {
 		c->denied = error->refusal.kind == RMQ_REFUSAL_DEFAULT_EXCHANGE;
 		off(c, c->denied ? "this user may not publish their copies" : error->text);
@@ -242,6 +273,8 @@ copies_remedy(const struct copies *c)
 		return "grant the write permission on amq.default";
 	if (!provision_names_fit(c->queue) || declare_options.exclusive)
 		return "--attempts needs a shorter name, and a queue that is not exclusive";
+	if (copies_postponed(c))
+		return "the worker tries to declare them again when a job fails";
 	if (policy_wants_queues())
 		return "worker --setup with the same options declares retry queues";
 	if (c->found > 0)

@@ -55,6 +55,7 @@ struct copies {
 	struct provision	 provision;
 	struct probe		 probe;		/* of the work queue */
 	bool			 declared;	/* by this worker, or it has tried to */
+	int64_t			 redeclare_at;	/* at the earliest */
 	const struct rmq_config	*config;
 	const char		*queue;
 	bool			 classic;	/* the delays have QUEUE.delay.* queues */
@@ -84,8 +85,10 @@ int64_t	copies_waiting(const struct copies *c);	/* in the retry queues, by that 
 void	copies_warn_waiting(const struct copies *c);	/* of those, which --until-empty leaves */
 void	copies_warn_given_up(const struct copies *c);	/* says where the jobs are that nobody will retry */
 bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as retry_name() */
-/* A copy failed for want of a queue or permission.  True if the queues were only assumed; they are off then. */
-bool	copies_retract(struct copies *c, const char *why);
+void	copies_retract(struct copies *c, const char *why);	/* a copy has shown that the queues cannot be used */
+bool	copies_postponed(const struct copies *c);	/* declaring them met a limit or an outage of the broker */
+/* `missing' is NULL after that.  Returns false if this worker may not declare them, or has just failed to. */
+bool	copies_redeclare(struct copies *c, const struct rmq *mq, const char *missing);
 /* False: it can never be sent as it is; else t->outgoing is NULL as long as there is no room for it. */
 bool	copies_send(struct copies *, struct rmq *from, struct task *, struct rmq_error *);
 

@@ -70,6 +70,7 @@ provision_names_fit(const char *queue)
  *
  * Copies need the write permission on the default exchange.  The broker checks that for a dead-letter exchange before
  * it refuses an invalid TTL, so such a declaration tests the permission without publishing or creating anything.
+ * It does so only for a queue that is missing.
  */
 static void
 declare_holding(const struct provision *p, int64_t delay, bool classic)
@@ -84,6 +85,7 @@ declare_holding(const struct provision *p, int64_t delay, bool classic)
 	if (!p->drops_head)
 		arguments_set(table, "x-overflow", "reject-publish");
 	if (p->step == PROVISION_PERMISSION) {
+		strlcpy(name, p->missing, sizeof name);
 		arguments_set(table, "x-dead-letter-exchange", "");
 		arguments_set(table, "x-message-ttl", "permission-check");
 	}
@@ -118,10 +120,13 @@ open_session(struct provision *p)
 
 void
 provision_start(struct provision *p, const struct rmq_config *config, const char *queue, const struct rmq *broker,
-    bool for_own_use)
+    const char *missing)
 {
+	bool for_own_use = missing != NULL;
+
 	*p = (struct provision){ .config = config, .queue = queue, .old_broker = !policy_quorum_works(broker),
 	    .for_own_use = for_own_use, .step = for_own_use ? PROVISION_PERMISSION : PROVISION_DEAD };
+	strlcpy(p->missing, for_own_use ? missing : "", sizeof p->missing);
 	p->classic = policy_options.retry_type == RETRY_CLASSIC ||
 	    (p->old_broker && policy_options.retry_type == RETRY_DEFAULT);
 	open_session(p);

@@ -8,7 +8,7 @@
 #ifndef PROVISION_H
 #define PROVISION_H
 
-#include <rmq.h>
+#include "worker/retry/policy.h"
 
 struct provision {
 	struct rmq	*mq;		/* NULL: not begun, or finished */
@@ -16,6 +16,7 @@ struct provision {
 	const char	*queue;
 	enum { PROVISION_PERMISSION, PROVISION_DEAD, PROVISION_RETRY } step;	/* each in a new session */
 	bool		 for_own_use;
+	char		 missing[POLICY_NAME];
 	bool		 classic;	/* the type of the queues */
 	bool		 old_broker;	/* its quorum queues never return a retry */
 	bool		 quorum_dead;	/* there, an earlier release's dead-letter queue beside classic retry queues */
@@ -27,11 +28,11 @@ struct rmq *provision_connect(const struct rmq_config *config);	/* a session tha
 void	provision_work_arguments(struct rmq_table *table, const char *queue, const char *type);	/* those of --setup */
 bool	provision_names_fit(const char *queue);
 /*
- * `broker' is a session that has been ready.  `for_own_use': declare nothing unless this user may publish copies, and
- * accept an existing dead-letter queue with any arguments.
+ * `broker' is a session that has been ready.  `missing' is a queue that a worker lacks, or NULL for --setup.  A worker
+ * declares nothing unless it may publish copies, and accepts an existing dead-letter queue with any arguments.
  */
 void	provision_start(struct provision *p, const struct rmq_config *config, const char *queue,
-	    const struct rmq *broker, bool for_own_use);
+	    const struct rmq *broker, const char *missing);
 bool	provision_run(struct provision *p);	/* true: finished */
 
 #endif

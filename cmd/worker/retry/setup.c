@@ -126,7 +126,7 @@ declare_retry_queues(struct setup *s, const struct rmq_config *config)
 		return failed(rmq_error(s->mq));
 	if (policy_native() && !policy_native_works(s->mq))
 		return EX_CONFIG;
-	provision_start(&p, config, s->queue, s->mq, false);
+	provision_start(&p, config, s->queue, s->mq, NULL);
 	while (!provision_run(&p))
 		loop_wait(&p.mq, 1, NULL, 0, -1);
 	return p.error.status == RMQ_OK ? EX_OK : failed(&p.error);
