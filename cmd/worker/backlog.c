@@ -69,6 +69,10 @@ backlog_answered(struct worker *w, const struct rmq_event *e)
 		q->count_cookie = 0;
 		q->counted_at = e->count == RMQ_COUNT_EXACT ? rmq_now() : 0;
 		q->ready = e->messages;
+		if (q->first.at == 0) {
+			q->first.at = rmq_now();
+			q->first.messages = e->messages;
+		}
 		if (e->count == RMQ_COUNT_NONE || e->others > q->own.cancelled + q->own.trials)
 			departures_forget(&q->copies.departures);
 		q->own.counted |= e->others > q->own.trials;

@@ -67,6 +67,7 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	held_recall(&w->outcomes, t, d);
 	departures_delivered(&q->copies.departures, t, d);
 	q->ready -= q->ready > 0;
+	q->delivered++;
 	if (accepted && turns_taken())
 		turns_enter(w, t);
 	if (!schedule_add(&w->schedule, t, d->consumer))

@@ -200,6 +200,8 @@ queues_ready(struct worker *w, bool first)
 		if (q->copies.probe.mq == NULL)		/* The queue may have been replaced. */
 			probe_reset(&q->copies.probe, w->config, q->name);
 		q->copies.departures.alone |= first && w->finish.mode == FINISH_WHEN_DONE;
+		if (first && w->finish.mode == FINISH_WHEN_DONE)
+			q->count_cookie = rmq_look_at_queue(w->mq, q->name);
 		departures_expect(&q->copies.departures, policy_longest_delay());	/* of earlier workers */
 	}
 	strlcpy(w->queues->generated, rmq_named_queue(w->mq), sizeof w->queues->generated);

@@ -31,6 +31,10 @@ struct worker_queue {
 	uint64_t	 count_cookie;	/* 0: no count is in flight */
 	int64_t		 counted_at;	/* 0: `ready' is unknown */
 	uint32_t	 ready;
+	int64_t		 delivered;
+	struct {
+		int64_t	 at, messages;
+	} first;		/* count; with --until-done, it precedes the subscription */
 	struct {
 		size_t	 cancelled, trials;	/* the most that there were recently */
 		size_t	 last;		/* cancelled ones at the last turn */

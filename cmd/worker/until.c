@@ -9,6 +9,8 @@
 #include "worker/backlog.h"
 #include "worker/until.h"
 
+enum { FIRST_SECOND_MS = 1000 };
+
 int64_t
 until_deadline(const struct worker *w)
 {
@@ -30,9 +32,9 @@ until_run(struct worker *w, int64_t now)
 
 	if (when == -1 || now < when)
 		return;
-	w->next_round_at = all ? now + FINISH_ROUND_MS : 0;
+	w->next_round_at = all || may_end ? now + FINISH_ROUND_MS : 0;
 	w->round_verdict = FINISH_DONE;
-	if (all || (may_end && tool_has_terminal()))
+	if (all || may_end)
 		QUEUES_FOREACH(q, w)
 			copies_recount(&q->copies, w->mq, all && may_end);
 	QUEUES_FOREACH(q, w)
@@ -58,6 +60,13 @@ until_lost(struct worker *w, const struct rmq_event *e)
 	finish_lost(&w->finish, e->heard_at + EMPTY_NODE_DOWN, had_delivered);
 }
 
+/* A publisher may be running, unless the queue has delivered nothing but its first backlog for a second. */
+static bool
+may_be_fed(const struct worker_queue *q, int64_t now)
+{
+	return now - q->first.at < FIRST_SECOND_MS || q->delivered > q->first.messages || !q->copies.departures.alone;
+}
+
 static struct finish_facts
 gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 {
@@ -79,7 +88,9 @@ gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 	return (struct finish_facts){ .now = now, .quiet_ms = quiet_ms, .rounds = w->empty.rounds,
 	    .empty = verdict == EMPTY_YES || verdict == EMPTY_OWED, .at_limit = counters_at_limit(&w->counters),
 	    .has_ready = e->messages > 0 || verdict == EMPTY_UNKNOWN, .terminal = tool_has_terminal(),
-	    .settles = retries || c->found > 1 || d->redelivered || w->link.loss != NULL,
+	    .settles = retries || c->found > 1 || d->redelivered || w->link.loss != NULL || may_be_fed(q, now),
+	    .requeued = d->requeued && rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC,
+	    .dead_lettered = copies_dead_lettered(c),
 	    .retries = copies_waiting(c), .retries_unknown = c->count_unknown,
 	    .hidden_until = retries && (c->assumed || policy_native()) ? d->due_at : 0, .may_owe = window.may_owe,
 	    .may_be_held = window.owed > 0 || e->others > 0, .missing_retries = d->retries,

@@ -31,6 +31,8 @@ account(const struct finish_facts *f)
 	enum finish_cause cause = retries ? CAUSE_MISSING_RETRIES : CAUSE_MISSING_REQUEUES;
 	unsigned limit = retries || f->may_delay ? LAST_ROUND : LATE_ROUNDS;
 
+	if (f->dead_lettered >= f->missing_retries + f->missing_requeues && f->rounds >= SETTLE_ROUNDS)
+		return (struct finish_decision){ .verdict = FINISH_UNDONE, .cause = cause };
 	if (f->rounds < limit)
 		return wait_for(cause, f->rounds >= LATE_ROUNDS, (int64_t)limit * FINISH_ROUND_MS);
 	return (struct finish_decision){ .verdict = retries ? FINISH_IN_DOUBT : FINISH_UNDONE, .cause = cause };
@@ -71,6 +73,8 @@ finish_decide(struct finish *f, const struct finish_facts *facts)
 		d = decide_done(f, facts);
 	else if (!facts->empty)
 		d = wait_for(CAUSE_JOBS, false, 0);
+	else if (facts->requeued && facts->rounds < SETTLE_ROUNDS)
+		d = wait_for(CAUSE_SETTLING, false, 0);
 	d.announce = d.announce && (f->announced & 1U << d.cause) == 0;
 	f->announced |= (unsigned)d.announce << d.cause;
 	return d;

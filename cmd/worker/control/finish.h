@@ -3,10 +3,10 @@
  * finish - decides when a worker with --until-empty or --until-done has nothing left to do
  *
  * An idle worker counts its queues in rounds (see settle/empty.h), and worker/until.c asks here about each answer.
- * For --until-empty, an empty queue is enough.  --until-done also waits for retries, so that the last worker to exit
- * leaves none.  AMQP has no count for a job in these places:
+ * For --until-empty, an empty queue is enough, once its own requeues have had a second to arrive.  --until-done also
+ * waits for retries, so that the last worker to exit leaves none.  AMQP has no count for a job in these places:
  *
- * - Between a retry queue and its work queue.  So the queues must stay empty for a second.
+ * - Between a retry queue or a publisher and the work queue.  So the queues must stay empty for a second.
  * - In a queue that delays by itself, or in retry queues that the user may not look at.  There the worker waits until
  *   its own retries are due, and for the longest delay after each connect, to cover those of earlier workers.
  * - With a lost connection that the broker has not noticed yet.  The worker waits a limited time for a redelivery.  If
@@ -46,6 +46,8 @@ struct finish_facts {
 	bool		 may_owe;	/* nothing shows that the broker has noticed a lost connection */
 	bool		 may_be_held;	/* deliveries are owed, or there are other consumers */
 	int64_t		 missing_retries, missing_requeues;
+	int64_t		 dead_lettered;	/* of those, at most: what the broker has added to QUEUE.dead */
+	bool		 requeued;	/* a failed job, at any time */
 	bool		 may_delay;	/* the queue may hide a requeue */
 };
 
@@ -62,7 +64,7 @@ struct finish {
 	int64_t		 owed_until, blind_until;	/* after any lost connection; after one without a delivery */
 };
 
-enum { FINISH_ROUND_MS = 200 };	/* between the rounds of --until-done, after the first two */
+enum { FINISH_ROUND_MS = 200 };	/* between the rounds, after the first two */
 
 /* For a connection that the broker did not close itself, and must have given up by `until'. */
 void	finish_lost(struct finish *f, int64_t until, bool had_delivered);

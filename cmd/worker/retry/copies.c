@@ -135,16 +135,30 @@ copies_waiting(const struct copies *c)
 	return sum;
 }
 
+/* A copy in a retry queue is not explained, as the growth may come from other messages that have expired. */
+int64_t
+copies_dead_lettered(const struct copies *c)
+{
+	const struct departures *d = &c->departures;
+	int64_t growth = (int64_t)c->dead.messages - c->dead_at_start - d->dead - d->rejected;
+
+	return policy_native() || growth < d->requeues ? growth : d->requeues;
+}
+
 void
 copies_warn_waiting(const struct copies *c)
 {
+	static const char advice[] = "--until-empty does not wait for retry queues, but --until-done does";
+	bool uncounted = delayed_held(&c->delayed) > 0 ||
+	    ((c->assumed || policy_native()) && c->departures.own_due_at > rmq_now());
 	char name[POLICY_NAME];
 
-	for (size_t i = 0; i < POLICY_DELAYS; i++)
+	if (uncounted)
+		tool_warn("'%s' still has jobs to retry; %s", c->queue, advice);
+	for (size_t i = 0; i < POLICY_DELAYS && !uncounted; i++)
 		if (c->counts[i].messages > 0 && copies_target(c, policy_queued_delay(i), name))
-			tool_warn("'%s' still has %" PRIu32 " job%s to retry; --until-empty does not wait for retry "
-			    "queues, but --until-done does", name, c->counts[i].messages,
-			    plural(c->counts[i].messages));
+			tool_warn("'%s' still has %" PRIu32 " job%s to retry; %s", name, c->counts[i].messages,
+			    plural(c->counts[i].messages), advice);
 }
 
 void
@@ -179,7 +193,8 @@ copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e)
 		return;
 	name_looked_up(c, name);
 	if (e->code == 0 || e->code == RMQ_CODE_UNAVAILABLE) {
-		c->found++;
+		if (c->found++ == 0)
+			c->dead_at_start = e->code == 0 ? e->messages : UINT32_MAX;
 		look_up_next(c, mq);
 		return;
 	}

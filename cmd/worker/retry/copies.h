@@ -70,6 +70,7 @@ struct copies {
 	struct retry_count	 counts[POLICY_DELAYS];	/* of the retry queues, after copies_recount() */
 	bool			 count_unknown;	/* likewise, for any of them */
 	struct retry_count	 dead;		/* likewise, if they were verified */
+	uint32_t		 dead_at_start;	/* UINT32_MAX: unknown */
 	struct departures	 departures;
 	int64_t			 warn_at;	/* of a missing connection; 0: none is awaited */
 };
@@ -82,6 +83,7 @@ const char *copies_remedy(const struct copies *c);	/* for COPIES_OFF */
 void	copies_warn_off(struct copies *c);	/* once, if that is the state */
 void	copies_recount(struct copies *c, struct rmq *mq, bool verify);	/* while no delivery is unsettled */
 int64_t	copies_waiting(const struct copies *c);	/* in the retry queues, by that count */
+int64_t	copies_dead_lettered(const struct copies *c);	/* missing jobs that the growth of QUEUE.dead explains */
 void	copies_warn_waiting(const struct copies *c);	/* of those, which --until-empty leaves */
 void	copies_warn_given_up(const struct copies *c);	/* says where the jobs are that nobody will retry */
 bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as retry_name() */

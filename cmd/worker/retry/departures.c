@@ -33,6 +33,8 @@ remember(struct departures *d, const struct task *t, int64_t due_at)
 	struct departure *entry;
 
 	d->due_at = due_at > d->due_at ? due_at : d->due_at;
+	d->own_due_at = due_at > d->own_due_at ? due_at : d->own_due_at;
+	d->requeued |= t->tried && due_at == 0;
 	if (!d->alone)
 		return;
 	if ((entry = malloc(sizeof *entry)) == NULL)

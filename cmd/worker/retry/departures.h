@@ -18,6 +18,8 @@ struct departures {
 	int64_t	 rejected;	/* by --exit-map */
 	int64_t	 error_replies;
 	int64_t	 due_at;	/* when the last expected retry is due */
+	int64_t	 own_due_at;	/* likewise, of those that this worker has sent */
+	bool	 requeued;	/* a job that had failed */
 	bool	 alone;		/* no other consumer has been seen, nor can a lost connection be one */
 	bool	 redelivered;	/* a message has come that some worker may be waiting for */
 	int64_t	 retries, requeues;	/* that have not come back */
