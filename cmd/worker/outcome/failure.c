@@ -274,6 +274,8 @@ bool
 failure_preempts(struct outcomes *o, struct task *t, bool redelivered)
 {
 	unsigned attempt = redelivered ? policy_undelayed(&o->policy, t->message, t->since) : 0;
+	bool overdue = policy_recall(&o->policy, t->message).overdue >= MAX_OVERDUE;
+	bool used_up = redelivered && policy_native() && t->attempt > policy_native_limit();
 
 	if (attempt != 0) {
 		if (!t->copies->undelayed)
@@ -283,9 +285,11 @@ failure_preempts(struct outcomes *o, struct task *t, bool redelivered)
 		t->attempt = attempt;
 		return failure_event(o, t, EVENT_UNDELAYED, NULL);
 	}
-	if (t->copies->state != COPIES_ON || policy_recall(&o->policy, t->message).overdue < MAX_OVERDUE)
+	if (t->copies->state != COPIES_ON || !(overdue || used_up))
 		return false;
-	t->failure.reason = "timeout";
-	failure_handle(o, t, ACTION_DEAD, "exceeded the broker's consumer timeout twice");
+	t->attempt -= !overdue;
+	t->failure.reason = overdue ? "timeout" : "attempts";
+	failure_handle(o, t, ACTION_DEAD, overdue ? "exceeded the broker's consumer timeout twice" :
+	    "not run, because the queue has counted all of its attempts");
 	return true;
 }

@@ -203,10 +203,17 @@ policy_native_delay(unsigned failures)
 	return delay < last ? delay : last;
 }
 
+/* A lost worker also counts against the messages that it had only prefetched, so one loss is never enough. */
+unsigned
+policy_native_limit(void)
+{
+	return policy_options.attempts > 1 ? (unsigned)policy_options.attempts : 2;
+}
+
 int64_t
 policy_longest_delay(void)
 {
-	int64_t longest = policy_native() ? policy_native_delay((unsigned)policy_options.attempts - 1) : 0, delay;
+	int64_t longest = policy_native() ? policy_native_delay(policy_native_limit()) : 0, delay;
 
 	for (size_t i = 0; (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
 		longest = delay > longest ? delay : longest;

@@ -66,6 +66,7 @@ int64_t	policy_queued_delay(size_t i);
 int64_t	policy_exit_delay(void);	/* for a retry that cannot wait in the worker: the first of those, or none */
 bool	policy_native(void);	/* the queue delays failed messages by itself */
 int64_t	policy_native_delay(unsigned failures);
+unsigned policy_native_limit(void);	/* the delivery count at which a message is dead without another job */
 int64_t	policy_longest_delay(void);	/* that a message spends in the broker; 0: none */
 bool	policy_quorum_works(const struct rmq *mq);	/* false if the broker is known to ignore their TTL */
 bool	policy_native_works(const struct rmq *);	/* with this broker; else it is told why not */
