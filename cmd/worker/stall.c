@@ -23,6 +23,7 @@ struct sample {
 	const struct task *blocker;	/* the failed task to name; NULL: the queue has none */
 	bool		 saturated;	/* the prefetch is used up */
 	size_t		 behind;	/* tasks that wait for its key */
+	bool		 retrying;	/* a failed task is running */
 	bool		 advancing;	/* an untried task has its turn coming, or the slots are in good use */
 };
 
@@ -41,6 +42,7 @@ take_sample(const struct worker *w, const struct worker_queue *q)
 		ready |= t->failed_at == 0 && t->state == TASK_WAITING && !keys_block(t);
 		if (t->failed_at == 0)
 			continue;
+		s.retrying |= t->state == TASK_RUNNING;
 		full &= t->state != TASK_RUNNING || (q->copies.state == COPIES_ON && t->attempt > 1);
 		if (s.blocker == NULL || keys_followers(t) > s.behind || (s.behind == 0 && t->state == TASK_COPYING)) {
 			s.blocker = t;
@@ -102,11 +104,17 @@ watch(struct worker *w, struct worker_queue *q, int64_t elapsed_ms)
 	bool blocked = sample.blocker != NULL && (sample.behind > 0 || sample.saturated);
 	struct stall *s = &q->stall;
 
+	if (s->failed != w->counters.failed)
+		s->stalled_ms += s->retry_ms;
+	if (s->failed != w->counters.failed || s->succeeded != w->counters.succeeded)
+		s->retry_ms = 0;
+	s->failed = w->counters.failed;
+	s->succeeded = w->counters.succeeded;
 	s->clear_ms = blocked ? 0 : s->clear_ms + elapsed_ms;
 	if (!blocked && (s->stalled_ms == 0 || s->clear_ms >= CLEAR_MS))
 		stall_clear(w, s);
 	else if (!sample.advancing)
-		s->stalled_ms += elapsed_ms;
+		*(sample.retrying ? &s->retry_ms : &s->stalled_ms) += elapsed_ms;
 	if (!blocked)
 		return;
 	if (s->stalled_ms >= MINUTE_MS && s->stalled_ms >= s->warned_ms + loop_earlier(s->warned_ms, MAX_INTERVAL_MS))

@@ -16,6 +16,8 @@ struct worker;
 /* All zero: the queue is not stalled. */
 struct stall {
 	int64_t		 stalled_ms;
+	int64_t		 retry_ms;	/* of a running retry, which count only if it fails */
+	int64_t		 failed, succeeded;	/* the counters at the last sample */
 	int64_t		 clear_ms;	/* since a sample last found the queue blocked */
 	int64_t		 counted_ms, warned_ms;	/* stalled_ms at the last count of the queue, and at the last warning */
 	uint64_t	 cookie;	/* of that count */
