@@ -234,7 +234,8 @@ install_copy() {
 	[ "${lines[0]}" = "rmq unpack: cannot create my tools/bin/${prefix}expect: another file has that name, and is kept" ]
 	[ "$(cat "my tools/bin/${prefix}expect" "my tools/share/man/man1/${prefix}expect.1")" = $'theirs\ntheirs' ]
 	[ -x "my tools/bin/${prefix}fleet" ]
-	rm -r 'my tools/share' && touch 'my tools/share'
+	rm -r 'my tools/share'
+	touch 'my tools/share'
 	run -73 ./link unpack 'my tools'
 	[[ $output == 'rmq unpack: cannot create my tools/share/'*': Not a directory' ]]
 	run -66 rmq unpack elsewhere

@@ -123,14 +123,17 @@ python="/usr/bin/python3 from subprocess import *; import time; p = Popen('exec 
 # bats test_tags=slow
 @test "a parent that cannot be inspected is not assumed to wait" {
 	[ "$EUID" -eq 0 ] || skip 'not root'
-	cp "$(command -v rmq)" . && chmod 755 . rmq
+	cp "$(command -v rmq)" .
+	chmod 755 . rmq
 	PATH=$PATH:/usr/sbin:/sbin ASAN_OPTIONS=detect_leaks=0 XDG_CONFIG_HOME=/nonexistent \
 		each_leaves 500 "bash runuser -u nobody -- ./$take | $fail"
 }
 
 # Only root can see the descriptors of our programs. Sets $python to run as another user.
 drop_root() {
-	cp "$(command -v rmq)" . && ln -s rmq worker && chmod 755 . rmq
+	cp "$(command -v rmq)" .
+	ln -s rmq worker
+	chmod 755 . rmq
 	local switch='import os
 if os.geteuid() == 0:
     os.setgid(65534); os.setuid(65534)

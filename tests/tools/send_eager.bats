@@ -170,9 +170,11 @@ disbelieved() {
 	[ "$(stat -c %a "$cache")" = 600 ]
 	ln -sf "$PWD/good" "$cache"
 	disbelieved
-	rm "$cache" && mkfifo "$cache"
+	rm "$cache"
+	mkfifo "$cache"
 	disbelieved
-	rm "$cache" && mkdir "$cache"
+	rm "$cache"
+	mkdir "$cache"
 	begins in_order
 	begins in_order
 	rmdir "$cache"
@@ -206,7 +208,8 @@ disbelieved() {
 @test "it holds 64 brokers, the latest first" {
 	quietly send --eager -q eager x
 	json '[it[0] | {"port": port} for port in range(1, 81)]' "$cache" >many
-	cp many "$cache" && chmod 600 "$cache"
+	cp many "$cache"
+	chmod 600 "$cache"
 	quietly send --eager -q eager x
 	[ "$(json "len(it)" "$cache")" -eq 64 ]
 	[ "$(json 'it[1]["port"]' "$cache")" -eq 1 ]

@@ -39,7 +39,8 @@ as_notepad() { printf '\xef\xbb\xbf' && sed 's/$/\r/'; }
 	queue declare "$q"
 	{
 		echo '[{"payload":"one"},'
-		await_depth 60 1 "$q" >&2 && echo '{"payload":"two"}]'
+		await_depth 60 1 "$q" >&2
+		echo '{"payload":"two"}]'
 	} | send -q "$q" -J
 	queue_has one two
 }

@@ -81,7 +81,8 @@ need_management() {
 	in_root send -q static.log -l --follow=once -f app.log --checkpoint state
 	echo second >>root/app.log
 	gzip <root/app.log >root/app.log.1.gz
-	echo third >root/new && mv root/new root/app.log
+	echo third >root/new
+	mv root/new root/app.log
 	in_root send -q static.log -l --follow=once -f app.log --checkpoint state
 	[ "$(in_root receive -q static.log --until-empty)" = $'first\nsecond\nthird' ]
 }

@@ -148,8 +148,9 @@ short_ones_and_a_long_one() { # OPTION...
 @test "a worker sleeps beside a long command, though messages rest that failed before" {
 	declare_queue "$queue"
 	{
-		for _ in $(seq 20); do echo bad && yes short | head -n 10; done
-		echo long && yes later | head -n 200
+		for _ in $(seq 20); do echo bad; yes short | head -n 10; done
+		echo long
+		yes later | head -n 200
 	} | send -q "$queue" -l
 	# shellcheck disable=SC2016
 	spawn worker worker -q "$queue" sh -c 'read -r x

@@ -253,7 +253,8 @@ leaves_jobs_to_peer() {
 	sleep 720 # the outage
 	grep -q "held for five minutes while every job failed; it goes to '$queue.few.retry.5s'" few.err
 	grep -q "held for five minutes while every job failed; it goes to '$queue.held'" held.err
-	[ "$(tail -n 30 flags | sort -u | wc -l)" = 1 ] && [ "$(tail -n 1 flags)" != "$(head -n 1 flags)" ]
+	[ "$(tail -n 30 flags | sort -u | wc -l)" = 1 ]
+	[ "$(tail -n 1 flags)" != "$(head -n 1 flags)" ]
 	rm outage
 	await 600 has_done 2124
 	for name in few many held; do [ "$(depth "$queue.$name.dead")" = 0 ]; done

@@ -50,10 +50,12 @@ dead_letters() { # N JQ-FILTER
 		run -0 "${worker[@]}" "$end" -- false {}
 	done
 	for end in --count=2 --until-empty --until-done; do
-		send_body '' && send_body bad
+		send_body ''
+		send_body bad
 		run -1 "${worker[@]}" "$end" -- sh -c 'exit 65' sh {}
 	done
-	send_body '' --message-id m1 && send_body a --message-id m1
+	send_body '' --message-id m1
+	send_body a --message-id m1
 	run -0 --separate-stderr "${worker[@]}" --max-jobs 1 -W 60 --once finished -- echo {}
 	[ "$output" = a ]
 	[ "$(depth "$queue")" -eq 0 ]
@@ -89,7 +91,8 @@ dead_letters() { # N JQ-FILTER
 		eval "run -0 worker -q $queue --until-empty $command"
 		[ -z "$output" ]
 	done
-	touch 'a b.sam' && put 'a b.sam'
+	touch 'a b.sam'
+	put 'a b.sam'
 	eval "run -0 worker -q $queue -c 1 $form"
 	[[ -z $output && -e 'a b.bam' ]]
 }
