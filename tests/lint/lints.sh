@@ -72,7 +72,7 @@ plant cmd/tool/a.c '	f("cannot do this: %" PRIu32 " is wrong in every way", 1);'
 finds messages.sh 'a.c: no test has "is wrong in every way"' "$tmp"
 
 for line in '[ -e a ] && [ -e b ]' '[[ -e a ]] && b' '! a' 'for a in b; do ! a; done'; do
-	printf '%s\n' '@test "it" {' "$line" 'true' '}' >"$tmp/tests/a.bats"
+	printf '%s\n' '@test "a" {' "$line" 'true' '}' >"$tmp/tests/a.bats"
 	finds assertions.sh 'a.bats:2: a failure here is ignored' "$tmp/tests/a.bats"
 done
 
