@@ -5,6 +5,7 @@
 
 #include "message/declare.h"
 #include "message/pairs.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 static opt_set set_argument, set_queue_type;
@@ -107,4 +108,14 @@ declare_tell_made(const struct rmq_event *e)
 		    "bindings and arguments", RMQ_TEXT(e->text));
 	else
 		tool_warn("created %s '%.*s'", e->exchange.len > 0 ? "exchange" : "queue", RMQ_TEXT(e->text));
+}
+
+void
+declare_tell_sender_made(const struct rmq_event *e, uint64_t confirmed)
+{
+	if (e->vanished && confirmed > 0)
+		tool_warn("warning: queue '%.*s' had vanished, and is created again: %ju message%s had been confirmed, "
+		    "and any that it still held are lost", RMQ_TEXT(e->text), (uintmax_t)confirmed, plural(confirmed));
+	else
+		declare_tell_made(e);
 }

@@ -26,9 +26,11 @@ extern struct declare_options declare_options;
 
 /*
  * For RMQ_MADE.  Asked for on a terminal (a worker: always), for names that the user gave and may have mistyped.
- * A consumer also gets the event unasked, if its queue has vanished.
+ * Every session also gets the event unasked, if its queue has vanished.
  */
 void	declare_tell_made(const struct rmq_event *e);
+/* The same for a sender, whose confirmed messages may have vanished with the queue. */
+void	declare_tell_sender_made(const struct rmq_event *e, uint64_t confirmed);
 /* Of RMQ_DIFFERS: a line that what is there is used as it is. */
 void	declare_warn_differs(const struct rmq_event *);
 bool	declare_is_given(void);	/* --declare or -d; the default does not count */

@@ -117,7 +117,7 @@ on_event(struct sender *s, const struct rmq_event *e)
 		declare_warn_differs(e);
 		break;
 	case RMQ_MADE:
-		declare_tell_made(e);
+		declare_tell_sender_made(e, rmq_counts(s->mq).confirmed);
 		break;
 	case RMQ_REFUSED:
 		on_refused(s, e);

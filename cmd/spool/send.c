@@ -9,6 +9,7 @@
 #include "loop/link.h"
 #include "loop/loop.h"
 #include "loop/status.h"
+#include "message/declare.h"
 #include "spool/flush.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
@@ -44,6 +45,8 @@ on_event(struct sending *s, const struct rmq_event *e)
 	link_check_retry(&s->link, e);
 	if (e->type == RMQ_READY && s->f->sig == 0)
 		s->deadline = rmq_now() + s->f->limit;
+	else if (e->type == RMQ_MADE)
+		declare_tell_sender_made(e, rmq_counts(s->mq).confirmed);
 	else if (e->type == RMQ_REFUSED)
 		mark(s, e, REFUSED);
 	else if (e->type == RMQ_NACKED && e->given_up) {

@@ -115,7 +115,7 @@ topology_reset(struct rmq *mq)
 		s->tries = 0;
 		s->passive = topology_looks_first(s);
 		s->existed |= s->kind == STEP_QUEUE && s->done && !s->exclusive;
-		s->tell_made |= s->existed && consume_any(mq);
+		s->tell_made |= s->existed;
 		s->look_first = s->tell_made && !s->passive && (s->look_first || s->kind == STEP_QUEUE);
 		if (s->limit_matched && !delivery_limit_reset(s->arguments, &mq->error))
 			session_failed(mq);
