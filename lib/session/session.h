@@ -58,6 +58,7 @@ struct step {
 	bool		 deleted;		/* queue: since it was declared or found; see absent.c */
 	struct rmq_table *arguments;
 	char		*difference;		/* of what is there, as it was told */
+	char		 invalid[256];		/* why the broker refused the arguments, or "" */
 };
 
 struct awaited {

@@ -113,6 +113,7 @@ topology_reset(struct rmq *mq)
 
 	TAILQ_FOREACH(s, &mq->steps, next) {
 		s->tries = 0;
+		s->invalid[0] = '\0';
 		s->passive = topology_looks_first(s);
 		s->existed |= s->kind == STEP_QUEUE && s->done && !s->exclusive;
 		s->tell_made |= s->existed;
@@ -146,6 +147,18 @@ tell_made(struct rmq *mq, struct step *s)
 	s->was_missing = false;
 }
 
+/* Once: whoever sees it does not want to hear of it with every connection. */
+static void
+tell_difference(struct rmq *mq, struct step *s, struct rmq_bytes text)
+{
+	if (rmq_table_count(s->arguments) == 0 || s->difference != NULL)
+		return;
+	if ((s->difference = strndup(text.data, text.len)) == NULL)
+		session_no_memory(mq);
+	else
+		session_event(mq, (struct rmq_event){ .type = RMQ_DIFFERS, .text = rmq_bytes(s->difference) });
+}
+
 void
 topology_done(struct rmq *mq, struct step *s, void *method)
 {
@@ -159,19 +172,9 @@ topology_done(struct rmq *mq, struct step *s, void *method)
 	if (s->kind == STEP_QUEUE && s->queue == NULL)
 		snprintf(mq->named_queue, sizeof mq->named_queue, "%.*s", (int)declared->queue.len,
 		    (const char *)declared->queue.bytes);
+	if (s->invalid[0] != '\0')
+		tell_difference(mq, s, rmq_bytes(s->invalid));
 	tell_made(mq, s);
-}
-
-/* Once: whoever sees it does not want to hear of it with every connection. */
-static void
-tell_difference(struct rmq *mq, struct step *s, struct rmq_bytes text)
-{
-	if (rmq_table_count(s->arguments) == 0 || s->difference != NULL)
-		return;
-	if ((s->difference = strndup(text.data, text.len)) == NULL)
-		session_no_memory(mq);
-	else
-		session_event(mq, (struct rmq_event){ .type = RMQ_DIFFERS, .text = rmq_bytes(s->difference) });
 }
 
 /* The queue is declared again, because the broker names only the first difference. */
@@ -206,7 +209,10 @@ differs(struct rmq *mq, struct step *s, const struct refusal *r)
 		return step_error_fail(mq, s, RMQ_CONFIG, r);
 	if (s->no_stream && r->cause.queue_type == RMQ_QUEUE_STREAM)
 		return step_error_fail(mq, s, RMQ_CONFIG, r);
-	tell_difference(mq, s, r->text);
+	if (r->cause.kind == RMQ_REFUSAL_INEQUIVALENT)
+		tell_difference(mq, s, r->text);
+	else	/* only the passive declare shows whether it exists */
+		snprintf(s->invalid, sizeof s->invalid, "%.*s", RMQ_TEXT(r->text));
 	s->other_durability = rmq_refusal_differs(&r->cause, "durable");
 	return s->passive = true;
 }
@@ -214,7 +220,15 @@ differs(struct rmq *mq, struct step *s, const struct refusal *r)
 static bool
 missing(struct rmq *mq, struct step *s, const struct refusal *r)
 {
-	if (s->kind == STEP_QUEUE && s->declare == RMQ_FIND_OR_MAKE && s->passive && !s->denied) {
+	bool may_create = s->kind == STEP_QUEUE && s->declare == RMQ_FIND_OR_MAKE;
+
+	if (s->invalid[0] != '\0') {
+		struct refusal reason = refusal_parse(AMQP_PRECONDITION_FAILED, rmq_bytes(s->invalid));
+
+		s->passive = false;
+		return step_error_fail(mq, s, may_create ? RMQ_CONFIG : RMQ_NO_DESTINATION, &reason);
+	}
+	if (may_create && s->passive && !s->denied) {
 		s->passive = false;
 		s->was_missing = true;
 		return true;
