@@ -66,9 +66,11 @@ bool	 rmq_refusal_differs(const struct rmq_refusal *r, const char *argument);	/*
 bool	 rmq_refusal_flags_match(const struct rmq_refusal *r);	/* durable and auto_delete are as declared */
 bool	 rmq_refusal_rejects(const struct rmq_refusal *r, const char *argument);	/* it is the invalid one */
 
+enum { RMQ_NO_PAYLOAD = -1, RMQ_UNKNOWN_MEMBER = -2 };	/* of rmq_envelope_parse(): it may be no envelope at all */
+
 struct rmq_error {
 	enum rmq_status	 status;
-	int		 code;		/* AMQP reply code, 0 if there is none */
+	int		 code;		/* AMQP reply code, one of the two above, or 0 */
 	char		 text[512];
 	struct rmq_refusal refusal;
 };

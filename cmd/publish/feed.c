@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* From the input to the session. */
 
-#include <sys/param.h>
-
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -25,17 +23,20 @@ either(const char *name, struct rmq_bytes other)
 	return name != NULL ? rmq_bytes(name) : other;
 }
 
-/* The parser advises -l for objects that are not envelopes, but that needs one object on each line. */
+/* Advises -l for objects that are not envelopes, which needs one object on each line. */
 static bool
 refuse_envelope(const struct input *in, struct rmq_bytes record, struct rmq_error *why)
 {
-	static const char advice[] = "use -l";
-	size_t len = strlen(why->text), at = len - MIN(len, strlen(advice));
-
-	if (strcmp(why->text + at, advice) == 0 && in->delimiter == '\n' &&
-	    (in->splitter.in_array || memchr(record.data, '\n', record.len) != NULL))
-		snprintf(why->text + at, sizeof why->text - at, "pipe the input through jq -c %s and %s",
-		    in->splitter.in_array ? "'.[]'" : ".", advice);
+	if (why->code == RMQ_NO_PAYLOAD)
+		strlcat(why->text, ": -J reads envelopes; to send each line as a message, ", sizeof why->text);
+	else if (why->code == RMQ_UNKNOWN_MEMBER)
+		strlcat(why->text, "; if these are not envelopes, ", sizeof why->text);
+	else
+		return false;
+	if (in->delimiter == '\n' && (in->splitter.in_array || memchr(record.data, '\n', record.len) != NULL))
+		strlcat(why->text, in->splitter.in_array ? "pipe the input through jq -c '.[]' and " :
+		    "pipe the input through jq -c . and ", sizeof why->text);
+	strlcat(why->text, "use -l", sizeof why->text);
 	return false;
 }
 

@@ -213,7 +213,7 @@ check_member(const struct json_reader *r, const char *name, const json_t *json)
 	while (m->name != NULL && strcmp(m->name, name) != 0)
 		m++;
 	if (m->name == NULL)
-		return rmq_fail(r->error, r->bad, 0, "unknown member '%s'; if these are not envelopes, use -l", name);
+		return rmq_fail(r->error, r->bad, RMQ_UNKNOWN_MEMBER, "unknown member '%s'", name);
 	if (m->type == OBJECT && !json_is_object(json) && !is_empty_array(json))
 		return json_refuse(r, name, "an object");
 	if (m->type == FLAG && !json_is_boolean(json))

@@ -103,7 +103,7 @@ has(const json_t *object, const char *name)
 json_t *
 foreign_convert(const struct json_reader *r, json_t *object)
 {
-	const char *advice = "-J reads envelopes; to send each line as a message, use -l";
+	const char *advice = "";
 
 	if (has(object, "RoutingKey") && has(object, "DeliveryMode")) {
 		const json_t *body = json_object_get(object, "Body");
@@ -111,10 +111,10 @@ foreign_convert(const struct json_reader *r, json_t *object)
 		/* Beside a raw .dat file the body is "", which must not be sent in place of the real one. */
 		if (json_string_length(body) > 0 || json_is_null(body))
 			return convert_rabtap(r, object);
-		advice = "rabtap may have saved the body in a .dat file; " RECIPE;
+		advice = ": rabtap may have saved the body in a .dat file; " RECIPE;
 	} else if (json_object_size(object) == 2 && has(object, "headers") && has(object, "properties")) {
-		advice = "rabbitmq-dump-queue saved the body in another file; " RECIPE;
+		advice = ": rabbitmq-dump-queue saved the body in another file; " RECIPE;
 	}
-	rmq_fail(r->error, r->bad, 0, "there is no payload: %s", advice);
+	rmq_fail(r->error, r->bad, *advice == '\0' ? RMQ_NO_PAYLOAD : 0, "there is no payload%s", advice);
 	return NULL;
 }
