@@ -109,7 +109,7 @@ check_default(const struct target *target, int words)
 
 	if ((type == DIRECT || type == TOPIC) && !logger_has_priority())
 		destination.key_operand = target->routing_key;
-	default_check(words, &destination, "-l");
+	publish_check_input(words, &destination);
 }
 
 int

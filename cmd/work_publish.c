@@ -49,7 +49,7 @@ main(int argc, char *argv[])
 	tool_start(&tool, &argc, &argv);
 	input_options.always_hint = true;
 	target.route = route_wish(ROUTE_YES);
-	default_check(argc, &(struct destination_options){ .queue = queue }, "-l");
+	publish_check_input(argc, &(struct destination_options){ .queue = queue });
 	named = queue != NULL;
 	if (!named)
 		queue = "task_queue";

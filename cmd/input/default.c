@@ -37,7 +37,7 @@ append(char line[COMMAND_SIZE], const char *option, const char *value)
 static _Noreturn void
 suggest_input(const struct destination_options *destination, const char *other_input)
 {
-	char command[COMMAND_SIZE], operands[COMMAND_SIZE] = "";
+	char command[COMMAND_SIZE], operands[COMMAND_SIZE] = "", other[3 * COMMAND_SIZE] = "";
 	size_t shown;
 	char mark;
 
@@ -51,8 +51,10 @@ suggest_input(const struct destination_options *destination, const char *other_i
 	if (destination->header_operands)
 		strlcat(operands, " NAME=VALUE --", sizeof operands);
 	mark = strchr(command, '\'') != NULL || strchr(operands, '\'') != NULL ? '"' : '\'';
-	tool_usage("nothing to send: standard input is read only on request; use %c%s%s -%c or %c%s %s%s%c%s",
-	    mark, command, operands, mark, mark, command, other_input, operands, mark,
+	if (other_input != NULL)
+		snprintf(other, sizeof other, " or %c%s %s%s%c", mark, command, other_input, operands, mark);
+	tool_usage("nothing to send: standard input is read only on request; use %c%s%s -%c%s%s",
+	    mark, command, operands, mark, other,
 	    !tool_has_terminal() && opt_count_given() > shown ? ", and keep any other options" : "");
 }
 

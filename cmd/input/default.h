@@ -15,7 +15,7 @@ struct destination_options {
 /*
  * Does nothing if there are words or an input option.  Otherwise exits 64 if standard input is a pipe or a file,
  * which the user probably meant to send, and warns if an option chose the destination.  Standard input is not read.
- * other_input is the option to suggest besides "-".
+ * other_input is the option to suggest besides "-", or NULL.
  */
 void	default_check(int words, const struct destination_options *destination, const char *other_input);
 /*

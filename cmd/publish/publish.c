@@ -254,3 +254,10 @@ publish(struct rmq *mq, const struct target *target, const char *default_text, i
 	run(&s);
 	return end_conclude(&s);
 }
+
+void
+publish_check_input(int words, const struct destination_options *destination)
+{
+	if (checkpoint == NULL)	/* it needs a file, as its own error says */
+		default_check(words, destination, spool == NULL ? "-l" : NULL);
+}

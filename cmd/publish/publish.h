@@ -12,6 +12,7 @@
 
 #include <rmq.h>
 
+#include "input/default.h"
 #include "message/route.h"
 #include "tool/opt.h"
 
@@ -30,6 +31,8 @@ struct target {
 	sender_prepare	*prepare;	/* what is done to each message before it is sent, or NULL */
 };
 
+/* As default_check(), but suggests only what works with the options of opt_publish. */
+void	publish_check_input(int words, const struct destination_options *destination);
 /* own_exchanges: each envelope names its own, so one that cannot be used is the fault of its record. */
 struct rmq	*publish_open(bool own_exchanges);
 /* As rmq_declare_queue() and rmq_declare_exchange(); who sends the message later out of a spool declares the same. */

@@ -104,3 +104,15 @@ bind_to() { # TYPE KEY [ARGUMENTS]
 	run -64 typed 'echo hi | emit_log_topic -p cron.err'
 	[[ $output == *"use 'emit_log_topic -p cron.err -' or 'emit_log_topic -p cron.err -l' (see "* ]]
 }
+
+@test "the suggested input works with --spool and --checkpoint" {
+	run -64 emit_log_topic --spool kept backup.error <<<hi
+	[[ $output == *"use 'emit_log_topic backup.error -', and keep any other options"* ]]
+	emit_log_topic --spool kept backup.error - <<<hi
+	for sender in send work-publish; do
+		run -64 $sender -q "$q" --spool kept <<<hi
+		[[ $output == *"use '$sender -q $q -', and keep"* ]]
+		run -64 $sender -q "$q" --checkpoint state <<<hi
+		[[ $output == "$sender: --checkpoint needs --file"* ]]
+	done
+}

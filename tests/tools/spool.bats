@@ -316,3 +316,26 @@ is_interrupted() {
 	run -64 spool drop kept ../x
 	[[ $output == "spool drop: '../x' is not a message ID as spool status prints them (see "* ]]
 }
+
+# bats test_tags=harm
+@test "the crontab of follow.md keeps a job's lines through an outage" {
+	need_control stop start
+	mapfile -t cron < <(sed -n 's/^[0-9*]* [0-9*]* \* \* \* //p' "$root/docs/follow.md")
+	backup() { echo "out $night"; echo "error $night" >&2; }
+	night=1 eval "${cron[0]}"
+	sh -c "${cron[1]}"
+	"$broker" stop
+	night=2 eval "${cron[0]}"
+	spawn killed sh -c "exec ${cron[1]}"
+	await_log 'cannot connect' killed.err
+	run -78 sh -c "${cron[1]}"
+	kill -KILL "$killed_pid"
+	expect_status 137 killed
+	night=3 eval "${cron[0]}"
+	spawn waiting sh -c "exec ${cron[1]}"
+	await_log 'cannot connect' waiting.err
+	"$broker" start
+	expect_status 0 waiting 120
+	sh -c "${cron[1]}"
+	receive -q archive --until-empty | diff - <(for night in 1 2 3; do backup 2>&1; done)
+}
