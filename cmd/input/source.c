@@ -114,3 +114,19 @@ source_hint(const struct input *in, struct rmq_bytes first)
 	else if (encoding_line_length(first.data, first.len) < first.len && hints)
 		tool_warn("hint: %s has CRLF line ends and -l keeps the CR; -D '\\r\\n' strips it", in->name);
 }
+
+void
+source_check_name(const struct input *in, struct rmq_bytes record)
+{
+	static bool seen;
+	bool bom = encoding_bom_length(record.data, record.len) > 0;
+
+	if (seen || in->json || input_options.keyed ||
+	    (!bom && encoding_line_length(record.data, record.len) == record.len))
+		return;
+	seen = true;
+	if (input_options.always_hint || isatty(STDERR_FILENO))
+		tool_warn("warning: %s %s, which worker -I drops, so its command would get another name; "
+		    "let the command read standard input instead", source_place(in, in->records),
+		    bom ? "starts with a byte order mark" : "ends in CR or LF");
+}

@@ -17,5 +17,7 @@ bool	source_is_one_shot(void);
 const char *source_place(const struct input *, uint64_t number);
 /* Points out a CR or a BOM that -l keeps (on a terminal only), and LF line ends under -D '\r\n'. */
 void	source_hint(const struct input *in, struct rmq_bytes first);
+/* For -0: warns of the first record that worker -I would change, wherever source_hint() gives hints. */
+void	source_check_name(const struct input *in, struct rmq_bytes record);
 
 #endif

@@ -100,6 +100,8 @@ publish_record(struct sender *s, struct rmq_bytes record)
 	}
 	if (number == 1)
 		source_hint(&s->in, record);
+	if (s->in.delimiter == '\0' && !s->in.whole)
+		source_check_name(&s->in, record);
 	if (!s->in.whole)
 		memory_expect(record.len);
 	s->message.cookie = number;

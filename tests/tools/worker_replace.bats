@@ -210,3 +210,17 @@ dead_letters() { # N JQ-FILTER
 	run -64 worker -q "$queue" --repl
 	[[ $output == *'--reply needs a command'* ]]
 }
+
+@test "work-publish -0 warns once of names that -I would change, and sends them as they are" {
+	advice='which worker -I drops, so its command would get another name; let the command read standard input instead'
+	for row in 'Icon\r:ends in CR or LF' 'a\n:ends in CR or LF' '\xef\xbb\xbfa:starts with a byte order mark'; do
+		printf '%b\0' 'a\rb' "${row%:*}" "${row%:*}" >names
+		run -0 work-publish -q "$queue" -0 -f names
+		[ "$output" = "work-publish: warning: message 2 of names ${row#*:}, $advice" ]
+		worker -q "$queue" -c 3 sh -c 'cat; printf "\0"' | cmp - names
+	done
+	run -0 on_terminal "send -q $queue -0 -f names"
+	[[ $output == *"$advice"* ]]
+	run -0 send -q "$queue" -0 -f names
+	[ -z "$output" ]
+}
