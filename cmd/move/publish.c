@@ -137,7 +137,10 @@ finish(struct move_target *t)
 	int status = status_in_doubt(error->status, rmq_counts(t->session).unsettled > 0);
 	uint64_t repeated = rmq_counts(t->session).repeated;
 
-	if (status != EX_OK)
+	if (error->status == RMQ_NO_DESTINATION)
+		tool_warn("%s%s; create it with 'rmq %s declare'", error->text, t->plan->target_label,
+		    t->plan->target != NULL ? "queue" : "exchange");
+	else if (status != EX_OK)
 		tool_warn("%s%s", error->text, t->plan->target_label);
 	if (repeated > 0 && status == EX_OK)
 		tool_warn("warning: a return exchange vanished, and %" PRIu64 " message%s may have arrived twice",

@@ -23,6 +23,8 @@ static const struct opt receiver[] = {
 	CONNECTION,
 	{ 'e', "exchange", .ours = "use receive-logs -e, or bind the queue with 'queue bind'" },
 	{ 'r', "routing-key", .ours = "use receive-logs -e, or bind the queue with 'queue bind'" },
+	{ 'H', "header", .ours = "use --filter NAME=VALUE" },
+	{ 0, "until-done", .ours = "use --until-empty, or wait for workers with 'queue wait --done'" },
 	{ 0, "reject|nack", .ours = "use worker -q QUEUE -c 1 --exit-map 1=reject -- false" },
 	{ 0 }
 };
@@ -30,6 +32,7 @@ static const struct opt receiver[] = {
 static const struct opt subscriber[] = {
 	CONNECTION,
 	{ 'r', "routing-key", .ours = "routing keys are operands" },
+	{ 'H', "header", .ours = "use --filter NAME=VALUE" },
 	{ 0 }
 };
 
@@ -44,6 +47,7 @@ static const struct opt declaration[] = {
 	CONNECTION,
 	{ 'q', "queue", .ours = "the queue's name is an operand" },
 	{ 'd', NULL, .ours = "queues are durable without it" },
+	{ 0, "dlq|dead-letter-queue", .ours = "use --dead-letter-exchange '' --dead-letter-routing-key QUEUE" },
 	{ 0 }
 };
 
@@ -62,6 +66,12 @@ static const struct opt purge[] = {
 	{ 0 }
 };
 
+static const struct opt move[] = {
+	CONNECTION,
+	{ 0, "copy|keep", .ours = "use receive -q SOURCE --peek --until-empty -J | send -J --restore -q TARGET" },
+	{ 0 }
+};
+
 static const struct {
 	const char		*command;
 	const struct opt	*options;
@@ -72,6 +82,7 @@ static const struct {
 	{ "receive", receiver },
 	{ "receive-logs", subscriber },
 	{ "worker", worker },
+	{ "move", move },
 	{ "queue declare", declaration },
 	{ "queue delete", deletion },
 	{ "queue purge", purge },

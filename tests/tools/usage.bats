@@ -109,6 +109,9 @@ load ../broker
 		queue purge a --grep b|unknown option --grep: use move --discard --filter 'body~*TEXT*'
 		queue replay a|there is no command 'replay': use move --to-origin QUEUE
 		receive --reject|unknown option --reject: use worker -q QUEUE -c 1 --exit-map 1=reject -- false
+		receive --peek -H a=b|unknown option -H: use --filter NAME=VALUE
+		receive-logs --header a=b|unknown option --header: use --filter NAME=VALUE
+		receive --until-done|unknown option --until-done: use --until-empty, or wait for workers with 'queue wait --done'
 		receive --grep a|unknown option --grep: use --filter 'body~*TEXT*'
 		worker --retry-delay 1|unknown option --retry-delay: use --delays
 		queue publish a|there is no command 'publish': use send, or send --exchange
