@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: MIT
 name: Wait for RabbitMQ
-description: Build rmq-tools, put the programs on the PATH of the steps that follow, and wait until the broker is ready
+description: Build rmq-tools, put the programs on later steps' PATH (expect hides Tcl's), and wait for the broker
 inputs:
   url:
-    description: the broker's address; by default the job's AMQP_URL, or else amqp://guest:guest@localhost
+    description: >-
+      the broker to wait for; by default the job's AMQP_URL, or else amqp://guest:guest@localhost.
+      Later steps do not get this input, so set AMQP_URL for them
   timeout:
     description: how long to wait, 90 or 2m for instance
     default: 2m
