@@ -39,7 +39,8 @@ check_held(json_t *report)
 	if (dead > 0 && stuck)
 		findings_add(report, FINDING_NOW, "dead_letters_waiting",
 		    "Dead letters are waiting until their target accepts them (%.0f).", dead);
-	return delayed >= 0 && (dead == 0 || (dead > 0 && stuck)) && delayed + dead >= row_number(report, "held");
+	return findings_check_delay_queues(report) && delayed >= 0 && (dead == 0 || (dead > 0 && stuck)) &&
+	    delayed + dead >= row_number(report, "held");
 }
 
 static void

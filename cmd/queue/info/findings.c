@@ -7,7 +7,7 @@
 #include "queue/info/findings.h"
 
 /* What is happening now comes before what could happen. */
-void
+json_t *
 findings_add(json_t *report, enum finding_time time, const char *code, const char *format, ...)
 {
 	json_t *findings = json_object_get(report, "findings"), *finding;
@@ -21,4 +21,5 @@ findings_add(json_t *report, enum finding_time time, const char *code, const cha
 	while (json_is_true(json_object_get(json_array_get(findings, position), "now")))
 		position++;
 	text_insert(findings, position, finding);
+	return finding;
 }

@@ -38,6 +38,27 @@ add_unroutable(json_t *report, const json_t *dead_letters, const json_t *route)
 		    "because %s.", text_member(route, "routing_key"), predicate(route), text_member(route, "reason"));
 }
 
+/* For the route of the queue's own name, which no binding admits, but which a quorum retry queue gives as the key. */
+static bool
+check_retried(json_t *report, const json_t *route, const char *cause)
+{
+	const json_t *queue, *fate = predicate(route) != NULL ? route : json_object_get(route, cause);
+	const char *key = text_member(route, "routing_key");
+	size_t i;
+
+	json_array_foreach(json_object_get(report, "related_queues"), i, queue) {
+		if (!info_setting_is(queue, "dead-letter-routing-key", key))
+			continue;
+		if (predicate(fate) != NULL)
+			findings_add(report, FINDING_POSSIBLE, "retry_changes_key", "Retries return from queue '%s' "
+			    "with the key '%s'. Dead letters with that key %s, because %s. Route that key too, or "
+			    "replace the retry queues with those of --retry-type classic.", text_member(queue, "queue"),
+			    key, predicate(fate), text_member(fate, "reason"));
+		return predicate(fate) != NULL || has_outcome(fate, "arrives");
+	}
+	return true;
+}
+
 /* Each kind of finding is made for the first key that has it; the report lists the routes of all keys. */
 bool
 findings_check_dead_letters(json_t *report)
@@ -48,8 +69,11 @@ findings_check_dead_letters(json_t *report)
 	size_t i;
 
 	json_array_foreach(json_object_get(dead_letters, "routes"), i, route) {
-		if (!text_is_true(route, "expected"))
+		if (!text_is_true(route, "expected")) {	/* it is the last; other keys' faults are not due to retries */
+			if (unroutable == NULL && lost == NULL && !check_retried(report, route, cause))
+				checked = false;
 			continue;
+		}
 		checked = checked && (predicate(json_object_get(route, cause)) != NULL ||
 		    has_outcome(json_object_get(route, cause), "arrives"));
 		if (unroutable == NULL && predicate(route) != NULL)

@@ -143,6 +143,8 @@ add_related(json_t *related, struct order_session *s, const char *name, const js
 	text_set(queue, "type", string_or_null(text_member(row, "type")));
 	text_set(queue, "held", row_count_json(counts.held));
 	info_add_settings(queue, row);
+	if (counts.metrics[ROW_READY] > 0 && !retry_name_is_dead(rmq_bytes(name), NULL))
+		text_set(queue, "command", info_errors_command(queue));
 	text_append(related, queue);
 }
 

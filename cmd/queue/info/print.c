@@ -116,6 +116,17 @@ print_list(const char *label, const char *template, const json_t *list)
 	print_items(label, template, list, NULL);
 }
 
+/* The line is never wrapped, so that it can be pasted into a shell. */
+static void
+print_command(const json_t *item)
+{
+	if (*text_member(item, "command") == '\0')
+		return;
+	printf("%*s", LABEL_WIDTH + 2, "");
+	text_print(text_member(item, "command"), isatty(STDOUT_FILENO));
+	putchar('\n');
+}
+
 static void
 print_channel(const json_t *consumer)
 {
@@ -227,7 +238,7 @@ print_findings(const json_t *report)
 	const json_t *findings = json_object_get(report, "findings"), *checked = json_object_get(report, "checked");
 
 	if (json_array_size(findings) > 0)
-		print_list("findings", "{text}", findings);
+		print_items("findings", "{text}", findings, print_command);
 	else
 		print_sentence("findings", "No problem was found with", checked);
 	print_sentence(json_array_size(findings) + json_array_size(checked) > 0 ? "" : "findings",
@@ -254,8 +265,8 @@ info_print(const json_t *report)
 	    json_object_get(report, "bindings"));
 	print_consumers(report);
 	print_dead_letters(json_object_get(report, "dead_letters"));
-	print_list("retry, dead", "{queue}: ready {ready}[{?held}, held {held}][, policy {policy}]",
-	    json_object_get(report, "related_queues"));
+	print_items("retry, dead", "{queue}: ready {ready}[{?held}, held {held}][, policy {policy}]"
+	    "[{?unacked}, unacked {unacked}]", json_object_get(report, "related_queues"), print_command);
 	if (json_array_size(missing) > 0)
 		print_list("missing", "{}", missing);
 	print_findings(report);

@@ -28,6 +28,7 @@ void	 info_add_dead_letters(json_t *report, bool unbound);	/* unbound: publisher
 
 void	 info_add_consumers(json_t *report, const json_t *row, bool live);	/* live: "unacked" is current */
 bool	 info_all_have_channels(const json_t *all);	/* of a row's "consumer_details" */
+json_t	*info_errors_command(const json_t *queue);	/* shows why the messages of this retry queue failed */
 void	 info_diagnose(json_t *report);	/* sets "findings", "checked" and "unchecked" */
 void	 info_print(const json_t *report);
 
