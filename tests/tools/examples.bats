@@ -31,7 +31,8 @@ drop_all() {
 		greetings numbers urgent checks tasks.retry.5s tasks.retry.30s tasks.retry.5m reminders.later reminders seen zipped \
 		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead \
 		pages bills bills.parked sales restored thumbs thumbs.dead \
-		charges charges.failed sizes sizes.dead ledger ledger.tmp hung
+		charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
+		pictures.dead pictures.retry.5s
 }
 
 teardown_file() { drop_all; }
@@ -284,7 +285,7 @@ make_photos() {
 
 @test "the recipe for several workers has one true verdict" {
 	need_control management
-	sed -n '/^## Share a batch/,/^## Give/p' "$root/docs/recipes.md" | page_lines - >recipe
+	sed -n '/^## Share a batch/,/^Old dead/p' "$root/docs/recipes.md" | page_lines - >recipe
 	make_photos
 	drop_all
 	printf '%s\0' photos/* | work-publish -q thumbs -0
@@ -298,7 +299,42 @@ make_photos() {
 	diff <(printf 'thumbnail of %s\n' photos/* | sort) <(grep '^thumbnail of' thumbs.log | sort)
 }
 
+@test "a second batch has its own verdict" {
+	need_control management
+	drop_all
+	work-publish -q thumbs missing.jpg
+	run -1 worker -q thumbs --attempts 1 --until-done -I {} -- ./thumbnail {}
+	eval "$(grep '^rmq move --discard' "$root/docs/recipes.md")"
+	work-publish -q thumbs 17.jpg
+	sh -c "$(sed -n '/^## Share a batch/,/^Old dead/p' "$root/docs/recipes.md" | page_lines -)"
+	grep 'thumbnail of 17.jpg' thumbs.log
+	grep missing.jpg failed.json
+}
+
+replacement() { sed -n '/^## Change a classic/,/^## Record/p' "$root/docs/recipes.md" | page_lines -; }
+
+@test "the recipe for a quorum queue also replaces one, and gives it a dead-letter queue" {
+	need_control management
+	drop_all
+	queue declare ledger --queue-type quorum
+	queue bind ledger amq.topic 'ledger.#'
+	send -e amq.topic -r ledger.old kept
+	sh -c "$(replacement)"
+	run worker -q ledger --attempts 1 -c 1 -W 60 --exit-map 0=reject -- true
+	[ "$(receive -q ledger.dead -c 1 -W 60)" = kept ]
+}
+
+@test "the recipe for a quorum queue leaves the original alone if an argument is refused" {
+	drop_all
+	classic_ledger
+	send -e amq.topic -r ledger.old 1
+	run -78 sh -c "$(replacement | sed 's/--queue-type quorum/& --arg x-queue-mode=lazy/')"
+	send -e amq.topic -r ledger.new 2
+	[ "$(receive -q ledger -c 2 -W 60 -F %s)" = 12 ]
+}
+
 @test "the recipe for a quorum queue loses nothing while a publisher goes on" {
+	need_control management
 	drop_all
 	classic_ledger
 	seq 1000 | send -l -e amq.topic -r ledger.old
@@ -312,7 +348,7 @@ make_photos() {
 	touch stop
 	expect_status 0 publisher 60
 	send -e amq.topic -r ledger.last bound
-	queue declare ledger --queue-type quorum
+	queue declare ledger --queue-type quorum --dead-letter-exchange '' --dead-letter-routing-key ledger.dead
 	run -67 queue stat ledger.tmp
 	receive -q ledger --until-empty -F '%r %s\n' >received
 	diff <({ seq -f 'ledger.old %.0f' 1000; sed 's/^/ledger.new /' sent; echo ledger.last bound; } | sort) \
@@ -321,13 +357,14 @@ make_photos() {
 }
 
 @test "the recipe for a quorum queue keeps the messages that a consumer holds" {
+	need_control management
 	drop_all
 	classic_ledger
 	send -q ledger held
 	spawn holder worker -q ledger -p 1 --grace 0 -- sh -c 'touch started; exec sleep 600'
 	await 60 test -e started
-	run -1 /usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'into a quorum queue'
-	[[ $output == *'this ends with 78'* ]]
+	run -1 sh -c "$(replacement | sed 's/--done/& -W 25/')"
+	[[ $output == *"queue 'ledger'"* ]]
 	end_spawned
 	[ "$(receive -q ledger -c 1 -W 60)" = held ]
 }
@@ -347,19 +384,56 @@ shows_address() { queue info hung | grep -oE '[0-9.]+:[0-9]+, user' | cut -d , -
 	[ "$(receive -q hung -c 1 -W 60)" = held ]
 }
 
-@test "the verdict on a Job of Kubernetes" {
+# The message "huge" gets its pod killed, and "bad" always fails.
+prepare_pods() {
+	drop_all
+	eval "$(grep '^rmq worker --setup' "$root/docs/deployment.md")"
+	printf '%s\n' {1..6} huge bad {7..12} | work-publish -q pictures -l
+	cat >resize <<-'END'
+		#!/bin/sh
+		read -r name
+		echo "$name" >>runs
+		case $name in huge) kill -KILL "$POD" $$ ;; bad) exit 1 ;; esac
+	END
+}
+
+pod() { sh -c 'export POD=$$; exec "$@"' sh "$@"; } # COMMAND...
+keda_command() { sed -n 's/^ *command: //p' "$root/docs/deployment.md" | jq -r '.[]' | sed 's|^/|./|'; }
+
+check_pods() {
+	await_depth 60 2 pictures.dead
+	[ "$(receive -q pictures.dead --peek -F '%s\n' | sort | xargs)" = 'bad huge' ]
+	diff <(printf '%s\n' {1..12} huge{,,,} bad{,,} | sort) <(sort runs)
+}
+
+@test "a Job of Kubernetes ends in spite of bad messages, and has a true verdict" {
 	need_control management
-	local verdict
-	verdict=$(grep '^rmq queue wait --done' "$root/docs/deployment.md")
-	drop pictures pictures.dead
-	work-publish -q pictures 17.jpg
+	local verdict limits
+	verdict=$(sed -n '/^rmq queue wait --done/s/thumbs/pictures/gp' "$root/docs/recipes.md")
+	read -ra limits < <(sed -n 's/^rmq worker --setup//p' "$root/docs/deployment.md")
+	prepare_pods
 	run -1 sh -c "${verdict/--done/--done -W 3}"
-	run -1 worker -q pictures --attempts 1 --until-done -- false
+	for _ in {0..6}; do # the default backoffLimit
+		run pod worker "${limits[@]}" --prefetch 1 --until-done -- ./resize
+		[ "$status" -ne 0 ] || break
+	done
+	[ "$status" -eq 0 ]
+	check_pods
 	run -2 sh -c "$verdict"
 	move --to-origin pictures.dead
-	worker -q pictures --attempts 1 --until-done -- true
+	worker "${limits[@]}" --until-done -- true
 	sh -c "$verdict"
-	drop pictures pictures.dead
+	drop_all
+}
+
+@test "the pods of KEDA get past bad messages" {
+	command -v jq >/dev/null || skip "no jq"
+	local -a args
+	mapfile -t args < <(keda_command)
+	prepare_pods
+	for _ in {1..19}; do run pod "${args[@]}"; done # one for each run that check_pods expects
+	check_pods
+	drop_all
 }
 
 @test "the remedy for a dump of the management API" {
@@ -444,7 +518,7 @@ translated() { # COMMAND
 @test "a worker with the arguments of its pod" {
 	command -v jq >/dev/null || skip "no jq"
 	local -a args
-	mapfile -t args < <(sed -n 's/^ *command: //p' "$root/docs/deployment.md" | jq -r '.[]' | sed 's|^/|./|')
+	mapfile -t args < <(keda_command)
 	work-publish -q pictures 17.jpg
 	[ "$("${args[@]}")" = "resized 17.jpg" ]
 }
