@@ -499,14 +499,14 @@ interrupted() { # LOG
 @test "a refused argument is reported with the broker's reason" {
 	for command in 'send -l -q' 'receive -q' 'receive-logs -q' 'worker --setup -q' 'queue declare --if-missing'; do
 		# shellcheck disable=SC2086
-		run -78 $command refused --arg x-message-ttl=-1 <<<x
-		[[ ${lines[0]} == *": cannot declare queue 'refused': PRECONDITION_FAILED - invalid arg 'x-message-ttl'"* ]]
+		run -78 $command badarg --arg x-message-ttl=-1 <<<x
+		[[ ${lines[0]} == *": cannot declare queue 'badarg': PRECONDITION_FAILED - invalid arg 'x-message-ttl'"* ]]
 	done
-	run -67 work-publish -q refused --arg x-message-ttl=-1 x
-	[[ $output == "work-publish: cannot declare queue 'refused': PRECONDITION_FAILED - invalid arg"* ]]
-	run -67 emit-log -e refused --arg alternate-exchange:int=1 x
-	[[ $output == "emit-log: cannot declare exchange 'refused': PRECONDITION_FAILED"*alternate-exchange* ]]
-	exchange declare refused fanout
-	run -0 emit-log -e refused --durable --arg alternate-exchange:int=1 x
+	run -67 work-publish -q badarg --arg x-message-ttl=-1 x
+	[[ $output == "work-publish: cannot declare queue 'badarg': PRECONDITION_FAILED - invalid arg"* ]]
+	run -67 emit-log -e badarg --arg alternate-exchange:int=1 x
+	[[ $output == "emit-log: cannot declare exchange 'badarg': PRECONDITION_FAILED"*alternate-exchange* ]]
+	exchange declare badarg fanout
+	run -0 emit-log -e badarg --durable --arg alternate-exchange:int=1 x
 	[[ $output == *'exists with other arguments, and is used as it is'* ]]
 }
