@@ -15,8 +15,6 @@
 #include "worker/run.h"
 #include "worker/turns.h"
 
-enum { QUORUM_REQUEUE_MS = 5 * 60 * 1000 };
-
 /* The messages of a failed batch run beyond --max-jobs, or the next worker would only repeat that batch. */
 static bool
 may_start(const struct worker *w)
@@ -24,7 +22,7 @@ may_start(const struct worker *w)
 	const struct task *next = schedule_next(&w->schedule);
 	bool within_limit = !counters_all_started(&w->counters) || (next != NULL && next->split);
 
-	return !shutdown_requested(&w->shutdown) && !w->admission.paused && within_limit &&
+	return !shutdown_requested(&w->shutdown) && !admission_suspended(&w->admission) && within_limit &&
 	    schedule_at_work(&w->schedule) < runner_capacity(w->runner) && !results_choked(w) &&
 	    rate_time(&w->rate) < 0 && runner_has_room(w->runner) &&
 	    (!w->outcomes.breaker.open || breaker_admits(&w->outcomes.breaker, &w->schedule, rmq_now()));
@@ -73,13 +71,10 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	if (!schedule_add(&w->schedule, t, d->consumer))
 		tool_fail(EX_OSERR, "cannot take a message: out of memory");
 	w->counters.taken += accepted;
-	if (at_once) {
+	if (at_once)
 		start_task(w, t, keep ? &t->delivery : d);
-	} else if (!accepted) {
-		/* The periodic requeues of a paused worker must not use up a delivery limit. */
+	else if (!accepted)
 		schedule_move(&w->schedule, t, TASK_REQUEUING);
-		t->until = wear_shows_quorum(d) ? now + QUORUM_REQUEUE_MS : 0;
-	}
 }
 
 /* A resident handler's text is the reply, or the explanation that a copy of the message carries. */
@@ -215,6 +210,8 @@ dispatch_run(struct worker *w, int64_t now)
 	collect_results(w, now);
 	attempt_resume_due(&w->outcomes, now);
 	release_held(w, now);
+	if (!admission_suspended(&w->admission))
+		held_shed(&w->outcomes);
 	(void)rate_ready(&w->rate);
 	while ((t = next_task(w)) != NULL && may_start(w))
 		start_task(w, t, &t->delivery);

@@ -25,7 +25,7 @@
 #include "worker/wait.h"
 
 enum {
-	OWN_SESSIONS = 4,	/* the worker's, and those for replies, requeued copies and the fleet */
+	OWN_SESSIONS = 5,	/* the worker's, and those for replies, requeued copies, peers and the fleet */
 	MAX_DECLINED = 128,	/* deliveries whose requeue waits for the end of the turn */
 	MIN_FINISHED = 256	/* messages that are remembered until their redelivery */
 };
@@ -47,7 +47,7 @@ blame_oldest(struct worker *w)
 	const struct task *t;
 
 	SCHEDULE_FOREACH(t, &w->schedule) {
-		if (!t->owned || t->attempt == 0)
+		if (!t->owned || t->attempt == 0 || (admission_suspended(&w->admission) && t->state != TASK_RUNNING))
 			continue;
 		if (until == 0)
 			until = t->started + (now - t->started) / 10;
@@ -138,7 +138,7 @@ on_event(struct worker *w, const struct rmq_event *e)
 		break;
 	case RMQ_ANSWERED:
 		queues_look(w, e);
-		peers_answered(w, e);
+		peers_answered(w, e, false);
 		backlog_answered(w, e);
 		stall_answered(w, e);
 		until_answered(w, e);
@@ -199,6 +199,7 @@ take_turn(struct worker *w)
 	reply_run(&w->outcomes);
 	fleet_run(w, now);
 	stop_run(w, now);
+	peers_run(w);
 	do
 		subscriber_run(w, now);
 	while (stop_advance(w, now));
@@ -262,6 +263,7 @@ close_worker(struct worker *w)
 	schedule_close(&w->schedule);
 	outbox_free(w->outcomes.replies);
 	unsettled_free(w->unsettled);
+	rmq_free(w->peers_mq);
 	rmq_free(w->mq);
 	queues_close(w);
 	free(w->sessions);

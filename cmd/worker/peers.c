@@ -5,7 +5,7 @@
 #include "message/declare.h"
 #include "worker/worker.h"
 
-enum { RECOUNT_MS = 400, JITTER_MS = 200 };
+enum { RECOUNT_MS = 400, JITTER_MS = 200, REFUSED_MS = 10 * 1000 };
 
 /*
  * A refused count would close the channel, and during a change of the subscription the worker would count itself.
@@ -23,7 +23,11 @@ peers_count(struct worker *w, unsigned queue, int64_t now)
 		p->count_at = now + arc4random_uniform(JITTER_MS);
 	if (now < p->count_at)
 		return p->count_at;
-	if (declare_how(q->name, RMQ_FIND) != RMQ_ASSUME) {
+	if ((p->aside = admission_suspended(&w->admission))) {
+		if (w->peers_mq == NULL)
+			w->peers_mq = provision_connect(w->config);
+		p->cookie = rmq_look_at_queue(w->peers_mq, q->name);
+	} else if (declare_how(q->name, RMQ_FIND) != RMQ_ASSUME) {
 		p->cookie = rmq_look_at_queue(w->mq, q->name);
 	} else if (p->seen != PEERS_UNKNOWN) {
 		p->seen = PEERS_UNKNOWN;
@@ -33,19 +37,43 @@ peers_count(struct worker *w, unsigned queue, int64_t now)
 }
 
 void
-peers_answered(struct worker *w, const struct rmq_event *e)
+peers_answered(struct worker *w, const struct rmq_event *e, bool aside)
 {
+	uint32_t others = e->others - (aside && e->others > 0 && rmq_consuming(w->mq));
+
 	for (unsigned i = 0; i < w->nqueues; i++) {
 		struct peers *p = &w->queues[i].peers;
 
-		if (e->cookie != p->cookie)
+		if (e->cookie != p->cookie || aside != p->aside)
 			continue;
 		p->cookie = 0;
-		p->count_at = rmq_now() + RECOUNT_MS + arc4random_uniform(JITTER_MS);
-		p->seen = e->count != RMQ_COUNT_EXACT ? PEERS_UNKNOWN : e->others > 0 ? PEERS_SOME : PEERS_NONE;
-		p->only_own = p->seen == PEERS_SOME && e->others <= rmq_cancelled_subscriptions(w->mq, i);
+		p->count_at = rmq_now() + (e->code != 0 ? REFUSED_MS : RECOUNT_MS) + arc4random_uniform(JITTER_MS);
+		p->seen = e->count != RMQ_COUNT_EXACT ? PEERS_UNKNOWN : others > 0 ? PEERS_SOME : PEERS_NONE;
+		p->only_own = p->seen == PEERS_SOME && others <= rmq_cancelled_subscriptions(w->mq, i);
 		p->backlog = e->count == RMQ_COUNT_EXACT && e->messages > 0;
 	}
+}
+
+void
+peers_run(struct worker *w)
+{
+	struct rmq_event e = { 0 };
+	struct worker_queue *q;
+
+	if (w->peers_mq == NULL)
+		return;
+	if (!admission_suspended(&w->admission) || shutdown_requested(&w->shutdown))
+		rmq_close(w->peers_mq);
+	while (e.type != RMQ_CLOSED && rmq_next(w->peers_mq, &e))
+		if (e.type == RMQ_ANSWERED)
+			peers_answered(w, &e, true);
+	if (e.type != RMQ_CLOSED && !rmq_failed(w->peers_mq))
+		return;
+	QUEUES_FOREACH(q, w)
+		q->peers = e.type == RMQ_CLOSED ? (struct peers){ 0 } :
+		    (struct peers){ .seen = PEERS_UNKNOWN, .count_at = rmq_now() + REFUSED_MS };
+	rmq_free(w->peers_mq);
+	w->peers_mq = NULL;
 }
 
 void

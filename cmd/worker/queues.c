@@ -280,7 +280,7 @@ queues_gone(const struct worker *w)
 		if (outbox_session(q->copies.outbox) != NULL || q->copies.delayed.mq != NULL ||
 		    outbox_session(q->copies.delayed.outbox) != NULL || q->copies.probe.mq != NULL)
 			return false;
-	return true;
+	return w->peers_mq == NULL;
 }
 
 void

@@ -147,7 +147,7 @@ stall_run(struct worker *w, int64_t now)
 	if (when == -1 || now < when)
 		return;
 	w->stall_sampled_at = now;
-	if (w->link.up && !w->admission.paused && rate_time(&w->rate) < 0 && !results_choked(w))
+	if (w->link.up && !admission_suspended(&w->admission) && rate_time(&w->rate) < 0 && !results_choked(w))
 		QUEUES_FOREACH(q, w)
 			watch(w, q, elapsed_ms);
 }

@@ -8,6 +8,7 @@
 #include "message/headers.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
+#include "worker/outcome/held.h"
 #include "worker/report.h"
 #include "worker/worker.h"
 
@@ -67,6 +68,31 @@ auto_deletes(struct worker *w, unsigned queue, bool ask)
 	return ask ? probe_ask(p, PROBE_AUTO_DELETE) : p->answers[PROBE_AUTO_DELETE];
 }
 
+/*
+ * A pause leaves a queue that cannot vanish for it.  An unhealthy worker leaves one only to a peer, and not as its
+ * single active consumer, whose successor would overtake the requeued messages.
+ */
+static enum admission_need
+need_of(struct worker *w, unsigned queue)
+{
+	struct probe *probe = &w->queues[queue].copies.probe;
+	enum admission_peers peers = peers_seen(w, queue);
+	enum admission_need unless_served = peers == PEERS_SOME ? NEED_NONE :
+	    peers == PEERS_PENDING ? NEED_PENDING : NEED_CONSUMER;
+	bool paused = w->admission.paused;
+	enum probe_answer answer;
+
+	if (declare_options.exclusive || w->queues->temporary)
+		return paused && !rmq_table_has(declare_options.arguments, "x-expires") ? NEED_NONE : NEED_CONSUMER;
+	if (!paused && unless_served != NEED_NONE)
+		return unless_served;
+	if ((answer = probe_ask(probe, paused ? PROBE_EXPIRES : PROBE_SINGLE_ACTIVE)) == PROBE_PENDING)
+		return NEED_PENDING;
+	if (auto_deletes(w, queue, false) != PROBE_NO || (!paused && answer == PROBE_YES))
+		return NEED_CONSUMER;
+	return answer == PROBE_NO ? NEED_NONE : unless_served;
+}
+
 /* A quorum queue without a delivery limit requeues to its end.  That is the default before RabbitMQ 4.0. */
 static void
 gather_queue_facts(struct worker *w, struct admission_facts *f)
@@ -80,6 +106,11 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 		if (q->copies.probe.mq != NULL) {
 			peers_forget(w, i);	/* A cancel needs a fresh count of peers. */
 			f->in_progress++;	/* A handover needs the answer. */
+		}
+		if (admission_suspended(&w->admission) && !w->admission.config.ordered && !f->stopping) {
+			enum admission_need need = f->ready ? need_of(w, i) : NEED_PENDING;
+
+			f->need = need > f->need ? need : f->need;
 		}
 		f->changing |= window.pending;
 		f->saturated &= window.saturated;
@@ -119,6 +150,7 @@ gather_facts(struct worker *w, int64_t now)
 	    .ready = w->link.up && queues_decided(w), .stopping = shutdown_requested(&w->shutdown),
 	    .breaker_open = w->outcomes.breaker.open, .handover_cancels = handover->needs_cancel,
 	    .busy_slots = runner_active(w->runner) + schedule_count(s, TASK_WRITING),
+	    .waiting = schedule_count(s, TASK_WAITING),
 	    .in_progress = schedule_in_progress(s), .all_acked = schedule_empty(s) && handover->held == 0,
 	    .consuming = rmq_consuming(w->mq), .needs_untried = breaker_needs_untried(&w->outcomes.breaker, s) };
 
@@ -182,17 +214,19 @@ subscriber_run(struct worker *w, int64_t now)
 		report_status(w);
 		w->queues->peers.count_at = now;
 	}
-	outcome_send_requeues(&w->outcomes, d.requeue, a->state == ADMISSION_OPEN && !facts.stopping ? now : INT64_MAX);
+	if (d.release)
+		held_release(&w->outcomes, a->state == ADMISSION_OPEN);
+	outcome_send_requeues(&w->outcomes, d.requeue);
 	unsettled_flush(w->unsettled, ack_group(a, &facts));
 	unsettled_run(w->unsettled, now);
 	w->subscriber_at = d.deadline;
 	for (unsigned i = 0; i < w->nqueues; i++) {
 		struct worker_queue *q = &w->queues[i];
 
+		if (!d.ask_peers || (a->state != previous && admission_suspended(a)))
+			peers_forget(w, i);
 		if (d.ask_peers)
 			w->subscriber_at = loop_earlier(w->subscriber_at, peers_count(w, i, now));
-		else
-			peers_forget(w, i);
 		if ((d.ask_autodelete && auto_deletes(w, i, true) == PROBE_UNKNOWN) || d.ask_type ||
 		    (d.ask_shared_type && q->peers.seen == PEERS_SOME))
 			rmq_probe_type(w->mq, i);

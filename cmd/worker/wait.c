@@ -67,6 +67,8 @@ wait_for_more(struct worker *w)
 	session = queues_sessions(w, session);
 	if (w->fleet.mq != NULL)
 		*session++ = w->fleet.mq;
+	if (w->peers_mq != NULL)
+		*session++ = w->peers_mq;
 	rmq_stocked(w->mq, stocked(w));
 	dispatch_recall(w);
 	report_progress(w);

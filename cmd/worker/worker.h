@@ -31,6 +31,7 @@ struct worker {
 	bool		 resident, chats, replies_to;
 
 	struct rmq	*mq;
+	struct rmq	*peers_mq;	/* see worker/peers.h; NULL: not open */
 	struct rmq	**sessions;	/* all that are polled */
 	struct link	 link;
 	struct unsettled *unsettled;

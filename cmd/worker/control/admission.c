@@ -5,7 +5,7 @@
 
 enum {
 	SHRINK_AFTER_MS = 250,
-	PAUSED_REQUEUE_MS = 1000,
+	RELEASE_MS = 1000,
 	YIELDING_REQUEUE_MS = 500,
 	KEEP_MS = 10000,		/* before a copy, or a requeue that may change the order */
 	KEEP_SURPLUS_MS = 5 * 60 * 1000	/* before a copy that no peer waits for */
@@ -56,7 +56,7 @@ bool
 admission_delivered(struct admission *a, size_t body_size, bool counted, bool was_idle, int64_t now)
 {
 	lookahead_delivered(&a->lookahead, body_size, counted, was_idle, now);
-	return a->config.ordered || !(a->paused || counters_at_limit(a->config.counters));
+	return a->config.ordered || admission_suspended(a) || !counters_at_limit(a->config.counters);
 }
 
 void
@@ -79,6 +79,12 @@ admission_toggle_pause(struct admission *a)
 }
 
 void
+admission_set_unhealthy(struct admission *a, bool unhealthy)
+{
+	a->unhealthy = unhealthy;
+}
+
+void
 admission_lost(struct admission *a)
 {
 	if (a->state != ADMISSION_STARTING)
@@ -95,7 +101,7 @@ is_full(const struct admission *a, const struct admission_facts *f)
 static bool
 is_oversupplied(const struct admission *a, const struct admission_facts *f)
 {
-	bool shares_queue = a->automatic && !a->paused && a->config.queues == 1 && f->replaceable;
+	bool shares_queue = a->automatic && !admission_suspended(a) && a->config.queues == 1 && f->replaceable;
 	bool stalled = is_full(a, f) && (f->now >= long_at(a) || a->state == ADMISSION_YIELDING);
 
 	return shares_queue && stalled && (f->unstarted + f->counted > 0 || !f->saturated);
@@ -124,6 +130,16 @@ may_yield(const struct admission *a, const struct admission_facts *f)
 	return f->quorum ? peers >= PEERS_SOME : f->classic && f->survives_cancel && peers == PEERS_SOME;
 }
 
+/* The messages that a suspended worker merely holds are none of those of --count. */
+static bool
+is_needed(const struct admission *a, const struct admission_facts *f)
+{
+	struct counters begun = *a->config.counters;
+
+	begun.taken -= (int64_t)f->waiting;
+	return !counters_at_limit(&begun) && f->need >= (a->state == ADMISSION_OPEN ? NEED_PENDING : NEED_CONSUMER);
+}
+
 /* If the last jobs of --max-jobs use up the prefetch, a cancel before their acks leaves nothing to hand over. */
 static enum admission_state
 next_state(const struct admission *a, const struct admission_facts *f)
@@ -135,7 +151,9 @@ next_state(const struct admission *a, const struct admission_facts *f)
 		return a->state == ADMISSION_OPEN && awaits_handover ? ADMISSION_OPEN : ADMISSION_CLOSED;
 	if (a->state == ADMISSION_STARTING)
 		return f->ready && !a->paused ? ADMISSION_OPEN : ADMISSION_STARTING;
-	if (!a->config.ordered && (counters_at_limit(a->config.counters) || (a->paused && f->survives_cancel)))
+	if (!a->config.ordered && admission_suspended(a))
+		return is_needed(a, f) ? ADMISSION_OPEN : ADMISSION_CLOSED;
+	if (!a->config.ordered && counters_at_limit(a->config.counters))
 		return ADMISSION_CLOSED;
 	if (a->state >= ADMISSION_BUSY && is_full(a, f))
 		return ADMISSION_BUSY;
@@ -245,8 +263,8 @@ select_requeue(struct admission *a, const struct admission_facts *f, int64_t *de
 		return ending ? REQUEUE_NOTHING : REQUEUE_MARKED;
 	if (ending || (a->paused && a->state != ADMISSION_OPEN))
 		return REQUEUE_WAITING;
-	if (a->paused)
-		return requeue_is_due(a, PAUSED_REQUEUE_MS, f->now, deadline) ? REQUEUE_WAITING : REQUEUE_NOTHING;
+	if (admission_suspended(a))
+		return REQUEUE_MARKED;
 	if (copy_at != -1 && copy_at <= f->now)
 		return REQUEUE_COUNTED;
 	*deadline = loop_earlier(*deadline, copy_at);
@@ -259,19 +277,19 @@ select_questions(const struct admission *a, const struct admission_facts *f, str
 {
 	bool may_probe = a->state == ADMISSION_OPEN && !a->config.ordered;
 	bool wants_to_yield = is_oversupplied(a, f) && waiting_peers(a, f) >= PEERS_SOME;
-	bool holds_for_order = f->reorders && !a->paused && a->requeue_since != 0;
+	bool holds_for_order = f->reorders && !admission_suspended(a) && a->requeue_since != 0;
 
 	d->ask_peers = a->state <= ADMISSION_YIELDING && (is_oversupplied(a, f) || (f->breaker_open && a->automatic));
-	d->ask_type = may_probe && (wants_to_yield || holds_for_order);
+	d->ask_type = may_probe && (wants_to_yield || holds_for_order || a->unhealthy || f->need == NEED_CONSUMER);
 	d->ask_shared_type = may_probe && f->breaker_open;
-	d->ask_autodelete = may_probe && (a->paused || (wants_to_yield && f->classic && f->peers == PEERS_SOME));
+	d->ask_autodelete = may_probe && wants_to_yield && f->classic && f->peers == PEERS_SOME;
 }
 
 struct admission_decision
 admission_decide(struct admission *a, const struct admission_facts *f)
 {
-	struct admission_decision d = { .refill = (!f->breaker_open || f->needs_untried) && !is_full(a, f),
-	    .deadline = -1 };
+	struct admission_decision d = { .refill = (!f->breaker_open || f->needs_untried) && !is_full(a, f) &&
+	    !admission_suspended(a), .deadline = -1 };
 	bool adapts = a->automatic && !f->stopping;
 
 	a->lookahead.round_trip_ms = f->round_trip_ms;
@@ -282,5 +300,10 @@ admission_decide(struct admission *a, const struct admission_facts *f)
 		adjust_prefetch(a, f);
 	d.requeue = select_requeue(a, f, &d.deadline);
 	select_questions(a, f, &d);
+	if (admission_suspended(a) && !a->config.ordered) {
+		d.ask_peers = !f->stopping;
+		d.release = a->state == ADMISSION_OPEN ? requeue_is_due(a, RELEASE_MS, f->now, &d.deadline) :
+		    a->unhealthy;
+	}
 	return d;
 }

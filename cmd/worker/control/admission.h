@@ -19,7 +19,8 @@
  * has read them, and for a while if a requeue may change their order.  A worker that does not yield keeps one for each
  * slot and queue.
  *
- * Where a cancel might delete the queue, a paused or yielding worker stays subscribed and requeues periodically.
+ * Where a cancel might delete the queue, a yielding worker stays subscribed and requeues periodically.  A worker that
+ * is suspended, by a pause or a failing health check, is subscribed as long as one of its queues needs it.
  * With --order-by, it stays subscribed and keeps its messages until the handover at the end.
  */
 #ifndef ADMISSION_H
@@ -32,7 +33,7 @@ enum admission_state {
 	ADMISSION_OPEN,		/* the only state with a subscription */
 	ADMISSION_YIELDING,
 	ADMISSION_BUSY,		/* until a slot is free, because a new subscription gets a message at once */
-	ADMISSION_CLOSED	/* by a pause, a limit or the shutdown */
+	ADMISSION_CLOSED	/* by a suspension, a limit or the shutdown */
 };
 
 /* Each level includes the previous ones. */
@@ -47,6 +48,8 @@ enum admission_requeue {
 
 enum admission_peers { PEERS_PENDING, PEERS_NONE, PEERS_SOME, PEERS_UNKNOWN };	/* a queue's other consumers */
 
+enum admission_need { NEED_NONE, NEED_PENDING, NEED_CONSUMER };		/* of several queues, the largest counts */
+
 struct admission_config {
 	size_t		 queues, slots;
 	size_t		 load;		/* messages that fill all slots */
@@ -57,10 +60,10 @@ struct admission_config {
 
 struct admission_facts {
 	int64_t		 now, round_trip_ms;
-	bool		 ready;		/* connected, and the retry queues have been looked up */
+	bool		 ready;		/* connected; the lookup of retry queues and the first check are done */
 	bool		 stopping, breaker_open, handover_cancels;
 	bool		 needs_untried;	/* the open breaker has no untried message to run */
-	size_t		 busy_slots;
+	size_t		 busy_slots, waiting;
 	size_t		 in_progress;	/* tasks that neither wait for a slot nor are to be requeued */
 	bool		 all_acked;	/* no task or handed-over message is left, although acks may be unsent */
 
@@ -79,11 +82,13 @@ struct admission_facts {
 	bool		 classic, quorum, survives_cancel;
 	bool		 reorders;	/* a requeue may move a message to the end */
 	enum admission_peers peers;	/* of the first queue, as a worker with several does not yield */
+	enum admission_need need;	/* for a suspended worker */
 	bool		 backlog;	/* the count of the peers found ready messages */
 };
 
 struct admission_decision {
 	enum admission_requeue requeue;
+	bool		 release;	/* first, let worker/outcome/disposition.h decide on each waiting task */
 	bool		 refill;	/* a slot is free, so held messages must not use up the prefetch */
 	bool		 ask_peers, ask_type, ask_autodelete;
 	bool		 ask_shared_type;	/* of each queue that has peers */
@@ -95,7 +100,7 @@ struct admission {
 	struct admission_config config;
 	struct lookahead lookahead;
 	enum admission_state state;
-	bool		 automatic, paused;
+	bool		 automatic, paused, unhealthy;
 	size_t		 prefetch;	/* automatic: of each queue */
 	int64_t		 needed_at;	/* when over half of the prefetch was last needed */
 	int64_t		 progress_at;	/* when a job last started or ended */
@@ -114,6 +119,13 @@ bool	admission_delivered(struct admission *a, size_t body_size, bool counted, bo
 void	admission_job_started(struct admission *a, int64_t now);
 void	admission_job_ended(struct admission *a, int64_t now);
 void	admission_toggle_pause(struct admission *a);
+void	admission_set_unhealthy(struct admission *a, bool unhealthy);
 void	admission_lost(struct admission *a);	/* the subscriptions */
+
+static inline bool
+admission_suspended(const struct admission *a)
+{
+	return a->paused || a->unhealthy;
+}
 
 #endif

@@ -24,7 +24,7 @@ counters_all_started(const struct counters *c)
 static inline bool
 counters_at_limit(const struct counters *c)
 {
-	return c->taken == c->max_taken || counters_all_started(c);
+	return (c->max_taken >= 0 && c->taken >= c->max_taken) || counters_all_started(c);
 }
 
 #endif

@@ -157,6 +157,24 @@ release(const struct disposition_facts *f)
 	return SETTLE(offer && f->counted && !f->cannot_replace && !policy_native() ? FATE_REPLACE : FATE_REQUEUE);
 }
 
+/*
+ * An outage can repeat this without end, so it must not use up a delivery limit.  A subscriber of a quorum queue lets
+ * go only in time for the consumer timeout.
+ */
+static struct disposition
+suspend(const struct disposition_facts *f)
+{
+	bool holds = f->event == EVENT_SUSPENDED && f->may_be_quorum;
+
+	if (f->keyed || (holds && f->held_ms < MAX_HOLD_MS))
+		return NOTHING;
+	if (may_copy(f) && f->unsaved)
+		return move_out(f, 0);
+	if (!holds && !f->counted)
+		return SETTLE(FATE_REQUEUE);
+	return f->cannot_replace || policy_native() ? NOTHING : SETTLE(FATE_REPLACE);
+}
+
 struct disposition
 disposition_decide(const struct disposition_facts *f)
 {
@@ -174,6 +192,9 @@ disposition_decide(const struct disposition_facts *f)
 	case EVENT_OFFERED:
 	case EVENT_CHARGED:
 		return release(f);
+	case EVENT_SUSPENDED:
+	case EVENT_YIELDED:
+		return suspend(f);
 	case EVENT_UNDELAYED:
 		return (struct disposition){ DO_RETRY, .delay_ms = policy_delay(f->attempt), .uses = USES_ATTEMPT };
 	case EVENT_COPY_FAILED:

@@ -21,6 +21,8 @@ enum disposition_event {
 	EVENT_DUE,		/* a retry is; DO_NOTHING: it waits for a slot */
 	EVENT_NO_SLOT,		/* for a retry that waits in the worker */
 	EVENT_RELEASED, EVENT_OFFERED, EVENT_CHARGED,	/* see breaker_release() */
+	EVENT_SUSPENDED,	/* each second, while the worker starts nothing but stays subscribed */
+	EVENT_YIELDED,		/* an unhealthy worker has unsubscribed */
 	EVENT_UNDELAYED,	/* a native retry has come back too soon */
 	EVENT_COPY_FAILED,
 	EVENT_NONE
@@ -48,6 +50,7 @@ struct disposition_facts {
 	bool		 has_attempts;	/* QUEUE.dead and the retry queues can be used */
 	enum probe_answer dead_route;	/* its own dead letters go to QUEUE.dead */
 	bool		 limit_stated;	/* by --delivery-limit */
+	bool		 may_be_quorum;
 	bool		 native_fails;	/* it does not delay a rejected message, or would drop this one */
 
 	/* Of the worker. */

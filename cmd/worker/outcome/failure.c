@@ -28,6 +28,7 @@ struct disposition
 failure_decide(const struct outcomes *o, const struct task *t, enum disposition_event event)
 {
 	const struct unsettled_errors errors = unsettled_errors(o->unsettled);
+	enum rmq_queue_type type = rmq_queue_type(o->mq, t->delivery.consumer);
 	bool over_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
 
 	return disposition_decide(&(struct disposition_facts){ .event = event, .action = t->action,
@@ -37,6 +38,8 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	    .remaining_ms = t->state == TASK_RESTING ? MAX(t->until - rmq_now(), 0) : 0, .unsaved = t->unsaved,
 	    .has_attempts = t->copies->state == COPIES_ON && t->attempt > 0, .attempts_given = policy_wants_queues(),
 	    .dead_route = t->copies->probe.answers[PROBE_DEAD_ROUTE], .limit_stated = wear_limit_stated(),
+	    .may_be_quorum = type == RMQ_QUEUE_QUORUM || type == RMQ_QUEUE_UNKNOWN ||
+		(type != RMQ_QUEUE_CLASSIC && wear_shows_quorum(&t->delivery)),
 	    .native_fails = t->copies->undelayed || over_limit,
 	    .at_limit = o->counters->max_taken >= 0 || counters_all_started(o->counters) ||
 		shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT), .max_wait_ms = max_wait_ms(o->shutdown),

@@ -85,6 +85,28 @@ held_overdue_at(const struct outcomes *o, size_t load)
 }
 
 void
+held_release(struct outcomes *o, bool subscribed)
+{
+	struct task *t, *following;
+
+	SCHEDULE_FOREACH_SAFE(t, o->schedule, following)
+		if (t->state == TASK_WAITING)
+			o->counters->taken -= failure_event(o, t, subscribed ? EVENT_SUSPENDED : EVENT_YIELDED, NULL);
+}
+
+void
+held_shed(struct outcomes *o)
+{
+	struct counters *c = o->counters;
+	struct task *t;
+
+	while (c->max_taken >= 0 && c->taken > c->max_taken && (t = schedule_last(o->schedule, TASK_WAITING)) != NULL) {
+		c->taken--;
+		outcome_dispose(o, t, FATE_REQUEUE);
+	}
+}
+
+void
 held_stop(struct outcomes *o, bool give_up)
 {
 	struct task *t, *following;

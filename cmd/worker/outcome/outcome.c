@@ -75,7 +75,6 @@ mark_requeue(struct outcomes *o, struct task *t, enum task_fate fate)
 	outbox_cancel(t->outgoing);
 	schedule_move(o->schedule, t, TASK_REQUEUING);
 	t->fate = fate;
-	t->until = 0;
 }
 
 void
@@ -174,7 +173,7 @@ lowest_level(const struct outcomes *o, const struct task *waiting)
 
 /* Waiting tasks are requeued in the order of their arrival, together with the marked ones. */
 void
-outcome_send_requeues(struct outcomes *o, enum admission_requeue level, int64_t now)
+outcome_send_requeues(struct outcomes *o, enum admission_requeue level)
 {
 	struct task *t, *following;
 
@@ -187,7 +186,7 @@ outcome_send_requeues(struct outcomes *o, enum admission_requeue level, int64_t 
 		bool waiting = t->state == TASK_WAITING && level >= lowest_level(o, t);
 
 		o->counters->taken -= waiting;
-		if (waiting || (t->state == TASK_REQUEUING && t->until <= now))
+		if (waiting || t->state == TASK_REQUEUING)
 			send_requeue(o, t, level);
 	}
 }

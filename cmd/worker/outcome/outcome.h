@@ -54,8 +54,7 @@ void	outcome_succeeded(struct outcomes *o, struct task *t);	/* with --once, the 
 void	outcome_sync_once(struct outcomes *o);
 void	outcome_log(struct outcomes *o, struct task *t, const char *outcome);	/* at most once for each attempt */
 
-/* Sends the requeues of this level.  Those that a task's `until' postpones beyond `now' stay. */
-void	outcome_send_requeues(struct outcomes *o, enum admission_requeue level, int64_t now);
+void	outcome_send_requeues(struct outcomes *o, enum admission_requeue level);
 void	outcome_lost(struct outcomes *o);	/* all delivery tags are void */
 
 #endif

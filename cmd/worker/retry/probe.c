@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* See probe.h. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "message/arguments.h"
+#include "message/headers.h"
 #include "worker/retry/policy.h"
 #include "worker/retry/probe.h"
 #include "worker/retry/provision.h"
@@ -38,9 +40,11 @@ probe_ask(struct probe *p, enum probe_question question)
 static bool
 argument_is(const struct probe *p, const char *name, const char *value)
 {
-	struct rmq_bytes current;
+	char *current = headers_text(p->arguments, name);
+	bool equal = current != NULL && strcmp(current, value) == 0;
 
-	return rmq_table_string(p->arguments, name, &current) && rmq_bytes_equal(current, rmq_bytes(value));
+	free(current);
+	return equal;
 }
 
 /* Answers the first `count' questions from the declaration, if the broker has `agreed' with that much of it. */
@@ -50,6 +54,8 @@ answer(struct probe *p, int count, bool agreed)
 	char dead[POLICY_NAME];
 	const bool yes[PROBE_QUESTIONS] = {
 		[PROBE_AUTO_DELETE] = p->queue.auto_delete,
+		[PROBE_EXPIRES] = rmq_table_has(p->arguments, "x-expires"),
+		[PROBE_SINGLE_ACTIVE] = argument_is(p, "x-single-active-consumer", "true"),
 		[PROBE_FIXED_KEY] = rmq_table_has(p->arguments, KEY),
 		[PROBE_DEAD_ROUTE] = retry_name(p->queue.name, POLICY_DEAD, false, dead) &&
 		    argument_is(p, EXCHANGE, "") && argument_is(p, KEY, dead),

@@ -13,6 +13,8 @@
 
 enum probe_question {
 	PROBE_AUTO_DELETE,
+	PROBE_EXPIRES,
+	PROBE_SINGLE_ACTIVE,
 	PROBE_FIXED_KEY,	/* its dead letters get one, whatever their own is */
 	PROBE_DEAD_ROUTE,	/* they go to QUEUE.dead */
 	PROBE_QUESTIONS

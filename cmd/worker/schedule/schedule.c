@@ -207,6 +207,12 @@ schedule_first(const struct schedule *s, enum task_state state)
 }
 
 struct task *
+schedule_last(const struct schedule *s, enum task_state state)
+{
+	return TAILQ_LAST(&s->by_state[state], tasks);
+}
+
+struct task *
 schedule_next(const struct schedule *s)
 {
 	struct task *oldest = NULL;

@@ -57,6 +57,7 @@ size_t	schedule_owned(const struct schedule *s);
 
 /* These return NULL if there is no such task. */
 struct task *schedule_first(const struct schedule *s, enum task_state state);
+struct task *schedule_last(const struct schedule *s, enum task_state state);
 struct task *schedule_next(const struct schedule *s);			/* the oldest that is ready */
 struct task *schedule_due(const struct schedule *s, int64_t now);	/* resting or copying, and its pause is over */
 /* A disowned task for the same message as `t', after `previous' unless that is NULL. */

@@ -29,7 +29,6 @@ static const struct row {
 	{ "--count", ADMISSION_CLOSED, REQUEUE_MARKED, .counters = { .max_taken = 9, .taken = 9 } },
 	{ "--max-jobs", ADMISSION_CLOSED, REQUEUE_WAITING, .counters = { .max_started = 9, .started = 9 } },
 	{ "pause", ADMISSION_CLOSED, REQUEUE_WAITING, { PLAIN }, .paused = true },
-	{ "pause, auto-delete", ADMISSION_OPEN, REQUEUE_WAITING, { .classic = true }, 1000, .paused = true },
 	{ "reconnect", ADMISSION_OPEN, REQUEUE_MARKED, .lost = true },
 	{ "reconnect, busy", ADMISSION_BUSY, REQUEUE_MARKED, { .busy_slots = 1 }, .lost = true },
 
@@ -153,12 +152,43 @@ several_slots_yield_only_without_a_backlog(void **state)
 	assert_int_equal(admission_prefetch(&a, 0), 8);
 }
 
+static void
+a_suspended_worker_is_subscribed_while_a_queue_needs_it(void **state)
+{
+	static const struct {
+		enum admission_need need;
+		bool		 open;
+	} steps[] = { { NEED_PENDING, true }, { NEED_CONSUMER, true }, { NEED_NONE, false }, { NEED_PENDING, false },
+	    { NEED_CONSUMER, true } };
+
+	(void)state;
+	for (int paused = 0; paused <= 1; paused++) {
+		struct admission a;
+
+		subscribe(&a, (struct admission_config){ 1, 1 });
+		admission_set_unhealthy(&a, !paused);
+		if (paused)
+			admission_toggle_pause(&a);
+		for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+			struct admission_facts f = { .now = START * (int64_t)(i + 1), .need = steps[i].need };
+			struct admission_decision d = admission_decide(&a, &f);
+
+			assert_int_equal(a.state, steps[i].open ? ADMISSION_OPEN : ADMISSION_CLOSED);
+			assert_int_equal(d.requeue, paused && !steps[i].open ? REQUEUE_WAITING : REQUEUE_MARKED);
+			assert_int_equal(d.release, !paused && !steps[i].open);
+			f.now += 1000;
+			assert_int_equal(admission_decide(&a, &f).release, !paused || steps[i].open);
+		}
+	}
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(decisions),
 		cmocka_unit_test(a_long_job_lowers_only_an_automatic_prefetch),
+		cmocka_unit_test(a_suspended_worker_is_subscribed_while_a_queue_needs_it),
 		cmocka_unit_test(several_slots_yield_only_without_a_backlog),
 	};
 
