@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "process/capture.h"
+#include "process/guard.h"
 #include "tool/tool.h"
 
 enum { READ_SIZE = 64 * 1024, MAX_POLL_MS = 50 };
@@ -54,6 +55,7 @@ static void
 finish(struct capture *c)
 {
 	close_output(c);
+	guard_reaped(c->pid);
 	LIST_REMOVE(c, link);
 	c->pid = 0;
 }

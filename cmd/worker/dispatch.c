@@ -15,6 +15,19 @@
 #include "worker/run.h"
 #include "worker/turns.h"
 
+/* A message that seems to cause outages runs by itself, because those beside it would fail too, with no excuse left. */
+static bool
+health_admits(const struct worker *w, const struct task *next)
+{
+	size_t unanswered = health_unanswered(&w->outcomes.health), used = schedule_at_work(&w->schedule) + unanswered;
+	const struct runner_job *oldest = runner_oldest(w->runner);
+
+	if ((next != NULL && next->excuses >= POLICY_EXCUSES) ||
+	    (oldest != NULL && ((const struct task *)oldest->owner)->excuses >= POLICY_EXCUSES))
+		return used == 0;
+	return unanswered == 0 || used < w->jobs;
+}
+
 /* The messages of a failed batch run beyond --max-jobs, or the next worker would only repeat that batch. */
 static bool
 may_start(const struct worker *w)
@@ -24,7 +37,7 @@ may_start(const struct worker *w)
 
 	return !shutdown_requested(&w->shutdown) && !admission_suspended(&w->admission) && within_limit &&
 	    schedule_at_work(&w->schedule) < runner_capacity(w->runner) && !results_choked(w) &&
-	    rate_time(&w->rate) < 0 && runner_has_room(w->runner) &&
+	    rate_time(&w->rate) < 0 && health_admits(w, next) && runner_has_room(w->runner) &&
 	    (!w->outcomes.breaker.open || breaker_admits(&w->outcomes.breaker, &w->schedule, rmq_now()));
 }
 
@@ -49,7 +62,8 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	bool worn = unsettled_add(w->unsettled, d, q->name), counted = worn || wear_is_counted(w->mq, d);
 	bool accepted = !shutdown_requested(&w->shutdown) &&
 	    admission_delivered(&w->admission, d->body.len, counted, schedule_empty(&w->schedule), now);
-	bool at_once = accepted && !turns_taken() && schedule_count(&w->schedule, TASK_WAITING) == 0 && may_start(w);
+	bool at_once = accepted && !turns_taken() && w->outcomes.health.state == HEALTH_UNCHECKED &&
+	    schedule_count(&w->schedule, TASK_WAITING) == 0 && may_start(w);
 	bool may_retry = q->copies.state == COPIES_ON || copies_postponed(&q->copies) || w->outcomes.breaker.open;
 	bool keep = turns_taken() || counted || (accepted && (!at_once || w->resident || may_retry));
 	struct task *t = task_new(d);
@@ -133,7 +147,7 @@ dispatch_recall(struct worker *w)
 {
 	if (shutdown_requested(&w->shutdown))
 		(void)runner_stop(w->runner);
-	else if (w->admission.paused || w->outcomes.breaker.open)
+	else if (w->admission.paused || w->outcomes.breaker.open || health_unanswered(&w->outcomes.health) > 0)
 		runner_recall(w->runner);
 }
 

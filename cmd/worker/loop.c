@@ -11,6 +11,7 @@
 #include "process/job.h"
 #include "tool/tool.h"
 #include "worker/backlog.h"
+#include "worker/check.h"
 #include "worker/dispatch.h"
 #include "worker/log.h"
 #include "worker/notify.h"
@@ -190,6 +191,7 @@ take_turn(struct worker *w)
 	now = rmq_now();
 	QUEUES_FOREACH(q, w)
 		probe_run(&q->copies.probe);
+	check_run(w, now);
 	dispatch_run(w, now);
 	QUEUES_FOREACH(q, w) {
 		if (copies_provide(&q->copies, w->mq))
@@ -223,7 +225,10 @@ open_outcomes(struct worker *w)
 	o->shutdown = &w->shutdown;
 	o->empty = &w->empty;
 	o->runner = w->runner;
-	o->breaker.enabled = w->counters.max_taken < 0 && w->finish.mode != FINISH_WHEN_DONE;
+	if (policy_options.health_check != NULL)
+		o->health.state = HEALTH_STARTING;
+	else
+		o->breaker.enabled = w->counters.max_taken < 0 && w->finish.mode != FINISH_WHEN_DONE;
 	o->unanswered.handlers = w->resident ? w->jobs : 0;
 	o->finished.places = in_flight > MIN_FINISHED ? in_flight : MIN_FINISHED;
 	o->replies = outbox_new(w->config, "replies");
@@ -259,6 +264,7 @@ static void
 close_worker(struct worker *w)
 {
 	fleet_end(w);
+	check_close(w);
 	runner_close(w->runner);
 	schedule_close(&w->schedule);
 	outbox_free(w->outcomes.replies);

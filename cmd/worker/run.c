@@ -44,6 +44,7 @@ run_open(struct worker *w)
 		.grace_ms = w->shutdown.grace_ms,
 		.recycle = work_input_options.recycle,
 		.send_ahead = turns_options.rate == 0,	/* a backlog would be worked off faster than the rate */
+		.suspended = policy_options.health_check != NULL,
 		.pipes = &w->pipes,
 		.errors = &w->err,
 	};
@@ -173,6 +174,7 @@ run_launch(struct worker *w, struct task *t, const struct environ_source *messag
 	}
 	w->counters.started++;
 	t->started = rmq_now();
+	t->after_check = health_job_started(&w->outcomes.health, w->jobs, t->since);
 	admission_job_started(&w->admission, t->started);
 	schedule_move(&w->schedule, t, TASK_RUNNING);
 }

@@ -37,6 +37,8 @@ time_limit(const struct worker *w)
 
 	if (limit_options.idle_timeout >= 0 && subscriber_is_idle(w))
 		when = loop_earlier(when, w->counters.active_at + limit_options.idle_timeout);
+	if (limit_options.idle_timeout >= 0 && w->admission.unhealthy && schedule_at_work(&w->schedule) == 0)
+		when = loop_earlier(when, w->outcomes.health.changed_at + limit_options.idle_timeout);
 	return when;
 }
 
@@ -50,7 +52,7 @@ finished_at(const struct worker *w)
 
 	if (counters_at_limit(c) && schedule_empty(s))
 		return w->finish.mode == FINISH_WHEN_DONE && c->succeeded >= c->max_taken ? -1 : 0;
-	if (!counters_all_started(c) || schedule_at_work(s) > 0)
+	if (!counters_all_started(c) || schedule_at_work(s) + schedule_count(s, TASK_CHECKING) > 0)
 		return -1;
 	SCHEDULE_FOREACH_IN(t, s, TASK_WAITING)
 		if (t->split)
@@ -76,7 +78,7 @@ check_limits(struct worker *w, int64_t now)
 	}
 }
 
-/* How long a stop waits for the delays and copies of failed jobs, however short --grace is. */
+/* How long a stop waits for the checks, delays and copies of failed jobs, however short --grace is. */
 static int64_t
 pending_until(const struct worker *w)
 {

@@ -147,7 +147,8 @@ gather_facts(struct worker *w, int64_t now)
 	const struct handover *handover = &w->outcomes.handover;
 	const struct schedule *s = &w->schedule;
 	struct admission_facts f = { .now = now, .round_trip_ms = rmq_answer_time(w->mq),
-	    .ready = w->link.up && queues_decided(w), .stopping = shutdown_requested(&w->shutdown),
+	    .ready = w->link.up && queues_decided(w) && w->outcomes.health.state != HEALTH_STARTING,
+	    .stopping = shutdown_requested(&w->shutdown),
 	    .breaker_open = w->outcomes.breaker.open, .handover_cancels = handover->needs_cancel,
 	    .busy_slots = runner_active(w->runner) + schedule_count(s, TASK_WRITING),
 	    .waiting = schedule_count(s, TASK_WAITING),

@@ -6,6 +6,7 @@
 #include "output/progress.h"
 #include "tool/tool.h"
 #include "worker/backlog.h"
+#include "worker/check.h"
 #include "worker/dispatch.h"
 #include "worker/notify.h"
 #include "worker/report.h"
@@ -48,7 +49,7 @@ next_deadline(const struct worker *w)
 {
 	const int64_t all[] = { w->subscriber_at, dispatch_deadline(w), stop_deadline(w), until_deadline(w),
 	    backlog_deadline(w), stall_deadline(w), unsettled_deadline(w->unsettled), queues_deadline(w), fleet_time(w),
-	    notify_time(), progress_time() };
+	    check_deadline(w), notify_time(), progress_time() };
 	int64_t when = -1;
 
 	for (size_t i = 0; i < sizeof all / sizeof *all; i++)

@@ -10,6 +10,7 @@
 
 #include "connect/parent.h"
 #include "loop/rate.h"
+#include "process/capture.h"
 #include "tap/tap.h"
 #include "worker/fleet.h"
 #include "worker/outcome/outcome.h"
@@ -46,6 +47,7 @@ struct worker {
 	struct schedule	 schedule;
 	struct outcomes	 outcomes;
 	struct runner	*runner;
+	struct capture	 check;		/* see worker/check.h */
 	struct rate	 rate;
 	struct fleet	 fleet;
 	struct empty	 empty;

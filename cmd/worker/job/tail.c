@@ -39,3 +39,17 @@ tail_text(const struct tail *t)
 	}
 	return NULL;
 }
+
+struct rmq_bytes
+tail_last_line(const char *text, size_t len)
+{
+	size_t start, end;
+
+	while (len > 0 && strchr(" \t\r\n", text[len - 1]) != NULL)
+		len--;
+	for (start = len; start > 0 && text[start - 1] != '\n'; start--)
+		continue;
+	for (end = start + TAIL_LINE; end > start && end < len && (text[end] & 0xc0) == 0x80; end--)
+		continue;	/* to the start of a UTF-8 character */
+	return len > 0 ? (struct rmq_bytes){ (end < len ? end : len) - start, text + start } : rmq_bytes("");
+}

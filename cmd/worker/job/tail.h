@@ -3,9 +3,9 @@
 #ifndef TAIL_H
 #define TAIL_H
 
-#include <stddef.h>
+#include <rmq.h>
 
-enum { TAIL_SIZE = 1024 };
+enum { TAIL_SIZE = 1024, TAIL_LINE = 200 };
 
 /* All zero is nothing. */
 struct tail {
@@ -15,5 +15,6 @@ struct tail {
 
 void	 tail_keep(struct tail *, const char *data, size_t len);
 char	*tail_text(const struct tail *);	/* at most TAIL_SIZE bytes, escaped; to be freed; NULL: nothing */
+struct rmq_bytes tail_last_line(const char *text, size_t len);	/* that is not blank; TAIL_LINE bytes at most */
 
 #endif

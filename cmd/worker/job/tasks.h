@@ -29,11 +29,11 @@
  * WRITING: its command has ended, but its output is not yet where it has to be.  NOTING: it has succeeded, and the file
  * of --once is to know it.  JOINED: another one of its batch has the command.  REQUEUING: it is requeued as
  * soon as worker/control/admission.h allows.  PROBING: how to requeue it depends on worker/retry/probe.h.
- * From WRITING to NOTING, its job has ended.
+ * CHECKING: it has failed, and awaits the health check.  From WRITING to NOTING, its job has ended.
  */
 enum task_state {
-	TASK_WAITING, TASK_RUNNING, TASK_WRITING, TASK_PROBING, TASK_RESTING, TASK_COPYING, TASK_REPLYING, TASK_NOTING,
-	TASK_JOINED, TASK_REQUEUING
+	TASK_WAITING, TASK_RUNNING, TASK_WRITING, TASK_CHECKING, TASK_PROBING, TASK_RESTING, TASK_COPYING,
+	TASK_REPLYING, TASK_NOTING, TASK_JOINED, TASK_REQUEUING
 };
 enum { TASK_STATES = TASK_REQUEUING + 1 };
 
@@ -110,6 +110,9 @@ struct task {
 	bool			 tried;		/* an attempt has ended in this worker */
 	enum exit_action	 action;	/* of its last failure */
 	bool			 excused;	/* the breaker blames that on an outage */
+	uint64_t		 failure_number;	/* see health_job_failed() */
+	bool			 after_check;	/* see health_job_started() */
+	unsigned		 excuses;	/* of jobs that began so, and ended in an outage */
 	int64_t			 requested_ms;	/* the delay that this attempt asked for; 0: none */
 	int64_t			 started;
 	int64_t			 until;		/* the end of a rest, or of the pause before a copy; 0: none */

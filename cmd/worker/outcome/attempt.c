@@ -10,11 +10,16 @@
 #include "worker/outcome/reply.h"
 
 /* The tutorial's jobs have no attempts, and no status. */
+static enum exit_action
+action_of(const struct task *t)
+{
+	return t->attempt > 0 || t->result.reason != REASON_NONE ? exit_map_action(t->result) : ACTION_ACK;
+}
+
 static void
 conclude(struct outcomes *o, struct task *t)
 {
-	bool has_status = t->attempt > 0 || t->result.reason != REASON_NONE;
-	enum exit_action action = has_status ? exit_map_action(t->result) : ACTION_ACK;
+	enum exit_action action = action_of(t);
 
 	if (t->reply != NULL) {
 		reply_with_result(o, t);
@@ -25,7 +30,10 @@ conclude(struct outcomes *o, struct task *t)
 			rest = schedule_unjoin(t);
 			outcome_succeeded(o, t);
 		}
-	} else if (t->result.reason == REASON_NONE || !unanswered_suspend(o, t)) {
+	} else if (action <= ACTION_LATER && t->failure_number > o->health.answered) {
+		schedule_move(o->schedule, t, TASK_CHECKING);
+	} else if (t->result.reason == REASON_NONE || o->health.state == HEALTH_FAILING || !unanswered_suspend(o, t)) {
+		t->suspended = false;
 		failure_handle(o, t, action, NULL);
 	}
 }
@@ -36,10 +44,13 @@ attempt_ended(struct outcomes *o, struct task *t, bool output_lost)
 {
 	for (struct task *member = t->joined; member != NULL; member = member->joined)
 		member->result = t->result;
-	if (output_lost || (!t->owned && (t->result.reason != REASON_NONE || t->reply != NULL)))
+	if (output_lost || (!t->owned && (t->result.reason != REASON_NONE || t->reply != NULL))) {
 		outcome_dispose(o, t, FATE_REQUEUE);
-	else
-		conclude(o, t);
+		return;
+	}
+	if (t->reply != NULL ? t->result.code != 0 || t->result.reason != REASON_NONE : action_of(t) != ACTION_ACK)
+		t->failure_number = health_job_failed(&o->health);
+	conclude(o, t);
 }
 
 /* Unless the error stops the worker, the message is at fault, as with headers too large for an environment. */
@@ -83,6 +94,10 @@ attempt_resume_due(struct outcomes *o, int64_t now)
 {
 	struct task *t, *following;
 
+	while ((t = schedule_first(o->schedule, TASK_CHECKING)) != NULL && t->failure_number <= o->health.answered) {
+		o->counters->active_at = now;
+		conclude(o, t);
+	}
 	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_PROBING, following)
 		failure_event(o, t, EVENT_REQUEUE, NULL);
 	while ((t = schedule_due(o->schedule, now)) != NULL) {

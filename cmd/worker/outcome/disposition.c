@@ -127,12 +127,21 @@ evict(const struct disposition_facts *f)
 		return NOTHING;
 	if (f->stopping)
 		return requeue(f);
-	return may_copy(f) && d.target != POLICY_NO_DELAY ? d : NOTHING;
+	return may_copy(f) && d.target != POLICY_NO_DELAY && !f->unhealthy ? d : NOTHING;
 }
 
+/* A batch that is hopeless would be retried too, one by one. */
 static struct disposition
 after_failure(const struct disposition_facts *f)
 {
+	bool batch = f->event == EVENT_BATCH_FAILED;
+	bool retried = f->action == ACTION_DEAD ? batch || !f->has_attempts :
+	    f->action <= ACTION_LATER && !is_postponed(f);
+
+	if (retried && f->unhealthy && f->excuses < POLICY_EXCUSES)
+		return (struct disposition){ DO_RETRY, .uses = USES_EXCUSE };
+	if (batch)
+		return retried ? AFTER(0, DO_SPLIT) : NOTHING;
 	if (f->action == ACTION_REJECT || f->action == ACTION_NACK)
 		return SETTLE(f->action == ACTION_REJECT ? FATE_REJECT : FATE_NACK);
 	if (f->action > ACTION_LATER)
@@ -180,9 +189,8 @@ disposition_decide(const struct disposition_facts *f)
 {
 	switch (f->event) {
 	case EVENT_FAILED:
-		return after_failure(f);
 	case EVENT_BATCH_FAILED:
-		return f->action > ACTION_LATER || is_postponed(f) ? NOTHING : AFTER(0, DO_SPLIT);
+		return after_failure(f);
 	case EVENT_REQUEUE:
 		return requeue(f);
 	case EVENT_DUE:

@@ -44,7 +44,7 @@ struct disposition_facts {
 	int64_t		 held_ms;	/* since its delivery */
 	int64_t		 remaining_ms;	/* of its delay */
 	bool		 unsaved;	/* it has used an attempt that its headers do not show */
-	unsigned	 backoffs;
+	unsigned	 backoffs, excuses;
 
 	/* Of its queue. */
 	bool		 has_attempts;	/* QUEUE.dead and the retry queues can be used */
@@ -58,6 +58,7 @@ struct disposition_facts {
 	int64_t		 max_wait_ms;	/* the longest delay that it then waits out */
 	bool		 attempts_given;	/* or --delays */
 	bool		 stopping, breaker_open;
+	bool		 unhealthy;	/* the health check fails */
 	bool		 cannot_publish, cannot_replace;	/* see struct unsettled_errors */
 };
 
@@ -75,7 +76,7 @@ struct disposition {
 	enum task_fate	 fate;		/* of DO_SETTLE */
 	int64_t		 target;	/* of DO_COPY: a retry queue's delay, POLICY_DEAD or POLICY_NO_DELAY */
 	int64_t		 delay_ms;
-	enum { USES_NOTHING, USES_ATTEMPT, USES_POSTPONEMENT, USES_BACKOFF } uses;
+	enum { USES_NOTHING, USES_ATTEMPT, USES_POSTPONEMENT, USES_BACKOFF, USES_EXCUSE } uses;
 	bool		 evades_limit;	/* although a policy may give the queue a dead-letter exchange */
 };
 

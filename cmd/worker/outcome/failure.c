@@ -15,6 +15,8 @@
 enum { MAX_SHOWN = 200 };	/* bytes of a handler's answer in a warning */
 enum { MAX_OVERDUE = 2, MAX_OVERTIME_MS = 30 * 1000 };
 
+static const char excused[] = "that does not count, because the health check fails";
+
 /* With --order-by, which holds every delay, none is short. */
 static int64_t
 max_wait_ms(const struct shutdown *s)
@@ -30,7 +32,10 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	const struct unsettled_errors errors = unsettled_errors(o->unsettled);
 	enum rmq_queue_type type = rmq_queue_type(o->mq, t->delivery.consumer);
 	bool over_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
+	unsigned excuses = 0;
 
+	for (const struct task *member = t; member != NULL; member = member->joined)
+		excuses = MAX(excuses, member->excuses);
 	return disposition_decide(&(struct disposition_facts){ .event = event, .action = t->action,
 	    .attempt = t->attempt, .postponements = t->later, .requested_ms = t->requested_ms, .excused = t->excused,
 	    .keyed = t->key != NULL, .kept = t->copy != NULL, .worn = t->worn, .counted = t->counted,
@@ -44,6 +49,7 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	    .at_limit = o->counters->max_taken >= 0 || counters_all_started(o->counters) ||
 		shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT), .max_wait_ms = max_wait_ms(o->shutdown),
 	    .stopping = shutdown_requested(o->shutdown), .breaker_open = o->breaker.open,
+	    .unhealthy = o->health.state == HEALTH_FAILING, .excuses = excuses,
 	    .cannot_publish = errors.cannot_publish, .cannot_replace = errors.cannot_replace });
 }
 
@@ -57,6 +63,8 @@ announce(struct task *t, struct disposition d, const char *why)
 		tool_warn("%s", why);
 	else if (d.action == DO_COPY && !waits && copies_target(t->copies, d.target, target))
 		tool_warn("%s; it goes to '%s'", why, target);
+	else if (d.uses == USES_EXCUSE)
+		tool_warn("%s; %s", why, excused);
 	else if (waits && d.uses == USES_NOTHING)
 		tool_warn("%s; holding it for another try", why);
 	else if (waits)
@@ -66,7 +74,7 @@ announce(struct task *t, struct disposition d, const char *why)
 		tool_warn("%s; the broker will redeliver it after a delay", why);
 	else if (d.uses != USES_NOTHING)
 		tool_warn("%s; it goes back to its queue", why);
-	if (t->owned && (waits || tool_has_terminal()))
+	if (t->owned && d.uses != USES_EXCUSE && (waits || tool_has_terminal()))
 		copies_warn_off(t->copies);
 }
 
@@ -98,6 +106,20 @@ start_copy(struct outcomes *o, struct task *t, int64_t target)
 	o->counters->active_at = rmq_now();
 }
 
+static void
+count(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
+{
+	if (d.fate == FATE_REQUEUE_DELAYED)
+		policy_rejected(&o->policy, t->message, t->attempt, now);
+	if (d.uses == USES_BACKOFF)
+		policy_note(&o->policy, t->message)->backoffs++;
+	if (d.uses == USES_EXCUSE && t->after_check)
+		policy_note(&o->policy, t->message)->excuses = ++t->excuses;
+	t->attempt += d.uses == USES_ATTEMPT;
+	t->unsaved |= d.uses == USES_ATTEMPT;
+	t->later += d.uses == USES_POSTPONEMENT;
+}
+
 /* The delay runs from `now', which the messages of a batch share. */
 static void
 carry_out(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
@@ -108,18 +130,18 @@ carry_out(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 	}
 	if (d.evades_limit)
 		warn_of_route(t);
-	if (d.fate == FATE_REQUEUE_DELAYED)
-		policy_rejected(&o->policy, t->message, t->attempt, now);
-	if (d.uses == USES_BACKOFF)
-		policy_note(&o->policy, t->message)->backoffs++;
-	t->attempt += d.uses == USES_ATTEMPT;
-	t->unsaved |= d.uses == USES_ATTEMPT;
-	t->later += d.uses == USES_POSTPONEMENT;
+	count(o, t, d, now);
 	outbox_cancel(t->outgoing);
 	if (d.action == DO_SETTLE) {
 		outcome_dispose(o, t, d.fate);
 	} else if (d.action == DO_COPY && d.delay_ms == 0) {
 		start_copy(o, t, d.target);
+	} else if (d.action == DO_SPLIT || d.uses == USES_EXCUSE) {
+		outcome_log(o, t, d.action == DO_SPLIT ? "retry" : "requeued");
+		t->alone |= t->split = d.action == DO_SPLIT;
+		t->attempt = t->split ? 0 : t->attempt;
+		t->until = now;
+		schedule_move(o->schedule, t, TASK_WAITING);
 	} else if (d.action == DO_PROBE) {
 		outcome_log(o, t, "requeued");
 		probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);
@@ -156,12 +178,11 @@ consult_breaker(struct outcomes *o, struct task *t, int64_t now)
 
 	if (t->failed_at == 0)
 		t->failed_at = entry->failed_at;
-	if (!shutdown_requested(o->shutdown))
+	if (!shutdown_requested(o->shutdown) && o->health.state != HEALTH_FAILING)
 		event = breaker_failed(&o->breaker, t, t->action == ACTION_LATER, now);
 	if (event == BREAKER_OPENED) {
 		tool_warn("%d different messages failed in a row: pausing, then running one job at a time until one "
-		    "succeeds; %sstatus 65, or --exit-map 1=dead, sets a hopeless message aside at once", BREAKER_LIMIT,
-		    t->copies->state == COPIES_ON ? "" : "with retry queues, ");
+		    "succeeds; give --health-check to tell an outage from bad messages", BREAKER_LIMIT);
 	} else if (event == BREAKER_OPENED_BY_OFFER) {
 		tool_warn("a job from a paused worker failed here too: pausing, then running one job at a time until "
 		    "one succeeds");
@@ -219,7 +240,7 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 	d = failure_decide(o, t, EVENT_FAILED);
 	if (d.uses != USES_POSTPONEMENT && t->action != ACTION_STOP) {
 		o->counters->failed++;
-		t->alone = true;
+		t->alone |= d.uses != USES_EXCUSE;
 		t->failure.last = time(NULL);
 		t->failure.first = t->failure.first != 0 ? t->failure.first : t->failure.last;
 	}
@@ -233,8 +254,9 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 }
 
 static void
-split_batch(struct outcomes *o, struct task *t, const char *why)
+fail_batch(struct outcomes *o, struct task *t, struct disposition d, const char *why)
 {
+	const char *next = shutdown_requested(o->shutdown) ? "they go back to their queue" : "trying them one by one";
 	char how[64] = "a timeout";
 	size_t n = 0;
 
@@ -242,27 +264,23 @@ split_batch(struct outcomes *o, struct task *t, const char *why)
 		result_describe(t->result, how, sizeof how);
 	o->counters->failed++;
 	for (struct task *rest; t != NULL; t = rest, n++) {
-		rest = schedule_unjoin(t);
-		t->alone = t->split = true;
-		t->attempt = 0;
-		outcome_log(o, t, t->owned ? "retry" : "lost");
-		if (t->owned)
-			schedule_move(o->schedule, t, TASK_WAITING);
-		else
-			outcome_dispose(o, t, FATE_FORGET);
+		if ((rest = schedule_unjoin(t)) != NULL)
+			rest->after_check = t->after_check;
+		carry_out(o, t, d, rmq_now());
 	}
 	tool_warn("batch of %zu messages: command failed with %s; %s", n, why != NULL ? why : how,
-	    shutdown_requested(o->shutdown) ? "they go back to their queue" : "trying them one by one");
+	    d.action == DO_SPLIT ? next : excused);
 }
 
 void
 failure_handle(struct outcomes *o, struct task *t, enum exit_action action, const char *why)
 {
 	int64_t now = rmq_now();
+	struct disposition d;
 
 	t->action = action;
-	if (t->joined != NULL && failure_decide(o, t, EVENT_BATCH_FAILED).action == DO_SPLIT) {
-		split_batch(o, t, why);
+	if (t->joined != NULL && (d = failure_decide(o, t, EVENT_BATCH_FAILED)).action != DO_NOTHING) {
+		fail_batch(o, t, d, why);
 		return;
 	}
 	for (struct task *rest; t != NULL; t = rest) {

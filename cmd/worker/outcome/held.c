@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See held.h. */
 #include "loop/loop.h"
+#include "message/origin.h"
+#include "tool/tool.h"
 #include "worker/outcome/failure.h"
 #include "worker/outcome/held.h"
 
@@ -18,11 +20,13 @@ held_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 	uint64_t message;
 	int64_t failed_at = 0;
 
-	if (!o->breaker.open && (!d->redelivered || o->policy.count == 0))
+	if (!o->breaker.open && (o->policy.count == 0 ||
+	    !(d->redelivered || (o->health.state != HEALTH_UNCHECKED && origin_may_differ(d)))))
 		return;
 	if (!rmq_decode_properties(o->mq, d, &p, &error))
 		p = (struct rmq_properties){ 0 };
 	message = policy_name(d, &p) + d->consumer;
+	t->excuses = policy_recall(&o->policy, message).excuses;
 	if (retried || d->redelivered)
 		failed_at = policy_recall(&o->policy, message).failed_at;
 	if (retried && failed_at == 0)
@@ -111,6 +115,12 @@ held_stop(struct outcomes *o, bool give_up)
 {
 	struct task *t, *following;
 
+	while (give_up && (t = schedule_first(o->schedule, TASK_CHECKING)) != NULL) {
+		tool_warn("%s: its job failed, and the health check has not ended; it goes back to its queue",
+		    task_called(t));
+		o->counters->failed++;
+		outcome_dispose(o, t, FATE_REQUEUE);
+	}
 	SCHEDULE_FOREACH_SAFE(t, o->schedule, following)
 		if (t->state == TASK_WAITING && t->tried)
 			failure_event(o, t, EVENT_DUE, NULL);

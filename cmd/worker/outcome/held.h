@@ -5,7 +5,7 @@
 
 #include "worker/outcome/outcome.h"
 
-/* For each delivery: sets t->failed_at if its message is known to have failed. */
+/* For each delivery: sets t->failed_at and t->excuses if its message is known to have failed. */
 void	held_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d);
 /* For each waiting task when the breaker's review is due.  Returns true if it was offered to an idle peer. */
 bool	held_review(struct outcomes *o, struct task *t, bool peer_idle, int64_t now);
@@ -13,7 +13,7 @@ void	held_evict(struct outcomes *o);		/* the retries, for which no slot will be 
 int64_t	held_overdue_at(const struct outcomes *o, size_t load);	/* of more than `load' retries; -1: never */
 void	held_release(struct outcomes *o, bool subscribed);	/* the waiting tasks of a suspended worker */
 void	held_shed(struct outcomes *o);		/* afterwards, those that it has taken beyond --count */
-/* At each turn of a stop.  `give_up': on copies that could not be sent yet. */
+/* At each turn of a stop.  `give_up': on the health check, and on copies that could not be sent yet. */
 void	held_stop(struct outcomes *o, bool give_up);
 void	held_abandon(struct outcomes *o);	/* requeues every task whose job has ended */
 

@@ -15,6 +15,7 @@
 
 #include "settle/empty.h"
 #include "worker/control/admission.h"
+#include "worker/control/health.h"
 #include "worker/control/shutdown.h"
 #include "worker/outcome/breaker.h"
 #include "worker/outcome/finished.h"
@@ -38,6 +39,7 @@ struct outcomes {
 
 	struct policy	 policy;
 	struct breaker	 breaker;
+	struct health	 health;
 	struct handover	 handover;
 	struct finished	 finished;
 	struct once	 once;

@@ -51,7 +51,7 @@ unanswered_suspend(struct outcomes *o, struct task *t)
 	bool resumed = t->suspended, others_run = runner_active(o->runner) > 0, is_new;
 
 	t->suspended = false;
-	if (u->handlers == 0 || u->disproved || t->result.reason == REASON_CANCELLED)
+	if (u->handlers == 0 || u->disproved || !t->owned || t->result.reason == REASON_CANCELLED)
 		return false;
 	is_new = !resumed && count_message(u, t);
 	if (!u->proved && u->count > 1 && (!others_run || u->count > u->handlers))

@@ -17,7 +17,7 @@
 
 enum { FIRST_PAUSE = 1000, LONGEST_PAUSE = 60 * 1000 };	/* ms */
 
-static opt_set set_delays;
+static opt_set set_delays, set_health_check;
 
 struct policy_options policy_options = {
 	.attempts = 6,
@@ -43,6 +43,8 @@ const struct opt opt_policy[] = {
 	{ 0, "exit-map", "LIST", exit_map_set, NULL,
 	    "meaning of exit statuses: STATUS=ACTION,... or \"strict\" (default: 0=ack,65=dead,75=later,100=dead)",
 	    .many = true },
+	{ 0, "health-check", "COMMAND", set_health_check, NULL,
+	    "shell command that tells an outage from a bad message; while it fails, no job starts or uses an attempt" },
 	{ 0, "halt-after", "N", opt_number, &policy_options.halt_after,
 	    "exit with 75 after N different messages failed in a row, instead of pausing after 10",
 	    .min = 1, .max = POLICY_HALT_MAX },
@@ -90,6 +92,15 @@ set_delays(const struct opt *o, char *arg)
 		wrong = add_delay(word);
 	free(copy);
 	return wrong;
+}
+
+/* An unset shell variable must not become a check that always passes. */
+static const char *
+set_health_check(const struct opt *o, char *arg)
+{
+	(void)o;
+	policy_options.health_check = arg;
+	return arg[strspn(arg, " \t\n")] == '\0' ? "must not be empty" : NULL;
 }
 
 bool

@@ -30,6 +30,7 @@ enum {
 	POLICY_NAME = 256,	/* of a queue, with its NUL */
 	POLICY_DEAD = RETRY_NAME_DEAD,	/* no delay: QUEUE.dead */
 	POLICY_NO_DELAY = 0,		/* the work queue itself */
+	POLICY_EXCUSES = 3,		/* of one message, by a failing health check */
 	POLICY_HALT_MAX = 1000,
 	POLICY_LATER_MAX = 1000,	/* times that a message is put off */
 	POLICY_ATTEMPTS_MAX = 1000000
@@ -47,6 +48,7 @@ struct policy_options {
 	int64_t	 hold;				/* the longest delay that is spent in the worker, ms */
 	int64_t	 halt_after;			/* different messages that fail in a row, 0: pause instead */
 	int64_t	 job_timeout, kill_after;	/* ms; job_timeout 0: none */
+	char	*health_check;			/* NULL: none */
 	int	 on_lost;
 	int	 retry_type;			/* who delays failed messages */
 	bool	 setup;
@@ -74,7 +76,7 @@ bool	policy_native_works(const struct rmq *);	/* with this broker; else it is to
 struct policy_entry {
 	uint64_t	 message;
 	unsigned	 backoffs, overdue;	/* how often it had policy_backoff(), and a consumer timeout */
-	unsigned	 rejected_attempt;
+	unsigned	 rejected_attempt, excuses;
 	int64_t		 failed_at, offered_at, delayed_until;
 };
 

@@ -37,6 +37,7 @@ struct runner {
 	struct runner_job	*returned;	/* by the last runner_next() */
 	uint64_t		 sequence;
 	int			 failure;
+	bool			 start_failed;
 };
 
 void	*backend_open(size_t size, const struct runner_ops *ops, const struct runner_config *config);

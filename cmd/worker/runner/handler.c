@@ -61,11 +61,8 @@ static bool
 launch(struct handler *h, struct job_error *why)
 {
 	struct runner *r = &h->pool->runner;
-	struct job process = { .argv = r->config.argv, .output = -1 };
+	struct job process = { .argv = r->config.argv, .env = runner_environment(r), .output = -1 };
 
-	if (!environ_make(&r->environ, &r->config.environment))
-		tool_fail(EX_OSERR, "cannot run %s: out of memory", process.argv[0]);
-	process.env = r->environ.vars;
 	if ((process.answers = duplex_open(&h->duplex)) == -1) {
 		*why = (struct job_error){ JOB_NO_RESOURCES, errno };
 		return false;
@@ -206,6 +203,12 @@ handler_run(struct handler *h, int64_t now)
 	if (h->readable)
 		read_answers(h);
 	h->readable = false;
+	if (h->pool->runner.config.suspended) {
+		handler_stop(h);
+		h->backoff_ms = h->failed_starts = 0;
+	} else if (h->state == HANDLER_DOWN && h->deadline < 0 && !h->pool->stopping && h->pool->runner.failure == 0) {
+		start(h);
+	}
 	if (h->state == HANDLER_UP && h->duplex.answer_fd == -1)
 		enter(h, HANDLER_EXITING, EXIT_MS);
 	if (h->current != NULL)
@@ -301,6 +304,7 @@ handler_exited(struct handler *h, int wait_status)
 	charged = h->current != NULL && consumed > h->current->offset;
 	h->pool->has_started |= consumed > 0;
 	h->failed_starts = consumed > 0 || ended_while_idle(h, end) ? 0 : h->failed_starts + 1;
+	h->pool->runner.start_failed |= h->failed_starts > 0 && h->state != HANDLER_CLOSING;
 	if (charged)
 		fail_current(h, end);
 	else

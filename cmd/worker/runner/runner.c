@@ -11,6 +11,7 @@
 #include "worker/runner/backend.h"
 
 enum { FIRST_CHECK_MS = 2000, MAX_CHECK_MS = 30 * 1000 };	/* between checks whether a job is stopped */
+enum { OTHER_COMMANDS = 2 };	/* for the health check and the password */
 
 static void *
 allocate(size_t size)
@@ -32,7 +33,7 @@ backend_open(size_t size, const struct runner_ops *ops, const struct runner_conf
 	r->capacity = config->jobs;
 	TAILQ_INIT(&r->active);
 	TAILQ_INIT(&r->ended);
-	if (config->argv != NULL && !guard_start(config->jobs))
+	if (config->argv != NULL && !guard_start(config->jobs + OTHER_COMMANDS))
 		tool_fail(EX_OSERR, "cannot run %s: %s", config->argv[0], strerror(errno));
 	return r;
 }
@@ -126,6 +127,29 @@ bool
 runner_stop(struct runner *r)
 {
 	return r->ops->stop == NULL || r->ops->stop(r);
+}
+
+void
+runner_suspend(struct runner *r, bool suspended)
+{
+	r->config.suspended = suspended;
+}
+
+bool
+runner_start_failed(struct runner *r)
+{
+	bool failed = r->start_failed;
+
+	r->start_failed = false;
+	return failed;
+}
+
+char *const *
+runner_environment(struct runner *r)
+{
+	if (!environ_make(&r->environ, &r->config.environment))
+		tool_fail(EX_OSERR, "cannot run a job: out of memory");
+	return r->environ.vars;
 }
 
 size_t

@@ -37,7 +37,7 @@ struct runner_config {
 	struct environ_source environment;
 	int64_t		 grace_ms;	/* to exit after the end of their input */
 	int64_t		 recycle;	/* requests after which one is replaced; 0: never */
-	bool		 send_ahead;
+	bool		 send_ahead, suspended;
 	struct pipes	*pipes;		/* carry their standard error ... */
 	struct output	*errors;	/* ... to this */
 };
@@ -90,6 +90,10 @@ void		 runner_cancel(struct runner *r, int sig, int64_t kill_after_ms);
 void		 runner_recall(struct runner *r);	/* returns the requests that can still be kept from starting */
 /* The same, and no more will come.  May be repeated; false: resident handlers have yet to exit. */
 bool		 runner_stop(struct runner *r);
+/* Resident handlers end with an outage and start anew after it, so that none keeps a broken connection. */
+void		 runner_suspend(struct runner *r, bool suspended);
+bool		 runner_start_failed(struct runner *r);	/* of a resident handler, since the last call */
+char *const	*runner_environment(struct runner *r);	/* of a job without a message; valid until the next start */
 
 size_t		 runner_nfds(const struct runner *r);
 /* Before poll(): writes requests and fills in runner_nfds() descriptors.  Returns their deadline, or -1. */
