@@ -21,7 +21,7 @@ static struct fleet_question question = { .limit = -1 };
 static const struct opt options[] = {
 	{ .help = "Workers" },
 	{ 0, "select", "NAME=PATTERN", request_select, &question.select,
-	    "only workers whose host, pid, queue or state matches, as in host=web*; all patterns must match",
+	    "only workers whose host, pid, queue, state or health matches, as in host=web*; all patterns must match",
 	    .many = true, .common = true },
 	{ 'c', "count", "N", opt_number, &question.count, "stop after N answers, and fail with fewer",
 	    .min = 1, .max = INT64_MAX, .common = true },

@@ -88,6 +88,8 @@ answered(struct asking *a, const struct rmq_delivery *d)
 	    memcmp(p.correlation_id.data, a->id, p.correlation_id.len) != 0 || d->body.len == 0)
 		return;
 	answer = json_loadb(d->body.data, d->body.len, 0, NULL);
+	if (json_is_object(answer) && json_object_get(answer, "health") == NULL)	/* before 0.11.0 */
+		json_object_set_new(answer, "health", json_string("unknown"));
 	if (json_is_object(answer))
 		json_array_append(a->answers, answer);
 	json_decref(answer);

@@ -15,14 +15,15 @@
 
 static const struct column {
 	const char	*heading, *member, *of;		/* of: behind a slash, or NULL */
-	bool		 number;
+	bool		 number, terminal_only;
 } columns[] = {
 	{ "host", "host", NULL, false }, { "pid", "pid", NULL, true }, { "since", "started", NULL, false },
-	{ "state", "state", NULL, false }, { "running", "running", "jobs", true },
+	{ "state", "state", NULL, false }, { "health", "health", .terminal_only = true },
+	{ "running", "running", "jobs", true },
 	{ "succeeded", "succeeded", NULL, true }, { "failed", "failed", NULL, true },
-	{ "queues", "queues", NULL, false },
+	{ "last success", "last_success", .terminal_only = true }, { "queues", "queues", NULL, false },
 };
-enum { COLUMNS = sizeof columns / sizeof *columns };
+enum { COLUMNS = sizeof columns / sizeof *columns, MAX_ERROR = 1200 };
 
 static void *
 check(void *p)
@@ -138,11 +139,21 @@ print_worker(FILE *f, const json_t *worker, const int *widths)
 	json_t *command;
 
 	for (int c = 0; c < COLUMNS; c++) {
+		if (columns[c].terminal_only && widths == NULL)
+			continue;
 		text = cell(worker, &columns[c], widths != NULL);
 		print_cell(f, text, c, widths != NULL ? widths[c] : 0);
 		free(text);
 	}
 	putc('\n', f);
+	if (widths != NULL && json_is_string(json_object_get(worker, "last_error"))) {
+		char *when = cell(worker, &(struct column){ .member = "last_error_at" }, true);
+
+		text = cell(worker, &(struct column){ .member = "last_error" }, true);
+		fprintf(f, "  last error at %s: %.*s\n", when, MAX_ERROR, text);
+		free(when);
+		free(text);
+	}
 	if (widths != NULL)
 		json_array_foreach(json_object_get(worker, "commands"), i, command)
 			print_command(f, command);

@@ -26,6 +26,8 @@ conclude(struct worker *w, int status, const char *how)
 	} else if ((status == 0) == (h->state == HEALTH_FAILING)) {
 		tool_warn("%s; %s", text, status == 0 ? "healthy again" : "starting no job until it passes");
 	}
+	if (status != 0)
+		outcome_note_error(&w->outcomes, text, rmq_bytes(""));
 	health_check_ended(h, status == 0, rmq_now());
 	admission_set_unhealthy(&w->admission, status != 0);
 	runner_suspend(w->runner, status != 0);

@@ -11,12 +11,13 @@
 #include "loop/loop.h"
 #include "tool/tool.h"
 #include "worker/job/values.h"
-#include "worker/worker.h"
+#include "worker/report.h"
 
 enum { FIRST_PAUSE = 1000, LONGEST_PAUSE = 5 * 60 * 1000, MOST_COMMANDS = 100 };	/* ms, ms, in an answer */
 
 /* Who asks listens there, and nobody else's queue gets an answer. */
 #define ASKER "amq.rabbitmq.reply-to."
+#define DATE_FORMAT "%Y-%m-%dT%H:%M:%SZ"
 
 static const char *name;
 
@@ -36,7 +37,7 @@ fleet_begin(struct worker *w)
 	if (name == NULL)
 		return;
 	if (gmtime_r(&now, &tm) != NULL)
-		strftime(f->since, sizeof f->since, "%Y-%m-%dT%H:%M:%SZ", &tm);
+		strftime(f->since, sizeof f->since, DATE_FORMAT, &tm);
 	f->config = *w->config;
 	f->config.first_limit = f->config.retry_limit = -1;
 	f->config.confirm = f->config.own_exchanges = true;
@@ -106,18 +107,36 @@ commands(const struct worker *w)
 	return all;
 }
 
+/* `when' is a time of rmq_now(), or 0 for never. */
+static json_t *
+date(int64_t when)
+{
+	time_t seconds = (time_t)(delayed_due(when - rmq_now()) / 1000);
+	char text[32];
+	struct tm tm;
+
+	if (when == 0 || gmtime_r(&seconds, &tm) == NULL)
+		return json_null();
+	strftime(text, sizeof text, DATE_FORMAT, &tm);
+	return json_string(text);
+}
+
 /* NULL: no memory. */
 static json_t *
 describe(const struct worker *w)
 {
+	const struct outcomes *o = &w->outcomes;
 	char host[256] = "";
 
 	gethostname(host, sizeof host - 1);
-	return json_pack("{s:o, s:I, s:o, s:o, s:s, s:I, s:I, s:I, s:I, s:o}", "host", value_text(host),
-	    "pid", (json_int_t)getpid(), "started", value_text(w->fleet.since), "queues", queues(w),
-	    "state", state(w), "running", (json_int_t)runner_active(w->runner),
+	return json_pack("{s:o, s:I, s:o, s:o, s:s, s:I, s:I, s:I, s:I, s:o, s:s, s:o, s:o, s:o}",
+	    "host", value_text(host), "pid", (json_int_t)getpid(), "started", value_text(w->fleet.since),
+	    "queues", queues(w), "state", state(w), "running", (json_int_t)runner_active(w->runner),
 	    "jobs", (json_int_t)w->jobs, "succeeded", (json_int_t)w->counters.succeeded,
-	    "failed", (json_int_t)w->counters.failed, "commands", commands(w));
+	    "failed", (json_int_t)w->counters.failed, "commands", commands(w),
+	    "health", report_failing(w) != NULL ? "failing" : "ok", "last_success", date(o->breaker.succeeded_at),
+	    "last_error", value_text(o->last_error_at != 0 ? o->last_error : NULL),
+	    "last_error_at", date(o->last_error_at));
 }
 
 /* Requests. */

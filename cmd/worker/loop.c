@@ -208,6 +208,7 @@ take_turn(struct worker *w)
 	until_run(w, now);
 	backlog_run(w, now);
 	stall_run(w, now);
+	report_health(w);
 	notify_alive(now);
 	return w->shutdown.stage != STAGE_EXITED;
 }

@@ -16,6 +16,23 @@
 #include "worker/report.h"
 #include "worker/results.h"
 
+enum { FAILING_RUNS = 10 };
+
+const char *
+report_failing(const struct worker *w)
+{
+	const struct worker_queue *q;
+
+	if (w->admission.unhealthy)
+		return "the health check fails";
+	QUEUES_FOREACH(q, w)
+		if (q->stall.text != NULL)
+			return q->stall.text;
+	if (w->outcomes.breaker.open)
+		return "the circuit breaker is open";
+	return w->outcomes.unsuccessful >= FAILING_RUNS ? "none of the last ten jobs has succeeded" : NULL;
+}
+
 static void
 report_job(const struct runner_job *job, int64_t now)
 {
@@ -47,6 +64,8 @@ report_jobs(const struct worker *w, int64_t now)
 	QUEUES_FOREACH(q, w)
 		if (q->stall.text != NULL)
 			tool_warn("stalled: %s", q->stall.text);
+	if (report_failing(w) != NULL)
+		tool_warn("failing: %s; last error: %s", report_failing(w), w->outcomes.last_error);
 	RUNNER_FOREACH(job, w->runner)
 		report_job(job, now);
 }
@@ -111,21 +130,30 @@ report_progress(const struct worker *w)
 void
 report_status(const struct worker *w)
 {
-	const struct worker_queue *q;
-	const char *stall = NULL;
+	const char *failing = report_failing(w);
+	char text[1024];
 
 	if (shutdown_requested(&w->shutdown))
 		return;
-	QUEUES_FOREACH(q, w)
-		stall = stall != NULL ? stall : q->stall.text;
+	snprintf(text, sizeof text, "failing: %s", failing != NULL ? failing : "");
 	if (!w->link.up)
 		notify_status("no connection to the broker");
 	else if (w->admission.paused)
 		notify_status("paused");
-	else if (stall != NULL)
-		notify_status(stall);
+	else if (failing != NULL)
+		(w->was_subscribed ? notify_ready : notify_status)(text);
 	else if (w->admission.state == ADMISSION_BUSY || w->admission.state == ADMISSION_YIELDING)
 		notify_status("all jobs are busy");
 	else if (rmq_consuming(w->mq))
 		notify_ready("taking messages");
+}
+
+void
+report_health(struct worker *w)
+{
+	const char *failing = report_failing(w);
+
+	if (failing != w->failing)
+		report_status(w);
+	w->failing = failing;
 }

@@ -10,5 +10,7 @@ void	report_start(const struct worker *w);
 bool	report_shows_progress(const struct worker *w);
 void	report_progress(const struct worker *w);
 void	report_status(const struct worker *w);	/* to the supervisor, after a change */
+const char *report_failing(const struct worker *w);	/* why; NULL: its health is ok */
+void	report_health(struct worker *w);	/* at every turn: reports the status if that has changed */
 
 #endif

@@ -39,6 +39,7 @@ struct worker {
 	bool		 was_subscribed, session_ended;
 	char		 trouble[600];	/* why there was no connection at the shutdown, or "" */
 	int64_t		 began;
+	const char	*failing;	/* as last reported; only compared */
 
 	struct counters	 counters;
 	struct admission admission;

@@ -161,7 +161,7 @@ load ../broker
 		fleet prod stop|there is no command 'stop': list, pause, resume or drain
 		fleet prod drain now|unexpected operand 'now'
 		fleet --watch prod drain|--watch works only with list
-		fleet --select web1 prod|--select=web1: must be host=, pid=, queue= or state=, with a name or pattern
+		fleet --select web1 prod|--select=web1: must be host=, pid=, queue=, state= or health=, with a name or pattern
 		worker --setup orders|--setup runs no command: for queue 'orders' use -q orders
 		worker --setup -x|--setup cannot create an exclusive queue or a stream
 	END

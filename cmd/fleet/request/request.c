@@ -20,7 +20,7 @@ const char *const request_orders[] = {
 static const struct {
 	const char	*name, *member;
 } traits[] = {
-	{ "host", "host" }, { "pid", "pid" }, { "queue", "queues" }, { "state", "state" }
+	{ "host", "host" }, { "pid", "pid" }, { "queue", "queues" }, { "state", "state" }, { "health", "health" }
 };
 
 const char *
@@ -60,7 +60,7 @@ const char *
 request_select(const struct opt *o, char *arg)
 {
 	if (member_of(arg) == NULL || !rmq_utf8(rmq_bytes(arg)))
-		return "must be host=, pid=, queue= or state=, with a name or pattern";
+		return "must be host=, pid=, queue=, state= or health=, with a name or pattern";
 	if (((const struct opt_list *)o->to)->count >= MOST_PATTERNS)
 		return "can be given 100 times at most";
 	return opt_strings(o, arg);

@@ -37,7 +37,7 @@ struct result	result_of_wait(int wait_status, enum result_reason reason);
 bool		result_has_status(struct result result);
 /* "exit status 3", "signal 9 (Killed)" or "status 3". */
 void		result_describe(struct result result, char *text, size_t size);
-/* The reason of a result that has one, in words. */
+/* The same, or the reason of a result that has one. */
 void		result_explain(struct result result, int64_t timeout_ms, char *text, size_t size);
 
 #endif

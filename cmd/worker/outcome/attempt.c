@@ -38,6 +38,18 @@ conclude(struct outcomes *o, struct task *t)
 	}
 }
 
+static void
+note_failure(struct outcomes *o, struct task *t)
+{
+	char how[96];
+
+	result_explain(t->result, policy_options.job_timeout, how, sizeof how);
+	outcome_note_error(o, how, t->errors != NULL && t->failure.said == NULL ?
+	    (struct rmq_bytes){ t->errors->tail.len, t->errors->tail.text } : rmq_bytes(t->failure.said));
+	o->unsuccessful++;
+	t->failure_number = health_job_failed(&o->health);
+}
+
 /* A request whose tag is void gets its reply after the redelivery. */
 void
 attempt_ended(struct outcomes *o, struct task *t, bool output_lost)
@@ -49,7 +61,9 @@ attempt_ended(struct outcomes *o, struct task *t, bool output_lost)
 		return;
 	}
 	if (t->reply != NULL ? t->result.code != 0 || t->result.reason != REASON_NONE : action_of(t) != ACTION_ACK)
-		t->failure_number = health_job_failed(&o->health);
+		note_failure(o, t);
+	else
+		o->unsuccessful = 0;
 	conclude(o, t);
 }
 
@@ -60,6 +74,8 @@ attempt_not_started(struct outcomes *o, struct task *t, const char *command, int
 	char why[512];
 
 	snprintf(why, sizeof why, "cannot run %s: %s", command, strerror(error));
+	outcome_note_error(o, why, rmq_bytes(""));
+	o->unsuccessful++;
 	if (runner_failure(o->runner) != 0)
 		shutdown_request(o->shutdown, SHUTDOWN_ERROR, runner_failure(o->runner));
 	if (shutdown_requested(o->shutdown)) {

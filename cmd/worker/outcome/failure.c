@@ -203,10 +203,8 @@ describe(const struct task *t, const char *verb, const char *why)
 	const struct rmq_buffer *answer = &t->output.text;
 	char how[100 + MAX_SHOWN];
 
-	result_describe(t->result, how, sizeof how);
-	if (t->result.reason != REASON_NONE)
-		result_explain(t->result, policy_options.job_timeout, how, sizeof how);
-	else if (answer->len > 0)
+	result_explain(t->result, policy_options.job_timeout, how, sizeof how);
+	if (answer->len > 0)
 		snprintf(how + strlen(how), sizeof how - strlen(how), " (%.*s)",
 		    answer->len < MAX_SHOWN ? (int)answer->len : MAX_SHOWN, answer->data);
 	if (why != NULL || t->result.reason != REASON_NONE)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See outcome.h. */
+#include <stdio.h>
 #include <string.h>
 
 #include "message/origin.h"
@@ -19,6 +20,15 @@ outcome_log(struct outcomes *o, struct task *t, const char *outcome)
 		joblog_write(&o->log, r);
 	}
 	task_forget_record(t);
+}
+
+void
+outcome_note_error(struct outcomes *o, const char *how, struct rmq_bytes output)
+{
+	struct rmq_bytes line = tail_last_line(output.data, output.len);
+
+	snprintf(o->last_error, sizeof o->last_error, "%s%s%.*s", how, line.len > 0 ? ": " : "", RMQ_TEXT(line));
+	o->last_error_at = rmq_now();
 }
 
 static const char *

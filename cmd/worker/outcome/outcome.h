@@ -47,6 +47,9 @@ struct outcomes {
 	struct unanswered unanswered;
 	struct joblog	 log;
 	struct outbox	*replies;
+	unsigned	 unsuccessful;	/* runs in a row */
+	char		 last_error[TAIL_LINE + 100];	/* of a job or the health check; not escaped */
+	int64_t		 last_error_at;	/* 0: there is none */
 	bool		 warned_key, warned_once, warned_full, warned_missing, warned_caller;
 };
 
@@ -55,6 +58,7 @@ void	outcome_dispose(struct outcomes *o, struct task *t, enum task_fate fate);
 void	outcome_succeeded(struct outcomes *o, struct task *t);	/* with --once, the ack waits for the next sync */
 void	outcome_sync_once(struct outcomes *o);
 void	outcome_log(struct outcomes *o, struct task *t, const char *outcome);	/* at most once for each attempt */
+void	outcome_note_error(struct outcomes *o, const char *how, struct rmq_bytes output);	/* with its last line */
 
 void	outcome_send_requeues(struct outcomes *o, enum admission_requeue level);
 void	outcome_lost(struct outcomes *o);	/* all delivery tags are void */
