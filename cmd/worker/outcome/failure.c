@@ -113,6 +113,8 @@ count(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 		policy_rejected(&o->policy, t->message, t->attempt, now);
 	if (d.uses == USES_BACKOFF)
 		policy_note(&o->policy, t->message)->backoffs++;
+	if (d.uses == USES_EXCUSE && t->state != TASK_JOINED && o->counters->max_started > 0)
+		o->counters->started--;
 	if (d.uses == USES_EXCUSE && t->after_check)
 		policy_note(&o->policy, t->message)->excuses = ++t->excuses;
 	t->attempt += d.uses == USES_ATTEMPT;
