@@ -1,0 +1,390 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# worker --health-check, and what operators see of a worker whose jobs fail.
+# shellcheck disable=SC2016,SC2030,SC2031,SC2154 # code for other shells; each case has its own variables; run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+# The service is down while ./down exists. "crash" brings it down once, and "poison" each time, for one check.
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	queue=health_$BATS_TEST_NUMBER
+	touch runs checks
+	install /dev/stdin job <<-'EOF'
+		#!/bin/sh
+		body=$(paste -s -d ,)
+		echo "$body ${AMQP_ATTEMPT:--}" >>runs
+		case $body in
+		*crash*) ! mkdir crashed 2>/dev/null || touch down ;;
+		*poison*) touch brief down ;;
+		bad*) printf 'first\nno \033such order\n' >&2; exit 2 ;;
+		esac
+		[ ! -e down ] || exit "${STATUS:-1}"
+	EOF
+	install /dev/stdin check <<-'EOF'
+		#!/bin/sh
+		echo check >>checks
+		while [ -e hang ]; do sleep 0.1; done
+		echo connecting
+		[ -e down ] || { echo up; exit 0; }
+		[ ! -e brief ] || rm brief down
+		echo 'no response' >&2
+		exit 2
+	EOF
+}
+
+teardown() {
+	rm -f hang
+	end_spawned
+	be_patient
+	[ -z "${guest_url:-}" ] || delete_guest "$queue"
+}
+
+start() { spawn "$1" worker -q "$queue" --health-check ./check "${@:2}" ./job; } # NAME OPTION...
+has_lines() { [ "$(wc -l <"$2")" -ge "$1" ]; }                                   # N FILE
+await_checks() { await $((3 * $1)) has_lines $(($(wc -l <checks) + $1)) checks; } # N
+await_outage() { await_log 'starting no job' "$1.err"; }                         # NAME
+ran() { paste -s -d '|' runs; }
+
+stop() { # NAME
+	local pid=${1}_pid
+	kill -TERM "${!pid}"
+	expect_status 0 "$1"
+}
+
+@test "it runs once while jobs succeed, with a job's environment, and without our input or output" {
+	put a b c
+	run -0 worker -q "$queue" -c 3 --health-check './check; cat >input; env >environment' ./job <<<text
+	[ "$output" = '' ]
+	[ "$(cat checks input)" = check ]
+	grep -qx "AMQP_QUEUE=$queue" environment
+	run -1 grep -E '^AMQP_(URL|ATTEMPT|HEADERS)=' environment
+}
+
+@test "if it passes, failures count, and there is no breaker" {
+	put bad{1..30} good
+	start w --attempts 1
+	await_log good runs
+	await_depth 60 30 "$queue.dead"
+	run -1 grep -e 'in a row' -e health w.err
+}
+
+survives_outage() { # OPTION...
+	put crash next
+	start w --attempts 1 --halt-after 1 "$@"
+	await_outage w
+	await_checks 1
+	[ "$(wc -l <runs)" = 1 ]
+	rm down
+	expect_status 0 w
+	[ "$(depth "$queue") $(depth "$queue.dead")" = '0 0' ]
+}
+
+@test "an outage uses no attempt, and is logged once; --until-done waits" {
+	survives_outage --until-done
+	[ "$(ran)" = 'crash 1|crash 1|next 1' ]
+	run -0 grep health w.err
+	[ "${lines[0]}" = 'worker: health check failed with exit status 2: no response; starting no job until it passes' ]
+	[[ ${lines[1]} == *'exit status 1; that does not count, because the health check fails' ]]
+	[ "${lines[*]:2}" = 'worker: health check passed: up; healthy again' ]
+}
+
+# bats test_tags=slow
+@test "an excused run is none of --count" { survives_outage -c 2; }
+
+# bats test_tags=slow
+@test "nor of --max-jobs" { survives_outage --max-jobs 2; }
+
+# bats test_tags=slow
+@test "an outage splits no batch" {
+	queue declare --queue-type quorum "$queue"
+	STATUS=65 survives_outage --batch 2,60 --until-empty
+	[ "$(ran)" = 'crash,next -|crash,next -' ]
+}
+
+# bats test_tags=slow
+@test "other actions and replies stay as they are" {
+	put crash
+	STATUS=65 run -1 worker -q "$queue" --attempts 3 -c 1 --health-check ./check ./job
+	[ "$(get_pika "$queue.dead")" = crash ]
+	rm down
+	start w --reply
+	await_consumers 60 1 "$queue"
+	touch down hang
+	run ! rpc-call -q "$queue" -W 25 request
+	[[ $output == *'status 1'* ]]
+	rm hang
+	await_outage w
+}
+
+# bats test_tags=slow
+@test "failed jobs keep their slots, one check runs at a time, and it is killed after 30 s" {
+	start w -P 2 -p 9 --attempts 1
+	put first
+	await_log first runs
+	touch hang
+	put bad1 bad2 bad3
+	await 60 has_lines 3 runs
+	await 60 has_lines 2 checks
+	kill -USR2 "$w_pid"
+	await_log 'jobs started' w.err
+	[ "$(wc -l <checks)" = 2 ]
+	await_log 'health check failed with a timeout after 30 s' w.err
+	[ "$(wc -l <runs) $(depth "$queue.dead")" = '3 0' ]
+	rm hang
+	await_depth 60 3 "$queue.dead"
+}
+
+@test "a first check that cannot run ends the worker, and an empty one is refused" {
+	put a
+	run -127 worker -q "$queue" --health-check ./missing ./job
+	[[ $output == 'worker: cannot start: health check failed with exit status 127: '*missing* ]]
+	run -126 worker -q "$queue" --health-check ./runs ./job
+	run -64 worker -q "$queue" --health-check '' ./job
+	[[ $output == *'must not be empty'* ]]
+	[ "$(worker -q "$queue" --hea 5 -c 1 printenv AMQP_REDELIVERED)" = 0 ]
+}
+
+# bats test_tags=slow
+@test "time limits and signals end the wait, also for a check that hangs" {
+	need_steady_broker
+	put bad
+	run -1 worker -q "$queue" --health-check false -c 1 --idle-timeout 3 ./job
+	run -1 worker -q "$queue" --health-check false --until-done -W 3 ./job
+	spawn w worker -q "$queue" --attempts 1 --grace 0 --health-check ./check sh -c 'touch hang; false'
+	await 60 has_lines 2 checks
+	stop w
+	grep -q 'its job failed, and the health check has not ended; it goes back to its queue$' w.err
+	await_depth 10 1 "$queue"
+}
+
+# bats test_tags=slow
+@test "a worker that starts during an outage is ready, and a pause outlasts the outage" {
+	spawn supervisor /usr/bin/python3 "$tests/helpers/supervisor.py" "$PWD/notify"
+	await 5 test -S notify
+	put a
+	touch down
+	NOTIFY_SOCKET=$PWD/notify start w
+	await_log READY=1 supervisor.out
+	await_log 'STATUS=failing: the health check fails' supervisor.out
+	kill -USR1 "$w_pid"
+	await_consumers 60 0 "$queue"
+	rm down
+	await_log 'healthy again' w.err
+	await_depth 60 1 "$queue"
+	[ ! -s runs ]
+	kill -USR1 "$w_pid"
+	await_log '^a' runs
+	await_log 'STATUS=taking messages' supervisor.out
+}
+
+# bats test_tags=slow
+@test "a message that causes outages has three excuses" {
+	put poison good
+	run -1 worker -q "$queue" --attempts 2 --delays 100ms --until-done -W 100 --health-check ./check ./job
+	[ "$(grep -c 'poison 1' runs) $(grep -c 'poison 2' runs) $(grep -c good runs)" = '4 1 1' ]
+	[ "$(get_pika "$queue.dead")" = poison ]
+}
+
+# bats test_tags=slow
+@test "then its batch is split, and it takes no other job with it" {
+	for option in --batch=3 --jobs=3; do
+		put poison a b
+		run -1 worker -q "$queue" --attempts 1 $option --until-done -W 100 --health-check ./check ./job
+		[ "$(receive -q "$queue.dead" --until-empty)" = poison ]
+	done
+}
+
+# bats test_tags=slow
+@test "a resident handler that needs the service to start is restarted after the outage" {
+	put crash next
+	touch down
+	spawn w worker -q "$queue" --resident --attempts 1 -c 2 --health-check ./check sh -c 'echo >>starts
+		while read -r id envelope; do echo "$envelope" | ./job || exit; echo "$id 0" >&3; done'
+	await_checks 2
+	rm down
+	await_log 'does not count' w.err
+	await_checks 1
+	cp starts before
+	await_checks 1
+	cmp starts before
+	rm down
+	expect_status 0 w
+}
+
+# --- who keeps the queue --------------------------------------------------------------------------
+
+leaves_to_peer() { # TYPE OPTION...
+	queue declare --queue-type "$1" "$queue"
+	put crash {1..5}
+	start w "${@:2}"
+	await_outage w
+	await_consumers 60 1 "$queue"
+	spawn peer worker -q "$queue" awk 1
+	await 60 has_lines 6 peer.out
+	await_consumers 60 1 "$queue"
+	stop peer
+	await_consumers 60 1 "$queue"
+}
+
+@test "an unhealthy worker leaves its queue to a peer, and is its last consumer" { leaves_to_peer classic; }
+
+# bats test_tags=slow
+@test "so it does with a quorum queue, a fixed prefetch and --declare=none" { leaves_to_peer quorum -p 4 --declare=none; }
+
+keeps_queue() { # OPTION...
+	put crash next
+	start w "$@"
+	await_outage w
+	spawn peer worker -q "$queue" cat
+	await_checks 3
+	rm down
+	await_log next runs
+	[ ! -s peer.out ]
+}
+
+# bats test_tags=slow
+@test "a single active consumer keeps its queue" {
+	queue declare --queue-type quorum --single-active-consumer "$queue"
+	keeps_queue
+}
+
+# bats test_tags=slow
+@test "so does an ordered worker" { keeps_queue --order-by routing-key; }
+
+# bats test_tags=slow
+@test "a subscriber of a quorum queue requeues nothing, and its restarts use up no delivery limit" {
+	queue declare --queue-type quorum --delivery-limit 2 "$queue"
+	put crash
+	spawn_proxy --trace trace
+	start w -u "$through$vhost"
+	await_outage w
+	await_checks 3
+	run -1 grep 'returned [1-9]' trace
+	stop w
+	for _ in 1 2 3 4; do
+		await_depth 60 1 "$queue"
+		start w
+		await_depth 60 0 "$queue"
+		stop w
+	done
+	[ "$(get_pika "$queue")" = crash ]
+}
+
+# bats test_tags=soak
+@test "it replaces its messages every five minutes, unless it is ordered or may not copy" {
+	local -a options=(-p 1 --max-jobs 1 --health-check 'test ! -e down' printenv AMQP_HEADERS)
+	need_control ctl
+	touch down
+	add_guest "$queue" '' '' '.*'
+	for name in copies ordered reader; do fill "$queue.$name" 1 --queue-type quorum --delivery-limit 2; done
+	spawn ordered worker -q "$queue.ordered" --order-by header:k "${options[@]}"
+	spawn reader worker -q "$queue.reader" -u "$guest_url" "${options[@]}"
+	spawn copies worker -q "$queue.copies" "${options[@]}"
+	start clock
+	await_checks 160
+	rm down
+	for name in copies ordered reader; do expect_status 0 $name; done
+	[ "$(grep -l x-origin-queue ./*.out)" = ./copies.out ]
+	run -1 grep 'count":[1-9]' ./*.out
+}
+
+# bats test_tags=harm
+@test "a consumer timeout during an outage is not blamed on the job" {
+	need_control ctl
+	be_impatient 2000 200
+	queue declare --queue-type quorum "$queue"
+	put crash
+	start w --attempts 1 --order-by routing-key
+	for round in 1 2; do
+		await 60 eval '[ "$(grep -c "does not count" w.err)" = $round ]'
+		await 60 eval 'tail -n 1 w.err | grep -qv "health check"'
+		[ $round = 2 ] || rmdir crashed
+		rm down
+	done
+	await 60 has_lines 3 runs
+	[ "$(depth "$queue.dead")" = 0 ]
+}
+
+# An unused queue of the same kind shows when the time has passed.
+outlasts_expiry() { # TYPE DECLARE-OPTION...
+	need_control ctl vhosts
+	spawn w worker -q "$queue" --queue-type "$@" --notify-fd 9 ./job 9>ready
+	await 60 test -s ready
+	kill -USR1 "$w_pid"
+	await_log paused w.err
+	for body in a b c; do publish_pika '' "$queue" $body; done
+	queue declare --queue-type "$1" --arg x-expires=9000 "clock.$queue"
+	await 60 eval 'sleep 2; ! "$broker" ctl list_queues -p "$VHOST" name | grep -qx "clock.$queue"'
+	[ ! -s runs ]
+	kill -USR1 "$w_pid"
+	await 60 has_lines 3 runs
+}
+
+# bats test_tags=slow
+@test "a pause does not let a quorum queue with x-expires vanish" {
+	outlasts_expiry quorum --arg x-expires=4000 --arg x-dead-letter-exchange=amq.fanout
+}
+
+# bats test_tags=slow
+@test "nor a classic queue whose policy expires it" {
+	need_control ctl vhosts
+	"$broker" ctl set_policy -p "$VHOST" "$queue" "^$queue\$" '{"expires": 6000}'
+	outlasts_expiry classic
+}
+
+# --- what operators see ---------------------------------------------------------------------------
+
+health_is() { fleet "$queue" --select "health=$1" -c 1 -J >it; } # VALUE
+
+@test "ten failed or postponed runs make a worker failing, until one succeeds" {
+	start w --fleet "$queue" --attempts 2 --delays 1h --exit-map 1=later
+	await 60 health_is ok
+	[ "$(json 'it["last_success"], it["last_error"]' it)" = '[null, null]' ]
+	put bad{1..9}
+	await_depth 60 9 "$queue.retry.1h"
+	await 60 health_is ok
+	[ "$(json 'it["last_error"]' it)" = '"exit status 2: no \u001bsuch order"' ]
+	run -0 on_terminal "fleet -c 1 -W 60 $queue"
+	[[ ${lines[2]} == '  last error at 20'*'Z: exit status 2: no \033such order' ]]
+	echo 'exit 0' >check
+	touch down
+	put postponed
+	await 60 health_is failing
+	[ "$(json 'it["state"]' it)" = '"working"' ]
+	kill -USR2 "$w_pid"
+	await_log '^worker: failing: none of the last ten jobs has succeeded; last error: exit status 1$' w.err
+	rm down
+	put good
+	await 60 health_is ok
+	[[ $(json 'it["last_success"]' it) == '"20'*'Z"' ]]
+}
+
+@test "so does an open breaker, whose notice names the option" {
+	put bad{1..10}
+	spawn w worker -q "$queue" --fleet "$queue" ./job
+	await_log 'give --health-check to tell an outage from bad messages$' w.err
+	await 60 health_is failing
+}
+
+# bats test_tags=slow
+@test "each check of the manual's Monitoring passes, and fires when it should" {
+	local -a alerts
+	queue="jobs"
+	mapfile -t alerts < <(sed -n '/^## Monitoring/,$p' "$tests/../docs/deployment.md" | grep '^rmq ')
+	[ ${#alerts[@]} = 3 ]
+	for name in a b c; do start $name --fleet prod --attempts 1; done
+	for alert in "${alerts[@]}"; do await 60 sh -c "$alert"; done
+	put bad
+	await_depth 60 1 jobs.dead
+	run -2 sh -c "${alerts[2]}"
+	put crash
+	await 60 grep -q 'starting no job' a.err b.err c.err
+	run -1 sh -c "${alerts[0]}"
+	for name in a b c; do stop $name; done
+	await_consumers 60 0 jobs
+	run -2 sh -c "${alerts[1]}"
+}
