@@ -46,7 +46,7 @@ static const struct opt options[] = {
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &prefetch,
 	    "limit on unacknowledged messages (default: automatic, at least one per job)",
 	    .min = 1, .max = 65535 },
-	{ 0, "reply", NULL, opt_flag, &reply, "send each command's output as the reply", .common = true },
+	{ 0, "reply", NULL, opt_flag, &reply, "send each command's output as the reply" },
 	{ 0, "max-jobs", "N", opt_number, &max_jobs, "stop after N commands, including failed ones",
 	    .min = 1, .max = INT64_MAX },
 	{ 0, "until-done", NULL, opt_flag, &until_done, "stop when no job is left, retries included", .common = true },
