@@ -69,7 +69,7 @@ stop() { # NAME
 	start w --attempts 1
 	await_log good runs
 	await_depth 60 30 "$queue.dead"
-	run -1 grep -e 'in a row' -e health w.err
+	run -1 grep -e 'in a row' -e 'health check' w.err
 }
 
 survives_outage() { # OPTION...
@@ -86,7 +86,7 @@ survives_outage() { # OPTION...
 @test "an outage uses no attempt, and is logged once; --until-done waits" {
 	survives_outage --until-done
 	[ "$(ran)" = 'crash 1|crash 1|next 1' ]
-	run -0 grep health w.err
+	run -0 grep 'health check' w.err
 	[ "${lines[0]}" = 'worker: health check failed with exit status 2: no response; starting no job until it passes' ]
 	[[ ${lines[1]} == *'exit status 1; that does not count, because the health check fails' ]]
 	[ "${lines[*]:2}" = 'worker: health check passed: up; healthy again' ]
@@ -366,8 +366,10 @@ health_is() { fleet "$queue" --select "health=$1" -c 1 -J >it; } # VALUE
 @test "so does an open breaker, whose notice names the option" {
 	put bad{1..10}
 	spawn w worker -q "$queue" --fleet "$queue" ./job
-	await_log 'give --health-check to tell an outage from bad messages$' w.err
+	await_log 'pausing, then running one job at a time until one succeeds; give --health-check to tell an outage from bad messages$' w.err
 	await 60 health_is failing
+	kill -USR2 "$w_pid"
+	await_log 'failing: the circuit breaker is open' w.err
 }
 
 # bats test_tags=slow

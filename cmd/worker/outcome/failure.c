@@ -32,10 +32,7 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	const struct unsettled_errors errors = unsettled_errors(o->unsettled);
 	enum rmq_queue_type type = rmq_queue_type(o->mq, t->delivery.consumer);
 	bool over_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
-	unsigned excuses = 0;
 
-	for (const struct task *member = t; member != NULL; member = member->joined)
-		excuses = MAX(excuses, member->excuses);
 	return disposition_decide(&(struct disposition_facts){ .event = event, .action = t->action,
 	    .attempt = t->attempt, .postponements = t->later, .requested_ms = t->requested_ms, .excused = t->excused,
 	    .keyed = t->key != NULL, .kept = t->copy != NULL, .worn = t->worn, .counted = t->counted,
@@ -49,7 +46,7 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	    .at_limit = o->counters->max_taken >= 0 || counters_all_started(o->counters) ||
 		shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT), .max_wait_ms = max_wait_ms(o->shutdown),
 	    .stopping = shutdown_requested(o->shutdown), .breaker_open = o->breaker.open,
-	    .unhealthy = o->health.state == HEALTH_FAILING, .excuses = excuses,
+	    .unhealthy = o->health.state == HEALTH_FAILING, .excuses = t->excuses,
 	    .cannot_publish = errors.cannot_publish, .cannot_replace = errors.cannot_replace });
 }
 
@@ -140,7 +137,8 @@ carry_out(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 		start_copy(o, t, d.target);
 	} else if (d.action == DO_SPLIT || d.uses == USES_EXCUSE) {
 		outcome_log(o, t, d.action == DO_SPLIT ? "retry" : "requeued");
-		t->alone |= t->split = d.action == DO_SPLIT;
+		t->split = d.action == DO_SPLIT;
+		t->alone |= t->split || t->excuses >= POLICY_EXCUSES;
 		t->attempt = t->split ? 0 : t->attempt;
 		t->until = now;
 		schedule_move(o->schedule, t, TASK_WAITING);
