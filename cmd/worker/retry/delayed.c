@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/retry/delayed.h. */
+#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <time.h>
 
 #include "connect/connect.h"
@@ -224,11 +224,8 @@ confirmed(struct delayed *r, struct delayed_item *item)
 static void
 session_failed(struct delayed *r, const struct rmq_error *error, int64_t now)
 {
-	char name[POLICY_NAME];
-
-	for (size_t i = 0; error->status == RMQ_NO_DESTINATION && policy_queued_delay(i) != POLICY_DEAD; i++)
-		if (retry_name(r->queue, policy_queued_delay(i), true, name) && strstr(error->text, name) != NULL)
-			strlcpy(r->missing, name, sizeof r->missing);
+	if (error->status == RMQ_NO_DESTINATION)
+		snprintf(r->missing, sizeof r->missing, "%s.delay.*", r->queue);
 	warn_once(r, error->text);
 	r->reopen_at = now + REOPEN_MS;
 	disconnect(r);

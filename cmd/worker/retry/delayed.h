@@ -26,7 +26,7 @@ struct delayed {
 	int64_t		 reopen_at;
 	int64_t		 leave_by;	/* 0: not stopping */
 	unsigned	 syncs;		/* round trips until all deliveries have arrived */
-	char		 missing[256];	/* a queue that was found missing, until the caller clears it */
+	char		 missing[256];	/* "QUEUE.delay.*" if one is gone, until the caller clears it */
 	bool		 closing, warned;
 };
 
