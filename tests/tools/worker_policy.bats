@@ -304,7 +304,8 @@ with --delivery-limit" ]
 @test "no queue for the delay: the message is held, and moved when there is one" {
 	set_up
 	put bad
-	spawn w worker -q "$queue" "${quick[@]}" sh -c 'echo >>log; until [ -e dropped ]; do sleep 0.02; done; false'
+	spawn w worker -q "$queue" "${quick[@]}" --declare=passive \
+		sh -c 'echo >>log; until [ -e dropped ]; do sleep 0.02; done; false'
 	await 10 lines_are 1 '' log
 	drop "$queue.retry.500ms"
 	touch dropped
@@ -318,7 +319,8 @@ with --delivery-limit" ]
 @test "no queue for the delay for a minute: 67, and the message is back" {
 	set_up
 	put bad
-	spawn w worker -q "$queue" "${quick[@]}" sh -c 'echo >>log; until [ -e dropped ]; do sleep 0.05; done; false'
+	spawn w worker -q "$queue" "${quick[@]}" --declare=passive \
+		sh -c 'echo >>log; until [ -e dropped ]; do sleep 0.05; done; false'
 	await 10 lines_are 1 '' log
 	drop "$queue.retry.500ms"
 	touch dropped
