@@ -57,8 +57,9 @@ strand() { # N
 	worker --setup -q "$q" --retry-type classic --delays 1h30m
 	send -q "$q" job
 	run -1 worker -q "$q" --delays 90min -c 1 sh -c 'exit 75'
-	run -0 worker -q "$q" --delays 90min --until-empty cat
+	run -0 --separate-stderr worker -q "$q" --delays 90min --until-empty cat
 	[ "$output" = "" ]
+	[[ $stderr == "worker: '$q"*' to retry; --until-empty does not wait for retry queues, but --until-done does' ]]
 	await_depth 30 1 "$q.delay.90m"
 }
 

@@ -415,7 +415,8 @@ with --delivery-limit" ]
 	worker --setup -q "$queue" --delays 1h
 	put early
 	run -0 worker -q "$queue" --delays 1h --until-empty sh -c 'exit 75'
-	[ "${#lines[@]}" -eq 1 ]
+	[ "${#lines[@]}" -eq 2 ]
+	[[ ${lines[1]} == "worker: '$queue.retry.1h' still has 1 job to retry; "* ]]
 	await_depth 60 1 "$queue.retry.1h"
 }
 
