@@ -1,0 +1,194 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# What becomes of a failed job when its worker reaches a limit, or believes that the queue is finished.
+# shellcheck disable=SC2016,SC2030,SC2031,SC2154 # code for other shells; each case has its own variables; run and spawn
+# bats file_tags=slow
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	queue=endings_$BATS_TEST_NUMBER
+	touch log
+}
+
+teardown() {
+	touch go
+	end_spawned
+}
+
+# A worker that waited for this delay would outlast every wait of a case.
+long=(--attempts 3 --delays 4m --hold 4m)
+
+next_attempt() { worker -q "$queue" --attempts 3 -c 1 -W 60 sh -c 'echo "$AMQP_ATTEMPT"'; }
+
+# The time limit is doubled until the machine is fast enough to run the job within it.
+fail_at_time_limit() { # DELAY-FACTOR OPTION...
+	put bad
+	for secs in 2 4 8 16; do
+		run timeout 100 worker -q "$queue" --attempts 3 --delays $((secs * $1 * 1000))ms --hold 1h -W $secs "${@:2}" \
+			sh -c 'date +%s%3N >>log; false'
+		[[ ! -s log || $output == *'terminating running commands'* ]] || break
+		: >log
+	done
+	[ "$status" = 0 ]
+	[ "$(wc -l <log)" = 1 ]
+}
+
+# Limits
+
+@test "a signal ends the wait at a limit, and the attempt stays counted" {
+	for limit in --count=1 --max-jobs=1; do
+		put bad
+		spawn w worker -q "$queue" "${long[@]}" $limit false
+		await_log 'it goes back to its queue in 240 s$' w.err
+		kill -TERM "$w_pid"
+		await_end "$w_pid"
+		[ "$(next_attempt)" = 2 ]
+	done
+}
+
+@test "-W waits out a short delay and exits with 0, even with --grace 0" {
+	fail_at_time_limit 1 --grace 0
+	[ $(($(date +%s%3N) - $(<log))) -ge $((secs * 1000)) ]
+	[ "$(next_attempt)" = 2 ]
+}
+
+@test "-W does not wait for a delay of over 30 s, and the attempt stays counted" {
+	fail_at_time_limit 100
+	[ "$(next_attempt)" = 2 ]
+}
+
+@test "a limit does not wait if no attempt was used" {
+	put early
+	spawn w worker -q "$queue" "${long[@]}" --max-jobs 1 sh -c 'exit 75'
+	expect_status 0 w
+	[ "$(next_attempt)" = 1 ]
+}
+
+@test "a limit does not wait if a retry queue exists" {
+	put bad
+	spawn w worker -q "$queue" --attempts 3 --delays 4m,1h --hold 4m --max-jobs 1 false
+	expect_status 0 w
+	await_depth 10 1 "$queue.retry.1h"
+}
+
+@test "with --order-by, a limit neither waits nor copies" {
+	put bad next
+	spawn w worker -q "$queue" "${long[@]}" --order-by routing-key --max-jobs 1 false
+	expect_status 0 w
+	[ "$(next_attempt)" = 1 ]
+	[ "$(get_pika "$queue")" = next ]
+}
+
+@test "the last failed batch is tried one by one beyond --max-jobs, and is nobody's attempt" {
+	put a bad c
+	run -0 worker -q "$queue" --attempts 3 --delays 100ms --batch 3,1m --max-jobs 1 sh -c 'xargs | tee -a log | grep -qv bad'
+	[ "$(<log)" = $'a bad c\na\nbad\nc' ]
+	[ "$(next_attempt)" = 2 ]
+	[ "$(depth "$queue")" = 0 ]
+}
+
+# --until-done and --until-empty
+
+# A real publisher could pause for a second on a busy machine, so these cases measure the quiet second itself.
+stayed_quiet() { [ $(($(date +%s%3N) - $(tail -n 1 log))) -ge 900 ]; }
+
+@test "--until-done waits for a publisher during its first second" {
+	put job
+	date +%s%3N >log
+	worker -q "$queue" --until-done true
+	stayed_quiet
+}
+
+@test "--until-done waits a quiet second if messages have arrived since its start" {
+	put slow
+	spawn w worker -q "$queue" --until-done sh -c 'date +%s%3N >>log; grep -q slow || exit 0
+		sleep 1.5; until [ -e go ]; do sleep 0.1; done'
+	await 30 test -s log
+	put late
+	touch go
+	expect_status 0 w
+	stayed_quiet
+	[ "$(wc -l <log)" = 2 ]
+}
+
+@test "--until-done ends with 1 once the broker has dead-lettered a requeued job" {
+	worker --setup -q "$queue" --arg x-delivery-limit=2
+	publish_pika '' "$queue.dead" earlier
+	put 65 4
+	spawn w worker -q "$queue" --exit-map 4=reject-requeue --until-done sh -c 'exit "$(cat)"'
+	expect_status 1 w
+	await_depth 10 3 "$queue.dead"
+}
+
+@test "earlier dead letters and the worker's own do not account for a missing job" {
+	can_delay || skip "this broker does not delay what is rejected"
+	worker --setup -q "$queue" --arg x-delayed-retry-type=all --arg x-delayed-retry-min=4000
+	publish_pika '' "$queue.dead" earlier
+	put 65 4
+	run -1 worker -q "$queue" --exit-map 4=reject-requeue --until-done -W 60 sh -c 'status=$(cat)
+		! mkdir "$status" 2>/dev/null || exit "$status"; echo "$status" >>log'
+	[ "$(<log)" = 4 ]
+}
+
+leaves_retry() { # TYPE NOTICE
+	local options=(-q "$queue" --attempts 2 --delays 1h --retry-type "$1")
+	worker --setup "${options[@]}"
+	put good
+	run -0 worker "${options[@]}" --until-empty grep -q good
+	[ -z "$output" ]
+	put good bad
+	run -0 worker "${options[@]}" --until-empty grep -q good
+	[[ ${lines[-1]} =~ ^worker:\ ($2)'; --until-empty does not wait for retry queues, but --until-done does'$ ]]
+}
+
+@test "--until-empty tells a script that it leaves a job in a quorum retry queue" {
+	leaves_retry quorum "'$queue.retry.1h' still has 1 job to retry"
+}
+
+@test "so it does with a classic delay queue" {
+	leaves_retry classic "'$queue' still has jobs to retry|'$queue.delay.1h' still has 1 job to retry"
+}
+
+@test "so it does with native retries" {
+	can_delay || skip "this broker does not delay what is rejected"
+	leaves_retry native "'$queue' still has jobs to retry"
+}
+
+@test "--until-empty waits a quiet second after its own reject-requeue on a quorum queue" {
+	queue declare "$queue" --queue-type quorum
+	put job
+	worker -q "$queue" --exit-map strict --until-empty sh -c 'date +%s%3N >>log; [ "$(wc -l <log)" = 5 ] || exit 4'
+	stayed_quiet
+	[ "$(wc -l <log)" = 5 ]
+	[ "$(depth "$queue")" = 0 ]
+}
+
+# Native retries
+
+kill_workers() { # N ATTEMPTS
+	can_delay || skip "this broker does not delay what is rejected"
+	options=(-q "$queue" --retry-type native --delays '2s,1m' --attempts "$2" -W 60)
+	worker --setup "${options[@]}"
+	put job
+	for _ in $(seq "$1"); do run -137 worker "${options[@]}" sh -c 'kill -KILL $PPID'; done
+}
+
+@test "a job that has killed a worker in each native attempt is dead, and --until-done waits for that" {
+	kill_workers 2 2
+	run -1 worker "${options[@]}" --until-done tee log
+	[[ $output == *": not run, because the queue has counted all of its attempts; it goes to '$queue.dead'"* ]]
+	[ ! -s log ]
+	[ "$(get_pika "$queue.dead")" = job ]
+}
+
+@test "with native retries and --attempts 1, a job runs again after one killed worker" {
+	kill_workers 1 1
+	run -0 worker "${options[@]}" --until-done tee log
+	[ "$(<log)" = job ]
+	[ "$(depth "$queue.dead")" = 0 ]
+}
