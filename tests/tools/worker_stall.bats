@@ -16,6 +16,7 @@ setup() {
 		case $(cat) in
 		bad*) [ -e cured ] ;;
 		hangs*) exec sleep 600 ;;
+		recovers*) ! mkdir failed 2>/dev/null && sleep 70 && touch recovered ;;
 		requeue*) sleep 2; exit 4 ;;
 		esac
 	EOF
@@ -66,6 +67,8 @@ start_stalled() {
 start_unstalled() {
 	fill_with long bad hangs good
 	start long
+	fill_with retried recovers good
+	start retried --prefetch 1
 	fill_with limited bad good good good
 	start limited --rate 0.001
 	fill_with paused bad good
@@ -91,7 +94,8 @@ start_unstalled() {
 	await_log "in queue 'uncounted', if it has any: .*, or raise --prefetch$" uncounted.err
 	warns fixed "$unlimited" 2
 	[ "$(grep -c 'no waiting message' fixed.err)" = 2 ]
-	run ! grep 'no waiting message' long.err limited.err paused.err idle.err ordered.err
+	await 60 test -e recovered
+	run ! grep 'no waiting message' long.err retried.err limited.err paused.err idle.err ordered.err
 	kill -USR2 "$fixed_pid"
 	await_log "^worker: stalled: no waiting message has started for 2 min in queue 'fixed'" fixed.err
 	await_log "STATUS=no waiting message has started for 2 min in queue 'fixed'" supervisor.out
