@@ -12,6 +12,7 @@
 #include "tool/tool.h"
 #include "worker/notify.h"
 #include "worker/outcome/held.h"
+#include "worker/outcome/transfer.h"
 #include "worker/results.h"
 #include "worker/stop.h"
 
@@ -88,9 +89,14 @@ pending_until(const struct worker *w)
 void
 stop_run(struct worker *w, int64_t now)
 {
+	struct worker_queue *q;
+
 	check_limits(w, now);
-	if (shutdown_requested(&w->shutdown))
-		held_stop(&w->outcomes, now >= pending_until(w));
+	if (!shutdown_requested(&w->shutdown))
+		return;
+	held_stop(&w->outcomes, now >= pending_until(w));
+	QUEUES_FOREACH(q, w)	/* No event would wake the loop for the copies that have just begun. */
+		transfer_run(&w->outcomes, &q->copies, now);
 }
 
 int64_t
