@@ -11,7 +11,6 @@ setup_file() { new_vhost; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	queue=progress_$BATS_TEST_NUMBER
-	needs='with retry queues, '
 	alarm=
 	touch log started
 	install /dev/stdin job <<-'EOF'
@@ -65,7 +64,7 @@ survives_outage() { # WORKER-OPTION...
 	touch outage
 	{ echo bad && seq 12; } | while read -r body; do work-publish -q "$queue" -H "key=$body" "$body"; done
 	spawn w worker -q "$queue" "$@" ./job
-	await_log "until one succeeds; $needs"'status 65, or --exit-map 1=dead, sets a hopeless message aside at once$' w.err
+	await_log 'until one succeeds; give --health-check to tell an outage from bad messages$' w.err
 	await_log 'exit status 1; holding it for another try$' w.err
 	await 30 has_tried 1 '^12$'
 	rm outage
@@ -78,7 +77,7 @@ survives_outage() { # WORKER-OPTION...
 # bats test_tags=slow
 @test "good messages that failed in an outage run although an older one is bad" {
 	worker --setup -q "$queue"
-	needs='' survives_outage
+	survives_outage
 }
 
 # bats test_tags=slow
@@ -192,7 +191,7 @@ leaves_jobs_to_peer() {
 	touch outage
 	worker --setup -q "$queue"
 	breaks_alone ./job
-	await_log '^worker: a job from a paused worker failed here too: pausing, ' healthy.err
+	await_log '^worker: a job that another worker offered failed here too: pausing, ' healthy.err
 	await 60 has_held 3 healthy.err
 	run ! grep -e 'trying again' -e '\.retry\.' <(sed '1,/failed here too/d' healthy.err)
 	rm outage

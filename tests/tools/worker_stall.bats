@@ -98,7 +98,7 @@ start_unstalled() {
 	run ! grep 'no waiting message' long.err retried.err limited.err paused.err idle.err ordered.err
 	kill -USR2 "$fixed_pid"
 	await_log "^worker: stalled: no waiting message has started for 2 min in queue 'fixed'" fixed.err
-	await_log "STATUS=no waiting message has started for 2 min in queue 'fixed'" supervisor.out
+	await_log "STATUS=failing: no waiting message has started for 2 min in queue 'fixed'" supervisor.out
 	touch cured
 	await 100 eval 'tail -n 1 supervisor.out | grep -q "STATUS=taking messages"'
 }

@@ -184,8 +184,8 @@ consult_breaker(struct outcomes *o, struct task *t, int64_t now)
 		tool_warn("%d different messages failed in a row: pausing, then running one job at a time until one "
 		    "succeeds; give --health-check to tell an outage from bad messages", BREAKER_LIMIT);
 	} else if (event == BREAKER_OPENED_BY_OFFER) {
-		tool_warn("a job from a paused worker failed here too: pausing, then running one job at a time until "
-		    "one succeeds");
+		tool_warn("a job that another worker offered failed here too: pausing, then running one job at a time "
+		    "until one succeeds");
 	} else if (event == BREAKER_HALTED) {
 		tool_warn("%" PRId64 " different messages failed in a row: stopping (--halt-after)",
 		    policy_options.halt_after);
