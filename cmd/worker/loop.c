@@ -67,6 +67,7 @@ on_lost(struct worker *w, const struct rmq_event *e)
 	const char *words = link_event(&w->link, e);
 
 	until_lost(w, e);
+	w->taken_back_at = e->taken_back ? rmq_now() : 0;
 	if (closing && w->counters.taken == 0) {
 		snprintf(w->trouble, sizeof w->trouble, "%s", w->link.lost);
 	} else if (closing) {

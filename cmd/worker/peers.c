@@ -2,6 +2,7 @@
 /* See peers.h. */
 #include <stdlib.h>
 
+#include "loop/status.h"
 #include "message/declare.h"
 #include "worker/worker.h"
 
@@ -50,6 +51,7 @@ peers_answered(struct worker *w, const struct rmq_event *e, bool aside)
 		p->count_at = rmq_now() + (e->code != 0 ? REFUSED_MS : RECOUNT_MS) + arc4random_uniform(JITTER_MS);
 		p->seen = e->count != RMQ_COUNT_EXACT ? PEERS_UNKNOWN : others > 0 ? PEERS_SOME : PEERS_NONE;
 		p->only_own = p->seen == PEERS_SOME && others <= rmq_cancelled_subscriptions(w->mq, i);
+		p->missing = e->code == REPLY_NOT_FOUND;
 		p->backlog = e->count == RMQ_COUNT_EXACT && e->messages > 0;
 	}
 }

@@ -26,6 +26,9 @@ struct worker_queue {
 	bool		 passed_over;	/* it was reported to deliver nothing to this worker */
 	struct peers	 peers;
 	struct stall	 stall;
+	struct {
+		bool	 cancelled, reported;
+	} pause;		/* the current one; see worker/need.h */
 
 	/* See worker/backlog.h. */
 	uint64_t	 count_cookie;	/* 0: no count is in flight */

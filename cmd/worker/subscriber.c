@@ -8,7 +8,8 @@
 #include "message/headers.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
-#include "worker/outcome/held.h"
+#include "worker/need.h"
+#include "worker/outcome/failure.h"
 #include "worker/report.h"
 #include "worker/worker.h"
 
@@ -58,41 +59,6 @@ subscriber_advice(const struct rmq_error *error)
 	return " (it is a stream, which receive --offset=first reads; create work queues with --queue-type=quorum)";
 }
 
-static enum probe_answer
-auto_deletes(struct worker *w, unsigned queue, bool ask)
-{
-	struct probe *p = &w->queues[queue].copies.probe;
-
-	if (rmq_queue_type(w->mq, queue) == RMQ_QUEUE_QUORUM || declare_options.exclusive || w->queues->temporary)
-		return PROBE_NO;
-	return ask ? probe_ask(p, PROBE_AUTO_DELETE) : p->answers[PROBE_AUTO_DELETE];
-}
-
-/*
- * A pause leaves a queue that cannot vanish for it.  An unhealthy worker leaves one only to a peer, and not as its
- * single active consumer, whose successor would overtake the requeued messages.
- */
-static enum admission_need
-need_of(struct worker *w, unsigned queue)
-{
-	struct probe *probe = &w->queues[queue].copies.probe;
-	enum admission_peers peers = peers_seen(w, queue);
-	enum admission_need unless_served = peers == PEERS_SOME ? NEED_NONE :
-	    peers == PEERS_PENDING ? NEED_PENDING : NEED_CONSUMER;
-	bool paused = w->admission.paused;
-	enum probe_answer answer;
-
-	if (declare_options.exclusive || w->queues->temporary)
-		return paused && !rmq_table_has(declare_options.arguments, "x-expires") ? NEED_NONE : NEED_CONSUMER;
-	if (!paused && unless_served != NEED_NONE)
-		return unless_served;
-	if ((answer = probe_ask(probe, paused ? PROBE_EXPIRES : PROBE_SINGLE_ACTIVE)) == PROBE_PENDING)
-		return NEED_PENDING;
-	if (auto_deletes(w, queue, false) != PROBE_NO || (!paused && answer == PROBE_YES))
-		return NEED_CONSUMER;
-	return answer == PROBE_NO ? NEED_NONE : unless_served;
-}
-
 /* A quorum queue without a delivery limit requeues to its end.  That is the default before RabbitMQ 4.0. */
 static void
 gather_queue_facts(struct worker *w, struct admission_facts *f)
@@ -108,7 +74,7 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 			f->in_progress++;	/* A handover needs the answer. */
 		}
 		if (admission_suspended(&w->admission) && !w->admission.config.ordered && !f->stopping) {
-			enum admission_need need = f->ready ? need_of(w, i) : NEED_PENDING;
+			enum admission_need need = f->ready ? need_of_queue(w, i, f->now) : NEED_PENDING;
 
 			f->need = need > f->need ? need : f->need;
 		}
@@ -118,7 +84,7 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 		f->prefetch = window.prefetch > f->prefetch ? window.prefetch : f->prefetch;
 		f->classic &= type == RMQ_QUEUE_CLASSIC;
 		f->quorum &= type == RMQ_QUEUE_QUORUM;
-		f->survives_cancel &= auto_deletes(w, i, false) == PROBE_NO;
+		f->survives_cancel &= need_auto_delete(w, i, false) == PROBE_NO;
 	}
 	f->peers = peers_seen(w, 0);
 	f->backlog = w->queues->peers.backlog;
@@ -192,6 +158,22 @@ apply_state(struct worker *w, bool first, const struct admission_facts *f, bool 
 	}
 }
 
+/* The consumers are cancelled together, so a worker that one queue needs must not keep another's from its peers. */
+static void
+release_waiting(struct worker *w)
+{
+	struct task *t, *following;
+
+	SCHEDULE_FOREACH_SAFE(t, &w->schedule, following) {
+		bool yields = w->admission.state != ADMISSION_OPEN ||
+		    (w->nqueues > 1 && peers_seen(w, (unsigned)(t->queue - w->queues)) == PEERS_SOME);
+
+		if (t->state == TASK_WAITING)
+			w->counters.taken -= failure_event(&w->outcomes, t, yields ? EVENT_YIELDED : EVENT_SUSPENDED,
+			    NULL);
+	}
+}
+
 /* Acks wait for each other only while more answers are about to come and the prefetch has room to spare. */
 static size_t
 ack_group(const struct admission *a, const struct admission_facts *f)
@@ -216,7 +198,7 @@ subscriber_run(struct worker *w, int64_t now)
 		w->queues->peers.count_at = now;
 	}
 	if (d.release)
-		held_release(&w->outcomes, a->state == ADMISSION_OPEN);
+		release_waiting(w);
 	outcome_send_requeues(&w->outcomes, d.requeue);
 	unsettled_flush(w->unsettled, ack_group(a, &facts));
 	unsettled_run(w->unsettled, now);
@@ -228,7 +210,7 @@ subscriber_run(struct worker *w, int64_t now)
 			peers_forget(w, i);
 		if (d.ask_peers)
 			w->subscriber_at = loop_earlier(w->subscriber_at, peers_count(w, i, now));
-		if ((d.ask_autodelete && auto_deletes(w, i, true) == PROBE_UNKNOWN) || d.ask_type ||
+		if ((d.ask_autodelete && need_auto_delete(w, i, true) == PROBE_UNKNOWN) || d.ask_type ||
 		    (d.ask_shared_type && q->peers.seen == PEERS_SOME))
 			rmq_probe_type(w->mq, i);
 	}
@@ -241,6 +223,8 @@ subscriber_toggle_pause(struct worker *w)
 	if (shutdown_requested(&w->shutdown))
 		return;
 	admission_toggle_pause(&w->admission);
+	for (size_t i = 0; i < w->nqueues; i++)
+		w->queues[i].pause.cancelled = w->queues[i].pause.reported = false;
 	tool_warn(w->admission.paused ? "paused" : "resumed");
 	if (w->admission.paused || w->admission.state != ADMISSION_CLOSED)
 		report_status(w);

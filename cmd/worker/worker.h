@@ -38,7 +38,7 @@ struct worker {
 	struct unsettled *unsettled;
 	bool		 was_subscribed, session_ended;
 	char		 trouble[600];	/* why there was no connection at the shutdown, or "" */
-	int64_t		 began;
+	int64_t		 began, taken_back_at;
 	const char	*failing;	/* as last reported; only compared */
 
 	struct counters	 counters;

@@ -336,6 +336,64 @@ outlasts_expiry() { # TYPE DECLARE-OPTION...
 	outlasts_expiry classic
 }
 
+pause_worker() { # OPTION...
+	spawn w worker -q "$queue" "$@" ./job
+	put first
+	await_log first runs
+	kill -USR1 "$w_pid"
+}
+
+# bats test_tags=slow
+@test "a paused single active consumer of an expiring queue makes way for its standby" {
+	queue declare --queue-type quorum --single-active-consumer --arg x-expires=600000 "$queue"
+	pause_worker
+	await_log "staying subscribed to queue '$queue', which would otherwise expire$" w.err
+	kill -USR1 "$w_pid"
+	put second
+	await_log second runs
+	spawn standby worker -q "$queue" --notify-fd 9 awk 1 9>ready
+	await 60 test -s ready
+	kill -USR1 "$w_pid"
+	put a b c
+	await 60 has_lines 3 standby.out
+}
+
+# bats test_tags=slow
+@test "a paused worker that one queue needs keeps nothing from the peers of another" {
+	queue declare --queue-type quorum "$queue"
+	queue declare --arg x-expires=600000 "$queue.other"
+	pause_worker -q "$queue.other" -P 2
+	await_log 'staying subscribed' w.err
+	put {1..6}
+	spawn peer worker -q "$queue" awk 1
+	await 60 has_lines 6 peer.out
+}
+
+# bats test_tags=slow
+@test "an expiring queue can be replaced during a pause" {
+	queue declare --queue-type quorum --arg x-expires=600000 "$queue"
+	pause_worker
+	await_log 'staying subscribed' w.err
+	await_consumers 60 1 "$queue"
+	queue delete "$queue"
+	sleeps "$w_pid"
+	queue declare --queue-type classic --arg x-expires=700000 "$queue"
+	await_consumers 60 1 "$queue"
+	kill -USR1 "$w_pid"
+	put second
+	await_log second runs
+}
+
+# bats test_tags=slow
+@test "a paused worker that may not probe a quorum queue leaves it, with a warning" {
+	need_control ctl
+	queue declare --queue-type quorum "$queue"
+	add_guest "$queue" '' '' '.*'
+	pause_worker -u "$guest_url"
+	await_log "cannot tell whether queue '$queue' expires without a consumer; if it does, give its x-expires to --arg" w.err
+	await_consumers 60 0 "$queue"
+}
+
 # --- what operators see ---------------------------------------------------------------------------
 
 health_is() { fleet "$queue" --select "health=$1" -c 1 -J >it; } # VALUE

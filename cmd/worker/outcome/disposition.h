@@ -22,7 +22,7 @@ enum disposition_event {
 	EVENT_NO_SLOT,		/* for a retry that waits in the worker */
 	EVENT_RELEASED, EVENT_OFFERED, EVENT_CHARGED,	/* see breaker_release() */
 	EVENT_SUSPENDED,	/* each second, while the worker starts nothing but stays subscribed */
-	EVENT_YIELDED,		/* an unhealthy worker has unsubscribed */
+	EVENT_YIELDED,		/* such a worker leaves the queue to others */
 	EVENT_UNDELAYED,	/* a native retry has come back too soon */
 	EVENT_COPY_FAILED,
 	EVENT_NONE

@@ -89,16 +89,6 @@ held_overdue_at(const struct outcomes *o, size_t load)
 }
 
 void
-held_release(struct outcomes *o, bool subscribed)
-{
-	struct task *t, *following;
-
-	SCHEDULE_FOREACH_SAFE(t, o->schedule, following)
-		if (t->state == TASK_WAITING)
-			o->counters->taken -= failure_event(o, t, subscribed ? EVENT_SUSPENDED : EVENT_YIELDED, NULL);
-}
-
-void
 held_shed(struct outcomes *o)
 {
 	struct counters *c = o->counters;

@@ -73,8 +73,7 @@ set_outage(struct disposition_facts *f, int i)
 	f->excused = i == 2;
 	f->unhealthy = i >= 3;
 	f->excuses = i == 4 ? POLICY_EXCUSES : POLICY_EXCUSES - 1;
-	return (!f->excused || f->action == ACTION_RETRY) &&
-	    (f->unhealthy ? !is_breakers(f->event) : f->event != EVENT_YIELDED);
+	return (!f->excused || f->action == ACTION_RETRY) && !(f->unhealthy && is_breakers(f->event));
 }
 
 /* A service, a limit before and during the stop, a signal after a limit, and a signal alone. */

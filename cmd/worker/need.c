@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: MIT */
+/* See need.h. */
+#include "message/declare.h"
+#include "tool/tool.h"
+#include "worker/need.h"
+
+enum { DELETION_MS = 1500 };	/* for a count to show that the broker's cancel was due to one */
+
+enum probe_answer
+need_auto_delete(struct worker *w, unsigned queue, bool ask)
+{
+	struct probe *p = &w->queues[queue].copies.probe;
+
+	if (rmq_queue_type(w->mq, queue) == RMQ_QUEUE_QUORUM || declare_options.exclusive || w->queues->temporary)
+		return PROBE_NO;
+	return ask ? probe_ask(p, PROBE_AUTO_DELETE) : p->answers[PROBE_AUTO_DELETE];
+}
+
+/* A quorum queue does not count the standby of a single active consumer, so only a cancel shows whether there is one. */
+static enum admission_need
+while_paused(struct worker *w, unsigned queue, enum admission_need by_peers)
+{
+	struct worker_queue *q = &w->queues[queue];
+	enum probe_answer expires = probe_ask(&q->copies.probe, PROBE_EXPIRES);
+
+	if (expires == PROBE_PENDING)
+		return NEED_PENDING;
+	if (need_auto_delete(w, queue, false) != PROBE_NO)
+		return NEED_CONSUMER;
+	if (expires == PROBE_UNKNOWN && rmq_table_has(declare_options.arguments, "x-expires"))
+		expires = PROBE_YES;
+	q->pause.cancelled |= w->admission.state != ADMISSION_OPEN;
+	if (expires == PROBE_NO || (q->copies.probe.answers[PROBE_SINGLE_ACTIVE] == PROBE_YES && !q->pause.cancelled))
+		return NEED_NONE;
+	if (by_peers == NEED_CONSUMER && !q->pause.reported)
+		tool_warn(expires == PROBE_YES ? "staying subscribed to queue '%s', which would otherwise expire" :
+		    "warning: cannot tell whether queue '%s' expires without a consumer; if it does, give its "
+		    "x-expires to --arg", q->name);
+	q->pause.reported |= by_peers == NEED_CONSUMER;
+	return expires == PROBE_YES ? by_peers : NEED_NONE;
+}
+
+/* The successor of a single active consumer would overtake the requeued messages. */
+static enum admission_need
+while_unhealthy(struct worker *w, unsigned queue, enum admission_need by_peers)
+{
+	enum probe_answer single;
+
+	if (by_peers != NEED_NONE)
+		return by_peers;
+	if ((single = probe_ask(&w->queues[queue].copies.probe, PROBE_SINGLE_ACTIVE)) == PROBE_PENDING)
+		return NEED_PENDING;
+	return single == PROBE_YES || need_auto_delete(w, queue, false) != PROBE_NO ? NEED_CONSUMER : NEED_NONE;
+}
+
+/* A queue may be replaced meanwhile.  A probe could then create it, and a subscription would end the worker. */
+enum admission_need
+need_of_queue(struct worker *w, unsigned queue, int64_t now)
+{
+	enum admission_peers peers = peers_seen(w, queue);
+	enum admission_need by_peers = peers == PEERS_SOME ? NEED_NONE :
+	    peers == PEERS_PENDING ? NEED_PENDING : NEED_CONSUMER;
+
+	if (declare_options.exclusive || w->queues->temporary)
+		return w->admission.paused && !rmq_table_has(declare_options.arguments, "x-expires") ? NEED_NONE :
+		    NEED_CONSUMER;
+	if (w->queues[queue].peers.missing || now < w->taken_back_at + DELETION_MS ||
+	    (peers == PEERS_PENDING && w->admission.state != ADMISSION_OPEN))
+		return NEED_PENDING;
+	return w->admission.paused ? while_paused(w, queue, by_peers) : while_unhealthy(w, queue, by_peers);
+}
