@@ -67,7 +67,7 @@ check_run(struct worker *w, int64_t now)
 	} else if (state != CAPTURE_RUNNING) {
 		conclude(w, -1, "a timeout after 30 s");
 	}
-	if (runner_start_failed(w->runner))
+	if (w->outcomes.health.state == HEALTH_PASSING && runner_start_failed(w->runner))
 		health_job_failed(&w->outcomes.health);
 	if (w->check.pid == 0 && check_deadline(w) != -1 && check_deadline(w) <= now)
 		start(w);

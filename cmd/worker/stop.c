@@ -203,7 +203,7 @@ explain_fewer(const struct worker *w)
 	if (c->succeeded > 0)
 		tool_warn("only %" PRId64 " of %" PRId64 " jobs succeeded%s%s%s", c->succeeded, c->max_taken, failures,
 		    gap, trouble);
-	else if (c->taken == 0 && c->started == 0)
+	else if (c->taken == 0 && c->started == 0 && !w->admission.unhealthy)
 		tool_warn("no message arrived%s%s", gap, trouble);
 	else
 		tool_warn("no job succeeded%s%s%s", failures, gap, trouble);
@@ -222,6 +222,9 @@ stop_conclude(const struct worker *w, bool not_copied)
 	if (w->finish.mode == FINISH_WHEN_DONE)
 		QUEUES_FOREACH(q, w)
 			copies_warn_given_up(&q->copies);
+	if ((w->admission.unhealthy || w->outcomes.health.state == HEALTH_STARTING) &&
+	    shutdown_has(&w->shutdown, SHUTDOWN_TIME_LIMIT))
+		tool_warn("stopped while waiting for the health check to pass");
 	if (v.signal != 0)
 		loop_die(v.signal);
 	if (v.cause == VERDICT_UNREACHABLE)

@@ -153,6 +153,7 @@ survives_outage() { # OPTION...
 	need_steady_broker
 	put bad
 	run -1 worker -q "$queue" --health-check false -c 1 --idle-timeout 3 ./job
+	[ "${lines[*]:1}" = 'worker: stopped while waiting for the health check to pass worker: no job succeeded' ]
 	run -1 worker -q "$queue" --health-check false --until-done -W 3 ./job
 	spawn w worker -q "$queue" --attempts 1 --grace 0 --health-check ./check sh -c 'touch hang; false'
 	await 60 has_lines 2 checks
@@ -212,6 +213,32 @@ survives_outage() { # OPTION...
 	await_checks 1
 	cmp starts before
 	rm down
+	expect_status 0 w
+}
+
+# bats test_tags=slow
+@test "a handler's failed starts do not outrun a slow check" {
+	put a
+	spawn w worker -q "$queue" --resident -c 1 --health-check ./check sh -c '! mkdir once || touch down hang
+		[ ! -e down ] && read -r id _ && echo "$id 0" >&3'
+	await 60 has_lines 2 checks
+	sleeps "$w_pid"
+	rm hang
+	await_outage w
+	rm down
+	expect_status 0 w
+}
+
+# bats test_tags=slow
+@test "a job that ran through an outage is excused after it" {
+	put slow crash
+	spawn w worker -q "$queue" -P 2 -c 2 --attempts 1 --health-check ./check -I {} sh -c '
+		if [ "$0" = slow ] && mkdir began; then until [ -e go ]; do sleep 0.1; done; exit 1; fi
+		echo "$0" | ./job' {}
+	await_outage w
+	rm down
+	await_log 'healthy again' w.err
+	touch go
 	expect_status 0 w
 }
 

@@ -58,7 +58,7 @@ struct disposition_facts {
 	int64_t		 max_wait_ms;	/* the longest delay that it then waits out */
 	bool		 attempts_given;	/* or --delays */
 	bool		 stopping, breaker_open;
-	bool		 unhealthy;	/* the health check fails */
+	bool		 unhealthy;	/* the health check fails, or did while the job ran */
 	bool		 cannot_publish, cannot_replace;	/* see struct unsettled_errors */
 };
 

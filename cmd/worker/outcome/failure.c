@@ -26,6 +26,13 @@ max_wait_ms(const struct shutdown *s)
 	return shutdown_has(s, SHUTDOWN_TIME_LIMIT) ? MAX_OVERTIME_MS : INT64_MAX;
 }
 
+/* A job that ran through an outage can fail after its end, as at a timeout. */
+static bool
+met_outage(const struct outcomes *o, const struct task *t)
+{
+	return o->health.state == HEALTH_FAILING || (t->state == TASK_CHECKING && t->started < o->health.changed_at);
+}
+
 struct disposition
 failure_decide(const struct outcomes *o, const struct task *t, enum disposition_event event)
 {
@@ -46,7 +53,7 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	    .at_limit = o->counters->max_taken >= 0 || counters_all_started(o->counters) ||
 		shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT), .max_wait_ms = max_wait_ms(o->shutdown),
 	    .stopping = shutdown_requested(o->shutdown), .breaker_open = o->breaker.open,
-	    .unhealthy = o->health.state == HEALTH_FAILING, .excuses = t->excuses,
+	    .unhealthy = met_outage(o, t), .excuses = t->excuses,
 	    .cannot_publish = errors.cannot_publish, .cannot_replace = errors.cannot_replace });
 }
 
@@ -178,7 +185,7 @@ consult_breaker(struct outcomes *o, struct task *t, int64_t now)
 
 	if (t->failed_at == 0)
 		t->failed_at = entry->failed_at;
-	if (!shutdown_requested(o->shutdown) && o->health.state != HEALTH_FAILING)
+	if (!shutdown_requested(o->shutdown) && !met_outage(o, t))
 		event = breaker_failed(&o->breaker, t, t->action == ACTION_LATER, now);
 	if (event == BREAKER_OPENED) {
 		tool_warn("%d different messages failed in a row: pausing, then running one job at a time until one "

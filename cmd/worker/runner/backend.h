@@ -38,6 +38,7 @@ struct runner {
 	uint64_t		 sequence;
 	int			 failure;
 	bool			 start_failed;
+	bool			 awaits_check;	/* since then, so that an outage does not use up the starts */
 };
 
 void	*backend_open(size_t size, const struct runner_ops *ops, const struct runner_config *config);

@@ -167,7 +167,9 @@ read_answers(struct handler *h)
 static void
 expire(struct handler *h)
 {
-	if (h->state == HANDLER_DOWN)
+	if (h->state == HANDLER_DOWN && h->pool->runner.awaits_check)
+		enter(h, HANDLER_DOWN, -1);
+	else if (h->state == HANDLER_DOWN)
 		start(h);
 	else if (h->state == HANDLER_CLOSING)
 		complain(h, "it did not exit within --grace after the end of its input");
@@ -207,7 +209,7 @@ handler_run(struct handler *h, int64_t now)
 		handler_stop(h);
 		h->backoff_ms = h->failed_starts = 0;
 	} else if (h->state == HANDLER_DOWN && h->deadline < 0 && !h->pool->stopping && h->pool->runner.failure == 0) {
-		start(h);
+		expire(h);
 	}
 	if (h->state == HANDLER_UP && h->duplex.answer_fd == -1)
 		enter(h, HANDLER_EXITING, EXIT_MS);

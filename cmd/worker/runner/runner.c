@@ -133,6 +133,7 @@ void
 runner_suspend(struct runner *r, bool suspended)
 {
 	r->config.suspended = suspended;
+	r->awaits_check = false;
 }
 
 bool
@@ -141,6 +142,7 @@ runner_start_failed(struct runner *r)
 	bool failed = r->start_failed;
 
 	r->start_failed = false;
+	r->awaits_check |= failed;
 	return failed;
 }
 

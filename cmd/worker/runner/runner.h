@@ -92,7 +92,8 @@ void		 runner_recall(struct runner *r);	/* returns the requests that can still b
 bool		 runner_stop(struct runner *r);
 /* Resident handlers end with an outage and start anew after it, so that none keeps a broken connection. */
 void		 runner_suspend(struct runner *r, bool suspended);
-bool		 runner_start_failed(struct runner *r);	/* of a resident handler, since the last call */
+/* Of a resident handler, since the last call.  If so, no handler starts before the next runner_suspend(). */
+bool		 runner_start_failed(struct runner *r);
 char *const	*runner_environment(struct runner *r);	/* of a job without a message; valid until the next start */
 
 size_t		 runner_nfds(const struct runner *r);
