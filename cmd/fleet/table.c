@@ -21,7 +21,7 @@ static const struct column {
 	{ "state", "state", NULL, false }, { "health", "health", .terminal_only = true },
 	{ "running", "running", "jobs", true },
 	{ "succeeded", "succeeded", NULL, true }, { "failed", "failed", NULL, true },
-	{ "last success", "last_success", .terminal_only = true }, { "queues", "queues", NULL, false },
+	{ "queues", "queues", NULL, false },
 };
 enum { COLUMNS = sizeof columns / sizeof *columns, MAX_ERROR = 1200 };
 
@@ -131,6 +131,20 @@ print_command(FILE *f, const json_t *command)
 	free(safe);
 }
 
+/* `when' and `what' are members; the latter may be NULL. */
+static void
+print_last(FILE *f, const json_t *worker, const char *label, const char *when, const char *what)
+{
+	char *date = cell(worker, &(struct column){ .member = when }, true);
+	char *text = cell(worker, &(struct column){ .member = what }, true);
+
+	if (json_is_string(json_object_get(worker, when)))
+		fprintf(f, "  last %s at %s%s%.*s\n", label, date, what != NULL ? ": " : "",
+		    what != NULL ? MAX_ERROR : 0, text);
+	free(date);
+	free(text);
+}
+
 static void
 print_worker(FILE *f, const json_t *worker, const int *widths)
 {
@@ -146,17 +160,12 @@ print_worker(FILE *f, const json_t *worker, const int *widths)
 		free(text);
 	}
 	putc('\n', f);
-	if (widths != NULL && json_is_string(json_object_get(worker, "last_error"))) {
-		char *when = cell(worker, &(struct column){ .member = "last_error_at" }, true);
-
-		text = cell(worker, &(struct column){ .member = "last_error" }, true);
-		fprintf(f, "  last error at %s: %.*s\n", when, MAX_ERROR, text);
-		free(when);
-		free(text);
-	}
-	if (widths != NULL)
-		json_array_foreach(json_object_get(worker, "commands"), i, command)
-			print_command(f, command);
+	if (widths == NULL)
+		return;
+	print_last(f, worker, "success", "last_success", NULL);
+	print_last(f, worker, "error", "last_error_at", "last_error");
+	json_array_foreach(json_object_get(worker, "commands"), i, command)
+		print_command(f, command);
 }
 
 void

@@ -134,7 +134,8 @@ describe(const struct worker *w)
 	    "queues", queues(w), "state", state(w), "running", (json_int_t)runner_active(w->runner),
 	    "jobs", (json_int_t)w->jobs, "succeeded", (json_int_t)w->counters.succeeded,
 	    "failed", (json_int_t)w->counters.failed, "commands", commands(w),
-	    "health", report_failing(w) != NULL ? "failing" : "ok", "last_success", date(o->breaker.succeeded_at),
+	    "health", report_failing(w) != NULL ? "failing" : o->health.state == HEALTH_STARTING ? "unknown" : "ok",
+	    "last_success", date(o->breaker.succeeded_at),
 	    "last_error", value_text(o->last_error_at != 0 ? o->last_error : NULL),
 	    "last_error_at", date(o->last_error_at));
 }

@@ -71,8 +71,8 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	send -q "$q.a" --message-id $'a\033[31mb' x
 	await 10 test -s begun
 	run -0 on_terminal "fleet -c 1 $f"
-	[[ ${lines[0]} =~ ^"host"\ *"  pid  since "\ *"  state    health  running  succeeded  failed  last success  queues"$ ]]
-	[[ ${lines[1]} =~ ^"$host "\ *"$a_pid  20"[0-9-]+T[0-9:]+"Z  working  ok          1/2          0       0  -             $q,$q.a"$ ]]
+	[[ ${lines[0]} =~ ^"host"\ *"  pid  since "\ *"  state    health  running  succeeded  failed  queues"$ ]]
+	[[ ${lines[1]} =~ ^"$host "\ *"$a_pid  20"[0-9-]+T[0-9:]+"Z  working  ok          1/2          0       0  $q,$q.a"$ ]]
 	[[ ${lines[2]} =~ ^"  0:00:"[0-9][0-9]"  message 'a\\033[31mb'"$ ]]
 	run -0 on_terminal "fleet -J -c 1 $f"
 	[[ $output == '{"host":"'* && $output != *$'\033'* ]]

@@ -426,7 +426,10 @@ pause_worker() { # OPTION...
 health_is() { fleet "$queue" --select "health=$1" -c 1 -J >it; } # VALUE
 
 @test "ten failed or postponed runs make a worker failing, until one succeeds" {
+	touch hang
 	start w --fleet "$queue" --attempts 2 --delays 1h --exit-map 1=later
+	await 60 health_is unknown
+	rm hang
 	await 60 health_is ok
 	[ "$(json 'it["last_success"], it["last_error"]' it)" = '[null, null]' ]
 	put bad{1..9}
@@ -446,6 +449,7 @@ health_is() { fleet "$queue" --select "health=$1" -c 1 -J >it; } # VALUE
 	put good
 	await 60 health_is ok
 	[[ $(json 'it["last_success"]' it) == '"20'*'Z"' ]]
+	on_terminal "fleet -c 1 -W 60 $queue" | grep '^  last success at 20.*Z$'
 }
 
 @test "so does an open breaker, whose notice names the option" {
