@@ -231,6 +231,7 @@ open_outcomes(struct worker *w)
 		o->health.state = HEALTH_STARTING;
 	else
 		o->breaker.enabled = w->counters.max_taken < 0 && w->finish.mode != FINISH_WHEN_DONE;
+	o->prefetches_ahead = admission_total_prefetch(&w->admission) > w->jobs;
 	o->unanswered.handlers = w->resident ? w->jobs : 0;
 	o->finished.places = in_flight > MIN_FINISHED ? in_flight : MIN_FINISHED;
 	o->replies = outbox_new(w->config, "replies");

@@ -192,3 +192,9 @@ kill_workers() { # N ATTEMPTS
 	[ "$(<log)" = job ]
 	[ "$(depth "$queue.dead")" = 0 ]
 }
+
+@test "with a larger prefetch, kills may be due to another job, so the job still runs" {
+	kill_workers 2 2
+	run -0 worker "${options[@]}" --prefetch 10 --until-done tee log
+	[ "$(<log)" = job ]
+}

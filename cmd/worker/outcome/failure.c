@@ -301,7 +301,7 @@ failure_preempts(struct outcomes *o, struct task *t, bool redelivered)
 {
 	unsigned attempt = redelivered ? policy_undelayed(&o->policy, t->message, t->since) : 0;
 	bool overdue = policy_recall(&o->policy, t->message).overdue >= MAX_OVERDUE;
-	bool used_up = redelivered && policy_native() && t->attempt > policy_native_limit();
+	bool used_up = redelivered && policy_native() && !o->prefetches_ahead && t->attempt > policy_native_limit();
 
 	if (attempt != 0) {
 		if (!t->copies->undelayed)
