@@ -49,6 +49,13 @@ notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *q
 }
 
 void
+notices_suspect(struct notices *n, const char *queue)
+{
+	if (!wear_limit_stated())
+		n->counting = queue;
+}
+
+void
 notices_requeued(struct notices *n)
 {
 	if (n->counting == NULL || n->warned_limit || !wear_nack_counts(n->mq))

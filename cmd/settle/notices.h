@@ -15,6 +15,7 @@ struct notices {
 
 void	notices_exempt(struct notices *n, unsigned consumer);
 void	notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue);
+void	notices_suspect(struct notices *n, const char *queue);	/* even if it is exempt: a copy has failed */
 void	notices_requeued(struct notices *n);
 void	notices_copying(struct notices *n, const char *queue);
 void	notices_nacked(struct notices *n, const char *queue);

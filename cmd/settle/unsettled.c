@@ -324,6 +324,8 @@ give_up(struct unsettled *u, struct item *item, const char *why)
 	outbox_cancel(item->copy);
 	set_state(u, item, reclaim ? TO_RECLAIM : COPY_FAILED);
 	u->errors.cannot_replace |= item->optional;
+	if (!item->needs_copy)
+		notices_suspect(&u->notices, item->queue);
 	if (reclaim)
 		return;
 	if (!item->needs_copy) {

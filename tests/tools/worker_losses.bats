@@ -75,6 +75,18 @@ requeued jobs from its delivery limit$counts, and they can return for ever; let 
 	await_depth 10 1 "$queue"
 }
 
+@test "a stop that has to requeue a failed job warns of the limit, despite the retry queues" {
+	! can_delay || skip "this broker does not count the worker's requeues"
+	need_control ctl
+	declare_limited
+	for _ in 1 2; do run -0 worker -q "$queue" --order-by routing-key --max-jobs 1 false; done
+	[[ $output == *"counts each requeue and is not known to dead-letter to '$queue.dead', so its delivery limit can drop a \
+failed job; state the limit with --delivery-limit"* ]]
+	add_guest "$queue" '' '' '.*'
+	run -1 worker -u "$guest_url" -q "$queue" --exit-map strict -c 1 sh -c 'exit 4'
+	[[ $output == *'counts each requeue, and drops messages'* ]]
+}
+
 @test "only a route to QUEUE.dead counts as known" {
 	declare_limited --dead-letter-exchange amq.direct
 	outlives_limit 4

@@ -44,7 +44,7 @@ requeue(const struct disposition_facts *f)
 		d = SETTLE(FATE_REPLACE);
 	else if (f->counted && !f->at_limit && !f->stopping)
 		d = AFTER(MIN_DEFER_MS, DO_DEFER);
-	d.evades_limit = f->dead_route != PROBE_PENDING;
+	d.evades_limit = true;
 	return d;
 }
 

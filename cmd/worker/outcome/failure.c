@@ -83,19 +83,6 @@ announce(struct task *t, struct disposition d, const char *why)
 }
 
 static void
-warn_of_route(const struct task *t)
-{
-	struct copies *c = t->copies;
-
-	if (c->warned_route || !t->delivery.redelivered || !wear_shows_quorum(&t->delivery))
-		return;
-	c->warned_route = true;
-	tool_warn("warning: queue '%s' is not known to dead-letter to '%s.dead', so the worker keeps requeued jobs "
-	    "from its delivery limit%s, and they can return for ever; let --exit-map retry them, or give "
-	    "--delivery-limit", c->queue, c->queue, t->counted ? ", which counts each requeue" : "");
-}
-
-static void
 start_copy(struct outcomes *o, struct task *t, int64_t target)
 {
 	if (t->errors != NULL && t->failure.said == NULL)
@@ -135,7 +122,7 @@ carry_out(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 		return;
 	}
 	if (d.evades_limit)
-		warn_of_route(t);
+		copies_warn_route(t, t->counted && d.fate == FATE_REQUEUE);
 	count(o, t, d, now);
 	outbox_cancel(t->outgoing);
 	if (d.action == DO_SETTLE) {
@@ -242,6 +229,8 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 	} else if (t->action == ACTION_REJECT_REQUEUE || t->action == ACTION_NACK_REQUEUE) {
 		policy_note(&o->policy, t->message)->failed_at = now;
 	}
+	if (t->key != NULL && t->counted && t->copies->state == COPIES_ON && !wear_limit_stated())
+		probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);	/* for the warning at the handover */
 	d = failure_decide(o, t, EVENT_FAILED);
 	if (d.uses != USES_POSTPONEMENT && t->action != ACTION_STOP) {
 		o->counters->failed++;

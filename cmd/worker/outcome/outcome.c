@@ -157,6 +157,8 @@ send_requeue(struct outcomes *o, struct task *t, enum admission_requeue level)
 {
 	t->delivery.tag = t->tag;
 	departures_requeued(&t->copies->departures, t);
+	if (level == REQUEUE_HANDOVER && t->tried && t->counted)
+		copies_warn_route(t, true);
 	if (level == REQUEUE_HANDOVER)
 		handover_hold(&o->handover, &t->delivery, t->copies->probe.answers[PROBE_DEAD_ROUTE] == PROBE_YES);
 	else if (t->fate == FATE_REPLACE || needs_replacing(o, t, level))

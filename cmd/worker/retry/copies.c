@@ -12,6 +12,7 @@
 #include "message/origin.h"
 #include "message/properties.h"
 #include "message/republish.h"
+#include "settle/wear.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
 #include "worker/retry/copies.h"
@@ -305,6 +306,25 @@ copies_warn_off(struct copies *c)
 	c->warned_off = true;
 	tool_warn("warning: failed messages return to their queue without limit: %s (%s)", c->missing,
 	    copies_remedy(c));
+}
+
+void
+copies_warn_route(const struct task *t, bool counts)
+{
+	struct copies *c = t->copies;
+	enum probe_answer route = c->probe.answers[PROBE_DEAD_ROUTE];
+
+	if (c->warned_route || route == PROBE_PENDING || route == PROBE_YES || wear_limit_stated() ||
+	    !t->delivery.redelivered || !wear_shows_quorum(&t->delivery))
+		return;
+	c->warned_route = true;
+	if (counts)
+		tool_warn("warning: queue '%s' counts each requeue and is not known to dead-letter to '%s.dead', so its "
+		    "delivery limit can drop a failed job; state the limit with --delivery-limit", c->queue, c->queue);
+	else
+		tool_warn("warning: queue '%s' is not known to dead-letter to '%s.dead', so the worker keeps requeued "
+		    "jobs from its delivery limit%s, and they can return for ever; let --exit-map retry them, or give "
+		    "--delivery-limit", c->queue, c->queue, t->counted ? ", which counts each requeue" : "");
 }
 
 /* Of the attempt before. */

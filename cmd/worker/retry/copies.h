@@ -81,6 +81,8 @@ void	copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e
 bool	copies_provide(struct copies *c, struct rmq *mq);	/* at every turn; true: a declaration has ended */
 const char *copies_remedy(const struct copies *c);	/* for COPIES_OFF */
 void	copies_warn_off(struct copies *c);	/* once, if that is the state */
+/* Once, if the task's queue has a delivery limit that leads nowhere known.  `counts': this requeue uses it up. */
+void	copies_warn_route(const struct task *t, bool counts);
 void	copies_recount(struct copies *c, struct rmq *mq, bool verify);	/* while no delivery is unsettled */
 int64_t	copies_waiting(const struct copies *c);	/* in the retry queues, by that count */
 int64_t	copies_dead_lettered(const struct copies *c);	/* missing jobs that the growth of QUEUE.dead explains */
