@@ -62,6 +62,36 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	[ "$(next_attempt)" = 2 ]
 }
 
+# bats test_tags=harm
+@test "-W gives up a copy that an alarm blocks, and exits with 0" {
+	need_control ctl
+	worker --setup -q "$queue" "${long[@]}"
+	put bad
+	"$broker" ctl set_vm_memory_high_watermark 0
+	run timeout 100 worker -q "$queue" "${long[@]}" -W 10 false
+	"$broker" ctl set_vm_memory_high_watermark 0.6
+	[ "$status" = 0 ]
+	[[ $output == *'no confirm came in time, so its job may run twice; it goes back to its queue'* ]]
+	await 60 holds 1 "$queue"
+}
+
+@test "a batch that fails after the time limit is tried one by one in the next run" {
+	worker --setup -q "$queue" --attempts 1
+	put a bad c
+	spawn_terminal w "worker -q $queue --attempts 1 --batch 3,60 -W 8 sh -c 'until [ -e go ]; do sleep 0.1; done; false'"
+	await_log 'time limit reached' w.out
+	touch go
+	await_end "$w_pid"
+	run -1 worker -q "$queue" --attempts 1 --batch 3 --until-done sh -c 'paste -s | tee -a log | grep -qv bad'
+	[ "$(<log)" = $'a\nbad\nc' ]
+}
+
+@test "an open breaker ends the single jobs beyond --max-jobs" {
+	put {1..20}
+	run -0 worker -q "$queue" --attempts 3 --delays 1h --batch 20,60 --max-jobs 1 false
+	await_depth 10 10 "$queue"
+}
+
 @test "a limit does not wait if no attempt was used" {
 	put early
 	spawn w worker -q "$queue" "${long[@]}" --max-jobs 1 sh -c 'exit 75'

@@ -140,6 +140,8 @@ after_failure(const struct disposition_facts *f)
 
 	if (retried && f->unhealthy && f->excuses < POLICY_EXCUSES)
 		return (struct disposition){ DO_RETRY, .uses = USES_EXCUSE };
+	if (batch && retried && f->stopping && f->at_limit && f->max_wait_ms > 0 && may_copy(f))
+		return COPY(POLICY_NO_DELAY);	/* which the next worker runs alone */
 	if (batch)
 		return retried ? AFTER(0, DO_SPLIT) : NOTHING;
 	if (f->action == ACTION_REJECT || f->action == ACTION_NACK)

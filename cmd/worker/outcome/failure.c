@@ -260,10 +260,12 @@ fail_batch(struct outcomes *o, struct task *t, struct disposition d, const char 
 	for (struct task *rest; t != NULL; t = rest, n++) {
 		if ((rest = schedule_unjoin(t)) != NULL)
 			rest->after_check = t->after_check;
+		if (d.action == DO_COPY)
+			t->failure.last = time(NULL);
 		carry_out(o, t, d, rmq_now());
 	}
 	tool_warn("batch of %zu messages: command failed with %s; %s", n, why != NULL ? why : how,
-	    d.action == DO_SPLIT ? next : excused);
+	    d.uses == USES_EXCUSE ? excused : next);
 }
 
 void

@@ -100,6 +100,16 @@ held_shed(struct outcomes *o)
 	}
 }
 
+/* A copy that the broker blocks must not keep the worker long beyond a time limit.  It may still arrive. */
+static void
+stop_copying(struct outcomes *o, struct task *t, bool give_up)
+{
+	if (t->outgoing == NULL && (give_up || t->until != 0))
+		failure_event(o, t, EVENT_REQUEUE, NULL);
+	else if (give_up && t->failure.delay != POLICY_DEAD && shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT))
+		failure_event(o, t, EVENT_COPY_FAILED, "no confirm came in time, so its job may run twice");
+}
+
 void
 held_stop(struct outcomes *o, bool give_up)
 {
@@ -116,9 +126,10 @@ held_stop(struct outcomes *o, bool give_up)
 			failure_event(o, t, EVENT_DUE, NULL);
 		else if (t->state == TASK_RESTING && (!t->suspended || shutdown_is_urgent(o->shutdown)))
 			failure_event(o, t, t->again ? EVENT_NO_SLOT : EVENT_REQUEUE, NULL);
-		else if (t->state == TASK_PROBING ||
-		    (t->state == TASK_COPYING && t->outgoing == NULL && (give_up || t->until != 0)))
+		else if (t->state == TASK_PROBING)
 			failure_event(o, t, EVENT_REQUEUE, NULL);
+		else if (t->state == TASK_COPYING)
+			stop_copying(o, t, give_up);
 }
 
 void

@@ -19,7 +19,7 @@
 #include "worker/retry/policy.h"
 
 enum { LONG = 10 * 1000 };	/* ms, unless --connect-timeout says otherwise */
-enum { REDECLARE_MS = 3000, WORK_QUEUE_NACK_MS = 1000 };
+enum { REDECLARE_MS = 3000 };
 
 static void
 off(struct copies *c, const char *why)
@@ -81,10 +81,8 @@ copies_look(struct copies *c, struct rmq *mq, const struct rmq_config *config, c
 {
 	struct rmq_config own = *config;
 
-	if (config->retry_limit == RMQ_NO_RETRY)
+	if (config->retry_limit == RMQ_NO_RETRY || policy_exit_delay() == POLICY_NO_DELAY)
 		own.nack_limit = RMQ_NO_RETRY;
-	else if (policy_exit_delay() == POLICY_NO_DELAY)
-		own.nack_limit = WORK_QUEUE_NACK_MS;
 	c->config = config;
 	c->queue = queue;
 	c->classic = policy_options.retry_type == RETRY_CLASSIC;

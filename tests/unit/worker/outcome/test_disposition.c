@@ -177,7 +177,8 @@ check_attempts(const struct disposition_facts *f, const struct disposition *d)
 	IMPLIES(failed && used && !dead && f->requested_ms == 0 && (portable || d->action == DO_RETRY),
 	    wait_ms >= policy_delay(f->attempt));
 	IMPLIES(used && !dead && policy_native() && !f->native_fails, SETTLES(FATE_REQUEUE_DELAYED));
-	IMPLIES(f->event == EVENT_BATCH_FAILED && f->action <= ACTION_DEAD && !outage, d->action == DO_SPLIT);
+	IMPLIES(f->event == EVENT_BATCH_FAILED && f->action <= ACTION_DEAD && !outage,
+	    d->action == (portable && f->stopping ? DO_COPY : DO_SPLIT));
 }
 
 static void
