@@ -258,6 +258,6 @@ publish(struct rmq *mq, const struct target *target, const char *default_text, i
 void
 publish_check_input(int words, const struct destination_options *destination)
 {
-	if (checkpoint == NULL)	/* it needs a file, as its own error says */
+	if (checkpoint == NULL && !is_following() && pace == 0)	/* Their own errors say what input they need. */
 		default_check(words, destination, spool == NULL ? "-l" : NULL);
 }

@@ -116,3 +116,10 @@ bind_to() { # TYPE KEY [ARGUMENTS]
 		[[ $output == "$sender: --checkpoint needs --file"* ]]
 	done
 }
+
+@test "--follow and --pace name the input that they need" {
+	for option in --follow --pace=2; do
+		run -64 send -q "$q" $option <<<hi
+		[[ $output == "send: ${option%=*} needs "* ]]
+	done
+}
