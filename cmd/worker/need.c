@@ -16,7 +16,7 @@ need_auto_delete(struct worker *w, unsigned queue, bool ask)
 	return ask ? probe_ask(p, PROBE_AUTO_DELETE) : p->answers[PROBE_AUTO_DELETE];
 }
 
-/* A quorum queue does not count the standby of a single active consumer, so only a cancel shows whether there is one. */
+/* A quorum queue does not count the standby of a single active consumer, so only a cancel reveals one. */
 static enum admission_need
 while_paused(struct worker *w, unsigned queue, enum admission_need by_peers)
 {

@@ -317,8 +317,9 @@ copies_warn_route(const struct task *t, bool counts)
 		return;
 	c->warned_route = true;
 	if (counts)
-		tool_warn("warning: queue '%s' counts each requeue and is not known to dead-letter to '%s.dead', so its "
-		    "delivery limit can drop a failed job; state the limit with --delivery-limit", c->queue, c->queue);
+		tool_warn("warning: queue '%s' counts each requeue and is not known to dead-letter to '%s.dead', so "
+		    "its delivery limit can drop a failed job; state the limit with --delivery-limit", c->queue,
+		    c->queue);
 	else
 		tool_warn("warning: queue '%s' is not known to dead-letter to '%s.dead', so the worker keeps requeued "
 		    "jobs from its delivery limit%s, and they can return for ever; let --exit-map retry them, or give "
