@@ -332,12 +332,12 @@ it must answer on descriptor 3, so start it without a wrapper that closes that, 
 
 # --- what it says at the end ----------------------------------------------------------------------
 
-@test "on a terminal, --until-empty says what it left in retry queues" {
+@test "--until-empty says what it left in retry queues, in scripts too" {
 	options=(-q "$queue" --attempts 2 --delays 10m)
 	worker --setup "${options[@]}"
 	put 1 2
 	run -1 worker "${options[@]}" --until-empty false
-	[[ $output != *"still has"* ]]
+	[[ $output == *"still has 2 jobs to retry"* ]]
 	run -0 on_terminal "worker ${options[*]} --until-empty true"
 	[[ $output == *"'$queue.retry.10m' still has 2 jobs to retry; --until-empty does not wait for retry queues, but --until-done does"* ]]
 }
