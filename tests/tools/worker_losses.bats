@@ -178,7 +178,7 @@ declares_again() { # SUFFIX [OPTION...]
 	await_log 'declared the queues' w.err
 	drop "$queue.$1"
 	put bad
-	await_log "^worker: warning: queue '$queue.$1' had vanished with any jobs in it, and is declared again$" w.err
+	await_log "^worker: warning: queue '$queue.\($1\|delay.[*]\)' had vanished with any jobs in it, and is declared again$" w.err
 	await_depth 30 1 "$queue.dead"
 	stop_worker
 	[ "$(xargs <log)" = '1 2' ]
