@@ -85,6 +85,8 @@ held_overdue_at(const struct outcomes *o, size_t load)
 			since = loop_earlier(since, t->until);
 			n++;
 		}
+	if (schedule_count(o->schedule, TASK_COPYING) > 0)	/* More copies could be blocked by the same alarm. */
+		return -1;
 	return n > load && !o->breaker.open ? since + policy_queued_delay(0) : -1;
 }
 
