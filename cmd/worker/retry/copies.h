@@ -5,22 +5,6 @@
  * The worker's own session looks them up before it subscribes, when a refusal
  * requeues nothing.  With --attempts or --delays, it then declares those that
  * are missing.  The outbox connects when the first copy is to be sent.
- *
- * The body and the properties are the message's own, except:
- *
- *	x-attempt			how often its command was run, without:
- *	x-later				how often it was put off
- *	x-paused-at			when the breaker opened that offers it to a peer
- *	x-first-failed-at, x-last-failed-at
- *	x-last-exit or x-last-signal	how the command ended
- *	x-last-error			the time limit, if it exceeded that; the end of its standard error
- *	x-dead-reason			attempts, exit or timeout; for the dead
- *	x-origin-user-id, x-origin-expiration
- *					what the copy itself must not have
- *	x-origin-exchange, ...		see message/origin.h
- *
- * What brokers note in headers is left out, the delivery mode is persistent,
- * and a message without an id gets one.
  */
 #ifndef COPIES_H
 #define COPIES_H

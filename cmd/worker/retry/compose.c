@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: MIT */
+/* See compose.h. */
+#include <stdio.h>
+
+#include "message/headers.h"
+#include "message/origin.h"
+#include "message/properties.h"
+#include "message/republish.h"
+#include "worker/retry/compose.h"
+#include "worker/retry/copies.h"
+
+/* Of the attempt before. */
+static const char *const outdated[] = { "x-last-exit", "x-last-signal", "x-last-error", "x-dead-reason",
+    "x-paused-at" };
+
+struct copy {
+	struct rmq_table	*headers;
+	struct rmq_error	*error;
+	bool			 good;	/* so far */
+};
+
+static void
+set(struct copy *c, const char *name, enum rmq_type type, const char *text)
+{
+	c->good = c->good && rmq_table_set(c->headers, name, type, text, c->error);
+}
+
+static void
+set_number(struct copy *c, const char *name, enum rmq_type type, int64_t number)
+{
+	c->good = c->good && rmq_table_set_integer(c->headers, name, type, number, c->error);
+}
+
+/* The signal that ended a command does not tell that it ran out of time. */
+static void
+set_timeout_error(struct copy *c, struct result result, const char *said)
+{
+	char why[64], text[sizeof why + TAIL_SIZE + 32];
+
+	result_explain(result, policy_options.job_timeout, why, sizeof why);
+	snprintf(text, sizeof text, "%s (--job-timeout)%s%s", why, said != NULL ? "\\n" : "", said != NULL ? said : "");
+	set(c, "x-last-error", RMQ_STRING, text);
+}
+
+static void
+set_end(struct copy *c, struct result result, const struct failure *f)
+{
+	if (result.kind == RESULT_SIGNALED)
+		set_number(c, "x-last-signal", RMQ_INT32, result.code);
+	else if (result_has_status(result))
+		set_number(c, "x-last-exit", RMQ_INT32, result.code);
+	if (result.reason == REASON_TIMEOUT)
+		set_timeout_error(c, result, f->said);
+	else if (f->said != NULL)
+		set(c, "x-last-error", RMQ_STRING, f->said);
+	if (f->delay == POLICY_DEAD)
+		set(c, "x-dead-reason", RMQ_STRING, f->reason);
+}
+
+static void
+set_headers(struct copy *c, const struct task *t, bool failed_before)
+{
+	for (size_t i = 0; i < sizeof outdated / sizeof *outdated; i++)
+		rmq_table_remove(c->headers, outdated[i]);
+	set_number(c, "x-attempt", RMQ_INT32, t->attempt - 1);
+	if (t->later > 0)
+		set_number(c, "x-later", RMQ_INT32, t->later);
+	if (!failed_before && t->failure.first != 0)
+		set_number(c, "x-first-failed-at", RMQ_TIMESTAMP, t->failure.first);
+	if (t->failure.last != 0)
+		set_number(c, "x-last-failed-at", RMQ_TIMESTAMP, t->failure.last);
+	if (t->failure.opened != 0)
+		set_number(c, "x-paused-at", RMQ_TIMESTAMP, t->failure.opened);
+	set_end(c, t->result, &t->failure);
+}
+
+static bool
+submit(struct outbox *to, struct task *t, struct rmq_properties *p, const char *target, struct rmq_error *e)
+{
+	struct rmq_message message = {
+		.exchange = rmq_bytes(""),
+		.routing_key = rmq_bytes(target),
+		.properties = p,
+		.body = t->delivery.body,
+		.mandatory = true,
+	};
+
+	if (t->failure.delay == POLICY_DEAD || t->failure.delay == POLICY_NO_DELAY)
+		message.original = origin_keys(p->headers, message.routing_key);
+	p->expiration = (struct rmq_bytes){ 0 };
+	p->delivery_mode = 2;
+	p->has |= RMQ_HAS_DELIVERY_MODE;
+	if (p->message_id.data == NULL)
+		p->message_id = properties_new_id();
+	return outbox_submit(to, &message, &t->outgoing, t, e);
+}
+
+bool
+compose_copy(const struct copies *c, struct rmq *from, struct task *t, const char *target, struct rmq_error *e)
+{
+	const struct republish how = { .origin = &t->delivery, .queue = c->queue };
+	struct copy copy = { .error = e };
+	struct rmq_properties p;
+	bool failed_before, published;
+
+	if (!rmq_decode_properties(from, &t->delivery, &p, e))
+		return false;
+	failed_before = origin_known(&t->delivery, p.headers, c->queue) && headers_have(p.headers, "x-first-failed-at");
+	if ((copy.headers = republish_prepare(&p, &how, e)) == NULL)
+		return false;
+	copy.good = origin_adopt(copy.headers, c->queue, e) &&
+	    headers_set(copy.headers, "x-origin-expiration", p.expiration, e);
+	set_headers(&copy, t, failed_before);
+	if (c->classic && t->failure.delay > POLICY_NO_DELAY)
+		set_number(&copy, DELAYED_DUE, RMQ_INT64, delayed_due(t->failure.delay));
+	published = copy.good && submit(c->outbox, t, &p, target, e);
+	rmq_table_free(copy.headers);
+	return published;
+}

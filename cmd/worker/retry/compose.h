@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * compose - builds the copy of a failed message
+ *
+ * The body and the properties are the message's own, except:
+ *
+ *	x-attempt			how often its command was run, without:
+ *	x-later				how often it was put off
+ *	x-paused-at			when the breaker opened that offers it to a peer
+ *	x-first-failed-at, x-last-failed-at
+ *	x-last-exit or x-last-signal	how the command ended
+ *	x-last-error			the time limit, if it exceeded that; the end of its standard error
+ *	x-dead-reason			attempts, exit or timeout; for the dead
+ *	x-origin-user-id, x-origin-expiration
+ *					what the copy itself must not have
+ *	x-origin-exchange, ...		see message/origin.h
+ *
+ * What brokers note in headers is left out, the delivery mode is persistent,
+ * and a message without an id gets one.
+ */
+#ifndef COMPOSE_H
+#define COMPOSE_H
+
+#include "worker/job/tasks.h"
+
+/* Submits it to the outbox of `c', which must be ready.  `from' is the session that delivered the message. */
+bool	compose_copy(const struct copies *c, struct rmq *from, struct task *t, const char *target, struct rmq_error *e);
+
+#endif
