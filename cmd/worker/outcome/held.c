@@ -17,8 +17,8 @@ held_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 	bool retried = o->breaker.open && rmq_has_header(d->properties, "x-attempt");
 	struct rmq_properties p;
 	struct rmq_error error = { 0 };
+	struct policy_entry known;
 	uint64_t message;
-	int64_t failed_at = 0;
 
 	if (!o->breaker.open && (o->policy.count == 0 ||
 	    !(d->redelivered || (o->health.state != HEALTH_UNCHECKED && origin_may_differ(d)))))
@@ -26,12 +26,11 @@ held_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 	if (!rmq_decode_properties(o->mq, d, &p, &error))
 		p = (struct rmq_properties){ 0 };
 	message = policy_name(d, &p) + d->consumer;
-	t->excuses = policy_recall(&o->policy, message).excuses;
-	if (retried || d->redelivered)
-		failed_at = policy_recall(&o->policy, message).failed_at;
-	if (retried && failed_at == 0)
-		failed_at = LONG_AGO;
-	breaker_recall(&o->breaker, t, failed_at, policy_recall(&o->policy, message).offered_at);
+	known = policy_recall(&o->policy, message);
+	t->excuses = known.excuses;
+	if (retried && known.failed_at == 0)
+		known.failed_at = LONG_AGO;
+	breaker_recall(&o->breaker, t, retried || d->redelivered ? known.failed_at : 0, known.offered_at);
 	if (o->breaker.open && t->failed_at != 0)
 		t->message = message;	/* so that it is not requeued as a surplus, only to be fetched again */
 }
