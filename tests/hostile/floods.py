@@ -38,10 +38,12 @@ def floods_publisher(data):
 
 
 def tagged(size):
-    """Messages with tags that count, about a megabyte at a time."""
-    each = max(1, 10**6 // (size + 60))
-    for first in itertools.count(1, each):
+    """Messages with tags that count, up to a megabyte at a time. Encoding that many can take seconds."""
+    first = 1
+    while True:
+        each = max(1, min(100 * first, 10**6 // (size + 60)))
         yield b"".join(wire.message(first + i, b"x" * size) for i in range(each))
+        first += each
 
 
 def deliveries(size, instead=None):
