@@ -61,7 +61,7 @@ start_stalled() {
 	start uncounted --prefetch 1 --declare none
 	fill_with busy bad good
 	start busy -q other --prefetch 2
-	spawn publisher sh -c 'while echo good; do sleep 0.5; done | work-publish -q other -l'
+	spawn publisher bash -c 'exec work-publish -q other -l < <(while echo good; do sleep 0.5; done)'
 }
 
 start_unstalled() {
