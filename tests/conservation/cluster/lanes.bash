@@ -133,6 +133,11 @@ ready_pattern() { # N
 	if [ -e ../timeline ]; then echo "($1|$(($1 - 1))|$(($1 - 2)))"; else echo "$1"; fi
 }
 
+# The same with the count of consumers, among which the queue lists each basic.get that holds a message.
+stat_pattern() { # N
+	if [ -e ../timeline ]; then echo "($1.0|$(($1 - 1)).[01]|$(($1 - 2)).[012])"; else echo "$1.0"; fi
+}
+
 has_number_above() { # N FILE
 	[ -e "$2" ] && awk -v n="$1" '$1 > n && !$2 { found = 1 } END { exit !found }' "$2"
 }

@@ -142,8 +142,10 @@ class Workloads:
         lane.duplicates = 0
         self.fill(lane, count)
         true, false = ("--empty", "--messages 1") if count == 0 else (f"--messages {count}", "--empty")
-        ready = f"$(ready_pattern {count})" if count and lane.queue_type == "quorum" else count
-        lane.add("ask", f'answers "0 $q.{ready}.0|69" queue stat -W 3 $q',
+        ready, stat = count, f"{count}.0"
+        if count and lane.queue_type == "quorum":
+            ready, stat = f"$(ready_pattern {count})", f"$(stat_pattern {count})"
+        lane.add("ask", f'answers "0 $q.{stat}|69" queue stat -W 3 $q',
                  f"answers '1|69' queue wait {false} -W 1 $q")
         if "check" not in self.without:
             lane.add("ask", f'answers "0 QUEUE OK - $q: ready {ready},.*|3 .*" queue check --max-ready 100 -W 3 $q')
