@@ -9,16 +9,18 @@
 #include "fuzz.h"
 #include "output/detail.h"
 
-/* In the C locale everything beyond ASCII is escaped, which covers the C1 controls. */
+/* A file gets printable UTF-8 even in the C locale.  There, the C1 controls are 0xc2 and a byte below 0xa0. */
 static void
 check_printable(FILE *file)
 {
-	int c, last = EOF;
+	size_t len = (size_t)lseek(fileno(file), 0, SEEK_END);
+	unsigned char *text = malloc(len);
 
-	rewind(file);
-	for (; (c = getc(file)) != EOF; last = c)
-		FUZZ_CHECK((c >= ' ' && c <= '~') || c == '\n');
-	FUZZ_CHECK(last == '\n');
+	FUZZ_CHECK(len > 0 && text != NULL && pread(fileno(file), text, len, 0) == (ssize_t)len);
+	FUZZ_CHECK(text[len - 1] == '\n' && rmq_utf8((struct rmq_bytes){ len, text }));
+	for (const unsigned char *c = text; c < text + len; c++)
+		FUZZ_CHECK(*c == '\n' || (*c >= ' ' && *c != 0x7f && (*c != 0xc2 || c[1] >= 0xa0)));
+	free(text);
 }
 
 static void
@@ -35,8 +37,7 @@ check_delivery(const struct rmq_delivery *d)
 		FUZZ_CHECK(setenv("LC_ALL", "C", 1) == 0 && (file = tmpfile()) != NULL);
 		table_init(&scratch);
 	}
-	rewind(file);
-	FUZZ_CHECK(ftruncate(fileno(file), 0) == 0);
+	FUZZ_CHECK(ftruncate(fileno(file), 0) == 0 && lseek(fileno(file), 0, SEEK_SET) == 0);
 	output_open(&out, fileno(file), false, 1);
 	decoded = properties_decode(d->properties, &scratch, &p, &error);
 	detail_put(&out, &(struct received){ .delivery = d, .properties = decoded ? &p : NULL, .queue = "q" }, 1);
