@@ -252,6 +252,7 @@ void		 rmq_prefetch(struct rmq *mq, unsigned consumer, uint16_t count, size_t se
 struct rmq_window {
 	uint16_t	 prefetch;		/* in effect */
 	bool		 saturated;		/* it is used up */
+	bool		 subscribed;		/* as rmq_consuming(), for this consumer */
 	bool		 pending;		/* a change of the subscription, or rmq_ping(), is not complete */
 	bool		 replaceable;		/* rmq_prefetch() has worked, so other consumers get messages too */
 	bool		 uses_get;		/* so the broker counts no consumer for it */
@@ -394,6 +395,8 @@ bool		 rmq_reject(struct rmq *, uint64_t tag, bool requeue);
 bool		 rmq_take_body(struct rmq *, const struct rmq_delivery *, struct rmq_buffer *);
 /* Ends the n-th rmq_consume() for good, if there is one.  Deliveries in transit still arrive. */
 void		 rmq_cancel(struct rmq *mq, unsigned consumer);
+/* Keeps the n-th rmq_consume() cancelled while the others run.  Repeat it: only a completed cancel can be undone. */
+void		 rmq_exclude(struct rmq *mq, unsigned consumer, bool excluded);
 /* True while deliveries can be in flight: from sending a subscription, even before RMQ_READY, until RMQ_STOPPED. */
 bool		 rmq_consuming(const struct rmq *mq);
 /* RMQ_STOPPED follows, at once if no subscription was sent.  What was delivered can still be settled. */

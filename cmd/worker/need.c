@@ -29,7 +29,7 @@ while_paused(struct worker *w, unsigned queue, enum admission_need by_peers)
 		return NEED_CONSUMER;
 	if (expires == PROBE_UNKNOWN && rmq_table_has(declare_options.arguments, "x-expires"))
 		expires = PROBE_YES;
-	q->pause.cancelled |= w->admission.state != ADMISSION_OPEN;
+	q->pause.cancelled |= q->excluded;
 	if (expires == PROBE_NO || (q->copies.probe.answers[PROBE_SINGLE_ACTIVE] == PROBE_YES && !q->pause.cancelled))
 		return NEED_NONE;
 	if (by_peers == NEED_CONSUMER && !q->pause.reported)
@@ -54,8 +54,8 @@ while_unhealthy(struct worker *w, unsigned queue, enum admission_need by_peers)
 }
 
 /* A queue may be replaced meanwhile.  A probe could then create it, and a subscription would end the worker. */
-enum admission_need
-need_of_queue(struct worker *w, unsigned queue, int64_t now)
+static enum admission_need
+while_suspended(struct worker *w, unsigned queue, int64_t now)
 {
 	enum admission_peers peers = peers_seen(w, queue);
 	enum admission_need by_peers = peers == PEERS_SOME ? NEED_NONE :
@@ -65,7 +65,26 @@ need_of_queue(struct worker *w, unsigned queue, int64_t now)
 		return w->admission.paused && !rmq_table_has(declare_options.arguments, "x-expires") ? NEED_NONE :
 		    NEED_CONSUMER;
 	if (w->queues[queue].peers.missing || now < w->taken_back_at + DELETION_MS ||
-	    (peers == PEERS_PENDING && w->admission.state != ADMISSION_OPEN))
+	    (peers == PEERS_PENDING && !rmq_window(w->mq, queue).subscribed))
 		return NEED_PENDING;
 	return w->admission.paused ? while_paused(w, queue, by_peers) : while_unhealthy(w, queue, by_peers);
+}
+
+/* A count that crosses the worker's own cancel or subscription would be off by one. */
+enum admission_need
+need_update(struct worker *w, unsigned queue, const struct admission_facts *f)
+{
+	const struct admission *a = &w->admission;
+	struct worker_queue *q = &w->queues[queue];
+	enum admission_need need = NEED_NONE;
+	bool excluded = false;
+
+	if (admission_suspended(a) && !a->config.ordered && !f->stopping) {
+		need = f->ready ? while_suspended(w, queue, f->now) : NEED_PENDING;
+		excluded = need == NEED_PENDING ? q->excluded || a->state > ADMISSION_OPEN : need == NEED_NONE;
+	}
+	if (excluded != q->excluded)
+		peers_forget(w, queue);
+	q->excluded = excluded;
+	return need;
 }

@@ -6,6 +6,7 @@
 #include "worker/worker.h"
 
 enum probe_answer need_auto_delete(struct worker *w, unsigned queue, bool ask);
-enum admission_need need_of_queue(struct worker *w, unsigned queue, int64_t now);	/* for a suspended worker */
+/* At every turn; also sets the queue's `excluded'.  NEED_NONE unless the worker is suspended. */
+enum admission_need need_update(struct worker *w, unsigned queue, const struct admission_facts *f);
 
 #endif

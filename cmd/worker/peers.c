@@ -40,9 +40,8 @@ peers_count(struct worker *w, unsigned queue, int64_t now)
 void
 peers_answered(struct worker *w, const struct rmq_event *e, bool aside)
 {
-	uint32_t others = e->others - (aside && e->others > 0 && rmq_consuming(w->mq));
-
 	for (unsigned i = 0; i < w->nqueues; i++) {
+		uint32_t others = e->others - (aside && e->others > 0 && rmq_window(w->mq, i).subscribed);
 		struct peers *p = &w->queues[i].peers;
 
 		if (e->cookie != p->cookie || aside != p->aside)

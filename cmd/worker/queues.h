@@ -26,6 +26,7 @@ struct worker_queue {
 	bool		 passed_over;	/* it was reported to deliver nothing to this worker */
 	struct peers	 peers;
 	struct stall	 stall;
+	bool		 excluded;	/* a suspended worker is not to be subscribed to it */
 	struct {
 		bool	 cancelled, reported;
 	} pause;		/* the current one; see worker/need.h */

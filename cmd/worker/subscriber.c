@@ -68,16 +68,14 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 		struct worker_queue *q = &w->queues[i];
 		struct rmq_window window = rmq_window(w->mq, i);
 		enum rmq_queue_type type = q->temporary ? RMQ_QUEUE_CLASSIC : rmq_queue_type(w->mq, i);
+		enum admission_need need;
 
 		if (q->copies.probe.mq != NULL) {
 			peers_forget(w, i);	/* A cancel needs a fresh count of peers. */
 			f->in_progress++;	/* A handover needs the answer. */
 		}
-		if (admission_suspended(&w->admission) && !w->admission.config.ordered && !f->stopping) {
-			enum admission_need need = f->ready ? need_of_queue(w, i, f->now) : NEED_PENDING;
-
-			f->need = need > f->need ? need : f->need;
-		}
+		need = need_update(w, i, f);
+		f->need = need > f->need ? need : f->need;
 		f->changing |= window.pending;
 		f->saturated &= window.saturated;
 		f->replaceable &= window.replaceable;
@@ -137,7 +135,7 @@ apply_state(struct worker *w, bool first, const struct admission_facts *f, bool 
 		rmq_stop_consuming(w->mq);
 		return;
 	}
-	for (unsigned i = 0; i < w->nqueues; i++)
+	for (unsigned i = 0; i < w->nqueues; i++) {
 		if (first) {
 			struct rmq_table *arguments = rmq_table_copy(consumer_arguments);
 			const struct rmq_consumer consumer = describe_consumer(w, i, arguments);
@@ -152,21 +150,21 @@ apply_state(struct worker *w, bool first, const struct admission_facts *f, bool 
 			rmq_prefetch(w->mq, i, (uint16_t)a->prefetch,
 			    refill && (!f->breaker_open || peers_allow_fetch(w, i)) ? held : 0);
 		}
+		rmq_exclude(w->mq, i, w->queues[i].excluded);
+	}
 	if (!f->consuming) {
 		rmq_resume_consuming(w->mq);
 		w->counters.active_at = f->now;
 	}
 }
 
-/* The consumers are cancelled together, so a worker that one queue needs must not keep another's from its peers. */
 static void
 release_waiting(struct worker *w)
 {
 	struct task *t, *following;
 
 	SCHEDULE_FOREACH_SAFE(t, &w->schedule, following) {
-		bool yields = w->admission.state != ADMISSION_OPEN ||
-		    (w->nqueues > 1 && peers_seen(w, (unsigned)(t->queue - w->queues)) == PEERS_SOME);
+		bool yields = w->admission.state != ADMISSION_OPEN || t->queue->excluded;
 
 		if (t->state == TASK_WAITING)
 			w->counters.taken -= failure_event(&w->outcomes, t, yields ? EVENT_YIELDED : EVENT_SUSPENDED,

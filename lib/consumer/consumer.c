@@ -35,6 +35,7 @@ struct consumer {
 	const struct consumer_host *host;
 	enum state	 state;
 	enum consumer_goal goal;
+	bool		 excluded;
 	enum rmq_queue_type type;
 	bool		 browses, may_subscribe;
 	bool		 check_first;		/* the broker cancelled it, so the queue may be gone */
@@ -180,6 +181,7 @@ consumer_window(const struct consumer *c)
 	return (struct rmq_window){
 		.prefetch = c->state == IDLE ? c->prefetch.wanted : c->prefetch.current,
 		.saturated = c->state == ACTIVE && prefetch_credit(&c->prefetch, &c->account) <= 0,
+		.subscribed = consumer_status(c).subscribed,
 		.pending = c->pending > 0 || consumer_defers(c) || (c->state == ACTIVE && replace_at(c) == 0),
 		.replaceable = c->prefetch.replace == REPLACE_WORKS && !c->context->consumer_limit,
 		.unsettled = c->account.unsettled, .owed = c->account.owed,
@@ -191,9 +193,16 @@ void
 consumer_set_goal(struct consumer *c, enum consumer_goal goal)
 {
 	if (c->goal != CONSUMER_END)
-		c->goal = goal;
+		c->goal = goal == CONSUMER_RUN && c->excluded ? CONSUMER_PAUSE : goal;
 	if (c->state == STOPPED && c->goal == CONSUMER_RUN)
 		transition(c, RESET);
+}
+
+bool
+consumer_exclude(struct consumer *c, bool excluded)
+{
+	c->excluded = excluded;
+	return excluded ? c->goal == CONSUMER_RUN : c->goal == CONSUMER_PAUSE && c->state == STOPPED;
 }
 
 void

@@ -78,6 +78,8 @@ bool	consumer_defers(const struct consumer *c);	/* settlements must wait */
 
 /* The caller's wishes.  consumer_run() carries them out. */
 void	consumer_set_goal(struct consumer *c, enum consumer_goal goal);
+/* While it is excluded, CONSUMER_RUN means CONSUMER_PAUSE.  True: setting that goal now would change something. */
+bool	consumer_exclude(struct consumer *c, bool excluded);
 void	consumer_set_prefetch(struct consumer *c, uint16_t count, size_t set_aside);
 void	consumer_read_from(struct consumer *c, uint64_t offset);
 

@@ -94,6 +94,18 @@ rmq_cancel(struct rmq *mq, unsigned consumer)
 }
 
 void
+rmq_exclude(struct rmq *mq, unsigned consumer, bool excluded)
+{
+	struct consumer *c = consumers_at(mq->consumers, consumer);
+
+	if (c == NULL || !consumer_exclude(c, excluded) || consumers_stopping(mq->consumers))
+		return;
+	consumer_set_goal(c, CONSUMER_RUN);
+	parking_subscribe(mq);
+	consume_run(mq, TURN_STOPS);
+}
+
+void
 rmq_stop_consuming(struct rmq *mq)
 {
 	consumers_stop(mq->consumers);

@@ -391,9 +391,25 @@ pause_worker() { # OPTION...
 	queue declare --arg x-expires=600000 "$queue.other"
 	pause_worker -q "$queue.other" -P 2
 	await_log 'staying subscribed' w.err
+	await_consumers 60 0 "$queue"
 	put {1..6}
-	spawn peer worker -q "$queue" awk 1
-	await 60 has_lines 6 peer.out
+	[ "$(worker -q "$queue" -p 1 -c 6 -W 60 sh -c 'echo "$(cat)$AMQP_REDELIVERED"' | xargs)" = '10 20 30 40 50 60' ]
+	await_consumers 60 1 "$queue.other"
+	kill -USR1 "$w_pid"
+	put second
+	await_log second runs
+}
+
+# bats test_tags=slow
+@test "an unhealthy worker decides for each of its queues" {
+	queue declare "$queue.other"
+	leaves_to_peer quorum -q "$queue.other"
+	await_consumers 60 1 "$queue.other"
+	spawn peer worker -q "$queue.other" --notify-fd 9 true 9>ready
+	await 60 test -s ready
+	await_consumers 60 1 "$queue.other"
+	rm down
+	await_consumers 60 2 "$queue.other"
 }
 
 # bats test_tags=slow

@@ -20,7 +20,7 @@
  * slot and queue.
  *
  * Where a cancel might delete the queue, a yielding worker stays subscribed and requeues periodically.  A worker that
- * is suspended, by a pause or a failing health check, is subscribed as long as one of its queues needs it.
+ * is suspended, by a pause or a failing health check, stays subscribed to those queues that need it.
  * With --order-by, it stays subscribed and keeps its messages until the handover at the end.
  */
 #ifndef ADMISSION_H
