@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See need.h. */
 #include "message/declare.h"
+#include "message/headers.h"
 #include "tool/tool.h"
 #include "worker/need.h"
 
@@ -16,12 +17,23 @@ need_auto_delete(struct worker *w, unsigned queue, bool ask)
 	return ask ? probe_ask(p, PROBE_AUTO_DELETE) : p->answers[PROBE_AUTO_DELETE];
 }
 
-/* A quorum queue does not count the standby of a single active consumer, so only a cancel reveals one. */
+/* A quorum queue does not count a standby, which the active consumer would block.  A brief subscription renews it. */
+static bool
+renewal_is_due(struct worker *w, unsigned queue, int64_t now)
+{
+	struct worker_queue *q = &w->queues[queue];
+
+	if (rmq_window(w->mq, queue).subscribed)
+		q->pause.subscribed_at = now;
+	return now - q->pause.subscribed_at > headers_number(q->copies.probe.arguments, "x-expires", INT64_MAX) / 3;
+}
+
 static enum admission_need
-while_paused(struct worker *w, unsigned queue, enum admission_need by_peers)
+while_paused(struct worker *w, unsigned queue, enum admission_need by_peers, int64_t now)
 {
 	struct worker_queue *q = &w->queues[queue];
 	enum probe_answer expires = probe_ask(&q->copies.probe, PROBE_EXPIRES);
+	bool single = q->copies.probe.answers[PROBE_SINGLE_ACTIVE] == PROBE_YES;
 
 	if (expires == PROBE_PENDING)
 		return NEED_PENDING;
@@ -29,11 +41,10 @@ while_paused(struct worker *w, unsigned queue, enum admission_need by_peers)
 		return NEED_CONSUMER;
 	if (expires == PROBE_UNKNOWN && rmq_table_has(declare_options.arguments, "x-expires"))
 		expires = PROBE_YES;
-	q->pause.cancelled |= q->excluded;
-	if (expires == PROBE_NO || (q->copies.probe.answers[PROBE_SINGLE_ACTIVE] == PROBE_YES && !q->pause.cancelled))
+	if (expires == PROBE_NO || (single && !renewal_is_due(w, queue, now)))
 		return NEED_NONE;
 	if (by_peers == NEED_CONSUMER && !q->pause.reported)
-		tool_warn(expires == PROBE_YES ? "staying subscribed to queue '%s', which would otherwise expire" :
+		tool_warn(expires == PROBE_YES ? "keeping queue '%s' in use, as it would otherwise expire" :
 		    "warning: cannot tell whether queue '%s' expires without a consumer; if it does, give its "
 		    "x-expires to --arg", q->name);
 	q->pause.reported |= by_peers == NEED_CONSUMER;
@@ -67,7 +78,7 @@ while_suspended(struct worker *w, unsigned queue, int64_t now)
 	if (w->queues[queue].peers.missing || now < w->taken_back_at + DELETION_MS ||
 	    (peers == PEERS_PENDING && !rmq_window(w->mq, queue).subscribed))
 		return NEED_PENDING;
-	return w->admission.paused ? while_paused(w, queue, by_peers) : while_unhealthy(w, queue, by_peers);
+	return w->admission.paused ? while_paused(w, queue, by_peers, now) : while_unhealthy(w, queue, by_peers);
 }
 
 /* A count that crosses the worker's own cancel or subscription would be off by one. */

@@ -28,7 +28,8 @@ struct worker_queue {
 	struct stall	 stall;
 	bool		 excluded;	/* a suspended worker is not to be subscribed to it */
 	struct {
-		bool	 cancelled, reported;
+		int64_t	 subscribed_at;
+		bool	 reported;
 	} pause;		/* the current one; see worker/need.h */
 
 	/* See worker/backlog.h. */

@@ -158,15 +158,16 @@ apply_state(struct worker *w, bool first, const struct admission_facts *f, bool 
 	}
 }
 
+/* A pause that keeps a queue alive can cancel many times, so it must not use up a delivery limit either. */
 static void
-release_waiting(struct worker *w)
+release_waiting(struct worker *w, bool all)
 {
 	struct task *t, *following;
 
 	SCHEDULE_FOREACH_SAFE(t, &w->schedule, following) {
 		bool yields = w->admission.state != ADMISSION_OPEN || t->queue->excluded;
 
-		if (t->state == TASK_WAITING)
+		if (t->state == TASK_WAITING && (all || (yields && t->queue->pause.reported)))
 			w->counters.taken -= failure_event(&w->outcomes, t, yields ? EVENT_YIELDED : EVENT_SUSPENDED,
 			    NULL);
 	}
@@ -195,8 +196,8 @@ subscriber_run(struct worker *w, int64_t now)
 		report_status(w);
 		w->queues->peers.count_at = now;
 	}
-	if (d.release)
-		release_waiting(w);
+	if (d.release || a->paused)
+		release_waiting(w, d.release);
 	outcome_send_requeues(&w->outcomes, d.requeue);
 	unsettled_flush(w->unsettled, ack_group(a, &facts));
 	unsettled_run(w->unsettled, now);
@@ -222,7 +223,7 @@ subscriber_toggle_pause(struct worker *w)
 		return;
 	admission_toggle_pause(&w->admission);
 	for (size_t i = 0; i < w->nqueues; i++)
-		w->queues[i].pause.cancelled = w->queues[i].pause.reported = false;
+		w->queues[i].pause.reported = false;
 	tool_warn(w->admission.paused ? "paused" : "resumed");
 	if (w->admission.paused || w->admission.state != ADMISSION_CLOSED)
 		report_status(w);

@@ -344,7 +344,7 @@ outlasts_expiry() { # TYPE DECLARE-OPTION...
 	kill -USR1 "$w_pid"
 	await_log paused w.err
 	for body in a b c; do publish_pika '' "$queue" $body; done
-	queue declare --queue-type "$1" --arg x-expires=9000 "clock.$queue"
+	queue declare --queue-type "$1" --arg "x-expires=${pause_ms:-9000}" "clock.$queue"
 	await 60 eval 'sleep 2; ! "$broker" ctl list_queues -p "$VHOST" name | grep -qx "clock.$queue"'
 	[ ! -s runs ]
 	kill -USR1 "$w_pid"
@@ -372,17 +372,18 @@ pause_worker() { # OPTION...
 
 # bats test_tags=slow
 @test "a paused single active consumer of an expiring queue makes way for its standby" {
-	queue declare --queue-type quorum --single-active-consumer --arg x-expires=600000 "$queue"
+	queue declare --queue-type quorum --single-active-consumer --arg x-expires=24000 "$queue"
 	pause_worker
-	await_log "staying subscribed to queue '$queue', which would otherwise expire$" w.err
-	kill -USR1 "$w_pid"
-	put second
-	await_log second runs
-	spawn standby worker -q "$queue" --notify-fd 9 awk 1 9>ready
-	await 60 test -s ready
-	kill -USR1 "$w_pid"
+	await_log "keeping queue '$queue' in use, as it would otherwise expire$" w.err
+	spawn standby worker -q "$queue" awk 1
 	put a b c
 	await 60 has_lines 3 standby.out
+}
+
+# bats test_tags=slow
+@test "without a standby, it keeps the queue alive and uses up no delivery limit" {
+	pause_ms=25000 outlasts_expiry quorum --arg x-expires=12000 --arg x-single-active-consumer:bool=true \
+		--arg x-delivery-limit=2
 }
 
 # bats test_tags=slow
@@ -390,7 +391,7 @@ pause_worker() { # OPTION...
 	queue declare --queue-type quorum "$queue"
 	queue declare --arg x-expires=600000 "$queue.other"
 	pause_worker -q "$queue.other" -P 2
-	await_log 'staying subscribed' w.err
+	await_log 'would otherwise expire' w.err
 	await_consumers 60 0 "$queue"
 	put {1..6}
 	[ "$(worker -q "$queue" -p 1 -c 6 -W 60 sh -c 'echo "$(cat)$AMQP_REDELIVERED"' | xargs)" = '10 20 30 40 50 60' ]
@@ -416,7 +417,7 @@ pause_worker() { # OPTION...
 @test "an expiring queue can be replaced during a pause" {
 	queue declare --queue-type quorum --arg x-expires=600000 "$queue"
 	pause_worker
-	await_log 'staying subscribed' w.err
+	await_log 'would otherwise expire' w.err
 	await_consumers 60 1 "$queue"
 	queue delete "$queue"
 	sleeps "$w_pid"
