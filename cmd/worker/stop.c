@@ -94,7 +94,7 @@ stop_run(struct worker *w, int64_t now)
 	check_limits(w, now);
 	if (!shutdown_requested(&w->shutdown))
 		return;
-	held_stop(&w->outcomes, now >= pending_until(w));
+	held_stop(&w->outcomes, now >= pending_until(w), now);
 	QUEUES_FOREACH(q, w)	/* No event would wake the loop for the copies that have just begun. */
 		transfer_run(&w->outcomes, &q->copies, now);
 }

@@ -68,11 +68,26 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	worker --setup -q "$queue" "${long[@]}"
 	put bad
 	"$broker" ctl set_vm_memory_high_watermark 0
-	run timeout 100 worker -q "$queue" "${long[@]}" -W 10 false
+	run timeout 100 worker -q "$queue" "${long[@]}" -W 10 --grace 7 false
 	"$broker" ctl set_vm_memory_high_watermark 0.6
 	[ "$status" = 0 ]
 	[[ $output == *'no confirm came in time, so its job may run twice; it goes back to its queue'* ]]
 	await 60 holds 1 "$queue"
+}
+
+# bats test_tags=harm
+@test "within --grace, -W waits for that copy, and duplicates nothing" {
+	need_control ctl
+	worker --setup -q "$queue" --delays 1h
+	put bad
+	"$broker" ctl set_vm_memory_high_watermark 0
+	spawn w worker -q "$queue" --delays 1h -W 10 --grace 10m false
+	run queue wait --messages 1 -W 18 "$queue.retry.1h"
+	"$broker" ctl set_vm_memory_high_watermark 0.6
+	[ "$status" = 1 ]
+	expect_status 0 w
+	await_depth 60 1 "$queue.retry.1h"
+	[ "$(depth "$queue")" = 0 ]
 }
 
 @test "a batch that fails after the time limit is tried one by one in the next run" {

@@ -101,18 +101,21 @@ held_shed(struct outcomes *o)
 	}
 }
 
-/* A copy that the broker blocks must not keep the worker long beyond a time limit.  It may still arrive. */
+/* A published copy may still arrive, so it gets all of --grace.  The time limit still ends with status 0. */
 static void
-stop_copying(struct outcomes *o, struct task *t, bool give_up)
+stop_copying(struct outcomes *o, struct task *t, bool give_up, int64_t now)
 {
+	const struct shutdown *s = o->shutdown;
+	bool late = give_up && shutdown_has(s, SHUTDOWN_TIME_LIMIT) && s->stage == STAGE_DRAINING && now >= s->deadline;
+
 	if (t->outgoing == NULL && (give_up || t->until != 0))
 		failure_event(o, t, EVENT_REQUEUE, NULL);
-	else if (give_up && t->failure.delay != POLICY_DEAD && shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT))
+	else if (late && t->failure.delay != POLICY_DEAD)
 		failure_event(o, t, EVENT_COPY_FAILED, "no confirm came in time, so its job may run twice");
 }
 
 void
-held_stop(struct outcomes *o, bool give_up)
+held_stop(struct outcomes *o, bool give_up, int64_t now)
 {
 	struct task *t, *following;
 
@@ -130,7 +133,7 @@ held_stop(struct outcomes *o, bool give_up)
 		else if (t->state == TASK_PROBING)
 			failure_event(o, t, EVENT_REQUEUE, NULL);
 		else if (t->state == TASK_COPYING)
-			stop_copying(o, t, give_up);
+			stop_copying(o, t, give_up, now);
 }
 
 void
