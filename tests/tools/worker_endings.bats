@@ -90,13 +90,22 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	[ "$(depth "$queue")" = 0 ]
 }
 
-@test "a batch that fails after the time limit is tried one by one in the next run" {
-	worker --setup -q "$queue" --attempts 1
-	put a bad c
+fail_batch_after_time_limit() {
+	rm -f go w.out
 	spawn_terminal w "worker -q $queue --attempts 1 --batch 3,60 -W 8 sh -c 'until [ -e go ]; do sleep 0.1; done; false'"
 	await_log 'time limit reached' w.out
 	touch go
 	await_end "$w_pid"
+}
+
+@test "a batch that fails after the time limit keeps its place once, and is then tried one by one" {
+	worker --setup -q "$queue" --attempts 1
+	put a bad c
+	fail_batch_after_time_limit
+	await_depth 60 3 "$queue"
+	run -0 --separate-stderr receive -q "$queue" --peek -J
+	[[ ${#lines[@]} = 3 && $output != *x-origin-queue* ]]
+	fail_batch_after_time_limit
 	run -1 worker -q "$queue" --attempts 1 --batch 3 --until-done sh -c 'paste -s | tee -a log | grep -qv bad'
 	[ "$(<log)" = $'a\nbad\nc' ]
 }

@@ -130,7 +130,10 @@ evict(const struct disposition_facts *f)
 	return may_copy(f) && d.target != POLICY_NO_DELAY && !f->unhealthy ? d : NOTHING;
 }
 
-/* A batch that is hopeless would be retried too, one by one. */
+/*
+ * A batch that is hopeless would be retried too, one by one.  After a time limit, only copies can tell the next worker
+ * to do that.  They lose their place in the queue, so the batch is first requeued once.
+ */
 static struct disposition
 after_failure(const struct disposition_facts *f)
 {
@@ -140,8 +143,8 @@ after_failure(const struct disposition_facts *f)
 
 	if (retried && f->unhealthy && f->excuses < POLICY_EXCUSES)
 		return (struct disposition){ DO_RETRY, .uses = USES_EXCUSE };
-	if (batch && retried && f->stopping && f->at_limit && f->max_wait_ms > 0 && may_copy(f))
-		return COPY(POLICY_NO_DELAY);	/* which the next worker runs alone */
+	if (batch && retried && f->stopping && f->at_limit && f->max_wait_ms > 0 && f->redelivered && may_copy(f))
+		return COPY(POLICY_NO_DELAY);
 	if (batch)
 		return retried ? AFTER(0, DO_SPLIT) : NOTHING;
 	if (f->action == ACTION_REJECT || f->action == ACTION_NACK)

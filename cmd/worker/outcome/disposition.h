@@ -40,6 +40,7 @@ struct disposition_facts {
 	/* Of the message. */
 	bool		 keyed;		/* later ones wait for its --order-by key */
 	bool		 kept;		/* it can run again without a redelivery */
+	bool		 redelivered;
 	bool		 worn, counted;	/* see struct task */
 	int64_t		 held_ms;	/* since its delivery */
 	int64_t		 remaining_ms;	/* of its delay */

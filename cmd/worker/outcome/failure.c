@@ -49,7 +49,7 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	    .dead_route = t->copies->probe.answers[PROBE_DEAD_ROUTE], .limit_stated = wear_limit_stated(),
 	    .may_be_quorum = type == RMQ_QUEUE_QUORUM || type == RMQ_QUEUE_UNKNOWN ||
 		(type != RMQ_QUEUE_CLASSIC && wear_shows_quorum(&t->delivery)),
-	    .native_fails = t->copies->undelayed || over_limit,
+	    .native_fails = t->copies->undelayed || over_limit, .redelivered = t->delivery.redelivered,
 	    .at_limit = o->counters->max_taken >= 0 || counters_all_started(o->counters) ||
 		shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT), .max_wait_ms = max_wait_ms(o->shutdown),
 	    .stopping = shutdown_requested(o->shutdown), .breaker_open = o->breaker.open,

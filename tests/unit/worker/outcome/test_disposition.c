@@ -89,9 +89,10 @@ set_ending(struct disposition_facts *f, int i)
 static bool
 set_wear(struct disposition_facts *f, int i)
 {
-	f->may_be_quorum = i >= 1;
-	f->counted = i >= 2;
-	f->worn = i >= 3;
+	f->may_be_quorum = i >= 2;
+	f->counted = i >= 4;
+	f->worn = i >= 5;
+	f->redelivered = i % 2 == 1 || f->counted;
 	return f->kept || !f->counted;
 }
 
@@ -117,7 +118,7 @@ static const struct {
 	bool	(*set)(struct disposition_facts *f, int i);
 	int	 count;
 } dimensions[] = { { set_policy, 5 }, { set_attempt, 2 * ATTEMPTS + 1 }, { set_event, EVENT_NONE + 1 },
-    { set_action, ACTION_STOP + 1 }, { set_request, 3 }, { set_outage, 5 }, { set_ending, 5 }, { set_wear, 4 },
+    { set_action, ACTION_STOP + 1 }, { set_request, 3 }, { set_outage, 5 }, { set_ending, 5 }, { set_wear, 6 },
     { set_route, 8 }, { set_rest, 16 } };
 
 enum { DIMENSIONS = sizeof dimensions / sizeof *dimensions };
@@ -178,7 +179,7 @@ check_attempts(const struct disposition_facts *f, const struct disposition *d)
 	    wait_ms >= policy_delay(f->attempt));
 	IMPLIES(used && !dead && policy_native() && !f->native_fails, SETTLES(FATE_REQUEUE_DELAYED));
 	IMPLIES(f->event == EVENT_BATCH_FAILED && f->action <= ACTION_DEAD && !outage,
-	    d->action == (portable && f->stopping ? DO_COPY : DO_SPLIT));
+	    d->action == (portable && f->stopping && f->redelivered ? DO_COPY : DO_SPLIT));
 }
 
 static void
