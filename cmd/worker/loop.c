@@ -22,6 +22,7 @@
 #include "worker/run.h"
 #include "worker/stop.h"
 #include "worker/turns.h"
+#include "worker/turns.h"
 #include "worker/until.h"
 #include "worker/wait.h"
 
@@ -231,7 +232,8 @@ open_outcomes(struct worker *w)
 		o->health.state = HEALTH_STARTING;
 	else
 		o->breaker.enabled = w->counters.max_taken < 0 && w->finish.mode != FINISH_WHEN_DONE;
-	o->prefetches_ahead = admission_total_prefetch(&w->admission) > w->jobs;
+	if (policy_options.health_check == NULL && turns_options.rate == 0)
+		o->crash_suspects = w->admission.automatic ? w->jobs : SIZE_MAX;
 	o->unanswered.handlers = w->resident ? w->jobs : 0;
 	o->finished.places = in_flight > MIN_FINISHED ? in_flight : MIN_FINISHED;
 	o->replies = outbox_new(w->config, "replies");

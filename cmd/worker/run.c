@@ -216,6 +216,8 @@ run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct 
 		if (w->counters.max_taken >= 0 && d->redelivered && w->link.loss != NULL)
 			recount_redelivered(&w->outcomes.recount, t->message);
 	}
+	if (admission_total_prefetch(&w->admission) > w->jobs)
+		w->outcomes.crash_suspects = 0;
 	if (known(w, t, d) || failure_preempts(&w->outcomes, t, d->redelivered))
 		return false;
 	if (t->tried || headers_have(p->headers, "x-origin-expiration"))

@@ -247,8 +247,23 @@ kill_workers() { # N ATTEMPTS
 	[ "$(depth "$queue.dead")" = 0 ]
 }
 
-@test "with a larger prefetch, kills may be due to another job, so the job still runs" {
-	kill_workers 2 2
-	run -0 worker "${options[@]}" --prefetch 10 --until-done tee log
-	[ "$(<log)" = job ]
+@test "where messages wait in the worker, kills may be due to another job, so the job still runs" {
+	for option in --prefetch=10 --rate=10 --health-check=true; do
+		kill_workers 2 2
+		run -0 worker "${options[@]}" $option --max-jobs 1 tee log
+		[ "$output" = job ]
+	done
+}
+
+@test "the messages that killed workers had prefetched behind their job still run" {
+	kill_workers 0 2
+	put a b c
+	for _ in 1 2; do
+		spawn w worker "${options[@]}" --prefetch 4 sh -c 'touch began; exec sleep 600'
+		await 60 rm began
+		await_depth 60 0 "$queue"
+		end_spawned
+	done
+	run -1 worker "${options[@]}" --until-done tee -a log
+	[ "$(<log) $(get_pika "$queue.dead")" = 'abc job' ]
 }

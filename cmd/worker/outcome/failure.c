@@ -286,13 +286,19 @@ failure_handle(struct outcomes *o, struct task *t, enum exit_action action, cons
 	}
 }
 
-/* A native delay may come from a policy, which AMQP does not show: only an early redelivery reveals its absence. */
+/*
+ * A native delay may come from a policy, which AMQP does not show: only an early redelivery reveals its absence.
+ *
+ * The queue also counts a crash against messages that only waited in the worker, for a slot, --rate or a health check.
+ * So the count is not believed where messages wait.  An automatic prefetch may have been larger in the crashed worker,
+ * and then only the oldest message for each slot had started.
+ */
 bool
 failure_preempts(struct outcomes *o, struct task *t, bool redelivered)
 {
 	unsigned attempt = redelivered ? policy_undelayed(&o->policy, t->message, t->since) : 0;
 	bool overdue = policy_recall(&o->policy, t->message).overdue >= MAX_OVERDUE;
-	bool used_up = redelivered && policy_native() && !o->prefetches_ahead && t->attempt > policy_native_limit();
+	bool used_up = redelivered && policy_native() && o->crash_suspects > 0 && t->attempt > policy_native_limit();
 
 	if (attempt != 0) {
 		if (!t->copies->undelayed)
@@ -305,6 +311,7 @@ failure_preempts(struct outcomes *o, struct task *t, bool redelivered)
 	if (t->copies->state != COPIES_ON || !(overdue || used_up))
 		return false;
 	t->attempt -= !overdue;
+	o->crash_suspects -= !overdue;
 	t->failure.reason = overdue ? "timeout" : "attempts";
 	failure_handle(o, t, ACTION_DEAD, overdue ? "exceeded the broker's consumer timeout twice" :
 	    "not run, because the queue has counted all of its attempts");

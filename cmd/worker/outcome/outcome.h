@@ -47,7 +47,7 @@ struct outcomes {
 	struct unanswered unanswered;
 	struct joblog	 log;
 	struct outbox	*replies;
-	bool		 prefetches_ahead;	/* of its slots, so that a crash counts against other messages too */
+	size_t		 crash_suspects;	/* native messages that may still be dead-lettered without a run */
 	unsigned	 unsuccessful;	/* runs in a row */
 	char		 last_error[TAIL_LINE + 100];	/* of a job or the health check; not escaped */
 	int64_t		 last_error_at;	/* 0: there is none */
