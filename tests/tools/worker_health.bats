@@ -88,7 +88,7 @@ survives_outage() { # OPTION...
 	[ "$(ran)" = 'crash 1|crash 1|next 1' ]
 	run -0 grep 'health check' w.err
 	[ "${lines[0]}" = 'worker: health check failed with exit status 2: no response; starting no job until it passes' ]
-	[[ ${lines[1]} == *'exit status 1; that does not count, because the health check fails' ]]
+	[[ ${lines[1]} == *'exit status 1; that does not count, because the health check has failed' ]]
 	[ "${lines[*]:2}" = 'worker: health check passed: up; healthy again' ]
 }
 

@@ -15,7 +15,7 @@
 enum { MAX_SHOWN = 200 };	/* bytes of a handler's answer in a warning */
 enum { MAX_OVERDUE = 2, MAX_OVERTIME_MS = 30 * 1000 };
 
-static const char excused[] = "that does not count, because the health check fails";
+static const char excused[] = "that does not count, because the health check has failed";
 
 /* With --order-by, which holds every delay, none is short. */
 static int64_t
