@@ -22,7 +22,6 @@
 #include "worker/run.h"
 #include "worker/stop.h"
 #include "worker/turns.h"
-#include "worker/turns.h"
 #include "worker/until.h"
 #include "worker/wait.h"
 
