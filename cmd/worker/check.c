@@ -25,6 +25,7 @@ conclude(struct worker *w, int status, const char *how)
 		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, status);
 	} else if ((status == 0) == (h->state == HEALTH_FAILING)) {
 		tool_warn("%s; %s", text, status == 0 ? "healthy again" : "starting no job until it passes");
+		w->counters.active_at = rmq_now();
 	}
 	if (status != 0)
 		outcome_note_error(&w->outcomes, text, rmq_bytes(""));

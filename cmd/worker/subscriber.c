@@ -222,6 +222,7 @@ subscriber_toggle_pause(struct worker *w)
 	if (shutdown_requested(&w->shutdown))
 		return;
 	admission_toggle_pause(&w->admission);
+	w->counters.active_at = rmq_now();
 	for (size_t i = 0; i < w->nqueues; i++)
 		w->queues[i].pause.reported = false;
 	tool_warn(w->admission.paused ? "paused" : "resumed");

@@ -402,6 +402,18 @@ pause_worker() { # OPTION...
 }
 
 # bats test_tags=slow
+@test "a pause in which the worker stays subscribed is no idle time" {
+	queue declare "$queue"
+	queue declare --arg x-expires=600000 "$queue.other"
+	pause_worker -q "$queue.other" --idle-timeout 10
+	await_consumers 60 0 "$queue"
+	put second
+	run -1 queue wait --empty -W 11 "$queue"
+	kill -USR1 "$w_pid"
+	await_log second runs
+}
+
+# bats test_tags=slow
 @test "an unhealthy worker decides for each of its queues" {
 	queue declare "$queue.other"
 	leaves_to_peer quorum -q "$queue.other"
