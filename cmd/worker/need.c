@@ -25,7 +25,7 @@ renewal_is_due(struct worker *w, unsigned queue, int64_t now)
 
 	if (rmq_window(w->mq, queue).subscribed)
 		q->pause.subscribed_at = now;
-	return now - q->pause.subscribed_at > headers_number(q->copies.probe.arguments, "x-expires", INT64_MAX) / 3;
+	return now - q->pause.subscribed_at > headers_number(q->copies.probe.arguments, "x-expires", INT64_MAX) / 2;
 }
 
 static enum admission_need

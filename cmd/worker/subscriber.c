@@ -158,18 +158,25 @@ apply_state(struct worker *w, bool first, const struct admission_facts *f, bool 
 	}
 }
 
-/* A pause that keeps a queue alive can cancel many times, so it must not use up a delivery limit either. */
+/* A pause simply requeues, unless it keeps the queue alive: it can then cancel many times, like an outage. */
 static void
-release_waiting(struct worker *w, bool all)
+release_waiting(struct worker *w, bool due)
 {
+	const struct admission *a = &w->admission;
 	struct task *t, *following;
 
 	SCHEDULE_FOREACH_SAFE(t, &w->schedule, following) {
-		bool yields = w->admission.state != ADMISSION_OPEN || t->queue->excluded;
+		bool yields = a->state != ADMISSION_OPEN || t->queue->excluded, kept_alive = t->queue->pause.reported;
 
-		if (t->state == TASK_WAITING && (all || (yields && t->queue->pause.reported)))
+		if (t->state != TASK_WAITING)
+			continue;
+		if (a->paused && a->state == ADMISSION_OPEN && yields && !kept_alive) {
+			outcome_dispose(&w->outcomes, t, FATE_REQUEUE);
+			w->counters.taken--;
+		} else if (due || (yields && kept_alive)) {
 			w->counters.taken -= failure_event(&w->outcomes, t, yields ? EVENT_YIELDED : EVENT_SUSPENDED,
 			    NULL);
+		}
 	}
 }
 

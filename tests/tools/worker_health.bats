@@ -372,7 +372,7 @@ pause_worker() { # OPTION...
 
 # bats test_tags=slow
 @test "a paused single active consumer of an expiring queue makes way for its standby" {
-	queue declare --queue-type quorum --single-active-consumer --arg x-expires=24000 "$queue"
+	queue declare --queue-type quorum --single-active-consumer --arg x-expires=20000 "$queue"
 	pause_worker
 	await_log "keeping queue '$queue' in use, as it would otherwise expire$" w.err
 	spawn standby worker -q "$queue" awk 1
@@ -382,7 +382,7 @@ pause_worker() { # OPTION...
 
 # bats test_tags=slow
 @test "without a standby, it keeps the queue alive and uses up no delivery limit" {
-	pause_ms=25000 outlasts_expiry quorum --arg x-expires=12000 --arg x-single-active-consumer:bool=true \
+	pause_ms=30000 outlasts_expiry quorum --arg x-expires=12000 --arg x-single-active-consumer:bool=true \
 		--arg x-delivery-limit=2
 }
 
@@ -411,6 +411,20 @@ pause_worker() { # OPTION...
 	run -1 queue wait --empty -W 11 "$queue"
 	kill -USR1 "$w_pid"
 	await_log second runs
+}
+
+# bats test_tags=slow
+@test "such a pause requeues another queue's redelivered messages, and copies none" {
+	fill "$queue" 5 --queue-type quorum --delivery-limit 20
+	receive -q "$queue" --peek
+	queue declare --arg x-expires=600000 "$queue.other"
+	touch hang
+	spawn w worker -q "$queue" -q "$queue.other" --prefetch 6 ./check
+	await 60 test -s checks
+	await_depth 60 2 "$queue"
+	kill -USR1 "$w_pid"
+	await_depth 60 4 "$queue"
+	[ "$(receive -q "$queue" -c 4 -W 60 -F '%s%{x-origin-queue}\n' | sort | xargs)" = '2 3 4 5' ]
 }
 
 # bats test_tags=slow
