@@ -76,15 +76,17 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 }
 
 # bats test_tags=harm
-@test "within --grace, -W waits for that copy, and duplicates nothing" {
+@test "-W waits for the copy of a long delay and duplicates nothing; beyond --grace, it is 75" {
 	need_control ctl
-	worker --setup -q "$queue" --delays 1h
-	put bad
+	for name in "$queue" "$queue.late"; do
+		worker --setup -q "$name" --delays 1h
+		send -q "$name" bad
+	done
 	"$broker" ctl set_vm_memory_high_watermark 0
 	spawn w worker -q "$queue" --delays 1h -W 10 --grace 10m false
-	run queue wait --messages 1 -W 18 "$queue.retry.1h"
+	run worker -q "$queue.late" --delays 1h -W 10 --grace 8 false
 	"$broker" ctl set_vm_memory_high_watermark 0.6
-	[ "$status" = 1 ]
+	[ "$status" = 75 ]
 	expect_status 0 w
 	await_depth 60 1 "$queue.retry.1h"
 	[ "$(depth "$queue")" = 0 ]
