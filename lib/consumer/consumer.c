@@ -146,11 +146,17 @@ consumer_defers(const struct consumer *c)
 	    (c->state == ASKED && c->replaced_at != 0 && c->goal != CONSUMER_RUN);
 }
 
+static bool
+is_subscribed(const struct consumer *c)
+{
+	return c->state != IDLE && c->state != STOPPED;
+}
+
 struct consumer_status
 consumer_status(const struct consumer *c)
 {
 	const struct subscription *s = &c->subscription;
-	bool subscribed = c->state != IDLE && c->state != STOPPED, running = subscribed && c->goal == CONSUMER_RUN;
+	bool subscribed = is_subscribed(c), running = subscribed && c->goal == CONSUMER_RUN;
 	bool confirmed = running && (c->replaced_at != 0 || (c->state != PROBING && c->state != ASKED));
 
 	return (struct consumer_status){
@@ -181,7 +187,7 @@ consumer_window(const struct consumer *c)
 	return (struct rmq_window){
 		.prefetch = c->state == IDLE ? c->prefetch.wanted : c->prefetch.current,
 		.saturated = c->state == ACTIVE && prefetch_credit(&c->prefetch, &c->account) <= 0,
-		.subscribed = consumer_status(c).subscribed,
+		.subscribed = is_subscribed(c),
 		.pending = c->pending > 0 || consumer_defers(c) || (c->state == ACTIVE && replace_at(c) == 0),
 		.replaceable = c->prefetch.replace == REPLACE_WORKS && !c->context->consumer_limit,
 		.unsettled = c->account.unsettled, .owed = c->account.owed,
