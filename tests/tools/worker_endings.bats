@@ -252,8 +252,8 @@ kill_workers() { # N ATTEMPTS
 @test "where messages wait in the worker, kills may be due to another job, so the job still runs" {
 	for option in --prefetch=10 --rate=10 --health-check=true; do
 		kill_workers 2 2
-		run -0 worker "${options[@]}" $option --max-jobs 1 tee log
-		[ "$output" = job ]
+		run -0 worker "${options[@]}" $option --until-done tee "log$option"
+		[ "$(<"log$option")" = job ]
 	done
 }
 

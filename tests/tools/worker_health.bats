@@ -381,6 +381,21 @@ pause_worker() { # OPTION...
 }
 
 # bats test_tags=slow
+@test "it can resume, and also makes way for a standby that came before the pause" {
+	queue declare --queue-type quorum --single-active-consumer --arg x-expires=600000 "$queue"
+	pause_worker
+	await_consumers 60 0 "$queue"
+	kill -USR1 "$w_pid"
+	put second
+	await_log second runs
+	spawn standby worker -q "$queue" --notify-fd 9 awk 1 9>ready
+	await 60 test -s ready
+	kill -USR1 "$w_pid"
+	put a b c
+	await 60 has_lines 3 standby.out
+}
+
+# bats test_tags=slow
 @test "without a standby, it keeps the queue alive and uses up no delivery limit" {
 	pause_ms=30000 outlasts_expiry quorum --arg x-expires=12000 --arg x-single-active-consumer:bool=true \
 		--arg x-delivery-limit=2
