@@ -141,10 +141,12 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 	exec 7<&-
 }
 
+# RabbitMQ 4.0 reads each message of a large chunk from its file separately, so a busy broker delivers only a few
+# hundred a second. The time limit therefore applies to each step.
 @test "a stream gives each message once" {
 	queue declare --queue-type=stream "$q"
 	send -q "$q" -l <"$wanted"
 	spawn recv receive -q "$q" --offset=0 --no-sync
-	await 60 has_lines 20000 recv.out
+	for count in {2000..20000..2000}; do await 60 has_lines "$count" recv.out; done
 	cmp recv.out "$wanted"
 }
