@@ -92,6 +92,26 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	[ "$(depth "$queue")" = 0 ]
 }
 
+# bats test_tags=harm
+@test "-W in an alarm exits with 0 only if the stop caused the copy, whatever the attempt" {
+	local options=(--delays '1s,1h' -W 15 --grace 25)
+	need_control ctl
+	for name in late long counted; do worker --setup -q "$queue.$name" --delays 1s,1h; done
+	send -q "$queue.late" job
+	send -q "$queue.long" -H x-attempt:int=1 -H x-later:int=1 job
+	send -q "$queue.counted" job
+	"$broker" ctl set_vm_memory_high_watermark 0
+	spawn late worker -q "$queue.late" "${options[@]}" sh -c 'sleep 15; exit 75' # outlasts -W
+	spawn long worker -q "$queue.long" "${options[@]}" sh -c 'exit 75'
+	spawn counted worker -q "$queue.counted" "${options[@]}" -c 1 false
+	for pid in "${spawned[@]}"; do run await_end "$pid" 100; done
+	"$broker" ctl set_vm_memory_high_watermark 0.6
+	expect_status 0 late
+	expect_status 75 long
+	expect_status 75 counted
+	grep -q 'no confirm came in time, so its job may run twice' late.err
+}
+
 fail_batch_after_time_limit() {
 	rm -f go w.out
 	spawn_terminal w "worker -q $queue --attempts 1 --batch 3,60 -W 8 sh -c 'until [ -e go ]; do sleep 0.1; done; false'"

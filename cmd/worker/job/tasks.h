@@ -66,6 +66,7 @@ struct task_place {
 /* What is to be said of it on a copy. */
 struct failure {
 	int64_t	 delay;			/* where the copy goes: to this delay's queue, or POLICY_DEAD */
+	bool	 optional;		/* see struct disposition */
 	const char *reason;		/* for the dead */
 	int64_t	 first, last;		/* seconds since 1970 */
 	int64_t	 opened;		/* likewise, for an offer to a peer: when the breaker opened; 0: it is none */

@@ -91,6 +91,7 @@ move_out(const struct disposition_facts *f, int64_t remaining_ms)
 {
 	struct disposition d = COPY(policy_exit_delay());
 
+	d.optional = f->stopping || f->event == EVENT_SUSPENDED || f->event == EVENT_YIELDED;
 	d.delay_ms = d.target == POLICY_NO_DELAY && remaining_ms <= f->max_wait_ms ? remaining_ms : 0;
 	return d;
 }
@@ -144,7 +145,7 @@ after_failure(const struct disposition_facts *f)
 	if (retried && f->unhealthy && f->excuses < POLICY_EXCUSES)
 		return (struct disposition){ DO_RETRY, .uses = USES_EXCUSE };
 	if (batch && retried && f->stopping && f->at_limit && f->max_wait_ms > 0 && f->redelivered && may_copy(f))
-		return COPY(POLICY_NO_DELAY);
+		return (struct disposition){ DO_COPY, .target = POLICY_NO_DELAY, .optional = true };
 	if (batch)
 		return retried ? AFTER(0, DO_SPLIT) : NOTHING;
 	if (f->action == ACTION_REJECT || f->action == ACTION_NACK)

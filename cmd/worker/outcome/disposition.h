@@ -79,6 +79,7 @@ struct disposition {
 	int64_t		 delay_ms;
 	enum { USES_NOTHING, USES_ATTEMPT, USES_POSTPONEMENT, USES_BACKOFF, USES_EXCUSE } uses;
 	bool		 evades_limit;	/* although a policy may give the queue a dead-letter exchange */
+	bool		 optional;	/* of DO_COPY: only a stop or a suspension causes it, so a requeue will do */
 };
 
 struct disposition disposition_decide(const struct disposition_facts *facts);

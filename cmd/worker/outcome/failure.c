@@ -128,6 +128,7 @@ carry_out(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 	if (d.action == DO_SETTLE) {
 		outcome_dispose(o, t, d.fate);
 	} else if (d.action == DO_COPY && d.delay_ms == 0) {
+		t->failure.optional = d.optional;
 		start_copy(o, t, d.target);
 	} else if (d.action == DO_SPLIT || d.uses == USES_EXCUSE) {
 		outcome_log(o, t, d.action == DO_SPLIT ? "retry" : "requeued");

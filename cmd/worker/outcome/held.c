@@ -107,12 +107,10 @@ stop_copying(struct outcomes *o, struct task *t, bool give_up, int64_t now)
 {
 	const struct shutdown *s = o->shutdown;
 	bool late = give_up && shutdown_has(s, SHUTDOWN_TIME_LIMIT) && s->stage == STAGE_DRAINING && now >= s->deadline;
-	bool optional = t->failure.delay == POLICY_NO_DELAY ||
-	    (t->failure.delay != POLICY_DEAD && t->attempt > 1 && policy_held(policy_delay(t->attempt - 1)));
 
 	if (t->outgoing == NULL && (give_up || t->until != 0))
 		failure_event(o, t, EVENT_REQUEUE, NULL);
-	else if (late && optional)
+	else if (late && t->failure.optional)
 		failure_event(o, t, EVENT_COPY_FAILED, "no confirm came in time, so its job may run twice");
 }
 
