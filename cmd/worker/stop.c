@@ -17,6 +17,7 @@
 #include "worker/stop.h"
 
 enum { CONFIRM_MS = 10000 };	/* for the copy or reply of the last job of --max-jobs */
+enum { RETURN_MS = 5000 };	/* the least --idle-timeout while a due retry is being moved to its queue */
 enum { PENDING_MS = 5000, RECHECK_MS = 1000 };
 
 void
@@ -37,7 +38,8 @@ time_limit(const struct worker *w)
 	int64_t when = limit_options.timeout >= 0 ? w->began + limit_options.timeout : -1;
 
 	if (limit_options.idle_timeout >= 0 && subscriber_is_idle(w))
-		when = loop_earlier(when, w->counters.active_at + limit_options.idle_timeout);
+		when = loop_earlier(when,
+		    w->counters.active_at + MAX(limit_options.idle_timeout, queues_returning(w) ? RETURN_MS : 0));
 	if (limit_options.idle_timeout >= 0 && w->admission.unhealthy && schedule_at_work(&w->schedule) == 0)
 		when = loop_earlier(when, w->outcomes.health.changed_at + limit_options.idle_timeout);
 	return when;

@@ -40,6 +40,31 @@ strand() { # N
 	run -78 worker --setup -q "$q" --retry-type=quorum "${delays[@]}"
 }
 
+idle_worker_runs_job() {
+	worker -u "$through$vhost" -q "$q" "${delays[@]}" --idle-timeout 0.3 cat >got
+	[ "$(<got)" = 1 ]
+}
+
+@test "an --idle-timeout that is shorter than connecting does not strand a due retry" {
+	set_up_as_first_release
+	strand 1
+	spawn_proxy --delay 0.1
+	await 60 idle_worker_runs_job
+	[ "$(depth "$q.delay.300ms")" = 0 ]
+}
+
+# bats test_tags=harm
+@test "--idle-timeout expires although an alarm blocks a due retry" {
+	need_control ctl
+	set_up_as_first_release
+	strand 1
+	"$broker" ctl set_vm_memory_high_watermark 0
+	run timeout 60 worker -q "$q" "${delays[@]}" --idle-timeout 0.3 true
+	"$broker" ctl set_vm_memory_high_watermark 0.6
+	[ "$status" = 0 ]
+	await_depth 60 1 "$q.delay.300ms"
+}
+
 @test "a job passes through the delay queue to the dead-letter queue, and can be moved back" {
 	worker --setup -q "$q" --retry-type classic "${delays[@]}"
 	send -q "$q" job
