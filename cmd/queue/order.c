@@ -104,6 +104,21 @@ queue_delete(char **operands)
 	return order_close(&s, delete_queue(&s, operands[0]));
 }
 
+/* During an outage a count is repeated instead of the purge, which would be in doubt if the time limit cut it off. */
+static bool
+purge_when_available(struct order_session *s, const char *name, struct rmq_event *e)
+{
+	struct rmq_event count;
+
+	rmq_purge_queue(s->mq, name);
+	if (!order_answer(s, e))
+		return false;
+	if (e->code != RMQ_CODE_UNAVAILABLE || !order_count(s, name, rmq_count_queue, &count) ||
+	    count.count == RMQ_COUNT_UNKNOWN)
+		return true;
+	return order_count(s, name, rmq_purge_queue, e) && !s->late;
+}
+
 int
 queue_purge(char **operands)
 {
@@ -113,7 +128,7 @@ queue_purge(char **operands)
 	int status = EX_OK;
 
 	order_open(&s, "queue", LINK_ONE_SHOT);
-	if (!order_count(&s, name, rmq_purge_queue, &e) || s.late)
+	if (!purge_when_available(&s, name, &e))
 		return order_close(&s, no_answer(&s, "purge", name, "a stream cannot be purged"));
 	if (e.code == REPLY_NOT_FOUND && is_like_pattern(name))
 		e.text = rmq_bytes("there is no such queue; purge takes a name, not a pattern");

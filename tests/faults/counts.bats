@@ -53,6 +53,16 @@ without_leader() { # BREAK MEND
 	[ "$(cat patient.out)" = "$q 100 0" ]
 }
 
+stop_classic_queues() {
+	"$broker" ctl eval "V = <<\"$VHOST\">>, rabbit_amqqueue_sup_sup:stop_for_vhost(V),
+		{ok, Store} = application:get_env(rabbit, backing_queue_module), Store:stop(V)."
+}
+
+start_classic_queue() {
+	"$broker" ctl eval "V = <<\"$VHOST\">>, {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(V, queue, <<\"$q\">>)),
+		{Recovered, []} = rabbit_classic_queue:recover(V, [Q]), rabbit_amqqueue:start(Recovered)."
+}
+
 @test "a quorum queue whose leader is busy is not empty" {
 	without_leader 'sys:suspend(Id)' 'sys:resume(Id)'
 }
@@ -100,8 +110,7 @@ without_leader() { # BREAK MEND
 	send -q "$q.other" other
 	spawn consumer receive -q "$q" -c 1
 	await_consumers 10 1 "$q"
-	"$broker" ctl eval "V = <<\"$VHOST\">>, rabbit_amqqueue_sup_sup:stop_for_vhost(V),
-		{ok, Store} = application:get_env(rabbit, backing_queue_module), Store:stop(V)."
+	stop_classic_queues
 	await_log 'its node is down or in maintenance; connecting again' consumer.err
 	all_fail 69 'the queue is unavailable: its node is down or in maintenance' <<-EOF
 		send send -W 3 -q $q x
@@ -118,9 +127,25 @@ without_leader() { # BREAK MEND
 		purge queue purge -W 3 $q
 		delete queue delete -W 3 --if-empty $q
 	EOF
-	"$broker" ctl eval "V = <<\"$VHOST\">>, {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(V, queue, <<\"$q\">>)),
-		{Recovered, []} = rabbit_classic_queue:recover(V, [Q]), rabbit_amqqueue:start(Recovered)."
+	start_classic_queue
 	send -q "$q" back
 	expect_status 0 consumer
 	[ "$(cat consumer.out)" = back ]
+}
+
+# The proxy withholds the second refusal, so a request is outstanding at the time limit.
+@test "a purge waits for a stopped queue, and is not in doubt if the time ends first" {
+	need_steady_broker
+	fill "$q" 3
+	add_guest counter '' '' '.*'
+	stop_classic_queues
+	spawn owner queue purge -W 120 "$q"
+	spawn reader queue purge -W 120 -u "$guest_url" "$q"
+	spawn_proxy --silence 20.40@2
+	run -69 queue purge -W 5 -u "$through$vhost" "$q"
+	[[ $output == "queue purge: cannot purge queue '$q': the queue is unavailable: "* ]]
+	start_classic_queue
+	expect_status 0 owner
+	expect_status 0 reader
+	[ "$(sort owner.out reader.out)" = $'0\n3' ]
 }
