@@ -49,6 +49,12 @@ finishes_retries() { # TYPE
 	[ "$(depth "$queue.dead")" = 2 ]
 }
 
+# Do several progress lines show jobs done and left, and none of them more than there are?
+progress_stays_within() { # JOBS
+	tr '\r' '\n' <watched.out | sed -n 's/^[^0-9]*\([0-9]*\) done,.* \([0-9]*\) left.*/\1 \2/p' >figures
+	awk -v jobs="$1" '{ print } $1 + $2 > jobs { exit 1 } END { if (NR < 3) exit 1 }' figures
+}
+
 @test "it waits for quorum retry queues" { finishes_retries quorum; }
 
 # bats test_tags=slow
@@ -288,8 +294,18 @@ worker: stopped before all jobs were done" ]
 	{ echo never && seq 60; } | work-publish -q "$queue" -l
 	spawn_terminal watched "worker ${options[*]} --until-done >out sh -c '[ \"\$(cat)\" != never ] && sleep 0.05'"
 	await_log '60 done, 98 %, [0-9.]*/s, 0 failed, 1 left' watched.out
-	tr '\r' '\n' <watched.out | sed -n 's/^[^0-9]*\([0-9]*\) done,.* \([0-9]*\) left.*/\1 \2/p' >figures
-	awk '$1 + $2 > 61 { exit 1 } END { if (NR < 3) exit 1 }' figures
+	progress_stays_within 61
+}
+
+# A round trip outlasts the interval of the progress line, which is thus drawn before the retry queue is counted again.
+# bats test_tags=slow
+@test "the progress line does not count a finished retry as left" {
+	set_up quorum 4s
+	put flaky1
+	spawn_proxy --delay 0.6
+	spawn_terminal watched "worker -u $through$vhost ${options[*]} --connect-timeout 60 --until-done >out ./job"
+	await_log '1 done, .* 0 left' watched.out 120
+	progress_stays_within 1
 }
 
 # bats test_tags=slow

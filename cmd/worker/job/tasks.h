@@ -66,6 +66,7 @@ struct task_place {
 /* What is to be said of it on a copy. */
 struct failure {
 	int64_t	 delay;			/* where the copy goes: to this delay's queue, or POLICY_DEAD */
+	int64_t	 sent_at;		/* when the copy was submitted; its delay cannot begin earlier */
 	bool	 optional;		/* see struct disposition */
 	const char *reason;		/* for the dead */
 	int64_t	 first, last;		/* seconds since 1970 */

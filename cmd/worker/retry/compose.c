@@ -92,6 +92,7 @@ submit(struct outbox *to, struct task *t, struct rmq_properties *p, const char *
 	p->has |= RMQ_HAS_DELIVERY_MODE;
 	if (p->message_id.data == NULL)
 		p->message_id = properties_new_id();
+	t->failure.sent_at = rmq_now();
 	return outbox_submit(to, &message, &t->outgoing, t, e);
 }
 

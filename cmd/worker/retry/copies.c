@@ -111,6 +111,7 @@ static void
 take_count(struct copies *c, struct retry_count *count, const struct rmq_event *e)
 {
 	count->messages = e->messages;
+	count->answered_at = rmq_now();
 	count->refused = e->code != 0 && e->code != RMQ_CODE_UNAVAILABLE;
 	if (count == &c->dead)
 		return;
@@ -119,12 +120,12 @@ take_count(struct copies *c, struct retry_count *count, const struct rmq_event *
 }
 
 int64_t
-copies_waiting(const struct copies *c)
+copies_waiting(const struct copies *c, int64_t since)
 {
 	int64_t sum = delayed_held(&c->delayed);
 
 	for (size_t i = 0; i + 1 < c->found; i++)
-		sum += c->counts[i].messages;
+		sum += c->counts[i].answered_at > since ? c->counts[i].messages : 0;
 	return sum;
 }
 

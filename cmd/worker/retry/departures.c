@@ -11,7 +11,7 @@
 struct departure {
 	RB_ENTRY(departure) node;
 	uint64_t	 fingerprint;
-	int64_t		 due_at;	/* 0: it was requeued */
+	int64_t		 due_at;	/* at the earliest; 0: it was requeued */
 	bool		 is_key;	/* of a search */
 };
 
@@ -27,8 +27,9 @@ compare(const struct departure *a, const struct departure *b)
 /* NOLINTNEXTLINE(readability-function-size,clang-analyzer-core.NullDereference): the code is that of tree(3) */
 RB_GENERATE_INTERNAL(departure_set, departure, node, compare, __attribute__((unused)) static)
 
+/* A copy's delay begins between its publish and its confirm, so it is due between `earliest' and `due_at'. */
 static void
-remember(struct departures *d, const struct task *t, int64_t due_at)
+remember(struct departures *d, const struct task *t, int64_t earliest, int64_t due_at)
 {
 	struct departure *entry;
 
@@ -39,7 +40,7 @@ remember(struct departures *d, const struct task *t, int64_t due_at)
 		return;
 	if ((entry = malloc(sizeof *entry)) == NULL)
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
-	*entry = (struct departure){ .fingerprint = t->fingerprint, .due_at = due_at };
+	*entry = (struct departure){ .fingerprint = t->fingerprint, .due_at = earliest };
 	RB_INSERT(departure_set, &d->missing, entry);
 	++*(due_at != 0 ? &d->retries : &d->requeues);
 }
@@ -80,7 +81,7 @@ departures_add(struct departures *d, const struct task *t, enum task_fate fate)
 	if (fate == FATE_COPIED && t->failure.delay == POLICY_DEAD)
 		d->dead++;
 	else if (fate == FATE_COPIED)
-		remember(d, t, rmq_now() + t->failure.delay);
+		remember(d, t, t->failure.sent_at + t->failure.delay, rmq_now() + t->failure.delay);
 	else if (fate == FATE_REJECT || fate == FATE_NACK)
 		d->rejected += t->owned;
 	else if (fate == FATE_ACK)
@@ -90,7 +91,9 @@ departures_add(struct departures *d, const struct task *t, enum task_fate fate)
 void
 departures_requeued(struct departures *d, const struct task *t)
 {
-	remember(d, t, t->fate == FATE_REQUEUE_DELAYED ? rmq_now() + policy_native_delay(t->attempt - 1) : 0);
+	int64_t due_at = t->fate == FATE_REQUEUE_DELAYED ? rmq_now() + policy_native_delay(t->attempt - 1) : 0;
+
+	remember(d, t, due_at, due_at);
 }
 
 void
