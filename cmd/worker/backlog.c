@@ -94,8 +94,8 @@ backlog_check_alone(struct worker *w, unsigned queue)
 }
 
 /*
- * A count of a retry queue may include a job that has since become ready or been delivered.  While that is possible,
- * the retries that the worker has sent off stand in for the counts.
+ * While the worker is busy, the retries that it has sent off stand in for the counts of the retry queues.  Those counts
+ * may include any message that is ready now.
  */
 int64_t
 backlog_retries(const struct worker *w)
@@ -104,8 +104,7 @@ backlog_retries(const struct worker *w)
 	int64_t sum = 0;
 
 	QUEUES_FOREACH(q, w) {
-		bool idle = subscriber_is_idle(w) && q->ready == 0;
-		int64_t counted = idle ? copies_waiting(&q->copies, w->counters.active_at) : 0;
+		int64_t counted = subscriber_is_idle(w) ? copies_waiting(&q->copies) - q->ready : 0;
 		int64_t own = departures_delayed(&q->copies.departures, q->counted_at);
 
 		sum += counted > own ? counted : own;

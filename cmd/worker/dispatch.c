@@ -78,6 +78,7 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	t->since = t->held_since = now;
 	held_recall(&w->outcomes, t, d);
 	departures_delivered(&q->copies.departures, t, d);
+	copies_delivered(&q->copies, d);
 	q->ready -= q->ready > 0;
 	q->delivered++;
 	if (accepted && turns_taken())

@@ -91,7 +91,7 @@ gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 	    .settles = retries || c->found > 1 || d->redelivered || w->link.loss != NULL || may_be_fed(q, now),
 	    .requeued = d->requeued && rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC,
 	    .dead_lettered = copies_dead_lettered(c),
-	    .retries = copies_waiting(c, 0), .retries_unknown = c->count_unknown,
+	    .retries = copies_waiting(c), .retries_unknown = c->count_unknown,
 	    .hidden_until = retries && (c->assumed || policy_native()) ? d->due_at : 0, .may_owe = window.may_owe,
 	    .may_be_held = window.owed > 0 || e->others > 0, .missing_retries = d->retries,
 	    .missing_requeues = d->requeues, .may_delay = rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC &&

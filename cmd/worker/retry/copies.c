@@ -111,7 +111,6 @@ static void
 take_count(struct copies *c, struct retry_count *count, const struct rmq_event *e)
 {
 	count->messages = e->messages;
-	count->answered_at = rmq_now();
 	count->refused = e->code != 0 && e->code != RMQ_CODE_UNAVAILABLE;
 	if (count == &c->dead)
 		return;
@@ -120,13 +119,22 @@ take_count(struct copies *c, struct retry_count *count, const struct rmq_event *
 }
 
 int64_t
-copies_waiting(const struct copies *c, int64_t since)
+copies_waiting(const struct copies *c)
 {
 	int64_t sum = delayed_held(&c->delayed);
 
 	for (size_t i = 0; i + 1 < c->found; i++)
-		sum += c->counts[i].answered_at > since ? c->counts[i].messages : 0;
+		sum += c->counts[i].messages;
 	return sum;
+}
+
+/* Any of the retry queues may have counted it. */
+void
+copies_delivered(struct copies *c, const struct rmq_delivery *d)
+{
+	for (size_t i = 0; i + 1 < c->found; i++)
+		if (c->counts[i].messages > 0 && rmq_has_header(d->properties, "x-origin-queue"))
+			c->counts[i].messages--;
 }
 
 /* A copy in a retry queue is not explained, as the growth may come from other messages that have expired. */

@@ -29,7 +29,6 @@ enum copies_state {
 struct retry_count {
 	uint64_t	 cookie;
 	uint32_t	 messages;
-	int64_t		 answered_at;
 	bool		 refused;	/* A refusal closes the channel, so the count is not repeated. */
 };
 
@@ -69,7 +68,8 @@ void	copies_warn_off(struct copies *c);	/* once, if that is the state */
 /* Once, if the task's queue has a delivery limit that leads nowhere known.  `counts': this requeue uses it up. */
 void	copies_warn_route(const struct task *t, bool counts);
 void	copies_recount(struct copies *c, struct rmq *mq, bool verify);	/* while no delivery is unsettled */
-int64_t	copies_waiting(const struct copies *c, int64_t since);	/* in the retry queues, by later counts */
+int64_t	copies_waiting(const struct copies *c);	/* in the retry queues, by that count */
+void	copies_delivered(struct copies *c, const struct rmq_delivery *d);	/* a retry lowers it */
 int64_t	copies_dead_lettered(const struct copies *c);	/* missing jobs that the growth of QUEUE.dead explains */
 void	copies_warn_waiting(const struct copies *c);	/* of those, which --until-empty leaves */
 void	copies_warn_given_up(const struct copies *c);	/* says where the jobs are that nobody will retry */
