@@ -112,6 +112,24 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	grep -q 'no confirm came in time, so its job may run twice' late.err
 }
 
+# bats test_tags=harm
+@test "in an alarm, -c and --max-jobs exit with 75, unless a copy only carries the count of an earlier retry" {
+	local options=(--attempts 3 --hold 1m --grace 5) late=(-W 15 sh -c 'sleep 15; false') # outlasts -W
+	need_control ctl
+	for name in counted last moved; do worker --setup -q "$queue.$name" "${options[@]}" --delays 40s,1h; done
+	worker --setup -q "$queue.held" "${options[@]}" --delays 12s
+	for name in counted last moved held; do printf 'bad\ngood\n' | send -l -q "$queue.$name"; done
+	"$broker" ctl set_vm_memory_high_watermark 0
+	spawn counted worker -q "$queue.counted" "${options[@]}" --delays 40s,1h -c 1 "${late[@]}"
+	spawn last worker -q "$queue.last" "${options[@]}" --delays 40s,1h --max-jobs 1 "${late[@]}"
+	spawn moved worker -q "$queue.moved" "${options[@]}" --delays 40s,1h --max-jobs 2 grep -q good
+	spawn held worker -q "$queue.held" "${options[@]}" --delays 12s --max-jobs 2 grep -q good
+	for pid in "${spawned[@]}"; do run await_end "$pid" 100; done
+	"$broker" ctl set_vm_memory_high_watermark 0.6
+	for name in counted last moved; do expect_status 75 $name; done
+	expect_status 0 held
+}
+
 fail_batch_after_time_limit() {
 	rm -f go w.out
 	spawn_terminal w "worker -q $queue --attempts 1 --batch 3,60 -W 8 sh -c 'until [ -e go ]; do sleep 0.1; done; false'"

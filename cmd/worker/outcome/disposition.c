@@ -85,13 +85,17 @@ may_copy(const struct disposition_facts *f)
 	return f->has_attempts && !f->keyed && !policy_native();
 }
 
-/* For a retry that cannot run here.  Any retry queue outlasts a short delay; without one, the worker has to wait. */
+/*
+ * For a retry that cannot run here.  Any retry queue outlasts a short delay; without one, the worker has to wait.
+ * The copy is optional if it only saves the attempt count from a later stop, limit or suspension.
+ */
 static struct disposition
 move_out(const struct disposition_facts *f, int64_t remaining_ms)
 {
 	struct disposition d = COPY(policy_exit_delay());
 
-	d.optional = f->stopping || f->event == EVENT_SUSPENDED || f->event == EVENT_YIELDED;
+	d.optional = !f->last_allowed && (f->stopping || (f->at_limit && d.target == POLICY_NO_DELAY) ||
+	    f->event == EVENT_SUSPENDED || f->event == EVENT_YIELDED);
 	d.delay_ms = d.target == POLICY_NO_DELAY && remaining_ms <= f->max_wait_ms ? remaining_ms : 0;
 	return d;
 }

@@ -36,6 +36,7 @@ struct disposition_facts {
 	unsigned	 attempt, postponements;
 	int64_t		 requested_ms;	/* the delay that it asked for; 0: none */
 	bool		 excused;	/* the breaker blames an outage */
+	bool		 last_allowed;	/* by --count or --max-jobs, when it failed */
 
 	/* Of the message. */
 	bool		 keyed;		/* later ones wait for its --order-by key */
@@ -79,7 +80,7 @@ struct disposition {
 	int64_t		 delay_ms;
 	enum { USES_NOTHING, USES_ATTEMPT, USES_POSTPONEMENT, USES_BACKOFF, USES_EXCUSE } uses;
 	bool		 evades_limit;	/* although a policy may give the queue a dead-letter exchange */
-	bool		 optional;	/* of DO_COPY: only a stop or a suspension causes it, so a requeue will do */
+	bool		 optional;	/* of DO_COPY: a requeue will do if it is not confirmed in time */
 };
 
 struct disposition disposition_decide(const struct disposition_facts *facts);

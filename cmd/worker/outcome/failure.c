@@ -26,6 +26,12 @@ max_wait_ms(const struct shutdown *s)
 	return shutdown_has(s, SHUTDOWN_TIME_LIMIT) ? MAX_OVERTIME_MS : INT64_MAX;
 }
 
+static bool
+is_count_limited(const struct counters *c)
+{
+	return c->max_taken >= 0 || counters_all_started(c);
+}
+
 /* A job that ran through an outage can fail after its end, as at a timeout. */
 static bool
 met_outage(const struct outcomes *o, const struct task *t)
@@ -50,8 +56,8 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	    .may_be_quorum = type == RMQ_QUEUE_QUORUM || type == RMQ_QUEUE_UNKNOWN ||
 		(type != RMQ_QUEUE_CLASSIC && wear_shows_quorum(&t->delivery)),
 	    .native_fails = t->copies->undelayed || over_limit, .redelivered = t->delivery.redelivered,
-	    .at_limit = o->counters->max_taken >= 0 || counters_all_started(o->counters) ||
-		shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT), .max_wait_ms = max_wait_ms(o->shutdown),
+	    .at_limit = is_count_limited(o->counters) || shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT),
+	    .last_allowed = t->last_allowed, .max_wait_ms = max_wait_ms(o->shutdown),
 	    .stopping = shutdown_requested(o->shutdown), .breaker_open = o->breaker.open,
 	    .unhealthy = met_outage(o, t), .excuses = t->excuses,
 	    .cannot_publish = errors.cannot_publish, .cannot_replace = errors.cannot_replace });
@@ -232,6 +238,7 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 	}
 	if (t->key != NULL && t->counted && t->copies->state == COPIES_ON && !wear_limit_stated())
 		probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);	/* for the warning at the handover */
+	t->last_allowed = is_count_limited(o->counters);
 	d = failure_decide(o, t, EVENT_FAILED);
 	if (d.uses != USES_POSTPONEMENT && t->action != ACTION_STOP) {
 		o->counters->failed++;
