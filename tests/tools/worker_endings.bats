@@ -130,6 +130,20 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	expect_status 0 held
 }
 
+# bats test_tags=harm
+@test "a copy that an alarm blocks at the time limit is not followed by another one" {
+	need_control ctl
+	worker --setup -q "$queue" --delays 1s,1h
+	put bad
+	receive --peek -q "$queue"
+	"$broker" ctl set_vm_memory_high_watermark 0
+	run worker -q "$queue" --delays 1s,1h -W 15 --grace 10 sh -c 'sleep 15; false' # outlasts -W
+	"$broker" ctl set_vm_memory_high_watermark 0.6
+	[ "$status" = 0 ]
+	[[ $output == *'no confirm came in time'* && $output != *'requeued messages are held'* ]]
+	await_depth 10 1 "$queue"
+}
+
 fail_batch_after_time_limit() {
 	rm -f go w.out
 	spawn_terminal w "worker -q $queue --attempts 1 --batch 3,60 -W 8 sh -c 'until [ -e go ]; do sleep 0.1; done; false'"

@@ -45,6 +45,7 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	const struct unsettled_errors errors = unsettled_errors(o->unsettled);
 	enum rmq_queue_type type = rmq_queue_type(o->mq, t->delivery.consumer);
 	bool over_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
+	bool blocked = event == EVENT_COPY_FAILED && t->outgoing != NULL;	/* another copy would be too */
 
 	return disposition_decide(&(struct disposition_facts){ .event = event, .action = t->action,
 	    .attempt = t->attempt, .postponements = t->later, .requested_ms = t->requested_ms, .excused = t->excused,
@@ -60,7 +61,7 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	    .last_allowed = t->last_allowed, .max_wait_ms = max_wait_ms(o->shutdown),
 	    .stopping = shutdown_requested(o->shutdown), .breaker_open = o->breaker.open,
 	    .unhealthy = met_outage(o, t), .excuses = t->excuses,
-	    .cannot_publish = errors.cannot_publish, .cannot_replace = errors.cannot_replace });
+	    .cannot_publish = errors.cannot_publish, .cannot_replace = errors.cannot_replace || blocked });
 }
 
 static void
