@@ -64,6 +64,9 @@ shutdown_advance(struct shutdown *s, const struct shutdown_facts *f)
 
 	if (!shutdown_requested(s) || s->stage == STAGE_EXITED)
 		return STEP_NONE;
+	/* A signal can end the wait for which the deadline was postponed. */
+	if (s->stage == STAGE_DRAINING && s->deadline > f->now + s->grace_ms)
+		s->deadline = f->now + s->grace_ms;
 	if (s->signals == 0 && f->busy_until > s->deadline)
 		s->deadline = f->busy_until;
 	if (next == s->stage) {

@@ -102,10 +102,29 @@ stages_and_statuses(void **state)
 	}
 }
 
+/* The signal ends the wait for a retry's delay, for which the deadline had been postponed. */
+static void
+a_signal_takes_only_the_grace(void **state)
+{
+	struct shutdown s = { .grace_ms = 2000 };
+
+	(void)state;
+	shutdown_request(&s, SHUTDOWN_FINISHED, 0);
+	shutdown_advance(&s, &(struct shutdown_facts){ .now = 1000 });
+	shutdown_advance(&s, &(struct shutdown_facts){ .now = 4000, .busy_until = 60000 });
+	assert_int_equal(shutdown_advance(&s, &(struct shutdown_facts){ .now = 9000, .busy_until = 60000 }), STEP_NONE);
+	shutdown_request(&s, SHUTDOWN_SIGNAL, SIGTERM);
+	assert_int_equal(shutdown_advance(&s, &(struct shutdown_facts){ .now = 10000 }), STEP_NONE);
+	assert_int_equal(shutdown_advance(&s, &(struct shutdown_facts){ .now = 12000 }), STEP_TIMED_OUT);
+}
+
 int
 main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(stages_and_statuses) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(stages_and_statuses),
+		cmocka_unit_test(a_signal_takes_only_the_grace),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
