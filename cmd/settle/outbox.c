@@ -205,6 +205,12 @@ outbox_connected(const struct outbox *o)
 	return o != NULL && o->link.up && !o->closing;
 }
 
+bool
+outbox_blocked(const struct outbox *o)
+{
+	return o != NULL && o->link.blocked[0] != '\0';
+}
+
 void
 outbox_close(struct outbox *o)
 {

@@ -53,6 +53,7 @@ void		 outbox_reset(struct outbox *o);	/* drops the connection and aborts the me
 bool		 outbox_next(struct outbox *o, struct outbox_event *event);	/* call until false at every turn */
 struct rmq	*outbox_session(const struct outbox *o);	/* for loop_wait(); NULL while closed */
 bool		 outbox_connected(const struct outbox *o);	/* and everything is declared */
+bool		 outbox_blocked(const struct outbox *o);	/* by an alarm of the broker */
 void		 outbox_close(struct outbox *o);	/* gracefully if nothing is in flight, else as outbox_reset() */
 void		 outbox_free(struct outbox *o);
 

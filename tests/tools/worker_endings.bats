@@ -130,18 +130,22 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	expect_status 0 held
 }
 
+# The second job fails when the broker has already blocked the first one's copy.
 # bats test_tags=harm
 @test "a copy that an alarm blocks at the time limit is not followed by another one" {
 	need_control ctl
 	worker --setup -q "$queue" --delays 1s,1h
-	put bad
+	put first second
 	receive --peek -q "$queue"
 	"$broker" ctl set_vm_memory_high_watermark 0
-	run worker -q "$queue" --delays 1s,1h -W 15 --grace 10 sh -c 'sleep 15; false' # outlasts -W
+	spawn w worker -q "$queue" --delays 1s,1h -P 2 -W 15 --grace 20 sh -c 'sleep 15 # outlasts -W
+		grep -q first || until grep -q "failed messages are held" w.err; do sleep 0.1; done; false'
+	run await_end "$w_pid" 100
 	"$broker" ctl set_vm_memory_high_watermark 0.6
-	[ "$status" = 0 ]
-	[[ $output == *'no confirm came in time'* && $output != *'requeued messages are held'* ]]
-	await_depth 10 1 "$queue"
+	expect_status 0 w
+	grep -q 'no confirm came in time' w.err
+	run ! grep 'requeued messages are held' w.err
+	await_depth 10 2 "$queue"
 }
 
 fail_batch_after_time_limit() {

@@ -39,13 +39,14 @@ met_outage(const struct outcomes *o, const struct task *t)
 	return o->health.state == HEALTH_FAILING || (t->state == TASK_CHECKING && t->started < o->health.changed_at);
 }
 
+/* A stop cannot wait for the end of an alarm, in which a copy that replaces a message only duplicates it. */
 struct disposition
 failure_decide(const struct outcomes *o, const struct task *t, enum disposition_event event)
 {
 	const struct unsettled_errors errors = unsettled_errors(o->unsettled);
 	enum rmq_queue_type type = rmq_queue_type(o->mq, t->delivery.consumer);
 	bool over_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
-	bool blocked = event == EVENT_COPY_FAILED && t->outgoing != NULL;	/* another copy would be too */
+	bool blocked = shutdown_requested(o->shutdown) && outbox_blocked(t->copies->outbox);
 
 	return disposition_decide(&(struct disposition_facts){ .event = event, .action = t->action,
 	    .attempt = t->attempt, .postponements = t->later, .requested_ms = t->requested_ms, .excused = t->excused,
