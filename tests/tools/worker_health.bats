@@ -322,7 +322,7 @@ keeps_queue() { # OPTION...
 # bats test_tags=harm
 @test "a consumer timeout during an outage is not blamed on the job" {
 	need_control ctl
-	be_impatient 2000 200
+	be_impatient 7000 200 # well above the 2 s between checks, so that no timeout meets a running job
 	queue declare --queue-type quorum "$queue"
 	put crash
 	start w --attempts 1 --order-by routing-key
