@@ -19,6 +19,8 @@ setup() {
 }
 
 has_some() { [ "$(depth "$1")" -gt 0 ]; }
+# The first page of a scan is one message, and its ack is deferred, so one copy does not show that acks were sent.
+has_acked() { [ "$(depth "$t")" -ge 5 ]; }
 in_doubt() { sed -n 's/.* in-doubt=//p' mover.err; }
 
 @test "acks that a partition swallowed are in doubt, and 75 outranks the time limit" {
@@ -28,7 +30,7 @@ in_doubt() { sed -n 's/.* in-doubt=//p' mover.err; }
 	spawn_proxy
 	spawn mover move -u "$through$vhost" --target-url "$AMQP_URL" --heartbeat 1 -W 12 --rate 50 --filter 'body~*' \
 		--delivery-limit 20 "$q" "$t"
-	await 10 has_some "$t"
+	await 10 has_acked
 	kill -STOP "$proxy_pid"
 	expect_status 75 mover 60
 	grep -q 'the connection was lost, and [0-9]* messages may have been moved twice' mover.err
@@ -68,7 +70,7 @@ in_doubt() { sed -n 's/.* in-doubt=//p' mover.err; }
 	queue declare "$t"
 	seq 3000 | send -l -q "$q"
 	spawn mover move --rate 20 --filter 'body~*' --delivery-limit 20 "$q" "$t"
-	await 10 has_some "$t"
+	await 10 has_acked
 	"$broker" ctl eval "sys:suspend('${VHOST}_$q')."
 	await_log "cannot tell whether queue '$q' got the last [0-9]* acknowledgements: it does not answer\|moved twice" mover.err 90 || failed=1
 	"$broker" ctl eval "sys:resume('${VHOST}_$q')."
