@@ -172,6 +172,7 @@ run_launch(struct worker *w, struct task *t, const struct environ_source *messag
 		attempt_not_started(&w->outcomes, t, w->command != NULL ? w->command[0] : "", error);
 		return;
 	}
+	t->beyond_limit = counters_all_started(&w->counters);
 	w->counters.started++;
 	t->started = rmq_now();
 	t->after_check = health_job_started(&w->outcomes.health, w->jobs, t->since);

@@ -148,6 +148,29 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	await_depth 10 2 "$queue"
 }
 
+# bats test_tags=harm
+@test "in an alarm, the runs of a failed batch beyond --max-jobs leave the status 0" {
+	local -A options=([queued]='--delays 1h' [held]='--delays 1s,1h' [waited]='--delays 1s' [dead]='--attempts 1')
+	need_control ctl
+	for name in "${!options[@]}"; do
+		# shellcheck disable=SC2086 # several words
+		worker --setup -q "$queue.$name" ${options[$name]}
+		printf 'bad\ngood\ngood\n' | send -l -q "$queue.$name"
+	done
+	"$broker" ctl set_vm_memory_high_watermark 0
+	for name in "${!options[@]}"; do
+		# shellcheck disable=SC2086 # several words
+		spawn "$name" worker -q "$queue.$name" ${options[$name]} --grace 5 --batch 3,60 --max-jobs 1 sh -c '! grep -q bad'
+	done
+	for pid in "${spawned[@]}"; do run await_end "$pid" 100; done
+	"$broker" ctl set_vm_memory_high_watermark 0.6
+	for name in "${!options[@]}"; do expect_status 0 "$name"; done
+	for name in "${!options[@]}"; do
+		grep -q 'no confirm came in time, so its job may run twice' "$name.err"
+		[ "$(receive -q "$queue.$name" --until-empty | sort -u)" = bad ]
+	done
+}
+
 fail_batch_after_time_limit() {
 	rm -f go w.out
 	spawn_terminal w "worker -q $queue --attempts 1 --batch 3,60 -W 8 sh -c 'until [ -e go ]; do sleep 0.1; done; false'"

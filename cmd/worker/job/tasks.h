@@ -112,7 +112,7 @@ struct task {
 	bool			 tried;		/* an attempt has ended in this worker */
 	enum exit_action	 action;	/* of its last failure */
 	bool			 excused;	/* the breaker blames that on an outage */
-	bool			 last_allowed;	/* see struct disposition_facts */
+	bool			 last_allowed, beyond_limit;	/* see struct disposition_facts */
 	uint64_t		 failure_number;	/* see health_job_failed() */
 	bool			 after_check;	/* see health_job_started() */
 	unsigned		 excuses;	/* of jobs that began so, and ended in an outage */

@@ -117,6 +117,7 @@ count_failure(const struct disposition_facts *f)
 		d = move_out(f, postponed ? 0 : delay);
 	else if (f->at_limit || f->stopping)
 		d = requeue(f);
+	d.optional |= f->beyond_limit;	/* the run was not asked for, so it must not change the exit status */
 	d.uses = postponed ? USES_POSTPONEMENT : USES_ATTEMPT;
 	return d;
 }

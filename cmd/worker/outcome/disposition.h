@@ -37,6 +37,7 @@ struct disposition_facts {
 	int64_t		 requested_ms;	/* the delay that it asked for; 0: none */
 	bool		 excused;	/* the breaker blames an outage */
 	bool		 last_allowed;	/* by --count or --max-jobs, when it failed */
+	bool		 beyond_limit;	/* it started after --max-jobs, because its batch had failed */
 
 	/* Of the message. */
 	bool		 keyed;		/* later ones wait for its --order-by key */

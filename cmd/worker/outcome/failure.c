@@ -59,7 +59,7 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 		(type != RMQ_QUEUE_CLASSIC && wear_shows_quorum(&t->delivery)),
 	    .native_fails = t->copies->undelayed || over_limit, .redelivered = t->delivery.redelivered,
 	    .at_limit = is_count_limited(o->counters) || shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT),
-	    .last_allowed = t->last_allowed, .max_wait_ms = max_wait_ms(o->shutdown),
+	    .last_allowed = t->last_allowed, .beyond_limit = t->beyond_limit, .max_wait_ms = max_wait_ms(o->shutdown),
 	    .stopping = shutdown_requested(o->shutdown), .breaker_open = o->breaker.open,
 	    .unhealthy = met_outage(o, t), .excuses = t->excuses,
 	    .cannot_publish = errors.cannot_publish, .cannot_replace = errors.cannot_replace || blocked });
@@ -240,7 +240,7 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 	}
 	if (t->key != NULL && t->counted && t->copies->state == COPIES_ON && !wear_limit_stated())
 		probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);	/* for the warning at the handover */
-	t->last_allowed = is_count_limited(o->counters);
+	t->last_allowed = is_count_limited(o->counters) && !t->beyond_limit;
 	d = failure_decide(o, t, EVENT_FAILED);
 	if (d.uses != USES_POSTPONEMENT && t->action != ACTION_STOP) {
 		o->counters->failed++;

@@ -76,12 +76,16 @@ set_outage(struct disposition_facts *f, int i)
 	return (!f->excused || f->action == ACTION_RETRY) && !(f->unhealthy && is_breakers(f->event));
 }
 
-/* A service, a limit before and during the stop, a signal after a limit, a signal alone, and a limit's last job. */
+/*
+ * A service, a limit before and during the stop, a signal after a limit, and a signal alone.  Then the three limits
+ * again, for the last job that they allow and for a job beyond them.
+ */
 static bool
 set_ending(struct disposition_facts *f, int i)
 {
-	f->last_allowed = i >= 5;
-	i -= f->last_allowed ? 4 : 0;
+	f->last_allowed = i >= 5 && i < 8;
+	f->beyond_limit = i >= 8;
+	i = i < 5 ? i : 1 + (i - 5) % 3;
 	f->at_limit = i >= 1 && i <= 3;
 	f->stopping = i >= 2;
 	f->max_wait_ms = i >= 3 || f->keyed ? 0 : INT64_MAX;
@@ -120,7 +124,7 @@ static const struct {
 	bool	(*set)(struct disposition_facts *f, int i);
 	int	 count;
 } dimensions[] = { { set_policy, 5 }, { set_attempt, 2 * ATTEMPTS + 1 }, { set_event, EVENT_NONE + 1 },
-    { set_action, ACTION_STOP + 1 }, { set_request, 3 }, { set_outage, 5 }, { set_ending, 8 }, { set_wear, 6 },
+    { set_action, ACTION_STOP + 1 }, { set_request, 3 }, { set_outage, 5 }, { set_ending, 11 }, { set_wear, 6 },
     { set_route, 8 }, { set_rest, 16 } };
 
 enum { DIMENSIONS = sizeof dimensions / sizeof *dimensions };
@@ -153,7 +157,9 @@ check_nothing_is_lost(const struct disposition_facts *f, const struct dispositio
 	IMPLIES(SETTLES(FATE_REQUEUE) && f->counted && f->has_attempts && !safe_limit,
 	    f->stopping || f->at_limit || is_breakers(f->event));
 	IMPLIES(d->action == DO_COPY, f->has_attempts);
-	IMPLIES(d->optional, d->target != POLICY_DEAD && (!f->last_allowed || f->event == EVENT_BATCH_FAILED));
+	IMPLIES(d->optional && !f->beyond_limit,
+	    d->target != POLICY_DEAD && (!f->last_allowed || f->event == EVENT_BATCH_FAILED));
+	IMPLIES(f->beyond_limit && f->event == EVENT_FAILED && d->action == DO_COPY, d->optional);
 	IMPLIES(d->action == DO_RETRY || d->action == DO_DEFER, f->kept || d->uses == USES_EXCUSE);
 	IMPLIES(f->keyed && d->action == DO_COPY, d->target == POLICY_DEAD);
 	IMPLIES(f->keyed && !asked && (d->action == DO_SETTLE || d->action == DO_BACK_OFF), f->stopping);
