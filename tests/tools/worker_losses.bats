@@ -250,6 +250,16 @@ works_at_limit() { # LIMITS
 	await_depth 10 1 "$queue"
 }
 
+@test "a denied copy after a run beyond --max-jobs only warns" {
+	need_control ctl
+	worker --setup -q "$queue" --attempts 1
+	add_guest "$queue" '' '' '.*'
+	put bad good
+	run -0 worker -u "$guest_url" -q "$queue" --attempts 1 --batch 2,60 --max-jobs 1 sh -c '! grep -q bad'
+	[[ $output == *'needs write permission on amq.default to retry jobs'* ]]
+	[ "$(receive -q "$queue" -c 1 -W 60)" = bad ]
+}
+
 # Expiration
 
 @test "retries outlive their expiration with one warning, and get AMQP_EXPIRATION" {

@@ -81,7 +81,7 @@ on_session_failed(struct outcomes *o, struct copies *c, const struct rmq_error *
 		    rmq_user(o->mq));
 	tool_warn("cannot move failed messages: %s", why);
 	SCHEDULE_FOREACH_IN(t, o->schedule, TASK_COPYING)
-		needed |= t->copies == c && t->failure.delay != POLICY_NO_DELAY;
+		needed |= t->copies == c && t->failure.delay != POLICY_NO_DELAY && !t->beyond_limit;
 	if (!c->denied || (needed && !c->assumed && !c->declared && !shutdown_requested(o->shutdown)))
 		shutdown_request(o->shutdown, SHUTDOWN_ERROR, status_of(error->status));
 	copies_retract(c, why);
