@@ -171,6 +171,27 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	done
 }
 
+# bats test_tags=harm
+@test "in an alarm, a signal or --grace 0 leaves that status 0 too" {
+	local options=(--delays 1h --batch '3,60' --max-jobs 1)
+	need_control ctl
+	for name in signalled hasty; do
+		worker --setup -q "$queue.$name" --delays 1h
+		printf 'bad\ngood\ngood\n' | send -l -q "$queue.$name"
+	done
+	"$broker" ctl set_vm_memory_high_watermark 0
+	spawn hasty worker -q "$queue.hasty" "${options[@]}" --grace 0 sh -c '! grep -q bad'
+	spawn signalled worker -q "$queue.signalled" "${options[@]}" --grace 10 sh -c '! grep -q bad'
+	run await_log 'failed messages are held' signalled.err
+	kill "$signalled_pid"
+	for pid in "${spawned[@]}"; do run await_end "$pid" 100; done
+	"$broker" ctl set_vm_memory_high_watermark 0.6
+	for name in signalled hasty; do
+		expect_status 0 $name
+		grep -q 'no confirm came in time, so its job may run twice' $name.err
+	done
+}
+
 fail_batch_after_time_limit() {
 	rm -f go w.out
 	spawn_terminal w "worker -q $queue --attempts 1 --batch 3,60 -W 8 sh -c 'until [ -e go ]; do sleep 0.1; done; false'"

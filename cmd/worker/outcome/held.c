@@ -106,8 +106,8 @@ static void
 stop_copying(struct outcomes *o, struct task *t, bool give_up, int64_t now)
 {
 	const struct shutdown *s = o->shutdown;
-	bool at_limit = shutdown_has(s, SHUTDOWN_TIME_LIMIT) || shutdown_has(s, SHUTDOWN_FINISHED);
-	bool late = give_up && at_limit && s->stage == STAGE_DRAINING && now >= s->deadline;
+	bool late = give_up &&
+	    (s->stage == STAGE_RUNNING ? s->grace_ms == 0 : s->stage == STAGE_DRAINING && now >= s->deadline);
 
 	if (t->outgoing == NULL && (give_up || t->until != 0))
 		failure_event(o, t, EVENT_REQUEUE, NULL);
