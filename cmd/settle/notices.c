@@ -8,6 +8,7 @@
 #include "message/retry_name.h"
 #include "settle/notices.h"
 #include "settle/wear.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 /* A worker writes this header when it moves a message to QUEUE.dead, which `worker --setup' gives a high limit. */
@@ -94,4 +95,12 @@ notices_not_copied(const struct notices *n, const struct rmq_delivery *d, const 
 	rmq_decode_properties(n->mq, d, &p, &error);
 	tool_warn("cannot copy %s to the end of queue '%s': %s; requeuing it, although the delivery limit may drop it",
 	    label_message(p.message_id, d->routing_key), queue, why);
+}
+
+void
+notices_unconfirmed(size_t copies)
+{
+	if (copies > 0)
+		tool_warn("warning: the broker did not confirm the copy of %zu requeued message%s, which may arrive "
+		    "twice", copies, plural(copies));
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* notices - the warnings of unsettled.c about delivery limits; all but the last are printed once */
+/* notices - the warnings of unsettled.c about delivery limits; all but the last two are printed once */
 #ifndef NOTICES_H
 #define NOTICES_H
 
@@ -20,5 +20,6 @@ void	notices_requeued(struct notices *n);
 void	notices_copying(struct notices *n, const char *queue);
 void	notices_nacked(struct notices *n, const char *queue);
 void	notices_not_copied(const struct notices *n, const struct rmq_delivery *d, const char *queue, const char *why);
+void	notices_unconfirmed(size_t copies);	/* that were published, and whose originals are requeued */
 
 #endif

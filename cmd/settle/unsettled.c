@@ -348,6 +348,19 @@ give_up_all(struct unsettled *u, const char *why)
 			give_up(u, item, why);
 }
 
+/* A copy that is needed gets a warning of its own, and status 75. */
+static void
+time_out(struct unsettled *u)
+{
+	const struct item *item;
+	size_t unconfirmed = 0;
+
+	TAILQ_FOREACH(item, &u->items[COPY_IN_FLIGHT], next)
+		unconfirmed += !item->needs_copy;
+	notices_unconfirmed(unconfirmed);
+	give_up_all(u, "the broker did not confirm the copy within 5 s");
+}
+
 static void
 requeue_failed(struct unsettled *u)
 {
@@ -411,7 +424,7 @@ unsettled_run(struct unsettled *u, int64_t now)
 	while (outbox_next(u->outbox, &e))
 		take_outcome(u, &e, now);
 	if (u->shutdown && now >= u->give_up_at)
-		give_up_all(u, "the broker did not confirm the copy within 5 s");
+		time_out(u);
 	if (now >= u->retry_at) {
 		u->retry_at = -1;
 		submit_copies(u);

@@ -192,6 +192,21 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	done
 }
 
+# bats test_tags=harm
+@test "a stop warns of the duplicate that a blocked replacement can leave" {
+	need_control ctl
+	limits_classic || skip "this broker does not count basic.nack"
+	queue declare --queue-type quorum "$queue"
+	worker --setup -q "$queue" --delays 1h
+	put later
+	receive --peek -q "$queue"
+	"$broker" ctl set_vm_memory_high_watermark 0
+	run timeout 100 worker -q "$queue" --delays 1h --exit-map 3=nack-requeue --max-jobs 1 sh -c 'exit 3'
+	"$broker" ctl set_vm_memory_high_watermark 0.6
+	[ "$status" = 0 ]
+	[[ $output == *'warning: the broker did not confirm the copy of 1 requeued message, which may arrive twice'* ]]
+}
+
 fail_batch_after_time_limit() {
 	rm -f go w.out
 	spawn_terminal w "worker -q $queue --attempts 1 --batch 3,60 -W 8 sh -c 'until [ -e go ]; do sleep 0.1; done; false'"
