@@ -179,6 +179,7 @@ for line in sys.stdin:
 
 # bats test_tags=slow
 @test "when the time is over nobody gets the request, in a classic and in a quorum queue" {
+	need_steady_broker
 	for type in classic quorum; do
 		peer drop "$q"
 		declare_queue "$q" "{\"x-queue-type\": \"$type\"}"
