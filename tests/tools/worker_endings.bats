@@ -150,22 +150,22 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 
 # bats test_tags=harm
 @test "in an alarm, the runs of a failed batch beyond --max-jobs leave the status 0" {
-	local -A options=([queued]='--delays 1h' [held]='--delays 1s,1h' [waited]='--delays 1s' [dead]='--attempts 1')
+	local -A policies=([queued]='--delays 1h' [held]='--delays 1s,1h' [waited]='--delays 1s' [dead]='--attempts 1')
 	need_control ctl
-	for name in "${!options[@]}"; do
+	for name in "${!policies[@]}"; do
 		# shellcheck disable=SC2086 # several words
-		worker --setup -q "$queue.$name" ${options[$name]}
+		worker --setup -q "$queue.$name" ${policies[$name]}
 		printf 'bad\ngood\ngood\n' | send -l -q "$queue.$name"
 	done
 	"$broker" ctl set_vm_memory_high_watermark 0
-	for name in "${!options[@]}"; do
+	for name in "${!policies[@]}"; do
 		# shellcheck disable=SC2086 # several words
-		spawn "$name" worker -q "$queue.$name" ${options[$name]} --grace 5 --batch 3,60 --max-jobs 1 sh -c '! grep -q bad'
+		spawn "$name" worker -q "$queue.$name" ${policies[$name]} --grace 5 --batch 3,60 --max-jobs 1 sh -c '! grep -q bad'
 	done
 	for pid in "${spawned[@]}"; do run await_end "$pid" 100; done
 	"$broker" ctl set_vm_memory_high_watermark 0.6
-	for name in "${!options[@]}"; do expect_status 0 "$name"; done
-	for name in "${!options[@]}"; do
+	for name in "${!policies[@]}"; do expect_status 0 "$name"; done
+	for name in "${!policies[@]}"; do
 		grep -q 'no confirm came in time, so its job may run twice' "$name.err"
 		[ "$(receive -q "$queue.$name" --until-empty | sort -u)" = bad ]
 	done
