@@ -195,6 +195,8 @@ declare_limited() { # LIMIT
 }
 
 # The worker `busy' has a long job, and behind it 12 late ones that have used up the limit of 1.
+# A change of the prefetch just as they return would make the broker drop them: see lib/consumer/consumer.h.
+# The quick jobs are too few for a third change, which takes 148, and the first two happen during their backlog.
 hold_redelivered() {
 	local login=${guest_url:-$AMQP_URL}
 	put long late{1..12}
@@ -202,8 +204,8 @@ hold_redelivered() {
 	await_depth 60 0 "$queue"
 	spawn_proxy --delay 0.05 # With this round trip, the jobs are quick even on a busy machine.
 	spawn busy worker -u "${login%@*}@${through#*@}$vhost" -q "$queue" --resident ./job
-	put quick{1..200}
-	await 60 have_started 200 quick
+	put quick{1..140}
+	await 60 have_started 140 quick
 	kill -KILL "$holder_pid"
 	await 60 have_started 1 long
 	await_depth 60 0 "$queue"
