@@ -20,7 +20,8 @@
  * rabbit_fifo_client.erl).  That changes the order, and before 4.3 counts against the delivery limit, although the
  * client never sees the message.  So all settlements are deferred, and the cancel waits until nothing is in flight:
  * the prefetch is used up, or the queue reports no messages.  Without either proof it waits for a time,
- * from the broker's answer to the count, or to a basic.qos if the queue may not be counted.
+ * from the broker's answer to the count, or to a basic.qos if the queue may not be counted.  A message that enters the
+ * queue after the count can still cross the cancel, because AMQP has no other way to withdraw a subscription's credit.
  *
  * Browsing.  A subscription triggers auto-delete when it ends, and gets nothing behind a single active consumer.
  * basic.get has neither problem, but suits classic queues only: a quorum queue syncs its log for each one and requeues
