@@ -12,8 +12,9 @@ setup() {
 	export AMQP_MANAGEMENT_URL LC_ALL=C.UTF-8 no_proxy='*' XDG_CONFIG_HOME=$PWD
 }
 
-finds() { [ "$(queue info -J "$1" | grep -o '"code":"[a-z_]*' | cut -c 9- | xargs)" = "$2" ]; } # QUEUE CODES
-shows() { queue info "${@:2}" | grep -E "$1"; }                                                # PATTERN ARG...
+codes() { grep -o '"code":"[a-z_]*' | cut -c 9- | xargs; }  # of the findings in a JSON report
+finds() { [ "$(queue info -J "$1" | codes)" = "$2" ]; }     # QUEUE CODES
+shows() { queue info "${@:2}" | grep -E "$1"; }             # PATTERN ARG...
 
 says() { # QUEUE TEXT...
 	local text

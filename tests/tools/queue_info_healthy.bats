@@ -7,6 +7,13 @@ load queue_info
 
 framework() { /usr/bin/python3 "$tests/helpers/frameworks.py" "$@"; }
 
+# A quorum queue's first sample can count a message that has left, but lack the consumers. Their number is then unknown
+# for a few seconds, so the first report that has it is the one to check.
+only_lacks_consumer() { # QUEUE
+	await 60 shows '^\{[^{]*"consumers":0,' -J "$1" >report
+	[ "$(codes <report)" = no_consumer ] || { cat report; false; }
+}
+
 @test "a TTL retry loop claims no loss, and says when and where its messages go" {
 	framework retry-loop loop classic
 	finds loop no_consumer
@@ -20,7 +27,7 @@ framework() { /usr/bin/python3 "$tests/helpers/frameworks.py" "$@"; }
 @test "the queues of --setup and --delay claim no loss" {
 	worker -q jobs --attempts 2 --delays 77s --setup
 	send -q jobs --delay 3s later
-	for name in $(queue list '*delay*' | cut -f 1) jobs jobs.dead jobs.retry.77s; do finds "$name" no_consumer; done
+	for name in $(queue list '*delay*' | cut -f 1) jobs jobs.dead jobs.retry.77s; do only_lacks_consumer "$name"; done
 	says jobs.retry.77s "After 77 s, its messages are dead-lettered to queue 'jobs'."
 }
 
@@ -32,7 +39,7 @@ framework() { /usr/bin/python3 "$tests/helpers/frameworks.py" "$@"; }
 	send -e nsb.v2.delay-level-27 -r "$(printf '0.%.0s' {1..26})1.1.sales" due
 	send -e celery_delayed_27 -r "$(printf '0.%.0s' {1..26})1.1.tasks" due
 	for name in sales tasks; do [ "$(receive -q "$name" -c 1 -W 60)" = due ]; done
-	while read -r name; do finds "$name" no_consumer; done <levels
+	while read -r name; do only_lacks_consumer "$name"; done <levels
 	says celery_delayed_3 "': depends (their key or headers decide" 'It was not possible to check dead-letter routes.'
 }
 
