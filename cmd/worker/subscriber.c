@@ -113,6 +113,7 @@ gather_facts(struct worker *w, int64_t now)
 	struct admission_facts f = { .now = now, .round_trip_ms = rmq_answer_time(w->mq),
 	    .ready = w->link.up && queues_decided(w) && w->outcomes.health.state != HEALTH_STARTING,
 	    .stopping = shutdown_requested(&w->shutdown),
+	    .outage_suspected = breaker_suspects_outage(&w->outcomes.breaker),
 	    .breaker_open = w->outcomes.breaker.open, .handover_cancels = handover->needs_cancel,
 	    .busy_slots = runner_active(w->runner) + schedule_count(s, TASK_WRITING),
 	    .waiting = schedule_count(s, TASK_WAITING),

@@ -170,6 +170,17 @@ leaves_jobs_to_peer() {
 }
 
 # bats test_tags=slow
+@test "its quick failures on a slow link do not raise its prefetch" {
+	for name in "$queue".{a,b}; do seq -f "$name bad%g" 50 | work-publish -q "$name" -l; done
+	spawn_proxy --delay 0.2
+	spawn broken worker -u "$through$vhost" -q "$queue.a" -q "$queue.b" --attempts 1 ./job
+	await 60 has_held 3 broken.err
+	untried=$((100 - $(depth "$queue.a") - $(depth "$queue.b") - $(sort -u tried | wc -l)))
+	echo "untried: $untried"
+	[ "$untried" -le 4 ]
+}
+
+# bats test_tags=slow
 @test "it hands over one job at a time, so that a good message does not wait behind them all" {
 	worker --setup -q "$queue"
 	breaks_alone -p 1 sleep 600

@@ -183,7 +183,7 @@ adjust_prefetch(struct admission *a, const struct admission_facts *f)
 
 	if (needed)
 		a->needed_at = f->now;
-	if (wanted > a->prefetch ? !f->breaker_open : may_shrink)
+	if (wanted > a->prefetch ? !f->outage_suspected : may_shrink)
 		a->prefetch = wanted;
 }
 

@@ -62,6 +62,7 @@ struct admission_facts {
 	int64_t		 now, round_trip_ms;
 	bool		 ready;		/* connected; the lookup of retry queues and the first check are done */
 	bool		 stopping, breaker_open, handover_cancels;
+	bool		 outage_suspected;	/* no larger prefetch: each message could wait for a cooldown */
 	bool		 needs_untried;	/* the open breaker has no untried message to run */
 	size_t		 busy_slots, waiting;
 	size_t		 in_progress;	/* tasks that neither wait for a slot nor are to be requeued */

@@ -81,6 +81,12 @@ breaker_succeeded(struct breaker *b, int64_t now)
 	return true;
 }
 
+bool
+breaker_suspects_outage(const struct breaker *b)
+{
+	return b->open || b->count > 1;
+}
+
 /* A job from before it opened does not count, as that may take hours. */
 bool
 breaker_admits(const struct breaker *b, const struct schedule *s, int64_t now)

@@ -14,7 +14,8 @@
  * The worker may be the only one that is broken, so it offers each failed message to an idle peer.  If the peer is
  * slow, the offered messages look like a backlog.  One that comes back therefore counts as untried: the worker fetches
  * no other until it has run it, and then offers it again.  Their breakers may be open too, so BREAKER_HOLD_MS after
- * its first offer a message is held like any other.
+ * its first offer a message is held like any other.  Untried messages are not offered: in a partial outage, the peer
+ * would use up their attempts eight times as fast.
  *
  * In an outage, a peer with a closed breaker would use up the attempts of every message that it is offered.  So its
  * breaker opens at the first such failure, unless it has had a success since the offering one opened.  Even
@@ -52,6 +53,7 @@ enum breaker_event breaker_failed(struct breaker *b, const struct task *t, bool 
 /* After breaker_failed(): true if the task is to wait for its next turn, without using an attempt. */
 bool	breaker_excuses(const struct breaker *b, struct task *t, bool later);
 bool	breaker_succeeded(struct breaker *b, int64_t now);	/* true if this closes it */
+bool	breaker_suspects_outage(const struct breaker *b);	/* it is open, or messages have failed in a row */
 
 /* While it is open: whether a job may start, and which; NULL: none is ready. */
 bool	breaker_admits(const struct breaker *b, const struct schedule *s, int64_t now);

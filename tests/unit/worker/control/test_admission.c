@@ -129,6 +129,23 @@ a_long_job_lowers_only_an_automatic_prefetch(void **state)
 }
 
 static void
+the_prefetch_does_not_grow_while_an_outage_is_suspected(void **state)
+{
+	struct admission_facts f = { .now = START, .busy_slots = 1, .outage_suspected = true };
+	struct admission a;
+
+	(void)state;
+	subscribe(&a, (struct admission_config){ 1, 1 });
+	while (f.now < START + 200)
+		admission_job_ended(&a, ++f.now);
+	admission_decide(&a, &f);
+	assert_int_equal(admission_prefetch(&a, 0), 1);
+	f.outage_suspected = false;
+	admission_decide(&a, &f);
+	assert_int_equal(admission_prefetch(&a, 0), 25);
+}
+
+static void
 several_slots_yield_only_without_a_backlog(void **state)
 {
 	struct admission_facts f = { .now = START, .busy_slots = 8, .replaceable = true, PLAIN, .peers = PEERS_SOME,
@@ -188,6 +205,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(decisions),
 		cmocka_unit_test(a_long_job_lowers_only_an_automatic_prefetch),
+		cmocka_unit_test(the_prefetch_does_not_grow_while_an_outage_is_suspected),
 		cmocka_unit_test(a_suspended_worker_is_subscribed_while_a_queue_needs_it),
 		cmocka_unit_test(several_slots_yield_only_without_a_backlog),
 	};
