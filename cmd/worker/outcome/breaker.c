@@ -20,6 +20,7 @@ count_message(struct breaker *b, uint64_t message)
 		if (b->names[i] == message)
 			return b->count;
 	b->names[b->count] = message;
+	b->uncounted = 0;
 	return ++b->count;
 }
 
@@ -43,6 +44,7 @@ breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
 	bool is_new = t->peer_opened_at != 0 || (first_attempt && (t->failed_at == 0 || t->copies->state == COPIES_ON));
 	bool by_offer = t->peer_opened_at != 0 && (b->succeeded_at == 0 || b->succeeded_at < t->peer_opened_at);
 
+	b->uncounted++;
 	if (t->failure.reason != NULL || t->state == TASK_JOINED)
 		return BREAKER_UNCHANGED;
 	if (policy_options.halt_after > 0)
@@ -81,10 +83,11 @@ breaker_succeeded(struct breaker *b, int64_t now)
 	return true;
 }
 
+/* The counted messages can each fail again before the next new one.  A longer gap means that it may never open. */
 bool
 breaker_suspects_outage(const struct breaker *b)
 {
-	return b->open || b->count > 1;
+	return b->open || (policy_options.halt_after == 0 && b->count > 1 && b->uncounted < BREAKER_LIMIT);
 }
 
 /* A job from before it opened does not count, as that may take hours. */

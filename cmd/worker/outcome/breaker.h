@@ -37,6 +37,7 @@ struct breaker {
 	bool		 enabled;	/* false: it never opens, and only --halt-after applies */
 	uint64_t	 names[POLICY_HALT_MAX];	/* of the messages that have failed since the last success */
 	unsigned	 count;
+	unsigned	 uncounted;	/* failures since `count' last grew */
 	bool		 open;
 	int64_t		 changed_at;	/* when it last opened or closed */
 	int64_t		 succeeded_at;	/* 0: no job has */
@@ -53,7 +54,7 @@ enum breaker_event breaker_failed(struct breaker *b, const struct task *t, bool 
 /* After breaker_failed(): true if the task is to wait for its next turn, without using an attempt. */
 bool	breaker_excuses(const struct breaker *b, struct task *t, bool later);
 bool	breaker_succeeded(struct breaker *b, int64_t now);	/* true if this closes it */
-bool	breaker_suspects_outage(const struct breaker *b);	/* it is open, or messages have failed in a row */
+bool	breaker_suspects_outage(const struct breaker *b);	/* it is open, or may open soon */
 
 /* While it is open: whether a job may start, and which; NULL: none is ready. */
 bool	breaker_admits(const struct breaker *b, const struct schedule *s, int64_t now);

@@ -492,6 +492,32 @@ an_offered_job_opens_it_unless_a_job_has_succeeded_since_the_peer_paused(void **
 }
 
 static void
+an_outage_is_suspected_only_while_failures_can_open_it(void **state)
+{
+	static struct breaker b = { .enabled = true };
+	struct task t = { .copies = &sim.copies, .attempt = 1 };
+
+	(void)state;
+	policy_options = defaults;
+	for (t.message = 1; t.message <= 2; t.message++) {
+		assert_false(breaker_suspects_outage(&b));
+		breaker_failed(&b, &t, false, START);
+	}
+	for (int i = 0; i < BREAKER_LIMIT; i++, t.message++) {
+		assert_true(breaker_suspects_outage(&b));
+		breaker_failed(&b, &t, true, START);
+	}
+	assert_false(breaker_suspects_outage(&b));
+	breaker_failed(&b, &t, false, START);
+	assert_true(breaker_suspects_outage(&b));
+	policy_options.halt_after = 100;
+	assert_false(breaker_suspects_outage(&b));
+	policy_options = defaults;
+	breaker_succeeded(&b, START);
+	assert_false(breaker_suspects_outage(&b));
+}
+
+static void
 without_pauses_attempts_are_exact(void **state)
 {
 	(void)state;
@@ -535,6 +561,7 @@ main(void)
 		cmocka_unit_test(a_peer_whose_jobs_outlast_the_offers_gets_them_in_the_end),
 		cmocka_unit_test(offers_that_no_peer_takes_cost_no_attempts_and_save_no_bad_message),
 		cmocka_unit_test(an_offered_job_opens_it_unless_a_job_has_succeeded_since_the_peer_paused),
+		cmocka_unit_test(an_outage_is_suspected_only_while_failures_can_open_it),
 		cmocka_unit_test(without_pauses_attempts_are_exact),
 		cmocka_unit_test(halt_after_counts_redeliveries_but_no_message_twice),
 	};
