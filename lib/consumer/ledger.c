@@ -91,10 +91,10 @@ compare_debts(const void *a, const void *b)
 static void
 repay(struct ledger *l, struct account *a, uint64_t print)
 {
-	struct debt *debt = NULL;
+	struct debt key = { print, 0 }, *debt = NULL;
 
 	if (a->owed > 0)
-		debt = bsearch(&(struct debt){ print, 0 }, l->debts, l->ndebts, sizeof *debt, compare_debts);
+		debt = bsearch(&key, l->debts, l->ndebts, sizeof *debt, compare_debts);
 	if (debt != NULL && debt->count > 0) {
 		debt->count--;
 		a->owed--;
