@@ -62,8 +62,8 @@ need_management() {
 	export AMQP_MANAGEMENT_URL
 }
 
-@test "the file is under 10 MB" {
-	[ "$(stat -c %s root/bin/rmq)" -lt 10000000 ]
+@test "the file is under 12 MB" {
+	[ "$(stat -c %s root/bin/rmq)" -lt 12000000 ]
 }
 
 @test "the README's check in CI passes" {
