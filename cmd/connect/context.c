@@ -138,7 +138,7 @@ to_option(const struct ini_line *line, const struct opt *o)
 		tool_fail(EX_CONFIG, "cannot use line %zu of %s: it is not NAME = VALUE", line->number, path);
 	if (line->value != NULL)
 		value = ini_value(line->value, takes(o, "COMMAND") || strcmp(line->name, "connection-name") == 0);
-	if ((takes(o, "FILE") || takes(o, "COMMAND")) && strncmp(value, "~/", 2) == 0 && home != NULL) {
+	if ((takes(o, "FILE") || takes(o, "COMMAND")) && value[0] == '~' && value[1] == '/' && home != NULL) {
 		prefix = home;
 		value++;
 	}
