@@ -70,3 +70,8 @@ with_few_descriptors() { # MESSAGE COMMAND...
 	[[ $output == *"send: cannot connect to 127.0.0.1:$port: cannot load TLS: "* ]]
 	[ "$status" -eq 78 ]
 }
+
+@test "a container's user can read the test certificates, whatever the umask" {
+	(umask 027 && "$tests/../scripts/certs" "$BATS_TEST_TMPDIR/tls")
+	[ -z "$(find "$BATS_TEST_TMPDIR/tls" ! -perm -004)" ]
+}
