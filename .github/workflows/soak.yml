@@ -22,3 +22,19 @@ jobs:
           persist-credentials: false
           fetch-depth: 0 # for the comparison with the previous release
       - run: scripts/test --soak
+
+  # This image has no digest, because its purpose is the newest compiler, glibc and RabbitMQ.
+  testing:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: debian:testing-slim
+      options: --cap-add SYS_PTRACE # some tests trace the programs, which are not dumpable
+    env:
+      HOME: /root # GitHub's belongs to another user
+      LANG: C.UTF-8
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: scripts/test --all
