@@ -637,7 +637,8 @@ expire or overflow will not reach '$queue.dead'; delete it and run worker --setu
 	kill -TERM "$t_pid"
 	await_consumers 60 0 "$queue"
 	touch go
-	expect_status 0 t
+	await_end "$t_pid"
+	wait "$t_pid" || [[ $? = 143 && $(timeout --version) == *uutils* ]] # which hides the command's status
 	[ ! -s t.err ]
 	[ -e "done" ]
 	[ "$(depth "$queue")" -eq 0 ]
