@@ -99,11 +99,25 @@ teardown() {
 	declare_queue "$queue"
 	add_guest "$queue" '' '.*' '.*'
 	AMQP_URL=$guest_url run -0 worker -q "$queue" --attempts 2 --until-empty true
-	[[ $output == "$unlimited: "*"access to queue '$queue.dead'"*'(worker --setup with the same options'* ]]
+	[[ $output == "$unlimited: "*"access to queue '$queue.dead'"*"(grant the configure and read permissions on '$queue.dead' and the retry queues)" ]]
 	permit "$queue" "^$queue" "^$queue" "^$queue"
 	AMQP_URL=$guest_url run -0 worker -q "$queue" --attempts 2 --until-empty true
 	[ "$output" = "$unlimited: this user may not publish their copies (grant the write permission on amq.default)" ]
 	run ! depth "$queue.dead"
+}
+
+# bats test_tags=slow
+@test "a user who may use only the work queue learns the missing permission, which is enough" {
+	local job=(--attempts 2 --delays 1h -c 1 false)
+	need_control ctl
+	put job
+	add_guest "$queue" "^$queue\$" '.*' "^$queue\$"
+	run -1 on_terminal "worker -u $guest_url -q $queue ${job[*]}"
+	[[ $output == *"(grant the configure and read permissions on '$queue.dead' and the retry queues)"* ]]
+	[[ $output != *--setup* ]]
+	permit "$queue" "^$queue" '.*' "^$queue"
+	run -1 worker -u "$guest_url" -q "$queue" "${job[@]}"
+	await_depth 10 1 "$queue.retry.1h"
 }
 
 @test "a worker without these options declares nothing, and names --attempts" {

@@ -53,7 +53,7 @@ warned_of_route() {
 	can_delay || counts=', which counts each requeue'
 	[ "$(grep -cx "worker: warning: queue '$queue' is not known to dead-letter to '$queue.dead', so the worker keeps \
 requeued jobs from its delivery limit$counts, and they can return for ever; let --exit-map retry them, or give \
---delivery-limit" w.err)" = 1 ]
+--delivery-limit=-1 to let the broker dead-letter or drop them" w.err)" = 1 ]
 }
 
 @test "reject-requeue loses no job to a delivery limit without a dead-letter exchange, and warns once" {
@@ -91,6 +91,24 @@ failed job; state the limit with --delivery-limit"* ]]
 	declare_limited --dead-letter-exchange amq.direct
 	outlives_limit 4
 	warned_of_route
+}
+
+@test "the warning's remedy lets a bad message reach the queue's own dead-letter exchange" {
+	queue declare "$queue.own"
+	declare_limited --dead-letter-exchange '' --arg "x-dead-letter-routing-key=$queue.own"
+	spawn w worker -q "$queue" --exit-map strict --delivery-limit=-1 sh -c 'exit 4'
+	await_depth 30 1 "$queue.own"
+}
+
+@test "the action stop gets that warning and that remedy too" {
+	! can_delay || skip "this broker does not count the worker's requeues"
+	queue declare "$queue.own"
+	declare_limited --dead-letter-exchange '' --arg "x-dead-letter-routing-key=$queue.own"
+	for _ in 1 2; do run -70 worker -q "$queue" --exit-map strict false; done
+	echo "$output" >w.err
+	warned_of_route
+	for _ in {0..5}; do run -70 worker -q "$queue" --exit-map strict --delivery-limit=-1 false; done
+	await_depth 30 1 "$queue.own"
 }
 
 @test "a user without the configure permission loses no job to the limit" {

@@ -155,6 +155,8 @@ copies_warn_waiting(const struct copies *c)
 	    ((c->assumed || policy_native()) && c->departures.own_due_at > rmq_now());
 	char name[POLICY_NAME];
 
+	if (c->departures.own_due_at == 0 && !tool_has_terminal())
+		return;
 	if (uncounted)
 		tool_warn("'%s' still has jobs to retry; %s", c->queue, advice);
 	for (size_t i = 0; i < POLICY_DELAYS && !uncounted; i++)
@@ -284,12 +286,19 @@ copies_provide(struct copies *c, struct rmq *mq)
 const char *
 copies_remedy(const struct copies *c)
 {
+	static char permission[POLICY_NAME + 160];
+
 	if (c->outbox == NULL)	/* after copies_do_without() */
 		return "name a queue with -q, and give --attempts";
 	if (c->denied)
 		return "grant the write permission on amq.default";
 	if (!provision_names_fit(c->queue) || declare_options.exclusive)
 		return "--attempts needs a shorter name, and a queue that is not exclusive";
+	if (c->assumed || c->provision.error.status == RMQ_DENIED) {
+		snprintf(permission, sizeof permission, "grant the configure and read permissions on '%s.dead' and the "
+		    "retry queues%s", c->queue, policy_wants_queues() ? "" : ", and give --attempts");
+		return permission;
+	}
 	if (copies_postponed(c))
 		return "the worker tries to declare them again when a job fails";
 	if (policy_wants_queues())
@@ -315,8 +324,8 @@ copies_warn_route(const struct task *t, bool counts)
 	struct copies *c = t->copies;
 	enum probe_answer route = c->probe.answers[PROBE_DEAD_ROUTE];
 
-	if (c->warned_route || route == PROBE_PENDING || route == PROBE_YES || wear_limit_stated() ||
-	    !t->delivery.redelivered || !wear_shows_quorum(&t->delivery))
+	if (c->warned_route || (route == PROBE_PENDING && t->action != ACTION_STOP) || route == PROBE_YES ||
+	    wear_limit_stated() || !t->delivery.redelivered || !wear_shows_quorum(&t->delivery))
 		return;
 	c->warned_route = true;
 	if (counts)
@@ -326,7 +335,8 @@ copies_warn_route(const struct task *t, bool counts)
 	else
 		tool_warn("warning: queue '%s' is not known to dead-letter to '%s.dead', so the worker keeps requeued "
 		    "jobs from its delivery limit%s, and they can return for ever; let --exit-map retry them, or give "
-		    "--delivery-limit", c->queue, c->queue, t->counted ? ", which counts each requeue" : "");
+		    "--delivery-limit=-1 to let the broker dead-letter or drop them", c->queue, c->queue,
+		    t->counted ? ", which counts each requeue" : "");
 }
 
 /* Once in each outage of the outbox's connection. */
