@@ -75,6 +75,8 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	t->copies = &q->copies;
 	t->worn = worn;
 	t->counted = counted;
+	w->hold_timed_out &= admission_suspended(&w->admission);
+	t->timed_out = w->hold_timed_out && d->redelivered;
 	t->since = t->held_since = now;
 	held_recall(&w->outcomes, t, d);
 	departures_delivered(&q->copies.departures, t, d);

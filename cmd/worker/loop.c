@@ -68,6 +68,7 @@ on_lost(struct worker *w, const struct rmq_event *e)
 
 	until_lost(w, e);
 	w->taken_back_at = e->taken_back ? rmq_now() : 0;
+	w->hold_timed_out = e->taken_back && admission_suspended(&w->admission);
 	if (closing && w->counters.taken == 0) {
 		snprintf(w->trouble, sizeof w->trouble, "%s", w->link.lost);
 	} else if (closing) {

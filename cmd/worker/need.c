@@ -6,6 +6,7 @@
 #include "worker/need.h"
 
 enum { DELETION_MS = 1500 };	/* for a count to show that the broker's cancel was due to one */
+enum { MIN_EXPIRY_MS = 1000 };	/* that the counts of worker/peers.h are frequent enough to prevent */
 
 enum probe_answer
 need_auto_delete(struct worker *w, unsigned queue, bool ask)
@@ -43,6 +44,13 @@ while_paused(struct worker *w, unsigned queue, enum admission_need by_peers, int
 		expires = PROBE_YES;
 	if (expires == PROBE_NO || (single && !renewal_is_due(w, queue, now)))
 		return NEED_NONE;
+	if (by_peers == NEED_CONSUMER && !q->peers.failed &&
+	    headers_number(q->copies.probe.arguments, "x-expires", INT64_MAX) >= MIN_EXPIRY_MS) {
+		if (rmq_queue_type(w->mq, queue) == RMQ_QUEUE_CLASSIC)
+			return NEED_NONE;
+		if (rmq_queue_type(w->mq, queue) == RMQ_QUEUE_UNKNOWN)
+			return NEED_CONSUMER;	/* Admission then probes the type. */
+	}
 	if (by_peers == NEED_CONSUMER && !q->pause.reported)
 		tool_warn(expires == PROBE_YES ? "keeping queue '%s' in use, as it would otherwise expire" :
 		    "warning: cannot tell whether queue '%s' expires without a consumer; if it does, give its "

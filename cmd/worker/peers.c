@@ -51,6 +51,7 @@ peers_answered(struct worker *w, const struct rmq_event *e, bool aside)
 		p->seen = e->count != RMQ_COUNT_EXACT ? PEERS_UNKNOWN : others > 0 ? PEERS_SOME : PEERS_NONE;
 		p->only_own = p->seen == PEERS_SOME && others <= rmq_cancelled_subscriptions(w->mq, i);
 		p->missing = e->code == REPLY_NOT_FOUND;
+		p->failed = e->code != 0;
 		p->backlog = e->count == RMQ_COUNT_EXACT && e->messages > 0;
 	}
 }
@@ -72,7 +73,7 @@ peers_run(struct worker *w)
 		return;
 	QUEUES_FOREACH(q, w)
 		q->peers = e.type == RMQ_CLOSED ? (struct peers){ 0 } :
-		    (struct peers){ .seen = PEERS_UNKNOWN, .count_at = rmq_now() + REFUSED_MS };
+		    (struct peers){ .seen = PEERS_UNKNOWN, .failed = true, .count_at = rmq_now() + REFUSED_MS };
 	rmq_free(w->peers_mq);
 	w->peers_mq = NULL;
 }

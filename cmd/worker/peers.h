@@ -19,6 +19,7 @@ struct peers {
 	bool		 only_own;	/* in a quorum queue, these are the worker's own cancelled subscriptions */
 	bool		 backlog;	/* the count found ready messages */
 	bool		 missing;	/* it found no such queue */
+	bool		 failed;	/* it was refused or had no connection, and so did not renew the queue */
 	uint64_t	 cookie;	/* of the count that is in flight; 0: none */
 	bool		 aside;		/* it is on that other connection */
 	int64_t		 count_at;

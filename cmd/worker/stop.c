@@ -15,6 +15,7 @@
 #include "worker/outcome/transfer.h"
 #include "worker/results.h"
 #include "worker/stop.h"
+#include "worker/until.h"
 
 enum { CONFIRM_MS = 10000 };	/* for the copy or reply of the last job of --max-jobs */
 enum { RETURN_MS = 5000 };	/* the least --idle-timeout while a due retry is being moved to its queue */
@@ -75,6 +76,8 @@ check_limits(struct worker *w, int64_t now)
 	if (limit != -1 && limit <= now) {
 		if (tool_has_terminal() && schedule_at_work(&w->schedule) > 0)
 			tool_warn("time limit reached; waiting for running jobs (--job-timeout limits a job)");
+		if (until_awaits_only_publisher(w))
+			shutdown_request(&w->shutdown, SHUTDOWN_DRAINED, 0);
 		shutdown_request(&w->shutdown, SHUTDOWN_TIME_LIMIT, 0);
 	} else if (finished != -1 && finished <= now) {
 		shutdown_request(&w->shutdown, SHUTDOWN_FINISHED, 0);

@@ -19,7 +19,15 @@ until_deadline(const struct worker *w)
 	if (w->finish.mode == FINISH_NEVER || !subscriber_is_idle(w) || queues_returning(w) ||
 	    (when = empty_time(&w->empty, w->counters.active_at)) == -1)
 		return -1;
-	return when > w->next_round_at || w->empty.rounds == 1 ? when : w->next_round_at;
+	if (w->empty.rounds == 1 || (w->empty.rounds == 0 && w->last_verdict == FINISH_TENTATIVE))
+		return when;
+	return when > w->next_round_at ? when : w->next_round_at;
+}
+
+bool
+until_awaits_only_publisher(const struct worker *w)
+{
+	return w->last_verdict == FINISH_TENTATIVE && w->empty.rounds > 1 && subscriber_is_idle(w);
 }
 
 /* Verifying an empty queue can take a basic.get, so it is left to the rounds that may be the last ones. */
@@ -88,9 +96,9 @@ gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 	return (struct finish_facts){ .now = now, .quiet_ms = quiet_ms, .rounds = w->empty.rounds,
 	    .empty = verdict == EMPTY_YES || verdict == EMPTY_OWED, .at_limit = counters_at_limit(&w->counters),
 	    .has_ready = e->messages > 0 || verdict == EMPTY_UNKNOWN, .terminal = tool_has_terminal(),
-	    .settles = retries || c->found > 1 || d->redelivered || w->link.loss != NULL || may_be_fed(q, now),
-	    .requeued = d->requeued && rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC,
-	    .dead_lettered = copies_dead_lettered(c),
+	    .settles = retries || c->found > 1 || d->redelivered || w->link.loss != NULL,
+	    .requeue_pending = departures_requeue_pending(d) && rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC,
+	    .may_be_fed = may_be_fed(q, now), .dead_lettered = copies_dead_lettered(c),
 	    .retries = copies_waiting(c), .retries_unknown = c->count_unknown,
 	    .hidden_until = retries && (c->assumed || policy_native()) ? d->due_at : 0, .may_owe = window.may_owe,
 	    .may_be_held = window.owed > 0 || e->others > 0, .missing_retries = d->retries,
@@ -156,6 +164,8 @@ until_answered(struct worker *w, const struct rmq_event *e)
 	if (d.verdict == FINISH_UNDONE && d.cause == CAUSE_JOBS)
 		shutdown_request(&w->shutdown, SHUTDOWN_FINISHED, 0);
 	w->round_verdict = d.verdict > w->round_verdict ? d.verdict : w->round_verdict;
-	if (settled && w->round_verdict != FINISH_WAIT && subscriber_is_idle(w))
+	if (w->empty.waiting == 0)
+		w->last_verdict = w->round_verdict;
+	if (settled && w->round_verdict < FINISH_TENTATIVE && subscriber_is_idle(w))
 		conclude(w);
 }

@@ -39,6 +39,7 @@ struct worker {
 	bool		 was_subscribed, session_ended;
 	char		 trouble[600];	/* why there was no connection at the shutdown, or "" */
 	int64_t		 began, taken_back_at;
+	bool		 hold_timed_out;	/* the broker has taken deliveries back during this suspension */
 	const char	*failing;	/* as last reported; only compared */
 
 	struct counters	 counters;
@@ -53,7 +54,7 @@ struct worker {
 	struct fleet	 fleet;
 	struct empty	 empty;
 	struct finish	 finish;
-	enum finish_verdict round_verdict;	/* see worker/until.h */
+	enum finish_verdict round_verdict, last_verdict;	/* of the current and the last complete round of counts */
 	int64_t		 next_round_at;
 	int64_t		 sampled_at;	/* see worker/backlog.h */
 	int64_t		 stall_sampled_at;

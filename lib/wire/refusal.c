@@ -86,8 +86,8 @@ parse_current(const char *text, struct rmq_refusal *r)
 	if (value == NULL)
 		return;
 	r->unset = strcmp(value, "none") == 0;
-	if (sscanf(value, "%*[^']'%63[^']'%*[^']'%*[a-z]'%n", r->current, &end) != 1)
-		sscanf(value, "%*[']%63[^']%*[']%n", r->current, &end);
+	if (sscanf(value, "%*[^']'%159[^']'%*[^']'%*[a-z]'%n", r->current, &end) != 1)
+		sscanf(value, "%*[']%159[^']%*[']%n", r->current, &end);
 	if (end == 0 || value[end] != '\0')
 		r->current[0] = '\0';
 }

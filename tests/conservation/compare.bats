@@ -36,6 +36,49 @@ need_release() { # [NAME]
 	printf '# %s\n' "${lines[@]}" >&3
 }
 
+# Two runs beside a publisher of two messages a second. Prints each one's status, and whether cron would send mail.
+cron_runs() { # PROGRAMS QUEUE-TYPE COMMAND-LINE
+	local PATH=$1:$PATH q=cron$BASHPID status
+	mkdir "$q" && cd "$q" || return
+	printf '#!/bin/sh\n! mkdir failed 2>/dev/null\n' | install /dev/stdin fails-once
+	queue declare --queue-type "$2" "$q" && queue declare "$q.to" || return
+	seq 3 | send -l -q "$q"
+	seq 1000 | send -l -q "$q" --rate 2 >/dev/null 2>&1 3>&- &
+	for _ in 1 2; do
+		status=0
+		q=$q timeout 20 sh -c "exec $3" >/dev/null 2>mail || status=$?
+		if [ -s mail ]; then echo "$status mail"; else echo "$status silent"; fi
+	done | paste -s -d ' '
+	kill $!
+}
+
+# A time limit can fall into a job, so a result counts only if it repeats, as in compare.py.
+cron_gives() { # EXPECTED PROGRAMS QUEUE-TYPE COMMAND-LINE
+	local result
+	for _ in {1..5}; do
+		result=$(cron_runs "${@:2}")
+		[ "$result" != "$1" ] || return 0
+	done
+	echo "${*:2}: $result instead of $1"
+	return 1
+}
+
+@test "cron's command lines beside a steady publisher end as with the previous release" {
+	need_release
+	while IFS='|' read -r -u 4 type expected wrong_in line; do
+		cron_gives "$expected" "$programs" "$type" "$line"
+		[[ $("$release/send" --version) == *" $wrong_in" ]] || cron_gives "$expected" "$release" "$type" "$line"
+	done 4<<-'END'
+		classic|0 silent 0 silent||worker -q $q --until-empty -W 10m true
+		quorum|0 silent 0 silent||worker -q $q --max-jobs 2 true
+		quorum|0 silent 0 silent||receive -q $q --until-empty
+		classic|0 silent 0 silent||move $q $q.to
+		quorum|0 mail 0 silent|0.11.0|worker -q $q --until-empty ./fails-once
+		classic|0 mail 0 silent|0.11.0|worker -q $q --until-empty --attempts 2 --delays 1h ./fails-once
+		classic|0 silent 0 silent|0.11.0|worker -q $q --until-done -W 3.2 true
+	END
+}
+
 @test "another output or property fails the comparison, unless it is permitted" {
 	mkdir changed
 	ln -s "$programs"/* changed

@@ -130,6 +130,22 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	expect_status 0 held
 }
 
+# bats test_tags=harm
+@test "a signal ends the wait for an optional copy that an alarm blocks" {
+	need_control ctl
+	worker --setup -q "$queue" --delays 40s,1h --hold 1m
+	put job
+	"$broker" ctl set_vm_memory_high_watermark 0
+	spawn w worker -q "$queue" --delays 40s,1h --hold 1m -W 8 --grace 10m false
+	run await_log 'failed messages are held' w.err
+	kill -TERM "$w_pid"
+	run await_end "$w_pid"
+	"$broker" ctl set_vm_memory_high_watermark 0.6
+	[ "$status" = 0 ]
+	expect_status 0 w
+	await_depth 10 1 "$queue"
+}
+
 # The second job fails when the broker has already blocked the first one's copy.
 # bats test_tags=harm
 @test "a copy that an alarm blocks at the time limit is not followed by another one" {
@@ -315,6 +331,9 @@ leaves_retry() { # TYPE NOTICE
 	put good bad
 	run -0 worker "${options[@]}" --until-empty grep -q good
 	[[ ${lines[-1]} =~ ^worker:\ ($2)'; --until-empty does not wait for retry queues, but --until-done does'$ ]]
+	put good
+	run -0 worker "${options[@]}" --until-empty true # a later run of cron
+	[ -z "$output" ]
 }
 
 @test "--until-empty tells a script that it leaves a job in a quorum retry queue" {
@@ -330,13 +349,39 @@ leaves_retry() { # TYPE NOTICE
 	leaves_retry native "'$queue' still has jobs to retry"
 }
 
-@test "--until-empty waits a quiet second after its own reject-requeue on a quorum queue" {
+@test "--until-empty waits for its own reject-requeue on a quorum queue" {
 	queue declare "$queue" --queue-type quorum
 	put job
 	worker -q "$queue" --exit-map strict --until-empty sh -c 'date +%s%3N >>log; [ "$(wc -l <log)" = 5 ] || exit 4'
-	stayed_quiet
 	[ "$(wc -l <log)" = 5 ]
 	[ "$(depth "$queue")" = 0 ]
+}
+
+@test "it waits a second for a requeue that does not return" {
+	queue declare "$queue" --queue-type quorum --delivery-limit 0
+	put job
+	run -1 timeout 60 worker -q "$queue" --exit-map strict --until-empty --delivery-limit=-1 --attempts 2 \
+		sh -c 'date +%s%3N >>log; exit 4'
+	stayed_quiet
+}
+
+@test "it ends beside a steady publisher, although a job has failed once" {
+	queue declare "$queue" --queue-type quorum
+	put job
+	seq 1000 >input
+	spawn steady send -q "$queue" -l -f input --rate 2
+	spawn w worker -q "$queue" --until-empty sh -c '! mkdir failed 2>/dev/null'
+	expect_status 0 w
+}
+
+# The quiet second outlasts each of these limits, so a slow start can only cause a status of 1.
+@test "a time limit that ends the wait for a publisher is no failure of --until-done" {
+	for limit in --timeout=1 --idle-timeout=0.8; do
+		await 30 eval 'put a b && worker -q "$queue" --until-done $limit true 2>errors'
+		[ ! -s errors ]
+	done
+	put slow left
+	run -1 worker -q "$queue" --until-done -W 3 sleep 3
 }
 
 # Native retries

@@ -336,6 +336,39 @@ keeps_queue() { # OPTION...
 	[ "$(depth "$queue.dead")" = 0 ]
 }
 
+outlasts_timeouts() {
+	put a b
+	await 90 eval '[ "$(grep -c "timed out\|timeout\|cancelled" w.err)" -ge 4 ]'
+	be_patient
+}
+
+# bats test_tags=harm
+@test "consumer timeouts use up no delivery limit of what a paused worker holds" {
+	need_control ctl
+	be_impatient 4000 200
+	queue declare --queue-type quorum --delivery-limit 2 --arg x-expires=600000 "$queue"
+	pause_worker -P 2
+	await_log 'would otherwise expire' w.err
+	outlasts_timeouts
+	kill -USR1 "$w_pid"
+	await_log ^a runs
+	await_log ^b runs
+}
+
+# bats test_tags=harm
+@test "nor of what an unhealthy worker holds" {
+	need_control ctl
+	be_impatient 4000 200
+	queue declare --queue-type quorum --delivery-limit 2 "$queue"
+	touch down
+	start w -P 2
+	await_outage w
+	outlasts_timeouts
+	rm down
+	await_log ^a runs
+	await_log ^b runs
+}
+
 # An unused queue of the same kind shows when the time has passed.
 outlasts_expiry() { # TYPE DECLARE-OPTION...
 	need_control ctl vhosts
@@ -361,6 +394,47 @@ outlasts_expiry() { # TYPE DECLARE-OPTION...
 	need_control ctl vhosts
 	"$broker" ctl set_policy -p "$VHOST" "$queue" "^$queue\$" '{"expires": 6000}'
 	outlasts_expiry classic
+}
+
+# bats test_tags=slow
+@test "a paused worker learns of x-expires beside a long dead-letter key" {
+	queue=q # leaves room in the broker's refusal
+	queue declare --queue-type quorum --arg x-expires=600000 --arg x-dead-letter-exchange=amq.fanout \
+		--arg "x-dead-letter-routing-key=$(printf k%063d 0)" "$queue"
+	pause_worker
+	await_log 'would otherwise expire' w.err
+}
+
+# bats test_tags=slow
+@test "it keeps what it has learned if a long name cuts the refusals short" {
+	queue=$(printf q%0150d 0)
+	queue declare --queue-type quorum --arg x-expires=600000 "$queue"
+	pause_worker
+	await_log 'would otherwise expire' w.err
+}
+
+# bats test_tags=slow
+@test "a classic queue with x-expires outlasts a pause without a subscription" {
+	outlasts_expiry classic --arg x-expires=6000
+	kill -USR1 "$w_pid"
+	await_consumers 60 0 "$queue"
+	for body in d e f; do publish_pika '' "$queue" $body; done
+	await_depth 60 3 "$queue"
+	run -1 grep 'would otherwise expire' w.err
+}
+
+# bats test_tags=slow
+@test "the worker stays subscribed to it if the renewal fails" {
+	need_control ctl
+	queue declare --arg x-expires=600000 "$queue"
+	add_guest "$queue" '.*' '.*' '.*'
+	pause_worker -u "$guest_url"
+	await_consumers 60 0 "$queue"
+	"$broker" ctl set_user_limits "$queue" '{"max-connections": 1}'
+	newest=$("$broker" ctl list_connections user connected_at pid | grep "^$queue\>" | sort | tail -n 1 | cut -f 3)
+	"$broker" ctl close_connection "$newest" test
+	await_log 'would otherwise expire' w.err
+	await_consumers 60 1 "$queue"
 }
 
 pause_worker() { # OPTION...
@@ -404,7 +478,7 @@ pause_worker() { # OPTION...
 # bats test_tags=slow
 @test "a paused worker that one queue needs keeps nothing from the peers of another" {
 	queue declare --queue-type quorum "$queue"
-	queue declare --arg x-expires=600000 "$queue.other"
+	queue declare --queue-type quorum --arg x-expires=600000 "$queue.other"
 	pause_worker -q "$queue.other" -P 2
 	await_log 'would otherwise expire' w.err
 	await_consumers 60 0 "$queue"
@@ -419,7 +493,7 @@ pause_worker() { # OPTION...
 # bats test_tags=slow
 @test "a pause in which the worker stays subscribed is no idle time" {
 	queue declare "$queue"
-	queue declare --arg x-expires=600000 "$queue.other"
+	queue declare --queue-type quorum --arg x-expires=600000 "$queue.other"
 	pause_worker -q "$queue.other" --idle-timeout 10
 	await_consumers 60 0 "$queue"
 	put second
@@ -432,7 +506,7 @@ pause_worker() { # OPTION...
 @test "such a pause requeues another queue's redelivered messages, and copies none" {
 	fill "$queue" 5 --queue-type quorum --delivery-limit 20
 	receive -q "$queue" --peek
-	queue declare --arg x-expires=600000 "$queue.other"
+	queue declare --queue-type quorum --arg x-expires=600000 "$queue.other"
 	touch hang
 	spawn w worker -q "$queue" -q "$queue.other" --prefetch 6 ./check
 	await 60 test -s checks
@@ -462,7 +536,7 @@ pause_worker() { # OPTION...
 	await_consumers 60 1 "$queue"
 	queue delete "$queue"
 	sleeps "$w_pid"
-	queue declare --queue-type classic --arg x-expires=700000 "$queue"
+	queue declare --queue-type quorum --arg x-expires=700000 "$queue"
 	await_consumers 60 1 "$queue"
 	kill -USR1 "$w_pid"
 	put second

@@ -61,6 +61,8 @@ decide_done(const struct finish *state, const struct finish_facts *f)
 		return account(f);
 	if (f->settles && f->rounds < SETTLE_ROUNDS)
 		return wait_for(CAUSE_SETTLING, false, 0);
+	if (f->may_be_fed && f->rounds < SETTLE_ROUNDS)
+		return (struct finish_decision){ .verdict = FINISH_TENTATIVE };
 	return (struct finish_decision){ .verdict = FINISH_DONE };
 }
 
@@ -73,7 +75,7 @@ finish_decide(struct finish *f, const struct finish_facts *facts)
 		d = decide_done(f, facts);
 	else if (!facts->empty)
 		d = wait_for(CAUSE_JOBS, false, 0);
-	else if (facts->requeued && facts->rounds < SETTLE_ROUNDS)
+	else if (facts->requeue_pending)
 		d = wait_for(CAUSE_SETTLING, false, 0);
 	d.announce = d.announce && (f->announced & 1U << d.cause) == 0;
 	f->announced |= (unsigned)d.announce << d.cause;

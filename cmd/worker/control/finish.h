@@ -3,7 +3,7 @@
  * finish - decides when a worker with --until-empty or --until-done has nothing left to do
  *
  * An idle worker counts its queues in rounds (see settle/empty.h), and worker/until.c asks here about each answer.
- * For --until-empty, an empty queue is enough, once its own requeues have had a second to arrive.  --until-done also
+ * For --until-empty, an empty queue is enough, once its own requeues are back or a second old.  --until-done also
  * waits for retries, so that the last worker to exit leaves none.  AMQP has no count for a job in these places:
  *
  * - Between a retry queue or a publisher and the work queue.  So the queues must stay empty for a second.
@@ -22,8 +22,8 @@
 
 enum finish_mode { FINISH_NEVER, FINISH_WHEN_EMPTY, FINISH_WHEN_DONE };
 
-/* Of several queues, the largest counts. */
-enum finish_verdict { FINISH_DONE, FINISH_UNDONE, FINISH_IN_DOUBT, FINISH_WAIT };
+/* Of several queues, the largest counts.  FINISH_TENTATIVE waits for a publisher, but counts as done at a time limit. */
+enum finish_verdict { FINISH_DONE, FINISH_UNDONE, FINISH_IN_DOUBT, FINISH_TENTATIVE, FINISH_WAIT };
 
 /* From CAUSE_JOBS on, the round has not found the queue empty. */
 enum finish_cause {
@@ -40,6 +40,7 @@ struct finish_facts {
 	bool		 has_ready;	/* or it has been impossible to count for long */
 	bool		 terminal;
 	bool		 settles;	/* a job may be on its way to the queue, or another worker may miss one */
+	bool		 may_be_fed;	/* a publisher may be running */
 	int64_t		 retries;	/* in the retry queues */
 	bool		 retries_unknown;
 	int64_t		 hidden_until;	/* when the last retry that cannot be counted is due */
@@ -47,7 +48,7 @@ struct finish_facts {
 	bool		 may_be_held;	/* deliveries are owed, or there are other consumers */
 	int64_t		 missing_retries, missing_requeues;
 	int64_t		 dead_lettered;	/* of those, at most: what the broker has added to QUEUE.dead */
-	bool		 requeued;	/* a failed job, at any time */
+	bool		 requeue_pending;	/* see departures_requeue_pending() */
 	bool		 may_delay;	/* the queue may hide a requeue */
 };
 

@@ -100,6 +100,7 @@ struct task {
 	bool			 owned;		/* the tag is good */
 	bool			 worn;		/* it came back often: see settle/unsettled.h */
 	bool			 counted;	/* worn, or wear_is_counted() */
+	bool			 timed_out;	/* redelivered after the consumer timeout of a suspended worker */
 	int64_t			 since;		/* when it was taken */
 	uint64_t		 message;	/* its policy_name() */
 	uint64_t		 content;	/* its policy_content(); 0: it has no id */

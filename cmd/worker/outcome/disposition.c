@@ -179,14 +179,14 @@ release(const struct disposition_facts *f)
 
 /*
  * An outage can repeat this without end, so it must not use up a delivery limit.  A subscriber of a quorum queue lets
- * go only in time for the consumer timeout.
+ * go only in time for the default consumer timeout, or after a shorter one has counted against the message.
  */
 static struct disposition
 suspend(const struct disposition_facts *f)
 {
 	bool holds = f->event == EVENT_SUSPENDED && f->may_be_quorum;
 
-	if (f->keyed || (holds && f->held_ms < MAX_HOLD_MS))
+	if (f->keyed || (holds && f->held_ms < MAX_HOLD_MS && !f->timed_out))
 		return NOTHING;
 	if (may_copy(f) && f->unsaved)
 		return move_out(f, 0);

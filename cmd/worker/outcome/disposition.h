@@ -43,7 +43,7 @@ struct disposition_facts {
 	bool		 keyed;		/* later ones wait for its --order-by key */
 	bool		 kept;		/* it can run again without a redelivery */
 	bool		 redelivered;
-	bool		 worn, counted;	/* see struct task */
+	bool		 worn, counted, timed_out;	/* see struct task */
 	int64_t		 held_ms;	/* since its delivery */
 	int64_t		 remaining_ms;	/* of its delay */
 	bool		 unsaved;	/* it has used an attempt that its headers do not show */

@@ -61,7 +61,7 @@ failure_decide(const struct outcomes *o, const struct task *t, enum disposition_
 	    .at_limit = is_count_limited(o->counters) || shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT),
 	    .last_allowed = t->last_allowed, .beyond_limit = t->beyond_limit, .max_wait_ms = max_wait_ms(o->shutdown),
 	    .stopping = shutdown_requested(o->shutdown), .breaker_open = o->breaker.open,
-	    .unhealthy = met_outage(o, t), .excuses = t->excuses,
+	    .unhealthy = met_outage(o, t), .excuses = t->excuses, .timed_out = t->timed_out,
 	    .cannot_publish = errors.cannot_publish, .cannot_replace = errors.cannot_replace || blocked });
 }
 

@@ -101,17 +101,22 @@ held_shed(struct outcomes *o)
 	}
 }
 
-/* A published copy may still arrive, so it gets all of --grace.  Giving up an optional one avoids status 75. */
+/*
+ * A published copy may still arrive, so it gets all of --grace.  Giving up an optional one avoids status 75, and a
+ * signal does so as soon as the copy is blocked or overdue.
+ */
 static void
 stop_copying(struct outcomes *o, struct task *t, bool give_up, int64_t now)
 {
 	const struct shutdown *s = o->shutdown;
 	bool late = give_up &&
 	    (s->stage == STAGE_RUNNING ? s->grace_ms == 0 : s->stage == STAGE_DRAINING && now >= s->deadline);
+	bool interrupted = t->failure.optional && shutdown_has(s, SHUTDOWN_SIGNAL) &&
+	    (give_up || outbox_blocked(t->copies->outbox));
 
-	if (t->outgoing == NULL && (give_up || t->until != 0))
+	if (t->outgoing == NULL && (give_up || interrupted || t->until != 0))
 		failure_event(o, t, EVENT_REQUEUE, NULL);
-	else if (late && t->failure.optional)
+	else if (interrupted || (late && t->failure.optional))
 		failure_event(o, t, EVENT_COPY_FAILED, "no confirm came in time, so its job may run twice");
 }
 

@@ -8,6 +8,8 @@
 #include "worker/retry/departures.h"
 #include "worker/retry/policy.h"
 
+enum { REQUEUE_MS = 1000 };	/* for a quorum queue to make a requeued message ready again */
+
 struct departure {
 	RB_ENTRY(departure) node;
 	uint64_t	 fingerprint;
@@ -35,7 +37,10 @@ remember(struct departures *d, const struct task *t, int64_t earliest, int64_t d
 
 	d->due_at = due_at > d->due_at ? due_at : d->due_at;
 	d->own_due_at = due_at > d->own_due_at ? due_at : d->own_due_at;
-	d->requeued |= t->tried && due_at == 0;
+	if (t->tried && due_at == 0) {
+		d->unreturned = departures_requeue_pending(d) ? d->unreturned + 1 : 1;
+		d->requeued_at = rmq_now();
+	}
 	if (!d->alone)
 		return;
 	if ((entry = malloc(sizeof *entry)) == NULL)
@@ -67,6 +72,7 @@ departures_delivered(struct departures *d, struct task *t, const struct rmq_deli
 	struct departure key = { .is_key = true }, *entry;
 
 	d->redelivered |= delivery->redelivered;
+	d->unreturned -= d->unreturned > 0 && delivery->redelivered;
 	if (!d->alone)
 		return;
 	key.fingerprint = t->fingerprint = rmq_hash(0, delivery->body);
@@ -94,6 +100,12 @@ departures_requeued(struct departures *d, const struct task *t)
 	int64_t due_at = t->fate == FATE_REQUEUE_DELAYED ? rmq_now() + policy_native_delay(t->attempt - 1) : 0;
 
 	remember(d, t, due_at, due_at);
+}
+
+bool
+departures_requeue_pending(const struct departures *d)
+{
+	return d->unreturned > 0 && rmq_now() < d->requeued_at + REQUEUE_MS;
 }
 
 void

@@ -19,7 +19,8 @@ struct departures {
 	int64_t	 error_replies;
 	int64_t	 due_at;	/* when the last expected retry is due */
 	int64_t	 own_due_at;	/* likewise, of those that this worker has sent */
-	bool	 requeued;	/* a job that had failed */
+	int64_t	 requeued_at;	/* when a failed job was last requeued */
+	int64_t	 unreturned;	/* recent requeues of such jobs, less the redeliveries since */
 	bool	 alone;		/* no other consumer has been seen, nor can a lost connection be one */
 	bool	 redelivered;	/* a message has come that some worker may be waiting for */
 	int64_t	 retries, requeues;	/* that have not come back */
@@ -30,6 +31,7 @@ void	departures_expect(struct departures *d, int64_t delay_ms);	/* a retry may r
 void	departures_delivered(struct departures *d, struct task *t, const struct rmq_delivery *delivery);
 void	departures_add(struct departures *d, const struct task *t, enum task_fate fate);	/* but no requeue */
 void	departures_requeued(struct departures *d, const struct task *t);
+bool	departures_requeue_pending(const struct departures *d);	/* of a failed job, within the last second */
 void	departures_forget(struct departures *d);	/* the worker is not alone */
 int64_t	departures_delayed(const struct departures *d, int64_t when);	/* missing, and not yet due at that time */
 int64_t	departures_given_up(const struct departures *d);

@@ -47,7 +47,10 @@ argument_is(const struct probe *p, const char *name, const char *value)
 	return equal;
 }
 
-/* Answers the first `count' questions from the declaration, if the broker has `agreed' with that much of it. */
+/*
+ * Answers the first `count' questions from the declaration, if the broker has `agreed' with that much of it.  Otherwise
+ * only what a refusal has named is certain, and the dead-letter arguments may be guesses.
+ */
 static void
 answer(struct probe *p, int count, bool agreed)
 {
@@ -63,7 +66,8 @@ answer(struct probe *p, int count, bool agreed)
 
 	for (int i = 0; i < count; i++)
 		if (p->answers[i] == PROBE_PENDING)
-			p->answers[i] = !agreed ? PROBE_UNKNOWN : yes[i] ? PROBE_YES : PROBE_NO;
+			p->answers[i] = yes[i] && (agreed || i < PROBE_FIXED_KEY) ? PROBE_YES :
+			    agreed ? PROBE_NO : PROBE_UNKNOWN;
 }
 
 /* The default exchange suggests worker --setup, whose other arguments are tried at once to save refusals. */

@@ -82,7 +82,7 @@ warn_of_difference(const struct setup *s, const struct rmq_config *config, const
 	if (classic)
 		strlcpy(causes, "expire or overflow", sizeof causes);
 	else if (rmq_refusal_differs(&r, "x-delivery-limit") && isdigit((unsigned char)*r.current))
-		snprintf(causes, sizeof causes, "expire, overflow or exceed its delivery limit of %s", r.current);
+		snprintf(causes, sizeof causes, "expire, overflow or exceed its delivery limit of %.20s", r.current);
 	if (rmq_refusal_differs(&e->refusal, "x-dead-letter-exchange") && e->refusal.unset)
 		tool_warn("warning: '%s' has no dead-letter exchange, so messages that %s "
 		    "will not reach '%s' unless a policy sends them there%s", s->queue, causes, s->dead, advice);

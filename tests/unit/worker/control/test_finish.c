@@ -35,7 +35,9 @@ static const struct row {
 	{ { .empty = true, .missing_requeues = 1, .missing_retries = 1 }, 200000, FINISH_IN_DOUBT, 1 },
 	{ { .empty = true, .missing_requeues = 1, .may_delay = true, .dead_lettered = 1 }, 1200, FINISH_UNDONE },
 	{ { .empty = true, .missing_requeues = 2, .may_delay = true, .dead_lettered = 1 }, 200000, FINISH_UNDONE, 1 },
-	{ { .empty = true, .requeued = true }, 0, FINISH_DONE },
+	{ { .empty = true, .requeue_pending = true }, 0, FINISH_DONE },
+	{ { .empty = true, .may_be_fed = true }, 0, FINISH_TENTATIVE },
+	{ { .empty = true, .may_be_fed = true, .settles = true }, 1200, FINISH_DONE },
 
 	{ { .empty = true, .at_limit = true }, 0, FINISH_DONE },
 	{ { .at_limit = true, .has_ready = true }, 0, FINISH_UNDONE },
@@ -91,9 +93,11 @@ until_empty_needs_only_an_empty_queue(void **state)
 
 	(void)state;
 	for (const struct row *row = rows; row < rows + sizeof rows / sizeof *rows; row++) {
+		bool done = row->facts.empty && !row->facts.requeue_pending;
+
 		play(row, FINISH_WHEN_EMPTY, &result);
-		assert_int_equal(result.waited_ms, !row->facts.empty ? NEVER : row->facts.requeued ? 1200 : 0);
-		assert_int_equal(result.verdict, row->facts.empty ? FINISH_DONE : FINISH_WAIT);
+		assert_int_equal(result.waited_ms, done ? 0 : NEVER);
+		assert_int_equal(result.verdict, done ? FINISH_DONE : FINISH_WAIT);
 		assert_int_equal(result.announcements, 0);
 	}
 }

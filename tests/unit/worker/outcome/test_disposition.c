@@ -117,7 +117,8 @@ set_rest(struct disposition_facts *f, int i)
 	f->cannot_replace = i & 2;
 	f->attempts_given = i & 4;
 	f->held_ms = i & 8 ? HOLD_MS : 0;
-	return true;
+	f->timed_out = i & 16;
+	return !f->timed_out || f->event == EVENT_SUSPENDED;
 }
 
 static const struct {
@@ -125,7 +126,7 @@ static const struct {
 	int	 count;
 } dimensions[] = { { set_policy, 5 }, { set_attempt, 2 * ATTEMPTS + 1 }, { set_event, EVENT_NONE + 1 },
     { set_action, ACTION_STOP + 1 }, { set_request, 3 }, { set_outage, 5 }, { set_ending, 11 }, { set_wear, 6 },
-    { set_route, 8 }, { set_rest, 16 } };
+    { set_route, 8 }, { set_rest, 24 } };
 
 enum { DIMENSIONS = sizeof dimensions / sizeof *dimensions };
 
@@ -206,9 +207,9 @@ check_waits(const struct disposition_facts *f, const struct disposition *d)
 	IMPLIES(excusable && f->action == ACTION_RETRY, d->uses == USES_EXCUSE && d->action == DO_RETRY);
 	IMPLIES(d->uses == USES_EXCUSE, excusable && f->action <= ACTION_LATER);
 	IMPLIES(f->event == EVENT_SUSPENDED && f->may_be_quorum && d->action != DO_NOTHING,
-	    f->held_ms >= HOLD_MS && (d->action == DO_COPY || SETTLES(FATE_REPLACE)));
+	    (f->held_ms >= HOLD_MS || f->timed_out) && (d->action == DO_COPY || SETTLES(FATE_REPLACE)));
 	IMPLIES(f->event == EVENT_YIELDED && f->counted, !SETTLES(FATE_REQUEUE));
-	IMPLIES((f->event == EVENT_SUSPENDED || f->event == EVENT_YIELDED) && f->held_ms >= HOLD_MS,
+	IMPLIES((f->event == EVENT_SUSPENDED || f->event == EVENT_YIELDED) && (f->held_ms >= HOLD_MS || f->timed_out),
 	    d->action != DO_NOTHING || f->keyed || f->cannot_replace || policy_native());
 }
 
