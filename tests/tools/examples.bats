@@ -436,6 +436,20 @@ check_pods() {
 	drop_all
 }
 
+@test "they also get past a job that asks for a later retry" {
+	command -v jq >/dev/null || skip "no jq"
+	local -a args
+	mapfile -t args < <(keda_command)
+	prepare_pods
+	queue purge pictures
+	printf '#!/bin/sh\ngrep good || exit 75\n' >resize
+	printf '%s\n' later good | work-publish -q pictures -l
+	run -1 pod "${args[@]}"
+	run -0 pod "${args[@]}"
+	[ "$output" = good ]
+	drop_all
+}
+
 @test "the remedy for a dump of the management API" {
 	command -v jq >/dev/null || skip "no jq"
 	drop restored
