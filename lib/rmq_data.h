@@ -59,7 +59,7 @@ struct rmq_refusal {
 	enum rmq_refusal_kind kind;
 	enum rmq_queue_type queue_type;
 	char		 argument[48];	/* that is inequivalent or invalid: "durable", "x-queue-type" */
-	char		 current[160];	/* the existing value, as any reply can hold it; "": unset, empty or unreadable */
+	char		 current[160];	/* the existing value, if the reply has all of it; otherwise "" */
 	bool		 unset;		/* it exists without this argument */
 };
 bool	 rmq_refusal_differs(const struct rmq_refusal *r, const char *argument);	/* it is the inequivalent one */

@@ -54,7 +54,7 @@ struct worker {
 	struct fleet	 fleet;
 	struct empty	 empty;
 	struct finish	 finish;
-	enum finish_verdict round_verdict, last_verdict;	/* of the current and the last complete round of counts */
+	enum finish_verdict round_verdict, last_verdict;	/* of this round of counts, and of the last one */
 	int64_t		 next_round_at;
 	int64_t		 sampled_at;	/* see worker/backlog.h */
 	int64_t		 stall_sampled_at;

@@ -22,7 +22,7 @@
 
 enum finish_mode { FINISH_NEVER, FINISH_WHEN_EMPTY, FINISH_WHEN_DONE };
 
-/* Of several queues, the largest counts.  FINISH_TENTATIVE waits for a publisher, but counts as done at a time limit. */
+/* Of several queues, the largest counts.  FINISH_TENTATIVE waits for a publisher, but is done at a time limit. */
 enum finish_verdict { FINISH_DONE, FINISH_UNDONE, FINISH_IN_DOUBT, FINISH_TENTATIVE, FINISH_WAIT };
 
 /* From CAUSE_JOBS on, the round has not found the queue empty. */
