@@ -32,7 +32,7 @@ static const struct tool tool = {
 	.name = "receive",
 	.about = "print the messages of a queue",
 	.groups = { options, opt_consume, opt_hooks, opt_consumer, opt_delivery_limit, opt_stream, opt_peek, opt_limit,
-	    opt_output, opt_declare, opt_connect },
+	    opt_output, opt_output_file, opt_declare, opt_connect },
 	.examples = { "@ -q orders --until-empty", "@ -q orders -J -c 2 > orders.json" },
 };
 

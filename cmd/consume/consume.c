@@ -78,9 +78,11 @@ start(struct receiver *r)
 	loop_catch_end();
 	r->hooks = hooks_open(hooks_options());
 	print_open(&r->out, &r->folder, plan.syncs, pace_group(r));
+	if (!peeks)
+		output_guard(&r->out);
 	if (plan.mode == MODE_TAKE || plan.mode == MODE_CHECKPOINT)
 		output_track_reader(&r->out, has_limit());
-	progress_start(r->out.kind == OUTPUT_FOLDER || progress_beside_output());
+	progress_start(r->out.kind == OUTPUT_FOLDER || r->out.named != NULL || progress_beside_output());
 	subscribe(r);
 }
 

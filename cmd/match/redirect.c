@@ -10,6 +10,7 @@
 
 #include "match/compare.h"
 #include "match/redirect.h"
+#include "tool/named.h"
 #include "tool/tool.h"
 
 /* "=100" is what remains of ">=100". */
@@ -20,14 +21,6 @@ looks_like_operand(const char *name)
 	int order;
 
 	return *name == '=' || compare_numbers(rmq_bytes(name), rmq_bytes(name), &order) || rmq_date_parse(name, &date);
-}
-
-static bool
-is_file(const char *name, const struct stat *file)
-{
-	struct stat named;
-
-	return stat(name, &named) == 0 && named.st_dev == file->st_dev && named.st_ino == file->st_ino;
 }
 
 static bool
@@ -42,7 +35,7 @@ check_descriptor(const struct condition *c, int fd, char symbol)
 		return false;
 	do
 		entry = readdir(directory);
-	while (entry != NULL && !(looks_like_operand(entry->d_name) && is_file(entry->d_name, &file)));
+	while (entry != NULL && !(looks_like_operand(entry->d_name) && named_is_file(entry->d_name, &file)));
 	found = entry != NULL;
 	if (found)
 		tool_warn("the shell took %c%s for a redirection; put the condition in quotes: '%s%s%c%s'", symbol,

@@ -105,7 +105,7 @@ archive_finish(struct move_target *t)
 	int fd = file->fd, error = file->error;
 
 	if (error != 0)
-		tool_warn("cannot write file '%s': %s", t->plan->file, strerror(error));
+		tool_warn("cannot write file '%s': %s", t->plan->file, file->deleted ? "it was deleted" : strerror(error));
 	output_close(file);
 	close(fd);
 	return error != 0 ? EX_IOERR : EX_OK;
@@ -147,6 +147,7 @@ discard_open(const struct move_plan *plan)
 	save_name(name);
 	a = target_new(sizeof *a, &archive_ops, plan, "discarded");
 	output_open(&a->file, fd, true, group(plan));
+	output_guard(&a->file);
 	if (save_is_cut(name, '\n'))
 		output_add(&a->file, "\n", 1);
 	return &a->target;

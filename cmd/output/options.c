@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* -F, -J, --long, --timestamps, -0, -D, --raw, --output-dir, --name, --chat. */
 
+#include <string.h>
+
 #include "output/options.h"
 
 struct output_options output_options = { .terminator = '\n' };
@@ -30,5 +32,18 @@ const struct opt opt_output[] = {
 	{ 0, "chat", "WHEN", opt_choice, &output_options.chat,
 	    "print the RabbitMQ tutorials' status lines (default: auto)",
 	    .choices = chat_words },
+	{ 0 }
+};
+
+static const char *
+set_file(const struct opt *o, char *arg)
+{
+	*(const char **)o->to = strcmp(arg, "-") != 0 ? arg : NULL;
+	return *arg == '\0' ? "needs the name of a file" : NULL;
+}
+
+const struct opt opt_output_file[] = {
+	{ 'o', "output-file", "FILE", set_file, &output_options.file, "append to FILE, also after it is rotated",
+	    .common = true },
 	{ 0 }
 };

@@ -9,6 +9,7 @@
 
 /* -F, -J, --long, --timestamps, -0, -D, --raw, --output-dir, --name, --chat */
 extern const struct opt opt_output[];
+extern const struct opt opt_output_file[];	/* -o; continues that group */
 
 extern const char *const chat_words[];	/* for opt_choice: enum chat */
 
@@ -19,6 +20,7 @@ struct output_options {
 	bool		 raw, json;
 	bool		 detailed;	/* --long */
 	bool		 timestamps;	/* in each envelope: when it was received */
+	const char	*file;		/* -o, or NULL */
 	const char	*directory;	/* --output-dir, or NULL */
 	int		 name;		/* enum name: of the files in it */
 	int		 terminator;	/* after each message, -1: none */

@@ -12,6 +12,7 @@
 #include "output/progress.h"
 #include "output/sink.h"
 #include "tool/escape.h"
+#include "tool/save.h"
 
 enum {
 	GATHER = 64 * 1024,		/* bytes that go to write(2) together */
@@ -27,6 +28,21 @@ output_open(struct output *out, int fd, bool sync, unsigned group)
 	out->escape = isatty(fd) != 0;
 	sink_open(out);
 	out->sync = sync && out->kind == OUTPUT_FILE;
+}
+
+void
+output_open_named(struct output *out, struct named_file *file, bool sync, unsigned group)
+{
+	output_open(out, file->fd, sync, group);
+	out->named = file->follows ? file : NULL;
+	if (out->named != NULL && sync)
+		save_name(file->path);
+}
+
+void
+output_guard(struct output *out)
+{
+	out->guarded = out->kind == OUTPUT_FILE && out->named == NULL && named_is_linked(out->fd);
 }
 
 void
@@ -61,7 +77,7 @@ sync_file(struct output *out)
 {
 	if (out->nunsynced == 0)
 		return true;
-	if (!sink_sync(out))
+	if (!sink_sync(out) || sink_is_deleted(out))
 		return false;
 	if (out->unsynced != 0)
 		out->settled = out->unsynced;
@@ -83,6 +99,31 @@ output_fail(struct output *out, int error)
 	(void)sync_file(out);
 }
 
+static bool
+awaits_name(const struct output *out)
+{
+	return out->named != NULL && out->named->retry_at != -1;
+}
+
+/* Before the first byte of a record.  A failed sync is not repeated, as it could then succeed without the data. */
+static void
+check_file(struct output *out)
+{
+	bool reopened;
+
+	sink_seek_after_truncation(out);
+	if (!out->sync && sink_is_deleted(out))
+		out->error = errno;
+	if (out->named == NULL || !named_has_moved(out->named))
+		return;
+	reopened = sync_file(out) && named_reopen(out->named, true);
+	out->blocked = awaits_name(out);
+	if (reopened && out->sync)
+		save_name(out->named->path);
+	else if (!reopened && !out->blocked)
+		out->error = errno;
+}
+
 /* As much as is taken without waiting. */
 static size_t
 write_some(struct output *out, const char *data, size_t len)
@@ -90,6 +131,8 @@ write_some(struct output *out, const char *data, size_t len)
 	size_t done = 0;
 	ssize_t n;
 
+	if (out->kind == OUTPUT_FILE && out->written == out->boundary && out->error == 0 && !out->blocked)
+		check_file(out);
 	if (out->escape)
 		progress_clear();
 	while (done < len && out->error == 0 && !out->blocked) {
@@ -326,7 +369,7 @@ output_pending(const struct output *out)
 short
 output_events(const struct output *out)
 {
-	return out->error == 0 && waiting(out) > 0 ? POLLOUT : 0;
+	return out->error == 0 && waiting(out) > 0 && !awaits_name(out) ? POLLOUT : 0;
 }
 
 int64_t
@@ -334,6 +377,8 @@ output_deadline(const struct output *out)
 {
 	if (out->error != 0)
 		return -1;
+	if (awaits_name(out))
+		return out->named->retry_at;
 	return out->nunsynced > 0 ? out->sync_at : reader_deadline(&out->reader, out->written);
 }
 
@@ -380,7 +425,7 @@ check_reader(struct output *out)
 void
 output_io(struct output *out, short revents)
 {
-	if (revents & POLLOUT)
+	if ((revents & POLLOUT) || awaits_name(out))
 		out->blocked = false;
 	if ((revents & (POLLERR | POLLHUP)) && !(revents & POLLOUT) && out->error == 0)
 		reader_left(out);

@@ -35,6 +35,7 @@
 
 #include "output/folder.h"
 #include "output/reader.h"
+#include "tool/named.h"
 
 enum output_kind {
 	OUTPUT_FILE,		/* regular: written at once, then synced */
@@ -59,6 +60,10 @@ struct output {
 	unsigned	 group;		/* sync when this many records are written */
 	int		 error;		/* errno, 0 if all is well */
 	bool		 uncreated;	/* the error is that of a file that could not be created */
+	bool		 guarded;	/* see output_guard() */
+	bool		 deleted;	/* the error is that of a guarded file */
+	bool		 appends;	/* the file has O_APPEND */
+	struct named_file *named;	/* the name that is followed, or NULL */
 	struct folder	*folder;	/* of OUTPUT_FOLDER */
 	int64_t		 torn_at;	/* where an incomplete record had to be left in the file, or -1 */
 	uint64_t	 settled;	/* cookie of the last settled record that had one */
@@ -82,6 +87,10 @@ struct output {
 
 /* sync: of regular files alone. */
 void	output_open(struct output *, int fd, bool sync, unsigned group);
+/* Changes to the name's new file between two records, and is blocked while it awaits one.  `file' outlives it. */
+void	output_open_named(struct output *out, struct named_file *file, bool sync, unsigned group);
+/* Makes the deletion of a regular file an error, so that no later record is settled. */
+void	output_guard(struct output *out);
 /* Each record becomes a file; the folder outlives the output and says whether files are synced. */
 void	output_open_folder(struct output *, struct folder *, unsigned group);
 /*

@@ -15,6 +15,7 @@
 #include "output/format.h"
 #include "output/options.h"
 #include "output/print.h"
+#include "tool/save.h"
 #include "tool/tool.h"
 
 enum { NOTHING = -1 };
@@ -22,6 +23,7 @@ enum { NOTHING = -1 };
 static struct format	 format;
 static int		 terminator;	/* a byte, or NOTHING */
 static bool		 once;		/* the newline that a body ends with is that of its line */
+static struct named_file file;		/* of -o */
 static bool		 chats;
 static bool		 complained;	/* about properties that cannot be decoded */
 
@@ -29,7 +31,7 @@ static bool		 complained;	/* about properties that cannot be decoded */
 static bool
 should_chat(const struct output_options *o)
 {
-	if (o->directory != NULL || o->detailed)
+	if (o->directory != NULL || o->file != NULL || o->detailed)
 		return false;
 	if (o->chat != CHAT_AUTO)
 		return o->chat == CHAT_ALWAYS;
@@ -69,6 +71,8 @@ check_options(const struct output_options *o)
 	if (o->format != NULL && *o->format != '\0' && strpbrk(o->format, "%\\") == NULL)
 		tool_usage("--format=%s would print only that text; use %%s for the body, or -J for JSON",
 		    o->format);
+	if (o->file != NULL && o->directory != NULL)
+		tool_usage("--output-file and --output-dir exclude each other");
 	if (o->name != NAME_TIME && o->directory == NULL)
 		tool_usage("--name needs --output-dir");
 }
@@ -97,6 +101,19 @@ print_no_second_newline(void)
 	once = terminator == '\n' && !output_options.json && !output_options.detailed;
 }
 
+/* A line that a crash has cut off is ended, so that its redelivery stands on a line of its own. */
+static void
+open_file(struct output *out, bool sync, unsigned group)
+{
+	if (!named_open(&file, output_options.file))
+		tool_fail(EX_CANTCREAT, "cannot write file '%s': %s", output_options.file, strerror(errno));
+	output_open_named(out, &file, sync, group);
+	if (file.follows && terminator == '\n' && save_is_cut(file.path, '\n')) {
+		output_add(out, "\n", 1);
+		output_end(out, 0);
+	}
+}
+
 void
 print_open(struct output *out, struct folder *folder, bool sync, unsigned group)
 {
@@ -104,7 +121,10 @@ print_open(struct output *out, struct folder *folder, bool sync, unsigned group)
 
 	signal(SIGXFSZ, SIG_IGN);
 	if (output_options.directory == NULL) {
-		output_open(out, STDOUT_FILENO, sync, group);
+		if (output_options.file != NULL)
+			open_file(out, sync, group);
+		else
+			output_open(out, STDOUT_FILENO, sync, group);
 		out->escape = out->escape && !output_options.raw;
 		return;
 	}
@@ -117,6 +137,8 @@ void
 print_close(struct output *out, struct folder *folder)
 {
 	output_close(out);
+	if (output_options.file != NULL)
+		close(file.fd);
 	if (output_options.directory != NULL)
 		folder_close(folder);
 	format_free(&format);
@@ -133,13 +155,18 @@ folder_failed(const struct output *out)
 static int
 stdout_failed(const struct output *out)
 {
+	const char *why = out->deleted ? "its file was deleted; use -o FILE, which follows a rotation" :
+	    out->error == ELOOP ? "its name now leads through another symbolic link" : strerror(out->error);
+	char torn[64] = "";
+
 	if (out->error == EPIPE && loop_sigpipe_was_default())
 		loop_die(SIGPIPE);
 	if (out->torn_at >= 0)
-		tool_warn("cannot write standard output: %s; an incomplete message begins at byte %" PRId64,
-		    strerror(out->error), out->torn_at);
+		snprintf(torn, sizeof torn, "; an incomplete message begins at byte %" PRId64, out->torn_at);
+	if (output_options.file != NULL)
+		tool_warn("cannot write file '%s': %s%s", output_options.file, why, torn);
 	else
-		tool_warn("cannot write standard output: %s", strerror(out->error));
+		tool_warn("cannot write standard output: %s%s", why, torn);
 	return EX_IOERR;
 }
 

@@ -20,7 +20,7 @@
 void	print_choose(const char *line, const char *chat);
 /* A body that ends with a newline is a line already; other forms and other delimiters stay as they are. */
 void	print_no_second_newline(void);
-/* Standard output, or the folder of --output-dir; exits 73 if that cannot be used. */
+/* Standard output, the file of -o, or the folder of --output-dir; exits 73 if that cannot be used. */
 void	print_open(struct output *, struct folder *, bool sync, unsigned group);
 void	print_close(struct output *, struct folder *);
 /* Says what the error of the output was: the exit status, or an end by SIGPIPE. */

@@ -37,6 +37,7 @@ sink_open(struct output *out)
 	(void)fstat(out->fd, &st);
 	out->reader.is_socket = st.st_mode == (S_IFSOCK | S_IWUSR);	/* as ksh93 makes them for a pipeline */
 	out->pipe = S_ISFIFO(st.st_mode) || out->reader.is_socket;
+	out->appends = S_ISREG(st.st_mode) && (fcntl(out->fd, F_GETFL) & O_APPEND) != 0;
 	if (S_ISREG(st.st_mode))
 		out->kind = OUTPUT_FILE;
 	else if (S_ISSOCK(st.st_mode))
@@ -80,6 +81,25 @@ sink_sync(const struct output *out)
 	if (out->kind == OUTPUT_FOLDER)
 		return folder_sync(out->folder);
 	return fdatasync(out->fd) == 0 || errno == EINVAL || errno == EROFS || errno == ENOSYS;
+}
+
+bool
+sink_is_deleted(struct output *out)
+{
+	out->deleted = out->guarded && named_is_lost(out->fd);
+	errno = ENOENT;
+	return out->deleted;
+}
+
+/* The offset is read first, because a process that shares it may be writing. */
+void
+sink_seek_after_truncation(const struct output *out)
+{
+	off_t offset = out->appends ? 0 : lseek(out->fd, 0, SEEK_CUR);
+	struct stat st;
+
+	if (offset > 0 && fstat(out->fd, &st) == 0 && offset > st.st_size)
+		(void)lseek(out->fd, 0, SEEK_END);
 }
 
 /* Only where nobody else wrote after us. */

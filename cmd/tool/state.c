@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "tool/encoding.h"
+#include "tool/named.h"
 #include "tool/save.h"
 #include "tool/state.h"
 #include "tool/tool.h"
@@ -52,14 +53,6 @@ lock(const struct state *s)
 }
 
 /* Who had it may have put another one in its place since it was opened. */
-static bool
-has_its_name(const struct state *s, const struct stat *it)
-{
-	struct stat named;
-
-	return stat(s->path, &named) == 0 && named.st_dev == it->st_dev && named.st_ino == it->st_ino;
-}
-
 static void
 take(struct state *s, struct stat *st)
 {
@@ -70,7 +63,7 @@ take(struct state *s, struct stat *st)
 		if (!S_ISREG(st->st_mode))
 			state_refuse(s, "it is not a regular file");
 		lock(s);
-		if (has_its_name(s, st))
+		if (named_is_file(s->path, st))
 			return;
 		close(s->fd);
 	}

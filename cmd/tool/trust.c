@@ -122,10 +122,15 @@ int
 trust_open(const char *path, int flags, mode_t mode)
 {
 	char real[PATH_MAX];
+
+	return trust_find(path, real) ? trust_open_resolved(real, flags, mode) : -1;
+}
+
+int
+trust_open_resolved(const char *real, int flags, mode_t mode)
+{
 	int fd, why, always = O_CLOEXEC | O_NOCTTY | O_NONBLOCK;
 
-	if (!trust_find(path, real))
-		return -1;
 	if (!trust_is_descriptor(real))
 		always |= O_NOFOLLOW;
 	fd = open(real, flags | always, mode);

@@ -21,5 +21,6 @@ bool	trust_find(const char *path, char real[static PATH_MAX]);
 bool	trust_is_descriptor(const char *path);
 /* open(2), with O_CLOEXEC and O_NOCTTY.  It never waits for the other end of a pipe: without one, that is ENXIO. */
 int	trust_open(const char *path, int flags, mode_t);
+int	trust_open_resolved(const char *real, int flags, mode_t mode);	/* a result of trust_find(); a link is ELOOP */
 
 #endif

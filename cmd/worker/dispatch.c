@@ -159,16 +159,20 @@ collect_results(struct worker *w, int64_t now)
 {
 	struct runner_job *job;
 	struct task *t;
+	bool ended = false;
 
 	runner_run(w->runner, now);
 	dispatch_recall(w);
 	while ((job = runner_next(w->runner)) != NULL) {
 		w->counters.active_at = now;
+		ended = true;
 		if (job->result.kind == RESULT_NONE)
 			on_returned(w, job->owner);
 		else
 			on_ended(w, job->owner, job, now);
 	}
+	if (ended)
+		results_check_deleted(w);
 	results_settle(w);
 	while ((t = results_written(w)) != NULL) {
 		w->counters.active_at = now;

@@ -210,6 +210,7 @@ take_turn(struct worker *w)
 	until_run(w, now);
 	backlog_run(w, now);
 	stall_run(w, now);
+	joblog_flush(&w->outcomes.log, true);
 	report_health(w);
 	notify_alive(now);
 	return w->shutdown.stage != STAGE_EXITED;

@@ -4,6 +4,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -48,6 +49,7 @@ results_begin(struct worker *w)
 	if (work_output_options.tag != NULL)
 		tag_compile();
 	w->output = chosen();
+	w->output_linked = named_is_linked(STDOUT_FILENO);
 	w->writes = w->chats || w->output != OUTPUT_OURS;
 	if (w->writes)
 		output_open(&w->out, STDOUT_FILENO, false, 1);
@@ -199,9 +201,46 @@ is_written(const struct worker *w, const struct task *t)
 	return t->output.cookie != 0 && w->out.settled >= t->output.cookie;
 }
 
+static bool
+has_no_reader(int fd)
+{
+	struct pollfd p = { .fd = fd, .events = POLLOUT };
+
+	return poll(&p, 1, 0) == 1 && (p.revents & (POLLERR | POLLHUP)) != 0;
+}
+
+/* For a job that has failed.  A shell reports its child's SIGPIPE as 141; other programs catch it and fail. */
+static void
+check_inherited_output(struct worker *w, struct task *t)
+{
+	const char *stream = t->reply == NULL && has_no_reader(STDOUT_FILENO) ? "output" :
+	    t->errors == NULL && !w->resident && has_no_reader(STDERR_FILENO) ? "error" : NULL;
+
+	if (stream != NULL && t->result.code == (t->result.kind == RESULT_SIGNALED ? SIGPIPE : 128 + SIGPIPE)) {
+		if (!w->warned_output)
+			tool_warn("cannot write standard %s: its reader has exited; requeuing the job and stopping",
+			    stream);
+		t->output.lost = w->warned_output = true;
+		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_IOERR);
+	} else if (stream != NULL && !w->warned_no_reader) {
+		tool_warn("warning: the reader of standard %s has exited, which may be why jobs fail", stream);
+		w->warned_no_reader = true;
+	}
+}
+
+void
+results_check_deleted(struct worker *w)
+{
+	if (w->output_linked && !(w->output_linked = named_is_linked(STDOUT_FILENO)) && named_is_lost(STDOUT_FILENO))
+		tool_warn("warning: the file of standard output was deleted, so the output of jobs is lost; rotate it "
+		    "with copytruncate");
+}
+
 bool
 results_ended(struct worker *w, struct task *t)
 {
+	if (w->output == OUTPUT_OURS && t->result.code != 0 && exit_map_action(t->result) != ACTION_ACK)
+		check_inherited_output(w, t);
 	if (t->errors != NULL) {
 		(void)pipe_drained(t->errors);
 		output_io(&w->err, 0);

@@ -53,6 +53,7 @@ bool	results_lost(const struct worker *, const struct task *);	/* it will never 
 
 /* For the loop: writes what can be written, and then those whose output is there, one after the other. */
 void	results_settle(struct worker *);
+void	results_check_deleted(struct worker *w);	/* standard output; warns once */
 struct task *results_written(const struct worker *);	/* to be settled; NULL: none */
 void	results_chat(struct worker *, const char *line);
 /* Then what to wait for, so many places of an array, and what came of that. */

@@ -65,7 +65,8 @@ struct worker {
 	struct output	 out, err;
 	uint64_t	 last_cookie;
 	bool		 writes;	/* `out' is open */
-	bool		 warned_output, warned_no_id;
+	bool		 output_linked;	/* standard output is a file that is not known to be deleted */
+	bool		 warned_output, warned_no_reader, warned_no_id;
 };
 
 /* Needs the first group of members, the limits of the counters, the admission and the grace period. */

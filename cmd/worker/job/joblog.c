@@ -5,7 +5,6 @@
 #include <sys/stat.h>
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -17,7 +16,6 @@
 #include "tool/cmdline.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
-#include "tool/trust.h"
 #include "worker/job/joblog.h"
 #include "worker/job/values.h"
 
@@ -162,7 +160,7 @@ append(struct joblog *log, const char *data, size_t len)
 	ssize_t n;
 
 	do
-		n = write(log->fd, data, len);
+		n = write(log->file.fd, data, len);
 	while (n == -1 && errno == EINTR);
 	if (n == (ssize_t)len)
 		return true;
@@ -187,7 +185,7 @@ size_of(const struct joblog *log)
 {
 	struct stat st;
 
-	return fstat(log->fd, &st) == 0 && S_ISREG(st.st_mode) ? st.st_size : -1;
+	return fstat(log->file.fd, &st) == 0 && S_ISREG(st.st_mode) ? st.st_size : -1;
 }
 
 static bool
@@ -212,8 +210,7 @@ joblog_open(struct joblog *log, const char *path, bool json, char *const *argv)
 	int error;
 
 	*log = (struct joblog){ .path = path, .json = json, .argv = argv };
-	log->fd = trust_open(path, O_WRONLY | O_CREAT | O_APPEND | O_NONBLOCK, 0666);
-	if (log->fd != -1 && (size_of(log) > 0 || add_header(log)))
+	if (named_open(&log->file, path) && (size_of(log) > 0 || add_header(log)))
 		return true;
 	error = errno;
 	joblog_close(log);
@@ -221,15 +218,9 @@ joblog_open(struct joblog *log, const char *path, bool json, char *const *argv)
 	return false;
 }
 
-void
-joblog_write(struct joblog *log, const struct job_record *record)
+static void
+count_line(struct joblog *log, bool written)
 {
-	char *line = log->json ? json_line(log, record) : parallel_line(log, record);
-	bool written;
-
-	errno = ENOMEM;
-	written = line != NULL && put(log, line);
-	free(line);
 	if (!written && log->missing++ == 0)
 		tool_warn("cannot write job log '%s': %s; continuing without it", log->path, strerror(errno));
 	if (written && log->missing > 0) {
@@ -239,9 +230,49 @@ joblog_write(struct joblog *log, const struct job_record *record)
 }
 
 void
+joblog_flush(struct joblog *log, bool may_wait)
+{
+	struct rmq_buffer *lines = &log->pending;
+	bool detached;
+
+	if (lines->len == 0)
+		return;
+	detached = named_has_moved(&log->file) && !named_reopen(&log->file, may_wait);
+	if (log->file.retry_at != -1)
+		return;
+	if (detached && !log->detached)
+		tool_warn("warning: cannot open job log '%s' again: %s; its lines go to the previous file", log->path,
+		    strerror(errno));
+	log->detached = detached;
+	for (size_t i = 0; i < lines->len; i += strlen(lines->data + i) + 1)
+		count_line(log, put(log, lines->data + i));
+	lines->len = 0;
+}
+
+int64_t
+joblog_deadline(const struct joblog *log)
+{
+	return log->pending.len > 0 ? log->file.retry_at : -1;
+}
+
+void
+joblog_write(struct joblog *log, const struct job_record *record)
+{
+	char *line = log->json ? json_line(log, record) : parallel_line(log, record);
+
+	errno = ENOMEM;
+	if (line == NULL || !rmq_buffer_add(&log->pending, line, strlen(line) + 1))
+		count_line(log, false);
+	free(line);
+	joblog_flush(log, true);
+}
+
+void
 joblog_close(struct joblog *log)
 {
-	if (log->fd != -1)
-		close(log->fd);
-	log->fd = -1;
+	joblog_flush(log, false);
+	rmq_buffer_free(&log->pending);
+	if (log->file.fd != -1)
+		close(log->file.fd);
+	log->file.fd = -1;
 }

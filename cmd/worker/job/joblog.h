@@ -7,7 +7,7 @@
  * Or as a JSON object.
  *
  * Each line is appended by one write(2), so several processes may share a
- * file, and it may be copied and truncated at any time.  Nothing here waits.
+ * file, and it may be truncated or renamed at any time.  Nothing here waits.
  * A line that cannot be written is missing: that is told once, and once more
  * when lines are written again.
  */
@@ -16,11 +16,14 @@
 
 #include <rmq.h>
 
+#include "tool/named.h"
 #include "worker/job/argument.h"
 #include "worker/job/result.h"
 
 struct joblog {
-	int		 fd;
+	struct named_file file;
+	struct rmq_buffer pending;	/* lines that await the name's next file; each ends with a NUL */
+	bool		 detached;	/* the name cannot be opened again; warned of */
 	const char	*path;
 	bool		 json;
 	char		*const *argv;	/* the command, ends with NULL */
@@ -45,6 +48,8 @@ struct job_record {
 
 bool	joblog_open(struct joblog *, const char *path, bool json, char *const *argv);	/* false: see errno */
 void	joblog_write(struct joblog *, const struct job_record *);
+void	joblog_flush(struct joblog *log, bool may_wait);	/* the pending lines; at every turn */
+int64_t	joblog_deadline(const struct joblog *log);		/* -1: none */
 void	joblog_close(struct joblog *);
 
 #endif

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "tool/encoding.h"
+#include "tool/named.h"
 #include "tool/save.h"
 #include "tool/tool.h"
 #include "tool/trust.h"
@@ -102,13 +103,12 @@ once_add(struct once *o, const char *line)
 static bool
 take(struct once *o)
 {
-	struct stat ours, there;
 	int error;
 
 	if ((o->fd = trust_open(o->path, O_RDWR | O_APPEND | O_CREAT, 0600)) == -1)
 		return false;
-	if (flock(o->fd, LOCK_EX | LOCK_NB) == 0 && fstat(o->fd, &ours) == 0 && stat(o->path, &there) == 0) {
-		if (ours.st_ino == there.st_ino && ours.st_dev == there.st_dev)
+	if (flock(o->fd, LOCK_EX | LOCK_NB) == 0) {
+		if (named_is_open(o->path, o->fd))
 			return true;
 		errno = EWOULDBLOCK;
 	}
@@ -135,7 +135,7 @@ renew(struct once *o)
 	rmq_buffer_free(&text);
 	if (fd == -1)
 		return false;
-	o->stale = false;
+	o->stale = o->moved = false;
 	close(o->fd);
 	o->fd = fd;
 	return true;
@@ -172,6 +172,9 @@ append(struct once *o)
 bool
 once_sync(struct once *o)
 {
+	if (!o->moved && (o->moved = !named_is_open(o->path, o->fd)))
+		tool_warn("warning: the --once file '%s' was deleted or replaced, so the next worker will not know "
+		    "which jobs this one has done", o->path);
 	if (o->error == 0 && !(o->stale ? renew(o) : append(o)))
 		o->error = errno;
 	o->fresh.len = 0;

@@ -24,6 +24,7 @@ struct once {
 	void		*tree;		/* the same lines, see tsearch(3) */
 	struct rmq_buffer fresh;	/* not in the file yet */
 	bool		 stale;		/* it has lines that were dropped */
+	bool		 moved;		/* the path no longer leads to it; warned of */
 	int		 error;		/* of errno: it cannot be written */
 };
 

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: MIT */
+/* See named.h. */
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <rmq.h>
+
+#include "tool/named.h"
+#include "tool/trust.h"
+
+enum { WAIT_MS = 1000, RETRY_MS = 20, MAX_DESCRIPTORS = 1024 };
+enum { APPEND = O_WRONLY | O_APPEND | O_NONBLOCK };
+
+static bool
+is_same(const struct stat *a, const struct stat *b)
+{
+	return a->st_dev == b->st_dev && a->st_ino == b->st_ino;
+}
+
+bool
+named_is_file(const char *path, const struct stat *file)
+{
+	struct stat named;
+
+	return stat(path, &named) == 0 && is_same(&named, file);
+}
+
+bool
+named_is_open(const char *path, int fd)
+{
+	struct stat file;
+
+	return fstat(fd, &file) == 0 && named_is_file(path, &file);
+}
+
+bool
+named_is_linked(int fd)
+{
+	struct stat file;
+
+	return fstat(fd, &file) == 0 && S_ISREG(file.st_mode) && file.st_nlink > 0;
+}
+
+bool
+named_is_lost(int fd)
+{
+	struct stat file, other;
+
+	if (fstat(fd, &file) == -1 || file.st_nlink > 0)
+		return false;
+	for (int i = 0; i < MAX_DESCRIPTORS; i++)
+		if (fstat(i, &other) == 0 && is_same(&file, &other) && (fcntl(i, F_GETFL) & O_ACCMODE) != O_WRONLY)
+			return false;
+	return true;
+}
+
+static bool
+resolve_directory(const char *path, char directory[static PATH_MAX])
+{
+	char copy[PATH_MAX];
+
+	strlcpy(copy, path, sizeof copy);
+	return realpath(dirname(copy), directory) != NULL;
+}
+
+bool
+named_open(struct named_file *f, const char *path)
+{
+	*f = (struct named_file){ .fd = -1, .retry_at = -1, .give_up_at = -1 };
+	if (!trust_find(path, f->path) || (f->fd = trust_open_resolved(f->path, APPEND | O_CREAT, 0666)) == -1)
+		return false;
+	f->follows = fstat(f->fd, &f->identity) == 0 && S_ISREG(f->identity.st_mode) && !trust_is_descriptor(f->path);
+	if (!resolve_directory(f->path, f->directory))
+		f->directory[0] = '\0';
+	return true;
+}
+
+bool
+named_has_moved(const struct named_file *f)
+{
+	return f->follows && (f->retry_at != -1 || !named_is_file(f->path, &f->identity));
+}
+
+/* A new file is no more accessible than the old one.  Returns 0 or an errno value. */
+static int
+replace_descriptor(struct named_file *f, int flags)
+{
+	char directory[PATH_MAX];
+	struct stat st;
+	int fd, error = EINVAL;
+
+	if (f->directory[0] != '\0' && resolve_directory(f->path, directory) && strcmp(directory, f->directory) != 0)
+		return ELOOP;
+	(void)fstat(f->fd, &f->identity);
+	if ((fd = trust_open_resolved(f->path, flags, (f->identity.st_mode & 0666) | S_IWUSR)) == -1)
+		return errno;
+	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && dup2(fd, f->fd) != -1) {
+		(void)fcntl(f->fd, F_SETFD, FD_CLOEXEC);
+		f->identity = st;
+		error = 0;
+	}
+	close(fd);
+	return error;
+}
+
+bool
+named_reopen(struct named_file *f, bool may_wait)
+{
+	int64_t now = rmq_now(), give_up_at = f->give_up_at != -1 ? f->give_up_at : now + WAIT_MS;
+	bool last = !may_wait || now >= give_up_at;
+	int error = replace_descriptor(f, last ? APPEND | O_CREAT : APPEND);
+
+	f->retry_at = error != 0 && !last ? now + RETRY_MS : -1;
+	f->give_up_at = error != 0 ? give_up_at : -1;
+	errno = error;
+	return error == 0;
+}
