@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "connect/causes.h"
 #include "connect/connect.h"
 #include "connect/export.h"
 #include "loop/limits.h"
@@ -23,6 +24,7 @@
 #include "tool/tool.h"
 #include "worker/binding.h"
 #include "worker/input_options.h"
+#include "worker/notify.h"
 #include "worker/outcome/reply.h"
 #include "worker/results.h"
 #include "worker/retry/setup.h"
@@ -124,6 +126,7 @@ main(int argc, char *argv[])
 	if (reply && *argv == NULL && queues.count == 0 && !policy_options.setup && !work_input_options.resident)
 		argv = reply_tutorial_command();
 	take_options(&w, argv);
+	connect_keeps_trying = policy_options.setup ? KEEP_TRYING_NEVER : KEEP_TRYING_FOREVER;
 	config = connect_config(tool.name);
 	queues_choose(&w, &queues, reply ? "rpc_queue" : QUEUES_TUTORIAL);
 	if (policy_options.setup)
@@ -138,9 +141,11 @@ main(int argc, char *argv[])
 	reply_check_options(reply);
 	worker_check_input(argv);
 	turns_begin(&w, &prefetch);
+	notify_open((int)notify_fd);
+	causes_observe(notify_status);
 	w.tap = binding_choose(&config, &queues, w.finish.mode != FINISH_NEVER);
 	admission_init(&w.admission, &(struct admission_config){ .queues = w.nqueues, .slots = w.jobs,
 	    .load = turns_load(w.jobs), .prefetch = (size_t)prefetch, .ordered = turns_in_order(),
 	    .resident = w.resident, .counters = &w.counters });
-	return tool_end(worker_run(&w, (int)notify_fd));
+	return tool_end(worker_run(&w));
 }

@@ -59,6 +59,12 @@ bool		 rmq_failed(const struct rmq *);
 const struct rmq_error *rmq_error(const struct rmq *);
 /* Why there is no connection, in the words of the last loss or attempt; "": there is one, or nothing to say. */
 const char	*rmq_trouble(const struct rmq *);
+/*
+ * With keep_trying, these are retried like an outage, within the same limits: a refused login or virtual host, a TLS
+ * failure, a missing queue or exchange, and a denial while nothing is subscribed.  This is the latest cause of such a
+ * session's wait, outages included; its status is RMQ_OK once the session has recovered.
+ */
+const struct rmq_error *rmq_retry_cause(const struct rmq *mq);
 unsigned	 rmq_attempts(const struct rmq *mq);	/* to connect, including the current one */
 /*
  * What this broker asked for, for the next time; borrows from the configuration.  False before the first RMQ_READY:
@@ -82,6 +88,7 @@ const char	*rmq_user(const struct rmq *mq);		/* login name of the first URI */
  */
 bool		 rmq_wants_password(const struct rmq *);
 void		 rmq_renew_password(struct rmq *, int64_t end);
+bool		 rmq_password_failed(struct rmq *mq, const struct rmq_error *why);	/* true: now rmq_retry_cause() */
 
 void		 rmq_flush(struct rmq *);		/* writes what waits, as much as the socket takes at once */
 /*
@@ -372,6 +379,9 @@ struct rmq_counts rmq_counts(const struct rmq *);
 /* Visits each record that has no outcome yet, in any order.  Also works after the session has failed. */
 typedef void	 rmq_visit(void *arg, uint64_t cookie);
 void		 rmq_each_unsettled(const struct rmq *mq, rmq_visit *visit, void *arg);
+/* Which refusals of a record keep_trying covers too; each level includes the previous ones.  MISSING: its exchange. */
+enum rmq_record_retry { RMQ_RETRY_NONE, RMQ_RETRY_MISSING, RMQ_RETRY_DENIED, RMQ_RETRY_UNROUTABLE };
+void		 rmq_retry_records(struct rmq *mq, enum rmq_record_retry level);
 /* Gives up the nacked records that wait to be sent again, and each further one at its first nack. */
 void		 rmq_stop_retrying(struct rmq *mq);
 

@@ -31,6 +31,8 @@ struct rmq_advice {
 	const char	*unreachable;		/* no broker has answered yet, and the connection fails */
 	const char	*untrusted_ca;		/* the broker's certificate has an unknown issuer */
 	const char	*no_password;		/* a login with an empty password is refused */
+	const char	*refused;		/* keep_trying would have retried the refusal */
+	const char	*gave_up;		/* an outage or an alarm has outlasted its limit */
 };
 
 /* A session. */
@@ -55,6 +57,9 @@ struct rmq_config {
 	bool		 own_exchanges;		/* records choose theirs: what that means, see Publishing */
 	bool		 declare_nothing;	/* use only return exchanges that exist: see struct rmq_original */
 	bool		 fail_at_limit;		/* do not wait for RMQ_REFUSAL_LIMIT to pass */
+	bool		 keep_trying;		/* see rmq_retry_cause() */
+	bool		 vhost_may_be_denied;	/* with keep_trying: that refusal still fails the session */
+	bool		 orders_need_permission;	/* with keep_trying: a denied order is retried, not answered */
 	bool		 new_passwords;		/* the URIs' change: see rmq_wants_password() */
 	size_t		 window_messages, window_bytes;	/* unconfirmed at most; 0: 1000 and 4 MiB that grow */
 	size_t		 max_message;		/* larger deliveries are refused; 0: 128 MiB */

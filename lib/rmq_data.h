@@ -25,6 +25,12 @@ enum rmq_status {
 	RMQ_CONFIG		/* what exists differs from what was declared */
 };
 
+static inline bool
+rmq_is_outage(enum rmq_status status)
+{
+	return status == RMQ_UNAVAILABLE || status == RMQ_NO_HOST;
+}
+
 enum rmq_queue_type {
 	RMQ_QUEUE_UNKNOWN, RMQ_QUEUE_CLASSIC, RMQ_QUEUE_QUORUM, RMQ_QUEUE_STREAM,
 	RMQ_QUEUE_NOT_STREAM,	/* classic or quorum: a long name has pushed the type out of the broker's reply */

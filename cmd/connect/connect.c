@@ -10,6 +10,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "connect/causes.h"
 #include "connect/connect.h"
 #include "connect/context.h"
 #include "connect/inherit.h"
@@ -35,7 +36,9 @@ static struct overrides	 overrides = { .sasl = SASL_UNSET };
 static struct password_from password_from;
 static int64_t		 connect_timeout, wait_time, retry_time;
 static bool		 in_file;		/* options come from there */
+static bool		 keep_trying;
 bool			 connect_verbose, connect_never_prompts;
+enum connect_keep_trying connect_keeps_trying;
 
 static struct rmq_advice advice = {
 	.untrusted_ca = "; pass the broker's CA with --tls-ca",
@@ -85,9 +88,11 @@ const struct opt opt_connect[] = {
 	    "time limit for the first connection (default: 10)",
 	    .min = 1, .max = INT64_C(86400) * SECOND },
 	{ 0, "wait", "[SECS]", opt_seconds, &wait_time, "wait for a broker that is starting (default: 60)",
-	    .min = 1, .max = INT64_C(86400) * SECOND, .value = DEFAULT_WAIT },
+	    .min = 1, .max = INT64_C(86400) * SECOND, .value = DEFAULT_WAIT, .forever = "use --keep-trying" },
 	{ 0, "retry-time", "SECS", set_retry_time, NULL,
 	    "time limit for reconnecting, or \"forever\"" },
+	{ 0, "keep-trying", NULL, opt_flag, &keep_trying,
+	    "also wait for a login, certificate, permission, queue or exchange to be repaired" },
 	{ 0, "connection-name", "NAME", opt_string, &overrides.connection_name,
 	    "connection name shown in the management UI", .max = 255, .override = OPT_SILENT },
 	{ 0, "management-url", "URL", set_management_url, &management_url,
@@ -305,7 +310,7 @@ find_password(void)
 	default:
 		if (password_is_inherited)
 			return renewal_inherited(&password_from, urls.uris[0].password);
-		return renewal_first(&password_from);
+		return renewal_first(&password_from, keep_trying);
 	}
 }
 
@@ -340,6 +345,30 @@ uses_default(void)
 	    overrides.server == NULL && overrides.port == 0 && overrides.vhost == NULL;
 }
 
+static struct rmq_config
+make_config(const char *program)
+{
+	int64_t default_limit = keep_trying && connect_keeps_trying == KEEP_TRYING_FOREVER ? -1 : 0;
+
+	if (wait_time != 0 && connect_keeps_trying != KEEP_TRYING_NEVER)
+		advice.refused = CAUSES_ADVICE;
+	return (struct rmq_config){
+		.uris = urls.uris,
+		.nuris = urls.count,
+		.name = overrides.connection_name == NULL && program != NULL ? default_name(program) :
+		    overrides.connection_name,
+		.product = RMQ_PRODUCT,
+		.version = tool_version,
+		.advice = advice,
+		.declare_nothing = declare_options.how >= DECLARE_PASSIVE,
+		.heartbeat = overrides.heartbeat,
+		.first_limit = first_limit() != 0 ? first_limit() : default_limit,
+		.retry_limit = retry_time != 0 ? retry_time : default_limit,
+		.keep_trying = keep_trying,
+		.new_passwords = renewal_begin(&urls),
+	};
+}
+
 struct rmq_config
 connect_config(const char *program)
 {
@@ -350,6 +379,7 @@ connect_config(const char *program)
 	use_context();
 	find_management_url();
 	collect_urls();
+	keep_trying = keep_trying && connect_keeps_trying != KEEP_TRYING_NEVER && !connect_never_prompts;
 	password = find_password();
 	if (password != NULL)
 		password_warn(password);
@@ -364,26 +394,15 @@ connect_config(const char *program)
 	if (password != NULL)
 		explicit_bzero(password, strlen(password));
 	free(password);
-	return (struct rmq_config){
-		.uris = urls.uris,
-		.nuris = urls.count,
-		.name = overrides.connection_name == NULL && program != NULL ? default_name(program) :
-		    overrides.connection_name,
-		.product = RMQ_PRODUCT,
-		.version = tool_version,
-		.advice = advice,
-		.declare_nothing = declare_options.how >= DECLARE_PASSIVE,
-		.heartbeat = overrides.heartbeat,
-		.first_limit = first_limit(),
-		.retry_limit = retry_time,
-		.new_passwords = renewal_begin(&urls),
-	};
+	return make_config(program);
 }
 
 static int64_t
 before_poll(struct rmq *const *sessions, size_t nsessions, int *fd)
 {
 	renewal_serve(sessions, nsessions);
+	if (keep_trying)
+		causes_report(sessions, nsessions);
 	*fd = renewal_fd();
 	return loop_earlier(reach_time(), renewal_time());
 }

@@ -8,9 +8,11 @@
 #include "connect/overrides.h"
 #include "tool/opt.h"
 
-/* --url, --server ..., TLS, --heartbeat, --connect-timeout, --wait, --retry-time, -v */
+/* --url, --server ..., TLS, --heartbeat, --connect-timeout, --wait, --retry-time, --keep-trying, -v */
 extern const struct opt opt_connect[];
 extern bool connect_verbose;
+/* What --keep-trying means for this program; set it before connect_config().  FOREVER lifts the default limits. */
+extern enum connect_keep_trying { KEEP_TRYING_LIMITED, KEEP_TRYING_FOREVER, KEEP_TRYING_NEVER } connect_keeps_trying;
 extern bool connect_never_prompts;	/* exit 77 silently rather than ask for a password or run its command */
 
 /*

@@ -38,7 +38,7 @@ reach_time(void)
 static void
 look_for_answer(const struct rmq *mq, bool verbose)
 {
-	bool answered = *rmq_server_version(mq) != '\0' || rmq_failed(mq);
+	bool answered = *rmq_server_version(mq) != '\0' || rmq_failed(mq) || rmq_retry_cause(mq)->status != RMQ_OK;
 
 	if (!extended && rmq_now() >= late_at && rmq_attempts(mq) <= 1) {
 		late_at += SLOW_LINK_MS;

@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "connect/helper.h"
 #include "connect/password.h"
@@ -19,6 +20,7 @@ static struct password_from from;
 static struct urls	*urls;		/* NULL: there are no later ones */
 static int64_t		 end;		/* of the last one; see token_end() */
 static bool		 unused;	/* nobody was told of it yet */
+static bool		 missing;	/* not even the first one could be read */
 static int64_t		 pause_time, again_at;	/* after a failure */
 static int64_t		 wake_at = -1;	/* to try again; -1: nobody asks for that */
 
@@ -51,13 +53,17 @@ await_password(struct rmq_error *e)
 }
 
 char *
-renewal_first(const struct password_from *source)
+renewal_first(const struct password_from *source, bool keep_trying)
 {
 	struct rmq_error e = { 0 };
 	char *password;
 
 	from = *source;
-	if ((password = await_password(&e)) == NULL)
+	missing = (password = await_password(&e)) == NULL && keep_trying &&
+	    (from.source == PASSWORD_OF_COMMAND || private_lasts(from.name) || access(from.name, F_OK) == -1);
+	if (missing)
+		password = strdup("");
+	if (password == NULL)
 		tool_fail(e.status == RMQ_SYSTEM ? EX_OSERR : EX_CONFIG, "%s", e.text);
 	return password;
 }
@@ -84,9 +90,10 @@ renewal_inherited(const struct password_from *source, const char *current)
 bool
 renewal_begin(struct urls *ours)
 {
-	if (from.source == PASSWORD_OF_COMMAND || (from.source == PASSWORD_OF_FILE && private_lasts(from.name)))
+	if (missing || from.source == PASSWORD_OF_COMMAND ||
+	    (from.source == PASSWORD_OF_FILE && private_lasts(from.name)))
 		urls = ours;
-	unused = true;
+	unused = !missing;
 	return urls != NULL;
 }
 
@@ -101,6 +108,7 @@ keep(char *password)
 {
 	struct rmq_uri *u;
 
+	missing = false;
 	end = token_end(password);
 	for (size_t i = 0; i < urls->count; i++) {
 		u = &urls->uris[i];
@@ -119,8 +127,15 @@ bool
 renewal_refresh(void)
 {
 	if (urls != NULL)
-		keep(renewal_first(&from));
+		keep(renewal_first(&from, false));
 	return urls != NULL;
+}
+
+void
+renewal_require(void)
+{
+	if (missing)
+		renewal_refresh();
 }
 
 /* False: it is on its way.  NULL: there is none. */
@@ -136,9 +151,13 @@ find_next(char **password, struct rmq_error *e)
 }
 
 static void
-try_later(const struct rmq_error *e)
+try_later(struct rmq *const *sessions, size_t n, const struct rmq_error *e)
 {
-	if (pause_time == 0)
+	bool is_cause = false;
+
+	for (size_t i = 0; i < n; i++)
+		is_cause |= sessions[i] != NULL && rmq_password_failed(sessions[i], e);
+	if (pause_time == 0 && !is_cause)
 		tool_warn("%s; trying again", e->text);
 	pause_time = pause_time == 0 ? PAUSE_LEAST : 2 * pause_time > PAUSE_MOST ? PAUSE_MOST : 2 * pause_time;
 	again_at = wake_at = rmq_now() + pause_time;
@@ -170,7 +189,7 @@ renewal_serve(struct rmq *const *sessions, size_t n)
 		if (!find_next(&password, &e))
 			return;
 		if (password == NULL) {
-			try_later(&e);
+			try_later(sessions, n, &e);
 			return;
 		}
 		keep(password);

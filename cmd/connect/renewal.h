@@ -21,8 +21,9 @@ struct password_from {
 	const char	*directory;	/* in which the command runs; NULL: ours */
 };
 
-/* The first one, of a file or a command; exits 78 with a message if there is none. */
-char	*renewal_first(const struct password_from *);
+/* The first one, of a file or a command.  If there is none, exits 78, or returns "" and lets the sessions await it. */
+char	*renewal_first(const struct password_from *source, bool keep_trying);
+void	renewal_require(void);	/* for a use without a session: exits 78 if there is still none */
 /*
  * The same for a source that a parent exported beside its `current' password.  Returns NULL if that one is to be used:
  * it is a token that is still fresh, or this process cannot use the source.

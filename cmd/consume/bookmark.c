@@ -11,6 +11,9 @@
  * first one.  One that has older messages is asked for the last one again; if that does not come either, the replica
  * may lag, so the leader is asked for its length.  If that ends earlier too, it is another stream, and all of
  * it is new.
+ *
+ * The same is repeated after a lost connection or a cancel, also without a file.  The last message is known then, so
+ * another body at its offset reveals a new stream of any length.
  */
 
 #include <errno.h>
@@ -29,7 +32,8 @@
 enum {
 	PAUSE = 1000,			/* ms from one save to the next */
 	SILENCE = 500, PATIENCE = 5000,	/* ms for the message that was written last; the second time */
-	MAX_COUNTS = 6			/* of a lagging replica's stream, in a run that is to end by itself */
+	MAX_COUNTS = 6,			/* of a lagging replica's stream, in a run that is to end by itself */
+	HASHED = 256			/* bytes at the start of a body */
 };
 
 static const char	*file;		/* NULL: there is none */
@@ -39,6 +43,9 @@ static uint64_t		 saved;		/* offset */
 static bool		 positioned;	/* the file has one */
 static int64_t		 saved_at;
 static uint64_t		 begin;		/* what is before this offset was written earlier; 0: nothing was */
+static uint64_t		 reached;	/* the offset after this run's latest delivery; 0: there was none */
+static uint64_t		 last_body;	/* the hash of that one */
+static uint64_t		 cookie_base;	/* the cookies up to here are those of earlier streams of this name */
 static uint64_t		 first_offset;	/* of the stream, once it was read from there */
 static unsigned		 counts;	/* that did not show a recreated stream */
 static uint64_t		 count_cookie;	/* 0: no count is in flight */
@@ -50,7 +57,8 @@ static enum {
 	ANY,		/* whatever there is */
 	LAST,		/* the message before `begin' */
 	FIRST,		/* the first one there is, because that did not come */
-	LAST_AGAIN	/* because there are older ones */
+	LAST_AGAIN,	/* because there are older ones */
+	RESTART		/* nothing, until the subscription to a new stream has ended */
 } awaited;
 
 static void
@@ -110,7 +118,7 @@ choose_offset(void)
 static uint64_t
 next_offset(void)
 {
-	if (awaited == FIRST)
+	if (awaited == FIRST || awaited == RESTART)
 		return 0;
 	return awaited == ANY ? begin : begin - 1;
 }
@@ -178,9 +186,48 @@ tell_gap(uint64_t offset)
 		    "from offset %" PRIu64 " up to there", state.what, offset, begin);
 }
 
-bool
-bookmark_passed(struct rmq *mq, uint64_t offset)
+void
+bookmark_lost(struct rmq *mq, const char *stream)
 {
+	state.what = stream;
+	begin = reached > 0 ? reached : saved;
+	if (begin == 0)
+		return;
+	awaited = LAST;
+	counts = 0;
+	bookmark_start(mq);
+}
+
+static void
+restart(struct rmq *mq, const char *evidence)
+{
+	tool_warn("stream '%s' %s the %s (offset %" PRIu64 "), so it was recreated; reading it from the start",
+	    state.what, evidence, file != NULL ? "checkpoint" : "last position", begin - 1);
+	cookie_base += begin;
+	begin = reached = 0;
+	if (file != NULL)
+		bookmark_set_position(0);
+	awaited = RESTART;
+	read_again(mq);
+}
+
+void
+bookmark_stopped(void)
+{
+	awaited = awaited == RESTART ? ANY : awaited;
+}
+
+bool
+bookmark_passed(struct rmq *mq, uint64_t offset, struct rmq_bytes body)
+{
+	uint64_t hash = rmq_hash(body.len, (struct rmq_bytes){ body.len < HASHED ? body.len : HASHED, body.data });
+
+	if (awaited != ANY && offset + 1 == reached && hash != last_body)
+		restart(mq, "has another message at");
+	if (awaited == RESTART) {
+		read_again(mq);
+		return true;
+	}
 	if (awaited != ANY && offset + 1 < begin) {
 		if (awaited == FIRST)
 			first_offset = offset;
@@ -191,15 +238,26 @@ bookmark_passed(struct rmq *mq, uint64_t offset)
 	if (awaited != ANY)
 		tell_gap(offset);
 	awaited = ANY;
+	if (offset + 1 >= begin) {
+		reached = offset + 1;
+		last_body = hash;
+	}
 	return offset < begin;
+}
+
+uint64_t
+bookmark_cookie(uint64_t offset)
+{
+	return cookie_base + offset + 1;
 }
 
 /* While others are on their way to the output, the place is theirs. */
 void
 bookmark_left_out(struct output *out, uint64_t offset)
 {
-	if (out->error == 0 && !output_pending(out) && offset >= begin && offset >= out->settled)
-		out->settled = offset + 1;
+	if (out->error == 0 && !output_pending(out) && offset >= begin && awaited != RESTART &&
+	    bookmark_cookie(offset) > out->settled)
+		out->settled = bookmark_cookie(offset);
 }
 
 int64_t
@@ -214,7 +272,7 @@ bookmark_look_further(struct rmq *mq)
 	if (awaited == LAST) {
 		awaited = FIRST;
 		read_again(mq);
-	} else if (count_cookie == 0) {
+	} else if (awaited == LAST_AGAIN && count_cookie == 0) {
 		count_cookie = rmq_look_at_queue(mq, state.what);
 	}
 }
@@ -229,11 +287,7 @@ bookmark_counted(struct rmq *mq, const struct rmq_event *e, bool stopping)
 	if (awaited != LAST_AGAIN || stopping)
 		return true;
 	if (e->count == RMQ_COUNT_NONE || (e->messages > 0 && first_offset + e->messages < begin)) {
-		tool_warn("stream '%s' ends before the checkpoint (offset %" PRIu64 "), so it was recreated; "
-		    "reading it from the start", state.what, begin - 1);
-		begin = saved = 0;
-		awaited = ANY;
-		read_again(mq);
+		restart(mq, "ends before");
 	} else if (++counts == 1) {
 		tool_warn("warning: this node's replica of stream '%s' has not reached the checkpoint (offset %" PRIu64
 		    "); waiting", state.what, begin - 1);
@@ -250,17 +304,17 @@ bookmark_good(void)
 }
 
 int64_t
-bookmark_time(uint64_t offset)
+bookmark_time(uint64_t cookie)
 {
-	return file == NULL || error != 0 || offset <= saved ? -1 : saved_at + PAUSE;
+	return file == NULL || error != 0 || cookie <= cookie_base + saved ? -1 : saved_at + PAUSE;
 }
 
 void
-bookmark_save(uint64_t offset)
+bookmark_save(uint64_t cookie)
 {
-	if (bookmark_time(offset) < 0)
+	if (bookmark_time(cookie) < 0)
 		return;
-	bookmark_set_position(offset);
+	bookmark_set_position(cookie - cookie_base);
 	saved_at = rmq_now();
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* bookmark - the file of --checkpoint, and the proof that its stream is still the same; idle unless it is opened */
+/* bookmark - the file of --checkpoint, and the proof that a stream is still the same */
 #ifndef CONSUME_BOOKMARK_H
 #define CONSUME_BOOKMARK_H
 
@@ -12,10 +12,13 @@ void	bookmark_start(struct rmq *mq);			/* after rmq_consume() */
 bool	bookmark_resumes(void);				/* at a saved offset, whatever --offset says */
 bool	bookmark_lacks_position(void);			/* there is a checkpoint, and it has no offset yet */
 void	bookmark_set_position(uint64_t offset);		/* saves where the first run began */
-bool	bookmark_passed(struct rmq *mq, uint64_t offset);	/* for each delivery: an earlier run has written it */
+void	bookmark_lost(struct rmq *mq, const char *stream);	/* on RMQ_LOST, if that is the only source */
+void	bookmark_stopped(void);				/* on RMQ_STOPPED */
+bool	bookmark_passed(struct rmq *mq, uint64_t offset, struct rmq_bytes body);	/* true: skip this delivery */
+uint64_t bookmark_cookie(uint64_t offset);		/* of a delivery's record in the output */
 void	bookmark_left_out(struct output *out, uint64_t offset);	/* a skipped delivery */
-int64_t	bookmark_time(uint64_t offset);			/* when to save it; -1: never */
-void	bookmark_save(uint64_t offset);
+int64_t	bookmark_time(uint64_t cookie);			/* when to save it; -1: never */
+void	bookmark_save(uint64_t cookie);
 int64_t	bookmark_deadline(int64_t quiet_since);		/* for bookmark_look_further(); -1: no proof is awaited */
 void	bookmark_look_further(struct rmq *mq);
 bool	bookmark_counted(struct rmq *mq, const struct rmq_event *e, bool stopping);	/* false: not its count */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "connect/causes.h"
 #include "connect/connect.h"
 #include "consume/receiver.h"
 #include "consume/summary.h"
@@ -22,6 +23,7 @@ consume_config(const char *program)
 {
 	if (started_at >= 0)
 		return &config;
+	connect_keeps_trying = KEEP_TRYING_FOREVER;
 	config = connect_config(program);
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
@@ -99,8 +101,10 @@ on_ready(struct receiver *r, const struct rmq_event *e)
 	probe_ready(&r->scan);
 	if (first && !scan_stopping(&r->scan) && !limit_options.until_empty)
 		print_chat(&r->out, r->what->waiting);
-	if (!first && words != NULL)
+	if (!first && words != NULL) {
 		tool_warn("%s%s", words, misses ? "; messages published meanwhile were not received" : "");
+		causes_reported(e);
+	}
 	if (!scan_stopping(&r->scan)) {
 		r->in_doubt = false;	/* what was not acknowledged comes again */
 		r->ready_in_time = true;
@@ -128,6 +132,10 @@ expect_redelivery(struct receiver *r)
 		r->taken = 0;
 	}
 	r->taken_at_loss = plan.mode == MODE_NO_ACK ? 0 : r->taken + hooks_pending(r->hooks);
+	probe_lost(&r->scan);
+	if (plan.mode == MODE_CHECKPOINT ||
+	    (plan.mode == MODE_TAKE && r->what->nqueues == 1 && r->streams->kind == KIND_STREAM))
+		bookmark_lost(r->mq, receiver_queue(r, 0));
 }
 
 /* Deliveries that were taken back are reported after the next subscription, because the queue may be gone. */
@@ -138,6 +146,7 @@ on_lost(struct receiver *r, const struct rmq_event *e)
 
 	if (!scan_stopping(&r->scan) && !rmq_failed(r->mq) && !e->taken_back)
 		tool_warn("%s", words);
+	causes_reported(e);
 	r->in_doubt = r->in_doubt || has_doubt(r, e);
 	if (r->peek != NULL && !peek_lost(r->peek))
 		receiver_stop(r);
@@ -175,6 +184,9 @@ on_event(struct receiver *r, const struct rmq_event *e)
 		break;
 	case RMQ_LOST:
 		on_lost(r, e);
+		break;
+	case RMQ_STOPPED:
+		bookmark_stopped();
 		break;
 	case RMQ_ANSWERED:
 		if (!bookmark_counted(r->mq, e, scan_stopping(&r->scan)))

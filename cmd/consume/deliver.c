@@ -29,7 +29,7 @@ skip(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 static void
 print(struct receiver *r, const struct rmq_delivery *d, enum fate fate, int64_t offset)
 {
-	uint64_t cookie = fate == FATE_ACK_WRITTEN ? d->tag : fate == FATE_ACK ? (uint64_t)offset + 1 : 0;
+	uint64_t cookie = fate == FATE_ACK_WRITTEN ? d->tag : fate == FATE_ACK ? bookmark_cookie((uint64_t)offset) : 0;
 
 	acker_printed(&r->acker, d->tag);
 	print_message(&r->out, r->mq, d, receiver_queue(r, d->consumer), cookie);
@@ -155,7 +155,7 @@ advance_checkpoint(struct receiver *r)
 {
 	int64_t deadline = receiver_proof_deadline(r);
 
-	probe_save(&r->scan, !r->link.up && r->link.loss != NULL);
+	probe_save(&r->scan, false);
 	if (rmq_now() >= bookmark_time(r->out.settled))
 		bookmark_save(r->out.settled);
 	if (deadline >= 0 && rmq_now() >= deadline) {
@@ -181,6 +181,6 @@ deliver_acks(struct receiver *r)
 	if (tag != 0)
 		unsettled_ack_through(r->scan.unsettled, tag);
 	unsettled_flush(r->scan.unsettled, r->plan->prefetch / 2);
-	if (checkpoints)
+	if (checkpoints || r->streams->kind == KIND_STREAM)
 		advance_checkpoint(r);
 }

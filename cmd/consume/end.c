@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdio.h>
 
+#include "connect/causes.h"
 #include "consume/receiver.h"
 #include "consume/summary.h"
 #include "loop/limits.h"
@@ -160,7 +161,7 @@ report_limits(const struct receiver *r)
 
 	if (!r->ready_in_time && r->taken == 0 && r->signal == 0) {
 		tool_warn("could not subscribe within the time limit%s%s", has_trouble(r) ? ": " : "", r->trouble);
-		return EX_UNAVAILABLE;
+		return causes_status(EX_UNAVAILABLE);
 	}
 	if ((status = report_peek(r)) == EX_TEMPFAIL)
 		return status;
@@ -170,7 +171,7 @@ report_limits(const struct receiver *r)
 		return report_repeats(r);
 	if (has_trouble(r) && (count < 0 || r->taken >= (uint64_t)count))
 		tool_warn("stopped while disconnected: %s", r->trouble);
-	return status;
+	return has_trouble(r) && r->timed_out ? causes_status(status) : status;
 }
 
 /* A reader that leaves after it has read everything, as head(1) may, needs no comment. */

@@ -86,15 +86,29 @@ probe_delivered(const struct scan *scan, struct stream *stream, const struct rmq
 	return tail.active;
 }
 
+static void
+end_tail(struct rmq *mq)
+{
+	tail.active = tail.seeking = false;
+	tail.save_at = -1;
+	rmq_cancel(mq, tail.consumer);
+}
+
 void
 probe_preempt(struct rmq *mq, uint64_t offset)
 {
 	if (!tail.active && !bookmark_lacks_position())
 		return;
 	bookmark_set_position(offset);
-	tail.active = tail.seeking = false;
-	tail.save_at = -1;
-	rmq_cancel(mq, tail.consumer);
+	end_tail(mq);
+}
+
+void
+probe_lost(const struct scan *scan)
+{
+	probe_save(scan, true);
+	if (tail.active && !bookmark_lacks_position())
+		end_tail(scan->mq);
 }
 
 int64_t

@@ -20,6 +20,7 @@ void	probe_start(struct rmq *mq, const struct consume *what, const struct consum
 void	probe_ready(const struct scan *scan);			/* on RMQ_READY */
 bool	probe_delivered(const struct scan *scan, struct stream *stream, const struct rmq_delivery *d);	/* activity? */
 void	probe_preempt(struct rmq *mq, uint64_t offset);		/* the main consumer has got this offset */
+void	probe_lost(const struct scan *scan);			/* on RMQ_LOST, before bookmark_lost() */
 int64_t	probe_cancel_time(const struct rmq *mq);		/* for scan_stop() */
 int64_t	probe_deadline(void);					/* for probe_save(); -1: none */
 void	probe_save(const struct scan *scan, bool lost);		/* a new checkpoint's position, when it is due */

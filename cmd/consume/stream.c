@@ -214,5 +214,5 @@ stream_delivered(struct stream *s, const struct consume_plan *plan, struct rmq *
 	s->offset = offset;
 	s->at_end = s->at_end || offset >= s->end;
 	rmq_read_from(mq, d->consumer, (uint64_t)offset + 1);
-	return !bookmark_passed(mq, (uint64_t)offset) && passes_filter(mq, d);
+	return !bookmark_passed(mq, (uint64_t)offset, d->body) && passes_filter(mq, d);
 }

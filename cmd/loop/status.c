@@ -28,9 +28,7 @@ status_of(enum rmq_status status)
 int
 status_in_doubt(enum rmq_status status, bool doubt)
 {
-	bool unavailable = status == RMQ_UNAVAILABLE || status == RMQ_NO_HOST;
-
-	return doubt && unavailable ? EX_TEMPFAIL : status_of(status);
+	return doubt && rmq_is_outage(status) ? EX_TEMPFAIL : status_of(status);
 }
 
 int

@@ -41,6 +41,7 @@ api_open_with(const struct rmq_config *config, int64_t deadline)
 	api.deadline = deadline;
 	if (api.endpoints != NULL)
 		return;
+	renewal_require();
 	api.config = *config;
 	api.endpoints = endpoint_list(&api.config, connect_management_url(), &api.count);
 }

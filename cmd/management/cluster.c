@@ -16,6 +16,7 @@ cluster_fetch_name(struct rmq_config config, int64_t limit_ms)
 	char *name;
 
 	config.first_limit = limit_ms;
+	config.keep_trying = false;
 	reach_never_warn();
 	mq = connect_open(&config);
 	if (loop_await(mq, RMQ_READY))

@@ -2,6 +2,7 @@
 /* When a move ends. */
 #include <inttypes.h>
 
+#include "connect/causes.h"
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "move/intake.h"
@@ -189,8 +190,8 @@ move_check_limits(struct mover *m)
 		move_fail(m, EX_FEWER, "timed out before all messages of queue '%s' were moved%s%s",
 		    m->plan->source, gap, why);
 	else
-		move_fail(m, EX_UNAVAILABLE, "cannot move messages of queue '%s': no connection before the time "
-		    "limit%s%s", m->plan->source, gap, why);
+		move_fail(m, causes_status(EX_UNAVAILABLE), "cannot move messages of queue '%s': no connection before "
+		    "the time limit%s%s", m->plan->source, gap, why);
 }
 
 void

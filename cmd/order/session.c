@@ -45,6 +45,7 @@ order_connect(struct order_session *s)
 void
 order_connect_quietly(struct order_session *s)
 {
+	s->config.keep_trying = false;
 	reach_never_warn();
 	order_connect(s);
 }
@@ -155,9 +156,10 @@ int
 order_refused(struct order_session *s, const char *verb, const char *name, const struct rmq_event *e)
 {
 	bool find_denied = strcmp(verb, "find") == 0 && status_of_refusal(e->code, EX_CONFIG) == EX_NOPERM;
+	const char *advice = find_denied && s->config.orders_need_permission ? s->config.advice.refused : "";
 
-	tool_warn("cannot %s %s '%s': %.*s%s", verb, s->kind, name, RMQ_TEXT(e->text),
-	    find_denied ? RMQ_FIND_DENIED : "");
+	tool_warn("cannot %s %s '%s': %.*s%s%s", verb, s->kind, name, RMQ_TEXT(e->text),
+	    find_denied ? RMQ_FIND_DENIED : "", advice);
 	return is_unavailable(e) ? EX_UNAVAILABLE : status_of_refusal(e->code, EX_CONFIG);
 }
 

@@ -48,16 +48,6 @@ find(const char *command, char path[static PATH_MAX])
 	}
 }
 
-void
-executable_warn_if_missing(const char *command)
-{
-	char path[PATH_MAX];
-	int error = find(command, path);
-
-	if (error != 0)
-		tool_warn("warning: the command '%s' cannot be run: %s", command, strerror(error));
-}
-
 /* These take a carriage return after their options for a blank. */
 static bool
 accepts_crlf(const char *line)
@@ -65,28 +55,55 @@ accepts_crlf(const char *line)
 	return strstr(line, "perl -") != NULL || strstr(line, "ruby -") != NULL || strstr(line, "env -S") != NULL;
 }
 
-void
-executable_warn_of_interpreter(const char *command)
+static int
+status_for(int error)
 {
-	char path[PATH_MAX], line[256], *interpreter;
-	bool is_script;
-	FILE *file;
+	return error == 0 ? 0 : error == ENOENT || error == ENOTDIR ? EXECUTABLE_NOT_FOUND : EXECUTABLE_UNUSABLE;
+}
+
+/* The program of "#!/usr/bin/env PROGRAM" is checked too. */
+static int
+check_interpreter(const char *command, char path[static PATH_MAX], char problem[static EXECUTABLE_TEXT])
+{
+	char line[256], *interpreter, *program, *rest;
+	FILE *file = fopen(path, "r");
+	bool is_script = file != NULL && fgets(line, sizeof line, file) != NULL && strncmp(line, "#!", 2) == 0;
 	int error;
 
-	if (find(command, path) != 0 || (file = fopen(path, "r")) == NULL)
-		return;
-	is_script = fgets(line, sizeof line, file) != NULL && strncmp(line, "#!", 2) == 0;
-	fclose(file);
-	if (!is_script)
-		return;
-	if (strstr(line, "\r\n") != NULL && !accepts_crlf(line)) {
-		tool_warn("warning: the #! line of '%s' ends with a carriage return; convert its Windows line endings",
-		    command);
-		return;
+	if (file != NULL)
+		fclose(file);
+	if (is_script && strstr(line, "\r\n") != NULL && !accepts_crlf(line)) {
+		snprintf(problem, EXECUTABLE_TEXT,
+		    "the #! line of '%s' ends with a carriage return; convert its Windows line endings", command);
+		return EXECUTABLE_NOT_FOUND;
 	}
-	interpreter = line + 2 + strspn(line + 2, " \t");
-	interpreter[strcspn(interpreter, " \t\n")] = '\0';
-	if (*interpreter != '\0' && (error = check(interpreter)) != 0)
-		tool_warn("warning: the interpreter '%s' of '%s' cannot be run: %s", interpreter, command,
-		    strerror(error));
+	if (!is_script || (interpreter = strtok_r(line + 2, " \t\n", &rest)) == NULL)
+		return 0;
+	if ((error = check(interpreter)) == 0 && strcmp(interpreter, "/usr/bin/env") == 0 &&
+	    (program = strtok_r(NULL, " \t\n", &rest)) != NULL && *program != '-' && strchr(program, '=') == NULL)
+		error = find(interpreter = program, path);
+	snprintf(problem, EXECUTABLE_TEXT, "the interpreter '%s' of '%s' cannot be run: %s", interpreter, command,
+	    strerror(error));
+	return status_for(error);
+}
+
+int
+executable_check(const char *command, char problem[static EXECUTABLE_TEXT])
+{
+	char path[PATH_MAX];
+	int error = find(command, path);
+
+	if (error == 0)
+		return check_interpreter(command, path, problem);
+	snprintf(problem, EXECUTABLE_TEXT, "the command '%s' cannot be run: %s", command, strerror(error));
+	return status_for(error);
+}
+
+void
+executable_warn(const char *command, bool if_missing)
+{
+	char path[PATH_MAX], problem[EXECUTABLE_TEXT];
+
+	if (executable_check(command, problem) != 0 && (if_missing || find(command, path) == 0))
+		tool_warn("warning: %s", problem);
 }

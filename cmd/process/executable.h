@@ -2,13 +2,17 @@
 /*
  * executable - foresees why a command will not start
  *
- * These are only warnings, because the file may be installed or repaired before it is needed.
+ * A problem is not fatal, because the file may be installed or repaired before it is needed.
  */
 #ifndef PROCESS_EXECUTABLE_H
 #define PROCESS_EXECUTABLE_H
 
-/* Both search PATH as execvp() does. */
-void	executable_warn_if_missing(const char *command);	/* or not executable */
-void	executable_warn_of_interpreter(const char *command);	/* a #! line with CRLF, or that names no program */
+#include <stdbool.h>
+
+enum { EXECUTABLE_UNUSABLE = 126, EXECUTABLE_NOT_FOUND = 127, EXECUTABLE_TEXT = 1024 };
+
+/* Searches PATH as execvp() does, and checks the #! line.  Returns 0, or an exit status and the problem. */
+int	executable_check(const char *command, char problem[static EXECUTABLE_TEXT]);
+void	executable_warn(const char *command, bool if_missing);	/* of that problem; otherwise only of its #! line */
 
 #endif

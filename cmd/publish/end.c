@@ -50,7 +50,7 @@ report_returned(struct sender *s)
 	if (s->counts.accepted > 1)
 		snprintf(many, sizeof many, ", %ju of %ju messages were unroutable%s", (uintmax_t)s->counts.returned,
 		    (uintmax_t)s->counts.accepted, which(s, s->first_returned));
-	sender_fail(s, EX_NOUSER, "cannot deliver to %s: %s%s", s->returned_to, s->returned, many);
+	sender_fail(s, EX_NOUSER, "cannot deliver to %s: %s%s%s", s->returned_to, s->returned, many, s->route_advice);
 }
 
 static void

@@ -5,10 +5,13 @@
  * was read is settled, or when that can no longer be reached.
  */
 
+#include <sys/stat.h>
+
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "connect/causes.h"
 #include "connect/connect.h"
 #include "connect/eager.h"
 #include "connect/reach.h"
@@ -33,7 +36,7 @@ static int	 chat, on_error;
 static bool	 eager;
 static const char *reject_file, *report, *checkpoint, *spool;
 
-static int64_t	 first_limit;	/* of the session */
+static struct rmq_config session_config;
 
 enum { STOP, SKIP };
 static const char *const on_error_words[] = { "stop", "skip", NULL };
@@ -98,11 +101,31 @@ configure_following(struct rmq_config *config)
 	reach_always_warn();
 }
 
+/* Nobody can restart the reader of a pipe without loss, so its errors name --keep-trying. */
+static struct rmq_config
+load_config(void)
+{
+	const char *file = input_options.file;
+	struct rmq_config config;
+	struct stat st;
+
+	connect_keeps_trying = spool != NULL ? KEEP_TRYING_NEVER :
+	    input_options.lines ? KEEP_TRYING_FOREVER : KEEP_TRYING_LIMITED;
+	/* What lives for milliseconds is in nobody's list, and a name costs it a line in the broker's log. */
+	config = connect_config(source_is_one_shot() ? NULL : tool_name());
+	if (input_options.lines && (file != NULL ? stat(file, &st) : fstat(STDIN_FILENO, &st)) == 0 &&
+	    (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode))) {
+		config.advice.refused = CAUSES_ADVICE;
+		config.advice.gave_up = config.first_limit <= 0 && config.retry_limit <= 0 && time_limit < 0 ?
+		    CAUSES_ADVICE : "; --keep-trying without a time limit waits until that is resolved";
+	}
+	return config;
+}
+
 struct rmq *
 publish_open(bool own_exchanges)
 {
-	/* What lives for milliseconds is in nobody's list, and a name costs it a line in the broker's log. */
-	struct rmq_config config = connect_config(source_is_one_shot() ? NULL : tool_name());
+	struct rmq_config config = load_config();
 
 	config.confirm = true;
 	config.own_exchanges = own_exchanges;
@@ -112,9 +135,8 @@ publish_open(bool own_exchanges)
 		configure_following(&config);
 	if (config.first_limit == 0)
 		config.first_limit = one_shot_limit();
-	if (time_limit >= 0 && time_limit < config.first_limit)
-		config.first_limit = time_limit;
-	first_limit = config.first_limit;
+	config.first_limit = loop_earlier(config.first_limit, time_limit);
+	session_config = config;
 	delay_configure(&config);
 	/* Delays and delivery limits depend on the version of the broker, so its greeting has to be awaited. */
 	if (eager && source_is_one_shot() && !due_later() &&
@@ -177,6 +199,8 @@ run(struct sender *s)
 static void
 set_limits(struct sender *s)
 {
+	int64_t first_limit = session_config.first_limit;
+
 	s->limit = time_limit;
 	if (time_limit < 0 && s->single)
 		s->limit = first_limit > one_shot_limit() ? first_limit + one_shot_limit() : one_shot_limit();
@@ -216,6 +240,21 @@ effective_target(struct target target)
 	return target;
 }
 
+/* With several keys, one that is refused for good would hold up all others. */
+static void
+choose_retries(struct sender *s)
+{
+	const struct target *t = s->target;
+	bool fixed = t->exchange != NULL && t->routing_key != NULL && !due_later();
+
+	if (t->exchange != NULL && !due_later())
+		rmq_retry_records(s->mq, !fixed ? RMQ_RETRY_MISSING :
+		    t->route == ROUTE_YES ? RMQ_RETRY_UNROUTABLE : RMQ_RETRY_DENIED);
+	s->keeps_trying = session_config.keep_trying;
+	s->talk = connect_verbose || is_following() || s->keeps_trying || tool_has_terminal();
+	s->route_advice = fixed && !s->skip && session_config.advice.refused != NULL ? CAUSES_ADVICE : "";
+}
+
 int
 publish(struct rmq *mq, const struct target *target, const char *default_text, int argc, char *argv[])
 {
@@ -231,12 +270,12 @@ publish(struct rmq *mq, const struct target *target, const char *default_text, i
 		.prepare = due_later() ? delay_message : target->prepare,
 		.next = INPUT_MORE,
 		.report = report,
-		.talk = connect_verbose || is_following() || tool_has_terminal(),
 		.chat = chat,
 	};
 
 	source_open(&s.in, default_text, argc, argv);
 	open_files(&s);
+	choose_retries(&s);
 	delay_start(mq, target);
 	s.single = source_is_one_shot();
 	s.input_size = input_size(&s.in);

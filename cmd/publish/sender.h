@@ -67,6 +67,10 @@ struct sender {
 	uint64_t		 first_returned, first_nacked;	/* the first record, 0: none */
 	char			 returned[256];	/* why the first one came back */
 	char			 returned_to[600];	/* and where it was to go */
+	const char		*route_advice;	/* follows that error */
+	int64_t			 warn_again_at;	/* of unroutable messages, at the earliest; 0: none was warned of */
+	uint64_t		 confirmed_at_warning;
+	bool			 keeps_trying;	/* so connect/causes.h reports the connection */
 	int64_t			 nacked_at;	/* rmq_now(), the last time; 0: never */
 	char			 error[1024];	/* the first failure */
 };

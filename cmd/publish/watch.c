@@ -13,6 +13,7 @@
 #include "tool/tool.h"
 
 enum { CALM = 60000 };		/* ms without a nack: the next one is news */
+enum { WARN_AGAIN_MS = 10 * 60 * 1000 };
 
 /* Events: what the session tells. */
 
@@ -49,21 +50,32 @@ warn_unroutable(const struct rmq_event *e)
 		    RMQ_TEXT(e->exchange));
 }
 
+/* A warning is repeated only if a message was routed in between. */
+static bool
+warning_is_due(struct sender *s)
+{
+	if (s->warn_again_at != 0 && (rmq_now() < s->warn_again_at || s->counts.confirmed <= s->confirmed_at_warning))
+		return false;
+	s->warn_again_at = rmq_now() + WARN_AGAIN_MS;
+	s->confirmed_at_warning = rmq_counts(s->mq).confirmed;
+	return true;
+}
+
 static void
 on_returned(struct sender *s, const struct rmq_event *e)
 {
-	bool first = s->returned[0] == '\0';
+	bool warns = warning_is_due(s);
 
-	if (first) {
+	if (s->returned[0] == '\0') {
 		snprintf(s->returned, sizeof s->returned, "%s", route_explain(e));
 		keep_returned_to(s, e);
 	}
 	if (s->target->route != ROUTE_YES) {
-		if (first)
+		if (warns)
 			warn_unroutable(e);
 		return;
 	}
-	if (first && s->skip && s->follow != NULL)	/* the summary at exit may be months away */
+	if (warns && s->skip && s->follow != NULL)	/* the summary at exit may be months away */
 		tool_warn("warning: cannot deliver to %s: %s; unroutable messages go to '%s'", s->returned_to,
 		    s->returned, s->rejects.name);
 	note_first(&s->first_returned, e->cookie);
@@ -99,6 +111,8 @@ on_link(struct sender *s, const struct rmq_event *e)
 {
 	const char *words = link_event(&s->link, e);
 
+	if (s->keeps_trying && (e->type == RMQ_LOST || e->type == RMQ_READY))
+		return;
 	if (words != NULL && (s->talk || (e->type == RMQ_BLOCKED && s->spool == NULL)))
 		tool_warn("%s", words);
 }
@@ -169,7 +183,10 @@ give_up(struct sender *s, const char *why, int64_t ms)
 	bool blocked = s->link.blocked[0] != '\0';
 	bool nacked = doubt && s->link.up && !blocked && s->nacked_at != 0 && rmq_now() - s->nacked_at <= CALM;
 	bool cut = !nacked && (!s->link.up || s->single) && s->link.lost[0] != '\0';
+	const struct rmq_error *cause = rmq_retry_cause(s->mq);
 
+	if (cause->status != RMQ_OK && !rmq_is_outage(cause->status) && !blocked && s->sig == 0)
+		sender_fail(s, status_of(cause->status), "%s", cause->text);
 	sender_fail(s, doubt ? EX_TEMPFAIL : EX_UNAVAILABLE, "cannot %s to %s: %s %g s%s%s%s",
 	    doubt ? "confirm delivery" : "deliver", s->target->name, why, (double)ms / 1000,
 	    blocked ? ", the broker has blocked publishing: " : cut ? ", " : "",

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "connect/causes.h"
 #include "loop/status.h"
 #include "management/api.h"
 #include "order/order.h"
@@ -143,7 +144,7 @@ not_met(const struct order_session *s, const char *name, const struct rmq_event 
 		tool_warn("timed out after %g s: queue '%s' %s", seconds, awaited_queue(name, seen), state);
 		return EX_FEWER;
 	}
-	return EX_UNAVAILABLE;
+	return causes_status(EX_UNAVAILABLE);
 }
 
 /* Verifying a zero could requeue the very message that is awaited, so it is left until the status depends on it. */
@@ -216,7 +217,10 @@ queue_wait(char **operands)
 
 	drained = drained || done;
 	check_operands(name);
-	order_open(&s, "queue", MINUTE);
+	order_prepare(&s, "queue", MINUTE);
+	s.config.advice.refused = CAUSES_ADVICE;
+	s.config.orders_need_permission = !done;	/* which may do without that for retry queues */
+	order_connect(&s);
 	s.reports_loss = tool_has_terminal();
 	progress_start(true);
 	if (order_await(&s, RMQ_READY, -1, &e) && name != NULL) {

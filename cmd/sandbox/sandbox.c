@@ -25,6 +25,7 @@ await_broker(struct rmq_config config)
 
 	if (config.first_limit == 0)
 		config.first_limit = DEFAULT_WAIT_MS;
+	config.vhost_may_be_denied = true;
 	reach_always_warn();
 	mq = connect_open(&config);
 	if (loop_await(mq, RMQ_READY))

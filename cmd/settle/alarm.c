@@ -30,6 +30,7 @@ alarm_new(const struct rmq_config *config)
 	a->config = *config;
 	a->config.confirm = a->config.own_exchanges = true;
 	a->config.retry_limit = -1;
+	a->config.keep_trying = false;
 	return a;
 }
 

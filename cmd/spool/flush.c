@@ -109,6 +109,7 @@ spool_flush(const char *dir, const char *id)
 		return EX_OK;
 	}
 	remove_abandoned(dir);
+	connect_keeps_trying = KEEP_TRYING_NEVER;
 	f.config = connect_config("spool");
 	f.config.confirm = f.config.own_exchanges = true;
 	if (f.config.retry_limit == 0)

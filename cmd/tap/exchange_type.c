@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <string.h>
 
+#include "connect/causes.h"
 #include "connect/connect.h"
 #include "loop/limits.h"
 #include "loop/loop.h"
@@ -45,8 +46,8 @@ await_answer(struct rmq *mq, int64_t deadline)
 	exit_if_signalled(sig);
 	if (rmq_failed(mq))
 		tool_fail(status_in_doubt(rmq_error(mq)->status, false), "%s", rmq_error(mq)->text);
-	tool_fail(EX_UNAVAILABLE, "could not subscribe within the time limit%s%s", *rmq_trouble(mq) != '\0' ? ": " : "",
-	    rmq_trouble(mq));
+	tool_fail(causes_status(EX_UNAVAILABLE), "could not subscribe within the time limit%s%s",
+	    *rmq_trouble(mq) != '\0' ? ": " : "", rmq_trouble(mq));
 }
 
 static const char *

@@ -197,7 +197,7 @@ apply(struct parser *p, const struct opt *o, bool spelled, char *value)
 			p->error->warn("warning: %s is empty, so it is ignored", label(o));
 		return 0;
 	}
-	wrong = o->set(o, value);
+	wrong = o->forever != NULL && strcmp(shown, "forever") == 0 ? o->forever : o->set(o, value);
 	if (wrong == NULL && !opt_override_note(o, label(o), shown, p->error))
 		wrong = opt_no_memory;
 	if (wrong == NULL) {

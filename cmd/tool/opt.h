@@ -60,6 +60,7 @@ struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is t
 	bool		 ignore_empty;	/* with an empty value it counts as not given, and gets a warning */
 	enum opt_override override;
 	const char *const *choices;	/* for opt_choice: words, then NULL */
+	const char	*forever;	/* for opt_seconds: the advice if that word is given; or NULL */
 	bool		 common;	/* --help shows it, not only --help=all */
 	const char	*ours;	/* its name now; without .set the option is refused, and this says what to do */
 };

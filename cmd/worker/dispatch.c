@@ -53,6 +53,23 @@ start_task(struct worker *w, struct task *t, const struct rmq_delivery *d)
 		run_command(w, t, d);
 }
 
+/* The handover of --order-by closes the channel, which every quorum queue counts. */
+static void
+note_delivery(struct worker *w, struct task *t, const struct rmq_delivery *d)
+{
+	struct worker_queue *q = t->queue;
+
+	w->met_counted |= t->counted ||
+	    (d->redelivered && turns_in_order() && wear_limit() >= 0 && wear_shows_quorum(d));
+	w->hold_timed_out &= admission_suspended(&w->admission);
+	t->timed_out = w->hold_timed_out && d->redelivered;
+	held_recall(&w->outcomes, t, d);
+	departures_delivered(&q->copies.departures, t, d);
+	copies_delivered(&q->copies, d);
+	q->ready -= q->ready > 0;
+	q->delivered++;
+}
+
 /* A task that starts at once, and needs its message for nothing else, borrows the delivery instead of copying it. */
 void
 dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
@@ -75,14 +92,8 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 	t->copies = &q->copies;
 	t->worn = worn;
 	t->counted = counted;
-	w->hold_timed_out &= admission_suspended(&w->admission);
-	t->timed_out = w->hold_timed_out && d->redelivered;
 	t->since = t->held_since = now;
-	held_recall(&w->outcomes, t, d);
-	departures_delivered(&q->copies.departures, t, d);
-	copies_delivered(&q->copies, d);
-	q->ready -= q->ready > 0;
-	q->delivered++;
+	note_delivery(w, t, d);
 	if (accepted && turns_taken())
 		turns_enter(w, t);
 	if (!schedule_add(&w->schedule, t, d->consumer))

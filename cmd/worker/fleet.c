@@ -41,6 +41,8 @@ fleet_begin(struct worker *w)
 	f->config = *w->config;
 	f->config.first_limit = f->config.retry_limit = -1;
 	f->config.confirm = f->config.own_exchanges = true;
+	f->config.keep_trying = false;
+	f->config.advice.refused = NULL;
 	f->config.max_message = REQUEST_BYTES;
 	snprintf(f->name, sizeof f->name, "%s, fleet", w->config->name);
 	f->config.name = f->name;

@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <stdlib.h>
 
+#include "connect/causes.h"
 #include "connect/connect.h"
 #include "loop/loop.h"
 #include "loop/status.h"
@@ -20,6 +21,7 @@
 #include "worker/report.h"
 #include "worker/results.h"
 #include "worker/run.h"
+#include "worker/startup.h"
 #include "worker/stop.h"
 #include "worker/turns.h"
 #include "worker/until.h"
@@ -84,6 +86,8 @@ on_lost(struct worker *w, const struct rmq_event *e)
 		    running && cancelled ? " if the queue still exists" : "");
 		void_tags(w);
 	}
+	if (was_up)
+		causes_reported(e);
 	admission_lost(&w->admission);
 	report_status(w);
 }
@@ -95,9 +99,11 @@ on_ready(struct worker *w, const struct rmq_event *e)
 	const char *words = link_event(&w->link, e);
 
 	w->counters.active_at = rmq_now();
-	if (words != NULL && !reported)
+	if (words != NULL && !reported) {
 		tool_warn("%s%s", words,
 		    w->queues->temporary ? "; messages published meanwhile were not received" : "");
+		causes_reported(e);
+	}
 	queues_ready(w, first);
 	if (first) {
 		report_start(w);
@@ -258,6 +264,7 @@ open_worker(struct worker *w)
 	log_open(w);
 	once_open(&w->outcomes.once, turns_options.once);
 	rate_start(&w->rate, turns_options.rate);
+	startup_await_command(w);
 	run_open(w);
 	w->mq = connect_open(w->config);
 	queues_declare(w);
@@ -287,12 +294,11 @@ close_worker(struct worker *w)
 }
 
 int
-worker_run(struct worker *w, int notify_fd)
+worker_run(struct worker *w)
 {
 	bool not_copied;
 	int status;
 
-	notify_open(notify_fd);
 	open_worker(w);
 	while (take_turn(w))
 		wait_for_more(w);
@@ -300,7 +306,7 @@ worker_run(struct worker *w, int notify_fd)
 	wait_for_handlers(w);
 	not_copied = unsettled_errors(w->unsettled).not_copied;
 	close_worker(w);
-	status = stop_conclude(w, not_copied);
+	status = startup_status(w, stop_conclude(w, not_copied));
 	free(w->queues);
 	return status;
 }

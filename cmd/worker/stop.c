@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdio.h>
 
+#include "connect/causes.h"
 #include "loop/limits.h"
 #include "loop/loop.h"
 #include "tool/plural.h"
@@ -243,5 +244,7 @@ stop_conclude(const struct worker *w, bool not_copied)
 		tool_warn("stopped before all jobs were done%s%s", disconnected ? "; disconnected: " : "", w->trouble);
 	else if (v.cause == VERDICT_OK && disconnected)
 		tool_warn("stopped while disconnected: %s", w->trouble);
+	if (disconnected && shutdown_has(&w->shutdown, SHUTDOWN_TIME_LIMIT) && v.status != EX_TEMPFAIL)
+		return causes_status(v.status);
 	return v.status;
 }

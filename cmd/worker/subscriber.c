@@ -120,6 +120,8 @@ gather_facts(struct worker *w, int64_t now)
 	    .in_progress = schedule_in_progress(s), .all_acked = schedule_empty(s) && handover->held == 0,
 	    .consuming = rmq_consuming(w->mq), .needs_untried = breaker_needs_untried(&w->outcomes.breaker, s) };
 
+	if (w->admission.state == ADMISSION_STARTING && w->config->keep_trying)
+		f.start_at = runner_ready_at(w->runner);
 	if (f.busy_slots > 0 && admission_long_at(&w->admission) != -1)
 		count_unstarted(w, &f);
 	gather_queue_facts(w, &f);

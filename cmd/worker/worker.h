@@ -37,6 +37,7 @@ struct worker {
 	struct link	 link;
 	struct unsettled *unsettled;
 	bool		 was_subscribed, session_ended;
+	bool		 met_counted;	/* a delivery whose requeue uses up a delivery limit */
 	char		 trouble[600];	/* why there was no connection at the shutdown, or "" */
 	int64_t		 began, taken_back_at;
 	bool		 hold_timed_out;	/* the broker has taken deliveries back during this suspension */
@@ -70,6 +71,6 @@ struct worker {
 };
 
 /* Needs the first group of members, the limits of the counters, the admission and the grace period. */
-int	worker_run(struct worker *w, int notify_fd);	/* returns the exit status */
+int	worker_run(struct worker *w);	/* returns the exit status */
 
 #endif

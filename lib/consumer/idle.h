@@ -10,7 +10,8 @@
  * - Stream: a passive declare, whose count must not grow.  A reader is not told when its replica is replaced.
  *   A cut-off leader's count stays the same, so with several hosts a brief subscription comes first.  The broker
  *   registers it with the stream coordinator, which needs a majority.
- * - Server-named queue: the removal of a binding that it does not have, which needs a majority with Khepri.
+ * - Server-named queue: the removal of a binding that it does not have, which needs a majority with Khepri.  Its own
+ *   bindings are repeated first, in case the exchange was deleted and declared again.
  * - Otherwise a passive declare, which must count a consumer.
  */
 #ifndef RMQ_IDLE_H

@@ -147,6 +147,7 @@ channel_ready(struct rmq *mq)
 	mq->was_ready = true;
 	mq->resubscribing = false;
 	mq->trouble[0] = '\0';
+	keep_trying_recovered(mq, false);
 	mq->attempts = 0;
 	mq->hopeless = 0;
 	if (mq->orders == NULL)

@@ -51,6 +51,17 @@ consume_any(const struct rmq *mq)
 	return consumers_at(mq->consumers, 0) != NULL;
 }
 
+bool
+consume_has_subscription(const struct rmq *mq, const struct consumer *except)
+{
+	const struct consumer *c;
+
+	for (size_t i = 0; (c = consumers_at(mq->consumers, i)) != NULL; i++)
+		if (c != except && consumer_status(c).confirmed)
+			return true;
+	return false;
+}
+
 enum consumer_turn
 consume_turn(const struct rmq *mq)
 {
@@ -235,6 +246,7 @@ rmq_unacked_through(const struct rmq *mq, size_t n)
 	return consume_any(mq) ? ledger_through(l, n, parking_last_tag(mq, ledger_through(l, 1, UINT64_MAX))) : 0;
 }
 
+/* A denial behind another subscription is final, because each attempt would requeue that one's deliveries. */
 bool
 consume_refused(struct rmq *mq, struct consumer *asked, amqp_method_number_t id, const struct refusal *r)
 {
@@ -242,6 +254,7 @@ consume_refused(struct rmq *mq, struct consumer *asked, amqp_method_number_t id,
 	const char *queue = consumer_status(c).queue;
 	bool passing = login_may_help(mq, r) || (r->code == AMQP_RESOURCE_LOCKED && mq->was_ready);
 	enum rmq_status status = RMQ_CONFIG;
+	struct rmq_error e = { 0 };
 
 	if (!passing && consumer_adapt(c, id, r))
 		return true;
@@ -251,8 +264,11 @@ consume_refused(struct rmq *mq, struct consumer *asked, amqp_method_number_t id,
 		return connection_down(&mq->connection, passing ? RMQ_UNAVAILABLE : status, r->code,
 		    "cannot consume from queue '%s': %s", queue,
 		    r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN ? REFUSAL_OUTAGE : mq->refused_text);
-	return session_fail(mq, status, r->code, "cannot consume from queue '%s': %s%s", queue, mq->refused_text,
+	rmq_fail(&e, status, r->code, "cannot consume from queue '%s': %s%s", queue, mq->refused_text,
 	    rmq_refusal_rejects(&r->cause, STREAM_OFFSET_ARGUMENT) ? " (only a stream has offsets)" : "");
+	if (status == RMQ_DENIED && (c != asked || consume_has_subscription(mq, c)))
+		return session_fail(mq, status, r->code, "%s", e.text);
+	return keep_trying_or_fail(mq, &e);
 }
 
 int64_t

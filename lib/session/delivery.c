@@ -94,6 +94,8 @@ returned(struct rmq *mq, const amqp_basic_return_t *r, const struct content_head
 		return;
 	if ((record = publisher_returned(&mq->publisher, &m)) == NULL)
 		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: the broker returned a message that was not sent");
+	else if (mq->config.keep_trying && mq->trying.records == RMQ_RETRY_UNROUTABLE && record->copy == 0)
+		keep_trying_unroutable(mq, &m);
 	else if (!return_exchange_returned(mq, record))
 		absent_returned(mq, record);
 }

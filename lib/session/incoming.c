@@ -28,8 +28,12 @@ on_reply(struct rmq *mq, amqp_method_number_t id, void *method)
 		return;
 	}
 	a = awaited_take(mq, found);
-	if (a.is_order)
+	if (a.is_order) {
+		keep_trying_recovered(mq, true);
 		orders_answered(mq, id, method);
+	}
+	if (a.consumer != NULL && id == AMQP_BASIC_CONSUME_OK_METHOD)
+		steps_set_cancelled(mq, consumer_status(a.consumer).queue, false);
 	if (a.step != NULL)
 		topology_done(mq, a.step, method);
 	if (a.consumer != NULL) {
@@ -49,6 +53,7 @@ on_confirm(struct rmq *mq, uint64_t tag, bool multiple, bool ack)
 {
 	uint64_t unsettled = mq->publisher.counts.unsettled, confirmed = mq->publisher.counts.confirmed;
 
+	keep_trying_recovered(mq, true);
 	if (!publisher_confirm(&mq->publisher, tag, multiple, ack, session_publish_event, mq, &mq->error))
 		session_failed(mq);
 	else
@@ -72,6 +77,7 @@ on_cancel(struct rmq *mq, const amqp_basic_cancel_t *cancel)
 	if (c == NULL)
 		return;
 	status = consumer_status(c);
+	steps_set_cancelled(mq, status.queue, true);
 	if ((mq->state == SESSION_READY || mq->delivered) && !channel_taken_back(mq, "the subscription was cancelled"))
 		return;
 	consumer_cancelled(c);

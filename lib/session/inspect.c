@@ -92,6 +92,7 @@ inspect_binding(struct rmq *mq, const void *owner, const char *exchange, int64_t
 	begin(mq, owner, INSPECT_UNBIND, mq->named_queue, limit_ms);
 	put(mq, AMQP_EXCHANGE_DECLARE_METHOD,
 	    &(amqp_exchange_declare_t){ .exchange = text_to_amqp(exchange), .passive = 1, .nowait = 1 });
+	topology_rebind(mq, INSPECT_CHANNEL);
 	put(mq, AMQP_QUEUE_UNBIND_METHOD, &(amqp_queue_unbind_t){ .queue = text_to_amqp(mq->named_queue),
 	    .exchange = text_to_amqp(exchange), .routing_key = text_to_amqp("rmq-tools.idle-check") });
 }

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Passwords that change, and tokens that end: when the next one is asked for, and what becomes of it. */
+#include <string.h>
+
 #include "session/session.h"
 
 enum { LEAST_PAUSE = 1000, PAUSE_AT_END = 10000 };	/* ms until the next one is asked for */
@@ -71,4 +73,15 @@ rmq_renew_password(struct rmq *mq, int64_t end)
 		mq->login.state = LOGIN_NEW;
 		mq->retry_at = now;
 	}
+}
+
+bool
+rmq_password_failed(struct rmq *mq, const struct rmq_error *why)
+{
+	if (!mq->config.keep_trying || !rmq_wants_password(mq) || mq->state != SESSION_WAITING)
+		return false;
+	mq->connection.error = *why;
+	strlcpy(mq->trouble, why->text, sizeof mq->trouble);
+	keep_trying_note(mq, why);
+	return true;
 }

@@ -83,7 +83,11 @@ backoff(const struct rmq *mq)
 {
 	unsigned round = mq->attempts == 0 ? 0 : (mq->attempts - 1) / (unsigned)count_hosts(mq);
 
-	return mq->attempts % count_hosts(mq) == 0 ? channel_pause(mq, round + mq->relapses) : 0;
+	if (mq->attempts % count_hosts(mq) != 0)
+		return 0;
+	if (mq->config.keep_trying && keep_trying_covers(mq, &mq->trying.cause))
+		return keep_trying_pause(mq);
+	return channel_pause(mq, round + mq->relapses);
 }
 
 /* One host may have another login, or a certificate that has expired.  One that is away may be who served us. */
@@ -106,7 +110,7 @@ worth_another_try(struct rmq *mq, const struct rmq_error *e)
 {
 	if (mq->config.socket > 0)
 		return false;
-	if (others_may_do(mq, e))
+	if ((mq->config.keep_trying && keep_trying_covers(mq, e)) || others_may_do(mq, e))
 		return true;
 	if (e->refusal.kind == RMQ_REFUSAL_LIMIT && mq->config.fail_at_limit)
 		return ++mq->refusals <= SECOND_OPINION;	/* A closed connection can count for a moment. */
@@ -114,7 +118,7 @@ worth_another_try(struct rmq *mq, const struct rmq_error *e)
 		return login_has_ended(mq) || (mq->was_ready && ++mq->refusals < REFUSALS);
 	if (e->status == RMQ_CONFIG && e->code != 0)
 		return ++mq->refusals < (mq->was_ready && mq->orders == NULL ? REFUSALS : SECOND_OPINION);
-	return e->status == RMQ_UNAVAILABLE || e->status == RMQ_NO_HOST;
+	return rmq_is_outage(e->status);
 }
 
 /* The goodbye was not answered.  What it was to prove is known already, or will never be. */
@@ -186,23 +190,27 @@ again_in_order(struct rmq *mq)
 }
 
 static void
-again_later(struct rmq *mq, const struct rmq_error *e)
+again_later(struct rmq *mq, const struct rmq_error *e, bool harmless)
 {
 	snprintf(mq->trouble, sizeof mq->trouble, "%s", e->text);
-	mq->state = SESSION_WAITING;
+	if (!harmless)
+		keep_trying_note(mq, e);
 	mq->retry_at = rmq_now() + backoff(mq);
+	mq->state = SESSION_WAITING;
 }
 
 /* Who refused us said more than who does not answer. */
 static void
 fail_for_good(struct rmq *mq, const struct rmq_error *e)
 {
-	bool silent = e->status == RMQ_UNAVAILABLE || e->status == RMQ_NO_HOST;
-
-	if (silent && !mq->was_ready && mq->hopeless > 0)
+	if (rmq_is_outage(e->status) && mq->trying.cause.status != RMQ_OK)
+		e = &mq->trying.cause;	/* The limit has cut the last attempt short. */
+	else if (rmq_is_outage(e->status) && !mq->was_ready && mq->hopeless > 0)
 		e = &mq->refusal;
-	if (mq->error.status == RMQ_OK)
+	if (mq->error.status == RMQ_OK) {
 		mq->error = *e;
+		keep_trying_advise(mq);
+	}
 	session_failed(mq);
 }
 
@@ -215,7 +223,7 @@ forget_connection(struct rmq *mq, const struct rmq_error *e)
 	mq->publisher.holds_all = mq->publisher.holds_all || refused;
 	parking_lost(mq, e);
 	channel_forget(mq, true);
-	topology_reset(mq);
+	topology_reset(mq, mq->trying.record_refused && e->status == RMQ_NO_DESTINATION);
 	mq->blocked_told = mq->reopened = mq->nacks.reconnecting = false;
 	mq->blocked_deadline = mq->confirm_deadline = SESSION_NEVER;
 }
@@ -289,7 +297,7 @@ recovery_down(struct rmq *mq)
 	if (again)
 		again_in_order(mq);
 	else if (worth_another_try(mq, &e) && rmq_now() < mq->deadline)
-		again_later(mq, &e);
+		again_later(mq, &e, harmless);
 	else
 		fail_for_good(mq, &e);
 }
@@ -298,7 +306,7 @@ recovery_down(struct rmq *mq)
 static void
 give_up(struct rmq *mq, const char *why)
 {
-	bool tried_before = !mq->was_ready && mq->attempts > 1;
+	bool tried_before = !mq->was_ready && mq->attempts > 1 && !mq->config.keep_trying;
 	const char *before = tried_before ? mq->trouble : "", *hint = connection_port_hint(&mq->connection);
 
 	connection_down(&mq->connection, RMQ_UNAVAILABLE, 0, "no answer from %s: %s%s%s%s", mq->connection.peer, why,
@@ -318,6 +326,7 @@ reply_timers(struct rmq *mq, int64_t now)
 	} else if (now >= mq->blocked_deadline && session_blocked(mq)) {
 		session_fail(mq, RMQ_UNAVAILABLE, 0, "the broker has blocked publishing: %s",
 		    session_blocked_reason(mq));
+		keep_trying_advise(mq);
 	} else if (now >= mq->confirm_deadline && !session_blocked(mq)) {
 		mq->deadline = mq->deadline == SESSION_NEVER ? session_after(mq->config.retry_limit) : mq->deadline;
 		give_up(mq, "timed out waiting for a confirm");

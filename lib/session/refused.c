@@ -61,26 +61,30 @@ refused_connection(struct rmq *mq, const struct refusal *r, const char *what)
 	connection_down(&mq->connection, handshake_close_status(r), r->code, "cannot %s: %s", what, mq->refused_text);
 }
 
-static bool
-has_subscription(const struct rmq *mq)
+static void
+on_refused_publish(struct rmq *mq, int code)
 {
-	const struct consumer *c;
+	struct rmq_error e = { 0 };
 
-	for (size_t i = 0; (c = consumers_at(mq->consumers, i)) != NULL; i++)
-		if (consumer_status(c).confirmed)
-			return true;
-	return false;
+	rmq_fail(&e, publish_status(code), code, "cannot publish: %s", mq->refused_text);
+	if (mq->trying.records >= (code == AMQP_NOT_FOUND ? RMQ_RETRY_MISSING : RMQ_RETRY_DENIED))
+		keep_trying_record(mq, &e);
+	else
+		session_fail(mq, e.status, code, "%s", e.text);
 }
 
 static void
 on_refused_step(struct rmq *mq, struct awaited asked, amqp_method_number_t id, const struct refusal *r)
 {
 	bool setting_up = mq->state == SESSION_SETTING_UP;
+	bool awaited = r->code == AMQP_ACCESS_REFUSED && mq->config.keep_trying && mq->config.orders_need_permission;
 
-	if (asked.is_order && r->cause.kind != RMQ_REFUSAL_QUEUE_DOWN && login_may_help(mq, r)) {
+	if (asked.is_order && r->cause.kind != RMQ_REFUSAL_QUEUE_DOWN && (awaited || login_may_help(mq, r))) {
 		refused_connection(mq, r, "use a queue");
 		return;
 	}
+	if (asked.is_order)
+		keep_trying_recovered(mq, true);
 	if (asked.is_order)
 		orders_refused(mq, r);
 	else if (asked.step != NULL ? !topology_refused(mq, asked.step, r) :
@@ -88,7 +92,8 @@ on_refused_step(struct rmq *mq, struct awaited asked, amqp_method_number_t id, c
 		return;
 	if (asked.is_order && session_is_down(mq))
 		return;
-	if (!(mq->delivered || (!setting_up && has_subscription(mq))) || channel_taken_back(mq, mq->refused_text))
+	if (!(mq->delivered || (!setting_up && consume_has_subscription(mq, NULL))) ||
+	    channel_taken_back(mq, mq->refused_text))
 		channel_replace(mq, setting_up);
 }
 
@@ -128,7 +133,7 @@ dispatch(struct rmq *mq, amqp_method_number_t id, const struct refusal *r)
 	} else if (id == AMQP_BASIC_PUBLISH_METHOD && is_fault_of_record(mq, r->code)) {
 		on_refused_record(mq, r->code);
 	} else if (id == AMQP_BASIC_PUBLISH_METHOD) {
-		session_fail(mq, publish_status(r->code), r->code, "cannot publish: %s", said);
+		on_refused_publish(mq, r->code);
 	} else if (asked.step != NULL || asked.consumer != NULL || asked.is_order) {
 		on_refused_step(mq, asked, id, r);
 	} else if (r->cause.kind == RMQ_REFUSAL_ACK_TIMEOUT) {

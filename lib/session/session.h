@@ -49,6 +49,8 @@ struct step {
 	bool		 tell_made, was_missing;
 	bool		 existed;		/* queue: an earlier connection completed this step */
 	bool		 look_first;		/* a passive declare precedes the real one, to learn was_missing */
+	bool		 cancelled;		/* queue: the broker ended its consumer, which is not back yet */
+	bool		 find_only;		/* on this connection, it is not created */
 	unsigned	 tries;
 	char		*queue, *exchange, *routing_key, *type;
 	char		*destination;		/* bind: this exchange; NULL: the queue */
@@ -93,6 +95,14 @@ struct nack_streak {
 	bool		 reconnecting;		/* the connection was dropped for this */
 };
 
+/* Written only by keep_trying.c. */
+struct keep_trying {
+	enum rmq_record_retry records;
+	struct rmq_error cause;
+	int64_t		 since;			/* when the cause got its status */
+	bool		 record_refused;	/* so only a confirm shows the recovery */
+};
+
 struct rmq {
 	struct rmq_config config;
 	enum session_state state;
@@ -100,6 +110,7 @@ struct rmq {
 	struct connection connection;
 	struct publisher publisher;
 	struct login	 login;
+	struct keep_trying trying;
 
 	size_t		 turn;			/* which host is next */
 	unsigned	 attempts, refusals;	/* since the last time it was ready */
@@ -177,6 +188,16 @@ bool	session_blocked(const struct rmq *);	/* the broker takes no records for now
 const char *session_blocked_reason(const struct rmq *);
 int64_t	session_after(int64_t ms);		/* from now; negative: never */
 
+/* keep_trying.c: refusals that are retried like outages */
+bool	keep_trying_covers(const struct rmq *mq, const struct rmq_error *e);	/* if it is configured */
+void	keep_trying_advise(struct rmq *mq);	/* extends the error with which the session is about to fail */
+bool	keep_trying_or_fail(struct rmq *mq, const struct rmq_error *e);	/* the connection is down; always false */
+bool	keep_trying_record(struct rmq *mq, const struct rmq_error *e);	/* the same, for a record */
+void	keep_trying_unroutable(struct rmq *mq, const struct returned *m);
+void	keep_trying_note(struct rmq *mq, const struct rmq_error *e);	/* the cause of the next attempt */
+void	keep_trying_recovered(struct rmq *mq, bool answered);	/* a record or an order is, or else it is just ready */
+int64_t	keep_trying_pause(const struct rmq *mq);
+
 /* awaited.c: the answers that the broker owes us */
 void	awaited_go_on(struct rmq *);		/* they come behind a message, of which a part has come */
 amqp_method_number_t awaited_reply(amqp_method_number_t asked);
@@ -190,6 +211,7 @@ struct awaited awaited_take(struct rmq *, struct awaited *);		/* it came */
 /* consume.c: the session's side of consumer/consumers.h */
 struct consumers *consume_new(struct rmq *mq);
 bool	consume_any(const struct rmq *mq);	/* rmq_consume() was called */
+bool	consume_has_subscription(const struct rmq *mq, const struct consumer *except);	/* a confirmed one */
 enum consumer_turn consume_turn(const struct rmq *mq);
 void	consume_run(struct rmq *mq, enum consumer_turn turn);
 /* True if the request can be changed for the next channel; otherwise the session has failed or is down. */
@@ -215,7 +237,8 @@ bool	permission_allows_look(const struct rmq *mq, const char *queue);	/* with ne
 bool	topology_looks_first(const struct step *);	/* before it declares a queue, if it does */
 void	topology_run(struct rmq *);		/* sends the steps that are not done */
 bool	topology_send(struct rmq *, struct step *);
-void	topology_reset(struct rmq *mq);		/* the connection is gone */
+void	topology_reset(struct rmq *mq, bool find_only);		/* the connection is gone */
+void	topology_rebind(struct rmq *mq, uint16_t channel);	/* the server-named queue, without replies */
 void	topology_done(struct rmq *, struct step *, void *method);
 /* The step was refused: true if it can be done in another way, false with the session failed or down. */
 bool	topology_refused(struct rmq *, struct step *, const struct refusal *r);
@@ -282,6 +305,7 @@ void	write_all(struct rmq *);		/* that goes without waiting */
 /* steps.c: what the caller declares */
 const char *steps_bound_exchange(const struct rmq *mq);	/* of the server-named queue, or NULL */
 struct step *steps_find_queue(const struct rmq *mq, struct rmq_bytes name);	/* NULL: none, or it was skipped */
+void	steps_set_cancelled(struct rmq *mq, const char *queue, bool cancelled);
 void	steps_free(struct rmq *);
 
 #endif

@@ -53,6 +53,7 @@ wrong_type(struct rmq *mq, const struct step *s, int code, const char *type)
 bool
 step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, const struct refusal *r)
 {
+	struct rmq_error e = { 0 };
 	const char *advice = "";
 
 	if (s->kind == STEP_EXCHANGE && s->type != NULL && rmq_refusal_differs(&r->cause, "type") &&
@@ -67,8 +68,8 @@ step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, co
 	if (s->no_stream && r->cause.queue_type == RMQ_QUEUE_STREAM)
 		advice = " (it is a stream, which cannot requeue or remove messages; "
 		    "read it with receive --offset=first)";
-	return session_fail(mq, status, r->code, "cannot %s '%s': %.*s%s", verb(s), subject(s), RMQ_TEXT(r->text),
-	    advice);
+	rmq_fail(&e, status, r->code, "cannot %s '%s': %.*s%s", verb(s), subject(s), RMQ_TEXT(r->text), advice);
+	return keep_trying_or_fail(mq, &e);
 }
 
 bool

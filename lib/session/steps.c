@@ -172,6 +172,15 @@ steps_find_queue(const struct rmq *mq, struct rmq_bytes name)
 }
 
 void
+steps_set_cancelled(struct rmq *mq, const char *queue, bool cancelled)
+{
+	struct step *s = steps_find_queue(mq, rmq_bytes(queue));
+
+	if (s != NULL)
+		s->cancelled = cancelled;
+}
+
+void
 steps_free(struct rmq *mq)
 {
 	struct step *s;

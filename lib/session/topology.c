@@ -58,22 +58,41 @@ bind_exchange(struct rmq *mq, struct step *s)
 	return awaited_ask(mq, AMQP_EXCHANGE_BIND_METHOD, &b, s);
 }
 
-static bool
-bind_queue(struct rmq *mq, struct step *s)
+static amqp_queue_bind_t
+queue_binding(const struct rmq *mq, const struct step *s)
 {
-	amqp_queue_bind_t b = {
+	return (amqp_queue_bind_t){
 		.queue = text_to_amqp(s->queue != NULL ? s->queue : mq->named_queue),
 		.exchange = text_to_amqp(s->exchange), .routing_key = text_to_amqp(s->routing_key),
 		.arguments = *table_amqp(s->arguments),
 	};
-
-	return awaited_ask(mq, AMQP_QUEUE_BIND_METHOD, &b, s);
 }
 
 static bool
 send_bind(struct rmq *mq, struct step *s)
 {
-	return s->destination != NULL ? bind_exchange(mq, s) : bind_queue(mq, s);
+	amqp_queue_bind_t b = queue_binding(mq, s);
+
+	return s->destination != NULL ? bind_exchange(mq, s) : awaited_ask(mq, AMQP_QUEUE_BIND_METHOD, &b, s);
+}
+
+/* The broker's own exchanges cannot be deleted.  A plugin's type may act on each binding, as by replaying messages. */
+void
+topology_rebind(struct rmq *mq, uint16_t channel)
+{
+	const struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next) {
+		amqp_queue_bind_t b = queue_binding(mq, s);
+		const char *type;
+
+		if (s->kind != STEP_BIND || s->queue != NULL || s->destination != NULL ||
+		    strncmp(s->exchange, "amq.", strlen("amq.")) == 0)
+			continue;
+		b.nowait = 1;
+		if ((type = rmq_exchange_facts(mq, s->exchange).type) == NULL || strncmp(type, "x-", 2) != 0)
+			connection_put(&mq->connection, channel, AMQP_QUEUE_BIND_METHOD, &b);
+	}
 }
 
 bool
@@ -101,19 +120,23 @@ topology_run(struct rmq *mq)
 bool
 topology_looks_first(const struct step *s)
 {
-	return s->declare == RMQ_FIND ||
+	return s->declare == RMQ_FIND || s->find_only ||
 	    (s->kind == STEP_QUEUE && s->declare == RMQ_FIND_OR_MAKE && rmq_table_count(s->arguments) == 0);
 }
 
-/* A queue without a name dies with the connection. */
+/*
+ * A queue without a name dies with the connection.  What was deleted under the session is not created again, because
+ * its operator may be about to declare it with other settings.
+ */
 void
-topology_reset(struct rmq *mq)
+topology_reset(struct rmq *mq, bool find_only)
 {
 	struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next) {
 		s->tries = 0;
 		s->invalid[0] = '\0';
+		s->find_only = (find_only || s->cancelled) && s->kind != STEP_BIND && !s->exclusive;
 		s->passive = topology_looks_first(s);
 		s->existed |= s->kind == STEP_QUEUE && s->done && !s->exclusive;
 		s->tell_made |= s->existed;
@@ -220,7 +243,7 @@ differs(struct rmq *mq, struct step *s, const struct refusal *r)
 static bool
 missing(struct rmq *mq, struct step *s, const struct refusal *r)
 {
-	bool may_create = s->kind == STEP_QUEUE && s->declare == RMQ_FIND_OR_MAKE;
+	bool may_create = s->kind == STEP_QUEUE && s->declare == RMQ_FIND_OR_MAKE && !s->find_only;
 
 	if (s->invalid[0] != '\0') {
 		struct refusal reason = refusal_parse(AMQP_PRECONDITION_FAILED, rmq_bytes(s->invalid));

@@ -33,7 +33,7 @@ cmd/rpc             input output connect loop message tool
 cmd/move            match output settle connect loop message tool
 cmd/order           connect loop message tool
 cmd/management      connect loop message tool
-cmd/queue           management order output loop message tool
+cmd/queue           management order output connect loop message tool
 cmd/queue/info      queue management order connect loop message tool
 cmd/exchange        management order message tool
 cmd/complete        management connect tool

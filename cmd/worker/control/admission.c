@@ -150,7 +150,7 @@ next_state(const struct admission *a, const struct admission_facts *f)
 	if (f->stopping)
 		return a->state == ADMISSION_OPEN && awaits_handover ? ADMISSION_OPEN : ADMISSION_CLOSED;
 	if (a->state == ADMISSION_STARTING)
-		return f->ready && !a->paused ? ADMISSION_OPEN : ADMISSION_STARTING;
+		return f->ready && !a->paused && f->start_at != -1 && f->now >= f->start_at ? ADMISSION_OPEN : a->state;
 	if (!a->config.ordered && admission_suspended(a))
 		return is_needed(a, f) ? ADMISSION_OPEN : ADMISSION_CLOSED;
 	if (!a->config.ordered && counters_at_limit(a->config.counters))
@@ -289,7 +289,7 @@ struct admission_decision
 admission_decide(struct admission *a, const struct admission_facts *f)
 {
 	struct admission_decision d = { .refill = (!f->breaker_open || f->needs_untried) && !is_full(a, f) &&
-	    !admission_suspended(a), .deadline = -1 };
+	    !admission_suspended(a), .deadline = f->start_at > f->now ? f->start_at : -1 };
 	bool adapts = a->automatic && !f->stopping;
 
 	a->lookahead.round_trip_ms = f->round_trip_ms;

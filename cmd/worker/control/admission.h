@@ -61,6 +61,7 @@ struct admission_config {
 struct admission_facts {
 	int64_t		 now, round_trip_ms;
 	bool		 ready;		/* connected; the lookup of retry queues and the first check are done */
+	int64_t		 start_at;	/* the earliest time for the first subscription; -1: not known yet */
 	bool		 stopping, breaker_open, handover_cancels;
 	bool		 outage_suspected;	/* no larger prefetch: each message could wait for a cooldown */
 	bool		 needs_untried;	/* the open breaker has no untried message to run */

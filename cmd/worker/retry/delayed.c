@@ -74,6 +74,8 @@ delayed_start(struct delayed *r, const struct rmq_config *config, const char *qu
 	if (policy_queued_delay(0) == POLICY_DEAD || r->leave_by != 0)
 		return;
 	*r = (struct delayed){ .queue = queue, .config = *config, .max_hold_ms = MAX_HOLD_MS };
+	r->config.keep_trying = false;
+	r->config.advice.refused = NULL;
 	TAILQ_INIT(&r->items);
 	r->outbox = outbox_new(config, "failed messages");
 	open_session(r);

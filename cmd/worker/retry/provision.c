@@ -50,6 +50,8 @@ provision_connect(const struct rmq_config *config)
 
 	own.first_limit = own.retry_limit = CONNECT_MS;
 	own.fail_at_limit = true;
+	own.keep_trying = false;
+	own.advice.refused = NULL;
 	return connect_open(&own);
 }
 

@@ -3,10 +3,9 @@
 #ifndef BACKEND_H
 #define BACKEND_H
 
+#include "process/executable.h"
 #include "process/job.h"
 #include "worker/runner/runner.h"
-
-enum { BACKEND_NOT_EXECUTABLE = 126, BACKEND_NOT_FOUND = 127 };	/* exit statuses */
 
 TAILQ_HEAD(runner_jobs, runner_job);
 
@@ -19,6 +18,7 @@ struct runner_ops {
 	/* The rest is optional. */
 	void	(*exited)(struct runner *r, pid_t pid, int wait_status);
 	bool	(*has_room)(struct runner *r);
+	int64_t	(*ready_at)(struct runner *r);
 	void	(*recall)(struct runner *r);
 	bool	(*stop)(struct runner *r);
 	int64_t	(*prepare)(struct runner *r, struct pollfd *fds);	/* returns the deadline for run() */

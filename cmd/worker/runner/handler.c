@@ -222,6 +222,12 @@ handler_run(struct handler *h, int64_t now)
 }
 
 int64_t
+handler_ready_at(const struct handler *h)
+{
+	return h->state == HANDLER_UP ? h->started + STARTED_MS : -1;
+}
+
+int64_t
 handler_deadline(const struct handler *h)
 {
 	int64_t when = h->deadline;
@@ -256,7 +262,7 @@ give_up(struct handler *h, struct result end, const char *how)
 	if (r->failure == 0)
 		tool_warn("cannot start %s: the handler ended %u times before reading a message, last with %s",
 		    r->config.argv[0], h->failed_starts, how);
-	r->failure = end.code == BACKEND_NOT_FOUND ? BACKEND_NOT_FOUND : BACKEND_NOT_EXECUTABLE;
+	r->failure = end.code == EXECUTABLE_NOT_FOUND ? EXECUTABLE_NOT_FOUND : EXECUTABLE_UNUSABLE;
 	enter(h, HANDLER_DOWN, -1);
 }
 

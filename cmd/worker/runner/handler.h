@@ -58,6 +58,7 @@ struct handler {
 void	handler_init(struct handler *h, struct handler_pool *pool);
 void	handler_free(struct handler *h);
 void	handler_run(struct handler *h, int64_t now);		/* reads answers and serves timers */
+int64_t	handler_ready_at(const struct handler *h);	/* see runner_ready_at() */
 int64_t	handler_deadline(const struct handler *h);
 void	handler_stop(struct handler *h);			/* a clean end */
 void	handler_timed_out(struct handler *h);			/* its current request */

@@ -163,6 +163,17 @@ run(struct runner *r, int64_t now)
 		handler_run(h, now);
 }
 
+static int64_t
+ready_at(struct runner *r)
+{
+	const struct handler *h;
+	int64_t when = -1;
+
+	HANDLERS_FOREACH(h, r)
+		when = loop_earlier(when, handler_ready_at(h));
+	return when;
+}
+
 static void
 close_handlers(struct runner *r)
 {
@@ -177,11 +188,11 @@ runner_open_resident(const struct runner_config *config)
 {
 	static const struct runner_ops ops = { .start = start, .cancel = cancel, .expired = expired, .exited = exited,
 	    .has_room = has_room, .recall = recall, .stop = stop, .prepare = prepare, .polled = polled, .run = run,
-	    .close = close_handlers };
+	    .ready_at = ready_at, .close = close_handlers };
 	struct runner *r = backend_open(sizeof(struct resident) + config->jobs * sizeof(struct handler), &ops, config);
 	struct handler *h;
 
-	executable_warn_of_interpreter(config->argv[0]);
+	executable_warn(config->argv[0], false);
 	r->nfds = FDS_PER_HANDLER * config->jobs;
 	r->capacity = DEPTH_MAX * config->jobs;
 	HANDLERS_FOREACH(h, r)

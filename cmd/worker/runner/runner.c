@@ -81,9 +81,9 @@ backend_cannot_run(struct runner *r, const struct job_error *why)
 	if (r->failure == 0)
 		tool_warn("cannot run %s: %s", r->config.argv[0], strerror(why->code));
 	if (why->fault == JOB_NOT_FOUND)
-		r->failure = BACKEND_NOT_FOUND;
+		r->failure = EXECUTABLE_NOT_FOUND;
 	else
-		r->failure = why->fault == JOB_NOT_EXECUTABLE ? BACKEND_NOT_EXECUTABLE : EX_OSERR;
+		r->failure = why->fault == JOB_NOT_EXECUTABLE ? EXECUTABLE_UNUSABLE : EX_OSERR;
 }
 
 size_t
@@ -108,6 +108,12 @@ int
 runner_failure(const struct runner *r)
 {
 	return r->failure;
+}
+
+int64_t
+runner_ready_at(struct runner *r)
+{
+	return r->ops->ready_at != NULL && !r->config.suspended ? r->ops->ready_at(r) : 0;
 }
 
 void

@@ -85,6 +85,7 @@ bool		 runner_has_room(struct runner *r);		/* must be asked before each runner_s
 int		 runner_start(struct runner *r, const struct runner_request *request);
 /* Nonzero: nothing can be run at all.  The cause has been printed, and this is the exit status. */
 int		 runner_failure(const struct runner *r);
+int64_t		 runner_ready_at(struct runner *r);	/* when a handler has survived its start; -1: none runs */
 /* Signals all jobs; SIGKILL follows after `kill_after_ms', unless that is negative. */
 void		 runner_cancel(struct runner *r, int sig, int64_t kill_after_ms);
 void		 runner_recall(struct runner *r);	/* returns the requests that can still be kept from starting */

@@ -135,8 +135,7 @@ runner_open_spawn(const struct runner_config *config)
 	    .prepare = next_check, .run = check_replies };
 	struct spawner *s;
 
-	executable_warn_if_missing(config->argv[0]);
-	executable_warn_of_interpreter(config->argv[0]);
+	executable_warn(config->argv[0], true);
 	s = backend_open(sizeof *s, &ops, config);
 	s->check_at = -1;
 	return &s->runner;

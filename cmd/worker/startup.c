@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: MIT */
+/* See startup.h. */
+#include <sys/stat.h>
+
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "loop/limits.h"
+#include "loop/loop.h"
+#include "process/executable.h"
+#include "tool/tool.h"
+#include "worker/notify.h"
+#include "worker/startup.h"
+
+enum { RECHECK_MS = 500 };
+
+static void
+take_signals(struct worker *w)
+{
+	int sig;
+
+	while ((sig = loop_signal()) != 0)
+		if (sig == SIGINT)
+			loop_die(sig);
+		else if (sig == SIGUSR1)
+			admission_toggle_pause(&w->admission);
+		else if (sig == SIGTERM || sig == SIGHUP)
+			tool_fail(w->counters.max_taken >= 0 || w->finish.mode == FINISH_WHEN_DONE ? EX_FEWER : EX_OK,
+			    "stopped before it could subscribe");
+}
+
+/* If a deploy has removed the working directory, only a restart finds the new one. */
+void
+startup_await_command(struct worker *w)
+{
+	int64_t limit = loop_earlier(limit_options.timeout, w->config->first_limit);
+	char problem[EXECUTABLE_TEXT], reported[EXECUTABLE_TEXT] = "";
+	struct stat cwd;
+	int status;
+
+	while (w->config->keep_trying && w->command != NULL && (status = executable_check(*w->command, problem)) != 0) {
+		if ((limit >= 0 && rmq_now() >= w->began + limit) || (stat(".", &cwd) == 0 && cwd.st_nlink == 0))
+			tool_fail(status, "%s", problem);
+		if (strcmp(problem, reported) != 0) {
+			tool_warn("%s; still trying", problem);
+			notify_status(problem);
+			strlcpy(reported, problem, sizeof reported);
+		}
+		loop_wait(NULL, 0, NULL, 0, rmq_now() + RECHECK_MS);
+		take_signals(w);
+	}
+	if (reported[0] != '\0')
+		tool_warn("recovered: the command can be run");
+}
+
+/* After a job has run, this is the first such exit.  After a failed check, the next worker does not subscribe. */
+int
+startup_status(const struct worker *w, int status)
+{
+	char problem[EXECUTABLE_TEXT];
+
+	if (!w->config->keep_trying || (status != EXECUTABLE_NOT_FOUND && status != EXECUTABLE_UNUSABLE) ||
+	    !w->met_counted || w->counters.succeeded + w->counters.failed > 0 ||
+	    executable_check(*w->command, problem) != 0)
+		return status;
+	tool_warn("each restart would count against the queue's delivery limit; exiting with 78 to prevent restarts");
+	return EX_CONFIG;
+}
