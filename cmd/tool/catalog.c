@@ -55,7 +55,7 @@ static const struct topic {
 	{ "follow", NULL, "shipping a log file" },
 	{ "workers", NULL, "retries, order, batches" },
 	{ "resident", NULL, "long-lived job handlers" },
-	{ "deployment", "rmq-worker", "workers under systemd and Kubernetes" },
+	{ "deployment", "rmq-worker", "services under systemd and Kubernetes" },
 	{ "install", NULL, "packages and source builds" },
 	{ "upgrading", NULL, "changes since earlier releases" },
 	{ "amqp-tools", NULL, "translating amqp-publish and amqp-consume" },
