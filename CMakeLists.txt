@@ -11,7 +11,8 @@ include(cmake/tool.cmake)       # add_tool(): program, other names, manual, inst
 
 # The library's only face: no other header of lib/ is within reach of cmd/.
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/face)
-foreach(header rmq.h rmq_config.h rmq_data.h)
+file(GLOB face_headers RELATIVE ${PROJECT_SOURCE_DIR}/lib CONFIGURE_DEPENDS lib/rmq*.h)
+foreach(header IN LISTS face_headers)
   file(CREATE_LINK ${PROJECT_SOURCE_DIR}/lib/${header} ${CMAKE_BINARY_DIR}/face/${header} SYMBOLIC)
 endforeach()
 add_library(face INTERFACE)

@@ -22,6 +22,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "consume/bookmark.h"
 #include "loop/limits.h"
 #include "message/headers.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* The path of one delivery: --filter, then --judge and --transform, then the output, and its fate by mode.h. */
+#include <rmq_probe.h>
+
 #include "consume/receiver.h"
 #include "consume/summary.h"
 #include "loop/limits.h"

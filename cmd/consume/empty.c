@@ -2,6 +2,8 @@
 /* --until-empty of a receiver: see settle/empty.h. */
 #include <inttypes.h>
 
+#include <rmq_probe.h>
+
 #include "consume/receiver.h"
 #include "loop/limits.h"
 #include "tool/plural.h"

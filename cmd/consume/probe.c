@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See probe.h.  Consumers are numbered: one for each queue, then the end probes, then the tail probe. */
+#include <rmq_probe.h>
+#include <rmq_tuning.h>
+
 #include "consume/bookmark.h"
 #include "consume/probe.h"
 #include "loop/limits.h"

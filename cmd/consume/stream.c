@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "consume/bookmark.h"
 #include "consume/stream.h"
 #include "message/age.h"

@@ -4,6 +4,8 @@
 #include <signal.h>
 #include <stdlib.h>
 
+#include <rmq_probe.h>
+
 #include "expect/browser.h"
 #include "expect/drain.h"
 #include "loop/link.h"

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See drain.h. */
 
+#include <rmq_probe.h>
+
 #include "expect/drain.h"
 
 void

@@ -6,6 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <rmq_probe.h>
+
 #include "connect/connect.h"
 #include "connect/export.h"
 #include "connect/urls.h"

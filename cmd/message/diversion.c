@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "message/diversion.h"
 #include "tool/tool.h"
 

@@ -2,6 +2,8 @@
 /* See audit.h. */
 #include <sys/param.h>
 
+#include <rmq_probe.h>
+
 #include "move/audit.h"
 #include "move/intake.h"
 #include "move/mover.h"

@@ -2,6 +2,8 @@
 /* When a move ends. */
 #include <inttypes.h>
 
+#include <rmq_probe.h>
+
 #include "connect/causes.h"
 #include "loop/loop.h"
 #include "loop/status.h"

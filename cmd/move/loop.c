@@ -5,6 +5,8 @@
  * that it has the acknowledgements.
  */
 
+#include <rmq_probe.h>
+
 #include "loop/loop.h"
 #include "message/arguments.h"
 #include "move/intake.h"

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "move/mover.h"
 #include "tool/tool.h"
 

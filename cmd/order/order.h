@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include <rmq.h>
+#include <rmq_probe.h>
 
 #include "loop/link.h"
 #include "tool/opt.h"

@@ -8,6 +8,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <rmq_tuning.h>
+
 #include "loop/loop.h"
 #include "message/label.h"
 #include "message/origin.h"

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "connect/connect.h"
 #include "input/pipe.h"
 #include "input/source.h"

@@ -2,6 +2,8 @@
 /* See settle/acks.h. */
 #include <stdlib.h>
 
+#include <rmq_tuning.h>
+
 #include "settle/acks.h"
 #include "tool/tool.h"
 

@@ -2,6 +2,9 @@
 /* See browse.h. */
 #include <stdlib.h>
 
+#include <rmq_probe.h>
+#include <rmq_tuning.h>
+
 #include "connect/version.h"
 #include "loop/loop.h"
 #include "settle/alarm.h"

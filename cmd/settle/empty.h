@@ -21,6 +21,8 @@
 #ifndef EMPTY_H
 #define EMPTY_H
 
+#include <rmq_tuning.h>
+
 #include "loop/link.h"
 
 enum { EMPTY_STALL = 10 * 1000 };	/* ms for a queue that has messages to send one, or to say what it has */

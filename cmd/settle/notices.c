@@ -3,6 +3,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "connect/version.h"
 #include "message/label.h"
 #include "message/retry_name.h"

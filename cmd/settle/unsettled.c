@@ -4,6 +4,9 @@
 
 #include <stdlib.h>
 
+#include <rmq_probe.h>
+#include <rmq_tuning.h>
+
 #include "loop/loop.h"
 #include "settle/acks.h"
 #include "settle/duplicate.h"

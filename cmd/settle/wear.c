@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See settle/wear.h. */
+#include <rmq_probe.h>
+
 #include "connect/version.h"
 #include "message/headers.h"
 #include "settle/wear.h"

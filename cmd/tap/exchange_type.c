@@ -4,6 +4,8 @@
 #include <signal.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "connect/causes.h"
 #include "connect/connect.h"
 #include "loop/limits.h"

@@ -2,6 +2,8 @@
 /* See tap.h. */
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "connect/version.h"
 #include "message/declare.h"
 #include "message/diversion.h"

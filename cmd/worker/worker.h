@@ -8,6 +8,8 @@
 #ifndef WORKER_H
 #define WORKER_H
 
+#include <rmq_probe.h>
+
 #include "connect/parent.h"
 #include "loop/rate.h"
 #include "process/capture.h"

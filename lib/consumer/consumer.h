@@ -30,6 +30,8 @@
 #ifndef RMQ_CONSUMER_H
 #define RMQ_CONSUMER_H
 
+#include <rmq_tuning.h>
+
 #include "consumer/idle.h"
 #include "consumer/ledger.h"
 #include "consumer/settler.h"

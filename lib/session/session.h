@@ -6,6 +6,8 @@
 #ifndef RMQ_SESSION_H
 #define RMQ_SESSION_H
 
+#include <rmq_probe.h>
+
 #include "consumer/consumers.h"
 #include "data/properties.h"
 #include "session/count.h"

@@ -16,7 +16,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include <rmq.h>
+#include <rmq_probe.h>
+#include <rmq_tuning.h>
 
 enum { CLASSIC, QUORUM, STREAM, QUEUES };
 enum { CALLS = 150, MAX_CUTS = 3, MAX_HELD = 4096, BACKLOG = 60, HANG_MS = 60000 };

@@ -7,6 +7,8 @@
 #include <string.h>
 #include <time.h>
 
+#include <rmq_probe.h>
+
 #include "message/headers.h"
 #include "settle/wear.h"
 #include "tool/tool.h"

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "loop/status.h"
 #include "message/declare.h"
 #include "settle/wear.h"

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include <rmq_probe.h>
+
 #include "connect/connect.h"
 #include "loop/loop.h"
 #include "message/headers.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/retry/handover.h. */
+#include <rmq_tuning.h>
+
 #include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/retry/handover.h"

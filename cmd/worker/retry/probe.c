@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "message/arguments.h"
 #include "message/headers.h"
 #include "worker/retry/policy.h"

@@ -2,6 +2,8 @@
 /* A consumer whose connections keep crashing takes one message at a time, until it is past the requeued ones. */
 #include <string.h>
 
+#include <rmq_tuning.h>
+
 #include "peer.h"
 
 static void

@@ -2,6 +2,8 @@
 /* Another prefetch replaces the subscription, unless that would give up a single active consumer's place. */
 #include <string.h>
 
+#include <rmq_tuning.h>
+
 #include "peer.h"
 
 static uint64_t

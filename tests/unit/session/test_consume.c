@@ -4,6 +4,9 @@
 #include <poll.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+#include <rmq_tuning.h>
+
 #include "peer.h"
 
 static const struct rmq_config consuming = { 0 };

@@ -3,6 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+#include <rmq_tuning.h>
+
 #include "peer.h"
 
 #define QUORUM "PRECONDITION_FAILED - invalid arg 'x-stream-offset' for queue 'q' of queue type rabbit_quorum_queue"

@@ -4,6 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+#include <rmq_tuning.h>
+
 #include "peer.h"
 
 static void

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "peer.h"
 
 enum { TOKEN_LIFE = 10000, NO_END = -1 };	/* ms; a heartbeat comes later */

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* RabbitMQ 3.9 accepts a stream offset for any queue, so a subscription must not serve to find out a type. */
+#include <rmq_probe.h>
+
 #include "peer.h"
 
 #define DIFFERS(argument, current) \

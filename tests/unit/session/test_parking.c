@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* A browser that holds many deliveries goes on with a new channel, and settles each where it came. */
+#include <rmq_tuning.h>
+
 #include "peer.h"
 
 #define QUORUM "PRECONDITION_FAILED - invalid arg 'x-stream-offset' for queue 'q' of queue type rabbit_quorum_queue"

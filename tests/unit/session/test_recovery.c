@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "peer.h"
 
 static char large[12 << 20];

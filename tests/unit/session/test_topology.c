@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "peer.h"
 
 static const struct rmq_config publishing = { .confirm = true };
