@@ -221,9 +221,42 @@ tell_refusal(const struct asking *a)
 	return status_of_refusal(a->refusal, EX_PROTOCOL);
 }
 
+/* Workers that health=ok leaves out do not answer, so a second round lists them.  Returns how many are failing. */
+static size_t
+report_failing_workers(struct asking *a)
+{
+	const struct fleet_question *first = a->what;
+	const char *patterns[REQUEST_MAX_PATTERNS];
+	struct fleet_question second = { first->fleet, REQUEST_LIST, { patterns, first->select.count }, .limit = -1 };
+	bool by_health = false;
+	const json_t *worker;
+	size_t i;
+
+	for (i = 0; i < second.select.count; i++) {
+		bool is_ok = strcmp(first->select.items[i], "health=ok") == 0;
+
+		patterns[i] = is_ok ? "health=failing" : first->select.items[i];
+		by_health |= is_ok;
+	}
+	if (!by_health)
+		return 0;
+	a->what = &second;
+	run_round(a);
+	a->what = first;
+	json_array_foreach(a->answers, i, worker) {
+		const char *host = json_string_value(json_object_get(worker, "host"));
+		const char *error = json_string_value(json_object_get(worker, "last_error"));
+
+		tool_warn("worker %" PRId64 " on %s is failing; last error: %s",
+		    (int64_t)json_integer_value(json_object_get(worker, "pid")), host != NULL ? host : "?",
+		    error != NULL ? error : "none");
+	}
+	return i;
+}
+
 /* A request that is only on its way may still be obeyed. */
 static int
-tell_few(const struct asking *a)
+tell_few(struct asking *a)
 {
 	const char *verb = request_orders[a->what->order], *fleet = a->what->fleet;
 	size_t n = json_array_size(a->answers);
@@ -232,7 +265,10 @@ tell_few(const struct asking *a)
 		tool_warn("cannot %s fleet '%s': the broker has not accepted the request", verb, fleet);
 		return a->stage == ASKED ? EX_TEMPFAIL : EX_UNAVAILABLE;
 	}
-	if (n > 0)
+	if (report_failing_workers(a) > 0)
+		tool_warn("too few workers of fleet '%s' are healthy: %zu of %" PRId64, fleet, n,
+		    a->what->count > 0 ? a->what->count : 1);
+	else if (n > 0)
 		tool_warn("only %zu of %" PRId64 " workers of fleet '%s' answered", n, a->what->count, fleet);
 	else
 		tool_warn("cannot %s fleet '%s': no %sworker answered", verb, fleet,
@@ -241,7 +277,7 @@ tell_few(const struct asking *a)
 }
 
 static int
-verdict(const struct asking *a)
+verdict(struct asking *a)
 {
 	size_t n = json_array_size(a->answers);
 

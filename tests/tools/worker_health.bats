@@ -557,6 +557,14 @@ pause_worker() { # OPTION...
 
 health_is() { fleet "$queue" --select "health=$1" -c 1 -J >it; } # VALUE
 
+probe_names_it() {
+	run -1 --separate-stderr fleet "$queue" --select health=ok -c 3 -W 1
+	[ -z "$output" ] && diff - <(echo "$stderr") <<-END
+		fleet: worker $w_pid on $(hostname) is failing; last error: exit status 1
+		fleet: too few workers of fleet '$queue' are healthy: 0 of 3
+	END
+}
+
 @test "ten failed or postponed runs make a worker failing, until one succeeds" {
 	touch hang
 	start w --fleet "$queue" --attempts 2 --delays 1h --exit-map 1=later
@@ -575,6 +583,7 @@ health_is() { fleet "$queue" --select "health=$1" -c 1 -J >it; } # VALUE
 	put postponed
 	await 60 health_is failing
 	[ "$(json 'it["state"]' it)" = '"working"' ]
+	await 60 probe_names_it
 	kill -USR2 "$w_pid"
 	await_log '^worker: failing: none of the last ten jobs has succeeded; last error: exit status 1$' w.err
 	rm down

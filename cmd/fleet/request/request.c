@@ -9,7 +9,7 @@
 #include "message/name.h"
 
 #define PREFIX "fleet."
-enum { LONGEST_FLEET = NAME_BYTES - (sizeof PREFIX - 1), LONGEST_PATTERN = 300, MOST_PATTERNS = 100 };
+enum { LONGEST_FLEET = NAME_BYTES - (sizeof PREFIX - 1), LONGEST_PATTERN = 300 };
 
 const char *const request_orders[] = {
 	[REQUEST_LIST] = "list", [REQUEST_PAUSE] = "pause", [REQUEST_RESUME] = "resume", [REQUEST_DRAIN] = "drain",
@@ -61,7 +61,7 @@ request_select(const struct opt *o, char *arg)
 {
 	if (member_of(arg) == NULL || !rmq_utf8(rmq_bytes(arg)))
 		return "must be host=, pid=, queue=, state= or health=, with a name or pattern";
-	if (((const struct opt_list *)o->to)->count >= MOST_PATTERNS)
+	if (((const struct opt_list *)o->to)->count >= REQUEST_MAX_PATTERNS)
 		return "can be given 100 times at most";
 	return opt_strings(o, arg);
 }

@@ -16,6 +16,8 @@
 
 struct json_t;		/* jansson's */
 
+enum { REQUEST_MAX_PATTERNS = 100 };	/* of --select */
+
 enum request_order { REQUEST_LIST, REQUEST_PAUSE, REQUEST_RESUME, REQUEST_DRAIN };
 extern const char *const request_orders[];	/* their words, ended by NULL */
 
