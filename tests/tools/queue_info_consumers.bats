@@ -29,6 +29,19 @@ load queue_info
 	done
 }
 
+@test "a worker that holds or keeps requeuing messages: its log and fleet are named" {
+	for name in holding requeuing foreign; do fill "$name" 3 --queue-type classic; done
+	spawn holding worker -q holding -- sleep 600
+	spawn requeuing worker -q requeuing --fleet info -- sh -c 'echo no database >&2; exit 1'
+	consume foreign hold 1
+	for name in holding requeuing; do
+		soon says "$name" "If jobs are failing, the rmq worker's log says why, and so does 'rmq fleet NAME' for a worker with --fleet."
+	done
+	[[ $(on_terminal 'rmq fleet info -c 1 -W 60') == *'last error at '*'exit status 1'* ]]
+	soon says foreign 'A long job looks the same.'
+	[[ $output != *fleet* ]]
+}
+
 # Quick jobs raise the prefetch. The long job then lasts until the worker is gone.
 @test "workers that have yielded still hold their messages" {
 	cat >handler <<-'END'

@@ -169,6 +169,7 @@ add_history(json_t *report, const json_t *row, bool has_counters)
 	text_set(report, "recent_min_delivered", recent_min_increase(counters, "deliver_details"));
 	text_set(report, "recent_min_redelivered", recent_min_increase(counters, "redeliver_details"));
 	text_set(report, "recent_deliveries", row_count_json(increase(counters, "deliver_get_details", 2, 0)));
+	text_set(report, "recent_redeliveries", row_count_json(increase(counters, "redeliver_details", 2, 0)));
 	text_set(report, "recent_acks", row_count_json(increase(counters, "ack_details", 2, 0)));
 	text_set(report, "stalled", is_stalled(counters, lasting));
 	text_set(report, "held_persists", json_boolean(keeps_holding(row)));

@@ -2,6 +2,7 @@
 /* queue info: what the consumers are doing.  A long job looks like a hung one, so these are only observations. */
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "management/text.h"
 #include "queue/info/findings.h"
@@ -26,6 +27,17 @@ address(const json_t *consumer)
 	return row_number(consumer, "port") >= 0 ? text : "an unknown address";
 }
 
+/* "" unless one of the first `count' consumers has the default connection name of our worker. */
+static const char *
+worker_advice(const json_t *consumers, size_t count)
+{
+	for (size_t i = 0; i < count && i < json_array_size(consumers); i++)
+		if (strncmp(text_member(json_array_get(consumers, i), "connection_name"), "worker[", 7) == 0)
+			return " If jobs are failing, the rmq worker's log says why, and so does 'rmq fleet NAME' for "
+			    "a worker with --fleet.";
+	return "";
+}
+
 /* The stalled consumers come first in the list.  A backlog shows that they are at a limit, whatever imposes it. */
 static void
 add_stalled(json_t *report, const json_t *consumers)
@@ -48,8 +60,8 @@ add_stalled(json_t *report, const json_t *consumers)
 		fprintf(names.out, " and %zu more", i - MAX_NAMED);
 	full = (full && i > 0) || has_backlog(report);
 	findings_add(report, FINDING_NOW, full ? "at_prefetch" : "not_acknowledging", "Messages are held%s, with no "
-	    "acknowledgement for 10 s or more%s. A long job looks the same.", text_close(&names),
-	    full ? " and no room for another message" : "");
+	    "acknowledgement for 10 s or more%s. A long job looks the same.%s", text_close(&names),
+	    full ? " and no room for another message" : "", worker_advice(consumers, i > 0 ? i : SIZE_MAX));
 	free(names.data);
 }
 
@@ -81,17 +93,22 @@ check_rates(json_t *report, const json_t *consumers)
 	double out = row_number(report, "rate_out"), delivered = row_number(report, "rate_delivered");
 	double redelivered = row_number(report, "rate_redelivered"), ready = row_number(report, "ready");
 	double unacked = row_number(report, "unacked"), acks = row_number(report, "recent_acks");
+	const char *advice = worker_advice(consumers, SIZE_MAX);
 	bool listed = json_array_size(consumers) > 0;
 
 	for (size_t i = 0; i < json_array_size(consumers) && unacked == 0; i++)	/* their samples may be newer */
 		unacked = json_number_value(json_object_get(json_array_get(consumers, i), "unacked"));
 	if (acks >= 0 && redelivered > out && row_number(report, "recent_min_redelivered") > 1.5 * acks / 2)
 		findings_add(report, FINDING_NOW, "redelivering", "Messages are redelivered %.1f times a second, and "
-		    "%s acknowledged.", redelivered, out > 0 ? "fewer are" : "none is");
+		    "%s acknowledged.%s", redelivered, out > 0 ? "fewer are" : "none is", advice);
 	else if (listed && out == 0 && acks == 0 && row_number(report, "recent_min_delivered") > 0 &&
 	    !text_is_true(report, "stalled"))
 		findings_add(report, FINDING_NOW, "not_acknowledging", "Consumers get %.1f messages a second, and have "
-		    "acknowledged none in the last few seconds.", delivered);
+		    "acknowledged none in the last few seconds.%s", delivered, advice);
+	else if (*advice != '\0' && acks == 0 && row_number(report, "recent_redeliveries") > 0 &&
+	    !text_is_true(report, "stalled"))
+		findings_add(report, FINDING_NOW, "redelivering", "Messages were redelivered in the last few seconds, "
+		    "and none was acknowledged.%s", advice);
 	else if (out > 0 && has_backlog(report))
 		findings_add(report, FINDING_NOW, "busy", "Consumers are busy with %.1f messages a second; "
 		    "'queue stat --watch' shows whether the backlog shrinks.", out);
