@@ -26,13 +26,17 @@ report_missing(struct watch *w)
 {
 	const struct expect *what = w->what;
 	double secs = (double)what->within / 1000;
+	char keys[400] = "";
 
+	for (size_t i = 0, len = 0; i < what->keys.count && len < sizeof keys; i++)
+		len += (size_t)snprintf(keys + len, sizeof keys - len, " %s '%s'", i == 0 ? "with routing key" : "or",
+		    what->keys.items[i]);
 	if (w->came == 0 && what->queue != NULL)
 		result_fail(&w->result, EX_FEWER, "no new message arrived in queue '%s' within %g s",
 		    what->queue, secs);
 	else if (w->came == 0)
-		result_fail(&w->result, EX_FEWER, "no message arrived from exchange '%s' within %g s; "
-		    "if it is sent straight to a queue, use -q QUEUE", what->exchange, secs);
+		result_fail(&w->result, EX_FEWER, "no message arrived from exchange '%s'%s within %g s; "
+		    "if it is sent straight to a queue, use -q QUEUE", what->exchange, keys, secs);
 	else if (w->fit == 0)
 		result_fail(&w->result, EX_FEWER, "%" PRIu64 " message%s arrived within %g s, but none matched; "
 		    "the nearest one:", w->came, plural(w->came), secs);

@@ -75,6 +75,11 @@ while_it_lasts=6
 	END
 }
 
+@test "the publisher uses another key: the watched keys are named" {
+	run -1 expect -W 2 -e amq.topic -r order.new -r 'paid.#' -- emit_log_topic -e amq.topic order.created 1
+	[[ $output == *"no message arrived from exchange 'amq.topic' with routing key 'order.new' or 'paid.#' within 2 s"* ]]
+}
+
 @test "nothing came: what was expected is shown" {
 	run -1 expect -W 0.5 -e "$x" --body-json .id=17 -H region=eu
 	diff - <(echo "$output") <<-END
