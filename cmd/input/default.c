@@ -38,6 +38,7 @@ static _Noreturn void
 suggest_input(const struct destination_options *destination, const char *other_input)
 {
 	char command[COMMAND_SIZE], operands[COMMAND_SIZE] = "", other[3 * COMMAND_SIZE] = "";
+	bool by_lines = other_input != NULL && strcmp(other_input, "-l") == 0;
 	size_t shown;
 	char mark;
 
@@ -52,7 +53,8 @@ suggest_input(const struct destination_options *destination, const char *other_i
 		strlcat(operands, " NAME=VALUE --", sizeof operands);
 	mark = strchr(command, '\'') != NULL || strchr(operands, '\'') != NULL ? '"' : '\'';
 	if (other_input != NULL)
-		snprintf(other, sizeof other, " or %c%s %s%s%c", mark, command, other_input, operands, mark);
+		snprintf(other, sizeof other, "%s or %c%s %s%s%c%s", by_lines ? " for one message," : "", mark, command,
+		    other_input, operands, mark, by_lines ? " for one per line" : "");
 	tool_usage("nothing to send: standard input is read only on request; use %c%s%s -%c%s%s",
 	    mark, command, operands, mark, other,
 	    !tool_has_terminal() && opt_count_given() > shown ? ", and keep any other options" : "");

@@ -48,14 +48,14 @@ bind_to() { # TYPE KEY [ARGUMENTS]
 @test "unread standard input is a usage error that suggests two commands" {
 	local nothing='nothing to send: standard input is read only on request; use'
 	run -64 send -q "$q" < <(echo hi)
-	[ "$output" = "send: $nothing 'send -q $q -' or 'send -q $q -l' (see send --help)" ]
+	[ "$output" = "send: $nothing 'send -q $q -' for one message, or 'send -q $q -l' for one per line (see send --help)" ]
 	run ! depth "$q"
 	run -64 work-publish <<<hi
-	[[ $output == *"$nothing 'work-publish -' or 'work-publish -l'"* ]]
+	[[ $output == *"$nothing 'work-publish -' for one message, or 'work-publish -l' for one per line"* ]]
 	run -64 emit_log_topic a.b <<<hi
-	[[ $output == *"$nothing 'emit_log_topic a.b -' or 'emit_log_topic -l a.b'"* ]]
+	[[ $output == *"$nothing 'emit_log_topic a.b -' for one message, or 'emit_log_topic -l a.b' for one per line"* ]]
 	run -64 rpc-call <<<hi
-	[[ $output == *"$nothing 'rpc-call -' or 'rpc-call -f FILE'"* ]]
+	[[ $output == *"$nothing 'rpc-call -' or 'rpc-call -f FILE' (see"* ]]
 }
 
 @test "a sender in a read loop leaves the loop's input alone" {
@@ -90,19 +90,19 @@ bind_to() { # TYPE KEY [ARGUMENTS]
 
 @test "a suggested command is quoted, and says if options are left out" {
 	run -64 send -q 'a;b' <<<hi
-	[[ $output == *"use \"send -q 'a;b' -\" or \"send -q 'a;b' -l\" (see "* ]]
+	[[ $output == *"use \"send -q 'a;b' -\" for one message, or \"send -q 'a;b' -l\" for one per line (see "* ]]
 	run -64 send -e '' -r "it's" <<<hi
-	[[ $output == *"use \"send -e '' -r 'it'\\''s' -\" or "* ]]
+	[[ $output == *"use \"send -e '' -r 'it'\\''s' -\" for one message, or "* ]]
 	run -64 emit_log_topic 'a b' <<<hi
-	[[ $output == *"use \"emit_log_topic 'a b' -\" or \"emit_log_topic -l 'a b'\""* ]]
+	[[ $output == *"use \"emit_log_topic 'a b' -\" for one message, or \"emit_log_topic -l 'a b'\" for one per line"* ]]
 	run -64 emit_log_headers a=b <<<hi
-	[[ $output == *"use 'emit_log_headers NAME=VALUE -- -' or "* ]]
+	[[ $output == *"use 'emit_log_headers NAME=VALUE -- -' for one message, or "* ]]
 	for option in --vhost=secret "--url=amqp://app:secret@127.0.0.1:1" --context=secret --port=1; do
 		run -64 send -q "$q" "$option" <<<hi
-		[[ $output == *"'send -q $q -l', and keep any other options (see "* && $output != *secret* ]]
+		[[ $output == *"'send -q $q -l' for one per line, and keep any other options (see "* && $output != *secret* ]]
 	done
 	run -64 typed 'echo hi | emit_log_topic -p cron.err'
-	[[ $output == *"use 'emit_log_topic -p cron.err -' or 'emit_log_topic -p cron.err -l' (see "* ]]
+	[[ $output == *"use 'emit_log_topic -p cron.err -' for one message, or 'emit_log_topic -p cron.err -l' for one per line (see "* ]]
 }
 
 @test "the suggested input works with --spool and --checkpoint" {
