@@ -30,7 +30,7 @@ static const enum logger_key severity_keys[] = { [DIRECT] = LOGGER_SEVERITY, [TO
     [HEADERS] = LOGGER_NO_KEY };
 
 static int type = FANOUT;
-static const char *exchange;
+static const char *exchange, *key;
 
 static const struct opt options[] = {
 	{ .help = "Destination" },
@@ -38,6 +38,7 @@ static const struct opt options[] = {
 	    .choices = types, .common = true },
 	{ 'e', "exchange", "NAME", name_set, &exchange,
 	    "exchange (default: logs, or TYPE_logs)", .common = true },
+	{ 'r', "routing-key", "KEY", name_set, &key, .often_text = true },
 	{ 0 }
 };
 
@@ -62,13 +63,13 @@ static const struct tool tool = {
 static int
 take_key(struct target *target, int argc, char *argv[])
 {
-	target->routing_key = input_options.json ? NULL : keys[type];
-	if ((type != DIRECT && type != TOPIC) || argc == 0 || logger_has_priority())
+	target->routing_key = key != NULL || input_options.json ? key : keys[type];
+	if ((type != DIRECT && type != TOPIC) || argc == 0 || key != NULL || logger_has_priority())
 		return 0;
 	if (input_options.keyed && strcmp(argv[0], "-") == 0)
 		return 0;
 	name_check("routing key", argv[0]);
-	target->routing_key = argv[0];
+	target->routing_key = key = argv[0];
 	return 1;
 }
 
@@ -107,7 +108,9 @@ check_default(const struct target *target, int words)
 {
 	struct destination_options destination = { .exchange = exchange, .header_operands = type == HEADERS };
 
-	if ((type == DIRECT || type == TOPIC) && !logger_has_priority())
+	if (opt_is_given(opt_find_short(tool.groups, 'r')))
+		destination.routing_key = key;
+	else if ((type == DIRECT || type == TOPIC) && !logger_has_priority())
 		destination.key_operand = target->routing_key;
 	publish_check_input(words, &destination);
 }
@@ -121,12 +124,12 @@ main(int argc, char *argv[])
 	int taken;
 
 	tool_start(&tool, &argc, &argv);
-	if (input_options.keyed && type != DIRECT && type != TOPIC)
-		tool_usage("--key-delimiter needs a direct or topic exchange; add --type");
+	if ((input_options.keyed || key != NULL) && type != DIRECT && type != TOPIC)
+		tool_usage("%s needs a direct or topic exchange; add --type", key != NULL ? "-r" : "--key-delimiter");
 	taken = take_key(&target, argc, argv) + take_headers(argc, argv);
-	logger_start(&target, severity_keys[type], taken > 0);
+	logger_start(&target, severity_keys[type], key != NULL, taken > 0);
 	if (input_options.keyed)
-		key_start(&target, taken > 0 ? argv[0] : NULL);
+		key_start(&target, key);
 	check_default(&target, argc - taken);
 	named = exchange != NULL;
 	if (!named)

@@ -45,6 +45,7 @@ static const struct opt options[] = {
 	{ 'n', NULL, "N", opt_number, &plan.count, .ours = "-c", .min = 1, .max = INT64_MAX },
 	{ 0, "filter", "EXPR", match_add, &plan.filters,
 	    "move only messages that meet a condition, such as NAME=VALUE or '.path>N'", .many = true, .common = true },
+	MATCH_SYNONYMS(&plan.filters),
 	{ 0, "dry-run", NULL, opt_flag, &plan.dry_run, "print what would go where, and move nothing",
 	    .common = true },
 	{ 0, "long", NULL, opt_flag, &plan.detailed, "with --dry-run, show each message in full" },

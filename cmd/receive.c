@@ -19,12 +19,15 @@
 #include "tool/cmdline.h"
 #include "tool/tool.h"
 
-static struct opt_list queues;
+static struct opt_list queues, keys;
+static struct tap tap = { .must_exist = true };
 
 static const struct opt options[] = {
 	{ .help = "Queue" },
 	{ 'q', "queue", "NAME", name_add, &queues,
 	    "queue; can be repeated (default: hello)", .many = true, .common = true },
+	{ 'e', "exchange", "NAME", name_set, &tap.exchange, "listen to an existing exchange instead", .common = true },
+	{ 'r', "routing-key", "KEY", name_add, &keys, "key or pattern for -e; can be repeated", .many = true },
 	{ 0 }
 };
 
@@ -71,10 +74,34 @@ choose_queues(void)
 			tool_usage("a queue needs a name");
 }
 
+static int
+listen_to_exchange(struct consume what)
+{
+	struct rmq *mq;
+
+	if (queues.count > 0)
+		tool_usage("--exchange and --queue exclude each other; receive-logs takes both");
+	if (limit_options.until_empty || opt_given_of(opt_peek) != NULL || opt_given_of(opt_stream) != NULL)
+		tool_usage("--exchange gets only new messages; --peek, --until-empty and stream options need a queue");
+	tap.noptions = keys.count;
+	consume_check_tap(tool.name, &tap, &keys);
+	what.queues = &tap.queue;
+	what.nqueues = 1;
+	what.tap = &tap;
+	what.misses = true;
+	mq = consume_open(tool.name, &what);
+	tap_declare(mq, &tap, NULL);
+	return consume(mq, &what);
+}
+
 int
 main(int argc, char *argv[])
 {
-	struct consume what;
+	struct consume what = {
+		.line = "%s",
+		.chat = " [x] Received %s",
+		.waiting = " [*] Waiting for messages. To exit press CTRL+C\n",
+	};
 	struct rmq *mq;
 	bool named;
 	size_t i;
@@ -84,15 +111,14 @@ main(int argc, char *argv[])
 		tool_usage("takes no operands: for a broker's URL use -u");
 	if (argc > 0)
 		tool_usage("takes no operands: for queue '%s' use -q %s", argv[0], cmdline_word(argv[0]));
+	if (tap.exchange != NULL)
+		return tool_end(listen_to_exchange(what));
+	if (keys.count > 0)
+		tool_usage("--routing-key needs --exchange");
 	named = queues.count > 0;
 	choose_queues();
-	what = (struct consume){
-		.queues = queues.items,
-		.nqueues = queues.count,
-		.line = "%s",
-		.chat = " [x] Received %s",
-		.waiting = " [*] Waiting for messages. To exit press CTRL+C\n",
-	};
+	what.queues = queues.items;
+	what.nqueues = queues.count;
 	mq = consume_open(tool.name, &what);
 	for (i = 0; i < queues.count; i++)
 		declare(mq, queues.items[i], named);

@@ -10,7 +10,6 @@
 #include "connect/connect.h"
 #include "consume/consume.h"
 #include "loop/limits.h"
-#include "loop/loop.h"
 #include "match/hooks.h"
 #include "message/declare.h"
 #include "message/name.h"
@@ -26,6 +25,7 @@ static const char *const exchanges[] = { "logs", "direct_logs", "topic_logs", "h
 static const char *const matches[] = { "all", "any", NULL };
 
 static struct tap tap;
+static struct opt_list keys;
 static int match = -1;
 
 static const struct opt options[] = {
@@ -38,6 +38,7 @@ static const struct opt options[] = {
 	    .common = true },
 	{ 0, "syslog", NULL, set_syslog, &output_options.format,
 	    "print lines for syslog daemons (RFC 5424), as --format='%y\\n' does" },
+	{ 'r', "routing-key", "KEY", name_add, &keys, .many = true },
 	{ 0 }
 };
 
@@ -48,7 +49,7 @@ static const struct tool tool = {
 	.name_operands = true,
 	.groups = { options, opt_consume, opt_hooks, opt_consumer, opt_delivery_limit, opt_stream, opt_limit,
 	    opt_output, opt_output_file, opt_declare_tap, opt_connect },
-	.examples = { "@", "@ --type=topic '#'" },
+	.examples = { "@ --type=topic '#'" },
 	.aliases = {
 		{ "receive-logs-direct", { "--type=direct" }, "SEVERITY ...", "@ warning error" },
 		{ "receive-logs-topic", { "--type=topic" }, "KEY ...", "@ 'kern.*' '*.critical'" },
@@ -87,15 +88,11 @@ main(int argc, char *argv[])
 	struct rmq *mq;
 
 	tool_start(&tool, &argc, &argv);
-	tap.keys = (const char *const *)argv;
-	tap.nkeys = (size_t)argc;
-	if (tap_needs_type(&tap)) {
-		const struct rmq_config *config = consume_config(tool.name);
-
-		loop_catch_end();
-		tap_find_type(&tap, config);
-	}
-	tap_check(&tap);
+	tap.noptions = keys.count;
+	for (int i = 0; i < argc; i++)
+		if (opt_strings(&(struct opt){ .to = &keys }, argv[i]) != NULL)
+			tool_fail(EX_OSERR, "cannot bind: out of memory");
+	consume_check_tap(tool.name, &tap, &keys);
 	if (tap.kind != TAP_HEADERS && match != -1)
 		tool_usage("--match needs --type=headers");
 	if (tap.exchange == NULL)

@@ -10,6 +10,8 @@
 #include "bundle/bundle.h"
 #include "complete/complete.h"
 #include "connect/connect.h"
+#include "loop/link.h"
+#include "queue/queue.h"
 #include "tool/catalog.h"
 #include "tool/installed.h"
 #include "tool/tool.h"
@@ -41,6 +43,17 @@ run_argument(int argc, char *argv[])
 	argv[0] = called;
 	installed_name_process(name);
 	return run(name, argc, argv);
+}
+
+static int
+ping(int argc, char *argv[])
+{
+	static char program[] = "queue", command[] = "wait";
+
+	argv[0] = program;
+	argv[1] = command;
+	queue_wait_default_ms = LINK_ONE_SHOT;
+	return run_argument(argc, argv);
 }
 
 static _Noreturn void
@@ -139,6 +152,8 @@ dispatch(int argc, char *argv[])
 	opt_move_operand_first(opt_connect, argc, argv);
 	if (argc > 1 && catalog_find(argv[1]) != NULL)
 		return run_argument(argc - 1, argv + 1);
+	if (argc > 1 && strcmp(argv[1], "ping") == 0)
+		return ping(argc, argv);
 	if (argc > 1 && strcmp(argv[1], "unpack") == 0)
 		unpack(argc - 1, argv + 1);
 	help(argc, argv);

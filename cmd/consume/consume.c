@@ -18,7 +18,7 @@ static struct consume_plan plan;
 static struct rmq_config config;
 static int64_t started_at = -1;	/* when the configuration was loaded; --timeout counts from here */
 
-const struct rmq_config *
+static const struct rmq_config *
 consume_config(const char *program)
 {
 	if (started_at >= 0)
@@ -29,6 +29,21 @@ consume_config(const char *program)
 		config.retry_limit = -1;
 	started_at = rmq_now();
 	return &config;
+}
+
+void
+consume_check_tap(const char *program, struct tap *tap, const struct opt_list *keys)
+{
+	tap->keys = keys->items;
+	tap->nkeys = keys->count;
+	if (tap_needs_type(tap)) {
+		consume_config(program);
+		loop_catch_end();
+		tap_find_type(tap, &config);
+	}
+	tap_check(tap);
+	if (tap->kind == TAP_HEADERS && tap->noptions > 0)
+		tool_usage("a headers exchange ignores -r; use receive-logs with operands such as NAME=VALUE");
 }
 
 struct rmq *

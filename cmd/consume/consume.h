@@ -39,8 +39,8 @@ struct consume {
 	bool		 misses;	/* what is published while the connection is away never comes */
 };
 
-/* The configuration of the connection, which the first call reads. */
-const struct rmq_config *consume_config(const char *program);
+/* Gives the tap its keys, finds out its exchange's type if needed, and exits if they do not suit each other. */
+void		 consume_check_tap(const char *program, struct tap *tap, const struct opt_list *keys);
 /* Checks the options; a session that connects again for ever, unless the user says otherwise. */
 struct rmq	*consume_open(const char *program, const struct consume *);
 /* Subscribes, receives until a limit, a signal or an error, frees the session: the exit status. */

@@ -31,8 +31,7 @@ const struct opt opt_consume[] = {
 	    .many = true, .common = true },
 	{ 0, "rate", "N[/s]", rate_set, &rate, "maximum number of messages per second" },
 	{ 'A', "no-ack", NULL, opt_flag, &no_ack, "receive without acknowledgements; what is not printed is lost" },
-	{ 0, "grep", .ours = "use --filter 'body~*TEXT*'" },
-	{ 0, "body-json", .ours = "use --filter" },
+	MATCH_SYNONYMS(&filters),
 	{ 0, "auto-ack", .ours = "use --no-ack" },
 	{ 0, "no-sync", NULL, opt_unflag, &sync_files, "acknowledge before an output file is synced to disk" },
 	{ 0 }

@@ -13,20 +13,21 @@
 #include "match/redirect.h"
 #include "tool/words.h"
 
-static opt_set set_body, add_member, add_header, add_filter, set_judge;
+static opt_set set_body, add_condition, set_judge;
 
 static struct traits traits;
 
 const struct opt opt_traits[] = {
 	{ .help = "Expected message" },
 	{ 0, "body", "TEXT", set_body, NULL, "the body is TEXT", .common = true, .override = OPT_WARN },
-	{ 0, "body-json", "PATH=VALUE", add_member, NULL,
+	{ 0, "body-json", "PATH=VALUE", add_condition, NULL,
 	    "the JSON body has VALUE at PATH, as in .items[0].id=17; can be repeated",
-	    .many = true, .common = true },
-	{ 'H', "header", "NAME=VALUE", add_header, NULL,
+	    .value = FORM_BODY_JSON, .many = true, .common = true },
+	{ 'H', "header", "NAME=VALUE", add_condition, NULL,
 	    "a header or property has this value",
-	    .many = true, .common = true },
-	{ 0, "filter", "EXPR", add_filter, NULL,
+	    .value = FORM_HEADER, .many = true, .common = true },
+	{ 0, "grep", "TEXT", add_condition, .value = FORM_GREP, .many = true, .often_text = true },
+	{ 0, "filter", "EXPR", add_condition, NULL,
 	    "any condition, such as '.total>40' or 'body~*error*'; can be repeated", .many = true },
 	{ 0, "judge", "COMMAND", set_judge, NULL, "COMMAND, given the body, exits with 0", .common = true,
 	    .override = OPT_WARN },
@@ -54,10 +55,10 @@ set_body(const struct opt *o, char *arg)
 }
 
 static const char *
-add_condition(const char *text, bool fields_only)
+add_condition(const struct opt *o, char *arg)
 {
 	const char *wrong;
-	struct condition *condition = condition_parse(text, fields_only, &wrong);
+	struct condition *condition = condition_of_option((enum condition_form)o->value, arg, &wrong);
 	struct trait *t;
 
 	if (condition == NULL)
@@ -66,29 +67,6 @@ add_condition(const char *text, bool fields_only)
 	t->condition = condition;
 	t->value = rmq_bytes(condition_describe(condition));
 	return NULL;
-}
-
-static const char *
-add_member(const struct opt *o, char *arg)
-{
-	(void)o;
-	if (arg[strspn(arg, "! \t")] != '.')
-		return "needs PATH=VALUE, with a path like .items[0].id";
-	return add_condition(arg, false);
-}
-
-static const char *
-add_header(const struct opt *o, char *arg)
-{
-	(void)o;
-	return add_condition(arg, true);
-}
-
-static const char *
-add_filter(const struct opt *o, char *arg)
-{
-	(void)o;
-	return add_condition(arg, false);
 }
 
 /* Unlike in match/hooks_options.c, quotes are ordinary characters: scripts for earlier releases rely on that. */

@@ -207,6 +207,8 @@ test(const struct condition *c, const struct selector_value *value)
 		return c->selector.ambiguous ? CONDITION_AMBIGUOUS : CONDITION_FALSE;
 	if (c->test == TEST_PRESENT)
 		return CONDITION_TRUE;
+	if (c->test == TEST_CONTAINS)
+		return verdict_of(rmq_bytes_contain(value->text, c->operand.text.data));
 	if (value->time && misreads_time(c, value))
 		return CONDITION_BAD_TIME;
 	if (holds_unquoted(c, value))

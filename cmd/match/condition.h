@@ -16,7 +16,8 @@
 #include "match/selector.h"
 
 enum condition_test {
-	TEST_PRESENT, TEST_EQUAL, TEST_GLOB, TEST_LESS, TEST_LESS_EQUAL, TEST_GREATER, TEST_GREATER_EQUAL
+	TEST_PRESENT, TEST_EQUAL, TEST_GLOB, TEST_CONTAINS,
+	TEST_LESS, TEST_LESS_EQUAL, TEST_GREATER, TEST_GREATER_EQUAL
 };
 
 struct condition {
@@ -52,6 +53,9 @@ enum condition_verdict {
 
 /* Returns NULL and sets *wrong if the text is invalid.  For fields_only see selector_parse(). */
 struct condition *condition_parse(const char *text, bool fields_only, const char **wrong);
+/* Likewise, for the argument of an option. */
+enum condition_form { FORM_FILTER, FORM_HEADER, FORM_BODY_JSON, FORM_GREP };
+struct condition *condition_of_option(enum condition_form form, const char *text, const char **wrong);
 void	condition_free(struct condition *condition);
 /* What it asks of the value, for people: "eu", "not eu", ">= 3", "(present)".  To be freed. */
 char	*condition_describe(const struct condition *condition);

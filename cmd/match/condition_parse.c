@@ -268,11 +268,28 @@ condition_parse(const char *text, bool fields_only, const char **wrong)
 	return c;
 }
 
+struct condition *
+condition_of_option(enum condition_form form, const char *text, const char **wrong)
+{
+	struct condition *c;
+
+	*wrong = form == FORM_GREP ? "must not be empty" : "needs PATH=VALUE, with a path like .items[0].id";
+	if (form == FORM_GREP ? *text == '\0' : form == FORM_BODY_JSON && text[strspn(text, "! \t")] != '.')
+		return NULL;
+	c = condition_parse(form == FORM_GREP ? "body" : text, form == FORM_HEADER, wrong);
+	if (c != NULL && form == FORM_GREP) {
+		c->test = TEST_CONTAINS;
+		operand_set_literal(&c->operand, text);
+	}
+	return c;
+}
+
 char *
 condition_describe(const struct condition *c)
 {
 	static const char *const prefixes[] = { [TEST_EQUAL] = "", [TEST_GLOB] = "~ ", [TEST_LESS] = "< ",
-	    [TEST_LESS_EQUAL] = "<= ", [TEST_GREATER] = "> ", [TEST_GREATER_EQUAL] = ">= " };
+	    [TEST_LESS_EQUAL] = "<= ", [TEST_GREATER] = "> ", [TEST_GREATER_EQUAL] = ">= ",
+	    [TEST_CONTAINS] = "contains " };
 	const char *quote = c->selector.kind == SELECTOR_PATH && c->operand.kind == OPERAND_TEXT ? "\"" : "";
 	char *text;
 

@@ -14,12 +14,13 @@ match_add(const struct opt *o, char *arg)
 {
 	struct match_list *list = o->to;
 	const char *wrong;
-	struct condition *condition = condition_parse(arg, false, &wrong);
+	struct condition *condition = condition_of_option((enum condition_form)o->value, arg, &wrong);
 
 	if (condition == NULL)
 		return wrong;
 	list->items = match_allocated(reallocarray(list->items, list->count + 1, sizeof *list->items));
 	list->items[list->count++] = condition;
+	list->has_synonym |= o->value != FORM_FILTER;
 	return NULL;
 }
 
@@ -27,6 +28,9 @@ match_add(const struct opt *o, char *arg)
 void
 match_prepare(const struct match_list *list, enum match_action action)
 {
+	if (action >= MATCH_DELETE_DRY_RUN && list->has_synonym)
+		tool_usage("--discard takes neither --grep nor --body-json; use --filter 'body~*TEXT*' or "
+		    "--filter .PATH=VALUE");
 	for (size_t i = 0; i < list->count; i++) {
 		struct condition *c = list->items[i];
 

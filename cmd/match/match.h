@@ -5,18 +5,23 @@
 
 #include <rmq.h>
 
+#include "match/condition.h"
 #include "tool/opt.h"
 
 /* All zero is an empty list, which selects every message. */
 struct match_list {
 	struct condition **items;
 	size_t		 count;
+	bool		 has_synonym;	/* of --filter */
 };
 
 /* What becomes of the selected messages.  A dry run selects as its action does. */
 enum match_action { MATCH_PRINT, MATCH_MOVE, MATCH_DELETE_DRY_RUN, MATCH_DELETE };
 
-opt_set	match_add;	/* struct match_list: appends a condition */
+opt_set	match_add;	/* struct match_list: appends a condition, whose enum condition_form is .value */
+#define MATCH_SYNONYMS(list) \
+	{ 0, "grep", "TEXT", match_add, list, .value = FORM_GREP, .many = true }, \
+	{ 0, "body-json", "PATH=VALUE", match_add, list, .value = FORM_BODY_JSON, .many = true }
 /* After the options: warns of suspicious conditions, or refuses them with EX_USAGE, as the action demands. */
 void	match_prepare(const struct match_list *list, enum match_action action);
 /*

@@ -10,6 +10,7 @@
 #include "message/properties.h"
 #include "message/trace.h"
 #include "tool/date.h"
+#include "tool/quantity.h"
 #include "tool/ttl.h"
 
 enum { SHORT = 255, PERSISTENT = 2 };	/* bytes that most properties can have; a delivery mode */
@@ -55,7 +56,7 @@ const struct opt opt_message[] = {
 	{ 0, "no-trace", NULL, opt_unflag, &traces, "do not add TRACEPARENT and TRACESTATE as headers" },
 	{ 'm', "message", .ours = "the message goes last, after all options" },
 	{ 'b', "body", .ours = "the message goes last, after all options" },
-	{ 0, "ttl", .ours = "use --expiration" },
+	{ 0, "ttl", "TIME", set_expiration, .max = UINT32_MAX, .needs_unit = true },
 	{ 0, "confirm|confirms", .ours = "the broker confirms every message" },
 	{ 0 }
 };
@@ -125,8 +126,9 @@ set_expiration(const struct opt *o, char *arg)
 {
 	int64_t ms = 0;
 	const struct opt it = { .to = &ms, .min = o->min, .max = o->max };
-	const char *wrong = ttl_set(&it, arg);
+	const char *wrong = o->needs_unit ? quantity_require_unit(arg) : NULL;
 
+	wrong = wrong != NULL ? wrong : ttl_set(&it, arg);
 	snprintf(expiration, sizeof expiration, "%jd", (intmax_t)ms);
 	return wrong;
 }

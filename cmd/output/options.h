@@ -19,7 +19,7 @@ struct output_options {
 	const char	*format;	/* -F, or NULL */
 	bool		 raw, json;
 	bool		 detailed;	/* --long */
-	bool		 timestamps;	/* in each envelope: when it was received */
+	bool		 timestamps;	/* for each line or envelope: when it was received */
 	const char	*file;		/* -o, or NULL */
 	const char	*directory;	/* --output-dir, or NULL */
 	int		 name;		/* enum name: of the files in it */

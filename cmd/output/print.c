@@ -17,6 +17,7 @@
 #include "output/format.h"
 #include "output/options.h"
 #include "output/print.h"
+#include "tool/date.h"
 #include "tool/save.h"
 #include "tool/tool.h"
 
@@ -68,8 +69,8 @@ check_options(const struct output_options *o)
 		tool_usage("--json and --%s exclude each other", o->format != NULL ? "format" : "raw");
 	if (o->detailed && (o->json || o->format != NULL || o->raw || o->directory != NULL))
 		tool_usage("--long cannot be combined with another form of output, such as --json or --format");
-	if (o->timestamps && !o->json)
-		tool_usage("--timestamps needs --json");
+	if (o->timestamps && !o->json && (o->format != NULL || o->raw || o->detailed || o->directory != NULL))
+		tool_usage("--timestamps needs --json or the default format");
 	if (o->format != NULL && *o->format != '\0' && strpbrk(o->format, "%\\") == NULL)
 		tool_usage("--format=%s would print only that text; use %%s for the body, or -J for JSON",
 		    o->format);
@@ -237,6 +238,17 @@ now(void)
 	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 
+static void
+print_time(struct output *out, int64_t ms)
+{
+	char text[DATE_TEXT];
+
+	date_format_ms(ms, text);
+	output_add(out, text, strlen(text));
+	if (!chats)	/* whose lines begin with a blank */
+		output_add(out, " ", 1);
+}
+
 static bool
 is_line(struct rmq_bytes body)
 {
@@ -281,6 +293,8 @@ print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, 
 		line.body.len--;
 	if (output_options.timestamps)
 		line.received_at = now();
+	if (output_options.timestamps && !output_options.json)
+		print_time(out, line.received_at);
 	if (format.properties || named || (format.routing && origin_may_differ(d)))
 		received.properties = decode(mq, d);
 	if (named && received.properties != NULL)

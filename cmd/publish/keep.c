@@ -30,7 +30,9 @@ void
 keep_start(struct sender *s, const char *dir)
 {
 	if (!source_is_one_shot())
-		tool_usage("--spool needs a single message, given as operands or as - for standard input");
+		tool_usage("--spool needs a single message, given as operands or as - for standard input; "
+		    "for lines, use --keep-trying instead, or append them to a file and use "
+		    "-l --follow -f FILE --checkpoint STATE");
 	if (!store_open(dir, true))
 		tool_fail(EX_CANTCREAT, "cannot use spool '%s': %s", dir, strerror(errno));
 	s->spool = dir;

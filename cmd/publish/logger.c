@@ -144,18 +144,18 @@ mark(struct rmq_message *m, struct rmq_error *why)
 
 /* logger(1) has no KEY operand, so its users may have meant the word as text. */
 static void
-use_key(const char *key)
+use_key(const char *key, bool is_operand)
 {
 	size_t len = strlen(key);
 
 	key_priority = severity_of_key(key, len);
-	if (source_is_one_shot() && strchr(key, '.') == NULL && severity_parse(key, len) == UNASKED)
+	if (is_operand && source_is_one_shot() && strchr(key, '.') == NULL && severity_parse(key, len) == UNASKED)
 		tool_warn("warning: '%s' is the routing key, not a part of the message; with -p SEVERITY all operands "
 		    "are the message", key);
 }
 
 void
-logger_start(struct target *target, enum logger_key from, bool has_key)
+logger_start(struct target *target, enum logger_key from, bool has_key, bool is_operand)
 {
 	if (priority == UNASKED && !by_prefix && id == NULL && (tag == NULL || input_options.json))
 		return;
@@ -167,7 +167,7 @@ logger_start(struct target *target, enum logger_key from, bool has_key)
 		tool_usage("--prio-prefix needs -l");
 	target->prepare = mark;
 	if (has_key && from != LOGGER_NO_KEY)
-		use_key(target->routing_key);
+		use_key(target->routing_key, is_operand);
 	if (has_key || (priority == UNASKED && !by_prefix))
 		return;
 	key_from = from;

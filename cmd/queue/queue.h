@@ -18,6 +18,7 @@ int	queue_stat(char **operands);
 int	queue_info(char **operands);
 int	queue_check(char **operands);
 int	queue_wait(char **operands);
+extern int64_t queue_wait_default_ms;	/* its limit without --timeout */
 
 _Noreturn void queue_check_failed(const char *reason);	/* for tool_on_failure */
 

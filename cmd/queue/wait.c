@@ -21,6 +21,8 @@ enum { LAST_COUNT_MS = 2000 };	/* beyond the time limit */
 enum { DEAD_COUNT_MS = 20000 };	/* enough for fresh statistics */
 enum { NO_ANSWER = -1 };	/* in place of a reply code */
 
+int64_t queue_wait_default_ms = MINUTE;
+
 static bool ready, empty, drained, done;
 static int64_t messages = -1, consumers = -1;
 static struct drain drain;	/* for --drained and --done */
@@ -38,6 +40,8 @@ const struct opt queue_wait_options[] = {
 	    .min = 1, .max = UINT32_MAX, .common = true },
 	{ 0, "consumers", "N", opt_number, &consumers, "until there are at least N consumers",
 	    .min = 1, .max = UINT32_MAX, .common = true },
+	{ 'W', "timeout", "SECS", opt_seconds, &order_timeout, .min = 1, .max = INT64_MAX / 2,
+	    .refused = { "0", "must be 1ms or more; to look only once, use 'queue check --max-ready 0 QUEUE'" } },
 	{ 0 }
 };
 
@@ -217,7 +221,7 @@ queue_wait(char **operands)
 
 	drained = drained || done;
 	check_operands(name);
-	order_prepare(&s, "queue", MINUTE);
+	order_prepare(&s, "queue", queue_wait_default_ms);
 	s.config.advice.refused = CAUSES_ADVICE;
 	s.config.orders_need_permission = !done;	/* which may do without that for retry queues */
 	order_connect(&s);

@@ -5,7 +5,7 @@
 
 #include <rmq.h>
 
-/* Returns `if_missing' if there is no such exchange, and NULL if the type is unknown.  Exits if there is no broker. */
+/* NULL: the type is unknown.  A missing exchange gives `if_missing'.  Exits if that is NULL, or without a broker. */
 const char *exchange_type_find(const struct rmq_config *config, const char *exchange, const char *if_missing);
 
 #endif

@@ -29,7 +29,8 @@ kind_of(const char *type)
 bool
 tap_needs_type(const struct tap *t)
 {
-	return t->type == NULL && t->exchange != NULL && *t->exchange != '\0' && declare_options.how != DECLARE_STRICT;
+	return t->type == NULL && t->exchange != NULL && *t->exchange != '\0' &&
+	    (t->must_exist || declare_options.how != DECLARE_STRICT);
 }
 
 void
@@ -37,7 +38,7 @@ tap_find_type(struct tap *t, const struct rmq_config *config)
 {
 	bool has_keys = t->nkeys > 0;
 
-	if ((t->type = exchange_type_find(config, t->exchange, DEFAULT_TYPE)) == NULL) {
+	if ((t->type = exchange_type_find(config, t->exchange, t->must_exist ? NULL : DEFAULT_TYPE)) == NULL) {
 		t->kind = has_keys ? TAP_OTHER : TAP_FANOUT;
 		if (has_keys || tool_has_terminal())
 			tool_warn("warning: the type of exchange '%s' is unknown without declaring it; %s", t->exchange,
@@ -68,7 +69,8 @@ tap_check(struct tap *t)
 	if (t->type != NULL)
 		t->kind = kind_of(t->type);
 	if (t->kind == TAP_FANOUT && t->nkeys > 0)
-		tool_usage("a fanout exchange ignores keys such as '%s'; add --type=direct or --type=topic", *t->keys);
+		tool_usage("a fanout exchange ignores keys such as '%s'; %s", *t->keys,
+		    t->must_exist ? "omit -r" : "add --type=direct or --type=topic");
 	if ((t->kind == TAP_DIRECT || t->kind == TAP_TOPIC) && t->nkeys == 0 && !binds_wildcard(t) && !t->like_fanout)
 		tool_usage("needs at least one %s",
 		    t->key_name != NULL ? t->key_name : t->kind == TAP_DIRECT ? "severity" : "pattern");
@@ -80,15 +82,20 @@ tap_check(struct tap *t)
 		tool_usage("a queue needs a name");
 	if (t->named && *t->exchange == '\0')
 		tool_usage("the default exchange takes no bindings; use receive -q QUEUE");
+	for (size_t i = 0; i < t->noptions && t->kind != TAP_HEADERS; i++)
+		if (strchr(t->keys[i], ',') != NULL)	/* amqp-consume splits its key there */
+			tool_warn("warning: '%s' is bound as one key; repeat -r for several", t->keys[i]);
 }
 
 static void
 declare_exchange(struct rmq *mq, const struct tap *t)
 {
+	enum rmq_declare how = declare_how(t->exchange, t->kind == TAP_OTHER ? RMQ_FIND : RMQ_MAKE_OR_FIND);
+
 	rmq_declare_exchange(mq, &(struct rmq_exchange){
 	    .name = t->exchange,
 	    .type = t->type != NULL ? t->type : DEFAULT_TYPE,
-	    .declare = declare_how(t->exchange, t->kind == TAP_OTHER ? RMQ_FIND : RMQ_MAKE_OR_FIND),
+	    .declare = t->must_exist && how != RMQ_ASSUME ? RMQ_FIND : how,
 	    .durable = declare_options.durable,
 	    .describe = t->queue == NULL,
 	    .tell_made = t->named && t->kind != TAP_OTHER && tool_has_terminal(),

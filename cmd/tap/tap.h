@@ -22,7 +22,8 @@ struct tap {
 	const char	*type;		/* NULL: not given */
 	const char	*queue;		/* NULL: a temporary one, which ends with the connection */
 	const char *const *keys;
-	size_t		 nkeys;
+	size_t		 nkeys, noptions;	/* all, and the first ones that come from -r */
+	bool		 must_exist;	/* the exchange is never created */
 	const char	*key_name;	/* for usage errors; NULL: "severity" or "pattern" */
 
 	/* Set by tap_find_type() and tap_check(). */

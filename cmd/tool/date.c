@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* See date.h. */
 
+#include <stdio.h>
+#include <time.h>
+
 #include "tool/date.h"
 #include "tool/tool.h"
 
@@ -23,4 +26,14 @@ date_parse_argument(const char *text, struct rmq_date *date)
 		warned = true;
 	}
 	return true;
+}
+
+void
+date_format_ms(int64_t ms, char text[static DATE_TEXT])
+{
+	time_t seconds = (time_t)(ms / 1000);
+	struct tm tm;
+	size_t len = gmtime_r(&seconds, &tm) != NULL ? strftime(text, DATE_TEXT, "%Y-%m-%dT%H:%M:%S", &tm) : 0;
+
+	snprintf(text + len, DATE_TEXT - len, ".%03dZ", (int)(ms % 1000));
 }

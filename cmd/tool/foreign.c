@@ -15,14 +15,13 @@ static const struct opt connection[] = { CONNECTION, { 0 } };
 static const struct opt sender[] = {
 	CONNECTION,
 	{ 0, "line-buffered", .ours = "use --lines, which strips the newline" },
+	{ 0, "repeat", .ours = "use -l, and pipe in: yes TEXT | head -n N" },
 	{ 0 }
 };
 
 /* amqp-consume, without and with a command */
 static const struct opt receiver[] = {
 	CONNECTION,
-	{ 'e', "exchange", .ours = "use receive-logs -e, or bind the queue with 'queue bind'" },
-	{ 'r', "routing-key", .ours = "use receive-logs -e, or bind the queue with 'queue bind'" },
 	{ 'H', "header", .ours = "use --filter NAME=VALUE" },
 	{ 0, "until-done", .ours = "use --until-empty, or wait for workers with 'queue wait --done'" },
 	{ 0, "reject|nack", .ours = "use worker -q QUEUE -c 1 --exit-map 1=reject -- false" },
@@ -31,7 +30,6 @@ static const struct opt receiver[] = {
 
 static const struct opt subscriber[] = {
 	CONNECTION,
-	{ 'r', "routing-key", .ours = "routing keys are operands" },
 	{ 'H', "header", .ours = "use --filter NAME=VALUE" },
 	{ 0 }
 };
@@ -72,6 +70,12 @@ static const struct opt move[] = {
 	{ 0 }
 };
 
+static const struct opt sandbox[] = {
+	CONNECTION,
+	{ 0, "definitions", .ours = "let the command load them, with the curl example of 'rmq help sandbox'" },
+	{ 0 }
+};
+
 static const struct {
 	const char		*command;
 	const struct opt	*options;
@@ -83,6 +87,7 @@ static const struct {
 	{ "receive-logs", subscriber },
 	{ "worker", worker },
 	{ "move", move },
+	{ "sandbox", sandbox },
 	{ "queue declare", declaration },
 	{ "queue delete", deletion },
 	{ "queue purge", purge },

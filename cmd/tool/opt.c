@@ -101,11 +101,12 @@ find_short(const struct opt *const *groups, char key)
 bool
 opt_is_option(const struct opt *const *groups, const char *word)
 {
-	if (word[0] != '-' || word[1] == '\0')
+	const struct opt *o;
+
+	if (word[0] != '-' || word[1] == '\0' || (word[1] != '-' && word[2] != '\0'))
 		return false;
-	if (word[1] == '-')
-		return find_long(groups, word + 2, strcspn(word + 2, "=")) != NULL;
-	return word[2] == '\0' && find_short(groups, word[1]) != NULL;
+	o = word[1] == '-' ? find_long(groups, word + 2, strcspn(word + 2, "=")) : find_short(groups, word[1]);
+	return o != NULL && !o->often_text;
 }
 
 /* What was given by any call, without its repetitions. */
@@ -197,7 +198,7 @@ apply(struct parser *p, const struct opt *o, bool spelled, char *value)
 			p->error->warn("warning: %s is empty, so it is ignored", label(o));
 		return 0;
 	}
-	wrong = o->forever != NULL && strcmp(shown, "forever") == 0 ? o->forever : o->set(o, value);
+	wrong = o->refused[0] != NULL && strcmp(shown, o->refused[0]) == 0 ? o->refused[1] : o->set(o, value);
 	if (wrong == NULL && !opt_override_note(o, label(o), shown, p->error))
 		wrong = opt_no_memory;
 	if (wrong == NULL) {

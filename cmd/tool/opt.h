@@ -56,11 +56,13 @@ struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is t
 	const char	*help;	/* one line, lower case, no full stop */
 	int64_t		 min, max;	/* limits for numbers; both 0: anything from 0 on */
 	int64_t		 value;		/* for opt_value; for an optional argument left out */
+	bool		 needs_unit;	/* for the setters of durations that a synonym shares */
 	bool		 many;		/* can be given again, and then adds something */
 	bool		 ignore_empty;	/* with an empty value it counts as not given, and gets a warning */
 	enum opt_override override;
 	const char *const *choices;	/* for opt_choice: words, then NULL */
-	const char	*forever;	/* for opt_seconds: the advice if that word is given; or NULL */
+	const char	*refused[2];	/* a value that people try, and the advice with which it is refused */
+	bool		 often_text;	/* so among the operands, it gets no warning about a misplaced option */
 	bool		 common;	/* --help shows it, not only --help=all */
 	const char	*ours;	/* its name now; without .set the option is refused, and this says what to do */
 };
@@ -128,7 +130,7 @@ const struct opt *opt_find_short(const struct opt *const *groups, char key);	/* 
 /* Whether a warning said that the value of the option that stores to `to' was replaced. */
 bool	opt_was_overridden(const void *to);
 
-/* Would this word be one of these options, "-q" or "--queue=x", had it stood before the operands? */
+/* Would this word be one of these options, "-q" or "--queue=x", had it stood first?  Not if it is often_text. */
 bool	opt_is_option(const struct opt *const *groups, const char *word);
 
 /* The value that argv[0], in any spelling, would give to the option with this letter, or NULL.  Sets nothing. */

@@ -145,6 +145,14 @@ quantity_is_bare_decimal(const char *text)
 }
 
 const char *
+quantity_require_unit(const char *text)
+{
+	struct term term;
+
+	return is_bare_number(text, &term) ? "needs a unit, as in 500ms or 30s" : NULL;
+}
+
+const char *
 quantity_size(const char *text, int64_t *bytes)
 {
 	struct term term;

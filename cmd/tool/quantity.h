@@ -23,6 +23,7 @@ const char *quantity_duration(const char *text, int64_t *ms);
  */
 const char *quantity_milliseconds(const char *text, int64_t *ms);
 bool	quantity_is_bare_decimal(const char *text);	/* it has a point and no unit */
+const char *quantity_require_unit(const char *text);	/* of a duration that other tools count differently */
 /* 4096, 64k, 1.5GiB, 1MB.  As in RabbitMQ and GNU tools, kB, MB, GB and TB are powers of 1000, the others of 1024. */
 const char *quantity_size(const char *text, int64_t *bytes);
 /* 100, 0.5/s, 100/min, 5/10s.  A bare number is per second.  From 1 per day to 10^9 per second. */

@@ -409,6 +409,20 @@ refuse_late_password(char *operands[])
 	}
 }
 
+/* Moving "--follow FILE" to the front would not do, because --follow takes no file. */
+static bool
+suggest_follow(char **operands, char **late)
+{
+	if (strcmp(*late, "--follow") != 0 || late[1] == NULL || *late[1] == '-')
+		return false;
+	if (tool_has_terminal() && late[2] == NULL)
+		tool_warn("you probably meant: %s -l --follow -f %s%s", cmdline_options(), cmdline_word(late[1]),
+		    cmdline_operands((int)(late - operands)));
+	else
+		tool_warn("to follow that file, begin with: -l --follow -f %s", cmdline_word(late[1]));
+	return true;
+}
+
 /* People write what they forgot at the end.  Many a command has a short option like ours, few have a long one. */
 static void
 check_late_options(char *argv[], int first)
@@ -430,6 +444,8 @@ check_late_options(char *argv[], int first)
 		else
 			tool_warn("warning: '%.*s' is not read as an option: options go before all other words",
 			    len, *operand);
+		if (!runs && suggest_follow(argv + first, operand))
+			return;
 		if (tool_has_terminal() && self.tool->operands != NULL)
 			tool_warn("you probably meant: %s%s", cmdline_options(),
 			    cmdline_reordered(self.groups, argv, runs));

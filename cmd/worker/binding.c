@@ -40,15 +40,6 @@ check_temporary(bool drains)
 			tool_usage("--%s needs a queue that outlives the worker: name one with -q", lasting[i]);
 }
 
-/* amqp-consume splits its key at commas. */
-static void
-warn_of_commas(void)
-{
-	for (size_t i = 0; i < keys.count; i++)
-		if (strchr(keys.items[i], ',') != NULL)
-			tool_warn("warning: '%s' is bound as one key; repeat -r for several", keys.items[i]);
-}
-
 /* SIGUSR1 and SIGUSR2 stay pending until the main loop catches them.  Unfinished work must not exit with 0. */
 static void
 find_type(const struct rmq_config *config, bool drains)
@@ -79,13 +70,12 @@ binding_choose(const struct rmq_config *config, const struct opt_list *queues, b
 		check_temporary(drains);
 	tap.queue = queues->count > 0 ? queues->items[0] : NULL;
 	tap.keys = keys.items;
-	tap.nkeys = keys.count;
+	tap.nkeys = tap.noptions = keys.count;
 	if (tap_needs_type(&tap))
 		find_type(config, drains);
 	tap_check(&tap);
 	if (tap.kind == TAP_HEADERS)
 		tool_usage("a headers exchange ignores keys; use -q QUEUE without -e, after: queue bind QUEUE %s "
 		    "NAME=VALUE", cmdline_word(tap.exchange));
-	warn_of_commas();
 	return &tap;
 }

@@ -133,8 +133,6 @@ setup() {
 		send -s localhost|use --server
 		send --line-buffered|use --lines
 		receive --ssl|use an amqps:// URL
-		receive -e logs|use receive-logs -e
-		receive-logs -r key|routing keys are operands
 		worker -A cat|a worker acknowledges after its command
 		queue declare -q jobs|the queue's name is an operand
 		queue declare jobs -d|queues are durable without it

@@ -62,7 +62,7 @@ install_copy() {
 		            follow          shipping a log file
 		            workers         retries, order, batches
 		            resident        long-lived job handlers
-		            deployment      workers under systemd and Kubernetes
+		            deployment      services under systemd and Kubernetes
 		            install         packages and source builds
 		            upgrading       changes since earlier releases
 		            amqp-tools      translating amqp-publish and amqp-consume
@@ -86,8 +86,8 @@ install_copy() {
 @test "other tools' commands get a hint" {
 	for row in "get:'rmq receive -c 1 --peek' to look at a message, or 'rmq receive -c 1' to remove it" \
 		"peek:'rmq receive --peek'" "purge:'rmq queue purge'" \
-		"ping:'rmq queue wait --ready'" "status:'rmq queue wait --ready' or 'rmq queue list'" \
-		"health:'rmq queue wait --ready' or 'rmq queue check'" "tap:'rmq receive-logs -e EXCHANGE'" \
+		"status:'rmq queue wait --ready' or 'rmq queue list'" \
+		"health:'rmq queue wait --ready' or 'rmq queue check'" "tap:'rmq receive -e EXCHANGE -r KEY'" \
 		"definitions:'rabbitmqctl export_definitions'" "replay:'rmq move --to-origin QUEUE'" \
 		"vhost:'rabbitmqctl add_vhost', or 'rmq sandbox' for a temporary one" \
 		"consume:'rmq receive' to print messages, or 'rmq worker' to run a command for each" \
@@ -102,6 +102,7 @@ install_copy() {
 	[ "$(under 'Quorum queues')" = delivery-limit ]
 	[[ $(under Peeking) == 'peek count-by'* && $(under Streams) == offset* ]]
 	receive --help | grep -q -e --filter
+	worker --help | grep -q -e --health-check
 }
 
 # bats test_tags=slow

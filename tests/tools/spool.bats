@@ -100,7 +100,7 @@ waiting() { find kept/new -type f | wc -l; }
 
 @test "what would fail later too is no matter for a spool" {
 	run -64 send --spool kept -l </dev/null
-	[ "$output" = "send: --spool needs a single message, given as operands or as - for standard input (see send --help)" ]
+	[ "$output" = "send: --spool needs a single message, given as operands or as - for standard input; for lines, use --keep-trying instead, or append them to a file and use -l --follow -f FILE --checkpoint STATE (see send --help)" ]
 	run -65 send --spool kept --max-message 2 -q "$q" long
 	run -67 send --spool kept -r "$q-nobody" x
 	[[ $output == "send: cannot deliver to queue '$q-nobody': there is no such queue"* ]]

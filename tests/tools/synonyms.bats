@@ -6,6 +6,7 @@ bats_require_minimum_version 1.5.0
 load ../broker
 
 setup_file() { new_vhost; }
+teardown() { end_spawned; }
 
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
@@ -64,8 +65,131 @@ setup() {
 	done
 }
 
+@test "receive -e listens to an exchange, and prints bodies alone" {
+	exchange declare "$q" topic
+	spawn r rmq receive -e "$q" -r 'a.*' -r b -c 2
+	await 60 send -e "$q" -r b first
+	run -67 send -e "$q" -r c unbound
+	send -e "$q" -r a.x second
+	expect_status 0 r
+	[ "$(cat r.out r.err)" = $'first\nsecond' ]
+}
+
+@test "receive -e creates no exchange, and checks the keys only for one that exists" {
+	for keys in '' '-r a'; do
+		# shellcheck disable=SC2086 # no word or two
+		run -67 receive -e "$q" $keys -W 60
+	done
+	exchange declare "$q" direct
+	run -64 receive -e amq.fanout -r a
+	[[ $output == *"a fanout exchange ignores keys such as 'a'; omit -r"* ]]
+	run -0 receive -e amq.fanout -W 2
+}
+
+@test "receive -e --keep-trying waits for the exchange" {
+	spawn r receive -e "$q" -r a -c 1 --keep-trying
+	await_log NOT_FOUND r.err
+	exchange declare "$q" direct
+	await 60 send -e "$q" -r a late
+	expect_status 0 r
+	[ "$(cat r.out)" = late ]
+}
+
+@test "-r is the key operand of receive-logs and emit-log, and text after the first operand" {
+	receive_logs_topic -e "$q" -q "$q" -r a.b --until-empty k
+	{
+		emit_log_topic -e "$q" -r a.b disk full
+		emit_log_topic -e "$q" -r a.b -l <<<line
+		emit_log_topic -e "$q" -r k -p err -t app logged
+		emit_log_topic -e "$q" k rm -r foo
+	} 2>err
+	[ ! -s err ]
+	[ "$(receive -q "$q" --until-empty -F '%r:%s,')" = 'a.b:disk full,a.b:line,k:logged,k:rm -r foo,' ]
+}
+
+@test "--ttl and --retry-delay" {
+	run -0 send -q "$q" --ttl 1h job
+	[ -z "$output" ]
+	[ "$(receive -q "$q" --peek -F '%{expiration}')" = 3600000 ]
+	worker -q "$q" --setup --retry-delay 10m,2h
+	queue stat "$q.retry.10m" "$q.retry.2h"
+}
+
+@test "--grep finds bytes, and --body-json a value" {
+	printf '%s\n' '{"id": 1}' '{"id": 2}' 'a [b]* c' abc | send -q "$q" -l
+	printf '\0\377[b]*' | send -q "$q" -
+	[ "$(receive -q "$q" --peek --grep '[b]*' -J | wc -l)" -eq 2 ]
+	[ "$(receive -q "$q" --peek --grep id --grep 2)" = '{"id": 2}' ]
+	[ "$(receive -q "$q" --peek --body-json .id=1)" = '{"id": 1}' ]
+	queue declare "$q.out"
+	move --grep bc "$q" "$q.out"
+	move --body-json .id=2 "$q" "$q.out"
+	[ "$(receive -q "$q.out" --until-empty | paste -sd ,)" = 'abc,{"id": 2}' ]
+	move --discard --filter 'body~*id*' "$q"
+	await_depth 60 2 "$q"
+	expect -e amq.fanout --grep 'k f' -W 60 -- send -e amq.fanout disk full
+	run -1 expect -e amq.fanout --grep empty -W 2 -- send -e amq.fanout disk full
+	[[ $output == *'- body: contains empty'* ]]
+}
+
+@test "--timestamps puts the time of receipt before each line" {
+	send -q "$q" --timestamp=2020-01-01T00:00:00Z hi
+	before=$(date +%s)
+	TZ=JST-9 run -0 receive -q "$q" -c 1 --timestamps
+	[[ $output =~ ^(20[0-9-]{8}T[0-9:]{8}\.[0-9]{3}Z)\ hi$ ]]
+	at=$(date -d "${BASH_REMATCH[1]}" +%s)
+	((before <= at && at <= $(date +%s)))
+}
+
+@test "rmq ping waits 10 s for the broker" {
+	run -0 rmq ping
+	[ -z "$output" ]
+	run -77 rmq --user nobody ping
+	spawn p rmq ping -u amqp://127.0.0.1:1
+	strictly expect_status 69 p 40
+}
+
+@test "the hint for queue wait -W 0 works" {
+	run -64 queue wait --empty -W 0 "$q"
+	[[ $output == *"must be 1ms or more; to look only once, use 'queue check --max-ready 0 QUEUE'"* ]]
+	queue declare "$q"
+	queue check --max-ready 0 "$q"
+	send -q "$q" hi
+	run ! queue check --max-ready 0 "$q"
+}
+
+@test "the hint for send --repeat works" {
+	run -64 send --repeat 3 hi
+	[[ $output == *'use -l, and pipe in: yes TEXT | head -n N'* ]]
+	yes hi | head -n 3 | send -q "$q" -l
+	await_depth 60 3 "$q"
+}
+
+@test "the hints for -l --spool work" {
+	run -64 send -l --spool kept </dev/null
+	[[ $output == *' --keep-trying '*' -l --follow -f FILE --checkpoint STATE '* ]]
+	echo one | tee file | send -q "$q" -l --keep-trying
+	spawn s send -q "$q" -l --follow -f file --checkpoint state
+	await_depth 60 2 "$q"
+}
+
+@test "the hint for a late --follow FILE works" {
+	echo line >app.log
+	run -0 emit_log_topic app.info --follow app.log
+	[[ $output == *'to follow that file, begin with: -l --follow -f app.log'* ]]
+	run -0 typed 'emit_log_topic app.info --follow app.log'
+	[[ $output == *'you probably meant: emit_log_topic -l --follow -f app.log app.info'* ]]
+	receive_logs_topic -q "$q" --until-empty app.info
+	spawn s emit_log_topic -l --follow -f app.log app.info
+	[ "$(receive -q "$q" -c 1 -W 60)" = line ]
+}
+
 @test "the help shows no synonym" {
 	for command in '' send queue exchange; do rmq $command --help=all; done >shown
 	grep -e --server= shown
-	run -1 grep -E -e '--(host|user|type)=|^ +(ls|count|publish)  ' shown
+	run -1 grep -E -e '--(host|user|type|ttl)=|^ +(ls|count|publish|ping)  ' shown
+	for command in receive move worker; do rmq $command --help=all; done >shown
+	run -1 grep -E -e '--(grep|body-json|retry-delay)=' shown
+	for command in emit-log receive-logs; do rmq $command --help=all; done >shown
+	run -1 grep -e --routing-key= shown
 }

@@ -21,7 +21,7 @@ load ../broker
 		send --sasl=external x|cannot log in by certificate: that needs an amqps:// URL
 		send -H =x x|-H =x: has no name
 		send -H "$(printf %0256d 0)=x" x|name too long: at most 255 bytes
-		send --ttl=5 x|unknown option --ttl: use --expiration
+		send --ttl=5 x|--ttl=5: needs a unit, as in 500ms or 30s
 		send --confirm x|unknown option --confirm: the broker confirms every message
 		send --mandatory x|unknown option --mandatory: use --require-route
 		send --delay 98d x|--delay=98d: must be 0 to 97d
@@ -56,7 +56,18 @@ load ../broker
 		send -J --pace=fast|--pace=fast: not a pace (1x, 10x, 0.5x)
 		send -J --pace=0|--pace=0: not a pace (1x, 10x, 0.5x)
 		send -l --pace=1x|--pace needs --json: only envelopes say when they were received
-		receive --timestamps|--timestamps needs --json
+		receive --timestamps --raw|--timestamps needs --json or the default format
+		receive --timestamps -F %s|--timestamps needs --json or the default format
+		receive-logs --timestamps --syslog|--timestamps needs --json or the default format
+		receive -r a|--routing-key needs --exchange
+		receive -e a -q b|--exchange and --queue exclude each other; receive-logs takes both
+		receive -e a --peek|--exchange gets only new messages; --peek, --until-empty and stream options need a queue
+		receive -e a --until-empty|--exchange gets only new messages
+		receive -e a --offset first|--exchange gets only new messages
+		receive -e ''|the default exchange takes no bindings
+		receive-logs -r a|a fanout exchange ignores keys such as 'a'
+		receive-logs --type=headers -r a=b|a headers exchange ignores -r; use receive-logs with operands such as NAME=VALUE
+		emit-log -r a b|-r needs a direct or topic exchange; add --type
 		receive -q a -q b --checkpoint=state|--checkpoint needs exactly one stream; name it with --queue
 		receive-logs --checkpoint=state|--checkpoint needs exactly one stream; name it with --queue
 		receive --peek --checkpoint=state|--checkpoint and --peek exclude each other
@@ -112,8 +123,13 @@ load ../broker
 		receive --peek -H a=b|unknown option -H: use --filter NAME=VALUE
 		receive-logs --header a=b|unknown option --header: use --filter NAME=VALUE
 		receive --until-done|unknown option --until-done: use --until-empty, or wait for workers with 'queue wait --done'
-		receive --grep a|unknown option --grep: use --filter 'body~*TEXT*'
-		worker --retry-delay 1|unknown option --retry-delay: use --delays
+		receive --grep=|--grep=: must not be empty
+		receive --body-json a=1|--body-json=a=1: needs PATH=VALUE
+		move --discard --grep a b|--discard takes neither --grep nor --body-json; use --filter 'body~*TEXT*' or --filter .PATH=VALUE
+		move --discard --dry-run --body-json .a=1 b|--discard takes neither
+		worker --retry-delay=1s,5000|--retry-delay=1s,5000: needs a unit
+		worker --backoff 1|unknown option --backoff: use --delays
+		sandbox --definitions a true|unknown option --definitions: let the command load them, with the curl example of 'rmq help sandbox'
 		queue publish a|there is no command 'publish': use send, or send --exchange
 		queue move a|there is no command 'move': use move, a program of its own
 		queue bind --match=any a amq.headers|--match needs headers to match; add --arg NAME=VALUE

@@ -10,10 +10,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "tool/cmdline.h"
+#include "tool/date.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
 #include "worker/job/joblog.h"
@@ -89,15 +89,10 @@ parallel_line(const struct joblog *log, const struct job_record *r)
 static json_t *
 timestamp(int64_t ms)
 {
-	time_t seconds = (time_t)(ms / 1000);
-	char date[32], all[48];
-	struct tm tm;
+	char text[DATE_TEXT];
 
-	if (gmtime_r(&seconds, &tm) == NULL)
-		return NULL;
-	strftime(date, sizeof date, "%Y-%m-%dT%H:%M:%S", &tm);
-	snprintf(all, sizeof all, "%s.%03dZ", date, (int)(ms % 1000));
-	return json_string(all);
+	date_format_ms(ms, text);
+	return json_string(text);
 }
 
 static json_t *

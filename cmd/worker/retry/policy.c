@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "connect/version.h"
+#include "tool/quantity.h"
 #include "tool/tool.h"
 #include "worker/job/exit_map.h"
 #include "worker/retry/policy.h"
@@ -36,7 +37,7 @@ const struct opt opt_policy[] = {
 	{ 0, "attempts", "N", opt_number, &policy_options.attempts,
 	    "runs before a job goes to QUEUE.dead (default: no limit; 6 with retry queues)",
 	    .min = 1, .max = POLICY_ATTEMPTS_MAX, .common = true },
-	{ 0, "delays", "LIST", set_delays, NULL,
+	{ 0, "delays", "LIST", set_delays, policy_options.delays,
 	    "pauses between attempts; declares the retry queues (default: 1s,3s,5s,30s,5m)" },
 	{ 0, "hold", "SECS", opt_seconds, &policy_options.hold,
 	    "longest delay for which the worker holds a message; longer delays use a retry queue (default: 3)" },
@@ -44,7 +45,7 @@ const struct opt opt_policy[] = {
 	    "meaning of exit statuses: STATUS=ACTION,... or \"strict\" (default: 0=ack,65=dead,75=later,100=dead)",
 	    .many = true },
 	{ 0, "health-check", "COMMAND", set_health_check, NULL,
-	    "shell command that tells an outage from a bad message" },
+	    "shell command that fails in an outage", .common = true },
 	{ 0, "halt-after", "N", opt_number, &policy_options.halt_after,
 	    "exit with 75 after N different messages failed in a row, instead of pausing after 10",
 	    .min = 1, .max = POLICY_HALT_MAX },
@@ -60,7 +61,8 @@ const struct opt opt_policy[] = {
 	    "type of the retry queues (default: that of the existing ones, or else quorum)",
 	    .choices = retry_words },
 	{ 0, "retries", .ours = "use --attempts" },
-	{ 0, "retry-delay|backoff", .ours = "use --delays" },
+	{ 0, "retry-delay", "LIST", set_delays, policy_options.delays, .needs_unit = true },
+	{ 0, "backoff", .ours = "use --delays" },
 	{ 0, "dlq|dead-letter-queue", .ours = "use --attempts" },
 	{ 0 }
 };
@@ -85,10 +87,10 @@ set_delays(const struct opt *o, char *arg)
 	char *copy = strdup(arg), *rest = copy, *word;
 	const char *wrong = copy == NULL ? opt_no_memory : NULL;
 
-	(void)o;
 	policy_options.ndelays = 0;
 	while (wrong == NULL && (word = strsep(&rest, ",")) != NULL)
-		wrong = add_delay(word);
+		if (!o->needs_unit || (wrong = quantity_require_unit(word)) == NULL)
+			wrong = add_delay(word);
 	free(copy);
 	return wrong;
 }
