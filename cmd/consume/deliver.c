@@ -6,6 +6,7 @@
 #include "consume/summary.h"
 #include "loop/limits.h"
 #include "output/print.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 
 static struct mode_rule
@@ -33,6 +34,7 @@ print(struct receiver *r, const struct rmq_delivery *d, enum fate fate, int64_t 
 {
 	uint64_t cookie = fate == FATE_ACK_WRITTEN ? d->tag : fate == FATE_ACK ? bookmark_cookie((uint64_t)offset) : 0;
 
+	r->met_counted |= r->out.ndelivered == 0 && wear_is_counted(r->mq, d);
 	acker_printed(&r->acker, d->tag);
 	print_message(&r->out, r->mq, d, receiver_queue(r, d->consumer), cookie);
 	if (d->redelivered && r->repeats < r->taken_at_loss)

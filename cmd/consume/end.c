@@ -13,6 +13,7 @@
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "output/print.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 
 static bool
@@ -179,6 +180,7 @@ static int
 report_output(const struct receiver *r)
 {
 	const struct reader *reader = &r->out.reader;
+	int status;
 
 	if (r->out.error == EPIPE && reader->tracked && !reader_report_loss(reader) &&
 	    (reader_pending(reader) || reader->read == 0))
@@ -187,7 +189,8 @@ report_output(const struct receiver *r)
 	    r->out.ndelivered > 1)
 		tool_warn("hint: the reader took %" PRIu64 " messages from the queue, whether or not it used them; "
 		    "-c 3 takes only three, and --peek takes none", r->out.ndelivered);
-	return print_failed(&r->out);
+	status = print_failed(&r->out);
+	return r->plan->keeps_trying && r->met_counted && r->out.ndelivered == 0 ? wear_prevent_restart() : status;
 }
 
 /* A stream is warned of even at a count of zero, because its count lags by seconds. */

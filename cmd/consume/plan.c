@@ -113,7 +113,7 @@ struct consume_plan
 consume_plan(const struct consume *what, const struct rmq_config *config)
 {
 	struct consume_plan p = { .filters = &filters, .selects = filters.count > 0 || hooks_options()->judge != NULL,
-	    .syncs = sync_files && !no_ack && !peek, .rate = rate };
+	    .syncs = sync_files && !no_ack && !peek, .rate = rate, .keeps_trying = config->keep_trying };
 
 	match_prepare(&filters, MATCH_PRINT);
 	if (p.selects)

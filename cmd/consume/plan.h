@@ -18,6 +18,7 @@ struct consume_plan {
 	bool		 limit_is_default;	/* --until-empty would lift it */
 	uint16_t	 prefetch;		/* at most the limit */
 	bool		 prefetch_is_fixed;
+	bool		 keeps_trying;
 	bool		 syncs;			/* output files */
 	int64_t		 rate;			/* see loop/rate.h */
 };

@@ -54,6 +54,7 @@ struct receiver {
 	bool		 timed_out;
 	bool		 ready_in_time;	/* the subscriptions stood before a stop was requested */
 	bool		 in_doubt;	/* the broker may not have got the acknowledgements */
+	bool		 met_counted;	/* before any output, a delivery whose requeue uses up a delivery limit */
 	int		 command_status;	/* for the last failure of --judge or --transform, or 0 */
 	const char	*no_stream;	/* a queue that had to be a stream and is none, or NULL */
 	char		 trouble[512];	/* at the end: why there is no connection; "": there is one */

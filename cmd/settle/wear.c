@@ -5,6 +5,7 @@
 #include "connect/version.h"
 #include "message/headers.h"
 #include "settle/wear.h"
+#include "tool/tool.h"
 
 #define COUNT "x-delivery-count"
 
@@ -125,4 +126,11 @@ bool
 wear_may_be_last(struct rmq *mq, const struct rmq_delivery *d)
 {
 	return stated_limit <= 0 || wear_count(mq, d) >= stated_limit;
+}
+
+int
+wear_prevent_restart(void)
+{
+	tool_warn("each restart would count against the queue's delivery limit; exiting with 78 to prevent restarts");
+	return EX_CONFIG;
 }

@@ -9,6 +9,7 @@
 #include "loop/limits.h"
 #include "loop/loop.h"
 #include "process/executable.h"
+#include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/notify.h"
 #include "worker/startup.h"
@@ -64,6 +65,5 @@ startup_status(const struct worker *w, int status)
 	    !w->met_counted || w->counters.succeeded + w->counters.failed > 0 ||
 	    executable_check(*w->command, problem) != 0)
 		return status;
-	tool_warn("each restart would count against the queue's delivery limit; exiting with 78 to prevent restarts");
-	return EX_CONFIG;
+	return wear_prevent_restart();
 }

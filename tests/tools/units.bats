@@ -80,6 +80,17 @@ loses_nothing() { # OPTIONS COMMAND
 	is_final worker 77
 }
 
+@test "a collector's restarts lose no message while its file cannot grow" {
+	fill "$queue" 5 --queue-type quorum --delivery-limit 3
+	mkdir -p "log/rmq-collect/$queue"
+	for _ in {1..6}; do
+		run timeout 60 sh -c "ulimit -f 0; $(command_line collect)"
+		! is_final collect "$status" || break
+	done
+	[ "$status" = "$(can_delay && echo 74 || echo 78)" ]
+	await_depth 10 5 "$queue"
+}
+
 @test "the follower is restarted after a refusal and after SIGHUP" {
 	for code in 67 76 77 78; do run ! is_final follow $code; done
 	grep -x RestartForceExitStatus=SIGHUP "$units/rmq-follow@.service"
