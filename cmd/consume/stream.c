@@ -126,11 +126,17 @@ stream_offset_is_relative(void)
 }
 
 bool
+stream_skips_offsets(void)
+{
+	return rmq_table_has(consumer_arguments, "x-stream-filter");
+}
+
+bool
 stream_reads_backlog(void)
 {
 	struct rmq_bytes word;
 
-	return !bookmark_resumes() && !rmq_table_has(consumer_arguments, "x-stream-filter") &&
+	return !bookmark_resumes() && !stream_skips_offsets() &&
 	    rmq_table_string(consumer_arguments, STREAM_OFFSET, &word) &&
 	    (rmq_bytes_equal(word, rmq_bytes("first")) || rmq_bytes_equal(word, rmq_bytes("last")));
 }

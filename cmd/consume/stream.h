@@ -25,6 +25,7 @@ const char *stream_checkpoint(void);		/* the file, or NULL */
 bool	stream_filters(void);			/* --stream-filter */
 bool	stream_expected(void);			/* for the plan */
 bool	stream_offset_is_relative(void);	/* to the time of the subscription: next, last, an age */
+bool	stream_skips_offsets(void);		/* because the broker filters */
 bool	stream_reads_backlog(void);		/* so a stream that is not empty must deliver */
 
 int64_t	stream_offset_of(struct rmq *mq, const struct rmq_delivery *d);		/* -1: it has none */

@@ -99,6 +99,20 @@ reads_new_stream() { # LENGTH
 	run -1 grep stream r.err
 }
 
+@test "a reader whose messages the broker filters takes no missing offset for a gap" {
+	need_control ctl
+	queue declare --queue-type stream --max-length-bytes 2000 --arg x-stream-max-segment-size-bytes=1000 "$queue"
+	send -q "$queue" -H x-stream-filter-value=a old
+	spawn r receive -q "$queue" --offset first --stream-filter a -c 2
+	await_log old r.out
+	await 60 eval 'put "$(printf %01000d 0)" && receive -q "$queue" --offset first -c 1 | grep -q 000'
+	disconnect
+	send -q "$queue" -H x-stream-filter-value=a new
+	kill -CONT "$r_pid"
+	expect_status 0 r
+	run -1 grep stream r.err
+}
+
 @test "a gap from retention during an outage is reported" {
 	need_control ctl
 	queue declare --queue-type stream --max-length-bytes 2000 --arg x-stream-max-segment-size-bytes=1000 "$queue"
