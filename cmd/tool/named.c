@@ -74,7 +74,7 @@ named_open(struct named_file *f, const char *path)
 	if (!trust_find(path, f->path) || (f->fd = trust_open_resolved(f->path, APPEND | O_CREAT, 0666)) == -1)
 		return false;
 	f->follows = fstat(f->fd, &f->identity) == 0 && S_ISREG(f->identity.st_mode) && !trust_is_descriptor(f->path);
-	if (!resolve_directory(f->path, f->directory))
+	if (strchr(f->path, '/') == NULL || !resolve_directory(f->path, f->directory))
 		f->directory[0] = '\0';
 	return true;
 }
