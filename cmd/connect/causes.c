@@ -13,6 +13,7 @@ static struct {
 	size_t		 count;
 	bool		 owes_recovery;
 	enum rmq_status	 status;
+	uintptr_t	 session;	/* that has this status; it may have been freed since */
 } outage;
 static void (*observe)(const char *cause);
 
@@ -33,14 +34,18 @@ is_new(const char *cause)
 void
 causes_report(struct rmq *const *sessions, size_t nsessions)
 {
+	bool recovered = false;
+
 	if (nsessions == 0 || sessions[0] == NULL || rmq_failed(sessions[0]))
 		return;
 	outage.status = RMQ_OK;
 	for (size_t i = nsessions; i-- > 0;) {
 		const struct rmq_error *cause = sessions[i] != NULL ? rmq_retry_cause(sessions[i]) : NULL;
 
+		recovered |= (uintptr_t)sessions[i] == outage.session;
 		if (cause == NULL || cause->status == RMQ_OK)
 			continue;
+		outage.session = (uintptr_t)sessions[i];
 		outage.status = cause->status;
 		if (i == 0 && observe != NULL)
 			observe(cause->text);
@@ -51,7 +56,7 @@ causes_report(struct rmq *const *sessions, size_t nsessions)
 	}
 	if (outage.status != RMQ_OK)
 		return;
-	if (outage.owes_recovery)
+	if (outage.owes_recovery && recovered)
 		tool_warn("recovered: the connection is ready");
 	outage.count = outage.owes_recovery = 0;
 }

@@ -10,6 +10,7 @@
 
 #include <rmq_probe.h>
 
+#include "connect/causes.h"
 #include "connect/connect.h"
 #include "input/pipe.h"
 #include "input/source.h"
@@ -38,6 +39,7 @@ struct caller {
 	size_t		 id_len;
 	enum stage	 stage;
 	struct link	 link;
+	bool		 keeps_trying;
 	bool		 over;
 	int		 status;
 	int64_t		 limit, deadline;	/* ms and rmq_now(); -1: none yet */
@@ -185,9 +187,12 @@ on_ready(struct caller *c)
 static void
 on_looked(struct caller *c, const struct rmq_event *e)
 {
-	if (e->code == RMQ_CODE_UNAVAILABLE)	/* the session waits for a declared queue to be back */
+	bool awaited = e->code == RMQ_CODE_UNAVAILABLE || (e->code == REPLY_NOT_FOUND && c->keeps_trying);
+
+	if (awaited)	/* the session waits for a declared queue */
 		rmq_declare_queue(c->mq, &(struct rmq_queue){ .name = c->what->queue, .declare = RMQ_FIND });
-	if (e->count == RMQ_COUNT_UNKNOWN && (e->code != 0 || c->what->needs_server || c->recounts++ < MAX_RECOUNTS)) {
+	if (awaited || (e->count == RMQ_COUNT_UNKNOWN &&
+	    (e->code != 0 || c->what->needs_server || c->recounts++ < MAX_RECOUNTS))) {
 		rmq_count_queue(c->mq, c->what->queue);
 		return;
 	}
@@ -311,8 +316,8 @@ check_time(struct caller *c)
 		fail(c, EX_TEMPFAIL, "no reply from %s within %g s%s%s", c->what->name, secs,
 		    blocked, c->link.blocked);
 	else
-		fail(c, EX_UNAVAILABLE, "cannot call %s: the request was not sent within %g s%s%s%s%s", c->what->name,
-		    secs, blocked, c->link.blocked, *trouble != '\0' ? ": " : "", trouble);
+		fail(c, causes_status(EX_UNAVAILABLE), "cannot call %s: the request was not sent within %g s%s%s%s%s",
+		    c->what->name, secs, blocked, c->link.blocked, *trouble != '\0' ? ": " : "", trouble);
 }
 
 static void
@@ -360,6 +365,7 @@ start(struct caller *c, const struct rmq_config *config)
 {
 	loop_catch_end();
 	print_open(&c->out, &c->folder, false, 1);
+	c->keeps_trying = config->keep_trying;
 	c->mq = connect_open(config);
 	rmq_consume(c->mq, &(struct rmq_consumer){ .queue = reply_queue, .no_ack = true });
 }

@@ -152,16 +152,23 @@ take_error(struct outbox *o)
 {
 	struct rmq_hint hint;
 
-	o->error = *rmq_error(o->mq);
+	o->error = *(rmq_failed(o->mq) ? rmq_error(o->mq) : rmq_retry_cause(o->mq));
 	(void)rmq_hint(o->mq, &hint);
 	if (o->error.refusal.kind == RMQ_REFUSAL_LOGIN && hint.host == NULL)
 		strlcat(o->error.text, RMQ_LOGIN_CHANGED, sizeof o->error.text);
 }
 
+/* Only a restart brings the new password, so --keep-trying would stall a consumer that is still subscribed. */
+static bool
+has_stale_password(const struct outbox *o)
+{
+	return !o->link.was_up && !o->config.new_passwords && rmq_retry_cause(o->mq)->refusal.kind == RMQ_REFUSAL_LOGIN;
+}
+
 static bool
 next_session_event(struct outbox *o, struct outbox_event *event)
 {
-	bool failed = rmq_failed(o->mq), expected = o->closing, disconnected = o->disconnected;
+	bool failed = rmq_failed(o->mq) || has_stale_password(o), expected = o->closing, disconnected = o->disconnected;
 
 	o->disconnected = false;
 	if (failed)

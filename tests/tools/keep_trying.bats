@@ -91,17 +91,28 @@ spawn_sender() { # COMMAND...
 @test "a password that changes early is awaited by a reconnect, and by a worker's copy" {
 	user '.*' '.*' '.*'
 	worker --setup -q "$queue" --attempts 1
-	spawn w worker --keep-trying -u "$url" -q "$queue" --attempts 1 grep good
+	install -m 600 /dev/stdin password <<<secret
+	spawn w worker --keep-trying -u "${url/:secret/}" --password-file password -q "$queue" --attempts 1 grep good
 	await_consumers 10 1 "$queue"
 	manage_user change_password "$queue" other
 	put bad
 	waits w 'Login was refused'
 	"$broker" ctl close_all_connections -p "$VHOST" test
 	await_log 'password has probably been changed.*still trying' w.err
-	manage_user change_password "$queue" secret
+	echo other >password
 	put good
-	await_log good w.out
+	await_log '^good$' w.out
 	await 60 holds 1 "$queue.dead"
+}
+
+@test "a copy does not wait for a password that only a restart can bring" {
+	user '.*' '.*' '.*'
+	spawn w worker --keep-trying -u "$url" -q "$queue" --attempts 1 grep good
+	await_consumers 10 1 "$queue"
+	manage_user change_password "$queue" other
+	put bad good
+	await_log good w.out
+	run -1 grep -e recovered -e 'still trying' w.err
 }
 
 @test "a missing CA file and an expired certificate are awaited, and never accepted" {
@@ -136,6 +147,7 @@ spawn_sender() { # COMMAND...
 		77 receive-logs --keep-trying -u $url -e other -W 6
 		77 worker --keep-trying -u $url -W 6 true
 		77 queue wait --keep-trying -u $url -W 6
+		67 rpc-call --keep-trying -W 6 -q $queue one
 		67 move --keep-trying -W 6 --discard $queue
 		67 send --keep-trying -e amq.direct -r $queue one
 		67 receive --keep-trying -q $queue --until-empty --connect-timeout 6
@@ -205,6 +217,21 @@ spawn_sender() { # COMMAND...
 	queue bind "$queue" "$queue" key
 	expect_status 0 s
 	[ "$(drained)" = "$(seq 3010 | xargs)" ]
+}
+
+@test "a message that was returned is not in doubt when its sender is stopped" {
+	spawn s send --keep-trying -W 60 -e amq.direct -r "$queue" one
+	waits s 'no queue receives'
+	kill -TERM "$s_pid"
+	expect_status 143 s
+}
+
+@test "a caller waits for its server's queue" {
+	spawn c rpc-call --keep-trying -W 60 -q "$queue" hi
+	waits c NOT_FOUND
+	worker --reply -q "$queue" -c 1 -W 60 cat
+	expect_status 0 c
+	[ "$(cat c.out)" = hi ]
 }
 
 @test "records with keys of their own are not retried, nor are those that need no route" {
