@@ -136,6 +136,13 @@ def arguments(bench: Any, count: int) -> list[Case]:
     return bench.chosen([Case(name, "sh -c " + shlex.quote(command), count, text) for name, command in commands.items()])
 
 
+def appending_receivers(bench, count: int) -> list[Case]:
+    out = path("out")
+    command = bench.tool(f"receive -q {QUEUE} -c {count}")
+    return [Case(f"receive {how} FILE", f"sh -c 'rm -f {out}; exec {command} {how} {out}'", count)
+            for how in (">>", "-o")]
+
+
 def piped_receivers(bench, count):
     commands = {"drain": bench.peer("drain %s %d" % (QUEUE, count)),
                 "receive": bench.tool("receive -q %s -c %d" % (QUEUE, count))}

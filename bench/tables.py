@@ -108,6 +108,12 @@ def pipe(bench):
                       lambda case: bench.broker.fill_queue(case.messages, 100), None, turns) + bench.note(turns)
 
 
+def append(bench) -> str:
+    turns = bench.rounds(11)
+    return throughput(bench, "bodies of 100 bytes", lambda n: make.appending_receivers(bench, n), bench.scaled(200000),
+                      lambda case: bench.broker.fill_queue(case.messages, 100), None, turns) + bench.note(turns)
+
+
 # One thing changes from row to row.
 
 SWEEP = ["messages", "blast/s", "feed/s", "send/s", "x", "CPU us", "drain/s", "receive/s", "x", "CPU us", "send ms", "receive ms"]
@@ -324,5 +330,5 @@ def startup(bench):
                      1, ", " + platform.machine())
 
 
-TABLES = [oneshot, far, stream, follow, consume, pipe, messages, sizes, distances, programs, latency, worker, arguments,
-          relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox, check]
+TABLES = [oneshot, far, stream, follow, consume, pipe, append, messages, sizes, distances, programs, latency, worker,
+          arguments, relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox, check]
