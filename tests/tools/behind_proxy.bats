@@ -92,3 +92,21 @@ greet_as() { # PRODUCT/VERSION
 	AMQP_URL=$proxied run -0 queue info "$q"
 	[[ $output != *'version is unknown'* ]]
 }
+
+@test "the recipe for TLS through a proxy verifies the broker's own name" {
+	"$broker" certs tls
+	address=${AMQP_URL##*@} login=${AMQP_URL%@*} cert=tls/server-wrong-host
+	port_of() { await_log 'listening on' "$1.err" && sed -n '/listening on/{s/.*://p;q}' "$1.err"; }
+	spawn tls socat -d -d "OPENSSL-LISTEN:0,bind=127.0.0.1,fork,verify=0,cert=$cert.pem,key=$cert.key" "TCP:${address%%/*}"
+	cat >connect <<-END
+		read -r request && read -r blank && printf 'HTTP/1.0 200 OK\r\n\r\n'
+		exec socat - TCP:127.0.0.1:$(port_of tls)
+	END
+	spawn http socat -d -d TCP-LISTEN:0,bind=127.0.0.1,fork 'EXEC:sh connect'
+	sed -n '/^## Use TLS through/,/^## Test/{s/rabbit\.example/other.example/; p}' "$tests/../docs/recipes.md" >recipe
+	spawn forward sh -c "$(sed -n "s/LISTEN:5671/LISTEN:0/; s/proxy\.example/127.0.0.1/; s/3128 &/$(port_of http)/
+		s/^socat/exec & -d -d/p" recipe)"
+	probe=$(sed -n "s|user:password@localhost:5671|${login#*//}@localhost:$(port_of forward)/${address#*/}|p" recipe)
+	run -0 sh -c "$probe --tls-ca tls/ca.pem"
+	run -76 sh -c "${probe/other./wrong.} --tls-ca tls/ca.pem"
+}
