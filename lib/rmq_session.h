@@ -50,7 +50,7 @@ const char	*rmq_user(const struct rmq *mq);		/* login name of the first URI */
  */
 bool		 rmq_wants_password(const struct rmq *);
 void		 rmq_renew_password(struct rmq *, int64_t end);
-bool		 rmq_password_failed(struct rmq *mq, const struct rmq_error *why);	/* true: now rmq_retry_cause() */
+bool		 rmq_password_failed(struct rmq *mq, const struct rmq_error *why);	/* true: it keeps trying */
 
 void		 rmq_flush(struct rmq *);		/* writes what waits, as much as the socket takes at once */
 /*

@@ -148,8 +148,8 @@ expect_redelivery(struct receiver *r)
 	}
 	r->taken_at_loss = plan.mode == MODE_NO_ACK ? 0 : r->taken + hooks_pending(r->hooks);
 	probe_lost(&r->scan);
-	if (plan.mode == MODE_CHECKPOINT ||
-	    (plan.mode == MODE_TAKE && r->what->nqueues == 1 && r->streams->kind == KIND_STREAM && !stream_skips_offsets()))
+	if (plan.mode == MODE_CHECKPOINT || (plan.mode == MODE_TAKE && r->what->nqueues == 1 &&
+	    r->streams->kind == KIND_STREAM && !stream_skips_offsets()))
 		bookmark_lost(r->mq, receiver_queue(r, 0));
 }
 

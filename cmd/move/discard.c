@@ -105,7 +105,8 @@ archive_finish(struct move_target *t)
 	int fd = file->fd, error = file->error;
 
 	if (error != 0)
-		tool_warn("cannot write file '%s': %s", t->plan->file, file->deleted ? "it was deleted" : strerror(error));
+		tool_warn("cannot write file '%s': %s", t->plan->file,
+		    file->deleted ? "it was deleted" : strerror(error));
 	output_close(file);
 	close(fd);
 	return error != 0 ? EX_IOERR : EX_OK;

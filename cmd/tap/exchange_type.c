@@ -61,7 +61,7 @@ ask(struct rmq *mq, const char *exchange, const char *if_missing)
 
 	rmq_look_at_exchange(mq, exchange);
 	e = await_answer(mq, deadline);
-	if (e.code == NOT_FOUND && if_missing == NULL) {	/* The session then fails, or waits with --keep-trying. */
+	if (e.code == NOT_FOUND && if_missing == NULL) {	/* The session fails, or waits with --keep-trying. */
 		rmq_declare_exchange(mq, &(struct rmq_exchange){ .name = exchange, .type = "", .declare = RMQ_FIND });
 		rmq_look_at_exchange(mq, exchange);
 		e = await_answer(mq, deadline);

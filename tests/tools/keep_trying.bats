@@ -44,9 +44,11 @@ spawn_sender() { # COMMAND...
 	spawn r receive --keep-trying -u "$url" -q "$queue" -c 3
 	spawn q queue wait --ready --keep-trying -u "$url"
 	spawn_sender send --keep-trying -u "$url" -q "$queue" -l
-	seq 3 >&7 && exec 7>&-
+	seq 3 >&7
+	exec 7>&-
 	for name in r q s; do waits $name 'Login was refused'; done
-	guest_url=$url && manage_user add_user "$queue" secret
+	guest_url=$url
+	manage_user add_user "$queue" secret
 	for name in r q s; do waits $name 'cannot open virtual host'; done
 	permit "$queue" '' '' ''
 	recovered q 2
@@ -129,7 +131,8 @@ spawn_sender() { # COMMAND...
 	ln tls/ca.pem ca
 	waits r 'certificate has expired'
 	[ "$(depth "$queue")" = 1 ]
-	kill "$tls_pid" && await_end "$tls_pid"
+	kill "$tls_pid"
+	await_end "$tls_pid"
 	serve server "$port"
 	expect_status 0 r
 }
@@ -211,7 +214,8 @@ spawn_sender() { # COMMAND...
 	await_depth 30 3000 "$queue"
 	await_log recovered s.err
 	exchange delete "$queue"
-	seq 3001 3010 >&7 && exec 7>&-
+	seq 3001 3010 >&7
+	exec 7>&-
 	waits s 'cannot find exchange'
 	exchange declare "$queue" topic --durable
 	queue bind "$queue" "$queue" key
@@ -243,7 +247,8 @@ spawn_sender() { # COMMAND...
 	put job
 	PATH=$PWD:$PATH spawn w worker --keep-trying -q "$queue" -c 1 ./job
 	waits w "the command './job' cannot be run"
-	printf '#!/usr/bin/env late-sh\necho "$AMQP_REDELIVERED"\n' | install /dev/stdin new && mv new job
+	printf '#!/usr/bin/env late-sh\necho "$AMQP_REDELIVERED"\n' | install /dev/stdin new
+	mv new job
 	waits w "the interpreter 'late-sh' of './job' cannot be run"
 	ln -s /bin/sh late-sh
 	expect_status 0 w

@@ -30,7 +30,8 @@ load queue_info
 }
 
 @test "a worker that holds or keeps requeuing messages: its log and fleet are named" {
-	for name in holding requeuing foreign; do fill "$name" 3 --queue-type classic; done
+	for name in holding requeuing slow foreign; do fill "$name" 3 --queue-type classic; done
+	spawn slow worker -q slow --exit-map 1=nack-requeue -- sh -c 'sleep 8; exit 1'
 	spawn holding worker -q holding -- sleep 600
 	spawn requeuing worker -q requeuing --fleet info -- sh -c 'echo no database >&2; exit 1'
 	consume foreign hold 1
@@ -38,6 +39,7 @@ load queue_info
 		soon says "$name" "If jobs are failing, the rmq worker's log says why, and so does 'rmq fleet NAME' for a worker with --fleet."
 	done
 	[[ $(on_terminal 'rmq fleet info -c 1 -W 60') == *'last error at '*'exit status 1'* ]]
+	soon says slow 'Messages were redelivered in the last few seconds, and none was acknowledged. If jobs are'
 	soon says foreign 'A long job looks the same.'
 	[[ $output != *fleet* ]]
 }

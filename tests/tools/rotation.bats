@@ -98,7 +98,8 @@ rotates_under_traffic() { # PADDING DIRECTIVE...
 
 @test "a name that stays unwritable is 74, and the message stays" {
 	start 'receive -q $queue -o log'
-	rm log && mkdir log
+	rm log
+	mkdir log
 	put two
 	expect_status 74 r
 	[ "$(<r.err)" = "receive: cannot write file 'log': Is a directory" ]
@@ -108,22 +109,26 @@ rotates_under_traffic() { # PADDING DIRECTIVE...
 @test "a name that becomes writable within the second is used" {
 	spawn r receive -q "$queue" -o log --transform "sh -c 'cat; [ ! -d log ] || { sleep 0.2; rmdir log; } >&- &'"
 	deliver one
-	rm log && mkdir log
+	rm log
+	mkdir log
 	deliver two
 }
 
 @test "only the symbolic links of the first opening are followed" {
 	ln -s log link
 	start 'receive -q $queue -o link'
-	mv log log.1 && touch log
+	mv log log.1
+	touch log
 	deliver two
-	touch secret && ln -sf secret log
+	touch secret
+	ln -sf secret log
 	put three
 	expect_status 74 r
 	[ ! -s secret ]
 	mkdir folder other
 	start 'receive -q $queue -o folder/log' folder/log
-	mv folder old && ln -s other folder
+	mv folder old
+	ln -s other folder
 	put four
 	expect_status 74 r
 	grep 'its name now leads through another symbolic link' r.err
@@ -135,7 +140,8 @@ rotates_under_traffic() { # PADDING DIRECTIVE...
 	spawn r env ASAN_OPTIONS=detect_leaks=0 strace -y -o calls -e trace=fsync,fdatasync,write,sendmsg,sendto,writev \
 		receive -q "$queue" -c 2 -o log
 	deliver one
-	mv log log.1 && touch log
+	mv log log.1
+	touch log
 	put two
 	expect_status 0 r
 	steps=$(sed -nE "s|^fsync.*$PWD>.*|directory|p; s|^write.*/log.*|write|p; s|^fdatasync.*|sync|p
@@ -166,7 +172,12 @@ rotates_under_traffic() { # PADDING DIRECTIVE...
 @test "temporary files, a renamed file and a peek keep working" {
 	for words in '1<>log' '>log 7<log'; do
 		start "receive -q $queue -c 2 $words"
-		{ rm log && put two && expect_status 0 r && grep -x two; } <log
+		exec 8<log
+		rm log
+		put two
+		expect_status 0 r
+		grep -x two <&8
+		exec 8<&-
 	done
 	start 'receive -q $queue -c 2 >log'
 	mv log log.1

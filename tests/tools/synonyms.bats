@@ -100,7 +100,7 @@ setup() {
 	{
 		emit_log_topic -e "$q" -r a.b disk full
 		emit_log_topic -e "$q" -r a.b -l <<<line
-		emit_log_topic -e "$q" -r k -p err -t app logged
+		emit_log_topic -e "$q" -r k -p error -t app logged
 		emit_log_topic -e "$q" k rm -r foo
 	} 2>err
 	[ ! -s err ]

@@ -407,6 +407,7 @@ test_idle_listener(void **state)
 	open_second(&p);
 	look = peer_expect(&p, AMQP_EXCHANGE_DECLARE_METHOD);
 	assert_true(look->passive && look->nowait);
+	assert_true(((amqp_queue_bind_t *)peer_expect(&p, AMQP_QUEUE_BIND_METHOD))->nowait);
 	assert_true(((amqp_queue_unbind_t *)peer_expect(&p, AMQP_QUEUE_UNBIND_METHOD))->routing_key.len > 1);
 	peer_ok(&p, AMQP_QUEUE_UNBIND_OK_METHOD);
 	await_check(&p);
