@@ -48,7 +48,7 @@ while_paused(struct worker *w, unsigned queue, enum admission_need by_peers, int
 	    headers_number(q->copies.probe.arguments, "x-expires", INT64_MAX) >= MIN_EXPIRY_MS) {
 		if (rmq_queue_type(w->mq, queue) == RMQ_QUEUE_CLASSIC)
 			return NEED_NONE;
-		if (rmq_queue_type(w->mq, queue) == RMQ_QUEUE_UNKNOWN)
+		if (rmq_queue_type(w->mq, queue) == RMQ_QUEUE_UNKNOWN && !single)
 			return NEED_CONSUMER;	/* Admission then probes the type. */
 	}
 	if (by_peers == NEED_CONSUMER && !q->pause.reported)
