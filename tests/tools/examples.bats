@@ -465,7 +465,7 @@ check_pods() {
 			'{"MESSAGE": [27, 91, 51, 49, 109, 195, 182, 107], "SYSLOG_FACILITY": "9", "_COMM": "job"}'
 	}
 	receive_logs_topic -e app_logs --durable -q journal --until-empty '#'
-	eval "$(sed -n "/^journalctl/,/emit_log/{ s|/usr/share/doc/rmq-tools|\"\$root\"|; p; }" "$root/docs/recipes.md")"
+	eval "$(sed -n "/^journalctl/,/--reject-file/{ s|/usr/share/doc/rmq-tools|\"\$root\"|; p; }" "$root/docs/recipes.md")"
 	[ "$(receive -q journal --until-empty -F '%r %s|')" = $'daemon.error app: two\nlines|cron.info job: ök|' ]
 }
 

@@ -179,9 +179,9 @@ spawn_sender() { # COMMAND...
 
 @test "--spool, --setup, a conflict and a denied reply fail as ever" {
 	run -77 send --keep-trying -u "$url" --spool kept one
-	[[ $output != *trying* ]]
+	[[ $output != *'still trying'* ]]
 	run -77 worker --keep-trying -u "$url" --setup -q "$queue"
-	[[ $output != *trying* ]]
+	[[ $output != *'still trying'* ]]
 	exchange declare "$queue" direct
 	run -78 timeout 60 receive_logs_topic --keep-trying -e "$queue" key
 	user '' '' '.*'

@@ -174,7 +174,7 @@ ways=(typed scripted wrapped unattended)
 
 @test "the advice for unread input keeps the options" {
 	run -64 typed "echo hi | send -q $q --vhost other"
-	[[ $output == *"use 'send -q $q --vhost other -' or "* ]]
+	[[ $output == *"use 'send -q $q --vhost other -' for one message, or "* ]]
 }
 
 @test "options after an unknown command get no warning of their own" {

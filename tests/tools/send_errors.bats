@@ -36,7 +36,7 @@ refuse_port=amqp://127.0.0.1:1
 
 @test "unroutable lines: 67, how many, and where to go on" {
 	run -67 send -q gone --declare=none -l < <(printf 'a\nb\nc\n')
-	[ "${lines[0]}" = "send: cannot deliver to queue 'gone': there is no such queue, or its node is down (NO_ROUTE), 3 of 3 messages were unroutable, the first is line 1 of standard input" ]
+	[ "${lines[0]}" = "send: cannot deliver to queue 'gone': there is no such queue, or its node is down (NO_ROUTE), 3 of 3 messages were unroutable, the first is line 1 of standard input; --keep-trying waits until that is resolved" ]
 	[ "${lines[1]}" = "send: confirmed=0 returned=3 nacked=0 in-doubt=0 unsent=0 next-input-offset=0" ]
 }
 

@@ -68,7 +68,7 @@ teardown_file() { delete_guest least_privilege || true; }
 	for command in 'worker -W 30 -q' 'queue stat' 'queue wait -W 30 --empty'; do
 		# shellcheck disable=SC2086
 		AMQP_URL=$url run -77 $command "$q"
-		[[ ${lines[-1]} == *": cannot find queue '$q': "*" (read permission is enough to find it, except on RabbitMQ 4.2.6 and 4.3.0)" ]]
+		[[ ${lines[-1]%; --keep-trying waits until that is resolved} == *": cannot find queue '$q': "*" (read permission is enough to find it, except on RabbitMQ 4.2.6 and 4.3.0)" ]]
 	done
 	run -1 move -u "$url" --dry-run -p 2 "$q" "$t"
 	run -0 move -u "$url" "$q" "$t"

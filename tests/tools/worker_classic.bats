@@ -83,8 +83,9 @@ idle_worker_runs_job() {
 	send -q "$q" job
 	run -1 worker -q "$q" --delays 90min -c 1 sh -c 'exit 75'
 	run -0 --separate-stderr worker -q "$q" --delays 90min --until-empty cat
-	[ "$output" = "" ]
-	[[ $stderr == "worker: '$q"*' to retry; --until-empty does not wait for retry queues, but --until-done does' ]]
+	[ "$output$stderr" = "" ]
+	run -0 on_terminal "worker -q $q --delays 90min --until-empty cat"
+	[[ $output == *"worker: '$q"*' to retry; --until-empty does not wait for retry queues, but --until-done does'* ]]
 	await_depth 30 1 "$q.delay.90m"
 }
 
