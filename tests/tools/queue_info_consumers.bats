@@ -36,10 +36,10 @@ load queue_info
 	spawn requeuing worker -q requeuing --fleet info -- sh -c 'echo no database >&2; exit 1'
 	consume foreign hold 1
 	for name in holding requeuing; do
-		soon says "$name" "If jobs are failing, the rmq worker's log says why, and so does 'rmq fleet NAME' for a worker with --fleet."
+		soon says "$name" "If an rmq worker's jobs are failing, its log says why, and so does 'rmq fleet -J NAME' for a worker with --fleet."
 	done
-	[[ $(on_terminal 'rmq fleet info -c 1 -W 60') == *'last error at '*'exit status 1'* ]]
-	soon says slow 'Messages were redelivered in the last few seconds, and none was acknowledged. If jobs are'
+	[[ $(rmq fleet -J info -c 1 -W 60) == *'"last_error"'*'exit status 1'* ]]
+	soon says slow 'Messages were redelivered in the last few seconds, and none was acknowledged. If an rmq'
 	soon says foreign 'A long job looks the same.'
 	[[ $output != *fleet* ]]
 }
@@ -58,7 +58,7 @@ load queue_info
 	{ seq 2000; printf 'long\n%.0s' {1..5000}; } | send -l -q yielded
 	has_yielded() { shows '^consumers +[0-9]+ (is|are) held by no listed consumer' "$1"; }
 	soon has_yielded yielded
-	soon says yielded 'out 0.0, delivered 0.0' 'an rmq worker that has unsubscribed'
+	soon says yielded 'out 0.0, delivered 0.0' 'an rmq worker that has unsubscribed' 'its log says why'
 }
 
 @test "a shared channel has joint figures, and is fetched once" {

@@ -27,15 +27,16 @@ address(const json_t *consumer)
 	return row_number(consumer, "port") >= 0 ? text : "an unknown address";
 }
 
-/* "" unless one of the first `count' consumers has the default connection name of our worker. */
+/* If one of the first `count' consumers has our worker's default name, or none is listed, as when it resubscribes. */
 static const char *
 worker_advice(const json_t *consumers, size_t count)
 {
+	bool applies = json_array_size(consumers) == 0;
+
 	for (size_t i = 0; i < count && i < json_array_size(consumers); i++)
-		if (strncmp(text_member(json_array_get(consumers, i), "connection_name"), "worker[", 7) == 0)
-			return " If jobs are failing, the rmq worker's log says why, and so does 'rmq fleet NAME' for "
-			    "a worker with --fleet.";
-	return "";
+		applies |= strncmp(text_member(json_array_get(consumers, i), "connection_name"), "worker[", 7) == 0;
+	return applies ? " If an rmq worker's jobs are failing, its log says why, and so does 'rmq fleet -J NAME' for "
+	    "a worker with --fleet." : "";
 }
 
 /* The stalled consumers come first in the list.  A backlog shows that they are at a limit, whatever imposes it. */
@@ -71,13 +72,14 @@ check_holders(json_t *report, const json_t *consumers)
 {
 	bool unlisted = row_number(report, "unacked_unlisted") > 0, known = json_array_size(consumers) > 0;
 	bool stalled = text_is_true(json_array_get(consumers, 0), "stalled") ||
-	    (known && !unlisted && text_is_true(report, "stalled"));
+	    ((known || row_number(report, "recent_deliveries") > 0) && !unlisted && text_is_true(report, "stalled"));
 
 	if (stalled)
 		add_stalled(report, consumers);
 	if (unlisted && (known || row_number(report, "recent_acks") <= 0))
 		findings_add(report, FINDING_NOW, "unlisted_holder", "Messages are held by a cancelled consumer, a "
-		    "client that uses basic.get, or an rmq worker that has unsubscribed while it is busy.");
+		    "client that uses basic.get, or an rmq worker that has unsubscribed while it is busy.%s",
+		    stalled ? "" : worker_advice(consumers, SIZE_MAX));
 	for (size_t i = 0; i < json_array_size(consumers); i++)
 		known = known && json_is_boolean(json_object_get(json_array_get(consumers, i), "stalled"));
 	return stalled || unlisted || known || row_number(report, "unacked") == 0;
