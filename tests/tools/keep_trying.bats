@@ -114,6 +114,7 @@ spawn_sender() { # COMMAND...
 	manage_user change_password "$queue" other
 	put bad good
 	await_log good w.out
+	await_log 'restart the worker with the new password' w.err
 	run -1 grep -e recovered -e 'still trying' w.err
 }
 

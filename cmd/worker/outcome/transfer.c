@@ -75,6 +75,7 @@ on_session_failed(struct outcomes *o, struct copies *c, const struct rmq_error *
 	bool needed = false;
 
 	c->denied = error->status == RMQ_DENIED;
+	c->login_refused = error->refusal.kind == RMQ_REFUSAL_LOGIN;
 	strlcpy(why, error->text, sizeof why);
 	if (error->refusal.kind == RMQ_REFUSAL_DEFAULT_EXCHANGE)
 		snprintf(why, sizeof why, "user '%.255s' needs write permission on amq.default to retry jobs",

@@ -292,6 +292,8 @@ copies_remedy(const struct copies *c)
 
 	if (c->outbox == NULL)	/* after copies_do_without() */
 		return "name a queue with -q, and give --attempts";
+	if (c->login_refused)
+		return "restart the worker with the new password";
 	if (c->denied)
 		return "grant the write permission on amq.default";
 	if (!provision_names_fit(c->queue) || declare_options.exclusive)

@@ -46,6 +46,7 @@ struct copies {
 	bool			 assumed;	/* this user may not look: the first copy shows whether they exist */
 	char			 missing[512];	/* COPIES_OFF: why */
 	bool			 denied;	/* copies failed for lack of permission */
+	bool			 login_refused;	/* on the connection for copies */
 	bool			 warned_off, warned_quorum, warned_route, warned_key;
 	bool			 undelayed;	/* the queue was seen not to delay, despite --retry-type=native */
 	size_t			 found;		/* queues so far, with the dead-letter queue */
