@@ -26,8 +26,8 @@ static const struct opt options[] = {
 	{ .help = "Queue" },
 	{ 'q', "queue", "NAME", name_add, &queues,
 	    "queue; can be repeated (default: hello)", .many = true, .common = true },
-	{ 'e', "exchange", "NAME", name_set, &tap.exchange, "listen to an existing exchange instead", .common = true },
-	{ 'r', "routing-key", "KEY", name_add, &keys, "key or pattern for -e; can be repeated", .many = true },
+	{ 'e', "exchange", "NAME", name_set, &tap.exchange, "listen to it instead, with -r KEY", .common = true },
+	{ 'r', "routing-key", "KEY", name_add, &keys, "routing key or pattern for -e", .many = true },
 	{ 0 }
 };
 
@@ -109,6 +109,8 @@ main(int argc, char *argv[])
 	tool_start(&tool, &argc, &argv);
 	if (argc > 0 && strstr(argv[0], "://") != NULL)	/* it may have a password */
 		tool_usage("takes no operands: for a broker's URL use -u");
+	if (argc > 0 && tap.exchange != NULL)
+		tool_usage("takes no operands: for a routing key use -r %s", cmdline_word(argv[0]));
 	if (argc > 0)
 		tool_usage("takes no operands: for queue '%s' use -q %s", argv[0], cmdline_word(argv[0]));
 	if (tap.exchange != NULL)

@@ -10,7 +10,6 @@
 #include "bundle/bundle.h"
 #include "complete/complete.h"
 #include "connect/connect.h"
-#include "loop/link.h"
 #include "queue/queue.h"
 #include "tool/catalog.h"
 #include "tool/installed.h"
@@ -52,7 +51,7 @@ ping(int argc, char *argv[])
 
 	argv[0] = program;
 	argv[1] = command;
-	queue_wait_default_ms = LINK_ONE_SHOT;
+	queue_wait_is_ping = true;
 	return run_argument(argc, argv);
 }
 

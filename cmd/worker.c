@@ -40,7 +40,7 @@ static struct rmq_config config;
 static const struct opt options[] = {
 	{ .help = "Work" },
 	{ 'q', "queue", "NAME", name_add, &queues,
-	    "queue, repeatable (default: task_queue)", .many = true, .common = true },
+	    "queue to serve (default: task_queue)", .many = true, .common = true },
 	{ 'P', "jobs", "N", opt_number, &jobs, "commands to run at once (default: 1)", .min = 1, .max = 65535,
 	    .common = true },
 	{ 'j', NULL, "N", opt_number, &jobs, .ours = "-P", .min = 1, .max = 65535 },

@@ -55,7 +55,8 @@ check_selection(const struct consume *what)
 		return;
 	if (!stream_expected())
 		tool_usage("--%s would delete the other messages; add --peek (on a stream, --offset), or remove only "
-		    "the matches with move --discard", filters.count > 0 ? "filter" : "judge");
+		    "the matches with move --discard%s", filters.count > 0 ? "filter" : "judge",
+		    filters.has_synonym ? " --filter" : "");
 	stream_insist();
 }
 

@@ -227,7 +227,8 @@ report_failing_workers(struct asking *a)
 {
 	const struct fleet_question *first = a->what;
 	const char *patterns[REQUEST_MAX_PATTERNS];
-	struct fleet_question second = { first->fleet, REQUEST_LIST, { patterns, first->select.count }, .limit = -1 };
+	struct fleet_question second = { first->fleet, REQUEST_LIST, { patterns, first->select.count },
+	    .limit = first->limit < QUIET ? first->limit : -1 };
 	bool by_health = false;
 	const json_t *worker;
 	size_t i;

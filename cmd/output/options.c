@@ -19,7 +19,7 @@ const struct opt opt_output[] = {
 	{ 0, "long", NULL, opt_flag, &output_options.detailed,
 	    "show each message in full, for people", .common = true },
 	{ 0, "timestamps", NULL, opt_flag, &output_options.timestamps,
-	    "add the time of receipt before each line, or to each envelope" },
+	    "add the time of receipt to each message, in the default format or with --json" },
 	{ '0', "null", NULL, opt_value, &output_options.terminator,
 	    "end each message with a NUL byte", .value = '\0' },
 	{ 'D', "delimiter", "BYTE", opt_delimiter, &output_options.terminator,

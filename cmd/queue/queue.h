@@ -18,7 +18,7 @@ int	queue_stat(char **operands);
 int	queue_info(char **operands);
 int	queue_check(char **operands);
 int	queue_wait(char **operands);
-extern int64_t queue_wait_default_ms;	/* its limit without --timeout */
+extern bool queue_wait_is_ping;	/* it runs as "rmq ping" */
 
 _Noreturn void queue_check_failed(const char *reason);	/* for tool_on_failure */
 

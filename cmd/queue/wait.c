@@ -21,7 +21,7 @@ enum { LAST_COUNT_MS = 2000 };	/* beyond the time limit */
 enum { DEAD_COUNT_MS = 20000 };	/* enough for fresh statistics */
 enum { NO_ANSWER = -1 };	/* in place of a reply code */
 
-int64_t queue_wait_default_ms = MINUTE;
+bool queue_wait_is_ping;
 
 static bool ready, empty, drained, done;
 static int64_t messages = -1, consumers = -1;
@@ -41,7 +41,7 @@ const struct opt queue_wait_options[] = {
 	{ 0, "consumers", "N", opt_number, &consumers, "until there are at least N consumers",
 	    .min = 1, .max = UINT32_MAX, .common = true },
 	{ 'W', "timeout", "SECS", opt_seconds, &order_timeout, .min = 1, .max = INT64_MAX / 2,
-	    .refused = { "0", "must be 1ms or more; to look only once, use 'queue check --max-ready 0 QUEUE'" } },
+	    .refused = { "0", "must be 1ms or more; to test --empty once, use 'queue check --max-ready 0 QUEUE'" } },
 	{ 0 }
 };
 
@@ -56,6 +56,8 @@ check_operands(const char *name)
 {
 	if ((empty || drained) && messages >= 0)
 		tool_usage("--%s and --messages exclude each other", empty ? "empty" : done ? "done" : "drained");
+	if (queue_wait_is_ping && name != NULL)
+		tool_usage("ping takes no operands; name the broker with -u URL or --server HOST");
 	if (needs_count() && name == NULL)
 		tool_usage("needs the name of a queue");
 }
@@ -221,7 +223,7 @@ queue_wait(char **operands)
 
 	drained = drained || done;
 	check_operands(name);
-	order_prepare(&s, "queue", queue_wait_default_ms);
+	order_prepare(&s, "queue", queue_wait_is_ping ? LINK_ONE_SHOT : MINUTE);
 	s.config.advice.refused = CAUSES_ADVICE;
 	s.config.orders_need_permission = !done;	/* which may do without that for retry queues */
 	order_connect(&s);

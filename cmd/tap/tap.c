@@ -66,6 +66,8 @@ void
 tap_check(struct tap *t)
 {
 	t->named = t->exchange != NULL;
+	if (t->named && *t->exchange == '\0')
+		tool_usage("the default exchange takes no bindings; use receive -q QUEUE");
 	if (t->type != NULL)
 		t->kind = kind_of(t->type);
 	if (t->kind == TAP_FANOUT && t->nkeys > 0)
@@ -80,8 +82,6 @@ tap_check(struct tap *t)
 		name_check("routing key", t->keys[i]);
 	if (t->queue != NULL && *t->queue == '\0')
 		tool_usage("a queue needs a name");
-	if (t->named && *t->exchange == '\0')
-		tool_usage("the default exchange takes no bindings; use receive -q QUEUE");
 	for (size_t i = 0; i < t->noptions && t->kind != TAP_HEADERS; i++)
 		if (strchr(t->keys[i], ',') != NULL)	/* amqp-consume splits its key there */
 			tool_warn("warning: '%s' is bound as one key; repeat -r for several", t->keys[i]);

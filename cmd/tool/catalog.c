@@ -69,7 +69,7 @@ static const char *const sections[][2] = {
 	{ "urls", "configuration" }, { "passwords", "configuration" }, { "tls", "configuration" },
 	{ "permissions", "configuration" }, { "retries", "workers" }, { "batches", "workers" },
 	{ "envelopes", "formats" }, { "headers", "formats" }, { "systemd", "deployment" },
-	{ "kubernetes", "deployment" },
+	{ "kubernetes", "deployment" }, { "ping", "queue" },
 };
 
 /* Commands of other tools. */
@@ -82,7 +82,6 @@ static const struct {
 	{ "ls", "'rmq queue list' or 'rmq exchange list'" },
 	{ "list", "'rmq queue list' or 'rmq exchange list'" },
 	{ "purge", "'rmq queue purge'" },
-	{ "ping", "'rmq queue wait --ready'" },
 	{ "status", "'rmq queue wait --ready' or 'rmq queue list'" },
 	{ "health", "'rmq queue wait --ready' or 'rmq queue check'" },
 	{ "tap", "'rmq receive -e EXCHANGE -r KEY'" },

@@ -411,15 +411,13 @@ refuse_late_password(char *operands[])
 
 /* Moving "--follow FILE" to the front would not do, because --follow takes no file. */
 static bool
-suggest_follow(char **operands, char **late)
+suggest_follow(char **late)
 {
-	if (strcmp(*late, "--follow") != 0 || late[1] == NULL || *late[1] == '-')
+	while (late[1] != NULL && strcmp(*late, "--follow") != 0)
+		late++;
+	if (late[1] == NULL || *late[1] == '-' || !opt_is_option(self.groups, *late))
 		return false;
-	if (tool_has_terminal() && late[2] == NULL)
-		tool_warn("you probably meant: %s -l --follow -f %s%s", cmdline_options(), cmdline_word(late[1]),
-		    cmdline_operands((int)(late - operands)));
-	else
-		tool_warn("to follow that file, begin with: -l --follow -f %s", cmdline_word(late[1]));
+	tool_warn("to follow that file, begin with: -l --follow -f %s", cmdline_word(late[1]));
 	return true;
 }
 
@@ -444,7 +442,7 @@ check_late_options(char *argv[], int first)
 		else
 			tool_warn("warning: '%.*s' is not read as an option: options go before all other words",
 			    len, *operand);
-		if (!runs && suggest_follow(argv + first, operand))
+		if (!runs && suggest_follow(operand))
 			return;
 		if (tool_has_terminal() && self.tool->operands != NULL)
 			tool_warn("you probably meant: %s%s", cmdline_options(),

@@ -145,13 +145,16 @@ setup() {
 	run -0 rmq ping
 	[ -z "$output" ]
 	run -77 rmq --user nobody ping
+	run -64 rmq ping amqp://app:secret@127.0.0.1:1
+	[[ $output == *'ping takes no operands; name the broker with -u URL or --server HOST'* && $output != *secret* ]]
+	rmq ping -u "$AMQP_URL"
 	spawn p rmq ping -u amqp://127.0.0.1:1
 	strictly expect_status 69 p 40
 }
 
 @test "the hint for queue wait -W 0 works" {
 	run -64 queue wait --empty -W 0 "$q"
-	[[ $output == *"must be 1ms or more; to look only once, use 'queue check --max-ready 0 QUEUE'"* ]]
+	[[ $output == *"must be 1ms or more; to test --empty once, use 'queue check --max-ready 0 QUEUE'"* ]]
 	queue declare "$q"
 	queue check --max-ready 0 "$q"
 	send -q "$q" hi
@@ -177,8 +180,8 @@ setup() {
 	echo line >app.log
 	run -0 emit_log_topic app.info --follow app.log
 	[[ $output == *'to follow that file, begin with: -l --follow -f app.log'* ]]
-	run -0 typed 'emit_log_topic app.info --follow app.log'
-	[[ $output == *'you probably meant: emit_log_topic -l --follow -f app.log app.info'* ]]
+	run -0 typed 'emit_log_topic app.info -l --follow app.log'
+	[[ $output == *'begin with: -l --follow -f app.log'* && $output != *'probably meant'* ]]
 	receive_logs_topic -q "$q" --until-empty app.info
 	spawn s emit_log_topic -l --follow -f app.log app.info
 	[ "$(receive -q "$q" -c 1 -W 60)" = line ]

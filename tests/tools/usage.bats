@@ -64,7 +64,8 @@ load ../broker
 		receive -e a --peek|--exchange gets only new messages; --peek, --until-empty and stream options need a queue
 		receive -e a --until-empty|--exchange gets only new messages
 		receive -e a --offset first|--exchange gets only new messages
-		receive -e ''|the default exchange takes no bindings
+		receive -e a b.c|takes no operands: for a routing key use -r b.c
+		receive -e '' -r a|the default exchange takes no bindings
 		receive-logs -r a|a fanout exchange ignores keys such as 'a'
 		receive-logs --type=headers -r a=b|a headers exchange ignores -r; use receive-logs with operands such as NAME=VALUE
 		emit-log -r a b|-r needs a direct or topic exchange; add --type
