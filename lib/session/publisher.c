@@ -338,8 +338,7 @@ publisher_restart(struct publisher *p, bool ignored)
 		give_up_refused(p, r);
 		if (r->flags & RECORD_DONE)
 			continue;
-		if ((ignored || (r->flags & RECORD_RETURNED && r->copy == 0)) &&
-		    (r->flags & (RECORD_SENT | RECORD_SENT_BEFORE)) == RECORD_SENT)
+		if (ignored && (r->flags & (RECORD_SENT | RECORD_SENT_BEFORE)) == RECORD_SENT)
 			p->counts.in_doubt--;
 		else if (r->flags & RECORD_SENT)
 			r->flags |= RECORD_SENT_BEFORE;

@@ -218,8 +218,10 @@ static void
 forget_connection(struct rmq *mq, const struct rmq_error *e)
 {
 	bool refused = mq->state == SESSION_SETTING_UP && is_refusal(e);
+	bool refused_alone = mq->trying.record_refused && mq->state == SESSION_READY && keep_trying_covers(mq, e) &&
+	    mq->publisher.counts.in_doubt == 1;
 
-	publisher_restart(&mq->publisher, refused);
+	publisher_restart(&mq->publisher, refused || refused_alone);
 	mq->publisher.holds_all = mq->publisher.holds_all || refused;
 	parking_lost(mq, e);
 	channel_forget(mq, true);
