@@ -16,17 +16,19 @@
 
 enum { HOUR = 3600, DAY = 24 * HOUR };
 
-/* Summer time, where it is this hour now, and began or ends today at an hour; or at either end of the year: -1. */
+/* Summer time, where it is this hour now, and began or ends today at an hour; or half a year away: -1. */
 static int
 live(int hour, int begins, int ends)
 {
 	time_t now = time(NULL);
 	struct tm utc;
 	char zone[80];
+	int far;
 
 	gmtime_r(&now, &utc);
+	far = (utc.tm_yday + 182) % 365;
 	(void)snprintf(zone, sizeof zone, "WIN%dSUM,%d/%d,%d/%d", utc.tm_hour - hour + 1,
-	    begins < 0 ? 0 : utc.tm_yday, begins < 0 ? 0 : begins, ends < 0 ? 365 : utc.tm_yday, ends < 0 ? 23 : ends);
+	    begins < 0 ? far : utc.tm_yday, abs(begins), ends < 0 ? far : utc.tm_yday, abs(ends));
 	assert_int_equal(setenv("TZ", zone, 1), 0);
 	tzset();
 	return utc.tm_min * 60 + utc.tm_sec;	/* of that hour are over */
