@@ -66,7 +66,7 @@ class Experiment:
 
     def on_message(self, queue, channel, method, properties, body):
         probe = self.probes.get(body)
-        if probe and "x-death" in properties.headers:
+        if probe and ("x-death" in properties.headers or queue.type == "stream"):  # older streams drop that header
             probe.seen_in.add(queue.name)
         elif probe:
             probe.deliveries += 1
