@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* queue info: what the consumers are doing.  A long job looks like a hung one, so these are only observations. */
 
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
