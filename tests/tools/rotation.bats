@@ -29,7 +29,8 @@ stop() {
 }
 
 rotate() { # DIRECTIVE...
-	printf '%s\n' "$PWD/log {" 'rotate 1000' missingok "su $(id -un) $(id -gn)" "$@" '}' | install -m 644 /dev/stdin rules
+	printf '%s\n' "$PWD/log {" 'rotate 1000' missingok "su $(id -un) $(id -gn)" "$@" '}' >rules
+	chmod 644 rules
 	PATH=$PATH:/usr/sbin logrotate -f -s state rules
 }
 
