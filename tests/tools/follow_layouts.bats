@@ -35,7 +35,12 @@ burst_between_runs() { # LOGGER [PROCESSOR]
 @test "svlogd between runs" { burst_between_runs with_svlogd; }
 @test "s6-log between runs" { burst_between_runs with_s6_log; }
 @test "svlogd with gzip as its processor" { burst_between_runs with_svlogd gzip; }
-@test "s6-log with gzip as its processor" { burst_between_runs with_s6_log gzip; }
+
+@test "s6-log with gzip as its processor" {
+	run timeout -s KILL 10 s6-log -b s4096 n100 '?gzip' ./probe < <(seq 9000)
+	[ "$(zcat probe/@* | wc -l)" -le 9000 ] || skip 'this s6-log repeats its input when it has a processor'
+	burst_between_runs with_s6_log gzip
+}
 
 @test "a running sender gets a whole burst from svlogd and s6-log" {
 	log=main/current
