@@ -240,6 +240,16 @@ is_untrusted(CURLcode code)
 	return code == CURLE_PEER_FAILED_VERIFICATION && result > 1;
 }
 
+/* Newer versions of libcurl also report a proxy's refusal of CONNECT as a failure to connect. */
+static bool
+is_proxy_unreachable(CURLcode code)
+{
+	long reply = 0;
+
+	curl.getinfo(handle, CURLINFO_HTTP_CONNECTCODE, &reply);
+	return code == CURLE_COULDNT_RESOLVE_PROXY || (code == CURLE_COULDNT_CONNECT && reply == 0);
+}
+
 static bool
 explain(CURLcode code, const char *details, struct rmq_error *error)
 {
@@ -252,7 +262,7 @@ explain(CURLcode code, const char *details, struct rmq_error *error)
 		return rmq_fail(error, status, 0, "%s; pass the server's CA with --tls-ca", text);
 	if (*proxy_variable == '\0')
 		return rmq_fail(error, status, 0, "%s", text);
-	if (code == CURLE_COULDNT_CONNECT || code == CURLE_COULDNT_RESOLVE_PROXY)
+	if (is_proxy_unreachable(code))
 		return rmq_fail(error, status, 0, "the proxy in $%s is unreachable (%s); set no_proxy to go without it",
 		    proxy_variable, text);
 	return rmq_fail(error, status, 0, "%s (through the proxy in $%s)", text, proxy_variable);
