@@ -243,6 +243,7 @@ next_timer(const struct rmq *mq)
 		return t;
 	t = earlier(t, earlier(mq->login.renew_at, consumers_deadline(mq->consumers, consume_turn(mq))));
 	t = earlier(t, earlier(mq->inspection.deadline, consume_idle_deadline(mq)));
+	t = earlier(t, return_exchange_deadline(mq));
 	if (blocked && !mq->blocked_told)
 		t = earlier(t, mq->blocked_tell_at);
 	if (mq->publisher.wake_at >= 0)

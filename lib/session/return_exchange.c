@@ -9,7 +9,11 @@
 #include "session/session.h"
 
 enum { RETRY_UNUSABLE_MS = 60000 };	/* permissions may change, but the broker logs each refusal */
-enum { MAX_VANISHED = 3 };	/* between its declaration and the probe */
+/*
+ * While RabbitMQ deletes an exchange, it accepts and ignores declarations of that name (rabbit_exchange.erl).  So a
+ * probe that misses the declared exchange is repeated after doubling pauses, about six seconds in all.
+ */
+enum { MAX_VANISHED = 7, FIRST_BACKOFF_MS = 50 };
 
 static int
 compare(const struct return_exchange *a, const struct return_exchange *b)
@@ -287,7 +291,7 @@ release(struct rmq *mq, uint64_t i)
 		warn_unusable(mq, x, record_key(&mq->publisher, r));
 	if (x->state > RETURN_USABLE)
 		return readdress(mq, i, x->state == RETURN_UNUSABLE);
-	if (!may_ask(mq, i))
+	if (!may_ask(mq, i) || mq->returns.backoff_until != 0)
 		return false;
 	/* A cached absence may be outdated, so these copies keep their keys. */
 	queue = x->state == PROBE_EXISTING ? queue_lookup(mq, x->queue, true) : LOOKUP_EXISTS;
@@ -316,6 +320,8 @@ return_exchange_prepare(struct rmq *mq)
 {
 	const struct publisher *p = &mq->publisher;
 
+	if (mq->returns.backoff_until != 0 && rmq_now() >= mq->returns.backoff_until)
+		mq->returns.backoff_until = 0;
 	if (probed(mq) != NULL && p->first > mq->returns.probe_index) {
 		if (mq->returns.probed->queue_missing)
 			give_up(mq, mq->returns.probed);
@@ -326,6 +332,12 @@ return_exchange_prepare(struct rmq *mq)
 	if (mq->state < SESSION_LEAVING && p->unsent < p->next && !publisher_in_record(p) &&
 	    record_at(p, p->unsent)->copy & COPY_HELD)
 		release_held(mq);
+}
+
+int64_t
+return_exchange_deadline(const struct rmq *mq)
+{
+	return mq->returns.backoff_until != 0 ? mq->returns.backoff_until : SESSION_NEVER;
 }
 
 /* Each is probed again before its next use. */
@@ -366,7 +378,7 @@ return_exchange_returned(struct rmq *mq, struct record *r)
 
 /* While its queue is down, copies keep their key, and are retried when the broker returns them: see absent.c. */
 static void
-probe_refused(const struct rmq *mq, struct return_exchange *x, amqp_method_number_t method, const struct refusal *r)
+probe_refused(struct rmq *mq, struct return_exchange *x, amqp_method_number_t method, const struct refusal *r)
 {
 	bool not_found = r->code == AMQP_NOT_FOUND, binding = method == AMQP_QUEUE_BIND_METHOD;
 	bool no_queue = binding && not_found && refusal_names_queue(r, x->queue_name);
@@ -374,8 +386,8 @@ probe_refused(const struct rmq *mq, struct return_exchange *x, amqp_method_numbe
 	x->queue_missing = x->queue_missing || (no_queue && r->cause.kind != RMQ_REFUSAL_QUEUE_DOWN);
 	if (r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN) {
 		x->state = RETURN_USABLE;
-	} else if (x->state == PROBE_DECLARED && not_found && !no_queue && ++x->vanished < MAX_VANISHED) {
-		return;
+	} else if (x->state == PROBE_DECLARED && not_found && !no_queue && x->vanished < MAX_VANISHED) {
+		mq->returns.backoff_until = rmq_now() + ((int64_t)FIRST_BACKOFF_MS << x->vanished++);
 	} else if (binding && x->state == PROBE_DECLARED) {
 		x->state = PROBE_CLEANED_UP;
 	} else if (x->queue_missing || not_found || method == AMQP_BASIC_PUBLISH_METHOD ||

@@ -55,12 +55,14 @@ struct return_exchanges {
 	struct return_exchange *probed;		/* the probe is in flight while probe_epoch is the channel's */
 	uint64_t	 probe_index;		/* of its record */
 	uint16_t	 probe_epoch;
+	int64_t		 backoff_until;		/* no probe starts before this time; 0 if there is no pause */
 	struct key_warning replaced, dropped;
 };
 
 bool	return_exchange_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e);
 /* Before each write: releases the copies that wait, readdresses them to their queue's name, or starts a probe. */
 void	return_exchange_prepare(struct rmq *mq);
+int64_t	return_exchange_deadline(const struct rmq *mq);	/* when a delayed probe is due, or SESSION_NEVER */
 /* For a channel.close that no step or order has caused.  True if it was handled here. */
 bool	return_exchange_refused(struct rmq *mq, amqp_method_number_t method, const struct refusal *r);
 /* For each basic.return.  True if it was handled here, and is not to be reported. */

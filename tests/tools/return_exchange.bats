@@ -189,6 +189,24 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	expect_status 67 again
 }
 
+# The broker sets this parameter while it deletes an exchange, and meanwhile ignores declarations of that name.
+simulate_slow_deletion() { # MS
+	"$broker" ctl eval "Key = [<<\"${VHOST:-/}\">>, <<\"exchange-delete-in-progress\">>, <<\"$x\">>],
+		ok = apply(rabbit_runtime_parameters, set, Key ++ [true, <<\"test\">>]),
+		{ok, _} = timer:apply_after($1, rabbit_runtime_parameters, clear, Key ++ [<<\"test\">>])."
+}
+
+# bats test_tags=slow
+@test "the keys are kept if the broker is still deleting the exchange" {
+	need_control ctl
+	queue declare "$q"
+	send_distinct_keys 3
+	simulate_slow_deletion 1500
+	run -0 move "$s" "$q"
+	[ -z "$output" ]
+	came_with_keys 3
+}
+
 # What $x cannot route goes to $q.swallowed.
 add_alternate() {
 	need_control ctl

@@ -212,6 +212,32 @@ test_vanished_exchange(void **state)
 }
 
 static void
+test_ignored_declaration_backs_off_and_ends(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	start(&p, 0);
+	publish(&p, "a", 1, false);
+	for (int pause_ms = 50; pause_ms <= 3200; pause_ms *= 2) {
+		expect_declared_probe(&p, "a");
+		refuse(&p, AMQP_NOT_FOUND, "NOT_FOUND - no exchange", AMQP_QUEUE_BIND_METHOD);
+		peer_wait(&p, pause_ms - 1);
+		peer_expect_nothing(&p);
+		peer_wait(&p, 1);
+	}
+	expect_declared_probe(&p, "a");
+	refuse(&p, AMQP_NOT_FOUND, "NOT_FOUND - no exchange", AMQP_QUEUE_BIND_METHOD);
+	peer_expect(&p, AMQP_EXCHANGE_DELETE_METHOD);
+	expect_key(&p, "a");
+	refuse(&p, AMQP_NOT_FOUND, "NOT_FOUND - no exchange", AMQP_BASIC_PUBLISH_METHOD);
+	refuse_lookup(&p, AMQP_NOT_FOUND);
+	expect_key(&p, NULL);
+	assert_int_equal(rmq_counts(p.mq).repeated, 0);
+	peer_close(&p);
+}
+
+static void
 test_queue_that_is_down_keeps_the_key(void **state)
 {
 	struct peer p;
@@ -303,6 +329,7 @@ main(void)
 		cmocka_unit_test(test_headers_without_room_for_cc),
 		cmocka_unit_test(test_unusable_for_a_minute),
 		cmocka_unit_test(test_vanished_exchange),
+		cmocka_unit_test(test_ignored_declaration_backs_off_and_ends),
 		cmocka_unit_test(test_queue_that_is_down_keeps_the_key),
 		cmocka_unit_test(test_obstacles_without_asking),
 		cmocka_unit_test(test_stop_retrying),
