@@ -9,18 +9,18 @@
 
 #include <rmq.h>
 
-/* All zero is none. */
+/* Delivery tags that wait to be acknowledged.  A zeroed struct is an empty list. */
 struct acks {
 	uint64_t	*tags;
 	size_t		 count, size;
 	bool		 unsorted;
-	int64_t		 deadline;	/* of the first that was added */
+	int64_t		 deadline;	/* when the oldest tag must be sent */
 };
 
 void	acks_add(struct acks *acks, uint64_t tag);	/* ends the program if there is no memory */
-/* Sends all if there are at least `group' of them, or if the first has waited for a few milliseconds. */
+/* Sends all collected acks if there are at least `group' of them, or if the oldest has waited a few milliseconds. */
 void	acks_send(struct acks *acks, struct rmq *mq, size_t group);
-int64_t	acks_deadline(const struct acks *acks);		/* -1: none is waiting */
-void	acks_clear(struct acks *acks);		/* without sending; frees the memory */
+int64_t	acks_deadline(const struct acks *acks);		/* when the acks are due; -1: none is waiting */
+void	acks_clear(struct acks *acks);		/* drops the collected acks unsent, and frees the memory */
 
 #endif

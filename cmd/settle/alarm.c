@@ -10,12 +10,12 @@
 enum {
 	MB = 1000 * 1000, THRESHOLD_BYTES = 64 * MB,
 	PROBE_INTERVAL_MS = 100,
-	REFUSED_INTERVAL_MS = 3000	/* the broker logs each refusal */
+	REFUSED_INTERVAL_MS = 3000	/* between probes after one was refused, as the broker logs each refusal */
 };
 
 struct alarm {
 	struct rmq_config config;
-	struct rmq	*mq;		/* NULL below the threshold, and after a failure */
+	struct rmq	*mq;		/* publishes the probes; NULL below THRESHOLD_BYTES, and after a failure */
 	int64_t		 probe_at;
 	bool		 warned, raised;
 };
@@ -34,7 +34,7 @@ alarm_new(const struct rmq_config *config)
 	return a;
 }
 
-/* A blocked connection would not get an answer to its close. */
+/* Only a healthy connection is closed gracefully: the broker would not answer the close of a blocked one. */
 void
 alarm_free(struct alarm *a)
 {

@@ -12,11 +12,12 @@
 
 #include <rmq.h>
 
-struct alarm *alarm_new(const struct rmq_config *config);	/* NULL: no memory */
+struct alarm *alarm_new(const struct rmq_config *config);	/* returns NULL if there is no memory */
 void	alarm_free(struct alarm *a);				/* may wait for the connection to close */
-void	alarm_run(struct alarm *a, double estimated_bytes);	/* at every turn */
-int64_t	alarm_deadline(const struct alarm *a);			/* -1: none */
-struct rmq *alarm_session(const struct alarm *a);		/* for loop_wait(); may be NULL */
+/* Call in each loop iteration, with an estimate of the broker memory that the scan's messages will take. */
+void	alarm_run(struct alarm *a, double estimated_bytes);
+int64_t	alarm_deadline(const struct alarm *a);			/* when alarm_run() is next due; -1: never */
+struct rmq *alarm_session(const struct alarm *a);	/* the watching connection, for loop_wait(); may be NULL */
 bool	alarm_raised(const struct alarm *a);
 
 #endif

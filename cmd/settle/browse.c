@@ -15,11 +15,11 @@
 
 enum {
 	PAGE_MS = 2000,
-	GROWTH = 4,					/* from one page to the next, at most */
-	MIN_SAMPLE = 66,				/* deliveries, for an estimate of the whole queue */
+	GROWTH = 4,					/* largest factor by which the prefetch grows at a time */
+	MIN_SAMPLE = 66,				/* deliveries needed to extrapolate to the whole queue */
 	MAX_PAGE_BYTES = 64 << 20,
 	COUNT_INTERVAL_MS = 500,
-	QUORUM_PRIORITY = 4,				/* of a message without one */
+	QUORUM_PRIORITY = 4,				/* a quorum queue's priority for a message without one */
 	CLASSIC_COST = 2500, QUORUM_COST = 400		/* broker bytes for a held message, without its content */
 };
 
@@ -28,13 +28,13 @@ struct page {
 	int64_t		 started_at;
 };
 
-/* One queue, since the last loss. */
+/* The progress of the scan in one queue.  It starts again when the connection is lost. */
 struct cursor {
 	struct page	 page;
 	uint64_t	 deliveries, surplus, bytes;
 	struct cutoff	 cutoff;
 	struct cutoff_count last_count;
-	bool		 count_pending;		/* it is not yet applied, since it may have overtaken deliveries */
+	bool		 count_pending;		/* last_count is not yet applied, as it may have overtaken deliveries */
 };
 
 struct browse {
@@ -42,15 +42,15 @@ struct browse {
 	struct rmq	*mq;
 	struct alarm	*alarm;
 	uint64_t	 in_flight;
-	uint64_t	 cookie;	/* of the last of its own counts, one for each queue; 0: all are answered */
+	uint64_t	 cookie;	/* request id of the last queue count that was sent; 0: all are answered */
 	int64_t		 count_at;
-	bool		 may_count;	/* as of the last turn */
-	bool		 bounded;	/* the end applies */
-	bool		 counted;	/* a count was answered, even if without a number */
+	bool		 may_count;	/* the last browse_run() allowed counting the queues */
+	bool		 bounded;	/* the scan is to end at the messages that arrived after its start */
+	bool		 count_answered;	/* the broker has answered a queue count, even if without a number */
 	bool		 pausing;
-	bool		 settled;	/* every ack has preceded the pause */
+	bool		 settled;	/* all acks were sent before the consumers were cancelled */
 	bool		 at_risk;	/* a quorum queue may have unsettled deliveries */
-	bool		 lost;		/* the connection that had them */
+	bool		 lost;		/* a connection was lost, perhaps with unsettled deliveries */
 	struct cursor	 cursors[];
 };
 
@@ -70,7 +70,7 @@ static void
 restart(struct browse *b)
 {
 	b->count_at = 0;
-	b->bounded = b->counted = false;
+	b->bounded = b->count_answered = false;
 	for (unsigned i = 0; i < b->config.nqueues; i++) {
 		b->cursors[i] = (struct cursor){ .page = { .size = browse_first_page(b), .started_at = rmq_now() } };
 		cutoff_init(&b->cursors[i].cutoff, b->config.peeks);
@@ -98,7 +98,7 @@ browse_free(struct browse *b)
 	free(b);
 }
 
-/* A page ends when at least half of it is held. */
+/* A channel is reserved for every 1,000 held messages, as a subscription is replaced once half its prefetch is held. */
 void
 browse_reserve(struct browse *b, uint64_t messages)
 {
@@ -146,17 +146,18 @@ describe(struct rmq *mq, const struct rmq_delivery *d, bool returned)
 	return out;
 }
 
-/* All consumers resume together, so beside other queues one that is at its limit still gets a message. */
+/* All consumers resume together, so a queue at its limit still gets a message if others are scanned with it. */
 bool
 browse_delivered(struct browse *b, const struct rmq_delivery *d, bool returned)
 {
 	struct cursor *c = &b->cursors[d->consumer];
 	size_t bytes = d->properties.len + d->body.len;
-	bool may_end = b->bounded || c->deliveries == 0;	/* otherwise the priority is not worth decoding */
+	/* The priority is decoded only if it can end the scan. */
+	bool may_end = b->bounded || c->deliveries == 0;
 	bool admitted = cutoff_delivered(&c->cutoff, may_end ? describe(b->mq, d, returned) :
 	    (struct cutoff_delivery){ .redelivered = d->redelivered });
 
-	b->in_flight++;		/* until the next turn tells */
+	b->in_flight++;		/* browse_run() replaces this with the caller's figure */
 	c->page.deliveries++;
 	c->page.bytes += bytes;
 	c->bytes += bytes;
@@ -169,7 +170,7 @@ browse_delivered(struct browse *b, const struct rmq_delivery *d, bool returned)
 	return admitted;
 }
 
-/* Every delivery that the last count left out has arrived. */
+/* Passes the last queue count to cutoff.h.  Call it once all deliveries sent before that count have arrived. */
 static void
 apply_count(struct cursor *c, struct rmq_window w)
 {
@@ -179,7 +180,10 @@ apply_count(struct cursor *c, struct rmq_window w)
 	c->count_pending = false;
 }
 
-/* A count can overtake deliveries, but the next count cannot, nor can the end of a pause. */
+/*
+ * Handles the answer to a queue count.  It can overtake deliveries, so it may have to wait for the next answer or for
+ * the cancel of the consumers, neither of which can.
+ */
 static void
 on_count(struct browse *b, const struct rmq_event *e)
 {
@@ -188,7 +192,7 @@ on_count(struct browse *b, const struct rmq_event *e)
 	struct rmq_window w = rmq_window(b->mq, consumer);
 	struct cursor *c = &b->cursors[consumer];
 
-	b->counted = b->bounded;
+	b->count_answered = b->bounded;
 	b->count_at = b->bounded ? rmq_now() + COUNT_INTERVAL_MS : 0;
 	if (e->count != RMQ_COUNT_EXACT || type == RMQ_QUEUE_STREAM || !b->bounded)
 		return;
@@ -200,7 +204,10 @@ on_count(struct browse *b, const struct rmq_event *e)
 		apply_count(c, w);
 }
 
-/* The round trips that start a page are added to its time, or pages would never grow on a distant link. */
+/*
+ * Returns the size of the next page, from the rate at which the last one arrived.  The round trips that start a page
+ * are added to the time allowed, or pages would never grow on a distant link.
+ */
 static uint64_t
 next_size(const struct browse *b, const struct page *p)
 {
@@ -213,7 +220,7 @@ next_size(const struct browse *b, const struct page *p)
 	return smaller(size > 0 ? size : 1, b->config.prefetch);
 }
 
-/* 0: the queue is at its end or limit, or too much is in flight. */
+/* Returns the next subscription's prefetch; 0 if the scan is at its end or limit, or too much is being processed. */
 static uint64_t
 next_prefetch(const struct browse *b, const struct cursor *c, struct rmq_window w)
 {
@@ -278,8 +285,8 @@ browse_event(struct browse *b, const struct rmq_event *e, bool stopping)
 }
 
 /*
- * A page ends when it can double, or when half of it is held.  All of it must be held near the limit, where the last
- * prefetch has to be exact, and before a channel is opened.
+ * True if it is time to subscribe with a new prefetch: when that can double, or half of this page is held.  The whole
+ * page must be held near the limit, where the last prefetch has to be exact, and before a channel is opened.
  */
 static bool
 page_is_over(const struct browse *b, const struct cursor *c, struct rmq_window w)
@@ -359,7 +366,7 @@ browse_pausing(const struct browse *b)
 bool
 browse_defers_acks(const struct browse *b)
 {
-	return b->config.filters && !b->counted && b->cursors[0].deliveries > 0;
+	return b->config.filters && !b->count_answered && b->cursors[0].deliveries > 0;
 }
 
 struct browse_progress

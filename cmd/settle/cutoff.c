@@ -4,7 +4,7 @@
 
 #include "settle/cutoff.h"
 
-enum { BUDGET_SLACK = 1000 };	/* so that a burst does not end the scan of a short queue */
+enum { BUDGET_SLACK = 1000 };	/* extra deliveries allowed, so that a burst does not end the scan of a short queue */
 
 void
 cutoff_init(struct cutoff *c, bool peeks)
@@ -82,7 +82,7 @@ cutoff_reached(const struct cutoff *c)
 	return c->complete || c->budget <= 0;
 }
 
-/* Deliveries beyond the expected end; negative before it. */
+/* Returns how many deliveries have come beyond the queue's expected end; negative before that end. */
 static int64_t
 overrun(const struct cutoff *c)
 {
@@ -95,7 +95,10 @@ cutoff_needs_count(const struct cutoff *c)
 	return overrun(c) > 0;
 }
 
-/* A page stops at the expected end.  Further ones have 1, 4, 16, ... messages, so that few arrivals are requeued. */
+/*
+ * The prefetch stops at the queue's expected end.  Beyond it, it grows as 1, 4, 16, ..., so that few newly published
+ * messages are fetched and requeued.
+ */
 uint64_t
 cutoff_page_limit(const struct cutoff *c)
 {

@@ -2,6 +2,7 @@
 /*
  * cutoff - tells the messages that a queue had at the start of a scan from later arrivals; no I/O
  *
+ * An "old" message is one that the queue had at the start, and a "first delivery" is one without the redelivered flag.
  * Each count of the queue bounds the old messages that are still to come.  A message overtakes only those of a lower
  * priority.  So a first delivery is a later arrival once that many of its own or a lower priority have preceded it, and
  * every other delivery is taken to be old.  The scan is complete when that holds for priority 0, or at a count of zero.
@@ -21,38 +22,43 @@
 enum { CUTOFF_PRIORITIES = UINT8_MAX + 1 };
 
 struct cutoff_delivery {
-	int		 min_priority, max_priority;	/* in the queue; they differ if it is not known */
+	int		 min_priority, max_priority;	/* the range in which the message's effective priority lies */
 	bool		 redelivered;
-	bool		 own_copy;	/* their number is bounded, so they are no reason to give up */
+	bool		 own_copy;	/* this program published it, so it does not count towards giving up */
 };
 
 struct cutoff_count {
 	int64_t		 ready;
-	int64_t		 owed;		/* by a lost connection */
+	int64_t		 owed;		/* messages that a lost connection held, and that were not redelivered yet */
 	bool		 shared;	/* the queue has other consumers */
 	bool		 classic;
 };
 
 /* Callers may read the first three members. */
 struct cutoff {
-	int64_t		 length;	/* of the queue at the first count; -1: unknown */
-	bool		 complete;	/* no old message is left */
+	int64_t		 length;	/* messages in the queue when the scan began; -1: not counted yet */
+	bool		 complete;	/* every message from before the scan has been delivered */
 	bool		 saw_arrival;
 	bool		 peeks;
-	bool		 shared;	/* others take or requeue messages */
+	bool		 shared;	/* other consumers take or requeue the queue's messages */
 	int64_t		 deliveries;
-	int64_t		 remaining;	/* old messages at most, if none was overtaken */
-	int64_t		 overtakers[CUTOFF_PRIORITIES];	/* to be added to that, for each priority */
-	int64_t		 budget;	/* first deliveries until it gives up; negative: some were not examined */
-	int		 lowest_first;	/* priority of a first delivery */
+	/* The most messages from before the scan that are left, if none was overtaken. */
+	int64_t		 remaining;
+	/* For each priority, the deliveries of a higher one, which are added back to `remaining'. */
+	int64_t		 overtakers[CUTOFF_PRIORITIES];
+	/* New deliveries that are left before the scan gives up; negative once a delivery came after the end. */
+	int64_t		 budget;
+	int		 lowest_first;	/* the lowest priority seen on a message that was not redelivered */
 };
 
 void	cutoff_init(struct cutoff *c, bool peeks);
-bool	cutoff_delivered(struct cutoff *c, struct cutoff_delivery d);	/* false: it is not to be examined */
-void	cutoff_counted(struct cutoff *c, struct cutoff_count count);	/* after all deliveries that it left out */
+/* Records a delivery.  Returns false if it arrived after the scan began, and is not to be examined. */
+bool	cutoff_delivered(struct cutoff *c, struct cutoff_delivery d);
+/* Records a count of the queue.  All deliveries that were sent before that count must have been recorded. */
+void	cutoff_counted(struct cutoff *c, struct cutoff_count count);
 void	cutoff_give_up(struct cutoff *c);
-bool	cutoff_reached(const struct cutoff *c);		/* it is complete, or has given up */
-bool	cutoff_needs_count(const struct cutoff *c);	/* after a delivery: one could bring the end nearer */
+bool	cutoff_reached(const struct cutoff *c);		/* true if the scan is complete, or has given up */
+bool	cutoff_needs_count(const struct cutoff *c);	/* true if counting the queue again could end the scan sooner */
 uint64_t cutoff_page_limit(const struct cutoff *c);	/* how many messages to ask for at most */
 
 #endif

@@ -7,19 +7,20 @@
 
 struct notices {
 	struct rmq	*mq;
-	bool		 browsing;	/* first deliveries will be requeued too */
-	uint64_t	 exempt;	/* a bit for each consumer whose queue is from `worker --setup' */
+	bool		 browsing;	/* the caller requeues messages on purpose, even at their first delivery */
+	uint64_t	 exempt;	/* a bit for each consumer whose queue has a safe limit from `worker --setup' */
 	const char	*counting;	/* a queue that counts requeues against an unknown limit, or NULL */
 	bool		 warned_limit, warned_copying, warned_nacked;
 };
 
 void	notices_exempt(struct notices *n, unsigned consumer);
 void	notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue);
-void	notices_suspect(struct notices *n, const char *queue);	/* even if it is exempt: a copy has failed */
+/* Notes that a copy has failed, so that a requeue warns of the queue's unknown limit even if it is exempt. */
+void	notices_suspect(struct notices *n, const char *queue);
 void	notices_requeued(struct notices *n);
 void	notices_copying(struct notices *n, const char *queue);
 void	notices_nacked(struct notices *n, const char *queue);
 void	notices_not_copied(const struct notices *n, const struct rmq_delivery *d, const char *queue, const char *why);
-void	notices_unconfirmed(size_t copies);	/* that were published, and whose originals are requeued */
+void	notices_unconfirmed(size_t copies);	/* warns that so many requeued messages may arrive twice */
 
 #endif

@@ -25,9 +25,10 @@ struct outbox {
 	const char	*contents;
 	struct rmq	*mq;		/* NULL while closed */
 	struct link	 link;
-	TAILQ_HEAD(, outbox_message) in_flight;	/* in the order of their cookies */
+	TAILQ_HEAD(, outbox_message) in_flight;	/* unconfirmed messages, in the order of publishing */
 	uint64_t	 last_cookie;
-	uint64_t	 aborted_through;	/* the last cookie of earlier sessions */
+	/* Messages up to this number were sent on a connection that was dropped. */
+	uint64_t	 aborted_through;
 	bool		 closing, closed, disconnected;
 	struct rmq_error error;
 };
@@ -106,7 +107,7 @@ outbox_reset(struct outbox *o)
 	o->closing = o->closed = o->disconnected = false;
 }
 
-/* Returns false if the message was cancelled. */
+/* Fills in `event' for the message numbered `cookie', and forgets that message.  False: it had been cancelled. */
 static bool
 take_outcome(struct outbox *o, uint64_t cookie, enum outbox_event_type type, struct outbox_event *event)
 {
@@ -146,7 +147,10 @@ handle(struct outbox *o, const struct rmq_event *e, struct outbox_event *event)
 	}
 }
 
-/* An outbox is a second connection, so its login was good once, which a session that never logged in cannot know. */
+/*
+ * Stores the session's error.  The consumer has logged in with the same credentials, so a refused login means that they
+ * have changed; a session that never logged in cannot know that, so the remark is added here.
+ */
 static void
 take_error(struct outbox *o)
 {
@@ -158,7 +162,10 @@ take_error(struct outbox *o)
 		strlcat(o->error.text, RMQ_LOGIN_CHANGED, sizeof o->error.text);
 }
 
-/* Only a restart brings the new password, so --keep-trying would stall a consumer that is still subscribed. */
+/*
+ * True if the first login was refused and only a restart can bring a new password.  Retrying, as with --keep-trying,
+ * would then stall a consumer that is still subscribed.
+ */
 static bool
 has_stale_password(const struct outbox *o)
 {
@@ -179,7 +186,7 @@ next_session_event(struct outbox *o, struct outbox_event *event)
 	return !expected && (failed || disconnected);
 }
 
-/* settled_through means "confirmed" only for cookies of this session, and only once all failures have been read. */
+/* A message up to settled_through is confirmed only if this session sent it, and once all failures have been read. */
 bool
 outbox_next(struct outbox *o, struct outbox_event *event)
 {

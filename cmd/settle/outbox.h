@@ -16,20 +16,20 @@ struct outbox;
 struct outbox_message;
 
 enum outbox_event_type {
-	/* The outcome of one message. */
+	/* These report the outcome of one message. */
 	OUTBOX_CONFIRMED,
-	OUTBOX_NACKED,		/* until the nack limit: the queue is full or unavailable */
+	OUTBOX_NACKED,		/* the broker nacked it until nack_limit ran out: the queue is full or unavailable */
 	OUTBOX_UNROUTABLE,
-	OUTBOX_REFUSED,		/* for good; see the error */
-	OUTBOX_ABORTED,		/* its session has ended, and it may or may not have arrived */
-	/* Events of the session, without an owner. */
+	OUTBOX_REFUSED,		/* the broker will never accept the message; `error' says why */
+	OUTBOX_ABORTED,		/* the connection was dropped, so the message may or may not have arrived */
+	/* These concern the connection, so their `owner' is NULL. */
 	OUTBOX_DISCONNECTED,	/* messages in flight are sent again, unless outbox_reset() is called */
-	OUTBOX_FAILED		/* see the error; the outbox has been reset */
+	OUTBOX_FAILED		/* the connection failed for good, as `error' says; the outbox has been reset */
 };
 
 struct outbox_event {
 	enum outbox_event_type	 type;
-	void			*owner;		/* as submitted */
+	void			*owner;		/* the pointer given to outbox_submit() */
 	const struct rmq_error	*error;		/* valid until the next outbox_next() */
 };
 
@@ -38,23 +38,26 @@ struct outbox_event {
  * "replies".  Exits if there is no memory.
  */
 struct outbox	*outbox_new(const struct rmq_config *config, const char *contents);
-struct rmq	*outbox_connect(struct outbox *o);	/* the session, opened if necessary */
+struct rmq	*outbox_connect(struct outbox *o);	/* returns the session, and opens it if necessary */
 bool		 outbox_ready(struct outbox *o);	/* connects if necessary; true if a message may be submitted */
 /*
- * Sets *handle, which must stay in place, and clears it when the outcome is taken or the message is cancelled.
- * Returns false if the message can never be sent.  Its cookie is ignored.
+ * Publishes a message.  Sets *handle, which must stay in place, and clears it when the outcome is taken or the message
+ * is cancelled.  Returns false if the message can never be sent.  The message's `cookie' member is ignored.
  */
 bool		 outbox_submit(struct outbox *o, const struct rmq_message *message, struct outbox_message **handle,
 		    void *owner, struct rmq_error *error);
-void		 outbox_cancel(struct outbox_message *m);	/* it gets no outcome, but may arrive; NULL is fine */
+/* Stops tracking a message, which gets no outcome but may still arrive.  Accepts NULL. */
+void		 outbox_cancel(struct outbox_message *m);
 void		 outbox_reset(struct outbox *o);	/* drops the connection and aborts the messages in flight */
 
 /* These accept a NULL outbox. */
-bool		 outbox_next(struct outbox *o, struct outbox_event *event);	/* call until false at every turn */
-struct rmq	*outbox_session(const struct outbox *o);	/* for loop_wait(); NULL while closed */
-bool		 outbox_connected(const struct outbox *o);	/* and everything is declared */
-bool		 outbox_blocked(const struct outbox *o);	/* by an alarm of the broker */
-void		 outbox_close(struct outbox *o);	/* gracefully if nothing is in flight, else as outbox_reset() */
+/* Fetches the next event.  Call it in each loop iteration until it returns false. */
+bool		 outbox_next(struct outbox *o, struct outbox_event *event);
+struct rmq	*outbox_session(const struct outbox *o);	/* the session to poll; NULL while closed */
+bool		 outbox_connected(const struct outbox *o);	/* true once connected, with all declarations done */
+bool		 outbox_blocked(const struct outbox *o);	/* true while a broker alarm blocks publishing */
+/* Closes the connection: gracefully if no message is in flight, and otherwise like outbox_reset(). */
+void		 outbox_close(struct outbox *o);
 void		 outbox_free(struct outbox *o);
 
 #endif

@@ -77,7 +77,7 @@ rescue_commit(struct rescue *r)
 	if (r->error != 0) {
 		tool_warn("cannot save a backup of %zu message%s in '%s': %s", r->pending, plural(r->pending), r->path,
 		    strerror(r->error));
-		rescue_close(r);	/* it may end with half a line */
+		rescue_close(r);	/* the file may end with half a line, so the next message gets a new one */
 	} else {
 		tool_warn("saved a backup of %zu message%s in '%s'; restore dropped ones with "
 		    "send -J --restore -f FILE and the same connection options", r->pending, plural(r->pending),

@@ -13,12 +13,12 @@
 
 #include <rmq.h>
 
-/* All zero until the first message. */
+/* The backup file of this run.  The struct is all zero until the first message is added. */
 struct rescue {
 	FILE	*file;
 	char	 path[PATH_MAX];
 	size_t	 pending;	/* messages since the last commit */
-	int	 error;		/* errno of the first failure among these */
+	int	 error;		/* errno of the first failure since the last commit, or 0 */
 };
 
 void	rescue_add(struct rescue *r, struct rmq *mq, const struct rmq_delivery *d, const char *queue);

@@ -25,7 +25,10 @@ scan_free(struct scan *s)
 	free(s->rest);
 }
 
-/* A stop does not wait for another connection.  Without a stop, a caller has cancelled to subscribe anew. */
+/*
+ * A stopping scan does not wait to reconnect.  RMQ_STOPPED outside a stop means that the caller has cancelled in order
+ * to subscribe again.
+ */
 bool
 scan_event(struct scan *s, const struct rmq_event *e)
 {
@@ -88,7 +91,7 @@ scan_drained(struct scan *s)
 	s->drained = true;
 }
 
-/* The cancel applies without a connection too, so that the next one does not subscribe. */
+/* The consumers are cancelled even while disconnected, so that a new connection does not subscribe. */
 void
 scan_stop(struct scan *s, int64_t cancel_at)
 {

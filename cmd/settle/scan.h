@@ -18,7 +18,10 @@
 #include "settle/browse.h"
 #include "settle/unsettled.h"
 
-/* Never decreases.  STOPPED: no more deliveries can come.  CLOSED: the broker has confirmed the close, or is gone. */
+/*
+ * The stage of a scan's end, which only advances.  At ENDING_STOPPED no more deliveries can come.  At ENDING_CLOSED the
+ * broker has confirmed the close, or is gone.
+ */
 enum ending { ENDING_NOT, ENDING_STOPPING, ENDING_STOPPED, ENDING_CLOSING, ENDING_CLOSED };
 
 /* Read-only outside scan.c. */
@@ -26,36 +29,40 @@ struct scan {
 	struct browse_config config;
 	struct rmq	*mq;
 	struct browse	*browse;
-	struct unsettled *unsettled;	/* until scan_finish() */
+	struct unsettled *unsettled;	/* the held deliveries; freed by scan_finish() */
 	enum ending	 ending;
-	int64_t		 cancel_at;	/* of a stop whose cancel is postponed; -1: none */
-	bool		 drained;	/* the end of the queues caused the stop */
-	bool		 copy_failed;	/* after scan_finish(): a message was requeued without its copy */
-	struct scan_rest {		/* of each browsed queue, at its last count */
-		uint64_t ready;		/* beyond the scan's end */
+	int64_t		 cancel_at;	/* when a postponed cancel of the consumers is due; -1: none is */
+	bool		 drained;	/* the scan stopped because it reached the end of its queues */
+	bool		 copy_failed;	/* set by scan_finish() if a message was requeued without the copy it needed */
+	struct scan_rest {		/* what each scanned queue had left at its last count */
+		uint64_t ready;		/* messages beyond the scan's end */
 		bool	 shared;	/* other consumers may hold messages */
 	} *rest;
 };
 
 enum scan_purpose { SCAN_TAKES, SCAN_SHOWS, SCAN_SELECTS, SCAN_COUNTS };
 
-/* `browsing' is for unsettled_new().  Exits if there is no memory. */
+/* `browsing' says that the caller requeues messages on purpose, as a peek does.  Exits if there is no memory. */
 void	scan_init(struct scan *s, const struct browse_config *config, struct rmq *mq, const struct rmq_config *session,
 	    bool browsing);
 void	scan_free(struct scan *s);
 
-bool	scan_event(struct scan *s, const struct rmq_event *e);	/* for each but a delivery; true: only for the scan */
-bool	scan_page(struct scan *s, uint64_t in_flight, bool may_count);	/* see browse_run(); false: SCAN_ALARM */
-void	scan_run(struct scan *s);					/* at every turn */
-int64_t	scan_prepare(const struct scan *s, struct rmq *sessions[static 2]);	/* for loop_wait(); the deadline */
+/* Call for each session event except deliveries.  Returns true if the event was meant only for the scan. */
+bool	scan_event(struct scan *s, const struct rmq_event *e);
+/* Calls browse_run() unless the scan is stopping.  Returns false if a memory alarm must end it (SCAN_ALARM). */
+bool	scan_page(struct scan *s, uint64_t in_flight, bool may_count);
+void	scan_run(struct scan *s);					/* call in each loop iteration */
+/* Fills in the extra sessions that loop_wait() must poll, and returns the deadline for that wait. */
+int64_t	scan_prepare(const struct scan *s, struct rmq *sessions[static 2]);
 void	scan_counted(struct scan *s, unsigned queue, uint32_t messages, bool shared);
-void	scan_drained(struct scan *s);					/* before the stop, if the counts caused it */
+void	scan_drained(struct scan *s);	/* call before scan_stop() if the end of the queues is the reason to stop */
 
-void	scan_stop(struct scan *s, int64_t cancel_at);		/* -1: cancels at once */
+void	scan_stop(struct scan *s, int64_t cancel_at);		/* cancels the consumers at that time; -1: at once */
 int64_t	scan_extend(struct scan *s, int64_t deadline);
-bool	scan_requeue(struct scan *s, bool connected);		/* true: it is done, and scan_disconnect() is due */
+/* Requeues the held messages.  Returns true once that is done and scan_disconnect() may be called. */
+bool	scan_requeue(struct scan *s, bool connected);
 void	scan_disconnect(struct scan *s, bool connected);
-void	scan_finish(struct scan *s, bool interrupted);		/* before rmq_free() */
+void	scan_finish(struct scan *s, bool interrupted);		/* call before rmq_free() */
 void	scan_report(const struct scan *s, enum scan_purpose purpose);
 
 static inline bool

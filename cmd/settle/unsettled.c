@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See settle/unsettled.h.  The library knows every unsettled tag; only deliveries near the limit are stored here. */
+/* See settle/unsettled.h.  Only deliveries near their limit or being copied are stored here; lib/ tracks all tags. */
 #include <sys/queue.h>
 
 #include <stdlib.h>
@@ -17,11 +17,11 @@
 #include "tool/tool.h"
 
 enum {
-	COPY_TIMEOUT_MS = 5000,	/* without a confirm, during shutdown */
-	DRAIN_MS = 5000,	/* without bytes of a delivery, during a stop */
+	COPY_TIMEOUT_MS = 5000,	/* how long a shutdown waits for the next confirm of a copy */
+	DRAIN_MS = 5000,	/* how long a stop waits for more bytes of a delivery */
 	NACK_LIMIT_MS = 2000,
 	BACKOFF_MS = 1000,
-	NACK_BATCH = 512	/* a classic queue takes quadratic time for a multiple nack */
+	NACK_BATCH = 512	/* messages per multiple nack, for which a classic queue takes quadratic time */
 };
 
 enum state { HELD, COPY_DUE, COPY_IN_FLIGHT, COPY_FAILED, TO_RECLAIM, RECLAIMED, STATES };
@@ -30,10 +30,10 @@ struct item {
 	TAILQ_ENTRY(item)	 next;
 	enum state		 state;
 	struct rmq_delivery	 delivery;
-	char			*bytes;		/* of the delivery */
+	char			*bytes;		/* owns the data to which `delivery' points */
 	const char		*queue;
-	bool			 needs_copy;	/* otherwise it must only not be rejected */
-	bool			 optional;	/* its copy is from unsettled_replace() */
+	bool			 needs_copy;	/* any requeue may drop it; if false, basic.nack is still safe */
+	bool			 optional;	/* unsettled_replace() asked for the copy, so its failure is no error */
 	struct outbox_message	*copy;
 };
 
@@ -42,16 +42,16 @@ TAILQ_HEAD(items, item);
 struct unsettled {
 	struct rmq	*mq;
 	struct outbox	*outbox;
-	struct items	 items[STATES];	/* HELD is in the order of the tags */
+	struct items	 items[STATES];	/* one list for each state; that of HELD is sorted by delivery tag */
 	struct acks	 acks;
 	struct notices	 notices;
 	struct rescue	 rescue;
-	unsigned	 queue_types;	/* a bit for each rmq_queue_type that has delivered */
-	int64_t		 retry_at;	/* of copies, after a nack; -1: at once */
-	int64_t		 give_up_at;	/* of pending copies, during shutdown */
+	unsigned	 queue_types;	/* a bit for each rmq_queue_type from which a message has come */
+	int64_t		 retry_at;	/* when to publish nacked copies again; -1: at once */
+	int64_t		 give_up_at;	/* when a shutdown stops waiting for the confirms of copies */
 	struct unsettled_errors errors;
-	int64_t		 notice_at;	/* of the wait for deliveries; 0: no stop has begun */
-	bool		 counted;	/* a delivery had a delivery count */
+	int64_t		 notice_at;	/* when a stop warns that it still awaits deliveries; 0: no stop has begun */
+	bool		 saw_count;	/* some message had an x-delivery-count above 0 */
 	bool		 shutdown, requeue_all;
 };
 
@@ -77,7 +77,7 @@ unsettled_exempt(struct unsettled *u, unsigned consumer)
 	notices_exempt(&u->notices, consumer);
 }
 
-/* A replaced or reclaimed delivery can be older than those that are held. */
+/* Stores a delivery in the order of the tags.  A replaced or reclaimed one can be older than those already held. */
 static struct item *
 hold(struct unsettled *u, const struct rmq_delivery *d, const char *queue, bool needs_copy)
 {
@@ -103,7 +103,7 @@ unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *que
 	enum wear wear = type == RMQ_QUEUE_CLASSIC ? FRESH : wear_of(u->mq, d);
 
 	u->queue_types |= 1U << type;
-	u->counted = u->counted || (d->redelivered && wear_count(u->mq, d) > 0);
+	u->saw_count = u->saw_count || (d->redelivered && wear_count(u->mq, d) > 0);
 	notices_delivered(&u->notices, d, queue);
 	return wear != FRESH && hold(u, d, queue, wear == WORN_BY_RETURNS)->needs_copy;
 }
@@ -138,7 +138,7 @@ forget_through(struct unsettled *u, enum state state, uint64_t tag)
 	}
 }
 
-/* Callers mostly settle the oldest delivery or a recent one. */
+/* Checks the oldest delivery and then searches from the newest, as callers mostly settle one of those. */
 static struct item *
 find_held(const struct unsettled *u, uint64_t tag)
 {
@@ -265,7 +265,10 @@ start_all_copies(struct unsettled *u)
 			start_copy(u, item);
 }
 
-/* Closing the channel is cheap and keeps the order, so basic.nack is used only where it avoids a delivery count. */
+/*
+ * Requeues the remaining deliveries.  Closing the channel does so cheaply and in order, so basic.nack is used only
+ * where, unlike a close, it does not count against the delivery limit.
+ */
 static void
 requeue_rest(struct unsettled *u)
 {
@@ -289,7 +292,7 @@ unsettled_extend(struct unsettled *u, int64_t deadline, bool limited)
 {
 	int64_t active;
 
-	if (wear_limit() < 0 || !(limited || u->counted))
+	if (wear_limit() < 0 || !(limited || u->saw_count))
 		return deadline;
 	if (u->notice_at == 0)
 		u->notice_at = rmq_now() + DRAIN_MS;
@@ -351,7 +354,10 @@ give_up_all(struct unsettled *u, const char *why)
 			give_up(u, item, why);
 }
 
-/* A copy that is needed gets a warning of its own, and status 75. */
+/*
+ * Gives up on all pending copies.  Only the optional ones are summed up here; each of the others gets its own warning
+ * from give_up(), and causes exit status 75.
+ */
 static void
 time_out(struct unsettled *u)
 {
@@ -454,7 +460,7 @@ unsettled_close(struct unsettled *u)
 	outbox_close(u->outbox);
 }
 
-/* The broker redelivers the originals, so unconfirmed copies must not be resent. */
+/* The broker redelivers the originals after a lost connection, so unconfirmed copies must not be resent. */
 void
 unsettled_lost(struct unsettled *u)
 {

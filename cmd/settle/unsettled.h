@@ -10,7 +10,7 @@
  * near the limit (see wear.h), a confirmed copy at the end of the queue followed by an ack.  If the copy fails, the
  * original is requeued after all, and saved in a file first if that may drop it (see rescue.h).
  *
- * Add every delivery of a queue that may have a limit, call unsettled_run() at every turn, and await
+ * Add every delivery of a queue that may have a limit, call unsettled_run() in each loop iteration, and await
  * unsettled_idle() before rmq_close().
  */
 #ifndef UNSETTLED_H
@@ -21,32 +21,38 @@
 struct unsettled;
 
 struct unsettled_errors {
-	bool	not_copied;	/* a message was requeued without the copy that it needed */
-	bool	cannot_publish;	/* the session for copies has failed, and none was confirmed since */
-	bool	cannot_replace;	/* a copy of unsettled_replace() has failed */
+	bool	not_copied;	/* a message near its delivery limit was requeued, because its copy failed */
+	bool	cannot_publish;	/* the connection for copies has failed, and no copy was confirmed since */
+	bool	cannot_replace;	/* a copy requested with unsettled_replace() has failed */
 };
 
-/* `browsing': the caller requeues messages on purpose, as a peek does.  Exits if there is no memory. */
+/* `browsing' says that the caller requeues messages on purpose, as a peek does.  Exits if there is no memory. */
 struct unsettled *unsettled_new(const struct rmq_config *config, struct rmq *mq, bool browsing);
 void	unsettled_free(struct unsettled *u);
-void	unsettled_exempt(struct unsettled *u, unsigned consumer);	/* from the warning about an unknown limit */
+/* Suppresses the warning about an unknown delivery limit for this consumer's queue. */
+void	unsettled_exempt(struct unsettled *u, unsigned consumer);
 
-/* The queue's name must outlive the delivery.  Returns unsettled_needs_copy(). */
+/* Registers a delivery, which the queue's name must outlive.  Returns what unsettled_needs_copy() would. */
 bool	unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *queue);
-bool	unsettled_needs_copy(const struct unsettled *u, uint64_t tag);	/* to be requeued safely */
+/* True if a requeue might drop the message at its delivery limit, so that it must be republished instead. */
+bool	unsettled_needs_copy(const struct unsettled *u, uint64_t tag);
 
 /* These return false if the tag's channel is gone. */
 bool	unsettled_ack(struct unsettled *u, uint64_t tag);
-bool	unsettled_ack_through(struct unsettled *u, uint64_t tag);	/* none of these may have been requeued */
-bool	unsettled_discard(struct unsettled *u, uint64_t tag, bool reject);	/* with basic.reject or basic.nack */
-/* `failed': it should count as a failed attempt, as long as that cannot drop it. */
+/* Acks up to `tag', of which none may be requeued. */
+bool	unsettled_ack_through(struct unsettled *u, uint64_t tag);
+/* Rejects the message without requeuing it: with basic.reject if `reject' is set, and otherwise with basic.nack. */
+bool	unsettled_discard(struct unsettled *u, uint64_t tag, bool reject);
+/* With `failed', the requeue counts against the delivery limit, unless that could drop the message. */
 bool	unsettled_requeue(struct unsettled *u, uint64_t tag, bool failed);
-bool	unsettled_reject(struct unsettled *u, uint64_t tag);	/* requeues, and always counts */
+/* Requeues with basic.reject, even at the delivery limit. */
+bool	unsettled_reject(struct unsettled *u, uint64_t tag);
 
 /*
- * For a message that was only prefetched.  A first requeue exceeds no limit above 0, so it needs no warning.  In place
- * of a later one, unsettled_replace() makes a copy, whatever the limit.  If that fails before the shutdown,
- * unsettled_reclaim() returns the delivery, which the caller must add again; it stays valid until the next call.
+ * These put back a message that was prefetched but not processed.  unsettled_requeue_first() is for its first requeue,
+ * which exceeds no delivery limit above 0 and so needs no warning.  In place of a later requeue, unsettled_replace()
+ * publishes a copy, whatever the limit.  If that fails before the shutdown, unsettled_reclaim() returns the delivery,
+ * which stays valid until the next call and must be added again.
  */
 void	unsettled_requeue_first(struct unsettled *u, uint64_t tag);
 void	unsettled_replace(struct unsettled *u, const struct rmq_delivery *d, const char *queue);
@@ -57,21 +63,27 @@ void	unsettled_ack_later(struct unsettled *u, uint64_t tag);
 void	unsettled_flush(struct unsettled *u, size_t min_count);
 
 /*
- * At every turn of a stop.  Postpones the caller's deadline (-1: none) while deliveries that a limit may drop are
- * arriving or being copied.  `limited': a queue is known to count deliveries, even if none has shown a count.
+ * Call in each loop iteration while stopping.  Returns the caller's deadline (-1: none), postponed while messages that
+ * a delivery limit may drop are arriving or being copied.  `limited' says that a queue is known to count deliveries,
+ * even if no message has shown a count.
  */
 int64_t	unsettled_extend(struct unsettled *u, int64_t deadline, bool limited);
-void	unsettled_shutdown(struct unsettled *u);	/* from now on, copies have a time limit */
-/* Implies shutdown, and may be repeated.  The consumers must be cancelled, and the session closed afterwards. */
+void	unsettled_shutdown(struct unsettled *u);	/* from now on, unconfirmed copies are given up after 5 s */
+/*
+ * Requeues all deliveries, and implies unsettled_shutdown().  It may be repeated.  The consumers must be cancelled
+ * before, and the session closed afterwards.
+ */
 void	unsettled_requeue_all(struct unsettled *u);
-void	unsettled_abort(struct unsettled *u, const char *why);	/* requeues now what still needs a copy, and writes */
-void	unsettled_close(struct unsettled *u);		/* the session of the copies, once unsettled_idle() */
-void	unsettled_lost(struct unsettled *u);		/* on RMQ_LOST */
+/* Gives up on all copies, requeues their originals at once, and flushes the socket.  `why' goes into warnings. */
+void	unsettled_abort(struct unsettled *u, const char *why);
+void	unsettled_close(struct unsettled *u);	/* closes the connection for copies; await unsettled_idle() first */
+void	unsettled_lost(struct unsettled *u);		/* call on RMQ_LOST, to forget all deliveries */
 
 void	unsettled_run(struct unsettled *u, int64_t now);
-int64_t	unsettled_deadline(const struct unsettled *u);	/* -1: none */
-struct rmq *unsettled_session(const struct unsettled *u);	/* of the copies, for loop_wait(); may be NULL */
-bool	unsettled_idle(const struct unsettled *u);	/* no copy is pending */
+int64_t	unsettled_deadline(const struct unsettled *u);	/* when to run or flush next; -1: nothing is due */
+/* Returns the session that publishes the copies, for loop_wait(); may be NULL. */
+struct rmq *unsettled_session(const struct unsettled *u);
+bool	unsettled_idle(const struct unsettled *u);	/* true if no copy is pending */
 struct unsettled_errors unsettled_errors(const struct unsettled *u);
 
 #endif
