@@ -2,6 +2,7 @@
 /* See print.h. */
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <string.h>
@@ -108,7 +109,7 @@ print_no_second_newline(void)
 static void
 open_file(struct output *out, bool sync, unsigned group)
 {
-	if (!named_open(&file, output_options.file))
+	if (!named_open(&file, output_options.file, O_NONBLOCK, 0666))
 		tool_fail(EX_CANTCREAT, "cannot write file '%s': %s", output_options.file, strerror(errno));
 	output_open_named(out, &file, sync, group);
 	if (file.follows && terminator == '\n' && save_is_cut(file.path, '\n')) {

@@ -4,14 +4,12 @@
 #include <sys/stat.h>
 
 #include <errno.h>
-#include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "publish/rejects.h"
 #include "tool/save.h"
 #include "tool/tool.h"
-#include "tool/trust.h"
 
 enum { PIECE = 256 * 1024 };	/* bytes that are forgotten at once */
 
@@ -20,7 +18,7 @@ is_input(const struct rejects *r, const struct input *in)
 {
 	struct stat a, b;
 
-	return fstat(r->fd, &a) == 0 && S_ISREG(a.st_mode) &&
+	return fstat(r->file.fd, &a) == 0 && S_ISREG(a.st_mode) &&
 	    (in->fd == -1 && in->name != NULL ? stat(in->name, &b) : fstat(in->fd, &b)) == 0 &&
 	    a.st_dev == b.st_dev && a.st_ino == b.st_ino;
 }
@@ -28,11 +26,10 @@ is_input(const struct rejects *r, const struct input *in)
 void
 rejects_open(struct rejects *r, const char *name, const struct input *in)
 {
-	*r = (struct rejects){ .name = name, .fd = -1, .delimiter = input_delimiter(in) };
+	*r = (struct rejects){ .name = name, .file.fd = -1, .delimiter = input_delimiter(in) };
 	if (name == NULL)
 		return;
-	r->fd = trust_open(name, O_WRONLY | O_CREAT | O_APPEND, 0600);
-	if (r->fd == -1)
+	if (!named_open(&r->file, name, 0, 0600))
 		tool_fail(EX_CANTCREAT, "cannot write reject file '%s': %s", name, strerror(errno));
 	if (is_input(r, in))
 		tool_usage("--reject-file is the input itself");
@@ -69,7 +66,7 @@ write_all(struct rejects *r, const char *bytes, size_t len)
 
 	r->written = true;
 	for (; len > 0; len -= (size_t)n, bytes += n)
-		if ((n = write(r->fd, bytes, len)) == -1) {
+		if ((n = write(r->file.fd, bytes, len)) == -1) {
 			if (errno != EINTR) {
 				r->write_error = errno;
 				return false;
@@ -79,15 +76,38 @@ write_all(struct rejects *r, const char *bytes, size_t len)
 	return true;
 }
 
+/* A missing name is created at once, because the old file may be compressed or resent while a record waits. */
+static bool
+follow_name(struct rejects *r)
+{
+	if (r->in_record || !named_has_moved(&r->file))
+		return true;
+	if (!rejects_sync(r))
+		return false;
+	if (named_reopen(&r->file, false)) {
+		r->begun = r->detached = false;
+		return true;
+	}
+	if (!named_is_linked(r->file.fd)) {
+		r->write_error = errno;
+		return false;
+	}
+	if (!r->detached)
+		tool_warn("warning: cannot open reject file '%s' again: %s; its records go to the previous file",
+		    r->name, strerror(errno));
+	r->detached = true;
+	return true;
+}
+
 /* A killed process may have left half a record. */
 static bool
 begin(struct rejects *r)
 {
 	const unsigned char *delimiter = r->delimiter.data;
-	bool cut = !r->begun && r->delimiter.len > 0 && save_is_cut(r->name, delimiter[r->delimiter.len - 1]);
+	bool cut = !r->begun && r->delimiter.len > 0 && save_is_cut(r->file.path, delimiter[r->delimiter.len - 1]);
 
 	if (!r->begun)
-		save_name(r->name);
+		save_name(r->file.path);
 	r->begun = true;
 	return !cut || write_all(r, r->delimiter.data, r->delimiter.len);
 }
@@ -101,8 +121,9 @@ rejects_write_piece(struct rejects *r, struct rmq_bytes piece, bool last)
 
 	if (r->name == NULL)
 		return true;
-	if (!begin(r) || !write_all(r, bytes, piece.len))
+	if (!follow_name(r) || !begin(r) || !write_all(r, bytes, piece.len))
 		return false;
+	r->in_record = !last;
 	return !last || ended || write_all(r, r->delimiter.data, len);
 }
 
@@ -117,7 +138,7 @@ rejects_write(struct rejects *r, uint64_t start, uint64_t end)
 bool
 rejects_sync(struct rejects *r)
 {
-	if (r->error == 0 && r->written && fsync(r->fd) == -1 && errno != EINVAL && errno != ENOTSUP)
+	if (r->error == 0 && r->written && fsync(r->file.fd) == -1 && errno != EINVAL && errno != ENOTSUP)
 		r->error = errno;
 	errno = r->error;
 	r->written = false;
@@ -127,7 +148,7 @@ rejects_sync(struct rejects *r)
 void
 rejects_close(struct rejects *r)
 {
-	if (r->fd != -1)
-		close(r->fd);
+	if (r->file.fd != -1)
+		close(r->file.fd);
 	rmq_buffer_free(&r->input);
 }

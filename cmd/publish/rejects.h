@@ -2,16 +2,20 @@
 /*
  * rejects - the file for records that were not delivered, as they were in the input
  *
- * What the file may need is kept until it is certain that it does not.
+ * What the file may need is kept until it is certain that it does not.  Each record goes to the file that has the name
+ * at that time, so the file can be rotated or removed.
  */
 #ifndef REJECTS_H
 #define REJECTS_H
 
 #include "input/input.h"
+#include "tool/named.h"
 
 struct rejects {
 	const char	*name;		/* NULL: there is no such file, and all of this does nothing */
-	int		 fd;
+	struct named_file file;
+	bool		 detached;	/* the name cannot be opened, so records go to the renamed file */
+	bool		 in_record;	/* more pieces of a record will follow */
 	struct rmq_bytes delimiter;	/* that each record ends with */
 	struct rmq_buffer input;	/* the kept records with their delimiters, from offset `from` on */
 	uint64_t	 from;

@@ -13,7 +13,7 @@
 #include "tool/trust.h"
 
 enum { WAIT_MS = 1000, RETRY_MS = 20, MAX_DESCRIPTORS = 1024 };
-enum { APPEND = O_WRONLY | O_APPEND | O_NONBLOCK };
+enum { APPEND = O_WRONLY | O_APPEND };
 
 static bool
 is_same(const struct stat *a, const struct stat *b)
@@ -68,10 +68,10 @@ resolve_directory(const char *path, char directory[static PATH_MAX])
 }
 
 bool
-named_open(struct named_file *f, const char *path)
+named_open(struct named_file *f, const char *path, int flags, mode_t mode)
 {
-	*f = (struct named_file){ .fd = -1, .retry_at = -1, .give_up_at = -1 };
-	if (!trust_find(path, f->path) || (f->fd = trust_open_resolved(f->path, APPEND | O_CREAT, 0666)) == -1)
+	*f = (struct named_file){ .fd = -1, .mode = mode, .retry_at = -1, .give_up_at = -1 };
+	if (!trust_find(path, f->path) || (f->fd = trust_open_resolved(f->path, APPEND | O_CREAT | flags, mode)) == -1)
 		return false;
 	f->follows = fstat(f->fd, &f->identity) == 0 && S_ISREG(f->identity.st_mode) && !trust_is_descriptor(f->path);
 	if (strchr(f->path, '/') == NULL || !resolve_directory(f->path, f->directory))
@@ -96,7 +96,7 @@ replace_descriptor(struct named_file *f, int flags)
 	if (f->directory[0] != '\0' && resolve_directory(f->path, directory) && strcmp(directory, f->directory) != 0)
 		return ELOOP;
 	(void)fstat(f->fd, &f->identity);
-	if ((fd = trust_open_resolved(f->path, flags, (f->identity.st_mode & 0666) | S_IWUSR)) == -1)
+	if ((fd = trust_open_resolved(f->path, flags, (f->identity.st_mode & f->mode) | S_IWUSR)) == -1)
 		return errno;
 	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && dup2(fd, f->fd) != -1) {
 		(void)fcntl(f->fd, F_SETFD, FD_CLOEXEC);

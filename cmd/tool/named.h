@@ -25,13 +25,14 @@ struct named_file {
 	int		 fd;		/* keeps its number when the name is opened again */
 	bool		 follows;	/* it is a regular file, and the name is not that of a descriptor */
 	struct stat	 identity;
+	mode_t		 mode;		/* the most that a new file permits */
 	char		 path[PATH_MAX];	/* with final symbolic links resolved */
 	char		 directory[PATH_MAX];	/* canonical, at the first opening; "": unknown */
 	int64_t		 retry_at, give_up_at;	/* while the name is awaited; otherwise -1 */
 };
 
-/* Creates the file if needed, as trust_open() does.  On failure these set errno. */
-bool	named_open(struct named_file *f, const char *path);
+/* Creates the file if needed, as trust_open() does.  `flags' is O_NONBLOCK or 0.  On failure these set errno. */
+bool	named_open(struct named_file *f, const char *path, int flags, mode_t mode);
 bool	named_has_moved(const struct named_file *f);
 /* Follows no new symbolic link.  Keeps the old file on failure, which is final unless `retry_at' is set. */
 bool	named_reopen(struct named_file *f, bool may_wait);

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -205,7 +206,7 @@ joblog_open(struct joblog *log, const char *path, bool json, char *const *argv)
 	int error;
 
 	*log = (struct joblog){ .path = path, .json = json, .argv = argv };
-	if (named_open(&log->file, path) && (size_of(log) > 0 || add_header(log)))
+	if (named_open(&log->file, path, O_NONBLOCK, 0666) && (size_of(log) > 0 || add_header(log)))
 		return true;
 	error = errno;
 	joblog_close(log);
