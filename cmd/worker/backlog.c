@@ -1,11 +1,18 @@
 /* SPDX-License-Identifier: MIT */
-/* See backlog.h.  Retry queues are not sampled: the refusal for a deleted one would requeue all deliveries. */
+/*
+ * See backlog.h.  Retry queues are not counted here: if one had been deleted, the broker would close the channel and so
+ * requeue all deliveries.
+ */
 #include "loop/loop.h"
 #include "output/progress.h"
 #include "worker/backlog.h"
 
 enum { SAMPLE_MS = 500, PROBE_ROUND = 4 };
-enum { WATCH_MS = 50 };	/* while a requeued message is missing, which a short-lived consumer may take */
+/*
+ * The shorter interval between counts while a requeued message has not returned, which a short-lived consumer may have
+ * taken.
+ */
+enum { WATCH_MS = 50 };
 
 int64_t
 backlog_deadline(const struct worker *w)
@@ -22,8 +29,9 @@ backlog_deadline(const struct worker *w)
 }
 
 /*
- * Notes what a count may take for other consumers: a second subscription while the prefetch changes, and in a quorum
- * queue each cancelled one.  The queue is given SAMPLE_MS to catch up after one has ended.
+ * Records the worker's own subscriptions that a queue's consumer count could pass off as other consumers: a second one
+ * while the prefetch changes, and in a quorum queue each cancelled one.  The queue is given SAMPLE_MS to catch up after
+ * one has ended.
  */
 static void
 note_subscriptions(struct worker *w, unsigned i, int64_t now)
@@ -79,7 +87,7 @@ backlog_answered(struct worker *w, const struct rmq_event *e)
 	}
 }
 
-/* The probe leaves an error in the broker's log, so it waits until a message has stayed away. */
+/* Probing the queue's type leaves an error in the broker's log, so it is done only once a message is overdue. */
 void
 backlog_check_alone(struct worker *w, unsigned queue)
 {
@@ -94,8 +102,8 @@ backlog_check_alone(struct worker *w, unsigned queue)
 }
 
 /*
- * While the worker is busy, the retries that it has sent off stand in for the counts of the retry queues.  Those counts
- * may include any message that is ready now.
+ * The retry queues are counted only while the worker is idle; until then, its own record of the retries that it has
+ * sent is used.  Messages that are ready in the work queue are subtracted, as the count may include them.
  */
 int64_t
 backlog_retries(const struct worker *w)

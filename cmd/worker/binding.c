@@ -40,7 +40,10 @@ check_temporary(bool drains)
 			tool_usage("--%s needs a queue that outlives the worker: name one with -q", lasting[i]);
 }
 
-/* SIGUSR1 and SIGUSR2 stay pending until the main loop catches them.  Unfinished work must not exit with 0. */
+/*
+ * Asks the broker for the exchange's type.  SIGUSR1 and SIGUSR2 stay pending until the main loop catches them.  A
+ * request to stop is left fatal with --setup and --until-*, whose unfinished work must not exit with 0.
+ */
 static void
 find_type(const struct rmq_config *config, bool drains)
 {

@@ -10,7 +10,7 @@
 
 enum { TIMEOUT_MS = 30 * 1000, NOT_EXECUTABLE = 126, NOT_FOUND = 127 };
 
-/* `status' is -1 unless the command has exited. */
+/* Applies the result of a health check.  `status' is its exit status, or -1 if it did not exit normally. */
 static void
 conclude(struct worker *w, int status, const char *how)
 {
@@ -55,7 +55,7 @@ check_deadline(const struct worker *w)
 	return w->shutdown.stage <= STAGE_DRAINING ? health_due_at(&w->outcomes.health) : -1;
 }
 
-/* A resident handler that connects to the service at its start notices an outage without a job. */
+/* A --resident handler that fails to start also triggers a check, as it may have found its service down. */
 void
 check_run(struct worker *w, int64_t now)
 {

@@ -5,8 +5,9 @@
 
 #include "worker/worker.h"
 
-void	check_run(struct worker *w, int64_t now);	/* at every turn, before dispatch_run() */
-int64_t	check_deadline(const struct worker *w);		/* -1: none */
+/* Call in each loop iteration, before dispatch_run(). */
+void	check_run(struct worker *w, int64_t now);
+int64_t	check_deadline(const struct worker *w);		/* when check_run() is next due; -1: never */
 void	check_close(struct worker *w);
 
 #endif

@@ -15,7 +15,10 @@
 #include "worker/run.h"
 #include "worker/turns.h"
 
-/* A message that seems to cause outages runs by itself, because those beside it would fail too, with no excuse left. */
+/*
+ * True if pending health checks leave room for another job.  A message that has repeatedly failed together with the
+ * check may be what causes the outages, so it runs alone; jobs beside it would fail too, and be charged for it.
+ */
 static bool
 health_admits(const struct worker *w, const struct task *next)
 {
@@ -28,7 +31,9 @@ health_admits(const struct worker *w, const struct task *next)
 	return unanswered == 0 || used < w->jobs;
 }
 
-/* The messages of a failed batch run beyond --max-jobs, or the next worker would only repeat that batch. */
+/*
+ * A failed batch's messages are rerun singly even beyond --max-jobs, or the next worker would only repeat that batch.
+ */
 static bool
 may_start(const struct worker *w)
 {
@@ -53,13 +58,16 @@ start_task(struct worker *w, struct task *t, const struct rmq_delivery *d)
 		run_command(w, t, d);
 }
 
-/* The handover of --order-by closes the channel, which every quorum queue counts. */
+/*
+ * With --order-by, a stop requeues by closing the channel, which every quorum queue counts against its delivery limit.
+ * So any redelivery from such a queue then sets saw_counted.
+ */
 static void
 note_delivery(struct worker *w, struct task *t, const struct rmq_delivery *d)
 {
 	struct worker_queue *q = t->queue;
 
-	w->met_counted |= t->counted ||
+	w->saw_counted |= t->counted ||
 	    (d->redelivered && turns_in_order() && wear_limit() >= 0 && wear_shows_quorum(d));
 	w->hold_timed_out &= admission_suspended(&w->admission);
 	t->timed_out = w->hold_timed_out && d->redelivered;
@@ -70,7 +78,7 @@ note_delivery(struct worker *w, struct task *t, const struct rmq_delivery *d)
 	q->delivered++;
 }
 
-/* A task that starts at once, and needs its message for nothing else, borrows the delivery instead of copying it. */
+/* The delivery is not copied if its job starts at once and the message will not be needed for a retry or requeue. */
 void
 dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 {
@@ -105,7 +113,7 @@ dispatch_delivery(struct worker *w, const struct rmq_delivery *d)
 		schedule_move(&w->schedule, t, TASK_REQUEUING);
 }
 
-/* A resident handler's text is the reply, or the explanation that a copy of the message carries. */
+/* Stores the text of a resident handler's answer: it is the RPC reply, or else the error text for x-last-error. */
 static void
 take_text(struct task *t, struct runner_job *job)
 {
@@ -137,7 +145,7 @@ on_returned(struct worker *w, struct task *t)
 		outcome_dispose(&w->outcomes, t, FATE_FORGET);
 }
 
-/* A job that the shutdown has terminated is not done, whatever its status. */
+/* A job that the shutdown has terminated is requeued, even if it exits with 0. */
 static void
 on_ended(struct worker *w, struct task *t, struct runner_job *job, int64_t now)
 {
@@ -192,7 +200,10 @@ collect_results(struct worker *w, int64_t now)
 	outcome_sync_once(&w->outcomes);
 }
 
-/* Each offer needs a new count, so offers do not pile up in the queue ahead of untried messages. */
+/*
+ * Releases failed messages that the circuit breaker has held.  The other consumers are counted again after each message
+ * that is left to one of them, so that failed messages do not pile up in the queue ahead of new ones.
+ */
 static void
 release_held(struct worker *w, int64_t now)
 {
@@ -208,7 +219,7 @@ release_held(struct worker *w, int64_t now)
 	}
 }
 
-/* When retries that wait behind long jobs are left to other workers; -1: never. */
+/* Returns when retries that wait behind long jobs should be left to other workers; -1: never. */
 static int64_t
 retries_overdue_at(const struct worker *w)
 {
@@ -220,7 +231,7 @@ retries_overdue_at(const struct worker *w)
 	return when == -1 || when > long_at ? when : long_at;
 }
 
-/* While the breaker is open, no batch is formed, so that a bad message cannot make a good one fail. */
+/* While the circuit breaker is open, no batch is formed, so that a bad message cannot make a good one fail. */
 static struct task *
 next_task(const struct worker *w)
 {

@@ -6,8 +6,9 @@
 #include "worker/worker.h"
 
 void	dispatch_delivery(struct worker *w, const struct rmq_delivery *d);
-void	dispatch_run(struct worker *w, int64_t now);	/* at every turn */
-void	dispatch_recall(struct worker *w);	/* takes back requests that were sent ahead, if no job may start */
-int64_t	dispatch_deadline(const struct worker *w);	/* -1: none */
+void	dispatch_run(struct worker *w, int64_t now);	/* call in each loop iteration */
+/* Takes back the requests that resident handlers were sent in advance, if no job may start now. */
+void	dispatch_recall(struct worker *w);
+int64_t	dispatch_deadline(const struct worker *w);	/* when dispatch_run() is next due; -1: never */
 
 #endif

@@ -51,7 +51,7 @@ is_shell_option(const char *word)
 	return *word == '-' || *word == '+';
 }
 
-/* As in `-euo pipefail' and `-oO errexit extglob'. */
+/* Returns how many values follow a shell's option: one in `-euo pipefail', and two in `-oO errexit extglob'. */
 static int
 count_values(const char *option)
 {
@@ -65,7 +65,7 @@ count_values(const char *option)
 	return n;
 }
 
-/* Whether only options, including -c, and their values stand between a shell and this word. */
+/* True if `word' is the script of a shell: only options, including -c, and their values stand between the two. */
 static bool
 is_shell_script(char *const *command, char *const *word)
 {
@@ -86,7 +86,10 @@ is_shell_script(char *const *command, char *const *word)
 	return in_options && has_c;
 }
 
-/* A body inside a longer argument, such as a script, would let any publisher run commands. */
+/*
+ * Returns what is wrong with the place of the -I string, or NULL.  A body inside a longer argument, such as a script,
+ * would let any publisher run commands.
+ */
 static const char *
 find_misuse(char *const *command, const char *placeholder)
 {
@@ -106,7 +109,10 @@ find_misuse(char *const *command, const char *placeholder)
 	return found ? NULL : "is not among the command's arguments";
 }
 
-/* The hint names the shell's $0 "sh": a -- there would admit bodies that the script passes on as options. */
+/*
+ * The suggested command passes "sh" as $0, not the usual "--". A "--" would make the worker accept bodies that begin
+ * with '-', which the script could pass on as options.
+ */
 static void
 check_placeholder(char *const *command, const char *placeholder)
 {
@@ -133,7 +139,10 @@ find_parallel_string(const char *word)
 	return strcmp(word, "{1}") == 0 ? word : NULL;
 }
 
-/* Every word is checked, because a wrapper such as env may come first. */
+/*
+ * Warns of {} and the like that will not be replaced, unless a program such as xargs uses them.  That program may be
+ * any word of the command, because a wrapper such as env may come first.
+ */
 static void
 explain_braces(char *const *word, const char *placeholder)
 {

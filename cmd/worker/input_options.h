@@ -8,14 +8,14 @@
 enum { BATCH_LINES, BATCH_NUL, BATCH_ENVELOPES };
 
 struct work_input_options {
-	const char *placeholder;	/* of -I; NULL: none */
+	const char *placeholder;	/* the argument that -I replaces with the body; NULL: no -I */
 	bool	resident;
-	int64_t	recycle;	/* 0: never */
+	int64_t	recycle;	/* messages after which a resident command is replaced; 0: never */
 	int	batch_format;
 };
 extern struct work_input_options work_input_options;
 extern const struct opt opt_work_input[];
 
-void	worker_check_input(char *const *command);	/* ends the program if the options have no meaning together */
+void	worker_check_input(char *const *command);	/* exits with a usage error if the options conflict */
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The worker's main loop, and the events of its session. */
+/* The worker's main loop, and the handling of events from its broker connection. */
 #include <signal.h>
 #include <stdlib.h>
 
@@ -28,13 +28,13 @@
 #include "worker/wait.h"
 
 enum {
-	OWN_SESSIONS = 5,	/* the worker's, and those for replies, requeued copies, peers and the fleet */
-	MAX_DECLINED = 128,	/* deliveries whose requeue waits for the end of the turn */
-	MIN_FINISHED = 256	/* messages that are remembered until their redelivery */
+	OWN_SESSIONS = 5,	/* connections for consuming, replies, requeued copies, counting peers, and the fleet */
+	MAX_DECLINED = 128,	/* unwanted deliveries that may pile up before they are requeued */
+	MIN_FINISHED = 256	/* the least room for finished messages that await their redelivery */
 };
 
 static void
-void_tags(struct worker *w)
+invalidate_tags(struct worker *w)
 {
 	outcome_lost(&w->outcomes);
 	runner_recall(w->runner);
@@ -42,7 +42,10 @@ void_tags(struct worker *w)
 		runner_cancel(w->runner, SIGTERM, policy_options.kill_after);
 }
 
-/* The broker does not say which job timed out, and checks only periodically.  So the oldest ones are blamed. */
+/*
+ * After a consumer timeout, the broker does not say which delivery exceeded it, and it checks only periodically.  So
+ * the jobs that have run longest are blamed.
+ */
 static void
 blame_oldest(struct worker *w)
 {
@@ -78,13 +81,13 @@ on_lost(struct worker *w, const struct rmq_event *e)
 		shutdown_request(&w->shutdown, SHUTDOWN_IN_DOUBT, 0);
 	} else if (was_up && w->queues->temporary && !e->taken_back) {
 		tool_warn("%s; the messages that were waiting in the temporary queue are lost", words);
-		void_tags(w);
+		invalidate_tags(w);
 	} else if (was_up) {
 		if (e->taken_back)
 			blame_oldest(w);
 		tool_warn("%s%s%s", words, running ? "; the messages of running commands will be delivered again" : "",
 		    running && cancelled ? " if the queue still exists" : "");
-		void_tags(w);
+		invalidate_tags(w);
 	}
 	if (was_up)
 		causes_reported(e);
@@ -171,7 +174,7 @@ read_events(struct worker *w)
 		w->session_ended = true;
 		w->link.up = false;
 		tool_warn("%s%s", rmq_error(w->mq)->text, subscriber_advice(rmq_error(w->mq)));
-		void_tags(w);
+		invalidate_tags(w);
 		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, status_of(rmq_error(w->mq)->status));
 	}
 	while ((sig = loop_signal()) != 0)
@@ -186,8 +189,9 @@ read_events(struct worker *w)
 }
 
 /*
- * Events come before results, so that no void tag is settled.  Every reason to stop is known before admission runs, so
- * that a cancel precedes the requeues and acks of the same turn.  Returns false after the last turn.
+ * Runs one iteration of the main loop, and returns false after the last.  Broker events are read before job results, so
+ * that no tag of a lost channel is acknowledged.  subscriber_run() follows everything that can request a stop, so that
+ * basic.cancel precedes the requeues and acks of the same iteration.
  */
 static bool
 take_turn(struct worker *w)

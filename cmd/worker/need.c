@@ -5,8 +5,9 @@
 #include "tool/tool.h"
 #include "worker/need.h"
 
-enum { DELETION_MS = 1500 };	/* for a count to show that the broker's cancel was due to one */
-enum { MIN_EXPIRY_MS = 1000 };	/* that the counts of worker/peers.h are frequent enough to prevent */
+/* The time allowed, after the broker cancels the consumer, to find out that the queue was deleted. */
+enum { DELETION_MS = 1500 };
+enum { MIN_EXPIRY_MS = 1000 };	/* the shortest x-expires that counting the queue (peers.h) can keep renewing */
 
 enum probe_answer
 need_auto_delete(struct worker *w, unsigned queue, bool ask)
@@ -18,7 +19,10 @@ need_auto_delete(struct worker *w, unsigned queue, bool ask)
 	return ask ? probe_ask(p, PROBE_AUTO_DELETE) : p->answers[PROBE_AUTO_DELETE];
 }
 
-/* A quorum queue does not count a standby, which the active consumer would block.  A brief subscription renews it. */
+/*
+ * True if half of the queue's x-expires has passed without a subscription.  A paused single active consumer would block
+ * a standby, which a quorum queue does not report, so the worker subscribes only briefly to renew the queue.
+ */
 static bool
 renewal_is_due(struct worker *w, unsigned queue, int64_t now)
 {
@@ -49,7 +53,7 @@ while_paused(struct worker *w, unsigned queue, enum admission_need by_peers, int
 		if (rmq_queue_type(w->mq, queue) == RMQ_QUEUE_CLASSIC)
 			return NEED_NONE;
 		if (rmq_queue_type(w->mq, queue) == RMQ_QUEUE_UNKNOWN && !single)
-			return NEED_CONSUMER;	/* Admission then probes the type. */
+			return NEED_CONSUMER;	/* while subscribed, admission.c asks for the queue's type */
 	}
 	if (by_peers == NEED_CONSUMER && !q->pause.reported)
 		tool_warn(expires == PROBE_YES ? "keeping queue '%s' in use, as it would otherwise expire" :
@@ -59,7 +63,7 @@ while_paused(struct worker *w, unsigned queue, enum admission_need by_peers, int
 	return expires == PROBE_YES ? by_peers : NEED_NONE;
 }
 
-/* The successor of a single active consumer would overtake the requeued messages. */
+/* A single active consumer stays subscribed, because its successor would overtake the requeued messages. */
 static enum admission_need
 while_unhealthy(struct worker *w, unsigned queue, enum admission_need by_peers)
 {
@@ -72,7 +76,10 @@ while_unhealthy(struct worker *w, unsigned queue, enum admission_need by_peers)
 	return single == PROBE_YES || need_auto_delete(w, queue, false) != PROBE_NO ? NEED_CONSUMER : NEED_NONE;
 }
 
-/* A queue may be replaced meanwhile.  A probe could then create it, and a subscription would end the worker. */
+/*
+ * The decision is put off while the queue is or may be deleted, as somebody may be replacing it.  A declaration to
+ * probe it could then create it, and a subscription would fail and end the worker.
+ */
 static enum admission_need
 while_suspended(struct worker *w, unsigned queue, int64_t now)
 {
@@ -89,7 +96,7 @@ while_suspended(struct worker *w, unsigned queue, int64_t now)
 	return w->admission.paused ? while_paused(w, queue, by_peers, now) : while_unhealthy(w, queue, by_peers);
 }
 
-/* A count that crosses the worker's own cancel or subscription would be off by one. */
+/* The count of other consumers is discarded when the worker cancels or subscribes, as it could be off by one. */
 enum admission_need
 need_update(struct worker *w, unsigned queue, const struct admission_facts *f)
 {

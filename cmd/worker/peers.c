@@ -9,8 +9,9 @@
 enum { RECOUNT_MS = 400, JITTER_MS = 200, REFUSED_MS = 10 * 1000 };
 
 /*
- * A refused count would close the channel, and during a change of the subscription the worker would count itself.
- * Two workers may yield to each other at the same moment.  Jitter makes that rare, and a count after the cancel brief.
+ * The main connection does not count if the broker might refuse, which would close the channel.  No count is made while
+ * the subscription changes, as the worker would count itself.  Two workers may each cancel in favour of the other; the
+ * jitter makes that rare, and the next count ends it.
  */
 int64_t
 peers_count(struct worker *w, unsigned queue, int64_t now)
@@ -24,7 +25,7 @@ peers_count(struct worker *w, unsigned queue, int64_t now)
 		p->count_at = now + arc4random_uniform(JITTER_MS);
 	if (now < p->count_at)
 		return p->count_at;
-	if ((p->aside = admission_suspended(&w->admission))) {
+	if ((p->separate = admission_suspended(&w->admission))) {
 		if (w->peers_mq == NULL)
 			w->peers_mq = provision_connect(w->config);
 		p->cookie = rmq_look_at_queue(w->peers_mq, q->name);
@@ -38,13 +39,13 @@ peers_count(struct worker *w, unsigned queue, int64_t now)
 }
 
 void
-peers_answered(struct worker *w, const struct rmq_event *e, bool aside)
+peers_answered(struct worker *w, const struct rmq_event *e, bool separate)
 {
 	for (unsigned i = 0; i < w->nqueues; i++) {
-		uint32_t others = e->others - (aside && e->others > 0 && rmq_window(w->mq, i).subscribed);
+		uint32_t others = e->others - (separate && e->others > 0 && rmq_window(w->mq, i).subscribed);
 		struct peers *p = &w->queues[i].peers;
 
-		if (e->cookie != p->cookie || aside != p->aside)
+		if (e->cookie != p->cookie || separate != p->separate)
 			continue;
 		p->cookie = 0;
 		p->count_at = rmq_now() + (e->code != 0 ? REFUSED_MS : RECOUNT_MS) + arc4random_uniform(JITTER_MS);

@@ -5,12 +5,14 @@
 
 #include "worker/worker.h"
 
-void	report_jobs(const struct worker *w, int64_t now);	/* for SIGUSR2 */
+void	report_jobs(const struct worker *w, int64_t now);	/* prints the running jobs, on SIGUSR2 */
 void	report_start(const struct worker *w);
 bool	report_shows_progress(const struct worker *w);
 void	report_progress(const struct worker *w);
-void	report_status(const struct worker *w);	/* to the supervisor, after a change */
-const char *report_failing(const struct worker *w);	/* why; NULL: its health is ok */
-void	report_health(struct worker *w);	/* at every turn: reports the status if that has changed */
+void	report_status(const struct worker *w);	/* sends the changed status to a supervisor such as systemd */
+/* Returns why the worker is failing, or NULL if it is healthy. */
+const char *report_failing(const struct worker *w);
+/* Call in each loop iteration.  Sends the status if the result of report_failing() has changed. */
+void	report_health(struct worker *w);
 
 #endif

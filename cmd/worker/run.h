@@ -5,11 +5,11 @@
 
 #include "worker/worker.h"
 
-void	run_open(struct worker *w);	/* the runner that the options ask for */
+void	run_open(struct worker *w);	/* opens the kind of runner that the options ask for */
 void	run_command(struct worker *w, struct task *t, const struct rmq_delivery *d);
 unsigned run_attempts_before(const struct rmq_table *headers);
 
-/* The steps of run_command().  The first returns false if it has dealt with the task without running it. */
+/* These are the parts of run_command().  run_look() returns false if it has dealt with the task without running it. */
 bool	run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct rmq_properties *p);
 struct environ_source run_message(const struct worker *w, const struct task *t, const struct rmq_delivery *d,
 	    const struct rmq_properties *p);

@@ -14,20 +14,24 @@
 enum {
 	SAMPLE_MS = 1000,
 	COUNT_MS = 10 * 1000,
-	CLEAR_MS = 10 * 1000,	/* A queue looks free for a moment between a requeue and its redelivery. */
+	/*
+	 * How long a queue must look unblocked to end a stall, as it briefly does between a requeue and the redelivery.
+	 */
+	CLEAR_MS = 10 * 1000,
 	MINUTE_MS = 60 * 1000,
 	MAX_INTERVAL_MS = 6 * 60 * MINUTE_MS
 };
 
 struct sample {
-	const struct task *blocker;	/* the failed task to name; NULL: the queue has none */
+	const struct task *blocker;	/* the failed task that the warning is about; NULL: the queue has none */
 	bool		 saturated;	/* the prefetch is used up */
-	size_t		 behind;	/* tasks that wait for its key */
+	size_t		 behind;	/* tasks that wait for the blocker's --order-by key */
 	bool		 retrying;	/* a failed task is running */
-	bool		 advancing;	/* an untried task has its turn coming, or the slots are in good use */
+	/* A task that has not failed will start soon, or all job slots do useful work. */
+	bool		 advancing;
 };
 
-/* Retries count as use of a slot only if their number is limited. */
+/* A job slot that runs a retry counts as doing useful work only if the number of attempts is limited. */
 static struct sample
 take_sample(const struct worker *w, const struct worker_queue *q)
 {

@@ -31,7 +31,7 @@ take_signals(struct worker *w)
 			    "stopped before it could subscribe");
 }
 
-/* If a deploy has removed the working directory, only a restart finds the new one. */
+/* The wait ends if the working directory has been removed, as by a deploy, because only a restart finds the new one. */
 void
 startup_await_command(struct worker *w)
 {
@@ -55,14 +55,17 @@ startup_await_command(struct worker *w)
 		tool_warn("recovered: the command can be run");
 }
 
-/* After a job has run, this is the first such exit.  After a failed check, the next worker does not subscribe. */
+/*
+ * A restart is harmless in two cases.  If a job has run, the command has only just broken, so this is no restart loop.
+ * If executable_check() sees the problem, the next worker waits for the command before it subscribes.
+ */
 int
 startup_status(const struct worker *w, int status)
 {
 	char problem[EXECUTABLE_TEXT];
 
 	if (!w->config->keep_trying || (status != EXECUTABLE_NOT_FOUND && status != EXECUTABLE_UNUSABLE) ||
-	    !w->met_counted || w->counters.succeeded + w->counters.failed > 0 ||
+	    !w->saw_counted || w->counters.succeeded + w->counters.failed > 0 ||
 	    executable_check(*w->command, problem) != 0)
 		return status;
 	return wear_prevent_restart();

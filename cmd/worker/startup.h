@@ -2,14 +2,16 @@
 /*
  * startup - with --keep-trying, keeps a command that cannot start from using up delivery limits
  *
- * A supervisor restarts such a worker after 126 and 127, and each start would take messages and requeue them.
+ * A supervisor restarts a worker that exits with 126 or 127, and each start would take messages and requeue them.
  */
 #ifndef WORKER_STARTUP_H
 #define WORKER_STARTUP_H
 
 #include "worker/worker.h"
 
-void	startup_await_command(struct worker *w);	/* before connecting; exits at a signal or a time limit */
-int	startup_status(const struct worker *w, int status);	/* the exit status: 78 if a restart would do harm */
+/* Waits, before connecting, until the command can be executed.  Exits at a signal or a time limit. */
+void	startup_await_command(struct worker *w);
+/* Returns `status', or 78 if restarting the worker would use up a delivery limit. */
+int	startup_status(const struct worker *w, int status);
 
 #endif

@@ -18,8 +18,8 @@
 #include "worker/stop.h"
 #include "worker/until.h"
 
-enum { CONFIRM_MS = 10000 };	/* for the copy or reply of the last job of --max-jobs */
-enum { RETURN_MS = 5000 };	/* the least --idle-timeout while a due retry is being moved to its queue */
+enum { CONFIRM_MS = 10000 };	/* the wait for the confirm of a copy or reply after the last job of --max-jobs */
+enum { RETURN_MS = 5000 };	/* the minimum idle timeout while a due retry is being moved back to its queue */
 enum { PENDING_MS = 5000, RECHECK_MS = 1000 };
 
 void
@@ -47,7 +47,7 @@ time_limit(const struct worker *w)
 	return when;
 }
 
-/* When the work that --count or --max-jobs asks for is finished; -1: not known yet, or worker/until.h decides. */
+/* Returns when the work of --count or --max-jobs is finished; -1 if it is not yet, or if until.c decides that. */
 static int64_t
 finished_at(const struct worker *w)
 {
@@ -85,7 +85,7 @@ check_limits(struct worker *w, int64_t now)
 	}
 }
 
-/* How long a stop waits for the checks, delays and copies of failed jobs, however short --grace is. */
+/* Returns until when a stop waits for the health checks, delays and copies of failed jobs, even beyond --grace. */
 static int64_t
 pending_until(const struct worker *w)
 {
@@ -101,7 +101,7 @@ stop_run(struct worker *w, int64_t now)
 	if (!shutdown_requested(&w->shutdown))
 		return;
 	held_stop(&w->outcomes, now >= pending_until(w), now);
-	QUEUES_FOREACH(q, w)	/* No event would wake the loop for the copies that have just begun. */
+	QUEUES_FOREACH(q, w)	/* sends new copies now, as no event would wake the loop for them */
 		transfer_run(&w->outcomes, &q->copies, now);
 }
 

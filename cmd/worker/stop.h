@@ -7,8 +7,9 @@
 
 void	stop_signal(struct worker *w, int sig);
 void	stop_run(struct worker *w, int64_t now);
-bool	stop_advance(struct worker *w, int64_t now);	/* true: something changed, so admission must run again */
-int64_t	stop_deadline(const struct worker *w);		/* -1: none */
+/* Advances the shutdown.  Returns true if something changed, so that subscriber_run() must be called again. */
+bool	stop_advance(struct worker *w, int64_t now);
+int64_t	stop_deadline(const struct worker *w);		/* when a limit or a shutdown stage next expires; -1: never */
 int	stop_conclude(const struct worker *w, bool not_copied);	/* explains the exit status, and returns it */
 
 #endif

@@ -13,12 +13,18 @@
 #include "worker/report.h"
 #include "worker/worker.h"
 
-/* For quorum queues since RabbitMQ 4.3: https://www.rabbitmq.com/docs/consumers#acknowledgement-timeout */
+/*
+ * Sets the acknowledgement timeout of a quorum queue's consumer, since RabbitMQ 4.3:
+ * https://www.rabbitmq.com/docs/consumers#acknowledgement-timeout
+ */
 #define TIMEOUT_ARGUMENT "x-consumer-timeout"
 
 enum { MARGIN_MS = 60 * 1000, MAX_HELD_RETRIES = 256 };
 
-/* A message stays unacknowledged during its own attempts, those of earlier messages, and a pause of the breaker. */
+/*
+ * Returns the longest time for which a message may stay unacknowledged: its own attempts, those of the messages before
+ * it, and a hold by the circuit breaker.
+ */
 static int64_t
 consumer_timeout(const struct admission *a)
 {
@@ -31,7 +37,10 @@ consumer_timeout(const struct admission *a)
 	return all * (int64_t)rounds + BREAKER_HOLD_MS + MARGIN_MS;
 }
 
-/* Where streams are the default type, a declaration does not reveal one.  But only a stream refuses x-priority. */
+/*
+ * x-priority is set to detect a stream, which refuses it.  Declaring the queue does not reveal a stream where that is
+ * the default queue type.
+ */
 static struct rmq_consumer
 describe_consumer(const struct worker *w, size_t i, struct rmq_table *arguments)
 {
@@ -59,7 +68,10 @@ subscriber_advice(const struct rmq_error *error)
 	return " (it is a stream, which receive --offset=first reads; create work queues with --queue-type=quorum)";
 }
 
-/* A quorum queue without a delivery limit requeues to its end.  That is the default before RabbitMQ 4.0. */
+/*
+ * A requeue can reorder messages, because a quorum queue without a delivery limit requeues to its end.  That is the
+ * default before RabbitMQ 4.0.
+ */
 static void
 gather_queue_facts(struct worker *w, struct admission_facts *f)
 {
@@ -71,8 +83,8 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 		enum admission_need need;
 
 		if (q->copies.probe.mq != NULL) {
-			peers_forget(w, i);	/* A cancel needs a fresh count of peers. */
-			f->in_progress++;	/* A handover needs the answer. */
+			peers_forget(w, i);	/* a cancel after the probe needs a fresh consumer count */
+			f->in_progress++;	/* the stop of --order-by must wait for the probe's answer */
 		}
 		need = need_update(w, i, f);
 		f->need = need > f->need ? need : f->need;
@@ -128,7 +140,10 @@ gather_facts(struct worker *w, int64_t now)
 	return f;
 }
 
-/* The only function that starts or cancels the worker's consumers.  A resume has no effect before RMQ_STOPPED. */
+/*
+ * The only function that starts or cancels the worker's consumers.  After a cancel, rmq_resume_consuming() has no
+ * effect until RMQ_STOPPED has arrived.
+ */
 static void
 apply_state(struct worker *w, bool first, const struct admission_facts *f, bool refill)
 {
@@ -161,7 +176,11 @@ apply_state(struct worker *w, bool first, const struct admission_facts *f, bool 
 	}
 }
 
-/* A pause simply requeues, unless it keeps the queue alive: it can then cancel many times, like an outage. */
+/*
+ * Returns the waiting messages of a paused or unhealthy worker to the broker.  A pause simply requeues them, unless the
+ * worker keeps subscribing so that the queue does not expire.  That can repeat many times, so failure_event() then
+ * chooses a way that spares the delivery limit.
+ */
 static void
 release_waiting(struct worker *w, bool due)
 {
@@ -183,7 +202,7 @@ release_waiting(struct worker *w, bool due)
 	}
 }
 
-/* Acks wait for each other only while more answers are about to come and the prefetch has room to spare. */
+/* Returns how many acks to combine: more than one only while resident handlers are busy and prefetch is to spare. */
 static size_t
 ack_group(const struct admission *a, const struct admission_facts *f)
 {
@@ -225,7 +244,7 @@ subscriber_run(struct worker *w, int64_t now)
 	}
 }
 
-/* If the consumers were cancelled, the status is reported when they are back. */
+/* After a resume from cancelled consumers, the status is reported only once they have subscribed again. */
 void
 subscriber_toggle_pause(struct worker *w)
 {

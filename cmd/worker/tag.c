@@ -11,7 +11,7 @@
 
 static struct format format;
 
-/* --tag is a format of only a placeholder, for which tag_of() gives the task's label. */
+/* Plain --tag is compiled as the format "{}", for which tag_of() supplies the message's id or routing key. */
 void
 tag_compile(void)
 {

@@ -5,8 +5,11 @@
 
 #include "worker/worker.h"
 
-void	tag_compile(void);	/* exits with 64 if the format is wrong */
-/* Escaped for `to', and valid until the next call; NULL: no tags.  A batch has its first message's, and "+N". */
+void	tag_compile(void);	/* parses --tagstring; exits with 64 if it is malformed */
+/*
+ * Returns the prefix for a job's output, escaped for `to' and valid until the next call; NULL without tags.  A batch
+ * gets the tag of its first message, and "+N" for the others.
+ */
 const char *tag_of(struct worker *w, const struct runner_request *request, const struct output *to);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See until.h.  A task may still be requeued, so the queues are counted only while there is none. */
+/* See until.h.  The queues are counted only while the worker has no task, as a task may still be requeued. */
 #include <inttypes.h>
 
 #include "connect/version.h"
@@ -30,7 +30,7 @@ until_awaits_only_publisher(const struct worker *w)
 	return w->last_verdict == FINISH_TENTATIVE && w->empty.rounds > 1 && subscriber_is_idle(w);
 }
 
-/* Verifying an empty queue can take a basic.get, so it is left to the rounds that may be the last ones. */
+/* Verifying that a retry queue is empty can take a basic.get, so it is done only once the work queues looked empty. */
 void
 until_run(struct worker *w, int64_t now)
 {
@@ -49,7 +49,7 @@ until_run(struct worker *w, int64_t now)
 		empty_asked(&w->empty, q->count_cookie = rmq_count_queue(w->mq, q->name));
 }
 
-/* If the broker has ended the deliveries itself, it has requeued them at once. */
+/* Only a lost connection can keep holding messages; if the broker closed or cancelled, it has requeued them at once. */
 void
 until_lost(struct worker *w, const struct rmq_event *e)
 {
@@ -68,7 +68,10 @@ until_lost(struct worker *w, const struct rmq_event *e)
 	finish_lost(&w->finish, e->heard_at + EMPTY_NODE_DOWN, had_delivered);
 }
 
-/* A publisher may be running, unless the queue has delivered nothing but its first backlog for a second. */
+/*
+ * True if a publisher may be running.  None is assumed once the worker, as the only consumer, has watched the queue for
+ * a second and received no more than it had at first.
+ */
 static bool
 may_be_fed(const struct worker_queue *q, int64_t now)
 {

@@ -5,10 +5,12 @@
 
 #include "worker/worker.h"
 
-int64_t	until_deadline(const struct worker *w);	/* -1: none */
-bool	until_awaits_only_publisher(const struct worker *w);	/* all known jobs are done */
+int64_t	until_deadline(const struct worker *w);	/* when the queues are next to be counted; -1: never */
+/* True if all known jobs are done, and the worker only waits in case a publisher sends more. */
+bool	until_awaits_only_publisher(const struct worker *w);
 void	until_run(struct worker *w, int64_t now);
-void	until_answered(struct worker *w, const struct rmq_event *e);	/* for every answer */
-void	until_lost(struct worker *w, const struct rmq_event *e);	/* for RMQ_LOST, before tags are voided */
+void	until_answered(struct worker *w, const struct rmq_event *e);	/* call for each RMQ_ANSWERED */
+/* Call on RMQ_LOST, while the tasks still have their delivery tags. */
+void	until_lost(struct worker *w, const struct rmq_event *e);
 
 #endif

@@ -16,9 +16,12 @@
 #include "worker/until.h"
 #include "worker/wait.h"
 
-/* There is more than half of what may wait.  To be woken by each delivery costs a sixth with short commands. */
+/*
+ * True if waiting messages fill over half of the spare prefetch, so that new deliveries need not wake the worker.
+ * Waking for each delivery would cost a sixth of the throughput with short commands.
+ */
 static bool
-stocked(const struct worker *w)
+has_enough_waiting(const struct worker *w)
 {
 	size_t waiting = schedule_count(&w->schedule, TASK_WAITING);
 	size_t resting = schedule_count(&w->schedule, TASK_RESTING);
@@ -70,13 +73,13 @@ wait_for_more(struct worker *w)
 		*session++ = w->fleet.mq;
 	if (w->peers_mq != NULL)
 		*session++ = w->peers_mq;
-	rmq_stocked(w->mq, stocked(w));
+	rmq_stocked(w->mq, has_enough_waiting(w));
 	dispatch_recall(w);
 	report_progress(w);
 	wait_for(w, (size_t)(session - w->sessions), next_deadline(w));
 }
 
-/* All messages are settled, but resident handlers may still be cleaning up.  A signal cuts that short. */
+/* Resident handlers may still be cleaning up after all messages are settled.  A signal cuts the wait for them short. */
 void
 wait_for_handlers(struct worker *w)
 {

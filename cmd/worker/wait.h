@@ -5,7 +5,7 @@
 
 #include "worker/worker.h"
 
-void	wait_for_more(struct worker *w);	/* between two turns */
-void	wait_for_handlers(struct worker *w);	/* after the last */
+void	wait_for_more(struct worker *w);	/* blocks between two iterations of the main loop */
+void	wait_for_handlers(struct worker *w);	/* waits for resident handlers to exit, after the main loop */
 
 #endif

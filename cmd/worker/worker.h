@@ -23,27 +23,31 @@ enum output_mode { OUTPUT_OURS, OUTPUT_LINES, OUTPUT_PIECE };	/* see worker/resu
 
 struct worker {
 	const struct rmq_config *config;
-	char		**command;	/* NULL: the tutorial's simulated work */
+	char		**command;	/* NULL: simulate work as in RabbitMQ's tutorial, a second per dot */
 	struct worker_queue *queues;
 	size_t		 nqueues;
-	const struct tap *tap;		/* -e; NULL: none */
+	const struct tap *tap;		/* the exchange binding of -e; NULL: none */
 	size_t		 jobs;		/* commands that may run at once */
-	environ_export	*connection;	/* for the commands' environment */
-	char		 broker[PARENT_TEXT];	/* likewise */
-	bool		 queues_named;	/* by the user */
+	environ_export	*connection;	/* exports the connection settings to the commands' environment */
+	char		 broker[PARENT_TEXT];	/* describes the broker in the commands' environment */
+	bool		 queues_named;	/* the user has named the queues, instead of using the default */
 	bool		 resident, chats, replies_to;
 
 	struct rmq	*mq;
-	struct rmq	*peers_mq;	/* see worker/peers.h; NULL: not open */
-	struct rmq	**sessions;	/* all that are polled */
+	/* Counts other consumers while the worker is paused or unhealthy; may be NULL. */
+	struct rmq	*peers_mq;
+	struct rmq	**sessions;	/* room for the list of all sessions that are polled */
 	struct link	 link;
 	struct unsettled *unsettled;
 	bool		 was_subscribed, session_ended;
-	bool		 met_counted;	/* a delivery whose requeue uses up a delivery limit */
+	bool		 saw_counted;	/* some delivery could not be requeued without using up its delivery limit */
 	char		 trouble[600];	/* why there was no connection at the shutdown, or "" */
 	int64_t		 began, taken_back_at;
-	bool		 hold_timed_out;	/* the broker has taken deliveries back during this suspension */
-	const char	*failing;	/* as last reported; only compared */
+	/*
+	 * The broker has taken deliveries back, as at a consumer timeout, since the worker became paused or unhealthy.
+	 */
+	bool		 hold_timed_out;
+	const char	*failing;	/* the last result of report_failing(); compared, but never dereferenced */
 
 	struct counters	 counters;
 	struct admission admission;
@@ -52,27 +56,31 @@ struct worker {
 	struct schedule	 schedule;
 	struct outcomes	 outcomes;
 	struct runner	*runner;
-	struct capture	 check;		/* see worker/check.h */
+	struct capture	 check;		/* the running --health-check command */
 	struct rate	 rate;
 	struct fleet	 fleet;
 	struct empty	 empty;
 	struct finish	 finish;
-	enum finish_verdict round_verdict, last_verdict;	/* of this round of counts, and of the last one */
+	/* Whether the work is finished, by the current round of queue counts and by the last complete round. */
+	enum finish_verdict round_verdict, last_verdict;
 	int64_t		 next_round_at;
-	int64_t		 sampled_at;	/* see worker/backlog.h */
+	int64_t		 sampled_at;	/* when backlog.c last counted the queues */
 	int64_t		 stall_sampled_at;
 
-	/* See worker/results.h. */
+	/* The output of commands; see worker/results.h. */
 	enum output_mode output;
 	struct pipes	 pipes;
 	struct output	 out, err;
 	uint64_t	 last_cookie;
-	bool		 writes;	/* `out' is open */
+	bool		 writes;	/* the worker itself writes to standard output, so `out' is open */
 	bool		 output_linked;	/* standard output is a file that is not known to be deleted */
 	bool		 warned_output, warned_no_reader, warned_no_id;
 };
 
-/* Needs the first group of members, the limits of the counters, the admission and the grace period. */
-int	worker_run(struct worker *w);	/* returns the exit status */
+/*
+ * Runs the worker, and returns its exit status.  The caller must have set the members from `config' to `replies_to',
+ * the limits in `counters', `admission', and the shutdown's grace period.
+ */
+int	worker_run(struct worker *w);
 
 #endif
