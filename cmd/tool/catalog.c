@@ -53,7 +53,9 @@ static const struct topic {
 	{ "filters", NULL, "selecting and transforming messages" },
 	{ "formats", "rmq-tools-envelope", "JSON envelopes, headers, stored files" },
 	{ "follow", NULL, "shipping a log file" },
-	{ "workers", NULL, "retries, order, batches" },
+	{ "workers", NULL, "a guide to jobs, retries, outages and order" },
+	{ "failures", NULL, "the rules for failed jobs, and their exceptions" },
+	{ "scheduling", NULL, "order, batches, prefetch and duplicates of jobs" },
 	{ "resident", NULL, "long-lived job handlers" },
 	{ "deployment", "rmq-worker", "services under systemd and Kubernetes" },
 	{ "install", NULL, "packages and source builds" },
@@ -67,7 +69,7 @@ static const struct topic {
 static const char *const sections[][2] = {
 	{ "context", "configuration" }, { "contexts", "configuration" }, { "config", "configuration" },
 	{ "urls", "configuration" }, { "passwords", "configuration" }, { "tls", "configuration" },
-	{ "permissions", "configuration" }, { "retries", "workers" }, { "batches", "workers" },
+	{ "permissions", "configuration" }, { "retries", "workers" }, { "batches", "scheduling" },
 	{ "envelopes", "formats" }, { "headers", "formats" }, { "systemd", "deployment" },
 	{ "kubernetes", "deployment" }, { "ping", "queue" },
 };

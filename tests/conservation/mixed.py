@@ -22,7 +22,7 @@ import pika
 from account import Broker, journal
 
 PAUSE_SECONDS = 0.5
-STALL_SECONDS = 25  # docs/workers.md allows 10 on a quorum queue without a delivery limit
+STALL_SECONDS = 25  # docs/scheduling.md allows 10 on a quorum queue without a delivery limit
 JOURNAL = Path("mixed.journal")
 
 

@@ -55,7 +55,7 @@ class Planner:
         return Scenario(next(queue for queue in QUEUES if queue.name == name), 0, (step,))
 
     def scenarios(self) -> Iterator[Scenario]:
-        """Each mode with and without retry queues, an outage, a batch, and the stalls that docs/workers.md allows."""
+        """Each mode with and without retry queues, an outage, a batch, and the stalls in docs/failures.md."""
         for mode in MODES:
             yield self.scenario(self.plan(), mode)
             yield self.scenario(self.plan(), mode, self.choose(RETRIES))

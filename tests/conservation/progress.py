@@ -28,7 +28,7 @@ import pika
 
 from account import Broker, journal
 
-# In seconds. The first three are from docs/workers.md.
+# In seconds. The first three are from docs/workers.md and docs/failures.md.
 LONGEST_PAUSE = 8
 LONGEST_BACKOFF = 60
 STALL_NOTICE = 60

@@ -60,7 +60,9 @@ install_copy() {
 		            filters         selecting and transforming messages
 		            formats         JSON envelopes, headers, stored files
 		            follow          shipping a log file
-		            workers         retries, order, batches
+		            workers         a guide to jobs, retries, outages and order
+		            failures        the rules for failed jobs, and their exceptions
+		            scheduling      order, batches, prefetch and duplicates of jobs
 		            resident        long-lived job handlers
 		            deployment      services under systemd and Kubernetes
 		            install         packages and source builds

@@ -32,7 +32,7 @@ drop_all() {
 		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead \
 		pages bills bills.parked sales restored thumbs thumbs.dead \
 		charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
-		pictures.dead pictures.retry.5s
+		pictures.dead pictures.retry.5s texts texts.dead accounts
 }
 
 teardown_file() { drop_all; }
