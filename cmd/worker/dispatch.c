@@ -154,7 +154,7 @@ on_ended(struct worker *w, struct task *t, struct runner_job *job, int64_t now)
 	t->result = job->result;
 	t->requested_ms = job->requested_ms;
 	t->tried = true;
-	w->outcomes.unanswered.disproved |= job->result.kind == RESULT_ANSWERED;
+	w->outcomes.unanswered.has_answered |= job->result.kind == RESULT_ANSWERED;
 	take_text(t, job);
 	if (w->command != NULL)
 		admission_job_ended(&w->admission, now);

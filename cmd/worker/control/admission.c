@@ -7,8 +7,9 @@ enum {
 	SHRINK_AFTER_MS = 250,
 	RELEASE_MS = 1000,
 	YIELDING_REQUEUE_MS = 500,
-	KEEP_MS = 10000,		/* before a copy, or a requeue that may change the order */
-	KEEP_SURPLUS_MS = 5 * 60 * 1000	/* before a copy that no peer waits for */
+	/* The wait before an unstarted message is replaced with a copy, or requeued where that may change the order. */
+	KEEP_MS = 10000,
+	KEEP_SURPLUS_MS = 5 * 60 * 1000	/* the wait before such a copy if no other consumer is idle */
 };
 
 void
@@ -97,7 +98,7 @@ is_full(const struct admission *a, const struct admission_facts *f)
 	return f->busy_slots >= a->config.slots;
 }
 
-/* True if every slot has a long job, and the worker has unstarted messages or could get some. */
+/* True if every slot has a long-running job, and the worker has unstarted messages or could get some. */
 static bool
 is_oversupplied(const struct admission *a, const struct admission_facts *f)
 {
@@ -107,7 +108,7 @@ is_oversupplied(const struct admission *a, const struct admission_facts *f)
 	return shares_queue && stalled && (f->unstarted + f->counted > 0 || !f->saturated);
 }
 
-/* The peers to which a subscribed worker would yield. */
+/* Returns whether other consumers wait for messages.  With several slots and a backlog, none is taken to be waiting. */
 static enum admission_peers
 waiting_peers(const struct admission *a, const struct admission_facts *f)
 {
@@ -121,7 +122,10 @@ is_surplus(const struct admission *a, size_t waiting)
 	return waiting > a->config.load * a->config.queues;
 }
 
-/* A quorum queue counts a cancelled consumer until its jobs are done, so it never looks unserved. */
+/*
+ * True if the worker may cancel its consumer in favour of others.  That is safe for a quorum queue even if others are
+ * not known to exist, as it reports a cancelled consumer until its deliveries are settled.
+ */
 static bool
 may_yield(const struct admission *a, const struct admission_facts *f)
 {
@@ -130,7 +134,7 @@ may_yield(const struct admission *a, const struct admission_facts *f)
 	return f->quorum ? peers >= PEERS_SOME : f->classic && f->survives_cancel && peers == PEERS_SOME;
 }
 
-/* The messages that a suspended worker merely holds are none of those of --count. */
+/* True if a paused or unhealthy worker must be subscribed.  Messages that it only holds do not use up --count. */
 static bool
 is_needed(const struct admission *a, const struct admission_facts *f)
 {
@@ -140,7 +144,10 @@ is_needed(const struct admission *a, const struct admission_facts *f)
 	return !counters_at_limit(&begun) && f->need >= (a->state == ADMISSION_OPEN ? NEED_PENDING : NEED_CONSUMER);
 }
 
-/* If the last jobs of --max-jobs use up the prefetch, a cancel before their acks leaves nothing to hand over. */
+/*
+ * With --order-by, a stopping worker stays subscribed until handover.c cancels.  The exception is when the last jobs of
+ * --max-jobs fill the prefetch: cancelling before their acks means that no further message arrives.
+ */
 static enum admission_state
 next_state(const struct admission *a, const struct admission_facts *f)
 {
@@ -187,7 +194,7 @@ adjust_prefetch(struct admission *a, const struct admission_facts *f)
 		a->prefetch = wanted;
 }
 
-/* Resets the lookahead once the running jobs are long.  Returns when to decide again; -1: no time is set. */
+/* Stops prefetching ahead once the running jobs prove long.  Returns when to decide again; -1: no time is set. */
 static int64_t
 watch_jobs(struct admission *a, const struct admission_facts *f)
 {
@@ -202,9 +209,9 @@ watch_jobs(struct admission *a, const struct admission_facts *f)
 }
 
 /*
- * How long unstarted messages stay before they are requeued; -1: for good.  Deliveries in flight come from behind them
- * in the queue, and are awaited to keep the order.  A quorum queue loses the order if a message is requeued twice, so a
- * surplus also waits until it is clear whether the worker will yield.
+ * Returns how long unstarted messages stay before they are requeued; -1: for good.  Deliveries in flight come from
+ * behind them in the queue, and are awaited to keep the order.  A quorum queue loses the order if a message is requeued
+ * twice, so excess messages also wait until it is clear whether the worker will cancel its consumer.
  */
 static int64_t
 unstarted_delay(const struct admission *a, const struct admission_facts *f)
@@ -226,7 +233,10 @@ unstarted_delay(const struct admission *a, const struct admission_facts *f)
 	return f->saturated ? 0 : lookahead_long_ms(&a->lookahead);
 }
 
-/* When counted messages are replaced with copies; -1: never.  Without a backlog, a copy loses no place in the queue. */
+/*
+ * Returns when to replace with copies the unstarted messages whose requeue would use up a delivery limit; -1: never.
+ * If the queue has no backlog, a copy at its end loses no place.
+ */
 static int64_t
 replace_at(const struct admission *a, const struct admission_facts *f)
 {
@@ -271,7 +281,7 @@ select_requeue(struct admission *a, const struct admission_facts *f, int64_t *de
 	return requeue_is_due(a, unstarted_delay(a, f), f->now, deadline) ? REQUEUE_UNSTARTED : REQUEUE_MARKED;
 }
 
-/* The probes leave an error in the broker's log, so each waits until a decision depends on it. */
+/* Chooses what to ask the broker.  Probes leave an error in its log, so each waits until a decision depends on it. */
 static void
 select_questions(const struct admission *a, const struct admission_facts *f, struct admission_decision *d)
 {

@@ -2,7 +2,8 @@
 /*
  * admission - decides whether a worker consumes, with what prefetch, and which messages it requeues
  *
- * The decision is derived from the facts at each turn; worker/subscriber.c gathers them and carries it out.
+ * The decision is made afresh in each loop iteration; worker/subscriber.c gathers the facts and carries it out.  A slot
+ * is room for one running job, a peer is another consumer of the queue, and lookahead.h says when a job is long.
  *
  * Fair dispatch.  A prefetch changes only with a new subscription, against which running jobs do not count.  A worker
  * can therefore have a long job in every slot and still get messages.  If its queue has other consumers, it then
@@ -11,9 +12,9 @@
  * yield, because the queue that delivers first after each new subscription would starve the others.  One with
  * several slots does not yield during a backlog: no peer is idle, and it would subscribe again for every job.
  *
- * A message is counted if it has been requeued before, and its queue counts each requeue against a delivery limit.  As
- * that limit may be 1, a counted message is never requeued for fairness.  One that waits too long is replaced with a
- * copy: soon if an idle peer can take it, and otherwise only in time for the broker's consumer timeout.
+ * A message is called "counted" if it has been requeued before, and its queue counts each requeue against a delivery
+ * limit.  As that limit may be 1, a counted message is never requeued for fairness.  One that waits too long is
+ * replaced with a copy: soon if an idle peer can take it, and otherwise only in time for the broker's consumer timeout.
  *
  * Unstarted messages also stay behind long jobs if the prefetch is fixed or has never changed, if a resident handler
  * has read them, and for a while if a requeue may change their order.  A worker that does not yield keeps one for each
@@ -21,7 +22,7 @@
  *
  * Where a cancel might delete the queue, a yielding worker stays subscribed and requeues periodically.  A worker that
  * is suspended, by a pause or a failing health check, stays subscribed to those queues that need it.
- * With --order-by, it stays subscribed and keeps its messages until the handover at the end.
+ * With --order-by, it stays subscribed and keeps its messages until it stops (see worker/retry/handover.h).
  */
 #ifndef ADMISSION_H
 #define ADMISSION_H
@@ -30,71 +31,79 @@
 
 enum admission_state {
 	ADMISSION_STARTING,
-	ADMISSION_OPEN,		/* the only state with a subscription */
+	ADMISSION_OPEN,		/* the only state in which the worker subscribes */
 	ADMISSION_YIELDING,
-	ADMISSION_BUSY,		/* until a slot is free, because a new subscription gets a message at once */
-	ADMISSION_CLOSED	/* by a suspension, a limit or the shutdown */
+	ADMISSION_BUSY,		/* unsubscribed until a job slot is free, as subscribing gets a message at once */
+	ADMISSION_CLOSED	/* unsubscribed for a pause, a failing health check, a limit or the shutdown */
 };
 
-/* Each level includes the previous ones. */
+/* Which of the worker's messages to requeue now.  Each level includes the previous ones. */
 enum admission_requeue {
 	REQUEUE_NOTHING,
 	REQUEUE_MARKED,		/* the tasks in TASK_REQUEUING */
-	REQUEUE_UNSTARTED,	/* except counted ones */
+	REQUEUE_UNSTARTED,	/* also unstarted messages, unless a requeue uses up their delivery limit */
 	REQUEUE_COUNTED,
 	REQUEUE_WAITING,
-	REQUEUE_HANDOVER	/* through worker/retry/handover.h */
+	REQUEUE_HANDOVER	/* everything, when --order-by stops; see worker/retry/handover.h */
 };
 
-enum admission_peers { PEERS_PENDING, PEERS_NONE, PEERS_SOME, PEERS_UNKNOWN };	/* a queue's other consumers */
+/* Whether a queue has other consumers. */
+enum admission_peers { PEERS_PENDING, PEERS_NONE, PEERS_SOME, PEERS_UNKNOWN };
 
-enum admission_need { NEED_NONE, NEED_PENDING, NEED_CONSUMER };		/* of several queues, the largest counts */
+/* Whether a queue needs a paused or unhealthy worker to stay subscribed.  Of several queues, the largest value wins. */
+enum admission_need { NEED_NONE, NEED_PENDING, NEED_CONSUMER };
 
 struct admission_config {
 	size_t		 queues, slots;
-	size_t		 load;		/* messages that fill all slots */
-	size_t		 prefetch;	/* of all queues together; 0: automatic */
+	size_t		 load;		/* messages needed to keep every job slot busy */
+	size_t		 prefetch;	/* total prefetch over all queues; 0: chosen automatically */
 	bool		 ordered, resident;
 	const struct counters *counters;
 };
 
 struct admission_facts {
 	int64_t		 now, round_trip_ms;
-	bool		 ready;		/* connected; the lookup of retry queues and the first check are done */
+	bool		 ready;		/* connected, with the retry queues looked up and the first health check done */
 	int64_t		 start_at;	/* the earliest time for the first subscription; -1: not known yet */
 	bool		 stopping, breaker_open, handover_cancels;
-	bool		 outage_suspected;	/* no larger prefetch: each message could wait for a cooldown */
-	bool		 needs_untried;	/* the open breaker has no untried message to run */
+	bool		 outage_suspected;	/* jobs keep failing, so the prefetch must not grow */
+	/* The circuit breaker is open, and all messages that could run have failed before. */
+	bool		 needs_untried;
 	size_t		 busy_slots, waiting;
-	size_t		 in_progress;	/* tasks that neither wait for a slot nor are to be requeued */
-	bool		 all_acked;	/* no task or handed-over message is left, although acks may be unsent */
+	size_t		 in_progress;	/* messages whose job is running, or whose result is still being handled */
+	bool		 all_acked;	/* the worker holds no message any more, although acks may be unsent */
 
-	/* Of unstarted tasks; needed only while admission_long_at() is not -1. */
-	size_t		 unstarted;	/* without the counted ones */
-	size_t		 counted;	/* 0 if they cannot be copied */
-	int64_t		 counted_since;	/* when the oldest of them arrived */
+	/*
+	 * These describe messages whose job has not begun.  They are needed only while admission_long_at() is not -1.
+	 */
+	size_t		 unstarted;	/* how many can be requeued without using up a delivery limit */
+	size_t		 counted;	/* how many need a copy in place of a requeue; 0 if copying has failed */
+	int64_t		 counted_since;	/* arrival time of the oldest message that needs such a copy */
 
-	/* Of the subscriptions. */
+	/* These describe the subscriptions. */
 	bool		 consuming;	/* deliveries can still arrive */
 	bool		 changing, saturated;
-	bool		 replaceable;	/* so the queue has no single active consumer */
-	size_t		 prefetch;	/* the largest that is in effect */
+	/* Replacing the subscription has worked, so there is no single active consumer. */
+	bool		 replaceable;
+	size_t		 prefetch;	/* the largest prefetch in effect on any queue */
 
-	/* Of the queues.  The first three are false while unknown. */
+	/* These describe the queues.  The first three are true only if they are known to hold for every queue. */
 	bool		 classic, quorum, survives_cancel;
 	bool		 reorders;	/* a requeue may move a message to the end */
-	enum admission_peers peers;	/* of the first queue, as a worker with several does not yield */
-	enum admission_need need;	/* for a suspended worker */
-	bool		 backlog;	/* the count of the peers found ready messages */
+	enum admission_peers peers;	/* other consumers of the first queue; ignored with several queues */
+	enum admission_need need;	/* whether a paused or unhealthy worker must stay subscribed */
+	bool		 backlog;	/* the last count of the first queue found ready messages */
 };
 
 struct admission_decision {
 	enum admission_requeue requeue;
-	bool		 release;	/* first, let worker/outcome/disposition.h decide on each waiting task */
-	bool		 refill;	/* a slot is free, so held messages must not use up the prefetch */
+	/* Before requeuing, let worker/outcome/disposition.h decide on each waiting task. */
+	bool		 release;
+	/* A job slot is free, so messages held for a retry must not use up the prefetch. */
+	bool		 refill;
 	bool		 ask_peers, ask_type, ask_autodelete;
-	bool		 ask_shared_type;	/* of each queue that has peers */
-	int64_t		 deadline;	/* of the next decision; -1: none */
+	bool		 ask_shared_type;	/* probe the type of each queue that has other consumers */
+	int64_t		 deadline;	/* when to decide again; -1: no time is set */
 };
 
 /* Read-only outside admission.c. */
@@ -103,26 +112,26 @@ struct admission {
 	struct lookahead lookahead;
 	enum admission_state state;
 	bool		 automatic, paused, unhealthy;
-	size_t		 prefetch;	/* automatic: of each queue */
+	size_t		 prefetch;	/* of each queue, or in total if config.prefetch is given */
 	int64_t		 needed_at;	/* when over half of the prefetch was last needed */
 	int64_t		 progress_at;	/* when a job last started or ended */
-	int64_t		 requeue_since;	/* when a delayed requeue was first wanted; 0: none is */
+	int64_t		 requeue_since;	/* when the wait before a requeue began; 0: no requeue is waiting */
 };
 
 void	admission_init(struct admission *a, const struct admission_config *config);
 struct admission_decision admission_decide(struct admission *a, const struct admission_facts *facts);
 size_t	admission_prefetch(const struct admission *a, size_t queue);
 size_t	admission_total_prefetch(const struct admission *a);
-/* When the running jobs become long.  -1: jobs are quick, or the prefetch is fixed. */
+/* Returns when the running jobs count as long-running; -1 if recent jobs were quick, or the prefetch is fixed. */
 int64_t	admission_long_at(const struct admission *a);
 
-/* Returns false if the delivery must be requeued.  `was_idle': the worker had no task. */
+/* Records a delivery, and returns false if it must be requeued.  `was_idle' says that the worker had no task. */
 bool	admission_delivered(struct admission *a, size_t body_size, bool counted, bool was_idle, int64_t now);
 void	admission_job_started(struct admission *a, int64_t now);
 void	admission_job_ended(struct admission *a, int64_t now);
 void	admission_toggle_pause(struct admission *a);
 void	admission_set_unhealthy(struct admission *a, bool unhealthy);
-void	admission_lost(struct admission *a);	/* the subscriptions */
+void	admission_lost(struct admission *a);	/* call when the subscriptions have been lost */
 
 static inline bool
 admission_suspended(const struct admission *a)

@@ -9,12 +9,12 @@
 struct counters {
 	int64_t		 max_taken;	/* --count; -1: no limit */
 	int64_t		 max_started;	/* --max-jobs; 0: no limit */
-	int64_t		 taken;		/* messages, without those that were requeued before their job, or lost */
+	int64_t		 taken;		/* messages accepted, less those lost with a connection or requeued unstarted */
 	int64_t		 started, succeeded, failed;
-	int64_t		 active_at;	/* when a message last arrived or advanced */
+	int64_t		 active_at;	/* when a message last arrived, or its handling last advanced */
 };
 
-/* This can become false again, when a resident handler returns a request unread. */
+/* True if --max-jobs is reached.  It can become false again, when a resident handler leaves a request unread. */
 static inline bool
 counters_all_started(const struct counters *c)
 {

@@ -6,13 +6,17 @@ enum {
 	SILENT_MS = 10 * 1000,	/* the longest wait that is not announced */
 	SETTLE_ROUNDS = 6,
 	LATE_ROUNDS = 5 * 1000 / FINISH_ROUND_MS,
-	LAST_ROUND = 200 * 1000 / FINISH_ROUND_MS	/* beyond dead_letter_worker_publisher_confirm_timeout */
+	/*
+	 * The count at which to give up on a missing job: after RabbitMQ's
+	 * dead_letter_worker_publisher_confirm_timeout.
+	 */
+	LAST_ROUND = 200 * 1000 / FINISH_ROUND_MS
 };
 
 void
 finish_lost(struct finish *f, int64_t until, bool had_delivered)
 {
-	f->owed_until = until;
+	f->redelivery_until = until;
 	if (!had_delivered)
 		f->blind_until = until;
 }
@@ -23,7 +27,10 @@ wait_for(enum finish_cause cause, bool announce, int64_t wait_ms)
 	return (struct finish_decision){ FINISH_WAIT, cause, announce, wait_ms };
 }
 
-/* Limits are counted in rounds, so that time passes only while the broker answers. */
+/*
+ * Decides how long to wait for retried or requeued jobs that have not come back.  The limits are numbers of queue
+ * counts, so that time passes only while the broker answers.
+ */
 static struct finish_decision
 account(const struct finish_facts *f)
 {
@@ -38,12 +45,12 @@ account(const struct finish_facts *f)
 	return (struct finish_decision){ .verdict = retries ? FINISH_IN_DOUBT : FINISH_UNDONE, .cause = cause };
 }
 
-/* A first count of the retry queues is not verified, so its zeros are always unknown. */
+/* retries_unknown is ignored in the first round, whose counts of the retry queues are never verified. */
 static struct finish_decision
 decide_done(const struct finish *state, const struct finish_facts *f)
 {
 	int64_t hidden_ms = f->hidden_until - f->now;
-	int64_t owed_ms = (f->may_owe ? state->owed_until : state->blind_until) - f->now;
+	int64_t redelivery_ms = (f->may_owe ? state->redelivery_until : state->blind_until) - f->now;
 
 	if (f->at_limit && (f->has_ready || f->retries > 0))
 		return (struct finish_decision){ .verdict = FINISH_UNDONE, .cause = CAUSE_JOBS };
@@ -55,8 +62,8 @@ decide_done(const struct finish *state, const struct finish_facts *f)
 		return wait_for(CAUSE_HIDDEN_RETRIES, f->terminal || hidden_ms > SILENT_MS, hidden_ms);
 	if (f->retries > 0)
 		return wait_for(CAUSE_RETRIES, f->terminal, 0);
-	if (f->may_be_held && owed_ms > 0)
-		return wait_for(CAUSE_LOST_CONNECTION, true, owed_ms);
+	if (f->may_be_held && redelivery_ms > 0)
+		return wait_for(CAUSE_LOST_CONNECTION, true, redelivery_ms);
 	if (f->missing_retries + f->missing_requeues > 0)
 		return account(f);
 	if (f->settles && f->rounds < SETTLE_ROUNDS)

@@ -22,52 +22,57 @@
 
 enum finish_mode { FINISH_NEVER, FINISH_WHEN_EMPTY, FINISH_WHEN_DONE };
 
-/* Of several queues, the largest counts.  FINISH_TENTATIVE waits for a publisher, but is done at a time limit. */
+/*
+ * Whether the worker is done with a queue; of several queues, the largest value wins.  FINISH_TENTATIVE waits in case a
+ * publisher sends more, but counts as done at a time limit.
+ */
 enum finish_verdict { FINISH_DONE, FINISH_UNDONE, FINISH_IN_DOUBT, FINISH_TENTATIVE, FINISH_WAIT };
 
-/* From CAUSE_JOBS on, the round has not found the queue empty. */
+/* Why the worker waits or gives up.  The values from CAUSE_JOBS on mean that the queue was not found empty. */
 enum finish_cause {
 	CAUSE_NONE, CAUSE_SETTLING, CAUSE_MISSING_REQUEUES, CAUSE_MISSING_RETRIES,
 	CAUSE_JOBS, CAUSE_RETRIES, CAUSE_UNCOUNTED_RETRIES, CAUSE_HIDDEN_RETRIES, CAUSE_LOST_CONNECTION
 };
 
-/* Of one queue. */
+/* What is known about one queue when the broker has answered its count. */
 struct finish_facts {
 	int64_t		 now, quiet_ms;
-	unsigned	 rounds;	/* earlier ones in a row that found all queues empty */
+	unsigned	 rounds;	/* how many earlier counts in a row found all queues empty */
 	bool		 empty;
-	bool		 at_limit;	/* of --count or --max-jobs, so that waiting runs no job */
-	bool		 has_ready;	/* or it has been impossible to count for long */
+	bool		 at_limit;	/* --count or --max-jobs is reached, so no further job would run */
+	bool		 has_ready;	/* the queue has ready messages, or could not be counted for a long time */
 	bool		 terminal;
-	bool		 settles;	/* a job may be on its way to the queue, or another worker may miss one */
+	/* The queue must stay empty for a second, as a retry or requeue may be under way. */
+	bool		 settles;
 	bool		 may_be_fed;	/* a publisher may be running */
-	int64_t		 retries;	/* in the retry queues */
+	int64_t		 retries;	/* messages in the retry queues */
 	bool		 retries_unknown;
-	int64_t		 hidden_until;	/* when the last retry that cannot be counted is due */
+	int64_t		 hidden_until;	/* when the last retry is due that waits where it cannot be counted */
 	bool		 may_owe;	/* nothing shows that the broker has noticed a lost connection */
-	bool		 may_be_held;	/* deliveries are owed, or there are other consumers */
+	bool		 may_be_held;	/* a lost connection or another consumer may hold messages of the queue */
 	int64_t		 missing_retries, missing_requeues;
-	int64_t		 dead_lettered;	/* of those, at most: what the broker has added to QUEUE.dead */
-	bool		 requeue_pending;	/* see departures_requeue_pending() */
-	bool		 may_delay;	/* the queue may hide a requeue */
+	int64_t		 dead_lettered;	/* how many of the missing jobs the growth of QUEUE.dead can explain */
+	bool		 requeue_pending;	/* a failed job was requeued within the last second, and is not back */
+	bool		 may_delay;	/* the queue may delay a requeued message, and not count it meanwhile */
 };
 
 struct finish_decision {
 	enum finish_verdict verdict;
 	enum finish_cause cause;
-	bool		 announce;	/* the wait; true once for each cause */
-	int64_t		 wait_ms;	/* its limit, if it has one */
+	bool		 announce;	/* tell the user about this wait; true only once for each cause */
+	int64_t		 wait_ms;	/* the longest that the wait will last; 0: it has no limit */
 };
 
 struct finish {
 	enum finish_mode mode;
-	unsigned	 announced;	/* a bit for each cause */
-	int64_t		 owed_until, blind_until;	/* after any lost connection; after one without a delivery */
+	unsigned	 announced;	/* a bit for each finish_cause that the user has been told about */
+	int64_t		 redelivery_until;	/* until when a lost connection may still hold messages */
+	int64_t		 blind_until;	/* the same for one that had delivered nothing, so that no redelivery ends it */
 };
 
-enum { FINISH_ROUND_MS = 200 };	/* between the rounds, after the first two */
+enum { FINISH_ROUND_MS = 200 };	/* between counts of the queues, after the first two */
 
-/* For a connection that the broker did not close itself, and must have given up by `until'. */
+/* Records a connection that was lost without the broker closing it.  The broker will have noticed by `until'. */
 void	finish_lost(struct finish *f, int64_t until, bool had_delivered);
 struct finish_decision finish_decide(struct finish *f, const struct finish_facts *facts);
 

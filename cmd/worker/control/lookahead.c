@@ -4,7 +4,7 @@
 
 enum { SPAN_MS = 20, LONG_SPANS = 5, BACKOFF_MS = 1000, MAX_PER_SLOT = 32, STEP = 8 };
 
-/* For resident handlers.  A broker is near if a round trip takes less than FAR_MS. */
+/* Limits on the extra prefetch of resident handlers.  A broker is near if a round trip takes less than FAR_MS. */
 enum { MAX_COUNTED = 64, MAX_NEAR = 1024, MAX_FAR = 4096, FAR_MS = 2, MAX_BYTES = 4 * 1024 * 1024 };
 
 /* True if a round trip costs many times as much as starting a process. */
@@ -33,7 +33,7 @@ start_sample(struct lookahead *l, int64_t now)
 	l->sample_at = l->ended_at = now;
 }
 
-/* Idle time says nothing about the length of jobs. */
+/* The throughput sample starts again after an idle time, which says nothing about the length of jobs. */
 void
 lookahead_delivered(struct lookahead *l, size_t body_size, bool counted, bool was_idle, int64_t now)
 {
@@ -44,8 +44,9 @@ lookahead_delivered(struct lookahead *l, size_t body_size, bool counted, bool wa
 }
 
 /*
- * Counted messages cannot be requeued, so few are taken.  A slow link needs MAX_COUNTED per ms to be filled; a shorter
- * round trip may be that of a busy broker nearby.
+ * Returns the upper bound of the estimate.  Few messages are taken if a requeue would use up their delivery limit:
+ * MAX_COUNTED, or on a slow link that many for each ms of a round trip.  A shorter round trip may only be that of a
+ * busy broker nearby.
  */
 static size_t
 maximum(const struct lookahead *l)
@@ -60,7 +61,10 @@ maximum(const struct lookahead *l)
 	return l->resident ? n : MAX_PER_SLOT * l->load;
 }
 
-/* A rate of nearly one prefetch for each round trip shows the link's limit, and the jobs may be much quicker. */
+/*
+ * Returns the estimate for a command that is started for each job.  If nearly a whole prefetch is done in each round
+ * trip, the link is the limit and the jobs may be much quicker, so the estimate jumps.
+ */
 static size_t
 spawned_estimate(const struct lookahead *l, size_t jobs_per_span)
 {
@@ -69,7 +73,10 @@ spawned_estimate(const struct lookahead *l, size_t jobs_per_span)
 	return jobs_per_span > l->load ? jobs_per_span : 0;
 }
 
-/* A resident estimate steps up when a whole prefetch is done within a span, and down when little of it is used. */
+/*
+ * Updates the estimate.  For resident handlers it steps up when a whole prefetch is done within span_ms(), and down
+ * when little of the prefetch is used.
+ */
 void
 lookahead_job_ended(struct lookahead *l, int64_t now)
 {

@@ -14,23 +14,24 @@
 #include "worker/control/counters.h"
 
 struct lookahead {
-	size_t		 load;		/* messages that fill all slots */
+	size_t		 load;		/* messages needed to keep every job slot busy */
 	bool		 resident;
 	int64_t		 round_trip_ms;
 	size_t		 estimate;
 	bool		 slowed;	/* the estimate has proved too high, and has been 0 since */
-	int64_t		 zero_until;
-	size_t		 sample_jobs;	/* that have ended since sample_at */
+	int64_t		 zero_until;	/* the estimate stays 0 until this time */
+	size_t		 sample_jobs;	/* jobs that have ended since sample_at */
 	int64_t		 sample_at, ended_at;
-	size_t		 body_size;	/* moving average */
-	bool		 counted;	/* the last delivery could not be requeued, so few are prefetched */
+	size_t		 body_size;	/* moving average of the size of message bodies */
+	/* Requeuing the last delivery would use up its delivery limit, so prefetch few. */
+	bool		 counted;
 };
 
 int64_t	lookahead_long_ms(const struct lookahead *l);
 void	lookahead_delivered(struct lookahead *l, size_t body_size, bool counted, bool was_idle, int64_t now);
 void	lookahead_job_ended(struct lookahead *l, int64_t now);
-void	lookahead_reset(struct lookahead *l, int64_t now);	/* after a job has turned out to be long */
-/* The estimate, without what --count or --max-jobs would leave over. */
+void	lookahead_reset(struct lookahead *l, int64_t now);	/* call when a job has turned out to be long-running */
+/* Returns the estimate, reduced near --count or --max-jobs so that few fetched messages are left over. */
 size_t	lookahead_within(const struct lookahead *l, const struct counters *c);
 
 #endif

@@ -7,7 +7,7 @@
 
 static const struct {
 	enum shutdown_stage forced;	/* the next stage, if this one ends early */
-	int64_t		 limit_ms;	/* 0: the previous deadline stays */
+	int64_t		 limit_ms;	/* the stage's time limit; 0: it keeps the previous stage's deadline */
 } stages[STAGE_EXITED + 1] = {
 	[STAGE_DRAINING] = { STAGE_TERMINATING },
 	[STAGE_TERMINATING] = { STAGE_KILLING, 5000 },
@@ -64,7 +64,7 @@ shutdown_advance(struct shutdown *s, const struct shutdown_facts *f)
 
 	if (!shutdown_requested(s) || s->stage == STAGE_EXITED)
 		return STEP_NONE;
-	/* A signal can end the wait for which the deadline was postponed. */
+	/* A postponed deadline returns to at most --grace from now, as a signal can end the wait that postponed it. */
 	if (s->stage == STAGE_DRAINING && s->deadline > f->now + s->grace_ms)
 		s->deadline = f->now + s->grace_ms;
 	if (s->signals == 0 && f->busy_until > s->deadline)

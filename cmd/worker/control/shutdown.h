@@ -12,35 +12,35 @@
 #include "worker/control/finish.h"
 
 enum shutdown_reason {
-	SHUTDOWN_FINISHED,	/* --count or --max-jobs; or --until-done, with jobs that it cannot do */
+	SHUTDOWN_FINISHED,	/* --count or --max-jobs is reached, or --until-done leaves jobs undone */
 	SHUTDOWN_DRAINED,	/* --until-empty or --until-done has found nothing left */
 	SHUTDOWN_TIME_LIMIT,
 	SHUTDOWN_FLEET,
-	SHUTDOWN_SIGNAL,	/* the code is the signal */
-	SHUTDOWN_ERROR,		/* the code is the exit status; the first error counts */
-	SHUTDOWN_IN_DOUBT,	/* overrides errors */
+	SHUTDOWN_SIGNAL,	/* shutdown_request()'s `code' is the signal number */
+	SHUTDOWN_ERROR,		/* `code' is the exit status; the first error wins */
+	SHUTDOWN_IN_DOUBT,	/* the outcome of a message is unknown; exit status 75 overrides errors */
 	SHUTDOWN_BROKEN_PIPE	/* overrides all other reasons */
 };
 
 enum shutdown_stage {
 	STAGE_RUNNING,
 	STAGE_DRAINING,		/* running jobs may finish */
-	STAGE_TERMINATING,	/* they have been sent SIGTERM */
-	STAGE_KILLING,		/* they have been sent SIGKILL */
+	STAGE_TERMINATING,	/* the jobs have been sent SIGTERM */
+	STAGE_KILLING,		/* the jobs have been sent SIGKILL */
 	STAGE_RELEASING,	/* no task is left; the last deliveries are being requeued */
 	STAGE_CLOSING,
-	STAGE_FLUSHING,		/* other sessions and standard error */
+	STAGE_FLUSHING,		/* the other connections are closing, and output is being written */
 	STAGE_EXITED
 };
 
-/* Read-only outside shutdown.c, once grace_ms is set. */
+/* Other files only read this, apart from setting grace_ms at the start. */
 struct shutdown {
 	int64_t		 grace_ms;
 	enum shutdown_stage stage;
-	int64_t		 deadline;	/* of every stage but the first */
-	unsigned	 reasons;	/* a bit for each */
+	int64_t		 deadline;	/* when the current stage is cut short; unset in STAGE_RUNNING */
+	unsigned	 reasons;	/* a bit for each shutdown_reason that was requested */
 	int		 status, signal;
-	unsigned	 signals, signals_obeyed;	/* after the first */
+	unsigned	 signals, signals_obeyed;	/* repeated signals, and how many of them have ended a stage */
 };
 
 struct shutdown_facts {
@@ -54,15 +54,15 @@ enum shutdown_step { STEP_NONE, STEP_COMPLETED, STEP_INTERRUPTED, STEP_TIMED_OUT
 struct shutdown_summary {
 	const struct counters *counters;
 	enum finish_mode until;
-	bool		 gave_up;	/* on a job, which will not be retried */
+	bool		 gave_up;	/* some job has failed for good, and will not be retried */
 	bool		 unreachable;	/* the worker could never subscribe */
-	bool		 not_copied;	/* a message was requeued without the copy that it needed */
+	bool		 not_copied;	/* a message near its delivery limit was requeued, because its copy failed */
 	bool		 recounted;	/* a message may have counted twice towards --count */
 };
 
 struct shutdown_verdict {
 	int		 status;
-	int		 signal;	/* by which the process must die instead; 0: none */
+	int		 signal;	/* the process must die by this signal instead of exiting; 0: none */
 	enum {
 		VERDICT_OK, VERDICT_REPORTED, VERDICT_UNREACHABLE, VERDICT_RECOUNTED, VERDICT_FEWER, VERDICT_UNFINISHED
 	} cause;
@@ -73,7 +73,8 @@ void	shutdown_request(struct shutdown *s, enum shutdown_reason reason, int code)
 enum shutdown_step shutdown_advance(struct shutdown *s, const struct shutdown_facts *facts);
 struct shutdown_verdict shutdown_verdict(const struct shutdown *s, const struct shutdown_summary *summary);
 bool	shutdown_has(const struct shutdown *s, enum shutdown_reason reason);
-bool	shutdown_is_urgent(const struct shutdown *s);	/* it has a reason other than a limit or an empty queue */
+/* True if the reason is a signal, an error or the fleet, and not just a limit or an empty queue. */
+bool	shutdown_is_urgent(const struct shutdown *s);
 
 static inline bool
 shutdown_requested(const struct shutdown *s)

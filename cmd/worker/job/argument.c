@@ -7,7 +7,7 @@
 #include "tool/escape.h"
 #include "worker/job/argument.h"
 
-enum { MAX_SIZE = 128 * 1024, MAX_SHOWN = 256 };	/* Linux's MAX_ARG_STRLEN, which includes the NUL */
+enum { MAX_SIZE = 128 * 1024, MAX_SHOWN = 256 };	/* MAX_SIZE is Linux's MAX_ARG_STRLEN, including the NUL */
 
 static bool
 ends_options_first(char *const *word, const char *placeholder)

@@ -11,12 +11,12 @@
 #include <rmq.h>
 
 struct argument {
-	char		*text;		/* with a fault: only the escaped start of the body, for diagnostics */
+	char		*text;	/* the argument; if `fault' is set, the escaped start of the body for messages */
 	const char	*fault;		/* why the body cannot be an argument, or NULL */
 	char		*argv[];	/* the command with the text in place; ends with NULL */
 };
 
-/* Borrows the words of the command.  Returns NULL if there is no memory. */
+/* The result points to the words of `command', which must outlive it.  Returns NULL if there is no memory. */
 struct argument	*argument_new(char *const *command, const char *placeholder, struct rmq_bytes body);
 void		 argument_free(struct argument *a);
 

@@ -13,8 +13,8 @@ enum result_kind {
 	RESULT_NONE,		/* the attempt was not made, or has not ended */
 	RESULT_EXITED,		/* the code is an exit status */
 	RESULT_SIGNALED,	/* the code is a signal */
-	RESULT_ANSWERED,	/* the code is a status that means what an exit status means */
-	RESULT_REFUSED		/* the same, but no command ran, because the body cannot be an argument */
+	RESULT_ANSWERED,	/* a resident handler answered; the code is read like an exit status */
+	RESULT_REFUSED		/* no command ran, as the body cannot be an argument; the code is 65 */
 };
 
 /* Why an attempt failed regardless of its code. */
@@ -22,9 +22,9 @@ enum result_reason {
 	REASON_NONE,
 	REASON_TIMEOUT,
 	REASON_CANCELLED,
-	REASON_REPLY_LIMIT,	/* its output exceeded RESULT_MAX_REPLY */
-	REASON_NO_ANSWER,	/* a resident handler ended without one */
-	REASON_PROTOCOL		/* it sent something else */
+	REASON_REPLY_LIMIT,	/* the job's output exceeded RESULT_MAX_REPLY */
+	REASON_NO_ANSWER,	/* a resident handler ended without answering */
+	REASON_PROTOCOL		/* a resident handler sent something other than a valid answer */
 };
 
 struct result {
@@ -35,9 +35,9 @@ struct result {
 
 struct result	result_of_wait(int wait_status, enum result_reason reason);
 bool		result_has_status(struct result result);
-/* "exit status 3", "signal 9 (Killed)" or "status 3". */
+/* Writes a text such as "exit status 3", "signal 9 (Killed)" or "status 3". */
 void		result_describe(struct result result, char *text, size_t size);
-/* The same, or the reason of a result that has one. */
+/* Like result_describe(), but names a timeout or a missing or invalid answer if that ended the attempt. */
 void		result_explain(struct result result, int64_t timeout_ms, char *text, size_t size);
 
 #endif

@@ -9,7 +9,7 @@
 #include "worker/outcome/failure.h"
 #include "worker/outcome/reply.h"
 
-/* The tutorial's jobs have no attempts, and no status. */
+/* A simulated job of the tutorial has no attempt number and no exit status, so it is simply acknowledged. */
 static enum exit_action
 action_of(const struct task *t)
 {
@@ -50,7 +50,7 @@ note_failure(struct outcomes *o, struct task *t)
 	t->failure_number = health_job_failed(&o->health);
 }
 
-/* A request whose tag is void gets its reply after the redelivery. */
+/* An RPC request whose channel was lost is not answered now; it gets its reply after the redelivery. */
 void
 attempt_ended(struct outcomes *o, struct task *t, bool output_lost)
 {
@@ -67,7 +67,10 @@ attempt_ended(struct outcomes *o, struct task *t, bool output_lost)
 	conclude(o, t);
 }
 
-/* Unless the error stops the worker, the message is at fault, as with headers too large for an environment. */
+/*
+ * Handles a command that could not be started.  Unless the error stops the worker, the message is blamed, as when its
+ * headers are too large for the environment.
+ */
 void
 attempt_not_started(struct outcomes *o, struct task *t, const char *command, int error)
 {
@@ -88,7 +91,7 @@ attempt_not_started(struct outcomes *o, struct task *t, const char *command, int
 	}
 }
 
-/* It is one of the messages of --count, but no job: it neither succeeds nor fails. */
+/* A skipped message uses up one of --count, but is no job: it neither succeeds nor fails. */
 void
 attempt_skip(struct outcomes *o, struct task *t)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* attempt - turns the result of a job into the next step for each of its tasks */
+/* attempt - turns the result of a job into an ack, a reply or a failure for each of its messages */
 #ifndef ATTEMPT_H
 #define ATTEMPT_H
 
@@ -9,6 +9,6 @@
 void	attempt_ended(struct outcomes *o, struct task *t, bool output_lost);
 void	attempt_not_started(struct outcomes *o, struct task *t, const char *command, int error);
 void	attempt_skip(struct outcomes *o, struct task *t);	/* acknowledges a task whose argument is empty */
-void	attempt_resume_due(struct outcomes *o, int64_t now);	/* the tasks whose delay has ended */
+void	attempt_resume_due(struct outcomes *o, int64_t now);	/* continues the tasks whose wait has ended */
 
 #endif

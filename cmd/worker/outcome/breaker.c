@@ -34,8 +34,9 @@ breaker_recall(const struct breaker *b, struct task *t, int64_t failed_at, int64
 }
 
 /*
- * A message that is known to be hopeless, or that fails again, is no sign of an outage.  Where attempts are at stake,
- * an excused failure is not held against it, or a single success in an outage would use up those of all held messages.
+ * A message that is known to be hopeless, or that fails again, is no sign of an outage.  With retry queues, a message
+ * still counts as new if its earlier failures were blamed on an outage.  Otherwise a single success in an outage would
+ * keep the breaker closed, and use up the attempts of all held messages.
  */
 enum breaker_event
 breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
@@ -83,14 +84,17 @@ breaker_succeeded(struct breaker *b, int64_t now)
 	return true;
 }
 
-/* The counted messages can each fail again before the next new one.  A longer gap means that it may never open. */
+/*
+ * An outage is suspected once two different messages have failed in a row.  Each of them can fail again before a new
+ * one does; after BREAKER_LIMIT failures without a new message, the breaker may never open.
+ */
 bool
 breaker_suspects_outage(const struct breaker *b)
 {
 	return b->open || (policy_options.halt_after == 0 && b->count > 1 && b->uncounted < BREAKER_LIMIT);
 }
 
-/* A job from before it opened does not count, as that may take hours. */
+/* Only one job runs while the breaker is open.  Jobs from before it opened are ignored, as they may take hours. */
 bool
 breaker_admits(const struct breaker *b, const struct schedule *s, int64_t now)
 {

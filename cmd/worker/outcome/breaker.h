@@ -2,20 +2,20 @@
 /*
  * breaker - tells an outage from bad messages, and decides what the worker does until a job succeeds again
  *
- * It opens when ten different messages fail for the first time without a success between them.  The worker then runs
- * one job per cooldown: that of an untried message if there is one, and else that of the message whose last failure
- * is oldest.  So no bad message can keep it open.
+ * This is a circuit breaker.  It opens when ten different messages fail for the first time without a success between
+ * them.  The worker then runs one job per cooldown: that of an untried message (one not known to have failed) if there
+ * is one, and else that of the message whose last failure is oldest.  So no bad message can keep it open.
  *
  * While it is open, a failed message stays in the worker without using an attempt.  A requeue would put it ahead of the
  * untried ones.  It is released after BREAKER_HOLD_MS, or soon after the breaker has closed, in time for the broker's
  * consumer timeout.  Only a message that has failed repeatedly pays an attempt for that.  A long outage therefore costs
  * a backlog nothing, and bad messages still reach the dead-letter queue if no good one ever arrives.
  *
- * The worker may be the only one that is broken, so it offers each failed message to an idle peer.  If the peer is
- * slow, the offered messages look like a backlog.  One that comes back therefore counts as untried: the worker fetches
- * no other until it has run it, and then offers it again.  Their breakers may be open too, so BREAKER_HOLD_MS after
- * its first offer a message is held like any other.  Untried messages are not offered: in a partial outage, the peer
- * would use up their attempts eight times as fast.
+ * The worker may be the only one that is broken, so it offers each failed message to an idle peer, by putting it back
+ * in the queue.  If the peer is slow, the offered messages look like a backlog.  One that comes back therefore counts
+ * as untried: the worker fetches no other until it has run it, and then offers it again.  The peers' breakers may be
+ * open too, so BREAKER_HOLD_MS after its first offer a message is held like any other.  Untried messages are not
+ * offered: in a partial outage, the peer would use up their attempts eight times as fast.
  *
  * In an outage, a peer with a closed breaker would use up the attempts of every message that it is offered.  So its
  * breaker opens at the first such failure, unless it has had a success since the offering one opened.  Even
@@ -32,39 +32,46 @@
 
 enum { BREAKER_LIMIT = 10, BREAKER_HOLD_MS = 5 * 60 * 1000 };
 
-/* Read-only outside breaker.c, once `enabled' is set. */
+/* Other files only read this, apart from setting `enabled' at the start. */
 struct breaker {
-	bool		 enabled;	/* false: it never opens, and only --halt-after applies */
-	uint64_t	 names[POLICY_HALT_MAX];	/* of the messages that have failed since the last success */
+	bool		 enabled;	/* if false, the breaker never opens, and only --halt-after applies */
+	/* Hashes of the messages that have failed since the last success. */
+	uint64_t	 names[POLICY_HALT_MAX];
 	unsigned	 count;
 	unsigned	 uncounted;	/* failures since `count' last grew */
 	bool		 open;
-	int64_t		 changed_at;	/* when it last opened or closed */
-	int64_t		 succeeded_at;	/* 0: no job has */
+	int64_t		 changed_at;	/* when the breaker last opened or closed */
+	int64_t		 succeeded_at;	/* when a job last succeeded; 0: never */
 	int64_t		 cooldown_ms, until;	/* no job starts before `until' */
-	int64_t		 review_at;	/* of the waiting tasks; 0: none is needed */
+	int64_t		 review_at;	/* when to check whether held messages should leave the worker; 0: never */
 };
 
 enum breaker_event { BREAKER_UNCHANGED, BREAKER_OPENED, BREAKER_OPENED_BY_OFFER, BREAKER_HALTED };
 
-/* For a delivery of a message that the worker remembers.  0: it has not failed, or was not offered. */
+/* Restores, for a message that is delivered again, when it last failed or was left to another worker; 0: never. */
 void	breaker_recall(const struct breaker *b, struct task *t, int64_t failed_at, int64_t offered_at);
-/* For each failure, before t->failed_at is updated.  `later': the job has asked for a later retry. */
+/* Call for each failure, before t->failed_at is updated.  `later' says that the job has asked for a later retry. */
 enum breaker_event breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now);
-/* After breaker_failed(): true if the task is to wait for its next turn, without using an attempt. */
+/*
+ * Call after breaker_failed().  True if an outage is blamed, so the task waits to run again without using an attempt.
+ */
 bool	breaker_excuses(const struct breaker *b, struct task *t, bool later);
-bool	breaker_succeeded(struct breaker *b, int64_t now);	/* true if this closes it */
-bool	breaker_suspects_outage(const struct breaker *b);	/* it is open, or may open soon */
+bool	breaker_succeeded(struct breaker *b, int64_t now);	/* returns true if this success closes the breaker */
+bool	breaker_suspects_outage(const struct breaker *b);	/* true if the breaker is open, or may open soon */
 
-/* While it is open: whether a job may start, and which; NULL: none is ready. */
+/* While the breaker is open, these say whether a job may start, and which task is next (NULL: none is ready). */
 bool	breaker_admits(const struct breaker *b, const struct schedule *s, int64_t now);
 struct task *breaker_next(const struct schedule *s);
-bool	breaker_needs_untried(const struct breaker *b, const struct schedule *s);	/* from the broker */
+/* True if the breaker is open and a new message must be fetched, because all that could run have failed before. */
+bool	breaker_needs_untried(const struct breaker *b, const struct schedule *s);
 
 /* If this returns true, breaker_release() must be asked about each waiting task. */
 bool	breaker_review_due(struct breaker *b, int64_t now);
-/* EVENT_CHARGED: its last failure counts after all.  If the task cannot leave, its hold begins again. */
+/*
+ * Decides whether a held task leaves the worker; EVENT_NONE if it stays.  EVENT_CHARGED means that its last failure
+ * uses an attempt after all.  If the caller cannot release the task, its hold begins again.
+ */
 enum disposition_event breaker_release(const struct breaker *b, struct task *t, bool peer_idle, int64_t now);
-int64_t	breaker_deadline(const struct breaker *b, int64_t now);	/* -1: none */
+int64_t	breaker_deadline(const struct breaker *b, int64_t now);	/* when a cooldown or review is next due; -1: never */
 
 #endif

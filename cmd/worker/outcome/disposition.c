@@ -13,7 +13,10 @@ enum { MAX_HOLD_MS = 5 * 60 * 1000 };	/* well below the broker's default consume
 #define COPY(to)	((struct disposition){ .action = DO_COPY, .target = (to) })
 #define AFTER(ms, what)	((struct disposition){ .action = (what), .delay_ms = (ms) })
 
-/* A queue that delays by itself counts every attempt, and without retry queues nothing counts them. */
+/*
+ * True if a job that asked for a later retry gets it without using an attempt.  That needs retry queues; a queue that
+ * delays natively counts every attempt.
+ */
 static bool
 is_postponed(const struct disposition_facts *f)
 {
@@ -21,8 +24,9 @@ is_postponed(const struct disposition_facts *f)
 }
 
 /*
- * While jobs can still start, a requeue would let the next message of the key overtake.  A delivery limit may count a
- * requeue only if the limit is stated or leads to QUEUE.dead.  Since RabbitMQ 4.3 it does not count basic.nack.
+ * Decides how to requeue a message.  One with an --order-by key stays until the worker stops, or the next message of
+ * that key would overtake it.  A requeue may use up the delivery limit only if that is given with --delivery-limit, or
+ * the queue dead-letters to QUEUE.dead.  Since RabbitMQ 4.3, basic.nack does not use it up.
  */
 static struct disposition
 requeue(const struct disposition_facts *f)
@@ -48,7 +52,10 @@ requeue(const struct disposition_facts *f)
 	return d;
 }
 
-/* A message stays if others wait for its key.  Near its delivery limit or in an outage, it stays as long as is safe. */
+/*
+ * Delays a failed message that cannot go to a retry queue.  It is retried in this worker if it has an --order-by key.
+ * Near its delivery limit or in an outage, it stays for as long as is safe.  Otherwise it is requeued after the delay.
+ */
 static struct disposition
 back_off(const struct disposition_facts *f)
 {
@@ -61,7 +68,10 @@ back_off(const struct disposition_facts *f)
 	return d;
 }
 
-/* A short request is met exactly.  A longer one takes the shortest retry queue that is long enough, or the longest. */
+/*
+ * Returns the delay before the next attempt.  A short delay that the job asked for is met exactly.  A longer one gets
+ * the shortest retry queue that is long enough, or else the longest.
+ */
 static int64_t
 next_delay(const struct disposition_facts *f)
 {
@@ -86,8 +96,8 @@ may_copy(const struct disposition_facts *f)
 }
 
 /*
- * For a retry that cannot run here.  Any retry queue outlasts a short delay; without one, the worker has to wait.
- * The copy is optional if it only saves the attempt count from a later stop, limit or suspension.
+ * Sends away a retry that cannot run in this worker.  Any retry queue outlasts a short delay; without one, the worker
+ * has to wait.  The copy is optional if it only keeps a later stop, limit or pause from losing the attempt count.
  */
 static struct disposition
 move_out(const struct disposition_facts *f, int64_t remaining_ms)
@@ -117,7 +127,7 @@ count_failure(const struct disposition_facts *f)
 		d = move_out(f, postponed ? 0 : delay);
 	else if (f->at_limit || f->stopping)
 		d = requeue(f);
-	d.optional |= f->beyond_limit;	/* the run was not asked for, so it must not change the exit status */
+	d.optional |= f->beyond_limit;	/* a run beyond --max-jobs must not change the exit status */
 	d.uses = postponed ? USES_POSTPONEMENT : USES_ATTEMPT;
 	return d;
 }
@@ -137,8 +147,9 @@ evict(const struct disposition_facts *f)
 }
 
 /*
- * A batch that is hopeless would be retried too, one by one.  After a time limit, only copies can tell the next worker
- * to do that.  They lose their place in the queue, so the batch is first requeued once.
+ * A failed batch is retried one message at a time, even if its exit status means "do not retry". After a time limit,
+ * only copies can tell the next worker to do that.  They lose their place in the queue, so the batch is first requeued
+ * once.
  */
 static struct disposition
 after_failure(const struct disposition_facts *f)
@@ -162,7 +173,10 @@ after_failure(const struct disposition_facts *f)
 	return f->has_attempts ? count_failure(f) : back_off(f);
 }
 
-/* Offers repeat, so they must not use up a delivery limit.  With native retries, a copy would reset the attempts. */
+/*
+ * Lets go of a message that the circuit breaker has held.  It may be left to other workers repeatedly, so that must not
+ * use up a delivery limit.  With --retry-type=native, a copy would reset the attempts.
+ */
 static struct disposition
 release(const struct disposition_facts *f)
 {
@@ -178,8 +192,9 @@ release(const struct disposition_facts *f)
 }
 
 /*
- * An outage can repeat this without end, so it must not use up a delivery limit.  A subscriber of a quorum queue lets
- * go only in time for the default consumer timeout, or after a shorter one has counted against the message.
+ * Decides on a waiting message of a paused or unhealthy worker.  An outage can repeat this without end, so it must not
+ * use up a delivery limit.  A worker that stays subscribed to a quorum queue lets go only in time for the default
+ * consumer timeout, or after a shorter one has counted against the message.
  */
 static struct disposition
 suspend(const struct disposition_facts *f)

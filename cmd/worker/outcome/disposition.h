@@ -16,14 +16,15 @@
 
 enum disposition_event {
 	EVENT_FAILED,
-	EVENT_BATCH_FAILED,	/* DO_NOTHING: each of its messages gets EVENT_FAILED */
+	EVENT_BATCH_FAILED,	/* a whole batch failed; after DO_NOTHING, each message gets EVENT_FAILED */
 	EVENT_REQUEUE,		/* a requeue that was decided earlier is due */
-	EVENT_DUE,		/* a retry is; DO_NOTHING: it waits for a slot */
-	EVENT_NO_SLOT,		/* for a retry that waits in the worker */
-	EVENT_RELEASED, EVENT_OFFERED, EVENT_CHARGED,	/* see breaker_release() */
-	EVENT_SUSPENDED,	/* each second, while the worker starts nothing but stays subscribed */
-	EVENT_YIELDED,		/* such a worker leaves the queue to others */
-	EVENT_UNDELAYED,	/* a native retry has come back too soon */
+	EVENT_DUE,		/* a retry is due; DO_NOTHING lets it wait for a job slot */
+	EVENT_NO_SLOT,		/* a retry waits in the worker, and no job slot will be free for it */
+	/* The circuit breaker lets a held message go; see breaker_release(). */
+	EVENT_RELEASED, EVENT_OFFERED, EVENT_CHARGED,
+	EVENT_SUSPENDED,	/* repeats each second while a paused or unhealthy worker stays subscribed */
+	EVENT_YIELDED,		/* a paused or unhealthy worker leaves the queue to other consumers */
+	EVENT_UNDELAYED,	/* with --retry-type=native, the queue has redelivered without the delay */
 	EVENT_COPY_FAILED,
 	EVENT_NONE
 };
@@ -31,57 +32,61 @@ enum disposition_event {
 struct disposition_facts {
 	enum disposition_event event;
 
-	/* Of the last job. */
+	/* These describe the message's last job. */
 	enum exit_action action;
 	unsigned	 attempt, postponements;
-	int64_t		 requested_ms;	/* the delay that it asked for; 0: none */
-	bool		 excused;	/* the breaker blames an outage */
-	bool		 last_allowed;	/* by --count or --max-jobs, when it failed */
-	bool		 beyond_limit;	/* it started after --max-jobs, because its batch had failed */
+	int64_t		 requested_ms;	/* the retry delay that the job asked for; 0: none */
+	bool		 excused;	/* the circuit breaker blames the failure on an outage */
+	bool		 last_allowed;	/* when the job failed, --count or --max-jobs allowed no retry in this worker */
+	bool		 beyond_limit;	/* the job ran beyond --max-jobs, because its batch had failed */
 
-	/* Of the message. */
-	bool		 keyed;		/* later ones wait for its --order-by key */
-	bool		 kept;		/* it can run again without a redelivery */
+	/* These describe the message. */
+	bool		 keyed;		/* it has an --order-by key, so later messages with that key wait for it */
+	bool		 kept;	/* the worker has stored the message, so it can run again without a redelivery */
 	bool		 redelivered;
-	bool		 worn, counted, timed_out;	/* see struct task */
-	int64_t		 held_ms;	/* since its delivery */
-	int64_t		 remaining_ms;	/* of its delay */
-	bool		 unsaved;	/* it has used an attempt that its headers do not show */
+	bool		 worn;		/* the message is near its queue's delivery limit */
+	bool		 counted;	/* requeuing the message could exceed a delivery limit */
+	bool		 timed_out;	/* redelivered after a consumer timeout of a paused or unhealthy worker */
+	int64_t		 held_ms;	/* time since the message was delivered */
+	int64_t		 remaining_ms;	/* what is left of the message's retry delay */
+	bool		 unsaved;	/* the message has used an attempt that its headers do not show yet */
 	unsigned	 backoffs, excuses;
 
-	/* Of its queue. */
+	/* These describe the message's queue. */
 	bool		 has_attempts;	/* QUEUE.dead and the retry queues can be used */
-	enum probe_answer dead_route;	/* its own dead letters go to QUEUE.dead */
-	bool		 limit_stated;	/* by --delivery-limit */
+	enum probe_answer dead_route;	/* whether the queue dead-letters to QUEUE.dead */
+	bool		 limit_stated;	/* the user has given the queue's limit with --delivery-limit */
 	bool		 may_be_quorum;
-	bool		 native_fails;	/* it does not delay a rejected message, or would drop this one */
+	bool		 native_fails;	/* the queue does not delay rejected messages, or would drop this one */
 
-	/* Of the worker. */
-	bool		 at_limit;	/* of --count, --max-jobs or time: no message gets another attempt here */
-	int64_t		 max_wait_ms;	/* the longest delay that it then waits out */
-	bool		 attempts_given;	/* or --delays */
+	/* These describe the worker. */
+	/* --count, --max-jobs or a time limit rules out another attempt in this worker. */
+	bool		 at_limit;
+	int64_t		 max_wait_ms;	/* the longest retry delay that the worker still waits out at such a limit */
+	bool		 attempts_given;	/* --attempts or --delays was given */
 	bool		 stopping, breaker_open;
 	bool		 unhealthy;	/* the health check fails, or did while the job ran */
-	bool		 cannot_publish, cannot_replace;	/* see struct unsettled_errors */
+	/* The connection for copies has failed; a copy in place of a requeue has failed or would block. */
+	bool		 cannot_publish, cannot_replace;
 };
 
 struct disposition {
 	enum {
 		DO_NOTHING,
 		DO_SPLIT,	/* run each message of the batch alone */
-		DO_RETRY,	/* in this worker, after the delay */
-		DO_DEFER,	/* likewise, in place of a requeue that is safe only at the stop */
-		DO_BACK_OFF,	/* EVENT_REQUEUE follows after the delay */
-		DO_PROBE,	/* EVENT_REQUEUE follows once `dead_route' is answered */
-		DO_COPY,	/* after a delay, EVENT_DUE decides again */
+		DO_RETRY,	/* run the job again in this worker, after delay_ms */
+		DO_DEFER,	/* like DO_RETRY, but in place of a requeue that is safe only when stopping */
+		DO_BACK_OFF,	/* hold the message for delay_ms; then EVENT_REQUEUE follows */
+		DO_PROBE,	/* find out where the queue dead-letters to; then EVENT_REQUEUE follows */
+		DO_COPY,	/* publish a copy to `target'; with delay_ms, wait and decide again at EVENT_DUE */
 		DO_SETTLE
 	} action;
-	enum task_fate	 fate;		/* of DO_SETTLE */
-	int64_t		 target;	/* of DO_COPY: a retry queue's delay, POLICY_DEAD or POLICY_NO_DELAY */
+	enum task_fate	 fate;		/* for DO_SETTLE: how to acknowledge, reject or requeue the message */
+	int64_t		 target;	/* for DO_COPY: a retry queue's delay, POLICY_DEAD or POLICY_NO_DELAY */
 	int64_t		 delay_ms;
 	enum { USES_NOTHING, USES_ATTEMPT, USES_POSTPONEMENT, USES_BACKOFF, USES_EXCUSE } uses;
-	bool		 evades_limit;	/* although a policy may give the queue a dead-letter exchange */
-	bool		 optional;	/* of DO_COPY: a requeue will do if it is not confirmed in time */
+	bool		 evades_limit;	/* the delivery limit is bypassed, though a policy may dead-letter at it */
+	bool		 optional;	/* for DO_COPY: a requeue will do if the copy is not confirmed in time */
 };
 
 struct disposition disposition_decide(const struct disposition_facts *facts);

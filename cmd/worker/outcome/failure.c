@@ -19,7 +19,10 @@ enum { MAX_OVERDUE = 2, MAX_OVERTIME_MS = 30 * 1000 };
 
 static const char excused[] = "that does not count, because the health check has failed";
 
-/* With --order-by, which holds every delay, none is short. */
+/*
+ * Returns the longest retry delay that a worker at its limit still waits out.  That is 0 with --order-by, where delays
+ * of any length are spent in the worker.
+ */
 static int64_t
 max_wait_ms(const struct shutdown *s)
 {
@@ -34,14 +37,17 @@ is_count_limited(const struct counters *c)
 	return c->max_taken >= 0 || counters_all_started(c);
 }
 
-/* A job that ran through an outage can fail after its end, as at a timeout. */
+/* True if the health check fails, or did while the job ran: a job can fail after the outage, as at a timeout. */
 static bool
 met_outage(const struct outcomes *o, const struct task *t)
 {
 	return o->health.state == HEALTH_FAILING || (t->state == TASK_CHECKING && t->started < o->health.changed_at);
 }
 
-/* A stop cannot wait for the end of an alarm, in which a copy that replaces a message only duplicates it. */
+/*
+ * A stopping worker makes no copy in place of a requeue while an alarm blocks publishing.  It cannot wait for the
+ * confirm, so the copy would only duplicate the message.
+ */
 struct disposition
 failure_decide(const struct outcomes *o, const struct task *t, enum disposition_event event)
 {
@@ -123,7 +129,7 @@ count(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 	t->later += d.uses == USES_POSTPONEMENT;
 }
 
-/* The delay runs from `now', which the messages of a batch share. */
+/* Carries out a decision.  A delay runs from `now', so that the messages of a batch become due together. */
 static void
 carry_out(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 {
@@ -200,7 +206,7 @@ consult_breaker(struct outcomes *o, struct task *t, int64_t now)
 	entry->failed_at = t->failed_at = now;
 }
 
-/* The start of a warning, valid until the next call. */
+/* Returns the start of a warning about a failed job.  The text is valid until the next call. */
 static const char *
 describe(const struct task *t, const char *verb, const char *why)
 {
@@ -241,7 +247,8 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 		policy_note(&o->policy, t->message)->failed_at = now;
 	}
 	if (t->key != NULL && t->counted && t->copies->state == COPIES_ON && !wear_limit_stated())
-		probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);	/* for the warning at the handover */
+		/* The warning at the stop of --order-by needs the answer. */
+		probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);
 	t->last_allowed = is_count_limited(o->counters) && !t->beyond_limit;
 	d = failure_decide(o, t, EVENT_FAILED);
 	if (d.uses != USES_POSTPONEMENT && t->action != ACTION_STOP) {
@@ -301,9 +308,9 @@ failure_handle(struct outcomes *o, struct task *t, enum exit_action action, cons
 /*
  * A native delay may come from a policy, which AMQP does not show: only an early redelivery reveals its absence.
  *
- * The queue also counts a crash against messages that only waited in the worker, for a slot, --rate or a health check.
- * So the count is not believed where messages wait.  An automatic prefetch may have been larger in the crashed worker,
- * and then only the oldest message for each slot had started.
+ * The queue also counts a worker's crash against messages that only waited in it, for a slot, --rate or a health check.
+ * So the delivery count is not believed where messages wait.  An automatic prefetch may have been larger in the crashed
+ * worker, and then only the oldest message for each slot had started.
  */
 bool
 failure_preempts(struct outcomes *o, struct task *t, bool redelivered)

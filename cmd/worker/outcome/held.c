@@ -6,11 +6,11 @@
 #include "worker/outcome/failure.h"
 #include "worker/outcome/held.h"
 
-enum { LONG_AGO = 1 };	/* for failed_at */
+enum { LONG_AGO = 1 };	/* a failed_at for a message that failed at an unknown earlier time */
 
 static const char no_slot[] = "this worker has no free slot for its retry";
 
-/* A retry queue returns a copy, which is not marked as redelivered, and can have a new message-id. */
+/* A message from a retry queue is recognised by x-attempt: it is not marked as redelivered, and its id may be new. */
 void
 held_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 {
@@ -32,12 +32,13 @@ held_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 		known.failed_at = LONG_AGO;
 	breaker_recall(&o->breaker, t, retried || d->redelivered ? known.failed_at : 0, known.offered_at);
 	if (o->breaker.open && t->failed_at != 0)
-		t->message = message;	/* so that it is not requeued as a surplus, only to be fetched again */
+		t->message = message;	/* marks it as started, so that it is not requeued as excess prefetch */
 }
 
 /*
- * A copy can wait for hours during an alarm, and the worker needs its other tasks to notice the end of the outage.
- * A counted message that cannot be copied is offered only once, because each requeue wears it.
+ * True if a failed message may be left to another worker.  That waits while a copy is pending, which an alarm can block
+ * for hours, as the worker needs its other tasks to notice the end of the outage.  A message whose requeue uses up a
+ * delivery limit, and that cannot be copied, is left to others only once.
  */
 static bool
 may_offer(const struct outcomes *o, const struct task *t)
@@ -71,7 +72,7 @@ held_evict(struct outcomes *o)
 			failure_event(o, t, EVENT_NO_SLOT, no_slot);
 }
 
-/* A retry is overdue when the first retry queue would have returned it.  During an outage, none is. */
+/* A retry is overdue when the first retry queue would have returned it.  None is while the circuit breaker is open. */
 int64_t
 held_overdue_at(const struct outcomes *o, size_t load)
 {
@@ -84,7 +85,7 @@ held_overdue_at(const struct outcomes *o, size_t load)
 			since = loop_earlier(since, t->until);
 			n++;
 		}
-	if (schedule_count(o->schedule, TASK_COPYING) > 0)	/* More copies could be blocked by the same alarm. */
+	if (schedule_count(o->schedule, TASK_COPYING) > 0)	/* an alarm that holds up this copy would block more */
 		return -1;
 	return n > load && !o->breaker.open ? since + policy_queued_delay(0) : -1;
 }
@@ -102,8 +103,9 @@ held_shed(struct outcomes *o)
 }
 
 /*
- * A published copy may still arrive, so it gets all of --grace.  Giving up an optional one avoids status 75, and a
- * signal does so as soon as the copy is blocked or overdue.
+ * Decides whether a stopping worker gives up a task's copy.  A published copy may still arrive, so it gets all of
+ * --grace.  An optional one is then given up, which avoids exit status 75; after a signal, that happens as soon as the
+ * copy is blocked or overdue.
  */
 static void
 stop_copying(struct outcomes *o, struct task *t, bool give_up, int64_t now)

@@ -44,7 +44,7 @@ log_word(const struct task *t, enum task_fate fate)
 	return t->owned ? words[fate] : "lost";
 }
 
-/* A message whose tag is void is acknowledged when it is redelivered. */
+/* If the message's channel was lost, it is remembered instead, and acknowledged when it is redelivered. */
 static void
 acknowledge(struct outcomes *o, const struct task *t, bool succeeded)
 {
@@ -60,7 +60,7 @@ acknowledge(struct outcomes *o, const struct task *t, bool succeeded)
 		tool_warn("a job succeeded; resuming at full speed");
 }
 
-/* A retry queue returns a message under the name of the work queue. */
+/* Warns once when a retried message is rejected, as the retry queue has changed its routing key to the queue's name. */
 static void
 warn_key_replaced(struct outcomes *o, const struct task *t)
 {
@@ -139,8 +139,9 @@ outcome_sync_once(struct outcomes *o)
 }
 
 /*
- * Workers that stop or pause in turn pass on what they prefetched of their own accord, which must not use up a limit
- * either.  unsettled_requeue() is enough for a worn message, and under a stated limit above 1.
+ * True if an unstarted message must be replaced with a copy instead of being requeued.  Workers that stop or pause one
+ * after another pass on what they have prefetched, which must not use up a delivery limit.  unsettled_requeue() is
+ * enough for a message near the limit, which it copies itself, and if --delivery-limit is above 1.
  */
 static bool
 needs_replacing(const struct outcomes *o, const struct task *t, enum admission_requeue level)
@@ -183,7 +184,7 @@ lowest_level(const struct outcomes *o, const struct task *waiting)
 	return waiting->counted ? REQUEUE_COUNTED : REQUEUE_UNSTARTED;
 }
 
-/* Waiting tasks are requeued in the order of their arrival, together with the marked ones. */
+/* Waiting tasks are requeued in the order of their arrival, together with those in TASK_REQUEUING. */
 void
 outcome_send_requeues(struct outcomes *o, enum admission_requeue level)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * outcome - disposes of tasks
+ * outcome - ends each task with an ack, a reject or a requeue
  *
  *	attempt.h	from the result of a job to an ack, a reply or a failure
  *	failure.h	from a failure to what disposition.h decides
@@ -28,7 +28,7 @@
 #include "worker/schedule/schedule.h"
 
 struct outcomes {
-	/* Borrowed from the worker. */
+	/* These pointers are borrowed from struct worker. */
 	struct rmq	*mq;
 	struct unsettled *unsettled;
 	struct schedule	*schedule;
@@ -47,21 +47,30 @@ struct outcomes {
 	struct unanswered unanswered;
 	struct joblog	 log;
 	struct outbox	*replies;
-	size_t		 crash_suspects;	/* native messages that may still be dead-lettered without a run */
-	unsigned	 unsuccessful;	/* runs in a row */
-	char		 last_error[TAIL_LINE + 100];	/* of a job or the health check; not escaped */
-	int64_t		 last_error_at;	/* 0: there is none */
+	/*
+	 * With --retry-type=native, how many more messages may be dead-lettered unrun, for their delivery count alone.
+	 */
+	size_t		 crash_suspects;
+	unsigned	 unsuccessful;	/* consecutive jobs that failed or could not start */
+	char		 last_error[TAIL_LINE + 100];	/* the last error of a job or the health check; not escaped */
+	int64_t		 last_error_at;	/* when last_error was set; 0: never */
 	bool		 warned_key, warned_once, warned_full, warned_missing, warned_caller;
 };
 
-/* The caller must not use the task afterwards.  A requeue includes the rest of its batch. */
+/*
+ * Settles a task's message as `fate' says; the caller must not use the task afterwards.  A requeue includes the rest of
+ * the task's batch.
+ */
 void	outcome_dispose(struct outcomes *o, struct task *t, enum task_fate fate);
-void	outcome_succeeded(struct outcomes *o, struct task *t);	/* with --once, the ack waits for the next sync */
+/* Acknowledges a successful job.  With --once, the ack waits for outcome_sync_once(). */
+void	outcome_succeeded(struct outcomes *o, struct task *t);
 void	outcome_sync_once(struct outcomes *o);
-void	outcome_log(struct outcomes *o, struct task *t, const char *outcome);	/* at most once for each attempt */
-void	outcome_note_error(struct outcomes *o, const char *how, struct rmq_bytes output);	/* with its last line */
+/* Writes the attempt's line to --joblog, unless it has been written already. */
+void	outcome_log(struct outcomes *o, struct task *t, const char *outcome);
+/* Sets last_error to `how' and the last line of `output'. */
+void	outcome_note_error(struct outcomes *o, const char *how, struct rmq_bytes output);
 
 void	outcome_send_requeues(struct outcomes *o, enum admission_requeue level);
-void	outcome_lost(struct outcomes *o);	/* all delivery tags are void */
+void	outcome_lost(struct outcomes *o);	/* call when the channel is lost, and all delivery tags with it */
 
 #endif

@@ -13,12 +13,13 @@
 enum { RECOUNT_WINDOW = 4096 };
 
 struct recount {
-	uint64_t	 acked[RECOUNT_WINDOW];	/* a ring of the latest messages, by policy_name() */
+	uint64_t	 acked[RECOUNT_WINDOW];	/* a ring of the last acknowledged messages, as policy_name() hashes */
 	size_t		 total;
 	size_t		 repeats;
 };
 
 void	recount_acked(struct recount *recount, uint64_t message);
-void	recount_redelivered(struct recount *recount, uint64_t message);	/* after a lost connection */
+/* Call for each redelivery after a lost connection. */
+void	recount_redelivered(struct recount *recount, uint64_t message);
 
 #endif

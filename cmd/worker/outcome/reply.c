@@ -24,14 +24,14 @@ struct reply {
 	uint8_t		 to_len, id_len;
 	bool		 has_id;
 	struct outcome	 outcome;
-	char		 error[400];	/* "": none */
+	char		 error[400];	/* the error that the reply reports; "": none */
 	bool		 no_body;	/* the body could not be sent */
-	unsigned	 losses;	/* of connections, while it was in flight */
+	unsigned	 losses;	/* connections lost while this reply was unconfirmed */
 };
 
 struct reply_options reply_options;
 
-/* https://www.rabbitmq.com/tutorials/tutorial-six-python; fib(92) is the last that fits in 64 bits. */
+/* The server of https://www.rabbitmq.com/tutorials/tutorial-six-python.  fib(92) is the last that fits in 64 bits. */
 #define FIBONACCI \
 	"read -r n; case $n in [0-9]|[1-8][0-9]|9[0-2]) ;; *) exit 65;; esac; a=0 b=1; " \
 	"while [ $n -gt 0 ]; do a=$((a + b)); b=$((a - b)); n=$((n - 1)); done; printf %s $a"
@@ -169,7 +169,8 @@ reply_with_result(struct outcomes *o, struct task *t)
 	r->outcome = (struct outcome){ .status = result_has_status(t->result) ? t->result.code : -1,
 	    .signal = t->result.kind == RESULT_SIGNALED ? t->result.code : 0 };
 	if (t->result.reason == REASON_REPLY_LIMIT) {
-		r->outcome = (struct outcome){ .status = -1 };	/* read_all() gives the reason */
+		/* read_all() fails later, and supplies the error text. */
+		r->outcome = (struct outcome){ .status = -1 };
 	} else if (t->result.reason != REASON_NONE) {
 		if (t->result.reason == REASON_NO_ANSWER && t->result.code == 0)
 			r->outcome.status = -1;
@@ -218,7 +219,7 @@ finish(struct outcomes *o, struct task *t, const char *why_lost)
 	outcome_dispose(o, t, succeeded ? FATE_SUCCEEDED : FATE_ACK);
 }
 
-/* Replaces the body with the reason.  Returns false, and finishes the task, if that has been tried already. */
+/* Makes the reply an error without a body.  If it was one already, gives up the reply and returns false. */
 static bool
 drop_body(struct outcomes *o, struct task *t, const char *why)
 {
@@ -257,7 +258,7 @@ on_event(struct outcomes *o, const struct outbox_event *e)
 			finish(o, t, "the connection was lost twice while sending it");
 		break;
 	case OUTBOX_DISCONNECTED:
-		outbox_reset(o->replies);	/* The session would resend all replies together. */
+		outbox_reset(o->replies);	/* a reconnect would resend all replies together, not singly */
 		break;
 	case OUTBOX_FAILED:
 		tool_warn("cannot send replies: %s", e->error->text);

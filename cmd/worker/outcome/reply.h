@@ -20,12 +20,13 @@ struct reply_options {
 
 extern struct reply_options reply_options;
 opt_set	reply_add_header;
-void	reply_check_options(bool replies);	/* exits with 64 if they are given without --reply */
-char	**reply_tutorial_command(void);		/* for a server without a command or a queue */
+void	reply_check_options(bool replies);	/* exits with 64 if -C, -E or -H is given without --reply */
+char	**reply_tutorial_command(void);		/* returns the tutorial's Fibonacci command, the server's default */
 
 struct reply *reply_new(const struct rmq_properties *request);	/* NULL: no memory */
 void	reply_with_result(struct outcomes *o, struct task *t);
-void	reply_with_error(struct outcomes *o, struct task *t, const char *error);	/* for a job that never ran */
-void	reply_run(struct outcomes *o);	/* at every turn */
+/* Replies with `error' to a request whose job never ran. */
+void	reply_with_error(struct outcomes *o, struct task *t, const char *error);
+void	reply_run(struct outcomes *o);	/* call in each loop iteration */
 
 #endif

@@ -10,7 +10,9 @@
 
 enum { BACKOFF_MS = 1000, MISSING_LIMIT_MS = 60 * 1000 };
 
-/* A queue that existed at the start is given time, because somebody may be recreating it. */
+/*
+ * Handles a copy whose queue is missing.  If it existed at the start, it gets a minute, as it may be being recreated.
+ */
 static void
 on_unroutable(struct outcomes *o, struct task *t, int64_t now)
 {
@@ -39,7 +41,7 @@ on_unroutable(struct outcomes *o, struct task *t, int64_t now)
 	t->until = now + BACKOFF_MS;
 }
 
-/* A full work queue is not waited for, because only this worker may be able to make room in it. */
+/* A copy that a full work queue has nacked is not tried again, as only this worker may be able to make room there. */
 static void
 on_outcome(struct outcomes *o, const struct outbox_event *e, int64_t now)
 {
@@ -66,7 +68,10 @@ on_outcome(struct outcomes *o, const struct outbox_event *e, int64_t now)
 	}
 }
 
-/* A denial is an error only if it keeps a running worker from queues that somebody else has set up for it. */
+/*
+ * Handles the failure of the connection for copies.  A denied permission stops the worker only if it keeps a running
+ * worker from using retry queues that somebody else has set up for it.
+ */
 static void
 on_session_failed(struct outcomes *o, struct copies *c, const struct rmq_error *error)
 {

@@ -5,6 +5,7 @@
 
 #include "worker/outcome/outcome.h"
 
-void	transfer_run(struct outcomes *o, struct copies *copies, int64_t now);	/* for each queue, at every turn */
+/* Call for each queue in each loop iteration. */
+void	transfer_run(struct outcomes *o, struct copies *copies, int64_t now);
 
 #endif

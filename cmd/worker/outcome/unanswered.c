@@ -8,14 +8,14 @@
 
 enum { SUSPEND_MS = 2000, UNUSABLE_COMMAND = 126 };
 
-/* A message without an id gets one in a retry queue, so only its body identifies it. */
+/* A message without an id is compared by its body, because its copy for a retry queue is given an id. */
 static bool
 is_same(const struct unanswered_message *earlier, const struct unanswered_message *m)
 {
 	return earlier->has_id ? earlier->name == m->name : earlier->body == m->body;
 }
 
-/* Returns true if the message is new. */
+/* Records a message that got no answer.  Returns true if it is neither the first nor the last one recorded. */
 static bool
 count_message(struct unanswered *u, const struct task *t)
 {
@@ -37,10 +37,10 @@ stop(struct outcomes *o, const struct task *t)
 	tool_warn("stopping: the handler has never answered, on %zu different messages, which are requeued; it must "
 	    "answer on descriptor 3, so start it without a wrapper that closes that, such as npm or sudo",
 	    o->unanswered.count);
-	if (t->copies->outbox != NULL)	/* A temporary queue has none, and ends with the worker. */
+	if (t->copies->outbox != NULL)	/* a temporary queue has no outbox, and no dead-letter queue */
 		tool_warn("if these messages crash the handler instead, dead-letter them by running this once for "
 		    "each: %s --attempts 1 --max-jobs 1 --%s", cmdline_options(), cmdline_operands(INT_MAX));
-	o->unanswered.proved = true;
+	o->unanswered.gave_up = true;
 	shutdown_request(o->shutdown, SHUTDOWN_ERROR, UNUSABLE_COMMAND);
 }
 
@@ -51,12 +51,12 @@ unanswered_suspend(struct outcomes *o, struct task *t)
 	bool resumed = t->suspended, others_run = runner_active(o->runner) > 0, is_new;
 
 	t->suspended = false;
-	if (u->handlers == 0 || u->disproved || !t->owned || t->result.reason == REASON_CANCELLED)
+	if (u->handlers == 0 || u->has_answered || !t->owned || t->result.reason == REASON_CANCELLED)
 		return false;
 	is_new = !resumed && count_message(u, t);
-	if (!u->proved && u->count > 1 && (!others_run || u->count > u->handlers))
+	if (!u->gave_up && u->count > 1 && (!others_run || u->count > u->handlers))
 		stop(o, t);
-	if (u->proved) {
+	if (u->gave_up) {
 		outcome_dispose(o, t, FATE_REQUEUE);
 		return true;
 	}
