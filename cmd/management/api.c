@@ -114,6 +114,7 @@ api_is_own_row(const char *resource, const json_t *row)
 	return false;
 }
 
+/* RabbitMQ answers 404 instead of 401 for a virtual host without permissions, since 4.2.9 and 4.3.3. */
 static void
 explain(const struct api_request *r, long status, const char *reason, struct rmq_error *e)
 {
@@ -129,8 +130,8 @@ explain(const struct api_request *r, long status, const char *reason, struct rmq
 	else if (refused)
 		rmq_fail(e, RMQ_DENIED, 0, "login refused (HTTP %ld%s%s)", status, colon, reason);
 	else if (status == HTTP_NOT_FOUND && *reason != '\0' && own_vhost)
-		rmq_fail(e, RMQ_DENIED, 0, "there is no virtual host '%s', or %s", vhost,
-		    api_vhost_has_slash() ? "a proxy decodes the %2F in its name" : "the URL's path is wrong");
+		rmq_fail(e, RMQ_DENIED, 0, "there is no virtual host '%s', the user has no permissions for it, or %s",
+		    vhost, api_vhost_has_slash() ? "a proxy decodes the %2F in its name" : "the URL's path is wrong");
 	else if (status == HTTP_TOO_MANY_REQUESTS)
 		rmq_fail(e, RMQ_UNAVAILABLE, 0, "the server limits the rate of requests (HTTP %ld)", status);
 	else if (status == HTTP_HEADERS_TOO_LARGE)

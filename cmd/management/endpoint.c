@@ -44,6 +44,15 @@ refuse(const char *reason)
 	tool_fail(EX_CONFIG, "cannot use the management URL: %s", reason);
 }
 
+/* http_send() sends nothing of the broker's login to a URL that has its own. */
+static bool
+has_password(const char *authority)
+{
+	const char *at = strchr(authority, '@');
+
+	return at != NULL && authority + strcspn(authority, ":") < at;
+}
+
 static size_t
 scheme_length(const struct rmq_uri *u, const char *url)
 {
@@ -54,8 +63,9 @@ scheme_length(const struct rmq_uri *u, const char *url)
 	}
 	if (strncasecmp(url, "http://", strlen("http://")) != 0)
 		refuse("it must begin with http:// or https://");
-	if (u->tls)
-		refuse("the login of an amqps:// URL is never sent over http://; use https://");
+	if (u->tls && !has_password(url + strlen("http://")))
+		refuse("the login of an amqps:// URL is never sent over http://; use https://, "
+		    "or give this URL a user and password of its own");
 	return strlen("http://");
 }
 

@@ -7,6 +7,7 @@
 #include "loop/status.h"
 #include "management/api.h"
 #include "management/http.h"
+#include "management/lookup.h"
 #include "management/pages.h"
 #include "management/text.h"
 #include "queue/pattern.h"
@@ -47,7 +48,7 @@ classify(struct order_session *s, const char *operand)
 	if (http_available())
 		row = api_find("queues", operand, QUERY, PROBE_MS, &error);
 	json_decref(row);
-	if (row != NULL || error.code == HTTP_NOT_FOUND)
+	if (row != NULL || (error.code == HTTP_NOT_FOUND && lookup_is_available()))	/* 404 can also mean denied */
 		return row != NULL ? OPERAND_NAME : OPERAND_GLOB;
 	rmq_look_at_queue(s->mq, operand);
 	if (!order_answer(s, &e))

@@ -116,9 +116,27 @@ for i in range(1, 1201):
 	run -77 queue list --password-command 'echo wrong'
 	[[ $output == *": login or access to virtual host '$VHOST' refused (HTTP 401"* ]]
 	run -77 queue list --vhost absent
-	[[ $output == *": there is no virtual host 'absent', or the URL's path is wrong" ]]
+	[[ $output == *": there is no virtual host 'absent', the user has no permissions for it, or the URL's path is wrong" ]]
 	run -76 queue list --management-url "http://${AMQP_URL##*@}"
 	[[ $output == *": the reply is not HTTP (is that the AMQP port, or one for https?)" ]]
+}
+
+@test "a virtual host without permissions is not just called missing" {
+	need_management
+	need_control ctl vhosts
+	queue declare 'kept[1]'
+	add_guest outsider
+	"$broker" ctl set_user_tags outsider management
+	"$broker" ctl clear_permissions -p "$VHOST" outsider
+	AMQP_MANAGEMENT_URL=http://outsider:secret@${AMQP_MANAGEMENT_URL#*//}
+	# The API answers 401, or 404 since RabbitMQ 4.2.9 and 4.3.3.
+	denied="access to virtual host '$VHOST' refused|the user has no permissions for"
+	run -77 queue list
+	[[ $output =~ $denied ]]
+	run -0 queue info 'kept[1]'
+	[[ $(tr -s ' \n' ' ' <<<"$output") =~ $denied ]]
+	queue delete 'kept[1]'
+	delete_guest outsider
 }
 
 @test "no other command loads libcurl" {

@@ -58,7 +58,20 @@ fails() { # STATUS BEHAVIOUR REASON
 	run -0 queue list -k "${client[@]}" --management-url "https://$host:15671"
 	[ "${lines[0]}" = "queue list: warning: the broker's certificate is not verified" ]
 	run -78 queue list -u "$named" --management-url "$api"
-	[[ $output == *"the login of an amqps:// URL is never sent over http://; use https://" ]]
+	[[ $output == *"the login of an amqps:// URL is never sent over http://; use https://, or give this URL a user and password of its own" ]]
+}
+
+@test "beside amqps, http gets only a login of its own" {
+	token=e30.$(printf '{"exp":4102444800}' | base64).old
+	for password in pw "$token"; do
+		export AMQP_URL=amqps://me:${password//=/%3D}@$host
+		queue list --management-url "http://ops:own@${api#*//}"
+		run -77 queue list --management-url "http://ops:own@${api#*//}/expires"
+	done
+	[ "$(sed '1d; s/^[^ ]* //' mock.out | sort -u)" = "Basic $(printf ops:own | base64)" ]
+	for url in "http://ops@${api#*//}" "http://@${api#*//}" "$api/a@b" "$api/?a:b@c"; do
+		run -78 queue list --management-url "$url"
+	done
 }
 
 @test "a whole URL comes from an option, the environment or a context" {

@@ -95,7 +95,7 @@ ready_is() { # COUNT ARG...
 	done
 	run -76 exchange list --vhost "/$VHOST"
 	run -77 queue list --vhost "$VHOST/absent"
-	[[ $output == *": there is no virtual host '$VHOST/absent', or a proxy decodes the %2F in its name" ]]
+	[[ $output == *": there is no virtual host '$VHOST/absent', the user has no permissions for it, or a proxy decodes the %2F in its name" ]]
 }
 
 @test "SSL_CERT_FILE and SSL_CERT_DIR name the trusted authorities, unless --tls-ca does" {
