@@ -9,14 +9,14 @@
 #include "worker/retry/compose.h"
 #include "worker/retry/copies.h"
 
-/* Of the attempt before. */
+/* Headers that describe the previous attempt, and are removed from the copy. */
 static const char *const outdated[] = { "x-last-exit", "x-last-signal", "x-last-error", "x-dead-reason",
     "x-paused-at" };
 
 struct copy {
 	struct rmq_table	*headers;
 	struct rmq_error	*error;
-	bool			 good;	/* so far */
+	bool			 good;	/* no header has failed to be set so far */
 };
 
 static void
@@ -31,7 +31,7 @@ set_number(struct copy *c, const char *name, enum rmq_type type, int64_t number)
 	c->good = c->good && rmq_table_set_integer(c->headers, name, type, number, c->error);
 }
 
-/* The signal that ended a command does not tell that it ran out of time. */
+/* Names the timeout in x-last-error, because the signal that ended the command does not show it. */
 static void
 set_timeout_error(struct copy *c, struct result result, const char *said)
 {

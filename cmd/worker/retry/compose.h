@@ -15,15 +15,14 @@
  *					what the copy itself must not have
  *	x-origin-exchange, ...		see message/origin.h
  *
- * What brokers note in headers is left out, the delivery mode is persistent,
- * and a message without an id gets one.
+ * Headers that brokers add are left out, the delivery mode is persistent, and a message without an id gets one.
  */
 #ifndef COMPOSE_H
 #define COMPOSE_H
 
 #include "worker/job/tasks.h"
 
-/* Submits it to the outbox of `c', which must be ready.  `from' is the session that delivered the message. */
+/* Publishes the copy to queue `target' through c->outbox, which must be ready.  `from' delivered the original. */
 bool	compose_copy(const struct copies *c, struct rmq *from, struct task *t, const char *target, struct rmq_error *e);
 
 #endif

@@ -21,8 +21,8 @@ enum { PREFETCH = 10, MAX_HOLD_MS = 5 * 60 * 1000, BACKOFF_MS = 1000, REOPEN_MS 
 struct delayed_item {
 	TAILQ_ENTRY(delayed_item) next;
 	struct rmq_delivery	 delivery;
-	char			*bytes;		/* of the delivery */
-	int64_t			 due_at;	/* 0: due */
+	char			*bytes;		/* owns the data to which `delivery' points */
+	int64_t			 due_at;	/* when to republish the message; 0: it is already due */
 	int64_t			 requeue_at;
 	struct outbox_message	*outgoing;
 };
@@ -44,7 +44,7 @@ warn_once(struct delayed *r, const char *why)
 	r->warned = true;
 }
 
-/* A queue's answer can overtake its deliveries inside the broker, but a second answer cannot. */
+/* Counts the queue twice, to learn when its deliveries have arrived.  One answer can overtake them; a second cannot. */
 static void
 synchronise(struct delayed *r, size_t consumer)
 {
@@ -128,7 +128,10 @@ delayed_free(struct delayed *r)
 	outbox_free(r->outbox);
 }
 
-/* Copies by the first release have only the second of the failure.  Without a plausible time, the delay starts now. */
+/*
+ * Returns the rest of a message's delay.  Copies made by the first release lack x-retry-at, so x-last-failed-at is
+ * used, which has whole seconds.  Without a plausible time, the delay starts now.
+ */
 static int64_t
 remaining_ms(struct delayed *r, const struct rmq_delivery *d)
 {
@@ -258,7 +261,7 @@ run_item(struct delayed *r, struct delayed_item *item, int64_t now)
 	struct rmq_error error = { 0 };
 
 	if (r->leave_by != 0) {
-		forget(r, item);	/* closing the session requeues it */
+		forget(r, item);	/* closing the connection requeues the message */
 	} else if (now >= item->requeue_at) {
 		unsettled_requeue(r->unsettled, item->delivery.tag, false);
 		forget(r, item);

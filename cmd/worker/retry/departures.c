@@ -8,16 +8,16 @@
 #include "worker/retry/departures.h"
 #include "worker/retry/policy.h"
 
-enum { REQUEUE_MS = 1000 };	/* for a quorum queue to make a requeued message ready again */
+enum { REQUEUE_MS = 1000 };	/* time allowed for a quorum queue to make a requeued message ready */
 
 struct departure {
 	RB_ENTRY(departure) node;
 	uint64_t	 fingerprint;
-	int64_t		 due_at;	/* at the earliest; 0: it was requeued */
-	bool		 is_key;	/* of a search */
+	int64_t		 due_at;	/* the earliest that the retry can come back; 0: the message was requeued */
+	bool		 is_key;	/* this is a search key, not an entry of the tree */
 };
 
-/* Identical messages get entries of their own. */
+/* Only a search key compares equal to an entry, so that identical messages get entries of their own. */
 static int
 compare(const struct departure *a, const struct departure *b)
 {
@@ -29,7 +29,10 @@ compare(const struct departure *a, const struct departure *b)
 /* NOLINTNEXTLINE(readability-function-size,clang-analyzer-core.NullDereference): the code is that of tree(3) */
 RB_GENERATE_INTERNAL(departure_set, departure, node, compare, __attribute__((unused)) static)
 
-/* A copy's delay begins between its publish and its confirm, so it is due between `earliest' and `due_at'. */
+/*
+ * Records a message that must come back.  A retry's delay begins between its publish and its confirm, so it is due
+ * between `earliest' and `due_at'.  Both are 0 for a plain requeue.
+ */
 static void
 remember(struct departures *d, const struct task *t, int64_t earliest, int64_t due_at)
 {

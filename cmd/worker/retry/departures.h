@@ -2,8 +2,9 @@
 /*
  * departures - accounts for the unfinished jobs of one queue that have left the worker
  *
- * While `alone' is set, each message that is requeued or sent off for a retry is remembered until it comes back.  It is
- * known by its body, which a copy keeps too, so identical messages stand in for each other.
+ * While the worker is the queue's only consumer (`alone'), each message that is requeued or sent off for a retry is
+ * remembered until it comes back.  It is known by its body, which a copy keeps too, so identical messages stand in for
+ * each other.
  */
 #ifndef DEPARTURES_H
 #define DEPARTURES_H
@@ -12,28 +13,32 @@
 
 RB_HEAD(departure_set, departure);
 
-/* Read-only outside departures.c, once `alone' is set. */
+/* Other files only read this, apart from setting `alone' at the start. */
 struct departures {
-	int64_t	 dead;		/* moved to QUEUE.dead */
-	int64_t	 rejected;	/* by --exit-map */
+	int64_t	 dead;		/* jobs that were moved to QUEUE.dead */
+	int64_t	 rejected;	/* jobs that were rejected because of --exit-map */
 	int64_t	 error_replies;
 	int64_t	 due_at;	/* when the last expected retry is due */
-	int64_t	 own_due_at;	/* likewise, of those that this worker has sent */
+	int64_t	 own_due_at;	/* when the last retry that this worker itself has sent is due */
 	int64_t	 requeued_at;	/* when a failed job was last requeued */
-	int64_t	 unreturned;	/* recent requeues of such jobs, less the redeliveries since */
-	bool	 alone;		/* no other consumer has been seen, nor can a lost connection be one */
-	bool	 redelivered;	/* a message has come that some worker may be waiting for */
-	int64_t	 retries, requeues;	/* that have not come back */
+	int64_t	 unreturned;	/* failed jobs requeued recently, less the redeliveries since */
+	bool	 alone;		/* no other consumer has been seen, and no lost connection can still be one */
+	bool	 redelivered;	/* a redelivery has come, which another worker may be waiting for */
+	int64_t	 retries, requeues;	/* messages sent off in these two ways that have not come back */
 	struct departure_set missing;
 };
 
-void	departures_expect(struct departures *d, int64_t delay_ms);	/* a retry may return that late */
+/* Notes that a retry may come back as late as `delay_ms' from now. */
+void	departures_expect(struct departures *d, int64_t delay_ms);
 void	departures_delivered(struct departures *d, struct task *t, const struct rmq_delivery *delivery);
-void	departures_add(struct departures *d, const struct task *t, enum task_fate fate);	/* but no requeue */
+/* Records how a task has ended.  Requeues are recorded by departures_requeued() instead. */
+void	departures_add(struct departures *d, const struct task *t, enum task_fate fate);
 void	departures_requeued(struct departures *d, const struct task *t);
-bool	departures_requeue_pending(const struct departures *d);	/* of a failed job, within the last second */
-void	departures_forget(struct departures *d);	/* the worker is not alone */
-int64_t	departures_delayed(const struct departures *d, int64_t when);	/* missing, and not yet due at that time */
+/* True if a failed job was requeued within the last second, and has not been redelivered. */
+bool	departures_requeue_pending(const struct departures *d);
+void	departures_forget(struct departures *d);	/* stops tracking messages, as another consumer may take them */
+/* Returns the number of retries that have not come back, and are not yet due at `when'. */
+int64_t	departures_delayed(const struct departures *d, int64_t when);
 int64_t	departures_given_up(const struct departures *d);
 
 void	departures_warn_missing(const struct departures *d, const char *queue);

@@ -17,7 +17,7 @@ note_newest(struct handover *h, const struct rmq_delivery *d)
 	h->newest_requeued = wear_count(h->mq, d) > 0;
 }
 
-/* If each run finishes a job, a message is requeued at most as often as the prefetch count. */
+/* The prefetch is compared with the limit: if each run finishes a job, no message is requeued more often than that. */
 void
 handover_check(struct handover *h, const struct rmq_delivery *d, const char *queue, size_t prefetch)
 {
@@ -43,11 +43,11 @@ handover_hold(struct handover *h, const struct rmq_delivery *d, bool set_up)
 		h->near_limit = true;
 }
 
-/* The time for deliveries in flight runs from the broker's answer. */
+/* True once the prefetch is full, or the wait for further deliveries is over.  The wait begins after a round trip. */
 static bool
 all_arrived(struct handover *h, size_t prefetch)
 {
-	bool missing = h->held < prefetch + h->added;
+	bool missing = h->held < prefetch + h->restored;
 
 	if (missing && !h->queue_empty) {
 		if (h->wait_until == 0) {
@@ -65,31 +65,32 @@ all_arrived(struct handover *h, size_t prefetch)
 }
 
 /*
- * A quorum queue puts a requeued message behind those requeued earlier.  So a worker with a reduced prefetch must
- * take all that a previous one left, in steps that double.  True when it has.
+ * A quorum queue puts a requeued message behind those requeued earlier.  To keep the order, a worker with a reduced
+ * prefetch must therefore take all that a previous worker requeued.  It does so in steps that double, and this returns
+ * true once it has them.
  */
 static bool
 take_requeued(struct handover *h, size_t prefetch)
 {
-	while (h->newest_requeued || h->added > 0) {
+	while (h->newest_requeued || h->restored > 0) {
 		size_t step;
 
 		if (!all_arrived(h, prefetch))
 			return false;
-		if (!h->newest_requeued || h->queue_empty || h->added == h->spare)
+		if (!h->newest_requeued || h->queue_empty || h->restored == h->spare)
 			break;
-		step = 2 * h->added < h->spare ? h->added + 1 : h->spare - h->added;
-		rmq_prefetch(h->mq, 0, (uint16_t)step, prefetch + h->added);
-		h->added += step;
+		step = 2 * h->restored < h->spare ? h->restored + 1 : h->spare - h->restored;
+		rmq_prefetch(h->mq, 0, (uint16_t)step, prefetch + h->restored);
+		h->restored += step;
 	}
 	return true;
 }
 
-/* The cancel waits for deliveries in flight: the broker would requeue those ahead of the held ones. */
+/* The consumer is cancelled only after the deliveries in flight, which the broker would requeue ahead of held ones. */
 bool
 handover_run(struct handover *h, size_t prefetch, bool cancelled, bool consuming)
 {
-	/* With nothing held, only a delivery still in flight can show that the limit is near. */
+	/* If no message is held, only a delivery still in flight can show that the delivery limit is near. */
 	if (!cancelled && h->held == 0 && !all_arrived(h, prefetch))
 		return false;
 	if (!cancelled && !take_requeued(h, prefetch))

@@ -1,39 +1,45 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * handover - returns the unprocessed messages of --order-by when the worker stops
+ * handover - puts the unprocessed messages back in their queue, in order, when a worker with --order-by stops
  *
- * Closing the channel requeues them in order and before a waiting single active consumer takes over, but a quorum
- * queue counts that as a delivery.  So near the delivery limit the consumers are cancelled, and the messages go
- * through unsettled.h instead: uncounted since RabbitMQ 4.3, as copies at the end of the queue before.
+ * Closing the channel requeues them in order and before a waiting single active consumer takes over, but a quorum queue
+ * counts that as a delivery.  So near the delivery limit the consumers are cancelled, and the messages go through
+ * unsettled.h instead.  Since RabbitMQ 4.3 that is a nack, which does not count; before, it is a copy at the end of the
+ * queue.
  */
 #ifndef HANDOVER_H
 #define HANDOVER_H
 
 #include "settle/unsettled.h"
 
-enum { HANDOVER_BUDGET = 2 };	/* of an unknown limit, which stops may use up: enough for a rolling restart */
+/* How many deliveries of an unknown delivery limit stops may use up: enough for a rolling restart. */
+enum { HANDOVER_BUDGET = 2 };
 
 struct handover {
-	struct rmq	*mq;		/* set by the caller, */
-	struct unsettled *unsettled;	/* with its deliveries */
-	size_t		 spare;		/* set by the caller: by how much --max-jobs reduced the prefetch */
-	size_t		 added;		/* of that, taken after all */
+	struct rmq	*mq;		/* the consuming session; set by the caller */
+	struct unsettled *unsettled;	/* that session's deliveries; set by the caller */
+	size_t		 spare;		/* by how much --max-jobs reduced the prefetch; set by the caller */
+	size_t		 restored;	/* how much of `spare' has been added back to the prefetch while stopping */
 	size_t		 held;
 	uint64_t	 newest_tag;
-	bool		 newest_requeued;	/* by a quorum queue, which may have more such messages */
-	int64_t		 wait_until;	/* for deliveries in flight; 0: not waiting; -1: for an answer first */
-	bool		 queue_empty;	/* that wait ran out */
+	/* A quorum queue had requeued the newest delivery, and may have more like it. */
+	bool		 newest_requeued;
+	/* The end of the wait for deliveries in flight; 0: not waiting; -1: a round trip to the broker comes first. */
+	int64_t		 wait_until;
+	bool		 queue_empty;	/* the wait for deliveries ended before the prefetch was full */
 	bool		 needs_cancel;	/* the caller must now cancel the consumers */
 	bool		 near_limit, returned, warned;
 };
 
-/* For each delivery: warns once if its queue cannot keep the order over many stops. */
+/* Call for each delivery.  Warns once if the queue's delivery limit is too low to keep the order over many stops. */
 void	handover_check(struct handover *h, const struct rmq_delivery *d, const char *queue, size_t prefetch);
-/* Holds a delivery that was added to unsettled until the end.  set_up: its dead letters go to QUEUE.dead. */
+/* Holds a delivery, already added to `unsettled', until the end.  `set_up': the queue dead-letters to QUEUE.dead. */
 void	handover_hold(struct handover *h, const struct rmq_delivery *d, bool set_up);
-/* At every turn once no job is left.  True: the session may be closed once unsettled_idle(). */
+/*
+ * Call in each loop iteration once no job is left.  Returns true if the session may be closed after unsettled_idle().
+ */
 bool	handover_run(struct handover *h, size_t prefetch, bool cancelled, bool consuming);
-int64_t	handover_deadline(const struct handover *h);	/* -1: none */
-void	handover_lost(struct handover *h);		/* all delivery tags are void */
+int64_t	handover_deadline(const struct handover *h);	/* when the wait for deliveries ends; -1: no time is set */
+void	handover_lost(struct handover *h);	/* call when the channel is lost, and all delivery tags with it */
 
 #endif

@@ -24,7 +24,7 @@ probe_reset(struct probe *p, const struct rmq_config *config, const char *queue)
 	*p = (struct probe){ .config = config, .queue.name = queue };
 }
 
-/* The passive declaration keeps the others from creating a queue that was deleted. */
+/* A passive declaration comes first, so that the probing declarations do not create a queue that was deleted. */
 enum probe_answer
 probe_ask(struct probe *p, enum probe_question question)
 {
@@ -72,7 +72,10 @@ answer(struct probe *p, int count, bool agreed)
 			    agreed ? PROBE_NO : PROBE_UNKNOWN;
 }
 
-/* The default exchange suggests worker --setup, whose other arguments are tried at once to save refusals. */
+/*
+ * Adopts the difference that a refusal names; returns false if the probe must give up.  The default exchange as
+ * dead-letter exchange suggests worker --setup, so its other arguments are tried at once to save refusals.
+ */
 static bool
 adopt(struct probe *p, const struct rmq_refusal *r)
 {

@@ -10,9 +10,12 @@
 #include "worker/retry/provision.h"
 
 enum { CONNECT_MS = 10 * 1000 };
-enum { CRASHES = 20 };	/* of workers over one message, before the broker gives it up */
+enum { CRASHES = 20 };	/* worker crashes that a message may cause before the broker dead-letters it */
 
-/* The broker's limit is for what crashes workers: attempts that fail are counted by the worker. */
+/*
+ * Sets the arguments of --retry-type=native.  The worker itself enforces --attempts, so the delivery limit is higher,
+ * and only catches messages that crash workers.
+ */
 static void
 set_native(struct rmq_table *table)
 {
@@ -68,7 +71,8 @@ provision_names_fit(const char *queue)
 }
 
 /*
- * With reject-publish, the max-length of a policy refuses new messages instead of dropping old ones.
+ * Declares the dead-letter queue or a classic delay queue.  With reject-publish, the max-length of a policy refuses new
+ * messages instead of dropping old ones.
  *
  * Copies need the write permission on the default exchange.  The broker checks that for a dead-letter exchange before
  * it refuses an invalid TTL, so such a declaration tests the permission without publishing or creating anything.
@@ -134,7 +138,7 @@ provision_start(struct provision *p, const struct rmq_config *config, const char
 	open_session(p);
 }
 
-/* Follows the settings of an existing dead-letter queue, if some release could have declared them. */
+/* Adopts a setting of the existing dead-letter queue, if some release could have declared it.  True if it did. */
 static bool
 adopt_existing(struct provision *p, const struct rmq_refusal *r)
 {
@@ -147,7 +151,7 @@ adopt_existing(struct provision *p, const struct rmq_refusal *r)
 	return false;
 }
 
-/* After the end of a session.  Returns true if another one is needed. */
+/* Moves to the next step after a session has ended.  Returns true if another session is needed. */
 static bool
 advance(struct provision *p)
 {

@@ -11,28 +11,33 @@
 #include "worker/retry/policy.h"
 
 struct provision {
-	struct rmq	*mq;		/* NULL: not begun, or finished */
+	struct rmq	*mq;		/* the connection that declares; NULL before the start and after the end */
 	const struct rmq_config *config;
 	const char	*queue;
-	enum { PROVISION_PERMISSION, PROVISION_DEAD, PROVISION_RETRY } step;	/* each in a new session */
+	/* The current step.  Each uses a new connection. */
+	enum { PROVISION_PERMISSION, PROVISION_DEAD, PROVISION_RETRY } step;
 	bool		 for_own_use;
 	char		 missing[POLICY_NAME];
-	bool		 classic;	/* the type of the queues */
-	bool		 old_broker;	/* its quorum queues never return a retry */
-	bool		 quorum_dead;	/* there, an earlier release's dead-letter queue beside classic retry queues */
-	bool		 drops_head;	/* the dead-letter queue is of an earlier release: no x-overflow */
-	struct rmq_error error;		/* once finished; RMQ_OK: all queues exist */
+	bool		 classic;	/* the queues are classic queues, not quorum queues */
+	/* The broker's quorum queues ignore a TTL, so they would never return a retry. */
+	bool		 old_broker;
+	bool		 quorum_dead;	/* on such a broker, an earlier release has made QUEUE.dead a quorum queue */
+	bool		 drops_head;	/* an earlier release declared QUEUE.dead, without x-overflow */
+	struct rmq_error error;		/* the result once finished; its status is RMQ_OK if all queues exist */
 };
 
-struct rmq *provision_connect(const struct rmq_config *config);	/* a session that jobs wait for, so it gives up soon */
-void	provision_work_arguments(struct rmq_table *table, const char *queue, const char *type);	/* those of --setup */
+/* Opens a session that gives up after 10 s without a connection, because jobs wait for it. */
+struct rmq *provision_connect(const struct rmq_config *config);
+/* Adds to `table' the arguments that worker --setup gives to a work queue. */
+void	provision_work_arguments(struct rmq_table *table, const char *queue, const char *type);
 bool	provision_names_fit(const char *queue);
 /*
- * `broker' is a session that has been ready.  `missing' is a queue that a worker lacks, or NULL for --setup.  A worker
- * declares nothing unless it may publish copies, and accepts an existing dead-letter queue with any arguments.
+ * `broker' is a session that has connected, and so knows the broker's version.  `missing' names a queue that a worker
+ * lacks, or is NULL for --setup.  A worker declares nothing unless it may publish copies, and accepts an existing
+ * dead-letter queue with any arguments.
  */
 void	provision_start(struct provision *p, const struct rmq_config *config, const char *queue,
 	    const struct rmq *broker, const char *missing);
-bool	provision_run(struct provision *p);	/* true: finished */
+bool	provision_run(struct provision *p);	/* returns true when finished */
 
 #endif

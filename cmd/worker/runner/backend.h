@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* backend - what a kind of runner implements, and what runner.c offers to it */
+/* backend - the interface that each kind of runner implements, and the helpers that runner.c provides for it */
 #ifndef BACKEND_H
 #define BACKEND_H
 
@@ -12,10 +12,10 @@ TAILQ_HEAD(runner_jobs, runner_job);
 struct runner_ops {
 	int	(*start)(struct runner *r, const struct runner_request *request);
 	void	(*cancel)(struct runner *r, int sig, int64_t kill_after_ms);
-	/* An active job has reached its deadline. */
+	/* Called when an active job has reached its deadline. */
 	void	(*expired)(struct runner *r, struct runner_job *job);
 
-	/* The rest is optional. */
+	/* The remaining operations may be NULL. */
 	void	(*exited)(struct runner *r, pid_t pid, int wait_status);
 	bool	(*has_room)(struct runner *r);
 	int64_t	(*ready_at)(struct runner *r);
@@ -27,26 +27,27 @@ struct runner_ops {
 	void	(*close)(struct runner *r);
 };
 
-/* The first member of a backend's own state. */
+/* The state that all runners share.  It is the first member of each backend's own struct. */
 struct runner {
 	const struct runner_ops	*ops;
 	struct runner_config	 config;
 	struct environ		 environ;
 	struct runner_jobs	 active, ended;
 	size_t			 nactive, capacity, nfds;
-	struct runner_job	*returned;	/* by the last runner_next() */
+	struct runner_job	*returned;	/* the job that runner_next() last returned; freed by the next call */
 	uint64_t		 sequence;
 	int			 failure;
 	bool			 start_failed;
-	bool			 awaits_check;	/* since then, so that an outage does not use up the starts */
+	/* A handler failed to start, so none is restarted until a health check has ended. */
+	bool			 awaits_check;
 };
 
 void	*backend_open(size_t size, const struct runner_ops *ops, const struct runner_config *config);
 struct runner_job *backend_job(const struct runner_request *request);
-/* Work on the job begins now, and so does its time limit. */
+/* Marks the job as running from now, which also starts its time limit. */
 void	 backend_activate(struct runner *r, struct runner_job *job, pid_t pid);
-void	 backend_finish(struct runner *r, struct runner_job *job, struct result result);	/* an active job */
-void	 backend_return(struct runner *r, struct runner_job *job);	/* one that was never active */
+void	 backend_finish(struct runner *r, struct runner_job *job, struct result result);	/* ends an active job */
+void	 backend_return(struct runner *r, struct runner_job *job);	/* hands back a job that never began */
 void	 backend_cannot_run(struct runner *r, const struct job_error *why);
 
 #endif

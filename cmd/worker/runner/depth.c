@@ -16,7 +16,7 @@ advance(struct depth *depth, int64_t now)
 	depth->interval = interval;
 }
 
-/* The time of the first answer includes the handler's start, so it says nothing about jobs. */
+/* A slow first answer is ignored, because its time includes the handler's start. */
 void
 depth_answered(struct depth *depth, int64_t took_ms, int64_t now)
 {

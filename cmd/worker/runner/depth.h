@@ -2,8 +2,8 @@
 /*
  * depth - how many requests a resident handler may have in flight
  *
- * What a handler has read cannot be taken back, so it is sent only about as many as it answered in the last few
- * milliseconds.  That is one at its start, after it was idle, and for a while after a slow job.
+ * A request that a handler has read cannot be taken back, so the handler is sent only about as many as it answered in
+ * the last few milliseconds.  The limit is one at its start, after it was idle, and for a while after a slow job.
  */
 #ifndef DEPTH_H
 #define DEPTH_H
@@ -13,10 +13,10 @@
 
 enum { DEPTH_MAX = 256, DEPTH_SLOW_MS = 100 };
 
-/* All zero is the state of a new handler. */
+/* The recent answer rate of one handler.  A zeroed struct is that of a new handler. */
 struct depth {
-	size_t	 answers, previous;	/* in this interval and in the one before */
-	int64_t	 interval;		/* its number */
+	size_t	 answers, previous;	/* answers in the current 10 ms interval, and in the one before */
+	int64_t	 interval;		/* the number of the current interval */
 	int64_t	 single_until;
 };
 

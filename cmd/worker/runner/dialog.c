@@ -60,11 +60,11 @@ finish_current(struct handler *h, const struct protocol_answer *answer, int64_t 
 	h->in_flight--;
 	h->answered++;
 	h->backoff_ms = 0;
-	h->has_read = h->pool->has_started = h->pool->hint_needless = true;
+	h->has_read = h->pool->has_started = h->pool->suppress_hint = true;
 	begin_next(h);
 }
 
-/* Returns NULL, or what is wrong with the line. */
+/* Handles a complete or partial answer line.  Returns NULL, or what is wrong with the line. */
 static const char *
 take_line(struct handler *h, struct rmq_bytes line, bool complete, int64_t now)
 {
@@ -138,7 +138,7 @@ dialog_recall(struct handler *h)
 	if (job != NULL)
 		duplex_truncate(&h->duplex, job->offset);
 	return_from(h, job);
-	duplex_write(&h->duplex);	/* the rest of a request that the handler has begun to read */
+	duplex_write(&h->duplex);	/* writes again the requests that were taken out of the pipe but still stand */
 }
 
 void

@@ -58,7 +58,7 @@ reserve(struct rmq_buffer *buffer, size_t more)
 		tool_fail(EX_OSERR, "cannot talk to a handler: out of memory");
 }
 
-/* Moves no more bytes than it drops, which keeps the cost of long lines linear. */
+/* Drops the consumed start of a buffer once it is at least half of it, which keeps the cost of long lines linear. */
 static void
 compact(struct rmq_buffer *buffer, size_t *start)
 {

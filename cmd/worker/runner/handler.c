@@ -13,11 +13,11 @@
 enum {
 	FIRST_BACKOFF_MS = 50,
 	MAX_BACKOFF_MS = 5000,
-	STARTED_MS = 1000,	/* an idle process that lived so long had started */
-	START_TRIES = 3,	/* while no handler has ever started */
+	STARTED_MS = 1000,	/* a process that stays alive so long counts as having started */
+	START_TRIES = 3,	/* failed starts before giving up, if no handler has ever started */
 	RESTART_TRIES = 12,
 	START_PROBE_MS = 20,	/* between checks whether a new process has begun to read */
-	EXIT_MS = 2000,		/* to exit after closing descriptor 3 */
+	EXIT_MS = 2000,		/* time that a process gets to exit after closing descriptor 3 */
 	HINT_MS = 3000
 };
 
@@ -56,7 +56,7 @@ handler_free(struct handler *h)
 	release(h);
 }
 
-/* Standard error passes through the worker, which keeps its end as the explanation of a crash. */
+/* The handler's standard error passes through the worker, which keeps the last lines to explain a crash. */
 static bool
 launch(struct handler *h, struct job_error *why)
 {
@@ -107,7 +107,7 @@ handler_stop(struct handler *h)
 		enter(h, HANDLER_DOWN, -1);
 }
 
-/* End of file also ends a process that catches the signal. */
+/* The handler's input is closed too, so that a process that catches the signal still ends. */
 void
 handler_terminate(struct handler *h, enum result_reason reason, int sig, int64_t kill_after_ms)
 {
@@ -126,10 +126,10 @@ handler_terminate(struct handler *h, enum result_reason reason, int sig, int64_t
 static void
 hint(struct handler *h)
 {
-	if (!h->pool->hint_needless)
+	if (!h->pool->suppress_hint)
 		tool_warn("no answer from %s so far: a resident handler must write \"ID STATUS\" and a newline to "
 		    "descriptor 3, and flush it", h->pool->runner.config.argv[0]);
-	h->pool->hint_needless = true;
+	h->pool->suppress_hint = true;
 }
 
 void
@@ -148,7 +148,7 @@ complain(struct handler *h, const char *complaint)
 	handler_terminate(h, REASON_PROTOCOL, SIGTERM, h->pool->runner.config.kill_after_ms);
 }
 
-/* False: nothing more can be read now. */
+/* Reads and handles answers.  Returns false if nothing more can be read now. */
 static bool
 read_answers(struct handler *h)
 {
@@ -238,7 +238,7 @@ handler_deadline(const struct handler *h)
 		when = loop_earlier(when, rmq_now() + START_PROBE_MS);
 	if (h->in_flight > 1 && !h->recalled)
 		when = loop_earlier(when, h->current->started + DEPTH_SLOW_MS);
-	return h->pool->hint_needless ? when : loop_earlier(when, h->current->started + HINT_MS);
+	return h->pool->suppress_hint ? when : loop_earlier(when, h->current->started + HINT_MS);
 }
 
 static void
@@ -266,7 +266,7 @@ give_up(struct handler *h, struct result end, const char *how)
 	enter(h, HANDLER_DOWN, -1);
 }
 
-/* `reported': the end of the process is mentioned with the attempt that it failed. */
+/* `reported' says that the warning about a failed job already mentions the end of this process. */
 static void
 plan_restart(struct handler *h, struct result end, bool reported)
 {
@@ -288,7 +288,9 @@ plan_restart(struct handler *h, struct result end, bool reported)
 	}
 }
 
-/* Tells an idle timeout or the like from a failed start, for a process that never read anything. */
+/*
+ * True if a process that never read a request ended for being idle, as at its own timeout, and did not fail to start.
+ */
 static bool
 ended_while_idle(const struct handler *h, struct result end)
 {
@@ -305,7 +307,7 @@ handler_exited(struct handler *h, int wait_status)
 	while (read_answers(h))
 		continue;
 	if (h->current != NULL || h->state != HANDLER_CLOSING)
-		job_kill(h->pid, SIGKILL);	/* the rest of its process group */
+		job_kill(h->pid, SIGKILL);	/* kills the rest of the handler's process group */
 	(void)pipe_drained(h->errors);
 	output_io(h->pool->runner.config.errors, 0);
 	consumed = duplex_consumed(&h->duplex);

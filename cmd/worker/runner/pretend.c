@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/* A second for each dot, as in https://www.rabbitmq.com/tutorials/tutorial-two-python */
+/*
+ * The runner without a command.  It simulates a second of work for each dot in the body, as in
+ * https://www.rabbitmq.com/tutorials/tutorial-two-python
+ */
 #include <string.h>
 
 #include "worker/runner/backend.h"

@@ -8,7 +8,7 @@
 
 enum { MAX_DIGITS = 19, MAX_STATUS = 255 };
 
-/* The next U+2028 or U+2029, or `end'. */
+/* Returns the next U+2028 or U+2029 in UTF-8 text, or `end'. */
 static const char *
 find_separator(const char *s, const char *end)
 {
@@ -18,7 +18,7 @@ find_separator(const char *s, const char *end)
 	return end;
 }
 
-/* JSON allows these two in strings, but the readline of Node 24 ends a line at them. */
+/* Escapes U+2028 and U+2029.  JSON allows them in strings, but the readline of Node 24 ends a line at them. */
 static bool
 escape_separators(struct rmq_buffer *out, size_t start)
 {
@@ -48,7 +48,7 @@ protocol_envelope(const struct environ_source *message, struct rmq_buffer *out)
 
 	if (!rmq_envelope_json(&original, message->queue, message->properties, out) || !escape_separators(out, start))
 		return false;
-	out->len--;	/* the closing brace */
+	out->len--;	/* removes the closing brace, to append a member */
 	return rmq_buffer_add(out, member, sizeof member - 1) &&
 	    rmq_buffer_add_decimal(out, environ_attempt(message)) && rmq_buffer_add(out, "}", 1);
 }

@@ -15,17 +15,17 @@
 
 #include "process/environ.h"
 
-/* Bytes of an answer line.  The second is enough for a reply of 128 MiB in base64. */
+/* The longest answer lines, in bytes.  PROTOCOL_MAX_REPLY is enough for an RPC reply of 128 MiB in base64. */
 enum { PROTOCOL_MAX_ANSWER = 1 << 20, PROTOCOL_MAX_REPLY = 171 << 20 };
 
 struct protocol_answer {
 	uint64_t	 id;
 	int		 status;
-	int64_t		 after_ms;	/* 0: not given */
-	struct rmq_buffer text;		/* decoded; the caller frees it */
+	int64_t		 after_ms;	/* the retry delay from "after="; 0: not given */
+	struct rmq_buffer text;		/* the TEXT field, decoded; the caller frees it */
 };
 
-/* These append to `out'; false: no memory.  The envelope is that of -J with the member "attempt". */
+/* These append to `out', and return false if there is no memory.  The envelope is the JSON of -J, plus "attempt". */
 bool	protocol_envelope(const struct environ_source *message, struct rmq_buffer *out);
 bool	protocol_request(uint64_t id, const struct environ_source *message, struct rmq_buffer *out);
 

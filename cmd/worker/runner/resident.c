@@ -2,8 +2,8 @@
 /*
  * A pool of long-lived handlers.
  *
- * Each request goes to the handler with the fewest in flight.  The requests of one turn of the loop are written
- * together, and the answers of a handler with a backlog are read on a timer rather than one by one.
+ * Each request goes to the handler with the fewest in flight.  The requests of one loop iteration are written together,
+ * and the answers of a handler with a backlog are read on a timer rather than one by one.
  */
 #include <stdlib.h>
 
@@ -16,7 +16,7 @@ enum { FDS_PER_HANDLER = 2, BACKLOG = 64, READ_INTERVAL_MS = 1 };
 
 struct resident {
 	struct handler_pool	 pool;
-	struct handler		*chosen;	/* by has_room(), for the next request */
+	struct handler		*chosen;	/* the handler that has_room() picked for the next request */
 	struct handler		 handlers[];
 };
 
@@ -104,14 +104,14 @@ stop(struct runner *r)
 	return stopped;
 }
 
-/* A handler that is working through its backlog need not wake the worker. */
+/* True if the handler is quickly working through a backlog.  Its answers are then read on a timer instead of polled. */
 static bool
 is_streaming(const struct handler *h, int64_t now)
 {
 	return h->in_flight >= BACKLOG && now - h->current->started <= READ_INTERVAL_MS;
 }
 
-/* Returns the handler's deadline. */
+/* Writes the handler's requests, and fills in its two descriptors.  Returns its deadline. */
 static int64_t
 prepare_handler(struct handler *h, struct pollfd *fds, int64_t now)
 {

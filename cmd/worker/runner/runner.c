@@ -10,8 +10,9 @@
 #include "tool/tool.h"
 #include "worker/runner/backend.h"
 
-enum { FIRST_CHECK_MS = 2000, MAX_CHECK_MS = 30 * 1000 };	/* between checks whether a job is stopped */
-enum { OTHER_COMMANDS = 2 };	/* for the health check and the password */
+/* The least and the greatest interval between checks whether a signal has stopped a job's process. */
+enum { FIRST_CHECK_MS = 2000, MAX_CHECK_MS = 30 * 1000 };
+enum { OTHER_COMMANDS = 2 };	/* processes besides the jobs: the health check and the password command */
 
 static void *
 allocate(size_t size)
@@ -192,7 +193,7 @@ runner_deadline(const struct runner *r)
 	return nearest;
 }
 
-/* Inherited children and orphans are reaped too. */
+/* Every child is reaped, also one that was inherited or adopted as an orphan. */
 void
 runner_reap(struct runner *r)
 {
@@ -200,7 +201,7 @@ runner_reap(struct runner *r)
 	pid_t pid;
 
 	while ((pid = job_ended(&wait_status)) != 0) {
-		capture_reaped(pid, wait_status);	/* the password command */
+		capture_reaped(pid, wait_status);	/* the child may be the health check or password command */
 		if (r->ops->exited != NULL)
 			r->ops->exited(r, pid, wait_status);
 	}

@@ -27,49 +27,49 @@ struct runner;
 
 struct runner_config {
 	char *const	*argv;
-	size_t		 jobs;		/* requests that are worked on at once */
-	int64_t		 timeout_ms;	/* for one request; 0: none */
-	int64_t		 kill_after_ms;	/* from SIGTERM to SIGKILL at a time limit */
-	struct output	*chat;		/* for the tutorial's texts, or NULL */
-	const char	*(*describe)(const void *owner);	/* a request, for a warning */
+	size_t		 jobs;		/* how many requests are worked on at once */
+	int64_t		 timeout_ms;	/* the time limit of one request; 0: none */
+	int64_t		 kill_after_ms;	/* time from SIGTERM to SIGKILL for a job that has timed out */
+	struct output	*chat;		/* where the tutorial's " [x] Received" lines go, or NULL */
+	const char	*(*describe)(const void *owner);	/* names a request in a warning */
 
-	/* For resident handlers. */
+	/* The remaining members are only for resident handlers. */
 	struct environ_source environment;
-	int64_t		 grace_ms;	/* to exit after the end of their input */
-	int64_t		 recycle;	/* requests after which one is replaced; 0: never */
+	int64_t		 grace_ms;	/* time that a handler gets to exit after the end of its input */
+	int64_t		 recycle;	/* requests after which a handler is replaced; 0: never */
 	bool		 send_ahead, suspended;
-	struct pipes	*pipes;		/* carry their standard error ... */
-	struct output	*errors;	/* ... to this */
+	struct pipes	*pipes;		/* the set of pipes that carries the handlers' standard error */
+	struct output	*errors;	/* where the handlers' standard error is written */
 };
 
-/* Borrowed only during runner_start(). */
+/* One job to run.  The runner uses this struct only during runner_start(). */
 struct runner_request {
-	void		*owner;		/* the caller's; returned with the result */
+	void		*owner;		/* the caller's pointer, which is returned with the result */
 	struct environ_source message;
 	struct rmq_bytes input;
-	const struct argument *argument;	/* for a process of its own, whose input is then /dev/null; or NULL */
-	int		 output, errors;	/* for a process of its own; -1: the worker's */
+	const struct argument *argument;	/* the command line of -I, whose input is then /dev/null; or NULL */
+	int		 output, errors;	/* stdout and stderr of a spawned command; -1: the worker's own */
 	bool		 wants_reply;
-	int		 reply_file;	/* with wants_reply: a duplicate of `output' that is open until the job ends */
+	int		 reply_file;	/* with wants_reply, a duplicate of `output' that is open until the job ends */
 };
 
-/* An accepted request.  Read-only for the caller, who may however take over the text of an ended job. */
+/* An accepted request.  The caller only reads it, but may take ownership of `text' once the job has ended. */
 struct runner_job {
 	TAILQ_ENTRY(runner_job) link;
 	void		*owner;
-	pid_t		 pid;		/* of the process that works on it; 0: none */
-	uint64_t	 sequence;	/* of its start, from 1 */
+	pid_t		 pid;		/* the process that works on the job; 0: none */
+	uint64_t	 sequence;	/* the job's number in the order of starts, from 1 */
 	int64_t		 started;
-	int64_t		 deadline;	/* -1: none */
-	int64_t		 check_at;	/* whether it is stopped; -1: never */
+	int64_t		 deadline;	/* when the job times out, or is killed after SIGTERM; -1: never */
+	int64_t		 check_at;	/* when to check whether a signal has stopped the job's process; -1: never */
 	pid_t		 stopped;	/* the process that was last reported as stopped; 0: none */
 	struct result	 result;	/* the reason is set as soon as the job is being terminated */
-	int		 reply_file;	/* of a process of its own; -1: none */
+	int		 reply_file;	/* the file in which a spawned command writes its reply; -1: none */
 
-	/* Of resident handlers. */
-	struct rmq_buffer text;		/* of the answer, or else what explains its absence */
-	int64_t		 requested_ms;	/* delay before the next attempt; 0: none */
-	uint64_t	 id, offset;	/* of the request in the handler's input */
+	/* The remaining members are only for resident handlers. */
+	struct rmq_buffer text;		/* the answer's text, or else an explanation of why there was no answer */
+	int64_t		 requested_ms;	/* the retry delay that the handler asked for; 0: none */
+	uint64_t	 id, offset;	/* the request's ID, and its byte offset in the handler's input */
 	bool		 wants_reply;
 };
 
@@ -79,31 +79,39 @@ struct runner	*runner_open_pretend(const struct runner_config *config);
 struct runner	*runner_open_resident(const struct runner_config *config);
 void		 runner_close(struct runner *r);
 
-size_t		 runner_capacity(const struct runner *r);	/* requests in flight at most */
+size_t		 runner_capacity(const struct runner *r);	/* the most requests that can be in flight */
 bool		 runner_has_room(struct runner *r);		/* must be asked before each runner_start() */
-/* Returns 0 or an errno value.  Unless runner_failure() is set then, the request itself is at fault. */
+/* Returns 0 or an errno value.  After an error, the request itself is at fault unless runner_failure() is nonzero. */
 int		 runner_start(struct runner *r, const struct runner_request *request);
-/* Nonzero: nothing can be run at all.  The cause has been printed, and this is the exit status. */
+/* Returns 0, or the exit status if no job can be run at all.  The cause has then been printed. */
 int		 runner_failure(const struct runner *r);
-int64_t		 runner_ready_at(struct runner *r);	/* when a handler has survived its start; -1: none runs */
+/* Returns when the first resident handler counts as started; -1 if none is running, and 0 if none is awaited. */
+int64_t		 runner_ready_at(struct runner *r);
 /* Signals all jobs; SIGKILL follows after `kill_after_ms', unless that is negative. */
 void		 runner_cancel(struct runner *r, int sig, int64_t kill_after_ms);
-void		 runner_recall(struct runner *r);	/* returns the requests that can still be kept from starting */
-/* The same, and no more will come.  May be repeated; false: resident handlers have yet to exit. */
+/* Takes back the requests that can still be kept from starting.  They come out of runner_next(). */
+void		 runner_recall(struct runner *r);
+/* Like runner_recall(), and ends the resident handlers.  May be repeated; returns false until they have exited. */
 bool		 runner_stop(struct runner *r);
-/* Resident handlers end with an outage and start anew after it, so that none keeps a broken connection. */
+/*
+ * Ends the resident handlers while the health check fails, and restarts them after, so none keeps a broken connection.
+ */
 void		 runner_suspend(struct runner *r, bool suspended);
-/* Of a resident handler, since the last call.  If so, no handler starts before the next runner_suspend(). */
+/*
+ * True if a resident handler has failed to start since the last call.  If so, no handler starts before the next
+ * runner_suspend().
+ */
 bool		 runner_start_failed(struct runner *r);
-char *const	*runner_environment(struct runner *r);	/* of a job without a message; valid until the next start */
+/* Returns the environment for a command that has no message.  It is valid until the next job starts. */
+char *const	*runner_environment(struct runner *r);
 
 size_t		 runner_nfds(const struct runner *r);
-/* Before poll(): writes requests and fills in runner_nfds() descriptors.  Returns their deadline, or -1. */
+/* Call before poll().  Writes requests, fills in runner_nfds() descriptors, and returns a deadline or -1. */
 int64_t		 runner_prepare(struct runner *r, struct pollfd *fds);
 void		 runner_polled(struct runner *r, const struct pollfd *fds);
-int64_t		 runner_deadline(const struct runner *r);	/* of the jobs; -1: none */
-void		 runner_reap(struct runner *r);			/* after SIGCHLD */
-void		 runner_run(struct runner *r, int64_t now);	/* in each turn, before runner_next() */
+int64_t		 runner_deadline(const struct runner *r);	/* when the next job needs attention; -1: never */
+void		 runner_reap(struct runner *r);			/* call after SIGCHLD */
+void		 runner_run(struct runner *r, int64_t now);	/* call in each loop iteration, before runner_next() */
 /* The next job that has ended, valid until the next call; NULL: none. */
 struct runner_job *runner_next(struct runner *r);
 

@@ -9,11 +9,11 @@
 #include "tool/tool.h"
 #include "worker/runner/backend.h"
 
-enum { MAX_BYTES_PER_MS = 4 << 20 };	/* that a command is assumed to write */
+enum { MAX_BYTES_PER_MS = 4 << 20 };	/* the fastest that a command is assumed to write its reply */
 
 struct spawner {
 	struct runner	 runner;
-	int64_t		 check_at;	/* of the sizes of replies; -1: none is being written */
+	int64_t		 check_at;	/* when to check the sizes of reply files next; -1: none is being written */
 };
 
 static void
@@ -84,7 +84,9 @@ expired(struct runner *r, struct runner_job *job)
 		terminate(job, job->result.reason, SIGKILL, -1);
 }
 
-/* Sizes are polled because a command may seek in its reply, which rules out a pipe. */
+/*
+ * Kills commands whose reply is too large.  Sizes are polled because a command may seek in its reply, so it is a file.
+ */
 static void
 check_replies(struct runner *r, int64_t now)
 {
@@ -124,7 +126,7 @@ exited(struct runner *r, pid_t pid, int wait_status)
 	if (job == NULL)
 		return;
 	if (job->result.reason != REASON_NONE)
-		job_kill(pid, SIGKILL);		/* the rest of its process group */
+		job_kill(pid, SIGKILL);		/* kills the rest of the job's process group */
 	backend_finish(r, job, result_of_wait(wait_status, job->result.reason));
 }
 

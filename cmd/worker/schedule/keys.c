@@ -7,7 +7,7 @@
 #include "worker/schedule/keys.h"
 
 struct key_group {
-	const char	*name;		/* stored behind the struct */
+	const char	*name;		/* points into the same allocation, after the struct */
 	struct tasks	 tasks;
 	size_t		 count;
 };

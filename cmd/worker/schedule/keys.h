@@ -5,16 +5,19 @@
 
 #include "worker/job/tasks.h"
 
-/* All zero is an empty index. */
+/* A zeroed struct is an empty index. */
 struct keys {
-	void	*trees[TASK_KEYS];	/* see tsearch(3) */
+	void	*trees[TASK_KEYS];	/* a tsearch(3) tree for each kind of key */
 };
 
-/* `name' is NULL if the task has no key of this kind.  False: no memory. */
+/*
+ * Files the task under key `name', which is NULL if it has no key of this kind.  Returns false if there is no memory.
+ */
 bool		 keys_add(struct keys *keys, struct task *t, enum task_key kind, const char *name);
-/* Returns the task that has become the oldest with that key, or NULL. */
+/* Removes the task from its key.  Returns the task that has thereby become the oldest with that key, or NULL. */
 struct task	*keys_remove(struct keys *keys, struct task *t, enum task_key kind);
-bool		 keys_block(const struct task *t);	/* an older task has one of its keys */
-size_t		 keys_followers(const struct task *t);	/* that wait for its --order-by key, if it is the oldest */
+bool		 keys_block(const struct task *t);	/* true if an older task has one of this task's keys */
+/* Returns how many tasks wait for this one's --order-by key; 0 unless it is the oldest with that key. */
+size_t		 keys_followers(const struct task *t);
 
 #endif

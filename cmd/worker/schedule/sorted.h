@@ -5,11 +5,11 @@
 
 #include "worker/job/tasks.h"
 
-RB_HEAD(sorted, task);	/* all zero is an empty set */
+RB_HEAD(sorted, task);	/* a zeroed struct is an empty set */
 
 void		 sorted_insert(struct sorted *set, struct task *t, int64_t rank);
 void		 sorted_remove(struct sorted *set, struct task *t);
-struct task	*sorted_first(const struct sorted *set);	/* NULL: it is empty */
-struct task	*sorted_next(struct task *t);			/* NULL: that was the last */
+struct task	*sorted_first(const struct sorted *set);	/* NULL if the set is empty */
+struct task	*sorted_next(struct task *t);			/* NULL after the last task */
 
 #endif
