@@ -538,12 +538,28 @@ translated() { # COMMAND
 }
 
 @test "README.md, without files and without the short names that packages omit" {
+	command -v jq >/dev/null || skip "no jq"
 	local name
 	mkdir empty shadow
 	for name in send receive worker move queue exchange spool expect sandbox fleet; do
 		ln -s "$(type -P false)" "shadow/$name"
 	done
 	alone env -C empty PATH="$PWD/shadow:$PATH" /usr/bin/python3 "$tests/helpers/session.py" "$root/README.md"
+}
+
+@test "the context in README.md connects over TLS" {
+	need_control tls
+	[[ $("$broker" tls-url "$VHOST") =~ ^amqps://([^:]*):([^@]*)@(.*) ]]
+	local user=${BASH_REMATCH[1]} password=${BASH_REMATCH[2]} address=${BASH_REMATCH[3]}
+	umask 077
+	mkdir -p .config/rmq-tools
+	sed -n '/^\[prod]/,/^tls-ca/p' "$root/README.md" |
+		sed "s|shop@rabbit.example/shop|$user@$address|" >.config/rmq-tools/config
+	echo "$password" >.rabbit-password
+	cp "$("$broker" tls-dir)/ca.pem" rabbit-ca.pem
+	drop hello
+	env -u XDG_CONFIG_HOME -u AMQP_URL HOME="$PWD" rmq send --context prod hello
+	[ "$(receive -c 1 -W 60)" = hello ]
 }
 
 @test "the picture in README.md" {
