@@ -49,7 +49,7 @@ struct browse {
 	bool		 count_answered;	/* the broker has answered a queue count, even if without a number */
 	bool		 pausing;
 	bool		 settled;	/* all acks were sent before the consumers were cancelled */
-	bool		 at_risk;	/* a quorum queue may have unsettled deliveries */
+	bool		 at_risk;	/* a queue with a delivery limit may have unacknowledged deliveries */
 	bool		 lost;		/* a connection was lost, perhaps with unsettled deliveries */
 	struct cursor	 cursors[];
 };
@@ -300,7 +300,7 @@ page_is_over(const struct browse *b, const struct cursor *c, struct rmq_window w
 	return w.saturated && b->in_flight <= (exact ? 0 : c->page.size / 2);
 }
 
-/* What the broker will need for the held messages, if the rest of the queue is like those seen so far. */
+/* Estimates the broker memory for the held messages, assuming that the rest of the queue is like those seen so far. */
 static double
 estimate_bytes(const struct browse *b, unsigned consumer, uint64_t held)
 {

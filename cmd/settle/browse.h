@@ -18,7 +18,7 @@
 enum { BROWSE_DEFAULT_LIMIT = UINT16_MAX, BROWSE_MAX_LIMIT = INT32_MAX };
 
 struct browse_config {
-	const char *const *queues;	/* in the order of their consumers */
+	const char *const *queues;	/* queue names, indexed by the consumer's number */
 	size_t		 nqueues;
 	uint64_t	 limit;		/* the most unacknowledged deliveries for each queue */
 	uint16_t	 prefetch;	/* the most deliveries per subscription, and being processed; at most `limit' */

@@ -13,7 +13,7 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 
-/* A worker writes this header when it moves a message to QUEUE.dead, which `worker --setup' gives a high limit. */
+/* True if a worker moved the message to QUEUE.dead, a queue to which `worker --setup' gives a high delivery limit. */
 static bool
 is_dead_job(const struct rmq_delivery *d, const char *queue)
 {

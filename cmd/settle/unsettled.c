@@ -32,7 +32,7 @@ struct item {
 	struct rmq_delivery	 delivery;
 	char			*bytes;		/* owns the data to which `delivery' points */
 	const char		*queue;
-	bool			 needs_copy;	/* any requeue may drop it; if false, basic.nack is still safe */
+	bool			 needs_copy;	/* any requeue may drop the message; if false, basic.nack is safe */
 	bool			 optional;	/* unsettled_replace() asked for the copy, so its failure is no error */
 	struct outbox_message	*copy;
 };

@@ -19,7 +19,7 @@
 #include "worker/queues.h"
 #include "worker/subscriber.h"
 
-enum output_mode { OUTPUT_OURS, OUTPUT_LINES, OUTPUT_PIECE };	/* see worker/results.h */
+enum output_mode { OUTPUT_OURS, OUTPUT_LINES, OUTPUT_PIECE };	/* how job output is passed on; see results.h */
 
 struct worker {
 	const struct rmq_config *config;
@@ -40,7 +40,7 @@ struct worker {
 	struct link	 link;
 	struct unsettled *unsettled;
 	bool		 was_subscribed, session_ended;
-	bool		 saw_counted;	/* some delivery could not be requeued without using up its delivery limit */
+	bool		 saw_counted;	/* a message has come whose requeue counts against a delivery limit */
 	char		 trouble[600];	/* why there was no connection at the shutdown, or "" */
 	int64_t		 began, taken_back_at;
 	/*

@@ -234,7 +234,7 @@ unstarted_delay(const struct admission *a, const struct admission_facts *f)
 }
 
 /*
- * Returns when to replace with copies the unstarted messages whose requeue would use up a delivery limit; -1: never.
+ * Returns when to replace with copies the unstarted messages whose requeue may exceed a delivery limit; -1: never.
  * If the queue has no backlog, a copy at its end loses no place.
  */
 static int64_t

@@ -40,8 +40,8 @@ enum admission_state {
 /* Which of the worker's messages to requeue now.  Each level includes the previous ones. */
 enum admission_requeue {
 	REQUEUE_NOTHING,
-	REQUEUE_MARKED,		/* the tasks in TASK_REQUEUING */
-	REQUEUE_UNSTARTED,	/* also unstarted messages, unless a requeue uses up their delivery limit */
+	REQUEUE_MARKED,		/* only messages that are already marked with TASK_REQUEUING */
+	REQUEUE_UNSTARTED,	/* also unstarted messages, unless a delivery limit forbids the requeue */
 	REQUEUE_COUNTED,
 	REQUEUE_WAITING,
 	REQUEUE_HANDOVER	/* everything, when --order-by stops; see worker/retry/handover.h */
@@ -73,12 +73,10 @@ struct admission_facts {
 	size_t		 in_progress;	/* messages whose job is running, or whose result is still being handled */
 	bool		 all_acked;	/* the worker holds no message any more, although acks may be unsent */
 
-	/*
-	 * These describe messages whose job has not begun.  They are needed only while admission_long_at() is not -1.
-	 */
-	size_t		 unstarted;	/* how many can be requeued without using up a delivery limit */
-	size_t		 counted;	/* how many need a copy in place of a requeue; 0 if copying has failed */
-	int64_t		 counted_since;	/* arrival time of the oldest message that needs such a copy */
+	/* Messages whose job has not begun.  These figures are needed only while admission_long_at() is not -1. */
+	size_t		 unstarted;	/* unstarted messages that no delivery limit keeps from being requeued */
+	size_t		 counted;	/* unstarted messages to copy instead of requeuing; 0 if copying has failed */
+	int64_t		 counted_since;	/* arrival time of the oldest message that must be copied */
 
 	/* These describe the subscriptions. */
 	bool		 consuming;	/* deliveries can still arrive */

@@ -67,10 +67,10 @@ struct finish {
 	enum finish_mode mode;
 	unsigned	 announced;	/* a bit for each finish_cause that the user has been told about */
 	int64_t		 redelivery_until;	/* until when a lost connection may still hold messages */
-	int64_t		 blind_until;	/* the same for one that had delivered nothing, so that no redelivery ends it */
+	int64_t		 blind_until;	/* until when a lost connection without deliveries may hold some */
 };
 
-enum { FINISH_ROUND_MS = 200 };	/* between counts of the queues, after the first two */
+enum { FINISH_ROUND_MS = 200 };	/* interval between counts of the queues, after the first two */
 
 /* Records a connection that was lost without the broker closing it.  The broker will have noticed by `until'. */
 void	finish_lost(struct finish *f, int64_t until, bool had_delivered);

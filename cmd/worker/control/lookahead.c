@@ -44,7 +44,7 @@ lookahead_delivered(struct lookahead *l, size_t body_size, bool counted, bool wa
 }
 
 /*
- * Returns the upper bound of the estimate.  Few messages are taken if a requeue would use up their delivery limit:
+ * Returns the upper bound of the estimate.  Few messages are taken if a requeue could exceed their delivery limit:
  * MAX_COUNTED, or on a slow link that many for each ms of a round trip.  A shorter round trip may only be that of a
  * busy broker nearby.
  */

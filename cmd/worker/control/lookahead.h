@@ -23,7 +23,7 @@ struct lookahead {
 	size_t		 sample_jobs;	/* jobs that have ended since sample_at */
 	int64_t		 sample_at, ended_at;
 	size_t		 body_size;	/* moving average of the size of message bodies */
-	/* Requeuing the last delivery would use up its delivery limit, so prefetch few. */
+	/* Requeuing the last delivery could exceed its delivery limit, so few messages are prefetched. */
 	bool		 counted;
 };
 

@@ -38,7 +38,7 @@ struct breaker {
 	/* Hashes of the messages that have failed since the last success. */
 	uint64_t	 names[POLICY_HALT_MAX];
 	unsigned	 count;
-	unsigned	 uncounted;	/* failures since `count' last grew */
+	unsigned	 uncounted;	/* failures since a new message was last added to `names' */
 	bool		 open;
 	int64_t		 changed_at;	/* when the breaker last opened or closed */
 	int64_t		 succeeded_at;	/* when a job last succeeded; 0: never */
@@ -52,9 +52,7 @@ enum breaker_event { BREAKER_UNCHANGED, BREAKER_OPENED, BREAKER_OPENED_BY_OFFER,
 void	breaker_recall(const struct breaker *b, struct task *t, int64_t failed_at, int64_t offered_at);
 /* Call for each failure, before t->failed_at is updated.  `later' says that the job has asked for a later retry. */
 enum breaker_event breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now);
-/*
- * Call after breaker_failed().  True if an outage is blamed, so the task waits to run again without using an attempt.
- */
+/* Call after breaker_failed().  True if an outage is blamed, so the task runs again without using an attempt. */
 bool	breaker_excuses(const struct breaker *b, struct task *t, bool later);
 bool	breaker_succeeded(struct breaker *b, int64_t now);	/* returns true if this success closes the breaker */
 bool	breaker_suspects_outage(const struct breaker *b);	/* true if the breaker is open, or may open soon */

@@ -25,8 +25,8 @@ is_postponed(const struct disposition_facts *f)
 
 /*
  * Decides how to requeue a message.  One with an --order-by key stays until the worker stops, or the next message of
- * that key would overtake it.  A requeue may use up the delivery limit only if that is given with --delivery-limit, or
- * the queue dead-letters to QUEUE.dead.  Since RabbitMQ 4.3, basic.nack does not use it up.
+ * that key would overtake it.  A requeue may count against the delivery limit only if --delivery-limit states that, or
+ * the queue dead-letters to QUEUE.dead.  Since RabbitMQ 4.3, basic.nack does not count.
  */
 static struct disposition
 requeue(const struct disposition_facts *f)

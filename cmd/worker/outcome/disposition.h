@@ -41,8 +41,8 @@ struct disposition_facts {
 	bool		 beyond_limit;	/* the job ran beyond --max-jobs, because its batch had failed */
 
 	/* These describe the message. */
-	bool		 keyed;		/* it has an --order-by key, so later messages with that key wait for it */
-	bool		 kept;	/* the worker has stored the message, so it can run again without a redelivery */
+	bool		 keyed;		/* the message has an --order-by key, for which later ones wait */
+	bool		 kept;		/* the message is stored, so it can run again without a redelivery */
 	bool		 redelivered;
 	bool		 worn;		/* the message is near its queue's delivery limit */
 	bool		 counted;	/* requeuing the message could exceed a delivery limit */
@@ -62,12 +62,12 @@ struct disposition_facts {
 	/* These describe the worker. */
 	/* --count, --max-jobs or a time limit rules out another attempt in this worker. */
 	bool		 at_limit;
-	int64_t		 max_wait_ms;	/* the longest retry delay that the worker still waits out at such a limit */
+	int64_t		 max_wait_ms;	/* the longest retry delay that is still waited out if at_limit is set */
 	bool		 attempts_given;	/* --attempts or --delays was given */
 	bool		 stopping, breaker_open;
 	bool		 unhealthy;	/* the health check fails, or did while the job ran */
-	/* The connection for copies has failed; a copy in place of a requeue has failed or would block. */
-	bool		 cannot_publish, cannot_replace;
+	bool		 cannot_publish;	/* the connection for copies has failed */
+	bool		 cannot_replace;	/* a copy in place of a requeue has failed, or would be blocked */
 };
 
 struct disposition {
@@ -85,7 +85,7 @@ struct disposition {
 	int64_t		 target;	/* for DO_COPY: a retry queue's delay, POLICY_DEAD or POLICY_NO_DELAY */
 	int64_t		 delay_ms;
 	enum { USES_NOTHING, USES_ATTEMPT, USES_POSTPONEMENT, USES_BACKOFF, USES_EXCUSE } uses;
-	bool		 evades_limit;	/* the delivery limit is bypassed, though a policy may dead-letter at it */
+	bool		 evades_limit;	/* the requeue avoids the delivery limit, of which the user is warned */
 	bool		 optional;	/* for DO_COPY: a requeue will do if the copy is not confirmed in time */
 };
 

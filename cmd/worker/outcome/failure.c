@@ -247,8 +247,7 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 		policy_note(&o->policy, t->message)->failed_at = now;
 	}
 	if (t->key != NULL && t->counted && t->copies->state == COPIES_ON && !wear_limit_stated())
-		/* The warning at the stop of --order-by needs the answer. */
-		probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);
+		probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);	/* a warning at the shutdown needs the answer */
 	t->last_allowed = is_count_limited(o->counters) && !t->beyond_limit;
 	d = failure_decide(o, t, EVENT_FAILED);
 	if (d.uses != USES_POSTPONEMENT && t->action != ACTION_STOP) {

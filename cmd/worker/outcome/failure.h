@@ -10,9 +10,7 @@ void	failure_handle(struct outcomes *o, struct task *t, enum exit_action action,
 /* Decides again on a task after `event', and warns unless `why' is NULL.  Returns false if the task stays as it is. */
 bool	failure_event(struct outcomes *o, struct task *t, enum disposition_event event, const char *why);
 struct disposition failure_decide(const struct outcomes *o, const struct task *t, enum disposition_event event);
-/*
- * Call before each job.  Returns true if earlier failures keep it from running now, and the task has been dealt with.
- */
+/* Call before each job.  True if earlier failures keep it from running now, and the task has been dealt with. */
 bool	failure_preempts(struct outcomes *o, struct task *t, bool redelivered);
 
 #endif

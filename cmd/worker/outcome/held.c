@@ -37,7 +37,7 @@ held_recall(struct outcomes *o, struct task *t, const struct rmq_delivery *d)
 
 /*
  * True if a failed message may be left to another worker.  That waits while a copy is pending, which an alarm can block
- * for hours, as the worker needs its other tasks to notice the end of the outage.  A message whose requeue uses up a
+ * for hours, as the worker needs its other tasks to notice the end of the outage.  A message whose requeue may exceed a
  * delivery limit, and that cannot be copied, is left to others only once.
  */
 static bool

@@ -4,15 +4,15 @@
  *
  * The body and the properties are the message's own, except:
  *
- *	x-attempt			how often its command was run, without:
- *	x-later				how often it was put off
- *	x-paused-at			when the breaker opened that offers it to a peer
+ *	x-attempt			how often its command was run, apart from the runs of x-later
+ *	x-later				how often its job asked for a later retry
+ *	x-paused-at			when the circuit breaker opened, if it is left to another worker
  *	x-first-failed-at, x-last-failed-at
  *	x-last-exit or x-last-signal	how the command ended
  *	x-last-error			the time limit, if it exceeded that; the end of its standard error
- *	x-dead-reason			attempts, exit or timeout; for the dead
+ *	x-dead-reason			attempts, exit or timeout; only in QUEUE.dead
  *	x-origin-user-id, x-origin-expiration
- *					what the copy itself must not have
+ *					the original's properties that the copy must not have
  *	x-origin-exchange, ...		see message/origin.h
  *
  * Headers that brokers add are left out, the delivery mode is persistent, and a message without an id gets one.

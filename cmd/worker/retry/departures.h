@@ -24,7 +24,7 @@ struct departures {
 	int64_t	 unreturned;	/* failed jobs requeued recently, less the redeliveries since */
 	bool	 alone;		/* no other consumer has been seen, and no lost connection can still be one */
 	bool	 redelivered;	/* a redelivery has come, which another worker may be waiting for */
-	int64_t	 retries, requeues;	/* messages sent off in these two ways that have not come back */
+	int64_t	 retries, requeues;	/* retried and requeued messages that have not come back */
 	struct departure_set missing;
 };
 

@@ -12,7 +12,7 @@
 
 #include "settle/unsettled.h"
 
-/* How many deliveries of an unknown delivery limit stops may use up: enough for a rolling restart. */
+/* The delivery count that stops may cause if the queue's limit is unknown.  It is enough for a rolling restart. */
 enum { HANDOVER_BUDGET = 2 };
 
 struct handover {

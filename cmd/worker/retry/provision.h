@@ -21,7 +21,7 @@ struct provision {
 	bool		 classic;	/* the queues are classic queues, not quorum queues */
 	/* The broker's quorum queues ignore a TTL, so they would never return a retry. */
 	bool		 old_broker;
-	bool		 quorum_dead;	/* on such a broker, an earlier release has made QUEUE.dead a quorum queue */
+	bool		 quorum_dead;	/* despite old_broker, an earlier release made QUEUE.dead a quorum queue */
 	bool		 drops_head;	/* an earlier release declared QUEUE.dead, without x-overflow */
 	struct rmq_error error;		/* the result once finished; its status is RMQ_OK if all queues exist */
 };

@@ -16,7 +16,7 @@ enum { DEPTH_MAX = 256, DEPTH_SLOW_MS = 100 };
 /* The recent answer rate of one handler.  A zeroed struct is that of a new handler. */
 struct depth {
 	size_t	 answers, previous;	/* answers in the current 10 ms interval, and in the one before */
-	int64_t	 interval;		/* the number of the current interval */
+	int64_t	 interval;		/* the current interval, as the time divided by 10 ms */
 	int64_t	 single_until;
 };
 

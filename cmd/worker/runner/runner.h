@@ -3,7 +3,7 @@
  * runner - runs requests and reports their results
  *
  *	spawn.c		a process for each request
- *	pretend.c	the tutorial's second for each dot
+ *	pretend.c	the tutorial's simulated work, a second for each dot
  *	resident.c	long-lived handlers
  *
  * A runner knows nothing of brokers, retries or scheduling.  It never blocks and calls back only for a name: each
@@ -63,7 +63,7 @@ struct runner_job {
 	int64_t		 deadline;	/* when the job times out, or is killed after SIGTERM; -1: never */
 	int64_t		 check_at;	/* when to check whether a signal has stopped the job's process; -1: never */
 	pid_t		 stopped;	/* the process that was last reported as stopped; 0: none */
-	struct result	 result;	/* the reason is set as soon as the job is being terminated */
+	struct result	 result;	/* its `reason' is set as soon as the job is being terminated */
 	int		 reply_file;	/* the file in which a spawned command writes its reply; -1: none */
 
 	/* The remaining members are only for resident handlers. */

@@ -21,7 +21,7 @@ struct schedule_lane {
 
 struct schedule {
 	struct tasks	 all;			/* every task, in the order of arrival */
-	struct tasks	 by_state[TASK_STATES];	/* in the order in which they entered the state */
+	struct tasks	 by_state[TASK_STATES];	/* each state's tasks, in the order in which they entered it */
 	size_t		 counts[TASK_STATES];
 	struct sorted	 resting;		/* tasks that wait out a delay, sorted by its end */
 	struct keys	 keys;
