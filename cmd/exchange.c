@@ -2,7 +2,7 @@
 /*
  * exchange - declare, bind, check and delete exchanges
  *
- * As queue, the first operand is a command, and only list needs the management plugin.
+ * As queue, the first operand is a command, and only list and route need the management plugin.
  */
 #include "exchange/exchange.h"
 #include "order/command.h"
@@ -22,6 +22,8 @@ static const struct commands commands = {
 		    exchange_delete_options, exchange_delete },
 		{ "list", "[GLOB]", 0, 1, "list exchanges and their bindings",
 		    exchange_list_options, exchange_list, "ls" },
+		{ "route", "EXCHANGE [KEY]", 1, 2, "show which queues a message would reach",
+		    exchange_route_options, exchange_route },
 		{ "stat", "NAME ...", 1, INT32_MAX, "check that the exchanges exist", NULL, exchange_stat },
 	},
 	.examples = { "@ declare shop topic", "@ bind shop amq.topic 'order.#'" },

@@ -25,7 +25,7 @@ const struct opt exchange_declare_options[] = {
 	{ 0, "must-exist", NULL, opt_value, &how, "create nothing, only check that the exchange exists",
 	    .value = MUST_EXIST, .common = true },
 	{ 0, "type", "TYPE", name_set, &type },	/* a synonym for the second operand */
-	{ 0, "alternate-exchange", "NAME", set_alternate, NULL, "exchange for messages that no queue takes",
+	{ 0, "alternate-exchange", "NAME", set_alternate, NULL, "exchange for messages that match no binding",
 	    .common = true },
 	{ 0, "internal", NULL, opt_flag, &internal, "accept messages from other exchanges only", .common = true },
 	{ 0, "auto-delete", NULL, opt_flag, &auto_delete, "delete the exchange when its last binding is removed",

@@ -5,13 +5,15 @@
 
 #include "tool/opt.h"
 
-extern const struct opt exchange_declare_options[], exchange_delete_options[], exchange_list_options[];
+extern const struct opt exchange_declare_options[], exchange_delete_options[], exchange_list_options[],
+    exchange_route_options[];
 
 int	exchange_declare(char **operands);
 int	exchange_bind(char **operands);
 int	exchange_unbind(char **operands);
 int	exchange_delete(char **operands);
 int	exchange_list(char **operands);
+int	exchange_route(char **operands);
 int	exchange_stat(char **operands);
 
 /* The default exchange has no name: nobody declares, binds or deletes it. */

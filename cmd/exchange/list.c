@@ -61,7 +61,9 @@ exchange_list(char **operands)
 
 	escape_locale();
 	api_open(order_deadline());
-	exchanges = routes_fetch();
+	exchanges = routes_fetch(false);
+	if (terminal && !json)
+		routes_add_policies(exchanges);
 	json_object_foreach(exchanges, name, exchange) {
 		if (glob != NULL && fnmatch(glob, name, 0) != 0)
 			continue;

@@ -3,6 +3,7 @@
 
 #include "exchange/routes.h"
 #include "management/api.h"
+#include "management/lookup.h"
 #include "management/pages.h"
 #include "management/text.h"
 
@@ -52,30 +53,66 @@ add_bindings(json_t *exchanges)
 	json_decref(rows);
 }
 
+/* The default exchange routes nothing when it is used as an alternate exchange. */
 static void
-add_alternate(json_t *exchange)
+add_alternate(json_t *exchange, const json_t *settings)
 {
-	const char *name = text_member(json_object_get(exchange, "arguments"), "alternate-exchange");
+	const char *name = text_member(settings, "alternate-exchange");
 
 	if (*name != '\0')
 		add_binding(exchange, "alternate", name, NULL);
 }
 
 json_t *
-routes_fetch(void)
+routes_fetch(bool with_default)
 {
 	json_t *rows = pages_fetch("exchanges", "disable_stats=true", NULL), *row;
 	json_t *exchanges = text_check(json_object()), *exchange;
 	const char *name;
 
 	json_object_foreach(rows, name, row)
-		if (*name != '\0' && json_object_set_new(exchanges, name, to_exchange(name, row)) == -1)
-			text_check(NULL);
+		if (*name != '\0' || with_default)
+			text_set(exchanges, name, to_exchange(name, row));
 	json_decref(rows);
 	add_bindings(exchanges);
 	json_object_foreach(exchanges, name, exchange)
-		add_alternate(exchange);
+		add_alternate(exchange, json_object_get(exchange, "arguments"));
 	return exchanges;
+}
+
+/* Returns an object from each readable policy's name to its definition. */
+static json_t *
+fetch_policies(void)
+{
+	json_t *rows = lookup_list("policies", NULL, NULL), *policies = text_check(json_object()), *row;
+	size_t i;
+
+	json_array_foreach(rows, i, row)
+		if (api_is_own_row("policies", row) && json_is_object(json_object_get(row, "definition")))
+			text_set(policies, text_member(row, "name"), json_incref(json_object_get(row, "definition")));
+	json_decref(rows);
+	return policies;
+}
+
+/* An argument overrides the policy, and the default exchange ignores both. */
+void
+routes_add_policies(json_t *exchanges)
+{
+	json_t *policies = NULL, *exchange;
+	const char *name;
+
+	json_object_foreach(exchanges, name, exchange) {
+		const char *policy = text_member(exchange, "policy");
+
+		if (*name == '\0' || *policy == '\0' ||
+		    json_object_get(json_object_get(exchange, "arguments"), "alternate-exchange") != NULL)
+			continue;
+		if (policies == NULL)
+			policies = fetch_policies();
+		text_set(exchange, "policy_unreadable", json_boolean(json_object_get(policies, policy) == NULL));
+		add_alternate(exchange, json_object_get(policies, policy));
+	}
+	json_decref(policies);
 }
 
 char *

@@ -36,7 +36,7 @@ print_attributes(const json_t *exchange)
 	if (json_is_true(json_object_get(exchange, "internal")))
 		fputs(", internal", stdout);
 	if (*policy != '\0')
-		fputs(", policy ", stdout);
+		fputs(text_is_true(exchange, "policy_unreadable") ? ", unreadable policy " : ", policy ", stdout);
 	text_print(policy, true);
 	putchar(')');
 }
@@ -50,7 +50,6 @@ print_word(const char *word)
 	putchar(' ');
 }
 
-/* All that comes before the destination's name. */
 static void
 print_branch(const struct tree *t, const json_t *binding, size_t depth)
 {
@@ -59,10 +58,16 @@ print_branch(const struct tree *t, const json_t *binding, size_t depth)
 	for (size_t level = 0; level < depth; level++)
 		fputs(t->is_last[level] ? "   " : t->style->trunk, stdout);
 	fputs(t->is_last[depth] ? t->style->last_branch : t->style->branch, stdout);
+	if (json_object_get(binding, "destination") == NULL) {
+		text_print(text_member(binding, "note"), true);
+		return;
+	}
+	print_word(text_member(binding, "note"));
 	print_word(text_member(binding, "routing_key"));
 	print_word(arguments);
 	fputs(t->style->arrow, stdout);
 	print_word(text_member(binding, "destination_type"));
+	text_print(text_member(binding, "destination"), true);
 	free(arguments);
 }
 
@@ -82,15 +87,13 @@ print_exchange(struct tree *t, const char *name, size_t depth)
 	if (json_object_set(t->expanded, name, json_true()) == -1)
 		text_check(NULL);
 	json_array_foreach(bindings, i, binding) {
-		const char *destination = text_member(binding, "destination");
-
 		t->is_last[depth] = i + 1 == json_array_size(bindings);
 		print_branch(t, binding, depth);
-		text_print(destination, true);
-		if (strcmp(text_member(binding, "destination_type"), "queue") == 0)
+		if (strcmp(text_member(binding, "destination_type"), "queue") == 0 ||
+		    json_object_get(binding, "note") != NULL)
 			putchar('\n');
 		else
-			print_exchange(t, destination, depth + 1);
+			print_exchange(t, text_member(binding, "destination"), depth + 1);
 	}
 }
 
@@ -103,6 +106,6 @@ tree_print(const json_t *exchanges, const char *root, json_t *expanded)
 		.expanded = expanded,
 	};
 
-	text_print(root, true);
+	text_print(*root != '\0' ? root : "''", true);
 	print_exchange(&t, root, 0);
 }

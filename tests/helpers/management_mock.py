@@ -160,6 +160,21 @@ def holders(state, resource, name):
             "messages_unacknowledged": unacked[0], "messages_unacknowledged_details": history(*unacked)}
 
 
+def routes(kind, resource, vhost):
+    """Below /route-TYPE: exchanges and bindings around an exchange x of that type, whose policy is unreadable."""
+    if resource == "exchanges":
+        rows = [{"name": "entry", "type": "fanout"}, {"name": "x", "type": kind, "policy": "secret"},
+                {"name": "patterns", "type": "topic"}]
+        return 200, json.dumps({"items": [{**row, "vhost": vhost, "durable": True} for row in rows], "page_count": 1})
+    if resource != "bindings":
+        return 401, "{}"
+    rows = [("entry", "queue", "certain", ""), ("entry", "exchange", "x", ""), ("x", "queue", "q", "k")]
+    if kind == "topic":
+        rows += [("patterns", "queue", f"q{i}", "#.a." * 12 + str(i)) for i in range(10000)]
+    names = "vhost", "source", "destination_type", "destination", "routing_key"
+    return 200, json.dumps([dict(zip(names, (vhost, *row))) for row in rows])
+
+
 class Handler(http.server.BaseHTTPRequestHandler):
     requests = 0
     writes = collections.Counter()
@@ -197,6 +212,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         body = body.replace('{"name":', f'{{"vhost": {json.dumps(urllib.parse.unquote(vhost))}, "name":')
         if url.path.startswith("/holders-"):
             body = json.dumps(holders(url.path.split("/")[1].partition("-")[2], resource, vhost))
+        elif url.path.startswith("/route-"):
+            status, body = routes(url.path.split("/")[1].partition("-")[2], resource, urllib.parse.unquote(vhost))
         elif url.path.startswith("/no-acks/api/consumers/"):
             body = json.dumps([{"queue": {"name": "hung"}, "channel_details": {"name": "1"}},
                                {"queue": {"name": "no-channel"}, "channel_details": {}}])

@@ -136,7 +136,11 @@ load ../broker
 		queue bind --match=any a amq.headers|--match needs headers to match; add --arg NAME=VALUE
 		queue bind a ''|the default exchange takes no bindings; it routes to every queue by name
 		queue wait --empty --messages=1 a|--empty and --messages exclude each other
-		exchange|needs a command: declare, bind, unbind, delete, list or stat
+		exchange|needs a command: declare, bind, unbind, delete, list, route or stat
+		exchange route|needs EXCHANGE [KEY]
+		exchange route -H a b|needs NAME=VALUE
+		exchange route -r a b|unknown option -r: the key is the operand after the exchange
+		exchange route -e a b|unknown option -e: the exchange's name is an operand
 		exchange rm a|there is no command 'rm': use delete
 		exchange publish a|there is no command 'publish': use send, or send --exchange
 		exchange declare a|needs a type: direct, fanout, topic, headers, or one of a plugin

@@ -3,8 +3,10 @@
 
 #include <string.h>
 
+#include <rmq.h>
+
+#include "management/matching.h"
 #include "management/text.h"
-#include "message/topic.h"
 #include "queue/info/objects.h"
 #include "queue/info/report.h"
 #include "queue/info/walk.h"
@@ -12,8 +14,6 @@
 #include "queue/statistics.h"
 
 enum { MAX_STEPS = 500, KEY_BYTES_PER_COMPARISON = 32 };
-
-enum match { MATCH_NEVER, MATCH_MAYBE, MATCH_ALWAYS, MATCH_UNKNOWN };
 
 /* An element of the path so far, with the key under which the message leaves it. */
 struct hop {
@@ -44,26 +44,6 @@ walk_destination(const char *type, const char *name, const char *key)
 {
 	return json_pack("{s:s,s:s,s:o}", "type", type, "name", name,
 	    "routing_key", key != NULL ? json_string(key) : json_false());
-}
-
-static enum match
-match_binding(const char *type, const json_t *binding, struct walk_key key)
-{
-	const char *bound = text_member(binding, "routing_key");
-
-	if (strcmp(type, "fanout") == 0)
-		return MATCH_ALWAYS;
-	if (strcmp(type, "headers") == 0)
-		return json_object_size(json_object_get(binding, "arguments")) == 0 ? MATCH_ALWAYS : MATCH_MAYBE;
-	if (strcmp(type, "direct") == 0 && key.is_pattern)
-		return topic_compare(key.text, TOPIC_MATCHES, rmq_bytes(bound)) ? MATCH_MAYBE : MATCH_NEVER;
-	if (strcmp(type, "direct") == 0)
-		return strcmp(bound, key.text) == 0 ? MATCH_ALWAYS : MATCH_NEVER;
-	if (strcmp(type, "topic") != 0)
-		return MATCH_UNKNOWN;
-	if (topic_compare(bound, key.is_pattern ? TOPIC_COVERS : TOPIC_MATCHES, rmq_bytes(key.text)))
-		return MATCH_ALWAYS;
-	return key.is_pattern && topic_compare(bound, TOPIC_OVERLAPS, rmq_bytes(key.text)) ? MATCH_MAYBE : MATCH_NEVER;
 }
 
 /* A queue's counts and settings in the form of a report.  It is cached in the row, since fates borrow its names. */
@@ -127,20 +107,21 @@ follow_alternate(struct walk *w, const struct hop *hop, const json_t *exchange)
 static struct fate
 follow_bindings(struct walk *w, const struct hop *hop, const json_t *exchange, const json_t *bindings)
 {
+	const struct matching_message message = { .key = hop->key.text, .is_pattern = hop->key.is_pattern };
 	struct fate certain = { 0 }, possible = { 0 }, next;
 	const json_t *binding;
 	size_t i;
 
 	json_array_foreach(bindings, i, binding) {
-		enum match match = match_binding(text_member(exchange, "type"), binding, hop->key);
+		enum matching match = matching_test(text_member(exchange, "type"), binding, message);
 		const char *target = text_member(binding, "destination"), *kind;
 
-		if (match == MATCH_NEVER)
+		if (match == MATCHING_NEVER)
 			continue;
 		kind = text_member(binding, "destination_type");
 		if (hop->previous->is_queue)
 			collect(w, kind, target, text_member(binding, "routing_key"));
-		if (match == MATCH_UNKNOWN)
+		if (!matching_knows_type(text_member(exchange, "type")))
 			next = (struct fate){ FATE_ANY, FATE_UNKNOWN_TYPE, hop->name };
 		else if (certain.outcomes == FATE_ARRIVES)	/* saves a request for each further queue */
 			continue;
@@ -148,7 +129,7 @@ follow_bindings(struct walk *w, const struct hop *hop, const json_t *exchange, c
 			next = enter_queue(w, hop, target);
 		else
 			next = enter_exchange(w, hop, target);
-		if (match == MATCH_ALWAYS)
+		if (match == MATCHING_ALWAYS)
 			certain = fate_of_both(certain, next);
 		else
 			possible = fate_of_either(possible, next, hop->name);
