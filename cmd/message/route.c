@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* See route.h. */
 
+#include <stdio.h>
+
 #include "message/route.h"
-#include "tool/tool.h"
 
 enum { UNASKED = -1 };
 
@@ -32,7 +33,7 @@ route_explain(const struct rmq_event *returned)
 	bool by_name = returned->exchange.len == 0;
 
 	snprintf(text, sizeof text, "%s (%.*s%s)",
-	    by_name ? "there is no such queue, or its node is down" : "no binding matches",
-	    RMQ_TEXT(returned->text), !by_name && tool_has_terminal() ? "; see 'rmq exchange list'" : "");
+	    by_name ? "there is no such queue, or its node is down" : "no queue receives it",
+	    RMQ_TEXT(returned->text), by_name ? "" : "; see 'rmq exchange route'");
 	return text;
 }

@@ -101,7 +101,7 @@ expect_lines() { # NAME LINE...
 
 @test "--require-route: 67" {
 	run -67 emit_log --require-route x
-	[ "$output" = "emit_log: cannot deliver to fanout exchange 'logs': no binding matches (NO_ROUTE)" ]
+	[ "$output" = "emit_log: cannot deliver to fanout exchange 'logs': no queue receives it (NO_ROUTE; see 'rmq exchange route')" ]
 	subscribe sub logs fanout 1 ""
 	run -0 emit_log --require-route x
 	expect_lines sub ":x"

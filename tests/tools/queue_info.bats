@@ -158,7 +158,7 @@ consumers     billing-2, 127.0.0.1:60001, user app, prefetch 1
 @test "first guesses point to the right command" {
 	run -64 typed 'queue consumers q; queue bindings q; exchange info e; send -e amq.direct -r none x; queue declare --queue=x'
 	[[ $output == *"'consumers': use info"*"'bindings': use info"*"'info': use list"* ]]
-	[[ $output == *"(NO_ROUTE; see 'rmq exchange list')"*"--queue: the queue's name is an operand"* ]]
+	[[ $output == *"(NO_ROUTE; see 'rmq exchange route')"*"--queue: the queue's name is an operand"* ]]
 	run -64 on_terminal 'queue declare --queue x'
 	[[ $output == *"the queue's name is an operand"* ]]
 	queue declare --queue=quorum abbreviated

@@ -253,7 +253,7 @@ teardown() { end_spawned; }
 @test "-e and -r send to an exchange" {
 	expect -e amq.topic -r 'a.*' --body routed -- send -e amq.topic -r a.b routed
 	run -67 send -e amq.topic -r c.d lost
-	[ "$output" = "send: cannot deliver to exchange 'amq.topic' with routing key 'c.d': no binding matches (NO_ROUTE)" ]
+	[ "$output" = "send: cannot deliver to exchange 'amq.topic' with routing key 'c.d': no queue receives it (NO_ROUTE; see 'rmq exchange route')" ]
 	run -67 send -e nowhere -r a x
 	[ "${#lines[@]}" -eq 1 ]
 	[[ $output == "send: "*"nowhere"*"NOT_FOUND"* ]]

@@ -18,7 +18,7 @@ setup_file() { new_vhost; }
 	run -65 send -J < <(echo '{"payload":"x"}')
 	[ "${lines[0]}" = "send: cannot send line 1 of standard input: the envelope has no exchange or routing key; add -q, -e or -r" ]
 	run -67 send -J < <(echo '{"exchange":"amq.topic","routing_key":"nobody","payload":"x"}')
-	[ "${lines[0]}" = "send: cannot deliver to exchange 'amq.topic' with routing key 'nobody': no binding matches (NO_ROUTE)" ]
+	[ "${lines[0]}" = "send: cannot deliver to exchange 'amq.topic' with routing key 'nobody': no queue receives it (NO_ROUTE; see 'rmq exchange route')" ]
 	run -67 send -J < <(echo '{"routing_key":"nobody","payload":"x"}')
 	[ "${lines[0]}" = "send: cannot deliver to queue 'nobody': there is no such queue, or its node is down (NO_ROUTE)" ]
 	run -67 send -J < <(echo '{"exchange":"nowhere","routing_key":"a","payload":"x"}')
