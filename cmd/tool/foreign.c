@@ -15,6 +15,7 @@ static const struct opt connection[] = { CONNECTION, { 0 } };
 static const struct opt sender[] = {
 	CONNECTION,
 	{ 0, "line-buffered", .ours = "use --lines, which strips the newline" },
+	{ 0, "dry-run", .ours = "'rmq exchange route EXCHANGE KEY' shows which queues a message would reach" },
 	{ 0, "repeat", .ours = "use -l, and pipe in: yes TEXT | head -n N" },
 	{ 0 }
 };

@@ -93,6 +93,9 @@ install_copy() {
 		"definitions:'rabbitmqctl export_definitions'" "replay:'rmq move --to-origin QUEUE'" \
 		"vhost:'rabbitmqctl add_vhost', or 'rmq sandbox' for a temporary one" \
 		"consume:'rmq receive' to print messages, or 'rmq worker' to run a command for each" \
+		"wait:'rmq queue wait' for a queue, or 'rmq ping' for the broker" "route:'rmq exchange route EXCHANGE KEY'" \
+		context{,s}":the option --context, which 'rmq help contexts' explains" \
+		connection{,s}":'rmq queue info QUEUE' for its consumers, or 'rabbitmqctl list_connections'" \
 		"ls:'rmq queue list' or 'rmq exchange list'"; do
 		run -64 rmq "${row%%:*}"
 		[ "$output" = "rmq: there is no program '${row%%:*}'; use ${row#*:} (see rmq --help)" ]

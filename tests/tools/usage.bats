@@ -76,6 +76,7 @@ load ../broker
 		send --max-message=4z x|--max-message=4z: not a size (4096, 64k, 1.5M)
 		send -D ab x|-D ab: not one byte (a character, \n, \t, \0 or \xNN)
 		send -e x -K ab|-K ab: not one byte (a character, \n, \t, \0 or \xNN)
+		send --dry-run x|unknown option --dry-run: 'rmq exchange route EXCHANGE KEY' shows which queues a message would reach
 		send -K :|--key-delimiter needs --exchange
 		send -K : -q x|--key-delimiter needs --exchange
 		send -K : -e x -J|--key-delimiter cannot be combined with --json
