@@ -217,6 +217,8 @@ bool	 rmq_table_death(const struct rmq_table *, struct rmq_bytes *exchange, stru
  */
 bool	 rmq_table_last_death(const struct rmq_table *, struct rmq_bytes *exchange, struct rmq_bytes *routing_key,
 	    struct rmq_bytes *queue);
+/* The newest time in the x-death header, in seconds since the epoch; 0 if it has none. */
+uint64_t rmq_table_death_time(const struct rmq_table *headers);
 /*
  * Makes the headers of a message those of a copy of it: without what brokers noted of its deliveries and deaths, and
  * without CC and BCC, which would route the copy elsewhere again.  https://www.rabbitmq.com/docs/sender-selected

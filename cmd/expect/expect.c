@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <rmq_probe.h>
@@ -77,6 +78,7 @@ begin(struct watch *w)
 	if (w->result.why != NULL)
 		return;
 	w->deadline = rmq_now() + w->what->within;
+	w->began_at = (uint64_t)time(NULL);
 	if (w->what->chats) {
 		fputs(" [*] Waiting for messages. To exit press CTRL+C\n", stdout);
 		fflush(stdout);

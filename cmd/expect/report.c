@@ -26,23 +26,27 @@ report_missing(struct watch *w)
 {
 	const struct expect *what = w->what;
 	double secs = (double)what->within / 1000;
-	char keys[400] = "";
+	char keys[400] = "", ignored[200] = "";
 
+	if (w->ignored > 0)
+		snprintf(ignored, sizeof ignored, " (ignored %" PRIu64 " redelivered message%s that may be older than "
+		    "the test; for a new dead letter, check that the broker's clock is not behind ours)", w->ignored,
+		    plural(w->ignored));
 	for (size_t i = 0, len = 0; i < what->keys.count && len < sizeof keys; i++)
 		len += (size_t)snprintf(keys + len, sizeof keys - len, " %s '%s'", i == 0 ? "with routing key" : "or",
 		    what->keys.items[i]);
 	if (w->came == 0 && what->queue != NULL)
-		result_fail(&w->result, EX_FEWER, "no new message arrived in queue '%s' within %g s",
-		    what->queue, secs);
+		result_fail(&w->result, EX_FEWER, "no new message arrived in queue '%s' within %g s%s",
+		    what->queue, secs, ignored);
 	else if (w->came == 0)
 		result_fail(&w->result, EX_FEWER, "no message arrived from exchange '%s'%s within %g s; "
 		    "if it is sent straight to a queue, use -q QUEUE", what->exchange, keys, secs);
 	else if (w->fit == 0)
-		result_fail(&w->result, EX_FEWER, "%" PRIu64 " message%s arrived within %g s, but none matched; "
-		    "the nearest one:", w->came, plural(w->came), secs);
+		result_fail(&w->result, EX_FEWER, "%" PRIu64 " message%s arrived within %g s, but none matched%s; "
+		    "the nearest one:", w->came, plural(w->came), secs, ignored);
 	else
 		result_fail(&w->result, EX_FEWER, "only %" PRIu64 " of %" PRId64 " expected messages arrived "
-		    "within %g s%s", w->fit, what->count, secs,
+		    "within %g s%s%s", w->fit, what->count, secs, ignored,
 		    w->fit == w->came ? "" : "; the nearest other one:");
 }
 

@@ -43,12 +43,24 @@ look(struct watch *w, const struct rmq_delivery *d, const struct ruling *ruling)
 		rmq_ack(w->mq, d->tag, false);
 }
 
+/* RabbitMQ 4.3 marks a rejected message as redelivered when its dead-letter queue first delivers it. */
+static bool
+dead_lettered_during_test(const struct watch *w, const struct rmq_delivery *d)
+{
+	struct rmq_properties p;
+	struct rmq_error error = { 0 };
+
+	return rmq_decode_properties(w->mq, d, &p, &error) && rmq_table_death_time(p.headers) >= w->began_at;
+}
+
 /* What another consumer has requeued may be older than the test, so it can only fail --none. */
 void
 watch_look(struct watch *w, const struct rmq_delivery *d)
 {
-	if (w->browser == NULL || !d->redelivered || w->what->count == 0)
+	if (w->browser == NULL || !d->redelivered || w->what->count == 0 || dead_lettered_during_test(w, d))
 		look(w, d, NULL);
+	else
+		w->ignored++;
 }
 
 void

@@ -23,7 +23,9 @@ struct watch {
 	struct drain	 drain;
 	struct result	 result;	/* a reason in it ends the test */
 	int64_t		 deadline;	/* negative: the binding does not stand yet */
+	uint64_t	 began_at;	/* the start of the test, in seconds since the epoch */
 	uint64_t	 came, fit, judged;	/* messages */
+	uint64_t	 ignored;	/* redelivered messages that may be older than the test */
 	bool		 undecided;	/* an exact count is unknown, because a condition cannot be evaluated */
 	struct sighting	 nearest;	/* of those that do not fit; or the one that fails an exact count */
 };

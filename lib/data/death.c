@@ -130,6 +130,22 @@ rmq_table_last_death(const struct rmq_table *t, struct rmq_bytes *exchange, stru
 	    tell(table_amqp(t), &deaths->entries[0].value.table, exchange, routing_key, queue);
 }
 
+uint64_t
+rmq_table_death_time(const struct rmq_table *headers)
+{
+	const amqp_array_t *deaths = get_array(table_amqp(headers), "x-death");
+	uint64_t newest = 0;
+
+	for (int i = 0; i < deaths->num_entries; i++) {
+		const amqp_table_entry_t *at = deaths->entries[i].kind != AMQP_FIELD_KIND_TABLE ? NULL :
+		    table_find(&deaths->entries[i].value.table, rmq_bytes("time"));
+
+		if (at != NULL && at->value.kind == AMQP_FIELD_KIND_TIMESTAMP && at->value.value.u64 > newest)
+			newest = at->value.value.u64;
+	}
+	return newest;
+}
+
 bool
 rmq_table_death_string(const struct rmq_table *t, const char *name, struct rmq_bytes *value)
 {

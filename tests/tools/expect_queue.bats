@@ -142,3 +142,43 @@ listen() { # OPTION...
 		await_depth 10 6 "$q"
 	done
 }
+
+dead_letter() { # QUEUE BODY
+	queue declare --dead-letter-exchange= --dead-letter-routing-key "$1" "$1.work"
+	send -q "$1.work" "$2"
+	worker -q "$1.work" -c 1 --exit-map 1=reject false || [ $? = 1 ]
+}
+
+# Another consumer takes the queue's message now, and requeues it when it is killed.
+hold_message() { # QUEUE
+	await_depth 30 1 "$1"
+	spawn holder worker -q "$1" --prefetch 1 sleep 600
+	await_depth 30 0 "$1"
+}
+
+@test "a message that is rejected during the test counts in its dead-letter queue" {
+	queue declare "$q"
+	listen -q "$q" -W 60 --body bad
+	dead_letter "$q" bad
+	expect_status 0 e
+}
+
+@test "a redelivered dead letter counts only if it died during the test" {
+	queue declare "$q"
+	dead_letter "$q" old
+	hold_message "$q"
+	died=$(date +%s)
+	await 5 eval '[ "$(date +%s)" -gt "$died" ]'
+	need_steady_broker
+	listen -q "$q" -W 3 --body old
+	kill -KILL "$holder_pid"
+	expect_status 1 e
+	grep "no new message arrived in queue '$q' within 3 s (ignored 1 redelivered message that may be older.*clock" e.err
+
+	queue purge "$q"
+	send -q "$q" -H 'x-death:json=[{"time": {"$timestamp": '$((died + 600))'}}]' new
+	hold_message "$q"
+	listen -q "$q" -W 60 --body new
+	kill -KILL "$holder_pid"
+	expect_status 0 e
+}
