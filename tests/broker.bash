@@ -13,7 +13,7 @@
 
 tests=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 broker=$tests/../scripts/broker
-PATH=${RMQ_BIN:-$tests/../build/dev/bin}:$PATH
+PATH=${RMQ_BIN:-$tests/../build/dev/bin}:$PATH:$tests/helpers
 spawned=()
 spawned_errors=()
 least_wait=60

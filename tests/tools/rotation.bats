@@ -91,9 +91,9 @@ rotates_under_traffic() { # PADDING DIRECTIVE...
 	install -m 600 /dev/null log
 	start 'receive -q $queue -o log'
 	rm log
-	began=$(date +%s%3N)
+	began=$(now_ms)
 	deliver two
-	[ $(($(date +%s%3N) - began)) -ge 950 ]
+	[ $(($(now_ms) - began)) -ge 950 ]
 	[ "$(stat -c %a log)" = 600 ]
 }
 

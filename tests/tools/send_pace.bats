@@ -29,7 +29,6 @@ envelopes() { # SECS...
 	done
 }
 
-ms() { date +%s%3N; }
 
 @test "what receive-logs kept goes out as it came" {
 	spawn logs receive_logs_topic -J --timestamps --chat=always -c 3 'pace.#'
@@ -44,9 +43,9 @@ ms() { date +%s%3N; }
 	distance=$((at[2] - at[0]))
 	[ "$distance" -ge 1000 ]
 	[ "${at[0]}" -le "${at[1]}" ]
-	begin=$(ms)
+	begin=$(now_ms)
 	run -0 send -J -f incident -q "$q" --pace 2x
-	[ $(($(ms) - begin)) -ge $((distance / 2 - 1)) ]
+	[ $(($(now_ms) - begin)) -ge $((distance / 2 - 1)) ]
 	peer get "$q" 3 | tr '\n' ' ' | grep -qx 'one two three '
 }
 
@@ -55,18 +54,18 @@ ms() { date +%s%3N; }
 	run -0 send -J -f file --pace 100000x
 	peer get "$q" 6 | cmp - <(seq 6)
 	envelopes 0 0.4 >file
-	begin=$(ms)
+	begin=$(now_ms)
 	run -0 send -J -f file --pace 0.5
-	[ $(($(ms) - begin)) -ge 800 ]
+	[ $(($(now_ms) - begin)) -ge 800 ]
 }
 
 @test "a property tells the time where nothing else does" {
 	for secs in 0 1; do
 		echo "{\"routing_key\": \"$q\", \"payload\": \"x\", \"properties\": {\"timestamp\": $((1795417200 + secs))}}"
 	done >file
-	begin=$(ms)
+	begin=$(now_ms)
 	run -0 send -J -f file --pace 1x
-	[ $(($(ms) - begin)) -ge 1000 ]
+	[ $(($(now_ms) - begin)) -ge 1000 ]
 }
 
 @test "a pause is longer than a heartbeat and a time limit, and the connection stays" {

@@ -148,8 +148,10 @@ setup() {
 	run -64 rmq ping amqp://app:secret@127.0.0.1:1
 	[[ $output == *'ping takes no operands; name the broker with -u URL or --server HOST'* && $output != *secret* ]]
 	rmq ping -u "$AMQP_URL"
+	began=$(now_ms)
 	spawn p rmq ping -u amqp://127.0.0.1:1
 	strictly expect_status 69 p 40
+	[ $(($(now_ms) - began)) -ge 9900 ]
 }
 
 @test "the hint for queue wait -W 0 works" {

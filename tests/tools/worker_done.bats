@@ -82,8 +82,8 @@ progress_stays_within() { # JOBS
 	worker --setup -q "$queue"
 	spawn_proxy --delay 0.02
 	put last
-	AMQP_URL=$through$vhost worker -q "$queue" --until-done sh -c 'date +%s%3N >ended'
-	[ $(($(date +%s%3N) - $(<ended))) -lt 4000 ]
+	AMQP_URL=$through$vhost worker -q "$queue" --until-done sh -c 'now_ms >ended'
+	[ $(($(now_ms) - $(<ended))) -lt 4000 ]
 }
 
 # The work queue is full when the retry is due, so the broker holds it where no count shows it.

@@ -30,7 +30,7 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	put bad
 	for secs in 2 4 8 16; do
 		run timeout 100 worker -q "$queue" --attempts 3 --delays $((secs * $1 * 1000))ms --hold 1h -W $secs "${@:2}" \
-			sh -c 'date +%s%3N >>log; false'
+			sh -c 'now_ms >>log; false'
 		[[ ! -s log || $output == *'terminating running commands'* ]] || break
 		: >log
 	done
@@ -53,7 +53,7 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 
 @test "-W waits out a short delay and exits with 0, even with --grace 0" {
 	fail_at_time_limit 1 --grace 0
-	[ $(($(date +%s%3N) - $(<log))) -ge $((secs * 1000)) ]
+	[ $(($(now_ms) - $(<log))) -ge $((secs * 1000)) ]
 	[ "$(next_attempt)" = 2 ]
 }
 
@@ -138,9 +138,11 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	"$broker" ctl set_vm_memory_high_watermark 0
 	spawn w worker -q "$queue" --delays 40s,1h --hold 1m -W 8 --grace 10m false
 	run await_log 'failed messages are held' w.err
+	warned=$status
 	kill -TERM "$w_pid"
 	run await_end "$w_pid"
 	"$broker" ctl set_vm_memory_high_watermark 0.6
+	[ "$warned" = 0 ]
 	[ "$status" = 0 ]
 	expect_status 0 w
 	await_depth 10 1 "$queue"
@@ -282,18 +284,18 @@ fail_batch_after_time_limit() {
 # --until-done and --until-empty
 
 # A real publisher could pause for a second on a busy machine, so these cases measure the quiet second itself.
-stayed_quiet() { [ $(($(date +%s%3N) - $(tail -n 1 log))) -ge 900 ]; }
+stayed_quiet() { [ $(($(now_ms) - $(tail -n 1 log))) -ge 900 ]; }
 
 @test "--until-done waits for a publisher during its first second" {
 	put job
-	date +%s%3N >log
+	now_ms >log
 	worker -q "$queue" --until-done true
 	stayed_quiet
 }
 
 @test "--until-done waits a quiet second if messages have arrived since its start" {
 	put slow
-	spawn w worker -q "$queue" --until-done sh -c 'date +%s%3N >>log; grep -q slow || exit 0
+	spawn w worker -q "$queue" --until-done sh -c 'now_ms >>log; grep -q slow || exit 0
 		sleep 1.5; until [ -e go ]; do sleep 0.1; done'
 	await 30 test -s log
 	put late
@@ -352,7 +354,7 @@ leaves_retry() { # TYPE NOTICE
 @test "--until-empty waits for its own reject-requeue on a quorum queue" {
 	queue declare "$queue" --queue-type quorum
 	put job
-	worker -q "$queue" --exit-map strict --until-empty sh -c 'date +%s%3N >>log; [ "$(wc -l <log)" = 5 ] || exit 4'
+	worker -q "$queue" --exit-map strict --until-empty sh -c 'now_ms >>log; [ "$(wc -l <log)" = 5 ] || exit 4'
 	[ "$(wc -l <log)" = 5 ]
 	[ "$(depth "$queue")" = 0 ]
 }
@@ -361,7 +363,7 @@ leaves_retry() { # TYPE NOTICE
 	queue declare "$queue" --queue-type quorum --delivery-limit 0
 	put job
 	run -1 timeout 60 worker -q "$queue" --exit-map strict --until-empty --delivery-limit=-1 --attempts 2 \
-		sh -c 'date +%s%3N >>log; exit 4'
+		sh -c 'now_ms >>log; exit 4'
 	stayed_quiet
 }
 
