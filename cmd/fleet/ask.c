@@ -19,6 +19,7 @@
 
 /* https://www.rabbitmq.com/docs/direct-reply-to */
 static const char reply_queue[] = "amq.rabbitmq.reply-to";
+static const char failing_id[] = "failing";	/* the correlation id of ask_failing_workers() */
 enum { QUIET = 1000 };		/* ms after the last answer */
 
 /* TAKEN: the broker has confirmed the request.  TURNED_DOWN: nobody gets it. */
@@ -29,10 +30,12 @@ struct asking {
 	struct rmq	*mq;
 	struct link	 link;
 	enum stage	 stage;
+	uint64_t	 cookie;	/* of the last request */
 	uint64_t	 round;
 	char		 id[24];	/* the same as text */
 	int64_t		 until;		/* the end of the stage, -1: the session sees to it */
-	json_t		*answers;
+	int64_t		 ask_failing_at;	/* when to call ask_failing_workers(); -1: never */
+	json_t		*answers, *failing;
 	int		 refusal;	/* reply code, if it was turned down */
 	char		 why[256];	/* the same in words */
 };
@@ -45,24 +48,52 @@ begin_round(struct asking *a)
 	a->stage = TO_ASK;
 	a->until = a->link.up ? rmq_now() + LINK_ONE_SHOT : -1;
 	snprintf(a->id, sizeof a->id, "%" PRIu64, ++a->round);
+	a->ask_failing_at = -1;
 	json_array_clear(a->answers);
+	json_array_clear(a->failing);
+}
+
+static bool
+is_too_few(const struct asking *a)
+{
+	size_t n = json_array_size(a->answers);
+
+	return n == 0 || (int64_t)n < a->what->count;
 }
 
 /* Nobody shall do it when who asked has gone. */
 static void
-send_request(struct asking *a)
+send_request(struct asking *a, enum request_order order, const struct opt_list *select, const char *id)
 {
 	struct rmq_properties p = { .content_type = rmq_bytes("application/json"),
-	    .correlation_id = rmq_bytes(a->id), .reply_to = rmq_bytes(reply_queue), .expiration = rmq_bytes("10000") };
-	char *text = request_write(a->what->order, &a->what->select);
+	    .correlation_id = rmq_bytes(id), .reply_to = rmq_bytes(reply_queue), .expiration = rmq_bytes("10000") };
+	char *text = request_write(order, select);
 	struct rmq_error error;
 
 	if (text == NULL || !rmq_publish(a->mq, &(struct rmq_message){
 	    .exchange = rmq_bytes(request_exchange(a->what->fleet)), .routing_key = rmq_bytes(""), .properties = &p,
-	    .body = rmq_bytes(text), .mandatory = true, .cookie = a->round }, &error))
+	    .body = rmq_bytes(text), .mandatory = true, .cookie = ++a->cookie }, &error))
 		tool_fail(EX_OSERR, "cannot ask fleet '%s': out of memory", a->what->fleet);
 	free(text);
-	a->stage = ASKED;
+}
+
+/* Workers that health=ok leaves out do not answer, so they are asked separately if too few others have answered. */
+static void
+ask_failing_workers(struct asking *a)
+{
+	const struct opt_list *select = &a->what->select;
+	const char *patterns[REQUEST_MAX_PATTERNS];
+	bool by_health = false;
+
+	a->ask_failing_at = -1;
+	for (size_t i = 0; i < select->count; i++) {
+		bool is_ok = strcmp(select->items[i], "health=ok") == 0;
+
+		patterns[i] = is_ok ? "health=failing" : select->items[i];
+		by_health |= is_ok;
+	}
+	if (by_health && is_too_few(a) && a->what->every == 0)
+		send_request(a, REQUEST_LIST, &(struct opt_list){ patterns, select->count }, failing_id);
 }
 
 /* Events. */
@@ -70,7 +101,7 @@ send_request(struct asking *a)
 static void
 turned_down(struct asking *a, const struct rmq_event *e)
 {
-	if (e->cookie != a->round)
+	if (a->stage != ASKED || e->cookie != a->cookie)
 		return;
 	a->stage = TURNED_DOWN;
 	a->refusal = e->type == RMQ_RETURNED ? REPLY_NOT_FOUND : e->code;
@@ -83,17 +114,20 @@ answered(struct asking *a, const struct rmq_delivery *d)
 	struct rmq_properties p;
 	struct rmq_error error;
 	json_t *answer;
+	bool is_failing;
 
-	if (!rmq_decode_properties(a->mq, d, &p, &error) || p.correlation_id.len != strlen(a->id) ||
-	    memcmp(p.correlation_id.data, a->id, p.correlation_id.len) != 0 || d->body.len == 0)
+	if (!rmq_decode_properties(a->mq, d, &p, &error) || d->body.len == 0)
+		return;
+	is_failing = rmq_bytes_equal(p.correlation_id, rmq_bytes(failing_id));
+	if (!is_failing && !rmq_bytes_equal(p.correlation_id, rmq_bytes(a->id)))
 		return;
 	answer = json_loadb(d->body.data, d->body.len, 0, NULL);
 	if (json_is_object(answer) && json_object_get(answer, "health") == NULL)	/* before 0.11.0 */
 		json_object_set_new(answer, "health", json_string("unknown"));
 	if (json_is_object(answer))
-		json_array_append(a->answers, answer);
+		json_array_append(is_failing ? a->failing : a->answers, answer);
 	json_decref(answer);
-	if (a->what->limit < 0 && a->stage == TAKEN)
+	if (a->what->limit < 0 && a->stage == TAKEN && !is_failing)
 		a->until = rmq_now() + QUIET;
 }
 
@@ -111,7 +145,7 @@ take(struct asking *a, const struct rmq_event *e)
 		break;
 	case RMQ_LOST:
 		if (a->stage == ASKED || a->stage == TAKEN)
-			a->until = -1;		/* the session has a limit, and the reason */
+			a->until = a->ask_failing_at = -1;	/* the session has a limit, and the reason */
 		break;
 	case RMQ_DELIVERED:
 		answered(a, &e->delivery);
@@ -130,21 +164,28 @@ take(struct asking *a, const struct rmq_event *e)
 
 /* Rounds. */
 
-static void
-go_on(struct asking *a)
-{
-	if (a->stage == TO_ASK && a->link.up && rmq_can_publish(a->mq))
-		send_request(a);
-	if (a->stage == ASKED && rmq_counts(a->mq).unsettled == 0) {
-		a->stage = TAKEN;
-		a->until = rmq_now() + (a->what->limit >= 0 ? a->what->limit : QUIET);
-	}
-}
-
 static bool
 passed(int64_t when)
 {
 	return when >= 0 && rmq_now() >= when;
+}
+
+static void
+go_on(struct asking *a)
+{
+	int64_t wait_ms = a->what->limit >= 0 ? a->what->limit : QUIET;
+
+	if (a->stage == TO_ASK && a->link.up && rmq_can_publish(a->mq)) {
+		send_request(a, a->what->order, &a->what->select, a->id);
+		a->stage = ASKED;
+	}
+	if (a->stage == ASKED && rmq_counts(a->mq).unsettled == 0) {
+		a->stage = TAKEN;
+		a->until = rmq_now() + wait_ms;
+		a->ask_failing_at = a->until - loop_earlier(wait_ms / 2, QUIET);
+	}
+	if (passed(a->ask_failing_at))
+		ask_failing_workers(a);
 }
 
 static bool
@@ -177,7 +218,7 @@ run_round(struct asking *a)
 		go_on(a);
 		if (rmq_failed(a->mq) || a->stage == TURNED_DOWN || has_enough(a) || passed(a->until))
 			break;
-		wait_for_more(a, a->until);
+		wait_for_more(a, loop_earlier(a->until, a->ask_failing_at));
 	}
 	table_sort(a->answers);
 }
@@ -221,30 +262,15 @@ tell_refusal(const struct asking *a)
 	return status_of_refusal(a->refusal, EX_PROTOCOL);
 }
 
-/* Workers that health=ok leaves out do not answer, so a second round lists them.  Returns how many are failing. */
+/* Returns how many workers are failing. */
 static size_t
-report_failing_workers(struct asking *a)
+report_failing_workers(const struct asking *a)
 {
-	const struct fleet_question *first = a->what;
-	const char *patterns[REQUEST_MAX_PATTERNS];
-	struct fleet_question second = { first->fleet, REQUEST_LIST, { patterns, first->select.count },
-	    .limit = first->limit < QUIET ? first->limit : -1 };
-	bool by_health = false;
 	const json_t *worker;
 	size_t i;
 
-	for (i = 0; i < second.select.count; i++) {
-		bool is_ok = strcmp(first->select.items[i], "health=ok") == 0;
-
-		patterns[i] = is_ok ? "health=failing" : first->select.items[i];
-		by_health |= is_ok;
-	}
-	if (!by_health)
-		return 0;
-	a->what = &second;
-	run_round(a);
-	a->what = first;
-	json_array_foreach(a->answers, i, worker) {
+	table_sort(a->failing);
+	json_array_foreach(a->failing, i, worker) {
 		const char *host = json_string_value(json_object_get(worker, "host"));
 		const char *error = json_string_value(json_object_get(worker, "last_error"));
 
@@ -280,15 +306,13 @@ tell_few(struct asking *a)
 static int
 verdict(struct asking *a)
 {
-	size_t n = json_array_size(a->answers);
-
 	if (rmq_failed(a->mq)) {
 		tool_warn("%s", rmq_error(a->mq)->text);
 		return a->stage == ASKED ? EX_TEMPFAIL : status_of(rmq_error(a->mq)->status);
 	}
 	if (a->stage == TURNED_DOWN)
 		return tell_refusal(a);
-	return n == 0 || (int64_t)n < a->what->count ? tell_few(a) : EX_OK;
+	return is_too_few(a) ? tell_few(a) : EX_OK;
 }
 
 static bool
@@ -333,7 +357,7 @@ open_session(const struct rmq_config *config, const struct fleet_question *what)
 int
 fleet_ask(const struct rmq_config *config, const struct fleet_question *what)
 {
-	struct asking a = { .what = what, .answers = json_array() };
+	struct asking a = { .what = what, .answers = json_array(), .failing = json_array() };
 	int status;
 
 	loop_catch_end();
@@ -350,5 +374,6 @@ fleet_ask(const struct rmq_config *config, const struct fleet_question *what)
 		loop_goodbye(a.mq);
 	rmq_free(a.mq);
 	json_decref(a.answers);
+	json_decref(a.failing);
 	return status;
 }

@@ -557,8 +557,12 @@ pause_worker() { # OPTION...
 
 health_is() { fleet "$queue" --select "health=$1" -c 1 -J >it; } # VALUE
 
+# A second round of questions would add a second to -W.
 probe_names_it() {
+	local began
+	began=$(now_ms)
 	run -1 --separate-stderr fleet "$queue" --select health=ok -c 3 -W 1
+	[ $(($(now_ms) - began)) -lt 2000 ] || return
 	[ -z "$output" ] && diff - <(echo "$stderr") <<-END
 		fleet: worker $w_pid on $(hostname) is failing; last error: exit status 1
 		fleet: too few workers of fleet '$queue' are healthy: 0 of 3
