@@ -23,6 +23,7 @@ consume(struct mover *m)
 	if (m->consuming || scan_stopping(&m->scan) || m->to->state != TARGET_OPEN)
 		return;
 	m->consuming = true;
+	m->active = m->delivered = rmq_now();	/* Time spent waiting for the target is no sign of a stalled source. */
 	move_count(m);
 }
 
@@ -67,6 +68,8 @@ on_lost(struct mover *m, const struct rmq_event *e, const char *words)
 {
 	if (m->plan->talk && !scan_stopping(&m->scan) && !rmq_failed(m->from))
 		tool_warn("%s", words);
+	else if (!rmq_failed(m->from))
+		m->unreported_loss = m->source_link.lost;
 	if (scan_stopping(&m->scan))
 		m->doubt = m->moved > 0 || m->count > 0;
 	if ((m->source_link.taken_back || e->refusal->kind == RMQ_REFUSAL_ACK_TIMEOUT) && m->held > 0)

@@ -91,6 +91,7 @@ struct mover {
 	uint64_t	 size;		/* messages that were there in the beginning */
 
 	struct link	 source_link;
+	const char	*unreported_loss;	/* why the source was lost, unless that was printed; or NULL */
 	bool		 consuming;	/* it was asked for */
 	bool		 counted;
 	bool		 saw_spring;	/* its headers, in a message that went nowhere */

@@ -51,6 +51,8 @@ follow_link(struct publisher *p, const struct rmq_event *e)
 	link_check_retry(&p->link, e);
 	if (e->type == RMQ_BLOCKED || (e->type == RMQ_LOST && t->plan->talk && !p->closing && !rmq_failed(t->session)))
 		tool_warn("%s%s", words, t->plan->target_label);
+	else if (e->type == RMQ_LOST && !p->closing && !rmq_failed(t->session))
+		t->unreported_loss = p->link.lost;
 	if (e->type == RMQ_LOST && !rmq_failed(t->session))
 		t->resent += rmq_counts(t->session).in_doubt;
 	t->stalled = !p->link.up || p->link.blocked[0] != '\0';

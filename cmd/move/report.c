@@ -153,6 +153,18 @@ totals(const struct mover *m)
 	return n;
 }
 
+/* A move that recovers completely stays silent in a script.  Otherwise a lost connection may be the cause. */
+static void
+report_losses(const struct mover *m)
+{
+	if (m->status == EX_OK && totals(m).in_doubt == 0)
+		return;
+	if (m->unreported_loss != NULL)
+		tool_warn("the source was interrupted: %s", m->unreported_loss);
+	if (m->to->unreported_loss != NULL)
+		tool_warn("the target was interrupted: %s", m->to->unreported_loss);
+}
+
 static void
 summarize(const struct mover *m)
 {
@@ -179,6 +191,7 @@ move_report(struct mover *m, const struct rmq_error *from)
 	report_messages(m);
 	report_end(m);
 	report_doubt(m);
+	report_losses(m);
 	match_report(&m->plan->filters);
 	scan_report(&m->scan, plan_selects(m->plan) ? SCAN_SELECTS : m->plan->dry_run ? SCAN_SHOWS : SCAN_TAKES);
 	free(m->ring);

@@ -43,6 +43,7 @@ struct move_target {
 	bool		 stopping;	/* set by the caller when nothing more will be submitted */
 	uint64_t	 nacks;		/* refusals by a full queue, with those of retries */
 	uint64_t	 resent;	/* unconfirmed when a connection was lost, so they may arrive twice */
+	const char	*unreported_loss;	/* why its connection was lost, unless that was printed; or NULL */
 	uint64_t	 unrouted;	/* messages that no queue took, and that count as moved */
 };
 

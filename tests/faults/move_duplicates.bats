@@ -174,3 +174,16 @@ stops_and_counts() { # ARG...
 	await_consumers 30 1 "$q"
 	kill "$other_pid"
 }
+
+@test "the broker's reason for closing the connections is quoted" {
+	need_control ctl vhosts
+	for name in "$q" "$t"; do queue declare "$name"; done
+	seq 3 | send -l -q "$q"
+	spawn_proxy --silence 60.80
+	spawn mover move --target-url "$through$vhost" -W 8 "$q" "$t"
+	queue wait -W 60 --messages 3 "$t"
+	"$broker" ctl close_all_connections -p "$VHOST" 'planned maintenance'
+	await_end "$mover_pid"
+	grep 'the source was interrupted: .*planned maintenance' mover.err
+	grep 'the target was interrupted: .*planned maintenance' mover.err
+}

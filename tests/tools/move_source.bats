@@ -188,3 +188,11 @@ with pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])) as conn
 	move --judge "sh -c 'grep -q 2 || send -u $AMQP_URL -q $q --message-id none -f new'" "$q" "$t"
 	[ "$(depth "$t")" = 2 ]
 }
+
+@test "a wait for the target is not blamed on the source" {
+	queue declare "$q"
+	send -q "$q" one
+	spawn_proxy --stall 50.10:3
+	run -0 move --target-url "$through$vhost" "$q" "$t"
+	[ -z "$output" ]
+}
