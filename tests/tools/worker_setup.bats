@@ -62,3 +62,18 @@ retry_returns() {
 	worker --setup "${options[@]}" --retry-type classic
 	retry_returns
 }
+
+@test "--setup warns that a delivery limit does not apply to a classic queue" {
+	unused="warning: --delivery-limit does not apply to the classic queue '$queue"
+	queue declare --queue-type classic "$queue"
+	run -0 worker --setup -q "$queue" --delivery-limit 3
+	[[ $output == *"$unused'"* ]]
+	run -0 worker --setup -q "$queue" --delivery-limit=-1
+	[[ $output != *"$unused"* ]]
+	run -0 worker --setup -q "$queue.new" --queue-type classic --delivery-limit 3
+	[[ $output == *"$unused.new'"* ]]
+	run -0 worker --setup -q "$queue.new" --delivery-limit 3
+	[[ $output == *"$unused.new'"* || $output == *"--delivery-limit does not change the existing queue"* ]]
+	run -0 worker --setup -q "$queue.quorum" --delivery-limit 3
+	[ -z "$output" ]
+}

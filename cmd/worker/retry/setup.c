@@ -70,6 +70,19 @@ probe_limit(const char *queue, const struct rmq_config *config)
 	return refusal;
 }
 
+static void
+warn_limit_unused(const struct setup *s, bool is_classic)
+{
+	if (!wear_limit_stated() || wear_limit() < 0)
+		return;
+	if (is_classic)
+		tool_warn("warning: --delivery-limit does not apply to the classic queue '%s', so a message that kills "
+		    "its worker comes back for ever; replace it with a quorum queue", s->queue);
+	else
+		tool_warn("warning: --delivery-limit does not change the existing queue '%s'; check its type and limit "
+		    "with 'rmq queue info'", s->queue);
+}
+
 /* Workers that rely on the setup do not warn about the delivery limit, so this is the only place that does. */
 static void
 warn_of_difference(const struct setup *s, const struct rmq_config *config, const struct rmq_error *e)
@@ -77,11 +90,12 @@ warn_of_difference(const struct setup *s, const struct rmq_config *config, const
 	const struct rmq_refusal r = probe_limit(s->queue, config);
 	char causes[160] = "expire, overflow or exceed a quorum queue's delivery limit";
 	bool classic = rmq_refusal_differs(&r, "x-queue-type");
+	bool shows_limit = rmq_refusal_differs(&r, "x-delivery-limit") && isdigit((unsigned char)*r.current);
 	const char *advice = classic || wear_limit_stated() ? "" : "; give workers that limit with --delivery-limit";
 
 	if (classic)
 		strlcpy(causes, "expire or overflow", sizeof causes);
-	else if (rmq_refusal_differs(&r, "x-delivery-limit") && isdigit((unsigned char)*r.current))
+	else if (shows_limit)
 		snprintf(causes, sizeof causes, "expire, overflow or exceed its delivery limit of %.20s", r.current);
 	if (rmq_refusal_differs(&e->refusal, "x-dead-letter-exchange") && e->refusal.unset)
 		tool_warn("warning: '%s' has no dead-letter exchange, so messages that %s "
@@ -89,6 +103,8 @@ warn_of_difference(const struct setup *s, const struct rmq_config *config, const
 	else
 		tool_warn("warning: '%s' exists and keeps its own settings, so messages that %s "
 		    "may not reach '%s' (%s)", s->queue, causes, s->dead, e->text);
+	if (!shows_limit)
+		warn_limit_unused(s, classic);
 }
 
 /* A queue that was there before is used as it is, but its user should know what it does with what it gives up. */
@@ -103,6 +119,8 @@ compare_main(struct setup *s, const struct rmq_config *config)
 	declare_main(s, RMQ_MAKE);
 	if (!carry_out(s))
 		warn_of_difference(s, config, rmq_error(s->mq));
+	else if (strcmp(s->type, "classic") == 0)
+		warn_limit_unused(s, true);
 	rmq_free(s->mq);
 }
 
