@@ -236,6 +236,16 @@ run_message(const struct worker *w, const struct task *t, const struct rmq_deliv
 }
 
 static void
+warn_of_reply_address(const struct task *t)
+{
+	static bool warned;
+
+	if (!warned && tool_has_terminal())
+		tool_warn("%s has a reply address; with --reply, the command's output is sent there", task_called(t));
+	warned = true;
+}
+
+static void
 run(struct worker *w, struct task *t, const struct rmq_delivery *d)
 {
 	const char *placeholder = work_input_options.placeholder;
@@ -247,6 +257,8 @@ run(struct worker *w, struct task *t, const struct rmq_delivery *d)
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
 	if (!run_look(w, t, d, &properties))
 		return;
+	if (!w->replies_to && properties.reply_to.len > 0)
+		warn_of_reply_address(t);
 	if (w->replies_to && t->reply == NULL && properties.reply_to.len > 0 &&
 	    (t->reply = reply_new(&properties)) == NULL)
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);

@@ -568,3 +568,12 @@ worker: cannot run ./missing: No such file or directory" ]
 	run -1 worker -q "$q" --reply --attempts 2 -c 2 sh -c 'exit "$(cat)"'
 	[ "$(grep -cxF "$warning" <<<"$output")" -eq 1 ]
 }
+
+@test "on a terminal, a worker without --reply says once that messages have a reply address" {
+	queue declare "$q"
+	for body in 1 2 3; do send -q "$q" --reply-to caller $body; done
+	run -0 worker -q "$q" -c 1 true
+	[ -z "$output" ]
+	on_terminal "worker -q $q -c 2 true" >seen
+	[ "$(grep -c "has a reply address; with --reply, the command's output is sent there" seen)" = 1 ]
+}
