@@ -19,15 +19,15 @@ enum { WARN_AGAIN_MS = 10 * 60 * 1000 };
 
 /* The name that the target has, unless each record has one of its own. */
 static void
-keep_returned_to(struct sender *s, const struct rmq_event *e)
+name_destination(const struct sender *s, const struct rmq_event *e, char *name, size_t size)
 {
 	if (s->target->exchange != NULL && s->target->routing_key != NULL)
-		strlcpy(s->returned_to, s->target->name, sizeof s->returned_to);
+		strlcpy(name, s->target->name, size);
 	else if (e->exchange.len == 0)
-		snprintf(s->returned_to, sizeof s->returned_to, "queue '%.*s'", RMQ_TEXT(e->routing_key));
+		snprintf(name, size, "queue '%.*s'", RMQ_TEXT(e->routing_key));
 	else
-		snprintf(s->returned_to, sizeof s->returned_to, "exchange '%.*s' with routing key '%.*s'",
-		    RMQ_TEXT(e->exchange), RMQ_TEXT(e->routing_key));
+		snprintf(name, size, "exchange '%.*s' with routing key '%.*s'", RMQ_TEXT(e->exchange),
+		    RMQ_TEXT(e->routing_key));
 }
 
 static void
@@ -65,19 +65,22 @@ static void
 on_returned(struct sender *s, const struct rmq_event *e)
 {
 	bool warns = warning_is_due(s);
+	char name[sizeof s->returned_to];
 
 	if (s->returned[0] == '\0') {
 		snprintf(s->returned, sizeof s->returned, "%s", route_explain(e));
-		keep_returned_to(s, e);
+		name_destination(s, e, s->returned_to, sizeof s->returned_to);
 	}
 	if (s->target->route != ROUTE_YES) {
 		if (warns)
 			warn_unroutable(e);
 		return;
 	}
-	if (warns && s->skip && s->follow != NULL)	/* the summary at exit may be months away */
-		tool_warn("warning: cannot deliver to %s: %s; unroutable messages go to '%s'", s->returned_to,
-		    s->returned, s->rejects.name);
+	if (warns && s->skip && s->follow != NULL) {	/* the summary at exit may be months away */
+		name_destination(s, e, name, sizeof name);
+		tool_warn("warning: cannot deliver to %s: %s; unroutable messages go to '%s'", name, route_explain(e),
+		    s->rejects.name);
+	}
 	note_first(&s->first_returned, e->cookie);
 	records_at(&s->records, e->cookie)->returned = true;
 }

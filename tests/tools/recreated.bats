@@ -156,3 +156,18 @@ reads_new_stream() { # LENGTH
 	expect_status 0 s
 	[ "$(grep -o "'at[0-9]*'" s.err | xargs)" = 'at0 at11' ]
 }
+
+@test "each warning about lines that go to the reject file names the key that is unroutable then" {
+	"${CC:-cc}" -shared -fPIC -o clock.so "$tests/preload/late_clock.c"
+	queue declare "$queue"
+	queue bind "$queue" amq.topic bound
+	echo first:x >log
+	spawn s env ASAN_OPTIONS=verify_asan_link_order=0 LD_PRELOAD=./clock.so emit_log_topic -e amq.topic \
+		--heartbeat 1h --window 1 -K : -f log --follow --checkpoint state --on-error=skip --reject-file rejects
+	await_log "routing key 'first'" s.err
+	echo bound:x >>log
+	await_depth 30 1 "$queue"
+	truncate -s 11 minutes
+	printf '%s\n' bound:y second:x >>log
+	await_log "cannot deliver to exchange 'amq.topic' with routing key 'second'" s.err
+}
