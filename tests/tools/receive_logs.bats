@@ -223,6 +223,16 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	[ "$(came)" = yes ]
 }
 
+@test "receive -e says after a lost connection that it missed messages" {
+	need_control ctl
+	[ -n "$VHOST" ] || skip "no virtual host of its own"
+	spawn r receive --chat=always -e amq.topic -r "$e"
+	await_log Waiting r.out
+	"$broker" ctl close_all_connections -p "$VHOST" 'closed by a test'
+	await_log reconnected r.err
+	grep 'reconnected.*; messages published meanwhile were not received$' r.err
+}
+
 @test "a named queue misses nothing" {
 	need_control ctl
 	[ -n "$VHOST" ] || skip "no virtual host of its own"

@@ -99,6 +99,44 @@ reads_new_stream() { # LENGTH
 	run -1 grep stream r.err
 }
 
+@test "a reconnect repeats nothing that was printed after the checkpoint" {
+	need_control ctl
+	queue declare --queue-type stream "$queue"
+	put old
+	receive -q "$queue" --checkpoint state -c 1
+	put unread{1..3}
+	mkfifo pipe
+	exec 7<>pipe
+	spawn r sh -c 'exec receive -q "$1" --checkpoint state -c 4 >pipe' - "$queue"
+	await 30 read -r -t 0 -u 7
+	"$broker" ctl close_all_connections -p "$VHOST" test
+	await_log reconnected r.err
+	put new
+	[ "$(timeout 60 head -n 4 <&7 | xargs)" = 'unread1 unread2 unread3 new' ]
+	expect_status 0 r
+}
+
+@test "a receiver still reconnects after an outage of two minutes" {
+	"${CC:-cc}" -shared -fPIC -o clock.so "$tests/preload/late_clock.c"
+	queue declare "$queue"
+	put before
+	need_control ctl
+	add_guest "$queue"
+	spawn r env ASAN_OPTIONS=verify_asan_link_order=0 LD_PRELOAD=./clock.so receive -u "$guest_url" -q "$queue" -c 2
+	await_log before r.out
+	limit_connections() { "$broker" ctl eval "rabbit_auth_backend_internal:set_user_limits(<<\"$queue\">>,
+		#{<<\"max-connections\">> => $1}, <<\"test\">>)."; }
+	limit_connections 0
+	"$broker" ctl close_all_connections -p "$VHOST" test
+	await_log 'connecting again' r.err
+	truncate -s 2 minutes
+	run ! strictly await_end "$r_pid" 2
+	limit_connections -1
+	put after
+	expect_status 0 r
+	delete_guest "$queue"
+}
+
 @test "a reader whose messages the broker filters takes no missing offset for a gap" {
 	need_control ctl
 	queue declare --queue-type stream --max-length-bytes 2000 --arg x-stream-max-segment-size-bytes=1000 "$queue"
