@@ -8,6 +8,9 @@
 static struct sandbox sandbox = { .prune_age_ms = -1 };
 
 static const struct opt options[] = {
+	{ .help = "Setup" },
+	{ 0, "definitions", "FILE", opt_string, &sandbox.definitions,
+	    "load an export's exchanges, queues, bindings and policies", .common = true },
 	{ .help = "Cleanup" },
 	{ 0, "keep", NULL, opt_flag, &sandbox.keep, "keep the virtual host and print its name", .common = true },
 	{ 0, "prune", "AGE", opt_seconds, &sandbox.prune_age_ms,
@@ -29,7 +32,7 @@ int
 main(int argc, char *argv[])
 {
 	tool_start(&tool, &argc, &argv);
-	if (argc == 0 && (sandbox.prune_age_ms < 0 || sandbox.keep))
+	if (argc == 0 && (sandbox.prune_age_ms < 0 || sandbox.keep || sandbox.definitions != NULL))
 		tool_usage("needs a command to run, as in: %s -- ./run-tests", tool_name());
 	if (tool_lacks_command())
 		tool_warn("warning: there is no command after --");

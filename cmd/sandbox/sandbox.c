@@ -8,6 +8,7 @@
 #include "loop/status.h"
 #include "management/api.h"
 #include "sandbox/child.h"
+#include "sandbox/import.h"
 #include "sandbox/sandbox.h"
 #include "sandbox/vhost.h"
 #include "tool/tool.h"
@@ -16,12 +17,13 @@ enum { DEFAULT_WAIT_MS = 60 * 1000, VHOST_NOT_ALLOWED = 530 };
 
 /*
  * A broker opens its AMQP port after its plugins have started, so an API that is absent then is not worth waiting for.
- * The URL's own virtual host is never used, and need not be accessible.
+ * The URL's own virtual host is never used, and need not be accessible.  Returns the broker's release.
  */
-static void
+static unsigned
 await_broker(struct rmq_config config)
 {
 	struct rmq *mq;
+	unsigned release;
 
 	if (config.first_limit == 0)
 		config.first_limit = DEFAULT_WAIT_MS;
@@ -32,7 +34,9 @@ await_broker(struct rmq_config config)
 		loop_goodbye(mq);
 	else if (rmq_error(mq)->code != VHOST_NOT_ALLOWED)
 		tool_fail(status_of(rmq_error(mq)->status), "%s", rmq_error(mq)->text);
+	release = rmq_server_release(mq);
 	rmq_free(mq);
+	return release;
 }
 
 static int
@@ -48,13 +52,18 @@ run_in(const char *vhost, char **command)
 }
 
 static int
-create_and_run(const struct sandbox *sandbox, const struct rmq_config *config)
+create_and_run(const struct sandbox *sandbox, const struct rmq_config *config, struct definitions *definitions,
+    unsigned release)
 {
 	char name[VHOST_NAME_SIZE];
 	int status, deleted;
 
-	if ((status = vhost_create(name)) != EX_OK)
+	if ((status = vhost_create(name, definitions->queue_type)) != EX_OK)
 		return status;
+	if (definitions->lists != NULL && (status = import_definitions(definitions, name, release)) != EX_OK) {
+		vhost_delete(name);
+		return status;
+	}
 	if ((status = vhost_grant(name, config)) == EX_OK)
 		status = run_in(name, sandbox->command);
 	if (sandbox->keep) {
@@ -70,16 +79,21 @@ sandbox_run(const struct sandbox *sandbox)
 {
 	const struct rmq_config config = connect_config("sandbox");
 	bool has_command = *sandbox->command != NULL;
+	struct definitions definitions = { 0 };
 	int status = EX_OK;
+	unsigned release;
 
+	if (sandbox->definitions != NULL)
+		definitions = definitions_read(sandbox->definitions, config.uris->vhost);
 	api_open_with(&config, -1);
-	await_broker(config);
+	release = await_broker(config);
 	if (sandbox->prune_age_ms >= 0)
 		status = vhost_prune(sandbox->prune_age_ms);
 	if (!has_command)
 		return status;
 	child_catch_signals();
-	status = create_and_run(sandbox, &config);
+	status = create_and_run(sandbox, &config, &definitions, release);
+	definitions_free(&definitions);
 	child_repeat_signal();
 	return status;
 }

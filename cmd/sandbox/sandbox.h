@@ -8,6 +8,7 @@
 
 struct sandbox {
 	char	**command;	/* ends with NULL; may be empty */
+	const char *definitions;	/* a file to load, or NULL */
 	bool	  keep;
 	int64_t	  prune_age_ms;	/* negative: do not prune */
 };

@@ -27,11 +27,13 @@ format_time(char name[static VHOST_NAME_SIZE], time_t when)
 }
 
 int
-vhost_create(char name[static VHOST_NAME_SIZE])
+vhost_create(char name[static VHOST_NAME_SIZE], json_t *default_queue_type)
 {
+	json_t *settings = text_check(json_pack("{s:s, s:O*}", "tags", TAG, "default_queue_type", default_queue_type));
+	char *body = text_check(json_dumps(settings, JSON_COMPACT));
 	struct api_request request = {
 		.method = "PUT", .resource = "vhosts", .vhost = name, .action = "create a virtual host",
-		.body = "{\"tags\":\"" TAG "\"}",
+		.body = body,
 	};
 	struct rmq_error error;
 	int status;
@@ -41,6 +43,8 @@ vhost_create(char name[static VHOST_NAME_SIZE])
 		name[i] = hex[arc4random_uniform(sizeof hex - 1)];
 	name[VHOST_NAME_SIZE - 1] = '\0';
 	json_decref(api_send(&request, &error));
+	json_decref(settings);
+	free(body);
 	if (error.status == RMQ_OK)
 		return EX_OK;
 	status = api_report(&request, &error);

@@ -71,12 +71,6 @@ static const struct opt move[] = {
 	{ 0 }
 };
 
-static const struct opt sandbox[] = {
-	CONNECTION,
-	{ 0, "definitions", .ours = "let the command load them, with the curl example of 'rmq help sandbox'" },
-	{ 0 }
-};
-
 static const struct {
 	const char		*command;
 	const struct opt	*options;
@@ -88,7 +82,6 @@ static const struct {
 	{ "receive-logs", subscriber },
 	{ "worker", worker },
 	{ "move", move },
-	{ "sandbox", sandbox },
 	{ "queue declare", declaration },
 	{ "queue delete", deletion },
 	{ "queue purge", purge },

@@ -107,23 +107,8 @@ all_deleted() { # COUNT
 	[ "$output" = inside ]
 }
 
-@test "the manual's recipe loads a broker's definitions into RMQ_SANDBOX, and nowhere else" {
-	command -v curl || skip "no curl"
-	cat >definitions.json <<-END
-		{"vhosts": [{"name": "$VHOST"}],
-		 "queues": [{"name": "defined", "vhost": "$VHOST", "durable": true, "auto_delete": false, "arguments": {}}],
-		 "exchanges": [{"name": "shop", "vhost": "$VHOST", "type": "topic", "durable": true, "auto_delete": false,
-		                "internal": false, "arguments": {}}],
-		 "bindings": [{"source": "shop", "vhost": "$VHOST", "destination": "defined", "destination_type": "queue",
-		               "routing_key": "#", "arguments": {}}]}
-	END
-	printf '#!/bin/sh\nsend -e shop -r a x && receive -q defined -c 1 && [ "${AMQP_URL##*/}" = "$RMQ_SANDBOX" ]\n' >run-tests
-	chmod +x run-tests
-	sed -n '/^export AMQP_MANAGEMENT_URL=/,/^```/p' "$tests/../docs/reference/sandbox.md" | sed '1d; $d' >recipe
-	login=${AMQP_URL#*//}
-	AMQP_MANAGEMENT_URL=http://${login%%@*}@${api#*//} run -0 sh recipe
-	[ "$output" = x ]
-	run -67 queue stat defined
+@test "RMQ_SANDBOX names the virtual host" {
+	sandbox sh -c '[ "${AMQP_URL##*/}" = "$RMQ_SANDBOX" ]'
 }
 
 # bats test_tags=slow

@@ -131,7 +131,6 @@ load ../broker
 		move --discard --dry-run --body-json .a=1 b|--discard takes neither
 		worker --retry-delay=1s,5000|--retry-delay=1s,5000: needs a unit
 		worker --backoff 1|unknown option --backoff: use --delays
-		sandbox --definitions a true|unknown option --definitions: let the command load them, with the curl example of 'rmq help sandbox'
 		queue publish a|there is no command 'publish': use send, or send --exchange
 		queue move a|there is no command 'move': use move, a program of its own
 		queue bind --match=any a amq.headers|--match needs headers to match; add --arg NAME=VALUE

@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: MIT */
+/* See definitions.h. */
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "management/text.h"
+#include "sandbox/definitions.h"
+#include "tool/encoding.h"
+#include "tool/tool.h"
+
+#define DURABLE "{\"durable\":true,\"auto_delete\":false}"
+
+enum { MAX_MIB = 32, MAX_BYTES = MAX_MIB << 20 };
+enum { EXCHANGES, QUEUES, BINDINGS, POLICIES, KINDS };
+
+/* The broker checks little: it stores a queue without a name, and then cannot delete the virtual host. */
+static const struct kind {
+	const char *list, *required[4], *defaults;
+} kinds[KINDS] = {
+	{ "exchanges", { "name", "type" }, DURABLE },
+	{ "queues", { "name" }, DURABLE },
+	{ "bindings", { "source", "destination", "destination_type" }, "{\"routing_key\":\"\"}" },
+	{ "policies", { "name", "pattern" }, "{}" },
+};
+
+static json_t *
+parse_file(const char *path)
+{
+	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "r");
+	char *text = text_check(malloc(MAX_BYTES + 1));
+	size_t len = file != NULL ? fread(text, 1, MAX_BYTES + 1, file) : 0, bom = encoding_bom_length(text, len);
+	json_error_t error;
+	json_t *root;
+
+	if (file == NULL || ferror(file))
+		tool_fail(EX_NOINPUT, CANNOT_LOAD "%s", path, strerror(errno));
+	if (file != stdin)
+		fclose(file);
+	if (len > MAX_BYTES)
+		tool_fail(EX_DATAERR, CANNOT_LOAD "it is larger than %d MiB; export one virtual host", path, MAX_MIB);
+	if (encoding_problem(text, len) != NULL)
+		tool_fail(EX_DATAERR, CANNOT_LOAD "%s", path, encoding_problem(text, len));
+	if ((root = json_loadb(text + bom, len - bom, JSON_REJECT_DUPLICATES, &error)) == NULL) {
+		char *quote = strstr(error.text, " near '");	/* it may show a password hash */
+
+		if (quote != NULL)
+			*quote = '\0';
+		tool_fail(EX_DATAERR, CANNOT_LOAD "invalid JSON in line %d, column %d: %s", path, error.line,
+		    error.column, error.text);
+	}
+	free(text);
+	return root;
+}
+
+static void
+check_shape(const char *path, const json_t *root)
+{
+	const json_t *list, *entry;
+	bool found = false;
+	size_t i;
+
+	for (const struct kind *kind = kinds; kind < kinds + KINDS; kind++) {
+		if ((list = json_object_get(root, kind->list)) != NULL && !json_is_array(list))
+			tool_fail(EX_DATAERR, CANNOT_LOAD "\"%s\" is not a list", path, kind->list);
+		found = found || list != NULL;
+		json_array_foreach(list, i, entry)
+			for (const char *const *member = kind->required; *member != NULL; member++)
+				if (!json_is_string(json_object_get(entry, *member)))
+					tool_fail(EX_DATAERR, CANNOT_LOAD "entry %zu of \"%s\" lacks the string \"%s\"",
+					    path, i + 1, kind->list, *member);
+	}
+	if (!found)
+		tool_fail(EX_DATAERR, CANNOT_LOAD "it is not an export of RabbitMQ, since it has no list of exchanges, "
+		    "queues, bindings or policies", path);
+}
+
+static bool
+is_predeclared(const char *exchange)
+{
+	static const char *const names[] = {
+		"", "amq.direct", "amq.fanout", "amq.topic", "amq.headers", "amq.match", "amq.rabbitmq.trace", NULL
+	};
+	const char *const *name = names;
+
+	while (*name != NULL && strcmp(*name, exchange) != 0)
+		name++;
+	return *name != NULL;
+}
+
+/* Returns a name in the entry, such as amq.gen-1 or amq.rabbitmq.log, that no import can create; or NULL. */
+static const char *
+reserved_name(const struct kind *kind, const json_t *entry)
+{
+	for (const char *const *member = kind->required; *member != NULL && kind != &kinds[POLICIES]; member++) {
+		const char *name = text_member(entry, *member);
+
+		if (strncmp(name, "amq.", strlen("amq.")) == 0 && !is_predeclared(name))
+			return name;
+	}
+	return NULL;
+}
+
+/* An export of one virtual host names it in some entries or in none. */
+static bool
+is_in_vhost(const json_t *entry, const char *vhost)
+{
+	return *text_member(entry, "vhost") == '\0' || strcmp(text_member(entry, "vhost"), vhost) == 0;
+}
+
+/* The result lives as long as both arguments. */
+static const char *
+choose_vhost(const char *path, const json_t *root, const char *ours)
+{
+	json_t *used = text_check(json_object()), *entry;
+	const char *chosen = ours;
+	size_t i;
+
+	for (const struct kind *kind = kinds; kind < kinds + KINDS; kind++)
+		json_array_foreach(json_object_get(root, kind->list), i, entry)
+			if (*text_member(entry, "vhost") != '\0' && reserved_name(kind, entry) == NULL)
+				text_set(used, chosen = text_member(entry, "vhost"), json_true());
+	if (json_object_get(used, ours) != NULL) {
+		chosen = ours;
+	} else if (json_object_size(used) > 1) {
+		struct text names;
+
+		text_open(&names);
+		json_object_foreach(used, chosen, entry)
+			fprintf(names.out, " '%s'", chosen);
+		tool_fail(EX_DATAERR, CANNOT_LOAD "it has several virtual hosts; choose one with --vhost:%s", path,
+		    text_close(&names));
+	}
+	json_decref(used);
+	return chosen;
+}
+
+static json_t *
+select_entries(const struct kind *kind, const json_t *root, const char *vhost)
+{
+	json_t *list = text_check(json_array()), *defaults = text_check(json_loads(kind->defaults, 0, NULL)), *entry;
+	const char *reserved = NULL;
+	size_t i;
+
+	json_array_foreach(json_object_get(root, kind->list), i, entry)
+		if (is_in_vhost(entry, vhost) && reserved_name(kind, entry) != NULL)
+			reserved = reserved_name(kind, entry);
+		else if (is_in_vhost(entry, vhost))
+			text_append(list, json_object_update_missing(entry, defaults) == 0 ? json_copy(entry) : NULL);
+	json_array_foreach(list, i, entry)
+		json_object_del(entry, "vhost");
+	if (reserved != NULL && kind != &kinds[EXCHANGES])
+		tool_warn("left out the %s with names that only the broker can create, such as '%s'", kind->list,
+		    reserved);
+	json_decref(defaults);
+	return list;
+}
+
+json_t *
+definitions_names(const json_t *export, const char *list)
+{
+	json_t *names = text_check(json_object()), *entry;
+	size_t i;
+
+	json_array_foreach(json_object_get(export, list), i, entry)
+		text_set(names, text_member(entry, "name"), json_true());
+	return names;
+}
+
+/* RabbitMQ 3.10 would skip such a binding without an error. */
+static void
+check_bindings(const struct definitions *d)
+{
+	json_t *exchanges = definitions_names(d->lists, "exchanges"), *queues = definitions_names(d->lists, "queues");
+	const json_t *binding;
+	size_t i;
+
+	json_array_foreach(json_object_get(d->lists, "bindings"), i, binding) {
+		const char *from = text_member(binding, "source"), *to = text_member(binding, "destination");
+		const char *type = text_member(binding, "destination_type");
+		bool has_source = json_object_get(exchanges, from) != NULL || is_predeclared(from);
+		bool has_destination = strcmp(type, "queue") == 0 ? json_object_get(queues, to) != NULL :
+		    strcmp(type, "exchange") == 0 && (json_object_get(exchanges, to) != NULL || is_predeclared(to));
+
+		if (!has_source || !has_destination)
+			tool_fail(EX_CONFIG, CANNOT_LOAD "it binds '%s' to '%s', but does not define the %s '%s'",
+			    d->path, to, from, has_source ? type : "exchange", has_source ? to : from);
+	}
+	json_decref(exchanges);
+	json_decref(queues);
+}
+
+/* An export of one virtual host has its settings at the top. */
+static json_t *
+find_queue_type(const json_t *root, const char *vhost)
+{
+	const json_t *settings = root, *entry;
+	const char *type;
+	size_t i;
+
+	json_array_foreach(json_object_get(root, "vhosts"), i, entry)
+		if (strcmp(text_member(entry, "name"), vhost) == 0)
+			settings = entry;
+	if (*(type = text_member(settings, "default_queue_type")) == '\0')
+		type = text_member(json_object_get(settings, "metadata"), "default_queue_type");
+	return *type != '\0' && strcmp(type, "undefined") != 0 ? text_check(json_string(type)) : NULL;
+}
+
+struct definitions
+definitions_read(const char *path, const char *vhost)
+{
+	struct definitions d = { .path = path };
+	json_t *root = parse_file(path), *entry;
+	size_t i, parameters = 0;
+
+	check_shape(path, root);
+	vhost = choose_vhost(path, root, vhost);
+	d.lists = text_check(json_object());
+	for (const struct kind *kind = kinds; kind < kinds + KINDS; kind++)
+		text_set(d.lists, kind->list, select_entries(kind, root, vhost));
+	check_bindings(&d);
+	d.queue_type = find_queue_type(root, vhost);
+	json_array_foreach(json_object_get(root, "parameters"), i, entry)
+		parameters += is_in_vhost(entry, vhost);
+	if (parameters > 0)
+		tool_warn("left out the parameters in '%s' (shovels, federation upstreams, limits, operator policies)",
+		    path);
+	json_decref(root);
+	return d;
+}
+
+void
+definitions_free(struct definitions *definitions)
+{
+	json_decref(definitions->lists);
+	json_decref(definitions->queue_type);
+}
