@@ -69,8 +69,8 @@ return_is_failure(struct publisher *p, const struct rmq_event *e)
 	if (p->target.plan->route == ROUTE_YES)
 		return true;
 	if (!p->warned_unroutable)
-		tool_warn("warning: no queue is bound to exchange '%.*s' for key '%.*s' (%.*s); such messages count "
-		    "as moved", RMQ_TEXT(e->exchange), RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
+		tool_warn("warning: no queue receives '%.*s' via '%.*s' (%.*s); such messages count as moved",
+		    RMQ_TEXT(e->routing_key), RMQ_TEXT(e->exchange), RMQ_TEXT(e->text));
 	p->warned_unroutable = true;
 	p->target.unrouted++;
 	return false;

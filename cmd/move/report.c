@@ -61,8 +61,11 @@ report_nowhere(struct mover *m)
 static void
 report_messages(struct mover *m)
 {
+	bool by_exchange = m->plan->exchange != NULL && *m->plan->exchange != '\0';
+
 	report_stay(m, STAY_RETURNED, EX_NOUSER, m->returned,
-	    "the target queue does not exist, its node is down, or no binding matches");
+	    by_exchange ? "no binding leads to an available queue; see 'rmq exchange route'" :
+	    "the target queue does not exist, its node is down, or no binding leads to a queue");
 	report_stay(m, STAY_REFUSED, m->refused_status, m->refused, m->why);
 	report_stay(m, STAY_NACKED, EX_TEMPFAIL, m->nacked,
 	    "the target is full, or its node is down");

@@ -48,6 +48,8 @@ warn_unroutable(const struct rmq_event *e)
 	else
 		tool_warn("warning: no queue receives '%.*s' via '%.*s'", RMQ_TEXT(e->routing_key),
 		    RMQ_TEXT(e->exchange));
+	if (e->exchange.len > 0 && tool_has_terminal())
+		tool_warn("'rmq exchange route' shows why");
 }
 
 /* A warning is repeated only if a message was routed in between. */

@@ -143,7 +143,7 @@ declare_mortal() {
 	send -q "$q" --message-id m1 1
 	seq 2 3 | send -q "$q" -l
 	run -67 move --exchange amq.direct --routing-key nobody "$q"
-	[ "${lines[0]}" = "move: cannot move 3 messages of queue '$q': the target queue does not exist, its node is down, or no binding matches (the first is message 'm1')" ]
+	[ "${lines[0]}" = "move: cannot move 3 messages of queue '$q': no binding leads to an available queue; see 'rmq exchange route' (the first is message 'm1')" ]
 	[[ ${lines[1]} == 'move: moved=0 returned=3 '* ]]
 	[ "$(bodies "$q")" = $'1\n2\n3' ]
 }
@@ -311,7 +311,7 @@ has_stalled() {
 	run -67 move -e amq.direct --routing-key nowhere "$q"
 	[ "$(depth "$q")" -eq 2 ]
 	run -0 move -e amq.direct --routing-key nowhere --require-route=warn -v "$q"
-	[ "${lines[1]}" = "move: warning: no queue is bound to exchange 'amq.direct' for key 'nowhere' (NO_ROUTE); such messages count as moved" ]
+	[ "${lines[1]}" = "move: warning: no queue receives 'nowhere' via 'amq.direct' (NO_ROUTE); such messages count as moved" ]
 	[[ ${lines[2]} == "move: moved=2 returned=2 "* ]]
 	[ "$(depth "$q")" -eq 0 ]
 	send -q "$q" one
@@ -327,7 +327,7 @@ has_stalled() {
 	await_depth 5 2 "$dead"
 	queue delete "$mortal"
 	run -67 move --to-origin "$dead"
-	[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': the target queue does not exist"* ]]
+	[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': the target queue does not exist, its node is down, or no binding leads to a queue"* ]]
 	queue declare "$mortal"
 	run -65 move --to-origin "$dead"
 	[[ ${lines[0]} == "move: cannot move 1 message of queue '$dead': the headers do not name an origin queue other than this one (message '"* ]]

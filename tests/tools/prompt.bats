@@ -169,6 +169,7 @@ ways=(typed scripted wrapped unattended)
 	for line in emit-log 'emit-log-direct warning' 'emit-log-topic anonymous.info' 'emit-log-headers a=b --'; do
 		run -0 typed "rmq $line x"
 		[[ ${lines[0]} == *'warning: no queue receives '* && ${#lines[0]} -le 80 ]]
+		[[ ${lines[1]} == *": 'rmq exchange route' shows why" ]]
 	done
 }
 

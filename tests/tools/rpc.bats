@@ -209,7 +209,7 @@ for line in sys.stdin:
 
 @test "an exchange: 67 if no binding matches, or if there is none" {
 	run -67 rpc-call -e amq.direct -r "$q" request
-	[ "$output" = "rpc-call: cannot call exchange 'amq.direct' with routing key '$q': no binding matches (NO_ROUTE)" ]
+	[ "$output" = "rpc-call: cannot call exchange 'amq.direct' with routing key '$q': no queue receives it (NO_ROUTE; see 'rmq exchange route')" ]
 	run -67 rpc-call -e "no_$q" request
 	[[ $output == "rpc-call: cannot publish: NOT_FOUND - no exchange 'no_$q' in vhost "* ]]
 	serve 'cat'
