@@ -53,6 +53,7 @@ class Terminal:
         self.pid, self.master = pty.fork()
         if self.pid == 0:
             tty.setraw(1)  # no \r before \n
+            os.environ["LC_ALL"] = "C.UTF-8"  # pages show trees as a UTF-8 terminal draws them
             os.execvp("bash", ["bash", "-c", self.commands])
         self.reader = threading.Thread(target=self.read, daemon=True)
         self.reader.start()
