@@ -16,12 +16,12 @@
 
 struct number {
 	double		 value;
-	struct rmq_bytes digits;	/* of an integer, without leading zeros; else absent */
+	struct rmq_bytes digits;	/* an integer's digits without leading zeros; NULL data for other numbers */
 };
 
 struct member {
 	struct rmq_bytes name, value;
-	struct rmq_buffer storage;	/* of a name with escapes */
+	struct rmq_buffer storage;	/* holds the decoded name if it had JSON escapes */
 };
 
 struct members {
@@ -38,7 +38,7 @@ compare_bytes(struct rmq_bytes a, struct rmq_bytes b)
 	return order != 0 ? ORDER(order, 0) : ORDER(a.len, b.len);
 }
 
-/* A copy to be freed.  Each NUL becomes another control character, so that it does not end the text. */
+/* Returns a C string that the caller frees.  Each NUL becomes \001, so that it does not end the string. */
 static char *
 to_string(struct rmq_bytes text)
 {
@@ -96,7 +96,7 @@ compare_numbers(struct rmq_bytes a, struct rmq_bytes b, int *order)
 	return valid;
 }
 
-/* As seconds since 1970, neither 20261123 nor a count of milliseconds is the date that it stands for. */
+/* Refuses 20261123 and counts of milliseconds: read as seconds since 1970, they would give the wrong date. */
 static bool
 parse_date(const char *text, struct rmq_date *date)
 {
@@ -130,7 +130,7 @@ equal_arrays(struct rmq_bytes a, struct rmq_bytes b)
 	return !scan_next(b, &y);
 }
 
-/* By name, and of duplicates the last one first. */
+/* Sorts members by name.  Among duplicates, the last one in the JSON text comes first. */
 static int
 order_members(const void *left, const void *right)
 {

@@ -94,7 +94,7 @@ json_types_differ(const struct operand *operand, const struct selector_value *va
 	    scan_document(operand_text(operand)).data != NULL;
 }
 
-/* For unequal values: does the value show that the operand is a mistake? */
+/* Given a value that differs from the operand: whether it shows that the user mistyped the operand. */
 static bool
 exposes_operand(const struct condition *c, const struct selector_value *value)
 {
@@ -110,13 +110,17 @@ exposes_operand(const struct condition *c, const struct selector_value *value)
 		return true;
 	if (text.len == 0 || text.len >= operand->len)
 		return false;
+	/* The operand may begin with the rest of an operator: "a!==b" is parsed as a != "=b". */
 	if (c->doubt != NULL && memcmp(text.data, operand->data + operand->len - text.len, text.len) == 0)
-		return strspn(operand->data, "=~<>! ") == operand->len - text.len;	/* a!==b against "b" */
+		return strspn(operand->data, "=~<>! ") == operand->len - text.len;
 	return (c->cautious || c->doubt != NULL) && memcmp(text.data, operand->data, text.len) == 0 &&
 	    mistake_possible_in_rest(operand->data + text.len);
 }
 
-/* "tags!=a" asks what a list contains, but ".error!=null" and ".error!=false" are fair questions for any type. */
+/*
+ * Whether a list or object is compared with a string or number, as in "tags!=a".  Null and booleans are exempt, because
+ * ".error!=null" makes sense for any type.
+ */
 static bool
 is_container_against_word(const struct condition *c, const struct selector_value *value)
 {
@@ -146,7 +150,7 @@ test_glob(const struct condition *c, const struct selector_value *value)
 	return rmq_bytes(operand->verbatim).len > operand->text.len && compare_glob(value->text, operand->verbatim);
 }
 
-/* Quoted text orders bytewise only what is text: not a time, and not a number. */
+/* Orders the value and the operand.  Even a quoted operand is compared as a date or number if the value is one. */
 static bool
 find_order(const struct operand *operand, const struct selector_value *value, int *order)
 {
@@ -171,7 +175,7 @@ test_order(const struct condition *c, const struct selector_value *value)
 	return verdict_of((order < 0) == (c->test == TEST_LESS || c->test == TEST_LESS_EQUAL));
 }
 
-/* A time's text is its seconds since 1970, which 2026, 20260601, 1780272000000 and 2026-06-* are not. */
+/* Whether a timestamp in seconds is compared with something like 2026, 20260601, 1780272000000 or 2026-06-*. */
 static bool
 misreads_time(const struct condition *c, const struct selector_value *value)
 {
@@ -195,7 +199,7 @@ holds_unquoted(const struct condition *c, const struct selector_value *value)
 	return compare_bytes(value->text, rmq_bytes(c->unquoted)) == 0;
 }
 
-/* The presence of "." asks whether the body is JSON at all. */
+/* Applies the condition, ignoring its negation.  The condition "." alone asks whether the body is JSON. */
 static enum condition_verdict
 test(const struct condition *c, const struct selector_value *value)
 {
@@ -218,7 +222,7 @@ test(const struct condition *c, const struct selector_value *value)
 	return c->test == TEST_GLOB ? verdict_of(test_glob(c, value)) : test_order(c, value);
 }
 
-/* For an equality that is false: could another value of this type be equal? */
+/* After an equality test has failed: whether some other value of the same type could equal the operand. */
 static bool
 could_be_equal(const struct condition *c, const struct selector_value *value)
 {

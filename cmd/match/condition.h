@@ -25,50 +25,56 @@ struct condition {
 	enum condition_test test;
 	bool		 negated;
 	struct operand	 operand;
-	/* For "a:b", which means a=b: the reading that applies instead if the message has a field named "a:b". */
+	/* The text "a:b" normally means a=b.  This second parse applies if the message has a field named "a:b". */
 	struct condition *alternative;
-	/* Why the text may not mean what it says, or NULL.  It is then read as literally as in earlier releases. */
+	/* The syntax error, if the text was invalid and was read literally, as in earlier releases; else NULL. */
 	const char	*doubt;
-	bool		 cautious;	/* set by the caller: an absent field that may be misspelt is undecided */
-	bool		 deletes;	/* likewise: so is one that may have a typing error */
+	/*
+	 * Set by the caller: a missing field gives CONDITION_MISSPELT if the message has it in another case or with
+	 * other separators.
+	 */
+	bool		 cautious;
+	/* Set by the caller if matches are deleted: "cautious" then also suspects typing errors. */
+	bool		 deletes;
 	char		*unquoted;	/* the operand within its typographic quotes, or NULL */
 	bool		 comparable;	/* the field had the operand's type in some message */
-	const char	*other_type;	/* what it was instead, such as "a string"; NULL: it has not occurred */
+	/* The type that the field last had, such as "a string"; NULL if no message had it. */
+	const char	*other_type;
 	unsigned	 reported;	/* a bit for each verdict that the user was told about */
 };
 
-/* All but the first two are undecided, and negation does not turn them into a match. */
+/* The result of a test.  All verdicts but FALSE and TRUE mean "undecided", which negation never turns into a match. */
 enum condition_verdict {
 	CONDITION_FALSE,
 	CONDITION_TRUE,
-	CONDITION_NOT_JSON,	/* a path into a body that is not JSON */
+	CONDITION_NOT_JSON,	/* the field is a JSON path, but the body is not JSON */
 	CONDITION_AMBIGUOUS,	/* the field is absent, and its name may be a mistake */
-	CONDITION_WRONG_TYPE,	/* JSON's "17" against 17, a list against a word, or the order of a word and a number */
-	CONDITION_BAD_STEP,	/* a name applied to an array, an index to an object, or either to a scalar */
+	CONDITION_WRONG_TYPE,	/* the types cannot be compared, such as JSON's "17" and 17, or a list and a word */
+	CONDITION_BAD_STEP,	/* the path does not fit the JSON, such as .name on an array or [0] on an object */
 	CONDITION_MISSPELT,	/* the field is absent, but one with nearly that name is there */
-	CONDITION_BAD_VALUE,	/* True against true, or "eu,n=5" against "eu" */
-	CONDITION_BAD_QUOTES,	/* it would hold without the typographic quotes around its value */
-	CONDITION_BAD_TIME	/* a time against milliseconds, a year, or a pattern for dates */
+	CONDITION_BAD_VALUE,	/* the operand looks mistyped, such as True for true, or "eu,n=5" for "eu" */
+	CONDITION_BAD_QUOTES,	/* the operand would match without the typographic quotes around it */
+	CONDITION_BAD_TIME	/* a timestamp is compared with milliseconds, a year, or a pattern like 2026-* */
 };
 
-/* Returns NULL and sets *wrong if the text is invalid.  For fields_only see selector_parse(). */
+/* Returns NULL and sets *wrong if the text is invalid.  With fields_only, names are only properties or headers. */
 struct condition *condition_parse(const char *text, bool fields_only, const char **wrong);
-/* Likewise, for the argument of an option. */
+/* The option that supplied a condition: --filter, -H, --body-json or --grep. */
 enum condition_form { FORM_FILTER, FORM_HEADER, FORM_BODY_JSON, FORM_GREP };
 struct condition *condition_of_option(enum condition_form form, const char *text, const char **wrong);
 void	condition_free(struct condition *condition);
-/* What it asks of the value, for people: "eu", "not eu", ">= 3", "(present)".  To be freed. */
+/* Describes the required value, as in "eu", "not eu", ">= 3" or "(present)".  The caller frees the text. */
 char	*condition_describe(const struct condition *condition);
-/* Also stores the value that was tested.  The properties may be NULL. */
+/* Tests a message, and stores the field's value in *value.  The properties may be NULL. */
 enum condition_verdict condition_evaluate(struct condition *condition, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery, struct selector_value *value);
-/* Whether evaluating more messages could still prevent the warning of condition_report(). */
+/* Whether no message so far had a comparable value for the field, and the user has not been told why. */
 bool	condition_is_unproven(const struct condition *condition);
-/* Why the last evaluation was undecided, and what to do; to be freed.  The condition counts as reported. */
+/* Says why the last evaluation was undecided and what to do, and marks that as reported.  The caller frees the text. */
 char	*condition_explain(struct condition *condition, enum condition_verdict verdict);
 /* For the end of a run: warns if no message had the field, or none with the operand's type. */
 void	condition_report(const struct condition *condition);
-void	condition_warn_of_doubt(const struct condition *condition);	/* if it has one */
+void	condition_warn_of_doubt(const struct condition *condition);	/* warns if the user's text may be a mistake */
 /* Warns, once in a run, if both conditions require a value of the same field, and the values differ. */
 void	condition_warn_of_conflict(const struct condition *a, const struct condition *b);
 

@@ -16,7 +16,7 @@ struct symbol {
 	enum condition_test test;
 };
 
-/* Longest first; the last one matches at the end of the text. */
+/* The operators, longest first.  The empty one matches at the end of the text, and makes a test for presence. */
 static const struct symbol symbols[] = {
 	{ "==", TEST_EQUAL }, { "!=", TEST_EQUAL }, { "!~", TEST_GLOB }, { "<=", TEST_LESS_EQUAL },
 	{ ">=", TEST_GREATER_EQUAL }, { "=", TEST_EQUAL }, { "~", TEST_GLOB }, { "<", TEST_LESS },
@@ -57,7 +57,7 @@ check_order(const struct condition *c)
 	return NULL;
 }
 
-/* In "header:time=1" the word after the colon is part of the name. */
+/* Removes a :TYPE suffix from the name.  In "header:time=1", however, "time" is the header's name and not a type. */
 static bool
 strip_type(struct rmq_bytes *name, enum rmq_type *type)
 {
@@ -70,7 +70,10 @@ strip_type(struct rmq_bytes *name, enum rmq_type *type)
 	return true;
 }
 
-/* "region eu" may lack its operator.  The absence of a field with an ambiguous name could never be established. */
+/*
+ * Checks a condition without an operator; returns NULL or what is wrong.  A name with a blank, like "region eu", may
+ * lack its operator.  A dubious name cannot be negated, because a message without that field is undecided.
+ */
 static const char *
 check_presence(struct condition *c)
 {
@@ -85,8 +88,9 @@ check_presence(struct condition *c)
 }
 
 /*
- * Whether blanks and quotes belong to a value whose operator has no blank before it.  "name=eu " must not select "eu",
- * nor "name~* " everything; and expect -H NAME=VALUE means what it means to a sender.
+ * Whether blanks and quotes are part of a value whose operator has no blank before it.  They are in "name=eu ", which
+ * must not select "eu", and in "name~* ", which must not select everything.  They also are in expect -H NAME=VALUE,
+ * which must mean the same as in send -H.
  */
 static bool
 is_literal(const struct condition *c, const char *value, bool fields_only)
@@ -179,7 +183,7 @@ add_alternative(struct condition *c, const char *text)
 		condition_free(c->alternative);
 		c->alternative = NULL;
 	} else
-		c->alternative->selector.ambiguous = false;	/* its absence is normal */
+		c->alternative->selector.ambiguous = false;	/* most messages lack a field like "a:b" */
 }
 
 static const char *
@@ -190,8 +194,9 @@ parse(struct condition *c, const char *text, bool fields_only)
 	enum rmq_type type;
 
 	if (*at != '\0' && strip_type(&name, &type)) {
+		/* A glob needs text, so in "event:time~2026-*", ":time" belongs to the name. */
 		if (symbol_at(at)->test == TEST_GLOB && type != RMQ_STRING && type != RMQ_BYTES)
-			return parse_operator_form(c, text, fields_only);	/* event:time~2026-* */
+			return parse_operator_form(c, text, fields_only);
 		add_alternative(c, text);
 		return parse_typed_form(c, name, type, at, fields_only);
 	}
@@ -202,7 +207,7 @@ parse(struct condition *c, const char *text, bool fields_only)
 	return parse_operator_form(c, text, fields_only);
 }
 
-/* Not names that rather show a mistake: "a >= x", "(a)!=1", "a^=x", "a && b=1". */
+/* Rejects names that are probably left over from a syntax error, as in "a >= x", "(a)!=1", "a^=x" or "a && b=1". */
 static bool
 is_plausible_name(const char *name, size_t len)
 {
@@ -235,7 +240,7 @@ parse_literally(struct condition *c, const char *text, bool fields_only)
 	return c->test != TEST_PRESENT || !is_path;
 }
 
-/* A value that the user quoted or typed is meant as it is. */
+/* Records the text within typographic quotes, for a warning, unless the user gave plain quotes or a :TYPE. */
 static void
 note_typographic_quotes(struct condition *c)
 {

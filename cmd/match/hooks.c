@@ -16,7 +16,7 @@
 #include "settle/duplicate.h"
 #include "tool/tool.h"
 
-enum { QUOTED_OUTPUT = 300 };	/* bytes of a failed judge's output in the error */
+enum { QUOTED_OUTPUT = 300 };	/* the most bytes of a failed --judge command's output that an error quotes */
 
 enum stage { JUDGE, TRANSFORM, FINISHED };
 
@@ -24,15 +24,15 @@ struct entry {
 	STAILQ_ENTRY(entry) next;
 	enum stage	 stage;
 	struct hooks_result result;
-	char		*bytes;		/* of the delivery */
+	char		*bytes;		/* the allocation that holds the delivery's copied data */
 	char		 queue[];
 };
 
 struct hooks {
 	struct hooks_config config;
-	STAILQ_HEAD(, entry) pending;	/* commands run for the first one */
+	STAILQ_HEAD(, entry) pending;	/* deliveries in order; only the first has a running command */
 	size_t		 count;
-	struct entry	*returned;	/* the caller still uses its result */
+	struct entry	*returned;	/* the entry that hooks_next() last returned; freed by its next call */
 	struct capture	 captures[FINISHED];
 	struct environ	 environ;
 	char		 error[1024];
@@ -163,7 +163,8 @@ complete_stage(struct hooks *h, struct entry *e, enum capture_state state)
 		finish(e, HOOKS_SKIPPED);
 	else if (code != 0)
 		report_failure(h, e, state, code);
-	else if (e->result.body.len == 0 && e->result.delivery.body.len > 0)	/* as after jq's select() */
+	else if (e->result.body.len == 0 && e->result.delivery.body.len > 0)
+		/* A filter like jq's select() exits with 0 and no output; an empty body would lose the message. */
 		fail(h, e, EX_DATAERR, "cannot transform a message: the command printed nothing");
 	else if (e->stage == JUDGE && h->config.transform != NULL)
 		e->stage = TRANSFORM;

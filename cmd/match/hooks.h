@@ -23,31 +23,31 @@
 
 struct hooks_config {
 	char		**judge, **transform;	/* argument vectors; NULL: none */
-	int64_t		 timeout_ms;		/* for one command; 0: the caller has its own limit */
+	int64_t		 timeout_ms;		/* the time limit for one command; 0 if the caller enforces its own */
 	bool		 capture_errors;	/* the judge's standard error is part of its output */
 };
 
-extern const struct opt opt_hooks[];		/* --judge, --transform, --command-timeout; no heading */
-const struct hooks_config *hooks_options(void);	/* what they have set */
+extern const struct opt opt_hooks[];		/* the options --judge, --transform and --command-timeout */
+const struct hooks_config *hooks_options(void);	/* returns the values of the options in opt_hooks */
 
 enum hooks_outcome { HOOKS_SELECTED, HOOKS_SKIPPED, HOOKS_FAILED };
 
-/* Valid until the next hooks_next(), hooks_cancel() or hooks_free(). */
+/* The result for one delivery.  It is valid until the next hooks_next(), hooks_cancel() or hooks_free(). */
 struct hooks_result {
 	enum hooks_outcome outcome;
-	struct rmq_delivery delivery;	/* the original */
+	struct rmq_delivery delivery;	/* the delivery as it was submitted */
 	struct rmq_bytes body;		/* the output of the transform, or else the original body */
-	struct rmq_bytes judge_output;	/* its last few kilobytes, without the final newline */
-	const char	*error;		/* HOOKS_FAILED: one line */
-	/* HOOKS_FAILED: EX_DATAERR if the transform failed on this message; with any other status, stop. */
+	struct rmq_bytes judge_output;	/* the last few kilobytes that --judge printed, without the final newline */
+	const char	*error;		/* after HOOKS_FAILED: a one-line error message */
+	/* After HOOKS_FAILED: an exit status.  EX_DATAERR blames only this message; any other must end the run. */
 	int		 status;
 };
 
 struct hooks *hooks_open(const struct hooks_config *config);	/* NULL if there is no command */
 void	hooks_free(struct hooks *hooks);
-/* Copies the delivery and the queue's name.  With skip no command runs; the delivery only keeps its place in order. */
+/* Queues a copy of the delivery.  With skip, no command runs, and it is returned in its turn as HOOKS_SKIPPED. */
 void	hooks_submit(struct hooks *hooks, const struct rmq_delivery *delivery, const char *queue, bool skip);
-size_t	hooks_pending(const struct hooks *hooks);	/* submitted, and not yet returned */
+size_t	hooks_pending(const struct hooks *hooks);	/* counts deliveries that hooks_next() has yet to return */
 /* Starts and reaps commands; false if no result is ready.  Calls rmq_decode_properties() on the session. */
 bool	hooks_next(struct hooks *hooks, struct rmq *mq, struct hooks_result *result);
 /* Sets the descriptor to poll (or -1) and returns when to call hooks_next() at the latest (or -1). */

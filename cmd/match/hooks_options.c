@@ -53,7 +53,7 @@ read_word(char **cursor, char **word)
 	return !quoted && is_shell_operator(start) ? "runs without a shell; for a pipeline use sh -c '...'" : NULL;
 }
 
-/* The vector and its words share one block. */
+/* Splits an option's argument into an argv.  The pointers and the words share one allocation. */
 static const char *
 set_command(const struct opt *o, char *arg)
 {

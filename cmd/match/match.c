@@ -24,7 +24,7 @@ match_add(const struct opt *o, char *arg)
 	return NULL;
 }
 
-/* Only a negated condition selects a message by what it lacks, so the others need no caution. */
+/* A misspelt name makes only a negated condition select wrong messages, so only those are marked as cautious. */
 void
 match_prepare(const struct match_list *list, enum match_action action)
 {

@@ -12,17 +12,18 @@
 struct match_list {
 	struct condition **items;
 	size_t		 count;
-	bool		 has_synonym;	/* of --filter */
+	bool		 has_synonym;	/* a condition came from --grep or --body-json instead of --filter */
 };
 
-/* What becomes of the selected messages.  A dry run selects as its action does. */
+/* What the program does with selected messages.  A dry run selects exactly what the real deletion would. */
 enum match_action { MATCH_PRINT, MATCH_MOVE, MATCH_DELETE_DRY_RUN, MATCH_DELETE };
 
-opt_set	match_add;	/* struct match_list: appends a condition, whose enum condition_form is .value */
+/* Option handler: appends a condition to a struct match_list; the option's .value is its enum condition_form. */
+opt_set	match_add;
 #define MATCH_SYNONYMS(list) \
 	{ 0, "grep", "TEXT", match_add, list, .value = FORM_GREP, .many = true }, \
 	{ 0, "body-json", "PATH=VALUE", match_add, list, .value = FORM_BODY_JSON, .many = true }
-/* After the options: warns of suspicious conditions, or refuses them with EX_USAGE, as the action demands. */
+/* Call after parsing the options.  Warns of suspicious conditions, or exits with EX_USAGE if they would delete. */
 void	match_prepare(const struct match_list *list, enum match_action action);
 /*
  * True if every condition holds.  A message on which one cannot be decided is not selected; the first such message
@@ -30,11 +31,16 @@ void	match_prepare(const struct match_list *list, enum match_action action);
  */
 bool	match_all(const struct match_list *list, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
-/* As match_all(), but without a warning if only a later message can show that an absent field is no typing error. */
+/*
+ * MATCH_DEFERRED: a field is missing, and its name counts as a possible typing error until some later message has it.
+ * match_or_defer() returns that without a warning, and is otherwise like match_all().
+ */
 enum match_result { MATCH_NO, MATCH_YES, MATCH_DEFERRED };
 enum match_result match_or_defer(const struct match_list *list, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
-size_t	match_fields_found(const struct match_list *list);	/* when this grows, retry the deferred messages */
-void	match_report(const struct match_list *list);	/* at the end; see condition_report() */
+/* Counts the conditions whose field some message has had.  When it grows, test MATCH_DEFERRED messages again. */
+size_t	match_fields_found(const struct match_list *list);
+/* At the end of a run: warns of fields that never matched in name or type. */
+void	match_report(const struct match_list *list);
 
 #endif

@@ -7,7 +7,7 @@
 
 void	*match_allocated(void *pointer) __attribute__((returns_nonnull));
 void	 match_require_memory(bool allocated);
-/* Appends, and keeps a NUL after the contents.  Returns all of the contents. */
+/* Appends data to the buffer and keeps it NUL-terminated.  Returns the buffer's whole contents. */
 struct rmq_bytes match_append(struct rmq_buffer *buffer, const void *data, size_t len);
 
 #endif

@@ -10,7 +10,7 @@
 
 #define OPERATOR_CHARACTERS "=~<>"
 
-/* Double and single, high, low and angle ones; which of them opens depends on the language. */
+/* Curly, low and angle quotation marks in UTF-8.  Any of them may open or close, depending on the language. */
 static const char *const typographic_quotes[] = { "\xe2\x80\x9c", "\xe2\x80\x9d", "\xe2\x80\x9e", "\xe2\x80\x98",
     "\xe2\x80\x99", "\xe2\x80\x9a", "\xc2\xab", "\xc2\xbb", "\xe2\x80\xb9", "\xe2\x80\xba", NULL };
 
@@ -57,7 +57,7 @@ mistake_word_operator(const char *text)
 	return false;
 }
 
-/* These are values: ">=" alone, ">=1.2", "~/file", "<none", "<1@host>", "=?UTF-8?", and the pattern "<*". */
+/* These values are not taken for operators: ">=" alone, ">=1.2", "~/file", "<none", "<1@host>", "=?UTF-8?" and "<*". */
 bool
 mistake_in_operator(const char *symbol, const char *value)
 {

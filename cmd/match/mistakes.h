@@ -10,17 +10,20 @@
 
 #include <rmq.h>
 
-bool	mistake_in_name(const char *name);		/* "(a", "not a", the "a^" of "a^=x" */
-bool	mistake_possible_in_name(const char *name);	/* "payload.id", "items[]", "a and b" */
-bool	mistake_word_operator(const char *text);	/* "region eq eu" */
+/* Whether a field name is clearly a syntax error, such as "(a", "not a", or the "a^" of "a^=x". */
+bool	mistake_in_name(const char *name);
+/* Whether a field name might be another language's syntax, such as "payload.id", "items[]" or "a and b". */
+bool	mistake_possible_in_name(const char *name);
+bool	mistake_word_operator(const char *text);	/* whether the text has a word as an operator: "region eq eu" */
 /* Whether the value starts with the rest of an operator such as "!==", "=~", "=<" or "<>". */
 bool	mistake_in_operator(const char *symbol, const char *value);
-bool	mistake_second_condition(const char *value);	/* "eu && n > 3", but not "salt and pepper" */
-/* Whether the rest of a value, such as ",n=5", could be a second condition.  More suspicious than the above. */
+/* Whether a value contains a second condition: true for "eu && n > 3", but not for "salt and pepper". */
+bool	mistake_second_condition(const char *value);
+/* Whether the rest of a value, such as ",n=5", could be a second condition.  Weak evidence is enough here. */
 bool	mistake_possible_in_rest(const char *rest);
 /* Whether the value is another language's spelling of the JSON literal: True for true, None for null. */
 bool	mistake_in_literal(const char *value, struct rmq_bytes literal);
-/* What is between the typographic quotes that surround the value; absent if there are none. */
+/* Returns the text between the typographic quotes that surround the value; NULL data if there are none. */
 struct rmq_bytes mistake_typographic_quotes(struct rmq_bytes value);
 
 #endif

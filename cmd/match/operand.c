@@ -96,7 +96,7 @@ kind_of_type(enum rmq_type type)
 	return type == RMQ_TIMESTAMP ? OPERAND_DATE : type == RMQ_BOOL ? OPERAND_JSON : OPERAND_NUMBER;
 }
 
-/* The value takes the same way through a table as that of -H, so both have the same text. */
+/* Passes the value through an AMQP table, as -H does, so that it is formatted exactly like such a header. */
 const char *
 operand_parse_typed(struct operand *operand, const char *text, enum rmq_type type)
 {
@@ -110,7 +110,7 @@ operand_parse_typed(struct operand *operand, const char *text, enum rmq_type typ
 		match_append(&operand->text, storage.data, storage.len);
 		operand->kind = kind_of_type(type);
 	} else if (wrong == NULL && *text == '{' && rmq_table_get(table, "value", &storage)) {
-		/* A scalar with its type, such as {"$decimal":[2,1999]}. */
+		/* The text is a scalar in the JSON notation for AMQP types, such as {"$decimal":[2,1999]}. */
 		operand->kind = guess_kind(match_append(&operand->text, storage.data, storage.len));
 	} else if (wrong == NULL) {
 		match_require_memory(rmq_table_json(table, &storage));

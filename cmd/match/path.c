@@ -10,10 +10,10 @@
 #include "match/scan.h"
 
 struct path_step {
-	struct rmq_buffer name;		/* without data for an index */
+	struct rmq_buffer name;		/* the member's name; NULL data for a subscript like [0] */
 	size_t		 index;
-	bool		 indexes;	/* [0] and .0, but not ."0" */
-	struct rmq_buffer decoded;	/* the string that this step last entered */
+	bool		 indexes;	/* the step can index an array: true for [0] and .0, but not for ."0" */
+	struct rmq_buffer decoded;	/* storage for the JSON inside a string, if this step last entered one */
 };
 
 static const char *
@@ -114,7 +114,7 @@ path_container(struct path_position at, struct rmq_buffer *storage)
 	return at;
 }
 
-/* As in jq, null has no members and is no error. */
+/* Follows one step of a path.  As in jq, a step into null finds nothing, and is no type mismatch. */
 static struct path_position
 take_step(struct path_step *step, struct path_position at)
 {

@@ -13,7 +13,7 @@
 #include "tool/named.h"
 #include "tool/tool.h"
 
-/* "=100" is what remains of ">=100". */
+/* Whether a file's name is a number, a date, or like "=100", which the shell creates from an unquoted ">=100". */
 static bool
 looks_like_operand(const char *name)
 {

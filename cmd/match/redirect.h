@@ -9,7 +9,7 @@
 
 #include "match/condition.h"
 
-/* If that seems to have happened, ends the program with EX_USAGE, or only warns unless "refuse" is set. */
+/* Warns if the shell seems to have taken the condition's < or > for a redirection; with refuse, exits with EX_USAGE. */
 void	redirect_check(const struct condition *condition, bool refuse);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See similar.h.  A walk over the message's fields builds each one's name, and beside it the folded name. */
+/* See similar.h.  The search visits each field of the message, and builds its name both as written and normalized. */
 
 #include <ctype.h>
 #include <stdio.h>
@@ -18,9 +18,9 @@ enum { MAX_DEPTH = 16, SUGGESTION_BUDGET = 500, FAR = 99 };
 struct search {
 	struct similar	*best;
 	const char	*original;
-	struct rmq_buffer wanted, folded;	/* without case and separators */
+	struct rmq_buffer wanted, folded;	/* the sought and the current name, in lower case without separators */
 	struct rmq_buffer name;
-	size_t		 budget;		/* fields still to be checked for typing errors */
+	size_t		 budget;		/* how many more fields may be checked for typing errors */
 };
 
 static void
@@ -47,14 +47,14 @@ ends_with(const struct rmq_buffer *text, const struct rmq_buffer *end)
 	    memcmp(text->data + text->len - end->len, end->data, end->len) == 0;
 }
 
-/* The current field contains the wanted one, as .customer does .customer.id. */
+/* Whether the current field contains the wanted one, as .customer contains .customer.id. */
 static bool
 is_ancestor(const struct search *s)
 {
 	return strncmp(s->original, s->name.data, s->name.len) == 0 && strspn(s->original + s->name.len, ".[") > 0;
 }
 
-/* Such as .line1 and .line2, or two items of a list. */
+/* Whether two names differ only in their digits, like .line1 and .line2, which are no misspellings of each other. */
 static bool
 differ_only_in_digits(const struct rmq_buffer *a, const struct rmq_buffer *b)
 {
@@ -83,7 +83,10 @@ count_typos(const struct rmq_buffer *wanted, const struct rmq_buffer *found, siz
 	return spelling_distance(wanted->data + same, wanted->len - same, found->data + same, found->len - same);
 }
 
-/* A missing or extra beginning, as in .zip for .customer.zip, ranks below any typing error. */
+/*
+ * Rates how far the current name is from the wanted one, from 0 to FAR.  A missing or extra beginning, as in .zip for
+ * .customer.zip, is farther than any tolerated typing error.
+ */
 static size_t
 distance(struct search *s)
 {
@@ -102,7 +105,7 @@ distance(struct search *s)
 	return ends_with(&s->folded, &s->wanted) || ends_with(&s->wanted, &s->folded) ? tolerance + 1 : FAR;
 }
 
-/* Extends the current name by a step.  Returns whether the fields below it are worth a visit. */
+/* Appends a path component to the current name, and keeps the best match.  Returns whether to search below it. */
 static bool
 visit(struct search *s, const char *before, struct rmq_bytes step, const char *after)
 {

@@ -11,19 +11,22 @@
 
 enum { SIMILAR_PROPERTIES = 1, SIMILAR_HEADERS = 2, SIMILAR_BODY = 4 };
 
-/* All zero is no field.  Free the name with rmq_buffer_free(). */
+/* A field whose name resembles the wanted one; zeroed if there is none.  Free the name with rmq_buffer_free(). */
 struct similar {
-	struct rmq_buffer name;		/* as a condition would spell it; ends with NUL */
+	struct rmq_buffer name;		/* the field's name as a filter would spell it; NUL-terminated */
 	size_t		 distance;
 };
 
 /*
- * Sets the result to a field in one of the places that has the same letters and digits, or with `typos' to any that is
- * near enough for a suggestion; false if there is none.
+ * Finds a field whose name has the same letters and digits, or with `typos' nearly so; returns false if there is none.
+ * `places' is a set of SIMILAR_* bits that says where to look.
  */
 bool	similar_find(struct similar *result, const char *name, unsigned places, bool typos,
 	    const struct rmq_properties *properties, const struct rmq_delivery *delivery);
-/* Replaces the result if the message has a nearer field.  Allows for typing errors, and may overlook a field. */
+/*
+ * Replaces *result if the message has a field closer to the name, allowing for typing errors.  In a large message, only
+ * the first fields are checked for those.
+ */
 void	similar_suggest(struct similar *result, const char *name, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
 
