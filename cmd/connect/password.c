@@ -63,6 +63,8 @@ password_from_file(const char *path, int64_t ms, struct rmq_error *e)
 
 	if (n >= 0)
 		password = password_take(text, (size_t)n, &wrong);
+	else if (strcmp(wrong, PRIVATE_OTHER_OWNER) == 0)
+		wrong = PRIVATE_OTHER_OWNER "; if you trust that user, use --password-command 'cat FILE'";
 	if (password == NULL)
 		rmq_fail(e, RMQ_CONFIG, 0, "cannot read password file '%s': %s", path, wrong);
 	return password;

@@ -76,7 +76,7 @@ objection(int fd, const struct stat *st, bool given)
 	if (!S_ISREG(st->st_mode) && !passes)
 		return "it is neither a file nor a pipe";
 	if (st->st_uid != geteuid() && st->st_uid != 0)
-		return "it belongs to another user";
+		return PRIVATE_OTHER_OWNER;
 	if ((st->st_mode & (S_IWGRP | S_IWOTH)) != 0)
 		return "other users can write to it; run chmod 600 on it";
 	if (st->st_uid != 0 && shared != 0 && !(shared == S_IRGRP && is_mounted_read_only(fd)))

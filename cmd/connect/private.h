@@ -13,6 +13,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define PRIVATE_OTHER_OWNER "it belongs to another user"	/* one of private_read()'s reasons */
+
 /* Its bytes, as far as there is room; the end of a pipe is awaited for `ms'.  -1: why says why not, and errno. */
 ssize_t	private_read(const char *path, char *text, size_t room, int64_t ms, const char **why);
 bool	private_lasts(const char *path);	/* it can be read again, and may have changed by then */

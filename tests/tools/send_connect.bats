@@ -170,7 +170,8 @@ refuses_password() { # FILE REASON
 	refuses_password password "other users can write to it; run chmod 600 on it"
 	chown 1 password
 	chmod 600 password
-	refuses_password password "it belongs to another user"
+	refuses_password password "it belongs to another user; if you trust that user, use --password-command 'cat FILE'"
+	run -0 send -q secret -u "$url" --password-command 'cat password' x
 }
 
 @test "--password-file: what is one's own nobody else may read" {
