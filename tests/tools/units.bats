@@ -27,7 +27,7 @@ teardown() {
 # Prints a shell script for the instance $queue, with ./lib and ./log in place of systemd's directories.
 command_line() { # UNIT
 	sed -e :a -e '/\\$/{N; s/\\\n//; ba}' "$units/rmq-$1@.service" |
-		sed -n "s|%S|$PWD/lib|; s|%L|$PWD/log|; s|%i|$queue|g; s|^Environment=||p; s|^ExecStart=|set -f; exec |p"
+		sed -n "s|%S|$PWD/lib|; s|%L|$PWD/log|; s|%i|$queue|g; s|[$][$]|$|g; s|^Environment=||p; s|^ExecStart=|set -f; exec |p"
 }
 
 is_final() { grep '^RestartPreventExitStatus=' "$units/rmq-$1@.service" | grep -qw "$2"; } # UNIT STATUS
