@@ -398,7 +398,20 @@ prepare_pods() {
 }
 
 pod() { sh -c 'export POD=$$; exec "$@"' sh "$@"; } # COMMAND...
-keda_command() { sed -n 's/^ *command: //p' "$root/docs/deployment.md" | jq -r '.[]' | sed 's|^/|./|'; }
+
+# Prints the words of a command in the manual's manifest of that kind, with local paths.
+manifest_command() { # KIND CONTAINER [PROBE]
+	/usr/bin/python3 - "$root/docs/deployment.md" "$@" <<-'END' | sed 's|^/resize|.&|; s|/dev/shm/||'
+		import re, sys, yaml
+		path, kind, name, *probe = sys.argv[1:]
+		blocks = map(yaml.safe_load, re.findall('(?s)```yaml(.*?)```', open(path).read()))
+		spec = next(block['spec'] for block in blocks if block.get('kind') == kind)
+		pod = spec.get('jobTargetRef', spec)['template']['spec']
+		container = next(c for c in pod.get('initContainers', []) + pod['containers'] if c['name'] == name)
+		runs = container[probe[0]]['exec'] if probe else container
+		print(*runs['command'], *runs.get('args', []), sep='\n')
+	END
+}
 
 check_pods() {
 	await_depth 60 2 pictures.dead
@@ -426,10 +439,30 @@ check_pods() {
 	drop_all
 }
 
+@test "a pod of the Deployment is ready only when its worker has subscribed" {
+	local -a setup worker probe
+	mapfile -t setup < <(manifest_command Deployment setup)
+	mapfile -t worker < <(manifest_command Deployment worker)
+	mapfile -t probe < <(manifest_command Deployment worker readinessProbe)
+	drop_all
+	printf '#!/bin/sh\necho >>runs\nexit 1\n' | install /dev/stdin resize
+	AMQP_URL=amqp://nobody:wrong@${AMQP_URL#*@} run -77 "${setup[@]}"
+	AMQP_URL=amqp://nobody:wrong@${AMQP_URL#*@} spawn refused "${worker[@]}"
+	spawn early "${worker[@]}"
+	await_log 'Login was refused' ../refused.err
+	await_log 'cannot find queue' ../early.err
+	run -1 "${probe[@]}"
+	"${setup[@]}"
+	await 60 "${probe[@]}"
+	work-publish -q pictures bad
+	await_depth 60 1 pictures.dead
+	[ "$(wc -l <runs)" -eq 3 ]
+	drop_all
+}
+
 @test "the pods of KEDA get past bad messages" {
-	command -v jq >/dev/null || skip "no jq"
 	local -a args
-	mapfile -t args < <(keda_command)
+	mapfile -t args < <(manifest_command ScaledJob worker)
 	prepare_pods
 	for _ in {1..19}; do run pod "${args[@]}"; done # one for each run that check_pods expects
 	check_pods

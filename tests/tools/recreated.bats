@@ -43,6 +43,21 @@ teardown() { end_spawned; }
 	await 30 depth "$queue"
 }
 
+@test "--keep-trying creates a queue at the start, and with --declare=passive it waits, also after a reconnect" {
+	need_control ctl
+	spawn r receive --keep-trying --declare=passive -q "$queue"
+	await_log NOT_FOUND r.err
+	spawn c receive --keep-trying -q "$queue"
+	await_consumers 10 2 "$queue"
+	kill -TERM "$c_pid"
+	expect_status 0 c
+	disconnect
+	queue delete "$queue"
+	kill -CONT "$r_pid"
+	await 30 sh -c '[ "$(grep -c NOT_FOUND r.err)" = 2 ]'
+	run -67 queue stat "$queue"
+}
+
 disconnect() {
 	kill -STOP "$r_pid"
 	"$broker" ctl close_all_connections -p "$VHOST" test

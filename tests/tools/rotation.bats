@@ -36,6 +36,12 @@ rotate() { # DIRECTIVE...
 
 keeps() { receive -q "$queue" --until-empty | grep -x "$1"; } # BODY
 
+@test "the files of -o and --joblog follow the umask" {
+	put a b
+	(umask 027 && receive -q "$queue" -c 1 -o log && worker -q "$queue" -c 1 --joblog jobs true)
+	[ "$(find log jobs -perm 640 | xargs)" = 'log jobs' ]
+}
+
 @test "-o appends data, ends a cut line, and leaves standard output alone" {
 	printf 'old\ncu' >log
 	put a b

@@ -107,10 +107,7 @@ with contextlib.suppress(ChildProcessError):
 	[ "$(cat ends)" = end ]
 }
 
-@test "the manual's supervisord: a job that outlasts stopwaitsecs does not run beside its redelivery" {
-	command -v supervisord || skip "no supervisord"
-	write_job
-	put 17.jpg
+spawn_supervisord() {
 	{
 		printf '[supervisord]\nnodaemon=true\nchildlogdir=%s\n' "$PWD"
 		sed -n '/^\[program:/,/^```/p' "$tests/../docs/deployment.md" | sed -e '$d; /^user=/d' \
@@ -118,6 +115,22 @@ with contextlib.suppress(ChildProcessError):
 			-e "s|AMQP_URL=.*|AMQP_URL=\"${AMQP_URL//%/%%}\"|"
 	} >supervisord.conf
 	spawn s supervisord -c supervisord.conf
+}
+
+@test "the manual's supervisord accepts a final status in the worker's first second" {
+	command -v supervisord || skip "no supervisord"
+	write_job
+	queue declare --queue-type stream "$queue"
+	spawn_supervisord
+	await_log 'exited: pictures' s.out
+	grep -F 'exited: pictures (exit status 78; expected)' s.out
+}
+
+@test "the manual's supervisord: a job that outlasts stopwaitsecs does not run beside its redelivery" {
+	command -v supervisord || skip "no supervisord"
+	write_job
+	put 17.jpg
+	spawn_supervisord
 	await 10 has_lines 1 children
 	kill -HUP "$s_pid" # restarts its programs
 	await 10 has_lines 2 children
@@ -132,7 +145,7 @@ with contextlib.suppress(ChildProcessError):
 
 @test "the manual's KEDA pod finishes a job that outlasts its time limit, and exits 1 without a message" {
 	local -a args
-	mapfile -t args < <(sed -n 's/^ *command: //p' "$tests/../docs/deployment.md" | jq -r '.[]' |
+	mapfile -t args < <(sed -n '/ScaledJob/,$s/^ *command: //p' "$tests/../docs/deployment.md" | jq -r '.[]' |
 		sed "s|^60$|100ms|; s|^pictures$|$queue|; s|^--$|--grace=100ms\n--|; s|^/resize$|./resize|")
 	printf '#!/bin/sh\nsleep 1\ncat\n' >resize
 	chmod +x resize
