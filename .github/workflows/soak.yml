@@ -23,6 +23,29 @@ jobs:
           fetch-depth: 0 # for the comparison with the previous release
       - run: scripts/test --soak
 
+  units:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: debian:13.7-slim@sha256:a72b4433de1cf7d6bae0c4cee74d0547f58601a643b3375f070c51600d63b6b2
+      options: --privileged # for the namespaces and the cgroup of a booted system
+    env:
+      HOME: /root # GitHub's belongs to another user
+      LANG: C.UTF-8
+      GIT_CONFIG_COUNT: 1 # so does the workspace
+      GIT_CONFIG_KEY_0: safe.directory
+      GIT_CONFIG_VALUE_0: "*"
+    steps:
+      # The image has no git, so the first checkout has only the files. .ci/root needs the commit too.
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: scripts/bootstrap git ca-certificates
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: packaging/check-units
+
   # This image has no digest, because its purpose is the newest compiler, glibc and RabbitMQ.
   testing:
     runs-on: ubuntu-24.04
