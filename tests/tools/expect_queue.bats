@@ -173,7 +173,8 @@ hold_message() { # QUEUE
 	listen -q "$q" -W 3 --body old
 	kill -KILL "$holder_pid"
 	expect_status 1 e
-	grep "no new message arrived in queue '$q' within 3 s (ignored 1 redelivered message that may be older.*clock" e.err
+	grep "no new message arrived in queue '$q' within 3 s (ignored 1 redelivered message" e.err
+	grep "that may be older than the test; for a new dead letter, check that the broker's clock is not behind ours)" e.err
 
 	queue purge "$q"
 	send -q "$q" -H 'x-death:json=[{"time": {"$timestamp": '$((died + 600))'}}]' new

@@ -131,22 +131,20 @@ reads_new_stream() { # LENGTH
 	expect_status 0 r
 }
 
-@test "a receiver still reconnects after an outage of two minutes" {
-	"${CC:-cc}" -shared -fPIC -o clock.so "$tests/preload/late_clock.c"
+# A session does not count a jump of the clock as waiting, so this takes real time.
+# bats test_tags=slow
+@test "a receiver still reconnects after an outage of more than a minute" {
 	queue declare "$queue"
 	put before
 	need_control ctl
 	add_guest "$queue"
-	spawn r env ASAN_OPTIONS=verify_asan_link_order=0 LD_PRELOAD=./clock.so receive -u "$guest_url" -q "$queue" -c 2
+	spawn r receive -u "$guest_url" -q "$queue" -c 2
 	await_log before r.out
-	limit_connections() { "$broker" ctl eval "rabbit_auth_backend_internal:set_user_limits(<<\"$queue\">>,
-		#{<<\"max-connections\">> => $1}, <<\"test\">>)."; }
-	limit_connections 0
+	"$broker" ctl set_user_limits "$queue" '{"max-connections": 0}'
 	"$broker" ctl close_all_connections -p "$VHOST" test
 	await_log 'connecting again' r.err
-	truncate -s 2 minutes
-	run ! strictly await_end "$r_pid" 2
-	limit_connections -1
+	run ! strictly await_end "$r_pid" 65
+	"$broker" ctl clear_user_limits "$queue" all
 	put after
 	expect_status 0 r
 	delete_guest "$queue"

@@ -65,15 +65,16 @@ retry_returns() {
 
 @test "--setup warns that a delivery limit does not apply to a classic queue" {
 	unused="warning: --delivery-limit does not apply to the classic queue '$queue"
+	unchanged="--delivery-limit does not change the existing queue '$queue.new'; check its type and limit with 'rmq queue info'"
 	queue declare --queue-type classic "$queue"
 	run -0 worker --setup -q "$queue" --delivery-limit 3
-	[[ $output == *"$unused'"* ]]
+	[[ $output == *"$unused', so a message that kills its worker comes back for ever; replace it with a quorum queue"* ]]
 	run -0 worker --setup -q "$queue" --delivery-limit=-1
 	[[ $output != *"$unused"* ]]
 	run -0 worker --setup -q "$queue.new" --queue-type classic --delivery-limit 3
 	[[ $output == *"$unused.new'"* ]]
 	run -0 worker --setup -q "$queue.new" --delivery-limit 3
-	[[ $output == *"$unused.new'"* || $output == *"--delivery-limit does not change the existing queue"* ]]
+	[[ $output == *"$unused.new'"* || $output == *"$unchanged"* ]]
 	run -0 worker --setup -q "$queue.quorum" --delivery-limit 3
 	[ -z "$output" ]
 }
