@@ -387,6 +387,8 @@ put(struct format *f, const struct format_piece *p, const struct received *r, st
 	pad(out, p->left ? 0 : blanks);
 	if (p->letter->get == get_body)
 		output_lend(out, text.data, text.len);
+	else if (p->letter->get == get_envelope && text.len > 0 && !out->escape)
+		output_give(out, &f->json);
 	else if (p->letter->get == get_envelope || p->letter->get == get_headers)
 		terminal_show_json(out, text);
 	else

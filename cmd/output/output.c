@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See output.h. */
 
+#include <sys/param.h>
+
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -37,6 +39,12 @@ output_open_named(struct output *out, struct named_file *file, bool sync, unsign
 	out->named = file->follows ? file : NULL;
 	if (out->named != NULL && sync)
 		save_name(file->path);
+}
+
+void
+output_keep_whole(struct output *out)
+{
+	out->whole = out->kind == OUTPUT_FILE;
 }
 
 void
@@ -124,30 +132,6 @@ check_file(struct output *out)
 		out->error = errno;
 }
 
-/* As much as is taken without waiting. */
-static size_t
-write_some(struct output *out, const char *data, size_t len)
-{
-	size_t done = 0;
-	ssize_t n;
-
-	if (out->kind == OUTPUT_FILE && out->written == out->boundary && out->error == 0 && !out->blocked)
-		check_file(out);
-	if (out->escape)
-		progress_clear();
-	while (done < len && out->error == 0 && !out->blocked) {
-		n = sink_write(out, data + done, len - done);
-		if (n >= 0) {
-			done += (size_t)n;
-			out->written += (uint64_t)n;
-		} else if (errno == EAGAIN || errno == EWOULDBLOCK)
-			out->blocked = true;
-		else if (errno != EINTR)
-			output_fail(out, errno);
-	}
-	return done;
-}
-
 static void
 empty(struct rmq_buffer *b)
 {
@@ -156,35 +140,63 @@ empty(struct rmq_buffer *b)
 		rmq_buffer_free(b);
 }
 
-static void
-write_lent(struct output *out)
-{
-	size_t done = write_some(out, out->lent.data, out->lent.len);	/* less: blocked, so nothing can overtake it */
-
-	out->lent.data = (const char *)out->lent.data + done;
-	out->lent.len -= done;
-	if (out->lent.len == 0)
-		empty(&out->lender);
-}
-
 static size_t
 waiting(const struct output *out)
 {
 	return out->lent.len + out->buffer.len - out->sent;
 }
 
+/* One system call for the lent piece and the buffered bytes around it. */
+static void
+write_once(struct output *out)
+{
+	size_t behind = out->buffer.len - out->sent - out->ahead, ahead, lent;
+	struct iovec parts[3];
+	int count = 0;
+	ssize_t n;
+
+	if (out->ahead > 0)
+		parts[count++] = (struct iovec){ out->buffer.data + out->sent, out->ahead };
+	if (out->lent.len > 0)
+		parts[count++] = (struct iovec){ (void *)(uintptr_t)out->lent.data, out->lent.len };
+	if (behind > 0)
+		parts[count++] = (struct iovec){ out->buffer.data + out->sent + out->ahead, behind };
+	if ((n = sink_write(out, parts, count)) == -1) {
+		out->blocked = errno == EAGAIN || errno == EWOULDBLOCK;
+		if (!out->blocked && errno != EINTR)
+			output_fail(out, errno);
+		return;
+	}
+	ahead = MIN((size_t)n, out->ahead);
+	lent = MIN((size_t)n - ahead, out->lent.len);
+	out->written += (uint64_t)n;
+	out->sent += (size_t)n - lent;
+	out->ahead -= ahead;
+	if (lent > 0)
+		out->lent = (struct rmq_bytes){ out->lent.len - lent, (const char *)out->lent.data + lent };
+}
+
+static bool
+can_write(const struct output *out)
+{
+	return waiting(out) > 0 && out->error == 0 && !out->blocked;
+}
+
+/* As much as is taken without waiting. */
 static void
 write_buffer(struct output *out)
 {
-	struct rmq_buffer *b = &out->buffer;
-
-	if (out->lent.len > 0)
-		write_lent(out);
-	if (out->sent < b->len)
-		out->sent += write_some(out, b->data + out->sent, b->len - out->sent);
-	if (out->sent == b->len) {
+	if (out->kind == OUTPUT_FILE && out->written == out->boundary && can_write(out))
+		check_file(out);
+	if (out->escape && waiting(out) > 0)
+		progress_clear();
+	while (can_write(out))
+		write_once(out);
+	if (out->lent.len == 0)
+		empty(&out->lender);
+	if (out->sent == out->buffer.len) {
 		out->sent = 0;
-		empty(b);
+		empty(&out->buffer);
 	}
 	marks_advance(out);
 }
@@ -218,18 +230,22 @@ has_file(struct output *out)
 void
 output_add(struct output *out, const void *data, size_t len)
 {
-	size_t done = 0;
+	struct rmq_bytes rest = { len, data };
+	bool direct = len >= LARGE && !out->whole;
 
 	if (!has_file(out))
 		return;
 	out->added += len;
-	if (len >= LARGE) {
+	if (direct)
 		write_buffer(out);
-		if (waiting(out) == 0)
-			done = write_some(out, data, len);
+	if (direct && waiting(out) == 0) {
+		out->lent = rest;
+		write_buffer(out);
+		rest = out->lent;
+		out->lent.len = 0;
 	}
-	if (done < len && out->error == 0)
-		gather(out, (const char *)data + done, len - done);
+	if (rest.len > 0 && out->error == 0)
+		gather(out, rest.data, rest.len);
 }
 
 /* Where to cut so that no UTF-8 character is cut in two. */
@@ -268,21 +284,36 @@ output_show(struct output *out, const void *data, size_t len)
 	(out->escape ? output_escape : output_add)(out, data, len);
 }
 
+/* Only one piece is lent at a time. */
+static bool
+borrow(struct output *out, const void *data, size_t len)
+{
+	if (out->escape || len < LARGE || out->lent.len > 0 || !has_file(out))
+		return false;
+	out->added += len;
+	out->ahead = out->buffer.len - out->sent;
+	out->lent = (struct rmq_bytes){ len, data };
+	return true;
+}
+
 void
 output_lend(struct output *out, const void *data, size_t len)
 {
-	if (out->escape || len < LARGE || !has_file(out)) {
+	if (!borrow(out, data, len))
 		output_show(out, data, len);
+}
+
+void
+output_give(struct output *out, struct rmq_buffer *from)
+{
+	struct rmq_buffer spare = out->lender;
+
+	if (!borrow(out, from->data, from->len)) {
+		output_add(out, from->data, from->len);
 		return;
 	}
-	write_buffer(out);
-	if (waiting(out) > 0) {
-		output_add(out, data, len);
-		return;
-	}
-	out->added += len;
-	out->lent = (struct rmq_bytes){ len, data };
-	write_lent(out);
+	out->lender = *from;
+	*from = spare;
 }
 
 bool
@@ -344,7 +375,7 @@ output_end(struct output *out, uint64_t cookie)
 		output_fail(out, ENOMEM);
 		return;
 	}
-	if (out->kind == OUTPUT_FOLDER || (waiting(out) >= GATHER && !out->blocked))
+	if (out->kind == OUTPUT_FOLDER || ((waiting(out) >= GATHER || out->lent.len > 0) && !out->blocked))
 		write_buffer(out);
 }
 

@@ -62,6 +62,7 @@ struct output {
 	bool		 uncreated;	/* the error is that of a file that could not be created */
 	bool		 guarded;	/* see output_guard() */
 	bool		 deleted;	/* the error is that of a guarded file */
+	bool		 whole;		/* see output_keep_whole() */
 	bool		 appends;	/* the file has O_APPEND */
 	struct named_file *named;	/* the name that is followed, or NULL */
 	struct folder	*folder;	/* of OUTPUT_FOLDER */
@@ -71,7 +72,8 @@ struct output {
 
 	struct reader	 reader;	/* of a pipe */
 	bool		 blocked;	/* the reader takes no more for now */
-	struct rmq_bytes lent;		/* the rest of a large piece; it comes before the buffer */
+	struct rmq_bytes lent;		/* the rest of a large piece */
+	size_t		 ahead;		/* unwritten bytes of the buffer that come before it */
 	struct rmq_buffer lender;	/* where that lies, once it is ours */
 	struct rmq_buffer buffer;
 	size_t		 sent;		/* of the buffer: bytes before this are written */
@@ -89,6 +91,8 @@ struct output {
 void	output_open(struct output *, int fd, bool sync, unsigned group);
 /* Changes to the name's new file between two records, and is blocked while it awaits one.  `file' outlives it. */
 void	output_open_named(struct output *out, struct named_file *file, bool sync, unsigned group);
+/* No write to a regular file ends inside a record, so others can append too.  A record must then fit in memory. */
+void	output_keep_whole(struct output *out);
 /* Makes the deletion of a regular file an error, so that no later record is settled. */
 void	output_guard(struct output *out);
 /* Each record becomes a file; the folder outlives the output and says whether files are synced. */
@@ -104,8 +108,10 @@ void	output_add(struct output *, const void *, size_t);
 /* The same for what others wrote: on a terminal it is escaped, and so harmless. */
 void	output_show(struct output *, const void *, size_t);
 void	output_escape(struct output *out, const void *data, size_t len);	/* escaped wherever it goes */
-/* As output_show().  What is not written at once stays where it lies until output_keep(). */
+/* As output_show().  What output_end() cannot write stays where it lies until output_keep(). */
 void	output_lend(struct output *, const void *, size_t);
+/* As output_add(), but a large buffer is exchanged for an empty one instead of being copied. */
+void	output_give(struct output *out, struct rmq_buffer *from);
 bool	output_borrows(const struct output *);		/* output_keep() has something to do */
 /* What was lent becomes our own: it lies in this buffer, which is taken over, or is copied if the buffer is empty. */
 void	output_keep(struct output *, struct rmq_buffer *);

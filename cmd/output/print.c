@@ -130,6 +130,7 @@ print_open(struct output *out, struct folder *folder, bool sync, unsigned group)
 		else
 			output_open(out, STDOUT_FILENO, sync, group);
 		out->escape = out->escape && !output_options.raw;
+		output_keep_whole(out);
 		return;
 	}
 	if ((error = folder_open(folder, output_options.directory, sync)) != 0)

@@ -62,15 +62,15 @@ write_shared(int fd, const char *data, size_t len)
 }
 
 ssize_t
-sink_write(struct output *out, const char *data, size_t len)
+sink_write(struct output *out, const struct iovec *parts, int count)
 {
 	switch (out->kind) {
 	case OUTPUT_SOCKET:
-		return send(out->fd, data, len, MSG_DONTWAIT);
+		return send(out->fd, parts->iov_base, parts->iov_len, MSG_DONTWAIT);
 	case OUTPUT_SHARED:
-		return write_shared(out->fd, data, len);
+		return write_shared(out->fd, parts->iov_base, parts->iov_len);
 	default:
-		return write(out->fd, data, len);
+		return count == 1 ? write(out->fd, parts->iov_base, parts->iov_len) : writev(out->fd, parts, count);
 	}
 }
 

@@ -209,6 +209,7 @@ what_is_taken_at_once_is_not_lent(void **state)
 	(void)state;
 	output_open(&out, fileno(file), false, 10);
 	output_lend(&out, body, sizeof body);
+	output_end(&out, 0);
 	assert_false(output_borrows(&out));
 	output_close(&out);
 	fclose(file);

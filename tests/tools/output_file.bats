@@ -1,0 +1,44 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# Output files that other processes write to as well, or that an earlier run has left incomplete.
+# shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd -P "$BATS_TEST_TMPDIR" || return
+	export queue=output_file_$BATS_TEST_NUMBER
+}
+
+teardown() { end_spawned; }
+
+long_lines() { for ((i = 1; i <= $1; i++)); do printf '%017000d\n' $i; done; } # COUNT
+
+@test "two receivers that share a file keep their large records whole" {
+	queue declare "$queue"
+	spawn a receive -q "$queue" -c 500 -F '<%s>\n' -o log
+	spawn b receive -q "$queue" -c 500 -F '<%s>\n' -o log
+	await_consumers 10 2 "$queue"
+	long_lines 1000 | tee sent | send -q "$queue" -l
+	expect_status 0 a
+	expect_status 0 b
+	sort log | cmp - <(sed 's/.*/<&>/' sent)
+}
+
+@test "no write to a regular file ends inside a record, in any format" {
+	strace -qq -o /dev/null true 2>/dev/null || skip "strace cannot trace here"
+	long_lines 3 | send -q "$queue" -l -H "large=$(long_lines 1)"
+	for format in '%s\n' '%r %s %s\n' '%j\n' '%j %h %j\n' '%{large} %s\n' '%y\n'; do
+		rm -f log
+		ASAN_OPTIONS=detect_leaks=0 strace -qq -y -s 0 -o calls -e trace=prctl,write,writev -e inject=prctl:retval=0 \
+			receive -q "$queue" --peek -F "$format" -o log
+		[ "$(wc -l <log)" = 3 ]
+		awk '{ print end += length + 1 }' log >ends
+		awk '/\/log>/ { print end += $NF }' calls >writes
+		[ -s writes ]
+		run -1 grep -vxFf ends writes
+	done
+}
