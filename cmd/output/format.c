@@ -399,12 +399,12 @@ put(struct format *f, const struct format_piece *p, const struct received *r, st
 		rmq_buffer_free(&f->json);
 }
 
-bool
-format_ends_line(const struct format *format)
+int
+format_last_byte(const struct format *format)
 {
 	const struct format_piece *last = format->npieces > 0 ? &format->pieces[format->npieces - 1] : NULL;
 
-	return last != NULL && last->letter == NULL && last->len > 0 && last->text[last->len - 1] == '\n';
+	return last != NULL && last->letter == NULL && last->len > 0 ? (unsigned char)last->text[last->len - 1] : -1;
 }
 
 void

@@ -47,7 +47,7 @@ struct received {
 /* false and what is wrong with it; format_free() is due all the same. */
 bool	format_compile(struct format *, const char *spec, char *why, size_t size);
 void	format_free(struct format *);
-bool	format_ends_line(const struct format *format);	/* its last byte is a newline of its own */
+int	format_last_byte(const struct format *format);	/* -1 unless the format ends with literal text */
 void	format_put(struct format *, const struct received *, struct output *);
 
 /* A label is a prefix for lines.  The placeholder, unless it is NULL, stands for received.argument. */

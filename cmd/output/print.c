@@ -105,15 +105,17 @@ print_no_second_newline(void)
 	once = terminator == '\n' && !output_options.json && !output_options.detailed;
 }
 
-/* A line that a crash has cut off is ended, so that its redelivery stands on a line of its own. */
+/* A record that a crash has cut off is ended, so that its redelivery is a record of its own. */
 static void
 open_file(struct output *out, bool sync, unsigned group)
 {
+	int last = terminator != NOTHING ? terminator : format_last_byte(&format);
+
 	if (!named_open(&file, output_options.file, O_NONBLOCK, 0666))
 		tool_fail(EX_CANTCREAT, "cannot write file '%s': %s", output_options.file, strerror(errno));
 	output_open_named(out, &file, sync, group);
-	if (file.follows && terminator == '\n' && save_is_cut(file.path, '\n')) {
-		output_add(out, "\n", 1);
+	if (file.follows && (last == '\n' || last == '\0') && save_is_cut(file.path, last)) {
+		output_add(out, &(char){ (char)last }, 1);
 		output_end(out, 0);
 	}
 }
@@ -307,7 +309,7 @@ print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, 
 		format_put(&format, &received, out);
 	if (terminator != NOTHING)
 		output_add(out, &byte, 1);
-	if (terminator != NOTHING || format_ends_line(&format))
+	if (terminator != NOTHING || format_last_byte(&format) == '\n')
 		output_mark_delimiter(out);
 	output_end(out, cookie);
 	keep_body(out, mq, d);

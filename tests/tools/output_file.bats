@@ -42,3 +42,39 @@ long_lines() { for ((i = 1; i <= $1; i++)); do printf '%017000d\n' $i; done; } #
 		run -1 grep -vxFf ends writes
 	done
 }
+
+# Receives the message "whole" into a file that holds BEFORE.
+appends() { # BEFORE AFTER OPTION...
+	printf %b "$1" >log
+	put whole
+	receive -q "$queue" -c 1 -o log "${@:3}"
+	cmp log <(printf %b "$2")
+}
+
+@test "-o ends an incomplete record if records end with a newline or NUL" {
+	appends 'a\0wh' 'a\0wh\0whole\0' -0
+	appends 'a\0wh' 'a\0wh\0whole\0' -F '%s\0'
+	appends 'a\nwh' 'a\nwh\nwhole\n' -F '%s\n'
+	appends 'a\n\0wh\n' 'a\n\0wh\n\0whole\n\0' -F '%s\n' -0
+}
+
+@test "-o adds nothing after a complete record, or for another format" {
+	appends 'a\0' 'a\0whole\0' -0
+	appends 'a\n' 'a\nwhole\n' -F '%s\n'
+	appends wh whwhole --raw
+	appends wh 'whwhole;' -D ';'
+	appends wh 'wh\nwhole' -F '\n%s'
+}
+
+@test "send -J gets past an incomplete envelope with --on-error=skip" {
+	put one two three
+	receive -q "$queue" --peek -J >envelopes
+	second=$(sed -n 2p envelopes)
+	for length in 1 5 "$(expr "$second" : '[^:]*:')" $((${#second} - 1)); do
+		{ head -n 1 envelopes && printf %s "${second:0:length}"; } >log
+		receive -q "$queue" --peek -J -o log
+		run -65 send -J -q "$queue.copy" -f log --on-error=skip --reject-file "bad$length"
+		[ "$(receive -q "$queue.copy" --until-empty | xargs)" = 'one one two three' ]
+		[ "$(<"bad$length")" = "${second:0:length}" ]
+	done
+}
