@@ -108,6 +108,8 @@ begin(struct rejects *r)
 
 	if (!r->begun)
 		save_name(r->file.path);
+	if (!r->file.follows)	/* a descriptor may lack O_APPEND */
+		(void)lseek(r->file.fd, 0, SEEK_END);
 	r->begun = true;
 	return !cut || write_all(r, r->delimiter.data, r->delimiter.len);
 }

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -118,6 +119,37 @@ make_blocking(int fd)
 	return flags != -1 && fcntl(fd, F_SETFL, flags & ~O_NONBLOCK) != -1;
 }
 
+/* Returns -1 for another kind of name. */
+static int
+descriptor_number(const char *path)
+{
+	const char *why = NULL, *digits = strrchr(path, '/');
+	int fd;
+
+	if (strcmp(path, "/dev/stdout") == 0)
+		return STDOUT_FILENO;
+	if (strcmp(path, "/dev/stderr") == 0)
+		return STDERR_FILENO;
+	if (strncmp(path, "/dev/fd/", 8) != 0 && strncmp(path, "/proc/self/fd/", 14) != 0)
+		return -1;
+	fd = (int)strtonum(digits + 1, 0, INT_MAX, &why);
+	return why == NULL ? fd : -1;
+}
+
+/*
+ * On Linux, opening a descriptor's name fails for a socket, and gives a file a second offset, so that writes to the
+ * descriptor overwrite ours.  The offset of a temporary file such as 3<>tmp must stay, as its owner reads from there.
+ */
+static bool
+must_duplicate(int fd)
+{
+	int mode = fcntl(fd, F_GETFL) & O_ACCMODE;
+	struct stat st;
+
+	return fstat(fd, &st) == 0 && (S_ISREG(st.st_mode) || S_ISSOCK(st.st_mode)) &&
+	    (mode == O_WRONLY || (mode == O_RDWR && (fd == STDOUT_FILENO || fd == STDERR_FILENO)));
+}
+
 int
 trust_open(const char *path, int flags, mode_t mode)
 {
@@ -131,6 +163,10 @@ trust_open_resolved(const char *real, int flags, mode_t mode)
 {
 	int fd, why, always = O_CLOEXEC | O_NOCTTY | O_NONBLOCK;
 
+	if ((flags & O_ACCMODE) == O_WRONLY && (fd = descriptor_number(real)) != -1 && must_duplicate(fd)) {
+		(void)lseek(fd, 0, SEEK_END);
+		return fcntl(fd, F_DUPFD_CLOEXEC, 0);
+	}
 	if (!trust_is_descriptor(real))
 		always |= O_NOFOLLOW;
 	fd = open(real, flags | always, mode);

@@ -19,7 +19,10 @@
 bool	trust_find(const char *path, char real[static PATH_MAX]);
 /* One of our own descriptors, such as /dev/stderr: who started us has opened what it leads to. */
 bool	trust_is_descriptor(const char *path);
-/* open(2), with O_CLOEXEC and O_NOCTTY.  It never waits for the other end of a pipe: without one, that is ENXIO. */
+/*
+ * open(2), with O_CLOEXEC and O_NOCTTY.  It never waits for the other end of a pipe: without one, that is ENXIO.  For
+ * writing, a name such as /dev/stdout may yield a duplicate of that descriptor, positioned at the end of its file.
+ */
 int	trust_open(const char *path, int flags, mode_t);
 int	trust_open_resolved(const char *real, int flags, mode_t mode);	/* a result of trust_find(); a link is ELOOP */
 

@@ -78,3 +78,47 @@ appends() { # BEFORE AFTER OPTION...
 		[ "$(<"bad$length")" = "${second:0:length}" ]
 	done
 }
+
+@test "-o with the name of a descriptor shares its offset" {
+	for name in /dev/stdout /dev/stderr /dev/fd/1 /dev/fd/7 /proc/self/fd/1; do
+		put one two
+		{ echo begin && receive -q "$queue" -c 2 -o $name && echo end; } >log 2>&1 7>&1
+		[ "$(xargs <log)" = 'begin one two end' ]
+	done
+}
+
+@test "so do job logs, reject files, reports and archives" {
+	put one two
+	{
+		worker -q "$queue" -c 1 --joblog /dev/stdout echo job
+		move --discard=/dev/stdout "$queue" 2>/dev/null
+		echo rejected | send -l -e amq.direct -r nowhere --on-error skip --reject-file /dev/stdout \
+			--report /dev/stdout 2>/dev/null || echo "status $?"
+		expect -q "$queue" -W 0.1 --junit /dev/stdout 2>/dev/null || echo end
+	} >log
+	[[ $(<log) == Seq*$'\njob\n1\t'*$'\n{'*'"two"'*$'}\nrejected\n{"confirmed"'*$'}\nstatus 67\n<?xml'*$'>\nend' ]]
+}
+
+@test "-o /dev/stdout writes to a socket, as under systemd" {
+	put one
+	run -0 /usr/bin/python3 -c 'import socket, subprocess, sys
+ours, theirs = socket.socketpair()
+subprocess.run(sys.argv[1:], stdout=theirs, check=True)
+print(ours.recv(100).decode())' receive -q "$queue" -c 1 -o /dev/stdout
+	[ "$output" = one ]
+}
+
+@test "a descriptor that is open for reading keeps its offset and its contents" {
+	echo old >log
+	put one two
+	{ receive -q "$queue" -c 1 -o /dev/fd/7 && xargs <&7; } 7<>log >got
+	[ "$(<got)" = 'old one' ]
+	receive -q "$queue" -c 1 -o /dev/stdout 1<>log
+	[ "$(xargs <log)" = 'old one two' ]
+}
+
+@test "a job log on a descriptor has no hole after a truncation" {
+	put one two
+	worker -q "$queue" -c 2 --joblog /dev/fd/7 sh -c ': >log' 7>log
+	[ "$(cut -f 1 log | tr '\0' @ | xargs)" = 'Seq 2' ]
+}

@@ -104,3 +104,10 @@ finish() { # STATUS
 	printf '%0200000d\n' 1 >log
 	"${unroutable[@]}" -f log --reject-file /dev/stdout | { sleep 0.3 && cmp - log; }
 }
+
+@test "a reject file on a descriptor has no hole after a truncation" {
+	start "${unroutable[@]}" --reject-file /dev/fd/8 8>files/bad
+	: >files/bad
+	reject two
+	cmp files/bad <<<two
+}

@@ -175,13 +175,13 @@ mend(struct joblog *log)
 	return !log->torn;
 }
 
-/* -1: it has none. */
+/* -1: it has none.  Seeking keeps a truncated file that lacks O_APPEND, such as /dev/stdout, free of holes. */
 static off_t
 size_of(const struct joblog *log)
 {
 	struct stat st;
 
-	return fstat(log->file.fd, &st) == 0 && S_ISREG(st.st_mode) ? st.st_size : -1;
+	return fstat(log->file.fd, &st) == 0 && S_ISREG(st.st_mode) ? lseek(log->file.fd, 0, SEEK_END) : -1;
 }
 
 static bool
