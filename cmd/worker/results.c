@@ -2,6 +2,8 @@
 /*
  * Standard output and error on their way from commands to ours.
  */
+#include <sys/stat.h>
+
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -201,12 +203,15 @@ is_written(const struct worker *w, const struct task *t)
 	return t->output.cookie != 0 && w->out.settled >= t->output.cookie;
 }
 
+/* A terminal that has hung up polls alike, but raises no SIGPIPE. */
 static bool
 has_no_reader(int fd)
 {
 	struct pollfd p = { .fd = fd, .events = POLLOUT };
+	struct stat st;
 
-	return poll(&p, 1, 0) == 1 && (p.revents & (POLLERR | POLLHUP)) != 0;
+	return poll(&p, 1, 0) == 1 && (p.revents & (POLLERR | POLLHUP)) != 0 && fstat(fd, &st) == 0 &&
+	    (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode));
 }
 
 /* For a job that has failed.  A shell reports its child's SIGPIPE as 141; other programs catch it and fail. */

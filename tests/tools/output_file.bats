@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# Output files that other processes write to as well, or that an earlier run has left incomplete.
+# Output that other processes write to as well, that an earlier run has left incomplete, or that names a descriptor.
 # shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
 
 bats_require_minimum_version 1.5.0
@@ -121,4 +121,21 @@ print(ours.recv(100).decode())' receive -q "$queue" -c 1 -o /dev/stdout
 	put one two
 	worker -q "$queue" -c 2 --joblog /dev/fd/7 sh -c ': >log' 7>log
 	[ "$(cut -f 1 log | tr '\0' @ | xargs)" = 'Seq 2' ]
+}
+
+@test "a terminal that has hung up is no broken pipe, but a closed socket is" {
+	hung_up='import os, socket, subprocess, sys
+ours, theirs = os.openpty() if sys.argv[1] == "terminal" else (s.detach() for s in socket.socketpair())
+os.close(ours)
+sys.exit(subprocess.call(sys.argv[3:], **{sys.argv[2]: theirs}))'
+	job=(worker -q "$queue" --attempts 1 -c 2 sh -c 'exit 141')
+	for stream in stdout stderr; do
+		put one two
+		run -1 /usr/bin/python3 -c "$hung_up" terminal $stream "${job[@]}"
+		[[ $output != *reader* ]]
+	done
+	await_depth 10 4 "$queue.dead"
+	put one
+	run -74 /usr/bin/python3 -c "$hung_up" socket stdout "${job[@]}"
+	await_depth 10 1 "$queue"
 }
