@@ -92,6 +92,10 @@ get_field(struct format *f, const struct format_piece *p, const struct received 
 		if (value.kind != SELECTED_STRUCTURE)
 			*text = value.text;
 	}
+	if (p->path != NULL && (text->data != NULL || field_is_there(&p->field, r->properties, r->delivery)))
+		p->path->found = true;
+	else if (p->path != NULL)
+		*text = selector_get(p->path, r->properties, r->delivery).text;
 	return true;
 }
 
@@ -203,6 +207,11 @@ compile_name(struct compiler *c, struct format_piece *p, const char *name)
 	if ((p->nested = malloc(sizeof *p->nested)) == NULL)
 		return complain(c, "out of", "memory", 6);
 	selector_init_nested(p->nested, c->out);
+	if (*c->out == '.' && path_is_valid(c->out)) {
+		if ((p->path = malloc(sizeof *p->path)) == NULL)
+			return complain(c, "out of", "memory", 6);
+		(void)selector_parse(p->path, c->out, len, false);
+	}
 	p->letter = &named;
 	c->out += len + 1;
 	c->in = name + len + 1;
@@ -339,11 +348,22 @@ format_free(struct format *f)
 		if (f->pieces[i].nested != NULL)
 			selector_free(f->pieces[i].nested);
 		free(f->pieces[i].nested);
+		if (f->pieces[i].path != NULL)
+			selector_free(f->pieces[i].path);
+		free(f->pieces[i].path);
 	}
 	free(f->pieces);
 	free(f->text);
 	rmq_buffer_free(&f->json);
 	*f = (struct format){ 0 };
+}
+
+void
+format_report(const struct format *format)
+{
+	for (size_t i = 0; i < format->npieces; i++)
+		if (format->pieces[i].path != NULL)
+			selector_report(format->pieces[i].path);
 }
 
 static void

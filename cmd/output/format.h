@@ -21,6 +21,7 @@ struct format_piece {
 	const struct format_letter *letter;	/* NULL: text */
 	struct field	 field;		/* of some letters */
 	struct selector	*nested;	/* of %{NAME} */
+	struct selector	*path;		/* if NAME is also a path into a JSON body */
 	size_t		 width;		/* at least: blanks before it, */
 	bool		 left;		/* or behind */
 	const char	*text;
@@ -47,6 +48,7 @@ struct received {
 /* false and what is wrong with it; format_free() is due all the same. */
 bool	format_compile(struct format *, const char *spec, char *why, size_t size);
 void	format_free(struct format *);
+void	format_report(const struct format *format);	/* warns of each path that no message had */
 int	format_last_byte(const struct format *format);	/* -1 unless the format ends with literal text */
 void	format_put(struct format *, const struct received *, struct output *);
 

@@ -148,6 +148,7 @@ print_close(struct output *out, struct folder *folder)
 		close(file.fd);
 	if (output_options.directory != NULL)
 		folder_close(folder);
+	format_report(&format);
 	format_free(&format);
 }
 

@@ -139,3 +139,14 @@ sys.exit(subprocess.call(sys.argv[3:], **{sys.argv[2]: theirs}))'
 	run -74 /usr/bin/python3 -c "$hung_up" socket stdout "${job[@]}"
 	await_depth 10 1 "$queue"
 }
+
+@test "-F prints a path into the body, and warns if no message had it" {
+	put '{"temp": 21, "at": {"room": 3}}' 'not JSON'
+	run -0 --separate-stderr receive -q "$queue" --peek -F '%{.temp} %{.at};'
+	[ "$output$stderr" = '21 {"room":3}; ;' ]
+	run -0 receive -q "$queue" --peek -F '%{.tmep}'
+	[ "$output" = "receive: warning: no message had the field '.tmep'; did you mean '.temp'?" ]
+	send -q "$queue" -H .tmep=header text
+	run -0 receive -q "$queue" --until-empty -F '%{.tmep}'
+	[ "$output" = header ]
+}

@@ -67,6 +67,15 @@ by_tag() { # FILE
 	[ "$(worker -q "$queue" -c 3 --batch 3,60 --tagstring '%s %{k}' wc -l)" = $'a v+2\t3' ]
 }
 
+@test "--tagstring: a path selects from a JSON body" {
+	for option in --tag --collect '--batch 2,60'; do
+		put '{"id": 7}' '{"id": 8}'
+		# shellcheck disable=SC2086 # an option and its argument
+		run -0 worker -q "$queue" -c 2 $option --tagstring '%{.id}' echo out
+		[[ $output == $'7\tout\n8\tout' || $output == $'7+1\tout' ]]
+	done
+}
+
 @test "--tagstring: mistakes are named, and abbreviations still mean --tag" {
 	run -64 worker -q "$queue" --tagstring %z cat
 	[[ $output == *'--tagstring=%z: unknown %z'* ]]

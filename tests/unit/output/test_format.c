@@ -148,6 +148,35 @@ a_name_is_a_header_or_a_property(void **state)
 }
 
 static void
+a_path_selects_from_a_json_body(void **state)
+{
+	(void)state;
+	delivery.body = rmq_bytes("{\"temp\": 21.50, \"at\": {\"room\": \"a\\tb\", \"ids\": [1, 2]}, \"off\": null}");
+	PRINTS("%{.temp}|%{.at.room}|%{.at.ids[1]}|%{.off}|%{.none}|%6{.temp}", "21.50|a\tb|2|null|| 21.50");
+	PRINTS("%{.at}", "{\"room\":\"a\\tb\",\"ids\":[1,2]}");
+	received.properties = NULL;
+	PRINTS("%{.\"temp\"}", "21.50");
+	delivery.body = rmq_bytes("temp");
+	PRINTS("%{.temp}|", "|");
+}
+
+static void
+a_header_takes_precedence_over_a_path(void **state)
+{
+	struct rmq_table *headers = rmq_table_new();
+	struct rmq_error error;
+
+	(void)state;
+	delivery.body = rmq_bytes("{\"a\": 1, \"b\": 2, \"c\": {\"d\": 3}}");
+	assert_true(rmq_table_set(headers, ".a", RMQ_STRING, "header", &error));
+	assert_true(rmq_table_set(headers, ".b[", RMQ_STRING, "no path", &error));
+	assert_true(rmq_table_set(headers, ".c", RMQ_JSON, "{\"d\": 4}", &error));
+	properties.headers = headers;
+	PRINTS("%{.a}|%{.b}|%{header:.b}|%{.b[}|%{.c}|%{.c.d}", "header|2||no path||4");
+	rmq_table_free(headers);
+}
+
+static void
 blanks_fill_a_width(void **state)
 {
 	(void)state;
@@ -298,6 +327,8 @@ main(void)
 		cmocka_unit_test_setup(letters_of_the_properties, reset),
 		cmocka_unit_test_setup(letters_of_all_the_other_properties, reset),
 		cmocka_unit_test_setup(a_name_is_a_header_or_a_property, reset),
+		cmocka_unit_test_setup(a_path_selects_from_a_json_body, reset),
+		cmocka_unit_test_setup(a_header_takes_precedence_over_a_path, reset),
 		cmocka_unit_test_setup(blanks_fill_a_width, reset),
 		cmocka_unit_test_setup(the_envelope_is_a_letter_too, reset),
 		cmocka_unit_test_setup(a_line_for_syslog, reset),
