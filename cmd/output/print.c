@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See print.h. */
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -105,12 +106,24 @@ print_no_second_newline(void)
 	once = terminator == '\n' && !output_options.json && !output_options.detailed;
 }
 
+static void
+warn_of_template(const char *name)
+{
+	const char *percent = strchr(name, '%');
+
+	while (percent != NULL && !isalpha((unsigned char)percent[1]) && percent[1] != '{')
+		percent = strchr(percent + 1, '%');
+	if (percent != NULL && tool_has_terminal())
+		tool_warn("warning: -o does not expand %% in '%s'; for files by date or key, see rmq help recipes", name);
+}
+
 /* A record that a crash has cut off is ended, so that its redelivery is a record of its own. */
 static void
 open_file(struct output *out, bool sync, unsigned group)
 {
 	int last = terminator != NOTHING ? terminator : format_last_byte(&format);
 
+	warn_of_template(output_options.file);
 	if (!named_open(&file, output_options.file, O_NONBLOCK, 0666))
 		tool_fail(EX_CANTCREAT, "cannot write file '%s': %s", output_options.file, strerror(errno));
 	output_open_named(out, &file, sync, group);

@@ -150,3 +150,17 @@ sys.exit(subprocess.call(sys.argv[3:], **{sys.argv[2]: theirs}))'
 	run -0 receive -q "$queue" --until-empty -F '%{.tmep}'
 	[ "$output" = header ]
 }
+
+@test "-o takes its name literally, and says so on a terminal if it looks like a template" {
+	for name in app-%Y.log %r.log '5%-%{key}'; do
+		put one two
+		run -0 on_terminal "receive -q $queue -c 1 -o '$name'"
+		[[ $output == *"warning: -o does not expand % in '$name'; for files by date or key, see rmq help recipes"* ]]
+		run -0 receive -q "$queue" -c 1 -o "$name"
+		[ -z "$output" ]
+		[ "$(xargs <"$name")" = 'one two' ]
+	done
+	put one
+	run -0 on_terminal "receive -q $queue -c 1 -o 100%.log"
+	[[ $output != *warning* ]]
+}
