@@ -455,6 +455,73 @@ without_sync_a_file_is_like_a_pipe(void **state)
 }
 
 static void
+open_named(struct output *out, struct named_file *file, char *path)
+{
+	assert_int_equal(close(mkstemp(path)), 0);
+	assert_true(named_open(file, path, 0, 0600));
+	output_open_named(out, file, true, 100);
+}
+
+/* Rotates the file away, and gives its name to a new one with this text. */
+static void
+replace_file(const char *path, const char *text)
+{
+	FILE *next;
+
+	assert_int_equal(unlink(path), 0);
+	assert_non_null(next = fopen(path, "wx"));
+	fputs(text, next);
+	assert_int_equal(fclose(next), 0);
+}
+
+static void
+close_named(struct output *out, struct named_file *file)
+{
+	output_close(out);
+	close(file->fd);
+	unlink(file->path);
+}
+
+static void
+a_rotated_file_is_synced_before_it_is_closed(void **state)
+{
+	char path[] = "/tmp/test_output.XXXXXX";
+	struct named_file file;
+	struct output out;
+
+	(void)state;
+	open_named(&out, &file, path);
+	put(&out, "one\n", 1);
+	output_io(&out, 0);
+	assert_int_equal(out.settled, 0);
+	replace_file(path, "");
+	put(&out, "two\n", 2);
+	output_io(&out, 0);
+	assert_int_equal(out.settled, 1);
+	close_named(&out, &file);
+}
+
+static void
+a_reopened_file_is_appended_to(void **state)
+{
+	char path[] = "/tmp/test_output.XXXXXX", got[32] = "";
+	struct named_file file;
+	struct output out;
+	int fd;
+
+	(void)state;
+	open_named(&out, &file, path);
+	replace_file(path, "theirs\n");
+	put(&out, "ours\n", 1);
+	output_finish(&out);
+	fd = open(path, O_RDONLY);
+	read_some(fd, got, sizeof got - 1);
+	assert_string_equal(got, "theirs\nours\n");
+	close(fd);
+	close_named(&out, &file);
+}
+
+static void
 limit_file_size(rlim_t bytes)
 {
 	struct rlimit limit;
@@ -563,6 +630,8 @@ main(void)
 		cmocka_unit_test(a_file_settles_what_is_synced),
 		cmocka_unit_test(a_sync_is_due_after_a_while),
 		cmocka_unit_test(without_sync_a_file_is_like_a_pipe),
+		cmocka_unit_test(a_rotated_file_is_synced_before_it_is_closed),
+		cmocka_unit_test(a_reopened_file_is_appended_to),
 		cmocka_unit_test(a_full_disk_leaves_complete_records),
 		cmocka_unit_test(what_others_wrote_is_not_cut),
 		cmocka_unit_test(a_text_is_escaped_between_characters),
