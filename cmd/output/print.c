@@ -114,7 +114,8 @@ warn_of_template(const char *name)
 	while (percent != NULL && !isalpha((unsigned char)percent[1]) && percent[1] != '{')
 		percent = strchr(percent + 1, '%');
 	if (percent != NULL && tool_has_terminal())
-		tool_warn("warning: -o does not expand %% in '%s'; for files by date or key, see rmq help recipes", name);
+		tool_warn("warning: -o does not expand %% in '%s'; for files by date or key, see rmq help recipes",
+		    name);
 }
 
 /* A record that a crash has cut off is ended, so that its redelivery is a record of its own. */
