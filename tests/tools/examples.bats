@@ -559,7 +559,12 @@ translated() { # COMMAND
 	rm "$logs/0.log.20260131-100000"
 	echo four >"$logs/1.log"
 	sh ship
-	[ "$(receive -q archive --until-empty | paste -sd ' ')" = 'one two three four' ]
+	rm -r "${logs%/*}"
+	mkdir -p "${logs/1234/5678}"
+	echo five >"${logs/1234/5678}/0.log"
+	run -0 sh ship
+	[[ $output == *'cannot be recovered' ]] # the manual mentions this needless warning
+	[ "$(receive -q archive --until-empty | paste -sd ' ')" = 'one two three four five' ]
 }
 
 @test "a worker with the arguments of its pod" {
