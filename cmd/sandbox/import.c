@@ -49,22 +49,33 @@ remove_mirroring(json_t *lists)
 	text_set(lists, "policies", kept);
 }
 
+static const char *
+find_plugin(const char *reason)
+{
+	for (size_t i = 0; i < sizeof plugins / sizeof *plugins; i++)
+		if (strstr(reason, plugins[i].word) != NULL)
+			return plugins[i].plugin;
+	return NULL;
+}
+
+/* An unknown key is the first string in a list of Erlang tuples, [{<<"KEY">>,VALUE}], whose quotes may be escaped. */
 static int
 report_refusal(const char *path, const char *reason)
 {
-	bool unknown = strstr(reason, " exchange type '") != NULL || strstr(reason, "not recognised policy") != NULL;
+	const char *tuples = strstr(reason, "not recognised policy") != NULL ? strstr(reason, "[{") : NULL;
+	const char *key = tuples != NULL ? strchr(tuples, '"') : NULL;
 
-	for (size_t i = 0; unknown && i < sizeof plugins / sizeof *plugins; i++)
-		if (strstr(reason, plugins[i].word) != NULL) {
-			tool_warn(CANNOT_LOAD "the broker needs the plugin %s for '%s'", path, plugins[i].plugin,
-			    plugins[i].word);
-			return EX_CONFIG;
-		}
-	tool_warn(CANNOT_LOAD "%s", path, reason);
+	if ((key != NULL || strstr(reason, " exchange type '") != NULL) && find_plugin(reason) != NULL)
+		tool_warn(CANNOT_LOAD "the broker needs the plugin %s", path, find_plugin(reason));
+	else if (key != NULL)
+		tool_warn(CANNOT_LOAD "the broker does not know the policy key '%.*s'", path,
+		    (int)strcspn(key + 1, "\\\""), key + 1);
+	else
+		tool_warn(CANNOT_LOAD "%s", path, reason);
 	return EX_CONFIG;
 }
 
-/* The broker reports success although it has skipped a queue whose settings do not suit its type. */
+/* The broker reports success although it has skipped a queue whose settings it does not allow. */
 static int
 check_queues(const struct definitions *d, const char *vhost)
 {
@@ -76,8 +87,8 @@ check_queues(const struct definitions *d, const char *vhost)
 
 	json_array_foreach(json_object_get(d->lists, "queues"), i, queue)
 		if (status == EX_OK && json_object_get(names, text_member(queue, "name")) == NULL) {
-			tool_warn(CANNOT_LOAD "the broker did not create the queue '%s'; check that its type allows its "
-			    "settings", d->path, text_member(queue, "name"));
+			tool_warn(CANNOT_LOAD "the broker skipped the queue '%s'; check that this version and the "
+			    "queue's type allow its settings", d->path, text_member(queue, "name"));
 			status = EX_CONFIG;
 		}
 	json_decref(names);
@@ -89,7 +100,7 @@ check_queues(const struct definitions *d, const char *vhost)
 int
 import_definitions(struct definitions *d, const char *vhost, unsigned release)
 {
-	struct api_request request = { "POST", "definitions", vhost, .action = "load the definitions", .no_retry = true };
+	struct api_request request = { "POST", "definitions", vhost, .action = "load definitions", .no_retry = true };
 	const char *type = json_string_value(d->queue_type);
 	struct rmq_error error;
 	char *body;

@@ -252,19 +252,22 @@ loads_shop() {
 	[[ $(./get overview) != *x-delayed-message* ]] || skip "the broker has the plugin"
 	echo '{"exchanges": [{"name": "x", "type": "x-delayed-message"}]}' >in.json
 	broker_refuses --keep
-	[ "$output" = "the broker needs the plugin rabbitmq_delayed_message_exchange for 'x-delayed-message'" ]
+	[ "$output" = "the broker needs the plugin rabbitmq_delayed_message_exchange" ]
 	echo '{"policies": [{"name": "p", "pattern": "", "definition": {"federation-upstream-set": "all"}}]}' >in.json
 	broker_refuses
-	[ "$output" = "the broker needs the plugin rabbitmq_federation for 'federation-upstream'" ]
+	[ "$output" = "the broker needs the plugin rabbitmq_federation" ]
 }
 
-@test "a queue that the broker refuses or skips is named" {
+@test "a policy key or queue that the broker refuses or skips is named" {
+	echo '{"policies": [{"name": "p", "pattern": "", "definition": {"max-lenght": 1}}]}' >in.json
+	broker_refuses
+	[ "$output" = "the broker does not know the policy key 'max-lenght'" ]
 	echo '{"queues": [{"name": "x-random", "arguments": {"x-message-ttl": "1"}}]}' >in.json
 	broker_refuses
 	[[ $output == "precondition_failed: invalid arg 'x-message-ttl' for queue 'x-random' "* ]]
 	echo '{"queues": [{"name": "q", "auto_delete": true, "arguments": {"x-queue-type": "quorum"}}]}' >in.json
 	broker_refuses
-	[ "$output" = "the broker did not create the queue 'q'; check that its type allows its settings" ]
+	[ "$output" = "the broker skipped the queue 'q'; check that this version and the queue's type allow its settings" ]
 }
 
 @test "a failed request keeps the command from running" {
@@ -273,6 +276,6 @@ loads_shop() {
 	mock=http://127.0.0.1:$(<mock.out)/fail-0-0 # it answers only the POST with an error, 501
 	echo '{"queues": [{"name": "q"}]}' >in.json
 	run -69 sandbox --management-url "$mock" --definitions in.json touch ran
-	[[ $output == 'sandbox: cannot load the definitions at '* && $(tail -n 1 mock.out) == DELETE* ]]
+	[[ $output == 'sandbox: cannot load definitions at '* && $(tail -n 1 mock.out) == DELETE* ]]
 	[ ! -e ran ]
 }
