@@ -18,13 +18,14 @@
 
 enum { ATTEMPTS = 3, PAUSE_MS = 300, MAX_CLOCK_SKEW = 60, MANY_QUEUES = 50 };
 
-enum { LIMIT_MS = 7000, LAST_REPLY_MS = 700 };	/* NRPE and similar agents give up after 10 s */
+/* Time limits for the whole check, because monitoring agents such as NRPE give up after 10 s. */
+enum { LIMIT_MS = 7000, LAST_REPLY_MS = 700 };
 
 static const char no_statistics[] = "the broker has no statistics for the queue yet, or they are disabled";
 
 static struct verdict verdict = { .limits = { { -1, -1 }, { -1, -1 }, { -1, -1 }, { -1, -1 } } };
 
-/* [WARNING,]CRITICAL */
+/* Parses an option's argument of the form [WARNING,]CRITICAL. */
 static const char *
 set_threshold(const struct opt *o, char *arg)
 {
@@ -96,7 +97,7 @@ request_count(struct order_session *s, const struct verdict_queue *q)
 	(consumers->critical > 0 || consumers->warning > 0 ? rmq_count_consumers : rmq_count_queue)(s->mq, q->name);
 }
 
-/* False if it is worth asking again. */
+/* Stores the broker's counts for the queue.  Returns false if they are unknown, so that asking again may help. */
 static bool
 await_count(struct order_session *s, struct verdict_queue *q)
 {
@@ -120,7 +121,7 @@ await_count(struct order_session *s, struct verdict_queue *q)
 	return e.count != RMQ_COUNT_UNKNOWN;
 }
 
-/* In rounds, so that a queue without a leader does not use up the time of the others. */
+/* Counts all queues in rounds, so that retries for a queue without a leader do not use up the others' time. */
 static void
 count_all(struct order_session *s)
 {
@@ -142,8 +143,8 @@ count_all(struct order_session *s)
 }
 
 /*
- * The sample's first message may be long gone.  So before an age raises an alarm, it is reduced to what that message
- * had certainly reached.
+ * Converts an age from seconds to ms.  The statistics may be old and their first message long gone, so an age that
+ * would raise an alarm is reduced by their possible lag.
  */
 static int64_t
 certain_age_ms(int64_t age)
@@ -155,7 +156,10 @@ certain_age_ms(int64_t age)
 	return age > 0 ? age * 1000 : 0;
 }
 
-/* A message that the last sample lacks is younger than that.  A timestamp in the future is probably in milliseconds. */
+/*
+ * Sets the age of the queue's first message, or the reason why it is unknown.  If the last statistics show an empty
+ * queue, the age is 0.  A timestamp in the future is probably in milliseconds.
+ */
 static void
 find_age(struct verdict_queue *q, const struct statistics *s)
 {
@@ -180,7 +184,10 @@ find_age(struct verdict_queue *q, const struct statistics *s)
 		q->values[VERDICT_AGE_MS] = certain_age_ms(now - s->head_timestamp);
 }
 
-/* Only what AMQP contradicts counts: the numbers of a busy queue always differ from its last sample. */
+/*
+ * Whether the API's counts are missing, or show messages where AMQP sees neither messages nor consumers.  Other
+ * differences are normal for a busy queue.
+ */
 static bool
 is_outdated(const struct statistics *s, const struct verdict_queue *q)
 {
@@ -252,7 +259,7 @@ queue_check(char **operands)
 	struct order_session s;
 
 	for (char **operand = operands; *operand != NULL; operand++)
-		add_queue(*operand);	/* for the report of an early failure */
+		add_queue(*operand);	/* so that an early failure can name the queues */
 	order_open(&s, "queue", LIMIT_MS);
 	if (s.deadline < 0) {
 		s.deadline = rmq_now() + s.limit;

@@ -64,7 +64,7 @@ drain_start(struct drain *d, const char *queue, bool with_retries)
 		add_retry_queues(d);
 }
 
-/* Returns whether the queue has a fresh zero.  Samples from before a sign of messages no longer count. */
+/* Returns whether statistics that were sampled after the last sign of a message show that the queue is empty. */
 static bool
 poll_queue(struct drain *d, struct drain_queue *q, const struct rmq_event *e, struct drain_backlog *backlog)
 {
@@ -91,7 +91,10 @@ poll_queue(struct drain *d, struct drain_queue *q, const struct rmq_event *e, st
 	return statistics_are_fresh(&q->freshness, &statistics) && backlog->messages == 0;
 }
 
-/* Some brokers count a queue only for a user with a permission on it.  The answer is then empty.  False: too late. */
+/*
+ * Counts a queue over AMQP; returns false at the deadline.  Some brokers refuse that to a user without a permission on
+ * the queue, and the answer is then RMQ_COUNT_UNKNOWN.
+ */
 static bool
 ask(struct order_session *s, struct drain_queue *q, rmq_order *count, int64_t deadline, struct rmq_event *answer)
 {
@@ -162,7 +165,8 @@ count_dead(struct order_session *s, struct drain_queue *q, int64_t deadline)
 	do {
 		statistics = statistics_fetch(q->name, false);
 		messages = statistics.messages;
-		statistics.messages = MIN(messages, 0);	/* only a zero is ever called fresh */
+		/* statistics_are_fresh() accepts only a sample without messages. */
+		statistics.messages = MIN(messages, 0);
 		if (statistics_are_fresh(&q->freshness, &statistics))
 			return messages;
 	} while (!statistics.missing && !statistics.down && order_pause(s, SAMPLE_PAUSE_MS, deadline));

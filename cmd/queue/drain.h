@@ -17,30 +17,34 @@
 struct drain_queue {
 	char		 name[NAME_BYTES + 1];
 	struct freshness freshness;
-	bool		 denied;	/* by AMQP, so only its statistics count */
+	/* The broker refuses to count this queue over AMQP, so only the API's statistics are used. */
+	bool		 denied;
 	int64_t		 published;
 };
 
 struct drain {
 	bool		 with_retries;
-	char		 dead[NAME_BYTES + 1];	/* its dead-letter queue; "": it has none */
-	struct drain_queue *queues;	/* the work queue comes first */
+	char		 dead[NAME_BYTES + 1];	/* the name of the work queue's dead-letter queue, or "" */
+	struct drain_queue *queues;	/* the work queue, followed by its retry queues */
 	size_t		 count;
-	int64_t		 max_pause_ms;	/* between polls */
-	int		 empty_polls;	/* consecutive ones in which every queue had a fresh zero */
-	bool		 no_consumer;	/* by the work queue's statistics */
-	struct drain_backlog {		/* of the first queue that is not known to be empty */
+	int64_t		 max_pause_ms;	/* the longest pause between polls: half the shortest retry delay */
+	int		 empty_polls;	/* consecutive polls in which current statistics showed every queue empty */
+	bool		 no_consumer;	/* the API's statistics show no consumer on the work queue */
+	struct drain_backlog {		/* the first queue that is not known to be empty */
 		char	 queue[NAME_BYTES + 1];
-		int64_t	 messages;	/* not positive: there are no fresh statistics */
-		bool	 unacked;	/* all of them */
+		int64_t	 messages;	/* its message count; 0 or negative if current statistics are lacking */
+		bool	 unacked;	/* all of those messages are unacknowledged */
 	} backlog;
 };
 
-void	drain_start(struct drain *d, const char *queue, bool with_retries);	/* after api_open() */
-/* `e' is AMQP's latest answer about the work queue.  Returns an exit status, and reports a failure. */
+void	drain_start(struct drain *d, const char *queue, bool with_retries);	/* call api_open() first */
+/*
+ * Polls the queues once; `e' has the work queue's latest AMQP counts.  Reports a failure, and returns an exit status.
+ */
 int	drain_poll(struct drain *d, struct order_session *s, const struct rmq_event *e, int64_t deadline);
-bool	drain_is_done(const struct drain *d);	/* AMQP has yet to confirm the work queue's zero */
-/* Says how many jobs the dead-letter queue holds, or that this is unknown.  Silent if there are none. */
+/* Whether enough polls found all queues empty.  The caller must still verify the work queue's count over AMQP. */
+bool	drain_is_done(const struct drain *d);
+/* Prints how many jobs the dead-letter queue holds, or that this is unknown.  Prints nothing if it is empty. */
 void	drain_report_dead(const struct drain *d, struct order_session *s, int64_t deadline);
 
 #endif

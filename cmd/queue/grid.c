@@ -38,7 +38,7 @@ width_of(const char *text)
 	return width;
 }
 
-/* Replaces the middle by a tilde, since related names differ at either end. */
+/* Shortens a name by replacing its middle with a tilde, since related names differ at either end. */
 static void
 shorten(char *text, int max_width)
 {
@@ -63,7 +63,7 @@ number(const struct row *row, enum column c)
 	return c == HELD ? row->held : row->metrics[c - READY];
 }
 
-/* Line 0 has the headings.  To be freed. */
+/* Returns the text of a table cell, which the caller frees.  Line 0 has the headings. */
 static char *
 cell(const struct grid *g, size_t line, enum column c)
 {
@@ -92,7 +92,7 @@ has_held_messages(const struct grid *g)
 	return false;
 }
 
-/* 0 for a column that is not shown. */
+/* Returns the width that a column needs, or 0 if it is not shown. */
 static int
 column_width(const struct grid *g, enum column c)
 {
@@ -120,7 +120,7 @@ room_for_names(const int widths[COLUMNS], int max_width)
 	return max_width;
 }
 
-/* Columns give way, the least useful first, until names have a quarter of the line. */
+/* Drops columns, the least useful first, until the queue names have a quarter of the line. */
 static void
 fit(int widths[COLUMNS], int max_width)
 {

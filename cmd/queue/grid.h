@@ -10,7 +10,7 @@
 
 struct grid {
 	const struct row	*rows;
-	const struct trend	*trends;	/* one for each row, or NULL */
+	const struct trend	*trends;	/* each row's recent queue depths, or NULL */
 	size_t			 count;
 	bool			 amqp_only;	/* leave out what only the management API knows */
 	int			 max_width;	/* columns are dropped and names shortened to fit; 0: no limit */

@@ -17,9 +17,9 @@
 #include "queue/statistics.h"
 #include "tool/tool.h"
 
-enum { CONNECT_MS = 2000 };	/* for AMQP, which need not be reachable from here */
-enum { CONSUMERS_MS = 2000 };	/* for a request whose failure only costs precision */
-enum { MAX_LEADERLESS = 2 };	/* each can take 5 s */
+enum { CONNECT_MS = 2000 };	/* the time limit for connecting over AMQP, which may be unreachable */
+enum { CONSUMERS_MS = 2000 };	/* the time limit for listing consumers, which only refines the rates */
+enum { MAX_LEADERLESS = 2 };	/* how many queues without a leader are counted; each can take 5 s */
 enum { SHORT_LIST = 50 };
 enum { SORT_NAME, SORT_TYPE, SORT_FIRST_METRIC };
 
@@ -169,8 +169,8 @@ verify_counts(json_t *queues, bool (*is_selected)(const json_t *queue))
 }
 
 /*
- * A broker whose statistics are disabled still counts messages on request.  That reply can lack queues, all of them
- * just after the broker's start, so it only adds to the plain list.
+ * Lists the queues.  If statistics are disabled, it adds the totals that the broker counts on request.  That reply can
+ * lack queues, all of them just after the broker's start, so it cannot replace the plain list.
  */
 static json_t *
 fetch_queues(const char *glob)
@@ -190,8 +190,8 @@ fetch_queues(const char *glob)
 }
 
 /*
- * Only channels count acks, and an AMQP 1.0 consumer has none.  Listing the consumers is costly for the broker, so it
- * is done only for a queue that looks stuck.
+ * Makes an outgoing rate of 0 unknown if the queue has an AMQP 1.0 consumer, whose acks the broker does not count.
+ * Listing the consumers is costly for the broker, so it is done only if a queue looks stuck.
  */
 static void
 verify_rates(struct row *rows, size_t count)
@@ -224,7 +224,10 @@ verify_rates(struct row *rows, size_t count)
 	json_decref(consumers);
 }
 
-/* Only a table is recounted: a script that adds a current ready count to an older unacked one would miss messages. */
+/*
+ * Prints the list.  Ready counts are refreshed over AMQP only in a table for a terminal, because a script that adds a
+ * current ready count to an older unacked count would miss messages.
+ */
 static void
 list_once(const char *glob)
 {
@@ -248,7 +251,7 @@ list_once(const char *glob)
 	json_decref(queues);
 }
 
-/* False if the deadline comes first. */
+/* Sleeps until the next refresh of --watch.  Returns false if the deadline comes first. */
 static bool
 await_refresh(int64_t deadline)
 {

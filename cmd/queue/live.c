@@ -13,8 +13,8 @@
 #include "tool/screen.h"
 #include "tool/tool.h"
 
-static struct trend	*trends;	/* of the rows that were shown last */
-static json_t		*positions;	/* from a queue's name to its index there */
+static struct trend	*trends;	/* the recent depths of each queue in the last table */
+static json_t		*positions;	/* maps a queue's name to its index in trends[] */
 
 static double
 depth_of(const struct row *row)

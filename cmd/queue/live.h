@@ -9,7 +9,7 @@
 /* Adds a sample to each queue's trend, and redraws.  Queues that are not among the rows are forgotten. */
 void	live_show(const struct row *rows, size_t count, bool amqp_only);
 
-/* Ends a refresh, on a terminal or not.  Exits 74 if the output cannot be written. */
+/* Flushes standard output after a refresh.  Exits with status 74 if it cannot be written. */
 void	live_flush(void);
 
 #define LIVE_OPTION(interval_ms, default_seconds) \

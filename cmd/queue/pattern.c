@@ -30,8 +30,9 @@ add(struct selection *selection, const char *name, bool matched)
 }
 
 /*
- * The API is asked first, because the broker logs an error when AMQP asks for a missing queue.  But a name must work
- * without the API; and brackets alone are more likely part of a missing queue's name than a glob.
+ * Decides whether an operand is a queue's name or a glob.  The management API is asked first, because the broker logs
+ * an error when AMQP asks for a missing queue.  Without the API, a name must still work, and brackets alone are more
+ * likely part of a missing queue's name than a glob.
  */
 static enum operand
 classify(struct order_session *s, const char *operand)
@@ -72,7 +73,9 @@ record(struct selection *selection, const char *name)
 	return json_object_iter_key(json_object_iter_at(selection->matches, name));
 }
 
-/* The list is searched for the exact name too, as a proxy can hide a queue from api_find(). */
+/*
+ * Adds the queues that match a glob.  A queue with exactly that name wins; a proxy may have hidden it from api_find().
+ */
 static void
 expand(struct selection *selection, const char *glob)
 {

@@ -11,19 +11,20 @@
 
 struct selected_queue {
 	const char	*name;
-	bool		 matched;	/* by a glob, so it is no error if it has vanished since */
+	bool		 matched;	/* a glob matched the queue, so it is no error if it has vanished since */
 };
 
 struct selection {
 	struct selected_queue	*queues;
 	size_t			 count;
-	json_t			*matches;	/* owns the names that are not operands */
+	json_t			*matches;	/* a set that owns the names of the matched queues */
 };
 
 /*
- * An operand stays as it is if it is no glob, is a queue's name, or matches nothing.  Otherwise it is replaced by the
- * matching queues that are not selected yet, except exclusive ones, which AMQP cannot count.  `selection' is all zero
- * or an earlier result.  False as order_answer(); a failure of the management API ends the program.
+ * Turns operands into queue names.  An operand stays as it is if it is no glob, is a queue's name, or matches nothing.
+ * Otherwise it is replaced by the matching queues that are not selected yet, except exclusive ones, which AMQP cannot
+ * count.  `selection' is zeroed or an earlier result.  Returns false if the broker does not answer over AMQP; a failure
+ * of the management API ends the program.
  */
 bool	pattern_select(struct order_session *s, char **operands, struct selection *selection);
 

@@ -20,7 +20,7 @@ row_rate(const json_t *queue, const char *name)
 	return row_number(json_object_get(json_object_get(queue, "message_stats"), name), "rate");
 }
 
-/* Not the rate of deliveries, which is high for a consumer that requeues everything. */
+/* The rate of acks and no-ack deliveries.  Plain deliveries would be high for a consumer that requeues everything. */
 static double
 rate_out(const json_t *queue)
 {
@@ -76,7 +76,7 @@ row_json(const struct row *row)
 json_t *
 row_add_held(json_t *object, const struct row *row)
 {
-	bool cannot_delay = row->delayed < 0 && row->dead_letters >= 0;	/* before RabbitMQ 4.3 */
+	bool cannot_delay = row->delayed < 0 && row->dead_letters >= 0;	/* delayed retries need RabbitMQ 4.3 */
 
 	text_set(object, "held", row_count_json(row->held));
 	text_set(object, "messages_delayed", row_count_json(row->held == 0 || cannot_delay ? 0 : row->delayed));

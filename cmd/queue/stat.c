@@ -18,10 +18,10 @@ typedef void print_queue(const char *name, const struct rmq_event *);
 
 static bool	json;
 static int64_t	interval_ms;
-static int	name_width = sizeof "queue" - 1;	/* of the longest */
+static int	name_width = sizeof "queue" - 1;	/* the length of the longest queue name */
 
 static struct selection	 selection;
-static struct row	*rows;	/* of the live view's next frame */
+static struct row	*rows;	/* the queues for the next refresh of --watch */
 static size_t		 nrows;
 
 const struct opt queue_stat_options[] = {
@@ -55,7 +55,9 @@ print_text(const char *name, const struct rmq_event *e)
 	printf("%s %" PRIu32 " %" PRIu32 "\n", name, e->messages, e->consumers);
 }
 
-/* For people.  The name is escaped only here, where it could do harm. */
+/*
+ * Prints a table row for a terminal.  Only this format escapes the name, since control characters could do harm there.
+ */
 static void
 print_row(const char *name, const struct rmq_event *e)
 {
@@ -76,7 +78,7 @@ collect_row(const char *name, const struct rmq_event *e)
 	rows[nrows++] = (struct row){ name, .metrics = { [ROW_READY] = e->messages, [ROW_CONSUMERS] = e->consumers } };
 }
 
-/* The status is that of the first failure, unless the broker stops answering. */
+/* Counts each queue once.  Returns the exit status of the first failure, unless the broker stops answering. */
 static int
 stat_once(struct order_session *s, char **operands, print_queue *print)
 {
@@ -99,7 +101,7 @@ stat_once(struct order_session *s, char **operands, print_queue *print)
 	return status;
 }
 
-/* Here -W ends the view between two refreshes, and does not cut an answer short. */
+/* Runs --watch.  The time limit of -W ends it between two refreshes, and never interrupts a request. */
 static int
 watch(struct order_session *s, char **names, print_queue *print)
 {

@@ -10,8 +10,9 @@
 
 #define COLUMNS "columns=vhost,name,type,state,consumers,messages,messages_ready,messages_unacknowledged"
 
-enum { OPTIONAL_MS = 2000 };		/* for a request whose failure only costs precision */
-enum { EMBEDDED_BYTES = 4096 };		/* queue_index_embed_msgs_below: larger messages are loaded on delivery only */
+enum { OPTIONAL_MS = 2000 };		/* the time limit for API requests that only improve precision */
+/* The broker's queue_index_embed_msgs_below; larger messages stay on disk until they are delivered. */
+enum { EMBEDDED_BYTES = 4096 };
 enum { COLLECT_SECS = 5 };
 
 /*
@@ -20,7 +21,7 @@ enum { COLLECT_SECS = 5 };
  */
 static const char sample_query[] = COLUMNS ",reductions,incoming,messages_delayed,messages_dlx,"
     "head_message_timestamp,message_bytes,messages_ram,messages_persistent,messages_paged_out,message_stats.publish";
-/* Only for classic queues: for others, this gives the last sample, or zeros if there is none. */
+/* Asks for a classic queue's current counts.  Other queues reply with their last sample, or zeros if there is none. */
 static const char live_query[] = COLUMNS "&disable_stats=true&enable_queue_totals=true";
 
 static int64_t
@@ -51,7 +52,7 @@ statistics_has_counts(const json_t *row)
 	    integer(row, "consumers") >= 0 || integer(row, "messages") > 0);
 }
 
-/* Unlike "messages_delayed" and "messages_dlx", the difference is also available without statistics. */
+/* Subtracts ready and unacked from the total, since "messages_delayed" and "messages_dlx" need statistics enabled. */
 int64_t
 statistics_held(const json_t *row)
 {
@@ -64,7 +65,10 @@ statistics_held(const json_t *row)
 	    total - ready - unacked : STATISTICS_UNKNOWN;
 }
 
-/* "messages" is collected at other moments than the timestamp, so only the members beside that prove an empty queue. */
+/*
+ * Finds what a sample says about a classic queue's first message.  "messages" is collected at other moments than the
+ * timestamp, so only the memory and disk counters can prove that the queue was empty.
+ */
 static enum statistics_head
 classic_head(const json_t *row)
 {
@@ -109,7 +113,7 @@ statistics_from_sample(const json_t *row)
 
 	s.head = s.classic ? classic_head(row) : s.messages == 0 ? HEAD_EMPTY : HEAD_NOT_CLASSIC;
 	if (s.head == HEAD_TIMESTAMP && s.head_timestamp == STATISTICS_UNKNOWN)
-		s.head_timestamp = INT64_MAX;	/* or more, see reply.h */
+		s.head_timestamp = INT64_MAX;	/* the timestamp was too large for a JSON integer; see reply.h */
 	return s;
 }
 
@@ -162,9 +166,9 @@ statistics_ask_all(struct statistics *statistics, const char *queue, bool reuse)
 }
 
 /*
- * The first new sample was collected after the start, but may have been written before it.  The second was written
- * after the first was collected.  It counts from the next reply on, as the counts and the ID are not read atomically.
- * After a sample with messages, a zero must come with a new ID.
+ * Waits for the second change of the sample's ID, because the first new sample may have been written before the start.
+ * Even the second is trusted only from the next reply on, as the counts and the ID are not read atomically.  After a
+ * sample with messages, a zero must come with a new ID.
  */
 bool
 statistics_are_fresh(struct freshness *freshness, const struct statistics *statistics)
@@ -184,7 +188,10 @@ statistics_are_fresh(struct freshness *freshness, const struct statistics *stati
 	return fresh;
 }
 
-/* The history has a value every COLLECT_SECS.  Zeros stand for the time before the node's start. */
+/*
+ * Returns for how many seconds a counter stayed unchanged at most.  Its history has a value every COLLECT_SECS, and
+ * zeros for the time before the node's start.
+ */
 static int64_t
 longest_repeat_secs(const json_t *history)
 {

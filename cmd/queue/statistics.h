@@ -18,50 +18,53 @@ enum { STATISTICS_UNKNOWN = -1 };
 /* What the last sample says about the first message. */
 enum statistics_head {
 	HEAD_NO_SAMPLE,
-	HEAD_EMPTY,		/* there was none */
+	HEAD_EMPTY,		/* the queue was empty */
 	HEAD_TIMESTAMP,
 	HEAD_NO_TIMESTAMP,
-	HEAD_ON_DISK,		/* the broker has not loaded its properties */
-	HEAD_MAYBE_ON_DISK,	/* either of these two */
+	HEAD_ON_DISK,		/* the message is only on disk, so the broker does not know its timestamp */
+	HEAD_MAYBE_ON_DISK,	/* the message has no timestamp, or is only on disk */
 	HEAD_NOT_CLASSIC
 };
 
 struct statistics {
 	bool	missing;
 	bool	classic;
-	bool	stream;		/* it has no counts */
-	bool	down;		/* or in a minority; it has no counts */
+	bool	stream;		/* the queue is a stream, whose "messages" and "unacked" stay unknown */
+	bool	down;		/* the queue is down or has no quorum, so its counts are unknown */
 	bool	sampled;	/* the broker's statistics are known to be enabled */
 	bool	live;		/* messages, ready and unacked are current, not from a sample */
-	int64_t	messages;	/* all that it holds, also delayed ones and dead letters on their way */
+	int64_t	messages;	/* all messages, including delayed ones and unsent dead letters */
 	int64_t	ready, unacked;
-	int64_t	sample_id;	/* differs between any two samples; the rest is from a sample too */
+	int64_t	sample_id;	/* changes with each sample; the members from here on are never live */
 	int64_t	consumers, held, delayed, dead_letters, published;
 	enum statistics_head head;
-	int64_t	head_timestamp;	/* in seconds */
+	int64_t	head_timestamp;	/* the first message's timestamp, in seconds since 1970 */
 };
 
-/* Tells a fresh sample from a stale one.  All zero is the start. */
+/* State for telling whether the broker has taken a new sample since polling began.  Zero it to start. */
 struct freshness {
 	bool	started;
 	int	changes;
 	int64_t	sample_id;
 };
 
-/* Involves no other queue, unless it is one_of_many: these share one request for their live counts. */
+/* Fetches a queue's statistics.  With one_of_many, live counts come from one cached request for all queues. */
 struct statistics statistics_fetch(const char *queue, bool one_of_many);
 struct statistics statistics_from_sample(const json_t *row);
 bool	statistics_is_down(const json_t *row);
-bool	statistics_has_counts(const json_t *row);	/* the row needs type, state, consumers and messages */
-int64_t	statistics_held(const json_t *row);	/* delayed messages, and dead letters that wait for their target */
+/* Whether the counts in the API's JSON for a queue are real.  Reads type, state, consumers and messages. */
+bool	statistics_has_counts(const json_t *row);
+/* Counts the messages that are neither ready nor unacked: delayed ones, and dead letters that await their target. */
+int64_t	statistics_held(const json_t *row);
 
 /*
- * Tries to make a classic queue's counts live by having the broker ask every queue; `reuse' accepts the reply to an
- * earlier call.  One stuck queue blocks that, so where samples can serve instead, it is abandoned early and for good.
+ * Tries to get a classic queue's current counts by having the broker ask every queue; `reuse' accepts the reply to an
+ * earlier call.  One stuck queue blocks that request, so if samples are available, it gets a short time limit and is
+ * not repeated after a failure.
  */
 void	statistics_ask_all(struct statistics *statistics, const char *queue, bool reuse);
 
-/* Were these counts taken after the first call with this `freshness'?  Call it with each reply. */
+/* Whether the broker took these counts after the first call with this `freshness'. Call it with each reply. */
 bool	statistics_are_fresh(struct freshness *freshness, const struct statistics *statistics);
 
 /* The age in seconds that a sample may have, if the broker is seen to sample less often than by default; else 0. */

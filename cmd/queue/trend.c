@@ -20,7 +20,7 @@ trend_add(struct trend *t, int64_t time_ms, double depth)
 	t->samples[t->count++] = (struct trend_sample){ time_ms, depth };
 }
 
-/* The latest of the deepest samples. */
+/* Returns the sample with the greatest depth; of equal ones, the latest. */
 static const struct trend_sample *
 find_peak(const struct trend *t)
 {
@@ -65,7 +65,10 @@ trend_duration(double seconds, char text[TREND_TEXT_SIZE])
 		snprintf(text, TREND_TEXT_SIZE, "%ds", s);
 }
 
-/* NULL if the queue is draining.  Judged by the newer half of the samples, and from the peak on if that is past. */
+/*
+ * Returns a word for the trend, or NULL if the queue is shrinking.  Compares the last depth with the one half a window
+ * earlier, or with the peak if that lies in between.
+ */
 static const char *
 state(const struct trend *t)
 {

@@ -9,7 +9,7 @@
 
 enum { TREND_SAMPLES = 12, TREND_TEXT_SIZE = 3 * TREND_SAMPLES + 1 };
 
-/* Starts as all zero. */
+/* A queue's most recent depths.  Zero it before use. */
 struct trend {
 	struct trend_sample {
 		int64_t	 time_ms;
@@ -18,9 +18,10 @@ struct trend {
 	size_t	 count;
 };
 
-void	trend_add(struct trend *t, int64_t time_ms, double depth);	/* an unknown (negative) depth clears it */
+/* A negative (unknown) depth clears the trend. */
+void	trend_add(struct trend *t, int64_t time_ms, double depth);
 void	trend_sparkline(const struct trend *t, bool utf8, char text[TREND_TEXT_SIZE]);
-/* A time such as "3m20s", or "empty", "steady", "growing" or "?". */
+/* Writes the time until the queue is empty, such as "3m20s"; or "empty", "steady", "growing" or "?". */
 void	trend_forecast(const struct trend *t, char text[TREND_TEXT_SIZE]);
 
 #endif

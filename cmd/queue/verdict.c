@@ -33,7 +33,7 @@ violates(enum verdict_metric m, int64_t value, int64_t limit)
 	return limit >= 0 && (m == VERDICT_CONSUMERS ? value < limit : value > limit);
 }
 
-/* Without a limit, ready messages still show whether the queue answers. */
+/* Rates one metric.  An unknown ready count is UNKNOWN even without a limit, since the queue then did not answer. */
 static enum state
 metric_state(const struct verdict *v, const struct verdict_queue *q, enum verdict_metric m)
 {
@@ -73,7 +73,7 @@ unit(enum verdict_metric m)
 	return m == VERDICT_AGE_MS ? "s" : "";
 }
 
-/* Prints one line's worth of text, with "_" for the characters that are syntax there. */
+/* Prints text escaped, with "_" in place of the characters that the plugin output format reserves. */
 static void
 print_safely(const char *text, const char *reserved)
 {
@@ -115,7 +115,7 @@ print_summary(const struct verdict *v, const struct verdict_queue *q)
 	}
 }
 
-/* "N:" means at least N. */
+/* Prints a limit in the range syntax of monitoring plugins, where "N:" means at least N. */
 static void
 print_range(enum verdict_metric m, int64_t limit)
 {
@@ -124,7 +124,7 @@ print_range(enum verdict_metric m, int64_t limit)
 		printf("%.15g%s", in_units(m, limit), m == VERDICT_CONSUMERS ? ":" : "");
 }
 
-/* 'LABEL'=VALUE;WARNING;CRITICAL;MINIMUM */
+/* Prints a metric as a monitoring plugin's performance data: 'LABEL'=VALUE;WARNING;CRITICAL;MINIMUM */
 static void
 print_performance(const struct verdict *v, const struct verdict_queue *q, enum verdict_metric m)
 {
@@ -140,7 +140,7 @@ print_performance(const struct verdict *v, const struct verdict_queue *q, enum v
 	fputs(";0", stdout);
 }
 
-/* Healthy queues are left out of a bad line's text, and the worst come first: alerts get truncated. */
+/* Prints the status line.  Alerts get truncated, so the worst queues come first, and healthy ones only if all are. */
 static void
 print_line(const struct verdict *v, enum state overall)
 {

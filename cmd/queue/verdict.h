@@ -15,13 +15,13 @@ enum verdict_metric { VERDICT_READY, VERDICT_CONSUMERS, VERDICT_UNACKED, VERDICT
 struct verdict_queue {
 	const char	*name;
 	bool		 missing;
-	bool		 denied, asked_api;		/* denied: the count over AMQP */
-	int64_t		 values[VERDICT_METRICS];	/* negative: unknown */
-	int64_t		 held, delayed, dead_letters;	/* see statistics_held() */
-	char		 reason[512];			/* why something is unknown */
+	bool		 denied, asked_api;	/* the broker refused a count over AMQP; the management API was asked */
+	int64_t		 values[VERDICT_METRICS];	/* the measured values; negative if unknown */
+	int64_t		 held, delayed, dead_letters;	/* messages neither ready nor unacked, and their two kinds */
+	char		 reason[512];			/* why a value is unknown, or "" */
 };
 
-/* Minima for consumers, else maxima; negative: none.  There is no warning without a critical one. */
+/* A metric's limits: minima for consumers, else maxima; negative if unset.  A warning limit needs a critical one. */
 struct threshold {
 	int64_t	warning, critical;
 };

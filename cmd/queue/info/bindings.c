@@ -10,7 +10,7 @@
 #include "queue/info/objects.h"
 #include "queue/info/report.h"
 
-/* Without the implicit binding to the default exchange. */
+/* Lists the queue's bindings, except the implicit one to the default exchange. */
 static json_t *
 fetch_bindings(const char *queue)
 {
@@ -27,7 +27,10 @@ fetch_bindings(const char *queue)
 	return bindings;
 }
 
-/* A return exchange exists only while it is bound to its queue. */
+/*
+ * Describes the exchange through which our tools put copies back into this queue with their routing keys.  It exists
+ * only while it is bound to the queue, so the bindings show whether there is one.
+ */
 static json_t *
 fetch_return_exchange(const char *queue, const json_t *bindings)
 {

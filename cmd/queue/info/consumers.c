@@ -16,7 +16,9 @@
 
 enum { SAMPLE_LAG_SECS = 10, SAMPLES = 7 };
 
-/* Samples are 5 s apart, the newest first.  `Recent' means the newest three. */
+/*
+ * Returns a statistic's sample by index; they are 5 s apart, newest first.  In this file, "recent" means the first 3.
+ */
 static double
 sample(const json_t *object, const char *name, size_t index)
 {
@@ -29,7 +31,7 @@ recent_min(const json_t *row, const char *name)
 	return MIN(sample(row, name, 0), MIN(sample(row, name, 1), sample(row, name, 2)));
 }
 
-/* Of a queue's or channel's counter; negative if unknown. */
+/* How much a queue's or channel's counter grew between two samples; negative if unknown. */
 static double
 increase(const json_t *row, const char *counter, size_t older, size_t newer)
 {
@@ -44,7 +46,7 @@ recent_min_increase(const json_t *row, const char *counter)
 	return row_count_json(MIN(increase(row, counter, 2, 1), increase(row, counter, 1, 0)));
 }
 
-/* A channel that was idle a moment ago may be active again by now. */
+/* How long a channel has been idle, or ROW_UNKNOWN.  A time within the statistics' lag is not trusted. */
 static double
 idle_seconds(const json_t *channel)
 {
@@ -80,7 +82,10 @@ defined(const json_t *peer, const char *name)
 	return strcmp(text_member(peer, name), "undefined") != 0 ? json_object_get(peer, name) : NULL;
 }
 
-/* The acks of a shared channel may all be another consumer's, and its messages another queue's. */
+/*
+ * Describes one consumer as JSON.  The broker counts per channel, so if consumers share a channel, its acks and
+ * unacknowledged messages cannot be attributed to this one.
+ */
 static json_t *
 describe(const json_t *details, const json_t *channel, double queue_unacked)
 {
@@ -90,7 +95,7 @@ describe(const json_t *details, const json_t *channel, double queue_unacked)
 	json_t *name = json_object_get(properties, "connection_name"), *stalled = is_stalled(channel, unacked);
 
 	if (unacked > 0 && row_rate(channel, "ack_details") < 0 && idle_seconds(channel) > 2 * SAMPLE_LAG_SECS)
-		stalled = json_true();	/* on a broker without rates */
+		stalled = json_true();	/* the broker reports no rates, so idleness decides */
 	if (json_is_true(stalled) ? queue_unacked <= 0 : sharing > 1 && unacked > 0)
 		stalled = json_null();
 	return json_pack("{s:O?,s:O?,s:O?,s:O?,s:O?,s:O?,s:b,s:o,s:o,s:o}",
@@ -105,7 +110,10 @@ describe(const json_t *details, const json_t *channel, double queue_unacked)
 	    "idle_seconds", row_count_json(idle_seconds(channel))));
 }
 
-/* Between its samples, an active consumer can have held its whole prefetch.  Ours may have lowered that since. */
+/*
+ * An upper bound on a consumer's unacknowledged messages.  Between samples, an active one can have held its whole
+ * prefetch, and a consumer of rmq-tools may have lowered its prefetch since.
+ */
 static double
 most_held(const json_t *details, const json_t *channel)
 {
@@ -120,7 +128,10 @@ most_held(const json_t *details, const json_t *channel)
 	return limit <= 0 || (may_adapt && acks < 0) ? INFINITY : MAX(limit, unacked) + (may_adapt ? acks : 0);
 }
 
-/* Unknown while consumers come and go.  A quorum queue counts every holder of a message as a consumer. */
+/*
+ * Counts the unacknowledged messages that no listed consumer holds; unknown while consumers come and go.  A quorum
+ * queue's consumer count includes every client that holds a message.
+ */
 static double
 count_unlisted(const json_t *report, const json_t *row, size_t listed, double remainder, bool live)
 {
@@ -134,7 +145,7 @@ count_unlisted(const json_t *report, const json_t *row, size_t listed, double re
 	return remainder;
 }
 
-/* Whether the queue itself held messages in every sample, and never fewer than in the one before. */
+/* Whether every sample had messages that were neither ready nor unacked, and their number never fell. */
 static bool
 keeps_holding(const json_t *row)
 {
@@ -151,7 +162,7 @@ keeps_holding(const json_t *row)
 	return true;
 }
 
-/* Returns the number of messages that were unacknowledged in all recent samples, and still are. */
+/* Adds recent rates and counts to the report.  Returns the lowest unacked count of the recent samples and of now. */
 static double
 add_history(json_t *report, const json_t *row, bool has_counters)
 {
@@ -165,7 +176,7 @@ add_history(json_t *report, const json_t *row, bool has_counters)
 	text_set(report, "rate_redelivered", row_rate_json(row_rate(counters, "redeliver_details")));
 	text_set(report, "recent_min_ready", row_count_json(recent_min(row, "messages_ready_details")));
 	text_set(report, "recent_min_unacked", row_count_json(lowest));
-	/* This counter leaves out basic.get. */
+	/* Unlike "deliver_get_details", "deliver_details" leaves out basic.get. */
 	text_set(report, "recent_min_delivered", recent_min_increase(counters, "deliver_details"));
 	text_set(report, "recent_min_redelivered", recent_min_increase(counters, "redeliver_details"));
 	text_set(report, "recent_deliveries", row_count_json(increase(counters, "deliver_get_details", 2, 0)));
@@ -176,7 +187,7 @@ add_history(json_t *report, const json_t *row, bool has_counters)
 	return lasting;
 }
 
-/* Only channels count deliveries and acks, and an AMQP 1.0 consumer has none. */
+/* The broker counts deliveries and acks per channel, and an AMQP 1.0 consumer has no channel. */
 bool
 info_all_have_channels(const json_t *all)
 {
@@ -187,8 +198,9 @@ info_all_have_channels(const json_t *all)
 }
 
 /*
- * From RabbitMQ 4.3 on, a quorum queue keeps a consumer after its timeout, but leaves it out of the API's count.
- * That count also lacks a consumer that is newer than the sample, so no channel may be new, and one must be suspect.
+ * Whether a consumer has exceeded its timeout.  From RabbitMQ 4.3 on, a quorum queue still lists such a consumer, but
+ * leaves it out of the API's count.  That count also lacks a consumer that is newer than the sample, so this is
+ * concluded only if no channel is new and some consumer may be stalled.
  */
 static json_t *
 has_timed_out(const json_t *report, const json_t *row, const json_t *all)
@@ -218,12 +230,13 @@ has_timed_out(const json_t *report, const json_t *row, const json_t *all)
 void
 info_add_consumers(json_t *report, const json_t *row, bool live)
 {
-	bool none = row_number(report, "consumers") == 0;	/* the count is newer than the details */
+	bool none = row_number(report, "consumers") == 0;	/* the count is newer than the list of consumers */
 	const json_t *all = none ? NULL : json_object_get(row, "consumer_details"), *details;
 	bool known = none || json_array_size(all) > 0;
 	json_t *consumers = known ? json_array() : json_null();
 	double lasting = add_history(report, row, info_all_have_channels(all)), remainder = lasting;
-	double to_others = row_number(report, "recent_deliveries");	/* perhaps to consumers that came or went */
+	/* Becomes the recent deliveries that no listed consumer's channel explains. */
+	double to_others = row_number(report, "recent_deliveries");
 	size_t i, waiting = 0, stalled = 0;
 
 	json_array_foreach(all, i, details) {

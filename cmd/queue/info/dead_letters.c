@@ -24,7 +24,7 @@ key_admitted_by(const json_t *binding)
 	return strcmp(type, "direct") == 0 ? (struct walk_key){ key, false } : any_key;
 }
 
-/* Takes over the object. */
+/* Returns an object's values as an array, and releases the object. */
 static json_t *
 values_of(json_t *object)
 {
@@ -45,19 +45,22 @@ add_route(json_t *routes, struct walk walk, struct walk_key key, bool expected)
 	snprintf(id, sizeof id, "%d%s", key.is_pattern, key.text);
 	if (json_object_get(routes, id) != NULL)
 		return;
-	route = fate_json(walk_dead_letter(walk, key));
+	route = dlx_result_json(walk_dead_letter(walk, key));
 	text_set(route, "routing_key", json_string(key.text));
 	text_set(route, "pattern", json_boolean(key.is_pattern));
 	walk.destinations = NULL;
 	walk.follow_ttl = true;
-	text_set(route, "after_rejection", fate_json(walk_dead_letter(walk, key)));
+	text_set(route, "after_rejection", dlx_result_json(walk_dead_letter(walk, key)));
 	walk.rejected = false;
-	text_set(route, "after_limit", fate_json(walk_dead_letter(walk, key)));
+	text_set(route, "after_limit", dlx_result_json(walk_dead_letter(walk, key)));
 	text_set(route, "expected", json_boolean(expected));
 	text_set(routes, id, route);
 }
 
-/* Without a dead-letter key, a message keeps the key with which it came through a binding or the default exchange. */
+/*
+ * Finds a route for each routing key that dead letters can have.  Without a dead-letter key, a message keeps the key
+ * with which it came through a binding or the default exchange.
+ */
 static json_t *
 find_routes(const json_t *report, const char *key, bool unbound, json_t *destinations)
 {

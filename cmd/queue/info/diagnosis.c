@@ -25,7 +25,10 @@ check_alarms(json_t *report)
 	return json_is_array(alarms);
 }
 
-/* A sample also counts the dead letters that are just on their way to a working target. */
+/*
+ * Reports delayed messages and stuck dead letters.  The broker's count of dead letters includes those that are just on
+ * their way to a working target, so it alone proves no problem.
+ */
 static bool
 check_held(json_t *report)
 {

@@ -6,7 +6,7 @@
 #include "management/text.h"
 #include "queue/info/findings.h"
 
-/* What is happening now comes before what could happen. */
+/* Findings about what is happening now are listed before those about what could happen. */
 json_t *
 findings_add(json_t *report, enum finding_time time, const char *code, const char *format, ...)
 {

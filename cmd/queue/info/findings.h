@@ -8,11 +8,11 @@
 
 enum finding_time { FINDING_POSSIBLE, FINDING_NOW };
 
-/* The result is borrowed from the report. */
+/* Adds a finding to the report, and returns its JSON object, which the report owns. */
 json_t	*findings_add(json_t *report, enum finding_time time, const char *code, const char *format, ...)
 	    __attribute__((format(printf, 4, 5)));
 
-/* Each returns false if a value that it needs is unknown. */
+/* Each check adds its findings to the report, and returns false if a value that it needs is unknown. */
 bool	findings_check_consumers(json_t *report);
 bool	findings_check_delay_queues(json_t *report);
 bool	findings_check_limits(json_t *report);

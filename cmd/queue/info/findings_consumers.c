@@ -18,7 +18,7 @@ has_backlog(const json_t *report)
 	return row_number(report, "ready") > 0 && row_number(report, "recent_min_ready") > 0;
 }
 
-/* Valid until the next call. */
+/* Returns a consumer's "host:port" in a static buffer. */
 static const char *
 address(const json_t *consumer)
 {
@@ -28,7 +28,10 @@ address(const json_t *consumer)
 	return row_number(consumer, "port") >= 0 ? text : "an unknown address";
 }
 
-/* If one of the first `count' consumers has our worker's default name, or none is listed, as when it resubscribes. */
+/*
+ * Returns advice about rmq workers, or "".  It applies if one of the first `count' consumers has a worker's default
+ * connection name, or if no consumer is listed, as while a worker resubscribes.
+ */
 static const char *
 worker_advice(const json_t *consumers, size_t count)
 {
@@ -40,7 +43,10 @@ worker_advice(const json_t *consumers, size_t count)
 	    "a worker with --fleet." : "";
 }
 
-/* The stalled consumers come first in the list.  A backlog shows that they are at a limit, whatever imposes it. */
+/*
+ * Adds a finding that names the consumers without recent acks, which come first in the list.  Lasting ready messages
+ * show that they have reached some prefetch limit.
+ */
 static void
 add_stalled(json_t *report, const json_t *consumers)
 {
@@ -67,7 +73,10 @@ add_stalled(json_t *report, const json_t *consumers)
 	free(names.data);
 }
 
-/* Where nobody is listed but acks arrive, the holders are at work: new consumers, or workers between two jobs. */
+/*
+ * Reports who holds unacknowledged messages without progress.  If no consumer is listed but acks arrive, there is no
+ * finding: the holders are new consumers, or workers between two jobs.
+ */
 static bool
 check_holders(json_t *report, const json_t *consumers)
 {
@@ -87,8 +96,9 @@ check_holders(json_t *report, const json_t *consumers)
 }
 
 /*
- * A consumer that has just started has deliveries and no acks too, so a state must last for both recent intervals.
- * A redelivered backlog gives about one redelivery for each ack, so only more than 1.5 count as a loop.
+ * Reports what the rates of deliveries and acks show.  A consumer that has just started has deliveries and no acks too,
+ * so a state must last for two sampling intervals.  A redelivered backlog gives about one redelivery for each ack, so
+ * only more than 1.5 count as a loop.
  */
 static bool
 check_rates(json_t *report, const json_t *consumers)
@@ -99,7 +109,7 @@ check_rates(json_t *report, const json_t *consumers)
 	const char *advice = worker_advice(consumers, SIZE_MAX);
 	bool listed = json_array_size(consumers) > 0;
 
-	for (size_t i = 0; i < json_array_size(consumers) && unacked == 0; i++)	/* their samples may be newer */
+	for (size_t i = 0; i < json_array_size(consumers) && unacked == 0; i++)	/* consumers' counts may be newer */
 		unacked = json_number_value(json_object_get(json_array_get(consumers, i), "unacked"));
 	if (acks >= 0 && redelivered > out && row_number(report, "recent_min_redelivered") > 1.5 * acks / 2)
 		findings_add(report, FINDING_NOW, "redelivering", "Messages are redelivered %.1f times a second, and "
@@ -124,7 +134,10 @@ check_rates(json_t *report, const json_t *consumers)
 	return true;
 }
 
-/* The API hides a prefetch per channel, which only classic queues support.  Messages that stay ready reveal it. */
+/*
+ * Reports consumers without acks or a prefetch limit.  The API hides a per-channel prefetch, which only classic queues
+ * support; ready messages in such a queue suggest that there is one.
+ */
 static void
 check_options(json_t *report, const json_t *consumers)
 {

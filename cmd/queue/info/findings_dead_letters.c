@@ -8,16 +8,16 @@
 #include "queue/info/report.h"
 
 static bool
-has_outcome(const json_t *fate, const char *outcome)
+has_outcome(const json_t *result, const char *outcome)
 {
-	return strcmp(text_member(fate, "outcome"), outcome) == 0;
+	return strcmp(text_member(result, "outcome"), outcome) == 0;
 }
 
-/* NULL if the fate is no finding. */
+/* Returns the words that complete "Dead letters ...", or NULL if they are not known to be dropped or held back. */
 static const char *
-predicate(const json_t *fate)
+predicate(const json_t *result)
 {
-	return has_outcome(fate, "dropped") ? "are dropped" : has_outcome(fate, "held") ? "are held back" : NULL;
+	return has_outcome(result, "dropped") ? "are dropped" : has_outcome(result, "held") ? "are held back" : NULL;
 }
 
 static bool
@@ -38,23 +38,26 @@ add_unroutable(json_t *report, const json_t *dead_letters, const json_t *route)
 		    "because %s.", text_member(route, "routing_key"), predicate(route), text_member(route, "reason"));
 }
 
-/* For the route of the queue's own name, which no binding admits, but which a quorum retry queue gives as the key. */
+/*
+ * Checks the dead-letter route for the key that is the queue's own name.  No binding admits that key, but messages that
+ * return from a quorum retry queue have it.
+ */
 static bool
 check_retried(json_t *report, const json_t *route, const char *cause)
 {
-	const json_t *queue, *fate = predicate(route) != NULL ? route : json_object_get(route, cause);
+	const json_t *queue, *result = predicate(route) != NULL ? route : json_object_get(route, cause);
 	const char *key = text_member(route, "routing_key");
 	size_t i;
 
 	json_array_foreach(json_object_get(report, "related_queues"), i, queue) {
 		if (!info_setting_is(queue, "dead-letter-routing-key", key))
 			continue;
-		if (predicate(fate) != NULL)
+		if (predicate(result) != NULL)
 			findings_add(report, FINDING_POSSIBLE, "retry_changes_key", "Retries return from queue '%s' "
 			    "with the key '%s'. Dead letters with that key %s, because %s. Route that key too, or "
 			    "replace the retry queues with those of --retry-type classic.", text_member(queue, "queue"),
-			    key, predicate(fate), text_member(fate, "reason"));
-		return predicate(fate) != NULL || has_outcome(fate, "arrives");
+			    key, predicate(result), text_member(result, "reason"));
+		return predicate(result) != NULL || has_outcome(result, "arrives");
 	}
 	return true;
 }
@@ -69,7 +72,8 @@ findings_check_dead_letters(json_t *report)
 	size_t i;
 
 	json_array_foreach(json_object_get(dead_letters, "routes"), i, route) {
-		if (!text_is_true(route, "expected")) {	/* it is the last; other keys' faults are not due to retries */
+		/* The route for the queue's own name comes last; retries are blamed only if no other route failed. */
+		if (!text_is_true(route, "expected")) {
 			if (unroutable == NULL && lost == NULL && !check_retried(report, route, cause))
 				checked = false;
 			continue;

@@ -5,7 +5,8 @@
 #include "queue/info/report.h"
 #include "queue/row.h"
 
-enum { NOMINAL_DELIVERY_LIMIT = 1000000 };	/* stands for none, which older brokers cannot express */
+/* A delivery limit this high stands for "unlimited", which older brokers cannot express. */
+enum { NOMINAL_DELIVERY_LIMIT = 1000000 };
 
 static void
 add_drop(json_t *report, const char *code, const char *limit)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* queue info: policies that reach a worker's retry queues, its dead queue or a return exchange */
+/* queue info: policies that also match a worker's retry and dead-letter queues, or the exchange for returned copies */
 
 #include <string.h>
 
@@ -8,7 +8,9 @@
 #include "queue/info/objects.h"
 #include "queue/info/report.h"
 
-/* Any overflow other than reject-publish turns off at-least-once dead-lettering. */
+/*
+ * Policy settings that can drop or delay retries.  Any overflow but reject-publish ends at-least-once dead-lettering.
+ */
 static const struct {
 	const char	*name, *harmless_value;
 } risky_settings[] = {
@@ -16,7 +18,10 @@ static const struct {
 	{ "delivery-limit", NULL }, { "overflow", "reject-publish" }, { "delayed-retry-type", "disabled" },
 };
 
-/* The settings merge a policy with an operator policy, so only the definition tells which of them has set one. */
+/*
+ * Returns a risky setting that this policy gives the queue, or NULL.  A queue's settings merge its policy with its
+ * operator policy, so only the policy's definition tells which of them is responsible.
+ */
 static const char *
 find_risky_setting(const json_t *queue, const char *resource, const char *policy)
 {
@@ -34,7 +39,7 @@ find_risky_setting(const json_t *queue, const char *resource, const char *policy
 	return NULL;
 }
 
-/* One finding for all retry and dead queues that have the same policy. */
+/* Adds one finding for each risky policy, however many retry and dead-letter queues it matches. */
 static bool
 check_related_queues(json_t *report, const char *member, const char *resource)
 {

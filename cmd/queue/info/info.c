@@ -27,7 +27,7 @@ const struct opt queue_info_options[] = {
 	{ 0 }
 };
 
-/* A broker's text need not be UTF-8. */
+/* Returns JSON null for empty text, and for text that is not UTF-8, as a broker's may be. */
 static json_t *
 string_or_null(const char *text)
 {
@@ -37,8 +37,8 @@ string_or_null(const char *text)
 }
 
 /*
- * AMQP reports no messages and no consumers also for a replicated queue that is busy or has no leader.  Verifying that
- * would take a basic.get, so the API has to agree instead.
+ * Whether the API agrees that a queue is empty.  AMQP also reports no messages and no consumers for a replicated queue
+ * that is busy or has no leader, and verifying that over AMQP would take a basic.get.
  */
 static bool
 confirms_zero(const json_t *row)
@@ -49,7 +49,7 @@ confirms_zero(const json_t *row)
 	    (2 * online > json_array_size(json_object_get(row, "members")) && row_number(row, "messages_ready") <= 0);
 }
 
-/* Overwrites sampled counts with current ones; false if there are none.  `e' is AMQP's answer, or all zero. */
+/* Overwrites the API's counts with current ones from AMQP; false if that fails.  Sets *e to AMQP's answer, or zeros. */
 static bool
 recount(struct order_session *s, const json_t *row, struct row *counts, struct rmq_event *e)
 {
@@ -65,7 +65,10 @@ recount(struct order_session *s, const json_t *row, struct row *counts, struct r
 	return true;
 }
 
-/* From RabbitMQ 4.0 on, totals are available without statistics.  Only a classic queue's zeros are reliable. */
+/*
+ * Returns the API's counts, preferring the totals that RabbitMQ 4.0 and later give without statistics.  A total of zero
+ * is reliable only for a classic queue.
+ */
 static struct row
 sampled_counts(const char *name, const json_t *row, bool *live)
 {
@@ -129,7 +132,7 @@ add_identity(json_t *report, const struct order_session *s, const json_t *row)
 	text_set(report, "vhost", string_or_null(s->config.uris->vhost));
 }
 
-/* Adds nothing if AMQP does not find the queue. */
+/* Appends the counts and settings of a retry or dead-letter queue, unless neither AMQP nor the API finds it. */
 static void
 add_related(json_t *related, struct order_session *s, const char *name, const json_t *row)
 {
@@ -148,7 +151,9 @@ add_related(json_t *related, struct order_session *s, const char *name, const js
 	text_append(related, queue);
 }
 
-/* Their names contain arbitrary delays, so the broker has to search for them.  False if it did not. */
+/*
+ * Adds the queue's retry queues, found by prefix since their names contain delays.  False if the list may be partial.
+ */
 static bool
 add_retry_queues(json_t *related, struct order_session *s, const char *queue)
 {
@@ -176,7 +181,7 @@ add_missing(json_t *report, const char *text)
 	text_append(json_object_get(report, "missing"), string_or_null(text));
 }
 
-/* worker --setup creates no retry queue without the dead queue, so most queues need no search. */
+/* Adds the retry and dead-letter queues.  Workers create the latter first, so without it the search is skipped. */
 static void
 add_related_queues(json_t *report, struct order_session *s, bool has_api)
 {
@@ -270,7 +275,8 @@ report_on(struct order_session *s, const char *name, const json_t *row)
 	objects_find_release(rmq_server_release(s->mq), json_is_object(row));
 	explain_missing(report, row, current, &e);
 	info_add_settings(report, row);
-	alarms = json_is_object(row) ? fetch_alarms() : json_null();	/* before the rest can use up the time */
+	/* Alarms are fetched early, before other requests can use up the time limit. */
+	alarms = json_is_object(row) ? fetch_alarms() : json_null();
 	add_related_queues(report, s, json_is_object(row));
 	info_add_bindings(report, row);
 	info_add_consumers(report, row, live);
@@ -304,6 +310,6 @@ queue_info(char **operands)
 	if (!order_await(&s, RMQ_READY, -1, &e))
 		return order_close(&s, EX_OK);
 	api_open_with(&s.config, s.deadline >= 0 ? s.deadline : rmq_now() + s.limit);
-	s.deadline = -1;	/* AMQP must still be asked after a silent API has used up -W */
+	s.deadline = -1;	/* AMQP must still be asked if a silent API uses up the time limit of -W */
 	return order_close(&s, report_on(&s, name, objects_queue(name)));
 }

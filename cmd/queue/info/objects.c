@@ -76,7 +76,7 @@ fetch_bindings(const char *exchange)
 	return lookup_list("exchanges", exchange, "bindings/source");
 }
 
-/* Reading a single policy would need the policymaker tag. */
+/* Lists all policies of the virtual host, because reading a single one would need the policymaker tag. */
 static json_t *
 fetch_policies(const char *resource)
 {
@@ -95,7 +95,7 @@ fetch_connection(const char *name)
 	return lookup_global("connections", name, NULL);
 }
 
-/* Another user's channels need the monitoring tag.  The broker logs each refusal, so one is enough. */
+/* Reading another user's channel needs the monitoring tag.  The broker logs refusals, so each user is tried once. */
 json_t *
 objects_channel(const json_t *peer)
 {

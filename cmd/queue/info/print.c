@@ -116,7 +116,7 @@ print_list(const char *label, const char *template, const json_t *list)
 	print_items(label, template, list, NULL);
 }
 
-/* The line is never wrapped, so that it can be pasted into a shell. */
+/* Prints the item's suggested command, if any.  It is never wrapped, so that it can be pasted into a shell. */
 static void
 print_command(const json_t *item)
 {
@@ -212,7 +212,7 @@ print_counts(const json_t *report)
 		    "[{?messages_dlx}, dead letters {messages_dlx}]", report);
 }
 
-/* Prints nothing for an empty list. */
+/* Prints `start' and the subjects as one sentence, or nothing if there are no subjects. */
 static void
 print_sentence(const char *label, const char *start, const json_t *subjects)
 {

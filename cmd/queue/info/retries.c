@@ -12,7 +12,7 @@
 #include "queue/row.h"
 #include "tool/cmdline.h"
 
-/* A peek counts against a quorum queue's delivery limit, and warns unless that is stated. */
+/* Peeking uses up a quorum queue's delivery limit, and warns unless --delivery-limit is given, so this adds it. */
 json_t *
 info_errors_command(const json_t *queue)
 {
@@ -39,7 +39,7 @@ add_unserved(json_t *report, const char *name, double ready)
 	free(source);
 }
 
-/* A retry queue that was declared with a dead-letter exchange returns its messages without a worker. */
+/* Reports retry queues whose messages no worker returns.  One declared with a dead-letter exchange needs no worker. */
 bool
 findings_check_delay_queues(json_t *report)
 {

@@ -90,7 +90,9 @@ info_is_full(const json_t *report, const json_t *row)
 	return held < 0 || (bytes < 0 && info_has_limit(report, "max-length-bytes")) ? json_null() : json_false();
 }
 
-/* Of two limits the lower one holds, and a negative one is no limit. */
+/*
+ * Whether a policy's value overrides the queue's argument.  Of two limits the lower one holds; a negative one is none.
+ */
 static bool
 policy_wins(const char *type, unsigned version, const char *name, const json_t *policy, const json_t *argument)
 {
@@ -110,7 +112,10 @@ set(json_t *settings, const char *name, json_t *value, const char *source)
 	text_set(settings, name, json_pack("{s:o,s:s}", "value", value, "source", source));
 }
 
-/* Older brokers report a queue's policy only with its statistics, but it has none if its virtual host has none. */
+/*
+ * Returns the policy's name, JSON false for none, or null if unknown.  Older brokers report a queue's policy only with
+ * its statistics, but it has none if its virtual host has none.
+ */
 static json_t *
 policy_name(const json_t *row, const char *member, const char *resource)
 {

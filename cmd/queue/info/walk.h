@@ -8,23 +8,25 @@
 
 #include <stdbool.h>
 
-#include "queue/info/fate.h"
+#include "queue/info/dlx_result.h"
 
 struct walk_key {
 	const char	*text;
-	bool		 is_pattern;	/* it stands for every key that matches this topic pattern */
+	bool		 is_pattern;	/* the text is a topic pattern, and stands for every key that matches it */
 };
 
 struct walk {
-	const json_t	*report;	/* on the queue in which the message dies */
-	bool		 rejected;	/* by a consumer, so that it may return to that queue */
-	bool		 follow_ttl;	/* continue from each queue in which it would expire */
+	const json_t	*report;	/* the report on the queue that dead-letters the message */
+	/* A consumer rejected the message, so the broker lets it cycle back to that queue. */
+	bool		 rejected;
+	bool		 follow_ttl;	/* follow the message on from each queue in which it would expire */
 	json_t		*destinations;	/* an object that collects the targets of the first exchange, or NULL */
-	long		*budget;	/* comparisons of keys that are left for all walks together */
+	long		*budget;	/* how many more key comparisons all walks together may make */
 	int		 steps;
 };
 
-struct fate walk_dead_letter(struct walk walk, struct walk_key key);
-json_t	*walk_destination(const char *type, const char *name, const char *key);	/* as a value of .destinations */
+struct dlx_result walk_dead_letter(struct walk walk, struct walk_key key);
+/* Describes a binding's target as a JSON object with "type", "name" and "routing_key". */
+json_t	*walk_destination(const char *type, const char *name, const char *key);
 
 #endif
