@@ -87,16 +87,20 @@ appends() { # BEFORE AFTER OPTION...
 	done
 }
 
+# Requires that what the shell writes after a command follows the command's own output.
+precedes() { # PATTERN COMMAND...
+	{ "${@:2}" 2>/dev/null || true; echo end; } >log
+	# shellcheck disable=SC2053 # a pattern
+	[[ $(<log) == $1$'\nend' ]]
+}
+
 @test "so do job logs, reject files, reports and archives" {
 	put one two
-	{
-		worker -q "$queue" -c 1 --joblog /dev/stdout echo job
-		move --discard=/dev/stdout "$queue" 2>/dev/null
-		echo rejected | send -l -e amq.direct -r nowhere --on-error skip --reject-file /dev/stdout \
-			--report /dev/stdout 2>/dev/null || echo "status $?"
-		expect -q "$queue" -W 0.1 --junit /dev/stdout 2>/dev/null || echo end
-	} >log
-	[[ $(<log) == Seq*$'\njob\n1\t'*$'\n{'*'"two"'*$'}\nrejected\n{"confirmed"'*$'}\nstatus 67\n<?xml'*$'>\nend' ]]
+	precedes 'Seq*true*' worker -q "$queue" -c 1 --joblog /dev/stdout true
+	precedes '{"exchange"*"two"*}' move --discard=/dev/stdout "$queue"
+	precedes rejected send -l -e amq.direct -r nowhere --on-error skip --reject-file /dev/stdout <<<rejected
+	precedes '<?xml*>' expect -q "$queue" -W 0.1 --junit /dev/stdout
+	precedes '{"confirmed": 1*}' send -q "$queue" --report /dev/stdout one
 }
 
 @test "-o /dev/stdout writes to a socket, as under systemd" {
@@ -163,4 +167,24 @@ sys.exit(subprocess.call(sys.argv[3:], **{sys.argv[2]: theirs}))'
 	put one
 	run -0 on_terminal "receive -q $queue -c 1 -o 100%.log"
 	[[ $output != *warning* ]]
+}
+
+@test "the recipe gives a file for each key and day" {
+	recipe() { sed -n "/^## Split logs by key/,/^## [^S]/{ /^\`\`\`$1/,/^\`\`\`\$/p; }" "$tests/../docs/recipes.md" | grep -v '^```'; }
+	mkdir logs
+	recipe shell | sed "s|/var/log/app|$PWD/logs|" >collect
+	spawn collectors bash -c 'trap "kill \$(jobs -p); wait" TERM; . ./collect'
+	for key in backup billing; do
+		await 60 emit_log_topic -e app_logs --durable --require-route $key.ok "old $key"
+		await_log "old $key" logs/$key.log
+	done
+	recipe text | sed "s|/var/log/app|$PWD/logs|; s|^}|su $(id -un) $(id -gn)\n}|" >rules
+	chmod 644 rules
+	PATH=$PATH:/usr/sbin logrotate -f -s state rules
+	emit_log_topic -e app_logs --durable backup.ok new
+	await_log new logs/backup.log
+	kill -TERM "$collectors_pid"
+	await_end "$collectors_pid"
+	[ "$(cat logs/backup.log-????-??-?? logs/billing.log-????-??-?? logs/backup.log | xargs)" = \
+		'backup.ok:old backup billing.ok:old billing backup.ok:new' ]
 }
