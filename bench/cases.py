@@ -75,6 +75,8 @@ def senders(bench, count, size):
               Case("blast, transient", bench.peer("blast -t %s %d %d" % (QUEUE, count, size)), count),
               Case("blast, transient, full", bench.peer("blast -t -f %s %d %d" % (QUEUE, count, size)), count),
               Case("send -K", bench.tool("send --exchange= -K :"), count, lines(count, size, QUEUE + ":")),
+              Case("send -l --multiline", bench.tool(r"send -q %s -l --multiline '^\d{4}-'" % QUEUE), count,
+                   lines(count, size - len("2026-"), "2026-")),
               Case("send -l --transient", bench.tool("send -q %s -l --transient" % QUEUE), count, text)]
     if bench.broker.tls:
         secure = "send -k -u %s -q %s -l" % (bench.broker.tls, QUEUE)

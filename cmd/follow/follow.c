@@ -176,10 +176,9 @@ switch_to(struct follow *f, struct segment *s)
 static void
 stop_at_damage(struct follow *f)
 {
-	input_restart(f->in, input_position(f->in));
-	f->current->read_offset = f->in->end;
+	f->current->read_offset = input_drop_partial(f->in);
 	tool_warn("warning: '%s' is damaged; its lines after byte %ju cannot be recovered", f->current->path,
-	    (uintmax_t)f->in->end);
+	    (uintmax_t)f->current->read_offset);
 }
 
 static void
@@ -220,6 +219,8 @@ feed_input(struct follow *f, enum follow_demand demand)
 	}
 	next = demand != FOLLOW_REST_OF_RECORD ? next_with_work(f) : NULL;
 	f->leaving = next != NULL;
+	if ((f->leaving || f->once) && input_flush(f->in))
+		return true;
 	if (next == NULL || demand != FOLLOW_ANY_FILE)
 		return false;
 	switch_to(f, next);
@@ -244,7 +245,7 @@ has_reached_end(struct follow *f, enum follow_demand demand)
 	return true;
 }
 
-void
+bool
 follow_step(struct follow *f, enum follow_demand demand)
 {
 	int64_t now = rmq_now();
@@ -258,17 +259,20 @@ follow_step(struct follow *f, enum follow_demand demand)
 	}
 	f->step_at = f->scan_at;
 	if (demand == FOLLOW_NOTHING)
-		return;
-	if (f->in->error != 0 || (!f->tracker.stale && feed_input(f, demand)))
+		return false;
+	if (f->in->error != 0 || (!f->tracker.stale && feed_input(f, demand))) {
 		f->step_at = now;
-	else if (f->leaving && !f->tracker.stale)
-		return;		/* the confirms end the wait */
-	else if (f->once && has_reached_end(f, demand))
+		return true;
+	}
+	if (f->leaving && !f->tracker.stale)
+		return false;	/* the confirms end the wait */
+	if (f->once && has_reached_end(f, demand))
 		f->done = true;
 	else if (f->tracker.stale || notified || f->tracker.watch.notified || !f->tracker.watching)
 		f->step_at = now + POLL_MS;
 	else
 		f->waiting = true;
+	return false;
 }
 
 int

@@ -30,8 +30,11 @@ void	follow_resume(struct follow *f, const struct state *state, struct json_t *j
 /* Finds the files.  Exits 66 with a message if their directory cannot be read. */
 void	follow_start(struct follow *f);
 
-/* For each turn of the loop: notices rotations, and reads if there is demand.  A failure is left in in->error. */
-void	follow_step(struct follow *f, enum follow_demand demand);
+/*
+ * For each turn of the loop: notices rotations, and reads if there is demand.  A failure is left in in->error.  Returns
+ * false if there is nothing new for input_next().
+ */
+bool	follow_step(struct follow *f, enum follow_demand demand);
 int	follow_fd(const struct follow *f);	/* to poll before the next step, or -1 */
 int64_t	follow_time(const struct follow *f);	/* of the next step at the latest */
 void	follow_notified(struct follow *f);	/* the descriptor was readable */

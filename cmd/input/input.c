@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See input.h. */
 
-#include <sys/types.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include <errno.h>
@@ -104,6 +104,11 @@ hand_out(struct input *in, size_t len, size_t delimiter)
 	if (uses_splitter(in)) {
 		consume_json(in, len + delimiter);
 		splitter_consumed(&in->splitter);
+	} else if (in->firstline != NULL) {
+		consume(in, len + delimiter);
+		in->lines += MAX(in->multiline.lines, 1);	/* a skipped line may not have been counted */
+		in->split = in->multiline.split;
+		in->multiline = (struct multiline){ 0 };
 	} else {
 		consume(in, len + delimiter);
 		in->lines++;
@@ -202,6 +207,22 @@ find_json(struct input *in, struct found *f)
 }
 
 static enum input_status
+find_multiline(struct input *in, struct found *f)
+{
+	struct multiline *m = &in->multiline;
+	struct splitter_text text = unread(in);
+
+	if (multiline_find_end(m, in->firstline, MIN(in->max_message, MULTILINE_MAX), text)) {
+		size_t delimiter = text.data[m->len - 1] == '\n';
+
+		return found(in, m->len - delimiter, delimiter, f);
+	}
+	if (m->lines > 0)
+		return in->error != 0 ? INPUT_FAILED : INPUT_MORE;
+	return in->at_end ? INPUT_END : incomplete(in);
+}
+
+static enum input_status
 find(struct input *in, struct found *f)
 {
 	if (in->whole && in->records > 0)
@@ -215,6 +236,8 @@ find(struct input *in, struct found *f)
 		if (bom > 0)
 			consume(in, bom);
 	}
+	if (in->firstline != NULL)
+		return find_multiline(in, f);
 	return uses_splitter(in) ? find_json(in, f) : find_delimited(in, f);
 }
 
@@ -240,6 +263,36 @@ input_peek(struct input *in, struct rmq_bytes *record)
 	if (status == INPUT_RECORD && record != NULL)
 		*record = bytes_of(in, &f);
 	return status;
+}
+
+bool
+input_holds_lines(const struct input *in)
+{
+	return in->multiline.lines > 0;
+}
+
+bool
+input_flush(struct input *in)
+{
+	return in->multiline.ended = input_holds_lines(in);
+}
+
+enum input_status
+input_next_buffered(struct input *in, struct rmq_bytes *record)
+{
+	enum input_status status = input_next(in, record);
+
+	return (status == INPUT_MORE || status == INPUT_FAILED) && input_flush(in) ? input_next(in, record) : status;
+}
+
+uint64_t
+input_drop_partial(struct input *in)
+{
+	if (input_flush(in))
+		in->buffer.len = in->taken + in->multiline.len;
+	else
+		input_restart(in, input_position(in));
+	return in->end + in->multiline.len;
 }
 
 struct input_position
@@ -271,6 +324,7 @@ input_restart(struct input *in, struct input_position position)
 	in->lines = position.lines;
 	in->record_line = in->consecutive = 0;
 	in->splitter = (struct splitter){ .in_array = position.in_array };
+	in->multiline = (struct multiline){ 0 };
 }
 
 bool
@@ -382,6 +436,8 @@ void
 input_close(struct input *in)
 {
 	rmq_buffer_free(&in->buffer);
+	firstline_free(in->firstline);
+	in->firstline = NULL;
 	if (in->fd > STDIN_FILENO)
 		close(in->fd);
 	in->fd = -1;

@@ -6,7 +6,8 @@
  * the end.  A record borrows its bytes: they stay until the next input_read().
  * NUL bytes, carriage returns and records of any length are left as they are;
  * a last record without a delimiter is a record too.  JSON that has a newline
- * for its delimiter is cut where each object ends: see splitter.h.
+ * for its delimiter is cut where each object ends: see splitter.h.  With
+ * .firstline, a record has one or more lines: see multiline.h.
  *
  *	while ((what = input_next(&in, &record)) == INPUT_RECORD)
  *		...
@@ -18,6 +19,7 @@
 
 #include <rmq.h>
 
+#include "input/multiline.h"
 #include "input/splitter.h"
 
 enum { INPUT_READ_SIZE = 128 * 1024 };	/* what one read(2) asks for */
@@ -47,10 +49,12 @@ struct input {
 	bool		 crlf;		/* the delimiter, a newline, counts only together with a CR before it */
 	bool		 text;		/* UTF-16 and UTF-32 are refused */
 	bool		 json;
+	struct firstline *firstline;	/* --multiline, or NULL; input_close() frees it */
 	size_t		 max_message;
 	uint64_t	 records;	/* that were handed out */
 	uint64_t	 start, end;	/* offsets of the last record and of what follows it */
 	uint64_t	 lines;		/* delimiters before .end */
+	bool		 split;		/* lines that continue the last record did not fit into it */
 	char		 problem[128];
 
 	struct rmq_buffer buffer;	/* the only record of a whole input may be taken away with it */
@@ -61,6 +65,7 @@ struct input {
 	int		 error;		/* errno of the read that failed */
 	bool		 at_end;
 	struct splitter	 splitter;
+	struct multiline multiline;
 	uint64_t	 record_line;	/* on which the last record began */
 	uint64_t	 consecutive;	/* records before that one which each began one line earlier */
 };
@@ -70,6 +75,13 @@ bool	input_open(struct input *, const char *file);
 enum input_status input_next(struct input *, struct rmq_bytes *record);
 /* What input_next() would say, and hand out if record is not NULL. */
 enum input_status input_peek(struct input *, struct rmq_bytes *record);
+/* After INPUT_MORE: are there whole lines whose record the next line may continue? */
+bool	input_holds_lines(const struct input *in);
+bool	input_flush(struct input *in);	/* makes such lines the next record; false: there are none */
+/* As input_next(), for a caller that will read no more: it flushes. */
+enum input_status input_next_buffered(struct input *in, struct rmq_bytes *record);
+/* After INPUT_MORE: flushes, drops the rest of the buffer, and returns the offset at which reading continues. */
+uint64_t input_drop_partial(struct input *in);
 struct input_position input_position(const struct input *in);
 /* The line on which a record begins, or 0 if that is no longer known.  number: at most .records + 1. */
 uint64_t input_line(const struct input *in, uint64_t number);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* -l, -0, -D, -J, -K, -f, --follow, --max-message. */
+/* -l, -0, -D, -J, -K, --multiline, -f, --follow, --max-message. */
 
 #include <string.h>
 
@@ -24,6 +24,8 @@ const struct opt opt_input[] = {
 	{ 'D', "delimiter", "BYTE", set_delimiter, &input_options.delimiter,
 	    "split the input into messages at each BYTE, which can also be \\r\\n" },
 	{ 'J', "json", NULL, set_json, NULL, "one message per JSON envelope (receive -J)", .common = true },
+	{ 0, "multiline", "REGEX", opt_string, &input_options.multiline,
+	    "with -l: a line that matches REGEX begins a message, and other lines continue it" },
 	{ 'f', "file", "FILE", opt_string, &input_options.file,
 	    "read FILE instead of standard input", .common = true },
 	{ 0, "follow", "[HOW]", opt_choice, &input_options.follow,

@@ -10,7 +10,7 @@
 
 #include "tool/opt.h"
 
-/* -l, -0, -D, -J, -f, --follow, --max-message */
+/* -l, -0, -D, -J, --multiline, -f, --follow, --max-message */
 extern const struct opt opt_input[];
 extern const struct opt opt_key_delimiter[];	/* -K, for senders to an exchange */
 
@@ -18,6 +18,7 @@ enum { INPUT_FOLLOW_NO = -1, INPUT_FOLLOW_FOREVER, INPUT_FOLLOW_ONCE };
 
 struct input_options {
 	const char	*file;		/* -f */
+	const char	*multiline;	/* the pattern of a message's first line, or NULL */
 	int		 follow;
 	bool		 lines;		/* -l, -0, -D, -J or -K */
 	bool		 json;		/* -J: each is an envelope */

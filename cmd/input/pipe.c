@@ -36,8 +36,8 @@ input_preview(struct input *in)
 	return in->buffer.len;
 }
 
-static bool
-is_readable(const struct input *in)
+bool
+input_is_readable(const struct input *in)
 {
 	return poll(&(struct pollfd){ .fd = in->fd, .events = POLLIN }, 1, 0) == 1;
 }
@@ -47,7 +47,7 @@ input_discard(const struct input *in, size_t size)
 {
 	struct input scratch = { 0 };
 
-	if (is_readable(in))
+	if (input_is_readable(in))
 		input_read_from(&scratch, in->fd, size);
 	rmq_buffer_free(&scratch.buffer);
 }
@@ -56,7 +56,8 @@ void
 input_complete_record(struct input *in)
 {
 	for (size_t i = 0; i < INPUT_READ_SIZE; i++) {
-		if (input_peek(in, NULL) != INPUT_MORE || in->taken == in->buffer.len || !is_readable(in))
+		if (input_peek(in, NULL) != INPUT_MORE || in->taken + in->multiline.len == in->buffer.len ||
+		    !input_is_readable(in))
 			return;
 		input_read_from(in, in->fd, 1);
 	}

@@ -38,6 +38,23 @@ take_words(struct input *in, const char *default_text, int argc, char *argv[])
 	}
 }
 
+/* A part that the time limit splits off would have no key, so -K is refused. */
+static struct firstline *
+compile_multiline(void)
+{
+	struct rmq_error why = { 0 };
+	struct firstline *firstline;
+
+	if (input_options.json || input_options.binary || input_options.crlf || input_options.keyed)
+		tool_usage("--multiline cannot be combined with -J, -0, -D or -K");
+	if (!input_options.lines)
+		tool_usage("--multiline needs -l");
+	if ((firstline = firstline_compile(input_options.multiline, &why)) == NULL)
+		tool_fail(why.status == RMQ_USAGE ? EX_USAGE : EX_OSERR, "cannot use the pattern of --multiline: %s",
+		    why.text);
+	return firstline;
+}
+
 static void
 open_input(struct input *in)
 {
@@ -69,6 +86,8 @@ source_open(struct input *in, const char *default_text, int argc, char *argv[])
 		    input_options.follow != INPUT_FOLLOW_NO ? "; if --file is a glob, quote it" : "");
 	else
 		open_input(in);
+	if (input_options.multiline != NULL)
+		in->firstline = compile_multiline();
 	in->max_message = (size_t)input_options.max_message;
 	if (input_options.json)
 		in->max_message = ENVELOPE_MOST + ESCAPE_MOST * in->max_message;
@@ -78,6 +97,15 @@ bool
 source_is_one_shot(void)
 {
 	return !input_options.lines && input_options.file == NULL;
+}
+
+const char *
+source_line(const struct input *in, uint64_t line)
+{
+	static char place[1024];
+
+	snprintf(place, sizeof place, "line %ju of %s", (uintmax_t)line, in->name);
+	return place;
 }
 
 const char *
@@ -93,7 +121,7 @@ source_place(const struct input *in, uint64_t number)
 	else if (in->json && line < number && in->splitter.in_array)
 		snprintf(place, sizeof place, "message %ju in line %ju of %s", (uintmax_t)number, line, in->name);
 	else
-		snprintf(place, sizeof place, "line %ju of %s", line, in->name);
+		return source_line(in, line);
 	return place;
 }
 
@@ -106,12 +134,12 @@ source_hint(const struct input *in, struct rmq_bytes first)
 		tool_warn("warning: %s has no CRLF, so all of it is one message; -l splits at LF", in->name);
 	if (in->text && !in->json && !input_options.keyed && encoding_bom_length(first.data, first.len) > 0 && hints)
 		tool_warn("hint: %s starts with a byte order mark, which -l keeps in the first message", in->name);
-	if (!in->text || in->json || in->crlf)
+	if (!in->text || in->json || in->crlf || (in->firstline != NULL && memchr(first.data, '\n', first.len) != NULL))
 		return;
 	if (in->end - in->start == first.len &&
 	    memchr(first.data, '\r', encoding_line_length(first.data, first.len)) != NULL)
 		tool_warn("warning: %s has no LF, so all of it is one message; -D '\\r' splits at CR", in->name);
-	else if (encoding_line_length(first.data, first.len) < first.len && hints)
+	else if (encoding_line_length(first.data, first.len) < first.len && hints && in->firstline == NULL)
 		tool_warn("hint: %s has CRLF line ends and -l keeps the CR; -D '\\r\\n' strips it", in->name);
 }
 
@@ -129,4 +157,16 @@ source_check_name(const struct input *in, struct rmq_bytes record)
 		tool_warn("warning: %s %s, which worker -I drops, so its command would get another name; "
 		    "let the command read standard input instead", source_place(in, in->records),
 		    bom ? "starts with a byte order mark" : "ends in CR or LF");
+}
+
+void
+source_check_split(const struct input *in)
+{
+	static bool warned;
+
+	if (!in->split || warned)
+		return;
+	warned = true;
+	tool_warn("warning: the message at %s is split, because it is longer than %s; the pattern of --multiline may "
+	    "be wrong", source_place(in, in->records), in->max_message < MULTILINE_MAX ? "--max-message" : "1 MiB");
 }

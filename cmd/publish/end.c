@@ -32,13 +32,13 @@ report_error(struct sender *s)
 
 /* Of many records: which was the first. */
 static const char *
-which(const struct sender *s, uint64_t number)
+which(const struct sender *s, const struct first_record *first)
 {
 	static char text[1100];
 
 	text[0] = '\0';
 	if (s->counts.accepted > 1)
-		snprintf(text, sizeof text, ", the first is %s", source_place(&s->in, number));
+		snprintf(text, sizeof text, ", the first is %s", first->place);
 	return text;
 }
 
@@ -49,7 +49,7 @@ report_returned(struct sender *s)
 
 	if (s->counts.accepted > 1)
 		snprintf(many, sizeof many, ", %ju of %ju messages were unroutable%s", (uintmax_t)s->counts.returned,
-		    (uintmax_t)s->counts.accepted, which(s, s->first_returned));
+		    (uintmax_t)s->counts.accepted, which(s, &s->first_returned));
 	sender_fail(s, EX_NOUSER, "cannot deliver to %s: %s%s%s", s->returned_to, s->returned, many, s->route_advice);
 }
 
@@ -57,7 +57,7 @@ static void
 report_nacked(struct sender *s)
 {
 	sender_fail(s, EX_TEMPFAIL, "cannot deliver to %s: the broker refused %ju of %ju messages%s",
-	    s->target->name, (uintmax_t)s->counts.nacked, (uintmax_t)s->counts.accepted, which(s, s->first_nacked));
+	    s->target->name, (uintmax_t)s->counts.nacked, (uintmax_t)s->counts.accepted, which(s, &s->first_nacked));
 }
 
 /* Counts all that is in the reject file.  If all were unroutable, or all nacked, other reports say more. */

@@ -17,6 +17,8 @@
 
 #define NO_TIME UINT64_C(253402300800)	/* in seconds: the year 10000 */
 
+enum { FLUSH_MS = 2000 };	/* for which --multiline awaits further lines of a message */
+
 static struct rmq_bytes
 either(const char *name, struct rmq_bytes other)
 {
@@ -102,6 +104,10 @@ publish_record(struct sender *s, struct rmq_bytes record)
 		source_hint(&s->in, record);
 	if (s->in.delimiter == '\0' && !s->in.whole)
 		source_check_name(&s->in, record);
+	if (s->in.firstline != NULL) {
+		source_check_split(&s->in);
+		s->flush_at = 0;
+	}
 	if (!s->in.whole)
 		memory_expect(record.len);
 	s->message.cookie = number;
@@ -258,10 +264,12 @@ demand_of(const struct sender *s)
 	return s->settled == s->in.records ? FOLLOW_ANY_FILE : FOLLOW_SAME_FILE;
 }
 
-static void
+/* Returns true if the input has got something new. */
+static bool
 feed_followed(struct sender *s)
 {
 	enum follow_demand demand;
+	bool has_read;
 
 	if (s->next == INPUT_END && !s->fed)	/* that was only the end of a rotated file */
 		s->next = INPUT_MORE;
@@ -270,13 +278,39 @@ feed_followed(struct sender *s)
 	demand = demand_of(s);
 	if (demand >= FOLLOW_SAME_FILE)
 		ledger_extend(s);
-	follow_step(s->follow, demand);
+	has_read = follow_step(s->follow, demand);
 	if (demand == FOLLOW_ANY_FILE)	/* the input may be in another file now */
 		ledger_extend(s);
 	if (follow_is_done(s->follow)) {
 		s->next = INPUT_END;
 		s->fed = true;
 	}
+	return has_read;
+}
+
+/* Only time spent waiting for input counts, so that waiting for the broker splits no message. */
+static void
+flush_if_due(struct sender *s, bool has_read)
+{
+	if (!input_holds_lines(&s->in) || !awaits_input(s))
+		s->flush_at = 0;
+	else if (s->flush_at == 0)
+		s->flush_at = rmq_now() + FLUSH_MS;
+	else if (rmq_now() >= s->flush_at && !has_read && !input_is_readable(&s->in))
+		input_flush(&s->in);
+}
+
+/* After a signal, sends the lines that -l would have sent already, unless the next run can read them again. */
+static void
+feed_held_lines(struct sender *s)
+{
+	struct rmq_bytes record;
+
+	if (s->in.firstline == NULL || s->follow != NULL || s->input_size > 0 || s->next != INPUT_MORE || s->skipping)
+		return;
+	while (s->status == EX_OK && !rmq_failed(s->mq) && sender_has_room(s) &&
+	    input_next_buffered(&s->in, &record) == INPUT_RECORD)
+		publish_record(s, record);
 }
 
 void
@@ -288,9 +322,10 @@ feed_session(struct sender *s)
 	}
 	while (feed_is_due(s) && may_feed(s) && feed_one(s))
 		;
+	if (s->sig != 0)
+		feed_held_lines(s);
 	s->counts = rmq_counts(s->mq);
-	if (s->follow != NULL)
-		feed_followed(s);
+	flush_if_due(s, s->follow != NULL && feed_followed(s));
 }
 
 /* The writer of a pipe, such as receive(1), may acknowledge whatever is read. */

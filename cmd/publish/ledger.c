@@ -57,10 +57,19 @@ ledger_note_rejected(struct sender *s, uint64_t number, int status)
 	s->rejected_status = status;
 }
 
+/* The input cannot compute the line of an earlier record if records have several lines. */
+const char *
+ledger_place(const struct sender *s, uint64_t number)
+{
+	if (s->in.firstline == NULL)
+		return source_place(&s->in, number);
+	return source_line(&s->in, records_at(&s->records, number - 1)->end.lines + 1);
+}
+
 void
 ledger_reject(struct sender *s, uint64_t number, int status, const char *why, size_t len)
 {
-	const char *place = source_place(&s->in, number);
+	const char *place = ledger_place(s, number);
 
 	if (s->skip) {
 		tool_warn("cannot send %s: %.*s", place, (int)len, why);

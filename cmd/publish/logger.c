@@ -163,6 +163,8 @@ logger_start(struct target *target, enum logger_key from, bool has_key, bool is_
 		tool_usage("--json cannot be combined with --severity, --id or --prio-prefix");
 	if (input_options.keyed && (priority != UNASKED || by_prefix))
 		tool_usage("--key-delimiter cannot be combined with --severity or --prio-prefix");
+	if (by_prefix && input_options.multiline != NULL)
+		tool_usage("--multiline cannot be combined with --prio-prefix");
 	if (by_prefix && !input_options.lines)
 		tool_usage("--prio-prefix needs -l");
 	target->prepare = mark;

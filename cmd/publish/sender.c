@@ -49,7 +49,7 @@ sender_chats(const struct sender *s)
 bool
 sender_is_fed(const struct sender *s)
 {
-	return s->fed || (!s->skip && s->first_returned != 0);
+	return s->fed || (!s->skip && s->first_returned.number != 0);
 }
 
 /*

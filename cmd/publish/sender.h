@@ -15,6 +15,12 @@
 #include "publish/rejects.h"
 #include "publish/replay.h"
 
+/* The first record with some outcome.  Its place is noted at once, because the input forgets it. */
+struct first_record {
+	uint64_t	 number;	/* 0: none */
+	char		 place[1024];
+};
+
 /*
  * Of its booleans single, skip and talk say what was asked for, and never change; skipping and behind are about the
  * record at hand, fed and hopeless about the end, and any two of these can be true.
@@ -39,6 +45,7 @@ struct sender {
 	bool			 warned_of_undefined;	/* see rmq_envelope.undefined_header */
 	struct rate		 rate;
 	struct replay		 replay;
+	int64_t			 flush_at;	/* rmq_now() at which an unfinished --multiline message ends; 0: none */
 	uint64_t		 input_size;
 	bool			 piped;		/* the input cannot be read again, and there is no spool */
 	bool			 may_preview;	/* input_preview() has yet to be tried */
@@ -64,7 +71,7 @@ struct sender {
 	int			 rejected_status;	/* exit status that it would have ended the run with */
 	uint64_t		 first_failed;	/* the first record that was neither delivered nor set aside, 0: none */
 	struct input_position	 resume_at;	/* where in the input that one begins */
-	uint64_t		 first_returned, first_nacked;	/* the first record, 0: none */
+	struct first_record	 first_returned, first_nacked;
 	char			 returned[256];	/* why the first one came back */
 	char			 returned_to[600];	/* and where it was to go */
 	const char		*route_advice;	/* follows that error */
@@ -104,6 +111,7 @@ bool	watch_has_work(const struct sender *);	/* is there anything that a limit of
 
 bool	ledger_add(struct sender *s);	/* the record that the input gave last; false: no memory */
 void	ledger_extend(struct sender *s);	/* the last record ends where the input stands now */
+const char *ledger_place(const struct sender *s, uint64_t number);	/* source_place() of an unsettled record */
 /* A record will never be delivered: it is set aside, or ends the run with this status. */
 void	ledger_reject(struct sender *, uint64_t number, int status, const char *why, size_t len);
 /* The status of them all is that of the first one in the input. */

@@ -37,12 +37,14 @@ reject_buffered(struct sender *s)
 	for (;; s->skipping = false) {
 		if (s->rejects.name != NULL && !s->skipping)
 			input_complete_record(&s->in);
-		status = s->skipping ? INPUT_TOO_LONG : input_next(&s->in, &record);
+		status = s->skipping ? INPUT_TOO_LONG : input_next_buffered(&s->in, &record);
 		if (status == INPUT_TOO_LONG || status == INPUT_MALFORMED) {
 			if (input_skip(&s->in, &record) != INPUT_RECORD)
 				return record.len;
 		} else if (status != INPUT_RECORD) {
 			return s->in.buffer.len - s->in.taken;
+		} else if (s->in.firstline != NULL) {
+			record.len = (size_t)(s->in.end - s->in.start);	/* or an empty last line would be lost */
 		}
 		rejects_write_piece(&s->rejects, record, true);
 	}

@@ -31,10 +31,12 @@ name_destination(const struct sender *s, const struct rmq_event *e, char *name, 
 }
 
 static void
-note_first(uint64_t *first, uint64_t number)
+note_first(const struct sender *s, struct first_record *first, uint64_t number)
 {
-	if (*first == 0 || number < *first)
-		*first = number;
+	if (first->number != 0 && first->number <= number)
+		return;
+	first->number = number;
+	strlcpy(first->place, ledger_place(s, number), sizeof first->place);
 }
 
 /* With the tutorials' names, this fits a row of 80 columns. */
@@ -83,7 +85,7 @@ on_returned(struct sender *s, const struct rmq_event *e)
 		tool_warn("warning: cannot deliver to %s: %s; unroutable messages go to '%s'", name, route_explain(e),
 		    s->rejects.name);
 	}
-	note_first(&s->first_returned, e->cookie);
+	note_first(s, &s->first_returned, e->cookie);
 	records_at(&s->records, e->cookie)->returned = true;
 }
 
@@ -99,7 +101,7 @@ on_nacked(struct sender *s, const struct rmq_event *e)
 	link_check_retry(&s->link, e);
 	s->nacked_at = now;
 	if (e->given_up) {
-		note_first(&s->first_nacked, e->cookie);
+		note_first(s, &s->first_nacked, e->cookie);
 		records_at(&s->records, e->cookie)->given_up = true;
 	}
 }
@@ -237,6 +239,8 @@ watch_next_time(const struct sender *s)
 
 	if (!sender_is_fed(s) && sender_has_room(s))
 		next = loop_earlier(next, loop_earlier(rate_time(&s->rate), replay_time(&s->replay)));
+	if (s->flush_at != 0)
+		next = loop_earlier(next, s->flush_at);
 	if (s->follow != NULL)
 		next = loop_earlier(next, follow_time(s->follow));
 	return loop_earlier(next, checkpoint_time(&s->checkpoint, ledger_next_offset(s)));

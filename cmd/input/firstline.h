@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * firstline - the regular expression of --multiline, which recognizes the first line of a message
+ *
+ * It is a POSIX extended expression with some of Perl's escapes: \d, \s, \w and \t, outside brackets also \D, \S and
+ * \W, and a backslash before punctuation.  It is matched on bytes in every locale.
+ */
+#ifndef INPUT_FIRSTLINE_H
+#define INPUT_FIRSTLINE_H
+
+#include <rmq.h>
+
+enum { FIRSTLINE_MAX = 4096 };	/* bytes of a line that are matched */
+
+struct firstline;
+
+/* Returns NULL with the reason in `why': RMQ_SYSTEM if there is no memory. */
+struct firstline *firstline_compile(const char *pattern, struct rmq_error *why);
+/* The line is given without its newline.  A final CR is ignored, and NUL counts as some control character. */
+bool	firstline_matches(const struct firstline *firstline, struct rmq_bytes line);
+void	firstline_free(struct firstline *firstline);	/* NULL is fine */
+
+#endif
