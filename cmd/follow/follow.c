@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "follow/follow.h"
+#include "follow/gap.h"
 #include "follow/pattern.h"
 #include "follow/scan.h"
 #include "follow/snapshot.h"
@@ -109,6 +110,7 @@ scan(struct follow *f)
 		tracker_prune(&f->tracker, f->current);
 	if (!tracker_scan(&f->tracker, f->current))
 		f->in->error = errno;
+	gap_check_directory(&f->tracker);
 	f->scan_at = rmq_now() + SCAN_MS;
 	name_input(f);
 }

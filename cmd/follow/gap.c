@@ -4,10 +4,14 @@
 #include <sys/param.h>
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "follow/gap.h"
 #include "tool/tool.h"
+
+enum { MISSING_DIRECTORY_MS = 60 * 1000 };
 
 /* Only a sibling that is newer than every known segment can have lines that were not seen. */
 static bool
@@ -224,5 +228,25 @@ gap_report(struct tracker *t, const struct scan *scan)
 			warn_expired(next);
 		else
 			warn_moved_away(t);
+	}
+}
+
+/* The directory is taken from a listed file, because --file may name it only through a glob or a link. */
+void
+gap_check_directory(struct tracker *t)
+{
+	if (t->listing.count > 0) {
+		const char *path = t->listing.entries[t->listing.count - 1].path;
+
+		snprintf(t->directory, sizeof t->directory, "%.*s", (int)(listing_basename(path) - path), path);
+	}
+	if (t->listing.count > 0 || t->directory[0] == '\0' || access(t->directory, F_OK) == 0) {
+		t->missing_since = 0;
+	} else if (t->missing_since == 0) {
+		t->missing_since = rmq_now();
+	} else if (rmq_now() - t->missing_since >= MISSING_DIRECTORY_MS) {
+		tool_warn("warning: the directory '%s' has been missing for a minute; still waiting for '%s'",
+		    t->directory, t->set.path);
+		t->directory[0] = '\0';
 	}
 }

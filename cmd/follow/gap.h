@@ -13,5 +13,7 @@
 
 /* To be called after scan_match(), before its result is applied. */
 void	gap_report(struct tracker *t, const struct scan *scan);
+/* To be called for each scan: warns once if the log has no file left, and its directory stays missing. */
+void	gap_check_directory(struct tracker *t);
 
 #endif

@@ -31,6 +31,8 @@ struct tracker {
 	int64_t		 reported_ns;	/* mtime of the newest unreadable sibling that was reported */
 	uint64_t	 shredded_inode;	/* of the last file that was reported as shredded */
 	bool		 live_unreadable;
+	char		 directory[PATH_MAX];	/* in which a file was last listed; empty if none, or reported missing */
+	int64_t		 missing_since;	/* rmq_now() when that directory was first missed, or 0 */
 };
 
 void	tracker_init(struct tracker *t, const char *path);

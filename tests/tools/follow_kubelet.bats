@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # --follow beside the kubelet, and other rotators that compress through a temporary name or give archives a new time.
-# shellcheck disable=SC2154,SC2034,SC2030,SC2031,SC2119 # follow.bash sets q and reads log
+# shellcheck disable=SC2154,SC2034,SC2030,SC2031,SC2119,SC2016 # follow.bash sets q and reads log
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -257,5 +257,31 @@ rotate_to() { # NAME...
 		gzip app.log.*
 		quietly_once
 		queue_has 1 2 3 4
+	done
+}
+
+# bats test_tags=slow
+@test "a directory that stays away for a minute gets one warning, by name, glob or link" {
+	"${CC:-cc}" -shared -fPIC -o clock.so "$tests/preload/late_clock.c"
+	ln -s pod1/0.log link.log
+	for log in pod1/0.log 'pod*/*.log*' link.log; do
+		mkdir -p pod1
+		echo 1 >pod1/0.log
+		: >minutes
+		spawn sender env ASAN_OPTIONS=verify_asan_link_order=0 LD_PRELOAD=./clock.so \
+			send -q "$q" -l -f "$log" --follow
+		arrives 1
+		rm -r pod1
+		sleep 2
+		[ ! -s sender.err ]
+		await 30 eval 'printf x >>minutes; grep -q warning sender.err'
+		printf xx >>minutes
+		sleep 2
+		[ "$(grep warning sender.err)" = "send: warning: the directory 'pod1/' has been missing for a minute; still waiting for '$log'" ]
+		mkdir pod1
+		echo 2 >pod1/0.log
+		arrives 2
+		kill "$sender_pid"
+		await_end "$sender_pid"
 	done
 }
