@@ -31,7 +31,7 @@ struct tracker {
 	int64_t		 reported_ns;	/* mtime of the newest unreadable sibling that was reported */
 	uint64_t	 shredded_inode;	/* of the last file that was reported as shredded */
 	bool		 live_unreadable;
-	char		 directory[PATH_MAX];	/* in which a file was last listed; empty if none, or reported missing */
+	char		 directory[PATH_MAX];	/* of the last file listed; emptied when reported missing */
 	int64_t		 missing_since;	/* rmq_now() when that directory was first missed, or 0 */
 };
 

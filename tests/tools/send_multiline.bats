@@ -93,7 +93,7 @@ start_piped() { # OPTION...
 # Each message is longer than one read, so every read ends inside a message.
 # bats test_tags=slow
 @test "waiting for the broker or for --rate splits no message" {
-	for n in 1 2 3 4; do echo "$n" && seq -f ' %060.0f' 2500; done >app.log
+	for n in 1 2 3 4; do echo "$n"; seq -f ' %060.0f' 2500; done >app.log
 	spawn_proxy --stall 60.40:3
 	slow=(-u "$through$vhost" --window 1 "${joined[@]}")
 	send -q "$q" -l "${slow[@]}" < <(cat app.log)
