@@ -582,7 +582,8 @@ translated() { # COMMAND
 	for name in send receive worker move queue exchange spool expect sandbox fleet; do
 		ln -s "$(type -P false)" "shadow/$name"
 	done
-	alone env -C empty PATH="$PWD/shadow:$PATH" /usr/bin/python3 "$tests/helpers/session.py" "$root/README.md"
+	alone env -C empty PATH="$PWD/shadow:$PATH" LC_ALL=C.UTF-8 \
+		/usr/bin/python3 "$tests/helpers/session.py" "$root/README.md"
 }
 
 @test "the context in README.md connects over TLS" {
