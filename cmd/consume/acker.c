@@ -28,7 +28,7 @@ limit_by_count(struct acker *a, const struct acker_facts *f)
 	    final_tag - f->prefetch;
 }
 
-/* A small acknowledgement frees room for only a few deliveries, and small batches cost the broker more. */
+/* Acks are briefly held back and combined: each frees room for deliveries, and small batches cost the broker more. */
 uint64_t
 acker_decide(struct acker *a, const struct acker_facts *f)
 {

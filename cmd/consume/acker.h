@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* acker - decides when to acknowledge what the output has settled, with one cumulative ack; no I/O */
+/* acker - decides when to acknowledge what the output has safely written, with one cumulative ack; no I/O */
 #ifndef CONSUME_ACKER_H
 #define CONSUME_ACKER_H
 
@@ -8,22 +8,24 @@
 
 /* Read-only outside acker.c. */
 struct acker {
-	uint64_t	 printed, acked;	/* the last tags */
+	uint64_t	 printed, acked;	/* the delivery tags of the last printed and last acked message */
 	int64_t		 acked_at;
-	int64_t		 delay_until;		/* of the last acks before --count is reached; -1: none is delayed */
-	int64_t		 group_until;		/* of an incomplete group; -1: there is none */
+	int64_t		 delay_until;	/* until when the last acks before --count are delayed; -1: they are not */
+	int64_t		 group_until;		/* until when acks wait to be combined with more; -1: none waits */
 };
 #define ACKER_INITIAL ((struct acker){ .delay_until = -1, .group_until = -1 })
 
 struct acker_facts {
 	int64_t		 now;
-	uint64_t	 settled;		/* the tag through which acks are allowed */
-	uint64_t	 group;			/* acks that are worth waiting for */
+	uint64_t	 settled;		/* the last delivery tag that may be acknowledged */
+	uint64_t	 group;			/* how many messages one ack should cover, if they come soon */
 	uint64_t	 prefetch, taken;
-	int64_t		 count;			/* to stop at, if tags are consecutive and requeues harm; else -1 */
+	/* --count, if deliveries beyond it should be avoided and tags are consecutive; else -1. */
+	int64_t		 count;
 };
 
 void	 acker_printed(struct acker *a, uint64_t tag);
-uint64_t acker_decide(struct acker *a, const struct acker_facts *f);	/* the tag to acknowledge through; 0: none */
+/* Returns the delivery tag for a cumulative ack, or 0 if none is due. */
+uint64_t acker_decide(struct acker *a, const struct acker_facts *f);
 
 #endif

@@ -121,14 +121,14 @@ on_ready(struct receiver *r, const struct rmq_event *e)
 		causes_reported(e);
 	}
 	if (!scan_stopping(&r->scan)) {
-		r->in_doubt = false;	/* what was not acknowledged comes again */
+		r->in_doubt = false;	/* unacknowledged messages will be redelivered */
 		r->ready_in_time = true;
 	}
 	r->active_at = rmq_now();
 	empty_found(&r->empty);
 }
 
-/* Was any of what is printed, or will be, perhaps not acknowledged when the connection was lost? */
+/* Whether the connection was lost while printed messages, or ones being printed, may have lacked their acks. */
 static bool
 has_doubt(const struct receiver *r, const struct rmq_event *e)
 {
@@ -137,7 +137,7 @@ has_doubt(const struct receiver *r, const struct rmq_event *e)
 	return plan.mode == MODE_TAKE && r->taken > 0 && (open || scan_stopping(&r->scan));
 }
 
-/* A queue delivers everything again, while a stream continues where it was. */
+/* Prepares for a reconnect: a queue redelivers all unacknowledged messages, while a stream continues where it was. */
 static void
 expect_redelivery(struct receiver *r)
 {
@@ -153,7 +153,10 @@ expect_redelivery(struct receiver *r)
 		bookmark_lost(r->mq, receiver_queue(r, 0));
 }
 
-/* Deliveries that were taken back are reported after the next subscription, because the queue may be gone. */
+/*
+ * Handles a lost connection or subscription.  If the broker only took its deliveries back, the warning waits for the
+ * next subscription, because the queue may be gone.
+ */
 static void
 on_lost(struct receiver *r, const struct rmq_event *e)
 {
@@ -179,7 +182,7 @@ on_delivered(struct receiver *r, const struct rmq_delivery *d)
 	return probe_delivered(&r->scan, &r->streams[d->consumer % r->what->nqueues], d);
 }
 
-/* Returns true if the event ends a time of silence. */
+/* Handles an event.  Returns true if it counts as activity, which restarts the idle timer. */
 static bool
 on_event(struct receiver *r, const struct rmq_event *e)
 {
@@ -213,7 +216,7 @@ on_event(struct receiver *r, const struct rmq_event *e)
 	return e->type == RMQ_STOPPED;
 }
 
-/* While the reader is slow, a command runs, or the next one is not due, deliveries stay in the session. */
+/* Whether deliveries must wait in the session: the output is full, a command runs, or --rate allows none yet. */
 static bool
 holds(struct receiver *r)
 {
@@ -222,7 +225,7 @@ holds(struct receiver *r)
 	return !scan_stopping(&r->scan) && (!due || output_full(&r->out) || hooks_pending(r->hooks) > 0);
 }
 
-/* An event that is pending beside the waiting deliveries comes first, and is taken in any case. */
+/* Handles the session's events.  While deliveries must wait, other events are still taken, as they come first. */
 static void
 take_events(struct receiver *r)
 {
@@ -243,7 +246,7 @@ take_events(struct receiver *r)
 		r->active_at = rmq_now();
 }
 
-/* After an error of the output the stop comes first, or the acknowledgements would bring more messages. */
+/* Writes output and sends acks.  After a write error it stops the consumers first, or the acks would bring more. */
 static void
 settle(struct receiver *r, short revents)
 {
@@ -259,7 +262,7 @@ settle(struct receiver *r, short revents)
 		scan_disconnect(&r->scan, r->link.up);
 }
 
-/* Returns the events of the output.  A reader that has got everything may exit. */
+/* Polls, and returns the output's revents.  At the end it ignores the output, whose reader may exit once it has all. */
 static short
 wait_for_more(struct receiver *r)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The path of one delivery: --filter, then --judge and --transform, then the output, and its fate by mode.h. */
+/* The path of one delivery: --filter, then --judge and --transform, then the output, and its ack as mode.h decides. */
 #include <rmq_probe.h>
 
 #include "consume/receiver.h"
@@ -18,7 +18,7 @@ rule_for(const struct receiver *r, const struct rmq_delivery *d)
 static void
 skip(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 {
-	if (rule_for(r, d).skipped != FATE_ACK)
+	if (rule_for(r, d).skipped != ACK_NOW)
 		return;
 	if (r->plan->mode == MODE_CHECKPOINT && !scan_stopping(&r->scan))
 		bookmark_left_out(&r->out, (uint64_t)offset);
@@ -28,11 +28,11 @@ skip(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 		unsettled_ack(r->scan.unsettled, d->tag);
 }
 
-/* The cookie is what deliver_acks() needs once the record is settled: a tag, or the checkpoint's next offset. */
+/* Prints a delivery.  Once it is written, the output reports its cookie: the tag, or the checkpoint's position. */
 static void
-print(struct receiver *r, const struct rmq_delivery *d, enum fate fate, int64_t offset)
+print(struct receiver *r, const struct rmq_delivery *d, enum ack_mode ack, int64_t offset)
 {
-	uint64_t cookie = fate == FATE_ACK_WRITTEN ? d->tag : fate == FATE_ACK ? bookmark_cookie((uint64_t)offset) : 0;
+	uint64_t cookie = ack == ACK_WRITTEN ? d->tag : ack == ACK_NOW ? bookmark_cookie((uint64_t)offset) : 0;
 
 	r->met_counted |= r->out.ndelivered == 0 && wear_is_counted(r->mq, d);
 	acker_printed(&r->acker, d->tag);
@@ -44,15 +44,15 @@ print(struct receiver *r, const struct rmq_delivery *d, enum fate fate, int64_t 
 static void
 take(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 {
-	enum fate fate = rule_for(r, d).printed;
+	enum ack_mode ack = rule_for(r, d).printed;
 
 	if (scan_stopping(&r->scan))
 		return;
 	if (summary_wanted())
 		summary_add(r->mq, d);
 	else
-		print(r, d, fate, offset);
-	if (fate == FATE_CREDIT)
+		print(r, d, ack, offset);
+	if (ack == ACK_CREDIT)
 		peek_credit(r->peek, d);
 	r->taken++;
 	rate_spend(&r->rate);
@@ -70,15 +70,15 @@ passes_filters(const struct receiver *r, const struct rmq_delivery *d)
 	    match_all(r->plan->filters, rmq_decode_properties(r->mq, d, &p, &error) ? &p : NULL, d);
 }
 
-/* A stop is needed only where the broker has accepted an offset for a queue that is no stream. */
+/* Whether to process a delivery.  Stops the run if it needs a stream, and the broker accepted an offset for a queue. */
 static bool
 admit(struct receiver *r, const struct rmq_delivery *d)
 {
 	struct mode_rule rule = rule_for(r, d);
 
-	if (rule.guarded && rmq_queue_type(r->mq, d->consumer) != RMQ_QUEUE_STREAM)	/* which refuses a requeue */
+	if (rule.guarded && rmq_queue_type(r->mq, d->consumer) != RMQ_QUEUE_STREAM)	/* streams never requeue */
 		unsettled_add(r->scan.unsettled, d, receiver_queue(r, d->consumer));
-	if (rule.printed == FATE_STOP || (rule.skipped == FATE_STOP && (r->plan->selects || stream_filters()))) {
+	if (rule.printed == ACK_STOP || (rule.skipped == ACK_STOP && (r->plan->selects || stream_filters()))) {
 		r->no_stream = receiver_queue(r, d->consumer);
 		receiver_stop(r);
 		return false;
@@ -117,7 +117,7 @@ command_failed(struct receiver *r, const struct hooks_result *result, int64_t of
 {
 	tool_warn("%s", result->error);
 	r->command_status = result->status;
-	if (result->status == EX_DATAERR && rule_for(r, &result->delivery).failed != FATE_STOP)
+	if (result->status == EX_DATAERR && rule_for(r, &result->delivery).failed != ACK_STOP)
 		skip(r, &result->delivery, offset);
 	else
 		receiver_stop(r);
@@ -170,7 +170,7 @@ advance_checkpoint(struct receiver *r)
 		receiver_stop(r);
 }
 
-/* Beside a checkpoint an ack only asks for more, so it waits for nothing. */
+/* Sends the due acks.  With a checkpoint, acks only ask the stream for more, so they do not await the output. */
 void
 deliver_acks(struct receiver *r)
 {

@@ -9,9 +9,9 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 
-enum { FIRST_MESSAGE_MS = 2000 };	/* for a peek or a stream */
+enum { FIRST_MESSAGE_MS = 2000 };	/* how long a peek or a stream may take to deliver its first message */
 
-/* A stream that is being fed is never quiet, so a queue whose messages have offsets is asked at once. */
+/* Whether to count the queues at once, since one may be a stream: if that is being fed, it would never fall silent. */
 static bool
 suspects_stream(const struct receiver *r)
 {
@@ -53,9 +53,9 @@ receiver_ask(struct receiver *r)
 }
 
 /*
- * A stream's replica starts the first delivery.  After that the channel reads the log itself at each ack, so its
- * answers cannot overtake a message.  The wait is limited because a stream still reports a few messages after its
- * retention has removed them all.
+ * Decides whether a stream that reports messages but has delivered none is empty.  Only the first delivery can be late,
+ * as it is started by a replica; later the channel reads the log itself at each ack.  The wait is limited because a
+ * stream still reports a few messages after its retention has removed them all.
  */
 static enum empty_verdict
 judge_silent_stream(struct receiver *r, unsigned source, uint32_t messages)
@@ -84,7 +84,9 @@ judge(struct receiver *r, unsigned source, const struct rmq_event *e)
 	return verdict;
 }
 
-/* A peek does not wait for what another consumer will get. */
+/*
+ * Whether the queue's count shows that this source is finished.  A peek does not wait for another consumer's messages.
+ */
 static bool
 is_done(struct receiver *r, unsigned source, const struct rmq_event *e)
 {

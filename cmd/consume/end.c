@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* When a receiver ends, and what it says then. */
+/* Decides when a receiver ends, and prints its final messages and exit status. */
 
 #include <errno.h>
 #include <inttypes.h>
@@ -22,7 +22,7 @@ passed(int64_t deadline)
 	return deadline >= 0 && rmq_now() >= deadline;
 }
 
-/* Silence counts only while something could come. */
+/* When --idle-timeout expires, or -1.  It runs only while a delivery could arrive. */
 static int64_t
 idle_end(const struct receiver *r)
 {
@@ -76,7 +76,7 @@ receiver_check_signals(struct receiver *r)
 	}
 }
 
-/* What was taken from a session that failed is written all the same. */
+/* Whether the run is over.  Even after the session has failed, the messages already received are written first. */
 bool
 receiver_over(const struct receiver *r)
 {
@@ -153,7 +153,7 @@ report_repeats(const struct receiver *r)
 	return EX_TEMPFAIL;
 }
 
-/* Fewer messages than were asked for, or none because there was no broker. */
+/* Reports a run that got fewer messages than asked for, or could not reach the broker; returns the exit status. */
 static int
 report_limits(const struct receiver *r)
 {
@@ -175,7 +175,7 @@ report_limits(const struct receiver *r)
 	return has_trouble(r) && r->timed_out ? causes_status(status) : status;
 }
 
-/* A reader that leaves after it has read everything, as head(1) may, needs no comment. */
+/* Reports a failure of the output.  A reader that exits after reading everything, as head(1) may, is not reported. */
 static int
 report_output(const struct receiver *r)
 {
@@ -193,7 +193,7 @@ report_output(const struct receiver *r)
 	return r->plan->keeps_trying && r->met_counted && r->out.ndelivered == 0 ? wear_prevent_restart() : status;
 }
 
-/* A stream is warned of even at a count of zero, because its count lags by seconds. */
+/* Warns of what the run did not see.  A stream gets its warning even at a count of zero, which can lag by seconds. */
 static void
 report_unexamined(const struct receiver *r)
 {
@@ -209,7 +209,7 @@ report_unexamined(const struct receiver *r)
 int
 receiver_report(const struct receiver *r, const struct rmq_error *error)
 {
-	bool owes_acks = mode_rule(r->plan->mode, KIND_UNKNOWN).printed == FATE_ACK_WRITTEN;
+	bool owes_acks = mode_rule(r->plan->mode, KIND_UNKNOWN).printed == ACK_WRITTEN;
 	int status;
 
 	report_unexamined(r);

@@ -6,30 +6,31 @@
 #include <stdbool.h>
 
 enum mode {
-	MODE_TAKE,		/* from queues that outlive the run */
+	MODE_TAKE,		/* consumes from queues that outlive the run */
 	MODE_PEEK,
 	MODE_CHECKPOINT,
-	MODE_TAP,		/* from a temporary queue, which nobody else reads */
+	MODE_TAP,		/* consumes from a temporary queue, which nobody else reads */
 	MODE_NO_ACK,
 	MODES
 };
 
-/* A message that was copied from a stream has an offset in any queue, so offsets alone leave the kind unknown. */
+/* Whether a source is a stream.  An offset header is no proof, since copies of a stream's messages keep theirs. */
 enum source_kind { KIND_UNKNOWN, KIND_QUEUE, KIND_STREAM, KINDS };
 
-enum fate {
-	FATE_STOP,		/* the run must end before it, because a later ack or checkpoint would cover it */
-	FATE_HOLD,		/* it stays unacknowledged until the end */
-	FATE_CREDIT,		/* acknowledged only to get more, as far as the peek's limit allows */
-	FATE_ACK,		/* at once, since that takes it from nobody */
-	FATE_ACK_WRITTEN,	/* once the output has settled it */
-	FATE_NONE		/* the broker has forgotten it */
+/* How a delivery is acknowledged. */
+enum ack_mode {
+	ACK_STOP,		/* end the run, or a later ack or checkpoint would cover this delivery */
+	ACK_HOLD,		/* leave it unacknowledged, to be requeued at the end */
+	ACK_CREDIT,		/* ack only to get more from a stream, up to the peek's limit */
+	ACK_NOW,		/* ack at once, since no other consumer loses the message */
+	ACK_WRITTEN,		/* ack once the output has safely written it */
+	ACK_NONE		/* the delivery came in no-ack mode */
 };
 
 struct mode_rule {
-	enum fate	 printed, skipped;
-	enum fate	 failed;	/* by --transform */
-	bool		 guarded;	/* a requeue could drop it, so settle/unsettled.h must know it */
+	enum ack_mode	 printed, skipped;
+	enum ack_mode	 failed;	/* for a delivery on which --transform failed */
+	bool		 guarded;	/* a requeue could hit a delivery limit, so settle/unsettled.h tracks it */
 };
 
 struct mode_rule mode_rule(enum mode mode, enum source_kind kind);

@@ -12,12 +12,12 @@
 enum { MAX_RESTARTS = 3 };
 
 struct peek_source {
-	uint64_t	 admitted;	/* on this connection; of these: */
-	uint64_t	 dropped;	/* acknowledged, and not counted against the limit */
-	uint64_t	 credited;	/* acknowledged, and counted */
+	uint64_t	 admitted;	/* deliveries accepted on this connection */
+	uint64_t	 dropped;	/* admitted deliveries that were acked and do not count toward the limit */
+	uint64_t	 credited;	/* admitted deliveries that were acked and count toward the limit */
 	uint64_t	 examined;
-	uint64_t	 most_lost;	/* admitted on one connection that was lost */
-	uint32_t	 rest;		/* messages beyond the limit */
+	uint64_t	 most_lost;	/* the most deliveries that were accepted on any lost connection */
+	uint32_t	 rest;		/* messages that remain in the queue beyond the peek's limit */
 	bool		 owed;		/* a lost connection still holds messages */
 };
 
@@ -26,7 +26,7 @@ struct peek {
 	const struct consume_plan *plan;
 	const struct scan *scan;
 	const struct stream *streams;
-	unsigned	 restarts;	/* losses in a row after which it got no further */
+	unsigned	 restarts;	/* consecutive lost connections on which the peek got no further */
 	struct peek_source sources[];
 };
 
@@ -77,7 +77,10 @@ peek_credit(struct peek *p, const struct rmq_delivery *d)
 	}
 }
 
-/* A peek at a queue starts over after each loss, so one that is slower than the consumer timeout would never end. */
+/*
+ * A peek restarts after each lost connection.  Restarts are limited, or one slower than the consumer timeout never
+ * ends.
+ */
 bool
 peek_lost(struct peek *p)
 {
@@ -103,7 +106,7 @@ peek_has_delivery(const struct peek *p, unsigned source)
 	return p->sources[source].admitted > 0;
 }
 
-/* What is ready after the scan's end has arrived since its start. */
+/* Once the scan is complete, any ready messages are later arrivals, which do not count. */
 uint32_t
 peek_remaining(const struct peek *p, unsigned source, uint32_t ready)
 {
@@ -139,7 +142,7 @@ peek_left_rest(const struct peek *p)
 	return false;
 }
 
-/* The broker keeps the messages of a lost connection hidden until it notices the loss. */
+/* Warns if lost connections left the peek incomplete: the broker hides their messages until it notices the loss. */
 static bool
 report_interrupted(const struct peek *p, const struct link *link)
 {

@@ -12,22 +12,27 @@
 #include "settle/empty.h"
 #include "settle/scan.h"
 
-/* The arguments must outlive it.  Exits if there is no memory; free(3) frees it. */
+/* The arguments must outlive the result, which is freed with free(3).  Exits if there is no memory. */
 struct peek *peek_new(const struct consume *what, const struct consume_plan *plan, const struct scan *scan,
 	    const struct stream *streams);
 
-bool	peek_admit(struct peek *p, const struct rmq_delivery *d);	/* false: it is beyond the end or the limit */
+/* Records a delivery.  Returns false if it arrived after the peek began, or exceeds the peek's limit. */
+bool	peek_admit(struct peek *p, const struct rmq_delivery *d);
 void	peek_examined(struct peek *p, unsigned source);
-void	peek_ack(struct peek *p, const struct rmq_delivery *d);		/* FATE_ACK */
-void	peek_credit(struct peek *p, const struct rmq_delivery *d);	/* FATE_CREDIT */
-bool	peek_lost(struct peek *p);					/* on RMQ_LOST; false: the run must stop */
+/* Acknowledges a stream's delivery without counting it against the peek's limit. */
+void	peek_ack(struct peek *p, const struct rmq_delivery *d);
+/* Acknowledges a stream's printed delivery if the peek's limit allows the stream to send another. */
+void	peek_credit(struct peek *p, const struct rmq_delivery *d);
+bool	peek_lost(struct peek *p);	/* call on RMQ_LOST; returns false after too many restarts */
 
 bool	 peek_has_delivery(const struct peek *p, unsigned source);
-uint32_t peek_remaining(const struct peek *p, unsigned source, uint32_t ready);	/* what a count leaves to examine */
-/* For each count of what remains.  Returns true if the source is at the limit. */
+/* Given a queue's ready count, returns how many messages the peek has yet to examine. */
+uint32_t peek_remaining(const struct peek *p, unsigned source, uint32_t ready);
+/* Call with each count of a source's remaining messages.  Returns true if the peek holds its limit of them. */
 bool	 peek_counted(struct peek *p, unsigned source, const struct rmq_event *count, enum empty_verdict verdict);
 
-bool	peek_left_rest(const struct peek *p);		/* of a queue, because of the limit */
-int	peek_report(const struct peek *p, const struct link *link, uint64_t taken, bool timed_out);	/* the status */
+bool	peek_left_rest(const struct peek *p);		/* whether the limit left part of a queue unexamined */
+/* Warns of what the peek left out, and returns the exit status. */
+int	peek_report(const struct peek *p, const struct link *link, uint64_t taken, bool timed_out);
 
 #endif

@@ -14,9 +14,9 @@
 #include "settle/browse.h"
 #include "tool/tool.h"
 
-enum { PREFETCH = 500 };	/* where it is fixed and no option states it */
+enum { PREFETCH = 500 };	/* the default prefetch where it does not adapt */
 
-static int64_t prefetch, rate;	/* 0: automatic; unlimited */
+static int64_t prefetch, rate;	/* --prefetch (0: automatic) and --rate (0: unlimited) */
 static bool no_ack, peek, sync_files = true;
 static bool force;		/* accepted for old scripts; has no effect */
 static struct match_list filters;
@@ -47,7 +47,7 @@ const struct opt opt_peek[] = {
 	{ 0 }
 };
 
-/* A queue cannot keep what one consumer skips for the others, unless nothing is taken or there are no others. */
+/* Refuses a filter that would delete the skipped messages.  Peeks, temporary queues and streams are safe. */
 static void
 check_selection(const struct consume *what)
 {
@@ -92,8 +92,8 @@ default_limit(const struct consume_plan *p)
 }
 
 /*
- * --count needs no more messages than that, unless some are skipped.  The broker loads a stream's whole prefetch into
- * memory, and answers nothing until that is done.
+ * Sets the prefetch.  It need not exceed --count, unless a filter skips messages.  A stream's default stays small,
+ * because the broker loads the whole prefetch into memory, and answers nothing until that is done.
  */
 static void
 choose_prefetch(struct consume_plan *p)

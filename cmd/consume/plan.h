@@ -10,17 +10,17 @@
 struct consume_plan {
 	enum mode	 mode;
 	struct match_list *filters;
-	bool		 selects;		/* --filter or --judge */
+	bool		 selects;		/* --filter or --judge is given */
 	bool		 expects_stream;	/* an option says that the queues are streams */
-	bool		 has_offset;		/* the subscriptions do, so the broker should refuse other queues */
-	bool		 browses;		/* a peek without an offset; see settle/browse.h */
-	uint64_t	 limit;			/* of the unsettled deliveries of each queue */
-	bool		 limit_is_default;	/* --until-empty would lift it */
-	uint16_t	 prefetch;		/* at most the limit */
+	bool		 has_offset;	/* subscriptions have x-stream-offset, which only streams should accept */
+	bool		 browses;		/* the run peeks at ordinary queues; see settle/browse.h */
+	uint64_t	 limit;			/* the most unacknowledged deliveries for each queue */
+	bool		 limit_is_default;	/* no option set the limit, so --until-empty would raise it */
+	uint16_t	 prefetch;		/* the consumers' prefetch; at most "limit" */
 	bool		 prefetch_is_fixed;
 	bool		 keeps_trying;
-	bool		 syncs;			/* output files */
-	int64_t		 rate;			/* see loop/rate.h */
+	bool		 syncs;			/* output files are synced to disk before the acks */
+	int64_t		 rate;			/* the limit of --rate, in the unit of loop/rate.h; 0: none */
 };
 
 /* Checks the options and opens a checkpoint; exits if that fails. */

@@ -9,14 +9,14 @@
 #include "message/pairs.h"
 #include "tool/tool.h"
 
-enum { TAIL_PREFETCH = 1000, QUIET_MS = 200 };	/* the time without a delivery that marks the end */
+enum { TAIL_PREFETCH = 1000, QUIET_MS = 200 };	/* QUIET_MS without a delivery marks the stream's end */
 
 static struct {
 	bool		 active;
 	bool		 seeking;	/* the checkpoint has no offset yet */
 	unsigned	 consumer;
-	uint64_t	 next_offset;	/* behind the last message seen */
-	int64_t		 save_at;	/* -1: nothing to save */
+	uint64_t	 next_offset;	/* the offset after the last message that the probe has seen */
+	int64_t		 save_at;	/* when to save next_offset as the checkpoint; -1: never */
 } tail = { .save_at = -1 };
 
 static void
@@ -43,7 +43,7 @@ probe_start(struct rmq *mq, const struct consume *what, const struct consume_pla
 		subscribe(mq, what->queues[0], "last", TAIL_PREFETCH);
 }
 
-/* From then on, the tail probe may get a message that the main consumer has missed. */
+/* Whether the consumers were cancelled.  A probe may then get a message that the main consumer has missed. */
 static bool
 cancel_sent(const struct scan *scan)
 {
@@ -68,7 +68,8 @@ probe_delivered(const struct scan *scan, struct stream *stream, const struct rmq
 {
 	int64_t offset = stream_offset_of(scan->mq, d);
 
-	if (rmq_queue_type(scan->mq, d->consumer) == RMQ_QUEUE_NOT_STREAM) {	/* so the probe has taken a message */
+	/* This is an ordinary queue, so the probe has taken a message from it, which must go back. */
+	if (rmq_queue_type(scan->mq, d->consumer) == RMQ_QUEUE_NOT_STREAM) {
 		rmq_cancel(scan->mq, d->consumer);
 		return unsettled_requeue(scan->unsettled, d->tag, false);
 	}
@@ -77,7 +78,7 @@ probe_delivered(const struct scan *scan, struct stream *stream, const struct rmq
 	if (d->consumer != tail.consumer) {
 		stream_ends_at(stream, offset);
 		rmq_cancel(scan->mq, d->consumer);
-		if (scan->config.peeks)		/* or none of its later acks could be cumulative */
+		if (scan->config.peeks)		/* an unacked delivery would prevent later cumulative acks */
 			unsettled_ack_later(scan->unsettled, d->tag);
 		return false;
 	}

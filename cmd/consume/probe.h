@@ -15,14 +15,20 @@
 #include "consume/stream.h"
 #include "settle/scan.h"
 
-/* After the main subscriptions.  A probe's consumer number is then that of its source, modulo their count. */
+/*
+ * Subscribes the extra consumers; call after the main ones.  A probe's number modulo the number of queues is its queue.
+ */
 void	probe_start(struct rmq *mq, const struct consume *what, const struct consume_plan *plan);
-void	probe_ready(const struct scan *scan);			/* on RMQ_READY */
-bool	probe_delivered(const struct scan *scan, struct stream *stream, const struct rmq_delivery *d);	/* activity? */
-void	probe_preempt(struct rmq *mq, uint64_t offset);		/* the main consumer has got this offset */
-void	probe_lost(const struct scan *scan);			/* on RMQ_LOST, before bookmark_lost() */
-int64_t	probe_cancel_time(const struct rmq *mq);		/* for scan_stop() */
-int64_t	probe_deadline(void);					/* for probe_save(); -1: none */
-void	probe_save(const struct scan *scan, bool lost);		/* a new checkpoint's position, when it is due */
+void	probe_ready(const struct scan *scan);			/* call on RMQ_READY */
+/* Handles a delivery to one of the extra consumers.  Returns true if it should restart the idle timer. */
+bool	probe_delivered(const struct scan *scan, struct stream *stream, const struct rmq_delivery *d);
+/* Call with each offset that the main consumer gets.  The first one starts a new checkpoint, and ends the search. */
+void	probe_preempt(struct rmq *mq, uint64_t offset);
+void	probe_lost(const struct scan *scan);			/* call on RMQ_LOST, before bookmark_lost() */
+/* When a stop may cancel the consumers, which is later while the stream's end is sought; -1: at once. */
+int64_t	probe_cancel_time(const struct rmq *mq);
+int64_t	probe_deadline(void);					/* when probe_save() is next due; -1: never */
+/* Saves the stream's end as a new checkpoint's offset, once the probe is quiet, or at a stop or a lost connection. */
+void	probe_save(const struct scan *scan, bool lost);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The state that the receiver's loop shares with its steps.  The modules included here do not see it. */
+/* The state that the files of the receiver's main loop share.  The modules included here do not see it. */
 #ifndef RECEIVER_H
 #define RECEIVER_H
 
@@ -10,20 +10,21 @@
 #include "loop/rate.h"
 #include "match/hooks.h"
 
-/* The prefetch of a source, and how fast it is used; owned by pace.c. */
+/* A queue's prefetch, and measurements of how fast it is used up; owned by pace.c. */
 struct pace {
-	uint64_t	 n, first;	/* now, and at least */
+	uint64_t	 n, first;	/* the current prefetch, and the initial one to which it falls back */
 	bool		 fixed;
-	int64_t		 since;		/* the first of these: */
-	uint64_t	 came, bytes;
-	uint64_t	 written;	/* to the output, before */
+	int64_t		 since;		/* when the current measurement began */
+	uint64_t	 came, bytes;	/* deliveries in this measurement, and their body bytes */
+	uint64_t	 written;	/* bytes that the output had written when the measurement began */
 };
 
 struct source {
 	struct pace	 pace;
-	uint32_t	 others;	/* for empty_judge(); this and the rest are owned by empty.c */
-	bool		 stalled;	/* it sends nothing: it has a single active consumer, or no leader */
-	bool		 silent;	/* a stream that delivered nothing despite its count; warned of once */
+	uint32_t	 others;	/* state for empty_judge(); this and the next members are owned by empty.c */
+	/* The queue delivers nothing: another consumer is active, or it has no leader. */
+	bool		 stalled;
+	bool		 silent;	/* the user was warned that this stream reports messages but delivers none */
 };
 
 struct receiver {
@@ -32,9 +33,9 @@ struct receiver {
 	struct rmq	*mq;
 	struct link	 link;
 	struct scan	 scan;
-	struct source	*sources;	/* one for each queue, like the streams */
+	struct source	*sources;	/* one for each queue, as in "streams" */
 	struct stream	*streams;
-	struct peek	*peek;		/* NULL in other modes */
+	struct peek	*peek;		/* NULL without --peek */
 	struct acker	 acker;
 	struct empty	 empty;
 	struct rate	 rate;
@@ -43,21 +44,23 @@ struct receiver {
 	struct folder	 folder;
 
 	uint64_t	 taken;		/* messages given to the output */
-	uint64_t	 taken_at_loss;	/* of these: before the last lost connection */
-	uint64_t	 repeats;	/* of these: redelivered after a loss, so perhaps printed twice */
+	uint64_t	 taken_at_loss;	/* messages taken before the last lost connection */
+	uint64_t	 repeats;	/* messages printed after a redelivery, and so perhaps twice */
 	int64_t		 active_at;
-	bool		 backlog;	/* deliveries wait in the session */
+	bool		 backlog;	/* deliveries wait in the session, because the output or --rate holds them up */
 
-	int64_t		 end_at, give_up_at;	/* --timeout; after a signal; -1: none */
+	/* The deadlines of --timeout and of stopping after a signal; -1: none. */
+	int64_t		 end_at, give_up_at;
 	int		 signal;
-	bool		 hurried;	/* by a signal or a time limit */
+	bool		 hurried;	/* a signal or a time limit has asked for a quick stop */
 	bool		 timed_out;
-	bool		 ready_in_time;	/* the subscriptions stood before a stop was requested */
+	bool		 ready_in_time;	/* the subscriptions were established before a stop was requested */
 	bool		 in_doubt;	/* the broker may not have got the acknowledgements */
-	bool		 met_counted;	/* before any output, a delivery whose requeue uses up a delivery limit */
-	int		 command_status;	/* for the last failure of --judge or --transform, or 0 */
-	const char	*no_stream;	/* a queue that had to be a stream and is none, or NULL */
-	char		 trouble[512];	/* at the end: why there is no connection; "": there is one */
+	bool		 met_counted;	/* a delivery before any output came from a queue that counts requeues */
+	/* The exit status for the last failure of --judge or --transform, or 0. */
+	int		 command_status;
+	const char	*no_stream;	/* the name of a queue that should be a stream but is not, or NULL */
+	char		 trouble[512];	/* set at the end: why there is no connection, or "" if there is one */
 };
 
 static inline void
@@ -68,7 +71,7 @@ receiver_stop(struct receiver *r)
 	scan_stop(&r->scan, probe_cancel_time(r->mq));
 }
 
-/* Then a lack of deliveries says nothing about the queues. */
+/* Whether the output or --rate is holding up deliveries, so that their absence says nothing about the queues. */
 static inline bool
 receiver_is_busy(const struct receiver *r)
 {
@@ -81,7 +84,7 @@ receiver_queue(const struct receiver *r, size_t source)
 	return r->what->queues[source] != NULL ? r->what->queues[source] : rmq_named_queue(r->mq);
 }
 
-/* Until then the run waits for a checkpoint's stream to prove that it is the same; -1: it does not. */
+/* Until when to await the checkpoint's last message, which shows that the stream was not recreated; -1: no wait. */
 static inline int64_t
 receiver_proof_deadline(const struct receiver *r)
 {
@@ -89,29 +92,39 @@ receiver_proof_deadline(const struct receiver *r)
 }
 
 /* deliver.c */
-bool	deliver_message(struct receiver *r, const struct rmq_delivery *d);	/* false: it is past the end */
-void	deliver_results(struct receiver *r);	/* of --judge and --transform; at every turn */
-void	deliver_cancel(struct receiver *r);	/* the running command; its message stays unacknowledged */
-void	deliver_acks(struct receiver *r);	/* and the checkpoint; at every turn */
+
+/* Filters, prints and acknowledges a delivery.  Returns false if it lies past the end of what the run reads. */
+bool	deliver_message(struct receiver *r, const struct rmq_delivery *d);
+/* Handles finished --judge and --transform runs; call in each loop iteration. */
+void	deliver_results(struct receiver *r);
+/* Kills the running --judge or --transform; its message stays unacknowledged. */
+void	deliver_cancel(struct receiver *r);
+/* Sends due acks and saves the checkpoint; call in each loop iteration. */
+void	deliver_acks(struct receiver *r);
 
 /* empty.c: --until-empty */
-int64_t	receiver_ask_time(const struct receiver *r);	/* -1: there is nothing to ask */
-void	receiver_ask(struct receiver *r);		/* if it is time to */
+
+int64_t	receiver_ask_time(const struct receiver *r);	/* when to count the queues next; -1: never */
+void	receiver_ask(struct receiver *r);		/* counts the queues if that is due */
 void	receiver_answered(struct receiver *r, const struct rmq_event *e);
 
 /* pace.c */
-void	pace_begin(struct receiver *r, uint64_t n, bool fixed);		/* unless it is fixed, n is the most at first */
+
+/* Sets each queue's prefetch to n if it is fixed; otherwise it starts at n or less, and adapts. */
+void	pace_begin(struct receiver *r, uint64_t n, bool fixed);
 void	pace_came(struct receiver *r, const struct rmq_delivery *d);
 void	pace_adjust(struct receiver *r, int64_t now);
-int64_t	pace_time(const struct receiver *r);		/* for pace_adjust(); -1: none */
+int64_t	pace_time(const struct receiver *r);		/* when pace_adjust() is next due; -1: never */
 void	pace_lost(struct receiver *r, bool timed_out);
-unsigned pace_group(const struct receiver *r);		/* records that are synced together */
+unsigned pace_group(const struct receiver *r);		/* how many output records share one sync to disk */
 
 /* end.c */
+
 void	receiver_check_limits(struct receiver *r);
 void	receiver_check_signals(struct receiver *r);
-int64_t	receiver_deadline(const struct receiver *r);	/* of the next limit; -1: none */
+int64_t	receiver_deadline(const struct receiver *r);	/* when the next time limit expires; -1: never */
 bool	receiver_over(const struct receiver *r);
-int	receiver_report(const struct receiver *r, const struct rmq_error *error);	/* the exit status */
+/* Prints the run's final warnings and errors, and returns the exit status. */
+int	receiver_report(const struct receiver *r, const struct rmq_error *error);
 
 #endif

@@ -15,9 +15,9 @@
 
 static opt_set set_offset;
 
-static const char	*filter, *checkpoint;	/* NULL: none */
+static const char	*filter, *checkpoint;	/* --stream-filter and --checkpoint; NULL if not given */
 static bool		 match_unfiltered;
-static bool		 offset_implied;	/* by stream_insist(), not given by the user */
+static bool		 offset_implied;	/* stream_insist() added the offset; the user gave none */
 
 const struct opt opt_stream[] = {
 	{ .help = "Streams" },
@@ -32,7 +32,7 @@ const struct opt opt_stream[] = {
 	{ 0 }
 };
 
-/* A bare number is an offset, so an epoch needs its "@". */
+/* Parses --offset.  A bare number is a stream offset, so a Unix time must be written with "@". */
 static const char *
 set_offset(const struct opt *o, char *arg)
 {
@@ -58,7 +58,7 @@ stream_insist(void)
 		tool_fail(EX_OSERR, "cannot receive: out of memory");
 }
 
-/* Another type of queue would ignore the filter. */
+/* Adds the arguments of --stream-filter, and demands a stream, because another type of queue would ignore them. */
 static const char *
 add_filter(void)
 {
@@ -157,7 +157,7 @@ stream_began_at_end(const struct stream *s, const struct consume_plan *plan)
 	return s->count == RMQ_COUNT_STREAM && (offset_implied || !plan->has_offset);
 }
 
-/* Without an offset, reading began at the end. */
+/* Records a count.  A stream that is read without an offset has no backlog to wait for, as reading began at its end. */
 void
 stream_counted(struct stream *s, const struct consume_plan *plan, const struct rmq_event *e)
 {
@@ -183,7 +183,7 @@ stream_offset_of(struct rmq *mq, const struct rmq_delivery *d)
 }
 
 /*
- * The broker filters by chunks, so others come too; one before RabbitMQ 3.13 sends all.
+ * Applies --stream-filter.  The broker filters only whole chunks, and before RabbitMQ 3.13 not at all.
  * https://www.rabbitmq.com/docs/streams#filtering
  */
 static bool
@@ -202,8 +202,9 @@ passes_filter(struct rmq *mq, const struct rmq_delivery *d)
 }
 
 /*
- * A stream never redelivers.  Copies of its messages have offsets too, and RabbitMQ 3.9 accepts a browser's probe for
- * any queue, so only the options confirm a stream.  The library judges a delivery whose properties cannot be decoded.
+ * Also decides whether the source is a stream.  A redelivery rules that out.  An offset does not prove it, since copies
+ * of a stream's messages have offsets too, and RabbitMQ 3.9 accepts an offset for any queue; so the options must say so
+ * as well.  If the properties cannot be decoded, rmq_queue_type() decides.
  */
 bool
 stream_delivered(struct stream *s, const struct consume_plan *plan, struct rmq *mq, const struct rmq_delivery *d)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * stream - the options for streams, the verdict on a source's kind, and its position if it has offsets
+ * stream - the options for streams; decides whether a source is a stream, and tracks its offset
  *
  * https://www.rabbitmq.com/docs/streams#consuming
  */
@@ -9,32 +9,35 @@
 
 #include "consume/plan.h"
 
-/* One for each source.  Read-only outside stream.c. */
+/* What is known of one queue that may be a stream.  Read-only outside stream.c. */
 struct stream {
 	enum source_kind kind;
-	int64_t		 offset;	/* of the last delivery; -1: there was none, or it is a queue */
-	int64_t		 end;		/* --until-empty: the first offset published after the start */
+	int64_t		 offset;	/* the last delivery's offset; -1 before the first, or for an ordinary queue */
+	int64_t		 end;		/* for --until-empty: the first offset published after the run began */
 	bool		 at_end;
-	enum rmq_count	 count;		/* of the last known count; RMQ_COUNT_NONE: there was none */
+	enum rmq_count	 count;		/* what the last count showed: queue or stream; RMQ_COUNT_NONE before one */
 };
 #define STREAM_INITIAL ((struct stream){ .offset = -1, .end = INT64_MAX })
 
-void	stream_insist(void);			/* adds the default offset, so that the broker refuses other queues */
-void	stream_check(void);			/* exits with 64 */
-const char *stream_checkpoint(void);		/* the file, or NULL */
-bool	stream_filters(void);			/* --stream-filter */
-bool	stream_expected(void);			/* for the plan */
-bool	stream_offset_is_relative(void);	/* to the time of the subscription: next, last, an age */
-bool	stream_skips_offsets(void);		/* because the broker filters */
-bool	stream_reads_backlog(void);		/* so a stream that is not empty must deliver */
+void	stream_insist(void);	/* adds a default x-stream-offset, so that the broker refuses other queue types */
+void	stream_check(void);			/* checks the stream options; exits with status 64 if they are wrong */
+const char *stream_checkpoint(void);		/* returns the file of --checkpoint, or NULL */
+bool	stream_filters(void);			/* whether --stream-filter is given */
+bool	stream_expected(void);			/* whether the options imply that the queues are streams */
+/* Whether --offset depends on when we subscribe: next, last or an age. */
+bool	stream_offset_is_relative(void);
+bool	stream_skips_offsets(void);		/* whether the broker filters, so that offsets have gaps */
+bool	stream_reads_backlog(void);	/* whether reading starts at old messages, so a non-empty stream must deliver */
 
-int64_t	stream_offset_of(struct rmq *mq, const struct rmq_delivery *d);		/* -1: it has none */
-/* A reconnect continues behind this delivery.  False: --stream-filter or the checkpoint skips it. */
+int64_t	stream_offset_of(struct rmq *mq, const struct rmq_delivery *d);	/* the delivery's x-stream-offset, or -1 */
+/* Records a delivery, after which a reconnect resumes.  Returns false if --stream-filter or the checkpoint skips it. */
 bool	stream_delivered(struct stream *s, const struct consume_plan *plan, struct rmq *mq,
 	    const struct rmq_delivery *d);
 void	stream_counted(struct stream *s, const struct consume_plan *plan, const struct rmq_event *count);
 void	stream_ends_at(struct stream *s, int64_t offset);
-bool	stream_misses(const struct stream *s);	/* what is published during an outage, for lack of a position */
-bool	stream_began_at_end(const struct stream *s, const struct consume_plan *plan);	/* for lack of --offset */
+/* Whether a reconnect would miss what was published meanwhile, because no offset is known yet. */
+bool	stream_misses(const struct stream *s);
+/* Whether the queue is a stream, and reading began at its end because --offset was not given. */
+bool	stream_began_at_end(const struct stream *s, const struct consume_plan *plan);
 
 #endif

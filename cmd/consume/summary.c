@@ -13,7 +13,7 @@
 #include "tool/escape.h"
 #include "tool/tool.h"
 
-enum { MAX_WIDTH = 48 };	/* longer values do not widen their column */
+enum { MAX_WIDTH = 48 };	/* values longer than this do not widen their column */
 
 struct row {
 	const char	*key;
@@ -163,7 +163,7 @@ compare_rows(const void *left, const void *right)
 	return strcmp(a->key, b->key);
 }
 
-/* Splits off the next value of a key. */
+/* Returns the next tab-separated value of a row's key, and advances *rest. */
 static struct rmq_bytes
 next_column(const char **rest)
 {

@@ -10,7 +10,7 @@ opt_set	summary_set_fields;
 bool	summary_wanted(void);
 void	summary_add(struct rmq *mq, const struct rmq_delivery *delivery);
 void	summary_reset(void);
-/* One record for each combination of values, the most frequent first.  Resets the counts. */
+/* Prints one record for each combination of values, the most frequent first, and resets the counts. */
 void	summary_print(struct output *out);
 void	summary_report(void);	/* at the end: warns of fields that no message had */
 

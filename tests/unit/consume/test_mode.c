@@ -8,22 +8,22 @@ static const struct row {
 	enum source_kind kind;
 	struct mode_rule rule;
 } rows[] = {
-	/* mode		   kind		   printed	     skipped	failed	   guarded */
-	{ MODE_TAKE,	   KIND_UNKNOWN, { FATE_ACK_WRITTEN, FATE_STOP, FATE_STOP, false } },
-	{ MODE_TAKE,	   KIND_QUEUE,	 { FATE_ACK_WRITTEN, FATE_STOP, FATE_STOP, true } },
-	{ MODE_TAKE,	   KIND_STREAM,	 { FATE_ACK_WRITTEN, FATE_ACK,	FATE_ACK,  false } },
-	{ MODE_PEEK,	   KIND_UNKNOWN, { FATE_HOLD,	     FATE_HOLD, FATE_HOLD, true } },
-	{ MODE_PEEK,	   KIND_QUEUE,	 { FATE_HOLD,	     FATE_HOLD, FATE_HOLD, true } },
-	{ MODE_PEEK,	   KIND_STREAM,	 { FATE_CREDIT,	     FATE_ACK,	FATE_ACK,  false } },
-	{ MODE_CHECKPOINT, KIND_UNKNOWN, { FATE_STOP,	     FATE_STOP, FATE_STOP, false } },
-	{ MODE_CHECKPOINT, KIND_QUEUE,	 { FATE_STOP,	     FATE_STOP, FATE_STOP, true } },
-	{ MODE_CHECKPOINT, KIND_STREAM,	 { FATE_ACK,	     FATE_ACK,	FATE_STOP, false } },
-	{ MODE_TAP,	   KIND_UNKNOWN, { FATE_ACK_WRITTEN, FATE_ACK,	FATE_ACK,  false } },
-	{ MODE_TAP,	   KIND_QUEUE,	 { FATE_ACK_WRITTEN, FATE_ACK,	FATE_ACK,  false } },
-	{ MODE_TAP,	   KIND_STREAM,	 { FATE_ACK_WRITTEN, FATE_ACK,	FATE_ACK,  false } },
-	{ MODE_NO_ACK,	   KIND_UNKNOWN, { FATE_NONE,	     FATE_NONE, FATE_NONE, false } },
-	{ MODE_NO_ACK,	   KIND_QUEUE,	 { FATE_NONE,	     FATE_NONE, FATE_NONE, false } },
-	{ MODE_NO_ACK,	   KIND_STREAM,	 { FATE_NONE,	     FATE_NONE, FATE_NONE, false } },
+	/* mode            kind            printed      skipped   failed    guarded */
+	{ MODE_TAKE,       KIND_UNKNOWN, { ACK_WRITTEN, ACK_STOP, ACK_STOP, false } },
+	{ MODE_TAKE,       KIND_QUEUE,   { ACK_WRITTEN, ACK_STOP, ACK_STOP, true } },
+	{ MODE_TAKE,       KIND_STREAM,  { ACK_WRITTEN, ACK_NOW,  ACK_NOW,  false } },
+	{ MODE_PEEK,       KIND_UNKNOWN, { ACK_HOLD,    ACK_HOLD, ACK_HOLD, true } },
+	{ MODE_PEEK,       KIND_QUEUE,   { ACK_HOLD,    ACK_HOLD, ACK_HOLD, true } },
+	{ MODE_PEEK,       KIND_STREAM,  { ACK_CREDIT,  ACK_NOW,  ACK_NOW,  false } },
+	{ MODE_CHECKPOINT, KIND_UNKNOWN, { ACK_STOP,    ACK_STOP, ACK_STOP, false } },
+	{ MODE_CHECKPOINT, KIND_QUEUE,   { ACK_STOP,    ACK_STOP, ACK_STOP, true } },
+	{ MODE_CHECKPOINT, KIND_STREAM,  { ACK_NOW,     ACK_NOW,  ACK_STOP, false } },
+	{ MODE_TAP,        KIND_UNKNOWN, { ACK_WRITTEN, ACK_NOW,  ACK_NOW,  false } },
+	{ MODE_TAP,        KIND_QUEUE,   { ACK_WRITTEN, ACK_NOW,  ACK_NOW,  false } },
+	{ MODE_TAP,        KIND_STREAM,  { ACK_WRITTEN, ACK_NOW,  ACK_NOW,  false } },
+	{ MODE_NO_ACK,     KIND_UNKNOWN, { ACK_NONE,    ACK_NONE, ACK_NONE, false } },
+	{ MODE_NO_ACK,     KIND_QUEUE,   { ACK_NONE,    ACK_NONE, ACK_NONE, false } },
+	{ MODE_NO_ACK,     KIND_STREAM,  { ACK_NONE,    ACK_NONE, ACK_NONE, false } },
 };
 
 static void
