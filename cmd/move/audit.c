@@ -16,7 +16,7 @@ acks_sent(const struct mover *m)
 	return m->moved - m->again;
 }
 
-/* The broker does not deliver more than the prefetch ahead of the acks that it has. */
+/* Counts the acks that may be lost: at most the prefetch, since further deliveries prove that earlier acks arrived. */
 static uint64_t
 unchecked_acks(const struct mover *m)
 {
@@ -35,7 +35,7 @@ audit_pending(const struct mover *m)
 	return can_count(m) && m->give_up_at < 0 && m->to->nacks > m->audit.checked.nacks;
 }
 
-/* A dead letter can reach the source after the nack, so one count does not do while copies wait for a retry. */
+/* A refused copy can be dead-lettered to the source after its nack, so counting goes on while copies await a retry. */
 int64_t
 audit_time(const struct mover *m)
 {
@@ -66,7 +66,11 @@ follows_nacks(struct audit *a, uint64_t growth, uint64_t nacks)
 	return growth == nacks && nacks > a->equal_at && nacks >= MIN_EQUAL_GROWTH;
 }
 
-/* Publishers make a queue grow too, so another sign is needed. */
+/*
+ * Stops the move if the target seems to dead-letter refused copies back into the source.  Growth of the source could
+ * also be due to publishers, so this needs more evidence: a moved message came back, the source holds dead letters, or
+ * it grew by one message for each nack.
+ */
 static void
 check_growth(struct mover *m, uint32_t ready)
 {
@@ -113,8 +117,9 @@ audit_delivered(struct mover *m, const struct rmq_delivery *d)
 }
 
 /*
- * After a consumer timeout the queue has all earlier acks.  A classic queue that became unreachable may lack them.
- * A channel is opened, and so refused, only after a cancel that has followed them all.
+ * Whether the source queue got all acks before its deliveries were lost.  After a consumer timeout it did; a classic
+ * queue that became unreachable may lack them.  If a channel limit was hit, it did too, since a new channel is opened
+ * only after a cancel that has followed all acks.
  */
 static bool
 acks_were_kept(const struct mover *m)
@@ -132,7 +137,8 @@ audit_lost(struct mover *m)
 
 	if (m->to->ops->effect != NULL && !acks_were_kept(m)) {
 		a->lost_acks += unchecked_acks(m);
-		if (m->source_link.taken_back)	/* after a lost connection, move_disown() expects them */
+		/* Those messages will be redelivered.  After a lost connection, move_disown() accounts for that. */
+		if (m->source_link.taken_back)
 			repeats_expect(&m->repeats, unchecked_acks(m));
 	}
 	a->checked.acks = acks_sent(m);

@@ -20,26 +20,27 @@ struct audit_marks {
 	uint64_t	 acks, nacks;
 };
 
-/* All zero at the start. */
+/* What the periodic counts of the source queue have shown.  Zero it at the start. */
 struct audit {
-	struct audit_marks asked;	/* the totals when the last count was asked for */
-	struct audit_marks checked;	/* the totals that are accounted for */
-	uint64_t	 lost_acks;	/* unverified when a channel was lost */
+	struct audit_marks asked;	/* the numbers of acks and nacks when the last count was requested */
+	struct audit_marks checked;	/* the acks and nacks that an answered count has covered */
+	uint64_t	 lost_acks;	/* acks that the broker may not have got before a channel was lost */
 	uint64_t	 added;		/* refused copies that came back to the source */
-	uint64_t	 equal_at;	/* the nacks when the growth of the source first equalled them, or 0 */
+	uint64_t	 equal_at;	/* the nack total when the source's growth first equalled it, or 0 */
 	int64_t		 asked_at;
-	int64_t		 unknown_since;	/* of counts in a row without an answer or a delivery; 0: none */
+	int64_t		 unknown_since;	/* when counts of the source began to fail, with no delivery since; or 0 */
 	bool		 denied;	/* the source cannot be counted */
-	bool		 dead_letters;	/* the source has some */
-	bool		 stopped_early;	/* because of `added', with messages left to examine */
+	bool		 dead_letters;	/* the source seems to be a dead-letter queue */
+	bool		 stopped_early;	/* refused copies came back, so the move stopped with messages left */
 };
 
-int64_t	audit_time(const struct mover *m);	/* when a count is due, or -1 */
-bool	audit_pending(const struct mover *m);	/* the move should not end before the next count */
+int64_t	audit_time(const struct mover *m);	/* when to count the source queue next, or -1 */
+bool	audit_pending(const struct mover *m);	/* whether nacks need a count before the move ends */
 void	audit_asked(struct mover *m);
 void	audit_answered(struct mover *m, const struct rmq_event *answer);
 void	audit_delivered(struct mover *m, const struct rmq_delivery *d);
-void	audit_lost(struct mover *m);		/* the channel of the source */
-uint64_t audit_unverified(const struct mover *m);	/* acks that the source, which does not answer, may lack */
+void	audit_lost(struct mover *m);		/* call when the source's channel is lost */
+/* Returns how many acks may not have reached the source queue, if it has stopped answering. */
+uint64_t audit_unverified(const struct mover *m);
 
 #endif

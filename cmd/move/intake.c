@@ -14,15 +14,16 @@ enum { MAX_BACKLOG_BYTES = 64 << 20 };
 struct waiting {
 	STAILQ_ENTRY(waiting) next;
 	struct rmq_delivery delivery;
-	char		*bytes;		/* that the delivery points to */
+	char		*bytes;		/* the allocation that holds the delivery's copied data */
 };
 
 struct intake {
 	STAILQ_HEAD(, waiting) backlog;
 	size_t		 backlog_bytes;
-	STAILQ_HEAD(, waiting) deferred;	/* see match_or_defer(); they count as unmatched and held */
+	/* Deliveries that a filter cannot decide yet (MATCH_DEFERRED); meanwhile they count as unmatched. */
+	STAILQ_HEAD(, waiting) deferred;
 	size_t		 deferred_bytes, fields_found;
-	struct hooks	*hooks;		/* NULL without commands; has one delivery at most */
+	struct hooks	*hooks;		/* runs --judge and --transform, one delivery at a time; or NULL */
 };
 
 void
@@ -103,7 +104,7 @@ start(struct mover *m, const struct rmq_delivery *d)
 		move_take(m, d);
 }
 
-/* Undecodable properties pass, so that move_take() reports them. */
+/* A delivery whose properties cannot be decoded passes, so that move_take() reports the error. */
 static bool
 passes_filters(struct mover *m, const struct rmq_delivery *d)
 {
@@ -125,7 +126,10 @@ passes_filters(struct mover *m, const struct rmq_delivery *d)
 	return result == MATCH_YES;
 }
 
-/* Empties the list.  With `retry' each is filtered again, which at the end of the run only causes the warnings. */
+/*
+ * Empties the list of undecided deliveries.  With `retry', each is filtered again and, if it matches, enters the
+ * backlog; once the move is stopping, that only prints the filters' warnings.
+ */
 static void
 flush_deferred(struct mover *m, bool retry)
 {
@@ -146,7 +150,7 @@ flush_deferred(struct mover *m, bool retry)
 	}
 }
 
-/* The deferred deliveries that this one decides enter the backlog before it. */
+/* Applies the filters.  If the delivery shows that a field exists, earlier undecided ones are filtered again first. */
 static bool
 is_selected(struct mover *m, const struct rmq_delivery *d)
 {

@@ -12,12 +12,15 @@
 #include "move/mover.h"
 
 void	intake_open(struct mover *m);
-bool	intake_has_room(const struct mover *m);		/* the source may be read */
-bool	intake_add(struct mover *m, const struct rmq_delivery *d);	/* false: it is beyond the scan's end */
-void	intake_run(struct mover *m);			/* moves what is due; once stopping, holds all the rest */
+bool	intake_has_room(const struct mover *m);		/* whether more deliveries may be read from the source */
+/* Takes a delivery.  Returns false if it was published after the move's scan began, and the scan is complete. */
+bool	intake_add(struct mover *m, const struct rmq_delivery *d);
+/* Moves the deliveries that are due; after a stop, keeps the rest for requeueing. */
+void	intake_run(struct mover *m);
 bool	intake_is_empty(const struct mover *m);
-int64_t	intake_prepare(const struct mover *m, struct pollfd *fd);	/* before poll(); the deadline, or -1 */
-void	intake_cancel(struct mover *m);			/* kills a running command and holds all that waits */
+/* Sets the descriptor to poll for --judge or --transform, and returns the poll's deadline, or -1. */
+int64_t	intake_prepare(const struct mover *m, struct pollfd *fd);
+void	intake_cancel(struct mover *m);	/* kills a running command; all waiting deliveries will be requeued */
 void	intake_close(struct mover *m);
 
 #endif

@@ -16,7 +16,7 @@
 struct publisher {
 	struct move_target target;
 	struct link	 link;
-	uint64_t	 abandoned;	/* RMQ_NACKED events to come that stand for no new nack */
+	uint64_t	 abandoned;	/* coming RMQ_NACKED events that only report a cancelled retry */
 	bool		 closing;
 	bool		 warned_unroutable;
 };
@@ -35,7 +35,9 @@ settled_through(const struct move_target *t)
 	return rmq_counts(t->session).settled_through;
 }
 
-/* A broker that takes nothing is still given one message, which starts the session's time limit. */
+/*
+ * With nothing unconfirmed, one message is accepted even if the broker is away: that starts the session's time limit.
+ */
 static bool
 has_room(const struct move_target *t)
 {
@@ -62,7 +64,9 @@ follow_link(struct publisher *p, const struct rmq_event *e)
 		t->state = TARGET_CLOSED;
 }
 
-/* With --require-route=warn it counts as moved: the exchange may keep it. */
+/*
+ * Whether a returned copy is a failure.  With --require-route=warn it counts as moved, since the exchange may keep it.
+ */
 static bool
 return_is_failure(struct publisher *p, const struct rmq_event *e)
 {

@@ -7,7 +7,7 @@
 
 enum { MIN_WORDS = 1 << 15, MAX_WORDS = 1 << 20, MESSAGES_PER_WORD = 2, BITS_PER_MESSAGE = 5 };
 
-/* All bits of one text are in the same word of the filter. */
+/* Returns the Bloom filter's word for a text, and in *mask its bits, which all lie in that one word. */
 static uint64_t *
 locate(const struct repeats *r, struct rmq_bytes text, uint64_t *mask)
 {
@@ -73,7 +73,7 @@ has_published_id(const struct repeats *r, struct rmq *mq, const struct rmq_deliv
 	return rmq_decode_properties(mq, d, &p, &error) && p.message_id.len > 0 && was_published(r, p.message_id);
 }
 
-/* The body is looked up even if there is an id: a worker adds one to a dead letter that has none. */
+/* The body is looked up even if there is a message id, because a worker adds an id to a dead letter without one. */
 bool
 repeats_check(struct repeats *r, struct rmq *mq, const struct rmq_delivery *d)
 {

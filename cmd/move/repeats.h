@@ -12,21 +12,22 @@
 
 #include <rmq.h>
 
-/* All zero at the start. */
+/* What is known of the messages that this run has moved.  Zero it at the start. */
 struct repeats {
-	uint64_t	 expected;	/* deliveries to come that are not repeats */
-	uint64_t	 unexpected;	/* deliveries beyond those */
+	uint64_t	 expected;	/* deliveries still to come from the source's initial messages */
+	uint64_t	 unexpected;	/* deliveries after the initial messages: new or returning ones */
 	uint64_t	*published;	/* the Bloom filter, sized for the expected deliveries */
 	size_t		 words;
-	bool		 requeued;	/* repeats were requeued, and may come before the expected deliveries */
+	bool		 requeued;	/* returning messages were requeued, so they may precede the initial ones */
 };
 
 void	repeats_expect(struct repeats *r, uint64_t deliveries);
-void	repeats_requeued(struct repeats *r);	/* from now on, a published message id marks a repeat at any position */
+/* From now on, a delivery with a message id that was moved is a repeat, even among the initial messages. */
+void	repeats_requeued(struct repeats *r);
 void	repeats_remember(struct repeats *r, const struct rmq_message *copy);
-/* To be called once for each delivery; true if it is a repeat.  May call rmq_decode_properties(). */
+/* Call once for each delivery; true if this run seems to have moved it before.  May call rmq_decode_properties(). */
 bool	repeats_check(struct repeats *r, struct rmq *mq, const struct rmq_delivery *d);
-/* How many messages have arrived in the source since the start, if so many are ready in it now. */
+/* Returns how many messages have arrived in the source since the start, given its current ready count. */
 uint64_t repeats_growth(const struct repeats *r, uint64_t ready);
 void	repeats_free(struct repeats *r);
 

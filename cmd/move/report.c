@@ -23,7 +23,7 @@ report_session(struct mover *m, const struct rmq_error *e, bool doubt)
 		move_fail(m, status_in_doubt(e->status, doubt), "%s%s", e->text, m->plan->source_label);
 }
 
-/* In both places, or not: this comes before all that is known. */
+/* Reports copies that were never confirmed.  They may or may not be in the target, which outranks other failures. */
 static void
 report_unconfirmed(struct mover *m)
 {
@@ -100,7 +100,7 @@ report_end(struct mover *m)
 		    plural((uint64_t)m->plan->count), m->plan->source);
 }
 
-/* Those that are still unconfirmed are in doubt anyway. */
+/* Counts the copies that were resent after a lost connection, less the unconfirmed ones, which are reported apart. */
 static uint64_t
 resent_and_moved(const struct mover *m)
 {
@@ -113,7 +113,7 @@ has_worked(const struct mover *m)
 	return m->wanted + m->unmatched + m->nowhere + m->refused + m->untransformed > 0;
 }
 
-/* Each of these may leave a message in both places. */
+/* Reports lost acks and connections, each of which may leave a message in both the source and the target. */
 static void
 report_doubt(struct mover *m)
 {
@@ -156,7 +156,7 @@ totals(const struct mover *m)
 	return n;
 }
 
-/* A move that recovers completely stays silent in a script.  Otherwise a lost connection may be the cause. */
+/* Reports lost connections that were not yet mentioned, but only if the move failed or may have made duplicates. */
 static void
 report_losses(const struct mover *m)
 {

@@ -2,9 +2,9 @@
 /*
  * target - where the selected messages go: to a broker, to a file or nowhere, or into the output of a dry run
  *
- * Messages are submitted with consecutive cookies.  Once next_failure() has returned false, each one up to
- * settled_through() that it did not report is safe, and its original may be acknowledged.  Each kind of target embeds
- * struct move_target as its first member.  Operations marked optional may be NULL.
+ * Messages are submitted with consecutive numbers, their cookies.  Once next_failure() has returned false, each one up
+ * to settled_through() that it did not report is safe, and its original may be acknowledged.  Each kind of target
+ * embeds struct move_target as its first member.  Operations marked optional may be NULL.
  */
 #ifndef MOVE_TARGET_H
 #define MOVE_TARGET_H
@@ -21,13 +21,14 @@ enum move_stay { STAY_RETURNED, STAY_REFUSED, STAY_NACKED, STAY_NOWHERE, STAYS }
 struct target_failure {
 	uint64_t	 cookie;
 	enum move_stay	 reason;
-	int		 status;	/* exit status; STAY_REFUSED only, like text */
+	int		 status;	/* for STAY_REFUSED: the exit status, with the reason in "text" */
 	struct rmq_bytes text;
 };
 
 struct target_totals {
 	uint64_t	 selected, done, returned, refused, nacked, unmatched, without_origin, in_doubt;
-	char		 ready_field[40], ready_words[64];	/* for the end of a summary; empty if none was ready */
+	/* Two wordings of how many messages are still ready in the source, to end a summary; "" if none is. */
+	char		 ready_field[40], ready_words[64];
 };
 
 enum target_state { TARGET_OPENING, TARGET_OPEN, TARGET_CLOSED, TARGET_FAILED };
@@ -35,45 +36,48 @@ enum target_state { TARGET_OPENING, TARGET_OPEN, TARGET_CLOSED, TARGET_FAILED };
 struct move_target {
 	const struct target_ops *ops;
 	const struct move_plan *plan;
-	const char	*verb;		/* for reports: "moved" */
+	const char	*verb;		/* the verb for the summary, such as "moved" */
 	enum target_state state;
-	struct rmq	*session;	/* for loop_wait(); may be NULL */
+	struct rmq	*session;	/* the target's connection, which the caller polls; may be NULL */
 	struct rmq	*source;	/* set by the caller: the session that the originals come from */
 	bool		 stalled;	/* disconnected or blocked, so there will be no room soon */
 	bool		 stopping;	/* set by the caller when nothing more will be submitted */
-	uint64_t	 nacks;		/* refusals by a full queue, with those of retries */
-	uint64_t	 resent;	/* unconfirmed when a connection was lost, so they may arrive twice */
+	uint64_t	 nacks;		/* basic.nacks from the target, including those of retries */
+	uint64_t	 resent;	/* copies that were resent after a lost connection, and may arrive twice */
 	const char	*unreported_loss;	/* why its connection was lost, unless that was printed; or NULL */
 	uint64_t	 unrouted;	/* messages that no queue took, and that count as moved */
 };
 
 struct target_ops {
-	const char	*effect;		/* what happens twice if an ack is lost; NULL: nothing */
-	bool		 keeps_originals;	/* submitted messages are requeued, and never settled */
+	const char	*effect;	/* the verb in "may have been moved twice"; NULL if a lost ack does no harm */
+	bool		 keeps_originals;	/* as in a dry run: the originals are requeued, never acknowledged */
 	bool		 always_summarizes;
 
 	bool	(*submit)(struct move_target *t, const struct rmq_message *copy, const struct rmq_delivery *original,
 		    struct rmq_error *error);
-	uint64_t (*settled_through)(const struct move_target *t);	/* optional with keeps_originals */
-	bool	(*has_room)(const struct move_target *t);		/* optional */
-	bool	(*next_failure)(struct move_target *t, struct target_failure *failure);		/* optional */
-	void	(*stop_retrying)(struct move_target *t);		/* optional */
-	int64_t	(*prepare)(const struct move_target *t, struct pollfd *fd);	/* optional; the deadline, or -1 */
-	void	(*io)(struct move_target *t, short revents);			/* optional */
-	bool	(*has_output)(const struct move_target *t);	/* optional; the move must not end yet */
-	void	(*close)(struct move_target *t);		/* optional; leads to TARGET_CLOSED */
+	/* Returns the number of the last message up to which all have an outcome.  Optional with keeps_originals. */
+	uint64_t (*settled_through)(const struct move_target *t);
+	bool	(*has_room)(const struct move_target *t);		/* optional: whether submit() may be called */
+	/* Optional: reports the next message that the target did not take; returns false if there is none. */
+	bool	(*next_failure)(struct move_target *t, struct target_failure *failure);
+	void	(*stop_retrying)(struct move_target *t);		/* optional: stops resending nacked messages */
+	/* Optional: sets the descriptor to poll, and returns the poll's deadline, or -1. */
+	int64_t	(*prepare)(const struct move_target *t, struct pollfd *fd);
+	void	(*io)(struct move_target *t, short revents);	/* optional: handles the polled descriptor's events */
+	bool	(*has_output)(const struct move_target *t);	/* optional: whether output is still unwritten */
+	void	(*close)(struct move_target *t);	/* optional: begins closing, which ends in TARGET_CLOSED */
 	int	(*finish)(struct move_target *t);		/* optional; reports errors, returns the exit status */
 	void	(*summarize)(const struct move_plan *plan, const struct target_totals *totals);
 };
 
-/* These end the program on failure. */
+/* These open the three kinds of target, and end the program on failure. */
 struct move_target *move_open_publisher(const struct move_plan *plan, const struct rmq_config *config);
 struct move_target *discard_open(const struct move_plan *plan);
 struct move_target *preview_open(const struct move_plan *plan);
 
 void	*target_new(size_t size, const struct target_ops *ops, const struct move_plan *plan, const char *verb);
 
-/* The optional operations, with their defaults. */
+/* These call the optional operations of target_ops, or apply a default if one is NULL. */
 bool	target_has_room(const struct move_target *t);
 bool	target_next_failure(struct move_target *t, struct target_failure *failure);
 void	target_stop_retrying(struct move_target *t);
@@ -81,6 +85,7 @@ int64_t	target_prepare(const struct move_target *t, struct pollfd *fd);
 void	target_io(struct move_target *t, short revents);
 bool	target_has_output(const struct move_target *t);
 void	target_close(struct move_target *t);
-int	target_finish(struct move_target *t);	/* then only free(3) is left to do */
+/* Reports errors and returns the exit status; then free(3) the target. */
+int	target_finish(struct move_target *t);
 
 #endif
