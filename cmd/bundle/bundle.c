@@ -13,12 +13,13 @@
 #include "tool/save.h"
 #include "tool/tool.h"
 
-#define MANUAL_MARK "<!-- man: "	/* precedes the name of the manual page that is made of a topic */
+/* In a Markdown page, this mark precedes the name of the manual page that is generated from it. */
+#define MANUAL_MARK "<!-- man: "
 
 struct entry {
 	bool		 is_link;
 	const char	*path;
-	const char	*text;		/* of a link: its target */
+	const char	*text;		/* the file's contents, or the link's target */
 };
 
 /* Advances to the next entry, or from a zeroed one to the first; false at the end. */
@@ -45,7 +46,7 @@ is_page(const struct entry *e, const char *name)
 	    strstr(e->text, topic) != NULL;
 }
 
-/* Leaves out the comment lines, which are for scripts/docs, and the empty line after each. */
+/* Prints a page without its HTML comments, which are for scripts/docs, and without the empty line after each. */
 static void
 print_markdown(const char *text)
 {
@@ -92,7 +93,7 @@ make_directories(char *path, size_t skip)
 	return made;
 }
 
-/* Accepts the link of an earlier run.  Any other file may belong to another package, and fails with EEXIST. */
+/* Creates a symbolic link, unless it exists already.  Another file there may be another package's, and gives EEXIST. */
 static bool
 make_link(const char *path, const char *target)
 {

@@ -25,7 +25,7 @@ static const struct {
 };
 
 static const char *current;	/* the word at the cursor */
-static const char *prefix;	/* the part of it that begins a name */
+static const char *prefix;	/* the part of that word after any --option= */
 
 static void
 give_up(int number)
@@ -34,7 +34,7 @@ give_up(int number)
 	_exit(EX_UNAVAILABLE);
 }
 
-/* A name with control characters could drive the terminal, or pass for two names. */
+/* Prints a name if it fits the prefix.  Names with control characters could drive the terminal, and are left out. */
 static void
 offer(const char *name)
 {
@@ -89,7 +89,7 @@ operand_resource(const struct tool *tool, int position)
 	return position == 1 && strstr(tool->subcommand, "bind") != NULL ? exchanges : NULL;
 }
 
-/* The last option in the word, or NULL.  `value' is the offset of its value there, or 0. */
+/* Returns the last option in a word like -vq or --queue=x, or NULL.  Sets *value to the offset of its value, or 0. */
 static const struct opt *
 find_option(const struct opt *const *groups, const char *word, size_t *value)
 {
@@ -106,12 +106,12 @@ find_option(const struct opt *const *groups, const char *word, size_t *value)
 	return o;
 }
 
-/* Only connection options are applied, since others may open files. */
+/* Applies an option from the command line if it is a connection option; others might open files. */
 static void
 apply(const struct opt *o, const char *value)
 {
 	static const struct opt *const groups[] = { opt_connect, NULL };
-	static struct opt_list kept;	/* setters borrow their values */
+	static struct opt_list kept;	/* option handlers keep pointers to these strings */
 	int len = o->name != NULL ? (int)strcspn(o->name, "|") : 0;
 	struct opt_error error = { 0 };
 	struct text word;
@@ -124,7 +124,7 @@ apply(const struct opt *o, const char *value)
 		exit(EX_USAGE);
 }
 
-/* What belongs at the cursor, or NULL. */
+/* Returns the kind of name that belongs at the cursor ("queues" or "exchanges"), or NULL. */
 static const char *
 find_resource(const struct tool *tool, char **words)
 {
@@ -166,7 +166,7 @@ on_start(const struct tool *tool, char **arguments)
 	exit(EX_OK);
 }
 
-/* A context can be named before the program is. */
+/* --context is completed right here, because it may precede the program's name. */
 void
 complete_prepare(const char *word, const char *previous)
 {

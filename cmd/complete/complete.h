@@ -9,7 +9,10 @@
 #ifndef COMPLETE_H
 #define COMPLETE_H
 
-/* The caller then starts the program, which answers and exits in tool_start(), before it has parsed an option. */
+/*
+ * Prepares to complete `word'. The caller then runs the program's main(), which prints the candidates and exits in
+ * tool_start(), before it has parsed an option.
+ */
 void	complete_prepare(const char *word, const char *previous);
 
 #endif

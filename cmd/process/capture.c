@@ -13,7 +13,8 @@
 #include "tool/tool.h"
 
 enum { READ_SIZE = 64 * 1024, MAX_POLL_MS = 50 };
-enum { READS_PER_POLL = 32 };	/* more than a pipe holds, yet an endless writer cannot starve the caller */
+/* Enough reads to empty a pipe, but limited so that an endless writer cannot starve the caller. */
+enum { READS_PER_POLL = 32 };
 
 static LIST_HEAD(, capture) running;
 
@@ -95,7 +96,7 @@ capture_reaped(pid_t pid, int status)
 		}
 }
 
-/* Output that is kept whole must reach its end: a child of the command may still be writing it. */
+/* If all output is wanted, this also waits for the end of the pipe: a child of the command may still be writing. */
 enum capture_state
 capture_poll(struct capture *c)
 {
@@ -117,7 +118,7 @@ capture_poll(struct capture *c)
 	return CAPTURE_TIMED_OUT;
 }
 
-/* The exit normally follows the end of the output at once; otherwise the interval backs off. */
+/* A command normally exits right after closing its output, so it is polled quickly then, with a growing interval. */
 int64_t
 capture_deadline(const struct capture *c)
 {

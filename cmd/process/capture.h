@@ -12,32 +12,32 @@
 enum { CAPTURE_MAX_MIB = 128, CAPTURE_TAIL = 4096 };
 
 struct capture_options {
-	int64_t		 timeout_ms;	/* 0: none */
+	int64_t		 timeout_ms;	/* the command's time limit; 0: none */
 	bool		 with_errors;	/* collect standard error too */
 	bool		 tail_only;	/* keep only the last CAPTURE_TAIL bytes */
-	size_t		 head;		/* unless 0: keep only so many first bytes, in a buffer that never moves */
+	size_t		 head;		/* if not 0: keep only this many leading bytes, in a buffer that never moves */
 };
 
-/* All zero is idle.  It can be reused; its owner frees the output. */
+/* A command and its collected output.  Zero it before the first use; it can be reused.  The owner frees "output". */
 struct capture {
-	LIST_ENTRY(capture) link;	/* while running */
+	LIST_ENTRY(capture) link;	/* in the list of running commands */
 	struct capture_options options;
-	pid_t		 pid;		/* 0: not running */
-	int		 fd;		/* while running; -1 after the end of the output */
+	pid_t		 pid;		/* the command's process; 0 if none is running */
+	int		 fd;		/* the pipe from the command's output; -1 after its end */
 	int64_t		 started_at, active_at;
 	bool		 reaped;
-	int		 status;	/* of waitpid() */
+	int		 status;	/* the wait status from waitpid() */
 	struct rmq_buffer output;
 };
 
 enum capture_state { CAPTURE_RUNNING, CAPTURE_EXITED, CAPTURE_TIMED_OUT, CAPTURE_TOO_LARGE };
 
-/* The job's output and errors are ignored. */
+/* Starts the command. job.output and job.errors are replaced with the capture's own descriptors. */
 bool	capture_start(struct capture *capture, struct job job, struct capture_options options, struct job_error *error);
-/* For a running command.  In any state but CAPTURE_RUNNING it has been reaped. */
+/* Reads output and checks for the command's end.  Unless it returns CAPTURE_RUNNING, the command has ended. */
 enum capture_state capture_poll(struct capture *capture);
-int64_t	capture_deadline(const struct capture *capture);	/* for the next capture_poll() */
-void	capture_kill(struct capture *capture);			/* with its process group, if it is running */
-void	capture_reaped(pid_t pid, int status);			/* to be called for what job_ended() returns */
+int64_t	capture_deadline(const struct capture *capture);	/* when capture_poll() is next due */
+void	capture_kill(struct capture *capture);			/* kills a running command and its process group */
+void	capture_reaped(pid_t pid, int status);			/* call for each child that job_ended() has reaped */
 
 #endif

@@ -13,7 +13,7 @@
 #include "process/executable.h"
 #include "tool/tool.h"
 
-/* Returns 0 or an errno value. */
+/* Returns 0 if the path is an executable regular file, or else an errno value. */
 static int
 check(const char *path)
 {
@@ -24,7 +24,7 @@ check(const char *path)
 	return S_ISREG(st.st_mode) ? 0 : EACCES;
 }
 
-/* Likewise. */
+/* Searches PATH for the command, and stores its path.  Returns 0 or an errno value. */
 static int
 find(const char *command, char path[static PATH_MAX])
 {
@@ -48,7 +48,7 @@ find(const char *command, char path[static PATH_MAX])
 	}
 }
 
-/* These take a carriage return after their options for a blank. */
+/* Whether a #! line works with CRLF: perl, ruby and env -S treat a carriage return after options as a blank. */
 static bool
 accepts_crlf(const char *line)
 {
@@ -61,7 +61,7 @@ status_for(int error)
 	return error == 0 ? 0 : error == ENOENT || error == ENOTDIR ? EXECUTABLE_NOT_FOUND : EXECUTABLE_UNUSABLE;
 }
 
-/* The program of "#!/usr/bin/env PROGRAM" is checked too. */
+/* Checks that a script's interpreter can be run, including the PROGRAM of "#!/usr/bin/env PROGRAM". */
 static int
 check_interpreter(const char *command, char path[static PATH_MAX], char problem[static EXECUTABLE_TEXT])
 {

@@ -13,6 +13,7 @@ enum { EXECUTABLE_UNUSABLE = 126, EXECUTABLE_NOT_FOUND = 127, EXECUTABLE_TEXT = 
 
 /* Searches PATH as execvp() does, and checks the #! line.  Returns 0, or an exit status and the problem. */
 int	executable_check(const char *command, char problem[static EXECUTABLE_TEXT]);
-void	executable_warn(const char *command, bool if_missing);	/* of that problem; otherwise only of its #! line */
+/* Warns if executable_check() fails.  Unless if_missing is set, it warns only of a bad #! line. */
+void	executable_warn(const char *command, bool if_missing);
 
 #endif

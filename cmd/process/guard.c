@@ -17,13 +17,13 @@
 #include "process/guard.h"
 
 enum { KILL_AFTER_MS = 1000, CHECK_INTERVAL_MS = 10 };
-enum { STAT_ARG_START = 48 };	/* the field of /proc/PID/stat, followed by arg_end; see proc(5) */
+enum { STAT_ARG_START = 48 };	/* the number of arg_start in /proc/PID/stat; arg_end follows it */
 
 static const char guard_name[] = "rmq-job-guard";
 
-static pid_t	*groups;	/* shared with the guard; 0 is a free slot */
+static pid_t	*groups;	/* the jobs' process groups, in memory shared with the guard; 0 is a free slot */
 static size_t	 ngroups;
-static pid_t	 guard_pid;	/* 0: none runs */
+static pid_t	 guard_pid;	/* the guard process; 0 if none is running */
 static int	 write_end = -1;
 
 static bool
@@ -52,7 +52,7 @@ end_groups(void)
 	signal_groups(SIGKILL);
 }
 
-/* pidof and pkill -f match the arguments, not the name.  Does nothing without Linux's /proc. */
+/* Renames this process in its argv, which pidof and pkill -f match.  Does nothing without Linux's /proc. */
 static void
 overwrite_arguments(void)
 {
@@ -62,7 +62,8 @@ overwrite_arguments(void)
 
 	if (file == NULL)
 		return;
-	at = fgets(line, sizeof line, file) != NULL ? strrchr(line, ')') : NULL;	/* the end of field 2 */
+	/* Field 2, the name, ends with ')'. */
+	at = fgets(line, sizeof line, file) != NULL ? strrchr(line, ')') : NULL;
 	fclose(file);
 	for (int field = 2; at != NULL && field < STAT_ARG_START; field++)
 		at = strchr(at + 1, ' ');
@@ -77,7 +78,7 @@ overwrite_arguments(void)
 	strlcpy(arguments, guard_name, end - start);
 }
 
-/* Its own session and name keep it alive when the parent is killed by group or by name. */
+/* Runs the guard process.  Its own session and name keep it alive when the parent is killed by group or by name. */
 static _Noreturn void
 watch(int read_end)
 {
@@ -93,7 +94,7 @@ watch(int read_end)
 	_exit(EXIT_SUCCESS);
 }
 
-/* The guard keeps all signals blocked. */
+/* Forks the guard process, which keeps all signals blocked. */
 static bool
 fork_guard(void)
 {
@@ -116,7 +117,7 @@ fork_guard(void)
 	return pid > 0;
 }
 
-/* When process 1 ends, the kernel kills all others. */
+/* Process 1 needs no guard, because the kernel kills all other processes when it ends. */
 bool
 guard_start(size_t max_jobs)
 {

@@ -15,9 +15,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-bool	guard_start(size_t max_jobs);	/* false: see errno */
-void	guard_stop(void);		/* signals no job */
-void	guard_enter(void);		/* in a new job, once it leads its group; safe after vfork() */
-void	guard_reaped(pid_t pid);	/* for each child that was reaped */
+bool	guard_start(size_t max_jobs);	/* forks the guard process; on failure, returns false and sets errno */
+void	guard_stop(void);		/* ends the guard process without signalling any job */
+/* Registers the calling child, which must already lead its process group.  Safe after vfork(). */
+void	guard_enter(void);
+void	guard_reaped(pid_t pid);	/* call for each reaped child, to unregister it */
 
 #endif

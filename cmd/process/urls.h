@@ -6,8 +6,9 @@
 extern const char *const urls_variables[];	/* in order of precedence; ends with NULL */
 extern const char urls_management_variable[], urls_context_variable[];
 
-const char *urls_variable(void);	/* the first of urls_variables that has a value; NULL: none */
-const char *urls_first_set(const char *const *names);	/* the same among these */
+const char *urls_variable(void);	/* returns the name of the first of urls_variables that is set, or NULL */
+/* Returns the first name whose variable is not empty, or NULL. */
+const char *urls_first_set(const char *const *names);
 const char *urls_context(void);	/* the value of AMQP_CONTEXT; NULL if it is unset or empty */
 
 #endif

@@ -40,7 +40,7 @@ wrapper_getaddrinfo(const char *host, const char *service, const struct addrinfo
 	return real_getaddrinfo(host, service, hints, answer);
 }
 
-/* The system's openssl.cnf may name providers and engines. */
+/* Refuses to load shared objects, such as the providers and engines that the system's openssl.cnf may name. */
 void *
 wrapper_dlopen(const char *path, int flags)
 {
@@ -49,14 +49,14 @@ wrapper_dlopen(const char *path, int flags)
 	return NULL;
 }
 
-/* OpenSSL calls this unless SSL_CERT_FILE is set. */
+/* Finds the system's CA certificates.  OpenSSL calls this unless SSL_CERT_FILE is set. */
 const char *
 wrapper_default_cert_file(void)
 {
 	static const char *const files[] = {
 		"/etc/ssl/certs/ca-certificates.crt",			/* Debian, Alpine, Arch */
 		"/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",	/* Fedora */
-		"/etc/pki/tls/certs/ca-bundle.crt",			/* its older name */
+		"/etc/pki/tls/certs/ca-bundle.crt",			/* older Fedora and RHEL */
 		"/etc/ssl/ca-bundle.pem",				/* openSUSE */
 		"/etc/ssl/cert.pem",
 	};
