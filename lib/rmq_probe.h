@@ -6,16 +6,19 @@
 #include <rmq.h>
 
 /*
- * Orders: done once, in turn, after the topology; each is answered by one
- * RMQ_ANSWERED.  A refusal (404, 403, 406) is an answer, not the session's failure.
- * If the connection is lost before the answer, a look is repeated.  A purge, delete or
- * unbind is not, since it could destroy something newer: the session fails with RMQ_UNCONFIRMED.
- * Consecutive counts are pipelined in a session that neither consumes nor confirms; the answers keep their order.
- * The result is the cookie that the answer will carry, or 0 if the session has ended.  Cookies count up from 1.
+ * One-time requests ("orders").  They are sent in turn after the declarations, and each is answered by one
+ * RMQ_ANSWERED.  A refusal (404, 403, 406) is an answer, and does not fail the session.  If the connection is lost
+ * before the answer, a passive declare is repeated.  A purge, delete or unbind is not, since it could destroy something
+ * newer: the session fails with RMQ_UNCONFIRMED.  Consecutive counts are pipelined in a session that neither consumes
+ * nor confirms; the answers keep their order.  The result is the request's number, counting from 1, which the answer
+ * carries as its cookie; or 0 if the session has ended.
  */
 typedef uint64_t rmq_order(struct rmq *mq, const char *name);
-/* Two zeros are RMQ_COUNT_UNKNOWN.  With several hosts they are verified every 15 s, to notice a cut-off node. */
-uint64_t	 rmq_look_at_queue(struct rmq *, const char *queue);
+/*
+ * Counts a queue with a passive declare.  No messages and no consumers gives RMQ_COUNT_UNKNOWN.  With several hosts,
+ * that answer is verified every 15 s, to notice a node that is cut off from its cluster.
+ */
+uint64_t	 rmq_look_at_queue(struct rmq *mq, const char *queue);
 /*
  * A broker reports no messages and no consumers also for a queue that has no leader or is busy.  rmq_count_queue()
  * verifies that answer; rmq_verify_empty() also verifies "no messages" beside consumers, which a leader may still say
@@ -26,14 +29,14 @@ uint64_t	 rmq_count_queue(struct rmq *mq, const char *queue);
 uint64_t	 rmq_verify_empty(struct rmq *mq, const char *queue);
 /* As rmq_count_queue(), but also finds out whether "no consumers" beside messages is due to a stream. */
 uint64_t	 rmq_count_consumers(struct rmq *mq, const char *queue);
-/* Declarations of something known to exist: a refusal names the first property that differs. */
+/* These redeclare a queue or exchange that is known to exist, so that a refusal names the first differing property. */
 uint64_t	 rmq_probe_queue(struct rmq *mq, const struct rmq_queue *queue);
 uint64_t	 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type, bool durable);
-uint64_t	 rmq_purge_queue(struct rmq *, const char *queue);
-void		 rmq_delete_queue(struct rmq *, const char *queue, bool if_unused, bool if_empty);
-uint64_t	 rmq_look_at_exchange(struct rmq *, const char *exchange);	/* is it there */
-void		 rmq_delete_exchange(struct rmq *, const char *exchange, bool if_unused);
-void		 rmq_unbind(struct rmq *, const struct rmq_binding *);
+uint64_t	 rmq_purge_queue(struct rmq *mq, const char *queue);
+void		 rmq_delete_queue(struct rmq *mq, const char *queue, bool if_unused, bool if_empty);
+uint64_t	 rmq_look_at_exchange(struct rmq *mq, const char *exchange);	/* checks that the exchange exists */
+void		 rmq_delete_exchange(struct rmq *mq, const char *exchange, bool if_unused);
+void		 rmq_unbind(struct rmq *mq, const struct rmq_binding *b);
 
 /*
  * A browsing consumer reads a classic queue with basic.get, so it neither triggers auto-delete nor waits for a single
@@ -47,11 +50,14 @@ void		 rmq_unbind(struct rmq *, const struct rmq_binding *);
  * first delivery that has no offset.
  */
 enum rmq_queue_type rmq_queue_type(const struct rmq *mq, unsigned consumer);
-/* Starts to find out an unknown type, unless another inspection is running.  The broker logs this as an error. */
+/* Starts to find out the type of a consumer's queue, unless the second channel is busy.  The broker logs an error. */
 void		 rmq_probe_type(struct rmq *mq, unsigned consumer);
-/* After RMQ_READY.  Nothing is known without the configure permission, of amq.*, or of what a policy sets. */
+/*
+ * What is known of an exchange after RMQ_READY.  That is nothing without the configure permission or for amq.*, and
+ * never what a policy sets.
+ */
 struct rmq_exchange_facts {
-	const char	*type;			/* NULL: unknown */
+	const char	*type;			/* the exchange's type; NULL if unknown */
 	bool		 has_alternate;
 };
 struct rmq_exchange_facts rmq_exchange_facts(const struct rmq *mq, const char *exchange);

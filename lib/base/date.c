@@ -65,7 +65,7 @@ read_day(const char **cursor, struct tm *tm)
 	return timegm(&normalized) != -1 && normalized.tm_mday == tm->tm_mday && normalized.tm_mon == tm->tm_mon;
 }
 
-/* Returns how many of hour, minute and second are there; 0 if the time is invalid. */
+/* Reads a time of day.  Returns how many of hour, minute and second are present, or 0 if the time is invalid. */
 static int
 read_clock(const char **cursor, struct tm *tm)
 {
@@ -80,7 +80,7 @@ read_clock(const char **cursor, struct tm *tm)
 	return tm->tm_hour <= 23 && tm->tm_min <= 59 && tm->tm_sec <= 60 ? count : 0;
 }
 
-/* The offset is in seconds east of UTC. */
+/* Parses a time zone such as "Z" or "+01:00" into its offset in seconds east of UTC. */
 static bool
 parse_zone(const char *text, int *offset)
 {

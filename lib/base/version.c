@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* The release in a broker's version string, such as "4.3.6" or "tanzu+rabbitmq.v3.13.12". */
+/* Finds the release number in a broker's version string, such as "4.3.6" or "tanzu+rabbitmq.v3.13.12". */
 #include <stdlib.h>
 #include <string.h>
 
 #include <rmq_data.h>
 
-enum { OLDEST_MAJOR = 3, MAX_PART = 999 };	/* builds without a tag call themselves 0.0.0 */
+/* Bounds of a plausible version.  RabbitMQ builds without a release tag call themselves 0.0.0. */
+enum { OLDEST_MAJOR = 3, MAX_PART = 999 };
 
 unsigned
 rmq_parse_version(const char *text)

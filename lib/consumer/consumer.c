@@ -9,10 +9,11 @@
 #include "consumer/prefetch.h"
 
 enum {
-	IN_FLIGHT_MS = 100,			/* for a delivery that may be in flight */
-	PATIENCE_MS = 1000,			/* for one that must be, or where nobody waits */
-	POLL_MS = 250, BLIND_RETRY_MS = 15000,	/* after a trial, with and without counts of the queue */
-	MAX_GETS = 512,				/* pipelined basic.get requests */
+	IN_FLIGHT_MS = 100,			/* how long to wait for a delivery that may be in flight */
+	PATIENCE_MS = 1000,	/* the longer wait if a delivery is certain, or nobody is kept waiting */
+	/* Pauses before a failed prefetch change is tried again, if the queue can be counted and if it cannot. */
+	POLL_MS = 250, BLIND_RETRY_MS = 15000,
+	MAX_GETS = 512,				/* the most basic.get requests in flight */
 	UNKNOWN = -1, COUNTING = -2
 };
 
@@ -38,18 +39,19 @@ struct consumer {
 	bool		 excluded;
 	enum rmq_queue_type type;
 	bool		 browses, may_subscribe;
-	bool		 check_first;		/* the broker cancelled it, so the queue may be gone */
-	enum { UNDECLARED, DECLARING, DECLARED } declared;	/* to learn the type: see subscription.h */
+	bool		 check_first;		/* the broker cancelled it, so check that the queue still exists */
+	/* Progress of a queue.declare whose refusal reveals the queue's type; see subscription.h. */
+	enum { UNDECLARED, DECLARING, DECLARED } declared;
 	unsigned	 pending;		/* unanswered requests */
-	int64_t		 ready;			/* messages in the queue, as last reported; UNKNOWN; COUNTING */
-	uint64_t	 deliveries;		/* on this channel */
+	int64_t		 ready;			/* the queue's last reported message count, or UNKNOWN, or COUNTING */
+	uint64_t	 deliveries;		/* the number of deliveries on this channel */
 	unsigned	 confirmed;		/* subscriptions with a lower serial number have had their consume-ok */
-	int64_t		 replaced_at;		/* 0: this is the first subscription since IDLE */
-	int64_t		 credit;		/* DRAINING: deliveries that may still come */
+	int64_t		 replaced_at;		/* when the subscription was last replaced; 0 if not since IDLE */
+	int64_t		 credit;		/* while DRAINING: how many deliveries the prefetch still allows */
 	int64_t		 draining_since;
-	int64_t		 until;			/* the end of DRAINING, or of a TRIAL whose requests are answered */
+	int64_t		 until;			/* when DRAINING ends, or a TRIAL whose requests are answered */
 	uint16_t	 trial_prefetch;
-	bool		 recounted;		/* TRIAL: the second count was asked for */
+	bool		 recounted;		/* during a TRIAL: the queue's second count has been requested */
 	size_t		 lost_pages;
 	struct subscription subscription;
 	struct prefetch	 prefetch;
@@ -171,7 +173,10 @@ consumer_status(const struct consumer *c)
 	};
 }
 
-/* Only a delivery shows that the queue is no stream, which would give each subscription everything. */
+/*
+ * Returns when to replace the subscription for another prefetch.  That waits for a first delivery, which shows that the
+ * queue is no stream: a stream would send each subscription every message.
+ */
 static int64_t
 replace_at(const struct consumer *c)
 {
@@ -229,7 +234,7 @@ consumer_sent(struct consumer *c)
 	c->pending++;
 }
 
-/* basic.qos needs no permission, and applies only to later subscriptions, which send their own. */
+/* basic.qos serves as a ping: it needs no permission, and affects only later subscriptions, which send their own. */
 void
 consumer_ping(struct consumer *c)
 {
@@ -300,7 +305,7 @@ consumer_subscribe(struct consumer *c)
 	}
 }
 
-/* Refills in batches, to save writes. */
+/* Sends basic.get requests up to the prefetch, in batches to save writes. */
 static void
 request_messages(struct consumer *c)
 {
@@ -314,7 +319,10 @@ request_messages(struct consumer *c)
 			return;
 }
 
-/* The count is awaited, unless it may be stuck behind input that the caller does not take. */
+/*
+ * Returns when no delivery can be in flight any more.  It awaits the queue's count, unless that may be stuck behind
+ * input that the caller does not read.
+ */
 static int64_t
 drained_at(const struct consumer *c, enum consumer_turn turn)
 {
@@ -323,7 +331,10 @@ drained_at(const struct consumer *c, enum consumer_turn turn)
 	return c->ready == COUNTING && turn != TURN_BACKLOG ? NO_DEADLINE : c->until;
 }
 
-/* Time alone proves nothing, because a stalled broker may not have read the last settlements yet. */
+/*
+ * Begins to wait until no delivery is in flight.  That needs a reply from the broker as well as time, because a stalled
+ * broker may not have read the last acks yet.
+ */
 static void
 begin_draining(struct consumer *c)
 {
@@ -347,8 +358,8 @@ begin_draining(struct consumer *c)
 }
 
 /*
- * A count can overtake a requeue, so then a zero shows only that the broker is reading, as basic.qos-ok does.  A broker
- * that was slow to answer gets as long again to deliver.
+ * Extends the wait for deliveries once the broker has replied; a slow broker gets as long again to deliver.  A count
+ * can overtake a requeue, so after one a count of zero is not trusted.
  */
 static void
 drain_answered(struct consumer *c)
@@ -417,7 +428,10 @@ adjust_prefetch(struct consumer *c)
 	}
 }
 
-/* A browser is cancelled too: the broker ignores the unknown tag, and its cancel-ok follows the last get-ok. */
+/*
+ * Cancels or replaces the subscription once no delivery is in flight.  Even a consumer that uses basic.get sends
+ * basic.cancel: the broker ignores the unknown tag, and its cancel-ok follows the last get-ok.
+ */
 static void
 finish_draining(struct consumer *c, enum consumer_turn turn)
 {
@@ -466,7 +480,7 @@ consumer_match(const struct consumer *c, struct rmq_bytes tag, unsigned *serial)
 	return subscription_match(&c->subscription, tag, serial);
 }
 
-/* The broker has accepted an offset for a queue that is no stream.  A browser has subscribed, and goes on that way. */
+/* Records that the queue is no stream, although the broker accepted an offset.  The subscription stays in use. */
 static void
 disprove_stream(struct consumer *c)
 {
@@ -502,7 +516,10 @@ consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delive
 	    rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");
 }
 
-/* A count can overtake the deliveries that it leaves out, but the next one cannot. */
+/*
+ * Sets how long a trial subscription waits for a delivery.  A queue with messages is counted twice, since the first
+ * count can overtake deliveries that are on their way.
+ */
 static void
 trial_answered(struct consumer *c)
 {
@@ -544,7 +561,7 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 		drain_answered(c);
 }
 
-/* A count that is refused beside a subscription means that the queue is gone, as if the broker had cancelled it. */
+/* A refused count of a subscribed queue means that the queue is gone, as if the broker had cancelled the consumer. */
 bool
 consumer_adapt(struct consumer *c, amqp_method_number_t refused, const struct refusal *r)
 {
@@ -574,7 +591,7 @@ consumer_cancelled(struct consumer *c)
 	c->check_first = true;
 }
 
-/* Streams do not count their consumers. */
+/* A stream always reports zero consumers, so any other number shows that the queue is no stream. */
 void
 consumer_counted(struct consumer *c, uint32_t messages, uint32_t consumers)
 {
@@ -584,7 +601,7 @@ consumer_counted(struct consumer *c, uint32_t messages, uint32_t consumers)
 		c->type = RMQ_QUEUE_NOT_STREAM;
 }
 
-/* A browser's type decides how it reads, so only its own probe sets it. */
+/* A browsing consumer ignores this: the type decides how it reads, so it trusts only its own probe. */
 void
 consumer_learn_type(struct consumer *c, enum rmq_queue_type type)
 {

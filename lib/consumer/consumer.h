@@ -46,26 +46,26 @@ struct consumer_context {
 
 enum consumer_goal { CONSUMER_RUN, CONSUMER_PAUSE, CONSUMER_END };	/* CONSUMER_END is final */
 
-/* What the session allows at the moment. */
+/* What the session's state allows a consumer to do in this iteration of the loop. */
 enum consumer_turn {
 	TURN_READY,
-	TURN_BACKLOG,	/* input waits for the caller, so silence proves nothing */
-	TURN_STOPS,	/* only stops proceed */
-	TURN_LAST	/* they do so without draining */
+	TURN_BACKLOG,	/* the caller has unread input, so a lack of deliveries proves nothing */
+	TURN_STOPS,	/* consumers may only be cancelled */
+	TURN_LAST	/* the session is closing: cancel without awaiting deliveries in flight */
 };
 
 /* What others may know of a consumer. */
 struct consumer_status {
 	const char	*queue;
 	bool		 server_named, browses, uses_get;
-	bool		 probes;	/* its next subscription does */
+	bool		 probes;	/* its next basic.consume tests the queue's type */
 	bool		 subscribed;	/* deliveries can be in flight */
-	bool		 running;	/* subscribed, and not asked to stop */
-	bool		 confirmed;	/* running, and the broker has said so */
+	bool		 running;	/* it is subscribed, and was not asked to stop */
+	bool		 confirmed;	/* it is running, and the broker has sent consume-ok */
 	bool		 stopped;
-	bool		 needs_barrier;	/* channel.close-ok does not prove that its queue has the settlements */
-	bool		 needs_type;	/* its next idle check probes that */
-	bool		 inspectable, suspect;	/* for the idle check: it applies; the last one failed */
+	bool		 needs_barrier;	/* channel.close-ok would not prove that its queue has got the acks */
+	bool		 needs_type;	/* its next idle check must find out the queue's type */
+	bool		 inspectable, suspect;	/* whether idle checks apply to it; whether the last one failed */
 };
 
 struct consumer *consumer_new(struct consumer_context *context, const struct rmq_consumer *config, unsigned number);
@@ -73,38 +73,44 @@ void	consumer_free(struct consumer *c);
 struct consumer_status consumer_status(const struct consumer *c);
 struct rmq_window consumer_window(const struct consumer *c);
 enum rmq_queue_type consumer_type(const struct consumer *c);
-size_t	consumer_subscriptions(const struct consumer *c, bool with_current);	/* with unsettled deliveries */
-size_t	consumer_held_pages(const struct consumer *c, bool with_current);	/* of a quorum queue's browser */
-size_t	consumer_lost_pages(const struct consumer *c);	/* the same of a lost connection that may still hold them */
+/* Counts the consumer's subscriptions that still have unacknowledged deliveries, optionally with the current one. */
+size_t	consumer_subscriptions(const struct consumer *c, bool with_current);
+/* As consumer_subscriptions() if the consumer browses a quorum queue, which counts each as a consumer; else 0. */
+size_t	consumer_held_pages(const struct consumer *c, bool with_current);
+/* Counts the subscriptions that a quorum queue may still hold for this consumer's lost connection. */
+size_t	consumer_lost_pages(const struct consumer *c);
 bool	consumer_acks(const struct consumer *c);
-bool	consumer_defers(const struct consumer *c);	/* settlements must wait */
+bool	consumer_defers(const struct consumer *c);	/* whether acks and nacks must be held back for now */
 
-/* The caller's wishes.  consumer_run() carries them out. */
+/* The functions from here on record what the caller wants; consumer_run() carries it out. */
 void	consumer_set_goal(struct consumer *c, enum consumer_goal goal);
-/* While it is excluded, CONSUMER_RUN means CONSUMER_PAUSE.  True: setting that goal now would change something. */
+/* While a consumer is excluded, CONSUMER_RUN means CONSUMER_PAUSE.  Returns true if its goal must be set again. */
 bool	consumer_exclude(struct consumer *c, bool excluded);
 void	consumer_set_prefetch(struct consumer *c, uint16_t count, size_t set_aside);
 void	consumer_read_from(struct consumer *c, uint64_t offset);
 
-void	consumer_subscribe(struct consumer *c);		/* if it is idle; the channel must be open */
-void	consumer_ping(struct consumer *c);		/* a request without effect; the channel must be open */
+void	consumer_subscribe(struct consumer *c);		/* subscribes unless it already has; the channel must be open */
+void	consumer_ping(struct consumer *c);	/* sends a basic.qos as a round trip; the channel must be open */
 void	consumer_run(struct consumer *c, enum consumer_turn turn);
 int64_t	consumer_deadline(const struct consumer *c, enum consumer_turn turn);
 
-/* What the session sends and hears. */
-void	consumer_sent(struct consumer *c);		/* one of its requests */
+/* The session calls the functions from here on for the frames that it sends and receives. */
+void	consumer_sent(struct consumer *c);		/* counts a request of this consumer that awaits a reply */
 bool	consumer_match(const struct consumer *c, struct rmq_bytes tag, unsigned *serial);
-/* Takes a delivery of basic.get-ok if serial is NULL.  False: it fails the session, and `error' says why. */
+/* Records a delivery; serial is NULL for basic.get-ok.  Returns false, with `error' set, if the session must fail. */
 bool	consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delivery *d, struct rmq_error *error);
 void	consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply);
-bool	consumer_adapt(struct consumer *c, amqp_method_number_t refused, const struct refusal *r);	/* try again? */
-void	consumer_cancelled(struct consumer *c);		/* by the broker, before consumer_reset() */
+/* Adjusts the consumer after the broker has refused one of its requests.  Returns true if it should try again. */
+bool	consumer_adapt(struct consumer *c, amqp_method_number_t refused, const struct refusal *r);
+void	consumer_cancelled(struct consumer *c);		/* call when the broker cancels it, before consumer_reset() */
 void	consumer_counted(struct consumer *c, uint32_t messages, uint32_t consumers);
 void	consumer_learn_type(struct consumer *c, enum rmq_queue_type type);
-bool	consumer_closed(struct consumer *c, bool suspicious);	/* before consumer_reset(); true: see poison.h */
+/* Call when the connection closes, before consumer_reset().  Returns true if a message seems to cause the closes. */
+bool	consumer_closed(struct consumer *c, bool suspicious);
 void	consumer_reset(struct consumer *c, bool connection_lost);
 
-void	consumer_inspect(struct consumer *c, bool settled);	/* see idle_choose() */
+/* Starts an idle check.  `settled' says that no delivery was unacknowledged recently. */
+void	consumer_inspect(struct consumer *c, bool settled);
 enum idle_verdict consumer_inspected(struct consumer *c, const struct inspect_result *r);
 
 #endif

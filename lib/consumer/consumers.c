@@ -5,17 +5,17 @@
 
 #include "consumer/consumers.h"
 
-enum { ACK_MS = 1000 };	/* for an ack to reach its queue, so that basic.get does not overtake it */
+enum { ACK_MS = 1000 };	/* the time allowed for an ack to reach its queue, before a basic.get follows */
 
 struct consumers {
 	struct consumer_context context;
 	struct consumer	**list;
 	size_t		 count;
-	size_t		 first;			/* to subscribe */
+	size_t		 first;			/* the consumer that subscribes first */
 	enum { RUNNING, STOPPING, STOPPED } phase;
-	size_t		 checked;		/* by the last idle check */
+	size_t		 checked;		/* the consumer that the last idle check examined */
 	int64_t		 checked_at;
-	int64_t		 unsettled_at;		/* when a delivery was last seen unsettled */
+	int64_t		 unsettled_at;		/* when some delivery was last seen unacknowledged */
 };
 
 struct consumers *
@@ -93,7 +93,7 @@ consumers_ledger(const struct consumers *all)
 	return all->context.ledger;
 }
 
-/* A refusal closes the channel and requeues what was delivered before it.  So what may be refused goes first. */
+/* A refused subscription closes the channel and requeues earlier deliveries, so those that may be refused go first. */
 void
 consumers_subscribe(struct consumers *all)
 {
@@ -202,7 +202,7 @@ consumers_may_close(struct consumers *all, bool linger)
 	return settler_may_close(&all->context.settler, &all->context.host, linger);
 }
 
-/* Of queues that were asked for in one flight, the broker may refuse one before it has answered about the others. */
+/* With pipelined subscriptions, the broker may refuse a later queue before it has answered for an earlier one. */
 struct consumer *
 consumers_refused(struct consumers *all, struct consumer *asked, const struct refusal *r)
 {
@@ -260,7 +260,7 @@ consumers_probe_type(struct consumers *all, size_t number)
 	inspect(all);
 }
 
-/* The queues take turns, but one that has failed is checked again. */
+/* The queues are checked in turn, but one whose check has failed is checked again. */
 void
 consumers_check_idle(struct consumers *all, int64_t now, int64_t due, bool possible)
 {

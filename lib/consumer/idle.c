@@ -2,7 +2,7 @@
 /* See idle.h. */
 #include "consumer/idle.h"
 
-enum { MAX_FAILURES = 2 };	/* one may be an election, or a busy moment */
+enum { MAX_FAILURES = 2 };	/* a single failed check may be due to an election or a busy moment */
 
 bool
 idle_needs_type(const struct idle *i, enum rmq_queue_type type)
@@ -10,7 +10,7 @@ idle_needs_type(const struct idle *i, enum rmq_queue_type type)
 	return !i->probed && (type == RMQ_QUEUE_UNKNOWN || type == RMQ_QUEUE_NOT_STREAM);
 }
 
-/* With deliveries unsettled there is no basic.get: during an election it closes the connection. */
+/* basic.get is avoided while deliveries are unacknowledged, because during an election it closes the connection. */
 enum inspect_request
 idle_choose(struct idle *i, const struct subscription *s, enum rmq_queue_type type, bool settled)
 {
@@ -25,7 +25,7 @@ idle_choose(struct idle *i, const struct subscription *s, enum rmq_queue_type ty
 	return i->asked;
 }
 
-/* A node reports 0 if it cannot reach the stream's leader. */
+/* Whether the stream's message count has grown.  A count of 0 is ignored: a node without a leader reports that. */
 static bool
 has_grown(struct idle *i, uint32_t length)
 {

@@ -23,26 +23,26 @@ enum { IDLE_INTERVAL_MS = 15000 };
 
 enum idle_verdict {
 	IDLE_PASSED,
-	IDLE_PROBED,		/* the result has the queue's type; the check itself is still to be made */
+	IDLE_PROBED,		/* only the queue's type was found; the real check is still to be made */
 	IDLE_CUT_OFF,
 	IDLE_STALLED,		/* the stream grows without a delivery */
 	IDLE_UNBOUND		/* the exchange of a server-named queue was deleted */
 };
 
-/* All zero on each channel; written only by idle.c. */
+/* The state of one consumer's idle checks.  Zeroed for each new channel; written only by idle.c. */
 struct idle {
 	enum inspect_request asked;
 	bool		 probed;
-	bool		 no_get;	/* the queue has a single active consumer */
+	bool		 no_get;	/* the queue refuses basic.get, because it has a single active consumer */
 	bool		 denied;	/* the user lacks the permission for the check */
-	unsigned	 failures;	/* in a row */
+	unsigned	 failures;	/* consecutive failed checks */
 	bool		 has_length;
-	uint32_t	 length;	/* of the stream, at its lowest since the last delivery */
-	uint64_t	 deliveries;	/* of the consumer, at the last result */
+	uint32_t	 length;	/* the stream's lowest message count since the last delivery */
+	uint64_t	 deliveries;	/* the consumer's number of deliveries at the last check */
 };
 
 bool	idle_needs_type(const struct idle *i, enum rmq_queue_type type);
-/* `settled': no delivery is unsettled, or was a moment ago. */
+/* Chooses the request for the next check.  `settled' says that no delivery is unacknowledged, or was a moment ago. */
 enum inspect_request idle_choose(struct idle *i, const struct subscription *s, enum rmq_queue_type type, bool settled);
 enum idle_verdict idle_judge(struct idle *i, const struct subscription *s, enum rmq_queue_type type,
 	    const struct inspect_result *r, uint64_t deliveries);

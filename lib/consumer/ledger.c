@@ -9,7 +9,7 @@ enum { RECENT_SLOTS = 4096, SAMPLE_BYTES = 512 };
 
 struct entry {
 	uint64_t	 tag, fingerprint;
-	struct account	*account;	/* NULL: settled */
+	struct account	*account;	/* the consumer's totals; NULL once the delivery is acked or rejected */
 	unsigned	 subscription;
 };
 
@@ -18,16 +18,16 @@ struct debt {
 	size_t		 count;
 };
 
-/* A first delivery on this channel.  A later one with the same slot replaces it. */
+/* A hash slot for a message that was first delivered on this channel.  A later message in the slot replaces it. */
 struct recent {
-	uint32_t	 check;		/* covers the headers too; 0: empty */
-	bool		 ambiguous;	/* an identical message came as well */
+	uint32_t	 check;		/* a hash of the message including its headers; 0 if the slot is empty */
+	bool		 ambiguous;	/* an identical message came too, or the caller requeued this one */
 };
 
 struct ledger {
-	struct entry	*entries;	/* [first, end), by tag */
+	struct entry	*entries;	/* deliveries in tag order; those in [first, end) are in use */
 	size_t		 first, end, size, count;
-	struct debt	*debts;		/* by fingerprint */
+	struct debt	*debts;		/* messages of lost connections that should come again, sorted by fingerprint */
 	size_t		 ndebts;
 	struct recent	 recent[RECENT_SLOTS];
 };
@@ -48,7 +48,7 @@ ledger_free(struct ledger *l)
 	free(l);
 }
 
-/* The encoded header table follows the flags and two optional short strings, and has a 32-bit length. */
+/* Finds the header table in encoded properties.  It follows the flags and two optional short strings. */
 static struct rmq_bytes
 find_headers(struct rmq_bytes properties)
 {
@@ -66,7 +66,7 @@ find_headers(struct rmq_bytes properties)
 	return (struct rmq_bytes){ len <= properties.len - at ? len : 0, p + at };
 }
 
-/* Without the headers, to which a quorum queue adds its counters, and without the middle of a large body. */
+/* Hashes a message, without its headers, which a quorum queue changes, and without the middle of a large body. */
 static uint64_t
 fingerprint(const struct rmq_delivery *d, struct rmq_bytes headers)
 {
@@ -238,7 +238,10 @@ ledger_void(struct ledger *l, bool owed)
 	return ok;
 }
 
-/* Deliveries in flight have no fingerprint.  Any redelivery is one of them, unless the queue had others before. */
+/*
+ * Decides what will prove that the broker has noticed the lost connection.  Any redelivery does, as deliveries in
+ * flight have no fingerprint; but if the queue was already redelivering, it takes a known message.
+ */
 void
 ledger_connection_lost(struct account *a)
 {

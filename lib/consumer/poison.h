@@ -15,9 +15,9 @@
 #include <stddef.h>
 
 struct poison {
-	unsigned	 closes;		/* in a row, without progress */
-	size_t		 requeued;		/* messages that the first of them requeued, at most */
-	size_t		 redeliveries;		/* on this connection */
+	unsigned	 closes;		/* consecutive closed connections without progress */
+	size_t		 requeued;		/* the most messages that the first of those closes can have requeued */
+	size_t		 redeliveries;		/* redeliveries on this connection */
 };
 
 static inline bool

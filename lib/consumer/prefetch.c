@@ -17,7 +17,7 @@ prefetch_want(struct prefetch *p, uint16_t count, size_t set_aside)
 	p->set_aside = set_aside;
 }
 
-/* A larger count is taken only if it can be lowered again. */
+/* A prefetch above the initial one is used only if it is known that it can be lowered again. */
 uint16_t
 prefetch_first(struct prefetch *p, bool browses, bool isolates)
 {
@@ -71,8 +71,8 @@ prefetch_credit(const struct prefetch *p, const struct account *a)
 }
 
 /*
- * An honest broker may send more than the prefetch allows: streams of older ones send whole chunks, and a quorum
- * queue that loses sight of the consumer's node takes its messages back and sends as many again, unasked.
+ * Whether the broker has sent far more than the prefetch allows.  Some excess is normal: older streams send whole
+ * chunks, and a quorum queue that loses sight of the consumer's node takes its messages back and sends as many again.
  */
 bool
 prefetch_exceeded(const struct prefetch *p, const struct account *a, const struct rmq_delivery *d)

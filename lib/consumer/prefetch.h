@@ -15,27 +15,30 @@
 #include "consumer/host.h"
 #include "consumer/ledger.h"
 
-/* Written only by prefetch.c. */
+/* A consumer's prefetch count, and whether it can be changed.  Written only by prefetch.c. */
 struct prefetch {
 	uint16_t	 initial, wanted, current;
-	size_t		 set_aside;		/* deliveries that are not to use up the prefetch */
-	size_t		 granted;		/* to all subscriptions of this channel */
+	size_t		 set_aside;	/* deliveries that the caller keeps for later, beyond the wanted prefetch */
+	size_t		 granted;	/* the sum of the prefetch counts of all subscriptions on this channel */
 	enum { REPLACE_UNTESTED, REPLACE_POSTPONED, REPLACE_WORKS, REPLACE_NEVER } replace;
-	int64_t		 poll_at;		/* REPLACE_POSTPONED */
+	int64_t		 poll_at;		/* with REPLACE_POSTPONED: when to count the queue next */
 };
 
 void	prefetch_init(struct prefetch *p, const struct rmq_consumer *config);
 void	prefetch_want(struct prefetch *p, uint16_t count, size_t set_aside);
-uint16_t prefetch_first(struct prefetch *p, bool browses, bool isolates);	/* of a consumer that has none */
+/* Returns the prefetch for a consumer that is not subscribed yet; 1 if it `isolates' a suspected poison message. */
+uint16_t prefetch_first(struct prefetch *p, bool browses, bool isolates);
 void	prefetch_replaced(struct prefetch *p, uint16_t count);
-void	prefetch_postpone(struct prefetch *p, int64_t until);	/* a trial has proved nothing */
-void	prefetch_retry(struct prefetch *p);			/* the queue may have messages for another */
-void	prefetch_fix(struct prefetch *p);			/* until prefetch_reset() */
-void	prefetch_reset(struct prefetch *p);			/* the channel is gone */
+/* Call if a trial subscription got nothing from an empty queue. */
+void	prefetch_postpone(struct prefetch *p, int64_t until);
+void	prefetch_retry(struct prefetch *p);	/* allows another trial, as the queue may have messages now */
+void	prefetch_fix(struct prefetch *p);	/* forbids changes of the prefetch until prefetch_reset() */
+void	prefetch_reset(struct prefetch *p);			/* call when the channel is gone */
 
-int64_t	prefetch_credit(const struct prefetch *p, const struct account *a);	/* deliveries that may still come */
+/* Returns how many more deliveries the current prefetch allows. */
+int64_t	prefetch_credit(const struct prefetch *p, const struct account *a);
 bool	prefetch_exceeded(const struct prefetch *p, const struct account *a, const struct rmq_delivery *d);
-/* When a replacement is due, or with REPLACE_POSTPONED a count of the queue. */
+/* Returns when to replace the subscription, or with REPLACE_POSTPONED, when to count the queue. */
 int64_t	prefetch_deadline(const struct prefetch *p, const struct account *a);
 
 #endif

@@ -35,7 +35,7 @@ settler_committed(struct settler *s)
 	s->burst = 0;
 }
 
-/* The reply to basic.qos shows that the channel has read the whole burst. */
+/* Sends basic.qos, whose reply shows that the channel has read all acks, and then gives the queue time to commit. */
 bool
 settler_may_close(struct settler *s, const struct consumer_host *host, bool linger)
 {

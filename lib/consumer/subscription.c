@@ -60,7 +60,7 @@ subscription_reads_all(const struct subscription *s)
 	    rmq_table_string(s->arguments, STREAM_OFFSET_ARGUMENT, &word));
 }
 
-/* The broker requeues in the alphabetical order of the tags, so an x precedes the serial for each further digit. */
+/* The broker requeues in alphabetical order of consumer tags, so serials are made to sort that way: 9, x10, xx100. */
 static void
 format_tag(const struct subscription *s, unsigned serial, char tag[static sizeof s->tag])
 {
@@ -136,7 +136,7 @@ subscription_match(const struct subscription *s, struct rmq_bytes tag, unsigned 
 	return *serial >= s->first && *serial < s->next && is_tag(older, tag);
 }
 
-/* Messages that were copied from a stream have an offset in any queue, so a caller may have asked for it in error. */
+/* A refused offset is dropped: copies of a stream's messages have offsets in any queue, and can mislead the caller. */
 bool
 subscription_adapt(struct subscription *s, const struct refusal *r)
 {

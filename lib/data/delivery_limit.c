@@ -19,7 +19,7 @@ put(struct rmq_table *arguments, int64_t limit, struct rmq_error *e)
 	return table_put(arguments, rmq_bytes(ARGUMENT), &value) || rmq_no_memory(e);
 }
 
-/* 0 if there is none. */
+/* Returns the x-delivery-limit of the arguments, or 0 if there is none. */
 static int64_t
 get(const struct rmq_table *arguments)
 {

@@ -14,8 +14,9 @@
  */
 bool	delivery_limit_adapt(struct rmq_table *arguments, unsigned release, struct rmq_error *e);
 /*
- * True if an unlimited queue was refused because the existing one says "unlimited" in another way, or has no argument
- * on a broker of unknown release.  _match() then copies its way into the arguments, and _reset() puts -1 back.
+ * True if declaring an unlimited queue was refused because the existing one expresses "unlimited" in another way, or
+ * has no such argument on a broker of unknown release.  delivery_limit_match() then copies the existing value into the
+ * arguments, and delivery_limit_reset() puts -1 back.
  */
 bool	delivery_limit_can_match(const struct rmq_table *arguments, const struct rmq_refusal *refusal,
 	    unsigned release);

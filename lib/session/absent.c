@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Returns from a queue that is absent for now.
+ * Handles messages that the broker returns because their queue is temporarily down.
  *
  * With Mnesia, a classic queue whose node is down is left out of routing, so its messages are returned as if it had
  * been deleted.  If this session has seen the queue, such a message is retried like a nacked one, until a passive
@@ -11,7 +11,7 @@
 #include "session/record.h"
 #include "session/session.h"
 
-enum { LIMIT_MS = 10000 };	/* for the reply */
+enum { LIMIT_MS = 10000 };	/* the time limit for the reply to the passive declare */
 
 void
 absent_returned(struct rmq *mq, struct record *r)
@@ -22,7 +22,7 @@ absent_returned(struct rmq *mq, struct record *r)
 	if (s == NULL || s->deleted || mq->publisher.nack_limit == RMQ_NO_RETRY || !inspect_possible(mq))
 		return;
 	if (strpbrk(s->queue, "\r\n") != NULL)
-		return;		/* the broker strips these from a declaration, so it found another queue */
+		return;		/* the broker strips line breaks from a declared name, so it found another queue */
 	r->flags |= RECORD_ABSENT;
 	if (!inspect_busy(mq))
 		inspect_queue(mq, &mq->publisher, INSPECT_DECLARE, s->queue, LIMIT_MS);

@@ -4,7 +4,7 @@
 
 #include "session/session.h"
 
-enum { IDLE_LIMIT_MS = 10000 };	/* for the reply to an idle check */
+enum { IDLE_LIMIT_MS = 10000 };	/* the time limit for the reply to an idle check */
 
 static bool
 request(struct rmq *mq, amqp_method_number_t id, void *method, struct consumer *sender)
@@ -17,7 +17,10 @@ request(struct rmq *mq, amqp_method_number_t id, void *method, struct consumer *
 	return true;
 }
 
-/* The server-named queue of a publishing session carries only requests or replies; it is not worth the load. */
+/*
+ * Sends the request for an idle check.  A publishing session's server-named queue is not checked: it carries only RPC
+ * traffic, which is not worth the load.
+ */
 static void
 inspect(struct rmq *mq, enum inspect_request what, const char *queue)
 {
@@ -130,7 +133,7 @@ rmq_resume_consuming(struct rmq *mq)
 		parking_subscribe(mq);
 }
 
-/* The change begins at once, so that later settlements are deferred. */
+/* The prefetch change begins at once, so that the caller's next acks are already held back for it. */
 void
 rmq_prefetch(struct rmq *mq, unsigned consumer, uint16_t count, size_t set_aside)
 {
@@ -246,7 +249,10 @@ rmq_unacked_through(const struct rmq *mq, size_t n)
 	return consume_any(mq) ? ledger_through(l, n, parking_last_tag(mq, ledger_through(l, 1, UINT64_MAX))) : 0;
 }
 
-/* A denial behind another subscription is final, because each attempt would requeue that one's deliveries. */
+/*
+ * Handles a refused request of a consumer.  A denial is not retried if another consumer is subscribed, because each
+ * attempt would requeue that one's deliveries.
+ */
 bool
 consume_refused(struct rmq *mq, struct consumer *asked, amqp_method_number_t id, const struct refusal *r)
 {

@@ -64,7 +64,7 @@ add(struct publisher *p, const struct rmq_message *m, const char *exchange, stru
 		return publisher_add(p, m, e);
 	routed.exchange = rmq_bytes(exchange);
 	routed.routing_key = m->original.key;
-	routed.mandatory = true;	/* a return reveals a missing binding */
+	routed.mandatory = true;	/* so that basic.return reveals a missing binding */
 	return publisher_add(p, &routed, e);
 }
 
@@ -74,7 +74,7 @@ key_value(struct rmq_bytes key)
 	return (amqp_field_value_t){ .kind = AMQP_FIELD_KIND_UTF8, .value.bytes = bytes_to_amqp(key) };
 }
 
-/* Brokers accept only strings as keys. */
+/* Builds the array of routing keys for the BCC header.  Brokers accept only strings there. */
 static amqp_field_value_t
 list_keys(const struct rmq_message *m, bool with_original, amqp_field_value_t *keys)
 {
@@ -91,7 +91,7 @@ list_keys(const struct rmq_message *m, bool with_original, amqp_field_value_t *k
 	return (amqp_field_value_t){ .kind = AMQP_FIELD_KIND_ARRAY, .value.array = { n, keys } };
 }
 
-/* The extended table borrows the values of the caller's. */
+/* Queues the message with a BCC header added.  The temporary header table points to the caller's values. */
 static bool
 add_with_bcc(struct publisher *p, const struct rmq_message *m, const char *exchange, struct rmq_error *e)
 {
@@ -163,7 +163,10 @@ copy_decode(const struct publisher *p, const struct record *r, struct decoded_co
 	return true;
 }
 
-/* The entries of other queues stay, because the deaths of a restored dead letter refer to them. */
+/*
+ * Records the copy's routing keys under its queue's name in the RMQ_ORIGIN_KEYS header.  The entries of other queues
+ * stay, because the x-death history of a restored dead letter refers to them.
+ */
 static bool
 note_keys(struct decoded_copy *c, const amqp_field_value_t *keys)
 {
@@ -192,7 +195,7 @@ copy_readdress(struct publisher *p, struct record *r, struct decoded_copy *c, st
 	if (!note_keys(c, &bcc) || (c->keys.num_entries > 0 && !table_put(&c->headers, rmq_bytes("BCC"), &bcc)))
 		return rmq_no_memory(e);
 	if (!record_rewrite(p, r, &m, &(struct rmq_error){ 0 })) {
-		rmq_table_remove(&c->headers, RMQ_ORIGIN_KEYS);	/* in a full frame, the keys matter more */
+		rmq_table_remove(&c->headers, RMQ_ORIGIN_KEYS);	/* the frame is full, and BCC matters more */
 		if (!record_rewrite(p, r, &m, e))
 			return false;
 	}

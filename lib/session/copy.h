@@ -1,29 +1,33 @@
 /* SPDX-License-Identifier: MIT */
-/* copy - encodes a message with an original key for its queue's return exchange, or for its name */
+/* copy - encodes a message that goes to one queue but keeps its original routing key; see return_exchange.h */
 #ifndef RMQ_COPY_H
 #define RMQ_COPY_H
 
 #include "data/table.h"
 #include "session/publisher.h"
 
-bool	copy_needs_exchange(const struct rmq_message *m);	/* false: the queue's name is its only key anyway */
-const char *copy_obstacle(const struct rmq_message *m);		/* why its keys cannot be kept at all, or NULL */
+/* False if the queue's name is the copy's only key anyway. */
+bool	copy_needs_exchange(const struct rmq_message *m);
+const char *copy_obstacle(const struct rmq_message *m);	/* why the copy's routing keys cannot be kept at all, or NULL */
 bool	copy_can_name_exchange(struct rmq_bytes queue);
-/* As publisher_add().  A held record waits until COPY_HELD is cleared; without an exchange, for copy_readdress(). */
+/*
+ * Queues a copy, like publisher_add().  If `held', it is not sent until COPY_HELD is cleared, or without an exchange,
+ * until copy_readdress() is called.
+ */
 bool	copy_add(struct publisher *p, const struct rmq_message *m, const char *exchange, bool held,
 	    struct rmq_error *e);
 
-/* An unsent copy.  It borrows from the publisher's log until copy_readdress() succeeds. */
+/* A decoded, unsent copy.  It points into the publisher's buffer, and is valid until copy_readdress() succeeds. */
 struct decoded_copy {
 	struct rmq_bytes queue;
-	amqp_array_t	 keys;		/* distinct, the original one first, without the queue's name */
+	amqp_array_t	 keys;		/* its distinct routing keys, the original first, without the queue's name */
 	struct rmq_properties properties;
 	struct rmq_table headers;
 };
 
-/* False: no memory.  Call table_done() on its headers in either case. */
+/* Decodes a queued copy; returns false if there is no memory.  Call table_done() on its headers in either case. */
 bool	copy_decode(const struct publisher *p, const struct record *r, struct decoded_copy *c);
-/* Makes it an ordinary record for the default exchange, with any keys in BCC.  On failure the record is unchanged. */
+/* Readdresses a copy to its queue through the default exchange, with any keys in BCC.  On failure it is unchanged. */
 bool	copy_readdress(struct publisher *p, struct record *r, struct decoded_copy *c, struct rmq_error *e);
 
 #endif

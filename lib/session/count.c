@@ -6,9 +6,9 @@
 #include "session/session.h"
 
 enum {
-	SLOW_MS = 125,			/* half of the broker's timeout, beyond the round trip */
-	LIMIT_MS = 5000,		/* for an inspection, so that a one-shot has time for another host */
-	CONSUMER_LIMIT_MS = 15000	/* a consumer has more to lose by reconnecting */
+	SLOW_MS = 125,	/* a reply later than this plus a round trip may be the broker's 250 ms timeout */
+	LIMIT_MS = 5000,		/* the limit for verifying a count; short, to leave time for another host */
+	CONSUMER_LIMIT_MS = 15000	/* that limit in a consuming session, which has more to lose by reconnecting */
 };
 
 void
@@ -29,8 +29,8 @@ reduce(size_t n, size_t by, size_t least)
 }
 
 /*
- * A quorum queue counts a cancelled subscription as a consumer until its deliveries are settled.  A browser is to count
- * once, and so is its lost connection.
+ * Corrects a consumer count.  A quorum queue counts a cancelled subscription as a consumer until its deliveries are
+ * settled, but a browsing consumer should count only once, and so should its lost connection.
  */
 static uint32_t
 without_held_pages(const struct rmq *mq, const struct count *c, size_t consumers)
@@ -84,7 +84,7 @@ ask(struct rmq *mq, struct count *c, enum inspect_request request)
 	return RMQ_COUNT_NONE;
 }
 
-/* The report has left out this session's consumer. */
+/* Judges a count of zero consumers although this session is subscribed: the queue is a stream, or has no leader. */
 static enum rmq_count
 decide_subscribed(struct rmq *mq, struct count *c)
 {
@@ -103,9 +103,10 @@ decide_subscribed(struct rmq *mq, struct count *c)
 }
 
 /*
- * basic.get requeues a message that has just arrived, so it is avoided where that is likely: after a timeout, and on a
- * classic queue with consumers.  Without a leader it closes the connection, which would requeue all deliveries.  The
- * type is probed only where it matters, as the broker logs each probe as an error.
+ * Verifies a count of zero messages, usually with basic.get.  That requeues a message that has just arrived, so it is
+ * avoided where one is likely: after a timeout, and on a classic queue with consumers.  Without a leader it closes the
+ * connection, so it is also avoided while deliveries are unacknowledged.  The type is probed only where it matters, as
+ * the broker logs each probe as an error.
  */
 static enum rmq_count
 decide_zero(struct rmq *mq, struct count *c)
@@ -121,7 +122,10 @@ decide_zero(struct rmq *mq, struct count *c)
 	return rmq_unacked_through(mq, 1) != 0 ? RMQ_COUNT_UNKNOWN : ask(mq, c, INSPECT_GET);
 }
 
-/* The leader itself refuses basic.get if the queue has a single active consumer.  After a 403 the report must do. */
+/*
+ * Judges a count by the reply on the second channel.  A refused basic.get is accepted too: with a single active
+ * consumer the leader itself refuses it, and after a 403 nothing better can be had.
+ */
 static enum rmq_count
 decide_inspected(struct count *c, const struct inspect_result *r)
 {

@@ -15,10 +15,10 @@
 #include "session/inspect.h"
 
 enum count_proof {
-	COUNT_AS_REPORTED,	/* rmq_look_at_queue() */
-	COUNT_BLANK_VERIFIED,	/* rmq_count_queue() */
-	COUNT_UNUSED_VERIFIED,	/* rmq_count_consumers() */
-	COUNT_ZERO_VERIFIED	/* rmq_verify_empty() */
+	COUNT_AS_REPORTED,	/* take the broker's numbers as they are: rmq_look_at_queue() */
+	COUNT_BLANK_VERIFIED,	/* verify "no messages and no consumers": rmq_count_queue() */
+	COUNT_UNUSED_VERIFIED,	/* also verify "no consumers" beside messages: rmq_count_consumers() */
+	COUNT_ZERO_VERIFIED	/* also verify "no messages" beside consumers: rmq_verify_empty() */
 };
 
 struct count {
@@ -27,17 +27,17 @@ struct count {
 	struct consumer	*consumer;		/* this session's subscription to the queue, or NULL */
 	int64_t		 sent_at;
 	bool		 reported;		/* declare-ok has arrived */
-	bool		 slow;			/* late enough to be the broker's timeout */
+	bool		 slow;	/* the reply was so late that the broker may have timed out and sent zeros */
 	enum inspect_request asked;
 	enum rmq_queue_type type;
 	uint32_t	 messages, consumers;
 };
 
 void	count_sent(struct rmq *mq, struct count *c);
-/* The request before this pipelined one was answered.  Its duration does not make this one slow. */
+/* Call when the previous pipelined request is answered, so that its duration does not make this count seem slow. */
 void	count_is_next(const struct rmq *mq, struct count *c);
 void	count_reported(struct rmq *mq, struct count *c, const amqp_queue_declare_ok_t *ok);
-/* After count_reported() and after each inspection.  RMQ_COUNT_NONE: not decided yet. */
+/* Call after count_reported() and after each reply on the second channel.  Returns RMQ_COUNT_NONE while undecided. */
 enum rmq_count count_decide(struct rmq *mq, struct count *c);
 
 #endif

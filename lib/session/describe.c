@@ -13,7 +13,7 @@
 
 enum { MAX_REFUSALS = 5 };
 
-/* False if there is nothing more to learn. */
+/* Changes the declaration to the value that the refusal names.  Returns false if there is nothing more to learn. */
 static bool
 adopt(struct step *s, const struct rmq_refusal *r)
 {
@@ -47,7 +47,7 @@ describe_refused(struct step *s, const struct refusal *r)
 
 	if (d == NULL || !d->describes)
 		return false;
-	/* While both steps declare the same, one refusal serves for both. */
+	/* While the real and the probing declaration are the same, one refusal serves for both. */
 	if (d == s || (!s->passive && d->tries == 0 && d->durable == s->durable))
 		d->skipped = r->code != AMQP_PRECONDITION_FAILED || ++d->tries > MAX_REFUSALS || !adopt(d, &r->cause);
 	return s->describes;

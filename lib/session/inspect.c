@@ -54,7 +54,10 @@ subscribe(struct rmq *mq, amqp_bytes_t queue, uint16_t prefetch)
 	put(mq, AMQP_BASIC_CONSUME_METHOD, &(amqp_basic_consume_t){ .queue = queue, .arguments = { 1, &offset } });
 }
 
-/* No queue has such a type, and RabbitMQ from 3.8 on creates none with it.  Others might, so they are only asked. */
+/*
+ * Declares a boolean x-queue-type, which no queue has and RabbitMQ 3.8 and later never accepts.  Other brokers might
+ * create the queue, so they get a passive declare.
+ */
 bool
 inspect_by_declare(const struct rmq *mq, const char *queue, amqp_queue_declare_t *declare)
 {
@@ -85,7 +88,7 @@ inspect_queue(struct rmq *mq, const void *owner, enum inspect_request request, c
 		put(mq, AMQP_QUEUE_DECLARE_METHOD, &(amqp_queue_declare_t){ .queue = name, .passive = 1 });
 }
 
-/* The exchange is looked up without a reply, so only its absence shows. */
+/* Checks the server-named queue's binding.  The exchange is declared with no-wait, so only its absence gets a reply. */
 void
 inspect_binding(struct rmq *mq, const void *owner, const char *exchange, int64_t limit_ms)
 {
@@ -188,7 +191,7 @@ on_close(struct rmq *mq, const amqp_channel_close_t *close)
 		    .code = code, .outage = r.cause.kind == RMQ_REFUSAL_QUEUE_DOWN, .type = refused_type(&r) });
 }
 
-/* A message has arrived since the queue was counted.  Its content frames are skipped. */
+/* The basic.get that verifies an empty queue has got a new message.  It is requeued, and its content is skipped. */
 static void
 on_get_ok(struct rmq *mq, const amqp_basic_get_ok_t *ok)
 {
@@ -197,7 +200,7 @@ on_get_ok(struct rmq *mq, const amqp_basic_get_ok_t *ok)
 	    .messages = ok->message_count < UINT32_MAX ? ok->message_count + 1 : UINT32_MAX });
 }
 
-/* A broker that ignores the offset has accepted the probe.  Only a new connection gets rid of that consumer. */
+/* The broker accepted the subscription whose refusal should reveal the type.  Only reconnecting removes it. */
 static void
 on_consume_ok(struct rmq *mq)
 {
@@ -214,7 +217,7 @@ on_subscribed(struct rmq *mq, const amqp_basic_consume_ok_t *ok)
 	    &(amqp_queue_declare_t){ .queue = text_to_amqp(mq->inspection.queue), .passive = 1 });
 }
 
-/* A stream's cancel-ok can follow the reply that ends the inspection.  Its deliveries need no settlement. */
+/* Whether a method needs no handling, such as a stream's late cancel-ok, or its deliveries, which need no ack. */
 static bool
 is_ignored(const struct inspection *i, amqp_method_number_t id)
 {
@@ -267,7 +270,10 @@ inspect_frame(struct rmq *mq, const struct frame *f)
 	advance(mq);
 }
 
-/* A broker with an alarm reads no requests, and on a slow link the reply comes behind the deliveries. */
+/*
+ * Drops the connection if a reply is overdue.  The limit is extended during an alarm, when the broker reads no
+ * requests, and while deliveries arrive, since the reply comes behind them.
+ */
 void
 inspect_timer(struct rmq *mq, int64_t now)
 {

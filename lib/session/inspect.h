@@ -15,19 +15,20 @@
 enum { INSPECT_CHANNEL = 2, INSPECT_MAX_PIPELINED = 32 };
 
 struct pipelined_get {
-	const void	*owner;			/* NULL: abandoned */
-	const char	*queue;			/* borrowed from the owner */
+	const void	*owner;			/* who waits for the result; NULL if nobody does any more */
+	const char	*queue;			/* the queue's name, which the owner keeps valid */
 };
 
 struct inspection {
 	enum { INSPECT_CLOSED, INSPECT_OPENING, INSPECT_OPEN } channel;
-	enum inspect_request request;		/* in flight */
-	const void	*owner;			/* of the request or its result; NULL: nobody waits for it */
-	int64_t		 deadline;		/* for the reply */
+	enum inspect_request request;		/* the request that awaits its reply, or INSPECT_NONE */
+	const void	*owner;			/* who waits for the request's result; NULL: nobody */
+	int64_t		 deadline;		/* when the wait for the reply ends */
 	struct inspect_result result;
 	char		 queue[256];
 	int64_t		 limit_ms;
-	struct pipelined_get pipelined[INSPECT_MAX_PIPELINED];	/* in flight behind `request' */
+	/* Further basic.get requests that were sent after `request'. */
+	struct pipelined_get pipelined[INSPECT_MAX_PIPELINED];
 	size_t		 npipelined;
 	bool		 channel_refused;	/* the broker limits the number of channels */
 	bool		 met_stream;		/* basic.get on a stream has closed a connection */
@@ -41,20 +42,21 @@ struct inspection {
 bool	inspect_by_declare(const struct rmq *mq, const char *queue, amqp_queue_declare_t *declare);
 bool	inspect_possible(const struct rmq *mq);
 bool	inspect_busy(const struct rmq *mq);
-/* Requires !inspect_busy().  Without a reply within limit_ms, the connection is dropped. */
+/* Sends a request about a queue; inspect_busy() must be false.  No reply within limit_ms drops the connection. */
 void	inspect_queue(struct rmq *mq, const void *owner, enum inspect_request request, const char *queue,
 	    int64_t limit_ms);
 void	inspect_binding(struct rmq *mq, const void *owner, const char *exchange, int64_t limit_ms);
-/* Sends basic.get behind another one.  False if that is not possible.  The refusal of an earlier one discards it. */
+/* Pipelines a basic.get behind another; false if it cannot.  The refusal of an earlier one discards it. */
 bool	inspect_pipeline_get(struct rmq *mq, const void *owner, const char *queue);
-bool	inspect_pending(const struct rmq *mq, const void *owner);	/* its request, or an untaken result */
+/* Whether this owner has a request in flight, or a result that it has not taken. */
+bool	inspect_pending(const struct rmq *mq, const void *owner);
 /* Hands out the result of this owner's request once; NULL if it has not arrived. */
 const struct inspect_result *inspect_take(struct rmq *mq, const void *owner);
 void	inspect_abandon(struct rmq *mq, const void *owner);
 
 void	inspect_frame(struct rmq *mq, const struct frame *f);
 void	inspect_timer(struct rmq *mq, int64_t now);
-/* The connection is down.  True if our own request caused that, and is avoided on the next connection. */
+/* Call when the connection is lost.  Returns true if one of these requests caused that; it is then not repeated. */
 bool	inspect_lost(struct rmq *mq, const struct rmq_error *e);
 
 #endif

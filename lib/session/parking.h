@@ -18,43 +18,47 @@
 
 struct tag_range {
 	uint16_t	 channel;
-	uint64_t	 base, last;		/* its session tags are in (base, last] */
+	uint64_t	 base, last;		/* the session's delivery tags for this channel are in (base, last] */
 };
 
-/* The further channels of a connection, whether in use or not. */
+/* The connection's extra channels for holding deliveries, whether in use or not. */
 struct spare_channels {
 	size_t		 wanted, requested, open;
-	size_t		 limit;			/* learnt from a refusal */
+	size_t		 limit;			/* the most to open, learnt when the broker refused one */
 };
 
-/* Written only by parking.c. */
+/* The session's channel, and the earlier ("parked") ones that only hold deliveries.  Written only by parking.c. */
 struct parking {
 	struct tag_range current;
 	struct tag_range *parked;
 	size_t		 count;
-	size_t		 closed;		/* of these */
+	size_t		 closed;		/* how many of the parked channels have been closed */
 	struct spare_channels spare;
-	unsigned	 pages;			/* resumptions on the current channel that read a quorum queue */
-	bool		 due;			/* the consumers resume once the channel is parked */
+	unsigned	 pages;			/* how often a quorum queue was resubscribed on the current channel */
+	bool		 due;			/* the consumers must move to a new channel before they resume */
 	bool		 requeues;		/* a quorum queue's deliveries are requeued channel by channel */
-	bool		 withheld;		/* for that reason: the caller's request to requeue them all */
+	bool		 withheld;	/* the caller's nack of all deliveries waits, to be sent channel by channel */
 };
 
 void	parking_init(struct rmq *mq);
-void	parking_reset(struct rmq *mq);		/* the channels are gone; frees the memory */
-void	parking_lost(struct rmq *mq, const struct rmq_error *e);	/* the connection, before parking_reset() */
+void	parking_reset(struct rmq *mq);		/* call when the channels are gone; frees the memory */
+/* Call when the connection is lost, before parking_reset(). */
+void	parking_lost(struct rmq *mq, const struct rmq_error *e);
 
-void	parking_subscribe(struct rmq *mq);	/* the idle consumers, once the spare channels are open */
-bool	parking_resume(struct rmq *mq);		/* false: the consumers may subscribe on the current channel */
-void	parking_run(struct rmq *mq);		/* at every turn */
-bool	parking_frame(struct rmq *mq, const struct frame *f);	/* false: it is of no parked or spare channel */
+void	parking_subscribe(struct rmq *mq);	/* opens the spare channels, and then subscribes the consumers */
+bool	parking_resume(struct rmq *mq);		/* true if the consumers must first move to a new channel */
+void	parking_run(struct rmq *mq);		/* call in each loop iteration */
+/* Handles a frame of an earlier or spare channel.  Returns false if it belongs to another channel. */
+bool	parking_frame(struct rmq *mq, const struct frame *f);
 
-uint64_t parking_tag(struct rmq *mq, uint64_t broker_tag);	/* of a delivery; 0: the session has failed */
-uint64_t parking_last_tag(const struct rmq *mq, uint64_t tag);	/* of the channel that has this one */
+/* Converts a delivery's tag on the current channel to the session's tag.  Returns 0 if the session has failed. */
+uint64_t parking_tag(struct rmq *mq, uint64_t broker_tag);
+/* Returns the last delivery tag of the channel that this tag belongs to, or 0 if the tag is no longer valid. */
+uint64_t parking_last_tag(const struct rmq *mq, uint64_t tag);
 bool	parking_settle(struct rmq *mq, const struct settlement *s);
-bool	parking_holds_many(const struct rmq *mq);	/* so closing takes the broker a while */
-void	parking_flush(struct rmq *mq);		/* sends the withheld requeues without waiting for their turn */
-void	parking_requeue(struct rmq *mq);	/* before session_channel() is closed */
-bool	parking_closed(struct rmq *mq);		/* it is; true: another one follows */
+bool	parking_holds_many(const struct rmq *mq);	/* whether so many deliveries are held that closing is slow */
+void	parking_flush(struct rmq *mq);		/* sends the delayed nacks on all channels at once */
+void	parking_requeue(struct rmq *mq);	/* requeues session_channel()'s deliveries; call before closing it */
+bool	parking_closed(struct rmq *mq);		/* call once that channel is closed; true if another must be closed */
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Declarations that the user has no permission for.
+ * Decides what to do about declarations that the user has no permission for.
  *
  * RabbitMQ 4.2.6 and 4.3.0 require the configure permission even for a passive declare; later versions require any
  * permission on the resource.  https://github.com/rabbitmq/rabbitmq-server/pull/16272
@@ -15,7 +15,7 @@ same_name(const char *a, const char *b)
 	return a != NULL && b != NULL && strcmp(a, b) == 0;
 }
 
-/* A binding or a subscription fails by itself if the resource is missing. */
+/* Whether a later binding or subscription uses the queue or exchange, and so will fail if it is missing. */
 static bool
 checked_by_use(const struct rmq *mq, const struct step *declaration)
 {

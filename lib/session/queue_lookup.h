@@ -11,11 +11,11 @@
 #include "data/table.h"
 
 enum lookup_result {
-	LOOKUP_PENDING,		/* ask again at the next turn */
+	LOOKUP_PENDING,		/* no answer yet; ask again in the next loop iteration */
 	LOOKUP_ABSENT,
 	LOOKUP_EXISTS,
 	LOOKUP_DENIED,
-	LOOKUP_IMPOSSIBLE,	/* for this name, or without a second channel */
+	LOOKUP_IMPOSSIBLE,	/* the name cannot be declared, or there is no second channel */
 	LOOKUP_TOO_MANY
 };
 
@@ -24,9 +24,9 @@ struct queue_lookups {
 	int64_t		 expires_at, asked_at;
 };
 
-/* Set may_ask only with nothing in flight: opening a channel beyond a user's limit closes the connection. */
+/* Set may_ask only while no publish is unconfirmed: opening a channel beyond a user's limit closes the connection. */
 enum lookup_result queue_lookup(struct rmq *mq, struct rmq_bytes name, bool may_ask);
-void	queue_lookup_inspected(struct rmq *mq);	/* after each inspection */
+void	queue_lookup_inspected(struct rmq *mq);	/* call after each reply on the second channel */
 void	queue_lookup_free(struct rmq *mq);
 
 #endif

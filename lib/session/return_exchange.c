@@ -8,7 +8,8 @@
 #include "session/record.h"
 #include "session/session.h"
 
-enum { RETRY_UNUSABLE_MS = 60000 };	/* permissions may change, but the broker logs each refusal */
+/* How long an unusable exchange is left alone: permissions may change, but the broker logs each refusal. */
+enum { RETRY_UNUSABLE_MS = 60000 };
 /*
  * While RabbitMQ deletes an exchange, it accepts and ignores declarations of that name (rabbit_exchange.erl).  So a
  * probe that misses the declared exchange is repeated after doubling pauses, about six seconds in all.
@@ -33,7 +34,7 @@ reset(const struct rmq *mq, struct return_exchange *x)
 	x->vanished = 0;
 }
 
-/* Returns NULL if there is no memory. */
+/* Finds or creates the entry for a queue's return exchange.  Returns NULL if there is no memory. */
 static struct return_exchange *
 find(struct rmq *mq, struct rmq_bytes queue, uint64_t cookie)
 {
@@ -154,7 +155,7 @@ return_exchange_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_
 	return add_without_keys(mq, m, "there is no room for the BCC header", e);
 }
 
-/* Returns NULL if no probe is in flight. */
+/* Returns the exchange whose trial publish is in flight, or NULL. */
 static struct return_exchange *
 probed(const struct rmq *mq)
 {
@@ -169,14 +170,17 @@ give_up(const struct rmq *mq, struct return_exchange *x)
 	x->last_cookie = mq->publisher.last_cookie;
 }
 
-/* Everything before record i is settled, and the broker takes requests. */
+/* Whether a request may be sent: all messages before number i have an outcome, and the broker is not blocking. */
 static bool
 may_ask(const struct rmq *mq, uint64_t i)
 {
 	return i == mq->publisher.first && mq->state == SESSION_READY && !session_blocked(mq);
 }
 
-/* Returns false if the record was refused instead; the next one has then taken its place. */
+/*
+ * Warns that a copy loses a routing key.  If the key is required, refuses the copy instead and returns false; the next
+ * message then has the index i.
+ */
 static bool
 drop_key(struct rmq *mq, uint64_t i, const amqp_field_value_t *key, const char *reason)
 {
@@ -194,7 +198,7 @@ drop_key(struct rmq *mq, uint64_t i, const amqp_field_value_t *key, const char *
 	return false;
 }
 
-/* Keeps the keys that name no queue.  Returns false while a lookup is pending. */
+/* Readdresses a copy, keeping in BCC only the keys that name no queue.  Returns false while a lookup is pending. */
 static bool
 readdress_decoded(struct rmq *mq, uint64_t i, struct decoded_copy *c)
 {
@@ -228,7 +232,7 @@ readdress_decoded(struct rmq *mq, uint64_t i, struct decoded_copy *c)
 	return true;
 }
 
-/* Addresses a held copy to its queue's name, or refuses it.  Returns false if it must wait. */
+/* Addresses a waiting copy to its queue's name, or refuses it.  Returns false if it must go on waiting. */
 static bool
 readdress(struct rmq *mq, uint64_t i, bool with_keys)
 {
@@ -243,8 +247,9 @@ readdress(struct rmq *mq, uint64_t i, bool with_keys)
 }
 
 /*
- * The methods ask for no reply: the probe's confirm implies their success.  If the queue is missing the probe goes by
- * name, because an alternate exchange would keep the broker from returning it.
+ * Sets up the exchange and sends the first copy as a trial.  The methods use no-wait, since the copy's confirm implies
+ * their success.  If the queue is missing, the copy goes by name, because an alternate exchange would keep the broker
+ * from returning it.
  */
 static void
 start_probe(struct rmq *mq, struct return_exchange *x)
@@ -271,7 +276,7 @@ start_probe(struct rmq *mq, struct return_exchange *x)
 	publisher_send_alone(p);
 }
 
-/* Takes one step for a held copy.  Returns false if it and all later records must wait. */
+/* Moves a waiting copy closer to being sent.  Returns false if it and all later messages must go on waiting. */
 static bool
 release(struct rmq *mq, uint64_t i)
 {
@@ -293,7 +298,7 @@ release(struct rmq *mq, uint64_t i)
 		return readdress(mq, i, x->state == RETURN_UNUSABLE);
 	if (!may_ask(mq, i) || mq->returns.backoff_until != 0)
 		return false;
-	/* A cached absence may be outdated, so these copies keep their keys. */
+	/* The cache may wrongly say that the queue is absent, so give_up() lets these copies keep their keys. */
 	queue = x->state == PROBE_EXISTING ? queue_lookup(mq, x->queue, true) : LOOKUP_EXISTS;
 	if (queue == LOOKUP_ABSENT)
 		give_up(mq, x);
@@ -302,7 +307,7 @@ release(struct rmq *mq, uint64_t i)
 	return queue == LOOKUP_ABSENT;
 }
 
-/* Stops at the first copy that must wait, so each record is visited once. */
+/* Releases the waiting copies in order, up to the first one that must go on waiting. */
 static void
 release_held(struct rmq *mq)
 {
@@ -340,7 +345,7 @@ return_exchange_deadline(const struct rmq *mq)
 	return mq->returns.backoff_until != 0 ? mq->returns.backoff_until : SESSION_NEVER;
 }
 
-/* Each is probed again before its next use. */
+/* Marks all working return exchanges to be tested again before their next use. */
 static void
 reset_usable(struct rmq *mq)
 {
@@ -351,7 +356,7 @@ reset_usable(struct rmq *mq)
 			reset(mq, x);
 }
 
-/* An exchange that somebody else declared may be unbound.  The probe is then sent again, on a new channel. */
+/* A returned trial copy can mean that somebody else's exchange is unbound.  It is then resent on a new channel. */
 bool
 return_exchange_returned(struct rmq *mq, struct record *r)
 {
@@ -376,7 +381,10 @@ return_exchange_returned(struct rmq *mq, struct record *r)
 	return r->copy & COPY_OPTIONAL;
 }
 
-/* While its queue is down, copies keep their key, and are retried when the broker returns them: see absent.c. */
+/*
+ * Chooses the next attempt after a refused trial.  If the queue is down, copies keep their key, and are retried when
+ * the broker returns them; see absent.c.
+ */
 static void
 probe_refused(struct rmq *mq, struct return_exchange *x, amqp_method_number_t method, const struct refusal *r)
 {
@@ -399,8 +407,9 @@ probe_refused(struct rmq *mq, struct return_exchange *x, amqp_method_number_t me
 }
 
 /*
- * An exchange has vanished, or its permission.  The refusal does not say which record it is about, so all exchanges are
- * probed again, and other records go one by one.  Those before the refused one may have arrived without a confirm.
+ * Recovers from a publish that was refused because an exchange, or the permission for it, has vanished.  The refusal
+ * does not say which message it is about, so all return exchanges are tested again, and other messages are resent one
+ * by one.  Those before the refused one may have arrived without a confirm.
  */
 static bool
 recover(struct rmq *mq)

@@ -19,15 +19,15 @@
 #include "wire/refusal.h"
 
 enum return_state {
-	/* What precedes the next probe. */
-	PROBE_DECLARED,		/* exchange.declare and queue.bind */
-	PROBE_BOUND,		/* queue.bind: the exchange cannot be declared, but may exist */
-	PROBE_CLEANED_UP,	/* exchange.delete if unused: the binding failed, so auto-delete would never happen */
-	PROBE_EXISTING,		/* a lookup of the queue: binding is not permitted */
-	/* Results. */
+	/* These states say which methods are sent before the next trial publish. */
+	PROBE_DECLARED,		/* send exchange.declare and queue.bind */
+	PROBE_BOUND,		/* send only queue.bind: the exchange cannot be declared, but may exist */
+	PROBE_CLEANED_UP,	/* delete the exchange if unused: after a failed binding it never auto-deletes */
+	PROBE_EXISTING,		/* only look the queue up, because binding is not permitted */
+	/* These states are the results of a trial publish. */
 	RETURN_USABLE,
-	RETURN_UNUSABLE,	/* until retry_at */
-	RETURN_NO_QUEUE		/* for the copies up to last_cookie: they go by name, and the broker returns them */
+	RETURN_UNUSABLE,	/* the exchange cannot be used; it is tried again at retry_at */
+	RETURN_NO_QUEUE		/* the queue is missing; copies up to last_cookie go by name, to be returned */
 };
 
 struct return_exchange {
@@ -42,7 +42,7 @@ struct return_exchange {
 	char		 queue_name[256], name[256];
 };
 
-/* It waits for the next confirm, because the broker may yet refuse the copy. */
+/* A warning about a lost routing key.  It is given at the next confirm, because the broker may yet refuse the copy. */
 struct key_warning {
 	enum { WARNING_NONE, WARNING_PENDING, WARNING_GIVEN } state;
 	size_t		 key_len;
@@ -51,9 +51,9 @@ struct key_warning {
 
 struct return_exchanges {
 	RB_HEAD(return_exchange_tree, return_exchange) by_queue;
-	struct return_exchange *newest;		/* the list that owns them */
-	struct return_exchange *probed;		/* the probe is in flight while probe_epoch is the channel's */
-	uint64_t	 probe_index;		/* of its record */
+	struct return_exchange *newest;		/* the head of the list that owns all return exchanges */
+	struct return_exchange *probed;	/* the exchange on trial; valid while probe_epoch is the channel's epoch */
+	uint64_t	 probe_index;		/* the publisher's index of the trial message */
 	uint16_t	 probe_epoch;
 	int64_t		 backoff_until;		/* no probe starts before this time; 0 if there is no pause */
 	struct key_warning replaced, dropped;
@@ -63,11 +63,11 @@ bool	return_exchange_publish(struct rmq *mq, const struct rmq_message *m, struct
 /* Before each write: releases the copies that wait, readdresses them to their queue's name, or starts a probe. */
 void	return_exchange_prepare(struct rmq *mq);
 int64_t	return_exchange_deadline(const struct rmq *mq);	/* when a delayed probe is due, or SESSION_NEVER */
-/* For a channel.close that no step or order has caused.  True if it was handled here. */
+/* Call for a channel.close that no declaration or one-time request has caused.  Returns true if it was handled here. */
 bool	return_exchange_refused(struct rmq *mq, amqp_method_number_t method, const struct refusal *r);
-/* For each basic.return.  True if it was handled here, and is not to be reported. */
+/* Call for each basic.return.  Returns true if it was handled here, and is not to be reported. */
 bool	return_exchange_returned(struct rmq *mq, struct record *r);
-void	return_exchange_confirmed(struct rmq *mq);	/* after a queue has taken a record */
+void	return_exchange_confirmed(struct rmq *mq);	/* call when a queue has confirmed a message */
 void	return_exchange_free(struct rmq *mq);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Words the error for a step that the broker has refused, with advice where the cause is known. */
+/* Builds the error for a declaration or binding that the broker has refused, with advice where the cause is known. */
 #include <string.h>
 
 #include "session/session.h"
@@ -12,7 +12,7 @@ subject(const struct step *s)
 	return s->queue != NULL ? s->queue : "";
 }
 
-/* What cannot be done, and what if it is passive. */
+/* The words after "cannot" for each kind of request: the normal form, and the passive one. */
 static const char *const verbs[][2] = {
 	[STEP_QUEUE] = { "declare queue", "find queue" },
 	[STEP_EXCHANGE] = { "declare exchange", "find exchange" },
@@ -34,7 +34,7 @@ not_durable(struct rmq *mq, const struct step *s, const struct refusal *r)
 	    verb(s), subject(s), RMQ_TEXT(r->text), or, s->accept != NULL ? s->accept : "");
 }
 
-/* The advice is only for built-in types, which every caller with a type_option accepts. */
+/* Fails because the exchange has another type.  Only built-in types get advice, since every caller accepts those. */
 static bool
 wrong_type(struct rmq *mq, const struct step *s, int code, const char *type)
 {

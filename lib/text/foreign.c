@@ -35,7 +35,7 @@ static const struct mapping {
 	{ NULL }
 };
 
-/* Go writes what is absent as the zero value of its type. */
+/* rabtap is written in Go, which saves an absent property as the zero value of its type. */
 static bool
 is_zero_value(const json_t *value)
 {
@@ -108,7 +108,7 @@ foreign_convert(const struct json_reader *r, json_t *object)
 	if (has(object, "RoutingKey") && has(object, "DeliveryMode")) {
 		const json_t *body = json_object_get(object, "Body");
 
-		/* Beside a raw .dat file the body is "", which must not be sent in place of the real one. */
+		/* If rabtap saved the body in a .dat file, "Body" is "", which must not be sent in its place. */
 		if (json_string_length(body) > 0 || json_is_null(body))
 			return convert_rabtap(r, object);
 		advice = ": rabtap may have saved the body in a .dat file; " RECIPE;

@@ -6,7 +6,7 @@
 #include "text/json.h"
 
 /*
- * For an object without "payload".  Returns a new envelope object if it is a message saved by rabtap; otherwise NULL,
+ * Converts a JSON object without "payload".  Returns a new envelope if it is a message saved by rabtap; otherwise NULL,
  * with an error that says what the object is and how to send it.
  */
 struct json_t *foreign_convert(const struct json_reader *r, struct json_t *object);

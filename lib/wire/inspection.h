@@ -9,13 +9,13 @@
 
 enum inspect_request {
 	INSPECT_NONE, INSPECT_TYPE, INSPECT_GET, INSPECT_DECLARE, INSPECT_UNBIND,
-	INSPECT_STREAM		/* a brief subscription, and then INSPECT_DECLARE */
+	INSPECT_STREAM		/* a brief subscription to a stream, followed by a passive declare */
 };
 
 struct inspect_result {
-	int		 code;			/* of a refusal, or 0 */
-	bool		 outage;		/* the refusal says that the queue is absent for now */
-	enum rmq_queue_type type;		/* INSPECT_TYPE; RMQ_QUEUE_UNKNOWN if the queue is absent */
+	int		 code;			/* the AMQP reply code of a refusal, or 0 */
+	bool		 outage;		/* the refusal says that the queue is temporarily down */
+	enum rmq_queue_type type;	/* the answer to INSPECT_TYPE; RMQ_QUEUE_UNKNOWN if the queue is absent */
 	uint32_t	 messages, consumers;
 };
 

@@ -2,9 +2,9 @@
 /* Ports of RabbitMQ that are mistaken for that of AMQP: https://www.rabbitmq.com/docs/networking#ports */
 #include "wire/connection.h"
 
-enum { SILENT_MS = 1000 };	/* after the protocol header, which a broker answers at once */
+enum { SILENT_MS = 1000 };	/* a broker answers the protocol header at once, so this is too long */
 
-/* An HTTP server waits in silence for the end of a line. */
+/* Returns advice if the port seems not to be AMQP's, or "".  An HTTP server stays silent until a line ends. */
 const char *
 connection_port_hint(const struct connection *c)
 {

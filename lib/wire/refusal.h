@@ -12,15 +12,16 @@
 
 #define REFUSAL_OUTAGE "the queue is unavailable: its node is down or in maintenance"
 
-/* A channel.close or connection.close. */
+/* The reply code and text of a broker's channel.close or connection.close, and the cause parsed from them. */
 struct refusal {
 	int		 code;
-	struct rmq_bytes text;		/* borrowed */
+	struct rmq_bytes text;		/* points into the caller's text */
 	struct rmq_refusal cause;
 };
 
 struct refusal refusal_parse(int code, struct rmq_bytes text);
-bool	refusal_is_temporary(const struct refusal *r);	/* a later attempt, or another node, may succeed */
-bool	refusal_names_queue(const struct refusal *r, const char *queue);	/* as the first queue in its text */
+bool	refusal_is_temporary(const struct refusal *r);	/* whether a later attempt or another node may succeed */
+/* Whether this queue is the first one that the broker's error text names. */
+bool	refusal_names_queue(const struct refusal *r, const char *queue);
 
 #endif
