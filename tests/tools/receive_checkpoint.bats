@@ -188,3 +188,18 @@ shows_nothing() { # STREAM
 	run -0 receive -q "$q" --checkpoint passed --offset next --filter a=1 -c 1 --timeout 20
 	[ "$output" = yes ]
 }
+
+@test "a reconnect repeats nothing that was printed after the checkpoint" {
+	need_control ctl vhosts
+	read_on -c 100 >old
+	printf '%s\n' unread{1..3} | send -l -q "$q"
+	mkfifo pipe
+	exec 7<>pipe
+	spawn r sh -c 'exec receive -q "$1" --checkpoint state -c 4 >pipe' - "$q"
+	await 30 read -r -t 0 -u 7
+	"$broker" ctl close_all_connections -p "$VHOST" test
+	await_log reconnected r.err
+	send -q "$q" new
+	[ "$(timeout 60 head -n 4 <&7 | xargs)" = 'unread1 unread2 unread3 new' ]
+	expect_status 0 r
+}

@@ -114,25 +114,7 @@ reads_new_stream() { # LENGTH
 	run -1 grep stream r.err
 }
 
-@test "a reconnect repeats nothing that was printed after the checkpoint" {
-	need_control ctl
-	queue declare --queue-type stream "$queue"
-	put old
-	receive -q "$queue" --checkpoint state -c 1
-	put unread{1..3}
-	mkfifo pipe
-	exec 7<>pipe
-	spawn r sh -c 'exec receive -q "$1" --checkpoint state -c 4 >pipe' - "$queue"
-	await 30 read -r -t 0 -u 7
-	"$broker" ctl close_all_connections -p "$VHOST" test
-	await_log reconnected r.err
-	put new
-	[ "$(timeout 60 head -n 4 <&7 | xargs)" = 'unread1 unread2 unread3 new' ]
-	expect_status 0 r
-}
-
 # A session does not count a jump of the clock as waiting, so this takes real time.
-# bats test_tags=slow
 @test "a receiver still reconnects after an outage of more than a minute" {
 	queue declare "$queue"
 	put before
