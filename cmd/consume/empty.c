@@ -84,9 +84,7 @@ judge(struct receiver *r, unsigned source, const struct rmq_event *e)
 	return verdict;
 }
 
-/*
- * Whether the queue's count shows that this source is finished.  A peek does not wait for another consumer's messages.
- */
+/* Whether the queue's count shows that it is finished.  A peek does not wait for another consumer's messages. */
 static bool
 is_done(struct receiver *r, unsigned source, const struct rmq_event *e)
 {

@@ -15,9 +15,7 @@
 #include "consume/stream.h"
 #include "settle/scan.h"
 
-/*
- * Subscribes the extra consumers; call after the main ones.  A probe's number modulo the number of queues is its queue.
- */
+/* Subscribes the extra consumers; call after the main ones.  A probe reads queue (its number % nqueues). */
 void	probe_start(struct rmq *mq, const struct consume *what, const struct consume_plan *plan);
 void	probe_ready(const struct scan *scan);			/* call on RMQ_READY */
 /* Handles a delivery to one of the extra consumers.  Returns true if it should restart the idle timer. */

@@ -167,7 +167,7 @@ header_json(struct selector *s, const struct rmq_table *headers, const char *nam
 	return (struct rmq_bytes){ s->json.len, s->json.data };
 }
 
-/* The length of the longest header name that the selector continues with a step, or 0. */
+/* The length of the longest header name that the selector's name begins with, followed by "." or "["; or 0. */
 static size_t
 root_length(const struct selector *s, const struct rmq_table *headers)
 {
@@ -233,7 +233,7 @@ warn_of_hidden_header(struct selector *s, const struct rmq_table *headers)
 	s->warned = true;
 }
 
-/* The search reads the whole message, so after the first ones it takes samples. */
+/* Counts a message without the field, and seeks a similar name.  That is slow, so later ones are only sampled. */
 static void
 note_miss(struct selector *s, const struct rmq_properties *p, const struct rmq_delivery *d)
 {

@@ -21,20 +21,22 @@
 
 struct selector {
 	enum { SELECTOR_FIELD, SELECTOR_BODY, SELECTOR_PATH } kind;
-	char		*name;		/* as the user wrote it */
+	char		*name;		/* the field's name as the user wrote it */
 	struct field	 field;
-	struct path	 path;		/* into the body, or into the header "root" */
-	struct rmq_buffer root;		/* the header that the name began with in the last message */
-	struct rmq_buffer header;	/* a quoted name, decoded */
+	struct path	 path;		/* the path into the body, or into the header that "root" names */
+	struct rmq_buffer root;		/* for a name like x-death[0].count: its header, x-death, in the last message */
+	struct rmq_buffer header;	/* storage for a quoted header name, decoded */
 	struct rmq_buffer json, text;	/* storage for the last value */
-	bool		 literal;	/* the user insists on the name, with header: or quotes */
+	bool		 literal;	/* the name has quotes or header:, so it is never taken for a typing error */
 	bool		 fields_only;
 	bool		 ambiguous;	/* the name may be a mistake, such as payload.id for .id */
 	bool		 bad_path;	/* what follows "root" in the name is not a path */
-	bool		 warned;	/* of a hidden header */
-	bool		 found;		/* in any message so far */
-	uint64_t	 misses;	/* messages without the field, before it was found */
-	struct similar	 nearest;	/* of their fields */
+	/* The user was warned that a property or the body hides a header of this name. */
+	bool		 warned;
+	bool		 found;		/* some message has had the field */
+	uint64_t	 misses;	/* the number of messages that lacked the field before any had it */
+	/* The most similar field in messages that lacked this one, for "did you mean". */
+	struct similar	 nearest;
 	struct similar	 meant;		/* what selector_is_misspelt() last found */
 };
 
@@ -47,9 +49,9 @@ struct selector_value {
 		SELECTED_SCALAR,	/* a number, a boolean, a time, or null in a body */
 		SELECTED_STRUCTURE	/* an object, a table, an array, or a void header */
 	} kind;
-	struct rmq_bytes text;		/* a string without quotes, anything else as compact JSON; or absent */
-	struct rmq_bytes json;		/* for paths and structures, else absent */
-	bool		 time;		/* an AMQP timestamp */
+	struct rmq_bytes text;	/* a string without its quotes, or another value as compact JSON; or NULL data */
+	struct rmq_bytes json;		/* the value as JSON, if it is a structure or found by a path; else NULL data */
+	bool		 time;		/* the value is an AMQP timestamp */
 };
 
 struct selector_list {
@@ -66,16 +68,20 @@ size_t	selector_span(const char *text, const char *delimiters);
 const char *selector_parse(struct selector *selector, const char *text, size_t len, bool fields_only);
 void	selector_init_nested(struct selector *selector, const char *name);	/* only for selector_get_nested() */
 void	selector_free(struct selector *selector);
-opt_set	selector_set_list;	/* struct selector_list: replaced by FIELD[,FIELD...] */
+/* Option handler: replaces a struct selector_list with the argument's FIELD[,FIELD...]. */
+opt_set	selector_set_list;
 
-/* Borrows from the message, and from the selector until its next use.  The properties may be NULL. */
+/*
+ * Gets the value from a message; it is valid while the message is, until the selector's next use.  The properties may
+ * be NULL.
+ */
 struct selector_value selector_get(struct selector *selector, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
-/* Likewise, but selects nothing unless the name is a path into a header, which is then in `root'. */
+/* Like selector_get(), but only for a path into a header, such as x-death[0].count.  Puts that header in "root". */
 struct selector_value selector_get_nested(struct selector *selector, const struct rmq_properties *properties);
 /*
- * For a message without the field: whether it has one that differs only in case, separators or a leading dot.  With
- * `typos', any name that would be suggested counts too, until some message has had the field.
+ * For a message that lacks the field: whether it has one that differs only in case, separators or a leading dot.  With
+ * `typos', a name with a typing error counts too, until some message has had the field itself.
  */
 bool	selector_is_misspelt(struct selector *selector, bool typos, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);

@@ -35,9 +35,7 @@ settled_through(const struct move_target *t)
 	return rmq_counts(t->session).settled_through;
 }
 
-/*
- * With nothing unconfirmed, one message is accepted even if the broker is away: that starts the session's time limit.
- */
+/* With nothing unconfirmed, one message is taken even if the broker is away; that starts the session's timeout. */
 static bool
 has_room(const struct move_target *t)
 {
@@ -64,9 +62,7 @@ follow_link(struct publisher *p, const struct rmq_event *e)
 		t->state = TARGET_CLOSED;
 }
 
-/*
- * Whether a returned copy is a failure.  With --require-route=warn it counts as moved, since the exchange may keep it.
- */
+/* Whether a returned copy is a failure.  With --require-route=warn it counts as moved: the exchange may keep it. */
 static bool
 return_is_failure(struct publisher *p, const struct rmq_event *e)
 {

@@ -38,9 +38,7 @@ struct drain {
 };
 
 void	drain_start(struct drain *d, const char *queue, bool with_retries);	/* call api_open() first */
-/*
- * Polls the queues once; `e' has the work queue's latest AMQP counts.  Reports a failure, and returns an exit status.
- */
+/* Polls the queues once; `e' has the work queue's AMQP counts.  Reports any failure, and returns an exit status. */
 int	drain_poll(struct drain *d, struct order_session *s, const struct rmq_event *e, int64_t deadline);
 /* Whether enough polls found all queues empty.  The caller must still verify the work queue's count over AMQP. */
 bool	drain_is_done(const struct drain *d);

@@ -73,9 +73,7 @@ record(struct selection *selection, const char *name)
 	return json_object_iter_key(json_object_iter_at(selection->matches, name));
 }
 
-/*
- * Adds the queues that match a glob.  A queue with exactly that name wins; a proxy may have hidden it from api_find().
- */
+/* Adds the queues that match a glob.  A queue of exactly that name wins; a proxy can hide it from api_find(). */
 static void
 expand(struct selection *selection, const char *glob)
 {

@@ -14,7 +14,7 @@
 #include "tool/escape.h"
 #include "tool/tool.h"
 
-typedef void print_queue(const char *name, const struct rmq_event *);
+typedef void print_queue(const char *name, const struct rmq_event *e);
 
 static bool	json;
 static int64_t	interval_ms;
@@ -55,9 +55,7 @@ print_text(const char *name, const struct rmq_event *e)
 	printf("%s %" PRIu32 " %" PRIu32 "\n", name, e->messages, e->consumers);
 }
 
-/*
- * Prints a table row for a terminal.  Only this format escapes the name, since control characters could do harm there.
- */
+/* Prints a table row for a terminal, with the name escaped, since control characters could do harm there. */
 static void
 print_row(const char *name, const struct rmq_event *e)
 {

@@ -16,9 +16,7 @@
 
 enum { SAMPLE_LAG_SECS = 10, SAMPLES = 7 };
 
-/*
- * Returns a statistic's sample by index; they are 5 s apart, newest first.  In this file, "recent" means the first 3.
- */
+/* Returns a statistic's sample by index; they are 5 s apart, newest first.  "Recent" means the first three. */
 static double
 sample(const json_t *object, const char *name, size_t index)
 {

@@ -8,9 +8,7 @@
 #include "queue/info/objects.h"
 #include "queue/info/report.h"
 
-/*
- * Policy settings that can drop or delay retries.  Any overflow but reject-publish ends at-least-once dead-lettering.
- */
+/* Settings that can drop or delay retries.  Any overflow but reject-publish turns off at-least-once dead letters. */
 static const struct {
 	const char	*name, *harmless_value;
 } risky_settings[] = {

@@ -151,9 +151,7 @@ add_related(json_t *related, struct order_session *s, const char *name, const js
 	text_append(related, queue);
 }
 
-/*
- * Adds the queue's retry queues, found by prefix since their names contain delays.  False if the list may be partial.
- */
+/* Adds the retry queues, found by prefix since their names contain delays.  False if the list may be incomplete. */
 static bool
 add_retry_queues(json_t *related, struct order_session *s, const char *queue)
 {

@@ -90,9 +90,7 @@ info_is_full(const json_t *report, const json_t *row)
 	return held < 0 || (bytes < 0 && info_has_limit(report, "max-length-bytes")) ? json_null() : json_false();
 }
 
-/*
- * Whether a policy's value overrides the queue's argument.  Of two limits the lower one holds; a negative one is none.
- */
+/* Whether a policy overrides the queue's argument.  Of two limits the lower one holds; a negative one is none. */
 static bool
 policy_wins(const char *type, unsigned version, const char *name, const json_t *policy, const json_t *argument)
 {
