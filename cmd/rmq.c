@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* rmq - all programs in one file: run one by its first argument or by the file's name, list them, or show a page */
+/* rmq - all programs in one executable; the first argument, or else the executable's name, selects the one to run */
 
 #include <stdlib.h>
 #include <string.h>
@@ -15,7 +15,7 @@
 #include "tool/installed.h"
 #include "tool/tool.h"
 
-/* The name is that of a program or an alias. */
+/* Calls the main() of the program that has this name or alias. */
 static int
 run(const char *name, int argc, char *argv[])
 {
@@ -31,7 +31,7 @@ run(const char *name, int argc, char *argv[])
 	abort();
 }
 
-/* The program calls itself "rmq send" in its messages, and has the process name of its own executable. */
+/* Runs the program that argv[0] names.  Its messages begin with "rmq send", but ps(1) shows it as "send". */
 static int
 run_argument(int argc, char *argv[])
 {
@@ -68,7 +68,10 @@ unknown(const char *word, bool is_page)
 	tool_usage("there is no %s '%s'", kind, word);
 }
 
-/* Checked before parsing, which would complain of the options of a misspelled program instead of its name. */
+/*
+ * Checks the first argument before the option parser runs, so that a misspelled program name is reported, and not the
+ * options that follow it.
+ */
 static void
 check_own_option(const char *word)
 {
@@ -78,7 +81,7 @@ check_own_option(const char *word)
 		tool_usage("the name of a program goes first, before all options");
 }
 
-/* Without man(1) or the installed page, as in a container, the page's source is printed. */
+/* Opens a manual page.  Without man(1) or the installed page, as in a container, prints the page's source instead. */
 static int
 show_page(const char *argv0, const char *word)
 {

@@ -6,18 +6,20 @@
 #include "loop/status.h"
 #include "tool/tool.h"
 
-enum { REMEMBERED = 32 };	/* causes, which alternate if there are several hosts */
+enum { REMEMBERED = 32 };	/* how many reported causes are remembered; several hosts can alternate */
 
 static struct {
 	uint64_t	 causes[REMEMBERED];
 	size_t		 count;
 	bool		 owes_recovery;
 	enum rmq_status	 status;
-	uintptr_t	 session;	/* that has this status; it may have been freed since */
+	uintptr_t	 session;	/* address of the session with this status; it may have been freed */
 } outage;
 static void (*observe)(const char *cause);
 
-/* A temporary queue has another name at each attempt. */
+/*
+ * Remembers a cause, and returns whether it is new.  A server-named queue's name is ignored: each attempt changes it.
+ */
 static bool
 is_new(const char *cause)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* causes - reports why sessions with --keep-trying are waiting: each new cause once, and then the recovery */
+/* causes - reports why a connection is being retried under --keep-trying: each new cause once, then the recovery */
 #ifndef CONNECT_CAUSES_H
 #define CONNECT_CAUSES_H
 
@@ -7,9 +7,13 @@
 
 #define CAUSES_ADVICE "; --keep-trying waits until that is resolved"
 
-void	causes_report(struct rmq *const *sessions, size_t nsessions);	/* before each poll */
-void	causes_reported(const struct rmq_event *e);	/* the caller has printed this RMQ_LOST or RMQ_READY */
-void	causes_observe(void (*observer)(const char *cause));	/* also gets each cause of the first session */
-int	causes_status(int otherwise);	/* at a time limit: the exit status of a refusal that is being retried */
+/* Prints any new reason for which the sessions are retrying, or their recovery.  Call it before each poll. */
+void	causes_report(struct rmq *const *sessions, size_t nsessions);
+/* Notes that the caller has printed this RMQ_LOST or RMQ_READY event, so that causes_report() does not repeat it. */
+void	causes_reported(const struct rmq_event *e);
+/* Registers a callback that gets the reason whenever the first session is found to be retrying. */
+void	causes_observe(void (*observer)(const char *cause));
+/* Returns the exit status for a timeout: that of the broker's refusal if one is being retried, or else `otherwise'. */
+int	causes_status(int otherwise);
 
 #endif

@@ -37,7 +37,7 @@ export_keep_url(void)
 		inherited_url = check(strdup(url));
 }
 
-/* Our --connection-name is not the command's, and other clients refuse the parameter. */
+/* The exported URL omits our --connection-name, which is not the command's and which other clients would refuse. */
 static char *
 format_url(const struct connect_state *state, const char *vhost)
 {
@@ -56,7 +56,7 @@ format_url(const struct connect_state *state, const char *vhost)
 	return url;
 }
 
-/* A URL that is still right stays as it was written, for commands that parse it. */
+/* An inherited URL that still describes our connection is exported as written, for commands that parse it. */
 static const struct environ_variable *
 variables_for(const char *vhost)
 {
@@ -125,7 +125,7 @@ export_copy(void)
 	return copy;
 }
 
-/* Replaces the variable if it exists, and otherwise only if `add' is set. */
+/* Replaces the variable if it exists in `env'.  A missing variable is added only if `add' is set. */
 static void
 set_variable(char **env, const char *name, const char *value, bool add)
 {
@@ -140,7 +140,7 @@ set_variable(char **env, const char *name, const char *value, bool add)
 		check(NULL);
 }
 
-/* Returns the URL. */
+/* Sets the connection's variables in `env', and returns the exported URL. */
 static const char *
 set_connection(char **env, const char *vhost)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See inherit.h.  The value is the fields below with tabs between them; an empty field is an absent option. */
+/* See inherit.h.  AMQP_URL_OPTIONS holds the fields below, separated by tabs; an empty field is an absent option. */
 
 #include <inttypes.h>
 #include <limits.h>
@@ -47,7 +47,7 @@ put_path(FILE *out, const char *directory, const char *path)
 	fprintf(out, "%s\t", path != NULL ? path : "");
 }
 
-/* The command may change its directory, so paths are absolute. */
+/* Paths are made absolute, because the child command may change its directory. */
 char *
 inherit_format(const char *url, const struct overrides *o, const struct password_from *from)
 {
@@ -73,7 +73,7 @@ inherit_format(const char *url, const struct overrides *o, const struct password
 	return value;
 }
 
-/* The last field may have tabs.  The fields live as long as the process. */
+/* Splits the value at tabs, except within the last field.  The fields stay valid until the process exits. */
 static bool
 split(const char *value, const char *fields[FIELDS])
 {
@@ -92,7 +92,7 @@ split(const char *value, const char *fields[FIELDS])
 	return true;
 }
 
-/* A key belongs to its certificate. */
+/* Inherits the TLS options that were not given.  A certificate and its key are inherited only as a pair. */
 static void
 apply_tls(const char *const fields[FIELDS], struct overrides *o)
 {

@@ -22,14 +22,14 @@ struct ini_line {
 };
 
 /*
- * Cuts the next line that is neither blank nor a comment out of `*text', which it modifies and advances.
- * `line' starts as all zero and is passed to every call.  Returns false at the end.
+ * Parses the next line of `*text' that is neither blank nor a comment; the text is modified and `*text' advanced. Zero
+ * `line' before the first call, and pass the same one each time.  Returns false at the end of the text.
  */
 bool	 ini_next(char **text, struct ini_line *line);
 
 /*
- * Removes the quotes around a value and the comment after it, in place.  Without quotes a comment starts with
- * a '#' or ';' that is a word by itself, and `free_text' has none.
+ * Removes the quotes around a value and the comment after it, in place.  In an unquoted value, a comment starts at a
+ * '#' or ';' that is a word by itself; with `free_text', an unquoted value has no comment.
  */
 char	*ini_value(char *value, bool free_text);
 

@@ -60,7 +60,7 @@ free_hosts(struct rmq_uri *u)
 	free(u->hosts);
 }
 
-/* An address without all that is not a host; a port that it does not have stays what it was. */
+/* Replaces the URL's hosts with those of --server.  If that has no port, the port of the URL's first host is kept. */
 static void
 replace_hosts(const struct overrides *o, struct rmq_uri *u)
 {
@@ -84,7 +84,7 @@ replace_hosts(const struct overrides *o, struct rmq_uri *u)
 	rmq_uri_free(&other);
 }
 
-/* A password is one user's: with another name it is not sent. */
+/* Applies the login options.  The URL's password is dropped if --username names another user. */
 static void
 refine_login(const struct overrides *o, struct rmq_uri *u, const char *password)
 {
@@ -130,7 +130,7 @@ refine(const struct overrides *o, struct rmq_uri *u, const char *password)
 	replace(&u->connection_name, o->connection_name);
 }
 
-/* The one that was asked for is one user's, and no other one's broker gets it. */
+/* `password' belongs to the first URL's user, so URLs with another user do not get it. */
 void
 overrides_apply(const struct overrides *o, struct urls *urls, const char *password)
 {

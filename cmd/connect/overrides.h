@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* overrides - single options that replace a part of each broker URL */
+/* overrides - command-line options, such as --vhost, that replace one part of each broker URL */
 #ifndef OVERRIDES_H
 #define OVERRIDES_H
 
@@ -14,15 +14,19 @@ struct overrides {
 	int64_t		 port, heartbeat;
 	int		 sasl;
 	bool		 insecure;
-	bool		 https;		/* the management API uses TLS, so certificates have a use beside amqp:// */
+	bool		 https;		/* the management API uses TLS, so TLS options are valid with amqp:// */
 };
 
 bool	overrides_server_has_port(const struct overrides *o);
-bool	overrides_redirect(const struct overrides *o);	/* to another address or login than the URL's */
-/* Whether they name another user than the URL, which has a password and is not the default login. */
+/* Whether any option sets the host, port, virtual host, user or login mechanism. */
+bool	overrides_redirect(const struct overrides *o);
+/* Whether --username differs from the URL's user, when that user has a password and is not "guest". */
 bool	overrides_replace_login(const struct overrides *o, const struct rmq_uri *uri);
 
-/* `password' (or NULL) is the first URL's user's.  Exits 64 if an option does not fit a URL. */
+/*
+ * Applies the options to every URL.  `password', unless NULL, is that of the first URL's user.  Exits with status 64 if
+ * an option does not suit a URL.
+ */
 void	overrides_apply(const struct overrides *o, struct urls *urls, const char *password);
 
 #endif

@@ -8,7 +8,7 @@
 
 struct query {
 	FILE	*out;
-	char	 separator;	/* before the next parameter */
+	char	 separator;	/* '?' or '&', to be written before the next parameter */
 };
 
 void

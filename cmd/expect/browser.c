@@ -25,13 +25,13 @@ struct browser {
 	struct scan	 scan;
 	struct drain	 backlog;
 	uint64_t	 held;
-	uint64_t	 length;	/* of the queue at the last answer, with what is held */
-	int64_t		 progress_at;	/* of the last delivery of the backlog; -1: not subscribed yet */
+	uint64_t	 length;	/* queue length at the last count, including our unacked messages */
+	int64_t		 progress_at;	/* time of the subscription or last delivery; -1: not subscribed yet */
 	int64_t		 poll_at;
-	uint64_t	 poll_cookie;	/* of the count in flight; 0: none */
-	int		 signal, signals;	/* the last one during browser_close(), and their total number */
+	uint64_t	 poll_cookie;	/* ID of the pending request for the queue's length; 0: none */
+	int		 signal, signals;	/* last signal during browser_close(); number of signals so far */
 	bool		 stream, lost;
-	bool		 misjudged;	/* the broker passed it off as a stream, so its backlog was not read first */
+	bool		 misjudged;	/* the queue seemed to be a stream but is not, so old messages were not read */
 	bool		 shared;	/* the queue had another consumer */
 };
 
@@ -66,7 +66,7 @@ browser_is_shared(const struct browser *b)
 	return b->shared;
 }
 
-/* A stream gives every consumer its own copy, and needs acknowledgements only as credit. */
+/* Keeps a delivery unacknowledged.  A stream's delivery is acknowledged, as that removes nothing and grants credit. */
 static void
 hold(struct browser *b, const struct rmq_delivery *d)
 {
@@ -125,7 +125,7 @@ browser_event(struct browser *b, const struct rmq_event *e)
 	}
 }
 
-/* A classic queue is read only when an answer shows messages; see rmq_queue_type(). */
+/* Counts the queue periodically, because an emptied classic queue is read again only when a count shows messages. */
 static int64_t
 poll_queue(struct browser *b)
 {
@@ -193,7 +193,7 @@ browser_close(struct browser *b, struct result *result, bool signalled)
 
 	b->signals = signalled;
 	scan_stop(&b->scan, -1);
-	take_turn(b, rmq_now());	/* Events that arrived together with a signal are still unread. */
+	take_turn(b, rmq_now());	/* reads the events that arrived together with a signal */
 	while (b->signals < 2 && !b->lost && !rmq_failed(b->mq) && !scan_requeue(&b->scan, true) &&
 	    (b->scan.ending == ENDING_STOPPED || rmq_now() < deadline)) {
 		take_turn(b, b->scan.ending == ENDING_STOPPED ? -1 : deadline);

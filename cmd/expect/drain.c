@@ -12,7 +12,7 @@ drain_request(struct drain *drain, struct rmq *mq, const char *queue)
 		drain->cookie = rmq_look_at_queue(mq, queue);
 }
 
-/* A refusal is no proof: the request stays in flight until the caller's time limit. */
+/* If the broker refuses to count the queue, the request stays pending, so that the caller runs into its time limit. */
 void
 drain_event(struct drain *drain, const struct rmq_event *event)
 {

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * drain - prove that everything routed to our queue so far has arrived
+ * drain - proves that everything routed to our queue so far has been delivered to us
  *
- * Silence proves nothing, since the connection may be stalled.  So the queue is asked for its depth until it is empty
- * or its backlog has been received.  An answer can overtake deliveries that have left the queue, but not those that
- * left before the previous answer; therefore each depth counts only once the next answer is there.
+ * Silence proves nothing, since the connection may be stalled.  So the broker is asked for the queue's depth until the
+ * queue is empty or its backlog has been received.  A reply can overtake deliveries that have left the queue, but not
+ * those that left before the previous reply; therefore each depth is trusted only once the next reply has arrived.
  */
 #ifndef EXPECT_DRAIN_H
 #define EXPECT_DRAIN_H
@@ -13,16 +13,16 @@
 
 enum { DRAIN_TIMEOUT_MS = 5000 };
 
-/* All zero at first. */
+/* Initialize this structure to zero. */
 struct drain {
-	uint64_t	 cookie;	/* of the request in flight; 0: none */
+	uint64_t	 cookie;	/* ID of the pending request for the queue's depth; 0: none */
 	bool		 complete;
 	uint64_t	 answers;
-	uint32_t	 depth;		/* in the last answer */
-	uint64_t	 backlog;	/* deliveries still to come at most, from the second answer on */
+	uint32_t	 depth;		/* the queue's message count in the broker's last reply */
+	uint64_t	 backlog;	/* most deliveries that are still to come; valid from the second reply on */
 };
 
-/* Does nothing if it is complete or waits for an answer. */
+/* Asks the broker for the queue's depth, unless the drain is complete or a request is pending. */
 void	drain_request(struct drain *drain, struct rmq *mq, const char *queue);
 void	drain_event(struct drain *drain, const struct rmq_event *event);
 

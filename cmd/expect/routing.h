@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* routing - what the keys of -r mean on each type of exchange */
+/* routing - how each type of exchange treats the binding keys that are given with -r */
 #ifndef EXPECT_ROUTING_H
 #define EXPECT_ROUTING_H
 
@@ -9,19 +9,21 @@
 
 enum routing {
 	ROUTING_UNKNOWN,
-	ROUTING_EXACT,		/* direct: a pattern binds nothing */
-	ROUTING_IGNORES_KEYS,	/* fanout and headers: every message arrives */
-	ROUTING_BY_BROKER	/* topic, and the types of plugins */
+	ROUTING_EXACT,		/* direct exchange: keys must be equal, so wildcards do not work */
+	ROUTING_IGNORES_KEYS,	/* fanout or headers exchange: our queue gets every message */
+	ROUTING_BY_BROKER	/* topic exchange or a plugin's type: the broker does the matching */
 };
 
-/* The type is NULL if it is unknown, as it is for the predefined exchanges. */
+/* Classifies an exchange by its type, which is NULL if unknown, or by its name if it is a predefined amq.* one. */
 enum routing routing_of_exchange(const char *name, const char *type);
 
-bool	routing_needs_patterns(const struct opt_list *keys);	/* also true without keys, which means "#" */
-/* As a topic exchange would decide: "*" is one word, "#" any number.  Keys have at most 255 bytes. */
+/* Whether any binding key has a wildcard.  Also true for an empty list, which stands for "#". */
+bool	routing_needs_patterns(const struct opt_list *keys);
+/* Whether any binding key matches the routing key as on a topic exchange.  An empty list matches everything. */
 bool	routing_matches(const struct opt_list *keys, struct rmq_bytes routing_key);
-/* The first key with a wildcard inside a word, as in "order*", where brokers take it literally; or NULL. */
+/* Returns the first key with a wildcard inside a word, as in "order*", which brokers take literally; or NULL. */
 const char *routing_find_glob(const struct opt_list *keys);
-bool	routing_matches_as_glob(const struct opt_list *keys, struct rmq_bytes routing_key);	/* such a key */
+/* Whether a key with a wildcard inside a word, such as "order*", would match if it were a shell glob. */
+bool	routing_matches_as_glob(const struct opt_list *keys, struct rmq_bytes routing_key);
 
 #endif

@@ -6,8 +6,9 @@
 #include <rmq.h>
 
 /*
- * Adds the argument as pairs_add() does.  The broker's own spellings are passed unchanged (so 1M is a month); any
- * other duration with a unit is converted to one.  https://www.rabbitmq.com/docs/streams#retention
+ * Adds an age to an argument table, and returns NULL or an error message.  The broker's own syntax is passed unchanged
+ * (so 1M is a month); any other duration with a unit is converted to that syntax.
+ * https://www.rabbitmq.com/docs/streams#retention
  */
 const char *age_add(struct rmq_table **table, const char *name, const char *text);
 

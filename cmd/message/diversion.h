@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-/* diversion - tells users when a listener's binding takes messages away from other queues */
+/* diversion - warns when binding our temporary queue to an exchange takes messages away from other queues */
 #ifndef MESSAGE_DIVERSION_H
 #define MESSAGE_DIVERSION_H
 
 #include <rmq.h>
 
-/* After RMQ_READY, for an exchange that was declared with "describe".  Silent if nothing is known. */
+/*
+ * Warns if the exchange routes each message to only one queue, or has an alternate exchange.  Call it after RMQ_READY,
+ * for an exchange that was declared with .describe set.
+ */
 void	diversion_warn(const struct rmq *mq, const char *exchange);
 
 #endif

@@ -2,11 +2,11 @@
 /*
  * republish - prepares a received message for being published again
  *
- * Every copy loses what would make the broker misroute, drop or refuse it:
+ * These headers and properties are removed, because the broker would misroute, drop or refuse the copy:
  *
  *	CC, BCC			would deliver it to other queues again
  *	delivery counts		belong to the original
- *	x-death and its kin	can be taken for a dead-letter cycle, which drops the message
+ *	x-death and related	can be taken for a dead-letter cycle, which drops the message
  *	another user's user-id	is refused; it is kept as x-origin-user-id
  *
  * https://www.rabbitmq.com/docs/dlx#dead-letter-cycle, https://www.rabbitmq.com/docs/validated-user-id
@@ -17,10 +17,11 @@
 #include <rmq.h>
 
 struct republish {
-	const struct rmq_delivery *origin;	/* its exchange and key go to x-origin-* (origin.h); may be NULL */
-	const char	*queue;			/* that origin was taken from */
-	const char	*user;			/* who publishes the copy; NULL: never keep the user-id */
-	bool		 keep_deaths;		/* the copy replaces the original in its queue */
+	/* The original delivery, whose exchange and routing key are recorded in x-origin-* headers; may be NULL. */
+	const struct rmq_delivery *origin;
+	const char	*queue;			/* the queue from which the original was consumed */
+	const char	*user;			/* the user who publishes the copy; NULL: always drop user-id */
+	bool		 keep_deaths;		/* keep x-death, as the copy replaces the original in its queue */
 };
 
 /*

@@ -14,7 +14,7 @@ static const struct unit {
 	const char	*name;
 } units[] = { { 86400000, "d" }, { 3600000, "h" }, { 60000, "m" }, { 1000, "s" }, { 1, "ms" }, { 0 } };
 
-/* Uses the largest unit that leaves no remainder, so that 300s and 5m are one queue. */
+/* The delay is written in the largest unit that leaves no remainder, so that 300s and 5m name the same queue. */
 bool
 retry_name(const char *queue, int64_t delay_ms, bool classic, char name[NAME_BYTES + 1])
 {

@@ -16,12 +16,14 @@
 
 #include "message/name.h"
 
-enum { RETRY_NAME_DEAD = -1 };	/* in place of a delay */
+enum { RETRY_NAME_DEAD = -1 };	/* passed in place of a delay, selects the name QUEUE.dead */
 
-/* Returns false if the name would be too long. */
+/* Writes the name of the retry queue for this work queue and delay.  Returns false if it would be too long. */
 bool	retry_name(const char *queue, int64_t delay_ms, bool classic, char name[NAME_BYTES + 1]);
 
-bool	retry_name_is_dead(struct rmq_bytes name, const struct rmq_bytes *queue);	/* NULL: of any queue */
-int64_t	retry_name_delay(const char *name, const char *queue);	/* in ms; -1 if it names no retry queue of `queue' */
+/* Whether `name' is the work queue's name plus ".dead".  If `queue' is NULL, any name with that suffix counts. */
+bool	retry_name_is_dead(struct rmq_bytes name, const struct rmq_bytes *queue);
+/* Returns the delay in ms that a retry queue's name states, or -1 if `name' is not a retry queue of `queue'. */
+int64_t	retry_name_delay(const char *name, const char *queue);
 
 #endif

@@ -11,7 +11,7 @@ struct words {
 	size_t		 count;
 };
 
-/* The empty key has no words. */
+/* Splits a routing key or pattern at its dots.  The empty key has no words. */
 static void
 split(struct rmq_bytes key, struct words *words)
 {
@@ -55,7 +55,7 @@ compare_word(struct rmq_bytes word, enum topic_relation relation, struct rmq_byt
 bool
 topic_compare(const char *pattern, enum topic_relation relation, struct rmq_bytes other)
 {
-	bool fits[MAX_WORDS + 1] = { true };	/* the pattern so far fits this many words of the other operand */
+	bool fits[MAX_WORDS + 1] = { true };	/* fits[n]: the pattern so far matches the first n words of `other' */
 	bool symmetric = relation == TOPIC_OVERLAPS;
 	struct words left, right;
 

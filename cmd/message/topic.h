@@ -6,9 +6,13 @@
 #include <rmq.h>
 
 enum topic_relation {
-	TOPIC_MATCHES,	/* the other operand is a routing key */
-	TOPIC_OVERLAPS,	/* it is a pattern, and some key matches both */
-	TOPIC_COVERS	/* it is a pattern whose keys all match; misses rare cases such as "*.#" and "#.a" */
+	TOPIC_MATCHES,	/* `other' is a routing key that the pattern matches */
+	TOPIC_OVERLAPS,	/* `other' is a pattern too, and some routing key matches both */
+	/*
+	 * The pattern matches every key that the pattern `other' matches.  Rare cases such as "*.#" and "#.a" are
+	 * missed.
+	 */
+	TOPIC_COVERS
 };
 
 bool	topic_has_wildcard(const char *pattern);

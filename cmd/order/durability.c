@@ -11,7 +11,7 @@
 
 enum durability { UNKNOWN, DURABLE, TRANSIENT };
 
-/* The broker compares an exchange's type first, then durability, then the rest. */
+/* Reads durability from the reply to a redeclaration: the broker compares the type, then durability, then the rest. */
 static enum durability
 await_durability(struct order_session *s, struct rmq_event *e)
 {
@@ -35,7 +35,10 @@ of_queue(struct order_session *s, const char *name)
 	return await_durability(s, &e);
 }
 
-/* The exchange must exist.  If `likely_type' is wrong, the refusal names the right one. */
+/*
+ * Finds out whether an existing exchange is durable.  If `likely_type' is wrong, the broker's error names the right
+ * type, and a second declaration uses that.
+ */
 static enum durability
 of_exchange(struct order_session *s, const char *name, const char *likely_type)
 {

@@ -2,8 +2,8 @@
 /*
  * durability - warns when something durable depends on an exchange that a broker restart removes
  *
- * AMQP reveals durability only by refusing a declaration that differs.  That takes the configure permission, and the
- * broker logs each refusal.  Where the answer cannot be had, nothing is said.
+ * AMQP reveals durability only by refusing a declaration that differs. That takes the configure permission, and the
+ * broker logs each refusal. If the durability cannot be found out, there is no warning.
  */
 #ifndef DURABILITY_H
 #define DURABILITY_H

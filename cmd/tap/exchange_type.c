@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See exchange_type.h.  The refusal of a declaration with another type names the current one. */
+/* See exchange_type.h.  When an exchange is redeclared with another type, the broker's error names the real one. */
 
 #include <signal.h>
 #include <string.h>
@@ -17,14 +17,14 @@
 
 enum { NOT_FOUND = 404 };
 
-/* These cannot be declared. */
+/* The predefined exchanges, which clients may not declare, and their types. */
 static const char *const built_in[][2] = {
 	{ "amq.fanout", "fanout" }, { "amq.direct", "direct" }, { "amq.topic", "topic" }, { "amq.headers", "headers" },
 	{ "amq.match", "headers" }, { "amq.rabbitmq.trace", "topic" }, { "amq.rabbitmq.log", "topic" },
 	{ "amq.rabbitmq.event", "topic" },
 };
 
-/* With the statuses of a subscriber that has received nothing. */
+/* Exits if a signal has arrived, with the status of a subscriber that was stopped before its first message. */
 static void
 exit_if_signalled(int sig)
 {
@@ -61,7 +61,10 @@ ask(struct rmq *mq, const char *exchange, const char *if_missing)
 
 	rmq_look_at_exchange(mq, exchange);
 	e = await_answer(mq, deadline);
-	if (e.code == NOT_FOUND && if_missing == NULL) {	/* The session fails, or waits with --keep-trying. */
+	/*
+	 * If a required exchange is missing, a passive declare fails the session, or waits for it with --keep-trying.
+	 */
+	if (e.code == NOT_FOUND && if_missing == NULL) {
 		rmq_declare_exchange(mq, &(struct rmq_exchange){ .name = exchange, .type = "", .declare = RMQ_FIND });
 		rmq_look_at_exchange(mq, exchange);
 		e = await_answer(mq, deadline);
@@ -70,7 +73,8 @@ ask(struct rmq *mq, const char *exchange, const char *if_missing)
 		return e.code == NOT_FOUND ? if_missing : NULL;
 	rmq_probe_exchange(mq, exchange, "fanout", declare_options.durable);
 	e = await_answer(mq, deadline);
-	if (rmq_refusal_differs(e.refusal, "durable"))	/* avoids a second refusal in the broker's log */
+	/* A durable exchange is later declared as durable, so that the broker does not log a second error. */
+	if (rmq_refusal_differs(e.refusal, "durable"))
 		declare_options.durable = true;
 	if (rmq_refusal_differs(e.refusal, "type"))
 		return strlcpy(type, e.refusal->current, sizeof type) > 0 ? type : NULL;

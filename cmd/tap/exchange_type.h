@@ -5,7 +5,10 @@
 
 #include <rmq.h>
 
-/* NULL: the type is unknown.  A missing exchange gives `if_missing'.  Exits if that is NULL, or without a broker. */
+/*
+ * Returns the exchange's type, or NULL if it cannot be found out.  For a missing exchange, returns `if_missing', or
+ * exits with an error if that is NULL.  Also exits if the broker cannot be reached.
+ */
 const char *exchange_type_find(const struct rmq_config *config, const char *exchange, const char *if_missing);
 
 #endif

@@ -55,7 +55,10 @@ tap_find_type(struct tap *t, const struct rmq_config *config)
 		tool_usage("'%s' is a %s exchange, which has no wildcard: name the routing keys", t->exchange, t->type);
 }
 
-/* A named queue would keep the binding.  An exchange that cannot be declared may be a topic exchange. */
+/*
+ * Whether to bind "#" because no keys were given.  That is done for a topic exchange or one of unknown type, but not
+ * for a named queue, which would keep the binding after we exit.
+ */
 static bool
 binds_wildcard(const struct tap *t)
 {
@@ -83,7 +86,7 @@ tap_check(struct tap *t)
 	if (t->queue != NULL && *t->queue == '\0')
 		tool_usage("a queue needs a name");
 	for (size_t i = 0; i < t->noptions && t->kind != TAP_HEADERS; i++)
-		if (strchr(t->keys[i], ',') != NULL)	/* amqp-consume splits its key there */
+		if (strchr(t->keys[i], ',') != NULL)	/* amqp-consume splits its key at commas, but we do not */
 			tool_warn("warning: '%s' is bound as one key; repeat -r for several", t->keys[i]);
 }
 
@@ -139,7 +142,10 @@ bind_keys(struct rmq *mq, const struct tap *t, const struct rmq_table *headers)
 void
 tap_declare(struct rmq *mq, const struct tap *t, const struct rmq_table *headers)
 {
-	/* Behind a refused exchange, the broker would log an error for each use of a queue that has no name yet. */
+	/*
+	 * A server-named queue is declared first.  If it followed an exchange that the broker refuses, it would have no
+	 * name yet, and the broker would log an error for each use of it.
+	 */
 	if (t->queue == NULL)
 		declare_queue(mq, t);
 	declare_exchange(mq, t);

@@ -14,35 +14,46 @@
 
 enum tap_kind { TAP_FANOUT, TAP_DIRECT, TAP_TOPIC, TAP_HEADERS, TAP_OTHER };
 
-extern const char *const tap_types[];	/* indexed by kind, and ended by NULL */
+extern const char *const tap_types[];	/* exchange type names, indexed by enum tap_kind and ended by NULL */
 
 struct tap {
 	/* From the command line. */
-	const char	*exchange;	/* NULL: the caller sets its default after tap_check() */
-	const char	*type;		/* NULL: not given */
-	const char	*queue;		/* NULL: a temporary one, which ends with the connection */
+	const char	*exchange;	/* if NULL, the caller sets a default exchange after tap_check() */
+	const char	*type;		/* the exchange's type; NULL if the user gave none */
+	const char	*queue;		/* the queue to bind; NULL: a temporary, exclusive queue */
 	const char *const *keys;
-	size_t		 nkeys, noptions;	/* all, and the first ones that come from -r */
+	size_t		 nkeys, noptions;	/* number of binding keys, and how many leading ones came from -r */
 	bool		 must_exist;	/* the exchange is never created */
-	const char	*key_name;	/* for usage errors; NULL: "severity" or "pattern" */
+	const char	*key_name;	/* what usage errors call a key; NULL: "severity" or "pattern" */
 
 	/* Set by tap_find_type() and tap_check(). */
 	enum tap_kind	 kind;
 	bool		 named;		/* the user gave the exchange's name */
-	bool		 like_fanout;	/* amq.* without keys: scripts rely on bare bodies and the empty key */
+	/*
+	 * An amq.* exchange without keys is treated like a fanout, as old scripts expect: the empty key is bound, and
+	 * bodies are printed without their routing key.
+	 */
+	bool		 like_fanout;
 };
 
 bool	tap_needs_type(const struct tap *t);
 /*
- * Adopts the type of an existing exchange, or warns that it is unknown.  Exits if there is no broker.  After
- * loop_catch_end(), a signal ends the program with the status of a subscriber that has received nothing.
+ * Asks the broker for the exchange's type and stores it in `t', or warns that it is unknown.  Exits if the broker
+ * cannot be reached.  After loop_catch_end(), a signal ends the program as if it had subscribed and received nothing.
  */
 void	tap_find_type(struct tap *t, const struct rmq_config *config);
-void	tap_check(struct tap *t);	/* exits with a usage error if the keys do not suit the type */
-/* Declares and binds as opt_declare says, whose arguments are the queue's.  `headers' replace the keys, or are NULL. */
+void	tap_check(struct tap *t);	/* exits with a usage error if the keys do not suit the exchange type */
+/*
+ * Declares the exchange and the queue as declare_options says, whose arguments go to the queue, and binds them.
+ * `headers', unless NULL, are the binding's arguments and replace the keys.
+ */
 void	tap_declare(struct rmq *mq, const struct tap *t, const struct rmq_table *headers);
-void	tap_bind(struct rmq *mq, const struct tap *t);	/* the same, for a queue that the caller has declared */
-/* After the first RMQ_READY: warns if a restart can drop the binding, or if it takes messages from other queues. */
+/* Declares the exchange, and binds it to a queue that the caller has already declared. */
+void	tap_bind(struct rmq *mq, const struct tap *t);
+/*
+ * Warns if a broker restart can drop the binding, or if the binding takes messages from other queues.  Call it after
+ * the first RMQ_READY event.
+ */
 void	tap_warn(const struct rmq *mq, const struct tap *t);
 
 #endif

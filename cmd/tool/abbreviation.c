@@ -7,9 +7,9 @@
 #include "tool/abbreviation.h"
 
 /*
- * A blank ends each option, and "|" joins the names of one.  "password" was no option; it is listed so that a
- * password is not taken for the argument of --password-file and shown in an error.  "tls-ca" was an abbreviation
- * and is now that option's name.
+ * In these lists a space ends each option, and "|" separates the names of one option.  "password" was not an option; it
+ * is listed so that --password=SECRET is not read as --password-file, whose error would show the secret. "tls-ca" was
+ * an abbreviation of "tls-ca-file", and is now that option's name.
  */
 #define COMMON	"help version url|uri server port vhost username password password-file ask-password sasl " \
 		"cacert|cafile|tls-ca|tls-ca-file cert key insecure heartbeat connect-timeout wait retry-time " \

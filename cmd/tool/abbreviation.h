@@ -11,8 +11,8 @@
 #include <stddef.h>
 
 /*
- * Replaces *name and *len (no dashes, not terminated) with the full name, if they are an abbreviation for this
- * command: "send", "queue declare".
+ * If *name and *len (without dashes, not NUL-terminated) abbreviate a long option of `command', such as "send" or
+ * "queue declare", replaces them with the option's full name.
  */
 void	abbreviation_expand(const char *command, const char **name, size_t *len);
 

@@ -8,9 +8,10 @@
 #include "tool/spelling.h"
 
 static const struct program {
-	const char	*task;		/* "": as in the row above; NULL: an alias, left out of the overview */
+	/* The heading in the overview; "" continues the previous heading, and NULL marks an alias. */
+	const char	*task;
 	const char	*name;
-	const char	*about;		/* of an alias: its program */
+	const char	*about;		/* a one-line summary; for an alias, the name of its program */
 } programs[] = {
 	{ "Messages", "send", "put messages into a queue" },
 	{ "", "receive", "print the messages of a queue" },
@@ -38,10 +39,10 @@ static const struct program {
 	{ NULL, "rpc-client", "rpc-call" },
 };
 
-/* Each page in docs/ by its file's name. */
+/* The help topics: one for each page in docs/, named after its file. */
 static const struct topic {
 	const char	*name;
-	const char	*page;		/* its manual page, if that is not rmq-tools-NAME */
+	const char	*page;		/* the name of the topic's manual page; NULL: rmq-tools-NAME */
 	const char	*about;
 } topics[] = {
 	{ "tutorial", NULL, "the six RabbitMQ tutorials" },
@@ -65,7 +66,7 @@ static const struct topic {
 	{ "design", NULL, "reasons for design decisions" },
 };
 
-/* Subjects that are sections of a topic. */
+/* Words that "rmq help" also accepts, each with the topic or program whose page covers it. */
 static const char *const sections[][2] = {
 	{ "context", "configuration" }, { "contexts", "configuration" }, { "config", "configuration" },
 	{ "urls", "configuration" }, { "passwords", "configuration" }, { "tls", "configuration" },
@@ -74,7 +75,7 @@ static const char *const sections[][2] = {
 	{ "kubernetes", "deployment" }, { "ping", "queue" },
 };
 
-/* Commands of other tools. */
+/* Commands that users know from other tools, each with what to use here instead. */
 static const struct {
 	const char	*word, *ours;
 } hints[] = {
@@ -105,7 +106,7 @@ enum { PROGRAMS = sizeof programs / sizeof *programs, TOPICS = sizeof topics / s
 const char *
 catalog_find(const char *word)
 {
-	if (strcmp(word, "publish") == 0)	/* a synonym: unlike an alias, it is neither listed nor installed */
+	if (strcmp(word, "publish") == 0)	/* a synonym for "send" that is neither listed nor installed */
 		return "send";
 	for (size_t i = 0; i < PROGRAMS; i++)
 		if (spelling_same_name(word, programs[i].name))

@@ -6,21 +6,24 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Returns the name of a program or alias, in which the word may have "_" for "-"; or NULL. */
+/* Returns the program or alias that the word names, or NULL.  The word may have "_" in place of "-". */
 const char *catalog_find(const char *word);
 
-const char *catalog_program(const char *name);	/* the program of an alias, or else the name */
-const char *catalog_page(const char *word);	/* the manual page of a topic, or else the word */
-const char *catalog_hint(const char *word);	/* what to use instead of another tool's command, or NULL */
+/* Returns the program that an alias stands for; any other name is returned unchanged. */
+const char *catalog_program(const char *name);
+/* Returns the name of a help topic's manual page if it is irregular; any other word is returned unchanged. */
+const char *catalog_page(const char *word);
+/* Returns advice for a word that is a command of another tool, such as "consume"; otherwise NULL. */
+const char *catalog_hint(const char *word);
 
-/* Writes the names that an unknown word resembles; false if there is none. */
+/* Writes to `text' the program or topic names that resemble a misspelled word.  Returns false if there are none. */
 bool	catalog_suggest(const char *word, bool with_topics, char *text, size_t size);
 
-/* The texts for .about and .commands of struct tool. */
+/* These return the list of programs, formatted for "rmq --help" and for shell completion. */
 const char *catalog_overview(bool with_topics);
 const char *catalog_completions(bool with_topics);
-/* The topic that covers a subject such as "contexts"; otherwise the word itself. */
+/* Returns the help topic that covers a subject such as "contexts"; any other word is returned unchanged. */
 const char *catalog_topic(const char *word);
-bool	catalog_has_page(const char *word);	/* is it a program, an alias, a topic or such a subject? */
+bool	catalog_has_page(const char *word);	/* whether "rmq help WORD" has a page to show */
 
 #endif

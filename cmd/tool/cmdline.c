@@ -41,7 +41,7 @@ cmdline_word(const char *word)
 	return text != NULL ? text : "...";
 }
 
-/* A value that may have a password becomes a placeholder. */
+/* Quotes an argument, but replaces a password, or a URL that may contain one, with a placeholder. */
 static char *
 quote_without_secret(const char *previous, const char *word)
 {
@@ -74,7 +74,7 @@ cmdline_set_first_operand(int index)
 	first_operand = index;
 }
 
-/* An ellipsis stands for what is left out for lack of room or memory. */
+/* Appends the saved arguments [from, to) to the line.  "..." replaces any that are lost for lack of room or memory. */
 static const char *
 append(char line[LINE_SIZE], int from, int to)
 {

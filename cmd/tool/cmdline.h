@@ -7,17 +7,22 @@
 
 #include "tool/opt.h"
 
-char	*cmdline_quote(const char *word);	/* for a shell; to be freed; NULL: no memory */
-const char *cmdline_word(const char *word);	/* the same for a message; valid until the next call */
+/* Quotes a word for a shell.  The caller frees the result, which is NULL if memory runs out. */
+char	*cmdline_quote(const char *word);
+/* Quotes a word for a shell, for use in a diagnostic.  The result is valid until the next call. */
+const char *cmdline_word(const char *word);
 
-/* Call before parsing, which modifies the arguments.  Returns false if memory is short. */
+/* Saves a quoted copy of argv; call it before the option parser modifies argv.  Returns false if memory runs out. */
 bool	cmdline_save(const char *name, int argc, char *argv[]);
 void	cmdline_set_first_operand(int index);
 
-/* The line is saved only if tool_has_terminal() or it runs a command.  Its options must precede its operands. */
+/*
+ * The functions below repeat the saved command line, whose options must precede its operands.  It is saved only if
+ * tool_has_terminal() is true or the program runs its operands as a command.
+ */
 const char *cmdline_options(void);	/* the program's name and its options */
-const char *cmdline_operands(int most);	/* each after a blank */
-/* The operands, each after a blank, with the options among them moved to the front. */
+const char *cmdline_operands(int most);	/* up to `most' operands, each preceded by a space */
+/* Returns the operands, each preceded by a space, with any options among them moved to the front. */
 const char *cmdline_reordered(const struct opt *const *groups, char *argv[], bool long_only);
 
 #endif

@@ -7,7 +7,7 @@
 #include "tool/date.h"
 #include "tool/tool.h"
 
-/* The limit is in 1979 as milliseconds, and after the year 9999 as seconds. */
+/* The threshold is a time in 1979 if read as milliseconds, and after the year 9999 if read as seconds. */
 bool
 date_is_milliseconds(const struct rmq_date *date)
 {

@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: MIT */
-/* date - dates in arguments and output; rmq_data.h has the grammar */
+/* date - parses dates in arguments and formats them for output; rmq_data.h describes the accepted syntax */
 #ifndef DATE_H
 #define DATE_H
 
 #include <rmq.h>
 
-bool	date_is_milliseconds(const struct rmq_date *date);	/* so late that its epoch probably counted those */
-bool	date_parse_argument(const char *text, struct rmq_date *date);	/* warns once about such an epoch */
+/* Whether the date is so far in the future that its Unix time was probably given in milliseconds. */
+bool	date_is_milliseconds(const struct rmq_date *date);
+/* Parses a date, and warns once per run if it looks like a Unix time in milliseconds. */
+bool	date_parse_argument(const char *text, struct rmq_date *date);
 
 enum { DATE_TEXT = 48 };
-void	date_format_ms(int64_t ms, char text[static DATE_TEXT]);	/* since 1970, as RFC 3339 in UTC */
+/* Formats milliseconds since 1970 as an RFC 3339 time in UTC. */
+void	date_format_ms(int64_t ms, char text[static DATE_TEXT]);
 
 #endif

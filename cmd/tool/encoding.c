@@ -14,7 +14,7 @@ enum { SAMPLE_CHARACTERS = 4 };
 static const struct wide_encoding {
 	const char	*bom;
 	size_t		 width;		/* bytes per code unit */
-	size_t		 low_byte;	/* index of the least significant one */
+	size_t		 low_byte;	/* index of the least significant byte in a code unit */
 	const char	*with_bom, *without_bom;
 } wide_encodings[] = {
 	{ "\xff\xfe\0\0", 4, 0, PROBLEM("UTF-32"), PROBLEM("UTF-32LE") },

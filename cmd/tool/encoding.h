@@ -14,7 +14,7 @@ size_t	encoding_bom_length(const void *text, size_t len);
  * Returns NULL for anything else.  Without a byte order mark, the first four characters must be ASCII text.
  */
 const char *encoding_problem(const void *text, size_t len);
-/* True if the text has newline bytes, none of which is a UTF-16 or UTF-32 newline. */
+/* Whether the text has LF bytes but no UTF-16 or UTF-32 newline, which suggests lines of binary data. */
 bool	encoding_is_binary_lines(const void *text, size_t len);
 
 /* The length of a line without its final LF, CRLF or CR. */

@@ -11,7 +11,7 @@
 
 static const struct opt connection[] = { CONNECTION, { 0 } };
 
-/* amqp-publish */
+/* Options that users of amqp-publish or similar tools may try. */
 static const struct opt sender[] = {
 	CONNECTION,
 	{ 0, "line-buffered", .ours = "use --lines, which strips the newline" },
@@ -20,7 +20,7 @@ static const struct opt sender[] = {
 	{ 0 }
 };
 
-/* amqp-consume, without and with a command */
+/* Options that users of amqp-consume or similar tools may try, in this table and the next two. */
 static const struct opt receiver[] = {
 	CONNECTION,
 	{ 'H', "header", .ours = "use --filter NAME=VALUE" },
@@ -41,7 +41,7 @@ static const struct opt worker[] = {
 	{ 0 }
 };
 
-/* amqp-declare-queue */
+/* Options that users of amqp-declare-queue or similar tools may try. */
 static const struct opt declaration[] = {
 	CONNECTION,
 	{ 'q', "queue", .ours = "the queue's name is an operand" },
@@ -50,7 +50,7 @@ static const struct opt declaration[] = {
 	{ 0 }
 };
 
-/* amqp-delete-queue */
+/* Options that users of amqp-delete-queue may try. */
 static const struct opt deletion[] = {
 	CONNECTION,
 	{ 'q', "queue", .ours = "the queue's name is an operand" },

@@ -6,7 +6,10 @@
 #include "tool/gzip.h"
 #include "tool/tool.h"
 
-enum { DETECT_HEADER = 32, BLOCK = 16 * 1024 };	/* added to the window bits, for either format; bytes */
+enum {
+	DETECT_HEADER = 32,	/* added to the window bits, it makes zlib accept both gzip and zlib headers */
+	BLOCK = 16 * 1024
+};
 
 #ifdef STATIC_LINK
 
@@ -27,7 +30,7 @@ gzip_api(void)
 
 #else
 
-/* NULL: dlerror() tells why. */
+/* Loads zlib on the first call.  Returns NULL on failure, for which dlerror() has the reason. */
 static const struct gzip_api *
 load(void)
 {
@@ -61,7 +64,7 @@ gzip_api(void)
 
 #endif
 
-/* Concatenated members are one file: https://www.rfc-editor.org/rfc/rfc1952#section-2.2 */
+/* A gzip file may be several concatenated members: https://www.rfc-editor.org/rfc/rfc1952#section-2.2 */
 static enum gzip_result
 inflate_members(const struct gzip_api *api, z_stream *stream, size_t limit, struct rmq_buffer *plain)
 {

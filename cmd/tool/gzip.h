@@ -21,9 +21,12 @@ struct gzip_api {
 
 enum gzip_result { GZIP_OK, GZIP_DAMAGED, GZIP_TOO_LARGE, GZIP_NO_MEMORY, GZIP_NO_LIBRARY };
 
-/* Exits 78 with a message if zlib cannot be loaded. */
+/* Returns zlib's functions.  Prints an error and exits with status 78 if zlib cannot be loaded. */
 const struct gzip_api *gzip_api(void);
-/* Decompresses under 4 GiB of gzip or zlib data to at most `limit` bytes.  `plain` is to be freed in any case. */
+/*
+ * Decompresses gzip or zlib data, which must be smaller than 4 GiB, into at most `limit' bytes.  The caller frees
+ * `plain', even after a failure.
+ */
 enum gzip_result gzip_decode(struct rmq_bytes data, size_t limit, struct rmq_buffer *plain);
 
 #endif

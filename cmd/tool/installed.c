@@ -25,7 +25,7 @@ bin_directory(const char *argv0)
 	return self;
 }
 
-/* As PREFIXED_NAMES in cmake/tool.cmake. */
+/* "sandbox" is always installed with a prefix.  This must agree with PREFIXED_NAMES in cmake/tool.cmake. */
 const char *
 installed_prefix(const char *name)
 {
@@ -52,7 +52,7 @@ installed_name_process(const char *name)
 	(void)prctl(PR_SET_NAME, installed);
 }
 
-/* Looks in an installation, where packages compress pages, and then in a build folder. */
+/* Looks for a manual page, possibly compressed, in the installation and then in a build folder.  Sets `path'. */
 static bool
 find_page(const char *bin, const char *prefix, const char *name, char section)
 {
@@ -76,7 +76,7 @@ installed_page(const char *argv0, const char *name)
 
 	if (strncmp(name, "rmq", 3) == 0)
 		program = topic = "";
-	/* Topics first: rmq-worker is the name of one, and of the program's page. */
+	/* Topics are tried first, because rmq-worker can name both a topic's page and the worker's own page. */
 	if (find_page(bin, topic, name, '7') || find_page(bin, topic, name, '5') || find_page(bin, program, name, '1'))
 		return path;
 	return NULL;

@@ -8,7 +8,7 @@
 #ifndef INSTALLED_H
 #define INSTALLED_H
 
-/* Returns what the installation puts before a program's name. */
+/* Returns the prefix with which this program is installed, such as "amqp-", or "". */
 const char *installed_prefix(const char *name);
 
 /* Returns a program's name without its directory and the installation's prefix. */
@@ -17,7 +17,10 @@ const char *installed_plain_name(const char *argv0);
 /* Gives this process the name that ps(1) and pkill(1) would see for the program's own executable. */
 void	installed_name_process(const char *name);
 
-/* Returns the path of the page of a program or a topic ("tutorial", "rmq-tools"), or NULL.  argv0 replaces /proc. */
+/*
+ * Returns the path of the manual page of a program or help topic ("tutorial", "rmq-tools"), or NULL.  argv0 locates the
+ * executable where /proc/self/exe does not exist.
+ */
 const char *installed_page(const char *argv0, const char *name);
 
 #endif

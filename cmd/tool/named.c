@@ -85,7 +85,7 @@ named_has_moved(const struct named_file *f)
 	return f->follows && (f->retry_at != -1 || !named_is_file(f->path, &f->identity));
 }
 
-/* A new file is no more accessible than the old one.  Returns 0 or an errno value. */
+/* Reopens the path onto f->fd.  A new file gets no wider permissions than the old one.  Returns 0 or an errno value. */
 static int
 replace_descriptor(struct named_file *f, int flags)
 {

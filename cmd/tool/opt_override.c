@@ -8,7 +8,7 @@
 
 struct given {
 	const struct opt *option;
-	const char	*value;		/* NULL: not on this command line */
+	const char	*value;		/* NULL if the option has not occurred on this command line */
 	bool		 overridden;
 };
 

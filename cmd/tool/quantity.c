@@ -15,7 +15,7 @@ enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE, DAY = 24 * HOUR,
 
 struct unit {
 	int64_t		 factor;	/* 0 ends a table */
-	const char	*names[6];	/* the first is used for output */
+	const char	*names[6];	/* the unit's spellings, of which the first is used for output */
 };
 
 /* A number and the word after it; either may be empty. */
@@ -45,7 +45,7 @@ static const struct unit size_units[] = {
 
 static const char digits[] = "0123456789", blanks[] = " \t\r\n", too_large[] = "too large";
 
-/* Returns what follows the term. */
+/* Parses a number and its unit into `term', and returns the rest of the text. */
 static const char *
 read_term(const char *text, struct term *term)
 {
@@ -85,7 +85,7 @@ unit_factor(const struct term *term, const struct unit *units)
 	return 0;
 }
 
-/* Exact for any number of decimals.  Returns false on overflow. */
+/* Multiplies the term's number by `factor', exactly for any number of decimals.  Returns false on overflow. */
 static bool
 multiply(const struct term *term, int64_t factor, int64_t *product)
 {
@@ -100,7 +100,7 @@ multiply(const struct term *term, int64_t factor, int64_t *product)
 	return !__builtin_mul_overflow(whole, factor, &whole) && !__builtin_add_overflow(whole, fraction, product);
 }
 
-/* Units must descend, so "1m1h" and "1h30" are refused.  The limit leaves callers room to add a clock. */
+/* Units must descend, so "1m1h" and "1h30" are refused.  The maximum lets callers add a time without overflow. */
 const char *
 quantity_duration(const char *text, int64_t *ms)
 {
@@ -163,7 +163,7 @@ quantity_size(const char *text, int64_t *bytes)
 	return multiply(&term, factor, bytes) && *bytes <= INT64_MAX / 1000 ? NULL : too_large;
 }
 
-/* The ms of "", "/min" or "/10s"; 0 for anything else. */
+/* Returns the interval in ms of a rate's suffix: "" (a second), "/min" or "/10s".  Returns 0 if it is invalid. */
 static int64_t
 rate_interval(const char *text)
 {

@@ -12,12 +12,12 @@
 
 enum { USUAL_HEIGHT = 24, USUAL_WIDTH = 80 };
 
-#define UP	"\033[%zuA"	/* so many lines */
-#define CLEAR	"\r\033[J"	/* to the end of the screen */
-#define CUT	"\033[?7l"	/* lines at the edge, */
-#define WRAP	"\033[?7h"	/* or not */
+#define UP	"\033[%zuA"	/* move the cursor up by this many lines */
+#define CLEAR	"\r\033[J"	/* erase from this line to the end of the screen */
+#define CUT	"\033[?7l"	/* cut long lines at the right edge */
+#define WRAP	"\033[?7h"	/* wrap long lines again */
 
-static size_t shown;	/* lines to overwrite */
+static size_t shown;	/* lines of the last frame, which the next frame overwrites */
 
 int
 screen_width(void)
@@ -34,7 +34,7 @@ keep_frame(void)
 	shown = 0;
 }
 
-/* The cursor has the last one. */
+/* Returns the number of usable terminal rows; the last row is left for the cursor. */
 static size_t
 height(void)
 {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* screen - some lines of a terminal, written over and over */
+/* screen - redraws a block of lines in place on a terminal */
 #ifndef SCREEN_H
 #define SCREEN_H
 
-/* On standard output, in place of those that were shown before; as many as there is room for. */
+/* Prints the text over the lines that the previous call printed, and cuts it to the terminal's size. */
 void	screen_show(const char *text);
 int	screen_width(void);
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-/* ttl - options whose bare digits are milliseconds, such as --expiration */
+/* ttl - options in which a number without a unit counts milliseconds, such as --expiration */
 #ifndef TTL_H
 #define TTL_H
 
 #include "tool/opt.h"
 
-opt_set	ttl_set;	/* as opt_milliseconds, with a warning for a decimal without a unit */
+opt_set	ttl_set;	/* sets a duration like opt_milliseconds, but warns about a decimal without a unit */
 
 #endif
