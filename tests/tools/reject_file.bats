@@ -111,3 +111,9 @@ finish() { # STATUS
 	reject two
 	cmp files/bad <<<two
 }
+
+@test "--keep-trying warns of the first skipped record while it runs" {
+	start emit_log_topic -l -e amq.topic --prio-prefix --keep-trying --require-route --on-error skip --reject-file files/bad
+	reject two
+	[ "$(grep -c "warning: cannot deliver to .*; unroutable messages go to 'files/bad'" s.err)" = 1 ]
+}
