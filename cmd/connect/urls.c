@@ -37,11 +37,24 @@ urls_remove_variable(const char *name)
 }
 
 static char *
-trim_white_space(char *text)
+skip_white_space(char *text, char **end)
 {
-	for (char *end = text + strlen(text); end > text && strchr(WHITE_SPACE, end[-1]) != NULL;)
-		*--end = '\0';
-	return text + strspn(text, WHITE_SPACE);
+	text += strspn(text, WHITE_SPACE);
+	while (*end > text && strchr(WHITE_SPACE, (*end)[-1]) != NULL)
+		(*end)--;
+	return text;
+}
+
+/* Returns the start of what urls_trim() leaves, and stores its end. */
+static char *
+find_trimmed(char *text, char **end)
+{
+	*end = text + strlen(text);
+	text = skip_white_space(text + encoding_bom_length(text, strlen(text)), end);
+	if ((*text != '"' && *text != '\'') || strchr(text + 1, *text) != *end - 1)
+		return text;
+	(*end)--;
+	return skip_white_space(text + 1, end);
 }
 
 char *
@@ -49,12 +62,9 @@ urls_trim(char *text)
 {
 	char *end;
 
-	text = trim_white_space(text + encoding_bom_length(text, strlen(text)));
-	end = *text == '"' || *text == '\'' ? strchr(text + 1, *text) : NULL;
-	if (end == NULL || end[1] != '\0')
-		return text;
+	text = find_trimmed(text, &end);
 	*end = '\0';
-	return trim_white_space(text + 1);
+	return text;
 }
 
 static bool
@@ -159,17 +169,19 @@ urls_hide_in_text(char *text)
 	}
 }
 
+/* The list is trimmed as in urls_add(), because that decides where it is cut. */
 void
 urls_hide(char *list)
 {
-	char *url, *next, separator;
+	char *end, *url = find_trimmed(list, &end), *next, separator, after = *end;
 
-	for (url = list; url != NULL; url = next) {
+	for (*end = '\0'; url != NULL; url = next) {
 		next = cut(url, &separator);
 		rmq_uri_hide(url);
 		if (next != NULL)
 			next[-1] = separator;
 	}
+	*end = after;
 }
 
 bool

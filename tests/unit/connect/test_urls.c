@@ -123,6 +123,17 @@ test_passwords_of_keys_are_hidden(void **state)
 }
 
 static void
+test_a_url_inside_a_password_is_hidden_whatever_is_trimmed(void **state)
+{
+	(void)state;
+	hides("amqp://:;amqp://S;amqp://@\r", "amqp://:xxxxxxxxxxxxxxxxx@\r");
+	hides("amqp://u:1;amqp://S;amqp://@h ", "amqp://u:xxxxxxxxxxxxxxxxxx@h ");
+	hides("' amqp://u:1;amqp://S;amqp://@h '\n", "' amqp://u:xxxxxxxxxxxxxxxxxx@h '\n");
+	hides("\xef\xbb\xbf" "amqp://u:1;amqp://S;amqp://@h", "\xef\xbb\xbf" "amqp://u:xxxxxxxxxxxxxxxxxx@h");
+	hides("amqps://h/?password=a;amqp://S\r", "amqps://h/?password=xxxxxxxxxx\r");
+}
+
+static void
 test_what_is_no_address_is_hidden_whole(void **state)
 {
 	(void)state;
@@ -148,6 +159,7 @@ main(void)
 		cmocka_unit_test_teardown(test_commas_between_hosts, reset),
 		cmocka_unit_test_teardown(test_lists_add_up, reset),
 		cmocka_unit_test_teardown(test_errors_have_no_secret, reset),
+		cmocka_unit_test(test_a_url_inside_a_password_is_hidden_whatever_is_trimmed),
 		cmocka_unit_test(test_passwords_are_hidden),
 		cmocka_unit_test(test_passwords_of_keys_are_hidden),
 		cmocka_unit_test(test_what_is_no_address_is_hidden_whole),
