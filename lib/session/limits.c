@@ -39,6 +39,17 @@ limits_confirmed(struct rmq *mq)
 	await_confirms(mq);
 }
 
+/* Counts a nack.  Time in which nothing is in flight, such as a pause before a retry, is not the broker's delay. */
+static bool
+nacks_are_slow(struct nack_streak *n, bool in_flight)
+{
+	int64_t elapsed_ms = n->busy_frames > 0 ? rmq_now() - n->busy_since : 0;
+
+	n->busy_since = rmq_now() - elapsed_ms;
+	n->busy_frames = in_flight ? n->busy_frames + 1 : 0;
+	return elapsed_ms >= SLOW_STREAK_MS && elapsed_ms / STREAK_MS > (int64_t)n->busy_frames;
+}
+
 /*
  * A channel that has lost sight of a quorum queue's leader can nack for ever, while a new one succeeds; so can a node
  * that is cut off.  A full queue looks the same, so the intervals grow.  With nothing in flight, reconnecting
@@ -60,7 +71,7 @@ limits_outcome(struct rmq *mq, bool ack)
 	if (n->frames++ == 0)
 		n->since = rmq_now();
 	elapsed_ms = rmq_now() - n->since;
-	slow = elapsed_ms >= SLOW_STREAK_MS && elapsed_ms / STREAK_MS > (int64_t)n->frames;
+	slow = nacks_are_slow(n, publisher_awaits_confirm(&mq->publisher));
 	if (n->frames < STREAK_FRAMES || elapsed_ms < STREAK_MS << n->reconnects ||
 	    (publisher_awaits_confirm(&mq->publisher) && !slow) || mq->state != SESSION_READY ||
 	    consume_any(mq) || mq->orders != NULL || mq->config.socket > 0 || (limit >= 0 && limit < RECONNECT_MS))

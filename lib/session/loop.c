@@ -246,8 +246,7 @@ next_timer(const struct rmq *mq)
 	t = earlier(t, return_exchange_deadline(mq));
 	if (blocked && !mq->blocked_told)
 		t = earlier(t, mq->blocked_tell_at);
-	if (mq->publisher.wake_at >= 0)
-		t = earlier(t, mq->publisher.wake_at);
+	t = earlier(t, mq->publisher.wake_at);
 	if (resting(mq))
 		t = earlier(t, mq->connection.last_received + RMQ_REST_MS);
 	if (held_back(mq))

@@ -6,14 +6,22 @@
 #include "session/nacked.h"
 #include "session/record.h"
 
-enum { PAUSE_FIRST = 250, PAUSE_MOST = 30000, DOUBLINGS = 8, WOKEN = 2 };
+enum { PAUSE_FIRST = 250, PAUSE_MOST = 30000, PROBE_PAUSE_MIN = 4, DOUBLINGS = 8, WOKEN = 2 };
 
 struct nacked {
-	TAILQ_ENTRY(nacked) next;	/* in the order of the last nack */
+	TAILQ_ENTRY(nacked) next;	/* in the order of the last nack, except as probe() moves them */
 	int64_t		 due;
 	struct record	 record;	/* but for its head, which is here: */
 	char		 head[];
 };
+
+void
+nacked_init(struct publisher *p)
+{
+	TAILQ_INIT(&p->nacked);
+	p->wake_at = p->probe_at = INT64_MAX;
+	p->probe_pause = PAUSE_FIRST;
+}
 
 static int64_t
 pause_after(unsigned nacks)
@@ -35,8 +43,37 @@ due(const struct record *r, int64_t now)
 static void
 wakes_at(struct publisher *p, int64_t due)
 {
-	if (p->wake_at < 0 || due < p->wake_at)
+	if (due < p->wake_at)
 		p->wake_at = due;
+}
+
+static void
+probe_after_pause(struct publisher *p, int64_t now)
+{
+	if (now + p->probe_pause < p->probe_at)
+		p->probe_at = now + p->probe_pause;
+	wakes_at(p, p->probe_at);
+}
+
+/* Releases the first record, and moves the others of its target to the end, so that targets take turns. */
+static void
+probe(struct publisher *p, int64_t now)
+{
+	struct nacked *first = TAILQ_FIRST(&p->nacked), *n, *following;
+	TAILQ_HEAD(, nacked) same = TAILQ_HEAD_INITIALIZER(same);
+
+	p->probe_at = INT64_MAX;
+	if (first == NULL)
+		return;
+	first->due = 0;
+	TAILQ_FOREACH_SAFE(n, &p->nacked, next, following)
+		if (record_same_target(&first->record, first->head, &n->record, n->head)) {
+			TAILQ_REMOVE(&p->nacked, n, next);
+			TAILQ_INSERT_TAIL(&same, n, next);
+		}
+	TAILQ_CONCAT(&p->nacked, &same, next);
+	p->probe_pause = 2 * p->probe_pause < PAUSE_MOST ? 2 * p->probe_pause : PAUSE_MOST;
+	probe_after_pause(p, now);
 }
 
 bool
@@ -55,7 +92,7 @@ nacked_keep(struct publisher *p, uint64_t i, bool *given_up)
 		return false;
 	memcpy(n->head, record_bytes(p, r), r->head_len);
 	p->moved += r->nacks == 0;
-	n->due = due(r, now);
+	n->due = p->nack_limit < 0 ? INT64_MAX : due(r, now);
 	n->record = *r;
 	if (r->nacks < UINT8_MAX)
 		n->record.nacks++;
@@ -64,6 +101,8 @@ nacked_keep(struct publisher *p, uint64_t i, bool *given_up)
 	r->flags |= RECORD_DONE;
 	TAILQ_INSERT_TAIL(&p->nacked, n, next);
 	wakes_at(p, n->due);
+	if (p->nack_limit < 0)
+		probe_after_pause(p, now);
 	return true;
 }
 
@@ -72,9 +111,11 @@ nacked_wake(struct publisher *p, int64_t now)
 {
 	struct nacked *n, *following;
 
-	if (p->wake_at < 0 || now < p->wake_at)
+	if (now < p->wake_at)
 		return true;
-	p->wake_at = -1;
+	if (now >= p->probe_at)
+		probe(p, now);
+	p->wake_at = p->probe_at;
 	TAILQ_FOREACH_SAFE(n, &p->nacked, next, following) {
 		if (n->due > now) {
 			wakes_at(p, n->due);
@@ -90,19 +131,31 @@ nacked_wake(struct publisher *p, int64_t now)
 	return true;
 }
 
+/* Releases up to `count' records with the target of `like', or with any if that is NULL.  Returns the remainder. */
+static int
+release(struct publisher *p, const struct record *like, int count)
+{
+	for (struct nacked *n = TAILQ_FIRST(&p->nacked); n != NULL && count > 0; n = TAILQ_NEXT(n, next))
+		if (n->due > 0 &&
+		    (like == NULL || record_same_target(like, record_bytes(p, like), &n->record, n->head))) {
+			n->due = p->wake_at = 0;
+			count--;
+		}
+	return count;
+}
+
 /* Two for one: if there is room for all, none has to wait for its time. */
 void
 nacked_has_room(struct publisher *p, const struct record *confirmed)
 {
-	struct nacked *n;
-	int woken = 0;
+	int left = release(p, confirmed, WOKEN);
 
-	TAILQ_FOREACH(n, &p->nacked, next)
-		if (n->due > 0 && record_same_target(confirmed, record_bytes(p, confirmed), &n->record, n->head)) {
-			n->due = p->wake_at = 0;
-			if (++woken == WOKEN)
-				return;
-		}
+	if (p->nack_limit >= 0 || confirmed->nacks == 0)
+		return;
+	release(p, NULL, left);
+	if (p->probe_pause / 2 >= PROBE_PAUSE_MIN)
+		p->probe_pause = p->probe_pause / 2 < PAUSE_FIRST ? p->probe_pause / 2 : PAUSE_FIRST;
+	probe_after_pause(p, rmq_now());
 }
 
 const struct record *

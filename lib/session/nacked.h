@@ -7,6 +7,11 @@
  * while others pass by.  It lies apart from them: what is on the wire is in
  * order, and this is not.  A confirm shows that there is room again, so what
  * waits for the same place need not wait any longer.
+ *
+ * Each retry also reaches the exchange's other queues.  Without a time limit, the session therefore has a single pause,
+ * after which it sends one record as a probe.  Each probe doubles that pause.  A confirmed retry releases two more
+ * records, of its own target if possible, and halves the pause, to its first value at most.  So the pause follows the
+ * rate at which a queue drains, and a short queue does not run empty.
  * https://www.rabbitmq.com/docs/confirms#server-sent-nacks
  */
 #ifndef RMQ_NACKED_H
@@ -14,6 +19,7 @@
 
 #include "session/publisher.h"
 
+void	nacked_init(struct publisher *p);
 /* Takes the i-th record over, or gives it up if its time is over; false: no memory, nothing was done. */
 bool	nacked_keep(struct publisher *, uint64_t i, bool *given_up);
 /* Puts those whose pause is over behind all others; false: no memory. */

@@ -28,9 +28,8 @@ publisher_init(struct publisher *p, const struct rmq_config *config)
 		.window_most_bytes = config->window_bytes > 0 ? config->window_bytes : WINDOW_MOST_BYTES,
 		.frame_max = FRAME_MAX_OURS,
 		.nack_limit = config->nack_limit,
-		.wake_at = -1,
 	};
-	TAILQ_INIT(&p->nacked);
+	nacked_init(p);
 }
 
 void

@@ -56,7 +56,8 @@ struct publisher {
 	uint64_t	 moved;		/* unsettled records that were nacked: they wait, or stand last */
 	TAILQ_HEAD(, nacked) nacked;	/* those that wait */
 	int64_t		 nack_limit;	/* ms; negative: for ever */
-	int64_t		 wake_at;	/* the first one's pause is over; -1: none waits */
+	int64_t		 wake_at;	/* the first one's pause is over; INT64_MAX: none waits */
+	int64_t		 probe_pause, probe_at;	/* without a nack_limit: see nacked.h */
 	uint64_t	 careful_until;	/* records before it are sent one by one: one of them is refused */
 	size_t		 frame_max;
 	uint64_t	 last_cookie;

@@ -93,6 +93,8 @@ struct login {
 struct nack_streak {
 	unsigned	 frames;
 	int64_t		 since;
+	unsigned	 busy_frames;		/* the same, since nothing was in flight for the last time */
+	int64_t		 busy_since;
 	unsigned	 reconnects;
 	bool		 reconnecting;		/* the connection was dropped for this */
 };

@@ -383,6 +383,30 @@ test_nacks_with_messages_in_flight(void **state)
 	assert_false(reconnects_after(100, 60, 400));	/* a full queue */
 }
 
+/* Reconnecting would send the records in flight twice. */
+static void
+test_a_pause_between_nacks_is_no_slow_channel(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	peer_listen(&p, &(struct rmq_config){ .confirm = true, .heartbeat = 3600000, .nack_limit = -1 });
+	peer_accept(&p);
+	peer_ready(&p);
+	peer_records(&p, 1);
+	peer_nack(&p, 1, false);
+	peer_turns(&p);
+	peer_wait(&p, 25000);
+	for (uint64_t cookie = 20; cookie <= 22; cookie++)
+		peer_publish(&p, "k", rmq_bytes("x"), cookie);
+	peer_turns(&p);
+	peer_nack(&p, 2, false);
+	peer_nack(&p, 3, false);
+	peer_turns(&p);
+	assert_int_equal(p.mq->state, SESSION_READY);
+	peer_close(&p);
+}
+
 int
 main(void)
 {
@@ -400,6 +424,7 @@ main(void)
 		cmocka_unit_test(test_flow_off_for_ever),
 		cmocka_unit_test(test_order_without_answer),
 		cmocka_unit_test(test_nacks_with_messages_in_flight),
+		cmocka_unit_test(test_a_pause_between_nacks_is_no_slow_channel),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

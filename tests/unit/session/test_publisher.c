@@ -262,6 +262,103 @@ test_room_again(void **state)
 	peer_close(&p);
 }
 
+/* Opens a session without a limit for retries, and nacks one record for each letter, which is its routing key. */
+static void
+refuse_keys(struct peer *p, const char *keys)
+{
+	struct peer_content c = { 0 };
+
+	peer_open(p, &(struct rmq_config){ .confirm = true, .heartbeat = 3600000, .nack_limit = -1 });
+	peer_ready(p);
+	for (size_t i = 0; keys[i] != '\0'; i++) {
+		peer_publish(p, (char[]){ keys[i], '\0' }, rmq_bytes("x"), i + 1);
+		peer_expect_publish(p, &c);
+	}
+	peer_nack(p, 0, true);
+	peer_turns(p);
+	peer_content_free(&c);
+}
+
+static void
+expect_keys(struct peer *p, const char *keys)
+{
+	struct peer_content c = { 0 };
+
+	for (; *keys != '\0'; keys++) {
+		expect_again(p, &c);
+		assert_int_equal(c.routing_key[0], *keys);
+	}
+	peer_expect_nothing(p);
+	peer_content_free(&c);
+}
+
+static void
+expect_probe(struct peer *p, int64_t pause, const char *key)
+{
+	peer_wait(p, pause - 1);
+	peer_expect_nothing(p);
+	peer_wait(p, 1);
+	expect_keys(p, key);
+}
+
+static void
+test_unlimited_retries_send_one_record_for_each_pause_and_keys_take_turns(void **state)
+{
+	static const int64_t pauses[] = { 250, 500, 1000, 2000, 4000, 8000, 16000, 30000, 30000 };
+	struct peer p;
+
+	(void)state;
+	refuse_keys(&p, "aaaabbc");
+	for (size_t i = 0; i < sizeof pauses / sizeof *pauses; i++) {
+		expect_probe(&p, pauses[i], (char[]){ "abc"[i % 3], '\0' });
+		peer_nack(&p, 0, true);
+		peer_turns(&p);
+	}
+	expect_probe(&p, 30000, "a");
+	peer_ack(&p, 0, true);
+	expect_keys(&p, "aa");
+	peer_nack(&p, 0, true);
+	peer_turns(&p);
+	expect_probe(&p, 250, "b");
+	peer_close(&p);
+}
+
+static void
+test_a_confirmed_retry_releases_two_records_and_halves_the_pause(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	refuse_keys(&p, "abcde");
+	expect_probe(&p, 250, "a");
+	peer_ack(&p, 6, false);
+	expect_keys(&p, "bc");
+	peer_ack(&p, 7, false);
+	expect_keys(&p, "de");
+	peer_nack(&p, 0, true);
+	peer_turns(&p);
+	expect_probe(&p, 125, "c");
+	peer_close(&p);
+}
+
+static void
+test_a_first_confirm_releases_only_records_of_its_key(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	refuse_keys(&p, "abbb");
+	peer_publish(&p, "c", rmq_bytes("x"), 5);
+	peer_publish(&p, "b", rmq_bytes("x"), 6);
+	expect_keys(&p, "cb");
+	peer_ack(&p, 5, false);
+	expect_keys(&p, "");
+	peer_ack(&p, 6, false);
+	expect_keys(&p, "bb");
+	expect_probe(&p, 250, "a");
+	peer_close(&p);
+}
+
 /* Nothing is on the wire while all waits, so no confirm is missed; and what waits takes room in the window. */
 static void
 test_all_wait(void **state)
@@ -600,6 +697,9 @@ main(void)
 		cmocka_unit_test(test_settled_through_a_nack),
 		cmocka_unit_test(test_given_up),
 		cmocka_unit_test(test_nack_limit),
+		cmocka_unit_test(test_unlimited_retries_send_one_record_for_each_pause_and_keys_take_turns),
+		cmocka_unit_test(test_a_confirmed_retry_releases_two_records_and_halves_the_pause),
+		cmocka_unit_test(test_a_first_confirm_releases_only_records_of_its_key),
 		cmocka_unit_test(test_room_again),
 		cmocka_unit_test(test_all_wait),
 		cmocka_unit_test(test_all_nacked),

@@ -1,0 +1,66 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# Senders without a time limit for retries, beside a full queue that refuses messages.
+# shellcheck disable=SC2016,SC2154 # code for eval; variables of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+# The queue $x.all gets every message that is sent to the topic exchange $x.
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	x=full_$BATS_TEST_NUMBER
+	exchange declare "$x" topic --durable
+	queue declare "$x.all"
+	queue bind "$x.all" "$x" '#'
+}
+
+declare_full() { # NAME PATTERN
+	queue declare "$x.$1" --max-length 1 --overflow reject-publish
+	send -q "$x.$1" first
+	queue bind "$x.$1" "$x" "$2"
+}
+
+lines_for() { seq "$2" | sed "s/^/$1:/"; } # KEY COUNT
+
+@test "a full queue does not multiply the messages of the other queues" {
+	declare_full stuck '#'
+	lines_for key 100 >same
+	seq 100 | sed 's/.*/&:&/' >distinct
+	run -75 send -e "$x" -K : --keep-trying -W 3 <same
+	run -75 send -e "$x" -K : --keep-trying -W 3 <distinct
+	await 10 holds 200 "$x.all"
+	[ "$(depth "$x.all")" -le 210 ]
+}
+
+@test "keys that no full queue refuses keep flowing, each message once" {
+	declare_full stuck stuck
+	queue declare "$x.healthy"
+	queue bind "$x.healthy" "$x" healthy
+	{ lines_for stuck 500 && lines_for healthy 3000; } >input
+	spawn s sh -c 'exec send -e "$1" -K : --keep-trying <input' - "$x"
+	await_depth 60 3000 "$x.healthy"
+	[ "$(receive -q "$x.healthy" --until-empty)" = "$(seq 3000)" ]
+	[ "$(depth "$x.all")" -le 3520 ]
+}
+
+@test "a key whose queue drains does not wait behind one whose queue stays full" {
+	declare_full stuck stuck
+	declare_full drained drained
+	{ lines_for stuck 500 && lines_for drained 20; } >input
+	spawn s sh -c 'exec send -e "$1" -K : --keep-trying <input' - "$x"
+	await 60 holds 520 "$x.all"
+	receive -q "$x.drained" -c 21 -W 2m >got
+	[ "$(sort -n got)" = "$(echo first && seq 20)" ]
+}
+
+@test "a full queue serves as back pressure, and gets each line once" {
+	declare_full narrow '#'
+	spawn r receive -q "$x.narrow" -c 301 --prefetch 1
+	seq 300 | send -l -e "$x" --keep-trying -W 2m
+	expect_status 0 r
+	[ "$(sort -n r.out)" = "$(echo first && seq 300)" ]
+}
