@@ -101,7 +101,7 @@ channel_open(struct rmq *mq)
 	mq->publisher.holds_large = true;
 	if (awaited_ask(mq, AMQP_CHANNEL_OPEN_METHOD, &open, NULL) &&
 	    (!mq->config.confirm || awaited_ask(mq, AMQP_CONFIRM_SELECT_METHOD, &select, NULL)))
-		topology_run(mq);
+		topology_run(mq, TAILQ_FIRST(&mq->steps));
 }
 
 /* Not in this turn, so that the caller can react to RMQ_LOST before the subscriptions are sent. */

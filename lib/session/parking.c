@@ -49,7 +49,8 @@ parking_subscribe(struct rmq *mq)
 {
 	struct spare_channels *s = &mq->parking.spare;
 
-	if (s->open < s->requested || (mq->state != SESSION_SETTING_UP && mq->state != SESSION_READY))
+	if (s->open < s->requested || mq->deferred != NULL ||
+	    (mq->state != SESSION_SETTING_UP && mq->state != SESSION_READY))
 		return;
 	while (s->requested < s->wanted && (s->requested == 0 || s->requested < 2 * s->open) && may_open(mq))
 		connection_put(&mq->connection, (uint16_t)(FIRST_SPARE + s->requested++), AMQP_CHANNEL_OPEN_METHOD,

@@ -136,7 +136,8 @@ struct rmq {
 	int64_t		 blocked_deadline;
 	int64_t		 blocked_tell_at;	/* not before it another change is told */
 
-	TAILQ_HEAD(, step) steps;
+	TAILQ_HEAD(steps, step) steps;
+	struct step	*deferred;		/* it, later steps and the consumers wait for named_queue; or NULL */
 	struct consumers *consumers;
 	struct parking	 parking;
 	struct awaited	*awaited;		/* [0, nawaited), in the order of asking */
@@ -239,7 +240,7 @@ bool	permission_allows_look(const struct rmq *mq, const char *queue);	/* with ne
 
 /* topology.c: the steps that set a channel up */
 bool	topology_looks_first(const struct step *);	/* before it declares a queue, if it does */
-void	topology_run(struct rmq *);		/* sends the steps that are not done */
+void	topology_run(struct rmq *mq, struct step *first);	/* sends the steps that are not done */
 bool	topology_send(struct rmq *, struct step *);
 void	topology_reset(struct rmq *mq, bool find_only);		/* the connection is gone */
 void	topology_rebind(struct rmq *mq, uint16_t channel);	/* the server-named queue, without replies */

@@ -2,9 +2,9 @@
 /*
  * The steps that set a channel up: exchanges, queues and bindings.  The consumers follow them.
  *
- * All steps are sent together and answered in their order.  One that the
- * broker refuses takes the channel with it; if there is another way to get
- * what was asked for, the step is changed and the channel opened again.
+ * All steps are sent together, unless one needs the name of a server-named queue, and are answered in their order.
+ * One that the broker refuses takes the channel with it; if there is another way to get what was asked for, the step is
+ * changed and the channel opened again.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -95,6 +95,18 @@ topology_rebind(struct rmq *mq, uint16_t channel)
 	}
 }
 
+/* AMQP reads an empty key beside an empty queue name as the queue's name, so such a binding needs the real name. */
+static bool
+awaits_name(const struct step *s)
+{
+	if (s->kind != STEP_BIND || s->queue != NULL || s->destination != NULL || rmq_bytes(s->routing_key).len > 0)
+		return false;
+	while ((s = TAILQ_PREV(s, steps, next)) != NULL)
+		if (s->kind == STEP_QUEUE && s->queue == NULL)
+			return !s->done;
+	return false;
+}
+
 bool
 topology_send(struct rmq *mq, struct step *s)
 {
@@ -102,15 +114,15 @@ topology_send(struct rmq *mq, struct step *s)
 		[STEP_QUEUE] = send_queue, [STEP_EXCHANGE] = send_exchange, [STEP_BIND] = send_bind,
 	};
 
-	return send[s->kind](mq, s);
+	if (mq->deferred == NULL && awaits_name(s))
+		mq->deferred = s;
+	return mq->deferred != NULL || send[s->kind](mq, s);
 }
 
 void
 topology_run(struct rmq *mq)
 {
-	struct step *s;
-
-	TAILQ_FOREACH(s, &mq->steps, next)
+	for (mq->deferred = NULL; s != NULL; s = TAILQ_NEXT(s, next))
 		if (!s->done && !s->skipped && !topology_send(mq, s))
 			return;
 	parking_subscribe(mq);
@@ -198,6 +210,8 @@ topology_done(struct rmq *mq, struct step *s, void *method)
 	if (s->invalid[0] != '\0')
 		tell_difference(mq, s, rmq_bytes(s->invalid));
 	tell_made(mq, s);
+	if (mq->deferred != NULL)
+		topology_run(mq, mq->deferred);
 }
 
 /* The queue is declared again, because the broker names only the first difference. */
