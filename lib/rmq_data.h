@@ -43,6 +43,7 @@ enum rmq_refusal_kind {
 	RMQ_REFUSAL_INVALID_ARGUMENT,
 	RMQ_REFUSAL_EXCHANGE_TYPE,	/* the broker does not know it */
 	RMQ_REFUSAL_DEFAULT_EXCHANGE,	/* the user may not publish to it */
+	RMQ_REFUSAL_TOPIC,		/* a topic permission denies the routing key */
 	RMQ_REFUSAL_QUEUE_DOWN,		/* it exists, but its node or process is down */
 	RMQ_REFUSAL_NO_LAST_QUEUE,	/* an empty name, and no queue was declared on the channel */
 	RMQ_REFUSAL_NO_PREFETCH,	/* a stream needs one */

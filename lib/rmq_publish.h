@@ -65,8 +65,11 @@ struct rmq_counts rmq_counts(const struct rmq *);
 /* Visits each record that has no outcome yet, in any order.  Also works after the session has failed. */
 typedef void	 rmq_visit(void *arg, uint64_t cookie);
 void		 rmq_each_unsettled(const struct rmq *mq, rmq_visit *visit, void *arg);
-/* Which refusals of a record keep_trying covers too; each level includes the previous ones.  MISSING: its exchange. */
-enum rmq_record_retry { RMQ_RETRY_NONE, RMQ_RETRY_MISSING, RMQ_RETRY_DENIED, RMQ_RETRY_UNROUTABLE };
+/*
+ * Which refusals of a record keep_trying covers too; each level includes the previous ones.  EXCHANGE: it is missing, or
+ * denied as a whole.  DENIED: a topic permission refuses the key.
+ */
+enum rmq_record_retry { RMQ_RETRY_NONE, RMQ_RETRY_EXCHANGE, RMQ_RETRY_DENIED, RMQ_RETRY_UNROUTABLE };
 void		 rmq_retry_records(struct rmq *mq, enum rmq_record_retry level);
 /* Gives up the nacked records that wait to be sent again, and each further one at its first nack. */
 void		 rmq_stop_retrying(struct rmq *mq);

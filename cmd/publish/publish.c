@@ -248,7 +248,7 @@ choose_retries(struct sender *s)
 	bool fixed = t->exchange != NULL && t->routing_key != NULL && !due_later();
 
 	if (t->exchange != NULL && !due_later())
-		rmq_retry_records(s->mq, !fixed ? RMQ_RETRY_MISSING :
+		rmq_retry_records(s->mq, !fixed ? RMQ_RETRY_EXCHANGE :
 		    t->route == ROUTE_YES ? RMQ_RETRY_UNROUTABLE : RMQ_RETRY_DENIED);
 	s->keeps_trying = session_config.keep_trying;
 	s->talk = connect_verbose || is_following() || s->keeps_trying || tool_has_terminal();

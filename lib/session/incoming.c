@@ -83,7 +83,7 @@ on_cancel(struct rmq *mq, const amqp_basic_cancel_t *cancel)
 	consumer_cancelled(c);
 	channel_forget(mq, false);
 	if (status.server_named && status.running) {
-		session_fail(mq, RMQ_NO_DESTINATION, 0, "cannot consume from queue '%s': it was deleted", status.queue);
+		keep_trying_queue_deleted(mq);
 		return;
 	}
 	mq->state = SESSION_REOPENING;

@@ -10,7 +10,7 @@
 
 #include "session/session.h"
 
-enum { MIN_PAUSE_MS = 250, MAX_PAUSE_MS = 30000 };
+enum { MIN_PAUSE_MS = 250, MAX_PAUSE_MS = 30000, VHOST_CLOSE_MS = 5000 };
 
 const struct rmq_error *
 rmq_retry_cause(const struct rmq *mq)
@@ -79,6 +79,24 @@ keep_trying_unroutable(struct rmq *mq, const struct returned *m)
 	rmq_fail(&e, RMQ_NO_DESTINATION, m->code, "cannot publish: no queue receives '%.*s' via '%.*s' (%.*s)",
 	    RMQ_TEXT(m->routing_key), RMQ_TEXT(m->exchange), RMQ_TEXT(m->text));
 	keep_trying_record(mq, &e);
+}
+
+/* A broker that deletes a virtual host cancels its consumers first, so the connection gets some time to be closed. */
+void
+keep_trying_queue_deleted(struct rmq *mq)
+{
+	struct rmq_error e = { 0 };
+
+	rmq_fail(&e, RMQ_NO_DESTINATION, 0, "cannot consume from queue '%s': it was deleted", mq->named_queue);
+	if (!mq->config.keep_trying || mq->closing || mq->queue_deleted) {
+		session_fail(mq, e.status, 0, "%s", e.text);
+		return;
+	}
+	keep_trying_note(mq, &e);
+	strlcpy(mq->trouble, e.text, sizeof mq->trouble);
+	mq->queue_deleted = true;
+	mq->state = SESSION_RESTING;
+	mq->retry_at = rmq_now() + VHOST_CLOSE_MS;
 }
 
 /* Only the first record is repeated until the broker takes it. */

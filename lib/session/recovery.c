@@ -225,8 +225,8 @@ forget_connection(struct rmq *mq, const struct rmq_error *e)
 	mq->publisher.holds_all = mq->publisher.holds_all || refused;
 	parking_lost(mq, e);
 	channel_forget(mq, true);
-	topology_reset(mq, mq->trying.record_refused && e->status == RMQ_NO_DESTINATION);
-	mq->blocked_told = mq->reopened = mq->nacks.reconnecting = false;
+	topology_reset(mq, e);
+	mq->blocked_told = mq->reopened = mq->queue_deleted = mq->nacks.reconnecting = false;
 	mq->blocked_deadline = mq->confirm_deadline = SESSION_NEVER;
 }
 
@@ -366,7 +366,7 @@ recovery_timers(struct rmq *mq, bool unread)
 	if (!nacked_wake(&mq->publisher, now))
 		session_no_memory(mq);
 	if (mq->state == SESSION_RESTING && now >= mq->retry_at)
-		channel_open(mq);
+		(mq->queue_deleted ? keep_trying_queue_deleted : channel_open)(mq);
 	if (mq->state < SESSION_READY && now >= mq->deadline)
 		give_up(mq, "timed out");
 	else if (mq->state < SESSION_CLOSED)

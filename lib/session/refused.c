@@ -62,15 +62,15 @@ refused_connection(struct rmq *mq, const struct refusal *r, const char *what)
 }
 
 static void
-on_refused_publish(struct rmq *mq, int code)
+on_refused_publish(struct rmq *mq, const struct refusal *r)
 {
 	struct rmq_error e = { 0 };
 
-	rmq_fail(&e, publish_status(code), code, "cannot publish: %s", mq->refused_text);
-	if (mq->trying.records >= (code == AMQP_NOT_FOUND ? RMQ_RETRY_MISSING : RMQ_RETRY_DENIED))
+	rmq_fail(&e, publish_status(r->code), r->code, "cannot publish: %s", mq->refused_text);
+	if (mq->trying.records >= (r->cause.kind == RMQ_REFUSAL_TOPIC ? RMQ_RETRY_DENIED : RMQ_RETRY_EXCHANGE))
 		keep_trying_record(mq, &e);
 	else
-		session_fail(mq, e.status, code, "%s", e.text);
+		session_fail(mq, e.status, r->code, "%s", e.text);
 }
 
 static void
@@ -133,7 +133,7 @@ dispatch(struct rmq *mq, amqp_method_number_t id, const struct refusal *r)
 	} else if (id == AMQP_BASIC_PUBLISH_METHOD && is_fault_of_record(mq, r->code)) {
 		on_refused_record(mq, r->code);
 	} else if (id == AMQP_BASIC_PUBLISH_METHOD) {
-		on_refused_publish(mq, r->code);
+		on_refused_publish(mq, r);
 	} else if (asked.step != NULL || asked.consumer != NULL || asked.is_order) {
 		on_refused_step(mq, asked, id, r);
 	} else if (r->cause.kind == RMQ_REFUSAL_ACK_TIMEOUT) {

@@ -144,6 +144,7 @@ struct rmq {
 	size_t		 nawaited, awaited_size;
 	int64_t		 fastest_reply;		/* ms, on this connection; SESSION_NEVER: not known */
 	char		 named_queue[256];
+	bool		 queue_deleted;		/* that one; the session rests, and fails unless it is disconnected */
 	struct order	*orders;		/* the first one is under way */
 	uint64_t	 order_cookie;		/* of the newest */
 	int64_t		 unknown_since;		/* counts on this connection; 0: the last one was known */
@@ -199,6 +200,7 @@ void	keep_trying_advise(struct rmq *mq);	/* extends the error with which the ses
 bool	keep_trying_or_fail(struct rmq *mq, const struct rmq_error *e);	/* the connection is down; always false */
 bool	keep_trying_record(struct rmq *mq, const struct rmq_error *e);	/* the same, for a record */
 void	keep_trying_unroutable(struct rmq *mq, const struct returned *m);
+void	keep_trying_queue_deleted(struct rmq *mq);	/* the server-named one: rests at first, then fails */
 void	keep_trying_note(struct rmq *mq, const struct rmq_error *e);	/* the cause of the next attempt */
 void	keep_trying_recovered(struct rmq *mq, bool answered);	/* a record or an order is, or else it is just ready */
 int64_t	keep_trying_pause(const struct rmq *mq);
@@ -242,7 +244,7 @@ bool	permission_allows_look(const struct rmq *mq, const char *queue);	/* with ne
 bool	topology_looks_first(const struct step *);	/* before it declares a queue, if it does */
 void	topology_run(struct rmq *mq, struct step *first);	/* sends the steps that are not done */
 bool	topology_send(struct rmq *, struct step *);
-void	topology_reset(struct rmq *mq, bool find_only);		/* the connection is gone */
+void	topology_reset(struct rmq *mq, const struct rmq_error *e);	/* the connection is gone */
 void	topology_rebind(struct rmq *mq, uint16_t channel);	/* the server-named queue, without replies */
 void	topology_done(struct rmq *, struct step *, void *method);
 /* The step was refused: true if it can be done in another way, false with the session failed or down. */

@@ -120,7 +120,7 @@ topology_send(struct rmq *mq, struct step *s)
 }
 
 void
-topology_run(struct rmq *mq)
+topology_run(struct rmq *mq, struct step *s)
 {
 	for (mq->deferred = NULL; s != NULL; s = TAILQ_NEXT(s, next))
 		if (!s->done && !s->skipped && !topology_send(mq, s))
@@ -138,14 +138,18 @@ topology_looks_first(const struct step *s)
 
 /*
  * A queue without a name dies with the connection.  What was deleted under the session is not created again, because
- * its operator may be about to declare it with other settings.
+ * its operator may be about to declare it with other settings.  That ends if the virtual host is refused: it is then
+ * likely that the queue went with it.
  */
 void
-topology_reset(struct rmq *mq, bool find_only)
+topology_reset(struct rmq *mq, const struct rmq_error *e)
 {
+	bool find_only = mq->trying.record_refused && e->status == RMQ_NO_DESTINATION;
+	bool vhost_refused = e->status == RMQ_DENIED && e->code == AMQP_NOT_ALLOWED;
 	struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next) {
+		s->cancelled &= !vhost_refused;
 		s->tries = 0;
 		s->invalid[0] = '\0';
 		s->find_only = (find_only || s->cancelled) && s->kind != STEP_BIND && !s->exclusive;

@@ -30,6 +30,8 @@ static const struct pattern {
 	{ RMQ_REFUSAL_LOGIN, 403, "Login was refused", "" },
 	{ RMQ_REFUSAL_DEFAULT_EXCHANGE, 403, "access to exchange 'amq.default' in vhost '", "" },
 	{ RMQ_REFUSAL_DEFAULT_EXCHANGE, 403, "write access to exchange 'amq.default' in vhost '", "" },
+	{ RMQ_REFUSAL_TOPIC, 403, "access to topic '", "" },
+	{ RMQ_REFUSAL_TOPIC, 403, "write access to topic '", "" },
 	{ RMQ_REFUSAL_EXCHANGE_TYPE, 0, "unknown exchange type '", "" },
 	{ RMQ_REFUSAL_CRASH, 541, "INTERNAL_ERROR", "INTERNAL_ERROR" },
 };

@@ -140,6 +140,8 @@ SCENES = [
           refuses(405, "RESOURCE_LOCKED", wire.EXCHANGE_DECLARE), 78, "LOCKED"),
     Scene("receive-logs: its queue is deleted", LOGS, at_each_subscription(cancels), 67,
           "cannot consume from queue 'amq.gen-x': it was deleted"),
+    Scene("receive-logs: its time limit ends the wait for a deleted queue", LOGS + ["--keep-trying"],
+          at_each_subscription(cancels), 67, "cannot consume from queue 'amq.gen-x': it was deleted", lines=2),
     Scene("emit-log: an exchange of another type", EMIT, refuses(406, "PRECONDITION_FAILED - type",
           wire.EXCHANGE_DECLARE), 78,
           "type$"),

@@ -52,6 +52,10 @@ static const struct sample {
 	{ 403, "ACCESS_REFUSED - access to queue '", VHOST " refused for user 'u'", { 0 } },
 	{ 403, "ACCESS_REFUSED - write access to exchange 'amq.default' in vhost '/' refused for user '", "'",
 	    { .kind = RMQ_REFUSAL_DEFAULT_EXCHANGE } },
+	{ 403, "ACCESS_REFUSED - access to topic '", "' in exchange 'x" VHOST " refused for user 'u'",
+	    { .kind = RMQ_REFUSAL_TOPIC } },
+	{ 403, "ACCESS_REFUSED - write access to topic '", "' in exchange 'x" VHOST " refused for user 'u'",
+	    { .kind = RMQ_REFUSAL_TOPIC } },
 	{ 403, "ACCESS_REFUSED - access to queue '", VHOST " refused for user 'u', backend rabbit_auth_backend_oauth2 "
 	    "returned an error: Provided JWT token has expired at timestamp 1", { .kind = RMQ_REFUSAL_TOKEN_EXPIRED } },
 	{ 530, "NOT_ALLOWED - access to vhost '", "' refused for user 'u': connection limit (1) is reached",
