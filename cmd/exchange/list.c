@@ -22,7 +22,7 @@ const struct opt exchange_list_options[] = {
 	{ 0 }
 };
 
-/* Without a binding (NULL), its columns are empty. */
+/* Prints a tab-separated line for one binding of an exchange.  If `binding' is NULL, its columns are empty. */
 static void
 print_line(const json_t *exchange, const json_t *binding)
 {

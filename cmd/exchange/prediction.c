@@ -3,7 +3,7 @@
  * See prediction.h.  Each exchange is visited once.  Its entry in p->reached is a copy with these further members:
  *
  *	unmatched	the bindings that do not match
- *	matches_none	true if that is all of them
+ *	matches_none	true if no binding matches
  *	alternate	the binding that stands for its alternate exchange
  *	sources		the names of the exchanges from which the message came
  *	may_deliver	true unless the message certainly reaches no queue from here
@@ -125,7 +125,7 @@ visit(struct prediction *p, json_t *pending, json_t *exchange)
 		doubt(p, exchange, "its policy cannot be read", lookup_failure());
 }
 
-/* Passes "may_deliver" on to the exchanges that lead to those which have it. */
+/* Sets "may_deliver" on every exchange from which the message can reach an exchange that has it set. */
 static void
 mark_sources(json_t *reached)
 {
@@ -157,7 +157,10 @@ common_prefix(const json_t *binding, const char *key)
 	return len;
 }
 
-/* Those that begin like the key come first, since the intended binding is likely among them. */
+/*
+ * Lists bindings that do not match.  Those whose keys begin like the routing key come first, since the intended binding
+ * is likely among them.
+ */
 static void
 show_unmatched(json_t *exchange, const char *key)
 {
@@ -177,7 +180,7 @@ show_unmatched(json_t *exchange, const char *key)
 		add_note(exchange, NULL, json_sprintf("unmatched: %zu more", json_array_size(unmatched)));
 }
 
-/* Says why the exchange's own bindings bring the message to no queue, if that is so. */
+/* If the exchange's bindings lead the message to no queue, adds a note that says why. */
 static void
 explain(json_t *exchange, const char *key)
 {

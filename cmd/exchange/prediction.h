@@ -10,15 +10,16 @@
 #include <stdbool.h>
 
 struct prediction {
-	const json_t	*exchanges;	/* from routes_fetch(), after routes_add_policies() */
-	const json_t	*keys;		/* an array: the routing key, then those of CC and BCC */
+	const json_t	*exchanges;	/* all exchanges with their bindings, from routes_fetch() */
+	const json_t	*keys;		/* an array: the routing key, then the keys in the CC and BCC headers */
 	const json_t	*headers;
 	/* The results, which the caller releases. */
-	json_t		*reached;	/* for tree_print(): the exchanges, with matching bindings and notes */
-	json_t		*queues;	/* an object whose names are the queues that certainly get the message */
-	bool		 is_uncertain;	/* other queues may get it too; a warning has said why */
+	json_t		*reached;	/* the exchanges that the message reaches, annotated for tree_print() */
+	json_t		*queues;	/* an object whose keys are the queues that certainly get the message */
+	bool		 is_uncertain;	/* more queues may get the message; a warning has said why */
 };
 
+/* Fills in the results for a message that is published to `exchange'.  Call routes_add_policies() first. */
 void	prediction_make(struct prediction *prediction, const char *exchange);
 
 #endif

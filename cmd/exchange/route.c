@@ -52,7 +52,7 @@ headers_as_json(void)
 	return headers;
 }
 
-/* The broker ignores elements other than strings. */
+/* Adds the routing keys in a CC or BCC header.  Like the broker, it ignores elements that are not strings. */
 static void
 add_keys(json_t *keys, const json_t *headers, const char *name)
 {
@@ -88,7 +88,7 @@ print_queues(json_t *queues)
 	free(names);
 }
 
-/* An exchange that is too deep for one tree begins another. */
+/* Draws the route.  An exchange that is nested too deeply for one tree becomes the root of another. */
 static void
 print_trees(json_t *reached)
 {
@@ -135,7 +135,7 @@ exchange_route(char **operands)
 
 	add_keys(keys, headers, "CC");
 	add_keys(keys, headers, "BCC");
-	json_object_del(headers, "BCC");	/* as the broker does before it routes */
+	json_object_del(headers, "BCC");	/* the broker also removes BCC before it matches headers */
 	api_open(order_deadline());
 	status = route(operands[0], keys, headers);
 	json_decref(headers);

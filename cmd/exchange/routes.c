@@ -35,7 +35,7 @@ add_binding(json_t *exchange, const char *type, const char *destination, const j
 		text_check(NULL);
 }
 
-/* The API has no pages for bindings. */
+/* All bindings are fetched in one request, because the API does not paginate them. */
 static void
 add_bindings(json_t *exchanges)
 {
@@ -53,7 +53,7 @@ add_bindings(json_t *exchanges)
 	json_decref(rows);
 }
 
-/* The default exchange routes nothing when it is used as an alternate exchange. */
+/* An empty alternate-exchange setting is ignored, because the default exchange routes nothing in that role. */
 static void
 add_alternate(json_t *exchange, const json_t *settings)
 {
@@ -80,7 +80,7 @@ routes_fetch(bool with_default)
 	return exchanges;
 }
 
-/* Returns an object from each readable policy's name to its definition. */
+/* Returns an object that maps the name of each readable policy to its definition. */
 static json_t *
 fetch_policies(void)
 {
@@ -94,7 +94,7 @@ fetch_policies(void)
 	return policies;
 }
 
-/* An argument overrides the policy, and the default exchange ignores both. */
+/* An exchange's alternate-exchange argument overrides its policy, and the default exchange ignores both. */
 void
 routes_add_policies(json_t *exchanges)
 {

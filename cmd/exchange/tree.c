@@ -18,8 +18,8 @@ static const struct style {
 struct tree {
 	const json_t		*exchanges;
 	const struct style	*style;
-	json_t			*expanded;		/* a set of names */
-	bool			 is_last[MAX_DEPTH];	/* for the current branch of each level */
+	json_t			*expanded;		/* its keys are the exchanges already drawn */
+	bool			 is_last[MAX_DEPTH];	/* per level: the current branch is the last one */
 };
 
 static void

@@ -21,7 +21,7 @@
 
 enum { NOT_FOUND_RETRIES = 20, VERIFY_MS = 3000 };
 enum { BACKOFF_MS = 500, MIN_TIMEOUT_MS = 1000, MAX_TIMEOUT_MS = 86400 * 1000, DEFAULT_RETRY_MS = 60 * 1000 };
-enum { WRITE_TIMEOUT_MS = 60 * 1000 };	/* a virtual host starts or stops on every node */
+enum { WRITE_TIMEOUT_MS = 60 * 1000 };	/* long, as a virtual host must start or stop on every node */
 
 static const char not_the_api[] = "the reply is not from RabbitMQ's management API; check --management-url";
 
@@ -61,7 +61,7 @@ api_stop_at(int64_t end)
 bool
 api_is_past_deadline(void)
 {
-	return api.deadline >= 0 && rmq_now() >= api.deadline - 1;	/* libcurl rounds its timeout down */
+	return api.deadline >= 0 && rmq_now() >= api.deadline - 1;	/* libcurl may time out 1 ms early */
 }
 
 void
@@ -96,7 +96,10 @@ api_vhost_has_slash(void)
 	return strchr(current_vhost(), '/') != NULL && strcmp(current_vhost(), "/") != 0;
 }
 
-/* With %2F decoded, "/" selects all virtual hosts, whose rows can be told apart; "/prod" selects "prod". */
+/*
+ * If a proxy decodes %2F, a request for virtual host "/" returns the rows of all virtual hosts, which can be filtered.
+ * A request for "/prod" returns those of "prod", which is an error.
+ */
 bool
 api_is_own_row(const char *resource, const json_t *row)
 {
@@ -114,7 +117,10 @@ api_is_own_row(const char *resource, const json_t *row)
 	return false;
 }
 
-/* RabbitMQ answers 404 instead of 401 for a virtual host without permissions, since 4.2.9 and 4.3.3. */
+/*
+ * Turns an HTTP error into a message.  Since 4.2.9 and 4.3.3, RabbitMQ answers 404 instead of 401 for a virtual host in
+ * which the user has no permissions.
+ */
 static void
 explain(const struct api_request *r, long status, const char *reason, struct rmq_error *e)
 {
@@ -146,7 +152,10 @@ explain(const struct api_request *r, long status, const char *reason, struct rmq
 	e->code = *reason != '\0' ? (int)status : 0;
 }
 
-/* A request that starts just before the deadline may still finish.  To libcurl, 0 means no limit. */
+/*
+ * Returns a request's time limit, which is long enough for one that starts just before the deadline.  It is never 0,
+ * which libcurl takes for no limit.
+ */
 static int64_t
 timeout_ms(const struct api_request *r)
 {
@@ -164,7 +173,7 @@ is_read(const struct api_request *r)
 	return strcmp(r->method, "GET") == 0;
 }
 
-/* Only the OAuth 2 backend takes a token as a bearer token; others want it as the password. */
+/* A token is first sent as a bearer token, for the OAuth 2 backend, and after a 401 as a password, for the others. */
 static bool
 send_request(const struct api_request *r, const char *url, struct http_response *response, struct rmq_error *e)
 {
@@ -189,7 +198,9 @@ send_request(const struct api_request *r, const char *url, struct http_response 
 	return http_send(&request, response, e);
 }
 
-/* A web server that answers everything with 200 must not pass for having done a write. */
+/*
+ * A write must get status 201 or 204, so that a web server that answers everything with 200 does not pass for the API.
+ */
 static json_t *
 parse_reply(const struct api_request *r, const struct http_response *response, struct rmq_error *e)
 {
@@ -255,7 +266,7 @@ get_global(const char *resource, const char *query, int64_t end, struct rmq_erro
 	    .method = "GET", .resource = resource, .vhost = api_no_vhost, .query = query, .end = end }, e);
 }
 
-/* Unlike /api/nodes, a virtual host shows the nodes to a user who has only the management tag. */
+/* Compares two cluster names.  Node names come from /api/vhosts, as /api/nodes needs more than the management tag. */
 static bool
 is_same_cluster(const char *api_name, const char *amqp_name)
 {
@@ -292,7 +303,10 @@ warn_unverified(struct endpoint *endpoint, const char *side)
 	endpoint->unverified = NULL;
 }
 
-/* A listing works without AMQP, so an unreachable port is no failure. */
+/*
+ * Exits if the AMQP port and the API belong to different clusters.  An unreachable AMQP port causes only a warning,
+ * because a listing works without it.
+ */
 static void
 compare_clusters(struct endpoint *endpoint, const char *api_name, int64_t limit_ms)
 {
@@ -309,7 +323,10 @@ compare_clusters(struct endpoint *endpoint, const char *api_name, int64_t limit_
 	free(name);
 }
 
-/* False if the endpoint is unavailable.  Any other failure is left to the request itself to report. */
+/*
+ * Checks that a guessed API address belongs to our cluster.  Returns false if the address is unavailable; any other
+ * failure is left for the actual request to report.
+ */
 static bool
 verify_endpoint(const struct api_request *r, struct rmq_error *e)
 {
@@ -339,7 +356,7 @@ ask_any(const struct api_request *r, struct rmq_error *e)
 	}
 }
 
-/* Negative: retry for ever. */
+/* Returns the time at which retries end, or a negative number for no limit. */
 static int64_t
 retry_deadline(void)
 {
@@ -350,7 +367,10 @@ retry_deadline(void)
 	return loop_earlier(api.deadline, limit < 0 ? -1 : rmq_now() + limit);
 }
 
-/* A node that is stopping or starting knows no virtual hosts for a moment, so one that was there gets some retries. */
+/*
+ * A 404 after an earlier success is retried a few times, because a node that is stopping or starting knows no virtual
+ * hosts for a moment.
+ */
 json_t *
 api_send(const struct api_request *request, struct rmq_error *error)
 {

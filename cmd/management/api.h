@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * api - requests to the management plugin
+ * api - sends requests to the HTTP API of the management plugin
  * https://www.rabbitmq.com/docs/http-api-reference
  *
- * Each of the broker's hosts is tried.  An unavailable API is retried at first for the time of --wait or
- * --connect-timeout, and once it has answered for that of --retry-time.  A caught signal ends the retries.
+ * Each of the broker's hosts is tried.  An API that has never answered is retried for the time of --wait or
+ * --connect-timeout, and one that has answered for the time of --retry-time.  A caught signal ends the retries.
  *
- * An address that is guessed for an unusual AMQP port is verified before its first use: the program exits 78 if it
- * belongs to another cluster, and warns if that is unknown.
+ * If the AMQP port is unusual, the API's address is only a guess, and is verified before its first use: the program
+ * exits with status 78 if the API belongs to another cluster, and warns if that is unknown.
  */
 #ifndef API_H
 #define API_H
@@ -24,52 +24,59 @@ enum {
 	HTTP_HEADERS_TOO_LARGE = 431, HTTP_UNAVAILABLE = 503
 };
 
-/* METHOD /api/RESOURCE[/VHOST[/NAME]][/SUFFIX][?QUERY], which must be safe to repeat. */
+/* The request METHOD /api/RESOURCE[/VHOST[/NAME]][/SUFFIX][?QUERY].  It may be retried, so it must be idempotent. */
 struct api_request {
 	const char	*method, *resource;
-	const char	*vhost;		/* NULL: that of the connection options; any other needs an administrator */
-	const char	*name, *suffix, *query, *body;	/* optional */
-	const char	*action;	/* for messages: "list queues" */
+	const char	*vhost;		/* NULL: the connection's virtual host; others need an administrator */
+	const char	*name, *suffix, *query, *body;	/* each may be NULL */
+	const char	*action;	/* what error messages call the request, such as "list queues" */
 	bool		 no_retry;
 	bool		 privileged;	/* 401 means that the user lacks a tag, not that the password has expired */
-	bool		 health_check;	/* 503 comes with a valid reply */
-	int64_t		 end;		/* if not 0, it is given up at this time of rmq_now() */
+	bool		 health_check;	/* HTTP 503 is a failed health check's valid reply, not an error */
+	int64_t		 end;		/* the rmq_now() time at which to abandon the request; 0: none */
 };
 
-extern const char api_no_vhost[];	/* as .vhost: the path has none */
+extern const char api_no_vhost[];	/* pass as .vhost for a request whose path has no virtual host */
 
-/* `deadline' is in the time of rmq_now(); without one (negative) each request has 10 s. */
+/* Prepares for requests.  `deadline' is an rmq_now() time; if it is negative, each request may take 10 s. */
 void	 api_open(int64_t deadline);
-void	 api_open_with(const struct rmq_config *config, int64_t deadline);	/* after connect_config() */
-const char *api_address(void);		/* of the endpoint in use, for messages */
-void	 api_stop_at(int64_t end);	/* otherwise each request has a second even after the deadline */
+/* Like api_open(), for a caller that already has the result of connect_config(). */
+void	 api_open_with(const struct rmq_config *config, int64_t deadline);
+const char *api_address(void);		/* the API's current URL without a login, for messages */
+/* Sets a time at which all requests are abandoned.  Without it, each request gets a second even after the deadline. */
+void	 api_stop_at(int64_t end);
 bool	 api_is_past_deadline(void);
 
-/* Returns the reply's body, if any.  The error's code is the HTTP status if the API itself refused, else 0. */
+/*
+ * Sends a request, and returns the JSON of its reply or NULL.  On failure, error->code is the HTTP status if the API
+ * itself refused the request, and otherwise 0.
+ */
 json_t	*api_send(const struct api_request *request, struct rmq_error *error);
-int	 api_report(const struct api_request *request, const struct rmq_error *error);	/* returns the exit status */
+/* Prints why the request failed, and returns the exit status for that error. */
+int	 api_report(const struct api_request *request, const struct rmq_error *error);
 
 /* GET /api/RESOURCE/VHOST?QUERY.  Returns NULL for a page past the end; a failure ends the program. */
 json_t	*api_get(const char *resource, const char *query);
 
 /*
- * GET /api/RESOURCE/VHOST/NAME?QUERY, which must select "name" and "vhost".  NULL unless the reply is that row, which a
- * proxy that decodes %2F can prevent.  With a limit other than 0 the request is not retried.
+ * Fetches one object with GET /api/RESOURCE/VHOST/NAME?QUERY, where the query must select "name" and "vhost".  Returns
+ * NULL unless the reply is that object; a proxy that decodes %2F can cause another reply.  If limit_ms is not 0, it is
+ * the time limit, and the request is not retried.
  */
 json_t	*api_find(const char *resource, const char *name, const char *query, int64_t limit_ms, struct rmq_error *error);
 void	 api_fail_if_unavailable(const char *resource, const struct rmq_error *error);
 
 /*
- * A proxy that decodes %2F makes the broker answer about other virtual hosts.  This checks a row's member "vhost":
- * false means skip the row, and it exits 76 if the right rows cannot be in the reply.
+ * Whether a row of a reply belongs to our virtual host; skip it if not.  A proxy that decodes %2F makes the broker
+ * answer about other virtual hosts.  Exits with status 76 if the reply cannot contain our rows at all.
  */
 bool	 api_is_own_row(const char *resource, const json_t *row);
-bool	 api_vhost_has_slash(void);	/* and is not "/" */
+bool	 api_vhost_has_slash(void);	/* whether our virtual host's name contains a slash and is not just "/" */
 
 /* Whether the API is known to belong to another cluster than the one that announces this name over AMQP. */
 bool	 api_is_other_cluster(const char *name);
 
-/* Exits 76, for a reply that is JSON of the wrong shape. */
+/* Reports a reply whose JSON has an unexpected shape, and exits with status 76. */
 _Noreturn void api_reject_reply(const char *resource);
 
 #endif

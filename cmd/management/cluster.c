@@ -26,7 +26,10 @@ cluster_fetch_name(struct rmq_config config, int64_t limit_ms)
 	return name;
 }
 
-/* Domains are ignored.  A node that is named after an address or localhost can have any host name. */
+/*
+ * Whether `name' may be this node's default cluster name, ignoring domains.  If the node is named after an IP address
+ * or localhost, any host name matches.
+ */
 static bool
 is_default_name(const char *node, const char *name)
 {

@@ -7,12 +7,12 @@
 
 #include <rmq.h>
 
-/* Connects briefly, and returns the name that the broker announces, or "".  To be freed. */
+/* Connects over AMQP, and returns the cluster name that the broker announces, or "".  The caller frees it. */
 char	*cluster_fetch_name(struct rmq_config config, int64_t limit_ms);
 
 /*
- * In a cluster that was never named, each node can announce its own default, NODE@HOSTNAME.  True if `name' may be that
- * of one of several `nodes', an object whose keys are node names.
+ * Whether `name' may be the default cluster name, NODE@HOSTNAME, of a node in a cluster of several.  If a cluster was
+ * never named, each node can announce its own default.  The keys of the object `nodes' are the node names.
  */
 bool	 cluster_has_node(json_t *nodes, const char *name);
 

@@ -22,7 +22,10 @@ address(const char *prefix, const char *host, bool tls)
 	return text_close(&text);
 }
 
-/* As over AMQP, the certificate is checked against the URL's server_name_indication if it has one. */
+/*
+ * Derives the API's URL from an AMQP host.  As over AMQP, the certificate is checked against the AMQP URL's
+ * server_name_indication if it has one.
+ */
 static struct endpoint
 derive(const struct rmq_uri *u, const struct rmq_host *amqp)
 {
@@ -44,7 +47,7 @@ refuse(const char *reason)
 	tool_fail(EX_CONFIG, "cannot use the management URL: %s", reason);
 }
 
-/* http_send() sends nothing of the broker's login to a URL that has its own. */
+/* Whether a management URL has its own password, in which case the broker's login is not sent to it. */
 static bool
 has_password(const char *authority)
 {
@@ -78,7 +81,7 @@ remove_suffix(char *text, const char *suffix)
 		text[len - n] = '\0';
 }
 
-/* Also accepts what a browser's address bar shows ("/#/queues"), and a final "/api". */
+/* Parses the user's management URL, which may end in "/api", or in a fragment such as "/#/queues" from a browser. */
 static struct endpoint
 parse(const struct rmq_uri *u, const char *url)
 {

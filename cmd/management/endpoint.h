@@ -1,19 +1,25 @@
 /* SPDX-License-Identifier: MIT */
-/* endpoint - where a broker's management API is */
+/* endpoint - determines the URLs of a broker's management API */
 #ifndef ENDPOINT_H
 #define ENDPOINT_H
 
 #include <rmq.h>
 
 struct endpoint {
-	char		*url;		/* what "/api/..." is appended to */
-	char		*label;		/* the same without a login, for messages */
-	char		*connect_to;	/* see struct http_request */
+	char		*url;		/* the base URL, to which "/api/..." is appended */
+	char		*label;		/* the base URL without a login, for messages */
+	char		*connect_to;	/* "::HOST:PORT" for CURLOPT_CONNECT_TO, or NULL */
 	const struct rmq_uri *broker;
-	const struct rmq_host *unverified;	/* the AMQP address, if its unusual port makes the URL a guess */
+	/*
+	 * The AMQP host from which the URL was guessed, if it has an unusual port and may be another broker; or NULL.
+	 */
+	const struct rmq_host *unverified;
 };
 
-/* One endpoint for a `url' that the user gave, else one for each of the broker's hosts.  Exits 78 if it is unusable. */
+/*
+ * Returns one endpoint for the user's `url', or if that is NULL, one for each of the broker's hosts.  Exits with status
+ * 78 if `url' is unusable.
+ */
 struct endpoint	*endpoint_list(const struct rmq_config *config, const char *url, size_t *count);
 
 #endif

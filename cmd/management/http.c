@@ -17,16 +17,16 @@ enum { MAX_BODY = 64 * 1024 * 1024 };
 
 static struct curl_api {
 	CURL		*(*init)(void);
-	CURLcode	 (*setopt)(CURL *, CURLoption, ...);
-	CURLcode	 (*perform)(CURL *);
-	CURLcode	 (*getinfo)(CURL *, CURLINFO, ...);
-	void		 (*reset)(CURL *);
-	const char	*(*strerror)(CURLcode);
+	CURLcode	 (*setopt)(CURL *easy, CURLoption option, ...);
+	CURLcode	 (*perform)(CURL *easy);
+	CURLcode	 (*getinfo)(CURL *easy, CURLINFO info, ...);
+	void		 (*reset)(CURL *easy);
+	const char	*(*strerror)(CURLcode code);
 } curl;
 
 static CURL		*handle;	/* keeps the connection open between requests */
 static struct rmq_buffer body;
-static char		 proxy_variable[16];	/* the one that libcurl chose for this request, or "" */
+static char		 proxy_variable[16];	/* name of the proxy variable that libcurl used, or "" */
 
 #ifdef LIBCURL_LINKED
 bool
@@ -42,7 +42,7 @@ find_functions(void)
 	    curl_easy_reset, curl_easy_strerror };
 }
 #else
-/* ISO C has no conversion from dlsym()'s result to a function pointer. */
+/* Looks up a function.  Its address is copied with memcpy(), as ISO C cannot convert void * to a function pointer. */
 static void
 resolve(void *library, const char *name, void *function_pointer)
 {
@@ -101,7 +101,7 @@ receive(char *data, size_t size, size_t count, void *error)
 	return 0;
 }
 
-/* Before 8.7, libcurl tells only in its trace whether it uses a proxy. */
+/* A debug callback that notes which proxy variable is used; before 8.7, libcurl reveals that only in its trace. */
 static int
 find_proxy(CURL *unused, curl_infotype type, char *text, size_t len, void *context)
 {
@@ -157,7 +157,7 @@ set_login(const struct http_request *r)
 	}
 }
 
-/* OpenSSL reads these variables for AMQP, but libcurl has defaults of its own. */
+/* Passes SSL_CERT_FILE or SSL_CERT_DIR to libcurl.  OpenSSL reads them for AMQP, but libcurl has its own defaults. */
 static void
 set_from_variable(CURLoption option, const char *name)
 {
@@ -180,7 +180,8 @@ set_tls(const struct rmq_uri *u)
 	curl.setopt(handle, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
 	curl.setopt(handle, CURLOPT_SSLCERT, u->certfile);
 	curl.setopt(handle, CURLOPT_SSLKEY, u->keyfile);
-	curl.setopt(handle, CURLOPT_KEYPASSWD, u->key_password != NULL ? u->key_password : "");	/* never prompt */
+	/* With an empty key password instead of none, the TLS library does not prompt for one. */
+	curl.setopt(handle, CURLOPT_KEYPASSWD, u->key_password != NULL ? u->key_password : "");
 	curl.setopt(handle, CURLOPT_SSL_VERIFYPEER, u->verify != 0 ? 1L : 0L);
 	curl.setopt(handle, CURLOPT_SSL_VERIFYHOST, u->verify != 0 ? 2L : 0L);
 }
@@ -210,7 +211,7 @@ classify(CURLcode code)
 	}
 }
 
-/* libcurl has one code for a handshake that was refused and one that was cut off, so the TLS library's text decides. */
+/* libcurl has one error code for both a refused and an interrupted TLS handshake, so the error text must decide. */
 static bool
 is_cut_handshake(CURLcode code, const char *details)
 {
@@ -230,7 +231,10 @@ describe(CURLcode code, const char *details)
 	return *details != '\0' ? details : curl.strerror(code);
 }
 
-/* A wrong host name has the same code, but leaves the result of the chain's verification at 0 (valid) or 1 (unset). */
+/*
+ * Whether the server's certificate chain is untrusted.  A wrong host name gives the same error code, but leaves the
+ * verification result at 0 (valid) or 1 (unset).
+ */
 static bool
 is_untrusted(CURLcode code)
 {

@@ -8,22 +8,22 @@
 struct http_request {
 	const char	*method;
 	const char	*body;		/* JSON, or NULL */
-	const char	*url;		/* a login in it replaces the broker's */
-	const char	*connect_to;	/* "::HOST:PORT", reached without a proxy; NULL: as the URL says */
-	const struct rmq_uri *broker;	/* for the login and the TLS options */
-	bool		 bearer;	/* send the password as a token */
+	const char	*url;		/* a login in this URL is used instead of the broker's */
+	const char	*connect_to;	/* "::HOST:PORT" to connect to, without a proxy; NULL: the URL's host */
+	const struct rmq_uri *broker;	/* supplies the login and the TLS options */
+	bool		 bearer;	/* send the password as an OAuth 2 bearer token */
 	int64_t		 connect_timeout_ms, timeout_ms;
 };
 
-/* Valid until the next request. */
+/* The body of a response is valid until the next request. */
 struct http_response {
 	long		 status;
 	struct rmq_bytes body;
 };
 
-bool	http_available(void);	/* libcurl can be loaded */
+bool	http_available(void);	/* whether libcurl can be loaded */
 
-/* False if there was no response.  Exits 69 if libcurl is missing. */
+/* Sends a request, and returns false if there was no response.  Exits with status 69 if libcurl is missing. */
 bool	http_send(const struct http_request *request, struct http_response *response, struct rmq_error *error);
 
 #endif

@@ -11,16 +11,19 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-enum { LOOKUP_MAX_ROWS = 500 };	/* of lookup_containing() */
+enum { LOOKUP_MAX_ROWS = 500 };	/* the most rows that lookup_containing() returns */
 
 json_t	*lookup_row(const char *resource, const char *name, const char *query);
-json_t	*lookup_list(const char *resource, const char *name, const char *suffix);	/* both may be NULL */
-json_t	*lookup_containing(const char *resource, const char *substring);	/* rows without statistics */
-json_t	*lookup_global(const char *resource, const char *name, const char *query);	/* the name may be NULL */
+/* Name and suffix may be NULL. */
+json_t	*lookup_list(const char *resource, const char *name, const char *suffix);
+/* Lists the objects whose names contain `substring', without their statistics. */
+json_t	*lookup_containing(const char *resource, const char *substring);
+/* Reads an object that belongs to no virtual host, such as "overview".  `name' may be NULL. */
+json_t	*lookup_global(const char *resource, const char *name, const char *query);
 json_t	*lookup_health(const char *check);
 
-bool	 lookup_is_available(void);	/* the API answers this user; it is asked only once */
-const char *lookup_failure(void);	/* why the last unknown answer is unknown */
-bool	 lookup_timed_out(void);	/* an answer is unknown for lack of time */
+bool	 lookup_is_available(void);	/* whether the API answers this user; only the first call asks it */
+const char *lookup_failure(void);	/* the reason for which the last failed lookup failed */
+bool	 lookup_timed_out(void);	/* whether a lookup failed because it ran out of time */
 
 #endif

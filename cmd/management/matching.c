@@ -7,7 +7,7 @@
 #include "management/text.h"
 #include "message/topic.h"
 
-/* The broker ignores an integer's width, as in {"$int32":5}. */
+/* Unwraps an integer such as {"$int32":5}, because the broker ignores its width when it matches headers. */
 static const json_t *
 without_width(json_t *header)
 {
@@ -18,8 +18,9 @@ without_width(json_t *header)
 }
 
 /*
- * The API omits AMQP's types, which decide the comparison of arrays and of all that is an object here, such as a
- * timestamp.  It writes void, which matches any value, as the string "undefined".  Only before 3.13 does 1 equal 1.0.
+ * Compares a binding's argument with a header.  The API omits AMQP types, so the result is uncertain for arrays and for
+ * values that are JSON objects here, such as timestamps.  The API writes void, which matches any value, as the string
+ * "undefined".  1 equals 1.0 only before RabbitMQ 3.13.
  */
 static enum matching
 match_value(const json_t *bound, const json_t *header)

@@ -9,15 +9,16 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-enum matching { MATCHING_NEVER, MATCHING_MAYBE, MATCHING_ALWAYS };	/* in ascending order */
+enum matching { MATCHING_NEVER, MATCHING_MAYBE, MATCHING_ALWAYS };	/* in order of rising certainty of a match */
 
 struct matching_message {
 	const char	*key;
-	bool		 is_pattern;	/* the key stands for every key that matches this topic pattern */
-	const json_t	*headers;	/* values from rmq_table_value_json(); NULL if they are unknown */
+	bool		 is_pattern;	/* `key' is a topic pattern, and stands for every key that matches it */
+	const json_t	*headers;	/* an object of the message's headers; NULL if they are unknown */
 };
 
-bool	matching_knows_type(const char *exchange_type);	/* if not, each binding may match */
+/* Whether we know how this exchange type routes.  For any other type, matching_test() returns MATCHING_MAYBE. */
+bool	matching_knows_type(const char *exchange_type);
 enum matching matching_test(const char *exchange_type, const json_t *binding, struct matching_message message);
 
 #endif

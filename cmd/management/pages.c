@@ -15,11 +15,11 @@ enum { ROWS_PER_PAGE = 500, MAX_PAGES = 2000, MAX_PASSES = 3 };
 
 struct listing {
 	const char	*resource, *query;
-	const char	*glob, *name;	/* a row is wanted if it fits either, or if both are NULL */
+	const char	*glob, *name;	/* a row is kept if its name matches either, or if both are NULL */
 	json_t		*rows;
 };
 
-/* The broker can filter by a substring, which saves pages. */
+/* The broker is asked to filter by a literal part of the name or glob, so that fewer pages are needed. */
 static json_t *
 fetch_page(const struct listing *l, int number)
 {
@@ -65,7 +65,7 @@ add_rows(struct listing *l, const json_t *items)
 	}
 }
 
-/* False if the list shrank meanwhile: rows may then have moved to a page that was already read. */
+/* Reads every page.  Returns false if the list shrank meanwhile, as rows may have moved to a page already read. */
 static bool
 read_pages(struct listing *l)
 {
@@ -90,7 +90,10 @@ read_pages(struct listing *l)
 	return complete;
 }
 
-/* An empty list does not show which virtual host the broker answered for, but each one has exchanges. */
+/*
+ * Checks that the broker answers about our virtual host.  An empty list cannot show that, so this lists an exchange, of
+ * which every virtual host has some.
+ */
 static void
 check_vhost(void)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* pages - a whole list from the management API, which hands out at most 500 rows at a time */
+/* pages - fetches a whole list from the management API, which returns at most 500 rows per request */
 #ifndef PAGES_H
 #define PAGES_H
 
@@ -7,15 +7,16 @@
 #include <stdint.h>
 
 /*
- * An object from name to row, in the broker's order, of the rows whose name matches `glob' (NULL: all).  A query that
- * selects columns must include "name" and "vhost".
+ * Returns an object that maps names to rows, in the broker's order, for the names that match `glob' (NULL: all).  A
+ * query that selects columns must include "name" and "vhost".
  */
 json_t	*pages_fetch(const char *resource, const char *query, const char *glob);
-json_t	*pages_match(const char *resource, const char *query, const char *glob);	/* also a row named `glob' */
+/* Like pages_fetch(), but also includes a row whose name is literally `glob'. */
+json_t	*pages_match(const char *resource, const char *query, const char *glob);
 json_t	*pages_with_prefix(const char *resource, const char *query, const char *prefix);
-json_t	*pages_find(const char *resource, const char *query, const char *name);	/* one row, or NULL */
+json_t	*pages_find(const char *resource, const char *query, const char *name);	/* the named row, or NULL */
 
-/* All rows, in a single request that is given up at `end' (see api_request).  NULL if that fails. */
+/* Fetches all rows in a single request, which is abandoned at the rmq_now() time `end'.  Returns NULL on failure. */
 json_t	*pages_try(const char *resource, const char *query, int64_t end);
 
 #endif

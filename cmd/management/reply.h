@@ -8,8 +8,8 @@
 #include <rmq.h>
 
 /*
- * NULL if it is not JSON.  AMQP has unsigned 64-bit integers, which any publisher can put into a timestamp and jansson
- * refuses.  Such a number becomes a string of its digits.
+ * Parses a reply, and returns NULL if it is not JSON.  A number that is too large for jansson becomes a string of its
+ * digits, because any publisher can put an unsigned 64-bit integer into a timestamp.
  */
 json_t	*reply_parse(struct rmq_bytes body);
 

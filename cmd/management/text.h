@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* text - strings for requests and listings.  Everything here exits 71 if memory runs out. */
+/* text - string and JSON helpers for API requests and listings.  All exit with status 71 if memory runs out. */
 #ifndef MANAGEMENT_TEXT_H
 #define MANAGEMENT_TEXT_H
 
@@ -14,19 +14,23 @@ struct text {
 	size_t	 len;
 };
 
-void	*text_check(void *allocation);		/* returns its argument unless that is NULL */
+void	*text_check(void *allocation);		/* returns its argument, or exits if that is NULL */
 FILE	*text_open(struct text *text);
-char	*text_close(struct text *text);		/* to be freed */
+char	*text_close(struct text *text);		/* returns the finished string, which the caller frees */
 
-void	 text_set(json_t *object, const char *name, json_t *value);	/* these take over the value */
+/* These three add `value' to a JSON object or array, and take over the caller's reference. */
+void	 text_set(json_t *object, const char *name, json_t *value);
 void	 text_append(json_t *array, json_t *value);
 void	 text_insert(json_t *array, size_t index, json_t *value);
 
 bool	 text_is_true(const json_t *object, const char *name);
-const char *text_member(const json_t *object, const char *name);	/* "" if there is no such string */
+const char *text_member(const json_t *object, const char *name);	/* the string member `name', or "" if absent */
 
-/* Safe for a terminal; elsewhere only tabs and line ends are escaped, which would shift the columns. */
+/*
+ * Prints a column's value.  For a terminal, all control characters are escaped; otherwise only tabs and line ends,
+ * which would shift the columns.
+ */
 void	 text_print(const char *field, bool terminal);
-void	 text_print_json(json_t *value, bool terminal);	/* as one line; releases the value */
+void	 text_print_json(json_t *value, bool terminal);	/* prints the value on one line, and releases it */
 
 #endif

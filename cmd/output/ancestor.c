@@ -24,7 +24,10 @@ enum { MAX_POLL_INTERVAL_MS = 500 };
 
 static char path[64];
 
-/* Joins the files that match, with blanks for NUL bytes; "" if none can be read.  Valid until the next call. */
+/*
+ * Returns the contents of all files that match a glob, with spaces for NUL bytes, or "" if none can be read.  The
+ * result is valid until the next call.
+ */
 static char *
 read_files(const char *pattern)
 {
@@ -45,7 +48,7 @@ read_files(const char *pattern)
 	return text;
 }
 
-/* 0 if it is missing.  A leading zero means octal. */
+/* Returns the number after `key' in a /proc file, or 0 if it is missing.  A leading zero means octal. */
 static long
 read_field(const char *file, const char *key)
 {
@@ -54,7 +57,7 @@ read_field(const char *file, const char *key)
 	return field != NULL ? strtol(field + strlen(key), NULL, 0) : 0;
 }
 
-/* The permissions of the link reflect the descriptor's access mode. */
+/* Whether a process's descriptor is the pipe's read end.  The mode of its link in /proc shows the access mode. */
 static bool
 is_read_end(long pid, long fd, const struct stat *fifo)
 {
@@ -64,7 +67,7 @@ is_read_end(long pid, long fd, const struct stat *fifo)
 	    st.st_dev == fifo->st_dev && st.st_ino == fifo->st_ino;
 }
 
-/* As standard input, or as /dev/fd/N or /proc/self/fd/N in an argument. */
+/* Whether a process was given the pipe to read: as standard input, or as an argument such as /dev/fd/N. */
 static bool
 was_given(long pid, const struct stat *fifo)
 {
@@ -74,7 +77,7 @@ was_given(long pid, const struct stat *fifo)
 	return is_read_end(pid, STDIN_FILENO, fifo);
 }
 
-/* /etc/shells would miss those that a user installed. */
+/* Guesses from the executable's name, because /etc/shells would miss shells that a user installed. */
 static bool
 may_be_shell(long pid)
 {
@@ -82,13 +85,14 @@ may_be_shell(long pid)
 
 	if (readlink(PROC_PATH("%ld/exe", pid), program, PATH_MAX - 1) == -1 || (name = strrchr(program, '/')) == NULL)
 		return true;
-	name[strcspn(name, " -0123456789")] = '\0';	/* a version, or " (deleted)" */
+	name[strcspn(name, " -0123456789")] = '\0';	/* cuts off a version number or " (deleted)" */
 	return fnmatch("*sh", name, 0) == 0 || strcmp(name, "/busybox") == 0;
 }
 
 /*
- * A shell makes pipes for its commands, and anyone can open one that has a path.  A descriptor with O_CLOEXEC was not
- * inherited; Java does not set that flag, but has a thread that waits for each child.
+ * Whether the process created the pipe in order to read it itself.  That excludes shells, which make pipes for their
+ * commands, and named pipes.  O_CLOEXEC shows that the descriptor was not inherited; Java does not set that flag, but
+ * is recognized by its thread that waits for each child.
  */
 static bool
 made_for_itself(long pid, long fd, const struct stat *fifo)
@@ -112,7 +116,10 @@ only_waits(long pid)
 	    read_field(PROC_PATH("%ld/status", pid), "\nThreads:") == 1;
 }
 
-/* A wait with a time limit, such as Python's, is a series of short sleeps.  "0" means that it is between two. */
+/*
+ * Whether the process seems to poll for our exit in short sleeps, as Python's wait with a timeout does.  A wchan of "0"
+ * means that it is between two sleeps.
+ */
 static bool
 only_polls(long pid)
 {
@@ -128,7 +135,10 @@ only_polls(long pid)
 	    rmq_now() - woke_at < MAX_POLL_INTERVAL_MS && read_field(PROC_PATH("%ld/status", pid), "\nThreads:") == 1;
 }
 
-/* Our programs that neither read messages from a descriptor nor pass one on.  The kernel truncates their names. */
+/*
+ * Whether the process is one of our programs that neither read messages from a descriptor nor pass one on.  Some names
+ * are globs, because the kernel truncates process names.
+ */
 static bool
 takes_no_input(long pid)
 {
@@ -143,7 +153,10 @@ takes_no_input(long pid)
 	return false;
 }
 
-/* All of our programs do, because they are not dumpable.  A zombie has no arguments. */
+/*
+ * Whether a live process's descriptors cannot be inspected, as with all our programs, which are not dumpable.  A zombie
+ * is recognized by its empty command line.
+ */
 static bool
 hides_descriptors(long pid)
 {
@@ -151,7 +164,10 @@ hides_descriptors(long pid)
 	    *read_files(PROC_PATH("%ld/cmdline", pid)) != '\0';
 }
 
-/* Children are listed oldest first.  One that is younger than ours may be the reader, or the one that is waited for. */
+/*
+ * Classifies the ancestor that holds the pipe's read end; `ours' is its child that leads to us.  /proc lists children
+ * oldest first.  A child younger than ours may be the real reader, or the one that the ancestor waits for.
+ */
 static enum ancestor
 examine_holder(long pid, long fd, long ours, const struct stat *fifo, bool was_read)
 {

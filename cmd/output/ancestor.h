@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * ancestor - whether a pipe leads to a process that reads it only after this one has exited
+ * ancestor - detects that our output pipe leads to an ancestor process that reads it only after we have exited
  *
- * That takes evidence from /proc.  An ancestor that can be inspected holds the read end, has given it to none of its
+ * The evidence comes from /proc.  Such an ancestor can be inspected, holds the read end, has given it to none of its
  * other children, and either:
  *
  * - has one thread, which is blocked waiting for us as its latest child; or
- * - is no shell, made the pipe for itself, and has read nothing yet or only polls.
+ * - is not a shell, made the pipe for itself, and has read nothing yet or only polls for our exit.
  *
  * The second rule does not apply while a later child may be the reader: its descriptors cannot be inspected, and it is
  * not one of our programs that take no input.  reader.h says what follows from the answer.
@@ -17,7 +17,7 @@
 #include <stdbool.h>
 
 enum ancestor {
-	ANCESTOR_NONE,		/* the reader is no ancestor that can be inspected; this is final */
+	ANCESTOR_NONE,		/* no ancestor that we can inspect reads the pipe; no need to ask again */
 	ANCESTOR_UNKNOWN,
 	ANCESTOR_WAITING
 };

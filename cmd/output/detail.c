@@ -41,7 +41,7 @@ put_quoted(struct output *out, const char *before, struct rmq_bytes name)
 	pretty_printf(out, "'");
 }
 
-/* In the two largest units: "3h 20m ago". */
+/* Prints how long ago a Unix time was, in its two largest units ("3h 20m ago"), and then the time itself. */
 static void
 put_time_since(struct output *out, int64_t epoch)
 {
@@ -90,7 +90,10 @@ put_route(struct output *out, const char *label, struct rmq_bytes exchange, stru
 	put_quoted(out, ", key ", key);
 }
 
-/* A copy loses its x-death, so x-origin-* is the older note where a message has both. */
+/*
+ * Prints where the message was first published, and how it was delivered.  x-origin-* headers take precedence over
+ * x-death: we remove x-death when we republish, so any that is present is newer.
+ */
 static void
 put_routes(struct output *out, const struct rmq_delivery *d, const struct rmq_table *headers)
 {
@@ -149,7 +152,10 @@ put_worker_death(struct output *out, const json_t *headers)
 	}
 }
 
-/* https://www.rabbitmq.com/docs/dlx#effects: the time is that of the first death in that queue for that reason. */
+/*
+ * Prints an x-death entry, whose time is that of the first dead-lettering from that queue for that reason.
+ * https://www.rabbitmq.com/docs/dlx#effects
+ */
 static void
 put_broker_death(struct output *out, const json_t *death)
 {
@@ -167,7 +173,7 @@ put_broker_death(struct output *out, const json_t *death)
 	}
 }
 
-/* The latest first.  An x-death that these rows cover is removed from the headers. */
+/* Prints each dead-lettering, the latest first.  If all of x-death was printed, it is removed from the headers. */
 static void
 put_deaths(struct output *out, json_t *headers)
 {
@@ -210,7 +216,7 @@ put_properties(struct output *out, const struct received *r)
 	}
 }
 
-/* A worker stores a job's standard error escaped, as one line. */
+/* Restores the newlines and tabs in x-last-error, in which a worker stores a job's standard error as one line. */
 static void
 restore_lines(json_t *headers)
 {
@@ -230,7 +236,7 @@ restore_lines(json_t *headers)
 	free(text);
 }
 
-/* NULL if there are none. */
+/* Returns the headers as a JSON object, or NULL if there are none. */
 static json_t *
 load_headers(struct output *out, const struct rmq_table *table)
 {
@@ -267,7 +273,7 @@ put_metadata(struct output *out, const struct received *r)
 	json_decref(headers);
 }
 
-/* Spring AMQP appends the former encoding, as in "gzip, UTF-8" or "gzip:UTF-8". */
+/* Spring AMQP appends the original encoding to content-encoding, as in "gzip, UTF-8" or "gzip:UTF-8". */
 static bool
 is_compressed(const struct rmq_properties *p)
 {
@@ -324,7 +330,8 @@ detail_put(struct output *out, const struct received *message, uint64_t number)
 {
 	pretty_style(out, PRETTY_TITLE);
 	pretty_printf(out, "--- message %ju", (uintmax_t)number);
-	if (message->queue != NULL && strncmp(message->queue, "amq.", strlen("amq.")) != 0)	/* server-named */
+	/* A server-named queue's name (amq.*) is left out. */
+	if (message->queue != NULL && strncmp(message->queue, "amq.", strlen("amq.")) != 0)
 		put_quoted(out, " from queue ", rmq_bytes(message->queue));
 	pretty_printf(out, " ---");
 	pretty_style(out, PRETTY_PLAIN);

@@ -5,7 +5,7 @@
 
 #include "output/format.h"
 
-/* Ends with a newline.  `number` counts the messages that were printed, from 1. */
+/* Prints a message's block, which ends with a newline.  `number' counts the printed messages from 1. */
 void	detail_put(struct output *out, const struct received *message, uint64_t number);
 
 #endif

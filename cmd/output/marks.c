@@ -27,7 +27,7 @@ grow_marks(struct output *out)
 bool
 marks_add(struct output *out, uint64_t cookie)
 {
-	/* If the delimiter is the whole record, only reading it shows that the record was seen. */
+	/* The reader may leave a message's final delimiter unread, unless the message consists of nothing else. */
 	bool optional_end = out->delimiter_end == out->added && out->added - out->record_start > 1;
 
 	if (out->nmarks == out->room && !grow_marks(out))

@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: MIT */
-/* marks - the end positions of an output's records, until they are delivered */
+/* marks - remembers where each message ends in the output, until it has been written and, in a pipe, read */
 #ifndef OUTPUT_MARKS_H
 #define OUTPUT_MARKS_H
 
 #include "output/output.h"
 
-bool	marks_add(struct output *out, uint64_t cookie);	/* at the current position; false: no memory */
-void	marks_advance(struct output *out);		/* delivered records become settled, or wait for a sync */
+/* Marks the end of a message at the current position; `cookie' is the caller's ID for it.  False: out of memory. */
+bool	marks_add(struct output *out, uint64_t cookie);
+/*
+ * Removes the marks of messages that are now written or read, and makes them ready for an ack, or for an fsync first.
+ */
+void	marks_advance(struct output *out);
 
 #endif

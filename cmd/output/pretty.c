@@ -13,10 +13,10 @@
 
 enum {
 	MAX_INDENT = 64,		/* keeps the output linear in deeply nested input */
-	MAX_JSON_BYTES = 4 << 20,	/* validation builds a tree; more is shown as text */
+	MAX_JSON_BYTES = 4 << 20,	/* larger JSON is shown as text, as validating it builds a tree */
 	DUMPED_BYTES = 128,
 	DUMP_WIDTH = 16,
-	BINARY_SHARE = 8		/* data is binary if more than one byte in so many is not text */
+	BINARY_SHARE = 8		/* data is binary if more than one byte in this many is not text */
 };
 
 /* https://no-color.org */
@@ -83,7 +83,7 @@ is_json_container(struct rmq_bytes data)
 		at++;
 	if (at == data.len || (s[at] != '{' && s[at] != '[') || data.len > MAX_JSON_BYTES)
 		return false;
-	if (memchr(s, '\0', data.len) != NULL)	/* jansson skips one after a number or a literal */
+	if (memchr(s, '\0', data.len) != NULL)	/* jansson would ignore a NUL after a number or a literal */
 		return false;
 	if ((json = json_loadb(s, data.len, JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL, NULL)) == NULL)
 		return false;
@@ -104,11 +104,11 @@ pretty_kind_of(struct rmq_bytes data)
 		high += s[i] >= 0x80;
 	}
 	if (high > 0 && !rmq_utf8(data))
-		control += high / 2;	/* text in Latin-1, or cut within a character, has few of them */
+		control += high / 2;	/* non-ASCII bytes count half, as Latin-1 text has a few of them */
 	return control > data.len / BINARY_SHARE ? PRETTY_BINARY : PRETTY_TEXT;
 }
 
-/* Tabs become blanks, since Java's stack traces are indented with them. */
+/* Prints indented text.  Tabs become spaces instead of escapes, since Java's stack traces are indented with them. */
 static void
 put_text(struct output *out, const char *s, size_t len, int indent)
 {
@@ -139,7 +139,7 @@ skip_blanks(const char *s, size_t len, size_t at)
 	return at;
 }
 
-/* A value is broken after each \n in it.  Returns the length of the string, with its quotes. */
+/* Prints a JSON string, and starts a new line after each \n in a value.  Returns its length, with the quotes. */
 static size_t
 put_json_string(struct output *out, const char *s, size_t len, int indent)
 {
@@ -164,7 +164,7 @@ put_json_string(struct output *out, const char *s, size_t len, int indent)
 	return end;
 }
 
-/* The text is valid.  Only its white space changes, so numbers keep their digits and keys their order. */
+/* Indents valid JSON.  Only its white space changes, so numbers keep their digits and keys their order. */
 static void
 put_json(struct output *out, const char *s, size_t len, int indent)
 {

@@ -16,13 +16,19 @@ enum {
 	BRIEF_WAIT_NS = 10000, BRIEF_WAITS = 3,
 	MAX_POLL_MS = 100,
 	SLOW_MS = 50,
-	FIRST_READ_MS = 3000,	/* how long a waiting ancestor is given to begin reading */
-	NEXT_READ_MS = 30000,	/* and to continue */
-	OBSERVE_MS = 1000,	/* a shell seems to wait for us in the moment when one of its commands ends */
+	FIRST_READ_MS = 3000,	/* time that a parent which waits for our exit gets for its first read */
+	NEXT_READ_MS = 30000,	/* time that such a parent gets for each later read */
+	/*
+	 * The parent must be seen waiting for this long, as a shell briefly seems to whenever one of its commands ends.
+	 */
+	OBSERVE_MS = 1000,
 	WARN_MS = 10000
 };
 
-/* A socket counts its overhead too.  If its reader leaves bytes unread, it drops them and reports an error. */
+/*
+ * Returns the number of unread bytes, which for a socket includes overhead.  If a socket's reader closes it early, the
+ * kernel drops the unread bytes and reports POLLERR; then everything counts as unread.
+ */
 size_t
 reader_unread(const struct reader *reader, int fd)
 {

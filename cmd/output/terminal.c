@@ -9,7 +9,7 @@
 #include "output/terminal.h"
 #include "tool/escape.h"
 
-/* Returns the length of the character. */
+/* Decodes one UTF-8 character into *code, and returns its length in bytes. */
 static size_t
 decode_utf8(const unsigned char *s, size_t len, unsigned *code)
 {
@@ -23,7 +23,7 @@ decode_utf8(const unsigned char *s, size_t len, unsigned *code)
 	return n;
 }
 
-/* RFC 8259, section 7 */
+/* Writes a JSON escape for a code point, as a surrogate pair if it is above U+FFFF (RFC 8259, section 7). */
 static void
 add_escape(struct output *out, unsigned code)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* terminal - JSON that is safe on a terminal and still valid */
+/* terminal - prints JSON so that it is safe on a terminal and still valid */
 #ifndef OUTPUT_TERMINAL_H
 #define OUTPUT_TERMINAL_H
 

@@ -12,7 +12,7 @@
 #include "output/pretty.h"
 #include "output/tree.h"
 
-/* "$int32" for {"$int32":5}; NULL if the value is no wrapper. */
+/* Returns the type of a wrapped value, such as "$int32" for {"$int32":5}; NULL if the value is not wrapped. */
 static const char *
 wrapped_type(json_t *value)
 {
@@ -102,7 +102,7 @@ put_as_json(struct output *out, const json_t *value)
 	free(text);
 }
 
-/* An envelope has the 32 bits as an unsigned number; clients read them as two's complement. */
+/* Prints an AMQP decimal.  Our JSON has its 32 bits as an unsigned number, but clients read them as signed. */
 static void
 put_decimal(struct output *out, uint8_t scale, uint32_t bits)
 {
@@ -129,7 +129,7 @@ put_array(struct output *out, json_t *array, int indent)
 	}
 }
 
-/* After a name or a dash; further lines get the indent. */
+/* Prints a value after its name or list dash.  Continuation lines are indented by `indent'. */
 static void
 put_value(struct output *out, json_t *value, int indent)
 {
@@ -154,7 +154,7 @@ put_value(struct output *out, json_t *value, int indent)
 	}
 }
 
-/* A table with names that JSON cannot have is a list of pairs; a name that is not UTF-8 stays in base64. */
+/* A table whose names JSON cannot represent comes as a list of pairs.  A name that is not UTF-8 is shown in base64. */
 void
 tree_put_table(struct output *out, json_t *table, int indent)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See child.h.  These are plain handlers, because the requests before and after the command block outside the loop. */
+/* See child.h.  It uses its own signal handlers, because the HTTP requests around the command bypass the event loop. */
 
 #include <sys/wait.h>
 
@@ -18,10 +18,10 @@ extern char **environ;
 
 static const int forwarded[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM, 0 };
 
-static volatile sig_atomic_t	pid;		/* of the running command, or 0 */
-static volatile sig_atomic_t	caught;		/* the last signal */
+static volatile sig_atomic_t	pid;		/* the running command's process ID, or 0 */
+static volatile sig_atomic_t	caught;		/* the last signal that was caught, or 0 */
 static volatile sig_atomic_t	grace_started, grace_expired;
-static int			fatal_signal;	/* the one that ended or prevented the command */
+static int			fatal_signal;	/* the signal that ended the command or prevented its start */
 
 static void
 kill_child(int sig)
@@ -30,7 +30,10 @@ kill_child(int sig)
 	grace_expired = pid > 0 && kill((pid_t)pid, SIGKILL) == 0;
 }
 
-/* The terminal sends the signal of a key to the command too, which may well carry on after it. */
+/*
+ * Forwards a signal to the command, and starts the timer for SIGKILL.  Keyboard signals are left alone: the terminal
+ * sends them to the command too, which may handle them and continue.
+ */
 static void
 forward(int sig, siginfo_t *info, void *context)
 {
@@ -77,7 +80,7 @@ execute(char *const argv[], char **env)
 	_exit(error == ENOENT || error == ENOTDIR ? NOT_FOUND : CANNOT_EXECUTE);
 }
 
-/* Signals are blocked so that none falls between the check and the fork.  Returns 0 if one came before. */
+/* Forks with signals blocked, so that none is missed.  Returns the PID, -1 on error, or 0 if a signal came first. */
 static pid_t
 start(char *const argv[], char **env)
 {
@@ -115,7 +118,7 @@ child_run(char *const argv[], char **env)
 	return WIFSIGNALED(status) ? SIGNALED + (fatal_signal = WTERMSIG(status)) : WEXITSTATUS(status);
 }
 
-/* Not by a signal that dumps core. */
+/* Only these signals are raised again; others, such as SIGQUIT, could make this process dump core. */
 void
 child_repeat_signal(void)
 {

@@ -15,17 +15,18 @@
 
 struct definitions {
 	const char	*path;
-	json_t		*lists;		/* an object with the four lists, as the API imports it */
-	json_t		*queue_type;	/* the virtual host's default, or NULL */
+	json_t		*lists;		/* exchanges, queues, bindings and policies, as the API imports them */
+	json_t		*queue_type;	/* the virtual host's default queue type, or NULL */
 };
 
 /*
- * `vhost' selects one of several virtual hosts.  Exits 66 if the file is unreadable, 65 if it is not an export, and 78
- * if a binding lacks its exchange or queue.
+ * Reads an exported definitions file; `vhost' selects one of several virtual hosts in it.  Exits with status 66 if the
+ * file is unreadable, 65 if it is not an export, and 78 if a binding lacks its exchange or queue.
  */
 struct definitions definitions_read(const char *path, const char *vhost);
 void	 definitions_free(struct definitions *definitions);
 
-json_t	*definitions_names(const json_t *export, const char *list);	/* a new object, with the names as its keys */
+/* Returns a new object whose keys are the names in one list of an export, such as "queues". */
+json_t	*definitions_names(const json_t *export, const char *list);
 
 #endif

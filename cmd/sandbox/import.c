@@ -24,7 +24,7 @@ static const struct {
 	{ "shards-per-node", "rabbitmq_sharding" },
 };
 
-/* RabbitMQ 4.0 refuses the keys of mirroring, and 4.3 also the one that places a mirrored queue's master. */
+/* Removes the policy keys of classic mirroring: RabbitMQ 4.0 refuses ha-*, and 4.3 also queue-master-locator. */
 static void
 remove_mirroring(json_t *lists)
 {
@@ -58,7 +58,10 @@ find_plugin(const char *reason)
 	return NULL;
 }
 
-/* An unknown key is the first string in a list of Erlang tuples, [{<<"KEY">>,VALUE}], whose quotes may be escaped. */
+/*
+ * Explains why the broker refused an import.  The broker names an unknown policy key as the first string in a list of
+ * Erlang tuples, [{<<"KEY">>,VALUE}], whose quotes may be escaped.
+ */
 static int
 report_refusal(const char *path, const char *reason)
 {
@@ -75,7 +78,7 @@ report_refusal(const char *path, const char *reason)
 	return EX_CONFIG;
 }
 
-/* The broker reports success although it has skipped a queue whose settings it does not allow. */
+/* Checks that every queue was created, because the broker silently skips one whose settings it does not allow. */
 static int
 check_queues(const struct definitions *d, const char *vhost)
 {

@@ -6,8 +6,9 @@
 #include "sandbox/definitions.h"
 
 /*
- * First removes, with a notice, what the broker's RMQ_VERSION() does not support; an unknown one (0) counts as the
- * newest.  Reports a failure and returns the exit status, which is 78 if the broker refuses a definition.
+ * Imports the definitions, after removing with a notice what the broker does not support.  `release' is the broker's
+ * RMQ_VERSION(); 0 (unknown) counts as the newest.  Prints any error and returns the exit status, which is 78 if the
+ * broker refuses a definition.
  */
 int	import_definitions(struct definitions *definitions, const char *vhost, unsigned release);
 

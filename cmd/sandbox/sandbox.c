@@ -16,8 +16,9 @@
 enum { DEFAULT_WAIT_MS = 60 * 1000, VHOST_NOT_ALLOWED = 530 };
 
 /*
- * A broker opens its AMQP port after its plugins have started, so an API that is absent then is not worth waiting for.
- * The URL's own virtual host is never used, and need not be accessible.  Returns the broker's release.
+ * Waits until the broker's AMQP port answers, and returns its version.  That port opens after the plugins have started,
+ * so the management API needs no wait of its own.  The URL's own virtual host is never used, and need not be
+ * accessible.
  */
 static unsigned
 await_broker(struct rmq_config config)

@@ -7,10 +7,10 @@
 #include <stdint.h>
 
 struct sandbox {
-	char	**command;	/* ends with NULL; may be empty */
-	const char *definitions;	/* a file to load, or NULL */
+	char	**command;	/* the command's argv, ended by NULL; may be empty */
+	const char *definitions;	/* path of a definitions file to load, or NULL */
 	bool	  keep;
-	int64_t	  prune_age_ms;	/* negative: do not prune */
+	int64_t	  prune_age_ms;	/* first delete sandboxes older than this; negative: delete none */
 };
 
 int	sandbox_run(const struct sandbox *sandbox);	/* returns the exit status */

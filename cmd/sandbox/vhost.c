@@ -12,7 +12,7 @@
 #include "tool/tool.h"
 
 #define TAG		"rmq-sandbox"
-#define NAME_FORMAT	TAG "-%Y%m%dT%H%M%SZ-"	/* the same length at all times, so names sort by age */
+#define NAME_FORMAT	TAG "-%Y%m%dT%H%M%SZ-"	/* the time has a fixed width, so names sort by age */
 
 enum { RANDOM_DIGITS = 12, RANDOM_AT = VHOST_NAME_SIZE - 1 - RANDOM_DIGITS };
 
@@ -48,14 +48,15 @@ vhost_create(char name[static VHOST_NAME_SIZE], json_t *default_queue_type)
 	if (error.status == RMQ_OK)
 		return EX_OK;
 	status = api_report(&request, &error);
-	if (error.status == RMQ_UNAVAILABLE) {	/* it may have been created although the reply was lost */
+	/* The virtual host may have been created although the reply was lost, so try to delete it. */
+	if (error.status == RMQ_UNAVAILABLE) {
 		request = (struct api_request){ "DELETE", "vhosts", name, .no_retry = true };
 		json_decref(api_send(&request, &error));
 	}
 	return status;
 }
 
-/* The API refuses users that are not in its internal database; LDAP and the like decide on permissions themselves. */
+/* The API refuses to grant permissions to users outside its internal database, such as those from LDAP. */
 static int
 grant(const char *name, const char *user)
 {
@@ -74,7 +75,7 @@ grant(const char *name, const char *user)
 	return EX_OK;
 }
 
-/* A token carries its own permissions. */
+/* A user who logs in with an OAuth 2 token is skipped, because the token carries the permissions. */
 int
 vhost_grant(const char *name, const struct rmq_config *config)
 {

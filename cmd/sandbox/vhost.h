@@ -14,9 +14,12 @@
 
 enum { VHOST_NAME_SIZE = sizeof "rmq-sandbox-20260101T120000Z-0123456789ab" };
 
-int	vhost_create(char name[static VHOST_NAME_SIZE], json_t *default_queue_type);	/* the type may be NULL */
-int	vhost_grant(const char *name, const struct rmq_config *config);	/* full permissions for its users */
+/* Creates a virtual host, and writes its generated name to `name'.  `default_queue_type' may be NULL. */
+int	vhost_create(char name[static VHOST_NAME_SIZE], json_t *default_queue_type);
+/* Gives the users in the configuration's URLs full permissions in the virtual host. */
+int	vhost_grant(const char *name, const struct rmq_config *config);
 int	vhost_delete(const char *name);
-int	vhost_prune(int64_t age_ms);	/* deletes older ones that have both the name and the tag */
+/* Deletes the virtual hosts that are older than age_ms and have both a sandbox's name and its tag. */
+int	vhost_prune(int64_t age_ms);
 
 #endif
