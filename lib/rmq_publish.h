@@ -13,7 +13,8 @@
  * left unsettled is sent again, so the broker may get it twice.
  * What the broker does not take (a queue is full, or its node down) is sent
  * again after pauses that grow, others meanwhile; a queue that took it before
- * another one did not gets it twice.
+ * another one did not gets it twice.  Without a nack_limit, only one such record
+ * is sent after each pause.
  * https://www.rabbitmq.com/docs/confirms#server-sent-nacks
  * An exchange that is not there or may not be written to (404, 403) fails the
  * session; with own_exchanges it is RMQ_REFUSED, of each record that names it.
@@ -66,8 +67,8 @@ struct rmq_counts rmq_counts(const struct rmq *);
 typedef void	 rmq_visit(void *arg, uint64_t cookie);
 void		 rmq_each_unsettled(const struct rmq *mq, rmq_visit *visit, void *arg);
 /*
- * Which refusals of a record keep_trying covers too; each level includes the previous ones.  EXCHANGE: it is missing, or
- * denied as a whole.  DENIED: a topic permission refuses the key.
+ * Which refusals of a record keep_trying covers too; each level includes the previous ones.  EXCHANGE: it is missing
+ * or denied as a whole.  DENIED: a topic permission refuses the key.
  */
 enum rmq_record_retry { RMQ_RETRY_NONE, RMQ_RETRY_EXCHANGE, RMQ_RETRY_DENIED, RMQ_RETRY_UNROUTABLE };
 void		 rmq_retry_records(struct rmq *mq, enum rmq_record_retry level);
