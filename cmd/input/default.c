@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "input/default.h"
+#include "input/options.h"
 #include "input/source.h"
 #include "tool/cmdline.h"
 #include "tool/tool.h"
@@ -63,7 +64,7 @@ suggest_input(const struct destination_options *destination, const char *other_i
 void
 default_check(int words, const struct destination_options *destination, const char *other_input)
 {
-	if (words > 0 || !source_is_one_shot())
+	if (words > 0 || input_options.body != NULL || !source_is_one_shot())
 		return;
 	if (has_standard_input())
 		suggest_input(destination, other_input);

@@ -10,13 +10,14 @@
 
 #include "tool/opt.h"
 
-/* -l, -0, -D, -J, --multiline, -f, --follow, --max-message */
+/* -b, -l, -0, -D, -J, --multiline, -f, --follow, --max-message */
 extern const struct opt opt_input[];
 extern const struct opt opt_key_delimiter[];	/* -K, for senders to an exchange */
 
 enum { INPUT_FOLLOW_NO = -1, INPUT_FOLLOW_FOREVER, INPUT_FOLLOW_ONCE };
 
 struct input_options {
+	const char	*body;		/* -b */
 	const char	*file;		/* -f */
 	const char	*multiline;	/* the pattern of a message's first line, or NULL */
 	int		 follow;

@@ -76,10 +76,13 @@ source_open(struct input *in, const char *default_text, int argc, char *argv[])
 {
 	bool dash = argc == 1 && strcmp(argv[0], "-") == 0;
 
+	if (input_options.body != NULL && (argc > 0 || !source_is_one_shot()))
+		tool_usage("--body is the whole message, so it cannot be combined with %s",
+		    argc > 0 ? "further words or -" : "-l, -0, -D, -J, -K or -f");
 	if (dash && input_options.file != NULL)
 		tool_usage("- and --file exclude each other");
 	if (!dash && !input_options.lines && input_options.file == NULL)
-		take_words(in, default_text, argc, argv);
+		take_words(in, input_options.body != NULL ? input_options.body : default_text, argc, argv);
 	else if (argc > 0 && !dash)
 		tool_usage("a message given as operands cannot be combined with %s%s",
 		    input_options.keyed ? "-K" : "-l, -0, -D, -J or -f",

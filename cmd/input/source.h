@@ -6,7 +6,7 @@
 #include "input/input.h"
 
 /*
- * The operands joined by blanks; or the input that "-" and the options of
+ * The operands joined by blanks; or the text of -b; or the input that "-" and the options of
  * opt_input ask for; or the default text.  Exits 64
  * or 66 with a message if that cannot be.  A file to follow is only named, not opened.
  */

@@ -32,7 +32,8 @@ get(struct api_request request, json_type type)
 		return reply;
 	json_decref(reply);
 	timed_out = rmq_now() >= request.end - 1 || api_is_past_deadline();
-	snprintf(failure, sizeof failure, "%s: %s", api_address(), error.code == HTTP_NOT_FOUND && request.name != NULL ?
+	snprintf(failure, sizeof failure, "%s: %s", api_address(),
+	    error.code == HTTP_NOT_FOUND && request.name != NULL ?
 	    "not found there, or the user has no permissions for the virtual host" :
 	    error.status != RMQ_OK ? error.text : "unexpected reply");
 	return error.code == HTTP_NOT_FOUND && type == JSON_OBJECT ? json_false() : json_null();

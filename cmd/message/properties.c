@@ -55,7 +55,6 @@ const struct opt opt_message[] = {
 	    "timestamp of the message: a date, seconds since 1970, \"now\" (default) or \"none\"", .max = INT64_MAX },
 	{ 0, "no-trace", NULL, opt_unflag, &traces, "do not add TRACEPARENT and TRACESTATE as headers" },
 	{ 'm', "message", .ours = "the message goes last, after all options" },
-	{ 'b', "body", .ours = "the message goes last, after all options" },
 	{ 0, "ttl", "TIME", set_expiration, .max = UINT32_MAX, .needs_unit = true },
 	{ 0, "confirm|confirms", .ours = "the broker confirms every message" },
 	{ 0 }

@@ -149,7 +149,8 @@ use_key(const char *key, bool is_operand)
 	size_t len = strlen(key);
 
 	key_priority = severity_of_key(key, len);
-	if (is_operand && source_is_one_shot() && strchr(key, '.') == NULL && severity_parse(key, len) == UNASKED)
+	if (is_operand && source_is_one_shot() && input_options.body == NULL &&
+	    strchr(key, '.') == NULL && severity_parse(key, len) == UNASKED)
 		tool_warn("warning: '%s' is the routing key, not a part of the message; with -p SEVERITY all operands "
 		    "are the message", key);
 }

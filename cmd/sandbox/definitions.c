@@ -31,7 +31,7 @@ parse_file(const char *path)
 	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "r");
 	char *text = text_check(malloc(MAX_BYTES + 1));
 	size_t len = file != NULL ? fread(text, 1, MAX_BYTES + 1, file) : 0, bom = encoding_bom_length(text, len);
-	json_error_t error;
+	json_error_t syntax;
 	json_t *root;
 
 	if (file == NULL || ferror(file))
@@ -42,13 +42,13 @@ parse_file(const char *path)
 		tool_fail(EX_DATAERR, CANNOT_LOAD "it is larger than %d MiB; export one virtual host", path, MAX_MIB);
 	if (encoding_problem(text, len) != NULL)
 		tool_fail(EX_DATAERR, CANNOT_LOAD "%s", path, encoding_problem(text, len));
-	if ((root = json_loadb(text + bom, len - bom, JSON_REJECT_DUPLICATES, &error)) == NULL) {
-		char *quote = strstr(error.text, " near '");	/* it may show a password hash */
+	if ((root = json_loadb(text + bom, len - bom, JSON_REJECT_DUPLICATES, &syntax)) == NULL) {
+		char *quote = strstr(syntax.text, " near '");	/* it may show a password hash */
 
 		if (quote != NULL)
 			*quote = '\0';
-		tool_fail(EX_DATAERR, CANNOT_LOAD "invalid JSON in line %d, column %d: %s", path, error.line,
-		    error.column, error.text);
+		tool_fail(EX_DATAERR, CANNOT_LOAD "invalid JSON in line %d, column %d: %s", path, syntax.line,
+		    syntax.column, syntax.text);
 	}
 	free(text);
 	return root;

@@ -191,7 +191,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(b'{"reason": "as asked"}' if fails else b"")
 
-    do_DELETE = do_PUT
+    do_DELETE = do_POST = do_PUT
 
     def do_GET(self):
         url = urllib.parse.urlsplit(self.path)
@@ -217,6 +217,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         elif url.path.startswith("/no-acks/api/consumers/"):
             body = json.dumps([{"queue": {"name": "hung"}, "channel_details": {"name": "1"}},
                                {"queue": {"name": "no-channel"}, "channel_details": {}}])
+        elif resource == "definitions":
+            status = 403
         elif name[1:] == ["bindings", "source"]:
             body = json.dumps([{"destination_type": "queue", "destination": "sink", "routing_key": "1"}])
         elif name and status == 200:

@@ -129,7 +129,6 @@ setup() {
 		run -64 "${command[@]}"
 		[[ $output == *": $hint"* ]]
 	done <<-'END'
-		send -b hello|the message goes last
 		send -s localhost|use --server
 		send --line-buffered|use --lines
 		receive --ssl|use an amqps:// URL

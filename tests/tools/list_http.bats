@@ -64,13 +64,13 @@ fails() { # STATUS BEHAVIOUR REASON
 @test "beside amqps, http gets only a login of its own" {
 	token=e30.$(printf '{"exp":4102444800}' | base64).old
 	for password in pw "$token"; do
-		export AMQP_URL=amqps://me:${password//=/%3D}@$host
-		queue list --management-url "http://ops:own@${api#*//}"
-		run -77 queue list --management-url "http://ops:own@${api#*//}/expires"
+		secure=amqps://me:${password//=/%3D}@$host
+		queue list -u "$secure" --management-url "http://ops:own@${api#*//}"
+		run -77 queue list -u "$secure" --management-url "http://ops:own@${api#*//}/expires"
 	done
 	[ "$(sed '1d; s/^[^ ]* //' mock.out | sort -u)" = "Basic $(printf ops:own | base64)" ]
 	for url in "http://ops@${api#*//}" "http://@${api#*//}" "$api/a@b" "$api/?a:b@c"; do
-		run -78 queue list --management-url "$url"
+		run -78 queue list -u "$secure" --management-url "$url"
 	done
 }
 

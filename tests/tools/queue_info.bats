@@ -125,7 +125,7 @@ consumers     billing-2, 127.0.0.1:60001, user app, prefetch 1
 		"Settings, rates, bindings, consumers' details and retry queues need the management API" \
 		"AMQP reports no messages and no consumers, as it also does for an unavailable queue; 'queue stat' verifies that."
 	AMQP_MANAGEMENT_URL=$api/fine says bare 'unexpected reply'
-	AMQP_MANAGEMENT_URL=$api/unknown says bare 'not found there'
+	AMQP_MANAGEMENT_URL=$api/unknown says bare 'not found there, or the user has no permissions for the virtual host'
 	: >libcurl.so.4
 	: >libcurl-gnutls.so.4
 	LD_LIBRARY_PATH=$PWD says bare 'libcurl is not available'

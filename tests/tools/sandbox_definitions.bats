@@ -13,7 +13,7 @@ setup() {
 	need_control management ctl
 	AMQP_MANAGEMENT_URL=$("$broker" management-url)
 	export AMQP_MANAGEMENT_URL no_proxy='*'
-	cat >get <<-'END'
+	cat >./get <<-'END'
 		#!/usr/bin/python3
 		import base64, os, sys, urllib.parse, urllib.request
 		url = urllib.parse.urlsplit(os.environ["AMQP_URL"])
@@ -273,9 +273,11 @@ loads_shop() {
 @test "a failed request keeps the command from running" {
 	spawn mock /usr/bin/python3 "$tests/helpers/management_mock.py" 127.0.0.1 0
 	await 5 test -s mock.out
-	mock=http://127.0.0.1:$(<mock.out)/fail-0-0 # it answers only the POST with an error, 501
+	mock=http://127.0.0.1:$(<mock.out)
 	echo '{"queues": [{"name": "q"}]}' >in.json
-	run -69 sandbox --management-url "$mock" --definitions in.json touch ran
+	run -69 sandbox --management-url "$mock/fail-2-500" --definitions in.json touch ran
 	[[ $output == 'sandbox: cannot load definitions at '* && $(tail -n 1 mock.out) == DELETE* ]]
+	run -77 sandbox --management-url "$mock/fail-0-0" --definitions in.json touch ran # the mock denies exports
+	[[ $output == 'sandbox: cannot verify the definitions at '* && $(tail -n 1 mock.out) == DELETE* ]]
 	[ ! -e ran ]
 }
