@@ -56,7 +56,7 @@ struct rmq_config {
 	bool		 own_exchanges;	/* a missing or forbidden exchange fails only its messages, not the session */
 	/* Never declare the helper exchanges for copies; see struct rmq_original. */
 	bool		 declare_nothing;
-	bool		 fail_at_limit;		/* fail instead of retrying at a broker's connection or channel limit */
+	bool		 fail_at_limit;	/* fail at a broker's limit on connections, channels, queues or exchanges */
 	bool		 keep_trying;		/* retry refusals that an operator can repair; see rmq_retry_cause() */
 	bool		 vhost_may_be_denied;	/* even with keep_trying, a refused virtual host fails the session */
 	/* With keep_trying, a denied request of rmq_probe.h is retried instead of answered. */

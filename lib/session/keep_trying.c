@@ -24,7 +24,10 @@ rmq_retry_records(struct rmq *mq, enum rmq_record_retry level)
 	mq->trying.records = level;
 }
 
-/* A TLS error comes from the transport, unlike the refusal of an old broker. */
+/*
+ * Whether keep_trying retries this error.  Of protocol and configuration errors, it retries only the transport's, such
+ * as a TLS failure, and not the refusal of a broker that is too old.
+ */
 bool
 keep_trying_covers(const struct rmq *mq, const struct rmq_error *e)
 {
@@ -48,7 +51,7 @@ keep_trying_advise(struct rmq *mq)
 		strlcat(mq->error.text, advice, sizeof mq->error.text);
 }
 
-/* What was skipped for lack of a permission is tried again too. */
+/* Reconnects if keep_trying covers the error, or else fails.  Declarations that were skipped are then tried again. */
 bool
 keep_trying_or_fail(struct rmq *mq, const struct rmq_error *e)
 {
@@ -99,7 +102,7 @@ keep_trying_queue_deleted(struct rmq *mq)
 	mq->retry_at = rmq_now() + VHOST_CLOSE_MS;
 }
 
-/* Only the first record is repeated until the broker takes it. */
+/* Records why the session is waiting.  After a refused publish, only the first message is sent until it is accepted. */
 void
 keep_trying_note(struct rmq *mq, const struct rmq_error *e)
 {
@@ -121,7 +124,7 @@ keep_trying_recovered(struct rmq *mq, bool answered)
 		mq->trying = (struct keep_trying){ .records = mq->trying.records };
 }
 
-/* At most a quarter of the time that the refusal has lasted, so that a quick repair is noticed quickly. */
+/* Returns the pause before a retry: about a quarter of the refusal's age at most, so that a quick repair shows soon. */
 int64_t
 keep_trying_pause(const struct rmq *mq)
 {

@@ -12,7 +12,7 @@ parking_init(struct rmq *mq)
 	mq->parking = (struct parking){ .current.channel = CHANNEL, .spare.limit = SIZE_MAX };
 }
 
-/* The epoch in its high bits puts a void tag outside the valid ones. */
+/* Each new channel's tags have a higher epoch in their top bits, so that the tags of a lost one are never valid. */
 void
 parking_reset(struct rmq *mq)
 {
@@ -23,7 +23,7 @@ parking_reset(struct rmq *mq)
 	*p = (struct parking){ .current = { CHANNEL, base, base }, .spare = p->spare };
 }
 
-/* Half of what the limit allowed is left to the user's other connections. */
+/* After hitting a channel limit, use only half as many channels, and leave the rest to the user's other connections. */
 void
 parking_lost(struct rmq *mq, const struct rmq_error *e)
 {
@@ -43,7 +43,7 @@ may_open(const struct rmq *mq)
 	    FIRST_SPARE + s->requested <= mq->connection.channel_max;
 }
 
-/* The broker counts a user's channels with a delay, so one large batch could exceed the limit unnoticed. */
+/* Opens spare channels in doubling batches: the broker counts them late, so one large batch could pass its limit. */
 void
 parking_subscribe(struct rmq *mq)
 {
@@ -112,7 +112,7 @@ parking_run(struct rmq *mq)
 	consumers_subscribe(mq->consumers);
 }
 
-/* The broker has nothing to say on a parked channel, except that it takes the deliveries back. */
+/* A frame on a channel that only holds deliveries can only mean that the broker has taken them back. */
 bool
 parking_frame(struct rmq *mq, const struct frame *f)
 {
@@ -212,7 +212,7 @@ parking_requeue(struct rmq *mq)
 	requeue_all(mq, session_channel(mq));
 }
 
-/* A classic queue takes linear time for a closed channel, and quadratic time for nacks. */
+/* Closes channels instead of nacking, because a classic queue requeues in linear time then, and else in quadratic. */
 void
 rmq_release_before(struct rmq *mq, uint64_t tag)
 {

@@ -7,11 +7,14 @@
 
 enum { TEXT_SIZE = 256 };
 
-/* The first match decides.  The texts are in rabbit_misc.erl, rabbit_amqqueue.erl and rabbit_channel.erl. */
+/*
+ * Patterns for RabbitMQ's error texts (see rabbit_misc.erl, rabbit_amqqueue.erl, rabbit_channel.erl).  The first match
+ * decides.
+ */
 static const struct pattern {
 	enum rmq_refusal_kind kind;
-	int		 code;			/* 0: any */
-	const char	*start, *end;		/* of the text after "CODE_NAME - " */
+	int		 code;			/* the AMQP reply code; 0 matches any */
+	const char	*start, *end;		/* how the text after "CODE_NAME - " begins and ends */
 } patterns[] = {
 	{ RMQ_REFUSAL_INEQUIVALENT, 406, "inequivalent arg '", "" },
 	{ RMQ_REFUSAL_INVALID_ARGUMENT, 406, "invalid arg '", "" },
@@ -24,7 +27,8 @@ static const struct pattern {
 	{ RMQ_REFUSAL_LIMIT, 530, "number of channels opened ", "" },
 	{ RMQ_REFUSAL_CONSUMER_LIMIT, 530, "reached maximum (", " of consumers per channel" },
 	{ RMQ_REFUSAL_QUEUE_DOWN, 404, "home node '", "" },
-	{ RMQ_REFUSAL_QUEUE_DOWN, 404, "queue '", "" },	/* stopped or crashed; a missing one is "no queue" */
+	/* The queue has stopped or crashed; the text for a missing one begins with "no queue". */
+	{ RMQ_REFUSAL_QUEUE_DOWN, 404, "queue '", "" },
 	{ RMQ_REFUSAL_QUEUE_DOWN, 404, "failed to perform operation on ", "" },
 	{ RMQ_REFUSAL_NO_LAST_QUEUE, 404, "no previously declared queue", "" },
 	{ RMQ_REFUSAL_LOGIN, 403, "Login was refused", "" },
@@ -48,7 +52,10 @@ ends_with(const char *text, const char *end)
 	return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
 }
 
-/* The reason follows the last name, and is often cut.  https://www.rabbitmq.com/docs/oauth2#token-expiration */
+/*
+ * Whether an error text says that a token has expired.  The reason follows the last quoted name, and is often cut off.
+ * https://www.rabbitmq.com/docs/oauth2#token-expiration
+ */
 static bool
 is_expired_token(const char *text)
 {
@@ -63,7 +70,7 @@ is_expired_token(const char *text)
 static enum rmq_refusal_kind
 classify(int code, const char *text)
 {
-	if (starts_with(text, "vhost "))	/* its name follows without quotes */
+	if (starts_with(text, "vhost "))	/* an unquoted vhost name follows, which could mimic a pattern */
 		return RMQ_REFUSAL_OTHER;
 	if ((code == 320 || code == 403 || code == 530) && is_expired_token(text))
 		return RMQ_REFUSAL_TOKEN_EXPIRED;
@@ -75,7 +82,10 @@ classify(int code, const char *text)
 	return RMQ_REFUSAL_OTHER;
 }
 
-/* The text ends with: none, 'VALUE', ''hyphenated-atom'', or the value 'VALUE' of type 'TYPE'. */
+/*
+ * Extracts the existing value from an "inequivalent arg" error.  Its text ends with: none, 'VALUE',
+ * ''hyphenated-atom'', or the value 'VALUE' of type 'TYPE'.
+ */
 static void
 parse_current(const char *text, struct rmq_refusal *r)
 {
@@ -169,7 +179,7 @@ rmq_refusal_rejects(const struct rmq_refusal *r, const char *argument)
 	return r->kind == RMQ_REFUSAL_INVALID_ARGUMENT && strcmp(r->argument, argument) == 0;
 }
 
-/* "low on memory", or "low on disk & memory" */
+/* The reason in connection.blocked is, for example, "low on memory" or "low on disk & memory". */
 bool
 rmq_blocked_by_memory(struct rmq_bytes text)
 {
