@@ -34,7 +34,7 @@ class Topology:
         self.bindings = []
         for exchange in self.exchanges:
             for target in rng.choices(self.queues + self.exchanges, k=rng.randint(0, 5)):
-                self.bindings.append((exchange.name, target.name, self.key(["*", "#", "#"]), self.arguments()))
+                self.bindings.append((exchange.name, target.name, self.pattern(), self.arguments()))
             for place in exchange.arguments, exchange.policy:
                 if rng.random() < 0.25:
                     place["alternate-exchange"] = rng.choice(self.names(self.exchanges * 2) + [""])
@@ -47,6 +47,11 @@ class Topology:
 
     def key(self, wildcards=()):
         return ".".join(self.random.choices(WORDS + [*wildcards], k=self.random.choice([0, 1, 1, 1, 2, 2, 3, 4])))
+
+    def pattern(self):
+        """RabbitMQ 4.3 refuses a pattern with more than two # wildcards."""
+        key = self.key(["*", "#", "#"])
+        return key if key.count("#") <= 2 else self.pattern()
 
     def headers(self, values, most):
         return {name: self.random.choice(values) for name in self.random.sample(HEADERS, self.random.randint(0, most))}
