@@ -193,11 +193,11 @@ install_old_package() {
 @test "a collector keeps its log when it gets a fixed user, whose group can read it" {
 	start_all
 	ships before
-	run ! setpriv --reuid nobody --regid adm --clear-groups cat "$archive"
+	run ! setpriv --reuid daemon --regid adm --clear-groups cat "$archive"
 	from_manual "/etc/systemd/system/$collector.service.d/user.conf"
 	sed -n '/^useradd/,/^```/p' /srv/check/deployment.md | sed '$d' | sh -e
 	ships after
-	run -0 setpriv --reuid nobody --regid adm --clear-groups cat "$archive"
+	run -0 setpriv --reuid daemon --regid adm --clear-groups cat "$archive"
 	[ "$output" = $'nginx.info:before\nnginx.info:after' ]
 }
 
