@@ -31,7 +31,7 @@ drop_all() {
 		greetings numbers urgent checks tasks.retry.5s tasks.retry.30s tasks.retry.5m reminders.later reminders seen zipped \
 		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead \
 		pages bills bills.parked sales restored thumbs thumbs.dead \
-		charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
+		traces traces.old charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
 		pictures.dead pictures.retry.5s texts texts.dead accounts
 }
 
@@ -65,6 +65,10 @@ make_files() {
 	seq -f 'line %.0f of a log' 3 >app.log
 	printf '\x89PNG\r\n\x1a\n\0\0' >picture.png
 	echo pixels | tee 16.jpg >17.jpg
+	printf '%s\n' '2026-01-31 10:00:00 INFO started' '2026-01-31 10:00:01 ERROR checkout failed' \
+		'java.lang.IllegalStateException: empty cart' $'\tat shop.Cart.total(Cart.java:17)' \
+		'Caused by: java.io.IOException: closed' $'\t... 12 more' '2026-01-31 10:00:02 ERROR pricing failed' \
+		'Traceback (most recent call last):' '  File "price.py", line 3, in <module>' "KeyError: 'sku'" >shop.log
 	touch web.conf
 	mkdir outgoing
 	printf '#!/bin/sh\nread -r file; echo "resized $file"\n' >resize
@@ -281,6 +285,13 @@ make_photos() {
 	[ "$(receive -q rehearsal --until-empty)" = $'disk is slow\ndisk is gone' ]
 	[ "$(receive -q imported --until-empty -F '%s:%T ')" = 'one: two:1795417200 ' ]
 	drop_all
+}
+
+@test "the recipe for stack traces keeps every line of the log" {
+	drop_all
+	/usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'Keep stack traces whole'
+	[ "$(gzip -dc traces.json.gz | wc -l)" = 3 ]
+	receive -q traces.old --until-empty | cmp - shop.log
 }
 
 @test "the recipe for several workers has one true verdict" {
