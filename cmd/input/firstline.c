@@ -18,7 +18,7 @@
 #include "input/firstline.h"
 #include "tool/encoding.h"
 
-enum { CLASS = -1, INVALID = -2 };	/* in place of a byte */
+enum { CLASS = -1, INVALID = -2 };	/* results of the parse functions other than a byte value */
 
 struct firstline {
 	regex_t		 regex;
@@ -51,7 +51,7 @@ add_class(struct parser *p, const char *name)
 	return CLASS;
 }
 
-/* The parse functions return a byte, INVALID, or CLASS after they have added one to the set. */
+/* Each parse function returns a byte value, INVALID, or CLASS if it has added a character class to p->set. */
 static int
 parse_escape(struct parser *p, bool in_brackets)
 {
@@ -111,7 +111,10 @@ parse_brackets(struct parser *p)
 	return CLASS;
 }
 
-/* A "]" must come first, and "[^-" last.  The newline, which no line contains, keeps "^" from being the first. */
+/*
+ * Writes the set as a POSIX bracket expression, in which "]" must come first, and "[", "^" and "-" last.  A newline,
+ * which no line contains, is included so that a literal "^" is never first.
+ */
 static void
 print_set(const struct parser *p, FILE *out)
 {
@@ -138,7 +141,7 @@ translate(const char *pattern, FILE *out, struct rmq_error *why)
 			return rmq_fail(why, RMQ_USAGE, 0, "POSIX has no (?...); use plain parentheses");
 		if (*pattern != '\\' && *pattern != '[') {
 			fputc(*pattern, out);
-			/* Whether a repetition is lazy, as in "+?", does not change which lines match. */
+			/* The "?" of a lazy repetition such as "+?" is dropped: the same lines match without it. */
 			pattern += strchr("*+?", pattern[0]) != NULL && pattern[1] == '?' ? 2 : 1;
 			continue;
 		}
@@ -204,7 +207,7 @@ firstline_matches(const struct firstline *f, struct rmq_bytes line)
 	memcpy(text, line.data, len);
 	text[len] = '\0';
 	for (char *nul = text; (nul += strlen(nul)) < text + len;)
-		*nul = '\x1a';	/* ASCII's substitute character */
+		*nul = '\x1a';	/* replaces NUL, which would end the string, with ASCII SUB */
 	matches = regexec(&f->regex, text, 0, NULL, 0) == 0;
 	uselocale(previous);
 	return matches;

@@ -10,14 +10,14 @@
 
 #include <rmq.h>
 
-enum { FIRSTLINE_MAX = 4096 };	/* bytes of a line that are matched */
+enum { FIRSTLINE_MAX = 4096 };	/* only this many leading bytes of a line are matched */
 
 struct firstline;
 
-/* Returns NULL with the reason in `why': RMQ_SYSTEM if there is no memory. */
+/* Compiles the pattern.  On failure, returns NULL and sets `why', whose status is RMQ_SYSTEM if memory ran out. */
 struct firstline *firstline_compile(const char *pattern, struct rmq_error *why);
-/* The line is given without its newline.  A final CR is ignored, and NUL counts as some control character. */
+/* Matches a line that is given without its newline.  A final CR is ignored, and NUL counts as a control character. */
 bool	firstline_matches(const struct firstline *firstline, struct rmq_bytes line);
-void	firstline_free(struct firstline *firstline);	/* NULL is fine */
+void	firstline_free(struct firstline *firstline);	/* accepts NULL */
 
 #endif

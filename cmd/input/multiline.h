@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * multiline - finds where a record of several lines ends
+ * multiline - finds the end of a message that consists of several input lines, for --multiline
  *
- * It ends before a line that the pattern matches or that would make it too long, and at the end of the input.  Until
- * then its lines stay in the input's buffer, so the input's position is always between two records.
+ * The record ends before a line that the pattern matches or that would make it too long, and at the end of the input.
+ * Until then its lines stay in the input's buffer, so the input's position is always between two records.
  */
 #ifndef INPUT_MULTILINE_H
 #define INPUT_MULTILINE_H
@@ -11,18 +11,18 @@
 #include "input/firstline.h"
 #include "input/splitter.h"
 
-enum { MULTILINE_MAX = 1 << 20 };	/* bytes up to which lines are joined */
+enum { MULTILINE_MAX = 1 << 20 };	/* lines are joined into one message up to this many bytes */
 
-/* The record at the start of the text.  Starts zeroed. */
+/* The state of the search for the end of the first record in the buffer.  Initialize it to zero. */
 struct multiline {
-	size_t		 len;		/* of its whole lines so far, with their newlines */
+	size_t		 len;		/* bytes in the record's complete lines so far, with their newlines */
 	size_t		 lines;
-	size_t		 scanned;	/* the next newline is not before this index */
-	bool		 ended;		/* the caller may set it if there are lines */
-	bool		 split;		/* it has ended only because of its length */
+	size_t		 scanned;	/* the search for the next newline resumes at this index */
+	bool		 ended;		/* the record is complete; the caller may force that if lines > 0 */
+	bool		 split;		/* the record was ended by the length limit, not by the pattern */
 };
 
-/* Continues to scan the record.  true: it has ended.  Only a single line can be longer than `limit'. */
+/* Scans on, and returns whether the record has ended.  Only a record of one line can be longer than `limit'. */
 bool	multiline_find_end(struct multiline *m, const struct firstline *pattern, size_t limit,
 	    struct splitter_text text);
 

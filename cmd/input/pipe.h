@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MIT */
-/* pipe - an input that cannot be read twice, and whose writer may treat what was read as delivered */
+/* pipe - input from a pipe, which cannot be read twice, and whose writer may treat what we read as delivered */
 #ifndef INPUT_PIPE_H
 #define INPUT_PIPE_H
 
 #include "input/input.h"
 
-bool	input_is_pipe(const struct input *in);	/* or a socket, which some shells use for pipelines */
-bool	input_is_readable(const struct input *in);	/* input_read() would not wait */
+bool	input_is_pipe(const struct input *in);	/* also true for a socket, which some shells use as a pipe */
+bool	input_is_readable(const struct input *in);	/* whether input_read() would return at once */
 /*
- * For an unread pipe whose writers have closed it: buffers all of the input, but leaves it in the pipe.  Returns its
- * size, for input_discard().  Does nothing and returns 0 if the input is large or the system has no tee(2).
+ * Copies all of a pipe's content to the input buffer without removing it from the pipe, which must be unread and closed
+ * by its writers.  Returns the size, for input_discard(); or 0 if the input is large or the system has no tee(2).
  */
 size_t	input_preview(struct input *in);
 void	input_discard(const struct input *in, size_t size);

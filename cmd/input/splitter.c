@@ -6,7 +6,7 @@
 #include "input/splitter.h"
 #include "tool/encoding.h"
 
-/* Both bound how often a byte is scanned again.  No valid envelope is nested as deep. */
+/* These limits bound how often a byte can be rescanned.  No valid message in our JSON format is nested as deep. */
 enum { MAX_LOOKAHEAD = 4096, MAX_DEPTH = 512 };
 
 static bool
@@ -29,7 +29,7 @@ is_control(char c)
 
 enum { NEEDS_MORE = -1 };
 
-/* "[INFO] started" is a malformed line, not the start of an array. */
+/* Decides whether a "[" opens a JSON array: 1, 0 or NEEDS_MORE.  A line such as "[INFO] started" does not. */
 static int
 open_array(struct splitter *s, struct splitter_text text, size_t at)
 {
@@ -59,7 +59,7 @@ read_separator(struct splitter *s, struct splitter_text text, size_t at)
 			return 0;
 		s->in_array = false;
 		return 1;
-	case '\xef':	/* a BOM, also in the middle: files get concatenated */
+	case '\xef':	/* a byte order mark; concatenated files have them in the middle too */
 		if (text.len - at < 3 && !text.final)
 			return NEEDS_MORE;
 		return (int)encoding_bom_length(text.data + at, text.len - at);
@@ -101,7 +101,7 @@ splitter_find_start(struct splitter *s, struct splitter_text text)
 	return text.final ? text.len : start;
 }
 
-/* Scanning starts over: a truncated line may have been read together with the good ones after it. */
+/* Rescans from the record's start, because a truncated line may have swallowed the valid lines after it. */
 static void
 set_malformed(struct splitter *s)
 {
@@ -138,7 +138,7 @@ scan_object(struct splitter *s, char c)
 	s->scanned++;
 }
 
-/* Control characters, the quote and the backslash.  A table, since most bytes of the input are looked up here. */
+/* The bytes that interrupt a JSON string: control characters, quote and backslash.  A table is used for speed. */
 static const bool interrupts_string[256] = {
 	1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1,
 	['"'] = 1, ['\\'] = 1
@@ -180,7 +180,7 @@ scan_trailer(struct splitter *s, char c)
 	}
 }
 
-/* Is the line at this index a part of the malformed record?  1, 0 or NEEDS_MORE. */
+/* Whether the line at this index still belongs to the malformed record.  Returns 1, 0 or NEEDS_MORE. */
 static int
 continues_record(const struct splitter *s, struct splitter_text text, size_t line)
 {
@@ -195,7 +195,7 @@ continues_record(const struct splitter *s, struct splitter_text text, size_t lin
 	return 1;
 }
 
-/* In an array on one line, the malformed record has taken the closing bracket with it. */
+/* Ends a malformed record.  If its line ends with "]", it has swallowed the end of the enclosing array too. */
 static void
 end_malformed(struct splitter *s, struct splitter_text text, size_t trailer)
 {

@@ -14,42 +14,44 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* The bytes that have been read and not consumed. */
+/* The input bytes that have been read but not yet consumed. */
 struct splitter_text {
 	const char	*data;
 	size_t		 len;
-	bool		 final;		/* no more will follow */
+	bool		 final;		/* the input ends after these bytes */
 };
 
 enum splitter_state {
-	SPLITTER_BETWEEN,		/* no record has begun */
+	SPLITTER_BETWEEN,		/* between two JSON records */
 	SPLITTER_OBJECT,
 	SPLITTER_STRING,
 	SPLITTER_ESCAPE,
-	SPLITTER_TRAILER,		/* after the closing brace */
+	SPLITTER_TRAILER,		/* in the white space or comma after a record's closing brace */
 	SPLITTER_MALFORMED,
 	SPLITTER_DONE
 };
 
-/* Starts zeroed. */
+/* The scanner's state.  Initialize it to zero. */
 struct splitter {
 	enum splitter_state state;
-	bool		 in_array;	/* the only state that is carried from record to record */
+	bool		 in_array;	/* inside a top-level JSON array; only this outlasts a record */
 	size_t		 scanned;	/* bytes that belong to the record so far */
-	size_t		 trailer;	/* how many of them only separate it from the next one */
-	size_t		 unexpected;	/* SPLITTER_MALFORMED: index of the byte that showed it */
+	size_t		 trailer;	/* trailing bytes of `scanned' that only separate records */
+	size_t		 unexpected;	/* in a malformed record, the index of the first offending byte */
 
 	size_t		 indent;
 	unsigned	 depth;
 	char		 previous;	/* the last byte outside strings that was not white space */
-	bool		 pretty;	/* the first line is a lone "{" */
+	bool		 pretty;	/* the record is pretty-printed: its first line is a lone "{" */
 };
 
-/* Returns how many leading bytes only separate records; the caller drops them.  For SPLITTER_BETWEEN. */
+/*
+ * Returns the number of separator bytes before the next record, for the caller to drop.  Call it in SPLITTER_BETWEEN.
+ */
 size_t	splitter_find_start(struct splitter *s, struct splitter_text text);
-/* Continues to scan the record that the text starts with.  true: it is complete, and .scanned bytes long. */
+/* Scans on through the record at the start of the text.  Returns true once it is complete; .scanned is its length. */
 bool	splitter_find_end(struct splitter *s, struct splitter_text text);
-/* The caller has dropped the .scanned bytes: a complete record, or a part of one. */
+/* Call this after dropping the .scanned bytes from the buffer, whether they were a whole record or a part of one. */
 void	splitter_consumed(struct splitter *s);
 
 #endif

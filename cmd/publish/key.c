@@ -15,7 +15,7 @@
 static const char	*fallback_key;
 static sender_prepare	*next_prepare;
 
-/* Applies to every record, because files get concatenated. */
+/* A byte order mark is removed from every record, not only the first, because files get concatenated. */
 static struct rmq_bytes
 without_bom(struct rmq_bytes record)
 {
@@ -59,7 +59,7 @@ key_start(struct target *target, const char *default_key)
 	target->routing_key = NULL;
 }
 
-/* A quote at the start suffices, because the delimiter may have cut a quoted field in two. */
+/* Says what looks wrong with a key, or NULL.  An opening quote suffices, as the delimiter may cut a quoted field. */
 static const char *
 find_mistake(struct rmq_bytes key)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* key - with --key-delimiter, each record is a routing key, the delimiter and the body */
+/* key - splits each input record into a routing key and a body, for --key-delimiter */
 #ifndef PUBLISH_KEY_H
 #define PUBLISH_KEY_H
 
@@ -7,13 +7,13 @@
 #include "publish/publish.h"
 
 /*
- * Makes the target split each record before its own preparation, or exits 64 if the options conflict.
- * default_key is for records without the delimiter; if it is NULL, they are bad records.
+ * Installs the splitting ahead of the target's own prepare callback, or exits with status 64 if options conflict.
+ * Records without the delimiter get default_key; if that is NULL, they are invalid.
  */
 void	key_start(struct target *target, const char *default_key);
-/* Warns, once in a run, if the key that was split from the latest record is probably not the one that was meant. */
+/* Warns, once per run, if the routing key of the latest record looks like a mistake, such as a quoted CSV field. */
 void	key_check(const struct input *in, struct rmq_bytes key);
-/* Whether the record is an empty line for which there is no key. */
+/* Whether to skip the record because it is an empty line, and there is no default routing key. */
 bool	key_skips(struct rmq_bytes record);
 
 #endif

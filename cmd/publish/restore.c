@@ -11,7 +11,7 @@
 
 static const char	*publisher, *target_queue;
 static bool		 restoring;
-static struct rmq_table	*headers;	/* of the latest envelope */
+static struct rmq_table	*headers;	/* the rewritten headers of the latest message */
 
 void
 restore_start(const char *user, const char *queue)
@@ -47,7 +47,7 @@ restore(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq
 	return headers != NULL;
 }
 
-/* What came from a server-named queue is a recording of an exchange, not a backup. */
+/* Whether the message was saved from a named queue.  One from a server-named queue is a recording of an exchange. */
 static bool
 is_backup(const struct rmq_envelope *envelope)
 {
@@ -64,7 +64,11 @@ may_reach_other_queues(const struct rmq_envelope *envelope)
 	    (envelope->properties.headers != NULL && rmq_table_has(envelope->properties.headers, "CC"));
 }
 
-/* The return exchange may not exist on this broker, and the default exchange of a 0.4.0 copy leads elsewhere. */
+/*
+ * If the message is a copy that we once published to one queue, addresses it to that queue by name.  Its recorded route
+ * is unusable: the QUEUE.rmq-return exchange may not exist on this broker, and release 0.4.0 recorded the default
+ * exchange with the original routing key.
+ */
 static bool
 readdress_copy(struct rmq_envelope *envelope, struct rmq_original *original)
 {
@@ -83,7 +87,10 @@ readdress_copy(struct rmq_envelope *envelope, struct rmq_original *original)
 	return true;
 }
 
-/* For a copy by name, or its dead letter.  Its original keys still apply unless it has got a new key. */
+/*
+ * Prepares the replay of a copy that we once published to a queue through the default exchange, or of its dead letter.
+ * Its original routing keys still apply, unless it has been given a new key.
+ */
 static bool
 replay_by_name(struct rmq_envelope *envelope, const char *exchange, const char *key, struct rmq_original *original)
 {
@@ -111,7 +118,7 @@ restore_envelope(struct rmq_envelope *envelope, const char *exchange, const char
 	if (restoring)
 		return restore(envelope, original, why);
 	if (key != NULL && rmq_return_queue(envelope->exchange).data != NULL)
-		envelope->exchange = rmq_bytes("");	/* a return exchange would ignore the key */
+		envelope->exchange = rmq_bytes("");	/* a QUEUE.rmq-return exchange would ignore the key */
 	if (by_name && !replay_by_name(envelope, exchange, key, original))
 		return rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
 	if (exchange != NULL || key != NULL || (by_name && envelope->exchange.len == 0))

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Records that were taken from a pipe and not delivered.  A file needs none of this: it is resumed at an offset. */
+/*
+ * Saves and reports the records that were read from a pipe but not sent.  A file can be resumed at an offset instead.
+ */
 
 #include <stdio.h>
 #include <string.h>
@@ -27,7 +29,10 @@ reject_unsettled(struct sender *s)
 	}
 }
 
-/* Returns the size of an incomplete last record.  It is left out, since it would be resent as a whole message. */
+/*
+ * Writes the records in the input buffer to the reject file.  An incomplete last record is left out, since it would be
+ * resent as a whole message; its size is returned.
+ */
 static size_t
 reject_buffered(struct sender *s)
 {
@@ -44,7 +49,8 @@ reject_buffered(struct sender *s)
 		} else if (status != INPUT_RECORD) {
 			return s->in.buffer.len - s->in.taken;
 		} else if (s->in.firstline != NULL) {
-			record.len = (size_t)(s->in.end - s->in.start);	/* or an empty last line would be lost */
+			/* With --multiline the final newline is kept, or an empty last line would be lost. */
+			record.len = (size_t)(s->in.end - s->in.start);
 		}
 		rejects_write_piece(&s->rejects, record, true);
 	}
@@ -84,7 +90,8 @@ unsent_report(struct sender *s)
 	error = rejects_sync(&s->rejects) ? s->rejects.write_error : s->rejects.error;
 	if (error != 0 && s->status != EX_IOERR)
 		tool_warn("cannot write reject file '%s': %s", s->rejects.name, strerror(error));
-	/* Otherwise the error message has already accounted for the records. */
+	/* The count is printed only if there are records that the earlier error message did not cover. */
 	if (!s->in.whole && (s->counts.unsettled > 0 || s->in.records > processed))
-		print_count(s, partial, error == 0 && s->status != EX_OSERR);	/* no memory to keep one */
+		/* EX_OSERR means that memory ran out, so that a record may be missing from the reject file. */
+		print_count(s, partial, error == 0 && s->status != EX_OSERR);
 }
