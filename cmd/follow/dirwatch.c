@@ -31,7 +31,10 @@ contains(const int files[static DIRWATCH_FILES], int wd)
 	return false;
 }
 
-/* Through /proc, since a file may have lost its name.  One that is new here may have changed a moment ago. */
+/*
+ * Files are watched through /proc, since they may have been renamed or deleted.  A newly watched file counts as a
+ * notification, because it may have changed just before.
+ */
 bool
 dirwatch_set_files(struct dirwatch *watch, const int *fds, size_t count)
 {

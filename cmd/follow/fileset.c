@@ -23,7 +23,7 @@ struct search {
 	bool		 found_directory;
 };
 
-/* Handles one name of a directory; `rule` says which names are wanted.  false: errno tells why. */
+/* Handles one directory entry; `rule' is the name or glob that selects entries.  Sets errno if it returns false. */
 typedef bool name_visitor(struct search *s, const char *path, const char *rule);
 
 static int
@@ -32,7 +32,7 @@ directory_length(const char *path)
 	return (int)(listing_basename(path) - path);
 }
 
-/* The path of `name` as seen from the directory of `sibling`. */
+/* Builds the path of `name' relative to the directory of `sibling'.  Returns false if it is too long. */
 static bool
 join(char path[static PATH_MAX], const char *sibling, const char *name)
 {
@@ -42,7 +42,7 @@ join(char path[static PATH_MAX], const char *sibling, const char *name)
 	return snprintf(path, PATH_MAX, "%.*s%s", kept, sibling, name) < PATH_MAX;
 }
 
-/* Unlike for realpath(3), the target may be missing. */
+/* Follows symbolic links to the final target, which unlike with realpath(3) need not exist. */
 static void
 resolve(const char *path, char target[static PATH_MAX])
 {
@@ -80,7 +80,7 @@ visit_directory(struct search *s, const char *sibling, name_visitor *visit, cons
 	return error == 0;
 }
 
-/* A symbolic link counts only if the user named it. */
+/* Adds a regular file to the listing.  A symbolic link is followed only if the user's glob matched it. */
 static bool
 add_file(struct search *s, struct listing_entry e, const char *path)
 {
@@ -102,7 +102,10 @@ add_file(struct search *s, struct listing_entry e, const char *path)
 	return listing_add(s->listing, e, path);
 }
 
-/* A link's rotations are named after the link, after its target, or like the target with another date. */
+/*
+ * If the log is a symbolic link, its rotated files may be named after the link or after its target, or have the
+ * target's name with another date.
+ */
 static bool
 visit_sibling(struct search *s, const char *path, const char *target)
 {
@@ -119,7 +122,7 @@ visit_sibling(struct search *s, const char *path, const char *target)
 	return e.kind == LISTING_LIVE || add_file(s, e, path);
 }
 
-/* What is beside a former target may be another log by now, so it is read only if it was followed. */
+/* A file beside a former target of the link may belong to another log by now, so it is read only if we followed it. */
 static bool
 visit_former_sibling(struct search *s, const char *path, const char *target)
 {
@@ -168,7 +171,10 @@ list_by_name(struct search *s)
 
 static bool	visit_match(struct search *s, const char *path, const char *pattern);
 
-/* `prefix` is empty or ends with a slash.  Directories without a wildcard are entered without being looked for. */
+/*
+ * Lists the matches of a glob below `prefix', which is empty or ends with a slash.  Leading directories without a
+ * wildcard are entered directly.
+ */
 static bool
 list_matches(struct search *s, const char *prefix, const char *pattern)
 {
@@ -182,7 +188,7 @@ list_matches(struct search *s, const char *prefix, const char *pattern)
 	return visit_directory(s, sibling, visit_match, pattern + literal);
 }
 
-/* A generation stays in the set when it is compressed. */
+/* The name is also matched without its compression suffix, so that a rotated file still matches once compressed. */
 static bool
 matches_file(const char *pattern, const char *name)
 {
@@ -227,7 +233,7 @@ is_named_after(const struct listing_entry *e, const struct listing_entry *live)
 	return e == live || kind == LISTING_ROTATED || kind == LISTING_SIMILAR;
 }
 
-/* A glob has a live name if all other matches are named after one, as app.log.1 is after app.log. */
+/* Marks a glob's match as the active log file if all the others are named after it, as app.log.1 after app.log. */
 static void
 find_live_name(struct listing *listing)
 {

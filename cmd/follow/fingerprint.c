@@ -49,7 +49,7 @@ fingerprint_extend(struct fingerprint *fp, struct logfile *file)
 	if ((n = logfile_read(file, head.bytes, SAMPLE_SIZE, head.offset)) == -1)
 		return false;
 	head.len = (size_t)n;
-	/* The file may have been truncated and written again a moment ago. */
+	/* The new sample must extend the old one, as the file may just have been truncated and rewritten. */
 	if (head.len > fp->head.len && head.bytes[0] != '\0' && memcmp(head.bytes, fp->head.bytes, fp->head.len) == 0)
 		fp->head = head;
 	return true;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * fingerprint - identifies a log by its content
+ * fingerprint - identifies a log file by its content
  *
- * Inodes are reused, survive truncation and change with compression.  The first bytes alone are not enough either:
- * logs begin with the same banner.  So a fingerprint has the first bytes, growing with a short file, and the last
- * ones that were read.
+ * Inodes are reused, survive truncation and change with compression.  The first bytes alone are not enough either,
+ * since logs can begin with the same banner.  So a fingerprint has a head, the file's first bytes, and a tail, the last
+ * bytes that were read.  The head of a short file grows with the file.
  */
 #ifndef FINGERPRINT_H
 #define FINGERPRINT_H
@@ -19,20 +19,20 @@ struct sample {
 	unsigned char	 bytes[SAMPLE_SIZE];
 };
 
-/* Zeroed, it is that of an empty file. */
+/* A zeroed fingerprint is that of an empty file. */
 struct fingerprint {
-	/* It starts after leading NULs, which copytruncate leaves if the writer does not use O_APPEND. */
+	/* The head skips leading NULs, which logrotate's copytruncate leaves if the writer does not use O_APPEND. */
 	struct sample	 head;
 	struct sample	 tail;
 };
 
-/* Extends the head with what the file has now.  false: errno tells why. */
+/* Extends the sample of the file's first bytes if the file has grown.  Returns false and sets errno on failure. */
 bool	fingerprint_extend(struct fingerprint *fp, struct logfile *file);
-/* These bytes were read at this offset. */
+/* Updates the sample of the last bytes read, after `bytes' were read from the file at `offset'. */
 void	fingerprint_advance(struct fingerprint *fp, const char *bytes, size_t len, uint64_t offset);
 bool	fingerprint_matches(const struct fingerprint *fp, struct logfile *file);
-/* Neither head is empty, and one is a prefix of the other. */
+/* Whether two files begin alike: both samples of their first bytes are non-empty, and one is a prefix of the other. */
 bool	fingerprint_heads_agree(const struct fingerprint *a, const struct fingerprint *b);
-uint64_t fingerprint_end(const struct fingerprint *fp);		/* a file that matches has at least this size */
+uint64_t fingerprint_end(const struct fingerprint *fp);		/* the smallest size of a file that matches */
 
 #endif

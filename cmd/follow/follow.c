@@ -17,20 +17,20 @@
 #include "tool/tool.h"
 
 enum {
-	SPARE_DESCRIPTORS = 128,	/* for a scan, the connection and the checkpoint */
-	SCAN_MS = 1000,		/* also catches changes that are not notified, as on NFS */
-	POLL_MS = 20		/* without notifications, and after one that was about another file */
+	SPARE_DESCRIPTORS = 128,	/* reserved for directory scans, the connection and the checkpoint */
+	SCAN_MS = 1000,		/* interval of directory scans, which also find changes that inotify misses */
+	POLL_MS = 20		/* polling interval without inotify, or after an event that brought no data */
 };
 
 struct follow {
 	struct input	*in;
-	char		 name[PATH_MAX];	/* in->name points here */
+	char		 name[PATH_MAX];	/* the current file's path; in->name points here */
 	struct tracker	 tracker;
-	struct segment	*current;	/* that the input reads, or NULL */
-	bool		 leaving;	/* it was read to its end, and another one waits for its turn */
+	struct generation *current;	/* the log generation that is being read, or NULL */
+	bool		 switch_pending;	/* `current' is read to its end, and another file has data */
 	bool		 once, done;
 
-	bool		 waiting;	/* for a notification */
+	bool		 waiting;	/* idle until the inotify descriptor is readable */
 	int64_t		 step_at, scan_at;
 };
 
@@ -136,45 +136,45 @@ follow_start(struct follow *f)
 }
 
 static bool
-has_partial_record(const struct follow *f, const struct segment *s)
+has_partial_record(const struct follow *f, const struct generation *g)
 {
-	return s == f->current ? s->read_offset > f->in->end : s->file.open && s->read_offset > s->confirmed.offset;
+	return g == f->current ? g->read_offset > f->in->end : g->file.open && g->read_offset > g->confirmed.offset;
 }
 
 static bool
-has_work(const struct follow *f, const struct segment *s)
+has_work(const struct follow *f, const struct generation *g)
 {
-	return segment_has_unread(s) || (has_partial_record(f, s) && segment_is_finished(s));
+	return generation_has_unread(g) || (has_partial_record(f, g) && generation_is_finished(g));
 }
 
-/* In turns, so that a writer that still appends to a rotated file does not hold up the live one. */
-static struct segment *
+/* Picks the next file round-robin, so that a rotated file that still grows cannot starve the active one. */
+static struct generation *
 next_with_work(const struct follow *f)
 {
-	struct segment *s = f->current;
+	struct generation *g = f->current;
 
-	while (s != NULL && (s = TAILQ_NEXT(s, link)) != NULL)
-		if (has_work(f, s))
-			return s;
-	for (s = TAILQ_FIRST(&f->tracker.segments); s != NULL && s != f->current; s = TAILQ_NEXT(s, link))
-		if (has_work(f, s))
-			return s;
+	while (g != NULL && (g = TAILQ_NEXT(g, link)) != NULL)
+		if (has_work(f, g))
+			return g;
+	for (g = TAILQ_FIRST(&f->tracker.generations); g != NULL && g != f->current; g = TAILQ_NEXT(g, link))
+		if (has_work(f, g))
+			return g;
 	return NULL;
 }
 
-/* An unterminated line of the old segment is dropped from the input, and read again at its next turn. */
+/* Switches the input to another file.  An unterminated last line of the previous file is read again later. */
 static void
-switch_to(struct follow *f, struct segment *s)
+switch_to(struct follow *f, struct generation *g)
 {
-	f->current = s;
-	f->leaving = false;
-	s->read_offset = s->confirmed.offset;
-	s->exhausted = false;
-	input_restart(f->in, s->confirmed);
+	f->current = g;
+	f->switch_pending = false;
+	g->read_offset = g->confirmed.offset;
+	g->exhausted = false;
+	input_restart(f->in, g->confirmed);
 	name_input(f);
 }
 
-/* The line that the damage cuts is not sent.  If the archive is completed later, reading resumes at that line. */
+/* Stops at the damage in a gzip file, and drops the cut line.  If the file is completed, reading resumes there. */
 static void
 stop_at_damage(struct follow *f)
 {
@@ -191,7 +191,7 @@ read_current(struct follow *f)
 
 	if (space == NULL)
 		return;
-	if ((n = segment_read(f->current, space, INPUT_READ_SIZE)) >= 0)
+	if ((n = generation_read(f->current, space, INPUT_READ_SIZE)) >= 0)
 		f->in->buffer.len += (size_t)n;
 	else if (errno == ESTALE)
 		f->tracker.stale = true;
@@ -202,26 +202,26 @@ read_current(struct follow *f)
 	f->tracker.changed = f->tracker.changed || f->current->exhausted;
 }
 
-/* Returns false if there was nothing to do. */
+/* Reads more data, ends a file's last record, or switches files.  Returns false if there was nothing to do. */
 static bool
 feed_input(struct follow *f, enum follow_demand demand)
 {
-	struct segment *s = f->current, *next;
+	struct generation *g = f->current, *next;
 
 	if (f->in->at_end)
 		input_restart(f->in, input_position(f->in));
-	if (s != NULL && !f->leaving && segment_has_unread(s)) {
+	if (g != NULL && !f->switch_pending && generation_has_unread(g)) {
 		read_current(f);
 		return true;
 	}
-	if (s != NULL && !segment_has_unread(s) && segment_is_finished(s) &&
-	    (has_partial_record(f, s) || demand == FOLLOW_REST_OF_RECORD)) {
+	if (g != NULL && !generation_has_unread(g) && generation_is_finished(g) &&
+	    (has_partial_record(f, g) || demand == FOLLOW_REST_OF_RECORD)) {
 		f->in->at_end = true;
 		return true;
 	}
 	next = demand != FOLLOW_REST_OF_RECORD ? next_with_work(f) : NULL;
-	f->leaving = next != NULL;
-	if ((f->leaving || f->once) && input_flush(f->in))
+	f->switch_pending = next != NULL;
+	if ((f->switch_pending || f->once) && input_flush(f->in))
 		return true;
 	if (next == NULL || demand != FOLLOW_ANY_FILE)
 		return false;
@@ -229,20 +229,23 @@ feed_input(struct follow *f, enum follow_demand demand)
 	return true;
 }
 
-/* --follow=once waits the few seconds until a rotated file is finished, if its last line depends on that. */
+/*
+ * Whether --follow=once has read everything.  If a rotated file ends in an unterminated line, it first waits the few
+ * seconds until that file counts as complete.
+ */
 static bool
 has_reached_end(struct follow *f, enum follow_demand demand)
 {
-	const struct segment *s;
+	const struct generation *g;
 
 	scan(f);
 	if (f->tracker.stale || f->in->error != 0)
 		return false;
 	if (demand == FOLLOW_REST_OF_RECORD)
-		return !segment_has_successor(f->current);
-	TAILQ_FOREACH(s, &f->tracker.segments, link)
-		if (!(s == f->current && s->live) &&
-		    (has_work(f, s) || (has_partial_record(f, s) && segment_has_successor(s))))
+		return !generation_has_successor(f->current);
+	TAILQ_FOREACH(g, &f->tracker.generations, link)
+		if (!(g == f->current && g->live) &&
+		    (has_work(f, g) || (has_partial_record(f, g) && generation_has_successor(g))))
 			return false;
 	return true;
 }
@@ -266,8 +269,8 @@ follow_step(struct follow *f, enum follow_demand demand)
 		f->step_at = now;
 		return true;
 	}
-	if (f->leaving && !f->tracker.stale)
-		return false;	/* the confirms end the wait */
+	if (f->switch_pending && !f->tracker.stale)
+		return false;	/* the switch to another file waits for the broker's confirms */
 	if (f->once && has_reached_end(f, demand))
 		f->done = true;
 	else if (f->tracker.stale || notified || f->tracker.watch.notified || !f->tracker.watching)

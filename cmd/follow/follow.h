@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * follow - feeds an input from a log file that grows and is rotated
+ * follow - feeds a sender's input from a log file that grows and is rotated
  *
- * The input reads one segment at a time, and moves to another only when none of its records is in flight.  So offsets
- * and line numbers are always those of one file, and a checkpoint has one confirmed position for each.
+ * The input reads one generation of the log (its content between two rotations) at a time, and moves to another only
+ * when no message awaits a confirm.  So offsets and line numbers are always those of one file, and a checkpoint has one
+ * confirmed position for each.
  */
 #ifndef FOLLOW_H
 #define FOLLOW_H
@@ -13,37 +14,41 @@
 
 struct follow;
 
-/* What the caller can take now. */
+/* What input the caller can accept now. */
 enum follow_demand {
 	FOLLOW_NOTHING,
-	FOLLOW_REST_OF_RECORD,	/* a part of one was consumed */
-	FOLLOW_SAME_FILE,	/* records are in flight */
+	FOLLOW_REST_OF_RECORD,	/* only the rest of a partly consumed record */
+	FOLLOW_SAME_FILE,	/* only data of the current file, as some of its messages await confirms */
 	FOLLOW_ANY_FILE
 };
 
-/* Follows in->name, a file or a glob; once: only to its present end.  Exits 64, 66 or 71 with a message on failure. */
+/*
+ * Prepares to follow in->name, a file or a glob; with `once', only to its present end.  On failure, prints an error and
+ * exits with status 64, 66 or 71.
+ */
 struct follow *follow_open(struct input *in, bool once);
-/* Exits 64 with a message if this existing file, which the sender writes, is one of the log's.  NULL is fine. */
+/* Exits with a usage error if `path', a file that we write, would be read as part of the log.  `path' may be NULL. */
 void	follow_refuse_output(const struct follow *f, const char *path, const char *option);
-/* Goes on from what state_open() returned.  Exits 78 with a message if that is not a checkpoint. */
+/* Resumes from the checkpoint `json' that state_open() returned.  Exits with status 78 if it is invalid. */
 void	follow_resume(struct follow *f, const struct state *state, struct json_t *json);
-/* Finds the files.  Exits 66 with a message if their directory cannot be read. */
+/* Finds the log's files.  Prints an error and exits with status 66 if their directory cannot be read. */
 void	follow_start(struct follow *f);
 
 /*
- * For each turn of the loop: notices rotations, and reads if there is demand.  A failure is left in in->error.  Returns
- * false if there is nothing new for input_next().
+ * Call this in every iteration of the event loop.  Detects rotations, and reads as much as `demand' allows.  A failure
+ * is stored in in->error.  Returns false if there is nothing new for input_next().
  */
 bool	follow_step(struct follow *f, enum follow_demand demand);
-int	follow_fd(const struct follow *f);	/* to poll before the next step, or -1 */
-int64_t	follow_time(const struct follow *f);	/* of the next step at the latest */
-void	follow_notified(struct follow *f);	/* the descriptor was readable */
-bool	follow_is_done(const struct follow *f);	/* once: everything was read */
+int	follow_fd(const struct follow *f);	/* descriptor to poll before the next follow_step(), or -1 */
+int64_t	follow_time(const struct follow *f);	/* latest time for the next follow_step() */
+void	follow_notified(struct follow *f);	/* call when follow_fd() is readable */
+bool	follow_is_done(const struct follow *f);	/* whether --follow=once has read everything */
 
-/* All before this position of the file that the input reads now is confirmed. */
+/* Records that the broker has confirmed everything before this position of the current file. */
 void	follow_confirm(struct follow *f, struct input_position position);
 bool	follow_is_saved(const struct follow *f);
-bool	follow_save(struct follow *f, struct state *state);	/* false: errno tells why */
-void	follow_close(struct follow *f);		/* NULL is fine */
+/* Writes the checkpoint file.  Returns false and sets errno on failure. */
+bool	follow_save(struct follow *f, struct state *state);
+void	follow_close(struct follow *f);		/* f may be NULL */
 
 #endif

@@ -13,19 +13,19 @@
 
 enum { MISSING_DIRECTORY_MS = 60 * 1000 };
 
-/* Only a sibling that is newer than every known segment can have lines that were not seen. */
+/* Only a file that is newer than every known generation of the log can have lines that we have not seen. */
 static bool
 is_unseen(const struct tracker *t, const struct listing_entry *e, int64_t known_ns)
 {
-	const struct segment *s;
+	const struct generation *g;
 
-	TAILQ_FOREACH(s, &t->segments, link)
-		if (!logfile_is_future(s->seen.mtime_ns) || logfile_is_future(e->info.mtime_ns))
-			known_ns = MAX(known_ns, s->seen.mtime_ns);
+	TAILQ_FOREACH(g, &t->generations, link)
+		if (!logfile_is_future(g->seen.mtime_ns) || logfile_is_future(e->info.mtime_ns))
+			known_ns = MAX(known_ns, g->seen.mtime_ns);
 	return e->info.mtime_ns > known_ns;
 }
 
-/* shred(1) writes a file several times. */
+/* Warns only once per inode, because shred(1) overwrites a file several times. */
 static void
 warn_shredded(struct tracker *t, const struct listing_entry *e)
 {
@@ -53,14 +53,14 @@ report_unreadable(struct tracker *t, const struct scan *scan, int64_t known_ns)
 	}
 }
 
-/* The file that the newest such segment was rotated to, if its name alone would not make it a part of the log. */
+/* Returns the newest file that we saw the log rotated to, although its name (app-1.log) does not look rotated. */
 static const struct candidate *
 rotated_to_similar_name(const struct tracker *t, const struct scan *scan)
 {
-	const struct segment *s;
+	const struct generation *g;
 
-	TAILQ_FOREACH_REVERSE(s, &t->segments, segments, link) {
-		const struct candidate *c = scan_find(scan, s);
+	TAILQ_FOREACH_REVERSE(g, &t->generations, generations, link) {
+		const struct candidate *c = scan_find(scan, g);
 
 		if (c != NULL && c->entry->kind == LISTING_SIMILAR && c->entry->former_target == 0)
 			return c;
@@ -68,7 +68,10 @@ rotated_to_similar_name(const struct tracker *t, const struct scan *scan)
 	return NULL;
 }
 
-/* app-2.log may be another instance's log, but hardly once this log has been rotated to app-1.log. */
+/*
+ * Warns about skipped files such as app-2.log.  That name could be another instance's log, but probably is ours once
+ * this log has been rotated to app-1.log.
+ */
 static void
 report_skipped(struct tracker *t, const struct scan *scan, int64_t known_ns)
 {
@@ -78,7 +81,7 @@ report_skipped(struct tracker *t, const struct scan *scan, int64_t known_ns)
 		const struct listing_entry *e = c->entry;
 		bool has_lines = c->file.open ? c->fingerprint.head.len > 0 : c->error != 0;
 
-		if (e->kind != LISTING_SIMILAR || c->segment != NULL || !has_lines || !is_unseen(t, e, known_ns) ||
+		if (e->kind != LISTING_SIMILAR || c->generation != NULL || !has_lines || !is_unseen(t, e, known_ns) ||
 		    !listing_differs_in_digits(e->path, known->entry->path))
 			continue;
 		tool_warn("warning: '%s' is not sent, because its name may be that of another log; give --file a glob "
@@ -90,15 +93,15 @@ report_skipped(struct tracker *t, const struct scan *scan, int64_t known_ns)
 static bool
 report_lost(const struct tracker *t, const struct scan *scan)
 {
-	const struct segment *s;
+	const struct generation *g;
 	bool reported = false;
 
-	TAILQ_FOREACH(s, &t->segments, link)
-		if (!s->gone && !s->file.open && s->fingerprint.head.len > 0 &&
-		    (s->live || s->read_offset < s->seen.size) && scan_find(scan, s) == NULL) {
+	TAILQ_FOREACH(g, &t->generations, link)
+		if (!g->gone && !g->file.open && g->fingerprint.head.len > 0 &&
+		    (g->live || g->read_offset < g->seen.size) && scan_find(scan, g) == NULL) {
 			tool_warn("warning: '%s' was truncated or rotated, and its old content is in no readable file "
 			    "beside it; any lines after byte %ju cannot be recovered", t->set.path,
-			    (uintmax_t)s->read_offset);
+			    (uintmax_t)g->read_offset);
 			reported = true;
 		}
 	return reported;
@@ -123,39 +126,45 @@ saw_every_generation(const struct tracker *t, const struct scan *scan)
 	return t->watched && !t->watch.overflowed && found > 0 && t->watch.creations == found;
 }
 
-/* The oldest rotated file that can have come from the empty segment, which has no content to be known by. */
+/* Returns the oldest rotated file that may once have been the empty log file, which has no content to identify it. */
 static const struct candidate *
-first_rotation_since(const struct scan *scan, const struct segment *empty)
+first_rotation_since(const struct scan *scan, const struct generation *empty)
 {
 	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
 		if (c->entry->kind == LISTING_ROTATED && c->entry->info.mtime_ns >= empty->seen.mtime_ns &&
-		    (c->segment == NULL || c->segment == empty))
+		    (c->generation == NULL || c->generation == empty))
 			return c;
 	return NULL;
 }
 
 static bool
-is_file_of(const struct tracker *t, const struct candidate *c, const struct segment *newest)
+is_file_of(const struct tracker *t, const struct candidate *c, const struct generation *newest)
 {
 	return c != NULL && c->file.open && logfile_same_inode(&c->file.info, &newest->seen) &&
 	    (t->live_birth_ns == 0 || t->live_birth_ns == logfile_birth_ns(&c->file));
 }
 
-/* The newest segment was empty, and rotated files have appeared since.  Is `first` what became of it? */
+/*
+ * The log file was empty when last seen, and rotated files have appeared since.  Returns whether `first' is what became
+ * of that file, so that no rotation was missed.
+ */
 static bool
 continues_empty(const struct tracker *t, const struct scan *scan, const struct candidate *first)
 {
-	const struct segment *empty = segment_newest(&t->segments), *s;
+	const struct generation *empty = generation_newest(&t->generations), *g;
 	bool expired = false;
 
 	if (is_file_of(t, first, empty) || first->entry->info.mtime_ns == empty->seen.mtime_ns)
 		return true;
-	TAILQ_FOREACH(s, &t->segments, link) {
-		if (s->fingerprint.head.len > 0 && scan_find(scan, s) != NULL)
+	TAILQ_FOREACH(g, &t->generations, link) {
+		if (g->fingerprint.head.len > 0 && scan_find(scan, g) != NULL)
 			return true;
-		expired = expired || s->fingerprint.head.len > 0;
+		expired = expired || g->fingerprint.head.len > 0;
 	}
-	/* A copy of a log's very first file proves nothing.  It is trusted unless a logger's burst can expire files. */
+	/*
+	 * With no earlier file known, a copy proves nothing.  It is trusted, except under multilog, which can delete
+	 * several files in one burst.
+	 */
 	return !expired && !listing_is_multilog(listing_basename(scan->listing->target)) &&
 	    (first->file.compressed || first->error != 0 || is_file_of(t, scan->live, empty));
 }
@@ -174,9 +183,12 @@ warn_moved_away(const struct tracker *t)
 	    "give --file a glob that also matches the rotated files", t->set.path);
 }
 
-/* No rotated file has appeared, so lines can have come and gone only if the file was truncated or has left. */
+/*
+ * Whether no lines were missed, when the log file was empty and no rotated file has appeared since.  Lines can then
+ * have been lost only if the file was truncated or moved away.
+ */
 static bool
-empty_file_is_accounted_for(const struct tracker *t, const struct scan *scan, const struct segment *empty)
+empty_file_is_accounted_for(const struct tracker *t, const struct scan *scan, const struct generation *empty)
 {
 	const struct candidate *live = scan->live, *holder = scan_find(scan, empty);
 
@@ -188,7 +200,7 @@ empty_file_is_accounted_for(const struct tracker *t, const struct scan *scan, co
 }
 
 static void
-check_after_empty(struct tracker *t, const struct scan *scan, const struct segment *empty)
+check_after_empty(struct tracker *t, const struct scan *scan, const struct generation *empty)
 {
 	const struct candidate *first = first_rotation_since(scan, empty);
 
@@ -206,7 +218,7 @@ check_after_empty(struct tracker *t, const struct scan *scan, const struct segme
 void
 gap_report(struct tracker *t, const struct scan *scan)
 {
-	const struct segment *newest = segment_newest(&t->segments);
+	const struct generation *newest = generation_newest(&t->generations);
 	const struct candidate *next = oldest_new(scan), *known = newest != NULL ? scan_find(scan, newest) : NULL;
 	int64_t known_ns = MAX(t->reported_ns, t->history_ns);
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * gap - warns of lines that are lost, and of generations that may have been missed
+ * gap - warns about lost log lines, and about rotated files that may have been deleted before we saw them
  *
- * Rotation removes the oldest generation first.  So while the newest known one is in the set, all later ones are.
- * Once it has left, only a count of the new files, from the system's notifications, rules out a gap.
+ * Rotation deletes the oldest file first.  So while the newest generation that we know still exists, all later ones do.
+ * Once it is gone, only inotify's count of newly created files can rule out a gap.
  */
 #ifndef GAP_H
 #define GAP_H
@@ -11,9 +11,9 @@
 #include "follow/scan.h"
 #include "follow/tracker.h"
 
-/* To be called after scan_match(), before its result is applied. */
+/* Warns about log lines that may have been missed.  Call it after scan_match(), before its result is applied. */
 void	gap_report(struct tracker *t, const struct scan *scan);
-/* To be called for each scan: warns once if the log has no file left, and its directory stays missing. */
+/* Warns once if the log has no file left and its directory stays missing.  Call it after each directory scan. */
 void	gap_check_directory(struct tracker *t);
 
 #endif

@@ -15,8 +15,8 @@ enum {
 	DATE_DIGITS = 8,
 	DATE_TIME_DIGITS = 12,
 	TAI64N_DIGITS = 24,
-	TIMESTAMP_GRANULARITY = 2,	/* seconds, on the coarsest file systems */
-	MAX_LISTING_AGE = 60		/* seconds; some file systems do not update a directory's times */
+	TIMESTAMP_GRANULARITY = 2,	/* seconds; the coarsest resolution of file times */
+	MAX_LISTING_AGE = 60		/* seconds until a reread, as some directories keep their times */
 };
 
 static const char stamp_characters[] = "0123456789.-_:TZ";
@@ -71,7 +71,7 @@ listing_strip_temporary(const char *path, char stripped[static PATH_MAX])
 	return false;
 }
 
-/* Returns how many digits make up the number. */
+/* Appends the digits in the text to *number, and skips other characters.  Returns the number of digits. */
 static size_t
 parse_digits(const char *text, size_t len, uint64_t *number)
 {
@@ -85,7 +85,7 @@ parse_digits(const char *text, size_t len, uint64_t *number)
 	return digits;
 }
 
-/* ".1", "-20260131", "_2026-01-31T10:00", or a date without a separator. */
+/* Parses a rotation suffix such as ".1", "-20260131", "_2026-01-31T10:00", or a date without a separator. */
 static bool
 parse_stamp(const char *text, size_t len, struct listing_entry *e)
 {
@@ -95,7 +95,7 @@ parse_stamp(const char *text, size_t len, struct listing_entry *e)
 	return strchr(".-_", text[0]) != NULL || e->dated;
 }
 
-/* Beside "worker", "worker-2" is another instance's log. */
+/* Whether the suffix numbers an instance, not a rotation: beside the log "worker", "worker-2" is another process's. */
 static bool
 is_instance_suffix(const char *suffix)
 {
@@ -110,7 +110,10 @@ listing_is_multilog(const char *base)
 	return strcmp(base, "current") == 0;
 }
 
-/* "@STAMP.s" is finished, "@STAMP.u" unprocessed or left by a crash: https://cr.yp.to/daemontools/multilog.html */
+/*
+ * multilog names a rotated file "@STAMP.s" when it is finished, and "@STAMP.u" if it is unprocessed or left by a crash.
+ * https://cr.yp.to/daemontools/multilog.html
+ */
 static bool
 is_multilog_rotation(const char *name)
 {
@@ -126,7 +129,8 @@ listing_classify(const char *base, const char *name)
 
 	if (listing_is_multilog(base) && is_multilog_rotation(name))
 		return (struct listing_entry){ .kind = LISTING_ROTATED, .dated = true };
-	if (listing_is_multilog(base) && strcmp(name, "previous") == 0)	/* the processor's input */
+	/* multilog keeps a rotated file under the name "previous" while a processor, such as gzip, reads it. */
+	if (listing_is_multilog(base) && strcmp(name, "previous") == 0)
 		return (struct listing_entry){ .kind = LISTING_SIMILAR };
 	if (strncmp(name, base, stem) != 0)
 		return e;
@@ -142,8 +146,8 @@ listing_classify(const char *base, const char *name)
 	else if (strncmp(name + len - (base_len - stem), base + stem, base_len - stem) == 0 &&
 	    parse_stamp(name + stem, len - base_len, &e))	/* app-2.log may be another instance's log */
 		e.kind = e.dated || name[stem] == '.' ? LISTING_ROTATED : LISTING_SIMILAR;
-	else if (strcmp(name + stem_length(name), ".tmp") == 0 &&	/* a file that Logback compresses */
-	    !pattern_is_glob(base + stem))	/* app.log.1.tmp is no sign of a log that is named "app.log*" */
+	else if (strcmp(name + stem_length(name), ".tmp") == 0 &&	/* Logback's name while it compresses */
+	    !pattern_is_glob(base + stem))	/* a glob such as "app.log*" is no literal log name */
 		e.kind = LISTING_SIMILAR;
 	return e;
 }
@@ -167,7 +171,7 @@ starts_with_date(const char *text)
 	    fnmatch("2[0-9][0-9][0-9][._-][01][0-9][._-][0-3][0-9]*", text, 0) == 0);
 }
 
-/* A date, and the time or counter after it; 0 if the text does not start with a date. */
+/* Returns the length of a leading date with any time or counter after it; 0 if the text does not start with a date. */
 static size_t
 date_length(const char *text)
 {
@@ -188,7 +192,10 @@ find_dates(const char *a, const char *b, size_t *at)
 	return false;
 }
 
-/* Compares dates and times of day, but not a counter after a date, which may run either way.  0: undecided. */
+/*
+ * Compares the dates and times in two file names; 0 if undecided.  A counter after a date is ignored, as it may count
+ * up or down.
+ */
 static int
 compare_dates(const char *a, const char *b)
 {
@@ -263,9 +270,9 @@ compare_entries(const void *left, const void *right)
 }
 
 /*
- * True if the names show that `a` is the earlier generation, although it was modified later.  NAME.DATE precedes NAME.
- * An archive may have the time of its compression, so dates decide; other numbers, which may wrap or run either way,
- * only place it before a file that is not compressed yet.
+ * Whether the names show that `a' is the earlier rotation, although it was modified later.  NAME.DATE precedes NAME.  A
+ * compressed file may have the time of its compression, so a date in its name decides.  Other numbers, which may wrap
+ * or count either way, only place it before a file that is not compressed yet.
  */
 static bool
 precedes_by_name(const struct listing_entry *a, const struct listing_entry *b)
@@ -281,7 +288,10 @@ precedes_by_name(const struct listing_entry *a, const struct listing_entry *b)
 	return order != 0 ? order < 0 : !b->archive && listing_compare_names(a, b) < 0;
 }
 
-/* The names give only a partial order, which qsort(3) cannot use, so an insertion pass applies it. */
+/*
+ * Sorts by modification time, and then corrects that by name in an insertion pass, because the names give only a
+ * partial order, which qsort(3) cannot use.
+ */
 void
 listing_sort(struct listing *listing)
 {
@@ -396,7 +406,7 @@ listing_unchanged(const struct listing *a, const struct listing *b)
 	return true;
 }
 
-/* A directory that had just changed when it was read may have changed again without getting a new time. */
+/* A directory that changed just before it was read is not trusted: a second change may have left its time the same. */
 bool
 listing_is_current(const struct listing *listing)
 {

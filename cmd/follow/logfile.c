@@ -57,8 +57,8 @@ open_path(const char *path)
 }
 
 /*
- * Returns a descriptor for release(), or -1 with errno.  The inode may have been reused: a plain file is checked by
- * its fingerprint, an archive only here.
+ * Returns the file's descriptor, which is opened by name if necessary, for release(); or -1 with errno.  To detect a
+ * reused inode, a compressed file's mtime is compared here; callers check a plain file by its content.
  */
 static int
 acquire(const struct logfile *file)
@@ -67,9 +67,9 @@ acquire(const struct logfile *file)
 	struct stat st;
 	int fd;
 
-	if (file->parked_path == NULL)
+	if (file->reopen_path == NULL)
 		return file->fd;
-	if ((fd = open_path(file->parked_path)) == -1 && errno != ENOENT && errno != ENOTDIR)
+	if ((fd = open_path(file->reopen_path)) == -1 && errno != ENOENT && errno != ENOTDIR)
 		return -1;
 	if (fd != -1 && fstat(fd, &st) == 0)
 		now = logfile_info(&st);
@@ -101,7 +101,7 @@ read_raw(const struct logfile *file, void *buffer, size_t len, uint64_t offset)
 	return n;
 }
 
-/* ISIZE: https://www.rfc-editor.org/rfc/rfc1952#section-2.3.1 */
+/* Reads the uncompressed size in a gzip trailer: https://www.rfc-editor.org/rfc/rfc1952#section-2.3.1 */
 static uint64_t
 size_in_trailer(int fd, off_t file_size)
 {
@@ -139,9 +139,9 @@ logfile_open(struct logfile *file, const char *path)
 }
 
 void
-logfile_park(struct logfile *file, const char *path)
+logfile_drop_fd(struct logfile *file, const char *path)
 {
-	if (file->parked_path != NULL || (file->parked_path = strdup(path)) == NULL)
+	if (file->reopen_path != NULL || (file->reopen_path = strdup(path)) == NULL)
 		return;
 	logfile_end_stream(file);
 	close(file->fd);
@@ -149,12 +149,12 @@ logfile_park(struct logfile *file, const char *path)
 }
 
 void
-logfile_unpark(struct logfile *file)
+logfile_regain_fd(struct logfile *file)
 {
 	if ((file->fd = acquire(file)) == -1)
 		return;
-	free(file->parked_path);
-	file->parked_path = NULL;
+	free(file->reopen_path);
+	file->reopen_path = NULL;
 }
 
 bool
@@ -202,7 +202,7 @@ logfile_birth_ns(const struct logfile *file)
 	return birth_ns;
 }
 
-/* zlib would pass on the raw bytes of a file that was overwritten since its format was detected. */
+/* The gzip magic is checked again, because zlib would return the raw bytes of a file that has been overwritten. */
 static bool
 start_stream(struct logfile *file)
 {
@@ -216,7 +216,7 @@ start_stream(struct logfile *file)
 		errno = EBADMSG;
 		return false;
 	}
-	if (file->parked_path != NULL)
+	if (file->reopen_path != NULL)
 		fd = acquire(file);
 	else
 		fd = lseek(file->fd, 0, SEEK_SET) == -1 ? -1 : fcntl(file->fd, F_DUPFD_CLOEXEC, 0);
@@ -234,7 +234,7 @@ read_stream(struct logfile *file, void *buffer, size_t len)
 {
 	int n = gzip_api()->read(file->stream, buffer, (unsigned)len), code;
 
-	/* zlib 1.3.2 reports a truncated file only until the next read. */
+	/* The error is saved at once, because zlib 1.3.2 reports a truncated file only until the next read. */
 	gzip_api()->error(file->stream, &code);
 	if (code != Z_OK)
 		file->stream_error = code;
@@ -322,12 +322,12 @@ logfile_close(struct logfile *file)
 	logfile_end_stream(file);
 	if (file->open && file->fd != -1)
 		close(file->fd);
-	free(file->parked_path);
-	file->parked_path = NULL;
+	free(file->reopen_path);
+	file->reopen_path = NULL;
 	file->open = false;
 }
 
-/* time() can lag behind the clock that stamps files. */
+/* A second of slack is allowed, because time() can lag behind the clock that stamps files. */
 bool
 logfile_is_future(int64_t time_ns)
 {

@@ -22,7 +22,7 @@ pattern_is_glob(const char *text)
 	return strpbrk(text, "*?[{") != NULL;
 }
 
-/* The first of these characters that is neither escaped nor inside braces, or NULL. */
+/* Returns the first occurrence of one of `characters' that is neither escaped nor inside braces, or NULL. */
 static const char *
 find(const char *text, const char *characters)
 {

@@ -13,30 +13,30 @@
 #include "tool/tool.h"
 
 enum {
-	SAVE_SECONDS = 2,		/* without a change, after which a file counts as saved */
-	SEARCHED_BYTES = 64 * 1024	/* at the end of the new file, for the last line that was read */
+	SAVE_SECONDS = 2,		/* a file unchanged for this long counts as completely saved */
+	SEARCHED_BYTES = 64 * 1024	/* how much of a new file's end is searched for the last line read */
 };
 
 struct replacement {
-	struct segment	*segment;	/* that was live */
-	struct candidate *backup;	/* its file under a name such as app.log~, or NULL */
-	struct logfile	*old;		/* its file, wherever that is */
-	struct candidate *heir;		/* the new file with its name, or NULL */
+	struct generation *generation;	/* the log generation that was being written */
+	struct candidate *backup;	/* the old file under a name such as app.log~, or NULL */
+	struct logfile	*old;		/* the old file, whether renamed or deleted */
+	struct candidate *rewritten;	/* the new file under the log's name, or NULL */
 };
 
 static bool
-find_replacement(struct scan *scan, struct segment *s, struct replacement *r)
+find_replacement(struct scan *scan, struct generation *g, struct replacement *r)
 {
-	if (s == NULL || !s->live || s->fingerprint.head.len == 0)
+	if (g == NULL || !g->live || g->fingerprint.head.len == 0)
 		return false;
-	*r = (struct replacement){ .segment = s, .backup = scan_find(scan, s), .heir = scan->live };
-	r->old = r->backup != NULL ? &r->backup->file : &s->file;
+	*r = (struct replacement){ .generation = g, .backup = scan_find(scan, g), .rewritten = scan->live };
+	r->old = r->backup != NULL ? &r->backup->file : &g->file;
 	if (r->backup != NULL && (r->backup->entry->kind != LISTING_SIMILAR || r->backup->entry->former_target != 0))
 		return false;
 	if (!r->old->open || r->old->compressed)
 		return false;
-	return r->heir == NULL || (r->heir->is_new && !r->heir->file.compressed &&
-	    (s->path == NULL || strcmp(s->path, r->heir->entry->path) == 0));
+	return r->rewritten == NULL || (r->rewritten->is_new && !r->rewritten->file.compressed &&
+	    (g->path == NULL || strcmp(g->path, r->rewritten->entry->path) == 0));
 }
 
 static bool
@@ -45,7 +45,7 @@ changed_recently(const struct logfile *file)
 	return llabs(time(NULL) - file->info.ctime_ns / NS_PER_SECOND) < SAVE_SECONDS;
 }
 
-/* A writer that still has the old file open renews its ctime for ever. */
+/* Whether an editor may still be saving.  The wait is limited, as a writer can renew the old file's ctime for ever. */
 static bool
 may_be_saving(const struct logfile *old, int64_t deferred_at)
 {
@@ -53,16 +53,16 @@ may_be_saving(const struct logfile *old, int64_t deferred_at)
 }
 
 /*
- * The backup of a file that was not open can be deleted during a scan, or be taken for an older segment that had the
- * same inode.  The segment is then in no file until the new one is complete.
+ * Whether the log's content is in no file only because an editor is still writing the new one.  That happens if we did
+ * not have the old file open, and its backup was deleted during a scan or mistaken for an older file with that inode.
  */
 static bool
-may_reappear(const struct scan *scan, const struct segment *s, int64_t deferred_at)
+may_reappear(const struct scan *scan, const struct generation *g, int64_t deferred_at)
 {
-	if (s == NULL || !s->live || s->file.open || scan_find(scan, s) != NULL)
+	if (g == NULL || !g->live || g->file.open || scan_find(scan, g) != NULL)
 		return false;
 	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
-		if (c->file.open && fingerprint_heads_agree(&s->fingerprint, &c->fingerprint) &&
+		if (c->file.open && fingerprint_heads_agree(&g->fingerprint, &c->fingerprint) &&
 		    may_be_saving(&c->file, deferred_at))
 			return true;
 	return false;
@@ -74,7 +74,7 @@ begins_with(struct logfile *whole, struct logfile *part, const struct fingerprin
 	return fingerprint_matches(part_fingerprint, whole) && logfile_is_prefix(part, whole, 0);
 }
 
-/* Short generations can be equal by chance, so the old file must also have been discarded. */
+/* Short log files can be equal by chance, so for those the old file must also be deleted or have a backup's name. */
 static bool
 is_same_log(const struct replacement *r, uint64_t common)
 {
@@ -83,26 +83,27 @@ is_same_log(const struct replacement *r, uint64_t common)
 	return common > MAX_BANNER_BYTES || r->old->info.deleted || (tilde != NULL && tilde[1] == '\0');
 }
 
-/* The old file becomes a segment of its own, of which only what the new one lacks is sent. */
+/* Continues reading in the new file.  The old file is tracked separately, to send only what the new one lacks. */
 static void
-continue_in_heir(const struct scan *scan, const struct replacement *r, struct segments *segments, uint64_t common)
+continue_in_new_file(const struct scan *scan, const struct replacement *r, struct generations *generations,
+    uint64_t common)
 {
-	struct segment *s = r->segment, *rest = segment_append(segments);
+	struct generation *g = r->generation, *rest = generation_append(generations);
 
-	TAILQ_REMOVE(segments, rest, link);
-	TAILQ_INSERT_BEFORE(s, rest, link);
-	rest->fingerprint = s->fingerprint;
+	TAILQ_REMOVE(generations, rest, link);
+	TAILQ_INSERT_BEFORE(g, rest, link);
+	rest->fingerprint = g->fingerprint;
 	rest->seen = r->old->info;
-	rest->confirmed = s->confirmed;
+	rest->confirmed = g->confirmed;
 	rest->read_offset = rest->confirmed.offset = common;
-	rest->file = s->file;
-	rest->path = s->path;
-	s->file = (struct logfile){ .open = false };
-	s->path = NULL;
+	rest->file = g->file;
+	rest->path = g->path;
+	g->file = (struct logfile){ .open = false };
+	g->path = NULL;
 	if (r->backup != NULL)
 		scan_assign(scan, r->backup, rest);
-	scan_assign(scan, r->heir, s);
-	r->heir->is_new = false;
+	scan_assign(scan, r->rewritten, g);
+	r->rewritten->is_new = false;
 }
 
 static bool
@@ -130,39 +131,44 @@ has_last_line(struct logfile *file, const struct sample *tail)
 static void
 warn_if_sent_again(const struct replacement *r)
 {
-	const struct fingerprint *fp = &r->segment->fingerprint;
+	const struct fingerprint *fp = &r->generation->fingerprint;
 
-	if (has_same_first_line(&fp->head, &r->heir->fingerprint.head) || has_last_line(&r->heir->file, &fp->tail))
+	if (has_same_first_line(&fp->head, &r->rewritten->fingerprint.head) ||
+	    has_last_line(&r->rewritten->file, &fp->tail))
 		tool_warn("warning: '%s' was replaced by a file with some of the same lines, as by an editor; "
-		    "it is sent again from byte %ju", r->heir->entry->path, (uintmax_t)r->heir->sent);
+		    "it is sent again from byte %ju", r->rewritten->entry->path, (uintmax_t)r->rewritten->sent);
 }
 
 bool
-rewrite_detect(struct scan *scan, struct segments *segments, int64_t deferred_at)
+rewrite_detect(struct scan *scan, struct generations *generations, int64_t deferred_at)
 {
 	struct replacement r;
 	uint64_t common;
 	bool is_prefix;
 
-	if (!find_replacement(scan, segment_newest(segments), &r))
-		return !may_reappear(scan, segment_newest(segments), deferred_at);
-	if (r.heir == NULL)
+	if (!find_replacement(scan, generation_newest(generations), &r))
+		return !may_reappear(scan, generation_newest(generations), deferred_at);
+	if (r.rewritten == NULL)
 		return !may_be_saving(r.old, deferred_at);
-	is_prefix = begins_with(r.old, &r.heir->file, &r.heir->fingerprint);
-	/* If it is no prefix, the new file may have grown since its size was read. */
-	common = is_prefix ? MIN(r.old->info.size, r.heir->file.info.size) : r.old->info.size;
-	if (is_prefix && common < r.old->info.size && changed_recently(&r.heir->file))
+	is_prefix = begins_with(r.old, &r.rewritten->file, &r.rewritten->fingerprint);
+	/*
+	 * `common' is the length that both files may share.  If the new file is not a prefix of the old one, its
+	 * recorded size is not used, as it may have grown since.
+	 */
+	common = is_prefix ? MIN(r.old->info.size, r.rewritten->file.info.size) : r.old->info.size;
+	if (is_prefix && common < r.old->info.size && changed_recently(&r.rewritten->file))
 		return false;
-	if (fingerprint_matches(&r.segment->fingerprint, &r.heir->file) && is_same_log(&r, common) &&
-	    (is_prefix || logfile_is_prefix(r.old, &r.heir->file, 0))) {
-		continue_in_heir(scan, &r, segments, common);
+	if (fingerprint_matches(&r.generation->fingerprint, &r.rewritten->file) && is_same_log(&r, common) &&
+	    (is_prefix || logfile_is_prefix(r.old, &r.rewritten->file, 0))) {
+		continue_in_new_file(scan, &r, generations, common);
 		return true;
 	}
 	if (r.backup != NULL && may_be_saving(r.old, deferred_at))
 		return false;
-	if (is_prefix && common > MAX_BANNER_BYTES)	/* the writer went on after the editor had loaded the file */
-		r.heir->sent = MIN(common, r.segment->confirmed.offset);
-	if (r.heir->sent < r.heir->file.info.size)
+	/* The new file is a prefix of the old one if the log grew after the editor had loaded it. */
+	if (is_prefix && common > MAX_BANNER_BYTES)
+		r.rewritten->sent = MIN(common, r.generation->confirmed.offset);
+	if (r.rewritten->sent < r.rewritten->file.info.size)
 		warn_if_sent_again(&r);
 	return true;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * rewrite - tells a log that an editor has saved from a new generation
+ * rewrite - distinguishes a log file that an editor has saved from one that was rotated
  *
  * An editor renames the file, writes a new one under its name and deletes the old one.  If the new file has the same
  * content, reading continues in it, and the old one is still watched for the writer that has it open.
@@ -11,9 +11,10 @@
 #include "follow/scan.h"
 
 /*
- * Corrects what scan_match() found, or warns that lines are sent again.  false: too early to tell; scan again.
- * `deferred_at' is when that was first said of this rotation, by rmq_now(), or 0.
+ * If an editor has saved the log, corrects the result of scan_match(), or warns that lines are sent again.  Returns
+ * false if it is too early to tell, and the caller must scan again.  `deferred_at' is the rmq_now() time at which the
+ * caller first had to do so for this change, or 0.
  */
-bool	rewrite_detect(struct scan *scan, struct segments *segments, int64_t deferred_at);
+bool	rewrite_detect(struct scan *scan, struct generations *generations, int64_t deferred_at);
 
 #endif

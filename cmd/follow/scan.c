@@ -14,12 +14,12 @@
 #include "follow/shred.h"
 
 enum {
-	MAGIC_BYTES = 2,		/* a file that was shorter when it was listed may yet prove to be gzip */
-	MAX_FLUSH_DELAY = 2,		/* seconds from the removal of a compressor's input to its last write */
-	MAX_TRUNCATE_DELAY = 60		/* seconds from the end of a copy to the truncation of its original */
+	MAGIC_BYTES = 2,		/* length of gzip's magic; a shorter file may still become gzip */
+	MAX_FLUSH_DELAY = 2,		/* most seconds that a compressor writes after deleting its input */
+	MAX_TRUNCATE_DELAY = 60		/* most seconds between the copy and the truncation of copytruncate */
 };
 
-/* The content decides the format: logrotate calls every compressor's output .gz, and svlogd none. */
+/* The format is detected from the content: logrotate names any compressor's output .gz, and svlogd adds no suffix. */
 static bool
 open_file(const struct scan *scan, struct candidate *c)
 {
@@ -44,7 +44,7 @@ open_candidate(const struct scan *scan, struct candidate *c)
 	if (c->error != 0)
 		logfile_close(&c->file);
 	else if (c != scan->live && (size_t)(c - scan->candidates) + RECENT_FILES < scan->count)
-		logfile_park(&c->file, c->entry->path);
+		logfile_drop_fd(&c->file, c->entry->path);
 	errno = c->error == ENOENT ? EAGAIN : c->error;
 	return c->error == 0 || c->error == ENOTSUP || c->error == EACCES || c->error == EBADMSG;
 }
@@ -95,7 +95,10 @@ find_path(const struct scan *scan, char *path)
 	return search_index(scan, scan->by_path, compare_paths, (struct listing_entry){ .path = path });
 }
 
-/* A compressor removes its input when the archive is complete.  An older archive may have the same name by chance. */
+/*
+ * Ignores an archive whose uncompressed input still exists, since a compressor deletes that when it has finished.  An
+ * archive with other content is kept: it is an older one with the same name.
+ */
 static void
 ignore_if_unfinished(struct candidate *archive, const struct candidate *input)
 {
@@ -125,7 +128,7 @@ ignore_archive_of_temporary(const struct scan *scan, const struct candidate *inp
 	} while (len > 0 && isdigit((unsigned char)stem[--len]));
 }
 
-/* The content tells whether a temporary file is a compressor's output; with plain text, it stays a part of the log. */
+/* Ignores archives that are still being written.  A temporary file with plain text is not one, and stays in the log. */
 static void
 ignore_unfinished_archives(struct scan *scan)
 {
@@ -142,7 +145,7 @@ ignore_unfinished_archives(struct scan *scan)
 	}
 }
 
-/* The live file comes first: if it is found truncated, the copy that is opened after it is complete. */
+/* The active log file is opened first: if copytruncate has already truncated it, its copy is then complete. */
 bool
 scan_open(struct scan *scan, const struct listing *listing)
 {
@@ -168,142 +171,155 @@ scan_open(struct scan *scan, const struct listing *listing)
 }
 
 static bool
-has_same_size(const struct segment *s, const struct candidate *c)
+has_same_size(const struct generation *g, const struct candidate *c)
 {
-	return (uint32_t)s->seen.size == (uint32_t)c->file.info.size;
+	return (uint32_t)g->seen.size == (uint32_t)c->file.info.size;
 }
 
-/* An archive of the same size that was not written later is trusted without decompressing all of it. */
+/*
+ * Whether the file has this log generation's content.  To save decompressing, an archive that begins alike is trusted
+ * if it has the same size and no later mtime.
+ */
 static bool
-has_content(const struct segment *s, struct candidate *c)
+has_content(const struct generation *g, struct candidate *c)
 {
 	bool matches;
 
-	if (!fingerprint_heads_agree(&s->fingerprint, &c->fingerprint))
+	if (!fingerprint_heads_agree(&g->fingerprint, &c->fingerprint))
 		return false;
-	if (c->file.compressed && has_same_size(s, c) && c->file.info.mtime_ns <= s->seen.mtime_ns)
+	if (c->file.compressed && has_same_size(g, c) && c->file.info.mtime_ns <= g->seen.mtime_ns)
 		return true;
-	matches = fingerprint_matches(&s->fingerprint, &c->file);
+	matches = fingerprint_matches(&g->fingerprint, &c->file);
 	logfile_end_stream(&c->file);
 	return matches;
 }
 
 /*
- * While its own file exists, even in another directory, a segment is in no other.  A file that took the name of an
- * open one is left to rewrite_detect().
+ * Whether a log generation can have moved into another file.  It cannot while its own file exists, even in another
+ * directory.  A file that took the name of the open, active file is left to rewrite_detect().
  */
 static bool
-may_have_moved(const struct segment *s, const struct candidate *c)
+may_have_moved(const struct generation *g, const struct candidate *c)
 {
-	if (!s->file.open || s->file.compressed)
+	if (!g->file.open || g->file.compressed)
 		return true;
-	return s->file.info.deleted && !(s->live && strcmp(s->path, c->entry->path) == 0);
+	return g->file.info.deleted && !(g->live && strcmp(g->path, c->entry->path) == 0);
 }
 
 /*
- * An inode that is not held open may have been reused for the new live file.  But the newest segment can also become
- * live again: the kubelet undoes its rename if the container's runtime cannot reopen the log.
+ * Whether the file with a generation's inode still holds it.  An inode that we do not hold open may have been reused
+ * for the new active file.  But the newest generation can also become active again: the kubelet undoes its rename if
+ * the container runtime cannot reopen the log.
  */
 static bool
-is_same_file(const struct segment *s, struct candidate *c)
+is_same_file(const struct generation *g, struct candidate *c)
 {
-	bool may_be_live = s->live || s->file.open ||
-	    (TAILQ_NEXT(s, link) == NULL && fingerprint_end(&s->fingerprint) > MAX_BANNER_BYTES);
+	bool may_be_live = g->live || g->file.open ||
+	    (TAILQ_NEXT(g, link) == NULL && fingerprint_end(&g->fingerprint) > MAX_BANNER_BYTES);
 
-	return (c->entry->kind != LISTING_LIVE || may_be_live) && has_content(s, c);
+	return (c->entry->kind != LISTING_LIVE || may_be_live) && has_content(g, c);
 }
 
 static bool
-is_unmodified_copy(const struct segment *s, struct candidate *c)
+is_unmodified_copy(const struct generation *g, struct candidate *c)
 {
-	return may_have_moved(s, c) && has_same_size(s, c) && s->seen.mtime_ns == c->file.info.mtime_ns &&
-	    has_content(s, c);
+	return may_have_moved(g, c) && has_same_size(g, c) && g->seen.mtime_ns == c->file.info.mtime_ns &&
+	    has_content(g, c);
 }
 
 static bool
-is_full_copy(const struct segment *s, struct candidate *c)
+is_full_copy(const struct generation *g, struct candidate *c)
 {
-	return may_have_moved(s, c) &&
-	    (c->entry->kind != LISTING_LIVE || (s->live && c->file.info.size >= s->seen.size)) && has_content(s, c);
+	return may_have_moved(g, c) &&
+	    (c->entry->kind != LISTING_LIVE || (g->live && c->file.info.size >= g->seen.size)) && has_content(g, c);
 }
 
-/* Lines were written, and read here, after the copy was made and before the original was truncated or deleted. */
+/*
+ * Whether the file is a copy that lacks the last lines that we read.  Those were written after the copy was made, and
+ * before the original was truncated or deleted.
+ */
 static bool
-is_short_copy(const struct segment *s, struct candidate *c)
+is_short_copy(const struct generation *g, struct candidate *c)
 {
-	return may_have_moved(s, c) && c->entry->kind == LISTING_ROTATED &&
-	    fingerprint_heads_agree(&s->fingerprint, &c->fingerprint) &&
-	    c->file.info.size < fingerprint_end(&s->fingerprint) &&
-	    c->file.info.mtime_ns - (s->live ? NS_PER_SECOND : 0) <= s->seen.mtime_ns;
+	return may_have_moved(g, c) && c->entry->kind == LISTING_ROTATED &&
+	    fingerprint_heads_agree(&g->fingerprint, &c->fingerprint) &&
+	    c->file.info.size < fingerprint_end(&g->fingerprint) &&
+	    c->file.info.mtime_ns - (g->live ? NS_PER_SECOND : 0) <= g->seen.mtime_ns;
 }
 
-/* Nothing of an empty segment was sent, so among the log's own files a reused inode does no harm. */
+/* Matches an empty log file by its inode alone.  Nothing of it was sent, so a reused inode does no harm. */
 static bool
-was_empty(const struct segment *s, struct candidate *c)
+was_empty(const struct generation *g, struct candidate *c)
 {
-	if (s->file.open)
-		return c->fingerprint.head.len == 0 || s->fingerprint.head.len == 0;
-	return s->fingerprint.head.len == 0 && s->live && c->entry->kind == LISTING_LIVE;
+	if (g->file.open)
+		return c->fingerprint.head.len == 0 || g->fingerprint.head.len == 0;
+	return g->fingerprint.head.len == 0 && g->live && c->entry->kind == LISTING_LIVE;
 }
 
-/* Such a file is newer than `s` only because it was compressed or written late.  It may not be matched yet. */
+/*
+ * Whether the file holds, or begins like, a log generation older than `g'.  Its mtime can still be newer, if it was
+ * compressed or written late.
+ */
 static bool
-holds_earlier_segment(const struct candidate *c, const struct segment *s)
+holds_earlier_generation(const struct candidate *c, const struct generation *g)
 {
-	bool is_distinct = c->segment == NULL && !fingerprint_heads_agree(&s->fingerprint, &c->fingerprint);
+	bool is_distinct = c->generation == NULL && !fingerprint_heads_agree(&g->fingerprint, &c->fingerprint);
 
-	while ((s = TAILQ_PREV(s, segments, link)) != NULL)
-		if (c->segment == s || (is_distinct && fingerprint_heads_agree(&s->fingerprint, &c->fingerprint)))
+	while ((g = TAILQ_PREV(g, generations, link)) != NULL)
+		if (c->generation == g || (is_distinct && fingerprint_heads_agree(&g->fingerprint, &c->fingerprint)))
 			return true;
 	return false;
 }
 
 /*
- * A short segment may have expired, and a later one begin with the same text.  It is not in a file that was rotated
- * after another one that is already newer than the segment.
+ * Whether the file was rotated too late to hold `g': after another file that is already newer than `g'.  This matters
+ * for a short log file that was deleted, since a later one may begin with the same text.
  */
 static bool
-is_later_rotation(const struct scan *scan, const struct segment *s, const struct candidate *c)
+is_later_rotation(const struct scan *scan, const struct generation *g, const struct candidate *c)
 {
-	if (s->live || !may_have_moved(s, c) || fingerprint_end(&s->fingerprint) > MAX_BANNER_BYTES ||
+	if (g->live || !may_have_moved(g, c) || fingerprint_end(&g->fingerprint) > MAX_BANNER_BYTES ||
 	    c->entry->kind != LISTING_ROTATED)
 		return false;
 	for (const struct candidate *older = c; older > scan->candidates &&
-	    (--older)->entry->info.mtime_ns > s->seen.mtime_ns;)
+	    (--older)->entry->info.mtime_ns > g->seen.mtime_ns;)
 		if (older->file.open && listing_compare_names(older->entry, c->entry) < 0 &&
-		    !holds_earlier_segment(older, s))
+		    !holds_earlier_generation(older, g))
 			return true;
 	return false;
 }
 
 struct match_rule {
-	bool		(*holds)(const struct segment *s, struct candidate *c);
-	bool		 same_inode;	/* it is tried only on the file in which the segment was last seen */
+	bool		(*holds)(const struct generation *g, struct candidate *c);
+	bool		 same_inode;	/* try the rule only on the inode where the content was last seen */
 };
 
 static struct candidate *
-find_inode(const struct scan *scan, const struct segment *s)
+find_inode(const struct scan *scan, const struct generation *g)
 {
-	return search_index(scan, scan->by_inode, compare_inodes, (struct listing_entry){ .info = s->seen });
+	return search_index(scan, scan->by_inode, compare_inodes, (struct listing_entry){ .info = g->seen });
 }
 
 static void
-match_segment(struct scan *scan, struct segment *s, const struct match_rule *rule)
+match_generation(struct scan *scan, struct generation *g, const struct match_rule *rule)
 {
 	struct candidate *c;
 
-	if (s->gone || scan_find(scan, s) != NULL)
+	if (g->gone || scan_find(scan, g) != NULL)
 		return;
-	if ((c = rule->same_inode ? find_inode(scan, s) : scan->candidates) == NULL)
+	if ((c = rule->same_inode ? find_inode(scan, g) : scan->candidates) == NULL)
 		return;
 	for (size_t left = rule->same_inode ? 1 : scan->count; left > 0; left--, c++)
-		if (c->segment == NULL && c->file.open && rule->holds(s, c) && !is_later_rotation(scan, s, c)) {
-			scan_assign(scan, c, s);
+		if (c->generation == NULL && c->file.open && rule->holds(g, c) && !is_later_rotation(scan, g, c)) {
+			scan_assign(scan, c, g);
 			return;
 		}
 }
 
-/* If the original was written after the copy and has not grown, it was truncated and got the same text again. */
+/*
+ * Whether `c' is a copy of the original's beginning.  It is not if the original has the same size and a later mtime:
+ * then the original was truncated and got the same text again.
+ */
 static bool
 is_copy_of(struct candidate *c, struct candidate *original)
 {
@@ -316,26 +332,26 @@ is_copy_of(struct candidate *c, struct candidate *original)
 }
 
 /*
- * If the live file has only content that was never seen, a rotated file that equals its beginning is an earlier
- * segment, unless it was written a moment ago and has not been renamed since.
+ * Whether a rotated file may be a copy of the active file, which is not truncated yet.  If all of the active file's
+ * content is new to us, that is assumed only for a file that was just written and has not been renamed since.
  */
 static bool
 may_be_copy_of_live(const struct candidate *c, const struct candidate *live)
 {
 	const struct file_info *info = &c->file.info;
 
-	return (live->segment != NULL && live->segment->fingerprint.head.len > 0) ||
+	return (live->generation != NULL && live->generation->fingerprint.head.len > 0) ||
 	    (info->ctime_ns == info->mtime_ns && time(NULL) - info->mtime_ns / NS_PER_SECOND < MAX_TRUNCATE_DELAY);
 }
 
-/* Until its original is truncated or deleted, a copy is not a segment of its own. */
+/* Whether the file is a copy whose original is not truncated or deleted yet.  Sending it would duplicate lines. */
 static bool
 is_pending_copy(const struct scan *scan, struct candidate *c)
 {
 	for (size_t i = scan->count; i > 0 && scan->candidates[i - 1].entry->kind != LISTING_ROTATED; i--) {
 		struct candidate *other = &scan->candidates[i - 1];
 		bool is_source = other == scan->live ? may_be_copy_of_live(c, other) :
-		    other->entry->kind == LISTING_SIMILAR && other->segment != NULL;
+		    other->entry->kind == LISTING_SIMILAR && other->generation != NULL;
 
 		if (is_source && other->file.open && is_copy_of(c, other))
 			return true;
@@ -343,11 +359,14 @@ is_pending_copy(const struct scan *scan, struct candidate *c)
 	return false;
 }
 
-/* Files that are all named by date or number are written in turn, and a late write does not change the turn. */
+/*
+ * Picks the active file when all files are named by date or number: the last one to appear, even if an older one is
+ * written to later.
+ */
 static struct candidate *
-newest_generation(const struct scan *scan, const struct segments *segments)
+newest_generation(const struct scan *scan, const struct generations *generations)
 {
-	const struct segment *last = segment_newest(segments);
+	const struct generation *last = generation_newest(generations);
 	struct candidate *newest = last != NULL ? scan_find(scan, last) : NULL;
 
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
@@ -356,46 +375,47 @@ newest_generation(const struct scan *scan, const struct segments *segments)
 	return newest != NULL && newest->entry->kind == LISTING_ROTATED && !newest->file.compressed ? newest : NULL;
 }
 
-/* The strongest evidence first, since several files may have the same content. */
+/* The rules are tried from the strongest evidence to the weakest, since several files may have the same content. */
 void
-scan_match(struct scan *scan, struct segments *segments)
+scan_match(struct scan *scan, struct generations *generations)
 {
 	static const struct match_rule rules[] = { { is_same_file, true }, { is_unmodified_copy, false },
 	    { is_full_copy, false }, { is_short_copy, false }, { was_empty, true } };
-	struct segment *s;
+	struct generation *g;
 
-	TAILQ_FOREACH(s, segments, link) {
-		if (s->file.parked_path != NULL) {	/* it may be anywhere by now, as at the start of a run */
-			logfile_close(&s->file);
-			s->listed = false;
+	TAILQ_FOREACH(g, generations, link) {
+		/* A file without a descriptor may have been renamed, so it is searched for again. */
+		if (g->file.reopen_path != NULL) {
+			logfile_close(&g->file);
+			g->listed = false;
 		}
-		segment_refresh(s);
+		generation_refresh(g);
 	}
 	for (size_t i = 0; i < sizeof rules / sizeof rules[0]; i++)
-		TAILQ_FOREACH_REVERSE(s, segments, segments, link)
-			match_segment(scan, s, &rules[i]);
+		TAILQ_FOREACH_REVERSE(g, generations, generations, link)
+			match_generation(scan, g, &rules[i]);
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
-		if (c->segment == NULL && c->file.open && c->entry->kind != LISTING_SIMILAR)
+		if (c->generation == NULL && c->file.open && c->entry->kind != LISTING_SIMILAR)
 			c->is_new = c == scan->live || (c->fingerprint.head.len > 0 && !is_pending_copy(scan, c));
-	shred_exclude(scan, segments);
+	shred_exclude(scan, generations);
 	if (scan->live == NULL && scan->listing->is_glob)
-		scan->live = newest_generation(scan, segments);
+		scan->live = newest_generation(scan, generations);
 }
 
-/* Older kubelets remove the input before they write the end of the archive. */
+/* Older kubelets delete the uncompressed file before they write the end of its archive. */
 bool
-scan_awaits_archive(const struct scan *scan, const struct segments *segments, int64_t deferred_at)
+scan_awaits_archive(const struct scan *scan, const struct generations *generations, int64_t deferred_at)
 {
-	const struct segment *s;
+	const struct generation *g;
 
 	if (deferred_at != 0 && (rmq_now() - deferred_at) / 1000 >= MAX_FLUSH_DELAY)
 		return false;
 	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
 		if (!c->is_new || !c->file.compressed)
 			continue;
-		TAILQ_FOREACH(s, segments, link)
-			if (!s->gone && scan_find(scan, s) == NULL &&
-			    fingerprint_heads_agree(&s->fingerprint, &c->fingerprint) &&
+		TAILQ_FOREACH(g, generations, link)
+			if (!g->gone && scan_find(scan, g) == NULL &&
+			    fingerprint_heads_agree(&g->fingerprint, &c->fingerprint) &&
 			    time(NULL) - c->file.info.mtime_ns / NS_PER_SECOND < MAX_FLUSH_DELAY)
 				return true;
 	}
@@ -418,18 +438,18 @@ scan_is_consistent(struct scan *scan, const struct listing *after)
 }
 
 void
-scan_assign(const struct scan *scan, struct candidate *candidate, struct segment *segment)
+scan_assign(const struct scan *scan, struct candidate *candidate, struct generation *generation)
 {
-	candidate->segment = segment;
-	segment->candidate = (size_t)(candidate - scan->candidates);
+	candidate->generation = generation;
+	generation->candidate = (size_t)(candidate - scan->candidates);
 }
 
 struct candidate *
-scan_find(const struct scan *scan, const struct segment *segment)
+scan_find(const struct scan *scan, const struct generation *generation)
 {
-	size_t i = segment->candidate;
+	size_t i = generation->candidate;
 
-	return i < scan->count && scan->candidates[i].segment == segment ? &scan->candidates[i] : NULL;
+	return i < scan->count && scan->candidates[i].generation == generation ? &scan->candidates[i] : NULL;
 }
 
 void

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * scan - decides which file of a listing holds which segment, and which files are new
+ * scan - decides which listed file holds which known generation of the log, and which files are new
  *
  * Files are renamed, copied and truncated while they are examined, so the caller applies the result only if
  * scan_is_consistent() says so afterwards.
@@ -8,41 +8,50 @@
 #ifndef SCAN_H
 #define SCAN_H
 
+#include "follow/generation.h"
 #include "follow/listing.h"
-#include "follow/segment.h"
 
 enum {
-	MAX_BANNER_BYTES = 4096,	/* up to this length, equal content may be a coincidence */
-	RECENT_FILES = 16		/* older ones are parked unless there is a reason to hold them open */
+	MAX_BANNER_BYTES = 4096,	/* log files up to this length may be equal by coincidence */
+	RECENT_FILES = 16		/* the newest files stay open; older ones only if needed */
 };
 
+/* A listed file that is being examined. */
 struct candidate {
 	const struct listing_entry *entry;
-	struct logfile	 file;		/* the caller may take it over */
-	int		 error;		/* errno if it cannot be read; ENOTSUP for its format */
-	struct fingerprint fingerprint;	/* the head only */
-	struct segment	*segment;	/* that it holds, or NULL */
-	uint64_t	 sent;		/* of a new one: this much is not to be sent */
-	bool		 shredded;	/* see shred_exclude() */
-	bool		 is_new;	/* it holds a segment that is not known yet */
+	struct logfile	 file;		/* the caller may take ownership of this open file */
+	int		 error;		/* errno if the file is unreadable; ENOTSUP: unsupported compression */
+	struct fingerprint fingerprint;	/* only the sample of the first bytes is filled in */
+	struct generation *generation;	/* the known log generation in this file, or NULL */
+	uint64_t	 sent;		/* for a new file, the leading bytes to skip as already sent */
+	bool		 shredded;	/* the file was overwritten with random bytes, as by shred(1) */
+	bool		 is_new;	/* the file holds log content that we have not seen before */
 };
 
 struct scan {
 	const struct listing *listing;
 	struct candidate *candidates;	/* in the order of the listing */
 	size_t		 count;
-	struct candidate **by_inode, **by_path;	/* sorted indexes */
-	struct candidate *live;		/* or NULL; if no name tells, scan_match() takes the newest generation */
+	struct candidate **by_inode, **by_path;	/* the candidates, sorted for bsearch() */
+	/* The file that the log is being written to, or NULL.  If no name shows it, scan_match() picks the newest. */
+	struct candidate *live;
 };
 
-/* false: errno tells why, EAGAIN if the listing is out of date.  To be closed in either case. */
+/*
+ * Opens the listed files.  On failure, returns false and sets errno, to EAGAIN if the listing is out of date.  Call
+ * scan_close() in either case.
+ */
 bool	scan_open(struct scan *scan, const struct listing *listing);
-void	scan_match(struct scan *scan, struct segments *segments);
-/* True if a missing segment may be in an archive that is being completed.  deferred_at is as for rewrite_detect(). */
-bool	scan_awaits_archive(const struct scan *scan, const struct segments *segments, int64_t deferred_at);
+void	scan_match(struct scan *scan, struct generations *generations);
+/*
+ * Whether log content that is in no file may be in an archive that is still being written, so that the caller must scan
+ * again.  `deferred_at' is the rmq_now() time at which it first had to, or 0.
+ */
+bool	scan_awaits_archive(const struct scan *scan, const struct generations *generations, int64_t deferred_at);
 bool	scan_is_consistent(struct scan *scan, const struct listing *after);
-void	scan_assign(const struct scan *scan, struct candidate *candidate, struct segment *segment);
-struct candidate *scan_find(const struct scan *scan, const struct segment *segment);	/* or NULL */
+void	scan_assign(const struct scan *scan, struct candidate *candidate, struct generation *generation);
+/* Returns the file that was matched with this log generation, or NULL. */
+struct candidate *scan_find(const struct scan *scan, const struct generation *generation);
 void	scan_close(struct scan *scan);
 
 #endif

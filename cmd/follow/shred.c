@@ -12,17 +12,18 @@
 
 enum {
 	BYTE_VALUES = UCHAR_MAX + 1,
-	BLOCK_SIZE = 4096,	/* shred fills the last block, unless it is given --exact */
-	MIN_DIFFERENT = 220,	/* bytes in a sample; chance gives 251, and text in any encoding far fewer */
+	BLOCK_SIZE = 4096,	/* shred(1) pads a file to a multiple of this, unless it is given --exact */
+	MIN_DIFFERENT = 220,	/* distinct byte values in a random-looking KiB; 251 are expected, text has fewer */
 	SETTLE_SECONDS = 2
 };
 
-static const double max_chance = 1.0 / 1024;	/* of a random file having what counts as a line */
+/* A run of characters counts as real text if a random file of that size has one with less than this probability. */
+static const double max_chance = 1.0 / 1024;
 
-/* The text that ends at the last byte examined. */
+/* The run of printable characters that ends at the last byte examined. */
 struct text {
-	double		 chance;	/* that random bytes look like it */
-	int		 incomplete;	/* bytes that its last UTF-8 character lacks */
+	double		 chance;	/* the probability that random bytes form such a run */
+	int		 incomplete;	/* bytes that are missing from the last UTF-8 character */
 };
 
 static bool
@@ -44,7 +45,7 @@ looks_random(const struct sample *sample)
 	return different >= MIN_DIFFERENT;
 }
 
-/* Returns the chance of the text, with the newlines around it. */
+/* Adds a byte to the run of text.  Returns the probability of such a run in random bytes, counting its newlines. */
 static double
 text_extend(struct text *t, unsigned char byte)
 {
@@ -65,29 +66,29 @@ text_extend(struct text *t, unsigned char byte)
 	return t->chance;
 }
 
-/* If no name tells, it is the file that was live before. */
+/* Whether this is the active log file.  If the names of a glob's matches do not show it, the last active one counts. */
 static bool
-is_live(const struct scan *scan, const struct candidate *c, const struct segments *segments)
+is_live(const struct scan *scan, const struct candidate *c, const struct generations *generations)
 {
-	const struct segment *newest = segment_newest(segments);
+	const struct generation *newest = generation_newest(generations);
 
 	return c == scan->live || (scan->live == NULL && scan->listing->is_glob && newest != NULL && newest->live &&
 	    logfile_same_inode(&newest->seen, &c->file.info));
 }
 
-/* True too before anything is known of the log. */
+/* Whether the log's own records look like random bytes.  Also true while nothing is known about the log. */
 static bool
-may_have_random_records(const struct segments *segments)
+may_have_random_records(const struct generations *generations)
 {
-	const struct segment *s;
+	const struct generation *g;
 
-	TAILQ_FOREACH(s, segments, link)
-		if (looks_random(&s->fingerprint.tail))
+	TAILQ_FOREACH(g, generations, link)
+		if (looks_random(&g->fingerprint.tail))
 			return true;
-	return TAILQ_EMPTY(segments);
+	return TAILQ_EMPTY(generations);
 }
 
-/* Whole blocks of random bytes, without more text in a row than a random file of this size has by chance. */
+/* Whether the file is whole blocks of random bytes, with no longer run of text than chance would produce. */
 static bool
 is_shredded(struct candidate *c)
 {
@@ -109,18 +110,18 @@ is_shredded(struct candidate *c)
 }
 
 void
-shred_exclude(struct scan *scan, const struct segments *segments)
+shred_exclude(struct scan *scan, const struct generations *generations)
 {
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
-		if (c->is_new && !c->file.compressed && !is_live(scan, c, segments) &&
-		    looks_random(&c->fingerprint.head) && !may_have_random_records(segments) && is_shredded(c)) {
+		if (c->is_new && !c->file.compressed && !is_live(scan, c, generations) &&
+		    looks_random(&c->fingerprint.head) && !may_have_random_records(generations) && is_shredded(c)) {
 			c->shredded = true;
 			c->is_new = false;
 			logfile_close(&c->file);
 		}
 }
 
-/* A pass takes time, and GNU shred overwrites a small file at its exact size before it fills the block. */
+/* A short file without a final delimiter is suspect too: GNU shred first overwrites a small file at its exact size. */
 bool
 shred_in_progress(const struct scan *scan, int64_t deferred_at)
 {

@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * shred - tells a file that was overwritten with random bytes from a new generation
+ * shred - distinguishes a log file that shred(1) has overwritten with random bytes from a new log file
  *
  * Only the content can tell, since inodes are reused and a copy may be written over an older one.  When in doubt, a
- * file is sent: only an old one is skipped, if it has no line of text, all of it looks random, and the log's own
- * records do not.
+ * file is sent.  It is skipped only if it is not the active file, has no line of text and looks random throughout,
+ * while the log's own records do not.
  */
 #ifndef SHRED_H
 #define SHRED_H
 
 #include "follow/scan.h"
 
-/* Marks new candidates as shredded, and closes them; never the live one. */
-void	shred_exclude(struct scan *scan, const struct segments *segments);
-/* true: a file may be being shredded and it is too early to tell; scan again.  See rewrite_detect() for the time. */
+/* Marks and closes the new files that hold only random bytes, so that they are not sent; never the active log file. */
+void	shred_exclude(struct scan *scan, const struct generations *generations);
+/*
+ * Whether shred(1) may be overwriting a file right now, so that the caller must scan again.  `deferred_at' is the
+ * rmq_now() time at which it first had to, or 0.
+ */
 bool	shred_in_progress(const struct scan *scan, int64_t deferred_at);
 
 #endif

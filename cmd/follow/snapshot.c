@@ -14,7 +14,7 @@ enum { VERSION = 2 };
 
 static const char digits[] = "0123456789abcdef";
 
-struct saved_segment {
+struct saved_generation {
 	json_int_t	 device, inode, size, mtime_ns, offset, lines, head_offset, tail_offset;
 	int		 live, in_array, exhausted;
 	const char	*head, *tail;
@@ -46,7 +46,7 @@ decode_sample(struct sample *sample, const char *hex, json_int_t offset)
 	return offset >= 0 && decode_hex(hex, sample->bytes, SAMPLE_SIZE, &sample->len);
 }
 
-/* Paths are in hexadecimal too, since they need not be UTF-8. */
+/* Paths are stored in hexadecimal, because JSON strings must be UTF-8 and paths need not be. */
 static bool
 decode_path(char path[static PATH_MAX], const json_t *json)
 {
@@ -59,59 +59,62 @@ decode_path(char path[static PATH_MAX], const json_t *json)
 }
 
 static bool
-restore_segment(struct tracker *t, const struct saved_segment *saved, struct rmq_error *why)
+restore_generation(struct tracker *t, const struct saved_generation *saved, struct rmq_error *why)
 {
-	struct segment *s = segment_append(&t->segments);
+	struct generation *g = generation_append(&t->generations);
 
 	if (saved->size < 0 || saved->offset < 0 || saved->lines < 0 || (saved->offset > 0 && *saved->head == '\0'))
 		return broken(why, "an offset or size is invalid");
-	s->seen = (struct file_info){ (uint64_t)saved->device, (uint64_t)saved->inode, (uint64_t)saved->size,
+	g->seen = (struct file_info){ (uint64_t)saved->device, (uint64_t)saved->inode, (uint64_t)saved->size,
 	    saved->mtime_ns };
-	s->confirmed = (struct input_position){ (uint64_t)saved->offset, (uint64_t)saved->lines, saved->in_array };
-	s->read_offset = s->confirmed.offset;
-	s->live = saved->live;
-	s->exhausted = saved->exhausted;
-	return (decode_sample(&s->fingerprint.head, saved->head, saved->head_offset) &&
-	    decode_sample(&s->fingerprint.tail, saved->tail, saved->tail_offset)) || broken(why, "a sample is invalid");
+	g->confirmed = (struct input_position){ (uint64_t)saved->offset, (uint64_t)saved->lines, saved->in_array };
+	g->read_offset = g->confirmed.offset;
+	g->live = saved->live;
+	g->exhausted = saved->exhausted;
+	return (decode_sample(&g->fingerprint.head, saved->head, saved->head_offset) &&
+	    decode_sample(&g->fingerprint.tail, saved->tail, saved->tail_offset)) || broken(why, "a sample is invalid");
 }
 
 static bool
 read_version_1(struct tracker *t, json_t *json, int64_t saved_ns, struct rmq_error *why)
 {
-	struct saved_segment s = { .live = true };
+	struct saved_generation g = { .live = true };
 	json_error_t e;
 
-	if (json_unpack_ex(json, &e, 0, "{s:I, s:I, s:I, s:I, s:I, s?I, s?b, s:s, s:s}", "device", &s.device,
-	    "inode", &s.inode, "size", &s.size, "offset", &s.offset, "records", &s.lines, "lines", &s.lines,
-	    "in_array", &s.in_array, "head", &s.head, "tail", &s.tail) == -1)
+	if (json_unpack_ex(json, &e, 0, "{s:I, s:I, s:I, s:I, s:I, s?I, s?b, s:s, s:s}", "device", &g.device,
+	    "inode", &g.inode, "size", &g.size, "offset", &g.offset, "records", &g.lines, "lines", &g.lines,
+	    "in_array", &g.in_array, "head", &g.head, "tail", &g.tail) == -1)
 		return broken(why, e.text);
-	if (s.offset > 0)
-		s.tail_offset = s.offset - (json_int_t)(strlen(s.tail) / 2);
+	if (g.offset > 0)
+		g.tail_offset = g.offset - (json_int_t)(strlen(g.tail) / 2);
 	t->history_ns = saved_ns;
 	t->changed = true;
-	return restore_segment(t, &s, why);
+	return restore_generation(t, &g, why);
 }
 
 static bool
-read_segment(struct tracker *t, json_t *json, struct rmq_error *why)
+read_generation(struct tracker *t, json_t *json, struct rmq_error *why)
 {
-	struct saved_segment s;
+	struct saved_generation g;
 	json_error_t e;
 
 	if (json_unpack_ex(json, &e, JSON_STRICT, "{s:b, s:I, s:I, s:b, s:I, s:I, s:I, s:I, s:I, s:s, s:I, s:s, s:b}",
-	    "live", &s.live, "offset", &s.offset, "lines", &s.lines, "in_array", &s.in_array, "device", &s.device,
-	    "inode", &s.inode, "size", &s.size, "mtime_ns", &s.mtime_ns, "head_offset", &s.head_offset, "head", &s.head,
-	    "tail_offset", &s.tail_offset, "tail", &s.tail, "exhausted", &s.exhausted) == -1)
+	    "live", &g.live, "offset", &g.offset, "lines", &g.lines, "in_array", &g.in_array, "device", &g.device,
+	    "inode", &g.inode, "size", &g.size, "mtime_ns", &g.mtime_ns, "head_offset", &g.head_offset, "head", &g.head,
+	    "tail_offset", &g.tail_offset, "tail", &g.tail, "exhausted", &g.exhausted) == -1)
 		return broken(why, e.text);
-	return restore_segment(t, &s, why);
+	return restore_generation(t, &g, why);
 }
 
-/* Another --file, or an older release, had another set of files.  Those that it left out are not sent if older. */
+/*
+ * Loads the log's path and symlink targets.  A checkpoint from another --file or an older release may have covered
+ * fewer files; of the additional ones, those older than all that it knows are not sent.
+ */
 static bool
 read_fileset(struct tracker *t, json_t *json, struct rmq_error *why)
 {
 	json_t *targets = json_object_get(json, "targets");
-	const struct segment *s;
+	const struct generation *g;
 	char path[PATH_MAX];
 
 	for (size_t i = 0; i < json_array_size(targets); i++) {
@@ -123,9 +126,9 @@ read_fileset(struct tracker *t, json_t *json, struct rmq_error *why)
 	if (decode_path(path, json_object_get(json, "path")) && strcmp(path, t->set.path) == 0)
 		return true;
 	t->changed = true;
-	TAILQ_FOREACH(s, &t->segments, link)
-		if (s == TAILQ_FIRST(&t->segments) || s->seen.mtime_ns < t->history_ns)
-			t->history_ns = s->seen.mtime_ns;
+	TAILQ_FOREACH(g, &t->generations, link)
+		if (g == TAILQ_FIRST(&t->generations) || g->seen.mtime_ns < t->history_ns)
+			t->history_ns = g->seen.mtime_ns;
 	return true;
 }
 
@@ -149,7 +152,7 @@ snapshot_read(struct tracker *t, json_t *json, int64_t saved_ns, struct rmq_erro
 	t->live_birth_ns = live_birth_ns;
 	files = json_object_get(json, "files");
 	for (size_t i = 0; i < json_array_size(files); i++)
-		if (!read_segment(t, json_array_get(files, i), why))
+		if (!read_generation(t, json_array_get(files, i), why))
 			return false;
 	return read_fileset(t, json, why);
 }
@@ -168,20 +171,20 @@ encode_hex(const void *data, size_t len)
 	return json_stringn_nocheck(hex, 2 * len);
 }
 
-/* A file that was moved out of the set and may still grow is saved as live, so that the next run reports it. */
+/* A file that was moved away and may still grow is saved as "live", so that the next run warns when it is not found. */
 static json_t *
-write_segment(const struct segment *s)
+write_generation(const struct generation *g)
 {
-	const struct fingerprint *fp = &s->fingerprint;
-	bool live = s->live || (s->file.open && !s->listed && !s->file.info.deleted);
+	const struct fingerprint *fp = &g->fingerprint;
+	bool live = g->live || (g->file.open && !g->listed && !g->file.info.deleted);
 
 	return json_pack("{s:b, s:I, s:I, s:b, s:I, s:I, s:I, s:I, s:I, s:o, s:I, s:o, s:b}",
-	    "live", live, "offset", (json_int_t)s->confirmed.offset, "lines", (json_int_t)s->confirmed.lines,
-	    "in_array", s->confirmed.in_array, "device", (json_int_t)s->seen.device, "inode", (json_int_t)s->seen.inode,
-	    "size", (json_int_t)s->seen.size, "mtime_ns", (json_int_t)s->seen.mtime_ns,
+	    "live", live, "offset", (json_int_t)g->confirmed.offset, "lines", (json_int_t)g->confirmed.lines,
+	    "in_array", g->confirmed.in_array, "device", (json_int_t)g->seen.device, "inode", (json_int_t)g->seen.inode,
+	    "size", (json_int_t)g->seen.size, "mtime_ns", (json_int_t)g->seen.mtime_ns,
 	    "head_offset", (json_int_t)fp->head.offset, "head", encode_hex(fp->head.bytes, fp->head.len),
 	    "tail_offset", (json_int_t)fp->tail.offset, "tail", encode_hex(fp->tail.bytes, fp->tail.len),
-	    "exhausted", s->exhausted && segment_is_sent(s));
+	    "exhausted", g->exhausted && generation_is_sent(g));
 }
 
 char *
@@ -190,16 +193,16 @@ snapshot_write(const struct tracker *t)
 	json_t *json = json_pack("{s:i, s:o, s:[], s:I, s:I, s:[]}", "version", VERSION,
 	    "path", encode_hex(t->set.path, strlen(t->set.path)), "targets", "horizon_ns", (json_int_t)t->horizon_ns,
 	    "live_birth_ns", (json_int_t)t->live_birth_ns, "files");
-	const struct segment *s;
+	const struct generation *g;
 	bool ok = json != NULL;
 	char *body, *text = NULL;
 
 	for (size_t i = 0; ok && i < t->set.target_count; i++)
 		ok = json_array_append_new(json_object_get(json, "targets"),
 		    encode_hex(t->set.targets[i], strlen(t->set.targets[i]))) == 0;
-	TAILQ_FOREACH(s, &t->segments, link)
-		if (ok && !(s->gone && segment_is_sent(s)))
-			ok = json_array_append_new(json_object_get(json, "files"), write_segment(s)) == 0;
+	TAILQ_FOREACH(g, &t->generations, link)
+		if (ok && !(g->gone && generation_is_sent(g)))
+			ok = json_array_append_new(json_object_get(json, "files"), write_generation(g)) == 0;
 	body = ok ? json_dumps(json, JSON_INDENT(1)) : NULL;
 	if (body != NULL && asprintf(&text, "%s\n", body) == -1)
 		text = NULL;

@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * snapshot - a tracker as the JSON text of a checkpoint
+ * snapshot - converts the read positions in a followed log to and from the JSON of a checkpoint file
  *
- * Version 2 lists the segments.  Version 1, which a sender without --follow writes, is read as one live segment.
- * Its keys "path", "targets" and "live_birth_ns" are optional, since 0.3.0 neither writes nor reads them.
- * Other keys are ignored, such as "shredded" of 0.9.0.
+ * Version 2 lists the log's generations.  Its keys "path", "targets" and "live_birth_ns" are optional, since 0.3.0
+ * neither writes nor reads them.  Other keys are ignored, such as "shredded" of 0.9.0.  Version 1, which a sender
+ * without --follow writes, is read as the position in the active file.
  */
 #ifndef SNAPSHOT_H
 #define SNAPSHOT_H
 
 #include "follow/tracker.h"
 
-struct json_t;		/* jansson's */
+struct json_t;		/* declared here so that this header does not need jansson.h */
 
-/* Fills an empty tracker.  saved_ns: when the checkpoint was written.  false: `why` tells what is wrong with it. */
+/* Loads a checkpoint that was written at saved_ns into an empty tracker.  If it is invalid, sets `why' and fails. */
 bool	 snapshot_read(struct tracker *t, struct json_t *json, int64_t saved_ns, struct rmq_error *why);
-char	*snapshot_write(const struct tracker *t);	/* to be freed; NULL: no memory */
+/* Returns the checkpoint's JSON text, which the caller frees; NULL if memory runs out. */
+char	*snapshot_write(const struct tracker *t);
 
 #endif

@@ -18,19 +18,22 @@
 #include "follow/tracker.h"
 #include "tool/tool.h"
 
-enum { KEPT_SEGMENTS = 8, MIN_HORIZON_AGE = 5 };	/* a count; seconds */
+enum {
+	KEPT_GENERATIONS = 8,	/* this many of the newest log files are remembered even after they are sent */
+	MIN_HORIZON_AGE = 5	/* seconds since its last change before a sent file may be forgotten */
+};
 
 void
 tracker_init(struct tracker *t, const char *path)
 {
 	*t = (struct tracker){ .set.path = path, .history_ns = INT64_MAX, .stale = true, .watch.fd = -1 };
-	TAILQ_INIT(&t->segments);
+	TAILQ_INIT(&t->generations);
 }
 
 static bool
 live_file_was_replaced(const struct tracker *t)
 {
-	const struct segment *last = segment_newest(&t->segments);
+	const struct generation *last = generation_newest(&t->generations);
 	bool had_live = last != NULL && last->live;
 	struct file_info info;
 	struct stat st;
@@ -49,23 +52,23 @@ was_modified(struct logfile *file)
 	return !logfile_stat(file) || file->info.size != before.size || file->info.ctime_ns != before.ctime_ns;
 }
 
-/* Its file was deleted or moved away, and could not be opened again. */
+/* Whether the file was deleted or moved away, so that our descriptor is the only way to read it. */
 static bool
-is_held_only_here(const struct segment *s)
+is_held_only_here(const struct generation *g)
 {
-	return s->file.open && (!s->listed || s->file.info.deleted);
+	return g->file.open && (!g->listed || g->file.info.deleted);
 }
 
-/* A change of an older file shows in the listing, which is checked less often. */
+/* Of the listed files only the newest are checked; the less frequent directory scan finds changes in older ones. */
 void
 tracker_check(struct tracker *t)
 {
-	struct segment *s;
+	struct generation *g;
 	size_t newer = 0;
 
-	TAILQ_FOREACH_REVERSE(s, &t->segments, segments, link)
-		if ((newer++ < RECENT_FILES || is_held_only_here(s)) && s->file.open && !s->file.compressed &&
-		    was_modified(&s->file) && !segment_refresh(s))
+	TAILQ_FOREACH_REVERSE(g, &t->generations, generations, link)
+		if ((newer++ < RECENT_FILES || is_held_only_here(g)) && g->file.open && !g->file.compressed &&
+		    was_modified(&g->file) && !generation_refresh(g))
 			t->stale = true;
 	if (live_file_was_replaced(t))
 		t->stale = true;
@@ -78,95 +81,102 @@ tracker_read_events(struct tracker *t)
 }
 
 static void
-take_file(struct segment *s, struct candidate *c)
+take_file(struct generation *g, struct candidate *c)
 {
 	const struct file_info *info = &c->file.info;
 
-	s->sealed = c->file.compressed || (!s->live && info->inode != s->seen.inode);
-	s->exhausted = c->file.compressed && info->mtime_ns <= s->seen.mtime_ns &&
-	    (s->exhausted ? s->seen.size == info->size : s->read_offset > 0 && (uint32_t)s->read_offset == info->size);
-	if (!c->file.compressed && info->size < fingerprint_end(&s->fingerprint))
-		s->fingerprint = c->fingerprint;
-	logfile_close(&s->file);
-	s->file = c->file;
-	c->file = (struct logfile){ .info = s->file.info };
+	g->sealed = c->file.compressed || (!g->live && info->inode != g->seen.inode);
+	g->exhausted = c->file.compressed && info->mtime_ns <= g->seen.mtime_ns &&
+	    (g->exhausted ? g->seen.size == info->size : g->read_offset > 0 && (uint32_t)g->read_offset == info->size);
+	if (!c->file.compressed && info->size < fingerprint_end(&g->fingerprint))
+		g->fingerprint = c->fingerprint;
+	logfile_close(&g->file);
+	g->file = c->file;
+	c->file = (struct logfile){ .info = g->file.info };
 }
 
-/* A file that was deleted after compression stays open, since its writer may not have noticed. */
+/*
+ * Whether to keep reading the open file instead of the one that the scan found.  A file that was compressed and then
+ * deleted stays open, since its writer may still append to it.
+ */
 static bool
-keeps_file(const struct segment *s, const struct candidate *c)
+keeps_file(const struct generation *g, const struct candidate *c)
 {
-	bool same = logfile_same_inode(&s->file.info, &c->file.info);
+	bool same = logfile_same_inode(&g->file.info, &c->file.info);
 
-	if (!s->file.open)
+	if (!g->file.open)
 		return false;
-	if (!s->file.compressed)
+	if (!g->file.compressed)
 		return same || c->file.compressed;
-	return same && s->file.info.mtime_ns == c->file.info.mtime_ns && s->file.info.size == c->file.info.size;
+	return same && g->file.info.mtime_ns == c->file.info.mtime_ns && g->file.info.size == c->file.info.size;
 }
 
 static void
-attach(struct tracker *t, struct segment *s, struct candidate *c, bool live)
+attach(struct tracker *t, struct generation *g, struct candidate *c, bool live)
 {
-	if (s->live != live || !logfile_same_inode(&s->seen, &c->file.info))
+	if (g->live != live || !logfile_same_inode(&g->seen, &c->file.info))
 		t->changed = true;
-	free(s->path);
-	if ((s->path = strdup(c->entry->path)) == NULL)
+	free(g->path);
+	if ((g->path = strdup(c->entry->path)) == NULL)
 		tool_fail(EX_OSERR, "cannot follow a file: out of memory");
-	s->live = live;
-	s->listed = true;
-	if (!keeps_file(s, c))
-		take_file(s, c);
-	s->seen = c->file.info;
+	g->live = live;
+	g->listed = true;
+	if (!keeps_file(g, c))
+		take_file(g, c);
+	g->seen = c->file.info;
 	if (live)
-		t->live_birth_ns = logfile_birth_ns(&s->file);
-	if (!segment_refresh(s))
+		t->live_birth_ns = logfile_birth_ns(&g->file);
+	if (!generation_refresh(g))
 		t->stale = true;
 }
 
 static void
-detach(struct tracker *t, struct segment *s)
+detach(struct tracker *t, struct generation *g)
 {
-	s->gone = !s->file.open;
-	t->changed = t->changed || s->live || s->gone;
-	s->live = s->listed = false;
+	g->gone = !g->file.open;
+	t->changed = t->changed || g->live || g->gone;
+	g->live = g->listed = false;
 }
 
 static void
-add_segment(struct tracker *t, const struct scan *scan, struct candidate *c, bool is_history)
+add_generation(struct tracker *t, const struct scan *scan, struct candidate *c, bool is_history)
 {
-	struct segment *s = segment_append(&t->segments);
+	struct generation *g = generation_append(&t->generations);
 
-	s->fingerprint = c->fingerprint;
-	s->seen = c->file.info;
-	s->read_offset = s->confirmed.offset = is_history ? s->seen.size : MAX(s->fingerprint.head.offset, c->sent);
-	scan_assign(scan, c, s);
+	g->fingerprint = c->fingerprint;
+	g->seen = c->file.info;
+	g->read_offset = g->confirmed.offset = is_history ? g->seen.size : MAX(g->fingerprint.head.offset, c->sent);
+	scan_assign(scan, c, g);
 	t->changed = true;
-	attach(t, s, c, c == scan->live);
+	attach(t, g, c, c == scan->live);
 }
 
-/* Files that the scan ignores, such as an unfinished archive, do not count. */
+/* Whether no rotated file follows this one.  Files that the scan ignores, such as unfinished archives, do not count. */
 static bool
 is_last_generation(const struct scan *scan, const struct candidate *c)
 {
 	while (++c < scan->candidates + scan->count && c->entry->kind == LISTING_ROTATED)
-		if (c->file.open || c->segment != NULL || c->error != 0)
+		if (c->file.open || c->generation != NULL || c->error != 0)
 			return false;
 	return true;
 }
 
-/* Do the names run in the order of the known rotations, and place this file before them? */
+/* Whether the file's name sorts before the two oldest known rotations, and their names sort in their true order. */
 static bool
 is_named_earlier(const struct tracker *t, const struct scan *scan, const struct candidate *c)
 {
-	const struct segment *first = TAILQ_FIRST(&t->segments), *next = first != NULL ? TAILQ_NEXT(first, link) : NULL;
+	const struct generation *first = TAILQ_FIRST(&t->generations);
+	const struct generation *next = first != NULL ? TAILQ_NEXT(first, link) : NULL;
 	const struct candidate *a, *b;
 
 	return next != NULL && (a = scan_find(scan, first)) != NULL && (b = scan_find(scan, next)) != NULL &&
 	    listing_compare_names(c->entry, a->entry) < 0 && listing_compare_names(a->entry, b->entry) < 0;
 }
 
-/* Behind a dropped horizon, a file was sent if its time is still to come, or if its name says so. */
+/*
+ * Whether a file was sent before the clock was set back: its mtime is within the discarded cutoff, and either lies in
+ * the future or goes with a name that sorts before the known rotations.
+ */
 static bool
 was_forgotten(const struct tracker *t, const struct scan *scan, const struct candidate *c)
 {
@@ -174,53 +184,60 @@ was_forgotten(const struct tracker *t, const struct scan *scan, const struct can
 	    (logfile_is_future(c->file.info.mtime_ns) || is_named_earlier(t, scan, c));
 }
 
-/* The first run starts with the live file.  That of a glob may still be empty, and so not be a segment yet. */
+/*
+ * Whether a file predates the first run, and is skipped.  That run starts with the active file; for a glob, that may be
+ * a newer file which is still empty.
+ */
 static bool
 is_history(const struct tracker *t, const struct scan *scan, const struct candidate *c)
 {
 	return !(c == scan->live && is_last_generation(scan, c)) && c->file.info.mtime_ns <= t->history_ns;
 }
 
-/* With a checkpoint from a run without --follow, history ends at the file that it describes. */
+/*
+ * Starts to track the new files.  Files after a known one are never skipped as old, which matters for a checkpoint from
+ * a run without --follow.
+ */
 static void
-add_new_segments(struct tracker *t, struct scan *scan)
+add_new_generations(struct tracker *t, struct scan *scan)
 {
 	bool past_known = false;
 
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
-		past_known = past_known || c->segment != NULL;
+		past_known = past_known || c->generation != NULL;
 		if (c->is_new)
-			add_segment(t, scan, c, (!past_known && is_history(t, scan, c)) || was_forgotten(t, scan, c));
+			add_generation(t, scan, c,
+			    (!past_known && is_history(t, scan, c)) || was_forgotten(t, scan, c));
 	}
-	if (scan->live != NULL && scan->live->segment != NULL) {
-		TAILQ_REMOVE(&t->segments, scan->live->segment, link);
-		TAILQ_INSERT_TAIL(&t->segments, scan->live->segment, link);
+	if (scan->live != NULL && scan->live->generation != NULL) {
+		TAILQ_REMOVE(&t->generations, scan->live->generation, link);
+		TAILQ_INSERT_TAIL(&t->generations, scan->live->generation, link);
 	}
 }
 
 static void
 apply(struct tracker *t, struct scan *scan)
 {
-	struct segment *s;
+	struct generation *g;
 
 	t->stale = false;
 	gap_report(t, scan);
-	TAILQ_FOREACH(s, &t->segments, link) {
-		struct candidate *c = scan_find(scan, s);
+	TAILQ_FOREACH(g, &t->generations, link) {
+		struct candidate *c = scan_find(scan, g);
 
 		if (c != NULL)
-			attach(t, s, c, c == scan->live);
-		else if (!s->gone)
-			detach(t, s);
+			attach(t, g, c, c == scan->live);
+		else if (!g->gone)
+			detach(t, g);
 	}
-	add_new_segments(t, scan);
+	add_new_generations(t, scan);
 	t->history_ns = t->dropped_ns = 0;
 	t->watched = t->watching;
 	t->watch.creations = 0;
 	t->watch.overflowed = false;
 }
 
-/* Was nothing rotated while the files were examined?  Returns 0 or an errno. */
+/* Checks that nothing was rotated during the scan.  Returns 0, EAGAIN if something was, or another errno value. */
 static int
 confirm_scan(struct tracker *t, struct scan *scan)
 {
@@ -235,7 +252,7 @@ confirm_scan(struct tracker *t, struct scan *scan)
 	return error;
 }
 
-/* Returns 0 or an errno. */
+/* Matches the listed files with the known generations, and applies the result.  Returns 0 or an errno value. */
 static int
 reconcile(struct tracker *t)
 {
@@ -243,12 +260,12 @@ reconcile(struct tracker *t)
 	int error = scan_open(&scan, &t->listing) ? 0 : errno;
 
 	if (error == 0) {
-		scan_match(&scan, &t->segments);
+		scan_match(&scan, &t->generations);
 		error = confirm_scan(t, &scan);
 	}
 	if (error == 0 && (shred_in_progress(&scan, t->deferred_at) ||
-	    scan_awaits_archive(&scan, &t->segments, t->deferred_at) ||
-	    !rewrite_detect(&scan, &t->segments, t->deferred_at))) {
+	    scan_awaits_archive(&scan, &t->generations, t->deferred_at) ||
+	    !rewrite_detect(&scan, &t->generations, t->deferred_at))) {
 		error = EAGAIN;
 		t->deferred_at = t->deferred_at != 0 ? t->deferred_at : rmq_now();
 	}
@@ -274,44 +291,47 @@ watch_directories(struct tracker *t)
 	t->watching = added > 0 && failed == 0;
 }
 
-/* Not through the directory, where every write to another file would wake the sender too. */
+/* Writes are watched per file, because a watch on the directory would also wake us for every unrelated file. */
 static void
 watch_files(struct tracker *t)
 {
-	const struct segment *s;
+	const struct generation *g;
 	int fds[DIRWATCH_FILES];
 	size_t count = 0;
 
-	TAILQ_FOREACH_REVERSE(s, &t->segments, segments, link)
-		if (count < DIRWATCH_FILES && s->file.open && s->file.parked_path == NULL && !s->file.compressed)
-			fds[count++] = s->file.fd;
+	TAILQ_FOREACH_REVERSE(g, &t->generations, generations, link)
+		if (count < DIRWATCH_FILES && g->file.open && g->file.reopen_path == NULL && !g->file.compressed)
+			fds[count++] = g->file.fd;
 	t->watching = dirwatch_set_files(&t->watch, fds, count) && t->watching;
 }
 
-/* An open file survives its deletion, and the oldest unsent ones are deleted first. */
+/*
+ * Decides which files stay open.  The oldest unsent ones come first: rotation deletes them first, and an open file can
+ * still be read after that.
+ */
 static void
-assign_descriptors(struct tracker *t, const struct segment *current)
+assign_descriptors(struct tracker *t, const struct generation *current)
 {
 	size_t newer = 0, held = 0;
-	struct segment *s;
+	struct generation *g;
 
-	TAILQ_FOREACH(s, &t->segments, link)
+	TAILQ_FOREACH(g, &t->generations, link)
 		newer++;
-	TAILQ_FOREACH(s, &t->segments, link) {
-		bool wanted = --newer < RECENT_FILES || !segment_is_sent(s);
+	TAILQ_FOREACH(g, &t->generations, link) {
+		bool wanted = --newer < RECENT_FILES || !generation_is_sent(g);
 
-		if (!s->file.open)
+		if (!g->file.open)
 			continue;
-		if (s == current || s->live || is_held_only_here(s) || (wanted && held < t->max_held)) {
-			logfile_unpark(&s->file);
+		if (g == current || g->live || is_held_only_here(g) || (wanted && held < t->max_held)) {
+			logfile_regain_fd(&g->file);
 			held++;
 		} else {
-			logfile_park(&s->file, s->path);
+			logfile_drop_fd(&g->file, g->path);
 		}
 	}
 }
 
-/* After the clock was set back, such a limit would hide new files. */
+/* Discards an mtime cutoff that lies in the future, as after the clock was set back, since it would hide new files. */
 static void
 drop_if_future(struct tracker *t, int64_t *limit_ns)
 {
@@ -323,7 +343,7 @@ drop_if_future(struct tracker *t, int64_t *limit_ns)
 }
 
 bool
-tracker_scan(struct tracker *t, const struct segment *current)
+tracker_scan(struct tracker *t, const struct generation *current)
 {
 	struct listing listing;
 	bool unchanged;
@@ -347,60 +367,60 @@ tracker_scan(struct tracker *t, const struct segment *current)
 		assign_descriptors(t, current);
 	watch_files(t);
 	if (error != 0)
-		t->stale = error != ENOENT;	/* a missing directory may yet be mounted, so nothing is given up */
+		t->stale = error != ENOENT;	/* a missing directory may be mounted later, so just wait */
 	errno = error;
 	return error == 0 || error == EAGAIN || error == ENOENT;
 }
 
-/* The newest time up to which segments can be forgotten, all of one age together; negative if there is none. */
+/* Returns the mtime up to which all log files are sent and can be forgotten; negative if there is no such time. */
 static int64_t
-forgettable_until(const struct tracker *t, const struct segment *current)
+forgettable_until(const struct tracker *t, const struct generation *current)
 {
-	int64_t newest_ns[KEPT_SEGMENTS + 1], limit_ns = (time(NULL) - MIN_HORIZON_AGE + 1) * NS_PER_SECOND - 1;
-	const struct segment *s;
+	int64_t newest_ns[KEPT_GENERATIONS + 1], limit_ns = (time(NULL) - MIN_HORIZON_AGE + 1) * NS_PER_SECOND - 1;
+	const struct generation *g;
 
-	for (size_t i = 0; i <= KEPT_SEGMENTS; i++)
+	for (size_t i = 0; i <= KEPT_GENERATIONS; i++)
 		newest_ns[i] = -1;
-	TAILQ_FOREACH(s, &t->segments, link) {
-		int64_t mtime_ns = s->seen.mtime_ns;
+	TAILQ_FOREACH(g, &t->generations, link) {
+		int64_t mtime_ns = g->seen.mtime_ns;
 
-		if (s == current || s->live || !s->listed || s->file.info.deleted || !segment_is_sent(s))
+		if (g == current || g->live || !g->listed || g->file.info.deleted || !generation_is_sent(g))
 			limit_ns = MIN(limit_ns, MAX(mtime_ns, 0) - 1);
-		for (size_t i = 0; i <= KEPT_SEGMENTS && !logfile_is_future(s->seen.mtime_ns); i++) {
+		for (size_t i = 0; i <= KEPT_GENERATIONS && !logfile_is_future(g->seen.mtime_ns); i++) {
 			int64_t smaller_ns = MIN(mtime_ns, newest_ns[i]);
 
 			newest_ns[i] = MAX(mtime_ns, newest_ns[i]);
 			mtime_ns = smaller_ns;
 		}
 	}
-	return MIN(limit_ns, newest_ns[KEPT_SEGMENTS]);
+	return MIN(limit_ns, newest_ns[KEPT_GENERATIONS]);
 }
 
 static void
-advance_horizon(struct tracker *t, const struct segment *current)
+advance_horizon(struct tracker *t, const struct generation *current)
 {
 	int64_t until_ns = forgettable_until(t, current);
-	struct segment *s, *next;
+	struct generation *g, *next;
 
-	TAILQ_FOREACH_SAFE(s, &t->segments, link, next)
-		if (until_ns >= 0 && s->seen.mtime_ns <= until_ns) {
-			t->horizon_ns = MAX(t->horizon_ns, s->seen.mtime_ns);
+	TAILQ_FOREACH_SAFE(g, &t->generations, link, next)
+		if (until_ns >= 0 && g->seen.mtime_ns <= until_ns) {
+			t->horizon_ns = MAX(t->horizon_ns, g->seen.mtime_ns);
 			t->changed = true;
-			segment_remove(&t->segments, s);
+			generation_remove(&t->generations, g);
 		}
 }
 
 void
-tracker_prune(struct tracker *t, const struct segment *current)
+tracker_prune(struct tracker *t, const struct generation *current)
 {
-	struct segment *s, *next;
+	struct generation *g, *next;
 
 	advance_horizon(t, current);
-	TAILQ_FOREACH_SAFE(s, &t->segments, link, next) {
-		if (s->gone && s != current) {
-			segment_remove(&t->segments, s);
-		} else if (is_held_only_here(s) && segment_is_sent(s) && segment_is_finished(s)) {
-			logfile_close(&s->file);
+	TAILQ_FOREACH_SAFE(g, &t->generations, link, next) {
+		if (g->gone && g != current) {
+			generation_remove(&t->generations, g);
+		} else if (is_held_only_here(g) && generation_is_sent(g) && generation_is_finished(g)) {
+			logfile_close(&g->file);
 			t->stale = true;
 		}
 	}
@@ -409,8 +429,8 @@ tracker_prune(struct tracker *t, const struct segment *current)
 void
 tracker_free(struct tracker *t)
 {
-	while (!TAILQ_EMPTY(&t->segments))
-		segment_remove(&t->segments, TAILQ_FIRST(&t->segments));
+	while (!TAILQ_EMPTY(&t->generations))
+		generation_remove(&t->generations, TAILQ_FIRST(&t->generations));
 	listing_free(&t->listing);
 	fileset_free(&t->set);
 	if (t->watch.fd != -1)

@@ -25,49 +25,49 @@ append_lines(int first, int last)
 	assert_int_equal(fclose(log), 0);
 }
 
-static struct segment *
+static struct generation *
 read_2000_lines(struct tracker *t)
 {
-	struct segment *s;
+	struct generation *g;
 	char buffer[4096];
 
 	append_lines(1, 2000);
 	tracker_init(t, "app.log");
 	assert_true(tracker_scan(t, NULL));
-	s = segment_newest(&t->segments);
-	while (segment_has_unread(s))
-		assert_true(segment_read(s, buffer, sizeof buffer) > 0);
-	return s;
+	g = generation_newest(&t->generations);
+	while (generation_has_unread(g))
+		assert_true(generation_read(g, buffer, sizeof buffer) > 0);
+	return g;
 }
 
 /* The log is closed, as between two runs.  Then the editor has written half of the new file. */
-static struct segment *
+static struct generation *
 begin_save(struct tracker *t)
 {
-	struct segment *s = read_2000_lines(t);
+	struct generation *g = read_2000_lines(t);
 
-	logfile_close(&s->file);
+	logfile_close(&g->file);
 	assert_int_equal(unlink("app.log"), 0);
 	append_lines(1, 1000);
 	t->stale = true;
 	assert_true(tracker_scan(t, NULL));
 	assert_true(t->stale);
-	return s;
+	return g;
 }
 
 static void
 continues_once_the_file_is_complete(void **state)
 {
 	struct tracker t;
-	struct segment *s = begin_save(&t);
+	struct generation *g = begin_save(&t);
 
 	(void)state;
 	append_lines(1001, 2000);
 	assert_true(tracker_scan(&t, NULL));
 	assert_false(t.stale);
-	assert_ptr_equal(segment_newest(&t.segments), s);
-	assert_true(s->live);
-	assert_false(segment_has_unread(s));
+	assert_ptr_equal(generation_newest(&t.generations), g);
+	assert_true(g->live);
+	assert_false(generation_has_unread(g));
 	tracker_free(&t);
 	assert_int_equal(unlink("app.log"), 0);
 }
@@ -82,7 +82,7 @@ starts_over_if_the_file_stays_shorter(void **state)
 	t.deferred_at -= 60 * INT64_C(1000);
 	assert_true(tracker_scan(&t, NULL));
 	assert_false(t.stale);
-	assert_int_equal(segment_newest(&t.segments)->read_offset, 0);
+	assert_int_equal(generation_newest(&t.generations)->read_offset, 0);
 	tracker_free(&t);
 	assert_int_equal(unlink("app.log"), 0);
 }
@@ -91,7 +91,7 @@ static void
 skips_the_old_file_if_the_new_one_grows_during_the_scan(void **state)
 {
 	struct tracker t;
-	struct segment *s = read_2000_lines(&t);
+	struct generation *g = read_2000_lines(&t);
 	struct listing listing;
 	struct scan scan;
 
@@ -101,10 +101,10 @@ skips_the_old_file_if_the_new_one_grows_during_the_scan(void **state)
 	assert_true(fileset_list(&t.set, &listing, 0));
 	assert_true(scan_open(&scan, &listing));
 	append_lines(1001, 2001);
-	scan_match(&scan, &t.segments);
-	assert_true(rewrite_detect(&scan, &t.segments, 0));
-	assert_ptr_equal(scan.live->segment, s);
-	assert_int_equal(TAILQ_FIRST(&t.segments)->read_offset, s->read_offset);
+	scan_match(&scan, &t.generations);
+	assert_true(rewrite_detect(&scan, &t.generations, 0));
+	assert_ptr_equal(scan.live->generation, g);
+	assert_int_equal(TAILQ_FIRST(&t.generations)->read_offset, g->read_offset);
 	scan_close(&scan);
 	listing_free(&listing);
 	tracker_free(&t);
@@ -122,7 +122,7 @@ static void
 continues_in_an_archive_that_is_completed_after_its_input_is_removed(void **state)
 {
 	struct tracker t;
-	struct segment *s = read_2000_lines(&t);
+	struct generation *g = read_2000_lines(&t);
 
 	(void)state;
 	shell("gzip <app.log >whole && head -c 2000 whole >app.log.1.gz && "
@@ -133,8 +133,8 @@ continues_in_an_archive_that_is_completed_after_its_input_is_removed(void **stat
 	shell("tail -c +2001 whole >>app.log.1.gz");
 	assert_true(tracker_scan(&t, NULL));
 	assert_false(t.stale);
-	assert_string_equal(s->path, "app.log.1.gz");
-	assert_ptr_equal(TAILQ_NEXT(s, link), segment_newest(&t.segments));
+	assert_string_equal(g->path, "app.log.1.gz");
+	assert_ptr_equal(TAILQ_NEXT(g, link), generation_newest(&t.generations));
 	tracker_free(&t);
 	assert_int_equal(unlink("app.log") | unlink("app.log.1.gz") | unlink("whole"), 0);
 }
