@@ -17,9 +17,7 @@ static struct {
 } outage;
 static void (*observe)(const char *cause);
 
-/*
- * Remembers a cause, and returns whether it is new.  A server-named queue's name is ignored: each attempt changes it.
- */
+/* Remembers a cause, and returns whether it is new.  It ignores amq.gen-* queue names, which each attempt changes. */
 static bool
 is_new(const char *cause)
 {

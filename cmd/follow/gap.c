@@ -243,7 +243,7 @@ gap_report(struct tracker *t, const struct scan *scan)
 	}
 }
 
-/* The directory is taken from a listed file, because --file may name it only through a glob or a link. */
+/* The log's directory is taken from a listed file, because --file may name it only through a glob or a link. */
 void
 gap_check_directory(struct tracker *t)
 {

@@ -14,7 +14,7 @@
 
 enum { COMMAND_SIZE = 4096 };
 
-/* A terminal is a character device, as is /dev/null, which also replaces a closed descriptor. */
+/* Character devices do not count as input: a terminal, or /dev/null, which also replaces a closed descriptor. */
 static bool
 has_standard_input(void)
 {
@@ -23,7 +23,7 @@ has_standard_input(void)
 	return fstat(STDIN_FILENO, &st) == 0 && !S_ISCHR(st.st_mode);
 }
 
-/* Returns the number of values that were appended. */
+/* Appends an option and its quoted value to the line, unless the value is NULL.  Returns 1 if it did, else 0. */
 static size_t
 append(char line[COMMAND_SIZE], const char *option, const char *value)
 {

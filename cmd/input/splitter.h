@@ -45,9 +45,7 @@ struct splitter {
 	bool		 pretty;	/* the record is pretty-printed: its first line is a lone "{" */
 };
 
-/*
- * Returns the number of separator bytes before the next record, for the caller to drop.  Call it in SPLITTER_BETWEEN.
- */
+/* In state SPLITTER_BETWEEN, returns the number of separator bytes before the next record; the caller drops them. */
 size_t	splitter_find_start(struct splitter *s, struct splitter_text text);
 /* Scans on through the record at the start of the text.  Returns true once it is complete; .scanned is its length. */
 bool	splitter_find_end(struct splitter *s, struct splitter_text text);

@@ -198,9 +198,7 @@ send_request(const struct api_request *r, const char *url, struct http_response 
 	return http_send(&request, response, e);
 }
 
-/*
- * A write must get status 201 or 204, so that a web server that answers everything with 200 does not pass for the API.
- */
+/* A write must get status 201 or 204, so that a web server that always answers 200 does not pass for the API. */
 static json_t *
 parse_reply(const struct api_request *r, const struct http_response *response, struct rmq_error *e)
 {

@@ -10,9 +10,7 @@ struct endpoint {
 	char		*label;		/* the base URL without a login, for messages */
 	char		*connect_to;	/* "::HOST:PORT" for CURLOPT_CONNECT_TO, or NULL */
 	const struct rmq_uri *broker;
-	/*
-	 * The AMQP host from which the URL was guessed, if it has an unusual port and may be another broker; or NULL.
-	 */
+	/* The AMQP host from which the URL was guessed, if its unusual port makes the guess doubtful; or NULL. */
 	const struct rmq_host *unverified;
 };
 

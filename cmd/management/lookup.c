@@ -73,7 +73,7 @@ lookup_containing(const char *resource, const char *substring)
 	return rows;
 }
 
-/* The name stands where other resources have their virtual host. */
+/* The object's name is passed as .vhost, because it takes the virtual host's place in the request's path. */
 json_t *
 lookup_global(const char *resource, const char *name, const char *query)
 {

@@ -7,9 +7,7 @@
 
 /* Marks the end of a message at the current position; `cookie' is the caller's ID for it.  False: out of memory. */
 bool	marks_add(struct output *out, uint64_t cookie);
-/*
- * Removes the marks of messages that are now written or read, and makes them ready for an ack, or for an fsync first.
- */
+/* Removes the marks of messages that are now written or read, which can then be acked, after any fsync. */
 void	marks_advance(struct output *out);
 
 #endif

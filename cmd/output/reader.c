@@ -18,9 +18,7 @@ enum {
 	SLOW_MS = 50,
 	FIRST_READ_MS = 3000,	/* time that a parent which waits for our exit gets for its first read */
 	NEXT_READ_MS = 30000,	/* time that such a parent gets for each later read */
-	/*
-	 * The parent must be seen waiting for this long, as a shell briefly seems to whenever one of its commands ends.
-	 */
+	/* The parent must be seen waiting for this long, as a shell briefly seems to wait after each command. */
 	OBSERVE_MS = 1000,
 	WARN_MS = 10000
 };

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * Saves and reports the records that were read from a pipe but not sent.  A file can be resumed at an offset instead.
- */
+/* Saves and reports the records that were read from a pipe but not sent.  A file is resumed at an offset instead. */
 
 #include <stdio.h>
 #include <string.h>

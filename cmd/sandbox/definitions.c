@@ -15,7 +15,7 @@
 enum { MAX_MIB = 32, MAX_BYTES = MAX_MIB << 20 };
 enum { EXCHANGES, QUEUES, BINDINGS, POLICIES, KINDS };
 
-/* The broker checks little: it stores a queue without a name, and then cannot delete the virtual host. */
+/* We check required members, as the broker would store a nameless queue and then fail to delete the virtual host. */
 static const struct kind {
 	const char *list, *required[4], *defaults;
 } kinds[KINDS] = {
@@ -43,7 +43,7 @@ parse_file(const char *path)
 	if (encoding_problem(text, len) != NULL)
 		tool_fail(EX_DATAERR, CANNOT_LOAD "%s", path, encoding_problem(text, len));
 	if ((root = json_loadb(text + bom, len - bom, JSON_REJECT_DUPLICATES, &syntax)) == NULL) {
-		char *quote = strstr(syntax.text, " near '");	/* it may show a password hash */
+		char *quote = strstr(syntax.text, " near '");	/* the quoted input may show a password hash */
 
 		if (quote != NULL)
 			*quote = '\0';
@@ -102,14 +102,14 @@ reserved_name(const struct kind *kind, const json_t *entry)
 	return NULL;
 }
 
-/* An export of one virtual host names it in some entries or in none. */
+/* An entry without a "vhost" member matches, since an export of a single virtual host may leave that out. */
 static bool
 is_in_vhost(const json_t *entry, const char *vhost)
 {
 	return *text_member(entry, "vhost") == '\0' || strcmp(text_member(entry, "vhost"), vhost) == 0;
 }
 
-/* The result lives as long as both arguments. */
+/* Picks the exported virtual host to load: `ours' or the only one.  The result points into `root' or is `ours'. */
 static const char *
 choose_vhost(const char *path, const json_t *root, const char *ours)
 {
@@ -168,7 +168,7 @@ definitions_names(const json_t *export, const char *list)
 	return names;
 }
 
-/* RabbitMQ 3.10 would skip such a binding without an error. */
+/* Exits if a binding names an exchange or queue that is not defined; RabbitMQ 3.10 would skip it silently. */
 static void
 check_bindings(const struct definitions *d)
 {
@@ -191,7 +191,7 @@ check_bindings(const struct definitions *d)
 	json_decref(queues);
 }
 
-/* An export of one virtual host has its settings at the top. */
+/* Returns the default queue type, or NULL.  An export of a single virtual host has that setting at its top level. */
 static json_t *
 find_queue_type(const json_t *root, const char *vhost)
 {

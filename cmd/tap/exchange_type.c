@@ -61,9 +61,7 @@ ask(struct rmq *mq, const char *exchange, const char *if_missing)
 
 	rmq_look_at_exchange(mq, exchange);
 	e = await_answer(mq, deadline);
-	/*
-	 * If a required exchange is missing, a passive declare fails the session, or waits for it with --keep-trying.
-	 */
+	/* If a required exchange is missing, a passive declare fails the session, or waits with --keep-trying. */
 	if (e.code == NOT_FOUND && if_missing == NULL) {
 		rmq_declare_exchange(mq, &(struct rmq_exchange){ .name = exchange, .type = "", .declare = RMQ_FIND });
 		rmq_look_at_exchange(mq, exchange);
