@@ -16,7 +16,7 @@ enum ini_kind { INI_SECTION, INI_SETTING, INI_MALFORMED };
 
 struct ini_line {
 	enum ini_kind	 kind;
-	size_t		 number;	/* counted from 1 */
+	size_t		 number;	/* the line number, counted from 1 */
 	char		*name;		/* NULL in a malformed line or section header */
 	char		*value;		/* as written, see ini_value(); NULL if there is no '=' */
 };

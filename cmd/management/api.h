@@ -31,7 +31,7 @@ struct api_request {
 	const char	*name, *suffix, *query, *body;	/* each may be NULL */
 	const char	*action;	/* what error messages call the request, such as "list queues" */
 	bool		 no_retry;
-	bool		 privileged;	/* 401 means that the user lacks a tag, not that the password has expired */
+	bool		 privileged;	/* treat HTTP 401 as a missing user tag, not an expired password */
 	bool		 health_check;	/* HTTP 503 is a failed health check's valid reply, not an error */
 	int64_t		 end;		/* the rmq_now() time at which to abandon the request; 0: none */
 };

@@ -16,7 +16,7 @@ is_broker_spelling(const char *text)
 	return digits > 0 && strlen(text) == digits + 1 && strchr("YMDhms", text[digits]) != NULL;
 }
 
-/* The broker compares arguments as text, so 7d and 1w must both become 7D. */
+/* The broker compares queue arguments as text, so the equal ages 7d and 1w must both become 7D. */
 const char *
 age_add(struct rmq_table **table, const char *name, const char *text)
 {

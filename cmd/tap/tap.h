@@ -17,7 +17,7 @@ enum tap_kind { TAP_FANOUT, TAP_DIRECT, TAP_TOPIC, TAP_HEADERS, TAP_OTHER };
 extern const char *const tap_types[];	/* exchange type names, indexed by enum tap_kind and ended by NULL */
 
 struct tap {
-	/* From the command line. */
+	/* These members come from the command line. */
 	const char	*exchange;	/* if NULL, the caller sets a default exchange after tap_check() */
 	const char	*type;		/* the exchange's type; NULL if the user gave none */
 	const char	*queue;		/* the queue to bind; NULL: a temporary, exclusive queue */
@@ -26,7 +26,7 @@ struct tap {
 	bool		 must_exist;	/* the exchange is never created */
 	const char	*key_name;	/* what usage errors call a key; NULL: "severity" or "pattern" */
 
-	/* Set by tap_find_type() and tap_check(). */
+	/* These members are set by tap_find_type() and tap_check(). */
 	enum tap_kind	 kind;
 	bool		 named;		/* the user gave the exchange's name */
 	/*

@@ -14,7 +14,7 @@ enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE, DAY = 24 * HOUR,
 #define BILLION INT64_C(1000000000)
 
 struct unit {
-	int64_t		 factor;	/* 0 ends a table */
+	int64_t		 factor;	/* the unit's multiplier; 0 ends a table */
 	const char	*names[6];	/* the unit's spellings, of which the first is used for output */
 };
 
@@ -74,7 +74,7 @@ is_bare_number(const char *text, struct term *term)
 	return *read_term(text, term) == '\0' && has_number(term) && term->unit_len == 0;
 }
 
-/* Returns 0 for an unknown unit. */
+/* Returns the factor of the term's unit, or 0 if the unit is unknown. */
 static int64_t
 unit_factor(const struct term *term, const struct unit *units)
 {
