@@ -12,7 +12,6 @@
 #include <string.h>
 
 #include "exchange/prediction.h"
-#include "management/lookup.h"
 #include "management/matching.h"
 #include "management/text.h"
 #include "tool/tool.h"
@@ -121,8 +120,8 @@ visit(struct prediction *p, json_t *pending, json_t *exchange)
 		doubt(p, exchange, "a header's type decides", "the management API does not show the types in bindings");
 	else if (counts[MATCHING_ALWAYS] == 0 && alternate != NULL)
 		follow_binding(p, pending, exchange, alternate);
-	else if (counts[MATCHING_ALWAYS] == 0 && text_is_true(exchange, "policy_unreadable"))
-		doubt(p, exchange, "its policy cannot be read", lookup_failure());
+	else if (counts[MATCHING_ALWAYS] == 0 && json_object_get(exchange, "policy_error") != NULL)
+		doubt(p, exchange, "its policy cannot be read", text_member(exchange, "policy_error"));
 }
 
 /* Sets "may_deliver" on every exchange from which the message can reach an exchange that has it set. */

@@ -80,13 +80,14 @@ routes_fetch(bool with_default)
 	return exchanges;
 }
 
-/* Returns an object that maps the name of each readable policy to its definition. */
+/* Returns an object that maps each policy's name to its definition.  Sets `reason' to why a policy may be absent. */
 static json_t *
-fetch_policies(void)
+fetch_policies(const char **reason)
 {
 	json_t *rows = lookup_list("policies", NULL, NULL), *policies = text_check(json_object()), *row;
 	size_t i;
 
+	*reason = json_is_array(rows) ? "the management API does not list it" : lookup_failure();
 	json_array_foreach(rows, i, row)
 		if (api_is_own_row("policies", row) && json_is_object(json_object_get(row, "definition")))
 			text_set(policies, text_member(row, "name"), json_incref(json_object_get(row, "definition")));
@@ -99,7 +100,7 @@ void
 routes_add_policies(json_t *exchanges)
 {
 	json_t *policies = NULL, *exchange;
-	const char *name;
+	const char *name, *reason = NULL;
 
 	json_object_foreach(exchanges, name, exchange) {
 		const char *policy = text_member(exchange, "policy");
@@ -108,8 +109,9 @@ routes_add_policies(json_t *exchanges)
 		    json_object_get(json_object_get(exchange, "arguments"), "alternate-exchange") != NULL)
 			continue;
 		if (policies == NULL)
-			policies = fetch_policies();
-		text_set(exchange, "policy_unreadable", json_boolean(json_object_get(policies, policy) == NULL));
+			policies = fetch_policies(&reason);
+		if (json_object_get(policies, policy) == NULL)
+			text_set(exchange, "policy_error", json_string_nocheck(reason));
 		add_alternate(exchange, json_object_get(policies, policy));
 	}
 	json_decref(policies);

@@ -13,7 +13,7 @@
  */
 json_t	*routes_fetch(bool with_default);
 
-/* Adds the alternate exchanges that policies set.  An exchange whose policy cannot be read gets "policy_unreadable". */
+/* Adds the alternate exchanges that policies set.  If a policy cannot be read, the member "policy_error" says why. */
 void	 routes_add_policies(json_t *exchanges);
 
 /* Returns a binding's arguments as JSON text, which the caller frees; NULL if it has none. */

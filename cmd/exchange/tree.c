@@ -36,7 +36,7 @@ print_attributes(const json_t *exchange)
 	if (json_is_true(json_object_get(exchange, "internal")))
 		fputs(", internal", stdout);
 	if (*policy != '\0')
-		fputs(text_is_true(exchange, "policy_unreadable") ? ", unreadable policy " : ", policy ", stdout);
+		fputs(json_object_get(exchange, "policy_error") != NULL ? ", unreadable policy " : ", policy ", stdout);
 	text_print(policy, true);
 	putchar(')');
 }

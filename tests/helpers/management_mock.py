@@ -167,7 +167,7 @@ def routes(kind, resource, vhost):
                 {"name": "patterns", "type": "topic"}]
         return 200, json.dumps({"items": [{**row, "vhost": vhost, "durable": True} for row in rows], "page_count": 1})
     if resource != "bindings":
-        return 401, "{}"
+        return (200, "[]") if kind == "topic" else (401, "{}")
     rows = [("entry", "queue", "certain", ""), ("entry", "exchange", "x", ""), ("x", "queue", "q", "k")]
     if kind == "topic":
         rows += [("patterns", "queue", f"q{i}", "#.a." * 12 + str(i)) for i in range(10000)]

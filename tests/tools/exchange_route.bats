@@ -189,6 +189,11 @@ use_mock() { # TYPE
 	set_policy '.*ruled' '{"alternate-exchange": "by.policy"}'
 	reaches by.policy.q ruled key
 	reaches by.argument.q overruled key
+	add_guest router '' '' ''
+	"$broker" ctl set_user_tags router management
+	AMQP_URL=$guest_url run exchange route ruled key
+	delete_guest router
+	[ "$status $output" = '0 by.policy.q' ]
 	shows 0 'exchange list ruled' <<-'END'
 		ruled (direct, policy for-.*ruled)
 		`- -> alternate by.policy (fanout)
@@ -215,6 +220,8 @@ use_mock() { # TYPE
 	run -0 exchange route entry k
 	[ "$output" = $'certain\nq' ]
 	[[ $(on_terminal 'exchange list x') == 'x (direct, unreadable policy secret)'* ]]
+	run -75 exchange route --management-url "${AMQP_MANAGEMENT_URL/direct/topic}" x other
+	[[ $output == *'its policy cannot be read: the management API does not list it' ]]
 }
 
 @test "10,000 patterns with many # take no exponential time" {
