@@ -80,7 +80,8 @@ on_returned(struct sender *s, const struct rmq_event *e)
 			warn_unroutable(e);
 		return;
 	}
-	if (warns && s->skip && (s->follow != NULL || s->keeps_trying)) {	/* the summary at exit may be months away */
+	/* For a service, the summary at exit may be months away. */
+	if (warns && s->skip && (s->follow != NULL || s->keeps_trying)) {
 		name_destination(s, e, name, sizeof name);
 		tool_warn("warning: cannot deliver to %s: %s; unroutable messages go to '%s'", name, route_explain(e),
 		    s->rejects.name);
