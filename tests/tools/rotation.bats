@@ -39,7 +39,7 @@ keeps() { receive -q "$queue" --until-empty | grep -x "$1"; } # BODY
 @test "the files of -o and --joblog follow the umask" {
 	put a b
 	(umask 027 && receive -q "$queue" -c 1 -o log && worker -q "$queue" -c 1 --joblog jobs true)
-	[ "$(find log jobs -perm 640 | xargs)" = 'log jobs' ]
+	[ "$(find log jobs -perm 640)" = $'log\njobs' ]
 }
 
 @test "-o appends data, ends a cut line, and leaves standard output alone" {
