@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Decides when a receiver ends, and prints its final messages and exit status. */
+/* Decides when a receiver ends, prints its closing diagnostics, and chooses its exit status. */
 
 #include <errno.h>
 #include <inttypes.h>

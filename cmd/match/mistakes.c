@@ -57,7 +57,10 @@ mistake_word_operator(const char *text)
 	return false;
 }
 
-/* These values are not taken for operators: ">=" alone, ">=1.2", "~/file", "<none", "<1@host>", "=?UTF-8?" and "<*". */
+/*
+ * After "<" or ">", a value that begins with an operator character is always a mistake.  After "=", these are ordinary
+ * values: ">=" alone, ">=1.2", "~/file", "<none", "<1@host>" and "=?UTF-8?".
+ */
 bool
 mistake_in_operator(const char *symbol, const char *value)
 {

@@ -5,7 +5,7 @@
  * Pages.  A scan keeps the messages that it passes over unacknowledged, so they use up the prefetch.  The consumers are
  * therefore cancelled and resubscribed with a new prefetch, until the limit; what one subscription delivers is a page.
  * A stop has to wait for everything that was asked for, so the first page is one message, and each further one is as
- * many as should arrive within two seconds.
+ * many as should arrive within two seconds, unless the user has fixed the prefetch.
  *
  * The end.  The queues are counted after the first delivery and then twice a second.  From these counts and the
  * deliveries, cutoff.h decides which messages are later arrivals, and when the scan ends.

@@ -25,7 +25,7 @@ idle_choose(struct idle *i, const struct subscription *s, enum rmq_queue_type ty
 	return i->asked;
 }
 
-/* Whether the stream's message count has grown.  A count of 0 is ignored: a node without a leader reports that. */
+/* Whether the stream's message count has grown.  A 0, which a leaderless node reports, replaces no earlier count. */
 static bool
 has_grown(struct idle *i, uint32_t length)
 {

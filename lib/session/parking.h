@@ -36,7 +36,8 @@ struct parking {
 	struct spare_channels spare;
 	unsigned	 pages;			/* how often a quorum queue was resubscribed on the current channel */
 	bool		 due;			/* the consumers must move to a new channel before they resume */
-	bool		 requeues;		/* a quorum queue's deliveries are requeued channel by channel */
+	/* Set if the only queue is a quorum queue that needs parking; we then requeue with one nack per channel. */
+	bool		 requeues;
 	bool		 withheld;	/* the caller's nack of all deliveries waits, to be sent channel by channel */
 };
 

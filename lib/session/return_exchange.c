@@ -298,7 +298,10 @@ release(struct rmq *mq, uint64_t i)
 		return readdress(mq, i, x->state == RETURN_UNUSABLE);
 	if (!may_ask(mq, i) || mq->returns.backoff_until != 0)
 		return false;
-	/* The cache may wrongly say that the queue is absent, so give_up() lets these copies keep their keys. */
+	/*
+	 * LOOKUP_ABSENT may be a stale answer, so the queue is not marked as missing: the waiting copies are sent by
+	 * the queue's name, with their original routing keys in BCC.
+	 */
 	queue = x->state == PROBE_EXISTING ? queue_lookup(mq, x->queue, true) : LOOKUP_EXISTS;
 	if (queue == LOOKUP_ABSENT)
 		give_up(mq, x);

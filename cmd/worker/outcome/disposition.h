@@ -16,7 +16,8 @@
 
 enum disposition_event {
 	EVENT_FAILED,
-	EVENT_BATCH_FAILED,	/* a whole batch failed; after DO_NOTHING, each message gets EVENT_FAILED */
+	/* A whole batch failed.  If the decision is DO_NOTHING, each message is then decided alone, as EVENT_FAILED. */
+	EVENT_BATCH_FAILED,
 	EVENT_REQUEUE,		/* a requeue that was decided earlier is due */
 	EVENT_DUE,		/* a retry is due; DO_NOTHING lets it wait for a job slot */
 	EVENT_NO_SLOT,		/* a retry waits in the worker, and no job slot will be free for it */

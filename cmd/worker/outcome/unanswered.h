@@ -25,7 +25,7 @@ struct unanswered {
 	size_t		 handlers;	/* the number of resident handlers; 0 without --resident */
 	bool		 has_answered;	/* some handler has answered, so answering works */
 	bool		 gave_up;	/* the worker is stopping because no handler has ever answered */
-	size_t		 count;		/* different messages that got no answer */
+	size_t		 count;		/* messages that got no answer, without repeats of the first or last one */
 	struct unanswered_message first, last;
 };
 
