@@ -48,8 +48,8 @@ calls_at_most() { # BOUND VALUE
 
 at_most() { calls_at_most "$@" && [ "$2" -gt 0 ]; } # BOUND VALUE
 
-send_lines() { # COUNTER N
-	"$1" send -q costs -l <"$BATS_FILE_TMPDIR/$2"
+send_lines() { # COUNTER N OPTION...
+	"$1" send -q costs -l "${@:3}" <"$BATS_FILE_TMPDIR/$2"
 }
 
 receive_lines() { # COUNTER N OPTION...
@@ -100,6 +100,14 @@ receive_lines() { # COUNTER N OPTION...
 	need_valgrind
 	drop costs
 	at_most 3110000 "$(slope "$(send_lines instructions 2000)" "$(send_lines instructions 12000)")"
+}
+
+# bats test_tags=soak
+@test "instructions of 1,000 lines sent with --multiline, if each is a message" {
+	local option='--multiline=^\d{4}'
+	need_valgrind
+	drop costs
+	at_most 4700000 "$(slope "$(send_lines instructions 2000 "$option")" "$(send_lines instructions 12000 "$option")")"
 }
 
 # A starved broker delivers in smaller batches, each of which costs a turn of the loop; so there is a second attempt.

@@ -70,7 +70,7 @@ test_escaped_punctuation_is_literal(void **state)
 	char plain[8], bracketed[8];
 
 	(void)state;
-	for (char c = '!'; c <= '~'; c++) {
+	for (int c = '!'; c <= '~'; c++) {
 		snprintf(plain, sizeof plain, "^\\%c$", c);
 		snprintf(bracketed, sizeof bracketed, "[\\%c]", c);
 		for (char other = ' '; other <= '~' && ispunct(c); other++) {
