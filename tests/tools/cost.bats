@@ -107,7 +107,7 @@ receive_lines() { # COUNTER N OPTION...
 	local option='--multiline=^\d{4}'
 	need_valgrind
 	drop costs
-	at_most 4700000 "$(slope "$(send_lines instructions 2000 "$option")" "$(send_lines instructions 12000 "$option")")"
+	at_most 4610000 "$(slope "$(send_lines instructions 2000 "$option")" "$(send_lines instructions 12000 "$option")")"
 }
 
 # A starved broker delivers in smaller batches, each of which costs a turn of the loop; so there is a second attempt.
