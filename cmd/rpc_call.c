@@ -30,7 +30,7 @@ static const struct opt options[] = {
 	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange to send it to instead" },
 	{ 'r', "routing-key", "KEY", name_set, &routing_key, "routing key" },
 	{ 'b', "body", "TEXT", opt_string, &input_options.body, "the request is TEXT, even if that is - or empty",
-	    .override = OPT_WARN },
+	    .separate = true, .override = OPT_WARN },
 	{ 'f', "file", "FILE", opt_string, &input_options.file, "read the request from FILE", .common = true },
 	{ 0, "max-message", "SIZE", opt_bytes, &input_options.max_message,
 	    "refuse larger requests (default: 128MiB)", .max = INT64_C(1) << 40 },

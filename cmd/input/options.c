@@ -18,7 +18,7 @@ static const char *const follow_words[] = { "forever", "once", NULL };
 const struct opt opt_input[] = {
 	{ .help = "Input" },
 	{ 'b', "body", "TEXT", opt_string, &input_options.body, "the message is TEXT, even if that is - or empty",
-	    .override = OPT_WARN },
+	    .separate = true, .override = OPT_WARN },
 	{ 'l', "lines", NULL, set_delimiter, &input_options.delimiter, "one message per line", .value = '\n',
 	    .common = true },
 	{ '0', "null", NULL, set_delimiter, &input_options.delimiter, "one message per NUL-terminated record",

@@ -236,7 +236,7 @@ opt_span(const struct opt *const *groups, int argc, char *argv[])
 		return 0;
 	len = word[1] == '-' ? strcspn(word, "=") : 2;
 	o = word[1] == '-' ? find_long(groups, word + 2, len - 2) : find_short(groups, word[1]);
-	if (o == NULL || o->set == NULL || (o->arg == NULL && word[len] != '\0'))
+	if (o == NULL || o->set == NULL || (word[len] != '\0' && (o->arg == NULL || (o->separate && word[1] != '-'))))
 		return 0;
 	return o->arg != NULL && word[len] == '\0' && take_value(&p, o) != NULL ? 2 : 1;
 }
@@ -373,6 +373,8 @@ parse_short(struct parser *p, char *letters)
 				return -1;
 			continue;
 		}
+		if (o->separate && letters[1] != '\0')
+			return complain(p, "-%c: its argument must be a separate word", *letters);
 		value = letters[1] != '\0' ? letters + 1 : take_value(p, o);
 		if (value == NULL && *o->arg != '[')
 			return complain(p, "-%c: needs an argument", *letters);

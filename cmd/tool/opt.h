@@ -57,6 +57,7 @@ struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is t
 	int64_t		 min, max;	/* limits for numbers; both 0: anything from 0 on */
 	int64_t		 value;		/* for opt_value; for an optional argument left out */
 	bool		 needs_unit;	/* for the setters of durations that a synonym shares */
+	bool		 separate;	/* its letter takes no attached value, so that a text like "-bash" is refused */
 	bool		 many;		/* can be given again, and then adds something */
 	bool		 ignore_empty;	/* with an empty value it counts as not given, and gets a warning */
 	enum opt_override override;

@@ -29,6 +29,21 @@ setup() {
 	[ "$(receive -q "$q" --until-empty -F '[%s]')" = '[][-][new]' ]
 }
 
+@test "a text that begins with -b is refused, instead of being sent without those letters" {
+	queue declare "$q"
+	for sender in send work-publish rpc-call; do
+		for text in '-bash: foo: not found' '-b text' -b=text -vbash; do
+			run -64 "$sender" -q "$q" "$text"
+			[[ $output == "$sender: -b: its argument must be a separate word ("* ]]
+		done
+	done
+	run -64 emit_log '-bash: foo: not found'
+	run -64 emit_log_topic -ibash
+	send -q "$q" -vb whole
+	[ "$(receive -q "$q" --until-empty)" = whole ]
+	[[ $(on_terminal "send -q $q error -bash --priority 1") == *"you probably meant: send -q $q --priority 1 error -bash"* ]]
+}
+
 @test "-b beside words or another source of input sends nothing" {
 	queue declare "$q"
 	echo text >input
