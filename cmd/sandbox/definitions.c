@@ -191,9 +191,12 @@ check_bindings(const struct definitions *d)
 	json_decref(queues);
 }
 
-/* Returns the default queue type, or NULL.  An export of a single virtual host has that setting at its top level. */
+/*
+ * Returns the default queue type, or NULL.  An export of a single virtual host has that setting at its top level.
+ * Exits for an unknown type, which RabbitMQ 4.0 would answer with a bare HTTP 500.
+ */
 static json_t *
-find_queue_type(const json_t *root, const char *vhost)
+find_queue_type(const char *path, const json_t *root, const char *vhost)
 {
 	const json_t *settings = root, *entry;
 	const char *type;
@@ -204,7 +207,12 @@ find_queue_type(const json_t *root, const char *vhost)
 			settings = entry;
 	if (*(type = text_member(settings, "default_queue_type")) == '\0')
 		type = text_member(json_object_get(settings, "metadata"), "default_queue_type");
-	return *type != '\0' && strcmp(type, "undefined") != 0 ? text_check(json_string(type)) : NULL;
+	if (*type == '\0' || strcmp(type, "undefined") == 0)
+		return NULL;
+	if (strcmp(type, "classic") != 0 && strcmp(type, "quorum") != 0 && strcmp(type, "stream") != 0)
+		tool_fail(EX_CONFIG, CANNOT_LOAD "the default queue type '%s' is not classic, quorum or stream", path,
+		    type);
+	return text_check(json_string(type));
 }
 
 struct definitions
@@ -220,7 +228,7 @@ definitions_read(const char *path, const char *vhost)
 	for (const struct kind *kind = kinds; kind < kinds + KINDS; kind++)
 		text_set(d.lists, kind->list, select_entries(kind, root, vhost));
 	check_bindings(&d);
-	d.queue_type = find_queue_type(root, vhost);
+	d.queue_type = find_queue_type(path, root, vhost);
 	json_array_foreach(json_object_get(root, "parameters"), i, entry)
 		parameters += is_in_vhost(entry, vhost);
 	if (parameters > 0)

@@ -21,7 +21,8 @@ struct definitions {
 
 /*
  * Reads an exported definitions file; `vhost' selects one of several virtual hosts in it.  Exits with status 66 if the
- * file is unreadable, 65 if it is not an export, and 78 if a binding lacks its exchange or queue.
+ * file is unreadable, 65 if it is not an export, and 78 if a binding lacks its exchange or queue, or the default queue
+ * type is unknown.
  */
 struct definitions definitions_read(const char *path, const char *vhost);
 void	 definitions_free(struct definitions *definitions);

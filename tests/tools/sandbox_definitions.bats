@@ -186,6 +186,11 @@ loads_shop() {
 	[ -z "$output" ]
 }
 
+@test "an unknown default queue type is refused" {
+	echo '{"default_queue_type": "Quorum", "queues": []}' >in.json
+	refuses 78 "the default queue type 'Quorum' is not classic, quorum or stream"
+}
+
 @test "what only the broker can create is left out" {
 	cat >in.json <<-'END'
 		{"queues": [{"name": "amq.gen-1"}, {"name": "q"}], "exchanges": [{"name": "x", "type": "fanout"}],
