@@ -113,8 +113,8 @@ is_in_vhost(const json_t *entry, const char *vhost)
 static const char *
 choose_vhost(const char *path, const json_t *root, const char *ours)
 {
-	json_t *used = text_check(json_object()), *entry;
-	const char *chosen = ours;
+	json_t *used = text_check(json_object()), *listed = json_object_get(root, "vhosts"), *entry;
+	const char *chosen = json_array_size(listed) == 1 ? text_member(json_array_get(listed, 0), "name") : ours;
 	size_t i;
 
 	for (const struct kind *kind = kinds; kind < kinds + KINDS; kind++)

@@ -186,6 +186,16 @@ loads_shop() {
 	[ -z "$output" ]
 }
 
+@test "the only virtual host's default queue type is read even if it has no objects" {
+	echo '{"vhosts": [{"name": "prod", "default_queue_type": "quorum"}], "queues": []}' >in.json
+	run -0 sandbox --definitions in.json sh -c 'queue declare later && ./get "definitions/$RMQ_SANDBOX" >out.json'
+	if [[ $(peer version) == 3.10.* ]]; then
+		[[ $output == *"'quorum' does not apply"* ]]
+	else
+		[ "$(json '[q["arguments"]["x-queue-type"] for q in it["queues"]]' out.json)" = '["quorum"]' ]
+	fi
+}
+
 @test "an unknown default queue type is refused" {
 	echo '{"default_queue_type": "Quorum", "queues": []}' >in.json
 	refuses 78 "the default queue type 'Quorum' is not classic, quorum or stream"
