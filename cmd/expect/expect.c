@@ -78,7 +78,6 @@ begin(struct watch *w)
 	if (w->result.why != NULL)
 		return;
 	w->deadline = rmq_now() + w->what->within;
-	w->began_at = (uint64_t)time(NULL);
 	if (w->what->chats) {
 		fputs(" [*] Waiting for messages. To exit press CTRL+C\n", stdout);
 		fflush(stdout);
@@ -264,7 +263,8 @@ listen_to(struct watch *w, const struct rmq_config *config)
 int
 expect(const char *program, const struct expect *what)
 {
-	struct watch w = { .what = what, .traits = traits_given(what->exact), .deadline = -1 };
+	struct watch w = { .what = what, .traits = traits_given(what->exact), .deadline = -1,
+	    .began_at = (uint64_t)time(NULL) };
 	struct rmq_config config;
 	int status, sig;
 

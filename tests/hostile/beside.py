@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Who needs a second connection beside the one that consumes: for copies that go back, failed messages, replies."""
 
+import itertools
 import struct
 import threading
 import time
@@ -116,6 +117,24 @@ def at_cancel(harm):
     return play
 
 
+def redelivers_with_counts(liar):
+    """Sends a redelivered message together with each count, so that one directly follows the end of the backlog."""
+    tags = itertools.count(1)
+
+    def subscribe(arguments):
+        if b"x-stream-offset" in arguments:
+            liar.refuse(406, "PRECONDITION_FAILED - invalid arg 'x-stream-offset' for queue 'q' in vhost '/' "
+                        "of queue type rabbit_quorum_queue", wire.CONSUME)
+        else:
+            liar.answer(wire.CHANNEL, wire.CONSUME, arguments, False)
+
+    def declare(_):
+        message = [wire.deliver(next(tags), liar.tags[-1], redelivered=1), wire.header(0)] if liar.tags else []
+        liar.say(b"".join([wire.declare_ok("q", 0, len(liar.tags[:1])), *message]))
+    liar.shake_hands()
+    liar.serve(instead={wire.CONSUME: subscribe, wire.DECLARE: declare})
+
+
 DOUBT = "cannot tell whether the last acknowledgements arrived: "
 MOVE_ONE = ["move", "-c", "1", "a", "k"]
 ONCE = ["--attempts", "1", "-W", "3", "--", "false"]
@@ -132,6 +151,8 @@ SCENES = [
           DOUBT + "the connection was lost", lines=4),
     Scene("move: the consumer timeout at the end", MOVE_ONE, at_cancel(take_back), 75,
           DOUBT + "the broker requeued the unacknowledged messages", lines=4),
+    Scene("expect: a redelivery right after the backlog", ["expect", "-q", "q", "-W", "1", "--delivery-limit=-1"],
+          redelivers_with_counts, 1, "no new message arrived .*ignored [0-9]+ redelivered"),
     Scene("worker: no connection for failed messages", ["worker", "-q", "q", *ONCE], denies(TASK, 1), 77,
           "cannot move failed messages: .*only one", lines=5),
     Scene("worker: a queue whose name leaves no room for .dead", ["worker", "-q", "q" * 253, *ONCE], serves(TASK), 0,
