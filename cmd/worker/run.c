@@ -235,12 +235,13 @@ run_message(const struct worker *w, const struct task *t, const struct rmq_deliv
 	    .came_back = origin_known(d, p->headers, t->queue->name) };
 }
 
+/* --batch and --order-by exclude --reply. */
 static void
 warn_of_reply_address(const struct task *t)
 {
 	static bool warned;
 
-	if (!warned && tool_has_terminal())
+	if (!warned && !turns_taken() && tool_has_terminal())
 		tool_warn("%s has a reply address; with --reply, the command's output is sent there", task_called(t));
 	warned = true;
 }

@@ -576,4 +576,7 @@ worker: cannot run ./missing: No such file or directory" ]
 	[ -z "$output" ]
 	on_terminal "worker -q $q -c 2 true" >seen
 	[ "$(grep -c "has a reply address; with --reply, the command's output is sent there" seen)" = 1 ]
+	send -q "$q" --reply-to caller 4
+	run -0 on_terminal "worker -q $q --order-by routing-key --until-empty true"
+	[[ $output != *--reply* ]]
 }
