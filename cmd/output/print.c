@@ -178,7 +178,7 @@ static int
 stdout_failed(const struct output *out)
 {
 	const char *why = out->deleted ? "its file was deleted; use -o FILE, which follows a rotation" :
-	    out->error == ELOOP ? "its name now leads through another symbolic link" : strerror(out->error);
+	    named_strerror(out->error);
 	char torn[64] = "";
 
 	if (out->error == EPIPE && loop_sigpipe_was_default())

@@ -135,7 +135,7 @@ skip_record(struct sender *s)
 	s->skipping = s->next == INPUT_MORE;
 	written = rejects_write_piece(&s->rejects, piece, s->next == INPUT_RECORD);
 	if (!written)
-		sender_fail(s, EX_IOERR, "cannot write reject file '%s': %s", s->rejects.name, strerror(errno));
+		sender_fail(s, EX_IOERR, "cannot write reject file '%s': %s", s->rejects.name, named_strerror(errno));
 	if (s->next != INPUT_RECORD)
 		return false;
 	if (!ledger_add(s))

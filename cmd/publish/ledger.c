@@ -33,7 +33,7 @@ write_reject(struct sender *s, uint64_t number)
 
 	if (rejects_write(&s->rejects, start, records_at(&s->records, number)->kept_end))
 		return true;
-	sender_fail(s, EX_IOERR, "cannot write reject file '%s': %s", s->rejects.name, strerror(errno));
+	sender_fail(s, EX_IOERR, "cannot write reject file '%s': %s", s->rejects.name, named_strerror(errno));
 	return false;
 }
 

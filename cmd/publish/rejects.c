@@ -94,7 +94,7 @@ follow_name(struct rejects *r)
 	}
 	if (!r->detached)
 		tool_warn("warning: cannot open reject file '%s' again: %s; its records go to the previous file",
-		    r->name, strerror(errno));
+		    r->name, named_strerror(errno));
 	r->detached = true;
 	return true;
 }

@@ -87,7 +87,7 @@ unsent_report(struct sender *s)
 	partial = s->in.whole ? 0 : reject_buffered(s);
 	error = rejects_sync(&s->rejects) ? s->rejects.write_error : s->rejects.error;
 	if (error != 0 && s->status != EX_IOERR)
-		tool_warn("cannot write reject file '%s': %s", s->rejects.name, strerror(error));
+		tool_warn("cannot write reject file '%s': %s", s->rejects.name, named_strerror(error));
 	/* The count is printed only if there are records that the earlier error message did not cover. */
 	if (!s->in.whole && (s->counts.unsettled > 0 || s->in.records > processed))
 		/* EX_OSERR means that memory ran out, so that a record may be missing from the reject file. */

@@ -119,3 +119,9 @@ named_reopen(struct named_file *f, bool may_wait)
 	errno = error;
 	return error == 0;
 }
+
+const char *
+named_strerror(int error)
+{
+	return error == ELOOP ? "its name now leads through another symbolic link" : strerror(error);
+}

@@ -39,5 +39,7 @@ bool	named_has_moved(const struct named_file *f);
  * old file open; the caller should try again at `retry_at', unless that is -1.
  */
 bool	named_reopen(struct named_file *f, bool may_wait);
+/* Like strerror(), but explains the ELOOP of named_reopen(). */
+const char *named_strerror(int error);
 
 #endif

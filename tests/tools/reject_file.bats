@@ -89,6 +89,20 @@ finish() { # STATUS
 	[ "$(grep -c "warning: cannot open reject file 'files/bad' again: Is a directory; its records go to the previous file" s.err)" = 1 ]
 }
 
+@test "a reject file stays in its directory when a deployment changes a symbolic link, and the reason is named" {
+	mkdir next
+	mv files first
+	ln -s first files
+	start "${unroutable[@]}"
+	ln -sfn next files
+	reject two first/bad
+	grep "cannot open reject file 'files/bad' again: its name now leads through another symbolic link" s.err
+	rm -r first
+	echo three >&7
+	finish 74
+	grep "cannot write reject file 'files/bad': its name now leads through another symbolic link" s.err
+}
+
 @test "the old reject file is synced before the new one is used" {
 	strace -qq -o /dev/null true 2>/dev/null || skip "strace cannot trace here"
 	start env ASAN_OPTIONS=detect_leaks=0 strace -qq -y -o calls -e trace=prctl,fsync,write -e inject=prctl:retval=0 \

@@ -238,7 +238,7 @@ joblog_flush(struct joblog *log, bool may_wait)
 		return;
 	if (detached && !log->detached)
 		tool_warn("warning: cannot open job log '%s' again: %s; its lines go to the previous file", log->path,
-		    strerror(errno));
+		    named_strerror(errno));
 	log->detached = detached;
 	for (size_t i = 0; i < lines->len; i += strlen(lines->data + i) + 1)
 		count_line(log, put(log, lines->data + i));
