@@ -6,8 +6,11 @@ local escapes = {
   ["\\"] = "\\e", ["-"] = "\\-", ["'"] = "\\(aq", ["`"] = "\\(ga", ["~"] = "\\(ti", ["^"] = "\\(ha", ['"'] = "\\(dq",
 }
 
+-- Not every formatter reads UTF-8, so trees appear as the programs draw them in the C locale.
+local tree_parts = { ["├"] = "|", ["└"] = "`", ["─"] = "-", ["│"] = "|", ["→"] = "->" }
+
 local function literal(text)
-  return (text:gsub(".", escapes))
+  return (text:gsub(utf8.charpattern, tree_parts):gsub(".", escapes))
 end
 
 local function roff(text)
