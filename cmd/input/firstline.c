@@ -17,8 +17,9 @@
 
 #include "input/firstline.h"
 #include "tool/encoding.h"
+#include "tool/tool.h"
 
-enum { CLASS = -1, INVALID = -2 };	/* results of the parse functions other than a byte value */
+enum { CLASS = -1 };	/* a parse function returns this instead of a byte if it has added a class to the set */
 
 struct firstline {
 	regex_t		 regex;
@@ -27,16 +28,14 @@ struct firstline {
 
 struct parser {
 	const char	*next;
-	struct rmq_error *why;
 	bool		 set[UCHAR_MAX + 1];
 	bool		 negated;
 };
 
-static int
-invalid(struct parser *p, const char *reason)
+static _Noreturn void
+refuse(const char *reason)
 {
-	rmq_fail(p->why, RMQ_USAGE, 0, "%s", reason);
-	return INVALID;
+	tool_usage("cannot use the pattern of --multiline: %s", reason);
 }
 
 static int
@@ -45,20 +44,19 @@ add_class(struct parser *p, const char *name)
 	wctype_t class = wctype(name);
 
 	if (class == 0)
-		return invalid(p, "unknown character class");
+		refuse("unknown character class");
 	for (wint_t c = 1; c <= SCHAR_MAX; c++)
 		p->set[c] |= iswctype(c, class) != 0;
 	return CLASS;
 }
 
-/* Each parse function returns a byte value, INVALID, or CLASS if it has added a character class to p->set. */
 static int
 parse_escape(struct parser *p, bool in_brackets)
 {
 	int c = (unsigned char)p->next[1], lower = in_brackets ? c : tolower(c);
 
 	if (c == '\0' || (!ispunct(c) && c != 't' && strchr("dsw", lower) == NULL))
-		return invalid(p, "a backslash must precede punctuation, d, s, w or t, or outside brackets D, S or W");
+		refuse("a backslash must precede punctuation, d, s, w or t, or outside brackets D, S or W");
 	p->next += 2;
 	if (ispunct(c) || c == 't')
 		return c == 't' ? '\t' : c;
@@ -75,7 +73,7 @@ parse_member(struct parser *p)
 	int len = 0;
 
 	if (s[0] == '\0')
-		return invalid(p, "a [ is not closed");
+		refuse("a [ is not closed");
 	if (s[0] == '\\')
 		return parse_escape(p, true);
 	if (s[0] != '[' || s[1] == '\0' || strchr(":.=", s[1]) == NULL)
@@ -85,7 +83,7 @@ parse_member(struct parser *p)
 		return (unsigned char)s[2];
 	}
 	if (sscanf(s, "[:%6[a-z]:]%n", name, &len) != 1 || len == 0)
-		return invalid(p, "unknown character class");
+		refuse("unknown character class");
 	p->next += len;
 	return add_class(p, name);
 }
@@ -102,8 +100,8 @@ parse_brackets(struct parser *p)
 			p->next++;
 			last = parse_member(p);
 		}
-		if (last < first || last == INVALID)
-			return last == INVALID ? INVALID : invalid(p, "a range in brackets is invalid");
+		if (last < first)
+			refuse("a range in brackets is invalid");
 		for (int c = MAX(first, 0); c <= last; c++)
 			p->set[c] = true;
 	} while (*p->next != ']');
@@ -130,69 +128,67 @@ print_set(const struct parser *p, FILE *out)
 	fprintf(out, "%s%s%s]", p->set['['] ? "[" : "", p->set['^'] ? "^" : "", p->set['-'] ? "-" : "");
 }
 
-static bool
-translate(const char *pattern, FILE *out, struct rmq_error *why)
+static void
+translate(const char *pattern, FILE *out)
 {
+	if (*pattern == '\0')
+		refuse("it is empty");
 	while (*pattern != '\0') {
-		struct parser p = { .next = pattern, .why = why };
+		struct parser p = { .next = pattern };
 		int c;
 
 		if (pattern[0] == '(' && pattern[1] == '?')
-			return rmq_fail(why, RMQ_USAGE, 0, "POSIX has no (?...); use plain parentheses");
+			refuse("POSIX has no (?...); use plain parentheses");
 		if (*pattern != '\\' && *pattern != '[') {
 			fputc(*pattern, out);
 			/* The "?" of a lazy repetition such as "+?" is dropped: the same lines match without it. */
 			pattern += strchr("*+?", pattern[0]) != NULL && pattern[1] == '?' ? 2 : 1;
 			continue;
 		}
-		if ((c = *pattern == '[' ? parse_brackets(&p) : parse_escape(&p, false)) == INVALID)
-			return false;
-		if (c != CLASS)
+		if ((c = *pattern == '[' ? parse_brackets(&p) : parse_escape(&p, false)) != CLASS)
 			p.set[c] = true;
 		print_set(&p, out);
 		pattern = p.next;
 	}
-	return true;
 }
 
-static bool
-compile(regex_t *regex, const char *pattern, struct rmq_error *why)
+/* Returns the status of regcomp(3). */
+static int
+compile(struct firstline *f, const char *pattern)
 {
-	char *posix = NULL, reason[128];
+	char *posix = NULL;
 	size_t len;
 	FILE *out = open_memstream(&posix, &len);
-	bool valid = out == NULL || translate(pattern, out, why), written = out != NULL && !ferror(out);
-	int error = REG_ESPACE;
+	locale_t previous;
+	int error;
 
-	if (out != NULL && fclose(out) == 0 && written && valid && posix != NULL)
-		error = regcomp(regex, posix, REG_EXTENDED | REG_NOSUB);
+	if (out == NULL || (f->bytewise = newlocale(LC_ALL_MASK, "C", (locale_t)0)) == (locale_t)0)
+		return REG_ESPACE;
+	previous = uselocale(f->bytewise);
+	translate(pattern, out);
+	error = ferror(out);
+	if (fclose(out) != 0 || error != 0 || posix == NULL)
+		error = REG_ESPACE;
+	else
+		error = regcomp(&f->regex, posix, REG_EXTENDED | REG_NOSUB);
+	uselocale(previous);
 	free(posix);
-	if (!valid || error == 0)
-		return valid;
-	regerror(error, regex, reason, sizeof reason);
-	return rmq_fail(why, error == REG_ESPACE ? RMQ_SYSTEM : RMQ_USAGE, 0, "%s", reason);
+	return error;
 }
 
 struct firstline *
-firstline_compile(const char *pattern, struct rmq_error *why)
+firstline_compile(const char *pattern)
 {
 	struct firstline *f = calloc(1, sizeof *f);
-	locale_t previous;
-	bool compiled;
+	int error = f != NULL ? compile(f, pattern) : REG_ESPACE;
+	char reason[128];
 
-	if (f == NULL || (f->bytewise = newlocale(LC_ALL_MASK, "C", (locale_t)0)) == (locale_t)0) {
-		free(f);
-		rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
-		return NULL;
-	}
-	previous = uselocale(f->bytewise);
-	compiled = *pattern != '\0' ? compile(&f->regex, pattern, why) : rmq_fail(why, RMQ_USAGE, 0, "it is empty");
-	uselocale(previous);
-	if (compiled)
+	if (error == REG_ESPACE)
+		tool_fail(EX_OSERR, "cannot use the pattern of --multiline: out of memory");
+	if (error == 0)
 		return f;
-	freelocale(f->bytewise);
-	free(f);
-	return NULL;
+	regerror(error, &f->regex, reason, sizeof reason);
+	refuse(reason);
 }
 
 /* The line is copied, because musl has no REG_STARTEND. */

@@ -14,8 +14,8 @@ enum { FIRSTLINE_MAX = 4096 };	/* only this many leading bytes of a line are mat
 
 struct firstline;
 
-/* Compiles the pattern.  On failure, returns NULL and sets `why', whose status is RMQ_SYSTEM if memory ran out. */
-struct firstline *firstline_compile(const char *pattern, struct rmq_error *why);
+/* Exits with a message if the pattern is invalid or memory runs out. */
+struct firstline *firstline_compile(const char *pattern);
 /* Matches a line that is given without its newline.  A final CR is ignored, and NUL counts as a control character. */
 bool	firstline_matches(const struct firstline *firstline, struct rmq_bytes line);
 void	firstline_free(struct firstline *firstline);	/* accepts NULL */

@@ -42,17 +42,11 @@ take_words(struct input *in, const char *default_text, int argc, char *argv[])
 static struct firstline *
 compile_multiline(void)
 {
-	struct rmq_error why = { 0 };
-	struct firstline *firstline;
-
 	if (input_options.json || input_options.binary || input_options.crlf || input_options.keyed)
 		tool_usage("--multiline cannot be combined with -J, -0, -D or -K");
 	if (!input_options.lines)
 		tool_usage("--multiline needs -l");
-	if ((firstline = firstline_compile(input_options.multiline, &why)) == NULL)
-		tool_fail(why.status == RMQ_USAGE ? EX_USAGE : EX_OSERR, "cannot use the pattern of --multiline: %s",
-		    why.text);
-	return firstline;
+	return firstline_compile(input_options.multiline);
 }
 
 static void

@@ -60,6 +60,11 @@ start_piped() { # OPTION...
 		send -l --multiline '[[:date:]]'|cannot use the pattern of --multiline: unknown character class
 		send -l --multiline '(?:a)'|cannot use the pattern of --multiline: POSIX has no (?...); use plain parentheses
 	END
+	for pattern in '(?i)a' 'a{2,1}' \\ '\1' '\n' '\T' '\ä' '[\D]' '[' '[^' '[]' '[a-' '[\]' '[a-\d]' '[[:alpha]' \
+		'[[.ab.]]' '[[.'; do
+		run -64 send -l --multiline "$pattern" </dev/null
+		[[ $output == 'send: cannot use the pattern of --multiline: '* ]]
+	done
 }
 
 @test "a message ends two seconds after its first line, without a half-written line" {

@@ -20,13 +20,9 @@
 static bool
 matches(const char *pattern, const char *line, size_t len)
 {
-	struct rmq_error why = { 0 };
-	struct firstline *firstline = firstline_compile(pattern, &why);
-	bool result;
+	struct firstline *firstline = firstline_compile(pattern);
+	bool result = firstline_matches(firstline, (struct rmq_bytes){ len, line });
 
-	if (firstline == NULL)
-		fail_msg("%s: %s", pattern, why.text);
-	result = firstline_matches(firstline, (struct rmq_bytes){ len, line });
 	firstline_free(firstline);
 	return result;
 }
@@ -81,23 +77,6 @@ test_escaped_punctuation_is_literal(void **state)
 }
 
 static void
-test_invalid_patterns(void **state)
-{
-	static const char *const patterns[] = {
-		"", "(?i)a", "(a", "a{2,1}", "\\", "\\b", "\\1", "\\n", "\\T", "\\\xc3\xa4", "[\\D]",
-		"[", "[^", "[]", "[a-", "[\\]", "[z-a]", "[a-\\d]", "[[:nope:]]", "[[:alpha]", "[[.ab.]]", "[[."
-	};
-
-	(void)state;
-	for (size_t i = 0; i < COUNT(patterns); i++) {
-		struct rmq_error why = { 0 };
-
-		if (firstline_compile(patterns[i], &why) != NULL || why.status != RMQ_USAGE)
-			fail_msg("%s", patterns[i]);
-	}
-}
-
-static void
 test_first_4_kib_are_matched_past_nul_bytes(void **state)
 {
 	char line[4097] = { [4095] = 'a', [4096] = 'b' };
@@ -111,10 +90,8 @@ test_first_4_kib_are_matched_past_nul_bytes(void **state)
 static struct input
 open_input(size_t max_message)
 {
-	struct rmq_error why = { 0 };
-
 	return (struct input){ .fd = -1, .delimiter = '\n', .max_message = max_message,
-	    .firstline = firstline_compile("^A", &why) };
+	    .firstline = firstline_compile("^A") };
 }
 
 static void
@@ -204,7 +181,6 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_patterns),
 		cmocka_unit_test(test_escaped_punctuation_is_literal),
-		cmocka_unit_test(test_invalid_patterns),
 		cmocka_unit_test(test_first_4_kib_are_matched_past_nul_bytes),
 		cmocka_unit_test(test_records_do_not_depend_on_the_size_of_reads),
 		cmocka_unit_test(test_endless_line_is_not_buffered),
