@@ -139,6 +139,9 @@ translate(const char *pattern, FILE *out)
 
 		if (pattern[0] == '(' && pattern[1] == '?')
 			refuse("POSIX has no (?...); use plain parentheses");
+		/* A "{" that begins no repetition count is literal, as in "^{" for JSON.  glibc would refuse it. */
+		if (pattern[0] == '{' && !isdigit((unsigned char)pattern[1]) && pattern[1] != ',')
+			fputc('\\', out);
 		if (*pattern != '\\' && *pattern != '[') {
 			fputc(*pattern, out);
 			/* The "?" of a lazy repetition such as "+?" is dropped: the same lines match without it. */
