@@ -54,7 +54,7 @@ struct input {
 	uint64_t	 records;	/* that were handed out */
 	uint64_t	 start, end;	/* offsets of the last record and of what follows it */
 	uint64_t	 lines;		/* delimiters before .end */
-	bool		 split;		/* lines that continue the last record did not fit into it */
+	bool		 split;		/* --multiline ended the last record at the length limit */
 	char		 problem[128];
 
 	struct rmq_buffer buffer;	/* the only record of a whole input may be taken away with it */
@@ -75,12 +75,13 @@ bool	input_open(struct input *, const char *file);
 enum input_status input_next(struct input *, struct rmq_bytes *record);
 /* What input_next() would say, and hand out if record is not NULL. */
 enum input_status input_peek(struct input *, struct rmq_bytes *record);
-/* After INPUT_MORE: are there whole lines whose record the next line may continue? */
+/* After INPUT_MORE: whether the buffer has complete lines of an unfinished --multiline record. */
 bool	input_holds_lines(const struct input *in);
-bool	input_flush(struct input *in);	/* makes such lines the next record; false: there are none */
-/* As input_next(), for a caller that will read no more: it flushes. */
+/* Ends an unfinished --multiline record, so that input_next() returns it.  Returns false if there is none. */
+bool	input_flush(struct input *in);
+/* As input_next(), but also returns an unfinished --multiline record.  For a caller that will read no more. */
 enum input_status input_next_buffered(struct input *in, struct rmq_bytes *record);
-/* After INPUT_MORE: flushes, drops the rest of the buffer, and returns the offset at which reading continues. */
+/* After INPUT_MORE: calls input_flush(), drops the incomplete last line, and returns the offset of that line. */
 uint64_t input_drop_partial(struct input *in);
 struct input_position input_position(const struct input *in);
 /* The line on which a record begins, or 0 if that is no longer known.  number: at most .records + 1. */

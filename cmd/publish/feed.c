@@ -17,7 +17,7 @@
 
 #define NO_TIME UINT64_C(253402300800)	/* in seconds: the year 10000 */
 
-enum { FLUSH_MS = 2000 };	/* for which --multiline awaits further lines of a message */
+enum { FLUSH_MS = 2000 };	/* how long --multiline waits for further lines of a message */
 
 static struct rmq_bytes
 either(const char *name, struct rmq_bytes other)
@@ -264,7 +264,7 @@ demand_of(const struct sender *s)
 	return s->settled == s->in.records ? FOLLOW_ANY_FILE : FOLLOW_SAME_FILE;
 }
 
-/* Returns true if the input has got something new. */
+/* Returns true if the follower has made progress, so that more input may be available at once. */
 static bool
 feed_followed(struct sender *s)
 {
@@ -288,7 +288,7 @@ feed_followed(struct sender *s)
 	return has_read;
 }
 
-/* Only time spent waiting for input counts, so that waiting for the broker splits no message. */
+/* Ends an unfinished --multiline message after FLUSH_MS.  Waiting for the broker restarts that time. */
 static void
 flush_if_due(struct sender *s, bool has_read)
 {
@@ -300,7 +300,7 @@ flush_if_due(struct sender *s, bool has_read)
 		input_flush(&s->in);
 }
 
-/* After a signal, sends the lines that -l would have sent already, unless the next run can read them again. */
+/* After a signal, sends an unfinished --multiline message, unless the next run can read it from a file again. */
 static void
 feed_held_lines(struct sender *s)
 {
