@@ -224,6 +224,18 @@ spawn_sender() { # COMMAND...
 	[ "$(drained)" = "$(seq 3010 | xargs)" ]
 }
 
+@test "an emitter with a fixed key waits until a topic permission allows that key" {
+	queue declare "$queue"
+	queue bind "$queue" amq.topic "$queue"
+	user
+	manage_user set_topic_permissions "$queue" "$VHOST" amq.topic '^other$' '.*'
+	spawn s emit_log_topic --keep-trying -W 2m -u "$url" -e amq.topic "$queue" one
+	waits s "access to topic '$queue'"
+	manage_user set_topic_permissions "$queue" "$VHOST" amq.topic '.*' '.*'
+	expect_status 0 s
+	[ "$(drained)" = one ]
+}
+
 @test "a message that was returned is not in doubt when its sender is stopped" {
 	spawn s send --keep-trying -W 60 -e amq.direct -r "$queue" one
 	waits s 'no queue receives'
