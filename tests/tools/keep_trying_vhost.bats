@@ -50,7 +50,7 @@ hears() { emit_log -e "$name" "$2" 2>/dev/null && grep -q "$2" "$1.out"; } # NAM
 	queue bind "$name" amq.topic '#'
 	add_guest "$name" '' '' ''
 	spawn k sh -c 'printf "a:1\nb:2\n" | send --keep-trying -u "$1" -e amq.topic -K :' - "$guest_url"
-	spawn p sh -c 'printf "<3>3\n<6>4\n" | emit_log_topic --keep-trying -u "$1" -e amq.topic -l --prio-prefix app' \
+	spawn p sh -c 'printf "<3>3\n<6>4\n" | emit_log_topic --keep-trying -u "$1" -e amq.topic -l --prio-prefix' \
 		- "$guest_url"
 	for sender in k p; do await_log 'cannot publish.*access to exchange.*still trying' $sender.err; done
 	permit "$name" '' '.*' ''
