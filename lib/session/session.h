@@ -93,7 +93,7 @@ struct login {
 struct nack_streak {
 	unsigned	 frames;
 	int64_t		 since;
-	unsigned	 busy_frames;		/* the same, since nothing was in flight for the last time */
+	unsigned	 busy_frames;		/* nacks since the last moment with nothing in flight */
 	int64_t		 busy_since;
 	unsigned	 reconnects;
 	bool		 reconnecting;		/* the connection was dropped for this */
@@ -137,14 +137,14 @@ struct rmq {
 	int64_t		 blocked_tell_at;	/* not before it another change is told */
 
 	TAILQ_HEAD(steps, step) steps;
-	struct step	*deferred;		/* it, later steps and the consumers wait for named_queue; or NULL */
+	struct step	*deferred;		/* the first step that waits for named_queue, or NULL */
 	struct consumers *consumers;
 	struct parking	 parking;
 	struct awaited	*awaited;		/* [0, nawaited), in the order of asking */
 	size_t		 nawaited, awaited_size;
 	int64_t		 fastest_reply;		/* ms, on this connection; SESSION_NEVER: not known */
 	char		 named_queue[256];
-	bool		 queue_deleted;		/* that one; the session rests, and fails unless it is disconnected */
+	bool		 queue_deleted;		/* named_queue is gone; see keep_trying_queue_deleted() */
 	struct order	*orders;		/* the first one is under way */
 	uint64_t	 order_cookie;		/* of the newest */
 	int64_t		 unknown_since;		/* counts on this connection; 0: the last one was known */
