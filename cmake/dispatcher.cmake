@@ -4,7 +4,7 @@
 set(LICENSES "" CACHE PATH "A folder with the licenses of statically linked libraries, for `rmq unpack`")
 
 file(RELATIVE_PATH bindir_to_mandir ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_MANDIR})
-set_property(SOURCE cmd/tool/installed.c PROPERTY COMPILE_DEFINITIONS
+set_property(SOURCE cmd/common/tool/installed.c PROPERTY COMPILE_DEFINITIONS
   INSTALLED_BINDIR="${CMAKE_INSTALL_FULL_BINDIR}" BINDIR_TO_MANDIR="${bindir_to_mandir}")
 target_compile_definitions(cmd_bundle PRIVATE BUNDLE_PROGRAM="${CMAKE_INSTALL_BINDIR}/rmq")
 
@@ -44,14 +44,14 @@ foreach(tool IN LISTS tools)
   add_library(main_${source} OBJECT cmd/${source}.c)
   target_compile_definitions(main_${source} PRIVATE main=main_${source})
   target_compile_options(main_${source} PRIVATE -include ${generated}/programs.h)
-  target_include_directories(main_${source} PRIVATE cmd)
+  target_include_directories(main_${source} PRIVATE ${includes_cmd})
   target_link_libraries(main_${source} PRIVATE flags cmd_tool)
   set_target_properties(main_${source} PROPERTIES EXPORT_COMPILE_COMMANDS OFF C_CLANG_TIDY "")
   target_link_libraries(dispatcher PRIVATE main_${source})
 endforeach()
 file(GENERATE OUTPUT ${generated}/programs.h CONTENT "#pragma once\n${prototypes}#define PROGRAM_MAINS${rows}\n")
 
-target_include_directories(dispatcher PRIVATE cmd ${generated})
+target_include_directories(dispatcher PRIVATE ${includes_cmd} ${generated})
 target_link_libraries(dispatcher PRIVATE flags cmd_bundle cmd_complete engines rmq)
 set_target_properties(dispatcher PROPERTIES OUTPUT_NAME rmq RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 install(TARGETS dispatcher DESTINATION ${CMAKE_INSTALL_BINDIR})

@@ -95,7 +95,7 @@ function(add_tool tool)
     add_dependencies(${tool} dispatcher)
   else()
     add_executable(${tool} cmd/${source}.c)
-    target_include_directories(${tool} PRIVATE cmd)
+    target_include_directories(${tool} PRIVATE ${includes_cmd})
     target_link_libraries(${tool} PRIVATE flags cmd_${arg_ROOM} rmq)
     set_target_properties(${tool} PROPERTIES
       OUTPUT_NAME ${PROGRAM_PREFIX}${tool} RUNTIME_OUTPUT_DIRECTORY ${bin})

@@ -34,7 +34,7 @@ def problems():
         if page not in pages:
             yield f"{page}: no link leads here"
     for name in re.findall(r"`(\w+/[\w./-]+)`", prose(Path("HACKING.md"))):
-        if not Path(name).exists() and not Path("cmd", name).exists():
+        if not any(Path(top, name).exists() for top in (".", "cmd", "cmd/common")):
             yield f"HACKING.md: no file {name}"
 
 

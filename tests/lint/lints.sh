@@ -20,35 +20,37 @@ finds() {
 
 plant() { # FILE LINE
 	rm -rf "${tmp:?}/cmd" "${tmp:?}/lib"
-	mkdir -p "$tmp/cmd/tool" "$tmp/cmd/odd" "$tmp/lib/base"
-	printf '/* SPDX-License-Identifier: MIT */\n' | tee "$tmp/cmd/tool/tool.h" >"$tmp/lib/base/error.h"
+	mkdir -p "$tmp/cmd/common/tool" "$tmp/cmd/odd" "$tmp/lib/base"
+	printf '/* SPDX-License-Identifier: MIT */\n' | tee "$tmp/cmd/common/tool/tool.h" >"$tmp/lib/base/error.h"
 	printf '/* SPDX-License-Identifier: MIT */\n%s\n' "$2" >"$tmp/$1"
 }
 
-plant cmd/tool/a.c 'warn("the queue " "is full"); /* "it is empty" */'
+plant cmd/common/tool/a.c 'warn("the queue " "is full"); /* "it is empty" */'
 mkdir "$tmp/docs"
 echo "If \`the queue is full\`, wait." >"$tmp/docs/troubleshooting.md"
 sh "$here/quotes.sh" "$tmp" || bad=1
 echo "If \`it is empty\`, send." >"$tmp/docs/troubleshooting.md"
 finds quotes.sh "no program prints 'it is empty'" "$tmp"
 
-plant cmd/tool/good.c '#include "tool/tool.h"'
+plant cmd/common/tool/good.c '#include "tool/tool.h"'
 sh "$here/rooms.sh" "$tmp" || bad=1
-plant cmd/tool/a.c '#include "loop/loop.h"'
-finds rooms.sh 'a.c:2: includes loop/loop.h, which is not below cmd/tool' "$tmp"
-plant cmd/tool/a.c '#include "base/error.h"'
+plant cmd/common/tool/a.c '#include "loop/loop.h"'
+finds rooms.sh 'a.c:2: includes loop/loop.h, which is not below cmd/common/tool' "$tmp"
+plant cmd/common/tool/a.c '#include "base/error.h"'
 finds rooms.sh 'a.c:2: includes base/error.h' "$tmp"
+plant cmd/common/tool/a.c '#include "worker/worker.h"'
+finds rooms.sh 'includes worker/worker.h, which is not in cmd/common' "$tmp"
 plant cmd/odd/a.c '#include "tool/tool.h"'
 finds rooms.sh 'a room that the table of this lint does not have' "$tmp"
 plant lib/base/a.c '#include "session/session.h"'
 finds rooms.sh 'which is not below lib/base' "$tmp"
-plant cmd/tool/a.c '#include <amqp.h>'
+plant cmd/common/tool/a.c '#include <amqp.h>'
 finds rooms.sh 'cmd/ includes amqp.h' "$tmp"
 plant lib/base/a.c '	printf("x");'
 finds rooms.sh 'lib/ prints' "$tmp"
-plant cmd/tool/a.c '	strstr(rmq_error(mq)->text, word);'
+plant cmd/common/tool/a.c '	strstr(rmq_error(mq)->text, word);'
 finds rooms.sh 'only lib/wire/refusal.c may match' "$tmp"
-plant cmd/tool/a.c '	has(why, "inequivalent arg");'
+plant cmd/common/tool/a.c '	has(why, "inequivalent arg");'
 finds rooms.sh 'only lib/wire/refusal.c may match' "$tmp"
 
 function_of() { # TYPE NAME LINES
@@ -57,9 +59,9 @@ function_of() { # TYPE NAME LINES
 	echo '}'
 }
 
-plant cmd/tool/tasks.c "$(function_of void task_keep 40; function_of void tool_end 5; function_of 'static void' odd 5)"
+plant cmd/common/tool/tasks.c "$(function_of void task_keep 40; function_of void tool_end 5; function_of 'static void' odd 5)"
 sh "$here/functions.sh" "$tmp" || bad=1
-plant cmd/tool/a.c "$(function_of 'static void' odd 41)"
+plant cmd/common/tool/a.c "$(function_of 'static void' odd 41)"
 finds functions.sh 'a.c:2: odd() has 41 lines, more than 40' "$tmp"
 plant lib/base/a.c "$(function_of void error_set 5)"
 finds functions.sh 'a.c:2: error_set() is not named after' "$tmp"
@@ -68,7 +70,7 @@ sh "$here/functions.sh" "$tmp" || bad=1
 
 mkdir "$tmp/tests"
 echo 'cannot do this' >"$tmp/tests/a.bats"
-plant cmd/tool/a.c '	f("cannot do this: %" PRIu32 " is wrong in every way", 1);'
+plant cmd/common/tool/a.c '	f("cannot do this: %" PRIu32 " is wrong in every way", 1);'
 finds messages.sh 'a.c: no test has "is wrong in every way"' "$tmp"
 
 for line in '[ -e a ] && [ -e b ]' '[[ -e a ]] && b' '! a' 'for a in b; do ! a; done'; do
@@ -78,12 +80,12 @@ done
 
 mkdir "$tmp/tests/planted"
 cp "$here/../planted/run" "$tmp/tests/planted"
-printf '%s\n' 'promise: p' 'file: cmd/tool/a.c' 'old: f(*a)' 'new: 0' 'test: tests/a.bats' 'case: it' \
+printf '%s\n' 'promise: p' 'file: cmd/common/tool/a.c' 'old: f(*a)' 'new: 0' 'test: tests/a.bats' 'case: it' \
 	>"$tmp/tests/planted/a.fault"
 finds planted.sh 'has the old text 0 times' "$tmp"
-plant cmd/tool/a.c 'f(*a) + f(*a)'
+plant cmd/common/tool/a.c 'f(*a) + f(*a)'
 finds planted.sh 'has the old text 2 times' "$tmp"
-plant cmd/tool/a.c 'f(*a)'
+plant cmd/common/tool/a.c 'f(*a)'
 finds planted.sh "has no case 'it'" "$tmp"
 for scope in file test; do
 	printf '%s\n' "# bats ${scope}_tags=slow" '@test "it" {' >"$tmp/tests/a.bats"

@@ -12,50 +12,51 @@ cmd=$(find cmd -name '*.[ch]')
 lib=$(find lib -name '*.[ch]')
 
 # A room, and those that it may include beside itself. "programs" are the files of cmd/ itself.
+# An include leaves out cmd/, cmd/common/ or lib/. A room in cmd/common/ may include only other rooms there.
 rooms='
-programs            tool bundle complete message loop connect settle tap input output publish consume rpc move order queue exchange spool expect sandbox worker worker/outcome worker/retry fleet fleet/request match
-cmd/tool
-cmd/bundle          tool
-cmd/message         tool
-cmd/loop            message tool
-cmd/process         loop message tool
-cmd/connect         process loop message tool
-cmd/settle          connect loop message tool
-cmd/tap             connect loop message tool
-cmd/input           message tool
-cmd/output          match loop message tool
-cmd/spool/store     message tool
-cmd/spool           spool/store connect loop message tool
-cmd/follow          input tool
-cmd/publish         follow spool/store input output connect loop message tool
-cmd/consume         tap match output settle connect loop message tool
-cmd/rpc             input output connect loop message tool
-cmd/move            match output settle connect loop message tool
-cmd/order           connect loop message tool
-cmd/management      connect loop message tool
-cmd/queue           management order output connect loop message tool
-cmd/queue/info      queue management order connect loop message tool
-cmd/exchange        management order message tool
-cmd/complete        management connect tool
-cmd/sandbox         management connect loop tool
-cmd/match           process settle message tool
-cmd/expect          match process output settle connect loop message tool
-cmd/worker/job      process output settle message tool
-cmd/worker/retry    worker/job tap settle connect loop message tool
-cmd/worker/runner   worker/job process output loop message tool
-cmd/worker/schedule worker/job tool
-cmd/worker/control  loop tool
-cmd/worker/outcome  worker/control worker/schedule worker/runner worker/retry worker/job settle loop message tool
-cmd/fleet/request   message tool
-cmd/fleet           fleet/request connect loop message tool
-cmd/worker          worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job fleet/request tap process output settle connect loop message tool
+programs                 tool bundle complete message loop connect settle tap input output publish consume rpc move order queue exchange spool expect sandbox worker worker/outcome worker/retry fleet fleet/request match
+cmd/common/tool
+cmd/bundle               tool
+cmd/common/message       tool
+cmd/common/loop          message tool
+cmd/common/process       loop message tool
+cmd/common/connect       process loop message tool
+cmd/common/settle        connect loop message tool
+cmd/common/tap           connect loop message tool
+cmd/common/input         message tool
+cmd/common/output        match loop message tool
+cmd/common/spool/store   message tool
+cmd/spool                spool/store connect loop message tool
+cmd/common/follow        input tool
+cmd/common/publish       follow spool/store input output connect loop message tool
+cmd/common/consume       tap match output settle connect loop message tool
+cmd/rpc                  input output connect loop message tool
+cmd/move                 match output settle connect loop message tool
+cmd/common/order         connect loop message tool
+cmd/common/management    connect loop message tool
+cmd/queue                management order output connect loop message tool
+cmd/queue/info           queue management order connect loop message tool
+cmd/exchange             management order message tool
+cmd/complete             management connect tool
+cmd/sandbox              management connect loop tool
+cmd/common/match         process settle message tool
+cmd/expect               match process output settle connect loop message tool
+cmd/worker/job           process output settle message tool
+cmd/worker/retry         worker/job tap settle connect loop message tool
+cmd/worker/runner        worker/job process output loop message tool
+cmd/worker/schedule      worker/job tool
+cmd/worker/control       loop tool
+cmd/worker/outcome       worker/control worker/schedule worker/runner worker/retry worker/job settle loop message tool
+cmd/common/fleet/request message tool
+cmd/fleet                fleet/request connect loop message tool
+cmd/worker               worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job fleet/request tap process output settle connect loop message tool
 lib/base
-lib/uri             base
-lib/data            base
-lib/text            data base
-lib/wire            data base
-lib/consumer        wire data base
-lib/session         consumer wire data base
+lib/uri                  base
+lib/data                 base
+lib/text                 data base
+lib/wire                 data base
+lib/consumer             wire data base
+lib/session              consumer wire data base
 '
 
 # refuse WHAT PATTERN FILE...: the pattern must be nowhere outside comments.
@@ -77,21 +78,22 @@ function room(path) {
 BEGIN {
 	for (n = split(rooms, lines, "\n"); n > 0; n--)
 		for (words = split(lines[n], word, " "); words > 0; words--) {
-			top = word[1] ~ "^lib" ? "lib/" : "cmd/"
-			may[word[1], words == 1 ? word[1] : top word[words]] = 1
-			if (words == 1)
-				known[word[1]] = 1
+			known[word[1]] = 1
+			name = word[words]
+			sub("^(cmd/common|cmd|lib)/", "", name)
+			may[word[1], name] = 1
 		}
 }
 {
 	split($0, part, ":")
 	split($0, quoted, "\"")
 	from = room(part[1])
-	top = part[1]
-	sub("/.*", "/", top)
-	to = room(top quoted[2])
+	to = quoted[2] ~ "/" ? room(quoted[2]) : "programs"
 	if (!(from in known)) {
 		print part[1] ": a room that the table of this lint does not have"
+		bad = 1
+	} else if (from ~ "^cmd/common/" && ("cmd/" to) in known) {
+		print part[1] ":" part[2] ": includes " quoted[2] ", which is not in cmd/common"
 		bad = 1
 	} else if (!((from, to) in may)) {
 		print part[1] ":" part[2] ": includes " quoted[2] ", which is not below " from

@@ -3,7 +3,7 @@
 # As deep as the programs, which find the module for TLS from their own place.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
-include_directories(. ${PROJECT_SOURCE_DIR}/cmd ${PROJECT_SOURCE_DIR}/lib)
+include_directories(. ${includes_cmd} ${includes_lib})
 
 # A broker that follows a script, in the test's own process.
 add_library(peer STATIC peer.c peer_script.c)
@@ -36,8 +36,8 @@ if(CMAKE_SYSTEM_NAME STREQUAL Linux)
 endif()
 
 # Commands are started as well where vfork() is but another name of fork().
-add_unit_test(test_job_fork process/test_job.c ${PROJECT_SOURCE_DIR}/cmd/process/job.c)
+add_unit_test(test_job_fork process/test_job.c ${PROJECT_SOURCE_DIR}/cmd/common/process/job.c)
 target_compile_definitions(test_job_fork PRIVATE vfork=fork)
 
 # And signals are caught as well where they need a handler.
-add_unit_test(test_loop_pipe loop/test_loop.c ${PROJECT_SOURCE_DIR}/cmd/loop/signals_pipe.c)
+add_unit_test(test_loop_pipe loop/test_loop.c ${PROJECT_SOURCE_DIR}/cmd/common/loop/signals_pipe.c)
