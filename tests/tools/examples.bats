@@ -483,7 +483,7 @@ check_pods() {
 @test "they also get past a job that asks for a later retry" {
 	command -v jq >/dev/null || skip "no jq"
 	local -a args
-	mapfile -t args < <(keda_command)
+	mapfile -t args < <(manifest_command ScaledJob worker)
 	prepare_pods
 	queue purge pictures
 	printf '#!/bin/sh\ngrep good || exit 75\n' >resize
@@ -581,7 +581,7 @@ translated() { # COMMAND
 @test "a worker with the arguments of its pod" {
 	command -v jq >/dev/null || skip "no jq"
 	local -a args
-	mapfile -t args < <(keda_command)
+	mapfile -t args < <(manifest_command ScaledJob worker)
 	work-publish -q pictures 17.jpg
 	[ "$("${args[@]}")" = "resized 17.jpg" ]
 }
