@@ -53,11 +53,11 @@ read_on() { # OPTION...
 }
 
 @test "a reader that goes away: what it did not get comes again" {
-	run -0 --separate-stderr bash -c "receive -q $q --checkpoint state -p 1 | head -n 1"
+	run -0 --separate-stderr bash -c "receive -q $q --checkpoint state -p 1 | { read -r line; echo \$line; }"
 	[ "$output" = 0 ]
 	read_on --until-empty >rest
 	next=$(head -n 1 rest)
-	[ "$next" -le 99 ]
+	[ "$next" -le 1 ]
 	cmp rest <(seq "$next" 99)
 }
 
