@@ -3,7 +3,7 @@
 
 In releases/NAME/options, a line such as "queue declare:" or "emit-log, emit_log:" names a command and its aliases.
 The indented words below are options that it accepted, each with a valid argument.  "--un[til-empty]" stands for
-every abbreviation from --un on.
+every abbreviation from --un on, and "-b~5" for an argument that must be a word of its own.
 """
 
 import re
@@ -20,6 +20,7 @@ EXITING = ("-h", "--help", "-V", "--version")
 
 def run(programs, command, *words):
     name, *subcommand = command.split()
+    words = [part for word in words for part in word.split("~")]
     return subprocess.run([programs / name, *subcommand, *words], stdin=subprocess.DEVNULL, capture_output=True,
                           text=True, timeout=60)
 
@@ -30,7 +31,7 @@ def accepts(programs, command, *words):
 
 
 def join(name, value):
-    return name if value is None else name + ("=" if name.startswith("--") else "") + value
+    return name if value is None else name + ("=" if name.startswith("--") else "~" if name == "-b" else "") + value
 
 
 def documented(programs, command):
