@@ -1,24 +1,16 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# What becomes of a failed job when its worker reaches a limit, or believes that the queue is finished.
-# shellcheck disable=SC2016,SC2030,SC2031,SC2154 # code for other shells; each case has its own variables; run and spawn
+# What becomes of a failed job when its worker reaches --count, --max-jobs or a time limit.
+# shellcheck disable=SC2030,SC2031 # each case has its own variables
 # bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker
+load worker
 
 setup_file() { new_vhost; }
-
-setup() {
-	cd "$BATS_TEST_TMPDIR" || return
-	queue=endings_$BATS_TEST_NUMBER
-	touch log
-}
-
-teardown() {
-	touch go
-	end_spawned
-}
+setup() { setup_case; }
+teardown() { teardown_case; }
 
 # A worker that waited for this delay would outlast every wait of a case.
 long=(--attempts 3 --delays 4m --hold 4m)
@@ -37,8 +29,6 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	[ "$status" = 0 ]
 	[ "$(wc -l <log)" = 1 ]
 }
-
-# Limits
 
 @test "a signal ends the wait at a limit, and the attempt stays counted" {
 	for limit in --count=1 --max-jobs=1; do
@@ -279,155 +269,4 @@ fail_batch_after_time_limit() {
 	[ "$(<log)" = $'a bad c\na\nbad\nc' ]
 	[ "$(next_attempt)" = 2 ]
 	[ "$(depth "$queue")" = 0 ]
-}
-
-# --until-done and --until-empty
-
-# A real publisher could pause for a second on a busy machine, so these cases measure the quiet second itself.
-stayed_quiet() { [ $(($(now_ms) - $(tail -n 1 log))) -ge 900 ]; }
-
-@test "--until-done waits for a publisher during its first second" {
-	put job
-	now_ms >log
-	worker -q "$queue" --until-done true
-	stayed_quiet
-}
-
-@test "--until-done waits a quiet second if messages have arrived since its start" {
-	put slow
-	spawn w worker -q "$queue" --until-done sh -c 'now_ms >>log; grep -q slow || exit 0
-		sleep 1.5; until [ -e go ]; do sleep 0.1; done'
-	await 30 test -s log
-	put late
-	touch go
-	expect_status 0 w
-	stayed_quiet
-	[ "$(wc -l <log)" = 2 ]
-}
-
-@test "--until-done ends with 1 once the broker has dead-lettered a requeued job" {
-	worker --setup -q "$queue" --arg x-delivery-limit=2
-	publish_pika '' "$queue.dead" earlier
-	put 65 4
-	spawn w worker -q "$queue" --exit-map 4=reject-requeue --until-done sh -c 'exit "$(cat)"'
-	expect_status 1 w
-	await_depth 10 3 "$queue.dead"
-}
-
-@test "earlier dead letters and the worker's own do not account for a missing job" {
-	can_delay || skip "this broker does not delay what is rejected"
-	worker --setup -q "$queue" --arg x-delayed-retry-type=all --arg x-delayed-retry-min=4000
-	publish_pika '' "$queue.dead" earlier
-	put 65 4
-	run -1 worker -q "$queue" --exit-map 4=reject-requeue --until-done -W 60 sh -c 'status=$(cat)
-		! mkdir "$status" 2>/dev/null || exit "$status"; echo "$status" >>log'
-	[ "$(<log)" = 4 ]
-}
-
-leaves_retry() { # TYPE NOTICE
-	local options=(-q "$queue" --attempts 2 --delays 1h --retry-type "$1")
-	worker --setup "${options[@]}"
-	put good
-	run -0 worker "${options[@]}" --until-empty grep -q good
-	[ -z "$output" ]
-	put good bad
-	run -0 worker "${options[@]}" --until-empty grep -q good
-	[[ ${lines[-1]} =~ ^worker:\ ($2)'; --until-empty does not wait for retry queues, but --until-done does'$ ]]
-	put good
-	run -0 worker "${options[@]}" --until-empty true # a later run of cron
-	[ -z "$output" ]
-}
-
-@test "--until-empty tells a script that it leaves a job in a quorum retry queue" {
-	leaves_retry quorum "'$queue.retry.1h' still has 1 job to retry"
-}
-
-@test "so it does with a classic delay queue" {
-	leaves_retry classic "'$queue' still has jobs to retry|'$queue.delay.1h' still has 1 job to retry"
-}
-
-@test "so it does with native retries" {
-	can_delay || skip "this broker does not delay what is rejected"
-	leaves_retry native "'$queue' still has jobs to retry"
-}
-
-@test "--until-empty waits for its own reject-requeue on a quorum queue" {
-	queue declare "$queue" --queue-type quorum
-	put job
-	worker -q "$queue" --exit-map strict --until-empty sh -c 'now_ms >>log; [ "$(wc -l <log)" = 5 ] || exit 4'
-	[ "$(wc -l <log)" = 5 ]
-	[ "$(depth "$queue")" = 0 ]
-}
-
-@test "it waits a second for a requeue that does not return" {
-	queue declare "$queue" --queue-type quorum --delivery-limit 0
-	put job
-	run -1 timeout 60 worker -q "$queue" --exit-map strict --until-empty --delivery-limit=-1 --attempts 2 \
-		sh -c 'now_ms >>log; exit 4'
-	stayed_quiet
-}
-
-@test "it ends beside a steady publisher, although a job has failed once" {
-	queue declare "$queue" --queue-type quorum
-	put job
-	seq 1000 >input
-	spawn steady send -q "$queue" -l -f input --rate 2
-	spawn w worker -q "$queue" --until-empty sh -c '! mkdir failed 2>/dev/null'
-	expect_status 0 w
-}
-
-# The quiet second outlasts each of these limits, so a slow start can only cause a status of 1.
-@test "a time limit that ends the wait for a publisher is no failure of --until-done" {
-	for limit in --timeout=1 --idle-timeout=0.8; do
-		await 30 eval 'put a b && worker -q "$queue" --until-done $limit true 2>errors'
-		[ ! -s errors ]
-	done
-	put slow left
-	run -1 worker -q "$queue" --until-done -W 3 sleep 3
-}
-
-# Native retries
-
-kill_workers() { # N ATTEMPTS
-	can_delay || skip "this broker does not delay what is rejected"
-	options=(-q "$queue" --retry-type native --delays '2s,1m' --attempts "$2" -W 60)
-	worker --setup "${options[@]}"
-	put job
-	for _ in $(seq "$1"); do run -137 worker "${options[@]}" sh -c 'kill -KILL $PPID'; done
-}
-
-@test "a job that has killed a worker in each native attempt is dead, and --until-done waits for that" {
-	kill_workers 2 2
-	run -1 worker "${options[@]}" --until-done tee log
-	[[ $output == *": not run, because the queue has counted all of its attempts; it goes to '$queue.dead'"* ]]
-	[ ! -s log ]
-	[ "$(get_pika "$queue.dead")" = job ]
-}
-
-@test "with native retries and --attempts 1, a job runs again after one killed worker" {
-	kill_workers 1 1
-	run -0 worker "${options[@]}" --until-done tee log
-	[ "$(<log)" = job ]
-	[ "$(depth "$queue.dead")" = 0 ]
-}
-
-@test "where messages wait in the worker, kills may be due to another job, so the job still runs" {
-	for option in --prefetch=10 --rate=10 --health-check=true; do
-		kill_workers 2 2
-		run -0 worker "${options[@]}" $option --until-done tee "log$option"
-		[ "$(<"log$option")" = job ]
-	done
-}
-
-@test "the messages that killed workers had prefetched behind their job still run" {
-	kill_workers 0 2
-	put a b c
-	for _ in 1 2; do
-		spawn w worker "${options[@]}" --prefetch 4 sh -c 'touch began; exec sleep 600'
-		await 60 rm began
-		await_depth 60 0 "$queue"
-		end_spawned
-	done
-	run -1 worker "${options[@]}" --until-done tee -a log
-	[ "$(<log) $(get_pika "$queue.dead")" = 'abc job' ]
 }

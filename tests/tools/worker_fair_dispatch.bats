@@ -1,55 +1,21 @@
-# shellcheck shell=bash
+#!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# When a worker takes a message, when it frees a key of --order-by, and how often it requeues or copies a message.
-# Assigned by run and spawn, and code for other shells:
-# shellcheck disable=SC2154,SC2030,SC2031,SC2016
+# No job waits behind a long one while another worker is idle.
+# shellcheck disable=SC2030,SC2031 # each case has its own variables
 
 bats_require_minimum_version 1.5.0
 load ../broker
 load ../broker_log
+load worker
 
 setup_file() { new_vhost; }
 
-# The job serves as a command and as a resident handler. It notes each body in ./started, and acts on its suffix.
 setup() {
-	cd "$BATS_TEST_TMPDIR" || return
-	queue=decisions_$BATS_TEST_NUMBER
-	touch started gate
-	cat >job <<-'END'
-		#!/bin/sh
-		handle() {
-			echo "$1" >>started
-			case $1 in
-			*long) while [ -e gate ]; do sleep 0.1; done ;;
-			*crash) kill -KILL $$ ;;
-			*=*) return "${1#*=}" ;;
-			esac
-		}
-		while read -r first envelope || [ -n "$first" ]; do
-			[ -n "$envelope" ] || { handle "$first" && continue; exit; }
-			body=${envelope##*\"payload\":\"}
-			handle "${body%%\"*}"
-			echo "$first $?" >&3
-		done
-	END
-	chmod +x job
+	setup_case
+	write_suffix_job
 }
 
-teardown() {
-	rm -f gate
-	end_spawned
-	[ -z "${guest_url:-}" ] || delete_guest "$queue"
-}
-
-have_started() { [ "$(grep -c -e "$2" started)" -eq "$1" ]; } # N PATTERN
-
-stop_worker() { # NAME
-	local pid=${1}_pid
-	kill -TERM "${!pid}"
-	expect_status 0 "$1"
-}
-
-# --- fair dispatch --------------------------------------------------------------------------------
+teardown() { teardown_case; }
 
 # The worker `busy' raises its prefetch for quick jobs, and then gets a long job for each slot.
 occupy_worker() { # SLOTS OPTION...
@@ -283,171 +249,4 @@ hold_redelivered() {
 	spawn idle worker -u "$through$vhost" -q "$queue" -p 1 ./job
 	idle_worker_takes_over 4
 	run -1 grep 'returned [1-9]' trace
-}
-
-# --- order ----------------------------------------------------------------------------------------
-
-# The letter that a body begins with is its key.
-put_keyed() { # BODY...
-	for body in "$@"; do send -q "$queue" -H "k=${body:0:1}" "$body"; done
-}
-
-left_of_key_a() { receive -q "$queue" --until-empty | grep ^a | paste -s -d ' '; }
-
-# A worker that has seen its dead-letter queue stops when it may not write to it. Newer brokers hide that queue.
-denied_copy_keeps_key() { # OPTION...
-	need_control ctl vhosts
-	queue declare --queue-type classic "$queue"
-	worker --setup -q "$queue"
-	put_keyed a1=65 a2
-	add_guest "$queue" '' '' "^$queue\$"
-	spawn w worker -u "$guest_url" -q "$queue" --order-by header:k "$@" ./job
-	await_log 'needs write permission' w.err
-	if AMQP_URL=$guest_url depth "$queue.dead"; then
-		expect_status 77 w
-	else
-		put_keyed a3 b1 b2
-		await_log b2 started
-		stop_worker w
-	fi
-	have_started 0 '^a[23]'
-	[[ $(left_of_key_a) == 'a1=65 a2'* ]]
-}
-
-@test "a denied dead letter keeps its key, and other keys go on" { denied_copy_keeps_key; }
-
-# bats test_tags=slow
-@test "a denied dead letter keeps its key: resident" { denied_copy_keeps_key --resident -P 2; }
-
-# After the quick jobs, b1 is sent ahead as the last job. The handler never reads it, so one more job may start.
-crash_keeps_key() { # TYPE
-	local -a options=(-q "$queue" --delays 10m)
-	queue declare --queue-type "$1" "$queue"
-	worker --setup "${options[@]}"
-	put quick{1..200}
-	put_keyed a1crash a2 b1
-	run -0 timeout 60 worker "${options[@]}" --resident --order-by header:k -p 200 --max-jobs 202 ./job
-	run -0 grep -v quick started
-	[ "${lines[*]}" = 'a1crash b1' ]
-	[ "$(left_of_key_a)" = 'a1crash a2' ]
-}
-
-@test "a crash among the last jobs keeps its key, and other keys go on" { crash_keeps_key classic; }
-
-# bats test_tags=slow
-@test "a crash among the last jobs keeps its key: quorum queue" { crash_keeps_key quorum; }
-
-# bats test_tags=slow
-@test "a dead letter that is too large to copy keeps its key" {
-	worker --setup -q "$queue"
-	send -q "$queue" -H k=a -H "padding=$(printf %0130850d 0)" a1=65
-	put_keyed a2
-	spawn w worker -q "$queue" --order-by header:k ./job
-	await_log 'cannot copy' w.err
-	put_keyed b1
-	await_log b1 started
-	stop_worker w
-	have_started 0 a2
-}
-
-@test "a discard frees its key" {
-	put_keyed a1=3 a2
-	run -0 timeout 60 worker -q "$queue" --order-by header:k --exit-map 3=reject --until-empty ./job
-	[ "$(cat started)" = $'a1=3\na2' ]
-}
-
-# --- requeues -------------------------------------------------------------------------------------
-
-# Takes the first message of the quorum queue, and prints how often it had been requeued.
-requeues() {
-	peer get-json "$queue" >message
-	json 'max(it.get("headers", {}).get(f"x-{name}-count", 0) for name in ("acquired", "delivery"))' message
-}
-
-requeues_once() { # STATUS ARG...
-	queue declare --queue-type quorum "$queue"
-	put job=3
-	run "-$1" timeout 60 worker -q "$queue" "${@:2}"
-	run -0 requeues
-	[ "$output" -eq 1 ]
-}
-
-@test "one requeue: the action stop" { requeues_once 70 --exit-map 3=stop ./job; }
-@test "one requeue: the action stop, resident" { requeues_once 70 --exit-map 3=stop --resident ./job; }
-@test "one requeue: the action stop, in a batch" { requeues_once 70 --exit-map 3=stop --batch 2,0.05 ./job; }
-@test "one requeue: the action stop, in order" { requeues_once 70 --exit-map 3=stop --order-by routing-key ./job; }
-@test "one requeue: --halt-after" { requeues_once 75 --halt-after 1 ./job; }
-@test "one requeue: a failure of the last job" { requeues_once 0 --max-jobs 1 ./job; }
-
-@test "one requeue: a command that cannot start" {
-	echo '#!/no/interpreter' >job
-	requeues_once 127 ./job
-}
-
-@test "one requeue: output that cannot be written" {
-	[ -c /dev/full ] || skip 'no /dev/full'
-	queue declare --queue-type quorum "$queue"
-	put job
-	run -74 sh -c 'worker -q "$0" --tag cat >/dev/full' "$queue"
-	[ "$(requeues)" -eq 1 ]
-}
-
-@test "one requeue: a denied copy" {
-	need_control ctl vhosts
-	worker --setup -q "$queue" --attempts 1
-	put job=3
-	add_guest "$queue" '' '' "^$queue"
-	run -77 timeout 60 worker -u "$guest_url" -q "$queue" --attempts 1 ./job
-	[ "$(requeues)" -eq 1 ]
-}
-
-@test "failures without a dead-letter queue do not use up a low delivery limit" {
-	local -a limit=()
-	! limits_classic || limit=(--delivery-limit 3) # Before RabbitMQ 4.3, every requeue counts.
-	queue declare --queue-type quorum --delivery-limit 3 "$queue"
-	put job
-	spawn_proxy --trace trace
-	for _ in {1..6}; do run -1 worker -u "$through$vhost" -q "$queue" "${limit[@]}" -c 1 -W 30 false; done
-	await_depth 10 1 "$queue"
-	run -1 grep rejected trace
-}
-
-@test "no warning that a queue from --setup drops what is requeued" {
-	worker --setup -q "$queue"
-	put quick{1..5}
-	for _ in 1 2 3; do
-		run -0 worker -q "$queue" -p 5 --max-jobs 1 ./job
-		[ "$output" = '' ]
-	done
-}
-
-# --- copies ---------------------------------------------------------------------------------------
-
-# Each message that this queue refuses leaves a dead letter in $queue.refused.
-declare_full() { # QUEUE
-	queue declare --queue-type classic "$queue.refused"
-	queue declare --queue-type classic --max-length 1 --overflow reject-publish-dlx --dead-letter-exchange '' \
-		--dead-letter-routing-key "$queue.refused" "$1"
-	send -q "$1" filler
-}
-
-copies_once() { # BODY
-	put "$1"
-	run timeout 60 worker -q "$queue" --delays 1h --retry-time 0 --max-jobs 1 ./job
-	[[ $status == 0 || $status == 75 ]]
-	await 10 holds 1 "$queue.refused"
-	[ "$(depth "$queue.refused")" -eq 1 ]
-	[ "$(get_pika "$queue")" = "$1" ]
-}
-
-@test "--retry-time 0: a refused dead letter is published once, and the original stays" {
-	declare_full "$queue.dead"
-	queue declare "$queue.retry.1h"
-	copies_once job=65
-}
-
-@test "--retry-time 0: a refused retry is published once, and the original stays" {
-	declare_full "$queue.retry.1h"
-	queue declare "$queue.dead"
-	copies_once job=1
 }

@@ -1,0 +1,125 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# A worker loses no requeued job to a quorum queue's delivery limit.
+# shellcheck disable=SC2030,SC2031 # each case has its own variables
+# bats file_tags=slow
+
+bats_require_minimum_version 1.5.0
+load ../broker
+load worker
+
+setup_file() { new_vhost; }
+setup() { setup_case; }
+teardown() { teardown_case; }
+
+# An earlier worker leaves its retry queues beside a queue with a delivery limit.
+declare_limited() { # [DECLARE-OPTION...]
+	queue declare "$queue" --queue-type quorum --delivery-limit 5 "$@"
+	worker -q "$queue" --attempts 6 --until-empty true
+	put job
+}
+
+outlives_limit() { # STATUS [OPTION...]
+	spawn w worker -q "$queue" --exit-map strict "${@:2}" sh -c "echo >>log; exit $1"
+	await 30 has_run 8
+	stop_worker
+	await_depth 10 1 "$queue"
+	[ "$(depth "$queue.dead")" = 0 ]
+}
+
+warned_of_route() {
+	local counts=
+	can_delay || counts=', which counts each requeue'
+	[ "$(grep -cx "worker: warning: queue '$queue' is not known to dead-letter to '$queue.dead', so the worker keeps \
+requeued jobs from its delivery limit$counts, and they can return for ever; let --exit-map retry them, or give \
+--delivery-limit=-1 to let the broker dead-letter or drop them" w.err)" = 1 ]
+}
+
+@test "reject-requeue loses no job to a delivery limit without a dead-letter exchange, and warns once" {
+	declare_limited
+	outlives_limit 4
+	warned_of_route
+}
+
+@test "nor does nack-requeue, which brokers before 4.3 count" {
+	declare_limited
+	outlives_limit 6
+	if can_delay; then [ ! -s w.err ]; else warned_of_route; fi
+}
+
+@test "nor does a worker that is restarted after each job" {
+	declare_limited
+	for _ in {1..8}; do worker -q "$queue" --exit-map strict --max-jobs 1 -W 60 sh -c 'echo >>log; exit 4'; done
+	has_run 8
+	await_depth 10 1 "$queue"
+}
+
+@test "a stop that has to requeue a failed job warns of the limit, despite the retry queues" {
+	! can_delay || skip "this broker does not count the worker's requeues"
+	need_control ctl
+	declare_limited
+	for _ in 1 2; do run -0 worker -q "$queue" --order-by routing-key --max-jobs 1 false; done
+	[[ $output == *"counts each requeue and is not known to dead-letter to '$queue.dead', so its delivery limit can drop a \
+failed job; state the limit with --delivery-limit"* ]]
+	add_guest "$queue" '' '' '.*'
+	run -1 worker -u "$guest_url" -q "$queue" --exit-map strict -c 1 sh -c 'exit 4'
+	[[ $output == *'counts each requeue, and drops messages'* ]]
+}
+
+@test "only a route to QUEUE.dead counts as known" {
+	declare_limited --dead-letter-exchange amq.direct
+	outlives_limit 4
+	warned_of_route
+}
+
+@test "the warning's remedy lets a bad message reach the queue's own dead-letter exchange" {
+	queue declare "$queue.own"
+	declare_limited --dead-letter-exchange '' --arg "x-dead-letter-routing-key=$queue.own"
+	spawn w worker -q "$queue" --exit-map strict --delivery-limit=-1 sh -c 'exit 4'
+	await_depth 30 1 "$queue.own"
+}
+
+@test "the action stop gets that warning and that remedy too" {
+	! can_delay || skip "this broker does not count the worker's requeues"
+	queue declare "$queue.own"
+	declare_limited --dead-letter-exchange '' --arg "x-dead-letter-routing-key=$queue.own"
+	for _ in 1 2; do run -70 worker -q "$queue" --exit-map strict false; done
+	echo "$output" >w.err
+	warned_of_route
+	for _ in {0..5}; do run -70 worker -q "$queue" --exit-map strict --delivery-limit=-1 false; done
+	await_depth 30 1 "$queue.own"
+}
+
+@test "a user without the configure permission loses no job to the limit" {
+	need_control ctl
+	declare_limited
+	add_guest "$queue" '' '.*' '.*'
+	outlives_limit 4 -u "$guest_url"
+	warned_of_route
+}
+
+@test "nor does a user without the write permission" {
+	need_control ctl
+	declare_limited
+	add_guest "$queue" '.*' '' '.*'
+	outlives_limit 4 -u "$guest_url"
+}
+
+@test "with a stated --delivery-limit, the worker stays below it without that warning" {
+	declare_limited
+	outlives_limit 4 --delivery-limit 5
+	run ! grep 'is not known' w.err
+}
+
+@test "reject-requeue on a queue from --setup is dead-lettered, with --attempts too" {
+	for option in --arg=x-delivery-limit=5 --queue-type=quorum; do
+		queue+=x
+		worker --setup -q "$queue" --attempts 3 $option
+		put job
+		spawn w worker -q "$queue" --attempts 3 --exit-map strict sh -c 'exit 4'
+		await_depth 30 1 "$queue.dead"
+		stop_worker
+		[ "$(depth "$queue")" = 0 ]
+		run ! grep warning w.err
+	done
+}
