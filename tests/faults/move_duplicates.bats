@@ -104,12 +104,12 @@ stops_and_counts() { # ARG...
 	[ "$added" -le 10 ]
 }
 
-@test "and they are counted without a retry too" {
+@test "refused copies that come back as dead letters are counted with --retry-time 0" {
 	stops_and_counts --retry-time 0 "$q" "$t"
 	[ "$added" -le 5 ]
 }
 
-@test "so are those that queue up behind the prefetch, when the source has no dead letters yet" {
+@test "refused copies that queue up behind the prefetch are counted, when the source has no dead letters yet" {
 	queue declare "$q"
 	queue declare --queue-type classic --max-length 0 --overflow reject-publish-dlx --dead-letter-exchange= \
 		--dead-letter-routing-key "$q" "$t"

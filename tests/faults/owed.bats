@@ -33,7 +33,7 @@ fill_and_peek() { # TYPE
 	[[ $output == *"did not come back; try again in two minutes"* ]]
 }
 
-@test "nor from --count-by, on either type of queue" {
+@test "an earlier peek does not hide what a half-open connection holds from --count-by, on either type of queue" {
 	local type
 	for type in classic quorum; do
 		drop "$q"

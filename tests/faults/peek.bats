@@ -189,12 +189,12 @@ loses_sight() { # STATUS PROGRAM ARG...
 	grep -Fx "receive: the peek is incomplete: the connection was lost, and queue '$q' has not redelivered all messages; try again" peek.err
 }
 
-@test "so does a move" {
+@test "a move that misses messages after a lost connection says so, 75" {
 	loses_sight 75 move -e amq.direct --target-url "$AMQP_URL" "$q"
 	grep -Fx "move: cannot tell whether queue '$q' is empty: the connection was lost, and 1 message did not come back; try again in two minutes" peek.err
 }
 
-@test "and --until-empty warns" {
+@test "--until-empty warns if nothing is redelivered after a lost connection" {
 	for program in receive worker; do
 		loses_sight 0 "$program" -q "$q" --until-empty
 		grep -Fx "$program: warning: nothing was redelivered after the lost connection; messages that it held may return to the queue within a minute or two" peek.err

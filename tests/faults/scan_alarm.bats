@@ -65,7 +65,7 @@ releases_at_alarm() { # OPTION...
 	echo | cmp - last
 }
 
-@test "also for a user who may not publish" {
+@test "an alarm ends the large peek of a user who may not publish" {
 	add_guest alarm_reader '' '' '.*'
 	releases_at_alarm -u "$guest_url"
 	delete_guest alarm_reader

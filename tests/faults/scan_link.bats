@@ -158,7 +158,7 @@ start_long_page() { # NAME COMMAND...
 	done
 }
 
-@test "so does a filtered move" {
+@test "a filtered move ends beside a steady publisher" {
 	for type in classic quorum; do
 		q=$q.$type
 		fill $type 200

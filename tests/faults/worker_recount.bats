@@ -25,6 +25,6 @@ run_twice() { # OPTION...
 	run_twice -c 2
 }
 
-@test "and 75 outranks the 1 of a count that is not met" {
+@test "the 75 of a message that ran twice outranks the 1 of a count that is not met" {
 	run_twice -c 3 -W 15
 }

@@ -82,15 +82,15 @@ warns_of_loss() { # REASON
 	[[ ${lines[1]} == *"warning: a copy will be lost if its dead-letter exchange routes by key '"*"', which it cannot carry: $1" ]]
 }
 
-@test "it dies again after each return to a classic queue" {
+@test "a copy by name is dead-lettered again after each return to a classic queue" {
 	returns_repeatedly classic
 }
 
-@test "it dies again after each return to a quorum queue" {
+@test "a copy by name is dead-lettered again after each return to a quorum queue" {
 	returns_repeatedly quorum
 }
 
-@test "it dies again after each return to a queue that dead-letters at least once" {
+@test "a copy by name is dead-lettered again after each return to a queue that dead-letters at least once" {
 	returns_repeatedly quorum --overflow reject-publish --arg x-dead-letter-strategy=at-least-once
 }
 
@@ -113,7 +113,7 @@ warns_of_loss() { # REASON
 	await_depth 30 1 "$dlq"
 }
 
-@test "it dies again after a restore or a replay that declares nothing" {
+@test "a message is dead-lettered again after a restore or a replay that declares nothing" {
 	start
 	receive -q "$q" -c 1 -J >backup
 	send -J --restore --declare=none -f backup
@@ -122,13 +122,13 @@ warns_of_loss() { # REASON
 	dies
 }
 
-@test "it dies again after many peeks" {
+@test "a message is still dead-lettered after many peeks" {
 	start --queue-type quorum
 	peek_often
 	dies
 }
 
-@test "its dead letter can be restored or parked, and an administrator's return restores the key" {
+@test "a copy's dead letter can be restored or parked, and an administrator's return restores the key" {
 	start
 	queue declare "$q.parked"
 	dies
@@ -179,7 +179,7 @@ warns_of_loss() { # REASON
 	forwards_once
 }
 
-@test "our own programs forward it once, also with the CC header of version 0.6.0" {
+@test "our own programs forward a copy once, also with the CC header of version 0.6.0" {
 	start
 	next_stage
 	dies
@@ -198,7 +198,7 @@ warns_of_loss() { # REASON
 	[[ $(depth "$q") = 0 && $(depth "$q.next") = 0 ]]
 }
 
-@test "a replay of it or of its dead letter to an exchange is routed by the original key" {
+@test "a replay of a copy or of its dead letter to an exchange is routed by the original key" {
 	start
 	dies
 	by_name move --to-origin "$dlq"
@@ -214,7 +214,7 @@ warns_of_loss() { # REASON
 	dies
 }
 
-@test "it comes back through a retry queue that dead-letters by key" {
+@test "a copy by name comes back through a retry queue that dead-letters by key" {
 	start
 	dies
 	by_name move --to-origin "$dlq"
@@ -250,7 +250,7 @@ warns_of_loss() { # REASON
 	[ "$(receive -q "$q.next" -c 1 -F %r)" = "$q.next" ]
 }
 
-@test "an empty key is carried too" {
+@test "a copy by name carries an empty key" {
 	key=
 	start
 	dies

@@ -40,7 +40,7 @@ worker: created queue '$name.b'" ]
 	[[ $output != *'created queue'* ]]
 }
 
-@test "a worker does so without a terminal too, unless it is the default queue" {
+@test "a worker reports a new queue without a terminal, unless it is the default queue" {
 	run -0 worker -q "$name" --idle-timeout 100ms cat
 	[ "$output" = "worker: created queue '$name'" ]
 	run -0 worker -q "$name" --idle-timeout 100ms cat

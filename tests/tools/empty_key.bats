@@ -18,14 +18,14 @@ teardown() { end_spawned; }
 	expect_status 0 r
 }
 
-@test "so does receive -e" {
+@test "receive -e gets the messages of the empty key" {
 	spawn r receive --chat=always -e amq.direct -r '' -c 1
 	await_log Waiting r.out
 	send -e amq.direct -r '' one
 	expect_status 0 r
 }
 
-@test "so does a worker, also after a lost connection" {
+@test "a worker gets the messages of the empty key, also after a lost connection" {
 	spawn w worker --notify-fd 9 -e amq.direct -r '' awk 1 9>ready
 	await 10 test -s ready
 	send -e amq.direct -r '' one
@@ -37,7 +37,7 @@ teardown() { end_spawned; }
 	await_log two w.out
 }
 
-@test "so does expect" {
+@test "expect gets the messages of the empty key" {
 	expect -e amq.direct -r '' -W 60 -- send -e amq.direct -r '' one
 }
 

@@ -269,7 +269,7 @@ spawn_sender() { # COMMAND...
 	grep -x 'worker: recovered: the command can be run' w.err
 }
 
-@test "that wait ends at a signal, and if the working directory is removed" {
+@test "the wait for a missing command ends at a signal, and if the working directory is removed" {
 	mkdir release
 	for name in a b; do
 		spawn $name env -C release worker --keep-trying ./job

@@ -85,7 +85,7 @@ fails() { # REASON OPTION...
 	await_depth 10 1 "$q"
 }
 
-@test "once a message has shown the field, the similar names before it are no typing errors either" {
+@test "once a message has shown the field, the similar names before it are no typing errors" {
 	q=$q.order
 	for before in 0 1 2500; do
 		{ seq "$before"; echo order; echo last; } | sed 's/.*/{"order_id":"&"}/; s/_id":"order"/":1/' >sent

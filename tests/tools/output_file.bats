@@ -94,7 +94,7 @@ precedes() { # PATTERN COMMAND...
 	[[ $(<log) == $1$'\nend' ]]
 }
 
-@test "so do job logs, reject files, reports and archives" {
+@test "job logs, reject files, reports and archives share the offset of a named descriptor" {
 	put one two
 	precedes 'Seq*true*' worker -q "$queue" -c 1 --joblog /dev/stdout true
 	precedes '{"exchange"*"two"*}' move --discard=/dev/stdout "$queue"

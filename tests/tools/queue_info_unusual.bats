@@ -24,7 +24,7 @@ use_mock() { # STATE
 	finds q ''
 }
 
-@test "queue list does not show those acks as 0 either" {
+@test "queue list does not show the unknown acks of a consumer without a channel as 0" {
 	spawn_mock
 	[ "$(AMQP_MANAGEMENT_URL=$api/no-acks queue list | cut -f 1,7)" = $'hung\t0.0\nno-channel\tunknown' ]
 	AMQP_MANAGEMENT_URL=$api/rates queue list

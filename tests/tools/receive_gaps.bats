@@ -29,7 +29,7 @@ setup() {
 	[ "$output" = "$(seq 3005)" ]
 }
 
-@test "that position survives a kill" {
+@test "the position of a first run that got no message survives a kill" {
 	send -q "$q" --queue-type=stream old
 	spawn recv receive -q "$q" --checkpoint state --offset next
 	await_log '"offset": 1' state

@@ -90,21 +90,21 @@ reads_new_stream() { # LENGTH
 	[ "$(json 'it["offset"]' state)" = 10 ]
 }
 
-@test "and a longer one after the broker's cancel" {
+@test "a checkpoint's reader notices a longer stream after the broker's cancel" {
 	read_stream --checkpoint state
 	kill -STOP "$r_pid"
 	reads_new_stream 110
 	[ "$(json 'it["offset"]' state)" = 110 ]
 }
 
-@test "so does a reader without a checkpoint" {
+@test "a reader without a checkpoint notices a recreated stream" {
 	read_stream --offset first
 	disconnect
 	reads_new_stream 110
 	grep 'has another message at the last position' r.err
 }
 
-@test "the same stream is continued without a repeat or a warning" {
+@test "a stream that was not recreated is continued without a repeat or a warning" {
 	read_stream --checkpoint state -c 101
 	disconnect
 	put new

@@ -87,7 +87,7 @@ rotates_under_traffic() { # PADDING DIRECTIVE...
 @test "-o loses and repeats nothing under logrotate" { rotates_under_traffic 1 create compress delaycompress; }
 
 # bats test_tags=slow
-@test "nor does it cut large records, with nocreate" {
+@test "-o cuts no large record under logrotate with nocreate" {
 	rotates_under_traffic 20000 nocreate compress delaycompress
 	[ "$(zcat log.3.gz | wc -L)" = 20000 ]
 	[ $(($(zcat log.3.gz | wc -c) % 20001)) = 0 ]
@@ -167,7 +167,7 @@ rotates_under_traffic() { # PADDING DIRECTIVE...
 	done
 }
 
-@test "and before the next checkpoint" {
+@test "a deleted standard output is 74 before the next checkpoint" {
 	queue declare --queue-type stream "$queue"
 	start 'receive -q $queue --checkpoint state >log'
 	rm log
@@ -265,7 +265,7 @@ without_reader() { # WORDS
 	[ "$(depth "$queue.dead")" = 0 ]
 }
 
-@test "so does one that inherits such a standard error" {
+@test "a job that dies because the reader of its inherited standard error has exited uses no attempt" {
 	put a
 	run -74 without_reader "-c 1 sh -c 'echo ok >&2' 2>&7"
 }

@@ -183,7 +183,7 @@ tls_front() { # NAME HOST:PORT
 	[ ! -e ran ]
 }
 
-@test "it waits for a broker that is starting" {
+@test "sandbox waits for a broker that is starting" {
 	port=$(/usr/bin/python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
 	address=${AMQP_URL##*@}
 	spawn job sandbox --server "127.0.0.1:$port" --management-url "$api" send -q inside x

@@ -41,7 +41,7 @@ move_tenth() { # OPTION...
 	done
 }
 
-@test "also within a channel limit" {
+@test "a filtered move keeps the order within a channel limit" {
 	fill_transient quorum 7000
 	move_tenth -u "$AMQP_URL?channel_max=3"
 }

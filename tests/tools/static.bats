@@ -73,7 +73,7 @@ need_management() {
 	[ "$output" = passed ]
 }
 
-@test "it has the manual, the links, the licenses and gzip" {
+@test "the single file has the manual, the links, the licenses and gzip" {
 	[[ $(in_root rmq help tutorial) == '# Tutorial'* ]]
 	in_root rmq unpack /
 	grep -q 'Daniel Stenberg' root/share/doc/rmq-tools/licenses/libcurl

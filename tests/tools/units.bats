@@ -52,20 +52,20 @@ loses_nothing() { # OPTIONS COMMAND
 	run ! is_final worker 127
 }
 
-@test "nor to a resident handler that dies at once" {
+@test "restarts lose no job to a resident handler that dies at once" {
 	loses_nothing --resident false
 	[ "$status" = 126 ]
 	run ! is_final worker 126
 }
 
-@test "nor to one that dies later, whose status is final where requeues count" {
+@test "restarts lose no job to a resident handler that dies later, whose status is final where requeues count" {
 	printf '#!/bin/sh\nsleep 1.5\nexit 1\n' | install /dev/stdin handler
 	loses_nothing --resident ./handler
 	can_delay || [[ $status = 78 &&
 		$output == *"each restart would count against the queue's delivery limit; exiting with 78 to prevent restarts" ]]
 }
 
-@test "nor to a command that is still being written, also with --order-by" {
+@test "restarts lose no job to a command that is still being written, also with --order-by" {
 	printf '#!/bin/sh\nexit 1\n' | install /dev/stdin job
 	exec 7>>job
 	./job 2>&1 | grep -q busy || skip 'this kernel runs a file that is open for writing'
@@ -73,7 +73,7 @@ loses_nothing() { # OPTIONS COMMAND
 	[ "$status" = 78 ]
 }
 
-@test "nor to a denied second queue, whose status is final" {
+@test "restarts lose no job to a denied second queue, whose status is final" {
 	queue declare "$queue.denied"
 	loses_nothing "-q $queue.denied" 'sleep 1'
 	[ "$status" = 77 ]

@@ -94,7 +94,7 @@ teardown() {
 }
 
 # bats test_tags=slow
-@test "so does one that lacks a permission" {
+@test "a worker that lacks a permission for its retry queues warns at its start" {
 	need_control ctl
 	declare_queue "$queue"
 	add_guest "$queue" '' '.*' '.*'

@@ -109,4 +109,6 @@ works_at_limit() { # LIMITS
 	works_at_limit '{"max-queues": 1}'
 }
 
-@test "so it does at the limit on connections" { works_at_limit '{"max-connections": 1}'; }
+@test "at the limit on connections, the worker warns, works at once, and declares its queues later" {
+	works_at_limit '{"max-connections": 1}'
+}

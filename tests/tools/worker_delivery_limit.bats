@@ -41,13 +41,13 @@ requeued jobs from its delivery limit$counts, and they can return for ever; let 
 	warned_of_route
 }
 
-@test "nor does nack-requeue, which brokers before 4.3 count" {
+@test "nack-requeue, which brokers before 4.3 count, loses no job to a delivery limit" {
 	declare_limited
 	outlives_limit 6
 	if can_delay; then [ ! -s w.err ]; else warned_of_route; fi
 }
 
-@test "nor does a worker that is restarted after each job" {
+@test "a worker that is restarted after each job loses none to a delivery limit" {
 	declare_limited
 	for _ in {1..8}; do worker -q "$queue" --exit-map strict --max-jobs 1 -W 60 sh -c 'echo >>log; exit 4'; done
 	has_run 8
@@ -72,14 +72,14 @@ failed job; state the limit with --delivery-limit"* ]]
 	warned_of_route
 }
 
-@test "the warning's remedy lets a bad message reach the queue's own dead-letter exchange" {
+@test "--delivery-limit=-1 lets a bad message reach the queue's own dead-letter exchange" {
 	queue declare "$queue.own"
 	declare_limited --dead-letter-exchange '' --arg "x-dead-letter-routing-key=$queue.own"
 	spawn w worker -q "$queue" --exit-map strict --delivery-limit=-1 sh -c 'exit 4'
 	await_depth 30 1 "$queue.own"
 }
 
-@test "the action stop gets that warning and that remedy too" {
+@test "the action stop warns of an unknown dead-letter route, and --delivery-limit=-1 is its remedy" {
 	! can_delay || skip "this broker does not count the worker's requeues"
 	queue declare "$queue.own"
 	declare_limited --dead-letter-exchange '' --arg "x-dead-letter-routing-key=$queue.own"
@@ -98,14 +98,14 @@ failed job; state the limit with --delivery-limit"* ]]
 	warned_of_route
 }
 
-@test "nor does a user without the write permission" {
+@test "a user without the write permission loses no job to the limit" {
 	need_control ctl
 	declare_limited
 	add_guest "$queue" '.*' '' '.*'
 	outlives_limit 4 -u "$guest_url"
 }
 
-@test "with a stated --delivery-limit, the worker stays below it without that warning" {
+@test "with a stated --delivery-limit, the worker stays below it and does not warn of the dead-letter route" {
 	declare_limited
 	outlives_limit 4 --delivery-limit 5
 	run ! grep 'is not known' w.err

@@ -55,13 +55,13 @@ progress_stays_within() { # JOBS
 	awk -v jobs="$1" '{ print } $1 + $2 > jobs { exit 1 } END { if (NR < 3) exit 1 }' figures
 }
 
-@test "it waits for quorum retry queues" { finishes_retries quorum; }
+@test "--until-done waits for quorum retry queues" { finishes_retries quorum; }
 
 # bats test_tags=slow
-@test "it waits for classic retry queues" { finishes_retries classic; }
+@test "--until-done waits for classic retry queues" { finishes_retries classic; }
 
 # bats test_tags=slow
-@test "it waits for a queue that delays by itself" { finishes_retries native; }
+@test "--until-done waits for a queue that delays by itself" { finishes_retries native; }
 
 # bats test_tags=slow
 @test "three workers leave no job behind" {
@@ -77,7 +77,7 @@ progress_stays_within() { # JOBS
 }
 
 # bats test_tags=harm
-@test "it ends soon after the last job without waiting out its delays, also on a distant broker" {
+@test "--until-done ends soon after the last job without waiting out its delays, also on a distant broker" {
 	need_steady_broker
 	worker --setup -q "$queue"
 	spawn_proxy --delay 0.02
@@ -101,14 +101,14 @@ strand_retry() {
 }
 
 # bats test_tags=slow
-@test "it waits for a job that is between a retry queue and its work queue" {
+@test "--until-done waits for a job that is between a retry queue and its work queue" {
 	need_steady_broker
 	strand_retry
 	await_log "^worker: 1 retried job did not return to queue '$queue' yet; waiting up to 200 s for the broker$" w.err
 }
 
 # bats test_tags=soak
-@test "such a job is done when the broker tries again, and one that was purged is 75" {
+@test "a job between a retry queue and its work queue is done when the broker tries again, and a purged one is 75" {
 	strand_retry
 	stranded=$queue
 	queue=$queue.purged
@@ -125,7 +125,7 @@ strand_retry() {
 }
 
 # bats test_tags=slow
-@test "it waits for a job that its half-open connection holds" {
+@test "--until-done waits for a job that its half-open connection holds" {
 	put ok1 held ok2
 	spawn_proxy --reset held
 	spawn w worker -u "$through$past$vhost" -q "$queue" -p 1 --until-done ./job
@@ -137,7 +137,7 @@ strand_retry() {
 }
 
 # bats test_tags=slow
-@test "it waits for a half-open connection that was lost before its first delivery, also after a second loss" {
+@test "--until-done waits for a half-open connection lost before its first delivery, also after a second loss" {
 	put held
 	spawn second /usr/bin/python3 -S "$tests/faults/proxy.py"
 	await 5 test -s second.out
@@ -157,7 +157,7 @@ strand_retry() {
 	grep -qx held log
 }
 
-@test "an end before that is status 1" {
+@test "--until-done exits with 1 if it ends before all jobs are done" {
 	set_up quorum 10m
 	put flaky
 	spawn w worker "${options[@]}" --until-done ./job
@@ -205,7 +205,7 @@ worker: stopped before all jobs were done" ]
 }
 
 # bats test_tags=slow
-@test "so is one that passes the delivery limit" {
+@test "a failed job that passes the delivery limit is status 1" {
 	! can_delay || skip "this broker does not count the worker's requeues"
 	queue declare "$queue.limit" --queue-type quorum --delivery-limit 1
 	queue=$queue.limit put bad ok1 ok2
@@ -214,7 +214,7 @@ worker: stopped before all jobs were done" ]
 }
 
 # bats test_tags=slow
-@test "it waits for requeues that the queue delays" {
+@test "--until-done waits for requeues that the queue delays" {
 	can_delay || skip "this broker does not delay what is requeued"
 	queue declare "$queue" --queue-type quorum --arg x-delayed-retry-type=all --arg x-delayed-retry-min:int=8000
 	{ seq 300 && echo gated && seq 301 320 && echo flaky; } | work-publish -q "$queue" -l
@@ -228,7 +228,7 @@ worker: stopped before all jobs were done" ]
 }
 
 # bats test_tags=slow
-@test "it also waits for those of a connection that the broker has closed" {
+@test "--until-done waits for the delayed requeues of a connection that the broker has closed" {
 	can_delay || skip "this broker does not delay what is requeued"
 	need_control ctl vhosts
 	queue declare "$queue" --queue-type quorum --arg x-delayed-retry-type=all --arg x-delayed-retry-min:int=8000

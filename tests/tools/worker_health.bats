@@ -55,7 +55,7 @@ stop() { # NAME
 	expect_status 0 "$1"
 }
 
-@test "it runs once while jobs succeed, with a job's environment, and without our input or output" {
+@test "the check runs once while jobs succeed, with a job's environment, and without our input or output" {
 	put a b c
 	run -0 worker -q "$queue" -c 3 --health-check './check; cat >input; env >environment' ./job <<<text
 	[ "$output" = '' ]
@@ -64,7 +64,7 @@ stop() { # NAME
 	run -1 grep -E '^AMQP_(URL|ATTEMPT|HEADERS)=' environment
 }
 
-@test "if it passes, failures count, and there is no breaker" {
+@test "if the health check passes, failures count, and there is no breaker" {
 	put bad{1..30} good
 	start w --attempts 1
 	await_log good runs
@@ -96,7 +96,7 @@ survives_outage() { # OPTION...
 @test "an excused run is none of --count" { survives_outage -c 2; }
 
 # bats test_tags=slow
-@test "nor of --max-jobs" { survives_outage --max-jobs 2; }
+@test "an excused run does not count towards --max-jobs" { survives_outage --max-jobs 2; }
 
 # bats test_tags=slow
 @test "an outage splits no batch" {
@@ -191,7 +191,7 @@ survives_outage() { # OPTION...
 }
 
 # bats test_tags=slow
-@test "then its batch is split, and it takes no other job with it" {
+@test "the batch of a message that causes outages is split, and it takes no other job with it" {
 	for option in --batch=3 --jobs=3; do
 		put poison a b
 		run -1 worker -q "$queue" --attempts 1 $option --until-done -W 100 --health-check ./check ./job
@@ -260,7 +260,9 @@ leaves_to_peer() { # TYPE OPTION...
 @test "an unhealthy worker leaves its queue to a peer, and is its last consumer" { leaves_to_peer classic; }
 
 # bats test_tags=slow
-@test "so it does with a quorum queue, a fixed prefetch and --declare=none" { leaves_to_peer quorum -p 4 --declare=none; }
+@test "an unhealthy worker leaves a quorum queue to a peer, with a fixed prefetch and --declare=none" {
+	leaves_to_peer quorum -p 4 --declare=none
+}
 
 keeps_queue() { # OPTION...
 	put crash next
@@ -280,7 +282,7 @@ keeps_queue() { # OPTION...
 }
 
 # bats test_tags=slow
-@test "so does an ordered worker" { keeps_queue --order-by routing-key; }
+@test "an unhealthy ordered worker keeps its queue" { keeps_queue --order-by routing-key; }
 
 # bats test_tags=slow
 @test "a subscriber of a quorum queue requeues nothing, and its restarts use up no delivery limit" {
@@ -302,7 +304,7 @@ keeps_queue() { # OPTION...
 }
 
 # bats test_tags=soak
-@test "it replaces its messages every five minutes, unless it is ordered or may not copy" {
+@test "an unhealthy subscriber replaces its messages every five minutes, unless it is ordered or may not copy" {
 	local -a options=(-p 1 --max-jobs 1 --health-check 'test ! -e down' printenv AMQP_HEADERS)
 	need_control ctl
 	touch down
@@ -356,7 +358,7 @@ outlasts_timeouts() {
 }
 
 # bats test_tags=harm
-@test "nor of what an unhealthy worker holds" {
+@test "consumer timeouts use up no delivery limit of what an unhealthy worker holds" {
 	need_control ctl
 	be_impatient 4000 200
 	queue declare --queue-type quorum --delivery-limit 2 "$queue"
@@ -390,7 +392,7 @@ outlasts_expiry() { # TYPE DECLARE-OPTION...
 }
 
 # bats test_tags=slow
-@test "nor a classic queue whose policy expires it" {
+@test "a pause does not let a classic queue vanish whose policy expires it" {
 	need_control ctl vhosts
 	"$broker" ctl set_policy -p "$VHOST" "$queue" "^$queue\$" '{"expires": 6000}'
 	outlasts_expiry classic
@@ -406,7 +408,7 @@ outlasts_expiry() { # TYPE DECLARE-OPTION...
 }
 
 # bats test_tags=slow
-@test "it keeps what it has learned if a long name cuts the refusals short" {
+@test "a paused worker keeps what it has learned of x-expires if a long name cuts the refusals short" {
 	queue=$(printf q%0150d 0)
 	queue declare --queue-type quorum --arg x-expires=600000 "$queue"
 	pause_worker
@@ -424,7 +426,7 @@ outlasts_expiry() { # TYPE DECLARE-OPTION...
 }
 
 # bats test_tags=slow
-@test "the worker stays subscribed to it if the renewal fails" {
+@test "a paused worker stays subscribed to a classic queue with x-expires if the renewal fails" {
 	need_control ctl
 	queue declare --arg x-expires=600000 "$queue"
 	add_guest "$queue" '.*' '.*' '.*'
@@ -455,7 +457,7 @@ pause_worker() { # OPTION...
 }
 
 # bats test_tags=slow
-@test "it can resume, and also makes way for a standby that came before the pause" {
+@test "a paused single active consumer can resume, and also makes way for a standby that came before the pause" {
 	queue declare --queue-type quorum --single-active-consumer --arg x-expires=600000 "$queue"
 	pause_worker
 	await_consumers 60 0 "$queue"
@@ -470,7 +472,7 @@ pause_worker() { # OPTION...
 }
 
 # bats test_tags=slow
-@test "without a standby, it keeps the queue alive and uses up no delivery limit" {
+@test "a paused single active consumer without a standby keeps the queue alive and uses up no delivery limit" {
 	pause_ms=30000 outlasts_expiry quorum --arg x-expires=12000 --arg x-single-active-consumer:bool=true \
 		--arg x-delivery-limit=2
 }
@@ -503,7 +505,7 @@ pause_worker() { # OPTION...
 }
 
 # bats test_tags=slow
-@test "such a pause requeues another queue's redelivered messages, and copies none" {
+@test "a pause that keeps one subscription requeues another queue's redelivered messages, and copies none" {
 	fill "$queue" 5 --queue-type quorum --delivery-limit 20
 	receive -q "$queue" --peek
 	queue declare --queue-type quorum --arg x-expires=600000 "$queue.other"
@@ -597,7 +599,7 @@ probe_names_it() {
 	on_terminal "fleet -c 1 -W 60 $queue" | grep '^  last success at 20.*Z$'
 }
 
-@test "so does an open breaker, whose notice names the option" {
+@test "an open breaker makes a worker failing, and its notice names --health-check" {
 	put bad{1..10}
 	spawn w worker -q "$queue" --fleet "$queue" ./job
 	await_log 'pausing, then running one job at a time until one succeeds; give --health-check to tell an outage from bad messages$' w.err

@@ -180,7 +180,7 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 }
 
 # bats test_tags=harm
-@test "in an alarm, a signal or --grace 0 leaves that status 0 too" {
+@test "in an alarm, a signal or --grace 0 leaves the status 0 after a failed batch beyond --max-jobs" {
 	local options=(--delays 1h --batch '3,60' --max-jobs 1)
 	need_control ctl
 	for name in signalled hasty; do

@@ -45,7 +45,7 @@ redeliveries_do_not_pause() { # PUBLISH-COMMAND...
 }
 
 # bats test_tags=slow
-@test "nor do they on a temporary queue, where the warning does not advise --setup" {
+@test "bad messages do not pause the worker of a temporary queue, and the warning does not advise --setup" {
 	spawn w sh -c 'exec worker -e amq.fanout --notify-fd 4 ./job 4>ready'
 	await 10 test -s ready
 	redeliveries_do_not_pause send -e amq.fanout -r '' -l
@@ -81,13 +81,13 @@ survives_outage() { # WORKER-OPTION...
 }
 
 # bats test_tags=slow
-@test "they also run without retry queues" { survives_outage; }
+@test "good messages that failed in an outage run without retry queues" { survives_outage; }
 
 # bats test_tags=slow
-@test "they also run with --batch" { survives_outage --batch 13; }
+@test "good messages that failed in an outage run with --batch" { survives_outage --batch 13; }
 
 # bats test_tags=slow
-@test "they also run with --order-by" { survives_outage --order-by header:key; }
+@test "good messages that failed in an outage run with --order-by" { survives_outage --order-by header:key; }
 
 @test "a job that was running when the pauses began keeps its message" {
 	touch outage
@@ -142,27 +142,27 @@ leaves_jobs_to_peer() {
 @test "a broken worker leaves its jobs to a healthy one" { leaves_jobs_to_peer; }
 
 # bats test_tags=slow
-@test "it does so with retry queues too" {
+@test "a broken worker with retry queues leaves its jobs to a healthy one" {
 	worker --setup -q "$queue"
 	leaves_jobs_to_peer
 	grep -q "leaving it to another worker; it goes to '$queue'" broken.err
 }
 
 # bats test_tags=slow
-@test "it does not keep the jobs that wait for a slow peer" {
+@test "a broken worker does not keep the jobs that wait for a slow peer" {
 	breaks_alone sh -c 'sleep 1; exec ./job'
 	await 90 has_done 14
 }
 
 # bats test_tags=slow
-@test "nor does it with retry queues" {
+@test "a broken worker with retry queues does not keep the jobs that wait for a slow peer" {
 	worker --setup -q "$queue"
 	breaks_alone sh -c 'sleep 1; exec ./job'
 	await 90 has_done 14
 }
 
 # bats test_tags=slow
-@test "nor does it if it has a backlog in another queue" {
+@test "a broken worker with a backlog in another queue does not keep the jobs that wait for a slow peer" {
 	seq -f own%g 100 | work-publish -q "$queue.own" -l
 	start_broken -q "$queue.own"
 	spawn healthy worker -q "$queue" sh -c 'sleep 1; exec ./job'
@@ -170,7 +170,7 @@ leaves_jobs_to_peer() {
 }
 
 # bats test_tags=slow
-@test "its quick failures on a slow link do not raise its prefetch" {
+@test "a broken worker's quick failures on a slow link do not raise its prefetch" {
 	for name in "$queue".{a,b}; do seq -f "$name bad%g" 50 | work-publish -q "$name" -l; done
 	spawn_proxy --delay 0.2
 	spawn broken worker -u "$through$vhost" -q "$queue.a" -q "$queue.b" --attempts 1 ./job
@@ -181,7 +181,7 @@ leaves_jobs_to_peer() {
 }
 
 # bats test_tags=slow
-@test "it hands over one job at a time, so that a good message does not wait behind them all" {
+@test "a broken worker hands over one job at a time, so that a good message does not wait behind them all" {
 	worker --setup -q "$queue"
 	breaks_alone -p 1 sleep 600
 	await 60 eval '[ "$(grep -c "leaving it" broken.err)" -ge 3 ]'

@@ -42,7 +42,7 @@ it must answer on descriptor 3, so start it without a wrapper that closes that, 
 	[ "$(wc -l <seen)" -eq 2 ]
 }
 
-@test "so it does with several handlers behind any wrapper that passes only descriptors 0 to 2" {
+@test "a worker with several handlers stops behind any wrapper that passes only descriptors 0 to 2" {
 	stops_behind -P 2 -- /usr/bin/python3 -c 'import subprocess; subprocess.run("./handler")'
 }
 

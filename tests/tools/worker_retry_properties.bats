@@ -30,7 +30,7 @@ retry_all() { # [OPTION...]
 and otherwise --retry-type=quorum" ]
 }
 
-@test "none warns if the key stays, if --retry-type is given, or if dead letters get a fixed key" {
+@test "no retry warns if the key stays, if --retry-type is given, or if dead letters get a fixed key" {
 	queue declare "$queue" --dead-letter-exchange amq.topic
 	put a
 	retry_all

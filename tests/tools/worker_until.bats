@@ -71,11 +71,11 @@ leaves_retry() { # TYPE NOTICE
 	leaves_retry quorum "'$queue.retry.1h' still has 1 job to retry"
 }
 
-@test "so it does with a classic delay queue" {
+@test "--until-empty tells a script that it leaves a job in a classic delay queue" {
 	leaves_retry classic "'$queue' still has jobs to retry|'$queue.delay.1h' still has 1 job to retry"
 }
 
-@test "so it does with native retries" {
+@test "--until-empty tells a script that it leaves a job to a native retry" {
 	can_delay || skip "this broker does not delay what is rejected"
 	leaves_retry native "'$queue' still has jobs to retry"
 }
@@ -88,7 +88,7 @@ leaves_retry() { # TYPE NOTICE
 	[ "$(depth "$queue")" = 0 ]
 }
 
-@test "it waits a second for a requeue that does not return" {
+@test "--until-empty waits a second for a requeue that does not return" {
 	queue declare "$queue" --queue-type quorum --delivery-limit 0
 	put job
 	run -1 timeout 60 worker -q "$queue" --exit-map strict --until-empty --delivery-limit=-1 --attempts 2 \
@@ -96,7 +96,7 @@ leaves_retry() { # TYPE NOTICE
 	stayed_quiet
 }
 
-@test "it ends beside a steady publisher, although a job has failed once" {
+@test "--until-empty ends beside a steady publisher, although a job has failed once" {
 	queue declare "$queue" --queue-type quorum
 	put job
 	seq 1000 >input
