@@ -64,5 +64,4 @@ teardown() { teardown_case; }
 	await_log "user '$queue' needs write permission on amq.default to retry jobs$" w.err
 	await 10 eval 'gone "$w_pid" || grep -q "without limit" w.err'
 	run -1 grep -e --setup w.err
-	delete_guest "$queue"
 }
