@@ -11,7 +11,7 @@
  * RMQ_NACKED with given_up.  Once rmq_next() has returned false, every other record up to settled_through is confirmed.
  * Records that a lost connection left unconfirmed are sent again, so the broker may get them twice.  A nacked record (a
  * queue is full, or its node is down) is sent again after growing pauses, while others go on; if one queue took it and
- * another did not, the first gets it twice.  Without a nack_limit, only one nacked record is sent after each pause.  A
+ * another did not, the first gets it twice.  Without a nack_limit, a pause ends with at most one retry for each key.  A
  * missing or forbidden exchange (404, 403) fails the session; with own_exchanges, each record that names it gets
  * RMQ_REFUSED instead.
  * https://www.rabbitmq.com/docs/confirms#server-sent-nacks

@@ -6,10 +6,10 @@
 #include "session/nacked.h"
 #include "session/record.h"
 
-enum { PAUSE_FIRST = 250, PAUSE_MOST = 30000, PROBE_PAUSE_MIN = 4, DOUBLINGS = 8, WOKEN = 2 };
+enum { PAUSE_FIRST = 250, PAUSE_MOST = 30000, PROBE_PAUSE_MIN = 4, DOUBLINGS = 8, WOKEN = 2, MS_PER_TARGET = 1000 };
 
 struct nacked {
-	TAILQ_ENTRY(nacked) next;	/* in the order of the last nack, except as probe() moves them */
+	TAILQ_ENTRY(nacked) next;	/* in the order of the last nack, except as probe() and enqueue() place them */
 	int64_t		 due;
 	struct record	 record;	/* but for its head, which is here: */
 	char		 head[];
@@ -55,25 +55,46 @@ probe_after_pause(struct publisher *p, int64_t now)
 	wakes_at(p, p->probe_at);
 }
 
-/* Releases the first record, and moves the others of its target to the end, so that targets take turns. */
+/*
+ * Releases the oldest record of one target for each second of the pause, and of at least one.  The records of those
+ * targets move to the end, so that targets take turns.
+ */
 static void
 probe(struct publisher *p, int64_t now)
 {
-	struct nacked *first = TAILQ_FIRST(&p->nacked), *n, *following;
-	TAILQ_HEAD(, nacked) same = TAILQ_HEAD_INITIALIZER(same);
+	int64_t targets = p->probe_pause > MS_PER_TARGET ? p->probe_pause / MS_PER_TARGET : 1;
+	struct nacked *first, *n, *following;
+	TAILQ_HEAD(, nacked) probed = TAILQ_HEAD_INITIALIZER(probed);
 
 	p->probe_at = INT64_MAX;
-	if (first == NULL)
+	if (TAILQ_EMPTY(&p->nacked))
 		return;
-	first->due = 0;
-	TAILQ_FOREACH_SAFE(n, &p->nacked, next, following)
-		if (record_same_target(&first->record, first->head, &n->record, n->head)) {
-			TAILQ_REMOVE(&p->nacked, n, next);
-			TAILQ_INSERT_TAIL(&same, n, next);
-		}
-	TAILQ_CONCAT(&p->nacked, &same, next);
+	while (targets-- > 0 && (first = TAILQ_FIRST(&p->nacked)) != NULL) {
+		first->due = 0;
+		TAILQ_FOREACH_SAFE(n, &p->nacked, next, following)
+			if (record_same_target(&first->record, first->head, &n->record, n->head)) {
+				TAILQ_REMOVE(&p->nacked, n, next);
+				TAILQ_INSERT_TAIL(&probed, n, next);
+			}
+	}
+	TAILQ_CONCAT(&p->nacked, &probed, next);
 	p->probe_pause = 2 * p->probe_pause < PAUSE_MOST ? 2 * p->probe_pause : PAUSE_MOST;
 	probe_after_pause(p, now);
+}
+
+/* Without a time limit, a retry leaves the later records of its target waiting.  If refused, it goes before them. */
+static void
+enqueue(struct publisher *p, struct nacked *refused)
+{
+	struct nacked *n = p->nack_limit < 0 && refused->record.nacks > 1 ? TAILQ_FIRST(&p->nacked) : NULL;
+
+	for (; n != NULL; n = TAILQ_NEXT(n, next))
+		if (n->record.cookie > refused->record.cookie &&
+		    record_same_target(&refused->record, refused->head, &n->record, n->head)) {
+			TAILQ_INSERT_BEFORE(n, refused, next);
+			return;
+		}
+	TAILQ_INSERT_TAIL(&p->nacked, refused, next);
 }
 
 bool
@@ -99,7 +120,7 @@ nacked_keep(struct publisher *p, uint64_t i, bool *given_up)
 	n->record.flags = RECORD_SENT_BEFORE;
 	r->body = NULL;
 	r->flags |= RECORD_DONE;
-	TAILQ_INSERT_TAIL(&p->nacked, n, next);
+	enqueue(p, n);
 	wakes_at(p, n->due);
 	if (p->nack_limit < 0)
 		probe_after_pause(p, now);

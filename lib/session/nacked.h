@@ -9,9 +9,10 @@
  * waits for the same place need not wait any longer.
  *
  * Each retry also reaches the exchange's other queues.  Without a time limit, the session therefore has a single pause,
- * after which it sends one record as a probe.  Each probe doubles that pause.  A confirmed retry releases two more
- * records, of its own target if possible, and halves the pause, to its first value at most.  So the pause follows the
- * rate at which a queue drains, and a short queue does not run empty.
+ * after which it probes one target (exchange and routing key) for each second of the pause, with that target's oldest
+ * record.  Each round of probes doubles the pause.  A confirmed retry releases two more records, of its own target if
+ * possible, and halves the pause, to its first value at most.  So the pause follows the rate at which a queue drains,
+ * and a short queue does not run empty.
  * https://www.rabbitmq.com/docs/confirms#server-sent-nacks
  */
 #ifndef RMQ_NACKED_H

@@ -64,3 +64,24 @@ lines_for() { seq "$2" | sed "s/^/$1:/"; } # KEY COUNT
 	expect_status 0 r
 	[ "$(sort -n r.out)" = "$(echo first && seq 300)" ]
 }
+
+@test "lines that a full queue has refused several times arrive in their order" {
+	queue declare "$x.bytes" --arg x-max-length-bytes:int=100 --overflow reject-publish
+	send -q "$x.bytes" "$(printf %100s full)"
+	queue bind "$x.bytes" "$x" '#'
+	spawn s sh -c 'seq 12 | send -l -e "$1" --keep-trying' - "$x"
+	await 60 holds 15 "$x.all"
+	receive -q "$x.bytes" -c 13 -W 2m >got
+	expect_status 0 s
+	[ "$(tail -n +2 got)" = "$(seq 12)" ]
+}
+
+# bats test_tags=slow
+@test "a queue that recovers waits about a second for each key of one that stays full" {
+	declare_full stuck 'stuck.*'
+	declare_full drained drained
+	{ seq 16 | sed 's/.*/stuck.&:&/' && lines_for drained 1; } >input
+	spawn s sh -c 'exec send -e "$1" -K : --keep-trying <input' - "$x"
+	await 60 holds 18 "$x.all"
+	[ "$(receive -q "$x.drained" -c 2 -W 90 | xargs)" = 'first 1' ]
+}

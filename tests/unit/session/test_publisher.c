@@ -302,24 +302,51 @@ expect_probe(struct peer *p, int64_t pause, const char *key)
 }
 
 static void
-test_unlimited_retries_send_one_record_for_each_pause_and_keys_take_turns(void **state)
+test_unlimited_retries_send_one_key_for_each_second_of_the_pause_and_none_twice(void **state)
 {
-	static const int64_t pauses[] = { 250, 500, 1000, 2000, 4000, 8000, 16000, 30000, 30000 };
+	static const struct {
+		int64_t		 pause;
+		const char	*keys;
+	} rounds[] = { { 250, "a" }, { 500, "b" }, { 1000, "c" }, { 2000, "de" }, { 4000, "abcd" }, { 8000, "eabcd" },
+		{ 16000, "eabcd" }, { 30000, "eabcd" }, { 30000, "eabcd" } };
 	struct peer p;
 
 	(void)state;
-	refuse_keys(&p, "aaaabbc");
-	for (size_t i = 0; i < sizeof pauses / sizeof *pauses; i++) {
-		expect_probe(&p, pauses[i], (char[]){ "abc"[i % 3], '\0' });
+	refuse_keys(&p, "aaaabbcdecde");
+	for (size_t i = 0; i < sizeof rounds / sizeof *rounds; i++) {
+		expect_probe(&p, rounds[i].pause, rounds[i].keys);
 		peer_nack(&p, 0, true);
 		peer_turns(&p);
 	}
-	expect_probe(&p, 30000, "a");
-	peer_ack(&p, 0, true);
+	expect_probe(&p, 30000, "eabcd");
+	peer_ack(&p, 43, false);	/* the retry of "a" */
 	expect_keys(&p, "aa");
 	peer_nack(&p, 0, true);
 	peer_turns(&p);
-	expect_probe(&p, 250, "b");
+	expect_probe(&p, 250, "e");
+	peer_close(&p);
+}
+
+static void
+test_a_refused_retry_keeps_its_place_among_the_records_of_its_key(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	refuse_keys(&p, "aaaa");
+	expect_probe(&p, 250, "a");
+	peer_nack(&p, 0, true);
+	peer_turns(&p);
+	expect_probe(&p, 500, "a");
+	peer_ack(&p, 0, true);
+	expect_keys(&p, "aa");
+	assert_int_equal(rmq_counts(p.mq).settled_through, 1);
+	peer_nack(&p, 0, true);
+	peer_turns(&p);
+	expect_probe(&p, 250, "a");
+	peer_ack(&p, 0, true);
+	expect_keys(&p, "aa");
+	assert_int_equal(rmq_counts(p.mq).settled_through, 2);
 	peer_close(&p);
 }
 
@@ -697,7 +724,8 @@ main(void)
 		cmocka_unit_test(test_settled_through_a_nack),
 		cmocka_unit_test(test_given_up),
 		cmocka_unit_test(test_nack_limit),
-		cmocka_unit_test(test_unlimited_retries_send_one_record_for_each_pause_and_keys_take_turns),
+		cmocka_unit_test(test_unlimited_retries_send_one_key_for_each_second_of_the_pause_and_none_twice),
+		cmocka_unit_test(test_a_refused_retry_keeps_its_place_among_the_records_of_its_key),
 		cmocka_unit_test(test_a_confirmed_retry_releases_two_records_and_halves_the_pause),
 		cmocka_unit_test(test_a_first_confirm_releases_only_records_of_its_key),
 		cmocka_unit_test(test_room_again),
