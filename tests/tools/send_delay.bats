@@ -89,3 +89,15 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 	run queue declare "$q.dlx" --dead-letter-exchange amq.default
 	[[ ${lines[0]} == *": $warning" ]]
 }
+
+@test "--declare=none uses a delay queue that has other arguments" {
+	send -q customized --delay 1 first
+	receive -q customized -c 1 --timeout 60
+	drop rmq-delay.queue.customized
+	declare_queue rmq-delay.queue.customized \
+		'{"x-message-ttl": 0, "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "customized"}'
+	queue bind rmq-delay.queue.customized rmq-delay.due '#.customized'
+	run -78 send -q customized --delay 1 refused
+	send -q customized --delay 1 --declare=none second
+	[ "$(receive -q customized -c 1 --timeout 60)" = second ]
+}

@@ -616,6 +616,35 @@ test_names(void **state)
 	peer_close(&p);
 }
 
+static void
+test_an_exchange_is_transient_only_if_its_declaration_shows_that(void **state)
+{
+	static const struct {
+		bool	declared_durable, refused, transient;
+	} cases[] = { { true, false, false }, { false, false, true }, { true, true, true }, { false, true, false } };
+	struct peer p;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+		peer_open(&p, &publishing);
+		rmq_declare_exchange(p.mq, &(struct rmq_exchange){
+		    .name = "x", .type = "fanout", .declare = RMQ_MAKE_OR_FIND, .durable = cases[i].declared_durable });
+		peer_handshake(&p);
+		peer_channel(&p);
+		expect_exchange(&p, false);
+		if (cases[i].refused) {
+			peer_refuse_step(&p, 406, cases[i].declared_durable ? not_durable : other_durability,
+			    AMQP_EXCHANGE_DECLARE_METHOD);
+			reopen(&p);
+			expect_exchange(&p, true);
+		}
+		peer_ok(&p, AMQP_EXCHANGE_DECLARE_OK_METHOD);
+		peer_event(&p, RMQ_READY);
+		assert_int_equal(rmq_exchange_is_transient(p.mq, "x"), cases[i].transient);
+		peer_close(&p);
+	}
+}
+
 int
 main(void)
 {
@@ -642,6 +671,7 @@ main(void)
 		cmocka_unit_test(test_step_refused_beside_own_exchanges),
 		cmocka_unit_test(test_publish_refused_beside_a_step),
 		cmocka_unit_test(test_names),
+		cmocka_unit_test(test_an_exchange_is_transient_only_if_its_declaration_shows_that),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
