@@ -23,7 +23,7 @@ const struct opt opt_work_output[] = {
 	    "like --tag, with a prefix in the language of receive -F; the STRING of -I stands for the argument" },
 	{ 0, "collect", NULL, opt_flag, &work_output_options.collect,
 	    "write each command's output in one piece, when it has ended" },
-	{ 0, "joblog", "FILE", opt_string, &work_output_options.joblog, "append a line per ended command to FILE" },
+	{ 0, "joblog", "FILE", opt_string, &work_output_options.joblog, "append a line for each attempt to FILE" },
 	{ 0, "joblog-format", "FORMAT", opt_choice, &work_output_options.joblog_format,
 	    "format of the job log (default: parallel)", .choices = formats },
 	{ 'C', "content-type", "TYPE", opt_string, &reply_options.content_type,

@@ -21,7 +21,7 @@ const struct opt opt_turns[] = {
 	{ 0, "order-by", "KEY", set_order, &turns_options.order_by,
 	    "run jobs with the same KEY one at a time, in order; KEY is routing-key or header:NAME" },
 	{ 0, "rate", "N[/s]", rate_set, &turns_options.rate,
-	    "maximum number of commands per second, including retries" },
+	    "maximum number of attempts per second, including retries" },
 	{ 0 }
 };
 

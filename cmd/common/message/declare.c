@@ -34,7 +34,7 @@ static const char *const types[] = { "quorum", "classic", "stream", NULL };
 
 const struct opt opt_declare[] = {
 	QUEUE_ENTRIES,
-	{ 0, "durable", NULL, opt_flag, &declare_options.durable, "no effect: queues are always durable" },
+	{ 0, "durable", NULL, opt_flag, &declare_options.durable, "no effect: queues are durable, except with -x" },
 	{ 0 }
 };
 
