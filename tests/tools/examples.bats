@@ -31,8 +31,9 @@ drop_all() {
 		greetings numbers urgent checks tasks.retry.5s tasks.retry.30s tasks.retry.5m reminders.later reminders seen zipped \
 		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead \
 		pages bills bills.parked sales restored thumbs thumbs.dead \
-		traces traces.old charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
-		pictures.dead pictures.retry.5s texts texts.dead accounts
+		traces charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
+		pictures.dead pictures.retry.5s texts texts.dead accounts \
+		hooks hooks.dead hooks.retry.{5s,30s,5m} readings readings.dead prices
 }
 
 teardown_file() { drop_all; }
@@ -89,8 +90,12 @@ make_files() {
 		[ -s "$1" ] || { echo 'empty file' >&2; exit 1; }
 		echo "thumbnail of $1"
 	END
+	cat >checkout <<-'END'
+		#!/bin/sh
+		price=$(rpc-call -q prices -W 60 '{"sku": "A17"}') && echo "total: $price"
+	END
 	echo '[{"payload": "x", "properties": {"headers": {"eta": "undefined"}}, "message_count": 0}]' >dump.json
-	chmod +x run-tests resize job fib place-order check-order page-me thumbnail scale
+	chmod +x run-tests resize job fib place-order check-order page-me thumbnail scale checkout
 }
 
 # --- where examples are ---------------------------------------------------------------------------
@@ -266,9 +271,22 @@ make_photos() {
 	touch "photos/scan "{1,2}.jpg
 }
 
+need_programs() { # NAME...
+	local name
+	for name; do command -v "$name" >/dev/null || skip "no $name"; done
+}
+
+start_webhook() {
+	spawn webhook /usr/bin/python3 "$tests/helpers/webhook.py"
+	await 10 test -s ../webhook.out
+	WEBHOOK=$(<../webhook.out)
+	export WEBHOOK no_proxy='*'
+}
+
 @test "the recipes" {
 	need_control management
-	command -v jq >/dev/null || skip "no jq"
+	need_programs jq curl sqlite3
+	start_webhook
 	printf '{"payload": "disk is %s", "received_at": %s}\n' slow 1795417200.250 gone 1795417203 >incident.json
 	cp "$root/examples/dump-to-json.sh" .
 	printf one >rabtap-1.dat
@@ -288,10 +306,55 @@ make_photos() {
 }
 
 @test "the recipe for stack traces keeps every line of the log" {
+	need_programs jq
 	drop_all
 	/usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'Keep stack traces whole'
 	[ "$(gzip -dc traces.json.gz | wc -l)" = 3 ]
-	receive -q traces.old --until-empty | cmp - shop.log
+	gzip -dc traces.json.gz | jq -r .payload | cmp - shop.log
+}
+
+@test "the recipe for a webhook retries only what may succeed later" {
+	need_programs curl
+	start_webhook
+	alone /usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'to a webhook'
+	printf '{"status":%s}\n' 200 204 301 404 408 422 429 500 503 0 | work-publish -l -q hooks
+	run -1 worker -q hooks --attempts 2 --until-done -- \
+		sh -c 'tee -a attempts | sh post.sh "$WEBHOOK"'
+	[ "$(grep -oE '[0-9]+' attempts | sort | uniq -d | xargs)" = '0 301 408 429 500 503' ]
+	[ "$(receive -q hooks.dead --until-empty | grep -oE '[0-9]+' | sort | xargs)" = '0 301 404 408 422 429 500 503' ]
+}
+
+@test "the recipe for SQLite loads all of a batch or nothing, and sets only bad messages aside" {
+	need_programs sqlite3
+	local entry
+	entry=$(sed -n 's|^\*/5 \* \* \* \* ||p' "$root/docs/recipes.md")
+	mkdir readings
+	cd readings
+	alone /usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'into SQLite'
+	printf '%s\0' '{"id":3,"temp":1}' '{"id":4}' broken $'{"id":"it\'s \\"é\\"",\n\t"temp":2}' |
+		work-publish -0 -q readings
+	receive -q readings --peek -J >batch
+	run ! sqlite3 -bail readings.db '.read load.sql' <batch
+	[ "$(sqlite3 readings.db 'SELECT count(*) FROM readings')" = 2 ]
+	HOME=$PWD/.. sh -c "$entry"
+	[ "$(sqlite3 readings.db 'SELECT id FROM readings ORDER BY id')" = $'1\n2\n3\nit\'s "é"' ]
+	[ "$(receive -q readings.dead --until-empty | LC_ALL=C sort)" = $'broken\n{"id":4}' ]
+	seq -f '{"id":%.0f,"temp":0}' 1200 | work-publish -l -q readings
+	HOME=$PWD/.. run -0 sh -c "$entry"
+	[ -z "$output" ] # or cron sends mail
+	[ "$(sqlite3 readings.db 'SELECT count(*) FROM readings')" = 1201 ]
+}
+
+@test "the recipe for an RPC service fails for a wrong or missing request" {
+	need_programs jq
+	drop_all
+	sed -n '/^## Stand in for/,/^The last line/p' "$root/docs/recipes.md" | page_lines - >recipe
+	sh recipe
+	sed -i s/A17/B18/ checkout
+	run -1 sh recipe
+	[ "$output" = $'total: 42\nfalse' ]
+	echo '#!/bin/sh' >checkout
+	run -1 sh -c "$(sed 's/-W 30/-W 5/' recipe)"
 }
 
 @test "the recipe for several workers has one true verdict" {
@@ -480,7 +543,7 @@ check_pods() {
 	drop_all
 }
 
-@test "they also get past a job that asks for a later retry" {
+@test "the pods of KEDA get past a job that asks for a later retry" {
 	command -v jq >/dev/null || skip "no jq"
 	local -a args
 	mapfile -t args < <(manifest_command ScaledJob worker)
