@@ -333,8 +333,8 @@ start_webhook() {
 	alone /usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'into SQLite'
 	printf '%s\0' '{"id":3,"temp":1}' '{"id":4}' broken $'{"id":"it\'s \\"é\\"",\n\t"temp":2}' |
 		work-publish -0 -q readings
-	receive -q readings --peek -J >batch
-	run ! sqlite3 -bail readings.db '.read load.sql' <batch
+	receive -q readings --peek -J >batch.json
+	run ! sqlite3 -bail readings.db '.read load.sql' <batch.json
 	[ "$(sqlite3 readings.db 'SELECT count(*) FROM readings')" = 2 ]
 	HOME=$PWD/.. sh -c "$entry"
 	[ "$(sqlite3 readings.db 'SELECT id FROM readings ORDER BY id')" = $'1\n2\n3\nit\'s "é"' ]
