@@ -37,6 +37,8 @@ void		 rmq_delete_queue(struct rmq *mq, const char *queue, bool if_unused, bool 
 uint64_t	 rmq_look_at_exchange(struct rmq *mq, const char *exchange);	/* checks that the exchange exists */
 void		 rmq_delete_exchange(struct rmq *mq, const char *exchange, bool if_unused);
 void		 rmq_unbind(struct rmq *mq, const struct rmq_binding *b);
+/* While a purge, delete or unbind awaits its answer, returns its effect, such as "the queue was purged"; else NULL. */
+const char	*rmq_order_in_doubt(const struct rmq *mq);
 
 /*
  * A browsing consumer reads a classic queue with basic.get, so it neither triggers auto-delete nor waits for a single

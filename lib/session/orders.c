@@ -111,7 +111,7 @@ orders_reset(struct rmq *mq, bool connection_lost)
 }
 
 const char *
-orders_in_doubt(const struct rmq *mq)
+rmq_order_in_doubt(const struct rmq *mq)
 {
 	if (mq->orders == NULL || !mq->orders->sent)
 		return NULL;

@@ -234,7 +234,7 @@ forget_connection(struct rmq *mq, const struct rmq_error *e)
 static bool
 fail_order_in_doubt(struct rmq *mq, const struct rmq_error *e)
 {
-	const char *effect = orders_in_doubt(mq);
+	const char *effect = rmq_order_in_doubt(mq);
 
 	if (effect == NULL || (is_refusal(e) && e->code != AMQP_INTERNAL_ERROR))
 		return false;

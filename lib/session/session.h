@@ -257,7 +257,6 @@ void	orders_answered(struct rmq *, amqp_method_number_t reply, void *method);
 void	orders_inspected(struct rmq *mq);	/* after each inspection */
 void	orders_lost(struct rmq *mq);		/* the connection is down */
 void	orders_refused(struct rmq *mq, const struct refusal *r);
-const char *orders_in_doubt(const struct rmq *mq);	/* effect of an unanswered destructive order, or NULL */
 void	orders_free(struct rmq *);
 
 /* absent.c: returns from a queue that is absent for now */

@@ -78,6 +78,22 @@ passed(int64_t deadline)
 	return deadline >= 0 && rmq_now() >= deadline;
 }
 
+/* Signals keep their default action until a destructive order is about to be written. */
+static void
+wait_until(struct order_session *s, int64_t deadline)
+{
+	const char *effect = rmq_order_in_doubt(s->mq);
+	int sig = loop_signal();
+
+	if (sig != 0 && effect != NULL)
+		tool_fail(EX_TEMPFAIL, "cannot tell whether %s: interrupted before the broker answered", effect);
+	if (sig != 0)
+		loop_die(sig);
+	if (effect != NULL)
+		loop_catch_end();
+	loop_wait(&s->mq, 1, NULL, 0, deadline);
+}
+
 bool
 order_await(struct order_session *s, enum rmq_event_type type, int64_t deadline, struct rmq_event *e)
 {
@@ -87,7 +103,7 @@ order_await(struct order_session *s, enum rmq_event_type type, int64_t deadline,
 				return true;
 		if (rmq_failed(s->mq) || passed(deadline))
 			return false;
-		loop_wait(&s->mq, 1, NULL, 0, deadline);
+		wait_until(s, deadline);
 	}
 }
 
@@ -98,7 +114,7 @@ order_pause(struct order_session *s, int64_t ms, int64_t deadline)
 	struct rmq_event e;
 
 	while (!passed(end) && !passed(deadline) && !rmq_failed(s->mq)) {
-		loop_wait(&s->mq, 1, NULL, 0, deadline >= 0 && deadline < end ? deadline : end);
+		wait_until(s, loop_earlier(deadline, end));
 		while (next(s, &e))
 			;
 	}

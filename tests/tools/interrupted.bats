@@ -1,0 +1,65 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# Signals and time limits while a program connects or awaits an answer.
+# shellcheck disable=SC2154 # variables of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=interrupted_$BATS_TEST_NUMBER
+}
+
+fails() { ! "$@" 2>/dev/null; }
+
+# Starts a command whose connection gets no answer until the proxy is continued.
+start_connecting() { # COMMAND...
+	rm -f proxy.out
+	spawn_proxy --delay 0
+	kill -STOP "$proxy_pid"
+	AMQP_URL=$through$vhost spawn client "$@"
+	await 10 catches_signals "$client_pid"
+}
+
+withhold_reply() { # CLASS.METHOD COMMAND...
+	rm -f proxy.out
+	spawn_proxy --silence "$1"
+	AMQP_URL=$through$vhost spawn client "${@:2}" -W 120
+}
+
+leaves_doubt() { # SIGNAL EFFECT
+	kill -"$1" "$client_pid"
+	expect_status 75 client
+	[ "$(cut -d ' ' -f 3- client.err)" = "cannot tell whether $2: interrupted before the broker answered" ]
+}
+
+@test "a signal during an unanswered purge or delete gives 75" {
+	send -q "$q" old
+	withhold_reply 50.31 queue purge "$q"
+	await_depth 10 0 "$q"
+	leaves_doubt TERM 'the queue was purged'
+	withhold_reply 50.41 queue delete "$q"
+	await 10 fails queue stat "$q"
+	leaves_doubt INT 'the queue was deleted'
+	exchange declare "$q" fanout
+	withhold_reply 40.21 exchange delete "$q"
+	await 10 fails exchange stat "$q"
+	leaves_doubt HUP 'the exchange was deleted'
+}
+
+@test "a signal during an unanswered unbind gives 75" {
+	exchange declare "$q" fanout
+	queue declare "$q"
+	queue bind "$q" "$q"
+	exchange bind "$q" amq.direct "$q"
+	withhold_reply 40.51 exchange unbind "$q" amq.direct "$q"
+	await 10 fails send -e amq.direct -r "$q" x
+	leaves_doubt TERM 'the binding was removed'
+	withhold_reply 50.51 queue unbind "$q" "$q"
+	await 10 fails send -e "$q" -r a x
+	leaves_doubt TERM 'the binding was removed'
+}
