@@ -113,6 +113,15 @@ give_up(struct sending *s)
 	stop(s, rmq_counts(s->mq).in_doubt > 0 ? EX_TEMPFAIL : EX_UNAVAILABLE, why);
 }
 
+/* After a signal, only confirms on the current connection are worth waiting for. */
+static bool
+is_expired(const struct sending *s)
+{
+	if (s->f->sig != 0 && (rmq_counts(s->mq).in_doubt == 0 || *rmq_trouble(s->mq) != '\0'))
+		return true;
+	return s->deadline >= 0 && rmq_now() >= s->deadline;
+}
+
 /* After a signal nothing more is sent; a second one ends the waiting too. */
 static void
 look_at_signal(struct sending *s, int sig)
@@ -136,7 +145,7 @@ turn(struct sending *s)
 	settle(s);
 	while ((sig = loop_signal()) != 0)
 		look_at_signal(s, sig);
-	if (!rmq_failed(s->mq) && s->deadline >= 0 && rmq_now() >= s->deadline && rmq_counts(s->mq).unsettled > 0)
+	if (!rmq_failed(s->mq) && is_expired(s) && rmq_counts(s->mq).unsettled > 0)
 		give_up(s);
 	return !s->f->over && !rmq_failed(s->mq);
 }
@@ -196,13 +205,19 @@ static bool
 is_fault_of_place(struct sending *s)
 {
 	enum rmq_status status = rmq_error(s->mq)->status;
+	struct rmq_event e;
 	struct rmq *mq;
-	bool ready;
+	bool ready = false;
 
 	if (s->link.was_up || (status != RMQ_NO_DESTINATION && status != RMQ_DENIED && status != RMQ_CONFIG))
 		return false;
 	mq = connect_open(&s->f->config);
-	ready = loop_await(mq, RMQ_READY);
+	while (!ready && !rmq_failed(mq) && s->f->sig == 0) {
+		loop_wait(&mq, 1, NULL, 0, -1);
+		while (!ready && rmq_next(mq, &e))
+			ready = e.type == RMQ_READY;
+		look_at_signal(s, loop_signal());
+	}
 	if (ready)
 		look_at_signal(s, loop_goodbye(mq));
 	rmq_free(mq);

@@ -63,3 +63,34 @@ leaves_doubt() { # SIGNAL EFFECT
 	await 10 fails send -e "$q" -r a x
 	leaves_doubt TERM 'the binding was removed'
 }
+
+# Saves a message for the queue in ./spool, as the proxy never answers.
+spool_message() {
+	queue declare "$q"
+	spawn_proxy --delay 0
+	kill -STOP "$proxy_pid"
+	AMQP_URL=$through$vhost send --spool spool -W 0.2 -q "$q" saved
+}
+
+@test "spool flush publishes nothing after a signal that came while it connected" {
+	spool_message
+	start_connecting spool flush spool
+	kill "$client_pid"
+	kill -CONT "$proxy_pid"
+	expect_status 143 client
+	grep '1 message left in the spool' client.err
+	spool flush spool
+	[ "$(receive -q "$q" --until-empty)" = saved ]
+}
+
+@test "spool flush does not reconnect after a signal, and gives 75 for a missing confirm" {
+	spool_message
+	rm proxy.out
+	spawn_proxy --silence 60.80
+	AMQP_URL=$through$past$vhost spawn client spool flush spool
+	await_depth 10 1 "$q"
+	kill "$client_pid" "$proxy_pid"
+	expect_status 75 client
+	grep '1 message left in the spool' client.err
+	[ "$(depth "$q")" = 1 ]
+}
