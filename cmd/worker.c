@@ -33,7 +33,7 @@
 
 static struct opt_list queues;
 static int64_t jobs = 1, prefetch, grace = 30000, max_jobs, notify_fd = -1;
-static bool pass_url, reply, until_done;
+static bool pass_url, reply;
 static int chat;
 static struct rmq_config config;
 
@@ -51,7 +51,8 @@ static const struct opt options[] = {
 	    "send each command's output as the reply; the default queue is rpc_queue" },
 	{ 0, "max-jobs", "N", opt_number, &max_jobs, "stop after N attempts, including failed ones",
 	    .min = 1, .max = INT64_MAX },
-	{ 0, "until-done", NULL, opt_flag, &until_done, "stop when no job is left, retries included", .common = true },
+	{ 0, "until-done", NULL, opt_flag, &limit_options.until_done, "stop when no job is left, retries included",
+	    .common = true },
 	{ 0, "concurrency|parallel", .ours = "use --jobs" },
 	{ 0, "max-time", "SECS", opt_seconds, &limit_options.timeout, .ours = "--timeout" },
 	{ 0, "grace", "SECS", opt_seconds, &grace,
@@ -89,7 +90,7 @@ set_up_all(struct worker *w)
 		tool_usage("--setup runs no command: run this line once without the command, then without --setup");
 	if (w->command != NULL)
 		tool_usage("--setup runs no command: for queue '%s' use -q %s", *w->command, cmdline_word(*w->command));
-	w->tap = binding_choose(&config, &queues, w->finish.mode != FINISH_NEVER);
+	w->tap = binding_choose(&config, &queues);
 	QUEUES_FOREACH(q, w)
 		if (status == EX_OK)
 			status = setup(&config, q->name, w->tap);
@@ -112,7 +113,8 @@ take_options(struct worker *w, char **command)
 	w->chats = w->command == NULL && (chat == CHAT_ALWAYS || (chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
 	w->resident = work_input_options.resident;
 	w->replies_to = reply;
-	w->finish.mode = until_done ? FINISH_WHEN_DONE : limit_options.until_empty ? FINISH_WHEN_EMPTY : FINISH_NEVER;
+	w->finish.mode = limit_options.until_done ? FINISH_WHEN_DONE :
+	    limit_options.until_empty ? FINISH_WHEN_EMPTY : FINISH_NEVER;
 }
 
 int
@@ -128,6 +130,7 @@ main(int argc, char *argv[])
 	take_options(&w, argv);
 	connect_keeps_trying = policy_options.setup ? KEEP_TRYING_NEVER : KEEP_TRYING_FOREVER;
 	config = connect_config(tool.name);
+	limits_start();
 	queues_choose(&w, &queues, reply ? "rpc_queue" : QUEUES_TUTORIAL);
 	if (policy_options.setup)
 		return tool_end(set_up_all(&w));
@@ -143,7 +146,7 @@ main(int argc, char *argv[])
 	turns_begin(&w, &prefetch);
 	notify_open((int)notify_fd);
 	causes_observe(notify_status);
-	w.tap = binding_choose(&config, &queues, w.finish.mode != FINISH_NEVER);
+	w.tap = binding_choose(&config, &queues);
 	admission_init(&w.admission, &(struct admission_config){ .queues = w.nqueues, .slots = w.jobs,
 	    .load = turns_load(w.jobs), .prefetch = (size_t)prefetch, .ordered = turns_in_order(),
 	    .resident = w.resident, .counters = &w.counters });

@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <string.h>
 
+#include "loop/limits.h"
 #include "loop/loop.h"
 #include "message/declare.h"
 #include "message/name.h"
@@ -27,13 +28,13 @@ const struct opt opt_binding[] = {
 };
 
 static void
-check_temporary(bool drains)
+check_temporary(void)
 {
 	static const char *const lasting[] = { "setup", "attempts", "delays", "hold", "retry-type", "once",
 	    "queue-type" };
 	const struct opt *const groups[] = { opt_policy, opt_turns, opt_declare_tap, NULL };
 
-	if (drains)
+	if (limit_options.until_empty || limit_options.until_done)
 		tool_usage("--until-empty and --until-done need a queue that outlives the worker: name one with -q");
 	for (size_t i = 0; i < sizeof lasting / sizeof *lasting; i++)
 		if (opt_is_given(opt_find(groups, lasting[i], strlen(lasting[i]))))
@@ -42,10 +43,10 @@ check_temporary(bool drains)
 
 /*
  * Asks the broker for the exchange's type.  SIGUSR1 and SIGUSR2 stay pending until the main loop catches them.  A
- * request to stop is left fatal with --setup and --until-*, whose unfinished work must not exit with 0.
+ * request to stop is left fatal with --setup, whose unfinished work must not exit with 0.
  */
 static void
-find_type(const struct rmq_config *config, bool drains)
+find_type(const struct rmq_config *config)
 {
 	sigset_t deferred;
 
@@ -53,13 +54,13 @@ find_type(const struct rmq_config *config, bool drains)
 	sigaddset(&deferred, SIGUSR1);
 	sigaddset(&deferred, SIGUSR2);
 	sigprocmask(SIG_BLOCK, &deferred, NULL);
-	if (!policy_options.setup && !drains)
+	if (!policy_options.setup)
 		loop_catch_end();
 	tap_find_type(&tap, config);
 }
 
 const struct tap *
-binding_choose(const struct rmq_config *config, const struct opt_list *queues, bool drains)
+binding_choose(const struct rmq_config *config, const struct opt_list *queues)
 {
 	if (tap.exchange == NULL && (keys.count > 0 || tap.type != NULL))
 		tool_usage("--%s needs --exchange", keys.count > 0 ? "routing-key" : "type");
@@ -70,12 +71,12 @@ binding_choose(const struct rmq_config *config, const struct opt_list *queues, b
 	if (queues->count > 1)
 		tool_usage("--exchange binds one queue; bind several with: queue bind QUEUE EXCHANGE KEY");
 	if (queues->count == 0)
-		check_temporary(drains);
+		check_temporary();
 	tap.queue = queues->count > 0 ? queues->items[0] : NULL;
 	tap.keys = keys.items;
 	tap.nkeys = tap.noptions = keys.count;
 	if (tap_needs_type(&tap))
-		find_type(config, drains);
+		find_type(config);
 	tap_check(&tap);
 	if (tap.kind == TAP_HEADERS)
 		tool_usage("a headers exchange ignores keys; use -q QUEUE without -e, after: queue bind QUEUE %s "

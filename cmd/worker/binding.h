@@ -8,10 +8,7 @@
 
 extern const struct opt opt_binding[];	/* -e, -r, --type */
 
-/*
- * Checks the options, and may ask the broker for the exchange's type.  Returns NULL without -e.  `drains' says that the
- * worker has --until-empty or --until-done.
- */
-const struct tap *binding_choose(const struct rmq_config *config, const struct opt_list *queues, bool drains);
+/* Checks the options, and may ask the broker for the exchange's type.  Returns NULL without -e. */
+const struct tap *binding_choose(const struct rmq_config *config, const struct opt_list *queues);
 
 #endif

@@ -262,7 +262,6 @@ open_worker(struct worker *w)
 	if (w->sessions == NULL || !schedule_open(&w->schedule, w->nqueues))
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
 	queues_warn_if_no_command(w);
-	w->began = rmq_now();
 	progress_start(report_shows_progress(w));
 	results_begin(w);
 	log_open(w);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "loop/limits.h"
 #include "loop/loop.h"
 #include "message/declare.h"
 #include "tool/tool.h"
@@ -52,9 +53,12 @@ queues_warn_if_no_command(const struct worker *w)
 			tool_warn("warning: no command was given, so the messages of queue '%s' will be deleted "
 			    "without being processed", q->name);
 	if (tool_has_terminal()) {
+		int64_t paused_at = rmq_now();
+
 		tool_warn("starting in %d seconds; to keep them, press Ctrl-C and add -- COMMAND",
 		    CANCEL_WAIT_MS / 1000);
-		loop_wait(NULL, 0, NULL, 0, rmq_now() + CANCEL_WAIT_MS);
+		loop_wait(NULL, 0, NULL, 0, paused_at + CANCEL_WAIT_MS);
+		limits_postpone(rmq_now() - paused_at);
 	}
 }
 

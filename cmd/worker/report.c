@@ -58,7 +58,7 @@ report_jobs(const struct worker *w, int64_t now)
 	    runner_active(w->runner), schedule_count(&w->schedule, TASK_WAITING) + sent_ahead,
 	    schedule_count(&w->schedule, TASK_RESTING), schedule_count(&w->schedule, TASK_WRITING),
 	    schedule_count(&w->schedule, TASK_COPYING), schedule_count(&w->schedule, TASK_REPLYING),
-	    w->counters.started, plural((uint64_t)w->counters.started), (double)(now - w->began) / 1000,
+	    w->counters.started, plural((uint64_t)w->counters.started), (double)(now - limits_started_at()) / 1000,
 	    w->counters.succeeded, w->admission.paused ? "; paused" : "",
 	    w->outcomes.breaker.open ? "; one at a time after repeated failures" : "");
 	QUEUES_FOREACH(q, w)

@@ -22,13 +22,10 @@ take_signals(struct worker *w)
 	int sig;
 
 	while ((sig = loop_signal()) != 0)
-		if (sig == SIGINT)
-			loop_die(sig);
-		else if (sig == SIGUSR1)
+		if (sig == SIGUSR1)
 			admission_toggle_pause(&w->admission);
-		else if (sig == SIGTERM || sig == SIGHUP)
-			tool_fail(w->counters.max_taken >= 0 || w->finish.mode == FINISH_WHEN_DONE ? EX_FEWER : EX_OK,
-			    "stopped before it could subscribe");
+		else if (sig == SIGINT || sig == SIGTERM || sig == SIGHUP)
+			limits_stop_early(sig);
 }
 
 /* The wait ends if the working directory has been removed, as by a deploy, because only a restart finds the new one. */
@@ -41,7 +38,8 @@ startup_await_command(struct worker *w)
 	int status;
 
 	while (w->config->keep_trying && w->command != NULL && (status = executable_check(*w->command, problem)) != 0) {
-		if ((limit >= 0 && rmq_now() >= w->began + limit) || (stat(".", &cwd) == 0 && cwd.st_nlink == 0))
+		if ((limit >= 0 && rmq_now() >= limits_started_at() + limit) ||
+		    (stat(".", &cwd) == 0 && cwd.st_nlink == 0))
 			tool_fail(status, "%s", problem);
 		if (strcmp(problem, reported) != 0) {
 			tool_warn("%s; still trying", problem);

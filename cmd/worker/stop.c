@@ -37,7 +37,7 @@ stop_signal(struct worker *w, int sig)
 static int64_t
 time_limit(const struct worker *w)
 {
-	int64_t when = limit_options.timeout >= 0 ? w->began + limit_options.timeout : -1;
+	int64_t when = limits_deadline();
 
 	if (limit_options.idle_timeout >= 0 && subscriber_is_idle(w))
 		when = loop_earlier(when,

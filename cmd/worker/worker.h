@@ -42,7 +42,7 @@ struct worker {
 	bool		 was_subscribed, session_ended;
 	bool		 saw_counted;	/* a message has come whose requeue counts against a delivery limit */
 	char		 trouble[600];	/* why there was no connection at the shutdown, or "" */
-	int64_t		 began, taken_back_at;
+	int64_t		 taken_back_at;
 	/*
 	 * The broker has taken deliveries back, as at a consumer timeout, since the worker became paused or unhealthy.
 	 */

@@ -94,3 +94,23 @@ spool_message() {
 	grep '1 message left in the spool' client.err
 	[ "$(depth "$q")" = 1 ]
 }
+
+@test "a worker that is stopped while it asks for the exchange's type exits as with --type" {
+	for type in '' --type=fanout; do
+		for ending in 0:--until-empty 1:--until-done; do
+			start_connecting worker -q "$q" -e "$q" $type "${ending#*:}" --connect-timeout 120 true
+			kill "$client_pid"
+			expect_status "${ending%:*}" client
+		done
+	done
+}
+
+# bats test_tags=slow
+@test "a worker's -W includes the time in which it asks for the exchange's type" {
+	need_steady_broker
+	exchange declare "$q" fanout
+	start_connecting worker -q "$q" -e "$q" -W 9 true
+	sleep 6
+	kill -CONT "$proxy_pid"
+	strictly expect_status 0 client 6
+}

@@ -16,18 +16,17 @@
 
 static struct consume_plan plan;
 static struct rmq_config config;
-static int64_t started_at = -1;	/* when the configuration was loaded; --timeout counts from here */
 
 static const struct rmq_config *
 consume_config(const char *program)
 {
-	if (started_at >= 0)
+	if (config.uris != NULL)
 		return &config;
 	connect_keeps_trying = KEEP_TRYING_FOREVER;
 	config = connect_config(program);
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
-	started_at = rmq_now();
+	limits_start();
 	return &config;
 }
 
@@ -303,7 +302,7 @@ int
 consume(struct rmq *mq, const struct consume *what)
 {
 	struct receiver r = { .what = what, .plan = &plan, .mq = mq, .acker = ACKER_INITIAL, .give_up_at = -1,
-	    .end_at = limit_options.timeout >= 0 ? started_at + limit_options.timeout : -1 };
+	    .end_at = limits_deadline() };
 	struct rmq_error error;
 	int status;
 

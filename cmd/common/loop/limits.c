@@ -1,7 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-/* -c, --timeout, --idle-timeout, --until-empty. */
+/* See limits.h. */
+
+#include <signal.h>
 
 #include "loop/limits.h"
+#include "loop/loop.h"
+#include "tool/tool.h"
+
+static int64_t started_at;
 
 struct limit_options limit_options = { .count = -1, .timeout = -1, .idle_timeout = -1 };
 
@@ -17,3 +23,36 @@ const struct opt opt_limit[] = {
 	    "stop when the queue is empty", .common = true },
 	{ 0 }
 };
+
+void
+limits_start(void)
+{
+	started_at = rmq_now();
+}
+
+void
+limits_postpone(int64_t ms)
+{
+	started_at += ms;
+}
+
+int64_t
+limits_started_at(void)
+{
+	return started_at;
+}
+
+int64_t
+limits_deadline(void)
+{
+	return limit_options.timeout >= 0 ? started_at + limit_options.timeout : -1;
+}
+
+void
+limits_stop_early(int sig)
+{
+	if (sig == SIGINT)
+		loop_die(sig);
+	tool_fail(limit_options.count >= 0 || limit_options.until_done ? EX_FEWER : EX_OK,
+	    "stopped before it could subscribe");
+}

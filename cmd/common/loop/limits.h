@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* limits - when receiving ends */
+/* limits - when receiving ends: the options, the time from which they count, and the status of an early stop */
 #ifndef LIMITS_H
 #define LIMITS_H
 
@@ -14,8 +14,16 @@ extern const struct opt opt_limit[];
 struct limit_options {
 	int64_t		 count;		/* -c, -1: no limit */
 	int64_t		 timeout, idle_timeout;	/* ms, -1: none */
-	bool		 until_empty;
+	bool		 until_empty, until_done;
 };
 extern struct limit_options limit_options;
+
+/* Starts the run's clock.  Call once, after connect_config(), so that reading the password does not count. */
+void	limits_start(void);
+void	limits_postpone(int64_t ms);	/* leaves a pause of this length out of the run's time */
+int64_t	limits_started_at(void);
+int64_t	limits_deadline(void);		/* when --timeout expires; -1 without that option */
+/* Ends a consumer that got SIGINT, SIGTERM or SIGHUP before its main loop, with the status that the loop would give. */
+_Noreturn void limits_stop_early(int sig);
 
 #endif

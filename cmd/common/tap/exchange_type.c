@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See exchange_type.h.  When an exchange is redeclared with another type, the broker's error names the real one. */
 
-#include <signal.h>
 #include <string.h>
 
 #include <rmq_probe.h>
@@ -24,19 +23,10 @@ static const char *const built_in[][2] = {
 	{ "amq.rabbitmq.event", "topic" },
 };
 
-/* Exits if a signal has arrived, with the status of a subscriber that was stopped before its first message. */
-static void
-exit_if_signalled(int sig)
-{
-	if (sig == SIGINT)
-		loop_die(sig);
-	if (sig != 0)
-		tool_fail(limit_options.count >= 0 ? EX_FEWER : EX_OK, "stopped before it could subscribe");
-}
-
 static struct rmq_event
-await_answer(struct rmq *mq, int64_t deadline)
+await_answer(struct rmq *mq)
 {
+	int64_t deadline = limits_deadline();
 	struct rmq_event e;
 	int sig;
 
@@ -45,7 +35,8 @@ await_answer(struct rmq *mq, int64_t deadline)
 			loop_wait(&mq, 1, NULL, 0, deadline);
 		else if (e.type == RMQ_ANSWERED)
 			return e;
-	exit_if_signalled(sig);
+	if (sig != 0)
+		limits_stop_early(sig);
 	if (rmq_failed(mq))
 		tool_fail(status_in_doubt(rmq_error(mq)->status, false), "%s", rmq_error(mq)->text);
 	tool_fail(causes_status(EX_UNAVAILABLE), "could not subscribe within the time limit%s%s",
@@ -56,21 +47,20 @@ static const char *
 ask(struct rmq *mq, const char *exchange, const char *if_missing)
 {
 	static char type[256];
-	int64_t deadline = limit_options.timeout >= 0 ? rmq_now() + limit_options.timeout : -1;
 	struct rmq_event e;
 
 	rmq_look_at_exchange(mq, exchange);
-	e = await_answer(mq, deadline);
+	e = await_answer(mq);
 	/* If a required exchange is missing, a passive declare fails the session, or waits with --keep-trying. */
 	if (e.code == NOT_FOUND && if_missing == NULL) {
 		rmq_declare_exchange(mq, &(struct rmq_exchange){ .name = exchange, .type = "", .declare = RMQ_FIND });
 		rmq_look_at_exchange(mq, exchange);
-		e = await_answer(mq, deadline);
+		e = await_answer(mq);
 	}
 	if (e.code != 0)
 		return e.code == NOT_FOUND ? if_missing : NULL;
 	rmq_probe_exchange(mq, exchange, "fanout", declare_options.durable);
-	e = await_answer(mq, deadline);
+	e = await_answer(mq);
 	/* A durable exchange is later declared as durable, so that the broker does not log a second error. */
 	if (rmq_refusal_differs(e.refusal, "durable"))
 		declare_options.durable = true;
@@ -84,6 +74,7 @@ exchange_type_find(const struct rmq_config *config, const char *exchange, const 
 {
 	const char *type;
 	struct rmq *mq;
+	int sig;
 
 	for (size_t i = 0; i < sizeof built_in / sizeof *built_in; i++)
 		if (strcmp(exchange, built_in[i][0]) == 0)
@@ -92,7 +83,8 @@ exchange_type_find(const struct rmq_config *config, const char *exchange, const 
 		return NULL;
 	mq = connect_open(config);
 	type = ask(mq, exchange, if_missing);
-	exit_if_signalled(loop_goodbye(mq));
+	if ((sig = loop_goodbye(mq)) != 0)
+		limits_stop_early(sig);
 	rmq_free(mq);
 	return type;
 }
