@@ -11,6 +11,7 @@
 
 #include "connect/connect.h"
 #include "connect/urls.h"
+#include "loop/limits.h"
 #include "match/hooks.h"
 #include "message/name.h"
 #include "message/properties.h"
@@ -21,7 +22,7 @@
 
 static opt_set set_origin, set_discard, set_target_url;
 
-static struct move_plan plan = { .count = -1, .timeout = -1 };
+static struct move_plan plan = { .count = -1 };
 static struct urls target_urls;
 
 static const struct opt options[] = {
@@ -50,7 +51,7 @@ static const struct opt options[] = {
 	    .common = true },
 	{ 0, "long", NULL, opt_flag, &plan.detailed, "with --dry-run, show each message in full" },
 	{ 0, "rate", "N[/s]", rate_set, &plan.rate, "maximum number of messages per second" },
-	{ 'W', "timeout", "SECS", opt_seconds, &plan.timeout, "stop after this time", .common = true },
+	{ 'W', "timeout", "SECS", opt_seconds, &limit_options.timeout, "stop after this time", .common = true },
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &plan.prefetch,
 	    "limit on unacknowledged messages (default: 2000; 65535 if messages are selected or routed individually)",
 	    .min = 1, .max = BROWSE_MAX_LIMIT },

@@ -29,7 +29,7 @@ struct move_plan {
 	bool		 discard;	/* --discard: selected messages are acknowledged and not published */
 	const char	*file;		/* with --discard: the file that they are saved to first, or NULL */
 	int64_t		 rate;		/* the limit of --rate, in the unit of loop/rate.h; 0: none */
-	int64_t		 count, timeout;	/* --count, and --timeout in ms; -1 if not given */
+	int64_t		 count;		/* --count; -1 if not given */
 	int64_t		 prefetch;
 	const char	*user;		/* the user name of the publishing connection */
 	bool		 talk;		/* print progress notes: standard error is a terminal, or --verbose is set */

@@ -6,6 +6,7 @@
 
 #include "connect/connect.h"
 #include "connect/urls.h"
+#include "loop/limits.h"
 #include "loop/loop.h"
 #include "move/intake.h"
 #include "output/progress.h"
@@ -75,7 +76,7 @@ open_source(struct mover *m, const struct browse_config *window, const struct rm
 int
 move(struct move_plan *plan, const char *program, const struct urls *target)
 {
-	struct mover m = { .plan = plan, .end_at = -1, .give_up_at = -1 };
+	struct mover m = { .plan = plan, .give_up_at = -1 };
 	struct browse_config window;
 	struct rmq_config config;
 
@@ -83,12 +84,12 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 	    plan->dry_run ? MATCH_DELETE_DRY_RUN : MATCH_DELETE);
 	window = choose_prefetch(plan);
 	plan->talk = connect_verbose || isatty(STDERR_FILENO);
-	if (plan->timeout >= 0)
-		m.end_at = rmq_now() + plan->timeout;
 	progress_start(!plan->dry_run || progress_beside_output());
 	rate_start(&m.rate, plan->rate);
 	intake_open(&m);
 	config = connect_config(program);
+	limits_start();
+	m.end_at = limits_deadline();
 	m.to = open_target(plan, config, target);
 	open_source(&m, &window, &config);
 	m.to->source = m.from;

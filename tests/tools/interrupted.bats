@@ -114,3 +114,12 @@ spool_message() {
 	kill -CONT "$proxy_pid"
 	strictly expect_status 0 client 6
 }
+
+# bats test_tags=slow
+@test "a move's -W begins after the password is read" {
+	need_steady_broker
+	fill "$q" 1
+	login=${AMQP_URL%@*}
+	AMQP_URL=${login%:*}@${AMQP_URL##*@} move --password-file <(sleep 4 && echo "${login##*:}") -W 3 --discard "$q"
+	[ "$(depth "$q")" = 0 ]
+}
