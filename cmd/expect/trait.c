@@ -137,13 +137,14 @@ put(struct rmq_buffer *to, struct rmq_bytes text)
 	match_append(to, text.data, text.len);
 }
 
-/* PATH=VALUE asks for a type as well, so "17" does not fit 17. */
+/* PATH=VALUE asks for a type as well, so "17" does not fit 17.  But an exact count must not pass on that alone. */
 static bool
-is_definite_mismatch(const struct condition *c, enum condition_verdict verdict)
+is_definite_mismatch(const struct condition *c, enum condition_verdict verdict, const struct selector_value *value)
 {
 	if (verdict != CONDITION_WRONG_TYPE)
 		return verdict == CONDITION_FALSE;
-	return c->selector.kind == SELECTOR_PATH && c->test == TEST_EQUAL && !c->negated;
+	return c->selector.kind == SELECTOR_PATH && c->test == TEST_EQUAL && !c->negated &&
+	    !(c->cautious && condition_equals_untyped(c, value));
 }
 
 /* A JSON string is shown in quotes, to tell "17" from 17. */
@@ -163,7 +164,7 @@ look_at_condition(const struct trait *t, const struct arrival *a, struct feature
 	if (verdict == CONDITION_TRUE)
 		return FOUND_SAME;
 	f->verdict = verdict;
-	if (!is_definite_mismatch(t->condition, verdict))
+	if (!is_definite_mismatch(t->condition, verdict, &value))
 		return FOUND_UNDECIDED;
 	return value.kind == SELECTED_NOTHING ? FOUND_NOTHING : FOUND_OTHER;
 }

@@ -149,3 +149,16 @@ expect: cannot tell what arrived, as only 'amq.topic' was watched; run one expec
 	AMQP_MANAGEMENT_URL=http://other.invalid expect -W 60 -e "$x" --url "$AMQP_URL" --body '[]' -- \
 		sh -c 'send -e "$0" "[$AMQP_MANAGEMENT_URL]"' "$x"
 }
+
+@test "an exact count fails if only its type keeps a value from matching" {
+	for pair in '17 "17"' '"17" 17' 'true "true"' 'x ["x"]' '17 [3,17]'; do
+		run -1 expect --none -W 60 -e "$x" --body-json ".id=${pair% *}" -- send -e "$x" "{\"id\":${pair#* }}"
+		[[ ${lines[0]} == "expect: cannot tell whether a message matches: '.id' is a "* ]]
+	done
+	watch_lines 1 a $'{"id":17}\n{"id":"17"}' --exactly 1 --body-json .id=17
+	grep -Fx '+ .id: "17"' e.err
+}
+
+@test "a different value of another type is a plain mismatch" {
+	watch_lines 0 a "$(printf '{"id":%s}\n' '"abc"' null '"18"' '[18]' '[]' '{"a":17}')" --none --body-json .id=17
+}

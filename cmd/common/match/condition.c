@@ -140,6 +140,20 @@ test_equal(const struct condition *c, const struct selector_value *value)
 	return CONDITION_TRUE;
 }
 
+bool
+condition_equals_untyped(const struct condition *c, const struct selector_value *value)
+{
+	struct rmq_buffer text = { 0 };
+	struct scan_item item = { 0 };
+	bool equal = is_equal(&c->operand, value);
+
+	while (!equal && type_of_value(value) == TYPE_ARRAY && scan_next(value->json, &item))
+		equal = is_equal(&c->operand, &(struct selector_value){ .text = scan_text(item.value, &text),
+		    .kind = scan_type(item.value) == SCAN_STRING ? SELECTED_STRING : SELECTED_SCALAR });
+	rmq_buffer_free(&text);
+	return equal;
+}
+
 static bool
 test_glob(const struct condition *c, const struct selector_value *value)
 {

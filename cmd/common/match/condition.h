@@ -68,6 +68,8 @@ char	*condition_describe(const struct condition *condition);
 /* Tests a message, and stores the field's value in *value.  The properties may be NULL. */
 enum condition_verdict condition_evaluate(struct condition *condition, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery, struct selector_value *value);
+/* Whether the value, or an item of it if it is a list, equals the operand when types are ignored, as "17" does 17. */
+bool	condition_equals_untyped(const struct condition *condition, const struct selector_value *value);
 /* Whether no message so far had a comparable value for the field, and the user has not been told why. */
 bool	condition_is_unproven(const struct condition *condition);
 /* Says why the last evaluation was undecided and what to do, and marks that as reported.  The caller frees the text. */
