@@ -8,6 +8,7 @@
 #include <rmq.h>
 
 #include "expect/junit.h"
+#include "tool/encoding.h"
 #include "tool/save.h"
 #include "tool/tool.h"
 #include "tool/trust.h"
@@ -20,6 +21,24 @@ junit_replaces(const char *path)
 
 	return !trust_find(path, real) ||
 	    (!trust_is_descriptor(real) && (stat(real, &st) == -1 || S_ISREG(st.st_mode)));
+}
+
+/* The mode alone proves nothing: some file systems mark every file as executable. */
+bool
+junit_is_program(const char *path)
+{
+	char start[256] = "";
+	struct stat st;
+	size_t bom;
+	FILE *file;
+
+	if (stat(path, &st) == -1 || !S_ISREG(st.st_mode) || (st.st_mode & 0111) == 0 || st.st_size == 0)
+		return false;
+	if ((file = fopen(path, "r")) == NULL)
+		return true;
+	bom = encoding_bom_length(start, fread(start, 1, sizeof start - 1, file));
+	fclose(file);
+	return start[bom + strspn(start + bom, " \t\r\n")] != '<';
 }
 
 /* Bytes of the character at s; 0: it is no UTF-8, or none that https://www.w3.org/TR/xml/#charsets allows. */

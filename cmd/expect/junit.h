@@ -19,6 +19,7 @@ struct junit {
 };
 
 bool	junit_replaces(const char *path);	/* a file, not a pipe or a descriptor, which would get both texts */
+bool	junit_is_program(const char *path);	/* an executable file that is neither empty nor XML */
 bool	junit_save(const char *path, const struct junit *);	/* false: errno tells why */
 
 #endif

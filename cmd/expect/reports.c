@@ -91,6 +91,8 @@ reports_begin(const struct expect *what)
 {
 	static char why[] = "the test has not ended";
 
+	if (file != NULL && junit_replaces(file) && junit_is_program(file))
+		tool_usage("--junit would overwrite the program '%s'; name a file for the report", file);
 	began = rmq_now();
 	if (name == NULL)
 		name = describe(what);

@@ -118,3 +118,17 @@ sys.stdout.buffer.write(tree.parse("report.xml").find(".//testcase").get("name")
 	expect --junit /dev/stdout -e "$x" -- send -e "$x" -r a hello | cat >report.xml
 	xml
 }
+
+@test "--junit refuses an executable file unless it is empty or XML" {
+	printf '#!/bin/sh\n' >place-order
+	chmod +x place-order
+	run -64 expect -e amq.fanout --none -W 0.1 --junit ./place-order
+	[[ $output == "expect: --junit would overwrite the program './place-order'; name a file for the report"* ]]
+	[ "$(cat place-order)" = '#!/bin/sh' ]
+	for old in '' '<?xml version="1.0"?>' $'\xef\xbb\xbf\n<testsuites/>'; do
+		printf %s "$old" >report.xml
+		chmod +x report.xml
+		expect -e amq.fanout --none -W 0.1 --junit report.xml
+		grep 'failures="0" errors="0"' report.xml
+	done
+}
