@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # What the programs cost, where that can be counted: instructions, system calls, libraries. The bounds on
 # instructions are a tenth above what was counted last, for other compilers; a fifth for a whole run, which also
-# depends on the C library and the environment's size. Times are nothing for a test: see bench/.
+# depends on the C library and the environment's size. CPU time has only wide bounds: see bench/.
 # bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
@@ -108,6 +108,30 @@ receive_lines() { # COUNTER N OPTION...
 	need_valgrind
 	drop costs
 	at_most 4610000 "$(slope "$(send_lines instructions 2000 "$option")" "$(send_lines instructions 12000 "$option")")"
+}
+
+# bats test_tags=soak
+@test "instructions of 1,000 lines sent with an unanchored pattern that matches at their end" {
+	local option='--multiline=\S+\d$'
+	need_valgrind
+	drop costs
+	at_most 23500000 "$(slope "$(send_lines instructions 2000 "$option")" "$(send_lines instructions 12000 "$option")")"
+}
+
+# Rescanning takes 6 s or more, and a leading ^.* makes the patterns with .{20} take 60 MB or more.
+@test "CPU time and memory of unanchored patterns on long lines" {
+	cd "$BATS_TEST_TMPDIR"
+	random_bytes 600000 | xxd -p | tr -d '\n' | fold -w 4000 >hex
+	for pattern in '\S+ \S+ (ERROR|INFO)' '^x|(?<id>\w{2,}) ERROR' '\d.*x)' '\S+ \w{32}' \
+		'\d{4}.{20}ERROR' '\d{4}.{20}ERROR.*' '\d+.{20}ERROR' '\d{4}.{20}ERROR|(\S+) INFO'; do
+		echo "$pattern"
+		/usr/bin/python3 -S - send -q costs -l --multiline "$pattern" -f hex <<-'END'
+			import resource, subprocess, sys
+			subprocess.run(sys.argv[1:], check=True, timeout=60)
+			used = resource.getrusage(resource.RUSAGE_CHILDREN)
+			assert used.ru_utime < 1.5 and used.ru_maxrss < 24000, used
+		END
+	done
 }
 
 # A starved broker delivers in smaller batches, each of which costs a turn of the loop; so there is a second attempt.

@@ -40,6 +40,15 @@ start_piped() { # OPTION...
 	done
 }
 
+@test "patterns may have Fluentd's slashes, Perl's groups, hex escapes and lazy counts" {
+	printf '1 a\n\tb\n22 /api/\n api\n' >input
+	for pattern in '/^\d+ /' '/^(?<time>\d+) (?<message>.*)/' '(?P<n>\d+)(?: |$)' '^[\x30-\x39]' '^\d{1,4}?' /api/; do
+		run -0 send -q "$q" -l --multiline "$pattern" -f input
+		[ -z "$output" ]
+		has_messages '1 a\n\tb' '22 /api/\n api'
+	done
+}
+
 @test "a bad pattern or combination is a usage error" {
 	while IFS='|' read -r line error; do
 		eval "run -64 $line </dev/null"
@@ -53,15 +62,16 @@ start_piped() { # OPTION...
 		emit_log_topic --multiline x -l --prio-prefix|--multiline cannot be combined with --prio-prefix
 		send -l --multiline ''|cannot use the pattern of --multiline: it is empty
 		send -l --multiline '(a'|cannot use the pattern of --multiline:
-		send -l --multiline '\bx'|cannot use the pattern of --multiline: a backslash must precede punctuation, d, s, w or t, or outside brackets D, S or W
+		send -l --multiline '\bx'|cannot use the pattern of --multiline: a backslash must precede punctuation, d, s, w, t or xHH, or outside brackets D, S or W
 		send -l --multiline '[\S]'|cannot use the pattern of --multiline: a backslash must precede
 		send -l --multiline '[a'|cannot use the pattern of --multiline: a [ is not closed
 		send -l --multiline '[z-a]'|cannot use the pattern of --multiline: a range in brackets is invalid
 		send -l --multiline '[[:date:]]'|cannot use the pattern of --multiline: unknown character class
-		send -l --multiline '(?:a)'|cannot use the pattern of --multiline: POSIX has no (?...); use plain parentheses
+		send -l --multiline '(?=a)'|cannot use the pattern of --multiline: (? must begin (?:...), (?<name>...) or (?P<name>...); there are no flags or lookarounds
 	END
 	for pattern in '(?i)a' 'a{2,1}' \\ '\1' '\n' '\T' '\ä' '[\D]' '[' '[^' '[]' '[a-' '[\]' '[a-\d]' '[[:alpha]' \
-		'[[.ab.]]' '[[.'; do
+		'[[.ab.]]' '[[.' '\x' '\x4' '\x{41}' '(?' '(?P' '(?<a' '(?<>a)' '(?<=a>)' '(?<!a>)' \
+		'(?P=a)' '*a' 'a|+' 'a{1,'; do
 		run -64 send -l --multiline "$pattern" </dev/null
 		[[ $output == 'send: cannot use the pattern of --multiline: '* ]]
 	done

@@ -20,6 +20,15 @@
 #include "tool/tool.h"
 
 enum { CLASS = -1 };	/* a parse function returns this instead of a byte if it has added a class to the set */
+enum { NUL_SUBSTITUTE = 0x1a };	/* ASCII SUB stands for NUL, which would end a string */
+enum { MAX_SMALL_COUNT = 12 };
+
+/* glibc scans a line anew from each of its bytes.  musl scans it once, and only gets slower with a leading "^.*". */
+#if defined(__GLIBC__)
+enum { REGEXEC_RESCANS = true };
+#else
+enum { REGEXEC_RESCANS = false };
+#endif
 
 struct firstline {
 	regex_t		 regex;
@@ -30,6 +39,14 @@ struct parser {
 	const char	*next;
 	bool		 set[UCHAR_MAX + 1];
 	bool		 negated;
+};
+
+/* One of the alternatives that a "|" outside parentheses separates. */
+struct branch {
+	const char	*next, *pattern_end;
+	size_t		 depth;		/* of open parentheses */
+	bool		 unbounded;	/* it has "*", "+" or "{N,}" */
+	bool		 large_count;	/* it has a count whose minimum exceeds MAX_SMALL_COUNT */
 };
 
 static _Noreturn void
@@ -55,8 +72,13 @@ parse_escape(struct parser *p, bool in_brackets)
 {
 	int c = (unsigned char)p->next[1], lower = in_brackets ? c : tolower(c);
 
+	if (c == 'x' && isxdigit((unsigned char)p->next[2]) && isxdigit((unsigned char)p->next[3])) {
+		c = (int)strtol((char[]){ p->next[2], p->next[3], '\0' }, NULL, 16);
+		p->next += strlen("\\xHH");
+		return c;
+	}
 	if (c == '\0' || (!ispunct(c) && c != 't' && strchr("dsw", lower) == NULL))
-		refuse("a backslash must precede punctuation, d, s, w or t, or outside brackets D, S or W");
+		refuse("a backslash must precede punctuation, d, s, w, t or xHH, or outside brackets D, S or W");
 	p->next += 2;
 	if (ispunct(c) || c == 't')
 		return c == 't' ? '\t' : c;
@@ -128,31 +150,112 @@ print_set(const struct parser *p, FILE *out)
 	fprintf(out, "%s%s%s]", p->set['['] ? "[" : "", p->set['^'] ? "^" : "", p->set['-'] ? "-" : "");
 }
 
+/* Skips "(", "(?:", "(?<name>" or "(?P<name>". */
+static const char *
+skip_group_start(const char *s)
+{
+	int len = 0;
+
+	if (s[1] != '?' || s[2] == ':')
+		return s + strlen(s[1] != '?' ? "(" : "(?:");
+	s += strlen(s[2] == 'P' ? "(?P" : "(?");
+	if (sscanf(s, "<%*[^>=!()]>%n", &len) == EOF || len == 0)
+		refuse("(? must begin (?:...), (?<name>...) or (?P<name>...); there are no flags or lookarounds");
+	return s + len;
+}
+
+/* Returns 0 unless a repetition begins here.  A "{" that begins no count is literal, as in "^{" for JSON. */
+static size_t
+repetition_length(const char *s)
+{
+	size_t count = *s == '{' ? strspn(s + 1, "0123456789,") : 0;
+
+	return count > 0 ? 1 + count + (s[1 + count] == '}') : *s == '*' || *s == '+' || *s == '?';
+}
+
+static void
+translate_token(struct branch *b, FILE *out)
+{
+	const char *s = b->next;
+	size_t len = repetition_length(s);
+	struct parser p = { .next = s };
+	int c;
+
+	if (len > 0) {
+		b->unbounded |= *s == '{' ? s[len - 2] == ',' : *s != '?';
+		b->large_count |= *s == '{' && strtol(s + 1, NULL, 10) > MAX_SMALL_COUNT;
+		/* musl needs the 0 of "{0,4}".  A lazy repetition matches the same lines without its "?". */
+		fprintf(out, "%c%s%.*s", *s, *s == '{' && s[1] == ',' ? "0" : "", (int)len - 1, s + 1);
+		b->next += len + (s[len] == '?');
+	} else if (*s == '[' || *s == '\\') {
+		if ((c = *s == '[' ? parse_brackets(&p) : parse_escape(&p, false)) != CLASS)
+			p.set[c] = true;
+		p.set[NUL_SUBSTITUTE] |= p.set[0];
+		print_set(&p, out);
+		b->next = p.next;
+	} else {
+		fprintf(out, "%s%c", *s == '{' ? "\\" : "", *s);
+		b->depth += *s == '(';
+		b->depth -= *s == ')' && b->depth > 0;	/* an unmatched ")" is literal */
+		b->next = *s == '(' ? skip_group_start(s) : s + 1;
+	}
+}
+
+static struct branch
+translate_rest(struct branch b, FILE *out)
+{
+	while (b.next < b.pattern_end && (*b.next != '|' || b.depth > 0))
+		translate_token(&b, out);
+	return b;
+}
+
+/*
+ * Returns the end of the branch.  With an unbounded repetition, rescanning takes quadratic time, so such a branch is
+ * overwritten with a longer form that matches the same lines: a leading repetition is bounded, and "^.*" is put first.
+ * The latter is omitted for a large count, as in "\d+.{20}x", for which glibc would then cache up to 2^20 states.
+ */
+static const char *
+translate_branch(struct branch b, FILE *out)
+{
+	long start = ftell(out);
+	struct branch whole = translate_rest(b, out);
+
+	if (!REGEXEC_RESCANS || !whole.unbounded || *b.next == '^' || repetition_length(b.next) > 0 ||
+	    fseek(out, start, SEEK_SET) == -1)
+		return whole.next;
+	fputs(whole.large_count ? "" : "^.*", out);
+	translate_token(&b, out);
+	if (*b.next == '+' || *b.next == '*') {
+		fputs(*b.next == '+' ? "{1}" : "{0,1}", out);
+		b.next += 1 + (b.next[1] == '?');
+	}
+	return translate_rest(b, out).next;
+}
+
+/* Recognizes Fluentd's "/^.../" and "/(^...)/", which could match no line if the slashes were literal. */
+static bool
+is_between_slashes(const char *s)
+{
+	if (s[strlen(s) - 1] != '/' || *s++ != '/')
+		return false;
+	while (*s == '(')
+		s = skip_group_start(s);
+	return *s == '^';
+}
+
 static void
 translate(const char *pattern, FILE *out)
 {
+	struct branch b = { .next = pattern, .pattern_end = pattern + strlen(pattern) };
+
 	if (*pattern == '\0')
 		refuse("it is empty");
-	while (*pattern != '\0') {
-		struct parser p = { .next = pattern };
-		int c;
-
-		if (pattern[0] == '(' && pattern[1] == '?')
-			refuse("POSIX has no (?...); use plain parentheses");
-		/* A "{" that begins no repetition count is literal, as in "^{" for JSON.  glibc would refuse it. */
-		if (pattern[0] == '{' && !isdigit((unsigned char)pattern[1]) && pattern[1] != ',')
-			fputc('\\', out);
-		if (*pattern != '\\' && *pattern != '[') {
-			fputc(*pattern, out);
-			/* The "?" of a lazy repetition such as "+?" is dropped: the same lines match without it. */
-			pattern += strchr("*+?", pattern[0]) != NULL && pattern[1] == '?' ? 2 : 1;
-			continue;
-		}
-		if ((c = *pattern == '[' ? parse_brackets(&p) : parse_escape(&p, false)) != CLASS)
-			p.set[c] = true;
-		print_set(&p, out);
-		pattern = p.next;
+	if (is_between_slashes(pattern)) {
+		b.next++;
+		b.pattern_end--;
 	}
+	while (*(b.next = translate_branch(b, out)) == '|')
+		fputc(*b.next++, out);
 }
 
 /* Returns the status of regcomp(3). */
@@ -206,7 +309,7 @@ firstline_matches(const struct firstline *f, struct rmq_bytes line)
 	memcpy(text, line.data, len);
 	text[len] = '\0';
 	for (char *nul = text; (nul += strlen(nul)) < text + len;)
-		*nul = '\x1a';	/* replaces NUL, which would end the string, with ASCII SUB */
+		*nul = NUL_SUBSTITUTE;
 	matches = regexec(&f->regex, text, 0, NULL, 0) == 0;
 	uselocale(previous);
 	return matches;

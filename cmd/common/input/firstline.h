@@ -2,8 +2,9 @@
 /*
  * firstline - the regular expression of --multiline, which recognizes the first line of a message
  *
- * It is a POSIX extended expression with some of Perl's escapes: \d, \s, \w and \t, outside brackets also \D, \S and
- * \W, and a backslash before punctuation.  It is matched on bytes in every locale.
+ * It is a POSIX extended expression with some of Perl's syntax: \d, \s, \w, \t and \xHH, outside brackets also \D, \S
+ * and \W, a backslash before punctuation, lazy repetitions, named and non-capturing groups, and the slashes of /^.../.
+ * It is matched on bytes in every locale.
  */
 #ifndef INPUT_FIRSTLINE_H
 #define INPUT_FIRSTLINE_H

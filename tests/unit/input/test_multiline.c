@@ -49,6 +49,19 @@ test_patterns(void **state)
 		{ "^---$", "---\r", "---\r\r" },		{ "^..$", "\xc3\xa4", "\xc3\xa4x" },
 		{ "^[\xc3\xa4]$", "\xa4", "\xc3\xa4" },		{ "^[\x80-\xff]", "\xe2", "\x7f" },
 		{ "^{", "{", " {" },				{ "^ {2}{\"", "  {\"", " {\"" },
+		{ "/^a$/", "a", "/a/" },			{ "/(?<time>^\\d+)/", "1", "/1/" },
+		{ "/api/", "x/api/", "api" },			{ "/^a\\/|b+$/", "xb", "a" },
+		{ "/", "a/", "a" },				{ "^(?:ab)+$", "abab", "abb" },
+		{ "^(?<log.level>a|b)c", "bc", "a" },		{ "^(?P<a_1>a)(?:)b", "ab", "b" },
+		{ "^\\x1b\\x5B0", "\x1b[0", "x1b[0" },		{ "^\\x2e\\x2a", ".*", "ab" },
+		{ "^[\\x7f-\\xff]", "\xc3", "~" },		{ "[^\\x00-\\x20]", "a", " \t" },
+		{ "^\\d{1,4}?", "1", "a" },			{ "a{2,}?b", "xaab", "ab" },
+		{ "^a{,2}b", "b", "aaab" },			{ "^{a}?$", "{a", "{" },
+		{ "^a+|b+c", "xbbc", "xa" },			{ "b+c|^a", "a", "xa" },
+		{ "(^a|b)c+", "xbc", "xac" },			{ "x(a|b+)c", "-xbbc", "x-bc" },
+		{ "a+)b|c", "xaa)b", "ab)" },			{ "[|(]a+\\|b", "\xff(a|b", "(a|-b" },
+		{ "a+?b{13}", "aabbbbbbbbbbbbb", "bbbbbbbbbbbbb" },
+		{ "a*b{13}", "bbbbbbbbbbbbb", "abbbbbbbbbbbb" },
 		{ "^\\S+ \\S+ . \\d{4}-", "2026-01-31T10:00:00Z stdout F 2026-", "2026-01-31T10:00:00Z stdout F \tat" },
 	};
 
@@ -85,6 +98,8 @@ test_first_4_kib_are_matched_past_nul_bytes(void **state)
 
 	(void)state;
 	assert_true(matches("^.+a", line, sizeof line));
+	assert_true(matches("\\x00a", line, sizeof line));
+	assert_false(matches("^[^\\x00]", line, sizeof line));
 	assert_false(matches("b", line, sizeof line));
 	assert_false(matches("\\s", line, sizeof line));
 }
