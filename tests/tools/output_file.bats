@@ -66,6 +66,12 @@ appends() { # BEFORE AFTER OPTION...
 	appends wh 'wh\nwhole' -F '\n%s'
 }
 
+@test "-o does not take a BOM alone for an incomplete record" {
+	appends '\xef\xbb\xbf' '\xef\xbb\xbfwhole\n'
+	appends '\xef\xbb\xbfwh' '\xef\xbb\xbfwh\nwhole\n'
+	appends who 'who\nwhole\n'
+}
+
 @test "send -J gets past an incomplete envelope with --on-error=skip" {
 	put one two three
 	receive -q "$queue" --peek -J >envelopes
@@ -152,6 +158,15 @@ sys.exit(subprocess.call(sys.argv[3:], **{sys.argv[2]: theirs}))'
 	[ "$output" = "receive: warning: no message had the field '.tmep'; did you mean '.temp'?" ]
 	send -q "$queue" -H .tmep=header text
 	run -0 receive -q "$queue" --until-empty -F '%{.tmep}'
+	[ "$output" = header ]
+}
+
+@test "-F warns of an invalid path, unless a header has that name" {
+	put '{"items": [{"id": 1}]}'
+	run -0 receive -q "$queue" --peek -F '%{.items[].id}'
+	[[ $output == "receive: warning: no message had the field '.items[].id'"* ]]
+	send -q "$queue" -H '.items[].id=header' text
+	run -0 receive -q "$queue" --until-empty -F '%{.items[].id}'
 	[ "$output" = header ]
 }
 

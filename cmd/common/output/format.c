@@ -207,10 +207,11 @@ compile_name(struct compiler *c, struct format_piece *p, const char *name)
 	if ((p->nested = malloc(sizeof *p->nested)) == NULL)
 		return complain(c, "out of", "memory", 6);
 	selector_init_nested(p->nested, c->out);
-	if (*c->out == '.' && path_is_valid(c->out)) {
+	if (*c->out == '.') {
 		if ((p->path = malloc(sizeof *p->path)) == NULL)
 			return complain(c, "out of", "memory", 6);
-		(void)selector_parse(p->path, c->out, len, false);
+		/* An invalid path can only name a header, but format_report() warns of it too. */
+		(void)selector_parse(p->path, c->out, len, !path_is_valid(c->out));
 	}
 	p->letter = &named;
 	c->out += len + 1;

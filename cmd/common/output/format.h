@@ -21,7 +21,7 @@ struct format_piece {
 	const struct format_letter *letter;	/* NULL: text */
 	struct field	 field;		/* of some letters */
 	struct selector	*nested;	/* of %{NAME} */
-	struct selector	*path;		/* if NAME is also a path into a JSON body */
+	struct selector	*path;		/* if NAME begins with a dot, like a path into a JSON body */
 	size_t		 width;		/* at least: blanks before it, */
 	bool		 left;		/* or behind */
 	const char	*text;

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tool/encoding.h"
 #include "tool/save.h"
 #include "tool/trust.h"
 
@@ -162,13 +163,16 @@ bool
 save_is_cut(const char *path, int delimiter)
 {
 	struct stat st;
-	char last = (char)delimiter;
+	char last = (char)delimiter, head[3];
 	int fd;
 
 	if (stat(path, &st) == -1 || !S_ISREG(st.st_mode) || (fd = trust_open(path, O_RDONLY, 0)) == -1)
 		return false;
 	if (st.st_size > 0 && pread(fd, &last, 1, st.st_size - 1) != 1)
 		last = (char)delimiter;
+	if (st.st_size == sizeof head && pread(fd, head, sizeof head, 0) == sizeof head &&
+	    encoding_bom_length(head, sizeof head) > 0)
+		last = (char)delimiter;	/* a byte order mark alone is no record */
 	close(fd);
 	return last != (char)delimiter;
 }
