@@ -108,3 +108,16 @@ checks_routes() { queue info -J "$1" | grep -q '"checked":[^]]*"dead-letter rout
 	[ "$(sh -e commands)" = $'1\tno disk' ]
 	await_depth 60 1 "$name"
 }
+
+@test "without a dead-letter exchange, workers move failed jobs and the broker drops rejected ones" {
+	queue declare plain
+	says plain 'dead letters  dropped (no dead-letter exchange)'
+	send -q plain failed
+	run -1 worker -q plain -c 1 --attempts 2 --delays 77s sh -c 'exit 65'
+	send -q plain rejected
+	run reject_one plain
+	soon says plain 'dead letters  workers that count attempts move failed jobs to plain.dead' \
+		'the broker drops messages that are rejected, expire or exceed a limit (no dead-letter exchange)'
+	[ "$(depth plain)" = 0 ]
+	[ "$(receive -q plain.dead --until-empty)" = failed ]
+}

@@ -7,6 +7,7 @@
 
 #include "connect/version.h"
 #include "management/text.h"
+#include "message/retry_name.h"
 #include "queue/info/report.h"
 #include "queue/row.h"
 #include "tool/escape.h"
@@ -183,10 +184,17 @@ print_settings(const json_t *report)
 }
 
 static void
-print_dead_letters(const json_t *route)
+print_dead_letters(const json_t *route, const json_t *related)
 {
+	const json_t *dead = json_array_get(related, json_array_size(related) - 1);	/* QUEUE.dead is listed last */
 	const char *binding = "{type} {name}[, key '{routing_key}']";
 
+	if (json_is_false(route) && retry_name_is_dead(rmq_bytes(text_member(dead, "queue")), NULL)) {
+		print_line("dead letters", "workers that count attempts move failed jobs to {queue}", dead);
+		print_wrapped("", "the broker drops messages that are rejected, expire or exceed a limit "
+		    "(no dead-letter exchange)");
+		return;
+	}
 	if (!json_is_object(route)) {
 		print_wrapped("dead letters", json_is_false(route) ? "dropped (no dead-letter exchange)" : "unknown");
 		return;
@@ -264,7 +272,7 @@ info_print(const json_t *report)
 	print_list("bindings", "exchange {exchange}, key '{routing_key}'[, {arguments}]",
 	    json_object_get(report, "bindings"));
 	print_consumers(report);
-	print_dead_letters(json_object_get(report, "dead_letters"));
+	print_dead_letters(json_object_get(report, "dead_letters"), json_object_get(report, "related_queues"));
 	print_items("retry, dead", "{queue}: ready {ready}[{?held}, held {held}][, policy {policy}]"
 	    "[{?unacked}, unacked {unacked}]", json_object_get(report, "related_queues"), print_command);
 	if (json_array_size(missing) > 0)
