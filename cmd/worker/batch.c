@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/batch.h. */
+#include <string.h>
+
 #include "tool/tool.h"
 #include "worker/batch.h"
 #include "worker/input_options.h"
@@ -26,11 +28,33 @@ batch_time(const struct worker *w)
 	return when;
 }
 
+static char
+delimiter(void)
+{
+	return work_input_options.batch_format == BATCH_NUL ? '\0' : '\n';
+}
+
+void
+batch_warn_of_delimiter(const struct task *first)
+{
+	static bool warned;
+
+	if (turns_options.batch == 0 || work_input_options.batch_format == BATCH_ENVELOPES)
+		return;
+	for (const struct task *t = first; t != NULL && !warned; t = t->joined) {
+		struct rmq_bytes body = t->delivery.body;
+
+		if ((warned = body.len > 1 && memchr(body.data, delimiter(), body.len - 1) != NULL))
+			tool_warn("warning: %s contains a %s, so the command reads it as several records; use %s",
+			    task_called(t), delimiter() ? "newline" : "NUL", delimiter() ? "-0 or -J" : "-J");
+	}
+}
+
 static bool
 add_record(struct environ_source message, struct rmq_buffer *input)
 {
 	const struct rmq_bytes body = message.delivery->body;
-	const char end = work_input_options.batch_format == BATCH_NUL ? '\0' : '\n';
+	const char end = delimiter();
 
 	if (work_input_options.batch_format == BATCH_ENVELOPES)
 		return protocol_envelope(&message, input) && rmq_buffer_add(input, &end, 1);
@@ -76,6 +100,8 @@ batch_run(struct worker *w, struct task *first)
 	struct rmq_buffer input = { 0 };
 	struct task *t = gather(w, first, &input);
 
+	if (tool_has_terminal())
+		batch_warn_of_delimiter(t);
 	if (t != NULL)
 		run_launch(w, t, &(struct environ_source){ .queue = t->queue->name, .connection = w->connection,
 		    .broker = w->broker }, (struct rmq_bytes){ input.len, input.data });

@@ -158,6 +158,8 @@ on_ended(struct worker *w, struct task *t, struct runner_job *job, int64_t now)
 	take_text(t, job);
 	if (w->command != NULL)
 		admission_job_ended(&w->admission, now);
+	if (!terminated && exit_map_action(t->result) != ACTION_ACK)
+		batch_warn_of_delimiter(t);
 	log_ended(t, job);
 	schedule_move(&w->schedule, t, TASK_WRITING);
 	if (results_ended(w, t) || terminated)

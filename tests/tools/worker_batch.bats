@@ -209,3 +209,29 @@ note='paste -s -d " " >>log'
 	[ "$stderr" = "worker: message 'a' is recorded as done (--once); acknowledged without running it" ]
 	[ "$(tail -n +2 state | cut -f 2 | paste -s -d ' ')" = "a b" ]
 }
+
+put_bodies() { printf '%s\0' "$@" | send -q "$queue" -0; }
+
+@test "a delimiter inside a body is reported once on a terminal" {
+	put_bodies a $'b\nc' $'d\ne' f
+	run -0 on_terminal "worker -q $queue -c 4 --batch 2,1h true"
+	[ "$(grep -c 'contains a newline, so the command reads it as several records; use -0 or -J' <<<"$output")" = 1 ]
+	printf 'a\0b' | send -q "$queue" -
+	run -0 on_terminal "worker -q $queue -c 1 --batch 1 -0 true"
+	[[ $output == *'contains a NUL, so the command reads it as several records; use -J'* ]]
+	for option in -0 -J; do
+		put_bodies $'a\nb'
+		run -0 on_terminal "worker -q $queue -c 1 --batch 1 $option true"
+		[[ $output != *'several records'* ]]
+	done
+}
+
+@test "without a terminal, a delimiter inside a body is reported only if that batch fails" {
+	put_bodies $'good\ngood' good $'bad\n' ''
+	run -1 worker -q "$queue" -c 4 --attempts 1 --batch 2,1h grep -q good
+	[[ $output != *'several records'* ]]
+	put bad
+	send -q "$queue" --message-id pretty $'{\n}'
+	run -1 worker -q "$queue" -c 2 --attempts 1 --batch 2,1h false
+	[ "$(grep -c "warning: message 'pretty' contains a newline" <<<"$output")" = 1 ]
+}
