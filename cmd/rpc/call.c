@@ -44,6 +44,7 @@ struct caller {
 	int		 status;
 	int64_t		 limit, deadline;	/* ms and rmq_now(); -1: none yet */
 	bool		 nacked;	/* the request, as yet */
+	const char	*ignored;	/* what a timeout says about a reply that did not match; NULL: none came */
 	unsigned	 recounts;
 	struct output	 out;
 	struct folder	 folder;
@@ -227,8 +228,11 @@ on_delivered(struct caller *c, const struct rmq_delivery *d)
 		tool_warn("ignored a reply whose properties cannot be read: %s", error.text);
 		return;
 	}
-	if (p.correlation_id.len != c->id_len || memcmp(p.correlation_id.data, c->id, c->id_len) != 0)
+	if (p.correlation_id.len != c->id_len || memcmp(p.correlation_id.data, c->id, c->id_len) != 0) {
+		c->ignored = p.correlation_id.len > 0 ? "; ignored a reply with another correlation-id" :
+		    "; ignored a reply without a correlation-id";
 		return;
+	}
 	c->stage = ANSWERED;
 	c->status = outcome_report(p.headers, c->what->passes_status);
 	print_message(&c->out, c->mq, d, reply_queue, 0);
@@ -313,8 +317,8 @@ check_time(struct caller *c)
 	if (deadline(c) < 0 || rmq_now() < deadline(c))
 		return;
 	if (in_doubt(c))
-		fail(c, EX_TEMPFAIL, "no reply from %s within %g s%s%s", c->what->name, secs,
-		    blocked, c->link.blocked);
+		fail(c, EX_TEMPFAIL, "no reply from %s within %g s%s%s%s", c->what->name, secs,
+		    blocked, c->link.blocked, c->ignored != NULL ? c->ignored : "");
 	else
 		fail(c, causes_status(EX_UNAVAILABLE), "cannot call %s: the request was not sent within %g s%s%s%s%s",
 		    c->what->name, secs, blocked, c->link.blocked, *trouble != '\0' ? ": " : "", trouble);

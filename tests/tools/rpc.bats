@@ -305,6 +305,16 @@ for line in sys.stdin:
 	[ "$output" = yes ]
 }
 
+# bats test_tags=slow
+@test "a timeout mentions a reply that lacked the request's correlation-id" {
+	need_steady_broker
+	serve_by_hand 'reply $(cat) answer'
+	run -75 rpc-call -q "$q" -W 4 -- --correlation-id=other
+	[ "$output" = "rpc-call: no reply from queue '$q' within 4 s; ignored a reply with another correlation-id" ]
+	run -75 rpc-call -q "$q" -W 4 plain
+	[ "$output" = "rpc-call: no reply from queue '$q' within 4 s; ignored a reply without a correlation-id" ]
+}
+
 @test "headers of a reply may hold anything" {
 	serve_by_hand 'case $(cat) in
 		number) reply --correlation-id="$id" -H x-exit-status=9999 body ;;
