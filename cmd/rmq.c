@@ -10,6 +10,7 @@
 #include "bundle/bundle.h"
 #include "complete/complete.h"
 #include "connect/connect.h"
+#include "order/order.h"
 #include "queue/queue.h"
 #include "tool/catalog.h"
 #include "tool/installed.h"
@@ -47,12 +48,17 @@ run_argument(int argc, char *argv[])
 static int
 ping(int argc, char *argv[])
 {
-	static char program[] = "queue", command[] = "wait";
+	static const struct opt time_options[] = { ORDER_TIME_OPTIONS("time limit (default: 10)") };
+	static char called[] = "rmq ping";
+	static struct tool tool = {
+		.name = "queue", .subcommand = "wait", .about = "wait until the broker answers", .name_operands = true,
+		.groups = { queue_wait_options, time_options, opt_connect }, .brief = tool.groups + 1,
+	};
 
-	argv[0] = program;
-	argv[1] = command;
+	argv[0] = called;
+	tool_start(&tool, &argc, &argv);
 	queue_wait_is_ping = true;
-	return run_argument(argc, argv);
+	return tool_end(queue_wait(argv));
 }
 
 static _Noreturn void
@@ -155,7 +161,7 @@ dispatch(int argc, char *argv[])
 	if (argc > 1 && catalog_find(argv[1]) != NULL)
 		return run_argument(argc - 1, argv + 1);
 	if (argc > 1 && strcmp(argv[1], "ping") == 0)
-		return ping(argc, argv);
+		return ping(argc - 1, argv + 1);
 	if (argc > 1 && strcmp(argv[1], "unpack") == 0)
 		unpack(argc - 1, argv + 1);
 	help(argc, argv);

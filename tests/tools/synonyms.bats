@@ -154,6 +154,17 @@ setup() {
 	[ $(($(now_ms) - began)) -ge 9900 ]
 }
 
+@test "the errors and help of rmq ping carry its name" {
+	run -77 rmq --user nobody ping
+	[[ $output == 'rmq ping: cannot log in '* ]]
+	run -64 rmq ping --bad
+	[ "$output" = 'rmq ping: unknown option --bad (see rmq ping --help)' ]
+	run -0 rmq ping --help
+	[ "${lines[0]}" = 'usage: rmq ping [option ...]' ]
+	[[ $output == *'time limit (default: 10)'* ]]
+	rmq ping --ready -W 60
+}
+
 @test "the hint for queue wait -W 0 works" {
 	run -64 queue wait --empty -W 0 "$q"
 	[[ $output == *"must be 1ms or more; to test --empty once, use 'queue check --max-ready 0 QUEUE'"* ]]
