@@ -105,11 +105,12 @@ start_is_sound(struct connection *c, struct rmq_bytes payload)
 {
 	const uint8_t *p = payload.data;
 	struct rmq_error e = { 0 };
-	size_t len;
 
-	if (payload.len < 10 || (len = codec_u32(p + 6)) > payload.len - 10)
-		return connection_down(c, RMQ_PROTOCOL, 0, "protocol error: connection.start is too short");
-	if (!table_check((struct rmq_bytes){ len + 4, p + 6 }, TABLE_DEPTH_RECEIVED, &e))
+	/* The table, the mechanisms and the locales.  On 32 bits, the check in librabbitmq up to 0.16 can overflow. */
+	for (size_t field = 0, at = 6; field < 3; field++, at += 4 + codec_u32(p + at))
+		if (payload.len < at + 4 || codec_u32(p + at) > payload.len - at - 4)
+			return connection_down(c, RMQ_PROTOCOL, 0, "protocol error: connection.start is too short");
+	if (!table_check((struct rmq_bytes){ codec_u32(p + 6) + 4, p + 6 }, TABLE_DEPTH_RECEIVED, &e))
 		return connection_down(c, RMQ_PROTOCOL, 0, "protocol error: connection.start: %s", e.text);
 	return true;
 }

@@ -108,6 +108,25 @@ test_protocol_version(void **state)
 	peer_close(&p);
 }
 
+static void
+test_start_with_overlong_strings(void **state)
+{
+	static const uint32_t lengths[] = { 5, UINT32_MAX - 3, UINT32_MAX };
+	struct peer p;
+
+	(void)state;
+	for (size_t at = 10; at <= 14; at += 4)	/* the lengths of the mechanisms and of the locales */
+		for (size_t i = 0; i < sizeof lengths / sizeof *lengths; i++) {
+			uint8_t start[18] = { 0, 10, 0, 10, 0, 9 };
+
+			codec_put_u32(start + at, lengths[i]);
+			peer_open(&p, &publishing);
+			peer_frame(&p, FRAME_METHOD, 0, start, sizeof start);
+			peer_failed(&p, RMQ_PROTOCOL, "connection.start is too short");
+			peer_close(&p);
+		}
+}
+
 static const struct {
 	const char	*bytes;
 	size_t		 len;
@@ -257,6 +276,7 @@ main(void)
 		cmocka_unit_test(test_external),
 		cmocka_unit_test(test_mechanism_is_a_word),
 		cmocka_unit_test(test_protocol_version),
+		cmocka_unit_test(test_start_with_overlong_strings),
 		cmocka_unit_test(test_strangers),
 		cmocka_unit_test(test_half_an_answer),
 		cmocka_unit_test(test_silent_peer),
