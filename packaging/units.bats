@@ -104,6 +104,13 @@ install_old_package() {
 	await has_logged 'home: /var/lib/.*rmq-worker/pictures'
 }
 
+@test "a drop-in can move the worker's state directory" {
+	drop_in "$worker" $'StateDirectory=\nStateDirectory=rmq-moved\nWorkingDirectory=%S/rmq-moved'
+	systemctl start "$worker"
+	job 'echo ran >result'
+	await grep -qs ran /var/lib/rmq-moved/result
+}
+
 @test "with a wrong password, the start shows the cause and times out, and the unit keeps trying" {
 	[ "$(property "$worker" TimeoutStartUSec)" = '1min 30s' ]
 	drop_in "$worker" TimeoutStartSec=10

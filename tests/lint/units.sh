@@ -19,5 +19,13 @@ for unit in "$tmp"/lib/systemd/system/*@.service; do
 		bad=1
 	fi
 done
+if grep '^ExecPaths=[^-]' "$tmp"/lib/systemd/system/*.service >&2; then
+	echo 'without "-", the unit cannot start if a drop-in moves that directory' >&2
+	bad=1
+fi
+if grep -L '^Recommends:.*logrotate' packaging/debian/control packaging/rmq-tools.spec.in | grep . >&2; then
+	echo "a package must recommend logrotate, which rotates the collector's file" >&2
+	bad=1
+fi
 [ "$bad" -eq 0 ] || cat "$tmp/said" >&2
 exit "$bad"
