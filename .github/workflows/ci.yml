@@ -73,6 +73,7 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # for the comparison with the previous release
+      - run: scripts/github-namespaces
       - run: scripts/test ${{ matrix.tier }} --preset ${{ matrix.preset }}
 
   macos:

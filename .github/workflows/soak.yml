@@ -21,6 +21,7 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # for the comparison with the previous release
+      - run: scripts/github-namespaces
       - run: scripts/test --soak
 
   units:

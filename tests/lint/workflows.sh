@@ -27,6 +27,9 @@ for file in sys.argv[1:]:
     check('runs' in it or it['permissions'] == {'contents': 'read'}, file, 'may write')
     for job in it.get('jobs', {}).values():
         check('timeout-minutes' in job, file, 'a job without a time limit')
+        scripts = [step['run'].split()[0] for step in job['steps'] if 'run' in step]
+        if 'scripts/test' in scripts and 'container' not in job:
+            check(scripts[0] == 'scripts/github-namespaces', file, 'the tests that need namespaces would be skipped')
         matrix = job.get('strategy', {}).get('matrix', {})
         services = [service['image'] for service in job.get('services', {}).values()]
         for image in matrix.get('image', []) + matrix.get('tag', []) + services:
