@@ -224,11 +224,12 @@ print(p.returncode, len(p.stdout.readlines()))"
 	seq 200 | cmp - reader.out
 }
 
+# The reader leaves the whole last message unread, so that message is unacknowledged whenever the connection is cut.
 @test "--count met by redeliveries after a cut connection is 75" {
 	seq 7 | send -q "$q" -l
 	mkfifo fifo
 	spawn_proxy
-	spawn reader bash -c 'exec <fifo; read -rn 13 -d x; touch seen; until [ -e go ]; do sleep 0.1; done; exec cat'
+	spawn reader bash -c 'exec <fifo; read -rn 12 -d x; touch seen; until [ -e go ]; do sleep 0.1; done; exec cat'
 	spawn recv bash -c 'exec receive -q "$0" -u "$1" -c 8 >fifo' "$q" "$through$past$vhost"
 	await 10 test -e seen
 	kill -KILL "$proxy_pid"
