@@ -14,6 +14,7 @@
 #include "message/declare.h"
 #include "message/name.h"
 #include "message/pairs.h"
+#include "message/xmatch.h"
 #include "output/options.h"
 #include "settle/wear.h"
 #include "tap/tap.h"
@@ -22,7 +23,6 @@
 static opt_set set_syslog;
 
 static const char *const exchanges[] = { "logs", "direct_logs", "topic_logs", "headers_logs" };
-static const char *const matches[] = { "all", "any", NULL };
 
 static struct tap tap;
 static struct opt_list keys;
@@ -33,7 +33,7 @@ static const struct opt options[] = {
 	{ 'e', "exchange", "NAME", name_set, &tap.exchange, "exchange (default: logs, or TYPE_logs)", .common = true },
 	{ 0, "type", "TYPE", name_set, &tap.type, "exchange type; a plugin's type works too",
 	    .choices = tap_types, .common = true },
-	{ 0, "match", "HOW", opt_choice, &match, "which headers must match (default: all)", .choices = matches },
+	{ 0, "match", "HOW", opt_choice, &match, "which headers must match (default: all)", .choices = xmatch_modes },
 	{ 'q', "queue", "NAME", name_set, &tap.queue, "use a durable queue that outlives the run",
 	    .common = true },
 	{ 0, "syslog", NULL, set_syslog, &output_options.format,
@@ -70,13 +70,16 @@ static struct rmq_table *
 criteria(int argc, char *argv[])
 {
 	struct rmq_table *table = NULL;
-	const char *wrong = pairs_add(&table, match == 1 ? "x-match=any" : "x-match=all");
+	const char *wrong = pairs_add_typed(&table, "x-match", RMQ_STRING, xmatch_modes[match == -1 ? 0 : match]);
+	struct rmq_bytes mode, ignored;
 
 	if (wrong != NULL)
 		tool_fail(EX_OSERR, "cannot bind: %s", wrong);
 	for (; argc > 0; argc--, argv++)
 		if ((wrong = pairs_add(&table, argv[0])) != NULL)
 			tool_usage("cannot bind %s: %s", argv[0], wrong);
+	if (xmatch_find_ignored(table, &mode, &ignored))
+		xmatch_warn(tap.exchange, mode, ignored, "--match");
 	return table;
 }
 

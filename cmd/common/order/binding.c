@@ -3,7 +3,10 @@
  * Bindings of a queue or an exchange, and the headers that one to a headers exchange has.
  * https://www.rabbitmq.com/tutorials/amqp-concepts#exchange-headers
  */
+#include <string.h>
+
 #include "message/pairs.h"
+#include "message/xmatch.h"
 #include "order/durability.h"
 #include "order/order.h"
 #include "tool/tool.h"
@@ -13,14 +16,12 @@ static opt_set set_header;
 static struct rmq_table *headers;
 static int match = -1;
 
-static const char *const matches[] = { "all", "any", "all-with-x", "any-with-x", NULL };
-
 const struct opt order_binding_options[] = {
 	{ .help = "For bind and unbind" },
 	{ 0, "arg", "NAME=VALUE", set_header, NULL,
 	    "header to match, for a headers exchange; a string, or NAME:TYPE=VALUE", .many = true, .common = true },
-	{ 0, "match", "HOW", opt_choice, &match, "which --arg headers must match (default: all)", .choices = matches,
-	    .common = true },
+	{ 0, "match", "HOW", opt_choice, &match, "which --arg headers must match (default: all)",
+	    .choices = xmatch_modes, .common = true },
 	{ 0 }
 };
 
@@ -40,7 +41,7 @@ arguments(void)
 		tool_usage("--match needs headers to match; add --arg NAME=VALUE");
 	if (headers == NULL || (match == -1 && rmq_table_has(headers, "x-match")))
 		return headers;
-	if (!rmq_table_set(headers, "x-match", RMQ_STRING, matches[match == -1 ? 0 : match], &error))
+	if (!rmq_table_set(headers, "x-match", RMQ_STRING, xmatch_modes[match == -1 ? 0 : match], &error))
 		tool_fail(EX_OSERR, "cannot bind: %s", error.text);
 	return headers;
 }
@@ -54,16 +55,32 @@ open_session(struct order_session *s, struct rmq_binding *b, char **source)
 	order_open(s, b->queue != NULL ? "queue" : "exchange", LINK_ONE_SHOT);
 }
 
+/* Returns false if the exchange is known to have another type than headers. */
+static bool
+may_match_headers(struct order_session *s, const char *exchange)
+{
+	struct rmq_event e;
+
+	if (strncmp(exchange, "amq.", strlen("amq.")) == 0)
+		return xmatch_is_predefined(exchange);
+	rmq_probe_exchange(s->mq, exchange, "headers", true);
+	return s->late || !order_answer(s, &e) || !rmq_refusal_differs(e.refusal, "type");
+}
+
 int
 order_bind(struct rmq_binding b, char **source)
 {
 	struct order_session s;
+	struct rmq_bytes mode, ignored;
 	struct rmq_event e;
 
 	open_session(&s, &b, source);
 	rmq_bind(s.mq, &b);
-	if (order_await(&s, RMQ_READY, -1, &e))
+	if (order_await(&s, RMQ_READY, -1, &e)) {
 		durability_check_binding(&s, &b);
+		if (xmatch_find_ignored(b.arguments, &mode, &ignored) && may_match_headers(&s, b.exchange))
+			xmatch_warn(b.exchange, mode, ignored, "--match");
+	}
 	return order_close(&s, EX_OK);
 }
 

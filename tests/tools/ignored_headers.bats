@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: MIT
+# A headers exchange ignores a binding's x- headers unless its mode ends in -with-x.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=ignored.$BATS_TEST_NUMBER
+	queue declare "$q"
+}
+
+warned() { # EXCHANGE MODE
+	[ "${output#*: }" = "warning: a binding to exchange '$1' ignores the header 'x-region'; names that begin with x- need --match=$2" ]
+}
+
+@test "bind warns of an ignored header, and makes the binding as it was given" {
+	run -0 queue bind "$q" amq.headers --arg x-region=eu
+	warned amq.headers all-with-x
+	send -e amq.headers -H x-region=us other
+	[ "$(receive -q "$q" -c 1)" = other ]
+	run -0 queue unbind "$q" amq.headers --arg x-region=eu
+	[ -z "$output" ]
+	run -0 queue bind "$q" amq.match --arg a=1 --arg x-region=eu --arg x-match=any
+	warned amq.match any-with-x
+	exchange declare "$q" headers
+	run -0 exchange bind amq.fanout "$q" --match=any --arg x-region=eu
+	warned "$q" any-with-x
+}
+
+@test "bind is silent about compared headers, the broker's own arguments and other exchange types" {
+	exchange declare "$q" direct
+	for words in 'amq.match --match=all-with-x --arg x-region=eu' 'amq.match --arg X-Region=eu --arg x=1' \
+		'amq.match --arg x-stream-partition-order:int=0' 'amq.topic --arg x-region=eu' "$q --arg x-region=eu"; do
+		# shellcheck disable=SC2086 # several words
+		run -0 queue bind "$q" $words
+		[ -z "$output" ]
+	done
+}
+
+@test "bind warns a user who may not find out the exchange's type" {
+	need_control ctl
+	exchange declare "$q" headers
+	add_guest binder '' '.*' '.*'
+	AMQP_URL=$guest_url run queue bind "$q" "$q" --arg x-region=eu
+	delete_guest binder
+	[ "$status" -eq 0 ]
+	warned "$q" all-with-x
+}
+
+@test "a listener warns of an ignored header, and accepts the mode that it names" {
+	for mode in all any; do
+		run -0 receive_logs_headers --durable -e "$q" --match=$mode --until-empty x-region=eu
+		warned "$q" $mode-with-x
+		listen=(receive_logs_headers --durable -e "$q" -q "$q.$mode" "--match=$mode-with-x" --until-empty x-region=eu)
+		"${listen[@]}"
+		for region in us eu; do send --require-route=no -e "$q" -r key -H x-region=$region $region; done
+		run -0 "${listen[@]}"
+		[ "$output" = key:eu ]
+	done
+}
