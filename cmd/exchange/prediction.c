@@ -9,6 +9,7 @@
  *	may_deliver	true unless the message certainly reaches no queue from here
  */
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "exchange/prediction.h"
@@ -90,6 +91,16 @@ match_any_key(const struct prediction *p, const json_t *exchange, const json_t *
 	return match;
 }
 
+static void
+add_remark(json_t *binding, const json_t *headers)
+{
+	char *text = matching_explain_headers(json_object_get(binding, "arguments"), headers);
+
+	if (*text != '\0')
+		text_set(binding, "remark", json_sprintf("(%s)", text));
+	free(text);
+}
+
 /* The alternate exchange gets the message only if no binding matches, wherever the matching ones lead. */
 static void
 visit(struct prediction *p, json_t *pending, json_t *exchange)
@@ -104,6 +115,8 @@ visit(struct prediction *p, json_t *pending, json_t *exchange)
 			text_set(exchange, "alternate", json_incref(alternate = binding));
 			continue;
 		}
+		if (strcmp(type, "headers") == 0)
+			add_remark(binding, p->headers);
 		counts[match = match_any_key(p, exchange, binding)]++;
 		if (match == MATCHING_MAYBE)
 			add_note(exchange, binding, json_string("may match:"));
@@ -115,7 +128,7 @@ visit(struct prediction *p, json_t *pending, json_t *exchange)
 	if (matching_knows_type(type) && counts[MATCHING_ALWAYS] + counts[MATCHING_MAYBE] == 0)
 		text_set(exchange, "matches_none", json_true());
 	if (!matching_knows_type(type))
-		doubt(p, exchange, "its type is a plugin's", type);
+		doubt(p, exchange, "its type is not direct, fanout, topic or headers", type);
 	else if (counts[MATCHING_MAYBE] > 0)
 		doubt(p, exchange, "a header's type decides", "the management API does not show the types in bindings");
 	else if (counts[MATCHING_ALWAYS] == 0 && alternate != NULL)
@@ -161,7 +174,7 @@ common_prefix(const json_t *binding, const char *key)
  * is likely among them.
  */
 static void
-show_unmatched(json_t *exchange, const char *key)
+show_unmatched(json_t *exchange, const char *key, bool all)
 {
 	json_t *unmatched = json_object_get(exchange, "unmatched");
 
@@ -175,19 +188,27 @@ show_unmatched(json_t *exchange, const char *key)
 		add_note(exchange, json_array_get(unmatched, best), json_string("unmatched:"));
 		json_array_remove(unmatched, best);
 	}
-	if (json_array_size(unmatched) > 0)
+	for (size_t i = 0; all && i < json_array_size(unmatched); i++)
+		add_note(exchange, json_array_get(unmatched, i), json_string("unmatched:"));
+	if (!all && json_array_size(unmatched) > 0)
 		add_note(exchange, NULL, json_sprintf("unmatched: %zu more", json_array_size(unmatched)));
 }
 
-/* If the exchange's bindings lead the message to no queue, adds a note that says why. */
+/* Adds the unmatched bindings or their number.  If the message reaches no queue from here, a note says why. */
 static void
-explain(json_t *exchange, const char *key)
+explain(json_t *exchange, const char *key, bool verbose)
 {
 	json_t *alternate = json_object_get(exchange, "alternate");
 	bool has_match = !text_is_true(exchange, "matches_none");
+	size_t unmatched = json_array_size(json_object_get(exchange, "unmatched"));
 
-	if (has_match && text_is_true(exchange, "may_deliver"))
+	if (has_match && text_is_true(exchange, "may_deliver")) {
+		if (verbose)
+			show_unmatched(exchange, key, true);
+		else if (unmatched > 0)
+			add_note(exchange, NULL, json_sprintf("unmatched: %zu (list with -v)", unmatched));
 		return;
+	}
 	if (has_match && alternate != NULL)
 		add_note(exchange, NULL, json_sprintf("alternate %s is not used: a binding matches, but leads to "
 		    "no queue", text_member(alternate, "destination")));
@@ -196,9 +217,8 @@ explain(json_t *exchange, const char *key)
 	else if (*text_member(exchange, "exchange") == '\0')
 		add_note(exchange, NULL, json_string("no queue has the key as its name"));
 	else
-		add_note(exchange, NULL, json_string(json_array_size(json_object_get(exchange, "unmatched")) > 0 ?
-		    "no binding matches" : "it has no bindings"));
-	show_unmatched(exchange, key);
+		add_note(exchange, NULL, json_string(unmatched > 0 ? "no binding matches" : "it has no bindings"));
+	show_unmatched(exchange, key, verbose);
 	if (!has_match && alternate != NULL)
 		add_to(exchange, "bindings", alternate);
 }
@@ -216,6 +236,6 @@ prediction_make(struct prediction *p, const char *name)
 		visit(p, pending, exchange);
 	mark_sources(p->reached);
 	json_array_foreach(pending, i, exchange)
-		explain(exchange, json_string_value(json_array_get(p->keys, 0)));
+		explain(exchange, json_string_value(json_array_get(p->keys, 0)), p->verbose);
 	json_decref(pending);
 }

@@ -10,9 +10,10 @@
 #include <stdbool.h>
 
 struct prediction {
-	const json_t	*exchanges;	/* all exchanges with their bindings, from routes_fetch() */
+	json_t		*exchanges;	/* from routes_fetch(); remarks are added to their bindings */
 	const json_t	*keys;		/* an array: the routing key, then the keys in the CC and BCC headers */
 	const json_t	*headers;
+	bool		 verbose;	/* list every unmatched binding */
 	/* The results, which the caller releases. */
 	json_t		*reached;	/* the exchanges that the message reaches, annotated for tree_print() */
 	json_t		*queues;	/* an object whose keys are the queues that certainly get the message */

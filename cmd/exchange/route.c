@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "connect/connect.h"
 #include "exchange/exchange.h"
 #include "exchange/prediction.h"
 #include "exchange/routes.h"
@@ -106,7 +107,7 @@ static int
 route(const char *name, const json_t *keys, const json_t *headers)
 {
 	json_t *exchanges = routes_fetch(*name == '\0');
-	struct prediction p = { .exchanges = exchanges, .keys = keys, .headers = headers };
+	struct prediction p = { .exchanges = exchanges, .keys = keys, .headers = headers, .verbose = connect_verbose };
 	int status;
 
 	if (json_object_get(exchanges, name) == NULL)

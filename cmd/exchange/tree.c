@@ -65,6 +65,7 @@ print_branch(const struct tree *t, const json_t *binding, size_t depth)
 	print_word(text_member(binding, "note"));
 	print_word(text_member(binding, "routing_key"));
 	print_word(arguments);
+	print_word(text_member(binding, "remark"));
 	fputs(t->style->arrow, stdout);
 	print_word(text_member(binding, "destination_type"));
 	text_print(text_member(binding, "destination"), true);

@@ -10,6 +10,7 @@
  * once, which also ends cycles: `expanded' is an object, empty at first, that collects those names across calls.
  *
  * A binding with a "note" member is printed after that text, and is not followed.  A note can also stand alone.
+ * A "remark" member is printed after the binding's arguments.
  */
 void	tree_print(const json_t *exchanges, const char *root, json_t *expanded);
 

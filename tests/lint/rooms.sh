@@ -36,9 +36,9 @@ cmd/common/order         connect loop message tool
 cmd/common/management    connect loop message tool
 cmd/queue                management order output connect loop message tool
 cmd/queue/info           queue management order connect loop message tool
-cmd/exchange             management order message tool
+cmd/exchange             management order connect message tool
 cmd/complete             management connect tool
-cmd/sandbox              management connect loop tool
+cmd/sandbox              management connect loop message tool
 cmd/common/match         process settle message tool
 cmd/expect               match process output settle connect loop message tool
 cmd/worker/job           process output settle message tool

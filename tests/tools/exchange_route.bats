@@ -128,16 +128,17 @@ use_mock() { # TYPE
 	reaches ring.eu ring.a order.new -H region=eu
 	shows 0 'exchange route -H region=eu ring.a order.new' <<-'END'
 		ring.a (topic)
-		`- order.# -> exchange ring.b (headers)
-		   |- -> exchange ring.a (topic) ...
-		   `- {"region":"eu","x-match":"all"} -> queue ring.eu
+		|- order.# -> exchange ring.b (headers)
+		|  |- -> exchange ring.a (topic) ...
+		|  `- {"region":"eu","x-match":"all"} -> queue ring.eu
+		`- unmatched: 1 (list with -v)
 	END
 	shows 1 'exchange route ring.a order.new' <<-'END'
 		ring.a (topic)
 		|- order.# -> exchange ring.b (headers)
 		|  |- -> exchange ring.a (topic) ...
 		|  |- the matching bindings lead to no queue
-		|  `- unmatched: {"region":"eu","x-match":"all"} -> queue ring.eu
+		|  `- unmatched: {"region":"eu","x-match":"all"} (region is missing) -> queue ring.eu
 		|- the matching bindings lead to no queue
 		`- unmatched: order.paid -> queue ring.paid
 	END
@@ -151,6 +152,46 @@ use_mock() { # TYPE
 	[ "${lines[2]}" = '|- unmatched: order.paid -> queue wide.q' ]
 	[ "${lines[12]}" = '`- unmatched: 2 more' ]
 	[ "${#lines[@]}" -eq 13 ]
+	run -1 on_terminal 'exchange route -v wide order.new 2>/dev/null'
+	[ "$(sort -u <<<"$output" | grep -c 'unmatched: .* -> queue wide.q')" -eq 12 ]
+	[ "${#lines[@]}" -eq 14 ]
+}
+
+@test "beside a queue that matches, unmatched bindings are counted, and -v lists them" {
+	exchange declare audited topic
+	listen audit audited '#'
+	listen invoices audited order.paid
+	listen mail audited user.new
+	shows 0 'exchange route audited order.new' <<-'END'
+		audited (topic)
+		|- # -> queue audit
+		`- unmatched: 2 (list with -v)
+	END
+	shows 0 'exchange route -v audited order.new 2>/dev/null' <<-'END'
+		audited (topic)
+		|- # -> queue audit
+		|- unmatched: order.paid -> queue invoices
+		`- unmatched: user.new -> queue mail
+	END
+	[ "$(exchange route -v audited order.new)" = audit ]
+}
+
+@test "a headers binding names its first header that does not match, and the ignored ones" {
+	for mode in all any all-with-x; do
+		exchange declare "why.$mode" headers
+		listen why "why.$mode" --match $mode --arg a:int=1 --arg b:bool=true --arg x-zone=eu
+	done
+	while IFS='|' read -r words remark; do
+		run on_terminal "exchange route why.$words" </dev/null
+		[ "${lines[-1]#*\} }" = "($remark) -> queue why" ]
+	done <<-'END'
+		all|a is missing, x-zone is ignored
+		all -H a=1|a has another type, x-zone is ignored
+		all -H a:int16=2|a differs, x-zone is ignored
+		all -H a:int=1 -H b:bool=false|b differs, x-zone is ignored
+		any -H b:bool=true|x-zone is ignored
+		all-with-x -H a:int=1 -H b:bool=true|x-zone is missing
+	END
 }
 
 @test "an alternate exchange gets nothing if a binding matches, even one that leads nowhere" {
@@ -207,9 +248,9 @@ use_mock() { # TYPE
 	use_mock x-random
 	run -75 --separate-stderr exchange route entry k
 	[ "$output" = certain ]
-	[ "$stderr" = "exchange route: warning: cannot tell where exchange 'x' routes the message: its type is a plugin's: x-random" ]
+	[ "$stderr" = "exchange route: warning: cannot tell where exchange 'x' routes the message: its type is not direct, fanout, topic or headers: x-random" ]
 	run -75 on_terminal 'exchange route x k 2>/dev/null'
-	[ "${lines[1]}${lines[2]}" = '|- may match: k -> queue q`- unknown: its type is a plugin'\''s' ]
+	[ "${lines[1]}${lines[2]}" = '|- may match: k -> queue q`- unknown: its type is not direct, fanout, topic or headers' ]
 }
 
 @test "an unreadable policy gives 75 where it could set the alternate exchange" {

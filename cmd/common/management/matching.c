@@ -6,6 +6,7 @@
 #include "management/matching.h"
 #include "management/text.h"
 #include "message/topic.h"
+#include "message/xmatch.h"
 
 /* Unwraps an integer such as {"$int32":5}, because the broker ignores its width when it matches headers. */
 static const json_t *
@@ -41,20 +42,52 @@ static enum matching
 match_headers(json_t *arguments, const json_t *headers)
 {
 	const char *mode = text_member(arguments, "x-match"), *name;
-	bool any = strncmp(mode, "any", 3) == 0, with_x = strstr(mode, "-with-x") != NULL;
+	bool any = strncmp(mode, "any", 3) == 0;
 	enum matching result = any ? MATCHING_NEVER : MATCHING_ALWAYS, match;
 	json_t *bound;
 
 	if (headers == NULL)
 		return json_object_size(arguments) == 0 ? MATCHING_ALWAYS : MATCHING_MAYBE;
 	json_object_foreach(arguments, name, bound) {
-		if (strncmp(name, "x-", 2) == 0 && (!with_x || strcmp(name, "x-match") == 0))
+		if (!xmatch_compares(rmq_bytes(mode), rmq_bytes(name)))
 			continue;
 		match = match_value(bound, without_width(json_object_get(headers, name)));
 		if (any ? match > result : match < result)
 			result = match;
 	}
 	return result;
+}
+
+static const char *
+difference(const json_t *bound, const json_t *header)
+{
+	return json_typeof(bound) == json_typeof(header) || (json_is_boolean(bound) && json_is_boolean(header)) ?
+	    "differs" : "has another type";
+}
+
+char *
+matching_explain_headers(json_t *arguments, const json_t *headers)
+{
+	const struct rmq_bytes mode = rmq_bytes(text_member(arguments, "x-match"));
+	bool needs_cause = match_headers(arguments, headers) == MATCHING_NEVER;
+	struct text text;
+	FILE *out = text_open(&text);
+	const char *name;
+	json_t *bound;
+
+	json_object_foreach(arguments, name, bound) {
+		const json_t *header = without_width(json_object_get(headers, name));
+		const char *comma = ftell(out) > 0 ? ", " : "";
+
+		if (xmatch_ignores(mode, rmq_bytes(name)))
+			fprintf(out, "%s%s is ignored", comma, name);
+		if (needs_cause && xmatch_compares(mode, rmq_bytes(name)) &&
+		    match_value(bound, header) == MATCHING_NEVER) {
+			fprintf(out, "%s%s %s", comma, name, header == NULL ? "is missing" : difference(bound, header));
+			needs_cause = false;
+		}
+	}
+	return text_close(&text);
 }
 
 bool

@@ -20,5 +20,7 @@ struct matching_message {
 /* Whether we know how this exchange type routes.  For any other type, matching_test() returns MATCHING_MAYBE. */
 bool	matching_knows_type(const char *exchange_type);
 enum matching matching_test(const char *exchange_type, const json_t *binding, struct matching_message message);
+/* Names a headers binding's ignored arguments, and the first that prevents a match.  The caller frees the text. */
+char	*matching_explain_headers(json_t *arguments, const json_t *headers);
 
 #endif
