@@ -151,6 +151,7 @@ struct rmq_uri {
 	struct rmq_host	*hosts;
 	size_t		 nhosts;
 	char		*user, *password, *vhost;
+	bool		 names_vhost;		/* the URL has a path, so `vhost' is not just the default */
 	bool		 ambiguous;		/* host and vhost may be parts of an unescaped password */
 	int		 heartbeat;		/* seconds; -1 not given */
 	int		 connection_timeout;	/* ms; -1 not given */

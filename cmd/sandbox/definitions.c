@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "management/text.h"
+#include "message/xmatch.h"
 #include "sandbox/definitions.h"
 #include "tool/encoding.h"
 #include "tool/tool.h"
@@ -35,14 +36,14 @@ parse_file(const char *path)
 	json_t *root;
 
 	if (file == NULL || ferror(file))
-		tool_fail(EX_NOINPUT, CANNOT_LOAD "%s", path, strerror(errno));
+		tool_fail(errno == ENOMEM ? EX_OSERR : EX_NOINPUT, CANNOT_LOAD "%s", path, strerror(errno));
 	if (file != stdin)
 		fclose(file);
 	if (len > MAX_BYTES)
 		tool_fail(EX_DATAERR, CANNOT_LOAD "it is larger than %d MiB; export one virtual host", path, MAX_MIB);
 	if (encoding_problem(text, len) != NULL)
 		tool_fail(EX_DATAERR, CANNOT_LOAD "%s", path, encoding_problem(text, len));
-	if ((root = json_loadb(text + bom, len - bom, JSON_REJECT_DUPLICATES, &syntax)) == NULL) {
+	if ((root = text_parse(text + bom, len - bom, JSON_REJECT_DUPLICATES, &syntax)) == NULL) {
 		char *quote = strstr(syntax.text, " near '");	/* the quoted input may show a password hash */
 
 		if (quote != NULL)
@@ -111,7 +112,7 @@ is_in_vhost(const json_t *entry, const char *vhost)
 
 /* Picks the exported virtual host to load: `ours' or the only one.  The result points into `root' or is `ours'. */
 static const char *
-choose_vhost(const char *path, const json_t *root, const char *ours)
+choose_vhost(const char *path, const json_t *root, const char *ours, bool is_named)
 {
 	json_t *used = text_check(json_object()), *listed = json_object_get(root, "vhosts"), *entry;
 	const char *chosen = json_array_size(listed) == 1 ? text_member(json_array_get(listed, 0), "name") : ours;
@@ -121,16 +122,21 @@ choose_vhost(const char *path, const json_t *root, const char *ours)
 		json_array_foreach(json_object_get(root, kind->list), i, entry)
 			if (*text_member(entry, "vhost") != '\0' && reserved_name(kind, entry) == NULL)
 				text_set(used, chosen = text_member(entry, "vhost"), json_true());
-	if (json_object_get(used, ours) != NULL) {
-		chosen = ours;
-	} else if (json_object_size(used) > 1) {
+	if (json_object_size(used) > 1) {
+		bool has_ours = json_object_del(used, ours) == 0;
 		struct text names;
 
 		text_open(&names);
 		json_object_foreach(used, chosen, entry)
 			fprintf(names.out, " '%s'", chosen);
-		tool_fail(EX_DATAERR, CANNOT_LOAD "it has several virtual hosts; choose one with --vhost:%s", path,
-		    text_close(&names));
+		text_close(&names);
+		if (!has_ours)
+			tool_fail(EX_DATAERR, CANNOT_LOAD "it has several virtual hosts; choose one with --vhost:%s",
+			    path, names.data);
+		if (!is_named)
+			tool_warn("took virtual host '%s' of '%s'; --vhost chooses another:%s", ours, path, names.data);
+		free(names.data);
+		chosen = ours;
 	}
 	json_decref(used);
 	return chosen;
@@ -139,7 +145,8 @@ choose_vhost(const char *path, const json_t *root, const char *ours)
 static json_t *
 select_entries(const struct kind *kind, const json_t *root, const char *vhost)
 {
-	json_t *list = text_check(json_array()), *defaults = text_check(json_loads(kind->defaults, 0, NULL)), *entry;
+	json_t *list = text_check(json_array()), *entry;
+	json_t *defaults = text_parse(kind->defaults, strlen(kind->defaults), 0, NULL);
 	const char *reserved = NULL;
 	size_t i;
 
@@ -164,16 +171,53 @@ definitions_names(const json_t *export, const char *list)
 	size_t i;
 
 	json_array_foreach(json_object_get(export, list), i, entry)
-		text_set(names, text_member(entry, "name"), json_true());
+		text_set(names, text_member(entry, "name"), json_incref(entry));
 	return names;
 }
 
-/* Exits if a binding names an exchange or queue that is not defined; RabbitMQ 3.10 would skip it silently. */
+static _Noreturn void
+fail_undefined(const char *path, const json_t *binding, const char *type, const char *name, bool is_exported)
+{
+	json_t *entry = text_check(json_pack("{s:s, s:s, s:b}", "name", name, "type", "TYPE", "internal", true));
+	struct text advice;
+
+	text_open(&advice);
+	if (is_exported && strcmp(type, "exchange") == 0) {
+		fputs("; exports omit internal exchanges, so add it to \"exchanges\" with its type: ", advice.out);
+		json_dumpf(entry, advice.out, 0);
+	}
+	json_decref(entry);
+	tool_fail(EX_CONFIG, CANNOT_LOAD "it binds '%s' to '%s', but does not define the %s '%s'%s", path,
+	    text_member(binding, "destination"), text_member(binding, "source"), type, name, text_close(&advice));
+}
+
+/* Returns true, after a warning, if the binding is to a headers exchange that ignores one of its headers. */
+static bool
+warn_ignored_header(const json_t *binding, const json_t *exchanges)
+{
+	json_t *arguments = json_object_get(binding, "arguments"), *value;
+	const char *from = text_member(binding, "source"), *mode = text_member(arguments, "x-match"), *name;
+
+	if (xmatch_is_predefined(from) || strcmp(text_member(json_object_get(exchanges, from), "type"), "headers") == 0)
+		json_object_foreach(arguments, name, value)
+			if (xmatch_ignores(rmq_bytes(mode), rmq_bytes(name))) {
+				xmatch_warn(from, rmq_bytes(mode), rmq_bytes(name), "x-match");
+				return true;
+			}
+	return false;
+}
+
+/*
+ * Exits if a binding names an exchange or queue that is not defined; RabbitMQ 3.10 would skip it silently.  In a file
+ * that a broker exported, an undefined queue was an exclusive one, so its bindings are removed instead.
+ */
 static void
-check_bindings(const struct definitions *d)
+check_bindings(struct definitions *d, bool is_exported)
 {
 	json_t *exchanges = definitions_names(d->lists, "exchanges"), *queues = definitions_names(d->lists, "queues");
-	const json_t *binding;
+	json_t *kept = text_check(json_array()), *binding;
+	const char *exclusive = NULL;
+	bool warned = false;
 	size_t i;
 
 	json_array_foreach(json_object_get(d->lists, "bindings"), i, binding) {
@@ -183,10 +227,21 @@ check_bindings(const struct definitions *d)
 		bool has_destination = strcmp(type, "queue") == 0 ? json_object_get(queues, to) != NULL :
 		    strcmp(type, "exchange") == 0 && (json_object_get(exchanges, to) != NULL || is_predeclared(to));
 
-		if (!has_source || !has_destination)
-			tool_fail(EX_CONFIG, CANNOT_LOAD "it binds '%s' to '%s', but does not define the %s '%s'",
-			    d->path, to, from, has_source ? type : "exchange", has_source ? to : from);
+		if (is_exported && !has_destination && strcmp(type, "queue") == 0)
+			exclusive = to;
+		else if (!has_source)
+			fail_undefined(d->path, binding, "exchange", from, is_exported);
+		else if (!has_destination)
+			fail_undefined(d->path, binding, type, to, is_exported);
+		else
+			text_append(kept, json_incref(binding));
 	}
+	if (exclusive != NULL)
+		tool_warn("left out the bindings of undefined queues, such as '%s'; exports omit exclusive queues",
+		    exclusive);
+	json_array_foreach(kept, i, binding)
+		warned = warned || warn_ignored_header(binding, exchanges);
+	text_set(d->lists, "bindings", kept);
 	json_decref(exchanges);
 	json_decref(queues);
 }
@@ -216,18 +271,19 @@ find_queue_type(const char *path, const json_t *root, const char *vhost)
 }
 
 struct definitions
-definitions_read(const char *path, const char *vhost)
+definitions_read(const char *path, const char *vhost, bool is_named)
 {
 	struct definitions d = { .path = path };
 	json_t *root = parse_file(path), *entry;
 	size_t i, parameters = 0;
 
 	check_shape(path, root);
-	vhost = choose_vhost(path, root, vhost);
+	vhost = choose_vhost(path, root, vhost, is_named);
 	d.lists = text_check(json_object());
 	for (const struct kind *kind = kinds; kind < kinds + KINDS; kind++)
 		text_set(d.lists, kind->list, select_entries(kind, root, vhost));
-	check_bindings(&d);
+	check_bindings(&d, *text_member(root, "rabbit_version") != '\0' ||
+	    *text_member(root, "rabbitmq_version") != '\0');
 	d.queue_type = find_queue_type(path, root, vhost);
 	json_array_foreach(json_object_get(root, "parameters"), i, entry)
 		parameters += is_in_vhost(entry, vhost);

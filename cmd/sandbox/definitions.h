@@ -10,6 +10,7 @@
 #define DEFINITIONS_H
 
 #include <jansson.h>
+#include <stdbool.h>
 
 #define CANNOT_LOAD "cannot load the definitions in '%s': "
 
@@ -20,14 +21,14 @@ struct definitions {
 };
 
 /*
- * Reads an exported definitions file; `vhost' selects one of several virtual hosts in it.  Exits with status 66 if the
- * file is unreadable, 65 if it is not an export, and 78 if a binding lacks its exchange or queue, or the default queue
- * type is unknown.
+ * Reads an exported definitions file; `vhost' selects one of several virtual hosts in it, with a notice unless the user
+ * named it.  Exits with status 66 if the file is unreadable, 65 if it is not an export, and 78 if a binding lacks its
+ * exchange or queue, or the default queue type is unknown.
  */
-struct definitions definitions_read(const char *path, const char *vhost);
+struct definitions definitions_read(const char *path, const char *vhost, bool is_named);
 void	 definitions_free(struct definitions *definitions);
 
-/* Returns a new object whose keys are the names in one list of an export, such as "queues". */
+/* Returns a new object that maps the names in one list of an export, such as "queues", to their entries. */
 json_t	*definitions_names(const json_t *export, const char *list);
 
 #endif

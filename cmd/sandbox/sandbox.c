@@ -85,7 +85,8 @@ sandbox_run(const struct sandbox *sandbox)
 	unsigned release;
 
 	if (sandbox->definitions != NULL)
-		definitions = definitions_read(sandbox->definitions, config.uris->vhost);
+		definitions = definitions_read(sandbox->definitions, config.uris->vhost,
+		    config.uris->names_vhost || connect_state()->overrides->vhost != NULL);
 	api_open_with(&config, -1);
 	release = await_broker(config);
 	if (sandbox->prune_age_ms >= 0)

@@ -278,6 +278,7 @@ parse_vhost(struct rmq_uri *u, struct span path, struct rmq_error *e)
 		return rmq_fail(e, RMQ_USAGE, 0, "%sa / in the name of a virtual host must be written as %%2f",
 		    *path.p == '/' ? "" : "the path must end after the virtual host, so remove its last / "
 		    "and what follows; ");
+	u->names_vhost = path.len > 0;
 	if ((u->vhost = span_decode(path.len == 0 ? span("/") : path, e)) == NULL)
 		return false;
 	if (strlen(u->vhost) > NAME_MAX_BYTES)

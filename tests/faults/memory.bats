@@ -10,7 +10,7 @@ setup_file() {
 	new_vhost
 	export REFUSE=$BATS_FILE_TMPDIR/fail_malloc.so
 	"${CC:-cc}" -O1 -shared -fPIC -o "$REFUSE" "$tests/preload/fail_malloc.c" 2>/dev/null || return 0
-	build_plain send receive work-publish worker emit-log receive-logs move queue rpc-call expect spool
+	build_plain send receive work-publish worker emit-log receive-logs move queue rpc-call expect spool sandbox
 	for queue in from to served; do declare_queue "$queue"; done
 	yes message | head -n 2000 | send -q from -l
 }
@@ -63,6 +63,16 @@ refuse() { # OPTION... -- COMMAND
 	done
 	spool flush kept
 	[ "$(depth spooled)" -ge "$stored" ]
+}
+
+@test "sandbox: a lack of memory is not blamed on the definitions" {
+	echo '{"queues": [{"name": "longer than the buffer that the parser starts with"}, {}]}' >in.json
+	for ((at = 1; ; at++)); do
+		run env LD_PRELOAD="$REFUSE" FAIL_AT=$at "$RMQ_BIN/sandbox" --definitions in.json true
+		[ "$status" -ne 99 ] || break
+		[[ $status -eq 71 || $output == *'entry 2 of "queues" lacks'* ]] || { echo "$at: $status $output"; false; }
+	done
+	[ "$at" -gt 10 ]
 }
 
 @test "receive: what is not printed is still there" {

@@ -51,6 +51,24 @@ broker_refuses() { # [OPTION...]
 	output=$(sed -n "s/^sandbox: cannot load the definitions in 'in.json': //p" <<<"$output")
 }
 
+# Runs SETUP in a sandbox, exports it to api.json and ctl.json, and runs CLEANUP. Leaves its name in `exported`.
+export_after() { # SETUP CLEANUP
+	exported=$(sandbox sh -ec 'eval "$1"; ./get "definitions/$RMQ_SANDBOX" >api.json
+		"$0" ctl export_definitions - >ctl.json; eval "$2"; echo "$RMQ_SANDBOX"' "$broker" "$@")
+}
+
+# Loads a policy with these keys above one with a length limit of 1, and sends 5 messages to a classic and a quorum
+# queue. Leaves the numbers that they keep in `lines`.
+fill_under_policy() { # KEYS
+	cat >in.json <<-END
+		{"queues": [{"name": "classic"}, {"name": "quorum", "arguments": {"x-queue-type": "quorum"}}],
+		 "policies": [{"name": "upper", "pattern": "", "priority": 1, "definition": {$1}},
+		              {"name": "lower", "pattern": "", "priority": 0, "definition": {"max-length": 1}}]}
+	END
+	run -0 --separate-stderr sandbox --definitions in.json \
+		sh -c 'for q in classic quorum; do seq 5 | send -q $q -l && queue purge $q; done'
+}
+
 define_shop() {
 	exchange declare shop topic
 	queue declare 'büro' --queue-type quorum --max-length 7
@@ -135,6 +153,58 @@ loads_shop() {
 	refuses 65 "it has several virtual hosts; choose one with --vhost: 'prod' 'stage' 'dev'"
 }
 
+@test "among several virtual hosts, / is taken with a notice unless it was named" {
+	echo '{"queues": [{"vhost": "prod", "name": "p"}, {"vhost": "/", "name": "r"}, {"vhost": "dev", "name": "d"}]}' >in.json
+	AMQP_URL=${AMQP_URL%/*} loads
+	[ "$output" = "sandbox: took virtual host '/' of 'in.json'; --vhost chooses another: 'prod' 'dev'" ]
+	[ "$(names queues)" = '["r"]' ]
+	AMQP_URL=${AMQP_URL%/*} loads --vhost /
+	[ -z "$output" ]
+	AMQP_URL=${AMQP_URL%/*}/%2F loads
+	[ -z "$output" ]
+}
+
+@test "an export that was made beside a listener's exclusive queue is loaded" {
+	cat >scene <<-'END'
+		queue declare kept && queue bind kept amq.topic kept
+		receive_logs_topic -e amq.topic -q listener -x -c 1 -W 60 stop >/dev/null &
+		until exchange route amq.topic stop >/dev/null; do kill -0 $! || exit; done
+	END
+	export_after '. ./scene' 'send -e amq.topic -r stop 1 && wait'
+	for file in api.json ctl.json; do
+		cp $file in.json
+		loads --vhost "$exported"
+		[ "$(json '[b["destination"] for b in it["bindings"]]' out.json)" = '["kept"]' ]
+		if [ $file = ctl.json ] || grep -q '"listener"' $file; then
+			[ "$output" = "sandbox: left out the bindings of undefined queues, such as 'listener'; exports omit exclusive queues" ]
+		fi
+	done
+}
+
+@test "an export's missing internal exchange is explained, and loads with the entry that is shown" {
+	export_after 'exchange declare --internal "in\"ner" fanout && queue declare q && queue bind q "in\"ner"' true
+	run -78 sandbox --vhost "$exported" --definitions ctl.json true
+	[[ $output == *"does not define the exchange 'in\"ner'; exports omit internal exchanges, so add it to \"exchanges\" with its type: {"* ]]
+	entry=${output#*its type: }
+	json "{**it, 'exchanges': [json.loads(r'${entry/TYPE/fanout}')]}" ctl.json >in.json
+	run -0 sandbox --vhost "$exported" --definitions in.json exchange route 'in"ner'
+	[[ ${lines[0]} == *'is internal'* && ${lines[1]} == q ]]
+}
+
+@test "an exported binding whose destination is a predefined exchange is loaded" {
+	sandbox sh -c 'exchange declare x fanout && exchange bind amq.topic x && queue declare q &&
+		queue bind q amq.topic key && ./get "definitions/$RMQ_SANDBOX"' >in.json
+	run -0 sandbox --definitions in.json sh -c 'send -e x -r key 17 && receive -q q -c 1'
+	[ "$output" = 17 ]
+}
+
+@test "an exported binding's ignored header gives a warning, for a headers exchange only" {
+	sandbox sh -c 'queue declare q && for type in direct headers; do exchange declare $type $type &&
+		queue bind q $type --arg x-region=eu; done && ./get "definitions/$RMQ_SANDBOX"' >in.json
+	loads
+	[ "$output" = "sandbox: warning: a binding to exchange 'headers' ignores the header 'x-region'; names that begin with x- need x-match=all-with-x" ]
+}
+
 @test "parameters and users are left out, with one notice" {
 	cat >in.json <<-'END'
 		{"queues": [{"name": "q"}], "users": [{"name": "exported", "password": "x", "tags": ""}],
@@ -162,10 +232,29 @@ loads_shop() {
 		[ -z "$output" ]
 		[ "$keys" = '["ha-mode", "ha-mode", "ha-params", "max-length", "queue-master-locator"]' ]
 	else
-		[ "${lines[0]}" = "sandbox: left out policy 'mirror', because RabbitMQ 4 has no mirrored queues" ]
+		[ "${lines[0]}" = "sandbox: left out the mirroring keys of policy 'mirror', because RabbitMQ 4 has no mirrored queues" ]
 		[ "${lines[1]}" = "sandbox: left out the mirroring keys of policy 'mixed', because RabbitMQ 4 has no mirrored queues" ]
-		[ "$keys $(names policies)" = '["max-length"] ["mixed"]' ]
+		[ "$keys $(names policies)" = '["max-length", "queue-mode", "queue-mode"] ["mirror", "mixed"]' ]
 	fi
+}
+
+@test "a mirroring policy still hides a lower one from classic queues, and not from quorum queues" {
+	for keys in '"ha-mode": "all"' '"ha-mode": "all", "max-length": 9'; do
+		fill_under_policy "$keys"
+		[ "${lines[*]}" = '5 1' ]
+	done
+}
+
+@test "a federation policy loses its keys only without the plugin, and still hides a lower policy" {
+	fill_under_policy '"federation-upstream-set": "all"'
+	[ "${lines[*]}" = '5 5' ]
+	if [[ $("$broker" ctl eval 'rabbit_plugins:active().') == *federation* ]]; then
+		[ -z "$stderr" ]
+	else
+		[ "$stderr" = "sandbox: left out the federation keys of policy 'upper', because the broker lacks the plugin rabbitmq_federation" ]
+	fi
+	fill_under_policy '"federation-upstream": "a", "ha-mode": "all", "max-length": 3'
+	[ "${lines[*]}" = '3 1' ]
 }
 
 @test "the sandbox gets the virtual host's default queue type" {
@@ -268,9 +357,9 @@ loads_shop() {
 	echo '{"exchanges": [{"name": "x", "type": "x-delayed-message"}]}' >in.json
 	broker_refuses --keep
 	[ "$output" = "the broker needs the plugin rabbitmq_delayed_message_exchange" ]
-	echo '{"policies": [{"name": "p", "pattern": "", "definition": {"federation-upstream-set": "all"}}]}' >in.json
+	echo '{"policies": [{"name": "p", "pattern": "", "definition": {"shards-per-node": 2}}]}' >in.json
 	broker_refuses
-	[ "$output" = "the broker needs the plugin rabbitmq_federation" ]
+	[ "$output" = "the broker needs the plugin rabbitmq_sharding" ]
 }
 
 @test "a policy key or queue that the broker refuses or skips is named" {
@@ -283,6 +372,37 @@ loads_shop() {
 	echo '{"queues": [{"name": "q", "auto_delete": true, "arguments": {"x-queue-type": "quorum"}}]}' >in.json
 	broker_refuses
 	[ "$output" = "the broker skipped the queue 'q'; check that this version and the queue's type allow its settings" ]
+}
+
+@test "a member whose type the broker refuses is named" {
+	while IFS='|' read -r list members reason; do
+		json "{**it, '$list': [{**it['$list'][0], $members}]}" /dev/stdin >in.json <<-'END'
+			{"exchanges": [{"name": "x", "type": "topic", "arguments": []}], "queues": [{"name": "q"}],
+			 "bindings": [{"source": "x", "destination": "q", "destination_type": "queue"}]}
+		END
+		broker_refuses
+		[ "$output" = "$reason" ]
+	done <<-'END'
+		queues|"durable": "true"|in the entry 'q' of "queues", "durable" must be true or false, without quotes
+		queues|"auto_delete": 0|in the entry 'q' of "queues", "auto_delete" must be true or false, without quotes
+		queues|"arguments": {"x-max-length": None}|in the entry 'q' of "queues", an argument must not be null
+		exchanges|"arguments": None|in the entry 'x' of "exchanges", "arguments" must be an object, such as {}
+		bindings|"routing_key": None|in the binding of 'q' to 'x', "routing_key" must be a string, such as ""
+	END
+}
+
+@test "a bound transient queue that the broker skips is named" {
+	type=classic
+	if declare_queue transient '{}' '{"durable": false}'; then
+		drop transient
+		type=quorum
+	fi
+	cat >in.json <<-END
+		{"queues": [{"name": "q", "durable": false, "arguments": {"x-queue-type": "$type"}}],
+		 "bindings": [{"source": "amq.topic", "destination": "q", "destination_type": "queue"}]}
+	END
+	broker_refuses
+	[ "$output" = "the broker skipped the queue 'q'; RabbitMQ 4.3, quorum queues and streams need \"durable\": true" ]
 }
 
 @test "a failed request keeps the command from running" {

@@ -37,7 +37,7 @@ is_refused_number(const char *token, size_t len)
 
 	if (!starts_number(*token))
 		return false;
-	number = json_loadb(token, len, JSON_DECODE_ANY, NULL);
+	number = text_parse(token, len, JSON_DECODE_ANY, NULL);
 	refused = number == NULL;
 	json_decref(number);
 	return refused;
@@ -47,7 +47,7 @@ json_t *
 reply_parse(struct rmq_bytes body)
 {
 	const char *text = body.data;
-	json_t *reply = json_loadb(text, body.len, JSON_ALLOW_NUL, NULL);
+	json_t *reply = text_parse(text, body.len, JSON_ALLOW_NUL, NULL);
 	struct text quoted;
 
 	if (reply != NULL)
@@ -61,7 +61,7 @@ reply_parse(struct rmq_bytes body)
 			fwrite(text + at, 1, len, quoted.out);
 	}
 	text_close(&quoted);
-	reply = json_loadb(quoted.data, quoted.len, JSON_ALLOW_NUL, NULL);
+	reply = text_parse(quoted.data, quoted.len, JSON_ALLOW_NUL, NULL);
 	free(quoted.data);
 	return reply;
 }

@@ -16,6 +16,23 @@ text_check(void *allocation)
 	return allocation;
 }
 
+static void *
+allocate(size_t size)
+{
+	return text_check(malloc(size));
+}
+
+json_t *
+text_parse(const char *json, size_t len, size_t flags, json_error_t *error)
+{
+	json_t *value;
+
+	json_set_alloc_funcs(allocate, free);
+	value = json_loadb(json, len, flags, error);
+	json_set_alloc_funcs(malloc, free);
+	return value;
+}
+
 FILE *
 text_open(struct text *text)
 {

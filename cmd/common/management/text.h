@@ -18,6 +18,9 @@ void	*text_check(void *allocation);		/* returns its argument, or exits if that i
 FILE	*text_open(struct text *text);
 char	*text_close(struct text *text);		/* returns the finished string, which the caller frees */
 
+/* Replaces json_loadb(), which reports a lack of memory as a syntax error. */
+json_t	*text_parse(const char *json, size_t len, size_t flags, json_error_t *error);
+
 /* These three add `value' to a JSON object or array, and take over the caller's reference. */
 void	 text_set(json_t *object, const char *name, json_t *value);
 void	 text_append(json_t *array, json_t *value);
