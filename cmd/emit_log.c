@@ -119,7 +119,6 @@ int
 main(int argc, char *argv[])
 {
 	struct target target = { 0 };
-	struct rmq *mq;
 	bool named;
 	int taken;
 
@@ -138,8 +137,7 @@ main(int argc, char *argv[])
 	target.show_name = !named && default_check_name(type == FANOUT ? "-e" : NULL, argc - taken, argv + taken);
 	target.route = route_wish(ROUTE_WARN);	/* logs without a listener are nobody's fault */
 	name_target(&target);
-	mq = publish_open(false);
-	publish_declare_exchange(mq, &(struct rmq_exchange){
+	target.declare_exchange = (struct rmq_exchange){
 		.name = exchange,
 		.type = types[type],
 		.declare = declare_how(exchange, RMQ_MAKE_OR_FIND),
@@ -147,7 +145,7 @@ main(int argc, char *argv[])
 		.tell_made = named && tool_has_terminal(),
 		.type_option = DECLARE_TYPE_OPTION,
 		.arguments = declare_options.arguments,
-	});
-	return tool_end(publish(mq, &target, type == FANOUT ? "info: Hello World!" : "Hello World!",
+	};
+	return tool_end(publish(&target, type == FANOUT ? "info: Hello World!" : "Hello World!",
 	    argc - taken, argv + taken));
 }

@@ -20,7 +20,6 @@
 #include "publish/due.h"
 #include "publish/key.h"
 #include "publish/publish.h"
-#include "publish/restore.h"
 #include "tool/tool.h"
 
 static const char *queue, *exchange, *routing_key;
@@ -46,7 +45,7 @@ static const struct tool tool = {
 
 /* Whoever names an exchange has taken care of its queues. */
 static void
-find_exchange(struct rmq *mq, struct target *target)
+find_exchange(struct target *target)
 {
 	static char name[600];
 
@@ -59,10 +58,10 @@ find_exchange(struct rmq *mq, struct target *target)
 	else
 		snprintf(name, sizeof name, "exchange '%s'", exchange);
 	target->name = name;
-	publish_declare_exchange(mq, &(struct rmq_exchange){
+	target->declare_exchange = (struct rmq_exchange){
 		.name = exchange,
 		.declare = declare_how(exchange, RMQ_FIND) == RMQ_ASSUME ? RMQ_ASSUME : RMQ_FIND,
-	});
+	};
 }
 
 /* Under this name, the operands may be rabbitmqadmin's, such as routing_key=orders. */
@@ -74,7 +73,7 @@ is_called_publish(void)
 
 /* A key without an exchange is the name of a queue that is somebody else's to declare. */
 static void
-find_queue(struct rmq *mq, struct target *target)
+find_queue(struct target *target)
 {
 	static char name[300];
 	bool named = queue != NULL;
@@ -89,21 +88,20 @@ find_queue(struct rmq *mq, struct target *target)
 	snprintf(name, sizeof name, "queue '%s'", target->routing_key);
 	target->name = name;
 	if (routing_key == NULL)
-		publish_declare_queue(mq, &(struct rmq_queue){
+		target->declare_queue = (struct rmq_queue){
 			.name = queue,
 			.declare = declare_how(queue, RMQ_FIND_OR_MAKE),
 			.exclusive = declare_options.exclusive,
 			.denied_will_do = true,
 			.tell_made = named && tool_has_terminal(),
 			.arguments = declare_options.arguments,
-		});
+		};
 }
 
 int
 main(int argc, char *argv[])
 {
 	struct target target = { 0 };
-	struct rmq *mq;
 	bool by_envelopes;
 
 	tool_start(&tool, &argc, &argv);
@@ -122,16 +120,14 @@ main(int argc, char *argv[])
 	target.show_name = queue == NULL && exchange == NULL && routing_key == NULL &&
 	    default_check_name("-q", argc, argv);
 	by_envelopes = input_options.json && queue == NULL && exchange == NULL;
-	mq = publish_open(by_envelopes && !restore);
 	if (exchange != NULL) {
-		find_exchange(mq, &target);
+		find_exchange(&target);
 	} else if (by_envelopes) {	/* their destinations are not declared */
 		target.routing_key = routing_key;
 		target.name = "the broker";
 	} else {
-		find_queue(mq, &target);
+		find_queue(&target);
 	}
-	if (restore)
-		restore_start(rmq_user(mq), queue);
-	return tool_end(publish(mq, &target, "Hello World!", argc, argv));
+	target.restore = restore;
+	return tool_end(publish(&target, "Hello World!", argc, argv));
 }

@@ -43,7 +43,6 @@ main(int argc, char *argv[])
 {
 	struct target target = { .exchange = "" };
 	char name[300];
-	struct rmq *mq;
 	bool named;
 
 	tool_start(&tool, &argc, &argv);
@@ -57,8 +56,7 @@ main(int argc, char *argv[])
 	target.name = name;
 	target.show_name = !named && default_check_name("-q", argc, argv);
 	target.routing_key = queue;
-	mq = publish_open(false);
-	publish_declare_queue(mq, &(struct rmq_queue){
+	target.declare_queue = (struct rmq_queue){
 		.name = queue,
 		.declare = declare_how(queue, RMQ_MAKE_OR_FIND),
 		.exclusive = declare_options.exclusive,
@@ -66,6 +64,6 @@ main(int argc, char *argv[])
 		.tell_made = named && tool_has_terminal(),
 		.accept = DECLARE_ACCEPT,
 		.arguments = declare_options.arguments,
-	});
-	return tool_end(publish(mq, &target, "Hello World!", argc, argv));
+	};
+	return tool_end(publish(&target, "Hello World!", argc, argv));
 }

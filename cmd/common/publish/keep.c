@@ -4,35 +4,14 @@
 #include <errno.h>
 #include <string.h>
 
-#include "input/options.h"
 #include "publish/sender.h"
 #include "spool/store/entry.h"
 #include "spool/store/store.h"
 #include "tool/tool.h"
 
-static struct place place;	/* what was declared for the message */
-
-void
-publish_declare_queue(struct rmq *mq, const struct rmq_queue *queue)
-{
-	place.queue = *queue;
-	rmq_declare_queue(mq, queue);
-}
-
-void
-publish_declare_exchange(struct rmq *mq, const struct rmq_exchange *exchange)
-{
-	place.exchange = *exchange;
-	rmq_declare_exchange(mq, exchange);
-}
-
 void
 keep_start(struct sender *s, const char *dir)
 {
-	if (!source_is_one_shot())
-		tool_usage("--spool needs a single message, given as operands or as - for standard input; "
-		    "for lines, use --keep-trying instead, or append them to a file and use "
-		    "-l --follow -f FILE --checkpoint STATE");
 	if (!store_open(dir, true))
 		tool_fail(EX_CANTCREAT, "cannot use spool '%s': %s", dir, strerror(errno));
 	s->spool = dir;
@@ -49,6 +28,7 @@ keep_order(struct sender *s)
 void
 keep_message(struct sender *s)
 {
+	const struct place place = { s->target->route, s->target->declare_queue, s->target->declare_exchange };
 	struct rmq_buffer text = { 0 };
 
 	if (!sender_keeps(s, s->status))
@@ -57,7 +37,6 @@ keep_message(struct sender *s)
 		tool_warn("%s", s->error);
 		return;
 	}
-	place.route = s->target->route;
 	errno = ENOMEM;
 	if (entry_write(&s->message, &place, &text) && store_put(s->spool, text.data)) {
 		tool_warn("saved the message in spool '%s': %s", s->spool, s->error);

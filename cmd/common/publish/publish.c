@@ -24,6 +24,7 @@
 #include "output/progress.h"
 #include "publish/delay.h"
 #include "publish/due.h"
+#include "publish/restore.h"
 #include "publish/sender.h"
 #include "tool/quantity.h"
 #include "tool/tool.h"
@@ -37,6 +38,7 @@ static bool	 eager;
 static const char *reject_file, *report, *checkpoint, *spool;
 
 static struct rmq_config session_config;
+static const char *new_reject_file, *new_checkpoint;	/* set if this run creates the file */
 
 enum { STOP, SKIP };
 static const char *const on_error_words[] = { "stop", "skip", NULL };
@@ -122,13 +124,13 @@ load_config(void)
 	return config;
 }
 
-struct rmq *
-publish_open(bool own_exchanges)
+static void
+configure_session(const struct target *target)
 {
 	struct rmq_config config = load_config();
 
 	config.confirm = true;
-	config.own_exchanges = own_exchanges;
+	config.own_exchanges = target->exchange == NULL && !target->restore;
 	config.window_messages = (size_t)window;
 	config.max_message = (size_t)input_options.max_message;	/* what comes back is as large */
 	if (is_following())
@@ -136,13 +138,30 @@ publish_open(bool own_exchanges)
 	if (config.first_limit == 0)
 		config.first_limit = one_shot_limit();
 	config.first_limit = loop_earlier(config.first_limit, time_limit);
-	session_config = config;
 	delay_configure(&config);
+	session_config = config;
+}
+
+static struct rmq *
+open_session(const struct target *target)
+{
+	struct rmq *mq;
+
 	/* Delays and delivery limits depend on the version of the broker, so its greeting has to be awaited. */
 	if (eager && source_is_one_shot() && !due_later() &&
 	    !headers_have(declare_options.arguments, "x-delivery-limit"))
-		eager_recall(&config);
-	return connect_open(&config);
+		eager_recall(&session_config);
+	mq = connect_open(&session_config);
+	if (target->declare_queue.name != NULL)
+		rmq_declare_queue(mq, &target->declare_queue);
+	if (target->declare_exchange.name != NULL)
+		rmq_declare_exchange(mq, &target->declare_exchange);
+	delay_start(mq, target);
+	if (rmq_error(mq)->status == RMQ_USAGE)
+		tool_fail(EX_USAGE, "%s", rmq_error(mq)->text);
+	if (target->restore)
+		restore_start(rmq_user(mq), target->declare_queue.name);
+	return mq;
 }
 
 /* A single message's time runs from when it is known; that of many begins anew with each that is settled. */
@@ -207,14 +226,50 @@ set_limits(struct sender *s)
 	s->deadline = s->grace_until = -1;
 }
 
-/* The files that were asked for, and what is there to say about them. */
 static void
-open_files(struct sender *s)
+check_options(void)
 {
 	if (on_error == SKIP && reject_file == NULL)
 		tool_usage("--on-error=skip needs --reject-file");
 	if (pace != 0 && !input_options.json)
 		tool_usage("--pace needs --json: only envelopes say when they were received");
+	if (spool != NULL && due_later())
+		tool_usage("--spool cannot be combined with --delay or --at");
+	if (spool != NULL && declare_options.exclusive)
+		tool_usage("--exclusive cannot be combined with --spool: the queue is deleted at exit");
+	if (spool != NULL && !source_is_one_shot())
+		tool_usage("--spool needs a single message, given as operands or as - for standard input; "
+		    "for lines, use --keep-trying instead, or append them to a file and use "
+		    "-l --follow -f FILE --checkpoint STATE");
+}
+
+static const char *
+if_missing(const char *path)
+{
+	struct stat st;
+
+	return path != NULL && lstat(path, &st) == -1 ? path : NULL;
+}
+
+/* Some usage errors show only once a file exists, such as a checkpoint that matches the followed glob. */
+static void
+on_failure(int status, const char *text)
+{
+	(void)text;
+	if (status == EX_USAGE && new_reject_file != NULL)
+		(void)unlink(new_reject_file);
+	if (status == EX_USAGE && new_checkpoint != NULL)
+		(void)unlink(new_checkpoint);
+}
+
+/* The files that were asked for, and what is there to say about them. */
+static void
+open_files(struct sender *s)
+{
+	if (checkpoint != NULL || is_following()) {
+		new_reject_file = if_missing(reject_file);
+		new_checkpoint = if_missing(checkpoint);
+	}
 	s->skip = on_error == SKIP;
 	s->piped = spool == NULL && input_is_pipe(&s->in);
 	s->may_preview = s->piped && s->in.whole;
@@ -256,11 +311,10 @@ choose_retries(struct sender *s)
 }
 
 int
-publish(struct rmq *mq, const struct target *target, const char *default_text, int argc, char *argv[])
+publish(const struct target *target, const char *default_text, int argc, char *argv[])
 {
 	const struct target effective = effective_target(*target);
 	struct sender s = {
-		.mq = mq,
 		.target = &effective,
 		.message = {
 			.exchange = rmq_bytes(target->exchange),
@@ -273,20 +327,19 @@ publish(struct rmq *mq, const struct target *target, const char *default_text, i
 		.chat = chat,
 	};
 
+	check_options();
+	tool_before_failure = on_failure;
+	configure_session(target);
 	source_open(&s.in, default_text, argc, argv);
+	s.mq = open_session(target);
 	open_files(&s);
 	choose_retries(&s);
-	delay_start(mq, target);
 	s.single = source_is_one_shot();
 	s.input_size = input_size(&s.in);
 	progress_start(!s.single && !isatty(s.in.fd));
 	rate_start(&s.rate, rate);
 	replay_start(&s.replay, pace);
 	set_limits(&s);
-	if (spool != NULL && due_later())
-		tool_usage("--spool cannot be combined with --delay or --at");
-	if (spool != NULL && declare_options.exclusive)
-		tool_usage("--exclusive cannot be combined with --spool: the queue is deleted at exit");
 	if (spool != NULL)
 		keep_start(&s, spool);
 	loop_catch_end();

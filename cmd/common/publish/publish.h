@@ -3,9 +3,8 @@
  * publish - what the senders share: from operands or input to the broker's
  * confirm, and the exit status that says what became of every message.
  *
- *	mq = publish_open(false);
- *	rmq_declare_queue(mq, &queue);
- *	return tool_end(publish(mq, &target, "Hello World!", argc, argv));
+ *	target.declare_queue = queue;
+ *	return tool_end(publish(&target, "Hello World!", argc, argv));
  */
 #ifndef PUBLISH_H
 #define PUBLISH_H
@@ -29,20 +28,18 @@ struct target {
 	bool		 show_key;	/* in chat: 'key':'body' */
 	bool		 show_name;	/* it is the default, and the first word may have been meant as its name */
 	sender_prepare	*prepare;	/* what is done to each message before it is sent, or NULL */
+	bool		 restore;	/* --restore; see restore.h */
+	struct rmq_queue declare_queue;		/* declared on each connection, unless its name is NULL */
+	struct rmq_exchange declare_exchange;	/* the same */
 };
 
 /* As default_check(), but suggests only what works with the options of opt_publish. */
 void	publish_check_input(int words, const struct destination_options *destination);
-/* own_exchanges: each envelope names its own, so one that cannot be used is the fault of its record. */
-struct rmq	*publish_open(bool own_exchanges);
-/* As rmq_declare_queue() and rmq_declare_exchange(); who sends the message later out of a spool declares the same. */
-void	publish_declare_queue(struct rmq *, const struct rmq_queue *);
-void	publish_declare_exchange(struct rmq *, const struct rmq_exchange *);
 /*
  * Sends the operands, joined by blanks, or what the options of opt_input and the
  * operand "-" name, or the default text: see source.h.
- * Frees the session.  The exit status.
+ * Returns the exit status.
  */
-int	publish(struct rmq *, const struct target *, const char *default_text, int argc, char *argv[]);
+int	publish(const struct target *target, const char *default_text, int argc, char *argv[]);
 
 #endif

@@ -49,6 +49,7 @@ static bool		 ends_with_separator;
 void (*tool_make_room)(void);
 void (*tool_on_start)(const struct tool *tool, char **arguments);
 void (*tool_on_failure)(const char *text);
+void (*tool_before_failure)(int status, const char *text);
 
 bool
 tool_has_terminal(void)
@@ -119,19 +120,24 @@ tool_warn(const char *fmt, ...)
 	va_end(ap);
 }
 
-static void __attribute__((format(printf, 1, 0)))
-say_failure(const char *fmt, va_list ap, const char *hint)
+static void __attribute__((format(printf, 2, 0)))
+say_failure(int status, const char *fmt, va_list ap, const char *hint)
 {
 	void (*handler)(const char *) = tool_on_failure;
+	void (*before)(int, const char *) = tool_before_failure;
 	char text[1024];
+	va_list copy;
 
-	if (handler == NULL) {
-		vsay(fmt, ap, hint);
-		return;
-	}
 	tool_on_failure = NULL;
-	vsnprintf(text, sizeof text, fmt, ap);
-	handler(text);
+	tool_before_failure = NULL;
+	va_copy(copy, ap);
+	vsnprintf(text, sizeof text, fmt, copy);
+	va_end(copy);
+	if (handler != NULL)
+		handler(text);
+	vsay(fmt, ap, hint);
+	if (before != NULL)
+		before(status, text);
 }
 
 void
@@ -140,7 +146,7 @@ tool_fail(int status, const char *fmt, ...)
 	va_list ap;
 
 	va_start(ap, fmt);
-	say_failure(fmt, ap, "");
+	say_failure(status, fmt, ap, "");
 	va_end(ap);
 	exit(status);
 }
@@ -153,7 +159,7 @@ tool_usage(const char *fmt, ...)
 
 	snprintf(hint, sizeof hint, " (see %s --help)", self.name);
 	va_start(ap, fmt);
-	say_failure(fmt, ap, hint);
+	say_failure(EX_USAGE, fmt, ap, hint);
 	va_end(ap);
 	exit(EX_USAGE);
 }

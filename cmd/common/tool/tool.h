@@ -115,6 +115,8 @@ _Noreturn void tool_fail(int status, const char *fmt, ...)
 
 /* If set, tool_fail() and tool_usage() pass their text to it instead, at most once; it must not return. */
 extern void (*tool_on_failure)(const char *text);
+/* If set, tool_fail() and tool_usage() call it after printing their text, at most once. */
+extern void (*tool_before_failure)(int status, const char *text);
 
 /* As tool_fail() with EX_USAGE, and a pointer to --help. */
 _Noreturn void tool_usage(const char *fmt, ...)

@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: MIT
+# A command line that is refused creates and changes no file.
+# shellcheck disable=SC2154,SC2016 # spawn assigns variables, and inner shells expand others
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=file_roles_$BATS_TEST_NUMBER
+	seq 3 >in
+}
+
+snapshot() { find . -type f -exec cksum {} + -o -print | sort; }
+
+# Each line of standard input is a command, a bar, and the beginning of its error message.
+all_refused() {
+	local before command expected
+	before=$(snapshot)
+	while IFS='|' read -r command expected; do
+		echo "$command"
+		run -64 timeout 60 sh -c "$command" </dev/null
+		[[ $output == *": $expected"* ]]
+		diff <(echo "$before") <(snapshot)
+	done
+}
+
+@test "a sender's usage error creates no checkpoint, reject file, spool or report" {
+	all_refused <<-'END'
+		send -l -f in --follow --checkpoint S --spool D|--spool needs a single message
+		send -l -f in --checkpoint S --reject-file R --report out --delay 1 -x|--exclusive cannot
+		send -J -f in --checkpoint S --reject-file R --delay 1|--delay and --at need one destination
+		send -l -f in --checkpoint S --reject-file R --delay 1 -q 'a#'|--delay and --at cannot send
+		send --reject-file R --checkpoint S --report out x|--checkpoint needs --file
+		send --reject-file R --follow -l|--follow needs --file
+		send --reject-file R --spool D --delay 1 x|--spool cannot
+		send -l -f 'i*' --follow --reject-file R --checkpoint in.state|--checkpoint 'in.state' would be read
+		send -l -f 'i*' --follow --reject-file in.bad --checkpoint S|--reject-file 'in.bad' would be read
+		send -l -f in --checkpoint S --reject-file in|--reject-file is the input itself
+	END
+}
