@@ -15,7 +15,7 @@ struct turns_options turns_options;
 const struct opt opt_turns[] = {
 	{ .help = "Scheduling" },
 	{ 0, "once", "FILE", opt_string, &turns_options.once,
-	    "record the message-ids of successful jobs in FILE, and skip them in future" },
+	    "record the message-ids of successful jobs in FILE, and skip them in future", .replaces = true },
 	{ 0, "batch", "N[,SECS]", set_batch, &turns_options.batch,
 	    "give each command up to N messages, and wait up to SECS (default: 1) for a full batch" },
 	{ 0, "order-by", "KEY", set_order, &turns_options.order_by,

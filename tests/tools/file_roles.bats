@@ -42,3 +42,33 @@ all_refused() {
 		send -l -f in --checkpoint S --reject-file in|--reject-file is the input itself
 	END
 }
+
+@test "a file that would be replaced has no second role, under any name" {
+	ln -s in link
+	ln -s new dangling
+	all_refused <<-'END'
+		send -f in --report in|--report would overwrite 'in', which is also the file of --file
+		send -f link --report ./in|--report would overwrite './in', which is also the file of --file
+		send -l --report in <in|--report would overwrite 'in', which is also standard input
+		send -l -f in --checkpoint link|--checkpoint would overwrite 'link'
+		send -l -f in --checkpoint new --report dangling|--checkpoint would overwrite 'new'
+		emit-log --reject-file new --report ./new x|--report would overwrite './new'
+		work-publish --password-file in --report in x|--report would overwrite 'in'
+		send -l -f 'i*' --follow=once --report in|--report 'in' would be read
+		receive -W 1 --checkpoint new -o new|--checkpoint would overwrite 'new'
+		receive -W 1 --checkpoint in >>in|--checkpoint would overwrite 'in', which is also standard output
+		worker -W 1 --once new --joblog new true|--once would overwrite 'new'
+		expect -W 1 -q x --junit in --tap >>in|--junit would overwrite 'in'
+	END
+	run -64 sh -c 'send --report in x 2>>in'
+	[[ $(cat in) == $'1\n2\n3\n'*'which is also standard error'* ]]
+}
+
+@test "descriptors and devices may have several roles, and other directories may have the same name" {
+	send -q "$q" --report /dev/stdout --reject-file /dev/stdout x >out
+	[ "$(json 'it["confirmed"]' out)" = 1 ]
+	send -q "$q" -l --report /dev/null --reject-file /dev/null </dev/null >/dev/null
+	mkdir other
+	send -q "$q" -l -f in --report new --checkpoint other/new
+	[ "$(depth "$q")" = 4 ]
+}

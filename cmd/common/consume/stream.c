@@ -24,7 +24,7 @@ const struct opt opt_stream[] = {
 	{ 0, "offset", "WHERE", set_offset, NULL,
 	    "where to start in a stream: first, last, next, an offset, a time, or an age such as 1h (default: next)" },
 	{ 0, "checkpoint", "STATE", opt_string, &checkpoint,
-	    "remember in STATE how far a stream was read, and resume from there" },
+	    "remember in STATE how far a stream was read, and resume from there", .replaces = true },
 	{ 0, "stream-filter", "VALUE", opt_string, &filter,
 	    "only messages of a stream that were published with this filter value", .override = OPT_WARN },
 	{ 0, "match-unfiltered", NULL, opt_flag, &match_unfiltered,

@@ -65,8 +65,8 @@ const struct opt opt_publish[] = {
 	{ 0, "reject-file", "FILE", opt_string, &reject_file,
 	    "append records that cannot be delivered to FILE" },
 	{ 0, "checkpoint", "STATE", opt_string, &checkpoint,
-	    "remember in STATE how far --file was sent, and resume from there" },
-	{ 0, "report", "FILE", opt_string, &report, "write the outcome to FILE, as a JSON object" },
+	    "remember in STATE how far --file was sent, and resume from there", .replaces = true },
+	{ 0, "report", "FILE", opt_string, &report, "write the outcome to FILE, as a JSON object", .replaces = true },
 	{ 0, "chat", "WHEN", opt_choice, &chat, "print the RabbitMQ tutorials' status lines (default: auto)",
 	    .choices = chat_words },
 	{ 0 }
@@ -277,6 +277,7 @@ open_files(struct sender *s)
 	if (is_following()) {
 		s->follow = follow_open(&s->in, input_options.follow == INPUT_FOLLOW_ONCE);
 		follow_refuse_output(s->follow, reject_file, "--reject-file");
+		follow_refuse_output(s->follow, report, "--report");
 		checkpoint_open_followed(&s->checkpoint, checkpoint, s->in.name, s->follow);
 	} else {
 		checkpoint_open(&s->checkpoint, checkpoint, &s->in);

@@ -58,6 +58,7 @@ struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is t
 	int64_t		 value;		/* for opt_value; for an optional argument left out */
 	bool		 needs_unit;	/* for the setters of durations that a synonym shares */
 	bool		 separate;	/* its letter takes no attached value, so that a text like "-bash" is refused */
+	bool		 replaces;	/* the program replaces the file that it names; see roles.h */
 	bool		 many;		/* can be given again, and then adds something */
 	bool		 ignore_empty;	/* with an empty value it counts as not given, and gets a warning */
 	enum opt_override override;
@@ -130,6 +131,8 @@ const struct opt *opt_find_short(const struct opt *const *groups, char key);	/* 
 
 /* Whether a warning said that the value of the option that stores to `to' was replaced. */
 bool	opt_was_overridden(const void *to);
+/* Enumerates the command line's options that take one value.  Returns NULL after the last; *value may become NULL. */
+const struct opt *opt_given_at(size_t index, const char **value);
 
 /* Would this word be one of these options, "-q" or "--queue=x", had it stood first?  Not if it is often_text. */
 bool	opt_is_option(const struct opt *const *groups, const char *word);

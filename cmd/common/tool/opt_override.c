@@ -29,8 +29,6 @@ warns(const struct opt *o)
 	static const char *const places[] = { "NAME", "QUEUE", "KEY", "FIELD", "FILE", "[FILE]", "DIR", "STATE",
 	    "WHERE", "[WHERE]", "HOST[:PORT]", "PORT", "URL", NULL };
 
-	if (o->arg == NULL || o->many)
-		return false;
 	return o->override == OPT_BY_ARG ? has_arg(o, places) : o->override == OPT_WARN;
 }
 
@@ -62,11 +60,11 @@ opt_override_note(const struct opt *o, const char *label, const char *value, con
 	static const char *const secrets[] = { "URL", "COMMAND", NULL };
 	struct given *g;
 
-	if (error->warn == NULL || !warns(o))
+	if (error->warn == NULL || o->arg == NULL || o->many)
 		return true;
 	if ((g = find_or_add(o)) == NULL)
 		return false;
-	if (g->value != NULL && strcmp(g->value, value) != 0) {
+	if (g->value != NULL && strcmp(g->value, value) != 0 && warns(o)) {
 		g->overridden = true;
 		if (has_arg(o, secrets))
 			error->warn("warning: %s is given more than once: using the last", label);
@@ -85,4 +83,13 @@ opt_was_overridden(const void *to)
 		if (given[i].overridden && given[i].option->to == to)
 			return true;
 	return false;
+}
+
+const struct opt *
+opt_given_at(size_t index, const char **value)
+{
+	if (index >= ngiven)
+		return NULL;
+	*value = given[index].value;
+	return given[index].option;
 }

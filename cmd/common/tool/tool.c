@@ -24,6 +24,7 @@
 #include "tool/escape.h"
 #include "tool/foreign.h"
 #include "tool/help.h"
+#include "tool/roles.h"
 #include "tool/spelling.h"
 #include "tool/tool.h"
 
@@ -353,7 +354,7 @@ parse(int argc, char *argv[])
 
 	if (first == -1 && error.no_memory)
 		tool_fail(EX_OSERR, "%s", error.text);
-	if (first == -1)
+	if (first == -1 || !roles_check(&error))
 		tool_usage("%s", error.text);
 	return first;
 }
