@@ -349,7 +349,7 @@ bool
 rmq_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e)
 {
 	error_clear(e);
-	if (mq->state >= SESSION_LEAVING)
+	if (mq->state >= SESSION_LEAVING && !(rmq_failed(mq) && mq->config.accept_after_failure))
 		return rmq_fail(e, RMQ_UNAVAILABLE, 0, "the session has ended");
 	if (!(m->original.key.data != NULL ? return_exchange_publish(mq, m, e) : publisher_add(&mq->publisher, m, e)))
 		return false;

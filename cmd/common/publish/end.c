@@ -112,7 +112,7 @@ summarize(const struct sender *s)
 		snprintf(refused, sizeof refused, " refused=%ju", (uintmax_t)(c->refused + s->bad));
 	tool_warn("confirmed=%ju returned=%ju nacked=%ju%s in-doubt=%ju unsent=%ju next-input-offset=%ju",
 	    (uintmax_t)c->confirmed, (uintmax_t)c->returned, (uintmax_t)c->nacked, refused,
-	    (uintmax_t)c->in_doubt, (uintmax_t)(c->unsettled - c->in_doubt), (uintmax_t)ledger_next_offset(s));
+	    (uintmax_t)c->in_doubt, (uintmax_t)ledger_unsent(s), (uintmax_t)ledger_next_offset(s));
 }
 
 /* JSON is UTF-8; a broker's text may be anything. */
@@ -134,7 +134,7 @@ report_text(const struct sender *s, int status)
 	json_t *json = json_pack("{s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:i, s:o}",
 	    "confirmed", (json_int_t)c->confirmed, "returned", (json_int_t)c->returned, "nacked", (json_int_t)c->nacked,
 	    "refused", refused, "in_doubt", (json_int_t)c->in_doubt,
-	    "unsent", (json_int_t)(c->unsettled - c->in_doubt), "next_input_offset", (json_int_t)ledger_next_offset(s),
+	    "unsent", (json_int_t)ledger_unsent(s), "next_input_offset", (json_int_t)ledger_next_offset(s),
 	    "status", status, "error", text_or_null(s->error));
 	char *line = json_dumps(json, JSON_PRESERVE_ORDER), *text = NULL;
 
@@ -231,7 +231,8 @@ end_conclude(struct sender *s)
 		report_sent(s);
 	if (s->status != EX_OK || unfinished)
 		unsent_report(s);
-	if (connect_verbose || ((s->status != EX_OK || unfinished) && s->counts.accepted + s->bad > 0 && !s->single))
+	if (connect_verbose ||
+	    ((s->status != EX_OK || unfinished) && s->counts.accepted + s->bad + ledger_unsent(s) > 0 && !s->single))
 		summarize(s);
 	if (!unfinished)
 		keep_message(s);

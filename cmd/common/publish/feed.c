@@ -113,7 +113,7 @@ publish_record(struct sender *s, struct rmq_bytes record)
 	s->message.cookie = number;
 	if (key_skips(record)) {
 		s->empty_lines++;
-	} else if (make_message(s, record, &why) && (rmq_failed(s->mq) || rmq_publish(s->mq, &s->message, &why))) {
+	} else if (make_message(s, record, &why) && rmq_publish(s->mq, &s->message, &why)) {
 		rate_spend(&s->rate);
 		key_check(&s->in, s->message.routing_key);
 	} else if (why.status == RMQ_BAD_RECORD) {
@@ -166,6 +166,7 @@ on_too_long(struct sender *s)
 		sender_fail(s, EX_DATAERR, "cannot send %s: %s", place, why);
 	}
 	s->bad++;
+	s->too_long = s->in.records + 1;
 	return true;
 }
 
@@ -241,7 +242,7 @@ may_feed(struct sender *s)
 	return s->next != INPUT_RECORD;
 }
 
-/* A session that has failed takes nothing, but what goes to the spool is read and made all the same. */
+/* A session that has failed sends nothing, but what goes to the spool is read and checked all the same. */
 bool
 feed_is_due(const struct sender *s)
 {

@@ -159,3 +159,11 @@ ledger_settle(struct sender *s)
 	rejects_forget(&s->rejects, records_at(&s->records, s->settled)->kept_end);
 	confirm_followed(s);
 }
+
+uint64_t
+ledger_unsent(const struct sender *s)
+{
+	uint64_t last = s->too_long > s->in.records ? s->too_long : s->in.records;
+
+	return last - s->resumed - s->empty_lines - s->bad - s->counts.accepted + s->counts.unsettled - s->counts.in_doubt;
+}

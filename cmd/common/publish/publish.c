@@ -130,6 +130,7 @@ configure_session(const struct target *target)
 	struct rmq_config config = load_config();
 
 	config.confirm = true;
+	config.accept_after_failure = spool != NULL;
 	config.own_exchanges = target->exchange == NULL && !target->restore;
 	config.window_messages = (size_t)window;
 	config.max_message = (size_t)input_options.max_message;	/* what comes back is as large */
@@ -282,7 +283,7 @@ open_files(struct sender *s)
 	} else {
 		checkpoint_open(&s->checkpoint, checkpoint, &s->in);
 	}
-	s->settled = s->in.records;
+	s->settled = s->resumed = s->in.records;
 	if (!ledger_add(s) || (input_options.json && (s->envelope = rmq_envelope_new()) == NULL))
 		tool_fail(EX_OSERR, "cannot keep messages: out of memory");
 }

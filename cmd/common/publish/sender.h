@@ -66,6 +66,8 @@ struct sender {
 	struct rejects		 rejects;
 	struct checkpoint	 checkpoint;
 	uint64_t		 bad;		/* records that were not even handed to the session */
+	uint64_t		 resumed;	/* records that earlier runs have sent */
+	uint64_t		 too_long;	/* the last record that was counted as bad before it was read whole */
 	uint64_t		 empty_lines;	/* records that are no message: see key_skips() */
 	uint64_t		 first_rejected;	/* the first record that was skipped with a word, 0: none */
 	int			 rejected_status;	/* exit status that it would have ended the run with */
@@ -118,6 +120,7 @@ void	ledger_reject(struct sender *, uint64_t number, int status, const char *why
 void	ledger_note_rejected(struct sender *, uint64_t number, int status);
 void	ledger_note_failed(struct sender *, uint64_t number);	/* the input is resumed there, if at none before */
 void	ledger_settle(struct sender *);	/* what the counts say: which records need no more attention */
+uint64_t ledger_unsent(const struct sender *s);	/* records that were read, and are neither bad nor sent */
 uint64_t ledger_next_offset(const struct sender *);	/* all before it was delivered, or set aside */
 void	ledger_save_checkpoint(struct sender *);
 

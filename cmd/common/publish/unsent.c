@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "input/pipe.h"
+#include "publish/key.h"
 #include "publish/sender.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
@@ -46,6 +47,9 @@ reject_buffered(struct sender *s)
 				return record.len;
 		} else if (status != INPUT_RECORD) {
 			return s->in.buffer.len - s->in.taken;
+		} else if (key_skips(record)) {
+			s->empty_lines++;
+			continue;
 		} else if (s->in.firstline != NULL) {
 			/* With --multiline the final newline is kept, or an empty last line would be lost. */
 			record.len = (size_t)(s->in.end - s->in.start);
@@ -58,8 +62,8 @@ static void
 print_count(const struct sender *s, size_t partial, bool saved)
 {
 	const struct rmq_counts *c = &s->counts;
-	uint64_t count = s->in.records - s->empty_lines - c->confirmed -
-	    (s->target->route == ROUTE_YES ? 0 : c->returned);
+	uint64_t count = ledger_unsent(s) + c->in_doubt + c->nacked + c->refused + s->bad +
+	    (s->target->route == ROUTE_YES ? c->returned : 0);
 	char doubt[64] = "", file[1024] = "", rest[80] = "";
 
 	if (c->in_doubt > 0)
@@ -77,19 +81,22 @@ print_count(const struct sender *s, size_t partial, bool saved)
 void
 unsent_report(struct sender *s)
 {
-	uint64_t processed = s->in.records;
+	uint64_t processed = s->in.records - s->empty_lines;
 	size_t partial;
 	int error;
 
 	if (!s->piped || !s->link.was_up)
 		return;
 	reject_unsettled(s);
-	partial = s->in.whole ? 0 : reject_buffered(s);
+	partial = !s->in.whole ? reject_buffered(s) : s->in.records == 0 ? s->in.buffer.len : 0;
 	error = rejects_sync(&s->rejects) ? s->rejects.write_error : s->rejects.error;
 	if (error != 0 && s->status != EX_IOERR)
 		tool_warn("cannot write reject file '%s': %s", s->rejects.name, named_strerror(error));
 	/* The count is printed only if there are records that the earlier error message did not cover. */
-	if (!s->in.whole && (s->counts.unsettled > 0 || s->in.records > processed))
+	if ((!s->in.whole || s->status == EX_OK) && (s->counts.unsettled > 0 || s->in.records - s->empty_lines > processed))
 		/* EX_OSERR means that memory ran out, so that a record may be missing from the reject file. */
 		print_count(s, partial, error == 0 && s->status != EX_OSERR);
+	else if (partial > 0 && s->too_long <= s->in.records && s->next != INPUT_INVALID)
+		tool_warn("an incomplete record of %zu byte%s was read from %s but not sent", partial, plural(partial),
+		    s->in.name);
 }
