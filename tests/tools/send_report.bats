@@ -61,3 +61,47 @@ pipe_is_read() { ! read -r -t 0 -u 7; }
 	run -65 send -u amqp://127.0.0.1:1 -W 1ms --spool spool -H "a=$large" -H "b=$large" - < <(late)
 	[ "$(find spool/new -type f | wc -l)" = 2 ]
 }
+
+@test "an early error replaces the report of the previous run" {
+	seq 3 >input
+	echo damaged >state
+	while read -r expected options; do
+		echo '{"status": 0}' >report
+		# shellcheck disable=SC2086 # several options
+		run "-$expected" send -q "$q" --report report $options
+		[ "$(reported confirmed next_input_offset status error)" = "0 None $expected ${output#send: }" ]
+	done <<-END
+		66 -f missing
+		78 --password-command false x
+		78 -l -f input --checkpoint state
+		73 --reject-file missing/rejects x
+	END
+}
+
+@test "the old report stays while a sender waits for its input, and a signal then replaces it" {
+	echo old >report
+	mkfifo unopened
+	spawn sender send -q "$q" --report report -l -f unopened
+	await_log 'wait_for_partner\|fifo_open\|pipe_wait' "/proc/$sender_pid/wchan"
+	[ "$(cat report)" = old ]
+	kill "$sender_pid"
+	expect_status 143 sender
+	[ "$(reported next_input_offset status)" = 'None 143' ]
+}
+
+@test "the report belongs to the process that holds the checkpoint" {
+	seq 3 >input
+	echo old >report
+	run -78 flock state send -l -f input --checkpoint state --report report
+	run -66 flock state send -l -f missing --checkpoint state --report report
+	[ "$(cat report)" = old ]
+	run -66 send -l -f missing --checkpoint state --report report
+	[ "$(reported status)" = 66 ]
+}
+
+@test "a report that cannot be written is mentioned also after another error" {
+	run -66 send -f missing --report missing/report
+	[ "${lines[1]}" = "send: cannot write report 'missing/report': No such file or directory" ]
+	run -67 send -r "$q" --report missing/report x
+	[ "${lines[1]}" = "send: cannot write report 'missing/report': No such file or directory" ]
+}

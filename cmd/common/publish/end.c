@@ -2,7 +2,6 @@
 /* How a sender ends: what became of every message, in words and as an exit status. */
 
 #include <errno.h>
-#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,10 +13,10 @@
 #include "loop/status.h"
 #include "output/options.h"
 #include "output/progress.h"
+#include "publish/report.h"
 #include "publish/sender.h"
 #include "tool/escape.h"
 #include "tool/plural.h"
-#include "tool/save.h"
 #include "tool/tool.h"
 
 static void
@@ -115,51 +114,23 @@ summarize(const struct sender *s)
 	    (uintmax_t)c->in_doubt, (uintmax_t)ledger_unsent(s), (uintmax_t)ledger_next_offset(s));
 }
 
-/* JSON is UTF-8; a broker's text may be anything. */
-static json_t *
-text_or_null(const char *text)
-{
-	char *safe = *text != '\0' ? escape_for(false, text, strlen(text)) : NULL;
-	json_t *json = safe != NULL ? json_string(safe) : NULL;
-
-	free(safe);
-	return json != NULL ? json : json_null();
-}
-
-static char *
-report_text(const struct sender *s, int status)
+bool
+end_write_report(const struct sender *s, int status, const char *error)
 {
 	const struct rmq_counts *c = &s->counts;
-	json_int_t refused = (json_int_t)c->refused + (json_int_t)s->bad;
-	json_t *json = json_pack("{s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:i, s:o}",
-	    "confirmed", (json_int_t)c->confirmed, "returned", (json_int_t)c->returned, "nacked", (json_int_t)c->nacked,
-	    "refused", refused, "in_doubt", (json_int_t)c->in_doubt,
-	    "unsent", (json_int_t)ledger_unsent(s), "next_input_offset", (json_int_t)ledger_next_offset(s),
-	    "status", status, "error", text_or_null(s->error));
-	char *line = json_dumps(json, JSON_PRESERVE_ORDER), *text = NULL;
+	struct totals totals = { c->confirmed, c->returned, c->nacked, c->refused + s->bad, c->in_doubt };
+	bool started = s->records.size > 0;
 
-	if (line != NULL && asprintf(&text, "%s\n", line) == -1)
-		text = NULL;
-	free(line);
-	json_decref(json);
-	return text;
-}
-
-static bool
-write_report(struct sender *s, int status)
-{
-	bool written;
-	char *text;
-
-	if (s->report == NULL)
+	if (s->report == NULL || status == EX_USAGE)
 		return true;
-	errno = ENOMEM;
-	text = report_text(s, status);
-	written = text != NULL && save_file(s->report, text, 0666);
-	if (!written)
-		sender_fail(s, EX_CANTCREAT, "cannot write report '%s': %s", s->report, strerror(errno));
-	free(text);
-	return written;
+	if (started) {
+		totals.unsent = ledger_unsent(s);
+		totals.next_offset = ledger_next_offset(s);
+	}
+	if (report_write(s->report, started ? &totals : NULL, status, error))
+		return true;
+	tool_warn("cannot write report '%s': %s", s->report, strerror(errno));
+	return false;
 }
 
 static void
@@ -236,7 +207,11 @@ end_conclude(struct sender *s)
 		summarize(s);
 	if (!unfinished)
 		keep_message(s);
-	unfinished = write_report(s, unfinished ? 128 + s->sig : s->status) && unfinished;
+	tool_before_failure = NULL;
+	if (!end_write_report(s, unfinished ? 128 + s->sig : s->status, s->error)) {
+		s->status = s->status != EX_OK ? s->status : EX_CANTCREAT;
+		unfinished = false;
+	}
 	if (s->link.up && !s->hopeless)
 		loop_goodbye(s->mq);
 	eager_remember(s->mq);

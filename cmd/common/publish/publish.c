@@ -7,6 +7,7 @@
 
 #include <sys/stat.h>
 
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -24,6 +25,7 @@
 #include "output/progress.h"
 #include "publish/delay.h"
 #include "publish/due.h"
+#include "publish/report.h"
 #include "publish/restore.h"
 #include "publish/sender.h"
 #include "tool/quantity.h"
@@ -37,6 +39,7 @@ static int	 chat, on_error;
 static bool	 eager;
 static const char *reject_file, *report, *checkpoint, *spool;
 
+static struct sender sender;
 static struct rmq_config session_config;
 static const char *new_reject_file, *new_checkpoint;	/* set if this run creates the file */
 
@@ -256,11 +259,30 @@ if_missing(const char *path)
 static void
 on_failure(int status, const char *text)
 {
-	(void)text;
+	if (!state_is_busy(&sender.checkpoint.state, checkpoint))
+		end_write_report(&sender, status, text);
 	if (status == EX_USAGE && new_reject_file != NULL)
 		(void)unlink(new_reject_file);
 	if (status == EX_USAGE && new_checkpoint != NULL)
 		(void)unlink(new_checkpoint);
+}
+
+static void
+on_early_signal(int sig)
+{
+	if (!state_is_busy(&sender.checkpoint.state, checkpoint))
+		(void)report_write(report, NULL, 128 + sig, "");
+	loop_die(sig);
+}
+
+/* Until the loop takes over the signals, the sender may block on a password or a FIFO. */
+static void
+catch_early_endings(void)
+{
+	tool_before_failure = on_failure;
+	for (const int *sig = (const int[]){ SIGHUP, SIGINT, SIGTERM, 0 }; report != NULL && *sig != 0; sig++)
+		if (signal(*sig, on_early_signal) == SIG_IGN)
+			signal(*sig, SIG_IGN);
 }
 
 /* The files that were asked for, and what is there to say about them. */
@@ -316,7 +338,8 @@ int
 publish(const struct target *target, const char *default_text, int argc, char *argv[])
 {
 	const struct target effective = effective_target(*target);
-	struct sender s = {
+
+	sender = (struct sender){
 		.target = &effective,
 		.message = {
 			.exchange = rmq_bytes(target->exchange),
@@ -328,25 +351,24 @@ publish(const struct target *target, const char *default_text, int argc, char *a
 		.report = report,
 		.chat = chat,
 	};
-
 	check_options();
-	tool_before_failure = on_failure;
+	catch_early_endings();
 	configure_session(target);
-	source_open(&s.in, default_text, argc, argv);
-	s.mq = open_session(target);
-	open_files(&s);
-	choose_retries(&s);
-	s.single = source_is_one_shot();
-	s.input_size = input_size(&s.in);
-	progress_start(!s.single && !isatty(s.in.fd));
-	rate_start(&s.rate, rate);
-	replay_start(&s.replay, pace);
-	set_limits(&s);
+	source_open(&sender.in, default_text, argc, argv);
+	sender.mq = open_session(target);
+	open_files(&sender);
+	choose_retries(&sender);
+	sender.single = source_is_one_shot();
+	sender.input_size = input_size(&sender.in);
+	progress_start(!sender.single && !isatty(sender.in.fd));
+	rate_start(&sender.rate, rate);
+	replay_start(&sender.replay, pace);
+	set_limits(&sender);
 	if (spool != NULL)
-		keep_start(&s, spool);
+		keep_start(&sender, spool);
 	loop_catch_end();
-	run(&s);
-	return end_conclude(&s);
+	run(&sender);
+	return end_conclude(&sender);
 }
 
 void

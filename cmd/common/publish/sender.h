@@ -129,5 +129,6 @@ void	unsent_report(struct sender *s);
 
 /* end.c: what became of it all; frees.  The exit status, unless a signal is passed on. */
 int	end_conclude(struct sender *);
+bool	end_write_report(const struct sender *s, int status, const char *error);	/* warns if it fails */
 
 #endif

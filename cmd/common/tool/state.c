@@ -46,9 +46,10 @@ open_or_make(const struct state *s)
 
 /* Where a file system has no locks there is none. */
 static void
-lock(const struct state *s)
+lock(struct state *s)
 {
-	if (flock(s->fd, LOCK_EX | LOCK_NB) == -1 && errno == EWOULDBLOCK)
+	s->busy = flock(s->fd, LOCK_EX | LOCK_NB) == -1 && errno == EWOULDBLOCK;
+	if (s->busy)
 		state_refuse(s, "another process is using the checkpoint");
 }
 
@@ -115,4 +116,17 @@ state_save(struct state *s, const char *text)
 	close(s->fd);
 	s->fd = fd;
 	return true;
+}
+
+bool
+state_is_busy(const struct state *s, const char *path)
+{
+	bool busy;
+	int fd;
+
+	if (path == NULL || s->path != NULL || (fd = trust_open(path, O_RDONLY, 0)) == -1)
+		return s->busy;
+	busy = flock(fd, LOCK_SH | LOCK_NB) == -1 && errno == EWOULDBLOCK;
+	close(fd);
+	return busy;
 }

@@ -15,6 +15,7 @@ struct state {
 	const char	*path;		/* NULL: there is none */
 	const char	*what;		/* goes on, for messages: "orders.txt" */
 	int		 fd;		/* of the file that is locked */
+	bool		 busy;		/* another process holds the lock */
 };
 
 /* What the last run left, NULL: nothing yet.  Exits 73 or 78 with a message if the file cannot be used. */
@@ -22,5 +23,7 @@ struct json_t *state_open(struct state *, const char *path, const char *what);
 /* It does not fit: ends with 78, and with this as the reason. */
 _Noreturn void state_refuse(const struct state *, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 bool	state_save(struct state *, const char *text);	/* as save_file(); false: errno tells why */
+/* Whether another process holds the file at `path', which may be NULL.  `s' is zeroed or was given to state_open(). */
+bool	state_is_busy(const struct state *s, const char *path);
 
 #endif

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MIT */
+/* report - the file of --report, which is written at every ending but a usage error */
+#ifndef PUBLISH_REPORT_H
+#define PUBLISH_REPORT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct totals {
+	uint64_t	 confirmed, returned, nacked, refused, in_doubt, unsent;
+	uint64_t	 next_offset;
+};
+
+/*
+ * Replaces the file.  `totals' is NULL before the input is positioned, and `error' may be empty.  Without an error it
+ * allocates nothing, so a signal handler may call it.  Sets errno on failure.
+ */
+bool	report_write(const char *path, const struct totals *totals, int status, const char *error);
+
+#endif
