@@ -193,6 +193,8 @@ end_conclude(struct sender *s)
 	if (rmq_failed(s->mq) && !s->hopeless)
 		report_error(s);
 	ledger_save_checkpoint(s);
+	if (is_unfinished(s) && s->spools_at_signal)
+		sender_fail(s, EX_UNAVAILABLE, "interrupted before a broker took it");
 	unfinished = is_unfinished(s);
 	report(s);
 	unfinished = unfinished && (s->skip || s->status == EX_OK);	/* what was set aside hides no signal */
@@ -207,6 +209,8 @@ end_conclude(struct sender *s)
 		summarize(s);
 	if (!unfinished)
 		keep_message(s);
+	else if (s->spool != NULL)
+		tool_warn("interrupted; nothing was sent or saved in spool '%s'", s->spool);
 	tool_before_failure = NULL;
 	if (!end_write_report(s, unfinished ? 128 + s->sig : s->status, s->error)) {
 		s->status = s->status != EX_OK ? s->status : EX_CANTCREAT;

@@ -357,4 +357,13 @@ feed_readable(struct sender *s)
 	else
 		s->previewed = input_preview(&s->in);
 	s->may_preview = false;
+	if (s->in.at_end && s->input_ended_at == 0)
+		s->input_ended_at = rmq_now();
+}
+
+void
+feed_whole(struct sender *s)
+{
+	for (feed_session(s); awaits_input(s); feed_session(s))
+		input_await(&s->in);
 }

@@ -57,6 +57,8 @@ struct sender {
 	bool			 hopeless;	/* what is not settled will not be */
 	int			 status;	/* exit status of the first failure */
 	int			 sig;
+	int64_t			 input_ended_at;	/* rmq_now(); 0: not yet */
+	bool			 spools_at_signal;
 
 	int64_t			 limit;		/* ms for what is to be done, -1: none */
 	int64_t			 deadline, grace_until;	/* rmq_now(), -1: none */
@@ -95,6 +97,7 @@ bool	sender_has_room(const struct sender *);	/* for one record more */
 void	feed_session(struct sender *);		/* as long as it takes records */
 bool	feed_is_due(const struct sender *);	/* there is more to feed, or to keep */
 struct pollfd feed_pollfd(const struct sender *s);	/* for more input; its descriptor may be -1 */
+void	feed_whole(struct sender *s);	/* reads and feeds a single message whose input has ended */
 void	feed_readable(struct sender *s);	/* poll() reported it */
 
 /* keep.c: what no broker takes now */
@@ -104,6 +107,7 @@ void	keep_message(struct sender *);		/* at the end, if it was not delivered */
 
 /* watch.c: what happened in this turn of the loop */
 void	watch_events(struct sender *);
+void	watch_first_signal(struct sender *s, int sig);
 void	watch_signals(struct sender *);
 void	watch_times(struct sender *);
 int64_t	watch_next_time(const struct sender *);	/* when watch_times() has something to say, -1: never */

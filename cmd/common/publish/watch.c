@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* What a sender looks at in each turn of its loop: events, signals, time. */
 
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -13,7 +14,7 @@
 #include "tool/tool.h"
 
 enum { CALM = 60000 };		/* ms without a nack: the next one is news */
-enum { WARN_AGAIN_MS = 10 * 60 * 1000 };
+enum { WARN_AGAIN_MS = 10 * 60 * 1000, WRITER_MARGIN_MS = 250 };
 
 /* Events: what the session tells. */
 
@@ -162,6 +163,19 @@ watch_events(struct sender *s)
 	ledger_settle(s);
 }
 
+/* A system's shutdown also ends the writer of a pipe, so an input that has only just ended may be truncated. */
+void
+watch_first_signal(struct sender *s, int sig)
+{
+	s->spools_at_signal = s->spool != NULL && sig != SIGINT && (s->in.fd == -1 || s->input_size > 0 ||
+	    (s->input_ended_at != 0 && rmq_now() - s->input_ended_at >= WRITER_MARGIN_MS));
+	if (s->spools_at_signal)
+		feed_whole(s);
+	s->sig = sig;
+	s->fed = true;
+	s->grace_until = rmq_now() + LINK_GRACE;
+}
+
 /* Signals: the first ends the input, the second the waiting. */
 void
 watch_signals(struct sender *s)
@@ -174,9 +188,7 @@ watch_signals(struct sender *s)
 			s->hopeless = true;
 			return;
 		}
-		s->sig = sig;
-		s->fed = true;
-		s->grace_until = rmq_now() + LINK_GRACE;
+		watch_first_signal(s, sig);
 	}
 	if (s->sig != 0 && !s->link.up && s->counts.in_doubt == 0)
 		s->hopeless = true;

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: MIT
+# --spool saves its message also if the outage comes with a signal, or with a failing password command.
+# shellcheck disable=SC2154,SC2016 # spawn assigns variables, and inner shells expand others
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=spool_outage_$BATS_TEST_NUMBER
+	mkfifo fifo
+}
+
+saved() { spool flush kept && receive -q "$q" --until-empty; }
+is_empty() { [ -z "$(find kept -type f)" ]; }
+
+start() { # INPUT ARGUMENT...
+	spawn sender sh -c 'exec send -u amqp://127.0.0.1:1 -W 600 --wait=600 --spool kept "$@" <"$0" 7>&-' \
+		"$1" -q "$q" "${@:2}"
+	await_log 'Sig\(Blk\|Cgt\):.*4..3$' "/proc/$sender_pid/status"
+}
+
+@test "SIGTERM and SIGHUP save an operand or a file while the broker is away" {
+	start /dev/null word
+	kill -TERM "$sender_pid"
+	expect_status 0 sender
+	[ "$(cat sender.err)" = "send: saved the message in spool 'kept': interrupted before a broker took it" ]
+	printf %s "$(seq 100000)" >input
+	start input -
+	kill -HUP "$sender_pid"
+	expect_status 0 sender
+	cmp <(saved) <(echo word; seq 100000)
+}
+
+@test "Ctrl+C saves nothing, and says so" {
+	start /dev/null word
+	kill -INT "$sender_pid"
+	expect_status 130 sender
+	[ "$(cat sender.err)" = "send: interrupted; nothing was sent or saved in spool 'kept'" ]
+	is_empty
+}
+
+@test "a pipe that ends together with the signal is not saved" {
+	exec 7<>fifo
+	start fifo -
+	printf cut >&7
+	kill -STOP "$sender_pid"
+	exec 7>&-
+	kill -TERM "$sender_pid"
+	kill -CONT "$sender_pid"
+	expect_status 143 sender
+	grep -q 'nothing was sent' sender.err
+	is_empty
+}
+
+@test "a pipe that ended well before the signal is saved" {
+	start <(printf whole) -v -
+	await_log 'still trying' sender.err # comes 700 ms after the start
+	signal_again TERM "$sender_pid"
+	expect_status 0 sender
+	[ "$(saved)" = whole ]
+}
