@@ -63,3 +63,48 @@ start() { # INPUT ARGUMENT...
 	expect_status 0 sender
 	[ "$(saved)" = whole ]
 }
+
+token() { printf '#!/bin/sh\necho >>runs\n%s\n' "$1" >token && chmod +x token; } # COMMAND
+
+@test "status 75 of the password command is an outage, and behind waiting messages the command is not run" {
+	token 'exit 75'
+	run -0 send -q "$q" --spool kept --password-command ./token - < <(printf first)
+	[[ $output == "send: saved the message in spool 'kept': cannot get a password from './token': "*75 ]]
+	run -0 send -q "$q" --spool kept --password-command ./token second
+	run -0 send -q "$q" --spool kept --password-command ./token - < <(printf third)
+	[ "$(wc -l <runs)" = 1 ]
+	[ "$(saved)" = $'first\nsecond\nthird' ]
+}
+
+@test "another failure of the password command gives 78 and leaves a pipe unread" {
+	run -0 sh -c 'echo unread | { send --spool kept --password-command false - 2>/dev/null; echo $?; cat; }'
+	[ "$output" = $'78\nunread' ]
+	run -78 send --spool kept --password-command ./mistyped x
+	token 'exit 75'
+	run -78 send --password-command ./token x
+	[ ! -e kept ]
+}
+
+@test "with a spool, a password command that succeeds runs once" {
+	password=${AMQP_URL%@*}
+	token "echo '${password##*:}'"
+	run -0 send -q "$q" --wait --spool kept --password-command ./token x
+	[ "$output:$(wc -l <runs):$(depth "$q")" = :1:1 ]
+}
+
+@test "SIGTERM saves the message while the password command hangs" {
+	token 'exec sleep 600'
+	start /dev/null --password-command ./token word
+	await 10 test -s runs
+	kill "$sender_pid"
+	expect_status 0 sender
+	[ "$(saved)" = word ]
+}
+
+# bats test_tags=slow
+@test "the time limit of the password command is an outage" {
+	token 'exec sleep 600'
+	run -0 send -q "$q" --spool kept --password-command ./token word
+	[[ $output == *'it did not end within 60 s' ]]
+	[ "$(saved)" = word ]
+}

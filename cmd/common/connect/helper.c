@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* See helper.h. */
 
+#include <sys/wait.h>
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sysexits.h>
 
 #include "connect/helper.h"
 #include "connect/password.h"
@@ -83,6 +86,18 @@ failure(enum capture_state state)
 	return job_succeeded(capture.status) ? NULL : words;
 }
 
+static bool
+is_temporary(enum capture_state state)
+{
+	return state == CAPTURE_TIMED_OUT || (WIFEXITED(capture.status) && WEXITSTATUS(capture.status) == EX_TEMPFAIL);
+}
+
+void
+helper_stop(void)
+{
+	capture_kill(&capture);
+}
+
 bool
 helper_look(char **password, struct rmq_error *e)
 {
@@ -96,7 +111,8 @@ helper_look(char **password, struct rmq_error *e)
 	wrong = len < HEAD ? failure(state) : NULL;
 	*password = wrong == NULL ? password_take(capture.output.data, len, &wrong) : NULL;
 	if (*password == NULL)
-		rmq_fail(e, RMQ_CONFIG, 0, "cannot get a password from '%s': %s", name, wrong);
+		rmq_fail(e, RMQ_CONFIG, is_temporary(state) ? EX_TEMPFAIL : 0,
+		    "cannot get a password from '%s': %s", name, wrong);
 	explicit_bzero(capture.output.data, capture.output.size);
 	rmq_buffer_free(&capture.output);
 	return true;

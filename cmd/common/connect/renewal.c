@@ -21,6 +21,7 @@ static struct urls	*urls;		/* NULL: there are no later ones */
 static int64_t		 end;		/* of the last one; see token_end() */
 static bool		 unused;	/* nobody was told of it yet */
 static bool		 missing;	/* not even the first one could be read */
+static bool		 defers;	/* see renewal_defer() */
 static int64_t		 pause_time, again_at;	/* after a failure */
 static int64_t		 wake_at = -1;	/* to try again; -1: nobody asks for that */
 
@@ -59,8 +60,11 @@ renewal_first(const struct password_from *source, bool keep_trying)
 	char *password;
 
 	from = *source;
-	missing = (password = await_password(&e)) == NULL && keep_trying &&
-	    (from.source == PASSWORD_OF_COMMAND || private_lasts(from.name) || access(from.name, F_OK) == -1);
+	if (defers && from.source == PASSWORD_OF_COMMAND)
+		missing = true;
+	else
+		missing = (password = await_password(&e)) == NULL && keep_trying &&
+		    (from.source == PASSWORD_OF_COMMAND || private_lasts(from.name) || access(from.name, F_OK) == -1);
 	if (missing)
 		password = strdup("");
 	if (password == NULL)
@@ -147,6 +151,33 @@ find_next(char **password, struct rmq_error *e)
 		*password = password_from_file(from.name, FILE_TIME, e);
 	else if (helper_runs() || helper_start(from.name, from.directory, e))
 		return helper_look(password, e);
+	return true;
+}
+
+void
+renewal_defer(void)
+{
+	defers = true;
+}
+
+bool
+renewal_is_deferred(void)
+{
+	return defers && missing;
+}
+
+bool
+renewal_fetch(struct rmq_error *error)
+{
+	char *password;
+
+	if (!find_next(&password, error))
+		return false;
+	if (password != NULL) {
+		password_warn(password);
+		keep(password);
+		unused = true;
+	}
 	return true;
 }
 

@@ -35,6 +35,12 @@ const struct password_from *renewal_source(void);	/* of later ones; NULL: there 
 /* Without a session: waits for the next one as for the first, and puts it into the URLs.  False if there is none. */
 bool	renewal_refresh(void);
 
+/* Makes renewal_first() return "" instead of running a command, so that the caller can use renewal_fetch(). */
+void	renewal_defer(void);
+bool	renewal_is_deferred(void);	/* the command has not yet given the first password */
+/* Starts or polls the deferred command.  Returns true once it has ended; if it failed, `error' is set. */
+bool	renewal_fetch(struct rmq_error *error);
+
 /* For the loop, before it waits: gives the sessions what they want. */
 void	renewal_serve(struct rmq *const *sessions, size_t n);
 int	renewal_fd(void);		/* to wait for; -1: none */

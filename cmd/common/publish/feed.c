@@ -12,7 +12,6 @@
 #include "publish/memory.h"
 #include "publish/restore.h"
 #include "publish/sender.h"
-#include "spool/store/store.h"
 #include "tool/tool.h"
 
 #define NO_TIME UINT64_C(253402300800)	/* in seconds: the year 10000 */
@@ -181,7 +180,8 @@ feed_one(struct sender *s)
 	s->next = input_next(&s->in, &record);
 	switch (s->next) {
 	case INPUT_RECORD:
-		s->behind = s->spool != NULL && store_waits(s->spool);
+		if (s->spool != NULL)
+			keep_check_order(s, s->spool);
 		publish_record(s, record);
 		return true;
 	case INPUT_TOO_LONG:

@@ -4,6 +4,10 @@
 #include <errno.h>
 #include <string.h>
 
+#include "connect/helper.h"
+#include "connect/renewal.h"
+#include "loop/loop.h"
+#include "loop/status.h"
 #include "publish/sender.h"
 #include "spool/store/entry.h"
 #include "spool/store/store.h"
@@ -17,12 +21,39 @@ keep_start(struct sender *s, const char *dir)
 	s->spool = dir;
 }
 
-/* The session has taken the message, which says that it could be sent, but nothing of it has left. */
 void
-keep_order(struct sender *s)
+keep_check_order(struct sender *s, const char *dir)
 {
-	sender_fail(s, EX_UNAVAILABLE, "it must not overtake earlier messages in the spool");
-	s->hopeless = true;
+	if (store_waits(dir))
+		s->offline = "it must not overtake earlier messages in the spool";
+}
+
+/* The input is only watched for its end, so that a failure leaves a pipe unread. */
+int
+keep_await_password(struct sender *s, const char *dir)
+{
+	static struct rmq_error error;
+	bool done = false;
+	int sig = 0;
+
+	loop_catch_end();
+	keep_check_order(s, dir);
+	while (s->offline == NULL && !done && sig == 0) {
+		struct pollfd fds[] = { { .fd = s->input_ended_at == 0 ? s->in.fd : -1 }, { .events = POLLIN } };
+
+		done = renewal_fetch(&error);
+		fds[1].fd = renewal_fd();
+		loop_wait(NULL, 0, fds, 2, done ? 0 : renewal_time());
+		if (fds[0].revents != 0)
+			s->input_ended_at = rmq_now();
+		sig = loop_signal();
+	}
+	helper_stop();
+	if (error.code == EX_TEMPFAIL)
+		s->offline = error.text;
+	else if (error.status != RMQ_OK && sig == 0)
+		tool_fail(status_of(error.status), "%s", error.text);
+	return sig;
 }
 
 void

@@ -16,6 +16,7 @@
 #include "connect/connect.h"
 #include "connect/eager.h"
 #include "connect/reach.h"
+#include "connect/renewal.h"
 #include "input/options.h"
 #include "input/pipe.h"
 #include "loop/loop.h"
@@ -116,6 +117,8 @@ load_config(void)
 
 	connect_keeps_trying = spool != NULL ? KEEP_TRYING_NEVER :
 	    input_options.lines ? KEEP_TRYING_FOREVER : KEEP_TRYING_LIMITED;
+	if (spool != NULL)
+		renewal_defer();
 	/* What lives for milliseconds is in nobody's list, and a name costs it a line in the broker's log. */
 	config = connect_config(source_is_one_shot() ? NULL : tool_name());
 	if (input_options.lines && (file != NULL ? stat(file, &st) : fstat(STDIN_FILENO, &st)) == 0 &&
@@ -202,13 +205,16 @@ run(struct sender *s)
 
 	for (;;) {
 		feed_session(s);
-		if (s->behind)
-			keep_order(s);
+		if (s->offline != NULL && (s->fed || s->in.records > 0)) {
+			if (s->in.records > 0)
+				sender_fail(s, EX_UNAVAILABLE, "%s", s->offline);
+			s->hopeless = true;
+		}
 		if (is_over(s))
 			return;
 		set_deadline(s);
 		input = feed_pollfd(s);
-		loop_wait(&s->mq, 1, &input, 1, watch_next_time(s));
+		loop_wait(&s->mq, s->offline == NULL ? 1 : 0, &input, 1, watch_next_time(s));
 		if (input.revents != 0)
 			feed_readable(s);
 		watch_events(s);
@@ -338,6 +344,7 @@ int
 publish(const struct target *target, const char *default_text, int argc, char *argv[])
 {
 	const struct target effective = effective_target(*target);
+	int sig;
 
 	sender = (struct sender){
 		.target = &effective,
@@ -355,6 +362,7 @@ publish(const struct target *target, const char *default_text, int argc, char *a
 	catch_early_endings();
 	configure_session(target);
 	source_open(&sender.in, default_text, argc, argv);
+	sig = renewal_is_deferred() ? keep_await_password(&sender, spool) : 0;
 	sender.mq = open_session(target);
 	open_files(&sender);
 	choose_retries(&sender);
@@ -367,6 +375,9 @@ publish(const struct target *target, const char *default_text, int argc, char *a
 	if (spool != NULL)
 		keep_start(&sender, spool);
 	loop_catch_end();
+	if (sig != 0)
+		watch_first_signal(&sender, sig);
+	sender.hopeless = sig != 0;
 	run(&sender);
 	return end_conclude(&sender);
 }

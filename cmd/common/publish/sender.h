@@ -22,7 +22,7 @@ struct first_record {
 };
 
 /*
- * Of its booleans single, skip and talk say what was asked for, and never change; skipping and behind are about the
+ * Of its booleans single, skip and talk say what was asked for, and never change; skipping and offline are about the
  * record at hand, fed and hopeless about the end, and any two of these can be true.
  */
 struct sender {
@@ -40,7 +40,7 @@ struct sender {
 	int			 chat;
 	const char		*report;	/* a file, or NULL */
 	const char		*spool;		/* a folder for the message if no broker takes it now, or NULL */
-	bool			 behind;	/* others wait there, so it is not even tried */
+	const char		*offline;	/* why the message goes there without trying the broker, or NULL */
 	struct rmq_envelope	*envelope;	/* what the records are, or NULL */
 	bool			 warned_of_undefined;	/* see rmq_envelope.undefined_header */
 	struct rate		 rate;
@@ -102,7 +102,9 @@ void	feed_readable(struct sender *s);	/* poll() reported it */
 
 /* keep.c: what no broker takes now */
 void	keep_start(struct sender *, const char *dir);	/* exits 64 or 73 if that cannot be */
-void	keep_order(struct sender *);		/* in place of sending it: it goes behind those that wait */
+/* Runs a deferred password command, unless messages wait in `dir'.  Returns a signal that interrupted it, or 0. */
+int	keep_await_password(struct sender *s, const char *dir);
+void	keep_check_order(struct sender *s, const char *dir);	/* sets .offline if messages wait there */
 void	keep_message(struct sender *);		/* at the end, if it was not delivered */
 
 /* watch.c: what happened in this turn of the loop */
