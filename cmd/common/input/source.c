@@ -14,6 +14,9 @@
 
 /* How long a line can be for a body of one byte, and for what goes with it: "\u0000" is six bytes. */
 enum { ESCAPE_MOST = 6, ENVELOPE_MOST = 2 << 20 };
+enum { UNMATCHED_LINES = 100 };
+
+static int64_t unmatched;	/* lines before the first match of --multiline; -1 after a match or the warning */
 
 static void
 add(struct input *in, const char *text, size_t len)
@@ -166,4 +169,37 @@ source_check_split(const struct input *in)
 	warned = true;
 	tool_warn("warning: the message at %s is split, because it is longer than %s; the pattern of --multiline may "
 	    "be wrong", source_place(in, in->records), in->max_message < MULTILINE_MAX ? "--max-message" : "1 MiB");
+}
+
+static void
+warn_unmatched(const struct input *in, int64_t least)
+{
+	if (unmatched < least)
+		return;
+	tool_warn("warning: the pattern of --multiline matches none of %jd lines of %s, so they are joined",
+	    (intmax_t)unmatched, in->name);
+	unmatched = -1;
+}
+
+/* A line that matches begins a record, so only first lines need a test. */
+void
+source_check_match(const struct input *in, struct rmq_bytes record)
+{
+	const char *newline;
+
+	if (unmatched < 0)
+		return;
+	if ((newline = memchr(record.data, '\n', record.len)) != NULL)
+		record.len = (size_t)(newline - (const char *)record.data);
+	if (firstline_matches(in->firstline, record))
+		unmatched = -1;
+	else
+		unmatched += (int64_t)(in->lines + 1 - input_line(in, in->records));
+	warn_unmatched(in, UNMATCHED_LINES);
+}
+
+void
+source_check_match_at_end(const struct input *in)
+{
+	warn_unmatched(in, 2);
 }

@@ -22,5 +22,9 @@ void	source_hint(const struct input *in, struct rmq_bytes first);
 void	source_check_name(const struct input *in, struct rmq_bytes record);
 /* For --multiline: warns once if the last record was split because of its length. */
 void	source_check_split(const struct input *in);
+/* For --multiline: call it for each record.  Warns once if the pattern has matched none of the first 100 lines. */
+void	source_check_match(const struct input *in, struct rmq_bytes record);
+/* Gives that warning at the end of a shorter input of several lines. */
+void	source_check_match_at_end(const struct input *in);
 
 #endif

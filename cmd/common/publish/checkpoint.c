@@ -128,6 +128,7 @@ resume(struct checkpoint *c, json_t *json, const struct stat *st, struct input *
 	    (uint64_t)s.records))
 		tool_fail(EX_IOERR, "cannot read '%s': %s", in->name, strerror(errno));
 	c->offset = (uint64_t)s.offset;
+	c->resumed = s.offset > 0;
 }
 
 void
@@ -155,6 +156,7 @@ checkpoint_open_followed(struct checkpoint *c, const char *path, const char *fil
 
 	*c = (struct checkpoint){ .follow = follow, .saved_at = rmq_now() };
 	if (path != NULL && (json = state_open(&c->state, path, file)) != NULL) {
+		c->resumed = true;
 		follow_resume(follow, &c->state, json);
 		json_decref(json);
 	}

@@ -19,6 +19,7 @@ struct checkpoint {
 	const struct input *in;
 	struct follow	*follow;	/* provides the content in place of .in, or NULL */
 	uint64_t	 offset;	/* that is in the file */
+	bool		 resumed;	/* the input continues where an earlier run stopped */
 	int64_t		 saved_at;
 	char		 head[2 * CHECKPOINT_HEAD + 1];	/* of the file as it is read, hexadecimal */
 };

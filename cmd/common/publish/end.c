@@ -189,6 +189,8 @@ end_conclude(struct sender *s)
 	bool unfinished;
 
 	progress_clear();
+	if (s->next == INPUT_END && !s->checkpoint.resumed)
+		source_check_match_at_end(&s->in);
 	ledger_settle(s);
 	if (rmq_failed(s->mq) && !s->hopeless)
 		report_error(s);

@@ -104,6 +104,7 @@ publish_record(struct sender *s, struct rmq_bytes record)
 	if (s->in.delimiter == '\0' && !s->in.whole)
 		source_check_name(&s->in, record);
 	if (s->in.firstline != NULL) {
+		source_check_match(&s->in, record);
 		source_check_split(&s->in);
 		s->flush_at = 0;
 	}
