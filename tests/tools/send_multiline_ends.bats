@@ -37,3 +37,11 @@ warning() { echo "send: warning: the pattern of --multiline matches none of $1 l
 		[ "$(joined --checkpoint state "$how")" = "$(warning 100)" ]
 	done
 }
+
+@test "a follower without a checkpoint sends its last entry when it is stopped" {
+	printf 'entry 1\nentry 2\n crash\n' >app.log
+	spawn sender send -q "$q" -l --multiline '^entry' -f app.log --follow
+	await 10 holds 1 "$q"
+	stop
+	[ "$(receive -q "$q" --until-empty -F '<%s>')" = $'<entry 1><entry 2\n crash>' ]
+}

@@ -299,6 +299,12 @@ follow_notified(struct follow *f)
 }
 
 bool
+follow_is_at_end(const struct follow *f)
+{
+	return f->current != NULL && !generation_has_unread(f->current);
+}
+
+bool
 follow_is_done(const struct follow *f)
 {
 	return f->done;

@@ -42,6 +42,7 @@ bool	follow_step(struct follow *f, enum follow_demand demand);
 int	follow_fd(const struct follow *f);	/* descriptor to poll before the next follow_step(), or -1 */
 int64_t	follow_time(const struct follow *f);	/* latest time for the next follow_step() */
 void	follow_notified(struct follow *f);	/* call when follow_fd() is readable */
+bool	follow_is_at_end(const struct follow *f);	/* whether the current file is read to its last known size */
 bool	follow_is_done(const struct follow *f);	/* whether --follow=once has read everything */
 
 /* Records that the broker has confirmed everything before this position of the current file. */

@@ -308,7 +308,9 @@ feed_held_lines(struct sender *s)
 {
 	struct rmq_bytes record;
 
-	if (s->in.firstline == NULL || s->follow != NULL || s->input_size > 0 || s->next != INPUT_MORE || s->skipping)
+	if (s->in.firstline == NULL || s->input_size > 0 || s->next != INPUT_MORE || s->skipping)
+		return;
+	if (s->follow != NULL && (s->checkpoint.state.path != NULL || !follow_is_at_end(s->follow)))
 		return;
 	while (s->status == EX_OK && !rmq_failed(s->mq) && sender_has_room(s) &&
 	    input_next_buffered(&s->in, &record) == INPUT_RECORD)
