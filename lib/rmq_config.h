@@ -53,7 +53,7 @@ struct rmq_config {
 	int64_t		 nack_limit;		/* how long a nacked message is resent; 0: as retry_limit */
 	int64_t		 reply_limit;		/* the time limit for one reply of the broker; 0: 30 s */
 	bool		 confirm;		/* the session publishes, with publisher confirms */
-	bool		 accept_after_failure;	/* a failed session still checks messages, and counts them as unsettled */
+	bool		 accept_after_failure;	/* a failed session still checks and counts messages */
 	bool		 own_exchanges;	/* a missing or forbidden exchange fails only its messages, not the session */
 	/* Never declare the helper exchanges for copies; see struct rmq_original. */
 	bool		 declare_nothing;

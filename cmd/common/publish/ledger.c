@@ -165,5 +165,6 @@ ledger_unsent(const struct sender *s)
 {
 	uint64_t last = s->too_long > s->in.records ? s->too_long : s->in.records;
 
-	return last - s->resumed - s->empty_lines - s->bad - s->counts.accepted + s->counts.unsettled - s->counts.in_doubt;
+	return last - s->resumed - s->empty_lines - s->bad - s->counts.accepted +
+	    s->counts.unsettled - s->counts.in_doubt;
 }

@@ -93,7 +93,8 @@ unsent_report(struct sender *s)
 	if (error != 0 && s->status != EX_IOERR)
 		tool_warn("cannot write reject file '%s': %s", s->rejects.name, named_strerror(error));
 	/* The count is printed only if there are records that the earlier error message did not cover. */
-	if ((!s->in.whole || s->status == EX_OK) && (s->counts.unsettled > 0 || s->in.records - s->empty_lines > processed))
+	if ((!s->in.whole || s->status == EX_OK) &&
+	    (s->counts.unsettled > 0 || s->in.records - s->empty_lines > processed))
 		/* EX_OSERR means that memory ran out, so that a record may be missing from the reject file. */
 		print_count(s, partial, error == 0 && s->status != EX_OSERR);
 	else if (partial > 0 && s->too_long <= s->in.records && s->next != INPUT_INVALID)
