@@ -64,7 +64,8 @@ static const struct tool tool = {
 	.about = "move messages from a queue to another place",
 	.operands = "SOURCE [TARGET]",
 	.name_operands = true,
-	.groups = { options, opt_hooks, opt_route, opt_change, opt_unset, opt_delivery_limit, opt_connect },
+	.groups = { options, opt_until_done, opt_hooks, opt_route, opt_change, opt_unset, opt_delivery_limit,
+	    opt_connect },
 	.examples = { "@ tasks.dead tasks", "@ --dry-run --to-origin tasks.dead" },
 };
 

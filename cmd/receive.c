@@ -35,7 +35,7 @@ static const struct tool tool = {
 	.name = "receive",
 	.about = "print the messages of a queue",
 	.groups = { options, opt_consume, opt_hooks, opt_consumer, opt_delivery_limit, opt_stream, opt_peek, opt_limit,
-	    opt_output, opt_output_file, opt_declare, opt_connect },
+	    opt_until_done, opt_output, opt_output_file, opt_declare, opt_connect },
 	.examples = { "@ -q orders --until-empty", "@ -q orders -J -c 2 > orders.json" },
 };
 
@@ -82,7 +82,8 @@ listen_to_exchange(struct consume what)
 	if (queues.count > 0)
 		tool_usage("--exchange and --queue exclude each other; receive-logs takes both");
 	if (limit_options.until_empty || opt_given_of(opt_peek) != NULL || opt_given_of(opt_stream) != NULL)
-		tool_usage("--exchange gets only new messages; --peek, --until-empty and stream options need a queue");
+		tool_usage("--exchange gets only new messages; --peek, --until-%s and stream options need a queue",
+		    limit_options.until_done ? "done" : "empty");
 	tap.noptions = keys.count;
 	consume_check_tap(tool.name, &tap, &keys);
 	what.queues = &tap.queue;

@@ -48,7 +48,7 @@ static const struct tool tool = {
 	.operands = "[KEY ... | NAME=VALUE ...]",
 	.name_operands = true,
 	.groups = { options, opt_consume, opt_hooks, opt_consumer, opt_delivery_limit, opt_stream, opt_limit,
-	    opt_output, opt_output_file, opt_declare_tap, opt_connect },
+	    opt_until_done, opt_output, opt_output_file, opt_declare_tap, opt_connect },
 	.examples = { "@ --type=topic '#'" },
 	.aliases = {
 		{ "receive-logs-direct", { "--type=direct" }, "SEVERITY ...", "@ warning error" },

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "connect/connect.h"
+#include "loop/limits.h"
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "move/mover.h"
@@ -138,6 +139,28 @@ report_doubt(struct mover *m)
 		    "twice", resent_and_moved(m), plural(resent_and_moved(m)));
 }
 
+/* Whether a move that no signal or limit has stopped may have passed over messages that no filter excluded. */
+static bool
+left_out(const struct mover *m)
+{
+	return m->repeated > 0 || m->scan.rest->ready > 0 || browse_progress(m->scan.browse, 0).gave_up ||
+	    match_was_undecided(&m->plan->filters) || empty_is_owed(&m->empty, &m->source_link);
+}
+
+/* Reports an otherwise successful move that did not finish. */
+static void
+report_unfinished(struct mover *m)
+{
+	bool cut_short = !m->scan.drained && !m->full;
+
+	if (m->status != EX_OK || m->signal == SIGINT)
+		return;
+	if (limit_options.until_done && cut_short)
+		move_fail(m, EX_FEWER, SCAN_CUT_SHORT, m->signal != 0 ? "a signal" : "--count");
+	else if (limit_options.until_done && left_out(m))
+		move_fail(m, EX_FEWER, SCAN_LEFT_OUT);
+}
+
 static struct target_totals
 totals(const struct mover *m)
 {
@@ -194,6 +217,7 @@ move_report(struct mover *m, const struct rmq_error *from)
 	report_messages(m);
 	report_end(m);
 	report_doubt(m);
+	report_unfinished(m);
 	report_losses(m);
 	match_report(&m->plan->filters);
 	scan_report(&m->scan, plan_selects(m->plan) ? SCAN_SELECTS : m->plan->dry_run ? SCAN_SHOWS : SCAN_TAKES);

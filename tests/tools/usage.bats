@@ -124,7 +124,6 @@ load ../broker
 		receive --reject|unknown option --reject: use worker -q QUEUE -c 1 --exit-map 1=reject -- false
 		receive --peek -H a=b|unknown option -H: use --filter NAME=VALUE
 		receive-logs --header a=b|unknown option --header: use --filter NAME=VALUE
-		receive --until-done|unknown option --until-done: use --until-empty, or wait for workers with 'queue wait --done'
 		receive --grep=|--grep=: must not be empty
 		receive --body-json a=1|--body-json=a=1: needs PATH=VALUE
 		move --discard --grep a b|--discard takes neither --grep nor --body-json; use --filter 'body~*TEXT*' or --filter .PATH=VALUE

@@ -175,6 +175,33 @@ report_limits(const struct receiver *r)
 	return has_trouble(r) && r->timed_out ? causes_status(status) : status;
 }
 
+/* Whether a run that reached the end of a queue may have passed over messages that no filter excluded. */
+static bool
+left_out(const struct receiver *r, unsigned source)
+{
+	bool redelivers = r->plan->mode != MODE_NO_ACK && r->plan->mode != MODE_TAP;
+
+	return stream_began_at_end(&r->streams[source], r->plan) || r->sources[source].silent ||
+	    browse_progress(r->scan.browse, source).gave_up || match_was_undecided(r->plan->filters) ||
+	    (redelivers ? empty_is_owed(&r->empty, &r->link) : r->link.loss != NULL);
+}
+
+/* Returns the exit status of a run that would succeed without --until-done. */
+static int
+report_done(const struct receiver *r)
+{
+	if (!r->scan.drained || output_pending(&r->out)) {
+		tool_warn(SCAN_CUT_SHORT, r->signal != 0 ? "a signal" : r->timed_out ? "the time limit" : "--count");
+		return EX_FEWER;
+	}
+	for (unsigned i = 0; i < r->what->nqueues; i++)
+		if (left_out(r, i)) {
+			tool_warn(SCAN_LEFT_OUT);
+			return EX_FEWER;
+		}
+	return EX_OK;
+}
+
 /* Reports a failure of the output.  A reader that exits after reading everything, as head(1) may, is not reported. */
 static int
 report_output(const struct receiver *r)
@@ -239,5 +266,6 @@ receiver_report(const struct receiver *r, const struct rmq_error *error)
 		loop_die(SIGINT);
 	if (r->command_status != 0)
 		report_peek(r);
-	return r->command_status != 0 ? r->command_status : report_limits(r);
+	status = r->command_status != 0 ? r->command_status : report_limits(r);
+	return status == EX_OK && limit_options.until_done ? report_done(r) : status;
 }

@@ -211,5 +211,5 @@ peek_report(const struct peek *p, const struct link *link, uint64_t taken, bool 
 	}
 	for (size_t i = 0; i < p->what->nqueues && p->scan->drained; i++)
 		unseen = report_unseen(p, i) || unseen;
-	return unseen && summary_wanted() ? EX_FEWER : EX_OK;
+	return unseen && (summary_wanted() || limit_options.until_done) ? EX_FEWER : EX_OK;
 }

@@ -24,6 +24,20 @@ const struct opt opt_limit[] = {
 	{ 0 }
 };
 
+static const char *
+set_until_done(const struct opt *o, char *arg)
+{
+	(void)o, (void)arg;
+	limit_options.until_done = limit_options.until_empty = true;
+	return NULL;
+}
+
+const struct opt opt_until_done[] = {
+	{ 0, "until-done", NULL, set_until_done, NULL,
+	    "stop at the end of the queue, and exit with 1 if the run ends earlier or leaves messages out" },
+	{ 0 }
+};
+
 void
 limits_start(void)
 {

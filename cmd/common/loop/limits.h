@@ -10,6 +10,8 @@
 
 /* -c, --timeout, --idle-timeout, --until-empty */
 extern const struct opt opt_limit[];
+/* --until-done of the receivers and move, which implies --until-empty; it continues the group before it. */
+extern const struct opt opt_until_done[];
 
 struct limit_options {
 	int64_t		 count;		/* -c, -1: no limit */

@@ -110,6 +110,15 @@ match_fields_found(const struct match_list *list)
 	return found;
 }
 
+bool
+match_was_undecided(const struct match_list *list)
+{
+	for (size_t i = 0; i < list->count; i++)
+		if (list->items[i]->reported != 0)
+			return true;
+	return false;
+}
+
 void
 match_report(const struct match_list *list)
 {

@@ -40,6 +40,8 @@ enum match_result match_or_defer(const struct match_list *list, const struct rmq
 	    const struct rmq_delivery *delivery);
 /* Counts the conditions whose field some message has had.  When it grows, test MATCH_DEFERRED messages again. */
 size_t	match_fields_found(const struct match_list *list);
+/* Whether a message was skipped because a condition could not be decided for it. */
+bool	match_was_undecided(const struct match_list *list);
 /* At the end of a run: warns of fields that never matched in name or type. */
 void	match_report(const struct match_list *list);
 

@@ -105,10 +105,16 @@ empty_warn_unknown(const struct rmq_event *count, const char *queue)
 	warned = true;
 }
 
+bool
+empty_is_owed(const struct empty *e, const struct link *link)
+{
+	return e->may_owe && rmq_now() - link->heard_at < EMPTY_NODE_DOWN;
+}
+
 void
 empty_warn_owed(const struct empty *e, const struct link *link)
 {
-	if (!e->may_owe || rmq_now() - link->heard_at >= EMPTY_NODE_DOWN)
+	if (!empty_is_owed(e, link))
 		return;
 	if (e->unshared)
 		tool_warn("warning: nothing was redelivered after the lost connection; messages that it held may "

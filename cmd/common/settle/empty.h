@@ -62,7 +62,8 @@ enum empty_verdict empty_judge(struct empty *e, uint32_t *others, const struct r
 bool	empty_answered(struct empty *, bool nothing);	/* true: there is nothing left in any of them */
 
 void	empty_warn_unknown(const struct rmq_event *count, const char *queue);	/* once */
-/* For a program that stops at empty queues: warns if a lost connection may still hold messages of them. */
-void	empty_warn_owed(const struct empty *e, const struct link *link);
+/* For a program that stops at empty queues: whether a lost connection may still hold messages of them. */
+bool	empty_is_owed(const struct empty *e, const struct link *link);
+void	empty_warn_owed(const struct empty *e, const struct link *link);	/* warns if that is so */
 
 #endif

@@ -71,6 +71,8 @@ scan_stopping(const struct scan *s)
 	return s->ending >= ENDING_STOPPING;
 }
 
+#define SCAN_CUT_SHORT "stopped by %s before it found the end of the queue"
+#define SCAN_LEFT_OUT "not done: the run may have left out messages"
 #define SCAN_ALARM "stopped early to release the held messages: the broker is low on memory and blocks all publishers"
 #define SCAN_ABANDONED "the connection ended before its messages were requeued; a quorum queue counts that, and " \
 	"drops those at its delivery limit"

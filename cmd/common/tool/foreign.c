@@ -24,7 +24,6 @@ static const struct opt sender[] = {
 static const struct opt receiver[] = {
 	CONNECTION,
 	{ 'H', "header", .ours = "use --filter NAME=VALUE" },
-	{ 0, "until-done", .ours = "use --until-empty, or wait for workers with 'queue wait --done'" },
 	{ 0, "reject|nack", .ours = "use worker -q QUEUE -c 1 --exit-map 1=reject -- false" },
 	{ 0 }
 };
