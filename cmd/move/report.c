@@ -159,6 +159,8 @@ report_unfinished(struct mover *m)
 		move_fail(m, EX_FEWER, SCAN_CUT_SHORT, m->signal != 0 ? "a signal" : "--count");
 	else if (limit_options.until_done && left_out(m))
 		move_fail(m, EX_FEWER, SCAN_LEFT_OUT);
+	else if (cut_short && m->signal != 0 && m->plan->count < 0)
+		tool_warn(SCAN_CUT_SHORT, "a signal");
 }
 
 static struct target_totals

@@ -105,3 +105,21 @@ cut_short() { # SIGNAL STATUS COMMAND...
 	run -1 receive -u "$through$vhost" -q "$q" --until-done
 	[ "${lines[-1]}" = "receive: $left_out" ]
 }
+
+@test "a move or peek that a signal cuts short says so, and keeps status 0" {
+	fill "$q" 300
+	cut_short TERM 0 receive -q "$q" --peek
+	[ "$(cat client.err)" = "receive: $by_signal" ]
+	cut_short HUP 0 move "$q" "$q.to"
+	[ "$(grep -v moved= client.err)" = "move: $by_signal" ]
+}
+
+@test "a removing --until-empty mentions a signal only on a terminal" {
+	fill "$q" 300
+	cut_short TERM 0 receive -q "$q" --until-empty
+	[ ! -s client.err ]
+	spawn_terminal terminal "echo \$\$ >pid; exec receive -q $q --until-empty --rate 2 >printed"
+	await 10 test -s printed
+	kill "$(cat pid)"
+	await_log "receive: $by_signal" terminal.out
+}

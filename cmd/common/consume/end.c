@@ -186,10 +186,25 @@ left_out(const struct receiver *r, unsigned source)
 	    (redelivers ? empty_is_owed(&r->empty, &r->link) : r->link.loss != NULL);
 }
 
-/* Returns the exit status of a run that would succeed without --until-done. */
-static int
-report_done(const struct receiver *r)
+/* A removing run is silent in a script: the next run takes the rest, and cron would mail the line. */
+static void
+warn_of_signal(const struct receiver *r)
 {
+	bool cut_short = output_pending(&r->out) || (!r->scan.drained && !r->timed_out && limit_options.count < 0);
+
+	if (r->signal != 0 && cut_short && limit_options.until_empty && !has_trouble(r) &&
+	    (r->peek != NULL || tool_has_terminal()))
+		tool_warn(SCAN_CUT_SHORT, "a signal");
+}
+
+/* Reports an otherwise successful run that did not finish, and returns its exit status. */
+static int
+report_unfinished(const struct receiver *r)
+{
+	if (!limit_options.until_done) {
+		warn_of_signal(r);
+		return EX_OK;
+	}
 	if (!r->scan.drained || output_pending(&r->out)) {
 		tool_warn(SCAN_CUT_SHORT, r->signal != 0 ? "a signal" : r->timed_out ? "the time limit" : "--count");
 		return EX_FEWER;
@@ -267,5 +282,5 @@ receiver_report(const struct receiver *r, const struct rmq_error *error)
 	if (r->command_status != 0)
 		report_peek(r);
 	status = r->command_status != 0 ? r->command_status : report_limits(r);
-	return status == EX_OK && limit_options.until_done ? report_done(r) : status;
+	return status == EX_OK ? report_unfinished(r) : status;
 }
