@@ -1,11 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * Learns an exchange's type, and whether it has an alternate exchange; AMQP has no method that asks.
- *
- * A refused declaration names the first property that differs, and its current value.  So a describing step, which
- * follows the step that makes sure the exchange exists, adopts one property after the other until the broker accepts
- * it or objects to the arguments.
- */
+/* See describe.h. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,44 +7,61 @@
 
 enum { MAX_REFUSALS = 5 };
 
+/* The caller's type is a good guess only if it is declared; an invalid one would close the connection. */
+struct description *
+describe_new(const struct rmq_exchange *x)
+{
+	struct description *d = calloc(1, sizeof *d);
+
+	if (d != NULL) {
+		strlcpy(d->type, x->declare == RMQ_FIND ? "topic" : x->type, sizeof d->type);
+		d->durable = x->durable || x->declare == RMQ_FIND;
+	}
+	return d;
+}
+
+void
+describe_reset(struct description *d, bool retry)
+{
+	d->refusals = 0;
+	d->exhausted &= !retry;
+}
+
 /* Changes the declaration to the value that the refusal names.  Returns false if there is nothing more to learn. */
 static bool
-adopt(struct step *s, const struct rmq_refusal *r)
+adopt(struct description *d, const struct rmq_refusal *r)
 {
-	char *type = NULL;
-
 	if (rmq_refusal_differs(r, "type")) {
-		s->type_known = r->current[0] != '\0' && (type = strdup(r->current)) != NULL;
-		if (s->type_known) {
-			free(s->type);
-			s->type = type;
-		}
-		return s->type_known;
+		d->type_known = r->current[0] != '\0';
+		if (d->type_known)
+			strlcpy(d->type, r->current, sizeof d->type);
+		return d->type_known;
 	}
-	s->type_known = r->kind == RMQ_REFUSAL_INEQUIVALENT;
-	s->has_alternate = rmq_refusal_differs(r, "alternate-exchange");
+	d->type_known = r->kind == RMQ_REFUSAL_INEQUIVALENT;
+	d->has_alternate = rmq_refusal_differs(r, "alternate-exchange");
 	if (rmq_refusal_differs(r, "durable"))
-		s->durable = !s->durable;
+		d->durable = !d->durable;
 	else if (rmq_refusal_differs(r, "auto_delete"))
-		s->auto_delete = !s->auto_delete;
+		d->auto_delete = !d->auto_delete;
 	else if (rmq_refusal_differs(r, "internal"))
-		s->internal = !s->internal;
+		d->internal = !d->internal;
 	else
 		return false;
 	return true;
 }
 
 bool
-describe_refused(struct step *s, const struct refusal *r)
+describe_refused(const struct step *s, const struct refusal *r)
 {
-	struct step *d = s->describes ? s : TAILQ_NEXT(s, next);
+	const struct step *describing = s->description != NULL ? s : TAILQ_NEXT(s, next);
+	struct description *d = describing != NULL ? describing->description : NULL;
 
-	if (d == NULL || !d->describes)
-		return false;
 	/* While the real and the probing declaration are the same, one refusal serves for both. */
-	if (d == s || (!s->passive && d->tries == 0 && d->durable == s->durable))
-		d->skipped = r->code != AMQP_PRECONDITION_FAILED || ++d->tries > MAX_REFUSALS || !adopt(d, &r->cause);
-	return s->describes;
+	if (d != NULL && (describing == s ||
+	    (!s->passive && d->refusals == 0 && d->durable == s->durable)))
+		d->exhausted = r->code != AMQP_PRECONDITION_FAILED || ++d->refusals > MAX_REFUSALS ||
+		    !adopt(d, &r->cause);
+	return describing == s;
 }
 
 struct rmq_exchange_facts
@@ -59,7 +70,22 @@ rmq_exchange_facts(const struct rmq *mq, const char *exchange)
 	const struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next)
-		if (s->describes && (s->done || s->type_known) && strcmp(s->exchange, exchange) == 0)
-			return (struct rmq_exchange_facts){ s->type, s->has_alternate };
+		if (s->description != NULL && (s->done || s->description->type_known) &&
+		    strcmp(s->exchange, exchange) == 0)
+			return (struct rmq_exchange_facts){ s->description->type, s->description->has_alternate };
 	return (struct rmq_exchange_facts){ 0 };
+}
+
+bool
+rmq_exchange_is_transient(const struct rmq *mq, const char *exchange)
+{
+	const struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next) {
+		bool durable = s->description != NULL ? s->description->durable : s->durable;
+
+		if (s->kind == STEP_EXCHANGE && s->done && strcmp(s->exchange, exchange) == 0)
+			return s->passive ? durable && s->other_durability : !durable;
+	}
+	return false;
 }

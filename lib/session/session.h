@@ -11,6 +11,7 @@
 #include "consumer/consumers.h"
 #include "data/properties.h"
 #include "session/count.h"
+#include "session/describe.h"
 #include "session/parking.h"
 #include "session/publisher.h"
 #include "session/queue_lookup.h"
@@ -46,8 +47,7 @@ struct step {
 	bool		 denied;		/* may not be declared, so that it must be there */
 	bool		 other_durability;	/* it exists, and its durable flag is not the declared one */
 	bool		 limit_matched;	/* see delivery_limit_can_match() */
-	bool		 describes;		/* exchange: it only learns the next two; see describe.c */
-	bool		 type_known, has_alternate;
+	struct description *description;	/* NULL unless the step only describes an exchange */
 	bool		 tell_made, was_missing;
 	bool		 existed;		/* queue: an earlier connection completed this step */
 	bool		 look_first;		/* a passive declare precedes the real one, to learn was_missing */
@@ -225,9 +225,6 @@ void	consume_run(struct rmq *mq, enum consumer_turn turn);
 bool	consume_refused(struct rmq *mq, struct consumer *asked, amqp_method_number_t id, const struct refusal *r);
 int64_t	consume_idle_deadline(const struct rmq *mq);
 void	consume_inspected(struct rmq *mq);	/* after each inspection */
-
-/* describe.c: for every refused step; true if that was a describing one, which never fails the session */
-bool	describe_refused(struct step *s, const struct refusal *r);
 
 /* step_error.c: the error for a refused step */
 bool	step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, const struct refusal *r);

@@ -71,7 +71,6 @@ rmq_declare_queue(struct rmq *mq, const struct rmq_queue *q)
 	added(mq, s, copy_name(mq, &s->queue, q->name) && copy_name(mq, &s->accept, q->accept));
 }
 
-/* The caller's type is a good guess only if it is declared; an invalid one would close the connection. */
 static void
 add_describing_step(struct rmq *mq, const struct rmq_exchange *x)
 {
@@ -79,11 +78,9 @@ add_describing_step(struct rmq *mq, const struct rmq_exchange *x)
 
 	if (s == NULL)
 		return;
-	s->describes = true;
 	s->declare = RMQ_MAKE;
-	s->durable = x->durable || x->declare == RMQ_FIND;
-	added(mq, s, copy_name(mq, &s->exchange, x->name) &&
-	    copy_name(mq, &s->type, x->declare == RMQ_FIND ? "topic" : x->type));
+	s->description = describe_new(x);
+	added(mq, s, s->description != NULL ? copy_name(mq, &s->exchange, x->name) : session_no_memory(mq));
 }
 
 static bool
@@ -137,17 +134,6 @@ rmq_named_queue(const struct rmq *mq)
 	return mq->named_queue;
 }
 
-bool
-rmq_exchange_is_transient(const struct rmq *mq, const char *exchange)
-{
-	const struct step *s;
-
-	TAILQ_FOREACH(s, &mq->steps, next)
-		if (s->kind == STEP_EXCHANGE && s->done && strcmp(s->exchange, exchange) == 0)
-			return s->passive ? s->durable && s->other_durability : !s->durable;
-	return false;
-}
-
 const char *
 steps_bound_exchange(const struct rmq *mq)
 {
@@ -193,6 +179,7 @@ steps_free(struct rmq *mq)
 		free(s->routing_key);
 		free(s->type);
 		free(s->accept);
+		free(s->description);
 		free(s->difference);
 		rmq_table_free(s->arguments);
 		free(s);

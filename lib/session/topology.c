@@ -42,6 +42,12 @@ send_exchange(struct rmq *mq, struct step *s)
 	};
 	amqp_exchange_declare_t look = { .exchange = d.exchange, .type = d.type, .passive = 1 };
 
+	if (s->description != NULL) {
+		d.type = text_to_amqp(s->description->type);
+		d.durable = s->description->durable;
+		d.auto_delete = s->description->auto_delete;
+		d.internal = s->description->internal;
+	}
 	if (s->look_first && !awaited_ask(mq, AMQP_EXCHANGE_DECLARE_METHOD, &look, s))
 		return false;
 	return awaited_ask(mq, AMQP_EXCHANGE_DECLARE_METHOD, &d, s);
@@ -123,7 +129,8 @@ void
 topology_run(struct rmq *mq, struct step *s)
 {
 	for (mq->deferred = NULL; s != NULL; s = TAILQ_NEXT(s, next))
-		if (!s->done && !s->skipped && !topology_send(mq, s))
+		if (!s->done && !s->skipped && (s->description == NULL || !s->description->exhausted) &&
+		    !topology_send(mq, s))
 			return;
 	parking_subscribe(mq);
 }
@@ -150,6 +157,8 @@ topology_reset(struct rmq *mq, const struct rmq_error *e)
 
 	TAILQ_FOREACH(s, &mq->steps, next) {
 		s->cancelled &= !vhost_refused;
+		if (s->description != NULL)
+			describe_reset(s->description, false);
 		s->tries = 0;
 		s->invalid[0] = '\0';
 		s->find_only = (find_only || s->cancelled) && s->kind != STEP_BIND && !s->exclusive;
