@@ -19,13 +19,13 @@ absent_returned(struct rmq *mq, struct record *r)
 	struct rmq_event address = publisher_return_event(&mq->publisher, r);
 	const struct step *s = address.exchange.len == 0 ? steps_find_queue(mq, address.routing_key) : NULL;
 
-	if (s == NULL || s->deleted || mq->publisher.nack_limit == RMQ_NO_RETRY || !inspect_possible(mq))
+	if (s == NULL || s->history.deleted || mq->publisher.nack_limit == RMQ_NO_RETRY || !inspect_possible(mq))
 		return;
-	if (strpbrk(s->queue, "\r\n") != NULL)
+	if (strpbrk(s->request.queue, "\r\n") != NULL)
 		return;		/* the broker strips line breaks from a declared name, so it found another queue */
 	r->flags |= RECORD_ABSENT;
 	if (!inspect_busy(mq))
-		inspect_queue(mq, &mq->publisher, INSPECT_DECLARE, s->queue, LIMIT_MS);
+		inspect_queue(mq, &mq->publisher, INSPECT_DECLARE, s->request.queue, LIMIT_MS);
 }
 
 void
@@ -35,5 +35,5 @@ absent_inspected(struct rmq *mq)
 	struct step *s = r != NULL ? steps_find_queue(mq, rmq_bytes(mq->inspection.queue)) : NULL;
 
 	if (s != NULL && r->code != 0 && !r->outage)
-		s->deleted = true;
+		s->history.deleted = true;
 }

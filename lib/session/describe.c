@@ -58,7 +58,7 @@ describe_refused(const struct step *s, const struct refusal *r)
 
 	/* While the real and the probing declaration are the same, one refusal serves for both. */
 	if (d != NULL && (describing == s ||
-	    (!s->passive && d->refusals == 0 && d->durable == s->durable)))
+	    (!s->attempt.passive && d->refusals == 0 && d->durable == s->request.durable)))
 		d->exhausted = r->code != AMQP_PRECONDITION_FAILED || ++d->refusals > MAX_REFUSALS ||
 		    !adopt(d, &r->cause);
 	return describing == s;
@@ -70,8 +70,8 @@ rmq_exchange_facts(const struct rmq *mq, const char *exchange)
 	const struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next)
-		if (s->description != NULL && (s->done || s->description->type_known) &&
-		    strcmp(s->exchange, exchange) == 0)
+		if (s->description != NULL && (s->attempt.done || s->description->type_known) &&
+		    strcmp(s->request.exchange, exchange) == 0)
 			return (struct rmq_exchange_facts){ s->description->type, s->description->has_alternate };
 	return (struct rmq_exchange_facts){ 0 };
 }
@@ -82,10 +82,10 @@ rmq_exchange_is_transient(const struct rmq *mq, const char *exchange)
 	const struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next) {
-		bool durable = s->description != NULL ? s->description->durable : s->durable;
+		bool durable = s->description != NULL ? s->description->durable : s->request.durable;
 
-		if (s->kind == STEP_EXCHANGE && s->done && strcmp(s->exchange, exchange) == 0)
-			return s->passive ? durable && s->other_durability : !durable;
+		if (s->request.kind == STEP_EXCHANGE && s->attempt.done && strcmp(s->request.exchange, exchange) == 0)
+			return s->attempt.passive ? durable && s->attempt.other_durability : !durable;
 	}
 	return false;
 }

@@ -33,7 +33,7 @@ on_reply(struct rmq *mq, amqp_method_number_t id, void *method)
 		orders_answered(mq, id, method);
 	}
 	if (a.consumer != NULL && id == AMQP_BASIC_CONSUME_OK_METHOD)
-		steps_set_cancelled(mq, consumer_status(a.consumer).queue, false);
+		step_set_cancelled(steps_find_queue(mq, rmq_bytes(consumer_status(a.consumer).queue)), false);
 	if (a.step != NULL)
 		topology_done(mq, a.step, method);
 	if (a.consumer != NULL) {
@@ -77,7 +77,7 @@ on_cancel(struct rmq *mq, const amqp_basic_cancel_t *cancel)
 	if (c == NULL)
 		return;
 	status = consumer_status(c);
-	steps_set_cancelled(mq, status.queue, true);
+	step_set_cancelled(steps_find_queue(mq, rmq_bytes(status.queue)), true);
 	if ((mq->state == SESSION_READY || mq->delivered) && !channel_taken_back(mq, "the subscription was cancelled"))
 		return;
 	consumer_cancelled(c);

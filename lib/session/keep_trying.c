@@ -62,11 +62,8 @@ keep_trying_or_fail(struct rmq *mq, const struct rmq_error *e)
 		keep_trying_advise(mq);
 		return session_failed(mq);
 	}
-	TAILQ_FOREACH(s, &mq->steps, next) {
-		s->skipped = false;
-		if (s->description != NULL)
-			describe_reset(s->description, true);
-	}
+	TAILQ_FOREACH(s, &mq->steps, next)
+		step_unskip(s);
 	return connection_down(&mq->connection, e->status, e->code, "%s", e->text);
 }
 

@@ -87,7 +87,7 @@ on_refused_step(struct rmq *mq, struct awaited asked, amqp_method_number_t id, c
 		keep_trying_recovered(mq, true);
 	if (asked.is_order)
 		orders_refused(mq, r);
-	else if (asked.step != NULL ? !topology_refused(mq, asked.step, r) :
+	else if (asked.step != NULL ? !step_refused(mq, asked.step, r) :
 	    !consume_refused(mq, asked.consumer, id, r))
 		return;
 	if (asked.is_order && session_is_down(mq))

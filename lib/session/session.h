@@ -11,11 +11,11 @@
 #include "consumer/consumers.h"
 #include "data/properties.h"
 #include "session/count.h"
-#include "session/describe.h"
 #include "session/parking.h"
 #include "session/publisher.h"
 #include "session/queue_lookup.h"
 #include "session/return_exchange.h"
+#include "session/step.h"
 #include "wire/connection.h"
 #include "wire/refusal.h"
 
@@ -33,36 +33,6 @@ enum session_state {
 	SESSION_LEAVING,	/* channel.close or connection.close is on its way */
 	SESSION_CLOSED,
 	SESSION_FAILED
-};
-
-enum step_kind { STEP_QUEUE, STEP_EXCHANGE, STEP_BIND };
-
-/* A declaration or binding that each connection repeats. */
-struct step {
-	TAILQ_ENTRY(step) next;
-	enum step_kind	 kind;
-	bool		 done;
-	bool		 passive;		/* this time, do not declare */
-	bool		 skipped;		/* may not be done, need not be */
-	bool		 denied;		/* may not be declared, so that it must be there */
-	bool		 other_durability;	/* it exists, and its durable flag is not the declared one */
-	bool		 limit_matched;	/* see delivery_limit_can_match() */
-	struct description *description;	/* NULL unless the step only describes an exchange */
-	bool		 tell_made, was_missing;
-	bool		 existed;		/* queue: an earlier connection completed this step */
-	bool		 look_first;		/* a passive declare precedes the real one, to learn was_missing */
-	bool		 cancelled;		/* queue: the broker ended its consumer, which is not back yet */
-	bool		 find_only;		/* on this connection, it is not created */
-	unsigned	 tries;
-	char		*queue, *exchange, *routing_key, *type;
-	char		*destination;		/* bind: this exchange; NULL: the queue */
-	char		*accept;		/* how users accept a less durable queue, or another exchange type */
-	enum rmq_declare declare;
-	bool		 durable, exclusive, auto_delete, internal, denied_will_do, no_stream;
-	bool		 deleted;		/* queue: since it was declared or found; see absent.c */
-	struct rmq_table *arguments;
-	char		*difference;		/* of what is there, as it was told */
-	char		 invalid[256];		/* why the broker refused the arguments, or "" */
 };
 
 struct awaited {
@@ -233,19 +203,15 @@ bool	step_error_drop(struct rmq *mq, const struct step *s, enum rmq_status statu
 
 /* permission.c: passive declares that the broker denies */
 bool	permission_can_skip(const struct rmq *mq, const struct step *declaration);
-bool	permission_skip_optional(struct step *refused, int code);	/* see RMQ_MAKE_IF_ALLOWED; true: skipped */
 bool	permission_denies_look(const struct rmq *mq, const char *queue);
 bool	permission_allows_look(const struct rmq *mq, const char *queue);	/* with neither, it is unknown */
 
 /* topology.c: the steps that set a channel up */
-bool	topology_looks_first(const struct step *);	/* before it declares a queue, if it does */
 void	topology_run(struct rmq *mq, struct step *first);	/* sends the steps that are not done */
 bool	topology_send(struct rmq *, struct step *);
 void	topology_reset(struct rmq *mq, const struct rmq_error *e);	/* the connection is gone */
 void	topology_rebind(struct rmq *mq, uint16_t channel);	/* the server-named queue, without replies */
 void	topology_done(struct rmq *, struct step *, void *method);
-/* The step was refused: true if it can be done in another way, false with the session failed or down. */
-bool	topology_refused(struct rmq *, struct step *, const struct refusal *r);
 
 /* orders.c: what is done once and answered */
 void	orders_run(struct rmq *);		/* sends the first, if the channel is ready and it is not sent yet */
@@ -308,7 +274,7 @@ void	write_all(struct rmq *);		/* that goes without waiting */
 /* steps.c: what the caller declares */
 const char *steps_bound_exchange(const struct rmq *mq);	/* of the server-named queue, or NULL */
 struct step *steps_find_queue(const struct rmq *mq, struct rmq_bytes name);	/* NULL: none, or it was skipped */
-void	steps_set_cancelled(struct rmq *mq, const char *queue, bool cancelled);
+bool	steps_have_binding(const struct rmq *mq, const struct step_request *declaration);
 void	steps_free(struct rmq *);
 
 #endif

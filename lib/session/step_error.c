@@ -7,9 +7,9 @@
 static const char *
 subject(const struct step *s)
 {
-	if (s->exchange != NULL)
-		return s->exchange;
-	return s->queue != NULL ? s->queue : "";
+	if (s->request.exchange != NULL)
+		return s->request.exchange;
+	return s->request.queue != NULL ? s->request.queue : "";
 }
 
 /* The words after "cannot" for each kind of request: the normal form, and the passive one. */
@@ -22,16 +22,17 @@ static const char *const verbs[][2] = {
 static const char *
 verb(const struct step *s)
 {
-	return s->destination != NULL ? "bind an exchange to exchange" : verbs[s->kind][s->passive];
+	return s->request.destination != NULL ? "bind an exchange to exchange" :
+	    verbs[s->request.kind][s->attempt.passive];
 }
 
 static bool
 not_durable(struct rmq *mq, const struct step *s, const struct refusal *r)
 {
-	const char *or = s->accept != NULL ? ", or accept it with " : "";
+	const char *or = s->request.accept != NULL ? ", or accept it with " : "";
 
 	return session_fail(mq, RMQ_CONFIG, r->code, "cannot %s '%s': %.*s (delete the queue or use another one%s%s)",
-	    verb(s), subject(s), RMQ_TEXT(r->text), or, s->accept != NULL ? s->accept : "");
+	    verb(s), subject(s), RMQ_TEXT(r->text), or, s->request.accept != NULL ? s->request.accept : "");
 }
 
 /* Fails because the exchange has another type.  Only built-in types get advice, since every caller accepts those. */
@@ -41,12 +42,12 @@ wrong_type(struct rmq *mq, const struct step *s, int code, const char *type)
 	bool built_in = strcmp(type, "fanout") == 0 || strcmp(type, "direct") == 0 || strcmp(type, "topic") == 0 ||
 	    strcmp(type, "headers") == 0;
 
-	if (built_in && s->accept != NULL)
-		session_fail(mq, RMQ_CONFIG, code, "'%s' is a %s exchange; add %s%s", s->exchange, type, s->accept,
-		    type);
+	if (built_in && s->request.accept != NULL)
+		session_fail(mq, RMQ_CONFIG, code, "'%s' is a %s exchange; add %s%s", s->request.exchange, type,
+		    s->request.accept, type);
 	else
 		session_fail(mq, RMQ_CONFIG, code, "cannot declare exchange '%s' as %s: it exists with type %s",
-		    s->exchange, s->type, type);
+		    s->request.exchange, s->request.type, type);
 	return false;
 }
 
@@ -56,16 +57,16 @@ step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, co
 	struct rmq_error e = { 0 };
 	const char *advice = "";
 
-	if (s->kind == STEP_EXCHANGE && s->type != NULL && rmq_refusal_differs(&r->cause, "type") &&
+	if (s->request.kind == STEP_EXCHANGE && s->request.type != NULL && rmq_refusal_differs(&r->cause, "type") &&
 	    r->cause.current[0] != '\0')
 		return wrong_type(mq, s, r->code, r->cause.current);
-	if (s->kind == STEP_QUEUE && rmq_refusal_differs(&r->cause, "durable"))
+	if (s->request.kind == STEP_QUEUE && rmq_refusal_differs(&r->cause, "durable"))
 		return not_durable(mq, s, r);
-	if (s->denied && r->code == AMQP_NOT_FOUND)
+	if (s->attempt.denied && r->code == AMQP_NOT_FOUND)
 		advice = ", and the user lacks the configure permission to create it";
-	if (s->passive && r->code == AMQP_ACCESS_REFUSED)
+	if (s->attempt.passive && r->code == AMQP_ACCESS_REFUSED)
 		advice = RMQ_FIND_DENIED;
-	if (s->no_stream && r->cause.queue_type == RMQ_QUEUE_STREAM)
+	if (s->request.no_stream && r->cause.queue_type == RMQ_QUEUE_STREAM)
 		advice = " (it is a stream, which cannot requeue or remove messages; "
 		    "read it with receive --offset=first)";
 	rmq_fail(&e, status, r->code, "cannot %s '%s': %.*s%s", verb(s), subject(s), RMQ_TEXT(r->text), advice);
@@ -75,9 +76,9 @@ step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, co
 bool
 step_error_drop(struct rmq *mq, const struct step *s, enum rmq_status status, const struct refusal *r)
 {
-	if (r->code == AMQP_RESOURCE_LOCKED && mq->config.confirm && s->accept != NULL && !s->exclusive)
+	if (r->code == AMQP_RESOURCE_LOCKED && mq->config.confirm && s->request.accept != NULL && !s->request.exclusive)
 		return connection_down(&mq->connection, status, r->code, "cannot %s '%s': it is exclusive to another "
-		    "connection, and so not durable (accept it with %s)", verb(s), subject(s), s->accept);
+		    "connection, and so not durable (accept it with %s)", verb(s), subject(s), s->request.accept);
 	return connection_down(&mq->connection, status, r->code, "cannot %s '%s': %s", verb(s), subject(s),
 	    r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN ? REFUSAL_OUTAGE : mq->refused_text);
 }

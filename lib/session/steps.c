@@ -1,86 +1,69 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * What the caller declares, kept as steps for each channel to come.
- */
-#include <stdio.h>
+/* The list of a session's steps: adds what the caller declares and binds, and searches it. */
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/error.h"
 #include "session/session.h"
 
-static bool
-copy_name(struct rmq *mq, char **to, const char *from)
-{
-	if (from == NULL)
-		return true;
-	return session_takes_name(mq, from) && ((*to = strdup(from)) != NULL || session_no_memory(mq));
-}
-
-static bool
-copy_arguments(struct rmq *mq, struct step *s, const struct rmq_table *arguments)
-{
-	struct rmq_error e = { 0 };
-
-	if (arguments == NULL)
-		return true;
-	if (!table_sendable(arguments, &e))
-		return session_fail(mq, RMQ_USAGE, 0, "%s", e.text);
-	s->arguments = rmq_table_copy(arguments);
-	return s->arguments != NULL || session_no_memory(mq);
-}
-
+/* Allocates a step followed by copies of the request's names.  Returns NULL if the session has failed. */
 static struct step *
-add_step(struct rmq *mq, enum step_kind kind, const struct rmq_table *arguments)
+allocate(struct rmq *mq, struct step_request r)
 {
-	struct step *s = calloc(1, sizeof *s);
+	const char **names[] = { &r.queue, &r.destination, &r.exchange, &r.routing_key, &r.type, &r.accept };
+	size_t size = 0;
+	struct step *s;
 
-	if (s == NULL) {
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+		if (!session_takes_name(mq, *names[i]))
+			return NULL;
+		size += rmq_bytes(*names[i]).len + 1;
+	}
+	if ((s = calloc(1, sizeof *s + size)) == NULL) {
 		session_no_memory(mq);
 		return NULL;
 	}
-	s->kind = kind;
-	TAILQ_INSERT_TAIL(&mq->steps, s, next);
-	return copy_arguments(mq, s, arguments) ? s : NULL;
+	for (size_t i = 0, at = 0; i < sizeof names / sizeof *names; i++)
+		if (*names[i] != NULL) {
+			*names[i] = memcpy((char *)(s + 1) + at, *names[i], strlen(*names[i]) + 1);
+			at += strlen(*names[i]) + 1;
+		}
+	return memcpy(s, &(struct step){ .request = r }, sizeof *s);
 }
 
-/* A step that comes after the channel was set up is sent at once. */
+/* Appends a step, and sends it if the channel is already open.  With `described', it only describes that exchange. */
 static void
-added(struct rmq *mq, struct step *s, bool ok)
+add(struct rmq *mq, struct step_request r, const struct rmq_table *arguments, const struct rmq_exchange *described)
 {
-	if (ok && (mq->state == SESSION_SETTING_UP || mq->state == SESSION_READY))
+	struct rmq_error e = { 0 };
+	struct step *s;
+
+	if (rmq_failed(mq))
+		return;
+	if (arguments != NULL && !table_sendable(arguments, &e))
+		session_fail(mq, RMQ_USAGE, 0, "%s", e.text);
+	if (rmq_failed(mq) || (s = allocate(mq, r)) == NULL)
+		return;
+	TAILQ_INSERT_TAIL(&mq->steps, s, next);
+	if ((arguments != NULL && (s->history.arguments = rmq_table_copy(arguments)) == NULL) ||
+	    (described != NULL && (s->description = describe_new(described)) == NULL))
+		session_no_memory(mq);
+	step_begin(s, false);
+	if (mq->state == SESSION_SETTING_UP || mq->state == SESSION_READY)
 		topology_send(mq, s);
 }
 
 void
 rmq_declare_queue(struct rmq *mq, const struct rmq_queue *q)
 {
-	struct step *s;
+	bool named = q->name != NULL, exclusive = !named || q->exclusive;
 
-	if (rmq_failed(mq) || q->declare == RMQ_ASSUME || (s = add_step(mq, STEP_QUEUE, q->arguments)) == NULL)
+	if (q->declare == RMQ_ASSUME)
 		return;
-	s->declare = q->name == NULL || (q->exclusive && q->declare == RMQ_FIND_OR_MAKE) ? RMQ_MAKE : q->declare;
-	s->passive = topology_looks_first(s);
-	s->durable = q->name != NULL && !q->transient;
-	s->exclusive = q->name == NULL || q->exclusive;
-	s->auto_delete = q->auto_delete;
-	s->denied_will_do = q->denied_will_do;
-	s->no_stream = q->no_stream;
-	s->tell_made = q->tell_made && !s->exclusive;
-	s->look_first = s->tell_made && !s->passive;
-	added(mq, s, copy_name(mq, &s->queue, q->name) && copy_name(mq, &s->accept, q->accept));
-}
-
-static void
-add_describing_step(struct rmq *mq, const struct rmq_exchange *x)
-{
-	struct step *s = add_step(mq, STEP_EXCHANGE, NULL);
-
-	if (s == NULL)
-		return;
-	s->declare = RMQ_MAKE;
-	s->description = describe_new(x);
-	added(mq, s, s->description != NULL ? copy_name(mq, &s->exchange, x->name) : session_no_memory(mq));
+	add(mq, (struct step_request){ .kind = STEP_QUEUE, .queue = q->name, .accept = q->accept,
+	    .declare = !named || (exclusive && q->declare == RMQ_FIND_OR_MAKE) ? RMQ_MAKE : q->declare,
+	    .durable = named && !q->transient, .exclusive = exclusive, .auto_delete = q->auto_delete,
+	    .denied_will_do = q->denied_will_do, .no_stream = q->no_stream, .tell_made = q->tell_made && !exclusive },
+	    q->arguments, NULL);
 }
 
 static bool
@@ -94,38 +77,25 @@ is_built_in(const char *exchange)
 	return strncmp(exchange, "amq.rabbitmq.", strlen("amq.rabbitmq.")) == 0;
 }
 
-/* The default exchange and the broker's own are there; who insists on how one of these is asks. */
+/* A predefined exchange is declared only with RMQ_MAKE, which checks its properties. */
 void
 rmq_declare_exchange(struct rmq *mq, const struct rmq_exchange *x)
 {
-	struct step *s;
-	bool there = x->name[0] == '\0' || (is_built_in(x->name) && x->declare != RMQ_MAKE);
-
-	if (rmq_failed(mq) || x->declare == RMQ_ASSUME || there ||
-	    (s = add_step(mq, STEP_EXCHANGE, x->arguments)) == NULL)
+	if (x->declare == RMQ_ASSUME || x->name[0] == '\0' || (is_built_in(x->name) && x->declare != RMQ_MAKE))
 		return;
-	s->declare = x->declare;
-	s->passive = x->declare == RMQ_FIND;
-	s->durable = x->durable;
-	s->auto_delete = x->auto_delete;
-	s->internal = x->internal;
-	s->tell_made = x->tell_made;
-	s->look_first = s->tell_made && !s->passive;
-	added(mq, s, copy_name(mq, &s->exchange, x->name) && copy_name(mq, &s->type, x->type) &&
-	    copy_name(mq, &s->accept, x->type_option));
-	if (x->describe && !rmq_failed(mq))
-		add_describing_step(mq, x);
+	add(mq, (struct step_request){ .kind = STEP_EXCHANGE, .declare = x->declare, .exchange = x->name,
+	    .type = x->type, .accept = x->type_option, .durable = x->durable, .auto_delete = x->auto_delete,
+	    .internal = x->internal, .tell_made = x->tell_made }, x->arguments, NULL);
+	if (x->describe)
+		add(mq, (struct step_request){ .kind = STEP_EXCHANGE, .declare = RMQ_MAKE, .exchange = x->name },
+		    NULL, x);
 }
 
 void
 rmq_bind(struct rmq *mq, const struct rmq_binding *b)
 {
-	struct step *s;
-
-	if (rmq_failed(mq) || (s = add_step(mq, STEP_BIND, b->arguments)) == NULL)
-		return;
-	added(mq, s, copy_name(mq, &s->queue, b->queue) && copy_name(mq, &s->destination, b->destination) &&
-	    copy_name(mq, &s->exchange, b->exchange) && copy_name(mq, &s->routing_key, b->routing_key));
+	add(mq, (struct step_request){ .kind = STEP_BIND, .queue = b->queue, .destination = b->destination,
+	    .exchange = b->exchange, .routing_key = b->routing_key }, b->arguments, NULL);
 }
 
 const char *
@@ -140,8 +110,8 @@ steps_bound_exchange(const struct rmq *mq)
 	const struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next)
-		if (s->kind == STEP_BIND && s->queue == NULL && s->destination == NULL)
-			return s->exchange;
+		if (step_binds_named_queue(s))
+			return s->request.exchange;
 	return NULL;
 }
 
@@ -151,19 +121,28 @@ steps_find_queue(const struct rmq *mq, struct rmq_bytes name)
 	struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next)
-		if (s->kind == STEP_QUEUE && s->queue != NULL && !s->skipped &&
-		    rmq_bytes_equal(rmq_bytes(s->queue), name))
+		if (s->request.kind == STEP_QUEUE && s->request.queue != NULL && !step_is_skipped(s) &&
+		    rmq_bytes_equal(rmq_bytes(s->request.queue), name))
 			break;
 	return s;
 }
 
-void
-steps_set_cancelled(struct rmq *mq, const char *queue, bool cancelled)
+static bool
+same_name(const char *a, const char *b)
 {
-	struct step *s = steps_find_queue(mq, rmq_bytes(queue));
+	return a != NULL && b != NULL && strcmp(a, b) == 0;
+}
 
-	if (s != NULL)
-		s->cancelled = cancelled;
+bool
+steps_have_binding(const struct rmq *mq, const struct step_request *declaration)
+{
+	const struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->request.kind == STEP_BIND && (same_name(s->request.queue, declaration->queue) ||
+		    same_name(s->request.exchange, declaration->exchange)))
+			return true;
+	return false;
 }
 
 void
@@ -173,15 +152,9 @@ steps_free(struct rmq *mq)
 
 	while ((s = TAILQ_FIRST(&mq->steps)) != NULL) {
 		TAILQ_REMOVE(&mq->steps, s, next);
-		free(s->queue);
-		free(s->destination);
-		free(s->exchange);
-		free(s->routing_key);
-		free(s->type);
-		free(s->accept);
 		free(s->description);
-		free(s->difference);
-		rmq_table_free(s->arguments);
+		free(s->history.difference);
+		rmq_table_free(s->history.arguments);
 		free(s);
 	}
 }

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * step - a declaration or binding that each connection repeats
+ *
+ * Its state is divided by lifetime.  steps.c creates a step, topology.c sends it, and step.c changes it; only
+ * `deleted' belongs to absent.c.  To "look" is to declare passively.
+ */
+#ifndef RMQ_STEP_H
+#define RMQ_STEP_H
+
+#include <sys/queue.h>
+
+#include "session/describe.h"
+
+enum step_kind { STEP_QUEUE, STEP_EXCHANGE, STEP_BIND };
+
+/* What the caller asked for; rmq_topology.h explains the members.  A name that does not apply is NULL. */
+struct step_request {
+	enum step_kind	 kind;
+	enum rmq_declare declare;
+	const char	*queue, *exchange, *destination, *routing_key, *type;
+	const char	*accept;	/* the option that accepts a less durable queue, or another exchange type */
+	bool		 durable, exclusive, auto_delete, internal, denied_will_do, no_stream, tell_made;
+};
+
+/* The progress on the current connection.  Each connection starts it from zero. */
+struct step_attempt {
+	bool		 find_only;		/* the queue or exchange must not be created */
+	bool		 passive;		/* the next request is a look */
+	bool		 look_first;		/* a look precedes the declaration, to learn was_missing */
+	bool		 done;			/* the broker has accepted the step */
+	bool		 denied;		/* the user may not create it, so it must exist */
+	bool		 other_durability;	/* it exists, and its durable flag is not the requested one */
+	bool		 limit_matched;		/* the arguments have the existing queue's delivery limit */
+	unsigned	 tries;			/* the number of refusals */
+	char		 invalid[256];		/* why the broker refused the arguments, or "" */
+};
+
+/* What is kept across connections on purpose. */
+struct step_history {
+	struct rmq_table *arguments;		/* as adapted to a broker; the queue keeps them after its upgrade */
+	char		*difference;		/* the text of RMQ_DIFFERS, which is reported only once */
+	bool		 skipped;		/* the step was refused, and the session can do without it */
+	bool		 deleted;		/* a look has shown that the queue is gone; see absent.c */
+	bool		 looked;		/* an exchange needs look_first only once */
+	bool		 was_missing;		/* a look found nothing, and the creation is not yet reported */
+	bool		 existed;		/* an earlier connection found or created the queue */
+	bool		 cancelled;		/* the broker ended the queue's consumer, which is not back yet */
+};
+
+struct step {
+	const struct step_request request;
+	struct step_attempt attempt;
+	struct step_history history;
+	struct description *description;	/* NULL unless the step only describes an exchange */
+	TAILQ_ENTRY(step) next;
+};
+
+void	step_begin(struct step *s, bool find_only);	/* starts a new attempt */
+void	step_reset(struct rmq *mq, struct step *s, const struct rmq_error *e);	/* the connection was lost with e */
+void	step_unskip(struct step *s);			/* lets the next connection try a skipped step again */
+bool	step_is_skipped(const struct step *s);
+bool	step_binds_named_queue(const struct step *s);	/* whether it binds the server-named queue */
+void	step_set_cancelled(struct step *s, bool cancelled);	/* s may be NULL */
+bool	step_accepted(struct rmq *mq, struct step *s);	/* false: the reply was only that to look_first */
+/* Returns true if the set-up can continue on a new channel; otherwise the session has failed or is down. */
+bool	step_refused(struct rmq *mq, struct step *s, const struct refusal *r);
+
+#endif
