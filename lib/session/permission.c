@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Decides what to do about declarations that the user has no permission for.
+ * Tells whether the user may declare a queue passively, and whether the session can do without that.
  *
  * RabbitMQ 4.2.6 and 4.3.0 require the configure permission even for a passive declare; later versions require any
  * permission on the resource.  https://github.com/rabbitmq/rabbitmq-server/pull/16272
@@ -10,8 +10,8 @@
 #include "session/session.h"
 
 /* Whether a later binding or subscription uses the queue or exchange, and so will fail if it is missing. */
-static bool
-checked_by_use(const struct rmq *mq, const struct step *declaration)
+bool
+permission_checked_by_use(const struct rmq *mq, const struct step *declaration)
 {
 	const struct consumer *c;
 	const char *queue = declaration->request.queue;
@@ -20,16 +20,6 @@ checked_by_use(const struct rmq *mq, const struct step *declaration)
 		if (strcmp(consumer_status(c).queue, queue) == 0)
 			return true;
 	return steps_have_binding(mq, &declaration->request);
-}
-
-bool
-permission_can_skip(const struct rmq *mq, const struct step *declaration)
-{
-	if (!declaration->attempt.passive)
-		return declaration->request.declare == RMQ_FIND_OR_MAKE && declaration->request.denied_will_do;
-	if (declaration->request.kind == STEP_EXCHANGE && mq->config.confirm)
-		return true;	/* publishing to a missing exchange fails by itself */
-	return declaration->request.denied_will_do || checked_by_use(mq, declaration);
 }
 
 bool

@@ -202,7 +202,7 @@ bool	step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status statu
 bool	step_error_drop(struct rmq *mq, const struct step *s, enum rmq_status status, const struct refusal *r);
 
 /* permission.c: passive declares that the broker denies */
-bool	permission_can_skip(const struct rmq *mq, const struct step *declaration);
+bool	permission_checked_by_use(const struct rmq *mq, const struct step *declaration);
 bool	permission_denies_look(const struct rmq *mq, const char *queue);
 bool	permission_allows_look(const struct rmq *mq, const char *queue);	/* with neither, it is unknown */
 

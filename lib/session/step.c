@@ -6,16 +6,6 @@
 #include "data/delivery_limit.h"
 #include "session/session.h"
 
-enum { MOST_TRIES = 5 };
-
-/* A look reveals no arguments, so a queue that has some is declared first. */
-static bool
-step_starts_passive(const struct step *s)
-{
-	return s->request.declare == RMQ_FIND || s->attempt.find_only || (s->request.kind == STEP_QUEUE &&
-	    s->request.declare == RMQ_FIND_OR_MAKE && rmq_table_count(s->history.arguments) == 0);
-}
-
 static bool
 reports_creation(const struct step *s)
 {
@@ -113,19 +103,6 @@ step_accepted(struct rmq *mq, struct step *s)
 	return true;
 }
 
-static bool
-skip_optional(struct step *refused, int code)
-{
-	if (refused->request.declare != RMQ_MAKE_IF_ALLOWED ||
-	    (code != AMQP_ACCESS_REFUSED && code != AMQP_PRECONDITION_FAILED))
-		return false;
-	for (struct step *s = refused; s != NULL && (s->request.declare == RMQ_MAKE_IF_ALLOWED ||
-	    s->request.kind == STEP_BIND);
-	    s = TAILQ_NEXT(s, next))
-		s->history.skipped = true;
-	return true;
-}
-
 /* The queue is declared again, because the broker names only the first difference. */
 static bool
 match_limit(struct rmq *mq, struct step *s, const struct refusal *r)
@@ -137,110 +114,66 @@ match_limit(struct rmq *mq, struct step *s, const struct refusal *r)
 	return delivery_limit_match(s->history.arguments, &r->cause, &mq->error) || session_failed(mq);
 }
 
-/* What is there differs from what was declared: will it do? */
-static bool
-differs(struct rmq *mq, struct step *s, const struct refusal *r)
+static void
+look_next(struct rmq *mq, struct step *s, enum step_reason reason, const struct refusal *r)
 {
-	bool wanted = s->request.declare == RMQ_FIND_OR_MAKE || s->request.declare == RMQ_MAKE_OR_FIND;
-	const char *vital = s->request.kind == STEP_EXCHANGE ? "type" : "durable";
-
-	if (s->request.kind == STEP_QUEUE && !s->attempt.passive &&
-	    delivery_limit_can_match(s->history.arguments, &r->cause, rmq_server_release(mq)))
-		return match_limit(mq, s, r);
-	if (s->request.kind == STEP_QUEUE && !s->attempt.passive &&
-	    delivery_limit_is_harmful(s->history.arguments, &r->cause, rmq_server_release(mq))) {
-		report_difference(mq, s, r->text);	/* declared by an earlier release */
-		return s->attempt.passive = true;
-	}
-	if (!wanted || s->attempt.passive || s->request.kind == STEP_BIND || r->cause.kind == RMQ_REFUSAL_EXCHANGE_TYPE)
-		return step_error_fail(mq, s, RMQ_CONFIG, r);
-	if ((s->request.kind == STEP_EXCHANGE || s->request.declare == RMQ_MAKE_OR_FIND) &&
-	    rmq_refusal_differs(&r->cause, vital))
-		return step_error_fail(mq, s, RMQ_CONFIG, r);
-	if (s->request.no_stream && r->cause.queue_type == RMQ_QUEUE_STREAM)
-		return step_error_fail(mq, s, RMQ_CONFIG, r);
-	if (r->cause.kind == RMQ_REFUSAL_INEQUIVALENT)
-		report_difference(mq, s, r->text);
-	else	/* only the passive declare shows whether it exists */
-		snprintf(s->attempt.invalid, sizeof s->attempt.invalid, "%.*s", RMQ_TEXT(r->text));
+	s->attempt.passive = true;
+	s->attempt.denied |= reason == STEP_DENIED;
 	s->attempt.other_durability = rmq_refusal_differs(&r->cause, "durable");
-	return s->attempt.passive = true;
+	if (reason == STEP_DIFFERENT)
+		report_difference(mq, s, r->text);
+	else if (reason == STEP_INVALID)
+		snprintf(s->attempt.invalid, sizeof s->attempt.invalid, "%.*s", RMQ_TEXT(r->text));
 }
 
-static bool
-missing(struct rmq *mq, struct step *s, const struct refusal *r)
+static void
+skip(struct step *s, enum step_reason reason)
 {
-	bool may_create = s->request.kind == STEP_QUEUE && s->request.declare == RMQ_FIND_OR_MAKE &&
-	    !s->attempt.find_only;
-
-	if (s->attempt.invalid[0] != '\0') {
-		struct refusal reason = refusal_parse(AMQP_PRECONDITION_FAILED, rmq_bytes(s->attempt.invalid));
-
-		s->attempt.passive = false;
-		return step_error_fail(mq, s, may_create ? RMQ_CONFIG : RMQ_NO_DESTINATION, &reason);
-	}
-	if (may_create && s->attempt.passive && !s->attempt.denied) {
-		s->attempt.passive = false;
-		s->history.was_missing = true;
-		return true;
-	}
-	return step_error_fail(mq, s, s->attempt.denied ? RMQ_DENIED : RMQ_NO_DESTINATION, r);
+	do
+		s->history.skipped = true;
+	while (reason == STEP_OPTIONAL && (s = TAILQ_NEXT(s, next)) != NULL &&
+	    (s->request.declare == RMQ_MAKE_IF_ALLOWED || s->request.kind == STEP_BIND));
 }
 
+/* Fails with the earlier refusal of the arguments, which explains why the look has found nothing. */
 static bool
-declares_first(const struct step *s)
+fail_as_invalid(struct rmq *mq, struct step *s, enum rmq_status status)
 {
-	return s->request.declare == RMQ_MAKE_OR_FIND ||
-	    (s->request.kind == STEP_QUEUE && s->request.declare == RMQ_FIND_OR_MAKE && !step_starts_passive(s));
-}
+	struct refusal earlier = refusal_parse(AMQP_PRECONDITION_FAILED, rmq_bytes(s->attempt.invalid));
 
-/* A passive declare needs fewer permissions: what is there will do. */
-static bool
-denied(struct rmq *mq, struct step *s, const struct refusal *r)
-{
-	if (permission_can_skip(mq, s))
-		return s->history.skipped = true;
-	if (!declares_first(s) || s->attempt.passive)
-		return step_error_fail(mq, s, RMQ_DENIED, r);
-	return s->attempt.denied = s->attempt.passive = true;
-}
-
-/* Another connection's exclusive queue exists and accepts messages, but is not durable. */
-static bool
-locked(struct rmq *mq, struct step *s, const struct refusal *r)
-{
-	bool any_will_do = s->request.declare == RMQ_FIND || s->request.declare == RMQ_FIND_OR_MAKE;
-
-	if (s->request.kind == STEP_QUEUE && mq->config.confirm && any_will_do && !s->request.exclusive)
-		return s->history.skipped = true;
-	/* After a reconnect, this session's lost connection may still hold the queue. */
-	return step_error_drop(mq, s, mq->was_ready ? RMQ_UNAVAILABLE : RMQ_CONFIG, r);
+	s->attempt.passive = false;
+	return step_error_fail(mq, s, status, &earlier);
 }
 
 bool
 step_refused(struct rmq *mq, struct step *s, const struct refusal *r)
 {
-	if (login_may_help(mq, r))
-		return step_error_drop(mq, s, RMQ_UNAVAILABLE, r);
-	if (s->attempt.look_first) {
-		s->attempt.look_first = false;
-		s->history.was_missing = r->code == AMQP_NOT_FOUND;
+	struct step_facts facts = { .temporary = login_may_help(mq, r), .publishes = mq->config.confirm,
+	    .was_ready = mq->was_ready, .checked_by_use = permission_checked_by_use(mq, s),
+	    .release = rmq_server_release(mq) };
+	struct step_decision d = step_decide(s, r, &facts);
+
+	if (!facts.temporary && !s->attempt.look_first && describe_refused(s, r))
 		return true;
+	s->attempt.tries += !s->attempt.look_first;
+	switch (d.action) {
+	case STEP_LOOK:
+		look_next(mq, s, d.reason, r);
+		break;
+	case STEP_DECLARE:
+		if (d.reason == STEP_DIFFERENT)
+			return match_limit(mq, s, r);
+		s->attempt.passive = s->attempt.look_first = false;
+		s->history.was_missing = d.reason == STEP_MISSING;
+		break;
+	case STEP_SKIP:
+		skip(s, d.reason);
+		break;
+	case STEP_RECONNECT:
+		return step_error_drop(mq, s, d.status, r);
+	case STEP_FAIL:
+		return d.reason == STEP_INVALID ? fail_as_invalid(mq, s, d.status) :
+		    step_error_fail(mq, s, d.status, r);
 	}
-	if (describe_refused(s, r) || skip_optional(s, r->code))
-		return true;
-	if (++s->attempt.tries > MOST_TRIES)
-		return step_error_fail(mq, s, RMQ_CONFIG, r);
-	switch (r->code) {
-	case AMQP_ACCESS_REFUSED:
-		return denied(mq, s, r);
-	case AMQP_NOT_FOUND:
-		return missing(mq, s, r);
-	case AMQP_RESOURCE_LOCKED:
-		return locked(mq, s, r);
-	case AMQP_PRECONDITION_FAILED:
-		return differs(mq, s, r);
-	default:
-		return step_error_drop(mq, s, RMQ_CONFIG, r);
-	}
+	return true;
 }

@@ -56,6 +56,28 @@ struct step {
 	TAILQ_ENTRY(step) next;
 };
 
+/* What a decision needs to know about the session. */
+struct step_facts {
+	bool		 temporary;		/* another connection or a new token may overcome the refusal */
+	bool		 publishes, was_ready;
+	bool		 checked_by_use;	/* a later binding or subscription fails if the object is missing */
+	unsigned	 release;		/* the broker's RMQ_VERSION(), or 0 */
+};
+
+enum step_action { STEP_LOOK, STEP_DECLARE, STEP_SKIP, STEP_RECONNECT, STEP_FAIL };
+enum step_reason { STEP_OTHER, STEP_MISSING, STEP_DENIED, STEP_LOCKED, STEP_DIFFERENT, STEP_INVALID, STEP_OPTIONAL };
+
+struct step_decision {
+	enum step_action action;
+	enum step_reason reason;
+	enum rmq_status	 status;		/* of the error, for STEP_RECONNECT and STEP_FAIL */
+};
+
+/* step_decide.c: the first request of an attempt, and the action after a refusal */
+bool	step_starts_passive(const struct step *s);
+struct step_decision step_decide(const struct step *s, const struct refusal *r, const struct step_facts *facts);
+
+/* step.c */
 void	step_begin(struct step *s, bool find_only);	/* starts a new attempt */
 void	step_reset(struct rmq *mq, struct step *s, const struct rmq_error *e);	/* the connection was lost with e */
 void	step_unskip(struct step *s);			/* lets the next connection try a skipped step again */
