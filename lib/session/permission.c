@@ -28,8 +28,7 @@ permission_denies_look(const struct rmq *mq, const char *queue)
 	const struct step *s;
 
 	TAILQ_FOREACH(s, &mq->steps, next)
-		if (s->request.kind == STEP_QUEUE && s->history.skipped && s->attempt.passive &&
-		    s->request.queue != NULL && strcmp(s->request.queue, queue) == 0)
+		if (s->history.look_refused && s->request.queue != NULL && strcmp(s->request.queue, queue) == 0)
 			return true;
 	return false;
 }

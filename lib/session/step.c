@@ -34,7 +34,7 @@ step_reset(struct rmq *mq, struct step *s, const struct rmq_error *e)
 	h->cancelled &= !(e->status == RMQ_DENIED && e->code == AMQP_NOT_ALLOWED);
 	h->existed |= s->request.kind == STEP_QUEUE && s->attempt.done && !s->request.exclusive;
 	h->looked |= s->request.kind == STEP_EXCHANGE && !s->attempt.look_first;
-	step_begin(s, h->cancelled || (mq->trying.record_refused && e->status == RMQ_NO_DESTINATION));
+	step_begin(s, h->cancelled || h->locked || (mq->trying.record_refused && e->status == RMQ_NO_DESTINATION));
 	if (limit_matched && !delivery_limit_reset(h->arguments, &mq->error))
 		session_failed(mq);
 	if (s->description != NULL)
@@ -44,7 +44,7 @@ step_reset(struct rmq *mq, struct step *s, const struct rmq_error *e)
 void
 step_unskip(struct step *s)
 {
-	s->history.skipped = false;
+	s->history.skipped = s->history.look_refused = false;
 	if (s->description != NULL)
 		describe_reset(s->description, true);
 }
@@ -52,7 +52,7 @@ step_unskip(struct step *s)
 bool
 step_is_skipped(const struct step *s)
 {
-	return s->history.skipped || (s->description != NULL && s->description->exhausted);
+	return s->attempt.skipped || s->history.skipped || (s->description != NULL && s->description->exhausted);
 }
 
 bool
@@ -99,7 +99,7 @@ step_accepted(struct rmq *mq, struct step *s)
 		report_difference(mq, s, rmq_bytes(s->attempt.invalid));
 	if (s->history.was_missing && reports_creation(s))
 		report_creation(mq, s);
-	s->history.was_missing = false;
+	s->history.was_missing = s->history.locked = s->history.look_refused = false;
 	return true;
 }
 
@@ -129,6 +129,13 @@ look_next(struct rmq *mq, struct step *s, enum step_reason reason, const struct 
 static void
 skip(struct step *s, enum step_reason reason)
 {
+	s->history.look_refused = s->attempt.passive;
+	s->history.locked |= reason == STEP_LOCKED;
+	if (reason == STEP_DENIED) {
+		s->attempt.skipped = true;
+		s->history.was_missing = false;
+		return;
+	}
 	do
 		s->history.skipped = true;
 	while (reason == STEP_OPTIONAL && (s = TAILQ_NEXT(s, next)) != NULL &&

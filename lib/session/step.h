@@ -29,6 +29,7 @@ struct step_attempt {
 	bool		 passive;		/* the next request is a look */
 	bool		 look_first;		/* a look precedes the declaration, to learn was_missing */
 	bool		 done;			/* the broker has accepted the step */
+	bool		 skipped;		/* it was denied, and the session can do without it */
 	bool		 denied;		/* the user may not create it, so it must exist */
 	bool		 other_durability;	/* it exists, and its durable flag is not the requested one */
 	bool		 limit_matched;		/* the arguments have the existing queue's delivery limit */
@@ -40,7 +41,9 @@ struct step_attempt {
 struct step_history {
 	struct rmq_table *arguments;		/* as adapted to a broker; the queue keeps them after its upgrade */
 	char		*difference;		/* the text of RMQ_DIFFERS, which is reported only once */
-	bool		 skipped;		/* the step was refused, and the session can do without it */
+	bool		 skipped;		/* it is optional and was refused, or the queue is locked */
+	bool		 locked;		/* the queue was exclusive to another client, which needs the name */
+	bool		 look_refused;		/* the step was skipped after a look, and not accepted since */
 	bool		 deleted;		/* a look has shown that the queue is gone; see absent.c */
 	bool		 looked;		/* an exchange needs look_first only once */
 	bool		 was_missing;		/* a look found nothing, and the creation is not yet reported */

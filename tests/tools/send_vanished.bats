@@ -59,3 +59,11 @@ warned() { # QUEUE COUNT-PATTERN FILE
 	expect_status 0 flush
 	warned "$q" '1 message' flush.err
 }
+
+@test "a sender that was denied its declaration creates a lost queue once it is permitted to" {
+	queue declare "$q"
+	add_guest "$q"
+	send_around "permit $q '.*' '.*' '.*'; drop $q; disconnect" send -u "$guest_url" --arg x-max-length:int=9
+	delete_guest "$q"
+	[ "$(receive -q "$q" --until-empty | tail -n 1)" = 4 ]
+}
