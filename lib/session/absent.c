@@ -4,7 +4,7 @@
  *
  * With Mnesia, a classic queue whose node is down is left out of routing, so its messages are returned as if it had
  * been deleted.  If this session has seen the queue, such a message is retried like a nacked one, until a passive
- * declare shows that the queue is gone.
+ * declare shows that the queue is gone.  A reconnect, or a message that the queue takes, starts that afresh.
  */
 #include <string.h>
 
@@ -13,13 +13,20 @@
 
 enum { LIMIT_MS = 10000 };	/* the time limit for the reply to the passive declare */
 
+static struct step *
+queue_of(const struct rmq *mq, const struct record *r)
+{
+	struct rmq_event address = publisher_return_event(&mq->publisher, r);
+
+	return address.exchange.len == 0 ? steps_find_queue(mq, address.routing_key) : NULL;
+}
+
 void
 absent_returned(struct rmq *mq, struct record *r)
 {
-	struct rmq_event address = publisher_return_event(&mq->publisher, r);
-	const struct step *s = address.exchange.len == 0 ? steps_find_queue(mq, address.routing_key) : NULL;
+	const struct step *s = queue_of(mq, r);
 
-	if (s == NULL || s->history.deleted || mq->publisher.nack_limit == RMQ_NO_RETRY || !inspect_possible(mq))
+	if (s == NULL || s->attempt.deleted || mq->publisher.nack_limit == RMQ_NO_RETRY || !inspect_possible(mq))
 		return;
 	if (strpbrk(s->request.queue, "\r\n") != NULL)
 		return;		/* the broker strips line breaks from a declared name, so it found another queue */
@@ -35,5 +42,20 @@ absent_inspected(struct rmq *mq)
 	struct step *s = r != NULL ? steps_find_queue(mq, rmq_bytes(mq->inspection.queue)) : NULL;
 
 	if (s != NULL && r->code != 0 && !r->outage)
-		s->history.deleted = true;
+		s->attempt.deleted = true;
+}
+
+void
+absent_acked(struct rmq *mq, uint64_t tag, bool multiple)
+{
+	const struct publisher *p = &mq->publisher;
+	uint64_t end = tag == 0 ? p->unsent : p->tag_base + tag;
+	struct step *s;
+
+	if (end <= p->first || end > p->unsent)
+		return;
+	TAILQ_FOREACH(s, &mq->steps, next)
+		for (uint64_t i = multiple ? p->first : end - 1; s->attempt.deleted && i < end; i++)
+			if (!(record_at(p, i)->flags & (RECORD_DONE | RECORD_RETURNED)))
+				s->attempt.deleted = queue_of(mq, record_at(p, i)) != s;
 }

@@ -107,6 +107,7 @@ on_method(struct rmq *mq, amqp_method_number_t id, void *method)
 
 	switch (id) {
 	case AMQP_BASIC_ACK_METHOD:
+		absent_acked(mq, ack->delivery_tag, ack->multiple);
 		on_confirm(mq, ack->delivery_tag, ack->multiple, true);
 		break;
 	case AMQP_BASIC_NACK_METHOD:

@@ -224,6 +224,7 @@ void	orders_free(struct rmq *);
 
 /* absent.c: returns from a queue that is absent for now */
 void	absent_returned(struct rmq *mq, struct record *r);
+void	absent_acked(struct rmq *mq, uint64_t tag, bool multiple);	/* before the records are settled */
 void	absent_inspected(struct rmq *mq);	/* after each inspection */
 
 /* delivery.c: messages that come in, and what is said of them; both as incoming_next() */

@@ -33,6 +33,7 @@ struct step_attempt {
 	bool		 denied;		/* the user may not create it, so it must exist */
 	bool		 other_durability;	/* it exists, and its durable flag is not the requested one */
 	bool		 limit_matched;		/* the arguments have the existing queue's delivery limit */
+	bool		 deleted;		/* a look has shown that the queue is gone; see absent.c */
 	unsigned	 tries;			/* the number of refusals */
 	char		 invalid[256];		/* why the broker refused the arguments, or "" */
 };
@@ -44,7 +45,6 @@ struct step_history {
 	bool		 skipped;		/* it is optional and was refused, or the queue is locked */
 	bool		 locked;		/* the queue was exclusive to another client, which needs the name */
 	bool		 look_refused;		/* the step was skipped after a look, and not accepted since */
-	bool		 deleted;		/* a look has shown that the queue is gone; see absent.c */
 	bool		 looked;		/* an exchange needs look_first only once */
 	bool		 was_missing;		/* a look found nothing, and the creation is not yet reported */
 	bool		 existed;		/* an earlier connection found or created the queue */
