@@ -21,6 +21,15 @@ step_begin(struct step *s, bool find_only)
 	s->attempt.look_first = reports_creation(s) && !s->history.looked;
 }
 
+/* To delete a virtual host, RabbitMQ revokes the permissions, deletes the queues, and then closes the connections. */
+static bool
+went_with_vhost(const struct rmq *mq, const struct step *s, const struct rmq_error *e)
+{
+	if (s->attempt.just_cancelled && mq->config.keep_trying)
+		return e->status == RMQ_DENIED || refusal_ends_vhost(e);
+	return e->status == RMQ_DENIED && e->code == AMQP_NOT_ALLOWED;
+}
+
 /*
  * What was deleted while in use is not created again, because its operator may be about to declare it with other
  * settings.  The exception is a queue that probably went with its virtual host.
@@ -31,7 +40,7 @@ step_reset(struct rmq *mq, struct step *s, const struct rmq_error *e)
 	struct step_history *h = &s->history;
 	bool limit_matched = s->attempt.limit_matched;
 
-	h->cancelled &= !(e->status == RMQ_DENIED && e->code == AMQP_NOT_ALLOWED);
+	h->cancelled &= !went_with_vhost(mq, s, e);
 	h->existed |= s->request.kind == STEP_QUEUE && s->attempt.done && !s->request.exclusive;
 	h->looked |= s->request.kind == STEP_EXCHANGE && !s->attempt.look_first;
 	step_begin(s, h->cancelled || h->locked || (mq->trying.record_refused && e->status == RMQ_NO_DESTINATION));
@@ -65,7 +74,7 @@ void
 step_set_cancelled(struct step *s, bool cancelled)
 {
 	if (s != NULL)
-		s->history.cancelled = cancelled;
+		s->history.cancelled = s->attempt.just_cancelled = cancelled;
 }
 
 static void

@@ -34,6 +34,7 @@ struct step_attempt {
 	bool		 other_durability;	/* it exists, and its durable flag is not the requested one */
 	bool		 limit_matched;		/* the arguments have the existing queue's delivery limit */
 	bool		 deleted;		/* a look has shown that the queue is gone; see absent.c */
+	bool		 just_cancelled;	/* history.cancelled was set on this connection */
 	unsigned	 tries;			/* the number of refusals */
 	char		 invalid[256];		/* why the broker refused the arguments, or "" */
 };

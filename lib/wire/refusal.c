@@ -150,6 +150,12 @@ refusal_is_temporary(const struct refusal *r)
 }
 
 bool
+refusal_ends_vhost(const struct rmq_error *e)
+{
+	return e->code == 320 && (ends_with(e->text, "' is deleted") || ends_with(e->text, "' is down"));
+}
+
+bool
 refusal_names_queue(const struct refusal *r, const char *queue)
 {
 	const char *first = r->text.len > 0 ? memmem(r->text.data, r->text.len, "queue '", strlen("queue '")) : NULL;

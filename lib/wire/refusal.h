@@ -21,6 +21,7 @@ struct refusal {
 
 struct refusal refusal_parse(int code, struct rmq_bytes text);
 bool	refusal_is_temporary(const struct refusal *r);	/* whether a later attempt or another node may succeed */
+bool	refusal_ends_vhost(const struct rmq_error *e);	/* whether the virtual host was deleted or stopped */
 /* Whether this queue is the first one that the broker's error text names. */
 bool	refusal_names_queue(const struct refusal *r, const char *queue);
 

@@ -33,6 +33,28 @@ hears() { emit_log -e "$name" "$2" 2>/dev/null && grep -q "$2" "$1.out"; } # NAM
 	for listener in r w n; do await 30 hears $listener after; done
 }
 
+@test "a named queue is created again if its virtual host is back before the first reconnect" {
+	spawn n receive_logs --keep-trying -e "$name" -q "$name"
+	await 30 hears n before
+	kill -STOP "$n_pid"
+	"$broker" vhosts "$VHOST"
+	kill -CONT "$n_pid"
+	await 30 hears n after
+}
+
+# To delete a virtual host, the broker first revokes the permissions, and then deletes the queues.
+@test "a named queue is created again if the permissions went with it" {
+	add_guest "$name" '.*' '.*' '.*'
+	spawn n receive_logs --keep-trying -u "$guest_url" -e "$name" -q "$name"
+	await 30 hears n before
+	permit "$name" '' '' ''
+	drop "$name"
+	await_log 'ACCESS_REFUSED\|NOT_FOUND' n.err
+	! grep -q NOT_FOUND n.err || skip "this broker needs no permission for a passive declare"
+	permit "$name" '.*' '.*' '.*'
+	await 30 hears n after
+}
+
 @test "a temporary queue that someone deletes still gives 67" {
 	spawn r receive_logs --keep-trying -e "$name"
 	spawn w worker --keep-trying -e "$name" awk 1
