@@ -52,6 +52,8 @@ answer(struct rmq *mq, struct rmq_event ev)
 	ev.cookie = mq->orders->cookie;
 	drop_first(mq);
 	mq->deadline = SESSION_NEVER;
+	if (!session_is_down(mq))
+		mq->refusals = 0;
 	ev.type = RMQ_ANSWERED;
 	session_event(mq, ev);
 }
