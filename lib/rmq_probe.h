@@ -66,4 +66,11 @@ struct rmq_exchange_facts rmq_exchange_facts(const struct rmq *mq, const char *e
 /* After RMQ_READY: true if declaring this exchange has shown that it is not durable. */
 bool		 rmq_exchange_is_transient(const struct rmq *mq, const char *exchange);
 
+/* What is known without asking of an amq.* exchange that the broker creates. */
+struct rmq_predefined {
+	const char	*name, *type;		/* NULL for any other exchange, including the default one */
+	bool		 in_every_vhost;	/* otherwise a plugin or a setting creates it in one */
+};
+struct rmq_predefined rmq_predefined_exchange(const char *name);
+
 #endif

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "expect/routing.h"
 #include "match/compare.h"
 #include "message/name.h"
@@ -11,24 +13,11 @@
 enum routing
 routing_of_exchange(const char *name, const char *type)
 {
-	static const struct {
-		const char	*predefined, *type;
-		enum routing	 routing;
-	} types[] = {
-		{ "amq.direct", "direct", ROUTING_EXACT },
-		{ "amq.fanout", "fanout", ROUTING_IGNORES_KEYS },
-		{ "amq.headers", "headers", ROUTING_IGNORES_KEYS },
-		{ "amq.match", "headers", ROUTING_IGNORES_KEYS },
-		{ "amq.topic", "topic", ROUTING_BY_BROKER },
-		{ "amq.rabbitmq.trace", "topic", ROUTING_BY_BROKER },
-		{ "amq.rabbitmq.log", "topic", ROUTING_BY_BROKER },
-		{ "amq.rabbitmq.event", "topic", ROUTING_BY_BROKER },
-	};
-
-	for (size_t i = 0; i < sizeof types / sizeof *types; i++)
-		if (strcmp(name, types[i].predefined) == 0 || (type != NULL && strcmp(type, types[i].type) == 0))
-			return types[i].routing;
-	return type != NULL ? ROUTING_BY_BROKER : ROUTING_UNKNOWN;
+	if (type == NULL && (type = rmq_predefined_exchange(name).type) == NULL)
+		return ROUTING_UNKNOWN;
+	if (strcmp(type, "fanout") == 0 || strcmp(type, "headers") == 0)
+		return ROUTING_IGNORES_KEYS;
+	return strcmp(type, "direct") == 0 ? ROUTING_EXACT : ROUTING_BY_BROKER;
 }
 
 bool

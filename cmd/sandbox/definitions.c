@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <rmq_probe.h>
+
 #include "management/text.h"
 #include "message/xmatch.h"
 #include "sandbox/definitions.h"
@@ -80,14 +82,7 @@ check_shape(const char *path, const json_t *root)
 static bool
 is_predeclared(const char *exchange)
 {
-	static const char *const names[] = {
-		"", "amq.direct", "amq.fanout", "amq.topic", "amq.headers", "amq.match", "amq.rabbitmq.trace", NULL
-	};
-	const char *const *name = names;
-
-	while (*name != NULL && strcmp(*name, exchange) != 0)
-		name++;
-	return *name != NULL;
+	return *exchange == '\0' || rmq_predefined_exchange(exchange).in_every_vhost;
 }
 
 /* Returns a name in the entry, such as amq.gen-1 or amq.rabbitmq.log, that no import can create; or NULL. */

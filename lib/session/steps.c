@@ -66,22 +66,14 @@ rmq_declare_queue(struct rmq *mq, const struct rmq_queue *q)
 	    q->arguments, NULL);
 }
 
-static bool
-is_built_in(const char *exchange)
-{
-	static const char *const names[] = { "amq.direct", "amq.fanout", "amq.topic", "amq.headers", "amq.match" };
-
-	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-		if (strcmp(exchange, names[i]) == 0)
-			return true;
-	return strncmp(exchange, "amq.rabbitmq.", strlen("amq.rabbitmq.")) == 0;
-}
-
 /* A predefined exchange is declared only with RMQ_MAKE, which checks its properties. */
 void
 rmq_declare_exchange(struct rmq *mq, const struct rmq_exchange *x)
 {
-	if (x->declare == RMQ_ASSUME || x->name[0] == '\0' || (is_built_in(x->name) && x->declare != RMQ_MAKE))
+	bool predefined = rmq_predefined_exchange(x->name).name != NULL ||
+	    strncmp(x->name, "amq.rabbitmq.", strlen("amq.rabbitmq.")) == 0;
+
+	if (x->declare == RMQ_ASSUME || x->name[0] == '\0' || (predefined && x->declare != RMQ_MAKE))
 		return;
 	add(mq, (struct step_request){ .kind = STEP_EXCHANGE, .declare = x->declare, .exchange = x->name,
 	    .type = x->type, .accept = x->type_option, .durable = x->durable, .auto_delete = x->auto_delete,

@@ -16,13 +16,6 @@
 
 enum { NOT_FOUND = 404 };
 
-/* The predefined exchanges, which clients may not declare, and their types. */
-static const char *const built_in[][2] = {
-	{ "amq.fanout", "fanout" }, { "amq.direct", "direct" }, { "amq.topic", "topic" }, { "amq.headers", "headers" },
-	{ "amq.match", "headers" }, { "amq.rabbitmq.trace", "topic" }, { "amq.rabbitmq.log", "topic" },
-	{ "amq.rabbitmq.event", "topic" },
-};
-
 static struct rmq_event
 await_answer(struct rmq *mq)
 {
@@ -76,9 +69,8 @@ exchange_type_find(const struct rmq_config *config, const char *exchange, const 
 	struct rmq *mq;
 	int sig;
 
-	for (size_t i = 0; i < sizeof built_in / sizeof *built_in; i++)
-		if (strcmp(exchange, built_in[i][0]) == 0)
-			return built_in[i][1];
+	if ((type = rmq_predefined_exchange(exchange).type) != NULL)
+		return type;
 	if (declare_options.how >= DECLARE_PASSIVE)
 		return NULL;
 	mq = connect_open(config);
