@@ -141,6 +141,7 @@ main(int argc, char *argv[])
 		    "AMQP_URL; unset AMQP_URL if that is what you want");
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
+	declare_check();
 	reply_check_options(reply);
 	worker_check_input(argv);
 	turns_begin(&w, &prefetch);

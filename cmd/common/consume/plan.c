@@ -9,6 +9,7 @@
 #include "loop/limits.h"
 #include "loop/rate.h"
 #include "match/hooks.h"
+#include "message/declare.h"
 #include "output/options.h"
 #include "output/print.h"
 #include "settle/browse.h"
@@ -121,6 +122,7 @@ consume_plan(const struct consume *what, const struct rmq_config *config)
 		check_selection(what);
 	stream_check();
 	check_mode();
+	declare_check();
 	print_choose(what->line, what->chat);
 	p.mode = no_ack ? MODE_NO_ACK : peek ? MODE_PEEK : stream_checkpoint() != NULL ? MODE_CHECKPOINT :
 	    what->misses ? MODE_TAP : MODE_TAKE;

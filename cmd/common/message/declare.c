@@ -58,13 +58,19 @@ declare_is_given(void)
 	return opt_is_given(opt_find(groups, "declare", strlen("declare")));
 }
 
-/* Exchanges that the broker owns must not be declared; the one without a name not even asked for. */
-enum rmq_declare
-declare_how(const char *name, enum rmq_declare automatic)
+void
+declare_check(void)
 {
 	if (declare_options.how >= DECLARE_PASSIVE && declare_options.arguments != NULL)
 		tool_usage("--declare=%s declares nothing, so it cannot be combined with --arg or --queue-type",
 		    declare_words[declare_options.how]);
+}
+
+/* Exchanges that the broker owns must not be declared; the one without a name not even asked for. */
+enum rmq_declare
+declare_how(const char *name, enum rmq_declare automatic)
+{
+	declare_check();
 	if (declare_options.how == DECLARE_NONE || *name == '\0')
 		return RMQ_ASSUME;
 	if (declare_options.how == DECLARE_PASSIVE || strncmp(name, "amq.", 4) == 0)

@@ -34,6 +34,7 @@ void	declare_tell_sender_made(const struct rmq_event *e, uint64_t confirmed);
 /* Of RMQ_DIFFERS: a line that what is there is used as it is. */
 void	declare_warn_differs(const struct rmq_event *);
 bool	declare_is_given(void);	/* --declare or -d; the default does not count */
+void	declare_check(void);	/* exits with 64 if the options conflict; call before creating any file */
 /* What --declare means for this queue or exchange, if "auto" means `automatic` for this program. */
 enum rmq_declare declare_how(const char *name, enum rmq_declare automatic);
 
