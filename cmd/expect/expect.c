@@ -77,6 +77,7 @@ begin(struct watch *w)
 		    w->what->queue);
 	if (w->result.why != NULL)
 		return;
+	reports_mark_unfinished();
 	w->deadline = rmq_now() + w->what->within;
 	if (w->what->chats) {
 		fputs(" [*] Waiting for messages. To exit press CTRL+C\n", stdout);
@@ -140,6 +141,7 @@ die(struct watch *w, int sig)
 		loop_goodbye(w->mq);
 	rmq_free(w->mq);
 	end_commands(w);
+	reports_mark_unfinished();
 	loop_die(sig);
 }
 
@@ -274,6 +276,8 @@ expect(const char *program, const struct expect *what)
 	w.judge = hooks_open(&(struct hooks_config){ .judge = w.traits->judge, .capture_errors = true });
 	reports_begin(what);
 	config = configure(program, &w.command);
+	if (what->queue != NULL || !what->exact)	/* otherwise check_exchange() can still give 64 */
+		reports_mark_unfinished();
 	loop_catch_end();
 	w.mq = connect_open(&config);
 	listen_to(&w, &config);

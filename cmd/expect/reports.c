@@ -22,6 +22,7 @@ static opt_set set_tap;
 static int64_t		 tap = NO_TAP;
 static const char	*file, *name;
 static int64_t		 began;
+static bool		 may_be_stale;	/* the file may still have an earlier run's result */
 
 const struct opt opt_reports[] = {
 	{ .help = "Reports for CI" },
@@ -87,17 +88,33 @@ write_file(const struct result *r)
 }
 
 void
-reports_begin(const struct expect *what)
+reports_mark_unfinished(void)
 {
 	static char why[] = "the test has not ended";
 
-	if (file != NULL && junit_replaces(file) && junit_is_program(file))
+	if (may_be_stale && !write_file(&(struct result){ .status = EX_SOFTWARE, .why = why }))
+		exit(EX_CANTCREAT);
+	may_be_stale = false;
+}
+
+static void
+on_failure(int status, const char *text)
+{
+	(void)text;
+	if (status != EX_USAGE)
+		reports_mark_unfinished();
+}
+
+void
+reports_begin(const struct expect *what)
+{
+	may_be_stale = file != NULL && junit_replaces(file);
+	if (may_be_stale && junit_is_program(file))
 		tool_usage("--junit would overwrite the program '%s'; name a file for the report", file);
 	began = rmq_now();
 	if (name == NULL)
 		name = describe(what);
-	if (file != NULL && junit_replaces(file) && !write_file(&(struct result){ .status = EX_SOFTWARE, .why = why }))
-		exit(EX_CANTCREAT);
+	tool_before_failure = on_failure;
 }
 
 /* Behind "#" there could be a directive.  https://testanything.org/tap-version-14-specification.html#escaping */
@@ -131,8 +148,9 @@ print_tap(const struct result *r)
 int
 reports_end(const struct result *r)
 {
-	bool written = file == NULL || write_file(r);
+	bool written = file == NULL || (may_be_stale && r->status == EX_USAGE) || write_file(r);
 
+	may_be_stale = false;
 	if (tap != NO_TAP)
 		print_tap(r);
 	return written || r->status != EX_OK ? r->status : EX_CANTCREAT;

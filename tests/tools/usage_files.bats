@@ -28,3 +28,14 @@ creates_nothing() { # COMMAND...
 	creates_nothing move --discard=kept --url=http://127.0.0.1 q
 	creates_nothing move --discard=kept --prefetch 70000 q
 }
+
+@test "expect leaves --junit alone at a usage error, and replaces it at any other error" {
+	creates_nothing expect -e amq.topic --junit report --url=http://127.0.0.1
+	creates_nothing expect -e amq.direct --junit report --none
+	echo passed >report
+	AMQP_URL=http://127.0.0.1 run -78 expect -e amq.topic --junit report
+	grep 'errors="1"' report
+	echo passed >report
+	run -1 expect -e amq.topic --junit report --none -- grep -x passed report
+	grep 'command failed' report
+}
