@@ -70,7 +70,8 @@ refuse() { # OPTION... -- COMMAND
 	for ((at = 1; ; at++)); do
 		run env LD_PRELOAD="$REFUSE" FAIL_AT=$at "$RMQ_BIN/sandbox" --definitions in.json true
 		[ "$status" -ne 99 ] || break
-		[[ $status -eq 71 || $output == *'entry 2 of "queues" lacks'* ]] || { echo "$at: $status $output"; false; }
+		[[ $status -eq 71 || $output == *'entry 2 of "queues" lacks'* || $output == 'sandbox: out of memory' ]] ||
+			{ echo "$at: $status $output"; false; }
 	done
 	[ "$at" -gt 10 ]
 }
