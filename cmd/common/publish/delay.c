@@ -80,22 +80,24 @@ declare_destination(struct rmq *mq, const struct target *target)
 	rmq_bind(mq, &(struct rmq_binding){ .queue = destination, .exchange = due, .routing_key = pattern });
 }
 
-static void
-name_destination(const struct target *target)
+static int
+name_destination(const struct target *target, char name[SIZE])
 {
-	int len;
-
 	if (*target->exchange == '\0')
-		len = snprintf(destination, SIZE, PAUSE_DELAYS "queue.%s", target->routing_key);
-	else
-		len = snprintf(destination, SIZE, PAUSE_DELAYS "exchange.%s/%s", target->exchange, target->routing_key);
-	if (len + BITS > NAME_BYTES)
-		tool_usage("the name of the destination is too long for --delay and --at");
-	if (strpbrk(destination, "*#") != NULL || strchr(target->exchange, '/') != NULL)
-		tool_usage("--delay and --at cannot send to a name with * or #, nor to an exchange with / in its name");
-	/* The broker would find the name without it now, and drop the message when it is due. */
-	if (strpbrk(*target->exchange != '\0' ? target->exchange : target->routing_key, "\r\n") != NULL)
-		tool_fail(EX_NOUSER, "cannot delay messages: no queue or exchange has a line break in its name");
+		return snprintf(name, SIZE, PAUSE_DELAYS "queue.%s", target->routing_key);
+	return snprintf(name, SIZE, PAUSE_DELAYS "exchange.%s/%s", target->exchange, target->routing_key);
+}
+
+const char *
+delay_name_problem(const struct target *target)
+{
+	char name[SIZE];
+
+	if (name_destination(target, name) + BITS > NAME_BYTES)
+		return "the name of the destination is too long for --delay and --at";
+	if (strpbrk(name, "*#") != NULL || strchr(target->exchange, '/') != NULL)
+		return "--delay and --at cannot send to a name with * or #, nor to an exchange with / in its name";
+	return NULL;
 }
 
 /* The exchange where a message begins that waits so many seconds. */
@@ -124,11 +126,10 @@ delay_start(struct rmq *mq, const struct target *target)
 {
 	if (!due_later())
 		return;
-	if (target->exchange == NULL || target->routing_key == NULL)
-		tool_usage("--delay and --at need one destination: --queue, or --exchange and --routing-key");
-	if (declare_options.exclusive)
-		tool_usage("--exclusive cannot be combined with --delay or --at: the queue is deleted at exit");
-	name_destination(target);
+	/* The broker would find the name without it now, and drop the message when it is due. */
+	if (strpbrk(*target->exchange != '\0' ? target->exchange : target->routing_key, "\r\n") != NULL)
+		tool_fail(EX_NOUSER, "cannot delay messages: no queue or exchange has a line break in its name");
+	name_destination(target, destination);
 	if (*target->exchange == '\0')
 		rmq_declare_queue(mq, &(struct rmq_queue){
 		    .name = target->routing_key, .declare = RMQ_FIND, .denied_will_do = true });

@@ -20,9 +20,11 @@
 
 #include "publish/publish.h"
 
+/* Why a delay queue cannot be named after this destination, or NULL. */
+const char *delay_name_problem(const struct target *target);
 /* Refuses a broker that is too old for a delay, if one was asked for. */
 void	delay_configure(struct rmq_config *config);
-/* Declares what a delay needs, if one was asked for.  Exits 64 if that cannot be. */
+/* Declares what a delay needs, if one was asked for.  Exits 67 if that cannot be. */
 void	delay_start(struct rmq *, const struct target *);
 sender_prepare	delay_message;	/* it goes there instead; not if it would expire, or be copied */
 

@@ -26,7 +26,7 @@ report_error(struct sender *s)
 	int status = status_in_doubt(e->status, s->counts.in_doubt > 0);
 
 	sender_fail(s, status, "%s%s", e->text,
-	    s->single && status == EX_TEMPFAIL ? "; the message may have been delivered" : "");
+	    s->plan.single && status == EX_TEMPFAIL ? "; the message may have been delivered" : "");
 }
 
 /* Of many records: which was the first. */
@@ -49,14 +49,14 @@ report_returned(struct sender *s)
 	if (s->counts.accepted > 1)
 		snprintf(many, sizeof many, ", %ju of %ju messages were unroutable%s", (uintmax_t)s->counts.returned,
 		    (uintmax_t)s->counts.accepted, which(s, &s->first_returned));
-	sender_fail(s, EX_NOUSER, "cannot deliver to %s: %s%s%s", s->returned_to, s->returned, many, s->route_advice);
+	sender_fail(s, EX_NOUSER, "cannot deliver to %s: %s%s%s", s->returned_to, s->returned, many, s->plan.route_advice);
 }
 
 static void
 report_nacked(struct sender *s)
 {
 	sender_fail(s, EX_TEMPFAIL, "cannot deliver to %s: the broker refused %ju of %ju messages%s",
-	    s->target->name, (uintmax_t)s->counts.nacked, (uintmax_t)s->counts.accepted, which(s, &s->first_nacked));
+	    s->plan.target.name, (uintmax_t)s->counts.nacked, (uintmax_t)s->counts.accepted, which(s, &s->first_nacked));
 }
 
 /* Counts all that is in the reject file.  If all were unroutable, or all nacked, other reports say more. */
@@ -64,7 +64,7 @@ static void
 report_rejected(struct sender *s)
 {
 	uint64_t invalid = s->counts.refused + s->bad, nacked = s->counts.nacked;
-	uint64_t returned = s->target->route == ROUTE_YES ? s->counts.returned : 0, all = invalid + returned + nacked;
+	uint64_t returned = s->plan.target.route == ROUTE_YES ? s->counts.returned : 0, all = invalid + returned + nacked;
 	char causes[160] = "";
 
 	if (all == returned || all == nacked)
@@ -81,7 +81,7 @@ report_rejected(struct sender *s)
 static void
 suggest_skip(const struct sender *s)
 {
-	uint64_t failed = s->bad + s->counts.refused + (s->target->route == ROUTE_YES ? s->counts.returned : 0);
+	uint64_t failed = s->bad + s->counts.refused + (s->plan.target.route == ROUTE_YES ? s->counts.returned : 0);
 
 	if (failed > 0 && !s->in.whole && (s->follow != NULL || s->checkpoint.state.path != NULL))
 		tool_warn("no run gets past a record that keeps failing; to set such records aside, "
@@ -91,13 +91,13 @@ suggest_skip(const struct sender *s)
 static void
 report(struct sender *s)
 {
-	if (s->skip)
+	if (s->plan.skip)
 		report_rejected(s);
-	if (s->counts.returned > 0 && s->target->route == ROUTE_YES)
+	if (s->counts.returned > 0 && s->plan.target.route == ROUTE_YES)
 		report_returned(s);
 	if (s->counts.nacked > 0)
 		report_nacked(s);
-	if (!s->skip)
+	if (!s->plan.skip)
 		suggest_skip(s);
 }
 
@@ -121,29 +121,29 @@ end_write_report(const struct sender *s, int status, const char *error)
 	struct totals totals = { c->confirmed, c->returned, c->nacked, c->refused + s->bad, c->in_doubt };
 	bool started = s->records.size > 0;
 
-	if (s->report == NULL || status == EX_USAGE)
+	if (publish_options.report == NULL || status == EX_USAGE)
 		return true;
 	if (started) {
 		totals.unsent = ledger_unsent(s);
 		totals.next_offset = ledger_next_offset(s);
 	}
-	if (report_write(s->report, started ? &totals : NULL, status, error))
+	if (report_write(publish_options.report, started ? &totals : NULL, status, error))
 		return true;
-	tool_warn("cannot write report '%s': %s", s->report, strerror(errno));
+	tool_warn("cannot write report '%s': %s", publish_options.report, strerror(errno));
 	return false;
 }
 
 static void
 chat(struct sender *s)
 {
-	const char *key = s->target->routing_key;
+	const char *key = s->plan.target.routing_key;
 	char *safe_body, *safe_key;
 
 	safe_body = escape_for(isatty(STDOUT_FILENO), s->message.body.data, s->message.body.len);
 	safe_key = escape_for(isatty(STDOUT_FILENO), key, strlen(key));
 	if (safe_body == NULL || safe_key == NULL)
 		tool_warn("cannot tell about the message: out of memory");
-	else if (s->target->show_key)
+	else if (s->plan.target.show_key)
 		printf(" [x] Sent '%s':'%s'\n", safe_key, safe_body);
 	else
 		printf(" [x] Sent '%s'\n", safe_body);
@@ -158,9 +158,9 @@ report_sent(const struct sender *s)
 {
 	uint64_t n = s->in.whole ? s->message.body.len : s->counts.accepted;
 
-	if (tool_has_terminal() && s->chat == CHAT_AUTO && (s->in.name != NULL || s->target->show_name))
+	if (tool_has_terminal() && publish_options.chat == CHAT_AUTO && (s->in.name != NULL || s->plan.target.show_name))
 		tool_warn("sent %ju %s%s to %s", (uintmax_t)n, s->in.whole ? "byte" : "message", plural(n),
-		    s->target->name);
+		    s->plan.target.name);
 }
 
 /* A signal is passed on unless all of the input was read and confirmed all the same. */
@@ -199,7 +199,7 @@ end_conclude(struct sender *s)
 		sender_fail(s, EX_UNAVAILABLE, "interrupted before a broker took it");
 	unfinished = is_unfinished(s);
 	report(s);
-	unfinished = unfinished && (s->skip || s->status == EX_OK);	/* what was set aside hides no signal */
+	unfinished = unfinished && (s->plan.skip || s->status == EX_OK);	/* what was set aside hides no signal */
 	if (sender_chats(s) && s->status == EX_OK && !unfinished)
 		chat(s);
 	if (s->status == EX_OK && !unfinished)
@@ -207,12 +207,12 @@ end_conclude(struct sender *s)
 	if (s->status != EX_OK || unfinished)
 		unsent_report(s);
 	if (connect_verbose ||
-	    ((s->status != EX_OK || unfinished) && s->counts.accepted + s->bad + ledger_unsent(s) > 0 && !s->single))
+	    ((s->status != EX_OK || unfinished) && s->counts.accepted + s->bad + ledger_unsent(s) > 0 && !s->plan.single))
 		summarize(s);
 	if (!unfinished)
 		keep_message(s);
-	else if (s->spool != NULL)
-		tool_warn("interrupted; nothing was sent or saved in spool '%s'", s->spool);
+	else if (s->plan.spool != NULL)
+		tool_warn("interrupted; nothing was sent or saved in spool '%s'", s->plan.spool);
 	tool_before_failure = NULL;
 	if (!end_write_report(s, unfinished ? 128 + s->sig : s->status, s->error)) {
 		s->status = s->status != EX_OK ? s->status : EX_CANTCREAT;

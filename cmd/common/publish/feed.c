@@ -50,12 +50,12 @@ open_envelope(struct sender *s, struct rmq_bytes record, struct rmq_error *why)
 
 	if (!rmq_envelope_parse(env, record.data, record.len, why))
 		return refuse_envelope(&s->in, record, why);
-	if (!restore_envelope(env, s->target->exchange, s->target->routing_key, &m->original, why))
+	if (!restore_envelope(env, s->plan.target.exchange, s->plan.target.routing_key, &m->original, why))
 		return false;
 	if (env->body.len > (size_t)input_options.max_message)
 		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the payload is longer than --max-message");
-	m->exchange = either(s->target->exchange, env->exchange);
-	m->routing_key = either(s->target->routing_key, env->routing_key);
+	m->exchange = either(s->plan.target.exchange, env->exchange);
+	m->routing_key = either(s->plan.target.routing_key, env->routing_key);
 	if (m->exchange.data == NULL && m->routing_key.data == NULL)
 		return rmq_fail(why, RMQ_BAD_RECORD, 0,
 		    "the envelope has no exchange or routing key; add -q, -e or -r");
@@ -75,10 +75,10 @@ make_message(struct sender *s, struct rmq_bytes record, struct rmq_error *why)
 		return false;
 	if (s->envelope == NULL) {
 		s->message.body = record;
-		s->message.given = s->in.whole && !sender_chats(s) && s->spool == NULL ? &s->in.buffer : NULL;
+		s->message.given = s->in.whole && !sender_chats(s) && s->plan.spool == NULL ? &s->in.buffer : NULL;
 		s->message.properties = properties_make();
 	}
-	return s->prepare == NULL || s->prepare(&s->message, why);
+	return s->plan.target.prepare == NULL || s->plan.target.prepare(&s->message, why);
 }
 
 /* A record that cannot be kept track of stays in the input. */
@@ -156,7 +156,7 @@ on_too_long(struct sender *s)
 		strlcpy(why, s->in.problem, sizeof why);
 	else
 		snprintf(why, sizeof why, "longer than %zu bytes (see --max-message)", s->in.max_message);
-	if (s->skip && !s->in.whole) {
+	if (s->plan.skip && !s->in.whole) {
 		if (rmq_counts(s->mq).unsettled > 0)
 			return false;
 		tool_warn("cannot send %s: %s", place, why);
@@ -181,8 +181,8 @@ feed_one(struct sender *s)
 	s->next = input_next(&s->in, &record);
 	switch (s->next) {
 	case INPUT_RECORD:
-		if (s->spool != NULL)
-			keep_check_order(s, s->spool);
+		if (s->plan.spool != NULL)
+			keep_check_order(s);
 		publish_record(s, record);
 		return true;
 	case INPUT_TOO_LONG:
@@ -247,7 +247,7 @@ may_feed(struct sender *s)
 bool
 feed_is_due(const struct sender *s)
 {
-	return !sender_is_fed(s) && (!rmq_failed(s->mq) || (s->spool != NULL && s->counts.accepted == 0));
+	return !sender_is_fed(s) && (!rmq_failed(s->mq) || (s->plan.spool != NULL && s->counts.accepted == 0));
 }
 
 static bool
@@ -315,6 +315,18 @@ feed_held_lines(struct sender *s)
 	while (s->status == EX_OK && !rmq_failed(s->mq) && sender_has_room(s) &&
 	    input_next_buffered(&s->in, &record) == INPUT_RECORD)
 		publish_record(s, record);
+}
+
+void
+feed_start(struct sender *s)
+{
+	s->message.exchange = rmq_bytes(s->plan.target.exchange);
+	s->message.routing_key = rmq_bytes(s->plan.target.routing_key);
+	s->message.mandatory = s->plan.target.route != ROUTE_NO;
+	s->next = INPUT_MORE;
+	s->may_preview = s->piped && s->in.whole;
+	rate_start(&s->rate, publish_options.rate);
+	replay_start(&s->replay, publish_options.pace);
 }
 
 void

@@ -14,30 +14,29 @@
 #include "tool/tool.h"
 
 void
-keep_start(struct sender *s, const char *dir)
+keep_start(const char *dir)
 {
 	if (!store_open(dir, true))
 		tool_fail(EX_CANTCREAT, "cannot use spool '%s': %s", dir, strerror(errno));
-	s->spool = dir;
 }
 
 void
-keep_check_order(struct sender *s, const char *dir)
+keep_check_order(struct sender *s)
 {
-	if (store_waits(dir))
+	if (store_waits(s->plan.spool))
 		s->offline = "it must not overtake earlier messages in the spool";
 }
 
 /* The input is only watched for its end, so that a failure leaves a pipe unread. */
 int
-keep_await_password(struct sender *s, const char *dir)
+keep_await_password(struct sender *s)
 {
 	static struct rmq_error error;
 	bool done = false;
 	int sig = 0;
 
 	loop_catch_end();
-	keep_check_order(s, dir);
+	keep_check_order(s);
 	while (s->offline == NULL && !done && sig == 0) {
 		struct pollfd fds[] = { { .fd = s->input_ended_at == 0 ? s->in.fd : -1 }, { .events = POLLIN } };
 
@@ -59,7 +58,8 @@ keep_await_password(struct sender *s, const char *dir)
 void
 keep_message(struct sender *s)
 {
-	const struct place place = { s->target->route, s->target->declare_queue, s->target->declare_exchange };
+	const struct target *t = &s->plan.target;
+	const struct place place = { t->route, t->declare_queue, t->declare_exchange };
 	struct rmq_buffer text = { 0 };
 
 	if (!sender_keeps(s, s->status))
@@ -69,11 +69,11 @@ keep_message(struct sender *s)
 		return;
 	}
 	errno = ENOMEM;
-	if (entry_write(&s->message, &place, &text) && store_put(s->spool, text.data)) {
-		tool_warn("saved the message in spool '%s': %s", s->spool, s->error);
+	if (entry_write(&s->message, &place, &text) && store_put(s->plan.spool, text.data)) {
+		tool_warn("saved the message in spool '%s': %s", s->plan.spool, s->error);
 		s->status = EX_OK;
 	} else {
-		tool_warn("cannot keep the message in spool '%s': %s; %s", s->spool, strerror(errno), s->error);
+		tool_warn("cannot keep the message in spool '%s': %s; %s", s->plan.spool, strerror(errno), s->error);
 	}
 	rmq_buffer_free(&text);
 }

@@ -41,9 +41,9 @@ write_reject(struct sender *s, uint64_t number)
 static void
 set_aside(struct sender *s, uint64_t number)
 {
-	bool written = (s->skip || s->piped) && write_reject(s, number);
+	bool written = (s->plan.skip || s->piped) && write_reject(s, number);
 
-	if (!s->skip || !written)
+	if (!s->plan.skip || !written)
 		ledger_note_failed(s, number);
 }
 
@@ -71,7 +71,7 @@ ledger_reject(struct sender *s, uint64_t number, int status, const char *why, si
 {
 	const char *place = ledger_place(s, number);
 
-	if (s->skip) {
+	if (s->plan.skip) {
 		tool_warn("cannot send %s: %.*s", place, (int)len, why);
 		ledger_note_rejected(s, number, status);
 		set_aside(s, number);
@@ -152,7 +152,7 @@ ledger_settle(struct sender *s)
 {
 	uint64_t last = s->counts.unsettled == 0 ? s->in.records : s->counts.settled_through;
 
-	if (s->settled < last && !s->single)
+	if (s->settled < last && !s->plan.single)
 		s->deadline = -1;
 	while (s->settled < last)
 		settle(s, ++s->settled);

@@ -13,10 +13,7 @@
 
 #include "input/default.h"
 #include "message/route.h"
-#include "tool/opt.h"
-
-/* -W/--timeout, --spool, --window, --rate, --pace, --on-error, --reject-file, --checkpoint, --report, --chat, -v */
-extern const struct opt opt_publish[];
+#include "publish/options.h"
 
 /* false: it can never be sent.  What it sets in the message stays until the next one. */
 typedef bool sender_prepare(struct rmq_message *, struct rmq_error *);

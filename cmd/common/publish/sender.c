@@ -34,22 +34,22 @@ sender_fail(struct sender *s, int status, const char *fmt, ...)
 bool
 sender_keeps(const struct sender *s, int status)
 {
-	return s->spool != NULL && (status == EX_NOHOST || status == EX_UNAVAILABLE || status == EX_TEMPFAIL ||
+	return s->plan.spool != NULL && (status == EX_NOHOST || status == EX_UNAVAILABLE || status == EX_TEMPFAIL ||
 	    status == EX_PROTOCOL);
 }
 
 bool
 sender_chats(const struct sender *s)
 {
-	return s->single &&
-	    (s->chat == CHAT_ALWAYS || (s->chat == CHAT_AUTO && s->in.name == NULL && isatty(STDOUT_FILENO)));
+	return s->plan.single &&
+	    (publish_options.chat == CHAT_ALWAYS || (publish_options.chat == CHAT_AUTO && s->in.name == NULL && isatty(STDOUT_FILENO)));
 }
 
 /* A message that came back ends the input too. */
 bool
 sender_is_fed(const struct sender *s)
 {
-	return s->fed || (!s->skip && s->first_returned.number != 0);
+	return s->fed || (!s->plan.skip && s->first_returned.number != 0);
 }
 
 /*

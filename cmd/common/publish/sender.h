@@ -9,7 +9,7 @@
 #include "loop/link.h"
 #include "input/source.h"
 #include "publish/checkpoint.h"
-#include "publish/publish.h"
+#include "publish/plan.h"
 #include "loop/rate.h"
 #include "publish/records.h"
 #include "publish/rejects.h"
@@ -27,19 +27,12 @@ struct first_record {
  */
 struct sender {
 	struct rmq		*mq;
-	const struct target	*target;
+	struct send_plan	 plan;
 	struct rmq_message	 message;	/* the next one, and what all have in common */
-	sender_prepare		*prepare;	/* what is done to it first, or NULL */
 	struct input		 in;
 	struct follow		*follow;	/* fills the input, or NULL */
 	enum input_status	 next;		/* what input_next() said last */
-	bool			 single;	/* one message, with a deadline */
-	bool			 skip;		/* a record that fails is set aside, and the others go on */
 	bool			 skipping;	/* a record that is too long */
-	bool			 talk;		/* tell what will pass */
-	int			 chat;
-	const char		*report;	/* a file, or NULL */
-	const char		*spool;		/* a folder for the message if no broker takes it now, or NULL */
 	const char		*offline;	/* why the message goes there without trying the broker, or NULL */
 	struct rmq_envelope	*envelope;	/* what the records are, or NULL */
 	bool			 warned_of_undefined;	/* see rmq_envelope.undefined_header */
@@ -60,7 +53,6 @@ struct sender {
 	int64_t			 input_ended_at;	/* rmq_now(); 0: not yet */
 	bool			 spools_at_signal;
 
-	int64_t			 limit;		/* ms for what is to be done, -1: none */
 	int64_t			 deadline, grace_until;	/* rmq_now(), -1: none */
 
 	struct records		 records;	/* from `settled` on */
@@ -78,10 +70,8 @@ struct sender {
 	struct first_record	 first_returned, first_nacked;
 	char			 returned[256];	/* why the first one came back */
 	char			 returned_to[600];	/* and where it was to go */
-	const char		*route_advice;	/* follows that error */
 	int64_t			 warn_again_at;	/* of unroutable messages, at the earliest; 0: none was warned of */
 	uint64_t		 confirmed_at_warning;
-	bool			 keeps_trying;	/* so connect/causes.h reports the connection */
 	int64_t			 nacked_at;	/* rmq_now(), the last time; 0: never */
 	char			 error[1024];	/* the first failure */
 };
@@ -93,7 +83,11 @@ bool	sender_chats(const struct sender *);		/* will people be shown the message? 
 bool	sender_is_fed(const struct sender *);	/* nothing more will be read, as things are now */
 bool	sender_has_room(const struct sender *);	/* for one record more */
 
+/* start.c: exits with a message on failure.  Returns a signal that arrived in the meantime, or 0. */
+int	start_sender(struct sender *s, const struct target *target, const char *default_text, int argc, char *argv[]);
+
 /* feed.c: from the input to the session */
+void	feed_start(struct sender *s);
 void	feed_session(struct sender *);		/* as long as it takes records */
 bool	feed_is_due(const struct sender *);	/* there is more to feed, or to keep */
 struct pollfd feed_pollfd(const struct sender *s);	/* for more input; its descriptor may be -1 */
@@ -101,10 +95,10 @@ void	feed_whole(struct sender *s);	/* reads and feeds a single message whose inp
 void	feed_readable(struct sender *s);	/* poll() reported it */
 
 /* keep.c: what no broker takes now */
-void	keep_start(struct sender *, const char *dir);	/* exits 64 or 73 if that cannot be */
+void	keep_start(const char *dir);	/* exits 64 or 73 if that cannot be */
 /* Runs a deferred password command, unless messages wait in `dir'.  Returns a signal that interrupted it, or 0. */
-int	keep_await_password(struct sender *s, const char *dir);
-void	keep_check_order(struct sender *s, const char *dir);	/* sets .offline if messages wait there */
+int	keep_await_password(struct sender *s);
+void	keep_check_order(struct sender *s);	/* sets .offline if messages wait there */
 void	keep_message(struct sender *);		/* at the end, if it was not delivered */
 
 /* watch.c: what happened in this turn of the loop */

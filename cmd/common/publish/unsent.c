@@ -63,7 +63,7 @@ print_count(const struct sender *s, size_t partial, bool saved)
 {
 	const struct rmq_counts *c = &s->counts;
 	uint64_t count = ledger_unsent(s) + c->in_doubt + c->nacked + c->refused + s->bad +
-	    (s->target->route == ROUTE_YES ? c->returned : 0);
+	    (s->plan.target.route == ROUTE_YES ? c->returned : 0);
 	char doubt[64] = "", file[1024] = "", rest[80] = "";
 
 	if (c->in_doubt > 0)

@@ -22,8 +22,8 @@ enum { WARN_AGAIN_MS = 10 * 60 * 1000, WRITER_MARGIN_MS = 250 };
 static void
 name_destination(const struct sender *s, const struct rmq_event *e, char *name, size_t size)
 {
-	if (s->target->exchange != NULL && s->target->routing_key != NULL)
-		strlcpy(name, s->target->name, size);
+	if (s->plan.target.exchange != NULL && s->plan.target.routing_key != NULL)
+		strlcpy(name, s->plan.target.name, size);
 	else if (e->exchange.len == 0)
 		snprintf(name, size, "queue '%.*s'", RMQ_TEXT(e->routing_key));
 	else
@@ -76,13 +76,13 @@ on_returned(struct sender *s, const struct rmq_event *e)
 		snprintf(s->returned, sizeof s->returned, "%s", route_explain(e));
 		name_destination(s, e, s->returned_to, sizeof s->returned_to);
 	}
-	if (s->target->route != ROUTE_YES) {
+	if (s->plan.target.route != ROUTE_YES) {
 		if (warns)
 			warn_unroutable(e);
 		return;
 	}
 	/* For a service, the summary at exit may be months away. */
-	if (warns && s->skip && (s->follow != NULL || s->keeps_trying)) {
+	if (warns && s->plan.skip && (s->follow != NULL || s->plan.config.keep_trying)) {
 		name_destination(s, e, name, sizeof name);
 		tool_warn("warning: cannot deliver to %s: %s; unroutable messages go to '%s'", name, route_explain(e),
 		    s->rejects.name);
@@ -97,9 +97,9 @@ on_nacked(struct sender *s, const struct rmq_event *e)
 {
 	int64_t now = rmq_now();
 
-	if (!e->given_up && s->talk && (s->nacked_at == 0 || now - s->nacked_at > CALM))
+	if (!e->given_up && s->plan.verbose && (s->nacked_at == 0 || now - s->nacked_at > CALM))
 		tool_warn("the broker rejects messages for %s: a queue is full, or its node is down; retrying",
-		    s->target->name);
+		    s->plan.target.name);
 	link_check_retry(&s->link, e);
 	s->nacked_at = now;
 	if (e->given_up) {
@@ -120,9 +120,9 @@ on_link(struct sender *s, const struct rmq_event *e)
 {
 	const char *words = link_event(&s->link, e);
 
-	if (s->keeps_trying && (e->type == RMQ_LOST || e->type == RMQ_READY))
+	if (s->plan.config.keep_trying && (e->type == RMQ_LOST || e->type == RMQ_READY))
 		return;
-	if (words != NULL && (s->talk || (e->type == RMQ_BLOCKED && s->spool == NULL)))
+	if (words != NULL && (s->plan.verbose || (e->type == RMQ_BLOCKED && s->plan.spool == NULL)))
 		tool_warn("%s", words);
 }
 
@@ -158,7 +158,7 @@ watch_events(struct sender *s)
 	while (rmq_next(s->mq, &e))
 		on_event(s, &e);
 	s->counts = rmq_counts(s->mq);
-	if (s->counts.nacked > 0 && !s->skip)
+	if (s->counts.nacked > 0 && !s->plan.skip)
 		s->fed = true;
 	ledger_settle(s);
 }
@@ -167,7 +167,7 @@ watch_events(struct sender *s)
 void
 watch_first_signal(struct sender *s, int sig)
 {
-	s->spools_at_signal = s->spool != NULL && sig != SIGINT && (s->in.fd == -1 || s->input_size > 0 ||
+	s->spools_at_signal = s->plan.spool != NULL && sig != SIGINT && (s->in.fd == -1 || s->input_size > 0 ||
 	    (s->input_ended_at != 0 && rmq_now() - s->input_ended_at >= WRITER_MARGIN_MS));
 	if (s->spools_at_signal)
 		feed_whole(s);
@@ -202,13 +202,13 @@ give_up(struct sender *s, const char *why, int64_t ms)
 	bool doubt = s->counts.in_doubt > 0;
 	bool blocked = s->link.blocked[0] != '\0';
 	bool nacked = doubt && s->link.up && !blocked && s->nacked_at != 0 && rmq_now() - s->nacked_at <= CALM;
-	bool cut = !nacked && (!s->link.up || s->single) && s->link.lost[0] != '\0';
+	bool cut = !nacked && (!s->link.up || s->plan.single) && s->link.lost[0] != '\0';
 	const struct rmq_error *cause = rmq_retry_cause(s->mq);
 
 	if (cause->status != RMQ_OK && !rmq_is_outage(cause->status) && !blocked && s->sig == 0)
 		sender_fail(s, status_of(cause->status), "%s", cause->text);
 	sender_fail(s, doubt ? EX_TEMPFAIL : EX_UNAVAILABLE, "cannot %s to %s: %s %g s%s%s%s",
-	    doubt ? "confirm delivery" : "deliver", s->target->name, why, (double)ms / 1000,
+	    doubt ? "confirm delivery" : "deliver", s->plan.target.name, why, (double)ms / 1000,
 	    blocked ? ", the broker has blocked publishing: " : cut ? ", " : "",
 	    blocked ? s->link.blocked : cut ? s->link.lost : "",
 	    nacked ? ", the broker rejects it: a queue is full, or its node is down" : "");
@@ -242,7 +242,7 @@ watch_times(struct sender *s)
 	if (s->grace_until >= 0 && now >= s->grace_until)
 		give_up(s, "interrupted, and not confirmed within", LINK_GRACE);
 	else if (s->deadline >= 0 && now >= deadline(s) && watch_has_work(s))
-		give_up(s, s->single ? "not confirmed within" : "not finished within", s->limit);
+		give_up(s, s->plan.single ? "not confirmed within" : "not finished within", s->plan.limit_ms);
 }
 
 int64_t
