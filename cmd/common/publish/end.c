@@ -176,7 +176,6 @@ static void
 discard(struct sender *s)
 {
 	rmq_free(s->mq);
-	rmq_envelope_free(s->envelope);
 	records_free(&s->records);
 	rejects_close(&s->rejects);
 	follow_close(s->follow);

@@ -5,75 +5,22 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "input/options.h"
 #include "input/pipe.h"
 #include "message/properties.h"
+#include "publish/decode.h"
 #include "publish/key.h"
 #include "publish/memory.h"
-#include "publish/restore.h"
 #include "publish/sender.h"
 #include "tool/tool.h"
 
-#define NO_TIME UINT64_C(253402300800)	/* in seconds: the year 10000 */
-
 enum { FLUSH_MS = 2000 };	/* how long --multiline waits for further lines of a message */
-
-static struct rmq_bytes
-either(const char *name, struct rmq_bytes other)
-{
-	return name != NULL ? rmq_bytes(name) : other;
-}
-
-/* Advises -l for objects that are not envelopes, which needs one object on each line. */
-static bool
-refuse_envelope(const struct input *in, struct rmq_bytes record, struct rmq_error *why)
-{
-	if (why->code == RMQ_NO_PAYLOAD)
-		strlcat(why->text, ": -J reads envelopes; to send each line as a message, ", sizeof why->text);
-	else if (why->code == RMQ_UNKNOWN_MEMBER)
-		strlcat(why->text, "; if these are not envelopes, ", sizeof why->text);
-	else
-		return false;
-	if (in->delimiter == '\n' && (in->splitter.in_array || memchr(record.data, '\n', record.len) != NULL))
-		strlcat(why->text, in->splitter.in_array ? "pipe the input through jq -c '.[]' and " :
-		    "pipe the input through jq -c . and ", sizeof why->text);
-	strlcat(why->text, "use -l", sizeof why->text);
-	return false;
-}
-
-/* The record becomes the message that it describes. */
-static bool
-open_envelope(struct sender *s, struct rmq_bytes record, struct rmq_error *why)
-{
-	struct rmq_envelope *env = s->envelope;
-	struct rmq_message *m = &s->message;
-
-	if (!rmq_envelope_parse(env, record.data, record.len, why))
-		return refuse_envelope(&s->in, record, why);
-	if (!restore_envelope(env, s->plan.target.exchange, s->plan.target.routing_key, &m->original, why))
-		return false;
-	if (env->body.len > (size_t)input_options.max_message)
-		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the payload is longer than --max-message");
-	m->exchange = either(s->plan.target.exchange, env->exchange);
-	m->routing_key = either(s->plan.target.routing_key, env->routing_key);
-	if (m->exchange.data == NULL && m->routing_key.data == NULL)
-		return rmq_fail(why, RMQ_BAD_RECORD, 0,
-		    "the envelope has no exchange or routing key; add -q, -e or -r");
-	if (env->undefined_header && !s->warned_of_undefined)
-		tool_warn("warning: a header in %s is sent as the text \"undefined\", which the management API writes "
-		    "for null; see rmq help formats", source_place(&s->in, s->in.records));
-	s->warned_of_undefined |= env->undefined_header;
-	m->body = env->body;
-	m->properties = properties_complete(&env->properties);
-	return m->properties != NULL || rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
-}
 
 static bool
 make_message(struct sender *s, struct rmq_bytes record, struct rmq_error *why)
 {
-	if (s->envelope != NULL && !open_envelope(s, record, why))
+	if (s->in.json && !decode_envelope(&s->in, record, &s->plan.target, &s->message, why))
 		return false;
-	if (s->envelope == NULL) {
+	if (!s->in.json) {
 		s->message.body = record;
 		s->message.given = s->in.whole && !sender_chats(s) && s->plan.spool == NULL ? &s->in.buffer : NULL;
 		s->message.properties = properties_make();
@@ -204,20 +151,6 @@ feed_one(struct sender *s)
 	}
 }
 
-/* In ms; 0: the record does not say when it was received, or is wrong, which is told when its turn comes. */
-static int64_t
-time_of(struct sender *s, struct rmq_bytes record)
-{
-	const struct rmq_envelope *env = s->envelope;
-	struct rmq_error why;
-
-	if (!rmq_envelope_parse(s->envelope, record.data, record.len, &why))
-		return 0;
-	if (env->received_at == 0 && (env->properties.has & RMQ_HAS_TIMESTAMP) && env->properties.timestamp < NO_TIME)
-		return (int64_t)env->properties.timestamp * 1000;
-	return env->received_at;
-}
-
 static bool
 is_due(struct sender *s)
 {
@@ -225,7 +158,7 @@ is_due(struct sender *s)
 
 	if (s->replay.pace == 0 || input_peek(&s->in, &record) != INPUT_RECORD)
 		return true;
-	return rmq_now() >= replay_time(&s->replay) && replay_ready(&s->replay, time_of(s, record));
+	return rmq_now() >= replay_time(&s->replay) && replay_ready(&s->replay, decode_time(record));
 }
 
 /* The rate is for records: that none is left, or that more is to be read, is seen at once. */

@@ -34,8 +34,6 @@ struct sender {
 	enum input_status	 next;		/* what input_next() said last */
 	bool			 skipping;	/* a record that is too long */
 	const char		*offline;	/* why the message goes there without trying the broker, or NULL */
-	struct rmq_envelope	*envelope;	/* what the records are, or NULL */
-	bool			 warned_of_undefined;	/* see rmq_envelope.undefined_header */
 	struct rate		 rate;
 	struct replay		 replay;
 	int64_t			 flush_at;	/* rmq_now() at which an unfinished --multiline message ends; 0: none */

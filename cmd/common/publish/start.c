@@ -13,6 +13,7 @@
 #include "loop/loop.h"
 #include "message/declare.h"
 #include "message/headers.h"
+#include "publish/decode.h"
 #include "publish/delay.h"
 #include "publish/due.h"
 #include "publish/report.h"
@@ -144,7 +145,7 @@ open_files(struct sender *s, const struct publish_options *o)
 		checkpoint_open(&s->checkpoint, o->checkpoint, &s->in);
 	}
 	s->settled = s->resumed = s->in.records;
-	if (!ledger_add(s) || (input_options.json && (s->envelope = rmq_envelope_new()) == NULL))
+	if (!ledger_add(s) || (input_options.json && !decode_start()))
 		tool_fail(EX_OSERR, "cannot keep messages: out of memory");
 	if (o->spool != NULL)
 		keep_start(o->spool);
