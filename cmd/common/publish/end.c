@@ -23,7 +23,7 @@ static void
 report_error(struct sender *s)
 {
 	const struct rmq_error *e = rmq_error(s->mq);
-	int status = status_in_doubt(e->status, s->counts.in_doubt > 0);
+	int status = status_in_doubt(e->status, s->ledger.counts.in_doubt > 0);
 
 	sender_fail(s, status, "%s%s", e->text,
 	    s->plan.single && status == EX_TEMPFAIL ? "; the message may have been delivered" : "");
@@ -31,13 +31,13 @@ report_error(struct sender *s)
 
 /* Of many records: which was the first. */
 static const char *
-which(const struct sender *s, const struct first_record *first)
+which(const struct sender *s, const char *place)
 {
 	static char text[1100];
 
 	text[0] = '\0';
-	if (s->counts.accepted > 1)
-		snprintf(text, sizeof text, ", the first is %s", first->place);
+	if (s->ledger.counts.accepted > 1)
+		snprintf(text, sizeof text, ", the first is %s", place);
 	return text;
 }
 
@@ -46,25 +46,25 @@ report_returned(struct sender *s)
 {
 	char many[1200] = "";
 
-	if (s->counts.accepted > 1)
-		snprintf(many, sizeof many, ", %ju of %ju messages were unroutable%s", (uintmax_t)s->counts.returned,
-		    (uintmax_t)s->counts.accepted, which(s, &s->first_returned));
-	sender_fail(s, EX_NOUSER, "cannot deliver to %s: %s%s%s", s->returned_to, s->returned, many, s->plan.route_advice);
+	if (s->ledger.counts.accepted > 1)
+		snprintf(many, sizeof many, ", %ju of %ju messages were unroutable%s", (uintmax_t)s->ledger.counts.returned,
+		    (uintmax_t)s->ledger.counts.accepted, which(s, s->complaints.first_returned));
+	sender_fail(s, EX_NOUSER, "cannot deliver to %s: %s%s%s", s->complaints.returned_to, s->complaints.returned, many, s->plan.route_advice);
 }
 
 static void
 report_nacked(struct sender *s)
 {
 	sender_fail(s, EX_TEMPFAIL, "cannot deliver to %s: the broker refused %ju of %ju messages%s",
-	    s->plan.target.name, (uintmax_t)s->counts.nacked, (uintmax_t)s->counts.accepted, which(s, &s->first_nacked));
+	    s->plan.target.name, (uintmax_t)s->ledger.counts.nacked, (uintmax_t)s->ledger.counts.accepted, which(s, s->complaints.first_nacked));
 }
 
 /* Counts all that is in the reject file.  If all were unroutable, or all nacked, other reports say more. */
 static void
 report_rejected(struct sender *s)
 {
-	uint64_t invalid = s->counts.refused + s->bad, nacked = s->counts.nacked;
-	uint64_t returned = s->plan.target.route == ROUTE_YES ? s->counts.returned : 0, all = invalid + returned + nacked;
+	uint64_t invalid = s->ledger.counts.refused + s->ledger.bad, nacked = s->ledger.counts.nacked;
+	uint64_t returned = s->plan.target.route == ROUTE_YES ? s->ledger.counts.returned : 0, all = invalid + returned + nacked;
 	char causes[160] = "";
 
 	if (all == returned || all == nacked)
@@ -72,16 +72,16 @@ report_rejected(struct sender *s)
 	if (all > invalid)
 		snprintf(causes, sizeof causes, " (%ju invalid, %ju unroutable, %ju refused by a queue)",
 		    (uintmax_t)invalid, (uintmax_t)returned, (uintmax_t)nacked);
-	sender_fail(s, invalid > 0 ? s->rejected_status : EX_NOUSER,
+	sender_fail(s, invalid > 0 ? s->ledger.skipped_status : EX_NOUSER,
 	    "cannot send %ju of %ju messages%s: they are in '%s'", (uintmax_t)all,
-	    (uintmax_t)(s->counts.accepted + s->bad), causes, s->rejects.name);
+	    (uintmax_t)(s->ledger.counts.accepted + s->ledger.bad), causes, s->rejects.name);
 }
 
 /* A checkpoint does not pass a record that has failed, and a follower meets it again. */
 static void
 suggest_skip(const struct sender *s)
 {
-	uint64_t failed = s->bad + s->counts.refused + (s->plan.target.route == ROUTE_YES ? s->counts.returned : 0);
+	uint64_t failed = s->ledger.bad + s->ledger.counts.refused + (s->plan.target.route == ROUTE_YES ? s->ledger.counts.returned : 0);
 
 	if (failed > 0 && !s->in.whole && (s->follow != NULL || s->checkpoint.state.path != NULL))
 		tool_warn("no run gets past a record that keeps failing; to set such records aside, "
@@ -93,9 +93,9 @@ report(struct sender *s)
 {
 	if (s->plan.skip)
 		report_rejected(s);
-	if (s->counts.returned > 0 && s->plan.target.route == ROUTE_YES)
+	if (s->ledger.counts.returned > 0 && s->plan.target.route == ROUTE_YES)
 		report_returned(s);
-	if (s->counts.nacked > 0)
+	if (s->ledger.counts.nacked > 0)
 		report_nacked(s);
 	if (!s->plan.skip)
 		suggest_skip(s);
@@ -104,28 +104,28 @@ report(struct sender *s)
 static void
 summarize(const struct sender *s)
 {
-	const struct rmq_counts *c = &s->counts;
+	const struct rmq_counts *c = &s->ledger.counts;
 	char refused[40] = "";
 
-	if (c->refused + s->bad > 0)
-		snprintf(refused, sizeof refused, " refused=%ju", (uintmax_t)(c->refused + s->bad));
+	if (c->refused + s->ledger.bad > 0)
+		snprintf(refused, sizeof refused, " refused=%ju", (uintmax_t)(c->refused + s->ledger.bad));
 	tool_warn("confirmed=%ju returned=%ju nacked=%ju%s in-doubt=%ju unsent=%ju next-input-offset=%ju",
 	    (uintmax_t)c->confirmed, (uintmax_t)c->returned, (uintmax_t)c->nacked, refused,
-	    (uintmax_t)c->in_doubt, (uintmax_t)ledger_unsent(s), (uintmax_t)ledger_next_offset(s));
+	    (uintmax_t)c->in_doubt, (uintmax_t)ledger_totals(&s->ledger).unsent, (uintmax_t)ledger_position(&s->ledger).offset);
 }
 
 bool
 end_write_report(const struct sender *s, int status, const char *error)
 {
-	const struct rmq_counts *c = &s->counts;
-	struct totals totals = { c->confirmed, c->returned, c->nacked, c->refused + s->bad, c->in_doubt };
-	bool started = s->records.size > 0;
+	const struct rmq_counts *c = &s->ledger.counts;
+	struct totals totals = { c->confirmed, c->returned, c->nacked, c->refused + s->ledger.bad, c->in_doubt };
+	bool started = s->ledger.records.size > 0;
 
 	if (publish_options.report == NULL || status == EX_USAGE)
 		return true;
 	if (started) {
-		totals.unsent = ledger_unsent(s);
-		totals.next_offset = ledger_next_offset(s);
+		totals.unsent = ledger_totals(&s->ledger).unsent;
+		totals.next_offset = ledger_position(&s->ledger).offset;
 	}
 	if (report_write(publish_options.report, started ? &totals : NULL, status, error))
 		return true;
@@ -156,7 +156,7 @@ chat(struct sender *s)
 static void
 report_sent(const struct sender *s)
 {
-	uint64_t n = s->in.whole ? s->message.body.len : s->counts.accepted;
+	uint64_t n = s->in.whole ? s->message.body.len : s->ledger.counts.accepted;
 
 	if (tool_has_terminal() && publish_options.chat == CHAT_AUTO && (s->in.name != NULL || s->plan.target.show_name))
 		tool_warn("sent %ju %s%s to %s", (uintmax_t)n, s->in.whole ? "byte" : "message", plural(n),
@@ -169,14 +169,14 @@ is_unfinished(const struct sender *s)
 {
 	bool read = s->next == INPUT_END || (s->in.whole && s->in.records > 0);
 
-	return s->sig != 0 && s->status == EX_OK && (!read || s->counts.unsettled > 0);
+	return s->sig != 0 && s->status == EX_OK && (!read || s->ledger.counts.unsettled > 0);
 }
 
 static void
 discard(struct sender *s)
 {
 	rmq_free(s->mq);
-	records_free(&s->records);
+	records_free(&s->ledger.records);
 	rejects_close(&s->rejects);
 	follow_close(s->follow);
 	input_close(&s->in);
@@ -185,15 +185,17 @@ discard(struct sender *s)
 int
 end_conclude(struct sender *s)
 {
+	const char *unsaved;
 	bool unfinished;
 
 	progress_clear();
 	if (s->next == INPUT_END && !s->checkpoint.resumed)
 		source_check_match_at_end(&s->in);
-	ledger_settle(s);
+	track_settle(s);
 	if (rmq_failed(s->mq) && !s->hopeless)
 		report_error(s);
-	ledger_save_checkpoint(s);
+	if ((unsaved = track_save(s)) != NULL)
+		sender_fail(s, EX_IOERR, "%s", unsaved);
 	if (is_unfinished(s) && s->spools_at_signal)
 		sender_fail(s, EX_UNAVAILABLE, "interrupted before a broker took it");
 	unfinished = is_unfinished(s);
@@ -206,7 +208,7 @@ end_conclude(struct sender *s)
 	if (s->status != EX_OK || unfinished)
 		unsent_report(s);
 	if (connect_verbose ||
-	    ((s->status != EX_OK || unfinished) && s->counts.accepted + s->bad + ledger_unsent(s) > 0 && !s->plan.single))
+	    ((s->status != EX_OK || unfinished) && s->ledger.counts.accepted + s->ledger.bad + ledger_totals(&s->ledger).unsent > 0 && !s->plan.single))
 		summarize(s);
 	if (!unfinished)
 		keep_message(s);

@@ -33,7 +33,13 @@ static void
 no_memory(struct sender *s, uint64_t number)
 {
 	sender_fail(s, EX_OSERR, "cannot send %s: out of memory", source_place(&s->in, number));
-	ledger_note_failed(s, number);
+	ledger_note_failed(&s->ledger, number);
+}
+
+static bool
+add_record(struct sender *s)
+{
+	return ledger_add(&s->ledger, input_position(&s->in), rejects_offset(&s->rejects));
 }
 
 static void
@@ -42,7 +48,7 @@ publish_record(struct sender *s, struct rmq_bytes record)
 	uint64_t number = s->in.records;
 	struct rmq_error why = { 0 };
 
-	if (!rejects_keep(&s->rejects, record) || !ledger_add(s)) {
+	if (!rejects_keep(&s->rejects, record) || !add_record(s)) {
 		no_memory(s, number);
 		return;
 	}
@@ -59,13 +65,13 @@ publish_record(struct sender *s, struct rmq_bytes record)
 		memory_expect(record.len);
 	s->message.cookie = number;
 	if (key_skips(record)) {
-		s->empty_lines++;
+		ledger_note_empty(&s->ledger);
 	} else if (make_message(s, record, &why) && rmq_publish(s->mq, &s->message, &why)) {
 		rate_spend(&s->rate);
 		key_check(&s->in, s->message.routing_key);
 	} else if (why.status == RMQ_BAD_RECORD) {
-		s->bad++;
-		ledger_reject(s, number, EX_DATAERR, why.text, strlen(why.text));
+		ledger_note_bad(&s->ledger, number);
+		track_refuse(s, number, EX_DATAERR, rmq_bytes(why.text));
 	} else {
 		no_memory(s, number);
 	}
@@ -85,10 +91,10 @@ skip_record(struct sender *s)
 		sender_fail(s, EX_IOERR, "cannot write reject file '%s': %s", s->rejects.name, named_strerror(errno));
 	if (s->next != INPUT_RECORD)
 		return false;
-	if (!ledger_add(s))
+	if (!add_record(s))
 		no_memory(s, s->in.records);
 	else if (!written)
-		ledger_note_failed(s, s->in.records);
+		ledger_note_failed(&s->ledger, s->in.records);
 	return true;
 }
 
@@ -107,13 +113,12 @@ on_too_long(struct sender *s)
 		if (rmq_counts(s->mq).unsettled > 0)
 			return false;
 		tool_warn("cannot send %s: %s", place, why);
-		ledger_note_rejected(s, s->in.records + 1, EX_DATAERR);
+		ledger_note_skipped(&s->ledger, s->in.records + 1, EX_DATAERR);
 		s->skipping = true;
 	} else {
 		sender_fail(s, EX_DATAERR, "cannot send %s: %s", place, why);
 	}
-	s->bad++;
-	s->too_long = s->in.records + 1;
+	ledger_note_bad(&s->ledger, s->in.records + 1);
 	return true;
 }
 
@@ -143,7 +148,7 @@ feed_one(struct sender *s)
 		    strerror(s->in.error));
 		return false;
 	case INPUT_END:
-		ledger_extend(s);
+		track_extend(s);
 		s->fed = s->follow == NULL;
 		return false;
 	default:
@@ -180,7 +185,7 @@ may_feed(struct sender *s)
 bool
 feed_is_due(const struct sender *s)
 {
-	return !sender_is_fed(s) && (!rmq_failed(s->mq) || (s->plan.spool != NULL && s->counts.accepted == 0));
+	return !sender_is_fed(s) && (!rmq_failed(s->mq) || (s->plan.spool != NULL && s->ledger.counts.accepted == 0));
 }
 
 static bool
@@ -196,7 +201,7 @@ demand_of(const struct sender *s)
 		return FOLLOW_NOTHING;
 	if (s->skipping)
 		return FOLLOW_REST_OF_RECORD;
-	return s->settled == s->in.records ? FOLLOW_ANY_FILE : FOLLOW_SAME_FILE;
+	return s->ledger.settled == s->in.records ? FOLLOW_ANY_FILE : FOLLOW_SAME_FILE;
 }
 
 /* Returns true if the follower has made progress, so that more input may be available at once. */
@@ -208,14 +213,14 @@ feed_followed(struct sender *s)
 
 	if (s->next == INPUT_END && !s->fed)	/* that was only the end of a rotated file */
 		s->next = INPUT_MORE;
-	if (s->counts.unsettled == 0)	/* records that were set aside are followed by no confirm */
-		ledger_settle(s);
+	if (s->ledger.counts.unsettled == 0)	/* records that were set aside are followed by no confirm */
+		track_settle(s);
 	demand = demand_of(s);
 	if (demand >= FOLLOW_SAME_FILE)
-		ledger_extend(s);
+		track_extend(s);
 	has_read = follow_step(s->follow, demand);
 	if (demand == FOLLOW_ANY_FILE)	/* the input may be in another file now */
-		ledger_extend(s);
+		track_extend(s);
 	if (follow_is_done(s->follow)) {
 		s->next = INPUT_END;
 		s->fed = true;
@@ -273,7 +278,7 @@ feed_session(struct sender *s)
 		;
 	if (s->sig != 0)
 		feed_held_lines(s);
-	s->counts = rmq_counts(s->mq);
+	ledger_update(&s->ledger, rmq_counts(s->mq));
 	flush_if_due(s, s->follow != NULL && feed_followed(s));
 }
 

@@ -26,14 +26,14 @@ static bool
 is_over(const struct sender *s)
 {
 	return (rmq_failed(s->mq) && !feed_is_due(s)) || s->hopeless ||
-	    (sender_is_fed(s) && s->counts.unsettled == 0 && (s->link.was_up || s->status != EX_OK));
+	    (sender_is_fed(s) && s->ledger.counts.unsettled == 0 && (s->link.was_up || s->status != EX_OK));
 }
 
 static void
 tell_progress(struct sender *s)
 {
 	progress_tell(&(struct progress_state){
-		.counts = { { s->counts.confirmed, "confirmed" }, { s->counts.unsettled, "in flight" } },
+		.counts = { { s->ledger.counts.confirmed, "confirmed" }, { s->ledger.counts.unsettled, "in flight" } },
 		.at = s->in.end,
 		.size = s->input_size,
 	});

@@ -3,13 +3,7 @@
 #ifndef PUBLISH_REPORT_H
 #define PUBLISH_REPORT_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
-struct totals {
-	uint64_t	 confirmed, returned, nacked, refused, in_doubt, unsent;
-	uint64_t	 next_offset;
-};
+#include "publish/ledger.h"
 
 /*
  * Replaces the file.  `totals' is NULL before the input is positioned, and `error' may be empty.  Without an error it

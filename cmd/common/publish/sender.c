@@ -49,7 +49,7 @@ sender_chats(const struct sender *s)
 bool
 sender_is_fed(const struct sender *s)
 {
-	return s->fed || (!s->plan.skip && s->first_returned.number != 0);
+	return s->fed || (!s->plan.skip && s->ledger.first_returned != 0);
 }
 
 /*
@@ -59,7 +59,7 @@ sender_is_fed(const struct sender *s)
 bool
 sender_has_room(const struct sender *s)
 {
-	bool keeps_much = s->rejects.input.len >= KEPT_MOST || s->in.records - s->settled >= RECORDS_MOST;
+	bool keeps_much = s->rejects.input.len >= KEPT_MOST || s->in.records - s->ledger.settled >= RECORDS_MOST;
 
 	return (rmq_can_publish(s->mq) && !keeps_much) || rmq_counts(s->mq).unsettled == 0;
 }

@@ -11,14 +11,17 @@
 #include "publish/checkpoint.h"
 #include "publish/plan.h"
 #include "loop/rate.h"
-#include "publish/records.h"
+#include "publish/ledger.h"
 #include "publish/rejects.h"
 #include "publish/replay.h"
 
-/* The first record with some outcome.  Its place is noted at once, because the input forgets it. */
-struct first_record {
-	uint64_t	 number;	/* 0: none */
-	char		 place[1024];
+/* What the warnings and errors about returned and nacked messages need. */
+struct complaints {
+	char		 first_returned[1024], first_nacked[1024];	/* their places, which the input forgets */
+	char		 returned[256], returned_to[600];	/* the first return's reason and destination */
+	int64_t		 warn_again_at;		/* the earliest next warning about a return; 0 before the first */
+	uint64_t	 confirmed_at_warning;
+	int64_t		 nacked_at;		/* the time of the latest nack, or 0 */
 };
 
 /*
@@ -42,7 +45,6 @@ struct sender {
 	bool			 may_preview;	/* input_preview() has yet to be tried */
 	size_t			 previewed;	/* bytes of the input that are buffered, but still in the pipe */
 
-	struct rmq_counts	 counts;
 	struct link		 link;
 	bool			 fed;		/* nothing more will be read; see sender_is_fed() */
 	bool			 hopeless;	/* what is not settled will not be */
@@ -53,24 +55,10 @@ struct sender {
 
 	int64_t			 deadline, grace_until;	/* rmq_now(), -1: none */
 
-	struct records		 records;	/* from `settled` on */
-	uint64_t		 settled;	/* number of the last record before the first that is not */
+	struct send_ledger	 ledger;
 	struct rejects		 rejects;
 	struct checkpoint	 checkpoint;
-	uint64_t		 bad;		/* records that were not even handed to the session */
-	uint64_t		 resumed;	/* records that earlier runs have sent */
-	uint64_t		 too_long;	/* the last record that was counted as bad before it was read whole */
-	uint64_t		 empty_lines;	/* records that are no message: see key_skips() */
-	uint64_t		 first_rejected;	/* the first record that was skipped with a word, 0: none */
-	int			 rejected_status;	/* exit status that it would have ended the run with */
-	uint64_t		 first_failed;	/* the first record that was neither delivered nor set aside, 0: none */
-	struct input_position	 resume_at;	/* where in the input that one begins */
-	struct first_record	 first_returned, first_nacked;
-	char			 returned[256];	/* why the first one came back */
-	char			 returned_to[600];	/* and where it was to go */
-	int64_t			 warn_again_at;	/* of unroutable messages, at the earliest; 0: none was warned of */
-	uint64_t		 confirmed_at_warning;
-	int64_t			 nacked_at;	/* rmq_now(), the last time; 0: never */
+	struct complaints	 complaints;
 	char			 error[1024];	/* the first failure */
 };
 
@@ -107,20 +95,14 @@ void	watch_times(struct sender *);
 int64_t	watch_next_time(const struct sender *);	/* when watch_times() has something to say, -1: never */
 bool	watch_has_work(const struct sender *);	/* is there anything that a limit of time could be for? */
 
-/* ledger.c: what became of each record, and where in the input to go on */
-
-bool	ledger_add(struct sender *s);	/* the record that the input gave last; false: no memory */
-void	ledger_extend(struct sender *s);	/* the last record ends where the input stands now */
-const char *ledger_place(const struct sender *s, uint64_t number);	/* source_place() of an unsettled record */
-/* A record will never be delivered: it is set aside, or ends the run with this status. */
-void	ledger_reject(struct sender *, uint64_t number, int status, const char *why, size_t len);
-/* The status of them all is that of the first one in the input. */
-void	ledger_note_rejected(struct sender *, uint64_t number, int status);
-void	ledger_note_failed(struct sender *, uint64_t number);	/* the input is resumed there, if at none before */
-void	ledger_settle(struct sender *);	/* what the counts say: which records need no more attention */
-uint64_t ledger_unsent(const struct sender *s);	/* records that were read, and are neither bad nor sent */
-uint64_t ledger_next_offset(const struct sender *);	/* all before it was delivered, or set aside */
-void	ledger_save_checkpoint(struct sender *);
+/* track.c */
+const char *track_place(const struct sender *s, uint64_t number);	/* source_place() of an unsettled record */
+bool	track_write_reject(struct sender *s, uint64_t number);		/* sets errno on failure */
+/* The record can never be sent, so it is skipped, or else it ends the run with this status. */
+void	track_refuse(struct sender *s, uint64_t number, int status, struct rmq_bytes why);
+void	track_extend(struct sender *s);		/* adds the blank lines or "]" after the last record to that record */
+void	track_settle(struct sender *s);		/* call it after ledger_update() */
+const char *track_save(struct sender *s);	/* saves the checkpoint; returns an error message, or NULL */
 
 /* unsent.c: at exit, counts the records that were taken from a pipe and not delivered, and rejects them */
 void	unsent_report(struct sender *s);

@@ -144,8 +144,8 @@ open_files(struct sender *s, const struct publish_options *o)
 	} else {
 		checkpoint_open(&s->checkpoint, o->checkpoint, &s->in);
 	}
-	s->settled = s->resumed = s->in.records;
-	if (!ledger_add(s) || (input_options.json && !decode_start()))
+	if (!ledger_start(&s->ledger, s->plan.target.route == ROUTE_YES, s->in.records, input_position(&s->in)) ||
+	    (input_options.json && !decode_start()))
 		tool_fail(EX_OSERR, "cannot keep messages: out of memory");
 	if (o->spool != NULL)
 		keep_start(o->spool);

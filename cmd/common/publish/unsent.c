@@ -11,21 +11,18 @@
 #include "tool/tool.h"
 
 static void
-give_up(void *records, uint64_t number)
+give_up(void *ledger, uint64_t number)
 {
-	records_at(records, number)->given_up = true;
+	ledger_note_given_up(ledger, number);
 }
 
 static void
 reject_unsettled(struct sender *s)
 {
-	rmq_each_unsettled(s->mq, give_up, &s->records);
-	for (uint64_t number = s->settled + 1; number <= s->in.records; number++) {
-		const struct input_record *r = records_at(&s->records, number);
-
-		if (r->returned || r->given_up)
-			rejects_write(&s->rejects, records_at(&s->records, number - 1)->kept_end, r->kept_end);
-	}
+	rmq_each_unsettled(s->mq, give_up, &s->ledger);
+	for (uint64_t number = s->ledger.settled + 1; number <= s->ledger.added; number++)
+		if (ledger_is_undelivered(&s->ledger, number))
+			track_write_reject(s, number);
 }
 
 /*
@@ -38,17 +35,17 @@ reject_buffered(struct sender *s)
 	struct rmq_bytes record;
 	enum input_status status;
 
-	for (;; s->skipping = false) {
-		if (s->rejects.name != NULL && !s->skipping)
+	for (bool skipping = s->skipping;; skipping = false) {
+		if (s->rejects.name != NULL && !skipping)
 			input_complete_record(&s->in);
-		status = s->skipping ? INPUT_TOO_LONG : input_next_buffered(&s->in, &record);
+		status = skipping ? INPUT_TOO_LONG : input_next_buffered(&s->in, &record);
 		if (status == INPUT_TOO_LONG || status == INPUT_MALFORMED) {
 			if (input_skip(&s->in, &record) != INPUT_RECORD)
 				return record.len;
 		} else if (status != INPUT_RECORD) {
 			return s->in.buffer.len - s->in.taken;
 		} else if (key_skips(record)) {
-			s->empty_lines++;
+			ledger_note_empty(&s->ledger);
 			continue;
 		} else if (s->in.firstline != NULL) {
 			/* With --multiline the final newline is kept, or an empty last line would be lost. */
@@ -61,13 +58,12 @@ reject_buffered(struct sender *s)
 static void
 print_count(const struct sender *s, size_t partial, bool saved)
 {
-	const struct rmq_counts *c = &s->counts;
-	uint64_t count = ledger_unsent(s) + c->in_doubt + c->nacked + c->refused + s->bad +
-	    (s->plan.target.route == ROUTE_YES ? c->returned : 0);
+	const struct totals t = ledger_totals(&s->ledger);
+	uint64_t count = t.undelivered;
 	char doubt[64] = "", file[1024] = "", rest[80] = "";
 
-	if (c->in_doubt > 0)
-		snprintf(doubt, sizeof doubt, " (%ju unconfirmed may have arrived)", (uintmax_t)c->in_doubt);
+	if (t.in_doubt > 0)
+		snprintf(doubt, sizeof doubt, " (%ju unconfirmed may have arrived)", (uintmax_t)t.in_doubt);
 	if (s->rejects.name == NULL)
 		strlcpy(file, "; use --reject-file to keep such records", sizeof file);
 	else if (saved)
@@ -81,7 +77,7 @@ print_count(const struct sender *s, size_t partial, bool saved)
 void
 unsent_report(struct sender *s)
 {
-	uint64_t processed = s->in.records - s->empty_lines;
+	uint64_t processed = s->in.records - s->ledger.empty;
 	size_t partial;
 	int error;
 
@@ -89,15 +85,16 @@ unsent_report(struct sender *s)
 		return;
 	reject_unsettled(s);
 	partial = !s->in.whole ? reject_buffered(s) : s->in.records == 0 ? s->in.buffer.len : 0;
+	ledger_note_read(&s->ledger, s->in.records);
 	error = rejects_sync(&s->rejects) ? s->rejects.write_error : s->rejects.error;
 	if (error != 0 && s->status != EX_IOERR)
 		tool_warn("cannot write reject file '%s': %s", s->rejects.name, named_strerror(error));
 	/* The count is printed only if there are records that the earlier error message did not cover. */
 	if ((!s->in.whole || s->status == EX_OK) &&
-	    (s->counts.unsettled > 0 || s->in.records - s->empty_lines > processed))
+	    (s->ledger.counts.unsettled > 0 || s->in.records - s->ledger.empty > processed))
 		/* EX_OSERR means that memory ran out, so that a record may be missing from the reject file. */
 		print_count(s, partial, error == 0 && s->status != EX_OSERR);
-	else if (partial > 0 && s->too_long <= s->in.records && s->next != INPUT_INVALID)
+	else if (partial > 0 && s->ledger.read == s->in.records && s->next != INPUT_INVALID)
 		tool_warn("an incomplete record of %zu byte%s was read from %s but not sent", partial, plural(partial),
 		    s->in.name);
 }

@@ -31,15 +31,6 @@ name_destination(const struct sender *s, const struct rmq_event *e, char *name, 
 		    RMQ_TEXT(e->routing_key));
 }
 
-static void
-note_first(const struct sender *s, struct first_record *first, uint64_t number)
-{
-	if (first->number != 0 && first->number <= number)
-		return;
-	first->number = number;
-	strlcpy(first->place, ledger_place(s, number), sizeof first->place);
-}
-
 /* With the tutorials' names, this fits a row of 80 columns. */
 static void
 warn_unroutable(const struct rmq_event *e)
@@ -59,22 +50,26 @@ warn_unroutable(const struct rmq_event *e)
 static bool
 warning_is_due(struct sender *s)
 {
-	if (s->warn_again_at != 0 && (rmq_now() < s->warn_again_at || s->counts.confirmed <= s->confirmed_at_warning))
+	struct complaints *c = &s->complaints;
+
+	if (c->warn_again_at != 0 &&
+	    (rmq_now() < c->warn_again_at || s->ledger.counts.confirmed <= c->confirmed_at_warning))
 		return false;
-	s->warn_again_at = rmq_now() + WARN_AGAIN_MS;
-	s->confirmed_at_warning = rmq_counts(s->mq).confirmed;
+	c->warn_again_at = rmq_now() + WARN_AGAIN_MS;
+	c->confirmed_at_warning = rmq_counts(s->mq).confirmed;
 	return true;
 }
 
 static void
 on_returned(struct sender *s, const struct rmq_event *e)
 {
+	struct complaints *c = &s->complaints;
 	bool warns = warning_is_due(s);
-	char name[sizeof s->returned_to];
+	char name[sizeof c->returned_to];
 
-	if (s->returned[0] == '\0') {
-		snprintf(s->returned, sizeof s->returned, "%s", route_explain(e));
-		name_destination(s, e, s->returned_to, sizeof s->returned_to);
+	if (c->returned[0] == '\0') {
+		snprintf(c->returned, sizeof c->returned, "%s", route_explain(e));
+		name_destination(s, e, c->returned_to, sizeof c->returned_to);
 	}
 	if (s->plan.target.route != ROUTE_YES) {
 		if (warns)
@@ -87,31 +82,30 @@ on_returned(struct sender *s, const struct rmq_event *e)
 		tool_warn("warning: cannot deliver to %s: %s; unroutable messages go to '%s'", name, route_explain(e),
 		    s->rejects.name);
 	}
-	note_first(s, &s->first_returned, e->cookie);
-	records_at(&s->records, e->cookie)->returned = true;
+	if (ledger_note_returned(&s->ledger, e->cookie))
+		strlcpy(c->first_returned, track_place(s, e->cookie), sizeof c->first_returned);
 }
 
 /* Told once for each time of trouble, whoever caused it. */
 static void
 on_nacked(struct sender *s, const struct rmq_event *e)
 {
+	struct complaints *c = &s->complaints;
 	int64_t now = rmq_now();
 
-	if (!e->given_up && s->plan.verbose && (s->nacked_at == 0 || now - s->nacked_at > CALM))
+	if (!e->given_up && s->plan.verbose && (c->nacked_at == 0 || now - c->nacked_at > CALM))
 		tool_warn("the broker rejects messages for %s: a queue is full, or its node is down; retrying",
 		    s->plan.target.name);
 	link_check_retry(&s->link, e);
-	s->nacked_at = now;
-	if (e->given_up) {
-		note_first(s, &s->first_nacked, e->cookie);
-		records_at(&s->records, e->cookie)->given_up = true;
-	}
+	c->nacked_at = now;
+	if (e->given_up && ledger_note_given_up(&s->ledger, e->cookie))
+		strlcpy(c->first_nacked, track_place(s, e->cookie), sizeof c->first_nacked);
 }
 
 static void
 on_refused(struct sender *s, const struct rmq_event *e)
 {
-	ledger_reject(s, e->cookie, status_of_refusal(e->code, EX_DATAERR), e->text.data, e->text.len);
+	track_refuse(s, e->cookie, status_of_refusal(e->code, EX_DATAERR), e->text);
 }
 
 /* That the broker takes nothing is said always: it is why nothing goes on. */
@@ -157,10 +151,10 @@ watch_events(struct sender *s)
 
 	while (rmq_next(s->mq, &e))
 		on_event(s, &e);
-	s->counts = rmq_counts(s->mq);
-	if (s->counts.nacked > 0 && !s->plan.skip)
+	ledger_update(&s->ledger, rmq_counts(s->mq));
+	if (s->ledger.counts.nacked > 0 && !s->plan.skip)
 		s->fed = true;
-	ledger_settle(s);
+	track_settle(s);
 }
 
 /* A system's shutdown also ends the writer of a pipe, so an input that has only just ended may be truncated. */
@@ -190,7 +184,7 @@ watch_signals(struct sender *s)
 		}
 		watch_first_signal(s, sig);
 	}
-	if (s->sig != 0 && !s->link.up && s->counts.in_doubt == 0)
+	if (s->sig != 0 && !s->link.up && s->ledger.counts.in_doubt == 0)
 		s->hopeless = true;
 }
 
@@ -199,9 +193,10 @@ watch_signals(struct sender *s)
 static void
 give_up(struct sender *s, const char *why, int64_t ms)
 {
-	bool doubt = s->counts.in_doubt > 0;
+	const struct complaints *c = &s->complaints;
+	bool doubt = s->ledger.counts.in_doubt > 0;
 	bool blocked = s->link.blocked[0] != '\0';
-	bool nacked = doubt && s->link.up && !blocked && s->nacked_at != 0 && rmq_now() - s->nacked_at <= CALM;
+	bool nacked = doubt && s->link.up && !blocked && c->nacked_at != 0 && rmq_now() - c->nacked_at <= CALM;
 	bool cut = !nacked && (!s->link.up || s->plan.single) && s->link.lost[0] != '\0';
 	const struct rmq_error *cause = rmq_retry_cause(s->mq);
 
@@ -227,17 +222,19 @@ watch_has_work(const struct sender *s)
 {
 	bool next = s->next == INPUT_RECORD && replay_time(&s->replay) < 0;
 
-	return !s->link.was_up || s->counts.unsettled > 0 || next;
+	return !s->link.was_up || s->ledger.counts.unsettled > 0 || next;
 }
 
 void
 watch_times(struct sender *s)
 {
-	int64_t now = rmq_now(), save_at = checkpoint_time(&s->checkpoint, ledger_next_offset(s));
+	int64_t now = rmq_now(), save_at = checkpoint_time(&s->checkpoint, ledger_position(&s->ledger).offset);
+	const char *error;
 
 	if (save_at >= 0 && now >= save_at) {
 		s->checkpoint.saved_at = now;	/* or tried: the next time is not at once */
-		ledger_save_checkpoint(s);
+		if ((error = track_save(s)) != NULL)
+			sender_fail(s, EX_IOERR, "%s", error);
 	}
 	if (s->grace_until >= 0 && now >= s->grace_until)
 		give_up(s, "interrupted, and not confirmed within", LINK_GRACE);
@@ -256,5 +253,5 @@ watch_next_time(const struct sender *s)
 		next = loop_earlier(next, s->flush_at);
 	if (s->follow != NULL)
 		next = loop_earlier(next, follow_time(s->follow));
-	return loop_earlier(next, checkpoint_time(&s->checkpoint, ledger_next_offset(s)));
+	return loop_earlier(next, checkpoint_time(&s->checkpoint, ledger_position(&s->ledger).offset));
 }

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: MIT */
+/* Carries the ledger's outcomes to the reject file, the follower and the checkpoint. */
+
+#include <errno.h>
+#include <string.h>
+
+#include "publish/sender.h"
+#include "tool/tool.h"
+
+/* The input cannot compute the line of an earlier record if records have several lines. */
+const char *
+track_place(const struct sender *s, uint64_t number)
+{
+	if (s->in.firstline == NULL)
+		return source_place(&s->in, number);
+	return source_line(&s->in, records_at(&s->ledger.records, number - 1)->end.lines + 1);
+}
+
+bool
+track_write_reject(struct sender *s, uint64_t number)
+{
+	const struct records *r = &s->ledger.records;
+
+	return rejects_write(&s->rejects, records_at(r, number - 1)->kept_end, records_at(r, number)->kept_end);
+}
+
+/* A run gets past an undelivered record only with --on-error=skip, and only if the reject file has it. */
+static void
+set_aside(struct sender *s, uint64_t number, bool to_file)
+{
+	bool unwritten = to_file && !track_write_reject(s, number);
+
+	if (unwritten)
+		sender_fail(s, EX_IOERR, "cannot write reject file '%s': %s", s->rejects.name, named_strerror(errno));
+	if (unwritten || !s->plan.skip)
+		ledger_note_failed(&s->ledger, number);
+}
+
+void
+track_refuse(struct sender *s, uint64_t number, int status, struct rmq_bytes why)
+{
+	if (s->plan.skip) {
+		tool_warn("cannot send %s: %.*s", track_place(s, number), RMQ_TEXT(why));
+		ledger_note_skipped(&s->ledger, number, status);
+	} else {
+		sender_fail(s, status, "cannot send %s: %.*s", track_place(s, number), RMQ_TEXT(why));
+	}
+	set_aside(s, number, true);
+}
+
+void
+track_extend(struct sender *s)
+{
+	ledger_extend(&s->ledger, input_position(&s->in));
+	if (s->follow != NULL)
+		follow_confirm(s->follow, ledger_position(&s->ledger));
+}
+
+void
+track_settle(struct sender *s)
+{
+	struct send_ledger *l = &s->ledger;
+	uint64_t before = l->settled, number;
+
+	while ((number = ledger_settle(l)) != 0)
+		set_aside(s, number, s->plan.skip || s->piped);
+	if (l->settled > before && !s->plan.single)
+		s->deadline = -1;
+	rejects_forget(&s->rejects, records_at(&l->records, l->settled)->kept_end);
+	if (s->follow != NULL)
+		follow_confirm(s->follow, ledger_position(l));
+}
+
+/* A rejected record must be on the disk before the checkpoint passes it. */
+const char *
+track_save(struct sender *s)
+{
+	static char why[1024];
+
+	if (!rejects_sync(&s->rejects))
+		snprintf(why, sizeof why, "cannot write reject file '%s': %s", s->rejects.name, strerror(errno));
+	else if (checkpoint_save(&s->checkpoint, ledger_position(&s->ledger), ledger_done(&s->ledger)))
+		return NULL;
+	else if (errno == ESTALE)
+		snprintf(why, sizeof why,
+		    "cannot continue reading '%s': the file was overwritten while it was being read", s->in.name);
+	else
+		snprintf(why, sizeof why, "cannot write checkpoint '%s': %s", s->checkpoint.state.path, strerror(errno));
+	return why;
+}
