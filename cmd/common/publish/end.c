@@ -169,7 +169,7 @@ is_unfinished(const struct sender *s)
 {
 	bool read = s->next == INPUT_END || (s->in.whole && s->in.records > 0);
 
-	return s->sig != 0 && s->status == EX_OK && (!read || s->ledger.counts.unsettled > 0);
+	return s->shutdown.signal != 0 && s->status == EX_OK && (!read || s->ledger.counts.unsettled > 0);
 }
 
 static void
@@ -192,11 +192,11 @@ end_conclude(struct sender *s)
 	if (s->next == INPUT_END && !s->checkpoint.resumed)
 		source_check_match_at_end(&s->in);
 	track_settle(s);
-	if (rmq_failed(s->mq) && !s->hopeless)
+	if (rmq_failed(s->mq) && s->shutdown.stage != SEND_ABANDONED)
 		report_error(s);
 	if ((unsaved = track_save(s)) != NULL)
 		sender_fail(s, EX_IOERR, "%s", unsaved);
-	if (is_unfinished(s) && s->spools_at_signal)
+	if (is_unfinished(s) && s->shutdown.spools_at_signal)
 		sender_fail(s, EX_UNAVAILABLE, "interrupted before a broker took it");
 	unfinished = is_unfinished(s);
 	report(s);
@@ -215,15 +215,15 @@ end_conclude(struct sender *s)
 	else if (s->plan.spool != NULL)
 		tool_warn("interrupted; nothing was sent or saved in spool '%s'", s->plan.spool);
 	tool_before_failure = NULL;
-	if (!end_write_report(s, unfinished ? 128 + s->sig : s->status, s->error)) {
+	if (!end_write_report(s, unfinished ? 128 + s->shutdown.signal : s->status, s->error)) {
 		s->status = s->status != EX_OK ? s->status : EX_CANTCREAT;
 		unfinished = false;
 	}
-	if (s->link.up && !s->hopeless)
+	if (s->link.up && s->shutdown.stage != SEND_ABANDONED)
 		loop_goodbye(s->mq);
 	eager_remember(s->mq);
 	discard(s);
 	if (unfinished)
-		loop_die(s->sig);
+		loop_die(s->shutdown.signal);
 	return s->status;
 }

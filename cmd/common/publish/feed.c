@@ -149,7 +149,8 @@ feed_one(struct sender *s)
 		return false;
 	case INPUT_END:
 		track_extend(s);
-		s->fed = s->follow == NULL;
+		if (s->follow == NULL)
+			shutdown_enter(&s->shutdown, SEND_DRAINING);
 		return false;
 	default:
 		return false;
@@ -185,13 +186,14 @@ may_feed(struct sender *s)
 bool
 feed_is_due(const struct sender *s)
 {
-	return !sender_is_fed(s) && (!rmq_failed(s->mq) || (s->plan.spool != NULL && s->ledger.counts.accepted == 0));
+	return s->shutdown.stage == SEND_READING &&
+	    (!rmq_failed(s->mq) || (s->plan.spool != NULL && s->ledger.counts.accepted == 0));
 }
 
 static bool
 awaits_input(const struct sender *s)
 {
-	return !sender_is_fed(s) && s->next == INPUT_MORE && sender_has_room(s);
+	return s->shutdown.stage == SEND_READING && s->next == INPUT_MORE && sender_has_room(s);
 }
 
 static enum follow_demand
@@ -211,7 +213,7 @@ feed_followed(struct sender *s)
 	enum follow_demand demand;
 	bool has_read;
 
-	if (s->next == INPUT_END && !s->fed)	/* that was only the end of a rotated file */
+	if (s->next == INPUT_END && s->shutdown.stage == SEND_READING)	/* that was only the end of a rotated file */
 		s->next = INPUT_MORE;
 	if (s->ledger.counts.unsettled == 0)	/* records that were set aside are followed by no confirm */
 		track_settle(s);
@@ -223,7 +225,7 @@ feed_followed(struct sender *s)
 		track_extend(s);
 	if (follow_is_done(s->follow)) {
 		s->next = INPUT_END;
-		s->fed = true;
+		shutdown_enter(&s->shutdown, SEND_DRAINING);
 	}
 	return has_read;
 }
@@ -276,7 +278,7 @@ feed_session(struct sender *s)
 	}
 	while (feed_is_due(s) && may_feed(s) && feed_one(s))
 		;
-	if (s->sig != 0)
+	if (s->shutdown.signal != 0)
 		feed_held_lines(s);
 	ledger_update(&s->ledger, rmq_counts(s->mq));
 	flush_if_due(s, s->follow != NULL && feed_followed(s));
@@ -310,8 +312,8 @@ feed_readable(struct sender *s)
 	else
 		s->previewed = input_preview(&s->in);
 	s->may_preview = false;
-	if (s->in.at_end && s->input_ended_at == 0)
-		s->input_ended_at = rmq_now();
+	if (s->in.at_end)
+		shutdown_note_input_end(&s->shutdown, rmq_now());
 }
 
 void

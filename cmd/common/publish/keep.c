@@ -32,19 +32,20 @@ int
 keep_await_password(struct sender *s)
 {
 	static struct rmq_error error;
+	struct pollfd fds[] = { { .fd = s->in.fd }, { .events = POLLIN } };
 	bool done = false;
 	int sig = 0;
 
 	loop_catch_end();
 	keep_check_order(s);
 	while (s->offline == NULL && !done && sig == 0) {
-		struct pollfd fds[] = { { .fd = s->input_ended_at == 0 ? s->in.fd : -1 }, { .events = POLLIN } };
-
 		done = renewal_fetch(&error);
 		fds[1].fd = renewal_fd();
 		loop_wait(NULL, 0, fds, 2, done ? 0 : renewal_time());
-		if (fds[0].revents != 0)
-			s->input_ended_at = rmq_now();
+		if (fds[0].revents != 0) {
+			shutdown_note_input_end(&s->shutdown, rmq_now());
+			fds[0].fd = -1;
+		}
 		sig = loop_signal();
 	}
 	helper_stop();
@@ -53,6 +54,16 @@ keep_await_password(struct sender *s)
 	else if (error.status != RMQ_OK && sig == 0)
 		tool_fail(status_of(error.status), "%s", error.text);
 	return sig;
+}
+
+/* The session has checked the message, but has not sent any of it. */
+void
+keep_if_offline(struct sender *s)
+{
+	if (s->offline == NULL || s->in.records == 0)
+		return;
+	sender_fail(s, EX_UNAVAILABLE, "%s", s->offline);
+	shutdown_enter(&s->shutdown, SEND_ABANDONED);
 }
 
 void

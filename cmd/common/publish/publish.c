@@ -12,21 +12,25 @@
 #include "publish/sender.h"
 #include "tool/tool.h"
 
-/* A single message's time runs from when it is known; that of many begins anew with each that is settled. */
-static void
-set_deadline(struct sender *s)
-{
-	if (!watch_has_work(s))
-		s->deadline = -1;
-	else if (s->deadline < 0 && s->plan.limit_ms >= 0 && (s->in.at_end || !s->plan.single))
-		s->deadline = rmq_now() + s->plan.limit_ms;
-}
-
+/* Tells the shutdown the present state, and returns whether the run continues. */
 static bool
-is_over(const struct sender *s)
+observe(struct sender *s)
 {
-	return (rmq_failed(s->mq) && !feed_is_due(s)) || s->hopeless ||
-	    (sender_is_fed(s) && s->ledger.counts.unsettled == 0 && (s->link.was_up || s->status != EX_OK));
+	const struct send_state state = {
+		.up = s->link.up,
+		.was_up = s->link.was_up,
+		.session_ended = rmq_failed(s->mq) && !feed_is_due(s),
+		.failed = s->status != EX_OK,
+		.undeliverable = s->ledger.first_returned != 0 || s->ledger.counts.nacked > 0,
+		.record_waits = s->next == INPUT_RECORD && replay_time(&s->replay) < 0,
+		.input_ended = s->in.at_end,
+		.settled = s->ledger.settled,
+		.unsettled = s->ledger.counts.unsettled,
+		.in_doubt = s->ledger.counts.in_doubt,
+	};
+
+	shutdown_observe(&s->shutdown, &state, rmq_now());
+	return !shutdown_is_over(&s->shutdown, &state);
 }
 
 static void
@@ -43,25 +47,22 @@ static void
 run(struct sender *s)
 {
 	struct pollfd input;
+	int sig;
 
 	for (;;) {
 		feed_session(s);
-		if (s->offline != NULL && (s->fed || s->in.records > 0)) {
-			if (s->in.records > 0)
-				sender_fail(s, EX_UNAVAILABLE, "%s", s->offline);
-			s->hopeless = true;
-		}
-		if (is_over(s))
+		keep_if_offline(s);
+		if (!observe(s))
 			return;
-		set_deadline(s);
 		input = feed_pollfd(s);
 		loop_wait(&s->mq, s->offline == NULL ? 1 : 0, &input, 1, watch_next_time(s));
 		if (input.revents != 0)
 			feed_readable(s);
 		watch_events(s);
-		watch_signals(s);
+		while ((sig = loop_signal()) != 0)
+			watch_signal(s, sig);
 		tell_progress(s);
-		if (!is_over(s))
+		if (observe(s))
 			watch_times(s);
 	}
 }
@@ -76,8 +77,7 @@ publish(const struct target *target, const char *default_text, int argc, char *a
 	progress_start(!s.plan.single && !isatty(s.in.fd));
 	loop_catch_end();
 	if (sig != 0)
-		watch_first_signal(&s, sig);
-	s.hopeless = sig != 0;
+		watch_signal(&s, sig);
 	run(&s);
 	return end_conclude(&s);
 }

@@ -21,7 +21,7 @@ sender_fail(struct sender *s, int status, const char *fmt, ...)
 	va_start(ap, fmt);
 	vsnprintf(text, sizeof text, fmt, ap);
 	va_end(ap);
-	s->fed = true;
+	shutdown_enter(&s->shutdown, SEND_DRAINING);
 	if (s->status != EX_OK)
 		return;
 	if (!sender_keeps(s, status))
@@ -43,13 +43,6 @@ sender_chats(const struct sender *s)
 {
 	return s->plan.single &&
 	    (publish_options.chat == CHAT_ALWAYS || (publish_options.chat == CHAT_AUTO && s->in.name == NULL && isatty(STDOUT_FILENO)));
-}
-
-/* A message that came back ends the input too. */
-bool
-sender_is_fed(const struct sender *s)
-{
-	return s->fed || (!s->plan.skip && s->ledger.first_returned != 0);
 }
 
 /*

@@ -14,6 +14,7 @@
 #include "publish/ledger.h"
 #include "publish/rejects.h"
 #include "publish/replay.h"
+#include "publish/shutdown.h"
 
 /* What the warnings and errors about returned and nacked messages need. */
 struct complaints {
@@ -46,14 +47,9 @@ struct sender {
 	size_t			 previewed;	/* bytes of the input that are buffered, but still in the pipe */
 
 	struct link		 link;
-	bool			 fed;		/* nothing more will be read; see sender_is_fed() */
-	bool			 hopeless;	/* what is not settled will not be */
 	int			 status;	/* exit status of the first failure */
-	int			 sig;
-	int64_t			 input_ended_at;	/* rmq_now(); 0: not yet */
-	bool			 spools_at_signal;
 
-	int64_t			 deadline, grace_until;	/* rmq_now(), -1: none */
+	struct send_shutdown	 shutdown;
 
 	struct send_ledger	 ledger;
 	struct rejects		 rejects;
@@ -66,7 +62,6 @@ struct sender {
 void	sender_fail(struct sender *, int status, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 bool	sender_keeps(const struct sender *, int status);	/* does a message that fails so go to the spool? */
 bool	sender_chats(const struct sender *);		/* will people be shown the message? */
-bool	sender_is_fed(const struct sender *);	/* nothing more will be read, as things are now */
 bool	sender_has_room(const struct sender *);	/* for one record more */
 
 /* start.c: exits with a message on failure.  Returns a signal that arrived in the meantime, or 0. */
@@ -85,15 +80,14 @@ void	keep_start(const char *dir);	/* exits 64 or 73 if that cannot be */
 /* Runs a deferred password command, unless messages wait in `dir'.  Returns a signal that interrupted it, or 0. */
 int	keep_await_password(struct sender *s);
 void	keep_check_order(struct sender *s);	/* sets .offline if messages wait there */
+void	keep_if_offline(struct sender *s);
 void	keep_message(struct sender *);		/* at the end, if it was not delivered */
 
 /* watch.c: what happened in this turn of the loop */
 void	watch_events(struct sender *);
-void	watch_first_signal(struct sender *s, int sig);
-void	watch_signals(struct sender *);
+void	watch_signal(struct sender *s, int sig);
 void	watch_times(struct sender *);
 int64_t	watch_next_time(const struct sender *);	/* when watch_times() has something to say, -1: never */
-bool	watch_has_work(const struct sender *);	/* is there anything that a limit of time could be for? */
 
 /* track.c */
 const char *track_place(const struct sender *s, uint64_t number);	/* source_place() of an unsettled record */

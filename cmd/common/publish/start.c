@@ -161,7 +161,7 @@ start_sender(struct sender *s, const struct target *target, const char *default_
 	source_open(&s->in, default_text, argc, argv);
 	s->input_size = input_size(&s->in);
 	s->piped = s->plan.spool == NULL && input_is_pipe(&s->in);
-	s->deadline = s->grace_until = -1;
+	shutdown_start(&s->shutdown, &s->plan, s->in.fd != -1 && s->input_size == 0);
 	sig = renewal_is_deferred() ? keep_await_password(s) : 0;
 	s->mq = open_session(&s->plan);
 	open_files(s, &publish_options);

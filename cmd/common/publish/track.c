@@ -60,12 +60,10 @@ void
 track_settle(struct sender *s)
 {
 	struct send_ledger *l = &s->ledger;
-	uint64_t before = l->settled, number;
+	uint64_t number;
 
 	while ((number = ledger_settle(l)) != 0)
 		set_aside(s, number, s->plan.skip || s->piped);
-	if (l->settled > before && !s->plan.single)
-		s->deadline = -1;
 	rejects_forget(&s->rejects, records_at(&l->records, l->settled)->kept_end);
 	if (s->follow != NULL)
 		follow_confirm(s->follow, ledger_position(l));

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* What a sender looks at in each turn of its loop: events, signals, time. */
 
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -14,7 +13,7 @@
 #include "tool/tool.h"
 
 enum { CALM = 60000 };		/* ms without a nack: the next one is news */
-enum { WARN_AGAIN_MS = 10 * 60 * 1000, WRITER_MARGIN_MS = 250 };
+enum { WARN_AGAIN_MS = 10 * 60 * 1000 };
 
 /* Events: what the session tells. */
 
@@ -152,40 +151,18 @@ watch_events(struct sender *s)
 	while (rmq_next(s->mq, &e))
 		on_event(s, &e);
 	ledger_update(&s->ledger, rmq_counts(s->mq));
-	if (s->ledger.counts.nacked > 0 && !s->plan.skip)
-		s->fed = true;
 	track_settle(s);
 }
 
-/* A system's shutdown also ends the writer of a pipe, so an input that has only just ended may be truncated. */
 void
-watch_first_signal(struct sender *s, int sig)
+watch_signal(struct sender *s, int sig)
 {
-	s->spools_at_signal = s->plan.spool != NULL && sig != SIGINT && (s->in.fd == -1 || s->input_size > 0 ||
-	    (s->input_ended_at != 0 && rmq_now() - s->input_ended_at >= WRITER_MARGIN_MS));
-	if (s->spools_at_signal)
+	int64_t now = rmq_now();
+
+	if (shutdown_may_spool(&s->shutdown, sig, now))
 		feed_whole(s);
-	s->sig = sig;
-	s->fed = true;
-	s->grace_until = rmq_now() + LINK_GRACE;
-}
-
-/* Signals: the first ends the input, the second the waiting. */
-void
-watch_signals(struct sender *s)
-{
-	int sig;
-
-	while ((sig = loop_signal()) != 0) {
-		if (s->sig != 0) {
-			sender_fail(s, EX_TEMPFAIL, "interrupted before everything was confirmed");
-			s->hopeless = true;
-			return;
-		}
-		watch_first_signal(s, sig);
-	}
-	if (s->sig != 0 && !s->link.up && s->ledger.counts.in_doubt == 0)
-		s->hopeless = true;
+	if (!shutdown_note_signal(&s->shutdown, sig, now))
+		sender_fail(s, EX_TEMPFAIL, "interrupted before everything was confirmed");
 }
 
 /* Time: nothing is waited for without end. */
@@ -200,35 +177,20 @@ give_up(struct sender *s, const char *why, int64_t ms)
 	bool cut = !nacked && (!s->link.up || s->plan.single) && s->link.lost[0] != '\0';
 	const struct rmq_error *cause = rmq_retry_cause(s->mq);
 
-	if (cause->status != RMQ_OK && !rmq_is_outage(cause->status) && !blocked && s->sig == 0)
+	if (cause->status != RMQ_OK && !rmq_is_outage(cause->status) && !blocked && s->shutdown.signal == 0)
 		sender_fail(s, status_of(cause->status), "%s", cause->text);
 	sender_fail(s, doubt ? EX_TEMPFAIL : EX_UNAVAILABLE, "cannot %s to %s: %s %g s%s%s%s",
 	    doubt ? "confirm delivery" : "deliver", s->plan.target.name, why, (double)ms / 1000,
 	    blocked ? ", the broker has blocked publishing: " : cut ? ", " : "",
 	    blocked ? s->link.blocked : cut ? s->link.lost : "",
 	    nacked ? ", the broker rejects it: a queue is full, or its node is down" : "");
-	s->hopeless = true;
-}
-
-/* Until it was connected once, the session's own limit has a better story to tell. */
-static int64_t
-deadline(const struct sender *s)
-{
-	return s->deadline < 0 || s->link.was_up ? s->deadline : s->deadline + LINK_LATE;
-}
-
-bool
-watch_has_work(const struct sender *s)
-{
-	bool next = s->next == INPUT_RECORD && replay_time(&s->replay) < 0;
-
-	return !s->link.was_up || s->ledger.counts.unsettled > 0 || next;
 }
 
 void
 watch_times(struct sender *s)
 {
 	int64_t now = rmq_now(), save_at = checkpoint_time(&s->checkpoint, ledger_position(&s->ledger).offset);
+	enum send_timeout timeout = shutdown_check_time(&s->shutdown, s->link.was_up, now);
 	const char *error;
 
 	if (save_at >= 0 && now >= save_at) {
@@ -236,18 +198,18 @@ watch_times(struct sender *s)
 		if ((error = track_save(s)) != NULL)
 			sender_fail(s, EX_IOERR, "%s", error);
 	}
-	if (s->grace_until >= 0 && now >= s->grace_until)
+	if (timeout == SEND_GRACE_EXPIRED)
 		give_up(s, "interrupted, and not confirmed within", LINK_GRACE);
-	else if (s->deadline >= 0 && now >= deadline(s) && watch_has_work(s))
+	else if (timeout == SEND_LIMIT_EXPIRED)
 		give_up(s, s->plan.single ? "not confirmed within" : "not finished within", s->plan.limit_ms);
 }
 
 int64_t
 watch_next_time(const struct sender *s)
 {
-	int64_t next = loop_earlier(loop_earlier(deadline(s), s->grace_until), progress_time());
+	int64_t next = loop_earlier(shutdown_next_time(&s->shutdown, s->link.was_up), progress_time());
 
-	if (!sender_is_fed(s) && sender_has_room(s))
+	if (s->shutdown.stage == SEND_READING && sender_has_room(s))
 		next = loop_earlier(next, loop_earlier(rate_time(&s->rate), replay_time(&s->replay)));
 	if (s->flush_at != 0)
 		next = loop_earlier(next, s->flush_at);
