@@ -1,229 +1,170 @@
 /* SPDX-License-Identifier: MIT */
-/* How a sender ends: what became of every message, in words and as an exit status. */
+/* The end of a sender: gathers the facts for the verdict, explains it, and carries it out. */
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "connect/connect.h"
 #include "connect/eager.h"
 #include "loop/loop.h"
-#include "loop/status.h"
 #include "output/options.h"
 #include "output/progress.h"
 #include "publish/report.h"
 #include "publish/sender.h"
+#include "publish/verdict.h"
 #include "tool/escape.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
 
 static void
-report_error(struct sender *s)
+explain_records(const struct sender *s, const struct totals *t, enum send_cause cause, struct send_error *e)
 {
-	const struct rmq_error *e = rmq_error(s->mq);
-	int status = status_in_doubt(e->status, s->ledger.counts.in_doubt > 0);
+	const struct complaints *c = &s->complaints;
+	uintmax_t sent = s->ledger.counts.accepted;
 
-	sender_fail(s, status, "%s%s", e->text,
-	    s->plan.single && status == EX_TEMPFAIL ? "; the message may have been delivered" : "");
+	if (cause == CAUSE_SKIPPED) {
+		sender_append(e, "cannot send %ju of %ju messages", (uintmax_t)t->failed, (uintmax_t)t->attempted);
+		if (t->failed > t->refused)
+			sender_append(e, " (%ju invalid, %ju unroutable, %ju refused by a queue)",
+			    (uintmax_t)t->refused, (uintmax_t)t->unroutable, (uintmax_t)t->nacked);
+		sender_append(e, ": they are in '%s'", s->rejects.name);
+	} else if (cause == CAUSE_RETURNED) {
+		sender_append(e, "cannot deliver to %s: %s", c->returned_to, c->returned);
+		if (sent > 1)
+			sender_append(e, ", %ju of %ju messages were unroutable, the first is %s",
+			    (uintmax_t)t->returned, sent, c->first_returned);
+		sender_append(e, "%s", s->plan.route_advice);
+	} else if (cause == CAUSE_NACKED) {
+		sender_append(e, "cannot deliver to %s: the broker refused %ju of %ju messages", s->plan.target.name,
+		    (uintmax_t)t->nacked, sent);
+		if (sent > 1)
+			sender_append(e, ", the first is %s", c->first_nacked);
+	}
 }
 
-/* Of many records: which was the first. */
-static const char *
-which(const struct sender *s, const char *place)
+/* Prints the error, unless sender_fail() has done so, or it will be a part of the line about the spool. */
+static struct send_error
+explain(const struct sender *s, const struct totals *t, const struct send_verdict *v, const char *checkpoint_error)
 {
-	static char text[1100];
+	struct send_error e = s->error;
 
-	text[0] = '\0';
-	if (s->ledger.counts.accepted > 1)
-		snprintf(text, sizeof text, ", the first is %s", place);
-	return text;
-}
-
-static void
-report_returned(struct sender *s)
-{
-	char many[1200] = "";
-
-	if (s->ledger.counts.accepted > 1)
-		snprintf(many, sizeof many, ", %ju of %ju messages were unroutable%s", (uintmax_t)s->ledger.counts.returned,
-		    (uintmax_t)s->ledger.counts.accepted, which(s, s->complaints.first_returned));
-	sender_fail(s, EX_NOUSER, "cannot deliver to %s: %s%s%s", s->complaints.returned_to, s->complaints.returned, many, s->plan.route_advice);
-}
-
-static void
-report_nacked(struct sender *s)
-{
-	sender_fail(s, EX_TEMPFAIL, "cannot deliver to %s: the broker refused %ju of %ju messages%s",
-	    s->plan.target.name, (uintmax_t)s->ledger.counts.nacked, (uintmax_t)s->ledger.counts.accepted, which(s, s->complaints.first_nacked));
-}
-
-/* Counts all that is in the reject file.  If all were unroutable, or all nacked, other reports say more. */
-static void
-report_rejected(struct sender *s)
-{
-	uint64_t invalid = s->ledger.counts.refused + s->ledger.bad, nacked = s->ledger.counts.nacked;
-	uint64_t returned = s->plan.target.route == ROUTE_YES ? s->ledger.counts.returned : 0, all = invalid + returned + nacked;
-	char causes[160] = "";
-
-	if (all == returned || all == nacked)
-		return;
-	if (all > invalid)
-		snprintf(causes, sizeof causes, " (%ju invalid, %ju unroutable, %ju refused by a queue)",
-		    (uintmax_t)invalid, (uintmax_t)returned, (uintmax_t)nacked);
-	sender_fail(s, invalid > 0 ? s->ledger.skipped_status : EX_NOUSER,
-	    "cannot send %ju of %ju messages%s: they are in '%s'", (uintmax_t)all,
-	    (uintmax_t)(s->ledger.counts.accepted + s->ledger.bad), causes, s->rejects.name);
-}
-
-/* A checkpoint does not pass a record that has failed, and a follower meets it again. */
-static void
-suggest_skip(const struct sender *s)
-{
-	uint64_t failed = s->ledger.bad + s->ledger.counts.refused + (s->plan.target.route == ROUTE_YES ? s->ledger.counts.returned : 0);
-
-	if (failed > 0 && !s->in.whole && (s->follow != NULL || s->checkpoint.state.path != NULL))
+	e.status = v->error_status;
+	if (v->cause == CAUSE_SESSION)
+		sender_append(&e, "%s%s", rmq_error(s->mq)->text,
+		    s->plan.single && e.status == EX_TEMPFAIL ? "; the message may have been delivered" : "");
+	else if (v->cause == CAUSE_CHECKPOINT)
+		sender_append(&e, "%s", checkpoint_error);
+	else if (v->cause == CAUSE_SIGNAL)
+		sender_append(&e, "interrupted before a broker took it");
+	else
+		explain_records(s, t, v->cause, &e);
+	if (v->cause != CAUSE_NONE && !e.printed && !v->spool)
+		tool_warn("%s", e.text);
+	/* A checkpoint does not pass a record that has failed, and a follower reads it again. */
+	if (!s->plan.skip && t->refused + t->unroutable > 0 && (s->plan.follow || s->checkpoint.state.path != NULL))
 		tool_warn("no run gets past a record that keeps failing; to set such records aside, "
 		    "use --on-error=skip --reject-file FILE");
+	return e;
 }
 
-static void
-report(struct sender *s)
-{
-	if (s->plan.skip)
-		report_rejected(s);
-	if (s->ledger.counts.returned > 0 && s->plan.target.route == ROUTE_YES)
-		report_returned(s);
-	if (s->ledger.counts.nacked > 0)
-		report_nacked(s);
-	if (!s->plan.skip)
-		suggest_skip(s);
-}
-
-static void
-summarize(const struct sender *s)
-{
-	const struct rmq_counts *c = &s->ledger.counts;
-	char refused[40] = "";
-
-	if (c->refused + s->ledger.bad > 0)
-		snprintf(refused, sizeof refused, " refused=%ju", (uintmax_t)(c->refused + s->ledger.bad));
-	tool_warn("confirmed=%ju returned=%ju nacked=%ju%s in-doubt=%ju unsent=%ju next-input-offset=%ju",
-	    (uintmax_t)c->confirmed, (uintmax_t)c->returned, (uintmax_t)c->nacked, refused,
-	    (uintmax_t)c->in_doubt, (uintmax_t)ledger_totals(&s->ledger).unsent, (uintmax_t)ledger_position(&s->ledger).offset);
-}
-
-bool
-end_write_report(const struct sender *s, int status, const char *error)
-{
-	const struct rmq_counts *c = &s->ledger.counts;
-	struct totals totals = { c->confirmed, c->returned, c->nacked, c->refused + s->ledger.bad, c->in_doubt };
-	bool started = s->ledger.records.size > 0;
-
-	if (publish_options.report == NULL || status == EX_USAGE)
-		return true;
-	if (started) {
-		totals.unsent = ledger_totals(&s->ledger).unsent;
-		totals.next_offset = ledger_position(&s->ledger).offset;
-	}
-	if (report_write(publish_options.report, started ? &totals : NULL, status, error))
-		return true;
-	tool_warn("cannot write report '%s': %s", publish_options.report, strerror(errno));
-	return false;
-}
-
-static void
-chat(struct sender *s)
+static bool
+chat(const struct sender *s, struct send_error *e)
 {
 	const char *key = s->plan.target.routing_key;
-	char *safe_body, *safe_key;
+	char *safe_body = escape_for(isatty(STDOUT_FILENO), s->message.body.data, s->message.body.len);
+	char *safe_key = escape_for(isatty(STDOUT_FILENO), key, strlen(key));
 
-	safe_body = escape_for(isatty(STDOUT_FILENO), s->message.body.data, s->message.body.len);
-	safe_key = escape_for(isatty(STDOUT_FILENO), key, strlen(key));
 	if (safe_body == NULL || safe_key == NULL)
 		tool_warn("cannot tell about the message: out of memory");
 	else if (s->plan.target.show_key)
 		printf(" [x] Sent '%s':'%s'\n", safe_key, safe_body);
 	else
 		printf(" [x] Sent '%s'\n", safe_body);
-	if (fflush(stdout) == EOF)
-		sender_fail(s, EX_IOERR, "cannot write standard output: %s", strerror(errno));
 	free(safe_key);
 	free(safe_body);
+	if (fflush(stdout) == 0)
+		return true;
+	sender_append(e, "cannot write standard output: %s", strerror(errno));
+	tool_warn("%s", e->text);
+	return false;
 }
 
 static void
-report_sent(const struct sender *s)
+print_counts(const struct sender *s, bool delivered)
 {
-	uint64_t n = s->in.whole ? s->message.body.len : s->ledger.counts.accepted;
+	const struct totals t = ledger_totals(&s->ledger);
+	uintmax_t n = s->in.whole ? s->message.body.len : t.attempted;
+	char refused[40] = "";
 
-	if (tool_has_terminal() && publish_options.chat == CHAT_AUTO && (s->in.name != NULL || s->plan.target.show_name))
-		tool_warn("sent %ju %s%s to %s", (uintmax_t)n, s->in.whole ? "byte" : "message", plural(n),
-		    s->plan.target.name);
+	if (delivered && tool_has_terminal() && publish_options.chat == CHAT_AUTO &&
+	    (s->in.name != NULL || s->plan.target.show_name))
+		tool_warn("sent %ju %s%s to %s", n, s->in.whole ? "byte" : "message", plural(n), s->plan.target.name);
+	if (t.refused > 0)
+		snprintf(refused, sizeof refused, " refused=%ju", (uintmax_t)t.refused);
+	if (connect_verbose || (!delivered && !s->plan.single && t.attempted + t.unsent > 0))
+		tool_warn("confirmed=%ju returned=%ju nacked=%ju%s in-doubt=%ju unsent=%ju next-input-offset=%ju",
+		    (uintmax_t)t.confirmed, (uintmax_t)t.returned, (uintmax_t)t.nacked, refused,
+		    (uintmax_t)t.in_doubt, (uintmax_t)t.unsent, (uintmax_t)t.next_offset);
 }
 
-/* A signal is passed on unless all of the input was read and confirmed all the same. */
-static bool
-is_unfinished(const struct sender *s)
+bool
+end_write_report(const struct sender *s, int status, const char *error)
 {
-	bool read = s->next == INPUT_END || (s->in.whole && s->in.records > 0);
+	const char *path = publish_options.report;
 
-	return s->shutdown.signal != 0 && s->status == EX_OK && (!read || s->ledger.counts.unsettled > 0);
+	if (path == NULL || status == EX_USAGE || report_write(path, &s->ledger, status, error))
+		return true;
+	tool_warn("cannot write report '%s': %s", path, strerror(errno));
+	return false;
 }
 
-static void
-discard(struct sender *s)
+static struct send_verdict
+conclude(struct sender *s)
 {
-	rmq_free(s->mq);
-	records_free(&s->ledger.records);
-	rejects_close(&s->rejects);
-	follow_close(s->follow);
-	input_close(&s->in);
+	const char *checkpoint_error = track_save(s);
+	struct verdict_facts facts = {
+		.shutdown = s->shutdown,
+		.totals = ledger_totals(&s->ledger),
+		.run_status = s->error.status,
+		.skipped_status = s->ledger.skipped_status,
+		.session = rmq_failed(s->mq) ? rmq_error(s->mq)->status : RMQ_OK,
+		.read_all = s->next == INPUT_END || (s->in.whole && s->in.records > 0),
+		.checkpoint_failed = checkpoint_error != NULL,
+	};
+	const struct send_verdict verdict = verdict_decide(&facts);
+	struct send_error error = explain(s, &facts.totals, &verdict, checkpoint_error);
+
+	if (!verdict.delivered)
+		unsent_report(s, error.status);
+	facts.stdout_failed = verdict.delivered && sender_chats(s) && !chat(s, &error);
+	print_counts(s, verdict_decide(&facts).delivered);
+	facts.spool_failed = verdict.spool && !keep_message(s, error.text);
+	if (verdict.signal != 0 && s->plan.spool != NULL)
+		tool_warn("interrupted; nothing was sent or saved in spool '%s'", s->plan.spool);
+	facts.report_failed = !end_write_report(s, verdict_decide(&facts).status, error.text);
+	return verdict_decide(&facts);
 }
 
 int
-end_conclude(struct sender *s)
+end_sender(struct sender *s)
 {
-	const char *unsaved;
-	bool unfinished;
+	struct send_verdict verdict;
 
 	progress_clear();
 	if (s->next == INPUT_END && !s->checkpoint.resumed)
 		source_check_match_at_end(&s->in);
 	track_settle(s);
-	if (rmq_failed(s->mq) && s->shutdown.stage != SEND_ABANDONED)
-		report_error(s);
-	if ((unsaved = track_save(s)) != NULL)
-		sender_fail(s, EX_IOERR, "%s", unsaved);
-	if (is_unfinished(s) && s->shutdown.spools_at_signal)
-		sender_fail(s, EX_UNAVAILABLE, "interrupted before a broker took it");
-	unfinished = is_unfinished(s);
-	report(s);
-	unfinished = unfinished && (s->plan.skip || s->status == EX_OK);	/* what was set aside hides no signal */
-	if (sender_chats(s) && s->status == EX_OK && !unfinished)
-		chat(s);
-	if (s->status == EX_OK && !unfinished)
-		report_sent(s);
-	if (s->status != EX_OK || unfinished)
-		unsent_report(s);
-	if (connect_verbose ||
-	    ((s->status != EX_OK || unfinished) && s->ledger.counts.accepted + s->ledger.bad + ledger_totals(&s->ledger).unsent > 0 && !s->plan.single))
-		summarize(s);
-	if (!unfinished)
-		keep_message(s);
-	else if (s->plan.spool != NULL)
-		tool_warn("interrupted; nothing was sent or saved in spool '%s'", s->plan.spool);
-	tool_before_failure = NULL;
-	if (!end_write_report(s, unfinished ? 128 + s->shutdown.signal : s->status, s->error)) {
-		s->status = s->status != EX_OK ? s->status : EX_CANTCREAT;
-		unfinished = false;
-	}
+	verdict = conclude(s);
 	if (s->link.up && s->shutdown.stage != SEND_ABANDONED)
 		loop_goodbye(s->mq);
 	eager_remember(s->mq);
-	discard(s);
-	if (unfinished)
-		loop_die(s->shutdown.signal);
-	return s->status;
+	rmq_free(s->mq);
+	records_free(&s->ledger.records);
+	rejects_close(&s->rejects);
+	follow_close(s->follow);
+	input_close(&s->in);
+	if (verdict.signal != 0)
+		loop_die(verdict.signal);
+	return verdict.status;
 }

@@ -252,7 +252,7 @@ feed_held_lines(struct sender *s)
 		return;
 	if (s->follow != NULL && (s->checkpoint.state.path != NULL || !follow_is_at_end(s->follow)))
 		return;
-	while (s->status == EX_OK && !rmq_failed(s->mq) && sender_has_room(s) &&
+	while (s->error.status == EX_OK && !rmq_failed(s->mq) && sender_has_room(s) &&
 	    input_next_buffered(&s->in, &record) == INPUT_RECORD)
 		publish_record(s, record);
 }

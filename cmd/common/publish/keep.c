@@ -66,25 +66,20 @@ keep_if_offline(struct sender *s)
 	shutdown_enter(&s->shutdown, SEND_ABANDONED);
 }
 
-void
-keep_message(struct sender *s)
+bool
+keep_message(const struct sender *s, const char *why)
 {
 	const struct target *t = &s->plan.target;
 	const struct place place = { t->route, t->declare_queue, t->declare_exchange };
 	struct rmq_buffer text = { 0 };
+	bool saved;
 
-	if (!sender_keeps(s, s->status))
-		return;
-	if (s->in.records == 0) {
-		tool_warn("%s", s->error);
-		return;
-	}
 	errno = ENOMEM;
-	if (entry_write(&s->message, &place, &text) && store_put(s->plan.spool, text.data)) {
-		tool_warn("saved the message in spool '%s': %s", s->plan.spool, s->error);
-		s->status = EX_OK;
-	} else {
-		tool_warn("cannot keep the message in spool '%s': %s; %s", s->plan.spool, strerror(errno), s->error);
-	}
+	saved = entry_write(&s->message, &place, &text) && store_put(s->plan.spool, text.data);
+	if (saved)
+		tool_warn("saved the message in spool '%s': %s", s->plan.spool, why);
+	else
+		tool_warn("cannot keep the message in spool '%s': %s; %s", s->plan.spool, strerror(errno), why);
 	rmq_buffer_free(&text);
+	return saved;
 }

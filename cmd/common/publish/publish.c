@@ -20,7 +20,7 @@ observe(struct sender *s)
 		.up = s->link.up,
 		.was_up = s->link.was_up,
 		.session_ended = rmq_failed(s->mq) && !feed_is_due(s),
-		.failed = s->status != EX_OK,
+		.failed = s->error.status != EX_OK,
 		.undeliverable = s->ledger.first_returned != 0 || s->ledger.counts.nacked > 0,
 		.record_waits = s->next == INPUT_RECORD && replay_time(&s->replay) < 0,
 		.input_ended = s->in.at_end,
@@ -79,7 +79,7 @@ publish(const struct target *target, const char *default_text, int argc, char *a
 	if (sig != 0)
 		watch_signal(&s, sig);
 	run(&s);
-	return end_conclude(&s);
+	return end_sender(&s);
 }
 
 void

@@ -29,12 +29,13 @@ quote(const char *text, char quoted[QUOTED_SIZE])
 }
 
 bool
-report_write(const char *path, const struct totals *totals, int status, const char *error)
+report_write(const char *path, const struct send_ledger *ledger, int status, const char *error)
 {
-	const struct totals t = totals != NULL ? *totals : (struct totals){ 0 };
+	bool started = ledger->records.size > 0;
+	const struct totals t = started ? ledger_totals(ledger) : (struct totals){ 0 };
 	char offset[24] = "null", quoted[QUOTED_SIZE] = "null", text[QUOTED_SIZE + 512];
 
-	if (totals != NULL)
+	if (started)
 		snprintf(offset, sizeof offset, "%" PRIu64, t.next_offset);
 	if (*error != '\0')
 		quote(error, quoted);

@@ -6,9 +6,9 @@
 #include "publish/ledger.h"
 
 /*
- * Replaces the file.  `totals' is NULL before the input is positioned, and `error' may be empty.  Without an error it
- * allocates nothing, so a signal handler may call it.  Sets errno on failure.
+ * Replaces the file.  The ledger need not have been started, and `error' may be empty.  Without an error it allocates
+ * nothing, so a signal handler may call it.  Sets errno on failure.
  */
-bool	report_write(const char *path, const struct totals *totals, int status, const char *error);
+bool	report_write(const char *path, const struct send_ledger *ledger, int status, const char *error);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* What the parts of a sender ask of it and tell it. */
+/* What the steps of a sender share; see sender.h. */
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -8,51 +8,54 @@
 
 #include "output/options.h"
 #include "publish/sender.h"
+#include "publish/verdict.h"
 #include "tool/tool.h"
 
-enum { KEPT_MOST = 64 << 20, RECORDS_MOST = 4 << 20 };	/* bytes of the input; records */
+enum { MAX_KEPT_BYTES = 64 << 20, MAX_KEPT = 4 << 20 };
 
 void
 sender_fail(struct sender *s, int status, const char *fmt, ...)
 {
-	char text[1024];
+	va_list ap;
+
+	shutdown_enter(&s->shutdown, SEND_DRAINING);
+	if (s->error.status != EX_OK)
+		return;
+	s->error.status = status;
+	va_start(ap, fmt);
+	vsnprintf(s->error.text, sizeof s->error.text, fmt, ap);
+	va_end(ap);
+	s->error.printed = s->plan.spool == NULL || !verdict_is_outage(status);
+	if (s->error.printed)
+		tool_warn("%s", s->error.text);
+}
+
+void
+sender_append(struct send_error *e, const char *fmt, ...)
+{
+	size_t len = strlen(e->text);
 	va_list ap;
 
 	va_start(ap, fmt);
-	vsnprintf(text, sizeof text, fmt, ap);
+	vsnprintf(e->text + len, sizeof e->text - len, fmt, ap);
 	va_end(ap);
-	shutdown_enter(&s->shutdown, SEND_DRAINING);
-	if (s->status != EX_OK)
-		return;
-	if (!sender_keeps(s, status))
-		tool_warn("%s", text);
-	strlcpy(s->error, text, sizeof s->error);
-	s->status = status;
-}
-
-/* Whatever is wrong with the message, its destination or who sends it would be wrong later too. */
-bool
-sender_keeps(const struct sender *s, int status)
-{
-	return s->plan.spool != NULL && (status == EX_NOHOST || status == EX_UNAVAILABLE || status == EX_TEMPFAIL ||
-	    status == EX_PROTOCOL);
 }
 
 bool
 sender_chats(const struct sender *s)
 {
-	return s->plan.single &&
-	    (publish_options.chat == CHAT_ALWAYS || (publish_options.chat == CHAT_AUTO && s->in.name == NULL && isatty(STDOUT_FILENO)));
+	return s->plan.single && (publish_options.chat == CHAT_ALWAYS ||
+	    (publish_options.chat == CHAT_AUTO && s->in.name == NULL && isatty(STDOUT_FILENO)));
 }
 
 /*
- * A broker that takes nothing for now is handed one record all the same: from then on the session has a limit of time,
- * and before, nobody waits for it.  What is kept for the reject file, because of one that waits, has a limit as well.
+ * The session always gets one record, even while the broker takes none, because only that starts its time limit.
+ * One unsettled record keeps all later ones in memory for the reject file, so that amount is limited too.
  */
 bool
 sender_has_room(const struct sender *s)
 {
-	bool keeps_much = s->rejects.input.len >= KEPT_MOST || s->in.records - s->ledger.settled >= RECORDS_MOST;
+	bool keeps_much = s->rejects.input.len >= MAX_KEPT_BYTES || s->in.records - s->ledger.settled >= MAX_KEPT;
 
 	return (rmq_can_publish(s->mq) && !keeps_much) || rmq_counts(s->mq).unsettled == 0;
 }

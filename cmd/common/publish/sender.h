@@ -1,20 +1,25 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * A sender at work.  publish.c turns the loop: feed.c fills the session, watch.c sees what happened, end.c says what
- * became of it all; ledger.c is below these, and sender.c below them all.
+ * The state of a running sender, and the steps that publish.c drives.  The steps do the I/O; plan.h, ledger.h,
+ * shutdown.h and verdict.h make the decisions, and do not see this file.
  */
-#ifndef SENDER_H
-#define SENDER_H
+#ifndef PUBLISH_SENDER_H
+#define PUBLISH_SENDER_H
 
-#include "loop/link.h"
 #include "input/source.h"
-#include "publish/checkpoint.h"
-#include "publish/plan.h"
+#include "loop/link.h"
 #include "loop/rate.h"
+#include "publish/checkpoint.h"
 #include "publish/ledger.h"
 #include "publish/rejects.h"
 #include "publish/replay.h"
 #include "publish/shutdown.h"
+
+struct send_error {
+	int		 status;	/* EX_OK if there is no error */
+	bool		 printed;
+	char		 text[1024];
+};
 
 /* What the warnings and errors about returned and nacked messages need. */
 struct complaints {
@@ -25,71 +30,65 @@ struct complaints {
 	int64_t		 nacked_at;		/* the time of the latest nack, or 0 */
 };
 
-/*
- * Of its booleans single, skip and talk say what was asked for, and never change; skipping and offline are about the
- * record at hand, fed and hopeless about the end, and any two of these can be true.
- */
 struct sender {
-	struct rmq		*mq;
-	struct send_plan	 plan;
-	struct rmq_message	 message;	/* the next one, and what all have in common */
-	struct input		 in;
-	struct follow		*follow;	/* fills the input, or NULL */
-	enum input_status	 next;		/* what input_next() said last */
-	bool			 skipping;	/* a record that is too long */
-	const char		*offline;	/* why the message goes there without trying the broker, or NULL */
-	struct rate		 rate;
-	struct replay		 replay;
-	int64_t			 flush_at;	/* rmq_now() at which an unfinished --multiline message ends; 0: none */
-	uint64_t		 input_size;
-	bool			 piped;		/* the input cannot be read again, and there is no spool */
-	bool			 may_preview;	/* input_preview() has yet to be tried */
-	size_t			 previewed;	/* bytes of the input that are buffered, but still in the pipe */
-
-	struct link		 link;
-	int			 status;	/* exit status of the first failure */
-
-	struct send_shutdown	 shutdown;
-
+	/* Each of these changes only through the functions of its own module. */
 	struct send_ledger	 ledger;
+	struct send_shutdown	 shutdown;
+	struct input		 in;
 	struct rejects		 rejects;
 	struct checkpoint	 checkpoint;
-	struct complaints	 complaints;
-	char			 error[1024];	/* the first failure */
+	struct link		 link;
+
+	/* Set once, by start.c. */
+	struct send_plan	 plan;
+	struct rmq		*mq;
+	struct follow		*follow;	/* fills the input, or NULL */
+	uint64_t		 input_size;	/* 0 unless the input is a regular file */
+	bool			 piped;		/* the input cannot be read again, and there is no spool */
+
+	/* Written by feed.c. */
+	bool			 skipping;	/* a record that is too long is being copied to the reject file */
+	bool			 may_preview;	/* input_preview() has yet to be tried */
+	enum input_status	 next;		/* the latest result of input_next() or input_peek() */
+	size_t			 previewed;	/* bytes of the input that are buffered, but still in the pipe */
+	int64_t			 flush_at;	/* when an unfinished --multiline message ends; 0: there is none */
+	struct rmq_message	 message;	/* the latest one */
+	struct rate		 rate;
+	struct replay		 replay;
+
+	struct complaints	 complaints;	/* written by watch.c */
+	const char		*offline;	/* written by keep.c: why the broker is not even tried, or NULL */
+	struct send_error	 error;		/* written by sender_fail() */
 };
 
-/* One line for the first failure, which stays; after it nothing more is read. */
-void	sender_fail(struct sender *, int status, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
-bool	sender_keeps(const struct sender *, int status);	/* does a message that fails so go to the spool? */
-bool	sender_chats(const struct sender *);		/* will people be shown the message? */
-bool	sender_has_room(const struct sender *);	/* for one record more */
+/* Stops the reading.  The first failure of a run is kept for the verdict, as later ones may only follow from it. */
+void	sender_fail(struct sender *s, int status, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+void	sender_append(struct send_error *e, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+bool	sender_chats(const struct sender *s);		/* whether the message is printed once it is confirmed */
+bool	sender_has_room(const struct sender *s);	/* for another record */
 
-/* start.c: exits with a message on failure.  Returns a signal that arrived in the meantime, or 0. */
+/* Exits with a message on failure.  Returns a signal that arrived in the meantime, or 0. */
 int	start_sender(struct sender *s, const struct target *target, const char *default_text, int argc, char *argv[]);
 
-/* feed.c: from the input to the session */
 void	feed_start(struct sender *s);
-void	feed_session(struct sender *);		/* as long as it takes records */
-bool	feed_is_due(const struct sender *);	/* there is more to feed, or to keep */
+void	feed_session(struct sender *s);		/* publishes buffered records while the session has room */
+bool	feed_is_due(const struct sender *s);	/* whether more input is wanted, for the broker or the spool */
 struct pollfd feed_pollfd(const struct sender *s);	/* for more input; its descriptor may be -1 */
-void	feed_whole(struct sender *s);	/* reads and feeds a single message whose input has ended */
-void	feed_readable(struct sender *s);	/* poll() reported it */
+void	feed_readable(struct sender *s);	/* call it when poll() reports that descriptor */
+void	feed_whole(struct sender *s);		/* reads and publishes a single message whose writer has ended */
 
-/* keep.c: what no broker takes now */
-void	keep_start(const char *dir);	/* exits 64 or 73 if that cannot be */
-/* Runs a deferred password command, unless messages wait in `dir'.  Returns a signal that interrupted it, or 0. */
+void	keep_start(const char *dir);		/* creates the spool, or exits with 73 */
+/* Runs a deferred password command, unless messages wait in the spool.  Returns a signal that interrupted it, or 0. */
 int	keep_await_password(struct sender *s);
-void	keep_check_order(struct sender *s);	/* sets .offline if messages wait there */
-void	keep_if_offline(struct sender *s);
-void	keep_message(struct sender *);		/* at the end, if it was not delivered */
+void	keep_check_order(struct sender *s);	/* sets `offline' if messages wait in the spool */
+void	keep_if_offline(struct sender *s);	/* ends an offline run once its message is read */
+bool	keep_message(const struct sender *s, const char *why);	/* spools it, and prints the result */
 
-/* watch.c: what happened in this turn of the loop */
-void	watch_events(struct sender *);
+void	watch_events(struct sender *s);
 void	watch_signal(struct sender *s, int sig);
-void	watch_times(struct sender *);
-int64_t	watch_next_time(const struct sender *);	/* when watch_times() has something to say, -1: never */
+void	watch_times(struct sender *s);
+int64_t	watch_next_time(const struct sender *s);	/* when the loop must wake up; -1: never */
 
-/* track.c */
 const char *track_place(const struct sender *s, uint64_t number);	/* source_place() of an unsettled record */
 bool	track_write_reject(struct sender *s, uint64_t number);		/* sets errno on failure */
 /* The record can never be sent, so it is skipped, or else it ends the run with this status. */
@@ -98,11 +97,10 @@ void	track_extend(struct sender *s);		/* adds the blank lines or "]" after the l
 void	track_settle(struct sender *s);		/* call it after ledger_update() */
 const char *track_save(struct sender *s);	/* saves the checkpoint; returns an error message, or NULL */
 
-/* unsent.c: at exit, counts the records that were taken from a pipe and not delivered, and rejects them */
-void	unsent_report(struct sender *s);
+/* Counts the undelivered records of a pipe, and writes them to the reject file.  `status' is that of the error. */
+void	unsent_report(struct sender *s, int status);
 
-/* end.c: what became of it all; frees.  The exit status, unless a signal is passed on. */
-int	end_conclude(struct sender *);
 bool	end_write_report(const struct sender *s, int status, const char *error);	/* warns if it fails */
+int	end_sender(struct sender *s);	/* frees the sender; returns the exit status, or ends by a signal */
 
 #endif

@@ -40,7 +40,7 @@ static void
 on_early_signal(int sig)
 {
 	if (!state_is_busy(&sender->checkpoint.state, publish_options.checkpoint))
-		(void)report_write(publish_options.report, NULL, 128 + sig, "");
+		(void)report_write(publish_options.report, &(struct send_ledger){ 0 }, 128 + sig, "");
 	loop_die(sig);
 }
 

@@ -83,6 +83,7 @@ track_save(struct sender *s)
 		snprintf(why, sizeof why,
 		    "cannot continue reading '%s': the file was overwritten while it was being read", s->in.name);
 	else
-		snprintf(why, sizeof why, "cannot write checkpoint '%s': %s", s->checkpoint.state.path, strerror(errno));
+		snprintf(why, sizeof why, "cannot write checkpoint '%s': %s", s->checkpoint.state.path,
+		    strerror(errno));
 	return why;
 }

@@ -75,7 +75,7 @@ print_count(const struct sender *s, size_t partial, bool saved)
 }
 
 void
-unsent_report(struct sender *s)
+unsent_report(struct sender *s, int status)
 {
 	uint64_t processed = s->in.records - s->ledger.empty;
 	size_t partial;
@@ -87,13 +87,13 @@ unsent_report(struct sender *s)
 	partial = !s->in.whole ? reject_buffered(s) : s->in.records == 0 ? s->in.buffer.len : 0;
 	ledger_note_read(&s->ledger, s->in.records);
 	error = rejects_sync(&s->rejects) ? s->rejects.write_error : s->rejects.error;
-	if (error != 0 && s->status != EX_IOERR)
+	if (error != 0 && status != EX_IOERR)
 		tool_warn("cannot write reject file '%s': %s", s->rejects.name, named_strerror(error));
 	/* The count is printed only if there are records that the earlier error message did not cover. */
-	if ((!s->in.whole || s->status == EX_OK) &&
+	if ((!s->in.whole || status == EX_OK) &&
 	    (s->ledger.counts.unsettled > 0 || s->in.records - s->ledger.empty > processed))
 		/* EX_OSERR means that memory ran out, so that a record may be missing from the reject file. */
-		print_count(s, partial, error == 0 && s->status != EX_OSERR);
+		print_count(s, partial, error == 0 && status != EX_OSERR);
 	else if (partial > 0 && s->ledger.read == s->in.records && s->next != INPUT_INVALID)
 		tool_warn("an incomplete record of %zu byte%s was read from %s but not sent", partial, plural(partial),
 		    s->in.name);

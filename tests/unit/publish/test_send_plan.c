@@ -21,7 +21,8 @@ facts_of(int set)
 	bool lines = set & (LINES | JSON | FOLLOW | PIPE);
 
 	return (struct plan_facts){
-		.options = { .spool = set & SPOOL ? "dir" : NULL, .on_error = set & SKIP ? ON_ERROR_SKIP : ON_ERROR_STOP,
+		.options = { .spool = set & SPOOL ? "dir" : NULL,
+		    .on_error = set & SKIP ? ON_ERROR_SKIP : ON_ERROR_STOP,
 		    .reject_file = set & REJECTS ? "file" : NULL, .checkpoint = set & CHECKPOINT ? "state" : NULL,
 		    .pace = set & PACE, .eager = set & EAGER, .window = 7 },
 		.input = { .lines = lines, .json = set & JSON, .max_message = 99,
