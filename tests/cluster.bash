@@ -6,17 +6,17 @@
 #	load ../broker
 #	load ../cluster
 #	setup_file() { start_cluster; }
-#	teardown_file() { cluster down; }
+#	teardown_file() { "$cluster" down; }
 #	setup() { need_cluster; }
 #	teardown() { end_spawned; heal_cluster; }
 #
-# The nodes can be reached only through "cluster enter COMMAND", which also works after "spawn NAME".
+# The nodes can be reached only through `"$cluster" enter COMMAND`, which also works after `spawn NAME`.
 
-PATH=$PATH:$tests/../scripts
+cluster=$tests/../scripts/cluster
 export CLUSTER_DIR=$BATS_FILE_TMPDIR/cluster
 
 start_cluster() {
-	if cluster can-start; then cluster up $$ 3>&-; fi
+	if "$cluster" can-start; then "$cluster" up $$ 3>&-; fi
 }
 
 need_cluster() {
@@ -24,9 +24,9 @@ need_cluster() {
 }
 
 need_partitions() {
-	cluster can-partition || skip "network namespaces are not available, so there can be no partitions"
+	"$cluster" can-partition || skip "network namespaces are not available, so there can be no partitions"
 }
 
 heal_cluster() {
-	[ ! -d "$CLUSTER_DIR" ] || cluster heal 3>&-
+	[ ! -d "$CLUSTER_DIR" ] || "$cluster" heal 3>&-
 }

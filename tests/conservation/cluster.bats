@@ -13,14 +13,14 @@ setup_file() {
 	BROKER_ERL_ARGS='-kernel net_ticktime 20 -rabbit dead_letter_worker_publisher_confirm_timeout 5000' start_cluster
 }
 
-teardown_file() { cluster down; }
+teardown_file() { "$cluster" down; }
 
 @test "through every outage, messages are conserved, reports are true, and work resumes" {
 	local -a options
 	need_cluster
 	read -r -a options <<<"--seed $RMQ_SEED ${RMQ_SOAK:+--seconds 900} ${RMQ_CLUSTER:-}"
 	cd "$BATS_TEST_TMPDIR"
-	run -0 cluster enter /usr/bin/python3 "$tests/conservation/run_cluster.py" "${options[@]}" 3>&- ||
+	run -0 "$cluster" enter /usr/bin/python3 "$tests/conservation/run_cluster.py" "${options[@]}" 3>&- ||
 		{ echo "$output"; false; }
 	printf '# %s\n' "${lines[@]}" >&3
 }

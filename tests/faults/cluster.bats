@@ -9,7 +9,7 @@ load ../broker
 load ../cluster
 
 setup_file() { BROKER_MANAGEMENT=no start_cluster; }
-teardown_file() { cluster down; }
+teardown_file() { "$cluster" down; }
 
 setup() {
 	need_cluster
@@ -25,47 +25,49 @@ teardown() {
 faults() {
 	local n
 	for n in 1 ${RMQ_SOAK:+2 3}; do
-		echo "cluster kill $n && sleep 1 && cluster start $n"
-		echo "cluster pause $n && sleep 6; cluster resume $n"
+		echo "${cluster@Q} kill $n && sleep 1 && ${cluster@Q} start $n"
+		echo "${cluster@Q} pause $n && sleep 6; ${cluster@Q} resume $n"
 	done
 	for n in 2 ${RMQ_SOAK:+3 1}; do
-		echo "cluster stop $n && cluster start $n"
+		echo "${cluster@Q} stop $n && ${cluster@Q} start $n"
 	done
 }
 
 @test "nodes are killed, paused and restarted: nothing is lost, and no program ends by itself" {
-	faults | cluster enter /usr/bin/python3 "$tests/faults/cluster.py" "$(cluster url)" 0.04 >result 2>&1 3>&- ||
+	faults | "$cluster" enter /usr/bin/python3 "$tests/faults/cluster.py" "$("$cluster" url)" 0.04 \
+		>result 2>&1 3>&- ||
 		{ cat result ./*.err; return 1; }
 	sed 's/^/# /' result >&3
 }
 
 on_node() { # N PROGRAM ARG...
-	cluster enter env AMQP_URL="$(cluster url "$1")" "${@:2}"
+	"$cluster" enter env AMQP_URL="$("$cluster" url "$1")" "${@:2}"
 }
 
 @test "maintenance of a classic queue's node is an outage, and a leader's pause is not an empty queue" {
 	for queue in home running restored; do on_node 1 queue declare "$queue"; done
 	on_node 1 queue declare --queue-type=quorum backlog
 	seq 100 | on_node 1 send -l -q backlog
-	cluster pause 1
+	"$cluster" pause 1
 	run on_node 2 queue wait --empty -W 2 backlog
 	[[ $status == 1 || $status == 69 ]] # by now there may be another leader
-	cluster resume 1
-	spawn worker cluster enter worker -u "$(cluster url 2)" -q home -c 1 -- cat
+	"$cluster" resume 1
+	spawn worker "$cluster" enter worker -u "$("$cluster" url 2)" -q home -c 1 -- cat
 	on_node 2 queue wait --consumers 1 home
 	mkfifo lines
-	spawn sender cluster enter sh -c 'exec send -u "$0" --retry-time 10m -l -q running <lines' "$(cluster url 2)"
+	spawn sender "$cluster" enter sh -c 'exec send -u "$0" --retry-time 10m -l -q running <lines' \
+		"$("$cluster" url 2)"
 	exec 5>lines
 	echo before >&5
 	on_node 2 queue wait --messages 1 running
-	cluster stop 1 5>&-
+	"$cluster" stop 1 5>&-
 	echo during >&5
 	exec 5>&-
 	run -69 on_node 2 send -W 2 -q home job
 	[[ $output == *'its node is down or in maintenance' ]]
 	run ! on_node 2 send -J --restore -v -W 10 <<<'{"queue": "restored", "payload": "x"}'
 	[[ $output == *'its node is down'* ]] # Mnesia returns the message, and Khepri rejects it
-	cluster start 1
+	"$cluster" start 1
 	on_node 2 send -W 60 -q home job
 	expect_status 0 worker
 	expect_status 0 sender
@@ -88,13 +90,15 @@ on_node() { # N PROGRAM ARG...
 }
 
 @test "move warns of the duplicates from a mirrored queue's fail-over" {
-	cluster ctl 1 set_policy mirror '^mirrored$' '{"ha-mode": "all"}' || skip "this broker has no mirrored queues"
+	"$cluster" ctl 1 set_policy mirror '^mirrored$' '{"ha-mode": "all"}' ||
+		skip "this broker has no mirrored queues"
 	on_node 1 queue declare --queue-type=classic mirrored
 	on_node 2 queue declare --queue-type=classic mirrored.target
 	seq 600 | on_node 1 send -l -q mirrored
-	spawn mover cluster enter move -u "$(cluster url 2)" -W 2m --rate 100 --filter 'body~*' mirrored mirrored.target
+	spawn mover "$cluster" enter move -u "$("$cluster" url 2)" -W 2m --rate 100 --filter 'body~*' \
+		mirrored mirrored.target
 	on_node 2 queue wait --messages 1 mirrored.target
-	cluster kill 1
+	"$cluster" kill 1
 	await_end "$mover_pid" 150
 	cat mover.err
 	read -r _ moved _ < <(on_node 2 queue stat mirrored.target)
@@ -106,15 +110,15 @@ on_node() { # N PROGRAM ARG...
 	need_partitions
 	on_node 1 queue declare --queue-type=stream events
 	seq 10 | on_node 1 send -l -q events
-	spawn reader cluster enter receive -q events --offset=first
-	spawn pinned cluster enter receive -u "$(cluster url 1)" -q events --offset=first
+	spawn reader "$cluster" enter receive -q events --offset=first
+	spawn pinned "$cluster" enter receive -u "$("$cluster" url 1)" -q events --offset=first
 	await_log '^10$' reader.out
 	await_log '^10$' pinned.out
-	cluster partition 1
+	"$cluster" partition 1
 	await 180 on_node 2 send -W 10 -q events 11
 	await_log '^11$' reader.out 180
 	grep -q 'may be cut off from its cluster' reader.err
-	cluster heal
+	"$cluster" heal
 	seq 12 20 | on_node 2 send -l -q events
 	await_log '^20$' reader.out 180
 	await_log '^20$' pinned.out 180
@@ -128,12 +132,12 @@ on_node() { # N PROGRAM ARG...
 	on_node 1 queue declare --queue-type=quorum source
 	on_node 1 queue declare --queue-type=classic target
 	seq 2000 | on_node 1 send -l -q source
-	spawn mover cluster enter move -u "$(cluster url 1)" -W 10 --rate 50 --filter 'body~*' --delivery-limit 20 \
-		source target
+	spawn mover "$cluster" enter move -u "$("$cluster" url 1)" -W 10 --rate 50 --filter 'body~*' \
+		--delivery-limit 20 source target
 	on_node 2 queue wait --messages 1 target
-	cluster partition 1
+	"$cluster" partition 1
 	expect_status 75 mover 60
-	cluster heal
+	"$cluster" heal
 	on_node 2 queue wait -W 2m --messages 1 source
 	read -r _ left _ < <(on_node 2 queue stat source)
 	read -r _ moved _ < <(on_node 2 queue stat target)
@@ -147,16 +151,16 @@ on_node() { # N PROGRAM ARG...
 	on_node 1 queue declare --queue-type=quorum near
 	on_node 1 queue declare --queue-type=quorum alone
 	on_node 2 queue declare --queue-type=quorum far
-	spawn receiver cluster enter receive -q near -p 1
-	spawn worker cluster enter worker -q far --fleet cut -- cat
-	spawn single cluster enter receive -u "$(cluster url 1)" -q alone
+	spawn receiver "$cluster" enter receive -q near -p 1
+	spawn worker "$cluster" enter worker -q far --fleet cut -- cat
+	spawn single "$cluster" enter receive -u "$("$cluster" url 1)" -q alone
 	for queue in near alone far; do on_node 2 queue wait --consumers 1 "$queue"; done
 	await 20 on_node 2 fleet cut list
 	on_node 2 queue declare --queue-type=quorum awaited
 	on_node 2 queue declare --queue-type=classic awaited.classic
-	spawn waiter cluster enter queue wait -W 10m --messages 10 awaited
-	spawn classic_waiter cluster enter queue wait -W 10m --messages 10 awaited.classic
-	cluster partition 1
+	spawn waiter "$cluster" enter queue wait -W 10m --messages 10 awaited
+	spawn classic_waiter "$cluster" enter queue wait -W 10m --messages 10 awaited.classic
+	"$cluster" partition 1
 	run -69 on_node 1 queue wait --empty -W 2 alone
 	for queue in near far awaited{,.classic}; do seq 10 | on_node 2 send -l -q "$queue"; done
 	await 90 test -s receiver.out
