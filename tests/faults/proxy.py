@@ -280,21 +280,28 @@ def connect(client, answers=bytes, requests=bytes):
 FILTERS = {"--delay": delay, "--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold,
            "--rate": Throttle, "--product": Product}
 REQUEST_FILTERS = {"--stall": Stall, "--ignore": Ignore, "--rate": Throttle}
-how, value = (sys.argv[1:] + [None, None])[:2]
-listener = socket.create_server(("127.0.0.1", 0))
-print(listener.getsockname()[1], flush=True)
-if how is None:
-    client, _ = listener.accept()
-    listener.close()
-    connect(client)
-    threading.Event().wait()
-while True:
-    client, _ = listener.accept()
-    if how == "--trace":
-        counted = set()
-        connect(client, Trace(value, counted), Trace(value, counted))
-        continue
-    connection = connect(client, FILTERS[how](value) if how in FILTERS else bytes,
-                         REQUEST_FILTERS[how](value) if how in REQUEST_FILTERS else bytes)
-    if how == "--idle":
-        threading.Thread(target=connection.watch, args=(float(value),), daemon=True).start()
+
+
+def main():
+    how, value = (sys.argv[1:] + [None, None])[:2]
+    listener = socket.create_server(("127.0.0.1", 0))
+    print(listener.getsockname()[1], flush=True)
+    if how is None:
+        client, _ = listener.accept()
+        listener.close()
+        connect(client)
+        threading.Event().wait()
+    while True:
+        client, _ = listener.accept()
+        if how == "--trace":
+            counted = set()
+            connect(client, Trace(value, counted), Trace(value, counted))
+            continue
+        connection = connect(client, FILTERS[how](value) if how in FILTERS else bytes,
+                             REQUEST_FILTERS[how](value) if how in REQUEST_FILTERS else bytes)
+        if how == "--idle":
+            threading.Thread(target=connection.watch, args=(float(value),), daemon=True).start()
+
+
+if __name__ == "__main__":
+    main()
