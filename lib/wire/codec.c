@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "data/table.h"
 #include "wire/codec.h"
 
 uint16_t
@@ -152,6 +153,54 @@ codec_method_id(struct rmq_bytes payload)
 	return payload.len < 4 ? 0 : codec_u32(payload.data);
 }
 
+/* Whether the payload holds `count' long strings or tables from the offset `at' on. */
+static bool
+has_long_fields(struct rmq_bytes payload, size_t at, int count)
+{
+	for (const uint8_t *p = payload.data; count-- > 0; at += 4 + codec_u32(p + at))
+		if (payload.len < at + 4 || codec_u32(p + at) > payload.len - at - 4)
+			return false;
+	return true;
+}
+
+/*
+ * Checks each method that has a table or a long string; we expect only two of them.  Older versions of librabbitmq do
+ * not limit a table's depth, and up to 0.16 their check of a length can overflow on 32 bits.
+ */
+static bool
+check_method(amqp_method_number_t id, struct rmq_bytes payload, struct rmq_error *e)
+{
+	const uint8_t *p = payload.data;
+
+	if (id == AMQP_CONNECTION_START_METHOD) {
+		struct rmq_error why = { 0 };
+
+		if (!has_long_fields(payload, 6, 3))
+			return rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: connection.start is too short");
+		return table_check((struct rmq_bytes){ codec_u32(p + 6) + 4, p + 6 }, TABLE_DEPTH_RECEIVED, &why) ||
+		    rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: connection.start: %s", why.text);
+	}
+	switch (id) {
+	case AMQP_CHANNEL_OPEN_OK_METHOD:
+		return has_long_fields(payload, 4, 1) ||
+		    rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: channel.open-ok is too short");
+	case AMQP_CONNECTION_START_OK_METHOD:
+	case AMQP_CONNECTION_SECURE_METHOD:
+	case AMQP_CONNECTION_SECURE_OK_METHOD:
+	case CONNECTION_UPDATE_SECRET:
+	case AMQP_EXCHANGE_DECLARE_METHOD:
+	case AMQP_EXCHANGE_BIND_METHOD:
+	case AMQP_EXCHANGE_UNBIND_METHOD:
+	case AMQP_QUEUE_DECLARE_METHOD:
+	case AMQP_QUEUE_BIND_METHOD:
+	case AMQP_QUEUE_UNBIND_METHOD:
+	case AMQP_BASIC_CONSUME_METHOD:
+		return rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: unexpected method %u.%u", id >> 16, id & 0xffff);
+	default:
+		return true;
+	}
+}
+
 bool
 codec_get_method(struct rmq_bytes payload, amqp_pool_t *pool, void **method, struct rmq_error *e)
 {
@@ -163,6 +212,8 @@ codec_get_method(struct rmq_bytes payload, amqp_pool_t *pool, void **method, str
 
 	if (id == 0)
 		return rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: a method frame without a method");
+	if (!check_method(id, payload, e))
+		return false;
 	n = amqp_decode_method(id, pool, rest, method);
 	if (n == AMQP_STATUS_NO_MEMORY)
 		return rmq_no_memory(e);

@@ -17,6 +17,9 @@ enum { FRAME_OVERHEAD = 8, FRAME_START = 7, FRAME_END = 0xce };
 /* AMQP's least, which is also the most before it is negotiated; since 4.1 RabbitMQ takes no less than the sure one. */
 enum { FRAME_MAX_OURS = 131072, FRAME_MAX_LEAST = 4096, FRAME_MAX_SURE = 8192 };
 
+/* Methods of RabbitMQ that librabbitmq 0.11 does not know: https://www.rabbitmq.com/amqp-0-9-1-reference */
+enum { CONNECTION_UPDATE_SECRET = 10 << 16 | 70, CONNECTION_UPDATE_SECRET_OK = 10 << 16 | 71 };
+
 struct frame {
 	uint8_t		 type;
 	uint16_t	 channel;
@@ -34,7 +37,7 @@ int	codec_frame_method(uint8_t *out, size_t room, uint16_t channel, amqp_method_
 bool	codec_put_method(struct rmq_buffer *, uint16_t channel, amqp_method_number_t id, void *method,
 	    struct rmq_error *);
 amqp_method_number_t codec_method_id(struct rmq_bytes payload);	/* 0: too short to hold one */
-/* The decoded struct lives in the pool, its strings in the payload. */
+/* Checks and decodes a broker's method.  The struct lives in the pool, its strings in the payload. */
 bool	codec_get_method(struct rmq_bytes payload, amqp_pool_t *, void **method, struct rmq_error *);
 
 struct content_header {

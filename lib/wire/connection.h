@@ -21,9 +21,6 @@ enum connection_state {
 	CONNECTION_CLOSED
 };
 
-/* Methods of RabbitMQ that librabbitmq 0.11 does not know: https://www.rabbitmq.com/amqp-0-9-1-reference */
-enum { CONNECTION_UPDATE_SECRET = 10 << 16 | 70, CONNECTION_UPDATE_SECRET_OK = 10 << 16 | 71 };
-
 struct connection {
 	const struct rmq_config	*config;
 	const struct rmq_uri	*uri;

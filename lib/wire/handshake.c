@@ -99,22 +99,6 @@ has_word(amqp_bytes_t list, const char *word)
 	return false;
 }
 
-/* The one method of a broker with a table in it: looked at before librabbitmq follows its depths. */
-static bool
-start_is_sound(struct connection *c, struct rmq_bytes payload)
-{
-	const uint8_t *p = payload.data;
-	struct rmq_error e = { 0 };
-
-	/* The table, the mechanisms and the locales.  On 32 bits, the check in librabbitmq up to 0.16 can overflow. */
-	for (size_t field = 0, at = 6; field < 3; field++, at += 4 + codec_u32(p + at))
-		if (payload.len < at + 4 || codec_u32(p + at) > payload.len - at - 4)
-			return connection_down(c, RMQ_PROTOCOL, 0, "protocol error: connection.start is too short");
-	if (!table_check((struct rmq_bytes){ codec_u32(p + 6) + 4, p + 6 }, TABLE_DEPTH_RECEIVED, &e))
-		return connection_down(c, RMQ_PROTOCOL, 0, "protocol error: connection.start: %s", e.text);
-	return true;
-}
-
 static bool
 on_start(struct connection *c, const amqp_connection_start_t *start)
 {
@@ -383,8 +367,6 @@ connection_control(struct connection *c, const struct frame *f)
 		    f->type, id >> 16, id & 0xffff);
 	if (id == CONNECTION_UPDATE_SECRET_OK)
 		return true;
-	if (id == AMQP_CONNECTION_START_METHOD && !start_is_sound(c, f->payload))
-		return false;
 	recycle_amqp_pool(&c->pool);
 	if (!codec_get_method(f->payload, &c->pool, &method, &e))
 		return connection_down(c, e.status, 0, "%s", e.text);

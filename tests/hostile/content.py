@@ -101,6 +101,12 @@ FRAMES = [  # in the set-up
     ("a body on channel 65535", "a frame on channel 65535", wire.frame(wire.BODY, 65535, b"x")),
     ("a body on channel 0", "unexpected frame of type 3", wire.frame(wire.BODY, 0, b"x")),
     ("a heartbeat on channel 1", "a content frame outside a message", wire.frame(wire.HEARTBEAT, 1, b"")),
+    ("channel.open-ok with a string of 4 GiB", "channel.open-ok is too short",
+     wire.method(wire.CHANNEL_OPEN_OK, b"\xff" * 4)),
+    ("connection.start on channel 1 with a table of 4 GiB", "connection.start is too short",
+     wire.method(wire.START, b"\0\x09" + b"\xff" * 4)),
+    ("queue.declare from the broker with a table of 4 GiB", "unexpected method 50.10",
+     wire.method(wire.DECLARE, bytes(4) + b"\xff" * 4)),
     ("exchange.declare-ok that nobody asked for", "unexpected (reply|method) 40.11",
      wire.method(wire.CHANNEL_OPEN_OK, long("")) + wire.method(wire.EXCHANGE_DECLARE_OK)),
 ]

@@ -444,7 +444,7 @@ void *
 peer_expect(struct peer *p, amqp_method_number_t id)
 {
 	struct frame f = next_frame(p);
-	struct rmq_error e = { 0 };
+	struct rmq_bytes arguments = { f.payload.len - 4, (const char *)f.payload.data + 4 };
 	void *method;
 
 	assert_int_equal(f.type, FRAME_METHOD);
@@ -453,7 +453,7 @@ peer_expect(struct peer *p, amqp_method_number_t id)
 		    amqp_method_name(id));
 	assert_int_equal(f.channel, channel_of(p, id));
 	recycle_amqp_pool(&p->pool);
-	assert_true(codec_get_method(f.payload, &p->pool, &method, &e));
+	assert_int_equal(amqp_decode_method(id, &p->pool, bytes_to_amqp(arguments), &method), AMQP_STATUS_OK);
 	return method;
 }
 
