@@ -12,7 +12,7 @@ warning() { echo "send: warning: the pattern of --multiline matches none of $1 l
 @test "a pattern that matches no line of a short input gets a warning" {
 	seq 2 >app.log
 	[ "$(joined)" = "$(warning 2)" ]
-	for text in '' '1\n' 'entry\n2\n3\n' '1\n2\nentry\n'; do
+	for text in '' '1\n' 'entry\n2\n3\n' '1\n2\nentry\n' '\xef\xbb\xbfentry\r\n2\r\n'; do
 		printf %b "$text" >app.log
 		run -0 joined
 		[ -z "$output" ]

@@ -185,13 +185,14 @@ warn_unmatched(const struct input *in, int64_t least)
 void
 source_check_match(const struct input *in, struct rmq_bytes record)
 {
-	const char *newline;
+	const char *start = record.data, *end;
 
 	if (unmatched < 0)
 		return;
-	if ((newline = memchr(record.data, '\n', record.len)) != NULL)
-		record.len = (size_t)(newline - (const char *)record.data);
-	if (firstline_matches(in->firstline, record))
+	if ((end = memchr(start, '\n', record.len)) == NULL)
+		end = start + record.len;
+	start += encoding_bom_length(start, record.len);
+	if (firstline_matches(in->firstline, (struct rmq_bytes){ (size_t)(end - start), start }))
 		unmatched = -1;
 	else
 		unmatched += (int64_t)(in->lines + 1 - input_line(in, in->records));
