@@ -200,12 +200,13 @@ explain(json_t *exchange, const char *key, bool verbose)
 {
 	json_t *alternate = json_object_get(exchange, "alternate");
 	bool has_match = !text_is_true(exchange, "matches_none");
+	bool is_default = *text_member(exchange, "exchange") == '\0';
 	size_t unmatched = json_array_size(json_object_get(exchange, "unmatched"));
 
 	if (has_match && text_is_true(exchange, "may_deliver")) {
 		if (verbose)
 			show_unmatched(exchange, key, true);
-		else if (unmatched > 0)
+		else if (unmatched > 0 && !is_default)
 			add_note(exchange, NULL, json_sprintf("unmatched: %zu (list with -v)", unmatched));
 		return;
 	}
@@ -214,7 +215,7 @@ explain(json_t *exchange, const char *key, bool verbose)
 		    "no queue", text_member(alternate, "destination")));
 	else if (has_match)
 		add_note(exchange, NULL, json_string("the matching bindings lead to no queue"));
-	else if (*text_member(exchange, "exchange") == '\0')
+	else if (is_default)
 		add_note(exchange, NULL, json_string("no queue has the key as its name"));
 	else
 		add_note(exchange, NULL, json_string(unmatched > 0 ? "no binding matches" : "it has no bindings"));

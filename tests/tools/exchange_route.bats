@@ -88,6 +88,10 @@ use_mock() { # TYPE
 	reaches keyed.b '' keyed.b
 	reaches 'keyed.a keyed.b' '' keyed.b -H 'BCC:json=["keyed.a", "absent"]'
 	reaches '' '' absent
+	shows 0 "exchange route '' keyed.b" <<-'END'
+		'' (direct)
+		`- keyed.b -> queue keyed.b
+	END
 	run -1 on_terminal "exchange route '' keyed.c"
 	[ "${lines[0]}${lines[1]}" = "'' (direct)|- no queue has the key as its name" ]
 	run -64 exchange route -H CC=a keyed b
