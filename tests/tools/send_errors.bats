@@ -160,7 +160,7 @@ refuse_port=amqp://127.0.0.1:1
 	await_log 'its node is down; retrying$' "$BATS_TEST_TMPDIR/sender.err"
 	kill -TERM "$sender_pid"
 	signal_again TERM "$sender_pid"
-	strictly expect_status 75 sender 5
+	strictly expect_status 75 sender 3 # closing the connection in order would wait 5 seconds for the confirms
 	grep -qx 'send: interrupted before everything was confirmed' "$BATS_TEST_TMPDIR/sender.err"
 }
 

@@ -89,6 +89,17 @@ pipe_is_read() { ! read -r -t 0 -u 7; }
 	[ "$(reported next_input_offset status)" = 'None 143' ]
 }
 
+@test "a sender with --report ignores SIGHUP under nohup" {
+	mkfifo fifo
+	spawn sender nohup send -q "$q" --report report -l -f fifo
+	exec 7>fifo # returns once the sender has opened its input
+	kill -HUP "$sender_pid"
+	(echo one >&7)
+	exec 7>&-
+	expect_status 0 sender
+	[ "$(reported confirmed status)" = '1 0' ]
+}
+
 @test "the report belongs to the process that holds the checkpoint" {
 	seq 3 >input
 	echo old >report
