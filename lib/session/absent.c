@@ -45,6 +45,7 @@ absent_inspected(struct rmq *mq)
 		s->attempt.deleted = true;
 }
 
+/* A message that is confirmed without a return shows that its queue exists again. */
 void
 absent_acked(struct rmq *mq, uint64_t tag, bool multiple)
 {

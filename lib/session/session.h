@@ -87,7 +87,8 @@ struct rmq {
 	struct keep_trying trying;
 
 	size_t		 turn;			/* which host is next */
-	unsigned	 attempts, refusals;	/* since the last time it was ready */
+	unsigned	 attempts;		/* since the last time it was ready */
+	unsigned	 refusals;		/* since an order was answered, or it was ready without one */
 	unsigned	 relapses;		/* losses in turn, each soon after it was ready */
 	size_t		 hopeless;		/* refusals for good in turn, since it was ready */
 	struct rmq_error refusal;		/* the last of them */

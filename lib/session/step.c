@@ -135,6 +135,7 @@ look_next(struct rmq *mq, struct step *s, enum step_reason reason, const struct 
 		snprintf(s->attempt.invalid, sizeof s->attempt.invalid, "%.*s", RMQ_TEXT(r->text));
 }
 
+/* A denial lasts for this connection.  An optional step also skips the bindings and optional steps right after it. */
 static void
 skip(struct step *s, enum step_reason reason)
 {

@@ -2,8 +2,8 @@
 /*
  * step - a declaration or binding that each connection repeats
  *
- * Its state is divided by lifetime.  steps.c creates a step, topology.c sends it, and step.c changes it; only
- * `deleted' belongs to absent.c.  To "look" is to declare passively.
+ * Its state is divided by lifetime.  steps.c creates a step, topology.c sends it, and step.c changes it.  There are
+ * two exceptions: absent.c writes `deleted', and topology.c adapts `arguments'.  To "look" is to declare passively.
  */
 #ifndef RMQ_STEP_H
 #define RMQ_STEP_H
@@ -46,7 +46,7 @@ struct step_history {
 	bool		 skipped;		/* it is optional and was refused, or the queue is locked */
 	bool		 locked;		/* the queue was exclusive to another client, which needs the name */
 	bool		 look_refused;		/* the step was skipped after a look, and not accepted since */
-	bool		 looked;		/* an exchange needs look_first only once */
+	bool		 looked;		/* the exchange has had its look_first, or needs none */
 	bool		 was_missing;		/* a look found nothing, and the creation is not yet reported */
 	bool		 existed;		/* an earlier connection found or created the queue */
 	bool		 cancelled;		/* the broker ended the queue's consumer, which is not back yet */
@@ -88,7 +88,7 @@ void	step_unskip(struct step *s);			/* lets the next connection try a skipped st
 bool	step_is_skipped(const struct step *s);
 bool	step_binds_named_queue(const struct step *s);	/* whether it binds the server-named queue */
 void	step_set_cancelled(struct step *s, bool cancelled);	/* s may be NULL */
-bool	step_accepted(struct rmq *mq, struct step *s);	/* false: the reply was only that to look_first */
+bool	step_accepted(struct rmq *mq, struct step *s);	/* false if the reply was for the preceding look */
 /* Returns true if the set-up can continue on a new channel; otherwise the session has failed or is down. */
 bool	step_refused(struct rmq *mq, struct step *s, const struct refusal *r);
 
