@@ -235,8 +235,10 @@ refuse_port=amqp://127.0.0.1:1
 		expect_status "${pair#*:}" sender
 		exec 7>&-
 		[ "$(depth signal)" = 2 ]
-		[ "$(cat "$BATS_TEST_TMPDIR/sender.err")" = \
-			"send: confirmed=2 returned=0 nacked=0 in-doubt=0 unsent=0 next-input-offset=8" ]
+		diff - "$BATS_TEST_TMPDIR/sender.err" <<-END
+			send: an incomplete record of 4 bytes was read from $BATS_TEST_TMPDIR/fifo but not sent
+			send: confirmed=2 returned=0 nacked=0 in-doubt=0 unsent=0 next-input-offset=8
+		END
 	done
 }
 
