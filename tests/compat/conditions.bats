@@ -24,7 +24,7 @@ selects() { # FILTER BODIES
 	[[ ${lines[1]} == "expect: warning: comparing 'h' with the literal text '>5' (the operator must be"* ]]
 }
 
-@test "--filter takes such a value literally" {
+@test "--filter takes a value that looks like two conditions, or continues the operator, literally" {
 	for value in '>5' '~x' '==1' 'a && b=2'; do send -q "$q" -H "h=$value" -- "$value"; done
 	for value in '>5' '~x' '==1' 'a && b=2'; do
 		selects "h=$value" "$value"

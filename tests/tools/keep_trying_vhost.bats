@@ -80,7 +80,7 @@ hears() { emit_log -e "$name" "$2" 2>/dev/null && grep -q "$2" "$1.out"; } # NAM
 	[ "$(receive -q "$name" --until-empty | sort | xargs)" = '1 2 3 4' ]
 }
 
-@test "a denied topic ends such a sender with 77, and one with a fixed key waits" {
+@test "a denied topic ends a sender of several keys with 77, and one with a fixed key waits" {
 	add_guest "$name"
 	manage_user set_topic_permissions "$name" "$VHOST" amq.topic '^allowed$' '.*'
 	run -77 timeout 60 send --keep-trying -u "$guest_url" -e amq.topic -K : <<<denied:one

@@ -68,7 +68,7 @@ only_lacks_consumer() { # QUEUE
 	AMQP_MANAGEMENT_URL=$api/holders-lowered-prefetch finds q ''
 }
 
-@test "an unknown client may be such a worker, and unknown acks are not zero" {
+@test "an unknown client may be a worker that has lowered its prefetch, and unknown acks are not zero" {
 	spawn_mock
 	for state in unknown-client unknown-acks; do
 		AMQP_MANAGEMENT_URL=$api/holders-$state run -0 queue info -J q

@@ -50,7 +50,7 @@ retry_returns() {
 	retry_returns
 }
 
-@test "there, quorum retry queues get a warning whose advice works" {
+@test "before RabbitMQ 3.10, quorum retry queues get a warning whose advice works" {
 	report_version 3.9.13
 	worker --setup "${options[@]}" --retry-type quorum
 	run -0 worker "${options[@]}" --until-empty cat
