@@ -33,7 +33,7 @@ drop_all() {
 		pages bills bills.parked sales restored thumbs thumbs.dead \
 		traces charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
 		pictures.dead pictures.retry.5s texts texts.dead accounts \
-		hooks hooks.dead hooks.retry.{5s,30s,5m} readings readings.dead prices
+		hooks hooks.dead hooks.retry.{5s,30s,5m} readings readings.dead prices europe tokens
 }
 
 teardown_file() { drop_all; }
@@ -322,6 +322,27 @@ start_webhook() {
 		sh -c 'tee -a attempts | sh post.sh "$WEBHOOK"'
 	[ "$(grep -oE '[0-9]+' attempts | sort | uniq -d | xargs)" = '0 301 408 429 500 503' ]
 	[ "$(receive -q hooks.dead --until-empty | grep -oE '[0-9]+' | sort | xargs)" = '0 301 404 408 422 429 500 503' ]
+}
+
+@test "the token script lets a sender spool in an outage, but not with wrong credentials" {
+	need_programs jq curl
+	local code sender=(env HOME="$PWD" send -q tokens --password-command ./token)
+	start_webhook
+	sed -n '/^## Passwords/,/^## TLS/p' "$root/docs/configuration.md" |
+		sed -n "s|https://login.example/|$WEBHOOK|; /^#!/,/^esac/p" | install /dev/stdin token
+	jq -n '{status: 200, reply: "{\"access_token\": \"secret\"}"}' >.rabbit-client
+	HOME=$PWD run -0 ./token
+	[ "$output" = secret ]
+	for code in 400 401; do
+		echo "{\"status\": $code}" >.rabbit-client
+		run -78 "${sender[@]}" --spool outgoing "$code"
+	done
+	for code in 0 408 429 503; do
+		echo "{\"status\": $code}" >.rabbit-client
+		"${sender[@]}" --spool outgoing "$code"
+		spool flush outgoing
+	done
+	[ "$(receive -q tokens --until-done | xargs)" = '0 408 429 503' ]
 }
 
 @test "the recipe for SQLite loads all of a batch or nothing, and sets only bad messages aside" {
