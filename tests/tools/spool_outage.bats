@@ -92,12 +92,13 @@ token() { printf '#!/bin/sh\necho >>runs\n%s\n' "$1" >token && chmod +x token; }
 	[ "$output:$(wc -l <runs):$(depth "$q")" = :1:1 ]
 }
 
-@test "SIGTERM saves the message while the password command hangs" {
-	token 'exec sleep 600'
+@test "SIGTERM saves the message while the password command hangs, and lets that command clean up" {
+	token 'sleep 600 & trap "kill $!; rm lock" TERM; : >lock; wait'
 	start /dev/null --password-command ./token word
-	await 10 test -s runs
+	await 10 test -e lock
 	kill "$sender_pid"
 	expect_status 0 sender
+	await 10 test ! -e lock
 	[ "$(saved)" = word ]
 }
 

@@ -92,12 +92,6 @@ is_temporary(enum capture_state state)
 	return state == CAPTURE_TIMED_OUT || (WIFEXITED(capture.status) && WEXITSTATUS(capture.status) == EX_TEMPFAIL);
 }
 
-void
-helper_stop(void)
-{
-	capture_kill(&capture);
-}
-
 bool
 helper_look(char **password, struct rmq_error *e)
 {

@@ -21,6 +21,5 @@ int	helper_fd(void);		/* to wait for; -1: there is only time to wait for */
 int64_t	helper_time(void);		/* when to look although nothing happens; negative: never */
 /* What has become of it: true once it has ended.  Then the password is there, or NULL and the error says why. */
 bool	helper_look(char **password, struct rmq_error *);
-void	helper_stop(void);	/* kills the command if it runs */
 
 #endif

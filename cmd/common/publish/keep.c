@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <string.h>
 
-#include "connect/helper.h"
 #include "connect/renewal.h"
 #include "loop/loop.h"
 #include "loop/status.h"
@@ -27,7 +26,10 @@ keep_check_order(struct sender *s)
 		s->offline = "it must not overtake earlier messages in the spool";
 }
 
-/* The input is only watched for its end, so that a failure leaves a pipe unread. */
+/*
+ * The input is only watched for its end, so that a failure leaves a pipe unread.  An interrupted command is left to
+ * the SIGTERM that it gets at our exit, so that it can clean up.
+ */
 int
 keep_await_password(struct sender *s)
 {
@@ -48,7 +50,6 @@ keep_await_password(struct sender *s)
 		}
 		sig = loop_signal();
 	}
-	helper_stop();
 	if (error.code == EX_TEMPFAIL)
 		s->offline = error.text;
 	else if (error.status != RMQ_OK && sig == 0)
