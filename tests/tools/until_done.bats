@@ -82,6 +82,22 @@ cut_short() { # SIGNAL STATUS COMMAND...
 	[ "$output" = "$(seq 3)" ]
 }
 
+has_dropped() { [ "$(receive -q "$q" --offset first -c 1 -W 5 | wc -c)" -gt 1000 ]; }
+
+# bats test_tags=slow
+@test "--until-done gives 1 once if a stream's retention has removed messages after the checkpoint" {
+	fill "$q" 2 --queue-type stream --arg x-max-length-bytes=4000 --arg x-stream-max-segment-size-bytes=3000
+	receive -q "$q" --checkpoint state -c 1
+	for i in $(seq 12); do
+		printf %01000d "$i" | send -q "$q" -
+	done
+	await 60 has_dropped
+	run -1 --separate-stderr receive -q "$q" --checkpoint state --until-done
+	[[ $stderr == *'its retention has removed'*"receive: $left_out" ]]
+	[[ ${lines[-1]} == *012 ]]
+	receive -q "$q" --checkpoint state --until-done
+}
+
 @test "--until-done gives 1 if moved messages come back, or a scan leaves a rest" {
 	fill "$q" 3
 	run -1 move --until-done -e '' -r "$q" "$q"

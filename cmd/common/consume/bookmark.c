@@ -43,6 +43,7 @@ static struct state	 state;
 static const char	*vhost;
 static uint64_t		 saved;		/* offset */
 static bool		 positioned;	/* the file has one */
+static bool		 saw_gap;
 static int64_t		 saved_at;
 static uint64_t		 begin;		/* what is before this offset was written earlier; 0: nothing was */
 static uint64_t		 reached;	/* the offset after this run's latest delivery; 0: there was none */
@@ -183,9 +184,16 @@ bookmark_set_position(uint64_t offset)
 static void
 tell_gap(uint64_t offset)
 {
+	saw_gap = saw_gap || offset > begin;
 	if (offset > begin)
 		tool_warn("stream '%s' now begins at offset %" PRIu64 ": its retention has removed any unread messages "
 		    "from offset %" PRIu64 " up to there", state.what, offset, begin);
+}
+
+bool
+bookmark_saw_gap(void)
+{
+	return saw_gap;
 }
 
 void

@@ -28,6 +28,7 @@ int64_t	bookmark_deadline(int64_t quiet_since);
 void	bookmark_look_further(struct rmq *mq);
 /* Takes the answer to a count of the stream.  Returns false if this module did not ask for it. */
 bool	bookmark_counted(struct rmq *mq, const struct rmq_event *e, bool stopping);
+bool	bookmark_saw_gap(void);	/* whether retention has removed offsets that were not yet read */
 bool	bookmark_good(void);	/* false if saving failed or the stream's replica lags too long */
 int	bookmark_report(bool connected);		/* prints any error, and returns the exit status */
 

@@ -181,7 +181,7 @@ left_out(const struct receiver *r, unsigned source)
 {
 	bool redelivers = r->plan->mode != MODE_NO_ACK && r->plan->mode != MODE_TAP;
 
-	return stream_began_at_end(&r->streams[source], r->plan) || r->sources[source].silent ||
+	return stream_began_at_end(&r->streams[source], r->plan) || r->sources[source].silent || bookmark_saw_gap() ||
 	    browse_progress(r->scan.browse, source).gave_up || match_was_undecided(r->plan->filters) ||
 	    (redelivers ? empty_is_owed(&r->empty, &r->link) : r->link.loss != NULL);
 }
