@@ -123,7 +123,8 @@ receive_lines() { # COUNTER N OPTION...
 	cd "$BATS_TEST_TMPDIR"
 	random_bytes 600000 | xxd -p | tr -d '\n' | fold -w 4000 >hex
 	for pattern in '\S+ \S+ (ERROR|INFO)' '^x|(?<id>\w{2,}) ERROR' '\d.*x)' '\S+ \w{32}' \
-		'\d{4}.{20}ERROR' '\d{4}.{20}ERROR.*' '\d+.{20}ERROR' '\d{4}.{20}ERROR|(\S+) INFO'; do
+		'\d{4}.{20}ERROR' '\d{4}.{20}ERROR.*' '\d+.{20}ERROR' '\d{4}.{20}ERROR|(\S+) INFO' \
+		'\d{4}.{10}.{10}ERROR\s+'; do
 		echo "$pattern"
 		/usr/bin/python3 -S - send -q costs -l --multiline "$pattern" -f hex <<-'END'
 			import resource, subprocess, sys

@@ -45,8 +45,9 @@ struct parser {
 struct branch {
 	const char	*next, *pattern_end;
 	size_t		 depth;		/* of open parentheses */
+	long		 counted;	/* the sum of the minimums of adjacent counts, as in ".{10}.{10}" */
 	bool		 unbounded;	/* it has "*", "+" or "{N,}" */
-	bool		 large_count;	/* it has a count whose minimum exceeds MAX_SMALL_COUNT */
+	bool		 large_count;	/* `counted' has exceeded MAX_SMALL_COUNT */
 };
 
 static _Noreturn void
@@ -183,7 +184,8 @@ translate_token(struct branch *b, FILE *out)
 
 	if (len > 0) {
 		b->unbounded |= *s == '{' ? s[len - 2] == ',' : *s != '?';
-		b->large_count |= *s == '{' && strtol(s + 1, NULL, 10) > MAX_SMALL_COUNT;
+		b->counted += *s == '{' ? MIN(strtol(s + 1, NULL, 10), SHRT_MAX) : 0;
+		b->large_count |= b->counted > MAX_SMALL_COUNT;
 		/* musl needs the 0 of "{0,4}".  A lazy repetition matches the same lines without its "?". */
 		fprintf(out, "%c%s%.*s", *s, *s == '{' && s[1] == ',' ? "0" : "", (int)len - 1, s + 1);
 		b->next += len + (s[len] == '?');
@@ -199,6 +201,8 @@ translate_token(struct branch *b, FILE *out)
 		b->depth -= *s == ')' && b->depth > 0;	/* an unmatched ")" is literal */
 		b->next = *s == '(' ? skip_group_start(s) : s + 1;
 	}
+	if (len == 0 && *b->next != '{' && strchr(".()", *s) == NULL)
+		b->counted = 0;
 }
 
 static struct branch
