@@ -178,6 +178,12 @@ checkpoint_time(const struct checkpoint *c, uint64_t offset)
 	return is_up_to_date(c, offset) ? -1 : c->saved_at + PAUSE;
 }
 
+void
+checkpoint_postpone(struct checkpoint *c)
+{
+	c->saved_at = rmq_now();
+}
+
 bool
 checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records)
 {

@@ -17,7 +17,7 @@ struct send_shutdown {
 	bool		 spools_at_signal;	/* shutdown_may_spool() held when that signal arrived */
 	int64_t		 input_trusted_at;	/* from this time on, a signal has not truncated the input */
 	int64_t		 deadline, grace_until;
-	uint64_t	 settled;		/* the last record that was settled when the deadline was set */
+	uint64_t	 settled;		/* the last settled record at the previous shutdown_observe() */
 };
 
 struct send_state {

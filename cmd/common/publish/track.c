@@ -75,6 +75,7 @@ track_save(struct sender *s)
 {
 	static char why[1024];
 
+	checkpoint_postpone(&s->checkpoint);
 	if (!rejects_sync(&s->rejects))
 		snprintf(why, sizeof why, "cannot write reject file '%s': %s", s->rejects.name, strerror(errno));
 	else if (checkpoint_save(&s->checkpoint, ledger_position(&s->ledger), ledger_done(&s->ledger)))

@@ -195,11 +195,8 @@ watch_times(struct sender *s)
 	enum send_timeout timeout = shutdown_check_time(&s->shutdown, s->link.was_up, now);
 	const char *error;
 
-	if (save_at >= 0 && now >= save_at) {
-		s->checkpoint.saved_at = now;	/* or tried: the next time is not at once */
-		if ((error = track_save(s)) != NULL)
-			sender_fail(s, EX_IOERR, "%s", error);
-	}
+	if (save_at >= 0 && now >= save_at && (error = track_save(s)) != NULL)
+		sender_fail(s, EX_IOERR, "%s", error);
 	if (timeout == SEND_GRACE_EXPIRED)
 		give_up(s, "interrupted, and not confirmed within", LINK_GRACE);
 	else if (timeout == SEND_LIMIT_EXPIRED)
