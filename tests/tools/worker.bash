@@ -73,3 +73,9 @@ restrict() { # CONFIGURE WRITE READ
 	permit "$queue" "$@"
 	url=amqp://$queue:secret@${AMQP_URL##*@}
 }
+
+# Takes the first message of the quorum queue, and prints how often it had been requeued.
+requeues() {
+	peer get-json "$queue" >message
+	json 'max(it.get("headers", {}).get(f"x-{name}-count", 0) for name in ("acquired", "delivery"))' message
+}

@@ -16,12 +16,6 @@ setup() {
 
 teardown() { teardown_case; }
 
-# Takes the first message of the quorum queue, and prints how often it had been requeued.
-requeues() {
-	peer get-json "$queue" >message
-	json 'max(it.get("headers", {}).get(f"x-{name}-count", 0) for name in ("acquired", "delivery"))' message
-}
-
 requeues_once() { # STATUS ARG...
 	queue declare --queue-type quorum "$queue"
 	put job=3
