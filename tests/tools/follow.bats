@@ -372,6 +372,8 @@ load ../follow
 	run -64 send -l --follow -f a.log b.log
 	[[ $output == *"; if --file is a glob, quote it"* ]]
 	run -64 once --reject-file app.log
+	[ ! -e app.log ]
+	touch app.log
 	for n in {1..40}; do echo "$n" >"app.log.$n"; done
 	run -66 bash -c 'ulimit -n 16; send -l -f app.log --follow=once'
 	[[ $output == "send: cannot read the files beside 'app.log': "* ]]
