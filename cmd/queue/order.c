@@ -86,7 +86,7 @@ delete_queue(struct order_session *s, const char *name)
 	rmq_delete_queue(s->mq, name, if_unused, if_empty);
 	if (!order_answer(s, &e))
 		return no_answer(s, "delete", name, "quorum queues support neither --if-empty nor --if-unused; "
-		    "instead stop its clients, check it with 'queue wait --empty' or 'queue stat', "
+		    "instead stop its clients, check it with 'queue wait --done', "
 		    "and run 'queue delete' without these options");
 	if (e.code != 0)
 		return order_refused(s, "delete", name, &e);

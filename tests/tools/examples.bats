@@ -464,6 +464,50 @@ replacement() { sed -n '/^## Change a classic/,/^## Record/p' "$root/docs/recipe
 	[ "$(receive -q ledger -c 1 -W 60)" = held ]
 }
 
+# Each example that moves old-orders and then deletes it must give up instead.
+refuse_deletion() { # SECS
+	local page line
+	declare_queue orders
+	while read -r page; do
+		line=$(awk '/^rmq move.* old-orders .*&&/, /queue delete/' "$page")
+		run -1 sh -c "${line/wait --done/& -W $1}"
+		[[ $output == *"timed out after $1 s: queue 'old-orders' still has 1 "* ]]
+	done < <(grep -rl 'queue delete old-orders' "$root/docs" "$root/README.md")
+	[ -n "$line" ]
+}
+
+@test "every example waits with --done before it deletes a queue" {
+	find "$root/docs" "$root/README.md" -name '*.md' -exec awk '
+		/^```/ { inside = !inside; waited = 0 }
+		inside && /queue wait --done.*&&/ { waited = 1 }
+		inside && /queue delete/ && !waited { print FILENAME ": " $0; found = 1 }
+		END { exit found }' {} +
+}
+
+@test "the examples that move and delete a queue keep the messages that a consumer holds" {
+	need_control management
+	drop_all
+	queue declare --queue-type classic old-orders
+	send -q old-orders held
+	spawn holder worker -q old-orders -p 1 --grace 0 -- sh -c 'touch started; exec sleep 600'
+	await 60 test -e started
+	refuse_deletion 5
+	end_spawned
+	[ "$(receive -q old-orders -c 1 -W 60)" = held ]
+}
+
+@test "the examples that move and delete a queue keep native retries that are not yet due" {
+	need_control management
+	can_delay || skip 'needs RabbitMQ 4.3'
+	local options=(-q old-orders --attempts 2 --delays 10m --retry-type native --hold 0)
+	drop_all
+	worker --setup "${options[@]}"
+	work-publish -q old-orders later
+	worker "${options[@]}" --max-jobs 1 -- false
+	refuse_deletion 20
+	drop old-orders old-orders.dead
+}
+
 shows_address() { queue info hung | grep -oE '[0-9.]+:[0-9]+, user' | cut -d , -f 1 | grep . >address; }
 
 @test "the recipe for a stuck consumer" {

@@ -184,7 +184,7 @@ setup() {
 @test "what a queue's type cannot do is one line, and 78" {
 	queue declare --queue-type=quorum "$q"
 	run -78 queue delete --if-unused "$q"
-	[ "$output" = "queue delete: cannot delete queue '$q': quorum queues support neither --if-empty nor --if-unused; instead stop its clients, check it with 'queue wait --empty' or 'queue stat', and run 'queue delete' without these options" ]
+	[ "$output" = "queue delete: cannot delete queue '$q': quorum queues support neither --if-empty nor --if-unused; instead stop its clients, check it with 'queue wait --done', and run 'queue delete' without these options" ]
 	queue wait --empty "$q"
 	[ "$(queue stat "$q")" = "$q 0 0" ]
 	queue delete "$q"
