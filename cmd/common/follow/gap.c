@@ -25,7 +25,7 @@ is_unseen(const struct tracker *t, const struct listing_entry *e, int64_t known_
 	return e->info.mtime_ns > known_ns;
 }
 
-/* Warns only once per inode, because shred(1) overwrites a file several times. */
+/* Does not repeat the warning for the inode of the last one, because shred(1) overwrites a file several times. */
 static void
 warn_shredded(struct tracker *t, const struct listing_entry *e)
 {

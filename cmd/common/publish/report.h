@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* report - the file of --report, which is written at every ending but a usage error */
+/* report - the file of --report, written at every ending but a usage error or a checkpoint in use by another run */
 #ifndef PUBLISH_REPORT_H
 #define PUBLISH_REPORT_H
 
