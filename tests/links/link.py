@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 
 import proxy
 
-TUNE_OK, QOS, CONSUME, PUBLISH = (10, 31), (60, 10), (60, 20), (60, 40)
+TUNE_OK, QOS, CONSUME, PUBLISH, GET_OK = (10, 31), (60, 10), (60, 20), (60, 40), (60, 71)
 TICK = 0.1  # seconds of data in each piece; shorter ones cost more CPU time
 BUFFER, SEGMENT = 65536, 1400  # bytes
 
@@ -48,8 +48,8 @@ class Connection(proxy.Connection):
         super().__init__(client, broker, Methods(self.note), Methods(self.note))
         self.link, self.carried, self.publishes = link, Counter(), 0
         self.qos, self.prefetch_of = {}, {}  # by channel, and by consumer tag
-        self.cut_at = time.monotonic() + link.words.get("cut-secs", math.inf)
-        self.broken = False
+        self.cut_at = math.inf
+        self.broken = self.carried_message = False
 
     def note(self, method, frame):
         link, channel = self.link, frame[1:3]
@@ -63,9 +63,12 @@ class Connection(proxy.Connection):
             link.subscribed.set()
         elif method == proxy.DELIVER:
             link.prefetches.append(self.prefetch_of.get(short_string(frame, 11), 0))
+            link.redelivered += frame[20 + frame[11]]  # after the consumer tag and the delivery tag
         elif method == PUBLISH:
             self.publishes += 1
-        if method in (proxy.DELIVER, PUBLISH):
+        if method in (proxy.DELIVER, GET_OK, PUBLISH):
+            self.carried_message = True
+            self.cut_at = min(self.cut_at, time.monotonic() + link.words.get("cut-secs", math.inf))
             link.first_message_at = link.first_message_at or time.monotonic()
         return self.publishes >= link.words.get("cut-publishes", math.inf) and method == PUBLISH and link.may_cut()
 
@@ -88,7 +91,7 @@ class Connection(proxy.Connection):
         poll.register(source, select.POLLIN)
         while is_open or pieces:
             now = time.monotonic()
-            due = pieces[0][0] if pieces else now + (TICK if self.cut_at < math.inf else 60)
+            due = pieces[0][0] if pieces else now + (TICK if "cut-secs" in self.link.words else 60)
             read_at = math.inf if not is_open else now if unbounded else free_at
             if due <= now:
                 yield pieces.popleft()[1]
@@ -111,6 +114,9 @@ class Connection(proxy.Connection):
         data = methods.passable(data[:size] if cuts else data)
         target.sendall(data)
         self.carried[direction] += len(data)
+        link.quiet = max(link.quiet, time.monotonic() - self.heard)
+        if data and direction == "up":
+            self.heard = time.monotonic()
         if (cuts or methods.stopped) and not self.broken:
             self.fail()
 
@@ -129,7 +135,7 @@ class Link:
     def __init__(self, words, shaped):
         self.words, self.rate = words, math.inf if shaped else words.get("rate", math.inf)
         self.connections, self.connect_times, self.cut_times, self.heartbeats, self.prefetches = [], [], [], [], []
-        self.subscribed, self.first_message_at = threading.Event(), None
+        self.subscribed, self.first_message_at, self.redelivered, self.quiet = threading.Event(), None, 0, 0
         self.listener = self.narrow_socket()
         self.listener.bind(("" if shaped else "127.0.0.1", 0))
         self.listener.listen()
@@ -141,7 +147,8 @@ class Link:
         end = socket.socket()
         for option in socket.SO_RCVBUF, socket.SO_SNDBUF:
             end.setsockopt(socket.SOL_SOCKET, option, int(min(BUFFER, max(4096, self.rate * TICK))))
-        end.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, SEGMENT)
+        if "rate" in self.words:
+            end.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, SEGMENT)
         end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         return end
 
@@ -152,6 +159,9 @@ class Link:
                 client, broker = self.listener.accept()[0], self.narrow_socket()
                 broker.connect((url.hostname, url.port or 5672))
                 self.connect_times.append(time.monotonic())
+                for connection in self.connections:
+                    if connection.broken and "dead" in self.words:
+                        connection.cut()  # The broker would take a minute to notice.
                 self.connections.append(Connection(self, client, broker))
                 self.connections[-1].start()
 
@@ -161,8 +171,10 @@ class Link:
     def facts(self):
         carried = sum((connection.carried for connection in self.connections), Counter())
         pauses = [min((at - cut for at in self.connect_times if at > cut), default=0) for cut in self.cut_times]
-        facts = {"connections": len(self.connections), "cuts": len(self.cut_times), "up": carried["up"],
-                 "down": carried["down"], "pause": round(max(pauses, default=0), 1)}
+        facts = {"connections": sum(connection.carried_message for connection in self.connections),
+                 "cuts": len(self.cut_times), "pause": round(max(pauses, default=0), 1),
+                 "up": carried["up"], "down": carried["down"], "quiet": round(self.quiet, 1),
+                 "redelivered": self.redelivered}
         for name, values in ("heartbeat", self.heartbeats), ("prefetch", self.prefetches):
             if values:
                 facts |= {f"first-{name}": values[0], f"last-{name}": values[-1],

@@ -27,7 +27,7 @@ class Messages:
         self.words, self.sizes, self.folder, self.channel = words, sizes, folder, connection.channel()
         self.names = {word: f"{folder.name}.{word}" for word in "QTX"}
         self.is_sent = "file" in words or "spool" in words
-        self.queues = {"Q": Counter(), "T": Counter()}
+        self.taken = {}  # bodies by queue
         self.declare("T", self.is_sent)
         self.declare("Q", not self.is_sent)
         self.channel.exchange_declare(self.names["X"], "topic", durable=True)
@@ -91,10 +91,16 @@ class Messages:
         return sum((self.whole(path.read_bytes()) for path in self.folder.glob(pattern)), Counter())
 
     def drained(self, word):
-        """Empties a queue, and returns all that has been taken from it. A stream cannot be emptied."""
-        while "stream" not in self.words and (data := self.channel.basic_get(self.names[word], auto_ack=True)[2]):
-            self.queues[word].update(self.whole(data))
-        return self.queues[word]
+        """Stays subscribed to a queue, and returns all that has been taken from it. A stream cannot be drained."""
+        if "stream" in self.words:
+            return Counter()
+        ready, process_events = 0, self.channel.connection.process_data_events
+        if word not in self.taken:
+            wait_until(lambda: self.count(word).consumer_count == 0)
+            ready, self.taken[word] = self.count(word).message_count, []
+            self.channel.basic_consume(self.names[word], lambda *delivery: self.taken[word].append(delivery[3]), True)
+        wait_until(lambda: process_events(0.1) or len(self.taken[word]) >= ready)
+        return self.whole(b"".join(self.taken[word]))
 
     def unsent(self):
         """What a sender's report says is still to be sent from F."""
@@ -107,13 +113,12 @@ class Messages:
         if "new" in self.words:
             self.words = {word: value for word, value in self.words.items() if word != "new"}
             self.declare("T" if self.is_sent else "Q", True)
-        wait_until(lambda: self.count("Q").consumer_count == 0)
         done = self.stored("stdout") + self.drained("T")
         left = self.drained("Q") + self.stored("D/new/*") + self.unsent()
         return {"done": len(done), "left": len(left), "lost": len(self.sizes) - len(done + left),
                 "repeats": done.total() - len(done), "both": len(done & left)}
 
     def close(self):
-        for word in self.queues:
+        for word in "QT":
             self.channel.queue_delete(self.names[word])
         self.channel.exchange_delete(self.names["X"])

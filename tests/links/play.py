@@ -15,7 +15,7 @@ import tempfile
 import time
 import traceback
 from collections import namedtuple
-from concurrent.futures import ThreadPoolExecutor, as_completed
+from concurrent.futures import ProcessPoolExecutor, as_completed
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -28,7 +28,7 @@ from kinds import wait_until  # noqa: E402
 from link import Link  # noqa: E402
 from messages import Messages  # noqa: E402
 
-STAGGER = 0.2  # seconds between the starts of two cells
+STAGGER = 0.4  # seconds between the starts of two cells
 REQUEUE_TIME = 15  # seconds for which a missing message is awaited
 COMPARISONS = {"=": operator.eq, "!=": operator.ne, "<": operator.lt, ">": operator.gt,
                "<=": operator.le, ">=": operator.ge,
@@ -173,7 +173,7 @@ def main():
         any(re.search(pattern, str(cell)) for cell in table) or sys.exit(f"no cell matches {pattern}")
     cells = [cell for cell in table if any(re.search(pattern, str(cell)) for pattern in options.patterns)]
     failures = 0
-    with ThreadPoolExecutor(len(cells)) as pool:
+    with ProcessPoolExecutor(len(cells)) as pool:  # As threads, all proxies would wait while one cell is busy.
         for future in as_completed(pool.submit(play, cell, options, STAGGER * n) for n, cell in enumerate(cells)):
             failed, report = future.result()
             failures += failed
