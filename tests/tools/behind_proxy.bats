@@ -103,7 +103,7 @@ greet_as() { # PRODUCT/VERSION
 		exec socat - TCP:127.0.0.1:$(port_of tls)
 	END
 	spawn http socat -d -d TCP-LISTEN:0,bind=127.0.0.1,fork 'EXEC:sh connect'
-	sed -n '/^## Use TLS through/,/^## Test/{s/rabbit\.example/other.example/; p}' "$tests/../docs/recipes.md" >recipe
+	sed -n '/^## Tunnels/,/^## Slow/{s/rabbit\.example/other.example/; p}' "$tests/../docs/networks.md" >recipe
 	spawn forward sh -c "$(sed -n "s/LISTEN:5671/LISTEN:0/; s/proxy\.example/127.0.0.1/; s/3128 &/$(port_of http)/
 		s/^socat/exec & -d -d/p" recipe)"
 	probe=$(sed -n "s|user:password@localhost:5671|${login#*//}@localhost:$(port_of forward)/${address#*/}|p" recipe)

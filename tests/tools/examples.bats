@@ -33,7 +33,7 @@ drop_all() {
 		pages bills bills.parked sales restored thumbs thumbs.dead \
 		traces charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
 		pictures.dead pictures.retry.5s texts texts.dead accounts \
-		hooks hooks.dead hooks.retry.{5s,30s,5m} readings readings.dead prices europe tokens
+		hooks hooks.dead hooks.retry.{5s,30s,5m} readings readings.dead prices europe tokens euros euros.dead cents
 }
 
 teardown_file() { drop_all; }
@@ -366,10 +366,19 @@ start_webhook() {
 	[ "$(sqlite3 readings.db 'SELECT count(*) FROM readings')" = 1201 ]
 }
 
+@test "the recipe for a transform keeps properties, and sets only bad messages aside" {
+	need_programs jq
+	alone /usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'Transform many'
+	printf '%s\n' '{"price":1}' '{"price":[]}' broken '{"price":2}' | send -l -q euros -H shop=7
+	run -1 sh -c "$(sed -n '/^rmq worker -q euros/,/convert.log/p' "$root/docs/recipes.md")"
+	[ "$(receive -q cents --until-done -F '%s %{shop}\n' | sort)" = $'{"price":100} 7\n{"price":200} 7' ]
+	[ "$(receive -q euros.dead --until-done | LC_ALL=C sort)" = $'broken\n{"price":[]}' ]
+}
+
 @test "the recipe for an RPC service fails for a wrong or missing request" {
 	need_programs jq
 	drop_all
-	sed -n '/^## Stand in for/,/^The last line/p' "$root/docs/recipes.md" | page_lines - >recipe
+	sed -n '/^### Stand in for/,/^The last line/p' "$root/docs/recipes.md" | page_lines - >recipe
 	sh recipe
 	sed -i s/A17/B18/ checkout
 	run -1 sh recipe
@@ -380,7 +389,7 @@ start_webhook() {
 
 @test "the recipe for several workers has one true verdict" {
 	need_control management
-	sed -n '/^## Share a batch/,/^Old dead/p' "$root/docs/recipes.md" | page_lines - >recipe
+	sed -n '/^### Share a batch/,/^Old dead/p' "$root/docs/recipes.md" | page_lines - >recipe
 	make_photos
 	drop_all
 	printf '%s\0' photos/* | work-publish -q thumbs -0
@@ -401,12 +410,12 @@ start_webhook() {
 	run -1 worker -q thumbs --attempts 1 --until-done -I {} -- ./thumbnail {}
 	eval "$(grep '^rmq move --discard' "$root/docs/recipes.md")"
 	work-publish -q thumbs 17.jpg
-	sh -c "$(sed -n '/^## Share a batch/,/^Old dead/p' "$root/docs/recipes.md" | page_lines -)"
+	sh -c "$(sed -n '/^### Share a batch/,/^Old dead/p' "$root/docs/recipes.md" | page_lines -)"
 	grep 'thumbnail of 17.jpg' thumbs.log
 	grep missing.jpg failed.json
 }
 
-replacement() { sed -n '/^## Change a classic/,/^## Record/p' "$root/docs/recipes.md" | page_lines -; }
+replacement() { sed -n '/^### Change a classic/,/^### Record/p' "$root/docs/recipes.md" | page_lines -; }
 
 @test "the recipe for a quorum queue also replaces one, and gives it a dead-letter queue" {
 	need_control management

@@ -185,7 +185,7 @@ sys.exit(subprocess.call(sys.argv[3:], **{sys.argv[2]: theirs}))'
 }
 
 @test "the recipe gives a file for each key and day" {
-	recipe() { sed -n "/^## Split logs by key/,/^## [^S]/{ /^\`\`\`$1/,/^\`\`\`\$/p; }" "$tests/../docs/recipes.md" | grep -v '^```'; }
+	recipe() { sed -n "/^### Split logs by key/,/^### [^S]/{ /^\`\`\`$1/,/^\`\`\`\$/p; }" "$tests/../docs/recipes.md" | grep -v '^```'; }
 	mkdir logs
 	recipe shell | sed "s|/var/log/app|$PWD/logs|" >collect
 	spawn collectors bash -c 'trap "kill \$(jobs -p); wait" TERM; . ./collect'
