@@ -118,7 +118,7 @@ foreach(file IN LISTS scenarios)
   endforeach()
 endforeach()
 set_property(TEST tools_smoke APPEND PROPERTY LABELS smoke) # scripts/test --quick
-set_tests_properties(conservation_compare.slow conservation_conservation.slow PROPERTIES COST 150000)
+set_tests_properties(conservation_compare.slow conservation_conservation.slow links_table.slow PROPERTIES COST 150000)
 set_tests_properties(hostile_hostile.slow PROPERTIES PROCESSORS 4) # it plays many scenes at once
 
 add_test(NAME soak_fuzz COMMAND ${PROJECT_SOURCE_DIR}/scripts/fuzz 600)
