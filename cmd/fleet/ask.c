@@ -281,6 +281,13 @@ report_failing_workers(const struct asking *a)
 	return i;
 }
 
+static const char *
+late_answers_advice(const struct asking *a)
+{
+	return a->what->order == REQUEST_LIST ? "-W sets how long to wait" :
+	    "the request may still apply to workers that have not answered, and -W sets how long to wait";
+}
+
 /* A request that is only on its way may still be obeyed. */
 static int
 tell_few(struct asking *a)
@@ -296,10 +303,11 @@ tell_few(struct asking *a)
 		tool_warn("too few workers of fleet '%s' are healthy: %zu of %" PRId64, fleet, n,
 		    a->what->count > 0 ? a->what->count : 1);
 	else if (n > 0)
-		tool_warn("only %zu of %" PRId64 " workers of fleet '%s' answered", n, a->what->count, fleet);
+		tool_warn("only %zu of %" PRId64 " workers of fleet '%s' answered; %s", n, a->what->count, fleet,
+		    late_answers_advice(a));
 	else
-		tool_warn("cannot %s fleet '%s': no %sworker answered", verb, fleet,
-		    a->what->select.count > 0 ? "selected " : "");
+		tool_warn("cannot %s fleet '%s': no %sworker answered; %s", verb, fleet,
+		    a->what->select.count > 0 ? "selected " : "", late_answers_advice(a));
 	return EX_FEWER;
 }
 
@@ -312,7 +320,12 @@ verdict(struct asking *a)
 	}
 	if (a->stage == TURNED_DOWN)
 		return tell_refusal(a);
-	return is_too_few(a) ? tell_few(a) : EX_OK;
+	if (is_too_few(a))
+		return tell_few(a);
+	/* Without --count, a late worker cannot be noticed. */
+	if (a->what->order != REQUEST_LIST && a->what->count == 0 && a->what->limit < 0 && isatty(STDERR_FILENO))
+		tool_warn("%s", late_answers_advice(a));
+	return EX_OK;
 }
 
 static bool

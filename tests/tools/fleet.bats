@@ -18,6 +18,7 @@ setup() {
 	need_steady_broker # fleet waits one second for answers
 	host=$(hostname)
 	guest=fleet_$BATS_TEST_NUMBER
+	may_apply='the request may still apply to workers that have not answered, and -W sets how long to wait'
 }
 
 teardown() {
@@ -147,13 +148,13 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	[[ ${#lines[@]} -eq 1 && $output == "$host $a_pid "* ]]
 	expect_status 0 a
 	run -1 fleet --select "host=$host" --select "pid=$a_pid" "$f" drain
-	[ "$output" = "fleet: cannot drain fleet '$f': no selected worker answered" ]
+	[ "$output" = "fleet: cannot drain fleet '$f': no selected worker answered; $may_apply" ]
 }
 
 @test "fewer workers than --count are 1, a fleet without any is 67, and nothing of it is left" {
 	start_workers a
 	run -1 fleet -c 2 -W 3 "$f"
-	[ "${lines[1]}" = "fleet: only 1 of 2 workers of fleet '$f' answered" ]
+	[ "${lines[1]}" = "fleet: only 1 of 2 workers of fleet '$f' answered; -W sets how long to wait" ]
 	kill -TERM "$a_pid"
 	expect_status 0 a
 	run -67 fleet "$f" pause
@@ -161,12 +162,25 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	run -67 exchange stat "fleet.$f"
 }
 
+@test "a worker that answers late is paused all the same, as the error or a terminal is told" {
+	start_workers a
+	kill -STOP "$a_pid"
+	run -1 fleet "$f" pause
+	kill -CONT "$a_pid"
+	[ "$output" = "fleet: cannot pause fleet '$f': no worker answered; $may_apply" ]
+	await 20 fleet -c 1 --select state=paused "$f"
+	run -0 on_terminal "fleet $f resume"
+	[ "${lines[-1]}" = "fleet: $may_apply" ]
+	run -0 --separate-stderr fleet "$f" resume
+	[ -z "$stderr" ]
+}
+
 @test "somebody listens, and no worker answers: 1" {
 	exchange declare "fleet.$f" fanout
 	queue declare "$q"
 	queue bind "$q" "fleet.$f"
 	run -1 fleet -W 0.2 "$f" drain
-	[ "$output" = "fleet: cannot drain fleet '$f': no worker answered" ]
+	[ "$output" = "fleet: cannot drain fleet '$f': no worker answered; $may_apply" ]
 	[ "$(receive -q "$q" -c 1)" = '{"order":"drain","select":[]}' ]
 	exchange delete "fleet.$f"
 }
