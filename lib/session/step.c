@@ -31,6 +31,16 @@ went_with_vhost(const struct rmq *mq, const struct step *s, const struct rmq_err
 }
 
 /*
+ * Each refusal costs a channel, and the broker may still count the closed one when its successor is opened.  At a limit
+ * on channels, the set-up can therefore advance only if the next connection continues from what this one has learned.
+ */
+static bool
+hit_channel_limit(const struct rmq *mq, const struct rmq_error *e)
+{
+	return mq->state == SESSION_SETTING_UP && e->refusal.kind == RMQ_REFUSAL_LIMIT && e->code == AMQP_NOT_ALLOWED;
+}
+
+/*
  * What was deleted while in use is not created again, because its operator may be about to declare it with other
  * settings.  The exception is a queue that probably went with its virtual host.
  */
@@ -43,6 +53,9 @@ step_reset(struct rmq *mq, struct step *s, const struct rmq_error *e)
 	h->cancelled &= !went_with_vhost(mq, s, e);
 	h->existed |= s->request.kind == STEP_QUEUE && s->attempt.done && !s->request.exclusive;
 	h->looked |= s->request.kind == STEP_EXCHANGE && !s->attempt.look_first;
+	s->attempt.done = false;
+	if (hit_channel_limit(mq, e) && !h->cancelled && !h->locked)
+		return;
 	step_begin(s, h->cancelled || h->locked || (mq->trying.record_refused && e->status == RMQ_NO_DESTINATION));
 	if (limit_matched && !delivery_limit_reset(h->arguments, &mq->error))
 		session_failed(mq);

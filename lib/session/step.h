@@ -23,7 +23,7 @@ struct step_request {
 	bool		 durable, exclusive, auto_delete, internal, denied_will_do, no_stream, tell_made;
 };
 
-/* The progress on the current connection.  Each connection starts it from zero. */
+/* The progress on the current connection.  The next one starts from zero, except after a limit on channels. */
 struct step_attempt {
 	bool		 find_only;		/* the queue or exchange must not be created */
 	bool		 passive;		/* the next request is a look */

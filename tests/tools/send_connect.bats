@@ -332,6 +332,22 @@ unlimit() {
 	expect_status 0 waits 20
 }
 
+# The broker often still counts a channel that it has closed, so each run is likely to meet the limit.
+@test "one channel is enough for declarations that the broker refuses at first" {
+	need_control ctl
+	need_steady_broker
+	queue declare --queue-type quorum one_channel
+	add_guest one_channel '.*' '.*' '.*'
+	"$broker" ctl set_user_limits one_channel '{"max-channels": 1}'
+	for i in {1..5}; do
+		seq 3 | send -u "$guest_url" -l -q "one_channel.$i" --connect-timeout 5
+		work-publish -u "$guest_url" -q one_channel --connect-timeout 5 x
+		[ "$(depth "one_channel.$i")" -eq 3 ]
+	done
+	delete_guest one_channel
+	await_depth 10 5 one_channel
+}
+
 # bats test_tags=slow
 @test "a limit of queues is waited for, then 69" {
 	limit '{"max-queues": 0}'
