@@ -54,6 +54,7 @@ enum rmq_refusal_kind {
 	RMQ_REFUSAL_LOGIN,		/* the user or the password */
 	RMQ_REFUSAL_TOKEN_EXPIRED,
 	RMQ_REFUSAL_DEPRECATED,
+	RMQ_REFUSAL_PROXY_OUTAGE,	/* a proxy has lost its broker, or is shutting down */
 	RMQ_REFUSAL_CRASH		/* an internal error without a reason */
 };
 

@@ -4,6 +4,7 @@
  * what follows.  None is passed over in silence.
  */
 #include "session/session.h"
+#include "wire/handshake.h"
 
 /* Seen in clusters of 3.10 whose nodes restart: a consumer of ours is there, says the broker once more. */
 static bool
@@ -221,6 +222,8 @@ on_other_channel(struct rmq *mq, const struct frame *f)
 	connection_skip(&mq->connection, f->size);
 	if (f->channel == 0) {
 		connection_control(&mq->connection, f);
+	} else if (handshake_proxy_outage(&mq->connection, f)) {
+		return;
 	} else if (f->channel == INSPECT_CHANNEL && mq->inspection.channel != INSPECT_CLOSED) {
 		inspect_frame(mq, f);
 		if (mq->state >= SESSION_LEAVING || session_is_down(mq))
@@ -269,6 +272,8 @@ incoming_next(struct rmq *mq, struct rmq_event *ev)
 	if (!is_closing(mq) && starts_content(mq, &f))
 		return delivery_next(mq, &f, ev);
 	connection_skip(&mq->connection, f.size);
+	if (handshake_proxy_outage(&mq->connection, &f))
+		return 0;
 	if (is_closing(mq))
 		while_closing(mq, &f);
 	else if (f.type == FRAME_METHOD && mq->content.id == 0)

@@ -214,10 +214,18 @@ fail_for_good(struct rmq *mq, const struct rmq_error *e)
 	session_failed(mq);
 }
 
+/* AMQProxy forwards nothing before it has answered the first channel.open. */
+static bool
+nothing_was_forwarded(struct rmq *mq, const struct rmq_error *e)
+{
+	return e->refusal.kind == RMQ_REFUSAL_PROXY_OUTAGE && !mq->reopened &&
+	    awaited_first(mq, AMQP_CHANNEL_OPEN_OK_METHOD) != NULL;
+}
+
 static void
 forget_connection(struct rmq *mq, const struct rmq_error *e)
 {
-	bool refused = mq->state == SESSION_SETTING_UP && is_refusal(e);
+	bool refused = mq->state == SESSION_SETTING_UP && (is_refusal(e) || nothing_was_forwarded(mq, e));
 	bool refused_alone = mq->trying.record_refused && mq->state == SESSION_READY && keep_trying_covers(mq, e) &&
 	    mq->publisher.counts.in_doubt == 1;
 

@@ -270,7 +270,8 @@ on_close(struct connection *c, const amqp_connection_close_t *close)
 	struct refusal r = refusal_parse(close->reply_code, reply);
 	enum rmq_status status = handshake_close_status(&r);
 	const char *said = reply.len > 0 ? reply.data : "the broker gave no reason";
-	int len = reply.len > 0 ? (int)reply.len : INT_MAX, code = close->reply_code;
+	int len = reply.len > 0 ? (int)reply.len : INT_MAX;
+	int code = r.cause.kind == RMQ_REFUSAL_PROXY_OUTAGE ? 0 : r.code;	/* 0, as for any lost connection */
 	const char *advice = c->config->advice.no_password;
 	amqp_connection_close_ok_t ok = { 0 };
 
@@ -292,6 +293,27 @@ on_close(struct connection *c, const amqp_connection_close_t *close)
 	transport_write(&c->transport, &(struct iovec){ c->out.data, c->out.len }, 1, NULL);
 	connection_drop(c);
 	return false;
+}
+
+/* AMQProxy can report the loss of its broker by closing only the channel, with its own reason or the broker's. */
+bool
+handshake_proxy_outage(struct connection *c, const struct frame *f)
+{
+	const amqp_channel_close_t *close;
+	struct refusal r;
+	void *method;
+
+	if (f->type != FRAME_METHOD || codec_method_id(f->payload) != AMQP_CHANNEL_CLOSE_METHOD)
+		return false;
+	recycle_amqp_pool(&c->pool);
+	if (!codec_get_method(f->payload, &c->pool, &method, NULL))
+		return false;
+	close = method;
+	r = refusal_parse(close->reply_code, bytes_from_amqp(close->reply_text));
+	if (r.cause.kind != RMQ_REFUSAL_PROXY_OUTAGE && r.code != AMQP_CONNECTION_FORCED)
+		return false;
+	on_close(c, &(amqp_connection_close_t){ .reply_code = close->reply_code, .reply_text = close->reply_text });
+	return true;
 }
 
 static bool

@@ -38,6 +38,9 @@ static const struct pattern {
 	{ RMQ_REFUSAL_TOPIC, 403, "write access to topic '", "" },
 	{ RMQ_REFUSAL_EXCHANGE_TYPE, 0, "unknown exchange type '", "" },
 	{ RMQ_REFUSAL_CRASH, 541, "INTERNAL_ERROR", "INTERNAL_ERROR" },
+	/* AMQProxy's own texts (client.cr, upstream.cr); their codes are 0, 403, 500 or 503. */
+	{ RMQ_REFUSAL_PROXY_OUTAGE, 0, "UPSTREAM_ERROR", "" },
+	{ RMQ_REFUSAL_PROXY_OUTAGE, 0, "AMQProxy shutdown", "" },
 };
 
 static bool
@@ -132,7 +135,7 @@ refusal_parse(int code, struct rmq_bytes text)
 
 	snprintf(copy, sizeof copy, "%.*s", (int)text.len, text.len > 0 ? (const char *)text.data : "");
 	words += strspn(copy, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_");
-	words = starts_with(words, " - ") ? words + strlen(" - ") : copy;
+	words = starts_with(words, " - ") && !starts_with(copy, "UPSTREAM_ERROR") ? words + strlen(" - ") : copy;
 	r.cause.kind = classify(code, words);
 	if (r.cause.kind == RMQ_REFUSAL_INEQUIVALENT || r.cause.kind == RMQ_REFUSAL_INVALID_ARGUMENT)
 		sscanf(words, "%*[^']'%47[^']", r.cause.argument);
@@ -146,7 +149,8 @@ bool
 refusal_is_temporary(const struct refusal *r)
 {
 	return r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN || r->cause.kind == RMQ_REFUSAL_NO_REPLICA ||
-	    r->cause.kind == RMQ_REFUSAL_LIMIT || r->cause.kind == RMQ_REFUSAL_TOKEN_EXPIRED;
+	    r->cause.kind == RMQ_REFUSAL_LIMIT || r->cause.kind == RMQ_REFUSAL_TOKEN_EXPIRED ||
+	    r->cause.kind == RMQ_REFUSAL_PROXY_OUTAGE;
 }
 
 bool

@@ -26,6 +26,8 @@ setup_file() {
 
 @test "a second connection for copies, failed messages and replies" { play beside; }
 
+@test "outages behind AMQProxy" { play amqproxy 16; }
+
 @test "TLS" {
 	command -v openssl >/dev/null || skip "no openssl to make certificates with"
 	play tls
