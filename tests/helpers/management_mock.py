@@ -5,10 +5,12 @@
 usage: management_mock.py ADDRESS PORT [CERTIFICATES]
 
 Prints its port, then each request's path and Authorization header. The path's first segment selects the behaviour.
+If "/gzip" comes before "/api", the reply is compressed for a client that offers it.
 With a directory of certificates it speaks TLS and requires a client certificate.
 """
 
 import collections
+import gzip
 import http.server
 import json
 import os
@@ -223,11 +225,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
             body = json.dumps([{"destination_type": "queue", "destination": "sink", "routing_key": "1"}])
         elif name and status == 200:
             body = json.dumps(json.loads(body)["items"][0])
+        data = body.encode()
         self.send_response(status)
+        if url.path.endswith("gzip", 0, url.path.find("/api/")) and "gzip" in self.headers.get("Accept-Encoding", ""):
+            data = gzip.compress(data, 1)
+            print("compressed", flush=True)
+            self.send_header("Content-Encoding", "gzip")
         self.send_header("Location", "/followed?page=1")
-        self.send_header("Content-Length", len(body))
+        self.send_header("Content-Length", len(data))
         self.end_headers()
-        self.wfile.write(body.encode())
+        self.wfile.write(data)
 
 
 def main(address, port, certificates=None):

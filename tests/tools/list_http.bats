@@ -61,6 +61,30 @@ fails() { # STATUS BEHAVIOUR REASON
 	[[ $output == *"the login of an amqps:// URL is never sent over http://; use https://, or give this URL a user and password of its own" ]]
 }
 
+@test "a management URL on the AMQP host may have a certificate for the server name, or for that host" {
+	"$broker" certs tls
+	for cert in server server-wrong-host; do
+		listener=OPENSSL-LISTEN:0,bind=127.0.0.1,fork,verify=0,cert=tls/$cert.pem,key=tls/$cert.key
+		spawn "${cert//-/_}" socat -d -d "$listener" "TCP:${api#*//}"
+		await_log 'listening on' "${cert//-/_}.err"
+		url=https://localhost:$(sed -n '/listening on/{s/.*://p;q}' "${cert//-/_}.err")
+		list=(queue list --tls-ca tls/ca.pem --management-url "$url/path")
+		run -0 "${list[@]}" -u 'amqps://me:pw@localhost:1?server_name_indication=other.example'
+		[ "$(last_request)" = "/path/api/queues/%2F Basic bWU6cHc=" ]
+	done
+	run -76 "${list[@]}" -u 'amqps://me:pw@localhost:1?server_name_indication=third.example'
+	[[ $output == *third.example* ]]
+	run -76 "${list[@]}" -u "amqps://me:pw@$host:1?server_name_indication=other.example"
+	[ "$(wc -l <mock.out)" -eq 3 ]
+}
+
+@test "replies may be compressed, and the size limit counts decoded bytes" {
+	run -0 queue list --management-url "$api/gzip"
+	[[ $output == q$'\t'* && $(last_request) == compressed ]]
+	fails 76 huge/gzip "the reply is larger than 64 MiB"
+	[ "$(last_request)" = compressed ]
+}
+
 @test "beside amqps, http gets only a login of its own" {
 	token=e30.$(printf '{"exp":4102444800}' | base64).old
 	for password in pw "$token"; do

@@ -29,7 +29,8 @@ char	*urls_trim(char *text);
 /* The list from which urls_add() makes these addresses again, secrets included.  To be freed; NULL: no memory. */
 char	*urls_format(const struct rmq_uri *uris, size_t count);
 void	urls_put_encoded(FILE *out, const char *text);	/* percent-encoded */
-void	urls_put_host(FILE *out, const char *name, unsigned port);	/* HOST:PORT, IPv6 in brackets */
+void	urls_put_name(FILE *out, const char *name);	/* a URL's host, IPv6 in brackets */
+void	urls_put_host(FILE *out, const char *name, unsigned port);	/* HOST:PORT */
 
 /* The environment can be read from outside, and children are not told of it. */
 void	urls_hide_variables(void);

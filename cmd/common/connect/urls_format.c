@@ -24,7 +24,7 @@ urls_put_encoded(FILE *out, const char *text)
 }
 
 void
-urls_put_host(FILE *out, const char *name, unsigned port)
+urls_put_name(FILE *out, const char *name)
 {
 	const char *zone = strchr(name, '%');
 
@@ -34,6 +34,12 @@ urls_put_host(FILE *out, const char *name, unsigned port)
 		fprintf(out, "[%s]", name);
 	else
 		fprintf(out, "[%.*s%%25%s]", (int)(zone - name), name, zone + 1);
+}
+
+void
+urls_put_host(FILE *out, const char *name, unsigned port)
+{
+	urls_put_name(out, name);
 	fprintf(out, ":%u", port);
 }
 

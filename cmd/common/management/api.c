@@ -183,7 +183,7 @@ send_request(const struct api_request *r, const char *url, struct http_response 
 		.method = r->method,
 		.body = r->body,
 		.url = url,
-		.connect_to = endpoint->connect_to,
+		.connect_to = endpoint->uses_name ? endpoint->named_connect_to : endpoint->connect_to,
 		.broker = endpoint->broker,
 		.bearer = token_end(endpoint->broker->password) >= 0,
 		.connect_timeout_ms = connect_ms / (int64_t)api.count + 1,
@@ -216,12 +216,12 @@ parse_reply(const struct api_request *r, const struct http_response *response, s
 }
 
 static char *
-make_url(const struct api_request *r)
+make_url(const struct api_request *r, const char *base)
 {
 	const char *const segments[] = { r->vhost != NULL ? r->vhost : current_vhost(), r->name, NULL };
 	struct text url;
 
-	fprintf(text_open(&url), "%s/api/%s", api.endpoints[api.current].url, r->resource);
+	fprintf(text_open(&url), "%s/api/%s", base, r->resource);
 	for (const char *const *segment = segments; *segment != NULL && *segment != api_no_vhost; segment++) {
 		putc('/', url.out);
 		urls_put_encoded(url.out, *segment);
@@ -233,28 +233,47 @@ make_url(const struct api_request *r)
 	return text_close(&url);
 }
 
-static json_t *
-ask_current(const struct api_request *r, struct rmq_error *e)
+static bool
+fetch(const struct api_request *r, struct http_response *response, struct rmq_error *e)
 {
 	const struct endpoint *endpoint = &api.endpoints[api.current];
-	struct http_response response;
-	char *url = make_url(r);
+	const char *base = endpoint->uses_name ? endpoint->named_url : endpoint->url;
+	char *url = make_url(r, base);
 	bool ok;
 
 	*e = (struct rmq_error){ 0 };
 	if (connect_verbose)
-		tool_warn("%s %s%s", r->method, endpoint->label, url + strlen(endpoint->url));
-	ok = send_request(r, url, &response, e);
-	if (ok && response.status == HTTP_UNAUTHORIZED && api.has_answered && !r->privileged && renewal_refresh())
-		ok = send_request(r, url, &response, e);
+		tool_warn("%s %s%s", r->method, endpoint->label, url + strlen(base));
+	ok = send_request(r, url, response, e);
+	if (ok && response->status == HTTP_UNAUTHORIZED && api.has_answered && !r->privileged && renewal_refresh())
+		ok = send_request(r, url, response, e);
 	free(url);
-	return ok ? parse_reply(r, &response, e) : NULL;
+	return ok;
 }
 
 static bool
 is_temporary(const struct rmq_error *e)
 {
 	return e->status == RMQ_UNAVAILABLE || e->status == RMQ_NO_HOST;
+}
+
+/* The server name comes second, so that a certificate for the URL's own host is accepted too. */
+static json_t *
+ask_current(const struct api_request *r, struct rmq_error *e)
+{
+	struct endpoint *endpoint = &api.endpoints[api.current];
+	struct http_response response;
+	bool ok = fetch(r, &response, e);
+
+	if (!ok && response.tls_failed && endpoint->named_url != NULL && !endpoint->uses_name) {
+		struct rmq_error first = *e;
+
+		endpoint->uses_name = true;
+		endpoint->uses_name = ok = fetch(r, &response, e);
+		if (!ok && is_temporary(&first))
+			*e = first;
+	}
+	return ok ? parse_reply(r, &response, e) : NULL;
 }
 
 static json_t *

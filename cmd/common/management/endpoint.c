@@ -81,12 +81,36 @@ remove_suffix(char *text, const char *suffix)
 		text[len - n] = '\0';
 }
 
+/* If the URL's host is an AMQP host with a server name, such as the near end of a tunnel, that name may apply too. */
+static void
+add_server_name(struct endpoint *endpoint, const struct rmq_uri *u, const char *host)
+{
+	bool bracketed = *host == '[';
+	int len = (int)strcspn(host + bracketed, bracketed ? "]" : ":/"), written = len + 2 * bracketed;
+	const char *name = u->server_name;
+	struct text url, connect_to;
+
+	for (size_t i = 0; i < u->nhosts && name != NULL && *name != '\0' && endpoint->named_url == NULL; i++) {
+		if (strncasecmp(u->hosts[i].name, host + bracketed, (size_t)len) != 0 ||
+		    u->hosts[i].name[len] != '\0' || host[written - 1] == '\0')
+			continue;
+		fprintf(text_open(&url), "%.*s", (int)(host - endpoint->url), endpoint->url);
+		urls_put_name(url.out, name);
+		fputs(host + written, url.out);
+		endpoint->named_url = text_close(&url);
+		fprintf(text_open(&connect_to), "::%.*s:", written, host);
+		endpoint->named_connect_to = text_close(&connect_to);
+	}
+}
+
 /* Parses the user's management URL, which may end in "/api", or in a fragment such as "/#/queues" from a browser. */
 static struct endpoint
-parse(const struct rmq_uri *u, const char *url)
+parse(const struct rmq_config *config, const char *url)
 {
+	const struct rmq_uri *u = config->uris;
 	size_t scheme = scheme_length(u, url);
 	char *copy = text_check(strdup(url)), *host = copy + scheme, *at = strrchr(host, '@');
+	struct endpoint endpoint;
 	struct text label;
 
 	if (at != NULL && at != host + strcspn(host, "/?#@"))
@@ -98,7 +122,10 @@ parse(const struct rmq_uri *u, const char *url)
 	remove_suffix(host, "/");
 	remove_suffix(host, "/api");
 	fprintf(text_open(&label), "%.*s%s", (int)scheme, url, host);
-	return (struct endpoint){ .url = copy, .label = text_close(&label), .broker = u };
+	endpoint = (struct endpoint){ .url = copy, .label = text_close(&label), .broker = u };
+	for (size_t i = 0; i < config->nuris; i++)
+		add_server_name(&endpoint, &config->uris[i], host);
+	return endpoint;
 }
 
 struct endpoint *
@@ -109,7 +136,7 @@ endpoint_list(const struct rmq_config *config, const char *url, size_t *count)
 	*count = 0;
 	if (url != NULL) {
 		list = text_check(malloc(sizeof *list));
-		list[(*count)++] = parse(config->uris, url);
+		list[(*count)++] = parse(config, url);
 		return list;
 	}
 	for (const struct rmq_uri *u = config->uris; u < config->uris + config->nuris; u++) {

@@ -9,6 +9,9 @@ struct endpoint {
 	char		*url;		/* the base URL, to which "/api/..." is appended */
 	char		*label;		/* the base URL without a login, for messages */
 	char		*connect_to;	/* "::HOST:PORT" for CURLOPT_CONNECT_TO, or NULL */
+	/* The same address under the AMQP URL's server name, to be tried if TLS fails under `url'; or NULL. */
+	char		*named_url, *named_connect_to;
+	bool		 uses_name;	/* named_url has worked, so `url' is not tried again */
 	const struct rmq_uri *broker;
 	/* The AMQP host from which the URL was guessed, if its unusual port makes the guess doubtful; or NULL. */
 	const struct rmq_host *unverified;

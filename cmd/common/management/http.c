@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MAX_BODY = 64 * 1024 * 1024 };
+enum { MAX_BODY = 64 * 1024 * 1024 };	/* decoded bytes */
 
 static struct curl_api {
 	CURL		*(*init)(void);
@@ -272,6 +272,36 @@ explain(CURLcode code, const char *details, struct rmq_error *error)
 	return rmq_fail(error, status, 0, "%s (through the proxy in $%s)", text, proxy_variable);
 }
 
+/* Whether an IPv6 address accepted the connection and closed it, as a port forward to an IPv4 container does. */
+static bool
+was_closed_over_ipv6(CURLcode code, const char *details)
+{
+	const char *address = NULL;
+	long status = 0;
+
+	curl.getinfo(handle, CURLINFO_PRIMARY_IP, &address);
+	curl.getinfo(handle, CURLINFO_RESPONSE_CODE, &status);
+	return status == 0 && address != NULL && strchr(address, ':') != NULL && (code == CURLE_GOT_NOTHING ||
+	    code == CURLE_SEND_ERROR || code == CURLE_RECV_ERROR || is_cut_handshake(code, details));
+}
+
+/* libcurl tries a name's other addresses only while none accepts.  If IPv4 is unreachable, the first error stays. */
+static CURLcode
+perform(char details[CURL_ERROR_SIZE])
+{
+	char first_details[CURL_ERROR_SIZE];
+	CURLcode first = curl.perform(handle), code;
+
+	if (!was_closed_over_ipv6(first, details))
+		return first;
+	memcpy(first_details, details, CURL_ERROR_SIZE);
+	curl.setopt(handle, CURLOPT_IPRESOLVE, (long)CURL_IPRESOLVE_V4);
+	if ((code = curl.perform(handle)) != CURLE_COULDNT_CONNECT && code != CURLE_COULDNT_RESOLVE_HOST)
+		return code;
+	memcpy(details, first_details, CURL_ERROR_SIZE);
+	return first;
+}
+
 bool
 http_send(const struct http_request *request, struct http_response *response, struct rmq_error *error)
 {
@@ -285,6 +315,7 @@ http_send(const struct http_request *request, struct http_response *response, st
 	body.len = 0;
 	curl.setopt(handle, CURLOPT_URL, request->url);
 	curl.setopt(handle, CURLOPT_USERAGENT, "rmq-tools");
+	curl.setopt(handle, CURLOPT_ACCEPT_ENCODING, "");	/* all that this libcurl can decode */
 	curl.setopt(handle, CURLOPT_CONNECTTIMEOUT_MS, (long)request->connect_timeout_ms);
 	curl.setopt(handle, CURLOPT_TIMEOUT_MS, (long)request->timeout_ms);
 	curl.setopt(handle, CURLOPT_WRITEFUNCTION, receive);
@@ -294,8 +325,9 @@ http_send(const struct http_request *request, struct http_response *response, st
 	set_method(request);
 	set_login(request);
 	set_tls(request->broker);
-	code = curl.perform(handle);
-	*response = (struct http_response){ .body = { body.len, body.data } };
+	code = perform(details);
+	*response = (struct http_response){ .body = { body.len, body.data },
+	    .tls_failed = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CONNECT_ERROR };
 	curl.getinfo(handle, CURLINFO_RESPONSE_CODE, &response->status);
 	ok = code == CURLE_OK || explain(code, details, error);
 	curl.reset(handle);

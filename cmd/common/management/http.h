@@ -19,6 +19,7 @@ struct http_request {
 struct http_response {
 	long		 status;
 	struct rmq_bytes body;
+	bool		 tls_failed;	/* there was no response, because of the handshake or the certificate */
 };
 
 bool	http_available(void);	/* whether libcurl can be loaded */
