@@ -113,6 +113,7 @@ struct rmq_event {
 	bool		 vanished;		/* for RMQ_MADE: the queue existed on an earlier connection */
 	bool		 rebound;		/* for RMQ_MADE: the session has bindings for that queue */
 	int64_t		 heard_at;		/* for RMQ_LOST: when the last byte arrived, which may be long before */
+	int64_t		 idle_ms;	/* for RMQ_LOST: the silence after which the peer closed the socket, or 0 */
 	int		 code;			/* RMQ_RETURNED, RMQ_REFUSED, RMQ_LOST: AMQP reply code, or 0 */
 	/* The explanation for RMQ_RETURNED, RMQ_REFUSED, RMQ_BLOCKED, RMQ_LOST, RMQ_DIFFERS and RMQ_MADE. */
 	struct rmq_bytes text;

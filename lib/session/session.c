@@ -109,7 +109,7 @@ session_lost(struct rmq *mq, const char *why, bool taken_back)
 	session_event(mq, (struct rmq_event){
 	    .type = RMQ_LOST, .text = rmq_bytes(mq->lost_text), .taken_back = taken_back,
 	    .heard_at = mq->connection.last_received, .refusal = refusal,
-	    .code = taken_back ? 0 : mq->connection.error.code });
+	    .idle_ms = mq->connection.idle_ms, .code = taken_back ? 0 : mq->connection.error.code });
 }
 
 int64_t

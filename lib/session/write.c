@@ -32,7 +32,8 @@ cannot_write(struct rmq *mq)
 	struct rmq_error e = c->cause;
 
 	c->cause.status = RMQ_OK;
-	if (!connection_input(c, POLLIN) || (mq->state != SESSION_LEAVING && c->in_end > c->in_start))
+	if (!connection_input(c, POLLIN) || c->state == CONNECTION_REACHING ||
+	    (mq->state != SESSION_LEAVING && c->in_end > c->in_start))
 		return;
 	c->cause = e;
 	connection_lost(c);

@@ -59,6 +59,7 @@ void
 connection_free(struct connection *c)
 {
 	connection_drop(c);
+	transport_commit(&c->transport);
 	free(c->in);
 	rmq_buffer_free(&c->out);
 	empty_amqp_pool(&c->pool);
@@ -94,11 +95,40 @@ begin(struct connection *c, const struct rmq_uri *uri, const struct rmq_host *ho
 	c->uri = uri;
 	c->host = host;
 	name_peer(c);
-	c->error = c->cause = (struct rmq_error){ 0 };
+	c->error = c->cause = c->skipped = (struct rmq_error){ 0 };
+	c->idle_ms = 0;
 	c->frame_max = FRAME_MAX_OURS;
 	c->heartbeat = 0;
 	c->guessing = false;
 	c->state = CONNECTION_REACHING;
+}
+
+/* An address that has accepted tells more than those that refuse, so its error is the attempt's. */
+static bool
+fail_as_skipped(struct connection *c)
+{
+	c->cause.status = c->skipped.status;
+	return connection_down(c, c->skipped.status, 0, "%s", c->skipped.text);
+}
+
+/*
+ * Goes on to the name's next address if this one has not greeted, and otherwise drops the connection with `error'.  A
+ * TLS error is final, as it may be a refused certificate.  What a guess has sent is in doubt, so the session retries.
+ */
+static bool
+next_address(struct connection *c)
+{
+	bool may_skip = c->error.status == RMQ_UNAVAILABLE || (c->error.status == RMQ_PROTOCOL && !c->uri->tls);
+
+	if (!may_skip || c->guessing || !transport_has_next(&c->transport)) {
+		connection_drop(c);
+		return false;
+	}
+	c->skipped = c->error;
+	c->error = c->cause = (struct rmq_error){ 0 };
+	c->out.len = c->in_start = c->in_end = c->left_at_end = 0;
+	c->state = CONNECTION_REACHING;
+	return transport_next(&c->transport, NULL) || fail_as_skipped(c);
 }
 
 /* A name that is not known needs no address beside it. */
@@ -113,8 +143,11 @@ unreachable(struct connection *c)
 		advice = c->config->advice.unreachable;
 	if (c->cause.status == RMQ_NO_HOST)
 		return connection_down(c, c->cause.status, 0, "%s", c->cause.text);
-	return connection_down(c, c->cause.status, 0, "cannot connect to %s: %s%s%s", c->peer, c->cause.text,
+	if (c->transport.address == NULL && c->skipped.status != RMQ_OK)
+		return fail_as_skipped(c);
+	rmq_fail(&c->error, c->cause.status, 0, "cannot connect to %s: %s%s%s", c->peer, c->cause.text,
 	    connection_port_hint(c), advice != NULL ? advice : "");
+	return next_address(c);
 }
 
 bool
@@ -236,8 +269,9 @@ connection_lost(struct connection *c)
 	if (why != NULL)
 		return connection_down(c, RMQ_CONFIG, AMQP_FRAME_ERROR, "cannot log in to %s: %s (%s)", c->peer, why,
 		    c->cause.text);
-	return connection_down(c, c->cause.status, c->cause.code, "%s %s: %s%s", doing(c), c->peer, c->cause.text,
+	rmq_fail(&c->error, c->cause.status, c->cause.code, "%s %s: %s%s", doing(c), c->peer, c->cause.text,
 	    connection_port_hint(c));
+	return next_address(c);
 }
 
 /* TLS has decrypted more than was asked for: poll() knows nothing of it. */
@@ -252,9 +286,12 @@ static bool
 ended(struct connection *c)
 {
 	size_t left = c->in_end - c->in_start;
+	int64_t idle_ms = rmq_now() - (c->last_sent > c->last_received ? c->last_sent : c->last_received);
 
-	if (left == c->left_at_end)
+	if (left == c->left_at_end) {
+		c->idle_ms = idle_ms < c->heartbeat ? idle_ms : 0;	/* longer only if this process was stopped */
 		return connection_lost(c);
+	}
 	c->left_at_end = left;
 	c->cause.status = RMQ_OK;
 	return true;
@@ -348,12 +385,24 @@ deaf_until(const struct connection *c)
 	return c->stuck_since == 0 || c->blocked || limit < 0 ? INT64_MAX : c->stuck_since + limit;
 }
 
+/* When an address that has sent nothing must yield to the next one. */
+static int64_t
+greeting_deadline(const struct connection *c)
+{
+	return c->state == CONNECTION_GREETING && c->in_end == 0 ? transport_deadline(&c->transport) : INT64_MAX;
+}
+
 bool
 connection_timers(struct connection *c, int64_t now, bool may_send)
 {
 	static const uint8_t beat[] = { FRAME_HEARTBEAT, 0, 0, 0, 0, 0, 0, FRAME_END };
 	bool beats = c->heartbeat > 0 && c->state >= CONNECTION_OPENING && c->state != CONNECTION_CLOSED;
 
+	if (now >= greeting_deadline(c)) {
+		rmq_fail(&c->error, RMQ_UNAVAILABLE, 0, "no answer from %s: timed out%s", c->peer,
+		    connection_port_hint(c));
+		return next_address(c);
+	}
 	if (beats && !connection_choked(c) && now - c->last_received >= 2 * c->heartbeat) {
 		rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "no data or heartbeat for %lld s",
 		    (long long)(now - c->last_received) / 1000);
@@ -376,6 +425,8 @@ connection_deadline(const struct connection *c)
 
 	if (c->state == CONNECTION_REACHING)
 		return transport_deadline(&c->transport);
+	if (greeting_deadline(c) < deaf)
+		return greeting_deadline(c);
 	if (c->heartbeat == 0 || c->state < CONNECTION_OPENING || c->state == CONNECTION_CLOSED)
 		return deaf;
 	beat = c->out.len > 0 || c->transport.full || transport_holds_back(&c->transport) ? INT64_MAX :

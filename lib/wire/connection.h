@@ -30,6 +30,8 @@ struct connection {
 	struct transport	 transport;
 	struct rmq_error	 error;		/* why it went down */
 	struct rmq_error	 cause;		/* the same, in the words of who noticed it */
+	struct rmq_error	 skipped;	/* why an address of this attempt that had accepted was given up */
+	int64_t			 idle_ms;	/* the silence after which the peer closed the socket, or 0 */
 	char			*in;
 	size_t			 in_start, in_end, in_size;
 	bool			 in_filled;	/* by the last read: there may be more */
@@ -83,6 +85,6 @@ bool	connection_put(struct connection *, uint16_t channel, amqp_method_number_t,
 bool	connection_down(struct connection *, enum rmq_status, int code, const char *fmt, ...)
 	    __attribute__((format(printf, 4, 5)));
 const char *connection_port_hint(const struct connection *c);	/* follows an error's text; may be "" */
-bool	connection_lost(struct connection *);	/* because of .cause: what was lost depends on how far it came */
+bool	connection_lost(struct connection *);	/* because of .cause; true: the name's next address is being tried */
 
 #endif

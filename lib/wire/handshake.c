@@ -123,8 +123,10 @@ on_start(struct connection *c, const amqp_connection_start_t *start)
 		    c->server_version);
 	if (table_string(&start->server_properties, "cluster_name", &cluster) && cluster.len < sizeof c->cluster_name)
 		snprintf(c->cluster_name, sizeof c->cluster_name, "%.*s", RMQ_TEXT(cluster));
-	c->heard.plain = has_word(start->mechanisms, "PLAIN");
-	c->heard.external = has_word(start->mechanisms, "EXTERNAL");
+	/* A guess goes to the first address that accepts, so there is no hint for a broker behind another. */
+	c->heard.plain = c->skipped.status == RMQ_OK && has_word(start->mechanisms, "PLAIN");
+	c->heard.external = c->skipped.status == RMQ_OK && has_word(start->mechanisms, "EXTERNAL");
+	transport_commit(&c->transport);
 	c->state = CONNECTION_TUNING;
 	return c->guessing || log_in(c);
 }

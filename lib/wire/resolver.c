@@ -32,6 +32,7 @@ struct resolver {
 	struct addrinfo	*answer;
 	struct addrinfo	*more, *seam;	/* a second chain, and where it was tied to the first */
 	bool		 done;
+	struct resolver	*next;		/* in a list of kept lookups */
 };
 
 static void
@@ -124,12 +125,25 @@ answer_at_once(struct resolver *r)
 	r->done = true;
 }
 
-struct resolver *
-resolver_start(const char *host, uint16_t port, struct rmq_error *e)
+void
+resolver_keep(struct resolver **kept, struct resolver *r)
 {
-	struct resolver *r = calloc(1, sizeof *r);
+	r->next = *kept;
+	*kept = r;
+}
 
-	if (r == NULL || (r->host = strdup(host)) == NULL) {
+struct resolver *
+resolver_start(struct resolver **kept, const char *host, uint16_t port, struct rmq_error *e)
+{
+	struct resolver *r;
+
+	for (; (r = *kept) != NULL; kept = &r->next)
+		if (strcmp(r->host, host) == 0 && strtol(r->port, NULL, 10) == port) {
+			*kept = r->next;
+			r->next = NULL;
+			return r;
+		}
+	if ((r = calloc(1, sizeof *r)) == NULL || (r->host = strdup(host)) == NULL) {
 		rmq_no_memory(e);
 		free(r);
 		return NULL;
@@ -145,6 +159,12 @@ resolver_start(const char *host, uint16_t port, struct rmq_error *e)
 		return NULL;
 	}
 	return r;
+}
+
+bool
+resolver_is_pending(const struct resolver *r)
+{
+	return !r->done;
 }
 
 int
@@ -175,6 +195,8 @@ resolver_answer(struct resolver *r, const struct addrinfo **answer, struct rmq_e
 void
 resolver_free(struct resolver *r)
 {
-	if (r != NULL)
+	for (struct resolver *next; r != NULL; r = next) {
+		next = r->next;
 		release(r);
+	}
 }

@@ -3,6 +3,11 @@
  * Resolving, connecting and securing: a state machine that transport_advance()
  * moves on until it is up.  Each address gets an equal share of the time that
  * is left, so that a black-holed one does not use up the others' chance.
+ * One that accepts gets half of the rest for TLS and the broker's greeting: the
+ * login would not fit into less time than these take.
+ *
+ * A slow lookup is kept for the host's next attempt, which then has all its
+ * time to connect.  Otherwise each attempt looks the name up again.
  */
 #include <sys/socket.h>
 #include <sys/types.h>
@@ -111,6 +116,7 @@ resolved(struct transport *t, struct rmq_error *e)
 {
 	int n = resolver_answer(t->resolver, &t->address, e);
 
+	t->lookup_is_slow = n != -1 && rmq_now() >= t->slow_at;
 	if (n == 0 && rmq_now() >= t->deadline) {
 		rmq_fail(e, RMQ_NO_HOST, 0, "cannot resolve %s: the name server did not answer in time", t->host->name);
 		n = -1;
@@ -129,10 +135,11 @@ transport_start(struct transport *t, const struct rmq_uri *uri, const struct rmq
 	*t = (struct transport){
 		.state = TRANSPORT_RESOLVING, .fd = -1, .uri = uri, .host = host,
 		.cacertfile = cacertfile, .deadline = deadline,
+		.slow_lookups = t->slow_lookups, .slow_at = (rmq_now() + deadline) / 2,
 	};
-	if ((t->resolver = resolver_start(host->name, host->port, e)) == NULL)
+	if ((t->resolver = resolver_start(&t->slow_lookups, host->name, host->port, e)) == NULL)
 		return false;
-	return resolver_fd(t->resolver) != -1 || resolved(t, e) != -1;
+	return resolver_is_pending(t->resolver) || resolved(t, e) != -1;
 }
 
 static int
@@ -140,7 +147,7 @@ secured(struct transport *t, struct rmq_error *e)
 {
 	int n = t->api->handshake(t->tls, e);
 
-	if (n == 0 && rmq_now() >= t->deadline)
+	if (n == 0 && rmq_now() >= t->address_deadline)
 		n = refused(t, ETIMEDOUT, e);
 	if (n == 1)
 		t->state = TRANSPORT_UP;
@@ -195,14 +202,12 @@ connected(struct transport *t, struct rmq_error *e)
 	} else if (getsockopt(t->fd, SOL_SOCKET, SO_ERROR, &error, &size) == -1) {
 		error = errno;
 	}
-	if (error != 0) {
+	if (error != 0 && error != ECONNRESET && error != EPIPE) {	/* these were accepted, and show again in I/O */
 		t->address = t->address->ai_next;
 		return connect_from(t, error, e);
 	}
 	t->round_trip = measure_round_trip(t);
-	resolver_free(t->resolver);
-	t->resolver = NULL;
-	t->address = NULL;
+	t->address_deadline = transport_has_next(t) ? (rmq_now() + t->deadline) / 2 : t->deadline;
 	if (t->uri->tls)
 		return secure(t, e);
 	t->state = TRANSPORT_UP;
@@ -225,6 +230,44 @@ transport_advance(struct transport *t, struct rmq_error *e)
 		break;
 	}
 	return -1;
+}
+
+bool
+transport_has_next(const struct transport *t)
+{
+	return t->address != NULL && t->address->ai_next != NULL && rmq_now() < t->deadline;
+}
+
+static void
+close_socket(struct transport *t)
+{
+	if (t->tls != NULL)
+		t->api->free(t->tls);
+	free(t->staged);
+	if (t->fd != -1)
+		close(t->fd);
+	t->tls = NULL;
+	t->staged = NULL;
+	t->staged_start = t->staged_end = 0;
+	t->fd = -1;
+	t->full = false;
+}
+
+bool
+transport_next(struct transport *t, struct rmq_error *e)
+{
+	close_socket(t);
+	t->address = t->address->ai_next;
+	return connect_from(t, 0, e) != -1;
+}
+
+void
+transport_commit(struct transport *t)
+{
+	resolver_free(t->resolver);
+	resolver_free(t->slow_lookups);
+	t->resolver = t->slow_lookups = NULL;
+	t->address = NULL;
 }
 
 int
@@ -260,11 +303,12 @@ transport_deadline(const struct transport *t)
 {
 	switch (t->state) {
 	case TRANSPORT_CONNECTING:
+	case TRANSPORT_SECURING:
 		return t->address_deadline;
 	case TRANSPORT_RESOLVING:
-	case TRANSPORT_SECURING:
 		return t->deadline;
 	case TRANSPORT_UP:
+		return transport_has_next(t) ? t->address_deadline : INT64_MAX;
 	case TRANSPORT_DOWN:
 		break;
 	}
@@ -379,11 +423,10 @@ transport_user_timeout(struct transport *t, int64_t ms)
 void
 transport_close(struct transport *t)
 {
-	if (t->tls != NULL)
-		t->api->free(t->tls);
-	free(t->staged);
-	resolver_free(t->resolver);
-	if (t->fd != -1)
-		close(t->fd);
-	*t = (struct transport){ .state = TRANSPORT_DOWN, .fd = -1 };
+	close_socket(t);
+	if (t->resolver != NULL && t->lookup_is_slow)
+		resolver_keep(&t->slow_lookups, t->resolver);
+	else
+		resolver_free(t->resolver);
+	*t = (struct transport){ .state = TRANSPORT_DOWN, .fd = -1, .slow_lookups = t->slow_lookups };
 }

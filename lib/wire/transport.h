@@ -21,7 +21,10 @@ struct transport {
 	const struct rmq_host	*host;
 	const char		*cacertfile;
 	struct resolver		*resolver;
-	const struct addrinfo	*address;	/* the one being tried */
+	struct resolver		*slow_lookups;	/* of earlier attempts; they outlive transport_close() */
+	int64_t			 slow_at;	/* the middle of the attempt: a lookup that is pending then is slow */
+	bool			 lookup_is_slow;
+	const struct addrinfo	*address;	/* the one being tried; NULL after transport_commit() */
 	struct tls		*tls;
 	const struct tls_api	*api;		/* of it */
 	int64_t			 deadline;	/* of all addresses */
@@ -38,9 +41,12 @@ bool	transport_start(struct transport *, const struct rmq_uri *, const struct rm
 bool	transport_adopt(struct transport *, int fd, struct rmq_error *);
 /* 1: up, 0: not yet, -1: failed */
 int	transport_advance(struct transport *, struct rmq_error *);
+bool	transport_has_next(const struct transport *t);	/* another address is left, and time to try it */
+bool	transport_next(struct transport *t, struct rmq_error *e);	/* false: no other address can be reached */
+void	transport_commit(struct transport *t);		/* stays with this address, and frees all lookups */
 int	transport_fd(const struct transport *);
 short	transport_events(const struct transport *, bool reading);
-int64_t	transport_deadline(const struct transport *);	/* of the present state; INT64_MAX when up */
+int64_t	transport_deadline(const struct transport *);	/* of the present state, or INT64_MAX */
 
 /* More than 0: bytes; 0: the other side has closed (read only); -1: would block; -2: failed. */
 ssize_t	transport_read(struct transport *, void *, size_t, struct rmq_error *);

@@ -2,6 +2,7 @@
 """From the first byte to connection.open-ok."""
 
 import struct
+import time
 
 import wire
 from frames import long, short
@@ -68,6 +69,13 @@ def waits_for_more(liar):
     raise AssertionError("something was said before start")
 
 
+def ends_after_silence(liar):
+    """As the management UI does."""
+    liar.hear_header()
+    time.sleep(2)
+    liar.hang_up()
+
+
 def beats_for_ever(liar):
     liar.hear_header()
     liar.for_ever(wire.BEAT * 50, 0.01)
@@ -122,6 +130,8 @@ SCENES = [
     Scene("nobody accepts", SEND_2, None, 69, "no answer from .*: timed out", accept=False),
     Scene("a reset at once", SEND_2, lambda liar: liar.reset(), 69, "."),
     Scene("the end at once", SEND_2, lambda liar: liar.hang_up(), 69, "."),
+    Scene("the end after a silence", ["send", "-W", "4", "hi"], ends_after_silence, 69,
+          "no broker behind it, or this is the port of the management UI"),
     *(Scene(f"{name} instead of AMQP", SEND, says(data), 76, line)
       for name, data, line in STRANGERS),
     Scene("the header of AMQP 1.0, cut", SEND_2, says_and_ends(b"AMQ"), 69, "."),

@@ -2,11 +2,14 @@
 /* See loop/link.h. */
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "loop/link.h"
 #include "tool/tool.h"
 
 #define REQUEUED "the broker requeued the unacknowledged messages"
+
+enum { MIN_IDLE_MS = 750 };	/* longer than the shortest interval between our heartbeats */
 
 static const char * __attribute__((format(printf, 2, 3)))
 say(struct link *l, const char *fmt, ...)
@@ -19,6 +22,18 @@ say(struct link *l, const char *fmt, ...)
 	return l->words;
 }
 
+static void
+warn_idle_timeout(int64_t idle_ms)
+{
+	static bool warned;
+	long long secs = (idle_ms + 500) / 1000;
+
+	if (!warned)
+		tool_warn("warning: the connection was closed twice after %lld s without traffic, probably by a "
+		    "proxy's idle timeout; --heartbeat %lld keeps it open", secs, (secs + 1) / 2);
+	warned = true;
+}
+
 static const char *
 up(struct link *l)
 {
@@ -27,6 +42,8 @@ up(struct link *l)
 
 	l->up = l->was_up = true;
 	l->taken_back = false;
+	if (l->idle_timeout)
+		warn_idle_timeout(l->idle_ms);
 	if (taken_back)
 		return say(l, "%s: %s; subscribed again", l->loss, l->lost);
 	return !again ? NULL : say(l, "reconnected after %.1f s (since the loss was noticed)",
@@ -39,6 +56,8 @@ lost(struct link *l, const struct rmq_event *e)
 	l->up = false;
 	l->taken_back = e->taken_back;
 	l->heard_at = e->heard_at;
+	l->idle_timeout = e->idle_ms >= MIN_IDLE_MS && llabs(e->idle_ms - l->idle_ms) < e->idle_ms / 4;
+	l->idle_ms = e->idle_ms;
 	l->lost_at = rmq_now();
 	l->cause = e->refusal->kind;
 	l->blocked[0] = '\0';

@@ -22,6 +22,8 @@ struct link {
 	uint64_t repeated;	/* deliveries with that flag */
 	int64_t	 heard_at;	/* when the last byte came over the connection that was lost */
 	int64_t	 lost_at;	/* when the loss was noticed; the start of an outage is unknown */
+	int64_t	 idle_ms;	/* of the last RMQ_LOST */
+	bool	 idle_timeout;	/* the last two connections were closed after about the same idle time */
 	const char *loss;	/* what was lost last, the connection or the messages, in words; NULL: nothing */
 	char	 lost[256];	/* and why */
 	enum rmq_refusal_kind cause;

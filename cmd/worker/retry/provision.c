@@ -51,7 +51,7 @@ provision_connect(const struct rmq_config *config)
 {
 	struct rmq_config own = *config;
 
-	own.first_limit = own.retry_limit = CONNECT_MS;
+	own.first_limit = own.retry_limit = config->first_limit > CONNECT_MS ? config->first_limit : CONNECT_MS;
 	own.fail_at_limit = true;
 	own.keep_trying = false;
 	own.advice.refused = NULL;

@@ -26,7 +26,7 @@ struct provision {
 	struct rmq_error error;		/* the result once finished; its status is RMQ_OK if all queues exist */
 };
 
-/* Opens a session that gives up after 10 s without a connection, because jobs wait for it. */
+/* Opens a session that gives up after 10 s or a longer --connect-timeout, because jobs wait for it. */
 struct rmq *provision_connect(const struct rmq_config *config);
 /* Adds to `table' the arguments that worker --setup gives to a work queue. */
 void	provision_work_arguments(struct rmq_table *table, const char *queue, const char *type);
