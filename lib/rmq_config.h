@@ -63,8 +63,12 @@ struct rmq_config {
 	/* With keep_trying, a denied request of rmq_probe.h is retried instead of answered. */
 	bool		 orders_need_permission;
 	bool		 new_passwords;		/* the URIs' passwords can change; see rmq_wants_password() */
-	/* Limits on unconfirmed messages.  With 0 they start at 1000 and 4 MiB, and grow. */
+	/*
+	 * Limits on unconfirmed messages.  With 0 they start at 1000 and 4 MiB, and grow.  Without window_messages, the
+	 * session also accepts and sends only what the broker confirms in a few seconds.
+	 */
 	size_t		 window_messages, window_bytes;
+	bool		 buffers_input;		/* accept messages up to those limits, however slowly they are sent */
 	size_t		 max_message;		/* larger deliveries are refused; 0: 128 MiB */
 	int		 socket;	/* if > 0, use this connected socket instead of an address; no reconnecting */
 };

@@ -98,7 +98,7 @@ channel_open(struct rmq *mq)
 
 	mq->state = SESSION_SETTING_UP;
 	mq->publisher.frame_max = mq->connection.frame_max;
-	mq->publisher.holds_large = true;
+	mq->publisher.setting_up = true;
 	if (awaited_ask(mq, AMQP_CHANNEL_OPEN_METHOD, &open, NULL) &&
 	    (!mq->config.confirm || awaited_ask(mq, AMQP_CONFIRM_SELECT_METHOD, &select, NULL)))
 		topology_run(mq, TAILQ_FIRST(&mq->steps));

@@ -42,7 +42,7 @@ on_reply(struct rmq *mq, amqp_method_number_t id, void *method)
 		consume_run(mq, TURN_STOPS);
 	}
 	if (mq->nawaited == 0 && mq->state == SESSION_SETTING_UP) {
-		mq->publisher.holds_large = mq->publisher.holds_all = false;
+		mq->publisher.setting_up = mq->publisher.holds_all = false;
 		channel_ready(mq);
 		orders_run(mq);
 	}
@@ -61,6 +61,8 @@ on_confirm(struct rmq *mq, uint64_t tag, bool multiple, bool ack)
 		limits_outcome(mq, ack && mq->publisher.counts.unsettled < unsettled);
 	if (mq->publisher.counts.confirmed > confirmed)
 		return_exchange_confirmed(mq);
+	if (ack && mq->publisher.counts.unsettled < unsettled)
+		mq->relapses = 0;	/* The connection made progress, however soon it is lost. */
 }
 
 /*

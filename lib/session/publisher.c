@@ -24,12 +24,15 @@ publisher_init(struct publisher *p, const struct rmq_config *config)
 		.window_messages = config->window_messages > 0 ? config->window_messages : WINDOW_MESSAGES,
 		.window_most = config->window_messages > 0 ? config->window_messages : WINDOW_MOST,
 		.widen_at = WINDOW_MESSAGES,
+		.fixed_window = config->window_messages > 0,
+		.buffers_input = config->buffers_input,
 		.window_bytes = config->window_bytes > 0 ? config->window_bytes : WINDOW_BYTES,
 		.window_most_bytes = config->window_bytes > 0 ? config->window_bytes : WINDOW_MOST_BYTES,
 		.frame_max = FRAME_MAX_OURS,
 		.nack_limit = config->nack_limit,
 	};
 	nacked_init(p);
+	window_init(&p->window);
 }
 
 void
@@ -42,12 +45,20 @@ publisher_free(struct publisher *p)
 	free(p->log);
 }
 
+/* Nacked records stay unsettled for long, and must not keep others from passing them. */
+static uint64_t
+rate_limit(const struct publisher *p)
+{
+	return p->fixed_window || p->moved > 0 ? UINT64_MAX : p->window.limit;
+}
+
 /* One message is always let in, however large. */
 bool
 publisher_has_room(const struct publisher *p)
 {
 	return p->counts.unsettled == 0 ||
 	    (p->counts.unsettled < p->window_messages && p->bytes < p->window_bytes &&
+		(p->buffers_input || p->bytes < rate_limit(p)) &&
 		(p->log_end - p->log_first) / LOG_MOST < p->window_bytes);
 }
 
@@ -111,10 +122,12 @@ publisher_send_alone(struct publisher *p)
 		p->careful_until = p->unsent + 2;
 }
 
+/* Whether the record must wait, if so many unconfirmed bytes are ahead of it. */
 static bool
-is_held(const struct publisher *p, const struct record *r)
+is_held(const struct publisher *p, const struct record *r, uint64_t ahead)
 {
-	return r->copy & COPY_HELD || p->holds_all || (p->holds_large && r->body != NULL);
+	return r->copy & COPY_HELD || p->holds_all || ahead >= rate_limit(p) ||
+	    (p->setting_up && (r->body != NULL || ahead >= WINDOW_INITIAL_BYTES));
 }
 
 bool
@@ -124,7 +137,7 @@ publisher_has_output(const struct publisher *p)
 
 	if (p->unsent == p->next || p->sent > 0)
 		return p->sent > 0;
-	if (is_held(p, record_at(p, p->unsent)))
+	if (is_held(p, record_at(p, p->unsent), p->window.in_flight))
 		return false;
 	return !careful(p) || in_flight(p, &last) == 0;
 }
@@ -133,7 +146,7 @@ publisher_has_output(const struct publisher *p)
 void
 publisher_gather(const struct publisher *p, struct pieces *out, bool one_record)
 {
-	uint64_t i = p->unsent;
+	uint64_t i = p->unsent, ahead = p->window.in_flight;
 	size_t sent = p->sent;
 
 	for (; i < p->next && out->n < PUBLISHER_PIECES - 1; i++, sent = 0) {
@@ -141,8 +154,9 @@ publisher_gather(const struct publisher *p, struct pieces *out, bool one_record)
 		char *head = record_bytes(p, r);
 		struct iovec *last = out->n > 0 ? &out->iov[out->n - 1] : NULL;
 
-		if (is_held(p, r) && !one_record)
+		if (is_held(p, r, ahead) && !one_record)
 			return;
+		ahead += r->head_len;
 		if (sent < r->head_len) {
 			if (last != NULL && (char *)last->iov_base + last->iov_len == head)
 				last->iov_len += r->head_len;
@@ -164,6 +178,8 @@ publisher_gather(const struct publisher *p, struct pieces *out, bool one_record)
 void
 publisher_sent(struct publisher *p, size_t n)
 {
+	if (n > 0)
+		window_written(&p->window, n, rmq_now());
 	p->sent += n;
 	while (p->unsent < p->next) {
 		struct record *r = record_at(p, p->unsent);
@@ -258,14 +274,20 @@ publisher_confirm(struct publisher *p, uint64_t tag, bool multiple, bool ack, pu
 {
 	uint64_t last = multiple && tag == 0 ? p->unsent - 1 : p->tag_base + tag - 1;
 	uint64_t i = multiple ? p->first : last;
+	size_t bytes = 0;
 
 	if (last >= p->unsent || i > last || (!multiple && i < p->first) ||
 	    (!multiple && record_at(p, i)->flags & RECORD_DONE))
 		return rmq_fail(e, RMQ_PROTOCOL, 0, "protocol error: a confirm for tag %llu that was not expected",
 		    (unsigned long long)tag);
-	for (; i <= last; i++)
-		if (!(record_at(p, i)->flags & RECORD_DONE) && !settle(p, i, ack, report, arg))
+	for (; i <= last; i++) {
+		if (record_at(p, i)->flags & RECORD_DONE)
+			continue;
+		bytes += record_wire_size(p, record_at(p, i));
+		if (!settle(p, i, ack, report, arg))
 			return rmq_no_memory(e);
+	}
+	window_confirmed(&p->window, bytes, rmq_now());
 	if (ack)
 		widen(p);
 	forget_settled(p);
@@ -331,6 +353,7 @@ publisher_restart(struct publisher *p, bool ignored)
 
 	ignored = ignored && (!p->ending || p->ending_ignored);
 	p->ending = false;
+	window_restart(&p->window, ignored);
 	for (uint64_t i = p->first; i < p->next; i++) {
 		struct record *r = record_at(p, i);
 

@@ -17,6 +17,7 @@
 #include <sys/queue.h>
 #include <sys/uio.h>
 
+#include "session/window.h"
 #include "wire/codec.h"
 
 enum { CHANNEL = 1 };		/* for everything but session/inspect.h */
@@ -43,7 +44,7 @@ struct publisher {
 	uint64_t	 unsent;	/* the first record that is not wholly written */
 	size_t		 sent;		/* bytes of it that are */
 	bool		 ending, ending_ignored;	/* it is ended, then all begins again on a new channel */
-	bool		 holds_large;	/* no body of its own is written yet */
+	bool		 setting_up;	/* a refused declaration would be repeated behind what is written now */
 	bool		 holds_all;	/* after a refused set-up, so that a timeout leaves nothing in doubt */
 	uint64_t	 tag_base;	/* the record with tag 1 */
 	uint64_t	 return_hint;	/* returns come in the order of publishing */
@@ -52,6 +53,8 @@ struct publisher {
 	uint64_t	 log_first, log_end, log_origin;	/* positions: first record, end, log[0] */
 	size_t		 bytes, peak_bytes;	/* that unsettled records hold, and have held at most */
 	size_t		 window_messages, window_most, window_bytes, window_most_bytes;
+	struct window	 window;	/* limits what is written, within the limits above on what is accepted */
+	bool		 fixed_window, buffers_input;	/* see struct rmq_config */
 	uint64_t	 widen_at;	/* so many were confirmed: the window grows */
 	uint64_t	 moved;		/* unsettled records that were nacked: they wait, or stand last */
 	TAILQ_HEAD(, nacked) nacked;	/* those that wait */

@@ -114,7 +114,7 @@ class Messages:
             self.words = {word: value for word, value in self.words.items() if word != "new"}
             self.declare("T" if self.is_sent else "Q", True)
         done = self.stored("stdout") + self.drained("T")
-        left = self.drained("Q") + self.stored("D/new/*") + self.unsent()
+        left = self.drained("Q") + self.stored("D/new/*") + self.stored("J") + self.unsent()
         return {"done": len(done), "left": len(left), "lost": len(self.sizes) - len(done + left),
                 "repeats": done.total() - len(done), "both": len(done & left)}
 

@@ -67,7 +67,7 @@ class Run(contextlib.ExitStack):
     def __init__(self, cell, messages, link, options):
         super().__init__()
         self.event, self.folder, self.link = words_of(cell.event), messages.folder, link
-        names = messages.names | {"HANDLER": str(HERE / "handler")}
+        names = messages.names | {"HANDLER": str(HERE / "handler"), "DIRECT": os.environ["AMQP_URL"]}
         wrapper = options.wrapper.format(link.words["rate"]) if options.wrapper and "rate" in link.words else ""
         url = urlsplit(os.environ["AMQP_URL"])
         url = url._replace(netloc=re.sub("[^@]+$", link.address, url.netloc))

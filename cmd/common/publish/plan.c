@@ -104,6 +104,7 @@ plan_decide(const struct plan_facts *f, const struct rmq_config *config)
 	p.config.confirm = true;
 	p.config.accept_after_failure = p.spool != NULL;
 	p.config.window_messages = (size_t)f->options.window;
+	p.config.buffers_input = f->piped_records;	/* so that the writer does not block in an outage */
 	p.config.max_message = (size_t)f->input.max_message;	/* a returned message is as large as a sent one */
 	set_limits(&p, f);
 	set_route(&p, f);

@@ -6,6 +6,7 @@
 #include "peer.h"
 
 static const struct rmq_config publishing = { .confirm = true };
+static const struct rmq_config fixed_window = { .confirm = true, .window_messages = 1000 };
 static char large[5 << 20];
 
 static int
@@ -488,7 +489,7 @@ test_returned_large(void **state)
 	struct rmq_bytes body = { 300000, large };
 
 	(void)state;
-	peer_open(&p, &publishing);
+	peer_open(&p, &fixed_window);
 	peer_ready(&p);
 	peer_publish(&p, "k", (struct rmq_bytes){ 300000, large + 1 }, 1);
 	peer_publish(&p, "k", body, 2);
@@ -558,6 +559,7 @@ expect_windows(struct rmq_bytes body, const uint64_t windows[5])
 	peer_open(&p, &(struct rmq_config){ .confirm = true });
 	peer_ready(&p);
 	for (size_t i = 0; i < 5; i++) {
+		p.mq->publisher.window.limit = UINT64_MAX;	/* as on a link of unlimited rate */
 		assert_int_equal(fill_window(&p, body, tag), windows[i]);
 		tag += windows[i];
 		peer_ack(&p, tag, true);
@@ -575,6 +577,50 @@ test_window_that_grows(void **state)
 	expect_windows((struct rmq_bytes){ 1000000, large }, (const uint64_t[]){ 5, 9, 17, 34, 34 });
 }
 
+static void
+expect_flight(struct peer *p, int messages)
+{
+	struct peer_content c = { 0 };
+
+	while (messages-- > 0)
+		peer_expect_publish(p, &c);
+	peer_expect_nothing(p);
+	peer_content_free(&c);
+}
+
+/* Five messages of 4,000 bytes fill the initial window. */
+static void
+test_first_flight(void **state)
+{
+	static const struct row {
+		struct rmq_config config;
+		uint64_t	 accepted;
+		int		 sent_once_ready;
+	} rows[] = {
+		{ { .confirm = true }, 5, 0 },
+		{ { .confirm = true, .buffers_input = true }, 1000, 0 },
+		{ { .confirm = true, .window_messages = 20 }, 20, 15 },
+	};
+	struct peer p;
+
+	(void)state;
+	for (const struct row *r = rows; r < rows + sizeof rows / sizeof *rows; r++) {
+		peer_open(&p, &r->config);
+		rmq_declare_queue(p.mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND });
+		for (uint64_t i = 1; rmq_can_publish(p.mq); i++)
+			peer_publish(&p, "k", (struct rmq_bytes){ 4000, large }, i);
+		assert_int_equal(rmq_counts(p.mq).accepted, r->accepted);
+		peer_handshake(&p);
+		peer_channel(&p);
+		peer_expect(&p, AMQP_QUEUE_DECLARE_METHOD);
+		expect_flight(&p, 5);
+		peer_declared(&p, "q");
+		peer_event(&p, RMQ_READY);
+		expect_flight(&p, r->sent_once_ready);
+		peer_close(&p);
+	}
+}
+
 /* Around every edge between one frame, many frames, and what lies in the log. */
 static void
 test_sizes(void **state)
@@ -587,7 +633,7 @@ test_sizes(void **state)
 
 	(void)state;
 	for (size_t f = 0; f < 3; f++) {
-		peer_open(&p, &publishing);
+		peer_open(&p, &fixed_window);
 		for (size_t i = 0; i < N; i++)
 			peer_publish(&p, "k", (struct rmq_bytes){ sizes[i], large + i }, i + 1);
 		peer_expect_header(&p);
@@ -625,7 +671,7 @@ test_given(void **state)
 	struct rmq_message m = { .exchange = rmq_bytes("logs"), .routing_key = { 256, large }, .given = &given };
 
 	(void)state;
-	peer_open(&p, &publishing);
+	peer_open(&p, &fixed_window);
 	peer_ready(&p);
 	assert_true(rmq_buffer_add(&small, "small", 5) && rmq_buffer_add(&given, large, sizeof large));
 	m.body = (struct rmq_bytes){ given.len, given.data };
@@ -735,6 +781,7 @@ main(void)
 		cmocka_unit_test(test_returned_large),
 		cmocka_unit_test(test_window),
 		cmocka_unit_test(test_window_that_grows),
+		cmocka_unit_test(test_first_flight),
 		cmocka_unit_test(test_sizes),
 		cmocka_unit_test(test_given),
 		cmocka_unit_test(test_growth),

@@ -27,7 +27,7 @@ test_unsettled_again(void **state)
 	char key[] = "k0";
 
 	(void)state;
-	peer_listen(&p, &(struct rmq_config){ .confirm = true });
+	peer_listen(&p, &(struct rmq_config){ .confirm = true, .window_messages = 1000 });
 	reach(&p);
 	for (uint64_t i = 1; i <= 6; i++) {
 		key[1] = (char)('0' + i);
@@ -533,7 +533,9 @@ test_refused_while_writing(void **state)
 	struct peer_content c = { 0 };
 
 	(void)state;
-	peer_with_records(&p, 1);
+	peer_open(&p, &(struct rmq_config){ .confirm = true, .window_messages = 1000 });
+	peer_ready(&p);
+	peer_records(&p, 1);
 	p.deaf = true;
 	peer_publish(&p, "large", (struct rmq_bytes){ sizeof large, large }, 20);
 	peer_publish(&p, "behind", rmq_bytes("x"), 30);

@@ -502,7 +502,7 @@ test_large_record_behind_a_declare(void **state)
 	struct peer_content c = { 0 };
 
 	(void)state;
-	peer_open(&p, &publishing);
+	peer_open(&p, &(struct rmq_config){ .confirm = true, .window_messages = 1000 });
 	rmq_declare_queue(p.mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND_OR_MAKE, .tell_made = true });
 	peer_publish(&p, "q", rmq_bytes("small"), 1);
 	peer_publish(&p, "q", (struct rmq_bytes){ sizeof large, large }, 2);

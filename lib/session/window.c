@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: MIT */
+/* See window.h. */
+#include <sys/param.h>
+
+#include "session/window.h"
+
+void
+window_init(struct window *w)
+{
+	*w = (struct window){ .limit = WINDOW_INITIAL_BYTES };
+}
+
+void
+window_written(struct window *w, size_t bytes, int64_t now)
+{
+	w->in_flight += bytes;
+	if (w->sample_size == 0) {
+		w->sample_start = now;
+		w->sample_confirmed = 0;
+	}
+	if (w->sample_confirmed == 0)
+		w->sample_size = w->in_flight;
+}
+
+void
+window_confirmed(struct window *w, size_t bytes, int64_t now)
+{
+	uint64_t elapsed_ms = (uint64_t)MAX(now - w->sample_start, 1), by_rate, ceiling;
+
+	w->in_flight -= bytes;
+	w->confirmed += bytes;
+	if (w->sample_size == 0)
+		return;
+	w->sample_confirmed += bytes;
+	by_rate = w->sample_confirmed * WINDOW_TARGET_MS / elapsed_ms;
+	ceiling = w->after_loss ? w->confirmed / 4 : WINDOW_GAIN * w->sample_confirmed;
+	if (elapsed_ms >= WINDOW_TARGET_MS)
+		w->limit = MAX(by_rate, WINDOW_INITIAL_BYTES);
+	else if (w->sample_confirmed >= w->sample_size)
+		w->limit = MAX(w->limit, MIN(by_rate, ceiling));
+	if (w->sample_confirmed >= w->sample_size)
+		w->sample_size = 0;
+}
+
+/* Each loss without a confirm halves the limit, so that even a very short-lived connection confirms something. */
+void
+window_restart(struct window *w, bool ignored)
+{
+	bool lost = w->in_flight > 0 && !ignored;
+	uint64_t limit = lost ? (w->limit + 1) / 2 : w->limit;
+
+	*w = (struct window){ .limit = w->confirmed > 0 ? WINDOW_INITIAL_BYTES : limit,
+	    .after_loss = w->after_loss || lost };
+}
