@@ -18,6 +18,18 @@ void		 rmq_close(struct rmq *mq);
 void		 rmq_hurry(struct rmq *mq);
 /* Lets deliveries extend the wait after rmq_hurry() without limit.  Returns when their last bytes arrived. */
 int64_t		 rmq_await_deliveries(struct rmq *mq);
+/*
+ * How the link moves.  A caller's default time limit should run from the later of its own start and the movement that
+ * it waits behind.  The times are those of rmq_now(); 0: there is none.
+ */
+struct rmq_progress {
+	/* When the oldest unconfirmed message last got further than on any earlier connection. */
+	int64_t		 uploaded_at;
+	int64_t		 arriving_at;	/* when the last bytes came of a message that is still incomplete */
+	/* The bytes that the link delivers in about two seconds; INT64_MAX if it has never kept a message waiting. */
+	int64_t		 capacity;
+};
+struct rmq_progress rmq_progress(const struct rmq *mq);
 bool		 rmq_failed(const struct rmq *mq);
 const struct rmq_error *rmq_error(const struct rmq *mq);
 /* Says why there is no connection, from the last loss or attempt; "" if there is one, or no reason is known. */

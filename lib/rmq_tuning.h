@@ -22,6 +22,7 @@ struct rmq_window {
 	size_t		 unsettled;
 	size_t		 owed;	/* deliveries that were unacknowledged on a lost connection, and have not come again */
 	bool		 may_owe;		/* the broker may not have noticed the lost connection yet */
+	bool		 owes_long;		/* a message that took too long to arrive is among those owed */
 };
 struct rmq_window rmq_window(const struct rmq *mq, unsigned consumer);
 /* Counts cancelled subscriptions with unacknowledged deliveries.  A quorum queue counts each of them as a consumer. */

@@ -30,10 +30,8 @@ answer_limit(const struct rmq *mq)
 void
 awaited_hurry(struct rmq *mq)
 {
-	int64_t deadline = rmq_now() + answer_limit(mq);
-
-	if (mq->nawaited > 0 && deadline < mq->reply_deadline)
-		mq->reply_deadline = deadline;
+	if (mq->nawaited > 0)
+		movement_shorten(&mq->movement, WAIT_REPLY, rmq_now(), answer_limit(mq));
 }
 
 void
@@ -42,7 +40,7 @@ rmq_hurry(struct rmq *mq)
 	if (mq->hurried)
 		return;
 	mq->hurried = true;
-	mq->reply_latest = rmq_now() + mq->config.reply_limit;
+	movement_hurry(&mq->movement, rmq_now(), mq->draining ? 0 : mq->config.reply_limit);
 	awaited_hurry(mq);
 }
 
@@ -50,34 +48,14 @@ int64_t
 rmq_await_deliveries(struct rmq *mq)
 {
 	mq->draining = true;
-	return mq->delivered_at;
+	movement_hurry(&mq->movement, rmq_now(), 0);
+	return mq->movement.received_at;
 }
 
 static void
 begin_waiting(struct rmq *mq)
 {
-	int64_t now = rmq_now();
-
-	mq->reply_deadline = now + answer_limit(mq);
-	mq->reply_latest = now + mq->config.reply_limit;
-}
-
-/* On a slow link, or with large messages, that takes longer than any answer. */
-void
-awaited_go_on(struct rmq *mq)
-{
-	int64_t deadline;
-
-	mq->delivered_at = mq->connection.last_received;
-	if (mq->nawaited == 0)
-		return;
-	deadline = mq->connection.last_received + answer_limit(mq);
-	if (mq->hurried && !mq->draining && deadline > mq->reply_latest)
-		deadline = mq->reply_latest;
-	if (mq->reply_deadline < deadline)
-		mq->reply_deadline = deadline;
-	if (mq->deadline < deadline)
-		mq->deadline = deadline;
+	movement_start(&mq->movement, WAIT_REPLY, rmq_now(), answer_limit(mq));
 }
 
 /* A reply's number is its method's and one, but for this one: https://www.rabbitmq.com/docs/e2e */
@@ -153,7 +131,7 @@ awaited_take(struct rmq *mq, struct awaited *a)
 		mq->fastest_reply = took;
 	mq->nawaited--;
 	memmove(a, a + 1, (size_t)(mq->awaited + mq->nawaited - a) * sizeof *a);
-	mq->reply_deadline = SESSION_NEVER;
+	movement_end(&mq->movement, WAIT_REPLY);
 	if (mq->nawaited > 0)
 		begin_waiting(mq);
 	return taken;

@@ -47,7 +47,7 @@ channel_forget(struct rmq *mq, bool connection_lost)
 {
 	mq->epoch++;
 	mq->nawaited = 0;
-	mq->reply_deadline = SESSION_NEVER;
+	movement_end(&mq->movement, WAIT_REPLY);
 	mq->flow_off = mq->delivered = false;
 	delivery_reset(mq);
 	parking_reset(mq);
@@ -143,7 +143,7 @@ channel_ready(struct rmq *mq)
 	mq->state = SESSION_READY;
 	mq->ready_at = rmq_now();
 	if (!mq->was_ready || (mq->publisher.counts.unsettled == 0 && mq->orders == NULL))
-		mq->deadline = SESSION_NEVER;
+		movement_end(&mq->movement, WAIT_READY);
 	mq->was_ready = true;
 	mq->resubscribing = false;
 	mq->trouble[0] = '\0';
@@ -152,6 +152,6 @@ channel_ready(struct rmq *mq)
 	mq->hopeless = 0;
 	if (mq->orders == NULL)
 		mq->refusals = 0;	/* else it may be an order that is refused */
-	mq->reply_deadline = SESSION_NEVER;
+	movement_end(&mq->movement, WAIT_REPLY);
 	session_event(mq, (struct rmq_event){ .type = RMQ_READY });
 }

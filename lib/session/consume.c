@@ -280,7 +280,7 @@ consume_refused(struct rmq *mq, struct consumer *asked, amqp_method_number_t id,
 int64_t
 consume_idle_deadline(const struct rmq *mq)
 {
-	int64_t active_at = mq->ready_at > mq->delivered_at ? mq->ready_at : mq->delivered_at;
+	int64_t active_at = mq->ready_at > mq->movement.received_at ? mq->ready_at : mq->movement.received_at;
 
 	if (mq->state != SESSION_READY || mq->closing || !inspect_possible(mq) || inspect_busy(mq))
 		return SESSION_NEVER;

@@ -152,7 +152,8 @@ delivery_next(struct rmq *mq, const struct frame *method, struct rmq_event *ev)
 
 	if (mq->content.id != 0)
 		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a message inside another one");
-	awaited_go_on(mq);
+	movement_received(&mq->movement, c->last_received,
+	    codec_method_id(method->payload) == AMQP_BASIC_RETURN_METHOD);
 	if (connection_peek(c, size, &header) != 1)
 		return -1;
 	if (header.type != FRAME_HEADER || header.channel != method->channel)

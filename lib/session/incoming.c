@@ -155,7 +155,7 @@ static void
 on_channel_closed(struct rmq *mq)
 {
 	mq->nawaited = 0;
-	mq->reply_deadline = rmq_now() + LEAVE_LIMIT;
+	movement_start_fixed(&mq->movement, WAIT_REPLY, rmq_now() + LEAVE_LIMIT);
 	if (parking_closed(mq))
 		channel_leave(mq);
 	else
@@ -249,14 +249,15 @@ content_is_arriving(const struct rmq *mq)
 	    (c->in[c->in_start] == FRAME_HEADER || c->in[c->in_start] == FRAME_BODY);
 }
 
-int
-incoming_next(struct rmq *mq, struct rmq_event *ev)
+static int
+next_frame(struct rmq *mq, struct rmq_event *ev)
 {
 	struct frame f;
 	int n = connection_peek(&mq->connection, 0, &f);
 
 	if (content_is_arriving(mq))
-		awaited_go_on(mq);
+		movement_received(&mq->movement, mq->connection.last_received,
+		    mq->content.id == AMQP_BASIC_RETURN_METHOD);
 	if (n != 1)
 		return -1;
 	if (f.channel != session_channel(mq)) {
@@ -283,4 +284,15 @@ incoming_next(struct rmq *mq, struct rmq_event *ev)
 	else
 		return delivery_part(mq, &f, ev);
 	return 0;
+}
+
+int
+incoming_next(struct rmq *mq, struct rmq_event *ev)
+{
+	const struct connection *c = &mq->connection;
+	int n = next_frame(mq, ev);
+
+	if (n == -1 && c->state != CONNECTION_DOWN)
+		movement_caught_up(&mq->movement, rmq_now(), mq->content.id != 0 || c->in_start < c->in_end);
+	return n;
 }

@@ -34,7 +34,7 @@ begin(struct rmq *mq, const void *owner, enum inspect_request request, const cha
 	i->request = request;
 	i->owner = owner;
 	i->limit_ms = limit_ms;
-	i->deadline = rmq_now() + limit_ms;
+	movement_start(&mq->movement, WAIT_INSPECTION, rmq_now(), limit_ms);
 	strlcpy(i->queue, queue, sizeof i->queue);
 }
 
@@ -161,11 +161,11 @@ inspect_abandon(struct rmq *mq, const void *owner)
 }
 
 static void
-finish(struct inspection *i, struct inspect_result result)
+finish(struct rmq *mq, struct inspect_result result)
 {
-	i->request = INSPECT_NONE;
-	i->deadline = SESSION_NEVER;
-	i->result = result;
+	mq->inspection.request = INSPECT_NONE;
+	mq->inspection.result = result;
+	movement_end(&mq->movement, WAIT_INSPECTION);
 }
 
 static enum rmq_queue_type
@@ -187,7 +187,7 @@ on_close(struct rmq *mq, const amqp_channel_close_t *close)
 	i->channel = INSPECT_CLOSED;
 	i->npipelined = 0;
 	if (i->request != INSPECT_NONE)
-		finish(i, (struct inspect_result){
+		finish(mq, (struct inspect_result){
 		    .code = code, .outage = r.cause.kind == RMQ_REFUSAL_QUEUE_DOWN, .type = refused_type(&r) });
 }
 
@@ -196,7 +196,7 @@ static void
 on_get_ok(struct rmq *mq, const amqp_basic_get_ok_t *ok)
 {
 	put(mq, AMQP_BASIC_NACK_METHOD, &(amqp_basic_nack_t){ .delivery_tag = ok->delivery_tag, .requeue = 1 });
-	finish(&mq->inspection, (struct inspect_result){
+	finish(mq, (struct inspect_result){
 	    .messages = ok->message_count < UINT32_MAX ? ok->message_count + 1 : UINT32_MAX });
 }
 
@@ -242,15 +242,15 @@ on_method(struct rmq *mq, amqp_method_number_t id, void *method)
 	else if (id == AMQP_BASIC_CONSUME_OK_METHOD && i->request == INSPECT_TYPE)
 		on_consume_ok(mq);
 	else if (id == AMQP_QUEUE_DECLARE_OK_METHOD && i->request == INSPECT_TYPE)
-		finish(i, (struct inspect_result){ .type = RMQ_QUEUE_HIDDEN });
+		finish(mq, (struct inspect_result){ .type = RMQ_QUEUE_HIDDEN });
 	else if (id == AMQP_BASIC_CONSUME_OK_METHOD && i->request == INSPECT_STREAM)
 		on_subscribed(mq, method);
 	else if (id == AMQP_QUEUE_DECLARE_OK_METHOD && (i->request == INSPECT_DECLARE || i->request == INSPECT_STREAM))
-		finish(i, (struct inspect_result){
+		finish(mq, (struct inspect_result){
 		    .messages = declared->message_count, .consumers = declared->consumer_count });
 	else if ((id == AMQP_BASIC_GET_EMPTY_METHOD && i->request == INSPECT_GET) ||
 	    (id == AMQP_QUEUE_UNBIND_OK_METHOD && i->request == INSPECT_UNBIND))
-		finish(i, (struct inspect_result){ 0 });
+		finish(mq, (struct inspect_result){ 0 });
 	else if (!is_ignored(i, id))
 		session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: unexpected method %u.%u", id >> 16, id & 0xffff);
 }
@@ -270,20 +270,17 @@ inspect_frame(struct rmq *mq, const struct frame *f)
 	advance(mq);
 }
 
-/*
- * Drops the connection if a reply is overdue.  The limit is extended during an alarm, when the broker reads no
- * requests, and while deliveries arrive, since the reply comes behind them.
- */
+/* Drops the connection if a reply is overdue.  The limit is extended during an alarm, when the broker reads nothing. */
 void
 inspect_timer(struct rmq *mq, int64_t now)
 {
 	enum { EXTENSION_MS = 5000 };
 	struct inspection *i = &mq->inspection;
 
-	if (now < i->deadline)
+	if (!movement_is_overdue(&mq->movement, WAIT_INSPECTION, now))
 		return;
-	if (session_blocked(mq) || mq->state == SESSION_LEAVING || now < mq->delivered_at + EXTENSION_MS)
-		i->deadline = now + EXTENSION_MS;
+	if (session_blocked(mq) || mq->state == SESSION_LEAVING)
+		movement_start(&mq->movement, WAIT_INSPECTION, now, EXTENSION_MS);
 	else
 		connection_down(&mq->connection, RMQ_UNAVAILABLE, 0,
 		    "queue '%s' does not respond through %s, which may be cut off from its cluster", i->queue,
@@ -298,8 +295,7 @@ inspect_lost(struct rmq *mq, const struct rmq_error *e)
 	bool stream = i->request == INSPECT_GET && e->code == AMQP_NOT_IMPLEMENTED && !i->met_stream;
 
 	*i = (struct inspection){
-		.deadline = SESSION_NEVER, .channel_refused = i->channel_refused || limit,
-		.met_stream = i->met_stream || stream,
+		.channel_refused = i->channel_refused || limit, .met_stream = i->met_stream || stream,
 	};
 	return limit || stream;
 }

@@ -23,7 +23,6 @@ struct inspection {
 	enum { INSPECT_CLOSED, INSPECT_OPENING, INSPECT_OPEN } channel;
 	enum inspect_request request;		/* the request that awaits its reply, or INSPECT_NONE */
 	const void	*owner;			/* who waits for the request's result; NULL: nobody */
-	int64_t		 deadline;		/* when the wait for the reply ends */
 	struct inspect_result result;
 	char		 queue[256];
 	int64_t		 limit_ms;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* The time that the broker has to confirm, to take records again, to be ready. */
+#include "session/record.h"
 #include "session/session.h"
 
 enum { STREAK_FRAMES = 3, STREAK_MS = 1000, STREAK_DOUBLINGS = 5, SLOW_STREAK_MS = 20000, RECONNECT_MS = 5000 };
@@ -11,32 +12,44 @@ limits_matter(const struct rmq *mq)
 	return !mq->config.confirm || consume_any(mq) || mq->orders != NULL || mq->publisher.counts.unsettled > 0;
 }
 
-static void
-await_confirms(struct rmq *mq)
+void
+limits_await_recovery(struct rmq *mq, enum movement_wait wait)
 {
-	mq->confirm_deadline = publisher_awaits_confirm(&mq->publisher) ?
-	    session_after(mq->config.reply_limit) : SESSION_NEVER;
+	if (!movement_is_waiting(&mq->movement, wait) && limits_matter(mq))
+		movement_start(&mq->movement, wait, rmq_now(), mq->config.retry_limit);
+}
+
+void
+limits_await_confirm(struct rmq *mq)
+{
+	const struct publisher *p = &mq->publisher;
+
+	if (publisher_awaits_confirm(p))
+		movement_start(&mq->movement, WAIT_CONFIRM, rmq_now(),
+		    mq->config.reply_limit + movement_allowance(record_size(record_at(p, p->first))));
+	else
+		movement_end(&mq->movement, WAIT_CONFIRM);
 }
 
 /* What had nothing to do has its time from now on.  Replacing a channel is no outage, so ready_at is kept then. */
 void
 limits_accepted(struct rmq *mq)
 {
-	if (mq->was_ready && mq->state < SESSION_READY && mq->ready_at == SESSION_NEVER &&
-	    mq->deadline == SESSION_NEVER)
-		mq->deadline = session_after(mq->config.retry_limit);
-	if (mq->blocked_told && mq->blocked_deadline == SESSION_NEVER && limits_matter(mq))
-		mq->blocked_deadline = session_after(mq->config.retry_limit);
+	if (mq->was_ready && mq->state < SESSION_READY && mq->ready_at == SESSION_NEVER)
+		limits_await_recovery(mq, WAIT_READY);
+	if (mq->blocked_told)
+		limits_await_recovery(mq, WAIT_UNBLOCK);
 }
 
 /* Only a confirm, or a refusal, proves to a publisher that it got anywhere after a loss. */
 void
 limits_confirmed(struct rmq *mq)
 {
-	mq->deadline = SESSION_NEVER;
-	mq->blocked_deadline = mq->blocked_told && limits_matter(mq) ?
-	    session_after(mq->config.retry_limit) : SESSION_NEVER;
-	await_confirms(mq);
+	movement_end(&mq->movement, WAIT_READY);
+	movement_end(&mq->movement, WAIT_UNBLOCK);
+	if (mq->blocked_told)
+		limits_await_recovery(mq, WAIT_UNBLOCK);
+	limits_await_confirm(mq);
 }
 
 /* Counts a nack.  Time in which nothing is in flight, such as a pause before a retry, is not the broker's delay. */
@@ -66,6 +79,7 @@ limits_outcome(struct rmq *mq, bool ack)
 	limits_confirmed(mq);
 	if (ack) {
 		*n = (struct nack_streak){ 0 };
+		movement_confirmed(&mq->movement);
 		return;
 	}
 	if (n->frames++ == 0)
@@ -86,10 +100,11 @@ limits_outcome(struct rmq *mq, bool ack)
 void
 limits_block(struct rmq *mq)
 {
-	if (mq->blocked_told && mq->blocked_deadline == SESSION_NEVER && limits_matter(mq))
-		mq->blocked_deadline = session_after(mq->config.retry_limit);
-	if (!mq->blocked_told && mq->publisher.counts.unsettled == 0)
-		mq->blocked_deadline = SESSION_NEVER;
-	if (!mq->blocked_told)
-		await_confirms(mq);
+	if (mq->blocked_told) {
+		limits_await_recovery(mq, WAIT_UNBLOCK);
+		return;
+	}
+	if (mq->publisher.counts.unsettled == 0)
+		movement_end(&mq->movement, WAIT_UNBLOCK);
+	limits_await_confirm(mq);
 }

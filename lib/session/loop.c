@@ -26,6 +26,15 @@ rmq_attempts(const struct rmq *mq)
 	return mq->attempts;
 }
 
+struct rmq_progress
+rmq_progress(const struct rmq *mq)
+{
+	const struct movement *p = &mq->movement;
+
+	return (struct rmq_progress){ .uploaded_at = p->uploaded_at, .arriving_at = p->starved ? p->received_at : 0,
+	    .capacity = movement_capacity(p, rmq_answer_time(mq)) };
+}
+
 bool
 rmq_hint(const struct rmq *mq, struct rmq_hint *hint)
 {
@@ -77,7 +86,7 @@ leave(struct rmq *mq)
 		return;
 	}
 	mq->state = SESSION_LEAVING;
-	mq->reply_deadline = rmq_now() + LEAVE_LIMIT;
+	movement_start_fixed(&mq->movement, WAIT_REPLY, rmq_now() + LEAVE_LIMIT);
 	connection_close(&mq->connection);
 }
 
@@ -131,6 +140,7 @@ tell_blocked(struct rmq *mq)
 void
 rmq_io(struct rmq *mq, short revents)
 {
+	uint64_t bytes_read = mq->connection.bytes_read;
 	bool unread;
 
 	if (mq->state >= SESSION_CLOSED)
@@ -141,6 +151,7 @@ rmq_io(struct rmq *mq, short revents)
 		recycle_amqp_pool(&mq->event_pool);
 	if (mq->state != SESSION_WAITING && connection_input(&mq->connection, revents))
 		handshake_guess(&mq->connection);
+	movement_wake(&mq->movement, rmq_now(), unread, (size_t)(mq->connection.bytes_read - bytes_read));
 	if (session_is_down(mq))
 		recovery_down(mq);
 	recovery_timers(mq, unread);
@@ -234,7 +245,8 @@ earlier(int64_t a, int64_t b)
 static int64_t
 next_timer(const struct rmq *mq)
 {
-	int64_t t = mq->state < SESSION_READY ? mq->deadline : SESSION_NEVER;
+	const struct movement *p = &mq->movement;
+	int64_t t = mq->state < SESSION_READY ? movement_deadline(p, WAIT_READY) : SESSION_NEVER;
 	bool blocked = session_blocked(mq);
 
 	if (mq->state == SESSION_WAITING || mq->state == SESSION_RESTING)
@@ -242,7 +254,7 @@ next_timer(const struct rmq *mq)
 	if (mq->state == SESSION_WAITING)
 		return t;
 	t = earlier(t, earlier(mq->login.renew_at, consumers_deadline(mq->consumers, consume_turn(mq))));
-	t = earlier(t, earlier(mq->inspection.deadline, consume_idle_deadline(mq)));
+	t = earlier(t, earlier(movement_deadline(p, WAIT_INSPECTION), consume_idle_deadline(mq)));
 	t = earlier(t, return_exchange_deadline(mq));
 	if (blocked && !mq->blocked_told)
 		t = earlier(t, mq->blocked_tell_at);
@@ -251,7 +263,8 @@ next_timer(const struct rmq *mq)
 		t = earlier(t, mq->connection.last_received + RMQ_REST_MS);
 	if (held_back(mq))
 		t = earlier(t, mq->connection.last_sent + RMQ_REST_MS);
-	t = earlier(t, earlier(mq->reply_deadline, blocked ? mq->blocked_deadline : mq->confirm_deadline));
+	t = earlier(t, earlier(movement_deadline(p, WAIT_REPLY), p->sample_at));
+	t = earlier(t, movement_deadline(p, blocked ? WAIT_UNBLOCK : WAIT_CONFIRM));
 	return earlier(t, connection_deadline(&mq->connection));
 }
 
@@ -290,13 +303,13 @@ sleep_ms(struct rmq *mq)
 {
 	int64_t t, now = rmq_now();
 
-	mq->wake_at = now;
+	movement_sleep(&mq->movement, now, now);
 	if (rmq_pending(mq) || connection_has_more(&mq->connection))
 		return 0;
 	if (mq->state >= SESSION_CLOSED)
 		return ended(mq);
 	t = next_timer(mq);
-	mq->wake_at = t < now ? now : t;
+	movement_sleep(&mq->movement, now, t);
 	if (t == SESSION_NEVER)
 		return -1;
 	return t <= now ? 0 : t - now > TURN_MOST ? TURN_MOST : (int)(t - now);

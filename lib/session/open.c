@@ -41,13 +41,12 @@ rmq_open(const struct rmq_config *config)
 	set_defaults(&mq->config);
 	init_amqp_pool(&mq->pool, 4096);
 	init_amqp_pool(&mq->event_pool, 4096);
-	mq->fastest_reply = mq->inspection.deadline = SESSION_NEVER;
+	mq->fastest_reply = mq->ready_at = SESSION_NEVER;
 	connection_init(&mq->connection, &mq->config);
 	publisher_init(&mq->publisher, &mq->config);
-	mq->deadline = session_after(mq->config.first_limit);
-	mq->reply_deadline = mq->confirm_deadline = mq->blocked_deadline = mq->ready_at = SESSION_NEVER;
+	movement_init(&mq->movement, rmq_now());
+	movement_start(&mq->movement, WAIT_READY, rmq_now(), mq->config.first_limit);
 	mq->login.end = mq->login.renew_at = SESSION_NEVER;
-	mq->timed_at = mq->wake_at = rmq_now();
 	recovery_attempt(mq);
 	return mq;
 }

@@ -51,7 +51,7 @@ answer(struct rmq *mq, struct rmq_event ev)
 {
 	ev.cookie = mq->orders->cookie;
 	drop_first(mq);
-	mq->deadline = SESSION_NEVER;
+	movement_end(&mq->movement, WAIT_READY);
 	if (!session_is_down(mq))
 		mq->refusals = 0;
 	ev.type = RMQ_ANSWERED;

@@ -11,7 +11,7 @@
 #include "session/session.h"
 
 enum {
-	ATTEMPT_LIMIT = 10000, REFUSALS = 5, OVERSLEPT = 1000,
+	ATTEMPT_LIMIT = 10000, REFUSALS = 5,
 	SECOND_OPINION = 2	/* what one node refuses in the middle of a fail-over, the next one does not */
 };
 
@@ -43,7 +43,8 @@ static int64_t
 attempt_deadline(const struct rmq *mq)
 {
 	size_t hosts = count_hosts(mq);
-	int64_t now = rmq_now(), left = mq->deadline == SESSION_NEVER ? ATTEMPT_LIMIT : mq->deadline - now;
+	int64_t now = rmq_now(), deadline = movement_deadline(&mq->movement, WAIT_READY);
+	int64_t left = deadline == MOVEMENT_NEVER ? ATTEMPT_LIMIT : deadline - now;
 
 	if (mq->attempts < hosts)
 		left /= (int64_t)(hosts - mq->attempts);
@@ -65,7 +66,7 @@ recovery_attempt(struct rmq *mq)
 	}
 	mq->state = SESSION_CONNECTING;
 	mq->share = deadline - rmq_now();
-	mq->reply_deadline = deadline;
+	movement_start_fixed(&mq->movement, WAIT_REPLY, deadline);
 	mq->attempts++;
 	mq->turn++;
 	if (mq->config.socket > 0)
@@ -157,18 +158,22 @@ suspect_record(struct rmq *mq, const struct rmq_error *e)
 	strlcpy(mq->refused_text, e->text, sizeof mq->refused_text);
 	ev.text = rmq_bytes(mq->refused_text);
 	/* The others have all their time. */
-	mq->deadline = mq->was_ready ? SESSION_NEVER : session_after(mq->config.first_limit);
+	movement_start(&mq->movement, WAIT_READY, rmq_now(), mq->was_ready ? -1 : mq->config.first_limit);
 	session_event(mq, ev);
+}
+
+static bool
+is_overdue(const struct rmq *mq, enum movement_wait wait)
+{
+	return movement_is_overdue(&mq->movement, wait, rmq_now());
 }
 
 /* Whatever became of it, unless the broker has said what it refuses, or there is no time left. */
 static bool
 guessed_wrong(const struct rmq *mq, const struct rmq_error *e)
 {
-	int64_t now = rmq_now();
-
 	return mq->connection.guessing && mq->config.socket == 0 && !is_refusal(e) && e->status != RMQ_SYSTEM &&
-	    now < mq->reply_deadline && now < mq->deadline;
+	    !is_overdue(mq, WAIT_REPLY) && !is_overdue(mq, WAIT_READY);
 }
 
 /* One channel takes another one's place, and nobody was told that anything is lost. */
@@ -235,7 +240,7 @@ forget_connection(struct rmq *mq, const struct rmq_error *e)
 	channel_forget(mq, true);
 	topology_reset(mq, e);
 	mq->blocked_told = mq->reopened = mq->queue_deleted = mq->nacks.reconnecting = false;
-	mq->blocked_deadline = mq->confirm_deadline = SESSION_NEVER;
+	movement_disconnected(&mq->movement);
 }
 
 /* Fails the session if a destructive order may have been carried out, so that it is not sent again. */
@@ -302,11 +307,11 @@ recovery_down(struct rmq *mq)
 		channel_relapse(mq);
 	mq->ready_at = SESSION_NEVER;	/* also of a channel that was being closed */
 	consume_run(mq, TURN_STOPS);
-	if (mq->was_ready && mq->deadline == SESSION_NEVER && limits_matter(mq))
-		mq->deadline = session_after(mq->config.retry_limit);
+	if (mq->was_ready)
+		limits_await_recovery(mq, WAIT_READY);
 	if (again)
 		again_in_order(mq);
-	else if (worth_another_try(mq, &e) && rmq_now() < mq->deadline)
+	else if (worth_another_try(mq, &e) && !is_overdue(mq, WAIT_READY))
 		again_later(mq, &e, harmless);
 	else
 		fail_for_good(mq, &e);
@@ -327,32 +332,22 @@ give_up(struct rmq *mq, const char *why)
 static void
 reply_timers(struct rmq *mq, int64_t now)
 {
-	if (mq->state == SESSION_LEAVING && now >= mq->reply_deadline) {
+	const struct movement *p = &mq->movement;
+
+	if (mq->state == SESSION_LEAVING && movement_is_overdue(p, WAIT_REPLY, now)) {
 		rmq_fail(&mq->connection.error, RMQ_UNAVAILABLE, 0, "no answer");
 		recovery_down(mq);
-	} else if (now >= mq->reply_deadline) {
+	} else if (movement_is_overdue(p, WAIT_REPLY, now)) {
 		give_up(mq, mq->was_ready || mq->connection.state >= CONNECTION_OPENING ?
 		    "timed out waiting for a reply" : "the handshake timed out");
-	} else if (now >= mq->blocked_deadline && session_blocked(mq)) {
+	} else if (movement_is_overdue(p, WAIT_UNBLOCK, now) && session_blocked(mq)) {
 		session_fail(mq, RMQ_UNAVAILABLE, 0, "the broker has blocked publishing: %s",
 		    session_blocked_reason(mq));
 		keep_trying_advise(mq);
-	} else if (now >= mq->confirm_deadline && !session_blocked(mq)) {
-		mq->deadline = mq->deadline == SESSION_NEVER ? session_after(mq->config.retry_limit) : mq->deadline;
+	} else if (movement_is_overdue(p, WAIT_CONFIRM, now) && !session_blocked(mq)) {
+		limits_await_recovery(mq, WAIT_READY);
 		give_up(mq, "timed out waiting for a confirm");
 	}
-}
-
-/* Then it is the caller who takes his time: he may have been stopped, with the answer in the socket. */
-static void
-stand_still(struct rmq *mq, int64_t ms)
-{
-	int64_t *limits[] = { &mq->deadline, &mq->reply_deadline, &mq->reply_latest, &mq->confirm_deadline,
-	    &mq->blocked_deadline, &mq->inspection.deadline };
-
-	for (size_t i = 0; i < sizeof limits / sizeof *limits; i++)
-		if (*limits[i] != SESSION_NEVER)
-			*limits[i] += ms;
 }
 
 void
@@ -360,22 +355,20 @@ recovery_timers(struct rmq *mq, bool unread)
 {
 	int64_t now = rmq_now();
 
-	if (unread || now - OVERSLEPT > mq->wake_at)
-		stand_still(mq, now - mq->timed_at);
-	mq->timed_at = now;
 	if (mq->state == SESSION_WAITING) {
-		if (now >= mq->deadline)
+		if (movement_is_overdue(&mq->movement, WAIT_READY, now))
 			fail_for_good(mq, &mq->connection.error);
 		else if (now >= mq->retry_at)
 			recovery_attempt(mq);
 		return;
 	}
 	login_timer(mq, now);
+	write_sample(mq, now);
 	if (!nacked_wake(&mq->publisher, now))
 		session_no_memory(mq);
 	if (mq->state == SESSION_RESTING && now >= mq->retry_at)
 		(mq->queue_deleted ? keep_trying_queue_deleted : channel_open)(mq);
-	if (mq->state < SESSION_READY && now >= mq->deadline)
+	if (mq->state < SESSION_READY && movement_is_overdue(&mq->movement, WAIT_READY, now))
 		give_up(mq, "timed out");
 	else if (mq->state < SESSION_CLOSED)
 		reply_timers(mq, now);

@@ -112,12 +112,6 @@ session_lost(struct rmq *mq, const char *why, bool taken_back)
 	    .idle_ms = mq->connection.idle_ms, .code = taken_back ? 0 : mq->connection.error.code });
 }
 
-int64_t
-session_after(int64_t ms)
-{
-	return ms < 0 ? SESSION_NEVER : rmq_now() + ms;
-}
-
 /* For the channel alone it is called flow: https://www.rabbitmq.com/amqp-0-9-1-reference#channel.flow */
 bool
 session_blocked(const struct rmq *mq)

@@ -11,6 +11,7 @@
 #include "consumer/consumers.h"
 #include "data/properties.h"
 #include "session/count.h"
+#include "session/movement.h"
 #include "session/parking.h"
 #include "session/publisher.h"
 #include "session/queue_lookup.h"
@@ -83,6 +84,7 @@ struct rmq {
 	struct rmq_error error;
 	struct connection connection;
 	struct publisher publisher;
+	struct movement	 movement;
 	struct login	 login;
 	struct keep_trying trying;
 
@@ -99,12 +101,8 @@ struct rmq {
 	bool		 was_ready;
 	int64_t		 ready_at;		/* since when it is; SESSION_NEVER: it is not */
 	int64_t		 retry_at;
-	int64_t		 deadline;		/* to be ready (again) */
 	int64_t		 share;			/* ms: of the time to be ready, what this attempt has */
-	int64_t		 reply_deadline, reply_latest;	/* deliveries extend the first; if hurried, up to the second */
 	bool		 hurried, draining;	/* set by rmq_hurry() and rmq_await_deliveries() */
-	int64_t		 confirm_deadline;
-	int64_t		 blocked_deadline;
 	int64_t		 blocked_tell_at;	/* not before it another change is told */
 
 	TAILQ_HEAD(steps, step) steps;
@@ -120,7 +118,6 @@ struct rmq {
 	uint64_t	 order_cookie;		/* of the newest */
 	int64_t		 unknown_since;		/* counts on this connection; 0: the last one was known */
 	int64_t		 open_took;		/* ms until the reply to channel.open */
-	int64_t		 delivered_at;		/* when the last frame of a message came */
 	struct inspection inspection;
 	struct nack_streak nacks;
 	struct return_exchanges returns;
@@ -132,8 +129,6 @@ struct rmq {
 	bool		 resubscribing;		/* after RMQ_LOST with taken_back, until RMQ_READY */
 	bool		 delivered;		/* something, on this channel */
 	bool		 looked;		/* the caller took all that came */
-	int64_t		 timed_at;		/* when the limits were last looked at, */
-	int64_t		 wake_at;		/* and when at the latest the next time is to be */
 	bool		 failure_noted;		/* who waits was told not to, once */
 	struct content	 content;
 	amqp_pool_t	 pool;
@@ -163,7 +158,6 @@ bool	session_is_down(const struct rmq *);	/* its connection is, and nothing was 
 void	session_left(struct rmq *);		/* the goodbye is said */
 bool	session_blocked(const struct rmq *);	/* the broker takes no records for now */
 const char *session_blocked_reason(const struct rmq *);
-int64_t	session_after(int64_t ms);		/* from now; negative: never */
 
 /* keep_trying.c: refusals that are retried like outages */
 bool	keep_trying_covers(const struct rmq *mq, const struct rmq_error *e);	/* if it is configured */
@@ -177,7 +171,6 @@ void	keep_trying_recovered(struct rmq *mq, bool answered);	/* a record or an ord
 int64_t	keep_trying_pause(const struct rmq *mq);
 
 /* awaited.c: the answers that the broker owes us */
-void	awaited_go_on(struct rmq *);		/* they come behind a message, of which a part has come */
 amqp_method_number_t awaited_reply(amqp_method_number_t asked);
 bool	awaited_add(struct rmq *, amqp_method_number_t asked, struct step *);
 bool	awaited_ask(struct rmq *, amqp_method_number_t, void *method, struct step *);	/* says it, too */
@@ -235,6 +228,8 @@ void	delivery_reset(struct rmq *);
 
 /* limits.c: the time that the broker has */
 bool	limits_matter(const struct rmq *);	/* there is something to wait for */
+void	limits_await_recovery(struct rmq *mq, enum movement_wait wait);	/* starts retry_limit, unless it runs */
+void	limits_await_confirm(struct rmq *mq);	/* restarts the wait for the oldest unconfirmed record */
 void	limits_accepted(struct rmq *);		/* a record */
 void	limits_confirmed(struct rmq *);		/* progress was made */
 void	limits_outcome(struct rmq *mq, bool ack);	/* a basic.ack or basic.nack was processed */
@@ -268,10 +263,11 @@ void	login_timer(struct rmq *, int64_t now);
 /* recovery.c: connecting, connecting again */
 void	recovery_attempt(struct rmq *);		/* to connect to the next host */
 void	recovery_down(struct rmq *);		/* the connection went down: try again, or fail */
-void	recovery_timers(struct rmq *, bool unread);	/* unread: what was there before may be the answer */
+void	recovery_timers(struct rmq *, bool unread);	/* unread: the caller has left input untaken */
 
 /* write.c: what goes out */
 void	write_all(struct rmq *);		/* that goes without waiting */
+void	write_sample(struct rmq *mq, int64_t now);	/* tells movement.h how far the upload is, if that is due */
 
 /* steps.c: what the caller declares */
 const char *steps_bound_exchange(const struct rmq *mq);	/* of the server-named queue, or NULL */

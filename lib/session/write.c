@@ -4,6 +4,7 @@
  */
 #include <poll.h>
 
+#include "session/record.h"
 #include "session/session.h"
 
 /* Methods of ours, but not in the middle of a record. */
@@ -49,10 +50,9 @@ written(struct rmq *mq, size_t n, size_t methods)
 	rmq_buffer_drop(&mq->connection.out, methods);
 	connection_wipe(&mq->connection);
 	publisher_sent(&mq->publisher, n - methods);
-	/* No confirm can come for what is still being written, which may take longer. */
-	if ((mq->confirm_deadline == SESSION_NEVER && publisher_awaits_confirm(&mq->publisher)) ||
-	    publisher_in_record(&mq->publisher))
-		mq->confirm_deadline = session_after(mq->config.reply_limit);
+	movement_written(&mq->movement, mq->connection.last_sent, methods, n - methods);
+	if (!movement_is_waiting(&mq->movement, WAIT_CONFIRM))
+		limits_await_confirm(mq);
 }
 
 /* False: there is no more, or no room for it. */
@@ -92,4 +92,36 @@ write_all(struct rmq *mq)
 {
 	while (writes(mq) && write_some(mq))
 		;
+}
+
+/* Returns the bytes from the point of writing to the end of a record; negative if more were written behind it. */
+static int64_t
+distance_to_end(const struct publisher *p, uint64_t record)
+{
+	int64_t bytes = -(int64_t)p->sent;
+
+	if (record == p->unsent)
+		return bytes + (int64_t)record_wire_size(p, record_at(p, record));
+	while (++record < p->unsent)
+		bytes -= (int64_t)record_wire_size(p, record_at(p, record));
+	return bytes;
+}
+
+/* A full socket reports room only once much of it is free, so a moving upload also shows that the broker reads. */
+void
+write_sample(struct rmq *mq, int64_t now)
+{
+	const struct publisher *p = &mq->publisher;
+	struct connection *c = &mq->connection;
+	struct movement_upload upload = { .before_request = (int64_t)c->out.len };
+
+	if (now < mq->movement.sample_at)
+		return;
+	upload.queued = transport_queued(&c->transport);
+	if (c->out.len > 0 && publisher_in_record(p))
+		upload.before_request += distance_to_end(p, p->unsent);
+	if (publisher_awaits_confirm(p))
+		upload.to_oldest_end = distance_to_end(p, p->first);
+	if (movement_sample(&mq->movement, now, &upload) && c->stuck_since != 0)
+		c->stuck_since = now;
 }

@@ -313,6 +313,7 @@ read_more(struct connection *c)
 		return ended(c);
 	if (n > 0) {
 		c->in_end += (size_t)n;
+		c->bytes_read += (size_t)n;
 		c->in_filled = c->in_end == c->in_size;
 		c->last_received = rmq_now();
 	}

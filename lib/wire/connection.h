@@ -35,6 +35,7 @@ struct connection {
 	char			*in;
 	size_t			 in_start, in_end, in_size;
 	bool			 in_filled;	/* by the last read: there may be more */
+	uint64_t		 bytes_read;
 	size_t			 left_at_end;	/* what was not taken yet when the other side had ended */
 	struct rmq_buffer	 out;		/* methods that wait to be written */
 	size_t			 secret_end;	/* where a password ends that was among them, and is still there */

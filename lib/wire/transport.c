@@ -9,6 +9,7 @@
  * A slow lookup is kept for the host's next attempt, which then has all its
  * time to connect.  Otherwise each attempt looks the name up again.
  */
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/types.h>
 #include <sys/uio.h>
@@ -399,6 +400,21 @@ bool
 transport_holds_back(const struct transport *t)
 {
 	return t->staged_start < t->staged_end;
+}
+
+int64_t
+transport_queued(const struct transport *t)
+{
+	int queued = 0;
+
+#if defined(SO_NWRITE)		/* macOS */
+	getsockopt(t->fd, SOL_SOCKET, SO_NWRITE, &queued, &(socklen_t){ sizeof queued });
+#elif defined(FIONWRITE)	/* FreeBSD */
+	ioctl(t->fd, FIONWRITE, &queued);
+#elif defined(TIOCOUTQ)
+	ioctl(t->fd, TIOCOUTQ, &queued);
+#endif
+	return queued + (int64_t)(t->staged_end - t->staged_start);
 }
 
 bool

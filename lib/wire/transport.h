@@ -52,6 +52,8 @@ int64_t	transport_deadline(const struct transport *);	/* of the present state, o
 ssize_t	transport_read(struct transport *, void *, size_t, struct rmq_error *);
 ssize_t	transport_write(struct transport *, const struct iovec *, int, struct rmq_error *);
 bool	transport_holds_back(const struct transport *);	/* bytes that it took, until the next write of any */
+/* Counts the written bytes that the peer has not acknowledged, as far as the system tells. */
+int64_t	transport_queued(const struct transport *t);
 bool	transport_pending(const struct transport *);	/* bytes that only transport_read() can see */
 void	transport_user_timeout(struct transport *, int64_t ms);	/* how long sent bytes may stay unacknowledged */
 void	transport_close(struct transport *);
