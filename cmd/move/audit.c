@@ -13,7 +13,7 @@ enum { ACK_INTERVAL_MS = 1000, NACK_INTERVAL_MS = 100, MIN_EQUAL_GROWTH = 8 };
 static uint64_t
 acks_sent(const struct mover *m)
 {
-	return m->moved - m->again;
+	return m->ledger.totals.moved - m->ledger.totals.again;
 }
 
 /* Counts the acks that may be lost: at most the prefetch, since further deliveries prove that earlier acks arrived. */
@@ -43,7 +43,7 @@ audit_time(const struct mover *m)
 
 	if (!can_count(m) || m->empty.waiting > 0 || browse_pausing(m->scan.browse))
 		return -1;
-	if (audit_pending(m) || (m->to->nacks > 0 && m->count > 0))
+	if (audit_pending(m) || (m->to->nacks > 0 && m->ledger.totals.in_flight > 0))
 		return a->asked_at + NACK_INTERVAL_MS;
 	return !scan_stopping(&m->scan) && unchecked_acks(m) > 0 ? a->asked_at + ACK_INTERVAL_MS : -1;
 }
@@ -78,7 +78,8 @@ check_growth(struct mover *m, uint32_t ready)
 	uint64_t growth = repeats_growth(&m->repeats, ready), added = MIN(growth, m->to->nacks);
 	bool equal = follows_nacks(a, growth, m->to->nacks);
 
-	if (added <= a->added || (m->repeated == 0 && !a->dead_letters && !equal && a->added == 0))
+	if (added <= a->added || (m->ledger.totals.stayed[STAY_REPEATED] == 0 && !a->dead_letters &&
+	    !equal && a->added == 0))
 		return;
 	a->added = added;
 	a->stopped_early |= !scan_stopping(&m->scan) && (m->repeats.expected > 0 || !intake_is_empty(m));
@@ -111,7 +112,7 @@ audit_delivered(struct mover *m, const struct rmq_delivery *d)
 	struct audit *a = &m->audit;
 
 	a->unknown_since = 0;
-	if (m->received == 1 && m->moved == 0)
+	if (m->received == 1 && m->ledger.totals.moved == 0)
 		a->dead_letters = m->plan->origin != ORIGIN_NONE || rmq_has_header(d->properties, "x-death") ||
 		    rmq_has_header(d->properties, "x-dead-reason");
 }

@@ -27,8 +27,8 @@ struct archive {
 static void
 summarize(const struct move_plan *plan, const struct target_totals *n)
 {
-	tool_warn("discarded %" PRIu64 " message%s of queue '%s'%s", n->done, plural(n->done), plan->source,
-	    n->ready_words);
+	tool_warn("discarded %" PRIu64 " message%s of queue '%s'%s", n->ledger.moved, plural(n->ledger.moved),
+	    plan->source, n->ready_words);
 }
 
 static bool

@@ -14,6 +14,7 @@
 
 enum { LAST_LOOK = 1000 };	/* ms past the time limit, to hear that nothing is left */
 enum { OWN_CONSUMER_MS = 1000 };	/* for a quorum queue to apply the last acks */
+enum { LAST_RETRY_MS = 2000 };	/* before give_up_at, to get the last nacks, requeue their originals and close */
 enum { INACTIVE_MS = 2000 };	/* without a delivery, before another consumer is named as the cause */
 
 /* Is there nothing to do but to wait for messages? */
@@ -22,8 +23,8 @@ is_quiet(const struct mover *m)
 {
 	bool due = rate_time(&m->rate) < 0 || move_is_late(m);
 
-	return m->consuming && m->source_link.up && !scan_stopping(&m->scan) && m->count == 0 && due &&
-	    !browse_pausing(m->scan.browse) && target_has_room(m->to) && intake_is_empty(m);
+	return m->consuming && m->source_link.up && !scan_stopping(&m->scan) && m->ledger.totals.in_flight == 0 &&
+	    due && !browse_pausing(m->scan.browse) && target_has_room(m->to) && intake_is_empty(m);
 }
 
 /* When the source is to be counted, -1: not yet. */
@@ -44,6 +45,13 @@ end_time(const struct mover *m)
 	return m->end_at >= 0 && open ? m->end_at + LAST_LOOK : m->end_at;
 }
 
+/* When refused copies are given up, so that they are not in doubt at the end; -1: not now. */
+static int64_t
+last_retry_time(const struct mover *m)
+{
+	return m->give_up_at < 0 || m->retries_ended ? -1 : m->give_up_at - LAST_RETRY_MS;
+}
+
 int64_t
 move_deadline(const struct mover *m)
 {
@@ -51,9 +59,9 @@ move_deadline(const struct mover *m)
 
 	if (!scan_stopping(&m->scan))
 		t = loop_earlier(t, loop_earlier(end_time(m), rate_time(&m->rate)));
-	else if (m->give_up_at < 0 && (m->count > 0 || !move_is_late(m)))
+	else if (m->give_up_at < 0 && (m->ledger.totals.in_flight > 0 || !move_is_late(m)))
 		t = loop_earlier(t, m->end_at);
-	return loop_earlier(t, look_time(m));
+	return loop_earlier(t, loop_earlier(look_time(m), last_retry_time(m)));
 }
 
 void
@@ -78,8 +86,8 @@ warn_inactive(struct mover *m)
 static bool
 may_count_itself(const struct mover *m, const struct rmq_event *e)
 {
-	return e->others > 0 && plan_selects(m->plan) && m->moved > 0 && !rmq_window(m->from, 0).uses_get &&
-	    rmq_now() < m->active + OWN_CONSUMER_MS;
+	return e->others > 0 && plan_selects(m->plan) && m->ledger.totals.moved > 0 &&
+	    !rmq_window(m->from, 0).uses_get && rmq_now() < m->active + OWN_CONSUMER_MS;
 }
 
 /* A cluster keeps the deliveries of a lost connection out of the count until it declares their node down. */
@@ -88,7 +96,7 @@ stop_at_empty(struct mover *m, const struct rmq_event *e, enum empty_verdict ver
 {
 	size_t owed = rmq_window(m->from, 0).owed;
 
-	m->full = e->count == RMQ_COUNT_NONE && m->held >= m->scan.config.limit;
+	m->full = e->count == RMQ_COUNT_NONE && m->ledger.totals.held >= m->scan.config.limit;
 	if (verdict == EMPTY_YES && !may_count_itself(m, e)) {
 		scan_drained(&m->scan);
 		empty_warn_owed(&m->empty, &m->source_link);
@@ -114,7 +122,7 @@ follow_verdict(struct mover *m, const struct rmq_event *e, bool quiet)
 	} else if (verdict == EMPTY_UNKNOWN && !scan_stopping(&m->scan)) {
 		move_fail(m, m->received > 0 ? EX_FEWER : EX_UNAVAILABLE,
 		    "cannot tell whether queue '%s' is empty: %.*s", source, RMQ_TEXT(e->text));
-	} else if (quiet && e->messages > 0 && m->held >= m->scan.config.limit) {
+	} else if (quiet && e->messages > 0 && m->ledger.totals.held >= m->scan.config.limit) {
 		m->full = true;
 		m->unexamined = e->messages;
 		move_stop(m);
@@ -179,11 +187,15 @@ move_check_limits(struct mover *m)
 		rmq_hurry(m->from);
 	if (scan_stopping(&m->scan))
 		m->give_up_at = scan_extend(&m->scan, m->give_up_at);
+	if (last_retry_time(m) >= 0 && rmq_now() >= last_retry_time(m)) {
+		m->retries_ended = true;
+		target_stop_retrying(m->to);
+	}
 	if (rmq_failed(m->from) && m->give_up_at < 0) {
 		m->give_up_at = rmq_now() + LINK_GRACE;		/* for the target to confirm what it has */
 		move_stop(m);
 	}
-	if (scan_stopping(&m->scan) && m->give_up_at < 0 && m->count > 0 && move_is_late(m))
+	if (scan_stopping(&m->scan) && m->give_up_at < 0 && m->ledger.totals.in_flight > 0 && move_is_late(m))
 		m->give_up_at = rmq_now() + LINK_GRACE;		/* --count is sent, but not confirmed */
 	if (scan_stopping(&m->scan) || m->end_at < 0 || rmq_now() < end_time(m))
 		return;

@@ -140,8 +140,7 @@ flush_deferred(struct mover *m, bool retry)
 	in->deferred_bytes = 0;
 	for (; w != NULL; w = next) {
 		if (retry && passes_filters(m, &w->delivery) && !is_stopping(m)) {
-			m->unmatched--;
-			m->held--;
+			move_ledger_rematch(&m->ledger);
 			push(in, &w->delivery);
 		}
 		next = STAILQ_NEXT(w, next);
@@ -167,21 +166,19 @@ bool
 intake_add(struct mover *m, const struct rmq_delivery *d)
 {
 	bool repeat = repeats_check(&m->repeats, m->from, d);
-	bool admitted = browse_delivered(m->scan.browse, d, repeat && m->repeats.unexpected <= m->wanted);
+	bool admitted = browse_delivered(m->scan.browse, d,
+	    repeat && m->repeats.unexpected <= m->ledger.totals.selected);
 
-	if (is_stopping(m) || !admitted) {
-		m->held++;
-	} else if (repeat) {
-		m->repeated++;
-		m->held++;
-	} else if (!is_selected(m, d)) {
-		m->unmatched++;
-		m->held++;
-	} else if (intake_is_empty(m) && can_start(m)) {
+	if (is_stopping(m) || !admitted)
+		move_ledger_hold(&m->ledger, STAY_UNTOUCHED);
+	else if (repeat)
+		move_ledger_hold(&m->ledger, STAY_REPEATED);
+	else if (!is_selected(m, d))
+		move_ledger_hold(&m->ledger, STAY_UNMATCHED);
+	else if (intake_is_empty(m) && can_start(m))
 		start(m, d);
-	} else {
+	else
 		push(m->intake, d);
-	}
 	return admitted || !browse_progress(m->scan.browse, 0).complete;
 }
 
@@ -195,15 +192,13 @@ finish_commands(struct mover *m)
 	if (result.outcome == HOOKS_SELECTED) {
 		result.delivery.body = result.body;
 		move_take(m, &result.delivery);
-		return;
-	}
-	m->held++;
-	if (result.outcome == HOOKS_SKIPPED) {
-		m->unmatched++;
+	} else if (result.outcome == HOOKS_SKIPPED) {
+		move_ledger_hold(&m->ledger, STAY_UNMATCHED);
 	} else if (result.status == EX_DATAERR) {
-		m->untransformed++;
+		move_ledger_hold(&m->ledger, STAY_UNTRANSFORMED);
 		tool_warn("%s", result.error);
 	} else {
+		move_ledger_hold(&m->ledger, STAY_UNTOUCHED);
 		move_fail(m, result.status, "%s", result.error);
 	}
 }
@@ -244,9 +239,9 @@ intake_cancel(struct mover *m)
 	flush_deferred(m, is_stopping(m));
 	hooks_cancel(in->hooks);
 	while (hooks_next(in->hooks, m->from, &result))
-		m->held++;
+		move_ledger_hold(&m->ledger, STAY_UNTOUCHED);
 	for (; !STAILQ_EMPTY(&in->backlog); pop(in))
-		m->held++;
+		move_ledger_hold(&m->ledger, STAY_UNTOUCHED);
 }
 
 void

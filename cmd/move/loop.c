@@ -27,37 +27,14 @@ consume(struct mover *m)
 	move_count(m);
 }
 
-/* The target. */
-
-/* One message failed: it goes back, and the others go on, unless the target is full. */
-static void
-on_failure(struct mover *m, const struct target_failure *f)
-{
-	struct moving *p = move_find(m, f->cookie);
-	struct rmq_bytes name, none = { 0 };
-
-	if (p == NULL || p->failed)
-		return;
-	p->failed = true;
-	name = (struct rmq_bytes){ p->name_len, p->name };
-	move_name(m, f->reason, p->has_id ? name : none, p->has_id ? none : name);
-	m->returned += f->reason == STAY_RETURNED;
-	m->nacked += f->reason == STAY_NACKED;
-	if (f->reason == STAY_REFUSED)
-		move_refused(m, f->status, f->text);
-	if (f->reason == STAY_NACKED)
-		move_stop(m);
-}
-
-/* The source. */
-
 /* After a consumer timeout the same messages are examined again, so slow commands would never get past them. */
 static void
 check_progress(struct mover *m)
 {
-	bool stuck = m->moved == m->moved_at_timeout && m->count == 0 && rate_time(&m->rate) < 0;
+	const struct move_totals *t = &m->ledger.totals;
+	bool stuck = t->moved == m->moved_at_timeout && t->in_flight == 0 && rate_time(&m->rate) < 0;
 
-	m->moved_at_timeout = m->moved;
+	m->moved_at_timeout = t->moved;
 	if (stuck && !scan_stopping(&m->scan) && !intake_is_empty(m))
 		move_fail(m, EX_FEWER, "the broker's consumer timeout ends before queue '%s' is examined; lower "
 		    "--prefetch: %s", m->plan->source, m->source_link.lost);
@@ -71,8 +48,8 @@ on_lost(struct mover *m, const struct rmq_event *e, const char *words)
 	else if (!rmq_failed(m->from))
 		m->unreported_loss = m->source_link.lost;
 	if (scan_stopping(&m->scan))
-		m->doubt = m->moved > 0 || m->count > 0;
-	if ((m->source_link.taken_back || e->refusal->kind == RMQ_REFUSAL_ACK_TIMEOUT) && m->held > 0)
+		m->doubt = m->ledger.totals.moved > 0 || m->ledger.totals.in_flight > 0;
+	if ((m->source_link.taken_back || e->refusal->kind == RMQ_REFUSAL_ACK_TIMEOUT) && m->ledger.totals.held > 0)
 		check_progress(m);
 	audit_lost(m);
 	intake_cancel(m);
@@ -179,10 +156,13 @@ on_source_event(struct mover *m, const struct rmq_event *e)
 static void
 take_failures(struct mover *m)
 {
-	struct target_failure failure;
+	struct move_failure failure;
 
-	while (target_next_failure(m->to, &failure))
-		on_failure(m, &failure);
+	while (target_next_failure(m->to, &failure)) {
+		move_ledger_fail(&m->ledger, failure);
+		if (failure.reason == STAY_NACKED)	/* after other failures, the next message may succeed */
+			move_stop(m);
+	}
 	if (m->to->state == TARGET_FAILED)
 		move_stop(m);
 }
@@ -207,18 +187,18 @@ take_events(struct mover *m)
 static void
 browse(struct mover *m)
 {
-	size_t unsettled = rmq_window(m->from, 0).unsettled;
+	uint64_t unsettled = rmq_window(m->from, 0).unsettled, held = m->ledger.totals.held;
 
 	if (m->scan.ending == ENDING_STOPPED && browse_alarmed(m->scan.browse))
 		move_release(m);
-	if (!scan_page(&m->scan, unsettled > m->held ? unsettled - m->held : 0, m->empty.waiting == 0))
+	if (!scan_page(&m->scan, unsettled > held ? unsettled - held : 0, m->empty.waiting == 0))
 		move_fail(m, EX_FEWER, SCAN_ALARM);
 }
 
 static bool
 has_in_flight(const struct mover *m)
 {
-	return m->count > 0 && m->to->state != TARGET_FAILED;
+	return m->ledger.totals.in_flight > 0 && m->to->state != TARGET_FAILED;
 }
 
 static void
@@ -229,7 +209,7 @@ say_goodbye(struct mover *m)
 		return;
 	target_close(m->to);
 	if (!m->source_link.up)		/* nobody will hear whether the last acknowledgements arrived */
-		m->doubt = m->doubt || (m->source_link.was_up && m->moved > 0);
+		m->doubt = m->doubt || (m->source_link.was_up && m->ledger.totals.moved > 0);
 	scan_disconnect(&m->scan, m->source_link.up);
 }
 
@@ -245,13 +225,14 @@ is_over(const struct mover *m)
 static void
 wait_for_more(struct mover *m)
 {
+	const struct move_totals *t = &m->ledger.totals;
 	struct pollfd fds[2];
 	int64_t deadline = loop_earlier(move_deadline(m), intake_prepare(m, &fds[1]));
 	struct rmq *sessions[4] = { m->from, m->to->state == TARGET_FAILED ? NULL : m->to->session };
 
-	progress_tell(&(struct progress_state){
-	    .counts = { { move_done(m), m->to->verb }, { m->count, "in flight" }, { m->unmatched, "unmatched" } },
-	    .at = move_examined(m), .size = m->size });
+	progress_tell(&(struct progress_state){ .counts = { { move_done(m), m->to->verb },
+	    { t->in_flight, "in flight" }, { t->stayed[STAY_UNMATCHED], "unmatched" } },
+	    .at = move_examined(t), .size = m->size });
 	deadline = loop_earlier(deadline, target_prepare(m->to, &fds[0]));
 	loop_wait(sessions, 4, fds, 2, loop_earlier(deadline, scan_prepare(&m->scan, sessions + 2)));
 	target_io(m->to, fds[0].revents);

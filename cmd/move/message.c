@@ -19,7 +19,7 @@ same(struct rmq_bytes a, const char *b)
 	return rmq_bytes_equal(a, rmq_bytes(b));
 }
 
-static enum move_verdict
+static enum move_decision
 doubt(enum origin_kind kind, const struct origin *o, struct rmq_error *error)
 {
 	if (kind == ORIGIN_RETRY_QUEUE)
@@ -41,7 +41,7 @@ returns_to_queue(const struct move_plan *plan, const struct origin *o)
 }
 
 /* Back to the queue in which it died, or to the exchange it was published to. */
-static enum move_verdict
+static enum move_decision
 to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_error *error)
 {
 	const struct origin_question question = { plan->source, plan->origin == ORIGIN_QUEUE, l->forgeable };
@@ -64,7 +64,7 @@ to_origin(struct move_copy *l, const struct move_plan *plan, struct rmq_error *e
 }
 
 /* Leaves the name as it is if there is no selector. */
-static enum move_verdict
+static enum move_decision
 name_from(struct rmq_bytes *name, char storage[NAME_BYTES], struct selector *from, const struct move_copy *l,
     const struct rmq_delivery *d, struct rmq_error *error)
 {
@@ -86,12 +86,12 @@ name_from(struct rmq_bytes *name, char storage[NAME_BYTES], struct selector *fro
 	return MOVE_IT;
 }
 
-static enum move_verdict
+static enum move_decision
 address(struct move_copy *l, const struct move_plan *plan, const struct rmq_delivery *d, struct rmq_error *error)
 {
 	const char *key = plan->target != NULL ? plan->target : plan->routing_key;
 	struct rmq_message *m = &l->message;
-	enum move_verdict v;
+	enum move_decision v;
 
 	m->exchange = rmq_bytes(plan->exchange != NULL ? plan->exchange : "");
 	m->routing_key = key != NULL ? rmq_bytes(key) : origin_as_published(d, l->properties.headers).routing_key;
@@ -200,11 +200,11 @@ rewrite(struct move_copy *l, const struct move_plan *plan, const struct rmq_deli
 	return true;
 }
 
-enum move_verdict
+enum move_decision
 move_prepare(struct move_copy *l, const struct move_plan *plan, struct rmq *mq, const struct rmq_delivery *d,
     struct rmq_error *error)
 {
-	enum move_verdict v = MOVE_IT;
+	enum move_decision v = MOVE_IT;
 
 	*l = (struct move_copy){ .message = {
 	    .properties = &l->properties, .body = d->body, .mandatory = plan->route != ROUTE_NO } };

@@ -7,12 +7,6 @@
 #include "move/mover.h"
 #include "tool/tool.h"
 
-bool
-move_outranks(const struct mover *m, int status)
-{
-	return m->status == EX_OK || (status == EX_TEMPFAIL && (m->status == EX_FEWER || m->status == EX_UNAVAILABLE));
-}
-
 void
 move_fail(struct mover *m, int status, const char *fmt, ...)
 {
@@ -20,13 +14,14 @@ move_fail(struct mover *m, int status, const char *fmt, ...)
 	va_list ap;
 
 	move_stop(m);
-	if (!move_outranks(m, status))
+	if (status == m->status)
 		return;
 	va_start(ap, fmt);
 	vsnprintf(text, sizeof text, fmt, ap);
 	va_end(ap);
 	tool_warn("%s", text);
-	m->status = status;
+	if (m->status == EX_OK)
+		m->status = status;
 }
 
 void
@@ -45,11 +40,5 @@ move_is_late(const struct mover *m)
 uint64_t
 move_done(const struct mover *m)
 {
-	return m->to->ops->keeps_originals ? m->wanted : m->moved;
-}
-
-uint64_t
-move_examined(const struct mover *m)
-{
-	return m->wanted + m->unmatched + m->nowhere + m->untransformed;
+	return m->to->ops->keeps_originals ? m->ledger.totals.selected : m->ledger.totals.moved;
 }

@@ -5,7 +5,7 @@
  * start.c opens the sessions, loop.c turns, end.c knows when and how it ends,
  * report.c says how it went, intake.c selects among the deliveries,
  * work.c has the messages in hand, message.c what becomes of one of them,
- * target.h where it goes; mover.c is below them all.
+ * target.h where it goes; ledger.h counts, verdict.h judges, and mover.c is below them all.
  *
  * A message is submitted to the target, and acknowledged when it is safe there.  What is not to be
  * moved, or could not be, is held until the end and then given back: it would
@@ -14,14 +14,10 @@
 #ifndef MOVER_H
 #define MOVER_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
 #include <rmq.h>
 
 #include "loop/link.h"
 #include "loop/rate.h"
-#include "message/label.h"
 #include "message/name.h"
 #include "move/audit.h"
 #include "move/origin.h"
@@ -35,7 +31,7 @@ struct urls;
 
 /* message.c */
 
-enum move_verdict {
+enum move_decision {
 	MOVE_IT,
 	MOVE_NOWHERE,	/* it should name its destination, and does not */
 	MOVE_BAD	/* the error says why */
@@ -52,18 +48,8 @@ struct move_copy {
 	bool		 tried;		/* a worker did so, and counted its attempts */
 };
 
-enum move_verdict move_prepare(struct move_copy *, const struct move_plan *, struct rmq *,
+enum move_decision move_prepare(struct move_copy *, const struct move_plan *, struct rmq *,
 	    const struct rmq_delivery *, struct rmq_error *);
-
-/* A message that was sent. */
-struct moving {
-	uint64_t	 cookie, tag;
-	bool		 owned;		/* the tag is good */
-	bool		 failed;	/* came back, or was not taken */
-	bool		 has_id;
-	uint8_t		 name_len;
-	char		 name[64];	/* the beginning of its id, or else of its key */
-};
 
 /* Progress in counting the messages that the source held at the start. */
 enum tally { TALLY_COUNTING, TALLY_IN_FLIGHT, TALLY_DONE };
@@ -77,17 +63,10 @@ struct mover {
 	struct intake	*intake;
 	struct repeats	 repeats;
 	struct audit	 audit;
+	struct move_ledger ledger;
 
-	struct moving	*ring;	/* a ring, in the order of their cookies */
-	size_t		 first, count, room;
-	uint64_t	 cookie;	/* of the last one */
-
-	uint64_t	 wanted;	/* messages that were sent, or would be */
-	uint64_t	 moved, returned, refused, nacked, unmatched, nowhere, again;
-	uint64_t	 repeated, untransformed;	/* stay: moved before; --transform failed */
 	uint64_t	 moved_at_timeout;	/* when the broker last took its deliveries back */
 	uint64_t	 received;	/* deliveries on this channel */
-	uint64_t	 held;		/* messages that go back at the end */
 	uint64_t	 size;		/* messages that were there in the beginning */
 
 	struct link	 source_link;
@@ -107,20 +86,14 @@ struct mover {
 	int64_t		 active, delivered;	/* when something happened; when a message came */
 	int64_t		 end_at, give_up_at;	/* rmq_now(); negative: none */
 	int		 signal;
-	int		 status;	/* exit status of the first failure */
-	int		 refused_status;	/* of the first that was ... */
-	char		 why[512];	/* ... for this */
-	char		 stays[STAYS][LABEL_SIZE];	/* the first message that stays, for each reason */
+	int		 status;	/* of the first move_fail() */
+	bool		 retries_ended;	/* because give_up_at is near */
 };
 
-bool	move_outranks(const struct mover *m, int status);	/* the first failure stays, but 75 outranks 1 and 69 */
-/* Stops the move, and reports the failure if it outranks those before. */
+/* Stops the move, and reports the failure unless it repeats the first one. */
 void	move_fail(struct mover *, int status, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
 void	move_take(struct mover *, const struct rmq_delivery *);
-struct moving *move_find(struct mover *, uint64_t cookie);
-void	move_refused(struct mover *, int status, struct rmq_bytes why);	/* one more */
-void	move_name(struct mover *, enum move_stay, struct rmq_bytes id, struct rmq_bytes key);	/* if it is the first */
 void	move_settle(struct mover *);	/* acknowledges what is confirmed */
 void	move_release(struct mover *m);	/* during a memory alarm, once the consumer has stopped */
 void	move_disown(struct mover *);	/* all tags are void */
@@ -129,7 +102,6 @@ void	move_stop(struct mover *);	/* takes no more messages */
 void	move_count(struct mover *m);	/* asks how many messages the source has */
 void	move_looked(struct mover *, const struct rmq_event *);
 uint64_t move_done(const struct mover *m);	/* moved, or shown by a dry run */
-uint64_t move_examined(const struct mover *m);
 bool	move_is_late(const struct mover *);	/* --timeout is over: nothing more is moved, but looked at */
 int64_t	move_deadline(const struct mover *);	/* of the next thing that is due, -1: none */
 void	move_check_limits(struct mover *);

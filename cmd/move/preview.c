@@ -211,8 +211,8 @@ static void
 summarize(const struct move_plan *plan, const struct target_totals *n)
 {
 	(void)plan;
-	tool_warn("would-move=%" PRIu64 " unmatched=%" PRIu64 " without-origin=%" PRIu64 "%s", n->selected,
-	    n->unmatched, n->without_origin, n->ready_field);
+	tool_warn("would-move=%" PRIu64 " unmatched=%" PRIu64 " without-origin=%" PRIu64 "%s", n->ledger.selected,
+	    n->ledger.stayed[STAY_UNMATCHED], n->ledger.stayed[STAY_NOWHERE], n->ready_field);
 }
 
 static const struct target_ops ops = {

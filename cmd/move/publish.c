@@ -10,7 +10,6 @@
 #include "loop/status.h"
 #include "move/plan.h"
 #include "move/target.h"
-#include "tool/plural.h"
 #include "tool/tool.h"
 
 struct publisher {
@@ -77,9 +76,9 @@ return_is_failure(struct publisher *p, const struct rmq_event *e)
 }
 
 static bool
-is_failure(struct publisher *p, const struct rmq_event *e, struct target_failure *failure)
+is_failure(struct publisher *p, const struct rmq_event *e, struct move_failure *failure)
 {
-	*failure = (struct target_failure){ .cookie = e->cookie, .text = e->text };
+	*failure = (struct move_failure){ .cookie = e->cookie, .text = e->text };
 	switch (e->type) {
 	case RMQ_RETURNED:
 		failure->reason = STAY_RETURNED;
@@ -101,7 +100,7 @@ is_failure(struct publisher *p, const struct rmq_event *e, struct target_failure
 }
 
 static bool
-next_failure(struct move_target *t, struct target_failure *failure)
+next_failure(struct move_target *t, struct move_failure *failure)
 {
 	struct publisher *p = (struct publisher *)t;
 	struct rmq_event e;
@@ -137,16 +136,12 @@ finish(struct move_target *t)
 {
 	const struct rmq_error *error = rmq_error(t->session);
 	int status = status_in_doubt(error->status, rmq_counts(t->session).unsettled > 0);
-	uint64_t repeated = rmq_counts(t->session).repeated;
 
 	if (error->status == RMQ_NO_DESTINATION)
 		tool_warn("%s%s; create it with 'rmq %s declare'", error->text, t->plan->target_label,
 		    t->plan->target != NULL ? "queue" : "exchange");
 	else if (status != EX_OK)
 		tool_warn("%s%s", error->text, t->plan->target_label);
-	if (repeated > 0 && status == EX_OK)
-		tool_warn("warning: a return exchange vanished, and %" PRIu64 " message%s may have arrived twice",
-		    repeated, plural(repeated));
 	rmq_free(t->session);
 	return status;
 }
@@ -154,10 +149,13 @@ finish(struct move_target *t)
 static void
 summarize(const struct move_plan *plan, const struct target_totals *n)
 {
+	const uint64_t *stayed = n->ledger.stayed;
+
 	(void)plan;
 	tool_warn("moved=%" PRIu64 " returned=%" PRIu64 " refused=%" PRIu64 " nacked=%" PRIu64 " unmatched=%" PRIu64
-	    " without-origin=%" PRIu64 " in-doubt=%" PRIu64 "%s", n->done, n->returned, n->refused, n->nacked,
-	    n->unmatched, n->without_origin, n->in_doubt, n->ready_field);
+	    " without-origin=%" PRIu64 " in-doubt=%" PRIu64 "%s", n->ledger.moved, stayed[STAY_RETURNED] + n->unrouted,
+	    stayed[STAY_REFUSED] + stayed[STAY_UNTRANSFORMED], stayed[STAY_NACKED], stayed[STAY_UNMATCHED],
+	    stayed[STAY_NOWHERE], n->in_doubt, n->ready_field);
 }
 
 static const struct target_ops ops = {

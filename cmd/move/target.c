@@ -23,7 +23,7 @@ target_has_room(const struct move_target *t)
 }
 
 bool
-target_next_failure(struct move_target *t, struct target_failure *failure)
+target_next_failure(struct move_target *t, struct move_failure *failure)
 {
 	return t->ops->next_failure != NULL && t->ops->next_failure(t, failure);
 }

@@ -11,22 +11,13 @@
 
 #include <poll.h>
 
-#include <rmq.h>
+#include "move/ledger.h"
 
 struct move_plan;
 
-/* Why a message stays in the source. */
-enum move_stay { STAY_RETURNED, STAY_REFUSED, STAY_NACKED, STAY_NOWHERE, STAYS };
-
-struct target_failure {
-	uint64_t	 cookie;
-	enum move_stay	 reason;
-	int		 status;	/* for STAY_REFUSED: the exit status, with the reason in "text" */
-	struct rmq_bytes text;
-};
-
 struct target_totals {
-	uint64_t	 selected, done, returned, refused, nacked, unmatched, without_origin, in_doubt;
+	struct move_totals ledger;
+	uint64_t	 unrouted, in_doubt;
 	/* Two wordings of how many messages are still ready in the source, to end a summary; "" if none is. */
 	char		 ready_field[40], ready_words[64];
 };
@@ -59,7 +50,7 @@ struct target_ops {
 	uint64_t (*settled_through)(const struct move_target *t);
 	bool	(*has_room)(const struct move_target *t);		/* optional: whether submit() may be called */
 	/* Optional: reports the next message that the target did not take; returns false if there is none. */
-	bool	(*next_failure)(struct move_target *t, struct target_failure *failure);
+	bool	(*next_failure)(struct move_target *t, struct move_failure *failure);
 	void	(*stop_retrying)(struct move_target *t);		/* optional: stops resending nacked messages */
 	/* Optional: sets the descriptor to poll, and returns the poll's deadline, or -1. */
 	int64_t	(*prepare)(const struct move_target *t, struct pollfd *fd);
@@ -79,7 +70,7 @@ void	*target_new(size_t size, const struct target_ops *ops, const struct move_pl
 
 /* These call the optional operations of target_ops, or apply a default if one is NULL. */
 bool	target_has_room(const struct move_target *t);
-bool	target_next_failure(struct move_target *t, struct target_failure *failure);
+bool	target_next_failure(struct move_target *t, struct move_failure *failure);
 void	target_stop_retrying(struct move_target *t);
 int64_t	target_prepare(const struct move_target *t, struct pollfd *fd);
 void	target_io(struct move_target *t, short revents);

@@ -53,3 +53,104 @@ addressed() { seq "$3" "$4" | send -l -q "$1" -H "to=$2"; } # QUEUE TO FIRST LAS
 	run -1 move --until-done -e '' -r "$q" "$q"
 	[[ $output == *'move: not done: the run may have left out messages'* ]]
 }
+
+says() { [[ $output == *"move: "*"$1"* ]]; } # TEXT
+
+@test "each cause gets its line, and the first gives the status" {
+	addressed "$q" "$q.missing" 1 1
+	addressed "$q" "$full" 2 2
+	run -67 move --retry-time 0 --routing-key-from to "$q"
+	says "cannot move 1 message of queue '$q': the target queue does not exist"
+	says "cannot move 1 message of queue '$q': the target is full"
+	seq 55 | send -l -q "$t"
+	run -65 move -p 5 --routing-key-from to "$t"
+	says "cannot move 5 messages of queue '$t': field 'to' is missing"
+	says 'the skipped ones fill the prefetch of 5 (see --prefetch); 50 not examined'
+	run -67 move -c 5 "$q" "$q.missing"
+	[ "${#lines[@]}" -eq 1 ]
+}
+
+@test "the time limit does not hide unroutable messages" {
+	need_steady_broker
+	seq 50 | send -l -q "$q"
+	run -1 move -W 2 --rate 5 -e amq.direct -r nobody "$q"
+	says "timed out before all messages of queue '$q' were moved"
+	says 'no binding leads to an available queue'
+}
+
+@test "a lost last ack gives 75 beside a bad message" {
+	fill "$q.gate" 1 --queue-type classic --max-length 1 --overflow reject-publish
+	send -q "$q" unaddressed
+	addressed "$q" "$q.gate" 1 1
+	addressed "$q" "$t" 2 2
+	spawn_proxy
+	spawn mover move -u "$through$vhost" --target-url "$AMQP_URL" -c 2 --routing-key-from to "$q"
+	await_depth 10 1 "$t"
+	kill -KILL "$proxy_pid"
+	await_end "$proxy_pid"
+	queue purge "$q.gate"
+	expect_status 75 mover
+	grep "field 'to' is missing" mover.err
+	grep 'cannot tell whether the last acknowledgements arrived: the connection was lost' mover.err
+}
+
+# bats test_tags=slow
+@test "a signal or the time limit ends the retries for a full queue in time, but --count does not" {
+	need_steady_broker
+	for name in signal timed; do
+		queue declare "$q.$name"
+		queue declare "$t.$name"
+		addressed "$q.$name" "$t.$name" 1 1
+		addressed "$q.$name" "$full" 2 2
+		addressed "$q.$name" "$t.$name" 3 502
+	done
+	addressed "$q.signal" "$q.missing" 503 503
+	addressed "$q.signal" "$t.signal" 504 504
+	fill "$q.gate" 1 --queue-type classic --max-length 1 --overflow reject-publish
+	fill "$q.counted" 1
+	seq 5 | send -l -q "$q"
+	spawn counted move -c 1 "$q.counted" "$q.gate"
+	spawn signal move --routing-key-from to "$q.signal"
+	spawn timed move -W 4 --routing-key-from to "$q.timed"
+	spawn plain move -W 4 "$q" "$full"
+	await_depth 10 502 "$t.signal"
+	kill -TERM "$signal_pid"
+	for name in signal timed plain; do
+		expect_status 75 "$name"
+		grep 'the target is full' "$name.err"
+		run -1 grep 'cannot tell' "$name.err"
+	done
+	grep 'moved=502 returned=1 refused=0 nacked=1 .* in-doubt=0' signal.err
+	grep 'moved=501 returned=0 refused=0 nacked=1 .* in-doubt=0' timed.err
+	grep 'moved=0 returned=0 refused=0 nacked=5 .* in-doubt=0' plain.err
+	[ "$(bodies "$q.signal" | sort -n)" = $'2\n503' ]
+	[ "$(bodies "$q.timed")" = 2 ]
+	queue purge "$q.gate"
+	expect_status 0 counted
+}
+
+@test "a refused copy is still retried after a signal" {
+	need_steady_broker
+	fill "$q.gate" 1 --queue-type classic --max-length 1 --overflow reject-publish
+	addressed "$q" "$t" 1 1
+	addressed "$q" "$q.gate" 2 2
+	addressed "$q" "$t" 3 3
+	spawn mover move --routing-key-from to "$q"
+	await_depth 10 2 "$t"
+	kill -TERM "$mover_pid"
+	queue purge "$q.gate"
+	expect_status 0 mover
+	[ "$(depth "$q")" -eq 0 ]
+}
+
+# bats test_tags=slow
+@test "the numbers in the lines add up to in-doubt" {
+	need_steady_broker
+	fill "$q.quorum" 200 --queue-type quorum
+	spawn_proxy --silence 60.80@3
+	run -75 move --target-url "$through$vhost" -W 3 --rate 10 "$q.quorum" "$t"
+	[[ $output =~ "cannot tell whether "([0-9]+)" messages went to the target" ]]
+	unconfirmed=${BASH_REMATCH[1]}
+	[[ $output =~ "got the last "([0-9]+)" acknowledgements" ]]
+	[[ ${lines[-1]} == *" in-doubt=$((unconfirmed + BASH_REMATCH[1]))" ]]
+}
