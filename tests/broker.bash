@@ -135,6 +135,11 @@ catches_signals() { # PID
 	grep -qE 'Sig(Blk|Cgt):.*[4-7c-f]...$' "/proc/$1/status"
 }
 
+# Is a program blocked, with its handling of SIGTERM in place? Only root may see in which call, as it is not dumpable.
+waits_for_signal() { # PID
+	catches_signals "$1" && grep -q '^State:.S' "/proc/$1/status"
+}
+
 # Start a program in the background: its output is in NAME.out and NAME.err of $BATS_TEST_TMPDIR,
 # its process number in $NAME_pid. A job of a shell has SIGINT ignored; a program in a terminal has
 # not. Bats waits until its descriptor 3 is closed everywhere.

@@ -154,16 +154,17 @@ piped() { # COMMAND...
 }
 
 @test "as process 1, a program ends on a signal while it waits for a FIFO" {
-	local row name inner
-	unshare --pid --fork true || skip "no namespaces here"
+	local row name inner namespace=(--pid --fork --kill-child)
+	[ "$(id -u)" -eq 0 ] || namespace+=(--map-root-user)
+	unshare "${namespace[@]}" true || skip "no namespaces here"
 	mkfifo -m 600 unopened
 	for row in 'TERM send -q x -f' 'INT receive -q x --password-file' 'HUP queue stat x --password-file'; do
 		name=${row%% *}
 		# shellcheck disable=SC2086 # a command and its options
-		spawn first unshare --pid --fork --kill-child ${row#* } unopened
+		spawn first unshare "${namespace[@]}" ${row#* } unopened
 		await 10 pgrep -P "$first_pid"
 		inner=$(pgrep -P "$first_pid")
-		await_log 'wait_for_partner\|fifo_open\|pipe_wait\|poll' "/proc/$inner/wchan"
+		await 10 waits_for_signal "$inner"
 		kill "-$name" "$inner"
 		expect_status $((128 + $(kill -l "$name"))) first
 	done

@@ -82,7 +82,7 @@ pipe_is_read() { ! read -r -t 0 -u 7; }
 	echo old >report
 	mkfifo unopened
 	spawn sender send -q "$q" --report report -l -f unopened
-	await_log 'wait_for_partner\|fifo_open\|pipe_wait' "/proc/$sender_pid/wchan"
+	await 10 waits_for_signal "$sender_pid"
 	[ "$(cat report)" = old ]
 	kill "$sender_pid"
 	expect_status 143 sender
