@@ -22,6 +22,15 @@ least_wait=60
 # if that is 16 bytes into a page.
 export LSAN_OPTIONS=intercept_tls_get_addr=0
 
+# Before each command, bats' trap takes a dozen steps to find out whether to trace it. Most commands are bats' own,
+# which it never traces, so leaving the trap out for them saves a tenth or more of a file's CPU time.
+if setup_tracing=$(declare -f bats_setup_tracing); then
+	# shellcheck disable=SC2016 # for the trap
+	is_bats='[[ $BASH_SOURCE == "$BATS_ROOT"/lib* ]]'
+	eval "${setup_tracing/bats_debug_trap /$is_bats || bats_debug_trap }"
+	[ "${BATS_TEST_NAME:-}" != source ] || bats_setup_tracing # newer versions already trace while they list the cases
+fi
+
 # Seeds every generator; scripts/test --soak chooses a new one.
 export RMQ_SEED=${RMQ_SEED:-1}
 
