@@ -40,7 +40,7 @@ beside_consumer() { # TYPE
 	done
 }
 
-@test "a plain peek or dry run says so only on a terminal" {
+@test "a plain peek or dry run says so only on a terminal, or with --until-done" {
 	beside_consumer classic
 	for scan in "$peek" "$move --dry-run"; do
 		run -0 --separate-stderr $scan
@@ -48,7 +48,13 @@ beside_consumer() { # TYPE
 		await_depth 30 7 "$q"
 		[[ $(on_terminal "$scan") == *"$held"* ]]
 		await_depth 30 7 "$q"
+		run -0 --separate-stderr $scan --until-done
+		[ "$stderr" = "${scan%% *}: $held" ]
+		await_depth 30 7 "$q"
 	done
+	queue purge "$q"
+	run -0 $peek --until-done
+	[ "$output" = "receive: $held" ]
 }
 
 @test "a scan that -c has ended is silent" {

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "loop/limits.h"
 #include "loop/loop.h"
 #include "settle/scan.h"
 #include "tool/tool.h"
@@ -140,7 +141,8 @@ scan_finish(struct scan *s, bool interrupted)
 void
 scan_report(const struct scan *s, enum scan_purpose purpose)
 {
-	bool wants_all = purpose >= SCAN_SELECTS || (purpose == SCAN_SHOWS && tool_has_terminal());
+	bool wants_all = purpose >= SCAN_SELECTS ||
+	    (purpose == SCAN_SHOWS && (limit_options.until_done || tool_has_terminal()));
 
 	for (unsigned i = 0; i < s->config.nqueues; i++) {
 		if (browse_progress(s->browse, i).gave_up)
