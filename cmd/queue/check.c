@@ -158,7 +158,7 @@ certain_age_ms(int64_t age)
 
 /*
  * Sets the age of the queue's first message, or the reason why it is unknown.  If the last statistics show an empty
- * queue, the age is 0.  A timestamp in the future is probably in milliseconds.
+ * classic queue, the age is 0.  A timestamp in the future is probably in milliseconds.
  */
 static void
 find_age(struct verdict_queue *q, const struct statistics *s)
@@ -174,7 +174,9 @@ find_age(struct verdict_queue *q, const struct statistics *s)
 	};
 	int64_t now = time(NULL);
 
-	if (s->head == HEAD_EMPTY || (s->messages == 0 && q->values[VERDICT_READY] == 0))
+	if (!s->classic && q->values[VERDICT_READY] > 0)
+		set_reason(q, reasons[HEAD_NOT_CLASSIC]);
+	else if (s->head == HEAD_EMPTY || (s->messages == 0 && q->values[VERDICT_READY] == 0))
 		q->values[VERDICT_AGE_MS] = 0;
 	else if (s->head != HEAD_TIMESTAMP)
 		set_reason(q, reasons[s->head]);

@@ -275,6 +275,17 @@ check_says() { # TEXT ARG...
 	[[ $output == *', age 0s | '* ]]
 }
 
+@test "a quorum queue with ready messages has no age, even if its last sample was empty" {
+	drop q
+	queue declare --queue-type quorum q
+	use_mock sampled
+	run -0 queue check q --max-age 10m
+	send -q q x
+	run -3 queue check q --max-age 10m
+	[[ $output == *'age unknown (the broker reports ages only for classic queues)'* ]]
+	drop q
+}
+
 # From 4.0 on, the broker keeps only the first large body in memory; before that, lazy queues keep none.
 # bats test_tags=slow
 @test "a large message on disk has no age, and that is given as the reason" {
