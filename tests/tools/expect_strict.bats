@@ -162,3 +162,10 @@ expect: cannot tell what arrived, as only 'amq.topic' was watched; run one expec
 @test "a different value of another type is a plain mismatch" {
 	watch_lines 0 a "$(printf '{"id":%s}\n' '"abc"' null '"18"' '[18]' '[]' '{"a":17}')" --none --body-json .id=17
 }
+
+@test "null does not match the string of that name" {
+	watch_lines 0 a $'{"id":null}\n{"id":[null]}' --none --body-json '.id="null"'
+	watch_lines 0 a $'{"id":null}\n{"id":"null"}' --exactly 1 --body-json '.id="null"'
+	# The shell may have removed the quotes.
+	watch_lines 1 a '{"id":"null"}' --none --body-json .id=null
+}

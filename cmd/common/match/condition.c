@@ -145,10 +145,11 @@ condition_equals_untyped(const struct condition *c, const struct selector_value 
 {
 	struct rmq_buffer text = { 0 };
 	struct scan_item item = { 0 };
-	bool equal = is_equal(&c->operand, value);
+	bool equal = type_of_value(value) != TYPE_NULL && is_equal(&c->operand, value);
 
 	while (!equal && type_of_value(value) == TYPE_ARRAY && scan_next(value->json, &item))
-		equal = is_equal(&c->operand, &(struct selector_value){ .text = scan_text(item.value, &text),
+		equal = !scan_is_null(item.value) &&
+		    is_equal(&c->operand, &(struct selector_value){ .text = scan_text(item.value, &text),
 		    .kind = scan_type(item.value) == SCAN_STRING ? SELECTED_STRING : SELECTED_SCALAR });
 	rmq_buffer_free(&text);
 	return equal;

@@ -68,7 +68,10 @@ char	*condition_describe(const struct condition *condition);
 /* Tests a message, and stores the field's value in *value.  The properties may be NULL. */
 enum condition_verdict condition_evaluate(struct condition *condition, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery, struct selector_value *value);
-/* Whether the value, or an item of it if it is a list, equals the operand when types are ignored, as "17" does 17. */
+/*
+ * Whether the value, or an item of it if it is a list, equals the operand when types are ignored, as "17" does 17.
+ * Null stands for no value, so it equals nothing.
+ */
 bool	condition_equals_untyped(const struct condition *condition, const struct selector_value *value);
 /* Whether no message so far had a comparable value for the field, and the user has not been told why. */
 bool	condition_is_unproven(const struct condition *condition);
