@@ -28,11 +28,12 @@ start() { # INPUT ARGUMENT...
 	kill -TERM "$sender_pid"
 	expect_status 0 sender
 	[ "$(cat sender.err)" = "send: saved the message in spool 'kept': interrupted before a broker took it" ]
+	[ "$(saved)" = word ] # behind this message, the next sender would not wait for the signal
 	printf %s "$(seq 100000)" >input
 	start input -
 	kill -HUP "$sender_pid"
 	expect_status 0 sender
-	cmp <(saved) <(echo word; seq 100000)
+	cmp <(saved) <(seq 100000)
 }
 
 @test "Ctrl+C saves nothing, and says so" {
