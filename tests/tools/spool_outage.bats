@@ -77,6 +77,31 @@ token() { printf '#!/bin/sh\necho >>runs\n%s\n' "$1" >token && chmod +x token; }
 	[ "$(saved)" = $'first\nsecond\nthird' ]
 }
 
+# The sender starts behind a waiting message, which is flushed before the sender's pipe ends.
+flush_during_pipe() { # PASSWORD-COMMAND
+	token 'exit 75'
+	send -q "$q" --spool kept --password-command ./token first
+	exec 7<>fifo
+	spawn sender sh -c 'exec send --spool kept "$@" - <fifo 7>&-' sh -q "$q" -W 60 --wait --password-command "$1"
+	timeout 60 head -c 200000 /dev/zero >&7 # more than the pipe holds, so the sender has looked at the spool
+	[ "$(saved)" = first ]
+	exec 7>&-
+	expect_status 0 sender
+}
+
+@test "a slow pipe's message is sent if the spool has been flushed meanwhile" {
+	password=${AMQP_URL%@*}
+	flush_during_pipe "echo ${password##*:}"
+	is_empty
+	[ "$(receive -q "$q" --until-empty -F %S)" = 200000 ]
+}
+
+@test "a slow pipe's message is saved if the password command fails after that flush" {
+	flush_during_pipe false
+	grep "^send: saved the message in spool 'kept': cannot get a password from 'false'" sender.err
+	[ "$(saved | wc -c)" = 200001 ]
+}
+
 @test "another failure of the password command gives 78 and leaves a pipe unread" {
 	run -0 sh -c 'echo unread | { send --spool kept --password-command false - 2>/dev/null; echo $?; cat; }'
 	[ "$output" = $'78\nunread' ]

@@ -26,19 +26,37 @@ keep_check_order(struct sender *s)
 		s->offline = "it must not overtake earlier messages in the spool";
 }
 
+/* Reads the message into the input's buffer.  Returns the signal that interrupted this, or 0. */
+static int
+read_input(struct sender *s)
+{
+	struct pollfd input = { .fd = s->in.fd, .events = POLLIN };
+	int sig = 0;
+
+	while (sig == 0 && input_peek(&s->in, NULL) == INPUT_MORE) {
+		loop_wait(NULL, 0, &input, 1, -1);
+		if (input.revents != 0)
+			feed_readable(s);
+		sig = loop_signal();
+	}
+	return sig;
+}
+
 /*
- * The input is only watched for its end, so that a failure leaves a pipe unread.  An interrupted command is left to
- * the SIGTERM that it gets at our exit, so that it can clean up.
+ * Behind waiting messages, the input is read first, because a flush may empty the spool meanwhile; any failure of the
+ * command then saves the message.  Otherwise the input is only watched for its end, so that a failure leaves a pipe
+ * unread.  An interrupted command is left to the SIGTERM that it gets at our exit, so that it can clean up.
  */
 int
 keep_await_password(struct sender *s)
 {
 	static struct rmq_error error;
 	struct pollfd fds[] = { { .fd = s->in.fd }, { .events = POLLIN } };
-	bool done = false;
-	int sig = 0;
+	bool done = false, reads_first = store_waits(s->plan.spool);
+	int sig;
 
 	loop_catch_end();
+	sig = reads_first ? read_input(s) : 0;
 	keep_check_order(s);
 	while (s->offline == NULL && !done && sig == 0) {
 		done = renewal_fetch(&error);
@@ -50,7 +68,7 @@ keep_await_password(struct sender *s)
 		}
 		sig = loop_signal();
 	}
-	if (error.code == EX_TEMPFAIL)
+	if (error.code == EX_TEMPFAIL || (error.status != RMQ_OK && reads_first))
 		s->offline = error.text;
 	else if (error.status != RMQ_OK && sig == 0)
 		tool_fail(status_of(error.status), "%s", error.text);
