@@ -28,7 +28,8 @@ const struct opt opt_reports[] = {
 	{ .help = "Reports for CI" },
 	{ 0, "tap", "[N]", set_tap, &tap, "print the result as TAP, or as test N of a longer TAP stream",
 	    .min = 1, .max = INT32_MAX },
-	{ 0, "junit", "FILE", opt_string, &file, "write the result to FILE, as JUnit's XML", .replaces = true },
+	{ 0, "junit", "FILE", opt_string, &file, "write the result to FILE, as JUnit's XML", .replaces = true,
+	    .is_report = true },
 	{ 0, "name", "TEXT", opt_string, &name,
 	    "name of the test in the report (default: exchange, keys and command)" },
 	{ 0 }

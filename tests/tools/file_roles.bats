@@ -46,6 +46,9 @@ all_refused() {
 @test "a file that would be replaced has no second role, under any name" {
 	ln -s in link
 	ln -s new dangling
+	touch empty
+	echo '{"confirmed": 1}' >json.log
+	for _ in 1 2; do send -q "$q" --report /dev/stdout x; done >reports.log
 	all_refused <<-'END'
 		send -f in --report in|--report would overwrite 'in', which is also the file of --file
 		send -f link --report ./in|--report would overwrite './in', which is also the file of --file
@@ -55,6 +58,13 @@ all_refused() {
 		emit-log --reject-file new --report ./new x|--report would overwrite './new'
 		work-publish --password-file in --report in x|--report would overwrite 'in'
 		send -l -f 'i*' --follow=once --report in|--report 'in' would be read
+		send -l -f 'empty*' --follow=once --report empty|--report 'empty' would be read
+		send -l -f '*.log' --follow=once --report json.log|--report 'json.log' would be read
+		send -l -f '*.log' --follow=once --report reports.log|--report 'reports.log' would be read
+		send --report in x >>in|--report would overwrite 'in', which is also standard output
+		send -l --report empty <empty >empty|--report would overwrite 'empty', which is also standard input
+		receive -W 1 --checkpoint empty >empty|--checkpoint would overwrite 'empty'
+		worker -W 1 --once empty true >empty|--once would overwrite 'empty'
 		receive -W 1 --checkpoint new -o new|--checkpoint would overwrite 'new'
 		receive -W 1 --checkpoint in >>in|--checkpoint would overwrite 'in', which is also standard output
 		worker -W 1 --once new --joblog new true|--once would overwrite 'new'
@@ -71,4 +81,21 @@ all_refused() {
 	mkdir other
 	send -q "$q" -l -f in --report new --checkpoint other/new
 	[ "$(depth "$q")" = 4 ]
+}
+
+@test "a report may replace an empty standard output" {
+	send -q "$q" --report out x >out
+	[ "$(json 'it["confirmed"]' out)" = 1 ]
+	expect -W 60 -q "$q" --junit out -- send -q "$q" y >out
+	grep '<testcase' out
+}
+
+@test "a followed glob leaves out the report of an earlier run" {
+	for line in 4 5 6; do
+		echo "$line" >>in
+		run -0 send -q "$q" -l -f 'in*' --follow=once --checkpoint state --report in.report
+		[ -z "$output" ]
+	done
+	[ "$(json 'it["confirmed"]' in.report)" = 1 ]
+	[ "$(receive -q "$q" --until-empty)" = "$(seq 6)" ]
 }

@@ -80,6 +80,13 @@ visit_directory(struct search *s, const char *sibling, name_visitor *visit, cons
 	return error == 0;
 }
 
+static bool
+is_excluded(const struct fileset *set, const struct file_info *file)
+{
+	return logfile_same_inode(file, &set->excluded) && file->mtime_ns == set->excluded.mtime_ns &&
+	    file->size == set->excluded.size;
+}
+
 /* Adds a regular file to the listing.  A symbolic link is followed only if the user's glob matched it. */
 static bool
 add_file(struct search *s, struct listing_entry e, const char *path)
@@ -97,7 +104,8 @@ add_file(struct search *s, struct listing_entry e, const char *path)
 	if (S_ISLNK(st.st_mode) && s->listing->is_glob && stat(path, &st) == -1)
 		return true;
 	e.info = logfile_info(&st);
-	if (!S_ISREG(st.st_mode) || (e.kind != LISTING_LIVE && e.info.mtime_ns <= s->horizon_ns))
+	if (!S_ISREG(st.st_mode) || (e.kind != LISTING_LIVE && e.info.mtime_ns <= s->horizon_ns) ||
+	    is_excluded(s->set, &e.info))
 		return true;
 	return listing_add(s->listing, e, path);
 }

@@ -15,6 +15,8 @@ struct fileset {
 	/* If `path' is a symlink, its present and former targets: absolute, or relative to the link's directory. */
 	char		**targets;
 	size_t		 target_count;
+	/* A file that is left out.  Once it has changed it counts again, because a log may have reused its inode. */
+	struct file_info excluded;
 };
 
 /*

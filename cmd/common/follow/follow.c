@@ -74,6 +74,15 @@ follow_open(struct input *in, bool once)
 }
 
 void
+follow_exclude(struct follow *f, const char *path)
+{
+	struct stat st;
+
+	if (stat(path, &st) == 0)
+		f->tracker.set.excluded = logfile_info(&st);
+}
+
+void
 follow_refuse_output(const struct follow *f, const char *path, const char *option)
 {
 	if (path != NULL && fileset_contains(&f->tracker.set, path))

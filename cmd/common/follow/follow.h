@@ -27,6 +27,8 @@ enum follow_demand {
  * exits with status 64, 66 or 71.
  */
 struct follow *follow_open(struct input *in, bool once);
+/* Leaves one file out of the log, for as long as it stays unchanged.  Call before follow_start(). */
+void	follow_exclude(struct follow *f, const char *path);
 /* Exits with a usage error if `path', a file that we write, would be read as part of the log.  `path' may be NULL. */
 void	follow_refuse_output(const struct follow *f, const char *path, const char *option);
 /* Resumes from the checkpoint `json' that state_open() returned.  Exits with status 78 if it is invalid. */

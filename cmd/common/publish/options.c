@@ -33,7 +33,7 @@ const struct opt opt_publish[] = {
 	{ 0, "checkpoint", "STATE", opt_string, &publish_options.checkpoint,
 	    "remember in STATE how far --file was sent, and resume from there", .replaces = true },
 	{ 0, "report", "FILE", opt_string, &publish_options.report,
-	    "write the outcome to FILE, as a JSON object", .replaces = true },
+	    "write the outcome to FILE, as a JSON object", .replaces = true, .is_report = true },
 	{ 0, "chat", "WHEN", opt_choice, &publish_options.chat,
 	    "print the RabbitMQ tutorials' status lines (default: auto)", .choices = chat_words },
 	{ 0 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See report.h. */
 
+#include <sys/stat.h>
+
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -12,6 +14,7 @@
 #include "tool/save.h"
 
 enum { QUOTED_SIZE = 8192 };	/* enough for an error of 1 KiB in which every byte is escaped */
+enum { REPORT_SIZE = QUOTED_SIZE + 512 };
 
 /* JSON is UTF-8, but a broker's text may have any bytes.  Leaves `quoted' as it is if memory runs out. */
 static void
@@ -33,7 +36,7 @@ report_write(const char *path, const struct send_ledger *ledger, int status, con
 {
 	bool started = ledger->records.size > 0;
 	const struct totals t = started ? ledger_totals(ledger) : (struct totals){ 0 };
-	char offset[24] = "null", quoted[QUOTED_SIZE] = "null", text[QUOTED_SIZE + 512];
+	char offset[24] = "null", quoted[QUOTED_SIZE] = "null", text[REPORT_SIZE];
 
 	if (started)
 		snprintf(offset, sizeof offset, "%" PRIu64, t.next_offset);
@@ -44,4 +47,19 @@ report_write(const char *path, const struct send_ledger *ledger, int status, con
 	    ", \"next_input_offset\": %s, \"status\": %d, \"error\": %s}\n",
 	    t.confirmed, t.returned, t.nacked, t.refused, t.in_doubt, t.unsent, offset, status, quoted);
 	return save_file(path, text, 0666);
+}
+
+bool
+report_exists(const char *path)
+{
+	struct stat st;
+	json_t *json;
+	bool exists;
+
+	if (stat(path, &st) == -1 || !S_ISREG(st.st_mode) || st.st_size >= REPORT_SIZE)
+		return false;
+	json = json_load_file(path, 0, NULL);
+	exists = json_object_get(json, "confirmed") != NULL && json_object_get(json, "next_input_offset") != NULL;
+	json_decref(json);
+	return exists;
 }

@@ -10,5 +10,7 @@
  * nothing, so a signal handler may call it.  Sets errno on failure.
  */
 bool	report_write(const char *path, const struct send_ledger *ledger, int status, const char *error);
+/* Whether the file holds one report, of this release or an earlier one, and nothing else. */
+bool	report_exists(const char *path);
 
 #endif

@@ -138,6 +138,8 @@ open_files(struct sender *s, const struct publish_options *o)
 	rejects_open(&s->rejects, o->reject_file, &s->in);
 	if (s->plan.follow) {
 		s->follow = follow_open(&s->in, input_options.follow == INPUT_FOLLOW_ONCE);
+		if (o->report != NULL && report_exists(o->report))
+			follow_exclude(s->follow, o->report);
 		follow_refuse_output(s->follow, o->reject_file, "--reject-file");
 		follow_refuse_output(s->follow, o->report, "--report");
 		checkpoint_open_followed(&s->checkpoint, o->checkpoint, s->in.name, s->follow);

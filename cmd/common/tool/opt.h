@@ -59,6 +59,7 @@ struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is t
 	bool		 needs_unit;	/* for the setters of durations that a synonym shares */
 	bool		 separate;	/* its letter takes no attached value, so that a text like "-bash" is refused */
 	bool		 replaces;	/* the program replaces the file that it names; see roles.h */
+	bool		 is_report;	/* that file may also be standard output, as long as it is empty */
 	bool		 many;		/* can be given again, and then adds something */
 	bool		 ignore_empty;	/* with an empty value it counts as not given, and gets a warning */
 	enum opt_override override;

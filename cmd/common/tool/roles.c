@@ -3,6 +3,7 @@
 
 #include <libgen.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "tool/roles.h"
 #include "tool/trust.h"
@@ -51,7 +52,8 @@ other_role(const struct opt *replacing, const char *path)
 	if (!identify(path, &file) || file.is_descriptor)
 		return NULL;
 	for (int fd = 0; fd < 3; fd++)
-		if (fstat(fd, &other.st) == 0 && is_same(&file, &other))
+		if (fstat(fd, &other.st) == 0 && is_same(&file, &other) &&
+		    !(replacing->is_report && fd == STDOUT_FILENO && file.st.st_size == 0))
 			return streams[fd];
 	for (size_t i = 0; (o = opt_given_at(i, &path)) != NULL; i++)
 		if (o != replacing && names_file(o, path) && identify(path, &other) && is_same(&file, &other)) {
