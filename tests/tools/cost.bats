@@ -124,7 +124,8 @@ receive_lines() { # COUNTER N OPTION...
 	random_bytes 600000 | xxd -p | tr -d '\n' | fold -w 4000 >hex
 	for pattern in '\S+ \S+ (ERROR|INFO)' '^x|(?<id>\w{2,}) ERROR' '\d.*x)' '\S+ \w{32}' \
 		'\d{4}.{20}ERROR' '\d{4}.{20}ERROR.*' '\d+.{20}ERROR' '\d{4}.{20}ERROR|(\S+) INFO' \
-		'\d{4}.{10}.{10}ERROR\s+'; do
+		'\d{4}.{10}.{10}ERROR\s+' '\d+.{12,60}ERROR' '\w+ ?.*x\d{1,20}' '\d.*x.{12,60}y' '\d\w*x\d{12,60}' \
+		'(\S+) ([0-9a-f]{32}) ERROR' '(\w{2,}|\S+) .{20}ERROR' '\s*(\S+) .{20}ERROR'; do
 		echo "$pattern"
 		/usr/bin/python3 -S - send -q costs -l --multiline "$pattern" -f hex <<-'END'
 			import resource, subprocess, sys

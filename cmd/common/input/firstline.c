@@ -41,13 +41,25 @@ struct parser {
 	bool		 negated;
 };
 
+/* What a repetition would apply to: a byte, a set of bytes or a group. */
+struct atom {
+	bool		 bytes[UCHAR_MAX + 1];	/* the bytes with which a match can end after it */
+	bool		 overlaps;	/* it can match a byte that precedes it, so a count can begin inside itself */
+	bool		 is_dot;
+	bool		 leading;	/* a match can begin with it */
+};
+
 /* One of the alternatives that a "|" outside parentheses separates. */
 struct branch {
 	const char	*next, *pattern_end;
 	size_t		 depth;		/* of open parentheses */
-	long		 counted;	/* the sum of the minimums of adjacent counts, as in ".{10}.{10}" */
+	size_t		 leading_depth;	/* how many of those a match can begin with */
+	bool		 leading;	/* a match can begin at `next', which is in no repeated group */
+	struct atom	 atom, previous;
+	long		 counted;	/* the sum of count_bits() of adjacent counts, as in ".{10}.{1,10}" */
 	bool		 unbounded;	/* it has "*", "+" or "{N,}" */
-	bool		 large_count;	/* `counted' has exceeded MAX_SMALL_COUNT */
+	bool		 wildcard;	/* it has ".*" or the like, other than at its start */
+	bool		 large_count;	/* `counted' has exceeded MAX_SMALL_COUNT before any wildcard */
 };
 
 static _Noreturn void
@@ -174,49 +186,135 @@ repetition_length(const char *s)
 	return count > 0 ? 1 + count + (s[1 + count] == '}') : *s == '*' || *s == '+' || *s == '?';
 }
 
-static void
-translate_token(struct branch *b, FILE *out)
+static bool
+group_is_repeated(const char *s)
 {
-	const char *s = b->next;
-	size_t len = repetition_length(s);
 	struct parser p = { .next = s };
-	int c;
+	size_t depth = 0;
 
-	if (len > 0) {
-		b->unbounded |= *s == '{' ? s[len - 2] == ',' : *s != '?';
-		b->counted += *s == '{' ? MIN(strtol(s + 1, NULL, 10), SHRT_MAX) : 0;
-		b->large_count |= b->counted > MAX_SMALL_COUNT;
-		/* musl needs the 0 of "{0,4}".  A lazy repetition matches the same lines without its "?". */
-		fprintf(out, "%c%s%.*s", *s, *s == '{' && s[1] == ',' ? "0" : "", (int)len - 1, s + 1);
-		b->next += len + (s[len] == '?');
-	} else if (*s == '[' || *s == '\\') {
-		if ((c = *s == '[' ? parse_brackets(&p) : parse_escape(&p, false)) != CLASS)
+	do {
+		depth += *p.next == '(';
+		depth -= *p.next == ')';
+		if (*p.next == '[')
+			parse_brackets(&p);
+		else if (*p.next == '\\')
+			parse_escape(&p, false);
+		else
+			p.next = *p.next == '(' ? skip_group_start(p.next) : p.next + 1;
+	} while (depth > 0 && *p.next != '\0');
+	return repetition_length(p.next) > 0;
+}
+
+/* glibc needs up to 2^min * (max - min + 1) states for a count that overlaps.  Returns the binary logarithm of that. */
+static long
+count_bits(long min, long max)
+{
+	long bits = min;
+
+	for (long range = max - min; range > 0; range /= 2)
+		bits++;
+	return bits;
+}
+
+/* A match can begin anywhere, so an unbounded repetition at its start finds the same lines with its minimum. */
+static void
+translate_repetition(struct branch *b, size_t len, FILE *out)
+{
+	const char *s = b->next, *comma = memchr(s, ',', len);
+	bool is_count = *s == '{', unbounded = is_count ? s[len - 2] == ',' : *s != '?';
+	long min = is_count ? MIN(strtol(s + 1, NULL, 10), USHRT_MAX) : *s == '+';
+	long max = comma != NULL && !unbounded ? MIN(strtol(comma + 1, NULL, 10), USHRT_MAX) : min;
+
+	if (unbounded && b->atom.leading && (!is_count || (comma == s + len - 2 && s[len - 1] == '}')))
+		fprintf(out, "{%ld,%ld}", min, MAX(min, 1));
+	else	/* musl needs the 0 of "{0,4}". */
+		fprintf(out, "%c%s%.*s", *s, comma == s + 1 ? "0" : "", (int)len - 1, s + 1);
+	b->unbounded |= unbounded;
+	b->counted += is_count && b->atom.overlaps ? count_bits(min, max) : 0;
+	b->large_count |= b->counted > MAX_SMALL_COUNT && !b->wildcard;
+	b->wildcard |= unbounded && b->atom.is_dot && !b->atom.leading;
+	b->leading |= b->atom.leading && min == 0;
+	for (int c = 0; c <= UCHAR_MAX && min == 0; c++)
+		b->atom.bytes[c] |= b->previous.bytes[c];
+	b->next += len + (s[len] == '?');	/* a lazy repetition matches the same lines without its "?" */
+}
+
+static void
+note_atom(struct branch *b, const struct parser *p, bool leading)
+{
+	b->previous = b->atom;
+	b->atom = (struct atom){ .is_dot = *b->next == '.', .leading = leading };
+	for (int c = 1; c <= UCHAR_MAX; c++) {
+		b->atom.bytes[c] = p->set[c] != p->negated;
+		b->atom.overlaps |= b->atom.bytes[c] && b->previous.bytes[c];
+	}
+}
+
+static void
+translate_atom(struct branch *b, FILE *out)
+{
+	struct parser p = { .next = b->next };
+	int c = (unsigned char)*b->next;
+	bool is_anchor = c == '^' || c == '$';
+
+	if (c == '[' || c == '\\') {
+		if ((c = c == '[' ? parse_brackets(&p) : parse_escape(&p, false)) != CLASS)
 			p.set[c] = true;
 		p.set[NUL_SUBSTITUTE] |= p.set[0];
 		print_set(&p, out);
-		b->next = p.next;
 	} else {
-		fprintf(out, "%s%c", *s == '{' ? "\\" : "", *s);
-		b->depth += *s == '(';
-		b->depth -= *s == ')' && b->depth > 0;	/* an unmatched ")" is literal */
-		b->next = *s == '(' ? skip_group_start(s) : s + 1;
+		fprintf(out, "%s%c", c == '{' ? "\\" : "", c);
+		p.negated = c == '.';
+		p.set[c] = !p.negated;
+		p.next++;
 	}
-	if (len == 0 && *b->next != '{' && strchr(".()", *s) == NULL)
+	note_atom(b, &p, b->leading && !is_anchor);
+	if (!b->atom.is_dot && *p.next != '{')
 		b->counted = 0;
+	b->leading = false;
+	b->next = p.next;
+}
+
+/* Translates "(", "|" or ")".  Any byte is assumed to precede a later alternative, and to end a group. */
+static void
+translate_grouping(struct branch *b, FILE *out)
+{
+	const char *s = b->next;
+
+	fputc(*s, out);
+	if (*s == '(') {
+		b->leading = b->leading && !group_is_repeated(s);
+		b->leading_depth += b->leading;
+		b->atom.leading = false;
+		b->depth++;
+	} else {
+		note_atom(b, &(struct parser){ .negated = true }, false);
+		b->depth -= *s == ')';
+		b->leading_depth = MIN(b->leading_depth, b->depth);
+		b->leading = *s == '|' ? b->leading_depth == b->depth : b->leading;
+	}
+	b->next = *s == '(' ? skip_group_start(s) : s + 1;
 }
 
 static struct branch
 translate_rest(struct branch b, FILE *out)
 {
+	size_t len;
+
 	while (b.next < b.pattern_end && (*b.next != '|' || b.depth > 0))
-		translate_token(&b, out);
+		if ((len = repetition_length(b.next)) > 0)
+			translate_repetition(&b, len, out);
+		else if (*b.next == '(' || *b.next == '|' || (*b.next == ')' && b.depth > 0))
+			translate_grouping(&b, out);
+		else
+			translate_atom(&b, out);	/* an unmatched ")" is literal */
 	return b;
 }
 
 /*
  * Returns the end of the branch.  With an unbounded repetition, rescanning takes quadratic time, so such a branch is
- * overwritten with a longer form that matches the same lines: a leading repetition is bounded, and "^.*" is put first.
- * The latter is omitted for a large count, as in "\d+.{20}x", for which glibc would then cache up to 2^20 states.
+ * overwritten with a form that matches the same lines, and begins with "^.*".  That is omitted for a large count that
+ * overlaps, as in "\d+.{20}x", for which glibc would then cache up to 2^20 states.  After a wildcard it does so anyway.
  */
 static const char *
 translate_branch(struct branch b, FILE *out)
@@ -224,15 +322,10 @@ translate_branch(struct branch b, FILE *out)
 	long start = ftell(out);
 	struct branch whole = translate_rest(b, out);
 
-	if (!REGEXEC_RESCANS || !whole.unbounded || *b.next == '^' || repetition_length(b.next) > 0 ||
-	    fseek(out, start, SEEK_SET) == -1)
+	if (!REGEXEC_RESCANS || !whole.unbounded || whole.large_count || *b.next == '^' ||
+	    repetition_length(b.next) > 0 || fseek(out, start, SEEK_SET) == -1)
 		return whole.next;
-	fputs(whole.large_count ? "" : "^.*", out);
-	translate_token(&b, out);
-	if (*b.next == '+' || *b.next == '*') {
-		fputs(*b.next == '+' ? "{1}" : "{0,1}", out);
-		b.next += 1 + (b.next[1] == '?');
-	}
+	fputs("^.*", out);
 	return translate_rest(b, out).next;
 }
 
@@ -250,7 +343,7 @@ is_between_slashes(const char *s)
 static void
 translate(const char *pattern, FILE *out)
 {
-	struct branch b = { .next = pattern, .pattern_end = pattern + strlen(pattern) };
+	struct branch b = { .next = pattern, .pattern_end = pattern + strlen(pattern), .leading = REGEXEC_RESCANS };
 
 	if (*pattern == '\0')
 		refuse("it is empty");

@@ -61,6 +61,10 @@ test_patterns(void **state)
 		{ "(^a|b)c+", "xbc", "xac" },			{ "x(a|b+)c", "-xbbc", "x-bc" },
 		{ "a+)b|c", "xaa)b", "ab)" },			{ "[|(]a+\\|b", "\xff(a|b", "(a|-b" },
 		{ "a+?b{13}", "aabbbbbbbbbbbbb", "bbbbbbbbbbbbb" },
+		{ "(a+)b", "xaab", "xb" },			{ "(a+b){2}", "abaab", "abb" },
+		{ "(a+[)]\\)){2}", "a))aa))", "a))" },		{ "(x|a{2,})b", "aaab", "ab" },
+		{ "x(y|a+)b", "xaab", "aab" },			{ "(x)(y|a+)b", "xaab", "aab" },
+		{ "(a*)b+c", "bbc", "ac" },			{ "(x*|y)(a+b+)c", "aabbc", "bbc" },
 		{ "a*b{13}", "bbbbbbbbbbbbb", "abbbbbbbbbbbb" },
 		{ "^\\S+ \\S+ . \\d{4}-", "2026-01-31T10:00:00Z stdout F 2026-", "2026-01-31T10:00:00Z stdout F \tat" },
 	};
