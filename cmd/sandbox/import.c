@@ -29,12 +29,13 @@ static const struct {
  */
 static const struct feature {
 	const char *name, *prefixes[3], *replacement, *reason;
+	const char *caveat;	/* for a policy that has other keys too */
 } mirroring = {
 	"mirroring", { "ha-", "queue-master-locator" }, "{\"queue-mode\":\"default\"}",
-	"RabbitMQ 4 has no mirrored queues"
+	"RabbitMQ 4 has no mirrored queues", "; its other keys do not reach quorum queues or streams"
 }, federation = {
 	"federation", { "federation-upstream" }, "{\"queue-version\":2}",
-	"the broker lacks the plugin rabbitmq_federation"
+	"the broker lacks the plugin rabbitmq_federation", ""
 };
 
 static void
@@ -55,8 +56,8 @@ remove_feature(json_t *lists, const struct feature *feature)
 					json_object_del(keys, key);
 		if (json_object_size(keys) == before)
 			continue;
-		tool_warn("left out the %s keys of policy '%s', because %s", feature->name, text_member(policy, "name"),
-		    feature->reason);
+		tool_warn("left out the %s keys of policy '%s', because %s%s", feature->name,
+		    text_member(policy, "name"), feature->reason, json_object_size(keys) > 0 ? feature->caveat : "");
 		if (json_object_update_missing(keys, replacement) == -1)
 			text_check(NULL);
 	}
@@ -131,6 +132,16 @@ report_wrong_type(const struct definitions *d)
 	return false;
 }
 
+static const char *
+explain_skip(const json_t *queue)
+{
+	if (json_object_get(json_object_get(queue, "arguments"), "x-queue-master-locator") != NULL)
+		return "RabbitMQ 4.3 refuses the argument x-queue-master-locator, so remove it";
+	if (json_is_false(json_object_get(queue, "durable")))
+		return "RabbitMQ 4.3, quorum queues and streams need \"durable\": true";
+	return "check that this version and the queue's type allow its settings";
+}
+
 /* Checks that every queue was created, because the broker silently skips one whose settings it does not allow. */
 static int
 check_queues(const struct definitions *d, const char *vhost)
@@ -144,9 +155,7 @@ check_queues(const struct definitions *d, const char *vhost)
 	json_array_foreach(json_object_get(d->lists, "queues"), i, queue)
 		if (status == EX_OK && json_object_get(names, text_member(queue, "name")) == NULL) {
 			tool_warn(CANNOT_LOAD "the broker skipped the queue '%s'; %s", d->path,
-			    text_member(queue, "name"), json_is_false(json_object_get(queue, "durable")) ?
-			    "RabbitMQ 4.3, quorum queues and streams need \"durable\": true" :
-			    "check that this version and the queue's type allow its settings");
+			    text_member(queue, "name"), explain_skip(queue));
 			status = EX_CONFIG;
 		}
 	json_decref(names);

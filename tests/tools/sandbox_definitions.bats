@@ -233,7 +233,7 @@ loads_shop() {
 		[ "$keys" = '["ha-mode", "ha-mode", "ha-params", "max-length", "queue-master-locator"]' ]
 	else
 		[ "${lines[0]}" = "sandbox: left out the mirroring keys of policy 'mirror', because RabbitMQ 4 has no mirrored queues" ]
-		[ "${lines[1]}" = "sandbox: left out the mirroring keys of policy 'mixed', because RabbitMQ 4 has no mirrored queues" ]
+		[ "${lines[1]}" = "sandbox: left out the mirroring keys of policy 'mixed', because RabbitMQ 4 has no mirrored queues; its other keys do not reach quorum queues or streams" ]
 		[ "$keys $(names policies)" = '["max-length", "queue-mode", "queue-mode"] ["mirror", "mixed"]' ]
 	fi
 }
@@ -403,6 +403,16 @@ loads_shop() {
 	END
 	broker_refuses
 	[ "$output" = "the broker skipped the queue 'q'; RabbitMQ 4.3, quorum queues and streams need \"durable\": true" ]
+}
+
+@test "the argument x-queue-master-locator is named where the broker refuses it" {
+	echo '{"queues": [{"name": "q", "arguments": {"x-queue-master-locator": "min-masters"}}]}' >in.json
+	if declare_queue located '{"x-queue-master-locator": "min-masters"}'; then
+		loads
+	else
+		broker_refuses
+		[ "$output" = "the broker skipped the queue 'q'; RabbitMQ 4.3 refuses the argument x-queue-master-locator, so remove it" ]
+	fi
 }
 
 @test "a failed request keeps the command from running" {
