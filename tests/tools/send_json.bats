@@ -33,10 +33,32 @@ setup_file() { new_vhost; }
 	expect -e amq.direct -r elsewhere --body x -- send -J -r elsewhere <<<"$envelope"
 }
 
-@test "nothing is added to an envelope that nobody asked for" {
-	run -0 send -J -q bare < <(echo '{"payload":"x"}')
-	run -0 peer get-json bare
-	[ "$output" = '{"body": "x", "exchange": "", "redelivered": false, "routing_key": "bare"}' ]
+@test "an envelope without properties is persistent, and nothing else is added" {
+	local rest='"exchange": "", "redelivered": false, "routing_key": "bare"}'
+	for sender in send work-publish 'send --restore'; do
+		$sender -J -q bare <<<'{"payload":"x"}'
+		[[ $(peer get-json bare) == '{"body": "x", "delivery_mode": 2, '* ]]
+	done
+	send -J -q bare <<<'{"payload":"x"}'
+	[ "$(peer get-json bare)" = '{"body": "x", "delivery_mode": 2, '"$rest" ]
+	send -J -q bare --transient <<<'{"payload":"x"}'
+	[ "$(peer get-json bare)" = '{"body": "x", "delivery_mode": 1, '"$rest" ]
+}
+
+@test "nothing is added to an envelope with properties, and a terminal is told once that it has no delivery mode" {
+	local file=$BATS_TEST_TMPDIR/file
+	printf '%s\n' '{"payload":"x","properties":{}}' '{"payload":"x","properties":[]}' \
+		'{"RoutingKey":"k","DeliveryMode":0,"Body":"eA=="}' >"$file"
+	run -0 send -J -q saved -f "$file"
+	[ -z "$output" ]
+	[ "$(peer get-json saved 3 | uniq)" = '{"body": "x", "exchange": "", "redelivered": false, "routing_key": "saved"}' ]
+	run -0 on_terminal "send -J -q saved -f $file"
+	[ "$(grep -c delivery_mode <<<"$output")" = 1 ]
+	[[ $output == *"line 1 of "*" has properties but no delivery_mode, so a broker restart can lose it; -p makes such messages persistent"* ]]
+	for option in -p --transient --restore; do
+		run -0 on_terminal "send -J -q saved -f $file $option"
+		[[ $output != *delivery_mode* ]]
+	done
 }
 
 @test "options fill in what an envelope lacks, and add headers" {

@@ -60,10 +60,10 @@ const struct opt opt_message[] = {
 	{ 0 }
 };
 
-#define PERSISTENCE(letter) \
+#define PERSISTENCE(letter, exception) \
 	{ .help = "Message" }, \
 	{ letter, "persistent", NULL, opt_value, &delivery_mode, \
-	    "messages survive a broker restart (default)", \
+	    "messages survive a broker restart (default" exception ")", \
 	    .value = 2 }, \
 	{ 0, "transient", NULL, opt_value, &delivery_mode, \
 	    "messages are lost when the broker restarts", .value = 1 }
@@ -71,9 +71,11 @@ const struct opt opt_message[] = {
 #define REPLY_TO(letter) \
 	{ letter, "reply-to", "QUEUE", opt_string, &reply_to, "queue for replies", .max = SHORT }
 
-const struct opt opt_delivery[] = { PERSISTENCE('p'), REPLY_TO('t'), { 0 } };
-const struct opt opt_log_delivery[] = { PERSISTENCE(0), REPLY_TO(0), { 0 } };
-const struct opt opt_request[] = { PERSISTENCE('p'), { 0 } };
+#define ENVELOPES ", except for an envelope that has properties"
+
+const struct opt opt_delivery[] = { PERSISTENCE('p', ENVELOPES), REPLY_TO('t'), { 0 } };
+const struct opt opt_log_delivery[] = { PERSISTENCE(0, ENVELOPES), REPLY_TO(0), { 0 } };
+const struct opt opt_request[] = { PERSISTENCE('p', ""), { 0 } };
 
 const struct opt opt_change[] = {
 	{ .help = "Changes to the copies" },
@@ -306,11 +308,15 @@ complete(struct rmq_properties *p, bool replace)
 }
 
 const struct rmq_properties *
-properties_complete(const struct rmq_properties *have)
+properties_complete(const struct rmq_properties *have, bool persist)
 {
 	static struct rmq_properties p;
 
 	p = *have;
+	if (persist && delivery_mode == 0 && !(p.has & RMQ_HAS_DELIVERY_MODE)) {
+		p.delivery_mode = PERSISTENT;
+		p.has |= RMQ_HAS_DELIVERY_MODE;
+	}
 	return complete(&p, false) ? &p : NULL;
 }
 

@@ -21,8 +21,11 @@ extern const struct opt opt_change[];
 /* Of opt_message.  Call it anew for each message: its id and time may be its own. */
 const struct rmq_properties *properties_make(void);
 struct rmq_bytes properties_new_id(void);	/* a new UUID, good until the next call */
-/* Those of a message that has some already, with what it lacks and the options say.  NULL: no memory. */
-const struct rmq_properties *properties_complete(const struct rmq_properties *);
+/*
+ * Those of a message that has some already, with what it lacks and the options say.  With `persist', it is persistent
+ * if neither gives a delivery mode.  NULL: no memory.
+ */
+const struct rmq_properties *properties_complete(const struct rmq_properties *have, bool persist);
 /* Of opt_change, in place of what it has; the headers are good until the next one.  False: no memory. */
 bool	properties_change(struct rmq_properties *);
 const char *properties_add_header(const char *spec);	/* as pairs_add(), of each message */

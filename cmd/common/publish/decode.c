@@ -43,6 +43,17 @@ refuse_envelope(const struct input *in, struct rmq_bytes record, struct rmq_erro
 	return false;
 }
 
+static void
+warn_of_missing_mode(const struct input *in)
+{
+	static bool warned;
+
+	if (!warned && tool_has_terminal())
+		tool_warn("warning: %s has properties but no delivery_mode, so a broker restart can lose it; "
+		    "-p makes such messages persistent", source_place(in, in->records));
+	warned = true;
+}
+
 bool
 decode_envelope(const struct input *in, struct rmq_bytes record, const struct target *target, struct rmq_message *m,
     struct rmq_error *why)
@@ -65,8 +76,11 @@ decode_envelope(const struct input *in, struct rmq_bytes record, const struct ta
 		    "for null; see rmq help formats", source_place(in, in->records));
 	warned_of_undefined |= env->undefined_header;
 	m->body = env->body;
-	m->properties = properties_complete(&env->properties);
-	return m->properties != NULL || rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
+	if ((m->properties = properties_complete(&env->properties, !env->has_properties)) == NULL)
+		return rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
+	if (!(m->properties->has & RMQ_HAS_DELIVERY_MODE) && !target->restore)
+		warn_of_missing_mode(in);
+	return true;
 }
 
 int64_t
