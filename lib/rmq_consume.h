@@ -16,6 +16,8 @@ struct rmq_consumer {
 	bool		 no_ack, exclusive;
 	bool		 browse;		/* read without side effects on the queue; see rmq_queue_type() */
 	bool		 may_subscribe;		/* with browse: use basic.consume even for a classic queue */
+	/* With a stream offset: where the broker accepts one for any queue, first try to refuse the other types. */
+	bool		 needs_stream;
 	const struct rmq_table *arguments;
 	const char	*optional;	/* an argument that is dropped if the queue refuses it; a constant, or NULL */
 	/* Test that argument before other consumers subscribe, since a refusal requeues their deliveries. */

@@ -38,7 +38,7 @@ struct consumer {
 	enum consumer_goal goal;
 	bool		 excluded;
 	enum rmq_queue_type type;
-	bool		 browses, may_subscribe;
+	bool		 browses, may_subscribe, needs_stream;
 	bool		 check_first;		/* the broker cancelled it, so check that the queue still exists */
 	/* Progress of a queue.declare whose refusal reveals the queue's type; see subscription.h. */
 	enum { UNDECLARED, DECLARING, DECLARED } declared;
@@ -75,7 +75,7 @@ consumer_new(struct consumer_context *context, const struct rmq_consumer *config
 	if (c == NULL)
 		return NULL;
 	*c = (struct consumer){ .context = context, .host = &context->host, .state = IDLE, .browses = config->browse,
-	    .may_subscribe = config->may_subscribe };
+	    .may_subscribe = config->may_subscribe, .needs_stream = config->needs_stream };
 	prefetch_init(&c->prefetch, config);
 	if (subscription_init(&c->subscription, config, number))
 		return c;
@@ -295,7 +295,7 @@ consumer_subscribe(struct consumer *c)
 	c->ready = 1;
 	if (c->check_first)
 		count_queue(c);
-	else if (c->browses && c->declared != DECLARED)
+	else if ((c->browses || c->needs_stream) && c->declared != DECLARED)
 		probe_by_declare(c);
 	if (uses_get(c)) {
 		activate(c);
@@ -568,9 +568,10 @@ consumer_adapt(struct consumer *c, amqp_method_number_t refused, const struct re
 	if (refused == AMQP_QUEUE_DECLARE_METHOD && c->declared == DECLARING) {
 		c->declared = DECLARED;
 		c->type = r->cause.queue_type;
-		if (c->type == RMQ_QUEUE_CLASSIC || c->type == RMQ_QUEUE_QUORUM)
-			subscription_end_probe(&c->subscription);
-		return true;
+		if (c->type != RMQ_QUEUE_CLASSIC && c->type != RMQ_QUEUE_QUORUM)
+			return true;
+		subscription_end_probe(&c->subscription);
+		return !c->needs_stream;
 	}
 	if (refused == AMQP_QUEUE_DECLARE_METHOD) {
 		bool first = c->check_first;

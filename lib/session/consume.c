@@ -264,6 +264,9 @@ consume_refused(struct rmq *mq, struct consumer *asked, amqp_method_number_t id,
 
 	if (!passing && consumer_adapt(c, id, r))
 		return true;
+	if (r->cause.kind == RMQ_REFUSAL_INEQUIVALENT)
+		return session_fail(mq, RMQ_CONFIG, r->code, "cannot consume from queue '%s': it is not a stream",
+		    queue);
 	if (r->code == AMQP_ACCESS_REFUSED || r->code == AMQP_NOT_FOUND)
 		status = r->code == AMQP_NOT_FOUND ? RMQ_NO_DESTINATION : RMQ_DENIED;
 	if (passing || (status == RMQ_CONFIG && r->cause.kind != RMQ_REFUSAL_INVALID_ARGUMENT))

@@ -35,6 +35,20 @@ setup() {
 	done
 }
 
+@test "--offset -N refuses a queue that passes for a stream, even if it is empty or its messages have offsets" {
+	for type in classic quorum; do
+		q=$q.x
+		queue declare --queue-type=$type "$q"
+		for header in '' k=a x-stream-offset:int=5; do
+			[ -z "$header" ] || seq 30 | send -l -q "$q" -H $header
+			run -78 receive -u "$lax" -q "$q" --delivery-limit 20 -W 30 --offset -10
+			[ "$output" = "receive: cannot consume from queue '$q': it is not a stream, although the broker accepted an offset" ]
+			[ -z "$header" ] || await_depth 30 30 "$q"
+			queue purge "$q"
+		done
+	done
+}
+
 @test "what deletes nothing unprinted still works, without a warning" {
 	for type in classic quorum; do
 		q=$q.x

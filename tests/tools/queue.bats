@@ -40,6 +40,8 @@ setup() {
 	[ "$output" = "queue: there is no command 'de', did you mean declare or delete? (see queue --help)" ]
 	run -64 queue rm "$q"
 	[ "$output" = "queue: there is no command 'rm': use delete (see queue --help)" ]
+	run -64 queue depth q
+	[ "$output" = "queue: there is no command 'depth': use queue stat (see queue --help)" ]
 	run -64 queue --if-empty delete "$q"
 	[[ $output == 'queue: the command delete goes first'* ]]
 	run -64 queue stat

@@ -163,7 +163,7 @@ setup() {
 	[ "$output" = 'receive: --no-ack cannot be used with a stream, which needs acknowledgements (see receive --help)' ]
 	run -64 receive -q "$q" --queue-type=stream -A
 	run -64 receive -q "$q" --offset yesterday
-	[ "$output" = 'receive: --offset=yesterday: not first, last, next, an offset, a time (2026-11-23T07:00:00Z) or an age (1h) (see receive --help)' ]
+	[ "$output" = 'receive: --offset=yesterday: not first, last, next, an offset, -N for the last N messages, a time (2026-11-23T07:00:00Z) or an age (1h) (see receive --help)' ]
 	run -64 receive -q "$q" --offset ''
 	run -64 receive -q "$q" --match-unfiltered
 	[ "$output" = 'receive: --match-unfiltered needs --stream-filter (see receive --help)' ]

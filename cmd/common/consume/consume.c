@@ -63,7 +63,8 @@ subscribe(struct receiver *r)
 		    .prefetch = (uint16_t)r->sources[i].pace.first, .no_ack = plan.mode == MODE_NO_ACK,
 		    .arguments = consumer_arguments });
 	bookmark_start(r->mq);
-	probe_start(r->mq, r->what, &plan);
+	if ((r->lookback = lookback_new(&r->scan, r->what, r->streams)) == NULL)
+		probe_start(r->mq, r->what, &plan);
 }
 
 static bool
@@ -178,7 +179,10 @@ on_delivered(struct receiver *r, const struct rmq_delivery *d)
 	link_delivered(&r->link, d);
 	if (d->consumer < r->what->nqueues)
 		return deliver_message(r, d);
-	return probe_delivered(&r->scan, &r->streams[d->consumer % r->what->nqueues], d);
+	if (r->lookback == NULL)
+		return probe_delivered(&r->scan, &r->streams[d->consumer % r->what->nqueues], d);
+	lookback_delivered(r->lookback, d);
+	return false;
 }
 
 /* Handles an event.  Returns true if it counts as activity, which restarts the idle timer. */
@@ -187,7 +191,7 @@ on_event(struct receiver *r, const struct rmq_event *e)
 {
 	if (e->type == RMQ_DELIVERED)
 		return on_delivered(r, &e->delivery);
-	if (scan_event(&r->scan, e))
+	if (lookback_event(r->lookback, e) || scan_event(&r->scan, e))
 		return e->type == RMQ_STOPPED;
 	switch (e->type) {
 	case RMQ_READY:
@@ -245,6 +249,17 @@ take_events(struct receiver *r)
 		r->active_at = rmq_now();
 }
 
+static void
+look_back(struct receiver *r)
+{
+	const char *no_stream = lookback_run(r->lookback);
+
+	if (no_stream != NULL) {
+		r->no_stream = no_stream;
+		receiver_stop(r);
+	}
+}
+
 /* Writes output and sends acks.  After a write error it stops the consumers first, or the acks would bring more. */
 static void
 settle(struct receiver *r, short revents)
@@ -271,7 +286,7 @@ wait_for_more(struct receiver *r)
 	const int64_t deadlines[] = { output_deadline(&r->out), receiver_deadline(r), hooks_prepare(r->hooks, &fds[1]),
 	    probe_deadline(), receiver_ask_time(r), pace_time(r), r->acker.delay_until, r->acker.group_until,
 	    scan_prepare(&r->scan, sessions + 1), scan_stopping(&r->scan) ? -1 : rate_time(&r->rate),
-	    bookmark_time(r->out.settled), receiver_proof_deadline(r) };
+	    bookmark_time(r->out.settled), receiver_proof_deadline(r), lookback_deadline(r->lookback) };
 	int64_t deadline = r->backlog && !holds(r) ? 0 : -1, count = limit_options.count;
 
 	for (size_t i = 0; i < sizeof deadlines / sizeof *deadlines; i++)
@@ -288,6 +303,7 @@ run(struct receiver *r)
 	for (short revents = 0;; receiver_check_signals(r)) {
 		take_events(r);
 		receiver_check_limits(r);
+		look_back(r);
 		receiver_ask(r);
 		scan_run(&r->scan);
 		settle(r, revents);
@@ -320,6 +336,7 @@ consume(struct rmq *mq, const struct consume *what)
 	print_close(&r.out, &r.folder);
 	scan_free(&r.scan);
 	free(r.peek);
+	free(r.lookback);
 	free(r.streams);
 	free(r.sources);
 	return status;

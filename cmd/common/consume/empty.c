@@ -9,8 +9,6 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 
-enum { FIRST_MESSAGE_MS = 2000 };	/* how long a peek or a stream may take to deliver its first message */
-
 /* Whether to count the queues at once, since one may be a stream: if that is being fed, it would never fall silent. */
 static bool
 suspects_stream(const struct receiver *r)
@@ -60,7 +58,7 @@ receiver_ask(struct receiver *r)
 static enum empty_verdict
 judge_silent_stream(struct receiver *r, unsigned source, uint32_t messages)
 {
-	if (r->empty.quiet_ms < FIRST_MESSAGE_MS)
+	if (r->empty.quiet_ms < STREAM_FIRST_MESSAGE_MS)
 		return EMPTY_NO;
 	tool_warn("warning: stream '%s' reports %" PRIu32 " message%s but delivered none; its retention has emptied "
 	    "it, or the replica on this node is behind", receiver_queue(r, source), messages, plural(messages));
@@ -79,7 +77,7 @@ judge(struct receiver *r, unsigned source, const struct rmq_event *e)
 	    stream_reads_backlog())
 		return judge_silent_stream(r, source, e->messages);
 	if (r->peek != NULL && verdict == EMPTY_NO && e->messages > 0 && !peek_has_delivery(r->peek, source) &&
-	    r->empty.quiet_ms >= FIRST_MESSAGE_MS)
+	    r->empty.quiet_ms >= STREAM_FIRST_MESSAGE_MS)
 		return EMPTY_STALLED;
 	return verdict;
 }

@@ -6,10 +6,8 @@
 #include "consume/bookmark.h"
 #include "consume/probe.h"
 #include "loop/limits.h"
-#include "message/pairs.h"
-#include "tool/tool.h"
 
-enum { TAIL_PREFETCH = 1000, QUIET_MS = 200 };	/* QUIET_MS without a delivery marks the stream's end */
+enum { TAIL_PREFETCH = 1000 };
 
 static struct {
 	bool		 active;
@@ -19,28 +17,17 @@ static struct {
 	int64_t		 save_at;	/* when to save next_offset as the checkpoint; -1: never */
 } tail = { .save_at = -1 };
 
-static void
-subscribe(struct rmq *mq, const char *queue, const char *offset, uint16_t prefetch)
-{
-	struct rmq_table *arguments = NULL;
-
-	if (pairs_add_typed(&arguments, STREAM_OFFSET, RMQ_STRING, offset) != NULL)
-		tool_fail(EX_OSERR, "cannot receive: out of memory");
-	rmq_consume(mq, &(struct rmq_consumer){ .queue = queue, .prefetch = prefetch, .arguments = arguments });
-	rmq_table_free(arguments);
-}
-
 void
 probe_start(struct rmq *mq, const struct consume *what, const struct consume_plan *plan)
 {
 	tail.consumer = (unsigned)what->nqueues;
 	for (size_t i = 0; i < what->nqueues && limit_options.until_empty && plan->has_offset; i++) {
-		subscribe(mq, what->queues[i], "next", 1);
+		stream_subscribe(mq, (struct rmq_consumer){ what->queues[i], 1 }, "next");
 		tail.consumer++;
 	}
 	tail.active = tail.seeking = bookmark_lacks_position() && stream_offset_is_relative();
 	if (tail.active)
-		subscribe(mq, what->queues[0], "last", TAIL_PREFETCH);
+		stream_subscribe(mq, (struct rmq_consumer){ what->queues[0], TAIL_PREFETCH }, "last");
 }
 
 /* Whether the consumers were cancelled.  A probe may then get a message that the main consumer has missed. */
@@ -53,7 +40,7 @@ cancel_sent(const struct scan *scan)
 static int64_t
 quiet_at(const struct rmq *mq)
 {
-	return rmq_now() + QUIET_MS + 2 * rmq_answer_time(mq);
+	return rmq_now() + STREAM_QUIET_MS + 2 * rmq_answer_time(mq);
 }
 
 void

@@ -5,6 +5,7 @@
 
 #include "consume/acker.h"
 #include "consume/bookmark.h"
+#include "consume/lookback.h"
 #include "consume/peek.h"
 #include "consume/probe.h"
 #include "loop/rate.h"
@@ -36,6 +37,7 @@ struct receiver {
 	struct source	*sources;	/* one for each queue, as in "streams" */
 	struct stream	*streams;
 	struct peek	*peek;		/* NULL without --peek */
+	struct lookback	*lookback;	/* NULL unless the run begins at --offset -N */
 	struct acker	 acker;
 	struct empty	 empty;
 	struct rate	 rate;
@@ -71,11 +73,12 @@ receiver_stop(struct receiver *r)
 	scan_stop(&r->scan, probe_cancel_time(r->mq));
 }
 
-/* Whether the output or --rate is holding up deliveries, so that their absence says nothing about the queues. */
+/* Whether the receiver itself is holding up deliveries, so that their absence says nothing about the queues. */
 static inline bool
 receiver_is_busy(const struct receiver *r)
 {
-	return r->backlog || output_full(&r->out) || reader_pending(&r->out.reader);
+	return r->backlog || output_full(&r->out) || reader_pending(&r->out.reader) ||
+	    lookback_is_searching(r->lookback);
 }
 
 static inline const char *

@@ -18,11 +18,14 @@ static opt_set set_offset;
 static const char	*filter, *checkpoint;	/* --stream-filter and --checkpoint; NULL if not given */
 static bool		 match_unfiltered;
 static bool		 offset_implied;	/* stream_insist() added the offset; the user gave none */
+static int64_t		 lookback;		/* the N of --offset -N, or 0 */
 
 const struct opt opt_stream[] = {
 	{ .help = "Streams" },
 	{ 0, "offset", "WHERE", set_offset, NULL,
-	    "where to start in a stream: first, last, next, an offset, a time, or an age such as 1h (default: next)" },
+	    "where to start in a stream: first, last, next, an offset, -N for the last N messages, a time, "
+	    "or an age such as 1h (default: next)" },
+	{ 0, "tail", .ours = "on a stream, --offset -N starts at the last N messages" },
 	{ 0, "checkpoint", "STATE", opt_string, &checkpoint,
 	    "remember in STATE how far a stream was read, and resume from there", .replaces = true },
 	{ 0, "stream-filter", "VALUE", opt_string, &filter,
@@ -39,13 +42,17 @@ set_offset(const struct opt *o, char *arg)
 	const char *wrong = NULL;
 
 	(void)o;
-	if (strcmp(arg, "first") == 0 || strcmp(arg, "last") == 0 || strcmp(arg, "next") == 0)
+	lookback = -strtonum(arg, -INT64_MAX, -1, NULL);
+	if (lookback > 0)	/* lookback.h overrides this argument */
+		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_STRING, "first");
+	else if (strcmp(arg, "first") == 0 || strcmp(arg, "last") == 0 || strcmp(arg, "next") == 0)
 		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_STRING, arg);
 	else if (arg[strspn(arg, "0123456789+. \t\r\n")] == '\0')
 		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_INT64, arg);
 	else if (age_add(&consumer_arguments, STREAM_OFFSET, arg) != NULL)
 		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_TIMESTAMP, arg);
-	return wrong == NULL ? NULL : "not first, last, next, an offset, a time (2026-11-23T07:00:00Z) or an age (1h)";
+	return wrong == NULL ? NULL :
+	    "not first, last, next, an offset, -N for the last N messages, a time (2026-11-23T07:00:00Z) or an age (1h)";
 }
 
 void
@@ -116,6 +123,12 @@ consume_finds_stream(void)
 	return stream_expected() && !declares_stream();
 }
 
+int64_t
+stream_lookback(void)
+{
+	return bookmark_resumes() ? 0 : lookback;
+}
+
 bool
 stream_offset_is_relative(void)
 {
@@ -171,6 +184,18 @@ void
 stream_ends_at(struct stream *s, int64_t offset)
 {
 	s->end = offset < s->end ? offset : s->end;
+}
+
+void
+stream_subscribe(struct rmq *mq, struct rmq_consumer consumer, const char *offset)
+{
+	struct rmq_table *arguments = NULL;
+
+	if (pairs_add_typed(&arguments, STREAM_OFFSET, RMQ_STRING, offset) != NULL)
+		tool_fail(EX_OSERR, "cannot receive: out of memory");
+	consumer.arguments = arguments;
+	rmq_consume(mq, &consumer);
+	rmq_table_free(arguments);
 }
 
 int64_t

@@ -9,6 +9,11 @@
 
 #include "consume/plan.h"
 
+enum {
+	STREAM_QUIET_MS = 200,		/* this long without a delivery marks a stream's end */
+	STREAM_FIRST_MESSAGE_MS = 2000	/* how long a stream, or a peek, may take to deliver its first message */
+};
+
 /* What is known of one queue that may be a stream.  Read-only outside stream.c. */
 struct stream {
 	enum source_kind kind;
@@ -24,11 +29,14 @@ void	stream_check(void);			/* checks the stream options; exits with status 64 if
 const char *stream_checkpoint(void);		/* returns the file of --checkpoint, or NULL */
 bool	stream_filters(void);			/* whether --stream-filter is given */
 bool	stream_expected(void);			/* whether the options imply that the queues are streams */
+int64_t	stream_lookback(void);		/* the N of --offset -N; 0 without it, or if a checkpoint overrides it */
 /* Whether --offset depends on when we subscribe: next, last or an age. */
 bool	stream_offset_is_relative(void);
 bool	stream_skips_offsets(void);		/* whether the broker filters, so that offsets have gaps */
 bool	stream_reads_backlog(void);	/* whether reading starts at old messages, so a non-empty stream must deliver */
 
+/* Adds a consumer whose only argument is this offset, such as "next". */
+void	stream_subscribe(struct rmq *mq, struct rmq_consumer consumer, const char *offset);
 int64_t	stream_offset_of(struct rmq *mq, const struct rmq_delivery *d);	/* the delivery's x-stream-offset, or -1 */
 /* Records a delivery, after which a reconnect resumes.  Returns false if --stream-filter or the checkpoint skips it. */
 bool	stream_delivered(struct stream *s, const struct consume_plan *plan, struct rmq *mq,

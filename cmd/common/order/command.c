@@ -33,6 +33,7 @@ static const struct {
 	{ "describe", "info", NULL },
 	{ "describe", "list", NULL },
 	{ "status", "stat", NULL },
+	{ "depth", NULL, "queue stat" },
 	{ "get", NULL, "receive" },
 	{ "peek", NULL, "receive --peek -q QUEUE, with --long for headers and errors" },
 	{ "dump", NULL, BACKUP },

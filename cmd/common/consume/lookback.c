@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: MIT */
+/* See lookback.h. */
+#include <sys/param.h>
+
+#include <stdlib.h>
+
+#include <rmq_probe.h>
+#include <rmq_tuning.h>
+
+#include "consume/bookmark.h"
+#include "consume/lookback.h"
+#include "loop/limits.h"
+#include "loop/loop.h"
+#include "tool/tool.h"
+
+enum stage { CHECKING, READING, CLOSING, FOUND };
+
+struct search {
+	enum stage	 stage;
+	uint64_t	 cookie;	/* of the count in flight; 0: none is */
+	bool		 has_consumers;	/* that count has shown that the queue is no stream */
+	int64_t		 reading_since;	/* -1 unless the stage is READING and the session is connected */
+	int64_t		 chunk_end;	/* the offset after the latest delivery at "last"; 0: there was none */
+	int64_t		 first_new;	/* the offset of the first delivery at "next"; INT64_MAX: there was none */
+	uint64_t	 held_tag;	/* that delivery, until it is acknowledged; else 0 */
+};
+
+struct lookback {
+	const struct scan *scan;
+	const char *const *queues;
+	unsigned	 nqueues;
+	int64_t		 count;		/* the N of --offset -N */
+	struct stream	*streams;
+	struct search	 searches[];
+};
+
+static void
+set_stage(struct lookback *l, unsigned source, enum stage stage)
+{
+	struct search *s = &l->searches[source];
+
+	s->stage = stage;
+	s->reading_since = stage == READING ? rmq_now() : -1;
+}
+
+static void
+choose_consumers(const struct lookback *l, unsigned source)
+{
+	const struct search *s = &l->searches[source];
+
+	rmq_exclude(l->scan->mq, source, s->stage != FOUND);
+	rmq_exclude(l->scan->mq, 2 * l->nqueues + source, s->stage != READING);
+}
+
+struct lookback *
+lookback_new(const struct scan *scan, const struct consume *what, struct stream *streams)
+{
+	unsigned n = (unsigned)what->nqueues;
+	struct lookback *l;
+
+	if (stream_lookback() == 0 || what->queues[0] == NULL)	/* a temporary queue is no stream */
+		return NULL;
+	if ((l = calloc(1, sizeof *l + n * sizeof *l->searches)) == NULL)
+		tool_fail(EX_OSERR, "cannot receive: out of memory");
+	*l = (struct lookback){ scan, what->queues, n, stream_lookback(), streams };
+	for (unsigned i = 0; i < n; i++)
+		stream_subscribe(scan->mq, (struct rmq_consumer){ l->queues[i], 1, .needs_stream = true }, "next");
+	for (unsigned i = 0; i < n; i++) {
+		l->searches[i] = (struct search){ .reading_since = -1, .first_new = INT64_MAX };
+		stream_subscribe(scan->mq, (struct rmq_consumer){ l->queues[i], UINT16_MAX }, "last");
+		choose_consumers(l, i);
+	}
+	return l;
+}
+
+void
+lookback_delivered(struct lookback *l, const struct rmq_delivery *d)
+{
+	unsigned source = d->consumer % l->nqueues;
+	struct search *s = &l->searches[source];
+	int64_t offset = stream_offset_of(l->scan->mq, d);
+
+	if (rmq_queue_type(l->scan->mq, d->consumer) != RMQ_QUEUE_STREAM) {
+		unsettled_add(l->scan->unsettled, d, l->queues[source]);
+	} else if (d->consumer < 2 * l->nqueues) {
+		s->first_new = offset >= 0 ? MIN(offset, s->first_new) : s->first_new;
+		s->held_tag = d->tag;
+		if (limit_options.until_empty)
+			stream_ends_at(&l->streams[source], s->first_new);
+	} else {
+		s->chunk_end = MAX(MIN(offset, INT64_MAX - 1) + 1, s->chunk_end);
+		if (s->stage == READING)
+			set_stage(l, source, CLOSING);
+		choose_consumers(l, source);
+		unsettled_ack(l->scan->unsettled, d->tag);
+	}
+}
+
+static void
+start_at_end(struct lookback *l, unsigned source)
+{
+	const struct search *s = &l->searches[source];
+	int64_t end = s->chunk_end > 0 ? MIN(s->chunk_end, s->first_new) : s->first_new < INT64_MAX ? s->first_new : 0;
+	uint64_t start = (uint64_t)MAX(end - l->count, 0);
+
+	set_stage(l, source, FOUND);
+	rmq_read_from(l->scan->mq, source, start);
+	if (bookmark_lacks_position())
+		bookmark_set_position(start);
+}
+
+/* Whether the stream has delivered nothing at "last" for this long. */
+static bool
+is_silent(const struct lookback *l, const struct search *s, int64_t ms)
+{
+	return s->reading_since >= 0 && rmq_now() >= s->reading_since + ms + 2 * rmq_answer_time(l->scan->mq);
+}
+
+/* A stream that seems empty is not searched again after a reconnect, which would skip what is published meanwhile. */
+static void
+on_lost(struct lookback *l, unsigned source)
+{
+	struct search *s = &l->searches[source];
+
+	if (is_silent(l, s, STREAM_QUIET_MS) || (s->stage == CLOSING && s->chunk_end == 0))
+		start_at_end(l, source);
+	else if (s->stage != FOUND)
+		set_stage(l, source, CHECKING);
+	s->held_tag = 0;
+	choose_consumers(l, source);
+}
+
+bool
+lookback_event(struct lookback *l, const struct rmq_event *e)
+{
+	for (unsigned i = 0; l != NULL && i < l->nqueues; i++) {
+		struct search *s = &l->searches[i];
+
+		if (e->type == RMQ_LOST) {
+			on_lost(l, i);
+		} else if (e->type == RMQ_READY && s->stage == CHECKING && s->cookie == 0) {
+			s->cookie = rmq_look_at_queue(l->scan->mq, l->queues[i]);
+		} else if (e->type == RMQ_ANSWERED && e->cookie == s->cookie) {
+			s->cookie = 0;
+			s->has_consumers = e->consumers > 0;
+			if (!s->has_consumers && !scan_stopping(l->scan))
+				set_stage(l, i, READING);
+			return true;
+		}
+	}
+	return false;
+}
+
+static void
+advance(struct lookback *l, unsigned source)
+{
+	struct search *s = &l->searches[source];
+	struct rmq *mq = l->scan->mq;
+
+	if (is_silent(l, s, scan_stopping(l->scan) ? STREAM_QUIET_MS : STREAM_FIRST_MESSAGE_MS))
+		set_stage(l, source, CLOSING);
+	if ((s->stage == READING && s->first_new < INT64_MAX) ||
+	    (s->stage == CLOSING && !rmq_window(mq, 2 * l->nqueues + source).subscribed))
+		start_at_end(l, source);
+	if (s->stage == FOUND && (s->first_new < INT64_MAX || !limit_options.until_empty))
+		rmq_cancel(mq, l->nqueues + source);
+	if (s->stage == FOUND && s->held_tag != 0) {
+		unsettled_ack(l->scan->unsettled, s->held_tag);
+		s->held_tag = 0;
+	}
+	choose_consumers(l, source);
+}
+
+const char *
+lookback_run(struct lookback *l)
+{
+	for (unsigned i = 0; l != NULL && i < l->nqueues; i++) {
+		if (l->searches[i].has_consumers || rmq_queue_type(l->scan->mq, l->nqueues + i) == RMQ_QUEUE_NOT_STREAM)
+			return l->queues[i];
+		advance(l, i);
+	}
+	return NULL;
+}
+
+int64_t
+lookback_deadline(const struct lookback *l)
+{
+	int64_t since = -1;
+
+	for (unsigned i = 0; l != NULL && i < l->nqueues && !scan_stopping(l->scan); i++)
+		since = loop_earlier(since, l->searches[i].reading_since);
+	return since < 0 ? -1 : since + STREAM_FIRST_MESSAGE_MS + 2 * rmq_answer_time(l->scan->mq);
+}
+
+bool
+lookback_is_searching(const struct lookback *l)
+{
+	for (unsigned i = 0; l != NULL && i < l->nqueues; i++)
+		if (l->searches[i].stage != FOUND)
+			return true;
+	return false;
+}

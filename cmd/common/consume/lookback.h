@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * lookback - starts each stream's consumer N offsets before the end, for --offset -N
+ *
+ * AMQP does not report a stream's end, so two extra consumers find it while the main one is paused:
+ *
+ *	CHECKING	One subscribes at "next", and the queue is counted.  Some brokers accept an offset for any
+ *			queue, but only a stream then reports no consumers.  Nothing is acknowledged before that answer.
+ *	READING		The other subscribes at "last".  Its prefetch lets the broker send that chunk in one go.
+ *	CLOSING		Its first delivery cancels it, and the rest of the chunk arrives before the cancel-ok.  That
+ *			needs no quiet period.  A stream that delivers nothing for a while is empty.
+ *	FOUND		The main consumer subscribes.  The end is behind the chunk, or at the first message that the
+ *			consumer at "next" has got, if that is earlier.  A reconnect does not change it.
+ *
+ * This takes the place of probe.h.  Consumers are numbered: the main ones, those at "next", and those at "last".
+ */
+#ifndef CONSUME_LOOKBACK_H
+#define CONSUME_LOOKBACK_H
+
+#include "consume/stream.h"
+#include "settle/scan.h"
+
+/* Call after subscribing the main consumers.  Returns NULL unless the run begins at --offset -N.  Free with free(3). */
+struct lookback *lookback_new(const struct scan *scan, const struct consume *what, struct stream *streams);
+void	lookback_delivered(struct lookback *l, const struct rmq_delivery *d);	/* for the extra consumers */
+
+/* The functions from here on accept NULL. */
+
+/* Call for each event except deliveries.  Returns true if it answers a count of this module. */
+bool	lookback_event(struct lookback *l, const struct rmq_event *e);
+/* Call in each loop iteration.  Returns the name of a queue that has proved to be no stream, or NULL. */
+const char *lookback_run(struct lookback *l);
+int64_t	lookback_deadline(const struct lookback *l);	/* when lookback_run() is next due; -1: never */
+bool	lookback_is_searching(const struct lookback *l);
+
+#endif
