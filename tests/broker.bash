@@ -51,10 +51,11 @@ new_vhost() {
 }
 
 # For setup_file: build programs without sanitizers in $PLAIN, and make them the ones that the file tests.
+# The build is the one that scripts/demo makes, so it is often there already.
 build_plain() { # PROGRAM...
-	export PLAIN=${RMQ_BIN:-$tests/../build/dev/bin}/../plain
-	flock "$PLAIN.lock" cmake -S "$tests/.." --preset release -B "$PLAIN" -DMANPAGES=OFF \
-		-DCMAKE_C_FLAGS_RELWITHDEBINFO='-O2 -DNDEBUG' >/dev/null
+	export PLAIN=$tests/../build/release
+	mkdir -p "$PLAIN"
+	[ -e "$PLAIN/build.ninja" ] || flock "$PLAIN.lock" cmake -S "$tests/.." --preset release >/dev/null
 	flock "$PLAIN.lock" cmake --build "$PLAIN" --target "$@" >/dev/null
 	export RMQ_BIN=$PLAIN/bin
 }
