@@ -119,6 +119,9 @@ foreach(file IN LISTS scenarios)
 endforeach()
 set_property(TEST tools_smoke APPEND PROPERTY LABELS smoke) # scripts/test --quick
 set_tests_properties(conservation_compare.slow conservation_conservation.slow links_table.slow PROPERTIES COST 150000)
+# These take minutes, although their files are small.
+set_tests_properties(compat_compat.slow endings_table.slow faults_memory.slow tools_static.slow lint_scripts
+  PROPERTIES COST 140000)
 set_tests_properties(hostile_hostile.slow PROPERTIES PROCESSORS 4) # it plays many scenes at once
 
 add_test(NAME soak_fuzz COMMAND ${PROJECT_SOURCE_DIR}/scripts/fuzz 600)
