@@ -1,19 +1,23 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""usage: summary.py COMMAND REPORT...
+"""usage: summary.py RECORD COMMAND REPORT...
 
-Counts the cases in ctest's JUnit reports, and prints how to repeat each failure with COMMAND.
+Counts the cases in ctest's JUnit reports, names the most expensive tests, and prints how to repeat each failure with
+COMMAND. The new folder RECORD gets a file for each test that ran whole, with a pattern for each skipped case.
 The status is 1 if a case failed or none was selected.
 """
 
+import os
 import re
 import shlex
 import sys
 from collections import Counter
+from pathlib import Path
 from xml.etree import ElementTree
 
 BATS_CASE = re.compile(r"^(ok|not ok) \d+ (.*?)(?: in \d+ms)?(?: # (skip) ?(.*))?$((?:\n#.*){0,11})", re.M)
 CMOCKA_CASE = re.compile(r"^\[ +(OK|FAILED|SKIPPED) +\] (\w+)$", re.M)
+CPU_TIMES = re.compile(r"^(\d+)m([\d.]+)s (\d+)m([\d.]+)s$", re.M)  # from "times" in run-bats
 
 
 def cases(test):
@@ -35,22 +39,46 @@ def cases(test):
         yield "passed", "", ""
 
 
-def repetition(command, test, case):
+def pattern(case):
     """bats matches a name before the shell has removed its backslashes, so punctuation becomes a wildcard."""
-    pattern = re.sub(r"[^\w ,:;=/-]+", ".*", case)
-    return f"{command} {f'--case {shlex.quote(pattern)} ' if case else ''}-R '^{test}$'"
+    return re.sub(r"[^\w ,:;=/-]+", ".*", case)
 
 
-def main(command, *reports):
+def repetition(command, test, case):
+    return f"{command} {f'--case {shlex.quote(pattern(case))} ' if case else ''}-R '^{test}$'"
+
+
+def record_skipped(folder, tests):
+    folder.mkdir()
+    for test in tests:
+        skipped = [f"^{pattern(case)}$\n" for outcome, case, _ in cases(test) if outcome == "skipped"]
+        (folder / test.get("name")).write_text("".join(skipped))
+
+
+def cpu_seconds(test):
+    return sum(60 * (int(user_minutes) + int(system_minutes)) + float(user) + float(system)
+               for user_minutes, user, system_minutes, system in CPU_TIMES.findall(test.findtext("system-out", "")))
+
+
+def print_costs(title, cost, tests):
+    costs = Counter({test.get("name"): cost(test) for test in tests})
+    most = ", ".join(f"{name} {seconds:.0f}" for name, seconds in costs.most_common(8))
+    print(f"{title}: {sum(costs.values()):.0f} s in {len(costs)} tests, most in {most}")
+
+
+def main(record, command, *reports):
+    tests = [test for report in reports for test in ElementTree.parse(report).iter("testcase")]
+    record_skipped(Path(record), [] if os.environ.get("RMQ_CASE") else tests)
+    print_costs("elapsed time", lambda test: float(test.get("time")), tests)
+    print_costs("CPU time of bats cases, without brokers", cpu_seconds, tests)
     counts, reasons = Counter(), Counter()
-    for report in reports:
-        for test in ElementTree.parse(report).iter("testcase"):
-            for outcome, case, text in cases(test):
-                counts[outcome] += 1
-                if outcome == "skipped":
-                    reasons[text or "no reason given"] += 1
-                elif outcome == "failed":
-                    print(f"FAILED {test.get('name')}: {text}\nrepeat: {repetition(command, test.get('name'), case)}\n")
+    for test in tests:
+        for outcome, case, text in cases(test):
+            counts[outcome] += 1
+            if outcome == "skipped":
+                reasons[text or "no reason given"] += 1
+            elif outcome == "failed":
+                print(f"FAILED {test.get('name')}: {text}\nrepeat: {repetition(command, test.get('name'), case)}\n")
     for reason, count in reasons.most_common():
         print(f"skipped {count}: {reason}")
     print(", ".join(f"{counts[outcome]} {outcome}" for outcome in ("passed", "failed", "skipped")))
