@@ -76,10 +76,9 @@ check_growth(struct mover *m, uint32_t ready)
 {
 	struct audit *a = &m->audit;
 	uint64_t growth = repeats_growth(&m->repeats, ready), added = MIN(growth, m->to->nacks);
-	bool equal = follows_nacks(a, growth, m->to->nacks);
+	bool equal = follows_nacks(a, growth, m->to->nacks), came_back = m->ledger.totals.stayed[STAY_REPEATED] > 0;
 
-	if (added <= a->added || (m->ledger.totals.stayed[STAY_REPEATED] == 0 && !a->dead_letters &&
-	    !equal && a->added == 0))
+	if (added <= a->added || (!came_back && !a->dead_letters && !equal && a->added == 0))
 		return;
 	a->added = added;
 	a->stopped_early |= !scan_stopping(&m->scan) && (m->repeats.expected > 0 || !intake_is_empty(m));

@@ -22,10 +22,9 @@ struct move_failure {
 
 struct move_totals {
 	uint64_t	 selected;	/* submitted to the target, or shown by a dry run */
-	uint64_t	 in_flight, moved;
+	uint64_t	 in_flight, moved, stayed[STAYS];
 	uint64_t	 again;		/* moved after their delivery tags were lost, so the source has them too */
 	uint64_t	 held;		/* deliveries to requeue at the end */
-	uint64_t	 stayed[STAYS];
 };
 
 /* Zero it at the start, and free(3) the ring at the end.  Other files only read it. */

@@ -20,8 +20,7 @@ move_fail(struct mover *m, int status, const char *fmt, ...)
 	vsnprintf(text, sizeof text, fmt, ap);
 	va_end(ap);
 	tool_warn("%s", text);
-	if (m->status == EX_OK)
-		m->status = status;
+	m->status = m->status != EX_OK ? m->status : status;
 }
 
 void

@@ -68,8 +68,10 @@ report_stay(const struct mover *m, enum move_stay reason)
 }
 
 static void
-report_failures(const struct mover *m, const bool *reports, const struct rmq_error *from)
+report_failures(const struct mover *m, const struct move_facts *f, const bool *reports, const struct rmq_error *from)
 {
+	char rest[32] = "";
+
 	if (reports[MOVE_SOURCE] && IS_STREAM(from))
 		tool_warn("cannot take messages out of '%s': it is a stream (receive --offset=first reads it)",
 		    m->plan->source);
@@ -80,13 +82,6 @@ report_failures(const struct mover *m, const bool *reports, const struct rmq_err
 			report_stay(m, reason);
 	if (reports[MOVE_GREW])
 		tool_warn("cannot finish moving queue '%s': it grew after the target refused copies", m->plan->source);
-}
-
-static void
-report_end(const struct mover *m, const struct move_facts *f, const bool *reports)
-{
-	char rest[32] = "";
-
 	if (m->audit.added > 0)
 		tool_warn("warning: the full target dead-lettered %" PRIu64 " refused cop%s back to queue '%s'; the "
 		    "originals are there too", m->audit.added, m->audit.added == 1 ? "y" : "ies", m->plan->source);
@@ -166,8 +161,7 @@ move_report(struct mover *m, const struct rmq_error *from)
 	const struct move_facts f = collect_facts(m, from);
 	const struct move_verdict v = move_verdict_decide(&f);
 
-	report_failures(m, v.reports, from);
-	report_end(m, &f, v.reports);
+	report_failures(m, &f, v.reports, from);
 	report_doubts(m, &f, &v);
 	match_report(&m->plan->filters);
 	scan_report(&m->scan, plan_selects(m->plan) ? SCAN_SELECTS : m->plan->dry_run ? SCAN_SHOWS : SCAN_TAKES);

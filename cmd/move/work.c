@@ -3,20 +3,24 @@
  * What becomes of one message: it is sent or held, and once the broker has
  * confirmed it, acknowledged.
  */
+#include <sys/param.h>
+
 #include <rmq_probe.h>
 
 #include "move/mover.h"
 #include "tool/tool.h"
 
 static void
-cannot_send(struct mover *m, const struct move_copy *l, const struct rmq_delivery *d, const struct rmq_error *why)
+reject(struct mover *m, enum move_stay reason, const struct move_copy *l, const struct rmq_delivery *d,
+    const struct rmq_error *why)
 {
 	struct rmq_bytes id = l->properties.message_id, key = d->routing_key;
 
 	if (why->status == RMQ_SYSTEM)
 		tool_fail(EX_OSERR, "cannot move %s: %s", label_message(id, key), why->text);
-	move_ledger_name(&m->ledger, (struct move_failure){ STAY_REFUSED, EX_DATAERR, rmq_bytes(why->text) }, id, key);
-	move_ledger_hold(&m->ledger, STAY_REFUSED);
+	move_ledger_name(&m->ledger, (struct move_failure){ reason, EX_DATAERR, rmq_bytes(why->text) }, id, key);
+	move_ledger_hold(&m->ledger, reason);
+	m->saw_spring |= reason == STAY_NOWHERE && rmq_table_has(l->properties.headers, "x-original-exchange");
 }
 
 static void
@@ -30,7 +34,7 @@ move_one(struct mover *m, struct move_copy *l, const struct rmq_delivery *d)
 	if (m->to->session != NULL)	/* only what is published can come back */
 		repeats_remember(&m->repeats, &l->message);
 	if (!m->to->ops->submit(m->to, &l->message, d, &why))
-		cannot_send(m, l, d, &why);
+		reject(m, STAY_REFUSED, l, d, &why);
 	else if (m->to->ops->keeps_originals)
 		move_ledger_hold(&m->ledger, STAY_UNTOUCHED);
 	else if (!move_ledger_submit(&m->ledger, d->tag, l->properties.message_id, d->routing_key))
@@ -44,21 +48,12 @@ move_take(struct mover *m, const struct rmq_delivery *d)
 {
 	struct rmq_error error = { 0 };
 	struct move_copy l;
+	enum move_decision decision = move_prepare(&l, m->plan, m->from, d, &error);
 
-	switch (move_prepare(&l, m->plan, m->from, d, &error)) {
-	case MOVE_IT:
+	if (decision == MOVE_IT)
 		move_one(m, &l, d);
-		break;
-	case MOVE_NOWHERE:
-		m->saw_spring |= rmq_table_has(l.properties.headers, "x-original-exchange");
-		move_ledger_name(&m->ledger, (struct move_failure){ STAY_NOWHERE }, l.properties.message_id,
-		    d->routing_key);
-		move_ledger_hold(&m->ledger, STAY_NOWHERE);
-		break;
-	case MOVE_BAD:
-		cannot_send(m, &l, d, &error);
-		break;
-	}
+	else
+		reject(m, decision == MOVE_NOWHERE ? STAY_NOWHERE : STAY_REFUSED, &l, d, &error);
 	rmq_table_free(l.headers);
 }
 
@@ -106,11 +101,9 @@ static uint64_t
 expected_redeliveries(const struct mover *m)
 {
 	const struct move_totals *t = &m->ledger.totals;
-	uint64_t room = t->held + m->scan.config.prefetch;
-	uint64_t prefetch = room < m->scan.config.limit ? room : m->scan.config.limit;
-	uint64_t n = m->source_link.taken_back ? t->held + t->in_flight : m->received;
+	uint64_t prefetch = MIN(t->held + m->scan.config.prefetch, m->scan.config.limit);
+	uint64_t n = MIN(m->source_link.taken_back ? t->held + t->in_flight : m->received, prefetch);
 
-	n = n < prefetch ? n : prefetch;
 	return n > t->stayed[STAY_REPEATED] ? n - t->stayed[STAY_REPEATED] : 0;
 }
 
