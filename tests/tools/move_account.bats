@@ -121,10 +121,10 @@ says() { [[ $output == *"move: "*"$1"* ]]; } # TEXT
 		run -1 grep 'cannot tell' "$name.err"
 	done
 	grep 'moved=502 returned=1 refused=0 nacked=1 .* in-doubt=0' signal.err
-	grep 'moved=501 returned=0 refused=0 nacked=1 .* in-doubt=0' timed.err
+	grep "moved=$(depth "$t.timed") returned=0 refused=0 nacked=1 .* in-doubt=0" timed.err
 	grep 'moved=0 returned=0 refused=0 nacked=5 .* in-doubt=0' plain.err
 	[ "$(bodies "$q.signal" | sort -n)" = $'2\n503' ]
-	[ "$(bodies "$q.timed")" = 2 ]
+	{ bodies "$q.timed"; bodies "$t.timed"; } | sort -n | cmp - <(seq 502)
 	queue purge "$q.gate"
 	expect_status 0 counted
 }
