@@ -73,6 +73,13 @@ need_management() {
 	[ "$output" = passed ]
 }
 
+@test "the management API's replies may be compressed" {
+	spawn mock /usr/bin/python3 "$tests/helpers/management_mock.py" 127.0.0.1 0
+	await 5 test -s mock.out
+	run -0 in_root rmq queue list --management-url "http://127.0.0.1:$(<mock.out)/gzip"
+	[[ $output == q$'\t'* && $(tail -n 1 mock.out) == compressed ]]
+}
+
 @test "the single file has the manual, the links, the licenses and gzip" {
 	[[ $(in_root rmq help tutorial) == '# Tutorial'* ]]
 	in_root rmq unpack /
