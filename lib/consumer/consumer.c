@@ -13,6 +13,7 @@ enum {
 	PATIENCE_MS = 1000,	/* the longer wait if a delivery is certain, or nobody is kept waiting */
 	/* Pauses before a failed prefetch change is tried again, if the queue can be counted and if it cannot. */
 	POLL_MS = 250, BLIND_RETRY_MS = 15000,
+	UNUSED_MS = 3000,			/* for how long a queue without consumers is taken to have no others */
 	MAX_GETS = 512,				/* the most basic.get requests in flight */
 	UNKNOWN = -1, COUNTING = -2
 };
@@ -44,6 +45,8 @@ struct consumer {
 	enum { UNDECLARED, DECLARING, DECLARED } declared;
 	unsigned	 pending;		/* unanswered requests */
 	int64_t		 ready;			/* the queue's last reported message count, or UNKNOWN, or COUNTING */
+	int64_t		 consumers;		/* its consumer count at the same time, or UNKNOWN */
+	int64_t		 unused_at;		/* when its declaration allowed a low start; 0: it did not */
 	uint64_t	 deliveries;		/* the number of deliveries on this channel */
 	unsigned	 confirmed;		/* subscriptions with a lower serial number have had their consume-ok */
 	int64_t		 replaced_at;		/* when the subscription was last replaced; 0 if not since IDLE */
@@ -105,8 +108,8 @@ uses_get(const struct consumer *c)
 static bool
 isolates(const struct consumer *c)
 {
-	return poison_suspected(&c->poison) && c->prefetch.initial > 0 && !c->subscription.no_ack &&
-	    !subscription_has_offset(&c->subscription);
+	return (c->context->isolates || (poison_suspected(&c->poison) && !subscription_has_offset(&c->subscription))) &&
+	    c->prefetch.initial > 0 && !c->subscription.no_ack;
 }
 
 enum rmq_queue_type
@@ -164,7 +167,8 @@ consumer_status(const struct consumer *c)
 	return (struct consumer_status){
 		.queue = queue_of(c), .server_named = s->queue == NULL, .browses = c->browses,
 		.uses_get = uses_get(c), .probes = s->probe, .subscribed = subscribed, .running = running,
-		.confirmed = confirmed, .stopped = c->state == STOPPED, .suspect = c->idle.failures > 0,
+		.may_start_low = c->prefetch.low > 0, .confirmed = confirmed,
+		.stopped = c->state == STOPPED, .suspect = c->idle.failures > 0,
 		.needs_barrier = c->deliveries > 0 && s->queue != NULL && !s->no_ack && c->type != RMQ_QUEUE_QUORUM &&
 		    c->type != RMQ_QUEUE_STREAM,
 		.needs_type = confirmed && s->queue != NULL && idle_needs_type(&c->idle, c->type),
@@ -184,6 +188,14 @@ replace_at(const struct consumer *c)
 	    c->context->consumer_limit || isolates(c))
 		return NO_DEADLINE;
 	return prefetch_deadline(&c->prefetch, &c->account);
+}
+
+/* A stream cannot have two subscriptions: it regains its prefetch by a cancel, and resumes at the caller's offset. */
+static bool
+restarts(const struct consumer *c)
+{
+	return c->type == RMQ_QUEUE_STREAM && c->subscription.has_offset && c->deliveries > 0 && !c->browses &&
+	    !isolates(c) && prefetch_recovers(&c->prefetch, c->prefetch.wanted);
 }
 
 struct rmq_window
@@ -245,6 +257,7 @@ static void
 count_queue(struct consumer *c)
 {
 	c->ready = COUNTING;
+	c->consumers = UNKNOWN;
 	c->host->request(c->host->mq, AMQP_QUEUE_DECLARE_METHOD,
 	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue_of(c)), .passive = 1 }, c);
 }
@@ -267,6 +280,7 @@ activate(struct consumer *c)
 	transition(c, ACTIVATE);
 	c->confirmed = c->subscription.next;
 	c->check_first = false;
+	prefetch_started(&c->prefetch);
 	if (c->replaced_at == 0 && c->goal == CONSUMER_RUN)
 		c->host->report(c->host->mq, RMQ_SUBSCRIBED);
 }
@@ -386,6 +400,8 @@ static void
 replace(struct consumer *c)
 {
 	c->trial_prefetch = c->prefetch.wanted;
+	c->consumers = UNKNOWN;
+	subscription_drop_offset(&c->subscription);
 	subscription_name(&c->subscription);
 	subscription_send(&c->subscription, c->host, c, c->trial_prefetch);
 	if (c->prefetch.replace == REPLACE_WORKS) {
@@ -401,11 +417,27 @@ replace(struct consumer *c)
 		count_queue(c);
 }
 
-static void
-withdraw(struct consumer *c)
+/*
+ * Whether the trial subscription is next in line, should the queue have a single active consumer.  A quorum queue does
+ * not count those that wait, so there it must have had no consumer a moment ago.
+ */
+static bool
+is_successor(const struct consumer *c)
 {
-	subscription_cancel(&c->subscription, c->host, c, c->subscription.next - 1);
+	return c->consumers == 2 || (c->consumers == 1 && c->draining_since < c->unused_at + UNUSED_MS);
+}
+
+/* Ends a trial that got no delivery.  A successor takes over all the same, to regain the initial prefetch. */
+static void
+end_trial(struct consumer *c)
+{
 	transition(c, ACTIVATE);
+	if (is_successor(c) && prefetch_recovers(&c->prefetch, c->trial_prefetch)) {
+		promote(c, c->trial_prefetch);
+		prefetch_unproven(&c->prefetch);
+		return;
+	}
+	subscription_cancel(&c->subscription, c->host, c, c->subscription.next - 1);
 	if (c->ready > 0)
 		prefetch_fix(&c->prefetch);
 	else
@@ -437,7 +469,7 @@ finish_draining(struct consumer *c, enum consumer_turn turn)
 {
 	if (rmq_now() < drained_at(c, turn))
 		return;
-	if (c->goal != CONSUMER_RUN) {
+	if (c->goal != CONSUMER_RUN || (turn != TURN_LAST && restarts(c))) {
 		transition(c, CANCEL);
 		subscription_cancel(&c->subscription, c->host, c, c->account.subscription);
 		if (c->goal == CONSUMER_PAUSE)
@@ -453,10 +485,10 @@ void
 consumer_run(struct consumer *c, enum consumer_turn turn)
 {
 	if (c->state == TRIAL && turn == TURN_READY && rmq_now() >= c->until)
-		withdraw(c);
+		end_trial(c);
 	if (c->state == IDLE && c->goal != CONSUMER_RUN)
 		transition(c, STOP);
-	else if (c->state == ACTIVE && c->goal != CONSUMER_RUN)
+	else if (c->state == ACTIVE && (c->goal != CONSUMER_RUN || (turn <= TURN_BACKLOG && restarts(c))))
 		begin_draining(c);
 	else if (c->state == ACTIVE && turn <= TURN_BACKLOG)
 		(uses_get(c) ? request_messages : adjust_prefetch)(c);
@@ -489,6 +521,62 @@ disprove_stream(struct consumer *c)
 	subscription_end_probe(&c->subscription);
 }
 
+/*
+ * A stream would send a second subscription every message too, so its prefetch is fixed.  After a low start, a count
+ * tells a stream, which reports no consumers, from a queue that holds copies of a stream's messages.
+ */
+static void
+suspect_stream(struct consumer *c)
+{
+	prefetch_fix(&c->prefetch);
+	if (c->prefetch.started_low && may_count(c))
+		count_queue(c);
+}
+
+static void
+queue_counted(struct consumer *c, const amqp_queue_declare_ok_t *count)
+{
+	bool suspected = c->state == ACTIVE && c->prefetch.started_low && c->prefetch.replace == REPLACE_NEVER;
+
+	c->ready = count->message_count;
+	c->consumers = count->consumer_count;
+	if (c->state == DRAINING)
+		drain_answered(c);
+	else if (suspected && c->consumers > 0)
+		prefetch_unproven(&c->prefetch);
+	else if (suspected)
+		c->type = RMQ_QUEUE_STREAM;
+	else if (c->ready > 0)
+		prefetch_retry(&c->prefetch);
+}
+
+static void
+cancelled(struct consumer *c)
+{
+	transition(c, STOP);
+	if (c->goal == CONSUMER_RUN) {
+		transition(c, RESET);
+		consumer_subscribe(c);
+	}
+}
+
+void
+consumer_declared(struct consumer *c, const char *queue, uint32_t messages, uint32_t consumers)
+{
+	if (c->state != IDLE || queue == NULL || strcmp(queue, queue_of(c)) != 0)
+		return;
+	prefetch_declared(&c->prefetch, messages, consumers);
+	c->unused_at = c->prefetch.started_low ? rmq_now() : 0;
+}
+
+void
+consumer_arriving(struct consumer *c, struct rmq_delivery *d, uint64_t size)
+{
+	d->consumer = c->subscription.number;
+	if (!c->subscription.no_ack)
+		ledger_arriving(c->context->ledger, &c->account, d, size);
+}
+
 /* A stream with two consumers on this channel may deliver to the second ahead of its consume-ok. */
 bool
 consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delivery *d, struct rmq_error *error)
@@ -501,7 +589,7 @@ consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delive
 		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: %zu messages were delivered and not "
 		    "acknowledged, with a prefetch of %zu", c->account.unsettled, c->prefetch.granted);
 	if (c->deliveries++ == 0 && rmq_has_header(d->properties, STREAM_OFFSET_ARGUMENT))
-		prefetch_fix(&c->prefetch);
+		suspect_stream(c);
 	if (c->type == RMQ_QUEUE_STREAM &&
 	    (d->redelivered || !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT)))
 		disprove_stream(c);
@@ -545,16 +633,12 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 	} else if (id == AMQP_QUEUE_DECLARE_OK_METHOD && c->declared == DECLARING) {
 		c->declared = DECLARED;
 	} else if (id == AMQP_QUEUE_DECLARE_OK_METHOD) {
-		c->ready = ((const amqp_queue_declare_ok_t *)reply)->message_count;
-		if (c->state == DRAINING)
-			drain_answered(c);
-		else if (c->ready > 0)
-			prefetch_retry(&c->prefetch);
+		queue_counted(c, reply);
 	} else if (id == AMQP_BASIC_GET_OK_METHOD || id == AMQP_BASIC_GET_EMPTY_METHOD) {
 		c->ready = id == AMQP_BASIC_GET_OK_METHOD ? ((const amqp_basic_get_ok_t *)reply)->message_count : 0;
 	}
 	if (c->pending == 0 && c->state == CANCELLING)
-		transition(c, STOP);
+		cancelled(c);
 	else if (c->pending == 0 && c->state == TRIAL)
 		trial_answered(c);
 	else if (c->pending == 0 && c->state == DRAINING && c->ready == COUNTING)
@@ -611,13 +695,21 @@ consumer_learn_type(struct consumer *c, enum rmq_queue_type type)
 }
 
 bool
-consumer_closed(struct consumer *c, bool suspicious)
+consumer_closed(struct consumer *c, bool suspicious, bool progressed)
 {
 	c->lost_pages = consumer_lost_pages(c) + consumer_held_pages(c, false);
 	if (!consumer_status(c).running)
 		return false;
+	if (progressed)
+		poison_acknowledged(&c->poison);
 	poison_closed(&c->poison, suspicious, c->prefetch.current + c->account.unsettled - c->account.in_window);
-	return c->browses ? poison_suspected(&c->poison) : isolates(c);
+	return poison_suspected(&c->poison) && (c->browses || isolates(c));
+}
+
+void
+consumer_owe_nothing(struct consumer *c)
+{
+	ledger_all_settled(&c->account);
 }
 
 void

@@ -11,9 +11,10 @@
  *	DRAINING	drained, for a stop		CANCELLING
  *			drained, for another prefetch	ASKED, or TRIAL (see prefetch.h)
  *			drained, and no longer needed	ACTIVE
+ *			drained, to restart a stream	CANCELLING
  *	TRIAL		a delivery, or none in time	ACTIVE
  *	CANCELLING	cancel-ok			STOPPED
- *	STOPPED		resume				IDLE
+ *	STOPPED		resume, or restart		IDLE
  *	any		the channel is gone		IDLE, or STOPPED if it was to stop
  *
  * Draining.  The broker requeues a quorum queue's delivery that crosses a cancel (handle_delivery/4 in
@@ -42,6 +43,7 @@ struct consumer_context {
 	struct ledger	*ledger;
 	struct settler	 settler;
 	bool		 consumer_limit;	/* the broker has refused a further subscription on the channel */
+	bool		 isolates;		/* see consumers_isolate() */
 };
 
 enum consumer_goal { CONSUMER_RUN, CONSUMER_PAUSE, CONSUMER_END };	/* CONSUMER_END is final */
@@ -59,6 +61,7 @@ struct consumer_status {
 	const char	*queue;
 	bool		 server_named, browses, uses_get;
 	bool		 probes;	/* its next basic.consume tests the queue's type */
+	bool		 may_start_low;	/* its first subscription should await consumer_declared() */
 	bool		 subscribed;	/* deliveries can be in flight */
 	bool		 running;	/* it is subscribed, and was not asked to stop */
 	bool		 confirmed;	/* it is running, and the broker has sent consume-ok */
@@ -99,6 +102,9 @@ void	consumer_sent(struct consumer *c);		/* counts a request of this consumer th
 bool	consumer_match(const struct consumer *c, struct rmq_bytes tag, unsigned *serial);
 /* Records a delivery; serial is NULL for basic.get-ok.  Returns false, with `error' set, if the session must fail. */
 bool	consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delivery *d, struct rmq_error *error);
+/* Records a delivery of which only the beginning has come; `size' is that of its whole body. */
+void	consumer_arriving(struct consumer *c, struct rmq_delivery *d, uint64_t size);
+void	consumer_declared(struct consumer *c, const char *queue, uint32_t messages, uint32_t consumers);
 void	consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply);
 /* Adjusts the consumer after the broker has refused one of its requests.  Returns true if it should try again. */
 bool	consumer_adapt(struct consumer *c, amqp_method_number_t refused, const struct refusal *r);
@@ -106,7 +112,8 @@ void	consumer_cancelled(struct consumer *c);		/* call when the broker cancels it
 void	consumer_counted(struct consumer *c, uint32_t messages, uint32_t consumers);
 void	consumer_learn_type(struct consumer *c, enum rmq_queue_type type);
 /* Call when the connection closes, before consumer_reset().  Returns true if a message seems to cause the closes. */
-bool	consumer_closed(struct consumer *c, bool suspicious);
+bool	consumer_closed(struct consumer *c, bool suspicious, bool progressed);
+void	consumer_owe_nothing(struct consumer *c);
 void	consumer_reset(struct consumer *c, bool connection_lost);
 
 /* Starts an idle check.  `settled' says that no delivery was unacknowledged recently. */

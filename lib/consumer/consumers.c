@@ -13,6 +13,7 @@ struct consumers {
 	size_t		 count;
 	size_t		 first;			/* the consumer that subscribes first */
 	enum { RUNNING, STOPPING, STOPPED } phase;
+	bool		 progressed;		/* see consumers_progressed() */
 	size_t		 checked;		/* the consumer that the last idle check examined */
 	int64_t		 checked_at;
 	int64_t		 unsettled_at;		/* when some delivery was last seen unacknowledged */
@@ -174,13 +175,18 @@ consumers_deadline(const struct consumers *all, enum consumer_turn turn)
 	return deadline;
 }
 
+/* A scan makes no progress while it holds an earlier message, because each loss counts against that one. */
 bool
 consumers_settle(struct consumers *all, const struct settlement *s)
 {
 	struct consumer_context *c = &all->context;
 
-	if (c->ledger != NULL)
-		ledger_settled(c->ledger, s->tag, s->multiple, s->requeue);
+	if (c->ledger != NULL) {
+		bool holds = !all->progressed && !s->multiple && consumer_status(all->list[0]).browses &&
+		    ledger_through(c->ledger, 1, UINT64_MAX) < s->tag;
+
+		all->progressed |= ledger_settled(c->ledger, s->tag, s->multiple, s->requeue) && !holds;
+	}
 	return settler_send(&c->settler, &c->host, s, c->settler.deferred.len > 0 || consumers_defer(all));
 }
 
@@ -191,9 +197,28 @@ consumers_released(struct consumers *all, uint64_t through)
 }
 
 bool
-consumers_have_settled(const struct consumers *all)
+consumers_progressed(const struct consumers *all)
 {
-	return all->context.settler.settled_at != 0;
+	return all->progressed;
+}
+
+int64_t
+consumers_settled_at(const struct consumers *all)
+{
+	return all->context.settler.settled_at;
+}
+
+void
+consumers_isolate(struct consumers *all, bool on)
+{
+	all->context.isolates = on;
+}
+
+void
+consumers_owe_nothing(struct consumers *all)
+{
+	for (size_t i = 0; i < all->count; i++)
+		consumer_owe_nothing(all->list[i]);
 }
 
 bool
@@ -233,6 +258,7 @@ consumers_reset(struct consumers *all, bool connection_lost)
 	if (c->ledger != NULL && !ledger_void(c->ledger, connection_lost))
 		c->host.no_memory(c->host.mq);
 	settler_reset(&c->settler);
+	all->progressed = false;
 	for (size_t i = 0; i < all->count; i++)
 		consumer_reset(all->list[i], connection_lost);
 }

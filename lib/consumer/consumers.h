@@ -33,7 +33,11 @@ int64_t	consumers_deadline(const struct consumers *all, enum consumer_turn turn)
 bool	consumers_settle(struct consumers *all, const struct settlement *s);
 /* Records that the deliveries up to this tag were requeued by closing their channel. */
 void	consumers_released(struct consumers *all, uint64_t through);
-bool	consumers_have_settled(const struct consumers *all);	/* whether any ack or nack was sent on this channel */
+/* Whether this channel has acknowledged a message that the session had not acknowledged before. */
+bool	consumers_progressed(const struct consumers *all);
+int64_t	consumers_settled_at(const struct consumers *all);	/* of the last ack or nack on this channel; 0: none */
+void	consumers_isolate(struct consumers *all, bool on);	/* gives the next subscriptions a prefetch of 1 */
+void	consumers_owe_nothing(struct consumers *all);	/* call before closing an idle connection on purpose */
 /* Whether the channel may be closed without the broker discarding recent acks; see settler_may_close(). */
 bool	consumers_may_close(struct consumers *all, bool linger);
 

@@ -5,12 +5,13 @@
 
 #include "consumer/ledger.h"
 
-enum { RECENT_SLOTS = 4096, SAMPLE_BYTES = 512 };
+enum { RECENT_SLOTS = 4096, SAMPLE_BYTES = 512, ACKED_BITS = 1 << 17, MAX_ACKED = ACKED_BITS / 16 };
 
 struct entry {
 	uint64_t	 tag, fingerprint;
 	struct account	*account;	/* the consumer's totals; NULL once the delivery is acked or rejected */
 	unsigned	 subscription;
+	bool		 redelivered;
 };
 
 struct debt {
@@ -29,7 +30,10 @@ struct ledger {
 	size_t		 first, end, size, count;
 	struct debt	*debts;		/* messages of lost connections that should come again, sorted by fingerprint */
 	size_t		 ndebts;
+	struct entry	 arriving;	/* the incomplete delivery; its account is NULL if there is none */
 	struct recent	 recent[RECENT_SLOTS];
+	size_t		 acked_count;
+	uint8_t		 acked[ACKED_BITS / 8];	/* a bit for the fingerprint of each recently acknowledged message */
 };
 
 struct ledger *
@@ -66,13 +70,34 @@ find_headers(struct rmq_bytes properties)
 	return (struct rmq_bytes){ len <= properties.len - at ? len : 0, p + at };
 }
 
-/* Hashes a message, without its headers, which a quorum queue changes, and without the middle of a large body. */
+/* Hashes a message without its body, and without its headers, which a quorum queue changes. */
+static uint64_t
+hash_envelope(const struct rmq_delivery *d, struct rmq_bytes headers)
+{
+	const char *rest = (const char *)headers.data + headers.len;
+	size_t rest_len = d->properties.len - (size_t)(rest - (const char *)d->properties.data);
+
+	return rmq_hash(rmq_hash(d->consumer, d->routing_key), (struct rmq_bytes){ rest_len, rest });
+}
+
+static struct rmq_bytes
+beginning(const struct rmq_delivery *d, uint64_t size)
+{
+	return (struct rmq_bytes){ size / 2 < SAMPLE_BYTES ? (size_t)size / 2 : SAMPLE_BYTES, d->body.data };
+}
+
+static uint64_t
+fingerprint_beginning(const struct rmq_delivery *d, uint64_t size)
+{
+	return rmq_hash(hash_envelope(d, find_headers(d->properties)) - size, beginning(d, size));
+}
+
+/* Hashes a message without the middle of a large body. */
 static uint64_t
 fingerprint(const struct rmq_delivery *d, struct rmq_bytes headers)
 {
-	const char *rest = (const char *)headers.data + headers.len, *body = d->body.data;
-	size_t rest_len = d->properties.len - (size_t)(rest - (const char *)d->properties.data);
-	uint64_t hash = rmq_hash(rmq_hash(d->consumer, d->routing_key), (struct rmq_bytes){ rest_len, rest });
+	uint64_t hash = hash_envelope(d, headers);
+	const char *body = d->body.data;
 
 	if (d->body.len <= 2 * (size_t)SAMPLE_BYTES)
 		return rmq_hash(hash, d->body);
@@ -88,14 +113,22 @@ compare_debts(const void *a, const void *b)
 	return x->fingerprint < y->fingerprint ? -1 : x->fingerprint > y->fingerprint;
 }
 
-static void
-repay(struct ledger *l, struct account *a, uint64_t print)
+static struct debt *
+find_debt(const struct ledger *l, const struct account *a, uint64_t print)
 {
 	struct debt key = { print, 0 }, *debt = NULL;
 
 	if (a->owed > 0)
 		debt = bsearch(&key, l->debts, l->ndebts, sizeof *debt, compare_debts);
-	if (debt != NULL && debt->count > 0) {
+	return debt != NULL && debt->count > 0 ? debt : NULL;
+}
+
+static void
+repay(struct ledger *l, struct account *a, uint64_t print)
+{
+	struct debt *debt = find_debt(l, a, print);
+
+	if (debt != NULL) {
 		debt->count--;
 		a->owed--;
 		a->awaited = RETURN_PROVEN;
@@ -151,7 +184,8 @@ ledger_delivered(struct ledger *l, struct account *a, unsigned subscription, str
 
 	if (l->end == l->size && !make_room(l))
 		return false;
-	l->entries[l->end++] = (struct entry){ d->tag, print, a, subscription };
+	l->entries[l->end++] = (struct entry){ d->tag, print, a, subscription, d->redelivered };
+	l->arriving.account = NULL;
 	l->count++;
 	a->unsettled++;
 	a->in_window += subscription == a->subscription;
@@ -159,8 +193,17 @@ ledger_delivered(struct ledger *l, struct account *a, unsigned subscription, str
 	a->last_redelivered = d->redelivered;
 	if (d->redelivered)
 		repay(l, a, print);
+	if (d->redelivered && a->owed > 0)
+		repay(l, a, fingerprint_beginning(d, d->body.len));
 	d->repeated = is_repeated(l, print, headers, d->redelivered);
 	return true;
+}
+
+void
+ledger_arriving(struct ledger *l, struct account *a, const struct rmq_delivery *d, uint64_t size)
+{
+	if (l->arriving.account == NULL && d->body.len >= beginning(d, size).len)
+		l->arriving = (struct entry){ .fingerprint = fingerprint_beginning(d, size), .account = a };
 }
 
 static size_t
@@ -192,30 +235,56 @@ settle(struct ledger *l, struct entry *e, bool requeue)
 	l->count--;
 }
 
-void
+/*
+ * Returns true if the message was not acknowledged before.  A collision only hides progress.  The bits are cleared at a
+ * first delivery alone, so that redeliveries which go round in circles never look new.
+ */
+static bool
+note_acked(struct ledger *l, const struct entry *e)
+{
+	uint8_t *byte = &l->acked[e->fingerprint / 8 % sizeof l->acked], bit = (uint8_t)(1U << e->fingerprint % 8);
+	bool is_new = !e->redelivered || (*byte & bit) == 0;
+
+	if (++l->acked_count > MAX_ACKED && !e->redelivered) {
+		memset(l->acked, 0, sizeof l->acked);
+		l->acked_count = 0;
+	}
+	*byte |= bit;
+	return is_new;
+}
+
+bool
 ledger_settled(struct ledger *l, uint64_t tag, bool all_before, bool requeue)
 {
-	for (size_t i = all_before ? l->first : lower_bound(l, tag); i < l->end && l->entries[i].tag <= tag; i++)
+	bool progress = false;
+
+	for (size_t i = all_before ? l->first : lower_bound(l, tag); i < l->end && l->entries[i].tag <= tag; i++) {
+		progress |= !requeue && l->entries[i].account != NULL && note_acked(l, &l->entries[i]);
 		settle(l, &l->entries[i], requeue);
+	}
 	while (l->first < l->end && l->entries[l->first].account == NULL)
 		l->first++;
 	if (l->first == l->end)
 		l->first = l->end = 0;
+	return progress;
 }
 
 static bool
 add_debts(struct ledger *l)
 {
-	struct debt *debts = reallocarray(l->debts, l->ndebts + l->count, sizeof *debts);
+	struct debt *debts = reallocarray(l->debts, l->ndebts + l->count + 1, sizeof *debts);
 	size_t n = l->ndebts;
 
 	if (debts == NULL)
 		return false;
-	for (const struct entry *e = l->entries + l->first; e < l->entries + l->end; e++)
+	for (size_t i = l->first; i <= l->end; i++) {
+		const struct entry *e = i < l->end ? &l->entries[i] : &l->arriving;
+
 		if (e->account != NULL) {
 			debts[n++] = (struct debt){ e->fingerprint, 1 };
 			e->account->owed++;
 		}
+	}
 	qsort(debts, n, sizeof *debts, compare_debts);
 	l->debts = debts;
 	l->ndebts = 0;
@@ -230,12 +299,22 @@ add_debts(struct ledger *l)
 bool
 ledger_void(struct ledger *l, bool owed)
 {
-	bool ok = !owed || l->count == 0 || add_debts(l);
+	bool ok;
 
-	ledger_settled(l, UINT64_MAX, true, false);
+	if (l->arriving.account != NULL && find_debt(l, l->arriving.account, l->arriving.fingerprint) != NULL)
+		l->arriving.account = NULL;	/* It was interrupted before. */
+	ok = !owed || (l->count == 0 && l->arriving.account == NULL) || add_debts(l);
+	l->arriving.account = NULL;
+	ledger_settled(l, UINT64_MAX, true, true);
 	if (l->size > 0)
 		memset(l->recent, 0, sizeof l->recent);
 	return ok;
+}
+
+void
+ledger_all_settled(struct account *a)
+{
+	a->delivered = false;
 }
 
 /*

@@ -5,6 +5,7 @@
  * A broker keeps the deliveries of a lost connection out of their queue until it notices the loss, which can take
  * minutes.  The redelivered flag does not show that they are back, because any earlier peek sets it too.  So each is
  * known by a fingerprint of what a redelivery cannot change.  Identical messages stand in for each other.
+ * A message within which the connection was lost is known by its size and the beginning of its body.
  */
 #ifndef RMQ_LEDGER_H
 #define RMQ_LEDGER_H
@@ -31,9 +32,13 @@ void	ledger_free(struct ledger *l);
 void	ledger_subscribed(struct account *a, unsigned subscription);
 /* Records a delivery, and sets its `repeated' flag.  Tags must ascend.  Returns false if there is no memory. */
 bool	ledger_delivered(struct ledger *l, struct account *a, unsigned subscription, struct rmq_delivery *d);
-void	ledger_settled(struct ledger *l, uint64_t tag, bool all_before, bool requeue);
+/* Records a delivery of which only `d->body' has come, of `size' bytes in all. */
+void	ledger_arriving(struct ledger *l, struct account *a, const struct rmq_delivery *d, uint64_t size);
+/* Returns true if this removes a message from its queue that no earlier settlement, on any connection, has covered. */
+bool	ledger_settled(struct ledger *l, uint64_t tag, bool all_before, bool requeue);
 /* Forgets all delivery tags.  With `owed', their messages are expected to be redelivered.  False: no memory. */
 bool	ledger_void(struct ledger *l, bool owed);
+void	ledger_all_settled(struct account *a);		/* the connection holds nothing, so its end needs no proof */
 void	ledger_connection_lost(struct account *a);	/* call after ledger_void() */
 
 size_t	ledger_count(const struct ledger *l);

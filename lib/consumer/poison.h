@@ -6,7 +6,8 @@
  * against the delivery limit of all prefetched messages, so reconnecting as usual would drop the neighbours too.
  * After three closes without progress a browsing consumer gives up, and any other one takes one message at a time.
  *
- * Progress is a delivery beyond those that the last close requeued.  An acknowledgement is none: it can be lost.
+ * Progress is a delivery beyond those that the last close requeued.  Until a message is suspected, the first
+ * acknowledgement of a message is progress too.  A repeated one is none, because the earlier one was lost.
  */
 #ifndef RMQ_POISON_H
 #define RMQ_POISON_H
@@ -30,6 +31,13 @@ static inline void
 poison_delivered(struct poison *p, bool redelivered)
 {
 	if (!redelivered || ++p->redeliveries > p->requeued)
+		p->closes = 0;
+}
+
+static inline void
+poison_acknowledged(struct poison *p)
+{
+	if (!poison_suspected(p))
 		p->closes = 0;
 }
 

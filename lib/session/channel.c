@@ -73,7 +73,7 @@ channel_taken_back(struct rmq *mq, const char *why)
 void
 channel_leave(struct rmq *mq)
 {
-	bool settled = consumers_have_settled(mq->consumers);
+	bool settled = consumers_settled_at(mq->consumers) != 0;
 	const struct consumer *c;
 
 	mq->state = SESSION_LEAVING;

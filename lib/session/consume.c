@@ -12,6 +12,8 @@ request(struct rmq *mq, amqp_method_number_t id, void *method, struct consumer *
 	if (!awaited_ask(mq, id, method, NULL))
 		return false;
 	mq->awaited[mq->nawaited - 1].consumer = sender;
+	if (id == AMQP_BASIC_CONSUME_METHOD || id == AMQP_BASIC_GET_METHOD)
+		long_message_credited(mq);
 	if (sender != NULL)
 		consumer_sent(sender);
 	return true;
@@ -65,12 +67,23 @@ consume_has_subscription(const struct rmq *mq, const struct consumer *except)
 	return false;
 }
 
+bool
+consume_awaits_count(const struct rmq *mq)
+{
+	const struct consumer *c = consumers_at(mq->consumers, 0);
+
+	for (size_t i = 0; c != NULL && consumer_status(c).may_start_low && i < mq->nawaited; i++)
+		if (mq->awaited[i].step != NULL && mq->awaited[i].step->request.kind == STEP_QUEUE)
+			return true;
+	return false;
+}
+
 enum consumer_turn
 consume_turn(const struct rmq *mq)
 {
 	if (mq->closing)
 		return TURN_LAST;
-	if (mq->state != SESSION_READY)
+	if (mq->state != SESSION_READY || long_message_is_arriving(mq))
 		return TURN_STOPS;
 	return mq->looked ? TURN_READY : TURN_BACKLOG;
 }
@@ -167,8 +180,10 @@ struct rmq_window
 rmq_window(const struct rmq *mq, unsigned consumer)
 {
 	const struct consumer *c = consumers_at(mq->consumers, consumer);
+	struct rmq_window window = c != NULL ? consumer_window(c) : (struct rmq_window){ 0 };
 
-	return c != NULL ? consumer_window(c) : (struct rmq_window){ 0 };
+	window.owes_long = window.owed > 0 && mq->long_message.owed > 0;
+	return window;
 }
 
 size_t
@@ -190,7 +205,7 @@ rmq_queue_type(const struct rmq *mq, unsigned consumer)
 void
 rmq_probe_type(struct rmq *mq, unsigned consumer)
 {
-	if (consume_idle_deadline(mq) != SESSION_NEVER)
+	if (consume_idle_deadline(mq) != SESSION_NEVER && !long_message_postpones(mq))
 		consumers_probe_type(mq->consumers, consumer);
 }
 
@@ -208,8 +223,11 @@ rmq_consuming(const struct rmq *mq)
 static bool
 settle(struct rmq *mq, amqp_method_number_t id, uint64_t tag, bool all_before, bool requeue)
 {
-	return mq->state < SESSION_LEAVING && connection_usable(&mq->connection) && parking_last_tag(mq, tag) >= tag &&
-	    consumers_settle(mq->consumers, &(struct settlement){ id, tag, all_before, requeue });
+	if (mq->state >= SESSION_LEAVING || !connection_usable(&mq->connection) || parking_last_tag(mq, tag) < tag ||
+	    !consumers_settle(mq->consumers, &(struct settlement){ id, tag, all_before, requeue }))
+		return false;
+	long_message_credited(mq);
+	return true;
 }
 
 bool

@@ -16,6 +16,7 @@
 void
 delivery_reset(struct rmq *mq)
 {
+	long_message_arriving(mq, 0, 0);
 	mq->content.id = 0;
 	mq->content.method.len = mq->content.header.len = mq->content.body.len = 0;
 }
@@ -27,6 +28,7 @@ hand_out(struct rmq *mq, struct consumer *c, const unsigned *serial, struct rmq_
 	if (consumer_acks(c) && (ev->delivery.tag = parking_tag(mq, ev->delivery.tag)) == 0)
 		return false;
 	mq->delivered = true;
+	long_message_delivered(mq, &ev->delivery);
 	return consumer_delivered(c, serial, &ev->delivery, &mq->error) || session_failed(mq);
 }
 
@@ -128,6 +130,57 @@ read_header(struct rmq *mq, const struct frame *f, struct content_header *h)
 		(unsigned long long)h->body_size, mq->config.max_message);
 }
 
+/* Returns what has come of the incomplete body frame that starts `offset' bytes into the input. */
+static struct rmq_bytes
+body_so_far(const struct connection *c, size_t offset)
+{
+	size_t start = c->in_start + offset + FRAME_START;
+
+	return start < c->in_end ? (struct rmq_bytes){ c->in_end - start, c->in + start } : rmq_bytes("");
+}
+
+/* Tells a delivery's consumer how its body begins, so that it can be recognised if the connection is lost within it. */
+static void
+note_incomplete(struct rmq *mq, struct rmq_bytes method, const struct content_header *h, struct rmq_bytes body)
+{
+	const struct awaited *get = awaited_now(mq, AMQP_BASIC_GET_OK_METHOD);
+	struct rmq_delivery d = { .properties = h->properties, .body = body };
+	struct rmq_error ignored = { 0 };
+	struct consumer *c = NULL;
+	unsigned serial;
+	void *decoded;
+
+	recycle_amqp_pool(&mq->pool);
+	if (!codec_get_method(method, &mq->pool, &decoded, &ignored))
+		return;
+	if (codec_method_id(method) == AMQP_BASIC_DELIVER_METHOD) {
+		const amqp_basic_deliver_t *deliver = decoded;
+
+		c = consumers_match(mq->consumers, bytes_from_amqp(deliver->consumer_tag), &serial);
+		d.routing_key = bytes_from_amqp(deliver->routing_key);
+	} else if (get != NULL) {
+		c = get->consumer;
+		d.routing_key = bytes_from_amqp(((amqp_basic_get_ok_t *)decoded)->routing_key);
+	}
+	if (c != NULL)
+		consumer_arriving(c, &d, h->body_size);
+}
+
+void
+delivery_incomplete(struct rmq *mq)
+{
+	const struct content *c = &mq->content;
+	struct rmq_bytes frame = body_so_far(&mq->connection, 0);
+	struct content_header h;
+
+	if (c->id == 0 || c->id == AMQP_BASIC_RETURN_METHOD || c->header.len == 0)
+		return;
+	codec_get_header((struct rmq_bytes){ c->header.len, c->header.data }, &h, NULL);
+	note_incomplete(mq, (struct rmq_bytes){ c->method.len, c->method.data }, &h,
+	    c->body.len > 0 ? (struct rmq_bytes){ c->body.len, c->body.data } : frame);
+	long_message_arriving(mq, h.body_size, c->body.len + frame.len);
+}
+
 /* The content in several frames: from here on delivery_part() collects it. */
 static int
 collect(struct rmq *mq, const struct frame *method)
@@ -138,6 +191,18 @@ collect(struct rmq *mq, const struct frame *method)
 	mq->content.id = codec_method_id(method->payload);
 	connection_skip(&mq->connection, method->size);
 	return 0;
+}
+
+static int
+await_body(struct rmq *mq, const struct frame *method, const struct content_header *h, size_t offset)
+{
+	struct rmq_bytes body = body_so_far(&mq->connection, offset);
+
+	if (!session_is_down(mq) && codec_method_id(method->payload) != AMQP_BASIC_RETURN_METHOD) {
+		note_incomplete(mq, method->payload, h, body);
+		long_message_arriving(mq, h->body_size, body.len);
+	}
+	return -1;
 }
 
 /* Three frames behind each other, or two with an empty body; -1: not all of it is here yet. */
@@ -165,7 +230,7 @@ delivery_next(struct rmq *mq, const struct frame *method, struct rmq_event *ev)
 		return collect(mq, method);
 	if (h.body_size > 0) {
 		if (connection_peek(c, size, &body) != 1)
-			return -1;
+			return await_body(mq, method, &h, size);
 		if (body.type != FRAME_BODY || body.channel != method->channel || body.payload.len != h.body_size)
 			return collect(mq, method);
 		size += body.size;

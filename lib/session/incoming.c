@@ -292,7 +292,9 @@ incoming_next(struct rmq *mq, struct rmq_event *ev)
 	const struct connection *c = &mq->connection;
 	int n = next_frame(mq, ev);
 
-	if (n == -1 && c->state != CONNECTION_DOWN)
-		movement_caught_up(&mq->movement, rmq_now(), mq->content.id != 0 || c->in_start < c->in_end);
-	return n;
+	if (n != -1 || c->state == CONNECTION_DOWN)
+		return n;
+	movement_caught_up(&mq->movement, rmq_now(), mq->content.id != 0 || c->in_start < c->in_end);
+	delivery_incomplete(mq);
+	return -1;
 }

@@ -149,6 +149,7 @@ rmq_io(struct rmq *mq, short revents)
 	mq->paused = mq->looked = false;
 	if (mq->told == mq->events.len)
 		recycle_amqp_pool(&mq->event_pool);
+	read_ahead_run(mq, rmq_now());
 	if (mq->state != SESSION_WAITING && connection_input(&mq->connection, revents))
 		handshake_guess(&mq->connection);
 	movement_wake(&mq->movement, rmq_now(), unread, (size_t)(mq->connection.bytes_read - bytes_read));
@@ -256,6 +257,7 @@ next_timer(const struct rmq *mq)
 	t = earlier(t, earlier(mq->login.renew_at, consumers_deadline(mq->consumers, consume_turn(mq))));
 	t = earlier(t, earlier(movement_deadline(p, WAIT_INSPECTION), consume_idle_deadline(mq)));
 	t = earlier(t, return_exchange_deadline(mq));
+	t = earlier(t, earlier(long_message_deadline(mq), read_ahead_deadline(mq)));
 	if (blocked && !mq->blocked_told)
 		t = earlier(t, mq->blocked_tell_at);
 	t = earlier(t, mq->publisher.wake_at);
@@ -265,7 +267,7 @@ next_timer(const struct rmq *mq)
 		t = earlier(t, mq->connection.last_sent + RMQ_REST_MS);
 	t = earlier(t, earlier(movement_deadline(p, WAIT_REPLY), p->sample_at));
 	t = earlier(t, movement_deadline(p, blocked ? WAIT_UNBLOCK : WAIT_CONFIRM));
-	return earlier(t, connection_deadline(&mq->connection));
+	return earlier(t, connection_deadline(&mq->connection, p->starved));
 }
 
 /* A handshake does not wait for a caller who takes no messages for now. */
@@ -322,6 +324,8 @@ flush(struct rmq *mq, enum consumer_turn turn)
 	parking_run(mq);
 	consume_run(mq, turn);
 	orders_run(mq);
+	if (long_message_is_over(mq))
+		long_message_reconnect(mq);
 	if (mq->closing && !session_is_down(mq))
 		close_when_settled(mq);
 	return_exchange_prepare(mq);

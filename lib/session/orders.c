@@ -83,7 +83,8 @@ orders_run(struct rmq *mq)
 	struct order *o = mq->orders;
 	int sent = 0;
 
-	if (mq->state != SESSION_READY || o == NULL || o->sent || consumers_defer(mq->consumers))
+	if (mq->state != SESSION_READY || o == NULL || o->sent || consumers_defer(mq->consumers) ||
+	    long_message_postpones(mq))
 		return;
 	while (send_order(mq, o) && ++sent < INSPECT_MAX_PIPELINED && can_pipeline(mq, o) && can_pipeline(mq, o->next))
 		o = o->next;

@@ -259,11 +259,12 @@ fail_order_in_doubt(struct rmq *mq, const struct rmq_error *e)
 static bool
 fail_on_poison(struct rmq *mq, struct rmq_error *e)
 {
-	bool suspicious = is_crash(e) || (!channel_lasted(mq) && mq->delivered);
+	bool too_long = !read_ahead_explain(mq, e) && long_message_lost(mq, e);
+	bool suspicious = is_crash(e) || too_long || (!channel_lasted(mq) && mq->delivered);
 	struct consumer *c, *suspect = NULL;
 
 	for (size_t i = 0; !is_refusal(e) && (c = consumers_at(mq->consumers, i)) != NULL; i++)
-		if (consumer_closed(c, suspicious))
+		if (consumer_closed(c, suspicious, !is_crash(e) && consumers_progressed(mq->consumers)))
 			suspect = c;
 	if (suspect == NULL)
 		return false;
@@ -300,6 +301,8 @@ recovery_down(struct rmq *mq)
 		return;
 	if (!avoidable)
 		orders_lost(mq);
+	if (consumers_progressed(mq->consumers))
+		mq->relapses = 0;	/* The connection was worth making. */
 	forget_connection(mq, &e);
 	if (voids)
 		session_lost(mq, loss.text, false);
@@ -376,6 +379,7 @@ recovery_timers(struct rmq *mq, bool unread)
 		return;
 	consumers_check_idle(mq->consumers, now, consume_idle_deadline(mq), !unread && !session_blocked(mq));
 	inspect_timer(mq, now);
-	if (session_is_down(mq) || !connection_timers(&mq->connection, now, !publisher_in_record(&mq->publisher)))
+	if (session_is_down(mq) ||
+	    !connection_timers(&mq->connection, now, !publisher_in_record(&mq->publisher), mq->movement.starved))
 		recovery_down(mq);
 }

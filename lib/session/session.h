@@ -11,6 +11,7 @@
 #include "consumer/consumers.h"
 #include "data/properties.h"
 #include "session/count.h"
+#include "session/long_message.h"
 #include "session/movement.h"
 #include "session/parking.h"
 #include "session/publisher.h"
@@ -85,6 +86,7 @@ struct rmq {
 	struct connection connection;
 	struct publisher publisher;
 	struct movement	 movement;
+	struct long_message long_message;
 	struct login	 login;
 	struct keep_trying trying;
 
@@ -118,6 +120,7 @@ struct rmq {
 	uint64_t	 order_cookie;		/* of the newest */
 	int64_t		 unknown_since;		/* counts on this connection; 0: the last one was known */
 	int64_t		 open_took;		/* ms until the reply to channel.open */
+	int64_t		 overflowed_at;		/* when input was last left in the socket for a slow caller; 0: never */
 	struct inspection inspection;
 	struct nack_streak nacks;
 	struct return_exchanges returns;
@@ -183,6 +186,7 @@ struct awaited awaited_take(struct rmq *, struct awaited *);		/* it came */
 struct consumers *consume_new(struct rmq *mq);
 bool	consume_any(const struct rmq *mq);	/* rmq_consume() was called */
 bool	consume_has_subscription(const struct rmq *mq, const struct consumer *except);	/* a confirmed one */
+bool	consume_awaits_count(const struct rmq *mq);	/* the first prefetch depends on a declaration's answer */
 enum consumer_turn consume_turn(const struct rmq *mq);
 void	consume_run(struct rmq *mq, enum consumer_turn turn);
 /* True if the request can be changed for the next channel; otherwise the session has failed or is down. */
@@ -224,7 +228,13 @@ void	absent_inspected(struct rmq *mq);	/* after each inspection */
 /* delivery.c: messages that come in, and what is said of them; both as incoming_next() */
 int	delivery_next(struct rmq *, const struct frame *, struct rmq_event *);
 int	delivery_part(struct rmq *, const struct frame *, struct rmq_event *);	/* a header or body on its own */
+void	delivery_incomplete(struct rmq *mq);	/* notes what has come of a message that is being collected */
 void	delivery_reset(struct rmq *);
+
+/* read_ahead.c: reading for a caller that is behind */
+void	read_ahead_run(struct rmq *mq, int64_t now);
+int64_t	read_ahead_deadline(const struct rmq *mq);
+bool	read_ahead_explain(const struct rmq *mq, struct rmq_error *e);	/* true: it names the caller as the cause */
 
 /* limits.c: the time that the broker has */
 bool	limits_matter(const struct rmq *);	/* there is something to wait for */

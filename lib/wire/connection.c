@@ -16,6 +16,7 @@
 #include "wire/tls.h"
 
 enum { IN_SIZE = 65536, IN_BUSY = 262144, OUT_MOST = 1 << 20, POOL_PAGE = 4096, SECRET_ROOM = 16000 };
+enum { READ_AHEAD = 64 << 20, READ_AHEAD_BUFFER = READ_AHEAD + READ_AHEAD / 4 };
 
 void
 connection_init(struct connection *c, const struct rmq_config *config)
@@ -98,7 +99,7 @@ begin(struct connection *c, const struct rmq_uri *uri, const struct rmq_host *ho
 	c->error = c->cause = c->skipped = (struct rmq_error){ 0 };
 	c->idle_ms = 0;
 	c->frame_max = FRAME_MAX_OURS;
-	c->heartbeat = 0;
+	c->heartbeat = c->peer_heartbeat = 0;
 	c->guessing = false;
 	c->state = CONNECTION_REACHING;
 }
@@ -209,10 +210,19 @@ reach(struct connection *c)
 bool
 connection_choked(const struct connection *c)
 {
-	return c->in_end - c->in_start >= 3 * c->frame_max || c->out.len >= OUT_MOST;
+	return c->in_end - c->in_start >= (c->reads_ahead ? READ_AHEAD : 3 * c->frame_max) || c->out.len >= OUT_MOST;
 }
 
-/* A busy broker fills the buffer with each read: more of it makes fewer turns, and fewer acknowledgements. */
+void
+connection_read_ahead(struct connection *c, bool on)
+{
+	c->reads_ahead = on;
+}
+
+/*
+ * A busy broker fills the buffer with each read: more of it makes fewer turns, and fewer acknowledgements.  A buffer
+ * that was read ahead is compacted only when that frees a fifth of it, and shrinks once it is empty.
+ */
 static bool
 make_room(struct connection *c)
 {
@@ -220,13 +230,17 @@ make_room(struct connection *c)
 	size_t size = c->in_size == 0 ? IN_SIZE : 2 * c->in_size;
 	char *in;
 
-	if (c->in_start > 0) {
+	if (c->in_start > 0 && (c->in_size <= 2 * IN_BUSY || c->in_start >= c->in_size / 5)) {
 		memmove(c->in, c->in + c->in_start, c->in_end - c->in_start);
 		c->in_end -= c->in_start;
 		c->in_start = 0;
 	}
-	if (c->in_end < c->in_size && !busy)
+	if (c->in_end == 0 && c->in_size > 2 * IN_BUSY)
+		size = IN_BUSY;
+	else if (c->in_end < c->in_size && !busy)
 		return true;
+	else if (size > READ_AHEAD_BUFFER)
+		size = READ_AHEAD_BUFFER;
 	if ((in = realloc(c->in, size)) == NULL)
 		return false;
 	c->in = in;
@@ -393,8 +407,28 @@ greeting_deadline(const struct connection *c)
 	return c->state == CONNECTION_GREETING && c->in_end == 0 ? transport_deadline(&c->transport) : INT64_MAX;
 }
 
+void
+connection_ask_heartbeat(struct connection *c, int64_t seconds)
+{
+	c->long_heartbeat = seconds;
+}
+
 bool
-connection_timers(struct connection *c, int64_t now, bool may_send)
+connection_has_long_heartbeat(const struct connection *c)
+{
+	return c->peer_heartbeat > c->heartbeat;
+}
+
+static int64_t
+dead_at(const struct connection *c, bool in_message)
+{
+	int64_t heartbeat = in_message ? c->heartbeat : c->peer_heartbeat;
+
+	return connection_choked(c) ? INT64_MAX : c->last_received + 2 * heartbeat;
+}
+
+bool
+connection_timers(struct connection *c, int64_t now, bool may_send, bool in_message)
 {
 	static const uint8_t beat[] = { FRAME_HEARTBEAT, 0, 0, 0, 0, 0, 0, FRAME_END };
 	bool beats = c->heartbeat > 0 && c->state >= CONNECTION_OPENING && c->state != CONNECTION_CLOSED;
@@ -404,7 +438,7 @@ connection_timers(struct connection *c, int64_t now, bool may_send)
 		    connection_port_hint(c));
 		return next_address(c);
 	}
-	if (beats && !connection_choked(c) && now - c->last_received >= 2 * c->heartbeat) {
+	if (beats && now >= dead_at(c, in_message)) {
 		rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "no data or heartbeat for %lld s",
 		    (long long)(now - c->last_received) / 1000);
 		return connection_lost(c);
@@ -420,7 +454,7 @@ connection_timers(struct connection *c, int64_t now, bool may_send)
 }
 
 int64_t
-connection_deadline(const struct connection *c)
+connection_deadline(const struct connection *c, bool in_message)
 {
 	int64_t dead, beat, deaf = deaf_until(c);
 
@@ -432,7 +466,7 @@ connection_deadline(const struct connection *c)
 		return deaf;
 	beat = c->out.len > 0 || c->transport.full || transport_holds_back(&c->transport) ? INT64_MAX :
 	    c->last_sent + c->heartbeat / 2;
-	dead = connection_choked(c) ? INT64_MAX : c->last_received + 2 * c->heartbeat;
+	dead = dead_at(c, in_message);
 	if (deaf < beat)
 		beat = deaf;
 	return beat < dead ? beat : dead;

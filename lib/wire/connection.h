@@ -36,6 +36,7 @@ struct connection {
 	size_t			 in_start, in_end, in_size;
 	bool			 in_filled;	/* by the last read: there may be more */
 	uint64_t		 bytes_read;
+	bool			 reads_ahead;	/* see connection_read_ahead() */
 	size_t			 left_at_end;	/* what was not taken yet when the other side had ended */
 	struct rmq_buffer	 out;		/* methods that wait to be written */
 	size_t			 secret_end;	/* where a password ends that was among them, and is still there */
@@ -43,7 +44,9 @@ struct connection {
 	size_t			 login_size;	/* of what was said before connection.tune */
 	size_t			 frame_max;
 	uint32_t		 channel_max;
-	int64_t			 heartbeat;	/* ms, as negotiated */
+	int64_t			 heartbeat;	/* ms, as negotiated without long_heartbeat */
+	int64_t			 peer_heartbeat;	/* ms, as the broker was told */
+	int64_t			 long_heartbeat;	/* seconds; see connection_ask_heartbeat() */
 	struct rmq_hint		 heard;		/* what the broker asked for */
 	bool			 guessing;	/* all was said before that is known */
 	bool			 has_guessed;	/* on this connection, or one before it */
@@ -68,6 +71,7 @@ void	connection_close(struct connection *);		/* sends connection.close */
 bool	connection_input(struct connection *, short revents);
 /* Enough is read until somebody takes the frames, or the other side reads what we have to say to it. */
 bool	connection_choked(const struct connection *);
+void	connection_read_ahead(struct connection *c, bool on);	/* raises that bound to 64 MiB */
 bool	connection_has_more(const struct connection *);	/* to be read without waiting */
 bool	connection_gone(const struct connection *);	/* nothing will come before what is there is taken */
 /* 1: the frame `offset` bytes behind the next one; 0: it is not complete; -1: the connection went down */
@@ -75,9 +79,15 @@ int	connection_peek(struct connection *, size_t offset, struct frame *);
 void	connection_skip(struct connection *, size_t);
 /* Handles a frame of channel 0. */
 bool	connection_control(struct connection *, const struct frame *);
-/* Heartbeats; false: the other side is dead. */
-bool	connection_timers(struct connection *, int64_t now, bool may_send);
-int64_t	connection_deadline(const struct connection *);
+/* Heartbeats; false: the other side is dead.  `in_message' says that the rest of a message is awaited. */
+bool	connection_timers(struct connection *, int64_t now, bool may_send, bool in_message);
+int64_t	connection_deadline(const struct connection *, bool in_message);
+/*
+ * Makes later connections ask for at least this heartbeat interval, unless one is configured.  Our own heartbeats keep
+ * their pace, and silence within a message keeps its limit.
+ */
+void	connection_ask_heartbeat(struct connection *c, int64_t seconds);
+bool	connection_has_long_heartbeat(const struct connection *c);
 
 bool	connection_expect_secret(struct connection *, size_t);	/* the next method has one; false: no memory */
 void	connection_wipe(struct connection *);		/* once it is written */

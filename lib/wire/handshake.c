@@ -175,6 +175,10 @@ say_tune_ok(struct connection *c, amqp_connection_tune_ok_t *ok)
 	c->channel_max = ok->channel_max;
 	c->frame_max = ok->frame_max;
 	c->heartbeat = (int64_t)ok->heartbeat * 1000;
+	/* RabbitMQ accepts an interval above the one that it proposes. */
+	if (c->long_heartbeat > ok->heartbeat && c->uri->heartbeat <= 0 && c->config->heartbeat <= 0)
+		ok->heartbeat = (uint16_t)c->long_heartbeat;
+	c->peer_heartbeat = (int64_t)ok->heartbeat * 1000;
 	transport_user_timeout(&c->transport, 2 * c->heartbeat);
 	return connection_put(c, 0, AMQP_CONNECTION_TUNE_OK_METHOD, ok) &&
 	    connection_put(c, 0, AMQP_CONNECTION_OPEN_METHOD, &open);

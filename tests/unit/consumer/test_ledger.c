@@ -102,6 +102,53 @@ a_requeue_a_loss_or_a_twin_explains_a_redelivery(void **state)
 	assert_int_equal(account.owed, 0);
 }
 
+static void
+interrupt(const char *beginning, uint64_t size)
+{
+	ledger_arriving(ledger, &account,
+	    &(struct rmq_delivery){ .body = rmq_bytes(beginning), .properties = { 2, "\0\0" } }, size);
+	lose_connection();
+}
+
+static void
+an_interrupted_message_is_owed_once(void **state)
+{
+	(void)state;
+	deliver("acked", true);
+	ledger_settled(ledger, last_tag, false, false);
+	interrupt("ab", 8);
+	assert_int_equal(account.owed, 0);
+	interrupt("abcd", 8);
+	interrupt("abcdef", 8);
+	deliver("abcx5678", true);
+	deliver("abcd56789", true);
+	assert_true(account.owed == 1 && account.awaited != RETURN_PROVEN);
+	deliver("abcdefgh", true);
+	assert_true(account.owed == 0 && account.awaited == RETURN_PROVEN);
+}
+
+static bool
+ack_is_progress(const char *body, bool redelivered)
+{
+	deliver(body, redelivered);
+	return ledger_settled(ledger, last_tag, false, false);
+}
+
+static void
+only_a_first_ack_is_progress(void **state)
+{
+	(void)state;
+	assert_true(ack_is_progress("twin", false));
+	assert_true(ack_is_progress("twin", false));
+	deliver("requeued", false);
+	assert_false(ledger_settled(ledger, last_tag, false, true));
+	deliver("held", false);
+	lose_connection();
+	assert_false(ack_is_progress("twin", true));
+	assert_true(ack_is_progress("requeued", true));
+	assert_true(ack_is_progress("held", true));
+}
+
 int
 main(void)
 {
@@ -109,6 +156,8 @@ main(void)
 		cmocka_unit_test_setup_teardown(only_the_same_message_repays, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(a_delivery_count_changes_no_fingerprint, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(a_requeue_a_loss_or_a_twin_explains_a_redelivery, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(an_interrupted_message_is_owed_once, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(only_a_first_ack_is_progress, set_up, tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Reads prefetched deliveries for a caller that takes none, because RabbitMQ closes a connection that is not read for
+ * 30 s.  Without acknowledgements there is no prefetch, and the messages are safer in their queue.
+ */
+#include <string.h>
+
+#include "session/session.h"
+
+enum { BEHIND_MS = 2000, RECENT_MS = 5000 };
+
+static int64_t
+behind_at(const struct rmq *mq)
+{
+	return mq->movement.caught_up_at + BEHIND_MS;
+}
+
+static bool
+may_read_ahead(const struct rmq *mq)
+{
+	return consume_any(mq) && consumer_acks(consumers_at(mq->consumers, 0));
+}
+
+void
+read_ahead_run(struct rmq *mq, int64_t now)
+{
+	connection_read_ahead(&mq->connection, now >= behind_at(mq) && may_read_ahead(mq));
+	if (now >= behind_at(mq) && connection_choked(&mq->connection))
+		mq->overflowed_at = now;
+}
+
+int64_t
+read_ahead_deadline(const struct rmq *mq)
+{
+	const struct connection *c = &mq->connection;
+
+	return connection_choked(c) && !c->reads_ahead && may_read_ahead(mq) ? behind_at(mq) : SESSION_NEVER;
+}
+
+bool
+read_ahead_explain(const struct rmq *mq, struct rmq_error *e)
+{
+	if (e->code != 0 || mq->overflowed_at == 0 || rmq_now() - mq->overflowed_at > RECENT_MS || !consume_any(mq))
+		return false;
+	strlcat(e->text, "; the reader of the output is too far behind, and the broker closes a connection that is not "
+	    "read", sizeof e->text);
+	if (may_read_ahead(mq))
+		strlcat(e->text, " (lower --prefetch)", sizeof e->text);
+	return true;
+}
