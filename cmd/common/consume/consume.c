@@ -60,7 +60,8 @@ subscribe(struct receiver *r)
 		    limit_options.count >= 0 ? " and those that come after the last one" : "");
 	for (size_t i = 0; i < r->what->nqueues; i++)
 		rmq_consume(r->mq, &(struct rmq_consumer){ .queue = r->what->queues[i], .browse = plan.browses,
-		    .prefetch = (uint16_t)r->sources[i].pace.first, .no_ack = plan.mode == MODE_NO_ACK,
+		    .prefetch = (uint16_t)r->sources[i].pace.usual, .no_ack = plan.mode == MODE_NO_ACK,
+		    .low_prefetch = r->what->nqueues == 1 && !r->what->misses ? pace_low_start(&r->sources->pace) : 0,
 		    .arguments = consumer_arguments });
 	bookmark_start(r->mq);
 	if ((r->lookback = lookback_new(&r->scan, r->what, r->streams)) == NULL)
@@ -90,11 +91,12 @@ start(struct receiver *r)
 	    .limit = plan.limit, .prefetch = plan.prefetch, .fixed = !plan.browses, .peeks = peeks }, r->mq, &config,
 	    peeks);
 	r->peek = peeks ? peek_new(r->what, &plan, &r->scan, r->streams) : NULL;
-	pace_begin(r, browse_first_page(r->scan.browse), plan.prefetch_is_fixed);
+	for (size_t i = 0; i < n; i++)
+		r->sources[i].pace = pace_new(browse_first_page(r->scan.browse), plan.prefetch_is_fixed);
 	rate_start(&r->rate, plan.rate);
 	loop_catch_end();
 	r->hooks = hooks_open(hooks_options());
-	print_open(&r->out, &r->folder, plan.syncs, pace_group(r));
+	print_open(&r->out, &r->folder, plan.syncs, receiver_sync_group(r));
 	if (!peeks)
 		output_guard(&r->out);
 	if (plan.mode == MODE_TAKE || plan.mode == MODE_CHECKPOINT)
@@ -168,7 +170,7 @@ on_lost(struct receiver *r, const struct rmq_event *e)
 	r->in_doubt = r->in_doubt || has_doubt(r, e);
 	if (r->peek != NULL && !peek_lost(r->peek))
 		receiver_stop(r);
-	pace_lost(r, r->link.taken_back);
+	receiver_reset_prefetch(r);
 	if (!scan_stopping(&r->scan))
 		expect_redelivery(r);
 }
@@ -247,6 +249,7 @@ take_events(struct receiver *r)
 	}
 	if (active || receiver_is_busy(r))
 		r->active_at = rmq_now();
+	r->active_at = link_active_at(r->mq, r->active_at);
 }
 
 static void
@@ -284,7 +287,8 @@ wait_for_more(struct receiver *r)
 	bool writes = r->out.error == 0 && (!scan_stopping(&r->scan) || output_pending(&r->out));
 	struct pollfd fds[2] = { { .fd = writes ? r->out.fd : -1, .events = output_events(&r->out) } };
 	const int64_t deadlines[] = { output_deadline(&r->out), receiver_deadline(r), hooks_prepare(r->hooks, &fds[1]),
-	    probe_deadline(), receiver_ask_time(r), pace_time(r), r->acker.delay_until, r->acker.group_until,
+	    probe_deadline(), receiver_ask_time(r), receiver_prefetch_time(r), r->acker.delay_until,
+	    r->acker.group_until,
 	    scan_prepare(&r->scan, sessions + 1), scan_stopping(&r->scan) ? -1 : rate_time(&r->rate),
 	    bookmark_time(r->out.settled), receiver_proof_deadline(r), lookback_deadline(r->lookback) };
 	int64_t deadline = r->backlog && !holds(r) ? 0 : -1, count = limit_options.count;
@@ -307,7 +311,7 @@ run(struct receiver *r)
 		receiver_ask(r);
 		scan_run(&r->scan);
 		settle(r, revents);
-		pace_adjust(r, rmq_now());
+		receiver_adjust_prefetch(r);
 		if (receiver_over(r))
 			return;
 		revents = wait_for_more(r);

@@ -51,6 +51,8 @@ hurry(struct receiver *r)
 void
 receiver_check_limits(struct receiver *r)
 {
+	if (scan_stopping(&r->scan) && r->peek == NULL)
+		link_check_stop(&r->link, r->mq);
 	if (r->hurried)
 		r->give_up_at = scan_extend(&r->scan, r->give_up_at);
 	if (!passed(!scan_stopping(&r->scan) ? receiver_deadline(r) : r->end_at))

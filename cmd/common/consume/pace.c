@@ -1,183 +1,130 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * How many messages a receiver may have in hand, where --prefetch does not say it.
- *
- * Few at first, and more each time that all of these were taken within a few round trips by a reader who keeps up;
- * the few again when the reader falls behind.  The steps are large, because each replaces the subscription.  With a
- * single active consumer or a stream, the library keeps the few.
- *
- * If even the few outlast the broker's consumer timeout, they become fewer, or the queue would never drain.
- */
-#include "consume/receiver.h"
-#include "loop/limits.h"
+/* See pace.h. */
+#include <sys/param.h>
+
+#include <rmq.h>
+
+#include "consume/pace.h"
 
 enum {
-	FEW = 64,
-	STEP = 8,			/* times as many */
-	SHRINK = 4,			/* times fewer after a consumer timeout */
-	NEAR = 512,			/* are enough where an answer takes no time */
-	FAR = 800,			/* more for each ms that it takes */
-	MOST = 16384,
-	MOST_BYTES = 8 * 1024 * 1024,	/* by the mean size of what came */
-	SHARE = 4,			/* of what a count leaves, a quarter */
-	SHORT = 20,			/* ms: what is taken in this time, and in four round trips, is worth more */
-	LONG = 4,			/* times as long: the reader fell behind */
-	GROUP = 100			/* records that are synced together */
+	LOW = 4, USUAL = 64,
+	STEP = 8,			/* the factor by which the prefetch grows */
+	SHRINK = 4,			/* its divisor after a consumer timeout */
+	NEAR = 512, PER_MS = 800,	/* the largest useful prefetch without a round trip, and for each ms of one */
+	MOST = 16384, MOST_BYTES = 8 << 20,
+	COUNT_SHARE = 4,		/* the prefetch grows to at most a quarter of what --count leaves */
+	SPAN_MS = 20,			/* a prefetch that is used up in this time plus four round trips is too small */
+	BEHIND_SPANS = 4		/* how long a reader may be behind before the prefetch returns */
 };
 
 static int64_t
-span(const struct receiver *r)
+span_ms(const struct pace_facts *f)
 {
-	return SHORT + 4 * rmq_answer_time(r->mq);
+	return SPAN_MS + 4 * f->round_trip_ms;
 }
 
-static void
-begin_window(struct receiver *r, struct pace *p, int64_t now)
+struct pace
+pace_new(uint64_t limit, bool fixed)
 {
-	*p = (struct pace){ .n = p->n, .first = p->first, .fixed = p->fixed, .since = now, .written = r->out.written };
+	uint64_t usual = fixed ? limit : MIN(limit, USUAL);
+
+	return (struct pace){ .n = usual, .usual = usual, .fixed = fixed };
 }
 
-void
-pace_begin(struct receiver *r, uint64_t n, bool fixed)
+uint16_t
+pace_low_start(const struct pace *p)
 {
-	uint64_t first = !fixed && n > FEW ? FEW : n;
-
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		r->sources[i].pace = (struct pace){ .n = first, .first = first, .fixed = fixed };
+	return !p->fixed && p->usual > 2 * LOW ? LOW : 0;
 }
 
-/* Each queue comes to a sync by itself before nothing more of it may be in hand. */
-unsigned
-pace_group(const struct receiver *r)
+bool
+pace_delivered(struct pace *p, size_t size)
 {
-	uint64_t group = GROUP;
-
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		if (r->sources[i].pace.n / 2 < group)
-			group = r->sources[i].pace.n / 2;
-	return group > 0 ? (unsigned)group : 1;
-}
-
-void
-pace_came(struct receiver *r, const struct rmq_delivery *d)
-{
-	struct pace *p = &r->sources[d->consumer].pace;
-
 	if (p->fixed)
-		return;
-	if (p->came++ == 0)
-		p->since = rmq_now();
-	p->bytes += d->body.len;
+		return false;
+	p->bytes += size;
+	if (p->came++ > 0)
+		return false;
+	p->since = rmq_now();
+	return p->mean_size == 0;
 }
 
 static uint64_t
-in_all(const struct receiver *r)
+mean_size(const struct pace *p)
 {
-	uint64_t sum = 0;
-
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		sum += r->sources[i].pace.n;
-	return sum;
+	return p->came > 0 ? p->bytes / p->came + 1 : p->mean_size;
 }
 
-/* Messages that a count leaves. */
-static uint64_t
-rest(const struct receiver *r)
+/* Starts the next measurement, and returns n. */
+static uint16_t
+restart(struct pace *p, const struct pace_facts *f, uint64_t n)
 {
-	return limit_options.count < 0 ? UINT64_MAX : (uint64_t)limit_options.count - r->taken;
-}
-
-static void
-request(struct receiver *r, struct source *s, uint64_t n, int64_t now)
-{
-	begin_window(r, &s->pace, now);
-	rmq_prefetch(r->mq, (unsigned)(s - r->sources), (uint16_t)n, 0);
-}
-
-void
-pace_lost(struct receiver *r, bool timed_out)
-{
-	for (size_t i = 0; i < r->what->nqueues; i++) {
-		struct pace *p = &r->sources[i].pace;
-
-		if (p->fixed)
-			continue;
-		if (timed_out)
-			p->first = (p->first + SHRINK - 1) / SHRINK;
-		request(r, &r->sources[i], p->first, rmq_now());
-	}
-}
-
-/* At least half of what was written since then was also read. */
-static bool
-is_read(const struct receiver *r, const struct pace *p)
-{
-	return !r->out.blocked && 2 * (uint64_t)output_unread(&r->out) <= r->out.written - p->written;
+	p->mean_size = mean_size(p);
+	p->came = p->bytes = 0;
+	p->since = f->now;
+	p->written = f->written;
+	return (uint16_t)n;
 }
 
 static uint64_t
-most(const struct receiver *r)
+within_capacity(const struct pace *p, const struct pace_facts *f, uint64_t n)
 {
-	uint64_t n = NEAR + FAR * (uint64_t)rmq_answer_time(r->mq);
-
-	return n < MOST ? n : MOST;
+	return mean_size(p) == 0 ? n : MAX(MIN(n, f->capacity / mean_size(p)), 1);
 }
 
-/* As many as are worth it; no more: the same as now. */
+uint16_t
+pace_lost(struct pace *p, const struct pace_facts *f, bool timed_out)
+{
+	if (p->fixed)
+		return 0;
+	if (timed_out)
+		p->usual = (p->usual + SHRINK - 1) / SHRINK;
+	return restart(p, f, within_capacity(p, f, p->usual));
+}
+
+/* The old subscription may still deliver its whole prefetch, so the new one leaves that much of --count. */
 static uint64_t
-more(const struct receiver *r, const struct pace *p)
+towards_usual(const struct pace *p, const struct pace_facts *f)
 {
-	uint64_t n = STEP * p->n < most(r) ? STEP * p->n : most(r);
-	bool fits = n * (p->bytes / p->came) <= MOST_BYTES && in_all(r) - p->n + n <= rest(r) / SHARE;
+	uint64_t n = within_capacity(p, f, MIN(p->usual, f->remaining - MIN(p->n, f->remaining)));
 
-	return fits && n > p->n ? n : p->n;
+	return n == p->usual || n >= 2 * p->n ? n : 0;
 }
 
-/* When a reader that is behind gets the few again; negative: never. */
-static int64_t
-fewer(const struct receiver *r, const struct pace *p)
+static uint64_t
+beyond_usual(const struct pace *p, const struct pace_facts *f)
 {
-	bool slow = r->out.blocked || reader_is_slow(&r->out.reader);
+	uint64_t n = MIN(STEP * p->n, MIN(NEAR + PER_MS * (uint64_t)f->round_trip_ms, MOST));
+	bool keeps_up = !f->blocked && 2 * f->unread <= f->written - p->written;
+	bool fits = n * mean_size(p) <= MIN(MOST_BYTES, f->capacity) && f->others + n <= f->remaining / COUNT_SHARE;
 
-	return p->n > p->first && slow && r->link.up && !scan_stopping(&r->scan) ? p->since + LONG * span(r) : -1;
-}
-
-static void
-adjust(struct receiver *r, struct source *s, int64_t now)
-{
-	struct pace *p = &s->pace;
-	uint64_t in_effect = rmq_window(r->mq, (unsigned)(s - r->sources)).prefetch;
-
-	if (in_effect != p->n) {
-		p->n = in_effect;
-		r->out.group = pace_group(r);
-		begin_window(r, p, now);
-	}
-	if (fewer(r, p) >= 0 && now >= fewer(r, p))
-		request(r, s, p->first, now);
-	else if (p->came >= p->n && now - p->since >= span(r))
-		begin_window(r, p, now);
-	else if (p->came >= p->n && more(r, p) > p->n && is_read(r, p))
-		request(r, s, more(r, p), now);
-}
-
-void
-pace_adjust(struct receiver *r, int64_t now)
-{
-	if (!r->link.up || scan_stopping(&r->scan))
-		return;
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		if (!r->sources[i].pace.fixed)
-			adjust(r, &r->sources[i], now);
+	return keeps_up && fits && n > p->n ? n : 0;
 }
 
 int64_t
-pace_time(const struct receiver *r)
+pace_deadline(const struct pace *p, const struct pace_facts *f)
 {
-	int64_t time = -1, when;
+	return p->n > p->usual && (f->blocked || f->reader_is_slow) ? p->since + BEHIND_SPANS * span_ms(f) : -1;
+}
 
-	for (size_t i = 0; i < r->what->nqueues; i++)
-		if ((when = fewer(r, &r->sources[i].pace)) >= 0 && (time < 0 || when < time))
-			time = when;
-	return time;
+uint16_t
+pace_decide(struct pace *p, const struct pace_facts *f)
+{
+	bool first = p->mean_size == 0 && p->came > 0;
+	uint64_t n;
+
+	if (p->fixed)
+		return 0;
+	if (f->in_effect != p->n && !first)
+		restart(p, f, 0);
+	p->n = f->in_effect;
+	if (p->n < p->usual)
+		return first || p->came >= p->n ? restart(p, f, towards_usual(p, f)) : 0;
+	if (pace_deadline(p, f) >= 0 && f->now >= pace_deadline(p, f))
+		return restart(p, f, p->usual);
+	if (p->came < p->n)
+		return 0;
+	if (f->now - p->since >= span_ms(f))
+		return restart(p, f, 0);
+	return (n = beyond_usual(p, f)) > 0 ? restart(p, f, n) : 0;
 }

@@ -6,19 +6,11 @@
 #include "consume/acker.h"
 #include "consume/bookmark.h"
 #include "consume/lookback.h"
+#include "consume/pace.h"
 #include "consume/peek.h"
 #include "consume/probe.h"
 #include "loop/rate.h"
 #include "match/hooks.h"
-
-/* A queue's prefetch, and measurements of how fast it is used up; owned by pace.c. */
-struct pace {
-	uint64_t	 n, first;	/* the current prefetch, and the initial one to which it falls back */
-	bool		 fixed;
-	int64_t		 since;		/* when the current measurement began */
-	uint64_t	 came, bytes;	/* deliveries in this measurement, and their body bytes */
-	uint64_t	 written;	/* bytes that the output had written when the measurement began */
-};
 
 struct source {
 	struct pace	 pace;
@@ -111,15 +103,12 @@ int64_t	receiver_ask_time(const struct receiver *r);	/* when to count the queues
 void	receiver_ask(struct receiver *r);		/* counts the queues if that is due */
 void	receiver_answered(struct receiver *r, const struct rmq_event *e);
 
-/* pace.c */
+/* prefetch.c */
 
-/* Sets each queue's prefetch to n if it is fixed; otherwise it starts at n or less, and adapts. */
-void	pace_begin(struct receiver *r, uint64_t n, bool fixed);
-void	pace_came(struct receiver *r, const struct rmq_delivery *d);
-void	pace_adjust(struct receiver *r, int64_t now);
-int64_t	pace_time(const struct receiver *r);		/* when pace_adjust() is next due; -1: never */
-void	pace_lost(struct receiver *r, bool timed_out);
-unsigned pace_group(const struct receiver *r);		/* how many output records share one sync to disk */
+void	receiver_adjust_prefetch(struct receiver *r);
+void	receiver_reset_prefetch(struct receiver *r);		/* after a lost connection or subscription */
+int64_t	receiver_prefetch_time(const struct receiver *r);	/* when to adjust it next; -1: never */
+unsigned receiver_sync_group(const struct receiver *r);		/* how many output records share one sync to disk */
 
 /* end.c */
 

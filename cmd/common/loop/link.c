@@ -145,3 +145,24 @@ link_check_retry(struct link *l, const struct rmq_event *e)
 	tool_warn("warning: a queue behind exchange '%.*s' refused a message; each retry also reaches the other queues",
 	    RMQ_TEXT(e->exchange));
 }
+
+int64_t
+link_active_at(const struct rmq *mq, int64_t active_at)
+{
+	int64_t arriving_at = rmq_progress(mq).arriving_at;
+
+	return arriving_at > active_at ? arriving_at : active_at;
+}
+
+void
+link_check_stop(struct link *l, const struct rmq *mq)
+{
+	enum { SLOW_STOP_MS = 5000 };
+
+	if (l->slow_stop_at == 0)
+		l->slow_stop_at = rmq_now() + SLOW_STOP_MS;
+	if (rmq_progress(mq).arriving_at < l->slow_stop_at)
+		return;
+	l->slow_stop_at = INT64_MAX;
+	tool_warn("the stop waits for prefetched messages that are still arriving; a lower --prefetch shortens that");
+}

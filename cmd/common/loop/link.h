@@ -24,6 +24,7 @@ struct link {
 	int64_t	 lost_at;	/* when the loss was noticed; the start of an outage is unknown */
 	int64_t	 idle_ms;	/* of the last RMQ_LOST */
 	bool	 idle_timeout;	/* the last two connections were closed after about the same idle time */
+	int64_t	 slow_stop_at;	/* from when an arriving message makes the stop slow; 0: no stop yet */
 	const char *loss;	/* what was lost last, the connection or the messages, in words; NULL: nothing */
 	char	 lost[256];	/* and why */
 	enum rmq_refusal_kind cause;
@@ -46,6 +47,11 @@ link_delivered(struct link *l, const struct rmq_delivery *d)
 
 /* For each event of a publisher: warns once if a retry can duplicate a message in other queues. */
 void	link_check_retry(struct link *l, const struct rmq_event *e);
+
+/* Returns the time of the last activity, or of later bytes of a message that is still arriving. */
+int64_t	link_active_at(const struct rmq *mq, int64_t active_at);
+/* Call in each loop iteration of a stopping consumer: warns once if prefetched messages keep it waiting. */
+void	link_check_stop(struct link *l, const struct rmq *mq);
 
 /* Of the last acknowledgements nobody answered, and why. */
 #define LINK_DOUBT "cannot tell whether the last acknowledgements arrived: %s"
