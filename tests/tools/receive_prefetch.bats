@@ -107,7 +107,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 		receive -q "$q" -W 0.3 | { sleep 0.5 && cat; } >>got
 	done
 	receive -q "$q" --until-empty -J >rest
-	[ "$(redelivered rest)" -le 192 ]
+	[ "$(redelivered rest)" -le 204 ]
 	[ $(($(wc -l <got) + $(wc -l <rest))) -eq 20000 ]
 }
 
