@@ -151,6 +151,7 @@ browser_run(struct browser *b, struct result *result)
 		    b->queue, MAX_HELD);
 	if (!browser_has_backlog(b))
 		return result->why != NULL ? 0 : poll_queue(b);
+	b->progress_at = link_active_at(b->mq, b->progress_at);
 	if (rmq_now() >= b->progress_at + EMPTY_STALL)
 		result_fail(result, EX_TEMPFAIL, "cannot watch queue '%s': its messages were not delivered within "
 		    "%d s; it may have a single active consumer, or no leader", b->queue, EMPTY_STALL / 1000);

@@ -18,7 +18,10 @@ drain_event(struct drain *drain, const struct rmq_event *event)
 {
 	if (event->type == RMQ_DELIVERED && drain->backlog > 0)
 		drain->backlog--;
-	if (event->type != RMQ_ANSWERED || event->cookie != drain->cookie || event->code != 0)
+	if (event->type != RMQ_ANSWERED || event->cookie != drain->cookie)
+		return;
+	drain->unknown = event->count != RMQ_COUNT_EXACT;
+	if (event->code != 0)
 		return;
 	drain->cookie = 0;
 	if (event->count != RMQ_COUNT_EXACT)

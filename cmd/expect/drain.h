@@ -17,6 +17,7 @@ enum { DRAIN_TIMEOUT_MS = 5000 };
 struct drain {
 	uint64_t	 cookie;	/* ID of the pending request for the queue's depth; 0: none */
 	bool		 complete;
+	bool		 unknown;	/* the last answer was no count, so deliveries bring the proof no nearer */
 	uint64_t	 answers;
 	uint32_t	 depth;		/* the queue's message count in the broker's last reply */
 	uint64_t	 backlog;	/* most deliveries that are still to come; valid from the second reply on */

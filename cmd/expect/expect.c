@@ -197,13 +197,17 @@ run(struct watch *w)
 	}
 }
 
-/* An exact count that is about to pass needs proof that nothing is on its way; a polled queue, a last look. */
+/*
+ * An exact count that is about to pass needs proof that nothing is on its way; a polled queue, a last look.  Messages
+ * ahead of that proof renew its time limit.  They are finite, as it covers what the queue had at its first count.
+ */
 static void
 confirm_count(struct watch *w)
 {
 	int64_t deadline = rmq_now() + DRAIN_TIMEOUT_MS;
 	bool needed = w->browser != NULL ? !browser_is_stream(w->browser) :
 	    w->what->exact && w->fit == (uint64_t)w->what->count;
+	uint64_t came;
 
 	if (!needed || w->command.pid != 0 || hooks_pending(w->judge) > 0)
 		return;
@@ -211,7 +215,11 @@ confirm_count(struct watch *w)
 		if (hooks_pending(w->judge) == 0)
 			drain_request(&w->drain, w->mq, watch_queue(w));
 		wait_until(w, deadline);
+		came = w->came;
 		take_events(w);
+		if (!w->drain.unknown)
+			deadline = DRAIN_TIMEOUT_MS +
+			    (w->came > came ? rmq_now() : link_active_at(w->mq, deadline - DRAIN_TIMEOUT_MS));
 	}
 }
 

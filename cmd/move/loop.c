@@ -177,6 +177,8 @@ take_events(struct mover *m)
 	consume(m);
 	while (intake_has_room(m) && rmq_next(m->from, &e))
 		on_source_event(m, &e);
+	m->active = link_active_at(m->from, m->active);
+	m->delivered = link_active_at(m->from, m->delivered);
 	if (intake_has_room(m))
 		return;
 	m->active = m->delivered = rmq_now();	/* what is held may be all that there is */

@@ -283,6 +283,8 @@ take_events(struct caller *c)
 
 	while (rmq_next(c->mq, &e))
 		on_event(c, &e);
+	if (c->what->limit < 0 && c->stage == SENT)	/* The default limit does not end while a reply arrives. */
+		c->deadline = link_active_at(c->mq, c->deadline - c->limit) + c->limit;
 }
 
 /* The end. */

@@ -41,7 +41,8 @@ time_limit(const struct worker *w)
 
 	if (limit_options.idle_timeout >= 0 && subscriber_is_idle(w))
 		when = loop_earlier(when,
-		    w->counters.active_at + MAX(limit_options.idle_timeout, queues_returning(w) ? RETURN_MS : 0));
+		    link_active_at(w->mq, w->counters.active_at) +
+		    MAX(limit_options.idle_timeout, queues_returning(w) ? RETURN_MS : 0));
 	if (limit_options.idle_timeout >= 0 && w->admission.unhealthy && schedule_at_work(&w->schedule) == 0)
 		when = loop_earlier(when, w->outcomes.health.changed_at + limit_options.idle_timeout);
 	return when;
@@ -100,6 +101,8 @@ stop_run(struct worker *w, int64_t now)
 	check_limits(w, now);
 	if (!shutdown_requested(&w->shutdown))
 		return;
+	if (w->admission.state != ADMISSION_OPEN)
+		link_check_stop(&w->link, w->mq);
 	held_stop(&w->outcomes, now >= pending_until(w), now);
 	QUEUES_FOREACH(q, w)	/* sends new copies now, as no event would wake the loop for them */
 		transfer_run(&w->outcomes, &q->copies, now);

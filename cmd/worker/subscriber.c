@@ -123,6 +123,7 @@ gather_facts(struct worker *w, int64_t now)
 	const struct handover *handover = &w->outcomes.handover;
 	const struct schedule *s = &w->schedule;
 	struct admission_facts f = { .now = now, .round_trip_ms = rmq_answer_time(w->mq),
+	    .capacity = rmq_progress(w->mq).capacity,
 	    .ready = w->link.up && queues_decided(w) && w->outcomes.health.state != HEALTH_STARTING,
 	    .stopping = shutdown_requested(&w->shutdown),
 	    .outage_suspected = breaker_suspects_outage(&w->outcomes.breaker),

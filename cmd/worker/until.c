@@ -17,7 +17,7 @@ until_deadline(const struct worker *w)
 	int64_t when;
 
 	if (w->finish.mode == FINISH_NEVER || !subscriber_is_idle(w) || queues_returning(w) ||
-	    (when = empty_time(&w->empty, w->counters.active_at)) == -1)
+	    (when = empty_time(&w->empty, link_active_at(w->mq, w->counters.active_at))) == -1)
 		return -1;
 	if (w->empty.rounds == 1 || (w->empty.rounds == 0 && w->last_verdict == FINISH_TENTATIVE))
 		return when;
@@ -104,7 +104,8 @@ gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 	    .may_be_fed = may_be_fed(q, now), .dead_lettered = copies_dead_lettered(c),
 	    .retries = copies_waiting(c), .retries_unknown = c->count_unknown,
 	    .hidden_until = retries && (c->assumed || policy_native()) ? d->due_at : 0, .may_owe = window.may_owe,
-	    .may_be_held = window.owed > 0 || e->others > 0, .missing_retries = d->retries,
+	    .may_be_held = window.owed > 0 || e->others > 0, .undelivered = w->empty.missing,
+	    .missing_retries = d->retries,
 	    .missing_requeues = d->requeues, .may_delay = rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC &&
 		(rmq_server_release(w->mq) == 0 || version_reaches(w->mq, 4, 3)) };
 }

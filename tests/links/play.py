@@ -29,6 +29,7 @@ from link import Link  # noqa: E402
 from messages import Messages  # noqa: E402
 
 STAGGER = 0.4  # seconds between the starts of two cells
+SETTLING_TIME = 15  # further seconds before a cell with a short -W, which a broker busy with set-ups would use up
 REQUEUE_TIME = 15  # seconds for which a missing message is awaited
 COMPARISONS = {"=": operator.eq, "!=": operator.ne, "<": operator.lt, ">": operator.gt,
                "<=": operator.le, ">=": operator.ge,
@@ -148,7 +149,7 @@ def facts_of(cell, options):
 
 def play(cell, options, delay):
     """Returns whether the cell has failed, and its report."""
-    time.sleep(delay)
+    time.sleep(delay + SETTLING_TIME * bool(re.search(r"-W \d\b", cell.command)))
     try:
         facts = facts_of(cell, options)
         wrong = " ".join(failed_checks(cell, facts))

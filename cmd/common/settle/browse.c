@@ -324,6 +324,8 @@ browse_run(struct browse *b, uint64_t in_flight, bool may_count)
 		struct rmq_window w = rmq_window(b->mq, i);
 		uint64_t held = w.unsettled - smaller(in_flight, w.unsettled);
 
+		if (w.subscribed && !b->pausing && !b->config.fixed)	/* it is 1 after a long message was lost */
+			c->page.size = smaller(c->page.size, w.prefetch);
 		if (c->cutoff.saw_arrival && held >= b->config.limit)
 			cutoff_give_up(&c->cutoff);
 		incomplete = incomplete || !is_complete(c);

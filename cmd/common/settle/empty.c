@@ -25,7 +25,7 @@ empty_asked(struct empty *e, uint64_t cookie)
 {
 	if (e->waiting++ == 0)
 		e->first_cookie = cookie;
-	e->found = e->may_owe = e->unshared = false;
+	e->found = e->may_owe = e->missing = e->unshared = false;
 }
 
 void
@@ -69,6 +69,7 @@ empty_judge(struct empty *e, uint32_t *others, const struct rmq_event *count, st
 		*others = count->others;
 	} else if (count->count == RMQ_COUNT_EXACT) {
 		e->may_owe = true;
+		e->missing |= window.owes_long || (window.owed > 0 && !is_shared(*others, count->others, window));
 		e->unshared = e->unshared || (window.may_owe && !is_shared(*others, count->others, window));
 	}
 	if (count->count == RMQ_COUNT_EXACT && count->messages > 0)
@@ -108,7 +109,7 @@ empty_warn_unknown(const struct rmq_event *count, const char *queue)
 bool
 empty_is_owed(const struct empty *e, const struct link *link)
 {
-	return e->may_owe && rmq_now() - link->heard_at < EMPTY_NODE_DOWN;
+	return e->missing || (e->may_owe && rmq_now() - link->heard_at < EMPTY_NODE_DOWN);
 }
 
 void

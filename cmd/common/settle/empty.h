@@ -45,6 +45,7 @@ struct empty {
 	int64_t		 answered_at;
 	int64_t		 quiet_ms;	/* without activity, while the broker was answering */
 	bool		 may_owe;	/* in this round: a lost connection may hold messages of a queue */
+	bool		 missing;	/* in this round: messages of a lost connection were dropped, or are still held */
 	bool		 unshared;	/* of one that has redelivered nothing and has no other consumer */
 };
 
@@ -62,7 +63,7 @@ enum empty_verdict empty_judge(struct empty *e, uint32_t *others, const struct r
 bool	empty_answered(struct empty *, bool nothing);	/* true: there is nothing left in any of them */
 
 void	empty_warn_unknown(const struct rmq_event *count, const char *queue);	/* once */
-/* For a program that stops at empty queues: whether a lost connection may still hold messages of them. */
+/* For a program that stops at empty queues: whether a lost connection's messages may be held or gone. */
 bool	empty_is_owed(const struct empty *e, const struct link *link);
 void	empty_warn_owed(const struct empty *e, const struct link *link);	/* warns if that is so */
 

@@ -303,6 +303,7 @@ admission_decide(struct admission *a, const struct admission_facts *f)
 	bool adapts = a->automatic && !f->stopping;
 
 	a->lookahead.round_trip_ms = f->round_trip_ms;
+	a->lookahead.capacity = (uint64_t)f->capacity;
 	if (adapts && f->busy_slots > 0)
 		d.deadline = watch_jobs(a, f);
 	a->state = next_state(a, f);

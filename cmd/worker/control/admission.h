@@ -63,6 +63,7 @@ struct admission_config {
 
 struct admission_facts {
 	int64_t		 now, round_trip_ms;
+	int64_t		 capacity;	/* see struct lookahead */
 	bool		 ready;		/* connected, with the retry queues looked up and the first health check done */
 	int64_t		 start_at;	/* the earliest time for the first subscription; -1: not known yet */
 	bool		 stopping, breaker_open, handover_cancels;

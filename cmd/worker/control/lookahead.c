@@ -58,7 +58,9 @@ maximum(const struct lookahead *l)
 		n = counted;
 	while (n > 1 && l->body_size > MAX_BYTES / n)
 		n /= 2;
-	return l->resident ? n : MAX_PER_SLOT * l->load;
+	if (!l->resident)
+		n = MAX_PER_SLOT * l->load;
+	return l->capacity > 0 && l->capacity / (l->body_size + 1) < n ? (size_t)(l->capacity / (l->body_size + 1)) : n;
 }
 
 /*

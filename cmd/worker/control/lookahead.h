@@ -17,6 +17,7 @@ struct lookahead {
 	size_t		 load;		/* messages needed to keep every job slot busy */
 	bool		 resident;
 	int64_t		 round_trip_ms;
+	uint64_t	 capacity;	/* bytes that the link delivers in about two seconds; 0: unknown */
 	size_t		 estimate;
 	bool		 slowed;	/* the estimate has proved too high, and has been 0 since */
 	int64_t		 zero_until;	/* the estimate stays 0 until this time */

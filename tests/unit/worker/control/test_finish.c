@@ -48,6 +48,9 @@ static const struct row {
 	{ { .empty = true, .may_owe = true }, 0, FINISH_DONE, 0, START + 150000, true },
 	{ { .empty = true, .may_be_held = true }, 0, FINISH_DONE, 0, START + 150000, true },
 	{ { .empty = true, .may_be_held = true }, 150000, FINISH_DONE, 1, START + 150000, false },
+	{ { .empty = true, .undelivered = true }, 0, FINISH_UNDONE },
+	{ { .empty = true, .may_owe = true, .may_be_held = true, .undelivered = true }, 150000, FINISH_UNDONE, 1,
+	    START + 150000, true },
 };
 
 static void
