@@ -23,6 +23,8 @@ int64_t		 rmq_await_deliveries(struct rmq *mq);
  * it waits behind.  The times are those of rmq_now(); 0: there is none.
  */
 struct rmq_progress {
+	bool		 uploading;	/* a part of the oldest unconfirmed message has not left this host */
+	int64_t		 allowance_ms;	/* once it has left: the further time that a tunnel may need to forward it */
 	/* When the oldest unconfirmed message last got further than on any earlier connection. */
 	int64_t		 uploaded_at;
 	int64_t		 arriving_at;	/* when the last bytes came of a message that is still incomplete */

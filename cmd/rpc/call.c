@@ -304,6 +304,8 @@ deadline(const struct caller *c)
 {
 	if (c->stage == ANSWERED || c->deadline < 0)
 		return -1;
+	if (c->what->limit < 0 && rmq_progress(c->mq).uploaded_at + c->limit > c->deadline)
+		return rmq_progress(c->mq).uploaded_at + c->limit;
 	return c->link.was_up ? c->deadline : c->deadline + LINK_LATE;
 }
 
@@ -314,13 +316,19 @@ check_time(struct caller *c)
 	    c->nacked && rmq_counts(c->mq).unsettled > 0 ?
 	    ", because the broker rejects the request (is the queue full?)" : "";
 	const char *trouble = rmq_trouble(c->mq);
+	const struct rmq_progress progress = rmq_progress(c->mq);
 	double secs = (double)c->limit / 1000;
 
 	if (deadline(c) < 0 || rmq_now() < deadline(c))
 		return;
-	if (in_doubt(c))
-		fail(c, EX_TEMPFAIL, "no reply from %s within %g s%s%s%s", c->what->name, secs,
-		    blocked, c->link.blocked, c->ignored != NULL ? c->ignored : "");
+	if (progress.uploading)
+		fail(c, in_doubt(c) ? EX_TEMPFAIL : EX_UNAVAILABLE,
+		    "cannot call %s: the request was not sent completely within %g s%s%s%s", c->what->name, secs,
+		    blocked, c->link.blocked, in_doubt(c) ? "; it may still arrive" : "");
+	else if (in_doubt(c))
+		fail(c, EX_TEMPFAIL, "no reply from %s within %g s%s%s%s%s", c->what->name, secs,
+		    blocked, c->link.blocked, c->ignored != NULL ? c->ignored : "", progress.allowance_ms > 0 ?
+		    "; the request is unconfirmed, and may not have been sent completely" : "");
 	else
 		fail(c, causes_status(EX_UNAVAILABLE), "cannot call %s: the request was not sent within %g s%s%s%s%s",
 		    c->what->name, secs, blocked, c->link.blocked, *trouble != '\0' ? ": " : "", trouble);

@@ -18,8 +18,9 @@
 #include "tool/tool.h"
 
 enum { ABANDONED = 86400 };	/* s: nobody writes a file for so long */
+enum { DEFAULT_LIMIT_MS = 30000 };
 
-static int64_t limit = 30000;
+static int64_t limit;
 
 const struct opt spool_options[] = {
 	{ .help = "Time" },
@@ -98,7 +99,7 @@ conclude(struct flush *f)
 int
 spool_flush(const char *dir, const char *id)
 {
-	struct flush f = { .dir = dir, .limit = limit };
+	struct flush f = { .dir = dir, .limit = limit > 0 ? limit : DEFAULT_LIMIT_MS, .default_limit = limit == 0 };
 	size_t before;
 
 	(void)id;
@@ -113,9 +114,9 @@ spool_flush(const char *dir, const char *id)
 	f.config = connect_config("spool");
 	f.config.confirm = f.config.own_exchanges = true;
 	if (f.config.retry_limit == 0)
-		f.config.retry_limit = limit;
+		f.config.retry_limit = f.limit;
 	/* A full queue must leave time for the other messages. */
-	f.config.nack_limit = f.config.retry_limit == RMQ_NO_RETRY ? RMQ_NO_RETRY : limit / 3;
+	f.config.nack_limit = f.config.retry_limit == RMQ_NO_RETRY ? RMQ_NO_RETRY : f.limit / 3;
 	f.envelope = rmq_envelope_new();
 	if (f.envelope == NULL)
 		tool_fail(EX_OSERR, "cannot read the messages: out of memory");

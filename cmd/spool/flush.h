@@ -27,6 +27,7 @@ struct flush {
 	struct rmq_envelope *envelope;
 	struct rmq_config config;
 	int64_t		 limit;		/* ms without a confirm */
+	bool		 default_limit;	/* without -W, that time runs from the last progress of an upload */
 
 	size_t		 delivered, aside;
 	size_t		 nacked, left;	/* stay where they are; left: all of these */

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See flush.h: a session for the messages of one place. */
+#include <sys/param.h>
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -104,13 +106,24 @@ static void
 give_up(struct sending *s)
 {
 	const char *blocked = s->link.blocked;
-	char why[400];
+	char why[512];
 
-	snprintf(why, sizeof why, "the broker confirmed nothing for %g s%s%s", (double)s->f->limit / 1000,
-	    *blocked != '\0' ? ", the broker has blocked publishing: " : "", blocked);
+	snprintf(why, sizeof why, "the broker confirmed nothing for %g s%s%s%s", (double)s->f->limit / 1000,
+	    *blocked != '\0' ? ", the broker has blocked publishing: " : "", blocked,
+	    rmq_progress(s->mq).uploading ? "; a message was not sent completely, and -W sets the time limit" : "");
 	if (s->f->sig != 0)
 		snprintf(why, sizeof why, "interrupted before everything was confirmed");
 	stop(s, rmq_counts(s->mq).in_doubt > 0 ? EX_TEMPFAIL : EX_UNAVAILABLE, why);
+}
+
+static int64_t
+deadline(const struct sending *s)
+{
+	struct rmq_progress p = rmq_progress(s->mq);
+
+	if (!s->f->default_limit || s->f->sig != 0 || s->deadline < 0)
+		return s->deadline;
+	return MAX(s->deadline, p.uploaded_at + s->f->limit) + (*s->link.blocked == '\0' ? p.allowance_ms : 0);
 }
 
 /* After a signal, only confirms on the current connection are worth waiting for. */
@@ -119,7 +132,7 @@ is_expired(const struct sending *s)
 {
 	if (s->f->sig != 0 && (rmq_counts(s->mq).in_doubt == 0 || *rmq_trouble(s->mq) != '\0'))
 		return true;
-	return s->deadline >= 0 && rmq_now() >= s->deadline;
+	return s->deadline >= 0 && rmq_now() >= deadline(s);
 }
 
 /* After a signal nothing more is sent; a second one ends the waiting too. */
@@ -139,7 +152,7 @@ turn(struct sending *s)
 	struct rmq_event e;
 	int sig;
 
-	loop_wait(&s->mq, 1, NULL, 0, s->deadline);
+	loop_wait(&s->mq, 1, NULL, 0, deadline(s));
 	while (rmq_next(s->mq, &e))
 		on_event(s, &e);
 	settle(s);

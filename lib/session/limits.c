@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* The time that the broker has to confirm, to take records again, to be ready. */
-#include "session/record.h"
 #include "session/session.h"
 
 enum { STREAK_FRAMES = 3, STREAK_MS = 1000, STREAK_DOUBLINGS = 5, SLOW_STREAK_MS = 20000, RECONNECT_MS = 5000 };
@@ -22,11 +21,8 @@ limits_await_recovery(struct rmq *mq, enum movement_wait wait)
 void
 limits_await_confirm(struct rmq *mq)
 {
-	const struct publisher *p = &mq->publisher;
-
-	if (publisher_awaits_confirm(p))
-		movement_start(&mq->movement, WAIT_CONFIRM, rmq_now(),
-		    mq->config.reply_limit + movement_allowance(record_size(record_at(p, p->first))));
+	if (publisher_awaits_confirm(&mq->publisher))
+		movement_start(&mq->movement, WAIT_CONFIRM, rmq_now(), mq->config.reply_limit);
 	else
 		movement_end(&mq->movement, WAIT_CONFIRM);
 }

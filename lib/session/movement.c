@@ -76,10 +76,15 @@ movement_hurry(struct movement *m, int64_t now, int64_t limit_ms)
 	m->hurried_limit_ms = limit_ms;
 }
 
-int64_t
-movement_allowance(size_t message_size)
+void
+movement_allow(struct movement *m, size_t message_size)
 {
-	return 1000 * (int64_t)MIN(message_size / LEAST_BYTES_PER_S, MAX_ALLOWANCE_S);
+	struct movement_timer *t = &m->timers[WAIT_CONFIRM];
+
+	if (t->deadline == MOVEMENT_NEVER || t->upload_ahead != 0 || t->allowance_ms > 0)
+		return;
+	t->allowance_ms = 1000 * (int64_t)MIN(message_size / LEAST_BYTES_PER_S, MAX_ALLOWANCE_S);
+	t->deadline += t->allowance_ms;
 }
 
 static void

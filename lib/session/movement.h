@@ -32,6 +32,7 @@ struct movement {
 		int64_t	 started_at, deadline;
 		int64_t	 renewal_ms;	/* the time that is left after each movement; 0: the deadline is fixed */
 		int64_t	 upload_ahead;	/* bytes ahead of the answer at the last sample; -1: not sampled yet */
+		int64_t	 allowance_ms;	/* see movement_allow(); a part of the deadline */
 	}		 timers[WAIT_KINDS];
 	int64_t		 hurried_at, hurried_limit_ms;	/* see movement_hurry(); the limit is 0 if there is none */
 	int64_t		 slept_at, wake_at, woke_at;	/* of the caller's last poll(), and the end of its timeout */
@@ -61,8 +62,11 @@ void	movement_shorten(struct movement *m, enum movement_wait wait, int64_t now, 
 void	movement_end(struct movement *m, enum movement_wait wait);
 /* From now on, movement extends a wait for a reply to at most limit_ms in all.  0 lifts that limit. */
 void	movement_hurry(struct movement *m, int64_t now, int64_t limit_ms);
-/* Returns the further time for the confirm of a message that a tunnel has taken at once, and forwards unseen. */
-int64_t	movement_allowance(size_t message_size);
+/*
+ * A tunnel takes a message at once, and forwards it unseen.  Once the oldest unconfirmed message has left the send
+ * queue, this extends the wait for its confirm by its size at 8 kB/s, but by ten minutes at most.  Call after a sample.
+ */
+void	movement_allow(struct movement *m, size_t message_size);
 
 static inline int64_t
 movement_deadline(const struct movement *m, enum movement_wait wait)

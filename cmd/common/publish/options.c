@@ -21,7 +21,7 @@ const struct opt opt_publish[] = {
 	{ 0, "spool", "DIR", opt_string, &publish_options.spool,
 	    "for a single message: if no broker takes it within 3 s, keep it in DIR for spool(1) to send" },
 	{ 0, "window", "N", opt_number, &publish_options.window,
-	    "limit on unconfirmed messages (default: automatic, starting at 1000)",
+	    "limit on unconfirmed messages (default: automatic)",
 	    .min = 1, .max = 1000000 },
 	{ 0, "rate", "N[/s]", rate_set, &publish_options.rate, "maximum number of messages per second" },
 	{ 0, "pace", "N[x]", set_pace, NULL,

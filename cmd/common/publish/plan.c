@@ -62,6 +62,7 @@ set_limits(struct send_plan *p, const struct plan_facts *f)
 	if (c->first_limit == 0)
 		c->first_limit = p->follow ? -1 : usual_ms;
 	c->first_limit = loop_earlier(c->first_limit, p->limit_ms);
+	p->default_limit = p->single && p->limit_ms < 0 && p->spool == NULL;
 	if (p->single && p->limit_ms < 0)
 		p->limit_ms = c->first_limit > usual_ms ? c->first_limit + usual_ms : usual_ms;
 }

@@ -28,6 +28,7 @@ struct send_plan {
 	const char	*spool;		/* the directory for a message that no broker takes, or NULL */
 	const char	*route_advice;	/* appended to the error about an unroutable message */
 	bool		 single;	/* one message, from operands or "-" */
+	bool		 default_limit;	/* limit_ms runs from the last progress of that message's upload */
 	bool		 follow, eager;
 	bool		 skip;		/* a record that fails goes to the reject file, and the run continues */
 	bool		 verbose;	/* temporary problems are reported too */

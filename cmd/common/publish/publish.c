@@ -27,6 +27,7 @@ observe(struct sender *s)
 		.settled = s->ledger.settled,
 		.unsettled = s->ledger.counts.unsettled,
 		.in_doubt = s->ledger.counts.in_doubt,
+		.uploaded_at = rmq_progress(s->mq).uploaded_at,
 	};
 
 	shutdown_observe(&s->shutdown, &state, rmq_now());

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See shutdown.h. */
 
+#include <sys/param.h>
+
 #include <signal.h>
 
 #include "loop/link.h"
@@ -61,6 +63,8 @@ shutdown_observe(struct send_shutdown *s, const struct send_state *state, int64_
 		s->deadline = -1;
 	if (has_work && s->deadline < 0 && s->plan->limit_ms >= 0 && (state->input_ended || !s->plan->single))
 		s->deadline = now + s->plan->limit_ms;
+	if (s->plan->default_limit && s->deadline >= 0)
+		s->deadline = MAX(s->deadline, state->uploaded_at + s->plan->limit_ms);
 	s->settled = state->settled;
 }
 

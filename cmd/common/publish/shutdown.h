@@ -28,6 +28,7 @@ struct send_state {
 	bool		 record_waits;		/* a record is due, but the session or --rate holds it back */
 	bool		 input_ended;
 	uint64_t	 settled, unsettled, in_doubt;
+	int64_t		 uploaded_at;		/* as in struct rmq_progress */
 };
 
 enum send_timeout { SEND_IN_TIME, SEND_LIMIT_EXPIRED, SEND_GRACE_EXPIRED };

@@ -175,17 +175,19 @@ give_up(struct sender *s, const char *why, int64_t ms)
 	bool blocked = s->link.blocked[0] != '\0';
 	bool nacked = doubt && s->link.up && !blocked && c->nacked_at != 0 && rmq_now() - c->nacked_at <= CALM;
 	bool cut = !nacked && (!s->link.up || s->plan.single) && s->link.lost[0] != '\0';
+	bool advises = s->plan.default_limit && s->shutdown.signal == 0;
 	const struct rmq_error *cause = rmq_retry_cause(s->mq);
 
 	if (cause->status != RMQ_OK && !rmq_is_outage(cause->status) && !blocked && s->shutdown.signal == 0) {
 		sender_fail(s, status_of(cause->status), "%s", cause->text);
 		return;
 	}
-	sender_fail(s, doubt ? EX_TEMPFAIL : EX_UNAVAILABLE, "cannot %s to %s: %s %g s%s%s%s",
+	sender_fail(s, doubt ? EX_TEMPFAIL : EX_UNAVAILABLE, "cannot %s to %s: %s %g s%s%s%s%s",
 	    doubt ? "confirm delivery" : "deliver", s->plan.target.name, why, (double)ms / 1000,
 	    blocked ? ", the broker has blocked publishing: " : cut ? ", " : "",
 	    blocked ? s->link.blocked : cut ? s->link.lost : "",
-	    nacked ? ", the broker rejects it: a queue is full, or its node is down" : "");
+	    nacked ? ", the broker rejects it: a queue is full, or its node is down" : "",
+	    advises ? "; -W sets the time limit" : "");
 }
 
 void

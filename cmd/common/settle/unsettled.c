@@ -370,6 +370,16 @@ time_out(struct unsettled *u)
 	give_up_all(u, "the broker did not confirm the copy within 5 s");
 }
 
+/* A copy is not overdue while its upload moves.  The caller's own limit, as after a signal, still applies. */
+static int64_t
+copy_deadline(const struct unsettled *u)
+{
+	const struct rmq *mq = outbox_session(u->outbox);
+	int64_t by_upload = mq != NULL ? rmq_progress(mq).uploaded_at + COPY_TIMEOUT_MS : 0;
+
+	return by_upload > u->give_up_at ? by_upload : u->give_up_at;
+}
+
 static void
 requeue_failed(struct unsettled *u)
 {
@@ -432,7 +442,7 @@ unsettled_run(struct unsettled *u, int64_t now)
 
 	while (outbox_next(u->outbox, &e))
 		take_outcome(u, &e, now);
-	if (u->shutdown && now >= u->give_up_at)
+	if (u->shutdown && now >= copy_deadline(u))
 		time_out(u);
 	if (now >= u->retry_at) {
 		u->retry_at = -1;
@@ -481,7 +491,7 @@ unsettled_deadline(const struct unsettled *u)
 		return 0;
 	if (!TAILQ_EMPTY(&u->items[COPY_DUE]) && outbox_ready(u->outbox))
 		deadline = loop_earlier(deadline, u->retry_at >= 0 ? u->retry_at : 0);
-	return u->shutdown && !unsettled_idle(u) ? loop_earlier(deadline, u->give_up_at) : deadline;
+	return u->shutdown && !unsettled_idle(u) ? loop_earlier(deadline, copy_deadline(u)) : deadline;
 }
 
 struct rmq *

@@ -9,7 +9,8 @@
 #define UP .up = true, .was_up = true
 
 static const struct send_plan lines = { .limit_ms = 100 }, endless = { .limit_ms = -1 },
-    skipping = { .limit_ms = -1, .skip = true }, single = { .limit_ms = 100, .single = true, .spool = "dir" };
+    skipping = { .limit_ms = -1, .skip = true }, single = { .limit_ms = 100, .single = true, .spool = "dir" },
+    by_default = { .limit_ms = 100, .single = true, .default_limit = true };
 
 static void
 each_state_has_its_stage(void **state)
@@ -67,6 +68,8 @@ a_deadline_runs_only_while_work_is_outstanding(void **state)
 		{ &lines,   { 0 },                                       100 + LINK_LATE },
 		{ &single,  { 0 },                                       -1 },
 		{ &single,  { UP, .unsettled = 1, .input_ended = true }, 110 },
+		{ &lines,   { UP, .unsettled = 1, .uploaded_at = 8 },    100 },
+		{ &by_default, { UP, .unsettled = 1, .input_ended = true, .uploaded_at = 15 }, 115 },
 		{ &endless, { UP, .unsettled = 1 },                      -1 },
 		{ &endless, { UP, .unsettled = 1 },                      10 + LINK_GRACE, SIGTERM },
 		{ &lines,   { UP, .unsettled = 1 },                      100, SIGTERM },

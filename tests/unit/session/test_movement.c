@@ -133,13 +133,29 @@ only_sleep_within_a_message_is_transfer_time(void **state)
 	assert_int_equal(movement_message_ended(&p), 0);
 }
 
+/* Returns the time beyond the limit after two samples with so many bytes in the send queue. */
+static int64_t
+allowance(size_t message_size, int64_t queued)
+{
+	struct movement m;
+
+	movement_init(&m, 0);
+	movement_start(&m, WAIT_CONFIRM, 0, LIMIT);
+	for (int64_t at = 500; at <= 1000; at += 500) {
+		movement_sample(&m, at, &(struct movement_upload){ .queued = queued });
+		movement_allow(&m, message_size);
+	}
+	return movement_deadline(&m, WAIT_CONFIRM) - LIMIT;
+}
+
 static void
 allowance_grows_with_the_size_up_to_a_cap(void **state)
 {
 	(void)state;
-	assert_int_equal(movement_allowance(7999), 0);
-	assert_int_equal(movement_allowance(3000000), 375000);
-	assert_int_equal(movement_allowance(100000000), 600000);
+	assert_int_equal(allowance(7999, 0), 0);
+	assert_int_equal(allowance(3000000, 0), 375000);
+	assert_int_equal(allowance(100000000, 0), 600000);
+	assert_int_equal(allowance(3000000, 1), 0);
 }
 
 int
