@@ -49,6 +49,9 @@ add() { seq "$1" "$2" | send -l -q "$q"; } # FIRST LAST
 	run -0 receive -q "$q" --offset -10 --until-done -W 60
 	[ "${lines[0]}" -gt 140 ]
 	[ "$output" = "$(seq "${lines[0]}" $((lines[0] + 9)))" ]
+	fill "$q.quiet" 5 --queue-type stream
+	run -0 receive -q "$q.quiet" -q "$q" --offset -2 --until-done -W 60
+	[ "${#lines[@]}" = 4 ]
 }
 
 @test "a reconnect does not move the start" {

@@ -18,7 +18,7 @@ enum stage { CHECKING, READING, CLOSING, FOUND };
 struct search {
 	enum stage	 stage;
 	uint64_t	 cookie;	/* of the count in flight; 0: none is */
-	bool		 has_consumers;	/* that count has shown that the queue is no stream */
+	enum source_kind kind;		/* what that count has shown */
 	int64_t		 reading_since;	/* -1 unless the stage is READING and the session is connected */
 	int64_t		 chunk_end;	/* the offset after the latest delivery at "last"; 0: there was none */
 	int64_t		 first_new;	/* the offset of the first delivery at "next"; INT64_MAX: there was none */
@@ -142,8 +142,8 @@ lookback_event(struct lookback *l, const struct rmq_event *e)
 			s->cookie = rmq_look_at_queue(l->scan->mq, l->queues[i]);
 		} else if (e->type == RMQ_ANSWERED && e->cookie == s->cookie) {
 			s->cookie = 0;
-			s->has_consumers = e->consumers > 0;
-			if (!s->has_consumers && !scan_stopping(l->scan))
+			s->kind = e->consumers > 0 ? KIND_QUEUE : KIND_STREAM;
+			if (s->kind == KIND_STREAM && !scan_stopping(l->scan))
 				set_stage(l, i, READING);
 			return true;
 		}
@@ -162,9 +162,9 @@ advance(struct lookback *l, unsigned source)
 	if ((s->stage == READING && s->first_new < INT64_MAX) ||
 	    (s->stage == CLOSING && !rmq_window(mq, 2 * l->nqueues + source).subscribed))
 		start_at_end(l, source);
-	if (s->stage == FOUND && (s->first_new < INT64_MAX || !limit_options.until_empty))
+	if ((s->kind == KIND_STREAM && s->held_tag != 0) || (s->stage == FOUND && !limit_options.until_empty))
 		rmq_cancel(mq, l->nqueues + source);
-	if (s->stage == FOUND && s->held_tag != 0) {
+	if (s->kind == KIND_STREAM && s->held_tag != 0) {	/* before another stream's cumulative ack covers it */
 		unsettled_ack(l->scan->unsettled, s->held_tag);
 		s->held_tag = 0;
 	}
@@ -175,7 +175,8 @@ const char *
 lookback_run(struct lookback *l)
 {
 	for (unsigned i = 0; l != NULL && i < l->nqueues; i++) {
-		if (l->searches[i].has_consumers || rmq_queue_type(l->scan->mq, l->nqueues + i) == RMQ_QUEUE_NOT_STREAM)
+		if (l->searches[i].kind == KIND_QUEUE ||
+		    rmq_queue_type(l->scan->mq, l->nqueues + i) == RMQ_QUEUE_NOT_STREAM)
 			return l->queues[i];
 		advance(l, i);
 	}

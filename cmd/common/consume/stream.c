@@ -51,8 +51,8 @@ set_offset(const struct opt *o, char *arg)
 		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_INT64, arg);
 	else if (age_add(&consumer_arguments, STREAM_OFFSET, arg) != NULL)
 		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_TIMESTAMP, arg);
-	return wrong == NULL ? NULL :
-	    "not first, last, next, an offset, -N for the last N messages, a time (2026-11-23T07:00:00Z) or an age (1h)";
+	return wrong == NULL ? NULL : "not first, last, next, an offset, -N for the last N messages, "
+	    "a time (2026-11-23T07:00:00Z) or an age (1h)";
 }
 
 void
