@@ -83,6 +83,7 @@ all_refused() {
 	[ "$(depth "$q")" = 4 ]
 }
 
+# shellcheck disable=SC2094 # one file in two roles is the subject
 @test "a report may replace an empty standard output" {
 	send -q "$q" --report out x >out
 	[ "$(json 'it["confirmed"]' out)" = 1 ]

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # receive --offset -N starts at the last N messages of a stream.
-# shellcheck disable=SC2154 # variables of run, spawn and spawn_proxy
+# shellcheck disable=SC2030,SC2031,SC2154 # variables of run, spawn and spawn_proxy
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -43,8 +43,8 @@ add() { seq "$1" "$2" | send -l -q "$q"; } # FIRST LAST
 
 @test "it finds the end under steady traffic" {
 	add 1 100
-	seq 101 100000 >more
-	spawn publisher send -l -q "$q" -f more --rate 200
+	seq 101 100000 >numbers
+	spawn publisher send -l -q "$q" -f numbers --rate 200
 	receive -q "$q" --offset 150 -c 1 -W 60
 	run -0 receive -q "$q" --offset -10 --until-done -W 60
 	[ "${lines[0]}" -gt 140 ]
