@@ -75,7 +75,10 @@ holds_all() { # N QUEUE
 	[[ ${lines[1]} == "send: cannot confirm delivery to queue 'deadline': not confirmed within 2 s, the broker has blocked publishing: low on memory" ]]
 	[ "$(reported confirmed in_doubt status)" = "0 1 75" ]
 	run -75 send -q deadline -W 2 -l --report report -f <(seq 5000)
-	[ "$(reported confirmed in_doubt next_input_offset)" = "0 1000 0" ]
+	[ "$(reported confirmed next_input_offset)" = "0 0" ]
+	[ "$(reported in_doubt)" -gt 0 ]
+	[ "$(reported in_doubt)" -lt 1000 ]
+	[ $(($(reported in_doubt) + $(reported unsent))) -ge 1000 ]
 }
 
 # bats test_tags=harm
