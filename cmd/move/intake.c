@@ -9,7 +9,7 @@
 #include "settle/duplicate.h"
 #include "tool/tool.h"
 
-enum { MAX_BACKLOG_BYTES = 64 << 20 };
+enum { MAX_BACKLOG_BYTES = 64 << 20, READ_AHEAD_BYTES = 4 << 20, WIDE_WINDOW = 1000 };
 
 struct waiting {
 	STAILQ_ENTRY(waiting) next;
@@ -19,7 +19,7 @@ struct waiting {
 
 struct intake {
 	STAILQ_HEAD(, waiting) backlog;
-	size_t		 backlog_bytes;
+	size_t		 backlog_bytes, last_size;	/* the latter is that of the latest body */
 	/* Deliveries that a filter cannot decide yet (MATCH_DEFERRED); meanwhile they count as unmatched. */
 	STAILQ_HEAD(, waiting) deferred;
 	size_t		 deferred_bytes, fields_found;
@@ -74,12 +74,20 @@ is_stopping(const struct mover *m)
 	return scan_stopping(&m->scan) || move_is_late(m);
 }
 
-/* A working target has room again within a round trip, so reading ahead of it would only cost memory. */
+/* A slow target admits few messages at a time, so the source's notices would wait for long behind the others. */
+static bool
+may_read_ahead(const struct mover *m)
+{
+	return m->to->session != NULL && m->intake->backlog_bytes + m->intake->last_size < READ_AHEAD_BYTES &&
+	    rmq_counts(m->to->session).unsettled < WIDE_WINDOW;
+}
+
+/* A fast target has room again within a round trip, so reading ahead of it would only cost memory. */
 bool
 intake_has_room(const struct mover *m)
 {
-	return is_stopping(m) ||
-	    (m->intake->backlog_bytes < MAX_BACKLOG_BYTES && (m->to->stalled || target_has_room(m->to)));
+	return is_stopping(m) || (m->intake->backlog_bytes < MAX_BACKLOG_BYTES &&
+	    (m->to->stalled || target_has_room(m->to) || may_read_ahead(m)));
 }
 
 bool
@@ -169,6 +177,7 @@ intake_add(struct mover *m, const struct rmq_delivery *d)
 	bool admitted = browse_delivered(m->scan.browse, d,
 	    repeat && m->repeats.unexpected <= m->ledger.totals.selected);
 
+	m->intake->last_size = d->body.len;
 	if (is_stopping(m) || !admitted)
 		move_ledger_hold(&m->ledger, STAY_UNTOUCHED);
 	else if (repeat)
