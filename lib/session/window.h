@@ -17,7 +17,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { WINDOW_INITIAL_BYTES = 16384, WINDOW_TARGET_MS = 3000, WINDOW_GAIN = 8 };
+enum { WINDOW_INITIAL_BYTES = 16384, WINDOW_TARGET_MS = 3000, WINDOW_GAIN = 16 };
 
 /* Other files only read this. */
 struct window {

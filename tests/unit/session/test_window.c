@@ -6,7 +6,7 @@
 enum action { END, WRITE, CONFIRM, LOSE, REFUSE };
 enum { INITIAL = WINDOW_INITIAL_BYTES };
 
-/* 20,000 bytes are confirmed within 10 ms, which raises the limit to 160,000. */
+/* 20,000 bytes are confirmed within 10 ms, which raises the limit to 320,000. */
 #define FAST { WRITE, 20000, 0 }, { CONFIRM, 20000, 10 }
 
 static const struct row {
@@ -19,26 +19,26 @@ static const struct row {
 	}		 events[7];
 } rows[] = {
 	{ "nothing is confirmed", INITIAL, { { WRITE, 20000, 0 } } },
-	{ "a fast link raises it by the gain", 160000, { FAST } },
-	{ "no time has passed", 160000, { { WRITE, 20000, 5 }, { CONFIRM, 20000, 5 } } },
+	{ "a fast link raises it by the gain", 320000, { FAST } },
+	{ "no time has passed", 320000, { { WRITE, 20000, 5 }, { CONFIRM, 20000, 5 } } },
 	{ "a slow link raises it to its rate", 30000, { { WRITE, 20000, 0 }, { CONFIRM, 20000, 2000 } } },
 	{ "a part of a flight proves no rate", INITIAL, { { WRITE, 20000, 0 }, { CONFIRM, 19000, 1 } } },
-	{ "several writes are one flight", 160000,
+	{ "several writes are one flight", 320000,
 	    { { WRITE, 5000, 0 }, { WRITE, 15000, 1 }, { CONFIRM, 5000, 9 }, { CONFIRM, 15000, 10 } } },
-	{ "a write after a confirm is not", 160000,
+	{ "a write after a confirm is not", 320000,
 	    { { WRITE, 20000, 0 }, { CONFIRM, 5000, 9 }, { WRITE, 5000, 9 }, { CONFIRM, 15000, 10 } } },
 	{ "confirms that arrive together are one sample", 30000,
 	    { { WRITE, 20000, 0 }, { CONFIRM, 10000, 1000 }, { WRITE, 10000, 1000 }, { CONFIRM, 10000, 2000 },
 	      { CONFIRM, 10000, 2000 } } },
-	{ "a small flight does not lower it", 160000, { FAST, { WRITE, 100, 20 }, { CONFIRM, 100, 2000 } } },
-	{ "idle time does not count", 800000, { FAST, { WRITE, 100000, 60000 }, { CONFIRM, 100000, 60010 } } },
+	{ "a small flight does not lower it", 320000, { FAST, { WRITE, 100, 20 }, { CONFIRM, 100, 2000 } } },
+	{ "idle time does not count", 1600000, { FAST, { WRITE, 100000, 60000 }, { CONFIRM, 100000, 60010 } } },
 	{ "a link that slows down lowers it early", 24000,
 	    { FAST, { WRITE, 160000, 1000 }, { CONFIRM, 32000, 5000 } } },
 	{ "a stall lowers it to the initial limit", INITIAL, { FAST, { WRITE, 160000, 10 }, { CONFIRM, 100, 9000 } } },
 	{ "a new connection starts small", INITIAL, { FAST, { WRITE, 160000, 10 }, { LOSE } } },
 	{ "and grows to a quarter of what it confirms", 25000,
 	    { FAST, { WRITE, 160000, 10 }, { LOSE }, { WRITE, 100000, 20 }, { CONFIRM, 100000, 30 } } },
-	{ "unless nothing was in flight", 160000, { { LOSE }, FAST } },
+	{ "unless nothing was in flight", 320000, { { LOSE }, FAST } },
 	{ "each loss without a confirm halves it", INITIAL / 4,
 	    { { WRITE, 20000, 0 }, { LOSE }, { WRITE, 9000, 10 }, { LOSE } } },
 	{ "a confirm undoes that", INITIAL,
