@@ -13,6 +13,9 @@
 #include "loop/loop.h"
 #include "tool/tool.h"
 
+/* The broker answers nothing while it serves a prefetch, which a busy stream always uses up. */
+enum { PREFETCH = 1000 };
+
 enum stage { CHECKING, READING, CLOSING, FOUND };
 
 struct search {
@@ -21,6 +24,7 @@ struct search {
 	enum source_kind kind;		/* what that count has shown */
 	int64_t		 reading_since;	/* -1 unless the stage is READING and the session is connected */
 	int64_t		 chunk_end;	/* the offset after the latest delivery at "last"; 0: there was none */
+	unsigned	 deliveries;	/* of the current subscription at "last" */
 	int64_t		 first_new;	/* the offset of the first delivery at "next"; INT64_MAX: there was none */
 	uint64_t	 held_tag;	/* that delivery, until it is acknowledged; else 0 */
 };
@@ -40,6 +44,7 @@ set_stage(struct lookback *l, unsigned source, enum stage stage)
 	struct search *s = &l->searches[source];
 
 	s->stage = stage;
+	s->deliveries = stage == READING ? 0 : s->deliveries;
 	s->reading_since = stage == READING ? rmq_now() : -1;
 }
 
@@ -67,7 +72,7 @@ lookback_new(const struct scan *scan, const struct consume *what, struct stream 
 		stream_subscribe(scan->mq, (struct rmq_consumer){ l->queues[i], 1, .needs_stream = true }, "next");
 	for (unsigned i = 0; i < n; i++) {
 		l->searches[i] = (struct search){ .reading_since = -1, .first_new = INT64_MAX };
-		stream_subscribe(scan->mq, (struct rmq_consumer){ l->queues[i], UINT16_MAX }, "last");
+		stream_subscribe(scan->mq, (struct rmq_consumer){ l->queues[i], PREFETCH }, "last");
 		choose_consumers(l, i);
 	}
 	return l;
@@ -89,6 +94,7 @@ lookback_delivered(struct lookback *l, const struct rmq_delivery *d)
 			stream_ends_at(&l->streams[source], s->first_new);
 	} else {
 		s->chunk_end = MAX(MIN(offset, INT64_MAX - 1) + 1, s->chunk_end);
+		s->deliveries++;
 		if (s->stage == READING)
 			set_stage(l, source, CLOSING);
 		choose_consumers(l, source);
@@ -100,7 +106,7 @@ static void
 start_at_end(struct lookback *l, unsigned source)
 {
 	const struct search *s = &l->searches[source];
-	int64_t end = s->chunk_end > 0 ? MIN(s->chunk_end, s->first_new) : s->first_new < INT64_MAX ? s->first_new : 0;
+	int64_t end = s->first_new < INT64_MAX ? s->first_new : s->chunk_end;
 	uint64_t start = (uint64_t)MAX(end - l->count, 0);
 
 	set_stage(l, source, FOUND);
@@ -156,12 +162,19 @@ advance(struct lookback *l, unsigned source)
 {
 	struct search *s = &l->searches[source];
 	struct rmq *mq = l->scan->mq;
+	unsigned at_last = 2 * l->nqueues + source;
+	bool closed;
 
 	if (is_silent(l, s, scan_stopping(l->scan) ? STREAM_QUIET_MS : STREAM_FIRST_MESSAGE_MS))
 		set_stage(l, source, CLOSING);
-	if ((s->stage == READING && s->first_new < INT64_MAX) ||
-	    (s->stage == CLOSING && !rmq_window(mq, 2 * l->nqueues + source).subscribed))
+	closed = s->stage == CLOSING && !rmq_window(mq, at_last).subscribed;
+	if (((s->stage == READING || s->stage == CLOSING) && s->first_new < INT64_MAX) ||
+	    (closed && (s->deliveries < PREFETCH || s->chunk_end == 0 || scan_stopping(l->scan)))) {
 		start_at_end(l, source);
+	} else if (closed) {
+		rmq_read_from(mq, at_last, (uint64_t)s->chunk_end - 1);
+		set_stage(l, source, READING);
+	}
 	if ((s->kind == KIND_STREAM && s->held_tag != 0) || (s->stage == FOUND && !limit_options.until_empty))
 		rmq_cancel(mq, l->nqueues + source);
 	if (s->kind == KIND_STREAM && s->held_tag != 0) {	/* before another stream's cumulative ack covers it */

@@ -6,11 +6,12 @@
  *
  *	CHECKING	One subscribes at "next", and the queue is counted.  Some brokers accept an offset for any
  *			queue, but only a stream then reports no consumers.  Nothing is acknowledged before that answer.
- *	READING		The other subscribes at "last".  Its prefetch lets the broker send that chunk in one go.
- *	CLOSING		Its first delivery cancels it, and the rest of the chunk arrives before the cancel-ok.  That
- *			needs no quiet period.  A stream that delivers nothing for a while is empty.
- *	FOUND		The main consumer subscribes.  The end is behind the chunk, or at the first message that the
- *			consumer at "next" has got, if that is earlier.  A reconnect does not change it.
+ *	READING		The other subscribes at "last".  The broker sends as much as the prefetch allows in one go.
+ *	CLOSING		Its first delivery cancels it, and the rest arrives before the cancel-ok, so no quiet period
+ *			is needed.  If that has filled the prefetch, READING resumes from there.  A stream that
+ *			delivers nothing for a while is empty.
+ *	FOUND		The main consumer subscribes.  The end is the first message at "next", as soon as there is
+ *			one, and otherwise behind what was read.  A reconnect does not change it.
  *
  * This takes the place of probe.h.  Consumers are numbered: the main ones, those at "next", and those at "last".
  */
