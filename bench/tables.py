@@ -13,6 +13,7 @@ from following import follow
 from measure import Case, calls, have, instructions, least, median, number, order, path, ratio, rounds, run, \
     say, table
 from moves import keys, move
+from narrow import narrow
 from peeking import peek, scan
 from routes import route
 from sandboxes import sandbox
@@ -333,4 +334,4 @@ def startup(bench):
 
 TABLES = [oneshot, far, stream, follow, consume, pipe, append, messages, sizes, distances, programs, latency, worker,
           arguments, relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox, check,
-          route]
+          route, narrow]
