@@ -234,6 +234,8 @@ forget_connection(struct rmq *mq, const struct rmq_error *e)
 	bool refused_alone = mq->trying.record_refused && mq->state == SESSION_READY && keep_trying_covers(mq, e) &&
 	    mq->publisher.counts.in_doubt == 1;
 
+	if (consumers_progressed(mq->consumers))
+		mq->relapses = 0;	/* The connection was worth making. */
 	publisher_restart(&mq->publisher, refused || refused_alone);
 	mq->publisher.holds_all = mq->publisher.holds_all || refused;
 	parking_lost(mq, e);
@@ -301,8 +303,6 @@ recovery_down(struct rmq *mq)
 		return;
 	if (!avoidable)
 		orders_lost(mq);
-	if (consumers_progressed(mq->consumers))
-		mq->relapses = 0;	/* The connection was worth making. */
 	forget_connection(mq, &e);
 	if (voids)
 		session_lost(mq, loss.text, false);

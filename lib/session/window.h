@@ -21,7 +21,7 @@ enum { WINDOW_INITIAL_BYTES = 16384, WINDOW_TARGET_MS = 3000, WINDOW_GAIN = 16 }
 
 /* Other files only read this. */
 struct window {
-	uint64_t	 limit, in_flight;		/* bytes; a message may begin while in_flight is below the limit */
+	uint64_t	 limit, in_flight;		/* bytes; a message may begin while in_flight is lower */
 	uint64_t	 sample_size, sample_confirmed;	/* bytes; the size is 0 between samples */
 	int64_t		 sample_start;
 	uint64_t	 confirmed;			/* bytes, on this channel */

@@ -11,7 +11,8 @@ tmp=$(mktemp) || exit
 trap 'rm -f "$tmp"' EXIT
 
 # On one line, without quotes, so that it does not matter how a text is quoted or where it is broken.
-find tests -name fuzz -prune -o -name lint -prune -o -type f -name '*.[bcp]*' -exec cat {} + |
+find tests -name fuzz -prune -o -name lint -prune -o -type f \( -name '*.[bcp]*' -o -path '*/links/*.md' \) \
+	-exec cat {} + |
 	sed -e '/^@test /d; /^[[:space:]]*#/d; /^[[:space:]]*"""/d' \
 		-e '\|^[[:space:]]*/\*.*\*/|d; \|^[[:space:]]*/\*|,\|\*/|d' |
 	tr -d "\\\\'\"\`" | tr -s '[:space:]' ' ' >"$tmp"

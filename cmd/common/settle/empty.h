@@ -45,7 +45,7 @@ struct empty {
 	int64_t		 answered_at;
 	int64_t		 quiet_ms;	/* without activity, while the broker was answering */
 	bool		 may_owe;	/* in this round: a lost connection may hold messages of a queue */
-	bool		 missing;	/* in this round: messages of a lost connection were dropped, or are still held */
+	bool		 missing;	/* in this round: a lost connection's messages were dropped, or are held */
 	bool		 unshared;	/* of one that has redelivered nothing and has no other consumer */
 };
 
