@@ -31,3 +31,9 @@ drain_event(struct drain *drain, const struct rmq_event *event)
 	drain->complete = drain->answers >= 2 && (drain->depth == 0 || drain->backlog == 0);
 	drain->depth = event->messages;
 }
+
+bool
+drain_is_behind_messages(const struct drain *drain)
+{
+	return !drain->unknown && (drain->cookie != 0 || drain->backlog > 0);
+}

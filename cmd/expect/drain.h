@@ -17,7 +17,7 @@ enum { DRAIN_TIMEOUT_MS = 5000 };
 struct drain {
 	uint64_t	 cookie;	/* ID of the pending request for the queue's depth; 0: none */
 	bool		 complete;
-	bool		 unknown;	/* the last answer was no count, so deliveries bring the proof no nearer */
+	bool		 unknown;	/* the last answer was no count */
 	uint64_t	 answers;
 	uint32_t	 depth;		/* the queue's message count in the broker's last reply */
 	uint64_t	 backlog;	/* most deliveries that are still to come; valid from the second reply on */
@@ -26,5 +26,7 @@ struct drain {
 /* Asks the broker for the queue's depth, unless the drain is complete or a request is pending. */
 void	drain_request(struct drain *drain, struct rmq *mq, const char *queue);
 void	drain_event(struct drain *drain, const struct rmq_event *event);
+/* Whether arriving messages bring the proof nearer: they precede a requested count, or belong to the backlog. */
+bool	drain_is_behind_messages(const struct drain *drain);
 
 #endif

@@ -208,6 +208,7 @@ confirm_count(struct watch *w)
 	bool needed = w->browser != NULL ? !browser_is_stream(w->browser) :
 	    w->what->exact && w->fit == (uint64_t)w->what->count;
 	uint64_t came;
+	bool ahead;
 
 	if (!needed || w->command.pid != 0 || hooks_pending(w->judge) > 0)
 		return;
@@ -216,8 +217,9 @@ confirm_count(struct watch *w)
 			drain_request(&w->drain, w->mq, watch_queue(w));
 		wait_until(w, deadline);
 		came = w->came;
+		ahead = drain_is_behind_messages(&w->drain);
 		take_events(w);
-		if (!w->drain.unknown)
+		if (ahead)
 			deadline = DRAIN_TIMEOUT_MS +
 			    (w->came > came ? rmq_now() : link_active_at(w->mq, deadline - DRAIN_TIMEOUT_MS));
 	}

@@ -13,7 +13,6 @@ enum {
 	PATIENCE_MS = 1000,	/* the longer wait if a delivery is certain, or nobody is kept waiting */
 	/* Pauses before a failed prefetch change is tried again, if the queue can be counted and if it cannot. */
 	POLL_MS = 250, BLIND_RETRY_MS = 15000,
-	UNUSED_MS = 3000,			/* for how long a queue without consumers is taken to have no others */
 	MAX_GETS = 512,				/* the most basic.get requests in flight */
 	UNKNOWN = -1, COUNTING = -2
 };
@@ -46,7 +45,6 @@ struct consumer {
 	unsigned	 pending;		/* unanswered requests */
 	int64_t		 ready;			/* the queue's last reported message count, or UNKNOWN, or COUNTING */
 	int64_t		 consumers;		/* its consumer count at the same time, or UNKNOWN */
-	int64_t		 unused_at;		/* when its declaration allowed a low start; 0: it did not */
 	uint64_t	 deliveries;		/* the number of deliveries on this channel */
 	unsigned	 confirmed;		/* subscriptions with a lower serial number have had their consume-ok */
 	int64_t		 replaced_at;		/* when the subscription was last replaced; 0 if not since IDLE */
@@ -355,7 +353,8 @@ begin_draining(struct consumer *c)
 	int64_t settled_at = c->context->settler.settled_at;
 	int64_t credited_at = settled_at > c->replaced_at ? settled_at : c->replaced_at;
 	bool safe = credited_at == 0 || c->subscription.no_ack || c->subscription.queue == NULL || uses_get(c) ||
-	    c->type == RMQ_QUEUE_CLASSIC || c->type == RMQ_QUEUE_STREAM || c->subscription.has_offset;
+	    c->type == RMQ_QUEUE_CLASSIC || c->type == RMQ_QUEUE_STREAM ||
+	    (c->subscription.has_offset && c->type != RMQ_QUEUE_NOT_STREAM && c->type != RMQ_QUEUE_QUORUM);
 
 	transition(c, DRAIN);
 	c->credit = prefetch_credit(&c->prefetch, &c->account);
@@ -418,21 +417,32 @@ replace(struct consumer *c)
 }
 
 /*
- * Whether the trial subscription is next in line, should the queue have a single active consumer.  A quorum queue does
- * not count those that wait, so there it must have had no consumer a moment ago.
+ * Whether the trial subscription takes over even without a delivery, so that a single active consumer regains its
+ * initial prefetch.  It does if it is the only one in line, or to end a low start.
  */
 static bool
-is_successor(const struct consumer *c)
+takes_over(const struct consumer *c)
 {
-	return c->consumers == 2 || (c->consumers == 1 && c->draining_since < c->unused_at + UNUSED_MS);
+	return (c->consumers == 2 || c->prefetch.started_low) && prefetch_recovers(&c->prefetch, c->trial_prefetch);
 }
 
-/* Ends a trial that got no delivery.  A successor takes over all the same, to regain the initial prefetch. */
+/*
+ * A standby that has subscribed since the low start would become active, and a quorum queue does not count those.  To
+ * keep the order, the old subscription's deliveries are then settled first.
+ */
+static int64_t
+trial_ends_at(const struct consumer *c)
+{
+	bool waits = takes_over(c) && c->consumers != 2 && c->account.unsettled > 0 && c->goal == CONSUMER_RUN;
+
+	return waits ? NO_DEADLINE : c->until;
+}
+
 static void
 end_trial(struct consumer *c)
 {
 	transition(c, ACTIVATE);
-	if (is_successor(c) && prefetch_recovers(&c->prefetch, c->trial_prefetch)) {
+	if (c->goal == CONSUMER_RUN && takes_over(c)) {
 		promote(c, c->trial_prefetch);
 		prefetch_unproven(&c->prefetch);
 		return;
@@ -484,7 +494,7 @@ finish_draining(struct consumer *c, enum consumer_turn turn)
 void
 consumer_run(struct consumer *c, enum consumer_turn turn)
 {
-	if (c->state == TRIAL && turn == TURN_READY && rmq_now() >= c->until)
+	if (c->state == TRIAL && turn == TURN_READY && rmq_now() >= trial_ends_at(c))
 		end_trial(c);
 	if (c->state == IDLE && c->goal != CONSUMER_RUN)
 		transition(c, STOP);
@@ -502,7 +512,7 @@ consumer_deadline(const struct consumer *c, enum consumer_turn turn)
 	if (c->state == DRAINING)
 		return c->goal != CONSUMER_RUN || turn != TURN_STOPS ? drained_at(c, turn) : NO_DEADLINE;
 	if (c->state == TRIAL)
-		return turn == TURN_READY ? c->until : NO_DEADLINE;
+		return turn == TURN_READY ? trial_ends_at(c) : NO_DEADLINE;
 	return c->state == ACTIVE && turn <= TURN_BACKLOG && c->pending == 0 ? replace_at(c) : NO_DEADLINE;
 }
 
@@ -540,12 +550,12 @@ queue_counted(struct consumer *c, const amqp_queue_declare_ok_t *count)
 
 	c->ready = count->message_count;
 	c->consumers = count->consumer_count;
+	if (suspected)
+		c->type = c->consumers > 0 ? RMQ_QUEUE_NOT_STREAM : RMQ_QUEUE_STREAM;
 	if (c->state == DRAINING)
 		drain_answered(c);
 	else if (suspected && c->consumers > 0)
 		prefetch_unproven(&c->prefetch);
-	else if (suspected)
-		c->type = RMQ_QUEUE_STREAM;
 	else if (c->ready > 0)
 		prefetch_retry(&c->prefetch);
 }
@@ -563,10 +573,8 @@ cancelled(struct consumer *c)
 void
 consumer_declared(struct consumer *c, const char *queue, uint32_t messages, uint32_t consumers)
 {
-	if (c->state != IDLE || queue == NULL || strcmp(queue, queue_of(c)) != 0)
-		return;
-	prefetch_declared(&c->prefetch, messages, consumers);
-	c->unused_at = c->prefetch.started_low ? rmq_now() : 0;
+	if (c->state == IDLE && queue != NULL && strcmp(queue, queue_of(c)) == 0)
+		prefetch_declared(&c->prefetch, messages, consumers);
 }
 
 void

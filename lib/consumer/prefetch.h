@@ -9,8 +9,9 @@
  * the first new subscription is a trial, which is withdrawn unless it gets a delivery.  If the queue had messages for
  * it, the prefetch stays as it is.  Otherwise the trial is repeated when the queue reports some.
  *
- * A consumer starts below its initial prefetch only on a queue with a backlog and no other consumer.  There it can
- * always return to the initial one: a single active consumer has no successor, and a stream is subscribed again.
+ * A consumer starts below its initial prefetch only on a queue with a backlog and no other consumer.  To return to
+ * the initial one, a stream is subscribed again, and a single active consumer keeps its trial subscription.  If a
+ * standby has joined since the start, that one becomes active.
  */
 #ifndef RMQ_PREFETCH_H
 #define RMQ_PREFETCH_H

@@ -126,3 +126,12 @@ judge() {
 	judge j 'sleep 5'
 	expect -W 60 --heartbeat 1 -e "$x" --judge ./j -- send -e "$x" -r a hello
 }
+
+@test "--none ends although steady traffic keeps the judge busy" {
+	judge j 'sleep 0.3; exit 1'
+	spawn_proxy --delay 0.2
+	spawn traffic sh -c 'until [ -e began ]; do sleep 0.1; done; sleep 1.9; yes | send -e "$0" -r key -l --rate 50' "$x"
+	spawn watcher expect -W 2 -e "$x" -u "$through$past$vhost" --none --judge ./j -- touch began
+	await 60 gone "$watcher_pid"
+	wait "$watcher_pid" || grep -q "the judge is still running" watcher.err
+}

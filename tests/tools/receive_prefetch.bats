@@ -150,3 +150,46 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 	for count in {2000..20000..2000}; do await 60 has_lines "$count" recv.out; done
 	cmp recv.out "$wanted"
 }
+
+@test "a count leaves nothing redelivered after the low start" {
+	seq 500 | send -q "$q" -l
+	for count in 10 64 70 100; do
+		receive -q "$q" -c "$count" -J >>got
+	done
+	receive -q "$q" --until-empty -J >>got
+	[ "$(wc -l <got)" -eq 500 ]
+	[ "$(redelivered got)" -eq 0 ]
+}
+
+@test "copies of a stream's messages in a quorum queue keep their order while the prefetch rises" {
+	queue declare --queue-type=quorum "$q"
+	seq 1500 | send -q "$q" -l -H x-stream-offset:int=7
+	receive -q "$q" --until-empty --no-sync >got
+	seq 1500 | cmp - got
+}
+
+@test "the low start of a stream without --offset ends without a gap or a repeat" {
+	need_control ctl
+	queue declare --queue-type=stream "$q"
+	seq -f old%g 10 | send -q "$q" -l
+	await_depth 60 10 "$q"
+	spawn recv receive -q "$q" --no-sync
+	await 60 has_prefetch 4
+	seq 500 | send -q "$q" -l
+	await 60 has_lines 500 recv.out
+	await 60 has_prefetch 64
+	seq 500 | cmp - recv.out
+}
+
+@test "a standby that joins during the low start takes over in order" {
+	need_control ctl
+	queue declare --single-active-consumer "$q"
+	seq 200 | send -q "$q" -l
+	spawn_proxy --delay 0.5
+	spawn first receive -q "$q" -u "$through$past$vhost" -o got
+	await_consumers 60 1 "$q"
+	spawn standby receive -q "$q" -o got
+	await 60 has_lines 200 got
+	seq 200 | cmp - got
+	await 60 has_prefetch 128
+}

@@ -180,8 +180,8 @@ deliver_acks(struct receiver *r)
 	    r->link.loss == NULL;
 	uint64_t tag = acker_decide(&r->acker, &(struct acker_facts){ .now = rmq_now(),
 	    .settled = checkpoints ? r->acker.printed : r->out.settled,
-	    .group = running && !checkpoints ? r->out.group : 0, .prefetch = r->sources->pace.n, .taken = r->taken,
-	    .count = spares_rest ? limit_options.count : -1 });
+	    .group = running && !checkpoints ? r->out.group : 0, .prefetch = rmq_window(r->mq, 0).prefetch,
+	    .taken = r->taken, .count = spares_rest ? limit_options.count : -1 });
 
 	if (tag != 0)
 		unsettled_ack_through(r->scan.unsettled, tag);

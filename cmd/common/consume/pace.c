@@ -86,9 +86,9 @@ pace_lost(struct pace *p, const struct pace_facts *f, bool timed_out)
 static uint64_t
 towards_usual(const struct pace *p, const struct pace_facts *f)
 {
-	uint64_t n = within_capacity(p, f, MIN(p->usual, f->remaining - MIN(p->n, f->remaining)));
+	uint64_t wanted = MIN(p->usual, f->remaining - MIN(p->n, f->remaining)), n = within_capacity(p, f, wanted);
 
-	return n == p->usual || n >= 2 * p->n ? n : 0;
+	return n > p->n && (n == wanted || n >= 2 * p->n) ? n : 0;
 }
 
 static uint64_t

@@ -21,6 +21,7 @@ static const struct row {
 	{ "a large one on a narrow link keeps it", 4, 1, LARGE, NARROW, 0, PLAIN, 0 },
 	{ "a medium one raises it to the link's capacity", 4, 1, 9999, NARROW, 0, PLAIN, 25 },
 	{ "both subscriptions together stay within --count", 4, 1, SMALL, 0, 66, PLAIN, 62 },
+	{ "a small --count gets its rest at once", 4, 1, SMALL, 0, 10, PLAIN, 6 },
 	{ "a prefetch that is not used up stays", 64, 63, SMALL, 0, 0, PLAIN, 0 },
 	{ "one that is used up quickly grows", 64, 64, SMALL, 0, 0, PLAIN, 512 },
 	{ "one that is used up slowly stays", 64, 64, SMALL, 0, 0, SLOW, 0 },
