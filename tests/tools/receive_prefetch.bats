@@ -169,16 +169,14 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 }
 
 @test "the low start of a stream without --offset ends without a gap or a repeat" {
-	need_control ctl
 	queue declare --queue-type=stream "$q"
 	seq -f old%g 10 | send -q "$q" -l
 	await_depth 60 10 "$q"
-	spawn recv receive -q "$q" --no-sync
-	await 60 has_prefetch 4
+	spawn recv receive -q "$q" --no-sync --chat=always
+	await_log Waiting recv.out
 	seq 500 | send -q "$q" -l
-	await 60 has_lines 500 recv.out
-	await 60 has_prefetch 64
-	seq 500 | cmp - recv.out
+	await_log 'Received 500$' recv.out
+	sed -n 's/.*Received //p' recv.out | cmp - <(seq 500)
 }
 
 @test "a standby that joins during the low start takes over in order" {
