@@ -274,7 +274,7 @@ publisher_confirm(struct publisher *p, uint64_t tag, bool multiple, bool ack, pu
 {
 	uint64_t last = multiple && tag == 0 ? p->unsent - 1 : p->tag_base + tag - 1;
 	uint64_t i = multiple ? p->first : last;
-	size_t bytes = 0;
+	size_t messages = 0, bytes = 0;
 
 	if (last >= p->unsent || i > last || (!multiple && i < p->first) ||
 	    (!multiple && record_at(p, i)->flags & RECORD_DONE))
@@ -283,11 +283,12 @@ publisher_confirm(struct publisher *p, uint64_t tag, bool multiple, bool ack, pu
 	for (; i <= last; i++) {
 		if (record_at(p, i)->flags & RECORD_DONE)
 			continue;
+		messages++;
 		bytes += record_wire_size(p, record_at(p, i));
 		if (!settle(p, i, ack, report, arg))
 			return rmq_no_memory(e);
 	}
-	window_confirmed(&p->window, bytes, rmq_now());
+	window_confirmed(&p->window, messages, bytes, rmq_now());
 	if (ack)
 		widen(p);
 	forget_settled(p);

@@ -4,6 +4,8 @@
 
 #include "session/window.h"
 
+enum { LEAST_BYTES_PER_MS = 8, MAX_LATENCY_MS = 4000 };
+
 void
 window_init(struct window *w)
 {
@@ -16,6 +18,7 @@ window_written(struct window *w, size_t bytes, int64_t now)
 	w->in_flight += bytes;
 	if (w->sample_size == 0) {
 		w->sample_start = now;
+		w->from_idle = w->in_flight == bytes;
 		w->sample_confirmed = 0;
 	}
 	if (w->sample_confirmed == 0)
@@ -23,18 +26,21 @@ window_written(struct window *w, size_t bytes, int64_t now)
 }
 
 void
-window_confirmed(struct window *w, size_t bytes, int64_t now)
+window_confirmed(struct window *w, size_t messages, size_t bytes, int64_t now)
 {
 	uint64_t elapsed_ms = (uint64_t)MAX(now - w->sample_start, 1), by_rate, ceiling;
+	uint64_t transfer_ms = bytes / MAX(messages, 1) / LEAST_BYTES_PER_MS;
 
 	w->in_flight -= bytes;
 	w->confirmed += bytes;
 	if (w->sample_size == 0)
 		return;
+	if (w->from_idle && w->sample_confirmed == 0)
+		w->latency_ms = MIN(elapsed_ms - MIN(transfer_ms, elapsed_ms), MAX_LATENCY_MS);
 	w->sample_confirmed += bytes;
-	by_rate = w->sample_confirmed * WINDOW_TARGET_MS / elapsed_ms;
+	by_rate = w->sample_confirmed * (WINDOW_TARGET_MS + w->latency_ms) / elapsed_ms;
 	ceiling = w->after_loss ? w->confirmed / 4 : WINDOW_GAIN * w->sample_confirmed;
-	if (elapsed_ms >= WINDOW_TARGET_MS)
+	if (elapsed_ms >= WINDOW_TARGET_MS + w->latency_ms)
 		w->limit = MAX(by_rate, WINDOW_INITIAL_BYTES);
 	else if (w->sample_confirmed >= w->sample_size)
 		w->limit = MAX(w->limit, MIN(by_rate, ceiling));

@@ -7,6 +7,10 @@
  * sample only raises the limit, because the publisher may have had little to send, and by a bounded factor, because a
  * shaped link lets a short burst pass at full speed.
  *
+ * A broker with a slow disk is late with every confirm, however little is in flight.  That latency is added to the
+ * target, or it would look like a narrow link.  It is the wait for the first confirm after an idle moment, less the
+ * time that such a message takes on the narrowest link that we expect.
+ *
  * A lost connection can duplicate all that was in flight, and the next one may be lost too.  After a loss, the limit
  * therefore grows only to a quarter of what the new connection has confirmed.
  */
@@ -24,13 +28,15 @@ struct window {
 	uint64_t	 limit, in_flight;		/* bytes; a message may begin while in_flight is lower */
 	uint64_t	 sample_size, sample_confirmed;	/* bytes; the size is 0 between samples */
 	int64_t		 sample_start;
+	bool		 from_idle;			/* nothing was in flight when the sample began */
+	uint64_t	 latency_ms;
 	uint64_t	 confirmed;			/* bytes, on this channel */
 	bool		 after_loss;
 };
 
 void	window_init(struct window *w);
 void	window_written(struct window *w, size_t bytes, int64_t now);
-void	window_confirmed(struct window *w, size_t bytes, int64_t now);	/* by an ack or a nack */
+void	window_confirmed(struct window *w, size_t messages, size_t bytes, int64_t now);	/* by an ack or a nack */
 /* Starts over on a new channel.  `ignored' means that the broker refused the old one before it read any message. */
 void	window_restart(struct window *w, bool ignored);
 

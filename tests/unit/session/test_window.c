@@ -3,7 +3,7 @@
 #include "peer.h"
 #include "session/window.h"
 
-enum action { END, WRITE, CONFIRM, LOSE, REFUSE };
+enum action { END, WRITE, CONFIRM, CONFIRM_100, LOSE, REFUSE };
 enum { INITIAL = WINDOW_INITIAL_BYTES };
 
 /* 20,000 bytes are confirmed within 10 ms, which raises the limit to 320,000. */
@@ -35,6 +35,9 @@ static const struct row {
 	{ "a link that slows down lowers it early", 24000,
 	    { FAST, { WRITE, 160000, 1000 }, { CONFIRM, 32000, 5000 } } },
 	{ "a stall lowers it to the initial limit", INITIAL, { FAST, { WRITE, 160000, 10 }, { CONFIRM, 100, 9000 } } },
+	{ "confirms that always take 3 s double it each time", 79333,
+	    { { WRITE, 20000, 0 }, { CONFIRM_100, 20000, 3000 }, { WRITE, 40000, 3000 }, { CONFIRM_100, 40000, 6000 } } },
+	{ "a large message's transfer is no latency", 24000, { { WRITE, 80000, 0 }, { CONFIRM, 80000, 10000 } } },
 	{ "a new connection starts small", INITIAL, { FAST, { WRITE, 160000, 10 }, { LOSE } } },
 	{ "and grows to a quarter of what it confirms", 25000,
 	    { FAST, { WRITE, 160000, 10 }, { LOSE }, { WRITE, 100000, 20 }, { CONFIRM, 100000, 30 } } },
@@ -58,8 +61,8 @@ each_history_has_its_limit(void **state)
 		for (const struct event *e = r->events; e->action != END; e++)
 			if (e->action == WRITE)
 				window_written(&w, e->bytes, e->at_ms);
-			else if (e->action == CONFIRM)
-				window_confirmed(&w, e->bytes, e->at_ms);
+			else if (e->action == CONFIRM || e->action == CONFIRM_100)
+				window_confirmed(&w, e->action == CONFIRM ? 1 : 100, e->bytes, e->at_ms);
 			else
 				window_restart(&w, e->action == REFUSE);
 		if (w.limit != r->limit)
