@@ -3,8 +3,8 @@
  * Resolving, connecting and securing: a state machine that transport_advance()
  * moves on until it is up.  Each address gets an equal share of the time that
  * is left, so that a black-holed one does not use up the others' chance.
- * One that accepts gets half of the rest for TLS and the broker's greeting: the
- * login would not fit into less time than these take.
+ * One that accepts gets three quarters of the rest for TLS and the broker's
+ * greeting, because a busy broker is more likely than an address that hangs.
  *
  * A slow lookup is kept for the host's next attempt, which then has all its
  * time to connect.  Otherwise each attempt looks the name up again.
@@ -208,7 +208,7 @@ connected(struct transport *t, struct rmq_error *e)
 		return connect_from(t, error, e);
 	}
 	t->round_trip = measure_round_trip(t);
-	t->address_deadline = transport_has_next(t) ? (rmq_now() + t->deadline) / 2 : t->deadline;
+	t->address_deadline = transport_has_next(t) ? (rmq_now() + 3 * t->deadline) / 4 : t->deadline;
 	if (t->uri->tls)
 		return secure(t, e);
 	t->state = TRANSPORT_UP;

@@ -47,7 +47,7 @@ quietly() { run -0 "$@" && [ -z "$output" ]; }
 	spawn_forward TCP-LISTEN:0,bind=127.0.0.1 "$address"
 	for behaviour in reset close http hang; do
 		spawn_decoy ::1 "$port" "$behaviour"
-		quietly send -u "$login@localhost:$port$vhost" -q "$q" -W 6 "$behaviour"
+		quietly send -u "$login@localhost:$port$vhost" -q "$q" -W 10 "$behaviour"
 		[ "$(grep -c accepted decoy.out)" -eq 1 ]
 		end_decoy
 	done
@@ -61,7 +61,7 @@ quietly() { run -0 "$@" && [ -z "$output" ]; }
 	spawn_forward "OPENSSL-LISTEN:0,bind=127.0.0.1,verify=0,cert=$tls/server.pem,key=$tls/server.key" "$address"
 	for behaviour in reset close hang; do
 		spawn_decoy ::1 "$port" "$behaviour"
-		quietly send -u "amqps:${login#*:}@localhost:$port$vhost" --tls-ca "$tls/ca.pem" -q "$q" -W 6 x
+		quietly send -u "amqps:${login#*:}@localhost:$port$vhost" --tls-ca "$tls/ca.pem" -q "$q" -W 10 x
 		end_decoy
 	done
 }
