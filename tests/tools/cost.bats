@@ -125,7 +125,8 @@ receive_lines() { # COUNTER N OPTION...
 	for pattern in '\S+ \S+ (ERROR|INFO)' '^x|(?<id>\w{2,}) ERROR' '\d.*x)' '\S+ \w{32}' \
 		'\d{4}.{20}ERROR' '\d{4}.{20}ERROR.*' '\d+.{20}ERROR' '\d{4}.{20}ERROR|(\S+) INFO' \
 		'\d{4}.{10}.{10}ERROR\s+' '\d+.{12,60}ERROR' '\w+ ?.*x\d{1,20}' '\d.*x.{12,60}y' '\d\w*x\d{12,60}' \
-		'(\S+) ([0-9a-f]{32}) ERROR' '(\w{2,}|\S+) .{20}ERROR' '\s*(\S+) .{20}ERROR'; do
+		'(\S+) ([0-9a-f]{32}) ERROR' '(\w{2,}|\S+) .{20}ERROR' '\s*(\S+) .{20}ERROR' '\d\S+ .{10,20}ERROR' \
+		'(\w+ ){3}.{8,40}ERROR'; do
 		echo "$pattern"
 		/usr/bin/python3 -S - send -q costs -l --multiline "$pattern" -f hex <<-'END'
 			import resource, subprocess, sys

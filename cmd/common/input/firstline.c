@@ -21,7 +21,7 @@
 
 enum { CLASS = -1 };	/* a parse function returns this instead of a byte if it has added a class to the set */
 enum { NUL_SUBSTITUTE = 0x1a };	/* ASCII SUB stands for NUL, which would end a string */
-enum { MAX_SMALL_COUNT = 12 };
+enum { MAX_SMALL_COUNT = 12, MAX_SMALL_BITS = 15 };
 
 /* glibc scans a line anew from each of its bytes.  musl scans it once, and only gets slower with a leading "^.*". */
 #if defined(__GLIBC__)
@@ -56,10 +56,10 @@ struct branch {
 	size_t		 leading_depth;	/* how many of those a match can begin with */
 	bool		 leading;	/* a match can begin at `next', which is in no repeated group */
 	struct atom	 atom, previous;
-	long		 counted;	/* the sum of count_bits() of adjacent counts, as in ".{10}.{1,10}" */
+	long		 counted, bits;	/* sums of the minimums and count_bits() of adjacent counts: ".{10}.{1,10}" */
 	bool		 unbounded;	/* it has "*", "+" or "{N,}" */
 	bool		 wildcard;	/* it has ".*" or the like, other than at its start */
-	bool		 large_count;	/* `counted' has exceeded MAX_SMALL_COUNT before any wildcard */
+	bool		 large_count;	/* one of these sums has exceeded its limit before any wildcard */
 };
 
 static _Noreturn void
@@ -230,8 +230,9 @@ translate_repetition(struct branch *b, size_t len, FILE *out)
 	else	/* musl needs the 0 of "{0,4}". */
 		fprintf(out, "%c%s%.*s", *s, comma == s + 1 ? "0" : "", (int)len - 1, s + 1);
 	b->unbounded |= unbounded;
-	b->counted += is_count && b->atom.overlaps ? count_bits(min, max) : 0;
-	b->large_count |= b->counted > MAX_SMALL_COUNT && !b->wildcard;
+	b->counted += is_count && b->atom.overlaps ? min : 0;
+	b->bits += is_count && b->atom.overlaps && s[-1] != ')' ? count_bits(min, max) : 0;
+	b->large_count |= (b->counted > MAX_SMALL_COUNT || b->bits > MAX_SMALL_BITS) && !b->wildcard;
 	b->wildcard |= unbounded && b->atom.is_dot && !b->atom.leading;
 	b->leading |= b->atom.leading && min == 0;
 	for (int c = 0; c <= UCHAR_MAX && min == 0; c++)
@@ -270,7 +271,7 @@ translate_atom(struct branch *b, FILE *out)
 	}
 	note_atom(b, &p, b->leading && !is_anchor);
 	if (!b->atom.is_dot && *p.next != '{')
-		b->counted = 0;
+		b->counted = b->bits = 0;
 	b->leading = false;
 	b->next = p.next;
 }
