@@ -22,6 +22,7 @@ struct search {
 	enum stage	 stage;
 	uint64_t	 cookie;	/* of the count in flight; 0: none is */
 	enum source_kind kind;		/* what that count has shown */
+	bool		 counted_empty;
 	int64_t		 reading_since;	/* -1 unless the stage is READING and the session is connected */
 	int64_t		 chunk_end;	/* the offset after the latest delivery at "last"; 0: there was none */
 	unsigned	 deliveries;	/* of the current subscription at "last" */
@@ -127,8 +128,9 @@ static void
 on_lost(struct lookback *l, unsigned source)
 {
 	struct search *s = &l->searches[source];
+	bool may_be_empty = s->counted_empty && rmq_window(l->scan->mq, 2 * l->nqueues + source).owed == 0;
 
-	if (is_silent(l, s, STREAM_QUIET_MS) || (s->stage == CLOSING && s->chunk_end == 0))
+	if (may_be_empty && (is_silent(l, s, STREAM_QUIET_MS) || (s->stage == CLOSING && s->chunk_end == 0)))
 		start_at_end(l, source);
 	else if (s->stage != FOUND)
 		set_stage(l, source, CHECKING);
@@ -148,6 +150,7 @@ lookback_event(struct lookback *l, const struct rmq_event *e)
 			s->cookie = rmq_look_at_queue(l->scan->mq, l->queues[i]);
 		} else if (e->type == RMQ_ANSWERED && e->cookie == s->cookie) {
 			s->cookie = 0;
+			s->counted_empty = e->messages == 0;
 			s->kind = e->consumers > 0 ? KIND_QUEUE : KIND_STREAM;
 			if (s->kind == KIND_STREAM && !scan_stopping(l->scan))
 				set_stage(l, i, READING);
@@ -163,16 +166,17 @@ advance(struct lookback *l, unsigned source)
 	struct search *s = &l->searches[source];
 	struct rmq *mq = l->scan->mq;
 	unsigned at_last = 2 * l->nqueues + source;
+	uint16_t prefetch = rmq_window(mq, at_last).prefetch;	/* 1 after a long message was lost */
 	bool closed;
 
 	if (is_silent(l, s, scan_stopping(l->scan) ? STREAM_QUIET_MS : STREAM_FIRST_MESSAGE_MS))
 		set_stage(l, source, CLOSING);
 	closed = s->stage == CLOSING && !rmq_window(mq, at_last).subscribed;
 	if (((s->stage == READING || s->stage == CLOSING) && s->first_new < INT64_MAX) ||
-	    (closed && (s->deliveries < PREFETCH || s->chunk_end == 0 || scan_stopping(l->scan)))) {
+	    (closed && (s->deliveries < prefetch || s->chunk_end == 0 || scan_stopping(l->scan)))) {
 		start_at_end(l, source);
 	} else if (closed) {
-		rmq_read_from(mq, at_last, (uint64_t)s->chunk_end - 1);
+		rmq_read_from(mq, at_last, (uint64_t)s->chunk_end - (prefetch > 1));
 		set_stage(l, source, READING);
 	}
 	if ((s->kind == KIND_STREAM && s->held_tag != 0) || (s->stage == FOUND && !limit_options.until_empty))
