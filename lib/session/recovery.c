@@ -11,7 +11,7 @@
 #include "session/session.h"
 
 enum {
-	ATTEMPT_LIMIT = 10000, REFUSALS = 5,
+	ATTEMPT_LIMIT = 10000, REFUSALS = 5, POISON_MS = 1000,
 	SECOND_OPINION = 2	/* what one node refuses in the middle of a fail-over, the next one does not */
 };
 
@@ -257,6 +257,17 @@ fail_order_in_doubt(struct rmq *mq, const struct rmq_error *e)
 	return true;
 }
 
+/*
+ * Whether acks show that no message caused the loss.  A poison message ends each connection at once, and a few more of
+ * the messages before it may be acknowledged each time.  A scan's pages start at 1, so they spare its neighbours.
+ */
+static bool
+got_further(const struct rmq *mq, const struct consumer *c, const struct rmq_error *e)
+{
+	return consumers_progressed(mq->consumers) && !is_crash(e) &&
+	    (consumer_status(c).browses || rmq_now() - POISON_MS >= mq->ready_at);
+}
+
 /* Returns true if the session has failed; otherwise the error may get a remark. */
 static bool
 fail_on_poison(struct rmq *mq, struct rmq_error *e)
@@ -266,7 +277,7 @@ fail_on_poison(struct rmq *mq, struct rmq_error *e)
 	struct consumer *c, *suspect = NULL;
 
 	for (size_t i = 0; !is_refusal(e) && (c = consumers_at(mq->consumers, i)) != NULL; i++)
-		if (consumer_closed(c, suspicious, !is_crash(e) && consumers_progressed(mq->consumers)))
+		if (consumer_closed(c, suspicious, got_further(mq, c, e)))
 			suspect = c;
 	if (suspect == NULL)
 		return false;

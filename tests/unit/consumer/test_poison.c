@@ -90,12 +90,46 @@ new_messages_are_progress(void **state)
 	peer_close(&p);
 }
 
+/* Each of three connections lasts this long, and acknowledges another redelivered message. */
+static bool
+cuts_isolate(int64_t lasts_ms)
+{
+	struct peer p;
+	bool isolates = false;
+
+	peer_listen(&p, &(struct rmq_config){ .retry_limit = -1 });
+	rmq_consume(p.mq, &(struct rmq_consumer){ .queue = "q", .prefetch = 10 });
+	for (const char *key = "abc"; *key != '\0'; key++) {
+		connect_with(&p, 10);
+		peer_send(&p, AMQP_BASIC_DELIVER_METHOD, &(amqp_basic_deliver_t){ .consumer_tag = peer_string("c0"),
+		    .delivery_tag = 1, .redelivered = true, .routing_key = peer_string(key) });
+		peer_header(&p, AMQP_BASIC_CLASS, 0);
+		rmq_ack(p.mq, peer_event(&p, RMQ_DELIVERED)->tag, false);
+		peer_expect(&p, AMQP_BASIC_ACK_METHOD);
+		peer_wait(&p, lasts_ms);
+		peer_hang_up(&p);
+		isolates = strstr(peer_event(&p, RMQ_LOST)->text, "one message at a time") != NULL;
+		peer_wait(&p, 5000);
+	}
+	peer_close(&p);
+	return isolates;
+}
+
+static void
+first_acks_are_progress_unless_the_connection_ends_at_once(void **state)
+{
+	(void)state;
+	assert_false(cuts_isolate(1000));
+	assert_true(cuts_isolate(999));
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(shrinks_and_recovers),
 		cmocka_unit_test(new_messages_are_progress),
+		cmocka_unit_test(first_acks_are_progress_unless_the_connection_ends_at_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
