@@ -49,7 +49,7 @@ foreach(script IN LISTS lints)
   set_tests_properties(lint_${name} PROPERTIES LABELS "lint;first" TIMEOUT 600
     SKIP_RETURN_CODE 77 ENVIRONMENT "${environment}")
 endforeach()
-set_tests_properties(lint_scripts lint_reconfigure PROPERTIES LABELS "lint;slow")
+set_tests_properties(lint_scripts lint_reconfigure PROPERTIES LABELS "lint;slow" TIMEOUT 2400)
 
 if(NOT BATS)
   return()
