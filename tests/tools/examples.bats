@@ -94,7 +94,8 @@ make_files() {
 		#!/bin/sh
 		price=$(rpc-call -q prices -W 60 '{"sku": "A17"}') && echo "total: $price"
 	END
-	echo '[{"payload": "x", "properties": {"headers": {"eta": "undefined"}}, "message_count": 0}]' >dump.json
+	echo '[{"payload": "x", "properties": {"delivery_mode": 2, "headers": {"eta": "undefined"}}, "message_count": 0}]' \
+		>dump.json
 	chmod +x run-tests resize job fib place-order check-order page-me thumbnail scale checkout
 }
 
@@ -292,7 +293,8 @@ start_webhook() {
 	printf one >rabtap-1.dat
 	echo '{"Exchange": "", "RoutingKey": "k", "DeliveryMode": 2, "DeliveryTag": 1, "Headers": null, "Body": ""}' >rabtap-1.json
 	printf two >msg-0000
-	echo '{"headers": null, "properties": {"timestamp": "2026-11-23 08:00:00 +0100 CET"}}' >msg-0000-headers+properties.json
+	echo '{"headers": null, "properties": {"delivery_mode": 2, "timestamp": "2026-11-23 08:00:00 +0100 CET"}}' \
+		>msg-0000-headers+properties.json
 	make_photos
 	drop_all
 	classic_ledger
@@ -475,12 +477,14 @@ replacement() { sed -n '/^### Change a classic/,/^### Record/p' "$root/docs/reci
 
 # Each example that moves old-orders and then deletes it must give up instead.
 refuse_deletion() { # SECS
-	local page line
+	local page line status
 	declare_queue orders
 	while read -r page; do
 		line=$(awk '/^rmq move.* old-orders .*&&/, /queue delete/' "$page")
-		run -1 sh -c "${line/wait --done/& -W $1}"
-		[[ $output == *"timed out after $1 s: queue 'old-orders' still has 1 "* ]]
+		status=0
+		sh -c "${line/wait --done/& -W $1}" 2>refusal || status=$?
+		[ "$status" -eq 1 ]
+		grep -F "timed out after $1 s: queue 'old-orders' still has 1 " refusal
 	done < <(grep -rl 'queue delete old-orders' "$root/docs" "$root/README.md")
 	[ -n "$line" ]
 }
