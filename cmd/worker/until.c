@@ -104,7 +104,7 @@ gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 	    .may_be_fed = may_be_fed(q, now), .dead_lettered = copies_dead_lettered(c),
 	    .retries = copies_waiting(c), .retries_unknown = c->count_unknown,
 	    .hidden_until = retries && (c->assumed || policy_native()) ? d->due_at : 0, .may_owe = window.may_owe,
-	    .may_be_held = window.owed > 0 || e->others > 0, .undelivered = w->empty.missing,
+	    .may_be_held = window.owed > 0 || e->others > 0, .undelivered = window.owes_long,
 	    .missing_retries = d->retries,
 	    .missing_requeues = d->requeues, .may_delay = rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC &&
 		(rmq_server_release(w->mq) == 0 || version_reaches(w->mq, 4, 3)) };

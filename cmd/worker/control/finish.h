@@ -50,7 +50,7 @@ struct finish_facts {
 	int64_t		 hidden_until;	/* when the last retry is due that waits where it cannot be counted */
 	bool		 may_owe;	/* nothing shows that the broker has noticed a lost connection */
 	bool		 may_be_held;	/* a lost connection or another consumer may hold messages of the queue */
-	bool		 undelivered;	/* a message of a lost connection has not come back, and may be gone */
+	bool		 undelivered;	/* a long message was interrupted, and has not come back */
 	int64_t		 missing_retries, missing_requeues;
 	int64_t		 dead_lettered;	/* how many of the missing jobs the growth of QUEUE.dead can explain */
 	bool		 requeue_pending;	/* a failed job was requeued within the last second, and is not back */
