@@ -7,7 +7,7 @@
 enum {
 	SAMPLE_MS = 500, OVERSLEPT_MS = 1000,
 	INSPECTION_RENEWAL_MS = 5000,
-	IN_FLIGHT_MS = 2000, RECENT_BYTES = 16 << 20,
+	IN_FLIGHT_MS = 2000, RECENT_MS = 4000, RECENT_BYTES = 16 << 20,
 	LEAST_BYTES_PER_S = 8000, MAX_ALLOWANCE_S = 600
 };
 
@@ -131,7 +131,7 @@ movement_wake(struct movement *m, int64_t now, bool unread, size_t bytes_read)
 	if (bytes_read == 0)
 		return;
 	m->message_ms += m->silent_ms;
-	if (m->recent_ms > 2 * IN_FLIGHT_MS || m->recent_bytes > RECENT_BYTES) {
+	if (m->recent_ms > RECENT_MS || m->recent_bytes > RECENT_BYTES) {
 		m->recent_ms /= 2;
 		m->recent_bytes /= 2;
 	}

@@ -31,7 +31,7 @@ static const struct row {
 	{ "it returns when the reader is behind", 512, 1, SMALL, 0, 0, BLOCKED, 64 },
 	{ "an open connection keeps it on a narrow link", 64, 5, LARGE, NARROW, 0, SLOW, 0 },
 	{ "a loss on a narrow link lowers it", 64, 5, LARGE, NARROW, 0, LOST, 2 },
-	{ "but never below one message", 64, 1, 10 * LARGE, NARROW, 0, LOST, 1 },
+	{ "but never below one message", 64, 1, 1000000, NARROW, 0, LOST, 1 },
 	{ "a loss on a fast link returns it", 512, 5, LARGE, 0, 0, LOST, 64 },
 	{ "a consumer timeout shrinks it", 64, 5, SMALL, 0, 0, TIMED_OUT, 16 },
 };
