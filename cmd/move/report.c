@@ -78,7 +78,7 @@ report_failures(const struct mover *m, const struct move_facts *f, const bool *r
 	else if (reports[MOVE_SOURCE])
 		tool_warn("%s%s", from->text, m->plan->source_label);
 	for (enum move_stay reason = 0; reason < STAY_UNMATCHED; reason++)
-		if (reports[MOVE_STAYED + reason])
+		if (reports[MOVE_STAYED + (int)reason])
 			report_stay(m, reason);
 	if (reports[MOVE_GREW])
 		tool_warn("cannot finish moving queue '%s': it grew after the target refused copies", m->plan->source);

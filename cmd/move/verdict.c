@@ -19,11 +19,11 @@ judge_failures(const struct move_facts *f, struct move_verdict *v)
 	const uint64_t *stayed = f->totals.stayed;
 	const int statuses[MOVE_FAILURES] = {
 		[MOVE_RUN] = f->run_status, [MOVE_TARGET] = f->target_status, [MOVE_SOURCE] = f->source_status,
-		[MOVE_STAYED + STAY_RETURNED] = stayed[STAY_RETURNED] > 0 ? EX_NOUSER : EX_OK,
-		[MOVE_STAYED + STAY_REFUSED] = stayed[STAY_REFUSED] > 0 ? f->refused_status : EX_OK,
-		[MOVE_STAYED + STAY_NACKED] = stayed[STAY_NACKED] > 0 ? EX_TEMPFAIL : EX_OK,
-		[MOVE_STAYED + STAY_NOWHERE] = stayed[STAY_NOWHERE] > 0 ? EX_DATAERR : EX_OK,
-		[MOVE_STAYED + STAY_UNTRANSFORMED] = stayed[STAY_UNTRANSFORMED] > 0 ? EX_DATAERR : EX_OK,
+		[MOVE_STAYED + (int)STAY_RETURNED] = stayed[STAY_RETURNED] > 0 ? EX_NOUSER : EX_OK,
+		[MOVE_STAYED + (int)STAY_REFUSED] = stayed[STAY_REFUSED] > 0 ? f->refused_status : EX_OK,
+		[MOVE_STAYED + (int)STAY_NACKED] = stayed[STAY_NACKED] > 0 ? EX_TEMPFAIL : EX_OK,
+		[MOVE_STAYED + (int)STAY_NOWHERE] = stayed[STAY_NOWHERE] > 0 ? EX_DATAERR : EX_OK,
+		[MOVE_STAYED + (int)STAY_UNTRANSFORMED] = stayed[STAY_UNTRANSFORMED] > 0 ? EX_DATAERR : EX_OK,
 		[MOVE_GREW] = f->grew && stayed[STAY_NACKED] == 0 ? EX_TEMPFAIL : EX_OK,
 		[MOVE_PREFETCH_FULL] = f->prefetch_full && stayed[STAY_REPEATED] == 0 ? EX_FEWER : EX_OK,
 		[MOVE_FEWER] = f->totals.selected < f->count && f->signal != SIGINT ? EX_FEWER : EX_OK,

@@ -6,7 +6,7 @@
 #include "peer.h"
 
 #define LINE(cause)	(1u << MOVE_##cause)
-#define STAYED(reason)	(1u << (MOVE_STAYED + STAY_##reason))
+#define STAYED(reason)	(1u << (MOVE_STAYED + (int)STAY_##reason))
 #define ONE(reason)	.totals.stayed[STAY_##reason] = 1
 #define DONE		.closed = true, .drained = true
 #define TERM		.closed = true, .signal = SIGTERM
