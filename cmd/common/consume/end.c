@@ -51,7 +51,7 @@ hurry(struct receiver *r)
 void
 receiver_check_limits(struct receiver *r)
 {
-	if (scan_stopping(&r->scan) && r->peek == NULL)
+	if (scan_stopping(&r->scan) && r->peek == NULL && r->plan->mode != MODE_NO_ACK)
 		link_check_stop(&r->link, r->mq);
 	if (r->hurried)
 		r->give_up_at = scan_extend(&r->scan, r->give_up_at);

@@ -154,14 +154,17 @@ link_active_at(const struct rmq *mq, int64_t active_at)
 	return arriving_at > active_at ? arriving_at : active_at;
 }
 
+/* No prefetch shortens the wait for a single message. */
 void
 link_check_stop(struct link *l, const struct rmq *mq)
 {
 	enum { SLOW_STOP_MS = 5000 };
 
-	if (l->slow_stop_at == 0)
+	if (l->slow_stop_at == 0) {
 		l->slow_stop_at = rmq_now() + SLOW_STOP_MS;
-	if (rmq_progress(mq).arriving_at < l->slow_stop_at)
+		l->delivered = false;
+	}
+	if (!l->delivered || rmq_progress(mq).arriving_at < l->slow_stop_at)
 		return;
 	l->slow_stop_at = INT64_MAX;
 	tool_warn("the stop waits for prefetched messages that are still arriving; a lower --prefetch shortens that");

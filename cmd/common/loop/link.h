@@ -25,6 +25,7 @@ struct link {
 	int64_t	 idle_ms;	/* of the last RMQ_LOST */
 	bool	 idle_timeout;	/* the last two connections were closed after about the same idle time */
 	int64_t	 slow_stop_at;	/* from when an arriving message makes the stop slow; 0: no stop yet */
+	bool	 delivered;	/* a message has arrived completely since the stop began */
 	const char *loss;	/* what was lost last, the connection or the messages, in words; NULL: nothing */
 	char	 lost[256];	/* and why */
 	enum rmq_refusal_kind cause;
@@ -41,6 +42,7 @@ void	link_repeated(struct link *l);
 static inline void
 link_delivered(struct link *l, const struct rmq_delivery *d)
 {
+	l->delivered = true;
 	if (d->repeated)
 		link_repeated(l);
 }
