@@ -118,10 +118,15 @@ foreach(file IN LISTS scenarios)
   endforeach()
 endforeach()
 set_property(TEST tools_smoke APPEND PROPERTY LABELS smoke) # scripts/test --quick
-set_tests_properties(conservation_compare.slow conservation_conservation.slow links_table.slow PROPERTIES COST 150000)
+# Its hundred cells have time limits, which the broker misses beside the starts of other brokers. It runs first, so
+# that no other test has to end before it.
+set_tests_properties(links_table.slow PROPERTIES RUN_SERIAL ON COST 400000)
+set_tests_properties(conservation_compare.slow conservation_conservation.slow PROPERTIES COST 150000)
 # These take minutes, although their files are small.
 set_tests_properties(compat_compat.slow endings_table.slow faults_memory.slow tools_static.slow lint_scripts
   PROPERTIES COST 140000)
+set_tests_properties(healthy_days.slow tools_scan.slow tools_worker_stall.slow topologies_topologies.slow
+  conservation_progress.slow PROPERTIES COST 110000)
 set_tests_properties(hostile_hostile.slow PROPERTIES PROCESSORS 4) # it plays many scenes at once
 
 add_test(NAME soak_fuzz COMMAND ${PROJECT_SOURCE_DIR}/scripts/fuzz 600)
