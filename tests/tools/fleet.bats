@@ -106,7 +106,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 
 @test "--watch on a small terminal says how much is not shown" {
 	start_workers a b c
-	run -0 on_terminal "stty rows 4; timeout -s INT 2 fleet --watch=0.1 -c 3 $f || true"
+	run -0 on_terminal "stty rows 4; timeout --foreground -s INT 2 fleet --watch=0.1 -c 3 $f || true"
 	[[ $output == *"$host"*'(2 more lines)'* ]]
 }
 
