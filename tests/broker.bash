@@ -95,9 +95,10 @@ strictly() { # HELPER ARG...
 	"$@"
 }
 
-# Reading a FIFO that nobody writes is a pause without a new process.
+# Reading a FIFO that nobody writes is a pause without a new process. The pause grows from 50 to 400 ms, because
+# a long wait at the first pace would take a tenth of a processor.
 poll() { # SECS COMMAND...
-	local secs=$(($1 > least_wait ? $1 : least_wait))
+	local secs=$(($1 > least_wait ? $1 : least_wait)) poll_ms=50 poll_pause
 	local end=$((SECONDS + secs))
 	shift
 	until "$@"; do
@@ -106,7 +107,9 @@ poll() { # SECS COMMAND...
 			return 1
 		fi
 		[ -p "$BATS_RUN_TMPDIR/pause" ] || mkfifo "$BATS_RUN_TMPDIR/pause" 2>/dev/null
-		read -r -t 0.05 _ <>"$BATS_RUN_TMPDIR/pause" || :
+		printf -v poll_pause 0.%03d "$poll_ms"
+		read -r -t "$poll_pause" _ <>"$BATS_RUN_TMPDIR/pause" || :
+		poll_ms=$((poll_ms < 380 ? poll_ms * 21 / 20 : 400))
 	done
 }
 
