@@ -25,7 +25,7 @@ ctl_translate() { # ARG...
 	done
 	case "${#words[@]} ${words[*]}" in
 	'2 eval '*) expression="io:format(\"~p~n\", [begin ${words[1]%.} end])" ;;
-	'2 set_vm_memory_high_watermark 0.'*) expression="vm_memory_monitor:set_vm_memory_high_watermark(${words[1]})" ;;
+	'2 set_vm_memory_high_watermark 0'*) expression="vm_memory_monitor:set_vm_memory_high_watermark(${words[1]})" ;;
 	'2 set_disk_free_limit '*) expression="rabbit_disk_monitor:set_disk_free_limit(binary_to_list(${args[1]}))" ;;
 	'4 set_policy '*)
 		expression="rabbit_policy:parse_set($vhost, ${args[1]}, ${args[2]}, ${args[3]}, 0, <<\"all\">>, <<\"rmq-tools\">>)" ;;
