@@ -159,7 +159,12 @@ class Sender(Run):
         self.source.done = told
 
     def take_report(self, report, checkpoint):
-        told = report["next_input_offset"] + (0 if self.source.by_checkpoint else self.start)
+        if report["next_input_offset"] is None:  # The signal came before it had opened its input.
+            told = self.start
+            check(report["status"] == 128 + signal.SIGTERM and report["confirmed"] == report["in_doubt"] == 0,
+                  f"{self} reports {report}")
+        else:
+            told = report["next_input_offset"] + (0 if self.source.by_checkpoint else self.start)
         check(told == checkpoint or not self.source.by_checkpoint, f"{self} reports {report}, checkpoint {checkpoint}")
         self.confirmed, self.in_doubt, self.unsent = report["confirmed"], report["in_doubt"], report["unsent"]
         real = 128 - self.status if self.status < 0 else self.status
