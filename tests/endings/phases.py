@@ -5,6 +5,7 @@ import contextlib
 import socket
 import struct
 import threading
+import time
 
 import proxy
 
@@ -54,6 +55,7 @@ class PhaseProxy:
         self.phase, self.kind = phase, kind
         self.reached, self.resumed = threading.Event(), threading.Event()
         self.steps = 0
+        self.connected_at = None  # time of the first connection; the program's -W has begun by then
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.address = "127.0.0.1:%d" % self.listener.getsockname()[1]
         self.clients = []
@@ -65,6 +67,7 @@ class PhaseProxy:
                 self.handle(self.listener.accept()[0])
 
     def handle(self, client):
+        self.connected_at = self.connected_at or time.monotonic()
         self.clients.append(client)
         if self.phase not in ("Refusing", "Silent"):
             proxy.connect(client, Answers(self, client))

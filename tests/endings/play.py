@@ -29,7 +29,10 @@ from kinds import KINDS, PATIENCE, wait_until  # noqa: E402
 from phases import PhaseProxy  # noqa: E402
 
 STOPS = {"TERM": signal.SIGTERM, "INT": signal.SIGINT, "-W": None}
-TIME_LIMITS = 3, 9, 27  # seconds; the next is used only after TooLate
+# Seconds; the next is used only after TooLate. They stay well below 10 s, after which a program may rightly give up on
+# the silent proxy.
+TIME_LIMITS = 3, *[6] * 15
+MARGIN = 1.5  # seconds of -W that must remain when the phase is reached
 PARALLEL = 24  # most cells wait for a time limit
 
 
@@ -81,11 +84,11 @@ def stop_in_phase(cell, kind, proxy, limit):
         await_reaction(process)
         if STOPS[cell.stop]:
             process.send_signal(STOPS[cell.stop])
-        elif time.monotonic() - started > limit / 2:
+        elif time.monotonic() - started > limit - MARGIN:
             raise TooLate
-        else:
+        elif proxy.reached.is_set():
             with contextlib.suppress(subprocess.TimeoutExpired):
-                process.wait(limit + 0.1)
+                process.wait(proxy.connected_at + limit + 0.1 - time.monotonic())
         assert proxy.reached.is_set(), f"the phase was not reached: {kind.text('stderr')}"
         await_reaction(process)
         proxy.resumed.set()
