@@ -42,7 +42,7 @@ class Cell(namedtuple("Cell", "command kind phase stop status")):
 
 
 class TooLate(Exception):
-    """The program did not reach its phase well within its time limit, so the run says nothing about the cell."""
+    """The program did not reach its phase well within its time limits, so the run says nothing about the cell."""
 
 
 def read_table():
@@ -82,10 +82,12 @@ def stop_in_phase(cell, kind, proxy, limit):
     with running(kind, proxy.address, 600 if STOPS[cell.stop] else limit) as process:
         wait_until(lambda: proxy.reached.is_set() or process.poll() is not None)
         await_reaction(process)
+        if not proxy.reached.is_set() and "timed out" in kind.text("stderr"):
+            raise TooLate(kind.text("stderr"))
         if STOPS[cell.stop]:
             process.send_signal(STOPS[cell.stop])
         elif time.monotonic() - started > limit - MARGIN:
-            raise TooLate
+            raise TooLate(kind.text("stderr"))
         elif proxy.reached.is_set():
             with contextlib.suppress(subprocess.TimeoutExpired):
                 process.wait(proxy.connected_at + limit + 0.1 - time.monotonic())
@@ -119,11 +121,11 @@ def play(cell):
     for limit in TIME_LIMITS:
         try:
             return play_once(cell, limit)
-        except TooLate:
-            continue
+        except TooLate as late:
+            stderr = str(late)
         except Exception:
             return [traceback.format_exc(-1)], ""
-    return ["the phase was not reached within any time limit"], ""
+    return ["the phase was not reached within any time limit"], stderr
 
 
 def main(arguments):
