@@ -151,7 +151,9 @@ rmq_io(struct rmq *mq, short revents)
 	mq->paused = mq->looked = false;
 	if (mq->told == mq->events.len)
 		recycle_amqp_pool(&mq->event_pool);
-	read_ahead_run(mq, rmq_now());
+	/* poll() was not asked for input while the buffer was full, and unread bytes must not pass for silence. */
+	if (read_ahead_run(mq, rmq_now()))
+		revents |= POLLIN;
 	if (mq->state != SESSION_WAITING && connection_input(&mq->connection, revents))
 		handshake_guess(&mq->connection);
 	movement_wake(&mq->movement, rmq_now(), unread, (size_t)(mq->connection.bytes_read - bytes_read));

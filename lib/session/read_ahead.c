@@ -21,12 +21,16 @@ may_read_ahead(const struct rmq *mq)
 	return consume_any(mq) && consumer_acks(consumers_at(mq->consumers, 0));
 }
 
-void
+bool
 read_ahead_run(struct rmq *mq, int64_t now)
 {
-	connection_read_ahead(&mq->connection, now >= behind_at(mq) && may_read_ahead(mq));
-	if (now >= behind_at(mq) && connection_choked(&mq->connection))
+	struct connection *c = &mq->connection;
+	bool was_choked = connection_choked(c);
+
+	connection_read_ahead(c, now >= behind_at(mq) && may_read_ahead(mq));
+	if (now >= behind_at(mq) && connection_choked(c))
 		mq->overflowed_at = now;
+	return was_choked && !connection_choked(c);
 }
 
 int64_t

@@ -232,7 +232,7 @@ void	delivery_incomplete(struct rmq *mq);	/* notes what has come of a message th
 void	delivery_reset(struct rmq *);
 
 /* read_ahead.c: reading for a caller that is behind */
-void	read_ahead_run(struct rmq *mq, int64_t now);
+bool	read_ahead_run(struct rmq *mq, int64_t now);	/* true: reading has just become possible again */
 int64_t	read_ahead_deadline(const struct rmq *mq);
 bool	read_ahead_explain(const struct rmq *mq, struct rmq_error *e);	/* true: it names the caller as the cause */
 

@@ -218,6 +218,34 @@ test_gone_while_nobody_reads(void **state)
 	peer_close(&p);
 }
 
+/* The full buffer kept the socket from being read for two heartbeats, which says nothing about the broker. */
+static void
+test_reading_ahead_after_two_heartbeats(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	peer_listen(&p, &(struct rmq_config){ .heartbeat = 1000, .retry_limit = -1 });
+	rmq_consume(p.mq, &(struct rmq_consumer){ .queue = "q", .prefetch = 100 });
+	peer_accept(&p);
+	peer_handshake(&p);
+	peer_channel(&p);
+	peer_consumed(&p, "c0");
+	peer_event(&p, RMQ_READY);
+	p.holds = true;
+	for (uint64_t tag = 1; !connection_choked(&p.mq->connection); tag++) {
+		peer_deliver(&p, tag, "c0", (struct rmq_bytes){ 100000, large }, 131064);
+		peer_turns(&p);
+	}
+	peer_frame(&p, FRAME_HEARTBEAT, 0, "", 0);
+	peer_turns(&p);
+	peer_wait(&p, 2000);
+	peer_turns(&p);
+	assert_false(connection_choked(&p.mq->connection));
+	assert_int_equal(p.mq->state, SESSION_READY);
+	peer_close(&p);
+}
+
 static ssize_t
 read_little(struct peer *p, void *data, size_t room)
 {
@@ -289,6 +317,7 @@ main(void)
 		cmocka_unit_test(test_no_answer_behind_messages),
 		cmocka_unit_test(test_lost_before_it_is_ready),
 		cmocka_unit_test(test_gone_while_nobody_reads),
+		cmocka_unit_test(test_reading_ahead_after_two_heartbeats),
 		cmocka_unit_test(test_message_that_takes_minutes),
 		cmocka_unit_test(test_one_that_is_never_confirmed),
 	};
