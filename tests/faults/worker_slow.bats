@@ -98,7 +98,7 @@ done_once() { # JOBS LINES
 
 @test "a message that takes too long at its first attempt, then at its second, goes to the dead" {
 	need_control ctl
-	be_impatient 1000 500
+	be_impatient 4000 500 # the second and third commands must both start within this time
 	worker --setup -q later
 	publish_pika "" later task
 	# The second command of all fails, so that the third is the second attempt at the second delivery.
@@ -115,7 +115,7 @@ done_once() { # JOBS LINES
 
 @test "messages that take too long twice go to the dead" {
 	need_control ctl
-	be_impatient 1000 500
+	be_impatient 8000 500 # both jobs are blamed only if they start within a tenth of this time
 	worker --setup -q twice
 	publish_pika "" twice a
 	publish_pika "" twice b
