@@ -96,7 +96,7 @@ function(add_bats_test file tags)
     set_tests_properties(${name} PROPERTIES RESOURCE_GROUPS brokers:1)
   elseif(stem MATCHES "_cluster$")
     set(cost 300000)
-    set_tests_properties(${name} PROPERTIES RESOURCE_LOCK cluster PROCESSORS 2)
+    set_tests_properties(${name} PROPERTIES RESOURCE_LOCK cluster PROCESSORS 4) # three nodes and their clients
   else()
     set_tests_properties(${name} PROPERTIES RESOURCE_LOCK ${stem}) # its groups share names of users
   endif()
