@@ -18,24 +18,24 @@ prepare_vhosts() {
 
 # The least that the manual asks for: read the queues and keys, write to $q and amq.default, configure nothing.
 add_restricted_user() {
-	add_guest "$VHOST" '' '^(c[0-9a-f]+|amq\.default)$' '^c[0-9a-f]+(\.[0-9a-z]+)*$|^order\.'
+	add_guest "rmq-test-$VHOST" '' '^(c[0-9a-f]+|amq\.default)$' '^c[0-9a-f]+(\.[0-9a-z]+)*$|^order\.'
 	export RESTRICTED_URL=$guest_url
 }
 
 # A consumer of what an administrator has returned. To republish such a copy, it must write to the return exchange.
 add_consumer() {
-	add_guest "$VHOST.consumer" '' '^(c[0-9a-f]+|amq\.default)$|\.rmq-return$' '^c[0-9a-f]+(\.[0-9a-z]+)*$|^order\.'
+	add_guest "rmq-test-$VHOST.consumer" '' '^(c[0-9a-f]+|amq\.default)$|\.rmq-return$' '^c[0-9a-f]+(\.[0-9a-z]+)*$|^order\.'
 	export CONSUMER_URL=$guest_url
 }
 
 # May only read $q, so the broker denies each copy.
 add_reader() {
-	add_guest "$VHOST.reader" '' '' '^c[0-9a-f]+$'
+	add_guest "rmq-test-$VHOST.reader" '' '' '^c[0-9a-f]+$'
 	export READER_URL=$guest_url
 }
 
 remove_user() {
 	local user
 	[ -n "${VHOST:-}" ] || return 0
-	for user in "$VHOST"{,.consumer,.reader}; do delete_guest "$user"; done
+	for user in "rmq-test-$VHOST"{,.consumer,.reader}; do delete_guest "$user"; done
 }

@@ -16,7 +16,7 @@ setup() {
 
 teardown() {
 	end_spawned
-	delete_guest counter 2>/dev/null || true
+	delete_guest rmq-test-counter 2>/dev/null || true
 }
 
 # Each line of the input is a NAME and a COMMAND. All must end with this status, give the reason, and print nothing.
@@ -77,7 +77,7 @@ start_classic_queue() {
 	queue declare --queue-type=quorum "$q.quorum"
 	queue declare --queue-type=stream "$q.stream"
 	declare_queue "$q.single" '{"x-queue-type": "quorum", "x-single-active-consumer": true}'
-	add_guest counter '.*' '' ''
+	add_guest rmq-test-counter '.*' '' ''
 	for url in "$AMQP_URL" "$guest_url" "$AMQP_URL?channel_max=1"; do
 		run -0 queue stat -u "$url" "$q".{classic,stream,quorum,stream,single}
 		[ "$output" = "$(printf '%s 0 0\n' "$q".{classic,stream,quorum,stream,single})" ]
@@ -137,7 +137,7 @@ start_classic_queue() {
 @test "a purge waits for a stopped queue, and is not in doubt if the time ends first" {
 	need_steady_broker
 	fill "$q" 3
-	add_guest counter '' '' '.*'
+	add_guest rmq-test-counter '' '' '.*'
 	stop_classic_queues
 	spawn owner queue purge -W 120 "$q"
 	spawn reader queue purge -W 120 -u "$guest_url" "$q"

@@ -136,7 +136,7 @@ wear() { # BODY [OPTION...]
 	need_control ctl
 	wear task --message-id m1
 	send -q "$q" fresh
-	user=reader_$BATS_TEST_NUMBER
+	user=rmq-test-reader_$BATS_TEST_NUMBER
 	add_guest "$user" '' '' '.*'
 	AMQP_URL="amqp://$user:secret@${AMQP_URL##*@}" run -75 receive -q "$q" --peek
 	delete_guest "$user"

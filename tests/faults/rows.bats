@@ -38,7 +38,7 @@ fill_disk() {
 
 # A user of the virtual host for some time; $user_url is the present URL for it.
 new_user() { # PERMISSIONS...
-	user=u$$_${#users[@]}
+	user=rmq-test-$$_${#users[@]}
 	users+=("$user")
 	undo=forget_users
 	manage_user add_user "$user" pw

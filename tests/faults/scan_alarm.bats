@@ -66,17 +66,17 @@ releases_at_alarm() { # OPTION...
 }
 
 @test "an alarm ends the large peek of a user who may not publish" {
-	add_guest alarm_reader '' '' '.*'
+	add_guest rmq-test-alarm_reader '' '' '.*'
 	releases_at_alarm -u "$guest_url"
-	delete_guest alarm_reader
+	delete_guest rmq-test-alarm_reader
 }
 
 @test "a scan that may not open a second connection says so" {
-	add_guest alarm_single
-	"$broker" ctl set_user_limits alarm_single '{"max-connections": 1}'
+	add_guest rmq-test-alarm_single
+	"$broker" ctl set_user_limits rmq-test-alarm_single '{"max-connections": 1}'
 	spawn peek receive -u "$guest_url" -q "$q" --peek --until-empty --rate 40 -F '%S\n'
 	await_log 'warning: cannot watch for a memory alarm: ' peek.err
-	delete_guest alarm_single
+	delete_guest rmq-test-alarm_single
 }
 
 @test "a move releases what it holds while its copy is blocked" {

@@ -246,8 +246,8 @@ start_long_page() { # NAME COMMAND...
 # bats test_tags=slow
 @test "a user's channel limit is named, and makes no duplicates" {
 	need_control ctl
-	add_guest few_channels
-	"$broker" ctl set_user_limits few_channels '{"max-channels": 5}'
+	add_guest rmq-test-few_channels
+	"$broker" ctl set_user_limits rmq-test-few_channels '{"max-channels": 5}'
 	for type in classic quorum; do
 		q=$q.$type
 		fill $type 9000
@@ -258,5 +258,5 @@ start_long_page() { # NAME COMMAND...
 		await_depth 60 8100 "$q"
 		drop "$q"
 	done
-	delete_guest few_channels
+	delete_guest rmq-test-few_channels
 }

@@ -44,7 +44,7 @@ finish_despite() { # CLASS.METHOD:SECS
 @test "--until-empty drains a queue that it may not count" {
 	local name url
 	need_control ctl
-	add_guest "$q"
+	add_guest "rmq-test-$q"
 	queue declare "$q"
 	for name in receive worker undeclared move; do
 		seq 5 | send -l -q "$q.$name"
@@ -52,7 +52,7 @@ finish_despite() { # CLASS.METHOD:SECS
 	spawn_proxy --stall 60.80
 	AMQP_URL=$through$vhost spawn strict /usr/bin/python3 "$tests/faults/no_passive.py"
 	await 5 test -s strict.out
-	url=amqp://$q:secret@127.0.0.1:$(cat strict.out)$vhost
+	url=amqp://rmq-test-$q:secret@127.0.0.1:$(cat strict.out)$vhost
 	spawn receive receive -u "$url" -q "$q.receive" -p 1 --until-empty
 	spawn worker worker -u "$url" -q "$q.worker" -p 1 --until-empty awk 1
 	spawn undeclared worker -u "$url" -q "$q.undeclared" -p 1 --until-empty --declare=none awk 1
@@ -63,7 +63,7 @@ finish_despite() { # CLASS.METHOD:SECS
 	done
 	expect_status 0 move
 	[ "$(depth "$q")" -eq 5 ]
-	delete_guest "$q"
+	delete_guest "rmq-test-$q"
 }
 
 @test "--until-empty reads a stream to its last offset" {

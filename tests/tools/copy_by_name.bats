@@ -9,11 +9,11 @@ load ../broker
 setup_file() {
 	new_vhost
 	if "${broker:?}" can ctl; then
-		add_guest by_name '' '^amq\.default$' '^(work|order)'
+		add_guest rmq-test-by_name '' '^amq\.default$' '^(work|order)'
 	fi
 }
 
-teardown_file() { [ -z "${guest_url:-}" ] || delete_guest by_name; }
+teardown_file() { [ -z "${guest_url:-}" ] || delete_guest rmq-test-by_name; }
 
 # The dead letters of $q reach $dlq only by $key.
 setup() {

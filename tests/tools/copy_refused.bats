@@ -6,14 +6,14 @@ bats_require_minimum_version 1.5.0
 load ../broker
 
 setup_file() { new_vhost; }
-teardown_file() { delete_guest "$VHOST" 2>/dev/null || true; }
+teardown_file() { delete_guest "rmq-test-$VHOST" 2>/dev/null || true; }
 
 setup() {
 	need_control ctl vhosts
 	cd "$BATS_TEST_TMPDIR" || return
 	export XDG_STATE_HOME=$PWD
 	q=copy_refused_$BATS_TEST_NUMBER
-	add_guest "$VHOST" '^$' '^$' "^$q"
+	add_guest "rmq-test-$VHOST" '^$' '^$' "^$q"
 	queue declare --queue-type quorum "$q"
 	queue bind "$q" amq.topic "key.$q"
 	seq 3 | send -l -e amq.topic -r "key.$q"

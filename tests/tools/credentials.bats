@@ -197,19 +197,19 @@ cut_connections() {
 
 @test "a password that was changed is read again, from a file and from a command" {
 	need_control ctl
-	add_guest "$name"
+	add_guest "rmq-test-$name"
 	declare_queue "$name"
 	(umask 077 && echo secret >password)
 	spawn file receive -u "${guest_url/:secret@/@}" -q "$name" --password-file password -c 1
 	spawn command receive -u "${guest_url/:secret@/@}" -q "$name" --password-command 'cat password' -c 1
 	await_consumers 10 2 "$name"
-	"$broker" ctl change_password "$name" changed >/dev/null
+	"$broker" ctl change_password "rmq-test-$name" changed >/dev/null
 	echo changed >password
 	cut_connections
 	send -q "$name" -l < <(seq 2)
 	expect_status 0 file 60
 	expect_status 0 command 60
-	delete_guest "$name"
+	delete_guest "rmq-test-$name"
 }
 
 @test "a password that is not there for a while is waited for, and that is said once" {

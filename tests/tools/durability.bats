@@ -35,9 +35,9 @@ setup() {
 
 @test "a user without the configure permission still binds" {
 	need_control ctl
-	add_guest binder
+	add_guest rmq-test-binder
 	run -0 queue bind -u "$guest_url" archive volatile
-	delete_guest binder
+	delete_guest rmq-test-binder
 	[ -z "$output" ]
 }
 

@@ -233,9 +233,9 @@ expect_lines() { # NAME LINE...
 @test "who may not declare the exchange publishes to the one that is there" {
 	need_control ctl
 	run -0 emit_log_topic -e granted -u "$AMQP_URL" a.b x
-	add_guest emitter
+	add_guest rmq-test-emitter
 	run -0 emit_log_topic -e granted -u "$guest_url" a.b x
 	run -77 emit_log_topic -e forbidden -u "$guest_url" a.b x
-	delete_guest emitter
+	delete_guest rmq-test-emitter
 	[[ $output == "emit_log_topic: cannot find exchange 'forbidden': NOT_FOUND"*", and the user lacks the configure permission to create it" ]]
 }

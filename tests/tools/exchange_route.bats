@@ -234,10 +234,10 @@ use_mock() { # TYPE
 	set_policy '.*ruled' '{"alternate-exchange": "by.policy"}'
 	reaches by.policy.q ruled key
 	reaches by.argument.q overruled key
-	add_guest router '' '' ''
-	"$broker" ctl set_user_tags router management
+	add_guest rmq-test-router '' '' ''
+	"$broker" ctl set_user_tags rmq-test-router management
 	AMQP_URL=$guest_url run exchange route ruled key
-	delete_guest router
+	delete_guest rmq-test-router
 	[ "$status $output" = '0 by.policy.q' ]
 	shows 0 'exchange list ruled' <<-'END'
 		ruled (direct, policy for-.*ruled)

@@ -10,7 +10,7 @@ setup_file() {
 	new_vhost
 	if "$broker" can ctl && [ -n "$VHOST" ]; then
 		"$broker" vhosts "${VHOST}_other"
-		"$broker" ctl eval "U = <<\"exported\">>, Me = <<\"test\">>,
+		"$broker" ctl eval "U = <<\"rmq-test-exported\">>, Me = <<\"test\">>,
 			catch rabbit_auth_backend_internal:add_user(U, <<\"se/cret\">>, Me),
 			rabbit_auth_backend_internal:set_tags(U, [administrator], Me),
 			[rabbit_auth_backend_internal:set_permissions(U, V, <<\".*\">>, <<\".*\">>, <<\".*\">>, Me) ||
@@ -19,7 +19,7 @@ setup_file() {
 }
 
 teardown_file() {
-	if "$broker" can ctl && [ -n "$VHOST" ]; then delete_guest exported; fi
+	if "$broker" can ctl && [ -n "$VHOST" ]; then delete_guest rmq-test-exported; fi
 }
 
 setup() {
@@ -62,7 +62,7 @@ spawn_tls() {
 
 @test "a URL that is still right stays as it was written, beside TLS options too" {
 	spawn_tls
-	url=amqps://exported:se%2fcret@localhost:$tls_port/$VHOST
+	url=amqps://rmq-test-exported:se%2fcret@localhost:$tls_port/$VHOST
 	work-publish -q "$q" x
 	AMQP_URL=$url run -0 worker --tls-ca tls/ca.pem --connection-name w --heartbeat 5 -q "$q" -c 1 --pass-url -- \
 		sh -c 'send -q "$AMQP_QUEUE" - && echo "$AMQP_URL"'
@@ -80,12 +80,12 @@ spawn_tls() {
 	END
 	work-publish -q "$q" x
 	AMQP_URL=amqp://exported@$address worker --password-file password -q "$q" -c 1 --pass-url -- \
-		sh job "amqp://exported:wrong@$address"
+		sh job "amqp://rmq-test-exported:wrong@$address"
 	[ "$(xargs <statuses)" = '77 0 77' ]
 }
 
 @test "move reads its target from a variable only when told to, and no command sees that" {
-	export AMQP_TARGET_URL=amqp://exported:se%2fcret@${address}_other
+	export AMQP_TARGET_URL=amqp://rmq-test-exported:se%2fcret@${address}_other
 	seq 3 | send -l -q "$q"
 	queue declare "$q.here"
 	queue declare -u "$AMQP_TARGET_URL" "$q"
@@ -103,7 +103,7 @@ spawn_tls() {
 @test "expect's own user does not replace the command's login" {
 	login=${AMQP_URL#*//} login=${login%%@*}
 	echo "${login#*:}" >watcher
-	AMQP_URL=amqp://exported:se%2fcret@$address run -0 expect --username "${login%%:*}" --password-file watcher \
-		-e amq.topic -W 60 -- send -e amq.topic --user-id exported x
-	[ "$output" = "expect: warning: the command keeps its login as 'exported'; --username applies only to expect" ]
+	AMQP_URL=amqp://rmq-test-exported:se%2fcret@$address run -0 expect --username "${login%%:*}" --password-file watcher \
+		-e amq.topic -W 60 -- send -e amq.topic --user-id rmq-test-exported x
+	[ "$output" = "expect: warning: the command keeps its login as 'rmq-test-exported'; --username applies only to expect" ]
 }

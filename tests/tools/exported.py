@@ -16,7 +16,7 @@ from urllib.parse import quote, unquote, urlsplit
 
 BROKER = urlsplit(os.environ["AMQP_URL"])
 VHOSTS = [BROKER.path[1:], BROKER.path[1:] + "_other"]
-PASSWORDS = {"exported": "se/cret", unquote(BROKER.username): unquote(BROKER.password)}
+PASSWORDS = {"rmq-test-exported": "se/cret", unquote(BROKER.username): unquote(BROKER.password)}
 VARIABLES = ["AMQP_URL", "RABBITMQ_URL", "CLOUDAMQP_URL"]
 
 

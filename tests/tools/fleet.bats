@@ -17,7 +17,7 @@ setup() {
 	q=fleet_$BATS_TEST_NUMBER
 	need_steady_broker # fleet waits one second for answers
 	host=$(hostname)
-	guest=fleet_$BATS_TEST_NUMBER
+	guest=rmq-test-fleet_$BATS_TEST_NUMBER
 	may_apply='the request may still apply to workers that have not answered, and -W sets how long to wait'
 }
 

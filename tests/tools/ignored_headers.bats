@@ -44,9 +44,9 @@ warned() { # EXCHANGE MODE
 @test "bind warns a user who may not find out the exchange's type" {
 	need_control ctl
 	exchange declare "$q" headers
-	add_guest binder '' '.*' '.*'
+	add_guest rmq-test-binder '' '.*' '.*'
 	AMQP_URL=$guest_url run queue bind "$q" "$q" --arg x-region=eu
-	delete_guest binder
+	delete_guest rmq-test-binder
 	[ "$status" -eq 0 ]
 	warned "$q" all-with-x
 }

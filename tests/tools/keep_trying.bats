@@ -11,19 +11,19 @@ setup_file() { new_vhost; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	queue=${VHOST}_$BATS_TEST_NUMBER
-	url=amqp://$queue:secret@${AMQP_URL#*@}
+	url=amqp://rmq-test-$queue:secret@${AMQP_URL#*@}
 	advice='; --keep-trying waits until that is resolved'
 }
 
 teardown() {
 	end_spawned
-	[ -z "${guest_url:-}" ] || delete_guest "$queue"
+	[ -z "${guest_url:-}" ] || delete_guest "rmq-test-$queue"
 }
 
 waits() { await_log "$2.*; still trying\$" "$1.err"; } # NAME PATTERN
-allow() { permit "$queue" '.*' '.*' '.*'; }
+allow() { permit "rmq-test-$queue" '.*' '.*' '.*'; }
 drained() { receive -q "$queue" --until-empty | xargs; }
-user() { need_control ctl && add_guest "$queue" "$@"; } # [CONFIGURE WRITE READ]
+user() { need_control ctl && add_guest "rmq-test-$queue" "$@"; } # [CONFIGURE WRITE READ]
 
 recovered() { # NAME CAUSES
 	expect_status 0 "$1"
@@ -48,9 +48,9 @@ spawn_sender() { # COMMAND...
 	exec 7>&-
 	for name in r q s; do waits $name 'Login was refused'; done
 	guest_url=$url
-	manage_user add_user "$queue" secret
+	manage_user add_user "rmq-test-$queue" secret
 	for name in r q s; do waits $name 'cannot open virtual host'; done
-	permit "$queue" '' '' ''
+	permit "rmq-test-$queue" '' '' ''
 	recovered q 2
 	waits r 'cannot consume'
 	waits s 'cannot publish'
@@ -96,7 +96,7 @@ spawn_sender() { # COMMAND...
 	install -m 600 /dev/stdin password <<<secret
 	spawn w worker --keep-trying -u "${url/:secret/}" --password-file password -q "$queue" --attempts 1 grep good
 	await_consumers 10 1 "$queue"
-	manage_user change_password "$queue" other
+	manage_user change_password "rmq-test-$queue" other
 	put bad
 	waits w 'Login was refused'
 	"$broker" ctl close_all_connections -p "$VHOST" test
@@ -111,7 +111,7 @@ spawn_sender() { # COMMAND...
 	user '.*' '.*' '.*'
 	spawn w worker --keep-trying -u "$url" -q "$queue" --attempts 1 grep good
 	await_consumers 10 1 "$queue"
-	manage_user change_password "$queue" other
+	manage_user change_password "rmq-test-$queue" other
 	put bad good
 	await_log good w.out
 	await_log 'restart the worker with the new password' w.err
@@ -228,10 +228,10 @@ spawn_sender() { # COMMAND...
 	queue declare "$queue"
 	queue bind "$queue" amq.topic "$queue"
 	user
-	manage_user set_topic_permissions "$queue" "$VHOST" amq.topic '^other$' '.*'
+	manage_user set_topic_permissions "rmq-test-$queue" "$VHOST" amq.topic '^other$' '.*'
 	spawn s emit_log_topic --keep-trying -W 2m -u "$url" -e amq.topic "$queue" one
 	waits s "access to topic '$queue'"
-	manage_user set_topic_permissions "$queue" "$VHOST" amq.topic '.*' '.*'
+	manage_user set_topic_permissions "rmq-test-$queue" "$VHOST" amq.topic '.*' '.*'
 	expect_status 0 s
 	[ "$(drained)" = one ]
 }

@@ -17,7 +17,7 @@ setup() {
 
 teardown() {
 	end_spawned
-	[ -z "${guest_url:-}" ] || delete_guest "$name"
+	[ -z "${guest_url:-}" ] || delete_guest "rmq-test-$name"
 }
 
 hears() { emit_log -e "$name" "$2" 2>/dev/null && grep -q "$2" "$1.out"; } # NAME TEXT
@@ -44,14 +44,14 @@ hears() { emit_log -e "$name" "$2" 2>/dev/null && grep -q "$2" "$1.out"; } # NAM
 
 # To delete a virtual host, the broker first revokes the permissions, and then deletes the queues.
 @test "a named queue is created again if the permissions went with it" {
-	add_guest "$name" '.*' '.*' '.*'
+	add_guest "rmq-test-$name" '.*' '.*' '.*'
 	spawn n receive_logs --keep-trying -u "$guest_url" -e "$name" -q "$name"
 	await 30 hears n before
-	permit "$name" '' '' ''
+	permit "rmq-test-$name" '' '' ''
 	drop "$name"
 	await_log 'ACCESS_REFUSED\|NOT_FOUND' n.err
 	! grep -q NOT_FOUND n.err || skip "this broker needs no permission for a passive declare"
-	permit "$name" '.*' '.*' '.*'
+	permit "rmq-test-$name" '.*' '.*' '.*'
 	await 30 hears n after
 }
 
@@ -70,19 +70,19 @@ hears() { emit_log -e "$name" "$2" 2>/dev/null && grep -q "$2" "$1.out"; } # NAM
 @test "senders with several keys wait while the whole exchange is denied" {
 	queue declare "$name"
 	queue bind "$name" amq.topic '#'
-	add_guest "$name" '' '' ''
+	add_guest "rmq-test-$name" '' '' ''
 	spawn k sh -c 'printf "a:1\nb:2\n" | send --keep-trying -u "$1" -e amq.topic -K :' - "$guest_url"
 	spawn p sh -c 'printf "<3>3\n<6>4\n" | emit_log_topic --keep-trying -u "$1" -e amq.topic -l --prio-prefix' \
 		- "$guest_url"
 	for sender in k p; do await_log 'cannot publish.*access to exchange.*still trying' $sender.err; done
-	permit "$name" '' '.*' ''
+	permit "rmq-test-$name" '' '.*' ''
 	for sender in k p; do expect_status 0 $sender; done
 	[ "$(receive -q "$name" --until-empty | sort | xargs)" = '1 2 3 4' ]
 }
 
 @test "a denied topic ends a sender of several keys with 77, and one with a fixed key waits" {
-	add_guest "$name"
-	manage_user set_topic_permissions "$name" "$VHOST" amq.topic '^allowed$' '.*'
+	add_guest "rmq-test-$name"
+	manage_user set_topic_permissions "rmq-test-$name" "$VHOST" amq.topic '^allowed$' '.*'
 	run -77 timeout 60 send --keep-trying -u "$guest_url" -e amq.topic -K : <<<denied:one
 	[[ $output == *"access to topic 'denied'"* && $output != *'still trying'* ]]
 	spawn s send --keep-trying -W 2m -u "$guest_url" -e amq.topic -r denied one

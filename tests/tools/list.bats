@@ -109,9 +109,9 @@ for i in range(1, 1201):
 @test "a missing tag, a wrong login, virtual host or port are each named" {
 	need_management
 	need_control ctl
-	add_guest untagged
+	add_guest rmq-test-untagged
 	AMQP_URL=$guest_url run -77 exchange list
-	delete_guest untagged
+	delete_guest rmq-test-untagged
 	[[ $output == *": the user lacks the 'management' tag (see rabbitmqctl set_user_tags)" ]]
 	run -77 queue list --password-command 'echo wrong'
 	[[ $output == *": login or access to virtual host '$VHOST' refused (HTTP 401"* ]]
@@ -125,10 +125,10 @@ for i in range(1, 1201):
 	need_management
 	need_control ctl vhosts
 	queue declare 'kept[1]'
-	add_guest outsider
-	"$broker" ctl set_user_tags outsider management
-	"$broker" ctl clear_permissions -p "$VHOST" outsider
-	AMQP_MANAGEMENT_URL=http://outsider:secret@${AMQP_MANAGEMENT_URL#*//}
+	add_guest rmq-test-outsider
+	"$broker" ctl set_user_tags rmq-test-outsider management
+	"$broker" ctl clear_permissions -p "$VHOST" rmq-test-outsider
+	AMQP_MANAGEMENT_URL=http://rmq-test-outsider:secret@${AMQP_MANAGEMENT_URL#*//}
 	# The API answers 401, or 404 since RabbitMQ 4.2.9 and 4.3.3.
 	denied="access to virtual host '$VHOST' refused|the user has no permissions for"
 	run -77 queue list
@@ -136,7 +136,7 @@ for i in range(1, 1201):
 	run -0 queue info 'kept[1]'
 	[[ $(tr -s ' \n' ' ' <<<"$output") =~ $denied ]]
 	queue delete 'kept[1]'
-	delete_guest outsider
+	delete_guest rmq-test-outsider
 }
 
 @test "no other command loads libcurl" {

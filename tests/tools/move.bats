@@ -117,12 +117,12 @@ declare_mortal() {
 	move "$q" "$t"
 	run -0 peer get-json "$t"
 	[[ $output == *"\"user_id\": \"$user\""* ]]
-	manage_user add_user mover mover
-	permit mover '' '.*' '.*'
+	manage_user add_user rmq-test-mover mover
+	permit rmq-test-mover '' '.*' '.*'
 	send -q "$q" --user-id "$user" mine
 	(umask 077 && echo mover >password)
-	move --username mover --password-file password "$q" "$t"
-	delete_guest mover
+	move --username rmq-test-mover --password-file password "$q" "$t"
+	delete_guest rmq-test-mover
 	run -0 peer get-json "$t"
 	[[ $output == *"\"x-origin-user-id\": \"$user\""* && $output != *'"user_id"'* ]]
 }

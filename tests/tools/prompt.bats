@@ -125,7 +125,7 @@ ways=(typed scripted wrapped unattended)
 
 @test "receive-logs hears a topic exchange that its user may not declare" {
 	need_control ctl
-	add_guest "$q" '^amq\.gen' '.*' '.*'
+	add_guest "rmq-test-$q" '^amq\.gen' '.*' '.*'
 	echo "receive-logs -e $q.2 -c 1" >script
 	for line in "receive-logs -e $q.1 -c 1" 'bash script'; do
 		exchange declare "$q.$((++n))" topic
@@ -134,7 +134,7 @@ ways=(typed scripted wrapped unattended)
 		expect_status 0 logs
 		grep heard logs.out
 	done
-	delete_guest "$q"
+	delete_guest "rmq-test-$q"
 }
 
 @test "sizes, counts, destinations and the hint for a binary body" {

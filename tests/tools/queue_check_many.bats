@@ -28,7 +28,7 @@ teardown() { end_spawned; }
 
 @test "each answer belongs to its name, among missing queues, streams and refused requests" {
 	need_control ctl
-	add_guest checker '.*' '' '^[^d]'
+	add_guest rmq-test-checker '.*' '' '^[^d]'
 	queue declare empty
 	queue declare denied
 	queue declare --queue-type quorum quorum
@@ -38,7 +38,7 @@ teardown() { end_spawned; }
 	names=(empty missing one denied quorum two absent gone empty stream quorum one missing denied two)
 	expected=(0 null 1 0 0 2 null null 0 0 0 1 null 0 2)
 	run -2 queue check -u "${guest_url:?}" -W 60 -J "${names[@]}" "${names[@]}" "${names[@]}"
-	delete_guest checker
+	delete_guest rmq-test-checker
 	echo "$output" | tee report
 	[ "$(json '[q.get("ready") for q in it["queues"]]' report | tr -d '[],')" = "${expected[*]} ${expected[*]} ${expected[*]}" ]
 }

@@ -43,16 +43,16 @@ consumers     billing-2, 127.0.0.1:60001, user app, prefetch 1
 @test "queue check serves a monitoring user who has no permissions" {
 	need_control ctl
 	fill watched 7 --queue-type classic
-	add_guest info_monitor '^$' '^$' '^$'
+	add_guest rmq-test-info_monitor '^$' '^$' '^$'
 	if can_delay; then
 		AMQP_URL=$guest_url run -3 queue check watched
 		[[ $output == *'ready unknown'*refused*"lacks the 'management' tag"* ]]
 	fi
-	"$broker" ctl set_user_tags info_monitor monitoring
+	"$broker" ctl set_user_tags rmq-test-info_monitor monitoring
 	AMQP_URL=$guest_url run -2 queue check --max-ready 5 watched absent
 	[[ $output == *'watched: ready 7 (max 5)'*'absent: no such queue'* ]]
 	AMQP_URL=$guest_url run -0 queue check --max-ready 7 --max-unacked 0 watched
-	delete_guest info_monitor
+	delete_guest rmq-test-info_monitor
 }
 
 # bats test_tags=slow
@@ -91,11 +91,11 @@ consumers     billing-2, 127.0.0.1:60001, user app, prefetch 1
 	soon says busy 'Messages are held by billing at '
 	await 60 shows '^consumers +billing, .*:[0-9]+, user .*, prefetch 1$' busy
 	await 60 shows '^oldest +[0-9]{10} s$' busy
-	add_guest info_reader
+	add_guest rmq-test-info_reader
 	AMQP_URL=$guest_url shows "lacks the 'management' tag" busy
-	"$broker" ctl set_user_tags info_reader management
+	"$broker" ctl set_user_tags rmq-test-info_reader management
 	AMQP_URL=$guest_url shows '^consumers +name unknown, .*prefetch 1$' busy
-	delete_guest info_reader
+	delete_guest rmq-test-info_reader
 }
 
 # bats test_tags=slow

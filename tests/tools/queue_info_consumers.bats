@@ -141,13 +141,13 @@ load queue_info
 	fill foreign 3 --queue-type classic
 	consume foreign hold 1
 	consume foreign hold 1
-	add_guest info_manager
-	"$broker" ctl set_user_tags info_manager management
+	add_guest rmq-test-info_manager
+	"$broker" ctl set_user_tags rmq-test-info_manager management
 	soon says foreign 'Messages are held by hold at ' ', hold at '
 	printf '#!/bin/sh\nmkdir asked && echo secret\n' >password
 	chmod +x password
 	AMQP_URL=${guest_url/:secret/} run -0 queue info -v --password-command ./password foreign
-	delete_guest info_manager
+	delete_guest rmq-test-info_manager
 	[[ $output == *'name unknown'*'holds unknown'*'Messages are held, with no'* && $output != *mkdir* && $output != *'not possible'* ]]
 	[ "$(grep -cE '/api/(connections|channels)/' <<<"$output")" -eq 1 ]
 }

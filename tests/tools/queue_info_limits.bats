@@ -24,10 +24,10 @@ is_not_shown_empty() { # QUEUE MEMBER
 	[[ $output == *'unacked 0, 3 held for a retry or for dead-lettering |'* ]]
 	[[ $(queue list -J "$1") == *'"held":3,'*"\"$2\":3"* ]]
 	[[ $(queue check -J --max-unacked 1 "$1") == *'"held":3,'*"\"$2\":3"* ]]
-	add_guest held_monitor '^$' '^$' '^$'
-	"$broker" ctl set_user_tags held_monitor monitoring
+	add_guest rmq-test-held_monitor '^$' '^$' '^$'
+	"$broker" ctl set_user_tags rmq-test-held_monitor monitoring
 	AMQP_URL=$guest_url run -2 queue check --min-consumers 2 "$1"
-	delete_guest held_monitor
+	delete_guest rmq-test-held_monitor
 	[[ $output == *'ready 0, consumers '[01]' (min 2)'* ]]
 }
 

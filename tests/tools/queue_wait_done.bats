@@ -130,8 +130,8 @@ as_worker() { # COMMAND...
 # The manual's permissions for a worker.  RabbitMQ 4.3 then refuses to count the other queues over AMQP.
 add_worker() {
 	need_control ctl
-	add_guest "$q" '' '^amq\.default$' "^$q\$"
-	"$broker" ctl set_user_tags "$q" management >/dev/null
+	add_guest "rmq-test-$q" '' '^amq\.default$' "^$q\$"
+	"$broker" ctl set_user_tags "rmq-test-$q" management >/dev/null
 }
 
 # bats test_tags=slow
@@ -146,7 +146,7 @@ add_worker() {
 	send -q "$q.retry.2s" x
 	run -0 as_worker queue wait --done -W 180 "$q"
 	[ "$output" = "queue wait: queue '$q.dead' holds 2 failed jobs" ]
-	delete_guest "$q"
+	delete_guest "rmq-test-$q"
 }
 
 # bats test_tags=slow
@@ -160,5 +160,5 @@ add_worker() {
 	else
 		[ "$output" = "queue wait: warning: cannot tell whether queue '$q.dead' holds failed jobs" ]
 	fi
-	delete_guest "$q"
+	delete_guest "rmq-test-$q"
 }

@@ -40,12 +40,12 @@ setup() {
 
 @test "receiving works where a passive declare needs the configure permission" {
 	need_control ctl
-	add_guest "$q"
+	add_guest "rmq-test-$q"
 	exchange declare "$q" fanout
 	seq 3 | send -q "$q" -l
 	spawn proxy /usr/bin/python3 "$tests/faults/no_passive.py"
 	await 5 test -s proxy.out
-	url=amqp://$q:secret@127.0.0.1:$(cat proxy.out)/${AMQP_URL##*/}
+	url=amqp://rmq-test-$q:secret@127.0.0.1:$(cat proxy.out)/${AMQP_URL##*/}
 	run -77 queue stat -u "$url" "$q"
 	run -0 --separate-stderr receive -u "$url" -q "$q" --peek -p 2 --declare=none
 	[ "$output" = $'1\n2' ]
@@ -55,5 +55,5 @@ setup() {
 	run -0 receive -u "$url" -q "$q" --until-empty
 	[ "$output" = $'2\n3' ]
 	run -67 receive -u "$url" -q "$q.missing"
-	delete_guest "$q"
+	delete_guest "rmq-test-$q"
 }

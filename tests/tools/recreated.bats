@@ -119,17 +119,17 @@ reads_new_stream() { # LENGTH
 	queue declare "$queue"
 	put before
 	need_control ctl
-	add_guest "$queue"
+	add_guest "rmq-test-$queue"
 	spawn r receive -u "$guest_url" -q "$queue" -c 2
 	await_log before r.out
-	"$broker" ctl set_user_limits "$queue" '{"max-connections": 0}'
+	"$broker" ctl set_user_limits "rmq-test-$queue" '{"max-connections": 0}'
 	"$broker" ctl close_all_connections -p "$VHOST" test
 	await_log 'connecting again' r.err
 	run ! strictly await_end "$r_pid" 65
 	"$broker" ctl clear_user_limits "$queue" all
 	put after
 	expect_status 0 r
-	delete_guest "$queue"
+	delete_guest "rmq-test-$queue"
 }
 
 @test "a reader whose messages the broker filters takes no missing offset for a gap" {

@@ -9,11 +9,11 @@ load ../broker
 setup_file() {
 	new_vhost
 	if "${broker:?}" can ctl; then
-		add_guest returner
+		add_guest rmq-test-returner
 	fi
 }
 
-teardown_file() { [ -z "${guest_url:-}" ] || delete_guest returner; }
+teardown_file() { [ -z "${guest_url:-}" ] || delete_guest rmq-test-returner; }
 teardown() { end_spawned; }
 
 setup() {
@@ -35,7 +35,7 @@ warned_once() { # [LINES]
 # Newer brokers look up a key as a queue name only for a user with some permission on that name.
 restrict() { # CONFIGURE WRITE READ
 	need_control ctl
-	permit returner "$1" "$2" "$3|^$q\.[0-9]+\$"
+	permit rmq-test-returner "$1" "$2" "$3|^$q\.[0-9]+\$"
 }
 
 send_distinct_keys() { # N

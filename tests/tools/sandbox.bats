@@ -171,13 +171,13 @@ tls_front() { # NAME HOST:PORT
 
 @test "a missing tag or plugin is named, and another login can create the virtual host" {
 	admin=${AMQP_URL#*//} admin=${admin%%@*}
-	add_guest sandboxed
+	add_guest rmq-test-sandboxed
 	AMQP_URL=$guest_url run -77 sandbox touch ran
 	[ "$output" = "sandbox: cannot create a virtual host at $api: the user lacks the 'administrator' tag (see rabbitmqctl set_user_tags)" ]
 	AMQP_URL=$guest_url sandbox --management-url "http://$admin@${api#*//}" queue declare allowed
-	run -77 sandbox --management-url "http://sandboxed:wrong@${api#*//}" --prune 1000d
+	run -77 sandbox --management-url "http://rmq-test-sandboxed:wrong@${api#*//}" --prune 1000d
 	[[ $output == "sandbox: cannot list virtual hosts at $api: login refused (HTTP 401"* ]]
-	delete_guest sandboxed
+	delete_guest rmq-test-sandboxed
 	run -69 sandbox --management-url http://127.0.0.1:1 touch ran
 	[[ $output == *': nothing listens there (enable the plugin rabbitmq_management, or use --management-url)' ]]
 	[ ! -e ran ]

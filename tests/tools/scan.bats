@@ -49,10 +49,10 @@ move_tenth() { # OPTION...
 @test "a user's channel limit, which is not announced, loses nothing" {
 	need_control ctl
 	fill_transient classic 7000
-	add_guest scanner
-	"$broker" ctl set_user_limits scanner '{"max-channels": 4}'
+	add_guest rmq-test-scanner
+	"$broker" ctl set_user_limits rmq-test-scanner '{"max-channels": 4}'
 	run -0 move -u "$guest_url" --filter 'body=7000' "$q" "$t"
-	delete_guest scanner
+	delete_guest rmq-test-scanner
 	await_depth 30 6999 "$q"
 	[ "$(get_pika "$t")" = 7000 ]
 }

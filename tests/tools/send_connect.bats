@@ -337,14 +337,14 @@ unlimit() {
 	need_control ctl
 	need_steady_broker
 	queue declare --queue-type quorum one_channel
-	add_guest one_channel '.*' '.*' '.*'
-	"$broker" ctl set_user_limits one_channel '{"max-channels": 1}'
+	add_guest rmq-test-one_channel '.*' '.*' '.*'
+	"$broker" ctl set_user_limits rmq-test-one_channel '{"max-channels": 1}'
 	for i in {1..5}; do
 		seq 3 | send -u "$guest_url" -l -q "one_channel.$i" --connect-timeout 5
 		work-publish -u "$guest_url" -q one_channel --connect-timeout 5 x
 		[ "$(depth "one_channel.$i")" -eq 3 ]
 	done
-	delete_guest one_channel
+	delete_guest rmq-test-one_channel
 	await_depth 10 5 one_channel
 }
 
@@ -372,10 +372,10 @@ unlimit() {
 @test "who may not declare sends to the queue that is there, but not with --declare=strict: 77" {
 	need_control ctl
 	declare_queue granted
-	add_guest sender
+	add_guest rmq-test-sender
 	run -0 send -q granted -u "$guest_url" task
 	run -77 send -q granted -u "$guest_url" --declare=strict task
-	delete_guest sender
+	delete_guest rmq-test-sender
 	[[ $output == "send: cannot declare queue 'granted': ACCESS_REFUSED"* ]]
 }
 

@@ -18,11 +18,11 @@ setup() {
 
 drain() { receive -q "$1" --until-empty; }
 
-teardown_file() { delete_guest least_privilege || true; }
+teardown_file() { delete_guest rmq-test-least_privilege || true; }
 
 @test "write on the exchange and read on the source are enough" {
 	need_control ctl vhosts
-	add_guest least_privilege '' "^(amq\.default|$q\.logs|rmq-delay\.1s)\$" "^$q\$"
+	add_guest rmq-test-least_privilege '' "^(amq\.default|$q\.logs|rmq-delay\.1s)\$" "^$q\$"
 	peer exchange "$q.logs" fanout '{"durable": true}'
 	queue bind "$t" "$q.logs"
 	send -q "$t" --delay 1 0
@@ -46,7 +46,7 @@ teardown_file() { delete_guest least_privilege || true; }
 
 @test "--delay with --declare=none fails if only other destinations are set up" {
 	need_control ctl vhosts
-	add_guest least_privilege
+	add_guest rmq-test-least_privilege
 	send -q "$q" --delay 1 x
 	run -67 send -u "$guest_url" -q "$t" --delay 1 --declare=none x
 	[[ $output == *"rmq-delay.queue.$t"* ]]
@@ -54,13 +54,13 @@ teardown_file() { delete_guest least_privilege || true; }
 
 @test "a broker that demands the configure permission for a passive declare" {
 	need_control ctl vhosts
-	add_guest least_privilege
+	add_guest rmq-test-least_privilege
 	queue declare "$q"
 	peer exchange "$q" fanout '{"durable": true}'
 	queue bind "$q" "$q"
 	spawn proxy /usr/bin/python3 "${tests:?}/faults/no_passive.py"
 	await 5 test -s proxy.out
-	url=amqp://least_privilege:secret@127.0.0.1:$(cat proxy.out)/${AMQP_URL##*/}
+	url=amqp://rmq-test-least_privilege:secret@127.0.0.1:$(cat proxy.out)/${AMQP_URL##*/}
 	work-publish -u "$url" -q "$q" 1
 	send -u "$url" -q "$q" 2
 	emit_log -u "$url" -e "$q" 3
@@ -80,7 +80,7 @@ teardown_file() { delete_guest least_privilege || true; }
 
 @test "a password that was changed is named, on a second connection and on a reconnect" {
 	need_control ctl vhosts
-	add_guest least_privilege
+	add_guest rmq-test-least_privilege
 	changed='(it was accepted earlier: the password has probably been changed, or the user deleted)'
 	run -77 worker -u "${guest_url/secret/wrong}" -q "$q" --reply cat
 	[[ $output == *'cannot log in'* && $output != *"$changed"* ]]
@@ -90,10 +90,10 @@ teardown_file() { delete_guest least_privilege || true; }
 	send -q "$q" good
 	await_depth 60 0 "$q"
 	await_consumers 60 1 "$t"
-	"$broker" ctl change_password least_privilege other
+	"$broker" ctl change_password rmq-test-least_privilege other
 	send -q "$q" bad
 	await_log "cannot log in .* $changed" worker.err
-	"$broker" ctl close_all_user_connections least_privilege 'closed by a test'
+	"$broker" ctl close_all_user_connections rmq-test-least_privilege 'closed by a test'
 	expect_status 77 reader
 	grep "cannot log in .* $changed" reader.err
 }

@@ -62,8 +62,8 @@ warned() { # QUEUE COUNT-PATTERN FILE
 
 @test "a sender that was denied its declaration creates a lost queue once it is permitted to" {
 	queue declare "$q"
-	add_guest "$q"
-	send_around "permit $q '.*' '.*' '.*'; drop $q; disconnect" send -u "$guest_url" --arg x-max-length:int=9
-	delete_guest "$q"
+	add_guest "rmq-test-$q"
+	send_around "permit rmq-test-$q '.*' '.*' '.*'; drop $q; disconnect" send -u "$guest_url" --arg x-max-length:int=9
+	delete_guest "rmq-test-$q"
 	[ "$(receive -q "$q" --until-empty | tail -n 1)" = 4 ]
 }

@@ -165,11 +165,11 @@ saved() { # FILE
 	declare_queue "$q" '{"x-queue-type": "quorum"}'
 	send -q "$q" a
 	need_control ctl
-	add_guest syncs '.*' '' '.*'
+	add_guest rmq-test-syncs '.*' '' '.*'
 	worker -q "$q" -- sh -c 'kill -KILL $PPID' || [ $? -eq 137 ] # counts as a delivery on every broker
 	await_depth 60 1 "$q"
 	XDG_STATE_HOME=$PWD/state run -75 traced receive -u "$guest_url" -q "$q" --peek -c 1 --delivery-limit 0
-	delete_guest syncs
+	delete_guest rmq-test-syncs
 	did 'publish, mkdir state, sync ., mkdir state/rmq-tools, sync state, sync state/rmq-tools' \
 		'write state/rmq-tools/ID, sync state/rmq-tools/ID, nack'
 }

@@ -21,7 +21,7 @@ setup() {
 
 teardown() {
 	end_spawned
-	[ -z "${guest_url:-}" ] || delete_guest "$queue"
+	[ -z "${guest_url:-}" ] || delete_guest "rmq-test-$queue"
 }
 
 # Prints a shell script for the instance $queue, with ./lib and ./log in place of systemd's directories.
@@ -36,7 +36,7 @@ is_final() { grep '^RestartPreventExitStatus=' "$units/rmq-$1@.service" | grep -
 loses_nothing() { # OPTIONS COMMAND
 	need_control ctl
 	fill "$queue" 5 --queue-type quorum --delivery-limit 3
-	add_guest "$queue" denied '' "^$queue\$" # it can find a denied queue, so only the subscription is refused
+	add_guest "rmq-test-$queue" denied '' "^$queue\$" # it can find a denied queue, so only the subscription is refused
 	for _ in {1..6}; do
 		status=0
 		output=$(AMQP_URL=$guest_url WORKER_OPTIONS="-q $queue -P 5 $1" WORKER_COMMAND=$2 \

@@ -120,7 +120,7 @@ teardown() { end_spawned; }
 @test "who may not declare the queue uses the one that is there, and so does a worker" {
 	need_control ctl
 	declare_queue granted
-	add_guest worker
+	add_guest rmq-test-worker
 	run -0 work-publish -q granted -u "$guest_url" task
 	[ "$output" = "" ]
 	run -0 worker -q granted -u "$guest_url" -c 1 --timeout 10 cat
@@ -128,6 +128,6 @@ teardown() { end_spawned; }
 	run -77 work-publish -q forbidden -u "$guest_url" task
 	[[ $output == "work-publish: cannot find queue 'forbidden': NOT_FOUND"*", and the user lacks the configure permission to create it" ]]
 	run -77 worker -q forbidden -u "$guest_url" -c 1 true
-	delete_guest worker
+	delete_guest rmq-test-worker
 	[[ $output == "worker: cannot find queue 'forbidden': NOT_FOUND"*", and the user lacks the configure permission to create it" ]]
 }

@@ -18,7 +18,7 @@ teardown_case() {
 	touch go
 	rm -f gate
 	end_spawned
-	[ -z "${guest_url:-}" ] || delete_guest "$queue"
+	[ -z "${guest_url:-}" ] || delete_guest "rmq-test-$queue"
 }
 
 # ./job serves as a command and as a resident handler. It notes each body in ./started, and acts on its suffix.
@@ -69,9 +69,9 @@ stop_worker() { # [NAME]
 # Sets $url for a user with these permissions.
 restrict() { # CONFIGURE WRITE READ
 	need_control ctl
-	manage_user add_user "$queue" secret || true
-	permit "$queue" "$@"
-	url=amqp://$queue:secret@${AMQP_URL##*@}
+	manage_user add_user "rmq-test-$queue" secret || true
+	permit "rmq-test-$queue" "$@"
+	url=amqp://rmq-test-$queue:secret@${AMQP_URL##*@}
 }
 
 # Takes the first message of the quorum queue, and prints how often it had been requeued.

@@ -16,7 +16,7 @@ setup() {
 
 teardown() {
 	end_spawned
-	[ -z "${guest_url:-}" ] || delete_guest "$queue"
+	[ -z "${guest_url:-}" ] || delete_guest "rmq-test-$queue"
 }
 
 @test "--attempts declares the dead-letter queue, says so once, and limits the attempts" {
@@ -97,10 +97,10 @@ teardown() {
 @test "a worker that lacks a permission for its retry queues warns at its start" {
 	need_control ctl
 	declare_queue "$queue"
-	add_guest "$queue" '' '.*' '.*'
+	add_guest "rmq-test-$queue" '' '.*' '.*'
 	AMQP_URL=$guest_url run -0 worker -q "$queue" --attempts 2 --until-empty true
 	[[ $output == "$unlimited: "*"access to queue '$queue.dead'"*"(grant the configure and read permissions on '$queue.dead' and the retry queues)" ]]
-	permit "$queue" "^$queue" "^$queue" "^$queue"
+	permit "rmq-test-$queue" "^$queue" "^$queue" "^$queue"
 	AMQP_URL=$guest_url run -0 worker -q "$queue" --attempts 2 --until-empty true
 	[ "$output" = "$unlimited: this user may not publish their copies (grant the write permission on amq.default)" ]
 	run ! depth "$queue.dead"
@@ -111,11 +111,11 @@ teardown() {
 	local job=(--attempts 2 --delays 1h -c 1 false)
 	need_control ctl
 	put job
-	add_guest "$queue" "^$queue\$" '.*' "^$queue\$"
+	add_guest "rmq-test-$queue" "^$queue\$" '.*' "^$queue\$"
 	run -1 on_terminal "worker -u $guest_url -q $queue ${job[*]}"
 	[[ $output == *"(grant the configure and read permissions on '$queue.dead' and the retry queues)"* ]]
 	[[ $output != *--setup* ]]
-	permit "$queue" "^$queue" '.*' "^$queue"
+	permit "rmq-test-$queue" "^$queue" '.*' "^$queue"
 	run -1 worker -u "$guest_url" -q "$queue" "${job[@]}"
 	await_depth 10 1 "$queue.retry.1h"
 }

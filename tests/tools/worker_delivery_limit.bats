@@ -61,7 +61,7 @@ requeued jobs from its delivery limit$counts, and they can return for ever; let 
 	for _ in 1 2; do run -0 worker -q "$queue" --order-by routing-key --max-jobs 1 false; done
 	[[ $output == *"counts each requeue and is not known to dead-letter to '$queue.dead', so its delivery limit can drop a \
 failed job; state the limit with --delivery-limit"* ]]
-	add_guest "$queue" '' '' '.*'
+	add_guest "rmq-test-$queue" '' '' '.*'
 	run -1 worker -u "$guest_url" -q "$queue" --exit-map strict -c 1 sh -c 'exit 4'
 	[[ $output == *'counts each requeue, and drops messages'* ]]
 }
@@ -93,7 +93,7 @@ failed job; state the limit with --delivery-limit"* ]]
 @test "a user without the configure permission loses no job to the limit" {
 	need_control ctl
 	declare_limited
-	add_guest "$queue" '' '.*' '.*'
+	add_guest "rmq-test-$queue" '' '.*' '.*'
 	outlives_limit 4 -u "$guest_url"
 	warned_of_route
 }
@@ -101,7 +101,7 @@ failed job; state the limit with --delivery-limit"* ]]
 @test "a user without the write permission loses no job to the limit" {
 	need_control ctl
 	declare_limited
-	add_guest "$queue" '.*' '' '.*'
+	add_guest "rmq-test-$queue" '.*' '' '.*'
 	outlives_limit 4 -u "$guest_url"
 }
 

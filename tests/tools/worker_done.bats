@@ -348,12 +348,12 @@ worker: stopped before all jobs were done" ]
 @test "a user who may not look at the retry queues still gets every job done" {
 	need_control ctl
 	set_up quorum 2s
-	add_guest "$queue" '' '^amq\.default$' "^$queue\$"
+	add_guest "rmq-test-$queue" '' '^amq\.default$' "^$queue\$"
 	put flaky1
 	run -1 worker "${options[@]}" -c 1 ./job
 	put flaky2
 	AMQP_URL=$guest_url run -0 worker "${options[@]}" --until-done ./job
-	delete_guest "$queue"
+	delete_guest "rmq-test-$queue"
 	[ "$(sort log)" = $'flaky1\nflaky2' ]
 }
 

@@ -203,10 +203,10 @@ hold_redelivered() {
 @test "a worker that may not copy redelivered jobs keeps them" {
 	need_log
 	declare_limited 1
-	add_guest "$queue" '' '' '.*'
+	add_guest "rmq-test-$queue" '' '' '.*'
 	hold_redelivered
 	spawn idle worker -q "$queue" -p 1 ./job
-	await 60 is_logged "basic.publish.*'$VHOST' refused for user '$queue'"
+	await 60 is_logged "basic.publish.*'$VHOST' refused for user 'rmq-test-$queue'"
 	rm gate
 	await 60 have_started 12 late
 	stop_worker busy
@@ -217,7 +217,7 @@ hold_redelivered() {
 @test "a worker that may not copy redelivered jobs requeues them at a stop, and warns" {
 	need_control ctl vhosts
 	declare_limited 3
-	add_guest "$queue" '' '' '.*'
+	add_guest "rmq-test-$queue" '' '' '.*'
 	hold_redelivered
 	kill -TERM "$busy_pid"
 	await_log 'counts each requeue' busy.err

@@ -40,7 +40,7 @@ teardown() {
 	rm -f hang
 	end_spawned
 	be_patient
-	[ -z "${guest_url:-}" ] || delete_guest "$queue"
+	[ -z "${guest_url:-}" ] || delete_guest "rmq-test-$queue"
 }
 
 start() { spawn "$1" worker -q "$queue" --health-check ./check "${@:2}" ./job; } # NAME OPTION...
@@ -308,7 +308,7 @@ keeps_queue() { # OPTION...
 	local -a options=(-p 1 --max-jobs 1 --health-check 'test ! -e down' printenv AMQP_HEADERS)
 	need_control ctl
 	touch down
-	add_guest "$queue" '' '' '.*'
+	add_guest "rmq-test-$queue" '' '' '.*'
 	for name in copies ordered reader; do fill "$queue.$name" 1 --queue-type quorum --delivery-limit 2; done
 	spawn ordered worker -q "$queue.ordered" --order-by header:k "${options[@]}"
 	spawn reader worker -q "$queue.reader" -u "$guest_url" "${options[@]}"
@@ -429,11 +429,11 @@ outlasts_expiry() { # TYPE DECLARE-OPTION...
 @test "a paused worker stays subscribed to a classic queue with x-expires if the renewal fails" {
 	need_control ctl
 	queue declare --arg x-expires=600000 "$queue"
-	add_guest "$queue" '.*' '.*' '.*'
+	add_guest "rmq-test-$queue" '.*' '.*' '.*'
 	pause_worker -u "$guest_url"
 	await_consumers 60 0 "$queue"
-	"$broker" ctl set_user_limits "$queue" '{"max-connections": 1}'
-	newest=$("$broker" ctl list_connections user connected_at pid | grep "^$queue\>" | sort | tail -n 1 | cut -f 3)
+	"$broker" ctl set_user_limits "rmq-test-$queue" '{"max-connections": 1}'
+	newest=$("$broker" ctl list_connections user connected_at pid | grep "^rmq-test-$queue\>" | sort | tail -n 1 | cut -f 3)
 	"$broker" ctl close_connection "$newest" test
 	await_log 'would otherwise expire' w.err
 	await_consumers 60 1 "$queue"
@@ -549,7 +549,7 @@ pause_worker() { # OPTION...
 @test "a paused worker that may not probe a quorum queue leaves it, with a warning" {
 	need_control ctl
 	queue declare --queue-type quorum "$queue"
-	add_guest "$queue" '' '' '.*'
+	add_guest "rmq-test-$queue" '' '' '.*'
 	pause_worker -u "$guest_url"
 	await_log "cannot tell whether queue '$queue' expires without a consumer; if it does, give its x-expires to --arg" w.err
 	await_consumers 60 0 "$queue"

@@ -29,7 +29,7 @@ denied_copy_keeps_key() { # OPTION...
 	queue declare --queue-type classic "$queue"
 	worker --setup -q "$queue"
 	put_keyed a1=65 a2
-	add_guest "$queue" '' '' "^$queue\$"
+	add_guest "rmq-test-$queue" '' '' "^$queue\$"
 	spawn w worker -u "$guest_url" -q "$queue" --order-by header:k "$@" ./job
 	await_log 'needs write permission' w.err
 	if AMQP_URL=$guest_url depth "$queue.dead"; then

@@ -47,7 +47,7 @@ check_paused() {
 	await_consumers 30 1 "$queue"
 	kill -USR1 "$w_pid"
 	check_paused
-	delete_guest "$queue"
+	delete_guest "rmq-test-$queue"
 }
 
 @test "jobs that exit with 75 do not pause the worker, with or without retry queues" {

@@ -23,13 +23,13 @@ teardown() { teardown_case; }
 	AMQP_URL=$url run -0 worker -q "$queue-plain" --attempts 1 --until-empty sh -c '! mkdir once'
 	[[ $output == *"failed messages return to their queue without limit"* ]]
 	[[ $output == *"there is no queue '$queue-plain.dead'"* || $output == *"cannot declare queue '$queue-plain.dead'"* ]]
-	delete_guest "$queue"
+	delete_guest "rmq-test-$queue"
 }
 
 @test "a user who may not publish is warned and goes on, although QUEUE.dead exists" {
 	need_control ctl
 	worker -q "$queue" --attempts 1 --retry-type classic --idle-timeout 0.1 true
-	add_guest "$queue" "^$queue" "^$queue" "^$queue"
+	add_guest "rmq-test-$queue" "^$queue" "^$queue" "^$queue"
 	put job
 	run -0 worker -u "$guest_url" -q "$queue" --delays 100ms --hold 0 --until-done -W 60 sh -c '! mkdir once 2>/dev/null'
 	grep "$unlimited.*(grant the write permission on amq.default)$" <<<"$output"
@@ -39,7 +39,7 @@ teardown() { teardown_case; }
 @test "where somebody else has set up all queues, a denied copy is 77 and the job stays" {
 	need_control ctl
 	worker --setup -q "$queue" --attempts 1
-	add_guest "$queue" "^$queue" "^$queue" "^$queue"
+	add_guest "rmq-test-$queue" "^$queue" "^$queue" "^$queue"
 	put bad
 	run -77 worker -u "$guest_url" -q "$queue" --attempts 1 -W 60 false
 	await_depth 10 1 "$queue"
@@ -48,7 +48,7 @@ teardown() { teardown_case; }
 @test "a denied copy after a run beyond --max-jobs only warns" {
 	need_control ctl
 	worker --setup -q "$queue" --attempts 1
-	add_guest "$queue" '' '' '.*'
+	add_guest "rmq-test-$queue" '' '' '.*'
 	put bad good
 	run -0 worker -u "$guest_url" -q "$queue" --attempts 1 --batch 2,60 --max-jobs 1 sh -c '! grep -q bad'
 	[[ $output == *'needs write permission on amq.default to retry jobs'* ]]
@@ -59,9 +59,9 @@ teardown() { teardown_case; }
 	need_control ctl vhosts
 	worker --setup -q "$queue" --attempts 1
 	put 1
-	add_guest "$queue" '' '' "^$queue\$"
+	add_guest "rmq-test-$queue" '' '' "^$queue\$"
 	spawn w worker -u "$guest_url" -q "$queue" --attempts 1 false
-	await_log "user '$queue' needs write permission on amq.default to retry jobs$" w.err
+	await_log "user 'rmq-test-$queue' needs write permission on amq.default to retry jobs$" w.err
 	await 10 eval 'gone "$w_pid" || grep -q "without limit" w.err'
 	run -1 grep -e --setup w.err
 }

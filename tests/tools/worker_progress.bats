@@ -213,11 +213,11 @@ leaves_jobs_to_peer() {
 @test "a worker that may not publish hands each job over once" {
 	need_control ctl
 	queue declare --queue-type quorum "$queue"
-	add_guest "$queue" '' '' '.*'
+	add_guest "rmq-test-$queue" '' '' '.*'
 	start_broken -u "$guest_url"
 	spawn healthy worker -q "$queue" ./job
 	await 60 eval '[ "$(wc -l <log)" -ge 8 ]'
-	delete_guest "$queue"
+	delete_guest "rmq-test-$queue"
 }
 
 # bats test_tags=harm

@@ -48,7 +48,7 @@ requeues_once() { # STATUS ARG...
 	need_control ctl vhosts
 	worker --setup -q "$queue" --attempts 1
 	put job=3
-	add_guest "$queue" '' '' "^$queue"
+	add_guest "rmq-test-$queue" '' '' "^$queue"
 	run -77 timeout 60 worker -u "$guest_url" -q "$queue" --attempts 1 ./job
 	[ "$(requeues)" -eq 1 ]
 }
