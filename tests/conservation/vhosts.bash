@@ -24,7 +24,8 @@ add_restricted_user() {
 
 # A consumer of what an administrator has returned. To republish such a copy, it must write to the return exchange.
 add_consumer() {
-	add_guest "rmq-test-$VHOST.consumer" '' '^(c[0-9a-f]+|amq\.default)$|\.rmq-return$' '^c[0-9a-f]+(\.[0-9a-z]+)*$|^order\.'
+	add_guest "rmq-test-$VHOST.consumer" '' '^(c[0-9a-f]+|amq\.default)$|\.rmq-return$' \
+		'^c[0-9a-f]+(\.[0-9a-z]+)*$|^order\.'
 	export CONSUMER_URL=$guest_url
 }
 

@@ -79,7 +79,7 @@ spawn_tls() {
 		AMQP_URL=$1 queue stat "$AMQP_QUEUE"; echo $? >>statuses
 	END
 	work-publish -q "$q" x
-	AMQP_URL=amqp://exported@$address worker --password-file password -q "$q" -c 1 --pass-url -- \
+	AMQP_URL=amqp://rmq-test-exported@$address worker --password-file password -q "$q" -c 1 --pass-url -- \
 		sh job "amqp://rmq-test-exported:wrong@$address"
 	[ "$(xargs <statuses)" = '77 0 77' ]
 }
@@ -103,7 +103,7 @@ spawn_tls() {
 @test "expect's own user does not replace the command's login" {
 	login=${AMQP_URL#*//} login=${login%%@*}
 	echo "${login#*:}" >watcher
-	AMQP_URL=amqp://rmq-test-exported:se%2fcret@$address run -0 expect --username "${login%%:*}" --password-file watcher \
-		-e amq.topic -W 60 -- send -e amq.topic --user-id rmq-test-exported x
+	AMQP_URL=amqp://rmq-test-exported:se%2fcret@$address run -0 expect --username "${login%%:*}" \
+		--password-file watcher -e amq.topic -W 60 -- send -e amq.topic --user-id rmq-test-exported x
 	[ "$output" = "expect: warning: the command keeps its login as 'rmq-test-exported'; --username applies only to expect" ]
 }
