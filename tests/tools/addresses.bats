@@ -41,9 +41,9 @@ spawn_forward() { # SOCAT-LISTENER TARGET; sets $port
 
 quietly() { run -0 "$@" && [ -z "$output" ]; }
 
+# bats test_tags=timing
 @test "an address that resets, closes, hangs or speaks HTTP yields to the name's next one" {
 	need_ipv6
-	need_steady_broker
 	spawn_forward TCP-LISTEN:0,bind=127.0.0.1 "$address"
 	for behaviour in reset close http hang; do
 		spawn_decoy ::1 "$port" "$behaviour"
@@ -80,6 +80,7 @@ quietly() { run -0 "$@" && [ -z "$output" ]; }
 	[ "$(<decoy.out)" = "$port" ]
 }
 
+# bats test_tags=timing
 @test "what --eager sent to an address without a greeting is in doubt, and it does not guess there again" {
 	need_ipv6
 	declare_queue "$q"
@@ -119,6 +120,7 @@ list_dual_stack() {
 	[[ $output == *": Empty reply from server" ]]
 }
 
+# bats test_tags=timing
 @test "a close before the greeting names its likely causes, also if the name's other address refuses" {
 	hint='(no AMQP greeting came: a proxy or forwarded port may have no broker behind it'
 	spawn_decoy 127.0.0.1 0 close

@@ -137,6 +137,7 @@ while_it_lasts=6
 	[ "$(<out)" = seen ]
 }
 
+# bats test_tags=timing
 @test "a command that does not end is ended, with all its processes" {
 	run -1 expect --none -W 2 -e "$x" -- sh -c 'echo $$ >pid; (trap "" TERM; exec sleep 600) & echo $! >child; wait'
 	[ "$output" = 'expect: timed out after 2 s: stopping the command; --within allows more time' ]

@@ -39,6 +39,7 @@ listen() { # OPTION...
 	done
 }
 
+# bats test_tags=timing
 @test "an exact count includes what arrived just before the time limit" {
 	queue declare "$q"
 	listen -q "$q" -W 2 --exactly 2
@@ -134,8 +135,8 @@ listen() { # OPTION...
 	[ "${lines[-1]}" = "expect: cannot watch queue '$q': its messages were not delivered within 10 s; it may have a single active consumer, or no leader" ]
 }
 
+# bats test_tags=timing
 @test "a signal that arrives together with a reply does not delay the cancel" {
-	need_steady_broker
 	fill "$q" 6 --queue-type quorum
 	for _ in 1 2 3; do
 		run -143 timeout 9 "$tests/conservation/interrupt.py" term 5 expect -q "$q" --none -W 60
@@ -163,13 +164,13 @@ hold_message() { # QUEUE
 	expect_status 0 e
 }
 
+# bats test_tags=timing
 @test "a redelivered dead letter counts only if it died during the test" {
 	queue declare "$q"
 	dead_letter "$q" old
 	hold_message "$q"
 	died=$(date +%s)
 	await 5 eval '[ "$(date +%s)" -gt "$died" ]'
-	need_steady_broker
 	listen -q "$q" -W 3 --body old
 	kill -KILL "$holder_pid"
 	expect_status 1 e

@@ -40,6 +40,7 @@ forbids() { # BODY OPTION...
 	[ "${lines[2]}" = 'expect: a forbidden message arrived:' ]
 }
 
+# bats test_tags=timing
 @test "--none fails on a body that is not JSON, unless another condition excludes it" {
 	run -1 expect --none -W 60 -e "$x" --body-json .total=42 -- send -e "$x" total=42
 	[ "${lines[0]}" = "expect: cannot tell whether a message matches: the body is not JSON, so '.total' cannot be tested; --filter . excludes such messages" ]
@@ -47,6 +48,7 @@ forbids() { # BODY OPTION...
 	watch_lines 0 a total=42 --none --filter . --body-json .total=42
 }
 
+# bats test_tags=timing
 @test "integers stay exact beside one that exceeds 64 bits" {
 	watch_lines 1 a '{"id":1234567890123456788,"n":99999999999999999999}' --body-json .id=1234567890123456789
 	grep -Fx '+ .id: 1234567890123456788' e.err
@@ -69,6 +71,7 @@ forbids() { # BODY OPTION...
 	[ "$output" = "expect: warning: the broker does not report the type of '$long'; if it is direct, name each routing key with -r" ]
 }
 
+# bats test_tags=timing
 @test "-r is checked on a fanout exchange, and left to a topic exchange" {
 	watch_lines 1 other hello -r order.new
 	grep -Fx -e '- routing-key: order.new' e.err
@@ -132,6 +135,7 @@ expect: cannot tell what arrived, as only 'amq.topic' was watched; run one expec
 	done
 }
 
+# bats test_tags=timing
 @test "-H NAME=VALUE is as literal as a sender's" {
 	expect -W 60 -e "$x" -H 'sql=a=1 and b=2' -- send -e "$x" -H 'sql=a=1 and b=2' hello
 	watch_lines 1 a hello -H 'routing-key="a"'
@@ -150,6 +154,7 @@ expect: cannot tell what arrived, as only 'amq.topic' was watched; run one expec
 		sh -c 'send -e "$0" "[$AMQP_MANAGEMENT_URL]"' "$x"
 }
 
+# bats test_tags=timing
 @test "an exact count fails if only its type keeps a value from matching" {
 	for pair in '17 "17"' '"17" 17' 'true "true"' 'x ["x"]' '17 [3,17]'; do
 		run -1 expect --none -W 60 -e "$x" --body-json ".id=${pair% *}" -- send -e "$x" "{\"id\":${pair#* }}"
@@ -159,10 +164,12 @@ expect: cannot tell what arrived, as only 'amq.topic' was watched; run one expec
 	grep -Fx '+ .id: "17"' e.err
 }
 
+# bats test_tags=timing
 @test "a different value of another type is a plain mismatch" {
 	watch_lines 0 a "$(printf '{"id":%s}\n' '"abc"' null '"18"' '[18]' '[]' '{"a":17}')" --none --body-json .id=17
 }
 
+# bats test_tags=timing
 @test "null does not match the string of that name" {
 	watch_lines 0 a $'{"id":null}\n{"id":[null]}' --none --body-json '.id="null"'
 	watch_lines 0 a $'{"id":null}\n{"id":"null"}' --exactly 1 --body-json '.id="null"'

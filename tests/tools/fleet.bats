@@ -40,9 +40,10 @@ start_workers() { # NAME...
 
 allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 
+# bats test_tags=timing
 @test "list: a line for each worker" {
 	start_workers a b
-	run -0 fleet -c 2 "$f" list
+	run -0 fleet -c 2 -W 60 "$f" list
 	[ "${#lines[@]}" -eq 2 ]
 	[[ $output =~ (^|$'\n')"$host $a_pid "20[0-9-]+T[0-9:]+Z" working 0/2 0 0 $q,$q.a"($|$'\n') ]]
 	[[ $output == *"$host $b_pid "*"Z working 0/2 0 0 $q,$q.b"* ]]
@@ -71,11 +72,11 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	start_workers a
 	send -q "$q.a" --message-id $'a\033[31mb' x
 	await 10 test -s begun
-	run -0 on_terminal "fleet -c 1 $f"
+	run -0 on_terminal "fleet -c 1 -W 60 $f"
 	[[ ${lines[0]} =~ ^"host"\ *"  pid  since "\ *"  state    health  running  succeeded  failed  queues"$ ]]
 	[[ ${lines[1]} =~ ^"$host "\ *"$a_pid  20"[0-9-]+T[0-9:]+"Z  working  ok          1/2          0       0  $q,$q.a"$ ]]
 	[[ ${lines[2]} =~ ^"  0:00:"[0-9][0-9]"  message 'a\\033[31mb'"$ ]]
-	run -0 on_terminal "fleet -J -c 1 $f"
+	run -0 on_terminal "fleet -J -c 1 -W 60 $f"
 	[[ $output == '{"host":"'* && $output != *$'\033'* ]]
 }
 
@@ -106,30 +107,31 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 
 @test "--watch on a small terminal says how much is not shown" {
 	start_workers a b c
-	run -0 on_terminal "stty rows 4; timeout --foreground -s INT 2 fleet --watch=0.1 -c 3 $f || true"
-	[[ $output == *"$host"*'(2 more lines)'* ]]
+	spawn_terminal it "stty rows 4; exec fleet --watch=0.1 -c 3 -W 60 $f"
+	await_log '(2 more lines)' it.out
+	[[ $(<it.out) == *"$host"*'(2 more lines)'* ]]
 }
 
 @test "pause, resume and drain: workers do as after the signals, and a second time it is no change" {
 	start_workers a
 	send -q "$q.a" x
 	await 10 test -s begun
-	run -0 fleet -c 1 "$f" pause
+	run -0 fleet -c 1 -W 60 "$f" pause
 	[[ $output == *" paused 1/2 0 0 $q,$q.a" ]]
-	run -0 fleet -c 1 "$f" pause
+	run -0 fleet -c 1 -W 60 "$f" pause
 	[[ $output == *" paused 1/2 0 0 $q,$q.a" ]]
 	await_consumers 10 0 "$q.a"
-	run -0 fleet -c 1 "$f" resume
+	run -0 fleet -c 1 -W 60 "$f" resume
 	[[ $output == *" working 1/2 0 0 $q,$q.a" ]]
-	run -0 fleet -c 1 "$f" resume
+	run -0 fleet -c 1 -W 60 "$f" resume
 	await_consumers 10 1 "$q.a"
-	run -0 fleet -c 1 "$f" drain
+	run -0 fleet -c 1 -W 60 "$f" drain
 	[[ $output == *" draining 1/2 0 0 $q,$q.a" ]]
-	run -0 fleet -c 1 "$f" drain
-	run -0 fleet -c 1 "$f" pause
+	run -0 fleet -c 1 -W 60 "$f" drain
+	run -0 fleet -c 1 -W 60 "$f" pause
 	[[ $output == *" draining 1/2 0 0 $q,$q.a" ]]
 	signal_again TERM "$a_pid" # is the first one
-	run -0 fleet -c 1 "$f"
+	run -0 fleet -c 1 -W 60 "$f"
 	touch go
 	expect_status 0 a
 	printf 'worker: %s\n' "fleet '$f' asks this worker to pause" paused "fleet '$f' asks this worker to resume" 'resumed' \
@@ -151,6 +153,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	[ "$output" = "fleet: cannot drain fleet '$f': no selected worker answered; $may_apply" ]
 }
 
+# bats test_tags=timing
 @test "fewer workers than --count are 1, a fleet without any is 67, and nothing of it is left" {
 	start_workers a
 	run -1 fleet -c 2 -W 3 "$f"
@@ -162,6 +165,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	run -67 exchange stat "fleet.$f"
 }
 
+# bats test_tags=timing
 @test "a worker that answers late is paused all the same, as the error or a terminal is told" {
 	start_workers a
 	kill -STOP "$a_pid"
@@ -175,6 +179,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	[ -z "$stderr" ]
 }
 
+# bats test_tags=timing
 @test "somebody listens, and no worker answers: 1" {
 	exchange declare "fleet.$f" fanout
 	queue declare "$q"
@@ -196,7 +201,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	await_log x a.out
 	allow "^(fleet\\.$f|amq\\.gen-.*)\$" '^amq\.(gen-.*|default)$' '.*'
 	await_log "^worker: joined fleet '$f'$" a.err 30
-	fleet -c 1 "$f"
+	fleet -c 1 -W 60 "$f"
 	allow "^(fleet\\.$f|amq\\.gen-.*)\$" '^amq\.gen-.*$' '.*'
 	# What a channel was allowed once, the broker asks again after a pause.
 	await 15 eval 'sleep 3; fleet -W 0.2 "$f"; grep -q "cannot answer fleet .$f.: ACCESS_REFUSED" a.err'
@@ -209,11 +214,11 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	start_workers a
 	add_guest "$guest"
 	allow '' "^fleet\\.$f\$" ''
-	run -0 fleet -u "$guest_url" -c 1 "$f"
+	run -0 fleet -u "$guest_url" -c 1 -W 60 "$f"
 	allow '' '^amq\.default$' '.*'
-	run -77 fleet -u "$guest_url" "$f" drain
+	run -77 fleet -u "$guest_url" -W 60 "$f" drain
 	[[ $output == "fleet: cannot drain fleet '$f': ACCESS_REFUSED"* ]]
-	fleet -c 1 "$f"
+	fleet -c 1 -W 60 "$f"
 }
 
 # bats test_tags=slow
@@ -231,7 +236,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	# The queue of the worker also gets messages by its name.
 	named=$("$broker" ctl list_queues -p "$VHOST" name | grep '^amq.gen-')
 	send --declare=none -q "$named" '{"order":"drain"}'
-	run -0 fleet -c 1 "$f"
+	run -0 fleet -c 1 -W 60 "$f"
 	[[ $output == *" working 1/2 0 0 $q,$q.a" ]]
 	head -c 1000000 /dev/zero | send -e "fleet.$f" -r '' --require-route=no -
 	await 15 fleet -c 1 "$f"
@@ -261,7 +266,7 @@ fleet_connection() {
 	await 10 test -s begun
 	"$broker" ctl close_connection "$(fleet_connection)" 'closed by a test'
 	await 20 fleet -c 1 "$f"
-	run -0 fleet -c 1 "$f"
+	run -0 fleet -c 1 -W 60 "$f"
 	[[ $output == *" working 1/2 0 0 $q,$q.a" ]]
 	touch go
 	await 10 eval '[ "$(fleet -c 1 "$f")" != "${output}" ]'

@@ -26,6 +26,7 @@ declare_full() { # NAME PATTERN
 
 lines_for() { seq "$2" | sed "s/^/$1:/"; } # KEY COUNT
 
+# bats test_tags=timing
 @test "a full queue does not multiply the messages of the other queues" {
 	declare_full stuck '#'
 	lines_for key 100 >same

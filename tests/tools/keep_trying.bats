@@ -179,7 +179,7 @@ spawn_sender() { # COMMAND...
 }
 
 @test "--spool, --setup, a conflict and a denied reply fail as ever" {
-	run -77 send --keep-trying -u "$url" --spool kept one
+	run -77 send --keep-trying -u "$url" --spool kept --connect-timeout 60 one
 	[[ $output != *'still trying'* ]]
 	run -77 worker --keep-trying -u "$url" --setup -q "$queue"
 	[[ $output != *'still trying'* ]]

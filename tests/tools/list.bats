@@ -142,8 +142,9 @@ for i in range(1, 1201):
 @test "no other command loads libcurl" {
 	LD_DEBUG=files run -0 queue declare plain
 	[[ $output != *libcurl* ]]
-	LD_DEBUG=files run -0 queue stat --watch -W 2 plain
-	[[ $output == *'plain 0 0'* && $output != *libcurl* ]]
+	spawn watch LD_DEBUG=files queue stat --watch=0.1 plain
+	await 60 awk '/plain 0 0/ { rounds++ } END { exit rounds < 2 }' watch.out
+	run -1 grep libcurl watch.err
 }
 
 @test "queue stat --watch shows a queue draining" {

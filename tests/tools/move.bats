@@ -148,8 +148,8 @@ declare_mortal() {
 	[ "$(bodies "$q")" = $'1\n2\n3' ]
 }
 
+# bats test_tags=timing
 @test "what a full queue does not take stays, 75" {
-	need_steady_broker
 	queue declare --max-length 5 --overflow reject-publish "$q-full"
 	seq 20 | send -q "$q" -l
 	run -75 move --retry-time 1 "$q" "$q-full"
@@ -373,8 +373,8 @@ has_stalled() {
 	"$broker" rmvhosts "${VHOST}_2"
 }
 
+# bats test_tags=timing
 @test "a time limit" {
-	need_steady_broker
 	queue declare --queue-type=quorum --single-active-consumer "$q-sac"
 	spawn holder worker -q "$q-sac" sleep 60
 	await_consumers 5 1 "$q-sac"
@@ -408,8 +408,8 @@ has_stalled() {
 	await_depth 5 5 "$q"
 }
 
+# bats test_tags=timing
 @test "a time limit that comes when all is moved" {
-	need_steady_broker
 	local limit
 	for limit in 0.08 0.09 0.1; do
 		queue purge "$q" # an earlier run may have timed out before it moved its message
@@ -438,6 +438,7 @@ deeper_than() { # N QUEUE
 	{ bodies "$q"; bodies "$t"; } | sort -n | cmp - <(seq 100000)
 }
 
+# bats test_tags=timing
 @test "a second signal does not wait: 75" {
 	queue declare --max-length 1 --overflow reject-publish "$q-jam"
 	seq 9 | send -q "$q" -l

@@ -24,6 +24,7 @@ bodies() { receive -q "$1" --until-empty; }
 # Publishes the numbers from FIRST to LAST, each with the header "to".
 addressed() { seq "$3" "$4" | send -l -q "$1" -H "to=$2"; } # QUEUE TO FIRST LAST
 
+# bats test_tags=timing
 @test "a message that waits for a full queue is the only one that stays, however many pass it" {
 	addressed "$q" "$t" 1 20
 	addressed "$q" "$full" 21 21
@@ -70,8 +71,8 @@ says() { [[ $output == *"move: "*"$1"* ]]; } # TEXT
 	[ "${#lines[@]}" -eq 1 ]
 }
 
+# bats test_tags=timing
 @test "the time limit does not hide unroutable messages" {
-	need_steady_broker
 	seq 50 | send -l -q "$q"
 	run -1 move -W 2 --rate 5 -e amq.direct -r nobody "$q"
 	says "timed out before all messages of queue '$q' were moved"
@@ -129,8 +130,8 @@ says() { [[ $output == *"move: "*"$1"* ]]; } # TEXT
 	expect_status 0 counted
 }
 
+# bats test_tags=timing
 @test "a refused copy is still retried after a signal" {
-	need_steady_broker
 	fill "$q.gate" 1 --queue-type classic --max-length 1 --overflow reject-publish
 	addressed "$q" "$t" 1 1
 	addressed "$q" "$q.gate" 2 2

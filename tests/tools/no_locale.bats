@@ -64,7 +64,6 @@ teardown() { end_spawned; }
 }
 
 @test "fleet keeps UTF-8 outside a terminal" {
-	need_steady_broker
 	spawn w worker --fleet "$q" -q "$q.büro" true
 	await 20 eval 'fleet -c 1 "$q" list >list 2>&1'
 	grep -q büro list

@@ -234,8 +234,8 @@ setup() {
 	peer exchange "$q" topic '{"durable": true}'
 }
 
+# bats test_tags=timing
 @test "a bare wait means --ready; other conditions need a queue" {
-	need_steady_broker
 	queue wait
 	run -1 queue wait -W 1 "$q"
 	run -64 queue wait --drained

@@ -32,8 +32,8 @@ consumers     billing-2, 127.0.0.1:60001, user app, prefetch 1
 	AMQP_MANAGEMENT_URL=$api/holders-many-more says q 'at least 40 more are held'
 }
 
+# bats test_tags=timing
 @test "at the time limit, the report is printed with the rest as unknown" {
-	need_steady_broker
 	spawn_mock
 	run -0 queue info -W 3 --management-url "$api/holders-slow" q
 	[[ $output == *'holds unknown'*'The management API did not answer every request in time, so the rest is unknown.'* ]]

@@ -43,6 +43,7 @@ outlasts_retries() { # FAILURES JOB-SECS WORKER-OPTION...
 	outlasts_retries 1 0 --delays 20s --retry-type native
 }
 
+# bats test_tags=timing
 @test "only --done waits for retry queues, and only for those of its queue" {
 	local odd='[a]* b'
 	for name in "$odd" "$odd.delay.5m" "$odd.dead" "$odd.x.delay.5m"; do queue declare --queue-type classic "$name"; done

@@ -164,8 +164,8 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	[ "$output" = $'1\n2' ]
 }
 
+# bats test_tags=timing
 @test "fewer than asked for is 1 and a line" {
-	need_steady_broker
 	send -q "$q" one
 	run -1 --separate-stderr receive -q "$q" -c 2 --until-empty
 	[ "$output" = one ]
@@ -176,8 +176,8 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	run -1 receive -q "$q" -c 1 --idle-timeout 200ms
 }
 
+# bats test_tags=timing
 @test "a limit without a count is 0" {
-	need_steady_broker
 	send -q "$q" one
 	run -0 --separate-stderr receive -q "$q" -W 1
 	[ "$output" = one ]
@@ -257,6 +257,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	seq 20000 | cmp - all
 }
 
+# bats test_tags=timing
 @test "a second signal does not wait" {
 	send_many
 	spawn_stuck -p 100

@@ -89,7 +89,7 @@ for line in sys.stdin:
 @test "without words the request is the tutorial's" {
 	peer drop rpc_queue
 	spawn s rpc_server cat
-	await 5 eval 'rpc-call --require-server -W 1 up'
+	await 5 eval 'rpc-call --require-server up'
 	run -0 rpc_client </dev/null
 	[ "$output" = 30 ]
 }
@@ -189,8 +189,8 @@ for line in sys.stdin:
 	done
 }
 
+# bats test_tags=timing
 @test "--no-expiration leaves it, --expiration gives it another time" {
-	need_steady_broker
 	declare_queue "$q"
 	run -75 rpc-call -q "$q" -W 1 --no-expiration one
 	run -75 rpc-call -q "$q" -W 1 --expiration 1h two
@@ -286,6 +286,7 @@ for line in sys.stdin:
 	[ "$stderr" = "rpc-call: the request failed with signal 9 (Killed)" ]
 }
 
+# bats test_tags=timing
 @test "a command that takes too long is ended, and the caller is told" {
 	serve 'echo begun; sleep 30' --job-timeout 0.3
 	run -1 --separate-stderr rpc-call -q "$q" x

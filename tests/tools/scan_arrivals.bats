@@ -201,6 +201,7 @@ signal.pause()' "$q"
 	done
 }
 
+# bats test_tags=timing
 @test "expect ignores the old messages of every priority, and sees a new one" {
 	for kind in "${kinds[@]}"; do
 		q=$q.x

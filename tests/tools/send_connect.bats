@@ -277,6 +277,7 @@ interrupts() { # PARENT
 	[[ $output == *" (15692 is the port of the metrics, 5672 that of AMQP)" ]]
 }
 
+# bats test_tags=timing
 @test "the management port is suggested as the cause, whatever its number" {
 	need_control management
 	address=$("$broker" management-url)
@@ -333,9 +334,9 @@ unlimit() {
 }
 
 # The broker often still counts a channel that it has closed, so each run is likely to meet the limit.
+# bats test_tags=timing
 @test "one channel is enough for declarations that the broker refuses at first" {
 	need_control ctl
-	need_steady_broker
 	queue declare --queue-type quorum one_channel
 	add_guest rmq-test-one_channel '.*' '.*' '.*'
 	"$broker" ctl set_user_limits rmq-test-one_channel '{"max-channels": 1}'

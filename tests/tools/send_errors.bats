@@ -70,8 +70,8 @@ refuse_port=amqp://127.0.0.1:1
 	[[ $(cat "$BATS_TEST_TMPDIR/sender.err") == *" confirmed=2 returned=2 "*" next-input-offset=8" ]]
 }
 
+# bats test_tags=timing
 @test "a deadline is for what is not done: not for the pace after the last record" {
-	need_steady_broker
 	run -0 send -q paced -l --rate 0.1 -W 3 <<<one
 	run -0 send -q paced -l --rate 0.1 -W 3 -f <(printf two)
 	run -69 send -q paced -l --rate 0.1 -W 2 <<<$'three\nfour'
@@ -97,8 +97,8 @@ refuse_port=amqp://127.0.0.1:1
 	[ "$(depth half)" -eq 2 ]
 }
 
+# bats test_tags=timing
 @test "a deadline is for what is not done: not for a writer that takes its time" {
-	need_steady_broker
 	mkfifo "$BATS_TEST_TMPDIR/fifo"
 	spawn sender send -q leisure -l -W 2 -f "$BATS_TEST_TMPDIR/fifo"
 	exec 7>"$BATS_TEST_TMPDIR/fifo"
@@ -152,6 +152,7 @@ refuse_port=amqp://127.0.0.1:1
 	[ "${lines[0]}" = "move: $warning" ]
 }
 
+# bats test_tags=timing
 @test "a second signal does not wait for confirms: 75" {
 	declare_queue jammed '{"x-max-length": 1, "x-overflow": "reject-publish"}'
 	run -0 send -q jammed x
@@ -242,6 +243,7 @@ refuse_port=amqp://127.0.0.1:1
 	done
 }
 
+# bats test_tags=timing
 @test "a signal before there is a connection ends it at once" {
 	spawn sender send -u $refuse_port x
 	await 5 catches_signals "$sender_pid"

@@ -22,8 +22,8 @@ declare_queues() {
 
 envelopes() { printf '{"exchange":"","routing_key":"%s","payload":"x"}\n' "$@"; } # QUEUE...
 
+# bats test_tags=timing
 @test "a piped, unroutable record behind one that a full queue refuses is in the reject file" {
-	need_steady_broker
 	declare_queues
 	envelopes "$q.full" "$q.absent" "$q" >input
 	run -75 send -J -W 3 --reject-file rejects --report report < <(cat input)
@@ -31,6 +31,7 @@ envelopes() { printf '{"exchange":"","routing_key":"%s","payload":"x"}\n' "$@"; 
 	head -n 2 input | cmp - rejects
 }
 
+# bats test_tags=timing
 @test "--spool saves the message if the host's name does not resolve" {
 	run -0 send -u "$unresolvable" -W 0.5 --spool kept -q "$q" saved
 	[[ $output == "send: saved the message in spool 'kept': cannot resolve "* ]]

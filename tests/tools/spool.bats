@@ -44,7 +44,7 @@ waiting() { find kept/new -type f | wc -l; }
 }
 
 @test "a broker that is there gets the message at once, unless others wait: then it goes behind them" {
-	run -0 send --spool kept -q "$q" 1
+	run -0 send --spool kept --connect-timeout 60 -q "$q" 1
 	[ "$output" = "" ]
 	[ "$(waiting)" -eq 0 ]
 	keep send --spool kept -q "$q" 2
@@ -102,11 +102,11 @@ waiting() { find kept/new -type f | wc -l; }
 	run -64 send --spool kept -l </dev/null
 	[ "$output" = "send: --spool needs a single message, given as operands or as - for standard input; for lines, use --keep-trying instead, or append them to a file and use -l --follow -f FILE --checkpoint STATE (see send --help)" ]
 	run -65 send --spool kept --max-message 2 -q "$q" long
-	run -67 send --spool kept -r "$q-nobody" x
+	run -67 send --spool kept --connect-timeout 60 -r "$q-nobody" x
 	[[ $output == "send: cannot deliver to queue '$q-nobody': there is no such queue"* ]]
 	peer exchange "$q-fanout" fanout
-	run -78 emit_log_direct --spool kept -e "$q-fanout" error x
-	run -77 send --spool kept -u "${AMQP_URL/\/\/*@/\/\/nobody:wrong@}" -q "$q" x
+	run -78 emit_log_direct --spool kept --connect-timeout 60 -e "$q-fanout" error x
+	run -77 send --spool kept --connect-timeout 60 -u "${AMQP_URL/\/\/*@/\/\/nobody:wrong@}" -q "$q" x
 	[ "$(waiting)" -eq 0 ]
 	touch file
 	run -73 send --spool file -q "$q" x
@@ -202,6 +202,7 @@ sys.stdout.buffer.write(text + b"END %08x\n" % (crc ^ 0xffffffff))'; }
 	[ "$(find kept -type f)" = "" ]
 }
 
+# bats test_tags=timing
 @test "without a broker all of them wait on; wrong credentials are nobody's fault but the caller's" {
 	keep send --spool kept -q "$q" 1
 	run -69 spool flush --connect-timeout 100ms -u "$closed" kept
@@ -253,7 +254,7 @@ is_interrupted() {
 @test "others that were kept while a message was read go before it" {
 	mkfifo in
 	# shellcheck disable=SC2016
-	spawn late sh -c 'exec send --spool kept -q "$1" - <in' sh "$q"
+	spawn late sh -c 'exec send --spool kept --connect-timeout 60 -q "$1" - <in' sh "$q"
 	exec 5>in
 	await 5 test -d kept/new
 	run -0 keep send --spool kept -q "$q" first

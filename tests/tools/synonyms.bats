@@ -83,7 +83,7 @@ setup() {
 	exchange declare "$q" direct
 	run -64 receive -e amq.fanout -r a
 	[[ $output == *"a fanout exchange ignores keys such as 'a'; omit -r"* ]]
-	run -0 receive -e amq.fanout -W 2
+	run -0 receive -e amq.fanout --idle-timeout 0.1
 }
 
 @test "receive -e --keep-trying waits for the exchange" {
@@ -115,6 +115,7 @@ setup() {
 	queue stat "$q.retry.10m" "$q.retry.2h"
 }
 
+# bats test_tags=timing
 @test "--grep finds bytes, and --body-json a value" {
 	printf '%s\n' '{"id": 1}' '{"id": 2}' 'a [b]* c' abc | send -q "$q" -l
 	printf '\0\377[b]*' | send -q "$q" -

@@ -57,8 +57,8 @@ cut_short() { # SIGNAL STATUS COMMAND...
 	cut_short INT 130 receive -q "$q" --until-done
 }
 
+# bats test_tags=timing
 @test "--until-done gives 1 at a limit, while --until still means --until-empty" {
-	need_steady_broker
 	fill "$q" 300
 	run -1 receive -q "$q" --until-done -c 1
 	[ "$output" = $'1\nreceive: stopped by --count before it found the end of the queue' ]

@@ -59,6 +59,7 @@ all_gone() { # FILE
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+# bats test_tags=timing
 @test "pretended work takes a second for each dot, beside other work" {
 	put .. .. .. ..
 	SECONDS=0
@@ -335,8 +336,8 @@ worker: cannot run ./job: Permission denied" ]
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+# bats test_tags=timing
 @test "--idle-timeout and --timeout end: 0, or 1 if -c wants more" {
-	need_steady_broker
 	put 1
 	run -0 worker -q "$queue" --idle-timeout 300ms true
 	run -0 worker -q "$queue" -W 1 true
@@ -344,8 +345,8 @@ worker: cannot run ./job: Permission denied" ]
 	[ "$output" = "worker: no message arrived" ]
 }
 
+# bats test_tags=timing
 @test "a time limit lets a running command finish" {
-	need_steady_broker
 	put task
 	run -0 worker -q "$queue" -W 1 sh -c 'sleep 2; echo done'
 	[ "$output" = "done" ]

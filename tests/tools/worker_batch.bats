@@ -57,7 +57,7 @@ note='paste -s -d " " >>log'
 @test "put off together, they are one command's input again, and no other's beside it" {
 	worker --setup -q "$queue" --delays 1s
 	put 1 2 3
-	spawn w worker -q "$queue" --delays 1s -P 3 --batch 3 sh -c "$note"'
+	spawn w worker -q "$queue" --delays 1s -P 3 --batch 3,60 sh -c "$note"'
 		[ -e begun ] || { touch begun; exit 75; }
 		until [ -e go ]; do sleep 0.05; done'
 	await 30 lines_are 2 log
@@ -84,14 +84,14 @@ note='paste -s -d " " >>log'
 @test "put off together, they are one reason to halt, and no more" {
 	worker --setup -q "$queue" --delays 1s
 	put 1 2 3
-	run -0 worker -q "$queue" --delays 1s --batch 3 --halt-after 2 --max-jobs 2 sh -c "$note"'; [ -e go ] || { touch go; exit 75; }'
+	run -0 worker -q "$queue" --delays 1s --batch 3,60 --halt-after 2 --max-jobs 2 sh -c "$note"'; [ -e go ] || { touch go; exit 75; }'
 	printf '%s\n' "1 2 3" "1 2 3" | cmp - log
 }
 
 @test "if the command fails, each is tried alone, and only the bad one is dead" {
 	worker --setup -q "$queue" --attempts 1
 	put 1 2 bad 4
-	spawn w worker -q "$queue" --attempts 1 --batch 4 sh -c "tee in | $note; ! grep -q bad in"
+	spawn w worker -q "$queue" --attempts 1 --batch 4,60 sh -c "tee in | $note; ! grep -q bad in"
 	await_depth 30 1 "$queue.dead"
 	await 30 lines_are 5 log
 	printf '%s\n' "1 2 bad 4" 1 2 bad 4 | cmp - log
@@ -112,7 +112,7 @@ note='paste -s -d " " >>log'
 
 @test "a batch that takes too long: each is tried alone" {
 	put 1 2
-	spawn w worker -q "$queue" --batch 2 --job-timeout 1 sh -c "$note; [ -e go ] || exec sleep 60"
+	spawn w worker -q "$queue" --batch 2,60 --job-timeout 1 sh -c "$note; [ -e go ] || exec sleep 60"
 	await_log "2 messages: command failed with a timeout; trying them one by one" w.err 30
 	touch go
 	await 30 eval 'grep -qx 2 log'
@@ -165,7 +165,7 @@ note='paste -s -d " " >>log'
 
 @test "it fails after the worker was asked to end: all are back" {
 	put 1 2 3
-	spawn w worker -q "$queue" --batch 3 sh -c "$note; until [ -e go ]; do sleep 0.05; done; exit 1"
+	spawn w worker -q "$queue" --batch 3,60 sh -c "$note; until [ -e go ]; do sleep 0.05; done; exit 1"
 	await 30 lines_are 1 log
 	kill -TERM "$w_pid"
 	await_consumers 30 0 "$queue"

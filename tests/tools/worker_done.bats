@@ -157,6 +157,7 @@ strand_retry() {
 	grep -qx held log
 }
 
+# bats test_tags=timing
 @test "--until-done exits with 1 if it ends before all jobs are done" {
 	set_up quorum 10m
 	put flaky

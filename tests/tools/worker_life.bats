@@ -69,7 +69,6 @@ supervise() {
 }
 
 @test "signs of life, while a command runs too, and none that are meant for others" {
-	need_steady_broker
 	supervise
 	put task
 	WATCHDOG_USEC=200000 spawn w worker -q "$queue" sh -c 'env >vars; until [ -e go ]; do sleep 0.02; done'
@@ -80,7 +79,7 @@ supervise() {
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	: >supervisor.out
-	WATCHDOG_USEC=200000 WATCHDOG_PID=1 worker -q "$queue" -W 3 true
+	WATCHDOG_USEC=200000 WATCHDOG_PID=1 worker -q "$queue" --idle-timeout 1 true
 	await_log STOPPING supervisor.out
 	run ! grep WATCHDOG=1 supervisor.out
 }

@@ -107,7 +107,7 @@ with --delivery-limit" ]
 	worker --setup -q "$queue" --arg x-delivery-limit=2
 	put crash
 	for _ in 1 2 3; do
-		run worker -q "$queue" --idle-timeout 2 sh -c 'kill -KILL $PPID; sleep 5'
+		run worker -q "$queue" --idle-timeout 60 sh -c 'kill -KILL $PPID; sleep 5'
 	done
 	dead | field body | grep -qx crash
 	[ "$(depth "$queue")" -eq 0 ]
@@ -229,10 +229,9 @@ with --delivery-limit" ]
 }
 
 @test "attempts before a lower --attempts count, too" {
-	need_steady_broker
 	set_up
 	publish_pika "" "$queue" again '{"headers": {"x-attempt": 4}}'
-	worker -q "$queue" --idle-timeout 1 --attempts 2 false
+	worker -q "$queue" --max-jobs 1 --attempts 2 false
 	dead >got
 	[ "$(field headers.x-attempt <got)" = 5 ]
 }
@@ -429,6 +428,7 @@ with --delivery-limit" ]
 
 # Time
 
+# bats test_tags=timing
 @test "--job-timeout ends the command and its children, and that is a failure" {
 	worker --setup -q "$queue" --attempts 1
 	put task
@@ -443,6 +443,7 @@ with --delivery-limit" ]
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+# bats test_tags=timing
 @test "a command that ends by SIGTERM in time is not killed, but has failed" {
 	put task
 	run -1 worker -q "$queue" -c 1 --job-timeout 1 sh -c 'trap "exit 0" TERM; sleep 100 & wait'
@@ -459,6 +460,7 @@ with --delivery-limit" ]
 	done
 }
 
+# bats test_tags=timing
 @test "--max-jobs: the last command has its time, and its failure counts" {
 	set_up
 	put bad

@@ -175,11 +175,10 @@ has_lines() { # N FILE
 }
 
 @test "requests come to rpc_queue, unless other queues are named" {
-	need_steady_broker
 	queue=$a put x
 	run -0 worker --reply -q "$a" --until-empty cat
 	[ "$output" = x ]
-	run -0 rpc_server -q "$b" -q "$a" -W 1 cat
+	run -0 rpc_server -q "$b" -q "$a" --idle-timeout 0.1 cat
 	drop rpc_queue
 	run -67 worker --reply --declare=passive cat
 	[[ $output == *"queue 'rpc_queue': NOT_FOUND"* ]]

@@ -239,9 +239,9 @@ dead_headers() { # N JQ-FILTER
 	await_log wait:go seen
 	await 20 eval 'fleet -c 1 -J "$queue" list >list'
 	[ "$(jq -c '[.running, .commands[0].attempt]' list)" = '[1,1]' ]
-	fleet -c 1 "$queue" pause
+	fleet -c 1 -W 60 "$queue" pause
 	touch go
-	fleet -c 1 "$queue" drain
+	fleet -c 1 -W 60 "$queue" drain
 	expect_status 0 worker
 	await_depth 10 1 "$queue"
 }
