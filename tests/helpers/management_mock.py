@@ -231,6 +231,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             data = gzip.compress(data, 1)
             print("compressed", flush=True)
             self.send_header("Content-Encoding", "gzip")
+        if url.path.startswith("/charset/"):
+            self.send_header("Content-Encoding", "UTF-8")
         self.send_header("Location", "/followed?page=1")
         self.send_header("Content-Length", len(data))
         self.end_headers()

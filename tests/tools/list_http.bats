@@ -85,6 +85,12 @@ fails() { # STATUS BEHAVIOUR REASON
 	[ "$(last_request)" = compressed ]
 }
 
+@test "a character set as the Content-Encoding costs one further request" {
+	run -0 queue list --management-url "$api/charset"
+	[[ $output == q$'\t'* ]]
+	[ "$(grep -c /charset/ mock.out)" -eq 2 ]
+}
+
 @test "beside amqps, http gets only a login of its own" {
 	token=e30.$(printf '{"exp":4102444800}' | base64).old
 	for password in pw "$token"; do

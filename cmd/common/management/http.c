@@ -27,6 +27,7 @@ static struct curl_api {
 static CURL		*handle;	/* keeps the connection open between requests */
 static struct rmq_buffer body;
 static char		 proxy_variable[16];	/* name of the proxy variable that libcurl used, or "" */
+static bool		 bad_encoding;	/* a reply could not be decoded, so compression is no longer offered */
 
 #ifdef LIBCURL_LINKED
 bool
@@ -137,6 +138,8 @@ set_method(const struct http_request *r)
 	static struct curl_slist json_type = { header, NULL };
 
 	curl.setopt(handle, CURLOPT_CUSTOMREQUEST, r->method);
+	if (strcmp(r->method, "GET") == 0 && !bad_encoding)
+		curl.setopt(handle, CURLOPT_ACCEPT_ENCODING, "");	/* all that this libcurl can decode */
 	if (r->body == NULL)
 		return;
 	curl.setopt(handle, CURLOPT_POSTFIELDS, r->body);
@@ -307,6 +310,7 @@ http_send(const struct http_request *request, struct http_response *response, st
 {
 	struct curl_slist connect_to = { (char *)request->connect_to, NULL };
 	char details[CURL_ERROR_SIZE] = "";
+	int64_t end = rmq_now() + request->timeout_ms, left;
 	CURLcode code;
 	bool ok;
 
@@ -315,7 +319,6 @@ http_send(const struct http_request *request, struct http_response *response, st
 	body.len = 0;
 	curl.setopt(handle, CURLOPT_URL, request->url);
 	curl.setopt(handle, CURLOPT_USERAGENT, "rmq-tools");
-	curl.setopt(handle, CURLOPT_ACCEPT_ENCODING, "");	/* all that this libcurl can decode */
 	curl.setopt(handle, CURLOPT_CONNECTTIMEOUT_MS, (long)request->connect_timeout_ms);
 	curl.setopt(handle, CURLOPT_TIMEOUT_MS, (long)request->timeout_ms);
 	curl.setopt(handle, CURLOPT_WRITEFUNCTION, receive);
@@ -326,6 +329,13 @@ http_send(const struct http_request *request, struct http_response *response, st
 	set_login(request);
 	set_tls(request->broker);
 	code = perform(details);
+	if (code == CURLE_BAD_CONTENT_ENCODING && (left = end - rmq_now()) > 0) {
+		bad_encoding = true;	/* some front ends put a character set into Content-Encoding */
+		body.len = 0;
+		curl.setopt(handle, CURLOPT_ACCEPT_ENCODING, (char *)NULL);
+		curl.setopt(handle, CURLOPT_TIMEOUT_MS, (long)left);
+		code = perform(details);
+	}
 	*response = (struct http_response){ .body = { body.len, body.data },
 	    .tls_failed = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CONNECT_ERROR };
 	curl.getinfo(handle, CURLINFO_RESPONSE_CODE, &response->status);
