@@ -7,6 +7,7 @@ usage: management_mock.py ADDRESS PORT [CERTIFICATES]
 Prints its port, then each request's path and Authorization header. The path's first segment selects the behaviour.
 If "/gzip" comes before "/api", the reply is compressed for a client that offers it.
 With a directory of certificates it speaks TLS and requires a client certificate.
+It also serves as an HTTPS proxy for the ports of 127.0.0.1.
 """
 
 import collections
@@ -14,6 +15,8 @@ import gzip
 import http.server
 import json
 import os
+import select
+import socket
 import socketserver
 import ssl
 import sys
@@ -194,6 +197,15 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(b'{"reason": "as asked"}' if fails else b"")
 
     do_DELETE = do_POST = do_PUT
+
+    def do_CONNECT(self):
+        print(self.command, self.path, flush=True)
+        with socket.create_connection(("127.0.0.1", int(self.path.rpartition(":")[2]))) as target:
+            self.send_response(200)
+            self.end_headers()
+            other = {target: self.connection, self.connection: target}
+            while data := (source := select.select(list(other), [], [])[0][0]).recv(65536):
+                other[source].sendall(data)
 
     def do_GET(self):
         url = urllib.parse.urlsplit(self.path)

@@ -78,6 +78,28 @@ fails() { # STATUS BEHAVIOUR REASON
 	[ "$(wc -l <mock.out)" -eq 3 ]
 }
 
+@test "the attempt under the server name uses a proxy exactly if the first attempt did" {
+	"$broker" certs tls
+	cert=tls/server-wrong-host
+	spawn front socat -d -d "OPENSSL-LISTEN:0,bind=127.0.0.1,fork,verify=0,cert=$cert.pem,key=$cert.key" "TCP:${api#*//}"
+	spawn proxy /usr/bin/python3 "$tests/helpers/management_mock.py" 127.0.0.1 0
+	await_log 'listening on' front.err
+	await 5 test -s proxy.out
+	address=localhost:$(sed -n '/listening on/{s/.*://p;q}' front.err)
+	list=(env "https_proxy=http://127.0.0.1:$(cat proxy.out)" queue list --tls-ca tls/ca.pem
+		--management-url "https://$address" -u 'amqps://me:pw@localhost:1?server_name_indication=other.example')
+	no_proxy=localhost run -0 "${list[@]}"
+	run -1 grep CONNECT proxy.out
+	no_proxy=other.example run -0 "${list[@]}"
+	[ "$(grep -cx "CONNECT $address" proxy.out)" -eq 2 ]
+}
+
+@test "the default address uses no proxy" {
+	serve_default_port 15672
+	http_proxy=$api no_proxy=other.example run -0 queue list
+	[ "$(wc -l <mock.out)" -eq 1 ]
+}
+
 @test "replies may be compressed, and the size limit counts decoded bytes" {
 	run -0 queue list --management-url "$api/gzip"
 	[[ $output == q$'\t'* && $(last_request) == compressed ]]

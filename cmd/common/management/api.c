@@ -184,6 +184,7 @@ send_request(const struct api_request *r, const char *url, struct http_response 
 		.body = r->body,
 		.url = url,
 		.connect_to = endpoint->uses_name ? endpoint->named_connect_to : endpoint->connect_to,
+		.proxied = endpoint->proxied,
 		.broker = endpoint->broker,
 		.bearer = token_end(endpoint->broker->password) >= 0,
 		.connect_timeout_ms = connect_ms / (int64_t)api.count + 1,
@@ -269,6 +270,7 @@ ask_current(const struct api_request *r, struct rmq_error *e)
 		struct rmq_error first = *e;
 
 		endpoint->uses_name = true;
+		endpoint->proxied = response.proxied;
 		endpoint->uses_name = ok = fetch(r, &response, e);
 		if (!ok && is_temporary(&first))
 			*e = first;

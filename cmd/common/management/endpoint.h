@@ -12,6 +12,7 @@ struct endpoint {
 	/* The same address under the AMQP URL's server name, to be tried if TLS fails under `url'; or NULL. */
 	char		*named_url, *named_connect_to;
 	bool		 uses_name;	/* named_url has worked, so `url' is not tried again */
+	bool		 proxied;	/* `url' went through a proxy, so named_url must too */
 	const struct rmq_uri *broker;
 	/* The AMQP host from which the URL was guessed, if its unusual port makes the guess doubtful; or NULL. */
 	const struct rmq_host *unverified;

@@ -119,16 +119,15 @@ find_proxy(CURL *unused, curl_infotype type, char *text, size_t len, void *conte
 }
 
 static void
-set_route(struct curl_slist *connect_to)
+set_route(struct curl_slist *connect_to, bool proxied)
 {
 	*proxy_variable = '\0';
 	if (connect_to->data != NULL) {
 		curl.setopt(handle, CURLOPT_CONNECT_TO, connect_to);
-		curl.setopt(handle, CURLOPT_PROXY, "");
-	} else {
-		curl.setopt(handle, CURLOPT_DEBUGFUNCTION, find_proxy);
-		curl.setopt(handle, CURLOPT_VERBOSE, 1L);
+		curl.setopt(handle, proxied ? CURLOPT_NOPROXY : CURLOPT_PROXY, "");
 	}
+	curl.setopt(handle, CURLOPT_DEBUGFUNCTION, find_proxy);
+	curl.setopt(handle, CURLOPT_VERBOSE, 1L);
 }
 
 static void
@@ -324,7 +323,7 @@ http_send(const struct http_request *request, struct http_response *response, st
 	curl.setopt(handle, CURLOPT_WRITEFUNCTION, receive);
 	curl.setopt(handle, CURLOPT_WRITEDATA, error);
 	curl.setopt(handle, CURLOPT_ERRORBUFFER, details);
-	set_route(&connect_to);
+	set_route(&connect_to, request->proxied);
 	set_method(request);
 	set_login(request);
 	set_tls(request->broker);
@@ -336,7 +335,7 @@ http_send(const struct http_request *request, struct http_response *response, st
 		curl.setopt(handle, CURLOPT_TIMEOUT_MS, (long)left);
 		code = perform(details);
 	}
-	*response = (struct http_response){ .body = { body.len, body.data },
+	*response = (struct http_response){ .body = { body.len, body.data }, .proxied = *proxy_variable != '\0',
 	    .tls_failed = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CONNECT_ERROR };
 	curl.getinfo(handle, CURLINFO_RESPONSE_CODE, &response->status);
 	ok = code == CURLE_OK || explain(code, details, error);

@@ -9,7 +9,8 @@ struct http_request {
 	const char	*method;
 	const char	*body;		/* JSON, or NULL */
 	const char	*url;		/* a login in this URL is used instead of the broker's */
-	const char	*connect_to;	/* "::HOST:PORT" to connect to, without a proxy; NULL: the URL's host */
+	const char	*connect_to;	/* "::HOST:PORT" to connect to; NULL: the URL's host */
+	bool		 proxied;	/* with connect_to: use the environment's proxy, whatever no_proxy says */
 	const struct rmq_uri *broker;	/* supplies the login and the TLS options */
 	bool		 bearer;	/* send the password as an OAuth 2 bearer token */
 	int64_t		 connect_timeout_ms, timeout_ms;
@@ -20,6 +21,7 @@ struct http_response {
 	long		 status;
 	struct rmq_bytes body;
 	bool		 tls_failed;	/* there was no response, because of the handshake or the certificate */
+	bool		 proxied;	/* the request went through a proxy */
 };
 
 bool	http_available(void);	/* whether libcurl can be loaded */
