@@ -57,16 +57,18 @@ exchange_list(char **operands)
 {
 	const char *glob = operands[0], *name;
 	bool terminal = isatty(STDOUT_FILENO);
-	json_t *exchanges, *exchange, *expanded = text_check(json_object());
+	json_t *exchanges, *exchange, *expanded = text_check(json_object()), *selected = text_check(json_object());
 
 	escape_locale();
 	api_open(order_deadline());
 	exchanges = routes_fetch(false);
 	if (terminal && !json)
 		routes_add_policies(exchanges);
-	json_object_foreach(exchanges, name, exchange) {
-		if (glob != NULL && fnmatch(glob, name, 0) != 0)
-			continue;
+	json_object_foreach(exchanges, name, exchange)
+		if (glob == NULL || fnmatch(glob, name, 0) == 0)
+			text_set(selected, name, json_incref(exchange));
+	routes_add_bindings(exchanges, text_check(json_copy(selected)), terminal && !json);
+	json_object_foreach(selected, name, exchange) {
 		if (json)
 			text_print_json(json_incref(exchange), terminal);
 		else if (terminal)
@@ -74,6 +76,7 @@ exchange_list(char **operands)
 		else
 			print_columns(exchange);
 	}
+	json_decref(selected);
 	json_decref(expanded);
 	json_decref(exchanges);
 	return EX_OK;

@@ -115,6 +115,7 @@ route(const char *name, const json_t *keys, const json_t *headers)
 	if (text_is_true(json_object_get(exchanges, name), "internal"))
 		tool_warn("warning: exchange '%s' is internal, so clients cannot publish to it", name);
 	routes_add_policies(exchanges);
+	routes_add_bindings(exchanges, text_check(json_pack("{s:b}", name, true)), true);
 	prediction_make(&p, name);
 	if (isatty(STDOUT_FILENO))
 		print_trees(p.reached);

@@ -1,11 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 /* See routes.h. */
 
+#include <string.h>
+
 #include "exchange/routes.h"
 #include "management/api.h"
 #include "management/lookup.h"
 #include "management/pages.h"
 #include "management/text.h"
+
+#define BINDINGS_QUERY "sort=destination&columns=vhost,source,destination_type,destination,routing_key,arguments"
+
+enum { FEW_EXCHANGES = 10 };	/* the most that get a request each */
 
 static json_t *
 arguments_of(const json_t *row)
@@ -25,25 +31,64 @@ to_exchange(const char *name, const json_t *row)
 	    "policy", json_object_get(row, "policy"), "arguments", arguments_of(row), "bindings");
 }
 
+/* Returns the name of an exchange's alternate exchange, or NULL. */
+static const char *
+alternate_of(const json_t *exchange)
+{
+	const json_t *all = json_object_get(exchange, "bindings"), *end = json_array_get(all, json_array_size(all) - 1);
+
+	return strcmp(text_member(end, "destination_type"), "alternate") == 0 ? text_member(end, "destination") : NULL;
+}
+
 static void
 add_binding(json_t *exchange, const char *type, const char *destination, const json_t *row)
 {
 	json_t *binding = json_pack("{s:s,s:s,s:s,s:o}", "destination_type", type, "destination", destination,
 	    "routing_key", text_member(row, "routing_key"), "arguments", arguments_of(row));
+	json_t *bindings = json_object_get(exchange, "bindings");
 
-	if (json_array_append_new(json_object_get(exchange, "bindings"), binding) == -1)
-		text_check(NULL);
+	text_insert(bindings, json_array_size(bindings) - (alternate_of(exchange) != NULL), binding);
 }
 
-/* All bindings are fetched in one request, because the API does not paginate them. */
-static void
-add_bindings(json_t *exchanges)
+/*
+ * Appends one exchange's bindings to `rows', and the exchanges to which they lead to the set `next', if there is one.
+ * Fails for a name with a slash, as a proxy that decodes %2F could return another exchange's empty list.
+ */
+static bool
+fetch_bindings_of(const char *name, json_t *rows, json_t *next)
 {
-	json_t *rows = api_get("bindings",
-	    "sort=destination&columns=vhost,source,destination_type,destination,routing_key,arguments");
-	json_t *row, *source;
+	const struct api_request request = { .method = "GET", .resource = "exchanges", .suffix = "bindings/source",
+	    .name = *name != '\0' ? name : "amq.default", .query = BINDINGS_QUERY, .no_retry = true };
+	struct rmq_error error;
+	json_t *reply = strchr(name, '/') == NULL ? api_send(&request, &error) : NULL, *row;
+	bool ok = json_array_extend(rows, reply) == 0;
 	size_t i;
 
+	json_array_foreach(reply, i, row)
+		if (next != NULL && strcmp(text_member(row, "destination_type"), "exchange") == 0)
+			text_set(next, text_member(row, "destination"), json_true());
+	json_decref(reply);
+	return ok;
+}
+
+void
+routes_add_bindings(json_t *exchanges, json_t *names, bool recursive)
+{
+	json_t *rows = text_check(json_array()), *row, *source;
+	const char *name, *alternate;
+	size_t i;
+
+	json_object_foreach(names, name, row) {	/* also visits the names that are added meanwhile */
+		if (json_object_size(names) > FEW_EXCHANGES || json_object_size(names) == json_object_size(exchanges) ||
+		    !fetch_bindings_of(name, rows, recursive ? names : NULL)) {
+			json_decref(rows);
+			rows = api_get("bindings", BINDINGS_QUERY);	/* the API does not paginate them */
+			break;
+		}
+		if (recursive && (alternate = alternate_of(json_object_get(exchanges, name))) != NULL)
+			text_set(names, alternate, json_true());
+	}
+	json_decref(names);
 	if (!json_is_array(rows))
 		api_reject_reply("bindings");
 	json_array_foreach(rows, i, row)
@@ -74,7 +119,6 @@ routes_fetch(bool with_default)
 		if (*name != '\0' || with_default)
 			text_set(exchanges, name, to_exchange(name, row));
 	json_decref(rows);
-	add_bindings(exchanges);
 	json_object_foreach(exchanges, name, exchange)
 		add_alternate(exchange, json_object_get(exchange, "arguments"));
 	return exchanges;
