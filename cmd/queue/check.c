@@ -16,7 +16,7 @@
 #include "queue/verdict.h"
 #include "tool/tool.h"
 
-enum { ATTEMPTS = 3, PAUSE_MS = 300, MAX_CLOCK_SKEW = 60, MANY_QUEUES = 50 };
+enum { ATTEMPTS = 3, PAUSE_MS = 300, MAX_CLOCK_SKEW = 60 };
 
 /* Time limits for the whole check, because monitoring agents such as NRPE give up after 10 s. */
 enum { LIMIT_MS = 7000, LAST_REPLY_MS = 700 };
@@ -197,10 +197,17 @@ is_outdated(const struct statistics *s, const struct verdict_queue *q)
 	    (q->values[VERDICT_READY] == 0 && q->values[VERDICT_CONSUMERS] == 0 && s->messages > 0);
 }
 
+static bool
+needs_api(const struct verdict_queue *q)
+{
+	return q->denied ||
+	    ((is_limited(VERDICT_UNACKED) || is_limited(VERDICT_AGE_MS)) && q->values[VERDICT_READY] >= 0);
+}
+
 static void
 add_statistics(struct verdict_queue *q)
 {
-	struct statistics s = statistics_fetch(q->name, verdict.count >= MANY_QUEUES);
+	struct statistics s = statistics_fetch(q->name);
 
 	if (q->denied || is_limited(VERDICT_UNACKED) || is_outdated(&s, q))
 		statistics_ask_all(&s, q->name, true);
@@ -257,8 +264,8 @@ count_selected(struct order_session *s, char **operands)
 int
 queue_check(char **operands)
 {
-	bool needs_api = is_limited(VERDICT_UNACKED) || is_limited(VERDICT_AGE_MS);
 	struct order_session s;
+	size_t wanted = 0;
 
 	for (char **operand = operands; *operand != NULL; operand++)
 		add_queue(*operand);	/* so that an early failure can name the queues */
@@ -270,14 +277,18 @@ queue_check(char **operands)
 	count_selected(&s, operands);
 	s.succeeded = true;
 	order_close(&s, EX_OK);
+	for (size_t i = 0; i < verdict.count; i++)
+		wanted += needs_api(&verdict.queues[i]);
 	for (struct verdict_queue *q = verdict.queues; q < verdict.queues + verdict.count; q++)
-		if (q->denied || (needs_api && q->values[VERDICT_READY] >= 0)) {
+		if (needs_api(q)) {
 			api_open_with(&s.config, s.deadline);
-			if (!q->denied || lookup_is_available())
+			if (!q->denied || lookup_is_available()) {
+				statistics_preload(operands, wanted, s.deadline);
 				add_statistics(q);
-			else
+			} else {
 				snprintf(strchr(q->reason, '\0'), sizeof q->reason - strlen(q->reason), "; %s",
 				    lookup_failure());
+			}
 		}
 	return verdict_print(&verdict);
 }

@@ -68,7 +68,7 @@ drain_start(struct drain *d, const char *queue, bool with_retries)
 static bool
 poll_queue(struct drain *d, struct drain_queue *q, const struct rmq_event *e, struct drain_backlog *backlog)
 {
-	struct statistics statistics = statistics_fetch(q->name, false);
+	struct statistics statistics = statistics_fetch(q->name);
 
 	if (e->code != 0 || e->messages > 0 || (q == d->queues && drain_is_done(d) && e->count == RMQ_COUNT_UNKNOWN))
 		q->freshness = (struct freshness){ 0 };
@@ -163,7 +163,7 @@ count_dead(struct order_session *s, struct drain_queue *q, int64_t deadline)
 		return answer.code == 0 && answer.count != RMQ_COUNT_UNKNOWN ?
 		    (int64_t)answer.messages : STATISTICS_UNKNOWN;
 	do {
-		statistics = statistics_fetch(q->name, false);
+		statistics = statistics_fetch(q->name);
 		messages = statistics.messages;
 		/* statistics_are_fresh() accepts only a sample without messages. */
 		statistics.messages = MIN(messages, 0);

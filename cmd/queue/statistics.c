@@ -14,6 +14,7 @@ enum { OPTIONAL_MS = 2000 };		/* the time limit for API requests that only impro
 /* The broker's queue_index_embed_msgs_below; larger messages stay on disk until they are delivered. */
 enum { EMBEDDED_BYTES = 4096 };
 enum { COLLECT_SECS = 5 };
+enum { MANY_QUEUES = 50 };		/* a page of a listing is worth this many requests for single queues */
 
 /*
  * "reductions" is the work that the queue's process has done, and is written together with the counts.  "incoming" is
@@ -23,6 +24,8 @@ static const char sample_query[] = COLUMNS ",reductions,incoming,messages_delaye
     "head_message_timestamp,message_bytes,messages_ram,messages_persistent,messages_paged_out,message_stats.publish";
 /* Asks for a classic queue's current counts.  Other queues reply with their last sample, or zeros if there is none. */
 static const char live_query[] = COLUMNS "&disable_stats=true&enable_queue_totals=true";
+
+static json_t *preloaded;	/* maps the names of many queues to their samples; NULL if there are few */
 
 static int64_t
 integer(const json_t *row, const char *name)
@@ -131,19 +134,39 @@ take_live_counts(struct statistics *s, const json_t *row)
 	}
 }
 
-struct statistics
-statistics_fetch(const char *queue, bool one_of_many)
+void
+statistics_preload(char **globs, size_t queues, int64_t deadline)
 {
-	json_t *row = pages_find("queues", sample_query, queue);
+	if (preloaded == NULL && queues >= MANY_QUEUES)
+		preloaded = pages_try_matching("queues", sample_query, globs, (int)(queues / MANY_QUEUES), deadline);
+}
+
+/* A listing lacks "incoming", so a new queue is fetched singly until it is known whether statistics are enabled. */
+struct statistics
+statistics_fetch(const char *queue)
+{
+	static bool has_fetched, enabled, lacks_live;
+	json_t *row = json_object_get(preloaded, queue);
 	struct statistics s = statistics_from_sample(row);
 	struct rmq_error error;
 
-	json_decref(row);
-	if (one_of_many)
+	if (row == NULL || (!s.sampled && !has_fetched)) {
+		s = statistics_from_sample(row = pages_find("queues", sample_query, queue));
+		json_decref(row);
+		has_fetched = true;
+	}
+	if (preloaded != NULL) {
+		s.sampled = enabled = enabled || s.sampled;
 		statistics_ask_all(&s, queue, true);
+		if (lacks_live || (s.unacked != STATISTICS_UNKNOWN && api_is_past_deadline()))
+			return s;
+	}
 	if (s.classic && !s.down && !s.live) {
 		row = api_find("queues", queue, live_query, OPTIONAL_MS, &error);
 		take_live_counts(&s, row);
+		lacks_live = row != NULL && !s.down && !s.live;	/* as before RabbitMQ 4.0 */
+		if (preloaded != NULL && s.unacked == STATISTICS_UNKNOWN && api_is_past_deadline())
+			api_fail_if_unavailable("queues", &error);
 		json_decref(row);
 	}
 	return s;

@@ -48,8 +48,9 @@ struct freshness {
 	int64_t	sample_id;
 };
 
-/* Fetches a queue's statistics.  With one_of_many, live counts come from one cached request for all queues. */
-struct statistics statistics_fetch(const char *queue, bool one_of_many);
+/* If the globs or names stand for many queues, makes statistics_fetch() use cached requests for all of them. */
+void	statistics_preload(char **globs, size_t queues, int64_t deadline);
+struct statistics statistics_fetch(const char *queue);
 struct statistics statistics_from_sample(const json_t *row);
 bool	statistics_is_down(const json_t *row);
 /* Whether the counts in the API's JSON for a queue are real.  Reads type, state, consumers and messages. */

@@ -11,7 +11,7 @@
 #include "tool/escape.h"
 #include "tool/tool.h"
 
-enum { ROWS_PER_PAGE = 500, MAX_PAGES = 2000, MAX_PASSES = 3 };
+enum { ROWS_PER_PAGE = 500, MAX_PAGES = 2000, MAX_PASSES = 3, MAX_FILTER_BYTES = 2000 };
 
 struct listing {
 	const char	*resource, *query;
@@ -19,11 +19,12 @@ struct listing {
 	json_t		*rows;
 };
 
+static const char literal[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._";
+
 /* The broker is asked to filter by a literal part of the name or glob, so that fewer pages are needed. */
 static json_t *
 fetch_page(const struct listing *l, int number)
 {
-	static const char literal[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._";
 	const char *substring = l->glob != NULL ? l->glob + strspn(l->glob, "*?") : l->name != NULL ? l->name : "";
 	int len = (int)strspn(substring, literal);
 	struct text query;
@@ -65,6 +66,29 @@ add_rows(struct listing *l, const json_t *items)
 	}
 }
 
+static json_t *
+try_get(const char *resource, const char *query, int64_t end)
+{
+	return api_send(&(struct api_request){ .method = "GET", .resource = resource, .query = query, .no_retry = true,
+	    .end = end }, &(struct rmq_error){ 0 });
+}
+
+/* Replaces the rows with those of a single request.  On failure, it leaves them alone and returns false. */
+static bool
+read_unpaged(struct listing *l, int64_t end)
+{
+	json_t *items = try_get(l->resource, l->query, end);
+	bool ok = json_is_array(items);
+
+	if (ok) {
+		json_decref(l->rows);
+		l->rows = text_check(json_object());
+		add_rows(l, items);
+	}
+	json_decref(items);
+	return ok;
+}
+
 /* Reads every page.  Returns false if the list shrank meanwhile, as rows may have moved to a page already read. */
 static bool
 read_pages(struct listing *l)
@@ -86,6 +110,9 @@ read_pages(struct listing *l)
 		complete = complete && count >= previous_count;
 		previous_count = count;
 		json_decref(page);
+		/* Without statistics, each page costs the broker about as much as the whole list. */
+		if (number == 1 && pages > 1 && strstr(l->query, "disable_stats=true") != NULL && read_unpaged(l, 0))
+			break;
 	}
 	return complete;
 }
@@ -166,17 +193,49 @@ pages_find(const char *resource, const char *query, const char *name)
 json_t *
 pages_try(const char *resource, const char *query, int64_t end)
 {
-	const struct api_request request = {
-		.method = "GET", .resource = resource, .query = query, .no_retry = true, .end = end
-	};
-	struct listing l = { .resource = resource };
-	struct rmq_error error;
-	json_t *items = api_send(&request, &error);
+	struct listing l = { .resource = resource, .query = query };
 
-	if (json_is_array(items)) {
-		l.rows = text_check(json_object());
-		add_rows(&l, items);
+	return read_unpaged(&l, end) ? l.rows : NULL;
+}
+
+/* Writes a regular expression of the globs' literal parts, or their common prefix if that gets too long for a URL. */
+static void
+put_filter(FILE *out, char **globs)
+{
+	size_t bytes = 0, common = strspn(*globs, literal);
+
+	for (char **glob = globs; *glob != NULL; glob++) {
+		bytes += strlen(*glob) + strlen("%7C");
+		while (strncmp(*glob, *globs, common) != 0)
+			common--;
 	}
-	json_decref(items);
+	if (bytes > MAX_FILTER_BYTES)
+		fprintf(out, "%.*s", (int)common, *globs);
+	for (char **glob = globs; bytes <= MAX_FILTER_BYTES && *glob != NULL; glob++) {
+		const char *part = *glob + strspn(*glob, "*?");
+
+		fprintf(out, "%s%.*s", glob > globs ? "%7C" : "", (int)strspn(part, literal), part);
+	}
+}
+
+json_t *
+pages_try_matching(const char *resource, const char *query, char **globs, int max_pages, int64_t deadline)
+{
+	struct listing l = { .resource = resource, .rows = text_check(json_object()) };
+
+	for (int number = 1, pages = 1; number <= pages && number <= max_pages; number++) {
+		struct text text;
+		json_t *page, *items;
+
+		fprintf(text_open(&text), "page=%d&page_size=%d&%s&use_regex=true&name=", number, ROWS_PER_PAGE, query);
+		put_filter(text.out, globs);
+		page = try_get(resource, text_close(&text), (rmq_now() + deadline) / 2);
+		if (json_unpack(page, "{s:i,s:o}", "page_count", &pages, "items", &items) == 0)
+			add_rows(&l, items);
+		else
+			pages = 0;
+		json_decref(page);
+		free(text.data);
+	}
 	return l.rows;
 }

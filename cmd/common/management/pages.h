@@ -18,5 +18,7 @@ json_t	*pages_find(const char *resource, const char *query, const char *name);	/
 
 /* Fetches all rows in a single request, which is abandoned at the rmq_now() time `end'.  Returns NULL on failure. */
 json_t	*pages_try(const char *resource, const char *query, int64_t end);
+/* Lists rows that may match the globs or names, until a page fails or takes half of the time up to `deadline'. */
+json_t	*pages_try_matching(const char *resource, const char *query, char **globs, int max_pages, int64_t deadline);
 
 #endif
