@@ -270,10 +270,9 @@ queue_check(char **operands)
 	for (char **operand = operands; *operand != NULL; operand++)
 		add_queue(*operand);	/* so that an early failure can name the queues */
 	order_open(&s, "queue", LIMIT_MS);
-	if (s.deadline < 0) {
+	if (s.deadline < 0)
 		s.deadline = rmq_now() + s.limit;
-		api_stop_at(s.deadline + LAST_REPLY_MS);
-	}
+	api_set_limit(s.limit, order_timeout < 0 ? s.deadline + LAST_REPLY_MS : 0);
 	count_selected(&s, operands);
 	s.succeeded = true;
 	order_close(&s, EX_OK);

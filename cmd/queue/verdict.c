@@ -147,6 +147,11 @@ print_line(const struct verdict *v, enum state overall)
 	const char *separator = " - ";
 
 	printf("QUEUE %s", states[overall].heading);
+	if (v->failure != NULL && v->count > 1) {	/* a list of queues could push it out of the alert */
+		fputs(separator, stdout);
+		print_safely(v->failure, "|");
+		separator = "; ";
+	}
 	for (int state = (int)overall; state >= (overall == OK ? OK : WARNING); state--)
 		for (const struct verdict_queue *q = v->queues; q < v->queues + v->count; q++)
 			if ((int)queue_state(v, q) == state) {
@@ -154,7 +159,7 @@ print_line(const struct verdict *v, enum state overall)
 				print_summary(v, q);
 				separator = "; ";
 			}
-	if (v->failure != NULL) {
+	if (v->failure != NULL && v->count <= 1) {
 		fputs(separator, stdout);
 		print_safely(v->failure, "|");
 	}

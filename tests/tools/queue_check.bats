@@ -83,8 +83,8 @@ check_says() { # TEXT ARG...
 	spawn down queue check "$q" -u amqp://127.0.0.1:1
 	use_mock fine
 	kill -STOP "$mock_pid"
-	run -3 queue check "$q" --max-unacked 0
-	[[ $output =~ 'timed out after '[0-7]?[0-9]{1,3}' milliseconds' ]]
+	run -3 timeout --foreground 10 queue check "$q" --max-unacked 0
+	[[ $output == *': the time limit of 7 s has expired | '* ]]
 	expect_status 3 silent
 	grep -q 'the broker did not answer within 7 s' silent.out
 	expect_status 3 down

@@ -31,7 +31,7 @@ static struct {
 	struct rmq_config config;
 	struct endpoint	*endpoints;
 	size_t		 count, current;
-	int64_t		 deadline, end;
+	int64_t		 deadline, end, limit_ms;
 	bool		 has_answered;
 } api;
 
@@ -53,8 +53,9 @@ api_address(void)
 }
 
 void
-api_stop_at(int64_t end)
+api_set_limit(int64_t limit_ms, int64_t end)
 {
+	api.limit_ms = limit_ms;
 	api.end = end;
 }
 
@@ -248,6 +249,8 @@ fetch(const struct api_request *r, struct http_response *response, struct rmq_er
 	ok = send_request(r, url, response, e);
 	if (ok && response->status == HTTP_UNAUTHORIZED && api.has_answered && !r->privileged && renewal_refresh())
 		ok = send_request(r, url, response, e);
+	if (response->timed_out && api.limit_ms > 0 && api_is_past_deadline())
+		snprintf(e->text, sizeof e->text, "the time limit of %g s has expired", (double)api.limit_ms / 1000);
 	free(url);
 	return ok;
 }

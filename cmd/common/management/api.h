@@ -43,8 +43,11 @@ void	 api_open(int64_t deadline);
 /* Like api_open(), for a caller that already has the result of connect_config(). */
 void	 api_open_with(const struct rmq_config *config, int64_t deadline);
 const char *api_address(void);		/* the API's current URL without a login, for messages */
-/* Sets a time at which all requests are abandoned.  Without it, each request gets a second even after the deadline. */
-void	 api_stop_at(int64_t end);
+/*
+ * Sets the command's time limit, which errors name after the deadline, and a time at which all requests are abandoned.
+ * If `end' is 0, each request gets a second even after the deadline.
+ */
+void	 api_set_limit(int64_t limit_ms, int64_t end);
 bool	 api_is_past_deadline(void);
 
 /*

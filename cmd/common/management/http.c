@@ -336,6 +336,7 @@ http_send(const struct http_request *request, struct http_response *response, st
 		code = perform(details);
 	}
 	*response = (struct http_response){ .body = { body.len, body.data }, .proxied = *proxy_variable != '\0',
+	    .timed_out = code == CURLE_OPERATION_TIMEDOUT,
 	    .tls_failed = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CONNECT_ERROR };
 	curl.getinfo(handle, CURLINFO_RESPONSE_CODE, &response->status);
 	ok = code == CURLE_OK || explain(code, details, error);

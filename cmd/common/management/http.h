@@ -22,6 +22,7 @@ struct http_response {
 	struct rmq_bytes body;
 	bool		 tls_failed;	/* there was no response, because of the handshake or the certificate */
 	bool		 proxied;	/* the request went through a proxy */
+	bool		 timed_out;
 };
 
 bool	http_available(void);	/* whether libcurl can be loaded */
