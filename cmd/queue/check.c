@@ -197,13 +197,6 @@ is_outdated(const struct statistics *s, const struct verdict_queue *q)
 	    (q->values[VERDICT_READY] == 0 && q->values[VERDICT_CONSUMERS] == 0 && s->messages > 0);
 }
 
-static bool
-needs_api(const struct verdict_queue *q)
-{
-	return q->denied ||
-	    ((is_limited(VERDICT_UNACKED) || is_limited(VERDICT_AGE_MS)) && q->values[VERDICT_READY] >= 0);
-}
-
 static void
 add_statistics(struct verdict_queue *q)
 {
@@ -264,8 +257,8 @@ count_selected(struct order_session *s, char **operands)
 int
 queue_check(char **operands)
 {
+	bool needs_api = is_limited(VERDICT_UNACKED) || is_limited(VERDICT_AGE_MS);
 	struct order_session s;
-	size_t wanted = 0;
 
 	for (char **operand = operands; *operand != NULL; operand++)
 		add_queue(*operand);	/* so that an early failure can name the queues */
@@ -276,13 +269,11 @@ queue_check(char **operands)
 	count_selected(&s, operands);
 	s.succeeded = true;
 	order_close(&s, EX_OK);
-	for (size_t i = 0; i < verdict.count; i++)
-		wanted += needs_api(&verdict.queues[i]);
 	for (struct verdict_queue *q = verdict.queues; q < verdict.queues + verdict.count; q++)
-		if (needs_api(q)) {
+		if (q->denied || (needs_api && q->values[VERDICT_READY] >= 0)) {
 			api_open_with(&s.config, s.deadline);
 			if (!q->denied || lookup_is_available()) {
-				statistics_preload(operands, wanted, s.deadline);
+				statistics_preload(operands, verdict.count, s.deadline);
 				add_statistics(q);
 			} else {
 				snprintf(strchr(q->reason, '\0'), sizeof q->reason - strlen(q->reason), "; %s",

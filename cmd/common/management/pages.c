@@ -11,7 +11,7 @@
 #include "tool/escape.h"
 #include "tool/tool.h"
 
-enum { ROWS_PER_PAGE = 500, MAX_PAGES = 2000, MAX_PASSES = 3, MAX_FILTER_BYTES = 2000 };
+enum { ROWS_PER_PAGE = 500, MAX_PAGES = 2000, MAX_PASSES = 3, MAX_QUERY_BYTES = 3500 };
 
 struct listing {
 	const char	*resource, *query;
@@ -198,23 +198,14 @@ pages_try(const char *resource, const char *query, int64_t end)
 	return read_unpaged(&l, end) ? l.rows : NULL;
 }
 
-/* Writes a regular expression of the globs' literal parts, or their common prefix if that gets too long for a URL. */
+/* Writes a regular expression of the globs' literal parts.  If it gets too long for a URL, it matches every name. */
 static void
 put_filter(FILE *out, char **globs)
 {
-	size_t bytes = 0, common = strspn(*globs, literal);
+	for (; *globs != NULL && ftell(out) < MAX_QUERY_BYTES; globs++) {
+		const char *part = *globs + strspn(*globs, "*?");
 
-	for (char **glob = globs; *glob != NULL; glob++) {
-		bytes += strlen(*glob) + strlen("%7C");
-		while (strncmp(*glob, *globs, common) != 0)
-			common--;
-	}
-	if (bytes > MAX_FILTER_BYTES)
-		fprintf(out, "%.*s", (int)common, *globs);
-	for (char **glob = globs; bytes <= MAX_FILTER_BYTES && *glob != NULL; glob++) {
-		const char *part = *glob + strspn(*glob, "*?");
-
-		fprintf(out, "%s%.*s", glob > globs ? "%7C" : "", (int)strspn(part, literal), part);
+		fprintf(out, "%.*s%s", (int)strspn(part, literal), part, globs[1] != NULL ? "%7C" : "");
 	}
 }
 
