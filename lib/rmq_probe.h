@@ -29,6 +29,8 @@ uint64_t	 rmq_count_queue(struct rmq *mq, const char *queue);
 uint64_t	 rmq_verify_empty(struct rmq *mq, const char *queue);
 /* As rmq_count_queue(), but also finds out whether "no consumers" beside messages is due to a stream. */
 uint64_t	 rmq_count_consumers(struct rmq *mq, const char *queue);
+/* Sets the queue type for the counts that are requested next, which spares them a probe that the broker would log. */
+void		 rmq_assume_queue_type(struct rmq *mq, enum rmq_queue_type type);
 /* These redeclare a queue or exchange that is known to exist, so that a refusal names the first differing property. */
 uint64_t	 rmq_probe_queue(struct rmq *mq, const struct rmq_queue *queue);
 uint64_t	 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type, bool durable);

@@ -90,10 +90,11 @@ fail_unanswered(const struct order_session *s)
 }
 
 static void
-request_count(struct order_session *s, const struct verdict_queue *q)
+request_count(struct order_session *s, const struct selected_queue *q)
 {
 	const struct threshold *consumers = &verdict.limits[VERDICT_CONSUMERS];
 
+	rmq_assume_queue_type(s->mq, q->type);
 	(consumers->critical > 0 || consumers->warning > 0 ? rmq_count_consumers : rmq_count_queue)(s->mq, q->name);
 }
 
@@ -123,7 +124,7 @@ await_count(struct order_session *s, struct verdict_queue *q)
 
 /* Counts all queues in rounds, so that retries for a queue without a leader do not use up the others' time. */
 static void
-count_all(struct order_session *s)
+count_all(struct order_session *s, const struct selection *selection)
 {
 	bool *counted = text_check(calloc(verdict.count + 1, sizeof *counted)), complete = false;
 
@@ -132,7 +133,7 @@ count_all(struct order_session *s)
 			break;
 		for (size_t i = 0; i < verdict.count; i++)
 			if (!counted[i])
-				request_count(s, &verdict.queues[i]);
+				request_count(s, &selection->queues[i]);
 		complete = true;
 		for (size_t i = 0; i < verdict.count; i++) {
 			counted[i] = counted[i] || await_count(s, &verdict.queues[i]);
@@ -246,7 +247,7 @@ count_selected(struct order_session *s, char **operands)
 	verdict.count = 0;
 	for (size_t i = 0; i < selection.count; i++)
 		add_queue(selection.queues[i].name);
-	count_all(s);
+	count_all(s, &selection);
 	for (size_t i = 0; i < selection.count; i++)
 		if (!verdict.queues[i].missing || !selection.queues[i].matched)
 			verdict.queues[kept++] = verdict.queues[i];

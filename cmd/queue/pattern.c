@@ -13,19 +13,22 @@
 #include "queue/pattern.h"
 #include "tool/tool.h"
 
-#define QUERY "disable_stats=true&columns=vhost,name,exclusive"
+#define QUERY "disable_stats=true&columns=vhost,name,type,exclusive"
 
 enum { PROBE_MS = 1000 };
 
 enum operand { OPERAND_NAME, OPERAND_GLOB, OPERAND_UNANSWERED };
 
 static void
-add(struct selection *selection, const char *name, bool matched)
+add(struct selection *selection, const char *name, const json_t *row)
 {
+	const char *type = text_member(row, "type");
 	struct selected_queue *queues = selection->queues;
 
 	queues = text_check(reallocarray(queues, selection->count + 1, sizeof *queues));
-	queues[selection->count++] = (struct selected_queue){ name, matched };
+	queues[selection->count++] = (struct selected_queue){ name, row != NULL,
+	    strcmp(type, "classic") == 0 ? RMQ_QUEUE_CLASSIC : strcmp(type, "quorum") == 0 ? RMQ_QUEUE_QUORUM :
+	    strcmp(type, "stream") == 0 ? RMQ_QUEUE_STREAM : RMQ_QUEUE_UNKNOWN };
 	selection->queues = queues;
 }
 
@@ -88,10 +91,10 @@ expand(struct selection *selection, const char *glob)
 			continue;
 		matched = true;
 		if ((copy = record(selection, name)) != NULL)
-			add(selection, copy, true);
+			add(selection, copy, row);
 	}
 	if (!matched)
-		add(selection, glob, false);
+		add(selection, glob, NULL);
 	json_decref(rows);
 }
 
@@ -111,7 +114,7 @@ pattern_select(struct order_session *s, char **operands, struct selection *selec
 		if (kind == OPERAND_GLOB)
 			expand(selection, *operands);
 		else
-			add(selection, *operands, false);
+			add(selection, *operands, NULL);
 	}
 	return true;
 }

@@ -12,6 +12,7 @@
 struct selected_queue {
 	const char	*name;
 	bool		 matched;	/* a glob matched the queue, so it is no error if it has vanished since */
+	enum rmq_queue_type type;	/* known only if a glob matched the queue */
 };
 
 struct selection {

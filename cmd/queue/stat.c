@@ -92,6 +92,7 @@ stat_once(struct order_session *s, char **operands, print_queue *print)
 		int result;
 
 		s->skips_missing = selection.queues[i].matched;
+		rmq_assume_queue_type(s->mq, selection.queues[i].type);
 		result = order_stat(s, names, rmq_count_queue, print);
 		if (result != EX_OK && (status == EX_OK || s->late))
 			status = result;

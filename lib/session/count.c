@@ -62,7 +62,7 @@ count_reported(struct rmq *mq, struct count *c, const amqp_queue_declare_ok_t *o
 	c->consumers = without_held_pages(mq, c, ok->consumer_count);
 	/* The broker strips line breaks from the name in a declaration, but not in other methods. */
 	snprintf(c->queue, sizeof c->queue, "%.*s", RMQ_TEXT(bytes_from_amqp(ok->queue)));
-	c->type = RMQ_QUEUE_UNKNOWN;
+	c->type = inspect_possible(mq) ? c->assumed_type : RMQ_QUEUE_UNKNOWN;
 	if (c->consumer != NULL) {
 		consumer_counted(c->consumer, c->messages, c->consumers);
 		c->consumers += consumer_status(c->consumer).uses_get;

@@ -29,7 +29,7 @@ struct count {
 	bool		 reported;		/* declare-ok has arrived */
 	bool		 slow;	/* the reply was so late that the broker may have timed out and sent zeros */
 	enum inspect_request asked;
-	enum rmq_queue_type type;
+	enum rmq_queue_type type, assumed_type;
 	uint32_t	 messages, consumers;
 };
 

@@ -31,6 +31,7 @@ struct inspection {
 	size_t		 npipelined;
 	bool		 channel_refused;	/* the broker limits the number of channels */
 	bool		 met_stream;		/* basic.get on a stream has closed a connection */
+	enum rmq_queue_type assumed_type;	/* from rmq_assume_queue_type(), until the connection is lost */
 };
 
 /*

@@ -292,6 +292,7 @@ give_count(struct rmq *mq, const char *queue, enum count_proof proof)
 		return 0;
 	o->counts = true;
 	o->count.proof = proof;
+	o->count.assumed_type = mq->inspection.assumed_type;
 	strlcpy(o->count.queue, queue, sizeof o->count.queue);
 	orders_run(mq);
 	return mq->order_cookie;
@@ -320,6 +321,12 @@ uint64_t
 rmq_count_consumers(struct rmq *mq, const char *queue)
 {
 	return give_count(mq, queue, COUNT_UNUSED_VERIFIED);
+}
+
+void
+rmq_assume_queue_type(struct rmq *mq, enum rmq_queue_type type)
+{
+	mq->inspection.assumed_type = type;
 }
 
 uint64_t
