@@ -13,7 +13,7 @@
 #include "tool/escape.h"
 #include "tool/screen.h"
 
-enum { LABEL_WIDTH = 14, MAX_ITEMS = 10 };
+enum { LABEL_WIDTH = 14, MAX_ITEMS = 10, MAX_DESTINATIONS = 20 };
 
 static void
 put_value(FILE *out, const json_t *value)
@@ -96,9 +96,10 @@ print_line(const char *label, const char *template, const json_t *object)
 }
 
 static void
-print_items(const char *label, const char *template, const json_t *list, void (*print_rest)(const json_t *item))
+print_items(const char *label, const char *template, const json_t *list, size_t max,
+    void (*print_rest)(const json_t *item))
 {
-	size_t count = json_array_size(list), shown = count > MAX_ITEMS && isatty(STDOUT_FILENO) ? MAX_ITEMS : count;
+	size_t count = json_array_size(list), shown = count > max && isatty(STDOUT_FILENO) ? max : count;
 
 	if (count == 0)
 		print_wrapped(label, json_is_array(list) ? "none" : "unknown");
@@ -114,7 +115,7 @@ print_items(const char *label, const char *template, const json_t *list, void (*
 static void
 print_list(const char *label, const char *template, const json_t *list)
 {
-	print_items(label, template, list, NULL);
+	print_items(label, template, list, MAX_ITEMS, NULL);
 }
 
 /* Prints the item's suggested command, if any.  It is never wrapped, so that it can be pasted into a shell. */
@@ -152,7 +153,8 @@ print_consumers(const json_t *report)
 	if (count > 0 || unlisted <= 0)
 		print_items("consumers", "[{~connection_name}name ][{connection_name}, ][{~host}address ]{host}"
 		    "[{?port}:{port}], user {user}[{?acknowledges}, prefetch {prefetch}]"
-		    "[{!acknowledges}, does not acknowledge][{?standby}, on standby]", consumers, print_channel);
+		    "[{!acknowledges}, does not acknowledge][{?standby}, on standby]", consumers, MAX_ITEMS,
+		    print_channel);
 	for (size_t i = 0; i < count; i++)
 		rest -= json_number_value(json_object_get(json_array_get(consumers, i), "unacked"));
 	if (unlisted > 0)
@@ -202,9 +204,9 @@ print_dead_letters(const json_t *route, const json_t *related)
 	print_line("dead letters", *text_member(route, "exchange") != '\0' ?
 	    "exchange {exchange}[, key '{routing_key}']" : "default exchange[, key '{routing_key}']", route);
 	if (strcmp(text_member(route, "outcome"), "arrives") == 0)
-		print_list("  bound to", binding, json_object_get(route, "destinations"));
+		print_items("  bound to", binding, json_object_get(route, "destinations"), MAX_DESTINATIONS, NULL);
 	else if (*text_member(route, "exchange") != '\0')
-		print_list("  bound to", binding, json_object_get(route, "bindings"));
+		print_items("  bound to", binding, json_object_get(route, "bindings"), MAX_DESTINATIONS, NULL);
 	print_list("  route", "key [{?pattern}like ]'{routing_key}': {outcome}[ in queue {queue}][ ({reason})]",
 	    json_object_get(route, "routes"));
 }
@@ -246,7 +248,7 @@ print_findings(const json_t *report)
 	const json_t *findings = json_object_get(report, "findings"), *checked = json_object_get(report, "checked");
 
 	if (json_array_size(findings) > 0)
-		print_items("findings", "{text}", findings, print_command);
+		print_items("findings", "{text}", findings, MAX_ITEMS, print_command);
 	else
 		print_sentence("findings", "No problem was found with", checked);
 	print_sentence(json_array_size(findings) + json_array_size(checked) > 0 ? "" : "findings",
@@ -274,7 +276,7 @@ info_print(const json_t *report)
 	print_consumers(report);
 	print_dead_letters(json_object_get(report, "dead_letters"), json_object_get(report, "related_queues"));
 	print_items("retry, dead", "{queue}: ready {ready}[{?held}, held {held}][, policy {policy}]"
-	    "[{?unacked}, unacked {unacked}]", json_object_get(report, "related_queues"), print_command);
+	    "[{?unacked}, unacked {unacked}]", json_object_get(report, "related_queues"), MAX_ITEMS, print_command);
 	if (json_array_size(missing) > 0)
 		print_list("missing", "{}", missing);
 	print_findings(report);
