@@ -8,11 +8,6 @@
 struct rmq_consumer {
 	const char	*queue;			/* NULL for the session's server-named queue */
 	uint16_t	 prefetch;		/* 0: no limit; https://www.rabbitmq.com/docs/consumer-prefetch */
-	/*
-	 * If not 0, the first subscription has this lower prefetch where rmq_prefetch() can raise it later: the queue's
-	 * declaration reports a backlog and no consumer.  Waiting for that answer takes a round trip.
-	 */
-	uint16_t	 low_prefetch;
 	bool		 no_ack, exclusive;
 	bool		 browse;		/* read without side effects on the queue; see rmq_queue_type() */
 	bool		 may_subscribe;		/* with browse: use basic.consume even for a classic queue */

@@ -165,8 +165,7 @@ consumer_status(const struct consumer *c)
 	return (struct consumer_status){
 		.queue = queue_of(c), .server_named = s->queue == NULL, .browses = c->browses,
 		.uses_get = uses_get(c), .probes = s->probe, .subscribed = subscribed, .running = running,
-		.may_start_low = c->prefetch.low > 0, .confirmed = confirmed,
-		.stopped = c->state == STOPPED, .suspect = c->idle.failures > 0,
+		.confirmed = confirmed, .stopped = c->state == STOPPED, .suspect = c->idle.failures > 0,
 		.needs_barrier = c->deliveries > 0 && s->queue != NULL && !s->no_ack && c->type != RMQ_QUEUE_QUORUM &&
 		    c->type != RMQ_QUEUE_STREAM,
 		.needs_type = confirmed && s->queue != NULL && idle_needs_type(&c->idle, c->type),
@@ -278,7 +277,6 @@ activate(struct consumer *c)
 	transition(c, ACTIVATE);
 	c->confirmed = c->subscription.next;
 	c->check_first = false;
-	prefetch_started(&c->prefetch);
 	if (c->replaced_at == 0 && c->goal == CONSUMER_RUN)
 		c->host->report(c->host->mq, RMQ_SUBSCRIBED);
 }
@@ -400,7 +398,6 @@ replace(struct consumer *c)
 {
 	c->trial_prefetch = c->prefetch.wanted;
 	c->consumers = UNKNOWN;
-	subscription_drop_offset(&c->subscription);
 	subscription_name(&c->subscription);
 	subscription_send(&c->subscription, c->host, c, c->trial_prefetch);
 	if (c->prefetch.replace == REPLACE_WORKS) {
@@ -418,24 +415,12 @@ replace(struct consumer *c)
 
 /*
  * Whether the trial subscription takes over even without a delivery, so that a single active consumer regains its
- * initial prefetch.  It does if it is the only one in line, or to end a low start.
+ * initial prefetch.  It does if it is the only one in line.
  */
 static bool
 takes_over(const struct consumer *c)
 {
-	return (c->consumers == 2 || c->prefetch.started_low) && prefetch_recovers(&c->prefetch, c->trial_prefetch);
-}
-
-/*
- * A standby that has subscribed since the low start would become active, and a quorum queue does not count those.  To
- * keep the order, the old subscription's deliveries are then settled first.
- */
-static int64_t
-trial_ends_at(const struct consumer *c)
-{
-	bool waits = takes_over(c) && c->consumers != 2 && c->account.unsettled > 0 && c->goal == CONSUMER_RUN;
-
-	return waits ? NO_DEADLINE : c->until;
+	return c->consumers == 2 && prefetch_recovers(&c->prefetch, c->trial_prefetch);
 }
 
 static void
@@ -494,7 +479,7 @@ finish_draining(struct consumer *c, enum consumer_turn turn)
 void
 consumer_run(struct consumer *c, enum consumer_turn turn)
 {
-	if (c->state == TRIAL && turn == TURN_READY && rmq_now() >= trial_ends_at(c))
+	if (c->state == TRIAL && turn == TURN_READY && rmq_now() >= c->until)
 		end_trial(c);
 	if (c->state == IDLE && c->goal != CONSUMER_RUN)
 		transition(c, STOP);
@@ -512,7 +497,7 @@ consumer_deadline(const struct consumer *c, enum consumer_turn turn)
 	if (c->state == DRAINING)
 		return c->goal != CONSUMER_RUN || turn != TURN_STOPS ? drained_at(c, turn) : NO_DEADLINE;
 	if (c->state == TRIAL)
-		return turn == TURN_READY ? trial_ends_at(c) : NO_DEADLINE;
+		return turn == TURN_READY ? c->until : NO_DEADLINE;
 	return c->state == ACTIVE && turn <= TURN_BACKLOG && c->pending == 0 ? replace_at(c) : NO_DEADLINE;
 }
 
@@ -531,31 +516,13 @@ disprove_stream(struct consumer *c)
 	subscription_end_probe(&c->subscription);
 }
 
-/*
- * A stream would send a second subscription every message too, so its prefetch is fixed.  After a low start, a count
- * tells a stream, which reports no consumers, from a queue that holds copies of a stream's messages.
- */
-static void
-suspect_stream(struct consumer *c)
-{
-	prefetch_fix(&c->prefetch);
-	if (c->prefetch.started_low && may_count(c))
-		count_queue(c);
-}
-
 static void
 queue_counted(struct consumer *c, const amqp_queue_declare_ok_t *count)
 {
-	bool suspected = c->state == ACTIVE && c->prefetch.started_low && c->prefetch.replace == REPLACE_NEVER;
-
 	c->ready = count->message_count;
 	c->consumers = count->consumer_count;
-	if (suspected)
-		c->type = c->consumers > 0 ? RMQ_QUEUE_NOT_STREAM : RMQ_QUEUE_STREAM;
 	if (c->state == DRAINING)
 		drain_answered(c);
-	else if (suspected && c->consumers > 0)
-		prefetch_unproven(&c->prefetch);
 	else if (c->ready > 0)
 		prefetch_retry(&c->prefetch);
 }
@@ -568,13 +535,6 @@ cancelled(struct consumer *c)
 		transition(c, RESET);
 		consumer_subscribe(c);
 	}
-}
-
-void
-consumer_declared(struct consumer *c, const char *queue, uint32_t messages, uint32_t consumers)
-{
-	if (c->state == IDLE && queue != NULL && strcmp(queue, queue_of(c)) == 0)
-		prefetch_declared(&c->prefetch, messages, consumers);
 }
 
 void
@@ -597,7 +557,7 @@ consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delive
 		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: %zu messages were delivered and not "
 		    "acknowledged, with a prefetch of %zu", c->account.unsettled, c->prefetch.granted);
 	if (c->deliveries++ == 0 && rmq_has_header(d->properties, STREAM_OFFSET_ARGUMENT))
-		suspect_stream(c);
+		prefetch_fix(&c->prefetch);
 	if (c->type == RMQ_QUEUE_STREAM &&
 	    (d->redelivered || !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT)))
 		disprove_stream(c);

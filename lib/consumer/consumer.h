@@ -61,7 +61,6 @@ struct consumer_status {
 	const char	*queue;
 	bool		 server_named, browses, uses_get;
 	bool		 probes;	/* its next basic.consume tests the queue's type */
-	bool		 may_start_low;	/* its first subscription should await consumer_declared() */
 	bool		 subscribed;	/* deliveries can be in flight */
 	bool		 running;	/* it is subscribed, and was not asked to stop */
 	bool		 confirmed;	/* it is running, and the broker has sent consume-ok */
@@ -104,7 +103,6 @@ bool	consumer_match(const struct consumer *c, struct rmq_bytes tag, unsigned *se
 bool	consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delivery *d, struct rmq_error *error);
 /* Records a delivery of which only the beginning has come; `size' is that of its whole body. */
 void	consumer_arriving(struct consumer *c, struct rmq_delivery *d, uint64_t size);
-void	consumer_declared(struct consumer *c, const char *queue, uint32_t messages, uint32_t consumers);
 void	consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply);
 /* Adjusts the consumer after the broker has refused one of its requests.  Returns true if it should try again. */
 bool	consumer_adapt(struct consumer *c, amqp_method_number_t refused, const struct refusal *r);

@@ -5,7 +5,7 @@
 void
 prefetch_init(struct prefetch *p, const struct rmq_consumer *config)
 {
-	*p = (struct prefetch){ .initial = config->prefetch, .wanted = config->prefetch, .low = config->low_prefetch };
+	*p = (struct prefetch){ .initial = config->prefetch, .wanted = config->prefetch };
 }
 
 void
@@ -22,25 +22,10 @@ uint16_t
 prefetch_first(struct prefetch *p, bool browses, bool isolates)
 {
 	p->current = browses || p->replace == REPLACE_WORKS || p->wanted < p->initial ? p->wanted : p->initial;
-	p->started_low = p->started_low && p->low > 0;
-	if (p->started_low)
-		p->current = p->wanted = p->low;
 	if (isolates)
 		p->current = 1;
 	p->granted += p->current;
 	return p->current;
-}
-
-void
-prefetch_declared(struct prefetch *p, uint32_t messages, uint32_t consumers)
-{
-	p->started_low = p->low > 0 && messages > p->low && consumers == 0;
-}
-
-void
-prefetch_started(struct prefetch *p)
-{
-	p->low = 0;
 }
 
 bool
@@ -58,7 +43,6 @@ prefetch_unproven(struct prefetch *p)
 void
 prefetch_replaced(struct prefetch *p, uint16_t count)
 {
-	p->started_low = false;
 	p->replace = REPLACE_WORKS;
 	p->current = count;
 	p->granted += count;

@@ -8,10 +8,6 @@
  * With a single active consumer that would hand the queue to somebody else, and AMQP does not reveal this setting.  So
  * the first new subscription is a trial, which is withdrawn unless it gets a delivery.  If the queue had messages for
  * it, the prefetch stays as it is.  Otherwise the trial is repeated when the queue reports some.
- *
- * A consumer starts below its initial prefetch only on a queue with a backlog and no other consumer.  To return to
- * the initial one, a stream is subscribed again, and a single active consumer keeps its trial subscription.  If a
- * standby has joined since the start, that one becomes active.
  */
 #ifndef RMQ_PREFETCH_H
 #define RMQ_PREFETCH_H
@@ -22,8 +18,6 @@
 /* A consumer's prefetch count, and whether it can be changed.  Written only by prefetch.c. */
 struct prefetch {
 	uint16_t	 initial, wanted, current;
-	uint16_t	 low;		/* rmq_consumer.low_prefetch; 0 once a subscription is confirmed */
-	bool		 started_low;	/* the first subscription has that prefetch, and is not replaced yet */
 	size_t		 set_aside;	/* deliveries that the caller keeps for later, beyond the wanted prefetch */
 	size_t		 granted;	/* the sum of the prefetch counts of all subscriptions on this channel */
 	enum { REPLACE_UNTESTED, REPLACE_POSTPONED, REPLACE_WORKS, REPLACE_NEVER } replace;
@@ -34,8 +28,6 @@ void	prefetch_init(struct prefetch *p, const struct rmq_consumer *config);
 void	prefetch_want(struct prefetch *p, uint16_t count, size_t set_aside);
 /* Returns the prefetch for a consumer that is not subscribed yet; 1 if it `isolates' a suspected poison message. */
 uint16_t prefetch_first(struct prefetch *p, bool browses, bool isolates);
-void	prefetch_declared(struct prefetch *p, uint32_t messages, uint32_t consumers);
-void	prefetch_started(struct prefetch *p);	/* call when a subscription is confirmed */
 /* Whether this count is a step from a lower prefetch towards the initial one. */
 bool	prefetch_recovers(const struct prefetch *p, uint16_t count);
 void	prefetch_unproven(struct prefetch *p);	/* makes the next change a trial */

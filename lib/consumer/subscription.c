@@ -44,12 +44,6 @@ subscription_read_from(struct subscription *s, uint64_t offset)
 	s->has_offset = true;
 }
 
-void
-subscription_drop_offset(struct subscription *s)
-{
-	s->has_offset = false;
-}
-
 bool
 subscription_has_offset(const struct subscription *s)
 {

@@ -36,7 +36,6 @@ bool	subscription_init(struct subscription *s, const struct rmq_consumer *config
 void	subscription_free(struct subscription *s);
 const char *subscription_queue(const struct subscription *s, const struct consumer_host *host);
 void	subscription_read_from(struct subscription *s, uint64_t offset);
-void	subscription_drop_offset(struct subscription *s);	/* undoes subscription_read_from() */
 /* Whether it has an offset, which only streams accept. */
 bool	subscription_has_offset(const struct subscription *s);
 /* Whether each new message of a stream is delivered: no filter or future offset skips any. */

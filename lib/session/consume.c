@@ -67,17 +67,6 @@ consume_has_subscription(const struct rmq *mq, const struct consumer *except)
 	return false;
 }
 
-bool
-consume_awaits_count(const struct rmq *mq)
-{
-	const struct consumer *c = consumers_at(mq->consumers, 0);
-
-	for (size_t i = 0; c != NULL && consumer_status(c).may_start_low && i < mq->nawaited; i++)
-		if (mq->awaited[i].step != NULL && mq->awaited[i].step->request.kind == STEP_QUEUE)
-			return true;
-	return false;
-}
-
 enum consumer_turn
 consume_turn(const struct rmq *mq)
 {

@@ -49,7 +49,7 @@ parking_subscribe(struct rmq *mq)
 {
 	struct spare_channels *s = &mq->parking.spare;
 
-	if (s->open < s->requested || mq->deferred != NULL || consume_awaits_count(mq) ||
+	if (s->open < s->requested || mq->deferred != NULL ||
 	    (mq->state != SESSION_SETTING_UP && mq->state != SESSION_READY))
 		return;
 	while (s->requested < s->wanted && (s->requested == 0 || s->requested < 2 * s->open) && may_open(mq))

@@ -186,7 +186,6 @@ struct awaited awaited_take(struct rmq *, struct awaited *);		/* it came */
 struct consumers *consume_new(struct rmq *mq);
 bool	consume_any(const struct rmq *mq);	/* rmq_consume() was called */
 bool	consume_has_subscription(const struct rmq *mq, const struct consumer *except);	/* a confirmed one */
-bool	consume_awaits_count(const struct rmq *mq);	/* the first prefetch depends on a declaration's answer */
 enum consumer_turn consume_turn(const struct rmq *mq);
 void	consume_run(struct rmq *mq, enum consumer_turn turn);
 /* True if the request can be changed for the next channel; otherwise the session has failed or is down. */

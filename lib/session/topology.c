@@ -145,16 +145,11 @@ void
 topology_done(struct rmq *mq, struct step *s, void *method)
 {
 	const amqp_queue_declare_ok_t *declared = method;
-	struct consumer *c = consumers_at(mq->consumers, 0);
 
 	if (!step_accepted(mq, s))
 		return;
 	if (s->request.kind == STEP_QUEUE && s->request.queue == NULL)
 		snprintf(mq->named_queue, sizeof mq->named_queue, "%.*s", RMQ_TEXT(bytes_from_amqp(declared->queue)));
-	if (c != NULL && s->request.kind == STEP_QUEUE && !rmq_server_is_foreign(mq))
-		consumer_declared(c, s->request.queue, declared->message_count, declared->consumer_count);
 	if (mq->deferred != NULL)
 		topology_run(mq, mq->deferred);
-	else if (c != NULL && consumer_status(c).may_start_low)
-		parking_subscribe(mq);
 }

@@ -217,7 +217,7 @@ print(p.returncode, len(p.stdout.readlines()))"
 	spawn reader bash -c 'exec <fifo; until [ -e go ]; do sleep 0.1; done; exec cat'
 	spawn recv bash -c 'exec receive -q "$0" -c 200 --idle-timeout 5 >fifo' "$q"
 	await_log '^receive: waiting for standard output to be read$' recv.err
-	[ "$(depth "$q")" -eq 132 ]
+	[ "$(depth "$q")" -eq 136 ]
 	touch go
 	expect_status 0 recv
 	expect_status 0 reader

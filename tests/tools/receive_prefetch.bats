@@ -107,7 +107,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 		receive -q "$q" -W 0.3 | { sleep 0.5 && cat; } >>got
 	done
 	receive -q "$q" --until-empty -J >rest
-	[ "$(redelivered rest)" -le 204 ]
+	[ "$(redelivered rest)" -le 192 ]
 	[ $(($(wc -l <got) + $(wc -l <rest))) -eq 20000 ]
 }
 
@@ -151,7 +151,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 	cmp recv.out "$wanted"
 }
 
-@test "a count leaves nothing redelivered after the low start" {
+@test "a count leaves nothing redelivered" {
 	seq 500 | send -q "$q" -l
 	for count in 10 64 70 100; do
 		receive -q "$q" -c "$count" -J >>got
@@ -161,14 +161,14 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 	[ "$(redelivered got)" -eq 0 ]
 }
 
-@test "copies of a stream's messages in a quorum queue keep their order while the prefetch rises" {
+@test "copies of a stream's messages in a quorum queue keep their order" {
 	queue declare --queue-type=quorum "$q"
 	seq 1500 | send -q "$q" -l -H x-stream-offset:int=7
 	receive -q "$q" --until-empty --no-sync >got
 	seq 1500 | cmp - got
 }
 
-@test "the low start of a stream without --offset ends without a gap or a repeat" {
+@test "a stream without --offset is read without a gap or a repeat" {
 	queue declare --queue-type=stream "$q"
 	seq -f old%g 10 | send -q "$q" -l
 	await_depth 60 10 "$q"
@@ -179,15 +179,14 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 	sed -n 's/.*Received //p' recv.out | cmp - <(seq 500)
 }
 
-@test "a standby that joins during the low start takes over in order" {
+# bats test_tags=harm
+@test "a short run needs only one consumer on its channel" {
 	need_control ctl
-	queue declare --single-active-consumer "$q"
-	seq 200 | send -q "$q" -l
-	spawn_proxy --delay 0.5
-	spawn first receive -q "$q" -u "$through$past$vhost" -o got
-	await_consumers 60 1 "$q"
-	spawn standby receive -q "$q" -o got
-	await 60 has_lines 200 got
-	seq 200 | cmp - got
-	await 60 has_prefetch 128
+	peer version | grep -qE '^(3\.13|[4-9])\.' || skip "consumer_max_per_channel needs RabbitMQ 3.13"
+	seq 50 | send -q "$q" -l
+	"$broker" ctl eval 'application:set_env(rabbit, consumer_max_per_channel, 1).'
+	run receive -q "$q" -c 20 -W 60
+	"$broker" ctl eval 'application:set_env(rabbit, consumer_max_per_channel, infinity).'
+	[ "$status" -eq 0 ]
+	[ "$output" = "$(seq 20)" ]
 }

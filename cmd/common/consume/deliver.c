@@ -100,8 +100,7 @@ deliver_message(struct receiver *r, const struct rmq_delivery *d)
 		return !browse_progress(r->scan.browse, d->consumer).complete;
 	wanted = wanted && passes_filters(r, d);
 	empty_found(&r->empty);
-	if (pace_delivered(&r->sources[d->consumer].pace, d->properties.len + d->body.len))
-		receiver_adjust_prefetch(r);
+	pace_delivered(&r->sources[d->consumer].pace, d->properties.len + d->body.len);
 	if (r->hooks != NULL && !scan_stopping(&r->scan)) {
 		hooks_submit(r->hooks, d, receiver_queue(r, d->consumer), !wanted);
 		deliver_results(r);

@@ -7,7 +7,7 @@
 #include "consume/pace.h"
 
 enum {
-	LOW = 4, USUAL = 64,
+	USUAL = 64,
 	STEP = 8,			/* the factor by which the prefetch grows */
 	SHRINK = 4,			/* its divisor after a consumer timeout */
 	NEAR = 512, PER_MS = 800,	/* the largest useful prefetch without a round trip, and for each ms of one */
@@ -31,22 +31,12 @@ pace_new(uint64_t limit, bool fixed)
 	return (struct pace){ .n = usual, .usual = usual, .fixed = fixed };
 }
 
-uint16_t
-pace_low_start(const struct pace *p)
-{
-	return !p->fixed && p->usual > 2 * LOW ? LOW : 0;
-}
-
-bool
+void
 pace_delivered(struct pace *p, size_t size)
 {
-	if (p->fixed)
-		return false;
 	p->bytes += size;
-	if (p->came++ > 0)
-		return false;
-	p->since = rmq_now();
-	return p->mean_size == 0;
+	if (p->came++ == 0)
+		p->since = rmq_now();
 }
 
 static uint64_t
@@ -110,16 +100,15 @@ pace_deadline(const struct pace *p, const struct pace_facts *f)
 uint16_t
 pace_decide(struct pace *p, const struct pace_facts *f)
 {
-	bool first = p->mean_size == 0 && p->came > 0;
 	uint64_t n;
 
 	if (p->fixed)
 		return 0;
-	if (f->in_effect != p->n && !first)
+	if (f->in_effect != p->n)
 		restart(p, f, 0);
 	p->n = f->in_effect;
 	if (p->n < p->usual)
-		return first || p->came >= p->n ? restart(p, f, towards_usual(p, f)) : 0;
+		return p->came >= p->n ? restart(p, f, towards_usual(p, f)) : 0;
 	if (pace_deadline(p, f) >= 0 && f->now >= pace_deadline(p, f))
 		return restart(p, f, p->usual);
 	if (p->came < p->n)

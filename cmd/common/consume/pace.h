@@ -6,9 +6,9 @@
  * keeps up, and returns when the reader falls behind.  The steps are large, because each replaces the subscription.
  * With a single active consumer or a stream, the library keeps the usual one.
  *
- * A prefetch never rises above what the link delivers in about two seconds.  So it starts below the usual one where the
- * library can raise it, and falls to that bound after a loss.  It is not lowered for the link on an open connection,
- * because the acks would then wait until all that is in flight has arrived.
+ * A prefetch never rises above what the link delivers in about two seconds, and falls to that bound after a loss.
+ * It is not lowered for the link on an open connection, because the acks would then wait until all that is in flight
+ * has arrived.
  *
  * If even the usual prefetch outlasts the broker's consumer timeout, it shrinks, or the queue would never drain.
  */
@@ -40,9 +40,7 @@ struct pace_facts {
 };
 
 struct pace pace_new(uint64_t limit, bool fixed);
-uint16_t pace_low_start(const struct pace *p);	/* for rmq_consumer.low_prefetch */
-/* Records a delivery.  Returns true if pace_decide() is due at once, before the delivery is acknowledged. */
-bool	 pace_delivered(struct pace *p, size_t size);
+void	 pace_delivered(struct pace *p, size_t size);
 /* These two return the prefetch to ask for; 0: no change. */
 uint16_t pace_decide(struct pace *p, const struct pace_facts *f);
 uint16_t pace_lost(struct pace *p, const struct pace_facts *f, bool timed_out);

@@ -14,14 +14,14 @@ static const struct row {
 	enum situation	 situation;
 	uint16_t	 asked;
 } rows[] = {
-	{ "a small first message ends the low start", 4, 1, SMALL, 0, 0, PLAIN, 64 },
-	{ "so it does on a narrow link", 4, 1, SMALL, NARROW, 0, PLAIN, 64 },
-	{ "so it does with a blocked output", 4, 1, SMALL, 0, 0, BLOCKED, 64 },
-	{ "a large one on a fast link ends it", 4, 1, LARGE, 0, 0, PLAIN, 64 },
-	{ "a large one on a narrow link keeps it", 4, 1, LARGE, NARROW, 0, PLAIN, 0 },
-	{ "a medium one raises it to the link's capacity", 4, 1, 9999, NARROW, 0, PLAIN, 25 },
-	{ "both subscriptions together stay within --count", 4, 1, SMALL, 0, 66, PLAIN, 62 },
-	{ "a small --count gets its rest at once", 4, 1, SMALL, 0, 10, PLAIN, 6 },
+	{ "small messages restore a lowered prefetch", 4, 4, SMALL, 0, 0, PLAIN, 64 },
+	{ "so they do on a narrow link", 4, 4, SMALL, NARROW, 0, PLAIN, 64 },
+	{ "so they do with a blocked output", 4, 4, SMALL, 0, 0, BLOCKED, 64 },
+	{ "large ones on a fast link restore it", 4, 4, LARGE, 0, 0, PLAIN, 64 },
+	{ "large ones on a narrow link keep it low", 4, 4, LARGE, NARROW, 0, PLAIN, 0 },
+	{ "medium ones raise it to the link's capacity", 4, 4, 9999, NARROW, 0, PLAIN, 25 },
+	{ "both subscriptions together stay within --count", 4, 4, SMALL, 0, 66, PLAIN, 62 },
+	{ "a small --count gets its rest at once", 4, 4, SMALL, 0, 10, PLAIN, 6 },
 	{ "a prefetch that is not used up stays", 64, 63, SMALL, 0, 0, PLAIN, 0 },
 	{ "one that is used up quickly grows", 64, 64, SMALL, 0, 0, PLAIN, 512 },
 	{ "one that is used up slowly stays", 64, 64, SMALL, 0, 0, SLOW, 0 },
@@ -63,23 +63,11 @@ prefetch_follows_the_table(void **state)
 	}
 }
 
-static void
-fixed_or_small_prefetch_has_no_low_start(void **state)
-{
-	struct pace automatic = pace_new(500, false), fixed = pace_new(500, true), small = pace_new(8, false);
-
-	(void)state;
-	assert_int_equal(pace_low_start(&automatic), 4);
-	assert_int_equal(pace_low_start(&fixed), 0);
-	assert_int_equal(pace_low_start(&small), 0);
-}
-
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(prefetch_follows_the_table),
-		cmocka_unit_test(fixed_or_small_prefetch_has_no_low_start),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,58 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# The prefetch on a queue with a single active consumer.
+# shellcheck disable=SC2016,SC2030,SC2031,SC2154 # code for other shells; variables of spawn
+# bats file_tags=slow
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=single_active_$BATS_TEST_NUMBER
+}
+
+backlog() { # TYPE COUNT
+	q=$q.$1
+	queue declare --single-active-consumer --queue-type="$1" "$q"
+	seq "$2" | send -q "$q" -l
+}
+
+@test "of two receivers that start together, one gets all messages" {
+	spawn_proxy --delay 0.2
+	for type in classic quorum; do
+		backlog $type 200
+		spawn "a_$type" receive -q "$q" -u "$through$vhost"
+		spawn "b_$type" receive -q "$q" -u "$through$vhost"
+		await 60 grep -qx 200 {a,b}_$type.out
+		seq 200 | cmp - "$(grep -lx 200 {a,b}_$type.out)"
+	done
+}
+
+@test "a later standby does not take over from a receiver with --count" {
+	backlog quorum 50
+	mkfifo fifo
+	spawn first sh -c 'exec receive -q "$0" -c 12 >fifo' "$q"
+	exec 7<fifo
+	read -r _ <&7
+	spawn standby receive -q "$q" --chat=always
+	await_log Waiting standby.out
+	timeout 60 cat <&7 | cmp - <(seq 2 12)
+	expect_status 0 first
+}
+
+@test "--count is met within --timeout although the reader is slow" {
+	need_steady_broker
+	backlog quorum 50
+	mkfifo fifo
+	spawn recv sh -c 'exec receive -q "$0" -c 10 -W 2 >fifo' "$q"
+	while read -r line; do
+		echo "$line"
+		((line > 3)) || sleep 1
+	done <fifo >got
+	expect_status 0 recv
+	seq 10 | cmp - got
+}
