@@ -44,7 +44,6 @@ struct consumer {
 	enum { UNDECLARED, DECLARING, DECLARED } declared;
 	unsigned	 pending;		/* unanswered requests */
 	int64_t		 ready;			/* the queue's last reported message count, or UNKNOWN, or COUNTING */
-	int64_t		 consumers;		/* its consumer count at the same time, or UNKNOWN */
 	uint64_t	 deliveries;		/* the number of deliveries on this channel */
 	unsigned	 confirmed;		/* subscriptions with a lower serial number have had their consume-ok */
 	int64_t		 replaced_at;		/* when the subscription was last replaced; 0 if not since IDLE */
@@ -142,13 +141,6 @@ consumer_acks(const struct consumer *c)
 	return !c->subscription.no_ack;
 }
 
-bool
-consumer_defers(const struct consumer *c)
-{
-	return c->state == DRAINING || c->state == TRIAL ||
-	    (c->state == ASKED && c->replaced_at != 0 && c->goal != CONSUMER_RUN);
-}
-
 static bool
 is_subscribed(const struct consumer *c)
 {
@@ -187,12 +179,21 @@ replace_at(const struct consumer *c)
 	return prefetch_deadline(&c->prefetch, &c->account);
 }
 
+/* Before a trial is repeated, the last ack is held back too, as it would bring another delivery. */
+bool
+consumer_defers(const struct consumer *c)
+{
+	return c->state == DRAINING || c->state == TRIAL ||
+	    (c->state == ASKED && c->replaced_at != 0 && c->goal != CONSUMER_RUN) ||
+	    (c->state == ACTIVE && prefetch_retries_now(&c->prefetch, &c->account) && replace_at(c) == 0);
+}
+
 /* A stream cannot have two subscriptions: it regains its prefetch by a cancel, and resumes at the caller's offset. */
 static bool
 restarts(const struct consumer *c)
 {
 	return c->type == RMQ_QUEUE_STREAM && c->subscription.has_offset && c->deliveries > 0 && !c->browses &&
-	    !isolates(c) && prefetch_recovers(&c->prefetch, c->prefetch.wanted);
+	    !isolates(c) && prefetch_recovers(&c->prefetch);
 }
 
 struct rmq_window
@@ -254,7 +255,6 @@ static void
 count_queue(struct consumer *c)
 {
 	c->ready = COUNTING;
-	c->consumers = UNKNOWN;
 	c->host->request(c->host->mq, AMQP_QUEUE_DECLARE_METHOD,
 	    &(amqp_queue_declare_t){ .queue = text_to_amqp(queue_of(c)), .passive = 1 }, c);
 }
@@ -385,24 +385,23 @@ drain_answered(struct consumer *c)
 
 /* The newest subscription takes the place of the current one. */
 static void
-promote(struct consumer *c, uint16_t prefetch)
+promote(struct consumer *c, bool proven)
 {
 	subscription_cancel(&c->subscription, c->host, c, c->account.subscription);
 	ledger_subscribed(&c->account, c->subscription.next - 1);
-	prefetch_replaced(&c->prefetch, prefetch);
+	prefetch_replaced(&c->prefetch, c->trial_prefetch, proven);
 	c->replaced_at = rmq_now();
 }
 
 static void
 replace(struct consumer *c)
 {
-	c->trial_prefetch = c->prefetch.wanted;
-	c->consumers = UNKNOWN;
+	c->trial_prefetch = prefetch_next(&c->prefetch);
 	subscription_name(&c->subscription);
 	subscription_send(&c->subscription, c->host, c, c->trial_prefetch);
 	if (c->prefetch.replace == REPLACE_WORKS) {
 		transition(c, SUBSCRIBE);
-		promote(c, c->trial_prefetch);
+		promote(c, true);
 		return;
 	}
 	transition(c, TRY);
@@ -413,28 +412,17 @@ replace(struct consumer *c)
 		count_queue(c);
 }
 
-/*
- * Whether the trial subscription takes over even without a delivery, so that a single active consumer regains its
- * initial prefetch.  It does if it is the only one in line.
- */
-static bool
-takes_over(const struct consumer *c)
-{
-	return c->consumers == 2 && prefetch_recovers(&c->prefetch, c->trial_prefetch);
-}
-
 static void
 end_trial(struct consumer *c)
 {
 	transition(c, ACTIVATE);
-	if (c->goal == CONSUMER_RUN && takes_over(c)) {
-		promote(c, c->trial_prefetch);
-		prefetch_unproven(&c->prefetch);
+	if (c->goal == CONSUMER_RUN && prefetch_recovers(&c->prefetch) && c->account.unsettled == 0) {
+		promote(c, false);
 		return;
 	}
 	subscription_cancel(&c->subscription, c->host, c, c->subscription.next - 1);
 	if (c->ready > 0)
-		prefetch_fix(&c->prefetch);
+		prefetch_fix(&c->prefetch, true);
 	else
 		prefetch_postpone(&c->prefetch, rmq_now() + (c->ready == 0 ? POLL_MS : BLIND_RETRY_MS));
 }
@@ -446,7 +434,7 @@ adjust_prefetch(struct consumer *c)
 
 	if (due == NO_DEADLINE || c->pending > 0 || rmq_now() < due)
 		return;
-	if (c->prefetch.replace == REPLACE_POSTPONED && may_count(c)) {
+	if (due != 0 && may_count(c)) {
 		prefetch_postpone(&c->prefetch, rmq_now() + POLL_MS);
 		count_queue(c);
 	} else {
@@ -520,7 +508,6 @@ static void
 queue_counted(struct consumer *c, const amqp_queue_declare_ok_t *count)
 {
 	c->ready = count->message_count;
-	c->consumers = count->consumer_count;
 	if (c->state == DRAINING)
 		drain_answered(c);
 	else if (c->ready > 0)
@@ -556,13 +543,13 @@ consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delive
 	if (prefetch_exceeded(&c->prefetch, &c->account, d))
 		return rmq_fail(error, RMQ_PROTOCOL, 0, "protocol error: %zu messages were delivered and not "
 		    "acknowledged, with a prefetch of %zu", c->account.unsettled, c->prefetch.granted);
-	if (c->deliveries++ == 0 && rmq_has_header(d->properties, STREAM_OFFSET_ARGUMENT))
-		prefetch_fix(&c->prefetch);
+	if (c->deliveries++ == 0 && !d->redelivered && rmq_has_header(d->properties, STREAM_OFFSET_ARGUMENT))
+		prefetch_fix(&c->prefetch, false);
 	if (c->type == RMQ_QUEUE_STREAM &&
 	    (d->redelivered || !rmq_bytes_contain(d->properties, STREAM_OFFSET_ARGUMENT)))
 		disprove_stream(c);
 	if (c->state == TRIAL && subscription == c->subscription.next - 1 && subscription < c->confirmed) {
-		promote(c, c->trial_prefetch);
+		promote(c, true);
 		transition(c, ACTIVATE);
 	}
 	c->credit -= subscription == c->account.subscription;
@@ -695,7 +682,7 @@ consumer_reset(struct consumer *c, bool connection_lost)
 	}
 	if (connection_lost || !c->browses)
 		c->type = RMQ_QUEUE_UNKNOWN;
-	prefetch_reset(&c->prefetch);
+	prefetch_reset(&c->prefetch, connection_lost);
 	c->idle = (struct idle){ 0 };
 	c->pending = c->confirmed = 0;
 	c->deliveries = 0;

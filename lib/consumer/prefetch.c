@@ -25,27 +25,36 @@ prefetch_first(struct prefetch *p, bool browses, bool isolates)
 	if (isolates)
 		p->current = 1;
 	p->granted += p->current;
+	p->after_loss &= p->current < p->initial;
 	return p->current;
 }
 
 bool
-prefetch_recovers(const struct prefetch *p, uint16_t count)
+prefetch_recovers(const struct prefetch *p)
 {
-	return p->current < count && count <= p->initial;
+	return p->after_loss && p->current < p->wanted;
+}
+
+bool
+prefetch_retries_now(const struct prefetch *p, const struct account *a)
+{
+	return prefetch_recovers(p) && a->unsettled == 0 &&
+	    (p->replace == REPLACE_POSTPONED || p->replace == REPLACE_INACTIVE);
+}
+
+uint16_t
+prefetch_next(const struct prefetch *p)
+{
+	return p->after_loss && p->replace != REPLACE_WORKS && p->wanted > p->initial ? p->initial : p->wanted;
 }
 
 void
-prefetch_unproven(struct prefetch *p)
+prefetch_replaced(struct prefetch *p, uint16_t count, bool proven)
 {
-	p->replace = REPLACE_UNTESTED;
-}
-
-void
-prefetch_replaced(struct prefetch *p, uint16_t count)
-{
-	p->replace = REPLACE_WORKS;
+	p->replace = proven ? REPLACE_WORKS : REPLACE_UNTESTED;
 	p->current = count;
 	p->granted += count;
+	p->after_loss &= count < p->initial;
 }
 
 void
@@ -63,14 +72,15 @@ prefetch_retry(struct prefetch *p)
 }
 
 void
-prefetch_fix(struct prefetch *p)
+prefetch_fix(struct prefetch *p, bool may_recover)
 {
-	p->replace = REPLACE_NEVER;
+	p->replace = may_recover ? REPLACE_INACTIVE : REPLACE_NEVER;
 }
 
 void
-prefetch_reset(struct prefetch *p)
+prefetch_reset(struct prefetch *p, bool connection_lost)
 {
+	p->after_loss |= connection_lost;
 	if (p->replace != REPLACE_WORKS)
 		p->replace = REPLACE_UNTESTED;
 	p->granted = p->set_aside = 0;
@@ -101,7 +111,9 @@ prefetch_deadline(const struct prefetch *p, const struct account *a)
 {
 	bool saturated = prefetch_credit(p, a) <= 0;
 
-	if (p->replace == REPLACE_NEVER ||
+	if (prefetch_retries_now(p, a))
+		return 0;
+	if (p->replace == REPLACE_NEVER || p->replace == REPLACE_INACTIVE ||
 	    (p->wanted == p->current && !(saturated && a->unsettled < p->wanted + p->set_aside)))
 		return NO_DEADLINE;
 	if (p->replace != REPLACE_POSTPONED)

@@ -8,6 +8,9 @@
  * With a single active consumer that would hand the queue to somebody else, and AMQP does not reveal this setting.  So
  * the first new subscription is a trial, which is withdrawn unless it gets a delivery.  If the queue had messages for
  * it, the prefetch stays as it is.  Otherwise the trial is repeated when the queue reports some.
+ *
+ * Only a prefetch that a loss has lowered is worth the single active consumer's place.  Its trial then takes over
+ * without a delivery, provided that nothing is unsettled, so that a standby would continue in order.
  */
 #ifndef RMQ_PREFETCH_H
 #define RMQ_PREFETCH_H
@@ -18,9 +21,10 @@
 /* A consumer's prefetch count, and whether it can be changed.  Written only by prefetch.c. */
 struct prefetch {
 	uint16_t	 initial, wanted, current;
+	bool		 after_loss;	/* the initial prefetch has not been regained since a loss */
 	size_t		 set_aside;	/* deliveries that the caller keeps for later, beyond the wanted prefetch */
 	size_t		 granted;	/* the sum of the prefetch counts of all subscriptions on this channel */
-	enum { REPLACE_UNTESTED, REPLACE_POSTPONED, REPLACE_WORKS, REPLACE_NEVER } replace;
+	enum { REPLACE_UNTESTED, REPLACE_POSTPONED, REPLACE_WORKS, REPLACE_INACTIVE, REPLACE_NEVER } replace;
 	int64_t		 poll_at;		/* with REPLACE_POSTPONED: when to count the queue next */
 };
 
@@ -28,20 +32,21 @@ void	prefetch_init(struct prefetch *p, const struct rmq_consumer *config);
 void	prefetch_want(struct prefetch *p, uint16_t count, size_t set_aside);
 /* Returns the prefetch for a consumer that is not subscribed yet; 1 if it `isolates' a suspected poison message. */
 uint16_t prefetch_first(struct prefetch *p, bool browses, bool isolates);
-/* Whether this count is a step from a lower prefetch towards the initial one. */
-bool	prefetch_recovers(const struct prefetch *p, uint16_t count);
-void	prefetch_unproven(struct prefetch *p);	/* makes the next change a trial */
-void	prefetch_replaced(struct prefetch *p, uint16_t count);
+uint16_t prefetch_next(const struct prefetch *p);	/* the prefetch for a replacement */
+bool	prefetch_recovers(const struct prefetch *p);	/* whether a loss has left it lower than wanted */
+/* Whether to repeat a withdrawn trial at once, because it could now take over. */
+bool	prefetch_retries_now(const struct prefetch *p, const struct account *a);
+void	prefetch_replaced(struct prefetch *p, uint16_t count, bool proven);	/* unproven: the next is a trial too */
 /* Call if a trial subscription got nothing from an empty queue. */
 void	prefetch_postpone(struct prefetch *p, int64_t until);
 void	prefetch_retry(struct prefetch *p);	/* allows another trial, as the queue may have messages now */
-void	prefetch_fix(struct prefetch *p);	/* forbids changes of the prefetch until prefetch_reset() */
-void	prefetch_reset(struct prefetch *p);			/* call when the channel is gone */
+void	prefetch_fix(struct prefetch *p, bool may_recover);	/* forbids other changes until prefetch_reset() */
+void	prefetch_reset(struct prefetch *p, bool connection_lost);	/* call when the channel is gone */
 
 /* Returns how many more deliveries the current prefetch allows. */
 int64_t	prefetch_credit(const struct prefetch *p, const struct account *a);
 bool	prefetch_exceeded(const struct prefetch *p, const struct account *a, const struct rmq_delivery *d);
-/* Returns when to replace the subscription, or with REPLACE_POSTPONED, when to count the queue. */
+/* Returns 0 to replace the subscription now, or with REPLACE_POSTPONED, when to count the queue. */
 int64_t	prefetch_deadline(const struct prefetch *p, const struct account *a);
 
 #endif

@@ -22,16 +22,22 @@ counted(struct peer *p, uint32_t messages)
 }
 
 static void
-subscribe(struct peer *p)
+set_up(struct peer *p)
 {
-	peer_open(p, &(struct rmq_config){ .heartbeat = 3600000 });
-	rmq_declare_queue(p->mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND });
-	rmq_consume(p->mq, &(struct rmq_consumer){ .queue = "q", .prefetch = 1 });
 	peer_handshake(p);
 	peer_channel(p);
 	counted(p, 0);
 	peer_consumed(p, "c0");
 	peer_event(p, RMQ_READY);
+}
+
+static void
+subscribe(struct peer *p)
+{
+	peer_open(p, &(struct rmq_config){ .heartbeat = 3600000 });
+	rmq_declare_queue(p->mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND });
+	rmq_consume(p->mq, &(struct rmq_consumer){ .queue = "q", .prefetch = 1 });
+	set_up(p);
 }
 
 /* Its prefetch of 1 is used up. */
@@ -133,6 +139,46 @@ an_empty_queue_postpones_the_trial(void **state)
 	peer_close(&p);
 }
 
+/* The initial prefetch is 10.  After a loss it is 1, and used up. */
+static uint64_t
+saturate_after_loss(struct peer *p)
+{
+	peer_listen(p, &(struct rmq_config){ .heartbeat = 3600000, .retry_limit = -1 });
+	rmq_declare_queue(p->mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND });
+	rmq_consume(p->mq, &(struct rmq_consumer){ .queue = "q", .prefetch = 10 });
+	peer_accept(p);
+	set_up(p);
+	peer_hang_up(p);
+	peer_event(p, RMQ_LOST);
+	rmq_prefetch(p->mq, 0, 1, 0);
+	peer_wait(p, 5000);
+	peer_accept(p);
+	set_up(p);
+	return deliver(p, 1, "c0");
+}
+
+static void
+a_single_active_consumer_recovers_once_nothing_is_unsettled(void **state)
+{
+	struct peer p;
+	uint64_t tag = saturate_after_loss(&p);
+
+	(void)state;
+	rmq_prefetch(p.mq, 0, 20, 0);
+	trial(&p, "c0.1", 5);
+	peer_wait(&p, 2000);
+	cancelled(&p, "c0.1");
+	assert_false(rmq_window(p.mq, 0).pending);
+	assert_true(rmq_ack(p.mq, tag, false));
+	trial(&p, "c0.2", 5);
+	peer_wait(&p, 2000);
+	cancelled(&p, "c0");
+	peer_expect(&p, AMQP_BASIC_ACK_METHOD);
+	assert_int_equal(rmq_window(p.mq, 0).prefetch, 10);
+	assert_false(rmq_window(p.mq, 0).replaceable);
+	peer_close(&p);
+}
+
 /* Content headers without a body, and with one string header. */
 static void
 only_an_offset_header_fixes_the_prefetch(void **state)
@@ -188,6 +234,7 @@ main(void)
 		cmocka_unit_test(a_delivery_ends_the_trial),
 		cmocka_unit_test(a_single_active_consumer_keeps_its_subscription),
 		cmocka_unit_test(an_empty_queue_postpones_the_trial),
+		cmocka_unit_test(a_single_active_consumer_recovers_once_nothing_is_unsettled),
 		cmocka_unit_test(only_an_offset_header_fixes_the_prefetch),
 		cmocka_unit_test(consume_ok_may_be_repeated),
 	};
