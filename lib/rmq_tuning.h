@@ -12,6 +12,8 @@
  * its next subscription.
  */
 void		 rmq_prefetch(struct rmq *mq, unsigned consumer, uint16_t count, size_t set_aside);
+/* A change holds up deliveries.  Returns when the last one ended; 0: there was none; -1: one is in progress. */
+int64_t		 rmq_prefetch_changed_at(const struct rmq *mq);
 struct rmq_window {
 	uint16_t	 prefetch;		/* the prefetch that is in effect */
 	bool		 saturated;		/* the prefetch is used up by unacknowledged deliveries */

@@ -41,7 +41,7 @@ time_limit(const struct worker *w)
 
 	if (limit_options.idle_timeout >= 0 && subscriber_is_idle(w))
 		when = loop_earlier(when,
-		    link_active_at(w->mq, w->counters.active_at) +
+		    link_idle_since(w->mq, w->counters.active_at) +
 		    MAX(limit_options.idle_timeout, queues_returning(w) ? RETURN_MS : 0));
 	if (limit_options.idle_timeout >= 0 && w->admission.unhealthy && schedule_at_work(&w->schedule) == 0)
 		when = loop_earlier(when, w->outcomes.health.changed_at + limit_options.idle_timeout);

@@ -188,6 +188,12 @@ consumer_defers(const struct consumer *c)
 	    (c->state == ACTIVE && prefetch_retries_now(&c->prefetch, &c->account) && replace_at(c) == 0);
 }
 
+bool
+consumer_is_changing(const struct consumer *c)
+{
+	return c->goal == CONSUMER_RUN && c->deliveries > 0 && !c->browses && (c->pending > 0 || consumer_defers(c));
+}
+
 /* A stream cannot have two subscriptions: it regains its prefetch by a cancel, and resumes at the caller's offset. */
 static bool
 restarts(const struct consumer *c)

@@ -83,6 +83,7 @@ size_t	consumer_held_pages(const struct consumer *c, bool with_current);
 size_t	consumer_lost_pages(const struct consumer *c);
 bool	consumer_acks(const struct consumer *c);
 bool	consumer_defers(const struct consumer *c);	/* whether acks and nacks must be held back for now */
+bool	consumer_is_changing(const struct consumer *c);	/* whether a change of the prefetch is in progress */
 
 /* The functions from here on record what the caller wants; consumer_run() carries it out. */
 void	consumer_set_goal(struct consumer *c, enum consumer_goal goal);

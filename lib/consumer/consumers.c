@@ -16,6 +16,7 @@ struct consumers {
 	bool		 progressed;		/* see consumers_progressed() */
 	size_t		 checked;		/* the consumer that the last idle check examined */
 	int64_t		 checked_at;
+	int64_t		 changed_at;		/* see rmq_prefetch_changed_at() */
 	int64_t		 unsettled_at;		/* when some delivery was last seen unacknowledged */
 };
 
@@ -148,12 +149,15 @@ void
 consumers_run(struct consumers *all, enum consumer_turn turn)
 {
 	const struct consumer_host *host = &all->context.host;
-	bool stopped = all->phase == STOPPING;
+	bool stopped = all->phase == STOPPING, changing = false;
 
 	for (size_t i = 0; i < all->count; i++) {
 		consumer_run(all->list[i], turn);
 		stopped = stopped && consumer_status(all->list[i]).stopped;
+		changing = changing || consumer_is_changing(all->list[i]);
 	}
+	if (changing || all->changed_at < 0)
+		all->changed_at = changing ? -1 : rmq_now();
 	if (turn == TURN_LAST || !consumers_defer(all))
 		settler_release(&all->context.settler, host);
 	if (stopped) {
@@ -206,6 +210,12 @@ int64_t
 consumers_settled_at(const struct consumers *all)
 {
 	return all->context.settler.settled_at;
+}
+
+int64_t
+consumers_changed_at(const struct consumers *all)
+{
+	return all->changed_at;
 }
 
 void

@@ -36,6 +36,7 @@ void	consumers_released(struct consumers *all, uint64_t through);
 /* Whether this channel has acknowledged a message that the session had not acknowledged before. */
 bool	consumers_progressed(const struct consumers *all);
 int64_t	consumers_settled_at(const struct consumers *all);	/* of the last ack or nack on this channel; 0: none */
+int64_t	consumers_changed_at(const struct consumers *all);	/* see rmq_prefetch_changed_at() */
 void	consumers_isolate(struct consumers *all, bool on);	/* gives the next subscriptions a prefetch of 1 */
 void	consumers_owe_nothing(struct consumers *all);	/* call before closing an idle connection on purpose */
 /* Whether the channel may be closed without the broker discarding recent acks; see settler_may_close(). */

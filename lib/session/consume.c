@@ -147,6 +147,12 @@ rmq_prefetch(struct rmq *mq, unsigned consumer, uint16_t count, size_t set_aside
 		consume_run(mq, TURN_BACKLOG);
 }
 
+int64_t
+rmq_prefetch_changed_at(const struct rmq *mq)
+{
+	return consumers_changed_at(mq->consumers);
+}
+
 void
 rmq_read_from(struct rmq *mq, unsigned consumer, uint64_t offset)
 {

@@ -56,3 +56,21 @@ backlog() { # TYPE COUNT
 	expect_status 0 recv
 	seq 10 | cmp - got
 }
+
+@test "a change of a receiver's prefetch is no idle time" {
+	need_steady_broker
+	spawn_proxy --delay 0.2
+	for count in 50 300; do
+		backlog classic $count
+		receive -q "$q" -u "$through$vhost" --idle-timeout 1 >got
+		seq $count | cmp - got
+	done
+}
+
+@test "a change of a worker's prefetch is no idle time" {
+	need_steady_broker
+	spawn_proxy --delay 0.2
+	backlog classic 20
+	worker -q "$q" -u "$through$vhost" --idle-timeout 1 awk 1 >got
+	seq 20 | cmp - got
+}

@@ -29,7 +29,7 @@ idle_end(const struct receiver *r)
 	int64_t idle = limit_options.idle_timeout;
 	bool waits = r->link.up && !receiver_is_busy(r) && r->acker.delay_until < 0 && receiver_proof_deadline(r) < 0;
 
-	return idle >= 0 && waits ? r->active_at + idle : -1;
+	return idle >= 0 && waits ? link_idle_since(r->mq, r->active_at) + idle : -1;
 }
 
 int64_t

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include <rmq_tuning.h>
+
 #include "loop/link.h"
 #include "tool/tool.h"
 
@@ -152,6 +154,17 @@ link_active_at(const struct rmq *mq, int64_t active_at)
 	int64_t arriving_at = rmq_progress(mq).arriving_at;
 
 	return arriving_at > active_at ? arriving_at : active_at;
+}
+
+int64_t
+link_idle_since(const struct rmq *mq, int64_t active_at)
+{
+	enum { RECHECK_MS = 100 };	/* No event reports the end of a change. */
+	int64_t changed_at = rmq_prefetch_changed_at(mq);
+
+	if (changed_at < 0)
+		return rmq_now() + RECHECK_MS;
+	return link_active_at(mq, changed_at > active_at ? changed_at : active_at);
 }
 
 /* No prefetch shortens the wait for a single message. */

@@ -52,6 +52,8 @@ void	link_check_retry(struct link *l, const struct rmq_event *e);
 
 /* Returns the time of the last activity, or of later bytes of a message that is still arriving. */
 int64_t	link_active_at(const struct rmq *mq, int64_t active_at);
+/* The same for --idle-timeout, which also does not run during a change of the prefetch. */
+int64_t	link_idle_since(const struct rmq *mq, int64_t active_at);
 /* Call in each loop iteration of a stopping consumer: warns once if prefetched messages keep it waiting. */
 void	link_check_stop(struct link *l, const struct rmq *mq);
 
