@@ -16,6 +16,7 @@ void		 rmq_close(struct rmq *mq);
  * Deliveries that arrive ahead of the reply extend that, but only up to reply_limit.
  */
 void		 rmq_hurry(struct rmq *mq);
+void		 rmq_hurry_within(struct rmq *mq, int64_t limit_ms);	/* the same, but up to this limit */
 /* Lets deliveries extend the wait after rmq_hurry() without limit.  Returns when their last bytes arrived. */
 int64_t		 rmq_await_deliveries(struct rmq *mq);
 /*

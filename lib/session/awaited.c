@@ -37,10 +37,16 @@ awaited_hurry(struct rmq *mq)
 void
 rmq_hurry(struct rmq *mq)
 {
+	rmq_hurry_within(mq, mq->config.reply_limit);
+}
+
+void
+rmq_hurry_within(struct rmq *mq, int64_t limit_ms)
+{
 	if (mq->hurried)
 		return;
 	mq->hurried = true;
-	movement_hurry(&mq->movement, rmq_now(), mq->draining ? 0 : mq->config.reply_limit);
+	movement_hurry(&mq->movement, rmq_now(), mq->draining ? 0 : limit_ms);
 	awaited_hurry(mq);
 }
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Decides when a receiver ends, prints its closing diagnostics, and chooses its exit status. */
+#include <sys/param.h>
 
 #include <errno.h>
 #include <inttypes.h>
@@ -15,6 +16,8 @@
 #include "output/print.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
+
+enum { ARRIVAL_MS = 120000 };	/* how long arriving messages can delay a stop that needs its acks confirmed */
 
 static bool
 passed(int64_t deadline)
@@ -40,19 +43,31 @@ receiver_deadline(const struct receiver *r)
 	return loop_earlier(r->end_at, idle_end(r));
 }
 
+static bool
+acknowledges(const struct receiver *r)
+{
+	return r->peek == NULL && r->plan->mode != MODE_NO_ACK;
+}
+
 static void
 hurry(struct receiver *r)
 {
 	r->hurried = true;
-	rmq_hurry(r->mq);
+	if (acknowledges(r))
+		rmq_hurry_within(r->mq, ARRIVAL_MS);
+	else
+		rmq_hurry(r->mq);
 	receiver_stop(r);
 }
 
 void
 receiver_check_limits(struct receiver *r)
 {
-	if (scan_stopping(&r->scan) && r->peek == NULL && r->plan->mode != MODE_NO_ACK)
+	if (scan_stopping(&r->scan) && acknowledges(r))
 		link_check_stop(&r->link, r->mq);
+	if (r->signal != 0 && acknowledges(r))
+		r->give_up_at = MAX(r->give_up_at,
+		    MIN(link_active_at(r->mq, r->signal_at) + LINK_GRACE, r->signal_at + ARRIVAL_MS));
 	if (r->hurried)
 		r->give_up_at = scan_extend(&r->scan, r->give_up_at);
 	if (!passed(!scan_stopping(&r->scan) ? receiver_deadline(r) : r->end_at))
@@ -73,7 +88,8 @@ receiver_check_signals(struct receiver *r)
 			tool_fail(EX_TEMPFAIL, "interrupted again: messages that were printed may be delivered again");
 		}
 		r->signal = sig;
-		r->give_up_at = rmq_now() + LINK_GRACE;
+		r->signal_at = rmq_now();
+		r->give_up_at = r->signal_at + LINK_GRACE;
 		hurry(r);
 	}
 }

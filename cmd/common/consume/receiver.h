@@ -46,6 +46,7 @@ struct receiver {
 	/* The deadlines of --timeout and of stopping after a signal; -1: none. */
 	int64_t		 end_at, give_up_at;
 	int		 signal;
+	int64_t		 signal_at;
 	bool		 hurried;	/* a signal or a time limit has asked for a quick stop */
 	bool		 timed_out;
 	bool		 ready_in_time;	/* the subscriptions were established before a stop was requested */
