@@ -7,6 +7,7 @@
 #include "consumer/consumer.h"
 #include "consumer/poison.h"
 #include "consumer/prefetch.h"
+#include "consumer/queue_type.h"
 
 enum {
 	IN_FLIGHT_MS = 100,			/* how long to wait for a delivery that may be in flight */
@@ -94,6 +95,12 @@ static const char *
 queue_of(const struct consumer *c)
 {
 	return subscription_queue(&c->subscription, c->host);
+}
+
+static void
+conclude(struct consumer *c, enum type_evidence evidence, enum rmq_queue_type named)
+{
+	c->type = queue_type_conclude(c->type, c->browses, evidence, named);
 }
 
 static bool
@@ -357,8 +364,7 @@ begin_draining(struct consumer *c)
 	int64_t settled_at = c->context->settler.settled_at;
 	int64_t credited_at = settled_at > c->replaced_at ? settled_at : c->replaced_at;
 	bool safe = credited_at == 0 || c->subscription.no_ack || c->subscription.queue == NULL || uses_get(c) ||
-	    c->type == RMQ_QUEUE_CLASSIC || c->type == RMQ_QUEUE_STREAM ||
-	    (c->subscription.has_offset && c->type != RMQ_QUEUE_NOT_STREAM && c->type != RMQ_QUEUE_QUORUM);
+	    !queue_type_needs_drain(c->type, c->subscription.has_offset);
 
 	transition(c, DRAIN);
 	c->credit = prefetch_credit(&c->prefetch, &c->account);
@@ -505,7 +511,7 @@ consumer_match(const struct consumer *c, struct rmq_bytes tag, unsigned *serial)
 static void
 disprove_stream(struct consumer *c)
 {
-	c->type = RMQ_QUEUE_NOT_STREAM;
+	conclude(c, EVIDENCE_QUEUE_DELIVERY, RMQ_QUEUE_UNKNOWN);
 	c->may_subscribe = true;
 	subscription_end_probe(&c->subscription);
 }
@@ -587,9 +593,8 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 	if (id == AMQP_BASIC_CONSUME_OK_METHOD && c->state == TRIAL) {
 		c->confirmed = c->subscription.next;
 	} else if (id == AMQP_BASIC_CONSUME_OK_METHOD) {
-		if (c->type != RMQ_QUEUE_NOT_STREAM &&
-		    (c->state == PROBING || (c->replaced_at == 0 && subscription_has_offset(&c->subscription))))
-			c->type = RMQ_QUEUE_STREAM;
+		if (c->state == PROBING || (c->replaced_at == 0 && subscription_has_offset(&c->subscription)))
+			conclude(c, EVIDENCE_OFFSET_ACCEPTED, RMQ_QUEUE_UNKNOWN);
 		activate(c);
 	} else if (id == AMQP_QUEUE_DECLARE_OK_METHOD && c->declared == DECLARING) {
 		c->declared = DECLARED;
@@ -612,7 +617,7 @@ consumer_adapt(struct consumer *c, amqp_method_number_t refused, const struct re
 {
 	if (refused == AMQP_QUEUE_DECLARE_METHOD && c->declared == DECLARING) {
 		c->declared = DECLARED;
-		c->type = r->cause.queue_type;
+		conclude(c, EVIDENCE_DECLARE_REFUSED, r->cause.queue_type);
 		if (c->type != RMQ_QUEUE_CLASSIC && c->type != RMQ_QUEUE_QUORUM)
 			return true;
 		subscription_end_probe(&c->subscription);
@@ -626,8 +631,7 @@ consumer_adapt(struct consumer *c, amqp_method_number_t refused, const struct re
 	}
 	if (!subscription_adapt(&c->subscription, r))
 		return false;
-	if (c->browses)
-		c->type = r->cause.queue_type;
+	conclude(c, EVIDENCE_CONSUME_REFUSED, r->cause.queue_type);
 	return true;
 }
 
@@ -637,22 +641,19 @@ consumer_cancelled(struct consumer *c)
 	c->check_first = true;
 }
 
-/* A stream always reports zero consumers, so any other number shows that the queue is no stream. */
 void
 consumer_counted(struct consumer *c, uint32_t messages, uint32_t consumers)
 {
 	if (uses_get(c))
 		c->ready = messages;
-	else if (consumers > 0 && (c->type == RMQ_QUEUE_UNKNOWN || c->type == RMQ_QUEUE_HIDDEN))
-		c->type = RMQ_QUEUE_NOT_STREAM;
+	else if (consumers > 0)
+		conclude(c, EVIDENCE_CONSUMERS, RMQ_QUEUE_UNKNOWN);
 }
 
-/* A browsing consumer ignores this: the type decides how it reads, so it trusts only its own probe. */
 void
 consumer_learn_type(struct consumer *c, enum rmq_queue_type type)
 {
-	if (!c->browses && (type != RMQ_QUEUE_HIDDEN || c->type == RMQ_QUEUE_UNKNOWN))
-		c->type = type;
+	conclude(c, EVIDENCE_INSPECTED, type);
 }
 
 bool
@@ -686,8 +687,7 @@ consumer_reset(struct consumer *c, bool connection_lost)
 		c->check_first = false;
 		c->declared = UNDECLARED;
 	}
-	if (connection_lost || !c->browses)
-		c->type = RMQ_QUEUE_UNKNOWN;
+	conclude(c, connection_lost ? EVIDENCE_CONNECTION_LOST : EVIDENCE_CHANNEL_LOST, RMQ_QUEUE_UNKNOWN);
 	prefetch_reset(&c->prefetch, connection_lost);
 	c->idle = (struct idle){ 0 };
 	c->pending = c->confirmed = 0;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * consumer - one rmq_consume(): its state, its queue's type, its prefetch, and the wait before a cancel
+ * consumer - one rmq_consume(): its state, its requests, and the wait before a cancel
  *
  *	state		event				next state
  *	IDLE		subscribe			PROBING (see subscription.h) or ASKED
