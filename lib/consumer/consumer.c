@@ -8,12 +8,11 @@
 #include "consumer/poison.h"
 #include "consumer/prefetch.h"
 #include "consumer/queue_type.h"
+#include "consumer/trial.h"
 
 enum {
 	IN_FLIGHT_MS = 100,			/* how long to wait for a delivery that may be in flight */
 	PATIENCE_MS = 1000,	/* the longer wait if a delivery is certain, or nobody is kept waiting */
-	/* Pauses before a failed prefetch change is tried again, if the queue can be counted and if it cannot. */
-	POLL_MS = 250, BLIND_RETRY_MS = 15000,
 	MAX_GETS = 512,				/* the most basic.get requests in flight */
 	UNKNOWN = -1, COUNTING = -2
 };
@@ -425,18 +424,28 @@ replace(struct consumer *c)
 }
 
 static void
-end_trial(struct consumer *c)
+advance_trial(struct consumer *c, bool expired)
 {
-	transition(c, ACTIVATE);
-	if (c->goal == CONSUMER_RUN && prefetch_recovers(&c->prefetch) && c->account.unsettled == 0) {
+	struct trial_step step = trial_decide(&(struct trial_facts){ .expired = expired, .ready = c->ready,
+	    .recounted = c->recounted, .unsettled = c->account.unsettled,
+	    .recovers = c->goal == CONSUMER_RUN && prefetch_recovers(&c->prefetch) });
+
+	if (expired)
+		transition(c, ACTIVATE);
+	if (step.action == TRIAL_RECOUNT) {
+		c->recounted = true;
+		count_queue(c);
+	} else if (step.action == TRIAL_WAIT) {
+		c->until = rmq_now() + step.ms + in_flight_ms(c);
+	} else if (step.action == TRIAL_TAKE_OVER) {
 		promote(c, false);
-		return;
+	} else {
+		subscription_cancel(&c->subscription, c->host, c, c->subscription.next - 1);
+		if (step.action == TRIAL_GIVE_UP)
+			prefetch_fix(&c->prefetch, true);
+		else
+			prefetch_postpone(&c->prefetch, rmq_now() + step.ms);
 	}
-	subscription_cancel(&c->subscription, c->host, c, c->subscription.next - 1);
-	if (c->ready > 0)
-		prefetch_fix(&c->prefetch, true);
-	else
-		prefetch_postpone(&c->prefetch, rmq_now() + (c->ready == 0 ? POLL_MS : BLIND_RETRY_MS));
 }
 
 static void
@@ -447,7 +456,7 @@ adjust_prefetch(struct consumer *c)
 	if (due == NO_DEADLINE || c->pending > 0 || rmq_now() < due)
 		return;
 	if (due != 0 && may_count(c)) {
-		prefetch_postpone(&c->prefetch, rmq_now() + POLL_MS);
+		prefetch_postpone(&c->prefetch, rmq_now() + TRIAL_POLL_MS);
 		count_queue(c);
 	} else {
 		prefetch_retry(&c->prefetch);
@@ -480,7 +489,7 @@ void
 consumer_run(struct consumer *c, enum consumer_turn turn)
 {
 	if (c->state == TRIAL && turn == TURN_READY && rmq_now() >= c->until)
-		end_trial(c);
+		advance_trial(c, true);
 	if (c->state == IDLE && c->goal != CONSUMER_RUN)
 		transition(c, STOP);
 	else if (c->state == ACTIVE && (c->goal != CONSUMER_RUN || (turn <= TURN_BACKLOG && restarts(c))))
@@ -571,21 +580,6 @@ consumer_delivered(struct consumer *c, const unsigned *serial, struct rmq_delive
 	    rmq_fail(error, RMQ_SYSTEM, 0, "out of memory");
 }
 
-/*
- * Sets how long a trial subscription waits for a delivery.  A queue with messages is counted twice, since the first
- * count can overtake deliveries that are on their way.
- */
-static void
-trial_answered(struct consumer *c)
-{
-	if (c->ready > 0 && !c->recounted) {
-		c->recounted = true;
-		count_queue(c);
-	} else {
-		c->until = rmq_now() + (c->ready == UNKNOWN ? PATIENCE_MS : 0) + in_flight_ms(c);
-	}
-}
-
 void
 consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 {
@@ -606,7 +600,7 @@ consumer_replied(struct consumer *c, amqp_method_number_t id, const void *reply)
 	if (c->pending == 0 && c->state == CANCELLING)
 		cancelled(c);
 	else if (c->pending == 0 && c->state == TRIAL)
-		trial_answered(c);
+		advance_trial(c, false);
 	else if (c->pending == 0 && c->state == DRAINING && c->ready == COUNTING)
 		drain_answered(c);
 }

@@ -9,7 +9,7 @@
  *	PROBING, ASKED	consume-ok			ACTIVE
  *	ACTIVE		stop, or another prefetch	DRAINING
  *	DRAINING	drained, for a stop		CANCELLING
- *			drained, for another prefetch	ASKED, or TRIAL (see prefetch.h)
+ *			drained, for another prefetch	ASKED, or TRIAL (see trial.h)
  *			drained, and no longer needed	ACTIVE
  *			drained, to restart a stream	CANCELLING
  *	TRIAL		a delivery, or none in time	ACTIVE

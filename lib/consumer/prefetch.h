@@ -4,13 +4,7 @@
  *
  * A prefetch count is a subscription's for life: https://www.rabbitmq.com/docs/consumer-prefetch.  So a change takes a
  * new subscription and then cancels the old one, in this order because of auto-delete queues.
- *
- * With a single active consumer that would hand the queue to somebody else, and AMQP does not reveal this setting.  So
- * the first new subscription is a trial, which is withdrawn unless it gets a delivery.  If the queue had messages for
- * it, the prefetch stays as it is.  Otherwise the trial is repeated when the queue reports some.
- *
- * Only a prefetch that a loss has lowered is worth the single active consumer's place.  Its trial then takes over
- * without a delivery, provided that nothing is unsettled, so that a standby would continue in order.
+ * Until that is known to work, the new subscription is a trial (see trial.h).
  */
 #ifndef RMQ_PREFETCH_H
 #define RMQ_PREFETCH_H
