@@ -123,6 +123,8 @@ class Connection(proxy.Connection):
     def fail(self):
         link, self.broken = self.link, True
         link.cut_times.append(time.monotonic())
+        if "recovers" in link.words:
+            link.rate = math.inf
         if link.may_cut() or not {"dead", "half-open"} & set(link.words):
             self.cut()
         elif "half-open" in link.words:
