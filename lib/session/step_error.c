@@ -29,10 +29,11 @@ verb(const struct step *s)
 static bool
 not_durable(struct rmq *mq, const struct step *s, const struct refusal *r)
 {
-	const char *or = s->request.accept != NULL ? ", or accept it with " : "";
+	bool acceptable = s->request.accept != NULL;
 
-	return session_fail(mq, RMQ_CONFIG, r->code, "cannot %s '%s': %.*s (delete the queue or use another one%s%s)",
-	    verb(s), subject(s), RMQ_TEXT(r->text), or, s->request.accept != NULL ? s->request.accept : "");
+	return session_fail(mq, RMQ_CONFIG, r->code, "cannot %s '%s': %.*s (%s%s%suse another one or delete the queue)",
+	    verb(s), subject(s), RMQ_TEXT(r->text), acceptable ? "accept it with " : "",
+	    acceptable ? s->request.accept : "", acceptable ? ", " : "");
 }
 
 /* Fails because the exchange has another type.  Only built-in types get advice, since every caller accepts those. */
