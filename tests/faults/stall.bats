@@ -79,7 +79,7 @@ finish_despite() { # CLASS.METHOD:SECS
 	await_depth 20 1 "$q"
 	spawn_proxy --withhold missing
 	run -0 receive -u "$through$vhost" -q "$q" --offset first --until-empty
-	[ "$output" = "receive: warning: stream '$q' reports 1 message but delivered none; its retention has emptied it, or the replica on this node is behind" ]
+	[ "$output" = "receive: warning: stream '$q' reports 1 message but delivered none; its retention has emptied it, the replica on this node is behind, or it has only compressed sub-entry batches, which AMQP cannot read" ]
 }
 
 # The job sleeps so that the first acks are older than any wait for deliveries.

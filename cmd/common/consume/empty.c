@@ -61,7 +61,8 @@ judge_silent_stream(struct receiver *r, unsigned source, uint32_t messages)
 	if (r->empty.quiet_ms < STREAM_FIRST_MESSAGE_MS)
 		return EMPTY_NO;
 	tool_warn("warning: stream '%s' reports %" PRIu32 " message%s but delivered none; its retention has emptied "
-	    "it, or the replica on this node is behind", receiver_queue(r, source), messages, plural(messages));
+	    "it, the replica on this node is behind, or it has only compressed sub-entry batches, which AMQP cannot "
+	    "read", receiver_queue(r, source), messages, plural(messages));
 	r->sources[source].silent = true;
 	return EMPTY_YES;
 }
