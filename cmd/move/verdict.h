@@ -2,8 +2,9 @@
 /*
  * verdict - decides a move's exit status, which causes get a line, and how many messages are in doubt; no I/O
  *
- * The first failure in enum move_cause gives the status.  But 75 replaces 1 and 69; after lost last acks also the
- * status of a bad message; and after a stop that left copies unconfirmed or refused, every status.
+ * The first failure in enum move_cause gives the status.  If messages are in doubt, 75 replaces 1 and 69.  If the last
+ * acks may be lost, it also replaces the status of a bad message.  If a stop has left copies unconfirmed or refused,
+ * the status is always 75.
  */
 #ifndef MOVE_VERDICT_H
 #define MOVE_VERDICT_H
