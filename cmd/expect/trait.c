@@ -9,6 +9,7 @@
 #include "expect/routing.h"
 #include "expect/trait.h"
 #include "match/compare.h"
+#include "match/dialect.h"
 #include "match/memory.h"
 #include "match/redirect.h"
 #include "tool/words.h"
@@ -156,6 +157,10 @@ look_at_condition(const struct trait *t, const struct arrival *a, struct feature
 	enum condition_verdict verdict = condition_evaluate(t->condition, a->properties, a->delivery, &value);
 	bool quoted = value.kind == SELECTED_STRING && value.json.data != NULL;
 
+	f->verdict = verdict;
+	if (verdict == CONDITION_FALSE && !t->condition->negated &&
+	    dialect_matches(t->condition, value.text, &t->condition->spelling))
+		f->verdict = CONDITION_DIALECT;
 	if (value.text.data == NULL)
 		value.text = rmq_bytes(value.kind == SELECTED_NOT_JSON ? "(the body is not JSON)" : "(absent)");
 	put(came, rmq_bytes(quoted ? "\"" : ""));
@@ -163,7 +168,6 @@ look_at_condition(const struct trait *t, const struct arrival *a, struct feature
 	put(came, rmq_bytes(quoted ? "\"" : ""));
 	if (verdict == CONDITION_TRUE)
 		return FOUND_SAME;
-	f->verdict = verdict;
 	if (!is_definite_mismatch(t->condition, verdict, &value))
 		return FOUND_UNDECIDED;
 	return value.kind == SELECTED_NOTHING ? FOUND_NOTHING : FOUND_OTHER;

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: MIT */
+/* See dialect.h. */
+
+#include <ctype.h>
+#include <string.h>
+
+#include "match/compare.h"
+#include "match/dialect.h"
+#include "match/memory.h"
+#include "message/topic.h"
+#include "tool/cmdline.h"
+#include "tool/encoding.h"
+
+/* Appends the text, except a wildcard "*" after another. */
+static void
+append(struct rmq_buffer *to, const char *text)
+{
+	size_t n = to->len;
+
+	if (strcmp(text, "*") != 0 || n == 0 || to->data[n - 1] != '*' || (n > 1 && to->data[n - 2] == '\\'))
+		match_append(to, text, strlen(text));
+}
+
+static void
+suggest(const struct condition *c, const struct rmq_buffer *glob, struct rmq_buffer *spelling)
+{
+	struct rmq_buffer filter = { 0 };
+
+	append(&filter, c->selector.name);
+	append(&filter, c->negated ? "!~" : "~");
+	match_append(&filter, glob->data, glob->len);
+	append(spelling, spelling->len == 0 ? "" : c->negated ? " " : ", and in another run ");
+	append(spelling, "--filter ");
+	append(spelling, cmdline_word(filter.data));
+	rmq_buffer_free(&filter);
+}
+
+/* As "#" also stands for no word, "a.#" becomes both "a" and "a.*".  Any other "#" absorbs the dots beside it. */
+static bool
+matches_as_topic(const struct condition *c, struct rmq_bytes key, struct rmq_buffer *spelling)
+{
+	const char *at = c->operand.text.data;
+	struct rmq_buffer glob = { 0 };
+	struct field field;
+
+	field_find(&field, "routing_key");
+	if (c->selector.field.property != field.property || !topic_compare(at, TOPIC_MATCHES, key))
+		return false;
+	for (; *at != '\0' && strcmp(at, ".#") != 0; at++) {
+		at += strncmp(at, ".#", 2) == 0;
+		match_append(&glob, *at == '#' ? "*" : at, 1);
+		at += strncmp(at, "#.", 2) == 0;
+	}
+	suggest(c, &glob, spelling);
+	append(&glob, ".*");
+	if (*at != '\0')
+		suggest(c, &glob, spelling);
+	rmq_buffer_free(&glob);
+	return true;
+}
+
+static bool
+ends_with_anchor(const char *regex, size_t len)
+{
+	return len > 1 && regex[len - 1] == '$' && regex[len - 2] != '\\';
+}
+
+/* Translates one alternative of a regular expression.  Repetitions and classes such as \d become "*". */
+static void
+translate(const char *at, size_t len, bool whole, struct rmq_buffer *glob)
+{
+	bool at_start = *at == '^', at_end = ends_with_anchor(at, len);
+	const char *end = at + len - at_end;
+
+	glob->len = 0;
+	append(glob, whole || at_start ? "" : "*");
+	for (at += at_start; at < end; at++)
+		if (*at == '\\') {
+			if (++at < end)
+				append(glob, isalpha((unsigned char)*at) ? "*" : (char[]){ '\\', *at, '\0' });
+		} else if (*at == '{' && isdigit((unsigned char)at[1])) {
+			at += strspn(at, "{0123456789,");
+			append(glob, "*");
+		} else if (strspn(at + (*at == '.' || at[1] == '?'), "*+?") > 0) {
+			append(glob, "*");
+		} else if (*at != '(' && *at != ')') {
+			match_append(glob, at, 1);
+		}
+	append(glob, whole || at_end ? "" : "*");
+}
+
+/* A "*" that repeats neither "." nor a group is the shell's, as in "MSH|*" and "*.*". */
+static bool
+has_glob_star(const char *pattern)
+{
+	for (const char *at = pattern; (at = strchr(at, '*')) != NULL; at++)
+		if (at == pattern || strchr(".])", at[-1]) == NULL)
+			return true;
+	return false;
+}
+
+static bool
+matches_as_regex(const struct condition *c, struct rmq_bytes text, struct rmq_buffer *spelling)
+{
+	const char *at = c->operand.text.data, *end = at + strlen(at);
+	struct rmq_bytes line = { encoding_line_length(text.data, text.len), text.data };
+	bool anchored = (*at == '^' && at[1] != '\0') || ends_with_anchor(at, strlen(at)), matches = false;
+	bool is_regex = anchored ||
+	    (c->selector.kind == SELECTOR_BODY && strstr(at, ".*") != NULL && !has_glob_star(at));
+	bool splits = strchr(at, '|') != NULL && *at != '|' && end[-1] != '|' && strstr(at, "||") == NULL &&
+	    !has_glob_star(at) && (is_regex || strpbrk(at, "?[{\"=&") == NULL);
+	struct rmq_buffer glob = { 0 };
+
+	for (size_t len; (is_regex || splits) && at < end; at += len + 1) {
+		len = strcspn(at, splits ? "|" : "");
+		translate(at, len, c->test == TEST_EQUAL && !anchored, &glob);
+		matches = matches || compare_glob(line, glob.data);
+		append(&glob, line.len < text.len ? "*" : "");	/* unlike "$", a glob must match the line end too */
+		suggest(c, &glob, spelling);
+	}
+	rmq_buffer_free(&glob);
+	return matches;
+}
+
+bool
+dialect_matches(const struct condition *c, struct rmq_bytes text, struct rmq_buffer *spelling)
+{
+	spelling->len = 0;
+	if (text.data == NULL || c->operand.typed || c->test == TEST_PRESENT || c->test >= TEST_LESS)
+		return false;
+	return matches_as_topic(c, text, spelling) || matches_as_regex(c, text, spelling);
+}

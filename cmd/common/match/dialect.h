@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * dialect - recognize an operand that was meant as a regular expression or a topic pattern
+ *
+ * This never selects a message.  It only keeps one or causes a warning, so a rough translation into globs is enough.
+ */
+#ifndef MATCH_DIALECT_H
+#define MATCH_DIALECT_H
+
+#include "match/condition.h"
+
+/* Whether the text matches the operand as it was evidently meant.  If so, `spelling' has the options that say that. */
+bool	dialect_matches(const struct condition *condition, struct rmq_bytes text, struct rmq_buffer *spelling);
+
+#endif

@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: MIT
+# Regular expressions and topic patterns where a filter takes a glob or a text.
+# shellcheck disable=SC2154 # variables of run
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	q=dialect_$BATS_TEST_NUMBER
+	queue declare "$q"
+	queue bind "$q" amq.topic '#'
+}
+
+publish() { send -e amq.topic -r "$@"; } # KEY BODY
+
+@test "move --discard keeps what a pattern of another dialect would spare, and so does the spelling that it suggests" {
+	local filter spelling
+	publish order.new 'order 17'
+	while read -r filter spelling; do
+		publish spam.new spam
+		run -0 move --discard --filter "$filter" "$q"
+		[[ $output == *"only as a regular expression or topic pattern; use $spelling, or put a literal value in double quotes"* ]]
+		run -0 eval "move --discard $spelling $q"
+		[[ $output != *warning* ]]
+		[ "$(receive -q "$q" --peek)" = 'order 17' ]
+	done <<-'END'
+		body!~^order --filter 'body!~order*'
+		!body~17$ --filter 'body!~*17'
+		body!~order.* --filter 'body!~*order*'
+		body!~order|invoice --filter 'body!~*order*' --filter 'body!~*invoice*'
+		routing-key!~order.# --filter 'routing-key!~order' --filter 'routing-key!~order.*'
+		routing-key!=order.* --filter 'routing-key!~order.*'
+	END
+}
+
+@test "inner quotes turn the check off, and a move that deletes nothing has none" {
+	publish order.new 'order 17'
+	queue declare "$q.to"
+	run -0 move --filter 'body!~^order' "$q" "$q.to"
+	[[ $output != *warning* ]]
+	await_depth 60 1 "$q.to"
+	run -0 move --discard --filter 'body!~"^order"' "$q.to"
+	[[ $output != *warning* ]]
+	[ "$(depth "$q.to")" -eq 0 ]
+}
+
+# bats test_tags=slow
+@test "expect --none passes, but warns once if the whole message would have matched as meant" {
+	need_steady_broker
+	local none=(expect -e amq.topic --none -W 3 --grep 'ERROR|FATAL') log=(send -e amq.topic -r app -H host=a -l)
+	run -0 "${none[@]}" -- "${log[@]}" <<<$'ERROR boom\nFATAL'
+	[ "$output" = "expect: warning: ignoring messages in which 'body' matches 'ERROR|FATAL' only as a regular expression or topic pattern; use --filter 'body~*ERROR*', and in another run --filter 'body~*FATAL*'" ]
+	run -0 "${none[@]}" -H host=b -- "${log[@]}" <<<'ERROR boom'
+	[ -z "$output" ]
+}

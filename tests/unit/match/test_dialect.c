@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: MIT */
+/* Which messages a deletion keeps because its pattern is of another dialect. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "match/condition.h"
+
+static const struct row {
+	const char		*filter, *text;	/* the text is both the body and the routing key */
+	enum condition_verdict	 verdict;
+} rows[] = {
+	{ "body!~^order", "order 1", CONDITION_DIALECT },
+	{ "body!~^order", "an order", CONDITION_TRUE },
+	{ "body!~^order", "^order", CONDITION_FALSE },
+	{ "body!~^order*", "order 1", CONDITION_DIALECT },
+	{ "body!~done$", "all done\r\n", CONDITION_DIALECT },
+	{ "body!~done$", "done?", CONDITION_TRUE },
+	{ "body!~*5\\$", "15", CONDITION_TRUE },
+	{ "body!~^$", "", CONDITION_DIALECT },
+	{ "body!~^\\*", "* item", CONDITION_DIALECT },
+	{ "body!~^(order|invoice)", "invoice 1", CONDITION_DIALECT },
+	{ "body!~^(order|invoice)$", "spam", CONDITION_TRUE },
+	{ "body!~^orders?-\\d+-[0-9]{2}$", "order-123-45", CONDITION_DIALECT },
+	{ "body!~.*a.*b", "1a2b3", CONDITION_DIALECT },
+	{ "body!~order\\|invoice", "order 1", CONDITION_DIALECT },
+	{ "body!=eu|us", "us", CONDITION_DIALECT },
+	{ "body!=eu|us", "aus", CONDITION_TRUE },
+	{ "body!=$", "x", CONDITION_TRUE },
+	{ "body!~MSH|*", "PID|MSH", CONDITION_TRUE },
+	{ "body!~MSH|*", "MSH|1", CONDITION_FALSE },
+	{ "body!~a||b", "a", CONDITION_TRUE },
+	{ "body!~*.*", "name", CONDITION_TRUE },
+	{ "body!~order.#", "order.new", CONDITION_TRUE },
+	{ "body!~\"^x\"", "x", CONDITION_TRUE },
+	{ "body~^x", "x", CONDITION_FALSE },
+	{ ".a!~^x", "{\"a\":\"xy\"}", CONDITION_DIALECT },
+	{ ".a!~^x", "{}", CONDITION_TRUE },
+	{ "routing-key!~order.*", "orders", CONDITION_TRUE },
+	{ "routing-key!~order.*", "order.a.b", CONDITION_FALSE },
+	{ "routing-key!~order.#", "order", CONDITION_DIALECT },
+	{ "routing-key!~order.#", "orders.new", CONDITION_TRUE },
+	{ "routing_key!=#.eu.#", "a.eu", CONDITION_DIALECT },
+	{ "routing-key!=.#", ".a", CONDITION_DIALECT },
+	{ "routing-key!=order.*", "order.a.b", CONDITION_TRUE },
+	{ "routing-key!~a.*|b.*", "b.new", CONDITION_DIALECT },
+};
+
+static void
+verdicts_of_a_deletion(void **state)
+{
+	(void)state;
+	for (const struct row *r = rows; r < rows + sizeof rows / sizeof *rows; r++) {
+		const struct rmq_delivery d = { .body = rmq_bytes(r->text), .routing_key = rmq_bytes(r->text) };
+		struct selector_value value;
+		const char *wrong;
+		struct condition *c = condition_parse(r->filter, false, &wrong);
+
+		assert_non_null(c);
+		c->deletes = true;
+		if (condition_evaluate(c, NULL, &d, &value) != r->verdict)
+			fail_msg("%s on '%s'", r->filter, r->text);
+		condition_free(c);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = { cmocka_unit_test(verdicts_of_a_deletion) };
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
