@@ -71,7 +71,7 @@ add_room(cmd worker/control loop tool)
 add_room(cmd worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job settle loop message tool)
 add_room(cmd common/fleet/request message tool)
 add_room(cmd fleet fleet/request connect loop message tool)
-add_room(cmd worker worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job fleet/request tap process output settle connect loop message tool)
+add_room(cmd worker worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job fleet/request tap match process output settle connect loop message tool)
 target_compile_definitions(cmd_tool PRIVATE
   PROGRAM_PREFIX="${PROGRAM_PREFIX}" PROGRAM_VERSION="${PROJECT_VERSION}")
 add_library(engines INTERFACE) # all of cmd/ but the programs

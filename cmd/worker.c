@@ -68,11 +68,11 @@ static const struct opt options[] = {
 
 static const struct tool tool = {
 	.name = "worker",
-	.about = "run a command for each message, with the body on its standard input",
+	.about = "run a command for each message (body on stdin); status 0 acknowledges it",
 	.operands = "[--] [command [argument ...]]",
 	.runs_operands = true,
 	.groups = { options, opt_binding, opt_turns, opt_fleet, opt_consumer, opt_work_input, opt_work_output,
-	    opt_policy, opt_limit, opt_delivery_limit, opt_declare_tap, opt_connect, NULL },
+	    opt_policy, opt_work_limit, opt_delivery_limit, opt_declare_tap, opt_connect, NULL },
 	.examples = { "@ -q tasks -P 4 -- ./resize", "@ -q tasks --attempts 3 --until-done -- ./resize" },
 	.aliases = {
 		{ "rpc-serve", { "--reply" }, .example = "@ -q rpc_queue -- ./fib" },

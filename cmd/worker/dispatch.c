@@ -120,7 +120,7 @@ take_text(struct task *t, struct runner_job *job)
 	struct tail tail;
 
 	free(t->failure.said);
-	t->failure.said = job->result.kind == RESULT_REFUSED ? strdup(t->argument->fault) : NULL;
+	t->failure.said = job->result.kind == RESULT_REFUSED ? strdup(task_refusal(t)) : NULL;
 	if (job->text.len > 0 && t->reply == NULL) {
 		tail.len = 0;
 		tail_keep(&tail, job->text.data, job->text.len);

@@ -4,6 +4,7 @@
 
 #include "tool/tool.h"
 #include "worker/input_options.h"
+#include "worker/parameters.h"
 #include "worker/results.h"
 #include "worker/turns.h"
 
@@ -13,6 +14,8 @@ const struct opt opt_work_input[] = {
 	{ .help = "Input of commands" },
 	{ 'I', "replace", "STRING", opt_string, &work_input_options.placeholder,
 	    "replace the argument STRING with the body", .common = true },
+	{ 0, "env", "NAME=FIELD", parameters_add, NULL, "set NAME to a field, such as .user.id", .many = true,
+	    .common = true },
 	{ 0, "resident", NULL, opt_flag, &work_input_options.resident, "keep commands running between messages" },
 	{ 0, "recycle", "N", opt_number, &work_input_options.recycle, "replace a resident command after N messages",
 	    .min = 1, .max = INT64_MAX },
@@ -170,6 +173,10 @@ worker_check_input(char *const *command)
 
 	if (o->placeholder != NULL)
 		check_placeholder(command, o->placeholder);
+	if (parameters_given() && (o->resident || turns_options.batch > 0))
+		tool_usage("--env and --%s exclude each other", o->resident ? "resident" : "batch");
+	if (parameters_given() && *command == NULL)
+		tool_usage("--env needs a command");
 	if (o->resident)
 		check_resident(*command != NULL);
 	else if (o->recycle > 0)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* input_options - how messages reach the command: -I, --resident, --recycle, and -0 and -J of --batch */
+/* input_options - how messages reach the command: -I, --env, --resident, --recycle, and -0 and -J of --batch */
 #ifndef WORK_INPUT_OPTIONS_H
 #define WORK_INPUT_OPTIONS_H
 

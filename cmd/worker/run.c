@@ -19,6 +19,7 @@
 #include "worker/outcome/attempt.h"
 #include "worker/outcome/failure.h"
 #include "worker/outcome/reply.h"
+#include "worker/parameters.h"
 #include "worker/results.h"
 #include "worker/run.h"
 #include "worker/turns.h"
@@ -153,7 +154,7 @@ void
 run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input)
 {
 	struct runner_request request = { .owner = t, .message = *message, .input = input, .output = -1, .errors = -1,
-	    .argument = t->argument, .wants_reply = t->reply != NULL };
+	    .argument = t->argument, .bad_parameter = t->bad_parameter != NULL, .wants_reply = t->reply != NULL };
 	int error;
 
 	forget_last_attempt(t);
@@ -264,6 +265,8 @@ run(struct worker *w, struct task *t, const struct rmq_delivery *d)
 	    (t->reply = reply_new(&properties)) == NULL)
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
 	from = run_message(w, t, d, &properties);
+	if (parameters_given() && t->bad_parameter == NULL)
+		t->bad_parameter = parameters_read(&from);
 	if (!argument_is_empty(t->argument))
 		run_launch(w, t, &from, placeholder == NULL ? d->body : (struct rmq_bytes){ 0 });
 	else if (t->reply != NULL)

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/turns.h. */
-#include <string.h>
-
-#include "message/origin.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/job/exit_map.h"
+#include "worker/order_key.h"
 #include "worker/run.h"
 #include "worker/turns.h"
 
@@ -85,23 +83,6 @@ note_id(struct worker *w, struct task *t, const struct rmq_properties *p)
 		tool_fail(EX_OSERR, "cannot take a message: out of memory");
 }
 
-/* Without one it waits for nobody. */
-static void
-note_key(struct task *t, const struct rmq_properties *p)
-{
-	const char *name = strchr(turns_options.order_by, ':');
-	struct rmq_bytes routing_key = origin_as_published(&t->delivery, p->headers).routing_key;
-	struct rmq_buffer key = { 0 };
-
-	if (name == NULL && !rmq_buffer_add(&key, routing_key.data, routing_key.len))
-		tool_fail(EX_OSERR, "cannot take a message: out of memory");
-	if (name != NULL && (p->headers == NULL || !rmq_table_get(p->headers, name + 1, &key)))
-		return;
-	if (!rmq_buffer_add(&key, "", 1))
-		tool_fail(EX_OSERR, "cannot take a message: out of memory");
-	t->key = key.data;
-}
-
 /* What cannot be decoded is not known by anything, and fails when it is run. */
 void
 turns_enter(struct worker *w, struct task *t)
@@ -117,7 +98,7 @@ turns_enter(struct worker *w, struct task *t)
 	if (turns_options.once != NULL)
 		note_id(w, t, &p);
 	if (turns_in_order()) {
-		note_key(t, &p);
+		t->key = order_key_of(&p, &t->delivery);
 		handover_check(&w->outcomes.handover, &t->delivery, t->queue->name,
 		    admission_prefetch(&w->admission, t->delivery.consumer));
 		if (t->copies->state == COPIES_ON && !wear_limit_stated() && !wear_nack_counts(w->mq) &&

@@ -4,9 +4,10 @@
 #include <string.h>
 
 #include "loop/rate.h"
+#include "worker/order_key.h"
 #include "worker/turns.h"
 
-static opt_set set_batch, set_order;
+static opt_set set_batch;
 
 enum { BATCH_WAIT_MS = 1000 };
 
@@ -18,20 +19,12 @@ const struct opt opt_turns[] = {
 	    "record the message-ids of successful jobs in FILE, and skip them in future", .replaces = true },
 	{ 0, "batch", "N[,SECS]", set_batch, &turns_options.batch,
 	    "give each command up to N messages, and wait up to SECS (default: 1) for a full batch" },
-	{ 0, "order-by", "KEY", set_order, &turns_options.order_by,
-	    "run jobs with the same KEY one at a time, in order; KEY is routing-key or header:NAME" },
+	{ 0, "order-by", "FIELD", order_key_set, &turns_options.order_by,
+	    "run jobs with the same FIELD one at a time, in order: routing-key, header:NAME, a property or a .path" },
 	{ 0, "rate", "N[/s]", rate_set, &turns_options.rate,
 	    "maximum number of attempts per second, including retries" },
 	{ 0 }
 };
-
-static const char *
-set_order(const struct opt *o, char *arg)
-{
-	if (strcmp(arg, "routing-key") != 0 && (strncmp(arg, "header:", 7) != 0 || arg[7] == '\0'))
-		return "must be routing-key or header:NAME";
-	return opt_string(o, arg);
-}
 
 static const char *
 set_batch(const struct opt *o, char *arg)

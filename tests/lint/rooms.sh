@@ -49,7 +49,7 @@ cmd/worker/control       loop tool
 cmd/worker/outcome       worker/control worker/schedule worker/runner worker/retry worker/job settle loop message tool
 cmd/common/fleet/request message tool
 cmd/fleet                fleet/request connect loop message tool
-cmd/worker               worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job fleet/request tap process output settle connect loop message tool
+cmd/worker               worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job fleet/request tap match process output settle connect loop message tool
 lib/base
 lib/uri                  base
 lib/data                 base

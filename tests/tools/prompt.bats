@@ -222,7 +222,7 @@ ways=(typed scripted wrapped unattended)
 	[ "$output" = 2 ]
 	run -0 unattended "worker -q $q -c 1 echo {}"
 	[ "$output" = '{}' ]
-	worker --help | grep 'body on its standard input'
+	worker --help | grep 'body on stdin'
 }
 
 @test "-k and --timeout say what they do not mean" {

@@ -167,8 +167,8 @@ load ../broker
 		worker --once=a --reply true|--once and --reply exclude each other
 		worker --batch=5 -p 4 true|--prefetch must be at least as large as --batch, for each queue
 		worker -q a -q b --batch=5 -p 9 true|--prefetch must be at least as large as --batch, for each queue
-		worker --order-by=customer true|--order-by=customer: must be routing-key or header:NAME
-		worker --order-by=header: true|--order-by=header:: must be routing-key or header:NAME
+		worker --order-by=customer true|--order-by=customer: the field must be a path like .id, a property, body or header:NAME
+		worker --order-by=header: true|--order-by=header:: has no name
 		worker --order-by=routing-key --exit-map=9=reject-requeue true|--order-by cannot be combined with an --exit-map that requeues
 		worker --order-by=routing-key --batch=2 true|--order-by and --batch exclude each other
 		worker --order-by=routing-key -c 2 true|--order-by and --count exclude each other

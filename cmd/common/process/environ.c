@@ -303,6 +303,26 @@ add_connection(struct environ *e, environ_export *connection)
 	return true;
 }
 
+static bool
+list_parameters(struct environ *e, const struct rmq_buffer *parameters)
+{
+	size_t size = e->ntraced + MOST_OURS + 1;
+
+	for (char *p = parameters->data; p < parameters->data + parameters->len; p += strlen(p) + 1) {
+		char **var = reallocarray(e->vars, ++size, sizeof *var);
+		size_t len = strcspn(p, "=") + 1;
+
+		if (var == NULL)
+			return false;
+		for (e->vars = var; *var != NULL && strncmp(*var, p, len) != 0; var++)
+			continue;
+		if (*var == NULL)
+			var[1] = NULL;
+		*var = p;
+	}
+	return true;
+}
+
 bool
 environ_make(struct environ *e, const struct environ_source *from)
 {
@@ -321,7 +341,7 @@ environ_make(struct environ *e, const struct environ_source *from)
 		return false;
 	list(e);
 	warn_of_replaced(e);
-	return true;
+	return from->parameters == NULL || list_parameters(e, from->parameters);
 }
 
 void

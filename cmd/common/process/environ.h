@@ -47,6 +47,7 @@ struct environ_source {
 	unsigned			 attempt;	/* which one it is; 0: as the message says */
 	bool				 came_back;	/* it is a copy, whose headers say where it came from */
 	const char			*broker;	/* becomes ENVIRON_WORKER_BROKER, or NULL */
+	const struct rmq_buffer		*parameters;	/* strings NAME=VALUE that override all others, or NULL */
 };
 
 bool	environ_make(struct environ *, const struct environ_source *);	/* false: no memory */

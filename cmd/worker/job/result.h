@@ -14,7 +14,7 @@ enum result_kind {
 	RESULT_EXITED,		/* the code is an exit status */
 	RESULT_SIGNALED,	/* the code is a signal */
 	RESULT_ANSWERED,	/* a resident handler answered; the code is read like an exit status */
-	RESULT_REFUSED		/* no command ran, as the body cannot be an argument; the code is 65 */
+	RESULT_REFUSED		/* no command ran, as the message does not suit -I (code 65) or --env (code 1) */
 };
 
 /* Why an attempt failed regardless of its code. */
@@ -23,6 +23,7 @@ enum result_reason {
 	REASON_TIMEOUT,
 	REASON_CANCELLED,
 	REASON_REPLY_LIMIT,	/* the job's output exceeded RESULT_MAX_REPLY */
+	REASON_PARAMETER,	/* a field of --env is unusable */
 	REASON_NO_ANSWER,	/* a resident handler ended without answering */
 	REASON_PROTOCOL		/* a resident handler sent something other than a valid answer */
 };

@@ -81,6 +81,7 @@ task_free(struct task *t)
 	task_release_output(t);
 	task_forget_record(t);
 	argument_free(t->argument);
+	free(t->bad_parameter);
 	free(t->failure.said);
 	free(t->reply);
 	free(t->once);

@@ -107,6 +107,7 @@ struct task {
 	uint64_t		 fingerprint;	/* for retry/departures.h */
 	char			 label[TASK_LABEL];	/* its id, or else its routing key */
 	struct argument		*argument;	/* with -I; else NULL */
+	char			*bad_parameter;	/* why --env keeps the job from running, or NULL */
 	unsigned		 attempt;	/* the running or next one; 0: not looked at yet */
 	unsigned		 later;		/* how often it was put off; 0: not looked at yet, or never */
 	bool			 unsaved;	/* it has used an attempt since its delivery */
@@ -159,6 +160,13 @@ static inline bool
 task_is_unstarted(const struct task *t)
 {
 	return t->message == 0;
+}
+
+/* Returns the cause of RESULT_REFUSED. */
+static inline const char *
+task_refusal(const struct task *t)
+{
+	return t->bad_parameter != NULL ? t->bad_parameter : t->argument->fault;
 }
 
 #endif

@@ -25,7 +25,7 @@ conclude(struct outcomes *o, struct task *t)
 		reply_with_result(o, t);
 	} else if (action == ACTION_ACK) {
 		if (t->result.kind == RESULT_REFUSED)
-			tool_warn("%s: not run: %s", task_called(t), t->argument->fault);
+			tool_warn("%s: not run: %s", task_called(t), task_refusal(t));
 		for (struct task *rest; t != NULL; t = rest) {
 			rest = schedule_unjoin(t);
 			outcome_succeeded(o, t);

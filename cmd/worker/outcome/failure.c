@@ -218,10 +218,10 @@ describe(const struct task *t, const char *verb, const char *why)
 	if (answer->len > 0)
 		snprintf(how + strlen(how), sizeof how - strlen(how), " (%.*s)",
 		    answer->len < MAX_SHOWN ? (int)answer->len : MAX_SHOWN, answer->data);
-	if (why != NULL || t->result.reason != REASON_NONE)
+	if (why == NULL && t->result.kind == RESULT_REFUSED)
+		snprintf(text, sizeof text, "%s: not run: %s", task_called(t), task_refusal(t));
+	else if (why != NULL || t->result.reason != REASON_NONE)
 		snprintf(text, sizeof text, "%s: %s", task_called(t), why != NULL ? why : how);
-	else if (t->result.kind == RESULT_REFUSED)
-		snprintf(text, sizeof text, "%s: not run: %s", task_called(t), t->argument->fault);
 	else
 		snprintf(text, sizeof text, "%s: command %s with %s", task_called(t), verb, how);
 	return text;

@@ -171,7 +171,7 @@ reply_with_result(struct outcomes *o, struct task *t)
 	if (t->result.reason == REASON_REPLY_LIMIT) {
 		/* read_all() fails later, and supplies the error text. */
 		r->outcome = (struct outcome){ .status = -1 };
-	} else if (t->result.reason != REASON_NONE) {
+	} else if (t->result.reason != REASON_NONE && t->result.kind != RESULT_REFUSED) {
 		if (t->result.reason == REASON_NO_ANSWER && t->result.code == 0)
 			r->outcome.status = -1;
 		else if (t->result.reason != REASON_NO_ANSWER && r->outcome.signal == 0)
@@ -179,7 +179,7 @@ reply_with_result(struct outcomes *o, struct task *t)
 		result_explain(t->result, policy_options.job_timeout, r->error, sizeof r->error);
 		tool_warn("%s: %s; replying with the error", task_called(t), r->error);
 	} else if (t->result.kind == RESULT_REFUSED) {
-		strlcpy(r->error, t->argument->fault, sizeof r->error);
+		strlcpy(r->error, task_refusal(t), sizeof r->error);
 		tool_warn("%s: not run: %s; replying with the error", task_called(t), r->error);
 	} else if (r->outcome.status != 0) {
 		result_describe(t->result, how, sizeof how);

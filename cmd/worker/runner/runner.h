@@ -48,6 +48,7 @@ struct runner_request {
 	struct environ_source message;
 	struct rmq_bytes input;
 	const struct argument *argument;	/* the command line of -I, whose input is then /dev/null; or NULL */
+	bool		 bad_parameter;	/* the job fails without running */
 	int		 output, errors;	/* stdout and stderr of a spawned command; -1: the worker's own */
 	bool		 wants_reply;
 	int		 reply_file;	/* with wants_reply, a duplicate of `output' that is open until the job ends */

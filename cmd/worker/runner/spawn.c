@@ -23,12 +23,12 @@ schedule_check(struct spawner *s, off_t reply_size)
 }
 
 static int
-refuse(struct runner *r, const struct runner_request *request)
+refuse(struct runner *r, const struct runner_request *request, int code, enum result_reason reason)
 {
 	struct runner_job *job = backend_job(request);
 
 	backend_activate(r, job, 0);
-	backend_finish(r, job, (struct result){ .kind = RESULT_REFUSED, .code = EX_DATAERR });
+	backend_finish(r, job, (struct result){ RESULT_REFUSED, code, reason });
 	return 0;
 }
 
@@ -41,8 +41,10 @@ start(struct runner *r, const struct runner_request *request)
 	struct job_error why;
 	pid_t pid;
 
+	if (request->bad_parameter)
+		return refuse(r, request, 1, REASON_PARAMETER);
 	if (argument != NULL && argument->fault != NULL)
-		return refuse(r, request);
+		return refuse(r, request, EX_DATAERR, REASON_NONE);
 	if (!environ_make(&r->environ, &request->message))
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", r->config.argv[0]);
 	process.env = r->environ.vars;

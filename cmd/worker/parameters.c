@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: MIT */
+/* See parameters.h. */
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "match/explicit.h"
+#include "match/memory.h"
+#include "tool/escape.h"
+#include "worker/parameters.h"
+
+struct parameter {
+	struct rmq_bytes name, field;	/* parts of the option's argument; the name includes its "=" */
+	const char	*fallback;	/* the default value, or NULL */
+	struct selector	 selector;
+};
+
+static struct parameter	*parameters;
+static size_t		 count;
+
+/* A later option replaces an earlier one with the same name. */
+static struct parameter *
+find_or_add(struct rmq_bytes name)
+{
+	for (size_t i = 0; i < count; i++)
+		if (rmq_bytes_equal(parameters[i].name, name))
+			return &parameters[i];
+	parameters = match_allocated(reallocarray(parameters, count + 1, sizeof *parameters));
+	parameters[count] = (struct parameter){ .name = name };
+	return &parameters[count++];
+}
+
+const char *
+parameters_add(const struct opt *o, char *arg)
+{
+	size_t len = strspn(arg, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789");
+	const char *field = arg + len + 1, *end = field;
+	struct parameter *p;
+
+	(void)o;
+	if (len == 0 || arg[len] != '=' || isdigit((unsigned char)*arg))
+		return "needs NAME=FIELD, where NAME is the name of a shell variable";
+	if (strncmp(arg, "AMQP_", 5) == 0 || strncmp(arg, "TRACEPARENT=", 12) == 0 || strncmp(arg, "PATH=", 5) == 0)
+		return "NAME cannot be PATH, TRACEPARENT or AMQP_*";
+	while (*(end += selector_span(end, "/")) != '\0' && end[1] != '/')
+		end++;
+	p = find_or_add((struct rmq_bytes){ len + 1, arg });
+	p->field = (struct rmq_bytes){ (size_t)(end - field), field };
+	/* In ".a // 1", both blanks belong to the operator. */
+	p->fallback = *end != '\0' ? end + 2 + (end[-1] == ' ' && end[2] == ' ') : NULL;
+	selector_free(&p->selector);
+	return explicit_parse(&p->selector, field, p->field.len);
+}
+
+bool
+parameters_given(void)
+{
+	return count > 0;
+}
+
+/* Applies the default to the value.  Returns NULL, or why the value cannot be a variable. */
+static const char *
+resolve(struct selector_value *v, const char *fallback)
+{
+	if (v->kind == SELECTED_NOT_JSON)
+		return "cannot be read, because the body is not JSON";
+	if (v->kind == SELECTED_MISMATCH)
+		return "does not fit the message (.NAME needs an object, and [N] a list)";
+	/* Decoding shortens every escape, so this string could not be decoded. */
+	if (v->kind == SELECTED_STRING && v->json.len == v->text.len + 2 && rmq_bytes_contain(v->text, "\\"))
+		return "is not valid Unicode";
+	if (v->text.len == 0 || explicit_is_null(*v)) {
+		if (fallback == NULL)
+			return v->kind == SELECTED_NOTHING ? "is absent" : v->text.len == 0 ? "is empty" : "is null";
+		v->text = rmq_bytes(fallback);
+	}
+	if (v->text.len > ENVIRON_LONGEST)
+		return "is longer than 64 KiB";
+	return memchr(v->text.data, '\0', v->text.len) != NULL ? "has a NUL byte" : NULL;
+}
+
+char *
+parameters_read(struct environ_source *message)
+{
+	static struct rmq_buffer variables;
+	struct rmq_properties properties = *message->properties;
+	char why[400];
+
+	properties.expiration = environ_expiration(message);
+	variables.len = 0;
+	for (struct parameter *p = parameters; p < parameters + count; p++) {
+		struct selector_value value = selector_get(&p->selector, &properties, message->delivery);
+		const char *fault = resolve(&value, p->fallback);
+
+		if (fault != NULL) {
+			snprintf(why, sizeof why, "the field '%.*s' %s%s", RMQ_TEXT(p->field), fault,
+			    value.text.data != NULL ? "" :
+			    explicit_hint(&p->selector, true, &properties, message->delivery));
+			return match_allocated(escape_for(false, why, strlen(why)));
+		}
+		match_append(&variables, p->name.data, p->name.len);
+		match_append(&variables, value.text.data, value.text.len);
+		match_append(&variables, "", 1);
+	}
+	message->parameters = &variables;
+	return NULL;
+}
