@@ -14,6 +14,7 @@ from measure import Case, calls, have, instructions, least, median, number, orde
     say, table
 from moves import keys, move
 from narrow import narrow
+from parameters import parameters
 from peeking import peek, scan
 from routes import route
 from sandboxes import sandbox
@@ -334,4 +335,4 @@ def startup(bench):
 
 TABLES = [oneshot, far, stream, follow, consume, pipe, append, messages, sizes, distances, programs, latency, worker,
           arguments, relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox, check,
-          route, narrow]
+          route, narrow, parameters]
