@@ -36,7 +36,7 @@ static const struct opt options[] = {
 
 static const struct tool tool = {
 	.name = "send",
-	.about = "put messages into a queue; - sends all of standard input as one message",
+	.about = "put messages into a queue\nthe operand - sends all of standard input as one message",
 	.operands = "[WORD ... | -]",
 	.groups = { options, opt_due, opt_route, opt_input, opt_key_delimiter, opt_delivery, opt_message, opt_publish,
 	    opt_declare, opt_connect },
