@@ -32,7 +32,7 @@ drop_all() {
 		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead \
 		pages bills bills.parked sales restored thumbs thumbs.dead \
 		traces charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
-		pictures.dead pictures.retry.5s texts texts.dead accounts \
+		pictures.dead pictures.retry.5s texts texts.dead accounts images \
 		hooks hooks.dead hooks.retry.{5s,30s,5m} readings readings.dead prices europe tokens euros euros.dead cents
 }
 
