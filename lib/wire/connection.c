@@ -12,8 +12,8 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "wire/address.h"
 #include "wire/connection.h"
-#include "wire/tls.h"
 
 enum { IN_SIZE = 65536, IN_BUSY = 262144, OUT_MOST = 1 << 20, POOL_PAGE = 4096, SECRET_ROOM = 16000 };
 enum { READ_AHEAD = 64 << 20, READ_AHEAD_BUFFER = READ_AHEAD + READ_AHEAD / 4 };
@@ -104,59 +104,12 @@ begin(struct connection *c, const struct rmq_uri *uri, const struct rmq_host *ho
 	c->state = CONNECTION_REACHING;
 }
 
-/* An address that has accepted tells more than those that refuse, so its error is the attempt's. */
-static bool
-fail_as_skipped(struct connection *c)
-{
-	c->cause.status = c->skipped.status;
-	return connection_down(c, c->skipped.status, 0, "%s", c->skipped.text);
-}
-
-/*
- * Goes on to the name's next address if this one has not greeted, and otherwise drops the connection with `error'.  A
- * TLS error is final, as it may be a refused certificate.  What a guess has sent is in doubt, so the session retries.
- */
-static bool
-next_address(struct connection *c)
-{
-	bool may_skip = c->error.status == RMQ_UNAVAILABLE || (c->error.status == RMQ_PROTOCOL && !c->uri->tls);
-
-	if (!may_skip || c->guessing || !transport_has_next(&c->transport)) {
-		connection_drop(c);
-		return false;
-	}
-	c->skipped = c->error;
-	c->error = c->cause = (struct rmq_error){ 0 };
-	c->out.len = c->in_start = c->in_end = c->left_at_end = 0;
-	c->state = CONNECTION_REACHING;
-	return transport_next(&c->transport, NULL) || fail_as_skipped(c);
-}
-
-/* A name that is not known needs no address beside it. */
-static bool
-unreachable(struct connection *c)
-{
-	const char *advice = NULL;
-
-	if (strstr(c->cause.text, TLS_UNTRUSTED_CA) != NULL)
-		advice = c->config->advice.untrusted_ca;
-	else if (c->cause.status == RMQ_UNAVAILABLE && c->server_version[0] == '\0')
-		advice = c->config->advice.unreachable;
-	if (c->cause.status == RMQ_NO_HOST)
-		return connection_down(c, c->cause.status, 0, "%s", c->cause.text);
-	if (c->transport.address == NULL && c->skipped.status != RMQ_OK)
-		return fail_as_skipped(c);
-	rmq_fail(&c->error, c->cause.status, 0, "cannot connect to %s: %s%s%s", c->peer, c->cause.text,
-	    connection_port_hint(c), advice != NULL ? advice : "");
-	return next_address(c);
-}
-
 bool
 connection_start(struct connection *c, const struct rmq_uri *uri, const struct rmq_host *host, int64_t deadline)
 {
 	begin(c, uri, host);
 	return transport_start(&c->transport, uri, host, c->config->cacertfile, deadline, &c->cause) ||
-	    unreachable(c);
+	    address_unreachable(c);
 }
 
 bool
@@ -193,7 +146,7 @@ reach(struct connection *c)
 	int n = transport_advance(&c->transport, &c->cause);
 
 	if (n == -1)
-		return unreachable(c);
+		return address_unreachable(c);
 	if (n == 0)
 		return true;
 	c->last_sent = c->last_received = rmq_now();
@@ -285,7 +238,7 @@ connection_lost(struct connection *c)
 		    c->cause.text);
 	rmq_fail(&c->error, c->cause.status, c->cause.code, "%s %s: %s%s", doing(c), c->peer, c->cause.text,
 	    connection_port_hint(c));
-	return next_address(c);
+	return address_next(c);
 }
 
 /* TLS has decrypted more than was asked for: poll() knows nothing of it. */
@@ -400,13 +353,6 @@ deaf_until(const struct connection *c)
 	return c->stuck_since == 0 || c->blocked || limit < 0 ? INT64_MAX : c->stuck_since + limit;
 }
 
-/* When an address that has sent nothing must yield to the next one. */
-static int64_t
-greeting_deadline(const struct connection *c)
-{
-	return c->state == CONNECTION_GREETING && c->in_end == 0 ? transport_deadline(&c->transport) : INT64_MAX;
-}
-
 void
 connection_ask_heartbeat(struct connection *c, int64_t seconds)
 {
@@ -433,10 +379,10 @@ connection_timers(struct connection *c, int64_t now, bool may_send, bool in_mess
 	static const uint8_t beat[] = { FRAME_HEARTBEAT, 0, 0, 0, 0, 0, 0, FRAME_END };
 	bool beats = c->heartbeat > 0 && c->state >= CONNECTION_OPENING && c->state != CONNECTION_CLOSED;
 
-	if (now >= greeting_deadline(c)) {
+	if (now >= address_greeting_deadline(c)) {
 		rmq_fail(&c->error, RMQ_UNAVAILABLE, 0, "no answer from %s: timed out%s", c->peer,
 		    connection_port_hint(c));
-		return next_address(c);
+		return address_next(c);
 	}
 	if (beats && now >= dead_at(c, in_message)) {
 		rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "no data or heartbeat for %lld s",
@@ -460,8 +406,8 @@ connection_deadline(const struct connection *c, bool in_message)
 
 	if (c->state == CONNECTION_REACHING)
 		return transport_deadline(&c->transport);
-	if (greeting_deadline(c) < deaf)
-		return greeting_deadline(c);
+	if (address_greeting_deadline(c) < deaf)
+		return address_greeting_deadline(c);
 	if (c->heartbeat == 0 || c->state < CONNECTION_OPENING || c->state == CONNECTION_CLOSED)
 		return deaf;
 	beat = c->out.len > 0 || c->transport.full || transport_holds_back(&c->transport) ? INT64_MAX :
