@@ -8,7 +8,7 @@
 #include "session/session.h"
 
 enum {
-	LONG_MS = 2000, LEAST_SAMPLE_MS = 500,
+	LONG_MS = 10000, LEAST_SAMPLE_MS = 500,
 	/* The broker sends a heartbeat after half of the interval, and the link may become twice as slow. */
 	HEARTBEAT_FACTOR = 4, MAX_HEARTBEAT_S = 3600,
 	DELIVERY_MS = 1000,			/* for the broker to begin a delivery that it was asked for */
@@ -16,10 +16,11 @@ enum {
 };
 
 static void
-set_single(struct rmq *mq, bool single)
+set_single(struct rmq *mq, bool single, int64_t heartbeat_s)
 {
 	mq->long_message.single = single;
 	consumers_isolate(mq->consumers, single);
+	connection_ask_heartbeat(&mq->connection, heartbeat_s);
 }
 
 void
@@ -42,11 +43,11 @@ long_message_delivered(struct rmq *mq, const struct rmq_delivery *d)
 	struct long_message *l = &mq->long_message;
 	bool is_long = movement_message_ended(&mq->movement) >= LONG_MS;
 
-	l->size = l->interrupted = 0;
+	l->size = l->losses = 0;
 	if (d->body.len == l->owed)
 		l->owed = 0;
 	if (l->single && !is_long && (l->owed == 0 || is_behind(d)))
-		set_single(mq, false);
+		set_single(mq, false, 0);
 }
 
 void
@@ -56,7 +57,7 @@ long_message_credited(struct rmq *mq)
 		mq->long_message.credited_at = rmq_now();
 }
 
-/* A message that ends two connections in a row counts as long, however fast the link is. */
+/* After two losses with no delivery between them, a message counts as long however fast the link is. */
 bool
 long_message_lost(struct rmq *mq, struct rmq_error *e)
 {
@@ -64,17 +65,12 @@ long_message_lost(struct rmq *mq, struct rmq_error *e)
 	uint64_t size = l->size, took_ms = (uint64_t)mq->movement.message_ms;
 	uint64_t needs_ms = took_ms < LEAST_SAMPLE_MS ? 0 : took_ms * size / (l->received + 1);
 	size_t len = strlen(e->text);
-	bool again = size == l->interrupted;
 
 	l->size = 0;
-	if (size == 0)
-		return false;
-	l->interrupted = size;
-	if (needs_ms < LONG_MS && !again)
+	if (size == 0 || (++l->losses < 2 && needs_ms < LONG_MS))
 		return false;
 	l->owed = size;
-	set_single(mq, true);
-	connection_ask_heartbeat(&mq->connection,
+	set_single(mq, true,
 	    MAX(mq->connection.long_heartbeat, (int64_t)MIN(HEARTBEAT_FACTOR * needs_ms / 1000, MAX_HEARTBEAT_S)));
 	snprintf(e->text + len, sizeof e->text - len, "; a message of %llu bytes did not arrive completely",
 	    (unsigned long long)size);
@@ -141,9 +137,8 @@ long_message_is_over(const struct rmq *mq)
 void
 long_message_reconnect(struct rmq *mq)
 {
-	set_single(mq, false);
+	set_single(mq, false, 0);
 	consumers_owe_nothing(mq->consumers);
-	connection_ask_heartbeat(&mq->connection, 0);
 	connection_close(&mq->connection);
 	write_all(mq);
 	connection_down(&mq->connection, RMQ_UNAVAILABLE, 0,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * long_message - gets a delivery across that the link carries for longer than a few seconds
+ * long_message - gets a delivery across that the link carries for longer than ten seconds
  *
  * RabbitMQ closes a connection if a write waits for 30 s behind an earlier one (tcp_listen_options.send_timeout).  So
  * nothing should follow a long body: not the next delivery, the answer to a count, or the broker's heartbeat.
@@ -17,7 +17,7 @@
 /* All zero at the start; written only by long_message.c. */
 struct long_message {
 	uint64_t	 size, received;	/* bytes of the body that is arriving; 0: none is */
-	uint64_t	 interrupted;		/* the size of the body in which a connection was just lost, or 0 */
+	unsigned	 losses;		/* connections that were lost within a body since the last delivery */
 	uint64_t	 owed;			/* the size of such a body if it is long and has not arrived, or 0 */
 	bool		 single;		/* the consumers have a prefetch of 1 */
 	int64_t		 credited_at;		/* with `single': when the broker was last asked for a delivery */

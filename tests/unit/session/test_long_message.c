@@ -152,6 +152,54 @@ configured_heartbeat_stays(void **state)
 	peer_close(&p);
 }
 
+/* The whole message would take 8 s. */
+static void
+lose_within_short_message(struct peer *p)
+{
+	begin_message(p, SIZE - FRAME);
+	send_slowly(p);
+	peer_hang_up(p);
+	peer_event(p, RMQ_LOST);
+	peer_wait(p, 5000);
+}
+
+static void
+only_the_second_loss_in_a_row_makes_a_short_message_long(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	start(&p, 0);
+	lose_within_short_message(&p);
+	connect_with(&p, 30, 10);
+	lose_within_short_message(&p);
+	connect_with(&p, 31, 1);
+	peer_close(&p);
+}
+
+static void
+faster_link_restores_the_prefetch_and_the_next_heartbeat(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	start(&p, 0);
+	lose_within(&p, SIZE);
+	connect_with(&p, 47, 1);
+	begin_message(&p, SIZE);
+	peer_frame(&p, FRAME_BODY, CHANNEL, body, FRAME);
+	peer_frame(&p, FRAME_BODY, CHANNEL, body, FRAME);
+	peer_turns(&p);
+	send_slowly(&p);
+	peer_event(&p, RMQ_DELIVERED);
+	assert_int_equal(((amqp_basic_qos_t *)peer_expect(&p, AMQP_BASIC_QOS_METHOD))->prefetch_count, 10);
+	peer_hang_up(&p);
+	peer_event(&p, RMQ_LOST);
+	peer_wait(&p, 5000);
+	connect_with(&p, 30, 10);
+	peer_close(&p);
+}
+
 int
 main(void)
 {
@@ -161,6 +209,8 @@ main(void)
 		cmocka_unit_test(heartbeat_outlasts_the_message_and_then_returns),
 		cmocka_unit_test(heartbeat_is_capped),
 		cmocka_unit_test(configured_heartbeat_stays),
+		cmocka_unit_test(only_the_second_loss_in_a_row_makes_a_short_message_long),
+		cmocka_unit_test(faster_link_restores_the_prefetch_and_the_next_heartbeat),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
