@@ -8,7 +8,8 @@ enum {
 	SAMPLE_MS = 500, OVERSLEPT_MS = 1000,
 	INSPECTION_RENEWAL_MS = 5000,
 	IN_FLIGHT_MS = 2000, RECENT_MS = 4000, RECENT_BYTES = 16 << 20,
-	LEAST_BYTES_PER_S = 8000, MAX_ALLOWANCE_S = 600
+	LEAST_BYTES_PER_S = 8000, MAX_ALLOWANCE_S = 600,
+	HEARTBEAT_SLACK_MS = 5000	/* a healthy RabbitMQ can be silent for a whole interval */
 };
 
 void
@@ -77,14 +78,22 @@ movement_hurry(struct movement *m, int64_t now, int64_t limit_ms)
 }
 
 void
-movement_allow(struct movement *m, size_t message_size)
+movement_allow(struct movement *m, size_t message_size, int64_t heartbeat_ms)
 {
 	struct movement_timer *t = &m->timers[WAIT_CONFIRM];
 
 	if (t->deadline == MOVEMENT_NEVER || t->upload_ahead != 0 || t->allowance_ms > 0)
 		return;
 	t->allowance_ms = 1000 * (int64_t)MIN(message_size / LEAST_BYTES_PER_S, MAX_ALLOWANCE_S);
-	t->deadline += t->allowance_ms;
+	t->max_silence_ms = heartbeat_ms + HEARTBEAT_SLACK_MS;
+}
+
+int64_t
+movement_deadline(const struct movement *m, enum movement_wait wait)
+{
+	const struct movement_timer *t = &m->timers[wait];
+
+	return MAX(t->deadline, MIN(t->deadline + t->allowance_ms, m->heard_at + t->max_silence_ms));
 }
 
 static void
@@ -113,6 +122,7 @@ static void
 stand_still(struct movement *m, int64_t ms)
 {
 	m->hurried_at += ms;
+	m->heard_at += ms;
 	for (struct movement_timer *t = m->timers; t < m->timers + WAIT_KINDS; t++)
 		if (t->deadline != MOVEMENT_NEVER) {
 			t->started_at += ms;
@@ -130,6 +140,7 @@ movement_wake(struct movement *m, int64_t now, bool unread, size_t bytes_read)
 	m->woke_at = m->slept_at = now;
 	if (bytes_read == 0)
 		return;
+	m->heard_at = now;
 	m->message_ms += m->silent_ms;
 	if (m->recent_ms > RECENT_MS || m->recent_bytes > RECENT_BYTES) {
 		m->recent_ms /= 2;

@@ -32,7 +32,7 @@ struct movement {
 		int64_t	 started_at, deadline;
 		int64_t	 renewal_ms;	/* the time that is left after each movement; 0: the deadline is fixed */
 		int64_t	 upload_ahead;	/* bytes ahead of the answer at the last sample; -1: not sampled yet */
-		int64_t	 allowance_ms;	/* see movement_allow(); a part of the deadline */
+		int64_t	 allowance_ms, max_silence_ms;	/* see movement_allow() */
 	}		 timers[WAIT_KINDS];
 	int64_t		 hurried_at, hurried_limit_ms;	/* see movement_hurry(); the limit is 0 if there is none */
 	int64_t		 slept_at, wake_at, woke_at;	/* of the caller's last poll(), and the end of its timeout */
@@ -43,6 +43,7 @@ struct movement {
 	int64_t		 least_ahead;		/* of the oldest unconfirmed message, on any connection */
 	int64_t		 uploaded_at;		/* when least_ahead last fell */
 
+	int64_t		 heard_at;		/* when any bytes were last read */
 	int64_t		 received_at;		/* when the last bytes of a message were read */
 	int64_t		 caught_up_at;		/* when the caller had last taken all complete frames */
 	bool		 starved;		/* the rest of a message is awaited, and nothing was read since */
@@ -65,19 +66,15 @@ void	movement_hurry(struct movement *m, int64_t now, int64_t limit_ms);
 /*
  * A tunnel takes a message at once, and forwards it unseen.  Once the oldest unconfirmed message has left the send
  * queue, this extends the wait for its confirm by its size at 8 kB/s, but by ten minutes at most.  Call after a sample.
+ * The allowance ends when the broker's heartbeat is overdue.
  */
-void	movement_allow(struct movement *m, size_t message_size);
-
-static inline int64_t
-movement_deadline(const struct movement *m, enum movement_wait wait)
-{
-	return m->timers[wait].deadline;
-}
+void	movement_allow(struct movement *m, size_t message_size, int64_t heartbeat_ms);
+int64_t	movement_deadline(const struct movement *m, enum movement_wait wait);
 
 static inline bool
 movement_is_waiting(const struct movement *m, enum movement_wait wait)
 {
-	return movement_deadline(m, wait) != MOVEMENT_NEVER;
+	return m->timers[wait].deadline != MOVEMENT_NEVER;
 }
 
 static inline bool

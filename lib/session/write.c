@@ -125,5 +125,5 @@ write_sample(struct rmq *mq, int64_t now)
 	if (movement_sample(&mq->movement, now, &upload) && c->stuck_since != 0)
 		c->stuck_since = now;
 	if (publisher_awaits_confirm(p) && c->heartbeat > 0)	/* Only heartbeats reveal a dead link meanwhile. */
-		movement_allow(&mq->movement, record_size(record_at(p, p->first)));
+		movement_allow(&mq->movement, record_size(record_at(p, p->first)), c->peer_heartbeat);
 }

@@ -143,7 +143,7 @@ allowance(size_t message_size, int64_t queued)
 	movement_start(&m, WAIT_CONFIRM, 0, LIMIT);
 	for (int64_t at = 500; at <= 1000; at += 500) {
 		movement_sample(&m, at, &(struct movement_upload){ .queued = queued });
-		movement_allow(&m, message_size);
+		movement_allow(&m, message_size, 3600000);
 	}
 	return movement_deadline(&m, WAIT_CONFIRM) - LIMIT;
 }
@@ -158,6 +158,28 @@ allowance_grows_with_the_size_up_to_a_cap(void **state)
 	assert_int_equal(allowance(3000000, 1), 0);
 }
 
+static void
+allowance_ends_when_a_heartbeat_is_overdue(void **state)
+{
+	static const struct {
+		int64_t heartbeat_ms, heard_at, deadline;
+	} cases[] = {
+		{ 10000, 1000, 30000 }, { 30000, 1000, 36000 }, { 30000, 15000, 50000 }, { 30000, 30000, 55000 },
+	};
+	struct movement m;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+		movement_init(&m, 0);
+		movement_start(&m, WAIT_CONFIRM, 0, 30000);
+		movement_sample(&m, 500, &(struct movement_upload){ 0 });
+		movement_allow(&m, 200000, cases[i].heartbeat_ms);
+		movement_sleep(&m, 500, cases[i].heard_at);
+		movement_wake(&m, cases[i].heard_at, false, 8);
+		assert_int_equal(movement_deadline(&m, WAIT_CONFIRM), cases[i].deadline);
+	}
+}
+
 int
 main(void)
 {
@@ -166,6 +188,7 @@ main(void)
 		cmocka_unit_test(starting_over_is_no_progress),
 		cmocka_unit_test(only_sleep_within_a_message_is_transfer_time),
 		cmocka_unit_test(allowance_grows_with_the_size_up_to_a_cap),
+		cmocka_unit_test(allowance_ends_when_a_heartbeat_is_overdue),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
