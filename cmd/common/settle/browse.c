@@ -181,8 +181,8 @@ apply_count(struct cursor *c, struct rmq_window w)
 }
 
 /*
- * Handles the answer to a queue count.  It can overtake deliveries, so it may have to wait for the next answer or for
- * the cancel of the consumers, neither of which can.
+ * Handles the answer to a queue count.  It can overtake a subscription's deliveries on any type of queue, so it may
+ * have to wait for the next answer or for the cancel of the consumers, neither of which can.
  */
 static void
 on_count(struct browse *b, const struct rmq_event *e)
@@ -200,7 +200,7 @@ on_count(struct browse *b, const struct rmq_event *e)
 	c->last_count = (struct cutoff_count){ .ready = e->messages, .shared = e->others > 0,
 	    .classic = type == RMQ_QUEUE_CLASSIC };
 	c->count_pending = true;
-	if (w.saturated || type == RMQ_QUEUE_CLASSIC)
+	if (w.saturated || w.uses_get)
 		apply_count(c, w);
 }
 
