@@ -364,6 +364,21 @@ reply_timers(struct rmq *mq, int64_t now)
 	}
 }
 
+/*
+ * AMQProxy sends no heartbeat while it gets acks, so the reply to a basic.qos shows that the link is alive.  An awaited
+ * reply does so too, unless it may already be in the input that the caller has left `unread'.
+ */
+static void
+ping_amqproxy(struct rmq *mq, int64_t now, bool unread)
+{
+	const struct connection *c = &mq->connection;
+	bool silent = c->heartbeat > 0 && now - c->last_received >= c->heartbeat * 3 / 4;
+
+	if (silent && connection_is_amqproxy(c) && mq->state == SESSION_READY && !session_blocked(mq) &&
+	    (mq->nawaited == 0 || (unread && mq->awaited[mq->nawaited - 1].asked_at <= c->last_received)))
+		awaited_ask(mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ 0 }, NULL);
+}
+
 void
 recovery_timers(struct rmq *mq, bool unread)
 {
@@ -388,6 +403,7 @@ recovery_timers(struct rmq *mq, bool unread)
 		reply_timers(mq, now);
 	if (mq->state == SESSION_WAITING || mq->state >= SESSION_CLOSED)
 		return;
+	ping_amqproxy(mq, now, unread);
 	consumers_check_idle(mq->consumers, now, consume_idle_deadline(mq), !unread && !session_blocked(mq));
 	inspect_timer(mq, now);
 	if (session_is_down(mq) ||

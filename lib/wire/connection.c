@@ -365,6 +365,21 @@ connection_has_long_heartbeat(const struct connection *c)
 	return c->peer_heartbeat > c->heartbeat;
 }
 
+bool
+connection_is_amqproxy(const struct connection *c)
+{
+	return strcmp(c->server_product, "AMQProxy") == 0;
+}
+
+/* AMQProxy sends a heartbeat only after its client has been silent for half of the interval, rounded up to seconds. */
+static int64_t
+heartbeat_at(const struct connection *c)
+{
+	enum { AMQPROXY_DELAY_MS = 750 };
+
+	return c->last_sent + c->heartbeat / 2 + (connection_is_amqproxy(c) ? AMQPROXY_DELAY_MS : 0);
+}
+
 static int64_t
 dead_at(const struct connection *c, bool in_message)
 {
@@ -394,7 +409,7 @@ connection_timers(struct connection *c, int64_t now, bool may_send, bool in_mess
 		    (long long)(now - c->stuck_since) / 1000);
 		return connection_lost(c);
 	}
-	if (beats && may_send && c->out.len == 0 && now - c->last_sent >= c->heartbeat / 2)
+	if (beats && may_send && c->out.len == 0 && now >= heartbeat_at(c))
 		rmq_buffer_add(&c->out, beat, sizeof beat);
 	return true;
 }
@@ -410,8 +425,7 @@ connection_deadline(const struct connection *c, bool in_message)
 		return address_greeting_deadline(c);
 	if (c->heartbeat == 0 || c->state < CONNECTION_OPENING || c->state == CONNECTION_CLOSED)
 		return deaf;
-	beat = c->out.len > 0 || c->transport.full || transport_holds_back(&c->transport) ? INT64_MAX :
-	    c->last_sent + c->heartbeat / 2;
+	beat = c->out.len > 0 || c->transport.full || transport_holds_back(&c->transport) ? INT64_MAX : heartbeat_at(c);
 	dead = dead_at(c, in_message);
 	if (deaf < beat)
 		beat = deaf;

@@ -88,6 +88,7 @@ int64_t	connection_deadline(const struct connection *, bool in_message);
  */
 void	connection_ask_heartbeat(struct connection *c, int64_t seconds);
 bool	connection_has_long_heartbeat(const struct connection *c);
+bool	connection_is_amqproxy(const struct connection *c);
 
 bool	connection_expect_secret(struct connection *, size_t);	/* the next method has one; false: no memory */
 void	connection_wipe(struct connection *);		/* once it is written */

@@ -11,6 +11,7 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --reset TEXT    once, at a frame with this text: resets the client's side, and keeps the broker's open
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
        proxy.py --product NAME/VERSION  the broker reports these; an empty part is left out
+       proxy.py --amqproxy SECS greets as AMQProxy, and sends heartbeats only after so long a silence of the client
        proxy.py --stall CLASS.METHOD[:SECS]  of each connection: delays the client (2 s) when it first says this
        proxy.py --ignore TEXT   the broker ignores arguments with this in their name, as RabbitMQ 3.9 does a stream offset
        proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
@@ -21,6 +22,7 @@ usage: proxy.py                 one connection, and no other one after it
 Prints its port.
 """
 
+import contextlib
 import os
 import socket
 import struct
@@ -30,7 +32,7 @@ import time
 import urllib.parse
 
 METHOD, HEADER, HEARTBEAT = 1, 2, 8
-CHANNEL_CLOSE, CONSUME_OK, DELIVER = (20, 40), (60, 21), (60, 60)
+CONNECTION_OPEN_OK, CHANNEL_CLOSE, CONSUME_OK, DELIVER = (10, 41), (20, 40), (60, 21), (60, 60)
 ACK, REJECT, NACK = (60, 80), (60, 90), (60, 120)
 
 
@@ -189,6 +191,37 @@ class Product(Silence):
         return struct.pack(">BHI", METHOD, 0, len(start)) + start + self.rest[size - 1:]
 
 
+class AMQProxy(Silence):
+    """Replaces the broker's heartbeats with those of AMQProxy 3.1.3; see read_loop in its src/amqproxy/client.cr."""
+
+    def __init__(self, client, secs):
+        self.client, self.rest, self.greet = client, b"", Product("AMQProxy/3.1.3")
+        self.heard, self.writing = threading.Event(), threading.Lock()
+        self.heartbeats = threading.Thread(target=self.send_heartbeats, args=(secs,), daemon=True)
+
+    def keeps(self, frame):
+        if frame[0] == METHOD and struct.unpack_from(">HH", frame, 7) == CONNECTION_OPEN_OK:
+            self.heartbeats.start()
+        return frame[0] == HEARTBEAT
+
+    def answers(self, data):
+        with self.writing:
+            self.client.sendall(self(self.greet(data)))
+        return b""
+
+    def requests(self, data):
+        self.heard.set()
+        return data
+
+    def send_heartbeats(self, secs):
+        with contextlib.suppress(OSError):
+            while True:
+                self.heard.clear()
+                if not self.heard.wait(secs):
+                    with self.writing:
+                        self.client.sendall(struct.pack(">BHIB", HEARTBEAT, 0, 0, 0xce))
+
+
 class Trace(Silence):
     """Both directions of a connection share `counted`, the channel and tag of unsettled deliveries with a count."""
 
@@ -293,6 +326,10 @@ def main():
         threading.Event().wait()
     while True:
         client, _ = listener.accept()
+        if how == "--amqproxy":
+            amqproxy = AMQProxy(client, float(value))
+            connect(client, amqproxy.answers, amqproxy.requests)
+            continue
         if how == "--trace":
             counted = set()
             connect(client, Trace(value, counted), Trace(value, counted))
