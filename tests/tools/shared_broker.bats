@@ -97,12 +97,11 @@ has_lines() { # COUNT PATTERN FILE
 	done
 }
 
-@test "Tab fetches many names in two requests" {
-	need_steady_broker
+@test "Tab fetches many names without a second page" {
 	use_mock none
-	rmq __complete other send -q >names
+	await 20 sh -c 'rmq __complete other send -q >names' # Tab gives up after a second
 	has_lines 1200 ^other names
-	has_lines 2 /api/ mock.out
+	has_lines 0 page=2 mock.out
 }
 
 @test "the bindings of a few exchanges are fetched singly, in the order of the whole list" {
@@ -137,7 +136,7 @@ has_lines() { # COUNT PATTERN FILE
 	on_terminal 'queue info -W 60 ours' >out
 	has_lines 20 'queue app\.' out
 	has_lines 1 'and 3 more, which -J shows' out
-	has_lines 1 '^findings .*[Dd]ead' out
+	has_lines 1 'Dead letters are dropped' out
 	queue info -W 60 ours >out
 	has_lines 23 'queue app\.' out
 }
