@@ -354,7 +354,7 @@ publisher_restart(struct publisher *p, bool ignored)
 
 	ignored = ignored && (!p->ending || p->ending_ignored);
 	p->ending = false;
-	window_restart(&p->window, ignored);
+	window_restart(&p->window, ignored, rmq_now());
 	for (uint64_t i = p->first; i < p->next; i++) {
 		struct record *r = record_at(p, i);
 

@@ -4,7 +4,7 @@
 
 #include "session/window.h"
 
-enum { LEAST_BYTES_PER_MS = 8, MAX_LATENCY_MS = 4000 };
+enum { LEAST_BYTES_PER_MS = 8, MAX_LATENCY_MS = 4000, RECOVERY_MS = 15000 };
 
 void
 window_init(struct window *w)
@@ -35,11 +35,13 @@ window_confirmed(struct window *w, size_t messages, size_t bytes, int64_t now)
 	w->confirmed += bytes;
 	if (w->sample_size == 0)
 		return;
+	if (elapsed_ms < MAX_LATENCY_MS)
+		transfer_ms = MIN(transfer_ms, elapsed_ms / 2);
 	if (w->from_idle && w->sample_confirmed == 0)
 		w->latency_ms = MIN(elapsed_ms - MIN(transfer_ms, elapsed_ms), MAX_LATENCY_MS);
 	w->sample_confirmed += bytes;
 	by_rate = w->sample_confirmed * (WINDOW_TARGET_MS + w->latency_ms) / elapsed_ms;
-	ceiling = w->after_loss ? w->confirmed / 4 : WINDOW_GAIN * w->sample_confirmed;
+	ceiling = now < w->recovered_at ? w->confirmed / 4 : WINDOW_GAIN * w->sample_confirmed;
 	if (elapsed_ms >= WINDOW_TARGET_MS + w->latency_ms)
 		w->limit = MAX(by_rate, WINDOW_INITIAL_BYTES);
 	else if (w->sample_confirmed >= w->sample_size)
@@ -50,11 +52,11 @@ window_confirmed(struct window *w, size_t messages, size_t bytes, int64_t now)
 
 /* Each loss without a confirm halves the limit, so that even a very short-lived connection confirms something. */
 void
-window_restart(struct window *w, bool ignored)
+window_restart(struct window *w, bool ignored, int64_t now)
 {
 	bool lost = w->in_flight > 0 && !ignored;
 	uint64_t limit = lost ? (w->limit + 1) / 2 : w->limit;
 
 	*w = (struct window){ .limit = w->confirmed > 0 ? WINDOW_INITIAL_BYTES : limit,
-	    .after_loss = w->after_loss || lost };
+	    .recovered_at = lost ? now + RECOVERY_MS : w->recovered_at };
 }

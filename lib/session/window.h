@@ -9,10 +9,11 @@
  *
  * A broker with a slow disk is late with every confirm, however little is in flight.  That latency is added to the
  * target, or it would look like a narrow link.  It is the wait for the first confirm after an idle moment, less the
- * time that such a message takes on the narrowest link that we expect.
+ * time that such a message takes on the narrowest link that we expect.  At least half of a short wait counts as
+ * latency, so that a second large message is tried: the limit then grows only if the wait does not.
  *
- * A lost connection can duplicate all that was in flight, and the next one may be lost too.  After a loss, the limit
- * therefore grows only to a quarter of what the new connection has confirmed.
+ * A lost connection can duplicate all that was in flight, and the next one may be lost too.  For 15 seconds after a
+ * loss, the limit therefore grows only to a quarter of what the new connection has confirmed.
  */
 #ifndef RMQ_WINDOW_H
 #define RMQ_WINDOW_H
@@ -31,13 +32,13 @@ struct window {
 	bool		 from_idle;			/* nothing was in flight when the sample began */
 	uint64_t	 latency_ms;
 	uint64_t	 confirmed;			/* bytes, on this channel */
-	bool		 after_loss;
+	int64_t		 recovered_at;			/* when the latest loss stops limiting the growth */
 };
 
 void	window_init(struct window *w);
 void	window_written(struct window *w, size_t bytes, int64_t now);
 void	window_confirmed(struct window *w, size_t messages, size_t bytes, int64_t now);	/* by an ack or a nack */
 /* Starts over on a new channel.  `ignored' means that the broker refused the old one before it read any message. */
-void	window_restart(struct window *w, bool ignored);
+void	window_restart(struct window *w, bool ignored, int64_t now);
 
 #endif
