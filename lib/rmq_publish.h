@@ -52,6 +52,7 @@ struct rmq_counts {
 	uint64_t	 unsettled;		/* messages without a final outcome yet */
 	uint64_t	 in_doubt;		/* unsettled messages that were sent at least once */
 	uint64_t	 settled_through;	/* the highest cookie up to which every message has its final outcome */
+	uint64_t	 held;		/* unsettled messages that RMQ_FLOW_HOLD keeps back; rmq_close() ignores them */
 };
 
 /* Whether the broker takes messages, and the limit on unconfirmed ones allows another. */
@@ -74,5 +75,8 @@ enum rmq_record_retry { RMQ_RETRY_NONE, RMQ_RETRY_EXCHANGE, RMQ_RETRY_DENIED, RM
 void		 rmq_retry_records(struct rmq *mq, enum rmq_record_retry level);
 /* Gives up the nacked messages that wait to be resent, and each further one at its first nack. */
 void		 rmq_stop_retrying(struct rmq *mq);
+/* ALL: only window_bytes limits what is accepted and sent.  HOLD: no message is sent for the first time. */
+enum rmq_flow { RMQ_FLOW_WINDOW, RMQ_FLOW_ALL, RMQ_FLOW_HOLD };
+void		 rmq_set_flow(struct rmq *mq, enum rmq_flow flow);
 
 #endif

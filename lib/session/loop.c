@@ -102,7 +102,7 @@ rmq_close(struct rmq *mq)
 static void
 close_when_settled(struct rmq *mq)
 {
-	if (mq->publisher.counts.unsettled > 0)
+	if (mq->publisher.counts.unsettled > rmq_counts(mq).held)
 		return;
 	if (mq->state == SESSION_RESTING || (mq->state == SESSION_READY && mq->nawaited == 0 &&
 	    consumers_may_close(mq->consumers, mq->parking.count > 0)))
@@ -383,6 +383,12 @@ rmq_stop_retrying(struct rmq *mq)
 {
 	if (!nacked_give_up(&mq->publisher, session_publish_event, mq))
 		session_no_memory(mq);
+}
+
+void
+rmq_set_flow(struct rmq *mq, enum rmq_flow flow)
+{
+	mq->publisher.flow = flow;
 }
 
 struct rmq_counts

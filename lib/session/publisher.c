@@ -49,7 +49,7 @@ publisher_free(struct publisher *p)
 static uint64_t
 rate_limit(const struct publisher *p)
 {
-	return p->fixed_window || p->moved > 0 ? UINT64_MAX : p->window.limit;
+	return p->fixed_window || p->flow == RMQ_FLOW_ALL || p->moved > 0 ? UINT64_MAX : p->window.limit;
 }
 
 /* One message is always let in, however large. */
@@ -57,7 +57,7 @@ bool
 publisher_has_room(const struct publisher *p)
 {
 	return p->counts.unsettled == 0 ||
-	    (p->counts.unsettled < p->window_messages && p->bytes < p->window_bytes &&
+	    ((p->counts.unsettled < p->window_messages || p->flow == RMQ_FLOW_ALL) && p->bytes < p->window_bytes &&
 		(p->buffers_input || p->bytes < rate_limit(p)) &&
 		(p->log_end - p->log_first) / LOG_MOST < p->window_bytes);
 }
@@ -127,6 +127,7 @@ static bool
 is_held(const struct publisher *p, const struct record *r, uint64_t ahead)
 {
 	return r->copy & COPY_HELD || p->holds_all || ahead >= rate_limit(p) ||
+	    (p->flow == RMQ_FLOW_HOLD && !(r->flags & RECORD_SENT_BEFORE)) ||
 	    (p->setting_up && (r->body != NULL || ahead >= WINDOW_INITIAL_BYTES));
 }
 
@@ -401,6 +402,7 @@ publisher_counts(const struct publisher *p)
 			oldest = r;
 	}
 	counts.settled_through = oldest != NULL ? oldest->before : p->last_cookie;
+	counts.held = p->flow == RMQ_FLOW_HOLD && !publisher_in_record(p) ? counts.unsettled - counts.in_doubt : 0;
 	return counts;
 }
 

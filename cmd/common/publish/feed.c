@@ -186,7 +186,7 @@ may_feed(struct sender *s)
 bool
 feed_is_due(const struct sender *s)
 {
-	return s->shutdown.stage == SEND_READING &&
+	return s->shutdown.stage < SEND_DRAINING &&
 	    (!rmq_failed(s->mq) || (s->plan.spool != NULL && s->ledger.counts.accepted == 0));
 }
 
@@ -213,7 +213,7 @@ feed_followed(struct sender *s)
 	enum follow_demand demand;
 	bool has_read;
 
-	if (s->next == INPUT_END && s->shutdown.stage == SEND_READING)	/* that was only the end of a rotated file */
+	if (s->next == INPUT_END && s->shutdown.stage < SEND_DRAINING)	/* that was only the end of a rotated file */
 		s->next = INPUT_MORE;
 	if (s->ledger.counts.unsettled == 0)	/* records that were set aside are followed by no confirm */
 		track_settle(s);

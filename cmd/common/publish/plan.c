@@ -102,10 +102,12 @@ plan_decide(const struct plan_facts *f, const struct rmq_config *config)
 	};
 
 	p.verbose = f->observed || p.follow || config->keep_trying;
+	p.lifts_window = f->piped_records && f->options.reject_file == NULL && f->options.window == 0;
+	p.flushes = (p.lifts_window || p.follow) && f->options.rate == 0 && f->options.pace == 0;
 	p.config.confirm = true;
 	p.config.accept_after_failure = p.spool != NULL;
 	p.config.window_messages = (size_t)f->options.window;
-	p.config.buffers_input = f->piped_records;	/* so that the writer does not block in an outage */
+	p.config.buffers_input = f->piped_records || p.follow;	/* a writer could block, or a log be truncated */
 	p.config.max_message = (size_t)f->input.max_message;	/* a returned message is as large as a sent one */
 	set_limits(&p, f);
 	set_route(&p, f);

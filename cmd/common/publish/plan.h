@@ -30,6 +30,8 @@ struct send_plan {
 	bool		 single;	/* one message, from operands or "-" */
 	bool		 default_limit;	/* limit_ms runs from the last progress of that message's upload */
 	bool		 follow, eager;
+	bool		 lifts_window;	/* at a signal, because unsent records would be lost */
+	bool		 flushes;	/* records in the input buffer are still published after a signal */
 	bool		 skip;		/* a record that fails goes to the reject file, and the run continues */
 	bool		 verbose;	/* temporary problems are reported too */
 };

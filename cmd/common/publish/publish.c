@@ -25,7 +25,7 @@ observe(struct sender *s)
 		.record_waits = s->next == INPUT_RECORD && replay_time(&s->replay) < 0,
 		.input_ended = s->in.at_end,
 		.settled = s->ledger.settled,
-		.unsettled = s->ledger.counts.unsettled,
+		.unsettled = s->ledger.counts.unsettled - s->ledger.counts.held,
 		.in_doubt = s->ledger.counts.in_doubt,
 		.uploaded_at = rmq_progress(s->mq).uploaded_at,
 	};

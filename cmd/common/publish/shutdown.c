@@ -11,11 +11,13 @@
 
 /* A system's shutdown also ends the writer of a pipe, so an input that has only just ended may be truncated. */
 enum { WRITER_MARGIN_MS = 250 };
+enum { FOLLOWER_FLUSH_MS = 2000 };
 
 void
 shutdown_start(struct send_shutdown *s, const struct send_plan *plan, bool has_writer)
 {
-	*s = (struct send_shutdown){ plan, .input_trusted_at = has_writer ? -1 : 0, .deadline = -1, .grace_until = -1 };
+	*s = (struct send_shutdown){ plan, .input_trusted_at = has_writer ? -1 : 0 };
+	s->deadline = s->grace_until = s->flush_until = -1;
 }
 
 void
@@ -40,12 +42,13 @@ shutdown_may_spool(const struct send_shutdown *s, int sig, int64_t now)
 bool
 shutdown_note_signal(struct send_shutdown *s, int sig, int64_t now)
 {
-	shutdown_enter(s, s->signal == 0 ? SEND_DRAINING : SEND_ABANDONED);
+	shutdown_enter(s, s->signal != 0 ? SEND_ABANDONED : s->plan->flushes ? SEND_FLUSHING : SEND_DRAINING);
 	if (s->signal != 0)
 		return false;
 	s->signal = sig;
 	s->spools_at_signal = shutdown_may_spool(s, sig, now);
 	s->grace_until = now + LINK_GRACE;
+	s->flush_until = s->plan->follow ? now + FOLLOWER_FLUSH_MS : -1;
 	return true;
 }
 
@@ -73,14 +76,15 @@ bool
 shutdown_is_over(const struct send_shutdown *s, const struct send_state *state)
 {
 	return state->session_ended || s->stage == SEND_ABANDONED ||
-	    (s->stage == SEND_DRAINING && state->unsettled == 0 && (state->was_up || state->failed));
+	    (s->stage != SEND_READING && state->unsettled == 0 && (state->was_up || state->failed));
 }
 
 /* Before the first connection, the session's own limit should expire first, because its error names the cause. */
 int64_t
 shutdown_next_time(const struct send_shutdown *s, bool was_up)
 {
-	return loop_earlier(s->grace_until, s->deadline < 0 || was_up ? s->deadline : s->deadline + LINK_LATE);
+	return loop_earlier(loop_earlier(s->flush_until, s->grace_until),
+	    s->deadline < 0 || was_up ? s->deadline : s->deadline + LINK_LATE);
 }
 
 enum send_timeout
@@ -90,6 +94,10 @@ shutdown_check_time(struct send_shutdown *s, bool was_up, int64_t now)
 
 	if (due < 0 || now < due)
 		return SEND_IN_TIME;
+	if (due == s->flush_until) {
+		s->flush_until = -1;
+		return SEND_FLUSH_EXPIRED;
+	}
 	s->stage = SEND_ABANDONED;
 	return s->grace_until >= 0 && now >= s->grace_until ? SEND_GRACE_EXPIRED : SEND_LIMIT_EXPIRED;
 }

@@ -10,13 +10,15 @@ struct send_shutdown {
 	const struct send_plan *plan;
 	enum send_stage {
 		SEND_READING,
-		SEND_DRAINING,	/* nothing more is read, but outstanding confirms are awaited */
+		SEND_FLUSHING,	/* nothing more is read, but buffered records are published */
+		SEND_DRAINING,	/* no more records are taken, but outstanding confirms are awaited */
 		SEND_ABANDONED	/* nothing more is awaited */
 	}		 stage;
 	int		 signal;		/* the first one, or 0 */
 	bool		 spools_at_signal;	/* shutdown_may_spool() held when that signal arrived */
 	int64_t		 input_trusted_at;	/* from this time on, a signal has not truncated the input */
 	int64_t		 deadline, grace_until;
+	int64_t		 flush_until;		/* when a stopped follower holds back what is still unsent */
 	uint64_t	 settled;		/* the last settled record at the previous shutdown_observe() */
 };
 
@@ -31,7 +33,7 @@ struct send_state {
 	int64_t		 uploaded_at;		/* as in struct rmq_progress */
 };
 
-enum send_timeout { SEND_IN_TIME, SEND_LIMIT_EXPIRED, SEND_GRACE_EXPIRED };
+enum send_timeout { SEND_IN_TIME, SEND_FLUSH_EXPIRED, SEND_LIMIT_EXPIRED, SEND_GRACE_EXPIRED };
 
 /* `has_writer' is false for operands and regular files, which no other process can cut short. */
 void	shutdown_start(struct send_shutdown *s, const struct send_plan *plan, bool has_writer);
@@ -43,7 +45,7 @@ bool	shutdown_note_signal(struct send_shutdown *s, int sig, int64_t now);
 /* Updates the stage and the deadline. */
 void	shutdown_observe(struct send_shutdown *s, const struct send_state *state, int64_t now);
 bool	shutdown_is_over(const struct send_shutdown *s, const struct send_state *state);
-/* Abandons the run if a deadline has passed.  shutdown_next_time() says when that can be. */
+/* Ends the flush or abandons the run if a deadline has passed.  shutdown_next_time() says when that can be. */
 enum send_timeout shutdown_check_time(struct send_shutdown *s, bool was_up, int64_t now);
 int64_t	shutdown_next_time(const struct send_shutdown *s, bool was_up);
 

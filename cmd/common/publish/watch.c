@@ -161,6 +161,8 @@ watch_signal(struct sender *s, int sig)
 
 	if (shutdown_may_spool(&s->shutdown, sig, now))
 		feed_whole(s);
+	if (s->plan.lifts_window)
+		rmq_set_flow(s->mq, RMQ_FLOW_ALL);
 	if (!shutdown_note_signal(&s->shutdown, sig, now))
 		sender_fail(s, EX_TEMPFAIL, "interrupted before everything was confirmed");
 }
@@ -199,7 +201,9 @@ watch_times(struct sender *s)
 
 	if (save_at >= 0 && now >= save_at && (error = track_save(s)) != NULL)
 		sender_fail(s, EX_IOERR, "%s", error);
-	if (timeout == SEND_GRACE_EXPIRED)
+	if (timeout == SEND_FLUSH_EXPIRED)
+		rmq_set_flow(s->mq, RMQ_FLOW_HOLD);
+	else if (timeout == SEND_GRACE_EXPIRED)
 		give_up(s, "interrupted, and not confirmed within", LINK_GRACE);
 	else if (timeout == SEND_LIMIT_EXPIRED)
 		give_up(s, s->plan.single ? "not confirmed within" : "not finished within", s->plan.limit_ms);

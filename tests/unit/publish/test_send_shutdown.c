@@ -10,7 +10,8 @@
 
 static const struct send_plan lines = { .limit_ms = 100 }, endless = { .limit_ms = -1 },
     skipping = { .limit_ms = -1, .skip = true }, single = { .limit_ms = 100, .single = true, .spool = "dir" },
-    by_default = { .limit_ms = 100, .single = true, .default_limit = true };
+    by_default = { .limit_ms = 100, .single = true, .default_limit = true },
+    follower = { .limit_ms = -1, .follow = true, .flushes = true };
 
 static void
 each_state_has_its_stage(void **state)
@@ -31,6 +32,9 @@ each_state_has_its_stage(void **state)
 		{ &lines,    SEND_DRAINING,  0, { .failed = true },                SEND_DRAINING,  true },
 		{ &lines,    SEND_DRAINING,  0, { .was_up = true },                SEND_DRAINING,  true },
 		{ &lines,    SEND_READING,   1, { UP, .unsettled = 1 },            SEND_DRAINING,  false },
+		{ &follower, SEND_READING,   1, { UP, .unsettled = 1 },            SEND_FLUSHING,  false },
+		{ &follower, SEND_READING,   1, { UP },                            SEND_FLUSHING,  true },
+		{ &follower, SEND_READING,   1, { UP, .undeliverable = true },     SEND_DRAINING,  true },
 		{ &lines,    SEND_READING,   2, { UP, .unsettled = 1 },            SEND_ABANDONED, true },
 		{ &lines,    SEND_READING,   1, { .was_up = true, .unsettled = 1 }, SEND_ABANDONED, true },
 		{ &lines,    SEND_READING,   1, { .unsettled = 1, .in_doubt = 1 }, SEND_DRAINING,  false },
@@ -122,6 +126,20 @@ a_signal_spools_only_a_message_that_is_known_to_be_whole(void **state)
 	}
 }
 
+static void
+a_follower_flushes_for_two_seconds_and_then_awaits_its_confirms(void **state)
+{
+	struct send_shutdown s;
+
+	(void)state;
+	shutdown_start(&s, &follower, false);
+	shutdown_note_signal(&s, SIGTERM, 0);
+	assert_int_equal(shutdown_check_time(&s, true, 1999), SEND_IN_TIME);
+	assert_int_equal(shutdown_check_time(&s, true, 2000), SEND_FLUSH_EXPIRED);
+	assert_false(shutdown_is_over(&s, &(struct send_state){ UP, .unsettled = 1, .in_doubt = 1 }));
+	assert_int_equal(shutdown_next_time(&s, true), LINK_GRACE);
+}
+
 int
 main(void)
 {
@@ -129,6 +147,7 @@ main(void)
 		cmocka_unit_test(each_state_has_its_stage),
 		cmocka_unit_test(a_deadline_runs_only_while_work_is_outstanding),
 		cmocka_unit_test(a_signal_spools_only_a_message_that_is_known_to_be_whole),
+		cmocka_unit_test(a_follower_flushes_for_two_seconds_and_then_awaits_its_confirms),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
