@@ -17,11 +17,21 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 
+#define SKIP_ADVICE "to set such records aside, use --on-error=skip --reject-file FILE"
+
+static bool
+has_read_all(const struct sender *s)
+{
+	return s->next == INPUT_END || (s->in.whole && s->in.records > 0);
+}
+
 static void
 explain_records(const struct sender *s, const struct totals *t, enum send_cause cause, struct send_error *e)
 {
 	const struct complaints *c = &s->complaints;
 	uintmax_t sent = s->ledger.counts.accepted;
+	bool remains = !has_read_all(s) && (s->in.end < s->input_size || s->in.taken < s->in.buffer.len);
+	const char *rest = remains && !s->plan.skip ? "; the rest of the input was not sent; " SKIP_ADVICE : "";
 
 	if (cause == CAUSE_SKIPPED) {
 		sender_append(e, "cannot send %ju of %ju messages", (uintmax_t)t->failed, (uintmax_t)t->attempted);
@@ -34,12 +44,13 @@ explain_records(const struct sender *s, const struct totals *t, enum send_cause 
 		if (sent > 1)
 			sender_append(e, ", %ju of %ju messages were unroutable, the first is %s",
 			    (uintmax_t)t->returned, sent, c->first_returned);
-		sender_append(e, "%s", s->plan.route_advice);
+		sender_append(e, "%s%s", rest, s->plan.route_advice);
 	} else if (cause == CAUSE_NACKED) {
 		sender_append(e, "cannot deliver to %s: the broker refused %ju of %ju messages", s->plan.target.name,
 		    (uintmax_t)t->nacked, sent);
 		if (sent > 1)
 			sender_append(e, ", the first is %s", c->first_nacked);
+		sender_append(e, "%s", rest);
 	}
 }
 
@@ -63,8 +74,7 @@ explain(const struct sender *s, const struct totals *t, const struct send_verdic
 		tool_warn("%s", e.text);
 	/* A checkpoint does not pass a record that has failed, and a follower reads it again. */
 	if (!s->plan.skip && t->refused + t->unroutable > 0 && (s->plan.follow || s->checkpoint.state.path != NULL))
-		tool_warn("no run gets past a record that keeps failing; to set such records aside, "
-		    "use --on-error=skip --reject-file FILE");
+		tool_warn("no run gets past a record that keeps failing; " SKIP_ADVICE);
 	return e;
 }
 
@@ -129,7 +139,7 @@ conclude(struct sender *s)
 		.run_status = s->error.status,
 		.skipped_status = s->ledger.skipped_status,
 		.session = rmq_failed(s->mq) ? rmq_error(s->mq)->status : RMQ_OK,
-		.read_all = s->next == INPUT_END || (s->in.whole && s->in.records > 0),
+		.read_all = has_read_all(s),
 		.checkpoint_failed = checkpoint_error != NULL,
 	};
 	const struct send_verdict verdict = verdict_decide(&facts);
