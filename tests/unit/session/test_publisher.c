@@ -621,6 +621,32 @@ test_first_flight(void **state)
 	}
 }
 
+static void
+test_hold_still_resends(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	peer_listen(&p, &(struct rmq_config){ .confirm = true });
+	peer_accept(&p);
+	peer_ready(&p);
+	peer_records(&p, 2);
+	rmq_set_flow(p.mq, RMQ_FLOW_HOLD);
+	peer_publish(&p, "k", rmq_bytes("held"), 30);
+	peer_hang_up(&p);
+	peer_event(&p, RMQ_LOST);
+	peer_wait(&p, 1000);
+	peer_accept(&p);
+	peer_ready(&p);
+	expect_flight(&p, 2);
+	peer_ack(&p, 2, true);
+	peer_counts(&p, 2, 0, 0, 1);
+	assert_int_equal(rmq_counts(p.mq).held, 1);
+	assert_int_equal(rmq_counts(p.mq).settled_through, 20);
+	peer_goodbye(&p);
+	peer_close(&p);
+}
+
 /* Around every edge between one frame, many frames, and what lies in the log. */
 static void
 test_sizes(void **state)
@@ -782,6 +808,7 @@ main(void)
 		cmocka_unit_test(test_window),
 		cmocka_unit_test(test_window_that_grows),
 		cmocka_unit_test(test_first_flight),
+		cmocka_unit_test(test_hold_still_resends),
 		cmocka_unit_test(test_sizes),
 		cmocka_unit_test(test_given),
 		cmocka_unit_test(test_growth),
