@@ -40,6 +40,8 @@ bool		 rmq_reject(struct rmq *mq, uint64_t tag, bool requeue);
 void		 rmq_cancel(struct rmq *mq, unsigned consumer);
 /* True while deliveries can be in flight: from sending a subscription, even before RMQ_READY, until RMQ_STOPPED. */
 bool		 rmq_consuming(const struct rmq *mq);
+/* True if the connection has ended, but RMQ_LOST waits behind deliveries that the broker cannot repeat. */
+bool		 rmq_loss_pending(const struct rmq *mq);
 /* Cancels all consumers; RMQ_STOPPED follows, at once if none had subscribed.  Deliveries can still be acknowledged. */
 void		 rmq_stop_consuming(struct rmq *mq);
 void		 rmq_resume_consuming(struct rmq *mq);	/* subscribes again; has no effect before RMQ_STOPPED */

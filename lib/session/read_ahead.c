@@ -21,6 +21,24 @@ may_read_ahead(const struct rmq *mq)
 	return consume_any(mq) && consumer_acks(consumers_at(mq->consumers, 0));
 }
 
+/* Whether the broker cannot deliver the messages again after a lost connection. */
+static bool
+is_only_copy(const struct rmq *mq)
+{
+	const struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->request.kind == STEP_QUEUE && (s->request.exclusive || s->request.auto_delete))
+			break;
+	return consume_any(mq) && (s != NULL || !may_read_ahead(mq));
+}
+
+bool
+rmq_loss_pending(const struct rmq *mq)
+{
+	return connection_gone(&mq->connection) && is_only_copy(mq);
+}
+
 bool
 read_ahead_run(struct rmq *mq, int64_t now)
 {

@@ -220,13 +220,22 @@ on_event(struct receiver *r, const struct rmq_event *e)
 	return e->type == RMQ_STOPPED;
 }
 
+/* A full output takes the last deliveries of a lost connection, so that the reconnect need not await the reader. */
+static bool
+may_overfill(const struct receiver *r)
+{
+	enum { MAX_UNWRITTEN = 4 << 20 };
+
+	return rmq_loss_pending(r->mq) && r->out.error == 0 && r->out.added - r->out.written < MAX_UNWRITTEN;
+}
+
 /* Whether deliveries must wait in the session: the output is full, a command runs, or --rate allows none yet. */
 static bool
 holds(struct receiver *r)
 {
-	bool due = rate_ready(&r->rate);
+	bool due = rate_ready(&r->rate), full = output_full(&r->out) && !may_overfill(r);
 
-	return !scan_stopping(&r->scan) && (!due || output_full(&r->out) || hooks_pending(r->hooks) > 0);
+	return !scan_stopping(&r->scan) && (!due || full || hooks_pending(r->hooks) > 0);
 }
 
 /* Handles the session's events.  While deliveries must wait, other events are still taken, as they come first. */
