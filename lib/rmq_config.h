@@ -70,6 +70,7 @@ struct rmq_config {
 	size_t		 window_messages, window_bytes;
 	bool		 buffers_input;		/* accept messages up to those limits, however slowly they are sent */
 	size_t		 max_message;		/* larger deliveries are refused; 0: 128 MiB */
+	size_t		 memory_limit;		/* a quarter is read ahead, or half for a temporary queue; 0: none */
 	int		 socket;	/* if > 0, use this connected socket instead of an address; no reconnecting */
 };
 

@@ -18,6 +18,7 @@
 #include "loop/loop.h"
 #include "message/diversion.h"
 #include "process/job.h"
+#include "tool/memory.h"
 #include "tool/tool.h"
 
 enum { JUDGED_AHEAD = 100 };	/* messages in hand, where each takes a process */
@@ -289,6 +290,8 @@ expect(const char *program, const struct expect *what)
 	if (what->queue != NULL || !what->exact)	/* otherwise check_exchange() can still give 64 */
 		reports_mark_unfinished();
 	loop_catch_end();
+	config.memory_limit = memory_limit();
+	memory_remedy = "";
 	w.mq = connect_open(&config);
 	listen_to(&w, &config);
 	run(&w);

@@ -64,7 +64,7 @@ pop(struct intake *in)
 
 	STAILQ_REMOVE_HEAD(&in->backlog, next);
 	in->backlog_bytes -= w->delivery.properties.len + w->delivery.body.len;
-	free(w->bytes);
+	duplicate_free(w->bytes, &w->delivery);
 	free(w);
 }
 
@@ -152,7 +152,7 @@ flush_deferred(struct mover *m, bool retry)
 			push(in, &w->delivery);
 		}
 		next = STAILQ_NEXT(w, next);
-		free(w->bytes);
+		duplicate_free(w->bytes, &w->delivery);
 		free(w);
 	}
 }

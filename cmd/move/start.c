@@ -10,6 +10,7 @@
 #include "loop/loop.h"
 #include "move/intake.h"
 #include "output/progress.h"
+#include "tool/memory.h"
 #include "tool/tool.h"
 
 enum { PREFETCH = 2000 };
@@ -88,6 +89,7 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 	rate_start(&m.rate, plan->rate);
 	intake_open(&m);
 	config = connect_config(program);
+	config.memory_limit = memory_limit();
 	limits_start();
 	m.end_at = limits_deadline();
 	m.to = open_target(plan, config, target);

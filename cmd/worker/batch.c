@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/batch.h. */
 #include <string.h>
+#include <unistd.h>
 
+#include "process/job.h"
 #include "tool/tool.h"
 #include "worker/batch.h"
 #include "worker/input_options.h"
@@ -51,38 +53,57 @@ batch_warn_of_delimiter(const struct task *first)
 }
 
 static bool
-add_record(struct environ_source message, struct rmq_buffer *input)
+add_record(struct worker *w, const struct task *t, struct rmq_buffer *input)
 {
-	const struct rmq_bytes body = message.delivery->body;
+	const struct rmq_bytes body = t->delivery.body;
 	const char end = delimiter();
+	struct environ_source message;
+	struct rmq_properties p;
+	struct rmq_error error;
 
-	if (work_input_options.batch_format == BATCH_ENVELOPES)
+	if (work_input_options.batch_format == BATCH_ENVELOPES) {
+		if (!rmq_decode_properties(w->mq, &t->delivery, &p, &error))
+			return false;
+		message = run_message(w, t, &t->delivery, &p);
 		return protocol_envelope(&message, input) && rmq_buffer_add(input, &end, 1);
+	}
 	return rmq_buffer_add(input, body.data, body.len) && rmq_buffer_add(input, &end, 1);
 }
 
+/* Writes the batch in pieces, so that it is never in a buffer as a whole.  Returns false with errno set. */
 static bool
-add(struct worker *w, struct task *t, struct rmq_buffer *input)
+write_input(struct worker *w, struct task *leader, int file)
 {
-	struct rmq_properties p;
+	enum { PIECE_SIZE = 64 * 1024 };
+	struct rmq_buffer piece = { 0 };
+	size_t offset = 0;
+	bool ok = true;
 
-	if (!run_look(w, t, &t->delivery, &p))
-		return false;
-	if (!add_record(run_message(w, t, &t->delivery, &p), input))
-		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
-	return true;
+	for (const struct task *t = leader; ok && t != NULL; t = t->joined) {
+		if (!add_record(w, t, &piece))
+			tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
+		if (piece.len < PIECE_SIZE && t->joined != NULL)
+			continue;
+		task_set_input_size(leader, offset + piece.len);
+		ok = job_write_input(file, (struct rmq_bytes){ piece.len, piece.data }, offset);
+		offset += piece.len;
+		piece.len = 0;
+	}
+	rmq_buffer_free(&piece);
+	return ok;
 }
 
 /* Who has the command, or NULL: the first one, and all others, may turn out to be done already. */
 static struct task *
-gather(struct worker *w, struct task *first, struct rmq_buffer *input)
+gather(struct worker *w, struct task *first)
 {
 	struct task *following, *leader = NULL, *last = NULL;
 	int64_t room = first->alone ? 1 : turns_options.batch;
+	struct rmq_properties p;
 
 	for (struct task *t = first; t != NULL && room > 0; t = following) {
 		following = t->alone ? NULL : schedule_batch_candidate(t);
-		if (!add(w, t, input))
+		if (!run_look(w, t, &t->delivery, &p))
 			continue;
 		if (leader == NULL)
 			leader = t;
@@ -97,13 +118,16 @@ gather(struct worker *w, struct task *first, struct rmq_buffer *input)
 void
 batch_run(struct worker *w, struct task *first)
 {
-	struct rmq_buffer input = { 0 };
-	struct task *t = gather(w, first, &input);
+	struct task *t = gather(w, first);
+	int file;
 
+	if (t == NULL)
+		return;
 	if (tool_has_terminal())
 		batch_warn_of_delimiter(t);
-	if (t != NULL)
-		run_launch(w, t, &(struct environ_source){ .queue = t->queue->name, .connection = w->connection,
-		    .broker = w->broker }, (struct rmq_bytes){ input.len, input.data });
-	rmq_buffer_free(&input);
+	file = job_nameless_file();
+	run_launch(w, t, &(struct environ_source){ .queue = t->queue->name, .connection = w->connection,
+	    .broker = w->broker }, (struct rmq_bytes){ 0 }, file != -1 && write_input(w, t, file) ? file : -1);
+	if (file != -1)
+		close(file);
 }

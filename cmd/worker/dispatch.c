@@ -161,6 +161,7 @@ on_ended(struct worker *w, struct task *t, struct runner_job *job, int64_t now)
 	if (!terminated && exit_map_action(t->result) != ACTION_ACK)
 		batch_warn_of_delimiter(t);
 	log_ended(t, job);
+	task_set_input_size(t, 0);
 	schedule_move(&w->schedule, t, TASK_WRITING);
 	if (results_ended(w, t) || terminated)
 		attempt_ended(&w->outcomes, t, terminated || results_lost(w, t));

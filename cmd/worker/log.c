@@ -72,7 +72,7 @@ log_begin(struct task *t, const struct runner_request *request)
 	r->queue = t->queue->name;
 	r->attempt = message->delivery != NULL ? environ_attempt(message) : t->attempt;
 	r->argument = t->argument;
-	r->sent = t->argument != NULL && t->argument->fault == NULL ? strlen(t->argument->text) : request->input.len;
+	r->sent = t->argument != NULL && t->argument->fault == NULL ? strlen(t->argument->text) : t->input_size;
 	if (message->delivery == NULL)
 		return name_batch(t, &r->batch);
 	return copy_text(message->properties->message_id, &r->message_id) &&

@@ -13,6 +13,7 @@
 
 #include "message/headers.h"
 #include "message/origin.h"
+#include "tool/memory.h"
 #include "tool/tool.h"
 #include "worker/input_options.h"
 #include "worker/log.h"
@@ -50,6 +51,8 @@ run_open(struct worker *w)
 		.errors = &w->err,
 	};
 
+	if (turns_options.batch > 0)
+		memory_remedy = ", or lower --batch or --prefetch";
 	parent_describe(&w->config->uris[0], w->broker);
 	if (w->resident)
 		w->runner = runner_open_resident(&config);
@@ -151,17 +154,20 @@ forget_last_attempt(struct task *t)
 }
 
 void
-run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input)
+run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input, int file)
 {
 	struct runner_request request = { .owner = t, .message = *message, .input = input, .output = -1, .errors = -1,
-	    .argument = t->argument, .bad_parameter = t->bad_parameter != NULL, .wants_reply = t->reply != NULL };
-	int error;
+	    .argument = t->argument, .bad_parameter = t->bad_parameter != NULL, .wants_reply = t->reply != NULL,
+	    .input_file = file };
+	int error = errno;
 
 	forget_last_attempt(t);
-	if (log_begin(t, &request) && results_open(w, t, &request)) {
+	if (file == 0)
+		task_set_input_size(t, input.len);
+	if (file != -1 && log_begin(t, &request) && results_open(w, t, &request)) {
 		error = runner_start(w->runner, &request);
 	} else {
-		error = errno;
+		error = file == -1 ? error : errno;
 		tool_warn("cannot run %s: %s", w->command[0], strerror(error));
 		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_OSERR);
 	}
@@ -268,7 +274,7 @@ run(struct worker *w, struct task *t, const struct rmq_delivery *d)
 	if (parameters_given() && t->bad_parameter == NULL)
 		t->bad_parameter = parameters_read(&from);
 	if (!argument_is_empty(t->argument))
-		run_launch(w, t, &from, placeholder == NULL ? d->body : (struct rmq_bytes){ 0 });
+		run_launch(w, t, &from, placeholder == NULL ? d->body : (struct rmq_bytes){ 0 }, 0);
 	else if (t->reply != NULL)
 		reply_with_error(&w->outcomes, t, "the body is empty, so no command was run");
 	else
@@ -279,7 +285,7 @@ void
 run_command(struct worker *w, struct task *t, const struct rmq_delivery *d)
 {
 	if (w->command == NULL)
-		run_launch(w, t, &(struct environ_source){ .delivery = d }, d->body);
+		run_launch(w, t, &(struct environ_source){ .delivery = d }, d->body, 0);
 	else
 		run(w, t, d);
 }

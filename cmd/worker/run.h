@@ -13,6 +13,8 @@ unsigned run_attempts_before(const struct rmq_table *headers);
 bool	run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct rmq_properties *p);
 struct environ_source run_message(const struct worker *w, const struct task *t, const struct rmq_delivery *d,
 	    const struct rmq_properties *p);
-void	run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input);
+/* Unless it is 0, `file' replaces `input'.  With -1 the job fails to start, for the reason in errno. */
+void	run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input,
+	    int file);
 
 #endif

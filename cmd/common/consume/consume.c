@@ -12,6 +12,7 @@
 #include "message/declare.h"
 #include "output/print.h"
 #include "output/progress.h"
+#include "tool/memory.h"
 #include "tool/tool.h"
 
 static struct consume_plan plan;
@@ -24,6 +25,7 @@ consume_config(const char *program)
 		return &config;
 	connect_keeps_trying = KEEP_TRYING_FOREVER;
 	config = connect_config(program);
+	config.memory_limit = memory_limit();
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
 	limits_start();

@@ -197,7 +197,7 @@ hooks_next(struct hooks *h, struct rmq *mq, struct hooks_result *result)
 	if (h == NULL)
 		return false;
 	if (h->returned != NULL)
-		free(h->returned->bytes);
+		duplicate_free(h->returned->bytes, &h->returned->result.delivery);
 	free(h->returned);
 	h->returned = NULL;
 	if (h->count == 0 || !advance(h, STAILQ_FIRST(&h->pending), mq))

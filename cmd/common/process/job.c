@@ -120,15 +120,15 @@ job_nameless_file(void)
 }
 
 /* Written at its place, so that the file's offset stays at the start. */
-static bool
-fill(int fd, struct rmq_bytes body)
+bool
+job_write_input(int fd, struct rmq_bytes body, size_t offset)
 {
 	const char *data = body.data;
 	size_t done = 0;
 	ssize_t n;
 
 	while (done < body.len) {
-		n = pwrite(fd, data + done, body.len - done, (off_t)done);
+		n = pwrite(fd, data + done, body.len - done, (off_t)(offset + done));
 		if (n == -1 && errno != EINTR)
 			return false;
 		if (n > 0)
@@ -144,7 +144,7 @@ input_file(const struct job *job)
 
 	if (job->null_input)
 		return open("/dev/null", O_RDONLY | O_CLOEXEC);
-	if ((fd = job_nameless_file()) == -1 || fill(fd, job->input))
+	if ((fd = job_nameless_file()) == -1 || job_write_input(fd, job->input, 0))
 		return fd;
 	error = errno;
 	close(fd);

@@ -48,6 +48,7 @@ void	job_isolate(void);	/* the same, but standard output stays as it is */
 
 /* For output that is read when its command has ended; not inherited; -1: see errno. */
 int	job_nameless_file(void);
+bool	job_write_input(int fd, struct rmq_bytes body, size_t offset);	/* to such a file; false: see errno */
 
 /* The command's process, or -1 and why; a command that cannot be run was never a process. */
 pid_t	job_start(const struct job *, struct job_error *);

@@ -6,6 +6,7 @@
 #include "message/origin.h"
 #include "message/republish.h"
 #include "settle/duplicate.h"
+#include "tool/memory.h"
 
 static void
 keep(struct rmq_bytes *b, char **to)
@@ -24,11 +25,20 @@ duplicate_bytes(struct rmq_delivery *d)
 
 	if (bytes == NULL)
 		return NULL;
+	memory_account(0, d->body.len);
 	keep(&d->exchange, &to);
 	keep(&d->routing_key, &to);
 	keep(&d->properties, &to);
 	keep(&d->body, &to);
 	return bytes;
+}
+
+void
+duplicate_free(char *bytes, const struct rmq_delivery *d)
+{
+	if (bytes != NULL)
+		memory_account(d->body.len, 0);
+	free(bytes);
 }
 
 bool

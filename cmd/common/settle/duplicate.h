@@ -14,6 +14,7 @@
 
 /* Gives it bytes of its own, for longer than they are borrowed: a block to be freed; NULL: no memory. */
 char	*duplicate_bytes(struct rmq_delivery *);
+void	duplicate_free(char *bytes, const struct rmq_delivery *d);	/* frees that block, which may be NULL */
 /* As outbox_submit(). */
 bool	duplicate_submit(struct outbox *o, struct rmq *consumes, const struct rmq_delivery *d, const char *queue,
 	    struct outbox_message **handle, void *owner, struct rmq_error *e);

@@ -123,7 +123,7 @@ forget(struct unsettled *u, struct item *item)
 		return;
 	outbox_cancel(item->copy);
 	TAILQ_REMOVE(&u->items[item->state], item, next);
-	free(item->bytes);
+	duplicate_free(item->bytes, &item->delivery);
 	free(item);
 }
 

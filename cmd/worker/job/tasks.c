@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "settle/duplicate.h"
+#include "tool/memory.h"
 #include "worker/job/tasks.h"
 
 struct task *
@@ -32,6 +33,13 @@ task_keep(struct task *t, const struct rmq_delivery *d)
 	t->delivery = *d;
 	t->copy = duplicate_bytes(&t->delivery);
 	return t->copy != NULL;
+}
+
+void
+task_set_input_size(struct task *t, size_t size)
+{
+	memory_account(t->input_size, size);
+	t->input_size = size;
 }
 
 const char *
@@ -86,7 +94,8 @@ task_free(struct task *t)
 	free(t->reply);
 	free(t->once);
 	free(t->key);
-	free(t->copy);
+	duplicate_free(t->copy, &t->delivery);
+	task_set_input_size(t, 0);
 	free(t);
 }
 

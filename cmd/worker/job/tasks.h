@@ -142,6 +142,7 @@ struct task {
 	bool			 split;		/* its batch has failed, and it has not run since */
 	struct outbox_message	*outgoing;	/* the copy or reply in flight, or NULL */
 	struct rmq_delivery	 delivery;	/* if there is a copy */
+	size_t			 input_size;	/* of its running job; the input file takes memory too */
 	char			*copy;		/* NULL: the task cannot run again without a redelivery */
 };
 
@@ -149,6 +150,7 @@ TAILQ_HEAD(tasks, task);
 
 struct task	*task_new(const struct rmq_delivery *d);	/* NULL: no memory */
 bool		 task_keep(struct task *, const struct rmq_delivery *);		/* for longer than it is borrowed */
+void		 task_set_input_size(struct task *t, size_t size);
 const char	*task_called(const struct task *);	/* in a line for people; good until the next one */
 void		 task_forget_record(struct task *);
 void		 task_release_output(struct task *);

@@ -88,7 +88,7 @@ forget(struct delayed *r, struct delayed_item *item)
 {
 	outbox_cancel(item->outgoing);
 	TAILQ_REMOVE(&r->items, item, next);
-	free(item->bytes);
+	duplicate_free(item->bytes, &item->delivery);
 	free(item);
 }
 

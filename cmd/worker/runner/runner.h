@@ -47,6 +47,7 @@ struct runner_request {
 	void		*owner;		/* the caller's pointer, which is returned with the result */
 	struct environ_source message;
 	struct rmq_bytes input;
+	int		 input_file;	/* unless 0, the standard input of a spawned command, in place of `input' */
 	const struct argument *argument;	/* the command line of -I, whose input is then /dev/null; or NULL */
 	bool		 bad_parameter;	/* the job fails without running */
 	int		 output, errors;	/* stdout and stderr of a spawned command; -1: the worker's own */

@@ -37,7 +37,8 @@ start(struct runner *r, const struct runner_request *request)
 {
 	const struct argument *argument = request->argument;
 	struct job process = { .argv = argument != NULL ? argument->argv : r->config.argv, .input = request->input,
-	    .null_input = argument != NULL, .output = request->output, .errors = request->errors };
+	    .null_input = argument != NULL, .output = request->output, .errors = request->errors,
+	    .requests = request->input_file };
 	struct job_error why;
 	pid_t pid;
 
