@@ -45,6 +45,7 @@ read_ahead_run(struct rmq *mq, int64_t now)
 	struct connection *c = &mq->connection;
 	bool was_choked = connection_choked(c);
 
+	connection_keep_input(c, mq->state == SESSION_READY && is_only_copy(mq));
 	connection_read_ahead(c, now >= behind_at(mq) && may_read_ahead(mq));
 	if (now >= behind_at(mq) && connection_choked(c))
 		mq->overflowed_at = now;
@@ -62,7 +63,8 @@ read_ahead_deadline(const struct rmq *mq)
 bool
 read_ahead_explain(const struct rmq *mq, struct rmq_error *e)
 {
-	if (e->code != 0 || mq->overflowed_at == 0 || rmq_now() - mq->overflowed_at > RECENT_MS || !consume_any(mq))
+	if (e->code != 0 || mq->overflowed_at == 0 || mq->connection.last_received - mq->overflowed_at > RECENT_MS ||
+	    !consume_any(mq))
 		return false;
 	strlcat(e->text, "; the reader of the output is too far behind, and the broker closes a connection that is not "
 	    "read", sizeof e->text);

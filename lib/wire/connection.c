@@ -172,6 +172,18 @@ connection_read_ahead(struct connection *c, bool on)
 	c->reads_ahead = on;
 }
 
+void
+connection_keep_input(struct connection *c, bool on)
+{
+	c->keeps_input = on;
+}
+
+static bool
+has_input_to_keep(const struct connection *c)
+{
+	return c->keeps_input && c->unparsed && c->in_start < c->in_end;
+}
+
 /*
  * A busy broker fills the buffer with each read: more of it makes fewer turns, and fewer acknowledgements.  A buffer
  * that was read ahead is compacted only when that frees a fifth of it, and shrinks once it is empty.
@@ -255,7 +267,9 @@ ended(struct connection *c)
 	size_t left = c->in_end - c->in_start;
 	int64_t idle_ms = rmq_now() - (c->last_sent > c->last_received ? c->last_sent : c->last_received);
 
-	if (left == c->left_at_end) {
+	if (has_input_to_keep(c)) {
+		c->hung_up = true;
+	} else if (left == c->left_at_end) {
 		c->idle_ms = idle_ms < c->heartbeat ? idle_ms : 0;	/* longer only if this process was stopped */
 		return connection_lost(c);
 	}
@@ -282,6 +296,8 @@ read_more(struct connection *c)
 		c->in_end += (size_t)n;
 		c->bytes_read += (size_t)n;
 		c->in_filled = c->in_end == c->in_size;
+		c->unparsed = true;
+		c->hung_up = false;
 		c->last_received = rmq_now();
 	}
 	return true;
@@ -304,7 +320,7 @@ hung_up(struct connection *c)
 bool
 connection_gone(const struct connection *c)
 {
-	return c->hung_up && connection_choked(c);
+	return c->hung_up && (connection_choked(c) || has_input_to_keep(c));
 }
 
 bool
@@ -326,11 +342,11 @@ connection_input(struct connection *c, short revents)
 int
 connection_peek(struct connection *c, size_t offset, struct frame *f)
 {
-	int n;
+	size_t start = c->in_start + offset;
+	int n = start < c->in_end ? codec_frame(f, c->in + start, c->in_end - start, c->frame_max, &c->cause) : 0;
 
-	if (c->in_start + offset >= c->in_end)
-		return 0;
-	n = codec_frame(f, c->in + c->in_start + offset, c->in_end - c->in_start - offset, c->frame_max, &c->cause);
+	if (n == 0)
+		c->unparsed = false;
 	if (n == -1)
 		connection_lost(c);
 	return n;
@@ -385,7 +401,7 @@ dead_at(const struct connection *c, bool in_message)
 {
 	int64_t heartbeat = in_message ? c->heartbeat : c->peer_heartbeat;
 
-	return connection_choked(c) ? INT64_MAX : c->last_received + 2 * heartbeat;
+	return connection_choked(c) || connection_gone(c) ? INT64_MAX : c->last_received + 2 * heartbeat;
 }
 
 bool
@@ -399,7 +415,9 @@ connection_timers(struct connection *c, int64_t now, bool may_send, bool in_mess
 		    connection_port_hint(c));
 		return address_next(c);
 	}
-	if (beats && now >= dead_at(c, in_message)) {
+	if (beats && now >= dead_at(c, in_message) && has_input_to_keep(c)) {
+		c->hung_up = true;
+	} else if (beats && now >= dead_at(c, in_message)) {
 		rmq_fail(&c->cause, RMQ_UNAVAILABLE, 0, "no data or heartbeat for %lld s",
 		    (long long)(now - c->last_received) / 1000);
 		return connection_lost(c);

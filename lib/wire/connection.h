@@ -37,6 +37,8 @@ struct connection {
 	bool			 in_filled;	/* by the last read: there may be more */
 	uint64_t		 bytes_read;
 	bool			 reads_ahead;	/* see connection_read_ahead() */
+	bool			 keeps_input;	/* see connection_keep_input() */
+	bool			 unparsed;	/* no connection_peek() has run out of input since the last read */
 	size_t			 left_at_end;	/* what was not taken yet when the other side had ended */
 	struct rmq_buffer	 out;		/* methods that wait to be written */
 	size_t			 secret_end;	/* where a password ends that was among them, and is still there */
@@ -72,6 +74,8 @@ bool	connection_input(struct connection *, short revents);
 /* Enough is read until somebody takes the frames, or the other side reads what we have to say to it. */
 bool	connection_choked(const struct connection *);
 void	connection_read_ahead(struct connection *c, bool on);	/* raises that bound to 64 MiB */
+/* Delays the report of a closed or silent connection until its complete frames have been taken. */
+void	connection_keep_input(struct connection *c, bool on);
 bool	connection_has_more(const struct connection *);	/* to be read without waiting */
 bool	connection_gone(const struct connection *);	/* nothing will come before what is there is taken */
 /* 1: the frame `offset` bytes behind the next one; 0: it is not complete; -1: the connection went down */
