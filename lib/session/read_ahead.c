@@ -43,10 +43,11 @@ bool
 read_ahead_run(struct rmq *mq, int64_t now)
 {
 	struct connection *c = &mq->connection;
-	bool was_choked = connection_choked(c);
+	bool was_choked = connection_choked(c), only_copy = is_only_copy(mq);
+	size_t memory = mq->config.memory_limit > 0 ? mq->config.memory_limit : SIZE_MAX;
 
-	connection_keep_input(c, mq->state == SESSION_READY && is_only_copy(mq));
-	connection_read_ahead(c, now >= behind_at(mq) && may_read_ahead(mq));
+	connection_keep_input(c, mq->state == SESSION_READY && only_copy);
+	connection_read_ahead(c, now >= behind_at(mq) && may_read_ahead(mq), memory / (only_copy ? 2 : 4));
 	if (now >= behind_at(mq) && connection_choked(c))
 		mq->overflowed_at = now;
 	return was_choked && !connection_choked(c);

@@ -16,12 +16,12 @@
 #include "wire/connection.h"
 
 enum { IN_SIZE = 65536, IN_BUSY = 262144, OUT_MOST = 1 << 20, POOL_PAGE = 4096, SECRET_ROOM = 16000 };
-enum { READ_AHEAD = 64 << 20, READ_AHEAD_BUFFER = READ_AHEAD + READ_AHEAD / 4 };
+enum { MIN_AHEAD = 1 << 20, MAX_AHEAD = 64 << 20 };
 
 void
 connection_init(struct connection *c, const struct rmq_config *config)
 {
-	*c = (struct connection){ .config = config, .transport.fd = -1 };
+	*c = (struct connection){ .config = config, .transport.fd = -1, .max_ahead = MAX_AHEAD };
 	init_amqp_pool(&c->pool, POOL_PAGE);
 }
 
@@ -163,13 +163,14 @@ reach(struct connection *c)
 bool
 connection_choked(const struct connection *c)
 {
-	return c->in_end - c->in_start >= (c->reads_ahead ? READ_AHEAD : 3 * c->frame_max) || c->out.len >= OUT_MOST;
+	return c->in_end - c->in_start >= (c->reads_ahead ? c->max_ahead : 3 * c->frame_max) || c->out.len >= OUT_MOST;
 }
 
 void
-connection_read_ahead(struct connection *c, bool on)
+connection_read_ahead(struct connection *c, bool on, size_t limit)
 {
 	c->reads_ahead = on;
+	c->max_ahead = limit < MIN_AHEAD ? MIN_AHEAD : limit < MAX_AHEAD ? limit : MAX_AHEAD;
 }
 
 void
@@ -192,7 +193,7 @@ static bool
 make_room(struct connection *c)
 {
 	bool busy = c->in_filled && c->in_size < IN_BUSY;
-	size_t size = c->in_size == 0 ? IN_SIZE : 2 * c->in_size;
+	size_t size = c->in_size == 0 ? IN_SIZE : 2 * c->in_size, max_size = c->max_ahead + c->max_ahead / 4;
 	char *in;
 
 	if (c->in_start > 0 && (c->in_size <= 2 * IN_BUSY || c->in_start >= c->in_size / 5)) {
@@ -204,8 +205,8 @@ make_room(struct connection *c)
 		size = IN_BUSY;
 	else if (c->in_end < c->in_size && !busy)
 		return true;
-	else if (size > READ_AHEAD_BUFFER)
-		size = READ_AHEAD_BUFFER;
+	else if (size > max_size && max_size > c->in_end)
+		size = max_size;
 	if ((in = realloc(c->in, size)) == NULL)
 		return false;
 	c->in = in;

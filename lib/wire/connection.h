@@ -37,6 +37,7 @@ struct connection {
 	bool			 in_filled;	/* by the last read: there may be more */
 	uint64_t		 bytes_read;
 	bool			 reads_ahead;	/* see connection_read_ahead() */
+	size_t			 max_ahead;	/* bytes; the buffer can be a quarter larger */
 	bool			 keeps_input;	/* see connection_keep_input() */
 	bool			 unparsed;	/* no connection_peek() has run out of input since the last read */
 	size_t			 left_at_end;	/* what was not taken yet when the other side had ended */
@@ -73,7 +74,8 @@ void	connection_close(struct connection *);		/* sends connection.close */
 bool	connection_input(struct connection *, short revents);
 /* Enough is read until somebody takes the frames, or the other side reads what we have to say to it. */
 bool	connection_choked(const struct connection *);
-void	connection_read_ahead(struct connection *c, bool on);	/* raises that bound to 64 MiB */
+/* Raises that bound to `limit', but to at least 1 MiB and at most 64 MiB. */
+void	connection_read_ahead(struct connection *c, bool on, size_t limit);
 /* Delays the report of a closed or silent connection until its complete frames have been taken. */
 void	connection_keep_input(struct connection *c, bool on);
 bool	connection_has_more(const struct connection *);	/* to be read without waiting */
