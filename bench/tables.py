@@ -18,6 +18,7 @@ from parameters import parameters
 from peeking import peek, scan
 from routes import route
 from sandboxes import sandbox
+from sizing import sizing
 
 
 def catch_all(bench):
@@ -335,4 +336,4 @@ def startup(bench):
 
 TABLES = [oneshot, far, stream, follow, consume, pipe, append, messages, sizes, distances, programs, latency, worker,
           arguments, relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox, check,
-          route, narrow, parameters]
+          route, narrow, sizing, parameters]
