@@ -34,14 +34,12 @@ backlog() { # TYPE COUNT
 
 @test "a later standby does not take over from a receiver with --count" {
 	backlog quorum 50
-	mkfifo fifo
-	spawn first sh -c 'exec receive -q "$0" -c 12 >fifo' "$q"
-	exec 7<fifo
-	read -r _ <&7
-	spawn standby receive -q "$q" --chat=always
-	await_log Waiting standby.out
-	timeout 60 cat <&7 | cmp - <(seq 2 12)
+	spawn_proxy --delay 0.5
+	spawn first receive -q "$q" -u "$through$vhost" -c 12
+	await_consumers 60 1 "$q"
+	spawn standby receive -q "$q"
 	expect_status 0 first
+	seq 12 | cmp - first.out
 }
 
 @test "--count is met within --timeout although the reader is slow" {
