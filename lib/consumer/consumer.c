@@ -24,7 +24,7 @@ static const enum state transitions[STATES][EVENTS] = {
 	[IDLE] = { [PROBE] = PROBING, [SUBSCRIBE] = ASKED, [ACTIVATE] = ACTIVE, [STOP] = STOPPED, [RESET] = IDLE },
 	[PROBING] = { [ACTIVATE] = ACTIVE, [RESET] = IDLE },
 	[ASKED] = { [ACTIVATE] = ACTIVE, [RESET] = IDLE },
-	[ACTIVE] = { [DRAIN] = DRAINING, [RESET] = IDLE },
+	[ACTIVE] = { [DRAIN] = DRAINING, [TRY] = TRIAL, [RESET] = IDLE },
 	[DRAINING] = { [CANCEL] = CANCELLING, [SUBSCRIBE] = ASKED, [TRY] = TRIAL, [ACTIVATE] = ACTIVE, [RESET] = IDLE },
 	[TRIAL] = { [ACTIVATE] = ACTIVE, [RESET] = IDLE },
 	[CANCELLING] = { [STOP] = STOPPED, [RESET] = IDLE },
@@ -439,6 +439,7 @@ advance_trial(struct consumer *c, bool expired)
 		c->until = rmq_now() + step.ms + in_flight_ms(c);
 	} else if (step.action == TRIAL_TAKE_OVER) {
 		promote(c, false);
+		replace(c);
 	} else {
 		subscription_cancel(&c->subscription, c->host, c, c->subscription.next - 1);
 		if (step.action == TRIAL_GIVE_UP)

@@ -8,6 +8,7 @@
  *			stop				STOPPED
  *	PROBING, ASKED	consume-ok			ACTIVE
  *	ACTIVE		stop, or another prefetch	DRAINING
+ *			a trial has taken over		TRIAL
  *	DRAINING	drained, for a stop		CANCELLING
  *			drained, for another prefetch	ASKED, or TRIAL (see trial.h)
  *			drained, and no longer needed	ACTIVE

@@ -7,7 +7,8 @@
  * had messages for it, the prefetch stays as it is.  Otherwise the trial is repeated when the queue reports some.
  *
  * Only a prefetch that a loss has lowered is worth the single active consumer's place.  Its trial then takes over
- * without a delivery, provided that nothing is unsettled, so that a standby would continue in order.
+ * without a delivery, provided that nothing is unsettled, so that a standby would continue in order.  Another trial
+ * follows, because a classic queue serves its next active consumer only after an event such as basic.consume.
  */
 #ifndef RMQ_TRIAL_H
 #define RMQ_TRIAL_H
@@ -33,7 +34,7 @@ struct trial_step {
 	enum trial_action {
 		TRIAL_RECOUNT,		/* the first count can overtake deliveries that are on their way */
 		TRIAL_WAIT,		/* for `ms' longer than a delivery can be in flight */
-		TRIAL_TAKE_OVER,	/* cancel the old subscription */
+		TRIAL_TAKE_OVER,	/* cancel the old subscription, and begin another trial */
 		TRIAL_GIVE_UP,		/* cancel the new one, as the queue has a single active consumer */
 		TRIAL_POSTPONE		/* cancel the new one, and look at the queue again after `ms' */
 	}	 action;

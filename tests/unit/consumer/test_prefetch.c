@@ -173,6 +173,9 @@ a_single_active_consumer_recovers_once_nothing_is_unsettled(void **state)
 	trial(&p, "c0.2", 5);
 	peer_wait(&p, 2000);
 	cancelled(&p, "c0");
+	trial(&p, "c0.3", 5);
+	peer_wait(&p, 2000);
+	cancelled(&p, "c0.3");
 	peer_expect(&p, AMQP_BASIC_ACK_METHOD);
 	assert_int_equal(rmq_window(p.mq, 0).prefetch, 10);
 	assert_false(rmq_window(p.mq, 0).replaceable);
