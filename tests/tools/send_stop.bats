@@ -40,6 +40,7 @@ stop_after_burst() { # COUNT BYTES
 	queue_equals burst
 }
 
+# bats test_tags=timing
 @test "a stopped follower sends the lines that it has read" {
 	need_steady_broker
 	spawn_proxy --delay 0.05
@@ -89,6 +90,7 @@ stop_after_burst() { # COUNT BYTES
 	stop_after_burst 48 50000
 }
 
+# bats test_tags=timing
 @test "a stop sends a pipe's records that are still in the input buffer" {
 	spawn_proxy --delay 0.3
 	start_on_pipe -u "$through$vhost"
