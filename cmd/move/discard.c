@@ -12,6 +12,7 @@
 #include "move/plan.h"
 #include "move/target.h"
 #include "output/output.h"
+#include "tool/disk.h"
 #include "tool/plural.h"
 #include "tool/save.h"
 #include "tool/tool.h"
@@ -108,7 +109,7 @@ archive_finish(struct move_target *t)
 		tool_warn("cannot write file '%s': %s", t->plan->file,
 		    file->deleted ? "it was deleted" : strerror(error));
 	output_close(file);
-	close(fd);
+	tool_close(fd, t->plan->file);
 	return error != 0 ? EX_IOERR : EX_OK;
 }
 
@@ -145,7 +146,8 @@ discard_open(const struct move_plan *plan)
 		tool_fail(EX_CANTCREAT, "cannot write file '%s': %s", name, strerror(errno));
 	if (fstat(fd, &st) == -1 || !S_ISREG(st.st_mode))
 		tool_fail(EX_CANTCREAT, "cannot keep messages in '%s': it is not a regular file", name);
-	save_name(name);
+	if (disk_sync_name(name) == DISK_FAILED)
+		tool_fail(EX_IOERR, "cannot write file '%s': %s", name, strerror(errno));
 	a = target_new(sizeof *a, &archive_ops, plan, "discarded");
 	output_open(&a->file, fd, true, group(plan));
 	output_guard(&a->file);

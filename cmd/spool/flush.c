@@ -14,6 +14,7 @@
 #include "loop/loop.h"
 #include "spool/flush.h"
 #include "spool/spool.h"
+#include "tool/disk.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
 
@@ -58,12 +59,28 @@ lock(const char *dir)
 {
 	char path[PATH_MAX];
 	int fd = store_path(path, dir, STORE_NEW, "") ? open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+	enum disk_result result = fd != -1 ? disk_lock(fd, LOCK_EX) : DISK_FAILED;
 
-	if (fd != -1 && flock(fd, LOCK_EX | LOCK_NB) == 0)
-		return true;
-	if (fd == -1 || errno != EWOULDBLOCK)
+	if (result != DISK_DONE && result != DISK_BUSY)
 		tool_fail(EX_NOINPUT, "cannot open spool '%s': %s", dir, strerror(errno));
-	return false;
+	return result == DISK_DONE;
+}
+
+/* Whether the directory has files, but no part of a spool.  An empty volume is a spool that no sender has used yet. */
+static bool
+is_other_directory(const char *dir)
+{
+	DIR *d = opendir(dir);
+	const struct dirent *file;
+	bool has_files = false;
+
+	if (d == NULL)
+		return false;
+	while ((file = readdir(d)) != NULL && strcmp(file->d_name, STORE_NEW) != 0 &&
+	    strcmp(file->d_name, STORE_FAILED) != 0)
+		has_files = has_files || (file->d_name[0] != '.' && strcmp(file->d_name, "lost+found") != 0);
+	closedir(d);
+	return has_files && file == NULL;
 }
 
 /* What a sender was writing when it was killed. */
@@ -103,6 +120,10 @@ spool_flush(const char *dir, const char *id)
 	size_t before;
 
 	(void)id;
+	if (is_other_directory(dir) && access(dir, W_OK) == 0) {
+		tool_warn("warning: '%s' is not a spool, so nothing was sent; name the directory of --spool", dir);
+		return EX_OK;
+	}
 	shelf_open(dir);
 	if (!lock(dir)) {
 		if (connect_verbose)

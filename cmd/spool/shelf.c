@@ -180,10 +180,7 @@ void
 shelf_sync(const char *dir, const char *which)
 {
 	char path[PATH_MAX];
-	int fd = store_path(path, dir, which, "") ? open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
 
-	if (fd == -1)
-		return;
-	(void)fsync(fd);
-	close(fd);
+	if (store_path(path, dir, which, ""))
+		save_name(path);
 }

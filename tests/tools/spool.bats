@@ -340,3 +340,16 @@ is_interrupted() {
 	sh -c "${cron[1]}"
 	receive -q archive --until-empty | diff - <(for night in 1 2 3; do backup 2>&1; done)
 }
+
+@test "flush warns of a directory of other files, and leaves it alone" {
+	mkdir -p other volume/lost+found
+	echo text >other/notes
+	run -0 spool flush other
+	[ "$output" = "spool: warning: 'other' is not a spool, so nothing was sent; name the directory of --spool" ]
+	[ "$(ls other)" = notes ]
+	run -0 spool flush volume
+	[ -z "$output" ]
+	mv other/notes volume
+	run -0 spool flush volume
+	[ -z "$output" ]
+}

@@ -252,7 +252,10 @@ bookmark_passed(struct rmq *mq, uint64_t offset, struct rmq_bytes body)
 		reached = offset + 1;
 		last_body = hash;
 	}
-	return offset < begin;
+	/* On a full disk, every run would otherwise print the same messages before it fails. */
+	if (file != NULL && offset >= begin && !state.saved && error == 0)
+		bookmark_set_position(positioned ? saved : offset);
+	return offset < begin || error != 0;
 }
 
 uint64_t

@@ -389,6 +389,9 @@ scan_match(struct scan *scan, struct generations *generations)
 			logfile_close(&g->file);
 			g->listed = false;
 		}
+		/* A remount since the checkpoint was saved can have changed the device number. */
+		if (g->path == NULL && scan->count > 0 && find_inode(scan, g) == NULL)
+			g->seen.device = scan->candidates[scan->count - 1].entry->info.device;
 		generation_refresh(g);
 	}
 	for (size_t i = 0; i < sizeof rules / sizeof rules[0]; i++)

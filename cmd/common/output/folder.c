@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "output/folder.h"
-#include "tool/save.h"
+#include "tool/disk.h"
 #include "tool/trust.h"
 
 enum { MICROSECONDS = 1000000, MODE = 0600, TRIES = 100 };
@@ -18,8 +18,11 @@ enum { MICROSECONDS = 1000000, MODE = 0600, TRIES = 100 };
 int
 folder_open(struct folder *f, const char *path, bool sync)
 {
+	char parent[PATH_MAX];
+
 	*f = (struct folder){ .sync = sync };
-	if (!save_directory(path))
+	snprintf(parent, sizeof parent, "%s/../", path);
+	if (mkdir(path, 0700) == -1 ? errno != EEXIST : sync && disk_sync_name(parent) == DISK_FAILED)
 		return errno;
 	f->fd = trust_open(path, O_RDONLY | O_DIRECTORY, 0);
 	return f->fd == -1 ? errno : 0;
@@ -112,7 +115,10 @@ move_to(const struct folder *f, const char *name)
 	if (fd == -1)
 		return false;
 	close(fd);
-	return renameat(f->fd, f->draft, f->fd, name) == 0;
+	if (renameat(f->fd, f->draft, f->fd, name) == 0)
+		return true;
+	(void)unlinkat(f->fd, name, 0);
+	return false;
 }
 
 /* rename(2) would replace what is there; link(2) does not. */
@@ -146,17 +152,10 @@ find_name(struct folder *f)
 	return false;
 }
 
-/* Some file systems have nothing to sync with. */
-static bool
-sync_fd(int fd)
-{
-	return fsync(fd) == 0 || errno == EINVAL || errno == ENOSYS;
-}
-
 bool
 folder_keep(struct folder *f, int fd)
 {
-	bool synced = !f->sync || sync_fd(fd);
+	bool synced = !f->sync || disk_sync(fd) != DISK_FAILED;
 	int error = errno;
 
 	if (close(fd) == -1 && synced) {
@@ -182,5 +181,5 @@ folder_drop(struct folder *f, int fd)
 bool
 folder_sync(struct folder *f)
 {
-	return sync_fd(f->fd);
+	return disk_sync(f->fd) != DISK_FAILED;
 }

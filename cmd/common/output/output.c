@@ -13,8 +13,8 @@
 #include "output/output.h"
 #include "output/progress.h"
 #include "output/sink.h"
+#include "tool/disk.h"
 #include "tool/escape.h"
-#include "tool/save.h"
 
 enum {
 	GATHER = 64 * 1024,		/* bytes that go to write(2) together */
@@ -37,8 +37,8 @@ output_open_named(struct output *out, struct named_file *file, bool sync, unsign
 {
 	output_open(out, file->fd, sync, group);
 	out->named = file->follows ? file : NULL;
-	if (out->named != NULL && sync)
-		save_name(file->path);
+	if (out->named != NULL && sync && disk_sync_name(file->path) == DISK_FAILED)
+		out->error = errno;
 }
 
 void
@@ -124,11 +124,9 @@ check_file(struct output *out)
 		out->error = errno;
 	if (out->named == NULL || !named_has_moved(out->named))
 		return;
-	reopened = sync_file(out) && named_reopen(out->named, true);
+	reopened = sync_file(out) && disk_flush(out->fd) && named_reopen(out->named, true);
 	out->blocked = awaits_name(out);
-	if (reopened && out->sync)
-		save_name(out->named->path);
-	else if (!reopened && !out->blocked)
+	if (reopened ? out->sync && disk_sync_name(out->named->path) == DISK_FAILED : !out->blocked)
 		out->error = errno;
 }
 

@@ -128,6 +128,8 @@ open_file(struct output *out, bool sync, unsigned group)
 	if (!named_open(&file, output_options.file, O_NONBLOCK, 0666))
 		tool_fail(EX_CANTCREAT, "cannot write file '%s': %s", output_options.file, strerror(errno));
 	output_open_named(out, &file, sync, group);
+	if (out->error != 0)
+		tool_fail(EX_IOERR, "cannot write file '%s': %s", output_options.file, strerror(out->error));
 	if (file.follows && (last == '\n' || last == '\0') && save_is_cut(file.path, last)) {
 		output_add(out, &(char){ (char)last }, 1);
 		output_end(out, 0);
@@ -150,7 +152,8 @@ print_open(struct output *out, struct folder *folder, bool sync, unsigned group)
 		return;
 	}
 	if ((error = folder_open(folder, output_options.directory, sync)) != 0)
-		tool_fail(EX_CANTCREAT, "cannot use directory '%s': %s", output_options.directory, strerror(error));
+		tool_fail(error == EIO ? EX_IOERR : EX_CANTCREAT, "cannot use directory '%s': %s",
+		    output_options.directory, strerror(error));
 	output_open_folder(out, folder, group);
 }
 
@@ -159,7 +162,7 @@ print_close(struct output *out, struct folder *folder)
 {
 	output_close(out);
 	if (output_options.file != NULL)
-		close(file.fd);
+		tool_close(file.fd, output_options.file);
 	if (output_options.directory != NULL)
 		folder_close(folder);
 	format_report(&format);

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "output/sink.h"
+#include "tool/disk.h"
 
 /*
  * O_NONBLOCK belongs to the description, which other processes share: ours is
@@ -80,7 +81,7 @@ sink_sync(const struct output *out)
 {
 	if (out->kind == OUTPUT_FOLDER)
 		return folder_sync(out->folder);
-	return fdatasync(out->fd) == 0 || errno == EINVAL || errno == EROFS || errno == ENOSYS;
+	return disk_sync_data(out->fd) != DISK_FAILED;
 }
 
 bool

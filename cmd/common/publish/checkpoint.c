@@ -76,7 +76,7 @@ check_sample(const struct checkpoint *c, const char *sample, uint64_t at)
 static void
 check_file(const struct checkpoint *c, const struct saved *s, const struct stat *st)
 {
-	if ((json_int_t)st->st_dev != s->device || (json_int_t)st->st_ino != s->inode)
+	if ((json_int_t)st->st_ino != s->inode)	/* a remount can change the device number */
 		state_refuse(&c->state, "the file was replaced; delete the checkpoint to start over");
 	if (st->st_size < s->size)
 		state_refuse(&c->state, "the file was truncated; delete the checkpoint to start over");
@@ -163,7 +163,8 @@ checkpoint_open_followed(struct checkpoint *c, const char *path, const char *fil
 	follow_refuse_output(follow, path, "--checkpoint");
 	follow_start(follow);
 	if (path != NULL && !follow_is_saved(follow) && !follow_save(follow, &c->state))
-		tool_fail(EX_CANTCREAT, "cannot write checkpoint '%s': %s", path, strerror(errno));
+		tool_fail(c->resumed ? EX_IOERR : EX_CANTCREAT, "cannot write checkpoint '%s': %s", path,
+		    strerror(errno));
 }
 
 static bool
@@ -185,9 +186,9 @@ checkpoint_postpone(struct checkpoint *c)
 }
 
 bool
-checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records)
+checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records, bool force)
 {
-	if (is_up_to_date(c, position.offset))
+	if (is_up_to_date(c, position.offset) && !force)
 		return true;
 	if (c->follow != NULL)
 		return follow_save(c->follow, &c->state);

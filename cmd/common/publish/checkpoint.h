@@ -34,7 +34,7 @@ void	checkpoint_open_followed(struct checkpoint *c, const char *path, const char
 /* When checkpoint_save() has something to save, at most once a second; -1: never. */
 int64_t	checkpoint_time(const struct checkpoint *, uint64_t offset);
 void	checkpoint_postpone(struct checkpoint *c);	/* restarts that second; call it at each attempt to save */
-/* All before the position, so many records, is done.  false: errno tells why. */
-bool	checkpoint_save(struct checkpoint *, struct input_position, uint64_t records);
+/* All before the position, so many records, is done.  `force' also writes an unchanged one.  false: errno tells why. */
+bool	checkpoint_save(struct checkpoint *, struct input_position, uint64_t records, bool force);
 
 #endif

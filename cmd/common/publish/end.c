@@ -132,7 +132,7 @@ end_write_report(const struct sender *s, int status, const char *error)
 static struct send_verdict
 conclude(struct sender *s)
 {
-	const char *checkpoint_error = track_save(s);
+	const char *checkpoint_error = track_save(s, false);
 	struct verdict_facts facts = {
 		.shutdown = s->shutdown,
 		.totals = ledger_totals(&s->ledger),

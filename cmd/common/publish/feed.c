@@ -122,6 +122,19 @@ on_too_long(struct sender *s)
 	return true;
 }
 
+/* Saves the checkpoint before the first record.  On a full disk, every run would otherwise resend and then fail. */
+static bool
+can_checkpoint(struct sender *s)
+{
+	const char *error;
+
+	if (s->checkpoint.state.path == NULL || s->checkpoint.state.saved || input_peek(&s->in, NULL) != INPUT_RECORD ||
+	    (error = track_save(s, true)) == NULL)
+		return true;
+	sender_fail(s, EX_IOERR, "%s", error);
+	return false;
+}
+
 /* One record; false: there is nothing to do before the next turn. */
 static bool
 feed_one(struct sender *s)
@@ -276,7 +289,7 @@ feed_session(struct sender *s)
 		input_discard(&s->in, s->previewed);
 		s->previewed = 0;
 	}
-	while (feed_is_due(s) && may_feed(s) && feed_one(s))
+	while (feed_is_due(s) && may_feed(s) && can_checkpoint(s) && feed_one(s))
 		;
 	if (s->shutdown.signal != 0)
 		feed_held_lines(s);

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "publish/rejects.h"
+#include "tool/disk.h"
 #include "tool/save.h"
 #include "tool/tool.h"
 
@@ -82,7 +83,7 @@ follow_name(struct rejects *r)
 {
 	if (r->in_record || !named_has_moved(&r->file))
 		return true;
-	if (!rejects_sync(r))
+	if (!rejects_flush(r))
 		return false;
 	if (named_reopen(&r->file, false)) {
 		r->begun = r->detached = false;
@@ -106,8 +107,8 @@ begin(struct rejects *r)
 	const unsigned char *delimiter = r->delimiter.data;
 	bool cut = !r->begun && r->delimiter.len > 0 && save_is_cut(r->file.path, delimiter[r->delimiter.len - 1]);
 
-	if (!r->begun)
-		save_name(r->file.path);
+	if (!r->begun && r->file.follows && disk_sync_name(r->file.path) == DISK_FAILED)
+		r->error = errno;
 	if (!r->file.follows)	/* a descriptor may lack O_APPEND */
 		(void)lseek(r->file.fd, 0, SEEK_END);
 	r->begun = true;
@@ -140,10 +141,18 @@ rejects_write(struct rejects *r, uint64_t start, uint64_t end)
 bool
 rejects_sync(struct rejects *r)
 {
-	if (r->error == 0 && r->written && fsync(r->file.fd) == -1 && errno != EINVAL && errno != ENOTSUP)
+	if (r->error == 0 && r->written && disk_sync(r->file.fd) == DISK_FAILED)
 		r->error = errno;
 	errno = r->error;
 	r->written = false;
+	return r->error == 0;
+}
+
+bool
+rejects_flush(struct rejects *r)
+{
+	if (rejects_sync(r) && r->begun && !disk_flush(r->file.fd))
+		r->error = errno;
 	return r->error == 0;
 }
 

@@ -36,6 +36,7 @@ bool	rejects_write(struct rejects *, uint64_t start, uint64_t end);
 /* Writes a record that is too long to be kept, piece by piece. */
 bool	rejects_write_piece(struct rejects *, struct rmq_bytes piece, bool last);
 bool	rejects_sync(struct rejects *);
+bool	rejects_flush(struct rejects *r);	/* syncs, and also checks for an error that only a close reports */
 void	rejects_close(struct rejects *);
 
 #endif

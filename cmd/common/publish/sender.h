@@ -95,7 +95,7 @@ bool	track_write_reject(struct sender *s, uint64_t number);		/* sets errno on fa
 void	track_refuse(struct sender *s, uint64_t number, int status, struct rmq_bytes why);
 void	track_extend(struct sender *s);		/* adds the blank lines or "]" after the last record to that record */
 void	track_settle(struct sender *s);		/* call it after ledger_update() */
-const char *track_save(struct sender *s);	/* saves the checkpoint; returns an error message, or NULL */
+const char *track_save(struct sender *s, bool force);	/* see checkpoint_save(); returns an error message, or NULL */
 
 /* Counts the undelivered records of a pipe, and writes them to the reject file.  `status' is that of the error. */
 void	unsent_report(struct sender *s, int status);

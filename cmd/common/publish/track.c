@@ -71,14 +71,15 @@ track_settle(struct sender *s)
 
 /* A rejected record must be on the disk before the checkpoint passes it. */
 const char *
-track_save(struct sender *s)
+track_save(struct sender *s, bool force)
 {
 	static char why[1024];
+	bool is_last = s->shutdown.stage != SEND_READING && s->ledger.counts.unsettled == 0;
 
 	checkpoint_postpone(&s->checkpoint);
-	if (!rejects_sync(&s->rejects))
+	if (!(is_last ? rejects_flush(&s->rejects) : rejects_sync(&s->rejects)))
 		snprintf(why, sizeof why, "cannot write reject file '%s': %s", s->rejects.name, strerror(errno));
-	else if (checkpoint_save(&s->checkpoint, ledger_position(&s->ledger), ledger_done(&s->ledger)))
+	else if (checkpoint_save(&s->checkpoint, ledger_position(&s->ledger), ledger_done(&s->ledger), force))
 		return NULL;
 	else if (errno == ESTALE)
 		snprintf(why, sizeof why,

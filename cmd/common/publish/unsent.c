@@ -86,7 +86,7 @@ unsent_report(struct sender *s, int status)
 	reject_unsettled(s);
 	partial = !s->in.whole ? reject_buffered(s) : s->in.records == 0 ? s->in.buffer.len : 0;
 	ledger_note_read(&s->ledger, s->in.records);
-	error = rejects_sync(&s->rejects) ? s->rejects.write_error : s->rejects.error;
+	error = rejects_flush(&s->rejects) ? s->rejects.write_error : s->rejects.error;
 	if (error != 0 && status != EX_IOERR)
 		tool_warn("cannot write reject file '%s': %s", s->rejects.name, named_strerror(error));
 	/* The count is printed only if there are records that the earlier error message did not cover. */

@@ -199,7 +199,7 @@ watch_times(struct sender *s)
 	enum send_timeout timeout = shutdown_check_time(&s->shutdown, s->link.was_up, now);
 	const char *error;
 
-	if (save_at >= 0 && now >= save_at && (error = track_save(s)) != NULL)
+	if (save_at >= 0 && now >= save_at && (error = track_save(s, false)) != NULL)
 		sender_fail(s, EX_IOERR, "%s", error);
 	if (timeout == SEND_FLUSH_EXPIRED)
 		rmq_set_flow(s->mq, RMQ_FLOW_HOLD);

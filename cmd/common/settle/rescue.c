@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "settle/rescue.h"
+#include "tool/disk.h"
 #include "tool/plural.h"
 #include "tool/save.h"
 #include "tool/tool.h"
@@ -72,7 +73,8 @@ rescue_commit(struct rescue *r)
 {
 	if (r->pending == 0)
 		return;
-	if (r->error == 0 && (fflush(r->file) != 0 || fsync(fileno(r->file)) == -1))
+	if (r->error == 0 && (fflush(r->file) != 0 || disk_sync(fileno(r->file)) != DISK_DONE ||
+	    !disk_flush(fileno(r->file))))
 		r->error = errno;
 	if (r->error != 0) {
 		tool_warn("cannot save a backup of %zu message%s in '%s': %s", r->pending, plural(r->pending), r->path,

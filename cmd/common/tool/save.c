@@ -10,8 +10,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tool/disk.h"
 #include "tool/encoding.h"
 #include "tool/save.h"
+#include "tool/tool.h"
 #include "tool/trust.h"
 
 static bool
@@ -60,38 +62,34 @@ append_to(const char *path, const char *text)
 	return written(fd, fd != -1 && write_all(fd, text));
 }
 
-/* The mode of what was there before, if it is to be kept, in spite of umask(2). */
+/* Restores the previous file's mode in spite of umask(2).  Where that is refused, any mode that is no wider will do. */
+static bool
+restore_mode(int fd, mode_t mode)
+{
+	struct stat st;
+
+	return fchmod(fd, mode) == 0 || (fstat(fd, &st) == 0 && (st.st_mode & 0777 & ~mode) == 0);
+}
+
 static int
 write_new(const char *path, const char *text, mode_t mode, bool keep_mode)
 {
 	int fd = open(path, O_WRONLY | O_CLOEXEC | O_NOCTTY | O_CREAT | O_EXCL, mode);
 
-	return written(fd, fd != -1 && (!keep_mode || fchmod(fd, mode) == 0) && write_all(fd, text) && fsync(fd) == 0);
-}
-
-/* A rename is certain once the directory is on the disk; where a directory cannot be synced, nothing can be done. */
-static void
-sync_directory(char *path)
-{
-	char *slash = strrchr(path, '/');
-	int fd;
-
-	if (slash != NULL)
-		slash[slash == path] = '\0';
-	fd = open(slash != NULL ? path : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (fd == -1)
-		return;
-	(void)fsync(fd);
-	close(fd);
+	return written(fd, fd != -1 && (!keep_mode || restore_mode(fd, mode)) && write_all(fd, text) &&
+	    disk_sync(fd) == DISK_DONE && disk_flush(fd));
 }
 
 void
 save_name(const char *path)
 {
-	char copy[PATH_MAX];
+	static bool warned;
 
-	if (strlcpy(copy, path, sizeof copy) < sizeof copy)
-		sync_directory(copy);
+	if (disk_sync_name(path) != DISK_FAILED || warned)
+		return;
+	tool_warn("warning: cannot sync the directory of '%s': %s; a crash may undo its changes", path,
+	    strerror(errno));
+	warned = true;
 }
 
 bool
@@ -102,7 +100,7 @@ save_directory(const char *path)
 	if (mkdir(path, 0700) == -1)
 		return errno == EEXIST;
 	if (snprintf(parent, sizeof parent, "%s/../", path) < PATH_MAX)
-		sync_directory(parent);
+		save_name(parent);
 	return true;
 }
 
@@ -118,7 +116,7 @@ name_draft(const char *path, char draft[PATH_MAX])
 
 /* It is locked before anybody can find it; where a file system has no locks there is none. */
 static int
-replace(char *path, const char *text, mode_t mode, bool keep_mode)
+replace(const char *path, const char *text, mode_t mode, bool keep_mode)
 {
 	char beside[PATH_MAX];
 	int fd, why;
@@ -131,14 +129,14 @@ replace(char *path, const char *text, mode_t mode, bool keep_mode)
 	(void)unlink(beside);
 	fd = write_new(beside, text, mode, keep_mode);
 	if (fd != -1)
-		(void)flock(fd, LOCK_EX | LOCK_NB);
+		(void)disk_lock(fd, LOCK_EX);
 	if (fd == -1 || rename(beside, path) == -1) {
 		why = errno;
 		(void)unlink(beside);
 		errno = why;
 		return written(fd, false);
 	}
-	sync_directory(path);
+	save_name(path);
 	return fd;
 }
 

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tool/disk.h"
 #include "tool/encoding.h"
 #include "tool/named.h"
 #include "tool/save.h"
@@ -44,11 +45,19 @@ open_or_make(const struct state *s)
 	return fd;
 }
 
-/* Where a file system has no locks there is none. */
+/* Where a file system has no locks there is none.  NFS has an exclusive one only for a file that is open to write. */
 static void
 lock(struct state *s)
 {
-	s->busy = flock(s->fd, LOCK_EX | LOCK_NB) == -1 && errno == EWOULDBLOCK;
+	enum disk_result result = disk_lock(s->fd, LOCK_EX);
+	int fd;
+
+	if (result == DISK_FAILED && (fd = trust_open(s->path, O_RDWR, 0)) != -1) {
+		close(s->fd);
+		s->fd = fd;
+		result = disk_lock(fd, LOCK_EX);
+	}
+	s->busy = result == DISK_BUSY;
 	if (s->busy)
 		state_refuse(s, "another process is using the checkpoint");
 }
@@ -64,7 +73,7 @@ take(struct state *s, struct stat *st)
 		if (!S_ISREG(st->st_mode))
 			state_refuse(s, "it is not a regular file");
 		lock(s);
-		if (named_is_file(s->path, st))
+		if (named_is_open(s->path, s->fd))
 			return;
 		close(s->fd);
 	}
@@ -115,6 +124,7 @@ state_save(struct state *s, const char *text)
 		return false;
 	close(s->fd);
 	s->fd = fd;
+	s->saved = true;
 	return true;
 }
 
@@ -126,7 +136,7 @@ state_is_busy(const struct state *s, const char *path)
 
 	if (path == NULL || s->path != NULL || (fd = trust_open(path, O_RDONLY, 0)) == -1)
 		return s->busy;
-	busy = flock(fd, LOCK_SH | LOCK_NB) == -1 && errno == EWOULDBLOCK;
+	busy = disk_lock(fd, LOCK_SH) == DISK_BUSY;
 	close(fd);
 	return busy;
 }

@@ -16,6 +16,7 @@ struct state {
 	const char	*what;		/* goes on, for messages: "orders.txt" */
 	int		 fd;		/* of the file that is locked */
 	bool		 busy;		/* another process holds the lock */
+	bool		 saved;		/* this run has written the file */
 };
 
 /* What the last run left, NULL: nothing yet.  Exits 73 or 78 with a message if the file cannot be used. */

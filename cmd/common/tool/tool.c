@@ -45,7 +45,7 @@ static const struct opt standard[] = {
 static const struct opt	*groups[TOOL_GROUPS + 2];
 static char		 command[64];	/* "send", "queue stat": whatever name it was called by */
 static struct self	 self = { .name = "rmq-tools", .groups = groups };
-static bool		 ends_with_separator;
+static bool		 ends_with_separator, close_failed;
 
 void (*tool_make_room)(void);
 void (*tool_on_start)(const struct tool *tool, char **arguments);
@@ -165,14 +165,23 @@ tool_usage(const char *fmt, ...)
 	exit(EX_USAGE);
 }
 
+void
+tool_close(int fd, const char *path)
+{
+	if (close(fd) == 0)
+		return;
+	tool_warn("cannot write file '%s': %s", path, strerror(errno));
+	close_failed = true;
+}
+
 int
 tool_end(int status)
 {
-	if ((fflush(stdout) == EOF || fclose(stdout) == EOF) && status == EX_OK) {
+	if (fflush(stdout) == EOF ? status == EX_OK : fclose(stdout) == EOF && status <= EX_FEWER) {
 		tool_warn("cannot write standard output: %s", strerror(errno));
 		return EX_IOERR;
 	}
-	return status;
+	return close_failed && status <= EX_FEWER ? EX_IOERR : status;
 }
 
 /* Lines for the scripts in completions/. */

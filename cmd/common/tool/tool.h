@@ -91,6 +91,8 @@ extern void (*tool_on_start)(const struct tool *tool, char **arguments);
 
 bool	tool_lacks_command(void);	/* the arguments end with "--", as when a variable after it is unset */
 
+/* Closes a file that was written.  A failure is printed, and tool_end() then returns EX_IOERR in place of 0 or 1. */
+void	tool_close(int fd, const char *path);
 /* Flushes and closes standard output; the status, or EX_IOERR if that failed. */
 int	tool_end(int status);
 

@@ -268,7 +268,7 @@ joblog_close(struct joblog *log)
 {
 	joblog_flush(log, false);
 	rmq_buffer_free(&log->pending);
-	if (log->file.fd != -1)
-		close(log->file.fd);
+	if (log->file.fd != -1 && close(log->file.fd) == -1)
+		count_line(log, false);
 	log->file.fd = -1;
 }

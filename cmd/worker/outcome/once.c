@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tool/disk.h"
 #include "tool/encoding.h"
 #include "tool/named.h"
 #include "tool/save.h"
@@ -107,7 +108,7 @@ take(struct once *o)
 
 	if ((o->fd = trust_open(o->path, O_RDWR | O_APPEND | O_CREAT, 0600)) == -1)
 		return false;
-	if (flock(o->fd, LOCK_EX | LOCK_NB) == 0) {
+	if (disk_lock(o->fd, LOCK_EX) == DISK_DONE) {
 		if (named_is_open(o->path, o->fd))
 			return true;
 		errno = EWOULDBLOCK;
@@ -165,7 +166,7 @@ append(struct once *o)
 		if (n > 0)
 			done += (size_t)n;
 	}
-	return fdatasync(o->fd) == 0;
+	return disk_sync_data(o->fd) == DISK_DONE;
 }
 
 /* After an error nobody knows what the file has, so nothing is added to it. */
@@ -292,5 +293,5 @@ once_close(struct once *o)
 	forget(o, o->count);
 	free(o->lines);
 	rmq_buffer_free(&o->fresh);
-	close(o->fd);
+	tool_close(o->fd, o->path);
 }

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: MIT */
+/* disk - syncs and locks files, and classifies the result; errno is set unless that is DISK_DONE */
+#ifndef TOOL_DISK_H
+#define TOOL_DISK_H
+
+#include <stdbool.h>
+
+/* DISK_BUSY means that another process holds the lock.  A failed sync may have dropped the data, so never retry it. */
+enum disk_result { DISK_DONE, DISK_BUSY, DISK_UNSUPPORTED, DISK_FAILED };
+
+enum disk_result disk_sync(int fd);
+enum disk_result disk_sync_data(int fd);
+enum disk_result disk_sync_name(const char *path);	/* syncs the directory before the path's last slash */
+enum disk_result disk_lock(int fd, int kind);		/* LOCK_EX or LOCK_SH; never waits */
+/* Closes a duplicate of fd, because some mounts store data only at a close.  Returns false if that close fails. */
+bool	disk_flush(int fd);
+
+#endif
