@@ -77,14 +77,14 @@ has_lines() { # COUNT PATTERN FILE
 	queue declare --queue-type quorum mixed.b
 	queue declare --queue-type classic mixed.c
 	send -q mixed.d x
-	mark before
+	mark "before.$$"
 	run -0 queue check -W 60 'mixed.*' 'app.*'
 	[[ $output == "QUEUE OK - mixed.a: ready 0, consumers unknown (AMQP does not count a stream's consumers); mixed.b: ready 0, consumers 0; "* ]]
 	run -2 queue check -W 60 --min-consumers 1 'mixed.*'
 	run -0 queue stat 'mixed.*'
 	[ "${lines[*]}" = 'mixed.a 0 0 mixed.b 0 0 mixed.c 0 0 mixed.d 1 0' ]
-	mark after
-	entries_between before after >entries
+	mark "after.$$"
+	entries_between "before.$$" "after.$$" >entries
 	has_lines 0 . entries
 }
 
