@@ -20,10 +20,10 @@ setup() {
 	fill "$q.jobs" 16
 	queue declare "$q.idle"
 	seq -f %05000g 32 | tee sent | send -q "$q" -l
-	export AMQP_URL=$through$vhost?heartbeat=3
+	export AMQP_URL="$through$vhost?heartbeat=3"
 	spawn idle receive -q "$q.idle" -W 16
 	spawn jobs worker -q "$q.jobs" -p 16 -c 16 sleep 1
-	receive -q "$q" -c 32 2>reader.err | while read -r line; do echo "$line" && sleep 0.5; done >got
+	receive -q "$q" -c 32 2>reader.err | while read -r line; do echo "$line"; sleep 0.5; done >got
 	cmp sent got
 	expect_status 0 idle
 	expect_status 0 jobs
