@@ -345,7 +345,7 @@ is_interrupted() {
 	mkdir -p other volume/lost+found
 	echo text >other/notes
 	run -0 spool flush other
-	[ "$output" = "spool: warning: 'other' is not a spool, so nothing was sent; name the directory of --spool" ]
+	[ "$output" = "spool flush: warning: 'other' is not a spool, so nothing was sent; name the directory of --spool" ]
 	[ "$(ls other)" = notes ]
 	run -0 spool flush volume
 	[ -z "$output" ]
