@@ -36,8 +36,8 @@ struct connection {
 	size_t			 in_start, in_end, in_size;
 	bool			 in_filled;	/* by the last read: there may be more */
 	uint64_t		 bytes_read;
-	bool			 reads_ahead;	/* see connection_read_ahead() */
 	size_t			 max_ahead;	/* bytes; the buffer can be a quarter larger */
+	bool			 reads_ahead;	/* see connection_read_ahead() */
 	bool			 keeps_input;	/* see connection_keep_input() */
 	bool			 unparsed;	/* no connection_peek() has run out of input since the last read */
 	size_t			 left_at_end;	/* what was not taken yet when the other side had ended */
