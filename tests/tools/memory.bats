@@ -1,0 +1,119 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# Consumers under a memory limit. Linux does not enforce ulimit -m, so the cases can see how much is used.
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+teardown() { end_spawned; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=memory_$BATS_TEST_NUMBER
+	warning='warning: messages take more than half of the memory limit of 4 MiB; raise the limit'
+	export ASAN_OPTIONS=${ASAN_OPTIONS:-}:quarantine_size_mb=1:malloc_context_size=0
+}
+
+send_bodies() { # COUNT SIZE ARG...
+	local i
+	for ((i = 1; i <= $1; i++)); do printf '%0*d\n' "$2" "$i"; done >sent
+	send -l "${@:3}" <sent
+}
+
+limited() { (ulimit -m 4096 && exec "$@"); }                              # COMMAND...
+mebibytes() { awk "/^$1/ { print int(\$2 / 1024) }" "/proc/$2/status"; } # FIELD PID
+has_resident() { [ "$(mebibytes VmRSS "$recv_pid")" -ge "$1" ]; }         # MIB
+
+# With a limit of 48 MiB and a stalled reader, the receiver grows by an amount in this range, and then prints all.
+expect_read_ahead() { # LEAST_MIB MOST_MIB ARG...
+	local before
+	mkfifo fifo
+	exec 7<>fifo
+	spawn recv bash -c 'ulimit -m 49152; exec receive "$@" >fifo' - -F '%s\n' -c 61 "${@:3}"
+	await 10 send -e amq.direct -r "$q" first 2>/dev/null
+	read -r -t 60 _ <&7
+	before=$(mebibytes VmRSS "$recv_pid")
+	send_bodies 60 1000000 -e amq.direct -r "$q"
+	await 10 has_resident $((before + $1))
+	sleep 3 # for any further growth
+	echo "from $before to $(mebibytes VmRSS "$recv_pid") MiB"
+	run ! has_resident $((before + $2))
+	timeout 60 head -n 60 <&7 | cmp - sent
+	expect_status 0 recv
+	[ ! -s recv.err ]
+}
+
+# bats test_tags=slow
+@test "a receiver reads ahead a quarter of the memory limit" {
+	queue declare --queue-type quorum "$q"
+	queue bind "$q" amq.direct "$q"
+	expect_read_ahead 12 24 -q "$q"
+}
+
+# bats test_tags=slow
+@test "a receiver reads ahead half of the memory limit from a temporary queue" {
+	expect_read_ahead 24 44 -e amq.direct -r "$q"
+}
+
+@test "a worker has a batch in its own memory once, and the job's input is a file" {
+	local before
+	queue declare "$q"
+	spawn work worker -q "$q" --batch 100,5m sh -c 'test -f /dev/stdin && cmp - sent && echo same'
+	await_consumers 10 1 "$q"
+	before=$(mebibytes VmHWM "$work_pid")
+	send_bodies 100 300000 -q "$q"
+	await_log same work.out
+	[ $(($(mebibytes VmHWM "$work_pid") - before)) -lt 50 ]
+}
+
+@test "a batch stays in the queue if its input file cannot be written" {
+	send_bodies 3 100000 -q "$q"
+	run -71 bash -c "trap '' XFSZ; ulimit -f 150; exec worker -q $q -c 3 --batch 3,5m touch ran"
+	[ "${lines[0]}" = 'worker: cannot run touch: File too large' ]
+	[ ! -e ran ]
+	await_depth 10 3 "$q"
+}
+
+@test "the warning counts a batch's input file, and names --batch" {
+	send_bodies 30 100000 -q "$q"
+	run -0 limited worker -q "$q" -c 30 --batch 15,5m -p 15 true
+	[ "$output" = "worker: $warning, or lower --batch or --prefetch" ]
+}
+
+@test "a worker warns once of its prefetched messages, before any job has ended" {
+	send_bodies 30 100000 -q "$q"
+	spawn work bash -c 'ulimit -m 4096; exec worker "$@"' - -q "$q" -P 8 --order-by routing-key --until-empty \
+		sh -c 'until [ -e go ]; do sleep 0.1; done'
+	await_log 'memory limit' work.err
+	touch go
+	expect_status 0 work
+	[ "$(grep memory work.err)" = "worker: $warning, or lower --prefetch" ]
+}
+
+@test "a resident worker warns of its prefetched messages" {
+	send_bodies 30 100000 -q "$q"
+	spawn work bash -c 'ulimit -m 4096; exec worker "$@"' - -q "$q" -p 30 --resident sh -c 'exec cat >/dev/null'
+	await_log "$warning, or lower --prefetch" work.err
+}
+
+@test "a peek warns of the messages that it keeps because of their delivery limit" {
+	queue declare --queue-type quorum "$q"
+	limits_classic || skip "since 4.3 a peek does not count against the delivery limit"
+	send_bodies 30 100000 -q "$q"
+	run -0 limited receive -q "$q" --peek --delivery-limit 2 -F '%S\n'
+	[[ $output != *memory* ]]
+	await_depth 10 30 "$q"
+	run -0 limited receive -q "$q" --peek --delivery-limit 2 -F '%S\n'
+	[[ $output == *"receive: $warning, or lower --prefetch"* ]]
+}
+
+@test "messages that are done no longer count" {
+	send_bodies 36 200000 -q "$q"
+	run -0 limited worker -q "$q" -c 12 -p 2 true
+	[ -z "$output" ]
+	run -0 limited worker -q "$q" -c 12 -p 2 --batch 2 true
+	[ -z "$output" ]
+	run -0 limited receive -q "$q" -c 12 --transform "wc -c"
+	[[ $output != *memory* ]]
+}
