@@ -5,6 +5,7 @@ import os
 import re
 import socket
 import subprocess
+import tempfile
 import time
 import urllib.parse
 
@@ -20,27 +21,35 @@ def script(*words):
                           stderr=subprocess.DEVNULL, text=True)
 
 
+def start_broker(state: str) -> None:
+    """Replaces the environment with one that names only the broker to measure with."""
+    words = """. "$1/scripts/isolate.bash"
+        isolate_with_notice "$1" run
+        AMQP_URL=$("$1/scripts/broker" up --tls) || exit_without_broker run
+        AMQP_URL=$AMQP_URL env -0"""
+    result = subprocess.run(["bash", "-c", words, "bash", ROOT], stdout=subprocess.PIPE,
+                            env={**os.environ, "BROKER_DIR": state})
+    if result.returncode != 0:
+        raise SystemExit(result.returncode)
+    os.environ.clear()
+    os.environb.update(entry.partition(b"=")[::2] for entry in result.stdout.split(b"\0") if entry)
+
+
 class Broker:
-    """The one of AMQP_URL, else the one that scripts/broker has up, else a new one of its that goes at the end."""
+    """A new one of scripts/broker that goes at the end, or with BROKER_BACKEND=url the one of AMQP_URL."""
 
     def __init__(self, build):
-        self.build, self.ours, self.link = build, False, None
-        self.near = self.url = os.environ.get("AMQP_URL") or self.from_script()
+        self.build, self.link = build, None
+        self.state = tempfile.TemporaryDirectory(prefix="rmq-tools-bench.")
+        start_broker(os.path.join(self.state.name, "broker"))
+        self.near = self.url = os.environ["AMQP_URL"]
         self.tls = script("tls-url").stdout.strip()  # empty if it has no such listener
-        os.environ["AMQP_URL"] = self.url
-
-    def from_script(self):
-        if script("status").returncode != 0:
-            script("up", "--tls").check_returncode()
-            self.ours = True
-        return script("url").stdout.strip()
 
     def end(self):
         self.delay(0)
         self.queue("delete", QUEUE, check=False)
-        if self.ours:
-            os.environ.pop("AMQP_URL")
-            script("down")
+        script("down")
+        self.state.cleanup()
 
     def version(self):
         """The broker says it before anybody has logged in."""

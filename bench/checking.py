@@ -28,7 +28,7 @@ def await_samples(bench: Any, env: dict[str, str]) -> None:
 
 
 def check(bench: Any) -> str:
-    api = os.environ.get("AMQP_MANAGEMENT_URL") or script("management-url").stdout.strip()
+    api = script("management-url").stdout.strip()
     if not api or not have("pika") or script("can", "vhosts").returncode != 0:
         return "Needs pika, the management plugin and control of the broker."
     few, many = 11, bench.scaled(1500)

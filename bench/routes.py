@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 """exchange route among many bindings, beside a download of the same bindings with curl."""
 
-import os
 import shlex
 import subprocess
 import urllib.parse
@@ -21,7 +20,7 @@ for n in range(int(sys.argv[2])):
 
 
 def route(bench: Any) -> str:
-    api = os.environ.get("AMQP_MANAGEMENT_URL") or script("management-url").stdout.strip()
+    api = script("management-url").stdout.strip()
     if not api or not have("pika") or not have("curl") or script("can", "vhosts").returncode != 0:
         return "Needs pika, curl, the management plugin and control of the broker."
     size, count = bench.scaled(10000), bench.rounds(11)

@@ -25,7 +25,7 @@ def curl_cases(api: str, url: str) -> list[Case]:
 
 
 def sandbox(bench: Any) -> str:
-    api = os.environ.get("AMQP_MANAGEMENT_URL") or script("management-url").stdout.strip()
+    api = script("management-url").stdout.strip()
     if not api or not have("curl"):
         return "Needs curl and the management plugin."
     cases = curl_cases(api, bench.broker.url)

@@ -8,8 +8,7 @@
 #	setup_file() { new_vhost; }
 #	teardown() { end_spawned; }
 #
-# Run by hand, a file uses the broker of AMQP_URL, or the one that scripts/broker has up, and the
-# programs in RMQ_BIN, default build/dev/bin.
+# Run by hand, a file uses the broker that scripts/broker has up, and the programs in RMQ_BIN, default build/dev/bin.
 
 tests=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 broker=$tests/../scripts/broker
@@ -18,9 +17,16 @@ spawned=()
 spawned_errors=()
 least_wait=60
 
-# LeakSanitizer guesses the size of a loaded library's thread-local storage from its address, and crashes with status 1
-# if that is 16 bytes into a page.
-export LSAN_OPTIONS=intercept_tls_get_addr=0
+# shellcheck source=tests/harness/entry.bash
+. "$tests/harness/entry.bash"
+# shellcheck source=tests/harness/sanitizers.bash
+. "$tests/harness/sanitizers.bash"
+
+# Each case loads this file again, and inherits the environment of setup_file.
+if [ -z "${RMQ_ENTRY:-}" ]; then
+	enter_tests
+	log_sanitizer_reports
+fi
 
 # Before each command, bats' trap takes a dozen steps to find out whether to trace it. Most commands are bats' own,
 # which it never traces, so leaving the trap out for them saves a tenth or more of a file's CPU time.
@@ -34,20 +40,19 @@ fi
 # Seeds every generator; scripts/test --soak chooses a new one.
 export RMQ_SEED=${RMQ_SEED:-1}
 
-# Export AMQP_URL with a virtual host named after the test, t_NAME, and its name as VHOST. It is
-# empty, unless the broker is not under our control: then the URL stays as it is.
+# Enter a virtual host named after the test, t_NAME; see enter_vhost.
 new_vhost() {
-	local url
-	url=${AMQP_URL:-$("$broker" url)} || return
-	VHOST=${RMQ_TEST_VHOST:-t_$(basename "$BATS_TEST_FILENAME" .bats)}
-	VHOST=${VHOST//-/_}
-	if "$broker" can vhosts; then
-		"$broker" vhosts "$VHOST" && url=$("$broker" url "$VHOST") || return
-	else
-		VHOST=
-		[[ ${url#*://} == */* ]] || url+=/%2F # helpers put others in its place
-	fi
-	export AMQP_URL=$url VHOST
+	local name=${RMQ_TEST_VHOST:-t_$(basename "$BATS_TEST_FILENAME" .bats)}
+	enter_vhost "${name//-/_}"
+}
+
+# Run a command without the variables of this run of bats, so that it can start tests of its own.
+outside_tests() { # COMMAND...
+	local name hidden=()
+	for name in "${!BATS_@}" "${!RMQ_@}" "${!CTEST_@}" BROKER_KEEP_LOGS; do
+		[ "$name" = RMQ_BIN ] || hidden+=(-u "$name")
+	done
+	env "${hidden[@]}" PATH="${PATH//"$BATS_LIBEXEC:"/}" "$@" 3>&-
 }
 
 # For setup_file: build programs without sanitizers in $PLAIN, and make them the ones that the file tests.

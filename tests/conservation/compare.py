@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Runs repeatable scenarios with two builds on the broker of AMQP_URL, and prints how their results differ.
+"""Runs repeatable scenarios with two builds on the tests' broker, and prints how their results differ.
 
 The results are each command's status, output and number of warnings, and the messages that pika then finds in each
 queue.
@@ -25,6 +25,9 @@ from account import Broker, order_is_promised, saved_numbers, suffixes_in_use
 from generate import Generator
 from run import run_script
 from scenario import QUEUES
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "harness"))
+from entry import enter_vhost  # noqa: E402
 
 ATTEMPTS = 5  # a difference counts only if it appears each time, because the broker has races of its own
 
@@ -128,4 +131,5 @@ def main():
 
 
 if __name__ == "__main__":
+    enter_vhost()
     sys.exit(main())

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Runs generated scenarios with the programs in PATH and the broker of AMQP_URL, and prints the smallest failure."""
+"""Runs generated scenarios with the programs in PATH and the tests' broker, and prints the smallest failure."""
 
 import argparse
 import contextlib
@@ -22,6 +22,9 @@ from hypothesis import strategies
 from account import Broker, violations
 from generate import Generator
 from scenario import QUEUES
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "harness"))
+from entry import enter_vhost  # noqa: E402
 
 SCRIPT_SECONDS = 180
 EXAMPLES_PER_ROUND = 50
@@ -149,4 +152,5 @@ def main():
 
 
 if __name__ == "__main__":
+    enter_vhost()
     sys.exit(main())

@@ -7,6 +7,7 @@ Start it with "scripts/cluster enter" or "scripts/cluster run". It tests the pro
 
 import argparse
 import contextlib
+import os
 import random
 import shutil
 import subprocess
@@ -94,6 +95,9 @@ def parse_options():
 
 def main():
     options = parse_options()
+    own = subprocess.run([CLUSTER, "url"], capture_output=True, text=True)
+    if own.returncode or own.stdout.strip() != os.environ.get("AMQP_URL"):
+        sys.exit('test: cannot use AMQP_URL: it is not that of "scripts/cluster enter" or "scripts/cluster run"')
     if subprocess.call([CLUSTER, "can-partition"]):
         print("no partitions, because network namespaces are not available")
         options.faults = [fault for fault in options.faults if fault not in plan.PARTITIONS] or sys.exit(1)

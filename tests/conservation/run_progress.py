@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Runs the scenarios of plans.py with the programs in PATH and the broker of AMQP_URL, and prints each failure.
+"""Runs the scenarios of plans.py with the programs in PATH and the tests' broker, and prints each failure.
 
 They mostly wait, so all scenarios of a round run at once, and failures are not shrunk.
 """
@@ -8,9 +8,13 @@ They mostly wait, so all scenarios of a round run at once, and failures are not 
 import argparse
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from plans import Planner
 from run import play
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "harness"))
+from entry import enter_vhost  # noqa: E402
 
 SCRIPT_SECONDS = 600  # more than the bounds of any plan
 
@@ -31,4 +35,5 @@ def main() -> int:
 
 
 if __name__ == "__main__":
+    enter_vhost()
     sys.exit(main())

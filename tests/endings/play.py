@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 """usage: play.py [-v] [PATTERN...]
 
-Plays the cells of expected.md with the programs in PATH and the broker of AMQP_URL, and prints those that fail.
+Plays the cells of expected.md with the programs in PATH and the tests' broker, and prints those that fail.
 A PATTERN is a regular expression for names such as "move Q T: Working, TERM". With -v, every cell is printed.
 """
 
@@ -24,7 +24,8 @@ from urllib.parse import urlsplit
 import pika
 
 sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parents[1] / "faults"))
+sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("faults", "harness")]
+from entry import enter_vhost  # noqa: E402
 from kinds import KINDS, PATIENCE, wait_until  # noqa: E402
 from phases import PhaseProxy  # noqa: E402
 
@@ -144,4 +145,5 @@ def main(arguments):
 
 
 if __name__ == "__main__":
+    enter_vhost()
     sys.exit(main(sys.argv[1:]))

@@ -19,6 +19,9 @@ import subprocess
 import sys
 import time
 
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "harness"))
+from entry import enter_vhost  # noqa: E402
+
 SEED = int(os.environ.get("RMQ_SEED", random.randrange(1 << 30)))
 PATTERN = r"^\d{4}-"
 MAX_MESSAGE = 2000
@@ -185,4 +188,5 @@ def main(steps):
 
 
 if __name__ == "__main__":
+    enter_vhost()
     main(int(sys.argv[1]))

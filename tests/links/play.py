@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Plays the cells of expected.md with the programs in PATH and the broker of AMQP_URL, and prints those that fail."""
+"""Plays the cells of expected.md with the programs in PATH and the tests' broker, and prints those that fail."""
 
 import argparse
 import contextlib
@@ -23,7 +23,8 @@ import pika
 
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
-sys.path += [str(HERE.parent / "faults"), str(HERE.parent / "endings")]
+sys.path += [str(HERE.parent / folder) for folder in ("faults", "endings", "harness")]
+from entry import enter_vhost  # noqa: E402
 from kinds import wait_until  # noqa: E402
 from link import Link  # noqa: E402
 from messages import Messages  # noqa: E402
@@ -185,4 +186,5 @@ def main():
 
 
 if __name__ == "__main__":
+    enter_vhost()
     sys.exit(main())

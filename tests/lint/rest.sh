@@ -8,7 +8,7 @@ trap 'rm -rf "$tmp"' EXIT
 unset RMQ_CASE RMQ_SKIPPED
 
 mkdir -p "$tmp/scripts" "$tmp/tests/helpers"
-cp scripts/test "$tmp/scripts/" && cp -R tests/harness "$tmp/tests/" && cd "$tmp" || exit
+cp scripts/test scripts/isolate.bash "$tmp/scripts/" && cp -R tests/harness "$tmp/tests/" && cd "$tmp" || exit
 for stand_in in scripts/bootstrap scripts/broker tests/helpers/peer_server.py; do
 	printf '#!/bin/sh\necho\n' > $stand_in
 	chmod +x $stand_in

@@ -53,7 +53,7 @@ refuses() { # VERSION
 
 # shellcheck disable=SC2154 # set by spawn_proxy
 @test "the version that the broker of AMQP_URL announces" {
-	unset BROKER_BACKEND
+	export BROKER_BACKEND=url
 	[ "$(scripts/broker version)" = "$(peer version)" ]
 	run -99 scripts/test
 	spawn_proxy --product RabbitMQ/3.8.2

@@ -24,7 +24,7 @@ in_bash() { # LINE: what may stand for its last word, one a line
 }
 
 in_fish() { # LINE
-	HOME=$PWD fish --no-config -c 'source $argv[1]/rmq-tools.fish; complete -C $argv[2]' "$scripts" "$1" | cut -f 1
+	HOME=$PWD XDG_CONFIG_HOME=$PWD/.config fish --no-config -c 'source $argv[1]/rmq-tools.fish; complete -C $argv[2]' "$scripts" "$1" | cut -f 1
 }
 
 completes() { # SHELL

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Checks the contract of worker --attempts in each cell of LIMITS x MODES x RETRIES, on the broker of AMQP_URL.
+"""Checks the contract of worker --attempts in each cell of LIMITS x MODES x RETRIES, on the tests' broker.
 
 usage: worker_contract.py PREFIX...     runs the cells whose names, RETRY.MODE.LIMIT, begin with a PREFIX
 """
@@ -15,6 +15,9 @@ import sys
 import time
 
 import pika
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
+from entry import enter_vhost  # noqa: E402
 
 # A time limit grows with each restart, so that a slow machine gets its work done too.
 LIMITS = {
@@ -156,4 +159,5 @@ def main():
     return 0 if results and all(results) else 1
 
 
+enter_vhost()
 sys.exit(main())

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Checks `exchange route` against generated topologies. Needs AMQP_URL, AMQP_MANAGEMENT_URL and an empty virtual host.
+"""Checks `exchange route` against generated topologies. Needs a broker with the management plugin.
 
 Nothing here knows the routing rules: each message is published, and the queues that get it are the expected answer.
 """
@@ -10,11 +10,15 @@ import json
 import random
 import subprocess
 import sys
+from pathlib import Path
 
 import pika
 
 from broker import Broker
 from generate import Resource
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "harness"))
+from entry import enter_vhost  # noqa: E402
 
 WORDS = ["a", "a", "b", "b", "", "*", "#"]
 HEADERS = ["n", "kind", "x-zone"]
@@ -113,4 +117,5 @@ def main():
 
 
 if __name__ == "__main__":
+    enter_vhost()
     sys.exit(main())

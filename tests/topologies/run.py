@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: MIT
-"""Checks `queue info` against generated topologies. Needs AMQP_URL, AMQP_MANAGEMENT_URL and an empty virtual host."""
+"""Checks `queue info` against generated topologies. Needs a broker with the management plugin."""
 
 import argparse
 import collections
 import json
 import sys
+from pathlib import Path
 
 from broker import Broker
 from experiment import Experiment
 from generate import Topology
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "harness"))
+from entry import enter_vhost  # noqa: E402
 
 BATCH = 100  # topologies that share each wait
 
@@ -74,4 +78,5 @@ def main():
 
 
 if __name__ == "__main__":
+    enter_vhost()
     sys.exit(main())
