@@ -118,6 +118,29 @@ cron_gives() { # EXPECTED PROGRAMS QUEUE-TYPE COMMAND-LINE
 	[[ $output == *'DIFFERENT in no queue: 1,'* ]]
 }
 
+# Makes a folder of programs whose send drops a line, but only in the run of the scenario that has this number.
+loses_in_run() { # FOLDER NUMBER
+	mkdir "$1"
+	ln -s "$programs"/* "$1"
+	rm "$1/send"
+	install /dev/stdin "$1/send" <<-END
+		#!/bin/sh
+		pwd >>"$PWD/$1/runs"
+		[ "\$(sort -u "$PWD/$1/runs" | wc -l)" -eq $2 ] || exec "$programs/send" "\$@"
+		sed 1d | "$programs/send" "\$@"
+	END
+}
+
+@test "one loss fails the comparison, unless the old release loses in that scenario too" {
+	loses_in_run once 1
+	run -1 compare "$programs" once --scenarios 0
+	[[ $output == *'DIFFERENT in no queue: 1,'* ]]
+	loses_in_run new 1
+	loses_in_run old 3
+	run -0 compare old new --scenarios 0
+	[[ $output == 'scenario 0: both releases can lose messages'* ]]
+}
+
 @test "a release that the history lacks is status 69" {
 	run -69 "$tests/compat/build-release" . 0.0.0
 	[ "${lines[-1]}" = 'the git history here does not have release 0.0.0' ]

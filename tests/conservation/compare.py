@@ -29,7 +29,8 @@ from scenario import QUEUES
 sys.path.append(str(Path(__file__).resolve().parents[1] / "harness"))
 from entry import enter_vhost  # noqa: E402
 
-ATTEMPTS = 5  # a difference counts only if it appears each time, because the broker has races of its own
+ATTEMPTS = 5  # a difference other than a loss counts only if it appears each time, because the broker has races
+OLD_RUNS = 20  # further chances for the old release to lose a message in a scenario where the new one has
 
 
 def observe(scenario, programs):
@@ -71,24 +72,47 @@ class Comparison:
                 return reason
         return None
 
-    def attempt(self, scenario):
+    def attempt(self, scenario, survivors):
+        """Returns the differences and the logs. Appends the surviving bodies of both runs to survivors."""
         with ThreadPoolExecutor() as pool:
             (old, old_log), (new, new_log) = pool.map(observe, [scenario] * 2, [self.options.old, self.options.new])
+        survivors.append((results.surviving(old), results.surviving(new)))
         log = [*(f"old: {line}" for line in old_log), *(f"new: {line}" for line in new_log)]
         return list(dict.fromkeys([*results.losses(old, new), *results.differences(old, new)])), log
 
+    def old_release_loses(self, scenario, survivors):
+        """Whether a run of the old release lacks a message that another run has kept."""
+        kept = set().union(*itertools.chain(*survivors))
+        further = (results.surviving(observe(scenario, self.options.old)[0]) for _ in range(OLD_RUNS))
+        return any(bodies != kept for bodies in itertools.chain((old for old, _ in survivors), further))
+
+    def confirm(self, number, scenario, found, log, survivors):
+        """Plays the scenario again, and returns the differences that count, with a log."""
+        lost, loss_log = [each for each in found if each.loss], log
+        for _ in range(ATTEMPTS - 1):
+            again, log = self.attempt(scenario, survivors)
+            if not lost:
+                lost, loss_log = [each for each in again if each.loss], log
+            if not (found := [each for each in found if each in again]):
+                break
+        if lost and not any(each.loss for each in found):
+            if not self.old_release_loses(scenario, survivors):
+                return lost + found, loss_log
+            print(f"scenario {number}: both releases can lose messages, such as these {lost[0].text:.160}")
+        return found, log
+
     def check(self, number, scenario):
-        found, log = self.attempt(scenario)
+        survivors = []
+        found, log = self.attempt(scenario, survivors)
         self.counts["scenarios"] += 1
         self.reasons.update(set(map(self.reason, found)) - {None})
         found = [each for each in found if not self.reason(each) and each.kind() not in self.reported]
         if not found:
             return
-        for _ in range(ATTEMPTS - 1):
-            again, log = self.attempt(scenario)
-            if not (found := [each for each in found if each in again]):
-                self.counts["races"] += 1
-                return
+        found, log = self.confirm(number, scenario, found, log, survivors)
+        if not found:
+            self.counts["races"] += 1
+            return
         self.counts["differences"] += 1
         self.reported.update(each.kind() for each in found)
         notes = [f"scenario {number}, on a {scenario.queue.name} queue"]
