@@ -30,8 +30,8 @@ from kinds import KINDS, PATIENCE, wait_until  # noqa: E402
 from phases import PhaseProxy  # noqa: E402
 
 STOPS = {"TERM": signal.SIGTERM, "INT": signal.SIGINT, "-W": None}
-# Seconds; the next is used only after TooLate. They stay well below 10 s, after which a program may rightly give up on
-# the silent proxy.
+# Seconds; the next is used only after a late run. They stay well below 10 s, after which a program may rightly give up
+# on the silent proxy.
 TIME_LIMITS = 3, *[6] * 15
 MARGIN = 1.5  # seconds of -W that must remain when the phase is reached
 PARALLEL = 24  # most cells wait for a time limit
@@ -40,10 +40,6 @@ PARALLEL = 24  # most cells wait for a time limit
 class Cell(namedtuple("Cell", "command kind phase stop status")):
     def __str__(self):
         return f"{self.command}: {self.phase}, {self.stop}"
-
-
-class TooLate(Exception):
-    """The program did not reach its phase well within its time limits, so the run says nothing about the cell."""
 
 
 def read_table():
@@ -78,29 +74,31 @@ def await_reaction(process):
 
 
 def stop_in_phase(cell, kind, proxy, limit):
-    """Returns the exit status, which is negative for a signal."""
+    """Returns the exit status, which is negative for a signal, and whether the run was late.
+
+    A late run did not reach its phase well within its time limits, so the table does not state its status.
+    """
     started = time.monotonic()
     with running(kind, proxy.address, 600 if STOPS[cell.stop] else limit) as process:
         wait_until(lambda: proxy.reached.is_set() or process.poll() is not None)
         await_reaction(process)
-        if not proxy.reached.is_set() and "timed out" in kind.text("stderr"):
-            raise TooLate(kind.text("stderr"))
+        late = not proxy.reached.is_set() and "timed out" in kind.text("stderr")
         if STOPS[cell.stop]:
             process.send_signal(STOPS[cell.stop])
-        elif time.monotonic() - started > limit - MARGIN:
-            raise TooLate(kind.text("stderr"))
-        elif proxy.reached.is_set():
-            with contextlib.suppress(subprocess.TimeoutExpired):
-                process.wait(proxy.connected_at + limit + 0.1 - time.monotonic())
-        assert proxy.reached.is_set(), f"the phase was not reached: {kind.text('stderr')}"
+        else:
+            late |= time.monotonic() - started > limit - MARGIN
+            if proxy.reached.is_set():
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    process.wait(proxy.connected_at + limit + 0.1 - time.monotonic())
+        assert late or proxy.reached.is_set(), f"the phase was not reached: {kind.text('stderr')}"
         await_reaction(process)
         proxy.resumed.set()
-        return process.wait(PATIENCE)
+        return process.wait(PATIENCE), late
 
 
-def judge(cell, kind, status):
+def judge(cell, kind, status, late):
     shown = "sig" if -status == STOPS[cell.stop] else str(status)
-    if shown != cell.status:
+    if shown != cell.status and not late:
         yield f"the status is {shown}, not {cell.status}"
     if status > 1 and not kind.text("stderr"):
         yield "the failure is not explained"
@@ -114,33 +112,36 @@ def play_once(cell, limit):
           pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])) as peer,
           contextlib.closing(KINDS[cell.kind](shlex.split(cell.command), Path(folder), peer.channel())) as kind,
           contextlib.closing(PhaseProxy(cell.phase, kind)) as proxy):
-        return list(judge(cell, kind, stop_in_phase(cell, kind, proxy, limit))), kind.text("stderr")
+        status, late = stop_in_phase(cell, kind, proxy, limit)
+        return list(judge(cell, kind, status, late)), kind.text("stderr"), late
 
 
 def play(cell):
-    """Returns what is wrong, and the program's standard error."""
-    for limit in TIME_LIMITS:
+    """Returns what is wrong, the program's standard error, and the number of repeats."""
+    for repeats, limit in enumerate(TIME_LIMITS):
         try:
-            return play_once(cell, limit)
-        except TooLate as late:
-            stderr = str(late)
+            wrong, stderr, late = play_once(cell, limit)
         except Exception:
-            return [traceback.format_exc(-1)], ""
-    return ["the phase was not reached within any time limit"], stderr
+            return [traceback.format_exc(-1)], "", repeats
+        if wrong or not late:
+            return wrong, stderr, repeats
+    return ["the phase was not reached within any time limit"], stderr, repeats
 
 
 def main(arguments):
     signal.signal(signal.SIGINT, signal.default_int_handler)  # the programs would inherit an ignored SIGINT
     patterns, table = [word for word in arguments if word != "-v"] or [""], read_table()
-    cells, failed = [], 0
+    cells, failed, repeats = [], 0, []
     for pattern in patterns:
         cells += [cell for cell in table if re.search(pattern, str(cell))] or sys.exit(f"no cell matches {pattern}")
     with ThreadPoolExecutor(PARALLEL) as pool:
-        for cell, (wrong, stderr) in zip(cells, pool.map(play, cells)):
+        for cell, (wrong, stderr, repeated) in zip(cells, pool.map(play, cells)):
             failed += bool(wrong)
+            repeats.append(repeated)
             if wrong or "-v" in arguments:
                 print(f"{cell}: {'; '.join(wrong) or cell.status}", *stderr.splitlines(), sep="\n    ", flush=True)
-    print(f"{failed} of {len(cells)} cells failed")
+    print(f"{failed} of {len(cells)} cells failed; {sum(repeats)} late runs were repeated,",
+          f"at most {max(repeats)} for one cell")
     return bool(failed)
 
 

@@ -12,7 +12,10 @@ setup() {
 	need_steady_broker
 }
 
-play() { "$tests/endings/play.py" "$@" 3>&-; } # [PATTERN...]
+play() { # [PATTERN...]
+	run -0 "$tests/endings/play.py" "$@" 3>&- || { echo "$output"; false; }
+	echo "# $output" >&3
+}
 
 @test "a sender that gets SIGTERM loses no message" {
 	play '--spool .*: Refusing, TERM' '--reject-file F: Working, TERM'
@@ -20,6 +23,21 @@ play() { "$tests/endings/play.py" "$@" 3>&-; } # [PATTERN...]
 
 @test "a consumer with --until-done that gets SIGTERM loses no message, and exits with 1" {
 	play '--until-done.*: Working, TERM' '^worker -e .*--until-done.*: Silent, TERM'
+}
+
+@test "a late run is counted, and its messages are accounted for" {
+	cd "$BATS_TEST_TMPDIR"
+	install /dev/stdin work-publish <<-END
+		#!/bin/sh
+		mkdir "$PWD/late\$LATE_STATUS" 2>/dev/null || exec "$(command -v work-publish)" "\$@"
+		echo timed out >&2
+		exit "\$LATE_STATUS"
+	END
+	cell='^work-publish -q Q msg-00: Silent, TERM'
+	LATE_STATUS=69 PATH=$PWD:$PATH run -0 "$tests/endings/play.py" "$cell"
+	[[ $output == '0 of 1 cells failed; 1 late runs were repeated'* ]]
+	LATE_STATUS=0 PATH=$PWD:$PATH run -1 "$tests/endings/play.py" "$cell"
+	[[ $output == *'0 sent and 0 spooled'* ]]
 }
 
 # bats test_tags=slow
