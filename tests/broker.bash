@@ -74,6 +74,7 @@ need_control() { # CONTROL...
 }
 
 # For a case that tests a time limit shorter than the pauses of scripts/test --stress, which then wait for its end.
+# In the first tier, use the tag "timing" instead, which also keeps the load of other tests away.
 need_steady_broker() {
 	[ -n "${RMQ_PAUSE_LOCK:-}" ] || return 0
 	read -r _ < <(exec flock -s "$RMQ_PAUSE_LOCK" sh -c "echo; exec tail -s 0.1 --pid=$$ -f /dev/null >/dev/null" 3>&-)
@@ -367,8 +368,10 @@ permit() { manage_user set_permissions "$1" "${VHOST:-/}" "${@:2}"; } # NAME CON
 delete_guest() { manage_user delete_user "$1"; }                       # NAME
 
 # The function behind the rabbitmqctl command of this name; see private_ctl for why eval is faster.
-manage_user() { # FUNCTION ARG...
+# The prefix keeps the tests from changing or deleting a real user.
+manage_user() { # FUNCTION NAME ARG...
 	local arguments
+	[[ $2 == rmq-test-* ]] || { echo "the name of user '$2' must begin with rmq-test-" >&2; return 1; }
 	printf -v arguments '<<"%s"/utf8>>, ' "${@:2}"
 	"$broker" ctl eval "ok = rabbit_auth_backend_internal:$1(${arguments//\\/\\\\}<<\"test\">>)." >/dev/null
 }

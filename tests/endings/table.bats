@@ -17,10 +17,12 @@ play() { # [PATTERN...]
 	echo "# $output" >&3
 }
 
+# bats test_tags=timing
 @test "a sender that gets SIGTERM loses no message" {
 	play '--spool .*: Refusing, TERM' '--reject-file F: Working, TERM'
 }
 
+# bats test_tags=timing
 @test "a consumer with --until-done that gets SIGTERM loses no message, and exits with 1" {
 	play '--until-done.*: Working, TERM' '^worker -e .*--until-done.*: Silent, TERM'
 }
