@@ -48,7 +48,8 @@ def shut_down(connection, how):
 
 def set_watermark(fraction):
     subprocess.run([BROKER, "ctl", "eval", f"vm_memory_monitor:set_vm_memory_high_watermark({fraction})."], check=True,
-                   stdout=subprocess.DEVNULL, env={**os.environ, "AMQP_URL": "", "BROKER_DIR": os.environ["SMALL_DIR"]})
+                   stdout=subprocess.DEVNULL,
+                   env={**os.environ, "BROKER_BACKEND": "private", "BROKER_DIR": os.environ["SMALL_DIR"]})
 
 
 class Relay:
