@@ -114,7 +114,7 @@ refuses() { # REASON, of the last line of the file
 	rm "$file"
 	run -78 send --context here x
 	[ "$output" = "send: cannot use context 'here': cannot read $file: No such file or directory" ]
-	run send --connect-timeout 1ms x
+	run send --port 1 --connect-timeout 1ms x
 	[[ $output != *config* ]]
 	unset HOME
 	run -78 send --context here x

@@ -175,7 +175,7 @@ received_at_most() { # BOUND OPTION
 	need_strace
 	need_ptrace
 	export XDG_CONFIG_HOME=$BATS_TEST_TMPDIR
-	strace -f -qq -o "$opened" env -u AMQP_URL send --connect-timeout 1ms hello || true
+	strace -f -qq -o "$opened" env -u AMQP_URL send --port 1 --connect-timeout 1ms hello || true
 	[ "$(grep -c rmq-tools/config "$opened")" -eq 1 ]
 	strace -f -qq -o "$opened" send -q costs hello
 	run -1 grep rmq-tools/config "$opened"
