@@ -66,23 +66,6 @@ lock(const char *dir)
 	return result == DISK_DONE;
 }
 
-/* Whether the directory has files, but no part of a spool.  An empty volume is a spool that no sender has used yet. */
-static bool
-is_other_directory(const char *dir)
-{
-	DIR *d = opendir(dir);
-	const struct dirent *file;
-	bool has_files = false;
-
-	if (d == NULL)
-		return false;
-	while ((file = readdir(d)) != NULL && strcmp(file->d_name, STORE_NEW) != 0 &&
-	    strcmp(file->d_name, STORE_FAILED) != 0)
-		has_files = has_files || (file->d_name[0] != '.' && strcmp(file->d_name, "lost+found") != 0);
-	closedir(d);
-	return has_files && file == NULL;
-}
-
 /* What a sender was writing when it was killed. */
 static void
 remove_abandoned(const char *dir)
@@ -120,11 +103,8 @@ spool_flush(const char *dir, const char *id)
 	size_t before;
 
 	(void)id;
-	if (is_other_directory(dir) && access(dir, W_OK) == 0) {
-		tool_warn("warning: '%s' is not a spool, so nothing was sent; name the directory of --spool", dir);
+	if (!shelf_open(dir))
 		return EX_OK;
-	}
-	shelf_open(dir);
 	if (!lock(dir)) {
 		if (connect_verbose)
 			tool_warn("another process is already flushing spool '%s'", dir);

@@ -19,11 +19,33 @@
 
 enum { PIECE = 64 * 1024 };
 
-void
+/* Whether the directory has files, but no part of a spool.  An empty volume is a spool that no sender has used yet. */
+static bool
+is_other_directory(const char *dir)
+{
+	DIR *d = opendir(dir);
+	const struct dirent *file;
+	bool has_files = false;
+
+	if (d == NULL)
+		return false;
+	while ((file = readdir(d)) != NULL && strcmp(file->d_name, STORE_NEW) != 0 &&
+	    strcmp(file->d_name, STORE_FAILED) != 0 && strcmp(file->d_name, STORE_BAD) != 0)
+		has_files = has_files || (file->d_name[0] != '.' && strcmp(file->d_name, "lost+found") != 0);
+	closedir(d);
+	return has_files && file == NULL;
+}
+
+bool
 shelf_open(const char *dir)
 {
+	if (is_other_directory(dir) && access(dir, W_OK) == 0) {
+		tool_warn("warning: '%s' is not a spool; name the directory of --spool", dir);
+		return false;
+	}
 	if (!store_open(dir, false))
 		tool_fail(EX_NOINPUT, "cannot open spool '%s': %s", dir, strerror(errno));
+	return true;
 }
 
 static int

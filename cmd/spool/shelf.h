@@ -16,7 +16,8 @@ struct shelf {
 	size_t	 count;
 };
 
-void	shelf_open(const char *dir);	/* exits 66 with a message if there is no such spool */
+/* Warns and returns false for a directory of other files.  Exits with 66 if the spool cannot be opened. */
+bool	shelf_open(const char *dir);
 void	shelf_list(struct shelf *, const char *dir, const char *which);		/* exits likewise */
 void	shelf_free(struct shelf *);
 int64_t	shelf_age(const char *dir, const char *which, const char *name);	/* seconds; 0: it is gone */

@@ -41,7 +41,10 @@ spool_status(const char *dir, const char *id)
 	struct shelf s;
 
 	(void)id;
-	shelf_open(dir);
+	if (!shelf_open(dir)) {
+		puts("waiting 0");
+		return EX_OK;
+	}
 	shelf_list(&s, dir, STORE_NEW);
 	printf("waiting %zu", s.count);
 	if (s.count > 0)
@@ -75,7 +78,8 @@ spool_retry(const char *dir, const char *id)
 {
 	struct shelf s;
 
-	shelf_open(dir);
+	if (!shelf_open(dir) && id == NULL)
+		return EX_OK;
 	if (id != NULL) {
 		check_id(id);
 		retry(dir, id);
@@ -94,7 +98,7 @@ spool_drop(const char *dir, const char *id)
 {
 	static const char *const shelves[] = { STORE_FAILED, STORE_BAD, STORE_NEW };
 
-	shelf_open(dir);
+	(void)shelf_open(dir);
 	check_id(id);
 	for (size_t i = 0; i < sizeof shelves / sizeof shelves[0]; i++) {
 		if (shelf_remove(dir, shelves[i], id))

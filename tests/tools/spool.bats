@@ -341,11 +341,17 @@ is_interrupted() {
 	receive -q archive --until-empty | diff - <(for night in 1 2 3; do backup 2>&1; done)
 }
 
-@test "flush warns of a directory of other files, and leaves it alone" {
+@test "every command warns of a directory of other files, and leaves it alone" {
 	mkdir -p other volume/lost+found
 	echo text >other/notes
+	[ "$(spool status other 2>status.err)" = 'waiting 0' ]
+	grep -q 'is not a spool' status.err
+	run -0 spool retry other
+	[[ $output == *'is not a spool'* ]]
+	run -66 spool retry other notes
+	run -66 spool drop other notes
 	run -0 spool flush other
-	[ "$output" = "spool flush: warning: 'other' is not a spool, so nothing was sent; name the directory of --spool" ]
+	[ "$output" = "spool flush: warning: 'other' is not a spool; name the directory of --spool" ]
 	[ "$(ls other)" = notes ]
 	run -0 spool flush volume
 	[ -z "$output" ]
