@@ -67,7 +67,7 @@ ends_with_anchor(const char *regex, size_t len)
 
 /* Translates one alternative of a regular expression.  Repetitions and classes such as \d become "*". */
 static void
-translate(const char *at, size_t len, bool whole, struct rmq_buffer *glob)
+translate(const char *at, size_t len, bool whole, bool dot_is_wildcard, struct rmq_buffer *glob)
 {
 	bool at_start = *at == '^', at_end = ends_with_anchor(at, len);
 	const char *end = at + len - at_end;
@@ -83,6 +83,8 @@ translate(const char *at, size_t len, bool whole, struct rmq_buffer *glob)
 			append(glob, "*");
 		} else if (strspn(at + (*at == '.' || at[1] == '?'), "*+?") > 0) {
 			append(glob, "*");
+		} else if (*at == '.' && dot_is_wildcard && at[strcspn(at, "[]")] != ']') {
+			append(glob, "?");
 		} else if (*at != '(' && *at != ')') {
 			match_append(glob, at, 1);
 		}
@@ -113,7 +115,7 @@ matches_as_regex(const struct condition *c, struct rmq_bytes text, struct rmq_bu
 
 	for (size_t len; (is_regex || splits) && at < end; at += len + 1) {
 		len = strcspn(at, splits ? "|" : "");
-		translate(at, len, c->test == TEST_EQUAL && !anchored, &glob);
+		translate(at, len, c->test == TEST_EQUAL && !anchored, is_regex, &glob);
 		matches = matches || compare_glob(line, glob.data);
 		append(&glob, line.len < text.len ? "*" : "");	/* unlike "$", a glob must match the line end too */
 		suggest(c, &glob, spelling);
