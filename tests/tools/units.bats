@@ -91,6 +91,10 @@ loses_nothing() { # OPTIONS COMMAND
 	await_depth 10 5 "$queue"
 }
 
+@test "systemd allows a collector more than the two minutes that its stop can take" {
+	[ "$(sed -n 's/^TimeoutStopSec=//p' "$units/rmq-collect@.service")" -gt 120 ]
+}
+
 @test "the follower is restarted after a refusal and after SIGHUP" {
 	for code in 67 76 77 78; do run ! is_final follow $code; done
 	grep -x RestartForceExitStatus=SIGHUP "$units/rmq-follow@.service"
