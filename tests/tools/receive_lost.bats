@@ -60,12 +60,14 @@ expect_printed() { # FILE
 	spawn_proxy --reset cut-here
 	stall_receiver 12 1000000 -e amq.direct -r "$key" -c 14 --heartbeat 2
 	publish cut-here
-	sleep 7 # past the start of reading ahead, and the heartbeat timeout
+	await_log 'warning: the connection has ended; the reconnect waits until its messages are printed' recv.err
+	sleep 5 # past the heartbeat timeout
 	await 10 sleeps "$recv_pid"
 	touch go
 	await_log reconnected recv.err
 	publish last
 	expect_printed <(cat sent && echo last)
+	[ "$(grep -c 'the reconnect waits' recv.err)" -eq 1 ]
 }
 
 # bats test_tags=slow

@@ -168,6 +168,7 @@ on_lost(struct receiver *r, const struct rmq_event *e)
 	if (!scan_stopping(&r->scan) && !rmq_failed(r->mq) && !e->taken_back)
 		tool_warn("%s", words);
 	causes_reported(e);
+	r->loss_warned = false;
 	r->in_doubt = r->in_doubt || has_doubt(r, e);
 	if (r->peek != NULL && !peek_lost(r->peek))
 		receiver_stop(r);
@@ -240,6 +241,15 @@ holds(struct receiver *r)
 	return !scan_stopping(&r->scan) && (!due || full || hooks_pending(r->hooks) > 0);
 }
 
+static void
+warn_delayed_reconnect(struct receiver *r)
+{
+	if (!r->backlog || r->loss_warned || !rmq_loss_pending(r->mq))
+		return;
+	tool_warn("warning: the connection has ended; the reconnect waits until its messages are printed");
+	r->loss_warned = true;
+}
+
 /* Handles the session's events.  While deliveries must wait, other events are still taken, as they come first. */
 static void
 take_events(struct receiver *r)
@@ -253,6 +263,7 @@ take_events(struct receiver *r)
 	if (holds(r) && rmq_pending(r->mq) && rmq_next(r->mq, &e))
 		active = on_event(r, &e) || active;
 	r->backlog = holds(r);
+	warn_delayed_reconnect(r);
 	if (r->peek != NULL && !scan_page(&r->scan, 0, r->empty.waiting == 0)) {
 		tool_warn(SCAN_ALARM);
 		receiver_stop(r);

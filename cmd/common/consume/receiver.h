@@ -47,6 +47,7 @@ struct receiver {
 	int64_t		 end_at, give_up_at;
 	int		 signal;
 	int64_t		 signal_at;
+	bool		 loss_warned;	/* the user was warned that the reconnect waits for that backlog */
 	bool		 hurried;	/* a signal or a time limit has asked for a quick stop */
 	bool		 timed_out;
 	bool		 ready_in_time;	/* the subscriptions were established before a stop was requested */
