@@ -126,7 +126,7 @@ reads_new_stream() { # LENGTH
 	"$broker" ctl close_all_connections -p "$VHOST" test
 	await_log 'connecting again' r.err
 	run ! strictly await_end "$r_pid" 65
-	"$broker" ctl clear_user_limits "$queue" all
+	"$broker" ctl clear_user_limits "rmq-test-$queue" all
 	put after
 	expect_status 0 r
 	delete_guest "rmq-test-$queue"
