@@ -181,6 +181,7 @@ static bool
 on_delivered(struct receiver *r, const struct rmq_delivery *d)
 {
 	link_delivered(&r->link, d);
+	r->got_delivery = true;
 	if (d->consumer < r->what->nqueues)
 		return deliver_message(r, d);
 	if (r->lookback == NULL)

@@ -53,7 +53,7 @@ static void
 hurry(struct receiver *r)
 {
 	r->hurried = true;
-	if (acknowledges(r))
+	if (acknowledges(r) && r->got_delivery)
 		rmq_hurry_within(r->mq, ARRIVAL_MS);
 	else
 		rmq_hurry(r->mq);

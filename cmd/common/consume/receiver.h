@@ -48,6 +48,7 @@ struct receiver {
 	int		 signal;
 	int64_t		 signal_at;
 	bool		 loss_warned;	/* the user was warned that the reconnect waits for that backlog */
+	bool		 got_delivery;	/* a whole message has arrived, so a stop may have acks to confirm */
 	bool		 hurried;	/* a signal or a time limit has asked for a quick stop */
 	bool		 timed_out;
 	bool		 ready_in_time;	/* the subscriptions were established before a stop was requested */
