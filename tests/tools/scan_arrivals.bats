@@ -28,10 +28,11 @@ send_mixed() { # COUNT LOWEST
 	seq "$1" | jq -c "{payload: tostring, properties: {priority: ($2 + . % (10 - $2))}}" | send -J -q "$q"
 }
 
-# A quorum queue's last count can overtake the delivery of the first arrival, and then leaves that one out.
+# A quorum queue's last count can overtake the deliveries of arrivals, and then leaves those out.
 discarded_and_left_50() { # COUNT
-	local before="move: discarded $1 messages of queue '$q'; " after=' still ready and not examined'
-	[[ $output == "${before}50$after" || ($kind == *quorum && $output == "${before}49$after") ]]
+	local summary="^move: discarded $1 messages of queue '$q'; ([0-9]+) still ready and not examined\$"
+	[[ $output =~ $summary ]]
+	[[ ${BASH_REMATCH[1]} -eq 50 || ($kind == *quorum && ${BASH_REMATCH[1]} -lt 50) ]]
 }
 
 @test "a peek prints no later arrival, and a repeated one every old message" {
@@ -74,6 +75,7 @@ discarded_and_left_50() { # COUNT
 		fill "$q" 100 $kind
 		run -0 with_arrivals 50 '' move --discard --filter 'body~*'
 		discarded_and_left_50 100
+		receive -q "$q" -c 50 -W 60 | sort -V | diff - <(seq -f new%.0f 50)
 	done
 }
 
