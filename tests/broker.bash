@@ -74,7 +74,7 @@ need_control() { # CONTROL...
 }
 
 # For a case that tests a time limit shorter than the pauses of scripts/test --stress, which then wait for its end.
-# In the first tier, use the tag "timing" instead, which also keeps the load of other tests away.
+# The tag "timing" does that too, and also keeps the load of other tests away.
 need_steady_broker() {
 	[ -n "${RMQ_PAUSE_LOCK:-}" ] || return 0
 	read -r _ < <(exec flock -s "$RMQ_PAUSE_LOCK" sh -c "echo; exec tail -s 0.1 --pid=$$ -f /dev/null >/dev/null" 3>&-)

@@ -82,6 +82,7 @@ refuse() { # OPTION... -- COMMAND
 	await 10 holds $((before - printed)) from
 }
 
+# bats test_tags=timing
 @test "receive-logs" {
 	refuse -- receive_logs -W 1
 }
@@ -101,6 +102,7 @@ refuse() { # OPTION... -- COMMAND
 	refuse -o 1 -- worker -q from -c 1 -- true
 }
 
+# bats test_tags=timing
 @test "queue and rpc-call" {
 	refuse -- queue stat from
 	refuse -s 75 -- rpc-call -q served -W 1 x

@@ -316,6 +316,7 @@ while True:
 	expect_status 0 recv
 }
 
+# bats test_tags=timing
 @test "a worker with one connection runs jobs, and says why it holds a failed message" {
 	worker --setup -q "$q"
 	printf 'good\nbad\n' | send -l -q "$q"

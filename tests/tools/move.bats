@@ -384,9 +384,8 @@ has_stalled() {
 	run -69 move --timeout 0.5 --target-url amqp://127.0.0.1:1 "$q" "$t"
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "a time limit and --rate: what comes after the last message is no delay" {
-	need_steady_broker
 	seq 2 | send -q "$q" -l
 	run -0 move --rate 0.5 --timeout 3.5 "$q" "$t"
 	seq 5 | send -q "$q" -l

@@ -82,6 +82,7 @@ drain() { receive -q "$1" --until-empty; }
 	[ "$(drain "$q")" = "$(seq 3)" ]
 }
 
+# bats test_tags=timing
 @test "a signal or the time limit ends a running command and keeps its message" {
 	seq 3 | send -l -q "$q"
 	spawn mover move --transform "sh -c 'echo \$\$ >pid; exec sleep 600'" "$q" "$t"

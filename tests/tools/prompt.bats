@@ -55,8 +55,8 @@ ways=(typed scripted wrapped unattended)
 	[[ $output == *'[x] Done'* && $output != *deleted* && $output != *Ctrl-C* ]]
 }
 
+# bats test_tags=timing
 @test "an interrupt during that worker's wait keeps the messages, and its time limit starts afterwards" {
-	need_steady_broker
 	fill "$q" 2
 	spawn_terminal worker "echo \$\$ >pid; exec worker -q $q"
 	await_log 'press Ctrl-C' worker.out

@@ -309,9 +309,8 @@ while True:
 	expect_status 0 consumed
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "what does not come is 1" {
-	need_steady_broker
 	queue declare "$q"
 	send -q "$q" one
 	run -1 queue wait --empty --timeout 1 "$q"

@@ -202,7 +202,7 @@ check_says() { # TEXT ARG...
 	expect_status 0 drained 180
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "statistics that are absent or never change are not an answer" {
 	queue declare q
 	for behaviour in zeroed absent frozen stateless partial; do

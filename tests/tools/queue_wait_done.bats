@@ -150,7 +150,7 @@ add_worker() {
 	delete_guest "rmq-test-$q"
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "a number of failed jobs that is unknown is not taken for zero" {
 	add_worker
 	queue declare --queue-type classic "$q"

@@ -101,6 +101,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 	exec 7<&-
 }
 
+# bats test_tags=timing
 @test "who has little time and a slow reader gives little back" {
 	send_wanted
 	for _ in 1 2 3; do

@@ -177,9 +177,8 @@ for line in sys.stdin:
 	[ "$(member expiration <got)" -le 9000 ]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "when the time is over nobody gets the request, in a classic and in a quorum queue" {
-	need_steady_broker
 	for type in classic quorum; do
 		peer drop "$q"
 		declare_queue "$q" "{\"x-queue-type\": \"$type\"}"

@@ -276,6 +276,7 @@ usual_limits() {
 	[ "$(turns 4)" -eq 0 ]
 }
 
+# bats test_tags=timing
 @test "who hangs up without a word may have taken the message: 75" {
 	spawn_turns
 	quietly send --eager -u "$url" -q eager x

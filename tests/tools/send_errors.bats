@@ -121,7 +121,7 @@ refuse_port=amqp://127.0.0.1:1
 	[[ ${lines[1]} == *" next-input-offset=0" ]]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "a message that is nacked is tried again as long as a lost connection, then 75" {
 	declare_queue full '{"x-max-length": 1, "x-overflow": "reject-publish"}'
 	run -0 send -q full x
@@ -134,7 +134,7 @@ refuse_port=amqp://127.0.0.1:1
 	[ "${lines[1]}" = "send: confirmed=0 returned=0 nacked=1 in-doubt=0 unsent=0 next-input-offset=0" ]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "a retry through an exchange warns once that other queues get duplicates" {
 	local warning="warning: a queue behind exchange 'crowded' refused a message; each retry also reaches the other queues"
 	cd "$BATS_TEST_TMPDIR"

@@ -42,8 +42,8 @@ backlog() { # TYPE COUNT
 	seq 12 | cmp - first.out
 }
 
+# bats test_tags=timing
 @test "--count is met within --timeout although the reader is slow" {
-	need_steady_broker
 	backlog quorum 50
 	mkfifo fifo
 	spawn recv sh -c 'exec receive -q "$0" -c 10 -W 2 >fifo' "$q"

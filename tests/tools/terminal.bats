@@ -40,6 +40,7 @@ shown() { tr '\r' '\n' <watched.out; }
 	await_log ' received, 0 %, [1-9][0-9]* h [0-5][0-9] min left, ' watched.out
 }
 
+# bats test_tags=timing
 @test "no progress where data may come out on the same terminal, and none of a job in the background" {
 	seq 3 | send -q "$queue" -l
 	run -0 on_terminal "receive -q $queue --timeout 2 | cat"

@@ -106,6 +106,7 @@ leaves_retry() { # TYPE NOTICE
 }
 
 # The quiet second outlasts each of these limits, so a slow start can only cause a status of 1.
+# bats test_tags=timing
 @test "a time limit that ends the wait for a publisher is no failure of --until-done" {
 	# shellcheck disable=SC2034 # used in eval
 	for limit in --timeout=1 --idle-timeout=0.8; do
