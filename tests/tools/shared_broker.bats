@@ -38,9 +38,16 @@ has_lines() { # COUNT PATTERN FILE
 		use_mock "${fault%:*}"
 		run -2 queue check -W 60 --max-unacked 5 'app.*'
 		[[ $output == 'QUEUE CRITICAL - app.60: ready 0, consumers 0, unacked 9 (max 5) | '* ]]
-		has_lines 1 "^/${fault%:*}/.*use_regex=true&name=app\.$" mock.out
+		has_lines 1 "^/${fault%:*}/.*use_regex=true&name=app\.\.\*$" mock.out
 		has_lines "${fault#*:}" "^/${fault%:*}/.*/app\.[0-9]" mock.out
 	done
+}
+
+@test "the listing's filter also has the parts of a glob that follow a wildcard" {
+	use_mock none
+	run -2 queue check -W 60 --max-unacked 5 '?p*.[0-9]*'
+	has_lines 1 'use_regex=true&name=p\.\*\.\.\*$' mock.out
+	has_lines 0 '/app\.[0-9]' mock.out
 }
 
 @test "without the list of live counts, each queue is asked for its own, if the broker has them" {

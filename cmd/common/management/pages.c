@@ -203,9 +203,10 @@ static void
 put_filter(FILE *out, char **globs)
 {
 	for (; *globs != NULL && ftell(out) < MAX_QUERY_BYTES; globs++) {
-		const char *part = *globs + strspn(*globs, "*?");
-
-		fprintf(out, "%.*s%s", (int)strspn(part, literal), part, globs[1] != NULL ? "%7C" : "");
+		for (const char *c = *globs; *c != '\0' && *c != '['; c++)
+			if (strchr(literal, *c) != NULL)
+				fprintf(out, "%c%s", *c, strchr(literal, c[1]) == NULL ? ".*" : "");
+		fputs(globs[1] != NULL ? "%7C" : "", out);
 	}
 }
 
