@@ -52,6 +52,7 @@ broker_refuses() { # [OPTION...]
 }
 
 # Runs SETUP in a sandbox, exports it to api.json and ctl.json, and runs CLEANUP. Leaves its name in `exported`.
+# rabbitmqctl exports every virtual host, so the case needs the tag "harm" for a broker that no other test changes.
 export_after() { # SETUP CLEANUP
 	exported=$(sandbox sh -ec 'eval "$1"; ./get "definitions/$RMQ_SANDBOX" >api.json
 		"$0" ctl export_definitions - >ctl.json; eval "$2"; echo "$RMQ_SANDBOX"' "$broker" "$@")
@@ -95,7 +96,7 @@ loads_shop() {
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=harm
 @test "an export of rabbitmqctl is loaded" {
 	need_control vhosts
 	define_shop
@@ -164,6 +165,7 @@ loads_shop() {
 	[ -z "$output" ]
 }
 
+# bats test_tags=harm
 @test "an export that was made beside a listener's exclusive queue is loaded" {
 	cat >scene <<-'END'
 		queue declare kept && queue bind kept amq.topic kept
@@ -181,6 +183,7 @@ loads_shop() {
 	done
 }
 
+# bats test_tags=harm
 @test "an export's missing internal exchange is explained, and loads with the entry that is shown" {
 	export_after 'exchange declare --internal "in\"ner" fanout && queue declare q && queue bind q "in\"ner"' true
 	run -78 sandbox --vhost "$exported" --definitions ctl.json true
