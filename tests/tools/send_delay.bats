@@ -38,12 +38,13 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 
 # bats test_tags=slow
 @test "--at: a time of day, and a date" {
-	local begin
-	begin=$(date -d '3 seconds' +%s)
-	send -q at --at "$(date -d "@$begin" +%T)" clock
-	send -q at --at "$(date -d "@$((begin + 1))" '+%F %T')" date
-	[ "$(receive -q at -c 2 --timeout 60)" = $'clock\ndate' ]
-	[ "$(date +%s)" -ge $((begin + 1)) ]
+	local format due
+	for format in %T '%F %T'; do
+		due=$((EPOCHSECONDS + 4))
+		send -q at --at "$(date -d "@$due" "+$format")" "$format"
+		[ "$(receive -q at -c 1 --timeout 60)" = "$format" ]
+		[ "$(date +%s)" -ge "$due" ]
+	done
 }
 
 @test "what was delayed once can be delayed again" {
