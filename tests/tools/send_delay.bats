@@ -7,7 +7,7 @@ load ../broker
 setup_file() { new_vhost; }
 setup() { cd "$BATS_TEST_TMPDIR" || return; }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "the shorter delay comes first, with all that the message had" {
 	send -q later --delay 5 -H n:int=5 --message-id a --priority 3 five
 	send -q later --delay 2s two
