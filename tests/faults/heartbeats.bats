@@ -45,10 +45,12 @@ setup() {
 	queue declare "$q"
 	# shellcheck disable=SC2094 # the writer waits for the sender's message
 	{
-		await_log 'connected to' sender.err
+		echo first # transient, so it is confirmed on arrival
+		await_depth 60 1 "$q" >&2
+		get_pika "$q" >/dev/null
 		kill -STOP "$proxy_pid"
 		seq -f %050000g 1
-	} | send -u "$through$past$vhost" -q "$q" -l -W 45 --heartbeat 17 -v 2>sender.err
+	} | send -u "$through$past$vhost" -q "$q" -l --transient -W 45 --heartbeat 17 -v 2>sender.err
 	grep "timed out waiting for a confirm" sender.err
 	receive -q "$q" --until-empty | cmp - <(seq -f %050000g 1)
 }
