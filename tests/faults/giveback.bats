@@ -49,7 +49,7 @@ counts_returns() { limits_classic; }
 }
 
 @test "worker -p 50, ended by SIGTERM" {
-	send_padded 100
+	send_padded 300
 	for n in $(seq $times); do
 		spawn w worker -q "$q" -p 50 -- sh -c 'cut -d " " -f 1 >>finished; echo >>begun; sleep 0.05'
 		await 10 eval '[ -s begun ]'
@@ -57,7 +57,7 @@ counts_returns() { limits_classic; }
 		expect_status 0 w
 		rm begun
 	done
-	all_there 100 finished
+	all_there 300 finished
 }
 
 @test "SIGUSR1: a worker that is paused and goes on" {

@@ -51,6 +51,13 @@ forget_users() {
 	for user in "${users[@]}"; do delete_guest "$user" 2>/dev/null || true; done
 }
 
+# The numbers from 1 to N. The last waits for the file "go", so that a sender cannot end before the fault.
+numbers() { # N
+	seq $(($1 - 1))
+	await 120 test -e go
+	echo "$1"
+}
+
 # A sender whose input is descriptor 7, and does not end; a first line of it has arrived.
 spawn_sender() { # ARG...
 	mkfifo fifo
@@ -80,16 +87,16 @@ spawn_sender() { # ARG...
 # bats test_tags=harm
 @test "a broker that is stopped in order and comes back: all arrives, each program says that it was away" {
 	need_control stop start
-	seq 20000 >file
 	declare_queue "$q"
 	declare_queue "$q.idle"
 	spawn idle receive -q "$q.idle"
 	await_consumers 60 1 "$q.idle"
 	spawn recv receive -q "$q"
-	spawn sender send -q "$q" -l -f file --rate 10000 --retry-time 5m -v --report report
+	spawn sender send -q "$q" -l -f <(numbers 20000 3>&-) --rate 10000 --retry-time 5m -v --report report
 	await 10 grep -q '^2000$' recv.out
 	undo=start_broker
 	"$broker" stop >/dev/null
+	touch go
 	start_broker
 	undo=
 	expect_status 0 sender 60
@@ -108,10 +115,10 @@ spawn_sender() { # ARG...
 @test "a network that goes away is noticed by its silence, and another way is taken" {
 	declare_queue "$q"
 	spawn_proxy
-	seq 3000 >file
-	spawn sender send -u "$through$past$vhost" -q "$q" -l -f file --rate 1000 --heartbeat 1 -v
+	spawn sender send -u "$through$past$vhost" -q "$q" -l -f <(numbers 3000 3>&-) --rate 1000 --heartbeat 1 -v
 	await 5 holds 500 "$q"
 	kill -STOP "$proxy_pid"
+	touch go
 	expect_status 0 sender 20
 	grep -q 'send: .*; connecting again$' sender.err
 	receive -q "$q" --until-empty | sort -nu | cmp - <(seq 3000)

@@ -139,14 +139,14 @@ late='no answer from 127.0.0.1:*: timed out'
 
 @test "basic.cancel: five seconds, then it is told what is not known" {
 	local unknown='cannot tell whether the last acknowledgements arrived: no answer from *: timed out waiting for a reply'
-	for queue in a b c; do seq 3 | work-publish -q "$q.$queue" -l; done
+	for queue in a b c d; do seq 3 | work-publish -q "$q.$queue" -l; done
 	table <<-EOS
 		60.31 | 75 | 9 | receive -q $q.a -W 1 | receive: $unknown
 		60.31 | 0 | 9 | receive -q $q -W 1 | receive: stopped while disconnected: no answer from *: timed out waiting for a reply
 		60.31 | 75 | 9 | worker -q $q.b -W 1 true | worker: $unknown
 		60.31 | 0 | 9 | receive_logs -W 1 | receive_logs: stopped while disconnected: no answer from *
 		60.31 | 75 | 9 | move -W 5 $q.c $q.to | move: *
-		20.41 | 75 | 6 | receive -q $q.b -c 1 -W 3 | receive: cannot tell whether the last acknowledgements arrived: no answer
+		20.41 | 75 | 6 | receive -q $q.d -c 1 -W 3 | receive: cannot tell whether the last acknowledgements arrived: no answer
 	EOS
 }
 
