@@ -90,11 +90,11 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 
 @test "a broker that dies while a command runs: the request is served again, and the caller knows that nothing will come" {
 	need_control kill start
-	age_queues
 	spawn s worker --reply -q "$q" -- sh -c 'echo begin >>log; until [ -e go ]; do sleep 0.05; done; cat'
 	await_consumers 10 1 "$q"
 	spawn c rpc-call -q "$q" -W 10m --no-expiration request
 	await_log begin log
+	age_queues # and the request, which is delivered before it is on the disk
 	killed=1
 	"$broker" kill >/dev/null 3>&-
 	expect_status 75 c 20

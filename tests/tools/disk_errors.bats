@@ -217,7 +217,7 @@ play() { # KIND...
 @test "a directory that cannot be synced is 74 before an ack, and one warning after a rename" {
 	break_disk dirsync "$EIO"
 	run -74 discard_run
-	[ "$(depth "$q")" -eq 1 ]
+	await_depth 60 1 "$q"
 	run -0 checkpoint_run
 	[ "$output" = "send: warning: cannot sync the directory of 'state': Input/output error; a crash may undo its changes" ]
 }

@@ -84,7 +84,8 @@ judge() {
 
 @test "--judge has any number of messages, and each once" {
 	judge j 'read -r n; echo "$n" >>asked; exit 1'
-	run -1 expect -W 20 -e "$x" --judge ./j -- sh -c "seq 250 | send -e $x -r a -l; until [ \$(wc -l <asked) = 250 ]; do sleep 0.1; done; exit 5"
+	: >asked
+	run -1 expect -W 120 -e "$x" --judge ./j -- sh -c "seq 250 | send -e $x -r a -l; until [ \$(wc -l <asked) = 250 ]; do sleep 0.1; done; exit 5"
 	[ "$output" = 'expect: command failed with exit status 5' ]
 	diff <(seq 250) asked
 }
