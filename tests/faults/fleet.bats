@@ -38,7 +38,7 @@ has_memory() { "$broker" ctl set_vm_memory_high_watermark 0.6 >/dev/null; }
 	await 60 fleet -c 2 "$q"
 	await 60 eval '[ "$(sort -un done | grep -c .)" -eq 200 ]'
 	await_depth 10 0 "$q"
-	fleet -c 2 "$q" drain
+	fleet -c 2 -W 60 "$q" drain
 	expect_status 0 a
 	expect_status 0 b
 	run -67 fleet "$q"

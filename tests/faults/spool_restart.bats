@@ -17,8 +17,8 @@ setup() {
 # Some brokers keep a transient exchange and its bindings; then the first flush delivers.
 @test "a flush keeps what a restart made unroutable; a durable exchange needs no retry" {
 	need_control stop start
-	receive_logs_topic -q "$q" -W 1 '#'
-	receive_logs_topic -q "$q.safe" -e safe_logs --durable -W 1 '#'
+	receive_logs_topic -q "$q" --until-empty '#'
+	receive_logs_topic -q "$q.safe" -e safe_logs --durable --until-empty '#'
 	"${broker:?}" stop
 	for n in {1..20}; do
 		emit_log_topic --spool transient --connect-timeout 100ms kern.critical "$n" || break

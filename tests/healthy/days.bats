@@ -24,7 +24,8 @@ load day
 	ln -sf collector.out runs
 	start collector receive_logs_topic -e app_logs --durable -q "$queue" -F '%s\n' '#'
 	for body in $(bodies cron 5 | tee -a sent); do
-		observed emit_log_topic -e app_logs --durable --spool outgoing backup.ok "$body"
+		observed emit_log_topic -e app_logs --durable --spool outgoing -W 60 --connect-timeout 60 \
+			backup.ok "$body"
 	done
 	bodies line 500 | tee -a sent | observed emit_log_topic -e app_logs --durable -l --rate 250 app.info
 	observed spool flush outgoing
