@@ -81,6 +81,7 @@ late='no answer from 127.0.0.1:*: timed out'
 	EOS
 }
 
+# bats test_tags=timing
 @test "connection.open and connection.close: what was done is done, and the goodbye has two seconds" {
 	seq 6 | send -q "$q" -l
 	for method in 10.41 10.51; do
@@ -96,6 +97,7 @@ late='no answer from 127.0.0.1:*: timed out'
 	table <cases
 }
 
+# bats test_tags=timing
 @test "queue.declare, which finds a queue too" {
 	table <<-EOS
 		50.11 | 75 | 4 | send --connect-timeout 2 -q $q x | send: $late; the message may have been delivered
@@ -110,6 +112,7 @@ late='no answer from 127.0.0.1:*: timed out'
 	EOS
 }
 
+# bats test_tags=timing
 @test "exchange.declare, queue.bind and unbind, queue.purge, queue.delete" {
 	table <<-EOS
 		40.11 | 75 | 4 | emit_log --connect-timeout 2 x | emit_log: $late; the message may have been delivered
@@ -137,6 +140,7 @@ late='no answer from 127.0.0.1:*: timed out'
 	table <cases
 }
 
+# bats test_tags=timing
 @test "basic.cancel: five seconds, then it is told what is not known" {
 	local unknown='cannot tell whether the last acknowledgements arrived: no answer from *: timed out waiting for a reply'
 	for queue in a b c d; do seq 3 | work-publish -q "$q.$queue" -l; done
@@ -150,6 +154,7 @@ late='no answer from 127.0.0.1:*: timed out'
 	EOS
 }
 
+# bats test_tags=timing
 @test "confirm.select, and a confirm" {
 	local never='no answer from *: timed out'
 	seq 3 | send -q "$q" -l

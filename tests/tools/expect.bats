@@ -75,6 +75,7 @@ while_it_lasts=6
 	END
 }
 
+# bats test_tags=timing
 @test "the publisher uses another key: the watched keys are named" {
 	run -1 expect -W 2 -e amq.topic -r order.new -r 'paid.#' -- emit_log_topic -e amq.topic order.created 1
 	[[ $output == *"no message arrived from exchange 'amq.topic' with routing key 'order.new' or 'paid.#' within 2 s"* ]]
