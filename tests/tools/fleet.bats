@@ -33,7 +33,7 @@ start_workers() { # NAME...
 	for name; do
 		queue declare --if-missing "$q.$name"
 		spawn "$name" worker --fleet "$f" -q "$q" -q "$q.$name" -P 2 -- \
-			sh -c 'cat >>begun; echo >>begun; until [ -e go ]; do sleep 0.05; done; echo >>done'
+			sh -c 'echo "$(cat)" >>begun; until [ -e go ]; do sleep 0.05; done; echo >>done'
 	done
 	await 20 fleet -c $# "$f" >/dev/null 2>&1
 }
