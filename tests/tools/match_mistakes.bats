@@ -124,7 +124,7 @@ fails() { # REASON OPTION...
 	run -64 sh -c "move --discard --filter .total<200 $q"
 	run -64 sh -c "move --discard --filter .total>=200 $q"
 	run -64 sh -c "move --discard --filter timestamp>2027-01-01 $q"
-	run -0 sh -c 'expect --none -W 0.1 -e amq.topic --filter .total>200 -- true'
+	run -0 sh -c 'expect --none -W 0.1 -e amq.topic --filter .total>200'
 	[[ $output == *'the shell took >200'* ]]
 	queue declare "$q.target"
 	for how in "--dry-run $q $q.target" "--dry-run --discard $q" "$q $q.target" "$q.target $q"; do
