@@ -499,8 +499,8 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 
 @test "--until-empty waits for what it cannot get yet" {
 	seq 10 | send -q "$q" -l --queue-type=quorum --arg x-single-active-consumer=true
-	spawn first worker -q "$q" -c 1 -- sleep 2
-	await_consumers 5 1 "$q"
+	spawn first worker -q "$q" -c 1 -- sh -c 'touch started; exec sleep 2'
+	await 5 test -e started
 	run -0 receive -q "$q" --until-empty
 	[ "$output" = "$(seq 2 10)" ]
 	expect_status 0 first
