@@ -58,6 +58,8 @@ ready_is() { # COUNT ARG...
 	[ "$(queue list "${@:2}" | cut -f 3)" = "$1" ]
 }
 
+# nginx turns a listing of the virtual host / into one of all, so these two cases need a broker to themselves.
+# bats test_tags=harm
 @test "with %2F decoded, a namesake in another virtual host is not listed" {
 	name=namesake.$$
 	for vhost in / "$VHOST"; do
@@ -75,6 +77,7 @@ ready_is() { # COUNT ARG...
 	[ "$(tr '\t' , <<<"$output")" = "$name,direct,durable,queue,$name,key-/," ]
 }
 
+# bats test_tags=harm
 @test "with %2F decoded, check and wait still find their queue" {
 	name=check/$$
 	queue declare --queue-type classic "$name*"
