@@ -113,7 +113,7 @@ expect: cannot tell what arrived, as only 'amq.topic' was watched; run one expec
 	[ "$output" = 'expect: warning: there is no command after --' ]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "--exactly catches duplicates and missing messages" {
 	watch_lines 0 a $'x\ny\nx' --exactly 2 --body x
 	watch_lines 1 a $'x\ny\nx' --exactly 1 --body x -W 60

@@ -139,7 +139,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	[ "$(depth "$q.a")" -eq 0 ]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "--select: all must fit, and patterns are those of a shell" {
 	start_workers a b
 	run -0 fleet --select "queue=*.a" "$f" pause

@@ -655,6 +655,7 @@ has_text() { # FIRST LAST
 	queue_has 1 2 3
 }
 
+# bats test_tags=timing
 @test "an archive that is shredded before its turn is not sent" {
 	echo 1 >app.log
 	quietly_once
