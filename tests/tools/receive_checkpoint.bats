@@ -117,7 +117,7 @@ read_on() { # OPTION...
 		send -q "$q.$type" one
 		run -78 receive -q "$q.$type" --checkpoint "$type"
 		[[ $output == "receive: cannot consume from queue '$q.$type': PRECONDITION_FAILED - invalid arg 'x-stream-offset' "*' (only a stream has offsets)' ]]
-		[ "$(depth "$q.$type")" -eq 1 ]
+		await_depth 10 1 "$q.$type"
 	done
 }
 

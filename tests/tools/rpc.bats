@@ -167,6 +167,7 @@ for line in sys.stdin:
 	[ "${lines[0]}" = "rpc-call: warning: queue '$q' has no consumers yet; waiting for a server" ]
 	[ "${lines[1]}" = "rpc-call: no reply from queue '$q' within 1.5 s" ]
 	[ "${#lines[@]}" -eq 2 ]
+	await_depth 10 0 "$q" # the expiration runs from the arrival, so the request outlives its caller
 	spawn c rpc-call -q "$q" -W 9 request
 	await 10 requests_are 1
 	peer get-json "$q" >got

@@ -341,8 +341,11 @@ teardown() { end_spawned; }
 
 # bats test_tags=slow
 @test "long work shows progress on a terminal" {
-	run -0 on_terminal "(seq 10; sleep 1.5; echo 11) | send -q progress -l"
-	[[ $output == *"10 confirmed, "*"/s, 0 in flight"* ]]
+	cd "$BATS_TEST_TMPDIR"
+	spawn_terminal sender "(seq 10; until [ -e go ]; do sleep 0.1; done; echo 11) | send -q progress -l"
+	await_log '10 confirmed, .*/s, 0 in flight' sender.out
+	touch go
+	expect_status 0 sender
 	run -0 on_terminal "(seq 10; sleep 1.5; echo 11) | send -q progress -l 2>/dev/null"
 	[ "$output" = "" ]
 }

@@ -37,7 +37,7 @@ waiting() { find kept/new -type f | wc -l; }
 	run -0 spool flush kept
 	[ "$output" = "" ]
 	[ "$(waiting)" -eq 0 ]
-	work-publish --spool kept -q "$q" -H n:int=5 --priority 3 --message-id m1 $'caf\xe9\n'
+	work-publish --spool kept --connect-timeout 60 -q "$q" -H n:int=5 --priority 3 --message-id m1 $'caf\xe9\n'
 	receive -q "$q" --until-empty -F '%j\n' | sed 's/"delivery_tag":[0-9]*,//; s/"timestamp":[0-9]*//' >both
 	[ "$(wc -l <both)" -eq 2 ]
 	[ "$(uniq both | wc -l)" -eq 1 ]
@@ -73,7 +73,7 @@ waiting() { find kept/new -type f | wc -l; }
 	keep send --spool kept -q "$q" hello
 	run -1 spool flush kept
 	[[ $output == 'spool flush: moved message '*'/failed: no queue takes it: NO_ROUTE; fix the cause, then use spool retry' ]]
-	[ "$(depth "$q")" = 2 ]
+	await_depth 10 2 "$q"
 	run -78 queue declare --queue-type=classic "$q"
 	emit_log_direct -e "$q-logs" --declare=strict --durable --arg alternate-exchange=amq.match error x
 	peer drop-exchange "$q-logs"
