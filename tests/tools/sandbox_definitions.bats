@@ -87,13 +87,19 @@ loads_shop() {
 	[ "$(depth büro)" -eq 0 ]
 }
 
-@test "the management API's exports of a broker and of a virtual host are loaded, into the sandbox alone" {
+@test "the management API's export of a virtual host is loaded, into the sandbox alone" {
 	need_control vhosts
 	define_shop
-	for path in definitions "definitions/$VHOST"; do
-		./get "$path" >in.json
-		loads_shop
-	done
+	./get "definitions/$VHOST" >in.json
+	loads_shop
+}
+
+# bats test_tags=harm
+@test "the management API's export of a broker is loaded, into the sandbox alone" {
+	need_control vhosts
+	define_shop
+	./get definitions >in.json
+	loads_shop
 }
 
 # bats test_tags=harm
@@ -104,7 +110,7 @@ loads_shop() {
 	loads_shop
 }
 
-# bats test_tags=slow
+# bats test_tags=harm
 @test "an export of rabbitmqadmin is loaded" {
 	need_control vhosts
 	command -v rabbitmqadmin || skip "no rabbitmqadmin"
