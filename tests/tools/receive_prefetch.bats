@@ -152,6 +152,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 	cmp recv.out "$wanted"
 }
 
+# bats test_tags=timing
 @test "a count leaves nothing redelivered" {
 	seq 500 | send -q "$q" -l
 	for count in 10 64 70 100; do

@@ -160,7 +160,7 @@ for line in sys.stdin:
 
 # What is sent
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "a request says where its reply goes, what it belongs to, and when nobody waits any more" {
 	declare_queue "$q"
 	run -75 rpc-call -q "$q" -W 1500ms -C text/plain -H n:int=5 request

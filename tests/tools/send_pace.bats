@@ -68,6 +68,7 @@ envelopes() { # SECS...
 	[ $(($(now_ms) - begin)) -ge 1000 ]
 }
 
+# bats test_tags=timing
 @test "a pause is longer than a heartbeat and a time limit, and the connection stays" {
 	envelopes 0 6 >file
 	run -0 send -J -f file --pace 1x --heartbeat 1 -W 3 -v

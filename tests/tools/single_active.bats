@@ -55,8 +55,8 @@ backlog() { # TYPE COUNT
 	seq 10 | cmp - got
 }
 
+# bats test_tags=timing
 @test "a change of a receiver's prefetch is no idle time" {
-	need_steady_broker
 	spawn_proxy --delay 0.2
 	for count in 50 300; do
 		backlog classic $count
@@ -65,8 +65,8 @@ backlog() { # TYPE COUNT
 	done
 }
 
+# bats test_tags=timing
 @test "a change of a worker's prefetch is no idle time" {
-	need_steady_broker
 	spawn_proxy --delay 0.2
 	backlog classic 20
 	worker -q "$q" -u "$through$vhost" --idle-timeout 1 awk 1 >got
