@@ -234,6 +234,6 @@ start_piped() { # OPTION...
 	for text in '1\r\n2\r\n' '1\n\n2\n' '1\r\n a'; do
 		printf %b "$text" >input
 		run -0 on_terminal "send -q $q -l --multiline '^[0-9]' -f input"
-		[[ $output == "send: sent "* ]]
+		[[ $(sed -E 's/\r[^\r]*\r//g' <<<"$output") == "send: sent "* ]] # without the progress of a slow run
 	done
 }
