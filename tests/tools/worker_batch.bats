@@ -129,7 +129,7 @@ note='paste -s -d " " >>log'
 	expect_status 0 w 30
 	put 3 4
 	run -70 worker -q "$queue" --batch 2 --exit-map 3=stop sh -c 'exit 3'
-	[ "$(depth "$queue")" -eq 2 ]
+	await_depth 10 2 "$queue"
 }
 
 @test "the job log names all messages of a command, and a tag says how many there are" {

@@ -46,7 +46,7 @@ finishes_retries() { # TYPE
 	run -1 worker "${options[@]}" --until-done ./job
 	[ "${lines[-1]}" = "worker: gave up on 2 jobs, now in queue '$queue.dead'" ]
 	[ "$(<log)" = $'flaky1\nok\nflaky2' ]
-	[ "$(depth "$queue.dead")" = 2 ]
+	await_depth 10 2 "$queue.dead"
 }
 
 # Do several progress lines show jobs done and left, and none of them more than there are?

@@ -17,7 +17,7 @@ teardown() { teardown_case; }
 	worker --setup -q "$queue" --attempts 1
 	send -q "$queue" job
 	AMQP_URL=$url run -1 worker -q "$queue" --attempts 1 -c 1 false
-	[ "$(depth "$queue.dead")" = 1 ]
+	await_depth 10 1 "$queue.dead"
 
 	send -q "$queue-plain" job
 	AMQP_URL=$url run -0 worker -q "$queue-plain" --attempts 1 --until-empty sh -c '! mkdir once'

@@ -190,7 +190,7 @@ with --delivery-limit" ]
 	put early
 	run -1 worker -q "$queue" --attempts 1 -c 1 sh -c 'exit 75'
 	[[ ${lines[0]} == "worker: message '"*"': command asked for a later retry with exit status 75; it goes back to its queue" ]]
-	[ "$(depth "$queue")" -eq 1 ]
+	await_depth 10 1 "$queue"
 }
 
 # bats test_tags=slow
@@ -349,7 +349,7 @@ with --delivery-limit" ]
 	await_log "^worker: cannot copy message '.*': .*; it goes back to its queue in 2 s$" w.err
 	kill -TERM "$w_pid"
 	expect_status 0 w
-	[ "$(depth "$queue")" -eq 1 ]
+	await_depth 10 1 "$queue"
 	[ "$(depth "$queue.dead")" -eq 0 ]
 }
 
@@ -397,7 +397,7 @@ with --delivery-limit" ]
 	await_log "a job succeeded; resuming at full speed" w.err 20
 	await_depth 10 0 "$queue"
 	[ "$(depth "$queue.dead")" -le 10 ]
-	[ "$(depth "$queue.dead")" -ge 8 ]
+	await 10 holds 8 "$queue.dead"
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	[ "$(depth "$queue")" -eq 0 ]
@@ -579,7 +579,7 @@ with --delivery-limit" ]
 	await_log "trying again in 3 s" w.err
 	kill -TERM "$w_pid"
 	expect_status 0 w
-	[ "$(depth "$queue")" -eq 1 ]
+	await_depth 10 1 "$queue"
 }
 
 # The connection

@@ -71,7 +71,7 @@ survives_outage() { # WORKER-OPTION...
 	await 60 has_done 12
 	kill -TERM "$w_pid"
 	expect_status 0 w
-	holds 1 "$queue" "$queue".retry.{5s,30s,5m}
+	await 10 holds 1 "$queue" "$queue".retry.{5s,30s,5m}
 }
 
 # bats test_tags=slow
@@ -241,7 +241,7 @@ leaves_jobs_to_peer() {
 	seq -f bad%g 12 | work-publish -q "$queue" -l
 	run -1 worker -q "$queue" --attempts 3 --delays 100ms --until-done -W 60 ./job
 	[[ $output != *'in a row'* ]]
-	[ "$(depth "$queue.dead")" = 12 ]
+	await_depth 10 12 "$queue.dead"
 	[ "$(wc -l <tried)" = 36 ]
 }
 

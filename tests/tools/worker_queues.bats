@@ -99,7 +99,7 @@ has_lines() { # N FILE
 	kill -TERM "$w_pid"
 	expect_status 0 w
 	await 10 depths_are "0 1"
-	[ "$(depth "$a.dead")" -eq 1 ]
+	await_depth 10 1 "$a.dead"
 }
 
 @test "what is interrupted goes back to the queue that it came from" {
