@@ -199,9 +199,9 @@ with --delivery-limit" ]
 	peer exchange "$queue.x" topic '{"durable": true}'
 	peer bind "$queue" "$queue.x" 'a.#'
 	publish_pika "$queue.x" a.b task
-	worker -q "$queue" --idle-timeout 2 "${quick[@]}" sh -c 'echo "$AMQP_EXCHANGE $AMQP_ROUTING_KEY $AMQP_ATTEMPT" >>log; false' || true
-	tail -n 1 log | grep -qx "$queue.x a.b 4"
+	spawn w worker -q "$queue" "${quick[@]}" sh -c 'echo "$AMQP_EXCHANGE $AMQP_ROUTING_KEY $AMQP_ATTEMPT" >>log; false'
 	dead >got
+	tail -n 1 log | grep -qx "$queue.x a.b 4"
 	[ "$(field headers.x-origin-routing-key <got)" = a.b ]
 	peer drop-exchange "$queue.x"
 }
@@ -213,7 +213,7 @@ with --delivery-limit" ]
 	publish_pika "" "$queue" forged '{"headers": {"CC": ["'"$queue.other"'"], "x-attempt": 9223372036854775807,
 		"x-death": [], "kept": 1}, "user_id": "guest", "expiration": "60000", "priority": 3, "message_id": "m-1"}'
 	[ "$(depth "$queue.other")" -eq 1 ]
-	worker -q "$queue" --idle-timeout 1 "${quick[@]}" false
+	worker -q "$queue" --max-jobs 1 "${quick[@]}" false
 	dead >got
 	[ "$(depth "$queue.other")" -eq 1 ]
 	[ "$(field headers.kept <got)" = 1 ]
@@ -388,13 +388,14 @@ with --delivery-limit" ]
 @test "when all fail, ten are moved at most, and work goes on afterwards" {
 	worker --setup -q "$queue" --attempts 1
 	seq 40 | work-publish -q "$queue" -l
-	spawn w worker -q "$queue" --attempts 1 -P 2 test -e healed
+	spawn w worker -q "$queue" --attempts 1 -P 2 sh -c 'test -e healed && echo >>log'
 	await_log "10 different messages failed in a row: pausing, then running one job at a time until one succeeds" w.err
 	kill -USR2 "$w_pid"
 	await_log "; one at a time after repeated failures$" w.err
 	sleep 3
 	touch healed
 	await_log "a job succeeded; resuming at full speed" w.err 20
+	await 10 eval 'holds $((40 - $(wc -l <log))) "$queue.dead"' # each job is done or dead
 	await_depth 10 0 "$queue"
 	[ "$(depth "$queue.dead")" -le 10 ]
 	await 10 holds 8 "$queue.dead"
