@@ -467,6 +467,7 @@ pause_worker() { # OPTION...
 	spawn standby worker -q "$queue" --notify-fd 9 awk 1 9>ready
 	await 60 test -s ready
 	kill -USR1 "$w_pid"
+	await 60 eval '[ "$(grep -cx "worker: paused" w.err)" = 2 ]'
 	put a b c
 	await 60 has_lines 3 standby.out
 }

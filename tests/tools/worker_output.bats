@@ -552,6 +552,7 @@ for line in open(sys.argv[2]):
 	spawn b worker -q "$queue" -P 4 --joblog log true
 	await_depth 20 0 "$queue"
 	await 20 eval '[ "$(wc -l <log)" -ge 101 ]'
+	for pid in "$a_pid" "$b_pid"; do await 10 catches_signals "$pid"; done # one may have done all jobs
 	kill -TERM "$a_pid" "$b_pid"
 	expect_status 0 a
 	expect_status 0 b

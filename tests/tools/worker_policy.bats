@@ -536,7 +536,10 @@ with --delivery-limit" ]
 @test "paused and resumed at once, and ended while paused" {
 	spawn w worker -q "$queue" sh -c 'cat >>log'
 	await_consumers 10 1 "$queue"
-	for _ in 1 2 3 4 5 6; do kill -USR1 "$w_pid"; sleep 0.05; done
+	for n in 1 2 3 4 5 6; do
+		kill -USR1 "$w_pid"
+		await 10 lines_are "$n" '^worker: \(paused\|resumed\)$' w.err # pending signals would merge
+	done
 	put x
 	await 10 lines_are 1 x log
 	kill -USR1 "$w_pid"
