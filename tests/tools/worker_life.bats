@@ -78,7 +78,9 @@ supervise() {
 	run ! grep -E 'NOTIFY|WATCHDOG' vars
 	kill -TERM "$w_pid"
 	expect_status 0 w
-	: >supervisor.out
+	end_spawned # this supervisor may not have printed everything yet
+	rm notify
+	supervise
 	WATCHDOG_USEC=200000 WATCHDOG_PID=1 worker -q "$queue" --idle-timeout 1 true
 	await_log STOPPING supervisor.out
 	run ! grep WATCHDOG=1 supervisor.out

@@ -220,11 +220,13 @@ output_waits() {
 		await_depth 5 1 "$queue"
 		begin_unread "$option" $n
 		cat pipe >file 3>&- 8>&- &
+		reader=$!
 		await_log "$n\$" file
 		exec 8>&-
 		kill -TERM "$w_pid"
 		expect_status 0 w
 		[ "$(depth "$queue")" -eq 0 ]
+		await_end "$reader" # or it would drain the next round's pipe
 	done
 }
 
