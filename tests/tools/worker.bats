@@ -498,9 +498,8 @@ worker: cannot run ./job: Permission denied" ]
 
 # The connection
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "a command of five heartbeats is acknowledged on the same connection" {
-	need_steady_broker
 	need_control ctl vhosts
 	put task
 	spawn w worker -q "$queue" --heartbeat 1 sh -c 'sleep 5; touch finished'

@@ -183,7 +183,7 @@ end_worker() {
 	grep -q "resumed" w.err
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "paused while the first one waits for its next attempt: it is still the first" {
 	put_by_customer a1 a2
 	spawn w worker -q "$queue" --order-by header:customer sh -c 'b=$(cat); echo "$b" >>log; [ "$b" != a1 ] || [ -e go ]'

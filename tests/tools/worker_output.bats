@@ -129,7 +129,7 @@ by_tag() { # FILE
 	[ "$(tail -n 1 got)" = short ]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,timing
 @test "--tag: a command waits while nobody reads, and the connection lives on" {
 	need_control ctl
 	put task
