@@ -25,7 +25,7 @@ shown() { tr '\r' '\n' <watched.out; }
 		spawn_terminal watched "stty cols $columns; (seq 10; cat) | send -q $queue -l"
 		await_log '10 confirmed, [0-9.]*/s' watched.out
 		shown | awk -v most=$((columns - 1)) 'length > most { exit 1 }'
-		[ "$(shown | grep -c 'in flight')" -eq $((columns / 40)) ]
+		[ "$(shown | grep -c -m 1 'in flight')" -eq $((columns / 40)) ]
 		end_spawned
 	done
 }
