@@ -107,7 +107,7 @@ is_not_shown_empty() { # QUEUE MEMBER
 
 # bats test_tags=harm
 @test "an alarm is named" {
-	need_control ctl
+	need_control ctl management
 	queue declare --queue-type classic quiet
 	alarmed=1
 	watermark 0.0001
