@@ -94,7 +94,7 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 	await_consumers 10 1 "$q"
 	spawn c rpc-call -q "$q" -W 10m --no-expiration request
 	await_log begin log
-	age_queues # and the request, which is delivered before it is on the disk
+	age_queues # The broker delivers the request before it has written it to disk.
 	killed=1
 	"$broker" kill >/dev/null 3>&-
 	expect_status 75 c 20

@@ -226,7 +226,7 @@ output_waits() {
 		kill -TERM "$w_pid"
 		expect_status 0 w
 		[ "$(depth "$queue")" -eq 0 ]
-		await_end "$reader" # or it would drain the next round's pipe
+		await_end "$reader" # A reader that is still running would drain the next round's pipe.
 	done
 }
 
@@ -554,7 +554,8 @@ for line in open(sys.argv[2]):
 	spawn b worker -q "$queue" -P 4 --joblog log true
 	await_depth 20 0 "$queue"
 	await 20 eval '[ "$(wc -l <log)" -ge 101 ]'
-	for pid in "$a_pid" "$b_pid"; do await 10 catches_signals "$pid"; done # one may have done all jobs
+	# One worker may have done all jobs while the other is still starting.
+	for pid in "$a_pid" "$b_pid"; do await 10 catches_signals "$pid"; done
 	kill -TERM "$a_pid" "$b_pid"
 	expect_status 0 a
 	expect_status 0 b
