@@ -6,12 +6,12 @@
 #ifndef PUBLISH_SENDER_H
 #define PUBLISH_SENDER_H
 
+#include "input/rejects.h"
 #include "input/source.h"
 #include "loop/link.h"
 #include "loop/rate.h"
 #include "publish/checkpoint.h"
 #include "publish/ledger.h"
-#include "publish/rejects.h"
 #include "publish/replay.h"
 #include "publish/shutdown.h"
 

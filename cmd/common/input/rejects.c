@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "publish/rejects.h"
+#include "input/rejects.h"
 #include "tool/disk.h"
 #include "tool/save.h"
 #include "tool/tool.h"
