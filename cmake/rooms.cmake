@@ -1,5 +1,5 @@
 # add_room(TOP ROOM [ROOM...]): the sources of TOP/ROOM as a static library, on top of the rooms that are
-# named behind it.  tests/lint/rooms.sh says the same of what they include.  A room in cmd/common is named without
+# named behind it.  tests/lint/rooms.sh lets them include only those rooms.  A room in cmd/common is named without
 # "common/" everywhere else: in its library's name, in the lists of other rooms, and in includes.
 #
 #   ROOM_WITHOUT   sources that are left out, because something else is made of them

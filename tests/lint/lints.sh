@@ -32,6 +32,7 @@ sh "$here/quotes.sh" "$tmp" || bad=1
 echo "If \`it is empty\`, send." >"$tmp/docs/troubleshooting.md"
 finds quotes.sh "no program prints 'it is empty'" "$tmp"
 
+printf 'add_room(%s)\n' 'lib base' 'cmd common/tool' 'cmd worker tool' >"$tmp/CMakeLists.txt"
 plant cmd/common/tool/good.c '#include "tool/tool.h"'
 sh "$here/rooms.sh" "$tmp" || bad=1
 plant cmd/common/tool/a.c '#include "loop/loop.h"'
@@ -41,7 +42,7 @@ finds rooms.sh 'a.c:2: includes base/error.h' "$tmp"
 plant cmd/common/tool/a.c '#include "worker/worker.h"'
 finds rooms.sh 'includes worker/worker.h, which is not in cmd/common' "$tmp"
 plant cmd/odd/a.c '#include "tool/tool.h"'
-finds rooms.sh 'a room that the table of this lint does not have' "$tmp"
+finds rooms.sh 'its folder has no add_room() line' "$tmp"
 plant lib/base/a.c '#include "session/session.h"'
 finds rooms.sh 'which is not below lib/base' "$tmp"
 plant cmd/common/tool/a.c '#include <amqp.h>'

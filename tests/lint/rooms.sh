@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Each room includes what lies below it and nothing else, cmd/ knows no AMQP library, and lib/ no user.
 #
-# usage: rooms.sh [FOLDER that holds cmd and lib]
+# usage: rooms.sh [FOLDER that holds CMakeLists.txt, cmd and lib]
 
 # shellcheck disable=SC2086 # names of files, none with a blank
 
@@ -11,53 +11,11 @@ bad=0
 cmd=$(find cmd -name '*.[ch]')
 lib=$(find lib -name '*.[ch]')
 
-# A room, and those that it may include beside itself. "programs" are the files of cmd/ itself.
+# Each line has a room, and those that it may include beside itself. "programs" are the files of cmd/ itself.
 # An include leaves out cmd/, cmd/common/ or lib/. A room in cmd/common/ may include only other rooms there.
-rooms='
-programs                 tool bundle complete message loop connect settle tap input output publish consume rpc move order queue exchange spool expect sandbox worker worker/outcome worker/retry fleet fleet/request match
-cmd/common/tool
-cmd/bundle               tool
-cmd/common/message       tool
-cmd/common/loop          message tool
-cmd/common/process       loop message tool
-cmd/common/connect       process loop message tool
-cmd/common/settle        connect loop message tool
-cmd/common/tap           connect loop message tool
-cmd/common/input         message tool
-cmd/common/output        match loop message tool
-cmd/common/spool/store   message tool
-cmd/spool                spool/store connect loop message tool
-cmd/common/follow        input tool
-cmd/common/publish       follow spool/store input output connect loop message tool
-cmd/common/consume       tap match output settle connect loop message tool
-cmd/rpc                  input output connect loop message tool
-cmd/move                 match output settle connect loop message tool
-cmd/common/order         connect loop message tool
-cmd/common/management    connect loop message tool
-cmd/queue                management order output connect loop message tool
-cmd/queue/info           queue management order connect loop message tool
-cmd/exchange             management order connect message tool
-cmd/complete             management connect tool
-cmd/sandbox              management connect loop message tool
-cmd/common/match         process settle message tool
-cmd/expect               match process output settle connect loop message tool
-cmd/worker/job           process output settle message tool
-cmd/worker/retry         worker/job tap settle connect loop message tool
-cmd/worker/runner        worker/job process output loop message tool
-cmd/worker/schedule      worker/job tool
-cmd/worker/control       loop tool
-cmd/worker/outcome       worker/control worker/schedule worker/runner worker/retry worker/job settle loop message tool
-cmd/common/fleet/request message tool
-cmd/fleet                fleet/request connect loop message tool
-cmd/worker               worker/outcome worker/control worker/schedule worker/runner worker/retry worker/job fleet/request tap match process output settle connect loop message tool
-lib/base
-lib/uri                  base
-lib/data                 base
-lib/text                 data base
-lib/wire                 data base
-lib/consumer             wire data base
-lib/session              consumer wire data base
-'
+rooms="$(sed -n 's|^add_room(\([a-z]*\) \([^)]*\)).*|\1/\2|p' CMakeLists.txt)
+programs tool bundle complete message loop connect settle tap input output publish consume rpc move order queue
+programs exchange spool expect sandbox worker worker/outcome worker/retry fleet fleet/request match"
 
 # refuse WHAT PATTERN FILE...: the pattern must be nowhere outside comments.
 refuse() {
@@ -90,7 +48,7 @@ BEGIN {
 	from = room(part[1])
 	to = quoted[2] ~ "/" ? room(quoted[2]) : "programs"
 	if (!(from in known)) {
-		print part[1] ": a room that the table of this lint does not have"
+		print part[1] ": its folder has no add_room() line in CMakeLists.txt"
 		bad = 1
 	} else if (from ~ "^cmd/common/" && ("cmd/" to) in known) {
 		print part[1] ":" part[2] ": includes " quoted[2] ", which is not in cmd/common"
