@@ -132,6 +132,7 @@ play() { # KIND...
 	done
 }
 
+# bats test_tags=core
 @test "each failure of a spooled message" {
 	play spool
 }

@@ -22,6 +22,7 @@ install_copy() {
 	ln -s 'my tools/bin/rmq' link
 }
 
+# bats test_tags=core
 @test "rmq lists the programs by task" {
 	rmq >list
 	diff - <(sed -n 2,17p list) <<-'END'
@@ -120,6 +121,7 @@ install_copy() {
 	done
 }
 
+# bats test_tags=core
 @test "arguments, input, an alias's options and the status pass through" {
 	rmq queue declare passed
 	rmq queue bind passed amq.topic 'kern.*'

@@ -25,6 +25,7 @@ expect_lines() { # NAME LINE...
 	diff <(sed 1d "$BATS_TEST_TMPDIR/$name.out") <(printf '%s\n' "$@")
 }
 
+# bats test_tags=core
 @test "fanout: words, a default, both spellings of the name" {
 	subscribe sub logs fanout 3 ""
 	run -0 emit-log one two
@@ -42,6 +43,7 @@ expect_lines() { # NAME LINE...
 	expect_lines sub "info:Hello World!" "error:Disk is full" "info:x"
 }
 
+# bats test_tags=core
 @test "topic: a key, words, defaults" {
 	subscribe sub topic_logs topic 3 "kern.*" "*.critical" "anonymous.#"
 	run -0 emit_log_topic kern.critical "A critical kernel error"
@@ -51,6 +53,7 @@ expect_lines() { # NAME LINE...
 		"app.critical:a b"
 }
 
+# bats test_tags=core
 @test "headers: pairs, --, words" {
 	subscribe sub headers_logs headers 3 '{"x-match": "any", "format": "pdf", "level": "high", "n": 5}'
 	run -0 emit_log_headers format=pdf -- A report
@@ -91,6 +94,7 @@ expect_lines() { # NAME LINE...
 	printf 'one\ntwo' | expect -e amq.direct -r info --body $'one\ntwo' -- emit_log_direct -e amq.direct info -
 }
 
+# bats test_tags=core
 @test "nobody there: a warning, once, and 0" {
 	run -0 emit_log x
 	[ "$output" = "emit_log: warning: no queue receives the message via 'logs'" ]

@@ -28,6 +28,7 @@ listen() { # QUEUE EXCHANGE [KEY]
 	[[ $output == *--match* && $output != *--if-unused* ]]
 }
 
+# bats test_tags=core
 @test "declare makes a durable exchange of a type, and again changes nothing" {
 	exchange declare "$x" topic
 	run -0 exchange declare "$x" topic
@@ -94,6 +95,7 @@ listen() { # QUEUE EXCHANGE [KEY]
 	[[ $output == "exchange delete: cannot delete exchange 'amq.topic': ACCESS_REFUSED"* ]]
 }
 
+# bats test_tags=core
 @test "bind and unbind exchanges" {
 	exchange declare "$x" fanout
 	listen "$x" "$x"
@@ -126,6 +128,7 @@ listen() { # QUEUE EXCHANGE [KEY]
 	run -67 exchange bind no-such-exchange "$x"
 }
 
+# bats test_tags=core
 @test "delete deletes, and with --if-unused only what nothing is bound to" {
 	exchange declare "$x" fanout
 	listen "$x" "$x"

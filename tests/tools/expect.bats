@@ -18,6 +18,7 @@ setup() {
 # For what has to end by its time limit: long enough for a command on a busy machine.
 while_it_lasts=6
 
+# bats test_tags=core
 @test "a message that fits: 0, and nothing is said" {
 	run -0 expect -e "$x" -- send -e "$x" -r order.new hello
 	[ -z "$output" ]
@@ -28,6 +29,7 @@ while_it_lasts=6
 	[ "${lines[-1]}" = 'expect: 2 of 2 messages matched' ]
 }
 
+# bats test_tags=core
 @test "--header is a header or a property, and all of them must fit" {
 	fits() { expect -e "$x" "$@" -- send -e "$x" -r order.new -C text/plain -H region=eu -H n:int=5 -H ok:bool=true hello; }
 	fits --header region=eu --header n=5 --header ok=true -H content-type=text/plain -H routing_key=order.new
@@ -81,6 +83,7 @@ while_it_lasts=6
 	[[ $output == *"no message arrived from exchange 'amq.topic' with routing key 'order.new' or 'paid.#' within 2 s"* ]]
 }
 
+# bats test_tags=core
 @test "nothing came: what was expected is shown" {
 	run -1 expect -W 0.5 -e "$x" --body-json .id=17 -H region=eu
 	diff - <(echo "$output") <<-END

@@ -53,6 +53,7 @@ allow() { permit "$guest" "$@"; } # CONFIGURE WRITE READ
 	[ "$output" = 'fleet: cannot write standard output: No space left on device' ]
 }
 
+# bats test_tags=core
 @test "-J: an object for each worker, with what it runs" {
 	start_workers a
 	send -q "$q.a" --message-id 'order "17"' x

@@ -13,6 +13,7 @@ load ../follow
 @test "rotations between runs: copytruncate and compress" { catches_up copytruncate compress; }
 @test "rotations between runs: extension" { catches_up create 'extension .log'; }
 
+# bats test_tags=core
 @test "a file that does not exist yet is awaited, a half-written line is held back, and waiting is idle" {
 	run -0 once
 	[ "$output" = "send: 'app.log' does not exist yet" ]
@@ -311,6 +312,7 @@ load ../follow
 	[[ $output == *": its format version is unknown; upgrade rmq-tools" ]]
 }
 
+# bats test_tags=core
 @test "the checkpoint passes an unroutable line only if the user allows it" {
 	ship() { emit_log_topic -l -f app.log --follow=once --checkpoint state "$@" app.info; }
 	echo dropped >app.log

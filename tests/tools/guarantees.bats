@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # The promises of docs/guarantees.md, beginning with each clause of its table. syncs.bats has those about the disk.
+# bats file_tags=core
 
 # shellcheck disable=SC2086 # $sender and $receiver are several words
 

@@ -43,12 +43,14 @@ spawn_amqp_consume() { # EXCHANGE KEY
 
 reaches() { await 10 "$@" 2>/dev/null; }
 
+# bats test_tags=core
 @test "pika sends, receive receives" {
 	pika send "$q" Hello World!
 	run -0 receive -q "$q" -c 1
 	[ "$output" = 'Hello World!' ]
 }
 
+# bats test_tags=core
 @test "send sends, pika receives" {
 	send -q "$q" Hello World!
 	printf 'a\0b\r' | send -q "$q" -
@@ -56,6 +58,7 @@ reaches() { await 10 "$@" 2>/dev/null; }
 	printf 'Hello World!\na\0b\r\n' | cmp - got
 }
 
+# bats test_tags=core
 @test "bytes of any kind go through both" {
 	random_bytes 300000 >big
 	send -q "$q" - <big
@@ -66,6 +69,7 @@ reaches() { await 10 "$@" 2>/dev/null; }
 	cmp big got
 }
 
+# bats test_tags=core
 @test "pika gives tasks, worker works" {
 	pika new_task a task
 	spawn_ours worker -c 1
@@ -74,6 +78,7 @@ reaches() { await 10 "$@" 2>/dev/null; }
 	grep -qxF ' [x] Done' ours.out
 }
 
+# bats test_tags=core
 @test "work-publish gives tasks, pika works" {
 	work-publish a task
 	spawn_pika worker 1
@@ -81,6 +86,7 @@ reaches() { await 10 "$@" 2>/dev/null; }
 	grep -qxF ' [x] Received a task mode 2' theirs.out
 }
 
+# bats test_tags=core
 @test "a worker of each kind share the tasks" {
 	spawn_pika worker 2
 	spawn_ours worker -c 2
@@ -96,6 +102,7 @@ make_fib() {
 	chmod +x fib
 }
 
+# bats test_tags=core
 @test "rpc: our client, our server" {
 	make_fib
 	spawn ours rpc_server ./fib
@@ -107,6 +114,7 @@ make_fib() {
 	drop rpc_queue
 }
 
+# bats test_tags=core
 @test "rpc: pika asks, ours serves" {
 	make_fib
 	spawn ours rpc_server ./fib
@@ -116,6 +124,7 @@ make_fib() {
 	drop rpc_queue
 }
 
+# bats test_tags=core
 @test "rpc: ours asks, pika serves, from a classic and from a quorum queue" {
 	for type in classic quorum; do
 		spawn theirs /usr/bin/python3 "$tests/interop/rpc_server.py" 1 "{\"x-queue-type\": \"$type\"}"
@@ -143,6 +152,7 @@ make_fib() {
 	drop rpc_queue
 }
 
+# bats test_tags=core
 @test "fanout: pika to ours" {
 	spawn_ours receive_logs -c 1
 	pika emit_log fanout info: Hello
@@ -150,6 +160,7 @@ make_fib() {
 	[ "$(heard ours)" = 'info: Hello' ]
 }
 
+# bats test_tags=core
 @test "fanout: ours to pika, and to ours" {
 	spawn_pika receive_logs fanout 1
 	spawn_ours receive_logs -c 1
@@ -160,6 +171,7 @@ make_fib() {
 	[ "$(heard ours)" = 'info: Hello' ]
 }
 
+# bats test_tags=core
 @test "direct: pika to ours" {
 	spawn_ours receive_logs_direct -c 2 warning error
 	pika emit_log direct info no
@@ -169,6 +181,7 @@ make_fib() {
 	[ "$(heard ours)" = $'warning:careful\nerror:broken' ]
 }
 
+# bats test_tags=core
 @test "direct: ours to pika" {
 	spawn_pika receive_logs direct 2 warning error
 	emit_log_direct info no
@@ -178,6 +191,7 @@ make_fib() {
 	[ "$(heard theirs)" = $'warning:careful\nerror:broken' ]
 }
 
+# bats test_tags=core
 @test "topic: pika to ours" {
 	spawn_ours receive_logs_topic -c 2 'kern.*' '*.critical'
 	pika emit_log topic cron.info no
@@ -187,6 +201,7 @@ make_fib() {
 	[ "$(heard ours)" = $'kern.critical:A critical kernel error\ncron.critical:last' ]
 }
 
+# bats test_tags=core
 @test "topic: ours to pika and to ours, once each" {
 	spawn_pika receive_logs topic 2 'kern.*' '*.critical'
 	spawn_ours receive_logs_topic -c 2 'kern.*' '*.critical'
@@ -198,6 +213,7 @@ make_fib() {
 	[ "$(heard ours)" = "$(heard theirs)" ]
 }
 
+# bats test_tags=core
 @test "headers: pika to ours" {
 	spawn_ours receive_logs_headers -c 2 format=pdf n:int=5
 	pika emit_log headers '{"format": "pdf"}' no
@@ -208,6 +224,7 @@ make_fib() {
 	[ "$(heard ours)" = $':one\n:two' ]
 }
 
+# bats test_tags=core
 @test "headers: pika to ours, any" {
 	spawn_ours receive_logs_headers -c 2 --match=any -F '%s %h\n' format=pdf ok:bool=true
 	pika emit_log headers '{"format": "zip", "ok": false}' no
@@ -217,6 +234,7 @@ make_fib() {
 	[ "$(heard ours)" = $'one {"format":"pdf"}\ntwo {"ok":true}' ]
 }
 
+# bats test_tags=core
 @test "headers: ours to pika" {
 	spawn_pika receive_logs headers 2 '{"x-match": "all", "format": "pdf", "n": 5}'
 	emit_log_headers format=pdf -- no
@@ -227,6 +245,7 @@ make_fib() {
 	[ "$(heard theirs)" = $'{"format": "pdf", "n": 5} one\n{"format": "pdf", "n": 5, "ok": true} two' ]
 }
 
+# bats test_tags=core
 @test "today's tutorials: quorum queues" {
 	declare_queue "$q" '{"x-queue-type": "quorum"}'
 	send -q "$q" Hello

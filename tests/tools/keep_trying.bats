@@ -178,6 +178,7 @@ spawn_sender() { # COMMAND...
 	expect_status 143 s
 }
 
+# bats test_tags=core
 @test "--spool, --setup, a conflict and a denied reply fail as ever" {
 	run -77 send --keep-trying -u "$url" --spool kept --connect-timeout 60 one
 	[[ $output != *'still trying'* ]]
@@ -224,6 +225,7 @@ spawn_sender() { # COMMAND...
 	[ "$(drained)" = "$(seq 3010 | xargs)" ]
 }
 
+# bats test_tags=core
 @test "an emitter with a fixed key waits until a topic permission allows that key" {
 	queue declare "$queue"
 	queue bind "$queue" amq.topic "$queue"

@@ -65,6 +65,7 @@ for i in range(1, 1201):
 	[[ ${lines[2]} == 'odd注文       classic '* ]]
 }
 
+# bats test_tags=core
 @test "exchange list follows bindings to the queues, also around a cycle" {
 	need_management
 	exchange declare --arg alternate-exchange=lost orders topic

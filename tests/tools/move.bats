@@ -74,6 +74,7 @@ declare_mortal() {
 	[ "$(depth "$q")" = 1 ]
 }
 
+# bats test_tags=core
 @test "no more than --count, and too few are 1" {
 	seq 5 | send -q "$q" -l
 	run -0 move -c 2 "$q" "$t"
@@ -127,6 +128,7 @@ declare_mortal() {
 	[[ $output == *"\"x-origin-user-id\": \"$user\""* && $output != *'"user_id"'* ]]
 }
 
+# bats test_tags=core
 @test "to an exchange, with old keys or a new one" {
 	queue bind "$q" amq.topic "$q.old"
 	queue bind "$t" amq.direct "$q.old"
@@ -157,6 +159,7 @@ declare_mortal() {
 	{ bodies "$q"; bodies "$q-full"; } | sort -n | cmp - <(seq 20)
 }
 
+# bats test_tags=core
 @test "filters: what matches them all" {
 	send -q "$q" -H a=1 -H b=x one
 	send -q "$q" -H a:int=1 -H b=y two
@@ -266,6 +269,7 @@ has_stalled() {
 	grep -qx 'move: the list of messages is incomplete: standard output was not read in time' mover.err
 }
 
+# bats test_tags=core
 @test "dead letters go back to the queue where they died" {
 	declare_mortal
 	publish_pika amq.topic "$q.key" one '{"headers": {"n": 1}}'
@@ -512,6 +516,7 @@ fail_task() {
 	await_depth 5 1 "$q.dead"
 }
 
+# bats test_tags=core
 @test "what a worker gave up goes back to its queue, with all its attempts" {
 	fail_task
 	run -0 move --delivery-limit 1000000 --dry-run --to-origin "$q.dead"

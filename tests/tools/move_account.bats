@@ -24,7 +24,7 @@ bodies() { receive -q "$1" --until-empty; }
 # Publishes the numbers from FIRST to LAST, each with the header "to".
 addressed() { seq "$3" "$4" | send -l -q "$1" -H "to=$2"; } # QUEUE TO FIRST LAST
 
-# bats test_tags=timing
+# bats test_tags=core,timing
 @test "a message that waits for a full queue is the only one that stays, however many pass it" {
 	addressed "$q" "$t" 1 20
 	addressed "$q" "$full" 21 21

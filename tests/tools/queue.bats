@@ -60,6 +60,7 @@ setup() {
 	[[ $output == *'must be drop-head, reject-publish or reject-publish-dlx'* ]]
 }
 
+# bats test_tags=core
 @test "declare makes a durable queue, and again changes nothing" {
 	run -0 queue declare "$q"
 	[ -z "$output" ]
@@ -123,6 +124,7 @@ setup() {
 	run -78 queue purge "$q"
 }
 
+# bats test_tags=core
 @test "bind and unbind" {
 	queue declare "$q"
 	queue bind "$q" amq.topic "$q.#"
@@ -156,6 +158,7 @@ setup() {
 	[[ $output == *'the default exchange takes no bindings'* ]]
 }
 
+# bats test_tags=core
 @test "purge prints how many, delete deletes" {
 	queue declare "$q"
 	seq 3 | send -q "$q" -l
@@ -198,6 +201,7 @@ setup() {
 	[ "$output" = "queue purge: cannot purge queue '$q-s': a stream cannot be purged" ]
 }
 
+# bats test_tags=core
 @test "stat: a line each, and a missing queue does not hide the others" {
 	queue declare "$q"
 	queue declare "$q-2"
@@ -245,6 +249,7 @@ setup() {
 	run -64 queue wait --empty --messages 1 "$q"
 }
 
+# bats test_tags=core
 @test "wait for the broker" {
 	run -0 queue wait --ready
 	[ -z "$output" ]

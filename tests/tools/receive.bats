@@ -36,6 +36,7 @@ send_many() {
 # Kilobytes of memory that the stuck receiver has.
 resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 
+# bats test_tags=core
 @test "a message is a line" {
 	send -q "$q" one
 	send -q "$q" two words
@@ -83,6 +84,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	[ "$output" = two ]
 }
 
+# bats test_tags=core
 @test "every letter of a format" {
 	declare_queue "$q"
 	publish_pika '' "$q" 'a body' '{"headers": {"n": "x"}, "timestamp": 1795417200, "message_id": "id", "correlation_id": "c"}'
@@ -113,6 +115,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	printf 'a\0b;cd' | cmp - got
 }
 
+# bats test_tags=core
 @test "bytes arrive as they are: NUL, CR, none, a megabyte, no final newline" {
 	random_bytes 1000000 | tr -d '\n' >big
 	{ printf 'a\0b\n\r\n\n' && cat big && printf '\n\xff\xfe'; } >sent
@@ -134,6 +137,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	printf 'one\ntwo\n' | cmp - log
 }
 
+# bats test_tags=core
 @test "the extra ones are given back in order" {
 	seq 600 | send -q "$q" -l
 	receive -q "$q" -c 550 >got
@@ -186,6 +190,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	run -0 receive -q "$q" --until-empty
 }
 
+# bats test_tags=core
 @test "several queues" {
 	send -q "$q.a" one
 	send -q "$q.b" two
@@ -231,6 +236,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	[ ! -s stuck.err ]
 }
 
+# bats test_tags=core
 @test "SIGTERM and SIGHUP end it with 0, SIGINT with 130" {
 	spawn_receive
 	kill -TERM "$recv_pid"
@@ -387,6 +393,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	[ "$(depth "$q")" -eq 0 ]
 }
 
+# bats test_tags=core
 @test "it connects again after a loss" {
 	need_control ctl
 	[ -n "$VHOST" ] || skip "no virtual host of its own"
@@ -412,6 +419,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 ' 127.0.0.1:1: Connection refused' ]
 }
 
+# bats test_tags=core
 @test "a wrong password is 77, at once and never shown" {
 	local url
 	url=${AMQP_URL%%://*}://guest:s3cret@${AMQP_URL#*@}

@@ -16,6 +16,7 @@ setup() {
 	q=receive_browse_$BATS_TEST_NUMBER
 }
 
+# bats test_tags=core
 @test "an auto-delete queue survives" {
 	queue declare --auto-delete "$q"
 	seq 5 | send -q "$q" -l

@@ -189,6 +189,7 @@ shows_nothing() { # STREAM
 	[ "$output" = yes ]
 }
 
+# bats test_tags=core
 @test "a reconnect repeats nothing that was printed after the checkpoint" {
 	need_control ctl vhosts
 	read_on -c 100 >old

@@ -19,6 +19,7 @@ setup() {
 	[ "$output" = '{"exchange":"","routing_key":"'"$q"'","queue":"'"$q"'","redelivered":false,"delivery_tag":1,"properties":{},"payload_bytes":8,"payload":"a \"body\"","payload_encoding":"string"}' ]
 }
 
+# bats test_tags=core
 @test "every property" {
 	publish_pika '' "$q" body '{"content_type": "text/plain", "content_encoding": "utf-8", "headers": {"n": "x"},
 		"delivery_mode": 2, "priority": 7, "correlation_id": "c", "reply_to": "r", "expiration": "60000",
@@ -27,6 +28,7 @@ setup() {
 	[[ $output == *'"properties":{"content_type":"text/plain","content_encoding":"utf-8","headers":{"n":"x"},"delivery_mode":2,"priority":7,"correlation_id":"c","reply_to":"r","expiration":"60000","message_id":"m","timestamp":1795417200,"type":"t","user_id":"guest","app_id":"a"},'* ]]
 }
 
+# bats test_tags=core
 @test "bodies that are no text are base64" {
 	printf '\xff\0\n' | publish_pika '' "$q" -
 	run -0 receive -q "$q" -c 1 -J

@@ -22,6 +22,7 @@ spawn_logs() { # NAME ARG...
 # What came, without the chat.
 came() { sed -n 's/^ \[x\] //p' logs.out; }
 
+# bats test_tags=core
 @test "fanout: bodies" {
 	receive_logs -q "$e" --until-empty
 	emit_log 'info: first'
@@ -41,6 +42,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	[ "$(came)" = 'kern.critical:A critical kernel error' ]
 }
 
+# bats test_tags=core
 @test "direct: only the severities that were asked for" {
 	spawn_logs receive_logs_direct -c 3 warning error
 	emit_log_direct info no
@@ -52,6 +54,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	[ "$(came)" = $'warning:careful\nerror:it broke\nwarning:again' ]
 }
 
+# bats test_tags=core
 @test "topic: a message that two patterns match comes once" {
 	spawn_logs receive_logs_topic -c 2 'kern.*' '*.critical'
 	emit_log_topic kern.critical 'A critical kernel error'
@@ -60,6 +63,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	[ "$(came)" = $'kern.critical:A critical kernel error\napp.critical:end' ]
 }
 
+# bats test_tags=core
 @test "headers: all must match" {
 	spawn_logs receive_logs_headers -c 1 format=pdf kind=report
 	emit_log_headers format=pdf -- no
@@ -130,6 +134,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	[ "$output" = $'a:one\nb:two' ]
 }
 
+# bats test_tags=core
 @test "a named queue keeps what comes meanwhile" {
 	receive_logs -q keep --until-empty
 	emit_log first
@@ -223,6 +228,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	[ "$(came)" = yes ]
 }
 
+# bats test_tags=core
 @test "receive -e says after a lost connection that it missed messages" {
 	need_control ctl
 	[ -n "$VHOST" ] || skip "no virtual host of its own"

@@ -30,6 +30,7 @@ drains_to() { # FIRST LAST
 	receive -q "$q" --until-empty | cmp - <(seq "$1" "$2")
 }
 
+# bats test_tags=core
 @test "it shows all there is, again and again, and takes nothing" {
 	seq 300 | send -q "$q" -l
 	look | cmp - <(seq 300)

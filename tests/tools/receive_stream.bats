@@ -41,6 +41,7 @@ setup() {
 	done
 }
 
+# bats test_tags=core
 @test "a count, and nothing is given back to it" {
 	receive -q "$q" --offset first -c 3 | cmp - <(seq 0 2)
 	receive -q "$q" --offset first -p 100 -c 30 | cmp - <(seq 0 29)

@@ -103,6 +103,7 @@ finish() { # STATUS
 	grep "cannot write reject file 'files/bad': its name now leads through another symbolic link" s.err
 }
 
+# bats test_tags=core
 @test "the old reject file is synced before the new one is used" {
 	strace -qq -o /dev/null true 2>/dev/null || skip "strace cannot trace here"
 	start env ASAN_OPTIONS=detect_leaks=0 strace -qq -y -o calls -e trace=prctl,fsync,write -e inject=prctl:retval=0 \

@@ -55,6 +55,7 @@ for line in sys.stdin:
 
 # What is printed
 
+# bats test_tags=core
 @test "the request is the words, the reply is a line" {
 	serve 'cat; printf " and back"'
 	run -0 --separate-stderr rpc-call -q "$q" there
@@ -94,6 +95,7 @@ for line in sys.stdin:
 	[ "$output" = 30 ]
 }
 
+# bats test_tags=core
 @test "a request from standard input or a file; without a word about it standard input is left alone" {
 	serve 'cat'
 	random_bytes 300000 >bytes
@@ -200,6 +202,7 @@ for line in sys.stdin:
 
 # Nobody there
 
+# bats test_tags=core
 @test "no queue: 67 at once, and none is made" {
 	run -67 rpc-call -q "$q" request
 	[[ $output == "rpc-call: cannot call queue '$q': NOT_FOUND - no queue '$q' in vhost "* ]]
@@ -265,6 +268,7 @@ for line in sys.stdin:
 
 # What came of it
 
+# bats test_tags=core
 @test "a command that fails: its output, a line, and 1" {
 	declare_queue "$q"
 	serve 'read -r n; echo "got $n"; exit $n'
@@ -503,6 +507,7 @@ worker: cannot run ./missing: No such file or directory" ]
 	drop "answers_$q"
 }
 
+# bats test_tags=core
 @test "several at once, each its own reply" {
 	serve 'sleep 0.2; cat' -P 4
 	for i in 1 2 3 4 5 6 7 8; do

@@ -57,6 +57,7 @@ all_deleted() { # COUNT
 	run -67 queue stat orders
 }
 
+# bats test_tags=core
 @test "the status is the command's, and a failure is cleaned up" {
 	run -3 sandbox sh -c "$record; exit 3"
 	[ -z "$output" ]
@@ -107,6 +108,7 @@ all_deleted() { # COUNT
 	[ "$output" = inside ]
 }
 
+# bats test_tags=core
 @test "RMQ_SANDBOX names the virtual host" {
 	sandbox sh -c '[ "${AMQP_URL##*/}" = "$RMQ_SANDBOX" ]'
 }

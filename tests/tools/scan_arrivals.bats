@@ -47,6 +47,7 @@ discarded_and_left_50() { # COUNT
 	done
 }
 
+# bats test_tags=core
 @test "a filtered discard deletes only what its dry run showed" {
 	for kind in "${kinds[@]}"; do
 		q=$q.x

@@ -18,6 +18,7 @@ teardown() { end_spawned; }
 	drop hello
 }
 
+# bats test_tags=core
 @test "words are joined with one blank" {
 	run -0 send -q words one "two  three" four
 	[ "$(get_pika words)" = "one two  three four" ]
@@ -46,6 +47,7 @@ teardown() { end_spawned; }
 	[ "$output" = $'a\nb\nc' ]
 }
 
+# bats test_tags=core
 @test "- is all of standard input as one message" {
 	printf 'one\ntwo\0\r\n' | send -q whole -
 	[ "$(get_pika whole | xxd -p)" = 6f6e650a74776f000d0a0a ]
@@ -53,6 +55,7 @@ teardown() { end_spawned; }
 	[ "$(get_pika whole)" = "" ]
 }
 
+# bats test_tags=core
 @test "-l sends a message a line, and leaves each as it is" {
 	printf 'one\n\ntwo\r\nnul\0nul\nlast' | send -q lines -l
 	run -0 peer get-json lines 5
@@ -119,6 +122,7 @@ teardown() { end_spawned; }
 	[[ ${lines[2]} == *'"delivery_mode": 2,'* ]]
 }
 
+# bats test_tags=core
 @test "properties arrive" {
 	send -q properties -C text/plain -E gzip -t answers --correlation-id c1 --message-id=m1 \
 		--priority 7 --expiration 10m --message-type order --app-id shop --timestamp=1700000000 x
@@ -168,6 +172,7 @@ teardown() { end_spawned; }
 	[[ ${lines[1]} != *timestamp* ]]
 }
 
+# bats test_tags=core
 @test "headers are strings unless typed" {
 	send -q headers -H a=b -H 'c: d' -H 'e: f=g' -H n:int=5 -H ok:bool=true -H x:double=2 \
 		-H at:time=2026-11-23T07:00:00Z -H 'tags:json=["a",1]' -H 'url=http://h:1/' \
@@ -250,6 +255,7 @@ teardown() { end_spawned; }
 	[[ $output == *'"headers": {"a": "2"}'* ]]
 }
 
+# bats test_tags=core
 @test "-e and -r send to an exchange" {
 	expect -e amq.topic -r 'a.*' --body routed -- send -e amq.topic -r a.b routed
 	run -67 send -e amq.topic -r c.d lost
@@ -276,6 +282,7 @@ teardown() { end_spawned; }
 	run -64 send -e "${name}0" x
 }
 
+# bats test_tags=core
 @test "the queue is declared durable, or used as it is" {
 	drop plain
 	run -0 send -q plain x

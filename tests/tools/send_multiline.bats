@@ -117,6 +117,7 @@ start_piped() { # OPTION...
 	[ "$(receive -q "$q" --until-empty -F '%S\n' | uniq -c | xargs)" = '12 155001' ]
 }
 
+# bats test_tags=core
 @test "a message ends before the follower turns to another file, and at the end of --follow=once" {
 	printf '1\n a\n' >app.log
 	quietly_once "${joined[@]}"

@@ -22,7 +22,7 @@ declare_queues() {
 
 envelopes() { printf '{"exchange":"","routing_key":"%s","payload":"x"}\n' "$@"; } # QUEUE...
 
-# bats test_tags=timing
+# bats test_tags=core,timing
 @test "a piped, unroutable record behind one that a full queue refuses is in the reject file" {
 	declare_queues
 	envelopes "$q.full" "$q.absent" "$q" >input
@@ -31,7 +31,7 @@ envelopes() { printf '{"exchange":"","routing_key":"%s","payload":"x"}\n' "$@"; 
 	head -n 2 input | cmp - rejects
 }
 
-# bats test_tags=timing
+# bats test_tags=core,timing
 @test "--spool saves the message if the host's name does not resolve" {
 	run -0 send -u "$unresolvable" -W 0.5 --spool kept -q "$q" saved
 	[[ $output == "send: saved the message in spool 'kept': cannot resolve "* ]]
@@ -39,6 +39,7 @@ envelopes() { printf '{"exchange":"","routing_key":"%s","payload":"x"}\n' "$@"; 
 	[ "$(get_pika "$q")" = saved ]
 }
 
+# bats test_tags=core
 @test "a sender reads no further record after it has given up on a full queue" {
 	declare_queues
 	envelopes "$q" "$q.full" "$q" "$q" >input

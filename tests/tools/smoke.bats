@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
-# The main path of each program: what scripts/test --quick runs against a broker.
+# The main path of each program.
+# bats file_tags=core
 
 bats_require_minimum_version 1.5.0
 load ../broker

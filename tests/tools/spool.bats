@@ -43,6 +43,7 @@ waiting() { find kept/new -type f | wc -l; }
 	[ "$(uniq both | wc -l)" -eq 1 ]
 }
 
+# bats test_tags=core
 @test "a broker that is there gets the message at once, unless others wait: then it goes behind them" {
 	run -0 send --spool kept --connect-timeout 60 -q "$q" 1
 	[ "$output" = "" ]
@@ -67,6 +68,7 @@ waiting() { find kept/new -type f | wc -l; }
 	[ "$(get_pika "$q")" = later ]
 }
 
+# bats test_tags=core
 @test "a queue and an exchange that are gone are declared again, as by the sender" {
 	keep work-publish --spool kept -q "$q" --queue-type=quorum task
 	keep emit_log_direct --spool kept -e "$q-logs" --durable --arg alternate-exchange=amq.match error x

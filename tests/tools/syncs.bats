@@ -78,6 +78,7 @@ saved() { # FILE
 	done
 }
 
+# bats test_tags=core
 @test "--spool fails as without a spool if the sync fails" {
 	run -69 failing fsync send "${offline[@]}" --spool spool -q "$q" a
 	[[ $output == *"cannot keep the message in spool 'spool': Input/output error"* ]]
@@ -161,6 +162,7 @@ saved() { # FILE
 	did 'sync ., write archive, sync archive, ack'
 }
 
+# bats test_tags=core
 @test "a rescue file and its directories are synced before the requeue" {
 	declare_queue "$q" '{"x-queue-type": "quorum"}'
 	send -q "$q" a

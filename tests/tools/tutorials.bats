@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # The command lines of the six RabbitMQ tutorials, with and without each optional operand. pika checks what is sent.
 # shellcheck disable=SC2154 # spawn sets the variables
+# bats file_tags=core
 
 bats_require_minimum_version 1.5.0
 load ../broker

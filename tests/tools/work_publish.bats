@@ -7,6 +7,7 @@ load ../broker
 setup_file() { new_vhost; }
 teardown() { end_spawned; }
 
+# bats test_tags=core
 @test "words are a task, all its names are the same program" {
 	drop task_queue
 	for name in work-publish work_publish new-task new_task; do
@@ -31,6 +32,7 @@ teardown() { end_spawned; }
 	[[ ${lines[1]} == *'"delivery_mode": 1,'* ]]
 }
 
+# bats test_tags=core
 @test "the queue is declared durable" {
 	drop durable
 	run -0 work-publish -q durable x
@@ -77,6 +79,7 @@ teardown() { end_spawned; }
 	[ "$output" = "work-publish: cannot deliver to queue 'absent': there is no such queue, or its node is down (NO_ROUTE)" ]
 }
 
+# bats test_tags=core
 @test "-l sends a task a line" {
 	printf 'one\ntwo' | work-publish -q lines -l
 	run -0 get_pika lines 2

@@ -77,6 +77,7 @@ all_gone() { # FILE
 
 # What a command gets
 
+# bats test_tags=core
 @test "the body is standard input, and nothing of it is run" {
 	put 'hello $(touch x) `touch x`; touch x' '-rf'
 	run -0 worker -q "$queue" -c 2 -- sh -c 'cat; echo; echo $#' job
@@ -101,6 +102,7 @@ all_gone() { # FILE
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+# bats test_tags=core
 @test "properties are in the environment" {
 	work-publish -q "$queue" --message-id=m-1 --correlation-id=c-1 -t answers -C text/plain \
 		--timestamp=1795417200 -H n:int=5 \
@@ -255,6 +257,7 @@ worker: cannot run ./job: Permission denied" ]
 
 # Counting and limits
 
+# bats test_tags=core
 @test "-c N takes N messages and exits 0 if all succeeded" {
 	put 1 2 3 4 5
 	run -0 worker -q "$queue" -c 3 true
@@ -287,6 +290,7 @@ worker: cannot run ./job: Permission denied" ]
 	[ -z "$output" ]
 }
 
+# bats test_tags=core
 @test "--until-empty ends with an empty queue, and 0" {
 	put 1 2 3
 	run -0 worker -q "$queue" --until-empty cat
@@ -371,6 +375,7 @@ worker: cannot run ./job: Permission denied" ]
 	fi
 }
 
+# bats test_tags=core
 @test "-P N runs N commands at once and no more" {
 	write_job
 	put 1 2 3 4 5
@@ -406,6 +411,7 @@ worker: cannot run ./job: Permission denied" ]
 
 # The end
 
+# bats test_tags=core
 @test "SIGTERM: running commands finish and are acknowledged, nothing else is taken, 0" {
 	write_job
 	put 1 2 3 4 5
@@ -515,6 +521,7 @@ worker: cannot run ./job: Permission denied" ]
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+# bats test_tags=core
 @test "a lost connection: the command finishes, and its message comes again" {
 	need_control ctl
 	write_job

@@ -26,6 +26,7 @@ lines_are() { # N FILE
 # Each command's input as a line of log.
 note='paste -s -d " " >>log'
 
+# bats test_tags=core
 @test "so many are one command's input, and the rest does not wait for ever" {
 	put 1 2 3 4 5
 	run -0 worker -q "$queue" -c 5 --batch 2,500ms sh -c "$note"

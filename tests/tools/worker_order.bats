@@ -39,6 +39,7 @@ end_worker() {
 	await_log "1 running" w.err 30
 }
 
+# bats test_tags=core
 @test "one job for a key at a time, keys in parallel" {
 	put_by_customer a1 a2 a3 b1 c1
 	spawn w worker -q "$queue" -P 5 --order-by header:customer sh -c 'b=$(cat); echo "+$b" >>log

@@ -55,6 +55,7 @@ all_gone() { # FILE
 
 # --setup
 
+# bats test_tags=core
 @test "--setup declares all queues, and again" {
 	run -0 set_up
 	[ "$output" = "" ]
@@ -236,6 +237,7 @@ with --delivery-limit" ]
 	[ "$(field headers.x-attempt <got)" = 5 ]
 }
 
+# bats test_tags=core
 @test "-c: a failed message goes to a queue at once, and the status is 1" {
 	set_up
 	put bad

@@ -53,6 +53,7 @@ requeues_once() { # STATUS ARG...
 	[ "$(requeues)" -eq 1 ]
 }
 
+# bats test_tags=core
 @test "failures without a dead-letter queue do not use up a low delivery limit" {
 	local -a limit=()
 	! limits_classic || limit=(--delivery-limit 3) # Before RabbitMQ 4.3, every requeue counts.

@@ -30,6 +30,7 @@ dead_headers() { # N JQ-FILTER
 	receive -q "$queue.dead" -c "$1" -W 60 -J | jq -r ".properties.headers | $2"
 }
 
+# bats test_tags=core
 @test "N handlers do each message once" {
 	seq 3000 | send -q "$queue" -l
 	run -0 "${resident[@]}" -P 3 -c 3000 "$handler"
