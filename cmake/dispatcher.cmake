@@ -12,7 +12,7 @@ if(MANPAGES)
   add_page(rmq.1 rmq)
 endif()
 
-file(GLOB_RECURSE pages RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS docs/*.md)
+file(GLOB pages RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS docs/*.md docs/reference/*.md)
 foreach(page IN LISTS pages ITEMS LICENSE)
   bundle(f ${CMAKE_INSTALL_DOCDIR}/${page} ${PROJECT_SOURCE_DIR}/${page})
 endforeach()

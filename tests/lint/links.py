@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Every relative link and anchor in the Markdown files resolves, and README.md leads to every page.
 
-The paths that HACKING.md names exist too. Runs in the top of the checkout.
+The paths that HACKING.md and docs/internals/ name exist too. Runs in the top of the checkout.
 """
 
 import re
@@ -33,9 +33,10 @@ def problems():
     for page in Path("docs").resolve().rglob("*.md"):
         if page not in pages:
             yield f"{page}: no link leads here"
-    for name in re.findall(r"`(\w+/[\w./-]+)`", prose(Path("HACKING.md"))):
-        if not any(Path(top, name).exists() for top in (".", "cmd", "cmd/common")):
-            yield f"HACKING.md: no file {name}"
+    for page in [Path("HACKING.md"), *Path("docs/internals").glob("*.md")]:
+        for name in re.findall(r"`(\w+/[\w./-]+)`", prose(page)):
+            if not any(Path(top, name).exists() for top in (".", "cmd", "cmd/common")):
+                yield f"{page}: no file {name}"
 
 
 sys.exit("\n".join(problems()) or None)
