@@ -189,6 +189,7 @@ spawn_sender() { # COMMAND...
 	user '' '' '.*'
 	send -q "$queue" --reply-to caller request
 	run -77 timeout 60 worker --keep-trying -u "$url" -q "$queue" --reply cat
+	await_depth 10 1 "$queue"
 }
 
 @test "a deleted queue is awaited and not created, by its consumers and its sender" {

@@ -305,7 +305,9 @@ for line in sys.stdin:
 }
 
 @test "replies that belong to something else are not ours" {
-	serve_by_hand 'reply --correlation-id=other no; reply none; reply --correlation-id="$id" yes; reply --correlation-id="$id" more'
+	serve_by_hand 'reply --correlation-id=other no; reply none
+		reply --correlation-id="${id}2" longer; reply --correlation-id="${id%?}" shorter
+		reply --correlation-id="$id" yes; reply --correlation-id="$id" more'
 	run -0 rpc-call -q "$q" x
 	[ "$output" = yes ]
 }

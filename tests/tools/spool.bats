@@ -361,3 +361,14 @@ is_interrupted() {
 	run -0 spool flush volume
 	[ -z "$output" ]
 }
+
+# Some stray file should be listed before the spool's folders, whether the file system orders by age, name or hash.
+@test "flush sends from a spool that also has stray files" {
+	mkdir kept
+	touch kept/a-stray
+	keep send --spool kept -q "$q" saved
+	touch kept/stray{1..2000}
+	run -0 spool flush kept
+	[ -z "$output" ]
+	[ "$(get_pika "$q")" = saved ]
+}

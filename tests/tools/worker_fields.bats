@@ -34,6 +34,12 @@ letters() { head -c "$1" /dev/zero | tr '\0' a; } # COUNT
 	[ "$(grep -c '^v[0-9]*=2$' got)" -eq 100 ]
 }
 
+@test "--env keeps variables apart if one name begins with the other" {
+	put '{"id":7,"file":"a","size":9}'
+	run -0 work -c 1 --env FILE_ID=.id --env FILE=.file --env FILE_SIZE=.size -- printenv FILE_ID FILE FILE_SIZE
+	[ "${lines[*]}" = '7 a 9' ]
+}
+
 @test "a job with an unusable field does not run, whatever --exit-map says, and its dead letter has the reason" {
 	put '{}' '{"Dir":"a"}' '{"dir":null}' '{"dir":""}' '{"dir":"a"' '[1]' '{"dir":"a\u0000"}' '{"dir":"\udce9"}' \
 		"{\"dir\":\"$(letters 65537)\"}" "{\"dir\":\"$(letters 65536)\"}"
