@@ -201,12 +201,13 @@ setup() {
 	[ "$(receive -q "$q" -c 1 -W 60)" = line ]
 }
 
-@test "the help shows no synonym" {
+@test "the help shows no synonym except --grep" {
 	for command in '' send queue exchange; do rmq $command --help=all; done >shown
 	grep -e --server= shown
 	run -1 grep -E -e '--(host|user|type|ttl)=|^ +(ls|count|publish|ping)  ' shown
 	for command in receive move worker; do rmq $command --help=all; done >shown
-	run -1 grep -E -e '--(grep|body-json|retry-delay)=' shown
+	[ "$(grep -c -e --grep=TEXT shown)" -eq 2 ]
+	run -1 grep -E -e '--(body-json|retry-delay)=' shown
 	for command in emit-log receive-logs; do rmq $command --help=all; done >shown
 	run -1 grep -e --routing-key= shown
 }

@@ -21,7 +21,8 @@ enum match_action { MATCH_PRINT, MATCH_MOVE, MATCH_DELETE_DRY_RUN, MATCH_DELETE 
 /* Option handler: appends a condition to a struct match_list; the option's .value is its enum condition_form. */
 opt_set	match_add;
 #define MATCH_SYNONYMS(list) \
-	{ 0, "grep", "TEXT", match_add, list, .value = FORM_GREP, .many = true }, \
+	{ 0, "grep", "TEXT", match_add, list, "select messages whose body contains TEXT, which is not a pattern", \
+	    .value = FORM_GREP, .many = true }, \
 	{ 0, "body-json", "PATH=VALUE", match_add, list, .value = FORM_BODY_JSON, .many = true }
 /* Call after parsing the options.  Warns of suspicious conditions, or exits with EX_USAGE if they would delete. */
 void	match_prepare(const struct match_list *list, enum match_action action);
