@@ -25,7 +25,16 @@ static const char sample_query[] = COLUMNS ",reductions,incoming,messages_delaye
 /* Asks for a classic queue's current counts.  Other queues reply with their last sample, or zeros if there is none. */
 static const char live_query[] = COLUMNS "&disable_stats=true&enable_queue_totals=true";
 
-static json_t *preloaded;	/* maps the names of many queues to their samples; NULL if there are few */
+/* What earlier replies have shown. */
+static struct {
+	json_t	*samples;	/* maps the names of many queues to their samples; NULL if there are few */
+	json_t	*live_list;	/* maps the names of all queues to their live counts, or is NULL */
+	bool	 asked_list;	/* live_list was requested, with or without success */
+	bool	 asked_single;	/* a single queue's sample was fetched, which shows whether statistics are enabled */
+	bool	 enabled;	/* the broker's statistics are known to be enabled */
+	bool	 lacks_live;	/* a request for a single queue gets no live counts, as before RabbitMQ 4.0 */
+	int64_t	 interval_secs;	/* between two samples */
+} cache = { .interval_secs = STATISTICS_UNKNOWN };
 
 static int64_t
 integer(const json_t *row, const char *name)
@@ -137,35 +146,35 @@ take_live_counts(struct statistics *s, const json_t *row)
 void
 statistics_preload(char **globs, size_t queues, int64_t deadline)
 {
-	if (preloaded == NULL && queues >= MANY_QUEUES)
-		preloaded = pages_try_matching("queues", sample_query, globs, (int)(queues / MANY_QUEUES), deadline);
+	if (cache.samples == NULL && queues >= MANY_QUEUES)
+		cache.samples = pages_try_matching("queues", sample_query, globs, (int)(queues / MANY_QUEUES),
+		    deadline);
 }
 
 /* A listing lacks "incoming", so a new queue is fetched singly until it is known whether statistics are enabled. */
 struct statistics
 statistics_fetch(const char *queue)
 {
-	static bool has_fetched, enabled, lacks_live;
-	json_t *row = json_object_get(preloaded, queue);
+	json_t *row = json_object_get(cache.samples, queue);
 	struct statistics s = statistics_from_sample(row);
 	struct rmq_error error;
 
-	if (row == NULL || (!s.sampled && !has_fetched)) {
+	if (row == NULL || (!s.sampled && !cache.asked_single)) {
 		s = statistics_from_sample(row = pages_find("queues", sample_query, queue));
 		json_decref(row);
-		has_fetched = true;
+		cache.asked_single = true;
 	}
-	if (preloaded != NULL) {
-		s.sampled = enabled = enabled || s.sampled;
+	if (cache.samples != NULL) {
+		s.sampled = cache.enabled = cache.enabled || s.sampled;
 		statistics_ask_all(&s, queue, true);
-		if (lacks_live || (s.unacked != STATISTICS_UNKNOWN && api_is_past_deadline()))
+		if (cache.lacks_live || (s.unacked != STATISTICS_UNKNOWN && api_is_past_deadline()))
 			return s;
 	}
 	if (s.classic && !s.down && !s.live) {
 		row = api_find("queues", queue, live_query, OPTIONAL_MS, &error);
 		take_live_counts(&s, row);
-		lacks_live = row != NULL && !s.down && !s.live;	/* as before RabbitMQ 4.0 */
-		if (preloaded != NULL && s.unacked == STATISTICS_UNKNOWN && api_is_past_deadline())
+		cache.lacks_live = row != NULL && !s.down && !s.live;
+		if (cache.samples != NULL && s.unacked == STATISTICS_UNKNOWN && api_is_past_deadline())
 			api_fail_if_unavailable("queues", &error);
 		json_decref(row);
 	}
@@ -175,17 +184,14 @@ statistics_fetch(const char *queue)
 void
 statistics_ask_all(struct statistics *statistics, const char *queue, bool reuse)
 {
-	static json_t *rows;
-	static bool asked;
-
 	if (!statistics->classic || statistics->live || statistics->down)
 		return;
-	if (!asked || (!reuse && (rows != NULL || !statistics->sampled))) {
-		json_decref(rows);
-		rows = pages_try("queues", live_query, statistics->sampled ? rmq_now() + OPTIONAL_MS : 0);
-		asked = true;
+	if (!cache.asked_list || (!reuse && (cache.live_list != NULL || !statistics->sampled))) {
+		json_decref(cache.live_list);
+		cache.live_list = pages_try("queues", live_query, statistics->sampled ? rmq_now() + OPTIONAL_MS : 0);
+		cache.asked_list = true;
 	}
-	take_live_counts(statistics, json_object_get(rows, queue));
+	take_live_counts(statistics, json_object_get(cache.live_list, queue));
 }
 
 /*
@@ -263,9 +269,7 @@ measure_interval_secs(void)
 int64_t
 statistics_long_lag(void)
 {
-	static int64_t interval = STATISTICS_UNKNOWN;
-
-	if (interval == STATISTICS_UNKNOWN)
-		interval = measure_interval_secs();
-	return interval > INT64_C(2) * COLLECT_SECS ? interval + INT64_C(2) * COLLECT_SECS : 0;
+	if (cache.interval_secs == STATISTICS_UNKNOWN)
+		cache.interval_secs = measure_interval_secs();
+	return cache.interval_secs > INT64_C(2) * COLLECT_SECS ? cache.interval_secs + INT64_C(2) * COLLECT_SECS : 0;
 }
