@@ -126,3 +126,50 @@ stop_after_burst() { # COUNT BYTES
 	run -75 send -q "$q.full" -l -f input --window 10 --retry-time 0.1
 	[[ ${lines[0]} == *"$advice" ]]
 }
+
+@test "a signal that also ends a pipe's writer publishes no half line" {
+	mkfifo fifo
+	spawn writer sh -c 'exec >fifo; printf "whole\nhal"; exec sleep 600'
+	spawn sender send -q "$q" -l -f fifo --connect-timeout 60
+	arrives whole
+	kill -STOP "$sender_pid"
+	await 10 grep -q '^State:.T' "/proc/$sender_pid/status"
+	kill -INT "$sender_pid" "$writer_pid"
+	await_end "$writer_pid"
+	kill -CONT "$sender_pid"
+	expect_status 130 sender
+	grep 'an incomplete record of 3 bytes' sender.err
+	queue_has
+}
+
+# The follower reads about 1,000 of these lines ahead, and its first window has room for 16.
+@test "a follower that stops at a failed line sends the lines before it, but not all that it has read ahead" {
+	local expected line
+	records 3000 900 | sed "s/.*/{\"routing_key\":\"$q\",\"payload\":\"&\"}/" >good
+	for row in '67 {"routing_key":"nowhere","payload":""}' '65 {"routing_key":"x","properties":{"user_id":"x"},"payload":""}'; do
+		read -r expected line <<<"$row"
+		sed "6i $line" good >app.log
+		rm -f state
+		run "-$expected" send -e '' -J -f app.log --follow --checkpoint state
+		[[ $output == *"in-doubt=0 "*"next-input-offset=$(head -n 5 good | wc -c)" ]]
+		[ "$(queue purge "$q")" -lt 300 ]
+	done
+	sed '500i malformed' good >app.log
+	run -65 send -e '' -J -f app.log --follow
+	[ "$(depth "$q")" -eq 499 ]
+}
+
+# bats test_tags=slow
+@test "on a terminal, a slow stop says once what it awaits" {
+	local notice='send: waiting for the broker to confirm 1 message; a second signal ends the wait'
+	spawn_proxy --silence 60.80
+	echo x >input
+	spawn script send -u "$through$vhost" -q "$q" -l -f input --connect-timeout 60
+	spawn_terminal sender "echo \$\$ >pid; exec send -u '$through$vhost' -q $q -l -f input --connect-timeout 60"
+	arrives x x
+	kill -INT "$(<pid)" "$script_pid"
+	expect_status 75 sender
+	expect_status 75 script
+	[ "$(grep -c "$notice" sender.out)" -eq 1 ]
+	run -1 grep waiting script.err
+}

@@ -65,8 +65,8 @@ loop_catch_end(void)
 }
 
 /* Not before all that were read are told; poll() does not forget the others. */
-static void
-read_signals(void)
+void
+loop_read_signals(void)
 {
 	if (next < narrived)
 		return;
@@ -186,7 +186,7 @@ loop_wait(struct rmq *const *sessions, size_t nsessions, struct pollfd *fds, siz
 		memcpy(ours, fds, nfds * sizeof *fds);
 	wait_for(all, OURS + nsessions + nfds, ms);
 	if (all[0].revents != 0)
-		read_signals();
+		loop_read_signals();
 	if (nfds > 0)
 		memcpy(fds, ours, nfds * sizeof *fds);
 	for (size_t i = 0; i < nsessions; i++)

@@ -30,6 +30,7 @@ void	loop_catch_end(void);	/* SIGINT, SIGTERM and SIGHUP, which ask a program to
  * The next signal that was caught, 0 if none.  Of SIGINT, SIGTERM and SIGHUP a second one within 250 ms is the first.
  */
 int	loop_signal(void);
+void	loop_read_signals(void);	/* lets loop_signal() see those that came too late for the last poll */
 /*
  * Waits until something happens or until the time `deadline` (rmq_now(); negative: none), then
  * calls rmq_io() on each session.  Sessions may be NULL, and the caller's pollfds may have fd -1.

@@ -30,7 +30,8 @@ explain_records(const struct sender *s, const struct totals *t, enum send_cause 
 {
 	const struct complaints *c = &s->complaints;
 	uintmax_t sent = s->ledger.counts.accepted;
-	bool remains = !has_read_all(s) && (s->in.end < s->input_size || s->in.taken < s->in.buffer.len);
+	bool remains = s->ledger.counts.held > 0 ||
+	    (!has_read_all(s) && (s->in.end < s->input_size || s->in.taken < s->in.buffer.len));
 	const char *rest = remains && !s->plan.skip ? "; the rest of the input was not sent; " SKIP_ADVICE : "";
 
 	if (cause == CAUSE_SKIPPED) {

@@ -57,11 +57,14 @@ run(struct sender *s)
 			return;
 		input = feed_pollfd(s);
 		loop_wait(&s->mq, s->offline == NULL ? 1 : 0, &input, 1, watch_next_time(s));
-		if (input.revents != 0)
-			feed_readable(s);
 		watch_events(s);
+		/* Signals come before the input: Ctrl-C also ends a pipe's writer, perhaps within a record. */
+		if (input.revents & POLLHUP)
+			loop_read_signals();
 		while ((sig = loop_signal()) != 0)
 			watch_signal(s, sig);
+		if (input.revents != 0 && (s->shutdown.signal == 0 || s->follow != NULL))
+			feed_readable(s);
 		tell_progress(s);
 		if (observe(s))
 			watch_times(s);

@@ -57,6 +57,7 @@ struct sender {
 	struct replay		 replay;
 
 	struct complaints	 complaints;	/* written by watch.c */
+	int64_t			 notice_at;	/* written by watch.c: when a slow stop is explained; 0: never */
 	const char		*offline;	/* written by keep.c: why the broker is not even tried, or NULL */
 	struct send_error	 error;		/* written by sender_fail() */
 };

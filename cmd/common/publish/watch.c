@@ -10,10 +10,11 @@
 #include "output/progress.h"
 #include "message/route.h"
 #include "publish/sender.h"
+#include "tool/plural.h"
 #include "tool/tool.h"
 
 enum { CALM = 60000 };		/* ms without a nack: the next one is news */
-enum { WARN_AGAIN_MS = 10 * 60 * 1000 };
+enum { WARN_AGAIN_MS = 10 * 60 * 1000, SLOW_STOP_MS = 1000 };
 
 /* Events: what the session tells. */
 
@@ -143,6 +144,23 @@ on_event(struct sender *s, const struct rmq_event *e)
 	}
 }
 
+/* Whether the next run will resume at a failed record, and every record before that one has been sent. */
+static bool
+is_past_failure(const struct sender *s)
+{
+	const struct send_ledger *l = &s->ledger;
+
+	return ledger_done(l) < l->settled || (!s->plan.skip && (l->first_returned != 0 || l->first_given_up != 0));
+}
+
+/* A follower that fails sends no more of what it has read ahead, because the next run would repeat it. */
+static void
+hold_read_ahead(struct sender *s)
+{
+	if (s->plan.follow)
+		rmq_set_flow(s->mq, RMQ_FLOW_HOLD);
+}
+
 void
 watch_events(struct sender *s)
 {
@@ -152,6 +170,8 @@ watch_events(struct sender *s)
 		on_event(s, &e);
 	ledger_update(&s->ledger, rmq_counts(s->mq));
 	track_settle(s);
+	if (is_past_failure(s))
+		hold_read_ahead(s);
 }
 
 void
@@ -165,6 +185,8 @@ watch_signal(struct sender *s, int sig)
 		rmq_set_flow(s->mq, RMQ_FLOW_ALL);
 	if (!shutdown_note_signal(&s->shutdown, sig, now))
 		sender_fail(s, EX_TEMPFAIL, "interrupted before everything was confirmed");
+	else if (tool_has_terminal())
+		s->notice_at = now + SLOW_STOP_MS;
 }
 
 /* Time: nothing is waited for without end. */
@@ -192,6 +214,15 @@ give_up(struct sender *s, const char *why, int64_t ms)
 	    advises ? "; -W sets the time limit" : "");
 }
 
+static void
+explain_slow_stop(struct sender *s)
+{
+	uintmax_t n = s->ledger.counts.unsettled - s->ledger.counts.held;
+
+	tool_warn("waiting for the broker to confirm %ju message%s; a second signal ends the wait", n, plural(n));
+	s->notice_at = 0;
+}
+
 void
 watch_times(struct sender *s)
 {
@@ -199,8 +230,12 @@ watch_times(struct sender *s)
 	enum send_timeout timeout = shutdown_check_time(&s->shutdown, s->link.was_up, now);
 	const char *error;
 
-	if (save_at >= 0 && now >= save_at && (error = track_save(s, false)) != NULL)
+	if (save_at >= 0 && now >= save_at && (error = track_save(s, false)) != NULL) {
 		sender_fail(s, EX_IOERR, "%s", error);
+		hold_read_ahead(s);
+	}
+	if (s->notice_at != 0 && now >= s->notice_at)
+		explain_slow_stop(s);
 	if (timeout == SEND_FLUSH_EXPIRED)
 		rmq_set_flow(s->mq, RMQ_FLOW_HOLD);
 	else if (timeout == SEND_GRACE_EXPIRED)
@@ -216,6 +251,8 @@ watch_next_time(const struct sender *s)
 
 	if (s->shutdown.stage == SEND_READING && sender_has_room(s))
 		next = loop_earlier(next, loop_earlier(rate_time(&s->rate), replay_time(&s->replay)));
+	if (s->notice_at != 0)
+		next = loop_earlier(next, s->notice_at);
 	if (s->flush_at != 0)
 		next = loop_earlier(next, s->flush_at);
 	if (s->follow != NULL)
