@@ -265,3 +265,16 @@ fetches_no_extra() {
 @test "--count fetches no message beyond the last one" {
 	await 10 fetches_no_extra
 }
+
+# bats test_tags=slow
+@test "a stop that a stalled reader holds up names the reader" {
+	send -q "$q" unread
+	mkfifo fifo
+	spawn reader bash -c 'exec <fifo; read -r -n 1; touch started; exec sleep 600'
+	spawn receiver sh -c "exec receive -q $q >fifo"
+	await 10 test -e started
+	kill "$receiver_pid"
+	expect_status 75 receiver
+	grep -x 'receive: cannot finish the output: its reader did not take the remaining messages in time' receiver.err
+	await_depth 10 1 "$q"
+}

@@ -113,7 +113,10 @@ report_doubt(const struct receiver *r)
 {
 	const char *why = r->in_doubt ? r->link.loss : "the broker did not answer in time";
 
-	tool_warn(LINK_DOUBT, has_trouble(r) ? r->trouble : why);
+	if (r->in_doubt || has_trouble(r) || !output_pending(&r->out))
+		tool_warn(LINK_DOUBT, has_trouble(r) ? r->trouble : why);
+	else
+		tool_warn("cannot finish the output: its reader did not take the remaining messages in time");
 	return EX_TEMPFAIL;
 }
 
