@@ -102,3 +102,13 @@ action() { # INPUT=VALUE...
 	run -69 action timeout=0.5
 	[[ $output == *localhost:5672* ]]
 }
+
+@test "--url keeps AMQP_MANAGEMENT_URL only if it is the text of AMQP_URL" {
+	local url=amqp://me:secret@127.0.0.4
+	export AMQP_MANAGEMENT_URL=http://127.0.0.5:5
+	AMQP_URL=$url tries 127.0.0.5:5 list -u "$url"
+	AMQP_URL=$url tries 127.0.0.4:15672 list -u "$url/other"
+	AMQP_URL=$url tries 127.0.0.4:15672 list -u "$url" -u "$url:5672"
+	AMQP_URL=$url tries 127.0.0.3:15672 list -u "$url" --server 127.0.0.3
+	AMQP_URL='' RABBITMQ_URL=$url tries 127.0.0.4:15672 list -u "$url"
+}

@@ -150,8 +150,9 @@ expect: cannot tell what arrived, as only 'amq.topic' was watched; run one expec
 }
 
 @test "the command does not inherit the management URL of another broker" {
-	AMQP_MANAGEMENT_URL=http://other.invalid expect -W 60 -e "$x" --url "$AMQP_URL" --body '[]' -- \
-		sh -c 'send -e "$0" "[$AMQP_MANAGEMENT_URL]"' "$x"
+	local url=$AMQP_URL
+	AMQP_MANAGEMENT_URL=http://other.invalid AMQP_URL=amqp://other.invalid \
+		expect -W 60 -e "$x" --url "$url" --body '[]' -- sh -c 'send -e "$0" "[$AMQP_MANAGEMENT_URL]"' "$x"
 }
 
 # bats test_tags=timing

@@ -233,12 +233,21 @@ use_context(void)
 	context_use(named, groups, is_overridden);
 }
 
+/* Whether --url was given, with anything but the exact text of AMQP_URL. */
+static bool
+has_other_url(void)
+{
+	const char *usual = getenv(urls_variables[0]);
+
+	return given.count > 0 && (given.count > 1 || usual == NULL || strcmp(given.items[0], usual) != 0);
+}
+
 /* The variable goes with AMQP_URL: where options name another broker, it would get the wrong login. */
 static void
 find_management_url(void)
 {
 	char *variable = getenv(urls_management_variable);
-	bool elsewhere = context != NULL || (urls_variable() != NULL && (given.count > 0 || overrides.server != NULL));
+	bool elsewhere = context != NULL || (urls_variable() != NULL && (has_other_url() || overrides.server != NULL));
 
 	if (management_url == NULL && !elsewhere && variable != NULL && *variable != '\0')
 		management_url = urls_trim(check(strdup(variable)));
