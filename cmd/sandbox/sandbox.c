@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* See sandbox.h. */
 
+#include <poll.h>
+#include <string.h>
+
 #include "connect/connect.h"
 #include "connect/export.h"
 #include "connect/reach.h"
@@ -13,7 +16,7 @@
 #include "sandbox/vhost.h"
 #include "tool/tool.h"
 
-enum { DEFAULT_WAIT_MS = 60 * 1000, VHOST_NOT_ALLOWED = 530 };
+enum { DEFAULT_WAIT_MS = 60 * 1000, RETRY_MS = 1000, VHOST_NOT_ALLOWED = 530 };
 
 /*
  * Waits until the broker's AMQP port answers, and returns its version.  That port opens after the plugins have started,
@@ -21,13 +24,12 @@ enum { DEFAULT_WAIT_MS = 60 * 1000, VHOST_NOT_ALLOWED = 530 };
  * accessible.
  */
 static unsigned
-await_broker(struct rmq_config config)
+await_broker(struct rmq_config config, int64_t limit_ms)
 {
 	struct rmq *mq;
 	unsigned release;
 
-	if (config.first_limit == 0)
-		config.first_limit = DEFAULT_WAIT_MS;
+	config.first_limit = limit_ms;
 	config.vhost_may_be_denied = true;
 	reach_always_warn();
 	mq = connect_open(&config);
@@ -38,6 +40,28 @@ await_broker(struct rmq_config config)
 	release = rmq_server_release(mq);
 	rmq_free(mq);
 	return release;
+}
+
+/*
+ * Repeats a request that only an administrator may make, while the API refuses the user.  A set-up script grants the
+ * tag a moment after it has added the user.  Any failure is left for the next request to report.
+ */
+static void
+await_administrator(int64_t deadline)
+{
+	const struct api_request request = {
+		"GET", "users", api_no_vhost, .query = "page=1&page_size=1&columns=name", .no_retry = true,
+	};
+	struct rmq_error error, previous = { 0 };
+
+	for (; rmq_now() < deadline; previous = error) {
+		json_decref(api_send(&request, &error));
+		if (error.code != HTTP_UNAUTHORIZED)
+			return;
+		if (strcmp(error.text, previous.text) != 0)
+			tool_warn("cannot manage virtual hosts at %s: %s; trying again", api_address(), error.text);
+		poll(NULL, 0, RETRY_MS);
+	}
 }
 
 static int
@@ -81,6 +105,7 @@ sandbox_run(const struct sandbox *sandbox)
 	const struct rmq_config config = connect_config("sandbox");
 	bool has_command = *sandbox->command != NULL;
 	struct definitions definitions = { 0 };
+	int64_t limit_ms = config.first_limit != 0 ? config.first_limit : DEFAULT_WAIT_MS, start = rmq_now();
 	int status = EX_OK;
 	unsigned release;
 
@@ -88,7 +113,9 @@ sandbox_run(const struct sandbox *sandbox)
 		definitions = definitions_read(sandbox->definitions, config.uris->vhost,
 		    config.uris->names_vhost || connect_state()->overrides->vhost != NULL);
 	api_open_with(&config, -1);
-	release = await_broker(config);
+	release = await_broker(config, limit_ms);
+	if (config.keep_trying)
+		await_administrator(start + limit_ms);
 	if (sandbox->prune_age_ms >= 0)
 		status = vhost_prune(sandbox->prune_age_ms);
 	if (!has_command)

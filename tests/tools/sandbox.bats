@@ -212,3 +212,16 @@ tls_front() { # NAME HOST:PORT
 	[[ $output == *'; trying again' && $(grep -c '^DELETE /fail-3-503/' mock.out) -eq 2 ]]
 	run -0 sandbox --management-url "$mock/fail-3-404" true
 }
+
+# bats test_tags=slow,timing
+@test "--keep-trying waits for the administrator tag, within the time of --wait" {
+	add_guest rmq-test-promoted
+	AMQP_URL=$guest_url run -77 sandbox --keep-trying --wait=3 touch ran
+	AMQP_URL=$guest_url spawn waiter sandbox --keep-trying touch ran
+	await_log "^sandbox: cannot manage virtual hosts at $api: the user lacks the 'administrator' tag .*; trying again$" waiter.err
+	"$broker" ctl set_user_tags rmq-test-promoted administrator
+	expect_status 0 waiter
+	delete_guest rmq-test-promoted
+	[ -e ran ]
+	[ "$(grep -c 'lacks the' waiter.err)" -eq 1 ]
+}
