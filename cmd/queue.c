@@ -13,6 +13,9 @@
 #include "queue/queue.h"
 #include "tool/tool.h"
 
+static const struct opt check_time[] = { ORDER_TIME_OPTIONS("time limit (default: 7)") };
+static const struct opt wait_time[] = { ORDER_TIME_OPTIONS("time limit (default: 60)") };
+
 static const struct commands commands = {
 	.program = "queue",
 	.about = "declare, bind, inspect, purge and delete queues, and wait for them",
@@ -27,12 +30,13 @@ static const struct commands commands = {
 		{ "purge", "NAME", 1, 1, "drop all ready messages; print how many", NULL, queue_purge },
 		{ "list", "[GLOB]", 0, 1, "list queues with backlog and rates", queue_list_options, queue_list, "ls" },
 		{ "stat", "NAME ...", 1, INT32_MAX, "print name, ready messages, consumers",
-		    queue_stat_options, queue_stat, "count" },
+		    queue_stat_options, queue_stat, "count",
+		    .example = "@ payments | cut -d ' ' -f 2  # only the ready count" },
 		{ "info", "NAME", 1, 1, "show settings, consumers and problems", queue_info_options, queue_info },
 		{ "check", "NAME ...", 1, INT32_MAX, "compare with limits, for monitoring",
-		    queue_check_options, queue_check },
+		    queue_check_options, queue_check, .time_options = check_time },
 		{ "wait", "[NAME]", 0, 1, "wait until --ready, --empty, --drained",
-		    queue_wait_options, queue_wait },
+		    queue_wait_options, queue_wait, .time_options = wait_time },
 	},
 	.examples = { "@ declare --queue-type=quorum payments", "@ stat payments" },
 };

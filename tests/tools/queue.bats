@@ -332,3 +332,12 @@ while True:
 @test "wait does not try wrong credentials again" {
 	run -77 queue wait --ready --username nobody
 }
+
+@test "a command's help has only its own time limit, and that of stat shows how to get a bare number" {
+	for row in wait:60 check:7 stat:10; do
+		run -0 queue "${row%:*}" --help
+		[[ $output == *"time limit (default: ${row#*:})"* ]]
+	done
+	fill payments 3
+	[ "$(sh -c "$(grep '^  queue stat payments' <<<"$output")")" = 3 ]
+}

@@ -94,12 +94,6 @@ for_shells(const struct commands *commands)
 	return text;
 }
 
-static const struct opt *
-time_options(const struct commands *commands)
-{
-	return commands->time_options != NULL ? commands->time_options : usual_time;
-}
-
 /* Commands that have the same options stand beside each other. */
 static void
 collect_options(const struct commands *commands, struct tool *tool)
@@ -111,7 +105,7 @@ collect_options(const struct commands *commands, struct tool *tool)
 		if (c->options != NULL && c->options != last)
 			*groups++ = last = c->options;
 	tool->brief = groups;	/* each command's --help has its own */
-	*groups++ = time_options(commands);
+	*groups++ = commands->time_options != NULL ? commands->time_options : usual_time;
 	*groups = opt_connect;
 }
 
@@ -208,8 +202,9 @@ command_run(const struct commands *commands, int argc, char **argv)
 	tool.subcommand = c->name;
 	tool.about = c->about;
 	tool.operands = c->operands;
+	tool.examples[0] = c->example;
 	tool.groups[0] = c->options != NULL ? c->options : none;
-	tool.groups[1] = time_options(commands);
+	tool.groups[1] = c->time_options != NULL ? c->time_options : usual_time;
 	tool.groups[2] = opt_connect;
 	argc--;
 	snprintf(name, sizeof name, "%s %s", argv[0], c->name);

@@ -20,11 +20,13 @@ struct command {
 	const struct opt *options;		/* NULL: none */
 	int		(*run)(char **operands);	/* the exit status */
 	const char	*synonym;		/* accepted, but not shown; may be NULL */
+	const struct opt *time_options;		/* NULL: -W has the usual default */
+	const char	*example;		/* for its --help; may be NULL */
 };
 
 struct commands {
 	const char		*program, *about;
-	const struct opt	*time_options;	/* NULL: -W has the usual default */
+	const struct opt	*time_options;	/* for the help of all commands together; may be NULL */
 	struct command		 all[COMMANDS];	/* ended by one without a name */
 	const char		*examples[3];	/* ended by NULL */
 };
