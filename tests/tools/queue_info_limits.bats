@@ -50,7 +50,7 @@ is_not_shown_empty() { # QUEUE MEMBER
 	worker -q native --retry-type=native --delays 10m --attempts 2 --setup
 	seq 3 | send -l -q native
 	spawn w worker -q native --retry-type=native --delays 10m --attempts 2 -- false
-	soon says native 'held          3, delayed 3' 'Messages are waiting for a delayed retry (3).'
+	soon says native 'held          3, delayed 3' 'Messages are waiting for a delayed retry or for their x-opt-delivery-time (3).'
 	is_not_shown_empty native messages_delayed
 	"$broker" ctl set_policy -p "$VHOST" native '^native$' '{"delayed-retry-type": "disabled"}'
 	soon says native 'delayed-retry-type = disabled (policy)'

@@ -37,8 +37,8 @@ check_held(json_t *report)
 	    strcmp(text_member(json_object_get(report, "dead_letters"), "outcome"), "held") == 0;
 
 	if (delayed > 0)
-		findings_add(report, FINDING_NOW, "delayed", "Messages are waiting for a delayed retry (%.0f).",
-		    delayed);
+		findings_add(report, FINDING_NOW, "delayed",
+		    "Messages are waiting for a delayed retry or for their x-opt-delivery-time (%.0f).", delayed);
 	if (dead > 0 && stuck)
 		findings_add(report, FINDING_NOW, "dead_letters_waiting",
 		    "Dead letters are waiting until their target accepts them (%.0f).", dead);
