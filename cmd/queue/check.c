@@ -205,6 +205,8 @@ add_statistics(struct verdict_queue *q)
 
 	if (q->denied || is_limited(VERDICT_UNACKED) || is_outdated(&s, q))
 		statistics_ask_all(&s, q->name, true);
+	if (statistics_missed_live(&s))
+		verdict.not_live++;
 	q->asked_api = true;
 	q->held = s.held;
 	q->delayed = s.delayed;

@@ -13,6 +13,7 @@
 enum { OPTIONAL_MS = 2000 };		/* the time limit for API requests that only improve precision */
 /* The broker's queue_index_embed_msgs_below; larger messages stay on disk until they are delivered. */
 enum { EMBEDDED_BYTES = 4096 };
+enum { TIMER_SLACK_MS = 10 };		/* libcurl may time out slightly early */
 enum { COLLECT_SECS = 5 };
 enum { MANY_QUEUES = 50 };		/* a page of a listing is worth this many requests for single queues */
 
@@ -30,6 +31,7 @@ static struct {
 	json_t	*samples;	/* maps the names of many queues to their samples; NULL if there are few */
 	json_t	*live_list;	/* maps the names of all queues to their live counts, or is NULL */
 	bool	 asked_list;	/* live_list was requested, with or without success */
+	bool	 list_late;	/* the request for live_list ran out of time */
 	bool	 asked_single;	/* a single queue's sample was fetched, which shows whether statistics are enabled */
 	bool	 enabled;	/* the broker's statistics are known to be enabled */
 	bool	 lacks_live;	/* a request for a single queue gets no live counts, as before RabbitMQ 4.0 */
@@ -187,11 +189,22 @@ statistics_ask_all(struct statistics *statistics, const char *queue, bool reuse)
 	if (!statistics->classic || statistics->live || statistics->down)
 		return;
 	if (!cache.asked_list || (!reuse && (cache.live_list != NULL || !statistics->sampled))) {
+		int64_t end = rmq_now() + OPTIONAL_MS;
+
 		json_decref(cache.live_list);
-		cache.live_list = pages_try("queues", live_query, statistics->sampled ? rmq_now() + OPTIONAL_MS : 0);
+		cache.live_list = pages_try("queues", live_query, statistics->sampled ? end : 0);
+		cache.list_late = cache.live_list == NULL &&
+		    (rmq_now() >= end - TIMER_SLACK_MS || api_is_past_deadline());
 		cache.asked_list = true;
 	}
 	take_live_counts(statistics, json_object_get(cache.live_list, queue));
+}
+
+bool
+statistics_missed_live(const struct statistics *statistics)
+{
+	return statistics->classic && !statistics->live && statistics->unacked != STATISTICS_UNKNOWN &&
+	    (!cache.lacks_live || cache.list_late);
 }
 
 /*

@@ -64,6 +64,8 @@ int64_t	statistics_held(const json_t *row);
  * not repeated after a failure.
  */
 void	statistics_ask_all(struct statistics *statistics, const char *queue, bool reuse);
+/* Whether the counts are from a sample, although the broker is not known to lack live counts of this queue. */
+bool	statistics_missed_live(const struct statistics *statistics);
 
 /* Whether the broker took these counts after the first call with this `freshness'. Call it with each reply. */
 bool	statistics_are_fresh(struct freshness *freshness, const struct statistics *statistics);

@@ -9,6 +9,7 @@
 #include "queue/row.h"
 #include "queue/verdict.h"
 #include "tool/escape.h"
+#include "tool/plural.h"
 
 enum state { OK, WARNING, UNKNOWN, CRITICAL };	/* by rising severity */
 
@@ -152,13 +153,19 @@ print_line(const struct verdict *v, enum state overall)
 		print_safely(v->failure, "|");
 		separator = "; ";
 	}
-	for (int state = (int)overall; state >= (overall == OK ? OK : WARNING); state--)
+	for (int state = (int)overall; state >= OK; state--) {
+		if (state == OK && v->not_live > 0) {
+			printf("%sno live count for %zu queue%s, so older statistics were used", separator, v->not_live,
+			    plural(v->not_live));
+			separator = "; ";
+		}
 		for (const struct verdict_queue *q = v->queues; q < v->queues + v->count; q++)
-			if ((int)queue_state(v, q) == state) {
+			if ((int)queue_state(v, q) == state && (state != OK || overall == OK)) {
 				fputs(separator, stdout);
 				print_summary(v, q);
 				separator = "; ";
 			}
+	}
 	if (v->failure != NULL && v->count <= 1) {
 		fputs(separator, stdout);
 		print_safely(v->failure, "|");
@@ -200,7 +207,8 @@ print_json(const struct verdict *v, enum state overall)
 	for (size_t i = 0; i < v->count; i++)
 		if (json_array_append_new(queues, queue_json(v, &v->queues[i])) == -1)
 			text_check(NULL);
-	text_print_json(json_pack("{s:s,s:o,s:o*}", "status", states[overall].json, "queues", queues,
+	text_print_json(json_pack("{s:s,s:o,s:o*,s:o*}", "status", states[overall].json, "queues", queues,
+	    "without_live_count", v->not_live > 0 ? json_integer((json_int_t)v->not_live) : NULL,
 	    "reason", v->failure != NULL ? json_string(v->failure) : NULL), true);
 }
 

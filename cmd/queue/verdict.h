@@ -30,6 +30,7 @@ struct verdict {
 	struct threshold limits[VERDICT_METRICS];
 	struct verdict_queue *queues;
 	size_t		 count;
+	size_t		 not_live;	/* queues that are judged by a sample, as their live count was not obtained */
 	const char	*failure;	/* what ended the measuring early, or NULL */
 	bool		 json;
 };

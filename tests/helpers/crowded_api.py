@@ -7,6 +7,8 @@ Prints its port, and then each request without its columns. The path's first seg
     no-listing  listings of samples fail
     paged       unpaged listings fail
     old         the same, and a single queue has no live counts
+    old-slow    unpaged listings get no reply, and a single queue has no live counts
+    busy        unpaged listings fail, and so do requests for the live counts of app.6 and app.60
     silent      requests for samples get no reply
 Every sample shows 1 unacknowledged message, but the live count of app.60 is 9.
 """
@@ -27,22 +29,27 @@ def reply(path, query):
     def row(queue):
         members = {"vhost": vhost, "name": queue, "type": "classic"}
         unacked = 9 if queue == "app.60" and not sample else 1
-        if sample or ("enable_queue_totals" in query and fault != "old"):
+        if sample or ("enable_queue_totals" in query and not fault.startswith("old")):
             members.update(messages=unacked, messages_ready=0, messages_unacknowledged=unacked, reductions=1)
         return members
 
-    if sample and fault == "silent":
+    if (sample and fault == "silent") or (fault == "old-slow" and not name and "page" not in query):
         threading.Event().wait()
+    if fault == "busy" and not sample and name in (["app.6"], ["app.60"]):
+        return 503, {}
+    if len(query.get("name", "")) > 1024:  # as RabbitMQ 4.3 does
+        return 400, {}
     if name:
         return (200, row(name[0])) if name[0] in NAMES else (404, {"reason": "Not Found"})
     if "page" not in query:
-        return (503, {}) if fault in ("paged", "old") else (200, [row(queue) for queue in NAMES])
+        return (503, {}) if fault in ("paged", "old", "busy") else (200, [row(queue) for queue in NAMES])
     if sample and fault == "no-listing":
         return 503, {}
     hidden = "app.7" if sample and fault == "gap" else None
     rows = [row(queue) for queue in NAMES if re.search(query.get("name", ""), queue) and queue != hidden]
     end = 500 * int(query["page"])
-    return 200, {"items": rows[end - 500:end], "page_count": (len(rows) + 499) // 500, "filtered_count": len(rows)}
+    return 200, {"items": rows[end - 500:end], "page_count": (len(rows) + 499) // 500, "filtered_count": len(rows),
+                 "total_count": len(NAMES)}
 
 
 class Handler(http.server.BaseHTTPRequestHandler):

@@ -55,7 +55,33 @@ has_lines() { # COUNT PATTERN FILE
 	run -2 queue check -W 60 --max-unacked 5 'app.*'
 	use_mock old
 	run -0 queue check -W 60 --max-unacked 5 'app.*'
+	[[ $output == 'QUEUE OK - app.1: '* ]]
 	has_lines 1 '^/old/.*/app\.[0-9]' mock.out
+}
+
+@test "a check says for how many queues it got no live count" {
+	local note='no live count for 2 queues, so older statistics were used'
+	use_mock busy
+	run -0 queue check -W 60 --max-unacked 5 'app.*'
+	[[ $output == "QUEUE OK - $note; app.1: "* ]]
+	run -2 queue check -W 60 --max-unacked 0 'app.*'
+	[[ $output == 'QUEUE CRITICAL - app.1: '*"; $note | "* ]]
+	[ "$(queue check -W 60 --max-unacked 5 -J 'app.*' | jq .without_live_count)" = 2 ]
+	use_mock old-slow
+	run -0 queue check -W 60 --max-unacked 5 'app.*'
+	[[ $output == "QUEUE OK - ${note/2/60}; "* ]]
+}
+
+@test "names that exceed one filter get several, or the whole list if that is shorter" {
+	local names=()
+	for _ in {1..3}; do names+=(app.{1..59}); done
+	use_mock two
+	run -2 queue check -W 60 --max-unacked 5 "${names[@]}" app.60
+	has_lines 2 '^/two/.*use_regex' mock.out
+	use_mock whole
+	run -2 queue check -W 60 --max-unacked 5 "${names[@]}" "${names[@]}" "${names[@]}" app.60
+	has_lines 3 '^/whole/.*use_regex=true&name=$' mock.out
+	has_lines 0 '/app\.[0-9]' mock.out
 }
 
 @test "the broker's listing serves several globs and names, and has the ages" {

@@ -11,7 +11,8 @@
 #include "tool/escape.h"
 #include "tool/tool.h"
 
-enum { ROWS_PER_PAGE = 500, MAX_PAGES = 2000, MAX_PASSES = 3, MAX_QUERY_BYTES = 3500 };
+enum { ROWS_PER_PAGE = 500, MAX_PAGES = 2000, MAX_PASSES = 3 };
+enum { FILTER_SIZE = 1024 };	/* RabbitMQ 4.3 refuses a longer regular expression */
 
 struct listing {
 	const char	*resource, *query;
@@ -198,36 +199,68 @@ pages_try(const char *resource, const char *query, int64_t end)
 	return read_unpaged(&l, end) ? l.rows : NULL;
 }
 
-/* Writes a regular expression of the globs' literal parts.  If it gets too long for a URL, it matches every name. */
-static void
-put_filter(FILE *out, char **globs)
+/* Makes a regular expression of the literal parts of as many globs as fit, and returns their number: at least one. */
+static int
+make_filter(char filter[static FILTER_SIZE], char **globs)
 {
-	for (; *globs != NULL && ftell(out) < MAX_QUERY_BYTES; globs++) {
-		for (const char *c = *globs; *c != '\0' && *c != '['; c++)
+	struct text text;
+	int n, len = 0;
+
+	text_open(&text);
+	for (n = 0; globs[n] != NULL; n++) {
+		fputs(n > 0 ? "%7C" : "", text.out);
+		for (const char *c = globs[n]; *c != '\0' && *c != '['; c++)
 			if (strchr(literal, *c) != NULL)
-				fprintf(out, "%c%s", *c, strchr(literal, c[1]) == NULL ? ".*" : "");
-		fputs(globs[1] != NULL ? "%7C" : "", out);
+				fprintf(text.out, "%c%s", *c, strchr(literal, c[1]) == NULL ? ".*" : "");
+		if (n > 0 && ftell(text.out) >= FILTER_SIZE)
+			break;
+		len = (int)ftell(text.out);
 	}
+	snprintf(filter, FILTER_SIZE, "%.*s", len, text_close(&text));
+	free(text.data);
+	return n;
 }
 
-json_t *
-pages_try_matching(const char *resource, const char *query, char **globs, int max_pages, int64_t deadline)
+/* Adds the rows that match the filter.  Returns the number of pages of the unfiltered list, or 0 on failure. */
+static int
+try_filtered(struct listing *l, const char *filter, int max_pages, int64_t deadline)
 {
-	struct listing l = { .resource = resource, .rows = text_check(json_object()) };
+	int total = 0;
+	bool ok = true;
 
-	for (int number = 1, pages = 1; number <= pages && number <= max_pages; number++) {
+	for (int number = 1, pages = 1; ok && number <= pages && number <= max_pages; number++) {
 		struct text text;
 		json_t *page, *items;
 
-		fprintf(text_open(&text), "page=%d&page_size=%d&%s&use_regex=true&name=", number, ROWS_PER_PAGE, query);
-		put_filter(text.out, globs);
-		page = try_get(resource, text_close(&text), (rmq_now() + deadline) / 2);
-		if (json_unpack(page, "{s:i,s:o}", "page_count", &pages, "items", &items) == 0)
-			add_rows(&l, items);
-		else
-			pages = 0;
+		fprintf(text_open(&text), "page=%d&page_size=%d&%s&use_regex=true&name=%s", number, ROWS_PER_PAGE,
+		    l->query, filter);
+		page = try_get(l->resource, text_close(&text), (rmq_now() + deadline) / 2);
+		ok = json_unpack(page, "{s:i,s?i,s:o}", "page_count", &pages, "total_count", &total,
+		    "items", &items) == 0;
+		if (ok)
+			add_rows(l, items);
 		json_decref(page);
 		free(text.data);
 	}
+	return !ok ? 0 : total > 0 ? (total - 1) / ROWS_PER_PAGE + 1 : MAX_PAGES;
+}
+
+/* Many globs need several filters.  The whole list is read instead if that takes no more requests. */
+json_t *
+pages_try_matching(const char *resource, const char *query, char **globs, int max_pages, int64_t deadline)
+{
+	struct listing l = { resource, query, .rows = text_check(json_object()) };
+	char filter[FILTER_SIZE], **end = globs;
+	int n, all_pages;
+
+	while (*end != NULL)
+		end++;
+	do {
+		n = make_filter(filter, globs);
+		globs += n;
+		all_pages = try_filtered(&l, filter, max_pages, deadline);
+	} while (globs < end && (end - globs) / n < all_pages);
+	if (globs < end && all_pages > 0)
+		try_filtered(&l, "", all_pages, deadline);
 	return l.rows;
 }
