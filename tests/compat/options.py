@@ -13,7 +13,7 @@ import textwrap
 
 # The first one that an option accepts is recorded.
 ARGUMENTS = ["5", "a=1", ".a=1", "host=a", "strict", "17:30", "error", "routing-key", "queue"]
-BY_KIND = {"FILE": ".", "URL": "amqp://localhost", "AGE": "7D", "--queue-type": "quorum"}
+BY_KIND = {"FILE": ".", "URL": "amqp://localhost", "AGE": "7D", "--queue-type": "quorum", "--env": "A=.a"}
 RENAMED = {"--tls-ca-file": "--tls-ca"}  # to one of its own abbreviations
 EXITING = ("-h", "--help", "-V", "--version")
 
