@@ -44,3 +44,35 @@ check() { "$BATS_TEST_DIRNAME/check" "$(dirname "$(command -v send)")" "$@"; }
 	[[ $output == *'version 0.1.0 is already recorded'* && ! -e $releases/another ]]
 	[[ $(send --version) != *' 0.1.0' ]]
 }
+
+@test "no stored record repeats an earlier one" {
+	cp -R "$releases" .
+	run -0 "$BATS_TEST_DIRNAME/prune" releases
+	[[ $output == '' ]]
+}
+
+prune_edited() { # RECORD SED-SCRIPT
+	local release=${1%/*}
+	rm -rf copy
+	mkdir -p copy/later
+	cp -R "$releases/$release" copy
+	cp -R "$releases/$1" copy/later
+	find copy/later -type f -exec sed -Ei "s/$release/later/g; $2" {} +
+	echo 0.10.0 >copy/later/version
+	"$BATS_TEST_DIRNAME/prune" copy
+}
+
+@test "a record that differs only in its inodes and times is pruned" {
+	run -0 prune_edited c4f6438/follow 's/"inode": /&1/; s/("mtime_ns": )1/\12/'
+	[[ $output == later/follow && $(ls copy/later) == version && -d copy/c4f6438/follow ]]
+}
+
+@test "a record with another key, type, unit, version, hash, offset or line is kept" {
+	for edit in 's/"inode"/"node"/' 's/("inode": )([0-9]+)/\1"\2"/' 's/("mtime_ns": )[0-9]{3}/\1/' \
+		's/"version": 2/"version": 3/' 's/"head": "3/"head": "4/' 's/"offset": /&1/' '/"device": [0-9]+,$/d'; do
+		prune_edited c4f6438/follow "$edit"
+		[[ -d copy/later/follow ]]
+	done
+	prune_edited d2c89ad/spool 's/^END .{8}/END 00000000/'
+	[[ -d copy/later/spool ]]
+}
