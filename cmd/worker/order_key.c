@@ -19,7 +19,7 @@ order_key_set(const struct opt *o, char *arg)
 	const char *wrong = NULL;
 
 	field = arg;
-	header = strncmp(arg, "header:", 7) == 0 && arg[7] != '\0' ? arg + 7 : NULL;
+	header = field_has_prefix(arg) && *field_skip_prefix(arg) != '\0' ? field_skip_prefix(arg) : NULL;
 	selector_free(&selector);
 	if (header != NULL)
 		selector_init_nested(&selector, header);

@@ -63,8 +63,7 @@ strip_type(struct rmq_bytes *name, enum rmq_type *type)
 {
 	struct rmq_bytes rest = *name;
 
-	if (!pairs_strip_type(&rest, type) ||
-	    (rest.len == strlen("header") && memcmp(rest.data, "header", rest.len) == 0))
+	if (!pairs_strip_type(&rest, type) || field_is_prefix_word(rest))
 		return false;
 	*name = rest;
 	return true;
@@ -79,7 +78,7 @@ check_presence(struct condition *c)
 {
 	struct selector *s = &c->selector;
 
-	if (strncmp(s->name, "header:", strlen("header:")) != 0 && s->name[selector_span(s->name, blanks)] != '\0') {
+	if (!field_has_prefix(s->name) && s->name[selector_span(s->name, blanks)] != '\0') {
 		if (mistake_word_operator(s->name))
 			return needs_operator;
 		s->ambiguous = s->ambiguous || !c->negated;
@@ -154,7 +153,7 @@ parse_colon_form(struct condition *c, const char *text, const char *colon, bool 
 static const char *
 find_colon(const char *text, const char *at, struct rmq_bytes name)
 {
-	const char *start = text + (strncmp(text, "header:", strlen("header:")) == 0 ? strlen("header:") : 0);
+	const char *start = field_skip_prefix(text);
 	const char *colon = start + selector_span(start, ":");
 
 	if (colon >= at || colon == start)

@@ -6,15 +6,13 @@
 
 #include "match/explicit.h"
 
-static const char prefix[] = "header:";
-
 const char *
 explicit_parse(struct selector *s, const char *text, size_t len)
 {
 	const char *wrong = selector_parse(s, text, len, false);
 	bool is_header = s->kind == SELECTOR_FIELD && s->field.property == NULL;
 
-	if (is_header ? strncmp(s->name, prefix, strlen(prefix)) != 0 : s->ambiguous || strncmp(s->name, "./", 2) == 0)
+	if (is_header ? !field_has_prefix(s->name) : s->ambiguous || strncmp(s->name, "./", 2) == 0)
 		return "the field must be a path like .id, a property, body or header:NAME";
 	if (wrong == NULL && is_header && s->header.data == NULL) {
 		s->field.header = memmove(s->name, s->field.header, strlen(s->field.header) + 1);
@@ -37,6 +35,6 @@ explicit_hint(struct selector *s, bool thorough, const struct rmq_properties *p,
 		return "";
 	field_find(&field, s->meant.name.data);
 	snprintf(hint, sizeof hint, "; did you mean '%s%.120s'?",
-	    field.property == NULL && *field.header != '.' ? prefix : "", field.header);
+	    field.property == NULL && *field.header != '.' ? FIELD_HEADER_PREFIX : "", field.header);
 	return hint;
 }

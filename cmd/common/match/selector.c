@@ -14,7 +14,6 @@
 enum { SAMPLE_INTERVAL = 64 };
 
 static const struct rmq_properties no_properties;
-static const char header_prefix[] = "header:";
 
 size_t
 selector_span(const char *text, const char *delimiters)
@@ -31,8 +30,8 @@ selector_span(const char *text, const char *delimiters)
 static const char *
 parse_field(struct selector *s, bool fields_only)
 {
-	bool prefixed = strncmp(s->name, header_prefix, strlen(header_prefix)) == 0;
-	const char *name = s->name + (prefixed ? strlen(header_prefix) : 0);
+	bool prefixed = field_has_prefix(s->name);
+	const char *name = field_skip_prefix(s->name);
 	struct rmq_bytes decoded;
 
 	s->literal = prefixed || *name == '"';

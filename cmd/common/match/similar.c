@@ -185,7 +185,7 @@ walk_headers(struct search *s, const struct rmq_table *headers)
 		memcpy(name, key.data, key.len);
 		field_find(&field, name);
 		json.len = 0;
-		if (visit(s, field.property != NULL ? "header:" : "", key, "") &&
+		if (visit(s, field.property != NULL ? FIELD_HEADER_PREFIX : "", key, "") &&
 		    rmq_table_value_json(headers, name, &json))
 			walk_json(s, (struct path_position){ { json.len, json.data }, .tagged = true }, 0);
 		s->name.len = s->folded.len = 0;

@@ -52,18 +52,31 @@ is_called(const struct field_property *p, const char *name)
 	return *known_as == '\0';
 }
 
+bool
+field_has_prefix(const char *text)
+{
+	return strncmp(text, FIELD_HEADER_PREFIX, strlen(FIELD_HEADER_PREFIX)) == 0;
+}
+
+bool
+field_is_prefix_word(struct rmq_bytes word)
+{
+	return rmq_bytes_equal(word, (struct rmq_bytes){ strlen(FIELD_HEADER_PREFIX) - 1, FIELD_HEADER_PREFIX });
+}
+
+const char *
+field_skip_prefix(const char *text)
+{
+	return field_has_prefix(text) ? text + strlen(FIELD_HEADER_PREFIX) : text;
+}
+
 const char *
 field_find(struct field *f, const char *name)
 {
-	static const char prefix[] = "header:";
-
-	*f = (struct field){ .header = name };
-	if (strncmp(name, prefix, sizeof prefix - 1) == 0)
-		f->header += sizeof prefix - 1;
-	else
-		for (size_t i = 0; i < sizeof known / sizeof *known; i++)
-			if (is_called(&known[i], name))
-				f->property = &known[i];
+	*f = (struct field){ .header = field_skip_prefix(name) };
+	for (size_t i = 0; i < sizeof known / sizeof *known; i++)
+		if (is_called(&known[i], name))
+			f->property = &known[i];
 	return *f->header == '\0' ? "has no name" : name_wrong(f->header, strlen(f->header));
 }
 

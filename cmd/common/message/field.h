@@ -11,11 +11,17 @@
 
 #include <rmq.h>
 
+#define FIELD_HEADER_PREFIX "header:"
+
 struct field {
 	const struct field_property *property;	/* NULL: a header */
 	const char	*header;
 };
 
+/* Returns what follows a leading "header:", or the text itself if it has no such prefix. */
+const char *field_skip_prefix(const char *text);
+bool	field_has_prefix(const char *text);
+bool	field_is_prefix_word(struct rmq_bytes word);	/* whether it is the prefix without its colon */
 /* Borrows the name.  NULL, or what is wrong with it. */
 const char *field_find(struct field *, const char *name);
 /* Here and below the properties may be NULL, if they could not be decoded. */
