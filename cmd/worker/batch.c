@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/batch.h. */
+#include <errno.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -126,8 +127,10 @@ batch_run(struct worker *w, struct task *first)
 	if (tool_has_terminal())
 		batch_warn_of_delimiter(t);
 	file = job_nameless_file();
-	run_launch(w, t, &(struct environ_source){ .queue = t->queue->name, .connection = w->connection,
-	    .broker = w->broker }, (struct rmq_bytes){ 0 }, file != -1 && write_input(w, t, file) ? file : -1);
+	if (file != -1 && write_input(w, t, file))
+		run_batch(w, t, file);
+	else
+		run_fail_batch(w, t, errno);
 	if (file != -1)
 		close(file);
 }

@@ -153,23 +153,30 @@ forget_last_attempt(struct task *t)
 	t->result = (struct result){ .kind = RESULT_NONE };
 }
 
-void
-run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input, int file)
+static void
+stop_for_error(struct worker *w, int error)
 {
-	struct runner_request request = { .owner = t, .message = *message, .input = input, .output = -1, .errors = -1,
-	    .argument = t->argument, .bad_parameter = t->bad_parameter != NULL, .wants_reply = t->reply != NULL,
-	    .input_file = file };
-	int error = errno;
+	tool_warn("cannot run %s: %s", w->command[0], strerror(error));
+	shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_OSERR);
+}
 
+/* Completes a request that has only its message and input, and starts the job. */
+static void
+launch(struct worker *w, struct task *t, struct runner_request request)
+{
+	int error;
+
+	request.owner = t;
+	request.output = request.errors = -1;
+	request.argument = t->argument;
+	request.bad_parameter = t->bad_parameter != NULL;
+	request.wants_reply = t->reply != NULL;
 	forget_last_attempt(t);
-	if (file == 0)
-		task_set_input_size(t, input.len);
-	if (file != -1 && log_begin(t, &request) && results_open(w, t, &request)) {
+	if (log_begin(t, &request) && results_open(w, t, &request)) {
 		error = runner_start(w->runner, &request);
 	} else {
-		error = file == -1 ? error : errno;
-		tool_warn("cannot run %s: %s", w->command[0], strerror(error));
-		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_OSERR);
+		error = errno;
+		stop_for_error(w, error);
 	}
 	if (request.errors != -1)
 		close(request.errors);
@@ -185,6 +192,28 @@ run_launch(struct worker *w, struct task *t, const struct environ_source *messag
 	t->after_check = health_job_started(&w->outcomes.health, w->jobs, t->since);
 	admission_job_started(&w->admission, t->started);
 	schedule_move(&w->schedule, t, TASK_RUNNING);
+}
+
+static void
+launch_message(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input)
+{
+	task_set_input_size(t, input.len);
+	launch(w, t, (struct runner_request){ .message = *message, .input = input });
+}
+
+void
+run_batch(struct worker *w, struct task *leader, int input_file)
+{
+	launch(w, leader, (struct runner_request){ .input_file = input_file,
+	    .message = { .queue = leader->queue->name, .connection = w->connection, .broker = w->broker } });
+}
+
+void
+run_fail_batch(struct worker *w, struct task *leader, int error)
+{
+	forget_last_attempt(leader);
+	stop_for_error(w, error);
+	attempt_not_started(&w->outcomes, leader, w->command[0], error);
 }
 
 /* A message is at least as old as its delivery, and as its first failure, which is noted in whole seconds. */
@@ -274,7 +303,7 @@ run(struct worker *w, struct task *t, const struct rmq_delivery *d)
 	if (parameters_given() && t->bad_parameter == NULL)
 		t->bad_parameter = parameters_read(&from);
 	if (!argument_is_empty(t->argument))
-		run_launch(w, t, &from, placeholder == NULL ? d->body : (struct rmq_bytes){ 0 }, 0);
+		launch_message(w, t, &from, placeholder == NULL ? d->body : (struct rmq_bytes){ 0 });
 	else if (t->reply != NULL)
 		reply_with_error(&w->outcomes, t, "the body is empty, so no command was run");
 	else
@@ -285,7 +314,7 @@ void
 run_command(struct worker *w, struct task *t, const struct rmq_delivery *d)
 {
 	if (w->command == NULL)
-		run_launch(w, t, &(struct environ_source){ .delivery = d }, d->body, 0);
+		launch_message(w, t, &(struct environ_source){ .delivery = d }, d->body);
 	else
 		run(w, t, d);
 }

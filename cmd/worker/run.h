@@ -7,14 +7,13 @@
 
 void	run_open(struct worker *w);	/* opens the kind of runner that the options ask for */
 void	run_command(struct worker *w, struct task *t, const struct rmq_delivery *d);
+void	run_batch(struct worker *w, struct task *leader, int input_file);	/* the caller closes the file */
+void	run_fail_batch(struct worker *w, struct task *leader, int error);	/* if its input cannot be written */
 unsigned run_attempts_before(const struct rmq_table *headers);
 
 /* These are the parts of run_command().  run_look() returns false if it has dealt with the task without running it. */
 bool	run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct rmq_properties *p);
 struct environ_source run_message(const struct worker *w, const struct task *t, const struct rmq_delivery *d,
 	    const struct rmq_properties *p);
-/* Unless it is 0, `file' replaces `input'.  With -1 the job fails to start, for the reason in errno. */
-void	run_launch(struct worker *w, struct task *t, const struct environ_source *message, struct rmq_bytes input,
-	    int file);
 
 #endif
