@@ -163,3 +163,14 @@ overlap() { # FIELD RUNNING WAITING
 		header:key
 	END
 }
+
+@test "the search for a similar field takes little processor time in a long list below a long key" {
+	echo "{\"$(letters 600000 | tr a 1)\":[$(seq -s , 100000)],\"Id\":1}" | send -q "$queue" -
+	limited() (ulimit -t 10 && "$@")
+	run -0 limited move --discard --filter '.id!=1' "$queue"
+	[[ $output == *"but there is '.Id'"* ]]
+	run -1 limited work -c 1 --attempts 1 --env x=.id true
+	[[ $output == *"did you mean '.Id'?"* ]]
+	run -0 limited worker -q "$queue.dead" -W 60 --max-jobs 1 --order-by .id true
+	[[ $output == *"did you mean '.Id'?"* ]]
+}

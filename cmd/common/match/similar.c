@@ -14,6 +14,8 @@
 #include "tool/spelling.h"
 
 enum { MAX_DEPTH = 16, SUGGESTION_BUDGET = 500, FAR = 99 };
+/* These keep the search from taking quadratic time below a long key, and among thousands of headers. */
+enum { MAX_EXTRA_DIGITS = 64, MAX_HEADER_WORK = 1 << 21 };
 
 struct search {
 	struct similar	*best;
@@ -58,6 +60,8 @@ is_ancestor(const struct search *s)
 static bool
 differ_only_in_digits(const struct rmq_buffer *a, const struct rmq_buffer *b)
 {
+	if (b->len > a->len + MAX_EXTRA_DIGITS)
+		return false;
 	for (size_t i = 0, j = 0;; i++, j++) {
 		while (i < a->len && isdigit((unsigned char)a->data[i]))
 			i++;
@@ -177,6 +181,7 @@ walk_headers(struct search *s, const struct rmq_table *headers)
 	struct rmq_buffer json = { 0 };
 	char name[NAME_BYTES + 1];
 	struct field field;
+	size_t work = 0;	/* the names that lookups may have compared, and the bytes of the values */
 
 	for (size_t i = 0; i < rmq_table_count(headers); i++) {
 		struct rmq_bytes key = rmq_table_name(headers, i);
@@ -185,9 +190,11 @@ walk_headers(struct search *s, const struct rmq_table *headers)
 		memcpy(name, key.data, key.len);
 		field_find(&field, name);
 		json.len = 0;
-		if (visit(s, field.property != NULL ? FIELD_HEADER_PREFIX : "", key, "") &&
-		    rmq_table_value_json(headers, name, &json))
+		if (visit(s, field.property != NULL ? FIELD_HEADER_PREFIX : "", key, "") && work < MAX_HEADER_WORK &&
+		    rmq_table_value_json(headers, name, &json)) {
+			work += rmq_table_count(headers) + json.len;
 			walk_json(s, (struct path_position){ { json.len, json.data }, .tagged = true }, 0);
+		}
 		s->name.len = s->folded.len = 0;
 	}
 	rmq_buffer_free(&json);
