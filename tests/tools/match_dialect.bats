@@ -13,7 +13,7 @@ setup() {
 	queue bind "$q" amq.topic '#'
 }
 
-publish() { send -e amq.topic -r "$@"; } # KEY BODY
+publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 
 @test "move --discard keeps what a pattern of another dialect would spare, and so does the spelling that it suggests" {
 	local filter spelling
@@ -21,7 +21,7 @@ publish() { send -e amq.topic -r "$@"; } # KEY BODY
 	while read -r filter spelling; do
 		publish spam.new spam
 		run -0 move --discard --filter "$filter" "$q"
-		[[ $output == *"only as a regular expression or topic pattern; use $spelling, or put a literal value in double quotes"* ]]
+		[[ $output == *"only as a "*"; use $spelling, or put a literal value in double quotes"* ]]
 		run -0 eval "move --discard $spelling $q"
 		[[ $output != *warning* ]]
 		[ "$(receive -q "$q" --peek)" = 'order 17' ]
@@ -32,6 +32,10 @@ publish() { send -e amq.topic -r "$@"; } # KEY BODY
 		body!~order|invoice --filter 'body!~*order*' --filter 'body!~*invoice*'
 		routing-key!~order.# --filter 'routing-key!~order' --filter 'routing-key!~order.*'
 		routing-key!=order.* --filter 'routing-key!~order.*'
+		type!~.*order.* --filter 'type!~*order*'
+		body!~(?i)^ORD --filter 'body!~[Oo][Rr][Dd]*'
+		body!~*order*|*invoice* --filter 'body!~*order*' --filter 'body!~*invoice*'
+		type!=order* --filter 'type!~order*'
 	END
 }
 

@@ -37,7 +37,7 @@ struct condition {
 	/* Set by the caller if matches are deleted: "cautious" then also suspects typing errors. */
 	bool		 deletes;
 	char		*unquoted;	/* the operand within its typographic quotes, or NULL */
-	struct rmq_buffer spelling;	/* after CONDITION_DIALECT: the options that say what was meant */
+	struct rmq_buffer spelling;	/* after CONDITION_DIALECT: what was meant, and the options that say so */
 	bool		 comparable;	/* the field had the operand's type in some message */
 	/* The type that the field last had, such as "a string"; NULL if no message had it. */
 	const char	*other_type;
@@ -55,7 +55,7 @@ enum condition_verdict {
 	CONDITION_MISSPELT,	/* the field is absent, but one with nearly that name is there */
 	CONDITION_BAD_VALUE,	/* the operand looks mistyped, such as True for true, or "eu,n=5" for "eu" */
 	CONDITION_BAD_QUOTES,	/* the operand would match without the typographic quotes around it */
-	CONDITION_DIALECT,	/* the operand would match as a regular expression or a topic pattern */
+	CONDITION_DIALECT,	/* the operand would match as another kind of pattern; see dialect.h */
 	CONDITION_BAD_TIME	/* a timestamp is compared with milliseconds, a year, or a pattern like 2026-* */
 };
 

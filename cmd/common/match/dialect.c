@@ -11,6 +11,8 @@
 #include "tool/cmdline.h"
 #include "tool/encoding.h"
 
+static const char regex_or_topic[] = "a regular expression or topic pattern; use ";
+
 /* Appends the text, except a wildcard "*" after another. */
 static void
 append(struct rmq_buffer *to, const char *text)
@@ -22,14 +24,14 @@ append(struct rmq_buffer *to, const char *text)
 }
 
 static void
-suggest(const struct condition *c, const struct rmq_buffer *glob, struct rmq_buffer *spelling)
+suggest(const struct condition *c, const char *introduction, const struct rmq_buffer *glob, struct rmq_buffer *spelling)
 {
 	struct rmq_buffer filter = { 0 };
 
 	append(&filter, c->selector.name);
 	append(&filter, c->negated ? "!~" : "~");
 	match_append(&filter, glob->data, glob->len);
-	append(spelling, spelling->len == 0 ? "" : c->negated ? " " : ", and in another run ");
+	append(spelling, spelling->len == 0 ? introduction : c->negated ? " " : ", and in another run ");
 	append(spelling, "--filter ");
 	append(spelling, cmdline_word(filter.data));
 	rmq_buffer_free(&filter);
@@ -51,18 +53,24 @@ matches_as_topic(const struct condition *c, struct rmq_bytes key, struct rmq_buf
 		match_append(&glob, *at == '#' ? "*" : at, 1);
 		at += strncmp(at, "#.", 2) == 0;
 	}
-	suggest(c, &glob, spelling);
+	suggest(c, regex_or_topic, &glob, spelling);
 	append(&glob, ".*");
 	if (*at != '\0')
-		suggest(c, &glob, spelling);
+		suggest(c, regex_or_topic, &glob, spelling);
 	rmq_buffer_free(&glob);
 	return true;
 }
 
 static bool
+is_letter(char c)
+{
+	return (unsigned char)c >= 0x80 || isalpha((unsigned char)c);
+}
+
+static bool
 ends_with_anchor(const char *regex, size_t len)
 {
-	return len > 1 && regex[len - 1] == '$' && regex[len - 2] != '\\';
+	return len > strspn(regex, "*") + 1 && regex[len - 1] == '$' && regex[len - 2] != '\\';
 }
 
 /* Translates one alternative of a regular expression.  Repetitions and classes such as \d become "*". */
@@ -91,6 +99,44 @@ translate(const char *at, size_t len, bool whole, bool dot_is_wildcard, struct r
 	append(glob, whole || at_end ? "" : "*");
 }
 
+/* Makes a glob match either case.  Bracket expressions and characters outside ASCII become wildcards. */
+static void
+ignore_case(struct rmq_buffer *glob)
+{
+	struct rmq_buffer exact = *glob;
+
+	*glob = (struct rmq_buffer){ 0 };
+	append(glob, "");
+	for (const char *at = exact.data; *at != '\0'; at++) {
+		unsigned char c = (unsigned char)*at;
+
+		if (c == '[' && strchr(at, ']') != NULL) {
+			at += strcspn(at, "]");
+			at += at[1] == ']';
+			append(glob, "?");
+		} else if (is_letter(*at)) {
+			append(glob, c >= 0x80 ? "*" : (char[]){ '[', (char)toupper(c), (char)tolower(c), ']', '\0' });
+		} else {
+			match_append(glob, at, c == '\\' ? 2 : 1);
+			at += c == '\\';
+		}
+	}
+	rmq_buffer_free(&exact);
+}
+
+/* Whether the pattern has alternatives that each have a "*" and a letter, unlike "*|ERROR|*". */
+static bool
+is_glob_list(const char *pattern)
+{
+	bool star = false, letter = false;
+
+	for (const char *at = pattern; *at != '\0' && (*at != '|' || (star && letter)); at++) {
+		star = *at != '|' && (star || *at == '*');
+		letter = *at != '|' && (letter || is_letter(*at));
+	}
+	return star && letter && strchr(pattern, '|') != NULL;
+}
+
 /* A "*" that repeats neither "." nor a group is the shell's, as in "MSH|*" and "*.*". */
 static bool
 has_glob_star(const char *pattern)
@@ -104,21 +150,45 @@ has_glob_star(const char *pattern)
 static bool
 matches_as_regex(const struct condition *c, struct rmq_bytes text, struct rmq_buffer *spelling)
 {
-	const char *at = c->operand.text.data, *end = at + strlen(at);
+	bool any_case = strncmp(c->operand.text.data, "(?i)", strlen("(?i)")) == 0;
+	const char *at = c->operand.text.data + (any_case ? strlen("(?i)") : 0), *end = at + strlen(at);
 	struct rmq_bytes line = { encoding_line_length(text.data, text.len), text.data };
 	bool anchored = (*at == '^' && at[1] != '\0') || ends_with_anchor(at, strlen(at)), matches = false;
-	bool is_regex = anchored ||
+	bool is_regex = anchored || any_case || (strncmp(at, ".*", 2) == 0 && at[2] != '\0') ||
 	    (c->selector.kind == SELECTOR_BODY && strstr(at, ".*") != NULL && !has_glob_star(at));
 	bool splits = strchr(at, '|') != NULL && *at != '|' && end[-1] != '|' && strstr(at, "||") == NULL &&
-	    !has_glob_star(at) && (is_regex || strpbrk(at, "?[{\"=&") == NULL);
+	    (has_glob_star(at) ? is_regex && is_glob_list(at) : is_regex || strpbrk(at, "?[{\"=&") == NULL);
 	struct rmq_buffer glob = { 0 };
 
 	for (size_t len; (is_regex || splits) && at < end; at += len + 1) {
 		len = strcspn(at, splits ? "|" : "");
 		translate(at, len, c->test == TEST_EQUAL && !anchored, is_regex, &glob);
+		if (any_case)
+			ignore_case(&glob);
 		matches = matches || compare_glob(line, glob.data);
 		append(&glob, line.len < text.len ? "*" : "");	/* unlike "$", a glob must match the line end too */
-		suggest(c, &glob, spelling);
+		suggest(c, regex_or_topic, &glob, spelling);
+	}
+	rmq_buffer_free(&glob);
+	return matches;
+}
+
+/* Recognizes "*order*|*invoice*", and "order*" after "!=". */
+static bool
+matches_as_globs(const struct condition *c, struct rmq_bytes text, struct rmq_buffer *spelling)
+{
+	const char *at = c->operand.text.data, *end = at + strlen(at);
+	bool is_glob = c->test == TEST_EQUAL && c->negated && end - at > 1 && end[-1] == '*' && is_letter(end[-2]);
+	bool splits = is_glob_list(at), matches = false;
+	struct rmq_buffer glob = { 0 };
+
+	spelling->len = 0;
+	for (size_t len; (is_glob || splits) && at < end; at += len + 1) {
+		len = strcspn(at, splits ? "|" : "");
+		glob.len = 0;
+		match_append(&glob, at, len - (at[len - 1] == '\\'));	/* grep separates alternatives with "\|" */
+		matches = matches || compare_glob(text, glob.data);
+		suggest(c, splits ? "a list of globs; use " : "a glob; use ", &glob, spelling);
 	}
 	rmq_buffer_free(&glob);
 	return matches;
@@ -130,5 +200,6 @@ dialect_matches(const struct condition *c, struct rmq_bytes text, struct rmq_buf
 	spelling->len = 0;
 	if (text.data == NULL || c->operand.typed || c->test == TEST_PRESENT || c->test >= TEST_LESS)
 		return false;
-	return matches_as_topic(c, text, spelling) || matches_as_regex(c, text, spelling);
+	return matches_as_topic(c, text, spelling) || matches_as_regex(c, text, spelling) ||
+	    matches_as_globs(c, text, spelling);
 }
