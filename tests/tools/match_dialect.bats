@@ -39,6 +39,29 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 	END
 }
 
+@test "a regular expression that selects nothing gets one warning, if a message would have matched as meant" {
+	local option spelling
+	printf '%s\n' 17 18 21 | send -l -q "$q"
+	while read -r option spelling; do
+		run -0 move "$option" -e amq.direct "$q"
+		[[ $output == *"nothing was selected, because 'body' matches '"*"; use --filter '$spelling'" ]]
+		[ "${#lines[@]}" -eq 1 ]
+	done <<-'END'
+		--grep=^1 body~1*
+		--filter=body~^1 body~1*
+		--grep=1.*8 body~*1*8*
+		--grep=^\d+ body~[0-9]*
+	END
+	run -0 move --discard --filter 'body~^1' "$q"
+	[[ $output == *"use --filter 'body~1*', first with --dry-run"* ]]
+	run -0 receive -q "$q" --peek --grep '^1'
+	[[ $output == *"use --filter 'body~1*'" ]]
+	[ -z "$(receive -q "$q" --peek --grep '^3' 2>&1)" ]
+	[ -z "$(receive -q "$q" --peek --grep '^1' --grep 2 2>&1)" ]
+	send -q "$q" 'x^1'
+	[ "$(receive -q "$q" --peek --grep '^1' 2>&1)" = 'x^1' ]
+}
+
 @test "inner quotes turn the check off, and a move that deletes nothing has none" {
 	publish order.new 'order 17'
 	queue declare "$q.to"

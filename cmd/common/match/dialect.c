@@ -73,9 +73,18 @@ ends_with_anchor(const char *regex, size_t len)
 	return len > strspn(regex, "*") + 1 && regex[len - 1] == '$' && regex[len - 2] != '\\';
 }
 
-/* Translates one alternative of a regular expression.  Repetitions and classes such as \d become "*". */
+/* Translates the class whose letter follows a backslash.  One that may be optional becomes "*". */
+static const char *
+translate_class(const char *letter)
+{
+	if (strchr("dsw", *letter) == NULL || strspn(letter + 1, "*?") > 0 || strncmp(letter + 1, "{0", 2) == 0)
+		return "*";
+	return *letter == 'd' ? "[0-9]" : *letter == 's' ? "[[:space:]]" : "[_[:alnum:]]";
+}
+
+/* Translates one alternative of a regular expression.  Repetitions become "*", and under a negation classes too. */
 static void
-translate(const char *at, size_t len, bool whole, bool dot_is_wildcard, struct rmq_buffer *glob)
+translate(const char *at, size_t len, bool whole, bool dot_is_wildcard, bool negated, struct rmq_buffer *glob)
 {
 	bool at_start = *at == '^', at_end = ends_with_anchor(at, len);
 	const char *end = at + len - at_end;
@@ -84,8 +93,10 @@ translate(const char *at, size_t len, bool whole, bool dot_is_wildcard, struct r
 	append(glob, whole || at_start ? "" : "*");
 	for (at += at_start; at < end; at++)
 		if (*at == '\\') {
-			if (++at < end)
-				append(glob, isalpha((unsigned char)*at) ? "*" : (char[]){ '\\', *at, '\0' });
+			if (++at < end && isalpha((unsigned char)*at))
+				append(glob, negated ? "*" : translate_class(at));
+			else if (at < end)
+				match_append(glob, at - 1, 2);
 		} else if (*at == '{' && isdigit((unsigned char)at[1])) {
 			at += strspn(at, "{0123456789,");
 			append(glob, "*");
@@ -162,7 +173,7 @@ matches_as_regex(const struct condition *c, struct rmq_bytes text, struct rmq_bu
 
 	for (size_t len; (is_regex || splits) && at < end; at += len + 1) {
 		len = strcspn(at, splits ? "|" : "");
-		translate(at, len, c->test == TEST_EQUAL && !anchored, is_regex, &glob);
+		translate(at, len, c->test == TEST_EQUAL && !anchored, is_regex, c->negated, &glob);
 		if (any_case)
 			ignore_case(&glob);
 		matches = matches || compare_glob(line, glob.data);

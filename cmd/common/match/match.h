@@ -43,7 +43,7 @@ enum match_result match_or_defer(const struct match_list *list, const struct rmq
 size_t	match_fields_found(const struct match_list *list);
 /* Whether a message was skipped because a condition could not be decided for it. */
 bool	match_was_undecided(const struct match_list *list);
-/* At the end of a run: warns of fields that never matched in name or type. */
+/* At the end of a run: warns of fields that never matched in name or type, and of a mistaken regular expression. */
 void	match_report(const struct match_list *list);
 
 #endif
