@@ -37,7 +37,8 @@ warn_of_mistake(bool unreadable, const struct rmq_properties *p, const struct rm
 
 	if (warned)
 		return;
-	hint = explicit_hint(&selector, searches++ < THOROUGH_SEARCHES, p, d);
+	hint = explicit_hint(&selector, EXPLICIT_RAW_HEADERS | (searches++ < THOROUGH_SEARCHES ? EXPLICIT_THOROUGH : 0),
+	    p, d);
 	if ((warned = unreadable || *hint != '\0'))
 		tool_warn("warning: --order-by does not order messages in which '%s' %s%s", field,
 		    unreadable ? "cannot be read" : "is absent", hint);

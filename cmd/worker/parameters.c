@@ -96,7 +96,7 @@ parameters_read(struct environ_source *message)
 		if (fault != NULL) {
 			snprintf(why, sizeof why, "the field '%.*s' %s%s", RMQ_TEXT(p->field), fault,
 			    value.text.data != NULL ? "" :
-			    explicit_hint(&p->selector, true, &properties, message->delivery));
+			    explicit_hint(&p->selector, EXPLICIT_THOROUGH, &properties, message->delivery));
 			return match_allocated(escape_for(false, why, strlen(why)));
 		}
 		match_append(&variables, p->name.data, p->name.len);

@@ -152,7 +152,7 @@ overlap() { # FIELD RUNNING WAITING
 @test "--order-by warns once of a similar or unreadable field" {
 	local field text
 	while read -r field text; do
-		printf '{"user":%s}\n' 1 2 | send -l -q "$queue" -H customer=a
+		printf '{"user":%s}\n' 1 2 | send -l -q "$queue" -H customer=a -H 'shop[id]=1'
 		run -0 work --max-jobs 2 --order-by "$field" true
 		[ "$output" = "${text:+worker: warning: --order-by does not order messages in which }$text" ]
 	done <<-'END'
@@ -160,6 +160,7 @@ overlap() { # FIELD RUNNING WAITING
 		header:user 'header:user' is absent; did you mean '.user'?
 		.custmer '.custmer' is absent; did you mean 'header:customer'?
 		.user.id '.user.id' cannot be read
+		header:shopid 'header:shopid' is absent; did you mean 'header:shop[id]'?
 		header:key
 	END
 }
@@ -173,4 +174,24 @@ overlap() { # FIELD RUNNING WAITING
 	[[ $output == *"did you mean '.Id'?"* ]]
 	run -0 limited worker -q "$queue.dead" -W 60 --max-jobs 1 --order-by .id true
 	[[ $output == *"did you mean '.Id'?"* ]]
+}
+
+@test "a suggested field works when it is pasted" {
+	local body='{"status":0,"alerts":[{"status":7}],"user[id]":7,"a//b":7,"say\"hi":7}' wrong right
+	while read -r wrong right; do
+		send -q "$queue" -H 'c//d[e]=7' -H 'x"y=7' "$body"
+		run -0 receive -q "$queue" --peek --filter "$wrong=7"
+		[[ $output == *"did you mean '$right'?"* ]]
+		[ "$(receive -q "$queue" --peek --filter "$right=7")" = "$body" ]
+		run -1 work -c 1 --attempts 1 --env "v=$wrong" true
+		[[ $output == *"did you mean '$right'?"* ]]
+		[ "$(worker -q "$queue.dead" -W 60 -c 1 --env "v=$right" printenv v)" = 7 ]
+	done <<-'END'
+		.alerts.status .alerts[0].status
+		.user.id ."user[id]"
+		.a_b ."a//b"
+		.sayhi ."say\"hi"
+		header:cde header:"c//d[e]"
+		header:xy header:"x\"y"
+	END
 }

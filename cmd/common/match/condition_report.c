@@ -38,6 +38,9 @@ condition_explain(struct condition *c, enum condition_verdict verdict)
 		return format("there is no field '%s'; write a path into the body like .items[0].id, "
 		    "and an unusual name as header:\"NAME\" or .\"NAME\"", name);
 	case CONDITION_BAD_STEP:
+		if (c->selector.nearest.name.len > 0 && c->selector.nearest.distance == 0)
+			return format("the path '%s' does not fit the message; did you mean '%s'?", name,
+			    c->selector.nearest.name.data);
 		return format("the path '%s' does not fit the message; .NAME needs an object, and [N] a list", name);
 	case CONDITION_MISSPELT:
 		return format("there is no field '%s', but there is '%s'; %s", name, c->selector.meant.name.data,

@@ -22,19 +22,34 @@ explicit_parse(struct selector *s, const char *text, size_t len)
 }
 
 /* A property must have the same letters, or routing_key, which every message has, would be similar to any "key". */
-const char *
-explicit_hint(struct selector *s, bool thorough, const struct rmq_properties *p, const struct rmq_delivery *d)
+static bool
+find_similar(struct selector *s, unsigned flags, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
-	static char hint[160];
-	unsigned places = SIMILAR_HEADERS | (thorough || s->kind == SELECTOR_PATH ? SIMILAR_BODY : 0);
 	const char *name = s->header.data != NULL ? s->header.data : s->name;
-	struct field field;
+	unsigned places = s->kind == SELECTOR_PATH ? SIMILAR_BODY : SIMILAR_HEADERS;
 
-	if (!(thorough && similar_find(&s->meant, name, SIMILAR_PROPERTIES, false, p, d)) &&
-	    !similar_find(&s->meant, name, places, thorough, p, d))
+	if (flags & EXPLICIT_THOROUGH)
+		return similar_find(&s->meant, name, SIMILAR_PROPERTIES, false, p, d) ||
+		    similar_find(&s->meant, name, SIMILAR_HEADERS | SIMILAR_BODY | SIMILAR_LIST_ITEMS, true, p, d);
+	places |= flags & EXPLICIT_RAW_HEADERS ? SIMILAR_HEADERS : 0;
+	return similar_find(&s->meant, name, places, false, p, d);
+}
+
+const char *
+explicit_hint(struct selector *s, unsigned flags, const struct rmq_properties *p, const struct rmq_delivery *d)
+{
+	static char hint[256];
+	struct selector meant;
+	bool usable, is_header, raw;
+
+	if (!find_similar(s, flags, p, d))
 		return "";
-	field_find(&field, s->meant.name.data);
-	snprintf(hint, sizeof hint, "; did you mean '%s%.120s'?",
-	    field.property == NULL && *field.header != '.' ? FIELD_HEADER_PREFIX : "", field.header);
-	return hint;
+	usable = selector_parse(&meant, s->meant.name.data, s->meant.name.len, false) == NULL;
+	is_header = meant.kind == SELECTOR_FIELD && meant.field.property == NULL;
+	raw = is_header && (flags & EXPLICIT_RAW_HEADERS);
+	usable = usable && (!raw || field_is_there(&meant.field, p, d)) &&
+	    snprintf(hint, sizeof hint, "; did you mean '%s%s'?", is_header ? FIELD_HEADER_PREFIX : "",
+	    raw ? meant.field.header : field_skip_prefix(meant.name)) < (int)sizeof hint;
+	selector_free(&meant);
+	return usable ? hint : "";
 }

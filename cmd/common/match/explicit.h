@@ -7,11 +7,13 @@
 
 /* Like selector_parse().  An unquoted name after "header:" can be a path into a header. */
 const char *explicit_parse(struct selector *selector, const char *text, size_t len);
-/*
- * For a message that lacks the field: returns "; did you mean 'FIELD'?" or "", valid until the next call.  Only a
- * thorough search finds typing errors, and fields of another kind.
- */
-const char *explicit_hint(struct selector *selector, bool thorough, const struct rmq_properties *properties,
+
+enum {
+	EXPLICIT_THOROUGH = 1,		/* also find typing errors, and fields of another kind */
+	EXPLICIT_RAW_HEADERS = 2	/* always search the headers, but suggest only whole ones, without quotes */
+};
+/* For a message that lacks the field: returns "; did you mean 'FIELD'?" or "", valid until the next call. */
+const char *explicit_hint(struct selector *selector, unsigned flags, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
 
 static inline bool

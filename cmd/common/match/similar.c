@@ -22,6 +22,8 @@ struct search {
 	const char	*original;
 	struct rmq_buffer wanted, folded;	/* the sought and the current name, in lower case without separators */
 	struct rmq_buffer name;
+	struct rmq_bytes header;		/* the current field, if it is a header whose name needs quotes */
+	bool		 adds_indexes;		/* see SIMILAR_LIST_ITEMS */
 	size_t		 budget;		/* how many more fields may be checked for typing errors */
 };
 
@@ -109,21 +111,52 @@ distance(struct search *s)
 	return ends_with(&s->folded, &s->wanted) || ends_with(&s->wanted, &s->folded) ? tolerance + 1 : FAR;
 }
 
+/* Whether a part of the name would be read as the syntax of a path, of a condition or of a default of --env. */
+static bool
+needs_quotes(struct rmq_bytes name, const char *also_special)
+{
+	const unsigned char *bytes = name.data;
+
+	for (size_t i = 0; i < name.len; i++)
+		if (bytes[i] <= ' ' || strchr("[]\"|=~<>()'&*?!,^+", bytes[i]) != NULL ||
+		    strchr(also_special, bytes[i]) != NULL)
+			return true;
+	return name.len == 0 || *bytes == '.' || *bytes == '/' || bytes[name.len - 1] == '/' ||
+	    rmq_bytes_contain(name, "//");
+}
+
+static void
+quote_header(struct rmq_buffer *to, struct rmq_bytes name)
+{
+	const unsigned char *bytes = name.data;
+	char text[sizeof "\\u0000"];
+
+	match_append(to, FIELD_HEADER_PREFIX "\"", strlen(FIELD_HEADER_PREFIX "\""));
+	for (size_t i = 0; i < name.len; i++) {
+		snprintf(text, sizeof text, bytes[i] < ' ' ? "\\u%04x" : strchr("\"\\", bytes[i]) ? "\\%c" : "%c",
+		    bytes[i]);
+		match_append(to, text, strlen(text));
+	}
+	match_append(to, "\"", 1);
+}
+
 /* Appends a path component to the current name, and keeps the best match.  Returns whether to search below it. */
 static bool
-visit(struct search *s, const char *before, struct rmq_bytes step, const char *after)
+visit(struct search *s, const char *before, struct rmq_bytes written, struct rmq_bytes compared)
 {
 	size_t d;
 
 	match_append(&s->name, before, strlen(before));
-	match_append(&s->name, step.data, step.len);
-	match_append(&s->name, after, strlen(after));
-	fold(&s->folded, step);
+	match_append(&s->name, written.data, written.len);
+	fold(&s->folded, compared);
 	d = distance(s);
 	if (d < FAR && (s->best->name.len == 0 || d < s->best->distance) && strcmp(s->name.data, s->original) != 0) {
 		s->best->name.len = 0;
 		s->best->distance = d;
-		match_append(&s->best->name, s->name.data, s->name.len);
+		if (s->header.data != NULL)
+			quote_header(&s->best->name, s->header);
+		else
+			match_append(&s->best->name, s->name.data, s->name.len);
 	}
 	return s->budget > 0 || leads_to_wanted(s);
 }
@@ -133,16 +166,17 @@ visit_item(struct search *s, const struct scan_item *item, size_t index)
 {
 	static struct rmq_buffer storage;
 	struct rmq_bytes key;
-	char digits[24];
+	char subscript[24];
 
 	if (item->key.data == NULL) {
-		snprintf(digits, sizeof digits, "%zu", index);
-		return visit(s, s->name.len == 0 ? ".[" : "[", rmq_bytes(digits), "]");
+		bool omitted = s->adds_indexes && s->folded.len < s->wanted.len &&
+		    !isdigit((unsigned char)s->wanted.data[s->folded.len]);
+
+		snprintf(subscript, sizeof subscript, "[%zu]", index);
+		return visit(s, s->name.len == 0 ? "." : "", rmq_bytes(subscript), rmq_bytes(omitted ? "" : subscript));
 	}
 	key = scan_text(item->key, &storage);
-	if (rmq_bytes_contain(key, ".") || rmq_bytes_contain(key, " "))
-		return visit(s, ".\"", key, "\"");
-	return visit(s, ".", key, "");
+	return visit(s, ".", needs_quotes(key, ".") ? item->key : key, key);
 }
 
 static void
@@ -170,9 +204,26 @@ walk_properties(struct search *s, const struct rmq_properties *p, const struct r
 
 	for (size_t i = 0; (name = field_property_name(i)) != NULL; i++) {
 		if (field_find(&field, name) == NULL && field_is_there(&field, p, d))
-			visit(s, "", rmq_bytes(name), "");
+			visit(s, "", rmq_bytes(name), rmq_bytes(name));
 		s->name.len = s->folded.len = 0;
 	}
+}
+
+/* Leaves the bare name as the current one, because a path into a header has neither the prefix nor quotes. */
+static bool
+visit_header(struct search *s, const char *name)
+{
+	struct rmq_bytes key = rmq_bytes(name);
+	struct field field;
+	bool descends;
+
+	field_find(&field, name);
+	s->header = needs_quotes(key, ":\\`{") || strcmp(name, "body") == 0 ? key : rmq_bytes(NULL);
+	descends = visit(s, field.property != NULL ? FIELD_HEADER_PREFIX : "", key, key);
+	s->header = rmq_bytes(NULL);
+	s->name.len = 0;
+	match_append(&s->name, key.data, key.len);
+	return descends;
 }
 
 static void
@@ -180,7 +231,6 @@ walk_headers(struct search *s, const struct rmq_table *headers)
 {
 	struct rmq_buffer json = { 0 };
 	char name[NAME_BYTES + 1];
-	struct field field;
 	size_t work = 0;	/* the names that lookups may have compared, and the bytes of the values */
 
 	for (size_t i = 0; i < rmq_table_count(headers); i++) {
@@ -188,9 +238,8 @@ walk_headers(struct search *s, const struct rmq_table *headers)
 
 		name[key.len] = '\0';
 		memcpy(name, key.data, key.len);
-		field_find(&field, name);
 		json.len = 0;
-		if (visit(s, field.property != NULL ? FIELD_HEADER_PREFIX : "", key, "") && work < MAX_HEADER_WORK &&
+		if (strlen(name) == key.len && visit_header(s, name) && work < MAX_HEADER_WORK &&
 		    rmq_table_value_json(headers, name, &json)) {
 			work += rmq_table_count(headers) + json.len;
 			walk_json(s, (struct path_position){ { json.len, json.data }, .tagged = true }, 0);
@@ -204,6 +253,7 @@ static void
 search(struct search *s, unsigned places, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
 	fold(&s->wanted, rmq_bytes(s->original));
+	s->adds_indexes = places & SIMILAR_LIST_ITEMS;
 	if (s->wanted.len == 0)
 		places = 0;
 	if (places & SIMILAR_PROPERTIES)
@@ -231,5 +281,5 @@ similar_suggest(struct similar *result, const char *name, const struct rmq_prope
 {
 	if (result->name.len == 0 || result->distance > 0)
 		search(&(struct search){ .best = result, .original = name, .budget = SUGGESTION_BUDGET },
-		    SIMILAR_PROPERTIES | SIMILAR_HEADERS | SIMILAR_BODY, p, d);
+		    SIMILAR_PROPERTIES | SIMILAR_HEADERS | SIMILAR_BODY | SIMILAR_LIST_ITEMS, p, d);
 }

@@ -10,6 +10,7 @@
 #include <rmq.h>
 
 enum { SIMILAR_PROPERTIES = 1, SIMILAR_HEADERS = 2, SIMILAR_BODY = 4 };
+enum { SIMILAR_LIST_ITEMS = 8 };	/* .alerts.status also finds .alerts[0].status */
 
 /* A field whose name resembles the wanted one; zeroed if there is none.  Free the name with rmq_buffer_free(). */
 struct similar {
