@@ -7,13 +7,16 @@
 
 #include "match/explicit.h"
 #include "match/memory.h"
+#include "tool/cmdline.h"
 #include "tool/escape.h"
+#include "tool/tool.h"
 #include "worker/parameters.h"
 
 struct parameter {
 	struct rmq_bytes name, field;	/* parts of the option's argument; the name includes its "=" */
 	const char	*fallback;	/* the default value, or NULL */
 	struct selector	 selector;
+	bool		 warned;	/* the user was told that the default hides a similar field */
 };
 
 static struct parameter	*parameters;
@@ -29,6 +32,24 @@ find_or_add(struct rmq_bytes name)
 	parameters = match_allocated(reallocarray(parameters, count + 1, sizeof *parameters));
 	parameters[count] = (struct parameter){ .name = name };
 	return &parameters[count++];
+}
+
+/* In jq, the defaults .b, "text" and empty are expressions. */
+static void
+warn_of_jq_default(const struct parameter *p)
+{
+	const char *text = p->fallback;
+	bool quoted = *text == '"' || *text == '\'';
+	size_t len = quoted ? strcspn(text + 1, (char[]){ *text, '\0' }) : *text == '.' ? strlen(text) : 0;
+	char *option;
+
+	if (!quoted && *text != '.' && strcmp(text, "empty") != 0)
+		return;
+	match_require_memory(asprintf(&option, "%.*s%.*s//%.*s", RMQ_TEXT(p->name), (int)p->field.len - 1,
+	    (const char *)p->field.data, (int)len, text + quoted) != -1);
+	tool_warn("warning: the default '%s' is literal text; %swrite --env %s", text,
+	    *text == '.' ? "give a second field its own --env, or if you mean the text, " : "", cmdline_word(option));
+	free(option);
 }
 
 const char *
@@ -49,6 +70,8 @@ parameters_add(const struct opt *o, char *arg)
 	p->field = (struct rmq_bytes){ (size_t)(end - field), field };
 	/* In ".a // 1", both blanks belong to the operator. */
 	p->fallback = *end != '\0' ? end + 2 + (end[-1] == ' ' && end[2] == ' ') : NULL;
+	if (p->fallback != NULL && p->fallback[-1] == ' ')
+		warn_of_jq_default(p);
 	selector_free(&p->selector);
 	return explicit_parse(&p->selector, field, p->field.len);
 }
@@ -80,6 +103,15 @@ resolve(struct selector_value *v, const char *fallback)
 	return memchr(v->text.data, '\0', v->text.len) != NULL ? "has a NUL byte" : NULL;
 }
 
+static void
+warn_of_similar_field(struct parameter *p, const struct rmq_properties *properties, const struct rmq_delivery *d)
+{
+	const char *hint = explicit_hint(&p->selector, 0, properties, d);
+
+	if ((p->warned = *hint != '\0'))
+		tool_warn("warning: --env uses the default, because '%s' is absent%s", p->selector.name, hint);
+}
+
 char *
 parameters_read(struct environ_source *message)
 {
@@ -99,6 +131,8 @@ parameters_read(struct environ_source *message)
 			    explicit_hint(&p->selector, EXPLICIT_THOROUGH, &properties, message->delivery));
 			return match_allocated(escape_for(false, why, strlen(why)));
 		}
+		if (value.kind == SELECTED_NOTHING && !p->warned && !p->selector.literal)
+			warn_of_similar_field(p, &properties, message->delivery);
 		match_append(&variables, p->name.data, p->name.len);
 		match_append(&variables, value.text.data, value.text.len);
 		match_append(&variables, "", 1);

@@ -27,6 +27,29 @@ letters() { head -c "$1" /dev/zero | tr '\0' a; } # COUNT
 	[ "$output" = '[http://x,,1][http://x,,1][http://x,,1][0,0,0][false,false,false]' ]
 }
 
+@test "a default that hides a difference in case or separators gets one warning" {
+	printf '{"width":%s}\n' 800 900 | send -l -q "$queue" -H height=1
+	run -0 --separate-stderr work -c 2 --env w=.Width//320 --env a=.widht//1 --env b=.height//1 --env 'c=."Width"//1' printenv w
+	[ "$output" = $'320\n320' ]
+	[ "$stderr" = "worker: warning: --env uses the default, because '.Width' is absent; did you mean '.width'?" ]
+}
+
+@test "a default in jq's syntax is literal text, with one warning" {
+	local text advice
+	while read -r text advice; do
+		put '{}' '{}'
+		run -0 --separate-stderr work -c 2 --env "v=.a // $text" --env "w=.a//$text" printenv v
+		[ "${lines[1]}" = "$text" ]
+		[ "$stderr" = "${advice:+"worker: warning: the default '$text' is literal text; "}$advice" ]
+	done <<-'END'
+		.b give a second field its own --env, or if you mean the text, write --env v=.a//.b
+		empty write --env v=.a//
+		"" write --env v=.a//
+		'x' write --env v=.a//x
+		emptyish
+	END
+}
+
 @test "--env replaces an inherited variable and an earlier option, and can be given many times" {
 	put '{"a":1}' '{"a":2}'
 	v7=inherited work -c 2 --env v7=.absent --env=v{1..100}=.a -- env >got
