@@ -4,6 +4,7 @@
 
 #include "match/explicit.h"
 #include "match/memory.h"
+#include "match/scan.h"
 #include "tool/tool.h"
 #include "worker/order_key.h"
 
@@ -40,8 +41,8 @@ warn_of_mistake(bool unreadable, const struct rmq_properties *p, const struct rm
 	hint = explicit_hint(&selector, EXPLICIT_RAW_HEADERS | (searches++ < THOROUGH_SEARCHES ? EXPLICIT_THOROUGH : 0),
 	    p, d);
 	if ((warned = unreadable || *hint != '\0'))
-		tool_warn("warning: --order-by does not order messages in which '%s' %s%s", field,
-		    unreadable ? "cannot be read" : "is absent", hint);
+		tool_warn("warning: --order-by does not order messages in which '%s' %s%s%s", field,
+		    unreadable ? "cannot be read" : "is absent", unreadable ? scan_explain(d->body) : "", hint);
 }
 
 char *

@@ -7,6 +7,7 @@
 
 #include "match/explicit.h"
 #include "match/memory.h"
+#include "match/scan.h"
 #include "tool/cmdline.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
@@ -126,7 +127,8 @@ parameters_read(struct environ_source *message)
 		const char *fault = resolve(&value, p->fallback);
 
 		if (fault != NULL) {
-			snprintf(why, sizeof why, "the field '%.*s' %s%s", RMQ_TEXT(p->field), fault,
+			snprintf(why, sizeof why, "the field '%.*s' %s%s%s", RMQ_TEXT(p->field), fault,
+			    value.kind == SELECTED_NOT_JSON ? scan_explain(message->delivery->body) : "",
 			    value.text.data != NULL ? "" :
 			    explicit_hint(&p->selector, EXPLICIT_THOROUGH, &properties, message->delivery));
 			return match_allocated(escape_for(false, why, strlen(why)));

@@ -124,3 +124,12 @@ END
 	[ "$(wc -l <"$BATS_TEST_TMPDIR/first")" = 3 ]
 	cmp "$BATS_TEST_TMPDIR/first" "$BATS_TEST_TMPDIR/second"
 }
+
+@test "an envelope that is nested too deeply is refused for that reason, however long it is" {
+	for depth in 600 3000000; do
+		printf '{"payload":%*s\n' "$depth" '' | tr ' ' '[' >"$BATS_TEST_TMPDIR/deep"
+		run -65 send -q deep -J -f "$BATS_TEST_TMPDIR/deep"
+		[[ $output == *'nested too deep'* ]]
+	done
+	[[ $output == *'not a JSON envelope: nested too deeply at offset 522'* ]]
+}

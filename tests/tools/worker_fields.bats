@@ -218,3 +218,20 @@ overlap() { # FIELD RUNNING WAITING
 		header:xy header:"x\"y"
 	END
 }
+
+@test "an evident reason why a body is not JSON is named" {
+	local bytes reason
+	while read -r bytes reason; do
+		printf %b "$bytes" | send -q "$queue" -
+		run -0 receive -q "$queue" --peek --filter .a=1
+		[[ $output == *"the body is not JSON (it is $reason), so '.a' cannot be tested"* ]]
+		run work --max-jobs 1 --attempts 1 --order-by .a --env a=.a true
+		[[ $output == *"cannot be read (it is $reason)"*"the body is not JSON (it is $reason)"* ]]
+	done <<-END
+		\xff\xfe1\x00 UTF-16
+		\xff\xfe\x00\x001\x00\x00\x00 UTF-32
+		\x1f\x8b\x08 compressed with gzip
+		{"a":"\xe9"} not valid UTF-8
+		$(letters 3000 | tr a '[')$(letters 3000 | tr a ']') nested too deeply
+	END
+}

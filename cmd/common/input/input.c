@@ -160,8 +160,12 @@ incomplete(const struct input *in)
 static enum input_status
 malformed(struct input *in, size_t at)
 {
-	snprintf(in->problem, sizeof in->problem, "not a JSON envelope: unexpected byte 0x%02x at offset %ju",
-	    (unsigned char)unread(in).data[at], (uintmax_t)(in->end + at));
+	if (in->splitter.too_deep)
+		snprintf(in->problem, sizeof in->problem, "not a JSON envelope: nested too deeply at offset %ju",
+		    (uintmax_t)(in->end + at));
+	else
+		snprintf(in->problem, sizeof in->problem, "not a JSON envelope: unexpected byte 0x%02x at offset %ju",
+		    (unsigned char)unread(in).data[at], (uintmax_t)(in->end + at));
 	return INPUT_MALFORMED;
 }
 

@@ -107,6 +107,7 @@ set_malformed(struct splitter *s)
 {
 	s->state = SPLITTER_MALFORMED;
 	s->unexpected = s->scanned;
+	s->too_deep = s->depth == MAX_DEPTH;
 	s->scanned = s->trailer = 0;
 }
 

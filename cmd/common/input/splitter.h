@@ -38,6 +38,7 @@ struct splitter {
 	size_t		 scanned;	/* bytes that belong to the record so far */
 	size_t		 trailer;	/* trailing bytes of `scanned' that only separate records */
 	size_t		 unexpected;	/* in a malformed record, the index of the first offending byte */
+	bool		 too_deep;	/* that byte is at the limit of nesting */
 
 	size_t		 indent;
 	unsigned	 depth;

@@ -275,6 +275,8 @@ condition_evaluate(struct condition *c, const struct rmq_properties *p, const st
 	} else
 		*value = selector_get(&c->selector, p, d);
 	verdict = test(reading, value);
+	if (verdict == CONDITION_NOT_JSON)
+		c->not_json = c->reported & 1U << verdict ? "" : scan_explain(d->body);
 	if (value->text.data != NULL)
 		note_type(c, value, verdict);
 	else if (c->cautious && value->kind == SELECTED_NOTHING &&

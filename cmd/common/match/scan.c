@@ -13,6 +13,7 @@
 
 struct cursor {
 	const char	*at, *end;
+	bool		 too_deep;
 };
 
 static bool skip_value(struct cursor *c, int depth);
@@ -129,8 +130,10 @@ skip_container(struct cursor *c, char closing, int depth)
 static bool
 skip_value(struct cursor *c, int depth)
 {
-	if (c->at == c->end || depth >= SCAN_MAX_DEPTH)
+	if (c->at == c->end || depth >= SCAN_MAX_DEPTH) {
+		c->too_deep = depth >= SCAN_MAX_DEPTH;
 		return false;
+	}
 	switch (*c->at) {
 	case '{':
 		return skip_container(c, '}', depth);
@@ -168,6 +171,23 @@ scan_document(struct rmq_bytes text)
 	value = read_value(&c);
 	skip_space(&c);
 	return c.at == c.end && rmq_utf8(value) ? value : rmq_bytes(NULL);
+}
+
+const char *
+scan_explain(struct rmq_bytes text)
+{
+	struct cursor c = cursor_of(text);
+	const char *wide = encoding_problem(c.at, text.len);
+
+	if (wide != NULL)
+		return strstr(wide, "UTF-16") != NULL ? " (it is UTF-16)" : " (it is UTF-32)";
+	if (text.len >= 2 && memcmp(c.at, "\x1f\x8b", 2) == 0)
+		return " (it is compressed with gzip)";
+	c.at += encoding_bom_length(c.at, text.len);
+	skip_space(&c);
+	if (!skip_value(&c, 0) && c.too_deep)
+		return " (it is nested too deeply)";
+	return rmq_utf8(text) ? "" : " (it is not valid UTF-8)";
 }
 
 size_t

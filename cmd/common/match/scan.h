@@ -22,6 +22,8 @@ struct scan_item {
 
 /* Validates JSON text, and returns it without a BOM and surrounding white space; NULL data if it is not JSON. */
 struct rmq_bytes scan_document(struct rmq_bytes text);
+/* For text that is not JSON: returns an evident cause in the form " (it is UTF-16)", or else "". */
+const char *scan_explain(struct rmq_bytes text);
 /* The length of the JSON string at the start of the text; 0 if there is none. */
 size_t	scan_string_length(const char *text);
 
