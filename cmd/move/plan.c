@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See plan.h. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,6 +9,7 @@
 #include "message/properties.h"
 #include "move/change.h"
 #include "move/plan.h"
+#include "tool/cmdline.h"
 #include "tool/tool.h"
 
 const char *
@@ -40,18 +42,44 @@ plan_leaves_messages(const struct move_plan *plan)
 	return plan->dry_run || plan_selects(plan) || hooks_options()->transform != NULL;
 }
 
+/* With --discard, an option that sets a property was probably meant to select by it.  Returns that filter or NULL. */
+static const char *
+filter_instead_of(const char *option)
+{
+	static char filter[2 * NAME_BYTES];
+	const struct opt *o;
+	const char *value;
+	struct field field;
+
+	field_find(&field, option);
+	for (size_t i = 0; field.property != NULL && (o = opt_given_at(i, &value)) != NULL; i++)
+		if (o->name != NULL && strcmp(o->name, option) == 0 && value != NULL) {
+			snprintf(filter, sizeof filter, "%s=%s", option, value);
+			if (strchr(option, '-') != NULL)
+				filter[strcspn(option, "-")] = '_';
+			return cmdline_word(filter);
+		}
+	return strcmp(option, "header") == 0 ? "NAME=VALUE" : NULL;
+}
+
 static void
-check_discard(bool has_target_url)
+check_discard(const struct move_plan *plan, bool has_target_url)
 {
 	static const struct opt *const of_targets[] = { opt_route, opt_change, opt_unset };
 	const char *name = has_target_url ? "target-url" : hooks_options()->transform != NULL ? "transform" : NULL;
 	const struct opt *o;
+	const char *filter;
 
+	if (plan->routing_key != NULL)
+		name = "routing-key";
 	for (size_t i = 0; name == NULL && i < sizeof of_targets / sizeof *of_targets; i++)
 		if ((o = opt_given_of(of_targets[i])) != NULL)
 			name = o->name;
-	if (name != NULL)
-		tool_usage("--discard publishes nothing, so it cannot be combined with --%s", name);
+	if (name == NULL)
+		return;
+	filter = filter_instead_of(name);
+	tool_usage("--discard publishes nothing, so it cannot be combined with --%s%s%s", name,
+	    filter != NULL ? "; to select messages, use --filter " : "", filter != NULL ? filter : "");
 }
 
 static void
@@ -66,7 +94,7 @@ check_target(const struct move_plan *plan, bool has_queue)
 	if (has_queue + (has_exchange || plan->routing_key_from != NULL) + (plan->origin != ORIGIN_NONE) +
 	    plan->discard != 1)
 		tool_usage("needs one target: a queue, --exchange, --routing-key-from, --to-origin or --discard");
-	if (plan->routing_key != NULL && !has_exchange)
+	if (plan->routing_key != NULL && !has_exchange && !plan->discard)
 		tool_usage("--routing-key needs --exchange");
 }
 
@@ -79,7 +107,7 @@ plan_take_operands(struct move_plan *plan, int argc, char **argv, bool has_targe
 		tool_usage("unexpected operand '%s'", argv[2]);
 	check_target(plan, argc > 1);
 	if (plan->discard)
-		check_discard(has_target_url);
+		check_discard(plan, has_target_url);
 	for (int i = 0; i < argc; i++)
 		name_check("queue", argv[i]);
 	plan->source = argv[0];

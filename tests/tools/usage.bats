@@ -103,8 +103,10 @@ load ../broker
 		move --discard a b|needs one target: a queue, --exchange, --routing-key-from, --to-origin or --discard
 		move --discard= a|--discard=: needs the name of a file
 		move --discard --target-url amqp://b a|--discard publishes nothing, so it cannot be combined with --target-url
-		move --discard -H a=b a|--discard publishes nothing, so it cannot be combined with --header
-		move --discard --priority 0 a|--discard publishes nothing, so it cannot be combined with --priority
+		move --discard -H a=b a|--discard publishes nothing, so it cannot be combined with --header; to select messages, use --filter NAME=VALUE
+		move --discard --message-id m2 a|--discard publishes nothing, so it cannot be combined with --message-id; to select messages, use --filter message_id=m2
+		move --discard --priority 0 a|--discard publishes nothing, so it cannot be combined with --priority; to select messages, use --filter priority=0
+		move --discard -r k a|--discard publishes nothing, so it cannot be combined with --routing-key; to select messages, use --filter routing_key=k
 		move --discard --unset type a|--discard publishes nothing, so it cannot be combined with --unset
 		receive --filter a=b|--filter would delete the other messages; add --peek (on a stream, --offset), or remove only the matches with move --discard
 		receive-logs -q a --filter a=b|--filter would delete the other messages
