@@ -238,3 +238,12 @@ start_piped() { # OPTION...
 		[[ $(sed -E 's/\r[^\r]*\r//g' <<<"$output") == "send: sent "* ]] # without the progress of a slow run
 	done
 }
+
+@test "the groups of a pattern can be nested 1000 deep" {
+	nested() { printf '%*s' "$1" '' | tr ' ' '(' && printf 'a%*s' "$1" '' | tr ' ' ')'; } # DEPTH
+	send -l --multiline "$(nested 1000)" </dev/null
+	for depth in 1001 30000; do
+		run -64 send -l --multiline "^$(nested "$depth")" </dev/null
+		[[ $output == *'its groups are nested more than 1000 deep'* ]]
+	done
+}

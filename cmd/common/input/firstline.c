@@ -22,6 +22,7 @@
 enum { CLASS = -1 };	/* a parse function returns this instead of a byte if it has added a class to the set */
 enum { NUL_SUBSTITUTE = 0x1a };	/* ASCII SUB stands for NUL, which would end a string */
 enum { MAX_SMALL_COUNT = 12, MAX_SMALL_BITS = 15 };
+enum { MAX_NESTING = 1000 };	/* regcomp(3) recurses into each group */
 
 /* glibc scans a line anew from each of its bytes.  musl scans it once, and only gets slower with a leading "^.*". */
 #if defined(__GLIBC__)
@@ -287,7 +288,8 @@ translate_grouping(struct branch *b, FILE *out)
 		b->leading = b->leading && !group_is_repeated(s);
 		b->leading_depth += b->leading;
 		b->atom.leading = false;
-		b->depth++;
+		if (++b->depth > MAX_NESTING)
+			refuse("its groups are nested more than 1000 deep");
 	} else {
 		note_atom(b, &(struct parser){ .negated = true }, false);
 		b->depth -= *s == ')';
