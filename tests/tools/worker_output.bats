@@ -643,3 +643,12 @@ for line in open(sys.argv[2]):
 	[[ $stderr == *"2 different messages failed in a row: stopping (--halt-after)"* ]]
 	await_depth 5 3 "$queue"
 }
+
+@test "the JSON job log escapes control characters outside ASCII only on a terminal" {
+	local id=$'\xc2\x9b\xe2\x80\xae'
+	seq 2 | send -l -q "$queue" --message-id "$id"
+	run -0 on_terminal "worker -q $queue -c 1 --joblog /dev/stdout --joblog-format json true"
+	[[ $output == *'"message_id":"\u009B\u202E"'* ]]
+	worker -q "$queue" -c 1 --joblog jobs.log --joblog-format json true
+	grep -F "$id" jobs.log
+}

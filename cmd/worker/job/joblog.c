@@ -141,7 +141,8 @@ json_line(const struct joblog *log, const struct job_record *r)
 	    "outcome", r->outcome, "command", words(r->argument != NULL ? r->argument->argv : log->argv),
 	    "argument", r->argument != NULL ? value_text(r->argument->text) : NULL);
 	if (json != NULL && (r->batch.len == 0 || add_batch(json, &r->batch)))
-		line = json_dumps(json, JSON_COMPACT | JSON_REAL_PRECISION(15));
+		line = json_dumps(json, JSON_COMPACT | JSON_REAL_PRECISION(15) |
+		    (log->terminal ? JSON_ENSURE_ASCII : 0));
 	json_decref(json);
 	if (line != NULL && asprintf(&whole, "%s\n", line) == -1)
 		whole = NULL;
@@ -206,8 +207,10 @@ joblog_open(struct joblog *log, const char *path, bool json, char *const *argv)
 	int error;
 
 	*log = (struct joblog){ .path = path, .json = json, .argv = argv };
-	if (named_open(&log->file, path, O_NONBLOCK, 0666) && (size_of(log) > 0 || add_header(log)))
+	if (named_open(&log->file, path, O_NONBLOCK, 0666) && (size_of(log) > 0 || add_header(log))) {
+		log->terminal = isatty(log->file.fd);
 		return true;
+	}
 	error = errno;
 	joblog_close(log);
 	errno = error;

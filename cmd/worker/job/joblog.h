@@ -25,7 +25,7 @@ struct joblog {
 	struct rmq_buffer pending;	/* lines that await the name's next file; each ends with a NUL */
 	bool		 detached;	/* the name cannot be opened again; warned of */
 	const char	*path;
-	bool		 json;
+	bool		 json, terminal;
 	char		*const *argv;	/* the command, ends with NULL */
 	uint64_t	 missing;	/* lines, since one was written */
 	bool		 torn;		/* the last line in the file has no end */
