@@ -8,8 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <rmq_probe.h>
-
 #include "connect/causes.h"
 #include "connect/connect.h"
 #include "input/pipe.h"
@@ -22,13 +20,12 @@
 #include "message/route.h"
 #include "output/print.h"
 #include "rpc/call.h"
+#include "rpc/target.h"
 #include "tool/tool.h"
 
 static const char reply_queue[] = "amq.rabbitmq.reply-to";
 
 enum stage { LOOKING, READY_TO_SEND, SENT, ANSWERED };
-
-enum { MAX_RECOUNTS = 2 };	/* for the warning of a missing server; a slow count of zero proves nothing */
 
 struct caller {
 	const struct call *what;
@@ -39,13 +36,12 @@ struct caller {
 	size_t		 id_len;
 	enum stage	 stage;
 	struct link	 link;
-	bool		 keeps_trying;
+	struct rpc_target target;
 	bool		 over;
 	int		 status;
 	int64_t		 limit, deadline;	/* ms and rmq_now(); -1: none yet */
 	bool		 nacked;	/* the request, as yet */
 	const char	*ignored;	/* what a timeout says about a reply that did not match; NULL: none came */
-	unsigned	 recounts;
 	struct output	 out;
 	struct folder	 folder;
 };
@@ -118,19 +114,6 @@ read_pipe(struct caller *c)
 	c->deadline += rmq_now() - since;
 }
 
-/* Nobody shall work for a caller who has gone. */
-static void
-expire(const struct caller *c, struct rmq_properties *p)
-{
-	static char text[24];
-	int64_t left = c->deadline - rmq_now();
-
-	if (c->what->keeps || p->expiration.data != NULL)
-		return;
-	snprintf(text, sizeof text, "%jd", (intmax_t)(left > 0 ? left : 1));
-	p->expiration = rmq_bytes(text);
-}
-
 static void
 keep_id(struct caller *c, struct rmq_properties *p)
 {
@@ -144,23 +127,14 @@ keep_id(struct caller *c, struct rmq_properties *p)
 static void
 send_request(struct caller *c)
 {
-	struct rmq_properties p = *properties_make();
+	struct rpc_request r = { *properties_make(), c->body, .expires_at = c->deadline, .cookie = 1 };
 	struct rmq_error error = { 0 };
-	const struct rmq_message m = {
-		.exchange = rmq_bytes(c->what->exchange),
-		.routing_key = rmq_bytes(c->what->routing_key),
-		.properties = &p,
-		.body = c->body,
-		.mandatory = true,
-		.cookie = 1,
-	};
 
-	keep_id(c, &p);
-	expire(c, &p);
-	p.reply_to = rmq_bytes(reply_queue);
+	keep_id(c, &r.properties);
+	r.properties.reply_to = rmq_bytes(reply_queue);
 	c->stage = SENT;
 	print_chat_body(&c->out, " [x] Requesting ", c->body);
-	if (!rmq_publish(c->mq, &m, &error))
+	if (!rpc_target_send(&c->target, c->mq, &r, &error))
 		fail(c, status_of(error.status), "cannot send the request: %s", error.text);
 }
 
@@ -174,38 +148,16 @@ send_if_possible(struct caller *c)
 /* Events. */
 
 static void
-on_ready(struct caller *c)
+check_target(struct caller *c, const struct rmq_event *e)
 {
-	if (!c->link.was_up && c->what->queue != NULL)
-		rmq_count_queue(c->mq, c->what->queue);
-	else if (!c->link.was_up)
-		c->stage = READY_TO_SEND;
-	if (!c->link.was_up && c->deadline < 0)
+	struct rmq_error why;
+
+	if (c->deadline < 0)
 		c->deadline = rmq_now() + c->limit;
-}
-
-/* A queue that may not be looked at, as it is somebody's alone, may take the request all the same. */
-static void
-on_looked(struct caller *c, const struct rmq_event *e)
-{
-	bool awaited = e->code == RMQ_CODE_UNAVAILABLE || (e->code == REPLY_NOT_FOUND && c->keeps_trying);
-
-	if (awaited)	/* the session waits for a declared queue */
-		rmq_declare_queue(c->mq, &(struct rmq_queue){ .name = c->what->queue, .declare = RMQ_FIND });
-	if (awaited || (e->count == RMQ_COUNT_UNKNOWN &&
-	    (e->code != 0 || c->what->needs_server || c->recounts++ < MAX_RECOUNTS))) {
-		rmq_count_queue(c->mq, c->what->queue);
-		return;
-	}
-	c->stage = READY_TO_SEND;
-	if (e->count == RMQ_COUNT_UNKNOWN)
-		return;
-	if (e->code == REPLY_NOT_FOUND)
-		fail(c, EX_NOUSER, "cannot call %s: %.*s", c->what->name, RMQ_TEXT(e->text));
-	else if (e->code == 0 && e->consumers == 0 && c->what->needs_server)
-		fail(c, EX_UNAVAILABLE, "cannot call %s: it has no consumers; start the server first", c->what->name);
-	else if (e->code == 0 && e->consumers == 0)
-		tool_warn("warning: %s has no consumers yet; waiting for a server", c->what->name);
+	if (!rpc_target_check(&c->target, c->mq, e, &why))
+		fail(c, status_of(why.status), "cannot call %s: %s", c->what->name, why.text);
+	if (c->stage == LOOKING && c->target.found)
+		c->stage = READY_TO_SEND;
 }
 
 static void
@@ -245,10 +197,8 @@ on_event(struct caller *c, const struct rmq_event *e)
 
 	switch (e->type) {
 	case RMQ_READY:
-		on_ready(c);
-		break;
 	case RMQ_ANSWERED:
-		on_looked(c, e);
+		check_target(c, e);
 		break;
 	case RMQ_DELIVERED:
 		on_delivered(c, &e->delivery);
@@ -379,7 +329,7 @@ start(struct caller *c, const struct rmq_config *config)
 {
 	loop_catch_end();
 	print_open(&c->out, &c->folder, false, 1);
-	c->keeps_trying = config->keep_trying;
+	c->target = (struct rpc_target){ .what = c->what, .keeps_trying = config->keep_trying };
 	c->mq = connect_open(config);
 	rmq_consume(c->mq, &(struct rmq_consumer){ .queue = reply_queue, .no_ack = true });
 }

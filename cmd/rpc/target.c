@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: MIT */
+/* See target.h. */
+#include <stdio.h>
+
+#include <rmq_probe.h>
+
+#include "loop/status.h"
+#include "rpc/target.h"
+#include "tool/tool.h"
+
+enum { MAX_RECOUNTS = 2 };	/* for the warning of a missing server; a slow count of zero proves nothing */
+
+/* Another connection's exclusive queue cannot be counted, but it takes requests. */
+static bool
+on_count(struct rpc_target *t, struct rmq *mq, const struct rmq_event *e, struct rmq_error *why)
+{
+	bool awaited = e->code == RMQ_CODE_UNAVAILABLE || (e->code == REPLY_NOT_FOUND && t->keeps_trying);
+	bool known = e->count != RMQ_COUNT_UNKNOWN, unserved = known && e->code == 0 && e->consumers == 0;
+
+	if (awaited)	/* the session waits for a declared queue */
+		rmq_declare_queue(mq, &(struct rmq_queue){ .name = t->what->queue, .declare = RMQ_FIND });
+	if (awaited || (!known && (e->code != 0 || t->what->needs_server || t->recounts++ < MAX_RECOUNTS))) {
+		rmq_count_queue(mq, t->what->queue);
+		return true;
+	}
+	if (e->code == REPLY_NOT_FOUND)
+		return rmq_fail(why, RMQ_NO_DESTINATION, 0, "%.*s", RMQ_TEXT(e->text));
+	if (unserved && t->what->needs_server)
+		return rmq_fail(why, RMQ_UNAVAILABLE, 0, "it has no consumers; start the server first");
+	if (unserved)
+		tool_warn("warning: %s has no consumers yet; waiting for a server", t->what->name);
+	t->found = true;
+	return true;
+}
+
+bool
+rpc_target_check(struct rpc_target *t, struct rmq *mq, const struct rmq_event *e, struct rmq_error *why)
+{
+	*why = (struct rmq_error){ 0 };
+	if (e->type == RMQ_ANSWERED)
+		return on_count(t, mq, e, why);
+	if (t->what->queue == NULL)
+		t->found = true;
+	else if (!t->asked)
+		rmq_count_queue(mq, t->what->queue);
+	t->asked = true;
+	return true;
+}
+
+bool
+rpc_target_send(const struct rpc_target *t, struct rmq *mq, const struct rpc_request *r, struct rmq_error *why)
+{
+	struct rmq_properties p = r->properties;
+	char expiration[24];
+
+	if (r->expires_at >= 0 && !t->what->keeps && p.expiration.data == NULL) {
+		int64_t left = r->expires_at - rmq_now();
+
+		snprintf(expiration, sizeof expiration, "%jd", (intmax_t)(left > 0 ? left : 1));
+		p.expiration = rmq_bytes(expiration);
+	}
+	return rmq_publish(mq, &(struct rmq_message){ .exchange = rmq_bytes(t->what->exchange),
+	    .routing_key = rmq_bytes(t->what->routing_key), .properties = &p, .body = r->body, .mandatory = true,
+	    .cookie = r->cookie }, why);
+}
