@@ -35,7 +35,7 @@ void		 rmq_assume_queue_type(struct rmq *mq, enum rmq_queue_type type);
 uint64_t	 rmq_probe_queue(struct rmq *mq, const struct rmq_queue *queue);
 uint64_t	 rmq_probe_exchange(struct rmq *mq, const char *exchange, const char *type, bool durable);
 uint64_t	 rmq_purge_queue(struct rmq *mq, const char *queue);
-void		 rmq_delete_queue(struct rmq *mq, const char *queue, bool if_unused, bool if_empty);
+uint64_t	 rmq_delete_queue(struct rmq *mq, const char *queue, bool if_unused, bool if_empty);
 uint64_t	 rmq_look_at_exchange(struct rmq *mq, const char *exchange);	/* checks that the exchange exists */
 void		 rmq_delete_exchange(struct rmq *mq, const char *exchange, bool if_unused);
 void		 rmq_unbind(struct rmq *mq, const struct rmq_binding *b);

@@ -82,7 +82,7 @@ channel_leave(struct rmq *mq)
 		const struct step *s = steps_find_queue(mq, rmq_bytes(status.queue));
 
 		if (status.needs_barrier && !permission_denies_look(mq, status.queue) &&
-		    (s == NULL || !(s->request.auto_delete || s->request.exclusive)))
+		    (s == NULL || !(s->request.auto_delete || s->request.exclusive || s->history.deleted)))
 			session_put(mq, AMQP_QUEUE_DECLARE_METHOD,
 			    &(amqp_queue_declare_t){ .queue = text_to_amqp(status.queue), .passive = 1 });
 	}

@@ -349,10 +349,14 @@ rmq_purge_queue(struct rmq *mq, const char *queue)
 	return give(mq, queue, AMQP_QUEUE_PURGE_METHOD, &(amqp_queue_purge_t){ .queue = text_to_amqp(queue) });
 }
 
-void
+uint64_t
 rmq_delete_queue(struct rmq *mq, const char *queue, bool if_unused, bool if_empty)
 {
-	give(mq, queue, AMQP_QUEUE_DELETE_METHOD,
+	struct step *declared = steps_find_queue(mq, rmq_bytes(queue));
+
+	if (declared != NULL)
+		declared->history.deleted = true;
+	return give(mq, queue, AMQP_QUEUE_DELETE_METHOD,
 	    &(amqp_queue_delete_t){ .queue = text_to_amqp(queue), .if_unused = if_unused, .if_empty = if_empty });
 }
 
