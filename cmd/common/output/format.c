@@ -441,6 +441,33 @@ format_put(struct format *f, const struct received *r, struct output *out)
 			put(f, p, r, out);
 }
 
+bool
+format_put_lines(struct format *f, const struct received *r, const char *tag, struct output *out)
+{
+	bool ended = false;
+
+	for (const struct format_piece *p = f->pieces; p < f->pieces + f->npieces; p++) {
+		struct rmq_bytes text = p->letter == NULL ? (struct rmq_bytes){ p->len, p->text } : r->delivery->body;
+		const char *line = text.data, *newline;
+
+		if (p->letter != NULL &&
+		    (p->letter->get != get_body || (p->width > 0 && !rmq_bytes_contain(text, "\n")))) {
+			output_add(out, tag, ended ? strlen(tag) : 0);
+			put(f, p, r, out);
+			ended = false;
+			continue;
+		}
+		for (size_t len; text.len > 0; line += len + ended, text.len -= len + ended) {
+			output_add(out, tag, ended ? strlen(tag) : 0);
+			ended = (newline = memchr(line, '\n', text.len)) != NULL;
+			len = ended ? (size_t)(newline - line) : text.len;
+			(p->letter == NULL ? output_add : output_show)(out, line, len);
+			output_add(out, "\n", ended);
+		}
+	}
+	return ended;
+}
+
 static bool
 add_to_label(const struct format_piece *p, struct rmq_bytes text, bool terminal, struct rmq_buffer *label)
 {

@@ -51,6 +51,11 @@ void	format_free(struct format *);
 void	format_report(const struct format *format);	/* warns of each path that no message had */
 int	format_last_byte(const struct format *format);	/* -1 unless the format ends with literal text */
 void	format_put(struct format *, const struct received *, struct output *);
+/*
+ * The same, but newlines in the body are never escaped, and each line after the first begins with the tag.  Returns
+ * true if the output ends with a newline.
+ */
+bool	format_put_lines(struct format *format, const struct received *r, const char *tag, struct output *out);
 
 /* A label is a prefix for lines.  The placeholder, unless it is NULL, stands for received.argument. */
 bool	format_compile_label(struct format *format, const char *spec, const char *placeholder, char *why, size_t size);

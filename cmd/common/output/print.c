@@ -302,8 +302,21 @@ suggest_raw(const struct output *out, struct rmq_bytes body)
 		tool_warn("warning: a binary body is written as a line, with a newline; --raw writes it unchanged");
 }
 
-void
-print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, const char *queue, uint64_t cookie)
+bool
+print_is_plain(void)
+{
+	return once && !chats;
+}
+
+int64_t
+print_receipt_time(void)
+{
+	return output_options.timestamps ? now() : 0;
+}
+
+static void
+print_record(struct output *out, struct rmq *mq, const struct rmq_delivery *d, const char *queue, uint64_t cookie,
+    const char *tag)
 {
 	struct rmq_delivery line = *d;
 	struct received received = { .delivery = &line, .queue = queue };
@@ -313,7 +326,7 @@ print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, 
 	suggest_raw(out, d->body);
 	if (once && is_line(d->body))
 		line.body.len--;
-	if (output_options.timestamps)
+	if (output_options.timestamps && line.received_at == 0)
 		line.received_at = now();
 	if (output_options.timestamps && !output_options.json)
 		print_time(out, line.received_at);
@@ -323,12 +336,29 @@ print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, 
 		output_wish(out, received.properties->message_id);
 	if (output_options.detailed)
 		print_detail(out, mq, d, queue);
-	else
+	else if (tag == NULL)
 		format_put(&format, &received, out);
+	else if (format_put_lines(&format, &received, tag, out) && terminator == '\n')
+		output_add(out, tag, strlen(tag));
 	if (terminator != NOTHING)
 		output_add(out, &byte, 1);
 	if (terminator != NOTHING || format_last_byte(&format) == '\n')
 		output_mark_delimiter(out);
 	output_end(out, cookie);
 	keep_body(out, mq, d);
+}
+
+void
+print_message(struct output *out, struct rmq *mq, const struct rmq_delivery *d, const char *queue, uint64_t cookie)
+{
+	print_record(out, mq, d, queue, cookie, NULL);
+}
+
+void
+print_lines(struct output *out, struct rmq *mq, const struct rmq_delivery *d, const char *queue, uint64_t cookie,
+    const char *tag)
+{
+	if (tag != NULL)
+		output_add(out, tag, strlen(tag));
+	print_record(out, mq, d, queue, cookie, tag == NULL && out->escape ? "" : tag);
 }

@@ -33,5 +33,10 @@ void	print_chat_body(struct output *, const char *text, struct rmq_bytes body);
 void	print_detail(struct output *out, struct rmq *mq, const struct rmq_delivery *d, const char *queue);
 /* One record with this cookie; queue: where it came from. */
 void	print_message(struct output *, struct rmq *, const struct rmq_delivery *, const char *queue, uint64_t cookie);
+/* The same, but a terminal shows the body's lines as lines, and each begins with the tag unless that is NULL. */
+void	print_lines(struct output *out, struct rmq *mq, const struct rmq_delivery *d, const char *queue,
+	    uint64_t cookie, const char *tag);
+bool	print_is_plain(void);		/* after print_no_second_newline(): whether bodies are printed as bare lines */
+int64_t	print_receipt_time(void);	/* for received_at of a delivery that is printed later */
 
 #endif
