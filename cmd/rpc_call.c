@@ -7,6 +7,7 @@
  */
 
 #include <stdio.h>
+#include <string.h>
 
 #include "connect/connect.h"
 #include "input/default.h"
@@ -17,12 +18,20 @@
 #include "output/options.h"
 #include "output/print.h"
 #include "rpc/call.h"
+#include "rpc/lines.h"
 #include "tool/tool.h"
 
 enum { CONNECT_MS = 10 * 1000 };
 
 static const char *queue, *exchange, *routing_key;
 static struct call what = { .exchange = "", .limit = -1 };
+
+static const char *
+set_replies(const struct opt *o, char *arg)
+{
+	what.replies = CALL_ALL;
+	return strcmp(arg, "all") == 0 || opt_number(o, arg) == NULL ? NULL : "must be a number from 1, or all";
+}
 
 static const struct opt options[] = {
 	{ .help = "Request" },
@@ -32,11 +41,15 @@ static const struct opt options[] = {
 	{ 'b', "body", "TEXT", opt_string, &input_options.body, "the request is TEXT, even if that is - or empty",
 	    .separate = true, .override = OPT_WARN },
 	{ 'f', "file", "FILE", opt_string, &input_options.file, "read the request from FILE", .common = true },
+	{ 'l', "lines", NULL, opt_flag, &input_options.lines, "one request per line; see rmq help results",
+	    .often_text = true, .common = true },
 	{ 0, "max-message", "SIZE", opt_bytes, &input_options.max_message,
 	    "refuse larger requests (default: 128MiB)", .max = INT64_C(1) << 40 },
 	{ .help = "Reply" },
 	{ 'W', "timeout", "SECS", opt_seconds, &what.limit,
 	    "time limit (default: 30 for the reply)", .min = 1, .max = UINT32_MAX, .common = true },
+	{ 0, "replies", "N", set_replies, &what.replies,
+	    "print N replies, or with \"all\" those that come in time (by default 2 s)", .min = 1, .max = INT64_MAX },
 	{ 0, "no-expiration", NULL, opt_flag, &what.keeps,
 	    "leave the request in its queue when time runs out" },
 	{ 0, "require-server", NULL, opt_flag, &what.needs_server,
@@ -50,7 +63,7 @@ static const struct tool tool = {
 	.name = "rpc-call",
 	.about = "send a request and print the reply",
 	.operands = "[WORD ... | -]",
-	.groups = { options, opt_request, opt_message, opt_output, opt_connect },
+	.groups = { options, opt_lines, opt_request, opt_message, opt_output, opt_connect },
 	.examples = { "@ 30", "@ -q rpc_queue -W 5 30" },
 	.aliases = {
 		{ "rpc-client", { NULL } },
@@ -78,6 +91,31 @@ choose_target(void)
 	what.name = name;
 }
 
+static void
+choose_mode(int argc, char *argv[])
+{
+	const struct opt *of_lines = opt_given_of(opt_lines);
+	struct output_options *o = &output_options;
+
+	if (what.passes_status && (input_options.lines || what.replies != 0))
+		tool_usage("--pass-status cannot be combined with -l or --replies");
+	if (!input_options.lines && of_lines != NULL)
+		tool_usage("--%s needs -l", of_lines->name);
+	if (!input_options.lines)
+		return;
+	if (what.replies != 0)
+		tool_usage("-l and --replies exclude each other");
+	if (input_options.body != NULL || argc > 1 || (argc == 1 && strcmp(argv[0], "-") != 0))
+		tool_usage("-l reads the requests from standard input or -f FILE, not from operands or -b");
+	if (properties_have_fixed_id())
+		tool_usage("-l cannot be combined with a fixed --correlation-id or --message-id");
+	if (lines_options.tag && (o->json || o->detailed || o->raw || o->directory != NULL))
+		tool_usage("--tag cannot be combined with -J, --long, --raw or --output-dir");
+	if (o->chat == CHAT_AUTO)
+		o->chat = CHAT_NEVER;
+	input_options.only_lines = true;
+}
+
 int
 main(int argc, char *argv[])
 {
@@ -87,6 +125,7 @@ main(int argc, char *argv[])
 
 	tool_start(&tool, &argc, &argv);
 	choose_target();
+	choose_mode(argc, argv);
 	print_choose("%s", " [.] Got %s");
 	print_no_second_newline();
 	config = connect_config(tool_name());
@@ -97,7 +136,7 @@ main(int argc, char *argv[])
 		config.first_limit = what.limit;
 	default_check(argc, &(struct destination_options){ queue, exchange, routing_key, NULL }, "-f FILE");
 	source_open(&in, "30", argc, argv);
-	status = call(&config, &what, &in);
+	status = (input_options.lines ? lines_call : call)(&config, &what, &in);
 	input_close(&in);
 	return tool_end(status);
 }

@@ -27,6 +27,8 @@ static const char reply_queue[] = "amq.rabbitmq.reply-to";
 
 enum stage { LOOKING, READY_TO_SEND, SENT, ANSWERED };
 
+enum { COLLECT_MS = 2000 };	/* the default limit of --replies all, from the confirm */
+
 struct caller {
 	const struct call *what;
 	struct rmq	*mq;
@@ -40,6 +42,7 @@ struct caller {
 	bool		 over;
 	int		 status;
 	int64_t		 limit, deadline;	/* ms and rmq_now(); -1: none yet */
+	int64_t		 replies;	/* that were printed */
 	bool		 nacked;	/* the request, as yet */
 	const char	*ignored;	/* what a timeout says about a reply that did not match; NULL: none came */
 	struct output	 out;
@@ -70,6 +73,12 @@ in_doubt(const struct caller *c)
 	struct rmq_counts counts = rmq_counts(c->mq);
 
 	return c->stage == SENT && counts.in_doubt + counts.confirmed > 0;
+}
+
+static bool
+collects_briefly(const struct caller *c)
+{
+	return c->what->replies == CALL_ALL && c->what->limit < 0;
 }
 
 /* Sending. */
@@ -130,6 +139,8 @@ send_request(struct caller *c)
 	struct rpc_request r = { *properties_make(), c->body, .expires_at = c->deadline, .cookie = 1 };
 	struct rmq_error error = { 0 };
 
+	if (collects_briefly(c))
+		r.expires_at = rmq_now() + COLLECT_MS;
 	keep_id(c, &r.properties);
 	r.properties.reply_to = rmq_bytes(reply_queue);
 	c->stage = SENT;
@@ -163,9 +174,25 @@ check_target(struct caller *c, const struct rmq_event *e)
 static void
 on_lost(struct caller *c, struct rmq_bytes why)
 {
-	if (in_doubt(c))
+	if (in_doubt(c) && c->replies > 0)
+		fail(c, EX_TEMPFAIL, "lost the connection, so further replies may be missing: %.*s", RMQ_TEXT(why));
+	else if (in_doubt(c))
 		fail(c, EX_TEMPFAIL, "lost the connection before %s replied, so the request may have run: %.*s",
 		    c->what->name, RMQ_TEXT(why));
+}
+
+static void
+collect(struct caller *c, const struct rmq_delivery *d, const struct rmq_table *headers)
+{
+	char request[64];
+
+	if (++c->replies == c->what->replies)
+		c->stage = ANSWERED;
+	snprintf(request, sizeof request, "reply %jd: the request", (intmax_t)c->replies);
+	output_finish(&c->out);
+	if (outcome_report(headers, request, false) != EX_OK)
+		c->status = EX_FEWER;
+	print_lines(&c->out, c->mq, d, reply_queue, 0, NULL);
 }
 
 static void
@@ -185,8 +212,12 @@ on_delivered(struct caller *c, const struct rmq_delivery *d)
 		    "; ignored a reply without a correlation-id";
 		return;
 	}
+	if (c->what->replies != 0) {
+		collect(c, d, p.headers);
+		return;
+	}
 	c->stage = ANSWERED;
-	c->status = outcome_report(p.headers, c->what->passes_status);
+	c->status = outcome_report(p.headers, "the request", c->what->passes_status);
 	print_message(&c->out, c->mq, d, reply_queue, 0);
 }
 
@@ -208,6 +239,8 @@ on_event(struct caller *c, const struct rmq_event *e)
 		break;
 	case RMQ_NACKED:
 		c->nacked = true;
+		if (c->what->replies != 0)
+			link_check_retry(&c->link, e);
 		if (e->given_up)
 			fail(c, EX_TEMPFAIL, "cannot call %s: the broker rejected the request (is the queue full?)",
 			    c->what->name);
@@ -233,6 +266,10 @@ take_events(struct caller *c)
 
 	while (rmq_next(c->mq, &e))
 		on_event(c, &e);
+	if (collects_briefly(c) && c->limit != COLLECT_MS && rmq_counts(c->mq).confirmed > 0) {
+		c->limit = COLLECT_MS;
+		c->deadline = rmq_now() + COLLECT_MS;
+	}
 	if (c->what->limit < 0 && c->stage == SENT)	/* The default limit does not end while a reply arrives. */
 		c->deadline = link_active_at(c->mq, c->deadline - c->limit) + c->limit;
 }
@@ -252,7 +289,7 @@ check_failure(struct caller *c)
 static int64_t
 deadline(const struct caller *c)
 {
-	if (c->stage == ANSWERED || c->deadline < 0)
+	if (c->stage == ANSWERED || c->over || c->deadline < 0)
 		return -1;
 	if (c->what->limit < 0 && rmq_progress(c->mq).uploaded_at + c->limit > c->deadline)
 		return rmq_progress(c->mq).uploaded_at + c->limit;
@@ -271,7 +308,12 @@ check_time(struct caller *c)
 
 	if (deadline(c) < 0 || rmq_now() < deadline(c))
 		return;
-	if (progress.uploading)
+	if (c->replies > 0 && c->what->replies == CALL_ALL)
+		c->stage = ANSWERED;
+	else if (c->replies > 0)
+		fail(c, EX_FEWER, "only %jd of %jd replies from %s within %g s%s", (intmax_t)c->replies,
+		    (intmax_t)c->what->replies, c->what->name, secs, c->ignored != NULL ? c->ignored : "");
+	else if (progress.uploading)
 		fail(c, in_doubt(c) ? EX_TEMPFAIL : EX_UNAVAILABLE,
 		    "cannot call %s: the request was not sent completely within %g s%s%s%s", c->what->name, secs,
 		    blocked, c->link.blocked, in_doubt(c) ? "; it may still arrive" : "");
@@ -300,7 +342,7 @@ wait_for_more(struct caller *c)
 {
 	struct pollfd out = { .fd = c->out.error == 0 ? c->out.fd : -1, .events = output_events(&c->out) };
 
-	loop_wait(&c->mq, rmq_failed(c->mq) ? 0 : 1, &out, 1, deadline(c));
+	loop_wait(&c->mq, rmq_failed(c->mq) || (c->over && !c->link.up) ? 0 : 1, &out, 1, deadline(c));
 	output_io(&c->out, out.revents);
 }
 
@@ -314,7 +356,7 @@ run(struct caller *c)
 		check_time(c);
 		output_finish(&c->out);
 		c->over = c->over || c->out.error != 0;
-		if (c->over || (c->stage == ANSWERED && !output_pending(&c->out)))
+		if ((c->over && c->replies == 0) || ((c->over || c->stage == ANSWERED) && !output_pending(&c->out)))
 			return;
 		if (c->stage == READY_TO_SEND && c->body.data == NULL)
 			read_pipe(c);

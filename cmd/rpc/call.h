@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * call - one request and the reply to it
+ * call - one request and the reply to it, or several with --replies
  *
  * The reply comes by https://www.rabbitmq.com/docs/direct-reply-to: there is no
  * queue for it, and it can come on the channel of the request alone.  So a
@@ -24,9 +24,10 @@ struct call {
 	bool		 keeps;		/* the request stays in its queue when the time is over */
 	bool		 needs_server;	/* nobody serves the queue: a failure, and nothing is sent */
 	bool		 passes_status;	/* of the command that made the reply */
+	int64_t		 replies;	/* of --replies: a count or CALL_ALL; 0 without it */
 };
 
-enum { CALL_MS = 30 * 1000 };
+enum { CALL_MS = 30 * 1000, CALL_ALL = -1 };
 
 /* Sends this input, prints the reply as opt_output says: the exit status, or an end by a signal. */
 int	call(const struct rmq_config *, const struct call *, struct input *in);

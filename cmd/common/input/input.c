@@ -377,6 +377,16 @@ input_skip(struct input *in, struct rmq_bytes *piece)
 	return INPUT_RECORD;
 }
 
+struct rmq_bytes
+input_take(struct input *in, size_t keep)
+{
+	struct splitter_text text = unread(in);
+	size_t len = text.len - MIN(keep, text.len);
+
+	consume(in, len);
+	return (struct rmq_bytes){ len, text.data };
+}
+
 /* Only the beginning of the record that is not yet whole has to move. */
 static void
 move_to_front(struct input *in)

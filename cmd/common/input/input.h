@@ -93,6 +93,8 @@ void	input_restart(struct input *in, struct input_position position);
 bool	input_seek(struct input *, struct input_position, uint64_t records);
 /* The next piece of a record that is too long or malformed.  INPUT_RECORD: it was the last, INPUT_MORE: it was not. */
 enum input_status input_skip(struct input *, struct rmq_bytes *piece);
+/* Removes and returns the buffered bytes, whatever their delimiters, except for the last `keep' ones. */
+struct rmq_bytes input_take(struct input *in, size_t keep);
 void	input_read(struct input *);	/* once; blocks unless poll() said otherwise */
 void	input_read_from(struct input *in, int fd, size_t size);	/* the same; at most INPUT_READ_SIZE bytes */
 /* For a caller that reads by itself, and sets .buffer.len, .at_end or .error: INPUT_READ_SIZE bytes, or NULL. */

@@ -28,6 +28,7 @@ struct input_options {
 	bool		 binary;	/* -0, or -D with one byte: the input need not be text */
 	bool		 keyed;		/* -K: each begins with its routing key */
 	bool		 always_hint;	/* of CRLF and a BOM, also without a terminal */
+	bool		 only_lines;	/* -D is no option of the input, so no hint suggests it */
 	struct rmq_bytes key_delimiter;
 	int64_t		 max_message;
 };

@@ -138,9 +138,11 @@ source_hint(const struct input *in, struct rmq_bytes first)
 		return;
 	if (in->end - in->start == first.len &&
 	    memchr(first.data, '\r', encoding_line_length(first.data, first.len)) != NULL)
-		tool_warn("warning: %s has no LF, so all of it is one message; -D '\\r' splits at CR", in->name);
+		tool_warn("warning: %s has no LF, so all of it is one message%s", in->name,
+		    input_options.only_lines ? "" : "; -D '\\r' splits at CR");
 	else if (encoding_line_length(first.data, first.len) < first.len && hints && in->firstline == NULL)
-		tool_warn("hint: %s has CRLF line ends and -l keeps the CR; -D '\\r\\n' strips it", in->name);
+		tool_warn("hint: %s has CRLF line ends and -l keeps the CR%s", in->name,
+		    input_options.only_lines ? "" : "; -D '\\r\\n' strips it");
 }
 
 void

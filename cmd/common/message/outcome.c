@@ -42,19 +42,29 @@ number(const struct rmq_table *headers, const char *name, int most)
 	return n;
 }
 
+bool
+outcome_failed(const struct rmq_table *headers)
+{
+	char *error = headers_text(headers, OUTCOME_ERROR);
+	bool has_error = error != NULL;
+
+	free(error);
+	return has_error || number(headers, OUTCOME_EXIT, 1) != 0 || number(headers, OUTCOME_SIGNAL, 1) != 0;
+}
+
 int
-outcome_report(const struct rmq_table *headers, bool passed_on)
+outcome_report(const struct rmq_table *headers, const char *request, bool passed_on)
 {
 	int status = number(headers, OUTCOME_EXIT, 255), sig = number(headers, OUTCOME_SIGNAL, 127);
 	char *error = headers_text(headers, OUTCOME_ERROR), how[64] = "";
-	bool failed = status != 0 || sig != 0 || error != NULL;
+	bool failed = outcome_failed(headers);
 
 	if (sig != 0)
 		snprintf(how, sizeof how, " with signal %d (%s)", sig, strsignal(sig));
 	else if (status != 0)
 		snprintf(how, sizeof how, " with exit status %d", status);
 	if (failed && (!passed_on || sig != 0 || error != NULL))
-		tool_warn("the request failed%s%s%.*s", how, error != NULL ? ": " : "", LONGEST,
+		tool_warn("%s failed%s%s%.*s", request, how, error != NULL ? ": " : "", LONGEST,
 		    error != NULL ? error : "");
 	free(error);
 	if (passed_on && (sig != 0 || status != 0))

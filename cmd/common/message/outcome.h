@@ -29,6 +29,7 @@ bool	outcome_set(struct rmq_table *, const struct outcome *, const char *error, 
  * For who calls: the exit status, 0 or 1, and a line on standard error about a failure; or that of the
  * command itself, 128 and more for a signal, and then its exit status needs no line.
  */
-int	outcome_report(const struct rmq_table *, bool passed_on);
+int	outcome_report(const struct rmq_table *headers, const char *request, bool passed_on);
+bool	outcome_failed(const struct rmq_table *headers);	/* the same verdict, in silence */
 
 #endif

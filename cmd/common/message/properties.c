@@ -69,7 +69,8 @@ const struct opt opt_message[] = {
 	    "messages are lost when the broker restarts", .value = 1 }
 
 #define REPLY_TO(letter) \
-	{ letter, "reply-to", "QUEUE", opt_string, &reply_to, "queue for replies", .max = SHORT }
+	{ letter, "reply-to", "QUEUE", opt_string, &reply_to, \
+	    "existing queue for replies; see rmq help results", .max = SHORT }
 
 #define ENVELOPES ", except for an envelope that has properties"
 
@@ -156,6 +157,12 @@ set_timestamp(const struct opt *o, char *arg)
 		return "must be seconds since 1970, now or none, or a date like 2026-11-23T07:00:00Z";
 	properties.timestamp = date.seconds;
 	return NULL;
+}
+
+bool
+properties_have_fixed_id(void)
+{
+	return message_id != NULL || correlation_id != NULL;
 }
 
 /* Random bytes are asked for in bulk: on some systems each call is a system call. */

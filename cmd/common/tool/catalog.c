@@ -59,6 +59,7 @@ static const struct topic {
 	{ "failures", NULL, "the rules for failed jobs, and their exceptions" },
 	{ "scheduling", NULL, "order, batches, prefetch and duplicates of jobs" },
 	{ "resident", NULL, "long-lived job handlers" },
+	{ "results", NULL, "many requests, and many replies" },
 	{ "deployment", "rmq-worker", "services under systemd and Kubernetes" },
 	{ "install", NULL, "packages and source builds" },
 	{ "upgrading", NULL, "changes since earlier releases" },

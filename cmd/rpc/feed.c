@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: MIT */
+/* Sends the lines of rpc-call -l, and saves those that a run leaves unsent. */
+#include <sys/stat.h>
+
+#include <errno.h>
+#include <string.h>
+
+#include "input/pipe.h"
+#include "input/source.h"
+#include "loop/status.h"
+#include "message/properties.h"
+#include "output/print.h"
+#include "rpc/run.h"
+#include "tool/plural.h"
+#include "tool/tool.h"
+
+bool
+rpc_may_send(const struct rpc_run *run)
+{
+	return run->target.found && requests_may_send(&run->requests);
+}
+
+void
+rpc_undelivered(struct rpc_run *run, uint64_t number, int status, struct rmq_bytes why)
+{
+	struct request *r = requests_find(&run->requests, number);
+
+	if (r == NULL)
+		return;
+	rpc_fail(run, status, "cannot send %s to %s: %.*s", rpc_line_name(r), run->target.what->name, RMQ_TEXT(why));
+	requests_settle(&run->requests, r, REQUEST_UNDELIVERED);
+}
+
+static void
+send_line(struct rpc_run *run, struct rmq_bytes line)
+{
+	uint64_t number = run->in->records + 1;
+	struct rpc_request r = { *properties_make(), line, .expires_at = run->deadline, .cookie = number };
+	struct rmq_error why;
+
+	if (requests_add(&run->requests, number, line) == NULL) {
+		rpc_fail(run, EX_OSERR, "cannot send %s: out of memory", source_line(run->in, number));
+		return;
+	}
+	input_next(run->in, &line);
+	if (number == 1)
+		source_hint(run->in, line);
+	if (run->requests.unanswered == 1)
+		run->active_at = rmq_now();
+	r.properties.correlation_id = reply_queue_id(&run->queue, number);
+	r.properties.reply_to = rmq_bytes(run->queue.name);
+	print_chat_body(&run->out, " [x] Requesting ", line);
+	if (!rpc_target_send(&run->target, run->mq, &r, &why))
+		rpc_undelivered(run, number, status_of(why.status), rmq_bytes(why.text));
+}
+
+static void
+read_failed(struct rpc_run *run)
+{
+	rpc_fail(run, run->in->error == ENOMEM ? EX_OSERR : EX_IOERR, "cannot read %s: %s", run->in->name,
+	    strerror(run->in->error));
+}
+
+void
+rpc_send_lines(struct rpc_run *run)
+{
+	struct input *in = run->in;
+	enum input_status next = INPUT_MORE;
+	struct rmq_bytes line;
+
+	while (rpc_may_send(run) && (next = input_peek(in, &line)) == INPUT_RECORD && run->link.up &&
+	    rmq_can_publish(run->mq))
+		send_line(run, line);
+	if (next == INPUT_END)
+		requests_stop(&run->requests, EX_OK);
+	else if (next == INPUT_TOO_LONG)
+		rpc_fail(run, EX_DATAERR, "cannot send %s: longer than %zu bytes (see --max-message)",
+		    source_line(in, in->records + 1), in->max_message);
+	else if (next == INPUT_INVALID)
+		rpc_fail(run, EX_DATAERR, "cannot read %s: %s", in->name, in->problem);
+	else if (next == INPUT_FAILED)
+		read_failed(run);
+}
+
+/* The last byte is kept back for the last piece, which decides whether a newline is added. */
+static bool
+reject_rest_of_file(struct rpc_run *run)
+{
+	struct input *in = run->in;
+	struct rmq_bytes piece;
+
+	do {
+		if (!in->at_end)
+			input_read(in);
+		piece = input_take(in, in->at_end ? 0 : 1);
+	} while ((piece.len == 0 || rejects_write_piece(&run->rejects, piece, in->at_end)) &&
+	    run->rejects.name != NULL && !in->at_end && in->error == 0);
+	if (in->error != 0)
+		read_failed(run);
+	return piece.len > 0 || !in->at_end;
+}
+
+/* A signal may have ended the writer too, so the end of the input then completes no line. */
+static bool
+reject_read_lines(struct rpc_run *run)
+{
+	struct input *in = run->in;
+	struct pollfd rest = { .fd = in->fd, .events = POLLIN };
+	uint64_t sent = in->records;
+	bool had_ended = in->at_end, unread;
+	struct rmq_bytes line;
+	size_t partial;
+
+	for (in->max_message = SIZE_MAX;; rejects_write_piece(&run->rejects, line, true)) {
+		if (run->rejects.name != NULL)
+			input_complete_record(in);
+		in->at_end = in->at_end && (had_ended || run->signal == 0);
+		if (input_next(in, &line) != INPUT_RECORD)
+			break;
+	}
+	if ((partial = input_take(in, 0).len) > 0)
+		tool_warn("an incomplete record of %zu byte%s was read from %s but not sent", partial, plural(partial),
+		    in->name);
+	unread = !in->at_end && (poll(&rest, 1, 0) != 1 || rest.revents != POLLHUP);
+	if (unread && run->rejects.name != NULL)
+		tool_warn("input remains unread in %s, and is not in '%s'", in->name, run->rejects.name);
+	return unread || partial > 0 || in->records > sent;
+}
+
+bool
+rpc_reject_unsent(struct rpc_run *run)
+{
+	struct stat st;
+
+	return fstat(run->in->fd, &st) == 0 && S_ISREG(st.st_mode) ? reject_rest_of_file(run) : reject_read_lines(run);
+}

@@ -1,0 +1,289 @@
+/* SPDX-License-Identifier: MIT */
+/* See lines.h.  This is the loop, with its events, signals and time limits. */
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "connect/causes.h"
+#include "connect/connect.h"
+#include "loop/loop.h"
+#include "loop/status.h"
+#include "message/route.h"
+#include "output/print.h"
+#include "output/progress.h"
+#include "rpc/run.h"
+#include "tool/memory.h"
+#include "tool/tool.h"
+
+enum { STOP_MS = 2000, WARNING_MS = 30 * 1000 };
+
+struct lines_options lines_options = { .window = 64 };
+
+const struct opt opt_lines[] = {
+	{ .help = "With -l" },
+	{ 0, "window", "N", opt_number, &lines_options.window, "at most N unanswered requests (default: 64)",
+	    .min = 1, .max = 100000 },
+	{ 0, "unordered", NULL, opt_flag, &lines_options.unordered, "print each reply when it arrives" },
+	{ 0, "tag", NULL, opt_flag, &lines_options.tag, "begin each line of a reply with its request and a tab" },
+	{ 0, "reject-file", "FILE", opt_string, &lines_options.reject_file,
+	    "append each line without a successful reply to FILE" },
+	{ 0, "idle-timeout", "SECS", opt_seconds, &lines_options.idle_ms,
+	    "stop if requests are unanswered and no reply comes for this time", .min = 1, .max = UINT32_MAX },
+	{ 0 }
+};
+
+/* Stops sending and awaiting.  The held replies are still printed, while the reply queue is deleted. */
+static void
+close_run(struct rpc_run *run)
+{
+	bool usable = run->link.up && !rmq_failed(run->mq) && run->link.blocked[0] == '\0';
+
+	if (run->requests.closed)
+		return;
+	requests_close(&run->requests);
+	rmq_set_flow(run->mq, RMQ_FLOW_HOLD);
+	rmq_stop_retrying(run->mq);
+	if (run->link.was_up && !rmq_is_outage(rmq_error(run->mq)->status))
+		reply_queue_delete(&run->queue, usable ? run->mq : NULL, run->config);
+}
+
+static void
+interrupt(struct rpc_run *run)
+{
+	run->exit_by = loop_earlier(run->exit_by, rmq_now() + STOP_MS);
+	close_run(run);
+}
+
+static void
+on_nacked(struct rpc_run *run, const struct rmq_event *e)
+{
+	link_check_retry(&run->link, e);
+	if (e->given_up)
+		rpc_undelivered(run, e->cookie, EX_TEMPFAIL,
+		    rmq_bytes("the broker rejected the request (is the queue full?)"));
+	else if (!run->warned_nack)
+		tool_warn("the broker rejects messages for %s: a queue is full, or its node is down; retrying",
+		    run->target.what->name);
+	run->warned_nack = true;
+}
+
+static void
+on_event(struct rpc_run *run, const struct rmq_event *e)
+{
+	const char *words = link_event(&run->link, e);
+	struct rmq_error why;
+
+	if (words != NULL && (e->type == RMQ_BLOCKED || connect_verbose || tool_has_terminal())) {
+		tool_warn("%s", words);
+		causes_reported(e);
+	}
+	if (e->type == RMQ_READY && run->active_at < 0)
+		run->active_at = rmq_now();
+	if ((e->type == RMQ_READY || e->type == RMQ_ANSWERED) && !rpc_target_check(&run->target, run->mq, e, &why))
+		rpc_fail(run, status_of(why.status), "cannot call %s: %s", run->target.what->name, why.text);
+	else if (e->type == RMQ_RETURNED)
+		rpc_undelivered(run, e->cookie, EX_NOUSER, rmq_bytes(route_explain(e)));
+	else if (e->type == RMQ_REFUSED)
+		rpc_undelivered(run, e->cookie, status_of_refusal(e->code, EX_DATAERR), e->text);
+	else if (e->type == RMQ_NACKED)
+		on_nacked(run, e);
+	else if (e->type == RMQ_LOST)	/* An earlier long job must not hide a request that vanishes now. */
+		run->warning_ms = WARNING_MS;
+}
+
+static void
+take_events(struct rpc_run *run)
+{
+	const struct rmq_error *error = rmq_error(run->mq);
+	struct rmq_event e;
+	uint64_t last_tag = 0;
+
+	while (rmq_next(run->mq, &e))
+		if (e.type == RMQ_DELIVERED) {
+			rpc_take_reply(run, &e.delivery);
+			last_tag = e.delivery.tag;
+		} else {
+			on_event(run, &e);
+		}
+	if (last_tag != 0)
+		rmq_ack(run->mq, last_tag, true);
+	if (!rmq_failed(run->mq))
+		return;
+	rpc_fail(run, status_of(error->status), "%s%s", error->text,
+	    error->status == RMQ_DENIED && strstr(error->text, run->queue.name) != NULL ?
+	    "; -l needs the configure and read permissions for '^" REPLY_QUEUE_PREFIX "'" : "");
+	close_run(run);
+}
+
+/* When the broker or the servers will have been silent for this long; -1 if nothing is awaited of them. */
+static int64_t
+silent_at(const struct rpc_run *run, int64_t ms)
+{
+	bool awaits = run->target.found ? run->requests.unanswered > 0 : run->link.up;
+
+	if (ms == 0 || !awaits || run->requests.closed)
+		return -1;
+	return link_active_at(run->mq, run->active_at) + ms;
+}
+
+/* Before the first connection, the session's own limit comes first, because it names the cause. */
+static int64_t
+limit_at(const struct rpc_run *run)
+{
+	if (run->deadline < 0 || run->exit_by >= 0)
+		return -1;
+	return run->deadline + (run->link.was_up ? 0 : LINK_LATE);
+}
+
+static bool
+has_passed(int64_t time)
+{
+	return time >= 0 && rmq_now() >= time;
+}
+
+static void
+check_times(struct rpc_run *run)
+{
+	const struct call *what = run->target.what;
+
+	if (has_passed(limit_at(run))) {
+		if (!requests_are_done(&run->requests))
+			tool_warn("not finished within %g s%s", (double)what->limit / 1000, rpc_awaited(run));
+		requests_stop(&run->requests, causes_status(EX_OK));
+		interrupt(run);
+	} else if (has_passed(silent_at(run, lines_options.idle_ms))) {
+		tool_warn("no reply from %s for %g s%s", what->name, (double)lines_options.idle_ms / 1000,
+		    rpc_awaited(run));
+		interrupt(run);
+	} else if (has_passed(silent_at(run, run->warning_ms))) {
+		tool_warn("warning: no reply from %s for %d s%s; --idle-timeout limits this wait", what->name,
+		    WARNING_MS / 1000, rpc_awaited(run));
+		run->warning_ms = 0;
+	}
+}
+
+static int64_t
+next_time(const struct rpc_run *run)
+{
+	int64_t next = loop_earlier(silent_at(run, lines_options.idle_ms), silent_at(run, run->warning_ms));
+
+	if (run->queue.deleter != NULL)
+		next = run->queue.delete_by;
+	return loop_earlier(loop_earlier(next, progress_time()), loop_earlier(limit_at(run), run->exit_by));
+}
+
+/* Returns true if a signal has come.  A second one ends the run at once. */
+static bool
+check_signal(struct rpc_run *run)
+{
+	int sig = loop_signal();
+
+	if (sig != 0 && run->signal != 0)
+		run->exit_by = rmq_now();
+	else if (sig != 0)
+		run->signal = sig;
+	return run->signal != 0;
+}
+
+static void
+wait_for_more(struct rpc_run *run)
+{
+	bool reads = rpc_may_send(run) && input_peek(run->in, NULL) == INPUT_MORE;
+	bool writes = run->out.error == 0 && !requests_are_done(&run->requests);
+	struct pollfd fds[] = {
+		{ .fd = reads ? run->in->fd : -1, .events = POLLIN },
+		{ .fd = writes ? run->out.fd : -1, .events = output_events(&run->out) },
+	};
+
+	loop_wait(run->requests.closed ? &run->queue.deleter : &run->mq, 1, fds, 2, next_time(run));
+	output_io(&run->out, fds[1].revents);
+	if (check_signal(run) || fds[0].revents == 0)
+		return;
+	input_read(run->in);
+	if (run->in->at_end) {	/* A signal that has just ended the writer must not complete half a line. */
+		loop_wait(NULL, 0, NULL, 0, 0);
+		run->in->at_end = !check_signal(run);
+	}
+}
+
+/* Returns false when the run is over. */
+static bool
+take_turn(struct rpc_run *run)
+{
+	const struct requests *q = &run->requests;
+
+	if (!q->closed)
+		take_events(run);
+	check_times(run);
+	if (run->signal != 0)
+		interrupt(run);
+	rpc_print_replies(run);
+	if (run->out.error != 0)
+		interrupt(run);
+	rpc_finish_requests(run, false);
+	rpc_send_lines(run);
+	if (q->stopped && q->unanswered == 0)
+		close_run(run);
+	if (q->closed && !output_pending(&run->out))
+		rpc_finish_requests(run, true);
+	reply_queue_step(&run->queue);
+	if ((requests_are_done(q) && run->queue.deleter == NULL) || has_passed(run->exit_by))
+		return false;
+	rpc_show_progress(run);
+	wait_for_more(run);
+	return true;
+}
+
+static void
+start(struct rpc_run *run)
+{
+	char why[64];
+
+	loop_catch_end();
+	memory_remedy = ", or lower --window";
+	requests_init(&run->requests, (uint64_t)lines_options.window, lines_options.unordered);
+	if (!format_compile_label(&run->tag, "%s\\t", NULL, why, sizeof why))
+		tool_fail(EX_OSERR, "cannot prepare the output: out of memory");
+	print_open(&run->out, &run->folder, false, 1);
+	rejects_open(&run->rejects, lines_options.reject_file, run->in);
+	progress_start(!isatty(run->in->fd) && (progress_beside_output() || (run->out.escape && print_is_plain())));
+	run->mq = connect_open(run->config);
+	reply_queue_open(&run->queue, run->mq);
+}
+
+static int
+finish(struct rpc_run *run)
+{
+	struct rmq_counts counts = rmq_counts(run->mq);
+	uint64_t withheld = counts.unsettled - counts.in_doubt;
+	bool input_remains;
+
+	rmq_free(run->mq);
+	reply_queue_free(&run->queue);
+	rpc_finish_requests(run, true);
+	input_remains = rpc_reject_unsent(run);
+	rejects_flush(&run->rejects);
+	rpc_check_rejects(run);
+	rpc_summarize(run, withheld, input_remains);
+	if (run->out.error != 0 && (run->signal == 0 || run->out.error != EPIPE))
+		requests_stop(&run->requests, print_failed(&run->out));
+	rejects_close(&run->rejects);
+	format_free(&run->tag);
+	print_close(&run->out, &run->folder);
+	if (run->signal != 0)
+		loop_die(run->signal);
+	return requests_status(&run->requests, withheld, input_remains);
+}
+
+int
+lines_call(const struct rmq_config *config, const struct call *what, struct input *in)
+{
+	struct rpc_run run = { .config = config, .in = in, .active_at = -1, .exit_by = -1, .warning_ms = WARNING_MS,
+	    .target = { .what = what, .keeps_trying = config->keep_trying },
+	    .deadline = what->limit >= 0 ? rmq_now() + what->limit : -1 };
+
+	start(&run);
+	while (take_turn(&run))
+		;
+	return finish(&run);
+}

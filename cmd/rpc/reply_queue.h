@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * reply_queue - the durable queue for the replies of one run of rpc-call -l, and the run's correlation-ids
+ *
+ * The queue keeps replies while the caller reconnects.  It expires if a run cannot delete it.
+ */
+#ifndef RPC_REPLY_QUEUE_H
+#define RPC_REPLY_QUEUE_H
+
+#include <rmq.h>
+
+#define REPLY_QUEUE_PREFIX "rmq-reply-"
+
+struct reply_queue {
+	char		 name[64];
+	char		 id[64];	/* the last correlation-id: the run's UUID, a dot and a line number */
+	size_t		 prefix_len;	/* up to that number */
+	struct rmq	*deleter;	/* the session that is deleting the queue, or NULL */
+	struct rmq	*spare;		/* the deleter, if it was opened for that */
+	uint64_t	 order;		/* the number of the request to delete */
+	int64_t		 delete_by;
+};
+
+void	reply_queue_open(struct reply_queue *q, struct rmq *mq);	/* declares and consumes it */
+struct rmq_bytes reply_queue_id(struct reply_queue *q, uint64_t line);	/* valid until the next call */
+uint64_t reply_queue_line(const struct reply_queue *q, struct rmq_bytes id);	/* 0 if the id is not of this run */
+/* Begins to delete the queue and to close the session.  If `mq' is NULL, a new session does that. */
+void	reply_queue_delete(struct reply_queue *q, struct rmq *mq, const struct rmq_config *config);
+void	reply_queue_step(struct reply_queue *q);	/* reads the deleter's events, and clears it at the end */
+void	reply_queue_free(struct reply_queue *q);
+
+#endif

@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: MIT */
+/* What rpc-call -l says on standard error. */
+#include <sys/param.h>
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "output/progress.h"
+#include "rpc/run.h"
+#include "tool/plural.h"
+#include "tool/tool.h"
+
+enum { SHOWN_BYTES = 60 };	/* of a line */
+
+void
+rpc_fail(struct rpc_run *run, int status, const char *fmt, ...)
+{
+	uint32_t bit = UINT32_C(1) << (status - EX_USAGE);
+	char text[1536];
+	va_list ap;
+
+	requests_stop(&run->requests, status);
+	if (run->reported & bit)
+		return;
+	run->reported |= bit;
+	va_start(ap, fmt);
+	vsnprintf(text, sizeof text, fmt, ap);
+	va_end(ap);
+	tool_warn("%s", text);
+}
+
+void
+rpc_check_rejects(struct rpc_run *run)
+{
+	int error = run->rejects.error != 0 ? run->rejects.error : run->rejects.write_error;
+
+	if (error != 0)
+		rpc_fail(run, EX_IOERR, "cannot write reject file '%s': %s", run->rejects.name, named_strerror(error));
+}
+
+const char *
+rpc_line_name(const struct request *r)
+{
+	static char name[SHOWN_BYTES + 40];
+	size_t len = MIN(r->len, SHOWN_BYTES);
+
+	while (len > 0 && len < r->len && (r->line[len] & 0xc0) == 0x80)	/* inside a character of UTF-8 */
+		len--;
+	snprintf(name, sizeof name, "line %ju ('%.*s%s')", (uintmax_t)r->number, (int)len, r->line,
+	    len < r->len ? "..." : "");
+	return name;
+}
+
+const char *
+rpc_awaited(const struct rpc_run *run)
+{
+	static char text[512];
+	const struct request *oldest = requests_oldest(&run->requests);
+
+	snprintf(text, sizeof text, "%s%s%s%s%s", oldest != NULL ? "; the oldest unanswered request is " : "",
+	    oldest != NULL ? rpc_line_name(oldest) : "", run->link.lost[0] != '\0' ? "; earlier, " : "", run->link.lost,
+	    run->ignored ? "; ignored a reply without the correlation-id of a request" : "");
+	return text;
+}
+
+void
+rpc_show_progress(const struct rpc_run *run)
+{
+	const struct requests *q = &run->requests;
+
+	if (progress_time() < 0 || rmq_now() < progress_time())
+		return;
+	progress_tell(&(struct progress_state){
+	    .counts = { { q->answered, "answered" }, { q->failed, "failed" }, { q->unanswered, "unanswered" } },
+	    .at = (uint64_t)((double)run->in->end * (double)q->answered / (double)MAX(run->in->records, 1)),
+	    .size = input_size(run->in) });
+}
+
+void
+rpc_summarize(const struct rpc_run *run, uint64_t withheld, bool input_remains)
+{
+	const struct requests *q = &run->requests;
+	uintmax_t running = q->unanswered - withheld, unwritten = q->answered - q->succeeded - q->failed;
+	bool unsent = input_remains || withheld + q->undelivered > 0;
+	char open[64] = "", lost[64] = "", saved[1024] = "";
+
+	progress_clear();
+	if (!run->target.found || (!unsent && running + unwritten == 0 && !tool_has_terminal()))
+		return;
+	if (unwritten > 0)
+		snprintf(lost, sizeof lost, ", %ju answered but not printed", unwritten);
+	if (running > 0 || run->exit_by >= 0)
+		snprintf(open, sizeof open, ", %ju request%s may still run", running, plural(running));
+	if (run->rejects.begun && q->error != EX_IOERR)
+		snprintf(saved, sizeof saved, "; the lines to repeat are in '%s'", run->rejects.name);
+	tool_warn("%ju succeeded, %ju failed%s%s%s%s", (uintmax_t)q->succeeded, (uintmax_t)q->failed, lost, open,
+	    unsent ? "; input remains unsent" : "", saved);
+}

@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: MIT */
+/* See requests.h. */
+#include <sys/param.h>
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "rpc/requests.h"
+#include "tool/tool.h"
+
+void
+requests_init(struct requests *q, uint64_t window, bool unordered)
+{
+	*q = (struct requests){ .window = window, .unordered = unordered };
+	TAILQ_INIT(&q->waiting);
+	TAILQ_INIT(&q->due);
+	TAILQ_INIT(&q->printed);
+}
+
+bool
+requests_may_send(const struct requests *q)
+{
+	return !q->stopped && q->unanswered < q->window && q->held_bytes <= REQUESTS_MAX_HELD;
+}
+
+struct request *
+requests_add(struct requests *q, uint64_t number, struct rmq_bytes line)
+{
+	struct request *r = calloc(1, sizeof *r + line.len);
+
+	if (r == NULL)
+		return NULL;
+	r->number = number;
+	r->len = line.len;
+	memcpy(r->line, line.data, line.len);
+	TAILQ_INSERT_TAIL(&q->waiting, r, order);
+	LIST_INSERT_HEAD(&q->buckets[number % REQUESTS_BUCKETS], r, bucket);
+	q->unanswered++;
+	return r;
+}
+
+struct request *
+requests_find(const struct requests *q, uint64_t number)
+{
+	struct request *r = q->closed ? NULL : LIST_FIRST(&q->buckets[number % REQUESTS_BUCKETS]);
+
+	while (r != NULL && r->number != number)
+		r = LIST_NEXT(r, bucket);
+	return r;
+}
+
+const struct request *
+requests_oldest(const struct requests *q)
+{
+	return TAILQ_FIRST(&q->waiting);
+}
+
+static bool
+has_reply(const struct request *r)
+{
+	return r->state == REQUEST_FAILED || r->state == REQUEST_SUCCEEDED;
+}
+
+static size_t
+held_size(const struct request *r)
+{
+	return has_reply(r) ? MAX(r->len + r->reply.properties.len + r->reply.body.len, REQUESTS_MIN_SIZE) : 0;
+}
+
+static void
+move(struct request *r, struct request_list *from, struct request_list *to)
+{
+	TAILQ_REMOVE(from, r, order);
+	TAILQ_INSERT_TAIL(to, r, order);
+}
+
+void
+requests_settle(struct requests *q, struct request *r, enum request_state state)
+{
+	LIST_REMOVE(r, bucket);
+	r->state = state;
+	q->unanswered--;
+	q->answered += has_reply(r);
+	q->undelivered += !has_reply(r);
+	q->held_bytes += held_size(r);
+	if (q->unordered)
+		move(r, &q->waiting, &q->due);
+	while ((r = TAILQ_FIRST(&q->waiting)) != NULL && r->state != REQUEST_UNANSWERED)
+		move(r, &q->waiting, &q->due);
+}
+
+static int
+rank(int status)
+{
+	switch (status) {
+	case EX_OK:
+		return 0;
+	case EX_FEWER:
+		return 1;
+	case EX_NOHOST:
+	case EX_UNAVAILABLE:
+		return 2;
+	case EX_TEMPFAIL:
+		return 3;
+	case EX_IOERR:
+		return 5;
+	default:
+		return 4;
+	}
+}
+
+static int
+graver(int first, int second)
+{
+	return rank(second) > rank(first) ? second : first;
+}
+
+void
+requests_stop(struct requests *q, int error)
+{
+	q->stopped = true;
+	q->error = graver(q->error, error);
+}
+
+void
+requests_close(struct requests *q)
+{
+	q->stopped = q->closed = true;
+	TAILQ_CONCAT(&q->due, &q->waiting, order);
+}
+
+struct request *
+requests_next_due(struct requests *q)
+{
+	struct request *r;
+
+	while ((r = TAILQ_FIRST(&q->due)) != NULL) {
+		move(r, &q->due, &q->printed);
+		q->last_cookie += has_reply(r);
+		r->cookie = q->last_cookie;
+		if (has_reply(r))
+			break;
+	}
+	return r;
+}
+
+struct request *
+requests_next_done(struct requests *q, uint64_t written, bool abandoned)
+{
+	struct request *r;
+
+	if (abandoned)
+		requests_next_due(q);
+	if ((r = TAILQ_FIRST(&q->printed)) == NULL || (r->cookie > written && !abandoned))
+		return NULL;
+	TAILQ_REMOVE(&q->printed, r, order);
+	q->held_bytes -= held_size(r);
+	r->rejected = r->state != REQUEST_SUCCEEDED || r->cookie > written;
+	q->succeeded += !r->rejected;
+	q->failed += r->state == REQUEST_FAILED && r->cookie <= written;
+	return r;
+}
+
+bool
+requests_are_done(const struct requests *q)
+{
+	return q->closed && TAILQ_EMPTY(&q->due) && TAILQ_EMPTY(&q->printed);
+}
+
+int
+requests_status(const struct requests *q, uint64_t withheld, bool input_remains)
+{
+	if (q->unanswered > withheld || q->answered > q->succeeded + q->failed)
+		return graver(q->error, EX_TEMPFAIL);
+	if (input_remains || q->unanswered + q->undelivered > 0)
+		return graver(q->error, EX_UNAVAILABLE);
+	return graver(q->error, q->failed > 0 ? EX_FEWER : EX_OK);
+}

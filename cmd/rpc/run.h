@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: MIT */
+/* run - the state of rpc-call -l, and the steps that its loop in lines.c drives */
+#ifndef RPC_RUN_H
+#define RPC_RUN_H
+
+#include "input/rejects.h"
+#include "loop/link.h"
+#include "output/format.h"
+#include "rpc/lines.h"
+#include "rpc/reply_queue.h"
+#include "rpc/requests.h"
+#include "rpc/target.h"
+
+struct rpc_run {
+	const struct rmq_config *config;
+	struct rmq	*mq;
+	struct link	 link;
+	struct rpc_target target;
+	struct reply_queue queue;
+	struct requests	 requests;
+	struct input	*in;
+	struct rejects	 rejects;
+	struct output	 out;
+	struct folder	 folder;
+	struct format	 tag;
+	int		 signal;	/* that ends the run, or 0 */
+	uint32_t	 reported;	/* a bit for each exit status whose error was printed */
+	bool		 warned_nack;
+	int64_t		 warning_ms;	/* the silence that gets a warning; 0 after the warning */
+	bool		 ignored;	/* a reply had no correlation-id of this run */
+	/* Times of rmq_now(); -1: none. */
+	int64_t		 active_at;	/* the last reply, or the start of the wait for one */
+	int64_t		 deadline;	/* of -W */
+	int64_t		 exit_by;	/* set by a signal, a time limit or a failed output */
+};
+
+/* feed.c */
+bool	rpc_may_send(const struct rpc_run *run);
+void	rpc_send_lines(struct rpc_run *run);
+/* Fails a request that the broker has not taken, and stops sending. */
+void	rpc_undelivered(struct rpc_run *run, uint64_t number, int status, struct rmq_bytes why);
+bool	rpc_reject_unsent(struct rpc_run *run);	/* returns whether any input was not sent */
+
+/* collect.c */
+void	rpc_take_reply(struct rpc_run *run, const struct rmq_delivery *d);
+void	rpc_print_replies(struct rpc_run *run);
+void	rpc_finish_requests(struct rpc_run *run, bool abandoned);	/* see requests_next_done() */
+
+/* report.c */
+/* Stops sending, and prints the error unless an earlier one had the same status. */
+void	rpc_fail(struct rpc_run *run, int status, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+void	rpc_check_rejects(struct rpc_run *run);
+const char *rpc_line_name(const struct request *r);	/* "line 7 ('its beginning')"; valid until the next call */
+const char *rpc_awaited(const struct rpc_run *run);	/* the oldest awaited line, and possible causes; likewise */
+void	rpc_show_progress(const struct rpc_run *run);
+void	rpc_summarize(const struct rpc_run *run, uint64_t withheld, bool input_remains);
+
+#endif

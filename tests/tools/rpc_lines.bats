@@ -1,0 +1,270 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# rpc-call -l: a request for each line.
+# shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=lines_$BATS_TEST_NUMBER
+	declare_queue "$q"
+}
+
+teardown() {
+	touch go
+	end_spawned
+}
+
+# The reply is the request, with printf's escapes. "slow" waits for the file go, "bad" fails, and "big" has 1 MB.
+serve() {
+	spawn server rpc-server -q "$q" -P 4 -- sh -c 'line=$(cat); echo "$AMQP_REPLY_TO" >>reply-to
+		[ "$line" != slow ] || until [ -e go ] || [ ! -e reply-to ]; do sleep 0.05; done
+		[ "$line" != big ] || exec head -c 1000000 /dev/zero
+		printf %b "$line"; [ "$line" != bad ]'
+	await_consumers 10 1 "$q"
+}
+
+write_input() { printf '%s\n' "$@" >in; }
+call() { rpc-call -q "$q" -l "$@"; }
+spawn_caller() { spawn caller rpc-call -q "$q" -l "$@"; }
+have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
+
+# bats test_tags=core
+@test "replies are printed in the order of the input, and a failed line is named and saved" {
+	serve
+	write_input slow one bad '' 'two\n'
+	echo earlier >failed
+	spawn_caller -f in --window 2 --reject-file failed
+	await 10 have_started 5
+	[ ! -s caller.out ]
+	touch go
+	expect_status 1 caller
+	printf '%s\n' slow one bad two | cmp - caller.out
+	[ "$(<caller.err)" = "rpc-call: line 3 ('bad') failed with exit status 1" ]
+	[ "$(<failed)" = $'earlier\nbad' ]
+}
+
+@test "lines are sent as they come, --unordered prints at once, and the reply queue goes at the end" {
+	serve
+	mkfifo in
+	spawn_caller -f in --unordered
+	exec 7>in
+	printf 'slow\nquick\n' >&7
+	await_log quick caller.out
+	declare_queue "$(head -n 1 reply-to)" '{"x-expires": 1800000}'
+	touch go
+	await_log slow caller.out
+	printf last >&7
+	exec 7>&-
+	expect_status 0 caller
+	[ "$(xargs <caller.out)" = 'quick slow last' ]
+	[ ! -s caller.err ]
+	await 10 eval '! depth "$(head -n 1 reply-to)"'
+	run -0 call </dev/null
+	[ -z "$output" ]
+}
+
+@test "--tag begins each line of a reply, in each format that allows it" {
+	serve
+	write_input 'a\nb\n\n' $'c\td' '\c'
+	call --tag - <in | cmp - <(printf '%s\t%s\n' 'a\nb\n\n' a 'a\nb\n\n' b 'a\nb\n\n' '' 'c\td' $'c\td')
+	echo x | call --tag -F '%S\n%3s\n' | cmp - <(printf 'x\t1\nx\t  x\n')
+	echo x | call --tag -0 | cmp - <(printf 'x\tx\0')
+	printf '%05000d\n' 0 | call --tag | cut -f 1 | grep -x '00*[.][.][.]'
+}
+
+@test "the other formats keep empty replies, and have the line's number in the correlation-id" {
+	serve
+	write_input a '' b
+	[ "$(call -f in -J | jq -r '.properties.correlation_id[36:] + .payload' | xargs)" = '.1a .2 .3b' ]
+	[ "$(call -f in -D ,)" = a,,b, ]
+	call -f in --output-dir replies
+	[ "$(stat -c %s replies/* | xargs)" = '1 0 1' ]
+}
+
+@test "a terminal gets a reply's lines, a summary and a hint about CRLF, but no status lines" {
+	serve
+	write_input $'a\\nb\r'
+	run -0 on_terminal "rpc-call -q $q -l -f in"
+	[[ ${output//$'\r'/} == *$'-l keeps the CR\n'*$'a\nb\\r\n'*'1 succeeded, 0 failed' && $output != *'[x]'* ]]
+}
+
+@test "the tutorial's server in pika answers each line" {
+	spawn theirs /usr/bin/python3 "$tests/interop/rpc_server.py" 3 '{"x-queue-type": "quorum"}'
+	await_consumers 10 1 rpc_queue
+	[ "$(seq 8 10 | rpc-call -l | xargs)" = '21 34 55' ]
+}
+
+@test "a second reply is dropped, and one with another id is ignored" {
+	spawn server worker -q "$q" --pass-url -- sh -c 'id=$AMQP_CORRELATION_ID
+		reply() { send --require-route=no -r "$AMQP_REPLY_TO" --correlation-id "$@"; }
+		reply "${id}0" longer; reply "x${id#?}" foreign; reply "$id" -; reply "$id" again'
+	run -0 --separate-stderr call <<<$'a\nb'
+	[ "$output" = $'a\nb' ]
+}
+
+@test "only the window is sent, without expiration, and a signal saves the whole file" {
+	seq 50000 >in
+	printf last >>in
+	spawn_caller -f in --reject-file failed
+	await_depth 10 64 "$q"
+	kill -TERM "$caller_pid"
+	expect_status 143 caller
+	grep -F "64 requests may still run; input remains unsent; the lines to repeat are in 'failed'" caller.err
+	{ cat in && echo; } | cmp - failed
+	[ "$(depth "$q")" -eq 64 ]
+	[ "$(receive -q "$q" -c 1 -J | jq .properties.expiration)" = null ]
+}
+
+@test "a signal prints the held replies, and says that a pipe has more input" {
+	serve
+	mkfifo in
+	spawn_caller -f in --window 2 --reject-file failed
+	exec 7>in
+	printf '%s\n' slow a b slow c >chunk
+	cat chunk >&7
+	await 10 have_started 4
+	kill -INT "$caller_pid"
+	expect_status 130 caller
+	[ "$(xargs <caller.out), $(xargs <failed)" = 'a b, slow slow c' ]
+	grep -F "input remains unread in in, and is not in 'failed'" caller.err
+}
+
+@test "a signal that comes with the end of the input completes no line" {
+	mkfifo in
+	spawn_caller -f in --reject-file failed
+	exec 7>in
+	env printf 'whole\nhal' >&7
+	await_depth 10 1 "$q"
+	kill -STOP "$caller_pid"
+	kill -INT "$caller_pid"
+	exec 7>&-
+	kill -CONT "$caller_pid"
+	expect_status 130 caller
+	[ "$(depth "$q") $(<failed)" = '1 whole' ]
+	grep 'an incomplete record of 3 bytes' caller.err
+}
+
+@test "a reply that a stalled reader has not taken is rejected at a signal" {
+	serve
+	write_input a big slow
+	mkfifo out
+	exec 7<>out
+	spawn caller sh -c "exec rpc-call -q $q -l -f in --window 1 --reject-file failed >out"
+	await 10 have_started 3
+	kill -TERM "$caller_pid"
+	expect_status 143 caller
+	[ "$(xargs <failed)" = 'big slow' ]
+	grep '1 succeeded, 0 failed, 1 answered but not printed, 1 request may still run' caller.err
+}
+
+@test "a reader that exits gives SIGPIPE, and a failed write gives 74" {
+	serve
+	write_input a slow
+	run -141 env --default-signal=PIPE bash -o pipefail -c "rpc-call -q $q -l -f in --reject-file failed | head -n 1"
+	[ "$(<failed)" = slow ]
+	run -74 sh -c "echo b | rpc-call -q $q -l --reject-file failed >/dev/full"
+	[ "$(xargs <failed)" = 'slow b' ]
+	run -74 call --reject-file /dev/full <<<bad
+	[[ $output == *'cannot write reject file'* ]]
+}
+
+@test "a line that is too long stops the sending, and open requests are awaited" {
+	serve
+	write_input a b lengthy c
+	run -65 --separate-stderr call -f in --max-message 3 --reject-file failed
+	[[ $output == $'a\nb' && $stderr == *'cannot send line 3 of in: longer than 3 bytes'* ]]
+	run -65 call --max-message 3 --reject-file failed < <(cat in)
+	[ "$(xargs <failed)" = 'lengthy c lengthy c' ]
+	run -65 call < <(printf '\xff\xfea\0\n\0')
+	[[ $output == *UTF-16* ]]
+}
+
+@test "a missing queue or exchange, or no route, gives 67 and saves every line" {
+	seq 100 >in
+	for target in -qmissing -emissing -eamq.direct; do
+		run -67 rpc-call "$target" -l -f in --reject-file "failed$target"
+		[ "${#lines[@]}" -le 2 ]
+		cmp in "failed$target"
+	done
+	[[ $output == *"cannot send line 1 ('1') to exchange 'amq.direct'"* ]]
+	run -69 call -f in --require-server
+}
+
+# bats test_tags=slow
+@test "a request that a full queue refuses until --retry-time gives 75" {
+	declare_queue "$q.full" '{"x-queue-type": "classic", "x-max-length": 0, "x-overflow": "reject-publish"}'
+	run -75 rpc-call -q "$q.full" -l --retry-time 1 --reject-file failed <<<a
+	[[ $output == *retrying*"line 1 ('a')"*'is the queue full?'* ]]
+	[ "$(<failed)" = a ]
+}
+
+# bats test_tags=slow
+@test "a user who may not declare the reply queue gets 77 and the permission that helps" {
+	need_control ctl
+	serve
+	add_guest rmq-test-lines "^$q" '.*' "^$q"
+	AMQP_URL=$guest_url run -77 call <<<a
+	[[ $output == *"needs the configure and read permissions for '^rmq-reply-'" ]]
+	permit rmq-test-lines "^$q|^rmq-reply-" '.*' "^$q|^rmq-reply-"
+	AMQP_URL=$guest_url run -0 call <<<a
+	delete_guest rmq-test-lines
+}
+
+# bats test_tags=slow,timing
+@test "-W counts the wait for input and makes requests expire, and --idle-timeout does not count it" {
+	spawn server rpc-server -q "$q" -- printenv AMQP_EXPIRATION
+	await_consumers 10 1 "$q"
+	mkfifo in
+	exec 7<>in
+	echo a >&7
+	run -69 --separate-stderr call -f in -W 8 --idle-timeout 4
+	[[ $output -gt 0 && $output -le 8000 && $stderr == *'not finished within 8 s'* ]]
+}
+
+# bats test_tags=slow
+@test "after 30 s without a reply, a warning names the line and the lost connection" {
+	write_input first second
+	spawn_proxy
+	AMQP_URL=$through$past$vhost spawn_caller -f in
+	await_depth 10 2 "$q"
+	kill -KILL "$proxy_pid"
+	await_log "no reply from .* for 30 s; .* line 1 ('first'); .*connection.*; --idle-timeout limits this wait" \
+		caller.err 120
+	serve
+	expect_status 0 caller
+	cmp in caller.out
+}
+
+@test "each conflict of options gives 64" {
+	write_input a
+	while IFS='|' read -r options message; do
+		# shellcheck disable=SC2086 # several options
+		run -64 rpc-call $options </dev/null
+		[[ $output == *"$message"* ]]
+	done <<-END
+		-l --pass-status|--pass-status cannot be combined with -l or --replies
+		--replies 2 --pass-status x|--pass-status cannot
+		-l --replies all|-l and --replies exclude each other
+		--replies 0 x|must be a number from 1, or all
+		-l -b x|-l reads the requests from standard input or -f FILE, not from operands or -b
+		-l x|not from operands
+		-l --correlation-id x|-l cannot be combined with a fixed --correlation-id or --message-id
+		-l --message-id x|a fixed
+		-l --tag -J|--tag cannot be combined with -J, --long, --raw or --output-dir
+		-l --tag --long|--tag cannot
+		-l --tag --raw|--tag cannot
+		-l --tag --output-dir d|--tag cannot
+		-l --window 0|must be
+		-l -f in --reject-file in|is the input itself
+		--tag x|--tag needs -l
+		--unordered x|--unordered needs -l
+		--window 64 x|--window needs -l
+		--reject-file f x|--reject-file needs -l
+		--idle-timeout 1 x|--idle-timeout needs -l
+	END
+}
