@@ -127,6 +127,16 @@ class Request(Kind):
             yield f"the request was sent {sent} times"
 
 
+class Lines(Request):
+    def prepare(self):
+        (self.folder / "F").write_text("\n".join(MESSAGES) + "\n")
+
+    def audit(self, status):
+        yield from super().audit(status)
+        if self.text("R") != self.text("F"):
+            yield f"the reject file has {self.text('R')!r}"
+
+
 class File(Single):
     steps_before_stop = 1
 
@@ -268,5 +278,5 @@ class Remove(Kind):
         super().close()
 
 
-KINDS = {kind.__name__.lower(): kind
-         for kind in (Single, Request, File, Pipe, Spool, Consume, Move, Reply, Peek, Listen, Fleet, Query, Remove)}
+KINDS = {kind.__name__.lower(): kind for kind in (
+    Single, Request, Lines, File, Pipe, Spool, Consume, Move, Reply, Peek, Listen, Fleet, Query, Remove)}

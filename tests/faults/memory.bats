@@ -106,4 +106,5 @@ refuse() { # OPTION... -- COMMAND
 @test "queue and rpc-call" {
 	refuse -- queue stat from
 	refuse -s 75 -- rpc-call -q served -W 1 x
+	refuse -s 67 -i $'x\ny\n' -- rpc-call -e amq.direct -l
 }

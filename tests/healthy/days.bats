@@ -58,6 +58,27 @@ load day
 	end_day
 }
 
+@test "a request for each line, 2 servers" {
+	queue declare --queue-type classic "$queue"
+	begin_day
+	for name in a b; do start_worker $name --reply -P 4 --prefetch 4; done
+	bodies job 300 | tee -a sent | observed rpc-call -q "$queue" -l --reject-file failed
+	[ ! -s failed ]
+	end_day
+}
+
+@test "a question to 2 servers" {
+	queue declare --queue-type classic "$queue"
+	begin_day
+	for name in a b; do
+		start $name rpc-server -e amq.fanout --prefetch 1 --notify-fd 9 -- "$job" 9>$name.ready
+		await 10 test -s $name.ready
+	done
+	observed rpc-call -e amq.fanout --replies 2 "$(bodies question 1 | tee sent)"
+	for name in a b; do stop $name; done
+	end_day
+}
+
 # The queue of this day only shows that the worker takes nothing from others.
 @test "pager with a temporary queue" {
 	queue declare --queue-type classic "$queue"
