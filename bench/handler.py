@@ -7,6 +7,7 @@ usage: handler.py resident
        handler.py resident-rpc
        handler.py pika-rpc QUEUE    the tutorial's server
        handler.py call QUEUE N      N calls in turn; prints the 50th and 99th percentile in microseconds
+       handler.py call-lines QUEUE WINDOW   a call for each line, without confirms; prints the replies in order
 """
 
 import importlib
@@ -75,6 +76,30 @@ def call(queue: str, count: str) -> None:
     print(times[len(times) // 2], times[len(times) * 99 // 100])
 
 
+def call_lines(queue: str, window: str) -> None:
+    pika, channel = connect()
+    reply_to = f"{queue}.{os.getpid()}"
+    channel.queue_declare(reply_to, durable=True, arguments={"x-expires": 60000})
+    replies = channel.consume(reply_to)
+    held: dict[int, bytes] = {}
+    sent = printed = 0
+    while True:
+        while sent - printed - len(held) < int(window) and (line := sys.stdin.buffer.readline()):
+            channel.basic_publish("", queue, line.rstrip(b"\n"),
+                                  pika.BasicProperties(reply_to=reply_to, correlation_id=str(sent), delivery_mode=2))
+            sent += 1
+        if printed == sent:
+            break
+        method, reply, body = next(replies)
+        channel.basic_ack(method.delivery_tag)
+        held[int(reply.correlation_id)] = body
+        while printed in held:
+            sys.stdout.buffer.write(held.pop(printed) + b"\n")
+            printed += 1
+    channel.queue_delete(reply_to)
+    channel.connection.close()
+
+
 MODES: dict[str, Any] = {"resident": resident, "pika": consume, "resident-rpc": resident_rpc, "pika-rpc": serve,
-                         "call": call}
+                         "call": call, "call-lines": call_lines}
 MODES[sys.argv[1]](*sys.argv[2:])

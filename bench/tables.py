@@ -16,6 +16,7 @@ from moves import keys, move
 from narrow import narrow
 from parameters import parameters
 from peeking import peek, scan
+from results import results
 from routes import route
 from sandboxes import sandbox
 from sizing import sizing
@@ -336,4 +337,4 @@ def startup(bench):
 
 TABLES = [oneshot, far, stream, follow, consume, pipe, append, messages, sizes, distances, programs, latency, worker,
           arguments, relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox, check,
-          route, narrow, sizing, parameters]
+          route, narrow, sizing, parameters, results]
