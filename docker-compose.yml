@@ -8,7 +8,7 @@
 # The images tagged "management" start the plugin that `queue list` and `exchange list` read.
 services:
   rabbitmq:
-    image: rabbitmq:${RABBITMQ_TAG:-4-management}
+    image: rabbitmq:${RABBITMQ_TAG:-4.3-management}
     # The node is named after the host, and its data after the node. With a dot in it, rabbitmqctl
     # would need long names.
     hostname: rabbitmq

@@ -47,6 +47,22 @@ jobs:
           persist-credentials: false
       - run: packaging/check-units
 
+  # RabbitMQ 4.4 is expected to work, but has not been tested. The tag has no digest, so it follows patch releases.
+  next-rabbitmq:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    continue-on-error: true
+    env:
+      BROKER_BACKEND: docker
+      RABBITMQ_TAG: 4.4-management
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # for the comparison with the previous release
+      - run: scripts/github-namespaces
+      - run: scripts/test --all
+
   # This image has no digest, because its purpose is the newest compiler, glibc and RabbitMQ.
   testing:
     runs-on: ubuntu-24.04
