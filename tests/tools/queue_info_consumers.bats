@@ -6,6 +6,9 @@ bats_require_minimum_version 1.5.0
 load ../broker
 load queue_info
 
+# From RabbitMQ 4.4 on, a quorum queue may list a cancelled consumer until its messages are settled.
+may_list_cancelled() { [ "$1" = quorum ] && peer version | grep -qE '^(4\.[4-9]|4\.[1-9][0-9]|[5-9])'; } # TYPE
+
 @test "one consumer works, one hangs, and one has cancelled" {
 	for type in classic quorum; do
 		fill "three_$type" 5000 --queue-type "$type"
@@ -19,12 +22,20 @@ load queue_info
 		fill "got_$type" 1 --queue-type "$type"
 		consume "got_$type" get 1
 	done
+	shows_all_three() {
+		says "$1" 'holds 1, no acks, idle for ' ' acks a second' || return
+		[[ $output == *'consumers     hold, '*'  5 more are held by no listed consumer'*'Messages are held by hold at '* ]] ||
+			{ may_list_cancelled "$type" && [[ $output == *' cancel, '*'Messages are held by '*'hold at '* ]]; }
+	}
+	shows_cancelled() {
+		says "$1" 'holds 0' '  5 more are held by no listed consumer' ||
+			{ may_list_cancelled "$type" && says "$1" 'holds 0' ' cancel, '; }
+	}
 	for type in classic quorum; do
-		soon says "three_$type" 'consumers     hold, ' 'holds 1, no acks, idle for ' ' acks a second' \
-			'  5 more are held by no listed consumer' 'Messages are held by hold at '
+		soon shows_all_three "three_$type"
 		[[ $output != *'ack at '* ]]
-		soon says "left_$type" 'holds 0' '  5 more are held by no listed consumer'
-		[[ $output != *'no room'* ]]
+		soon shows_cancelled "left_$type"
+		[[ $output != *'no room'* ]] || { may_list_cancelled "$type" && [[ $output == *'held by cancel at '* ]]; }
 		soon says "got_$type" 'consumers     1 is held by no listed consumer'
 	done
 }
@@ -56,9 +67,13 @@ load queue_info
 	for name in first second; do spawn "$name" worker -q yielded --resident -- sh handler; done
 	await_consumers 60 2 yielded
 	{ seq 2000; printf 'long\n%.0s' {1..5000}; } | send -l -q yielded
-	has_yielded() { shows '^consumers +[0-9]+ (is|are) held by no listed consumer' "$1"; }
-	soon has_yielded yielded
-	soon says yielded 'out 0.0, delivered 0.0' 'an rmq worker that has unsubscribed' 'its log says why'
+	shows_yielded() {
+		says "$1" 'out 0.0, delivered 0.0' 'its log says why' || return
+		if may_list_cancelled quorum && [[ $output == *'consumers     worker['* ]]; then return; fi
+		[[ $output == *'an rmq worker that has unsubscribed'* ]] &&
+			grep -E '^consumers +[0-9]+ (is|are) held by no listed consumer' <<<"$output"
+	}
+	soon shows_yielded yielded
 }
 
 @test "a shared channel has joint figures, and is fetched once" {
