@@ -1,6 +1,6 @@
 # A test is found by being there: unit/test_*.c and fuzz/fuzz_*.c without a broker,
 # lint/*.sh of sources and pages, and */*.bats with a broker.  Its labels are its folder
-# and its tier: first, slow or soak.
+# and its tier: core, wide, slow or soak.
 
 # What a part of the tests is made with.  Without it that part is left out with a word,
 # unless REQUIRE_TESTS is set.
@@ -46,7 +46,7 @@ file(GLOB lints CONFIGURE_DEPENDS lint/*.sh)
 foreach(script IN LISTS lints)
   get_filename_component(name ${script} NAME_WE)
   add_test(NAME lint_${name} COMMAND sh ${script} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(lint_${name} PROPERTIES LABELS "lint;first" TIMEOUT 600
+  set_tests_properties(lint_${name} PROPERTIES LABELS "lint;core" TIMEOUT 600
     SKIP_RETURN_CODE 77 ENVIRONMENT "${environment}")
 endforeach()
 set_tests_properties(lint_scripts lint_reconfigure PROPERTIES LABELS "lint;slow" TIMEOUT 2400)
@@ -64,7 +64,7 @@ function(add_bats_test file tags)
   set(labels ${CMAKE_MATCH_1})
   set(stem ${CMAKE_MATCH_1}_${CMAKE_MATCH_2})
   set(name ${stem})
-  foreach(tag slow harm soak timing)
+  foreach(tag core slow harm soak timing)
     if(tag IN_LIST tags)
       string(APPEND name .${tag})
       list(APPEND filter ${tag})
@@ -83,12 +83,15 @@ function(add_bats_test file tags)
   set(limit 2400)
   if(soak IN_LIST tags)
     list(APPEND labels soak)
-  elseif(NOT slow IN_LIST tags AND NOT harm IN_LIST tags)
-    list(APPEND labels first)
-    set(limit 600)
-  else()
+  elseif(slow IN_LIST tags OR harm IN_LIST tags)
     list(APPEND labels slow)
     math(EXPR cost "${cost} + 100000")
+  elseif(core IN_LIST tags)
+    list(APPEND labels core)
+    set(limit 600)
+  else()
+    list(APPEND labels wide)
+    set(limit 600)
   endif()
   if(harm IN_LIST tags)
     list(APPEND labels harm)
@@ -117,7 +120,7 @@ foreach(file IN LISTS scenarios)
     endif()
   endforeach()
 endforeach()
-set_property(TEST tools_smoke APPEND PROPERTY LABELS smoke) # scripts/test --quick
+set_tests_properties(tools_guarantees.core tools_interop.core PROPERTIES COST 50000) # the longest of their tier
 # Its hundred cells have time limits, which the broker misses beside the starts of other brokers. It runs first, so
 # that no other test has to end before it.
 set_tests_properties(links_table.slow PROPERTIES RUN_SERIAL ON COST 400000)

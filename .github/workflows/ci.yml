@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # The tests, on Debian with the RabbitMQ that it has, and on Ubuntu beside images of RabbitMQ; a few on macOS.
-# The dev preset runs all tests on each broker, and the other presets run the first tier.
+# The dev preset runs all tests on each broker, and the other presets run the wide tier and the slow unit tests.
 #
 # What others made is named by its hash: an action by the commit of its tag, an image by the digest that
 # `docker buildx imagetools inspect NAME:TAG` prints.
@@ -30,6 +30,7 @@ jobs:
           - debian:13.7-slim@sha256:a72b4433de1cf7d6bae0c4cee74d0547f58601a643b3375f070c51600d63b6b2
         preset: [dev, release]
         include:
+          - tier: --wide
           - preset: dev
             tier: --all
     env:
@@ -40,6 +41,8 @@ jobs:
         with:
           persist-credentials: false
       - run: scripts/test ${{ matrix.tier }} --preset ${{ matrix.preset }}
+      - run: scripts/test --rest -L unit --preset ${{ matrix.preset }}
+        if: matrix.tier == '--wide'
 
   lint:
     runs-on: ubuntu-24.04
@@ -63,6 +66,7 @@ jobs:
           - 4.3.7-management@sha256:8e913a7748f808be4ce117c3df11817935775bcd83934d4de92441a7e93e9899
         preset: [dev, clang]
         include:
+          - tier: --wide
           - preset: dev
             tier: --all
     env:
@@ -75,6 +79,8 @@ jobs:
           fetch-depth: 0 # for the comparison with the previous release
       - run: scripts/github-namespaces
       - run: scripts/test ${{ matrix.tier }} --preset ${{ matrix.preset }}
+      - run: scripts/test --rest -L unit --preset ${{ matrix.preset }}
+        if: matrix.tier == '--wide'
 
   macos:
     runs-on: macos-15

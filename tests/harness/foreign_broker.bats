@@ -93,7 +93,7 @@ copy_checkout() {
 @test "scripts/test starts its own broker, and keeps its log after a failure" {
 	copy_checkout
 	echo 'add_test(failing false)' >>build/dev/CTestTestfile.cmake
-	run -1 as_user scripts/test -R '^(tools_contexts|tools_smoke|failing)$'
+	run -1 as_user scripts/test -R '^(tools_contexts|tools_smoke.core|failing)$'
 	[ "${lines[0]}" = 'test: ignoring AMQP_URL, and starting a temporary broker' ]
 	[[ ${lines[-2]} == [1-9]*' passed, 1 failed,'* ]]
 	[ "${lines[-1]}" = "test: the brokers' logs are in $PWD/build/dev/broker-logs" ]

@@ -3,7 +3,7 @@
 """usage: summary.py RECORD COMMAND REPORT...
 
 Counts the cases in ctest's JUnit reports, names the most expensive tests, and prints how to repeat each failure with
-COMMAND. The new folder RECORD gets a file for each test that ran whole, with a pattern for each skipped case.
+COMMAND. The folder RECORD gets a file for each test that ran whole, with a pattern for each skipped case.
 The status is 1 if a case failed or none was selected.
 """
 
@@ -49,7 +49,7 @@ def repetition(command, test, case):
 
 
 def record_skipped(folder, tests):
-    folder.mkdir()
+    folder.mkdir(exist_ok=True)
     for test in tests:
         skipped = [f"^{pattern(case)}$\n" for outcome, case, _ in cases(test) if outcome == "skipped"]
         (folder / test.get("name")).write_text("".join(skipped))

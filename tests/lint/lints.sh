@@ -89,10 +89,12 @@ finds planted.sh 'has the old text 2 times' "$tmp"
 plant cmd/common/tool/a.c 'f(*a)'
 finds planted.sh "has no case 'it'" "$tmp"
 for scope in file test; do
-	printf '%s\n' "# bats ${scope}_tags=slow" '@test "it" {' >"$tmp/tests/a.bats"
+	printf '%s\n' "# bats ${scope}_tags=core,slow" '@test "it" {' >"$tmp/tests/a.bats"
 	finds planted.sh 'is tagged slow' "$tmp"
 done
-printf '%s\n' '# bats test_tags=slow' '@test "other" {' '@test "it" {' >"$tmp/tests/a.bats"
+printf '%s\n' '# bats test_tags=core' '@test "other" {' '@test "it" {' >"$tmp/tests/a.bats"
+finds planted.sh 'lacks the tag core' "$tmp"
+printf '%s\n' '# bats file_tags=core' '# bats test_tags=slow' '@test "other" {' '@test "it" {' >"$tmp/tests/a.bats"
 sh "$here/planted.sh" "$tmp" || bad=1
 
 cd "$tmp" || exit

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# Each planted fault still applies exactly once, and the case that catches it is still in the first tier.
+# Each planted fault still applies exactly once, and the case that catches it is still in the default tier.
 #
 # usage: planted.sh [TREE]
 

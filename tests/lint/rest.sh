@@ -19,10 +19,11 @@ cat > CMakeLists.txt <<'END'
 cmake_minimum_required(VERSION 3.22)
 project(stand-in NONE)
 enable_testing()
-foreach(name whole partial renamed late)
+foreach(name whole partial renamed wider late)
   add_test(${name} ${PROJECT_SOURCE_DIR}/tests/harness/run-bats ${name} ${PROJECT_SOURCE_DIR}/${name}.bats !soak)
-  set_tests_properties(${name} PROPERTIES LABELS first)
+  set_tests_properties(${name} PROPERTIES LABELS core)
 endforeach()
+set_tests_properties(wider PROPERTIES LABELS wide)
 set_tests_properties(late PROPERTIES LABELS slow)
 END
 
@@ -34,7 +35,9 @@ add_case partial 'one' true b
 add_case partial 'one more (with punctuation?)' "[ -e $tmp/privileged ]" c
 # No pattern finds this case, as its name in the report differs from the one in the file.
 add_case renamed "number \$((6 * 7))" "[ -e $tmp/privileged ]" d
-add_case late one true e
+add_case wider one true e
+add_case wider two "[ -e $tmp/privileged ]" f
+add_case late one true g
 
 runs() { # EXPECTED ARGUMENT...
 	expected=$1
@@ -45,6 +48,8 @@ runs() { # EXPECTED ARGUMENT...
 	echo "scripts/test $*: ran $(xargs < ran) instead of $expected"
 	exit 1
 }
+runs 'a b e' --wide
 runs 'a b'
+runs e --wide --rest
 touch privileged
-runs 'c d e' --rest
+runs 'c d f g' --rest

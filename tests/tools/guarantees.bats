@@ -203,7 +203,7 @@ assert os.read(0, 2) == b"1\n"' <pipe
 	drains_to "$q" 1 3
 }
 
-# This idles for the ten seconds in which the copy is retried. It is in the first tier because nothing quicker gets there.
+# This idles for the ten seconds in which the copy is retried. It is in the default tier, as nothing quicker gets there.
 @test "worker: a failed job whose copy is refused stays" {
 	declare_queue "$q.dead" "$full"
 	send -q "$q" a

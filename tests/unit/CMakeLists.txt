@@ -14,7 +14,7 @@ function(add_unit_test name)
   target_link_libraries(${name} PRIVATE flags peer tls engines rmq PkgConfig::CMOCKA
     ${RABBITMQ} ${JANSSON} ${OPENSSL} ${BSD})
   add_test(NAME ${name} COMMAND ${name})
-  set_tests_properties(${name} PROPERTIES LABELS "unit;first" TIMEOUT 600)
+  set_tests_properties(${name} PROPERTIES LABELS "unit;core" TIMEOUT 600)
 endfunction()
 
 file(GLOB_RECURSE unit_tests CONFIGURE_DEPENDS test_*.c)
@@ -23,9 +23,13 @@ foreach(source IN LISTS unit_tests)
   get_filename_component(name ${source} NAME_WE)
   add_unit_test(${name} ${source})
 endforeach()
+# These try a sample of their inputs, unless they are given --whole: see sample.h.
+foreach(name test_disposition test_mutation)
+  add_test(NAME ${name}.slow COMMAND ${name} --whole)
+  set_tests_properties(${name}.slow PROPERTIES LABELS "unit;slow" TIMEOUT 2400 COST 110000)
+endforeach()
 # These take longest, so they start early instead of running alone at the end.
-set_tests_properties(test_breaker test_disposition test_envelope test_mutation test_random test_recovery test_tls
-  PROPERTIES COST 10000)
+set_tests_properties(test_breaker test_envelope test_random test_recovery test_tls PROPERTIES COST 10000)
 target_compile_definitions(test_tool PRIVATE PROGRAM_PREFIX="${PROGRAM_PREFIX}")
 # It makes tens of millions of decisions.
 target_sources(test_disposition PRIVATE ${PROJECT_SOURCE_DIR}/cmd/worker/outcome/disposition.c)

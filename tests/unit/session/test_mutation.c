@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "peer.h"
+#include "sample.h"
 
 enum { VARIANTS = 6000, UNCHANGED = 1000000, MOST_FRAMES = 200, MOST_MEMORY = 1 << 20 };
 
@@ -268,7 +269,8 @@ test_changed(void **state)
 {
 	(void)state;
 	for (unsigned i = 0; i < VARIANTS; i++)
-		variant(i, i % 3, i % 5);
+		if (sample_one_in(20))
+			variant(i, i % 3, i % 5);
 }
 
 /* The end comes at every byte. */
@@ -279,6 +281,8 @@ test_cut_short(void **state)
 
 	(void)state;
 	for (size_t len = 0; len < original.sent.len; len++) {
+		if (!sample_one_in(20))
+			continue;
 		begin(&p);
 		p.seed = (unsigned)len;
 		peer_raw(&p, original.sent.data, len);
@@ -290,7 +294,7 @@ test_cut_short(void **state)
 }
 
 int
-main(void)
+main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_unchanged_in_pieces),
@@ -298,5 +302,6 @@ main(void)
 		cmocka_unit_test(test_cut_short),
 	};
 
+	sample_init(argc, argv);
 	return cmocka_run_group_tests(tests, record, forget);
 }
