@@ -32,7 +32,7 @@ drop_all() {
 		stock stock-copy rows rehearsal customers imported job1 journal shop shop.dead \
 		pages bills bills.parked sales restored thumbs thumbs.dead \
 		traces charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
-		pictures.dead pictures.retry.5s texts texts.dead accounts images \
+		pictures.dead pictures.retry.5s texts texts.dead accounts images mail mail.parked \
 		hooks hooks.dead hooks.retry.{5s,30s,5m} readings readings.dead prices europe tokens euros euros.dead cents
 }
 
@@ -302,6 +302,9 @@ start_webhook() {
 	[ "$(cat ./*-*.png)" = $'16.jpg at 320\n16.jpg at 640\n17.jpg at 320' ]
 	diff <(printf 'thumbnail of %s\n' photos/* | sort) <(grep -o 'thumbnail of.*' thumbs.log | sort)
 	grep -Fx $'photos/été 3.jpg\tthumbnail of photos/été 3.jpg' thumbs.log
+	[ "$(jq -r .payload deleted.json)" = 'invoice m2' ]
+	[ "$(receive -q mail --until-done)" = 'invoice m1' ]
+	[ "$(receive -q mail.parked --until-done)" = 'invoice m3' ]
 	[ "$(receive -q rehearsal --until-empty)" = $'disk is slow\ndisk is gone' ]
 	[ "$(receive -q imported --until-empty -F '%s:%T ')" = 'one: two:1795417200 ' ]
 	drop_all
@@ -640,6 +643,23 @@ check_pods() {
 	drop restored
 	/usr/bin/python3 "$tests/helpers/session.py" "$root/docs/formats.md" 'Envelope members'
 	[ "$(receive -q restored --until-empty -F %h)" = '{"eta":null}' ]
+}
+
+# shellcheck disable=SC2154 # set by spawn_proxy
+@test "the example of failover continues on the second host" {
+	drop_all
+	cd "$BATS_TEST_TMPDIR"
+	spawn_proxy
+	sed -n '/^export AMQP_URL/,/resize/p' "$root/docs/networks.md" |
+		sed "s|amqp://.*rabbit1.example|$through|; s|,rabbit2.example/shop|$past$vhost|; s|^rmq|exec &|" >recipe
+	spawn roamer env -C world sh ../recipe
+	queue wait --consumers 1 pictures
+	kill -KILL "$proxy_pid"
+	await_log 'connection' roamer.err
+	work-publish -q pictures 17.jpg
+	await_log 'resized 17.jpg' roamer.out
+	end_spawned
+	drop_all
 }
 
 @test "the recipe for the journal" {
