@@ -8,8 +8,6 @@
 extern const char *memory_remedy;	/* the end of the warning, which names options of the program */
 
 size_t	memory_limit(void);	/* the lower of the cgroups' limit and ulimit -m, in bytes; SIZE_MAX: none is known */
-/* The lowest limit of the cgroups that the file `membership' lists, and of their parents. */
-size_t	memory_cgroup_limit(const char *membership, const char *mount_point);
 /* Counts the bytes of message bodies that are held, and warns once when they pass half of the limit. */
 void	memory_account(size_t freed, size_t allocated);
 

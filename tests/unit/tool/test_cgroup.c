@@ -12,9 +12,9 @@
 
 #include <cmocka.h>
 
-#include "tool/memory.h"
+#include "tool/cgroup.h"
 
-static char folder[] = "/tmp/test_memory.XXXXXX";
+static char folder[] = "/tmp/test_cgroup.XXXXXX";
 
 static const struct {
 	const char *path, *text;	/* a directory has no text */
@@ -27,6 +27,9 @@ static const struct {
 	{ "memory", NULL }, { "memory/memory.limit_in_bytes", "8000\n" },
 	{ "memory/free", NULL }, { "memory/free/memory.limit_in_bytes", "9223372036854771712\n" },
 	{ "memory/low", NULL }, { "memory/low/memory.limit_in_bytes", "3000\n" },
+	{ "memory/low/memory.stat", "cache 10\n" },
+	{ "task", NULL }, { "task/memory", NULL }, { "task/memory/memory.limit_in_bytes", "9223372036854771712\n" },
+	{ "task/memory/memory.stat", "cache 10\nhierarchical_memory_limit 5000\nhierarchical_memsw_limit 7000\n" },
 };
 
 static void
@@ -55,15 +58,16 @@ the_lowest_limit_of_a_cgroup_and_its_parents_applies(void **state)
 		{ "5:cpu,cpuacct:/\n4:memory:/low\n0::/\n", ".", 3000 },
 		{ "5:pids:/low\n4:memory:/free\n", ".", 8000 },
 		{ "4:memory:/docker/not-mounted\n", ".", 8000 },
+		{ "4:memory:/ecs/task/container\n", "task", 5000 },
 		{ "nonsense", ".", SIZE_MAX },
 	};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		write_file("cgroup", cases[i].membership);
-		assert_int_equal(memory_cgroup_limit("cgroup", cases[i].mount_point), cases[i].limit);
+		assert_int_equal(cgroup_memory_limit("cgroup", cases[i].mount_point), cases[i].limit);
 	}
-	assert_int_equal(memory_cgroup_limit("missing", "."), SIZE_MAX);
+	assert_int_equal(cgroup_memory_limit("missing", "."), SIZE_MAX);
 }
 
 static int
