@@ -68,9 +68,11 @@ struct rmq_config {
 	 * session also accepts and sends only what the broker confirms in a few seconds.
 	 */
 	size_t		 window_messages, window_bytes;
+	/* Whether so many bytes use up the window's share of memory; not asked below window_bytes.  May be NULL. */
+	bool		(*fills_share)(size_t bytes);
 	bool		 buffers_input;		/* accept messages up to those limits, however slowly they are sent */
 	size_t		 max_message;		/* larger deliveries are refused; 0: 128 MiB */
-	size_t		 memory_limit;		/* a quarter is read ahead, or half for a temporary queue; 0: none */
+	size_t		 max_read_ahead;	/* bytes, doubled for a temporary queue; 0: 64 MiB, the maximum */
 	int		 socket;	/* if > 0, use this connected socket instead of an address; no reconnecting */
 };
 

@@ -290,7 +290,7 @@ expect(const char *program, const struct expect *what)
 	if (what->queue != NULL || !what->exact)	/* otherwise check_exchange() can still give 64 */
 		reports_mark_unfinished();
 	loop_catch_end();
-	config.memory_limit = memory_limit();
+	config.max_read_ahead = memory_share(MEMORY_READ_AHEAD);
 	memory_remedy = "";
 	w.mq = connect_open(&config);
 	listen_to(&w, &config);

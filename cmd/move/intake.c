@@ -7,9 +7,10 @@
 #include "match/hooks.h"
 #include "move/intake.h"
 #include "settle/duplicate.h"
+#include "tool/memory.h"
 #include "tool/tool.h"
 
-enum { MAX_BACKLOG_BYTES = 64 << 20, READ_AHEAD_BYTES = 4 << 20, WIDE_WINDOW = 1000 };
+enum { READ_AHEAD_BYTES = 4 << 20, WIDE_WINDOW = 1000 };
 
 struct waiting {
 	STAILQ_ENTRY(waiting) next;
@@ -86,7 +87,7 @@ may_read_ahead(const struct mover *m)
 bool
 intake_has_room(const struct mover *m)
 {
-	return is_stopping(m) || (m->intake->backlog_bytes < MAX_BACKLOG_BYTES &&
+	return is_stopping(m) || (!memory_is_full(MEMORY_BACKLOG, m->intake->backlog_bytes) &&
 	    (m->to->stalled || target_has_room(m->to) || may_read_ahead(m)));
 }
 
@@ -123,7 +124,7 @@ passes_filters(struct mover *m, const struct rmq_delivery *d)
 
 	if (m->plan->filters.count == 0 || !rmq_decode_properties(m->from, d, &p, &error))
 		return true;
-	if (in->deferred_bytes >= MAX_BACKLOG_BYTES || is_stopping(m))
+	if (memory_is_full(MEMORY_UNDECIDED, in->deferred_bytes) || is_stopping(m))
 		return match_all(&m->plan->filters, &p, d);
 	if ((result = match_or_defer(&m->plan->filters, &p, d)) == MATCH_DEFERRED) {
 		struct waiting *w = new_waiting(d);

@@ -89,7 +89,7 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 	rate_start(&m.rate, plan->rate);
 	intake_open(&m);
 	config = connect_config(program);
-	config.memory_limit = memory_limit();
+	config.max_read_ahead = memory_share(MEMORY_READ_AHEAD);
 	limits_start();
 	m.end_at = limits_deadline();
 	m.to = open_target(plan, config, target);

@@ -28,6 +28,8 @@ publisher_init(struct publisher *p, const struct rmq_config *config)
 		.buffers_input = config->buffers_input,
 		.window_bytes = config->window_bytes > 0 ? config->window_bytes : WINDOW_BYTES,
 		.window_most_bytes = config->window_bytes > 0 ? config->window_bytes : WINDOW_MOST_BYTES,
+		.fills_share = config->fills_share,
+		.min_share = config->window_bytes,
 		.frame_max = FRAME_MAX_OURS,
 		.nack_limit = config->nack_limit,
 	};
@@ -52,6 +54,15 @@ rate_limit(const struct publisher *p)
 	return p->fixed_window || p->flow == RMQ_FLOW_ALL || p->moved > 0 ? UINT64_MAX : p->window.limit;
 }
 
+/* The share applies however the window has grown.  The log also holds what is settled after an unsettled record. */
+static bool
+is_within_share(const struct publisher *p)
+{
+	size_t logged = (size_t)(p->log_end - p->log_first), bytes = logged > p->bytes ? logged : p->bytes;
+
+	return p->fills_share == NULL || bytes < p->min_share || !p->fills_share(bytes);
+}
+
 /* One message is always let in, however large. */
 bool
 publisher_has_room(const struct publisher *p)
@@ -59,7 +70,7 @@ publisher_has_room(const struct publisher *p)
 	return p->counts.unsettled == 0 ||
 	    ((p->counts.unsettled < p->window_messages || p->flow == RMQ_FLOW_ALL) && p->bytes < p->window_bytes &&
 		(p->buffers_input || p->bytes < rate_limit(p)) &&
-		(p->log_end - p->log_first) / LOG_MOST < p->window_bytes);
+		(p->log_end - p->log_first) / LOG_MOST < p->window_bytes && is_within_share(p));
 }
 
 bool

@@ -55,6 +55,8 @@ struct publisher {
 	size_t		 window_messages, window_most, window_bytes, window_most_bytes;
 	struct window	 window;	/* limits what is written, within the limits above on what is accepted */
 	bool		 fixed_window, buffers_input;	/* see struct rmq_config */
+	bool		(*fills_share)(size_t bytes);
+	size_t		 min_share;	/* the configured window_bytes */
 	enum rmq_flow	 flow;
 	uint64_t	 widen_at;	/* so many were confirmed: the window grows */
 	uint64_t	 moved;		/* unsettled records that were nacked: they wait, or stand last */

@@ -44,10 +44,10 @@ read_ahead_run(struct rmq *mq, int64_t now)
 {
 	struct connection *c = &mq->connection;
 	bool was_choked = connection_choked(c), only_copy = is_only_copy(mq);
-	size_t memory = mq->config.memory_limit > 0 ? mq->config.memory_limit : SIZE_MAX;
+	size_t limit = mq->config.max_read_ahead > 0 ? mq->config.max_read_ahead : SIZE_MAX / 2;
 
 	connection_keep_input(c, mq->state == SESSION_READY && only_copy);
-	connection_read_ahead(c, now >= behind_at(mq) && may_read_ahead(mq), memory / (only_copy ? 2 : 4));
+	connection_read_ahead(c, now >= behind_at(mq) && may_read_ahead(mq), only_copy ? 2 * limit : limit);
 	if (now >= behind_at(mq) && connection_choked(c))
 		mq->overflowed_at = now;
 	return was_choked && !connection_choked(c);

@@ -12,7 +12,9 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
        proxy.py --product NAME/VERSION  the broker reports these; an empty part is left out
        proxy.py --amqproxy SECS greets as AMQProxy, and sends heartbeats only after so long a silence of the client
-       proxy.py --stall CLASS.METHOD[:SECS]  of each connection: delays the client (2 s) when it first says this
+       proxy.py --stall CLASS.METHOD[@N][:SECS]  of each connection: delays the client (2 s) when it says this for the
+                                first or about the N-th time
+       proxy.py --outage CLASS.METHOD[@N][:SECS]  once: cuts the connection at that point, and stalls new ones so long
        proxy.py --ignore TEXT   the broker ignores arguments with this in their name, as RabbitMQ 3.9 does a stream offset
        proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
        proxy.py --trace FILE    appends "subscribed" for each subscription, "rejected" for each basic.reject,
@@ -269,14 +271,30 @@ class Stall:
 
     def __init__(self, text):
         method, _, secs = text.partition(":")
+        method, _, number = method.partition("@")
         self.method = struct.pack(">HH", *(int(part) for part in method.split(".")))
         self.secs = float(secs or 2)
-        self.done = False
+        self.left = int(number or 1)
+
+    def is_due(self, data):
+        before = self.left
+        self.left -= data.count(self.method)
+        return before > 0 >= self.left
 
     def __call__(self, data):
-        if not self.done and self.method in data:
-            self.done = True
+        if self.is_due(data):
             time.sleep(self.secs)
+        return data
+
+
+class Outage(Stall):
+    end = 0
+
+    def __call__(self, data):
+        if not Outage.end and self.is_due(data):
+            Outage.end = time.monotonic() + self.secs
+            raise ConnectionResetError
+        time.sleep(max(0, Outage.end - time.monotonic()))
         return data
 
 
@@ -312,7 +330,7 @@ def connect(client, answers=bytes, requests=bytes):
 
 FILTERS = {"--delay": delay, "--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold,
            "--rate": Throttle, "--product": Product}
-REQUEST_FILTERS = {"--stall": Stall, "--ignore": Ignore, "--rate": Throttle}
+REQUEST_FILTERS = {"--stall": Stall, "--outage": Outage, "--ignore": Ignore, "--rate": Throttle}
 
 
 def main():

@@ -170,6 +170,24 @@ received_at_most() { # BOUND OPTION
 	at_most 105 "$(calls send -q costs hello)"
 }
 
+@test "a sender reads no memory limit for one small message" {
+	need_strace
+	need_ptrace
+	calls send -q costs hello
+	run -1 grep cgroup "$BATS_TEST_TMPDIR/calls"
+	echo hello | calls send -q costs -l --reject-file /dev/null
+	run -1 grep cgroup "$BATS_TEST_TMPDIR/calls"
+}
+
+@test "a sender asks for large pages only from a memory limit of 256 MiB on" {
+	need_strace
+	getconf GNU_LIBC_VERSION || skip "needs glibc"
+	printf '%0100000d\n' 1 | (ulimit -m $((255 * 1024)) && calls send -q large -l)
+	run -1 grep MADV_HUGEPAGE "$BATS_TEST_TMPDIR/calls"
+	printf '%0100000d\n' 1 | (ulimit -m $((256 * 1024)) && calls send -q large -l)
+	grep MADV_HUGEPAGE "$BATS_TEST_TMPDIR/calls"
+}
+
 @test "contexts cost one open that fails, and nothing beside a URL" {
 	local opened=$BATS_TEST_TMPDIR/opened
 	need_strace

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
-# Consumers under a memory limit. Linux does not enforce ulimit -m, so the cases can see how much is used.
+# Programs under a memory limit. Linux does not enforce ulimit -m, so the cases can see how much is used.
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -116,4 +116,59 @@ expect_read_ahead() { # LEAST_MIB MOST_MIB ARG...
 	[ -z "$output" ]
 	run -0 limited receive -q "$q" -c 12 --transform "wc -c"
 	[[ $output != *memory* ]]
+}
+
+@test "a message above the limit is still sent, peeked at and moved" {
+	limited bash -c "printf '%05000000d\n' 1 2 3 | tee sent | send -l -q $q --reject-file rejected"
+	queue declare "$q.to"
+	limited move "$q" "$q.to"
+	limited receive -q "$q.to" --peek | cmp - sent
+}
+
+@test "the backlog of a slow move stays too small for the warning" {
+	send_bodies 40 100000 -q "$q"
+	run -0 limited move --discard --rate 40 --prefetch 40 "$q"
+	[[ $output != *"$warning"* ]]
+	await_depth 10 0 "$q"
+}
+
+# bats test_tags=slow
+@test "move tests its undecided messages again up to half of the limit, and leaves the others" {
+	{ printf '{"order_id":"%0100000d"}\n' {1..30} && echo '{"order":1}'; } | send -l -q "$q"
+	limited move --discard --filter '!.order' "$q"
+	await_depth 10 $((31 - 21)) "$q"
+}
+
+# bats test_tags=slow
+@test "a scan's page is a quarter of the limit" {
+	send_bodies 100 100000 -q "$q" --queue-type quorum
+	spawn_proxy --trace trace
+	limited receive -u "$through$vhost" -q "$q" --peek | cmp - sent
+	[ "$(grep -c subscribed trace)" -ge 10 ]
+}
+
+# After a record for a full queue, so many records for another queue are sent before the full one has room.
+expect_passing() { # LEAST MOST COUNT SIZE OPTION...
+	fill "$q.full" 1 --arg x-max-length:int=1 --arg x-overflow=reject-publish
+	queue declare "$q"
+	queue bind "$q" amq.direct "$q"
+	queue bind "$q.full" amq.direct "$q.full"
+	{ echo "$q.full:x" && seq -f "$q:%0$4.0f" "$3"; } >sent
+	spawn sender bash -c 'ulimit -m 4096; exec send "$@"' - -e amq.direct -l -K : -f sent --keep-trying "${@:5}"
+	await 10 holds "$1" "$q"
+	sleep 2 # for any further records
+	[ "$(depth "$q")" -le "$2" ]
+	queue purge "$q.full"
+	expect_status 0 sender
+	await_depth 10 "$3" "$q"
+}
+
+# bats test_tags=slow
+@test "a sender keeps an eighth of the limit for its reject file" {
+	expect_passing 6 6 30 100000 --reject-file rejected
+}
+
+# bats test_tags=slow
+@test "a sender keeps an eighth of the limit in entries for the records after a refused one" {
+	expect_passing 10000 19000 20000 1
 }

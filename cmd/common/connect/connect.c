@@ -22,6 +22,7 @@
 #include "connect/urls.h"
 #include "loop/loop.h"
 #include "message/declare.h"
+#include "tool/memory.h"
 #include "tool/tool.h"
 #include "tool/words.h"
 
@@ -355,6 +356,12 @@ uses_default(void)
 	    overrides.server == NULL && overrides.port == 0 && overrides.vhost == NULL;
 }
 
+static bool
+fills_share(size_t bytes)
+{
+	return memory_is_full(MEMORY_WINDOW, bytes);
+}
+
 static struct rmq_config
 make_config(const char *program)
 {
@@ -376,6 +383,7 @@ make_config(const char *program)
 		.retry_limit = retry_time != 0 ? retry_time : default_limit,
 		.keep_trying = keep_trying,
 		.new_passwords = renewal_begin(&urls),
+		.fills_share = fills_share,
 	};
 }
 

@@ -25,7 +25,7 @@ consume_config(const char *program)
 		return &config;
 	connect_keeps_trying = KEEP_TRYING_FOREVER;
 	config = connect_config(program);
-	config.memory_limit = memory_limit();
+	config.max_read_ahead = memory_share(MEMORY_READ_AHEAD);
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
 	limits_start();

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "publish/memory.h"
+#include "tool/memory.h"
 
 #if defined(__GLIBC__) && defined(MADV_HUGEPAGE)
 #include <malloc.h>
@@ -40,7 +41,8 @@ memory_expect(size_t size)
 	if (size < LARGE || grown)
 		return;
 	grown = true;
-	grow_heap();
+	if (memory_share(MEMORY_WINDOW) >= HEAP)
+		grow_heap();
 }
 
 #else

@@ -9,9 +9,10 @@
 #include "output/options.h"
 #include "publish/sender.h"
 #include "publish/verdict.h"
+#include "tool/memory.h"
 #include "tool/tool.h"
 
-enum { MAX_KEPT_BYTES = 64 << 20, MAX_KEPT = 4 << 20 };
+enum { MAX_KEPT = 4 << 20 };
 
 void
 sender_fail(struct sender *s, int status, const char *fmt, ...)
@@ -55,7 +56,9 @@ sender_chats(const struct sender *s)
 bool
 sender_has_room(const struct sender *s)
 {
-	bool keeps_much = s->rejects.input.len >= MAX_KEPT_BYTES || s->in.records - s->ledger.settled >= MAX_KEPT;
+	uint64_t kept = s->in.records - s->ledger.settled;
+	bool keeps_much = kept >= MAX_KEPT || memory_is_full(MEMORY_REJECTS, s->rejects.input.len) ||
+	    memory_is_full(MEMORY_LEDGER, (size_t)kept * sizeof *s->ledger.records.ring);
 
 	return (rmq_can_publish(s->mq) && !keeps_much) || rmq_counts(s->mq).unsettled == 0;
 }

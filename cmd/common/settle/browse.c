@@ -11,13 +11,13 @@
 #include "settle/browse.h"
 #include "settle/cutoff.h"
 #include "settle/wear.h"
+#include "tool/memory.h"
 #include "tool/tool.h"
 
 enum {
 	PAGE_MS = 2000,
 	GROWTH = 4,					/* largest factor by which the prefetch grows at a time */
 	MIN_SAMPLE = 66,				/* deliveries needed to extrapolate to the whole queue */
-	MAX_PAGE_BYTES = 64 << 20,
 	COUNT_INTERVAL_MS = 500,
 	QUORUM_PRIORITY = 4,				/* a quorum queue's priority for a message without one */
 	CLASSIC_COST = 2500, QUORUM_COST = 400		/* broker bytes for a held message, without its content */
@@ -216,7 +216,7 @@ next_size(const struct browse *b, const struct page *p)
 	if (b->config.fixed || p->deliveries < p->size)
 		return p->size;
 	size = smaller(p->deliveries * ms / (uint64_t)(rmq_now() - p->started_at + 1), GROWTH * p->deliveries);
-	size = smaller(size, MAX_PAGE_BYTES / (p->bytes / p->deliveries + 1));
+	size = smaller(size, memory_share(MEMORY_PAGE) / (p->bytes / p->deliveries + 1));
 	return smaller(size > 0 ? size : 1, b->config.prefetch);
 }
 

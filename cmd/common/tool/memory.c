@@ -9,6 +9,20 @@
 #include "tool/memory.h"
 #include "tool/tool.h"
 
+enum { SMALL_BYTES = 256 << 10, MAX_BYTES = 64 << 20 };
+
+static const struct {
+	size_t	divisor, max_bytes;	/* SIZE_MAX: the buffer's owner has a maximum of its own */
+} shares[] = {
+	[MEMORY_READ_AHEAD] = { 4, SIZE_MAX },
+	[MEMORY_PAGE] = { 4, MAX_BYTES },
+	[MEMORY_BACKLOG] = { 4, MAX_BYTES },
+	[MEMORY_UNDECIDED] = { 2, MAX_BYTES },
+	[MEMORY_WINDOW] = { 8, SIZE_MAX },
+	[MEMORY_REJECTS] = { 8, MAX_BYTES },
+	[MEMORY_LEDGER] = { 8, SIZE_MAX },
+};
+
 const char *memory_remedy = ", or lower --prefetch";
 
 size_t
@@ -23,6 +37,20 @@ memory_limit(void)
 	if (getrlimit(RLIMIT_RSS, &rss) == 0 && rss.rlim_cur > 0)
 		limit = (size_t)MIN(limit, (uint64_t)rss.rlim_cur);
 	return limit;
+}
+
+size_t
+memory_share(enum memory_use use)
+{
+	size_t share = memory_limit() / shares[use].divisor;
+
+	return MIN(share, shares[use].max_bytes);
+}
+
+bool
+memory_is_full(enum memory_use use, size_t bytes)
+{
+	return bytes >= SMALL_BYTES && bytes >= memory_share(use);
 }
 
 void

@@ -577,6 +577,40 @@ test_window_that_grows(void **state)
 	expect_windows((struct rmq_bytes){ 1000000, large }, (const uint64_t[]){ 5, 9, 17, 34, 34 });
 }
 
+static bool
+fills_2_mib(size_t bytes)
+{
+	return bytes >= 2 << 20;
+}
+
+static void
+test_window_within_its_share(void **state)
+{
+	static const struct row {
+		int64_t		 round_trip;
+		size_t		 window_bytes;
+		uint64_t	 accepted;
+	} rows[] = { { 0, 0, 3 }, { 80, 0, 3 }, { 0, 3 << 20, 4 }, { 80, 3 << 20, 4 } };
+	struct peer p;
+
+	(void)state;
+	for (const struct row *r = rows; r < rows + sizeof rows / sizeof *rows; r++) {
+		peer_open(&p, &(struct rmq_config){ .confirm = true, .window_bytes = r->window_bytes,
+		    .fills_share = fills_2_mib });
+		peer_turns(&p);
+		p.mq->connection.transport.round_trip = r->round_trip;
+		peer_ready(&p);
+		assert_true(r->round_trip == 0 || p.mq->publisher.window_bytes == 8 << 20);
+		for (uint64_t tag = 0; tag < 2 * r->accepted; tag += r->accepted) {
+			p.mq->publisher.window.limit = UINT64_MAX;
+			assert_int_equal(fill_window(&p, (struct rmq_bytes){ 1000000, large }, tag), r->accepted);
+			peer_ack(&p, tag + r->accepted, true);
+			peer_turns(&p);
+		}
+		peer_close(&p);
+	}
+}
+
 static void
 expect_flight(struct peer *p, int messages)
 {
@@ -807,6 +841,7 @@ main(void)
 		cmocka_unit_test(test_returned_large),
 		cmocka_unit_test(test_window),
 		cmocka_unit_test(test_window_that_grows),
+		cmocka_unit_test(test_window_within_its_share),
 		cmocka_unit_test(test_first_flight),
 		cmocka_unit_test(test_hold_still_resends),
 		cmocka_unit_test(test_sizes),
