@@ -16,17 +16,17 @@ setup() {
 publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 
 @test "move --discard keeps what a pattern of another dialect would spare, and so does the spelling that it suggests" {
-	local filter spelling
+	local filter advice
 	publish order.new 'order 17'
-	while read -r filter spelling; do
+	while read -r filter advice; do
 		publish spam.new spam
 		run -0 move --discard --filter "$filter" "$q"
-		[[ $output == *"only as a "*"; use $spelling, or put a literal value in double quotes"* ]]
-		run -0 eval "move --discard $spelling $q"
+		[[ $output == *"only as "*"$advice, or put a literal value in double quotes"* ]]
+		run -0 eval "move --discard ${advice#*; use } $q"
 		[[ $output != *warning* ]]
 		[ "$(receive -q "$q" --peek)" = 'order 17' ]
 	done <<-'END'
-		body!~^order --filter 'body!~order*'
+		body!~^order a regular expression or topic pattern; use --filter 'body!~order*'
 		!body~17$ --filter 'body!~*17'
 		body!~order.* --filter 'body!~*order*'
 		body!~order|invoice --filter 'body!~*order*' --filter 'body!~*invoice*'
@@ -34,8 +34,8 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 		routing-key!=order.* --filter 'routing-key!~order.*'
 		type!~.*order.* --filter 'type!~*order*'
 		body!~(?i)^ORD --filter 'body!~[Oo][Rr][Dd]*'
-		body!~*order*|*invoice* --filter 'body!~*order*' --filter 'body!~*invoice*'
-		type!=order* --filter 'type!~order*'
+		body!~*order*|*invoice* a list of globs; use --filter 'body!~*order*' --filter 'body!~*invoice*'
+		type!=order* a glob; use --filter 'type!~order*'
 	END
 }
 

@@ -207,6 +207,7 @@ setup() {
 	run -1 grep -E -e '--(host|user|type|ttl)=|^ +(ls|count|publish|ping)  ' shown
 	for command in receive move worker; do rmq $command --help=all; done >shown
 	[ "$(grep -c -e --grep=TEXT shown)" -eq 2 ]
+	[[ $(tr -s '\n ' ' ' <shown) == *'select messages whose body contains TEXT, which is not a pattern'* ]]
 	run -1 grep -E -e '--(body-json|retry-delay)=' shown
 	for command in emit-log receive-logs; do rmq $command --help=all; done >shown
 	run -1 grep -e --routing-key= shown

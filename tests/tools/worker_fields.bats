@@ -205,6 +205,7 @@ overlap() { # FIELD RUNNING WAITING
 		send -q "$queue" -H 'c//d[e]=7' -H 'x"y=7' "$body"
 		run -0 receive -q "$queue" --peek --filter "$wrong=7"
 		[[ $output == *"did you mean '$right'?"* ]]
+		[[ $wrong != .alerts.* || $output == *'does not fit the message; did you mean'* ]]
 		[ "$(receive -q "$queue" --peek --filter "$right=7")" = "$body" ]
 		run -1 work -c 1 --attempts 1 --env "v=$wrong" true
 		[[ $output == *"did you mean '$right'?"* ]]
@@ -224,14 +225,14 @@ overlap() { # FIELD RUNNING WAITING
 	while read -r bytes reason; do
 		printf %b "$bytes" | send -q "$queue" -
 		run -0 receive -q "$queue" --peek --filter .a=1
-		[[ $output == *"the body is not JSON (it is $reason), so '.a' cannot be tested"* ]]
+		[[ $output == *"the body is not JSON ($reason), so '.a' cannot be tested"* ]]
 		run work --max-jobs 1 --attempts 1 --order-by .a --env a=.a true
-		[[ $output == *"cannot be read (it is $reason)"*"the body is not JSON (it is $reason)"* ]]
+		[[ $output == *"cannot be read ($reason)"*"the body is not JSON ($reason)"* ]]
 	done <<-END
-		\xff\xfe1\x00 UTF-16
-		\xff\xfe\x00\x001\x00\x00\x00 UTF-32
-		\x1f\x8b\x08 compressed with gzip
-		{"a":"\xe9"} not valid UTF-8
-		$(letters 3000 | tr a '[')$(letters 3000 | tr a ']') nested too deeply
+		\xff\xfe1\x00 it is UTF-16
+		\xff\xfe\x00\x001\x00\x00\x00 it is UTF-32
+		\x1f\x8b\x08 it is compressed with gzip
+		{"a":"\xe9"} it is not valid UTF-8
+		$(letters 3000 | tr a '[')$(letters 3000 | tr a ']') it is nested too deeply
 	END
 }
