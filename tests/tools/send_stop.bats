@@ -142,7 +142,7 @@ stop_after_burst() { # COUNT BYTES
 	queue_has
 }
 
-# The follower reads about 1,000 of these lines ahead, and its first window has room for 16.
+# The follower reads hundreds of these lines ahead, and its first window has room for 16.
 @test "a follower that stops at a failed line sends the lines before it, but not all that it has read ahead" {
 	local expected line
 	records 3000 900 | sed "s/.*/{\"routing_key\":\"$q\",\"payload\":\"&\"}/" >good
