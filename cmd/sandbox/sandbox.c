@@ -2,7 +2,6 @@
 /* See sandbox.h. */
 
 #include <poll.h>
-#include <string.h>
 
 #include "connect/connect.h"
 #include "connect/export.h"
@@ -52,13 +51,13 @@ await_administrator(int64_t deadline)
 	const struct api_request request = {
 		"GET", "users", api_no_vhost, .query = "page=1&page_size=1&columns=name", .no_retry = true,
 	};
-	struct rmq_error error, previous = { 0 };
+	struct rmq_error error;
 
-	for (; rmq_now() < deadline; previous = error) {
+	for (bool warned = false; rmq_now() < deadline; warned = true) {
 		json_decref(api_send(&request, &error));
 		if (error.code != HTTP_UNAUTHORIZED)
 			return;
-		if (strcmp(error.text, previous.text) != 0)
+		if (!warned)
 			tool_warn("cannot manage virtual hosts at %s: %s; trying again", api_address(), error.text);
 		poll(NULL, 0, RETRY_MS);
 	}
