@@ -645,7 +645,6 @@ check_pods() {
 	[ "$(receive -q restored --until-empty -F %h)" = '{"eta":null}' ]
 }
 
-# shellcheck disable=SC2154 # set by spawn_proxy
 @test "the example of failover continues on the second host" {
 	drop_all
 	cd "$BATS_TEST_TMPDIR"
