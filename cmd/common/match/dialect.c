@@ -68,6 +68,14 @@ is_letter(char c)
 }
 
 static bool
+has_letter(const char *text)
+{
+	while (*text != '\0' && !is_letter(*text))
+		text++;
+	return *text != '\0';
+}
+
+static bool
 ends_with_anchor(const char *regex, size_t len)
 {
 	return len > strspn(regex, "*") + 1 && regex[len - 1] == '$' && regex[len - 2] != '\\';
@@ -189,7 +197,7 @@ static bool
 matches_as_globs(const struct condition *c, struct rmq_bytes text, struct rmq_buffer *spelling)
 {
 	const char *at = c->operand.text.data, *end = at + strlen(at);
-	bool is_glob = c->test == TEST_EQUAL && c->negated && end - at > 1 && end[-1] == '*' && is_letter(end[-2]);
+	bool is_glob = c->test == TEST_EQUAL && c->negated && has_letter(at) && end[-1] == '*';
 	bool splits = is_glob_list(at), matches = false;
 	struct rmq_buffer glob = { 0 };
 

@@ -48,7 +48,7 @@ static const struct row {
 	{ "routing-key!~order.#", "orders.new", CONDITION_TRUE },
 	{ "routing_key!=#.eu.#", "a.eu", CONDITION_DIALECT },
 	{ "routing-key!=.#", ".a", CONDITION_DIALECT },
-	{ "routing-key!=order.*", "order.a.b", CONDITION_TRUE },
+	{ "routing-key!=order.*", "order.a.b", CONDITION_DIALECT },
 	{ "routing-key!~a.*|b.*", "b.new", CONDITION_DIALECT },
 	{ "routing-key!~.*order.*", "new-order-1", CONDITION_DIALECT },
 	{ "routing-key!~.*order.*", "spam", CONDITION_TRUE },
@@ -69,7 +69,7 @@ static const struct row {
 	{ "body!=order*", "orders", CONDITION_DIALECT },
 	{ "body!=order*", "reorder", CONDITION_TRUE },
 	{ "body!=*/*", "text/plain", CONDITION_TRUE },
-	{ "body!=text/*", "text/plain", CONDITION_TRUE },
+	{ "body!=text/*", "text/plain", CONDITION_DIALECT },
 };
 
 static void
