@@ -47,7 +47,7 @@ static const struct opt options[] = {
 	    "refuse larger requests (default: 128MiB)", .max = INT64_C(1) << 40 },
 	{ .help = "Reply" },
 	{ 'W', "timeout", "SECS", opt_seconds, &what.limit,
-	    "time limit (default: 30 for the reply)", .min = 1, .max = UINT32_MAX, .common = true },
+	    "time limit (default: 30, or none with -l)", .min = 1, .max = UINT32_MAX, .common = true },
 	{ 0, "replies", "N", set_replies, &what.replies,
 	    "print N replies, or with \"all\" those that come in time (by default 2 s)", .min = 1, .max = INT64_MAX },
 	{ 0, "no-expiration", NULL, opt_flag, &what.keeps,

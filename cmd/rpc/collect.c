@@ -47,8 +47,6 @@ static void
 print_reply(struct rpc_run *run, const struct request *r)
 {
 	struct rmq_buffer tag = { 0 };
-	struct rmq_properties p;
-	struct rmq_error error;
 
 	if (r->reply.body.len == 0 && print_is_plain())
 		output_end(&run->out, r->cookie);
@@ -57,19 +55,34 @@ print_reply(struct rpc_run *run, const struct request *r)
 	else
 		print_lines(&run->out, run->mq, &r->reply, run->queue.name, r->cookie, tag.data);
 	rmq_buffer_free(&tag);
-	if (r->state == REQUEST_FAILED && rmq_decode_properties(run->mq, &r->reply, &p, &error)) {
-		output_finish(&run->out);
+}
+
+/* Returns false if the report must wait.  With 2>&1, it could otherwise split a reply or block the loop. */
+static bool
+report_failure(struct rpc_run *run, const struct request *r)
+{
+	struct rmq_properties p;
+	struct rmq_error error;
+
+	output_finish(&run->out);
+	if (output_pending(&run->out) || !rpc_can_report(0))
+		return false;
+	if (rmq_decode_properties(run->mq, &r->reply, &p, &error))
 		outcome_report(p.headers, rpc_line_name(r), false);
-	}
+	return true;
 }
 
 void
 rpc_print_replies(struct rpc_run *run)
 {
-	const struct request *r;
-
-	while (!output_full(&run->out) && (r = requests_next_due(&run->requests)) != NULL)
-		print_reply(run, r);
+	while (!output_full(&run->out)) {
+		if (run->next == NULL)
+			run->next = requests_next_due(&run->requests);
+		if (run->next == NULL || (run->next->state == REQUEST_FAILED && !report_failure(run, run->next)))
+			break;
+		print_reply(run, run->next);
+		run->next = NULL;
+	}
 	output_finish(&run->out);
 }
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See lines.h.  This is the loop, with its events, signals and time limits. */
 #include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -148,12 +150,13 @@ check_times(struct rpc_run *run)
 
 	if (has_passed(limit_at(run))) {
 		if (!requests_are_done(&run->requests))
-			tool_warn("not finished within %g s%s", (double)what->limit / 1000, rpc_awaited(run));
+			snprintf(run->timeout, sizeof run->timeout, "not finished within %g s%s",
+			    (double)what->limit / 1000, rpc_awaited(run));
 		requests_stop(&run->requests, causes_status(EX_OK));
 		interrupt(run);
 	} else if (has_passed(silent_at(run, lines_options.idle_ms))) {
-		tool_warn("no reply from %s for %g s%s", what->name, (double)lines_options.idle_ms / 1000,
-		    rpc_awaited(run));
+		snprintf(run->timeout, sizeof run->timeout, "no reply from %s for %g s%s", what->name,
+		    (double)lines_options.idle_ms / 1000, rpc_awaited(run));
 		interrupt(run);
 	} else if (has_passed(silent_at(run, run->warning_ms))) {
 		tool_warn("warning: no reply from %s for %d s%s; --idle-timeout limits this wait", what->name,
@@ -190,12 +193,14 @@ wait_for_more(struct rpc_run *run)
 {
 	bool reads = rpc_may_send(run) && input_peek(run->in, NULL) == INPUT_MORE;
 	bool writes = run->out.error == 0 && !requests_are_done(&run->requests);
+	bool reports = writes && run->next != NULL && !output_pending(&run->out);
 	struct pollfd fds[] = {
 		{ .fd = reads ? run->in->fd : -1, .events = POLLIN },
 		{ .fd = writes ? run->out.fd : -1, .events = output_events(&run->out) },
+		{ .fd = reports ? STDERR_FILENO : -1, .events = POLLOUT },
 	};
 
-	loop_wait(run->requests.closed ? &run->queue.deleter : &run->mq, 1, fds, 2, next_time(run));
+	loop_wait(run->requests.closed ? &run->queue.deleter : &run->mq, 1, fds, 3, next_time(run));
 	output_io(&run->out, fds[1].revents);
 	if (check_signal(run) || fds[0].revents == 0)
 		return;
@@ -220,11 +225,11 @@ take_turn(struct rpc_run *run)
 	rpc_print_replies(run);
 	if (run->out.error != 0)
 		interrupt(run);
-	rpc_finish_requests(run, false);
+	rpc_finish_requests(run, run->out.error != 0);
 	rpc_send_lines(run);
 	if (q->stopped && q->unanswered == 0)
 		close_run(run);
-	if (q->closed && !output_pending(&run->out))
+	if (q->closed && run->next == NULL && !output_pending(&run->out))	/* No line that is left has a reply. */
 		rpc_finish_requests(run, true);
 	reply_queue_step(&run->queue);
 	if ((requests_are_done(q) && run->queue.deleter == NULL) || has_passed(run->exit_by))
@@ -260,6 +265,8 @@ finish(struct rpc_run *run)
 
 	rmq_free(run->mq);
 	reply_queue_free(&run->queue);
+	if (run->exit_by >= 0 && !rpc_can_report(LINK_LATE))	/* With 2>&1, a stalled reader must not hold up a stop. */
+		dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
 	rpc_finish_requests(run, true);
 	input_remains = rpc_reject_unsent(run);
 	rejects_flush(&run->rejects);

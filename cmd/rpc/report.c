@@ -4,6 +4,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <unistd.h>
 
 #include "output/progress.h"
 #include "rpc/run.h"
@@ -27,6 +28,12 @@ rpc_fail(struct rpc_run *run, int status, const char *fmt, ...)
 	vsnprintf(text, sizeof text, fmt, ap);
 	va_end(ap);
 	tool_warn("%s", text);
+}
+
+bool
+rpc_can_report(int wait_ms)
+{
+	return poll(&(struct pollfd){ .fd = STDERR_FILENO, .events = POLLOUT }, 1, wait_ms) != 0;
 }
 
 void
@@ -85,6 +92,8 @@ rpc_summarize(const struct rpc_run *run, uint64_t withheld, bool input_remains)
 	char open[64] = "", lost[64] = "", saved[1024] = "";
 
 	progress_clear();
+	if (run->timeout[0] != '\0')
+		tool_warn("%s", run->timeout);
 	if (!run->target.found || (!unsent && running + unwritten == 0 && !tool_has_terminal()))
 		return;
 	if (unwritten > 0)

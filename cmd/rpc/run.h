@@ -23,6 +23,8 @@ struct rpc_run {
 	struct output	 out;
 	struct folder	 folder;
 	struct format	 tag;
+	const struct request *next;	/* a failed request that waits to be reported and printed, or NULL */
+	char		 timeout[1280];	/* the error of an expired time limit, which is printed at the end */
 	int		 signal;	/* that ends the run, or 0 */
 	uint32_t	 reported;	/* a bit for each exit status whose error was printed */
 	bool		 warned_nack;
@@ -49,6 +51,7 @@ void	rpc_finish_requests(struct rpc_run *run, bool abandoned);	/* see requests_n
 /* report.c */
 /* Stops sending, and prints the error unless an earlier one had the same status. */
 void	rpc_fail(struct rpc_run *run, int status, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+bool	rpc_can_report(int wait_ms);	/* whether standard error takes a line without blocking */
 void	rpc_check_rejects(struct rpc_run *run);
 const char *rpc_line_name(const struct request *r);	/* "line 7 ('its beginning')"; valid until the next call */
 const char *rpc_awaited(const struct rpc_run *run);	/* the oldest awaited line, and possible causes; likewise */

@@ -37,7 +37,7 @@ declare_work_queue() { # TYPE
 }
 
 start_servers() {
-	for name in a b c; do spawn "$name" rpc-server -q "$q" --resident --prefetch 8 -- sh handler; done
+	for name in a b c; do spawn "$name" rpc-server -q "$q" --resident --prefetch 1 -- sh handler; done
 	await_consumers 10 3 "$q"
 }
 
@@ -100,13 +100,13 @@ duplicate_replies() {
 	mkfifo pipe
 	for type in classic quorum; do
 		declare_work_queue "$type"
-		spawn caller rpc-call -q "$q" -l -f pipe --idle-timeout 10 --reject-file "$type"
+		spawn caller rpc-call -q "$q" -l -f pipe --idle-timeout 15 --reject-file "$type"
 		{ echo 0 && await_depth 10 1 "$q" >&2 && queue purge "$q" >&2 && cat in; } >pipe
 		start_servers
 		expect_status 75 caller
 		seq 2 2 2000 | cmp - caller.out
 		[ "$(<"$type")" = 0 ]
-		grep "for 10 s; the oldest unanswered request is line 1 ('0')" caller.err
+		grep "for 15 s; the oldest unanswered request is line 1 ('0')" caller.err
 	done
 }
 

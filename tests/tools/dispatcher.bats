@@ -66,6 +66,7 @@ install_copy() {
 		            failures        the rules for failed jobs, and their exceptions
 		            scheduling      order, batches, prefetch and duplicates of jobs
 		            resident        long-lived job handlers
+		            results         many requests, and many replies
 		            deployment      services under systemd and Kubernetes
 		            install         packages and source builds
 		            upgrading       changes since earlier releases

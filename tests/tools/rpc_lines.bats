@@ -73,6 +73,7 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	write_input 'a\nb\n\n' $'c\td' '\c'
 	call --tag - <in | cmp - <(printf '%s\t%s\n' 'a\nb\n\n' a 'a\nb\n\n' b 'a\nb\n\n' '' 'c\td' $'c\td')
 	echo x | call --tag -F '%S\n%3s\n' | cmp - <(printf 'x\t1\nx\t  x\n')
+	printf '%s\n' '\c' x | call --tag -F %s | cmp - <(printf '%s\t%s\n' '\c' '' x x)
 	echo x | call --tag -0 | cmp - <(printf 'x\tx\0')
 	printf '%05000d\n' 0 | call --tag | cut -f 1 | grep -x '00*[.][.][.]'
 }
@@ -162,6 +163,26 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	grep '1 succeeded, 0 failed, 1 answered but not printed, 1 request may still run' caller.err
 }
 
+@test "a reader that also stalls standard error does not hold up a signal" {
+	serve
+	write_input big bad slow
+	mkfifo out
+	exec 7<>out
+	spawn caller sh -c "exec rpc-call -q $q -l -f in --window 1 --reject-file failed >out 2>&1"
+	await 10 have_started 3
+	kill -TERM "$caller_pid"
+	expect_status 143 caller
+	cmp in failed
+}
+
+# bats test_tags=slow
+@test "held replies near the memory limit get a warning that names the window" {
+	serve
+	write_input slow big{,,,,,,,,,}
+	spawn caller sh -c "ulimit -m 16384; exec rpc-call -q $q -l -f in"
+	await_log 'or lower --window' caller.err
+}
+
 @test "a reader that exits gives SIGPIPE, and a failed write gives 74" {
 	serve
 	write_input a slow
@@ -209,7 +230,7 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	serve
 	add_guest rmq-test-lines "^$q" '.*' "^$q"
 	AMQP_URL=$guest_url run -77 call <<<a
-	[[ $output == *"needs the configure and read permissions for '^rmq-reply-'" ]]
+	[[ $output == *"-l needs the configure and read permissions for '^rmq-reply-'" ]]
 	permit rmq-test-lines "^$q|^rmq-reply-" '.*' "^$q|^rmq-reply-"
 	AMQP_URL=$guest_url run -0 call <<<a
 	delete_guest rmq-test-lines
@@ -233,8 +254,10 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	AMQP_URL=$through$past$vhost spawn_caller -f in
 	await_depth 10 2 "$q"
 	kill -KILL "$proxy_pid"
+	publish_pika '' "$(receive -q "$q" --peek -c 1 -F %R)" stray
 	await_log "no reply from .* for 30 s; .* line 1 ('first'); .*connection.*; --idle-timeout limits this wait" \
 		caller.err 120
+	grep 'ignored a reply without the correlation-id of a request' caller.err
 	serve
 	expect_status 0 caller
 	cmp in caller.out

@@ -314,6 +314,18 @@ print_receipt_time(void)
 	return output_options.timestamps ? now() : 0;
 }
 
+/* A tag must begin its line, so a format that ends with a value gets a missing newline. */
+static void
+put_lines(struct output *out, const struct received *r, const char *tag)
+{
+	bool ended = format_put_lines(&format, r, tag, out);
+
+	if (ended && terminator == '\n')
+		output_add(out, tag, strlen(tag));
+	else if (!ended && *tag != '\0' && terminator == NOTHING && format_last_byte(&format) == -1)
+		output_add(out, "\n", 1);
+}
+
 static void
 print_record(struct output *out, struct rmq *mq, const struct rmq_delivery *d, const char *queue, uint64_t cookie,
     const char *tag)
@@ -338,8 +350,8 @@ print_record(struct output *out, struct rmq *mq, const struct rmq_delivery *d, c
 		print_detail(out, mq, d, queue);
 	else if (tag == NULL)
 		format_put(&format, &received, out);
-	else if (format_put_lines(&format, &received, tag, out) && terminator == '\n')
-		output_add(out, tag, strlen(tag));
+	else
+		put_lines(out, &received, tag);
 	if (terminator != NOTHING)
 		output_add(out, &byte, 1);
 	if (terminator != NOTHING || format_last_byte(&format) == '\n')
