@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "connect/causes.h"
@@ -93,6 +92,13 @@ on_event(struct rpc_run *run, const struct rmq_event *e)
 		run->warning_ms = WARNING_MS;
 }
 
+/* Between the login and the first RMQ_READY, the broker is asked only for the reply queue. */
+static bool
+is_reply_queue_denied(const struct rpc_run *run, const struct rmq_error *error)
+{
+	return !run->link.was_up && error->code == REPLY_ACCESS_REFUSED && error->refusal.kind == RMQ_REFUSAL_OTHER;
+}
+
 static void
 take_events(struct rpc_run *run)
 {
@@ -111,8 +117,7 @@ take_events(struct rpc_run *run)
 		rmq_ack(run->mq, last_tag, true);
 	if (!rmq_failed(run->mq))
 		return;
-	rpc_fail(run, status_of(error->status), "%s%s", error->text,
-	    error->status == RMQ_DENIED && strstr(error->text, run->queue.name) != NULL ?
+	rpc_fail(run, status_of(error->status), "%s%s", error->text, is_reply_queue_denied(run, error) ?
 	    "; -l needs the configure and read permissions for '^" REPLY_QUEUE_PREFIX "'" : "");
 	close_run(run);
 }
@@ -206,7 +211,7 @@ wait_for_more(struct rpc_run *run)
 		return;
 	input_read(run->in);
 	if (run->in->at_end) {	/* A signal that has just ended the writer must not complete half a line. */
-		loop_wait(NULL, 0, NULL, 0, 0);
+		loop_read_signals();
 		run->in->at_end = !check_signal(run);
 	}
 }
@@ -265,7 +270,8 @@ finish(struct rpc_run *run)
 
 	rmq_free(run->mq);
 	reply_queue_free(&run->queue);
-	if (run->exit_by >= 0 && !rpc_can_report(LINK_LATE))	/* With 2>&1, a stalled reader must not hold up a stop. */
+	/* With 2>&1, a stalled reader must not hold up a stop. */
+	if (run->exit_by >= 0 && !rpc_can_report(LINK_LATE))
 		dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
 	rpc_finish_requests(run, true);
 	input_remains = rpc_reject_unsent(run);

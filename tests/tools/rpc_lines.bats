@@ -234,6 +234,8 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	permit rmq-test-lines "^$q|^rmq-reply-" '.*' "^$q|^rmq-reply-"
 	AMQP_URL=$guest_url run -0 call <<<a
 	delete_guest rmq-test-lines
+	AMQP_URL=$guest_url run -77 call <<<a
+	[[ $output != *rmq-reply-* ]]
 }
 
 # bats test_tags=slow,timing
