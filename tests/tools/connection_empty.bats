@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # An empty connection option or variable, as from an unset shell variable, never selects another broker.
 # shellcheck disable=SC2154 # variables of broker.bash
+# shellcheck disable=SC2030,SC2031 # each case sets its own variables
 
 bats_require_minimum_version 1.5.0
 load ../broker
