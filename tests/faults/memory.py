@@ -17,7 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 NOT_REACHED = 99
 SECS = 20
 # what is said beside the reason
-OTHER = rb'confirmed=|read from .* but not sent|warning: |no job succeeded|no message arrived'
+OTHER = rb'confirmed=|read from .* but not sent|warning: |no job succeeded|no message arrived|succeeded, 0 failed'
 
 parser = argparse.ArgumentParser()
 parser.add_argument('library')
