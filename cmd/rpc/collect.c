@@ -18,7 +18,10 @@ rpc_take_reply(struct rpc_run *run, const struct rmq_delivery *d)
 	uint64_t number;
 
 	if (!rmq_decode_properties(run->mq, d, &p, &error)) {
-		tool_warn("ignored a reply whose properties cannot be read: %s", error.text);
+		if (error.status == RMQ_SYSTEM)
+			output_fail(&run->out, ENOMEM);
+		else
+			tool_warn("ignored a reply whose properties cannot be read: %s", error.text);
 		return;
 	}
 	if ((number = reply_queue_line(&run->queue, p.correlation_id)) == 0)

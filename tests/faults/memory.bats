@@ -16,7 +16,7 @@ setup_file() {
 }
 
 teardown() { end_spawned; }
-teardown_file() { drop from to served lines tasks; }
+teardown_file() { drop from to served echoed lines tasks; }
 
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
@@ -106,5 +106,11 @@ refuse() { # OPTION... -- COMMAND
 @test "queue and rpc-call" {
 	refuse -- queue stat from
 	refuse -s 75 -- rpc-call -q served -W 1 x
-	refuse -s 67 -i $'x\ny\n' -- rpc-call -e amq.direct -l
+}
+
+@test "rpc-call -l" {
+	spawn server worker --reply -q echoed -- cat
+	await_consumers 10 1 echoed
+	refuse -i $'x\ny\n' -- rpc-call -q echoed -l --tag
+	[ "$printed" -ge $((2 * unharmed)) ]
 }
