@@ -65,7 +65,8 @@ class Cell:
         self.queue = f"{retry}.{mode}.{limit}"
         self.folder = pathlib.Path(self.queue)
         self.counts_afresh = mode == "ordered" and limit in INTERRUPTING
-        self.command = ["worker", "-q", self.queue, f"--attempts={ATTEMPTS}",
+        # A busy broker can need more than the default 10 s to declare the retry queues.
+        self.command = ["worker", "-q", self.queue, "--connect-timeout=60", f"--attempts={ATTEMPTS}",
                         "--delays=" + ",".join(map(str, DELAYS)), *RETRIES[retry].split()]
         self.channel = self.worker = None
 
