@@ -413,7 +413,7 @@ start_webhook() {
 	drop_all
 	work-publish -q thumbs missing.jpg
 	run -1 worker -q thumbs --attempts 1 --until-done -I {} -- ./thumbnail {}
-	eval "$(grep '^rmq move --discard' "$root/docs/recipes.md")"
+	eval "$(grep '^rmq move --discard.* thumbs.dead' "$root/docs/recipes.md")"
 	work-publish -q thumbs 17.jpg
 	sh -c "$(sed -n '/^### Share a batch/,/^Old dead/p' "$root/docs/recipes.md" | page_lines -)"
 	grep 'thumbnail of 17.jpg' thumbs.log
