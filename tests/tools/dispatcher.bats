@@ -58,7 +58,7 @@ install_copy() {
 		            troubleshooting symptoms, causes and remedies
 		            conventions     values, output formats, exit statuses
 		            configuration   URLs, passwords, TLS, permissions
-		            networks        time limits, tunnels and slow links
+		            networks        time limits, failover, tunnels and slow links
 		            filters         selecting and transforming messages
 		            formats         JSON envelopes, headers, stored files
 		            follow          shipping a log file

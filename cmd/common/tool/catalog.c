@@ -51,7 +51,7 @@ static const struct topic {
 	{ "troubleshooting", NULL, "symptoms, causes and remedies" },
 	{ "conventions", "rmq-tools", "values, output formats, exit statuses" },
 	{ "configuration", NULL, "URLs, passwords, TLS, permissions" },
-	{ "networks", NULL, "time limits, tunnels and slow links" },
+	{ "networks", NULL, "time limits, failover, tunnels and slow links" },
 	{ "filters", NULL, "selecting and transforming messages" },
 	{ "formats", "rmq-tools-envelope", "JSON envelopes, headers, stored files" },
 	{ "follow", NULL, "shipping a log file" },
