@@ -9,6 +9,7 @@ Prints its port, and then each request without its columns. The path's first seg
     old         the same, and a single queue has no live counts
     old-slow    unpaged listings get no reply, and a single queue has no live counts
     busy        unpaged listings fail, and so do requests for the live counts of app.6 and app.60
+    slow        requests for samples take 6 s
     silent      requests for samples get no reply
 Every sample shows 1 unacknowledged message, but the live count of app.60 is 9.
 """
@@ -35,6 +36,8 @@ def reply(path, query):
 
     if (sample and fault == "silent") or (fault == "old-slow" and not name and "page" not in query):
         threading.Event().wait()
+    if sample and fault == "slow":
+        threading.Event().wait(6)
     if fault == "busy" and not sample and name in (["app.6"], ["app.60"]):
         return 503, {}
     if len(query.get("name", "")) > 1024:  # as RabbitMQ 4.3 does

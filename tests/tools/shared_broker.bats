@@ -84,6 +84,14 @@ has_lines() { # COUNT PATTERN FILE
 	has_lines 0 '/app\.[0-9]' mock.out
 }
 
+# bats test_tags=slow,timing
+@test "the second filter of a slow API may use all the remaining time" {
+	local names=()
+	for _ in {1..150}; do names+=(app.1); done
+	use_mock slow
+	run -0 queue check -W 17 --max-unacked 5 "${names[@]}" app.{2..59}
+}
+
 @test "the broker's listing serves several globs and names, and has the ages" {
 	need_management
 	queue declare --queue-type classic aged

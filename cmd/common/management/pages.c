@@ -231,10 +231,12 @@ try_filtered(struct listing *l, const char *filter, int max_pages, int64_t deadl
 	for (int number = 1, pages = 1; ok && number <= pages && number <= max_pages; number++) {
 		struct text text;
 		json_t *page, *items;
+		/* Until a listing has worked, half of the time is left for requests by name. */
+		int64_t end = json_object_size(l->rows) > 0 ? deadline : (rmq_now() + deadline) / 2;
 
 		fprintf(text_open(&text), "page=%d&page_size=%d&%s&use_regex=true&name=%s", number, ROWS_PER_PAGE,
 		    l->query, filter);
-		page = try_get(l->resource, text_close(&text), (rmq_now() + deadline) / 2);
+		page = try_get(l->resource, text_close(&text), end);
 		ok = json_unpack(page, "{s:i,s?i,s:o}", "page_count", &pages, "total_count", &total,
 		    "items", &items) == 0;
 		if (ok)
