@@ -60,6 +60,10 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 	[ -z "$(receive -q "$q" --peek --grep '^1' --grep 2 2>&1)" ]
 	send -q "$q" 'x^1'
 	[ "$(receive -q "$q" --peek --grep '^1' 2>&1)" = 'x^1' ]
+	send -q "$q" -H event=order-new x
+	run -0 receive -q "$q" --peek --filter 'event~ord.*new'
+	[[ $output == *"use --filter 'event~*ord*new*'" ]]
+	[ -z "$(receive -q "$q" --peek --filter 'event~order.*' 2>&1)" ]
 }
 
 @test "inner quotes turn the check off, and a move that deletes nothing has none" {

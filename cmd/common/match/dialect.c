@@ -173,8 +173,9 @@ matches_as_regex(const struct condition *c, struct rmq_bytes text, struct rmq_bu
 	const char *at = c->operand.text.data + (any_case ? strlen("(?i)") : 0), *end = at + strlen(at);
 	struct rmq_bytes line = { encoding_line_length(text.data, text.len), text.data };
 	bool anchored = (*at == '^' && at[1] != '\0') || ends_with_anchor(at, strlen(at)), matches = false;
-	bool is_regex = anchored || any_case || (strncmp(at, ".*", 2) == 0 && at[2] != '\0') ||
-	    (c->selector.kind == SELECTOR_BODY && strstr(at, ".*") != NULL && !has_glob_star(at));
+	const char *dot_star = strstr(at, ".*");
+	bool is_regex = anchored || any_case || (dot_star == at && at[2] != '\0') || (dot_star != NULL &&
+	    !has_glob_star(at) && (c->selector.kind == SELECTOR_BODY || (!c->negated && is_letter(dot_star[2]))));
 	bool splits = strchr(at, '|') != NULL && *at != '|' && end[-1] != '|' && strstr(at, "||") == NULL &&
 	    (has_glob_star(at) ? is_regex && is_glob_list(at) : is_regex || strpbrk(at, "?[{\"=&") == NULL);
 	struct rmq_buffer glob = { 0 };
@@ -192,20 +193,24 @@ matches_as_regex(const struct condition *c, struct rmq_bytes text, struct rmq_bu
 	return matches;
 }
 
-/* Recognizes "*order*|*invoice*", and "order*" after "!=". */
+/* Recognizes "*order*|*invoice*", also with blanks or in "@(...)", and "order*" after "!=". */
 static bool
 matches_as_globs(const struct condition *c, struct rmq_bytes text, struct rmq_buffer *spelling)
 {
 	const char *at = c->operand.text.data, *end = at + strlen(at);
 	bool is_glob = c->test == TEST_EQUAL && c->negated && has_letter(at) && end[-1] == '*';
 	bool splits = is_glob_list(at), matches = false;
+	bool enclosed = splits && at[*at == '@'] == '(' && end[-1] == ')';
 	struct rmq_buffer glob = { 0 };
 
 	spelling->len = 0;
-	for (size_t len; (is_glob || splits) && at < end; at += len + 1) {
-		len = strcspn(at, splits ? "|" : "");
+	for (size_t len, kept; (is_glob || splits) && at < end; at += len + 1) {
+		at += strspn(at, enclosed ? " @(" : splits ? " " : "");
+		kept = len = strcspn(at, splits ? "|" : "");
+		while (strchr(enclosed ? " )" : " \\", at[kept - 1]) != NULL)	/* grep's separator is "\|" */
+			kept--;
 		glob.len = 0;
-		match_append(&glob, at, len - (at[len - 1] == '\\'));	/* grep separates alternatives with "\|" */
+		match_append(&glob, at, kept);
 		matches = matches || compare_glob(text, glob.data);
 		suggest(c, splits ? "a list of globs; use " : "a glob; use ", &glob, spelling);
 	}
