@@ -144,7 +144,7 @@ stop_after_burst() { # COUNT BYTES
 
 # The follower reads hundreds of these lines ahead, and its first window has room for 16.
 @test "a follower that stops at a failed line sends the lines before it, but not all that it has read ahead" {
-	local expected line
+	local expected line queued
 	records 3000 900 | sed "s/.*/{\"routing_key\":\"$q\",\"payload\":\"&\"}/" >good
 	for row in '67 {"routing_key":"nowhere","payload":""}' '65 {"routing_key":"x","properties":{"user_id":"x"},"payload":""}'; do
 		read -r expected line <<<"$row"
@@ -152,7 +152,9 @@ stop_after_burst() { # COUNT BYTES
 		rm -f state
 		run "-$expected" send -e '' -J -f app.log --follow --checkpoint state
 		[[ $output == *"in-doubt=0 "*"next-input-offset=$(head -n 5 good | wc -c)" ]]
-		[ "$(queue purge "$q")" -lt 300 ]
+		queued=$(queue purge "$q")
+		[ "$queued" -lt 300 ]
+		[[ $expected != 67 || $output == *"1 of $((queued + 1)) messages were unroutable"* ]]
 	done
 	sed '500i malformed' good >app.log
 	run -65 send -e '' -J -f app.log --follow

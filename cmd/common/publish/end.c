@@ -29,7 +29,7 @@ static void
 explain_records(const struct sender *s, const struct totals *t, enum send_cause cause, struct send_error *e)
 {
 	const struct complaints *c = &s->complaints;
-	uintmax_t sent = s->ledger.counts.accepted;
+	uintmax_t sent = s->ledger.counts.accepted - s->ledger.counts.held;
 	bool remains = s->ledger.counts.held > 0 ||
 	    (!has_read_all(s) && (s->in.end < s->input_size || s->in.taken < s->in.buffer.len));
 	const char *rest = remains && !s->plan.skip ? "; the rest of the input was not sent; " SKIP_ADVICE : "";
