@@ -25,7 +25,8 @@ static const struct {
 
 const char *memory_remedy = ", or lower --prefetch";
 
-size_t
+/* Returns the lower of the cgroups' limit and ulimit -m, in bytes, or SIZE_MAX if none is known. */
+static size_t
 memory_limit(void)
 {
 	static size_t limit;

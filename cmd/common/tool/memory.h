@@ -18,7 +18,6 @@ enum memory_use {
 
 extern const char *memory_remedy;	/* the end of the warning, which names options of the program */
 
-size_t	memory_limit(void);	/* the lower of the cgroups' limit and ulimit -m, in bytes; SIZE_MAX: none is known */
 size_t	memory_share(enum memory_use use);	/* in bytes */
 /* Whether so many bytes use up the share.  A small amount never does, so a short run need not read the limit. */
 bool	memory_is_full(enum memory_use use, size_t bytes);
