@@ -66,8 +66,7 @@ passes_filters(const struct receiver *r, const struct rmq_delivery *d)
 	struct rmq_properties p;
 	struct rmq_error error;
 
-	return r->plan->filters->count == 0 ||
-	    match_all(r->plan->filters, rmq_decode_properties(r->mq, d, &p, &error) ? &p : NULL, d);
+	return match_all(r->plan->filters, rmq_decode_properties(r->mq, d, &p, &error) ? &p : NULL, d);
 }
 
 /* Whether to process a delivery.  Stops the run if it needs a stream, and the broker accepted an offset for a queue. */
@@ -98,7 +97,7 @@ deliver_message(struct receiver *r, const struct rmq_delivery *d)
 		return false;
 	if (!admit(r, d))
 		return !browse_progress(r->scan.browse, d->consumer).complete;
-	wanted = wanted && passes_filters(r, d);
+	wanted = wanted && (r->plan->filters->count == 0 || passes_filters(r, d));
 	empty_found(&r->empty);
 	pace_delivered(&r->sources[d->consumer].pace, d->properties.len + d->body.len);
 	if (r->hooks != NULL && !scan_stopping(&r->scan)) {

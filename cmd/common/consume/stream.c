@@ -218,8 +218,6 @@ passes_filter(struct rmq *mq, const struct rmq_delivery *d)
 	struct rmq_error error = { 0 };
 	struct rmq_bytes value;
 
-	if (filter == NULL)
-		return true;
 	if (!rmq_decode_properties(mq, d, &p, &error) || p.headers == NULL ||
 	    !rmq_table_string(p.headers, "x-stream-filter-value", &value))
 		return match_unfiltered;
@@ -244,9 +242,9 @@ stream_delivered(struct stream *s, const struct consume_plan *plan, struct rmq *
 		s->kind = KIND_STREAM;
 	}
 	if (offset < 0)
-		return passes_filter(mq, d);
+		return filter == NULL || passes_filter(mq, d);
 	s->offset = offset;
 	s->at_end = s->at_end || offset >= s->end;
 	rmq_read_from(mq, d->consumer, (uint64_t)offset + 1);
-	return !bookmark_passed(mq, (uint64_t)offset, d->body) && passes_filter(mq, d);
+	return !bookmark_passed(mq, (uint64_t)offset, d->body) && (filter == NULL || passes_filter(mq, d));
 }
