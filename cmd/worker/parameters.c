@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "match/explicit.h"
+#include "match/jsonscan.h"
 #include "match/memory.h"
-#include "match/scan.h"
 #include "tool/cmdline.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
@@ -128,7 +128,7 @@ parameters_read(struct environ_source *message)
 
 		if (fault != NULL) {
 			snprintf(why, sizeof why, "the field '%.*s' %s%s%s", RMQ_TEXT(p->field), fault,
-			    value.kind == SELECTED_NOT_JSON ? scan_explain(message->delivery->body) : "",
+			    value.kind == SELECTED_NOT_JSON ? jsonscan_explain(message->delivery->body) : "",
 			    value.text.data != NULL ? "" :
 			    explicit_hint(&p->selector, EXPLICIT_THOROUGH, &properties, message->delivery));
 			return match_allocated(escape_for(false, why, strlen(why)));

@@ -6,14 +6,14 @@
 #include "fuzz.h"
 #include "match/compare.h"
 #include "match/condition.h"
-#include "match/scan.h"
+#include "match/jsonscan.h"
 #include "message/pairs.h"
 
 /* jansson overlooks a NUL after a number or a literal. */
 static void
 check_body(struct rmq_bytes body)
 {
-	struct rmq_bytes value = scan_document(body);
+	struct rmq_bytes value = jsonscan_document(body);
 	json_t *reference = json_loadb(body.data, body.len, JSON_DECODE_ANY, NULL);
 
 	FUZZ_CHECK(reference == NULL || value.data != NULL || memchr(body.data, '\0', body.len) != NULL);

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "match/compare.h"
+#include "match/jsonscan.h"
 #include "match/memory.h"
-#include "match/scan.h"
 #include "tool/date.h"
 #include "tool/escape.h"
 
@@ -122,12 +122,12 @@ compare_dates(struct rmq_bytes a, struct rmq_bytes b, int *order)
 static bool
 equal_arrays(struct rmq_bytes a, struct rmq_bytes b)
 {
-	struct scan_item x = { 0 }, y = { 0 };
+	struct jsonscan_item x = { 0 }, y = { 0 };
 
-	while (scan_next(a, &x))
-		if (!scan_next(b, &y) || !compare_json_equal(x.value, y.value))
+	while (jsonscan_next(a, &x))
+		if (!jsonscan_next(b, &y) || !compare_json_equal(x.value, y.value))
 			return false;
-	return !scan_next(b, &y);
+	return !jsonscan_next(b, &y);
 }
 
 /* Sorts members by name.  Among duplicates, the last one in the JSON text comes first. */
@@ -144,14 +144,14 @@ static struct members
 sort_members(struct rmq_bytes object)
 {
 	struct members members = { 0 };
-	struct scan_item item = { 0 };
+	struct jsonscan_item item = { 0 };
 
-	while (scan_next(object, &item))
+	while (jsonscan_next(object, &item))
 		members.count++;
 	members.items = match_allocated(calloc(members.count + 1, sizeof *members.items));
-	item = (struct scan_item){ 0 };
-	for (struct member *m = members.items; scan_next(object, &item); m++) {
-		m->name = scan_text(item.key, &m->storage);
+	item = (struct jsonscan_item){ 0 };
+	for (struct member *m = members.items; jsonscan_next(object, &item); m++) {
+		m->name = jsonscan_text(item.key, &m->storage);
 		m->value = item.value;
 	}
 	qsort(members.items, members.count, sizeof *members.items, order_members);
@@ -197,7 +197,7 @@ static bool
 equal_texts(struct rmq_bytes a, struct rmq_bytes b)
 {
 	struct rmq_buffer left = { 0 }, right = { 0 };
-	bool equal = compare_bytes(scan_text(a, &left), scan_text(b, &right)) == 0;
+	bool equal = compare_bytes(jsonscan_text(a, &left), jsonscan_text(b, &right)) == 0;
 
 	rmq_buffer_free(&left);
 	rmq_buffer_free(&right);
@@ -209,14 +209,14 @@ compare_json_equal(struct rmq_bytes a, struct rmq_bytes b)
 {
 	int order;
 
-	if (scan_type(a) != scan_type(b))
+	if (jsonscan_type(a) != jsonscan_type(b))
 		return false;
-	switch (scan_type(a)) {
-	case SCAN_OBJECT:
+	switch (jsonscan_type(a)) {
+	case JSONSCAN_OBJECT:
 		return equal_objects(a, b);
-	case SCAN_ARRAY:
+	case JSONSCAN_ARRAY:
 		return equal_arrays(a, b);
-	case SCAN_NUMBER:
+	case JSONSCAN_NUMBER:
 		return compare_numbers(a, b, &order) && order == 0;
 	default:
 		return equal_texts(a, b);

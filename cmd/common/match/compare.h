@@ -9,7 +9,7 @@ int	compare_bytes(struct rmq_bytes a, struct rmq_bytes b);
 /* False unless both are decimal numbers.  Integers of any size compare exactly, others as doubles. */
 bool	compare_numbers(struct rmq_bytes a, struct rmq_bytes b, int *order);
 bool	compare_dates(struct rmq_bytes a, struct rmq_bytes b, int *order);	/* false unless both are dates */
-/* Compares two JSON values that scan.h has found. 42 equals 42.0, and the order of members does not matter. */
+/* Compares two JSON values that jsonscan.h has found. 42 equals 42.0, and the order of members does not matter. */
 bool	compare_json_equal(struct rmq_bytes a, struct rmq_bytes b);
 bool	compare_glob(struct rmq_bytes text, const char *pattern);	/* the text may be binary */
 

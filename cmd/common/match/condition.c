@@ -7,8 +7,8 @@
 #include "match/compare.h"
 #include "match/condition.h"
 #include "match/dialect.h"
+#include "match/jsonscan.h"
 #include "match/mistakes.h"
-#include "match/scan.h"
 #include "tool/date.h"
 
 enum type { TYPE_STRING, TYPE_NUMBER, TYPE_BOOLEAN, TYPE_NULL, TYPE_OBJECT, TYPE_ARRAY };
@@ -22,12 +22,12 @@ verdict_of(bool holds)
 static enum type
 type_of_json(struct rmq_bytes json)
 {
-	static const enum type types[] = { [SCAN_OBJECT] = TYPE_OBJECT, [SCAN_ARRAY] = TYPE_ARRAY,
-	    [SCAN_STRING] = TYPE_STRING, [SCAN_NUMBER] = TYPE_NUMBER, [SCAN_LITERAL] = TYPE_BOOLEAN };
+	static const enum type types[] = { [JSONSCAN_OBJECT] = TYPE_OBJECT, [JSONSCAN_ARRAY] = TYPE_ARRAY,
+	    [JSONSCAN_STRING] = TYPE_STRING, [JSONSCAN_NUMBER] = TYPE_NUMBER, [JSONSCAN_LITERAL] = TYPE_BOOLEAN };
 
 	if (json.data == NULL)
 		return TYPE_STRING;
-	return scan_is_null(json) ? TYPE_NULL : types[scan_type(json)];
+	return jsonscan_is_null(json) ? TYPE_NULL : types[jsonscan_type(json)];
 }
 
 static enum type
@@ -44,7 +44,7 @@ type_of_operand(const struct condition *c)
 		return TYPE_STRING;
 	if (c->operand.kind == OPERAND_NUMBER)
 		return TYPE_NUMBER;
-	return type_of_json(scan_document(operand_text(&c->operand)));
+	return type_of_json(jsonscan_document(operand_text(&c->operand)));
 }
 
 static bool
@@ -75,7 +75,7 @@ is_equal(const struct operand *operand, const struct selector_value *value)
 	int order;
 
 	if (value->kind == SELECTED_STRUCTURE) {
-		struct rmq_bytes json = scan_document(operand_text(operand));
+		struct rmq_bytes json = jsonscan_document(operand_text(operand));
 
 		return json.data != NULL && compare_json_equal(value->json, json);
 	}
@@ -92,7 +92,7 @@ json_types_differ(const struct operand *operand, const struct selector_value *va
 	if (value->kind != SELECTED_STRING)
 		return operand->kind == OPERAND_TEXT && !operand->date;
 	return operand->kind != OPERAND_TEXT && operand->kind != OPERAND_DATE &&
-	    scan_document(operand_text(operand)).data != NULL;
+	    jsonscan_document(operand_text(operand)).data != NULL;
 }
 
 /* Given a value that differs from the operand: whether it shows that the user mistyped the operand. */
@@ -145,13 +145,13 @@ bool
 condition_equals_untyped(const struct condition *c, const struct selector_value *value)
 {
 	struct rmq_buffer text = { 0 };
-	struct scan_item item = { 0 };
+	struct jsonscan_item item = { 0 };
 	bool equal = type_of_value(value) != TYPE_NULL && is_equal(&c->operand, value);
 
-	while (!equal && type_of_value(value) == TYPE_ARRAY && scan_next(value->json, &item))
-		equal = !scan_is_null(item.value) &&
-		    is_equal(&c->operand, &(struct selector_value){ .text = scan_text(item.value, &text),
-		    .kind = scan_type(item.value) == SCAN_STRING ? SELECTED_STRING : SELECTED_SCALAR });
+	while (!equal && type_of_value(value) == TYPE_ARRAY && jsonscan_next(value->json, &item))
+		equal = !jsonscan_is_null(item.value) &&
+		    is_equal(&c->operand, &(struct selector_value){ .text = jsonscan_text(item.value, &text),
+		    .kind = jsonscan_type(item.value) == JSONSCAN_STRING ? SELECTED_STRING : SELECTED_SCALAR });
 	rmq_buffer_free(&text);
 	return equal;
 }
@@ -276,7 +276,7 @@ condition_evaluate(struct condition *c, const struct rmq_properties *p, const st
 		*value = selector_get(&c->selector, p, d);
 	verdict = test(reading, value);
 	if (verdict == CONDITION_NOT_JSON)
-		c->not_json = c->reported & 1U << verdict ? "" : scan_explain(d->body);
+		c->not_json = c->reported & 1U << verdict ? "" : jsonscan_explain(d->body);
 	if (value->text.data != NULL)
 		note_type(c, value, verdict);
 	else if (c->cautious && value->kind == SELECTED_NOTHING &&

@@ -38,7 +38,7 @@ struct condition {
 	bool		 deletes;
 	char		*unquoted;	/* the operand within its typographic quotes, or NULL */
 	struct rmq_buffer spelling;	/* after CONDITION_DIALECT: what was meant, and the options that say so */
-	const char	*not_json;	/* after CONDITION_NOT_JSON, until that is reported: see scan_explain() */
+	const char	*not_json;	/* after CONDITION_NOT_JSON, until that is reported: see jsonscan_explain() */
 	bool		 comparable;	/* the field had the operand's type in some message */
 	/* The type that the field last had, such as "a string"; NULL if no message had it. */
 	const char	*other_type;

@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "match/condition.h"
+#include "match/jsonscan.h"
 #include "match/memory.h"
 #include "match/mistakes.h"
-#include "match/scan.h"
 #include "message/pairs.h"
 
 struct symbol {
@@ -96,7 +96,8 @@ is_literal(const struct condition *c, const char *value, bool fields_only)
 {
 	size_t len = strlen(value);
 
-	if (c->test >= TEST_LESS || (c->selector.kind == SELECTOR_PATH && scan_document(rmq_bytes(value)).data != NULL))
+	if (c->test >= TEST_LESS ||
+	    (c->selector.kind == SELECTOR_PATH && jsonscan_document(rmq_bytes(value)).data != NULL))
 		return false;
 	if (c->test == TEST_GLOB && strchr(value, '*') != NULL && strspn(value, "*\"' \t\r\n") == len)
 		return true;

@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "match/compare.h"
+#include "match/jsonscan.h"
 #include "match/memory.h"
 #include "match/mistakes.h"
 #include "match/operand.h"
-#include "match/scan.h"
 #include "message/pairs.h"
 #include "tool/date.h"
 #include "tool/encoding.h"
@@ -23,14 +23,14 @@ static void
 set_json(struct operand *operand, struct rmq_bytes json)
 {
 	struct rmq_buffer storage = { 0 };
-	struct rmq_bytes text = scan_text(json, &storage);
+	struct rmq_bytes text = jsonscan_text(json, &storage);
 
 	match_append(&operand->text, text.data, text.len);
 	rmq_buffer_free(&storage);
-	if (scan_type(json) == SCAN_STRING)
+	if (jsonscan_type(json) == JSONSCAN_STRING)
 		operand->typed = true;
 	else
-		operand->kind = scan_type(json) == SCAN_NUMBER ? OPERAND_NUMBER : OPERAND_JSON;
+		operand->kind = jsonscan_type(json) == JSONSCAN_NUMBER ? OPERAND_NUMBER : OPERAND_JSON;
 }
 
 static bool
@@ -66,7 +66,7 @@ const char *
 operand_parse(struct operand *operand, const char *text, bool json)
 {
 	struct rmq_bytes value = pairs_trim(text, encoding_line_length(text, strlen(text)));
-	struct rmq_bytes document = scan_document(value);
+	struct rmq_bytes document = jsonscan_document(value);
 
 	if (json && !rmq_utf8(value))
 		return "neither JSON nor UTF-8";
@@ -114,7 +114,7 @@ operand_parse_typed(struct operand *operand, const char *text, enum rmq_type typ
 		operand->kind = guess_kind(match_append(&operand->text, storage.data, storage.len));
 	} else if (wrong == NULL) {
 		match_require_memory(rmq_table_json(table, &storage));
-		set_json(operand, scan_member((struct rmq_bytes){ storage.len, storage.data }, rmq_bytes("value")));
+		set_json(operand, jsonscan_member((struct rmq_bytes){ storage.len, storage.data }, rmq_bytes("value")));
 	}
 	rmq_buffer_free(&storage);
 	rmq_table_free(table);

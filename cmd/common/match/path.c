@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "match/jsonscan.h"
 #include "match/memory.h"
 #include "match/path.h"
-#include "match/scan.h"
 
 struct path_step {
 	struct rmq_buffer name;		/* the member's name; NULL data for a subscript like [0] */
@@ -19,12 +19,12 @@ struct path_step {
 static const char *
 read_quoted(const char *text, struct path_step *step)
 {
-	struct rmq_bytes quoted = { scan_string_length(text), text }, name;
+	struct rmq_bytes quoted = { jsonscan_string_length(text), text }, name;
 	struct rmq_buffer storage = { 0 };
 
 	if (quoted.len == 0)
 		return NULL;
-	name = scan_text(quoted, &storage);
+	name = jsonscan_text(quoted, &storage);
 	match_append(&step->name, name.data, name.len);
 	rmq_buffer_free(&storage);
 	return text + quoted.len;
@@ -98,18 +98,18 @@ path_free(struct path *path)
 bool
 path_has_type_tag(struct path_position at)
 {
-	struct scan_item item = { 0 };
+	struct jsonscan_item item = { 0 };
 
-	return at.tagged && at.value.len > 3 && memcmp(at.value.data, "{\"$", 3) == 0 && scan_next(at.value, &item) &&
-	    !scan_next(at.value, &item);
+	return at.tagged && at.value.len > 3 && memcmp(at.value.data, "{\"$", 3) == 0 &&
+	    jsonscan_next(at.value, &item) && !jsonscan_next(at.value, &item);
 }
 
 struct path_position
 path_container(struct path_position at, struct rmq_buffer *storage)
 {
-	if (scan_type(at.value) == SCAN_STRING)
-		at = (struct path_position){ scan_document(scan_text(at.value, storage)) };
-	if (path_has_type_tag(at) || !scan_is_container(at.value))
+	if (jsonscan_type(at.value) == JSONSCAN_STRING)
+		at = (struct path_position){ jsonscan_document(jsonscan_text(at.value, storage)) };
+	if (path_has_type_tag(at) || !jsonscan_is_container(at.value))
 		at.value = rmq_bytes(NULL);
 	return at;
 }
@@ -118,13 +118,13 @@ path_container(struct path_position at, struct rmq_buffer *storage)
 static struct path_position
 take_step(struct path_step *step, struct path_position at)
 {
-	if (scan_is_null(at.value))
+	if (jsonscan_is_null(at.value))
 		return (struct path_position){ 0 };
 	at = path_container(at, &step->decoded);
-	if (scan_type(at.value) == SCAN_OBJECT && step->name.data != NULL)
-		at.value = scan_member(at.value, (struct rmq_bytes){ step->name.len, step->name.data });
-	else if (scan_type(at.value) == SCAN_ARRAY && step->indexes)
-		at.value = scan_element(at.value, step->index);
+	if (jsonscan_type(at.value) == JSONSCAN_OBJECT && step->name.data != NULL)
+		at.value = jsonscan_member(at.value, (struct rmq_bytes){ step->name.len, step->name.data });
+	else if (jsonscan_type(at.value) == JSONSCAN_ARRAY && step->indexes)
+		at.value = jsonscan_element(at.value, step->index);
 	else
 		return (struct path_position){ .mismatch = true };
 	return at;

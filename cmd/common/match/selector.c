@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "match/jsonscan.h"
 #include "match/memory.h"
 #include "match/mistakes.h"
-#include "match/scan.h"
 #include "match/selector.h"
 #include "message/pairs.h"
 #include "tool/tool.h"
@@ -21,7 +21,7 @@ selector_span(const char *text, const char *delimiters)
 	size_t len = 0, quoted;
 
 	while (strchr(delimiters, text[len]) == NULL) {
-		quoted = text[len] == '"' ? scan_string_length(text + len) : 0;
+		quoted = text[len] == '"' ? jsonscan_string_length(text + len) : 0;
 		len += quoted > 0 ? quoted : 1;
 	}
 	return len;
@@ -35,8 +35,8 @@ parse_field(struct selector *s, bool fields_only)
 	struct rmq_bytes decoded;
 
 	s->literal = prefixed || *name == '"';
-	if (*name == '"' && scan_string_length(name) == strlen(name)) {
-		decoded = scan_text(rmq_bytes(name), &s->text);
+	if (*name == '"' && jsonscan_string_length(name) == strlen(name)) {
+		decoded = jsonscan_text(rmq_bytes(name), &s->text);
 		s->field.header = match_append(&s->header, decoded.data, decoded.len).data;
 		return strlen(s->field.header) == decoded.len ? NULL : "a name cannot contain NUL";
 	}
@@ -119,7 +119,7 @@ get_tagged(struct selector *s, struct rmq_bytes json)
 	struct rmq_table *table = NULL;
 	struct rmq_bytes text;
 
-	if (pairs_add_typed(&table, field.header, RMQ_JSON, scan_text(json, &s->text).data) == NULL) {
+	if (pairs_add_typed(&table, field.header, RMQ_JSON, jsonscan_text(json, &s->text).data) == NULL) {
 		const struct rmq_properties p = { .headers = table };
 
 		if ((text = field_text(&field, &p, NULL)).data != NULL) {
@@ -142,18 +142,18 @@ follow_path(struct selector *s, struct path_position start)
 		return (struct selector_value){ at.mismatch ? SELECTED_MISMATCH : SELECTED_NOTHING };
 	if (path_has_type_tag(at))
 		return get_tagged(s, at.value);
-	if (scan_type(at.value) == SCAN_STRING)
+	if (jsonscan_type(at.value) == JSONSCAN_STRING)
 		value.kind = SELECTED_STRING;
-	else if (scan_is_container(at.value))
+	else if (jsonscan_is_container(at.value))
 		value.kind = SELECTED_STRUCTURE;
-	value.text = scan_text(at.value, &s->text);
+	value.text = jsonscan_text(at.value, &s->text);
 	return value;
 }
 
 static struct selector_value
 get_from_body(struct selector *s, struct rmq_bytes body)
 {
-	struct path_position start = { scan_document(body) };
+	struct path_position start = { jsonscan_document(body) };
 
 	return start.value.data != NULL ? follow_path(s, start) : (struct selector_value){ SELECTED_NOT_JSON };
 }
@@ -200,7 +200,7 @@ selector_get_nested(struct selector *s, const struct rmq_properties *p)
 		s->bad_path = !path_parse(&s->path, s->name + root_len) || s->path.count == 0;
 	}
 	if ((text = field_text(&(struct field){ .header = s->root.data }, p, NULL)).data != NULL)
-		start = (struct path_position){ scan_document(text) };
+		start = (struct path_position){ jsonscan_document(text) };
 	else
 		start = (struct path_position){ header_json(s, p->headers, s->root.data), .tagged = true };
 	if (s->bad_path || start.value.data == NULL)

@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "match/jsonscan.h"
 #include "match/memory.h"
 #include "match/path.h"
-#include "match/scan.h"
 #include "match/similar.h"
 #include "message/field.h"
 #include "message/name.h"
@@ -162,7 +162,7 @@ visit(struct search *s, const char *before, struct rmq_bytes written, struct rmq
 }
 
 static bool
-visit_item(struct search *s, const struct scan_item *item, size_t index)
+visit_item(struct search *s, const struct jsonscan_item *item, size_t index)
 {
 	static struct rmq_buffer storage;
 	struct rmq_bytes key;
@@ -175,7 +175,7 @@ visit_item(struct search *s, const struct scan_item *item, size_t index)
 		snprintf(subscript, sizeof subscript, "[%zu]", index);
 		return visit(s, s->name.len == 0 ? "." : "", rmq_bytes(subscript), rmq_bytes(omitted ? "" : subscript));
 	}
-	key = scan_text(item->key, &storage);
+	key = jsonscan_text(item->key, &storage);
 	return visit(s, ".", needs_quotes(key, ".") ? item->key : key, key);
 }
 
@@ -184,10 +184,10 @@ walk_json(struct search *s, struct path_position at, int depth)
 {
 	size_t name_len = s->name.len, folded_len = s->folded.len;
 	struct rmq_buffer storage = { 0 };
-	struct scan_item item = { 0 };
+	struct jsonscan_item item = { 0 };
 
 	at = path_container(at, &storage);
-	for (size_t i = 0; at.value.data != NULL && scan_next(at.value, &item); i++) {
+	for (size_t i = 0; at.value.data != NULL && jsonscan_next(at.value, &item); i++) {
 		if (visit_item(s, &item, i) && depth < MAX_DEPTH)
 			walk_json(s, (struct path_position){ item.value, at.tagged }, depth + 1);
 		s->name.len = name_len;
@@ -261,7 +261,7 @@ search(struct search *s, unsigned places, const struct rmq_properties *p, const 
 	if (places & SIMILAR_HEADERS)
 		walk_headers(s, p->headers);
 	if (places & SIMILAR_BODY)
-		walk_json(s, (struct path_position){ scan_document(d->body) }, 0);
+		walk_json(s, (struct path_position){ jsonscan_document(d->body) }, 0);
 	rmq_buffer_free(&s->wanted);
 	rmq_buffer_free(&s->folded);
 	rmq_buffer_free(&s->name);

@@ -13,7 +13,7 @@
 #include <jansson.h>
 
 #include "match/compare.h"
-#include "match/scan.h"
+#include "match/jsonscan.h"
 #include "seeded.h"
 
 static json_t *
@@ -48,7 +48,7 @@ equality_ignores_layout_and_agrees_with_jansson(void **state)
 		char *pretty = json_dumps(b, JSON_ENCODE_ANY | JSON_INDENT(2) | JSON_SORT_KEYS | JSON_ENSURE_ASCII);
 
 		assert_int_equal(json_equal(a, b),
-		    compare_json_equal(scan_document(rmq_bytes(compact)), scan_document(rmq_bytes(pretty))));
+		    compare_json_equal(jsonscan_document(rmq_bytes(compact)), jsonscan_document(rmq_bytes(pretty))));
 		free(compact);
 		free(pretty);
 		json_decref(a);
@@ -69,7 +69,7 @@ mutated_documents_are_valid_as_in_jansson(void **state)
 		json_decref(value);
 		text[seeded_below(strlen(text))] = replacement;
 		value = json_loads(text, JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL, NULL);
-		if ((value == NULL) != (scan_document(rmq_bytes(text)).data == NULL))
+		if ((value == NULL) != (jsonscan_document(rmq_bytes(text)).data == NULL))
 			fail_msg("%s", text);
 		json_decref(value);
 		free(text);
@@ -79,13 +79,13 @@ mutated_documents_are_valid_as_in_jansson(void **state)
 static void
 nesting_is_limited(void **state)
 {
-	char text[2 * (SCAN_MAX_DEPTH + 1)];
+	char text[2 * (JSONSCAN_MAX_DEPTH + 1)];
 
 	(void)state;
 	memset(text, ']', sizeof text);
 	memset(text, '[', sizeof text / 2);
-	assert_null(scan_document((struct rmq_bytes){ sizeof text, text }).data);
-	assert_non_null(scan_document((struct rmq_bytes){ sizeof text - 2, text + 1 }).data);
+	assert_null(jsonscan_document((struct rmq_bytes){ sizeof text, text }).data);
+	assert_non_null(jsonscan_document((struct rmq_bytes){ sizeof text - 2, text + 1 }).data);
 }
 
 int

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See scan.h.  The skip functions advance the cursor and return false at a syntax error. */
+/* See jsonscan.h.  The skip functions advance the cursor and return false at a syntax error. */
 
 #include <ctype.h>
 #include <errno.h>
@@ -7,8 +7,8 @@
 
 #include <jansson.h>
 
+#include "match/jsonscan.h"
 #include "match/memory.h"
-#include "match/scan.h"
 #include "tool/encoding.h"
 
 struct cursor {
@@ -130,8 +130,8 @@ skip_container(struct cursor *c, char closing, int depth)
 static bool
 skip_value(struct cursor *c, int depth)
 {
-	if (c->at == c->end || depth >= SCAN_MAX_DEPTH) {
-		c->too_deep = depth >= SCAN_MAX_DEPTH;
+	if (c->at == c->end || depth >= JSONSCAN_MAX_DEPTH) {
+		c->too_deep = depth >= JSONSCAN_MAX_DEPTH;
 		return false;
 	}
 	switch (*c->at) {
@@ -161,7 +161,7 @@ read_value(struct cursor *c)
 }
 
 struct rmq_bytes
-scan_document(struct rmq_bytes text)
+jsonscan_document(struct rmq_bytes text)
 {
 	struct cursor c = cursor_of(text);
 	struct rmq_bytes value;
@@ -174,7 +174,7 @@ scan_document(struct rmq_bytes text)
 }
 
 const char *
-scan_explain(struct rmq_bytes text)
+jsonscan_explain(struct rmq_bytes text)
 {
 	struct cursor c = cursor_of(text);
 	const char *wide = encoding_problem(c.at, text.len);
@@ -191,43 +191,44 @@ scan_explain(struct rmq_bytes text)
 }
 
 size_t
-scan_string_length(const char *text)
+jsonscan_string_length(const char *text)
 {
 	struct cursor c = cursor_of(rmq_bytes(text));
 
 	return skip_string(&c) ? since(text, &c).len : 0;
 }
 
-enum scan_type
-scan_type(struct rmq_bytes value)
+enum jsonscan_type
+jsonscan_type(struct rmq_bytes value)
 {
 	char first = *cursor_of(value).at;
 
 	if (first == '-' || isdigit((unsigned char)first))
-		return SCAN_NUMBER;
-	return first == '{' ? SCAN_OBJECT : first == '[' ? SCAN_ARRAY : first == '"' ? SCAN_STRING : SCAN_LITERAL;
+		return JSONSCAN_NUMBER;
+	return first == '{' ? JSONSCAN_OBJECT : first == '[' ? JSONSCAN_ARRAY :
+	    first == '"' ? JSONSCAN_STRING : JSONSCAN_LITERAL;
 }
 
 bool
-scan_is_null(struct rmq_bytes value)
+jsonscan_is_null(struct rmq_bytes value)
 {
 	return *cursor_of(value).at == 'n';
 }
 
 bool
-scan_is_container(struct rmq_bytes value)
+jsonscan_is_container(struct rmq_bytes value)
 {
-	return scan_type(value) == SCAN_OBJECT || scan_type(value) == SCAN_ARRAY;
+	return jsonscan_type(value) == JSONSCAN_OBJECT || jsonscan_type(value) == JSONSCAN_ARRAY;
 }
 
 bool
-scan_next(struct rmq_bytes container, struct scan_item *item)
+jsonscan_next(struct rmq_bytes container, struct jsonscan_item *item)
 {
 	struct cursor c = cursor_of(container);
 
 	c.at = item->value.data != NULL ? cursor_of(item->value).end : c.at + 1;
 	skip_punctuation(&c, ',');
-	if (scan_type(container) == SCAN_OBJECT) {
+	if (jsonscan_type(container) == JSONSCAN_OBJECT) {
 		item->key = read_value(&c);
 		skip_punctuation(&c, ':');
 	}
@@ -236,14 +237,14 @@ scan_next(struct rmq_bytes container, struct scan_item *item)
 }
 
 struct rmq_bytes
-scan_member(struct rmq_bytes object, struct rmq_bytes name)
+jsonscan_member(struct rmq_bytes object, struct rmq_bytes name)
 {
 	struct rmq_bytes found = { 0 }, key;
 	struct rmq_buffer storage = { 0 };
-	struct scan_item item = { 0 };
+	struct jsonscan_item item = { 0 };
 
-	while (scan_type(object) == SCAN_OBJECT && scan_next(object, &item)) {
-		key = scan_text(item.key, &storage);
+	while (jsonscan_type(object) == JSONSCAN_OBJECT && jsonscan_next(object, &item)) {
+		key = jsonscan_text(item.key, &storage);
 		if (key.len == name.len && memcmp(key.data, name.data, name.len) == 0)
 			found = item.value;
 	}
@@ -252,11 +253,11 @@ scan_member(struct rmq_bytes object, struct rmq_bytes name)
 }
 
 struct rmq_bytes
-scan_element(struct rmq_bytes array, size_t index)
+jsonscan_element(struct rmq_bytes array, size_t index)
 {
-	struct scan_item item = { 0 };
+	struct jsonscan_item item = { 0 };
 
-	for (size_t i = 0; scan_type(array) == SCAN_ARRAY && scan_next(array, &item); i++)
+	for (size_t i = 0; jsonscan_type(array) == JSONSCAN_ARRAY && jsonscan_next(array, &item); i++)
 		if (i == index)
 			return item.value;
 	return rmq_bytes(NULL);
@@ -281,12 +282,12 @@ decode_string(struct rmq_bytes value, struct rmq_buffer *storage)
 }
 
 struct rmq_bytes
-scan_text(struct rmq_bytes value, struct rmq_buffer *storage)
+jsonscan_text(struct rmq_bytes value, struct rmq_buffer *storage)
 {
 	struct cursor c = cursor_of(value);
 
 	storage->len = 0;
-	if (scan_type(value) == SCAN_STRING)
+	if (jsonscan_type(value) == JSONSCAN_STRING)
 		return decode_string(value, storage);
 	for (; c.at < c.end; skip_space(&c)) {
 		const char *start = c.at;
