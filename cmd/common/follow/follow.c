@@ -12,7 +12,7 @@
 #include "follow/follow.h"
 #include "follow/gap.h"
 #include "follow/pattern.h"
-#include "follow/scan.h"
+#include "follow/dirscan.h"
 #include "follow/snapshot.h"
 #include "tool/tool.h"
 

@@ -35,7 +35,7 @@ warn_shredded(struct tracker *t, const struct listing_entry *e)
 }
 
 static void
-report_unreadable(struct tracker *t, const struct scan *scan, int64_t known_ns)
+report_unreadable(struct tracker *t, const struct dirscan *scan, int64_t known_ns)
 {
 	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
 		const struct listing_entry *e = c->entry;
@@ -55,12 +55,12 @@ report_unreadable(struct tracker *t, const struct scan *scan, int64_t known_ns)
 
 /* Returns the newest file that we saw the log rotated to, although its name (app-1.log) does not look rotated. */
 static const struct candidate *
-rotated_to_similar_name(const struct tracker *t, const struct scan *scan)
+rotated_to_similar_name(const struct tracker *t, const struct dirscan *scan)
 {
 	const struct generation *g;
 
 	TAILQ_FOREACH_REVERSE(g, &t->generations, generations, link) {
-		const struct candidate *c = scan_find(scan, g);
+		const struct candidate *c = dirscan_find(scan, g);
 
 		if (c != NULL && c->entry->kind == LISTING_SIMILAR && c->entry->former_target == 0)
 			return c;
@@ -73,7 +73,7 @@ rotated_to_similar_name(const struct tracker *t, const struct scan *scan)
  * this log has been rotated to app-1.log.
  */
 static void
-report_skipped(struct tracker *t, const struct scan *scan, int64_t known_ns)
+report_skipped(struct tracker *t, const struct dirscan *scan, int64_t known_ns)
 {
 	const struct candidate *known = rotated_to_similar_name(t, scan);
 
@@ -91,14 +91,14 @@ report_skipped(struct tracker *t, const struct scan *scan, int64_t known_ns)
 }
 
 static bool
-report_lost(const struct tracker *t, const struct scan *scan)
+report_lost(const struct tracker *t, const struct dirscan *scan)
 {
 	const struct generation *g;
 	bool reported = false;
 
 	TAILQ_FOREACH(g, &t->generations, link)
 		if (!g->gone && !g->file.open && g->fingerprint.head.len > 0 &&
-		    (g->live || g->read_offset < g->seen.size) && scan_find(scan, g) == NULL) {
+		    (g->live || g->read_offset < g->seen.size) && dirscan_find(scan, g) == NULL) {
 			tool_warn("warning: '%s' was truncated or rotated, and its old content is in no readable file "
 			    "beside it; any lines after byte %ju cannot be recovered", t->set.path,
 			    (uintmax_t)g->read_offset);
@@ -108,7 +108,7 @@ report_lost(const struct tracker *t, const struct scan *scan)
 }
 
 static const struct candidate *
-oldest_new(const struct scan *scan)
+oldest_new(const struct dirscan *scan)
 {
 	for (size_t i = 0; i < scan->count; i++)
 		if (scan->candidates[i].is_new)
@@ -117,7 +117,7 @@ oldest_new(const struct scan *scan)
 }
 
 static bool
-saw_every_generation(const struct tracker *t, const struct scan *scan)
+saw_every_generation(const struct tracker *t, const struct dirscan *scan)
 {
 	unsigned found = 0;
 
@@ -128,7 +128,7 @@ saw_every_generation(const struct tracker *t, const struct scan *scan)
 
 /* Returns the oldest rotated file that may once have been the empty log file, which has no content to identify it. */
 static const struct candidate *
-first_rotation_since(const struct scan *scan, const struct generation *empty)
+first_rotation_since(const struct dirscan *scan, const struct generation *empty)
 {
 	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
 		if (c->entry->kind == LISTING_ROTATED && c->entry->info.mtime_ns >= empty->seen.mtime_ns &&
@@ -149,7 +149,7 @@ is_file_of(const struct tracker *t, const struct candidate *c, const struct gene
  * of that file, so that no rotation was missed.
  */
 static bool
-continues_empty(const struct tracker *t, const struct scan *scan, const struct candidate *first)
+continues_empty(const struct tracker *t, const struct dirscan *scan, const struct candidate *first)
 {
 	const struct generation *empty = generation_newest(&t->generations), *g;
 	bool expired = false;
@@ -157,7 +157,7 @@ continues_empty(const struct tracker *t, const struct scan *scan, const struct c
 	if (is_file_of(t, first, empty) || first->entry->info.mtime_ns == empty->seen.mtime_ns)
 		return true;
 	TAILQ_FOREACH(g, &t->generations, link) {
-		if (g->fingerprint.head.len > 0 && scan_find(scan, g) != NULL)
+		if (g->fingerprint.head.len > 0 && dirscan_find(scan, g) != NULL)
 			return true;
 		expired = expired || g->fingerprint.head.len > 0;
 	}
@@ -188,9 +188,9 @@ warn_moved_away(const struct tracker *t)
  * have been lost only if the file was truncated or moved away.
  */
 static bool
-empty_file_is_accounted_for(const struct tracker *t, const struct scan *scan, const struct generation *empty)
+empty_file_is_accounted_for(const struct tracker *t, const struct dirscan *scan, const struct generation *empty)
 {
-	const struct candidate *live = scan->live, *holder = scan_find(scan, empty);
+	const struct candidate *live = scan->live, *holder = dirscan_find(scan, empty);
 
 	if (is_file_of(t, live, empty))
 		return live->file.info.size > 0;
@@ -200,7 +200,7 @@ empty_file_is_accounted_for(const struct tracker *t, const struct scan *scan, co
 }
 
 static void
-check_after_empty(struct tracker *t, const struct scan *scan, const struct generation *empty)
+check_after_empty(struct tracker *t, const struct dirscan *scan, const struct generation *empty)
 {
 	const struct candidate *first = first_rotation_since(scan, empty);
 
@@ -216,10 +216,10 @@ check_after_empty(struct tracker *t, const struct scan *scan, const struct gener
 }
 
 void
-gap_report(struct tracker *t, const struct scan *scan)
+gap_report(struct tracker *t, const struct dirscan *scan)
 {
 	const struct generation *newest = generation_newest(&t->generations);
-	const struct candidate *next = oldest_new(scan), *known = newest != NULL ? scan_find(scan, newest) : NULL;
+	const struct candidate *next = oldest_new(scan), *known = newest != NULL ? dirscan_find(scan, newest) : NULL;
 	int64_t known_ns = MAX(t->reported_ns, t->history_ns);
 
 	report_unreadable(t, scan, known_ns);

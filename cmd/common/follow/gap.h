@@ -8,11 +8,11 @@
 #ifndef GAP_H
 #define GAP_H
 
-#include "follow/scan.h"
+#include "follow/dirscan.h"
 #include "follow/tracker.h"
 
-/* Warns about log lines that may have been missed.  Call it after scan_match(), before its result is applied. */
-void	gap_report(struct tracker *t, const struct scan *scan);
+/* Warns about log lines that may have been missed.  Call it after dirscan_match(), before its result is applied. */
+void	gap_report(struct tracker *t, const struct dirscan *scan);
 /* Warns once if the log has no file left and its directory stays missing.  Call it after each directory scan. */
 void	gap_check_directory(struct tracker *t);
 

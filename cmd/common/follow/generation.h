@@ -21,7 +21,7 @@ struct generation {
 	char		*path;		/* its file's last known path; NULL until the file is found */
 	struct logfile	 file;		/* stays open for a while after it is deleted or moved away */
 	uint64_t	 read_offset;	/* next byte to read; ahead of .confirmed by unconfirmed data */
-	size_t		 candidate;	/* index of its file in the last scan; scan_find() validates it */
+	size_t		 candidate;	/* index of its file in the last scan; dirscan_find() validates it */
 	bool		 listed;	/* the last directory scan found its file */
 	bool		 sealed;	/* the file is a copy or an archive, which no writer has open */
 	bool		 gone;		/* no file holds this content any more */

@@ -25,11 +25,11 @@ struct replacement {
 };
 
 static bool
-find_replacement(struct scan *scan, struct generation *g, struct replacement *r)
+find_replacement(struct dirscan *scan, struct generation *g, struct replacement *r)
 {
 	if (g == NULL || !g->live || g->fingerprint.head.len == 0)
 		return false;
-	*r = (struct replacement){ .generation = g, .backup = scan_find(scan, g), .rewritten = scan->live };
+	*r = (struct replacement){ .generation = g, .backup = dirscan_find(scan, g), .rewritten = scan->live };
 	r->old = r->backup != NULL ? &r->backup->file : &g->file;
 	if (r->backup != NULL && (r->backup->entry->kind != LISTING_SIMILAR || r->backup->entry->former_target != 0))
 		return false;
@@ -57,9 +57,9 @@ may_be_saving(const struct logfile *old, int64_t deferred_at)
  * not have the old file open, and its backup was deleted during a scan or mistaken for an older file with that inode.
  */
 static bool
-may_reappear(const struct scan *scan, const struct generation *g, int64_t deferred_at)
+may_reappear(const struct dirscan *scan, const struct generation *g, int64_t deferred_at)
 {
-	if (g == NULL || !g->live || g->file.open || scan_find(scan, g) != NULL)
+	if (g == NULL || !g->live || g->file.open || dirscan_find(scan, g) != NULL)
 		return false;
 	for (const struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
 		if (c->file.open && fingerprint_heads_agree(&g->fingerprint, &c->fingerprint) &&
@@ -85,7 +85,7 @@ is_same_log(const struct replacement *r, uint64_t common)
 
 /* Continues reading in the new file.  The old file is tracked separately, to send only what the new one lacks. */
 static void
-continue_in_new_file(const struct scan *scan, const struct replacement *r, struct generations *generations,
+continue_in_new_file(const struct dirscan *scan, const struct replacement *r, struct generations *generations,
     uint64_t common)
 {
 	struct generation *g = r->generation, *rest = generation_append(generations);
@@ -101,8 +101,8 @@ continue_in_new_file(const struct scan *scan, const struct replacement *r, struc
 	g->file = (struct logfile){ .open = false };
 	g->path = NULL;
 	if (r->backup != NULL)
-		scan_assign(scan, r->backup, rest);
-	scan_assign(scan, r->rewritten, g);
+		dirscan_assign(scan, r->backup, rest);
+	dirscan_assign(scan, r->rewritten, g);
 	r->rewritten->is_new = false;
 }
 
@@ -140,7 +140,7 @@ warn_if_sent_again(const struct replacement *r)
 }
 
 bool
-rewrite_detect(struct scan *scan, struct generations *generations, int64_t deferred_at)
+rewrite_detect(struct dirscan *scan, struct generations *generations, int64_t deferred_at)
 {
 	struct replacement r;
 	uint64_t common;

@@ -8,13 +8,13 @@
 #ifndef REWRITE_H
 #define REWRITE_H
 
-#include "follow/scan.h"
+#include "follow/dirscan.h"
 
 /*
- * If an editor has saved the log, corrects the result of scan_match(), or warns that lines are sent again.  Returns
+ * If an editor has saved the log, corrects the result of dirscan_match(), or warns that lines are sent again.  Returns
  * false if it is too early to tell, and the caller must scan again.  `deferred_at' is the rmq_now() time at which the
  * caller first had to do so for this change, or 0.
  */
-bool	rewrite_detect(struct scan *scan, struct generations *generations, int64_t deferred_at);
+bool	rewrite_detect(struct dirscan *scan, struct generations *generations, int64_t deferred_at);
 
 #endif

@@ -68,7 +68,7 @@ text_extend(struct text *t, unsigned char byte)
 
 /* Whether this is the active log file.  If the names of a glob's matches do not show it, the last active one counts. */
 static bool
-is_live(const struct scan *scan, const struct candidate *c, const struct generations *generations)
+is_live(const struct dirscan *scan, const struct candidate *c, const struct generations *generations)
 {
 	const struct generation *newest = generation_newest(generations);
 
@@ -110,7 +110,7 @@ is_shredded(struct candidate *c)
 }
 
 void
-shred_exclude(struct scan *scan, const struct generations *generations)
+shred_exclude(struct dirscan *scan, const struct generations *generations)
 {
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
 		if (c->is_new && !c->file.compressed && !is_live(scan, c, generations) &&
@@ -123,7 +123,7 @@ shred_exclude(struct scan *scan, const struct generations *generations)
 
 /* A short file without a final delimiter is suspect too: GNU shred first overwrites a small file at its exact size. */
 bool
-shred_in_progress(const struct scan *scan, int64_t deferred_at)
+shred_in_progress(const struct dirscan *scan, int64_t deferred_at)
 {
 	if (deferred_at != 0 && (rmq_now() - deferred_at) / 1000 >= SETTLE_SECONDS)
 		return false;

@@ -9,14 +9,14 @@
 #ifndef SHRED_H
 #define SHRED_H
 
-#include "follow/scan.h"
+#include "follow/dirscan.h"
 
 /* Marks and closes the new files that hold only random bytes, so that they are not sent; never the active log file. */
-void	shred_exclude(struct scan *scan, const struct generations *generations);
+void	shred_exclude(struct dirscan *scan, const struct generations *generations);
 /*
  * Whether shred(1) may be overwriting a file right now, so that the caller must scan again.  `deferred_at' is the
  * rmq_now() time at which it first had to, or 0.
  */
-bool	shred_in_progress(const struct scan *scan, int64_t deferred_at);
+bool	shred_in_progress(const struct dirscan *scan, int64_t deferred_at);
 
 #endif

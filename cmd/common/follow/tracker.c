@@ -13,7 +13,7 @@
 
 #include "follow/gap.h"
 #include "follow/rewrite.h"
-#include "follow/scan.h"
+#include "follow/dirscan.h"
 #include "follow/shred.h"
 #include "follow/tracker.h"
 #include "tool/tool.h"
@@ -139,21 +139,21 @@ detach(struct tracker *t, struct generation *g)
 }
 
 static void
-add_generation(struct tracker *t, const struct scan *scan, struct candidate *c, bool is_history)
+add_generation(struct tracker *t, const struct dirscan *scan, struct candidate *c, bool is_history)
 {
 	struct generation *g = generation_append(&t->generations);
 
 	g->fingerprint = c->fingerprint;
 	g->seen = c->file.info;
 	g->read_offset = g->confirmed.offset = is_history ? g->seen.size : MAX(g->fingerprint.head.offset, c->sent);
-	scan_assign(scan, c, g);
+	dirscan_assign(scan, c, g);
 	t->changed = true;
 	attach(t, g, c, c == scan->live);
 }
 
 /* Whether no rotated file follows this one.  Files that the scan ignores, such as unfinished archives, do not count. */
 static bool
-is_last_generation(const struct scan *scan, const struct candidate *c)
+is_last_generation(const struct dirscan *scan, const struct candidate *c)
 {
 	while (++c < scan->candidates + scan->count && c->entry->kind == LISTING_ROTATED)
 		if (c->file.open || c->generation != NULL || c->error != 0)
@@ -163,13 +163,13 @@ is_last_generation(const struct scan *scan, const struct candidate *c)
 
 /* Whether the file's name sorts before the two oldest known rotations, and their names sort in their true order. */
 static bool
-is_named_earlier(const struct tracker *t, const struct scan *scan, const struct candidate *c)
+is_named_earlier(const struct tracker *t, const struct dirscan *scan, const struct candidate *c)
 {
 	const struct generation *first = TAILQ_FIRST(&t->generations);
 	const struct generation *next = first != NULL ? TAILQ_NEXT(first, link) : NULL;
 	const struct candidate *a, *b;
 
-	return next != NULL && (a = scan_find(scan, first)) != NULL && (b = scan_find(scan, next)) != NULL &&
+	return next != NULL && (a = dirscan_find(scan, first)) != NULL && (b = dirscan_find(scan, next)) != NULL &&
 	    listing_compare_names(c->entry, a->entry) < 0 && listing_compare_names(a->entry, b->entry) < 0;
 }
 
@@ -178,7 +178,7 @@ is_named_earlier(const struct tracker *t, const struct scan *scan, const struct 
  * the future or goes with a name that sorts before the known rotations.
  */
 static bool
-was_forgotten(const struct tracker *t, const struct scan *scan, const struct candidate *c)
+was_forgotten(const struct tracker *t, const struct dirscan *scan, const struct candidate *c)
 {
 	return t->dropped_ns > 0 && c->entry->kind == LISTING_ROTATED && c->file.info.mtime_ns <= t->dropped_ns &&
 	    (logfile_is_future(c->file.info.mtime_ns) || is_named_earlier(t, scan, c));
@@ -189,7 +189,7 @@ was_forgotten(const struct tracker *t, const struct scan *scan, const struct can
  * a newer file which is still empty.
  */
 static bool
-is_history(const struct tracker *t, const struct scan *scan, const struct candidate *c)
+is_history(const struct tracker *t, const struct dirscan *scan, const struct candidate *c)
 {
 	return !(c == scan->live && is_last_generation(scan, c)) && c->file.info.mtime_ns <= t->history_ns;
 }
@@ -199,7 +199,7 @@ is_history(const struct tracker *t, const struct scan *scan, const struct candid
  * a run without --follow.
  */
 static void
-add_new_generations(struct tracker *t, struct scan *scan)
+add_new_generations(struct tracker *t, struct dirscan *scan)
 {
 	bool past_known = false;
 
@@ -216,14 +216,14 @@ add_new_generations(struct tracker *t, struct scan *scan)
 }
 
 static void
-apply(struct tracker *t, struct scan *scan)
+apply(struct tracker *t, struct dirscan *scan)
 {
 	struct generation *g;
 
 	t->stale = false;
 	gap_report(t, scan);
 	TAILQ_FOREACH(g, &t->generations, link) {
-		struct candidate *c = scan_find(scan, g);
+		struct candidate *c = dirscan_find(scan, g);
 
 		if (c != NULL)
 			attach(t, g, c, c == scan->live);
@@ -239,14 +239,14 @@ apply(struct tracker *t, struct scan *scan)
 
 /* Checks that nothing was rotated during the scan.  Returns 0, EAGAIN if something was, or another errno value. */
 static int
-confirm_scan(struct tracker *t, struct scan *scan)
+confirm_scan(struct tracker *t, struct dirscan *scan)
 {
 	unsigned creations = t->watch.creations;
 	struct listing after;
 	int error = fileset_list(&t->set, &after, t->horizon_ns) ? 0 : errno;
 
 	tracker_read_events(t);
-	if (error == 0 && (t->watch.creations != creations || !scan_is_consistent(scan, &after)))
+	if (error == 0 && (t->watch.creations != creations || !dirscan_is_consistent(scan, &after)))
 		error = EAGAIN;
 	listing_free(&after);
 	return error;
@@ -256,15 +256,15 @@ confirm_scan(struct tracker *t, struct scan *scan)
 static int
 reconcile(struct tracker *t)
 {
-	struct scan scan;
-	int error = scan_open(&scan, &t->listing) ? 0 : errno;
+	struct dirscan scan;
+	int error = dirscan_open(&scan, &t->listing) ? 0 : errno;
 
 	if (error == 0) {
-		scan_match(&scan, &t->generations);
+		dirscan_match(&scan, &t->generations);
 		error = confirm_scan(t, &scan);
 	}
 	if (error == 0 && (shred_in_progress(&scan, t->deferred_at) ||
-	    scan_awaits_archive(&scan, &t->generations, t->deferred_at) ||
+	    dirscan_awaits_archive(&scan, &t->generations, t->deferred_at) ||
 	    !rewrite_detect(&scan, &t->generations, t->deferred_at))) {
 		error = EAGAIN;
 		t->deferred_at = t->deferred_at != 0 ? t->deferred_at : rmq_now();
@@ -274,7 +274,7 @@ reconcile(struct tracker *t)
 		apply(t, &scan);
 		t->changed = fileset_update(&t->set, &t->listing) || t->changed;
 	}
-	scan_close(&scan);
+	dirscan_close(&scan);
 	return error;
 }
 

@@ -93,19 +93,19 @@ skips_the_old_file_if_the_new_one_grows_during_the_scan(void **state)
 	struct tracker t;
 	struct generation *g = read_2000_lines(&t);
 	struct listing listing;
-	struct scan scan;
+	struct dirscan scan;
 
 	(void)state;
 	assert_int_equal(rename("app.log", "app.log~"), 0);
 	append_lines(1, 1000);
 	assert_true(fileset_list(&t.set, &listing, 0));
-	assert_true(scan_open(&scan, &listing));
+	assert_true(dirscan_open(&scan, &listing));
 	append_lines(1001, 2001);
-	scan_match(&scan, &t.generations);
+	dirscan_match(&scan, &t.generations);
 	assert_true(rewrite_detect(&scan, &t.generations, 0));
 	assert_ptr_equal(scan.live->generation, g);
 	assert_int_equal(TAILQ_FIRST(&t.generations)->read_offset, g->read_offset);
-	scan_close(&scan);
+	dirscan_close(&scan);
 	listing_free(&listing);
 	tracker_free(&t);
 	assert_int_equal(unlink("app.log") | unlink("app.log~"), 0);

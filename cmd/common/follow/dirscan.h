@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * scan - decides which listed file holds which known generation of the log, and which files are new
+ * dirscan - decides which listed file holds which known generation of the log, and which files are new
  *
  * Files are renamed, copied and truncated while they are examined, so the caller applies the result only if
- * scan_is_consistent() says so afterwards.
+ * dirscan_is_consistent() says so afterwards.
  */
-#ifndef SCAN_H
-#define SCAN_H
+#ifndef DIRSCAN_H
+#define DIRSCAN_H
 
 #include "follow/generation.h"
 #include "follow/listing.h"
@@ -28,30 +28,30 @@ struct candidate {
 	bool		 is_new;	/* the file holds log content that we have not seen before */
 };
 
-struct scan {
+struct dirscan {
 	const struct listing *listing;
 	struct candidate *candidates;	/* in the order of the listing */
 	size_t		 count;
 	struct candidate **by_inode, **by_path;	/* the candidates, sorted for bsearch() */
-	/* The file that the log is being written to, or NULL.  If no name shows it, scan_match() picks the newest. */
+	/* The file that the log is being written to, or NULL.  If no name tells, dirscan_match() picks the newest. */
 	struct candidate *live;
 };
 
 /*
  * Opens the listed files.  On failure, returns false and sets errno, to EAGAIN if the listing is out of date.  Call
- * scan_close() in either case.
+ * dirscan_close() in either case.
  */
-bool	scan_open(struct scan *scan, const struct listing *listing);
-void	scan_match(struct scan *scan, struct generations *generations);
+bool	dirscan_open(struct dirscan *scan, const struct listing *listing);
+void	dirscan_match(struct dirscan *scan, struct generations *generations);
 /*
  * Whether log content that is in no file may be in an archive that is still being written, so that the caller must scan
  * again.  `deferred_at' is the rmq_now() time at which it first had to, or 0.
  */
-bool	scan_awaits_archive(const struct scan *scan, const struct generations *generations, int64_t deferred_at);
-bool	scan_is_consistent(struct scan *scan, const struct listing *after);
-void	scan_assign(const struct scan *scan, struct candidate *candidate, struct generation *generation);
+bool	dirscan_awaits_archive(const struct dirscan *scan, const struct generations *generations, int64_t deferred_at);
+bool	dirscan_is_consistent(struct dirscan *scan, const struct listing *after);
+void	dirscan_assign(const struct dirscan *scan, struct candidate *candidate, struct generation *generation);
 /* Returns the file that was matched with this log generation, or NULL. */
-struct candidate *scan_find(const struct scan *scan, const struct generation *generation);
-void	scan_close(struct scan *scan);
+struct candidate *dirscan_find(const struct dirscan *scan, const struct generation *generation);
+void	dirscan_close(struct dirscan *scan);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See scan.h. */
+/* See dirscan.h. */
 
 #include <ctype.h>
 #include <errno.h>
@@ -10,7 +10,7 @@
 
 #include <rmq.h>
 
-#include "follow/scan.h"
+#include "follow/dirscan.h"
 #include "follow/shred.h"
 
 enum {
@@ -21,7 +21,7 @@ enum {
 
 /* The format is detected from the content: logrotate names any compressor's output .gz, and svlogd adds no suffix. */
 static bool
-open_file(const struct scan *scan, struct candidate *c)
+open_file(const struct dirscan *scan, struct candidate *c)
 {
 	if (!logfile_open(&c->file, c->entry->path))
 		return false;
@@ -34,7 +34,7 @@ open_file(const struct scan *scan, struct candidate *c)
 }
 
 static bool
-open_candidate(const struct scan *scan, struct candidate *c)
+open_candidate(const struct dirscan *scan, struct candidate *c)
 {
 	if (!open_file(scan, c) || !fingerprint_extend(&c->fingerprint, &c->file))
 		c->error = errno;
@@ -68,7 +68,7 @@ compare_paths(const void *left, const void *right)
 typedef int comparison(const void *left, const void *right);
 
 static struct candidate **
-build_index(const struct scan *scan, comparison *compare)
+build_index(const struct dirscan *scan, comparison *compare)
 {
 	struct candidate **index = calloc(scan->count + 1, sizeof(struct candidate *));
 
@@ -81,7 +81,7 @@ build_index(const struct scan *scan, comparison *compare)
 }
 
 static struct candidate *
-search_index(const struct scan *scan, struct candidate **index, comparison *compare, struct listing_entry wanted)
+search_index(const struct dirscan *scan, struct candidate **index, comparison *compare, struct listing_entry wanted)
 {
 	const struct candidate *key = &(struct candidate){ .entry = &wanted };
 	struct candidate **found = bsearch(&key, index, scan->count, sizeof(struct candidate *), compare);
@@ -90,7 +90,7 @@ search_index(const struct scan *scan, struct candidate **index, comparison *comp
 }
 
 static struct candidate *
-find_path(const struct scan *scan, char *path)
+find_path(const struct dirscan *scan, char *path)
 {
 	return search_index(scan, scan->by_path, compare_paths, (struct listing_entry){ .path = path });
 }
@@ -113,7 +113,7 @@ ignore_if_unfinished(struct candidate *archive, const struct candidate *input)
 
 /* Logback renames its log to NAME<digits>.tmp, and compresses that to NAME.gz. */
 static void
-ignore_archive_of_temporary(const struct scan *scan, const struct candidate *input, const char *stem)
+ignore_archive_of_temporary(const struct dirscan *scan, const struct candidate *input, const char *stem)
 {
 	char path[PATH_MAX + sizeof ".gz"];
 	int len = (int)strlen(stem);
@@ -130,7 +130,7 @@ ignore_archive_of_temporary(const struct scan *scan, const struct candidate *inp
 
 /* Ignores archives that are still being written.  A temporary file with plain text is not one, and stays in the log. */
 static void
-ignore_unfinished_archives(struct scan *scan)
+ignore_unfinished_archives(struct dirscan *scan)
 {
 	char path[PATH_MAX];
 
@@ -147,9 +147,9 @@ ignore_unfinished_archives(struct scan *scan)
 
 /* The active log file is opened first: if copytruncate has already truncated it, its copy is then complete. */
 bool
-scan_open(struct scan *scan, const struct listing *listing)
+dirscan_open(struct dirscan *scan, const struct listing *listing)
 {
-	*scan = (struct scan){ .listing = listing };
+	*scan = (struct dirscan){ .listing = listing };
 	if ((scan->candidates = calloc(listing->count + 1, sizeof scan->candidates[0])) == NULL)
 		return false;
 	scan->count = listing->count;
@@ -276,7 +276,7 @@ holds_earlier_generation(const struct candidate *c, const struct generation *g)
  * for a short log file that was deleted, since a later one may begin with the same text.
  */
 static bool
-is_later_rotation(const struct scan *scan, const struct generation *g, const struct candidate *c)
+is_later_rotation(const struct dirscan *scan, const struct generation *g, const struct candidate *c)
 {
 	if (g->live || !may_have_moved(g, c) || fingerprint_end(&g->fingerprint) > MAX_BANNER_BYTES ||
 	    c->entry->kind != LISTING_ROTATED)
@@ -295,23 +295,23 @@ struct match_rule {
 };
 
 static struct candidate *
-find_inode(const struct scan *scan, const struct generation *g)
+find_inode(const struct dirscan *scan, const struct generation *g)
 {
 	return search_index(scan, scan->by_inode, compare_inodes, (struct listing_entry){ .info = g->seen });
 }
 
 static void
-match_generation(struct scan *scan, struct generation *g, const struct match_rule *rule)
+match_generation(struct dirscan *scan, struct generation *g, const struct match_rule *rule)
 {
 	struct candidate *c;
 
-	if (g->gone || scan_find(scan, g) != NULL)
+	if (g->gone || dirscan_find(scan, g) != NULL)
 		return;
 	if ((c = rule->same_inode ? find_inode(scan, g) : scan->candidates) == NULL)
 		return;
 	for (size_t left = rule->same_inode ? 1 : scan->count; left > 0; left--, c++)
 		if (c->generation == NULL && c->file.open && rule->holds(g, c) && !is_later_rotation(scan, g, c)) {
-			scan_assign(scan, c, g);
+			dirscan_assign(scan, c, g);
 			return;
 		}
 }
@@ -346,7 +346,7 @@ may_be_copy_of_live(const struct candidate *c, const struct candidate *live)
 
 /* Whether the file is a copy whose original is not truncated or deleted yet.  Sending it would duplicate lines. */
 static bool
-is_pending_copy(const struct scan *scan, struct candidate *c)
+is_pending_copy(const struct dirscan *scan, struct candidate *c)
 {
 	for (size_t i = scan->count; i > 0 && scan->candidates[i - 1].entry->kind != LISTING_ROTATED; i--) {
 		struct candidate *other = &scan->candidates[i - 1];
@@ -364,10 +364,10 @@ is_pending_copy(const struct scan *scan, struct candidate *c)
  * written to later.
  */
 static struct candidate *
-newest_generation(const struct scan *scan, const struct generations *generations)
+newest_generation(const struct dirscan *scan, const struct generations *generations)
 {
 	const struct generation *last = generation_newest(generations);
-	struct candidate *newest = last != NULL ? scan_find(scan, last) : NULL;
+	struct candidate *newest = last != NULL ? dirscan_find(scan, last) : NULL;
 
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++)
 		if (c->is_new)
@@ -377,7 +377,7 @@ newest_generation(const struct scan *scan, const struct generations *generations
 
 /* The rules are tried from the strongest evidence to the weakest, since several files may have the same content. */
 void
-scan_match(struct scan *scan, struct generations *generations)
+dirscan_match(struct dirscan *scan, struct generations *generations)
 {
 	static const struct match_rule rules[] = { { is_same_file, true }, { is_unmodified_copy, false },
 	    { is_full_copy, false }, { is_short_copy, false }, { was_empty, true } };
@@ -407,7 +407,7 @@ scan_match(struct scan *scan, struct generations *generations)
 
 /* Older kubelets delete the uncompressed file before they write the end of its archive. */
 bool
-scan_awaits_archive(const struct scan *scan, const struct generations *generations, int64_t deferred_at)
+dirscan_awaits_archive(const struct dirscan *scan, const struct generations *generations, int64_t deferred_at)
 {
 	const struct generation *g;
 
@@ -417,7 +417,7 @@ scan_awaits_archive(const struct scan *scan, const struct generations *generatio
 		if (!c->is_new || !c->file.compressed)
 			continue;
 		TAILQ_FOREACH(g, generations, link)
-			if (!g->gone && scan_find(scan, g) == NULL &&
+			if (!g->gone && dirscan_find(scan, g) == NULL &&
 			    fingerprint_heads_agree(&g->fingerprint, &c->fingerprint) &&
 			    time(NULL) - c->file.info.mtime_ns / NS_PER_SECOND < MAX_FLUSH_DELAY)
 				return true;
@@ -426,7 +426,7 @@ scan_awaits_archive(const struct scan *scan, const struct generations *generatio
 }
 
 bool
-scan_is_consistent(struct scan *scan, const struct listing *after)
+dirscan_is_consistent(struct dirscan *scan, const struct listing *after)
 {
 	struct candidate *live = scan->live;
 	uint64_t size;
@@ -441,14 +441,14 @@ scan_is_consistent(struct scan *scan, const struct listing *after)
 }
 
 void
-scan_assign(const struct scan *scan, struct candidate *candidate, struct generation *generation)
+dirscan_assign(const struct dirscan *scan, struct candidate *candidate, struct generation *generation)
 {
 	candidate->generation = generation;
 	generation->candidate = (size_t)(candidate - scan->candidates);
 }
 
 struct candidate *
-scan_find(const struct scan *scan, const struct generation *generation)
+dirscan_find(const struct dirscan *scan, const struct generation *generation)
 {
 	size_t i = generation->candidate;
 
@@ -456,7 +456,7 @@ scan_find(const struct scan *scan, const struct generation *generation)
 }
 
 void
-scan_close(struct scan *scan)
+dirscan_close(struct dirscan *scan)
 {
 	for (size_t i = 0; i < scan->count; i++)
 		logfile_close(&scan->candidates[i].file);
