@@ -53,8 +53,9 @@ may_be_saving(const struct logfile *old, int64_t deferred_at)
 }
 
 /*
- * Whether the log's content is in no file only because an editor is still writing the new one.  That happens if we did
- * not have the old file open, and its backup was deleted during a scan or mistaken for an older file with that inode.
+ * Whether a live generation that matches no file may match one soon, because an editor is still saving the log: a file
+ * that has just changed begins with the same bytes.  The old file cannot help here.  We do not have it open, and the
+ * editor's backup of it was deleted during the scan, or was taken for an older file that once had its inode.
  */
 static bool
 may_reappear(const struct dirscan *scan, const struct generation *g, int64_t deferred_at)
