@@ -22,7 +22,8 @@
 
 static opt_set set_origin, set_discard, set_target_url;
 
-static struct move_plan plan = { .count = -1 };
+static struct match_list filters;
+static struct move_plan plan = { .filters = &filters, .count = -1 };
 static struct urls target_urls;
 
 static const struct opt options[] = {
@@ -44,9 +45,9 @@ static const struct opt options[] = {
 	{ 'c', "count", "N", opt_number, &plan.count, "stop after N messages", .min = 1, .max = INT64_MAX,
 	    .common = true },
 	{ 'n', NULL, "N", opt_number, &plan.count, .ours = "-c", .min = 1, .max = INT64_MAX },
-	{ 0, "filter", "EXPR", match_add, &plan.filters,
+	{ 0, "filter", "EXPR", match_add, &filters,
 	    "move only messages that meet a condition, such as NAME=VALUE or '.path>N'", .many = true, .common = true },
-	MATCH_SYNONYMS(&plan.filters),
+	MATCH_SYNONYMS(&filters),
 	{ 0, "dry-run", NULL, opt_flag, &plan.dry_run, "print what would go where, and move nothing",
 	    .common = true },
 	{ 0, "long", NULL, opt_flag, &plan.detailed, "with --dry-run, show each message in full" },

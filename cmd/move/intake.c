@@ -122,11 +122,11 @@ passes_filters(struct mover *m, const struct rmq_delivery *d)
 	struct rmq_properties p;
 	struct rmq_error error;
 
-	if (m->plan->filters.count == 0 || !rmq_decode_properties(m->from, d, &p, &error))
+	if (m->plan->filters->count == 0 || !rmq_decode_properties(m->from, d, &p, &error))
 		return true;
 	if (memory_is_full(MEMORY_UNDECIDED, in->deferred_bytes) || is_stopping(m))
-		return match_all(&m->plan->filters, &p, d);
-	if ((result = match_or_defer(&m->plan->filters, &p, d)) == MATCH_DEFERRED) {
+		return match_all(m->plan->filters, &p, d);
+	if ((result = match_or_defer(m->plan->filters, &p, d)) == MATCH_DEFERRED) {
 		struct waiting *w = new_waiting(d);
 
 		in->deferred_bytes += d->properties.len + d->body.len;
@@ -163,7 +163,7 @@ static bool
 is_selected(struct mover *m, const struct rmq_delivery *d)
 {
 	bool selected = passes_filters(m, d);
-	size_t found = match_fields_found(&m->plan->filters);
+	size_t found = match_fields_found(m->plan->filters);
 
 	if (found > m->intake->fields_found)
 		flush_deferred(m, true);

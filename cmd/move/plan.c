@@ -33,7 +33,7 @@ plan_routes_each(const struct move_plan *plan)
 bool
 plan_selects(const struct move_plan *plan)
 {
-	return plan->filters.count > 0 || hooks_options()->judge != NULL;
+	return plan->filters->count > 0 || hooks_options()->judge != NULL;
 }
 
 bool

@@ -23,7 +23,7 @@ struct move_plan {
 	struct selector	*exchange_from, *routing_key_from;	/* message fields that name the target, or NULL */
 	int		 origin;	/* --to-origin, as an enum move_origin */
 	enum route	 route;		/* with ROUTE_YES, an unroutable message stays in the source */
-	struct match_list filters;
+	struct match_list *filters;
 	bool		 dry_run;
 	bool		 detailed;	/* --long: a dry run shows each message in detail */
 	bool		 discard;	/* --discard: selected messages are acknowledged and not published */

@@ -33,7 +33,7 @@ collect_facts(struct mover *m, const struct rmq_error *from)
 	    .redelivered = m->source_link.repeated };
 
 	f.left_out = m->scan.rest->ready > 0 || browse_progress(m->scan.browse, 0).gave_up ||
-	    match_was_undecided(&m->plan->filters) || empty_is_owed(&m->empty, &m->source_link);
+	    match_was_undecided(m->plan->filters) || empty_is_owed(&m->empty, &m->source_link);
 	f.same_error = f.publishes && strcmp(from->text, rmq_error(m->to->session)->text) == 0;
 	f.rerouted = f.publishes ? rmq_counts(m->to->session).repeated : 0;
 	f.target_status = target_finish(m->to);
@@ -163,7 +163,7 @@ move_report(struct mover *m, const struct rmq_error *from)
 
 	report_failures(m, &f, v.reports, from);
 	report_doubts(m, &f, &v);
-	match_report(&m->plan->filters);
+	match_report(m->plan->filters);
 	scan_report(&m->scan, plan_selects(m->plan) ? SCAN_SELECTS : m->plan->dry_run ? SCAN_SHOWS : SCAN_TAKES);
 	summarize(m, &v);
 	free(m->ledger.ring);

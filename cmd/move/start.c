@@ -31,7 +31,7 @@ choose_prefetch(const struct move_plan *plan)
 		prefetch = plan->count;
 	if (!plan_leaves_messages(plan) && rate_in_hand(plan->rate) < prefetch)
 		prefetch = rate_in_hand(plan->rate);
-	return (struct browse_config){ .queues = &plan->source, .nqueues = 1, .filters = plan->filters.count > 0,
+	return (struct browse_config){ .queues = &plan->source, .nqueues = 1, .filters = plan->filters->count > 0,
 	    .limit = (uint64_t)(scans ? limit : prefetch), .prefetch = (uint16_t)prefetch,
 	    .fixed = !scans && plan->prefetch > 0 };
 }
@@ -81,7 +81,7 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 	struct browse_config window;
 	struct rmq_config config;
 
-	match_prepare(&plan->filters, !plan->discard ? MATCH_MOVE :
+	match_prepare(plan->filters, !plan->discard ? MATCH_MOVE :
 	    plan->dry_run ? MATCH_DELETE_DRY_RUN : MATCH_DELETE);
 	window = choose_prefetch(plan);
 	plan->talk = connect_verbose || isatty(STDERR_FILENO);

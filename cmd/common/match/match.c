@@ -11,9 +11,6 @@
 #include "match/redirect.h"
 #include "tool/tool.h"
 
-static bool			 any_selected;
-static const struct condition	*mistaken_regex;	/* would have selected a message as a regular expression */
-
 const char *
 match_add(const struct opt *o, char *arg)
 {
@@ -70,19 +67,19 @@ awaits_field(const struct condition *c)
 
 /* For a false condition.  Once the warning of match_report() is settled, this no longer examines the text. */
 static bool
-holds_as_regex(struct condition *c, struct rmq_bytes text)
+holds_as_meant(const struct match_list *list, struct condition *c, struct rmq_bytes text)
 {
 	const char *pattern = c->operand.text.data;
 
-	return !any_selected && mistaken_regex == NULL && !c->negated && pattern != NULL &&
+	return !list->any_selected && list->mistaken == NULL && !c->negated && pattern != NULL &&
 	    (*pattern == '^' || strstr(pattern, ".*") != NULL) && dialect_matches(c, text, &c->spelling);
 }
 
 static enum match_result
-evaluate(const struct match_list *list, const struct rmq_properties *p, const struct rmq_delivery *d, bool may_defer)
+evaluate(struct match_list *list, const struct rmq_properties *p, const struct rmq_delivery *d, bool may_defer)
 {
 	enum condition_verdict overall = CONDITION_TRUE, verdict;
-	struct condition *undecided = NULL, *regex = NULL;
+	struct condition *undecided = NULL, *mistaken = NULL;
 	struct selector_value value;
 
 	for (size_t i = 0; i < list->count; i++) {
@@ -91,18 +88,18 @@ evaluate(const struct match_list *list, const struct rmq_properties *p, const st
 		    !awaits_field(list->items[i]))
 			continue;
 		verdict = condition_evaluate(list->items[i], p, d, &value);
-		if (verdict == CONDITION_FALSE && holds_as_regex(list->items[i], value.text)) {
-			regex = list->items[i];
+		if (verdict == CONDITION_FALSE && holds_as_meant(list, list->items[i], value.text)) {
+			mistaken = list->items[i];
 		} else if (verdict != CONDITION_TRUE && overall != CONDITION_FALSE) {
 			overall = verdict;
 			undecided = verdict != CONDITION_FALSE ? list->items[i] : NULL;
 		}
 	}
-	if (regex != NULL) {
-		mistaken_regex = overall == CONDITION_TRUE ? regex : NULL;
+	if (mistaken != NULL) {
+		list->mistaken = overall == CONDITION_TRUE ? mistaken : NULL;
 		return MATCH_NO;
 	}
-	any_selected |= overall == CONDITION_TRUE;
+	list->any_selected |= overall == CONDITION_TRUE;
 	if (undecided != NULL && may_defer && overall == CONDITION_MISSPELT && awaits_field(undecided))
 		return MATCH_DEFERRED;
 	if (undecided != NULL)
@@ -111,13 +108,13 @@ evaluate(const struct match_list *list, const struct rmq_properties *p, const st
 }
 
 bool
-match_all(const struct match_list *list, const struct rmq_properties *p, const struct rmq_delivery *d)
+match_all(struct match_list *list, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
 	return evaluate(list, p, d, false) == MATCH_YES;
 }
 
 enum match_result
-match_or_defer(const struct match_list *list, const struct rmq_properties *p, const struct rmq_delivery *d)
+match_or_defer(struct match_list *list, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
 	return evaluate(list, p, d, true);
 }
@@ -144,11 +141,11 @@ match_was_undecided(const struct match_list *list)
 void
 match_report(const struct match_list *list)
 {
-	const struct condition *c = mistaken_regex;
+	const struct condition *c = list->mistaken;
 
 	for (size_t i = 0; i < list->count; i++)
 		condition_report(list->items[i]);
-	if (c != NULL && !any_selected)
+	if (c != NULL && !list->any_selected)
 		tool_warn("warning: nothing was selected, because '%s' matches '%s' only as %s%s", c->selector.name,
 		    c->operand.text.data, c->spelling.data, c->deletes ? ", first with --dry-run" : "");
 }

@@ -13,6 +13,9 @@ struct match_list {
 	struct condition **items;
 	size_t		 count;
 	bool		 has_synonym;	/* a condition came from --grep or --body-json instead of --filter */
+	bool		 any_selected;	/* some message has met all conditions */
+	/* A condition that would have selected a message as another kind of pattern (see dialect.h), or NULL. */
+	const struct condition *mistaken;
 };
 
 /* What the program does with selected messages.  A dry run selects exactly what the real deletion would. */
@@ -30,20 +33,20 @@ void	match_prepare(const struct match_list *list, enum match_action action);
  * True if every condition holds.  A message on which one cannot be decided is not selected; the first such message
  * causes a warning.  The properties are NULL if they could not be decoded.
  */
-bool	match_all(const struct match_list *list, const struct rmq_properties *properties,
+bool	match_all(struct match_list *list, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
 /*
  * MATCH_DEFERRED: a field is missing, and its name counts as a possible typing error until some later message has it.
  * match_or_defer() returns that without a warning, and is otherwise like match_all().
  */
 enum match_result { MATCH_NO, MATCH_YES, MATCH_DEFERRED };
-enum match_result match_or_defer(const struct match_list *list, const struct rmq_properties *properties,
+enum match_result match_or_defer(struct match_list *list, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
 /* Counts the conditions whose field some message has had.  When it grows, test MATCH_DEFERRED messages again. */
 size_t	match_fields_found(const struct match_list *list);
 /* Whether a message was skipped because a condition could not be decided for it. */
 bool	match_was_undecided(const struct match_list *list);
-/* At the end of a run: warns of fields that never matched in name or type, and of a mistaken regular expression. */
+/* At the end of a run: warns of fields that never matched in name or type, and of a mistaken pattern. */
 void	match_report(const struct match_list *list);
 
 #endif
