@@ -12,6 +12,7 @@
 #include "tool/encoding.h"
 
 static const char regex_or_topic[] = "a regular expression or topic pattern; use ";
+static const char case_flag[] = "(?i)";
 
 /* Appends the text, except a wildcard "*" after another. */
 static void
@@ -37,7 +38,10 @@ suggest(const struct condition *c, const char *introduction, const struct rmq_bu
 	rmq_buffer_free(&filter);
 }
 
-/* As "#" also stands for no word, "a.#" becomes both "a" and "a.*".  Any other "#" absorbs the dots beside it. */
+/*
+ * Reads the operand as a topic pattern, such as "order.#".  As "#" also stands for no word, that one becomes both
+ * "order" and "order.*".  Any other "#" absorbs the dots beside it.
+ */
 static bool
 matches_as_topic(const struct condition *c, struct rmq_bytes key, struct rmq_buffer *spelling)
 {
@@ -143,7 +147,7 @@ ignore_case(struct rmq_buffer *glob)
 	rmq_buffer_free(&exact);
 }
 
-/* Whether the pattern has alternatives that each have a "*" and a letter, unlike "*|ERROR|*". */
+/* Example: "*order*|*invoice*".  Each alternative needs a "*" and a letter, unlike those of "*|ERROR|*". */
 static bool
 is_glob_list(const char *pattern)
 {
@@ -166,23 +170,59 @@ has_glob_star(const char *pattern)
 	return false;
 }
 
+/* Examples: "^order", "order$". */
+static bool
+is_anchored(const char *pattern)
+{
+	return (*pattern == '^' && pattern[1] != '\0') || ends_with_anchor(pattern, strlen(pattern));
+}
+
+/* Example: "(?i)order". */
+static bool
+has_case_flag(const char *pattern)
+{
+	return strncmp(pattern, case_flag, strlen(case_flag)) == 0;
+}
+
+/* Examples: ".*order"; "ord.*new" unless it is negated; "order.*" only for the body, as it is a usual glob for keys. */
+static bool
+has_regex_star(const struct condition *c, const char *pattern)
+{
+	const char *star = strstr(pattern, ".*");
+
+	if (star == pattern && star[2] != '\0')
+		return true;
+	if (star == NULL || has_glob_star(pattern))
+		return false;
+	return c->selector.kind == SELECTOR_BODY || (!c->negated && is_letter(star[2]));
+}
+
+/* Example: "order|invoice".  `is_regex' says that there is other evidence, which "a=1|b=2" and "a*|b*" need. */
+static bool
+is_alternation(const char *pattern, bool is_regex)
+{
+	const char *last = strrchr(pattern, '|');
+
+	if (last == NULL || *pattern == '|' || last[1] == '\0' || strstr(pattern, "||") != NULL)
+		return false;
+	if (has_glob_star(pattern))
+		return is_regex && is_glob_list(pattern);
+	return is_regex || strpbrk(pattern, "?[{\"=&") == NULL;
+}
+
 static bool
 matches_as_regex(const struct condition *c, struct rmq_bytes text, struct rmq_buffer *spelling)
 {
-	bool any_case = strncmp(c->operand.text.data, "(?i)", strlen("(?i)")) == 0;
-	const char *at = c->operand.text.data + (any_case ? strlen("(?i)") : 0), *end = at + strlen(at);
+	bool any_case = has_case_flag(c->operand.text.data), matches = false;
+	const char *at = c->operand.text.data + (any_case ? strlen(case_flag) : 0), *end = at + strlen(at);
+	bool is_regex = any_case || is_anchored(at) || has_regex_star(c, at), splits = is_alternation(at, is_regex);
+	bool whole = c->test == TEST_EQUAL && !is_anchored(at);
 	struct rmq_bytes line = { encoding_line_length(text.data, text.len), text.data };
-	bool anchored = (*at == '^' && at[1] != '\0') || ends_with_anchor(at, strlen(at)), matches = false;
-	const char *dot_star = strstr(at, ".*");
-	bool is_regex = anchored || any_case || (dot_star == at && at[2] != '\0') || (dot_star != NULL &&
-	    !has_glob_star(at) && (c->selector.kind == SELECTOR_BODY || (!c->negated && is_letter(dot_star[2]))));
-	bool splits = strchr(at, '|') != NULL && *at != '|' && end[-1] != '|' && strstr(at, "||") == NULL &&
-	    (has_glob_star(at) ? is_regex && is_glob_list(at) : is_regex || strpbrk(at, "?[{\"=&") == NULL);
 	struct rmq_buffer glob = { 0 };
 
 	for (size_t len; (is_regex || splits) && at < end; at += len + 1) {
 		len = strcspn(at, splits ? "|" : "");
-		translate(at, len, c->test == TEST_EQUAL && !anchored, is_regex, c->negated, &glob);
+		translate(at, len, whole, is_regex, c->negated, &glob);
 		if (any_case)
 			ignore_case(&glob);
 		matches = matches || compare_glob(line, glob.data);
@@ -193,13 +233,22 @@ matches_as_regex(const struct condition *c, struct rmq_bytes text, struct rmq_bu
 	return matches;
 }
 
-/* Recognizes "*order*|*invoice*", also with blanks or in "@(...)", and "order*" after "!=". */
+/* Example: type!=order* for type!~order*. */
+static bool
+is_glob_in_equality(const struct condition *c)
+{
+	const struct rmq_buffer *operand = &c->operand.text;
+
+	return c->test == TEST_EQUAL && c->negated && has_letter(operand->data) &&
+	    operand->data[operand->len - 1] == '*';
+}
+
+/* A list of globs may have blanks, and be enclosed in "(...)" or "@(...)". */
 static bool
 matches_as_globs(const struct condition *c, struct rmq_bytes text, struct rmq_buffer *spelling)
 {
 	const char *at = c->operand.text.data, *end = at + strlen(at);
-	bool is_glob = c->test == TEST_EQUAL && c->negated && has_letter(at) && end[-1] == '*';
-	bool splits = is_glob_list(at), matches = false;
+	bool is_glob = is_glob_in_equality(c), splits = is_glob_list(at), matches = false;
 	bool enclosed = splits && at[*at == '@'] == '(' && end[-1] == ')';
 	struct rmq_buffer glob = { 0 };
 
