@@ -2,6 +2,7 @@
 /* See change.h. */
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "match/selector.h"
 #include "message/properties.h"
@@ -19,6 +20,17 @@ const struct opt opt_unset[] = {
 	{ 0 }
 };
 
+static void
+warn_of_comma(const char *name)
+{
+	static bool warned;
+
+	if (warned || strchr(name, ',') == NULL || !tool_has_terminal())
+		return;
+	tool_warn("warning: --unset takes '%s' as one name; to remove several, repeat the option", name);
+	warned = true;
+}
+
 static const char *
 add_unset(const struct opt *o, char *arg)
 {
@@ -29,6 +41,7 @@ add_unset(const struct opt *o, char *arg)
 	if (more == NULL)
 		return opt_no_memory;
 	gone = more;
+	warn_of_comma(arg);
 	selector_init_nested(&gone[ngone], arg);
 	wrong = field_find(&gone[ngone].field, arg);
 	if (wrong == NULL && !field_can_go(&gone[ngone].field))

@@ -2,11 +2,14 @@
 /* See intake.h. */
 #include <sys/queue.h>
 
+#include <ctype.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "match/hooks.h"
 #include "move/intake.h"
 #include "settle/duplicate.h"
+#include "tool/encoding.h"
 #include "tool/memory.h"
 #include "tool/tool.h"
 
@@ -192,6 +195,25 @@ intake_add(struct mover *m, const struct rmq_delivery *d)
 	return admitted || !browse_progress(m->scan.browse, 0).complete;
 }
 
+/* Whether the text has the word null, once or more, and otherwise only white space. */
+static bool
+is_only_null(struct rmq_bytes text)
+{
+	const char *bytes = text.data;
+	bool found = false;
+
+	for (size_t i = encoding_bom_length(bytes, text.len); i < text.len; i++) {
+		if (isspace((unsigned char)bytes[i]))
+			continue;
+		if (text.len - i < strlen("null") || memcmp(bytes + i, "null", strlen("null")) != 0)
+			return false;
+		i += strlen("null") - 1;
+		found = true;
+	}
+	return found;
+}
+
+/* jq prints null for a missing field, and exits with 0; a copy with that body would lose the message. */
 static void
 finish_commands(struct mover *m)
 {
@@ -199,7 +221,10 @@ finish_commands(struct mover *m)
 
 	if (is_stopping(m) || !hooks_next(m->intake->hooks, m->from, &result))
 		return;
-	if (result.outcome == HOOKS_SELECTED) {
+	if (result.outcome == HOOKS_SELECTED && is_only_null(result.body) && !is_only_null(result.delivery.body)) {
+		move_ledger_hold(&m->ledger, STAY_UNTRANSFORMED);
+		tool_warn("cannot transform a message: the command printed only null");
+	} else if (result.outcome == HOOKS_SELECTED) {
 		result.delivery.body = result.body;
 		move_take(m, &result.delivery);
 	} else if (result.outcome == HOOKS_SKIPPED) {

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "connect/version.h"
+#include "match/explicit.h"
 #include "message/name.h"
 #include "message/origin.h"
 #include "message/republish.h"
@@ -73,7 +74,7 @@ name_from(struct rmq_bytes *name, char storage[NAME_BYTES], struct selector *fro
 	if (from == NULL)
 		return MOVE_IT;
 	value = selector_get(from, &l->properties, d);
-	if (value.kind != SELECTED_STRING && value.kind != SELECTED_SCALAR)
+	if ((value.kind != SELECTED_STRING && value.kind != SELECTED_SCALAR) || explicit_is_null(value))
 		return MOVE_NOWHERE;
 	if (value.text.len > NAME_BYTES || !rmq_utf8(value.text)) {
 		rmq_fail(error, RMQ_BAD_RECORD, 0, "field '%s' is not UTF-8 of at most %d bytes", from->name,
