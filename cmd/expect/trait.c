@@ -159,7 +159,7 @@ look_at_condition(const struct trait *t, const struct arrival *a, struct feature
 
 	f->verdict = verdict;
 	if (verdict == CONDITION_FALSE && !t->condition->negated &&
-	    dialect_matches(t->condition, value.text, &t->condition->spelling))
+	    dialect_matches(t->condition, &value, &t->condition->spelling))
 		f->verdict = CONDITION_DIALECT;
 	if (value.text.data == NULL)
 		value.text = rmq_bytes(value.kind == SELECTED_NOT_JSON ? "(the body is not JSON)" : "(absent)");

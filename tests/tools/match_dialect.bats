@@ -36,6 +36,8 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 		body!~(?i)^ORD --filter 'body!~[Oo][Rr][Dd]*'
 		body!~*order*|*invoice* a list of globs; use --filter 'body!~*order*' --filter 'body!~*invoice*'
 		type!=order* a glob; use --filter 'type!~order*'
+		type!=invoice,order.new a list; use --filter 'type!=invoice' --filter 'type!=order.new'
+		type!={invoice,order*} a list; use --filter 'type!=invoice' --filter 'type!~order*'
 	END
 }
 
@@ -64,6 +66,27 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 	run -0 receive -q "$q" --peek --filter 'event~ord.*new'
 	[[ $output == *"use --filter 'event~*ord*new*'" ]]
 	[ -z "$(receive -q "$q" --peek --filter 'event~order.*' 2>&1)" ]
+}
+
+@test "a search that selects nothing warns for every reading, and is otherwise silent" {
+	local option kind
+	publish order.new 'an error'
+	while IFS=: read -r option kind; do
+		run -0 receive -q "$q" --peek "$option"
+		[[ $output == ${kind:+*"nothing was selected, because "*" only as $kind"*} ]]
+	done <<-'END'
+		--grep=error|fail:a regular expression
+		--grep=error$:a regular expression
+		--grep=(?i)ERROR:a regular expression
+		--filter=routing-key=order.#:a regular expression or topic pattern
+		--filter=type~order*|invoice*:a list of globs
+		--filter=type=order*:a glob
+		--filter=type=order.new or invoice:a list; use --filter type=order.new, and in another run --filter type=invoice
+		--grep=fatal|fail:
+		--grep=error,fail:
+		--filter=type=invoice,refund:
+		--filter=type="order.new,invoice":
+	END
 }
 
 @test "inner quotes turn the check off, and a move that deletes nothing has none" {

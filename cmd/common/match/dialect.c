@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
 #include "match/compare.h"
 #include "match/dialect.h"
@@ -10,6 +11,8 @@
 #include "message/topic.h"
 #include "tool/cmdline.h"
 #include "tool/encoding.h"
+
+typedef bool reading(const struct condition *c, const struct selector_value *value, struct rmq_buffer *spelling);
 
 static const char regex_or_topic[] = "a regular expression or topic pattern; use ";
 static const char case_flag[] = "(?i)";
@@ -24,14 +27,19 @@ append(struct rmq_buffer *to, const char *text)
 		match_append(to, text, strlen(text));
 }
 
+/* Adds a filter with the operator `symbol' to the spelling, unless that is NULL. */
 static void
-suggest(const struct condition *c, const char *introduction, const struct rmq_buffer *glob, struct rmq_buffer *spelling)
+suggest(const struct condition *c, const char *introduction, const char *symbol, const struct rmq_buffer *operand,
+    struct rmq_buffer *spelling)
 {
 	struct rmq_buffer filter = { 0 };
 
+	if (spelling == NULL)
+		return;
 	append(&filter, c->selector.name);
-	append(&filter, c->negated ? "!~" : "~");
-	match_append(&filter, glob->data, glob->len);
+	append(&filter, c->negated ? "!" : "");
+	append(&filter, symbol);
+	match_append(&filter, operand->data, operand->len);
 	append(spelling, spelling->len == 0 ? introduction : c->negated ? " " : ", and in another run ");
 	append(spelling, "--filter ");
 	append(spelling, cmdline_word(filter.data));
@@ -43,24 +51,25 @@ suggest(const struct condition *c, const char *introduction, const struct rmq_bu
  * "order" and "order.*".  Any other "#" absorbs the dots beside it.
  */
 static bool
-matches_as_topic(const struct condition *c, struct rmq_bytes key, struct rmq_buffer *spelling)
+matches_as_topic(const struct condition *c, const struct selector_value *value, struct rmq_buffer *spelling)
 {
 	const char *at = c->operand.text.data;
 	struct rmq_buffer glob = { 0 };
-	struct field field;
+	static struct field field;
 
-	field_find(&field, "routing_key");
-	if (c->selector.field.property != field.property || !topic_compare(at, TOPIC_MATCHES, key))
+	if (field.property == NULL)
+		field_find(&field, "routing_key");
+	if (c->selector.field.property != field.property || !topic_compare(at, TOPIC_MATCHES, value->text))
 		return false;
 	for (; *at != '\0' && strcmp(at, ".#") != 0; at++) {
 		at += strncmp(at, ".#", 2) == 0;
 		match_append(&glob, *at == '#' ? "*" : at, 1);
 		at += strncmp(at, "#.", 2) == 0;
 	}
-	suggest(c, regex_or_topic, &glob, spelling);
+	suggest(c, regex_or_topic, "~", &glob, spelling);
 	append(&glob, ".*");
 	if (*at != '\0')
-		suggest(c, regex_or_topic, &glob, spelling);
+		suggest(c, regex_or_topic, "~", &glob, spelling);
 	rmq_buffer_free(&glob);
 	return true;
 }
@@ -211,13 +220,13 @@ is_alternation(const char *pattern, bool is_regex)
 }
 
 static bool
-matches_as_regex(const struct condition *c, struct rmq_bytes text, struct rmq_buffer *spelling)
+matches_as_regex(const struct condition *c, const struct selector_value *value, struct rmq_buffer *spelling)
 {
 	bool any_case = has_case_flag(c->operand.text.data), matches = false;
 	const char *at = c->operand.text.data + (any_case ? strlen(case_flag) : 0), *end = at + strlen(at);
 	bool is_regex = any_case || is_anchored(at) || has_regex_star(c, at), splits = is_alternation(at, is_regex);
 	bool whole = c->test == TEST_EQUAL && !is_anchored(at);
-	struct rmq_bytes line = { encoding_line_length(text.data, text.len), text.data };
+	struct rmq_bytes text = value->text, line = { encoding_line_length(text.data, text.len), text.data };
 	struct rmq_buffer glob = { 0 };
 
 	for (size_t len; (is_regex || splits) && at < end; at += len + 1) {
@@ -227,7 +236,7 @@ matches_as_regex(const struct condition *c, struct rmq_bytes text, struct rmq_bu
 			ignore_case(&glob);
 		matches = matches || compare_glob(line, glob.data);
 		append(&glob, line.len < text.len ? "*" : "");	/* unlike "$", a glob must match the line end too */
-		suggest(c, regex_or_topic, &glob, spelling);
+		suggest(c, regex_or_topic, "~", &glob, spelling);
 	}
 	rmq_buffer_free(&glob);
 	return matches;
@@ -239,20 +248,18 @@ is_glob_in_equality(const struct condition *c)
 {
 	const struct rmq_buffer *operand = &c->operand.text;
 
-	return c->test == TEST_EQUAL && c->negated && has_letter(operand->data) &&
-	    operand->data[operand->len - 1] == '*';
+	return c->test == TEST_EQUAL && has_letter(operand->data) && operand->data[operand->len - 1] == '*';
 }
 
 /* A list of globs may have blanks, and be enclosed in "(...)" or "@(...)". */
 static bool
-matches_as_globs(const struct condition *c, struct rmq_bytes text, struct rmq_buffer *spelling)
+matches_as_globs(const struct condition *c, const struct selector_value *value, struct rmq_buffer *spelling)
 {
 	const char *at = c->operand.text.data, *end = at + strlen(at);
 	bool is_glob = is_glob_in_equality(c), splits = is_glob_list(at), matches = false;
 	bool enclosed = splits && at[*at == '@'] == '(' && end[-1] == ')';
 	struct rmq_buffer glob = { 0 };
 
-	spelling->len = 0;
 	for (size_t len, kept; (is_glob || splits) && at < end; at += len + 1) {
 		at += strspn(at, enclosed ? " @(" : splits ? " " : "");
 		kept = len = strcspn(at, splits ? "|" : "");
@@ -260,19 +267,104 @@ matches_as_globs(const struct condition *c, struct rmq_bytes text, struct rmq_bu
 			kept--;
 		glob.len = 0;
 		match_append(&glob, at, kept);
-		matches = matches || compare_glob(text, glob.data);
-		suggest(c, splits ? "a list of globs; use " : "a glob; use ", &glob, spelling);
+		matches = matches || compare_glob(value->text, glob.data);
+		suggest(c, splits ? "a list of globs; use " : "a glob; use ", "~", &glob, spelling);
 	}
 	rmq_buffer_free(&glob);
 	return matches;
 }
 
-bool
-dialect_matches(const struct condition *c, struct rmq_bytes text, struct rmq_buffer *spelling)
+/* Returns the operand without the brackets that enclose all of it, unlike those of "[ab]-[cd]". */
+static struct rmq_bytes
+without_brackets(struct rmq_bytes operand)
 {
-	spelling->len = 0;
-	if (text.data == NULL || c->operand.typed || c->test == TEST_PRESENT || c->test >= TEST_LESS)
+	const char *text = operand.data;
+	const char *closing = *text == '[' ? "]" : *text == '{' ? "}" : *text == '(' ? ")" : NULL;
+
+	if (closing == NULL || strcspn(text, closing) != operand.len - 1)
+		return operand;
+	return (struct rmq_bytes){ operand.len - 2, text + 1 };
+}
+
+static size_t
+separator_length(const char *text)
+{
+	return strspn(text, ",|;") > 0 ? 1 : strncasecmp(text, " or ", strlen(" or ")) == 0 ? strlen(" or ") : 0;
+}
+
+/* Takes the first item from a list, and trims its blanks and quotes.  After the last one, the list has NULL data. */
+static struct rmq_bytes
+take_item(struct rmq_bytes *list)
+{
+	static const char padding[] = " \t\"'";
+	const char *start = list->data, *end = start + list->len, *at = start, *bracket;
+
+	for (; at < end && separator_length(at) == 0; at++)
+		if (*at == '[' && (bracket = memchr(at, ']', (size_t)(end - at))) != NULL)
+			at = bracket;
+	*list = at < end ? (struct rmq_bytes){ (size_t)(end - at) - separator_length(at), at + separator_length(at) } :
+	    rmq_bytes(NULL);
+	while (start < at && strchr(padding, *start) != NULL)
+		start++;
+	while (start < at && strchr(padding, at[-1]) != NULL)
+		at--;
+	return (struct rmq_bytes){ (size_t)(at - start), start };
+}
+
+/* Examples: "a,b", "{a,b*}", "a or b".  Each item needs a letter or digit, and "cn=a,ou=b" is one value. */
+static bool
+is_list(struct rmq_bytes list)
+{
+	size_t count = 0;
+
+	for (; list.data != NULL; count++) {
+		struct rmq_bytes item = take_item(&list);
+		const char *at = item.data, *end = at + item.len;
+
+		while (at < end && !is_letter(*at) && !isdigit((unsigned char)*at))
+			at++;
+		if (at == end || rmq_bytes_contain(item, "="))
+			return false;
+	}
+	return count > 1;
+}
+
+/* In a body the separators are ordinary text, and a JSON array is rightly compared with ["a","b"]. */
+static bool
+matches_as_list(const struct condition *c, const struct selector_value *value, struct rmq_buffer *spelling)
+{
+	struct rmq_bytes list = without_brackets(operand_text(&c->operand));
+	bool matches = false;
+
+	if (c->selector.kind == SELECTOR_BODY || value->kind == SELECTED_STRUCTURE || !is_list(list))
 		return false;
-	return matches_as_topic(c, text, spelling) || matches_as_regex(c, text, spelling) ||
-	    matches_as_globs(c, text, spelling);
+	while (list.data != NULL) {
+		struct rmq_bytes item = take_item(&list);
+		bool is_glob = c->test == TEST_GLOB || rmq_bytes_contain(item, "*");
+		struct rmq_buffer text = { 0 };
+		int order;
+
+		match_append(&text, item.data, item.len);
+		matches = matches || rmq_bytes_equal(value->text, item) ||
+		    (is_glob && compare_glob(value->text, text.data)) ||
+		    (value->kind == SELECTED_SCALAR && compare_numbers(value->text, item, &order) && order == 0);
+		suggest(c, "a list; use ", is_glob ? "~" : "=", &text, spelling);
+		rmq_buffer_free(&text);
+	}
+	return matches;
+}
+
+/* Most messages match no reading, so the spelling is built in a second pass. */
+bool
+dialect_matches(const struct condition *c, const struct selector_value *value, struct rmq_buffer *spelling)
+{
+	static reading *const readings[] = { matches_as_topic, matches_as_regex, matches_as_globs, matches_as_list };
+
+	spelling->len = 0;
+	if (value->text.data == NULL || c->operand.typed || c->test == TEST_PRESENT || c->test >= TEST_LESS)
+		return false;
+	for (size_t i = 0; i < sizeof readings / sizeof *readings; i++)
+		if (readings[i](c, value, NULL))
+			return readings[i](c, value, spelling);
+	return false;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * dialect - recognize an operand that was meant as another kind of pattern, such as a regular expression
+ * dialect - recognize an operand that was meant as another kind of pattern, such as a regular expression or a list
  *
  * This never selects a message.  It only keeps one or causes a warning, so a rough translation into globs is enough.
  */
@@ -9,7 +9,8 @@
 
 #include "match/condition.h"
 
-/* Whether the text matches the operand as it was evidently meant.  If so, `spelling' is "a KIND; use OPTIONS". */
-bool	dialect_matches(const struct condition *condition, struct rmq_bytes text, struct rmq_buffer *spelling);
+/* Whether the value matches the operand as it was evidently meant.  If so, `spelling' is "a KIND; use OPTIONS". */
+bool	dialect_matches(const struct condition *condition, const struct selector_value *value,
+	    struct rmq_buffer *spelling);
 
 #endif

@@ -2,7 +2,6 @@
 /* See match.h. */
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "match/condition.h"
 #include "match/dialect.h"
@@ -65,14 +64,11 @@ awaits_field(const struct condition *c)
 	return c->cautious && c->deletes && !c->selector.found;
 }
 
-/* For a false condition.  Once the warning of match_report() is settled, this no longer examines the text. */
+/* For a false condition.  Once the warning of match_report() is settled, this no longer examines the value. */
 static bool
-holds_as_meant(const struct match_list *list, struct condition *c, struct rmq_bytes text)
+holds_as_meant(const struct match_list *list, struct condition *c, const struct selector_value *value)
 {
-	const char *pattern = c->operand.text.data;
-
-	return !list->any_selected && list->mistaken == NULL && !c->negated && pattern != NULL &&
-	    (*pattern == '^' || strstr(pattern, ".*") != NULL) && dialect_matches(c, text, &c->spelling);
+	return !list->any_selected && list->mistaken == NULL && !c->negated && dialect_matches(c, value, &c->spelling);
 }
 
 static enum match_result
@@ -88,7 +84,7 @@ evaluate(struct match_list *list, const struct rmq_properties *p, const struct r
 		    !awaits_field(list->items[i]))
 			continue;
 		verdict = condition_evaluate(list->items[i], p, d, &value);
-		if (verdict == CONDITION_FALSE && holds_as_meant(list, list->items[i], value.text)) {
+		if (verdict == CONDITION_FALSE && holds_as_meant(list, list->items[i], &value)) {
 			mistaken = list->items[i];
 		} else if (verdict != CONDITION_TRUE && overall != CONDITION_FALSE) {
 			overall = verdict;
