@@ -223,10 +223,12 @@ fail_in_tls(struct tls *t, struct rmq_error *e)
 		rmq_fail(e, RMQ_PROTOCOL, 0, "TLS failed: %s", why);
 }
 
+/* After an I/O error, OpenSSL 4 fails each call with SSL_ERROR_SSL and an empty error queue. */
 static bool
 is_end(int error)		/* without a goodbye too */
 {
-	return error == SSL_ERROR_ZERO_RETURN || (error == SSL_ERROR_SYSCALL && errno == 0);
+	return error == SSL_ERROR_ZERO_RETURN || (error == SSL_ERROR_SYSCALL && errno == 0) ||
+	    (error == SSL_ERROR_SSL && ERR_peek_error() == 0);
 }
 
 static int
@@ -301,22 +303,37 @@ has_alert(struct tls *t)
 	char c;
 
 	ERR_clear_error();
-	has = SSL_peek_ex(t->ssl, &c, 1, &len) == 0 && SSL_get_error(t->ssl, 0) == SSL_ERROR_SSL;
+	has = SSL_peek_ex(t->ssl, &c, 1, &len) == 0 && SSL_get_error(t->ssl, 0) == SSL_ERROR_SSL && ERR_peek_error() != 0;
 	errno = saved;
 	return has;
+}
+
+/* OpenSSL 4 would read no alert after a failed write, so this BIO callback reports each failure as temporary. */
+static long
+retry_failed_write(BIO *bio, int operation, const char *data, size_t len, int argi, long argl, int result, size_t *done)
+{
+	(void)data, (void)len, (void)argi, (void)argl, (void)done;
+	if (operation == BIO_CB_return(BIO_CB_WRITE) && result <= 0)
+		BIO_set_retry_write(bio);
+	return result;
 }
 
 static ssize_t
 tls_write(struct tls *t, const void *from, size_t size, struct rmq_error *e)
 {
 	size_t len;
-	int error;
+	int result, error;
 
 	forget_errors();
 	t->write_waits = 0;
-	if (SSL_write_ex(t->ssl, from, size, &len))
+	BIO_set_callback_ex(SSL_get_wbio(t->ssl), retry_failed_write);
+	result = SSL_write_ex(t->ssl, from, size, &len);
+	BIO_set_callback_ex(SSL_get_wbio(t->ssl), NULL);
+	if (result == 1)
 		return (ssize_t)len;
 	error = SSL_get_error(t->ssl, 0);
+	if (error == SSL_ERROR_WANT_WRITE && !BIO_sock_non_fatal_error(errno))
+		error = SSL_ERROR_SYSCALL;
 	t->write_waits = waits_for(error);
 	if (t->write_waits != 0)
 		return WOULD_BLOCK;
