@@ -2,10 +2,12 @@
 /* See cgroup.h, and cgroups(7) for the files. */
 #include <sys/param.h>
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "tool/cgroup.h"
 
@@ -33,11 +35,8 @@ read_limit(const char *root, const char *group, const char *name, const char *ke
  * hierarchical limit of version 1 covers all parents, including those that such a mount hides, as for an ECS task.
  */
 static size_t
-lower_limit(size_t limit, const char *mount_point, int version, char *group)
+lower_limit(size_t limit, const char *root, int version, char *group)
 {
-	char root[PATH_MAX];
-
-	snprintf(root, sizeof root, "%s%s", mount_point, version == 1 ? "/memory" : "");
 	for (char *end = group + strcspn(group, "\n"); end != NULL; end = strrchr(group, '/')) {
 		uint64_t bytes;
 
@@ -51,11 +50,31 @@ lower_limit(size_t limit, const char *mount_point, int version, char *group)
 	return limit;
 }
 
+/*
+ * Finds where a hierarchy of version 1 is mounted, if the line's controllers include memory.  Controllers that are
+ * mounted together, as "cpu,memory", share a directory of that name, and usually each has a link to it.
+ */
+static bool
+find_memory_root(const char *line, const char *mount_point, char root[PATH_MAX])
+{
+	char controllers[256], enclosed[sizeof controllers + 2];
+
+	if (sscanf(line, "%*[0-9]:%255[^:]", controllers) != 1)
+		return false;
+	snprintf(enclosed, sizeof enclosed, ",%s,", controllers);
+	if (strstr(enclosed, ",memory,") == NULL)
+		return false;
+	snprintf(root, PATH_MAX, "%s/memory", mount_point);
+	if (access(root, F_OK) == -1)
+		snprintf(root, PATH_MAX, "%s/%s", mount_point, controllers);
+	return true;
+}
+
 size_t
 cgroup_memory_limit(const char *membership, const char *mount_point)
 {
 	FILE *file = fopen(membership, "re");
-	char line[PATH_MAX], *group;
+	char line[PATH_MAX], root[PATH_MAX], *group;
 	size_t limit = SIZE_MAX;
 
 	if (file == NULL)
@@ -63,8 +82,8 @@ cgroup_memory_limit(const char *membership, const char *mount_point)
 	while (fgets(line, sizeof line, file) != NULL && (group = strchr(line, '/')) != NULL)
 		if (strncmp(line, "0::", 3) == 0)
 			limit = lower_limit(limit, mount_point, 2, group);
-		else if (strstr(line, ":memory:/") != NULL)
-			limit = lower_limit(limit, mount_point, 1, group);
+		else if (find_memory_root(line, mount_point, root))
+			limit = lower_limit(limit, root, 1, group);
 	fclose(file);
 	return limit;
 }

@@ -30,6 +30,7 @@ static const struct {
 	{ "memory/low/memory.stat", "cache 10\n" },
 	{ "task", NULL }, { "task/memory", NULL }, { "task/memory/memory.limit_in_bytes", "9223372036854771712\n" },
 	{ "task/memory/memory.stat", "cache 10\nhierarchical_memory_limit 5000\nhierarchical_memsw_limit 7000\n" },
+	{ "joint", NULL }, { "joint/cpu,memory", NULL }, { "joint/cpu,memory/memory.limit_in_bytes", "4000\n" },
 };
 
 static void
@@ -59,6 +60,10 @@ the_lowest_limit_of_a_cgroup_and_its_parents_applies(void **state)
 		{ "5:pids:/low\n4:memory:/free\n", ".", 8000 },
 		{ "4:memory:/docker/not-mounted\n", ".", 8000 },
 		{ "4:memory:/ecs/task/container\n", "task", 5000 },
+		{ "4:cpu,memory:/low\n", ".", 3000 },
+		{ "4:cpu,memory,pids:/low\n", ".", 3000 },
+		{ "4:cpu,memory:/\n", "joint", 4000 },
+		{ "4:name=memory:/low\n3:cpu:/a,memory,b\n", ".", SIZE_MAX },
 		{ "nonsense", ".", SIZE_MAX },
 	};
 
