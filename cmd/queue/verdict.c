@@ -153,23 +153,20 @@ print_line(const struct verdict *v, enum state overall)
 		print_safely(v->failure, "|");
 		separator = "; ";
 	}
-	for (int state = (int)overall; state >= OK; state--) {
-		if (state == OK && v->not_live > 0) {
-			printf("%sno live count for %zu queue%s, so older statistics were used", separator, v->not_live,
-			    plural(v->not_live));
-			separator = "; ";
-		}
+	for (int state = (int)overall; state >= OK; state--)
 		for (const struct verdict_queue *q = v->queues; q < v->queues + v->count; q++)
 			if ((int)queue_state(v, q) == state && (state != OK || overall == OK)) {
 				fputs(separator, stdout);
 				print_summary(v, q);
 				separator = "; ";
 			}
-	}
 	if (v->failure != NULL && v->count <= 1) {
 		fputs(separator, stdout);
 		print_safely(v->failure, "|");
 	}
+	if (v->not_live > 0)
+		printf("; no live count for %zu queue%s, so older statistics were used", v->not_live,
+		    plural(v->not_live));
 	fputs(v->count > 0 ? " |" : "", stdout);
 	for (size_t i = 0; i < v->count; i++)
 		for (enum verdict_metric m = VERDICT_READY; m < VERDICT_METRICS; m++)

@@ -63,13 +63,13 @@ has_lines() { # COUNT PATTERN FILE
 	local note='no live count for 2 queues, so older statistics were used'
 	use_mock busy
 	run -0 queue check -W 60 --max-unacked 5 'app.*'
-	[[ $output == "QUEUE OK - $note; app.1: "* ]]
+	[[ $output == "QUEUE OK - app.1: "*"; $note | "* ]]
 	run -2 queue check -W 60 --max-unacked 0 'app.*'
 	[[ $output == 'QUEUE CRITICAL - app.1: '*"; $note | "* ]]
 	[ "$(queue check -W 60 --max-unacked 5 -J 'app.*' | jq .without_live_count)" = 2 ]
 	use_mock old-slow
 	run -0 queue check -W 60 --max-unacked 5 'app.*'
-	[[ $output == "QUEUE OK - ${note/2/60}; "* ]]
+	[[ $output == "QUEUE OK - app."*"; ${note/2/60} | "* ]]
 }
 
 @test "names that exceed one filter get several, or the whole list if that is shorter" {
