@@ -17,7 +17,7 @@ is_described() { # PRODUCT/VERSION TEXT JSON
 	rm -f proxy.out
 	spawn_proxy --product "$1"
 	run -0 send -v -u "$through$vhost" -q q x
-	[[ ${lines[0]} == "send: connected to 127.0.0.1 port "*", $2" ]]
+	[[ ${lines[0]} == "send: connected to 127.0.0.1 port "*", virtual host '${VHOST:-/}', user '"*"', $2" ]]
 	run -0 queue info -u "$through$vhost" q
 	[[ ${lines[1]} == "broker "*", $2" ]]
 	queue info -J -u "$through$vhost" q >report 2>/dev/null

@@ -55,6 +55,7 @@ void
 reach_look(const struct rmq *mq, bool verbose)
 {
 	struct rmq_hint to;
+	const char *quote;
 
 	if (late_at >= 0)
 		look_for_answer(mq, verbose);
@@ -64,6 +65,9 @@ reach_look(const struct rmq *mq, bool verbose)
 	if (to.host == NULL)
 		return;
 	reached = true;
+	quote = to.uri->external ? "" : "'";
 	if (verbose)
-		tool_warn("connected to %s port %u, %s", to.host->name, to.host->port, version_describe(mq));
+		tool_warn("connected to %s port %u, virtual host '%s', user %s%s%s, %s", to.host->name, to.host->port,
+		    to.uri->vhost, quote, to.uri->external ? "from the certificate" : to.uri->user, quote,
+		    version_describe(mq));
 }
