@@ -47,6 +47,31 @@ jobs:
           persist-credentials: false
       - run: packaging/check-units
 
+  # Two of these cases need Debian's archive or root, so the soak job skips them. Debian 12 has the keys of Debian 11.
+  packages:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: debian:12.15-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
+      options: --privileged # for the namespaces of a fresh root
+    env:
+      HOME: /root # GitHub's belongs to another user
+      LANG: C.UTF-8
+      RMQ_REQUIRE_PACKAGES: 1
+      GIT_CONFIG_COUNT: 1 # so does the workspace
+      GIT_CONFIG_KEY_0: safe.directory
+      GIT_CONFIG_VALUE_0: "*"
+    steps:
+      # The image has no git, so the first checkout has only the files. .ci/root needs the commit too.
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: scripts/bootstrap git ca-certificates
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: scripts/test --soak -R tools_packages
+
   # RabbitMQ 4.4 is expected to work, but has not been tested. The tag has no digest, so it follows patch releases.
   next-rabbitmq:
     runs-on: ubuntu-24.04

@@ -70,7 +70,7 @@ private_settings() { # PORT
 
 # Plugins start before the AMQP listener, so a node that answers AMQP answers HTTP too.
 private_enable_management() { # PORT
-	echo '[rabbitmq_management].' >"$dir/enabled_plugins"
+	echo '[rabbitmq_management, rabbitmq_consistent_hash_exchange].' >"$dir/enabled_plugins"
 	printf 'management.tcp.%s\n' "ip = $private_address" "port = $1" >>"$dir/rabbitmq.conf"
 	echo "http://$private_address:$1" >"$dir/management-url"
 }

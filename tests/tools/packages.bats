@@ -16,13 +16,20 @@ setup() {
 
 teardown() { [ -z "${fresh:-}" ] || "$tests/../.ci/root" drop "$fresh"; }
 
+# The CI job that exists for these cases must not pass by skipping them.
+unavailable() { # REASON
+	[ -n "${RMQ_REQUIRE_PACKAGES:-}" ] || skip "$1"
+	echo "$1" >&2
+	return 1
+}
+
 @test "plain -DSTATIC=ON builds with Debian 11's librabbitmq 0.10" {
 	mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
 	mkdir -p lists/partial
 	echo "deb $mirror bullseye main" >sources.list
 	apt=(apt-get -q -o Dir::Etc::SourceList="$PWD/sources.list" -o Dir::Etc::SourceParts=/dev/null
 		-o Dir::State::Lists="$PWD/lists" -o Dir::Cache="$PWD" -o Dir::State::Status=/dev/null)
-	{ "${apt[@]}" update && "${apt[@]}" download librabbitmq-dev; } || skip "needs Debian 11's archive"
+	{ "${apt[@]}" update && "${apt[@]}" download librabbitmq-dev; } || unavailable "needs Debian 11's archive"
 	dpkg-deb -x librabbitmq-dev_0.10*.deb old
 	ln -s . old/usr/include/rabbitmq-c # hides the headers of a newer version
 	ln -s amqp_framing.h old/usr/include/framing.h
@@ -43,7 +50,7 @@ teardown() { [ -z "${fresh:-}" ] || "$tests/../.ci/root" drop "$fresh"; }
 }
 
 @test "a fresh root makes a release that passes its check, with a Ninja that dpkg does not know" {
-	fresh=$("$tests/../.ci/root" make --host) || skip 'no fresh root'
+	fresh=$("$tests/../.ci/root" make --host) || unavailable 'no fresh root'
 	cp unoptimised "$fresh/"
 	"$tests/../.ci/root" run "$fresh" env CMAKE_C_COMPILER_LAUNCHER=/unoptimised sh -ec '
 		scripts/bootstrap
