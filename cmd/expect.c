@@ -21,7 +21,8 @@ static int chat;
 
 static const struct opt options[] = {
 	{ .help = "Test" },
-	{ 'e', "exchange", "NAME", name_set, &what.exchange, "exchange that the message goes to", .common = true },
+	{ 'e', "exchange", "NAME", name_set_stripped, &what.exchange, "exchange that the message goes to",
+	    .common = true },
 	{ 'q', "queue", "NAME", name_set, &what.queue, "queue to watch instead; removes nothing",
 	    .common = true },
 	{ 'r', "routing-key", "KEY", name_add, &what.keys, "routing key or pattern; can be repeated (default: #)",

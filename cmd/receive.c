@@ -26,7 +26,8 @@ static const struct opt options[] = {
 	{ .help = "Queue" },
 	{ 'q', "queue", "NAME", name_add, &queues,
 	    "queue; can be repeated (default: hello)", .many = true, .common = true },
-	{ 'e', "exchange", "NAME", name_set, &tap.exchange, "listen to it instead, with -r KEY", .common = true },
+	{ 'e', "exchange", "NAME", name_set_stripped, &tap.exchange, "listen to it instead, with -r KEY",
+	    .common = true },
 	{ 'r', "routing-key", "KEY", name_add, &keys, "routing key or pattern for -e", .many = true },
 	{ 0 }
 };

@@ -30,7 +30,8 @@ static int match = -1;
 
 static const struct opt options[] = {
 	{ .help = "Exchange" },
-	{ 'e', "exchange", "NAME", name_set, &tap.exchange, "exchange (default: logs, or TYPE_logs)", .common = true },
+	{ 'e', "exchange", "NAME", name_set_stripped, &tap.exchange, "exchange (default: logs, or TYPE_logs)",
+	    .common = true },
 	{ 0, "type", "TYPE", name_set, &tap.type, "exchange type; a plugin's type works too",
 	    .choices = tap_types, .common = true },
 	{ 0, "match", "HOW", opt_choice, &match, "which headers must match (default: all)", .choices = xmatch_modes },

@@ -16,6 +16,7 @@
 #include "expect/routing.h"
 #include "expect/watch.h"
 #include "loop/loop.h"
+#include "message/binding_key.h"
 #include "message/diversion.h"
 #include "process/job.h"
 #include "tool/memory.h"
@@ -48,7 +49,9 @@ static void
 check_exchange(struct watch *w)
 {
 	const struct expect *what = w->what;
-	enum routing routing = routing_of_exchange(what->exchange, rmq_exchange_facts(w->mq, what->exchange).type);
+	const char *predefined = rmq_predefined_exchange(what->exchange).type;
+	const char *type = predefined != NULL ? predefined : rmq_exchange_facts(w->mq, what->exchange).type;
+	enum routing routing = routing_of_type(type);
 	bool needs_patterns = what->exact && routing_needs_patterns(&what->keys);
 	const char *glob = routing_find_glob(&what->keys);
 
@@ -63,6 +66,8 @@ check_exchange(struct watch *w)
 	if (glob != NULL)
 		tool_warn("warning: routing key '%s' is literal: * and # are wildcards only as whole words, "
 		    "as in order.*", glob);
+	else	/* where the exchange ignores keys, expect matches them as patterns */
+		binding_key_warn(what->keys.items, what->keys.count, routing == ROUTING_IGNORES_KEYS ? "topic" : type);
 	if (routing == ROUTING_IGNORES_KEYS || routing == ROUTING_UNKNOWN || (what->exact && glob != NULL))
 		traits_require_keys(&what->keys);
 	diversion_warn(w->mq, what->exchange);
@@ -268,6 +273,7 @@ listen_to(struct watch *w, const struct rmq_config *config)
 	if (w->what->queue != NULL) {
 		w->browser = browser_open(w->mq, config, w->what->queue);
 		traits_require_keys(&w->what->keys);
+		binding_key_warn(w->what->keys.items, w->what->keys.count, "topic");
 	} else {
 		bind_queue(w->mq, w->what, w->judge != NULL);
 	}

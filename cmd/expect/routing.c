@@ -3,17 +3,16 @@
 
 #include <string.h>
 
-#include <rmq_probe.h>
-
 #include "expect/routing.h"
 #include "match/compare.h"
+#include "message/binding_key.h"
 #include "message/name.h"
 #include "message/topic.h"
 
 enum routing
-routing_of_exchange(const char *name, const char *type)
+routing_of_type(const char *type)
 {
-	if (type == NULL && (type = rmq_predefined_exchange(name).type) == NULL)
+	if (type == NULL)
 		return ROUTING_UNKNOWN;
 	if (strcmp(type, "fanout") == 0 || strcmp(type, "headers") == 0)
 		return ROUTING_IGNORES_KEYS;
@@ -38,20 +37,11 @@ routing_matches(const struct opt_list *keys, struct rmq_bytes routing_key)
 	return keys->count == 0;
 }
 
-static bool
-is_glob(const char *key)
-{
-	for (const char *at = key; (at = strpbrk(at, "*#")) != NULL; at++)
-		if ((at > key && at[-1] != '.') || (at[1] != '\0' && at[1] != '.'))
-			return true;
-	return false;
-}
-
 const char *
 routing_find_glob(const struct opt_list *keys)
 {
 	for (size_t i = 0; i < keys->count; i++)
-		if (is_glob(keys->items[i]))
+		if (binding_key_is_glob(keys->items[i]))
 			return keys->items[i];
 	return NULL;
 }
@@ -62,7 +52,7 @@ routing_matches_as_glob(const struct opt_list *keys, struct rmq_bytes routing_ke
 	char glob[NAME_BYTES + 1];
 
 	for (size_t i = 0; i < keys->count; i++) {
-		if (!is_glob(keys->items[i]))
+		if (!binding_key_is_glob(keys->items[i]))
 			continue;
 		strlcpy(glob, keys->items[i], sizeof glob);
 		for (char *hash = glob; (hash = strchr(hash, '#')) != NULL;)

@@ -14,8 +14,7 @@ enum routing {
 	ROUTING_BY_BROKER	/* topic exchange or a plugin's type: the broker does the matching */
 };
 
-/* Classifies an exchange by its type, which is NULL if unknown, or by its name if it is a predefined amq.* one. */
-enum routing routing_of_exchange(const char *name, const char *type);
+enum routing routing_of_type(const char *type);	/* the exchange's type, or NULL if it is unknown */
 
 /* Whether any binding key has a wildcard.  Also true for an empty list, which stands for "#". */
 bool	routing_needs_patterns(const struct opt_list *keys);

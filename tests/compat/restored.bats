@@ -65,7 +65,7 @@ read_line() { # OPTION...
 
 @test "a name with a carriage return or a BOM is used, with a warning" {
 	run -0 queue declare "$q"$'\r'
-	[ "$output" = "queue declare: warning: '$q' is followed by a carriage return or newline, which counts as part of the name; check for Windows line endings" ]
+	[ "$output" = "queue declare: warning: '$q' is followed by a carriage return or newline, which the broker removes, so '$q' is used; check for Windows line endings" ]
 	queue bind "$q" amq.topic '#'
 	emit_log_topic -e amq.topic $'key\r' x
 	[ "$(receive -q "$q" -c 1 -F %r.)" = $'key\r.' ]

@@ -5,6 +5,8 @@
 #include "consume/receiver.h"
 #include "consume/summary.h"
 #include "loop/limits.h"
+#include "output/format.h"
+#include "output/options.h"
 #include "output/print.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
@@ -42,12 +44,26 @@ print(struct receiver *r, const struct rmq_delivery *d, enum ack_mode ack, int64
 }
 
 static void
+warn_of_absent_fields(const struct receiver *r, const struct rmq_delivery *d)
+{
+	struct rmq_properties p;
+	struct rmq_error error = { 0 };
+
+	if (rmq_decode_properties(r->mq, d, &p, &error) &&
+	    format_is_only_text(output_options.format, &(struct received){ .delivery = d, .properties = &p }))
+		tool_warn("warning: the first message has no field of --format, and is consumed without being shown; "
+		    "%%s is the body");
+}
+
+static void
 take(struct receiver *r, const struct rmq_delivery *d, int64_t offset)
 {
 	enum ack_mode ack = rule_for(r, d).printed;
 
 	if (scan_stopping(&r->scan))
 		return;
+	if (r->taken == 0 && r->plan->checks_format)
+		warn_of_absent_fields(r, d);
 	if (summary_wanted())
 		summary_add(r->mq, d);
 	else

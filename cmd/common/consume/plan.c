@@ -10,6 +10,7 @@
 #include "loop/rate.h"
 #include "match/hooks.h"
 #include "message/declare.h"
+#include "output/format.h"
 #include "output/options.h"
 #include "output/print.h"
 #include "settle/browse.h"
@@ -111,6 +112,18 @@ choose_prefetch(struct consume_plan *p)
 	p->prefetch_is_fixed = prefetch > 0 || no_ack || peek || p->expects_stream;
 }
 
+/* Warns of a format without a field.  Returns whether the first message must still be checked. */
+static bool
+check_format(void)
+{
+	if (peek || output_options.format == NULL || !tool_has_terminal())
+		return false;
+	if (!format_is_only_text(output_options.format, NULL))
+		return true;
+	tool_warn("warning: --format has no field, so messages are consumed without being shown; %%s is the body");
+	return false;
+}
+
 struct consume_plan
 consume_plan(const struct consume *what, const struct rmq_config *config)
 {
@@ -124,6 +137,7 @@ consume_plan(const struct consume *what, const struct rmq_config *config)
 	check_mode();
 	declare_check();
 	print_choose(what->line, what->chat);
+	p.checks_format = check_format();
 	p.mode = no_ack ? MODE_NO_ACK : peek ? MODE_PEEK : stream_checkpoint() != NULL ? MODE_CHECKPOINT :
 	    what->misses ? MODE_TAP : MODE_TAKE;
 	if (p.mode == MODE_CHECKPOINT)

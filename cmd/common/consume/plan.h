@@ -19,6 +19,7 @@ struct consume_plan {
 	uint16_t	 prefetch;		/* the consumers' prefetch; at most "limit" */
 	bool		 prefetch_is_fixed;
 	bool		 keeps_trying;
+	bool		 checks_format;		/* warn if --format prints nothing of the first message */
 	bool		 syncs;			/* output files are synced to disk before the acks */
 	int64_t		 rate;			/* the limit of --rate, in the unit of loop/rate.h; 0: none */
 };

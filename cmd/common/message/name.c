@@ -9,17 +9,20 @@
 #include "tool/encoding.h"
 #include "tool/tool.h"
 
-/* Brokers strip a CR or LF from the name in a declaration, but not from a routing key. */
 static void
-warn_of_invisible_bytes(const char *name, size_t len)
+warn_of_invisible_bytes(const char *name, size_t len, bool stripped)
 {
 	static bool warned;
+	int visible = (int)encoding_line_length(name, len);
 
 	if (warned || len == 0)
 		return;
-	if (name[len - 1] == '\r' || name[len - 1] == '\n')
+	if (stripped && strchr("\r\n", name[len - 1]) != NULL)
+		tool_warn("warning: '%.*s' is followed by a carriage return or newline, which the broker removes, so "
+		    "'%.*s' is used; check for Windows line endings", visible, name, visible, name);
+	else if (name[len - 1] == '\r' || name[len - 1] == '\n')
 		tool_warn("warning: '%.*s' is followed by a carriage return or newline, which counts as part of "
-		    "the name; check for Windows line endings", (int)encoding_line_length(name, len), name);
+		    "the name; check for Windows line endings", visible, name);
 	else if (encoding_bom_length(name, len) > 0)
 		tool_warn("warning: '%.*s' starts with a byte order mark (BOM), which counts as part of the name",
 		    (int)len, name);
@@ -47,7 +50,7 @@ name_wrong(const char *name, size_t len)
 {
 	if (len > NAME_BYTES)
 		return "too long: at most 255 bytes";
-	warn_of_invisible_bytes(name, len);
+	warn_of_invisible_bytes(name, len, false);
 	warn_of_default_exchange(name, len);
 	return rmq_utf8((struct rmq_bytes){ len, name }) ? NULL : "not UTF-8";
 }
@@ -69,10 +72,36 @@ name_set(const struct opt *o, char *arg)
 	return wrong != NULL ? wrong : opt_string(o, arg);
 }
 
+void
+name_warn_stripped(const char *name)
+{
+	warn_of_invisible_bytes(name, strlen(name), true);
+}
+
+const char *
+name_set_stripped(const struct opt *o, char *arg)
+{
+	name_warn_stripped(arg);
+	return name_set(o, arg);
+}
+
+void
+name_warn_of_list(const char *queue, const char *advice)
+{
+	static bool warned;
+
+	if (warned || strchr(queue, ',') == NULL || !tool_has_terminal())
+		return;
+	tool_warn("warning: '%s' is the name of one queue, not a list%s", queue, advice);
+	warned = true;
+}
+
 const char *
 name_add(const struct opt *o, char *arg)
 {
 	const char *wrong = name_wrong(arg, strlen(arg));
 
+	if (wrong == NULL && strcmp(o->name, "queue") == 0)
+		name_warn_of_list(arg, "; repeat -q for several");
 	return wrong != NULL ? wrong : opt_strings(o, arg);
 }

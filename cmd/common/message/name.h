@@ -14,8 +14,16 @@ enum { NAME_BYTES = 255 };
 
 const char *name_wrong(const char *name, size_t len);	/* NULL, or what is wrong; warns of likely mistakes */
 void	name_check(const char *what, const char *name);		/* exits 64 if something is */
+/*
+ * The broker strips CR and LF from a name that it declares, binds or deletes, but not from a routing key, nor when it
+ * consumes or purges.  For the first kind, call this before name_check(), whose warning it replaces.
+ */
+void	name_warn_stripped(const char *name);
+/* On a terminal, warns once if the name of a consumer's queue has a comma.  name_add does so for --queue. */
+void	name_warn_of_list(const char *queue, const char *advice);
 
 opt_set	name_set;	/* const char * */
+opt_set	name_set_stripped;	/* the same, for an exchange that is only declared and bound */
 opt_set	name_add;	/* struct opt_list: one more */
 
 #endif

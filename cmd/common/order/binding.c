@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "message/binding_key.h"
 #include "message/pairs.h"
 #include "message/xmatch.h"
 #include "order/durability.h"
@@ -67,6 +68,20 @@ may_match_headers(struct order_session *s, const char *exchange)
 	return s->late || !order_answer(s, &e) || !rmq_refusal_differs(e.refusal, "type");
 }
 
+/* Returns the exchange's type, or NULL if it is unknown.  The broker logs an error unless it is a durable topic. */
+static const char *
+find_type(struct order_session *s, const char *exchange)
+{
+	struct rmq_event e;
+
+	if (strncmp(exchange, "amq.", strlen("amq.")) == 0 || s->late)
+		return rmq_predefined_exchange(exchange).type;
+	rmq_probe_exchange(s->mq, exchange, "topic", true);
+	if (!order_answer(s, &e) || (e.code != 0 && e.refusal->kind != RMQ_REFUSAL_INEQUIVALENT))
+		return NULL;
+	return rmq_refusal_differs(e.refusal, "type") ? e.refusal->current : "topic";
+}
+
 int
 order_bind(struct rmq_binding b, char **source)
 {
@@ -80,6 +95,9 @@ order_bind(struct rmq_binding b, char **source)
 		durability_check_binding(&s, &b);
 		if (xmatch_find_ignored(b.arguments, &mode, &ignored) && may_match_headers(&s, b.exchange))
 			xmatch_warn(b.exchange, mode, ignored, "--match");
+		if (tool_has_terminal())
+			binding_key_warn(&b.routing_key, 1,
+			    strpbrk(b.routing_key, BINDING_KEY_WILDCARDS) != NULL ? find_type(&s, b.exchange) : NULL);
 	}
 	return order_close(&s, EX_OK);
 }

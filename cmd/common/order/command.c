@@ -214,8 +214,11 @@ command_run(const struct commands *commands, int argc, char **argv)
 		tool_usage("needs %s", c->operands);
 	if (argc > c->most)
 		tool_usage("unexpected operand '%s'", argv[c->most]);
-	for (int i = 0; i < argc; i++)
+	for (int i = 0; i < argc; i++) {
+		if (i < c->stripped)
+			name_warn_stripped(argv[i]);
 		name_check("name", argv[i]);
+	}
 	if (argc > 0)
 		warn_of_assignment(argv[0]);
 	return c->run(argv);

@@ -22,6 +22,7 @@ struct command {
 	const char	*synonym;		/* accepted, but not shown; may be NULL */
 	const struct opt *time_options;		/* NULL: -W has the usual default */
 	const char	*example;		/* for its --help; may be NULL */
+	int		 stripped;		/* the number of leading operands that lose CR and LF; see name.h */
 };
 
 struct commands {

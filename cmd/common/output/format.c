@@ -367,6 +367,29 @@ format_report(const struct format *format)
 			selector_report(format->pieces[i].path);
 }
 
+static bool
+has_value(struct format *f, const struct format_piece *p, const struct received *r)
+{
+	struct rmq_bytes text = { 0 };
+
+	if (r == NULL || (p->letter->get != get_field && p->letter->get != get_age))
+		return true;
+	return p->letter->get(f, p, r, &text) && text.data != NULL;
+}
+
+bool
+format_is_only_text(const char *spec, const struct received *r)
+{
+	struct format f;
+	char why[64];
+	bool only_text = format_compile(&f, spec, why, sizeof why);
+
+	for (size_t i = 0; only_text && i < f.npieces; i++)
+		only_text = f.pieces[i].letter == NULL || !has_value(&f, &f.pieces[i], r);
+	format_free(&f);
+	return only_text;
+}
+
 static void
 pad(struct output *out, size_t n)
 {

@@ -50,6 +50,8 @@ bool	format_compile(struct format *, const char *spec, char *why, size_t size);
 void	format_free(struct format *);
 void	format_report(const struct format *format);	/* warns of each path that no message had */
 int	format_last_byte(const struct format *format);	/* -1 unless the format ends with literal text */
+/* Whether a specification has no field with a value in this message, or no field at all if `r' is NULL. */
+bool	format_is_only_text(const char *spec, const struct received *r);
 void	format_put(struct format *, const struct received *, struct output *);
 /*
  * The same, but newlines in the body are never escaped, and each line after the first begins with the tag.  Returns

@@ -5,6 +5,7 @@
 #include <rmq_probe.h>
 
 #include "connect/version.h"
+#include "message/binding_key.h"
 #include "message/declare.h"
 #include "message/diversion.h"
 #include "message/name.h"
@@ -65,6 +66,21 @@ binds_wildcard(const struct tap *t)
 	return t->nkeys == 0 && t->named && t->queue == NULL && (t->type == NULL || t->kind == TAP_TOPIC);
 }
 
+/* amqp-consume splits the key of -r at commas, so scripts are warned of that too. */
+static void
+warn_of_keys(const struct tap *t)
+{
+	bool warned = false;
+
+	for (size_t i = 0; i < t->noptions; i++)
+		if (strchr(t->keys[i], ',') != NULL) {
+			tool_warn("warning: '%s' is bound as one key; repeat -r for several", t->keys[i]);
+			warned = true;
+		}
+	if (!warned)
+		binding_key_warn(t->keys, t->nkeys, t->type);
+}
+
 void
 tap_check(struct tap *t)
 {
@@ -85,9 +101,10 @@ tap_check(struct tap *t)
 		name_check("routing key", t->keys[i]);
 	if (t->queue != NULL && *t->queue == '\0')
 		tool_usage("a queue needs a name");
-	for (size_t i = 0; i < t->noptions && t->kind != TAP_HEADERS; i++)
-		if (strchr(t->keys[i], ',') != NULL)	/* amqp-consume splits its key at commas, but we do not */
-			tool_warn("warning: '%s' is bound as one key; repeat -r for several", t->keys[i]);
+	if (t->queue != NULL)
+		name_warn_of_list(t->queue, "");
+	if (t->kind != TAP_HEADERS)
+		warn_of_keys(t);
 }
 
 static void

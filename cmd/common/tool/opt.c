@@ -186,6 +186,21 @@ redirect(struct parser *p, const struct opt *o, const char *name, size_t len)
 	return 0;
 }
 
+/* After an unset variable, as in "-o $FILE --peek", an option that protects messages would become the value. */
+static bool
+takes_safety_option(const struct parser *p, const struct opt *o, const char *value)
+{
+	static const char *const words[] = { "--peek", "--dry-run", "--if-empty", "--if-unused", NULL };
+	const struct opt *safety = NULL;
+
+	if (value == NULL || value != p->next[-1] || strcmp(o->arg, "TEXT") == 0)
+		return false;
+	for (const char *const *word = words; *word != NULL; word++)
+		if (strcmp(value, *word) == 0)
+			safety = find_long(p->groups, value + 2, strlen(value + 2));
+	return safety != NULL && safety->set != NULL;
+}
+
 /* spelled: by its long name. */
 static int
 apply(struct parser *p, const struct opt *o, bool spelled, char *value)
@@ -193,6 +208,9 @@ apply(struct parser *p, const struct opt *o, bool spelled, char *value)
 	const char *wrong, *shown = value != NULL ? value : "";
 	char letter[3] = { '-', (char)o->key };
 
+	if (takes_safety_option(p, o, value))
+		return complain(p, "%s: needs an argument before %s; is a variable empty?", spelled ? label(o) : letter,
+		    value);
 	if (o->ignore_empty && *shown == '\0') {
 		if (p->error->warn != NULL)
 			p->error->warn("warning: %s is empty, so it is ignored", label(o));

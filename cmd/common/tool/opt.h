@@ -20,6 +20,8 @@
  *
  *		{ 0, "hostname", .ours = "use --server" },
  *		{ 'n', NULL, "N", opt_number, &count, .ours = "-c" },
+ *
+ * Only an argument named TEXT can be a safety option, such as --peek, in a word of its own.
  */
 
 #ifndef OPT_H

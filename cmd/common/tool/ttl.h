@@ -5,6 +5,6 @@
 
 #include "tool/opt.h"
 
-opt_set	ttl_set;	/* sets a duration like opt_milliseconds, but warns about a decimal without a unit */
+opt_set	ttl_set;	/* sets a duration like opt_milliseconds, but warns where seconds may be meant */
 
 #endif

@@ -34,11 +34,11 @@ static void
 types_of_exchanges(void **state)
 {
 	(void)state;
-	assert_int_equal(routing_of_exchange("x", "direct"), ROUTING_EXACT);
-	assert_int_equal(routing_of_exchange("x", "fanout"), ROUTING_IGNORES_KEYS);
-	assert_int_equal(routing_of_exchange("amq.match", NULL), ROUTING_IGNORES_KEYS);
-	assert_int_equal(routing_of_exchange("x", "x-random"), ROUTING_BY_BROKER);
-	assert_int_equal(routing_of_exchange("x", NULL), ROUTING_UNKNOWN);
+	assert_int_equal(routing_of_type("direct"), ROUTING_EXACT);
+	assert_int_equal(routing_of_type("fanout"), ROUTING_IGNORES_KEYS);
+	assert_int_equal(routing_of_type("headers"), ROUTING_IGNORES_KEYS);
+	assert_int_equal(routing_of_type("x-random"), ROUTING_BY_BROKER);
+	assert_int_equal(routing_of_type(NULL), ROUTING_UNKNOWN);
 }
 
 static bool
