@@ -179,3 +179,12 @@ for i in range(1, 1201):
 	run -76 queue list --vhost ''
 	[[ ${#lines[@]} -eq 1 && $output == *': the name of the virtual host is empty' ]]
 }
+
+# bats test_tags=slow
+@test "the manual's loop deletes the queues that match a glob, and no others" {
+	need_management
+	for name in tmp.a 'tmp.b c\d' tmp tmpx; do queue declare "$name"; done
+	await 60 lists 'tmp.a,tmp.b c\d,' 1 'tmp.*'
+	sh -c "$(grep -A 1 "^rmq queue list 'tmp" "$tests/../docs/reference/queue.md")"
+	await 60 lists tmp,tmpx, 1 'tmp*'
+}
