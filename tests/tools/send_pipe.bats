@@ -128,6 +128,26 @@ piped() { # COMMAND...
 	grep full input | cmp - rejects
 }
 
+# With a window of two, the last record is sent only after the confirm of the second.
+# bats test_tags=core
+@test "after a second signal the reject file has the unconfirmed records, and no confirmed one" {
+	declare_queue "$q.full" '{"x-max-length": 1, "x-overflow": "reject-publish"}'
+	send -q "$q.full" x
+	for name in "$q" "$q.last"; do declare_queue "$name"; done
+	queue bind "$q.full" amq.topic "$q.full.#"
+	queue bind "$q" amq.topic "$q"
+	queue bind "$q.last" amq.topic "$q.full.last"
+	mkfifo fifo
+	exec 7<>fifo
+	printf '%s:x\n' "$q.full" "$q" "$q.full.last" | tee input >&7
+	spawn sender send -e amq.topic -K : -f fifo --window 2 --reject-file rejects
+	await 30 holds 1 "$q.last"
+	kill -TERM "$sender_pid"
+	signal_again TERM "$sender_pid"
+	expect_status 75 sender
+	grep full input | cmp - rejects
+}
+
 # bats test_tags=slow
 @test "after a lost connection or a signal every record is in the queue or the reject file" {
 	seq 1000 >input
