@@ -33,7 +33,8 @@ drop_all() {
 		pages bills bills.parked sales restored thumbs thumbs.dead \
 		traces charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
 		pictures.dead pictures.retry.5s texts texts.dead accounts images mail mail.parked \
-		hooks hooks.dead hooks.retry.{5s,30s,5m} readings readings.dead prices europe tokens euros euros.dead cents
+		hooks hooks.dead hooks.retry.{5s,30s,5m} readings readings.dead prices europe tokens euros euros.dead cents \
+		scans scans.dead scans.retry.{5s,30s}
 }
 
 teardown_file() { drop_all; }
@@ -64,6 +65,7 @@ make_files() {
 	seq -f 'order %.0f' 3 >orders.txt
 	printf 'order.new\t%s\n' 17 18 >orders.tsv
 	seq -f 'line %.0f of a log' 3 >app.log
+	echo '{"level": "app.error", "text": "Disk full"}' >app.json
 	printf '\x89PNG\r\n\x1a\n\0\0' >picture.png
 	echo pixels | tee 16.jpg >17.jpg
 	printf '%s\n' '2026-01-31 10:00:00 INFO started' '2026-01-31 10:00:01 ERROR checkout failed' \
@@ -71,7 +73,8 @@ make_files() {
 		'Caused by: java.io.IOException: closed' $'\t... 12 more' '2026-01-31 10:00:02 ERROR pricing failed' \
 		'Traceback (most recent call last):' '  File "price.py", line 3, in <module>' "KeyError: 'sku'" >shop.log
 	touch web.conf
-	mkdir outgoing
+	mkdir outgoing scans
+	cp picture.png scans/Köln.png
 	printf '#!/bin/sh\nread -r file; echo "resized $file"\n' >resize
 	printf '#!/bin/sh\ncat\n' >job
 	printf '#!/bin/sh\necho "$2 at $1"\n' >scale

@@ -238,3 +238,19 @@ rabtap_message() { # BODY
 	jq 'del(.payload_bytes)' input | send -J -q "$q"
 	queue_has edited
 }
+
+@test "-l warns if the whole input is one record with a NUL" {
+	local warning='warning: standard input has no LF, so all of it is one message'
+	run -0 send -q "$q" -l < <(printf 'a\0b\0')
+	[ "$output" = "send: $warning; -0 splits at NUL" ]
+	run -67 rpc-call -e amq.direct -r nobody -l -0 < <(printf 'a\0b\0')
+	[ "${lines[0]}" = "rpc-call: $warning; tr '\\0' '\\n' turns NUL into LF" ]
+	printf 'key\0body' >input
+	{
+		send -q "$q" -0 -f input
+		send -q "$q" -f input
+		send -e amq.topic --require-route=no -K '\0' -f input
+		printf 'a\0b\nc\0' | send -q "$q" -l
+	} 2>errors
+	[ ! -s errors ]
+}

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See source.h. */
 
+#include <sys/stat.h>
+
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -25,6 +27,17 @@ add(struct input *in, const char *text, size_t len)
 		tool_fail(EX_OSERR, "cannot store the message: out of memory");
 }
 
+static bool
+are_files(int argc, char *argv[])
+{
+	struct stat st;
+
+	for (int i = 0; i < argc; i++)
+		if (stat(argv[i], &st) == -1 || !S_ISREG(st.st_mode))
+			return false;
+	return true;
+}
+
 /* Words are an input that is already at its end. */
 static void
 take_words(struct input *in, const char *default_text, int argc, char *argv[])
@@ -32,6 +45,9 @@ take_words(struct input *in, const char *default_text, int argc, char *argv[])
 	int i;
 
 	*in = (struct input){ .fd = -1, .whole = true, .at_end = true };
+	if (argc > 1 && are_files(argc, argv))
+		tool_warn("warning: the message consists of the names of %d files; -f FILE sends a file's content",
+		    argc);
 	if (argc == 0)
 		add(in, default_text, strlen(default_text));
 	for (i = 0; i < argc; i++) {
@@ -125,19 +141,27 @@ source_place(const struct input *in, uint64_t number)
 	return place;
 }
 
+static bool
+has_nul_after_key(void)
+{
+	return rmq_bytes_equal(input_options.key_delimiter, (struct rmq_bytes){ 1, "" });
+}
+
 void
 source_hint(const struct input *in, struct rmq_bytes first)
 {
-	bool hints = input_options.always_hint || isatty(STDERR_FILENO);
+	bool hints = input_options.always_hint || isatty(STDERR_FILENO), is_all = in->end - in->start == first.len;
 
-	if (in->crlf && in->end - in->start == first.len && memchr(first.data, '\n', first.len) != NULL)
+	if (in->crlf && is_all && memchr(first.data, '\n', first.len) != NULL)
 		tool_warn("warning: %s has no CRLF, so all of it is one message; -l splits at LF", in->name);
 	if (in->text && !in->json && !input_options.keyed && encoding_bom_length(first.data, first.len) > 0 && hints)
 		tool_warn("hint: %s starts with a byte order mark, which -l keeps in the first message", in->name);
 	if (!in->text || in->json || in->crlf || (in->firstline != NULL && memchr(first.data, '\n', first.len) != NULL))
 		return;
-	if (in->end - in->start == first.len &&
-	    memchr(first.data, '\r', encoding_line_length(first.data, first.len)) != NULL)
+	if (is_all && memchr(first.data, '\0', first.len) != NULL && !has_nul_after_key())
+		tool_warn("warning: %s has no LF, so all of it is one message; %s", in->name,
+		    input_options.only_lines ? "tr '\\0' '\\n' turns NUL into LF" : "-0 splits at NUL");
+	else if (is_all && memchr(first.data, '\r', encoding_line_length(first.data, first.len)) != NULL)
 		tool_warn("warning: %s has no LF, so all of it is one message%s", in->name,
 		    input_options.only_lines ? "" : "; -D '\\r' splits at CR");
 	else if (encoding_line_length(first.data, first.len) < first.len && hints && in->firstline == NULL)

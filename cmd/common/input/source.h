@@ -16,7 +16,7 @@ bool	source_is_one_shot(void);
 /* "line 3 of standard input": the record of that number, from 1 on. */
 const char *source_place(const struct input *, uint64_t number);
 const char *source_line(const struct input *in, uint64_t line);	/* the same, if the line is known */
-/* Points out a CR or a BOM that -l keeps (on a terminal only), and LF line ends under -D '\r\n'. */
+/* Points out a CR or a BOM that -l keeps (on a terminal only), and input that has another delimiter than ours. */
 void	source_hint(const struct input *in, struct rmq_bytes first);
 /* For -0: warns of the first record that worker -I would change, wherever source_hint() gives hints. */
 void	source_check_name(const struct input *in, struct rmq_bytes record);

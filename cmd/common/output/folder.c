@@ -11,6 +11,7 @@
 
 #include "output/folder.h"
 #include "tool/disk.h"
+#include "tool/tool.h"
 #include "tool/trust.h"
 
 enum { MICROSECONDS = 1000000, MODE = 0600, TRIES = 100 };
@@ -96,14 +97,23 @@ is_plain(const char *name, size_t len)
 	return true;
 }
 
+static void
+warn_of_lost_name(struct folder *f, struct rmq_bytes name, const char *problem)
+{
+	if (!f->warned)
+		tool_warn("warning: the message-id '%.*s' is not %s file name, so such files are named by the time; "
+		    "see \"Carry a folder of files\" in 'rmq help recipes'", RMQ_TEXT(name), problem);
+	f->warned = true;
+}
+
 void
 folder_wish(struct folder *f, struct rmq_bytes name)
 {
 	f->wish[0] = '\0';
-	if (!is_plain(name.data, name.len))
-		return;
-	memcpy(f->wish, name.data, name.len);
-	f->wish[name.len] = '\0';
+	if (is_plain(name.data, name.len))
+		snprintf(f->wish, sizeof f->wish, "%.*s", RMQ_TEXT(name));
+	else if (name.len > 0)
+		warn_of_lost_name(f, name, "a safe");
 }
 
 /* Where there are no hard links, an empty file keeps the place for a moment. */
@@ -142,6 +152,8 @@ find_name(struct folder *f)
 		return true;
 	if (f->wish[0] != '\0' && errno != EEXIST)
 		return false;
+	if (f->wish[0] != '\0')
+		warn_of_lost_name(f, rmq_bytes(f->wish), "an unused");
 	for (tries = 0; tries < TRIES; tries++, f->at++) {
 		own_name(f, name, sizeof name);
 		if (give_name(f, name))
