@@ -13,7 +13,7 @@
 
 #include "connect/eager.h"
 #include "fuzz.h"
-#include "publish/checkpoint.h"
+#include "input/checkpoint.h"
 #include "tool/tool.h"
 
 enum { LINES = 300 };
@@ -134,7 +134,7 @@ check_checkpoint(const uint8_t *data, size_t size)
 	checkpoint = (struct checkpoint){ 0 };
 	FUZZ_CHECK(input_open(&in, input_file));
 	if (setjmp(failed) == 0) {
-		checkpoint_open(&checkpoint, checkpoint_file, &in);
+		checkpoint_open(&checkpoint, CHECKPOINT_SENDER, checkpoint_file, &in);
 		FUZZ_CHECK(checkpoint.offset <= (uint64_t)st.st_size);
 	} else {
 		FUZZ_CHECK(failure == EX_USAGE || failure == EX_CANTCREAT || failure == EX_IOERR ||

@@ -6,11 +6,12 @@
 #ifndef PUBLISH_SENDER_H
 #define PUBLISH_SENDER_H
 
+#include "follow/follow.h"
+#include "input/checkpoint.h"
 #include "input/rejects.h"
 #include "input/source.h"
 #include "loop/link.h"
 #include "loop/rate.h"
-#include "publish/checkpoint.h"
 #include "publish/ledger.h"
 #include "publish/replay.h"
 #include "publish/shutdown.h"
@@ -96,7 +97,10 @@ bool	track_write_reject(struct sender *s, uint64_t number);		/* sets errno on fa
 void	track_refuse(struct sender *s, uint64_t number, int status, struct rmq_bytes why);
 void	track_extend(struct sender *s);		/* adds the blank lines or "]" after the last record to that record */
 void	track_settle(struct sender *s);		/* call it after ledger_update() */
-const char *track_save(struct sender *s, bool force);	/* see checkpoint_save(); returns an error message, or NULL */
+void	track_start_followed(struct sender *s, const char *path);	/* resumes from that checkpoint, if any */
+int64_t	track_save_time(const struct sender *s);	/* when the checkpoint is due to be saved; -1: never */
+/* Saves a checkpoint that has changed, or with `force' any.  Returns an error message, or NULL. */
+const char *track_save(struct sender *s, bool force);
 
 /* Counts the undelivered records of a pipe, and writes them to the reject file.  `status' is that of the error. */
 void	unsent_report(struct sender *s, int status);

@@ -142,9 +142,9 @@ open_files(struct sender *s, const struct publish_options *o)
 			follow_exclude(s->follow, o->report);
 		follow_refuse_output(s->follow, o->reject_file, "--reject-file");
 		follow_refuse_output(s->follow, o->report, "--report");
-		checkpoint_open_followed(&s->checkpoint, o->checkpoint, s->in.name, s->follow);
+		track_start_followed(s, o->checkpoint);
 	} else {
-		checkpoint_open(&s->checkpoint, o->checkpoint, &s->in);
+		checkpoint_open(&s->checkpoint, CHECKPOINT_SENDER, o->checkpoint, &s->in);
 	}
 	if (!ledger_start(&s->ledger, s->plan.target.route == ROUTE_YES, s->in.records, input_position(&s->in)) ||
 	    (input_options.json && !decode_start()))

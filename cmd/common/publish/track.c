@@ -2,6 +2,7 @@
 /* Carries the ledger's outcomes to the reject file, the follower and the checkpoint. */
 
 #include <errno.h>
+#include <jansson.h>
 #include <string.h>
 
 #include "publish/sender.h"
@@ -69,23 +70,45 @@ track_settle(struct sender *s)
 		follow_confirm(s->follow, ledger_position(l));
 }
 
+void
+track_start_followed(struct sender *s, const char *path)
+{
+	struct checkpoint *c = &s->checkpoint;
+	json_t *json = checkpoint_load(c, path, s->in.name);
+
+	if ((c->resumed = json != NULL))
+		follow_resume(s->follow, &c->state, json);
+	json_decref(json);
+	follow_refuse_output(s->follow, path, "--checkpoint");
+	follow_start(s->follow);
+	if (path != NULL && !follow_is_saved(s->follow) && !follow_save(s->follow, &c->state))
+		tool_fail(c->resumed ? EX_IOERR : EX_CANTCREAT, "%s", checkpoint_strerror(c, errno));
+}
+
+int64_t
+track_save_time(const struct sender *s)
+{
+	const struct checkpoint *c = &s->checkpoint;
+
+	return checkpoint_time(c, c->state.path != NULL &&
+	    (s->follow != NULL ? !follow_is_saved(s->follow) : ledger_position(&s->ledger).offset != c->offset));
+}
+
 /* A rejected record must be on the disk before the checkpoint passes it. */
 const char *
 track_save(struct sender *s, bool force)
 {
 	static char why[1024];
+	struct checkpoint *c = &s->checkpoint;
 	bool is_last = s->shutdown.stage != SEND_READING && s->ledger.counts.unsettled == 0;
 
-	checkpoint_postpone(&s->checkpoint);
-	if (!(is_last ? rejects_flush(&s->rejects) : rejects_sync(&s->rejects)))
+	checkpoint_postpone(c);
+	if (!(is_last ? rejects_flush(&s->rejects) : rejects_sync(&s->rejects))) {
 		snprintf(why, sizeof why, "cannot write reject file '%s': %s", s->rejects.name, strerror(errno));
-	else if (checkpoint_save(&s->checkpoint, ledger_position(&s->ledger), ledger_done(&s->ledger), force))
+		return why;
+	}
+	if ((!force && track_save_time(s) < 0) || (s->follow != NULL ? follow_save(s->follow, &c->state) :
+	    checkpoint_save(c, ledger_position(&s->ledger), ledger_done(&s->ledger))))
 		return NULL;
-	else if (errno == ESTALE)
-		snprintf(why, sizeof why,
-		    "cannot continue reading '%s': the file was overwritten while it was being read", s->in.name);
-	else
-		snprintf(why, sizeof why, "cannot write checkpoint '%s': %s", s->checkpoint.state.path,
-		    strerror(errno));
-	return why;
+	return checkpoint_strerror(c, errno);
 }

@@ -226,7 +226,7 @@ explain_slow_stop(struct sender *s)
 void
 watch_times(struct sender *s)
 {
-	int64_t now = rmq_now(), save_at = checkpoint_time(&s->checkpoint, ledger_position(&s->ledger).offset);
+	int64_t now = rmq_now(), save_at = track_save_time(s);
 	enum send_timeout timeout = shutdown_check_time(&s->shutdown, s->link.was_up, now);
 	const char *error;
 
@@ -257,5 +257,5 @@ watch_next_time(const struct sender *s)
 		next = loop_earlier(next, s->flush_at);
 	if (s->follow != NULL)
 		next = loop_earlier(next, follow_time(s->follow));
-	return loop_earlier(next, checkpoint_time(&s->checkpoint, ledger_position(&s->ledger).offset));
+	return loop_earlier(next, track_save_time(s));
 }

@@ -9,15 +9,21 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "publish/checkpoint.h"
+#include "input/checkpoint.h"
 #include "tool/tool.h"
 
+#define KEYS "s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:s, s?I, s?b"	/* of both kinds, for json_unpack() */
+
 enum { HEAD = CHECKPOINT_HEAD, TAIL = 64, PAUSE = 1000 };	/* bytes, bytes, ms */
+
+/* The keys differ, so that no release mistakes a batch's checkpoint for a sender's. */
+static const char *const version_keys[] = { [CHECKPOINT_SENDER] = "version", [CHECKPOINT_BATCH] = "batch_version" };
 
 struct saved {
 	json_int_t	 version, device, inode, size, offset, records;
 	json_int_t	 lines;		/* absent, like in_array, while each line is one record */
 	int		 in_array;
+	json_int_t	 failed;	/* only in a batch's checkpoint */
 	const char	*head, *tail;	/* hexadecimal; up to the size, and to the offset */
 };
 
@@ -48,14 +54,15 @@ take_state(const struct checkpoint *c, json_t *json, struct saved *s)
 	if (json_object_get(json, "files") != NULL)
 		state_refuse(&c->state, "it was written with --follow; use --follow or --follow=once");
 	s->lines = json_integer_value(json_object_get(json, "records"));
-	if (json_unpack_ex(json, &e, JSON_STRICT, "{s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:s, s?I, s?b}",
-	    "version", &s->version, "device", &s->device, "inode", &s->inode, "size", &s->size, "offset", &s->offset,
-	    "records", &s->records, "head", &s->head, "tail", &s->tail, "lines", &s->lines,
-	    "in_array", &s->in_array) == -1)
+	if (json_unpack_ex(json, &e, JSON_STRICT, c->kind == CHECKPOINT_BATCH ? "{" KEYS ", s:I}" : "{" KEYS "}",
+	    version_keys[c->kind], &s->version, "device", &s->device, "inode", &s->inode, "size", &s->size,
+	    "offset", &s->offset, "records", &s->records, "head", &s->head, "tail", &s->tail, "lines", &s->lines,
+	    "in_array", &s->in_array, "failed", &s->failed) == -1)
 		state_refuse(&c->state, "the checkpoint is damaged: %s", e.text);
 	if (s->version != 1)
 		state_refuse(&c->state, "its format version is unknown; upgrade rmq-tools");
-	if (s->offset < 0 || s->records < 0 || s->lines < 0 || s->offset > s->size || s->records > s->offset)
+	if (s->offset < 0 || s->records < 0 || s->lines < 0 || s->offset > s->size || s->records > s->offset ||
+	    s->failed < 0 || s->failed > s->records)
 		state_refuse(&c->state, "the checkpoint is damaged: its offset and counts are inconsistent");
 	if (strlen(s->head) != 2 * (size_t)(s->size < HEAD ? s->size : HEAD) ||
 	    strlen(s->tail) != 2 * (size_t)(s->offset < TAIL ? s->offset : TAIL))
@@ -84,8 +91,8 @@ check_file(const struct checkpoint *c, const struct saved *s, const struct stat 
 	check_sample(c, s->tail, (uint64_t)s->offset - strlen(s->tail) / 2);
 }
 
-static bool
-write_state(struct checkpoint *c, struct input_position position, uint64_t records)
+bool
+checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records)
 {
 	char head[2 * HEAD + 1], tail[2 * TAIL + 1], layout[64] = "", text[4 * HEAD];
 	uint64_t offset = position.offset;
@@ -106,14 +113,19 @@ write_state(struct checkpoint *c, struct input_position position, uint64_t recor
 		return false;
 	}
 	strlcpy(c->head, head, sizeof c->head);
-	if (position.lines != records || position.in_array)
+	if (c->kind == CHECKPOINT_BATCH)
+		snprintf(layout, sizeof layout, " \"failed\": %ju,", (uintmax_t)c->failed);
+	else if (position.lines != records || position.in_array)
 		snprintf(layout, sizeof layout, " \"lines\": %ju, \"in_array\": %s,", (uintmax_t)position.lines,
 		    position.in_array ? "true" : "false");
-	snprintf(text, sizeof text, "{\"version\": 1, \"device\": %jd, \"inode\": %jd, \"size\": %jd, "
-	    "\"offset\": %ju, \"records\": %ju,%s\n\"head\": \"%s\",\n\"tail\": \"%s\"}\n",
+	snprintf(text, sizeof text, "{\"%s\": 1, \"device\": %jd, \"inode\": %jd, \"size\": %jd, "
+	    "\"offset\": %ju, \"records\": %ju,%s\n\"head\": \"%s\",\n\"tail\": \"%s\"}\n", version_keys[c->kind],
 	    (intmax_t)st.st_dev, (intmax_t)st.st_ino, (intmax_t)st.st_size, (uintmax_t)offset, (uintmax_t)records,
 	    layout, head, tail);
-	return state_save(&c->state, text);
+	if (!state_save(&c->state, text))
+		return false;
+	c->offset = offset;
+	return true;
 }
 
 static void
@@ -128,55 +140,52 @@ resume(struct checkpoint *c, json_t *json, const struct stat *st, struct input *
 	    (uint64_t)s.records))
 		tool_fail(EX_IOERR, "cannot read '%s': %s", in->name, strerror(errno));
 	c->offset = (uint64_t)s.offset;
+	c->failed = (uint64_t)s.failed;
 	c->resumed = s.offset > 0;
 }
 
+static json_t *
+load(struct checkpoint *c, const char *path, const char *file)
+{
+	json_t *json = state_open(&c->state, path, file);
+
+	if (c->kind == CHECKPOINT_SENDER && json_object_get(json, version_keys[CHECKPOINT_BATCH]) != NULL)
+		state_refuse(&c->state, "it was written by rpc-call; give each program its own checkpoint");
+	if (c->kind == CHECKPOINT_BATCH && json_object_get(json, version_keys[CHECKPOINT_SENDER]) != NULL)
+		state_refuse(&c->state, "it was not written by rpc-call; give each program its own checkpoint");
+	return json;
+}
+
 void
-checkpoint_open(struct checkpoint *c, const char *path, struct input *in)
+checkpoint_open(struct checkpoint *c, enum checkpoint_kind kind, const char *path, struct input *in)
 {
 	struct stat st;
 	json_t *json;
 
-	*c = (struct checkpoint){ .in = in, .saved_at = rmq_now() };
+	*c = (struct checkpoint){ .kind = kind, .in = in, .saved_at = rmq_now() };
 	if (path == NULL)
 		return;
 	if (in->whole || in->fd <= STDIN_FILENO || fstat(in->fd, &st) == -1 || !S_ISREG(st.st_mode))
-		tool_usage("--checkpoint needs --file with a regular file, and one of -l, -0, -D or -J");
-	if ((json = state_open(&c->state, path, in->name)) != NULL)
+		tool_usage("--checkpoint needs --file with a regular file%s",
+		    kind == CHECKPOINT_SENDER ? ", and one of -l, -0, -D or -J" : "");
+	if ((json = load(c, path, in->name)) != NULL)
 		resume(c, json, &st, in);
-	else if (!write_state(c, input_position(in), 0))
+	else if (!checkpoint_save(c, input_position(in), 0))
 		tool_fail(EX_CANTCREAT, "cannot write checkpoint '%s': %s", path, strerror(errno));
 	json_decref(json);
 }
 
-void
-checkpoint_open_followed(struct checkpoint *c, const char *path, const char *file, struct follow *follow)
+json_t *
+checkpoint_load(struct checkpoint *c, const char *path, const char *file)
 {
-	json_t *json;
-
-	*c = (struct checkpoint){ .follow = follow, .saved_at = rmq_now() };
-	if (path != NULL && (json = state_open(&c->state, path, file)) != NULL) {
-		c->resumed = true;
-		follow_resume(follow, &c->state, json);
-		json_decref(json);
-	}
-	follow_refuse_output(follow, path, "--checkpoint");
-	follow_start(follow);
-	if (path != NULL && !follow_is_saved(follow) && !follow_save(follow, &c->state))
-		tool_fail(c->resumed ? EX_IOERR : EX_CANTCREAT, "cannot write checkpoint '%s': %s", path,
-		    strerror(errno));
-}
-
-static bool
-is_up_to_date(const struct checkpoint *c, uint64_t offset)
-{
-	return c->state.path == NULL || (c->follow != NULL ? follow_is_saved(c->follow) : offset == c->offset);
+	*c = (struct checkpoint){ .kind = CHECKPOINT_SENDER, .saved_at = rmq_now() };
+	return path != NULL ? load(c, path, file) : NULL;
 }
 
 int64_t
-checkpoint_time(const struct checkpoint *c, uint64_t offset)
+checkpoint_time(const struct checkpoint *c, bool changed)
 {
-	return is_up_to_date(c, offset) ? -1 : c->saved_at + PAUSE;
+	return c->state.path != NULL && changed ? c->saved_at + PAUSE : -1;
 }
 
 void
@@ -185,15 +194,15 @@ checkpoint_postpone(struct checkpoint *c)
 	c->saved_at = rmq_now();
 }
 
-bool
-checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records, bool force)
+const char *
+checkpoint_strerror(const struct checkpoint *c, int error)
 {
-	if (is_up_to_date(c, position.offset) && !force)
-		return true;
-	if (c->follow != NULL)
-		return follow_save(c->follow, &c->state);
-	if (!write_state(c, position, records))
-		return false;
-	c->offset = position.offset;
-	return true;
+	static char why[1024];
+
+	if (error == ESTALE && c->in != NULL)
+		snprintf(why, sizeof why,
+		    "cannot continue reading '%s': the file was overwritten while it was being read", c->in->name);
+	else
+		snprintf(why, sizeof why, "cannot write checkpoint '%s': %s", c->state.path, strerror(error));
+	return why;
 }

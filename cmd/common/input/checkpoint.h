@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * checkpoint - a file that says how far another file was sent
+ *
+ * It also says which file that was, and what it begins with and what stands
+ * before the place: a file that took its place is not mistaken for it.
+ */
+#ifndef CHECKPOINT_H
+#define CHECKPOINT_H
+
+#include "input/input.h"
+#include "tool/state.h"
+
+enum { CHECKPOINT_HEAD = 1024 };	/* bytes that tell files from each other */
+
+/* A sender's mark passes confirmed messages, and a batch's mark passes results.  Each refuses the other's file. */
+enum checkpoint_kind { CHECKPOINT_SENDER, CHECKPOINT_BATCH };
+
+struct checkpoint {
+	struct state	 state;		/* without a path all of this does nothing */
+	enum checkpoint_kind kind;
+	const struct input *in;
+	uint64_t	 offset;	/* that is in the file */
+	uint64_t	 failed;	/* a batch's rejected lines, of all runs; its owner counts them */
+	bool		 resumed;	/* the input continues where an earlier run stopped */
+	int64_t		 saved_at;
+	char		 head[2 * CHECKPOINT_HEAD + 1];	/* of the file as it is read, hexadecimal */
+};
+
+/*
+ * Lets the input go on where the checkpoint says; makes one that says "at the beginning" if there is none. Exits 64, 73
+ * or 78 with a message if that cannot be.
+ */
+void	checkpoint_open(struct checkpoint *c, enum checkpoint_kind kind, const char *path, struct input *in);
+/* For a sender that reads and writes the content itself, as for a followed log.  Returns as state_open() does. */
+struct json_t *checkpoint_load(struct checkpoint *c, const char *path, const char *file);
+/* When a mark that has changed is to be saved, at most once a second; -1: never. */
+int64_t	checkpoint_time(const struct checkpoint *c, bool changed);
+void	checkpoint_postpone(struct checkpoint *c);	/* restarts that second; call it at each attempt to save */
+/* All before the position, so many records, is done.  Returns false, and sets errno, if the file cannot be written. */
+bool	checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records);
+const char *checkpoint_strerror(const struct checkpoint *c, int error);	/* the whole message for that failure */
+
+#endif
