@@ -303,7 +303,8 @@ has_alert(struct tls *t)
 	char c;
 
 	ERR_clear_error();
-	has = SSL_peek_ex(t->ssl, &c, 1, &len) == 0 && SSL_get_error(t->ssl, 0) == SSL_ERROR_SSL && ERR_peek_error() != 0;
+	has = SSL_peek_ex(t->ssl, &c, 1, &len) == 0 && SSL_get_error(t->ssl, 0) == SSL_ERROR_SSL &&
+	    ERR_peek_error() != 0;
 	errno = saved;
 	return has;
 }

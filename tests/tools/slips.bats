@@ -75,32 +75,34 @@ warns_on_terminal() { # [PREPARATION...]
 }
 
 @test "the warning about a carriage return says whether the broker removes it" {
-	local words verdict
+	local words used expected
 	export cr=$'\r'
-	while IFS='|' read -r words verdict; do
+	while IFS='|' read -r words used; do
+		expected='is followed by a carriage return or newline, which counts as part of the name; check for Windows line endings'
+		[ -z "$used" ] || expected="which the broker removes, so '$used' is used; check for Windows line endings"
 		eval "run $words" </dev/null
-		[[ ${lines[0]} == *"is followed by a carriage return or newline, which "*"$verdict; check for "* ]]
+		[[ ${lines[0]} == *"$expected" ]]
 	done <<-'END'
-		queue declare new$cr|so 'new' is used
-		queue stat $q new$cr|so 'new' is used
-		queue check new$cr|so 'new' is used
-		queue wait new$cr|so 'new' is used
-		queue bind new topics$cr key|so 'topics' is used
-		queue unbind new$cr topics key|so 'new' is used
-		queue delete new$cr|so 'new' is used
-		exchange declare new$cr direct|so 'new' is used
-		exchange bind new topics$cr key|so 'topics' is used
-		exchange unbind new$cr topics key|so 'new' is used
-		exchange stat new$cr|so 'new' is used
-		exchange delete new$cr|so 'new' is used
-		receive -e fan$cr --idle-timeout 1ms|so 'fan' is used
-		receive-logs -e fan$cr --until-empty|so 'fan' is used
-		expect -e fan$cr -W 60 -- send -e fan x|so 'fan' is used
-		queue bind $q topics key$cr|part of the name
-		queue purge $q$cr|part of the name
-		receive -q $q$cr -c 1|part of the name
-		send -q $q$cr x|part of the name
-		send -e fan$cr x|part of the name
+		queue declare new$cr|new
+		queue stat $q new$cr|new
+		queue check new$cr|new
+		queue wait new$cr|new
+		queue bind new topics$cr key|topics
+		queue unbind new$cr topics key|new
+		queue delete new$cr|new
+		exchange declare new$cr direct|new
+		exchange bind new topics$cr key|topics
+		exchange unbind new$cr topics key|new
+		exchange stat new$cr|new
+		exchange delete new$cr|new
+		receive -e fan$cr --idle-timeout 1ms|fan
+		receive-logs -e fan$cr --until-empty|fan
+		expect -e fan$cr -W 60 -- send -e fan x|fan
+		queue bind $q topics key$cr|
+		queue purge $q$cr|
+		receive -q $q$cr -c 1|
+		send -q $q$cr x|
+		send -e fan$cr x|
 	END
 	run -67 queue stat new
 	run -67 exchange stat new

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See reach.h. */
+#include <stdio.h>
 #include <unistd.h>
 
 #include "connect/reach.h"
@@ -51,11 +52,22 @@ look_for_answer(const struct rmq *mq, bool verbose)
 		tool_warn("%s; still trying (--wait sets the time limit)", rmq_trouble(mq));
 }
 
+/* After a login by certificate, only the broker knows the user's name. */
+static void
+describe_connection(const struct rmq *mq, const struct rmq_hint *to)
+{
+	char user[300] = "";
+
+	if (!to->uri->external)
+		snprintf(user, sizeof user, ", user '%s'", to->uri->user);
+	tool_warn("connected to %s port %u, virtual host '%s'%s, %s", to->host->name, to->host->port, to->uri->vhost,
+	    user, version_describe(mq));
+}
+
 void
 reach_look(const struct rmq *mq, bool verbose)
 {
 	struct rmq_hint to;
-	const char *quote;
 
 	if (late_at >= 0)
 		look_for_answer(mq, verbose);
@@ -65,9 +77,6 @@ reach_look(const struct rmq *mq, bool verbose)
 	if (to.host == NULL)
 		return;
 	reached = true;
-	quote = to.uri->external ? "" : "'";
 	if (verbose)
-		tool_warn("connected to %s port %u, virtual host '%s', user %s%s%s, %s", to.host->name, to.host->port,
-		    to.uri->vhost, quote, to.uri->external ? "from the certificate" : to.uri->user, quote,
-		    version_describe(mq));
+		describe_connection(mq, &to);
 }
