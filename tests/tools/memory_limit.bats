@@ -67,6 +67,7 @@ expect_read_ahead() { # LEAST_MIB MOST_MIB ARG...
 	[ $(($(mebibytes VmHWM "$work_pid") - before)) -lt 50 ]
 }
 
+# bats test_tags=core
 @test "a batch stays in the queue if its input file cannot be written" {
 	send_bodies 3 100000 -q "$q"
 	run -71 bash -c "trap '' XFSZ; ulimit -f 150; exec worker -q $q -c 3 --batch 3,5m touch ran"
