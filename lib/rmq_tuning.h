@@ -37,7 +37,10 @@ void		 rmq_ping(struct rmq *mq, unsigned consumer);
  * call this only while that can duplicate nothing.  The next connection opens fewer.
  */
 void		 rmq_reserve_channels(struct rmq *mq, size_t count);
-/* Requeues a stopped browsing consumer's deliveries by closing its channels whose tags are all below this one. */
+/*
+ * Requeues some deliveries early, once a browsing consumer has stopped.  It closes each earlier channel that holds only
+ * delivery tags below `tag', and the broker then requeues that channel's deliveries.  All other tags stay valid.
+ */
 void		 rmq_release_before(struct rmq *mq, uint64_t tag);
 /* Whether keeping the requeue order needs another channel. */
 bool		 rmq_needs_channel(const struct rmq *mq);
