@@ -237,6 +237,15 @@ install_copy() {
 	cmp 'my tools/share/fish/vendor_completions.d/rmq.fish' "$bin/../completions/rmq-tools.fish"
 }
 
+@test "the manual's command removes what rmq unpack created, and no file of another package" {
+	install_copy
+	echo theirs | tee 'my tools/bin/rmqadmin' >"my tools/bin/${prefix}expect"
+	run -73 ./link unpack 'my tools'
+	sed -n '/^cd "$(mktemp/,/xargs rm/{ s|/usr/local|"$1"|g; s/sudo //; p; }' "$tests/../docs/install.md" >uninstall
+	TMPDIR=$PWD sh uninstall "$PWD/my tools"
+	[ "$(find 'my tools' ! -type d | sort)" = "my tools/bin/${prefix}expect"$'\nmy tools/bin/rmqadmin' ]
+}
+
 @test "rmq unpack keeps the files of other packages, and refuses a wrong prefix" {
 	install_copy
 	echo theirs | tee "my tools/bin/${prefix}expect" >"my tools/share/man/man1/${prefix}expect.1"
