@@ -86,6 +86,7 @@ make_files() {
 			'{"id": 17, "total": 42}' >/dev/null
 	END
 	printf '#!/bin/sh\ngrep -q total\n' >check-order
+	printf '#!/bin/sh\nsend -e orders -r order.paid 17 && ./place-order\n' | install /dev/stdin buy
 	printf '#!/bin/sh\nsend -q orders 17 && receive -q orders -c 1\n' >run-tests
 	printf '#!/bin/sh\necho "paging: $(cat)"\n' >page-me
 	cat >thumbnail <<-'END'
@@ -664,6 +665,16 @@ check_pods() {
 	drop_all
 }
 
+@test "the example of several events fails if either is missing" {
+	local key
+	sed -n '/^## Several events/,/^## The command/p' "$root/docs/reference/expect.md" | page_lines - |
+		sed 's/--within 20/--within 4/; s/order.paid/& --within 2/' >recipe
+	for key in order.new order.paid; do
+		printf '#!/bin/sh\nseq 2 | send -l -e orders -r %s\n' "$key" >buy
+		run -1 sh recipe
+	done
+}
+
 @test "the recipe for the journal" {
 	command -v jq >/dev/null || skip "no jq"
 	# shellcheck disable=SC2317,SC2329 # the recipe calls it
@@ -758,6 +769,16 @@ translated() { # COMMAND
 	done
 	alone env -C empty PATH="$PWD/shadow:$PATH" LC_ALL=C.UTF-8 \
 		/usr/bin/python3 "$tests/helpers/session.py" "$root/README.md"
+}
+
+@test "the first commands of README.md" {
+	drop_all
+	sed -n '/^emit_log_topic/,/^rmq worker/{p; /^rmq worker/q;}' "$root/README.md" | sed '$s/^/exec /' >recipe
+	spawn example sh -e recipe
+	await_log 'thumbnail of 16.jpg' ../example.out
+	await_log 'thumbnail of 17.jpg' ../example.out
+	end_spawned
+	drop_all
 }
 
 @test "the context in README.md connects over TLS" {
