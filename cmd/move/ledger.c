@@ -85,6 +85,15 @@ move_ledger_rematch(struct move_ledger *l)
 }
 
 void
+move_ledger_deselect(struct move_ledger *l)
+{
+	l->totals.selected -= l->totals.in_flight;
+	l->totals.stayed[STAY_UNMATCHED] += l->totals.in_flight;
+	l->totals.held += l->totals.in_flight;
+	l->totals.in_flight = l->length = 0;
+}
+
+void
 move_ledger_name(struct move_ledger *l, struct move_failure f, struct rmq_bytes id, struct rmq_bytes key)
 {
 	if (l->totals.stayed[f.reason] == 0)

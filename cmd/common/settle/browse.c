@@ -42,6 +42,7 @@ struct browse {
 	struct rmq	*mq;
 	struct alarm	*alarm;
 	uint64_t	 in_flight;
+	uint64_t	 withheld;	/* see browse_withhold() */
 	uint64_t	 cookie;	/* request id of the last queue count that was sent; 0: all are answered */
 	int64_t		 count_at;
 	bool		 may_count;	/* the last browse_run() allowed counting the queues */
@@ -296,8 +297,16 @@ page_is_over(const struct browse *b, const struct cursor *c, struct rmq_window w
 
 	if (next == 0 || next >= 2 * c->page.size)
 		return next > 0;
-	exact = b->config.limit - w.unsettled < b->config.prefetch || rmq_needs_channel(b->mq);
-	return w.saturated && b->in_flight <= (exact ? 0 : c->page.size / 2);
+	if (rmq_needs_channel(b->mq))
+		return w.saturated && b->in_flight == 0;
+	exact = b->config.limit - w.unsettled < b->config.prefetch;
+	return w.saturated && b->in_flight <= b->withheld + (exact ? 0 : c->page.size / 2);
+}
+
+void
+browse_withhold(struct browse *b, uint64_t acks)
+{
+	b->withheld = acks;
 }
 
 /* Estimates the broker memory for the held messages, assuming that the rest of the queue is like those seen so far. */
