@@ -88,10 +88,9 @@ static json_t *
 command(const struct runner_job *job, int64_t now)
 {
 	const struct task *t = job->owner;
-	bool has_id = t->content != 0;
 
-	return json_pack("{s:o, s:o, s:o, s:I, s:f}", "message_id", value_text(has_id ? t->label : NULL),
-	    "routing_key", value_text(has_id ? NULL : t->label), "queue", value_text(t->queue->name),
+	return json_pack("{s:o, s:o, s:o, s:I, s:f}", "message_id", value_text(t->has_id ? t->label : NULL),
+	    "routing_key", value_text(t->has_id ? NULL : t->label), "queue", value_text(t->queue->name),
 	    "attempt", (json_int_t)(t->attempt > 0 ? t->attempt : 1), "seconds", (double)(now - job->started) / 1000);
 }
 

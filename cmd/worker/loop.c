@@ -72,6 +72,8 @@ on_lost(struct worker *w, const struct rmq_event *e)
 	const char *words = link_event(&w->link, e);
 
 	until_lost(w, e);
+	if (!e->taken_back)
+		schedule_mark_disconnected(&w->schedule);
 	w->taken_back_at = e->taken_back ? rmq_now() : 0;
 	w->hold_timed_out = e->taken_back && admission_suspended(&w->admission);
 	if (closing && w->counters.taken == 0) {
@@ -174,6 +176,7 @@ read_events(struct worker *w)
 		w->session_ended = true;
 		w->link.up = false;
 		tool_warn("%s%s", rmq_error(w->mq)->text, subscriber_advice(rmq_error(w->mq)));
+		schedule_mark_disconnected(&w->schedule);
 		invalidate_tags(w);
 		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, status_of(rmq_error(w->mq)->status));
 	}

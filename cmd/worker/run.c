@@ -82,15 +82,16 @@ name_task(struct task *t, struct rmq_bytes name)
 
 /* What is known of a message when it is looked at for the first time. */
 static void
-look_at(struct task *t, const struct rmq_delivery *d, const struct rmq_properties *p)
+look_at(const struct worker *w, struct task *t, const struct rmq_delivery *d, const struct rmq_properties *p)
 {
 	int64_t opened = t->copies->state == COPIES_ON ? headers_number(p->headers, "x-paused-at", UINT32_MAX) : -1;
 
 	if (opened > 0)	/* rounded up, as the header has whole seconds */
 		t->peer_opened_at = rmq_now() + (opened + 1 - time(NULL)) * 1000;
 	t->message = policy_name(d, p) + d->consumer;
-	name_task(t, p->message_id.len > 0 ? p->message_id : d->routing_key);
-	if (p->message_id.len > 0)
+	t->has_id = p->message_id.len > 0;
+	name_task(t, t->has_id ? p->message_id : d->routing_key);
+	if (t->has_id || (w->replies_to && p->reply_to.len > 0))
 		t->content = policy_content(d, p);
 	t->attempt = run_attempts_before(p->headers) + 1;
 }
@@ -106,7 +107,10 @@ is_terminated(const struct worker *w, const struct task *t)
 	return t->result.reason != REASON_NONE;
 }
 
-/* The same message, which the broker has taken back while its command ran, or its copy was on its way. */
+/*
+ * The same message, which the broker has taken back while its command ran, or its copy or reply was on its way.
+ * After a lost connection, a request without an id runs again, as the outage may have made its job fail.
+ */
 static struct task *
 older_self(const struct worker *w, const struct task *t)
 {
@@ -114,7 +118,7 @@ older_self(const struct worker *w, const struct task *t)
 
 	do
 		other = schedule_find_disowned(&w->schedule, t, other);
-	while (other != NULL && is_terminated(w, other));
+	while (other != NULL && (is_terminated(w, other) || (other->disconnected && !other->has_id)));
 	return other;
 }
 
@@ -129,7 +133,7 @@ known(struct worker *w, struct task *t, const struct rmq_delivery *d)
 	if (!noted && (!d->redelivered || t->content == 0))
 		return false;
 	if (noted || finished_take(&w->outcomes.finished, t, &succeeded)) {
-		tool_warn("message '%s' %s; acknowledged without running it", t->label,
+		tool_warn("%s %s; acknowledged without running it", task_called(t),
 		    noted ? "is recorded as done (--once)" : "was redelivered after its job ended");
 		outcome_dispose(&w->outcomes, t, succeeded ? FATE_SUCCEEDED : FATE_ACK);
 		return true;
@@ -138,6 +142,7 @@ known(struct worker *w, struct task *t, const struct rmq_delivery *d)
 		return false;
 	other->tag = t->tag;
 	other->owned = true;
+	other->disconnected = false;
 	outcome_dispose(&w->outcomes, t, FATE_FORGET);
 	return true;
 }
@@ -249,7 +254,7 @@ run_look(struct worker *w, struct task *t, const struct rmq_delivery *d, struct 
 		return false;
 	}
 	if (t->attempt == 0) {
-		look_at(t, d, p);
+		look_at(w, t, d, p);
 		if (w->counters.max_taken >= 0 && d->redelivered && w->link.loss != NULL)
 			recount_redelivered(&w->outcomes.recount, t->message);
 	}

@@ -503,7 +503,7 @@ worker: cannot run ./missing: No such file or directory" ]
 	send -q "answers_$q" full
 	serve 'cat'
 	send -q "$q" -t "answers_$q" x
-	await_log "cannot send the reply to 'answers_$q': the caller's queue rejected it, and may be full; acknowledging the request anyway" s.err 20
+	await_log "cannot send the reply to 'answers_$q': the caller's queue rejected it, and may be full or on a node that is down; acknowledging the request anyway" s.err 20
 	await 10 requests_are 0
 	stop_server
 	drop "answers_$q"

@@ -47,7 +47,7 @@ task_called(const struct task *t)
 {
 	static char text[TASK_CALLED_SIZE];
 	struct rmq_bytes name = rmq_bytes(t->label), none = { 0 };
-	const char *label = label_message(t->content != 0 ? name : none, name);
+	const char *label = label_message(t->has_id ? name : none, name);
 
 	if (t->argument == NULL)
 		return label;

@@ -98,12 +98,14 @@ struct task {
 	struct copies		*copies;	/* of that queue */
 	uint64_t		 tag;
 	bool			 owned;		/* the tag is good */
+	bool			 disconnected;	/* the connection was lost, and no redelivery has replaced the tag */
 	bool			 worn;		/* it came back often: see settle/unsettled.h */
 	bool			 counted;	/* worn, or wear_is_counted() */
 	bool			 timed_out;	/* redelivered after the consumer timeout of a suspended worker */
 	int64_t			 since;		/* when it was taken */
 	uint64_t		 message;	/* its policy_name() */
-	uint64_t		 content;	/* its policy_content(); 0: it has no id */
+	uint64_t		 content;	/* its policy_content(); 0: it has no id, and is no request */
+	bool			 has_id;
 	uint64_t		 fingerprint;	/* for retry/departures.h */
 	char			 label[TASK_LABEL];	/* its id, or else its routing key */
 	struct argument		*argument;	/* with -I; else NULL */

@@ -50,13 +50,16 @@ note_failure(struct outcomes *o, struct task *t)
 	t->failure_number = health_job_failed(&o->health);
 }
 
-/* An RPC request whose channel was lost is not answered now; it gets its reply after the redelivery. */
+/*
+ * An RPC request that the broker took back, as at a consumer timeout, is answered now.  After a lost connection it runs
+ * again instead, because the same outage may have made its job fail.
+ */
 void
 attempt_ended(struct outcomes *o, struct task *t, bool output_lost)
 {
 	for (struct task *member = t->joined; member != NULL; member = member->joined)
 		member->result = t->result;
-	if (output_lost || (!t->owned && (t->result.reason != REASON_NONE || t->reply != NULL))) {
+	if (output_lost || (!t->owned && t->result.reason != REASON_NONE) || (t->disconnected && t->reply != NULL)) {
 		outcome_dispose(o, t, FATE_REQUEUE);
 		return;
 	}

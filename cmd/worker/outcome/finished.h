@@ -4,7 +4,8 @@
  *
  * It delivers them again, and they are acknowledged then instead of being done
  * once more.  They are known by their id and by what they say; a message
- * without an id is not remembered, for another one may say the same.  Each is
+ * without an id is not remembered, for another one may say the same, unless it is
+ * a request, which is also known by its reply-to and correlation-id.  Each is
  * forgotten when it has come, or when as many others have been added as there are places.
  */
 #ifndef FINISHED_H
@@ -28,7 +29,7 @@ struct finished {
 	size_t	 count;
 };
 
-void	finished_add(struct finished *, const struct task *, bool succeeded);	/* unless it has no id */
+void	finished_add(struct finished *, const struct task *, bool succeeded);	/* unless its content is 0 */
 bool	finished_take(struct finished *, const struct task *, bool *succeeded);	/* it was there, and is there no more */
 
 #endif

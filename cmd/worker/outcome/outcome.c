@@ -211,7 +211,7 @@ outcome_lost(struct outcomes *o)
 
 	SCHEDULE_FOREACH(t, o->schedule) {
 		o->counters->taken -= t->owned && t->state != TASK_REQUEUING;
-		if (t->state == TASK_REPLYING || (t->state == TASK_COPYING && t->outgoing == NULL))
+		if (t->state == TASK_REPLYING ? t->disconnected : t->state == TASK_COPYING && t->outgoing == NULL)
 			outcome_log(o, t, "lost");
 	}
 	schedule_disown(o->schedule);

@@ -247,7 +247,7 @@ on_event(struct outcomes *o, const struct outbox_event *e)
 		o->warned_caller = true;
 		break;
 	case OUTBOX_NACKED:
-		finish(o, t, "the caller's queue rejected it, and may be full");
+		finish(o, t, "the caller's queue rejected it, and may be full or on a node that is down");
 		break;
 	case OUTBOX_REFUSED:
 		tool_warn("%s: the broker refused the reply: %s", task_called(t), e->error->text);

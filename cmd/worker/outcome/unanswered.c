@@ -20,7 +20,7 @@ static bool
 count_message(struct unanswered *u, const struct task *t)
 {
 	static const struct rmq_properties none;
-	const struct unanswered_message m = { .has_id = t->content != 0, .name = t->message,
+	const struct unanswered_message m = { .has_id = t->has_id, .name = t->message,
 	    .body = policy_name(&(struct rmq_delivery){ .body = t->delivery.body }, &none) };
 
 	if (u->count > 0 && (is_same(&u->first, &m) || is_same(&u->last, &m)))

@@ -260,7 +260,7 @@ policy_name(const struct rmq_delivery *d, const struct rmq_properties *p)
 uint64_t
 policy_content(const struct rmq_delivery *d, const struct rmq_properties *p)
 {
-	return hash_delivery(hash(start, p->message_id), d) | 1;
+	return hash_delivery(hash(hash(hash(start, p->message_id), p->reply_to), p->correlation_id), d) | 1;
 }
 
 static int

@@ -88,7 +88,7 @@ struct policy {
 
 /* What a message is known by: its id, or, as a tag is new at each delivery, what it says and where it was sent. */
 uint64_t policy_name(const struct rmq_delivery *, const struct rmq_properties *);
-/* What it says and where it was sent, together with its id; never 0. */
+/* What it says and where it was sent, together with its id, reply-to and correlation-id; never 0. */
 uint64_t policy_content(const struct rmq_delivery *, const struct rmq_properties *);
 struct policy_entry *policy_note(struct policy *policy, uint64_t message);	/* adds it if necessary */
 struct policy_entry policy_recall(const struct policy *policy, uint64_t message);	/* all zero if it is unknown */

@@ -132,8 +132,19 @@ outlives_its_tag(const struct task *t)
 {
 	if (t->state == TASK_COPYING)
 		return t->outgoing != NULL;
+	if (t->state == TASK_REPLYING)
+		return !t->disconnected;
 	return t->state == TASK_RUNNING || t->state == TASK_WRITING || t->state == TASK_CHECKING ||
 	    t->state == TASK_JOINED;
+}
+
+void
+schedule_mark_disconnected(struct schedule *s)
+{
+	struct task *t;
+
+	SCHEDULE_FOREACH(t, s)
+		t->disconnected = true;
 }
 
 void

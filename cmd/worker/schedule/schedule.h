@@ -50,7 +50,11 @@ bool	schedule_may_move(enum task_state from, enum task_state to);
 void	schedule_move(struct schedule *s, struct task *t, enum task_state state);
 void	schedule_rest(struct schedule *s, struct task *t, int64_t until);
 void	schedule_remove(struct schedule *s, struct task *t);	/* also frees the task */
-/* Call when the channel is lost.  Removes every task, except those with a job or a copy in flight. */
+void	schedule_mark_disconnected(struct schedule *s);	/* call when the connection is lost, before schedule_disown() */
+/*
+ * Call when the channel is lost.  Removes every task, except those with a job or a copy in flight, or with a reply if
+ * the connection stayed up.
+ */
 void	schedule_disown(struct schedule *s);
 
 bool	schedule_empty(const struct schedule *s);
