@@ -66,6 +66,39 @@ backlog_run(struct worker *w, int64_t now)
 		w->sampled_at = now;
 }
 
+static int64_t
+in_queues(const struct worker *w)
+{
+	const struct worker_queue *q;
+	int64_t sum = backlog_retries(w);
+
+	QUEUES_FOREACH(q, w) {
+		if (q->counted_at == 0)
+			return -1;
+		sum += q->ready;
+	}
+	return sum;
+}
+
+static int64_t
+in_worker(const struct worker *w)
+{
+	int64_t held = 0;
+
+	for (int state = 0; state < TASK_STATES; state++)
+		held += (int64_t)schedule_count(&w->schedule, (enum task_state)state);
+	return held;
+}
+
+/* The queues are not counted during a stop.  Unlike their counts, this sum stays true when messages are requeued. */
+static void
+count_jobs(struct worker *w)
+{
+	int64_t queued = in_queues(w);
+
+	w->jobs_counted = queued != -1 ? queued + in_worker(w) + w->counters.succeeded + queues_given_up(w) : 0;
+}
+
 void
 backlog_answered(struct worker *w, const struct rmq_event *e)
 {
@@ -84,6 +117,7 @@ backlog_answered(struct worker *w, const struct rmq_event *e)
 		if (e->count == RMQ_COUNT_NONE || e->others > q->own.cancelled + q->own.trials)
 			departures_forget(&q->copies.departures);
 		q->own.counted |= e->others > q->own.trials;
+		count_jobs(w);
 	}
 }
 
@@ -120,28 +154,12 @@ backlog_retries(const struct worker *w)
 	return w->finish.mode == FINISH_WHEN_DONE ? sum : 0;
 }
 
-static int64_t
-in_queues(const struct worker *w)
-{
-	const struct worker_queue *q;
-	int64_t sum = backlog_retries(w);
-
-	QUEUES_FOREACH(q, w) {
-		if (q->counted_at == 0)
-			return -1;
-		sum += q->ready;
-	}
-	return sum;
-}
-
 int64_t
 backlog_left(const struct worker *w)
 {
 	const struct counters *c = &w->counters;
-	int64_t held = 0, left = in_queues(w);
+	int64_t held = in_worker(w), left = in_queues(w);
 
-	for (int state = 0; state < TASK_STATES; state++)
-		held += (int64_t)schedule_count(&w->schedule, (enum task_state)state);
 	if (left != -1)
 		left += held;
 	if (c->max_taken >= 0)

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "connect/connect.h"
 #include "loop/limits.h"
 #include "output/progress.h"
 #include "tool/plural.h"
@@ -124,6 +125,24 @@ report_progress(const struct worker *w)
 	    .no_estimate = schedule_count(&w->schedule, TASK_RESTING) > 0 || backlog_retries(w) > 0,
 	    .at = ended,
 	    .size = left != -1 ? ended + (uint64_t)left : 0 });
+}
+
+void
+report_totals(const struct worker *w)
+{
+	const struct counters *c = &w->counters;
+	int64_t given_up = queues_given_up(w), left = w->jobs_counted - c->succeeded - given_up;
+	char failures[64] = "", rest[64] = "";
+
+	if (c->started + c->failed == 0 || !(connect_verbose || tool_has_terminal()))
+		return;
+	if (c->failed > 0)
+		snprintf(failures, sizeof failures, "; %" PRId64 " attempt%s failed", c->failed,
+		    plural((uint64_t)c->failed));
+	if (left > 0 && !shutdown_has(&w->shutdown, SHUTDOWN_DRAINED))
+		snprintf(rest, sizeof rest, ", about %" PRId64 " left", left);
+	tool_warn("%" PRId64 " job%s succeeded, %" PRId64 " given up%s%s", c->succeeded, plural((uint64_t)c->succeeded),
+	    given_up, rest, failures);
 }
 
 /* Called when one of these has changed; the first subscription makes it ready. */

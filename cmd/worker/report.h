@@ -9,6 +9,7 @@ void	report_jobs(const struct worker *w, int64_t now);	/* prints the running job
 void	report_start(const struct worker *w);
 bool	report_shows_progress(const struct worker *w);
 void	report_progress(const struct worker *w);
+void	report_totals(const struct worker *w);	/* prints the run's last line, on a terminal or with -v */
 void	report_status(const struct worker *w);	/* sends the changed status to a supervisor such as systemd */
 /* Returns why the worker is failing, or NULL if it is healthy. */
 const char *report_failing(const struct worker *w);

@@ -14,6 +14,7 @@
 #include "worker/notify.h"
 #include "worker/outcome/held.h"
 #include "worker/outcome/transfer.h"
+#include "worker/report.h"
 #include "worker/results.h"
 #include "worker/stop.h"
 #include "worker/until.h"
@@ -234,8 +235,6 @@ stop_conclude(const struct worker *w, bool not_copied)
 	if ((w->admission.unhealthy || w->outcomes.health.state == HEALTH_STARTING) &&
 	    shutdown_has(&w->shutdown, SHUTDOWN_TIME_LIMIT))
 		tool_warn("stopped while waiting for the health check to pass");
-	if (v.signal != 0)
-		loop_die(v.signal);
 	if (v.cause == VERDICT_UNREACHABLE)
 		tool_warn("could not subscribe within the time limit%s%s", disconnected ? ": " : "", w->trouble);
 	else if (v.cause == VERDICT_RECOUNTED)
@@ -247,6 +246,9 @@ stop_conclude(const struct worker *w, bool not_copied)
 		tool_warn("stopped before all jobs were done%s%s", disconnected ? "; disconnected: " : "", w->trouble);
 	else if (v.cause == VERDICT_OK && disconnected)
 		tool_warn("stopped while disconnected: %s", w->trouble);
+	report_totals(w);
+	if (v.signal != 0)
+		loop_die(v.signal);
 	if (disconnected && shutdown_has(&w->shutdown, SHUTDOWN_TIME_LIMIT) && v.status != EX_TEMPFAIL)
 		return causes_status(v.status);
 	return v.status;

@@ -65,6 +65,7 @@ struct worker {
 	enum finish_verdict round_verdict, last_verdict;
 	int64_t		 next_round_at;
 	int64_t		 sampled_at;	/* when backlog.c last counted the queues */
+	int64_t		 jobs_counted;	/* the jobs that had ended or were left at that count; 0: unknown */
 	int64_t		 stall_sampled_at;
 
 	/* The output of commands; see worker/results.h. */

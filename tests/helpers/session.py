@@ -7,8 +7,8 @@ usage: session.py PAGE [SECTION]
 PAGE is Markdown. A block of commands between ```sh and ``` is a terminal; "# => TEXT" in it is a line that it shows,
 "..." in that is anything. A program that announces that it waits stays until the section ends, and gets a Ctrl+C then.
 Standard error is on the terminal too, so a block without such lines is one that shows nothing; only the notice of a
-created queue or exchange and a sender's summary may be left out. Files that the page speaks of are in the
-working directory.
+created queue or exchange and the summary of a sender or worker may be left out. Files that the page speaks of are
+in the working directory.
 """
 
 import os
@@ -23,7 +23,7 @@ import tty
 SHOWN = "# => "
 PROGRESS = r"\r([0-9]+ [a-z]+,|waiting: )[^\r\n]*\r(\r *\r)?"  # where it takes longer than a second
 CREATED = r"[a-z_ -]+: created (queue|exchange) '.*'"  # depends on what ran before, so a page may omit it
-SUMMARY = r"[a-z_ -]+: sent [0-9]+ (byte|message)s? to .*"
+SUMMARY = r"[a-z_ -]+: (sent [0-9]+ (byte|message)s? to |[0-9]+ jobs? succeeded, [0-9]+ given up).*"
 PATIENCE = 20
 
 

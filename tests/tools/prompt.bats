@@ -219,7 +219,7 @@ ways=(typed scripted wrapped unattended)
 	run -0 typed "worker -q $q -c 1 echo {}"
 	[[ $output == *"{} is not replaced, as the body comes on standard input; to make it an argument, put '-I {}' before the command"* ]]
 	run -0 typed "worker -q $q -c 1 env xargs -0 -I {} echo {}"
-	[ "$output" = 2 ]
+	[ "$output" = $'2\nworker: 1 job succeeded, 0 given up' ]
 	run -0 unattended "worker -q $q -c 1 echo {}"
 	[ "$output" = '{}' ]
 	worker --help | grep 'body on stdin'
