@@ -2,6 +2,7 @@
 /* See worker/input_options.h. */
 #include <string.h>
 
+#include "tool/cmdline.h"
 #include "tool/tool.h"
 #include "worker/input_options.h"
 #include "worker/parameters.h"
@@ -14,8 +15,8 @@ const struct opt opt_work_input[] = {
 	{ .help = "Input of commands" },
 	{ 'I', "replace", "STRING", opt_string, &work_input_options.placeholder,
 	    "replace the argument STRING with the body", .common = true },
-	{ 0, "env", "NAME=FIELD", parameters_add, NULL, "set NAME to a field, such as .user.id", .many = true,
-	    .common = true },
+	{ 0, "env", "NAME=FIELD", parameters_add, NULL, "set NAME to a field: .user.id or header:tenant",
+	    .many = true, .common = true },
 	{ 0, "resident", NULL, opt_flag, &work_input_options.resident, "keep commands running between messages" },
 	{ 0, "recycle", "N", opt_number, &work_input_options.recycle, "replace a resident command after N messages",
 	    .min = 1, .max = INT64_MAX },
@@ -25,6 +26,9 @@ const struct opt opt_work_input[] = {
 	    "with --batch: one JSON envelope per line instead of bodies", .value = BATCH_ENVELOPES },
 	{ 0 }
 };
+
+/* These programs give {} a meaning of their own, and some add arguments to a command that they run. */
+static const char *const use_braces[] = { "xargs", "find", "parallel", "fd", "fdfind", "jq", "yq", NULL };
 
 static void
 check_resident(bool has_command)
@@ -149,7 +153,6 @@ find_parallel_string(const char *word)
 static void
 explain_braces(char *const *word, const char *placeholder)
 {
-	static const char *const use_braces[] = { "xargs", "find", "parallel", "fd", "fdfind", "jq", "yq", NULL };
 	const char *foreign = NULL;
 	bool has_braces = false;
 
@@ -164,6 +167,35 @@ explain_braces(char *const *word, const char *placeholder)
 	else if (has_braces && placeholder == NULL && tool_has_terminal())
 		tool_warn("hint: {} is not replaced, as the body comes on standard input; to make it an argument, put "
 		    "'-I {}' before the command");
+}
+
+/* True if the script expands $1 without a default, and neither `set' nor a function's call can have set it. */
+static bool
+needs_first_argument(const char *script)
+{
+	bool quoted = false;
+
+	if (strstr(script, "set --") != NULL || strstr(script, "set $") != NULL || strstr(script, "()") != NULL)
+		return false;
+	for (const char *c = script; *c != '\0'; c++)
+		if (*c == '\'')
+			quoted = !quoted;
+		else if (!quoted && *c == '\\' && c[1] != '\0')
+			c++;
+		else if (!quoted && (strncmp(c, "$1", 2) == 0 ||
+		    (strncmp(c, "${1", 3) == 0 && strspn(c + 3 + (c[3] == ':'), "-+") == 0)))
+			return true;
+	return false;
+}
+
+static void
+warn_of_missing_argument(char *const *command, const char *placeholder)
+{
+	for (char *const *word = command; *word != NULL && !is_among(*word, use_braces); word++)
+		if ((word[1] == NULL || word[2] == NULL) && is_shell_script(command, word) &&
+		    needs_first_argument(*word))
+			tool_warn("warning: the script's $1 is empty, because it is the second word after the "
+			    "script; use a form such as: -I %s -- sh -c 'echo \"$1\"' sh %s", placeholder, placeholder);
 }
 
 void
@@ -184,4 +216,6 @@ worker_check_input(char *const *command)
 	if (o->batch_format != BATCH_LINES && turns_options.batch == 0)
 		tool_usage("--%s needs --batch", o->batch_format == BATCH_NUL ? "null" : "json");
 	explain_braces(command, o->placeholder);
+	if (tool_has_terminal())
+		warn_of_missing_argument(command, o->placeholder != NULL ? cmdline_word(o->placeholder) : "{}");
 }

@@ -224,3 +224,33 @@ dead_letters() { # N JQ-FILTER
 	run -0 send -q "$queue" -0 -f names
 	[ -z "$output" ]
 }
+
+@test "on a terminal, a script that uses \$1 without an argument after its \$0 gets a warning" {
+	local expected command
+	declare_queue "$queue"
+	while read -r expected command; do
+		echo "$command"
+		run -0 on_terminal "worker -q $queue --until-empty $command"
+		[ "$(grep -c "^worker: warning: the script's \$1 is empty, because .* sh '*[{F]" <<<"$output")" = "$expected" ]
+		[ "${#lines[@]}" = "$expected" ]
+	done <<-'END'
+		1 -I {} -- sh -c 'rm "$1"' {}
+		1 -I FILE -- /bin/bash -euo pipefail -c 'set -x; cp x "${1%.*}"' FILE
+		1 -I {} -- env A=b sh -c 'echo ${1:?}' {}
+		1 -- sh -c 'rm $1'
+		1 -- sh -c 'rm $1' sh
+		0 -I {} -- sh -c 'rm "$1"' sh {}
+		0 -I {} -- sh -c 'rm "$1"' -- {}
+		0 -I {} -- sh -c 'rm "$0"' {}
+		0 -- sh -c "awk '{ print \$1 }'"
+		0 -- sh -c 'awk "{ print \$1 }"'
+		0 -- sh -c 'echo "${1:-none}" "${1+given}"'
+		0 -- sh -c 'set -- $(cat); echo "$1"'
+		0 -- sh -c 'log() { echo "$1"; }; log x'
+		0 -- xargs -n 1 sh -c 'rm "$1"' sh
+		0 -- awk '{ print $1 }'
+		0 -- sh script '$1'
+	END
+	run -0 worker -q "$queue" --until-empty -I {} -- sh -c 'rm "$1"' {}
+	[ -z "$output" ]
+}
