@@ -29,6 +29,7 @@ order_key_set(const struct opt *o, char *arg)
 	return wrong != NULL ? wrong : opt_string(o, arg);
 }
 
+/* A similar field causes the warning even if it cannot be suggested, as when it is part of a header. */
 static void
 warn_of_mistake(bool unreadable, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
@@ -40,7 +41,7 @@ warn_of_mistake(bool unreadable, const struct rmq_properties *p, const struct rm
 		return;
 	hint = explicit_hint(&selector, EXPLICIT_RAW_HEADERS | (searches++ < THOROUGH_SEARCHES ? EXPLICIT_THOROUGH : 0),
 	    p, d);
-	if ((warned = unreadable || *hint != '\0'))
+	if ((warned = unreadable || selector.meant.name.len > 0))
 		tool_warn("warning: --order-by does not order messages in which '%s' %s%s%s", field,
 		    unreadable ? "cannot be read" : "is absent", unreadable ? jsonscan_explain(d->body) : "", hint);
 }

@@ -175,7 +175,7 @@ overlap() { # FIELD RUNNING WAITING
 @test "--order-by warns once of a similar or unreadable field" {
 	local field text
 	while read -r field text; do
-		printf '{"user":%s}\n' 1 2 | send -l -q "$queue" -H customer=a -H 'shop[id]=1'
+		printf '{"user":%s}\n' 1 2 | send -l -q "$queue" -H customer=a -H 'shop[id]=1' -H 'tenant:json={"id":7}'
 		run -0 work --max-jobs 2 --order-by "$field" true
 		[ "$output" = "${text:+worker: warning: --order-by does not order messages in which }$text" ]
 	done <<-'END'
@@ -184,6 +184,7 @@ overlap() { # FIELD RUNNING WAITING
 		.custmer '.custmer' is absent; did you mean 'header:customer'?
 		.user.id '.user.id' cannot be read
 		header:shopid 'header:shopid' is absent; did you mean 'header:shop[id]'?
+		header:tenant_id 'header:tenant_id' is absent
 		header:key
 	END
 }
