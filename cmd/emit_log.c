@@ -46,7 +46,7 @@ static const struct tool tool = {
 	.name = "emit-log",
 	.about = "publish log lines to an exchange",
 	.operands = "[KEY | NAME=VALUE ... --] [WORD ... | -]",
-	.groups = { options, opt_route, opt_logger, opt_input, opt_key_delimiter, opt_log_delivery, opt_message,
+	.groups = { options, opt_route, opt_logger, opt_input, opt_key, opt_log_delivery, opt_message,
 	    opt_publish, opt_declare_exchange, opt_connect },
 	.examples = { "@ 'disk full'", "@ --type=topic -l -f app.log app.info" },
 	.aliases = {
@@ -66,7 +66,7 @@ take_key(struct target *target, int argc, char *argv[])
 	target->routing_key = key != NULL || input_options.json ? key : keys[type];
 	if ((type != DIRECT && type != TOPIC) || argc == 0 || key != NULL || logger_has_priority())
 		return 0;
-	if (input_options.keyed && strcmp(argv[0], "-") == 0)
+	if (input_options.key_option != NULL && strcmp(argv[0], "-") == 0)
 		return 0;
 	name_check("routing key", argv[0]);
 	target->routing_key = key = argv[0];
@@ -123,11 +123,12 @@ main(int argc, char *argv[])
 	int taken;
 
 	tool_start(&tool, &argc, &argv);
-	if ((input_options.keyed || key != NULL) && type != DIRECT && type != TOPIC)
-		tool_usage("%s needs a direct or topic exchange; add --type", key != NULL ? "-r" : "--key-delimiter");
+	if ((input_options.key_option != NULL || key != NULL) && type != DIRECT && type != TOPIC)
+		tool_usage("%s needs a direct or topic exchange; add --type",
+		    key != NULL ? "-r" : input_options.key_option);
 	taken = take_key(&target, argc, argv) + take_headers(argc, argv);
 	logger_start(&target, severity_keys[type], key != NULL, taken > 0);
-	if (input_options.keyed)
+	if (input_options.key_option != NULL)
 		key_start(&target, key);
 	check_default(&target, argc - taken);
 	named = exchange != NULL;

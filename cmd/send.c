@@ -38,7 +38,7 @@ static const struct tool tool = {
 	.name = "send",
 	.about = "put messages into a queue\nthe operand - sends all of standard input as one message",
 	.operands = "[WORD ... | -]",
-	.groups = { options, opt_due, opt_route, opt_input, opt_key_delimiter, opt_delivery, opt_message, opt_publish,
+	.groups = { options, opt_due, opt_route, opt_input, opt_key, opt_delivery, opt_message, opt_publish,
 	    opt_declare, opt_connect },
 	.examples = { "@ -q orders 'order 17'", "@ -q orders -l -f orders.txt" },
 };
@@ -51,7 +51,7 @@ find_exchange(struct target *target)
 
 	target->exchange = exchange;
 	target->routing_key = routing_key != NULL || input_options.json ? routing_key : "";
-	if (input_options.keyed)
+	if (input_options.key_option != NULL)
 		key_start(target, routing_key);
 	if (target->routing_key != NULL)
 		snprintf(name, sizeof name, "exchange '%s' with routing key '%s'", exchange, target->routing_key);
@@ -111,8 +111,8 @@ main(int argc, char *argv[])
 		tool_usage("--restore needs --json");
 	if (restore && (exchange != NULL || routing_key != NULL))
 		tool_usage("--restore cannot be combined with --exchange or --routing-key");
-	if (input_options.keyed && exchange == NULL)
-		tool_usage("--key-delimiter needs --exchange");
+	if (input_options.key_option != NULL && exchange == NULL)
+		tool_usage("%s needs --exchange", input_options.key_option);
 	target.route = route_wish(ROUTE_YES);
 	if (declare_options.arguments != NULL && (exchange != NULL || routing_key != NULL))
 		tool_usage("--arg and --queue-type need --queue instead of --exchange or --routing-key");

@@ -100,7 +100,7 @@ arrived() { # FILE KEY...
 		send|-e x -r k --delay 1|--routing-key-from cannot be combined with --delay or --at
 		send|-e x -r k --at 12:00|--routing-key-from cannot be combined with --delay or --at
 		send|-e x word|a message given as operands cannot be combined with --routing-key-from
-		send|-e x -b word|cannot be combined with --routing-key-from
+		send|-e x -b word|--body is the whole message
 		send|-e x --routing-key-from level|not a JSON path such as .level
 		send|-e x --routing-key-from body|not a JSON path such as .level
 		send|-e x --routing-key-from .a[|not a JSON path such as .level

@@ -55,10 +55,10 @@ start_piped() { # OPTION...
 		[[ ${lines[0]} == *": $error"* ]]
 	done <<-'END'
 		send --multiline x word|--multiline needs -l
-		send --multiline x -J|--multiline cannot be combined with -J, -0, -D or -K
-		send --multiline x -0|--multiline cannot be combined with -J, -0, -D or -K
-		send --multiline x -D '\r\n'|--multiline cannot be combined with -J, -0, -D or -K
-		send --multiline x -l -e amq.topic -K :|--multiline cannot be combined with -J, -0, -D or -K
+		send --multiline x -J|--multiline cannot be combined with -J, -0 or -D
+		send --multiline x -0|--multiline cannot be combined with -J, -0 or -D
+		send --multiline x -D '\r\n'|--multiline cannot be combined with -J, -0 or -D
+		send --multiline x -l -e amq.topic -K :|--key-delimiter cannot be combined with --multiline
 		emit_log_topic --multiline x -l --prio-prefix|--multiline cannot be combined with --prio-prefix
 		send -l --multiline ''|cannot use the pattern of --multiline: it is empty
 		send -l --multiline '(a'|cannot use the pattern of --multiline:

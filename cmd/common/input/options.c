@@ -5,7 +5,7 @@
 
 #include "input/options.h"
 
-static opt_set set_delimiter, set_json, set_key_delimiter;
+static opt_set set_delimiter, set_json, set_key_delimiter, set_key_path;
 
 struct input_options input_options = {
 	.follow = INPUT_FOLLOW_NO,
@@ -38,9 +38,11 @@ const struct opt opt_input[] = {
 	{ 0 }
 };
 
-const struct opt opt_key_delimiter[] = {
+const struct opt opt_key[] = {
 	{ 'K', "key-delimiter", "BYTE", set_key_delimiter, &input_options.key_delimiter,
 	    "each line is a routing key, BYTE and the body" },
+	{ 0, "routing-key-from", "FIELD", set_key_path, &input_options.key_path,
+	    "each line is JSON, and has its routing key at a path such as .level" },
 	{ 0 }
 };
 
@@ -60,8 +62,18 @@ set_key_delimiter(const struct opt *o, char *arg)
 	(void)o;
 	byte = (unsigned char)value;
 	input_options.key_delimiter = is_crlf(arg) ? rmq_bytes("\r\n") : (struct rmq_bytes){ 1, &byte };
-	input_options.lines = input_options.keyed = true;
+	input_options.lines = true;
+	if (input_options.key_option == NULL)
+		input_options.key_option = "--key-delimiter";
 	return wrong;
+}
+
+static const char *
+set_key_path(const struct opt *o, char *arg)
+{
+	input_options.lines = true;
+	input_options.key_option = "--routing-key-from";
+	return opt_string(o, arg);
 }
 
 static const char *

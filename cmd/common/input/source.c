@@ -57,12 +57,11 @@ take_words(struct input *in, const char *default_text, int argc, char *argv[])
 	}
 }
 
-/* A part that the time limit splits off would have no key, so -K is refused. */
 static struct firstline *
 compile_multiline(void)
 {
-	if (input_options.json || input_options.binary || input_options.crlf || input_options.keyed)
-		tool_usage("--multiline cannot be combined with -J, -0, -D or -K");
+	if (input_options.json || input_options.binary || input_options.crlf)
+		tool_usage("--multiline cannot be combined with -J, -0 or -D");
 	if (!input_options.lines)
 		tool_usage("--multiline needs -l");
 	return firstline_compile(input_options.multiline);
@@ -98,7 +97,7 @@ source_open(struct input *in, const char *default_text, int argc, char *argv[])
 		take_words(in, input_options.body != NULL ? input_options.body : default_text, argc, argv);
 	else if (argc > 0 && !dash)
 		tool_usage("a message given as operands cannot be combined with %s%s",
-		    input_options.keyed ? "-K" : "-l, -0, -D, -J or -f",
+		    input_options.key_option != NULL ? input_options.key_option : "-l, -0, -D, -J or -f",
 		    input_options.follow != INPUT_FOLLOW_NO ? "; if --file is a glob, quote it" : "");
 	else
 		open_input(in);
@@ -154,7 +153,8 @@ source_hint(const struct input *in, struct rmq_bytes first)
 
 	if (in->crlf && is_all && memchr(first.data, '\n', first.len) != NULL)
 		tool_warn("warning: %s has no CRLF, so all of it is one message; -l splits at LF", in->name);
-	if (in->text && !in->json && !input_options.keyed && encoding_bom_length(first.data, first.len) > 0 && hints)
+	if (in->text && !in->json && input_options.key_option == NULL && hints &&
+	    encoding_bom_length(first.data, first.len) > 0)
 		tool_warn("hint: %s starts with a byte order mark, which -l keeps in the first message", in->name);
 	if (!in->text || in->json || in->crlf || (in->firstline != NULL && memchr(first.data, '\n', first.len) != NULL))
 		return;
@@ -175,7 +175,7 @@ source_check_name(const struct input *in, struct rmq_bytes record)
 	static bool seen;
 	bool bom = encoding_bom_length(record.data, record.len) > 0;
 
-	if (seen || in->json || input_options.keyed ||
+	if (seen || in->json || input_options.key_option != NULL ||
 	    (!bom && encoding_line_length(record.data, record.len) == record.len))
 		return;
 	seen = true;

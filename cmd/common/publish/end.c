@@ -10,6 +10,7 @@
 #include "loop/loop.h"
 #include "output/options.h"
 #include "output/progress.h"
+#include "publish/key.h"
 #include "publish/report.h"
 #include "publish/sender.h"
 #include "publish/verdict.h"
@@ -165,6 +166,7 @@ end_sender(struct sender *s)
 	progress_clear();
 	if (s->next == INPUT_END && !s->checkpoint.resumed)
 		source_check_match_at_end(&s->in);
+	key_end();
 	track_settle(s);
 	verdict = conclude(s);
 	if (s->link.up && s->shutdown.stage != SEND_ABANDONED)

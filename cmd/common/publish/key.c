@@ -6,14 +6,19 @@
 
 #include "input/options.h"
 #include "input/source.h"
+#include "match/jsonscan.h"
+#include "match/selector.h"
 #include "publish/due.h"
 #include "publish/key.h"
 #include "tool/encoding.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
 
+#define NO_FALLBACK ", and no routing key was given"
+
 static const char	*fallback_key;
 static sender_prepare	*next_prepare;
+static struct selector	 field;		/* --routing-key-from */
 
 /* A byte order mark is removed from every record, not only the first, because files get concatenated. */
 static struct rmq_bytes
@@ -25,37 +30,72 @@ without_bom(struct rmq_bytes record)
 }
 
 static bool
+use_key(struct rmq_message *m, struct rmq_bytes key, struct rmq_error *why)
+{
+	if (!rmq_utf8(key))
+		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the routing key is not UTF-8");
+	m->routing_key = key;
+	return next_prepare == NULL || next_prepare(m, why);
+}
+
+static bool
 split(struct rmq_message *m, struct rmq_error *why)
 {
 	struct rmq_bytes line = without_bom(m->body), delimiter = input_options.key_delimiter;
 	const char *start = line.data, *end = memmem(start, line.len, delimiter.data, delimiter.len);
 
 	if (end != NULL) {
-		m->routing_key = (struct rmq_bytes){ (size_t)(end - start), start };
-		m->body = (struct rmq_bytes){ line.len - m->routing_key.len - delimiter.len, end + delimiter.len };
-	} else if (fallback_key != NULL) {
-		m->routing_key = rmq_bytes(fallback_key);
-	} else {
-		return rmq_fail(why, RMQ_BAD_RECORD, 0, "it has no key delimiter, and no routing key was given");
+		m->body = (struct rmq_bytes){ line.len - (size_t)(end - start) - delimiter.len, end + delimiter.len };
+		return use_key(m, (struct rmq_bytes){ (size_t)(end - start), start }, why);
 	}
-	if (!rmq_utf8(m->routing_key))
-		return rmq_fail(why, RMQ_BAD_RECORD, 0, "the routing key is not UTF-8");
-	return next_prepare == NULL || next_prepare(m, why);
+	if (fallback_key != NULL)
+		return use_key(m, rmq_bytes(fallback_key), why);
+	return rmq_fail(why, RMQ_BAD_RECORD, 0, "it has no key delimiter" NO_FALLBACK);
+}
+
+static bool
+read_field(struct rmq_message *m, struct rmq_error *why)
+{
+	struct selector_value value = selector_get(&field, NULL, &(struct rmq_delivery){ .body = m->body });
+
+	if (value.kind == SELECTED_STRING || (value.kind == SELECTED_SCALAR && !jsonscan_is_null(value.json)))
+		return use_key(m, value.text, why);
+	if (fallback_key != NULL)
+		return use_key(m, rmq_bytes(fallback_key), why);
+	if (value.kind == SELECTED_NOT_JSON)
+		return rmq_fail(why, RMQ_BAD_RECORD, 0, "it is not JSON%s" NO_FALLBACK, jsonscan_explain(m->body));
+	return rmq_fail(why, RMQ_BAD_RECORD, 0, "it has no string, number or boolean at %s" NO_FALLBACK, field.name);
+}
+
+/* --multiline conflicts because a part of a message that its time limit splits off would have no key. */
+static const char *
+conflicting_option(void)
+{
+	if (input_options.key_path != NULL && input_options.key_delimiter.len > 0)
+		return "--key-delimiter";
+	if (input_options.multiline != NULL)
+		return "--multiline";
+	return due_later() ? "--delay or --at" : input_options.json ? "--json" : NULL;
 }
 
 void
 key_start(struct target *target, const char *default_key)
 {
 	struct rmq_bytes delimiter = input_options.key_delimiter;
+	const char *path = input_options.key_path, *conflict = conflicting_option();
 
-	if (input_options.json || due_later())
-		tool_usage("--key-delimiter cannot be combined with %s", due_later() ? "--delay or --at" : "--json");
-	if (input_options.crlf ? rmq_bytes_equal(delimiter, rmq_bytes("\r\n")) :
-	    memchr(delimiter.data, input_options.delimiter, delimiter.len) != NULL)
+	if (conflict != NULL)
+		tool_usage("%s cannot be combined with %s", input_options.key_option, conflict);
+	if (path != NULL) {
+		if (selector_parse(&field, path, strlen(path), false) != NULL || field.kind != SELECTOR_PATH)
+			tool_usage("--routing-key-from '%s': not a JSON path such as .level", path);
+	} else if (input_options.crlf ? rmq_bytes_equal(delimiter, rmq_bytes("\r\n")) :
+	    memchr(delimiter.data, input_options.delimiter, delimiter.len) != NULL) {
 		tool_usage("--key-delimiter must differ from the delimiter between messages");
+	}
 	fallback_key = default_key;
 	next_prepare = target->prepare;
-	target->prepare = split;
+	target->prepare = path != NULL ? read_field : split;
 	target->routing_key = NULL;
 }
 
@@ -86,7 +126,8 @@ key_check(const struct input *in, struct rmq_bytes key)
 	const char *mistake;
 	char *shown;
 
-	if (!input_options.keyed || warned || key.data == fallback_key || (mistake = find_mistake(key)) == NULL)
+	if (input_options.key_delimiter.len == 0 || warned || key.data == fallback_key ||
+	    (mistake = find_mistake(key)) == NULL)
 		return;
 	warned = true;
 	shown = escape_for(false, key.data, key.len);
@@ -98,9 +139,19 @@ key_check(const struct input *in, struct rmq_bytes key)
 bool
 key_skips(struct rmq_bytes record)
 {
-	if (!input_options.keyed || fallback_key != NULL)
+	struct rmq_bytes delimiter = input_options.key_delimiter;
+
+	if (input_options.key_option == NULL || fallback_key != NULL)
 		return false;
 	record = without_bom(record);
 	return encoding_line_length(record.data, record.len) == 0 &&
-	    memmem(record.data, record.len, input_options.key_delimiter.data, input_options.key_delimiter.len) == NULL;
+	    (delimiter.len == 0 || memmem(record.data, record.len, delimiter.data, delimiter.len) == NULL);
+}
+
+void
+key_end(void)
+{
+	if (tool_has_terminal())
+		selector_report(&field);
+	selector_free(&field);
 }

@@ -129,7 +129,7 @@ mark(struct rmq_message *m, struct rmq_error *why)
 	static struct rmq_properties properties;
 	int p = by_prefix ? take_prefix(&m->body) : priority != UNASKED ? priority : key_priority;
 
-	if (input_options.keyed)
+	if (input_options.key_option != NULL)
 		p = severity_of_key(m->routing_key.data, m->routing_key.len);
 	properties = *m->properties;
 	if (p != headers_for && !make_headers(properties.headers, p, why))
@@ -162,8 +162,8 @@ logger_start(struct target *target, enum logger_key from, bool has_key, bool is_
 		return;
 	if (input_options.json)
 		tool_usage("--json cannot be combined with --severity, --id or --prio-prefix");
-	if (input_options.keyed && (priority != UNASKED || by_prefix))
-		tool_usage("--key-delimiter cannot be combined with --severity or --prio-prefix");
+	if (input_options.key_option != NULL && (priority != UNASKED || by_prefix))
+		tool_usage("%s cannot be combined with --severity or --prio-prefix", input_options.key_option);
 	if (by_prefix && input_options.multiline != NULL)
 		tool_usage("--multiline cannot be combined with --prio-prefix");
 	if (by_prefix && !input_options.lines)
