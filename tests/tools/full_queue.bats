@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# Senders without a time limit for retries, beside a full queue that refuses messages.
+# Senders beside a full queue that refuses messages, mostly without a time limit for retries.
 # shellcheck disable=SC2016,SC2154 # code for eval; variables of run and spawn
 
 bats_require_minimum_version 1.5.0
@@ -85,4 +85,30 @@ lines_for() { seq "$2" | sed "s/^/$1:/"; } # KEY COUNT
 	spawn s sh -c 'exec send -e "$1" -K : --keep-trying <input' - "$x"
 	await 60 holds 18 "$x.all"
 	[ "$(receive -q "$x.drained" -c 2 -W 90 | xargs)" = 'first 1' ]
+}
+
+# The queue takes two of six lines, and one more if the arguments take a message out of it.
+send_to_bounded() { # COMMAND...
+	queue declare "$x" --queue-type classic --max-length 2 --overflow reject-publish
+	seq 6 >input
+	spawn sender send -v -q "$x" -l -f input --retry-time 4
+	await_log 'its node is down; retrying$' sender.err
+	"$@"
+	expect_status 75 sender
+}
+
+# bats test_tags=timing
+@test "a sender that gives up on a draining queue suggests --window 1, which succeeds" {
+	send_to_bounded receive -q "$x" -c 1
+	grep 'refused 3 of 6 messages, .*; it took others meanwhile, so try --window 1$' sender.err
+	spawn reader receive -q "$x" -c 8
+	send -q "$x" -l -f input --window 1
+	expect_status 0 reader
+	tail -n 6 reader.out | cmp - input
+}
+
+# bats test_tags=timing
+@test "a queue that stays full gets no advice about the window" {
+	send_to_bounded true
+	grep 'refused 4 of 6 messages, the first is line 3 of input$' sender.err
 }

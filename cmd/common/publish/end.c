@@ -26,6 +26,14 @@ has_read_all(const struct sender *s)
 	return s->next == INPUT_END || (s->in.whole && s->in.records > 0);
 }
 
+/* Whether the broker confirmed more messages than came before its first nack, so that a full queue is draining. */
+static bool
+window_may_help(const struct sender *s)
+{
+	return s->plan.target.exchange != NULL && s->plan.target.routing_key != NULL && publish_options.window != 1 &&
+	    s->ledger.resumed + s->ledger.counts.confirmed >= s->complaints.nacked_from;
+}
+
 static void
 explain_records(const struct sender *s, const struct totals *t, enum send_cause cause, struct send_error *e)
 {
@@ -52,6 +60,8 @@ explain_records(const struct sender *s, const struct totals *t, enum send_cause 
 		    (uintmax_t)t->nacked, sent);
 		if (sent > 1)
 			sender_append(e, ", the first is %s", c->first_nacked);
+		if (window_may_help(s))
+			sender_append(e, "; it took others meanwhile, so try --window 1");
 		sender_append(e, "%s", rest);
 	}
 }

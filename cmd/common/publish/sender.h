@@ -29,6 +29,7 @@ struct complaints {
 	int64_t		 warn_again_at;		/* the earliest next warning about a return; 0 before the first */
 	uint64_t	 confirmed_at_warning;
 	int64_t		 nacked_at;		/* the time of the latest nack, or 0 */
+	uint64_t	 nacked_from;		/* the record with which the latest series of nacks began */
 };
 
 struct sender {

@@ -92,8 +92,11 @@ on_nacked(struct sender *s, const struct rmq_event *e)
 {
 	struct complaints *c = &s->complaints;
 	int64_t now = rmq_now();
+	bool is_news = c->nacked_at == 0 || now - c->nacked_at > CALM;
 
-	if (!e->given_up && s->plan.verbose && (c->nacked_at == 0 || now - c->nacked_at > CALM))
+	if (is_news)
+		c->nacked_from = e->cookie;
+	if (!e->given_up && s->plan.verbose && is_news)
 		tool_warn("the broker rejects messages for %s: a queue is full, or its node is down; retrying",
 		    s->plan.target.name);
 	link_check_retry(&s->link, e);
