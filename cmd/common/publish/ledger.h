@@ -14,7 +14,10 @@ struct send_ledger {
 	bool		 requires_route;	/* a returned message is a failure */
 	struct rmq_counts counts;		/* of the session */
 	struct records	 records;		/* from `settled' to `added' */
-	uint64_t	 resumed, settled, added, read;	/* the last record of earlier runs, and in each state */
+	uint64_t	 resumed;		/* number of the last record that earlier runs delivered or skipped */
+	uint64_t	 settled;		/* number of the last settled record */
+	uint64_t	 added;			/* number of the last record that was passed to ledger_add() */
+	uint64_t	 read;			/* number of the last record that was taken from the input */
 	uint64_t	 bad, empty;		/* how many records never became messages */
 	uint64_t	 first_returned, first_given_up, first_skipped, first_failed;
 	int		 skipped_status;	/* the exit status for `first_skipped' */

@@ -46,7 +46,10 @@ verdict_decide(const struct verdict_facts *f)
 		v.cause++;
 	v.status = v.error_status = statuses[v.cause];
 	v.delivered = v.cause == CAUSE_NONE && !interrupted;
-	/* Skipped records hide no signal, because their status would claim that all other records were sent. */
+	/*
+	 * An interrupted run ends by its signal, unless it has failed.  With --on-error=skip, rejected records do not
+	 * count as a failure here, because their status tells a script that all the other records were sent.
+	 */
 	if (interrupted && !f->report_failed && v.cause >= (s->plan->skip ? CAUSE_SKIPPED : CAUSE_NONE)) {
 		v.signal = s->signal;
 		v.status = 128 + s->signal;
