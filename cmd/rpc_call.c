@@ -50,6 +50,7 @@ static const struct opt options[] = {
 	    "time limit (default: 30, or none with -l)", .min = 1, .max = UINT32_MAX, .common = true },
 	{ 0, "replies", "N", set_replies, &what.replies,
 	    "print N replies, or with \"all\" those that come in time (by default 2 s)", .min = 1, .max = INT64_MAX },
+	{ 0, "tag", NULL, opt_flag, &what.tags, "begin each line of a reply with its request and a tab" },
 	{ 0, "no-expiration", NULL, opt_flag, &what.keeps,
 	    "leave the request in its queue when time runs out" },
 	{ 0, "require-server", NULL, opt_flag, &what.needs_server,
@@ -99,8 +100,8 @@ choose_mode(int argc, char *argv[])
 
 	if (what.passes_status && (input_options.lines || what.replies != 0))
 		tool_usage("--pass-status cannot be combined with -l or --replies");
-	if (!input_options.lines && of_lines != NULL)
-		tool_usage("--%s needs -l", of_lines->name);
+	if (!input_options.lines && (of_lines != NULL || what.tags))
+		tool_usage("--%s needs -l", of_lines != NULL ? of_lines->name : "tag");
 	if (!input_options.lines)
 		return;
 	if (what.replies != 0)
@@ -109,7 +110,7 @@ choose_mode(int argc, char *argv[])
 		tool_usage("-l reads the requests from standard input or -f FILE, not from operands or -b");
 	if (properties_have_fixed_id())
 		tool_usage("-l cannot be combined with a fixed --correlation-id or --message-id");
-	if (lines_options.tag && (o->json || o->detailed || o->raw || o->directory != NULL))
+	if (what.tags && (o->json || o->detailed || o->raw || o->directory != NULL))
 		tool_usage("--tag cannot be combined with -J, --long, --raw or --output-dir");
 	if (o->chat == CHAT_AUTO)
 		o->chat = CHAT_NEVER;

@@ -20,6 +20,7 @@
 #include "message/route.h"
 #include "output/print.h"
 #include "rpc/call.h"
+#include "rpc/reply.h"
 #include "rpc/target.h"
 #include "tool/tool.h"
 
@@ -93,7 +94,8 @@ take_request(struct caller *c)
 		fail(c, EX_DATAERR, "cannot send %s: longer than %zu bytes (see --max-message)", source_place(c->in, 1),
 		    c->in->max_message);
 	if (got == INPUT_FAILED)
-		fail(c, EX_IOERR, "cannot read %s: %s", c->in->name, strerror(c->in->error));
+		fail(c, c->in->error == ENOMEM ? EX_OSERR : EX_IOERR, "cannot read %s: %s", c->in->name,
+		    strerror(c->in->error));
 	return got != INPUT_MORE;
 }
 
@@ -199,14 +201,9 @@ static void
 on_delivered(struct caller *c, const struct rmq_delivery *d)
 {
 	struct rmq_properties p;
-	struct rmq_error error = { 0 };
 
-	if (c->stage != SENT || c->over)
+	if (c->stage != SENT || c->over || !rpc_reply_decode(&c->out, c->mq, d, &p))
 		return;
-	if (!rmq_decode_properties(c->mq, d, &p, &error)) {
-		tool_warn("ignored a reply whose properties cannot be read: %s", error.text);
-		return;
-	}
 	if (p.correlation_id.len != c->id_len || memcmp(p.correlation_id.data, c->id, c->id_len) != 0) {
 		c->ignored = p.correlation_id.len > 0 ? "; ignored a reply with another correlation-id" :
 		    "; ignored a reply without a correlation-id";

@@ -24,6 +24,7 @@ struct call {
 	bool		 keeps;		/* the request stays in its queue when the time is over */
 	bool		 needs_server;	/* nobody serves the queue: a failure, and nothing is sent */
 	bool		 passes_status;	/* of the command that made the reply */
+	bool		 tags;		/* each line of a reply begins with its request, or with its host */
 	int64_t		 replies;	/* of --replies: a count or CALL_ALL; 0 without it */
 };
 

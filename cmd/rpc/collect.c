@@ -5,25 +5,19 @@
 
 #include "message/outcome.h"
 #include "output/print.h"
+#include "rpc/reply.h"
 #include "rpc/run.h"
 #include "settle/duplicate.h"
-#include "tool/tool.h"
 
 void
 rpc_take_reply(struct rpc_run *run, const struct rmq_delivery *d)
 {
 	struct rmq_properties p;
-	struct rmq_error error;
 	struct request *r;
 	uint64_t number;
 
-	if (!rmq_decode_properties(run->mq, d, &p, &error)) {
-		if (error.status == RMQ_SYSTEM)
-			output_fail(&run->out, ENOMEM);
-		else
-			tool_warn("ignored a reply whose properties cannot be read: %s", error.text);
+	if (!rpc_reply_decode(&run->out, run->mq, d, &p))
 		return;
-	}
 	if ((number = reply_queue_line(&run->queue, p.correlation_id)) == 0)
 		run->ignored = true;
 	if ((r = requests_find(&run->requests, number)) == NULL)
@@ -37,27 +31,15 @@ rpc_take_reply(struct rpc_run *run, const struct rmq_delivery *d)
 	run->active_at = rmq_now();
 }
 
-static bool
-make_tag(struct rpc_run *run, const struct request *r, struct rmq_buffer *tag)
-{
-	const struct rmq_delivery request = { .body = { r->len, r->line } };
-
-	return format_label(&run->tag, &(struct received){ .delivery = &request }, run->out.escape, tag) &&
-	    rmq_buffer_add(tag, "", 1);
-}
-
 static void
 print_reply(struct rpc_run *run, const struct request *r)
 {
-	struct rmq_buffer tag = { 0 };
+	struct rmq_bytes tag = { r->len, run->target.what->tags ? r->line : NULL };
 
 	if (r->reply.body.len == 0 && print_is_plain())
 		output_end(&run->out, r->cookie);
-	else if (lines_options.tag && !make_tag(run, r, &tag))
-		output_fail(&run->out, ENOMEM);
 	else
-		print_lines(&run->out, run->mq, &r->reply, run->queue.name, r->cookie, tag.data);
-	rmq_buffer_free(&tag);
+		rpc_reply_print(&run->out, run->mq, &r->reply, run->queue.name, r->cookie, tag);
 }
 
 /* Returns false if the report must wait.  With 2>&1, it could otherwise split a reply or block the loop. */
@@ -97,6 +79,8 @@ rpc_finish_requests(struct rpc_run *run, bool abandoned)
 	while ((r = requests_next_done(&run->requests, run->out.settled, abandoned)) != NULL) {
 		if (r->rejected)
 			rejects_write_piece(&run->rejects, (struct rmq_bytes){ r->len, r->line }, true);
+		if (r == run->next)
+			run->next = NULL;
 		duplicate_free(r->reply_bytes, &r->reply);
 		free(r);
 	}

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See lines.h.  This is the loop, with its events, signals and time limits. */
+#include <sys/stat.h>
+
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -25,13 +27,20 @@ const struct opt opt_lines[] = {
 	{ 0, "window", "N", opt_number, &lines_options.window, "at most N unanswered requests (default: 64)",
 	    .min = 1, .max = 100000 },
 	{ 0, "unordered", NULL, opt_flag, &lines_options.unordered, "print each reply when it arrives" },
-	{ 0, "tag", NULL, opt_flag, &lines_options.tag, "begin each line of a reply with its request and a tab" },
 	{ 0, "reject-file", "FILE", opt_string, &lines_options.reject_file,
 	    "append each line without a successful reply to FILE" },
 	{ 0, "idle-timeout", "SECS", opt_seconds, &lines_options.idle_ms,
 	    "stop if requests are unanswered and no reply comes for this time", .min = 1, .max = UINT32_MAX },
 	{ 0 }
 };
+
+static uint64_t
+count_failed_publishes(const struct rmq *mq)
+{
+	struct rmq_counts counts = rmq_counts(mq);
+
+	return counts.returned + counts.nacked + counts.refused;
+}
 
 /* Stops sending and awaiting.  The held replies are still printed, while the reply queue is deleted. */
 static void
@@ -42,6 +51,7 @@ close_run(struct rpc_run *run)
 	if (run->requests.closed)
 		return;
 	requests_close(&run->requests);
+	run->failed_publishes = count_failed_publishes(run->mq);
 	rmq_set_flow(run->mq, RMQ_FLOW_HOLD);
 	rmq_stop_retrying(run->mq);
 	if (run->link.was_up && !rmq_is_outage(rmq_error(run->mq)->status))
@@ -71,10 +81,11 @@ on_nacked(struct rpc_run *run, const struct rmq_event *e)
 static void
 on_event(struct rpc_run *run, const struct rmq_event *e)
 {
+	bool is_resubscription = e->taken_back || (e->type == RMQ_READY && run->link.taken_back);
 	const char *words = link_event(&run->link, e);
 	struct rmq_error why;
 
-	if (words != NULL && (e->type == RMQ_BLOCKED || connect_verbose || tool_has_terminal())) {
+	if (words != NULL && !is_resubscription && (e->type == RMQ_BLOCKED || connect_verbose || tool_has_terminal())) {
 		tool_warn("%s", words);
 		causes_reported(e);
 	}
@@ -244,18 +255,29 @@ take_turn(struct rpc_run *run)
 	return true;
 }
 
+/* Replies that are appended to the input would become requests, without end. */
+static void
+check_output(const struct rpc_run *run)
+{
+	struct stat out, in;
+
+	if (run->out.kind != OUTPUT_FILE || fstat(run->out.fd, &out) == -1)
+		return;
+	if (fstat(run->in->fd, &in) == 0 && in.st_dev == out.st_dev && in.st_ino == out.st_ino)
+		tool_usage("standard output is the input itself");
+	if (run->rejects.name != NULL && named_is_file(run->rejects.name, &out))
+		tool_warn("warning: standard output is also the reject file, so replies mix with the lines to repeat");
+}
+
 static void
 start(struct rpc_run *run)
 {
-	char why[64];
-
 	loop_catch_end();
 	memory_remedy = ", or lower --window";
 	requests_init(&run->requests, (uint64_t)lines_options.window, lines_options.unordered);
-	if (!format_compile_label(&run->tag, "%s\\t", NULL, why, sizeof why))
-		tool_fail(EX_OSERR, "cannot prepare the output: out of memory");
 	print_open(&run->out, &run->folder, false, 1);
 	rejects_open(&run->rejects, lines_options.reject_file, run->in);
+	check_output(run);
 	progress_start(!isatty(run->in->fd) && (progress_beside_output() || (run->out.escape && print_is_plain())));
 	run->mq = connect_open(run->config);
 	reply_queue_open(&run->queue, run->mq);
@@ -266,6 +288,7 @@ finish(struct rpc_run *run)
 {
 	struct rmq_counts counts = rmq_counts(run->mq);
 	uint64_t withheld = counts.unsettled - counts.in_doubt;
+	uint64_t refused = count_failed_publishes(run->mq) - run->failed_publishes;
 	bool input_remains;
 
 	rmq_free(run->mq);
@@ -277,11 +300,10 @@ finish(struct rpc_run *run)
 	input_remains = rpc_reject_unsent(run);
 	rejects_flush(&run->rejects);
 	rpc_check_rejects(run);
-	rpc_summarize(run, withheld, input_remains);
+	rpc_summarize(run, withheld, refused, input_remains);
 	if (run->out.error != 0 && (run->signal == 0 || run->out.error != EPIPE))
 		requests_stop(&run->requests, print_failed(&run->out));
 	rejects_close(&run->rejects);
-	format_free(&run->tag);
 	print_close(&run->out, &run->folder);
 	if (run->signal != 0)
 		loop_die(run->signal);

@@ -15,7 +15,7 @@ extern const struct opt opt_lines[];	/* the options that need -l */
 struct lines_options {
 	int64_t		 window;
 	int64_t		 idle_ms;	/* 0: no limit */
-	bool		 unordered, tag;
+	bool		 unordered;
 	const char	*reject_file;
 };
 extern struct lines_options lines_options;

@@ -84,11 +84,12 @@ rpc_show_progress(const struct rpc_run *run)
 }
 
 void
-rpc_summarize(const struct rpc_run *run, uint64_t withheld, bool input_remains)
+rpc_summarize(const struct rpc_run *run, uint64_t withheld, uint64_t refused, bool input_remains)
 {
 	const struct requests *q = &run->requests;
-	uintmax_t running = q->unanswered - withheld, unwritten = q->answered - q->succeeded - q->failed;
-	bool unsent = input_remains || withheld + q->undelivered > 0;
+	uintmax_t running = q->unanswered - MIN(withheld + refused, q->unanswered);
+	uintmax_t unwritten = q->answered - q->succeeded - q->failed;
+	bool unsent = input_remains || running < q->unanswered || q->undelivered > 0;
 	char open[64] = "", lost[64] = "", saved[1024] = "";
 
 	progress_clear();

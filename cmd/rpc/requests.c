@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "rpc/requests.h"
+#include "tool/memory.h"
 #include "tool/tool.h"
 
 void
@@ -20,7 +21,7 @@ requests_init(struct requests *q, uint64_t window, bool unordered)
 bool
 requests_may_send(const struct requests *q)
 {
-	return !q->stopped && q->unanswered < q->window && q->held_bytes <= REQUESTS_MAX_HELD;
+	return !q->stopped && q->unanswered < q->window && !memory_is_full(MEMORY_REPLIES, q->held_bytes);
 }
 
 struct request *

@@ -15,7 +15,7 @@
 
 #include <rmq.h>
 
-enum { REQUESTS_MAX_HELD = 16 << 20, REQUESTS_MIN_SIZE = 1024 };	/* bytes of replies with their lines */
+enum { REQUESTS_MIN_SIZE = 1024 };	/* the bytes that a held reply counts at least, with its line */
 enum { REQUESTS_BUCKETS = 4096 };
 
 enum request_state { REQUEST_UNANSWERED, REQUEST_UNDELIVERED, REQUEST_FAILED, REQUEST_SUCCEEDED };

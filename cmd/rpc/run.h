@@ -5,7 +5,7 @@
 
 #include "input/rejects.h"
 #include "loop/link.h"
-#include "output/format.h"
+#include "output/output.h"
 #include "rpc/lines.h"
 #include "rpc/reply_queue.h"
 #include "rpc/requests.h"
@@ -22,12 +22,12 @@ struct rpc_run {
 	struct rejects	 rejects;
 	struct output	 out;
 	struct folder	 folder;
-	struct format	 tag;
 	const struct request *next;	/* a failed request that waits to be reported and printed, or NULL */
 	char		 timeout[1280];	/* the error of an expired time limit, which is printed at the end */
 	int		 signal;	/* that ends the run, or 0 */
 	uint32_t	 reported;	/* a bit for each exit status whose error was printed */
 	bool		 warned_nack;
+	uint64_t	 failed_publishes;	/* when the run was closed */
 	int64_t		 warning_ms;	/* the silence that gets a warning; 0 after the warning */
 	bool		 ignored;	/* a reply had no correlation-id of this run */
 	/* Times of rmq_now(); -1: none. */
@@ -56,6 +56,7 @@ void	rpc_check_rejects(struct rpc_run *run);
 const char *rpc_line_name(const struct request *r);	/* "line 7 ('its beginning')"; valid until the next call */
 const char *rpc_awaited(const struct rpc_run *run);	/* the oldest awaited line, and possible causes; likewise */
 void	rpc_show_progress(const struct rpc_run *run);
-void	rpc_summarize(const struct rpc_run *run, uint64_t withheld, bool input_remains);
+/* Of the unanswered requests, `withheld' never left this host, and `refused' came back from the broker. */
+void	rpc_summarize(const struct rpc_run *run, uint64_t withheld, uint64_t refused, bool input_remains);
 
 #endif

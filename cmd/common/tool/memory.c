@@ -18,6 +18,7 @@ static const struct {
 	[MEMORY_PAGE] = { 4, MAX_BYTES },
 	[MEMORY_BACKLOG] = { 4, MAX_BYTES },
 	[MEMORY_UNDECIDED] = { 2, MAX_BYTES },
+	[MEMORY_REPLIES] = { 4, 16 << 20 },
 	[MEMORY_WINDOW] = { 8, SIZE_MAX },
 	[MEMORY_REJECTS] = { 8, MAX_BYTES },
 	[MEMORY_LEDGER] = { 8, SIZE_MAX },

@@ -11,6 +11,7 @@ enum memory_use {
 	MEMORY_PAGE,		/* the deliveries of one subscription of a scan */
 	MEMORY_BACKLOG,		/* deliveries that wait for a move's target */
 	MEMORY_UNDECIDED,	/* deliveries that a move's filters may test again */
+	MEMORY_REPLIES,		/* replies of rpc-call -l that are not written yet */
 	MEMORY_WINDOW,		/* a session's unconfirmed messages */
 	MEMORY_REJECTS,		/* records that a reject file may need */
 	MEMORY_LEDGER		/* a sender's entries for the records after an unsettled one */

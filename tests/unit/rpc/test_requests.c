@@ -123,7 +123,7 @@ a_held_reply_counts_at_least_a_kibibyte(void **state)
 		requests_add(&q, ++sent, rmq_bytes(""));
 		apply('+', sent);
 	}
-	assert_int_equal(q.answered, 16 * 1024 + 1);
+	assert_int_equal(q.answered, 16 * 1024);
 	assert_ptr_equal(requests_oldest(&q), requests_find(&q, 1));
 	requests_close(&q);
 	finish(0, true);
