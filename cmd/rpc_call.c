@@ -112,6 +112,8 @@ choose_mode(int argc, char *argv[])
 		tool_usage("-l cannot be combined with a fixed --correlation-id or --message-id");
 	if (what.tags && (o->json || o->detailed || o->raw || o->directory != NULL))
 		tool_usage("--tag cannot be combined with -J, --long, --raw or --output-dir");
+	if (lines_options.checkpoint != NULL && (lines_options.reject_file == NULL || lines_options.unordered))
+		tool_usage("--checkpoint needs --reject-file, and cannot be combined with --unordered");
 	if (o->chat == CHAT_AUTO)
 		o->chat = CHAT_NEVER;
 	input_options.only_lines = true;

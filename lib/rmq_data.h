@@ -51,6 +51,7 @@ enum rmq_refusal_kind {
 	RMQ_REFUSAL_LIMIT,		/* of connections, channels, queues or exchanges */
 	RMQ_REFUSAL_CONSUMER_LIMIT,	/* per channel */
 	RMQ_REFUSAL_ACK_TIMEOUT,	/* before RabbitMQ 4.3, which cancels the consumer instead */
+	RMQ_REFUSAL_TOO_LARGE,		/* a message exceeds the broker's max_message_size */
 	RMQ_REFUSAL_LOGIN,		/* the user or the password */
 	RMQ_REFUSAL_TOKEN_EXPIRED,
 	RMQ_REFUSAL_DEPRECATED,

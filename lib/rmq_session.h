@@ -138,7 +138,7 @@ struct rmq_event {
 	uint32_t	 messages, consumers;
 	uint32_t	 others;		/* for RMQ_ANSWERED: consumers other than this session's */
 	enum rmq_count	 count;			/* for RMQ_ANSWERED: how reliable the counts are */
-	const struct rmq_refusal *refusal;	/* the parsed cause; never NULL for RMQ_ANSWERED and RMQ_LOST */
+	const struct rmq_refusal *refusal;	/* the parsed cause, for RMQ_ANSWERED, RMQ_LOST and RMQ_REFUSED */
 };
 
 /* Gets the next event.  Returns false if there is none before the next rmq_io(). */

@@ -49,8 +49,8 @@ report_failure(struct rpc_run *run, const struct request *r)
 	struct rmq_properties p;
 	struct rmq_error error;
 
-	output_finish(&run->out);
-	if (output_pending(&run->out) || !rpc_can_report(0))
+	output_io(&run->out, 0);
+	if (output_events(&run->out) != 0 || !rpc_can_report(0))
 		return false;
 	if (rmq_decode_properties(run->mq, &r->reply, &p, &error))
 		outcome_report(p.headers, rpc_line_name(r), false);
@@ -68,7 +68,10 @@ rpc_print_replies(struct rpc_run *run)
 		print_reply(run, run->next);
 		run->next = NULL;
 	}
-	output_finish(&run->out);
+	if (run->requests.closed)
+		output_finish(&run->out);
+	else
+		output_io(&run->out, 0);
 }
 
 void
@@ -77,7 +80,9 @@ rpc_finish_requests(struct rpc_run *run, bool abandoned)
 	struct request *r;
 
 	while ((r = requests_next_done(&run->requests, run->out.settled, abandoned)) != NULL) {
-		if (r->rejected)
+		if (run->requests.gapless)
+			rpc_pass_line(run, r);
+		else if (r->rejected)
 			rejects_write_piece(&run->rejects, (struct rmq_bytes){ r->len, r->line }, true);
 		if (r == run->next)
 			run->next = NULL;

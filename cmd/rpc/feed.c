@@ -14,6 +14,8 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 
+#define TOO_LONG "cannot send %s: longer than %zu bytes (see --max-message)"
+
 bool
 rpc_may_send(const struct rpc_run *run)
 {
@@ -31,18 +33,42 @@ rpc_undelivered(struct rpc_run *run, uint64_t number, int status, struct rmq_byt
 	requests_settle(&run->requests, r, REQUEST_UNDELIVERED);
 }
 
+/* The other causes of a refusal are properties, which all lines share. */
+void
+rpc_refused(struct rpc_run *run, const struct rmq_event *e)
+{
+	struct request *r = requests_find(&run->requests, e->cookie);
+
+	if (r == NULL || !run->requests.gapless || e->refusal->kind != RMQ_REFUSAL_TOO_LARGE) {
+		rpc_undelivered(run, e->cookie, status_of_refusal(e->code, EX_DATAERR), e->text);
+		return;
+	}
+	tool_warn("cannot send %s to %s: %.*s", rpc_line_name(r), run->target.what->name, RMQ_TEXT(e->text));
+	requests_settle(&run->requests, r, REQUEST_SKIPPED);
+}
+
+static struct request *
+add_request(struct rpc_run *run, uint64_t number, struct rmq_bytes line)
+{
+	struct request *r = requests_add(&run->requests, number, line);
+
+	if (r == NULL)
+		rpc_fail(run, EX_OSERR, "cannot send %s: out of memory", source_line(run->in, number));
+	return r;
+}
+
 static void
 send_line(struct rpc_run *run, struct rmq_bytes line)
 {
 	uint64_t number = run->in->records + 1;
 	struct rpc_request r = { *properties_make(), line, .expires_at = run->deadline, .cookie = number };
+	struct request *added = add_request(run, number, line);
 	struct rmq_error why;
 
-	if (requests_add(&run->requests, number, line) == NULL) {
-		rpc_fail(run, EX_OSERR, "cannot send %s: out of memory", source_line(run->in, number));
+	if (added == NULL)
 		return;
-	}
 	input_next(run->in, &line);
+	added->end = run->in->end;
 	if (number == 1)
 		source_hint(run->in, line);
 	if (run->requests.unanswered == 1)
@@ -61,6 +87,31 @@ read_failed(struct rpc_run *run)
 	    strerror(run->in->error));
 }
 
+/*
+ * Rejects a line that is too long to be kept, which must be the oldest one.  Its last piece goes the way of a failed
+ * line, and so moves the mark.
+ */
+static void
+skip_line(struct rpc_run *run)
+{
+	struct input *in = run->in;
+	enum input_status status;
+	struct rmq_bytes piece;
+	struct request *r;
+
+	tool_warn(TOO_LONG, source_line(in, in->records + 1), in->max_message);
+	while ((status = input_skip(in, &piece)) == INPUT_MORE && rejects_write_piece(&run->rejects, piece, false))
+		input_read(in);
+	if (status == INPUT_FAILED)
+		read_failed(run);
+	if (status == INPUT_RECORD && (r = add_request(run, in->records, piece)) != NULL) {
+		r->end = in->end;
+		requests_settle(&run->requests, r, REQUEST_SKIPPED);
+	}
+	rpc_print_replies(run);
+	rpc_finish_requests(run, false);
+}
+
 void
 rpc_send_lines(struct rpc_run *run)
 {
@@ -68,14 +119,19 @@ rpc_send_lines(struct rpc_run *run)
 	enum input_status next = INPUT_MORE;
 	struct rmq_bytes line;
 
-	while (rpc_may_send(run) && (next = input_peek(in, &line)) == INPUT_RECORD && run->link.up &&
-	    rmq_can_publish(run->mq))
-		send_line(run, line);
+	while (rpc_may_send(run)) {
+		next = input_peek(in, &line);
+		if (next == INPUT_RECORD && run->link.up && rmq_can_publish(run->mq))
+			send_line(run, line);
+		else if (next == INPUT_TOO_LONG && run->requests.gapless && requests_are_empty(&run->requests))
+			skip_line(run);
+		else
+			break;
+	}
 	if (next == INPUT_END)
 		requests_stop(&run->requests, EX_OK);
-	else if (next == INPUT_TOO_LONG)
-		rpc_fail(run, EX_DATAERR, "cannot send %s: longer than %zu bytes (see --max-message)",
-		    source_line(in, in->records + 1), in->max_message);
+	else if (next == INPUT_TOO_LONG && !run->requests.gapless)
+		rpc_fail(run, EX_DATAERR, TOO_LONG, source_line(in, in->records + 1), in->max_message);
 	else if (next == INPUT_INVALID)
 		rpc_fail(run, EX_DATAERR, "cannot read %s: %s", in->name, in->problem);
 	else if (next == INPUT_FAILED)
@@ -132,5 +188,7 @@ rpc_reject_unsent(struct rpc_run *run)
 {
 	struct stat st;
 
+	if (run->requests.gapless)
+		return input_peek(run->in, NULL) != INPUT_END && run->in->end < input_size(run->in);
 	return fstat(run->in->fd, &st) == 0 && S_ISREG(st.st_mode) ? reject_rest_of_file(run) : reject_read_lines(run);
 }

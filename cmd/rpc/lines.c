@@ -18,7 +18,7 @@
 #include "tool/memory.h"
 #include "tool/tool.h"
 
-enum { STOP_MS = 2000, WARNING_MS = 30 * 1000 };
+enum { STOP_MS = 2000, WARNING_MS = 30 * 1000, REPLIES_PER_SYNC = 4096 };
 
 struct lines_options lines_options = { .window = 64 };
 
@@ -29,6 +29,8 @@ const struct opt opt_lines[] = {
 	{ 0, "unordered", NULL, opt_flag, &lines_options.unordered, "print each reply when it arrives" },
 	{ 0, "reject-file", "FILE", opt_string, &lines_options.reject_file,
 	    "append each line without a successful reply to FILE" },
+	{ 0, "checkpoint", "STATE", opt_string, &lines_options.checkpoint,
+	    "continue -f FILE where the last run ended; needs --reject-file", .replaces = true },
 	{ 0, "idle-timeout", "SECS", opt_seconds, &lines_options.idle_ms,
 	    "stop if requests are unanswered and no reply comes for this time", .min = 1, .max = UINT32_MAX },
 	{ 0 }
@@ -51,6 +53,7 @@ close_run(struct rpc_run *run)
 	if (run->requests.closed)
 		return;
 	requests_close(&run->requests);
+	output_finish(&run->out);
 	run->failed_publishes = count_failed_publishes(run->mq);
 	rmq_set_flow(run->mq, RMQ_FLOW_HOLD);
 	rmq_stop_retrying(run->mq);
@@ -96,7 +99,7 @@ on_event(struct rpc_run *run, const struct rmq_event *e)
 	else if (e->type == RMQ_RETURNED)
 		rpc_undelivered(run, e->cookie, EX_NOUSER, rmq_bytes(route_explain(e)));
 	else if (e->type == RMQ_REFUSED)
-		rpc_undelivered(run, e->cookie, status_of_refusal(e->code, EX_DATAERR), e->text);
+		rpc_refused(run, e);
 	else if (e->type == RMQ_NACKED)
 		on_nacked(run, e);
 	else if (e->type == RMQ_LOST)	/* An earlier long job must not hide a request that vanishes now. */
@@ -173,6 +176,8 @@ check_times(struct rpc_run *run)
 	} else if (has_passed(silent_at(run, lines_options.idle_ms))) {
 		snprintf(run->timeout, sizeof run->timeout, "no reply from %s for %g s%s", what->name,
 		    (double)lines_options.idle_ms / 1000, rpc_awaited(run));
+		if (run->requests.gapless)
+			requests_skip_overtaken(&run->requests);
 		interrupt(run);
 	} else if (has_passed(silent_at(run, run->warning_ms))) {
 		tool_warn("warning: no reply from %s for %d s%s; --idle-timeout limits this wait", what->name,
@@ -188,6 +193,7 @@ next_time(const struct rpc_run *run)
 
 	if (run->queue.deleter != NULL)
 		next = run->queue.delete_by;
+	next = loop_earlier(next, loop_earlier(output_deadline(&run->out), rpc_mark_time(run)));
 	return loop_earlier(loop_earlier(next, progress_time()), loop_earlier(limit_at(run), run->exit_by));
 }
 
@@ -209,7 +215,7 @@ wait_for_more(struct rpc_run *run)
 {
 	bool reads = rpc_may_send(run) && input_peek(run->in, NULL) == INPUT_MORE;
 	bool writes = run->out.error == 0 && !requests_are_done(&run->requests);
-	bool reports = writes && run->next != NULL && !output_pending(&run->out);
+	bool reports = writes && run->next != NULL && output_events(&run->out) == 0;
 	struct pollfd fds[] = {
 		{ .fd = reads ? run->in->fd : -1, .events = POLLIN },
 		{ .fd = writes ? run->out.fd : -1, .events = output_events(&run->out) },
@@ -242,8 +248,10 @@ take_turn(struct rpc_run *run)
 	if (run->out.error != 0)
 		interrupt(run);
 	rpc_finish_requests(run, run->out.error != 0);
+	if (has_passed(rpc_mark_time(run)))
+		rpc_save_mark(run);
 	rpc_send_lines(run);
-	if (q->stopped && q->unanswered == 0)
+	if ((q->stopped && q->unanswered == 0) || (q->has_gap && rmq_counts(run->mq).unsettled == 0))
 		close_run(run);
 	if (q->closed && run->next == NULL && !output_pending(&run->out))	/* No line that is left has a reply. */
 		rpc_finish_requests(run, true);
@@ -265,19 +273,24 @@ check_output(const struct rpc_run *run)
 		return;
 	if (fstat(run->in->fd, &in) == 0 && in.st_dev == out.st_dev && in.st_ino == out.st_ino)
 		tool_usage("standard output is the input itself");
-	if (run->rejects.name != NULL && named_is_file(run->rejects.name, &out))
-		tool_warn("warning: standard output is also the reject file, so replies mix with the lines to repeat");
+	if (run->rejects.name == NULL || !named_is_file(run->rejects.name, &out))
+		return;
+	if (run->requests.gapless)
+		tool_usage("with --checkpoint, standard output cannot be the reject file");
+	tool_warn("warning: standard output is also the reject file, so replies mix with the lines to repeat");
+}
+
+static void
+open_files(struct rpc_run *run)
+{
+	print_open(&run->out, &run->folder, run->requests.gapless, REPLIES_PER_SYNC);
+	rejects_open(&run->rejects, lines_options.reject_file, run->in);
+	check_output(run);
 }
 
 static void
 start(struct rpc_run *run)
 {
-	loop_catch_end();
-	memory_remedy = ", or lower --window";
-	requests_init(&run->requests, (uint64_t)lines_options.window, lines_options.unordered);
-	print_open(&run->out, &run->folder, false, 1);
-	rejects_open(&run->rejects, lines_options.reject_file, run->in);
-	check_output(run);
 	progress_start(!isatty(run->in->fd) && (progress_beside_output() || (run->out.escape && print_is_plain())));
 	run->mq = connect_open(run->config);
 	reply_queue_open(&run->queue, run->mq);
@@ -300,13 +313,12 @@ finish(struct rpc_run *run)
 	input_remains = rpc_reject_unsent(run);
 	rejects_flush(&run->rejects);
 	rpc_check_rejects(run);
+	if (rpc_mark_time(run) >= 0)
+		rpc_save_mark(run);
 	rpc_summarize(run, withheld, refused, input_remains);
 	if (run->out.error != 0 && (run->signal == 0 || run->out.error != EPIPE))
 		requests_stop(&run->requests, print_failed(&run->out));
-	rejects_close(&run->rejects);
-	print_close(&run->out, &run->folder);
-	if (run->signal != 0)
-		loop_die(run->signal);
+	requests_stop(&run->requests, rpc_batch_status(run));
 	return requests_status(&run->requests, withheld, input_remains);
 }
 
@@ -316,9 +328,24 @@ lines_call(const struct rmq_config *config, const struct call *what, struct inpu
 	struct rpc_run run = { .config = config, .in = in, .active_at = -1, .exit_by = -1, .warning_ms = WARNING_MS,
 	    .target = { .what = what, .keeps_trying = config->keep_trying },
 	    .deadline = what->limit >= 0 ? rmq_now() + what->limit : -1 };
+	int status;
 
-	start(&run);
-	while (take_turn(&run))
-		;
-	return finish(&run);
+	loop_catch_end();
+	memory_remedy = ", or lower --window";
+	requests_init(&run.requests, (uint64_t)lines_options.window, lines_options.unordered,
+	    lines_options.checkpoint != NULL);
+	open_files(&run);
+	if (rpc_open_mark(&run)) {
+		start(&run);
+		while (take_turn(&run))
+			;
+		status = finish(&run);
+	} else {
+		status = rpc_batch_status(&run);
+	}
+	rejects_close(&run.rejects);
+	print_close(&run.out, &run.folder);
+	if (run.signal != 0)
+		loop_die(run.signal);
+	return status;
 }

@@ -16,7 +16,7 @@ struct lines_options {
 	int64_t		 window;
 	int64_t		 idle_ms;	/* 0: no limit */
 	bool		 unordered;
-	const char	*reject_file;
+	const char	*reject_file, *checkpoint;
 };
 extern struct lines_options lines_options;
 

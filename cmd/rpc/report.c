@@ -4,6 +4,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "output/progress.h"
@@ -101,7 +102,9 @@ rpc_summarize(const struct rpc_run *run, uint64_t withheld, uint64_t refused, bo
 		snprintf(lost, sizeof lost, ", %ju answered but not printed", unwritten);
 	if (running > 0 || run->exit_by >= 0)
 		snprintf(open, sizeof open, ", %ju request%s may still run", running, plural(running));
-	if (run->rejects.begun && q->error != EX_IOERR)
+	if (q->gapless && !rpc_mark_is_at_end(run))
+		strlcpy(saved, "; the same command continues the batch", sizeof saved);
+	else if (run->rejects.begun && q->error != EX_IOERR)
 		snprintf(saved, sizeof saved, "; the lines to repeat are in '%s'", run->rejects.name);
 	tool_warn("%ju succeeded, %ju failed%s%s%s%s", (uintmax_t)q->succeeded, (uintmax_t)q->failed, lost, open,
 	    unsent ? "; input remains unsent" : "", saved);

@@ -10,9 +10,9 @@
 #include "tool/tool.h"
 
 void
-requests_init(struct requests *q, uint64_t window, bool unordered)
+requests_init(struct requests *q, uint64_t window, bool unordered, bool gapless)
 {
-	*q = (struct requests){ .window = window, .unordered = unordered };
+	*q = (struct requests){ .window = window, .unordered = unordered, .gapless = gapless };
 	TAILQ_INIT(&q->waiting);
 	TAILQ_INIT(&q->due);
 	TAILQ_INIT(&q->printed);
@@ -81,13 +81,24 @@ requests_settle(struct requests *q, struct request *r, enum request_state state)
 	LIST_REMOVE(r, bucket);
 	r->state = state;
 	q->unanswered--;
-	q->answered += has_reply(r);
-	q->undelivered += !has_reply(r);
+	q->answered += state != REQUEST_UNDELIVERED;
+	q->undelivered += state == REQUEST_UNDELIVERED;
+	if (has_reply(r))
+		q->newest_reply = MAX(q->newest_reply, r->number);
 	q->held_bytes += held_size(r);
 	if (q->unordered)
 		move(r, &q->waiting, &q->due);
 	while ((r = TAILQ_FIRST(&q->waiting)) != NULL && r->state != REQUEST_UNANSWERED)
 		move(r, &q->waiting, &q->due);
+}
+
+void
+requests_skip_overtaken(struct requests *q)
+{
+	struct request *r;
+
+	while ((r = TAILQ_FIRST(&q->waiting)) != NULL && r->number < q->newest_reply)
+		requests_settle(q, r, REQUEST_SKIPPED);
 }
 
 static int
@@ -138,8 +149,9 @@ requests_next_due(struct requests *q)
 	while ((r = TAILQ_FIRST(&q->due)) != NULL) {
 		move(r, &q->due, &q->printed);
 		q->last_cookie += has_reply(r);
-		r->cookie = q->last_cookie;
-		if (has_reply(r))
+		q->has_gap |= q->gapless && !has_reply(r) && r->state != REQUEST_SKIPPED;
+		r->cookie = q->has_gap ? UINT64_MAX : q->last_cookie;
+		if (has_reply(r) && !q->has_gap)
 			break;
 	}
 	return r;
@@ -158,14 +170,20 @@ requests_next_done(struct requests *q, uint64_t written, bool abandoned)
 	q->held_bytes -= held_size(r);
 	r->rejected = r->state != REQUEST_SUCCEEDED || r->cookie > written;
 	q->succeeded += !r->rejected;
-	q->failed += r->state == REQUEST_FAILED && r->cookie <= written;
+	q->failed += (r->state == REQUEST_FAILED || r->state == REQUEST_SKIPPED) && r->cookie <= written;
 	return r;
+}
+
+bool
+requests_are_empty(const struct requests *q)
+{
+	return TAILQ_EMPTY(&q->waiting) && TAILQ_EMPTY(&q->due) && TAILQ_EMPTY(&q->printed);
 }
 
 bool
 requests_are_done(const struct requests *q)
 {
-	return q->closed && TAILQ_EMPTY(&q->due) && TAILQ_EMPTY(&q->printed);
+	return q->closed && requests_are_empty(q);
 }
 
 int

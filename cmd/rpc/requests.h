@@ -7,6 +7,8 @@
  *	waiting		for its reply, or behind a line that has none yet
  *	due		to be printed
  *	printed		until its output is completely written
+ *
+ * A gapless run, which has a checkpoint, prints nothing behind a line that a later run must send again.
  */
 #ifndef RPC_REQUESTS_H
 #define RPC_REQUESTS_H
@@ -18,13 +20,20 @@
 enum { REQUESTS_MIN_SIZE = 1024 };	/* the bytes that a held reply counts at least, with its line */
 enum { REQUESTS_BUCKETS = 4096 };
 
-enum request_state { REQUEST_UNANSWERED, REQUEST_UNDELIVERED, REQUEST_FAILED, REQUEST_SUCCEEDED };
+enum request_state {
+	REQUEST_UNANSWERED,
+	REQUEST_UNDELIVERED,
+	REQUEST_SKIPPED,	/* has no reply, but counts as answered and failed, so it leaves no gap */
+	REQUEST_FAILED,
+	REQUEST_SUCCEEDED
+};
 
 struct request {
 	TAILQ_ENTRY(request) order;
 	LIST_ENTRY(request) bucket;	/* while it is unanswered */
 	uint64_t	 number;	/* of its line */
-	uint64_t	 cookie;	/* of its output, or of the output before it if it has none */
+	uint64_t	 end;		/* the offset of the next line */
+	uint64_t	 cookie;	/* of its output, or else of the output before it; UINT64_MAX from a gap on */
 	enum request_state state;
 	bool		 rejected;	/* set by requests_next_done() */
 	struct rmq_delivery reply;
@@ -37,7 +46,9 @@ struct requests {
 	TAILQ_HEAD(request_list, request) waiting, due, printed;
 	LIST_HEAD(, request) buckets[REQUESTS_BUCKETS];
 	uint64_t	 window, last_cookie;
-	bool		 unordered;
+	uint64_t	 newest_reply;	/* the highest line number that has a reply */
+	bool		 unordered, gapless;
+	bool		 has_gap;	/* in a gapless run, an unanswered or undelivered line has become due */
 	bool		 stopped;	/* nothing more is sent */
 	bool		 closed;	/* no more replies are awaited */
 	int		 error;		/* the exit status of the gravest error, or 0 */
@@ -46,13 +57,14 @@ struct requests {
 	uint64_t	 succeeded, failed;			/* answered, and completely written */
 };
 
-void	requests_init(struct requests *q, uint64_t window, bool unordered);
+void	requests_init(struct requests *q, uint64_t window, bool unordered, bool gapless);
 bool	requests_may_send(const struct requests *q);
 struct request *requests_add(struct requests *q, uint64_t number, struct rmq_bytes line);	/* NULL: no memory */
 struct request *requests_find(const struct requests *q, uint64_t number);	/* NULL unless its reply is awaited */
 const struct request *requests_oldest(const struct requests *q);		/* the first whose reply is awaited */
 /* Ends the wait for a request.  For an answered one, set its reply first. */
 void	requests_settle(struct requests *q, struct request *r, enum request_state state);
+void	requests_skip_overtaken(struct requests *q);	/* skips each unanswered line before one with a reply */
 void	requests_stop(struct requests *q, int error);	/* stops sending; the error is 0 at the end of the input */
 void	requests_close(struct requests *q);		/* gives up the unanswered, so that held replies become due */
 
@@ -62,6 +74,7 @@ struct request *requests_next_due(struct requests *q);	/* returns the next reque
  * after requests_close(), it returns all others too.  The caller frees the request and its reply.
  */
 struct request *requests_next_done(struct requests *q, uint64_t written, bool abandoned);
+bool	requests_are_empty(const struct requests *q);
 bool	requests_are_done(const struct requests *q);
 /* The status, unless a signal ends the run.  `withheld' unanswered requests never left this host. */
 int	requests_status(const struct requests *q, uint64_t withheld, bool input_remains);

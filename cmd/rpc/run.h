@@ -3,6 +3,7 @@
 #ifndef RPC_RUN_H
 #define RPC_RUN_H
 
+#include "input/checkpoint.h"
 #include "input/rejects.h"
 #include "loop/link.h"
 #include "output/output.h"
@@ -20,6 +21,8 @@ struct rpc_run {
 	struct requests	 requests;
 	struct input	*in;
 	struct rejects	 rejects;
+	struct checkpoint checkpoint;
+	struct input_position mark;	/* of the first line that a later run would send */
 	struct output	 out;
 	struct folder	 folder;
 	const struct request *next;	/* a failed request that waits to be reported and printed, or NULL */
@@ -41,12 +44,22 @@ bool	rpc_may_send(const struct rpc_run *run);
 void	rpc_send_lines(struct rpc_run *run);
 /* Fails a request that the broker has not taken, and stops sending. */
 void	rpc_undelivered(struct rpc_run *run, uint64_t number, int status, struct rmq_bytes why);
+void	rpc_refused(struct rpc_run *run, const struct rmq_event *e);	/* for RMQ_REFUSED */
 bool	rpc_reject_unsent(struct rpc_run *run);	/* returns whether any input was not sent */
 
 /* collect.c */
 void	rpc_take_reply(struct rpc_run *run, const struct rmq_delivery *d);
 void	rpc_print_replies(struct rpc_run *run);
 void	rpc_finish_requests(struct rpc_run *run, bool abandoned);	/* see requests_next_done() */
+
+/* mark.c */
+bool	rpc_open_mark(struct rpc_run *run);	/* returns false if earlier runs have finished the batch */
+bool	rpc_mark_is_at_end(const struct rpc_run *run);
+/* Moves the mark past a line of requests_next_done(), and rejects it if it failed, unless its output is unwritten. */
+void	rpc_pass_line(struct rpc_run *run, const struct request *r);
+int64_t	rpc_mark_time(const struct rpc_run *run);	/* when rpc_save_mark() is due; -1: never */
+void	rpc_save_mark(struct rpc_run *run);
+int	rpc_batch_status(const struct rpc_run *run);	/* 1 if any run had a failed line; mentions earlier ones */
 
 /* report.c */
 /* Stops sending, and prints the error unless an earlier one had the same status. */

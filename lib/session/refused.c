@@ -31,7 +31,8 @@ is_fault_of_record(const struct rmq *mq, int code)
 static void
 on_refused_record(struct rmq *mq, int code)
 {
-	struct rmq_event ev = { .type = RMQ_REFUSED, .code = code, .text = rmq_bytes(mq->refused_text) };
+	struct rmq_event ev = { .type = RMQ_REFUSED, .code = code, .text = rmq_bytes(mq->refused_text),
+	    .refusal = &mq->refused.cause };
 	int found = publisher_refused(&mq->publisher, &ev.cookie);
 
 	if (found == -1) {

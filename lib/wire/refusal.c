@@ -20,6 +20,7 @@ static const struct pattern {
 	{ RMQ_REFUSAL_INVALID_ARGUMENT, 406, "invalid arg '", "" },
 	{ RMQ_REFUSAL_NO_PREFETCH, 406, "consumer prefetch count is not set", "" },
 	{ RMQ_REFUSAL_ACK_TIMEOUT, 406, "delivery acknowledgement ", "" },
+	{ RMQ_REFUSAL_TOO_LARGE, 406, "message size ", "" },
 	{ RMQ_REFUSAL_NO_REPLICA, 406, "", " replica on the local node" },
 	{ RMQ_REFUSAL_NO_REPLICA, 406, "stream queue '", "..." },
 	{ RMQ_REFUSAL_LIMIT, 406, "", " is reached" },

@@ -118,22 +118,28 @@ warn_of_template(const char *name)
 		    name);
 }
 
-/* A record that a crash has cut off is ended, so that its redelivery is a record of its own. */
-static void
-open_file(struct output *out, bool sync, unsigned group)
+void
+print_end_cut_record(struct output *out, const char *path)
 {
 	int last = terminator != NOTHING ? terminator : format_last_byte(&format);
 
+	if ((terminator != NOTHING || last == '\n' || last == '\0') && save_is_cut(path, last)) {
+		output_add(out, &(char){ (char)last }, 1);
+		output_end(out, 0);
+	}
+}
+
+static void
+open_file(struct output *out, bool sync, unsigned group)
+{
 	warn_of_template(output_options.file);
 	if (!named_open(&file, output_options.file, O_NONBLOCK, 0666))
 		tool_fail(EX_CANTCREAT, "cannot write file '%s': %s", output_options.file, strerror(errno));
 	output_open_named(out, &file, sync, group);
 	if (out->error != 0)
 		tool_fail(EX_IOERR, "cannot write file '%s': %s", output_options.file, strerror(out->error));
-	if (file.follows && (last == '\n' || last == '\0') && save_is_cut(file.path, last)) {
-		output_add(out, &(char){ (char)last }, 1);
-		output_end(out, 0);
-	}
+	if (file.follows && (terminator == NOTHING || terminator == '\n' || terminator == '\0'))
+		print_end_cut_record(out, file.path);
 }
 
 void

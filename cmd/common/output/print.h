@@ -22,6 +22,8 @@ void	print_choose(const char *line, const char *chat);
 void	print_no_second_newline(void);
 /* Standard output, the file of -o, or the folder of --output-dir; exits 73 if that cannot be used. */
 void	print_open(struct output *, struct folder *, bool sync, unsigned group);
+/* If a crash has cut the last record of the output's file, adds the delimiter, so that the next one stands alone. */
+void	print_end_cut_record(struct output *out, const char *path);
 void	print_close(struct output *, struct folder *);
 /* Says what the error of the output was: the exit status, or an end by SIGPIPE. */
 int	print_failed(const struct output *);

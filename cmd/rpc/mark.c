@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: MIT */
+/* Moves and saves the mark of rpc-call -l --checkpoint.  Each line before it is in the output or in the reject file. */
+#include <errno.h>
+
+#include "output/print.h"
+#include "rpc/run.h"
+#include "tool/plural.h"
+#include "tool/tool.h"
+
+bool
+rpc_open_mark(struct rpc_run *run)
+{
+	struct checkpoint *c = &run->checkpoint;
+
+	checkpoint_open(c, CHECKPOINT_BATCH, lines_options.checkpoint, run->in);
+	run->mark = input_position(run->in);
+	if (c->resumed && rpc_mark_is_at_end(run))
+		return false;
+	if (c->state.path == NULL || c->state.saved)
+		return true;
+	/* On a full disk, each run would otherwise repeat a second's results before it fails. */
+	if (!checkpoint_save(c, run->mark, run->mark.lines))
+		tool_fail(EX_IOERR, "%s", checkpoint_strerror(c, errno));
+	if (run->out.kind == OUTPUT_FILE)
+		print_end_cut_record(&run->out, "/dev/stdout");
+	return true;
+}
+
+bool
+rpc_mark_is_at_end(const struct rpc_run *run)
+{
+	return run->mark.offset >= input_size(run->in);
+}
+
+void
+rpc_pass_line(struct rpc_run *run, const struct request *r)
+{
+	if (r->cookie > run->out.settled || run->rejects.write_error != 0 ||
+	    (r->rejected && !rejects_write_piece(&run->rejects, (struct rmq_bytes){ r->len, r->line }, true)))
+		return;
+	run->mark = (struct input_position){ .offset = r->end, .lines = r->number };
+	run->checkpoint.failed += r->rejected;
+}
+
+int64_t
+rpc_mark_time(const struct rpc_run *run)
+{
+	return checkpoint_time(&run->checkpoint, run->mark.offset != run->checkpoint.offset);
+}
+
+void
+rpc_save_mark(struct rpc_run *run)
+{
+	struct checkpoint *c = &run->checkpoint;
+
+	checkpoint_postpone(c);
+	if (rejects_sync(&run->rejects) && !checkpoint_save(c, run->mark, run->mark.lines))
+		rpc_fail(run, EX_IOERR, "%s", checkpoint_strerror(c, errno));
+	rpc_check_rejects(run);
+}
+
+int
+rpc_batch_status(const struct rpc_run *run)
+{
+	uintmax_t failed = run->checkpoint.failed;
+
+	if (failed > run->requests.failed)
+		tool_warn("%ju line%s of the batch failed, counting earlier runs; see '%s'", failed, plural(failed),
+		    run->rejects.name);
+	return failed > 0 ? EX_FEWER : EX_OK;
+}
