@@ -23,6 +23,7 @@ struct rmq_hint {
 	bool		 plain, external;	/* whether the broker offered SASL PLAIN and EXTERNAL */
 };
 
+enum { RMQ_DEFAULT_RETRY_MS = 60000 };
 enum { RMQ_NO_RETRY = 1 };	/* the shortest time limit; as nack_limit, a nacked message is not resent */
 
 /* Advice that the library appends to error messages in each of these situations; NULL for none. */

@@ -16,10 +16,18 @@
 
 #define TOO_LONG "cannot send %s: longer than %zu bytes (see --max-message)"
 
+/* Behind an exchange, one queue can refuse a line that another has already had answered. */
+static bool
+has_refused_line(const struct rpc_run *run)
+{
+	return rpc_backoff_is_active(&run->backoff, run->mq) &&
+	    (run->target.what->queue != NULL || requests_find(&run->requests, run->backoff.line) != NULL);
+}
+
 bool
 rpc_may_send(const struct rpc_run *run)
 {
-	return run->target.found && requests_may_send(&run->requests);
+	return run->target.found && requests_may_send(&run->requests) && !has_refused_line(run);
 }
 
 void

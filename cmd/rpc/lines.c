@@ -20,7 +20,7 @@
 
 enum { STOP_MS = 2000, WARNING_MS = 30 * 1000, REPLIES_PER_SYNC = 4096 };
 
-struct lines_options lines_options = { .window = 64 };
+struct lines_options lines_options = { .window = 64, .reply_queue_type = REPLY_QUEUE_DEFAULT };
 
 const struct opt opt_lines[] = {
 	{ .help = "With -l" },
@@ -33,6 +33,8 @@ const struct opt opt_lines[] = {
 	    "continue -f FILE where the last run ended; needs --reject-file", .replaces = true },
 	{ 0, "idle-timeout", "SECS", opt_seconds, &lines_options.idle_ms,
 	    "stop if requests are unanswered and no reply comes for this time", .min = 1, .max = UINT32_MAX },
+	{ 0, "reply-queue-type", "TYPE", opt_choice, &lines_options.reply_queue_type,
+	    "classic or quorum (default: quorum with several hosts)", .choices = reply_queue_types },
 	{ 0 }
 };
 
@@ -72,13 +74,15 @@ static void
 on_nacked(struct rpc_run *run, const struct rmq_event *e)
 {
 	link_check_retry(&run->link, e);
-	if (e->given_up)
+	if (e->given_up) {
 		rpc_undelivered(run, e->cookie, EX_TEMPFAIL,
 		    rmq_bytes("the broker rejected the request (is the queue full?)"));
-	else if (!run->warned_nack)
+		return;
+	}
+	if (run->backoff.line == 0)
 		tool_warn("the broker rejects messages for %s: a queue is full, or its node is down; retrying",
 		    run->target.what->name);
-	run->warned_nack = true;
+	rpc_backoff_nacked(&run->backoff, run->mq, e->cookie);
 }
 
 static void
@@ -291,9 +295,12 @@ open_files(struct rpc_run *run)
 static void
 start(struct rpc_run *run)
 {
+	struct rmq_config config = *run->config;
+
+	rpc_backoff_init(&run->backoff, &config, run->target.what->queue != NULL);
 	progress_start(!isatty(run->in->fd) && (progress_beside_output() || (run->out.escape && print_is_plain())));
-	run->mq = connect_open(run->config);
-	reply_queue_open(&run->queue, run->mq);
+	run->mq = connect_open(&config);
+	reply_queue_open(&run->queue, run->mq, run->config, lines_options.reply_queue_type);
 }
 
 static int

@@ -15,6 +15,7 @@ extern const struct opt opt_lines[];	/* the options that need -l */
 struct lines_options {
 	int64_t		 window;
 	int64_t		 idle_ms;	/* 0: no limit */
+	int		 reply_queue_type;	/* an enum reply_queue_type */
 	bool		 unordered;
 	const char	*reject_file, *checkpoint;
 };

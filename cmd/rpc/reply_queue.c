@@ -6,22 +6,29 @@
 
 #include <rmq_probe.h>
 
-#include "loop/link.h"
+#include "message/arguments.h"
 #include "message/properties.h"
 #include "rpc/reply_queue.h"
 #include "tool/tool.h"
 
 enum { EXPIRES_MS = 30 * 60 * 1000 };
+enum { DELETE_MS = 2000 };	/* The broker confirms a quorum queue's deletion late while one of its nodes is down. */
+
+const char *const reply_queue_types[] = { [REPLY_QUEUE_CLASSIC] = "classic", [REPLY_QUEUE_QUORUM] = "quorum", NULL };
 
 void
-reply_queue_open(struct reply_queue *q, struct rmq *mq)
+reply_queue_open(struct reply_queue *q, struct rmq *mq, const struct rmq_config *config, enum reply_queue_type type)
 {
+	bool has_several_hosts = config->nuris > 1 || config->uris[0].nhosts > 1;
 	struct rmq_bytes uuid = properties_new_id();
 	struct rmq_table *arguments = rmq_table_new();
 	struct rmq_error error;
 
 	if (arguments == NULL || !rmq_table_set_integer(arguments, "x-expires", RMQ_INT32, EXPIRES_MS, &error))
 		tool_fail(EX_OSERR, "cannot prepare the output: out of memory");
+	q->type = type == REPLY_QUEUE_DEFAULT && has_several_hosts ? REPLY_QUEUE_QUORUM : type;
+	if (q->type != REPLY_QUEUE_DEFAULT)
+		arguments_set(arguments, "x-queue-type", reply_queue_types[q->type]);
 	snprintf(q->name, sizeof q->name, REPLY_QUEUE_PREFIX "%.*s", RMQ_TEXT(uuid));
 	q->prefix_len = (size_t)snprintf(q->id, sizeof q->id, "%.*s.", RMQ_TEXT(uuid));
 	rmq_declare_queue(mq, &(struct rmq_queue){ .name = q->name, .declare = RMQ_MAKE, .arguments = arguments });
@@ -56,7 +63,7 @@ reply_queue_delete(struct reply_queue *q, struct rmq *mq, const struct rmq_confi
 	if (mq != NULL)
 		rmq_stop_consuming(mq);	/* A consumer would declare its deleted queue again. */
 	q->deleter = mq;
-	q->delete_by = rmq_now() + LINK_GOODBYE;
+	q->delete_by = rmq_now() + DELETE_MS;
 }
 
 void

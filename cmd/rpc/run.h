@@ -7,6 +7,7 @@
 #include "input/rejects.h"
 #include "loop/link.h"
 #include "output/output.h"
+#include "rpc/backoff.h"
 #include "rpc/lines.h"
 #include "rpc/reply_queue.h"
 #include "rpc/requests.h"
@@ -29,7 +30,7 @@ struct rpc_run {
 	char		 timeout[1280];	/* the error of an expired time limit, which is printed at the end */
 	int		 signal;	/* that ends the run, or 0 */
 	uint32_t	 reported;	/* a bit for each exit status whose error was printed */
-	bool		 warned_nack;
+	struct rpc_backoff backoff;
 	uint64_t	 failed_publishes;	/* when the run was closed */
 	int64_t		 warning_ms;	/* the silence that gets a warning; 0 after the warning */
 	bool		 ignored;	/* a reply had no correlation-id of this run */

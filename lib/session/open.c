@@ -4,7 +4,7 @@
 
 #include "session/session.h"
 
-enum { FIRST_LIMIT = 10000, RETRY_LIMIT = 60000, REPLY_LIMIT = 30000 };	/* ms */
+enum { FIRST_LIMIT = 10000, REPLY_LIMIT = 30000 };	/* ms */
 
 static void
 set_defaults(struct rmq_config *c)
@@ -12,7 +12,7 @@ set_defaults(struct rmq_config *c)
 	if (c->first_limit == 0)
 		c->first_limit = FIRST_LIMIT;
 	if (c->retry_limit == 0)
-		c->retry_limit = RETRY_LIMIT;
+		c->retry_limit = RMQ_DEFAULT_RETRY_MS;
 	if (c->nack_limit == 0)
 		c->nack_limit = c->retry_limit;
 	if (c->reply_limit == 0)

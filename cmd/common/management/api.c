@@ -20,7 +20,7 @@
 #include "tool/tool.h"
 
 enum { NOT_FOUND_RETRIES = 20, VERIFY_MS = 3000 };
-enum { BACKOFF_MS = 500, MIN_TIMEOUT_MS = 1000, MAX_TIMEOUT_MS = 86400 * 1000, DEFAULT_RETRY_MS = 60 * 1000 };
+enum { BACKOFF_MS = 500, MIN_TIMEOUT_MS = 1000, MAX_TIMEOUT_MS = 86400 * 1000 };
 enum { WRITE_TIMEOUT_MS = 60 * 1000 };	/* long, as a virtual host must start or stop on every node */
 
 static const char not_the_api[] = "the reply is not from RabbitMQ's management API; check --management-url";
@@ -385,7 +385,7 @@ retry_deadline(void)
 	int64_t limit = api.config.first_limit;
 
 	if (api.has_answered)
-		limit = api.config.retry_limit != 0 ? api.config.retry_limit : DEFAULT_RETRY_MS;
+		limit = api.config.retry_limit != 0 ? api.config.retry_limit : RMQ_DEFAULT_RETRY_MS;
 	return loop_earlier(api.deadline, limit < 0 ? -1 : rmq_now() + limit);
 }
 

@@ -128,6 +128,8 @@ test_texts_without_names(void **state)
 	    RMQ_REFUSAL_CONSUMER_LIMIT);
 	assert_int_equal(kind_of(406, "PRECONDITION_FAILED - delivery acknowledgement on channel 1 timed out. Timeout"),
 	    RMQ_REFUSAL_ACK_TIMEOUT);
+	assert_int_equal(kind_of(406, "PRECONDITION_FAILED - message size 9 is larger than configured max size 8"),
+	    RMQ_REFUSAL_TOO_LARGE);
 	assert_int_equal(kind_of(406, ""), RMQ_REFUSAL_OTHER);
 	assert_int_equal(kind_of(406, NULL), RMQ_REFUSAL_OTHER);
 }

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * backoff - how long rpc-call -l retries the lines that a full queue refuses
+ *
+ * Through an exchange, each retry also reaches the other queues, so the session's limit for each line applies.  A queue
+ * that is addressed by name is retried at the rate at which it drains, until it has taken no line for --retry-time.
+ */
+#ifndef RPC_BACKOFF_H
+#define RPC_BACKOFF_H
+
+#include <rmq.h>
+
+struct rpc_backoff {
+	int64_t		 limit_ms;	/* negative: none, or the session applies it */
+	uint64_t	 line;		/* the highest that was ever refused, or 0 */
+	uint64_t	 confirmed;	/* the session's count at the last refusal */
+	int64_t		 since;		/* the first refusal after the last confirm */
+};
+
+/* Adapts the configuration for the session that sends the lines. */
+void	rpc_backoff_init(struct rpc_backoff *b, struct rmq_config *config, bool by_name);
+void	rpc_backoff_nacked(struct rpc_backoff *b, struct rmq *mq, uint64_t line);	/* may end the session's retries */
+bool	rpc_backoff_is_active(const struct rpc_backoff *b, const struct rmq *mq);	/* new lines would overtake */
+
+#endif
