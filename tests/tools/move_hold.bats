@@ -11,7 +11,7 @@ teardown() { end_spawned; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	q=hold_$BATS_TEST_NUMBER
-	warning='discarding starts in 5 seconds; to keep them, press Ctrl-C'
+	warning='are selected; discarding starts in 5 seconds; to keep them, press Ctrl-C'
 }
 
 start_discard() { rm -f move.out && spawn_terminal move "echo \$\$ >pid; exec move $q --discard $*"; } # WORDS
@@ -25,7 +25,7 @@ start_discard() { rm -f move.out && spawn_terminal move "echo \$\$ >pid; exec mo
 		queue declare --queue-type "$type" "$q"
 		yes '{"test":false}' | head -n 150 | send -l -q "$q" -H env=prod
 		start_discard "$options"
-		await_log "warning: all $sample messages examined so far in queue '$q' are selected; $warning" move.out
+		await_log "warning: all $sample messages examined so far in queue '$q' $warning" move.out
 		kill "-$signal" "$(cat pid)"
 		expect_status "$expected" move
 		grep -E 'discarded 0' move.out

@@ -56,7 +56,7 @@ setup() {
 	local warnings options
 	while read -r warnings options; do
 		run -0 on_terminal "move $options $q $q.to"
-		[ "$(grep -c "warning: --unset takes 'a,b' as one name; to remove several" <<<"$output")" -eq "$warnings" ]
+		[ "$(grep -c "'a,b' as one name; to remove several, repeat the option" <<<"$output")" -eq "$warnings" ]
 		[ "$(grep -c warning <<<"$output")" -eq "$warnings" ]
 	done <<-'END'
 		1 --unset a,b

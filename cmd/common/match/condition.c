@@ -282,7 +282,8 @@ condition_evaluate(struct condition *c, const struct rmq_properties *p, const st
 	else if (c->cautious && value->kind == SELECTED_NOTHING &&
 	    selector_is_misspelt(&c->selector, c->deletes, p, d))
 		return CONDITION_MISSPELT;
-	if (c->deletes && reading->negated && verdict == CONDITION_FALSE && dialect_matches(reading, value, &c->spelling))
+	if (c->deletes && reading->negated && verdict == CONDITION_FALSE &&
+	    dialect_matches(reading, value, &c->spelling))
 		return CONDITION_DIALECT;
 	if (reading->negated && (verdict == CONDITION_TRUE || verdict == CONDITION_FALSE))
 		return verdict_of(verdict == CONDITION_FALSE);
