@@ -2,7 +2,10 @@
 /*
  * What a worker tells on a terminal, answers to SIGUSR2, and tells who supervises it.
  */
+#include <sys/ioctl.h>
+
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -127,6 +130,16 @@ report_progress(const struct worker *w)
 	    .size = left != -1 ? ended + (uint64_t)left : 0 });
 }
 
+/* A job may have left the cursor inside a line.  A terminal's width of blanks wraps to the next line only then. */
+static void
+start_fresh_line(void)
+{
+	struct winsize size;
+
+	if (ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
+		fprintf(stderr, "%*s\r", size.ws_col, "");
+}
+
 void
 report_totals(const struct worker *w)
 {
@@ -141,6 +154,7 @@ report_totals(const struct worker *w)
 		    plural((uint64_t)c->failed));
 	if (left > 0 && !shutdown_has(&w->shutdown, SHUTDOWN_DRAINED))
 		snprintf(rest, sizeof rest, ", about %" PRId64 " left", left);
+	start_fresh_line();
 	tool_warn("%" PRId64 " job%s succeeded, %" PRId64 " given up%s%s", c->succeeded, plural((uint64_t)c->succeeded),
 	    given_up, rest, failures);
 }

@@ -23,7 +23,8 @@ import tty
 SHOWN = "# => "
 PROGRESS = r"\r([0-9]+ [a-z]+,|waiting: )[^\r\n]*\r(\r *\r)?"  # where it takes longer than a second
 CREATED = r"[a-z_ -]+: created (queue|exchange) '.*'"  # depends on what ran before, so a page may omit it
-SUMMARY = r"[a-z_ -]+: (sent [0-9]+ (byte|message)s? to |[0-9]+ jobs? succeeded, [0-9]+ given up).*"
+SUMMARY = r"[a-z_ -]+: sent [0-9]+ (byte|message)s? to .*"
+TOTALS = r"(rmq )?(worker|rpc[-_]server?): [0-9]+ jobs? succeeded, .*\n"  # can follow a job's unfinished line
 PATIENCE = 20
 
 
@@ -79,6 +80,7 @@ class Terminal:
     def shown(self):
         text = re.sub("\x1b\\[[0-9;]*m", "", self.output.decode(errors="replace"))  # jq is colourful
         text = re.sub(PROGRESS, "", text)
+        text = re.sub(TOTALS, lambda totals: totals[0] if totals[0].strip() in self.wanted else "", text)
         lines = [line.strip() for line in text.splitlines()]
         return [line for line in lines if line in self.wanted or not re.fullmatch(f"{CREATED}|{SUMMARY}", line)]
 

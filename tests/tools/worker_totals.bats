@@ -29,6 +29,12 @@ publish() { printf '%s\n' "$@" | work-publish -q "$queue" -l; } # BODY...
 	[ -z "$output" ]
 }
 
+@test "on a terminal, the totals do not continue a job's unfinished line" {
+	publish apple
+	run -0 on_terminal "stty cols 8; worker -q $queue -c 1 cat"
+	[ "$output" = $'apple        \rworker: 1 job succeeded, 0 given up' ]
+}
+
 @test "a worker that ran no job has no totals" {
 	declare_queue "$queue"
 	run -0 worker -q "$queue" -v --until-done ./job
