@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # On a terminal, move --discard waits before it deletes with a filter or judge that seems to spare nothing.
-# shellcheck disable=SC2154 # variables of run and spawn_proxy
+# shellcheck disable=SC2030,SC2031,SC2154 # each case sets its own queue; variables of run and spawn_proxy
 
 bats_require_minimum_version 1.5.0
 load ../broker
