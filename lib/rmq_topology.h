@@ -57,5 +57,7 @@ void		 rmq_declare_queue(struct rmq *mq, const struct rmq_queue *q);
 void		 rmq_declare_exchange(struct rmq *mq, const struct rmq_exchange *x);
 void		 rmq_bind(struct rmq *mq, const struct rmq_binding *b);
 const char	*rmq_named_queue(const struct rmq *mq);	/* the server-named queue's name; "" before RMQ_READY */
+/* Whether the broker has refused this queue's declaration as down, or is late with it.  No event reports that. */
+bool		 rmq_queue_seems_down(const struct rmq *mq, const char *name);
 
 #endif

@@ -18,7 +18,7 @@
 #include "tool/memory.h"
 #include "tool/tool.h"
 
-enum { STOP_MS = 2000, WARNING_MS = 30 * 1000, REPLIES_PER_SYNC = 4096 };
+enum { STOP_MS = 2000, WARNING_MS = 30 * 1000, CHECK_NODE_MS = 500, REPLIES_PER_SYNC = 4096 };
 
 struct lines_options lines_options = { .window = 64, .reply_queue_type = REPLY_QUEUE_DEFAULT };
 
@@ -106,15 +106,16 @@ on_event(struct rpc_run *run, const struct rmq_event *e)
 		rpc_refused(run, e);
 	else if (e->type == RMQ_NACKED)
 		on_nacked(run, e);
+	else if (e->type == RMQ_MADE && e->vanished)
+		reply_queue_vanished(&run->queue);
 	else if (e->type == RMQ_LOST)	/* An earlier long job must not hide a request that vanishes now. */
 		run->warning_ms = WARNING_MS;
 }
 
-/* Between the login and the first RMQ_READY, the broker is asked only for the reply queue. */
 static bool
-is_reply_queue_denied(const struct rpc_run *run, const struct rmq_error *error)
+is_reconnecting(const struct rpc_run *run)
 {
-	return !run->link.was_up && error->code == REPLY_ACCESS_REFUSED && error->refusal.kind == RMQ_REFUSAL_OTHER;
+	return run->link.was_up && !run->link.up;
 }
 
 static void
@@ -133,10 +134,11 @@ take_events(struct rpc_run *run)
 		}
 	if (last_tag != 0)
 		rmq_ack(run->mq, last_tag, true);
+	if (is_reconnecting(run))
+		reply_queue_check_node(&run->queue, run->mq);
 	if (!rmq_failed(run->mq))
 		return;
-	rpc_fail(run, status_of(error->status), "%s%s", error->text, is_reply_queue_denied(run, error) ?
-	    "; -l needs the configure and read permissions for '^" REPLY_QUEUE_PREFIX "'" : "");
+	rpc_fail(run, status_of(error->status), "%s", reply_queue_explain(&run->queue, error, run->link.was_up));
 	close_run(run);
 }
 
@@ -197,6 +199,8 @@ next_time(const struct rpc_run *run)
 
 	if (run->queue.deleter != NULL)
 		next = run->queue.delete_by;
+	else if (is_reconnecting(run))
+		next = loop_earlier(next, rmq_now() + CHECK_NODE_MS);
 	next = loop_earlier(next, loop_earlier(output_deadline(&run->out), rpc_mark_time(run)));
 	return loop_earlier(loop_earlier(next, progress_time()), loop_earlier(limit_at(run), run->exit_by));
 }

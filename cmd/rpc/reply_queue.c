@@ -6,10 +6,13 @@
 
 #include <rmq_probe.h>
 
+#include "loop/status.h"
 #include "message/arguments.h"
 #include "message/properties.h"
 #include "rpc/reply_queue.h"
 #include "tool/tool.h"
+
+#define PREFIX "rmq-reply-"
 
 enum { EXPIRES_MS = 30 * 60 * 1000 };
 enum { DELETE_MS = 2000 };	/* The broker confirms a quorum queue's deletion late while one of its nodes is down. */
@@ -29,12 +32,63 @@ reply_queue_open(struct reply_queue *q, struct rmq *mq, const struct rmq_config 
 	q->type = type == REPLY_QUEUE_DEFAULT && has_several_hosts ? REPLY_QUEUE_QUORUM : type;
 	if (q->type != REPLY_QUEUE_DEFAULT)
 		arguments_set(arguments, "x-queue-type", reply_queue_types[q->type]);
-	snprintf(q->name, sizeof q->name, REPLY_QUEUE_PREFIX "%.*s", RMQ_TEXT(uuid));
+	snprintf(q->name, sizeof q->name, PREFIX "%.*s", RMQ_TEXT(uuid));
 	q->prefix_len = (size_t)snprintf(q->id, sizeof q->id, "%.*s.", RMQ_TEXT(uuid));
 	rmq_declare_queue(mq, &(struct rmq_queue){ .name = q->name, .declare = RMQ_MAKE, .arguments = arguments });
 	rmq_table_free(arguments);
 	/* The window bounds the replies.  A prefetch would stop them during an alarm, which also blocks the acks. */
 	rmq_consume(mq, &(struct rmq_consumer){ .queue = q->name });
+}
+
+static void
+note_loss(struct reply_queue *q, const char *cause)
+{
+	if (q->trouble[0] != '\0')
+		return;
+	snprintf(q->trouble, sizeof q->trouble, "%s, so replies may be lost%s", cause,
+	    q->type != REPLY_QUEUE_QUORUM ? "; with --reply-queue-type quorum, they survive a node's failure" : "");
+	tool_warn("warning: %s", q->trouble);
+}
+
+void
+reply_queue_check_node(struct reply_queue *q, const struct rmq *mq)
+{
+	if (q->type != REPLY_QUEUE_QUORUM && rmq_queue_seems_down(mq, q->name))
+		note_loss(q, "the reply queue's node went down");
+}
+
+void
+reply_queue_vanished(struct reply_queue *q)
+{
+	note_loss(q, "the reply queue has vanished");
+}
+
+/* Between the login and the first RMQ_READY, the broker is asked only for the reply queue. */
+static const char *
+setup_advice(const struct reply_queue *q, const struct rmq_error *error)
+{
+	enum rmq_refusal_kind kind = error->refusal.kind;
+
+	if (error->code == REPLY_ACCESS_REFUSED && kind == RMQ_REFUSAL_OTHER)
+		return "; -l needs the configure and read permissions for '^" PREFIX "'";
+	if (q->type == REPLY_QUEUE_DEFAULT && (kind == RMQ_REFUSAL_INVALID_ARGUMENT || kind == RMQ_REFUSAL_NO_PREFETCH))
+		return "; replies cannot go to a stream, so give --reply-queue-type classic or quorum";
+	return "";
+}
+
+/* The cause comes first, because the session's error may name a healthy node that waited for the queue. */
+const char *
+reply_queue_explain(struct reply_queue *q, const struct rmq_error *error, bool was_up)
+{
+	static char text[sizeof q->trouble + sizeof error->text + 32];
+
+	if (was_up && error->status == RMQ_NO_DESTINATION && strstr(error->text, q->name) != NULL)
+		reply_queue_vanished(q);
+	if (q->trouble[0] != '\0')
+		snprintf(text, sizeof text, "%s (the last error: %s)", q->trouble, error->text);
+	else
+		snprintf(text, sizeof text, "%s%s", error->text, was_up ? "" : setup_advice(q, error));
+	return text;
 }
 
 struct rmq_bytes

@@ -11,14 +11,13 @@
 
 #include <rmq.h>
 
-#define REPLY_QUEUE_PREFIX "rmq-reply-"
-
 enum reply_queue_type { REPLY_QUEUE_DEFAULT = -1, REPLY_QUEUE_CLASSIC, REPLY_QUEUE_QUORUM };
 extern const char *const reply_queue_types[];	/* their names, for opt_choice */
 
 struct reply_queue {
 	enum reply_queue_type type;	/* REPLY_QUEUE_DEFAULT: that of the virtual host */
 	char		 name[64];
+	char		 trouble[192];	/* why replies may be lost, with the remedy; or "" */
 	char		 id[64];	/* the last correlation-id: the run's UUID, a dot and a line number */
 	size_t		 prefix_len;	/* up to that number */
 	struct rmq	*deleter;	/* the session that is deleting the queue, or NULL */
@@ -30,6 +29,11 @@ struct reply_queue {
 /* Declares the queue, and consumes it. */
 void	reply_queue_open(struct reply_queue *q, struct rmq *mq, const struct rmq_config *config,
 	    enum reply_queue_type type);
+/* These two warn once that replies may be lost.  Call the first repeatedly while the session reconnects. */
+void	reply_queue_check_node(struct reply_queue *q, const struct rmq *mq);
+void	reply_queue_vanished(struct reply_queue *q);
+/* The session's error, with any cause or remedy that concerns the queue.  It is valid until the next call. */
+const char *reply_queue_explain(struct reply_queue *q, const struct rmq_error *error, bool was_up);
 struct rmq_bytes reply_queue_id(struct reply_queue *q, uint64_t line);	/* valid until the next call */
 uint64_t reply_queue_line(const struct reply_queue *q, struct rmq_bytes id);	/* 0 if the id is not of this run */
 /* Begins to delete the queue and to close the session.  If `mq' is NULL, a new session does that. */

@@ -62,12 +62,13 @@ rpc_line_name(const struct request *r)
 const char *
 rpc_awaited(const struct rpc_run *run)
 {
-	static char text[512];
+	static char text[768];
 	const struct request *oldest = requests_oldest(&run->requests);
 
-	snprintf(text, sizeof text, "%s%s%s%s%s", oldest != NULL ? "; the oldest unanswered request is " : "",
+	snprintf(text, sizeof text, "%s%s%s%s%s%s%s", oldest != NULL ? "; the oldest unanswered request is " : "",
 	    oldest != NULL ? rpc_line_name(oldest) : "", run->link.lost[0] != '\0' ? "; earlier, " : "", run->link.lost,
-	    run->ignored ? "; ignored a reply without the correlation-id of a request" : "");
+	    run->ignored ? "; ignored a reply without the correlation-id of a request" : "",
+	    run->queue.trouble[0] != '\0' ? "; " : "", run->queue.trouble);
 	return text;
 }
 

@@ -27,7 +27,7 @@ struct rpc_run {
 	struct output	 out;
 	struct folder	 folder;
 	const struct request *next;	/* a failed request that waits to be reported and printed, or NULL */
-	char		 timeout[1280];	/* the error of an expired time limit, which is printed at the end */
+	char		 timeout[1536];	/* the error of an expired time limit, which is printed at the end */
 	int		 signal;	/* that ends the run, or 0 */
 	uint32_t	 reported;	/* a bit for each exit status whose error was printed */
 	struct rpc_backoff backoff;

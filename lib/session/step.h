@@ -50,6 +50,7 @@ struct step_history {
 	bool		 was_missing;		/* a look found nothing, and the creation is not yet reported */
 	bool		 existed;		/* an earlier connection found or created the queue */
 	bool		 cancelled;		/* the broker ended the queue's consumer, which is not back yet */
+	bool		 down;			/* the last answer was that the queue is down */
 	bool		 deleted;		/* the caller has asked to delete the queue */
 };
 

@@ -119,6 +119,18 @@ steps_find_queue(const struct rmq *mq, struct rmq_bytes name)
 	return s;
 }
 
+/* With Khepri, the broker takes a minute to refuse the declaration of a queue whose node was killed. */
+bool
+rmq_queue_seems_down(const struct rmq *mq, const char *name)
+{
+	enum { LATE_MS = 2000 };
+	const struct step *s = steps_find_queue(mq, rmq_bytes(name));
+	const struct awaited *oldest = mq->nawaited > 0 ? &mq->awaited[0] : NULL;
+
+	return s != NULL &&
+	    (s->history.down || (oldest != NULL && oldest->step == s && rmq_now() - oldest->asked_at >= LATE_MS));
+}
+
 static bool
 same_name(const char *a, const char *b)
 {
