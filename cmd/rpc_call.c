@@ -50,7 +50,8 @@ static const struct opt options[] = {
 	    "time limit (default: 30, or none with -l)", .min = 1, .max = UINT32_MAX, .common = true },
 	{ 0, "replies", "N", set_replies, &what.replies,
 	    "print N replies, or with \"all\" those that come in time (by default 2 s)", .min = 1, .max = INT64_MAX },
-	{ 0, "tag", NULL, opt_flag, &what.tags, "begin each line of a reply with its request and a tab" },
+	{ 0, "from", "NAMES", hosts_add, &what.from, "await one reply from each of these hosts", .many = true },
+	{ 0, "tag", NULL, opt_flag, &what.tags, "begin each line of a reply with its request (-l) or host, and a tab" },
 	{ 0, "no-expiration", NULL, opt_flag, &what.keeps,
 	    "leave the request in its queue when time runs out" },
 	{ 0, "require-server", NULL, opt_flag, &what.needs_server,
@@ -93,29 +94,40 @@ choose_target(void)
 }
 
 static void
-choose_mode(int argc, char *argv[])
+choose_mode(void)
 {
 	const struct opt *of_lines = opt_given_of(opt_lines);
 	struct output_options *o = &output_options;
 
+	if (what.from.count > 0 && (what.replies != 0 || input_options.lines || what.passes_status))
+		tool_usage("--from cannot be combined with --replies, -l or --pass-status");
 	if (what.passes_status && (input_options.lines || what.replies != 0))
 		tool_usage("--pass-status cannot be combined with -l or --replies");
-	if (!input_options.lines && (of_lines != NULL || what.tags))
-		tool_usage("--%s needs -l", of_lines != NULL ? of_lines->name : "tag");
-	if (!input_options.lines)
-		return;
-	if (what.replies != 0)
+	if (input_options.lines && what.replies != 0)
 		tool_usage("-l and --replies exclude each other");
+	if (!input_options.lines && of_lines != NULL)
+		tool_usage("--%s needs -l", of_lines->name);
+	if (what.from.count > 0) {
+		hosts_sort(&what.from);
+		what.replies = (int64_t)what.from.count;
+	}
+	if (what.tags && !input_options.lines && what.replies == 0)
+		tool_usage("--tag needs -l, --from or --replies");
+	if (what.tags && (o->json || o->detailed || o->raw || o->directory != NULL))
+		tool_usage("--tag cannot be combined with -J, --long, --raw or --output-dir");
+	if ((input_options.lines || what.tags) && o->chat == CHAT_AUTO)
+		o->chat = CHAT_NEVER;
+}
+
+static void
+check_lines(int argc, char *argv[])
+{
 	if (input_options.body != NULL || argc > 1 || (argc == 1 && strcmp(argv[0], "-") != 0))
 		tool_usage("-l reads the requests from standard input or -f FILE, not from operands or -b");
 	if (properties_have_fixed_id())
 		tool_usage("-l cannot be combined with a fixed --correlation-id or --message-id");
-	if (what.tags && (o->json || o->detailed || o->raw || o->directory != NULL))
-		tool_usage("--tag cannot be combined with -J, --long, --raw or --output-dir");
 	if (lines_options.checkpoint != NULL && (lines_options.reject_file == NULL || lines_options.unordered))
 		tool_usage("--checkpoint needs --reject-file, and cannot be combined with --unordered");
-	if (o->chat == CHAT_AUTO)
-		o->chat = CHAT_NEVER;
 	input_options.only_lines = true;
 }
 
@@ -128,7 +140,9 @@ main(int argc, char *argv[])
 
 	tool_start(&tool, &argc, &argv);
 	choose_target();
-	choose_mode(argc, argv);
+	choose_mode();
+	if (input_options.lines)
+		check_lines(argc, argv);
 	print_choose("%s", " [.] Got %s");
 	print_no_second_newline();
 	config = connect_config(tool_name());

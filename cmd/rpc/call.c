@@ -15,6 +15,7 @@
 #include "loop/link.h"
 #include "loop/loop.h"
 #include "loop/status.h"
+#include "message/headers.h"
 #include "message/outcome.h"
 #include "message/properties.h"
 #include "message/route.h"
@@ -45,6 +46,7 @@ struct caller {
 	int64_t		 limit, deadline;	/* ms and rmq_now(); -1: none yet */
 	int64_t		 replies;	/* that were printed */
 	bool		 nacked;	/* the request, as yet */
+	bool		 warned_host;	/* of a reply from a host that --from does not list */
 	const char	*ignored;	/* what a timeout says about a reply that did not match; NULL: none came */
 	struct output	 out;
 	struct folder	 folder;
@@ -67,13 +69,24 @@ fail(struct caller *c, int status, const char *fmt, ...)
 	c->status = status;
 }
 
+/* A retry would reach the exchange's other servers again, whose second replies would hide a missing one. */
+static bool
+takes_nack_as_confirm(const struct call *what)
+{
+	return what->replies != 0 && what->queue == NULL;
+}
+
+static bool
+is_confirmed(const struct caller *c)
+{
+	return rmq_counts(c->mq).confirmed > 0 || (c->nacked && takes_nack_as_confirm(c->what));
+}
+
 /* Somebody may have the request, or get it. */
 static bool
 in_doubt(const struct caller *c)
 {
-	struct rmq_counts counts = rmq_counts(c->mq);
-
-	return c->stage == SENT && counts.in_doubt + counts.confirmed > 0;
+	return c->stage == SENT && (rmq_counts(c->mq).in_doubt > 0 || is_confirmed(c));
 }
 
 static bool
@@ -183,18 +196,54 @@ on_lost(struct caller *c, struct rmq_bytes why)
 		    c->what->name, RMQ_TEXT(why));
 }
 
-static void
-collect(struct caller *c, const struct rmq_delivery *d, const struct rmq_table *headers)
+/* Returns whether a reply counts, and notes that its host has replied. */
+static bool
+admit_host(struct caller *c, const char *name)
 {
-	char request[64];
+	struct host *host;
+
+	if (c->what->from.count == 0)
+		return true;
+	if ((host = hosts_find(&c->what->from, name)) != NULL)
+		return !host->replied && (host->replied = true);
+	if (!c->warned_host && name == NULL)
+		tool_warn("warning: ignored a reply without the header '" HOSTS_HEADER "'; give each server -H "
+		    HOSTS_HEADER "=NAME");
+	else if (!c->warned_host)
+		tool_warn("warning: ignored a reply from host '%.255s', which --from does not list", name);
+	c->warned_host = true;
+	return false;
+}
+
+static void
+print_reply(struct caller *c, const struct rmq_delivery *d, const struct rmq_table *headers, const char *host)
+{
+	char request[300];
 
 	if (++c->replies == c->what->replies)
 		c->stage = ANSWERED;
-	snprintf(request, sizeof request, "reply %jd: the request", (intmax_t)c->replies);
+	if (host != NULL)
+		snprintf(request, sizeof request, "host '%.255s': the request", host);
+	else
+		snprintf(request, sizeof request, "reply %jd: the request", (intmax_t)c->replies);
 	output_finish(&c->out);
 	if (outcome_report(headers, request, false) != EX_OK)
 		c->status = EX_FEWER;
-	print_lines(&c->out, c->mq, d, reply_queue, 0, NULL);
+	rpc_reply_print(&c->out, c->mq, d, reply_queue, 0,
+	    c->what->tags ? rmq_bytes(host != NULL ? host : "-") : (struct rmq_bytes){ 0 });
+}
+
+static void
+collect(struct caller *c, const struct rmq_delivery *d, const struct rmq_table *headers)
+{
+	char *host;
+
+	errno = 0;
+	if ((host = headers_text(headers, HOSTS_HEADER)) == NULL && errno == ENOMEM)
+		output_fail(&c->out, ENOMEM);
+	else if (admit_host(c, host))
+		print_reply(c, d, headers, host);
+	free(host);
 }
 
 static void
@@ -236,9 +285,10 @@ on_event(struct caller *c, const struct rmq_event *e)
 		break;
 	case RMQ_NACKED:
 		c->nacked = true;
-		if (c->what->replies != 0)
-			link_check_retry(&c->link, e);
-		if (e->given_up)
+		if (takes_nack_as_confirm(c->what))
+			tool_warn("warning: a queue behind %s refused the request, as it is full or its node is down; "
+			    "awaiting the other servers", c->what->name);
+		else if (e->given_up)
 			fail(c, EX_TEMPFAIL, "cannot call %s: the broker rejected the request (is the queue full?)",
 			    c->what->name);
 		break;
@@ -263,7 +313,7 @@ take_events(struct caller *c)
 
 	while (rmq_next(c->mq, &e))
 		on_event(c, &e);
-	if (collects_briefly(c) && c->limit != COLLECT_MS && rmq_counts(c->mq).confirmed > 0) {
+	if (collects_briefly(c) && c->limit != COLLECT_MS && is_confirmed(c)) {
 		c->limit = COLLECT_MS;
 		c->deadline = rmq_now() + COLLECT_MS;
 	}
@@ -294,6 +344,18 @@ deadline(const struct caller *c)
 }
 
 static void
+report_silent_hosts(struct caller *c, double secs)
+{
+	const struct hosts *from = &c->what->from;
+
+	for (const struct host *h = from->items; h < from->items + from->count; h++)
+		if (!h->replied)
+			tool_warn("no reply from host '%s' within %g s", h->name, secs);
+	c->over = true;
+	c->status = EX_FEWER;
+}
+
+static void
 check_time(struct caller *c)
 {
 	const char *blocked = c->link.blocked[0] != '\0' ? ", because the broker blocks publishers: " :
@@ -307,6 +369,8 @@ check_time(struct caller *c)
 		return;
 	if (c->replies > 0 && c->what->replies == CALL_ALL)
 		c->stage = ANSWERED;
+	else if (c->replies > 0 && c->what->from.count > 0)
+		report_silent_hosts(c, secs);
 	else if (c->replies > 0)
 		fail(c, EX_FEWER, "only %jd of %jd replies from %s within %g s%s", (intmax_t)c->replies,
 		    (intmax_t)c->what->replies, c->what->name, secs, c->ignored != NULL ? c->ignored : "");
@@ -366,10 +430,14 @@ run(struct caller *c)
 static void
 start(struct caller *c, const struct rmq_config *config)
 {
+	struct rmq_config own = *config;
+
+	if (takes_nack_as_confirm(c->what))
+		own.nack_limit = RMQ_NO_RETRY;
 	loop_catch_end();
 	print_open(&c->out, &c->folder, false, 1);
 	c->target = (struct rpc_target){ .what = c->what, .keeps_trying = config->keep_trying };
-	c->mq = connect_open(config);
+	c->mq = connect_open(&own);
 	rmq_consume(c->mq, &(struct rmq_consumer){ .queue = reply_queue, .no_ack = true });
 }
 

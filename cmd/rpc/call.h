@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * call - one request and the reply to it, or several with --replies
+ * call - one request and the reply to it, or several with --replies or --from
  *
  * The reply comes by https://www.rabbitmq.com/docs/direct-reply-to: there is no
  * queue for it, and it can come on the channel of the request alone.  So a
@@ -15,6 +15,7 @@
 #include <rmq.h>
 
 #include "input/input.h"
+#include "rpc/hosts.h"
 
 struct call {
 	const char	*exchange, *routing_key;
@@ -25,7 +26,8 @@ struct call {
 	bool		 needs_server;	/* nobody serves the queue: a failure, and nothing is sent */
 	bool		 passes_status;	/* of the command that made the reply */
 	bool		 tags;		/* each line of a reply begins with its request, or with its host */
-	int64_t		 replies;	/* of --replies: a count or CALL_ALL; 0 without it */
+	int64_t		 replies;	/* of --replies or --from: a count or CALL_ALL; 0 without them */
+	struct hosts	 from;		/* whose replies count; empty: everybody's */
 };
 
 enum { CALL_MS = 30 * 1000, CALL_ALL = -1 };
