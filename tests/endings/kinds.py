@@ -137,6 +137,13 @@ class Lines(Request):
             yield f"the reject file has {self.text('R')!r}"
 
 
+class Batch(Lines):
+    def audit(self, status):
+        yield from Request.audit(self, status)
+        if self.text("R") or json.loads(self.text("S"))["offset"] != 0:
+            yield "a line without a reply was rejected or passed"
+
+
 class File(Single):
     steps_before_stop = 1
 
@@ -279,4 +286,4 @@ class Remove(Kind):
 
 
 KINDS = {kind.__name__.lower(): kind for kind in (
-    Single, Request, Lines, File, Pipe, Spool, Consume, Move, Reply, Peek, Listen, Fleet, Query, Remove)}
+    Single, Request, Lines, Batch, File, Pipe, Spool, Consume, Move, Reply, Peek, Listen, Fleet, Query, Remove)}

@@ -114,3 +114,11 @@ refuse() { # OPTION... -- COMMAND
 	refuse -i $'x\ny\n' -- rpc-call -q echoed -l --tag
 	[ "$printed" -ge $((2 * unharmed)) ]
 }
+
+@test "rpc-call with one reply, and with --from" {
+	spawn server worker --reply -q named -H host=a -- cat
+	await_consumers 10 1 named
+	refuse -- rpc-call -q named x
+	refuse -- rpc-call -q named --from a --tag x
+	[ "$printed" -ge "$unharmed" ]
+}

@@ -130,3 +130,42 @@ duplicate_replies() {
 	run -1 rpc-call -q "$q" -l -f failed20 --reject-file left
 	sort -n left | cmp - <(seq 7 7 1000)
 }
+
+# Runs the batch, and ends it early in a random way out of the first so many.
+interrupt_batch() { # WAYS OPTION...
+	local ways=(INT TERM HUP limit KILL) ms=$((1 + RANDOM % 500)) way limit=()
+	way=${ways[RANDOM % $1]}
+	[ "$way" != limit ] || limit=(-W "${ms}ms")
+	if ((RANDOM % 3 == 0)); then touch hold; fi
+	[ "$way" != KILL ] || ms=$((3 * ms))
+	echo "$way after $ms ms: $(tr -d '\n' <state | cut -c -140)"
+	spawn caller sh -c 'exec rpc-call "$@" >>results' sh "${@:2}" --window $((1 << RANDOM % 7)) "${limit[@]}"
+	[ "$way" = limit ] || { sleep "$((ms / 1000)).$(printf %03d $((ms % 1000)))" && kill -"$way" "$caller_pid"; } ||
+		gone "$caller_pid"
+	await_end "$caller_pid"
+	rm -f hold
+}
+
+finish_batch_after() { # WAYS
+	declare_work_queue classic
+	FAIL_EVERY=7 start_servers
+	seq 2000 >in
+	: >state
+	options=(-q "$q" -l -f in --checkpoint state --reject-file failed)
+	RANDOM=$RMQ_SEED
+	for _ in {1..12}; do interrupt_batch "$1" "${options[@]}"; done
+	run -1 sh -c 'exec rpc-call "$@" >>results' sh "${options[@]}"
+	[ "$(jq .failed state)" -eq 285 ]
+}
+
+@test "after signals and -W, a checkpointed batch has the output and the reject file of one run" {
+	finish_batch_after 4
+	seq 2 2 4000 | cmp - results
+	seq 7 7 2000 | cmp - failed
+}
+
+@test "after SIGKILL too, a checkpointed batch lacks no result" {
+	finish_batch_after 5
+	[ -z "$(seq 2 2 4000 | grep -vxFf results)" ]
+	[ -z "$(seq 7 7 2000 | grep -vxFf failed)" ]
+}

@@ -67,6 +67,16 @@ load day
 	end_day
 }
 
+@test "a batch with a checkpoint" {
+	queue declare --queue-type classic "$queue"
+	begin_day
+	for name in a b; do start_worker $name --reply -P 4 --prefetch 4; done
+	bodies job 100 | tee -a sent >jobs
+	observed rpc-call -q "$queue" -l -f jobs --reject-file failed --checkpoint state --reply-queue-type quorum
+	[ ! -s failed ]
+	end_day
+}
+
 @test "a question to 2 servers" {
 	queue declare --queue-type classic "$queue"
 	begin_day

@@ -176,6 +176,15 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 }
 
 # bats test_tags=slow
+@test "sending pauses when held replies fill their share of the memory limit" {
+	serve
+	write_input slow big{,,,,,,,,,}
+	spawn caller sh -c "ulimit -m 16384; exec rpc-call -q $q -l -f in --window 2 -W 10"
+	expect_status 75 caller
+	[ "$(wc -l <reply-to)" -le 6 ]
+}
+
+# bats test_tags=slow
 @test "held replies near the memory limit get a warning that names the window" {
 	serve
 	write_input slow big{,,,,,,,,,}
@@ -221,7 +230,7 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	declare_queue "$q.full" '{"x-queue-type": "classic", "x-max-length": 0, "x-overflow": "reject-publish"}'
 	run -75 rpc-call -q "$q.full" -l --retry-time 1 --reject-file failed <<<a
 	[[ $output == *retrying*"line 1 ('a')"*'is the queue full?'* ]]
-	[ "$(<failed)" = a ]
+	[[ $output != *'may still run'* && $(<failed) == a ]]
 }
 
 # bats test_tags=slow
@@ -247,6 +256,155 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	echo a >&7
 	run -69 --separate-stderr call -f in -W 8 --idle-timeout 4
 	[[ $output -gt 0 && $output -le 8000 && $stderr == *'not finished within 8 s'* ]]
+}
+
+# bats test_tags=slow,timing
+@test "--idle-timeout starts again with a line after a pause, and with each reply" {
+	spawn server rpc-server -q "$q" -- sh -c 'sleep 1; cat'
+	await_consumers 10 1 "$q"
+	mkfifo in
+	spawn_caller -f in --idle-timeout 4
+	exec 7>in
+	echo first >&7
+	await_log first caller.out
+	sleep 4.5
+	seq 6 >&7
+	exec 7>&-
+	expect_status 0 caller
+	[ "$(xargs <caller.out)" = 'first 1 2 3 4 5 6' ]
+}
+
+@test "replies that arrive together are all acknowledged while the input is open" {
+	need_control ctl
+	mkfifo in
+	spawn_caller -f in
+	exec 7>in
+	seq 20 >&7
+	await_depth 10 20 "$q"
+	kill -STOP "$caller_pid"
+	rpc-server -q "$q" -c 20 -- sh -c 'echo "$AMQP_REPLY_TO" >reply-to; cat'
+	kill -CONT "$caller_pid"
+	await_log '^20$' caller.out
+	await 60 is_settled "$(<reply-to)"
+}
+
+@test "a line that the broker refuses gives 65, and is not said to be running" {
+	run -65 call --user-id somebody --reject-file failed <<<$'a\nb'
+	[[ $output == *"cannot send line 1 ('a')"*user_id* && $output != *'may still run'* ]]
+	[ "$(xargs <failed)" = 'a b' ]
+}
+
+@test "the reply queue is a quorum queue with several hosts, unless the option says otherwise" {
+	serve
+	rest=${AMQP_URL##*@}
+	two_hosts=${AMQP_URL%"$rest"}${rest%%/*},$rest
+	while read -r url type options; do
+		rm -f reply-to
+		# shellcheck disable=SC2086 # none or one
+		AMQP_URL=$url spawn_caller -f <(echo slow) $options
+		await 10 test -s reply-to
+		declare_queue "$(<reply-to)" "{\"x-expires\": 1800000, \"x-queue-type\": \"$type\"}"
+		touch go
+		expect_status 0 caller
+		rm go
+	done <<-END
+		$two_hosts quorum
+		$two_hosts classic --reply-queue-type=classic
+		$AMQP_URL quorum --reply-queue-type=quorum
+	END
+}
+
+# bats test_tags=slow
+@test "where the default queue type is stream, the error names --reply-queue-type" {
+	need_control ctl
+	[[ $(peer version) != 3.10.* ]] || skip "this broker has no default queue type"
+	"$broker" ctl add_vhost "$q" --default-queue-type stream
+	"$broker" ctl set_permissions -p "$q" guest '.*' '.*' '.*'
+	AMQP_URL=${AMQP_URL%/*}/$q
+	queue declare --queue-type classic "$q"
+	spawn server rpc-server -q "$q" -- cat
+	run -78 call <<<a
+	[[ $output == *'; replies cannot go to a stream, so give --reply-queue-type classic or quorum' ]]
+	[ "$(call --reply-queue-type classic <<<a)" = a ]
+	"$broker" rmvhosts "$q"
+}
+
+@test "a reply queue that is deleted gets a warning, and is the cause in the final error" {
+	serve
+	write_input slow
+	spawn_caller -f in
+	await 10 have_started 1
+	drop "$(<reply-to)"
+	expect_status 67 caller
+	cause="the reply queue has vanished, so replies may be lost; with --reply-queue-type quorum, they survive a node's failure"
+	[[ $(<caller.err) == *"warning: $cause"*"rpc-call: $cause (the last error: "* ]]
+}
+
+@test "a reply queue that vanishes during an outage gets a warning" {
+	serve
+	write_input slow
+	spawn_proxy
+	AMQP_URL=$through$past$vhost spawn_caller -f in --reply-queue-type classic
+	await 10 have_started 1
+	kill -STOP "$proxy_pid"
+	drop "$(<reply-to)"
+	kill -KILL "$proxy_pid"
+	await_log 'warning: the reply queue has vanished' caller.err
+	touch go
+	expect_status 0 caller
+}
+
+@test "a mistyped queue gets one line on a terminal" {
+	run -67 on_terminal "echo a | rpc-call -q missing -l"
+	[[ $output == *'cannot call'* && $output != *subscrib* ]]
+}
+
+@test "an output that is the input is refused, and one that is the reject file gets a warning" {
+	serve
+	write_input bad
+	run -64 sh -c "rpc-call -q $q -l -f in >>in"
+	[[ $output == *'standard output is the input itself'* && $(<in) == bad ]]
+	run -64 sh -c "rpc-call -q $q -l <in >>in"
+	run -1 sh -c "rpc-call -q $q -l -f in --reject-file out >>out"
+	[[ $output == *'warning: standard output is also the reject file, so replies mix with the lines to repeat'* ]]
+}
+
+declare_bounded() { # LENGTH
+	q=$q.bounded
+	declare_queue "$q" "{\"x-queue-type\": \"classic\", \"x-max-length\": $1, \"x-overflow\": \"reject-publish\"}"
+}
+
+# bats test_tags=slow,timing
+@test "a bounded queue that drains for longer than --retry-time takes every line" {
+	declare_bounded 5
+	spawn server rpc-server -q "$q" --prefetch 1 -- sh -c 'sleep 0.05; cat'
+	await_consumers 10 1 "$q"
+	seq 150 >in
+	run -0 --separate-stderr call -f in --retry-time 3
+	[ "$output" = "$(<in)" ]
+}
+
+@test "no new line is sent while one is refused" {
+	q=$q.bytes
+	declare_queue "$q" '{"x-queue-type": "classic", "x-max-length-bytes": 5, "x-overflow": "reject-publish"}'
+	mkfifo in
+	exec 7<>in
+	spawn_caller -f in --retry-time 1
+	echo lengthy >&7
+	await_log retrying caller.err
+	echo fits >&7
+	expect_status 75 caller
+	[ "$(depth "$q")" -eq 0 ]
+}
+
+@test "at a signal, refused lines are not said to be running" {
+	declare_bounded 1
+	write_input taken refused refused
+	spawn_caller -f in
+	await_log retrying caller.err
+	kill -TERM "$caller_pid"
+	expect_status 143 caller
+	grep -F '1 request may still run; input remains unsent' caller.err
 }
 
 # bats test_tags=slow
@@ -286,7 +444,22 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 		-l --tag --output-dir d|--tag cannot
 		-l --window 0|must be
 		-l -f in --reject-file in|is the input itself
-		--tag x|--tag needs -l
+		--tag x|--tag needs -l, --from or --replies
+		--checkpoint s x|--checkpoint needs -l
+		--reply-queue-type quorum x|--reply-queue-type needs -l
+		-l --reply-queue-type stream|must be
+		-l -f in --checkpoint s|--checkpoint needs --reject-file, and cannot be combined with --unordered
+		-l -f in --checkpoint s --reject-file f --unordered|cannot be combined with --unordered
+		-l --checkpoint s --reject-file f|--checkpoint needs --file with a regular file
+		-l -f in --checkpoint in --reject-file f|would overwrite
+		-l -f in --checkpoint f --reject-file f|would overwrite
+		--from a --replies 2 x|--from cannot be combined with --replies, -l or --pass-status
+		--from a -l|--from cannot
+		--from a --pass-status x|--from cannot
+		--from , x|names no host
+		--from= x|names no host
+		--from a --tag -J x|--tag cannot
+		--replies 2 --tag --raw x|--tag cannot
 		--unordered x|--unordered needs -l
 		--window 64 x|--window needs -l
 		--reject-file f x|--reject-file needs -l

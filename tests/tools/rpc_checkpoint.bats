@@ -1,0 +1,172 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# rpc-call -l --checkpoint: a batch that later runs continue.
+# shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+# The reply is the request. "slow" waits for the file go, and "bad" fails.
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	q=batch_$BATS_TEST_NUMBER
+	options=(-q "$q" -l -f in --checkpoint state --reject-file failed)
+	declare_queue "$q"
+	spawn server rpc-server -q "$q" -P 4 -- sh -c 'line=$(cat); echo "$line" >>runs
+		[ "$line" != slow ] || until [ -e go ] || [ ! -e runs ]; do sleep 0.05; done
+		echo "$line"; [ "$line" != bad ]'
+	await_consumers 10 1 "$q"
+}
+
+teardown() {
+	touch go
+	end_spawned
+}
+
+write_input() { printf '%s\n' "$@" >in; }
+batch() { rpc-call "${options[@]}" "$@" >>results; }
+spawn_batch() { spawn caller sh -c 'exec rpc-call "$@" >>results' sh "${options[@]}" "$@"; }
+has_passed() { grep -qs "\"records\": $1," state; } # LINES
+
+# bats test_tags=core
+@test "a stopped batch prints nothing behind a gap, and the same command finishes it" {
+	write_input a bad slow b c
+	spawn_batch --window 2
+	await_log '^c$' runs
+	await_log bad results
+	kill -TERM "$caller_pid"
+	expect_status 143 caller
+	grep -F 'may still run; the same command continues the batch' caller.err
+	[ "$(xargs <results), $(<failed)" = 'a bad, bad' ]
+	touch go
+	run -1 batch
+	[ "$output" = "rpc-call: 1 line of the batch failed, counting earlier runs; see 'failed'" ]
+	cmp in results
+	[ "$(<failed)" = bad ]
+}
+
+@test "a finished batch needs no broker and gives its status again, and new lines continue its numbers" {
+	write_input a
+	batch
+	run -0 batch --port 1
+	[ -z "$output" ]
+	echo bad >>in
+	run -1 batch
+	[ "$output" = "rpc-call: line 2 ('bad') failed with exit status 1" ]
+	run -1 batch --port 1
+	[ "$(xargs <results), $(xargs <runs)" = 'a bad, a bad' ]
+}
+
+@test "the mark is saved while the batch waits, and a result that kill -9 has cut is ended" {
+	write_input a slow
+	spawn_batch
+	await 10 has_passed 1
+	run -78 batch
+	[[ $output == *'another process is using the checkpoint' ]]
+	kill -KILL "$caller_pid"
+	await_end "$caller_pid"
+	touch go
+	cp state killed
+	while IFS='|' read -r format expected; do
+		cp killed state
+		printf sl >results
+		batch "$format"
+		printf %b "$expected" | cmp - results
+	done <<-'END'
+		--format=%s\n|sl\nslow\n\n
+		--null|sl\0slow\n\0
+		--delimiter=,|sl,slow\n,
+		--raw|slslow\n
+		--chat=never|sl\nslow\n
+	END
+}
+
+@test "the output and the reject file are synced before the mark passes them" {
+	need_ptrace
+	write_input a bad
+	run -1 env ASAN_OPTIONS="$ASAN_OPTIONS:detect_leaks=0" strace -y -e 'trace=/sync,/rename' -o calls \
+		sh -c 'exec rpc-call "$@" >>results' sh "${options[@]}"
+	[[ $(<calls) == *sync*/results\>*rename* && $(<calls) == *sync*/failed\>*rename* ]]
+}
+
+@test "a reply that cannot be written, or a line that cannot be rejected, is not passed" {
+	write_input a bad b
+	run -74 sh -c 'exec rpc-call "$@" >/dev/full' sh "${options[@]}"
+	has_passed 0
+	[ ! -s failed ]
+	options[-1]=/dev/full
+	run -74 batch
+	has_passed 1
+}
+
+@test "a line that is too long is rejected whole, and the batch goes on" {
+	long=$(printf %0300000d 0)
+	write_input a "$long" lengthy bad b
+	printf lengthy >>in
+	run -1 batch --max-message 3
+	[[ $output == *'line 2 of in: longer than 3 bytes'*'line 3 of in'*'line 4'*'line 6 of in'* ]]
+	[ "$(xargs <results)" = 'a bad b' ]
+	printf '%s\n' "$long" lengthy bad lengthy | cmp - failed
+	run -1 batch --max-message 3
+	[[ $output == *'4 lines of the batch failed'* ]]
+}
+
+# bats test_tags=slow
+@test "a line that is too large for the broker is rejected, and the batch goes on" {
+	mebibytes=17
+	[[ $(peer version) != 3.* ]] || mebibytes=129
+	{ echo a && head -c "${mebibytes}M" /dev/zero | tr '\0' x && printf '\nb\n'; } >in
+	run -1 batch --max-message 200M
+	[[ $output == *'cannot send line 2'*'message size'* && $(xargs <results) == 'a b' ]]
+	sed -n 2p in | cmp - failed
+}
+
+@test "a refusal that every line would get, or a missing route, passes no line" {
+	write_input a b
+	run -65 batch --user-id somebody
+	options=(-e amq.direct "${options[@]:2}")
+	run -67 batch
+	[[ $output == *'the same command continues the batch' && $output != *'may still run'* ]]
+	has_passed 0
+	[ ! -s failed ]
+}
+
+# bats test_tags=slow,timing
+@test "--idle-timeout rejects an unanswered line before an answered one, and leaves later ones to the next run" {
+	write_input slow a slow
+	run -75 batch --idle-timeout 4
+	[ "$(<results), $(<failed)" = 'a, slow' ]
+	touch go
+	run -1 batch
+	[ "$(xargs <results), $(<failed)" = 'a slow, slow' ]
+}
+
+@test "a sender and a batch refuse each other's checkpoint" {
+	write_input a
+	batch
+	for follow in '' --follow=once; do
+		run -78 send -q "$q.2" -l -f in --checkpoint state $follow
+		[[ $output == *'it was written by rpc-call; give each program its own checkpoint' ]]
+		send -q "$q.2" -l -f in --checkpoint "sent$follow" $follow
+		run -78 rpc-call -q "$q" -l -f in --checkpoint "sent$follow" --reject-file failed
+		[[ $output == *'it was not written by rpc-call; give each program its own checkpoint' ]]
+	done
+}
+
+@test "a checkpoint of another input, of a later version or with a wrong count is refused" {
+	write_input a b
+	batch
+	cp state good
+	for edit in 's/_version": 1/_version": 2/' 's/"failed": 0/"failed": 3/' 's/"failed": 0,//' 's/"head": "6/"head": "7/'; do
+		sed "$edit" good >state
+		run -78 batch
+	done
+}
+
+@test "standard output cannot be the reject file" {
+	write_input a
+	run -64 sh -c 'exec rpc-call "$@" >>failed' sh "${options[@]}"
+	[[ $output == *'with --checkpoint, standard output cannot be the reject file'* && ! -e state ]]
+}
