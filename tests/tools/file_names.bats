@@ -10,7 +10,7 @@ setup_file() { new_vhost; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	q=file_names_$BATS_TEST_NUMBER
-	advice="so such files are named by the time; see \"Carry a folder of files\" in 'rmq help recipes'"
+	advice="file name, so such files are named by the time; see \"Carry a folder of files\" in 'rmq help recipes'"
 }
 
 send_with_ids() { # ID...
@@ -21,7 +21,7 @@ send_with_ids() { # ID...
 @test "the first message-id that is no safe file name gets a warning" {
 	send_with_ids none a.txt $'a+b\e.txt' Köln.txt a.txt
 	run -0 receive -q "$q" --output-dir files --name=message-id -c 5
-	[ "$output" = "receive: warning: the message-id 'a+b\\033.txt' is not a safe file name, $advice" ]
+	[ "$output" = "receive: warning: the message-id 'a+b\\033.txt' is not a safe $advice" ]
 	[ "$(find files -name '20*' | wc -l)" -eq 4 ]
 	[ -f files/a.txt ]
 	rmq help recipes | grep -i 'Carry a folder of files'
@@ -30,7 +30,7 @@ send_with_ids() { # ID...
 @test "a message-id whose file exists gets a warning" {
 	send_with_ids a.txt a.txt a.txt
 	run -0 receive -q "$q" --output-dir files --name=message-id -c 3
-	[ "$output" = "receive: warning: the message-id 'a.txt' is not an unused file name, $advice" ]
+	[ "$output" = "receive: warning: the message-id 'a.txt' is not an unused $advice" ]
 }
 
 @test "message-ids cause no warning if files are named by the time" {

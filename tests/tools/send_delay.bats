@@ -106,7 +106,7 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 @test "the manual's commands show a delayed message and cancel it" {
 	send -q cancelled --delay 10m --message-id ID 'call back'
 	send -q cancelled --delay 10m --message-id other 'go home'
-	run -0 sh -ec "$(grep '^rmq .* rmq-delay.512s' "$BATS_TEST_DIRNAME/../../docs/reference/send.md")"
+	run -0 sh -ec "$(grep '^rmq .* rmq-delay.512s' "$BATS_TEST_DIRNAME/../../docs/recipes.md")"
 	[[ $output == *'call back'*'discarded 1'* ]]
 	run -0 receive -q rmq-delay.512s --peek
 	[[ $output == *'go home'* && $output != *'call back'* ]]
