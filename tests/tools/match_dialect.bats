@@ -73,7 +73,11 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 	publish order.new 'an error'
 	while IFS=: read -r option kind; do
 		run -0 receive -q "$q" --peek "$option"
-		[[ $output == ${kind:+*"nothing was selected, because "*" only as $kind"*} ]]
+		if [ -n "$kind" ]; then
+			[[ $output == *"nothing was selected, because "*" only as $kind"* ]]
+		else
+			[ -z "$output" ]
+		fi
 	done <<-'END'
 		--grep=error|fail:a regular expression
 		--grep=error$:a regular expression
