@@ -19,7 +19,7 @@ struct rpc_backoff {
 
 /* Adapts the configuration for the session that sends the lines. */
 void	rpc_backoff_init(struct rpc_backoff *b, struct rmq_config *config, bool by_name);
-void	rpc_backoff_nacked(struct rpc_backoff *b, struct rmq *mq, uint64_t line);	/* may end the session's retries */
+void	rpc_backoff_nacked(struct rpc_backoff *b, struct rmq *mq, uint64_t line);	/* may end the retries */
 bool	rpc_backoff_is_active(const struct rpc_backoff *b, const struct rmq *mq);	/* new lines would overtake */
 
 #endif

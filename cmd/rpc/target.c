@@ -17,7 +17,7 @@ on_count(struct rpc_target *t, struct rmq *mq, const struct rmq_event *e, struct
 	bool awaited = e->code == RMQ_CODE_UNAVAILABLE || (e->code == REPLY_NOT_FOUND && t->keeps_trying);
 	bool known = e->count != RMQ_COUNT_UNKNOWN, unserved = known && e->code == 0 && e->consumers == 0;
 
-	if (awaited)	/* the session waits for a declared queue */
+	if (awaited)	/* Declaring it makes the session retry until the queue exists and is up. */
 		rmq_declare_queue(mq, &(struct rmq_queue){ .name = t->what->queue, .declare = RMQ_FIND });
 	if (awaited || (!known && (e->code != 0 || t->what->needs_server || t->recounts++ < MAX_RECOUNTS))) {
 		rmq_count_queue(mq, t->what->queue);
