@@ -24,7 +24,7 @@ send_with_ids() { # ID...
 	[ "$output" = "receive: warning: the message-id 'a+b\\033.txt' is not a safe $advice" ]
 	[ "$(find files -name '20*' | wc -l)" -eq 4 ]
 	[ -f files/a.txt ]
-	rmq help recipes | grep -i 'Carry a folder of files'
+	grep -x '### Carry a folder of files' "$tests/../docs/recipes.md"
 }
 
 @test "a message-id whose file exists gets a warning" {
