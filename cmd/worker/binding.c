@@ -18,8 +18,8 @@ static struct opt_list keys;
 
 const struct opt opt_binding[] = {
 	{ .help = "Exchange" },
-	{ 'e', "exchange", "NAME", name_set, &tap.exchange, "bind the queue, or a temporary one, to it",
-	    .common = true },
+	{ 'e', "exchange", "NAME", name_set_stripped, &tap.exchange,
+	    "bind the queue, or a temporary one, to it", .common = true },
 	{ 'r', "routing-key", "KEY", name_add, &keys, "key or pattern for -e; can be repeated", .many = true,
 	    .common = true },
 	{ 0, "type", "TYPE", name_set, &tap.type, "exchange type (default: that of the existing exchange, or fanout)",

@@ -97,6 +97,7 @@ warns_on_terminal() { # [PREPARATION...]
 		exchange delete new$cr|new
 		receive -e fan$cr --idle-timeout 1ms|fan
 		receive-logs -e fan$cr --until-empty|fan
+		worker -e fan$cr --idle-timeout 1ms true|fan
 		expect -e fan$cr -W 60 -- send -e fan x|fan
 		queue bind $q topics key$cr|
 		queue purge $q$cr|
