@@ -15,7 +15,7 @@ const struct opt opt_work_input[] = {
 	{ .help = "Input of commands" },
 	{ 'I', "replace", "STRING", opt_string, &work_input_options.placeholder,
 	    "replace the argument STRING with the body", .common = true },
-	{ 0, "env", "NAME=FIELD", parameters_add, NULL, "set NAME to a field: .user.id or header:tenant",
+	{ 0, "env", "NAME=FIELD", parameters_add, NULL, "set NAME to a field: .id or header:tenant",
 	    .many = true, .common = true },
 	{ 0, "resident", NULL, opt_flag, &work_input_options.resident, "keep commands running between messages" },
 	{ 0, "recycle", "N", opt_number, &work_input_options.recycle, "replace a resident command after N messages",

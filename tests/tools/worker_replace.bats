@@ -251,6 +251,9 @@ dead_letters() { # N JQ-FILTER
 		0 -- awk '{ print $1 }'
 		0 -- sh script '$1'
 	END
+	run -0 on_terminal "worker -q $queue --until-empty -- sh -c 'rm \$1'"
+	[ "$output" = "worker: warning: the script's \$1 is empty, because it is the second word after the script; \
+use a form such as: -I {} -- sh -c 'echo \"\$1\"' sh {}" ]
 	run -0 worker -q "$queue" --until-empty -I {} -- sh -c 'rm "$1"' {}
 	[ -z "$output" ]
 }
