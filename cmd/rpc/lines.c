@@ -138,6 +138,8 @@ take_events(struct rpc_run *run)
 		reply_queue_check_node(&run->queue, run->mq);
 	if (!rmq_failed(run->mq))
 		return;
+	if (error->status == RMQ_NO_DESTINATION && run->link.taken_back)	/* The consumer was cancelled. */
+		reply_queue_vanished(&run->queue);
 	rpc_fail(run, status_of(error->status), "%s", reply_queue_explain(&run->queue, error, run->link.was_up));
 	close_run(run);
 }

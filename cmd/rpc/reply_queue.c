@@ -78,12 +78,10 @@ setup_advice(const struct reply_queue *q, const struct rmq_error *error)
 
 /* The cause comes first, because the session's error may name a healthy node that waited for the queue. */
 const char *
-reply_queue_explain(struct reply_queue *q, const struct rmq_error *error, bool was_up)
+reply_queue_explain(const struct reply_queue *q, const struct rmq_error *error, bool was_up)
 {
 	static char text[sizeof q->trouble + sizeof error->text + 32];
 
-	if (was_up && error->status == RMQ_NO_DESTINATION && strstr(error->text, q->name) != NULL)
-		reply_queue_vanished(q);
 	if (q->trouble[0] != '\0')
 		snprintf(text, sizeof text, "%s (the last error: %s)", q->trouble, error->text);
 	else

@@ -33,7 +33,7 @@ void	reply_queue_open(struct reply_queue *q, struct rmq *mq, const struct rmq_co
 void	reply_queue_check_node(struct reply_queue *q, const struct rmq *mq);
 void	reply_queue_vanished(struct reply_queue *q);
 /* The session's error, with any cause or remedy that concerns the queue.  It is valid until the next call. */
-const char *reply_queue_explain(struct reply_queue *q, const struct rmq_error *error, bool was_up);
+const char *reply_queue_explain(const struct reply_queue *q, const struct rmq_error *error, bool was_up);
 struct rmq_bytes reply_queue_id(struct reply_queue *q, uint64_t line);	/* valid until the next call */
 uint64_t reply_queue_line(const struct reply_queue *q, struct rmq_bytes id);	/* 0 if the id is not of this run */
 /* Begins to delete the queue and to close the session.  If `mq' is NULL, a new session does that. */
