@@ -52,6 +52,7 @@ struct rmq_config {
 	int64_t		 first_limit;		/* the time limit for the first connection; 0: 10 s */
 	int64_t		 retry_limit;		/* the time limit for reconnecting; 0: 60 s */
 	int64_t		 nack_limit;		/* how long a nacked message is resent; 0: as retry_limit */
+	int64_t		 max_nack_pause;	/* without a nack_limit, the longest pause before a retry; 0: 30 s */
 	int64_t		 reply_limit;		/* the time limit for one reply of the broker; 0: 30 s */
 	bool		 confirm;		/* the session publishes, with publisher confirms */
 	bool		 accept_after_failure;	/* a failed session still checks and counts messages */

@@ -4,6 +4,8 @@
 
 #include "rpc/backoff.h"
 
+enum { MAX_PAUSE_MS = 1000 };
+
 void
 rpc_backoff_init(struct rpc_backoff *b, struct rmq_config *config, bool by_name)
 {
@@ -12,6 +14,7 @@ rpc_backoff_init(struct rpc_backoff *b, struct rmq_config *config, bool by_name)
 		return;
 	b->limit_ms = config->retry_limit != 0 ? config->retry_limit : RMQ_DEFAULT_RETRY_MS;
 	config->nack_limit = -1;
+	config->max_nack_pause = MAX_PAUSE_MS;
 }
 
 /* Only a refusal ends the retries, because the queue may have found room since the last one. */

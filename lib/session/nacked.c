@@ -63,6 +63,7 @@ static void
 probe(struct publisher *p, int64_t now)
 {
 	int64_t targets = p->probe_pause > MS_PER_TARGET ? p->probe_pause / MS_PER_TARGET : 1;
+	int64_t max_pause = p->max_pause > 0 ? p->max_pause : PAUSE_MOST;
 	struct nacked *first, *n, *following;
 	TAILQ_HEAD(, nacked) probed = TAILQ_HEAD_INITIALIZER(probed);
 
@@ -78,7 +79,7 @@ probe(struct publisher *p, int64_t now)
 			}
 	}
 	TAILQ_CONCAT(&p->nacked, &probed, next);
-	p->probe_pause = 2 * p->probe_pause < PAUSE_MOST ? 2 * p->probe_pause : PAUSE_MOST;
+	p->probe_pause = 2 * p->probe_pause < max_pause ? 2 * p->probe_pause : max_pause;
 	probe_after_pause(p, now);
 }
 

@@ -32,6 +32,7 @@ publisher_init(struct publisher *p, const struct rmq_config *config)
 		.min_share = config->window_bytes,
 		.frame_max = FRAME_MAX_OURS,
 		.nack_limit = config->nack_limit,
+		.max_pause = config->max_nack_pause,
 	};
 	nacked_init(p);
 	window_init(&p->window);

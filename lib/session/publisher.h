@@ -63,6 +63,7 @@ struct publisher {
 	TAILQ_HEAD(, nacked) nacked;	/* those that wait */
 	int64_t		 nack_limit;	/* ms; negative: for ever */
 	int64_t		 wake_at;	/* the first one's pause is over; INT64_MAX: none waits */
+	int64_t		 max_pause;	/* of probe_pause; 0: the default */
 	int64_t		 probe_pause, probe_at;	/* without a nack_limit: see nacked.h */
 	uint64_t	 careful_until;	/* records before it are sent one by one: one of them is refused */
 	size_t		 frame_max;

@@ -384,6 +384,14 @@ declare_bounded() { # LENGTH
 	[ "$output" = "$(<in)" ]
 }
 
+# bats test_tags=slow,timing
+@test "a queue that takes no line is retried each second, so the run ends soon after --retry-time" {
+	declare_bounded 0
+	write_input a
+	spawn_caller -f in --retry-time 16
+	strictly expect_status 75 caller 28
+}
+
 @test "no new line is sent while one is refused" {
 	q=$q.bytes
 	declare_queue "$q" '{"x-queue-type": "classic", "x-max-length-bytes": 5, "x-overflow": "reject-publish"}'
