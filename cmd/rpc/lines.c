@@ -34,7 +34,7 @@ const struct opt opt_lines[] = {
 	{ 0, "idle-timeout", "SECS", opt_seconds, &lines_options.idle_ms,
 	    "stop if requests are unanswered and no reply comes for this time", .min = 1, .max = UINT32_MAX },
 	{ 0, "reply-queue-type", "TYPE", opt_choice, &lines_options.reply_queue_type,
-	    "classic or quorum (default: quorum with several hosts)", .choices = reply_queue_types },
+	    "type of the reply queue (default: quorum with several hosts)", .choices = reply_queue_types },
 	{ 0 }
 };
 

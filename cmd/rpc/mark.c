@@ -2,6 +2,7 @@
 /* Moves and saves the mark of rpc-call -l --checkpoint.  Each line before it is in the output or in the reject file. */
 #include <errno.h>
 
+#include "connect/connect.h"
 #include "output/print.h"
 #include "rpc/run.h"
 #include "tool/plural.h"
@@ -14,8 +15,11 @@ rpc_open_mark(struct rpc_run *run)
 
 	checkpoint_open(c, CHECKPOINT_BATCH, lines_options.checkpoint, run->in);
 	run->mark = input_position(run->in);
-	if (c->resumed && rpc_mark_is_at_end(run))
+	if (c->resumed && rpc_mark_is_at_end(run)) {
+		if (connect_verbose || tool_has_terminal())
+			tool_warn("the batch is finished; to run it again, delete '%s'", c->state.path);
 		return false;
+	}
 	if (c->state.path == NULL || c->state.saved)
 		return true;
 	/* On a full disk, each run would otherwise repeat a second's results before it fails. */

@@ -52,6 +52,8 @@ has_passed() { grep -qs "\"records\": $1," state; } # LINES
 	batch
 	run -0 batch --port 1
 	[ -z "$output" ]
+	run -0 batch -v
+	[ "$output" = "rpc-call: the batch is finished; to run it again, delete 'state'" ]
 	echo bad >>in
 	run -1 batch
 	[ "$output" = "rpc-call: line 2 ('bad') failed with exit status 1" ]
