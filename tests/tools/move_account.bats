@@ -65,7 +65,7 @@ says() { [[ $output == *"move: "*"$1"* ]]; } # TEXT
 	says "cannot move 1 message of queue '$q': the target is full"
 	seq 55 | send -l -q "$t"
 	run -65 move -p 5 --routing-key-from to "$t"
-	says "cannot move 5 messages of queue '$t': field 'to' is missing"
+	says "cannot move 5 messages of queue '$t': field 'to' is missing or null"
 	says 'the skipped ones fill the prefetch of 5 (see --prefetch); 50 not examined'
 	run -67 move -c 5 "$q" "$q.missing"
 	[ "${#lines[@]}" -eq 1 ]
@@ -91,7 +91,7 @@ says() { [[ $output == *"move: "*"$1"* ]]; } # TEXT
 	await_end "$proxy_pid"
 	queue purge "$q.gate"
 	expect_status 75 mover
-	grep "field 'to' is missing" mover.err
+	grep "field 'to' is missing or null" mover.err
 	grep 'cannot tell whether the last acknowledgements arrived: the connection was lost' mover.err
 }
 

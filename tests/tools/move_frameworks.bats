@@ -24,7 +24,7 @@ drain() { receive -q "$1" --until-empty "${@:2}"; }
 	done
 	send -q "$q" --message-id m4 other
 	run -65 move --routing-key-from NServiceBus.FailedQ --unset 'NServiceBus.ExceptionInfo.*' "$q"
-	[ "${lines[0]}" = "move: cannot move 1 message of queue '$q': field 'NServiceBus.FailedQ' is missing (message 'm4')" ]
+	[ "${lines[0]}" = "move: cannot move 1 message of queue '$q': field 'NServiceBus.FailedQ' is missing or null (message 'm4')" ]
 	[ "$(drain "$q.a")" = $'to a\nto a' ]
 	run -0 drain "$q.b" -F '%s %h'
 	[[ $output == 'to b '*Sales.PlaceOrder* && $output != *ExceptionInfo* ]]

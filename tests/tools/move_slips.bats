@@ -45,10 +45,10 @@ setup() {
 	queue declare null
 	printf '%s\n' '{"to":null}' '{"to":"null"}' | send -l -q "$q"
 	run -65 move --routing-key-from .to "$q"
-	[[ $output == *"cannot move 1 message of queue '$q': field '.to' is missing"* ]]
+	[[ $output == *"cannot move 1 message of queue '$q': field '.to' is missing or null"* ]]
 	[ "$(receive -q null --until-empty)" = '{"to":"null"}' ]
 	run -65 move --exchange-from .to "$q"
-	[[ $output == *"field '.to' is missing"* ]]
+	[[ $output == *"field '.to' is missing or null"* ]]
 	move --filter .to --filter .to=null -c 1 "$q" "$q.to"
 }
 
