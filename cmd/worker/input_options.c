@@ -173,13 +173,16 @@ explain_braces(char *const *word, const char *placeholder)
 static bool
 needs_first_argument(const char *script)
 {
-	bool quoted = false;
+	bool quoted = false, double_quoted = false;
 
-	if (strstr(script, "set --") != NULL || strstr(script, "set $") != NULL || strstr(script, "()") != NULL)
+	if (strstr(script, "set --") != NULL || strstr(script, "set $") != NULL || strstr(script, "()") != NULL ||
+	    strstr(script, "function ") != NULL)
 		return false;
 	for (const char *c = script; *c != '\0'; c++)
-		if (*c == '\'')
+		if (*c == '\'' && !double_quoted)
 			quoted = !quoted;
+		else if (*c == '"' && !quoted)
+			double_quoted = !double_quoted;
 		else if (!quoted && *c == '\\' && c[1] != '\0')
 			c++;
 		else if (!quoted && (strncmp(c, "$1", 2) == 0 ||

@@ -132,6 +132,8 @@ two_messages() {
 		receive -q $q -c 2 -F '%y\n'|
 		receive -q $q -c 2 -J|
 	END
+	send -q "$q.stream" --queue-type stream x
+	[[ $(on_terminal "receive -q $q.stream --offset first -c 1 -F '%{payload}\n' >/dev/null") != *consumed* ]]
 	send -q "$q" -b ''
 	[ -z "$(on_terminal "receive -q $q -c 1 -F '%s\n' >/dev/null")" ]
 }
@@ -160,6 +162,8 @@ two_messages() {
 		exchange bind fan topics a,b|routing key 'a,b' $list
 		receive_logs_topic $soon '#' 'kern.*' '*.a-b_c.#' a/b|
 		receive_logs_direct $soon error kern.critical|
+		receive_logs_direct -e amq.topic $soon 'a.*'|
+		receive_logs_direct -e topics --declare=passive $soon 'a.*'|
 		receive_logs_headers $soon 'cn=a b,c*'|
 		worker -e topics -r 'kern.#' $soon true|
 		expect -W 60 -e fan -r 'a.*' -- send -e fan -r a.b x|

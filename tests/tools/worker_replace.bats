@@ -247,6 +247,8 @@ dead_letters() { # N JQ-FILTER
 		0 -- sh -c 'echo "${1:-none}" "${1+given}"'
 		0 -- sh -c 'set -- $(cat); echo "$1"'
 		0 -- sh -c 'log() { echo "$1"; }; log x'
+		0 -- bash -c 'function log { echo "$1"; }; log x'
+		0 -- sh -c "echo \"it's\" | awk '{ print \$1 }'"
 		0 -- xargs -n 1 sh -c 'rm "$1"' sh
 		0 -- awk '{ print $1 }'
 		0 -- sh script '$1'

@@ -114,9 +114,9 @@ choose_prefetch(struct consume_plan *p)
 
 /* Warns of a format without a field.  Returns whether the first message must still be checked. */
 static bool
-check_format(void)
+check_format(const struct consume_plan *p)
 {
-	if (peek || output_options.format == NULL || !tool_has_terminal())
+	if (peek || p->expects_stream || output_options.format == NULL || !tool_has_terminal())
 		return false;
 	if (!format_is_only_text(output_options.format, NULL))
 		return true;
@@ -137,12 +137,12 @@ consume_plan(const struct consume *what, const struct rmq_config *config)
 	check_mode();
 	declare_check();
 	print_choose(what->line, what->chat);
-	p.checks_format = check_format();
 	p.mode = no_ack ? MODE_NO_ACK : peek ? MODE_PEEK : stream_checkpoint() != NULL ? MODE_CHECKPOINT :
 	    what->misses ? MODE_TAP : MODE_TAKE;
 	if (p.mode == MODE_CHECKPOINT)
 		bookmark_open(stream_checkpoint(), what, config);
 	p.expects_stream = stream_expected();
+	p.checks_format = check_format(&p);
 	p.has_offset = rmq_table_has(consumer_arguments, STREAM_OFFSET);
 	p.browses = peek && !p.has_offset;
 	choose_prefetch(&p);

@@ -66,6 +66,17 @@ binds_wildcard(const struct tap *t)
 	return t->nkeys == 0 && t->named && t->queue == NULL && (t->type == NULL || t->kind == TAP_TOPIC);
 }
 
+/* The broker checks the type in a program's name or options only if the exchange is declared. */
+static const char *
+known_type(const struct tap *t)
+{
+	const char *predefined = t->named ? rmq_predefined_exchange(t->exchange).type : NULL;
+
+	if (predefined != NULL)
+		return predefined;
+	return t->must_exist || declare_options.how < DECLARE_PASSIVE ? t->type : NULL;
+}
+
 /* amqp-consume splits the key of -r at commas, so scripts are warned of that too. */
 static void
 warn_of_keys(const struct tap *t)
@@ -78,7 +89,7 @@ warn_of_keys(const struct tap *t)
 			warned = true;
 		}
 	if (!warned)
-		binding_key_warn(t->keys, t->nkeys, t->type);
+		binding_key_warn(t->keys, t->nkeys, known_type(t));
 }
 
 void
