@@ -16,7 +16,7 @@ shares_of_64_mib(void **state)
 {
 	static const size_t mib[] = {
 		[MEMORY_READ_AHEAD] = 16, [MEMORY_PAGE] = 16, [MEMORY_BACKLOG] = 16, [MEMORY_UNDECIDED] = 32,
-		[MEMORY_WINDOW] = 8, [MEMORY_REJECTS] = 8, [MEMORY_LEDGER] = 8,
+		[MEMORY_REPLIES] = 16, [MEMORY_WINDOW] = 8, [MEMORY_REJECTS] = 8, [MEMORY_LEDGER] = 8,
 	};
 
 	(void)state;
