@@ -57,7 +57,8 @@ report_stay(const struct mover *m, enum move_stay reason)
 	if (exchange != NULL && key != NULL)
 		snprintf(nowhere, sizeof nowhere, "field '%s' or '%s' is missing or null", exchange->name, key->name);
 	else if (exchange != NULL || key != NULL)
-		snprintf(nowhere, sizeof nowhere, "field '%s' is missing or null", (key != NULL ? key : exchange)->name);
+		snprintf(nowhere, sizeof nowhere, "field '%s' is missing or null",
+		    (key != NULL ? key : exchange)->name);
 	else if (m->saw_spring)
 		strlcat(nowhere, "; for Spring's headers, replace --to-origin with "
 		    "--exchange-from x-original-exchange --routing-key-from x-original-routingKey", sizeof nowhere);
