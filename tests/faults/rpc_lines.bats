@@ -110,27 +110,6 @@ duplicate_replies() {
 	done
 }
 
-@test "after Ctrl-C or -W at a random moment, each line has succeeded or is rejected, and a second run finishes" {
-	declare_work_queue classic
-	FAIL_EVERY=7 start_servers
-	RANDOM=$RMQ_SEED
-	for round in {1..20}; do
-		ms=$((1 + RANDOM % 700)) options=(--window $((1 << RANDOM % 9)) --reject-file "failed$round")
-		((RANDOM % 2)) || options+=(--unordered)
-		((round % 2)) || options+=(-W "${ms}ms")
-		if ((RANDOM % 2)); then touch hold; fi
-		echo "after $ms ms: ${options[*]}"
-		spawn caller rpc-call -q "$q" -l -f in --tag -F '%{x-exit-status}\n' "${options[@]}"
-		await 10 test -e "failed$round"
-		((round % 2 == 0)) || { sleep "$(printf 0.%03d "$ms")" && kill -INT "$caller_pid"; } || gone "$caller_pid"
-		await_end "$caller_pid"
-		rm -f hold
-		sed -n 's/\t0$//p' caller.out | sort -n - "failed$round" | cmp - in
-	done
-	run -1 rpc-call -q "$q" -l -f failed20 --reject-file left
-	sort -n left | cmp - <(seq 7 7 1000)
-}
-
 # Runs the batch, and ends it early in a random way out of the first so many.
 interrupt_batch() { # WAYS OPTION...
 	local ways=(INT TERM HUP limit KILL) ms=$((1 + RANDOM % 500)) way limit=()
@@ -166,6 +145,27 @@ finish_batch_after() { # WAYS
 
 @test "after SIGKILL too, a checkpointed batch lacks no result" {
 	finish_batch_after 5
-	[ -z "$(seq 2 2 4000 | grep -vxFf results)" ]
-	[ -z "$(seq 7 7 2000 | grep -vxFf failed)" ]
+	run -1 grep -vxFf results <(seq 2 2 4000)
+	run -1 grep -vxFf failed <(seq 7 7 2000)
+}
+
+@test "after Ctrl-C or -W at a random moment, each line has succeeded or is rejected, and a second run finishes" {
+	declare_work_queue classic
+	FAIL_EVERY=7 start_servers
+	RANDOM=$RMQ_SEED
+	for round in {1..20}; do
+		ms=$((1 + RANDOM % 700)) options=(--window $((1 << RANDOM % 9)) --reject-file "failed$round")
+		((RANDOM % 2)) || options+=(--unordered)
+		((round % 2)) || options+=(-W "${ms}ms")
+		if ((RANDOM % 2)); then touch hold; fi
+		echo "after $ms ms: ${options[*]}"
+		spawn caller rpc-call -q "$q" -l -f in --tag -F '%{x-exit-status}\n' "${options[@]}"
+		await 10 test -e "failed$round"
+		((round % 2 == 0)) || { sleep "$(printf 0.%03d "$ms")" && kill -INT "$caller_pid"; } || gone "$caller_pid"
+		await_end "$caller_pid"
+		rm -f hold
+		sed -n 's/\t0$//p' caller.out | sort -n - "failed$round" | cmp - in
+	done
+	run -1 rpc-call -q "$q" -l -f failed20 --reject-file left
+	sort -n left | cmp - <(seq 7 7 1000)
 }

@@ -71,8 +71,8 @@ load day
 	queue declare --queue-type classic "$queue"
 	begin_day
 	for name in a b; do start_worker $name --reply -P 4 --prefetch 4; done
-	bodies job 100 | tee -a sent >jobs
-	observed rpc-call -q "$queue" -l -f jobs --reject-file failed --checkpoint state --reply-queue-type quorum
+	bodies job 100 | tee -a sent >requests
+	observed rpc-call -q "$queue" -l -f requests --reject-file failed --checkpoint state --reply-queue-type quorum
 	[ ! -s failed ]
 	end_day
 }

@@ -98,8 +98,7 @@ has_passed() { grep -qs "\"records\": $1," state; } # LINES
 	run -74 sh -c 'exec rpc-call "$@" >/dev/full' sh "${options[@]}"
 	has_passed 0
 	[ ! -s failed ]
-	options[-1]=/dev/full
-	run -74 batch
+	run -74 batch --reject-file /dev/full
 	has_passed 1
 }
 
@@ -128,8 +127,7 @@ has_passed() { grep -qs "\"records\": $1," state; } # LINES
 @test "a refusal that every line would get, or a missing route, passes no line" {
 	write_input a b
 	run -65 batch --user-id somebody
-	options=(-e amq.direct "${options[@]:2}")
-	run -67 batch
+	run -67 rpc-call -e amq.direct "${options[@]:2}"
 	[[ $output == *'the same command continues the batch' && $output != *'may still run'* ]]
 	has_passed 0
 	[ ! -s failed ]

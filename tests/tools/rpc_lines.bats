@@ -369,9 +369,9 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	[[ $output == *'warning: standard output is also the reject file, so replies mix with the lines to repeat'* ]]
 }
 
-declare_bounded() { # LENGTH
+declare_bounded() { # LIMIT [ARGUMENT]
 	q=$q.bounded
-	declare_queue "$q" "{\"x-queue-type\": \"classic\", \"x-max-length\": $1, \"x-overflow\": \"reject-publish\"}"
+	declare_queue "$q" "{\"x-queue-type\": \"classic\", \"${2:-x-max-length}\": $1, \"x-overflow\": \"reject-publish\"}"
 }
 
 # bats test_tags=slow,timing
@@ -393,8 +393,7 @@ declare_bounded() { # LENGTH
 }
 
 @test "no new line is sent while one is refused" {
-	q=$q.bytes
-	declare_queue "$q" '{"x-queue-type": "classic", "x-max-length-bytes": 5, "x-overflow": "reject-publish"}'
+	declare_bounded 5 x-max-length-bytes
 	mkfifo in
 	exec 7<>in
 	spawn_caller -f in --retry-time 1
