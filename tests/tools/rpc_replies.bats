@@ -90,7 +90,7 @@ rpc-call: no reply from host 'dead' within 5 s" ]
 	run -75 --separate-stderr ask --from c -W 4 now
 	[[ -z $output && ${#stderr_lines[@]} -eq 2 && $stderr == *'no reply from exchange'* ]]
 	[[ $stderr == *"warning: ignored a reply from host '"[ab]"', which --from does not list"* ]]
-	x=$x.nameless
+	end_spawned
 	serve nameless -- false
 	run -75 ask --from c -W 4 now
 	[[ $output == *"warning: ignored a reply without the header 'host'; give each server -H host=NAME"* ]]
