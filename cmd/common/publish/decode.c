@@ -8,6 +8,7 @@
 #include "message/properties.h"
 #include "publish/decode.h"
 #include "publish/restore.h"
+#include "tool/hint.h"
 #include "tool/tool.h"
 
 #define YEAR_10000 UINT64_C(253402300800)	/* in seconds since 1970 */
@@ -43,17 +44,6 @@ refuse_envelope(const struct input *in, struct rmq_bytes record, struct rmq_erro
 	return false;
 }
 
-static void
-warn_of_missing_mode(const struct input *in)
-{
-	static bool warned;
-
-	if (!warned && tool_has_terminal())
-		tool_warn("warning: %s has properties but no delivery_mode, so a broker restart can lose it; "
-		    "-p makes such messages persistent", source_place(in, in->records));
-	warned = true;
-}
-
 bool
 decode_envelope(const struct input *in, struct rmq_bytes record, const struct target *target, struct rmq_message *m,
     struct rmq_error *why)
@@ -79,7 +69,8 @@ decode_envelope(const struct input *in, struct rmq_bytes record, const struct ta
 	if ((m->properties = properties_complete(&env->properties, !env->has_properties)) == NULL)
 		return rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
 	if (!(m->properties->has & RMQ_HAS_DELIVERY_MODE) && !target->restore)
-		warn_of_missing_mode(in);
+		HINT_ONCE("warning: %s has properties but no delivery_mode, so a broker restart can lose it; "
+		    "-p makes such messages persistent", source_place(in, in->records));
 	return true;
 }
 
