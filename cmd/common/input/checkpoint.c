@@ -3,6 +3,7 @@
 
 #include <sys/stat.h>
 
+#include <assert.h>
 #include <errno.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -13,6 +14,7 @@
 #include "tool/tool.h"
 
 #define KEYS "s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:s, s?I, s?b"	/* of both kinds, for json_unpack() */
+#define BATCH_KEYS "s:I, s?s"
 
 enum { HEAD = CHECKPOINT_HEAD, TAIL = 64, PAUSE = 1000 };	/* bytes, bytes, ms */
 
@@ -23,9 +25,27 @@ struct saved {
 	json_int_t	 version, device, inode, size, offset, records;
 	json_int_t	 lines;		/* absent, like in_array, while each line is one record */
 	int		 in_array;
-	json_int_t	 failed;	/* only in a batch's checkpoint */
 	const char	*head, *tail;	/* hexadecimal; up to the size, and to the offset */
+	/* Only in a batch's checkpoint. */
+	json_int_t	 failed;
+	const char	*reply_queue;	/* may be absent */
 };
+
+static bool
+is_uuid(const char *text)
+{
+	static const char pattern[] = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+
+	if (strlen(text) != CHECKPOINT_UUID_LEN)
+		return false;
+	for (size_t i = 0; i < CHECKPOINT_UUID_LEN; i++) {
+		const char *allowed = pattern[i] == 'x' ? "0123456789abcdef" : "-";
+
+		if (strchr(allowed, text[i]) == NULL)
+			return false;
+	}
+	return true;
+}
 
 static bool
 read_hex(const struct input *in, size_t len, uint64_t at, char *hex)
@@ -49,15 +69,16 @@ read_hex(const struct input *in, size_t len, uint64_t at, char *hex)
 static void
 take_state(const struct checkpoint *c, json_t *json, struct saved *s)
 {
+	const char *keys = c->kind == CHECKPOINT_BATCH ? "{" KEYS ", " BATCH_KEYS "}" : "{" KEYS "}";
 	json_error_t e;
 
 	if (json_object_get(json, "files") != NULL)
 		state_refuse(&c->state, "it was written with --follow; use --follow or --follow=once");
 	s->lines = json_integer_value(json_object_get(json, "records"));
-	if (json_unpack_ex(json, &e, JSON_STRICT, c->kind == CHECKPOINT_BATCH ? "{" KEYS ", s:I}" : "{" KEYS "}",
+	if (json_unpack_ex(json, &e, JSON_STRICT, keys,
 	    version_keys[c->kind], &s->version, "device", &s->device, "inode", &s->inode, "size", &s->size,
 	    "offset", &s->offset, "records", &s->records, "head", &s->head, "tail", &s->tail, "lines", &s->lines,
-	    "in_array", &s->in_array, "failed", &s->failed) == -1)
+	    "in_array", &s->in_array, "failed", &s->failed, "reply_queue", &s->reply_queue) == -1)
 		state_refuse(&c->state, "the checkpoint is damaged: %s", e.text);
 	if (s->version != 1)
 		state_refuse(&c->state, "its format version is unknown; upgrade rmq-tools");
@@ -67,6 +88,8 @@ take_state(const struct checkpoint *c, json_t *json, struct saved *s)
 	if (strlen(s->head) != 2 * (size_t)(s->size < HEAD ? s->size : HEAD) ||
 	    strlen(s->tail) != 2 * (size_t)(s->offset < TAIL ? s->offset : TAIL))
 		state_refuse(&c->state, "the checkpoint is damaged: its content samples have the wrong length");
+	if (s->reply_queue != NULL && !is_uuid(s->reply_queue))
+		state_refuse(&c->state, "the checkpoint is damaged: its reply queue is not a UUID");
 }
 
 static void
@@ -94,7 +117,7 @@ check_file(const struct checkpoint *c, const struct saved *s, const struct stat 
 bool
 checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records)
 {
-	char head[2 * HEAD + 1], tail[2 * TAIL + 1], layout[64] = "", text[4 * HEAD];
+	char head[2 * HEAD + 1], tail[2 * TAIL + 1], layout[128] = "", text[4 * HEAD];
 	uint64_t offset = position.offset;
 	size_t tail_len = offset < TAIL ? (size_t)offset : TAIL;
 	struct stat st;
@@ -113,7 +136,10 @@ checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t r
 		return false;
 	}
 	strlcpy(c->head, head, sizeof c->head);
-	if (c->kind == CHECKPOINT_BATCH)
+	if (c->reply_queue[0] != '\0')
+		snprintf(layout, sizeof layout, " \"failed\": %ju, \"reply_queue\": \"%s\",", (uintmax_t)c->failed,
+		    c->reply_queue);
+	else if (c->kind == CHECKPOINT_BATCH)
 		snprintf(layout, sizeof layout, " \"failed\": %ju,", (uintmax_t)c->failed);
 	else if (position.lines != records || position.in_array)
 		snprintf(layout, sizeof layout, " \"lines\": %ju, \"in_array\": %s,", (uintmax_t)position.lines,
@@ -142,6 +168,8 @@ resume(struct checkpoint *c, json_t *json, const struct stat *st, struct input *
 	c->offset = (uint64_t)s.offset;
 	c->failed = (uint64_t)s.failed;
 	c->resumed = s.offset > 0;
+	if (s.reply_queue != NULL)
+		checkpoint_set_reply_queue(c, rmq_bytes(s.reply_queue));
 }
 
 static json_t *
@@ -205,4 +233,17 @@ checkpoint_strerror(const struct checkpoint *c, int error)
 	else
 		snprintf(why, sizeof why, "cannot write checkpoint '%s': %s", c->state.path, strerror(error));
 	return why;
+}
+
+const char *
+checkpoint_reply_queue(const struct checkpoint *c)
+{
+	return c->reply_queue[0] != '\0' ? c->reply_queue : NULL;
+}
+
+void
+checkpoint_set_reply_queue(struct checkpoint *c, struct rmq_bytes uuid)
+{
+	snprintf(c->reply_queue, sizeof c->reply_queue, "%.*s", RMQ_TEXT(uuid));
+	assert(c->kind == CHECKPOINT_BATCH && is_uuid(c->reply_queue));
 }

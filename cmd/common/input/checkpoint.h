@@ -12,6 +12,7 @@
 #include "tool/state.h"
 
 enum { CHECKPOINT_HEAD = 1024 };	/* bytes that tell files from each other */
+enum { CHECKPOINT_UUID_LEN = 36 };
 
 /* A sender's mark passes confirmed messages, and a batch's mark passes results.  Each refuses the other's file. */
 enum checkpoint_kind { CHECKPOINT_SENDER, CHECKPOINT_BATCH };
@@ -25,6 +26,7 @@ struct checkpoint {
 	bool		 resumed;	/* the input continues where an earlier run stopped */
 	int64_t		 saved_at;
 	char		 head[2 * CHECKPOINT_HEAD + 1];	/* of the file as it is read, hexadecimal */
+	char		 reply_queue[CHECKPOINT_UUID_LEN + 1];	/* a UUID, or "" */
 };
 
 /*
@@ -40,5 +42,9 @@ void	checkpoint_postpone(struct checkpoint *c);	/* restarts that second; call it
 /* All before the position, so many records, is done.  Returns false, and sets errno, if the file cannot be written. */
 bool	checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records);
 const char *checkpoint_strerror(const struct checkpoint *c, int error);	/* the whole message for that failure */
+/* The UUID in the name of a batch's reply queue, in lower case; NULL if the checkpoint has none. */
+const char *checkpoint_reply_queue(const struct checkpoint *c);
+/* Sets that UUID, which the next checkpoint_save() stores. */
+void	checkpoint_set_reply_queue(struct checkpoint *c, struct rmq_bytes uuid);
 
 #endif
