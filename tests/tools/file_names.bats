@@ -33,31 +33,46 @@ send_with_ids() { # ID...
 	[ "$output" = "receive: warning: the message-id 'a.txt' is not an unused $advice" ]
 }
 
+@test "a repeated peek warns of a used name only on a terminal, and of an unsafe one everywhere" {
+	local peek=(receive -q "$q" --peek --output-dir files --name=message-id)
+	send_with_ids a.txt
+	"${peek[@]}"
+	run -0 "${peek[@]}"
+	[ -z "$output" ]
+	run -0 on_terminal "${peek[*]}"
+	[[ $output == *"the message-id 'a.txt' is not an unused $advice"* ]]
+	send_with_ids a+b.txt
+	run -0 "${peek[@]}"
+	[ "$output" = "receive: warning: the message-id 'a+b.txt' is not a safe $advice" ]
+}
+
 @test "message-ids cause no warning if files are named by the time" {
 	send_with_ids Köln.txt
 	run -0 receive -q "$q" --output-dir files -c 1
 	[ -z "$output" ]
 }
 
-@test "operands that are all files get a warning, and their names are sent" {
+@test "operands that are all files get a warning on a terminal only, and their names are sent" {
 	local warning="warning: the message consists of the names of 2 files; -f FILE sends a file's content"
 	touch a.bin b.bin
 	queue declare "$q"
 	queue bind "$q" amq.topic "$q"
 	for sender in send work-publish; do
-		run -0 "$sender" -q "$q" ./*.bin
+		run -0 on_terminal "$sender -q $q ./*.bin >/dev/null"
 		[ "$output" = "$sender: $warning" ]
+		run -0 "$sender" -q "$q" ./*.bin
+		[ -z "$output" ]
 	done
-	run -0 emit_log_topic -e amq.topic "$q" ./*.bin
+	run -0 on_terminal "emit_log_topic -e amq.topic $q ./*.bin >/dev/null"
 	[ "$output" = "emit_log_topic: $warning" ]
-	[ "$(receive -q "$q" -c 3 | uniq)" = './a.bin ./b.bin' ]
+	[ "$(receive -q "$q" -c 5 | uniq)" = './a.bin ./b.bin' ]
 }
 
 @test "one file, or files among other operands, get no warning" {
 	touch a.bin b.bin
+	queue declare "$q"
 	for words in a.bin 'a.bin b.bin missing' 'a.bin .' 'a.bin /dev/null'; do
-		# shellcheck disable=SC2086 # several operands
-		run -0 send -q "$q" $words
+		run -0 on_terminal "send -q $q $words >/dev/null"
 		[ -z "$output" ]
 	done
 }

@@ -98,6 +98,7 @@ start(struct receiver *r)
 	loop_catch_end();
 	r->hooks = hooks_open(hooks_options());
 	print_open(&r->out, &r->folder, plan.syncs, receiver_sync_group(r));
+	r->folder.peeks = peeks;
 	if (!peeks)
 		output_guard(&r->out);
 	if (plan.mode == MODE_TAKE || plan.mode == MODE_CHECKPOINT)

@@ -12,6 +12,7 @@
 #include "input/options.h"
 #include "input/source.h"
 #include "tool/encoding.h"
+#include "tool/hint.h"
 #include "tool/tool.h"
 
 /* How long a line can be for a body of one byte, and for what goes with it: "\u0000" is six bytes. */
@@ -46,7 +47,7 @@ take_words(struct input *in, const char *default_text, int argc, char *argv[])
 
 	*in = (struct input){ .fd = -1, .whole = true, .at_end = true };
 	if (argc > 1 && are_files(argc, argv))
-		tool_warn("warning: the message consists of the names of %d files; -f FILE sends a file's content",
+		HINT_ONCE("warning: the message consists of the names of %d files; -f FILE sends a file's content",
 		    argc);
 	if (argc == 0)
 		add(in, default_text, strlen(default_text));

@@ -152,7 +152,7 @@ find_name(struct folder *f)
 		return true;
 	if (f->wish[0] != '\0' && errno != EEXIST)
 		return false;
-	if (f->wish[0] != '\0')
+	if (f->wish[0] != '\0' && (!f->peeks || tool_has_terminal()))
 		warn_of_lost_name(f, rmq_bytes(f->wish), "an unused");
 	for (tries = 0; tries < TRIES; tries++, f->at++) {
 		own_name(f, name, sizeof name);

@@ -25,6 +25,7 @@ struct folder {
 	bool		 sync;		/* each file before it gets its name */
 	bool		 unnamed;	/* what failed was to give a file its name */
 	bool		 warned;	/* the user was told that a message-id could not become a name */
+	bool		 peeks;		/* set by the caller: the messages stay queued, so a later run writes them again */
 	uint64_t	 count;		/* files that were begun */
 	int64_t		 at;		/* when the last one was, in microseconds since 1970 */
 	char		 draft[FOLDER_DRAFT_SIZE];	/* the name of the file that is being written */
@@ -38,7 +39,8 @@ void	folder_close(struct folder *);
 int	folder_begin(struct folder *);			/* a file to write to, or -1 and errno */
 /*
  * The file under way shall have this name, if it is a plain one (letters, digits, '.', '_', '-', not '.' first,
- * 64 at most) and not taken.  The first name that cannot be used causes a warning.
+ * 64 at most) and not taken.  The first name that cannot be used causes a warning.  A peek warns of a taken name only
+ * on a terminal, because repeating a peek is no mistake.
  */
 void	folder_wish(struct folder *, struct rmq_bytes name);
 bool	folder_keep(struct folder *, int fd);		/* it is complete: false and errno if it cannot be kept */
