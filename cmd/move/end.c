@@ -55,7 +55,7 @@ last_retry_time(const struct mover *m)
 int64_t
 move_deadline(const struct mover *m)
 {
-	int64_t t = loop_earlier(loop_earlier(m->give_up_at, m->hold.deadline), progress_time());
+	int64_t t = loop_earlier(loop_earlier(m->give_up_at, m->countdown.deadline), progress_time());
 
 	if (!scan_stopping(&m->scan))
 		t = loop_earlier(t, loop_earlier(end_time(m), rate_time(&m->rate)));
@@ -222,7 +222,7 @@ move_check_signals(struct mover *m)
 			tool_fail(EX_TEMPFAIL, "interrupted again: some messages may be in both places");
 		}
 		m->signal = sig;
-		hold_cancel(m);
+		countdown_cancel(m);
 		m->give_up_at = rmq_now() + LINK_GRACE;
 		move_stop(m);
 	}

@@ -193,7 +193,7 @@ browse(struct mover *m)
 
 	if (m->scan.ending == ENDING_STOPPED && browse_alarmed(m->scan.browse))
 		move_release(m);
-	browse_withhold(m->scan.browse, m->hold.state == HOLD_SAMPLING ? m->ledger.totals.in_flight : 0);
+	browse_withhold(m->scan.browse, m->countdown.state == COUNTDOWN_SAMPLING ? m->ledger.totals.in_flight : 0);
 	if (!scan_page(&m->scan, unsettled > held ? unsettled - held : 0, m->empty.waiting == 0))
 		move_fail(m, EX_FEWER, SCAN_ALARM);
 }
@@ -250,7 +250,7 @@ move_run(struct mover *m)
 		take_events(m);
 		intake_run(m);
 		take_failures(m);	/* those of target_stop_retrying(), which would pass for confirmed */
-		hold_update(m);
+		countdown_update(m);
 		if (scan_stopping(&m->scan) || !browse_defers_acks(m->scan.browse))
 			move_settle(m);
 		browse(m);

@@ -20,7 +20,7 @@
 #include "loop/rate.h"
 #include "message/name.h"
 #include "move/audit.h"
-#include "move/hold.h"
+#include "move/countdown.h"
 #include "move/origin.h"
 #include "move/plan.h"
 #include "move/repeats.h"
@@ -64,7 +64,7 @@ struct mover {
 	struct intake	*intake;
 	struct repeats	 repeats;
 	struct audit	 audit;
-	struct hold	 hold;
+	struct countdown countdown;
 	struct move_ledger ledger;
 
 	uint64_t	 moved_at_timeout;	/* when the broker last took its deliveries back */

@@ -88,7 +88,7 @@ move(struct move_plan *plan, const char *program, const struct urls *target)
 	progress_start(!plan->dry_run || progress_beside_output());
 	rate_start(&m.rate, plan->rate);
 	intake_open(&m);
-	hold_start(&m);
+	countdown_start(&m);
 	config = connect_config(program);
 	config.max_read_ahead = memory_share(MEMORY_READ_AHEAD);
 	limits_start();

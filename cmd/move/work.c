@@ -39,7 +39,7 @@ move_one(struct mover *m, struct move_copy *l, const struct rmq_delivery *d)
 		move_ledger_hold(&m->ledger, STAY_UNTOUCHED);
 	else if (!move_ledger_submit(&m->ledger, d->tag, l->properties.message_id, d->routing_key))
 		tool_fail(EX_OSERR, "cannot move a message: out of memory");
-	hold_update(m);
+	countdown_update(m);
 	if (m->plan->count >= 0 && m->ledger.totals.selected >= (uint64_t)m->plan->count)
 		move_stop(m);
 }
@@ -69,7 +69,7 @@ move_settle(struct mover *m)
 	uint64_t before = l->totals.in_flight;
 	struct rmq *target = m->to->session;
 
-	if (before > 0 && m->hold.state == HOLD_OFF)
+	if (before > 0 && m->countdown.state == COUNTDOWN_OFF)
 		move_ledger_settle(l, m->to->ops->settled_through(m->to), unsettled_ack_later, m->scan.unsettled);
 	if (scan_stopping(&m->scan) && target != NULL && rmq_error(target)->status != RMQ_SYSTEM) {
 		rmq_each_unsettled(target, move_ledger_postpone, l);

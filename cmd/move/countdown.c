@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See hold.h. */
+/* See countdown.h. */
 #include <inttypes.h>
 
 #include "loop/loop.h"
@@ -9,19 +9,20 @@
 enum { SAMPLE_MS = 2000, WAIT_MS = 5000, MIN_SAMPLE = 3, MAX_SAMPLE = 100 };
 
 void
-hold_start(struct mover *m)
+countdown_start(struct mover *m)
 {
 	const struct move_plan *p = m->plan;
-	bool holds = p->discard && p->file == NULL && !p->dry_run && plan_selects(p) && tool_has_terminal();
+	bool destroys = p->discard && p->file == NULL && !p->dry_run;
+	bool applies = destroys && plan_selects(p) && tool_has_terminal();
 
-	m->hold = (struct hold){ holds ? HOLD_SAMPLING : HOLD_OFF, -1 };
+	m->countdown = (struct countdown){ applies ? COUNTDOWN_SAMPLING : COUNTDOWN_OFF, -1 };
 }
 
 /* Time without acks is no sign of a stalled source. */
 static void
 release(struct mover *m)
 {
-	m->hold = (struct hold){ HOLD_OFF, -1 };
+	m->countdown = (struct countdown){ COUNTDOWN_OFF, -1 };
 	m->delivered = rmq_now();
 }
 
@@ -30,7 +31,7 @@ start_wait(struct mover *m)
 {
 	tool_warn("warning: all %" PRIu64 " messages examined so far in queue '%s' are selected; discarding starts in "
 	    "%d seconds; to keep them, press Ctrl-C", m->ledger.totals.selected, m->plan->source, WAIT_MS / 1000);
-	m->hold = (struct hold){ HOLD_WAITING, rmq_now() + WAIT_MS };
+	m->countdown = (struct countdown){ COUNTDOWN_WAITING, rmq_now() + WAIT_MS };
 	if (m->end_at >= 0)
 		m->end_at += WAIT_MS;
 }
@@ -41,7 +42,8 @@ is_sample_complete(const struct mover *m)
 {
 	int64_t n = (int64_t)m->ledger.totals.selected;
 
-	return n == MAX_SAMPLE || n == m->plan->count || n == m->scan.config.prefetch || rmq_now() >= m->hold.deadline;
+	return n == MAX_SAMPLE || n == m->plan->count || n == m->scan.config.prefetch ||
+	    rmq_now() >= m->countdown.deadline;
 }
 
 /* A lost connection resets the ledger's totals, and thereby the sample. */
@@ -51,9 +53,9 @@ sample(struct mover *m)
 	const struct move_totals *t = &m->ledger.totals;
 
 	if (t->selected == 0)
-		m->hold.deadline = -1;
-	else if (m->hold.deadline < 0)
-		m->hold.deadline = loop_earlier(rmq_now() + SAMPLE_MS, m->end_at);
+		m->countdown.deadline = -1;
+	else if (m->countdown.deadline < 0)
+		m->countdown.deadline = loop_earlier(rmq_now() + SAMPLE_MS, m->end_at);
 	if (t->stayed[STAY_UNMATCHED] > 0 || scan_stopping(&m->scan) || move_is_late(m))
 		release(m);
 	else if (t->selected > 0 && is_sample_complete(m))
@@ -61,18 +63,18 @@ sample(struct mover *m)
 }
 
 void
-hold_update(struct mover *m)
+countdown_update(struct mover *m)
 {
-	if (m->hold.state == HOLD_SAMPLING)
+	if (m->countdown.state == COUNTDOWN_SAMPLING)
 		sample(m);
-	else if (m->hold.state == HOLD_WAITING && rmq_now() >= m->hold.deadline)
+	else if (m->countdown.state == COUNTDOWN_WAITING && rmq_now() >= m->countdown.deadline)
 		release(m);
 }
 
 void
-hold_cancel(struct mover *m)
+countdown_cancel(struct mover *m)
 {
-	if (m->hold.state == HOLD_OFF)
+	if (m->countdown.state == COUNTDOWN_OFF)
 		return;
 	move_ledger_deselect(&m->ledger);
 	release(m);

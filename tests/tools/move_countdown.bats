@@ -10,7 +10,7 @@ teardown() { end_spawned; }
 
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
-	q=hold_$BATS_TEST_NUMBER
+	q=countdown_$BATS_TEST_NUMBER
 	warning='are selected; discarding starts in 5 seconds; to keep them, press Ctrl-C'
 }
 
@@ -89,7 +89,7 @@ start_discard() { rm -f move.out && spawn_terminal move "echo \$\$ >pid; exec mo
 }
 
 # bats test_tags=timing
-@test "--timeout ends the hold, and what was selected is discarded" {
+@test "--timeout ends the countdown, and what was selected is discarded" {
 	need_steady_broker
 	fill "$q" 5
 	run -0 on_terminal "move $q --discard --filter k=a -W 1.9"
@@ -97,7 +97,7 @@ start_discard() { rm -f move.out && spawn_terminal move "echo \$\$ >pid; exec mo
 }
 
 # bats test_tags=slow
-@test "the hold ends with a slow judge, and with large bodies under a memory limit" {
+@test "the countdown ends with a slow judge, and with large bodies under a memory limit" {
 	fill "$q" 3
 	run -0 on_terminal "move $q --discard --judge 'sleep 1.5'"
 	[[ $output != *"$warning"* && $output == *'discarded 3'* ]]
@@ -108,7 +108,7 @@ start_discard() { rm -f move.out && spawn_terminal move "echo \$\$ >pid; exec mo
 }
 
 # bats test_tags=timing
-@test "a lost connection starts an unfinished hold again" {
+@test "a lost connection starts an unfinished countdown again" {
 	need_steady_broker
 	fill "$q" 150 --queue-type quorum
 	spawn_proxy --outage 60.30@2:3
