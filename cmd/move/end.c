@@ -145,6 +145,7 @@ move_looked(struct mover *m, const struct rmq_event *answer)
 	if (e->count == RMQ_COUNT_STREAM)
 		e->count = RMQ_COUNT_EXACT;	/* a stream would have refused the subscription */
 	audit_answered(m, e);
+	countdown_answered(m, e);
 	scan_counted(&m->scan, 0, e->messages, e->others > 0);
 	if (browse_progress(m->scan.browse, 0).complete)
 		e->messages = 0;	/* they have arrived since the start */

@@ -17,6 +17,14 @@
 
 #define IS_STREAM(error) rmq_refusal_rejects(&(error)->refusal, "x-priority")
 
+static bool
+has_left_out(const struct mover *m)
+{
+	if (m->scan.rest->ready > m->countdown.arrivals || browse_progress(m->scan.browse, 0).gave_up)
+		return true;
+	return match_was_undecided(m->plan->filters) || empty_is_owed(&m->empty, &m->source_link);
+}
+
 /* Finishes the target, which prints its own error. */
 static struct move_facts
 collect_facts(struct mover *m, const struct rmq_error *from)
@@ -32,8 +40,7 @@ collect_facts(struct mover *m, const struct rmq_error *from)
 	    .abandoned = browse_abandoned(m->scan.browse), .copy_failed = m->scan.copy_failed,
 	    .redelivered = m->source_link.repeated };
 
-	f.left_out = m->scan.rest->ready > 0 || browse_progress(m->scan.browse, 0).gave_up ||
-	    match_was_undecided(m->plan->filters) || empty_is_owed(&m->empty, &m->source_link);
+	f.left_out = has_left_out(m);
 	f.same_error = f.publishes && strcmp(from->text, rmq_error(m->to->session)->text) == 0;
 	f.rerouted = f.publishes ? rmq_counts(m->to->session).repeated : 0;
 	f.target_status = target_finish(m->to);

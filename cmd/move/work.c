@@ -116,5 +116,6 @@ move_disown(struct mover *m)
 	if (m->ledger.totals.stayed[STAY_REPEATED] > 0)
 		repeats_requeued(&m->repeats);
 	m->received = 0;
+	countdown_lost(m);
 	move_ledger_disown(&m->ledger, !scan_stopping(&m->scan), m->to->ops->effect == NULL);
 }

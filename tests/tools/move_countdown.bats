@@ -88,6 +88,44 @@ start_discard() { rm -f move.out && spawn_terminal move "echo \$\$ >pid; exec mo
 	await_depth 60 1 "$q"
 }
 
+# The cases run side by side, as each takes up to seven seconds.
+# bats test_tags=timing
+@test "messages that arrive during the wait stay queued, and --until-done exits with 0" {
+	need_steady_broker
+	local name
+	fill "$q.few" 5
+	fill "$q.many" 300
+	fill "$q.quorum" 300 --queue-type quorum
+	fill "$q.judged" 5
+	for name in few many quorum; do
+		spawn_terminal "$name" "move $q.$name --discard --filter k=a --until-done"
+	done
+	spawn_terminal judged "move $q.judged --discard --judge true --until-done"
+	for name in many quorum few judged; do
+		await_log "$warning" "$name.out"
+		seq 7 | send -l -q "$q.$name" -H k=a
+	done
+	for name in few many quorum judged; do
+		expect_status 0 "$name"
+		await_depth 60 7 "$q.$name"
+	done
+}
+
+# bats test_tags=slow,timing
+@test "a message that arrives after the wait gives --until-done the status 1, as in a script" {
+	need_steady_broker
+	fill "$q" 4
+	echo 'grep -qv 4 || { touch last; until [ -e go ]; do sleep 0.1; done; }' >judge
+	start_discard "--filter k=a --judge 'sh judge' --prefetch 3 --until-done"
+	await_log "$warning" move.out
+	send -q "$q" -H k=a during
+	await 60 test -e last
+	send -q "$q" -H k=a after
+	touch go
+	expect_status 1 move
+	await_depth 60 2 "$q"
+}
+
 # bats test_tags=timing
 @test "--timeout ends the countdown, and what was selected is discarded" {
 	need_steady_broker

@@ -304,6 +304,12 @@ page_is_over(const struct browse *b, const struct cursor *c, struct rmq_window w
 }
 
 void
+browse_bound(struct browse *b)
+{
+	b->bounded = true;
+}
+
+void
 browse_withhold(struct browse *b, uint64_t acks)
 {
 	b->withheld = acks;
