@@ -366,13 +366,13 @@ route() {
 
 # Retention runs in the background when a segment is full.
 overflows() { # STREAM
-	printf %01000d 0 | send -q "$1" -
+	printf %05000d 0 | send -q "$1" -
 	send -q "$1" 0 # keeps the stream from becoming empty
 	[[ $(receive -q "$1" --offset first -c 1 -W 60) == 0* ]]
 }
 
 @test "--checkpoint warns of messages that a stream's retention removed between runs" {
-	declare_queue "$q.stream" '{"x-queue-type": "stream", "x-max-length-bytes": 2000, "x-stream-max-segment-size-bytes": 1000}'
+	declare_queue "$q.stream" '{"x-queue-type": "stream", "x-max-length-bytes": 10000, "x-stream-max-segment-size-bytes": 5000}'
 	seq 2 | send -l -q "$q.stream"
 	receive -q "$q.stream" --checkpoint state -c 1 -W 60
 	await 60 overflows "$q.stream"

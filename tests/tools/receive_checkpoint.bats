@@ -124,11 +124,11 @@ read_on() { # OPTION...
 # bats test_tags=slow
 @test "a stream that dropped what was not read yet: a warning" {
 	local i
-	declare_queue "$q.short" '{"x-queue-type": "stream", "x-max-length-bytes": 2000, "x-stream-max-segment-size-bytes": 1000}'
+	declare_queue "$q.short" '{"x-queue-type": "stream", "x-max-length-bytes": 10000, "x-stream-max-segment-size-bytes": 5000}'
 	send -q "$q.short" first
 	receive -q "$q.short" --checkpoint state -c 1
 	for i in 1 2 3 4 5 6 7 8; do
-		head -c 1000 /dev/zero | tr '\0' "$i" | send -q "$q.short" -
+		head -c 5000 /dev/zero | tr '\0' "$i" | send -q "$q.short" -
 	done
 	send -q "$q.short" last
 	run -0 --separate-stderr receive -q "$q.short" --checkpoint state --until-empty
@@ -142,10 +142,10 @@ shows_nothing() { # STREAM
 
 # bats test_tags=slow
 @test "a stream that dropped all it had: the next message is the first one" {
-	declare_queue "$q.gone" '{"x-queue-type": "stream", "x-max-length-bytes": 500, "x-stream-max-segment-size-bytes": 1000}'
+	declare_queue "$q.gone" '{"x-queue-type": "stream", "x-max-length-bytes": 2500, "x-stream-max-segment-size-bytes": 5000}'
 	seq 2 | send -q "$q.gone" -l # more could fill the first segment
 	receive -q "$q.gone" --checkpoint state -c 2
-	head -c 2000 /dev/zero | tr '\0' x | send -q "$q.gone" -
+	head -c 10000 /dev/zero | tr '\0' x | send -q "$q.gone" -
 	await 60 shows_nothing "$q.gone"
 	run -0 receive -q "$q.gone" --checkpoint state --until-empty
 	[ -z "$output" ]

@@ -42,10 +42,10 @@ setup() {
 has_dropped() { [ "$(receive -q "$q" --offset first -c 1 -F '%{x-stream-offset}')" -gt 1 ]; }
 
 @test "--stream-filter reports what retention has dropped" {
-	declare_queue "$q" '{"x-queue-type": "stream", "x-max-length-bytes": 2000, "x-stream-max-segment-size-bytes": 1000}'
+	declare_queue "$q" '{"x-queue-type": "stream", "x-max-length-bytes": 10000, "x-stream-max-segment-size-bytes": 5000}'
 	send -q "$q" -H x-stream-filter-value=red first
 	receive -q "$q" --checkpoint state --stream-filter red -c 1
-	for i in {1..8}; do printf '%01000d' "$i" | send -q "$q" -; done
+	for i in {1..8}; do printf '%05000d' "$i" | send -q "$q" -; done
 	send -q "$q" -H x-stream-filter-value=red last
 	await 10 has_dropped
 	run -0 --separate-stderr receive -q "$q" --checkpoint state --stream-filter red -c 1 -W 30

@@ -134,11 +134,11 @@ reads_new_stream() { # LENGTH
 
 @test "a reader whose messages the broker filters takes no missing offset for a gap" {
 	need_control ctl
-	queue declare --queue-type stream --max-length-bytes 2000 --arg x-stream-max-segment-size-bytes=1000 "$queue"
+	queue declare --queue-type stream --max-length-bytes 10000 --arg x-stream-max-segment-size-bytes=5000 "$queue"
 	send -q "$queue" -H x-stream-filter-value=a old
 	spawn r receive -q "$queue" --offset first --stream-filter a -c 2
 	await_log old r.out
-	await 60 eval 'put "$(printf %01000d 0)" && receive -q "$queue" --offset first -c 1 | grep -q 000'
+	await 60 eval 'put "$(printf %05000d 0)" && receive -q "$queue" --offset first -c 1 | grep -q 000'
 	disconnect
 	send -q "$queue" -H x-stream-filter-value=a new
 	kill -CONT "$r_pid"
@@ -148,13 +148,13 @@ reads_new_stream() { # LENGTH
 
 @test "a gap from retention during an outage is reported" {
 	need_control ctl
-	queue declare --queue-type stream --max-length-bytes 2000 --arg x-stream-max-segment-size-bytes=1000 "$queue"
+	queue declare --queue-type stream --max-length-bytes 10000 --arg x-stream-max-segment-size-bytes=5000 "$queue"
 	put old
 	spawn r receive -q "$queue" --checkpoint state
 	await_log old r.out
 	disconnect
 	put missed
-	await 60 eval 'put "$(printf %01000d 0)" && receive -q "$queue" --offset first -c 1 | grep -q 000'
+	await 60 eval 'put "$(printf %05000d 0)" && receive -q "$queue" --offset first -c 1 | grep -q 000'
 	kill -CONT "$r_pid"
 	await_log 'its retention has removed any unread messages from offset 1 ' r.err
 }

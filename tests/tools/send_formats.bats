@@ -212,7 +212,8 @@ rabtap_message() { # BODY
 	need_control management
 	for _ in 1 2; do send -q "$q" -H 'eta:json=null' -H 'timelimit:json=[null,5]' undefined; done
 	login=${AMQP_URL#*://}
-	curl -sSf -u "${login%%@*}" -d '{"count":2,"ackmode":"ack_requeue_false","encoding":"auto"}' \
+	curl -sSf -u "${login%%@*}" -H 'Content-Type: application/json' \
+		-d '{"count":2,"ackmode":"ack_requeue_false","encoding":"auto"}' \
 		"$("$broker" management-url)/api/queues/${VHOST:-%2F}/$q/get" >dump
 	run -0 send -J -q "$q.raw" -f dump
 	warning='is sent as the text "undefined", which the management API writes for null; see rmq help formats'

@@ -86,10 +86,11 @@ has_dropped() { [ "$(receive -q "$q" --offset first -c 1 -W 5 | wc -c)" -gt 1000
 
 # bats test_tags=slow
 @test "--until-done gives 1 once if a stream's retention has removed messages after the checkpoint" {
-	fill "$q" 2 --queue-type stream --arg x-max-length-bytes=4000 --arg x-stream-max-segment-size-bytes=3000
+	# The limit has room for a full segment, or retention could leave only an empty one.
+	fill "$q" 2 --queue-type stream --arg x-max-length-bytes=14000 --arg x-stream-max-segment-size-bytes=6000
 	receive -q "$q" --checkpoint state -c 1
 	for i in $(seq 12); do
-		printf %01000d "$i" | send -q "$q" -
+		printf %02000d "$i" | send -q "$q" -
 	done
 	await 60 has_dropped
 	run -1 --separate-stderr receive -q "$q" --checkpoint state --until-done
