@@ -183,10 +183,24 @@ loads_shop() {
 		cp $file in.json
 		loads --vhost "$exported"
 		[ "$(json '[b["destination"] for b in it["bindings"]]' out.json)" = '["kept"]' ]
-		if [ $file = ctl.json ] || grep -q '"listener"' $file; then
+		# From RabbitMQ 4.3.8 on, no export has the listener's binding.
+		if grep -q '"listener"' $file; then
 			[ "$output" = "sandbox: left out the bindings of undefined queues, such as 'listener'; exports omit exclusive queues" ]
+		else
+			[ -z "$output" ]
 		fi
 	done
+}
+
+@test "an export's binding of an undefined queue is left out with a notice" {
+	cat >in.json <<-'END'
+		{"rabbit_version": "4.0.5", "queues": [{"name": "kept"}], "bindings": [
+		 {"source": "amq.topic", "destination": "kept", "destination_type": "queue", "routing_key": "a"},
+		 {"source": "amq.topic", "destination": "listener", "destination_type": "queue", "routing_key": "b"}]}
+	END
+	loads
+	[ "$(json '[b["destination"] for b in it["bindings"]]' out.json)" = '["kept"]' ]
+	[ "$output" = "sandbox: left out the bindings of undefined queues, such as 'listener'; exports omit exclusive queues" ]
 }
 
 # bats test_tags=harm
