@@ -35,6 +35,12 @@ audit_pending(const struct mover *m)
 	return can_count(m) && m->give_up_at < 0 && m->to->nacks > m->audit.checked.nacks;
 }
 
+static bool
+may_await_retry(const struct mover *m)
+{
+	return m->to->nacks > 0 && m->ledger.totals.in_flight > 0;
+}
+
 /* A refused copy can be dead-lettered to the source after its nack, so counting goes on while copies await a retry. */
 int64_t
 audit_time(const struct mover *m)
@@ -43,9 +49,11 @@ audit_time(const struct mover *m)
 
 	if (!can_count(m) || m->empty.waiting > 0 || browse_pausing(m->scan.browse))
 		return -1;
-	if (audit_pending(m) || (m->to->nacks > 0 && m->ledger.totals.in_flight > 0))
+	if (audit_pending(m) || may_await_retry(m))
 		return a->asked_at + NACK_INTERVAL_MS;
-	return !scan_stopping(&m->scan) && unchecked_acks(m) > 0 ? a->asked_at + ACK_INTERVAL_MS : -1;
+	if (!scan_stopping(&m->scan) && unchecked_acks(m) > 0)
+		return a->asked_at + ACK_INTERVAL_MS;
+	return -1;
 }
 
 void
@@ -55,7 +63,10 @@ audit_asked(struct mover *m)
 	m->audit.asked_at = rmq_now();
 }
 
-/* Has the source grown by exactly one message for each nack, in two rounds of retries, and never by more? */
+/*
+ * Has the source grown by exactly one message for each nack, in two rounds of retries, and never by more?  One round
+ * is not enough, because a steady publisher meets the number of nacks once by chance.
+ */
 static bool
 follows_nacks(struct audit *a, uint64_t growth, uint64_t nacks)
 {
@@ -66,22 +77,37 @@ follows_nacks(struct audit *a, uint64_t growth, uint64_t nacks)
 	return growth == nacks && nacks > a->equal_at && nacks >= MIN_EQUAL_GROWTH;
 }
 
-/*
- * Stops the move if the target seems to dead-letter refused copies back into the source.  Growth of the source could
- * also be due to publishers, so this needs more evidence: a moved message came back, the source holds dead letters, or
- * it grew by one message for each nack.
- */
+/* Growth of the source could also be due to publishers, so it takes more evidence to blame the target. */
+static bool
+blames_target(const struct mover *m, bool grew_with_nacks)
+{
+	if (m->audit.added > 0)		/* an earlier count had the evidence */
+		return true;
+	if (m->ledger.totals.stayed[STAY_REPEATED] > 0)		/* a moved message came back */
+		return true;
+	return m->audit.dead_letters || grew_with_nacks;
+}
+
+static bool
+has_messages_left(const struct mover *m)
+{
+	return m->repeats.expected > 0 || !intake_is_empty(m);
+}
+
+/* Stops the move if the target seems to dead-letter refused copies back into the source. */
 static void
 check_growth(struct mover *m, uint32_t ready)
 {
 	struct audit *a = &m->audit;
-	uint64_t growth = repeats_growth(&m->repeats, ready), added = MIN(growth, m->to->nacks);
-	bool equal = follows_nacks(a, growth, m->to->nacks), came_back = m->ledger.totals.stayed[STAY_REPEATED] > 0;
+	uint64_t growth = repeats_growth(&m->repeats, ready);
+	uint64_t added = MIN(growth, m->to->nacks);
+	bool grew_with_nacks = follows_nacks(a, growth, m->to->nacks);
 
-	if (added <= a->added || (!came_back && !a->dead_letters && !equal && a->added == 0))
+	if (added <= a->added || !blames_target(m, grew_with_nacks))
 		return;
 	a->added = added;
-	a->stopped_early |= !scan_stopping(&m->scan) && (m->repeats.expected > 0 || !intake_is_empty(m));
+	if (!scan_stopping(&m->scan) && has_messages_left(m))
+		a->stopped_early = true;
 	target_stop_retrying(m->to);
 	move_stop(m);
 }
@@ -116,18 +142,21 @@ audit_delivered(struct mover *m, const struct rmq_delivery *d)
 		    rmq_has_header(d->properties, "x-dead-reason");
 }
 
-/*
- * Whether the source queue got all acks before its deliveries were lost.  After a consumer timeout it did; a classic
- * queue that became unreachable may lack them.  If a channel limit was hit, it did too, since a new channel is opened
- * only after a cancel that has followed all acks.
- */
+/* Whether the source queue got all acks before its deliveries were lost. */
 static bool
 acks_were_kept(const struct mover *m)
 {
-	if (m->source_link.cause == RMQ_REFUSAL_LIMIT)
+	const struct link *link = &m->source_link;
+
+	/* A new channel, which can hit a limit, is opened only after a cancel that has followed all acks. */
+	if (link->cause == RMQ_REFUSAL_LIMIT)
 		return true;
-	return m->source_link.taken_back &&
-	    (rmq_queue_type(m->from, 0) == RMQ_QUEUE_QUORUM || m->source_link.cause == RMQ_REFUSAL_ACK_TIMEOUT);
+	if (!link->taken_back)		/* the connection was lost */
+		return false;
+	if (link->cause == RMQ_REFUSAL_ACK_TIMEOUT)
+		return true;
+	/* A quorum queue's acks survive a cancelled subscription.  An unreachable classic queue may lack them. */
+	return rmq_queue_type(m->from, 0) == RMQ_QUEUE_QUORUM;
 }
 
 void
@@ -148,5 +177,7 @@ audit_lost(struct mover *m)
 uint64_t
 audit_unverified(const struct mover *m)
 {
-	return m->audit.unknown_since != 0 || m->scan.ending < ENDING_CLOSED ? unchecked_acks(m) : 0;
+	bool has_answered = m->audit.unknown_since == 0 && m->scan.ending >= ENDING_CLOSED;
+
+	return has_answered ? 0 : unchecked_acks(m);
 }
