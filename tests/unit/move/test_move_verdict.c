@@ -74,6 +74,13 @@ static const struct row {
 	{ 75, LINE(RUN), { .closed = true, .run_status = 1, .lost_acks = 2 }, 2 },
 	{ 75, LINE(RUN), { .closed = true, .run_status = 69, .totals.again = 2 }, 2 },
 	{ 75, LINE(RUN) | LINE(UNVERIFIED), { .closed = true, .run_status = 1, .unverified_acks = 2 }, 2 },
+	{ 0,  0, { DONE, MOVED, .until_done = true, .lost_acks = 2 }, 2 },
+	{ 0,  LINE(CUT_SHORT), { TERM, MOVED, .lost_acks = 2 }, 2 },
+	{ 75, LINE(CUT_SHORT), { TERM, MOVED, .until_done = true, .lost_acks = 2 }, 2 },
+	{ 75, LINE(CUT_SHORT) | LINE(UNVERIFIED), { TERM, MOVED, .until_done = true, .unverified_acks = 2 }, 2 },
+	{ 75, LINE(LEFT_OUT), { DONE, MOVED, .until_done = true, .left_out = true, .totals.again = 2 }, 2 },
+	{ 75, LINE(LEFT_OUT), { DONE, MOVED, .until_done = true, ONE(REPEATED), .lost_acks = 2 }, 2 },
+	{ 1,  LINE(CUT_SHORT), { TERM, MOVED, .until_done = true, .resent = 2 }, 2 },
 
 	/* Held messages that a quorum queue may drop. */
 	{ 75, LINE(ABANDONED), { .abandoned = true } },
