@@ -46,7 +46,7 @@ static const struct row {
 	{ 65, STAYED(NOWHERE) | LINE(PREFETCH_FULL), { .closed = true, ONE(NOWHERE), .prefetch_full = true } },
 	{ 75, LINE(GREW), { .closed = true, .grew = true } },
 	{ 75, STAYED(NACKED), { .closed = true, .grew = true, ONE(NACKED) } },
-	{ 1,  LINE(RUN) | LINE(GREW), { .closed = true, .run_status = 1, .grew = true } },
+	{ 75, LINE(RUN) | LINE(GREW), { .closed = true, .run_status = 1, .grew = true } },
 	{ 67, LINE(TARGET), { .target_status = 67, .count = 5 } },
 	{ 67, LINE(TARGET) | LINE(SOURCE), { .target_status = 67, .source_status = 77 } },
 	{ 75, LINE(TARGET), { .target_status = 69, .source_status = 75, .same_error = true } },
