@@ -135,7 +135,10 @@ rmq_resume_consuming(struct rmq *mq)
 		parking_subscribe(mq);
 }
 
-/* The prefetch change begins at once, so that the caller's next acks are already held back for it. */
+/*
+ * A change of the prefetch drains the old subscription, and acks are deferred meanwhile (see consumer.h).  It begins
+ * here instead of in the next loop iteration, so that it also defers the acks that the caller sends before then.
+ */
 void
 rmq_prefetch(struct rmq *mq, unsigned consumer, uint16_t count, size_t set_aside)
 {

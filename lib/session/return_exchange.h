@@ -60,7 +60,10 @@ struct return_exchanges {
 };
 
 bool	return_exchange_publish(struct rmq *mq, const struct rmq_message *m, struct rmq_error *e);
-/* Before each write: releases the copies that wait, readdresses them to their queue's name, or starts a probe. */
+/*
+ * Call before each write.  Decides how the copies that are not written yet will go: through their return exchange if
+ * it works, or by their queue's name if it does not.  If that is unknown, the first copy is sent as a probe.
+ */
 void	return_exchange_prepare(struct rmq *mq);
 int64_t	return_exchange_deadline(const struct rmq *mq);	/* when a delayed probe is due, or SESSION_NEVER */
 /* Call for a channel.close that no declaration or one-time request has caused.  Returns true if it was handled here. */

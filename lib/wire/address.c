@@ -5,7 +5,10 @@
 #include "wire/address.h"
 #include "wire/tls.h"
 
-/* An address that has accepted tells more than those that refuse, so its error is the attempt's. */
+/*
+ * No address is left to try.  Reports the error of the last address that was skipped after it had accepted the TCP
+ * connection, because that says more than a later "Connection refused".
+ */
 static bool
 fail_as_skipped(struct connection *c)
 {

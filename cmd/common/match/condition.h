@@ -34,7 +34,10 @@ struct condition {
 	 * other separators.
 	 */
 	bool		 cautious;
-	/* Set by the caller if matches are deleted: "cautious" then also suspects typing errors. */
+	/*
+	 * Set by the caller if matching messages are deleted.  With `cautious', a field whose name is a typing error
+	 * away from the wanted one then gives CONDITION_MISSPELT too.
+	 */
 	bool		 deletes;
 	char		*unquoted;	/* the operand within its typographic quotes, or NULL */
 	struct rmq_buffer spelling;	/* after CONDITION_DIALECT: what was meant, and the options that say so */

@@ -73,8 +73,9 @@ answer(struct probe *p, int count, bool agreed)
 }
 
 /*
- * Adopts the difference that a refusal names; returns false if the probe must give up.  The default exchange as
- * dead-letter exchange suggests worker --setup, so its other arguments are tried at once to save refusals.
+ * Changes the next declaration to the value that a refusal reports for the queue.  Returns false if the probe must
+ * give up.  A queue that dead-letters to the default exchange was probably made by worker --setup.  So the next
+ * declaration gets all arguments that --setup gives, which saves one refusal for each.
  */
 static bool
 adopt(struct probe *p, const struct rmq_refusal *r)
