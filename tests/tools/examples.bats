@@ -772,13 +772,14 @@ translated() { # COMMAND
 }
 
 @test "the first commands of README.md" {
-	drop_all
-	sed -n '/^emit_log_topic/,/^rmq worker/{p; /^rmq worker/q;}' "$root/README.md" | sed '$s/^/exec /' >recipe
-	spawn example sh -e recipe
-	await_log 'thumbnail of 16.jpg' ../example.out
-	await_log 'thumbnail of 17.jpg' ../example.out
-	end_spawned
-	drop_all
+	mkdir empty && cd empty
+	awk '/^```/ && inside { exit } inside; /^```/ { inside = 1 }' "$root/README.md" >../recipe
+	for _ in 1 2; do
+		run -0 --separate-stderr timeout 60 sh -e ../recipe
+		[ "${lines[0]}" = 'Disk full' ]
+		diff <(cksum /bin/*sh | sort) <(printf '%s\n' "${lines[@]:1}" | sort)
+	done
+	drop alerts checksums checksums.dead checksums.retry.{5s,30s}
 }
 
 @test "the context in README.md connects over TLS" {
