@@ -16,6 +16,7 @@
 #include "message/declare.h"
 #include "message/name.h"
 #include "message/properties.h"
+#include "message/severity.h"
 #include "publish/key.h"
 #include "publish/logger.h"
 #include "publish/publish.h"
@@ -59,12 +60,30 @@ static const struct tool tool = {
 	},
 };
 
+static bool
+has_keys(void)
+{
+	return type == DIRECT || type == TOPIC;
+}
+
+static _Noreturn void
+refuse_key(const char *option)
+{
+	const char *advice = "; add --type=direct or --type=topic";
+
+	if (type == HEADERS)
+		advice = "";
+	else if (exchange == NULL)
+		advice = ", but 'logs' takes no keys; --type=topic sends to 'topic_logs' instead";
+	tool_usage("%s needs a direct or topic exchange%s", option, advice);
+}
+
 /* How many operands are the key; they are gone from the words then.  Without one, envelopes have keys of their own. */
 static int
 take_key(struct target *target, int argc, char *argv[])
 {
 	target->routing_key = key != NULL || input_options.json ? key : keys[type];
-	if ((type != DIRECT && type != TOPIC) || argc == 0 || key != NULL || logger_has_priority())
+	if (!has_keys() || argc == 0 || key != NULL || logger_has_priority())
 		return 0;
 	if (input_options.key_option != NULL && strcmp(argv[0], "-") == 0)
 		return 0;
@@ -94,7 +113,7 @@ name_target(struct target *target)
 {
 	static char name[600];
 
-	target->show_key = type == DIRECT || type == TOPIC;
+	target->show_key = has_keys();
 	if (target->show_key && target->routing_key != NULL)
 		snprintf(name, sizeof name, "%s exchange '%s' with routing key '%s'", types[type],
 		    exchange, target->routing_key);
@@ -104,15 +123,26 @@ name_target(struct target *target)
 }
 
 static void
-check_default(const struct target *target, int words)
+check_default(const struct target *target, int words, char *operands[])
 {
-	struct destination_options destination = { .exchange = exchange, .header_operands = type == HEADERS };
+	struct destination_options destination = { .exchange = exchange };
 
+	if (type == HEADERS)
+		destination.header_operands = operands;
 	if (opt_is_given(opt_find_short(tool.groups, 'r')))
 		destination.routing_key = key;
-	else if ((type == DIRECT || type == TOPIC) && !logger_has_priority())
+	else if (has_keys() && !logger_has_priority())
 		destination.key_operand = target->routing_key;
 	publish_check_input(words, &destination);
+}
+
+/* Returns the option that a lone word before unread input was probably meant for. */
+static const char *
+option_for(const char *word)
+{
+	if (type != FANOUT || word == NULL)
+		return NULL;
+	return severity_parse(word, strlen(word)) != -1 ? "-p" : "-e";
 }
 
 int
@@ -123,19 +153,18 @@ main(int argc, char *argv[])
 	int taken;
 
 	tool_start(&tool, &argc, &argv);
-	if ((input_options.key_option != NULL || key != NULL) && type != DIRECT && type != TOPIC)
-		tool_usage("%s needs a direct or topic exchange; add --type",
-		    key != NULL ? "-r" : input_options.key_option);
+	if ((input_options.key_option != NULL || key != NULL) && !has_keys())
+		refuse_key(key != NULL ? "-r" : input_options.key_option);
 	taken = take_key(&target, argc, argv) + take_headers(argc, argv);
 	logger_start(&target, severity_keys[type], key != NULL, taken > 0);
 	if (input_options.key_option != NULL)
 		key_start(&target, key);
-	check_default(&target, argc - taken);
+	check_default(&target, argc - taken, argv);
 	named = exchange != NULL;
 	if (!named)
 		exchange = exchanges[type];
 	target.exchange = exchange;
-	target.show_name = !named && default_check_name(type == FANOUT ? "-e" : NULL, argc - taken, argv + taken);
+	target.show_name = !named && default_check_name(option_for(argv[taken]), argc - taken, argv + taken);
 	target.route = route_wish(ROUTE_WARN);	/* logs without a listener are nobody's fault */
 	name_target(&target);
 	target.declare_exchange = (struct rmq_exchange){

@@ -96,6 +96,25 @@ listen_to_exchange(struct consume what)
 	return consume(mq, &what);
 }
 
+/* Suggests an option for each operand, up to any misplaced options.  A URL is not shown, as it may have a password. */
+static _Noreturn void
+refuse_operands(int argc, char *argv[])
+{
+	static struct rmq_buffer advice;
+	const char *option = tap.exchange != NULL ? " -r " : " -q ";
+
+	for (int i = 0; i < argc && (i == 0 || argv[i][0] != '-'); i++) {
+		const char *word = cmdline_word(argv[i]);
+
+		if (strstr(word, "://") != NULL)
+			tool_usage("takes no operands: for a broker's URL use -u");
+		if (!rmq_buffer_add(&advice, option, strlen(option)) || !rmq_buffer_add(&advice, word, strlen(word)))
+			tool_fail(EX_OSERR, "out of memory");
+	}
+	tool_usage("takes no operands: for %s use%.*s", tap.exchange != NULL ? "routing keys" : "queues",
+	    (int)advice.len, advice.data);
+}
+
 int
 main(int argc, char *argv[])
 {
@@ -109,12 +128,8 @@ main(int argc, char *argv[])
 	size_t i;
 
 	tool_start(&tool, &argc, &argv);
-	if (argc > 0 && strstr(argv[0], "://") != NULL)	/* it may have a password */
-		tool_usage("takes no operands: for a broker's URL use -u");
-	if (argc > 0 && tap.exchange != NULL)
-		tool_usage("takes no operands: for a routing key use -r %s", cmdline_word(argv[0]));
 	if (argc > 0)
-		tool_usage("takes no operands: for queue '%s' use -q %s", argv[0], cmdline_word(argv[0]));
+		refuse_operands(argc, argv);
 	if (tap.exchange != NULL)
 		return tool_end(listen_to_exchange(what));
 	if (keys.count > 0)

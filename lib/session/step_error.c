@@ -31,7 +31,8 @@ not_durable(struct rmq *mq, const struct step *s, const struct refusal *r)
 {
 	bool acceptable = s->request.accept != NULL;
 
-	return session_fail(mq, RMQ_CONFIG, r->code, "cannot %s '%s': %.*s (%s%s%suse another one or delete the queue)",
+	return session_fail(mq, RMQ_CONFIG, r->code, "cannot %s '%s': %.*s "
+	    "(%s%s%suse another one, or delete the queue and thereby its messages)",
 	    verb(s), subject(s), RMQ_TEXT(r->text), acceptable ? "accept it with " : "",
 	    acceptable ? s->request.accept : "", acceptable ? ", " : "");
 }

@@ -161,6 +161,8 @@ ways=(typed scripted wrapped unattended)
 	done
 	run -0 typed 'echo hi | emit-log events'
 	[[ $output == *'emit-log -e events -'* ]]
+	run -0 typed 'echo hi | emit-log disk full'
+	[[ $output == *'standard input is not read, because the operands are the message'* ]]
 	run -0 typed "send hi; echo hi | send -; echo hi | send -q $q word"
 	[[ $output != *'not read'* ]]
 }

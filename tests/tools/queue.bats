@@ -71,7 +71,7 @@ setup() {
 @test "declare with another durability: 78, and the option that accepts what is there" {
 	queue declare --queue-type=classic --transient "$q" || skip "this broker refuses transient queues"
 	run -78 queue declare "$q"
-	[[ $output == "queue declare: cannot declare queue '$q': "*"'durable'"*" (accept it with --if-missing, use another one or delete the queue)" ]]
+	[[ $output == "queue declare: cannot declare queue '$q': "*"'durable'"*" (accept it with --if-missing, use another one, or delete the queue and thereby its messages)" ]]
 	run -0 queue declare --if-missing "$q"
 }
 

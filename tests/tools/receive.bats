@@ -432,7 +432,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	run -64 receive --nonsense
 	[ "$output" = 'receive: unknown option --nonsense (see receive --help)' ]
 	run -64 receive some words
-	[ "$output" = "receive: takes no operands: for queue 'some' use -q some (see receive --help)" ]
+	[ "$output" = "receive: takes no operands: for queues use -q some -q words (see receive --help)" ]
 	run -64 receive -F '%z'
 	[ "$output" = 'receive: --format=%z: unknown %z (see receive --help)' ]
 	run -64 receive -q ''

@@ -271,7 +271,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 	run -64 receive-logs-topic
 	[ "$output" = 'receive-logs-topic: needs at least one pattern (see receive-logs-topic --help)' ]
 	run -64 receive_logs key
-	[ "$output" = "receive_logs: a fanout exchange ignores keys such as 'key'; add --type=direct or --type=topic (see receive_logs --help)" ]
+	[ "$output" = "receive_logs: a fanout exchange ignores keys such as 'key'; omit the keys to read 'logs', or add --type=topic to read 'topic_logs' (see receive_logs --help)" ]
 	run -64 receive_logs --match=any
 	run -64 receive_logs --type=x-mad
 	run -64 receive_logs_headers novalue

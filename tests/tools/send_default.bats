@@ -96,7 +96,7 @@ bind_to() { # TYPE KEY [ARGUMENTS]
 	run -64 emit_log_topic 'a b' <<<hi
 	[[ $output == *"use \"emit_log_topic 'a b' -\" for one message, or \"emit_log_topic -l 'a b'\" for one per line"* ]]
 	run -64 emit_log_headers a=b <<<hi
-	[[ $output == *"use 'emit_log_headers NAME=VALUE -- -' for one message, or "* ]]
+	[[ $output == *"use 'emit_log_headers a=b -- -' for one message, or "* ]]
 	for option in --vhost=secret "--url=amqp://app:secret@127.0.0.1:1" --context=secret --port=1; do
 		run -64 send -q "$q" "$option" <<<hi
 		[[ $output == *"'send -q $q -l' for one per line, and keep any other options (see "* && $output != *secret* ]]

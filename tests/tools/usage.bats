@@ -64,11 +64,12 @@ load ../broker
 		receive -e a --peek|--exchange gets only new messages; --peek, --until-empty and stream options need a queue
 		receive -e a --until-empty|--exchange gets only new messages
 		receive -e a --offset first|--exchange gets only new messages
-		receive -e a b.c|takes no operands: for a routing key use -r b.c
+		receive -e a b.c|takes no operands: for routing keys use -r b.c
+		receive a amqp://u:secret@b|takes no operands: for a broker's URL use -u (see
 		receive -e '' -r a|the default exchange takes no bindings
 		receive-logs -r a|a fanout exchange ignores keys such as 'a'
 		receive-logs --type=headers -r a=b|a headers exchange ignores -r; use receive-logs with operands such as NAME=VALUE
-		emit-log -r a b|-r needs a direct or topic exchange; add --type
+		emit-log -r a b|-r needs a direct or topic exchange, but 'logs' takes no keys; --type=topic sends to 'topic_logs' instead
 		receive -q a -q b --checkpoint=state|--checkpoint needs exactly one stream; name it with --queue
 		receive-logs --checkpoint=state|--checkpoint needs exactly one stream; name it with --queue
 		receive --peek --checkpoint=state|--checkpoint and --peek exclude each other
@@ -85,8 +86,8 @@ load ../broker
 		send -K : -e x -D :|--key-delimiter must differ from the delimiter between messages
 		send -K : -e x a:b|a message given as operands cannot be combined with --key-delimiter
 		work-publish -K :|unknown option -K
-		emit-log -K :|--key-delimiter needs a direct or topic exchange; add --type
-		emit-log-headers -K : a=b|--key-delimiter needs a direct or topic exchange; add --type
+		emit-log -e x -K :|--key-delimiter needs a direct or topic exchange; add --type=direct or --type=topic
+		emit-log-headers -K : a=b|--key-delimiter needs a direct or topic exchange (see
 		emit-log-topic -K : -J|--key-delimiter cannot be combined with --json
 		emit-log-topic -K : --prio-prefix|--key-delimiter cannot be combined with --severity or --prio-prefix
 		emit-log-direct -K : -p error|--key-delimiter cannot be combined with --severity or --prio-prefix

@@ -594,7 +594,7 @@ expire or overflow will not reach '$queue.dead'; delete it and run worker --setu
 	declare_queue "$queue" '{}' '{"durable": false, "exclusive": false}' || skip "the broker refuses transient queues"
 	run -78 worker -q "$queue" -c 1 true
 	[ "${#lines[@]}" -eq 1 ]
-	[[ $output == *"'durable'"*" (accept it with --declare=passive, use another one or delete the queue)" ]]
+	[[ $output == *"'durable'"*" (accept it with --declare=passive, use another one, or delete the queue and thereby its messages)" ]]
 	publish_pika "" "$queue" task
 	run -0 worker -q "$queue" -c 1 --declare=passive cat
 	[ "$output" = task ]

@@ -34,6 +34,14 @@ append(char line[COMMAND_SIZE], const char *option, const char *value)
 	return value != NULL;
 }
 
+static void
+append_headers(char line[COMMAND_SIZE], char *const *operands)
+{
+	for (; *operands != NULL && strcmp(*operands, "--") != 0; operands++)
+		append(line, "", *operands);
+	strlcat(line, " --", COMMAND_SIZE);
+}
+
 /* Only a terminal is shown all options, because their values may be secrets that must not reach a log. */
 static _Noreturn void
 suggest_input(const struct destination_options *destination, const char *other_input)
@@ -50,8 +58,8 @@ suggest_input(const struct destination_options *destination, const char *other_i
 	if (tool_has_terminal())
 		strlcpy(command, cmdline_options(), sizeof command);
 	append(operands, "", destination->key_operand);
-	if (destination->header_operands)
-		strlcat(operands, " NAME=VALUE --", sizeof operands);
+	if (destination->header_operands != NULL)
+		append_headers(operands, destination->header_operands);
 	mark = strchr(command, '\'') != NULL || strchr(operands, '\'') != NULL ? '"' : '\'';
 	if (other_input != NULL)
 		snprintf(other, sizeof other, "%s or %c%s %s%s%c%s", by_lines ? " for one message," : "", mark, command,
@@ -80,7 +88,9 @@ default_check_name(const char *option, int nwords, char *words[])
 	if (nwords == 0 || strcmp(words[0], "-") == 0 || !source_is_one_shot() || !tool_has_terminal() ||
 	    fstat(STDIN_FILENO, &st) == -1 || !(S_ISFIFO(st.st_mode) || S_ISREG(st.st_mode)))
 		return nwords > 1;
-	if (option != NULL)
+	if (option != NULL && nwords > 1)
+		tool_warn("standard input is not read, because the operands are the message");
+	else if (option != NULL)
 		tool_warn("standard input is not read; to send it: %s %s%s -", cmdline_options(), option,
 		    cmdline_operands(1));
 	return true;

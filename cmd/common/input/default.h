@@ -9,7 +9,7 @@
 struct destination_options {
 	const char	*queue, *exchange, *routing_key;
 	const char	*key_operand;		/* a routing key given as an operand before the message */
-	bool		 header_operands;	/* NAME=VALUE operands and "--" precede the message */
+	char *const	*header_operands;	/* NAME=VALUE operands before the message, up to "--" or NULL */
 };
 
 /*
@@ -21,7 +21,7 @@ void	default_check(int words, const struct destination_options *destination, con
 /*
  * For a sender that was given no destination, returns whether its first operand may have been meant as one.  If
  * standard input is an unread pipe or file, a user at a terminal is shown the command that would send it, with that
- * operand as the value of `option'.  Nothing is shown if `option' is NULL.
+ * operand as the value of `option' if it is the only one.  Nothing is shown if `option' is NULL.
  */
 bool	default_check_name(const char *option, int nwords, char *words[]);
 

@@ -39,7 +39,8 @@ tap_find_type(struct tap *t, const struct rmq_config *config)
 {
 	bool has_keys = t->nkeys > 0;
 
-	if ((t->type = exchange_type_find(config, t->exchange, t->must_exist ? NULL : DEFAULT_TYPE)) == NULL) {
+	t->type = exchange_type_find(config, t->exchange, t->must_exist ? NULL : "");
+	if (t->type == NULL) {
 		t->kind = has_keys ? TAP_OTHER : TAP_FANOUT;
 		if (has_keys || tool_has_terminal())
 			tool_warn("warning: the type of exchange '%s' is unknown without declaring it; %s", t->exchange,
@@ -47,6 +48,9 @@ tap_find_type(struct tap *t, const struct rmq_config *config)
 			    "if nothing arrives, name the routing keys");
 		return;
 	}
+	t->missing = *t->type == '\0';
+	if (t->missing)
+		t->type = DEFAULT_TYPE;
 	t->kind = kind_of(t->type);
 	t->like_fanout = !has_keys && strncmp(t->exchange, "amq.", strlen("amq.")) == 0;
 	if (t->like_fanout && (t->kind == TAP_DIRECT || (t->kind == TAP_TOPIC && t->queue != NULL)))
@@ -92,6 +96,21 @@ warn_of_keys(const struct tap *t)
 		binding_key_warn(t->keys, t->nkeys, known_type(t));
 }
 
+/* What to do about keys for a fanout exchange.  Another type helps only if it is not known to be one already. */
+static const char *
+keys_advice(const struct tap *t)
+{
+	const char *type = t->type != NULL ? t->type : known_type(t);
+
+	if (t->must_exist)
+		return "omit -r";
+	if (!t->named)
+		return "omit the keys to read 'logs', or add --type=topic to read 'topic_logs'";
+	if (t->missing || type == NULL || kind_of(type) != TAP_FANOUT)
+		return "add --type=direct or --type=topic";
+	return "omit the keys";
+}
+
 void
 tap_check(struct tap *t)
 {
@@ -101,8 +120,7 @@ tap_check(struct tap *t)
 	if (t->type != NULL)
 		t->kind = kind_of(t->type);
 	if (t->kind == TAP_FANOUT && t->nkeys > 0)
-		tool_usage("a fanout exchange ignores keys such as '%s'; %s", *t->keys,
-		    t->must_exist ? "omit -r" : "add --type=direct or --type=topic");
+		tool_usage("a fanout exchange ignores keys such as '%s'; %s", *t->keys, keys_advice(t));
 	if ((t->kind == TAP_DIRECT || t->kind == TAP_TOPIC) && t->nkeys == 0 && !binds_wildcard(t) && !t->like_fanout)
 		tool_usage("needs at least one %s",
 		    t->key_name != NULL ? t->key_name : t->kind == TAP_DIRECT ? "severity" : "pattern");
