@@ -100,7 +100,7 @@ send_to_bounded() { # COMMAND...
 # bats test_tags=timing
 @test "a sender that gives up on a draining queue suggests --window 1, which succeeds" {
 	send_to_bounded receive -q "$x" -c 1
-	grep 'refused 3 of 6 messages, .*; it took others meanwhile, so try --window 1$' sender.err
+	grep 'refused 3 of 6 messages, .*; it took others meanwhile, so try --window 1; a new run repeats up to 3 messages$' sender.err
 	spawn reader receive -q "$x" -c 8
 	send -q "$x" -l -f input --window 1
 	expect_status 0 reader

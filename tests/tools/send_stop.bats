@@ -116,7 +116,7 @@ stop_after_burst() { # COUNT BYTES
 	local advice='; the rest of the input was not sent; to set such records aside, use --on-error=skip --reject-file FILE'
 	{ echo nowhere:x; records 499 200 | sed "s/^/$q:/"; } >input
 	run -67 send -e '' -l -K : -f input --window 10
-	[[ ${lines[0]} == *"the first is line 1 of input$advice" ]]
+	[[ ${lines[0]} == *"the first is line 1 of input$advice; a new run repeats up to "*" messages" ]]
 	[[ ${lines[1]} == 'send: confirmed='*' returned=1 nacked=0 in-doubt=0 unsent=0 next-input-offset=0' ]]
 	run -67 send -e '' -l -K : -f input --on-error=skip --reject-file rejects
 	[[ $output == *confirmed=499* && $output != *'the rest'* ]]
@@ -124,7 +124,7 @@ stop_after_burst() { # COUNT BYTES
 	[[ $output != *'the rest'* ]]
 	declare_queue "$q.full" '{"x-max-length": 1, "x-overflow": "reject-publish"}'
 	run -75 send -q "$q.full" -l -f input --window 10 --retry-time 0.1
-	[[ ${lines[0]} == *"$advice" ]]
+	[[ ${lines[0]} == *"$advice; a new run repeats up to 1 message" ]]
 }
 
 @test "a signal that also ends a pipe's writer publishes no half line" {

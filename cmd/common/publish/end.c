@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* The end of a sender: gathers the facts for the verdict, explains it, and carries it out. */
 
+#include <sys/param.h>
+
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,6 +36,33 @@ window_may_help(const struct sender *s)
 	    s->ledger.resumed + s->ledger.counts.confirmed >= s->complaints.nacked_from;
 }
 
+/* Returns how many messages a new run can send twice.  A checkpoint stays before the first failed record. */
+static uint64_t
+count_repeats(const struct sender *s, const struct totals *t)
+{
+	uint64_t delivered = t->confirmed + t->in_doubt, past_checkpoint = s->ledger.added - ledger_done(&s->ledger);
+
+	if (s->checkpoint.state.path == NULL)
+		return delivered;
+	return MIN(delivered, past_checkpoint - MIN(past_checkpoint, t->failed));
+}
+
+/* Follows advice that needs a new run, and says what that run would repeat. */
+static void
+explain_new_run(const struct sender *s, const struct totals *t, struct send_error *e)
+{
+	uintmax_t repeats = count_repeats(s, t);
+
+	if (repeats == 0)
+		return;
+	sender_append(e, "; a new run ");
+	if (s->checkpoint.state.path != NULL)
+		sender_append(e, "from checkpoint '%s' ", s->checkpoint.state.path);
+	sender_append(e, "repeats up to %ju message%s", repeats, plural(repeats));
+	if (s->piped && s->rejects.name != NULL)
+		sender_append(e, ", but '%s' has only the undelivered ones", s->rejects.name);
+}
+
 static void
 explain_records(const struct sender *s, const struct totals *t, enum send_cause cause, struct send_error *e)
 {
@@ -55,6 +84,8 @@ explain_records(const struct sender *s, const struct totals *t, enum send_cause 
 			sender_append(e, ", %ju of %ju messages were unroutable, the first is %s",
 			    (uintmax_t)t->returned, sent, c->first_returned);
 		sender_append(e, "%s%s", rest, s->plan.route_advice);
+		if (*rest != '\0' || *s->plan.route_advice != '\0')
+			explain_new_run(s, t, e);
 	} else if (cause == CAUSE_NACKED) {
 		sender_append(e, "cannot deliver to %s: the broker refused %ju of %ju messages", s->plan.target.name,
 		    (uintmax_t)t->nacked, sent);
@@ -63,6 +94,8 @@ explain_records(const struct sender *s, const struct totals *t, enum send_cause 
 		if (window_may_help(s))
 			sender_append(e, "; it took others meanwhile, so try --window 1");
 		sender_append(e, "%s", rest);
+		if (*rest != '\0' || window_may_help(s))
+			explain_new_run(s, t, e);
 	}
 }
 
@@ -85,8 +118,12 @@ explain(const struct sender *s, const struct totals *t, const struct send_verdic
 	if (v->cause != CAUSE_NONE && !e.printed && !v->spool)
 		tool_warn("%s", e.text);
 	/* A checkpoint does not pass a record that has failed, and a follower reads it again. */
-	if (!s->plan.skip && t->refused + t->unroutable > 0 && (s->plan.follow || s->checkpoint.state.path != NULL))
-		tool_warn("no run gets past a record that keeps failing; " SKIP_ADVICE);
+	if (!s->plan.skip && t->refused + t->unroutable > 0 && (s->plan.follow || s->checkpoint.state.path != NULL)) {
+		struct send_error advice = { .text = "no run gets past a record that keeps failing; " SKIP_ADVICE };
+
+		explain_new_run(s, t, &advice);
+		tool_warn("%s", advice.text);
+	}
 	return e;
 }
 
