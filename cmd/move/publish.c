@@ -138,8 +138,9 @@ finish(struct move_target *t)
 	int status = status_in_doubt(error->status, rmq_counts(t->session).unsettled > 0);
 
 	if (error->status == RMQ_NO_DESTINATION)
-		tool_warn("%s%s; create it with 'rmq %s declare'", error->text, t->plan->target_label,
-		    t->plan->target != NULL ? "queue" : "exchange");
+		tool_warn("%s%s; create it with 'rmq %s%s'", error->text, t->plan->target_label,
+		    t->plan->target != NULL ? "queue declare NAME" : "exchange declare NAME TYPE",
+		    t->plan->target_label[0] != '\0' ? " -u TARGET-URL" : "");
 	else if (status != EX_OK)
 		tool_warn("%s%s", error->text, t->plan->target_label);
 	rmq_free(t->session);

@@ -41,7 +41,7 @@ const struct opt queue_declare_options[] = {
 	{ 0, "must-exist", NULL, opt_value, &how, "create nothing, only check that the queue exists",
 	    .value = MUST_EXIST },
 	{ 0, "declare", "HOW", opt_choice, &how, .choices = hows, .ours = "--if-missing or --must-exist" },
-	{ 0, "ttl", .ours = "use --message-ttl" },
+	{ 0, "ttl", .ours = "use --message-ttl with a unit, as in --message-ttl 60s" },
 	{ 0, "dlx", .ours = "use --dead-letter-exchange" },
 	{ 0, "queue-type|type", "TYPE", set_choice, ARGUMENT("x-queue-type"),
 	    "type of the queue (default: the virtual host's)",

@@ -66,9 +66,9 @@ declare_mortal() {
 @test "what is missing is 67, and nothing is taken" {
 	send -q "$q" x
 	run -67 move "$q" no-such-queue
-	[[ $output == "move: cannot find queue 'no-such-queue': NOT_FOUND"*"; create it with 'rmq queue declare'" ]]
+	[[ $output == "move: cannot find queue 'no-such-queue': NOT_FOUND"*"; create it with 'rmq queue declare NAME'" ]]
 	run -67 move --exchange no-such-exchange "$q"
-	[[ $output == "move: cannot find exchange 'no-such-exchange': NOT_FOUND"*"; create it with 'rmq exchange declare'" ]]
+	[[ $output == "move: cannot find exchange 'no-such-exchange': NOT_FOUND"*"; create it with 'rmq exchange declare NAME TYPE'" ]]
 	run -67 move no-such-queue "$t"
 	[[ $output == "move: cannot"*"queue 'no-such-queue': NOT_FOUND"* ]]
 	[ "$(depth "$q")" = 1 ]
@@ -568,15 +568,15 @@ but the broker dead-lettered from '$mortal', and before RabbitMQ 4.0 publishers 
 }
 
 @test "the advice for --copy and for --dead-letter-queue works" {
-	advice() { sed 's/.*: use //; s/ (see .*//' <<<"$output"; }
+	advice() { sed 's/.* use //; s/ (see .*//' <<<"$output"; }
 	fill SOURCE 3
 	queue declare TARGET
 	run -64 move --copy SOURCE TARGET
 	eval "$(advice)"
 	for name in SOURCE TARGET; do receive -q $name -c 3 -W 60 | cmp - <(seq 3); done
-	queue declare QUEUE
-	run -64 queue declare expiring --dead-letter-queue QUEUE
+	queue declare DEAD
+	run -64 queue declare expiring --dead-letter-queue DEAD
 	eval "queue declare expiring --message-ttl 1 $(advice)"
 	send -q expiring x
-	await_depth 60 1 QUEUE
+	await_depth 60 1 DEAD
 }

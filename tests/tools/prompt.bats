@@ -230,7 +230,7 @@ ways=(typed scripted wrapped unattended)
 @test "-k and --timeout say what they do not mean" {
 	line="send -q $q -k key hi && worker -q $q --timeout 5 sleep 6"
 	run -0 typed "$line"
-	[[ $output == *'-k means --insecure, which has no effect without TLS; -r sets a routing key'* ]]
+	[[ $output == *'-k means --insecure, which has no effect without TLS'* ]]
 	[[ $output == *'time limit reached; waiting for running jobs (--job-timeout limits a job)'* ]]
 	run -0 unattended "$line"
 	[[ $output != *insecure* && $output != *job-timeout* ]]

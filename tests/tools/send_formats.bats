@@ -94,21 +94,21 @@ as_notepad() { printf '\xef\xbb\xbf' && sed 's/$/\r/'; }
 
 @test "objects that are not envelopes get advice" {
 	run -65 send -q "$q" -J <<<'{"id":1}'
-	[[ ${lines[0]} == *": there is no payload: -J reads envelopes; to send each line as a message, use -l" ]]
+	[[ ${lines[0]} == *": there is no payload: -J reads envelopes; to send each line as a message, use -l instead of -J" ]]
 	run -65 send -q "$q" -J <<<'{"id":1,"payload":"x"}'
-	[[ ${lines[0]} == *": unknown member 'id'; if these are not envelopes, use -l" ]]
+	[[ ${lines[0]} == *": unknown member 'id'; if these are not envelopes, use -l instead of -J" ]]
 }
 
 @test "if they are in an array or on several lines, the advice begins with jq" {
 	printf '[\n  {"id": 1},\n  {"id": 2}\n]\n' >array
 	run -65 work-publish -q "$q" -J -f array
-	[[ ${lines[0]} == *"to send each line as a message, pipe the input through jq -c '.[]' and use -l" ]]
+	[[ ${lines[0]} == *"to send each line as a message, pipe the input through jq -c '.[]' and use -l instead of -J" ]]
 	jq -c '.[]' array | work-publish -q "$q" -l
 	queue_has '{"id":1}' '{"id":2}'
 	run -65 send -q "$q" -J <<<'[{"id":1,"payload":"x"}]'
-	[[ ${lines[0]} == *"if these are not envelopes, pipe the input through jq -c '.[]' and use -l" ]]
+	[[ ${lines[0]} == *"if these are not envelopes, pipe the input through jq -c '.[]' and use -l instead of -J" ]]
 	run -65 send -q "$q" -J < <(jq '.[]' array)
-	[[ ${lines[0]} == *", pipe the input through jq -c . and use -l" ]]
+	[[ ${lines[0]} == *", pipe the input through jq -c . and use -l instead of -J" ]]
 }
 
 rabtap_message() { # BODY

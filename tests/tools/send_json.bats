@@ -16,7 +16,7 @@ setup_file() { new_vhost; }
 
 @test "an envelope without a place to go: 65; one that reaches no queue: 67" {
 	run -65 send -J < <(echo '{"payload":"x"}')
-	[ "${lines[0]}" = "send: cannot send line 1 of standard input: the envelope has no exchange or routing key; add -q, -e or -r" ]
+	[ "${lines[0]}" = "send: cannot send line 1 of standard input: the envelope has no exchange or routing key; -q, -e or -r sets one for all envelopes" ]
 	run -67 send -J < <(echo '{"exchange":"amq.topic","routing_key":"nobody","payload":"x"}')
 	[ "${lines[0]}" = "send: cannot deliver to exchange 'amq.topic' with routing key 'nobody': no queue receives it (NO_ROUTE; see 'rmq exchange route')" ]
 	run -67 send -J < <(echo '{"routing_key":"nobody","payload":"x"}')
@@ -54,7 +54,7 @@ setup_file() { new_vhost; }
 	[ "$(peer get-json saved 3 | uniq)" = '{"body": "x", "exchange": "", "redelivered": false, "routing_key": "saved"}' ]
 	run -0 on_terminal "send -J -q saved -f $file"
 	[ "$(grep -c delivery_mode <<<"$output")" = 1 ]
-	[[ $output == *"line 1 of "*" has properties but no delivery_mode, so a broker restart can lose it; -p makes such messages persistent"* ]]
+	[[ $output == *"line 1 of "*" has properties but no delivery_mode, so a broker restart can lose it; --persistent makes such messages persistent"* ]]
 	for option in -p --transient --restore; do
 		run -0 on_terminal "send -J -q saved -f $file $option"
 		[[ $output != *delivery_mode* ]]

@@ -42,9 +42,9 @@ load ../broker
 		receive --auto-ack|unknown option --auto-ack: use --no-ack
 		receive -F json|--format=json would print only that text; use %s for the body, or -J for JSON
 		worker --concurrency=4 true|unknown option --concurrency: use --jobs
-		worker --retries=4 true|unknown option --retries: use --attempts
-		worker --dlq=a true|unknown option --dlq: use --attempts
-		queue declare --ttl=5 a|unknown option --ttl: use --message-ttl
+		worker --retries=4 true|unknown option --retries: use --attempts, which also counts the first run
+		worker --dlq=a true|unknown option --dlq: with --attempts N, failed jobs go to QUEUE.dead, which has no other name
+		queue declare --ttl=5 a|unknown option --ttl: use --message-ttl with a unit, as in --message-ttl 60s
 		queue declare --dlx=a b|unknown option --dlx: use --dead-letter-exchange
 		send --arg n:bool=2 x|'2' is neither true nor false
 		send --arg n:int8=200 x|'200' is not an integer from -128 to 127
@@ -109,8 +109,8 @@ load ../broker
 		move --discard --priority 0 a|--discard publishes nothing, so it cannot be combined with --priority; to select messages, use --filter priority=0
 		move --discard -r k a|--discard publishes nothing, so it cannot be combined with --routing-key; to select messages, use --filter routing_key=k
 		move --discard --unset type a|--discard publishes nothing, so it cannot be combined with --unset
-		receive --filter a=b|--filter would delete the other messages; add --peek (on a stream, --offset), or remove only the matches with move --discard
-		receive-logs -q a --filter a=b|--filter would delete the other messages
+		receive --filter a=b|--filter would delete the other messages; add --peek (on a stream, --offset), or move the matches into a file: move --discard=FILE --filter a=b QUEUE
+		receive-logs -q a --filter a=b|--filter would delete the other messages; use receive --peek -q QUEUE (on a stream, --offset)
 		queue|needs a command: declare, bind, unbind, delete, purge, list, stat, info, check or wait
 		queue --if-empty delete a|the command delete goes first, before all options
 		queue add a|there is no command 'add': use declare
@@ -121,16 +121,17 @@ load ../broker
 		queue dump a|there is no command 'dump': use receive -q QUEUE --peek --until-empty -J > FILE
 		queue restore a|there is no command 'restore': use send -J --restore -q QUEUE -f FILE
 		queue requeue a|there is no command 'requeue': use move --to-origin QUEUE
-		queue purge a --filter b|unknown option --filter: use move --discard --filter
-		queue purge a --grep b|unknown option --grep: use move --discard --filter 'body~*TEXT*'
+		queue purge a --filter b|--filter=b: purge takes all messages; use move --discard --filter b QUEUE
+		queue purge a --grep b|--grep=b: purge takes all messages; use move --discard --filter 'body~*b*' QUEUE
 		queue replay a|there is no command 'replay': use move --to-origin QUEUE
 		receive --reject|unknown option --reject: use worker -q QUEUE -c 1 --exit-map 1=reject -- false
 		receive --peek -H a=b|unknown option -H: use --filter NAME=VALUE
 		receive-logs --header a=b|unknown option --header: use --filter NAME=VALUE
 		receive --grep=|--grep=: must not be empty
 		receive --body-json a=1|--body-json=a=1: needs PATH=VALUE
-		move --discard --grep a b|--discard takes neither --grep nor --body-json; use --filter 'body~*TEXT*' or --filter .PATH=VALUE
-		move --discard --dry-run --body-json .a=1 b|--discard takes neither
+		move --discard --grep a b|--discard takes neither --grep nor --body-json; use --filter 'body~*a*' (see
+		move --discard --grep $'a\tb' b|--discard takes neither --grep nor --body-json; use --filter EXPR (see
+		move --discard --dry-run --body-json .a=1 b|--discard takes neither --grep nor --body-json; use --filter .a=1 (see
 		worker --retry-delay=1s,5000|--retry-delay=1s,5000: needs a unit
 		worker --backoff 1|unknown option --backoff: use --delays
 		queue publish a|there is no command 'publish': use send, or send --exchange

@@ -406,7 +406,7 @@ connect_config(const char *program)
 	overrides_apply(&overrides, &urls, password);
 	connect_warn(&urls);
 	if (overrides.insecure && !urls.uris[0].tls && !overrides.https && tool_has_terminal())
-		tool_warn("warning: -k means --insecure, which has no effect without TLS; -r sets a routing key");
+		tool_warn("warning: -k means --insecure, which has no effect without TLS");
 	if (is_default)
 		parent_warn_if_other(&urls.uris[0]);
 	if (password != NULL)

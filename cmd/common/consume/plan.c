@@ -49,6 +49,19 @@ const struct opt opt_peek[] = {
 	{ 0 }
 };
 
+static _Noreturn void
+refuse_selection(const struct consume *what)
+{
+	const char *option = filters.count > 0 ? "filter" : "judge";
+	bool suggests_move = what->tap == NULL && hooks_options()->judge == NULL;
+	const char *look = what->tap != NULL ? "use receive --peek -q QUEUE" : "add --peek";
+
+	if (suggests_move)
+		tool_usage("--filter would delete the other messages; add --peek (on a stream, --offset), or move the "
+		    "matches into a file: move --discard=FILE%s QUEUE", filters.as_filters.data);
+	tool_usage("--%s would delete the other messages; %s (on a stream, --offset)", option, look);
+}
+
 /* Refuses a filter that would delete the skipped messages.  Peeks, temporary queues and streams are safe. */
 static void
 check_selection(const struct consume *what)
@@ -56,9 +69,7 @@ check_selection(const struct consume *what)
 	if (peek || what->misses)
 		return;
 	if (!stream_expected())
-		tool_usage("--%s would delete the other messages; add --peek (on a stream, --offset), or remove only "
-		    "the matches with move --discard%s", filters.count > 0 ? "filter" : "judge",
-		    filters.has_synonym ? " --filter" : "");
+		refuse_selection(what);
 	stream_insist();
 }
 

@@ -32,8 +32,8 @@ condition_explain(struct condition *c, enum condition_verdict verdict)
 	c->reported |= 1U << verdict;
 	switch (verdict) {
 	case CONDITION_NOT_JSON:
-		return format("the body is not JSON%s, so '%s' cannot be tested; --filter . excludes such messages",
-		    c->not_json, name);
+		return format("the body is not JSON%s, so '%s' cannot be tested; "
+		    "add --filter . to exclude such messages", c->not_json, name);
 	case CONDITION_AMBIGUOUS:
 		return format("there is no field '%s'; write a path into the body like .items[0].id, "
 		    "and an unusual name as header:\"NAME\" or .\"NAME\"", name);

@@ -2,19 +2,21 @@
 /* See match.h. */
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "match/condition.h"
 #include "match/dialect.h"
 #include "match/match.h"
 #include "match/memory.h"
 #include "match/redirect.h"
+#include "tool/cmdline.h"
 #include "tool/tool.h"
 
 const char *
 match_add(const struct opt *o, char *arg)
 {
 	struct match_list *list = o->to;
-	const char *wrong;
+	const char *wrong, *filter;
 	struct condition *condition = condition_of_option((enum condition_form)o->value, arg, &wrong);
 
 	if (condition == NULL)
@@ -22,6 +24,9 @@ match_add(const struct opt *o, char *arg)
 	list->items = match_allocated(reallocarray(list->items, list->count + 1, sizeof *list->items));
 	list->items[list->count++] = condition;
 	list->has_synonym |= o->value != FORM_FILTER;
+	filter = cmdline_filter(arg, o->value == FORM_GREP);
+	match_append(&list->as_filters, " --filter ", strlen(" --filter "));
+	match_append(&list->as_filters, filter, strlen(filter));
 	return NULL;
 }
 
@@ -30,8 +35,7 @@ void
 match_prepare(const struct match_list *list, enum match_action action)
 {
 	if (action >= MATCH_DELETE_DRY_RUN && list->has_synonym)
-		tool_usage("--discard takes neither --grep nor --body-json; use --filter 'body~*TEXT*' or "
-		    "--filter .PATH=VALUE");
+		tool_usage("--discard takes neither --grep nor --body-json; use%s", list->as_filters.data);
 	for (size_t i = 0; i < list->count; i++) {
 		struct condition *c = list->items[i];
 

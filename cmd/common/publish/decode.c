@@ -40,7 +40,7 @@ refuse_envelope(const struct input *in, struct rmq_bytes record, struct rmq_erro
 	if (in->delimiter == '\n' && (in->splitter.in_array || memchr(record.data, '\n', record.len) != NULL))
 		strlcat(why->text, in->splitter.in_array ? "pipe the input through jq -c '.[]' and " :
 		    "pipe the input through jq -c . and ", sizeof why->text);
-	strlcat(why->text, "use -l", sizeof why->text);
+	strlcat(why->text, "use -l instead of -J", sizeof why->text);
 	return false;
 }
 
@@ -60,7 +60,7 @@ decode_envelope(const struct input *in, struct rmq_bytes record, const struct ta
 	m->routing_key = either(target->routing_key, env->routing_key);
 	if (m->exchange.data == NULL && m->routing_key.data == NULL)
 		return rmq_fail(why, RMQ_BAD_RECORD, 0,
-		    "the envelope has no exchange or routing key; add -q, -e or -r");
+		    "the envelope has no exchange or routing key; -q, -e or -r sets one for all envelopes");
 	if (env->undefined_header && !warned_of_undefined)
 		tool_warn("warning: a header in %s is sent as the text \"undefined\", which the management API writes "
 		    "for null; see rmq help formats", source_place(in, in->records));
@@ -70,7 +70,7 @@ decode_envelope(const struct input *in, struct rmq_bytes record, const struct ta
 		return rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
 	if (!(m->properties->has & RMQ_HAS_DELIVERY_MODE) && !target->restore)
 		HINT_ONCE("warning: %s has properties but no delivery_mode, so a broker restart can lose it; "
-		    "-p makes such messages persistent", source_place(in, in->records));
+		    "--persistent makes such messages persistent", source_place(in, in->records));
 	return true;
 }
 

@@ -81,9 +81,9 @@ rescue_commit(struct rescue *r)
 		    strerror(r->error));
 		rescue_close(r);	/* the file may end with half a line, so the next message gets a new one */
 	} else {
-		tool_warn("saved a backup of %zu message%s in '%s'; restore dropped ones with "
-		    "send -J --restore -f FILE and the same connection options", r->pending, plural(r->pending),
-		    r->path);
+		tool_warn("saved a backup of %zu message%s in '%s'; send -J --restore -f FILE, with the same "
+		    "connection options, sends all of them again, also those that were not dropped", r->pending,
+		    plural(r->pending), r->path);
 	}
 	r->pending = 0;
 	r->error = 0;

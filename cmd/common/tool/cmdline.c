@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "tool/cmdline.h"
+#include "tool/escape.h"
 
 enum { LINE_SIZE = 4096 };
 
@@ -39,6 +40,34 @@ cmdline_word(const char *word)
 	free(text);
 	text = cmdline_quote(word);
 	return text != NULL ? text : "...";
+}
+
+static bool
+is_printable(const char *text)
+{
+	char *shown = escape(text, strlen(text));
+	bool is_same = shown != NULL && strcmp(shown, text) == 0;
+
+	free(shown);
+	return is_same;
+}
+
+const char *
+cmdline_filter(const char *text, bool is_grep)
+{
+	char condition[LINE_SIZE], *end;
+
+	if (!is_printable(text) || strlen(text) >= LINE_SIZE / 4)
+		return "EXPR";
+	if (!is_grep)
+		return cmdline_word(text);
+	for (end = stpcpy(condition, "body~*"); *text != '\0'; text++) {
+		if (strchr("\\*?[]", *text) != NULL)
+			*end++ = '\\';
+		*end++ = *text;
+	}
+	stpcpy(end, "*");
+	return cmdline_word(condition);
 }
 
 /* Quotes an argument, but replaces a password, or a URL that may contain one, with a placeholder. */

@@ -11,6 +11,11 @@
 char	*cmdline_quote(const char *word);
 /* Quotes a word for a shell, for use in a diagnostic.  The result is valid until the next call. */
 const char *cmdline_word(const char *word);
+/*
+ * Like cmdline_word(), for the argument of --filter.  With is_grep, it is the condition that selects what --grep `text'
+ * does.  A diagnostic cannot repeat control characters faithfully, so text that has any gives a placeholder.
+ */
+const char *cmdline_filter(const char *text, bool is_grep);
 
 /* Saves a quoted copy of argv; call it before the option parser modifies argv.  Returns false if memory runs out. */
 bool	cmdline_save(const char *name, int argc, char *argv[]);

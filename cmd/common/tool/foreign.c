@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* See foreign.h. */
 
+#include <stdio.h>
 #include <string.h>
 
+#include "tool/cmdline.h"
 #include "tool/foreign.h"
 
 #define CONNECTION \
@@ -45,7 +47,9 @@ static const struct opt declaration[] = {
 	CONNECTION,
 	{ 'q', "queue", .ours = "the queue's name is an operand" },
 	{ 'd', NULL, .ours = "queues are durable without it" },
-	{ 0, "dlq|dead-letter-queue", .ours = "use --dead-letter-exchange '' --dead-letter-routing-key QUEUE" },
+	{ 0, "dlq|dead-letter-queue",
+	    .ours = "if DEAD is the queue for the dead letters, use --dead-letter-exchange '' "
+	    "--dead-letter-routing-key DEAD" },
 	{ 0 }
 };
 
@@ -57,16 +61,27 @@ static const struct opt deletion[] = {
 	{ 0 }
 };
 
+static const char *
+refuse_selection(const struct opt *o, char *arg)
+{
+	static char advice[sizeof(struct opt_error)];
+	const char *filter = cmdline_filter(arg, strcmp(o->name, "grep") == 0);
+
+	snprintf(advice, sizeof advice, "purge takes all messages; use move --discard --filter %s QUEUE", filter);
+	return advice;
+}
+
 static const struct opt purge[] = {
 	CONNECTION,
-	{ 0, "filter|body-json", .ours = "use move --discard --filter" },
-	{ 0, "grep", .ours = "use move --discard --filter 'body~*TEXT*'" },
+	{ 0, "filter|body-json", "EXPR", refuse_selection },
+	{ 0, "grep", "TEXT", refuse_selection },
 	{ 0 }
 };
 
 static const struct opt move[] = {
 	CONNECTION,
-	{ 0, "copy|keep", .ours = "use receive -q SOURCE --peek --until-empty -J | send -J --restore -q TARGET" },
+	{ 0, "copy|keep",
+	    .ours = "use receive -q SOURCE --peek --until-empty -J > FILE && send -J --restore -q TARGET -f FILE" },
 	{ 0 }
 };
 

@@ -60,10 +60,10 @@ const struct opt opt_policy[] = {
 	{ 0, "retry-type", "TYPE", opt_choice, &policy_options.retry_type,
 	    "type of the retry queues (default: that of the existing ones, or else quorum)",
 	    .choices = retry_words },
-	{ 0, "retries", .ours = "use --attempts" },
+	{ 0, "retries", .ours = "use --attempts, which also counts the first run" },
 	{ 0, "retry-delay", "LIST", set_delays, policy_options.delays, .needs_unit = true },
 	{ 0, "backoff", .ours = "use --delays" },
-	{ 0, "dlq|dead-letter-queue", .ours = "use --attempts" },
+	{ 0, "dlq|dead-letter-queue", .ours = "with --attempts N, failed jobs go to QUEUE.dead, which has no other name" },
 	{ 0 }
 };
 
