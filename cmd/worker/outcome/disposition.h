@@ -7,6 +7,10 @@
  * an attempt leaves as one, unless its queue counts by itself or it has an --order-by key.
  *
  * The decision depends only on the facts and on policy_options.  failure.c gathers the facts and carries it out.
+ *
+ * Of the policy, policy_delay(N) is the delay after attempt N, or POLICY_DEAD after the last one.  policy_held() says
+ * that a delay is spent in the worker, as those up to --hold are; each longer one has a retry queue.  The first such
+ * queue is policy_exit_delay(), which is POLICY_NO_DELAY, the work queue itself, if there is none.
  */
 #ifndef DISPOSITION_H
 #define DISPOSITION_H
@@ -34,8 +38,9 @@ struct disposition_facts {
 	enum disposition_event event;
 
 	/* These describe the message's last job. */
-	enum exit_action action;
-	unsigned	 attempt, postponements;
+	enum exit_action action;	/* by default, 65 and 100 are `dead', 75 is `later', and the rest is `retry' */
+	unsigned	 attempt;	/* the job's number among the message's attempts, from 1 */
+	unsigned	 postponements;	/* how often `later' has been granted before */
 	int64_t		 requested_ms;	/* the retry delay that the job asked for; 0: none */
 	bool		 excused;	/* the circuit breaker blames the failure on an outage */
 	bool		 last_allowed;	/* when the job failed, --count or --max-jobs allowed no retry in this worker */
