@@ -33,32 +33,75 @@ breaker_recall(const struct breaker *b, struct task *t, int64_t failed_at, int64
 		t->failed_at = failed_at;
 }
 
-/*
- * A message that is known to be hopeless, or that fails again, is no sign of an outage.  With retry queues, a message
- * still counts as new if its earlier failures were blamed on an outage.  Otherwise a single success in an outage would
- * keep the breaker closed, and use up the attempts of all held messages.
- */
-enum breaker_event
-breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
+static bool
+is_first_attempt(const struct task *t)
 {
-	bool first_attempt = t->attempt + t->later <= 1;
-	bool is_new = t->peer_opened_at != 0 || (first_attempt && (t->failed_at == 0 || t->copies->state == COPIES_ON));
-	bool by_offer = t->peer_opened_at != 0 && (b->succeeded_at == 0 || b->succeeded_at < t->peer_opened_at);
+	return t->attempt + t->later <= 1;
+}
 
-	b->uncounted++;
-	if (t->failure.reason != NULL || t->state == TASK_JOINED)
-		return BREAKER_UNCHANGED;
-	if (policy_options.halt_after > 0)
-		return first_attempt && count_message(b, t->message) >= policy_options.halt_after ? BREAKER_HALTED :
-		    BREAKER_UNCHANGED;
-	if (b->open && !later && now >= b->until)
-		cool_down(b, 2 * b->cooldown_ms, now);
-	if (b->open || !b->enabled || later || (!by_offer && (!is_new || count_message(b, t->message) < BREAKER_LIMIT)))
-		return BREAKER_UNCHANGED;
+/* True if the failure counts towards BREAKER_LIMIT.  A message that fails again is no sign of an outage. */
+static bool
+is_new_failure(const struct task *t)
+{
+	/* A worker that starts during an outage may get only what its peers offer. */
+	if (t->peer_opened_at != 0)
+		return true;
+	if (!is_first_attempt(t))
+		return false;
+	/*
+	 * With retry queues, a message still counts as new if its earlier failures were blamed on an outage.  Otherwise
+	 * a single success in an outage would keep the breaker closed, and use up the attempts of all held messages.
+	 */
+	return t->failed_at == 0 || t->copies->state == COPIES_ON;
+}
+
+/* True if a peer has offered the message, and no job has succeeded here since that peer's breaker opened. */
+static bool
+confirms_peer_outage(const struct breaker *b, const struct task *t)
+{
+	if (t->peer_opened_at == 0)
+		return false;
+	return b->succeeded_at == 0 || b->succeeded_at < t->peer_opened_at;
+}
+
+static void
+open_breaker(struct breaker *b, int64_t now)
+{
 	b->open = true;
 	b->changed_at = b->review_at = now;
 	cool_down(b, FIRST_COOLDOWN_MS, now);
-	return by_offer ? BREAKER_OPENED_BY_OFFER : BREAKER_OPENED;
+}
+
+enum breaker_event
+breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
+{
+	b->uncounted++;
+	/* A message that is known to be hopeless is no sign of an outage, and a batch counts only once. */
+	if (t->failure.reason != NULL || t->state == TASK_JOINED)
+		return BREAKER_UNCHANGED;
+	if (policy_options.halt_after > 0) {
+		if (is_first_attempt(t) && count_message(b, t->message) >= policy_options.halt_after)
+			return BREAKER_HALTED;
+		return BREAKER_UNCHANGED;
+	}
+	if (later)
+		return BREAKER_UNCHANGED;
+	if (b->open) {
+		if (now >= b->until)
+			cool_down(b, 2 * b->cooldown_ms, now);
+		return BREAKER_UNCHANGED;
+	}
+	if (!b->enabled)
+		return BREAKER_UNCHANGED;
+	if (confirms_peer_outage(b, t)) {
+		open_breaker(b, now);
+		return BREAKER_OPENED_BY_OFFER;
+	}
+	if (is_new_failure(t) && count_message(b, t->message) >= BREAKER_LIMIT) {
+		open_breaker(b, now);
+		return BREAKER_OPENED;
+	}
+	return BREAKER_UNCHANGED;
 }
 
 bool
@@ -136,20 +179,44 @@ breaker_review_due(struct breaker *b, int64_t now)
 	return true;
 }
 
+/* Untried messages and those with an --order-by key are never offered, and others only for BREAKER_HOLD_MS. */
+static bool
+may_offer(const struct task *t, int64_t now)
+{
+	if (t->failed_at == 0 || t->key != NULL)
+		return false;
+	return t->offered_at == 0 || now - t->offered_at < BREAKER_HOLD_MS;
+}
+
+static enum disposition_event
+release_event(const struct breaker *b, const struct task *t, bool peer_idle, int64_t now)
+{
+	if (!b->open) {
+		bool failed_in_outage = t->failed_at != 0 && t->failed_at <= b->changed_at;
+
+		return failed_in_outage ? EVENT_RELEASED : EVENT_NONE;
+	}
+	if (peer_idle && may_offer(t, now))
+		return EVENT_OFFERED;
+	if (now - t->held_since < BREAKER_HOLD_MS)
+		return EVENT_NONE;
+	return t->owes_attempt ? EVENT_CHARGED : EVENT_RELEASED;
+}
+
 enum disposition_event
 breaker_release(const struct breaker *b, struct task *t, bool peer_idle, int64_t now)
 {
-	int64_t offered_at = t->offered_at != 0 ? t->offered_at : now;
-	bool offer = b->open && peer_idle && t->failed_at != 0 && t->key == NULL && now - offered_at < BREAKER_HOLD_MS;
-	bool owes = b->open && t->owes_attempt;
-	bool failed_in_outage = t->failed_at != 0 && t->failed_at <= b->changed_at;
+	enum disposition_event event = release_event(b, t, peer_idle, now);
 
-	if (!offer && (b->open ? now - t->held_since < BREAKER_HOLD_MS : !failed_in_outage))
+	if (event == EVENT_NONE)
 		return EVENT_NONE;
 	t->held_since = now;
-	t->offered_at = offer ? offered_at : 0;
 	t->owes_attempt = false;
-	return offer ? EVENT_OFFERED : owes ? EVENT_CHARGED : EVENT_RELEASED;
+	if (event != EVENT_OFFERED)
+		t->offered_at = 0;
+	else if (t->offered_at == 0)
+		t->offered_at = now;
+	return event;
 }
 
 int64_t
