@@ -47,61 +47,116 @@ shutdown_request(struct shutdown *s, enum shutdown_reason reason, int code)
 static enum shutdown_stage
 completed(const struct shutdown *s, const struct shutdown_facts *f)
 {
-	if (s->stage == STAGE_RUNNING)
+	switch (s->stage) {
+	case STAGE_RUNNING:
 		return STAGE_DRAINING;
-	if (s->stage <= STAGE_KILLING)
+	case STAGE_DRAINING:
+	case STAGE_TERMINATING:
+	case STAGE_KILLING:
 		return f->idle ? STAGE_RELEASING : s->stage;
-	if (s->stage <= STAGE_CLOSING)
-		return f->closed ? STAGE_FLUSHING : f->released ? STAGE_CLOSING : s->stage;
-	return f->flushed ? STAGE_EXITED : s->stage;
+	case STAGE_RELEASING:
+	case STAGE_CLOSING:
+		if (f->closed)
+			return STAGE_FLUSHING;
+		return f->released ? STAGE_CLOSING : s->stage;
+	default:
+		return f->flushed ? STAGE_EXITED : s->stage;
+	}
+}
+
+static void
+adjust_deadline(struct shutdown *s, const struct shutdown_facts *f)
+{
+	/* A postponed deadline returns to at most --grace from now, as a signal can end the wait that postponed it. */
+	if (s->stage == STAGE_DRAINING && s->deadline > f->now + s->grace_ms)
+		s->deadline = f->now + s->grace_ms;
+	/* After a repeated signal, nothing postpones it. */
+	if (s->signals == 0 && f->busy_until > s->deadline)
+		s->deadline = f->busy_until;
+}
+
+static void
+enter(struct shutdown *s, enum shutdown_stage stage, int64_t now)
+{
+	if (stage == STAGE_DRAINING)
+		s->deadline = now + s->grace_ms;
+	else if (stages[stage].limit_ms > 0)
+		s->deadline = now + stages[stage].limit_ms;
+	s->stage = stage;
+}
+
+/* Ends the current stage early.  That leaves the result in doubt, unless it is the last stage. */
+static void
+cut_short(struct shutdown *s, int64_t now)
+{
+	enum shutdown_stage next = stages[s->stage].forced;
+
+	if (next != STAGE_EXITED)
+		shutdown_request(s, SHUTDOWN_IN_DOUBT, 0);
+	enter(s, next, now);
 }
 
 enum shutdown_step
 shutdown_advance(struct shutdown *s, const struct shutdown_facts *f)
 {
 	enum shutdown_stage next = completed(s, f);
-	enum shutdown_step step = STEP_COMPLETED;
 
 	if (!shutdown_requested(s) || s->stage == STAGE_EXITED)
 		return STEP_NONE;
-	/* A postponed deadline returns to at most --grace from now, as a signal can end the wait that postponed it. */
-	if (s->stage == STAGE_DRAINING && s->deadline > f->now + s->grace_ms)
-		s->deadline = f->now + s->grace_ms;
-	if (s->signals == 0 && f->busy_until > s->deadline)
-		s->deadline = f->busy_until;
-	if (next == s->stage) {
-		if (s->signals_obeyed == s->signals && f->now < s->deadline)
-			return STEP_NONE;
-		step = s->signals_obeyed < s->signals ? STEP_INTERRUPTED : STEP_TIMED_OUT;
-		s->signals_obeyed += step == STEP_INTERRUPTED;
-		if ((next = stages[s->stage].forced) != STAGE_EXITED)
-			shutdown_request(s, SHUTDOWN_IN_DOUBT, 0);
+	adjust_deadline(s, f);
+	if (next != s->stage) {
+		enter(s, next, f->now);
+		return STEP_COMPLETED;
 	}
-	if (next == STAGE_DRAINING || stages[next].limit_ms > 0)
-		s->deadline = f->now + (next == STAGE_DRAINING ? s->grace_ms : stages[next].limit_ms);
-	s->stage = next;
-	return step;
+	if (s->signals_obeyed < s->signals) {
+		s->signals_obeyed++;
+		cut_short(s, f->now);
+		return STEP_INTERRUPTED;
+	}
+	if (f->now >= s->deadline) {
+		cut_short(s, f->now);
+		return STEP_TIMED_OUT;
+	}
+	return STEP_NONE;
 }
 
-/* With --until-empty, a run in which every attempt failed is no success, unless somebody stopped it. */
+/* True if somebody has told the worker to stop. */
+static bool
+was_stopped(const struct shutdown *s)
+{
+	return shutdown_has(s, SHUTDOWN_SIGNAL) || shutdown_has(s, SHUTDOWN_FLEET);
+}
+
+static bool
+has_too_few_successes(const struct shutdown *s, const struct shutdown_summary *run)
+{
+	const struct counters *c = run->counters;
+
+	/* --count asks for that many successes. */
+	if (c->succeeded < c->max_taken)
+		return true;
+	/* With --until-empty, a run in which every attempt failed is no success, unless somebody stopped it. */
+	if (run->until != FINISH_WHEN_EMPTY || was_stopped(s))
+		return false;
+	return c->succeeded == 0 && c->failed > 0;
+}
+
 struct shutdown_verdict
 shutdown_verdict(const struct shutdown *s, const struct shutdown_summary *run)
 {
-	const struct counters *c = run->counters;
-	bool stopped = shutdown_has(s, SHUTDOWN_SIGNAL) || shutdown_has(s, SHUTDOWN_FLEET);
-
 	if (shutdown_has(s, SHUTDOWN_BROKEN_PIPE))
 		return (struct shutdown_verdict){ EX_IOERR, SIGPIPE, VERDICT_REPORTED };
-	if (s->status != EX_OK || s->signal == SIGINT)
-		return (struct shutdown_verdict){ s->status, s->status == EX_OK ? SIGINT : 0, VERDICT_REPORTED };
+	if (s->status != EX_OK)
+		return (struct shutdown_verdict){ s->status, 0, VERDICT_REPORTED };
+	if (s->signal == SIGINT)
+		return (struct shutdown_verdict){ EX_OK, SIGINT, VERDICT_REPORTED };
 	if (run->not_copied)
 		return (struct shutdown_verdict){ EX_TEMPFAIL, 0, VERDICT_REPORTED };
-	if (run->unreachable && !stopped)
+	if (run->unreachable && !was_stopped(s))
 		return (struct shutdown_verdict){ EX_UNAVAILABLE, 0, VERDICT_UNREACHABLE };
 	if (run->recounted)
 		return (struct shutdown_verdict){ EX_TEMPFAIL, 0, VERDICT_RECOUNTED };
-	if (c->succeeded < c->max_taken ||
-	    (run->until == FINISH_WHEN_EMPTY && !stopped && c->succeeded == 0 && c->failed > 0))
+	if (has_too_few_successes(s, run))
 		return (struct shutdown_verdict){ EX_FEWER, 0, VERDICT_FEWER };
 	if (run->until == FINISH_WHEN_DONE && !shutdown_has(s, SHUTDOWN_DRAINED))
 		return (struct shutdown_verdict){ EX_FEWER, 0, VERDICT_UNFINISHED };
