@@ -30,7 +30,10 @@ admission_prefetch(const struct admission *a, size_t queue)
 
 	if (a->config.prefetch == 0)
 		return a->prefetch;
-	return a->prefetch < queues ? 1 : a->prefetch / queues + (queue < a->prefetch % queues);
+	if (a->prefetch < queues)
+		return 1;
+	/* The first queues share the remainder. */
+	return a->prefetch / queues + (queue < a->prefetch % queues ? 1 : 0);
 }
 
 size_t
@@ -131,7 +134,9 @@ may_yield(const struct admission *a, const struct admission_facts *f)
 {
 	enum admission_peers peers = waiting_peers(a, f);
 
-	return f->quorum ? peers >= PEERS_SOME : f->classic && f->survives_cancel && peers == PEERS_SOME;
+	if (f->quorum)
+		return peers == PEERS_SOME || peers == PEERS_UNKNOWN;
+	return f->classic && f->survives_cancel && peers == PEERS_SOME;
 }
 
 /* True if a paused or unhealthy worker must be subscribed.  Messages that it only holds do not use up --count. */
@@ -141,23 +146,41 @@ is_needed(const struct admission *a, const struct admission_facts *f)
 	struct counters begun = *a->config.counters;
 
 	begun.taken -= (int64_t)f->waiting;
-	return !counters_at_limit(&begun) && f->need >= (a->state == ADMISSION_OPEN ? NEED_PENDING : NEED_CONSUMER);
+	if (counters_at_limit(&begun))
+		return false;
+	/* While the answer is pending, the worker neither cancels nor subscribes. */
+	if (f->need == NEED_PENDING)
+		return a->state == ADMISSION_OPEN;
+	return f->need == NEED_CONSUMER;
 }
 
 /*
  * With --order-by, a stopping worker stays subscribed until handover.c cancels.  The exception is when the last jobs of
  * --max-jobs fill the prefetch: cancelling before their acks means that no further message arrives.
  */
+static bool
+awaits_handover(const struct admission *a, const struct admission_facts *f)
+{
+	bool last_acks = f->all_acked && f->saturated && counters_all_started(a->config.counters);
+
+	return a->config.ordered && !f->handover_cancels && !last_acks;
+}
+
+static bool
+may_begin(const struct admission *a, const struct admission_facts *f)
+{
+	bool is_time = f->start_at != -1 && f->now >= f->start_at;
+
+	return is_time && f->ready && !a->paused;
+}
+
 static enum admission_state
 next_state(const struct admission *a, const struct admission_facts *f)
 {
-	bool last_acks = f->all_acked && f->saturated && counters_all_started(a->config.counters);
-	bool awaits_handover = a->config.ordered && !f->handover_cancels && !last_acks;
-
 	if (f->stopping)
-		return a->state == ADMISSION_OPEN && awaits_handover ? ADMISSION_OPEN : ADMISSION_CLOSED;
+		return a->state == ADMISSION_OPEN && awaits_handover(a, f) ? ADMISSION_OPEN : ADMISSION_CLOSED;
 	if (a->state == ADMISSION_STARTING)
-		return f->ready && !a->paused && f->start_at != -1 && f->now >= f->start_at ? ADMISSION_OPEN : a->state;
+		return may_begin(a, f) ? ADMISSION_OPEN : ADMISSION_STARTING;
 	if (!a->config.ordered && admission_suspended(a))
 		return is_needed(a, f) ? ADMISSION_OPEN : ADMISSION_CLOSED;
 	if (!a->config.ordered && counters_at_limit(a->config.counters))
@@ -190,7 +213,10 @@ adjust_prefetch(struct admission *a, const struct admission_facts *f)
 
 	if (needed)
 		a->needed_at = f->now;
-	if (wanted > a->prefetch ? !f->outage_suspected : may_shrink)
+	/* Quick failures must not raise the prefetch: in an outage, each extra message is out of a peer's reach. */
+	if (wanted > a->prefetch && !f->outage_suspected)
+		a->prefetch = wanted;
+	else if (wanted < a->prefetch && may_shrink)
 		a->prefetch = wanted;
 }
 
@@ -222,8 +248,10 @@ unstarted_delay(const struct admission *a, const struct admission_facts *f)
 
 	if (f->unstarted == 0 || !(surplus || unfair))
 		return -1;
+	if (a->state != ADMISSION_OPEN && f->consuming)
+		return -1;
 	if (a->state != ADMISSION_OPEN)
-		return f->consuming ? -1 : f->reorders ? KEEP_MS : 0;
+		return f->reorders ? KEEP_MS : 0;
 	if (f->changing || f->prefetch > a->prefetch)
 		return -1;
 	if (!surplus)
@@ -249,16 +277,23 @@ replace_at(const struct admission *a, const struct admission_facts *f)
 	return f->counted_since + (a->config.queues > 1 ? KEEP_MS : KEEP_SURPLUS_MS);
 }
 
+/* True once a requeue has been wanted for `delay_ms' without a break; -1: none is wanted.  May advance the deadline. */
 static bool
 requeue_is_due(struct admission *a, int64_t delay_ms, int64_t now, int64_t *deadline)
 {
 	int64_t since = a->requeue_since != 0 ? a->requeue_since : now;
-	bool waits = delay_ms >= 0 && now < since + delay_ms;
 
-	a->requeue_since = waits ? since : 0;
+	a->requeue_since = 0;
+	if (delay_ms < 0)
+		return false;
+	if (now < since + delay_ms) {
+		a->requeue_since = since;
+		*deadline = loop_earlier(*deadline, since + delay_ms);
+		return false;
+	}
 	if (delay_ms > 0)
-		*deadline = loop_earlier(*deadline, (waits ? since : now) + delay_ms);
-	return delay_ms >= 0 && !waits;
+		*deadline = loop_earlier(*deadline, now + delay_ms);
+	return true;
 }
 
 static enum admission_requeue
@@ -281,29 +316,50 @@ select_requeue(struct admission *a, const struct admission_facts *f, int64_t *de
 	return requeue_is_due(a, unstarted_delay(a, f), f->now, deadline) ? REQUEUE_UNSTARTED : REQUEUE_MARKED;
 }
 
+/* Peers matter to a worker that could yield to them, or offer them its failed messages. */
+static bool
+depends_on_peers(const struct admission *a, const struct admission_facts *f)
+{
+	if (a->state == ADMISSION_BUSY || a->state == ADMISSION_CLOSED)
+		return false;
+	return is_oversupplied(a, f) || (f->breaker_open && a->automatic);
+}
+
 /* Chooses what to ask the broker.  Probes leave an error in its log, so each waits until a decision depends on it. */
 static void
 select_questions(const struct admission *a, const struct admission_facts *f, struct admission_decision *d)
 {
-	bool may_probe = a->state == ADMISSION_OPEN && !a->config.ordered;
 	bool wants_to_yield = is_oversupplied(a, f) && waiting_peers(a, f) >= PEERS_SOME;
 	bool holds_for_order = f->reorders && !admission_suspended(a) && a->requeue_since != 0;
+	bool holds_while_suspended = a->unhealthy || f->need == NEED_CONSUMER;
 
-	d->ask_peers = a->state <= ADMISSION_YIELDING && (is_oversupplied(a, f) || (f->breaker_open && a->automatic));
-	d->ask_type = may_probe && (wants_to_yield || holds_for_order || a->unhealthy || f->need == NEED_CONSUMER);
-	d->ask_shared_type = may_probe && f->breaker_open;
-	d->ask_autodelete = may_probe && wants_to_yield && f->classic && f->peers == PEERS_SOME;
+	d->ask_peers = depends_on_peers(a, f);
+	if (a->state != ADMISSION_OPEN || a->config.ordered)
+		return;
+	d->ask_type = wants_to_yield || holds_for_order || holds_while_suspended;
+	d->ask_shared_type = f->breaker_open;
+	d->ask_autodelete = wants_to_yield && f->classic && f->peers == PEERS_SOME;
+}
+
+/* True if a new message could start.  While the circuit breaker is open, one untried message is enough. */
+static bool
+wants_refill(const struct admission *a, const struct admission_facts *f)
+{
+	if (is_full(a, f) || admission_suspended(a))
+		return false;
+	return !f->breaker_open || f->needs_untried;
 }
 
 struct admission_decision
 admission_decide(struct admission *a, const struct admission_facts *f)
 {
-	struct admission_decision d = { .refill = (!f->breaker_open || f->needs_untried) && !is_full(a, f) &&
-	    !admission_suspended(a), .deadline = f->start_at > f->now ? f->start_at : -1 };
+	struct admission_decision d = { .refill = wants_refill(a, f), .deadline = -1 };
 	bool adapts = a->automatic && !f->stopping;
 
 	a->lookahead.round_trip_ms = f->round_trip_ms;
 	a->lookahead.capacity = (uint64_t)f->capacity;
+	if (f->start_at > f->now)
+		d.deadline = f->start_at;
 	if (adapts && f->busy_slots > 0)
 		d.deadline = watch_jobs(a, f);
 	a->state = next_state(a, f);
@@ -313,8 +369,10 @@ admission_decide(struct admission *a, const struct admission_facts *f)
 	select_questions(a, f, &d);
 	if (admission_suspended(a) && !a->config.ordered) {
 		d.ask_peers = !f->stopping;
-		d.release = a->state == ADMISSION_OPEN ? requeue_is_due(a, RELEASE_MS, f->now, &d.deadline) :
-		    a->unhealthy;
+		if (a->state == ADMISSION_OPEN)
+			d.release = requeue_is_due(a, RELEASE_MS, f->now, &d.deadline);
+		else
+			d.release = a->unhealthy;
 	}
 	return d;
 }
