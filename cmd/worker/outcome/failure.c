@@ -44,33 +44,86 @@ met_outage(const struct outcomes *o, const struct task *t)
 	return o->health.state == HEALTH_FAILING || (t->state == TASK_CHECKING && t->started < o->health.changed_at);
 }
 
-/*
- * A stopping worker makes no copy in place of a requeue while an alarm blocks publishing.  It cannot wait for the
- * confirm, so the copy would only duplicate the message.
- */
+static void
+add_job_facts(struct disposition_facts *f, const struct task *t)
+{
+	f->action = t->action;
+	f->attempt = t->attempt;
+	f->postponements = t->later;
+	f->requested_ms = t->requested_ms;
+	f->excused = t->excused;
+	f->last_allowed = t->last_allowed;
+	f->beyond_limit = t->beyond_limit;
+}
+
+static void
+add_message_facts(struct disposition_facts *f, const struct outcomes *o, const struct task *t)
+{
+	f->keyed = t->key != NULL;
+	f->kept = t->copy != NULL;
+	f->redelivered = t->delivery.redelivered;
+	f->worn = t->worn;
+	f->counted = t->counted;
+	f->timed_out = t->timed_out;
+	f->held_ms = rmq_now() - t->since;
+	f->remaining_ms = t->state == TASK_RESTING ? MAX(t->until - rmq_now(), 0) : 0;
+	f->unsaved = t->unsaved;
+	f->backoffs = policy_recall(&o->policy, t->message).backoffs;
+	f->excuses = t->excuses;
+}
+
+static bool
+may_be_quorum(const struct outcomes *o, const struct task *t)
+{
+	switch (rmq_queue_type(o->mq, t->delivery.consumer)) {
+	case RMQ_QUEUE_QUORUM:
+	case RMQ_QUEUE_UNKNOWN:
+		return true;
+	case RMQ_QUEUE_CLASSIC:
+		return false;
+	default:
+		return wear_shows_quorum(&t->delivery);
+	}
+}
+
+static void
+add_queue_facts(struct disposition_facts *f, const struct outcomes *o, const struct task *t)
+{
+	bool over_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
+
+	f->has_attempts = t->copies->state == COPIES_ON && t->attempt > 0;
+	f->dead_route = t->copies->probe.answers[PROBE_DEAD_ROUTE];
+	f->limit_stated = wear_limit_stated();
+	f->may_be_quorum = may_be_quorum(o, t);
+	f->native_fails = t->copies->undelayed || over_limit;
+}
+
+static void
+add_worker_facts(struct disposition_facts *f, const struct outcomes *o, const struct task *t)
+{
+	const struct unsettled_errors errors = unsettled_errors(o->unsettled);
+
+	f->at_limit = is_count_limited(o->counters) || shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT);
+	f->max_wait_ms = max_wait_ms(o->shutdown);
+	f->attempts_given = policy_wants_queues();
+	f->stopping = shutdown_requested(o->shutdown);
+	f->breaker_open = o->breaker.open;
+	f->unhealthy = met_outage(o, t);
+	f->cannot_publish = errors.cannot_publish;
+	/* A stopping worker cannot wait for the confirm during an alarm, so a copy would only duplicate the message. */
+	f->cannot_replace = errors.cannot_replace || (f->stopping && outbox_blocked(t->copies->outbox));
+}
+
 struct disposition
 failure_decide(const struct outcomes *o, const struct task *t, enum disposition_event event)
 {
-	const struct unsettled_errors errors = unsettled_errors(o->unsettled);
-	enum rmq_queue_type type = rmq_queue_type(o->mq, t->delivery.consumer);
-	bool over_limit = wear_limit_stated() && wear_limit() >= 0 && t->attempt > wear_limit();
-	bool blocked = shutdown_requested(o->shutdown) && outbox_blocked(t->copies->outbox);
+	struct disposition_facts facts = { .event = event };
 
-	return disposition_decide(&(struct disposition_facts){ .event = event, .action = t->action,
-	    .attempt = t->attempt, .postponements = t->later, .requested_ms = t->requested_ms, .excused = t->excused,
-	    .keyed = t->key != NULL, .kept = t->copy != NULL, .worn = t->worn, .counted = t->counted,
-	    .held_ms = rmq_now() - t->since, .backoffs = policy_recall(&o->policy, t->message).backoffs,
-	    .remaining_ms = t->state == TASK_RESTING ? MAX(t->until - rmq_now(), 0) : 0, .unsaved = t->unsaved,
-	    .has_attempts = t->copies->state == COPIES_ON && t->attempt > 0, .attempts_given = policy_wants_queues(),
-	    .dead_route = t->copies->probe.answers[PROBE_DEAD_ROUTE], .limit_stated = wear_limit_stated(),
-	    .may_be_quorum = type == RMQ_QUEUE_QUORUM || type == RMQ_QUEUE_UNKNOWN ||
-		(type != RMQ_QUEUE_CLASSIC && wear_shows_quorum(&t->delivery)),
-	    .native_fails = t->copies->undelayed || over_limit, .redelivered = t->delivery.redelivered,
-	    .at_limit = is_count_limited(o->counters) || shutdown_has(o->shutdown, SHUTDOWN_TIME_LIMIT),
-	    .last_allowed = t->last_allowed, .beyond_limit = t->beyond_limit, .max_wait_ms = max_wait_ms(o->shutdown),
-	    .stopping = shutdown_requested(o->shutdown), .breaker_open = o->breaker.open,
-	    .unhealthy = met_outage(o, t), .excuses = t->excuses, .timed_out = t->timed_out,
-	    .cannot_publish = errors.cannot_publish, .cannot_replace = errors.cannot_replace || blocked });
+	add_job_facts(&facts, t);
+	add_message_facts(&facts, o, t);
+	add_queue_facts(&facts, o, t);
+	add_worker_facts(&facts, o, t);
+	return disposition_decide(&facts);
 }
 
 static void
@@ -101,13 +154,15 @@ announce(struct task *t, struct disposition d, const char *why)
 static void
 start_copy(struct outcomes *o, struct task *t, int64_t target)
 {
+	bool is_offer = t->offered_at != 0 && target == POLICY_NO_DELAY && o->breaker.open;
+
 	if (t->errors != NULL && t->failure.said == NULL)
 		t->failure.said = tail_text(&t->errors->tail);
 	if (target == POLICY_DEAD && t->failure.reason == NULL)
 		t->failure.reason = "attempts";
 	t->failure.delay = target;
-	t->failure.opened = t->offered_at != 0 && target == POLICY_NO_DELAY && o->breaker.open ?
-	    time(NULL) - (rmq_now() - o->breaker.changed_at) / 1000 : 0;
+	/* An offer tells the peer when the circuit breaker opened. */
+	t->failure.opened = is_offer ? time(NULL) - (rmq_now() - o->breaker.changed_at) / 1000 : 0;
 	schedule_move(o->schedule, t, TASK_COPYING);
 	t->until = 0;
 	o->counters->active_at = rmq_now();
@@ -118,15 +173,42 @@ count(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 {
 	if (d.fate == FATE_REQUEUE_DELAYED)
 		policy_rejected(&o->policy, t->message, t->attempt, now);
-	if (d.uses == USES_BACKOFF)
+	switch (d.uses) {
+	case USES_ATTEMPT:
+		t->attempt++;
+		t->unsaved = true;
+		break;
+	case USES_POSTPONEMENT:
+		t->later++;
+		break;
+	case USES_BACKOFF:
 		policy_note(&o->policy, t->message)->backoffs++;
-	if (d.uses == USES_EXCUSE && t->state != TASK_JOINED && o->counters->max_started > 0)
-		o->counters->started--;
-	if (d.uses == USES_EXCUSE && t->after_check)
-		policy_note(&o->policy, t->message)->excuses = ++t->excuses;
-	t->attempt += d.uses == USES_ATTEMPT;
-	t->unsaved |= d.uses == USES_ATTEMPT;
-	t->later += d.uses == USES_POSTPONEMENT;
+		break;
+	case USES_EXCUSE:
+		/* An excused job does not count towards --max-jobs, and a batch was counted only once. */
+		if (t->state != TASK_JOINED && o->counters->max_started > 0)
+			o->counters->started--;
+		/* Only a job that began just after a passed check may have caused the outage. */
+		if (t->after_check)
+			policy_note(&o->policy, t->message)->excuses = ++t->excuses;
+		break;
+	case USES_NOTHING:
+		break;
+	}
+}
+
+/* Lets a message of a failed batch, or an excused one, wait for a job slot again. */
+static void
+run_again(struct outcomes *o, struct task *t, bool split, int64_t now)
+{
+	outcome_log(o, t, split ? "retry" : "requeued");
+	t->split = split;
+	if (split)
+		t->attempt = 0;
+	if (split || t->excuses >= POLICY_EXCUSES)
+		t->alone = true;
+	t->until = now;
+	schedule_move(o->schedule, t, TASK_WAITING);
 }
 
 /* Carries out a decision.  A delay runs from `now', so that the messages of a batch become due together. */
@@ -147,12 +229,7 @@ carry_out(struct outcomes *o, struct task *t, struct disposition d, int64_t now)
 		t->failure.optional = d.optional;
 		start_copy(o, t, d.target);
 	} else if (d.action == DO_SPLIT || d.uses == USES_EXCUSE) {
-		outcome_log(o, t, d.action == DO_SPLIT ? "retry" : "requeued");
-		t->split = d.action == DO_SPLIT;
-		t->alone |= t->split || t->excuses >= POLICY_EXCUSES;
-		t->attempt = t->split ? 0 : t->attempt;
-		t->until = now;
-		schedule_move(o->schedule, t, TASK_WAITING);
+		run_again(o, t, d.action == DO_SPLIT, now);
 	} else if (d.action == DO_PROBE) {
 		outcome_log(o, t, "requeued");
 		probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);
@@ -227,15 +304,36 @@ describe(const struct task *t, const char *verb, const char *why)
 	return text;
 }
 
+/* Reads from the message's headers how often its job has been postponed before this delivery. */
+static void
+recall_postponements(const struct outcomes *o, struct task *t)
+{
+	struct rmq_properties p;
+
+	if (t->later != 0 || t->copies->state != COPIES_ON || t->copy == NULL)
+		return;
+	if (rmq_decode_properties(o->mq, &t->delivery, &p, &(struct rmq_error){ 0 }))
+		t->later = (unsigned)MAX(headers_number(p.headers, "x-later", POLICY_LATER_MAX), 0);
+}
+
+static void
+record_failure(struct outcomes *o, struct task *t, struct disposition d)
+{
+	o->counters->failed++;
+	if (d.uses != USES_EXCUSE)
+		t->alone = true;
+	t->failure.last = time(NULL);
+	if (t->failure.first == 0)
+		t->failure.first = t->failure.last;
+}
+
 static void
 fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 {
-	struct rmq_properties p;
 	struct disposition d;
 
-	if (t->action == ACTION_LATER && t->later == 0 && t->copies->state == COPIES_ON && t->copy != NULL &&
-	    rmq_decode_properties(o->mq, &t->delivery, &p, &(struct rmq_error){ 0 }))
-		t->later = (unsigned)MAX(headers_number(p.headers, "x-later", POLICY_LATER_MAX), 0);
+	if (t->action == ACTION_LATER)
+		recall_postponements(o, t);
 	if (t->action == ACTION_DEAD && why == NULL)
 		t->failure.reason = "exit";
 	if (t->action == ACTION_STOP) {
@@ -250,12 +348,8 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 		probe_ask(&t->copies->probe, PROBE_DEAD_ROUTE);	/* a warning at the shutdown needs the answer */
 	t->last_allowed = is_count_limited(o->counters) && !t->beyond_limit;
 	d = failure_decide(o, t, EVENT_FAILED);
-	if (d.uses != USES_POSTPONEMENT && t->action != ACTION_STOP) {
-		o->counters->failed++;
-		t->alone |= d.uses != USES_EXCUSE;
-		t->failure.last = time(NULL);
-		t->failure.first = t->failure.first != 0 ? t->failure.first : t->failure.last;
-	}
+	if (d.uses != USES_POSTPONEMENT && t->action != ACTION_STOP)
+		record_failure(o, t, d);
 	if (t->action <= ACTION_LATER)
 		announce(t, d, describe(t, d.uses == USES_POSTPONEMENT ? "asked for a later retry" : "failed", why));
 	else if (t->result.kind == RESULT_REFUSED && t->action != ACTION_STOP)
@@ -328,10 +422,14 @@ failure_preempts(struct outcomes *o, struct task *t, bool redelivered)
 	}
 	if (t->copies->state != COPIES_ON || !(overdue || used_up))
 		return false;
-	t->attempt -= !overdue;
-	o->crash_suspects -= !overdue;
-	t->failure.reason = overdue ? "timeout" : "attempts";
-	failure_handle(o, t, ACTION_DEAD, overdue ? "exceeded the broker's consumer timeout twice" :
-	    "not run, because the queue has counted all of its attempts");
+	if (overdue) {
+		t->failure.reason = "timeout";
+		failure_handle(o, t, ACTION_DEAD, "exceeded the broker's consumer timeout twice");
+	} else {
+		t->attempt--;	/* this attempt does not run */
+		o->crash_suspects--;
+		t->failure.reason = "attempts";
+		failure_handle(o, t, ACTION_DEAD, "not run, because the queue has counted all of its attempts");
+	}
 	return true;
 }
