@@ -5,7 +5,8 @@
 usage: session.py PAGE [SECTION]
 
 PAGE is Markdown. A block of commands between ```sh and ``` is a terminal; "# => TEXT" in it is a line that it shows,
-"..." in that is anything. A program that announces that it waits stays until the section ends, and gets a Ctrl+C then.
+"..." in that is anything. A block must exit with 0, unless it has a line such as "# => (exit status 1)".
+A program that announces that it waits stays until the section ends, and gets a Ctrl+C then.
 Standard error is on the terminal too, so a block without such lines is one that shows nothing; only the notice of a
 created queue or exchange and the summary of a sender or worker may be left out. Files that the page speaks of are
 in the working directory.
@@ -25,6 +26,7 @@ PROGRESS = r"\r([0-9]+ [a-z]+,|waiting: )[^\r\n]*\r(\r *\r)?"  # where it takes 
 CREATED = r"[a-z_ -]+: created (queue|exchange) '.*'"  # depends on what ran before, so a page may omit it
 SUMMARY = r"[a-z_ -]+: sent [0-9]+ (byte|message)s? to .*"
 TOTALS = r"(rmq )?(worker|rpc[-_]server?): [0-9]+ jobs? succeeded, .*\n"  # can follow a job's unfinished line
+STATUS = r"\(exit status ([0-9]+)\)"
 PATIENCE = 20
 
 
@@ -49,6 +51,10 @@ class Terminal:
     def __init__(self, lines):
         self.commands = "\n".join(line for line in lines if not line.startswith(SHOWN))
         self.wanted = [line[len(SHOWN):].strip() for line in lines if line.startswith(SHOWN)]
+        stated = re.fullmatch(STATUS, self.wanted[-1]) if self.wanted else None
+        self.wanted_status = int(stated[1]) if stated else 0
+        if stated:
+            self.wanted.pop()
         self.output = b""
         self.status = None
         self.pid, self.master = pty.fork()
@@ -123,7 +129,7 @@ def play(title, blocks):
         terminal = Terminal(lines)
         await_that(lambda: is_set_up(terminal), 3 * PATIENCE)  # pylint: disable=cell-var-from-loop
         staying.append(terminal)
-        if terminal.ended() and (terminal.status != 0 or not terminal.is_right()):
+        if terminal.ended() and (terminal.status != terminal.wanted_status or not terminal.is_right()):
             return complaint(terminal, f"this ends with {terminal.status}")
     return end_all(staying)
 

@@ -302,8 +302,11 @@ start_webhook() {
 	make_photos
 	drop_all
 	classic_ledger
+	start_fleet
 	/usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md"
-	[ "$(cat ./*-*.png)" = $'16.jpg at 320\n16.jpg at 640\n17.jpg at 320' ]
+	grep -x 'worker: paused' ../member.err
+	end_fleet
+	[ "$(cat ./*-*.png)" = $'16.jpg at 320\n16.jpg at 640' ]
 	diff <(printf 'thumbnail of %s\n' photos/* | sort) <(grep -o 'thumbnail of.*' thumbs.log | sort)
 	grep -Fx $'photos/été 3.jpg\tthumbnail of photos/été 3.jpg' thumbs.log
 	[ "$(jq -r .payload deleted.json)" = 'invoice m2' ]
@@ -318,8 +321,8 @@ start_webhook() {
 	need_programs jq
 	drop_all
 	/usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'Keep stack traces whole'
-	[ "$(gzip -dc traces.json.gz | wc -l)" = 3 ]
-	gzip -dc traces.json.gz | jq -r .payload | cmp - shop.log
+	[ "$(wc -l <traces.json)" = 3 ]
+	jq -r .payload traces.json | cmp - shop.log
 }
 
 @test "the recipe for a webhook retries only what may succeed later" {

@@ -1,0 +1,387 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# The manual's recipes on a second run, and with a step that fails.  Each case takes the recipe's text from its page.
+# examples.bats checks what the recipes print on a first run.
+# shellcheck disable=SC2154,SC2016 # variables of broker.bash; code for other shells
+# bats file_tags=slow
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() {
+	new_vhost
+	if "$broker" can management; then
+		AMQP_MANAGEMENT_URL=$("$broker" management-url)
+		export AMQP_MANAGEMENT_URL no_proxy='*'
+	fi
+}
+
+setup() {
+	command -v jq >/dev/null || skip 'no jq'
+	cd "$BATS_TEST_TMPDIR" || return
+	docs=$tests/../docs
+}
+
+teardown() { end_spawned; }
+
+# Writes to ./recipe the first code block that has the text, without the lines that show its output.
+take() { # TEXT [PAGE]
+	TEXT=$1 awk '/^```/ { if (inside && index(block, ENVIRON["TEXT"])) { printf "%s", block; exit }
+			inside = !inside; block = ""; next }
+		inside && !/^# =>/ { block = block $0 "\n" }' "$docs/${2:-recipes.md}" >recipe
+	[ -s recipe ]
+}
+
+# Replaces text in ./recipe, such as its sample data.
+replace() { # OLD NEW
+	local text
+	text=$(<recipe)
+	[[ $text == *"$1"* ]]
+	printf '%s\n' "${text%%"$1"*}$2${text#*"$1"}" >recipe
+}
+
+# Runs ./recipe while a program, or one subcommand of it, fails without any effect.  The recipe must fail too.
+fails_with() { # PROGRAM [SUBCOMMAND]
+	rm -rf broken
+	mkdir broken
+	cat >"broken/$1" <<-END
+		#!/bin/sh
+		case "\$*" in '${2:-}'*) touch '$PWD/broken/reached'; exit 69 ;; esac
+		exec '$(command -v "$1")' "\$@"
+	END
+	chmod +x "broken/$1"
+	PATH=$PWD/broken:$PATH run ! timeout 60 bash recipe
+	[ "$status" -ne 124 ]
+	[ -e broken/reached ]
+}
+
+drain() { receive -q "$1" --until-done | paste -sd ' '; } # QUEUE
+script() { printf '#!/bin/sh\n%s\n' "$2" | install /dev/stdin "$1"; } # FILE CODE
+
+@test "a second backup restores only its own messages, and a failed one restores none" {
+	drop stock
+	take 'rmq receive -q stock --until-done'
+	sh recipe
+	[ "$(drain stock)" = '1 2 3' ]
+	replace 'seq 3' 'seq 4 5'
+	sh recipe
+	[ "$(drain stock)" = '4 5' ]
+	fails_with rmq receive
+	[ "$(drain stock)" = '4 5' ]
+}
+
+@test "a backup whose restore failed is restored by the next run" {
+	drop stock
+	take 'rmq receive -q stock --until-done'
+	fails_with rmq 'send -J'
+	replace 'seq 3' 'echo 4'
+	sh recipe
+	[ "$(drain stock)" = '1 2 3 4' ]
+}
+
+@test "a failed peek keeps the previous copy, and a newer copy is not restored in part" {
+	drop stock stock-copy
+	seq 3 | send -l -q stock
+	take 'rmq receive -q stock --peek'
+	sh recipe
+	fails_with rmq receive
+	[ "$(jq -r .payload copy.json | xargs)" = '1 2 3' ]
+	queue purge stock
+	seq 4 8 | send -l -q stock
+	run -78 sh recipe
+	[ "$(drain stock-copy)" = '1 2 3' ]
+}
+
+@test "the search for traces finds those of a second run, and fails if the collector does" {
+	drop traces
+	take 'select(contains("KeyError"))'
+	send -q traces 'KeyError: old'
+	sh recipe
+	send -q traces 'KeyError: new'
+	run -0 sh recipe
+	[ "$output" = $'KeyError: old\nKeyError: new' ]
+	fails_with rmq receive
+}
+
+@test "no line of a log is passed over if its queue cannot be bound, or sent twice by a second run" {
+	drop traces
+	echo '2026-01-31 ERROR at Cart.java' >shop.log
+	take '--checkpoint shop.state'
+	fails_with rmq 'queue bind'
+	sh recipe
+	sh recipe
+	[ "$(drain traces)" = '2026-01-31 ERROR at Cart.java' ]
+}
+
+@test "collecting logs across restarts fails without its binding, and collects on a second run" {
+	drop archive
+	take '--spool outgoing backup.ok'
+	fails_with receive_logs_topic
+	sh recipe
+	sh recipe
+	[ "$(cat all.log) $(drain archive)" = 'backup.ok:web1 web1' ]
+}
+
+@test "the cron entry serves the queue of the page's examples" {
+	drop pictures task_queue
+	[[ $AMQP_URL =~ ^(amqp://[^:]*):([^@]*)(@.*) ]]
+	local url=${BASH_REMATCH[1]}${BASH_REMATCH[3]}
+	install -m 600 /dev/stdin .broker <<<"${BASH_REMATCH[2]}"
+	script resize cat
+	work-publish -q pictures 17.jpg
+	work-publish other
+	take '*/15 * * * * ' deployment.md
+	sed -i -n 's|^\*/15 \* \* \* \* ||p' recipe
+	[ "$(AMQP_URL=$url HOME=$PWD PATH=$PWD:$PATH sh recipe)" = 17.jpg ]
+	[ "$(AMQP_URL=$url HOME=$PWD PATH=$PWD:$PATH sh recipe)" = '' ]
+	[ "$(drain task_queue)" = other ]
+}
+
+@test "the test for CI has the status of its expectation, and fails without a broker" {
+	take '--body-json .total=41'
+	script place-order "send -e orders -r order.new '{\"total\": 42}'"
+	run -1 sh -e recipe
+	script place-order "send -e orders -r order.new '{\"total\": 41}'"
+	replace '--within 3' '--within 60'
+	sh -e recipe
+	fails_with rmq 'queue wait'
+}
+
+@test "the traced route gives the status of the trace" {
+	need_control management
+	take 'region=EU'
+	run -1 sh recipe
+	take 'grep -x invoices'
+	sh recipe
+	fails_with rmq exchange
+}
+
+@test "a depth that cannot be read is a failure" {
+	take 'queue stat numbers'
+	fails_with rmq queue
+}
+
+@test "a batch fails if its files cannot be listed or a job fails, and a second run has its own verdict" {
+	drop thumbs thumbs.dead
+	take 'find photos'
+	script thumbnail 'test -s "$1"'
+	run -1 sh recipe
+	mkdir photos
+	touch photos/1.jpg
+	run -1 sh recipe
+	echo pixels >photos/1.jpg
+	sh recipe
+}
+
+@test "failed jobs stay dead letters if their files cannot be repaired" {
+	drop thumbs thumbs.dead
+	work-publish -q thumbs 1.jpg
+	run -1 worker -q thumbs --attempts 1 --until-done -- false
+	take 'cp backup/'
+	run -1 sh recipe
+	[ "$(depth thumbs.dead)" = 1 ]
+}
+
+@test "jobs with parameters fail without jq, and a second run replaces their results" {
+	drop sizes sizes.dead
+	take '--env width='
+	fails_with jq
+	for n in 1 2; do
+		script scale "echo $n"
+		sh recipe
+		[ "$(cat 16-320.png 16-640.png | xargs)" = "$n $n" ]
+	done
+}
+
+@test "a folder arrives with its dot files and the umask's mode, again after a change" {
+	drop scans scans.dead
+	take 'cat > save.sh'
+	mkdir scans
+	echo one | tee scans/.hidden >scans/a
+	umask 027
+	sh recipe
+	[ "$(stat -c %a inbox/.hidden inbox/a | xargs)" = '640 640' ]
+	echo two >scans/a
+	sh recipe
+	diff -r scans inbox
+}
+
+@test "a folder's recipe fails if a file is not sent, even where the receiver is on another host" {
+	drop scans scans.dead
+	take 'cat > save.sh'
+	replace 'diff -r scans inbox' true
+	run -1 sh recipe
+	mkdir scans
+	touch scans/a
+	fails_with rmq send
+	mkdir scans/folder
+	run -1 sh recipe
+}
+
+send_records() { # RECORD...
+	printf '%s\n' "$@" >input
+	take '"event": "photo.new"'
+	replace "echo '{\"id\": 18, \"event\": \"photo.new\"}'" 'cat input'
+	sh recipe
+}
+
+@test "a record keeps its text, and is not sent with a rounded or missing id" {
+	local good='{"id": "a", "event": "photo.new", "user": 9007199254740993}' bad
+	drop sizes
+	queue declare sizes
+	run -0 send_records "$good" "$good"
+	[ "$(receive -q sizes --until-done -F '%i %s')" = "a $good" ]
+	for bad in '"id": 9007199254740993,' '"id": null,' ''; do
+		run ! send_records "$good" "{$bad \"event\": \"photo.new\"}" "$good"
+		[ "$(depth sizes)" = 0 ]
+	done
+	run ! send_records '{"id": 1}'
+	fails_with jq
+}
+
+@test "the judge of ids selects neither an empty body nor the neighbor of a long id" {
+	drop sales
+	send -q sales -b ''
+	send -q sales '{"id":9007199254740992}'
+	take 'slurpfile ids'
+	run -0 sh recipe
+	[ "$(sh recipe | wc -l)" = 4 ] # the two listed ids, from two runs
+	replace "' 1 3 >" "' 9007199254740993 >"
+	run --separate-stderr sh recipe
+	[ -z "$output" ]
+	if [ "$(jq -n 9007199254740993)" != 9007199254740993 ]; then [ "$status" = 70 ]; fi
+}
+
+@test "repairing a dead letter keeps its long numbers, and a second run finds nothing" {
+	drop shop shop.dead
+	work-publish -q shop '{"customer":{"id":"c18"},"order":9007199254740993}'
+	run -1 worker -q shop --attempts 1 --until-done -- false
+	take 'rmq move --to-origin --transform'
+	sh recipe
+	sh recipe
+	[[ $(drain shop) == '{"customer":{"id":"c19"},"order":9007199254740993}' ]]
+}
+
+@test "the check for dead letters fails if it finds some or cannot run" {
+	drop shop.dead
+	queue declare shop.dead
+	take 'report=$('
+	run -0 sh recipe
+	[ -z "$output" ]
+	fails_with rmq queue
+	send -q shop.dead 1
+	run -1 sh recipe
+	[[ $output == 'QUEUE CRITICAL'* ]]
+}
+
+@test "the transformation of many messages sets aside what it would round" {
+	drop euros euros.dead cents
+	take 'cat > convert.sh'
+	send -q euros '{"price":1,"id":9007199254740993}'
+	send -q euros '{"price":19.99}'
+	run -1 sh recipe
+	[ "$(drain euros.dead)" = '{"price":1,"id":9007199254740993}' ]
+	[ "$(drain cents)" = '{"price":1999} {"price":250}' ]
+	[ "$(sh recipe)" = '{"price":250}' ]
+}
+
+@test "deleting a message by its id keeps the copies of both runs" {
+	drop mail
+	take '--discard=deleted.json'
+	sh recipe
+	sh recipe
+	[ "$(jq -r .payload deleted.json | xargs)" = 'invoice m2 invoice m2' ]
+	fails_with rmq
+}
+
+@test "a dump that cannot be converted whole is not loaded" {
+	drop imported
+	cp "$docs/../examples/dump-to-json.sh" .
+	printf one | tee rabtap-1.dat rabtap-2.dat >msg-0000
+	echo '{"Exchange": "", "RoutingKey": "k", "DeliveryTag": 1, "Headers": null, "Body": ""}' >rabtap-1.json
+	for files in 'rabtap-*.dat' 'msg-*[0-9]'; do
+		take "dump-to-json.sh $files"
+		run ! sh recipe
+	done
+	echo '{"headers": {"ns": 9007199254740993}, "properties": {}}' >msg-0000-headers+properties.json
+	run sh recipe
+	if [ "$status" = 0 ]; then
+		[ "$(receive -q imported --until-done -F %h)" = '{"ns":9007199254740993}' ]
+	else
+		[[ $output == *'needs jq 1.7'* ]]
+		[ "$(drain imported)" = '' ]
+	fi
+}
+
+@test "loading SQLite twice keeps one row for each id, and fails if the worker does" {
+	command -v sqlite3 >/dev/null || skip 'no sqlite3'
+	drop readings readings.dead
+	take 'cat > load.sql'
+	sh recipe
+	[ "$(sh recipe)" = 2 ]
+	fails_with rmq work-publish
+	fails_with rmq worker
+}
+
+@test "the webhook's recipe fails while a message is refused" {
+	drop hooks hooks.dead
+	take 'cat > post.sh'
+	export WEBHOOK=unused
+	fails_with rmq work-publish
+	script curl 'printf 400'
+	PATH=$PWD:$PATH run -1 sh recipe
+	script curl 'printf 204'
+	PATH=$PWD:$PATH run -0 sh recipe
+}
+
+@test "reading a stream fails if a run does, and the next run catches up" {
+	drop events
+	take '--checkpoint events.state'
+	fails_with rmq receive
+	[ "$(sh recipe)" = '1 2 3 4 5 1 2 3 4 5 6' ]
+	drop events
+}
+
+@test "the collectors' script fails when one of them does, and stops the other" {
+	mkdir -p logs/billing.log
+	take 'for key in backup billing'
+	replace /var/log/app "$PWD/logs"
+	spawn collectors bash recipe
+	expect_status 73 collectors
+	queue declare logs.backup
+	await_consumers 60 0 logs.backup
+}
+
+@test "pausing waits for the running job, can be repeated, and fails for an unknown fleet" {
+	drop pictures
+	take 'rmq fleet -J'
+	run -67 timeout 20 sh recipe
+	work-publish -q pictures 17.jpg
+	spawn member worker --fleet prod -q pictures -- sh -c 'touch started; until [ -e go ]; do sleep 0.1; done; touch done'
+	await 60 fleet -c 1 prod
+	await 60 test -e started
+	replace 'fleet -J' 'fleet -J -c 1 -W 60'
+	spawn pause sh -c 'sh recipe && test -e done'
+	await_log 'asks this worker to pause' member.err
+	touch go
+	expect_status 0 pause
+	sh recipe
+}
+
+@test "forwarding the journal fails if journalctl does" {
+	take 'journalctl -f'
+	replace /usr/share/doc/rmq-tools "$docs/.."
+	fails_with journalctl
+}
+
+@test "deleting queues by a glob fails if they cannot be listed, or if one is left" {
+	need_control management
+	take "rmq queue list 'tmp" reference/queue.md
+	fails_with rmq 'queue list'
+	send -q tmp.a kept
+	queue declare tmp.b
+	await 60 sh -c 'test "$(queue list "tmp.*" | wc -l)" = 2'
+	replace '-W 10' '-W 1'
+	run ! sh recipe
+	[ "$(drain tmp.a)" = kept ]
+}
