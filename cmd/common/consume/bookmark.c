@@ -332,15 +332,19 @@ bookmark_save(uint64_t cookie)
 }
 
 int
-bookmark_report(bool connected)
+bookmark_status(bool connected)
 {
-	if (error != 0) {
-		tool_warn("cannot write checkpoint '%s': %s", file, strerror(error));
+	if (error != 0)
 		return EX_IOERR;
-	}
-	if (awaited != LAST_AGAIN || !connected)
-		return EX_OK;
-	tool_warn("cannot tell whether stream '%s' was recreated: the run ended before the checkpoint's message "
-	    "(offset %" PRIu64 ") arrived; allow more time", state.what, begin - 1);
-	return EX_TEMPFAIL;
+	return awaited == LAST_AGAIN && connected ? EX_TEMPFAIL : EX_OK;
+}
+
+void
+bookmark_report(void)
+{
+	if (error != 0)
+		tool_warn("cannot write checkpoint '%s': %s", file, strerror(error));
+	else
+		tool_warn("cannot tell whether stream '%s' was recreated: the run ended before the checkpoint's "
+		    "message (offset %" PRIu64 ") arrived; allow more time", state.what, begin - 1);
 }

@@ -30,6 +30,7 @@ void	bookmark_look_further(struct rmq *mq);
 bool	bookmark_counted(struct rmq *mq, const struct rmq_event *e, bool stopping);
 bool	bookmark_saw_gap(void);	/* whether retention has removed offsets that were not yet read */
 bool	bookmark_good(void);	/* false if saving failed or the stream's replica lags too long */
-int	bookmark_report(bool connected);		/* prints any error, and returns the exit status */
+int	bookmark_status(bool connected);	/* the exit status for the checkpoint's error, or EX_OK */
+void	bookmark_report(void);			/* prints that error */
 
 #endif

@@ -5,7 +5,6 @@
 
 #include "consume/peek.h"
 #include "consume/summary.h"
-#include "loop/limits.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
 
@@ -142,42 +141,66 @@ peek_left_rest(const struct peek *p)
 	return false;
 }
 
-/* Warns if lost connections left the peek incomplete: the broker hides their messages until it notices the loss. */
-static bool
-report_interrupted(const struct peek *p, const struct link *link)
+/* Returns a queue that has not redelivered what a lost connection held, or NULL.  The broker may still hide that. */
+static const char *
+owing_queue(const struct peek *p)
 {
-	if (p->restarts >= MAX_RESTARTS) {
-		tool_warn("the peek is incomplete: it had to start over three times without progress: %s", link->lost);
-		return true;
-	}
-	for (size_t i = 0; i < p->what->nqueues && p->scan->drained; i++)
-		if (p->sources[i].owed && !p->plan->expects_stream) {
-			tool_warn("the peek is incomplete: %s, and queue '%s' has not redelivered all "
-			    "messages; try again", link->loss, p->what->queues[i]);
-			return true;
-		}
-	return false;
+	if (!p->scan->drained || p->plan->expects_stream)
+		return NULL;
+	for (size_t i = 0; i < p->what->nqueues; i++)
+		if (p->sources[i].owed)
+			return p->what->queues[i];
+	return NULL;
 }
 
-/* Returns true if part of the queue was not examined. */
+bool
+peek_was_interrupted(const struct peek *p)
+{
+	return p->restarts >= MAX_RESTARTS || owing_queue(p) != NULL;
+}
+
+static void
+report_interrupted(const struct peek *p, const struct link *link)
+{
+	if (p->restarts >= MAX_RESTARTS)
+		tool_warn("the peek is incomplete: it had to start over three times without progress: %s", link->lost);
+	else
+		tool_warn("the peek is incomplete: %s, and queue '%s' has not redelivered all messages; try again",
+		    link->loss, owing_queue(p));
+}
+
+/* Whether the peek has reached its limit in a source that cannot tell how many messages are left. */
 static bool
+may_have_more(const struct peek *p, size_t source)
+{
+	const struct stream *stream = &p->streams[source];
+
+	return stream->count != RMQ_COUNT_EXACT && !stream->at_end && holds_limit(p, source);
+}
+
+bool
+peek_left_unseen(const struct peek *p)
+{
+	for (size_t i = 0; i < p->what->nqueues; i++)
+		if (may_have_more(p, i) || stream_began_at_end(&p->streams[i], p->plan))
+			return true;
+	return peek_left_rest(p);
+}
+
+static void
 report_unseen(const struct peek *p, size_t source)
 {
 	const char *lead = summary_wanted() ? "the counts are incomplete: " : "", *queue = p->what->queues[source];
 	const char *advice = p->plan->limit_is_default ? "add --until-empty to examine all" :
 	    "raise --prefetch to examine more";
-	const struct stream *stream = &p->streams[source];
 	uint32_t rest = p->sources[source].rest;
 
 	if (rest > 0)
 		tool_warn("%squeue '%s' has %" PRIu32 " more message%s; %s", lead, queue, rest, plural(rest), advice);
-	else if (stream->count != RMQ_COUNT_EXACT && !stream->at_end && holds_limit(p, source))
+	else if (may_have_more(p, source))
 		tool_warn("%squeue '%s' may have more messages; %s", lead, queue, advice);
-	else if (stream_began_at_end(stream, p->plan))
+	else if (stream_began_at_end(&p->streams[source], p->plan))
 		tool_warn("%squeue '%s' seems to be a stream; --offset=first reads it from the start", lead, queue);
-	else
-		return false;
-	return true;
 }
 
 static void
@@ -194,22 +217,23 @@ report_cut_short(const struct peek *p, unsigned source)
 		    plural((uint64_t)left), queue);
 }
 
-int
+void
 peek_report(const struct peek *p, const struct link *link, uint64_t taken, bool timed_out)
 {
-	bool unseen = false, alarmed = browse_alarmed(p->scan->browse);
+	bool alarmed = browse_alarmed(p->scan->browse);
 
-	if (report_interrupted(p, link))
-		return EX_TEMPFAIL;
-	for (unsigned i = 0; i < p->what->nqueues && (timed_out || alarmed); i++)
-		report_cut_short(p, i);
-	if (alarmed)
-		return EX_FEWER;
-	if (summary_wanted() && !p->scan->drained) {
-		tool_warn("the counts may be incomplete: stopped after %" PRIu64 " message%s", taken, plural(taken));
-		return limit_options.count >= 0 ? EX_OK : EX_FEWER;
+	if (peek_was_interrupted(p)) {
+		report_interrupted(p, link);
+		return;
 	}
-	for (size_t i = 0; i < p->what->nqueues && p->scan->drained; i++)
-		unseen = report_unseen(p, i) || unseen;
-	return unseen && (summary_wanted() || limit_options.until_done) ? EX_FEWER : EX_OK;
+	if (timed_out || alarmed)
+		for (unsigned i = 0; i < p->what->nqueues; i++)
+			report_cut_short(p, i);
+	if (alarmed)
+		return;
+	if (p->scan->drained)
+		for (size_t i = 0; i < p->what->nqueues; i++)
+			report_unseen(p, i);
+	else if (summary_wanted())
+		tool_warn("the counts may be incomplete: stopped after %" PRIu64 " message%s", taken, plural(taken));
 }

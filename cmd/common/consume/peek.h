@@ -32,7 +32,9 @@ uint32_t peek_remaining(const struct peek *p, unsigned source, uint32_t ready);
 bool	 peek_counted(struct peek *p, unsigned source, const struct rmq_event *count, enum empty_verdict verdict);
 
 bool	peek_left_rest(const struct peek *p);		/* whether the limit left part of a queue unexamined */
-/* Warns of what the peek left out, and returns the exit status. */
-int	peek_report(const struct peek *p, const struct link *link, uint64_t taken, bool timed_out);
+bool	peek_left_unseen(const struct peek *p);		/* the same, or whether part of a stream may be so */
+bool	peek_was_interrupted(const struct peek *p);	/* whether lost connections left the peek incomplete */
+/* Warns of what the peek left out. */
+void	peek_report(const struct peek *p, const struct link *link, uint64_t taken, bool timed_out);
 
 #endif

@@ -119,6 +119,9 @@ void	receiver_check_limits(struct receiver *r);
 void	receiver_check_signals(struct receiver *r);
 int64_t	receiver_deadline(const struct receiver *r);	/* when the next time limit expires; -1: never */
 bool	receiver_over(const struct receiver *r);
+
+/* report.c */
+
 /* Prints the run's final warnings and errors, and returns the exit status. */
 int	receiver_report(const struct receiver *r, const struct rmq_error *error);
 

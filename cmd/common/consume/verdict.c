@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: MIT */
+/* See verdict.h.  Each judge_ function sets the lines for its kind of ending, and returns a status or EX_OK. */
+#include <signal.h>
+
+#include "consume/verdict.h"
+#include "tool/tool.h"
+
+static int
+judge_output(const struct receiver_facts *f, bool prints[])
+{
+	/* On a full disk, each restart would requeue the same messages, until a quorum queue dropped them. */
+	if (f->keeps_trying && f->only_requeued) {
+		prints[LINE_RESTART_UNSAFE] = true;
+		return EX_CONFIG;
+	}
+	return f->output_status;
+}
+
+static int
+judge_session(const struct receiver_facts *f, bool prints[])
+{
+	prints[LINE_SESSION] = true;
+	/* The status of an outage would promise that nothing is in doubt. */
+	if (f->outage && f->acks_lost)
+		return EX_TEMPFAIL;
+	return f->session_status;
+}
+
+static int
+judge_errors(const struct receiver_facts *f, bool prints[])
+{
+	if (f->output_status != EX_OK)
+		return judge_output(f, prints);
+	if (f->not_a_stream) {
+		prints[LINE_NOT_A_STREAM] = true;
+		return EX_CONFIG;
+	}
+	if (f->checkpoint_status != EX_OK) {
+		prints[LINE_CHECKPOINT] = true;
+		return f->checkpoint_status;
+	}
+	if (f->session_status != EX_OK)
+		return judge_session(f, prints);
+	return EX_OK;
+}
+
+/* Acks have no reply, so only an orderly close proves that the broker has got them. */
+static bool
+doubts_last_acks(const struct receiver_facts *f)
+{
+	bool acks_what_it_prints = mode_rule(f->mode, KIND_UNKNOWN).printed == ACK_WRITTEN;
+
+	return f->acks_lost || (acks_what_it_prints && !f->closed);
+}
+
+static int
+judge_doubts(const struct receiver_facts *f, bool prints[])
+{
+	if (doubts_last_acks(f)) {
+		prints[LINE_LAST_ACKS] = true;
+		return EX_TEMPFAIL;
+	}
+	if (f->abandoned) {
+		prints[LINE_PEEK] = f->mode == MODE_PEEK;
+		prints[LINE_ABANDONED] = true;
+		return EX_TEMPFAIL;
+	}
+	/* The failed copy has had its line. */
+	return f->copy_failed ? EX_TEMPFAIL : EX_OK;
+}
+
+static int
+judge_peek(const struct receiver_facts *f, bool prints[])
+{
+	if (f->mode != MODE_PEEK)
+		return EX_OK;
+	prints[LINE_PEEK] = true;
+	if (f->peek.interrupted)
+		return EX_TEMPFAIL;
+	if (f->peek.alarmed)
+		return EX_FEWER;
+	/* Counts must cover the whole queue, unless --count has asked for a sample. */
+	if (!f->drained)
+		return f->count_by && f->count < 0 ? EX_FEWER : EX_OK;
+	if (f->peek.stalled)
+		return EX_FEWER;
+	/* A plain peek may show only the first messages. */
+	if (f->peek.unseen && (f->count_by || f->until_done))
+		return EX_FEWER;
+	return EX_OK;
+}
+
+static bool
+has_too_few(const struct receiver_facts *f)
+{
+	return f->count >= 0 && f->taken < (uint64_t)f->count;
+}
+
+/* Duplicates may have filled --count.  That outranks a count that is not met, which would hide them. */
+static bool
+doubts_count(const struct receiver_facts *f)
+{
+	return f->count >= 0 && f->repeats > 0;
+}
+
+/* If the time ran out while the broker was refusing the program, the refusal gives the status. */
+static int
+refusal_or(const struct receiver_facts *f, int status)
+{
+	return f->refusal_status != EX_OK ? f->refusal_status : status;
+}
+
+/* Judges whether the run has reached the broker, and has got as many messages as it asked for. */
+static int
+judge_limits(const struct receiver_facts *f, bool prints[])
+{
+	int status;
+
+	if (!f->subscribed && f->taken == 0 && f->signal == 0) {
+		prints[LINE_UNSUBSCRIBED] = true;
+		return refusal_or(f, EX_UNAVAILABLE);
+	}
+	status = judge_peek(f, prints);
+	if (status == EX_TEMPFAIL)
+		return status;
+	if (has_too_few(f)) {
+		prints[LINE_FEWER] = true;
+		status = EX_FEWER;
+	}
+	if (doubts_count(f)) {
+		prints[LINE_REPEATS] = true;
+		return EX_TEMPFAIL;
+	}
+	if (!f->disconnected)
+		return status;
+	prints[LINE_DISCONNECTED] = !prints[LINE_FEWER];	/* that line says it too */
+	return f->timed_out ? refusal_or(f, status) : status;
+}
+
+/* Whether a run that has reached the end may lack messages that no filter excluded. */
+static bool
+has_left_out(const struct receiver_facts *f)
+{
+	if (f->passed_over)
+		return true;
+	/* In these modes, the broker does not deliver again what a lost connection had. */
+	if (f->mode == MODE_NO_ACK || f->mode == MODE_TAP)
+		return f->was_lost;
+	return f->owed;
+}
+
+static int
+judge_until_done(const struct receiver_facts *f, bool prints[])
+{
+	if (!f->drained || f->output_pending) {
+		prints[LINE_CUT_SHORT] = true;
+		return EX_FEWER;
+	}
+	if (has_left_out(f)) {
+		prints[LINE_LEFT_OUT] = true;
+		return EX_FEWER;
+	}
+	return EX_OK;
+}
+
+/* Without --until-done, a signal leaves the status 0, so half a run would look like a whole one. */
+static bool
+warns_of_signal(const struct receiver_facts *f)
+{
+	if (f->signal == 0 || !f->until_empty)
+		return false;
+	if (f->disconnected)	/* LINE_DISCONNECTED tells of the stop */
+		return false;
+	/* A run that removes messages is silent in a script: the next run takes the rest, and cron would mail. */
+	if (f->mode != MODE_PEEK && !f->terminal)
+		return false;
+	if (f->output_pending)
+		return true;
+	/* Otherwise the run may have ended by itself before the signal came. */
+	return !f->drained && !f->timed_out && f->count < 0;
+}
+
+/* Judges a run without an error or doubt that SIGINT has not stopped. */
+static int
+judge_result(const struct receiver_facts *f, bool prints[])
+{
+	int status;
+
+	if (f->command_status != EX_OK) {
+		prints[LINE_PEEK] = f->mode == MODE_PEEK;
+		return f->command_status;
+	}
+	status = judge_limits(f, prints);
+	if (status != EX_OK)
+		return status;
+	if (f->until_done)
+		return judge_until_done(f, prints);
+	prints[LINE_CUT_SHORT] = warns_of_signal(f);
+	return EX_OK;
+}
+
+struct receiver_verdict
+receiver_verdict_decide(const struct receiver_facts *f)
+{
+	struct receiver_verdict v = { 0 };
+
+	v.status = judge_errors(f, v.prints);
+	if (v.status == EX_OK)
+		v.status = judge_doubts(f, v.prints);
+	if (v.status != EX_OK)
+		return v;
+	if (f->signal == SIGINT)
+		v.by_signal = true;
+	else
+		v.status = judge_result(f, v.prints);
+	return v;
+}
