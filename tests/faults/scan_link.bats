@@ -145,6 +145,16 @@ start_long_page() { # NAME COMMAND...
 	done
 }
 
+@test "a peek that loses a quorum queue's messages with its broker is 75, not 69" {
+	fill quorum 3
+	spawn_proxy
+	spawn peek receive --peek -q "$q" -u "$through$vhost" --retry-time 1 --judge "sh -c 'touch held; exec sleep 60'"
+	await 60 test -e held
+	kill -KILL "$proxy_pid"
+	expect_status 75 peek
+	grep 'the connection ended before its messages were requeued' peek.err
+}
+
 @test "a peek ends beside a steady publisher, also when it is repeated" {
 	for type in classic quorum; do
 		q=$q.$type

@@ -123,6 +123,13 @@ has_dropped() { [ "$(receive -q "$q" --offset first -c 1 -W 5 | wc -c)" -gt 1000
 	[ "${lines[-1]}" = "receive: $left_out" ]
 }
 
+@test "--no-ack --until-done gives 1 after a lost connection, since nothing is redelivered" {
+	printf '%s\n' first poison last | send -l -q "$q"
+	spawn_proxy --reset poison
+	run -1 receive -u "$through$vhost" -q "$q" --no-ack --until-done
+	[ "${lines[-1]}" = "receive: $left_out" ]
+}
+
 @test "a move or peek that a signal cuts short says so, and keeps status 0" {
 	fill "$q" 300
 	cut_short TERM 0 receive -q "$q" --peek

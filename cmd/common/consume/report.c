@@ -76,7 +76,7 @@ collect_facts(const struct receiver *r, const struct rmq_error *error, int outpu
 		.was_lost = r->link.loss != NULL,
 		.disconnected = is_disconnected(r),
 		.closed = r->scan.ending == ENDING_CLOSED,
-		.taken = r->taken, .repeats = r->repeats,
+		.got_delivery = r->got_delivery, .taken = r->taken, .repeats = r->repeats,
 		.output_pending = output_pending(&r->out),
 		.only_requeued = r->met_counted && r->out.ndelivered == 0,
 		.acks_lost = r->in_doubt,

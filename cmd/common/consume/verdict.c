@@ -16,12 +16,25 @@ judge_output(const struct receiver_facts *f, bool prints[])
 	return f->output_status;
 }
 
+/* Duplicates may have filled --count.  That outranks a count that is not met, which would hide them. */
+static bool
+doubts_count(const struct receiver_facts *f)
+{
+	return f->count >= 0 && f->repeats > 0;
+}
+
+/* The status of an outage promises that nothing is in doubt, so every doubt replaces it.  Other errors keep theirs. */
 static int
 judge_session(const struct receiver_facts *f, bool prints[])
 {
 	prints[LINE_SESSION] = true;
-	/* The status of an outage would promise that nothing is in doubt. */
-	if (f->outage && f->acks_lost)
+	if (!f->outage)
+		return f->session_status;
+	prints[LINE_ABANDONED] = f->abandoned && f->got_delivery;
+	prints[LINE_REPEATS] = doubts_count(f);
+	if (prints[LINE_ABANDONED] || prints[LINE_REPEATS])
+		return EX_TEMPFAIL;
+	if (f->acks_lost || f->copy_failed)
 		return EX_TEMPFAIL;
 	return f->session_status;
 }
@@ -94,13 +107,6 @@ static bool
 has_too_few(const struct receiver_facts *f)
 {
 	return f->count >= 0 && f->taken < (uint64_t)f->count;
-}
-
-/* Duplicates may have filled --count.  That outranks a count that is not met, which would hide them. */
-static bool
-doubts_count(const struct receiver_facts *f)
-{
-	return f->count >= 0 && f->repeats > 0;
 }
 
 /* If the time ran out while the broker was refusing the program, the refusal gives the status. */

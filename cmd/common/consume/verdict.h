@@ -4,7 +4,7 @@
  *
  * The first of these that applies gives the status:
  *
- *	an error			its own status
+ *	an error			its own status, but 75 for an outage with a doubt
  *	a doubt				75 (EX_TEMPFAIL)
  *	SIGINT				none: the process ends by that signal
  *	a failed command		the status for that failure
@@ -68,6 +68,7 @@ struct receiver_facts {
 	bool		 closed;	/* the broker has confirmed the close, or is gone */
 
 	/* The messages. */
+	bool		 got_delivery;	/* at least one has arrived, even if a filter has excluded it */
 	uint64_t	 taken;		/* given to the output */
 	uint64_t	 repeats;	/* of those, redelivered after a lost connection, so perhaps duplicates */
 	bool		 output_pending;	/* some are not yet written, or not yet read from the pipe */
