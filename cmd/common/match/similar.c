@@ -249,9 +249,23 @@ walk_headers(struct search *s, const struct rmq_table *headers)
 	rmq_buffer_free(&json);
 }
 
+/* Our envelopes call the body "payload", so that name counts as a typing error unless a real field is nearer. */
+static void
+suggest_body(struct search *s, unsigned places)
+{
+	bool body_is_field = (places & SIMILAR_PROPERTIES) && (places & SIMILAR_BODY);
+
+	if (body_is_field && s->best->name.len == 0 && strcmp(s->original, "payload") == 0) {
+		match_append(&s->best->name, "body", strlen("body"));
+		s->best->distance = 1;
+	}
+}
+
 static void
 search(struct search *s, unsigned places, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
+	bool seeks_typos = s->budget > 0;
+
 	fold(&s->wanted, rmq_bytes(s->original));
 	s->adds_indexes = places & SIMILAR_LIST_ITEMS;
 	if (s->wanted.len == 0)
@@ -262,6 +276,8 @@ search(struct search *s, unsigned places, const struct rmq_properties *p, const 
 		walk_headers(s, p->headers);
 	if (places & SIMILAR_BODY)
 		walk_json(s, (struct path_position){ jsonscan_document(d->body) }, 0);
+	if (seeks_typos)
+		suggest_body(s, places);
 	rmq_buffer_free(&s->wanted);
 	rmq_buffer_free(&s->folded);
 	rmq_buffer_free(&s->name);
