@@ -60,7 +60,7 @@ explain_new_run(const struct sender *s, const struct totals *t, struct send_erro
 		sender_append(e, "from checkpoint '%s' ", s->checkpoint.state.path);
 	sender_append(e, "repeats up to %ju message%s", repeats, plural(repeats));
 	if (s->piped && s->rejects.name != NULL)
-		sender_append(e, ", but '%s' has only the undelivered ones", s->rejects.name);
+		sender_append(e, ", and '%s' has the others that were read", s->rejects.name);
 }
 
 static void
