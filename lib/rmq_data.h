@@ -202,6 +202,8 @@ bool	 rmq_table_set(struct rmq_table *, const char *name, enum rmq_type, const c
 bool	 rmq_table_set_integer(struct rmq_table *, const char *name, enum rmq_type, int64_t, struct rmq_error *);
 void	 rmq_table_remove(struct rmq_table *, const char *name);
 struct rmq_table *rmq_table_copy(const struct rmq_table *);	/* of NULL: an empty one; NULL: no memory */
+/* Copies the entries of `from', which may be NULL, in place of those with the same names.  False: no memory. */
+bool	 rmq_table_merge(struct rmq_table *table, const struct rmq_table *from);
 bool	 rmq_table_has(const struct rmq_table *, const char *name);	/* of whatever kind */
 bool	 rmq_table_has_type(const struct rmq_table *table, const char *name, enum rmq_type type);
 /* The value as text, for strings, numbers and booleans; false if there is no such entry or it is of another kind. */

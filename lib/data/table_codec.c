@@ -234,22 +234,41 @@ table_check(struct rmq_bytes encoded, unsigned max_depth, struct rmq_error *e)
  * By way of the encoding, which then belongs to the copy; librabbitmq's own
  * copying refuses empty names.
  */
-struct rmq_table *
-rmq_table_copy(const struct rmq_table *t)
+static bool
+copy_entries(const struct rmq_table *t, amqp_pool_t *pool, amqp_table_t *copy)
 {
-	struct rmq_table *copy = rmq_table_new();
 	amqp_table_t from = *table_amqp(t);
 	amqp_bytes_t encoded;
 	size_t written = 0, read = 0;
 
-	if (copy == NULL)
-		return NULL;
-	amqp_pool_alloc_bytes(&copy->pool, table_encoded_size(t), &encoded);
-	if (encoded.bytes == NULL || amqp_encode_table(encoded, &from, &written) != AMQP_STATUS_OK ||
-	    amqp_decode_table(encoded, &copy->pool, &copy->table, &read) != AMQP_STATUS_OK) {
+	amqp_pool_alloc_bytes(pool, table_encoded_size(t), &encoded);
+	if (encoded.bytes == NULL || amqp_encode_table(encoded, &from, &written) != AMQP_STATUS_OK)
+		return false;
+	return amqp_decode_table(encoded, pool, copy, &read) == AMQP_STATUS_OK;
+}
+
+struct rmq_table *
+rmq_table_copy(const struct rmq_table *t)
+{
+	struct rmq_table *copy = rmq_table_new();
+
+	if (copy == NULL || !copy_entries(t, &copy->pool, &copy->table)) {
 		rmq_table_free(copy);
 		return NULL;
 	}
 	copy->room = copy->table.num_entries;
 	return copy;
+}
+
+bool
+rmq_table_merge(struct rmq_table *t, const struct rmq_table *from)
+{
+	amqp_table_t copy;
+
+	if (!copy_entries(from, &t->pool, &copy))
+		return false;
+	for (int i = 0; i < copy.num_entries; i++)
+		if (!table_put(t, bytes_from_amqp(copy.entries[i].key), &copy.entries[i].value))
+			return false;
+	return true;
 }
