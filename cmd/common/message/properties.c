@@ -9,6 +9,7 @@
 #include "message/pairs.h"
 #include "message/properties.h"
 #include "message/trace.h"
+#include "message/uuid.h"
 #include "tool/date.h"
 #include "tool/quantity.h"
 #include "tool/ttl.h"
@@ -180,25 +181,12 @@ random_16(void)
 	return pool + used - 16;
 }
 
-/* A UUID of version 4: https://www.rfc-editor.org/rfc/rfc9562#section-5.4 */
 struct rmq_bytes
 properties_new_id(void)
 {
-	static const char digits[] = "0123456789abcdef";
-	static char text[36];
-	unsigned char bytes[16];
-	size_t i, n = 0;
+	static char text[UUID_TEXT];
 
-	memcpy(bytes, random_16(), sizeof bytes);
-	bytes[6] = (bytes[6] & 0x0f) | 0x40;
-	bytes[8] = (bytes[8] & 0x3f) | 0x80;
-	for (i = 0; i < sizeof bytes; i++) {
-		if (i == 4 || i == 6 || i == 8 || i == 10)
-			text[n++] = '-';
-		text[n++] = digits[bytes[i] >> 4];
-		text[n++] = digits[bytes[i] & 15];
-	}
-	return (struct rmq_bytes){ n, text };
+	return uuid_format(random_16(), UUID_RANDOM, text);
 }
 
 /* What the options say, and the message does not have or is to lose. */
