@@ -25,6 +25,7 @@
 #include "worker/binding.h"
 #include "worker/input_options.h"
 #include "worker/notify.h"
+#include "worker/outcome/content.h"
 #include "worker/outcome/reply.h"
 #include "worker/results.h"
 #include "worker/retry/setup.h"
@@ -142,7 +143,8 @@ main(int argc, char *argv[])
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
 	declare_check();
-	reply_check_options(reply);
+	if (content_is_given() && !reply)
+		tool_usage("-C, -E and -H describe replies, so they need --reply");
 	worker_check_input(argv);
 	turns_begin(&w, &prefetch);
 	notify_open((int)notify_fd);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* --tag, --tagstring, --collect, --joblog, --joblog-format, and the properties of replies. */
-#include "worker/outcome/reply.h"
+#include "worker/outcome/content.h"
 #include "worker/results.h"
 
 struct work_output_options work_output_options;
@@ -26,11 +26,11 @@ const struct opt opt_work_output[] = {
 	{ 0, "joblog", "FILE", opt_string, &work_output_options.joblog, "append a line for each attempt to FILE" },
 	{ 0, "joblog-format", "FORMAT", opt_choice, &work_output_options.joblog_format,
 	    "format of the job log (default: parallel)", .choices = formats },
-	{ 'C', "content-type", "TYPE", opt_string, &reply_options.content_type,
+	{ 'C', "content-type", "TYPE", opt_string, &content_options.type,
 	    "with --reply: media type of replies, such as application/json", .max = 255 },
-	{ 'E', "content-encoding", "CODING", opt_string, &reply_options.content_encoding,
+	{ 'E', "content-encoding", "CODING", opt_string, &content_options.encoding,
 	    "with --reply: encoding of replies, such as utf-8", .max = 255 },
-	{ 'H', "header", "NAME=VALUE", reply_add_header, NULL,
+	{ 'H', "header", "NAME=VALUE", content_add_header, NULL,
 	    "with --reply: add a header to replies; a string, or NAME:TYPE=VALUE", .many = true },
 	{ 0 }
 };

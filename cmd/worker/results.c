@@ -7,16 +7,14 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "loop/limits.h"
 #include "loop/loop.h"
 #include "output/progress.h"
-#include "process/job.h"
 #include "tool/tool.h"
+#include "worker/job/output_file.h"
 #include "worker/results.h"
 #include "worker/tag.h"
 #include "worker/worker.h"
@@ -66,35 +64,12 @@ results_end(struct worker *w)
 	output_close(&w->err);
 }
 
-/*
- * Not in memory, unless there is no other place.  Append-only, because a
- * command may open its standard output a second time, by its name.
- */
-static int
-nameless_file(void)
-{
-	const char *folder = getenv("TMPDIR");
-	char path[512];
-	int fd = -1, n;
-
-	n = snprintf(path, sizeof path, "%s/worker.XXXXXX", folder != NULL && *folder != '\0' ? folder : "/tmp");
-	if (n < (int)sizeof path && (fd = mkstemp(path)) != -1)
-		unlink(path);
-	else
-		fd = job_nameless_file();
-	if (fd != -1) {
-		fcntl(fd, F_SETFD, FD_CLOEXEC);
-		fcntl(fd, F_SETFL, O_RDWR | O_APPEND);
-	}
-	return fd;
-}
-
 static bool
 open_file(struct worker *w, struct task *t, const char *tag, int *fd)
 {
 	if (tag == NULL && w->out.escape && progress_time() != -1)
 		tag = "";	/* The progress line would overwrite a last line without a newline. */
-	if (!lines_begin(&t->output.lines, &w->out, tag, true) || (t->output.file = nameless_file()) == -1)
+	if (!lines_begin(&t->output.lines, &w->out, tag, true) || (t->output.file = output_file_open()) == -1)
 		return false;
 	return (*fd = fcntl(t->output.file, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)) != -1;
 }

@@ -36,7 +36,7 @@ result_explain(struct result result, int64_t timeout_ms, char *text, size_t size
 	char how[64];
 
 	result_describe(result, how, sizeof how);
-	if (result.reason == REASON_NONE || result.reason == REASON_REPLY_LIMIT || result.reason == REASON_PARAMETER)
+	if (result.reason == REASON_NONE || result.reason == REASON_OUTPUT_LIMIT || result.reason == REASON_PARAMETER)
 		snprintf(text, size, "%s", how);
 	else if (result.reason == REASON_NO_ANSWER)
 		snprintf(text, size, "handler ended with %s without answering", how);

@@ -7,7 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { RESULT_MAX_REPLY = 128 << 20 };	/* bytes */
+enum { RESULT_MAX_OUTPUT = 128 << 20 };	/* bytes of an output that is published */
+#define RESULT_TOO_LONG "the output is longer than 128 MiB"
 
 enum result_kind {
 	RESULT_NONE,		/* the attempt was not made, or has not ended */
@@ -22,7 +23,7 @@ enum result_reason {
 	REASON_NONE,
 	REASON_TIMEOUT,
 	REASON_CANCELLED,
-	REASON_REPLY_LIMIT,	/* the job's output exceeded RESULT_MAX_REPLY */
+	REASON_OUTPUT_LIMIT,	/* the job's output exceeded RESULT_MAX_OUTPUT */
 	REASON_PARAMETER,	/* a field of --env is unusable */
 	REASON_NO_ANSWER,	/* a resident handler ended without answering */
 	REASON_PROTOCOL		/* a resident handler sent something other than a valid answer */

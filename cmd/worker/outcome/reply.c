@@ -1,20 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 /* See reply.h. */
 
-#include <sys/stat.h>
-
-#include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "loop/status.h"
 #include "message/outcome.h"
-#include "message/pairs.h"
 #include "message/properties.h"
 #include "tool/tool.h"
+#include "worker/job/output_file.h"
 #include "worker/outcome/attempt.h"
+#include "worker/outcome/content.h"
 #include "worker/outcome/reply.h"
 
 enum { MAX_LOSSES = 2 };
@@ -29,8 +26,6 @@ struct reply {
 	unsigned	 losses;	/* connections lost while this reply was unconfirmed */
 };
 
-struct reply_options reply_options;
-
 /* The server of https://www.rabbitmq.com/tutorials/tutorial-six-python.  fib(92) is the last that fits in 64 bits. */
 #define FIBONACCI \
 	"read -r n; case $n in [0-9]|[1-8][0-9]|9[0-2]) ;; *) exit 65;; esac; a=0 b=1; " \
@@ -43,22 +38,6 @@ reply_tutorial_command(void)
 	static char *argv[] = { shell, option, script, NULL };
 
 	return argv;
-}
-
-const char *
-reply_add_header(const struct opt *o, char *arg)
-{
-	(void)o;
-	return pairs_add(&reply_options.headers, arg);
-}
-
-void
-reply_check_options(bool replies)
-{
-	const struct reply_options *o = &reply_options;
-
-	if (!replies && (o->content_type != NULL || o->content_encoding != NULL || o->headers != NULL))
-		tool_usage("-C, -E and -H describe replies, so they need --reply");
 }
 
 static void
@@ -84,71 +63,53 @@ reply_new(const struct rmq_properties *p)
 }
 
 static bool
-read_all(struct rmq_buffer *b, const struct task *t, struct rmq_error *e)
+read_body(const struct task *t, struct rmq_buffer *body, struct rmq_error *e)
 {
-	int file = t->output.file;
-	struct stat st;
-	ssize_t n = 1;
-
-	if (fstat(file, &st) == -1)
-		return rmq_fail(e, RMQ_SYSTEM, 0, "%s", strerror(errno));
-	if (st.st_size > RESULT_MAX_REPLY || t->result.reason == REASON_REPLY_LIMIT)
-		return rmq_fail(e, RMQ_BAD_RECORD, 0, "the output is longer than 128 MiB");
-	if (!rmq_buffer_reserve(b, (size_t)st.st_size))
-		return rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
-	while (n != 0 && b->len < (size_t)st.st_size) {
-		n = pread(file, b->data + b->len, (size_t)st.st_size - b->len, (off_t)b->len);
-		if (n == -1 && errno != EINTR)
-			return rmq_fail(e, RMQ_SYSTEM, 0, "%s", strerror(errno));
-		if (n > 0)
-			b->len += (size_t)n;
-	}
-	return true;
+	if (t->result.reason == REASON_OUTPUT_LIMIT)
+		return rmq_fail(e, RMQ_BAD_RECORD, 0, RESULT_TOO_LONG);
+	return output_file_read(t->output.file, body, e);
 }
 
 static bool
-submit(struct outbox *to, struct task *t, struct rmq_bytes body, const struct rmq_table *headers, struct rmq_error *e)
+submit(struct outbox *to, struct task *t, const struct rmq_buffer *body, struct rmq_error *e)
 {
 	const struct reply *r = t->reply;
+	const char *error = r->error[0] != '\0' ? r->error : NULL;
 	struct rmq_properties p = *properties_make();
 	const struct rmq_message m = {
 		.exchange = rmq_bytes(""),
 		.routing_key = { r->to_len, r->to },
 		.properties = &p,
-		.body = body,
+		.body = { body->len, body->data },
 		.mandatory = true,
 	};
+	struct rmq_table *headers;
+	bool submitted;
 
 	if (r->has_id)
 		p.correlation_id = (struct rmq_bytes){ r->id_len, r->id };
-	p.content_type = rmq_bytes(reply_options.content_type);
-	p.content_encoding = rmq_bytes(reply_options.content_encoding);
-	p.headers = headers;
-	return outbox_submit(to, &m, &t->outgoing, t, e);
+	p.headers = NULL;	/* the worker's own trace context is not that of the request */
+	if ((headers = content_apply(&p)) == NULL)
+		return rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
+	submitted = outcome_set(headers, &r->outcome, error, e) && outbox_submit(to, &m, &t->outgoing, t, e);
+	rmq_table_free(headers);
+	return submitted;
 }
 
 /* Returns false if the reply can never be sent as it is. */
 static bool
 build_and_submit(struct outbox *outbox, struct task *t, struct rmq_error *e)
 {
-	const struct reply *r = t->reply;
-	struct rmq_bytes text = { t->output.text.len, t->output.text.data };
-	int file = t->output.file;
-	const char *error = r->error[0] != '\0' ? r->error : NULL;
-	struct rmq_table *headers = rmq_table_copy(reply_options.headers);
 	struct rmq_buffer body = { 0 };
-	bool good;
+	bool submitted;
 
-	if (headers == NULL)
-		return rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
-	if (r->no_body)
-		text.len = 0;
-	good = outcome_set(headers, &r->outcome, error, e) &&
-	    (file == -1 || r->no_body || read_all(&body, t, e)) &&
-	    submit(outbox, t, file == -1 ? text : (struct rmq_bytes){ body.len, body.data }, headers, e);
+	if (t->reply->no_body)
+		return submit(outbox, t, &body, e);
+	if (t->output.file == -1)
+		return submit(outbox, t, &t->output.text, e);
+	submitted = read_body(t, &body, e) && submit(outbox, t, &body, e);
 	rmq_buffer_free(&body);
-	rmq_table_free(headers);
-	return good;
+	return submitted;
 }
 
 void
@@ -168,8 +129,8 @@ reply_with_result(struct outcomes *o, struct task *t)
 
 	r->outcome = (struct outcome){ .status = result_has_status(t->result) ? t->result.code : -1,
 	    .signal = t->result.kind == RESULT_SIGNALED ? t->result.code : 0 };
-	if (t->result.reason == REASON_REPLY_LIMIT) {
-		/* read_all() fails later, and supplies the error text. */
+	if (t->result.reason == REASON_OUTPUT_LIMIT) {
+		/* read_body() fails later, and supplies the error text. */
 		r->outcome = (struct outcome){ .status = -1 };
 	} else if (t->result.reason != REASON_NONE && t->result.kind != RESULT_REFUSED) {
 		if (t->result.reason == REASON_NO_ANSWER && t->result.code == 0)

@@ -13,14 +13,6 @@
 
 #include "worker/outcome/outcome.h"
 
-struct reply_options {
-	const char	*content_type, *content_encoding;
-	struct rmq_table *headers;
-};
-
-extern struct reply_options reply_options;
-opt_set	reply_add_header;
-void	reply_check_options(bool replies);	/* exits with 64 if -C, -E or -H is given without --reply */
 char	**reply_tutorial_command(void);		/* returns the tutorial's Fibonacci command, the server's default */
 
 struct reply *reply_new(const struct rmq_properties *request);	/* NULL: no memory */

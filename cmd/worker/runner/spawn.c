@@ -19,7 +19,7 @@ struct spawner {
 static void
 schedule_check(struct spawner *s, off_t reply_size)
 {
-	s->check_at = loop_earlier(s->check_at, rmq_now() + 1 + (RESULT_MAX_REPLY - reply_size) / MAX_BYTES_PER_MS);
+	s->check_at = loop_earlier(s->check_at, rmq_now() + 1 + (RESULT_MAX_OUTPUT - reply_size) / MAX_BYTES_PER_MS);
 }
 
 static int
@@ -103,10 +103,10 @@ check_replies(struct runner *r, int64_t now)
 	TAILQ_FOREACH(job, &r->active, link) {
 		if (job->reply_file == -1 || fstat(job->reply_file, &st) == -1)
 			continue;
-		if (st.st_size <= RESULT_MAX_REPLY)
+		if (st.st_size <= RESULT_MAX_OUTPUT)
 			schedule_check(s, st.st_size);
 		else
-			terminate(job, job->result.reason != REASON_NONE ? job->result.reason : REASON_REPLY_LIMIT,
+			terminate(job, job->result.reason != REASON_NONE ? job->result.reason : REASON_OUTPUT_LIMIT,
 			    SIGKILL, -1);
 	}
 }
